@@ -1,118 +1,118 @@
 //! Detects performance regressions by running the current binaries and those of an earlier release alternately, against
 //! the same peers.
 
-mod people;
+mod users;
 
 use std::path::Path;
 use std::time::Duration;
 
 use anyhow::bail;
-use woad_tests::{Cluster as Processes, Site, program};
+use woad_tests::{Cluster as Processes, NodeSpec, program};
 
-use crate::durable::{self, PUT_BYTES};
-use crate::etcd::{Ask, Etcd, KEYS};
-use crate::load::Rates;
+use crate::durable_writes::{self, PUT_BYTES};
+use crate::etcd::{KvWorkload, KvCluster, KEYS};
+use crate::load::RunSeries;
 use crate::measure::{READERS, RUNS};
-use crate::parts::{Part, Parts};
+use crate::suites::{Suite, SuiteSelection};
 use crate::quick::{LOAD_CPU, SERVER_CPU};
-use crate::report::{Report, Row, progress};
-use crate::tokens::{Issuer, Peers, TURNS};
-use crate::world::{Cluster, Under, plain_site};
-use crate::{bench, machine, store};
+use crate::report::{Report, ResultRow, print_progress};
+use crate::tokens::{TokenIssuer, TokenPeers, TOKEN_RUNS};
+use crate::harness::{BenchCluster, ProcessWrapper, plain_site};
+use crate::{runner, machine, store};
 
 /// The suites that can be compared.
-pub(crate) const PARTS: &str = "tokens,store,durable,scim";
+pub(crate) const DEFAULT_SUITES: &str = "tokens,store,durable,scim";
 /// The duration of a run of reads against the bare store.
-const READ: Duration = Duration::from_millis(1_100);
+const READ_DURATION: Duration = Duration::from_millis(1_100);
 
 /// The binaries of an earlier release.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Earlier<'a> {
+pub(crate) struct EarlierRelease<'a> {
     /// The release's name.
     pub(crate) name: &'a str,
     /// The directory that contains its `woad` and `woad-bench-store`, built like the current ones.
-    pub(crate) programs: &'a Path,
+    pub(crate) bin_dir: &'a Path,
 }
 
 /// Runs the comparison and prints the table.
 ///
 /// # Errors
 /// When a benchmark fails, or when rows have become slower; the error lists those rows.
-pub(crate) fn run(earlier: Earlier<'_>, parts: &Parts) -> anyhow::Result<()> {
-    let mut slower = Vec::new();
-    bench::run(async |folder, _, report| {
-        if parts.have(Part::Tokens) {
-            Box::pin(tokens(earlier, folder, report)).await?;
+pub(crate) fn run(release: EarlierRelease<'_>, suites: &SuiteSelection) -> anyhow::Result<()> {
+    let mut regressions = Vec::new();
+    runner::run(async |dir, _, report| {
+        if suites.contains(Suite::Tokens) {
+            Box::pin(compare_tokens(release, dir, report)).await?;
         }
-        if parts.have(Part::Store) {
-            Box::pin(of_store(earlier, folder, report)).await?;
+        if suites.contains(Suite::Store) {
+            Box::pin(compare_store(release, dir, report)).await?;
         }
-        if parts.have(Part::Durable) {
-            Box::pin(revocations(earlier, folder, report)).await?;
+        if suites.contains(Suite::Durable) {
+            Box::pin(compare_revocations(release, dir, report)).await?;
         }
-        if parts.have(Part::Scim) {
-            Box::pin(people::run(earlier, folder, report)).await?;
+        if suites.contains(Suite::Scim) {
+            Box::pin(users::run(release, dir, report)).await?;
         }
-        slower = report.slower();
+        regressions = report.regressions();
         Ok(())
     })?;
-    if !slower.is_empty() {
-        bail!("slower than {}: {}", earlier.name, slower.join("; "));
+    if !regressions.is_empty() {
+        bail!("slower than {}: {}", release.name, regressions.join("; "));
     }
-    progress(&format!("no row is slower than {} by more than the variation between runs", earlier.name));
+    print_progress(&format!("no row is slower than {} by more than the variation between runs", release.name));
     Ok(())
 }
 
-async fn tokens(earlier: Earlier<'_>, folder: &Path, report: &mut Report) -> anyhow::Result<()> {
+async fn compare_tokens(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
     let cpu = machine::can_pin().then_some(SERVER_CPU);
     let start = async |program| {
-        let wrapper = Under { cpu, ..Under::default() }.words();
-        let mut cluster = Processes::at(vec![Site { program, wrapper, ..plain_site()? }], 1, folder).await?;
-        cluster.show_complaints_only();
+        let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() }.args();
+        let mut cluster = Processes::start_from_specs(vec![NodeSpec { program, wrapper, ..plain_site()? }], 1, dir).await?;
+        cluster.hide_info_logs();
         anyhow::Ok(cluster)
     };
-    let (ours, theirs) = (start(None).await?, start(Some(earlier.programs.join("woad"))).await?);
+    let (ours, theirs) = (start(None).await?, start(Some(release.bin_dir.join("woad"))).await?);
     machine::pin_self(cpu.map(|_| LOAD_CPU));
     for alg in ["ES256", "RS256"] {
-        let mut issuer = Issuer::new(ours.node(0)?, alg).await?;
-        let mut before = Issuer::new(theirs.node(0)?, alg).await?;
-        let mut peers = Peers::start(&issuer, folder, alg, cpu).await?;
-        for _ in 0..TURNS {
-            peers.turn().await?;
-            before.turn().await?;
-            issuer.turn().await?;
+        let mut issuer = TokenIssuer::new(ours.node(0)?, alg).await?;
+        let mut before = TokenIssuer::new(theirs.node(0)?, alg).await?;
+        let mut peers = TokenPeers::start(&issuer, dir, alg, cpu).await?;
+        for _ in 0..TOKEN_RUNS {
+            peers.run_once().await?;
+            before.run_once().await?;
+            issuer.run_once().await?;
         }
         let rates = issuer.rates();
-        let row = issuer.row(alg, cpu.is_some())?.against(earlier.name, &before.rates(), &rates)?;
-        report.add(peers.beside(row, &rates).await?);
+        let row = issuer.into_row(alg, cpu.is_some())?.with_earlier_release(release.name, &before.rates(), &rates)?;
+        report.add(peers.finish(row, &rates).await?);
     }
     machine::pin_self(None);
     ours.stop().await?;
     theirs.stop().await
 }
 
-async fn of_store(earlier: Earlier<'_>, folder: &Path, report: &mut Report) -> anyhow::Result<()> {
-    let (name, under) = ("woad-bench-store", Under::default());
-    let mut ours = Etcd::store(&program(name)?, &folder.join("today"), under, None).await?;
-    let mut theirs = Etcd::store(&earlier.programs.join(name), &folder.join("earlier"), under, None).await?;
-    let mut etcd = Etcd::form(&folder.join("alone"), under, None).await?;
+async fn compare_store(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
+    let (name, wrapper) = ("woad-bench-store", ProcessWrapper::default());
+    let mut ours = KvCluster::start_store(&find_program(name)?, &dir.join("today"), wrapper, None).await?;
+    let mut theirs = KvCluster::start_store(&release.bin_dir.join(name), &dir.join("earlier"), wrapper, None).await?;
+    let mut etcd = KvCluster::start_etcd(&dir.join("alone"), wrapper, None).await?;
     for cluster in [&ours, &theirs].into_iter().chain(&etcd) {
-        cluster.run(Ask::Puts { count: KEYS, bytes: store::BYTES }, READERS).await?;
+        cluster.run(KvWorkload::Puts { count: KEYS, bytes: store::VALUE_BYTES }, READERS).await?;
     }
     let puts = store::PLANS.map(|(in_flight, count)| {
-        (store::row_of_writes(in_flight), in_flight, Ask::Puts { count, bytes: store::BYTES })
+        (store::write_row_name(in_flight), in_flight, KvWorkload::Puts { count, bytes: store::VALUE_BYTES })
     });
-    for (name, in_flight, ask) in puts.into_iter().chain([(store::row_of_reads(), READERS, Ask::Gets(READ))]) {
-        let (mut own, mut before, mut of_etcd) = (Rates::default(), Rates::default(), Rates::default());
+    for (name, in_flight, workload) in puts.into_iter().chain([(store::read_row_name(), READERS, KvWorkload::Gets(READ_DURATION))]) {
+        let (mut current, mut before, mut etcd_runs) = (RunSeries::default(), RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
-            own.add(ours.run(ask, in_flight).await?);
-            before.add(theirs.run(ask, in_flight).await?);
+            current.add(ours.run(workload, in_flight).await?);
+            before.add(theirs.run(workload, in_flight).await?);
             if let Some(etcd) = &etcd {
-                of_etcd.add(etcd.run(ask, in_flight).await?);
+                etcd_runs.add(etcd.run(workload, in_flight).await?);
             }
         }
-        let row = Row::rates(name, &own)?.against(earlier.name, &before, &own)?;
-        report.add(if etcd.is_some() { row.beside("etcd", &of_etcd, &own)? } else { row });
+        let row = ResultRow::from_series(name, &current)?.with_earlier_release(release.name, &before, &current)?;
+        report.add(if etcd.is_some() { row.with_peer("etcd", &etcd_runs, &current)? } else { row });
     }
     for cluster in [&mut ours, &mut theirs].into_iter().chain(&mut etcd) {
         cluster.stop().await?;
@@ -120,23 +120,23 @@ async fn of_store(earlier: Earlier<'_>, folder: &Path, report: &mut Report) -> a
     Ok(())
 }
 
-async fn revocations(earlier: Earlier<'_>, folder: &Path, report: &mut Report) -> anyhow::Result<()> {
-    let ours = Cluster::form(folder).await?;
-    let theirs = Cluster::form_by(Some(&earlier.programs.join("woad")), folder).await?;
-    let mut etcd = Etcd::form(&folder.join("beside"), Under::default(), None).await?;
-    for plan in durable::PLANS {
-        let (mut own, mut before, mut of_etcd) = (Rates::default(), Rates::default(), Rates::default());
+async fn compare_revocations(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
+    let ours = BenchCluster::start(dir).await?;
+    let theirs = BenchCluster::start_with_binary(Some(&release.bin_dir.join("woad")), dir).await?;
+    let mut etcd = KvCluster::start_etcd(&dir.join("beside"), ProcessWrapper::default(), None).await?;
+    for plan in durable_writes::PLANS {
+        let (mut current, mut before, mut etcd_runs) = (RunSeries::default(), RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
-            own.add(durable::measure(&ours, plan).await?.rate);
-            before.add(durable::measure(&theirs, plan).await?.rate);
+            current.add(durable_writes::measure(&ours, plan).await?.rate);
+            before.add(durable_writes::measure(&theirs, plan).await?.rate);
             if let Some(etcd) = &etcd {
-                let ask = Ask::Puts { count: plan.transactions, bytes: PUT_BYTES };
-                of_etcd.add(etcd.run(ask, plan.in_flight).await?);
+                let workload = KvWorkload::Puts { count: plan.transactions, bytes: PUT_BYTES };
+                etcd_runs.add(etcd.run(workload, plan.in_flight).await?);
             }
         }
         let name = format!("durable transactions, {} in flight, follower of three", plan.in_flight);
-        let row = Row::rates(name, &own)?.against(earlier.name, &before, &own)?;
-        report.add(if etcd.is_some() { row.beside("etcd", &of_etcd, &own)? } else { row });
+        let row = ResultRow::from_series(name, &current)?.with_earlier_release(release.name, &before, &current)?;
+        report.add(if etcd.is_some() { row.with_peer("etcd", &etcd_runs, &current)? } else { row });
     }
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;

@@ -3,38 +3,38 @@
 
 use http::StatusCode;
 use http::header::AUTHORIZATION;
-use woad_tests::Service;
+use woad_tests::PrivateKeyJwtClient;
 
-use crate::disk::Flush;
-use crate::load::{Ask, Once};
-use crate::measure::{self, RUNS, Runs};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, form};
+use crate::disk::FlushLatency;
+use crate::load::{RequestSpec, OnceWorkload};
+use crate::measure::{self, RUNS, ClusterRuns};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, encode_form};
 
 /// The number of concurrent requests, the same as for the refreshes that this is compared with.
 const IN_FLIGHT: usize = 64;
-const ASSERTIONS: usize = 3_000;
+const ASSERTIONS_PER_RUN: usize = 3_000;
 
 /// Adds the row, compared with the refresh rate measured in the same benchmark run.
-pub(crate) async fn run(cluster: &Cluster, refreshes: f64, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
-    let service = Service::create(cluster.admin()?, &cluster.realm, "signs").await?;
-    let call = cluster.call_by(&cluster.client, cluster.followers()?)?.without(&AUTHORIZATION);
-    let mut runs = Runs::default();
+pub(crate) async fn run(cluster: &BenchCluster, refresh_rate: f64, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+    let service = PrivateKeyJwtClient::create(cluster.admin()?, &cluster.realm, "signs").await?;
+    let target = cluster.target_for(&cluster.client, cluster.followers()?)?.without_header(&AUTHORIZATION);
+    let mut runs = ClusterRuns::default();
     for run in 0..=RUNS {
-        let ask = |number: usize| {
-            let form = form(&Service::token_form(&service.assertion(&format!("{run}-{number}"))?));
-            anyhow::Ok(Ask::post("/token", form.into()))
+        let build_request = |number: usize| {
+            let form = encode_form(&PrivateKeyJwtClient::token_form(&service.sign_assertion(&format!("{run}-{number}"))?));
+            anyhow::Ok(RequestSpec::post("/token", form.into()))
         };
-        let asks = (0..ASSERTIONS).map(ask).collect::<anyhow::Result<Vec<_>>>()?;
-        let done = measure::once(cluster, &call, IN_FLIGHT, &Once::new(asks, StatusCode::OK)).await?;
+        let requests = (0..ASSERTIONS_PER_RUN).map(build_request).collect::<anyhow::Result<Vec<_>>>()?;
+        let result = measure::run_once(cluster, &target, IN_FLIGHT, &OnceWorkload::new(requests, StatusCode::OK)).await?;
         // The first run is a warm-up.
         if run > 0 {
-            runs.add(done);
+            runs.add(result);
         }
     }
     let name = format!("tokens by private_key_jwt, {IN_FLIGHT} in flight, both followers of three");
-    let rate = runs.middle()?.rate.per_second;
-    let row = Row::durable(name, &runs, flush, None)?;
-    report.add(row.beside_figure("refresh with rotation", refreshes, rate / refreshes));
+    let rate = runs.median()?.rate.per_second;
+    let row = ResultRow::from_durable_runs(name, &runs, flush, None)?;
+    report.add(row.with_peer_rate("refresh with rotation", refresh_rate, rate / refresh_rate));
     Ok(())
 }

@@ -2,7 +2,7 @@
 //! backup on requests.
 
 mod archive;
-mod place;
+mod backup_dir;
 mod under_load;
 
 use std::path::Path;
@@ -13,52 +13,52 @@ use bytes::Bytes;
 use serde_json::Value;
 use woad_tests::{Node, eventually};
 
-use crate::lists::{idle, load};
-use crate::load::{Rate, Rates};
+use crate::lists::{wait_until_idle, create_users};
+use crate::load::{RunStats, RunSeries};
 use crate::machine::{memory_mib, reset_peak_memory};
-use crate::report::{Report, Row};
+use crate::report::{Report, ResultRow};
 use crate::scim::Provisioner;
-use crate::world::{Cluster, START_WITHIN, ready_within};
-use crate::{bench, peers};
+use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
+use crate::{runner, peers};
 
 use archive::Archive;
-use place::Place;
+use backup_dir::BackupDir;
 
 /// The number of runs, alternating with the peer's. With many users, each takes several seconds.
 const RUNS: usize = 3;
 /// The time within which a single node rotates its cluster key.
-const ROTATES_WITHIN: Duration = Duration::from_secs(30);
+const ROTATION_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Alternating runs of Woad and of the archive tools.
-struct Turns {
-    people: u32,
-    ours: Rates,
-    theirs: Rates,
+struct PairedRuns {
+    users: u32,
+    ours: RunSeries,
+    theirs: RunSeries,
 }
 
-impl Turns {
-    fn of(people: usize) -> anyhow::Result<Self> {
-        Ok(Self { people: u32::try_from(people)?, ours: Rates::default(), theirs: Rates::default() })
+impl PairedRuns {
+    fn new(users: usize) -> anyhow::Result<Self> {
+        Ok(Self { users: u32::try_from(users)?, ours: RunSeries::default(), theirs: RunSeries::default() })
     }
 
     /// Returns the statistics of a run that processed all users in the given time.
-    fn rate(&self, took: Duration) -> Rate {
-        let per_second = f64::from(self.people) / took.as_secs_f64();
-        Rate { per_second, requests: self.people, took, p50: Duration::ZERO, p99: Duration::ZERO }
+    fn stats_for(&self, elapsed: Duration) -> RunStats {
+        let per_second = f64::from(self.users) / elapsed.as_secs_f64();
+        RunStats { per_second, requests: self.users, elapsed, p50: Duration::ZERO, p99: Duration::ZERO }
     }
 
     fn add(&mut self, ours: Duration, theirs: Option<Duration>) {
-        self.ours.add(self.rate(ours));
+        self.ours.add(self.stats_for(ours));
         if let Some(theirs) = theirs {
-            self.theirs.add(self.rate(theirs));
+            self.theirs.add(self.stats_for(theirs));
         }
     }
 
-    fn row(&self, name: String) -> anyhow::Result<Row> {
-        let ours = self.ours.middle()?;
-        let row = Row::new(name, ours.per_second, "people/s").note(format!("{:.2} s", ours.took.as_secs_f64()));
-        Ok(match self.theirs.middle() {
-            Ok(theirs) => row.beside_figure(archive::NAME, theirs.per_second, self.ours.over(&self.theirs)?),
+    fn build_row(&self, name: String) -> anyhow::Result<ResultRow> {
+        let ours = self.ours.median()?;
+        let row = ResultRow::new(name, ours.per_second, "people/s").with_note(format!("{:.2} s", ours.elapsed.as_secs_f64()));
+        Ok(match self.theirs.median() {
+            Ok(theirs) => row.with_peer_rate(archive::PEER_NAME, theirs.per_second, self.ours.median_ratio(&self.theirs)?),
             // The archive tools are missing, which has already been reported.
             Err(_) => row,
         })
@@ -66,98 +66,98 @@ impl Turns {
 }
 
 /// Obtains a recovery bundle by rotating the cluster key, since each bundle is handed out only once.
-async fn new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
-    let answer = node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect(202)?.json()?;
-    let bundle = answer.get("recovery_bundle").context("no recovery bundle")?;
+async fn save_new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
+    let response = node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect_status(202)?.json()?;
+    let bundle = response.get("recovery_bundle").context("no recovery bundle")?;
     std::fs::write(to, bundle.to_string())?;
     let ended = async || {
         let status = node.status().await.ok()?;
-        status.get("rotations").and_then(Value::as_array).filter(|under_way| under_way.is_empty()).map(drop)
+        status.get("rotations").and_then(Value::as_array).filter(|in_progress| in_progress.is_empty()).map(drop)
     };
-    eventually("the cluster key is replaced", ROTATES_WITHIN, ended).await.map(drop)
+    eventually("the cluster key is replaced", ROTATION_TIMEOUT, ended).await.map(drop)
 }
 
 /// Runs all backup benchmarks with this many users on one node.
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
-    bench::run(async |folder, _, report: &mut Report| {
-        let mut cluster = Cluster::alone(folder).await?;
+    runner::run(async |dir, _, report: &mut Report| {
+        let mut cluster = BenchCluster::start_single_node(dir).await?;
         let provisioner = Provisioner::register(&cluster).await?;
-        load(&provisioner.call([cluster.leader()?], &cluster)?, &provisioner, count).await?;
-        let place = Place::new(folder)?;
-        new_bundle(cluster.leader()?, &place.bundle).await?;
-        place.create(cluster.leader()?)?;
+        create_users(&provisioner.target([cluster.leader()?], &cluster)?, &provisioner, count).await?;
+        let backup_dir = BackupDir::new(dir)?;
+        save_new_bundle(cluster.leader()?, &backup_dir.bundle).await?;
+        backup_dir.create_backup(cluster.leader()?)?;
         // Restore first, so that the node's database holds only the state, as a backup does, and not the log of the
         // initial load.
-        restore(&mut cluster, &place).await?;
-        idle(&cluster).await?;
+        restore(&mut cluster, &backup_dir).await?;
+        wait_until_idle(&cluster).await?;
 
-        let archive = peers::find("age").map(|age| Archive::new(&age, folder)).transpose()?;
-        backups(cluster.leader()?, &place, archive.as_ref(), count, report)?;
-        under_load::run(&cluster, &place, report).await?;
-        restores(&mut cluster, &place, archive.as_ref(), count, report).await?;
+        let archive = peers::find("age").map(|age| Archive::new(&age, dir)).transpose()?;
+        measure_backups(cluster.leader()?, &backup_dir, archive.as_ref(), count, report)?;
+        under_load::run(&cluster, &backup_dir, report).await?;
+        measure_restores(&mut cluster, &backup_dir, archive.as_ref(), count, report).await?;
         cluster.processes.stop().await
     })
 }
 
 /// Restores the newest backup and returns how long the command took.
-async fn restore(cluster: &mut Cluster, place: &Place) -> anyhow::Result<Duration> {
+async fn restore(cluster: &mut BenchCluster, backup_dir: &BackupDir) -> anyhow::Result<Duration> {
     let node = cluster.leader_mut()?;
     node.terminate().await?;
-    let took = place.restore(node)?;
+    let elapsed = backup_dir.restore(node)?;
     node.start(None)?;
-    ready_within(node, START_WITHIN).await?;
-    Ok(took)
+    wait_until_ready(node, START_TIMEOUT).await?;
+    Ok(elapsed)
 }
 
-fn backups(
+fn measure_backups(
     node: &Node,
-    place: &Place,
+    backup_dir: &BackupDir,
     archive: Option<&Archive>,
     count: usize,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let process = node.process()?;
-    let (mut turns, mut copies) = (Turns::of(count)?, Turns::of(count)?);
+    let process = node.process_id()?;
+    let (mut runs, mut copies) = (PairedRuns::new(count)?, PairedRuns::new(count)?);
     let (mut memory, mut sizes) = ((0.0, 0.0), String::new());
     for _ in 0..RUNS {
         reset_peak_memory(process)?;
         let before = memory_mib(process, "VmRSS")?;
-        let made = place.create(node)?;
-        let most = memory_mib(process, "VmHWM")?;
-        if most - before > memory.1 - memory.0 {
-            memory = (before, most);
+        let backup = backup_dir.create_backup(node)?;
+        let peak = memory_mib(process, "VmHWM")?;
+        if peak - before > memory.1 - memory.0 {
+            memory = (before, peak);
         }
-        let checkpoint = place::checkpoint(node)?;
-        turns.add(made.took, archive.map(|archive| archive.pack(&checkpoint)).transpose()?);
+        let checkpoint = backup_dir::latest_checkpoint(node)?;
+        runs.add(backup.elapsed, archive.map(|archive| archive.pack(&checkpoint)).transpose()?);
         let mib = |bytes: u64| bytes >> 20;
-        sizes = format!("{} MiB sealed, of {} MiB of state", mib(made.sealed_bytes), mib(made.plain_bytes));
+        sizes = format!("{} MiB sealed, of {} MiB of state", mib(backup.sealed_bytes), mib(backup.plain_bytes));
         if let Some(archive) = archive {
             copies.add(archive.copy(&checkpoint)?, None);
             sizes = format!("{sizes}; the archive {} MiB", mib(archive.size()?));
         }
     }
-    report.add(turns.row(format!("backup of {count} people into a folder, one node"))?.note(sizes));
+    report.add(runs.build_row(format!("backup of {count} people into a folder, one node"))?.with_note(sizes));
     if archive.is_some() {
-        report.add(copies.row("the limit: cp and sync of that checkpoint".to_owned())?);
+        report.add(copies.build_row("the limit: cp and sync of that checkpoint".to_owned())?);
     }
-    let (before, most) = memory;
-    let row = Row::new("memory of the node (RSS) during a backup, at most", most, "MiB");
-    report.add(row.beside_text(&format!("before it {before:.0} MiB, ratio {:.2}", most / before)));
+    let (before, peak) = memory;
+    let row = ResultRow::new("memory of the node (RSS) during a backup, at most", peak, "MiB");
+    report.add(row.with_comparison(&format!("before it {before:.0} MiB, ratio {:.2}", peak / before)));
     Ok(())
 }
 
-async fn restores(
-    cluster: &mut Cluster,
-    place: &Place,
+async fn measure_restores(
+    cluster: &mut BenchCluster,
+    backup_dir: &BackupDir,
     archive: Option<&Archive>,
     count: usize,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let mut turns = Turns::of(count)?;
+    let mut runs = PairedRuns::new(count)?;
     for _ in 0..RUNS {
-        let took = restore(cluster, place).await?;
-        turns.add(took, archive.map(Archive::unpack).transpose()?);
+        let elapsed = restore(cluster, backup_dir).await?;
+        runs.add(elapsed, archive.map(Archive::unpack).transpose()?);
     }
-    report.add(turns.row(format!("restore of {count} people from a folder, until the node can start"))?);
+    report.add(runs.build_row(format!("restore of {count} people from a folder, until the node can start"))?);
     Ok(())
 }

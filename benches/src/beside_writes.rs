@@ -4,50 +4,50 @@
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
-use crate::crowd::{CLIENTS, THINKS, Until};
-use crate::durable::revocations;
-use crate::introspection::token_of_client;
-use crate::limit::{Meter, Waits};
+use crate::sign_in_burst::{CLIENTS, THINK_TIME, UntilWorkload};
+use crate::durable_writes::revocation_workload;
+use crate::introspection::issue_client_token;
+use crate::bottleneck::{CpuMeter, WaitCause};
 use crate::load;
-use crate::report::{Report, Row, micros};
-use crate::world::{Cluster, send_token};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::{BenchCluster, request_with_token};
 
 /// The number of concurrent revocations, too few to saturate the CPUs, and their total.
 const WRITERS: usize = 16;
 const WRITES: usize = 2000;
 /// The duration of the run without revocations.
-const ALONE: Duration = Duration::from_secs(3);
+const BASELINE_DURATION: Duration = Duration::from_secs(3);
 
 /// Runs the benchmark and adds its row.
-pub(crate) async fn run(cluster: &Cluster, delay: Duration, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &BenchCluster, delay: Duration, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let ask = send_token("/introspect", &token_of_client(cluster).await?);
-    let (writer, calm) = (cluster.call(follower)?, cluster.call(follower)?.thinking(THINKS));
+    let request = request_with_token("/introspect", &issue_client_token(cluster).await?);
+    let (writer, reader) = (cluster.target(follower)?, cluster.target(follower)?.with_think_time(THINK_TIME));
     let start = Instant::now();
-    let alone = load::run(&calm, CLIENTS, &Until::new(&ask, &|| start.elapsed() > ALONE)).await?;
+    let baseline = load::run(&reader, CLIENTS, &UntilWorkload::new(&request, &|| start.elapsed() > BASELINE_DURATION)).await?;
 
-    let writes = revocations(cluster, WRITES).await?;
-    let (over, meter) = (Cell::new(false), Meter::start());
+    let writes = revocation_workload(cluster, WRITES).await?;
+    let (finished, meter) = (Cell::new(false), CpuMeter::start());
     let writing = async {
         let done = load::run(&writer, WRITERS, &writes).await;
-        over.set(true);
+        finished.set(true);
         done
     };
-    let until_over = || over.get();
-    let until = Until::new(&ask, &until_over);
-    let (written, beside) = futures::join!(writing, load::run(&calm, CLIENTS, &until));
-    let (written, beside, used) = (written?, beside?, meter.stop());
+    let is_finished = || finished.get();
+    let until = UntilWorkload::new(&request, &is_finished);
+    let (written, loaded) = futures::join!(writing, load::run(&reader, CLIENTS, &until));
+    let (written, loaded, usage) = (written?, loaded?, meter.stop());
 
     let name = format!(
         "introspection, {CLIENTS} clients with pauses, while {WRITERS} revocations are in flight, the same follower, flush + {}: p99",
-        micros(delay)
+        format_duration(delay)
     );
-    let row = Row::new(name, beside.p99.as_secs_f64() * 1e3, "ms").percentiles(&beside).limit(used.limit(Waits::Peers));
+    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms").with_percentiles(&loaded).with_bottleneck(usage.bottleneck(WaitCause::RoundTrips));
     report.add(
-        row.beside_text(&format!("without them p50 {} p99 {}", micros(alone.p50), micros(alone.p99))).note(format!(
+        row.with_comparison(&format!("without them p50 {} p99 {}", format_duration(baseline.p50), format_duration(baseline.p99))).with_note(format!(
             "{:.0} concurrent revocations per second, p50 {}",
             written.per_second,
-            micros(written.p50)
+            format_duration(written.p50)
         )),
     );
     Ok(())

@@ -5,52 +5,52 @@ use std::cell::RefCell;
 
 use futures::stream::{self, TryStreamExt as _};
 use http::StatusCode;
-use woad_tests::Application;
+use woad_tests::TestApplication;
 
-use crate::disk::Flush;
-use crate::load::{Ask, Once};
-use crate::measure::{self, RUNS, Runs};
-use crate::report::{Report, Row};
-use crate::world::{Browser, Cluster, Refresh, code, form, register};
+use crate::disk::FlushLatency;
+use crate::load::{RequestSpec, OnceWorkload};
+use crate::measure::{self, RUNS, ClusterRuns};
+use crate::report::{Report, ResultRow};
+use crate::harness::{Browser, BenchCluster, RefreshMode, obtain_code, encode_form, register_application};
 
 /// The number of concurrent redemptions.
 const IN_FLIGHT: usize = 32;
 /// The codes per user in one run. They are valid for only a minute, and the run must start within that time.
-const CODES_OF_A_PERSON: usize = 5;
-const FLOWS: usize = 64;
+const CODES_PER_USER: usize = 5;
+const CONCURRENT_FLOWS: usize = 64;
 
-async fn codes(of: &Application, browsers: &mut [Browser]) -> anyhow::Result<Vec<Ask>> {
-    let made = RefCell::new(Vec::new());
+async fn obtain_codes(application: &TestApplication, browsers: &mut [Browser]) -> anyhow::Result<Vec<RequestSpec>> {
+    let requests = RefCell::new(Vec::new());
     stream::iter(browsers.iter_mut().map(anyhow::Ok))
-        .try_for_each_concurrent(FLOWS, async |browser| {
-            for _ in 0..CODES_OF_A_PERSON {
-                let redemption = form(&of.redemption(&code(of, browser).await?));
-                made.borrow_mut().push(Ask::post("/token", redemption.into()));
+        .try_for_each_concurrent(CONCURRENT_FLOWS, async |browser| {
+            for _ in 0..CODES_PER_USER {
+                let redemption = encode_form(&application.code_grant_form(&obtain_code(application, browser).await?));
+                requests.borrow_mut().push(RequestSpec::post("/token", redemption.into()));
             }
-            browser.transport.rest();
+            browser.transport.disconnect();
             Ok(())
         })
         .await?;
-    Ok(made.into_inner())
+    Ok(requests.into_inner())
 }
 
 /// Runs the benchmark and adds its row.
 pub(crate) async fn run(
-    cluster: &Cluster,
+    cluster: &BenchCluster,
     browsers: &mut [Browser],
-    flush: Flush,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let application = register(cluster.admin()?, &cluster.realm, Refresh::Rotates).await?;
+    let application = register_application(cluster.admin()?, &cluster.realm, RefreshMode::Rotate).await?;
     // Obtain each user's consent once.
-    codes(&application, browsers).await?;
+    obtain_codes(&application, browsers).await?;
     let [follower, _] = cluster.followers()?;
-    let call = cluster.call_by(&application.client, [follower])?;
-    let mut runs = Runs::default();
+    let target = cluster.target_for(&application.client, [follower])?;
+    let mut runs = ClusterRuns::default();
     for _ in 0..RUNS {
-        let work = Once::new(codes(&application, browsers).await?, StatusCode::OK);
-        runs.add(measure::once(cluster, &call, IN_FLIGHT, &work).await?);
+        let workload = OnceWorkload::new(obtain_codes(&application, browsers).await?, StatusCode::OK);
+        runs.add(measure::run_once(cluster, &target, IN_FLIGHT, &workload).await?);
     }
-    report.add(Row::durable(format!("codes redeemed, {IN_FLIGHT} in flight, follower of three"), &runs, flush, None)?);
+    report.add(ResultRow::from_durable_runs(format!("codes redeemed, {IN_FLIGHT} in flight, follower of three"), &runs, flush, None)?);
     Ok(())
 }

@@ -10,102 +10,102 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use http::StatusCode;
 use http::header::{COOKIE, RETRY_AFTER};
-use woad_tests::Person;
+use woad_tests::TestUser;
 
-use crate::introspection::token_of_client;
-use crate::limit::{Meter, Waits};
-use crate::load::{self, Ask, Call, Work};
-use crate::report::{Report, Row, micros};
-use crate::sign_in::login_forms;
-use crate::world::{Cluster, send_token};
+use crate::introspection::issue_client_token;
+use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::load::{self, RequestSpec, LoadTarget, Workload};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::sign_in::fill_login_forms;
+use crate::harness::{BenchCluster, request_with_token};
 
 /// The number of users who sign in at once.
-const CROWD: usize = 200;
+const BURST_SIZE: usize = 200;
 /// The number of introspection clients, and the pause between two requests of each: far below the node's capacity.
 pub(crate) const CLIENTS: usize = 8;
-pub(crate) const THINKS: Duration = Duration::from_millis(10);
+pub(crate) const THINK_TIME: Duration = Duration::from_millis(10);
 /// The duration of the run without sign-ins.
-const ALONE: Duration = Duration::from_secs(3);
+const BASELINE_DURATION: Duration = Duration::from_secs(3);
 
 /// Repeats one request until a condition is met.
-pub(crate) struct Until<'a> {
-    ask: &'a Ask,
-    over: &'a dyn Fn() -> bool,
+pub(crate) struct UntilWorkload<'a> {
+    request: &'a RequestSpec,
+    is_finished: &'a dyn Fn() -> bool,
 }
 
-impl<'a> Until<'a> {
-    pub(crate) fn new(ask: &'a Ask, over: &'a dyn Fn() -> bool) -> Self {
-        Self { ask, over }
+impl<'a> UntilWorkload<'a> {
+    pub(crate) fn new(request: &'a RequestSpec, is_finished: &'a dyn Fn() -> bool) -> Self {
+        Self { request, is_finished }
     }
 }
 
-impl Work for Until<'_> {
-    fn next(&self, _: usize) -> Option<Ask> {
-        (!(self.over)()).then(|| self.ask.clone())
+impl Workload for UntilWorkload<'_> {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        (!(self.is_finished)()).then(|| self.request.clone())
     }
 
-    fn accept(&self, _: usize, answer: &http::Response<Bytes>) -> bool {
-        answer.status() == StatusCode::OK
+    fn accept(&self, _: usize, response: &http::Response<Bytes>) -> bool {
+        response.status() == StatusCode::OK
     }
 }
 
 /// Signs one user in. While the node reports that it is overloaded, retries after the delay that it specifies.
-async fn sign_in(call: &Call, number: usize, ask: &Ask, refused: &Cell<usize>) -> anyhow::Result<()> {
+async fn sign_in_with_retry(target: &LoadTarget, number: usize, request: &RequestSpec, rejected: &Cell<usize>) -> anyhow::Result<()> {
     loop {
-        let answer = call.answer(number, ask).await?;
-        if answer.status() == StatusCode::SEE_OTHER {
+        let response = target.send(number, request).await?;
+        if response.status() == StatusCode::SEE_OTHER {
             return Ok(());
         }
-        let text = || String::from_utf8_lossy(answer.body());
-        ensure!(answer.status() == StatusCode::SERVICE_UNAVAILABLE, "/login: {} {}", answer.status(), text());
-        refused.set(refused.get() + 1);
-        let after = answer.headers().get(RETRY_AFTER).and_then(|after| after.to_str().ok()?.parse().ok());
+        let text = || String::from_utf8_lossy(response.body());
+        ensure!(response.status() == StatusCode::SERVICE_UNAVAILABLE, "/login: {} {}", response.status(), text());
+        rejected.set(rejected.get() + 1);
+        let after = response.headers().get(RETRY_AFTER).and_then(|after| after.to_str().ok()?.parse().ok());
         tokio::time::sleep(Duration::from_secs(after.unwrap_or(1))).await;
     }
 }
 
 /// Signs all users in, and returns the elapsed time and the number of rejected attempts. Runs on its own thread,
 /// because these browsers would not share a machine with the introspection clients.
-fn sign_all_in(crowd: Call, logins: Vec<Ask>) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
+fn spawn_burst(burst_target: LoadTarget, logins: Vec<RequestSpec>) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
     thread::spawn(move || {
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-            let (refused, start) = (Cell::new(0), Instant::now());
-            try_join_all(logins.iter().enumerate().map(|(number, ask)| sign_in(&crowd, number, ask, &refused))).await?;
-            Ok((start.elapsed(), refused.get()))
+            let (rejected, start) = (Cell::new(0), Instant::now());
+            try_join_all(logins.iter().enumerate().map(|(number, request)| sign_in_with_retry(&burst_target, number, request, &rejected))).await?;
+            Ok((start.elapsed(), rejected.get()))
         })
     })
 }
 
 /// Runs the benchmark and adds its row.
-pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &BenchCluster, users: &[TestUser], report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let ask = send_token("/introspect", &token_of_client(cluster).await?);
-    let calm = cluster.call(follower)?.thinking(THINKS);
-    let (start, meter) = (Instant::now(), Meter::start());
-    let alone = Until { ask: &ask, over: &|| start.elapsed() > ALONE };
-    let alone = load::run(&calm, CLIENTS, &alone).await?;
-    let quiet = meter.stop();
+    let request = request_with_token("/introspect", &issue_client_token(cluster).await?);
+    let reader = cluster.target(follower)?.with_think_time(THINK_TIME);
+    let (start, meter) = (Instant::now(), CpuMeter::start());
+    let baseline = UntilWorkload { request: &request, is_finished: &|| start.elapsed() > BASELINE_DURATION };
+    let baseline = load::run(&reader, CLIENTS, &baseline).await?;
+    let baseline_usage = meter.stop();
 
-    let (cookies, forms) = login_forms(cluster, follower, people).await?;
-    let crowd = cluster.call(follower)?.with(COOKIE, &cookies)?.apart();
-    let logins: Vec<Ask> = forms.into_iter().cycle().take(CROWD).map(|form| Ask::post("/login", form)).collect();
-    let meter = Meter::start();
-    let signing_in = sign_all_in(crowd, logins);
-    let beside = load::run(&calm, CLIENTS, &Until { ask: &ask, over: &|| signing_in.is_finished() }).await?;
-    let used = meter.stop();
-    let (took, refused) = signing_in.join().map_err(|_| anyhow!("the sign-in thread panicked"))??;
+    let (cookies, forms) = fill_login_forms(cluster, follower, users).await?;
+    let burst_target = cluster.target(follower)?.with_header(COOKIE, &cookies)?.with_distinct_sources();
+    let logins: Vec<RequestSpec> = forms.into_iter().cycle().take(BURST_SIZE).map(|form| RequestSpec::post("/login", form)).collect();
+    let meter = CpuMeter::start();
+    let signing_in = spawn_burst(burst_target, logins);
+    let loaded = load::run(&reader, CLIENTS, &UntilWorkload { request: &request, is_finished: &|| signing_in.is_finished() }).await?;
+    let usage = meter.stop();
+    let (elapsed, rejected) = signing_in.join().map_err(|_| anyhow!("the sign-in thread panicked"))??;
 
     let name =
-        format!("introspection, {CLIENTS} clients with pauses, while {CROWD} people sign in, the same follower: p99");
-    let row = Row::new(name, beside.p99.as_secs_f64() * 1e3, "ms").percentiles(&beside).limit(used.limit(Waits::Pool));
+        format!("introspection, {CLIENTS} clients with pauses, while {BURST_SIZE} people sign in, the same follower: p99");
+    let row = ResultRow::new(name, loaded.p99.as_secs_f64() * 1e3, "ms").with_percentiles(&loaded).with_bottleneck(usage.bottleneck(WaitCause::PasswordPool));
     report.add(
-        row.beside_text(&format!("without them p50 {} p99 {}", micros(alone.p50), micros(alone.p99))).note(format!(
+        row.with_comparison(&format!("without them p50 {} p99 {}", format_duration(baseline.p50), format_duration(baseline.p99))).with_note(format!(
             "{:.0} /s during the sign-ins, {:.0} /s without ({}); all users signed in within {:.1} s, with {} retries",
-            beside.per_second,
-            alone.per_second,
-            quiet.limit(Waits::Turn),
-            took.as_secs_f64(),
-            refused,
+            loaded.per_second,
+            baseline.per_second,
+            baseline_usage.bottleneck(WaitCause::PreviousRequest),
+            elapsed.as_secs_f64(),
+            rejected,
         )),
     );
     Ok(())

@@ -14,23 +14,23 @@ const FLUSHES: usize = 1000;
 
 /// The median and 99th percentile of flush latency.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Flush {
+pub(crate) struct FlushLatency {
     pub(crate) p50: Duration,
     pub(crate) p99: Duration,
 }
 
 /// Times 512-byte appends, each followed by `fdatasync`.
-pub(crate) fn measure(folder: &Path) -> anyhow::Result<Flush> {
-    let path = folder.join("flush");
+pub(crate) fn measure_flush(dir: &Path) -> anyhow::Result<FlushLatency> {
+    let path = dir.join("flush");
     let mut file = File::create(&path)?;
-    let mut took = Vec::with_capacity(FLUSHES);
+    let mut latencies = Vec::with_capacity(FLUSHES);
     for _ in 0..FLUSHES {
         let start = Instant::now();
         file.write_all(&APPEND)?;
         file.sync_data()?;
-        took.push(start.elapsed());
+        latencies.push(start.elapsed());
     }
     std::fs::remove_file(&path)?;
-    took.sort_unstable();
-    Ok(Flush { p50: percentile(&took, 50), p99: percentile(&took, 99) })
+    latencies.sort_unstable();
+    Ok(FlushLatency { p50: percentile(&latencies, 50), p99: percentile(&latencies, 99) })
 }

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use http::StatusCode;
 
-use crate::disk::Flush;
-use crate::etcd::{self, Etcd};
-use crate::load::{self, Ask, Mint, Once, Rates};
-use crate::measure::{self, RUNS, Run, Runs};
-use crate::report::{Report, Row, micros};
-use crate::world::{Cluster, ask_token, send_token};
+use crate::disk::FlushLatency;
+use crate::etcd::{self, KvCluster};
+use crate::load::{self, RequestSpec, MintWorkload, OnceWorkload, RunSeries};
+use crate::measure::{self, RUNS, ClusterRun, ClusterRuns};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::{BenchCluster, token_request, request_with_token};
 
 /// The number of connections over which tokens are issued in advance.
 const MINT_CONNECTIONS: usize = 24;
@@ -20,61 +20,61 @@ pub(crate) const PUT_BYTES: usize = 750;
 
 /// The parameters of one row.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Plan {
+pub(crate) struct DurablePlan {
     pub(crate) in_flight: usize,
     /// The number of transactions per run.
     pub(crate) transactions: usize,
     /// A delay added to every flush.
-    pub(crate) delay: Option<Duration>,
+    pub(crate) flush_delay: Option<Duration>,
 }
 
 /// The default plans. Each run takes a second or two on a disk with a write cache.
-pub(crate) const PLANS: [Plan; 3] = [
-    Plan { in_flight: 1, transactions: 450, delay: None },
-    Plan { in_flight: 64, transactions: 3500, delay: None },
-    Plan { in_flight: 256, transactions: 4000, delay: None },
+pub(crate) const PLANS: [DurablePlan; 3] = [
+    DurablePlan { in_flight: 1, transactions: 450, flush_delay: None },
+    DurablePlan { in_flight: 64, transactions: 3500, flush_delay: None },
+    DurablePlan { in_flight: 256, transactions: 4000, flush_delay: None },
 ];
 
-async fn mint(cluster: &Cluster, count: usize) -> anyhow::Result<Vec<Ask>> {
-    let work = Mint::new(ask_token(), count);
-    load::run(&cluster.call_by(&cluster.client, cluster.nodes())?, MINT_CONNECTIONS, &work).await?;
-    Ok(work.into_tokens().iter().map(|token| send_token("/revoke", token)).collect())
+async fn mint_revocation_requests(cluster: &BenchCluster, count: usize) -> anyhow::Result<Vec<RequestSpec>> {
+    let workload = MintWorkload::new(token_request(), count);
+    load::run(&cluster.target_for(&cluster.client, cluster.nodes())?, MINT_CONNECTIONS, &workload).await?;
+    Ok(workload.into_tokens().iter().map(|token| request_with_token("/revoke", token)).collect())
 }
 
 /// Issues `count` tokens and returns a workload that revokes them.
-pub(crate) async fn revocations(cluster: &Cluster, count: usize) -> anyhow::Result<Once> {
-    Ok(Once::new(mint(cluster, count).await?, StatusCode::OK))
+pub(crate) async fn revocation_workload(cluster: &BenchCluster, count: usize) -> anyhow::Result<OnceWorkload> {
+    Ok(OnceWorkload::new(mint_revocation_requests(cluster, count).await?, StatusCode::OK))
 }
 
 /// Performs one run, on tokens issued for it.
-pub(crate) async fn measure(cluster: &Cluster, plan: Plan) -> anyhow::Result<Run> {
-    let work = revocations(cluster, plan.transactions).await?;
+pub(crate) async fn measure(cluster: &BenchCluster, plan: DurablePlan) -> anyhow::Result<ClusterRun> {
+    let workload = revocation_workload(cluster, plan.transactions).await?;
     let [follower, _] = cluster.followers()?;
-    measure::once(cluster, &cluster.call(follower)?, plan.in_flight, &work).await
+    measure::run_once(cluster, &cluster.target(follower)?, plan.in_flight, &workload).await
 }
 
 /// Runs the benchmark for one plan and adds its row.
 pub(crate) async fn run(
-    cluster: &Cluster,
-    etcd: Option<&Etcd>,
-    plan: Plan,
-    flush: Flush,
+    cluster: &BenchCluster,
+    etcd: Option<&KvCluster>,
+    plan: DurablePlan,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (mut runs, mut puts) = (Runs::default(), Rates::default());
+    let (mut runs, mut puts) = (ClusterRuns::default(), RunSeries::default());
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
-            let ask = etcd::Ask::Puts { count: plan.transactions, bytes: PUT_BYTES };
-            puts.add(etcd.run(ask, plan.in_flight).await?);
+            let workload = etcd::KvWorkload::Puts { count: plan.transactions, bytes: PUT_BYTES };
+            puts.add(etcd.run(workload, plan.in_flight).await?);
         }
         runs.add(measure(cluster, plan).await?);
     }
-    let delay = plan.delay.map(|delay| format!(", flush + {}", micros(delay))).unwrap_or_default();
+    let delay = plan.flush_delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
     let name =
-        format!("durable transactions, {} in flight, follower of three{delay}{}", plan.in_flight, cluster.spoken());
-    let mut row = Row::durable(name, &runs, flush, plan.delay)?;
+        format!("durable transactions, {} in flight, follower of three{delay}{}", plan.in_flight, cluster.protocol_suffix());
+    let mut row = ResultRow::from_durable_runs(name, &runs, flush, plan.flush_delay)?;
     if etcd.is_some() {
-        row = row.beside("etcd, puts to its leader", &puts, &runs.rates())?;
+        row = row.with_peer("etcd, puts to its leader", &puts, &runs.rates())?;
     }
     report.add(row);
     Ok(())

@@ -6,30 +6,30 @@ use woad_tests::Node;
 
 use crate::load::median;
 use crate::machine::{cpu_time, memory_mib};
-use crate::report::{Report, Row};
-use crate::world::{START_WITHIN, ready_within};
+use crate::report::{Report, ResultRow};
+use crate::harness::{START_TIMEOUT, wait_until_ready};
 
 /// The number of starts to time.
 const STARTS: usize = 5;
 /// The time allowed for one-off work after a start.
-const SETTLE: Duration = Duration::from_millis(500);
+const SETTLE_TIME: Duration = Duration::from_millis(500);
 
 /// Measures the memory of a node without realms, and how long it takes to start on its existing data.
 pub(crate) async fn run(node: &mut Node, report: &mut Report) -> anyhow::Result<()> {
-    let (mut starts, mut worked) = (Vec::new(), Vec::new());
+    let (mut starts, mut cpu_times) = (Vec::new(), Vec::new());
     for _ in 0..STARTS {
         node.terminate().await?;
         let start = Instant::now();
         node.start(None)?;
-        ready_within(node, START_WITHIN).await?;
-        worked.push(cpu_time(node.process()?).as_secs_f64() * 1000.0);
+        wait_until_ready(node, START_TIMEOUT).await?;
+        cpu_times.push(cpu_time(node.process_id()?).as_secs_f64() * 1000.0);
         starts.push(start.elapsed().as_secs_f64() * 1000.0);
     }
-    tokio::time::sleep(SETTLE).await;
-    report.add(Row::new("memory of an empty node (RSS)", memory_mib(node.process()?, "VmRSS")?, "MiB"));
+    tokio::time::sleep(SETTLE_TIME).await;
+    report.add(ResultRow::new("memory of an empty node (RSS)", memory_mib(node.process_id()?, "VmRSS")?, "MiB"));
     let slowest = starts.iter().copied().fold(0.0, f64::max);
-    let row = Row::new("start of a node, process to /readyz 200", median(starts, |each| *each)?, "ms")
-        .limit(format!("own work {:.0} ms of cpu", median(worked, |each| *each)?));
-    report.add(row.note(format!("slowest of {STARTS}: {slowest:.0} ms; an empty single-node cluster")));
+    let row = ResultRow::new("start of a node, process to /readyz 200", median(starts, |each| *each)?, "ms")
+        .with_bottleneck(format!("own work {:.0} ms of cpu", median(cpu_times, |each| *each)?));
+    report.add(row.with_note(format!("slowest of {STARTS}: {slowest:.0} ms; an empty single-node cluster")));
     Ok(())
 }

@@ -13,21 +13,21 @@ use tokio::process::Child;
 use tonic::transport::{Channel, Endpoint, Uri};
 use woad_tests::{eventually, free_address};
 
-use crate::load::Rate;
+use crate::load::RunStats;
 use crate::peers;
 use crate::rpc::kv_client::KvClient;
 use crate::rpc::maintenance_client::MaintenanceClient;
 use crate::rpc::{PutRequest, RangeRequest, StatusRequest, StatusResponse};
-use crate::world::{Tls, Under};
+use crate::harness::{ClientTls, ProcessWrapper};
 
 /// A cluster that takes longer than this to form has failed.
-const FORM_WITHIN: Duration = Duration::from_secs(30);
+const FORM_TIMEOUT: Duration = Duration::from_secs(30);
 /// The number of keys that are written and read in rotation.
 pub(crate) const KEYS: usize = 10_000;
 
 /// A workload for a key-value cluster.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Ask {
+pub(crate) enum KvWorkload {
     /// `count` puts, each with a value of `bytes` bytes.
     Puts { count: usize, bytes: usize },
     /// Linearizable gets for the given duration, over the first [`KEYS`] keys that were put.
@@ -37,15 +37,15 @@ pub(crate) enum Ask {
 }
 
 /// A three-member cluster of etcd or of the bare store: its members in start order, and its leader.
-pub(crate) struct Etcd {
+pub(crate) struct KvCluster {
     members: Vec<(Child, SocketAddr)>,
     leader: usize,
-    tls: Option<Tls>,
+    tls: Option<ClientTls>,
     /// The member that receives puts, as an offset from the leader.
-    puts_to: usize,
+    put_offset: usize,
 }
 
-async fn connect(to: SocketAddr, tls: Option<&Tls>) -> anyhow::Result<Channel> {
+async fn connect(to: SocketAddr, tls: Option<&ClientTls>) -> anyhow::Result<Channel> {
     // With a custom connector, tonic does not set up TLS; the connector does.
     let endpoint = Endpoint::from_shared(format!("http://{to}"))?.tcp_nodelay(true);
     let Some(tls) = tls.cloned() else { return Ok(endpoint.connect().await?) };
@@ -54,117 +54,117 @@ async fn connect(to: SocketAddr, tls: Option<&Tls>) -> anyhow::Result<Channel> {
         async move {
             let stream = TcpStream::connect(to).await?;
             stream.set_nodelay(true)?;
-            std::io::Result::Ok(TokioIo::new(tls.http2(stream).await?))
+            std::io::Result::Ok(TokioIo::new(tls.connect_http2(stream).await?))
         }
     });
     Ok(endpoint.connect_with_connector(connector).await?)
 }
 
-fn key(number: usize) -> Vec<u8> {
+fn bench_key(number: usize) -> Vec<u8> {
     format!("bench/{:08}", number % KEYS).into_bytes()
 }
 
-impl Etcd {
+impl KvCluster {
     /// Starts three etcd members with the given wrapper, if etcd is installed. If `tls` is given, clients use TLS with
     /// the server certificate in the directory.
-    pub(crate) async fn form(folder: &Path, under: Under, tls: Option<&Tls>) -> anyhow::Result<Option<Self>> {
+    pub(crate) async fn start_etcd(dir: &Path, wrapper: ProcessWrapper, tls: Option<&ClientTls>) -> anyhow::Result<Option<Self>> {
         let Some(program) = peers::find("etcd") else { return Ok(None) };
         let addresses: Vec<(SocketAddr, SocketAddr)> =
             (0..3).map(|_| Ok((free_address()?, free_address()?))).collect::<anyhow::Result<_>>()?;
-        let all: Vec<String> =
-            addresses.iter().enumerate().map(|(at, (_, peer))| format!("m{at}=https://{peer}")).collect();
-        std::fs::create_dir_all(folder)?;
+        let initial_cluster: Vec<String> =
+            addresses.iter().enumerate().map(|(index, (_, peer))| format!("m{index}=https://{peer}")).collect();
+        std::fs::create_dir_all(dir)?;
         let mut members = Vec::new();
-        for (at, (client, peer)) in addresses.into_iter().enumerate() {
-            let data = folder.join(format!("etcd-{at}"));
-            let mut command = peers::command(&program, under);
-            command.args(["--name", &format!("m{at}"), "--log-level", "error", "--peer-auto-tls"]);
+        for (index, (client, peer)) in addresses.into_iter().enumerate() {
+            let data = dir.join(format!("etcd-{index}"));
+            let mut command = peers::build_command(&program, wrapper);
+            command.args(["--name", &format!("m{index}"), "--log-level", "error", "--peer-auto-tls"]);
             command.arg("--data-dir").arg(&data);
             for flag in ["--listen-client-urls", "--advertise-client-urls"] {
                 let scheme = if tls.is_some() { "https" } else { "http" };
                 command.args([flag, &format!("{scheme}://{client}")]);
             }
             if tls.is_some() {
-                command.arg("--cert-file").arg(folder.join("server.pem"));
-                command.arg("--key-file").arg(folder.join("server.key"));
+                command.arg("--cert-file").arg(dir.join("server.pem"));
+                command.arg("--key-file").arg(dir.join("server.key"));
             }
             for flag in ["--listen-peer-urls", "--initial-advertise-peer-urls"] {
                 command.args([flag, &format!("https://{peer}")]);
             }
-            command.args(["--initial-cluster", &all.join(","), "--initial-cluster-state", "new"]);
-            members.push((peers::start(&mut command, &folder.join(format!("etcd-{at}.log")))?, client));
+            command.args(["--initial-cluster", &initial_cluster.join(","), "--initial-cluster-state", "new"]);
+            members.push((peers::start(&mut command, &dir.join(format!("etcd-{index}.log")))?, client));
         }
-        let leader = Self::agree(&members, tls).await?;
-        Ok(Some(Self { members, leader, tls: tls.cloned(), puts_to: 0 }))
+        let leader = Self::wait_for_leader(&members, tls).await?;
+        Ok(Some(Self { members, leader, tls: tls.cloned(), put_offset: 0 }))
     }
 
     /// Starts three members of the bare store instead, using this `woad-bench-store` binary. They serve the same calls,
     /// use mutual TLS between them, and receive puts at a follower. If `delay` is given, they sleep that long after
     /// each flush.
-    pub(crate) async fn store(
+    pub(crate) async fn start_store(
         program: &Path,
-        folder: &Path,
-        under: Under,
+        dir: &Path,
+        wrapper: ProcessWrapper,
         delay: Option<Duration>,
     ) -> anyhow::Result<Self> {
         let mut members = Vec::new();
-        for at in 1..=3 {
-            let own = folder.join(format!("store-{at}"));
-            std::fs::create_dir_all(&own)?;
+        for index in 1..=3 {
+            let member_dir = dir.join(format!("store-{index}"));
+            std::fs::create_dir_all(&member_dir)?;
             let (peer, client) = (free_address()?, free_address()?);
-            let mut command = peers::command(program, under);
+            let mut command = peers::build_command(program, wrapper);
             if let Some(delay) = delay {
                 command.args(["--flush-delay", &delay.as_millis().to_string()]);
             }
-            command.arg(&own).args([peer.port().to_string(), client.port().to_string()]);
-            if at > 1 {
-                let file = folder.join("store-1").join(format!("token-{at}"));
+            command.arg(&member_dir).args([peer.port().to_string(), client.port().to_string()]);
+            if index > 1 {
+                let file = dir.join("store-1").join(format!("token-{index}"));
                 let read = async || std::fs::read_to_string(&file).ok();
-                command.arg(eventually("the first member writes a join token", FORM_WITHIN, read).await?.0);
+                command.arg(eventually("the first member writes a join token", FORM_TIMEOUT, read).await?.0);
             }
-            members.push((peers::start(&mut command, &own.join("log"))?, client));
+            members.push((peers::start(&mut command, &member_dir.join("log"))?, client));
         }
-        let leader = Self::agree(&members, None).await?;
-        Ok(Self { members, leader, tls: None, puts_to: 1 })
+        let leader = Self::wait_for_leader(&members, None).await?;
+        Ok(Self { members, leader, tls: None, put_offset: 1 })
     }
 
     /// Waits until a member is the leader, and returns its index.
-    async fn agree(members: &[(Child, SocketAddr)], tls: Option<&Tls>) -> anyhow::Result<usize> {
-        let leads = async |address: SocketAddr| {
+    async fn wait_for_leader(members: &[(Child, SocketAddr)], tls: Option<&ClientTls>) -> anyhow::Result<usize> {
+        let is_leader = async |address: SocketAddr| {
             let channel = connect(address, tls).await.ok()?;
             let status = MaintenanceClient::new(channel).status(StatusRequest {}).await.ok()?;
             let StatusResponse { header, leader } = status.into_inner();
             Some(leader != 0 && header?.member_id == leader)
         };
-        let look = async || {
-            for (at, (_, address)) in members.iter().enumerate() {
-                if leads(*address).await == Some(true) {
-                    return Some(at);
+        let find_leader = async || {
+            for (index, (_, address)) in members.iter().enumerate() {
+                if is_leader(*address).await == Some(true) {
+                    return Some(index);
                 }
             }
             None
         };
-        Ok(eventually("one of the three members is the leader", FORM_WITHIN, look).await?.0)
+        Ok(eventually("one of the three members is the leader", FORM_TIMEOUT, find_leader).await?.0)
     }
 
-    fn address(&self, place: usize) -> anyhow::Result<SocketAddr> {
-        let at = (self.leader + place) % self.members.len();
-        Ok(self.members.get(at).context("no member")?.1)
+    fn address(&self, offset: usize) -> anyhow::Result<SocketAddr> {
+        let index = (self.leader + offset) % self.members.len();
+        Ok(self.members.get(index).context("no member")?.1)
     }
 
     /// Runs a workload over this many connections, with one request in flight on each. Gets go to a follower; puts go
     /// to etcd's leader or to a follower of the store.
-    pub(crate) async fn run(&self, ask: Ask, connections: usize) -> anyhow::Result<Rate> {
-        let to = self.address(match ask {
-            Ask::Puts { .. } => self.puts_to,
-            Ask::Gets(_) | Ask::LocalGets(_) => 1,
+    pub(crate) async fn run(&self, workload: KvWorkload, connections: usize) -> anyhow::Result<RunStats> {
+        let to = self.address(match workload {
+            KvWorkload::Puts { .. } => self.put_offset,
+            KvWorkload::Gets(_) | KvWorkload::LocalGets(_) => 1,
         })?;
         let channels = try_join_all((0..connections).map(|_| connect(to, self.tls.as_ref()))).await?;
-        let asked = Cell::new(0);
+        let sent = Cell::new(0);
         let start = Instant::now();
-        let workers = channels.into_iter().map(|channel| worker(KvClient::new(channel), ask, &asked, start));
-        let mut each: Vec<Duration> = try_join_all(workers).await?.into_iter().flatten().collect();
-        Ok(Rate::of(&mut each, start.elapsed()))
+        let workers = channels.into_iter().map(|channel| run_worker(KvClient::new(channel), workload, &sent, start));
+        let mut latencies: Vec<Duration> = try_join_all(workers).await?.into_iter().flatten().collect();
+        Ok(RunStats::from_latencies(&mut latencies, start.elapsed()))
     }
 
     pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
@@ -175,34 +175,34 @@ impl Etcd {
     }
 }
 
-async fn worker(
+async fn run_worker(
     mut client: KvClient<Channel>,
-    ask: Ask,
-    asked: &Cell<usize>,
+    workload: KvWorkload,
+    sent: &Cell<usize>,
     start: Instant,
 ) -> anyhow::Result<Vec<Duration>> {
-    let mut took = Vec::new();
+    let mut latencies = Vec::new();
     loop {
-        let number = asked.get();
-        let over = match ask {
-            Ask::Puts { count, .. } => number >= count,
-            Ask::Gets(within) | Ask::LocalGets(within) => start.elapsed() >= within,
+        let number = sent.get();
+        let is_finished = match workload {
+            KvWorkload::Puts { count, .. } => number >= count,
+            KvWorkload::Gets(duration) | KvWorkload::LocalGets(duration) => start.elapsed() >= duration,
         };
-        if over {
-            return Ok(took);
+        if is_finished {
+            return Ok(latencies);
         }
-        asked.set(number + 1);
+        sent.set(number + 1);
         let since = Instant::now();
-        match ask {
-            Ask::Puts { bytes, .. } => {
-                let put = PutRequest { key: key(number), value: vec![0x5a; bytes] };
+        match workload {
+            KvWorkload::Puts { bytes, .. } => {
+                let put = PutRequest { key: bench_key(number), value: vec![0x5a; bytes] };
                 client.put(put).await?;
             }
-            Ask::Gets(_) | Ask::LocalGets(_) => {
-                let get = RangeRequest { key: key(number), serializable: matches!(ask, Ask::LocalGets(_)) };
+            KvWorkload::Gets(_) | KvWorkload::LocalGets(_) => {
+                let get = RangeRequest { key: bench_key(number), serializable: matches!(workload, KvWorkload::LocalGets(_)) };
                 ensure!(client.range(get).await?.into_inner().count == 1, "a key is missing");
             }
         }
-        took.push(since.elapsed());
+        latencies.push(since.elapsed());
     }
 }

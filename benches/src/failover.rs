@@ -7,189 +7,189 @@ use std::time::{Duration, Instant};
 use futures::future::join_all;
 use http::StatusCode;
 
-use crate::limit::{Meter, Waits};
-use crate::load::{self, Ask, Call, Mint};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, START_WITHIN, ask_token, ready_within, send_token};
+use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::load::{self, RequestSpec, LoadTarget, MintWorkload};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, START_TIMEOUT, token_request, wait_until_ready, request_with_token};
 
 /// The number of times that each scenario is run.
-const TIMES: usize = 3;
+const REPETITIONS: usize = 3;
 /// How long the clients run before and after the disruption.
-const AROUND: Duration = Duration::from_millis(1_500);
+const MARGIN: Duration = Duration::from_millis(1_500);
 /// The pause between two requests of a client.
-const THINKS: Duration = Duration::from_millis(2);
+const THINK_TIME: Duration = Duration::from_millis(2);
 /// The pause before a failed request is retried.
-const AGAIN: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// The number of tokens issued for revocation, more than any run uses.
-const REVOKED: usize = 12_000;
+const TOKENS_TO_REVOKE: usize = 12_000;
 const CONNECTIONS: usize = 24;
 
 /// The failures and acknowledgements that the clients observed.
 #[derive(Default)]
-struct Seen {
+struct ClientObservations {
     /// The numbers of token requests that did not get a 200 at the first attempt, and at the second.
-    tokens: Cell<[usize; 2]>,
+    token_failures: Cell<[usize; 2]>,
     /// The numbers of revocations that did not get a 200 at the first attempt, and at the second.
-    writes: Cell<[usize; 2]>,
-    asked: Cell<usize>,
+    write_failures: Cell<[usize; 2]>,
+    token_requests: Cell<usize>,
     acknowledged: RefCell<Vec<Instant>>,
     /// When the clients stopped. Writes that never resumed count as a gap too.
     ended: Cell<Option<Instant>>,
-    limit: RefCell<String>,
+    bottleneck: RefCell<String>,
 }
 
-impl Seen {
+impl ClientObservations {
     /// Returns the longest time without an acknowledged write.
-    fn gap(&self) -> Duration {
-        let mut moments = self.acknowledged.borrow().clone();
-        moments.extend(self.ended.get());
-        let pairs = moments.iter().zip(moments.iter().skip(1));
+    fn longest_gap(&self) -> Duration {
+        let mut times = self.acknowledged.borrow().clone();
+        times.extend(self.ended.get());
+        let pairs = times.iter().zip(times.iter().skip(1));
         pairs.map(|(before, after)| after.saturating_duration_since(*before)).max().unwrap_or_default()
     }
 }
 
 /// Sends a request up to twice, each time on a new connection, and returns whether it got a 200. Counts the failed
 /// attempts.
-async fn careful(call: &Call, ask: &Ask, failed: &Cell<[usize; 2]>) -> bool {
-    for at in 0..2 {
-        if call.once(ask).await.is_ok_and(|status| status == StatusCode::OK) {
+async fn send_with_retry(target: &LoadTarget, request: &RequestSpec, failed: &Cell<[usize; 2]>) -> bool {
+    for attempt in 0..2 {
+        if target.send_once(request).await.is_ok_and(|status| status == StatusCode::OK) {
             return true;
         }
         let mut counted = failed.get();
-        if let Some(count) = counted.get_mut(at) {
+        if let Some(count) = counted.get_mut(attempt) {
             *count += 1;
         }
         failed.set(counted);
-        tokio::time::sleep(AGAIN).await;
+        tokio::time::sleep(RETRY_DELAY).await;
     }
     false
 }
 
 /// Runs the clients against these nodes while an action disrupts the cluster.
-async fn watched<T>(
-    calls: Vec<Call>,
-    revoked: &RefCell<Vec<Ask>>,
-    done: impl Future<Output = anyhow::Result<T>>,
-) -> anyhow::Result<(Seen, T)> {
-    let (seen, meter) = (Seen::default(), Meter::start());
-    let over = Cell::new(false);
-    let tokens = calls.iter().map(async |call| {
-        while !over.get() {
-            seen.asked.set(seen.asked.get() + 1);
-            careful(call, &ask_token(), &seen.tokens).await;
-            tokio::time::sleep(THINKS).await;
+async fn observe_during<T>(
+    targets: Vec<LoadTarget>,
+    revocations: &RefCell<Vec<RequestSpec>>,
+    action: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<(ClientObservations, T)> {
+    let (observations, meter) = (ClientObservations::default(), CpuMeter::start());
+    let finished = Cell::new(false);
+    let tokens = targets.iter().map(async |target| {
+        while !finished.get() {
+            observations.token_requests.set(observations.token_requests.get() + 1);
+            send_with_retry(target, &token_request(), &observations.token_failures).await;
+            tokio::time::sleep(THINK_TIME).await;
         }
     });
-    let writes = calls.iter().map(async |call| {
-        while !over.get() {
-            let Some(ask) = revoked.borrow_mut().pop() else { return };
-            if careful(call, &ask, &seen.writes).await {
-                seen.acknowledged.borrow_mut().push(Instant::now());
+    let writes = targets.iter().map(async |target| {
+        while !finished.get() {
+            let Some(request) = revocations.borrow_mut().pop() else { return };
+            if send_with_retry(target, &request, &observations.write_failures).await {
+                observations.acknowledged.borrow_mut().push(Instant::now());
             }
-            tokio::time::sleep(THINKS).await;
+            tokio::time::sleep(THINK_TIME).await;
         }
     });
-    let doing = async {
-        tokio::time::sleep(AROUND).await;
-        let done = done.await;
-        tokio::time::sleep(AROUND).await;
-        over.set(true);
-        seen.ended.set(Some(Instant::now()));
-        done
+    let disruption = async {
+        tokio::time::sleep(MARGIN).await;
+        let action = action.await;
+        tokio::time::sleep(MARGIN).await;
+        finished.set(true);
+        observations.ended.set(Some(Instant::now()));
+        action
     };
-    let (_, _, done) = futures::join!(join_all(tokens), join_all(writes), doing);
-    seen.limit.replace(meter.stop().limit(Waits::Nodes));
-    Ok((seen, done?))
+    let (_, _, action) = futures::join!(join_all(tokens), join_all(writes), disruption);
+    observations.bottleneck.replace(meter.stop().bottleneck(WaitCause::OtherNodes));
+    Ok((observations, action?))
 }
 
-async fn tokens(cluster: &Cluster) -> anyhow::Result<RefCell<Vec<Ask>>> {
-    let work = Mint::new(ask_token(), REVOKED);
-    load::run(&cluster.call_by(&cluster.client, cluster.nodes())?, CONNECTIONS, &work).await?;
-    Ok(RefCell::new(work.into_tokens().iter().map(|token| send_token("/revoke", token)).collect()))
+async fn mint_revocation_requests(cluster: &BenchCluster) -> anyhow::Result<RefCell<Vec<RequestSpec>>> {
+    let workload = MintWorkload::new(token_request(), TOKENS_TO_REVOKE);
+    load::run(&cluster.target_for(&cluster.client, cluster.nodes())?, CONNECTIONS, &workload).await?;
+    Ok(RefCell::new(workload.into_tokens().iter().map(|token| request_with_token("/revoke", token)).collect()))
 }
 
 /// Builds a row that reports the longest write gap of the median run.
-fn row(name: &str, mut runs: Vec<Seen>, extra: &str) -> Row {
-    runs.sort_by_key(Seen::gap);
-    let worst = runs.last().map(Seen::gap).unwrap_or_default();
-    let sum = |of: fn(&Seen) -> [usize; 2]| {
-        runs.iter().map(of).fold([0, 0], |[first, second], [once, twice]| [first + once, second + twice])
+fn build_gap_row(name: &str, mut runs: Vec<ClientObservations>, extra: &str) -> ResultRow {
+    runs.sort_by_key(ClientObservations::longest_gap);
+    let worst = runs.last().map(ClientObservations::longest_gap).unwrap_or_default();
+    let sum = |select: fn(&ClientObservations) -> [usize; 2]| {
+        runs.iter().map(select).fold([0, 0], |[first, second], [once, twice]| [first + once, second + twice])
     };
     let ([token_once, token_twice], [write_once, write_twice]) =
-        (sum(|seen| seen.tokens.get()), sum(|seen| seen.writes.get()));
-    let asked: usize = runs.iter().map(|seen| seen.asked.get()).sum();
-    let middle = runs.get(runs.len() / 2);
-    let limit = middle.map(|seen| seen.limit.borrow().clone()).unwrap_or_default();
-    let middle = middle.map(Seen::gap).unwrap_or_default();
-    Row::new(format!("{name}: longest time without an acknowledged write"), middle.as_secs_f64() * 1e3, "ms")
-        .limit(limit)
-        .beside_text(&format!("worst of {TIMES} {:.0} ms{extra}", worst.as_secs_f64() * 1e3))
-        .note(format!(
-            "of {asked} token requests {token_once} failed once and {token_twice} twice; of the writes {write_once} once and \
+        (sum(|observations| observations.token_failures.get()), sum(|observations| observations.write_failures.get()));
+    let token_requests: usize = runs.iter().map(|observations| observations.token_requests.get()).sum();
+    let median_value = runs.get(runs.len() / 2);
+    let limit = median_value.map(|observations| observations.bottleneck.borrow().clone()).unwrap_or_default();
+    let median_value = median_value.map(ClientObservations::longest_gap).unwrap_or_default();
+    ResultRow::new(format!("{name}: longest time without an acknowledged write"), median_value.as_secs_f64() * 1e3, "ms")
+        .with_bottleneck(limit)
+        .with_comparison(&format!("worst of {REPETITIONS} {:.0} ms{extra}", worst.as_secs_f64() * 1e3))
+        .with_note(format!(
+            "of {token_requests} token requests {token_once} failed once and {token_twice} twice; of the writes {write_once} once and \
              {write_twice} twice"
         ))
 }
 
 /// Runs all scenarios and adds their rows. All nodes are running again afterwards.
-pub(crate) async fn run(cluster: &mut Cluster, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyhow::Result<()> {
     let mut runs = Vec::new();
-    for _ in 0..TIMES {
-        let revoked = tokens(cluster).await?;
-        let calls: Vec<Call> =
-            cluster.followers()?.into_iter().map(|node| cluster.call(node)).collect::<Result<_, _>>()?;
+    for _ in 0..REPETITIONS {
+        let revocations = mint_revocation_requests(cluster).await?;
+        let targets: Vec<LoadTarget> =
+            cluster.followers()?.into_iter().map(|node| cluster.target(node)).collect::<Result<_, _>>()?;
         let leader = cluster.leader_mut()?;
-        let (seen, ()) = watched(calls, &revoked, async {
+        let (observations, ()) = observe_during(targets, &revocations, async {
             leader.kill().await?;
             tokio::time::sleep(Duration::from_secs(2)).await;
             Ok(())
         })
         .await?;
-        runs.push(seen);
+        runs.push(observations);
         cluster.leader_mut()?.start(None)?;
         cluster.settle().await?;
     }
-    report.add(row("the leader is killed", runs, ""));
+    report.add(build_gap_row("the leader is killed", runs, ""));
 
-    let (mut runs, mut took) = (Vec::new(), Vec::new());
-    for _ in 0..TIMES {
-        let revoked = tokens(cluster).await?;
-        let calls: Vec<Call> = cluster.nodes().iter().map(|node| cluster.call(node)).collect::<Result<_, _>>()?;
+    let (mut runs, mut durations) = (Vec::new(), Vec::new());
+    for _ in 0..REPETITIONS {
+        let revocations = mint_revocation_requests(cluster).await?;
+        let targets: Vec<LoadTarget> = cluster.nodes().iter().map(|node| cluster.target(node)).collect::<Result<_, _>>()?;
         let admin = cluster.admin()?;
-        let (seen, handed) = watched(calls, &revoked, async {
+        let (observations, transfer_time) = observe_during(targets, &revocations, async {
             let start = Instant::now();
-            admin.post("/v1/cluster/transfer", &serde_json::json!({})).await?.expect(200)?;
+            admin.post("/v1/cluster/transfer", &serde_json::json!({})).await?.expect_status(200)?;
             Ok(start.elapsed())
         })
         .await?;
-        runs.push(seen);
-        took.push(handed);
+        runs.push(observations);
+        durations.push(transfer_time);
         cluster.settle().await?;
     }
-    took.sort_unstable();
-    let middle = took.get(took.len() / 2).copied().unwrap_or_default();
-    let extra = format!("; handed over in {:.0} ms", middle.as_secs_f64() * 1e3);
-    report.add(row("planned change of leaders", runs, &extra));
+    durations.sort_unstable();
+    let median_value = durations.get(durations.len() / 2).copied().unwrap_or_default();
+    let extra = format!("; handed over in {:.0} ms", median_value.as_secs_f64() * 1e3);
+    report.add(build_gap_row("planned change of leaders", runs, &extra));
 
     let mut runs = Vec::new();
-    for _ in 0..TIMES {
-        let revoked = tokens(cluster).await?;
-        let (leader, place) = (cluster.call(cluster.leader()?)?, cluster.leader_place());
-        let calls = vec![leader];
-        let others: Vec<usize> = (0..cluster.nodes().len()).filter(|at| *at != place).collect();
+    for _ in 0..REPETITIONS {
+        let revocations = mint_revocation_requests(cluster).await?;
+        let (leader, leader_index) = (cluster.target(cluster.leader()?)?, cluster.leader_index());
+        let targets = vec![leader];
+        let others: Vec<usize> = (0..cluster.nodes().len()).filter(|attempt| *attempt != leader_index).collect();
         let nodes = &mut cluster.processes;
-        let (seen, ()) = watched(calls, &revoked, async {
-            for at in others {
-                let node = nodes.node_mut(at)?;
+        let (observations, ()) = observe_during(targets, &revocations, async {
+            for attempt in others {
+                let node = nodes.node_mut(attempt)?;
                 node.terminate().await?;
                 node.start(None)?;
-                ready_within(node, START_WITHIN).await?;
+                wait_until_ready(node, START_TIMEOUT).await?;
             }
             Ok(())
         })
         .await?;
-        runs.push(seen);
+        runs.push(observations);
         cluster.settle().await?;
     }
-    report.add(row("both followers are restarted, one after the other, at the leader", runs, ""));
+    report.add(build_gap_row("both followers are restarted, one after the other, at the leader", runs, ""));
     Ok(())
 }

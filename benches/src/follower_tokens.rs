@@ -1,18 +1,18 @@
 //! Token issuance at a follower of three nodes, where a quorum must confirm the state that each token is based on.
 
-use crate::limit::Waits;
-use crate::load::Repeat;
-use crate::measure::{self, READERS, TIMES};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, ask_token};
+use crate::bottleneck::WaitCause;
+use crate::load::RepeatWorkload;
+use crate::measure::{self, READERS, RUN_DURATIONS};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, token_request};
 
 /// Runs the benchmark and adds its row.
-pub(crate) async fn run(cluster: &Cluster, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &BenchCluster, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let asks = [ask_token()];
-    let work = |within| Repeat::new(&asks, within, "access_token");
-    let runs = measure::all(cluster, &cluster.call(follower)?, READERS, work, TIMES).await?;
+    let requests = [token_request()];
+    let workload = |duration| RepeatWorkload::new(&requests, duration, "access_token");
+    let runs = measure::run_series(cluster, &cluster.target(follower)?, READERS, workload, RUN_DURATIONS).await?;
     let name = format!("tokens, ES256, at a follower of three, {READERS} connections");
-    report.add(Row::runs(name, &runs, Waits::Peers)?);
+    report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())
 }

@@ -2,51 +2,51 @@
 
 use anyhow::Context as _;
 
-use crate::etcd::{self, Etcd};
-use crate::limit::Waits;
-use crate::load::{self, Mint, Rates, Repeat};
-use crate::measure::{self, READERS, RUNS, Runs, TIMES};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, ask_token, send_token};
+use crate::etcd::{self, KvCluster};
+use crate::bottleneck::WaitCause;
+use crate::load::{self, MintWorkload, RunSeries, RepeatWorkload};
+use crate::measure::{self, READERS, RUNS, ClusterRuns, RUN_DURATIONS};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, token_request, request_with_token};
 
 /// The size of the values read from etcd: about that of a client record.
-const VALUE: usize = 750;
+const VALUE_BYTES: usize = 750;
 
 /// Issues a token whose validity depends only on its client.
-pub(crate) async fn token_of_client(cluster: &Cluster) -> anyhow::Result<String> {
-    let work = Mint::new(ask_token(), 1);
-    load::run(&cluster.call_by(&cluster.client, cluster.followers()?)?, 1, &work).await?;
-    work.into_tokens().pop().context("no token")
+pub(crate) async fn issue_client_token(cluster: &BenchCluster) -> anyhow::Result<String> {
+    let workload = MintWorkload::new(token_request(), 1);
+    load::run(&cluster.target_for(&cluster.client, cluster.followers()?)?, 1, &workload).await?;
+    workload.into_tokens().pop().context("no token")
 }
 
-/// Introspects one live token at a follower. Each response relies on a `ReadIndex` that a quorum confirmed.
+/// Introspects one live token at a follower. Each response relies on a `ReadIndexClient` that a quorum confirmed.
 pub(crate) async fn run(
-    cluster: &Cluster,
-    etcd: Option<&Etcd>,
+    cluster: &BenchCluster,
+    etcd: Option<&KvCluster>,
     token: &str,
-    whose: &str,
+    token_kind: &str,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let call = cluster.call(follower)?;
-    let asks = [send_token("/introspect", token)];
-    let work = |within| Repeat::new(&asks, within, "\"active\":true");
-    let (warm_up, long) = TIMES;
+    let target = cluster.target(follower)?;
+    let requests = [request_with_token("/introspect", token)];
+    let workload = |duration| RepeatWorkload::new(&requests, duration, "\"active\":true");
+    let (warm_up, run_duration) = RUN_DURATIONS;
     if let Some(etcd) = etcd {
-        etcd.run(etcd::Ask::Puts { count: etcd::KEYS, bytes: VALUE }, READERS).await?;
+        etcd.run(etcd::KvWorkload::Puts { count: etcd::KEYS, bytes: VALUE_BYTES }, READERS).await?;
     }
-    load::run(&call, READERS, &work(warm_up)).await?;
-    let (mut runs, mut gets) = (Runs::default(), Rates::default());
+    load::run(&target, READERS, &workload(warm_up)).await?;
+    let (mut runs, mut gets) = (ClusterRuns::default(), RunSeries::default());
     for _ in 0..RUNS {
         if let Some(etcd) = etcd {
-            gets.add(etcd.run(etcd::Ask::Gets(long), READERS).await?);
+            gets.add(etcd.run(etcd::KvWorkload::Gets(run_duration), READERS).await?);
         }
-        runs.add(measure::once(cluster, &call, READERS, &work(long)).await?);
+        runs.add(measure::run_once(cluster, &target, READERS, &workload(run_duration)).await?);
     }
-    let name = format!("introspection of a {whose} token, linearizable, follower of three, {READERS} clients");
-    let mut row = Row::runs(format!("{name}{}", cluster.spoken()), &runs, Waits::Peers)?;
+    let name = format!("introspection of a {token_kind} token, linearizable, follower of three, {READERS} clients");
+    let mut row = ResultRow::from_runs(format!("{name}{}", cluster.protocol_suffix()), &runs, WaitCause::RoundTrips)?;
     if etcd.is_some() {
-        row = row.beside("etcd, linearizable gets at a follower", &gets, &runs.rates())?;
+        row = row.with_peer("etcd, linearizable gets at a follower", &gets, &runs.rates())?;
     }
     report.add(row);
     Ok(())

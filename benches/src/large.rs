@@ -2,34 +2,34 @@
 
 mod disk;
 mod families;
-mod issued;
+mod issued_tokens;
 mod join;
 mod restart;
 mod users;
 
 use anyhow::{Context as _, bail};
 
-use crate::bench;
+use crate::runner;
 use crate::scim::Provisioner;
-use crate::world::Cluster;
+use crate::harness::BenchCluster;
 
 /// The numbers of users, families and tokens.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Sizes {
+pub(crate) struct DatasetSizes {
     users: usize,
     families: usize,
     tokens: usize,
 }
 
-impl Sizes {
+impl DatasetSizes {
     /// Parses `--users N`, `--families N` and `--tokens N`. Omitted options default to the sizes that `make bench`
     /// uses.
     ///
     /// # Errors
     /// When an option is unknown, or a value is not a positive number.
-    pub(crate) fn parse(words: &[&str]) -> anyhow::Result<Self> {
+    pub(crate) fn parse(args: &[&str]) -> anyhow::Result<Self> {
         let mut sizes = Self { users: 1_000_000, families: 1_000_000, tokens: 10_000_000 };
-        for pair in words.chunks(2) {
+        for pair in args.chunks(2) {
             let [name, number] = pair else { bail!("a number is missing after {pair:?}") };
             let size = match *name {
                 "--users" => &mut sizes.users,
@@ -44,14 +44,14 @@ impl Sizes {
 }
 
 /// Runs the benchmarks and prints the table.
-pub(crate) fn run(sizes: Sizes) -> anyhow::Result<()> {
-    bench::run(async |folder, flush, report| {
-        let mut cluster = Cluster::form(folder).await?;
+pub(crate) fn run(sizes: DatasetSizes) -> anyhow::Result<()> {
+    runner::run(async |dir, flush, report| {
+        let mut cluster = BenchCluster::start(dir).await?;
         let provisioner = Provisioner::register(&cluster).await?;
         users::run(&cluster, &provisioner, sizes.users, report).await?;
         restart::run(&mut cluster, &provisioner, report).await?;
         families::run(&cluster, sizes.families, flush, report).await?;
-        issued::run(&cluster, sizes.tokens, report).await?;
+        issued_tokens::run(&cluster, sizes.tokens, report).await?;
         join::run(&mut cluster, report).await?;
         cluster.processes.stop().await
     })
@@ -59,14 +59,14 @@ pub(crate) fn run(sizes: Sizes) -> anyhow::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::Sizes;
+    use super::DatasetSizes;
 
     #[test]
-    fn sizes_are_numbers_above_zero() {
-        let sizes = Sizes::parse(&["--tokens", "5", "--users", "7"]).unwrap();
+    fn sizes_must_be_positive_numbers() {
+        let sizes = DatasetSizes::parse(&["--tokens", "5", "--users", "7"]).unwrap();
         assert_eq!((sizes.users, sizes.families, sizes.tokens), (7, 1_000_000, 5));
         for wrong in [&["--users"][..], &["--users", "0"], &["--people", "1"]] {
-            assert!(Sizes::parse(wrong).is_err(), "{wrong:?}");
+            assert!(DatasetSizes::parse(wrong).is_err(), "{wrong:?}");
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use std::time::{Duration, Instant};
 
-use crate::machine::{busy, cpu_time, cpus_of_machine};
+use crate::machine::{total_busy_time, cpu_time, total_cpus};
 
 /// The utilisation above which a resource is the bottleneck. The remainder is lost to wake-ups and to the kernel's
 /// accounting.
-const FULL: f64 = 0.9;
+const SATURATION: f64 = 0.9;
 
 /// Measures CPU usage from the time it is started.
-pub(crate) struct Meter {
+pub(crate) struct CpuMeter {
     busy: Option<Duration>,
     load: Duration,
     start: Instant,
@@ -17,7 +17,7 @@ pub(crate) struct Meter {
 
 /// CPU utilisation during a measurement.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Used {
+pub(crate) struct CpuUsage {
     /// The share of all CPUs used by any process.
     machine: f64,
     /// The share of one CPU used by the load generator's single thread.
@@ -26,73 +26,73 @@ pub(crate) struct Used {
 
 /// The thing that requests wait for when no CPU is saturated.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Waits {
+pub(crate) enum WaitCause {
     /// The previous request.
-    Turn,
+    PreviousRequest,
     /// A disk flush.
     Flush,
     /// Responses from other nodes.
-    Peers,
+    RoundTrips,
     /// A thread of the password hashing pool.
-    Pool,
+    PasswordPool,
     /// A new leader, or a node that is starting.
-    Nodes,
+    OtherNodes,
 }
 
-impl Waits {
+impl WaitCause {
     /// Returns the wait cause for this many concurrent writes.
-    pub(crate) const fn durable(in_flight: usize) -> Self {
-        if in_flight == 1 { Self::Turn } else { Self::Flush }
+    pub(crate) const fn for_writes(in_flight: usize) -> Self {
+        if in_flight == 1 { Self::PreviousRequest } else { Self::Flush }
     }
 
     /// Returns the wait cause for this many concurrent reads.
-    pub(crate) const fn reads(in_flight: usize) -> Self {
-        if in_flight == 1 { Self::Turn } else { Self::Peers }
+    pub(crate) const fn for_reads(in_flight: usize) -> Self {
+        if in_flight == 1 { Self::PreviousRequest } else { Self::RoundTrips }
     }
 
-    const fn text(self) -> &'static str {
+    const fn label(self) -> &'static str {
         match self {
-            Self::Turn => "one at a time",
+            Self::PreviousRequest => "one at a time",
             Self::Flush => "flushes",
-            Self::Peers => "round trips",
-            Self::Pool => "the password pool",
-            Self::Nodes => "other nodes",
+            Self::RoundTrips => "round trips",
+            Self::PasswordPool => "the password pool",
+            Self::OtherNodes => "other nodes",
         }
     }
 }
 
-impl Meter {
+impl CpuMeter {
     pub(crate) fn start() -> Self {
-        Self { busy: busy(), load: cpu_time(std::process::id()), start: Instant::now() }
+        Self { busy: total_busy_time(), load: cpu_time(std::process::id()), start: Instant::now() }
     }
 
-    pub(crate) fn stop(&self) -> Used {
-        let took = self.start.elapsed().as_secs_f64();
-        let all = busy().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
+    pub(crate) fn stop(&self) -> CpuUsage {
+        let elapsed = self.start.elapsed().as_secs_f64();
+        let total = total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
         let load = cpu_time(std::process::id()).saturating_sub(self.load);
-        let cpus = f64::from(u32::try_from(cpus_of_machine()).unwrap_or(1));
-        Used { machine: all.as_secs_f64() / took / cpus, load: load.as_secs_f64() / took }
+        let cpus = f64::from(u32::try_from(total_cpus()).unwrap_or(1));
+        CpuUsage { machine: total.as_secs_f64() / elapsed / cpus, load: load.as_secs_f64() / elapsed }
     }
 }
 
-impl Used {
+impl CpuUsage {
     /// Describes the saturated resource or, if there is none, the wait cause.
-    pub(crate) fn limit(self, waits: Waits) -> String {
+    pub(crate) fn bottleneck(self, wait_cause: WaitCause) -> String {
         let Self { machine, load } = self;
         let percent = machine.min(1.0) * 100.0;
-        if machine >= FULL {
+        if machine >= SATURATION {
             format!("processors {percent:.0} %")
-        } else if load >= FULL {
+        } else if load >= SATURATION {
             format!("load's thread {:.0} %", load.min(1.0) * 100.0)
         } else {
-            format!("{}; cpu {percent:.0} %", waits.text())
+            format!("{}; cpu {percent:.0} %", wait_cause.label())
         }
     }
 }
 
 /// Describes the bottleneck of a server that is pinned to its own CPU and used this percentage of it.
-pub(crate) fn of_pinned(percent: f64) -> String {
-    if percent >= FULL * 100.0 { format!("server's core {percent:.0} %") } else { format!("load; core {percent:.0} %") }
+pub(crate) fn describe_pinned(percent: f64) -> String {
+    if percent >= SATURATION * 100.0 { format!("server's core {percent:.0} %") } else { format!("load; core {percent:.0} %") }
 }
 
 #[cfg(test)]
@@ -100,11 +100,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_full_is_named_and_else_what_is_waited_for() {
-        let limit = |machine, load| Used { machine, load }.limit(Waits::Flush);
+    fn bottleneck_is_the_saturated_resource_or_the_wait_cause() {
+        let limit = |machine, load| CpuUsage { machine, load }.bottleneck(WaitCause::Flush);
         assert_eq!(limit(0.97, 0.95), "processors 97 %");
         assert_eq!(limit(0.6, 0.95), "load's thread 95 %");
         assert_eq!(limit(0.3, 0.1), "flushes; cpu 30 %");
-        assert_eq!(of_pinned(99.0), "server's core 99 %");
+        assert_eq!(describe_pinned(99.0), "server's core 99 %");
     }
 }

@@ -12,31 +12,31 @@ const TICKS_PER_SECOND: f64 = 100.0;
 const MAX_FOREIGN_SHARE: f64 = 0.05;
 
 /// Returns the number of CPUs that this process may use.
-pub(crate) fn cpus() -> usize {
+pub(crate) fn available_cpus() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
 /// Returns the one-minute load average.
 pub(crate) fn load_average() -> f64 {
     let text = read_to_string("/proc/loadavg").unwrap_or_default();
-    text.split(' ').next().and_then(|word| word.parse().ok()).unwrap_or(f64::NAN)
+    text.split(' ').next().and_then(|field| field.parse().ok()).unwrap_or(f64::NAN)
 }
 
 /// Describes the CPU model, the kernel version without its vendor suffix, and whether the machine is virtual.
 pub(crate) fn description() -> String {
     let cpu = read_to_string("/proc/cpuinfo").unwrap_or_default();
-    let of = |name: &str| cpu.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1));
+    let field = |name: &str| cpu.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1));
     let kernel = read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
     let kernel: Vec<&str> = kernel.split('.').take(2).collect();
-    let is_virtual = of("flags").is_some_and(|flags| flags.split(' ').any(|flag| flag == "hypervisor"));
+    let is_virtual = field("flags").is_some_and(|flags| flags.split(' ').any(|flag| flag == "hypervisor"));
     let machine = if is_virtual { ", virtual machine" } else { "" };
-    format!("{} × {}, Linux {}{machine}", cpus(), of("model name").unwrap_or("unknown processor"), kernel.join("."))
+    format!("{} × {}, Linux {}{machine}", available_cpus(), field("model name").unwrap_or("unknown processor"), kernel.join("."))
 }
 
 /// Pins this process's only thread to one CPU, so that it does not compete with the server; `None` unpins it. Has no
 /// effect without `taskset` or with a single CPU.
 pub(crate) fn pin_self(cpu: Option<usize>) {
-    let list = cpu.map_or_else(|| format!("0-{}", cpus_of_machine() - 1), |cpu| cpu.to_string());
+    let list = cpu.map_or_else(|| format!("0-{}", total_cpus() - 1), |cpu| cpu.to_string());
     let pid = std::process::id().to_string();
     // If pinning is not possible, the results say so: the server and the load then share CPUs.
     let _ = Command::new("taskset").args(["-cp", &list, &pid]).output();
@@ -44,10 +44,10 @@ pub(crate) fn pin_self(cpu: Option<usize>) {
 
 /// Returns whether the server and the load generator can each have their own CPU.
 pub(crate) fn can_pin() -> bool {
-    cpus_of_machine() > 1 && Command::new("taskset").arg("--version").output().is_ok()
+    total_cpus() > 1 && Command::new("taskset").arg("--version").output().is_ok()
 }
 
-pub(crate) fn cpus_of_machine() -> usize {
+pub(crate) fn total_cpus() -> usize {
     let text = read_to_string("/proc/cpuinfo").unwrap_or_default();
     text.lines().filter(|line| line.starts_with("processor")).count().max(1)
 }
@@ -62,9 +62,9 @@ struct ProcessTime {
 fn process_time(pid: u32) -> Option<ProcessTime> {
     let text = read_to_string(format!("/proc/{pid}/stat")).ok()?;
     // The command name, in parentheses, may contain anything; utime is the 12th field after it.
-    let words: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
-    let ticks = |at: usize| words.get(at)?.parse::<f64>().ok();
-    let sum = |at: usize| Some(Duration::from_secs_f64((ticks(at)? + ticks(at + 1)?) / TICKS_PER_SECOND));
+    let fields: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
+    let ticks = |index: usize| fields.get(index)?.parse::<f64>().ok();
+    let sum = |index: usize| Some(Duration::from_secs_f64((ticks(index)? + ticks(index + 1)?) / TICKS_PER_SECOND));
     Some(ProcessTime { own: sum(11)?, children: sum(13)? })
 }
 
@@ -76,7 +76,7 @@ pub(crate) fn cpu_time(pid: u32) -> Duration {
 /// Reads a memory field of `/proc/PID/status`, in MiB.
 pub(crate) fn memory_mib(pid: u32, line: &str) -> anyhow::Result<f64> {
     let text = read_to_string(format!("/proc/{pid}/status"))?;
-    let found = text.lines().find_map(|each| each.strip_prefix(line)?.strip_prefix(':'));
+    let found = text.lines().find_map(|value| value.strip_prefix(line)?.strip_prefix(':'));
     let kib: f64 = found.and_then(|rest| rest.split_whitespace().next()?.parse().ok()).context("no such line")?;
     Ok(kib / 1024.0)
 }
@@ -87,25 +87,25 @@ pub(crate) fn reset_peak_memory(pid: u32) -> anyhow::Result<()> {
 }
 
 /// Returns the machine's total busy CPU time so far, including ours.
-pub(crate) fn busy() -> Option<Duration> {
+pub(crate) fn total_busy_time() -> Option<Duration> {
     let text = read_to_string("/proc/stat").ok()?;
-    let words: Vec<f64> =
-        text.lines().next()?.split_whitespace().skip(1).filter_map(|word| word.parse().ok()).collect();
+    let fields: Vec<f64> =
+        text.lines().next()?.split_whitespace().skip(1).filter_map(|field| field.parse().ok()).collect();
     // user nice system idle iowait irq softirq steal
     let ticks: f64 =
-        words.iter().take(8).enumerate().filter(|(at, _)| *at != 3 && *at != 4).map(|(_, each)| each).sum();
+        fields.iter().take(8).enumerate().filter(|(index, _)| *index != 3 && *index != 4).map(|(_, value)| value).sum();
     Some(Duration::from_secs_f64(ticks / TICKS_PER_SECOND))
 }
 
 /// Monitors whether other processes used the machine during a benchmark.
-pub(crate) struct Watch {
+pub(crate) struct MachineMonitor {
     load_before: f64,
     started: Instant,
     busy: Option<Duration>,
 }
 
 /// The machine's load during a benchmark.
-pub(crate) struct Seen {
+pub(crate) struct MachineLoad {
     pub(crate) load_before: f64,
     pub(crate) load_after: f64,
     /// The share of total CPU time used by processes other than this one and its children.
@@ -113,18 +113,18 @@ pub(crate) struct Seen {
     pub(crate) valid: bool,
 }
 
-impl Watch {
+impl MachineMonitor {
     pub(crate) fn start() -> Self {
-        Self { load_before: load_average(), started: Instant::now(), busy: busy() }
+        Self { load_before: load_average(), started: Instant::now(), busy: total_busy_time() }
     }
 
     /// Returns the observed load. Call it only after every child process has been waited for.
-    pub(crate) fn stop(&self) -> Seen {
+    pub(crate) fn stop(&self) -> MachineLoad {
         let ours = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
-        let all = busy().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
-        let cpus = u32::try_from(cpus_of_machine()).unwrap_or(1);
-        let share = all.saturating_sub(ours).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
-        Seen {
+        let total = total_busy_time().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();
+        let cpus = u32::try_from(total_cpus()).unwrap_or(1);
+        let share = total.saturating_sub(ours).as_secs_f64() / (self.started.elapsed() * cpus).as_secs_f64();
+        MachineLoad {
             load_before: self.load_before,
             load_after: load_average(),
             foreign_share: share,

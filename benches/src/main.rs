@@ -4,28 +4,28 @@
 //! This process generates the load (one thread, HTTP/1.1 keep-alive over loopback); nodes and peers run as separate
 //! processes. Every result is the median of several runs, alternating between the peer and Woad.
 
-mod against;
-mod assertions;
+mod regression;
+mod client_assertions;
 mod backup;
-mod bench;
-mod beside_writes;
-mod code;
-mod crowd;
+mod runner;
+mod reads_during_writes;
+mod code_redemption;
+mod sign_in_burst;
 mod decisions;
-mod directory;
+mod ldap_sync;
 mod disk;
-mod durable;
-mod empty;
+mod durable_writes;
+mod empty_node;
 mod etcd;
 mod failover;
 mod families;
 mod follower_tokens;
 mod grants;
 mod import;
-mod institutes;
+mod saml_idp_search;
 mod introspection;
 mod large;
-mod limit;
+mod bottleneck;
 mod lists;
 mod load;
 mod load_curve;
@@ -34,7 +34,7 @@ mod measure;
 mod memory;
 mod oidc_provider;
 mod over_tls;
-mod parts;
+mod suites;
 mod peers;
 mod pinned;
 mod plot;
@@ -43,13 +43,13 @@ mod refresh;
 mod report;
 mod scim;
 mod sign_in;
-mod signer;
+mod bare_signer;
 mod slow_flush;
 mod store;
 mod tokens;
 mod userinfo;
 mod voms;
-mod world;
+mod harness;
 
 #[allow(
     missing_docs,
@@ -69,8 +69,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use anyhow::Context as _;
-use large::Sizes;
-use parts::Parts;
+use large::DatasetSizes;
+use suites::SuiteSelection;
 
 const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n      every benchmark that is quick to \
     set up, or only some (--only tokens,durable)\n  against NAME DIR [--only SUITES]\n      compare tokens, the \
@@ -85,39 +85,39 @@ const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n   
     signer, the lower bound for a token's cost (started by quick)\n  voms-signer PORT\n      the same for attribute \
     certificates\n";
 
-fn against(name: &str, folder: &str, names: &str) -> anyhow::Result<()> {
-    let earlier = against::Earlier { name, programs: Path::new(folder) };
-    Parts::parse(names).and_then(|parts| against::run(earlier, &parts))
+fn run_regression(name: &str, dir: &str, suite_names: &str) -> anyhow::Result<()> {
+    let release = regression::EarlierRelease { name, bin_dir: Path::new(dir) };
+    SuiteSelection::parse(suite_names).and_then(|suites| regression::run(release, &suites))
 }
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let outcome = match words.as_slice() {
-        [] | ["quick"] => quick::run(&Parts::all()),
-        ["quick", "--only", names] => Parts::parse(names).and_then(|parts| quick::run(&parts)),
-        ["against", name, folder] => against(name, folder, against::PARTS),
-        ["against", name, folder, "--only", names] => against(name, folder, names),
-        ["large", sizes @ ..] => Sizes::parse(sizes).and_then(large::run),
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let outcome = match args.as_slice() {
+        [] | ["quick"] => quick::run(&SuiteSelection::all()),
+        ["quick", "--only", suite_names] => SuiteSelection::parse(suite_names).and_then(|suites| quick::run(&suites)),
+        ["against", name, dir] => run_regression(name, dir, regression::DEFAULT_SUITES),
+        ["against", name, dir, "--only", suite_names] => run_regression(name, dir, suite_names),
+        ["large", sizes @ ..] => DatasetSizes::parse(sizes).and_then(large::run),
         ["lists"] => lists::run(1_000_000),
         ["lists", count] => count.parse().context("invalid number of users").and_then(lists::run),
         ["import"] => import::run(100_000),
         ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => decisions::run(100_000),
         ["decisions", count] => count.parse().context("invalid number of users").and_then(decisions::run),
-        ["institutes"] => institutes::run(),
-        ["directory"] => directory::run(50_000),
-        ["directory", count] => count.parse().context("invalid number of users").and_then(directory::run),
+        ["institutes"] => saml_idp_search::run(),
+        ["directory"] => ldap_sync::run(50_000),
+        ["directory", count] => count.parse().context("invalid number of users").and_then(ldap_sync::run),
         ["backup"] => backup::run(1_000_000),
         ["backup", count] => count.parse().context("invalid number of users").and_then(backup::run),
-        ["signer", alg, port] => signer::run(alg, port),
-        ["voms-signer", port] => voms::bare::run(port),
+        ["signer", alg, port] => bare_signer::run(alg, port),
+        ["voms-signer", port] => voms::bare_signer::run(port),
         _ => Err(anyhow::anyhow!(USAGE)),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            report::error(&format!("{error:#}"));
+            report::print_error(&format!("{error:#}"));
             ExitCode::FAILURE
         }
     }

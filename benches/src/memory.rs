@@ -3,15 +3,15 @@
 use woad_tests::Node;
 
 use crate::machine::memory_mib;
-use crate::report::{Report, Row};
-use crate::world::Cluster;
+use crate::report::{Report, ResultRow};
+use crate::harness::BenchCluster;
 
 /// Adds a row with the leader's memory, and the followers' for comparison.
-pub(crate) fn memory(cluster: &Cluster, when: &str, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) fn add_memory_row(cluster: &BenchCluster, when: &str, report: &mut Report) -> anyhow::Result<()> {
     let [first, second] = cluster.followers()?;
-    let mib = |node: &Node| memory_mib(node.process()?, "VmRSS");
+    let mib = |node: &Node| memory_mib(node.process_id()?, "VmRSS");
     let (first, second) = (mib(first)?, mib(second)?);
-    let row = Row::new(format!("memory of the leader (RSS) {when}"), mib(cluster.leader()?)?, "MiB");
-    report.add(row.beside_text(&format!("followers {first:.0} and {second:.0} MiB")));
+    let row = ResultRow::new(format!("memory of the leader (RSS) {when}"), mib(cluster.leader()?)?, "MiB");
+    report.add(row.with_comparison(&format!("followers {first:.0} and {second:.0} MiB")));
     Ok(())
 }

@@ -2,26 +2,26 @@
 
 use std::path::Path;
 
-use crate::disk::Flush;
-use crate::durable::{self, Plan};
-use crate::etcd::Etcd;
+use crate::disk::FlushLatency;
+use crate::durable_writes::{self, DurablePlan};
+use crate::etcd::KvCluster;
 use crate::introspection;
 use crate::report::Report;
-use crate::world::{Cluster, NAME, Under};
+use crate::harness::{BenchCluster, SERVER_NAME, ProcessWrapper};
 
 /// The plan for transactions through a follower.
-const PLAN: Plan = Plan { in_flight: 64, transactions: 3500, delay: None };
+const PLAN: DurablePlan = DurablePlan { in_flight: 64, transactions: 3500, flush_delay: None };
 
 /// Runs the benchmarks and adds their rows. The cluster serves plain HTTP again afterwards.
-pub(crate) async fn run(cluster: &mut Cluster, folder: &Path, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
-    let folder = folder.join("tls");
-    std::fs::create_dir_all(&folder)?;
-    cluster.processes.authority.issue(&[NAME], &folder)?;
+pub(crate) async fn run(cluster: &mut BenchCluster, dir: &Path, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+    let dir = dir.join("tls");
+    std::fs::create_dir_all(&dir)?;
+    cluster.processes.ca.issue(&[SERVER_NAME], &dir)?;
     cluster.restart(|site| site.plain = false).await?;
-    let mut etcd = Etcd::form(&folder, Under::default(), cluster.tls.as_ref()).await?;
-    let token = introspection::token_of_client(cluster).await?;
+    let mut etcd = KvCluster::start_etcd(&dir, ProcessWrapper::default(), cluster.tls.as_ref()).await?;
+    let token = introspection::issue_client_token(cluster).await?;
     introspection::run(cluster, etcd.as_ref(), &token, "client's", report).await?;
-    durable::run(cluster, etcd.as_ref(), PLAN, flush, report).await?;
+    durable_writes::run(cluster, etcd.as_ref(), PLAN, flush, report).await?;
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;
     }

@@ -4,7 +4,7 @@ use anyhow::Context as _;
 
 /// A group of benchmarks that run together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Part {
+pub(crate) enum Suite {
     Empty,
     Tokens,
     Grants,
@@ -24,7 +24,7 @@ pub(crate) enum Part {
     Voms,
 }
 
-impl Part {
+impl Suite {
     const ALL: [Self; 17] = [
         Self::Empty,
         Self::Tokens,
@@ -68,12 +68,12 @@ impl Part {
     }
 
     /// Returns whether the suite uses the three-node cluster that several suites share.
-    const fn three_nodes(self) -> bool {
+    const fn needs_three_nodes(self) -> bool {
         !matches!(self, Self::Empty | Self::Tokens | Self::Grants | Self::Store | Self::Voms)
     }
 
     /// Returns whether the suite needs signed-in users.
-    const fn people(self) -> bool {
+    const fn needs_users(self) -> bool {
         matches!(
             self,
             Self::Introspection | Self::Code | Self::Refresh | Self::Assertions | Self::SignIn | Self::SlowFlush
@@ -83,11 +83,11 @@ impl Part {
 
 /// The suites selected to run.
 #[derive(Clone, Debug)]
-pub(crate) struct Parts(Vec<Part>);
+pub(crate) struct SuiteSelection(Vec<Suite>);
 
-impl Parts {
+impl SuiteSelection {
     pub(crate) fn all() -> Self {
-        Self(Part::ALL.to_vec())
+        Self(Suite::ALL.to_vec())
     }
 
     /// Parses a comma-separated list of suite names.
@@ -95,42 +95,42 @@ impl Parts {
     /// # Errors
     /// When a name is unknown.
     pub(crate) fn parse(text: &str) -> anyhow::Result<Self> {
-        let find = |name: &str| Part::ALL.into_iter().find(|part| part.name() == name);
-        let part =
-            |name| find(name).with_context(|| format!("unknown suite {name:?}: expected one of {}", Part::ALL.map(Part::name).join(", ")));
-        text.split(',').map(part).collect::<anyhow::Result<_>>().map(Self)
+        let find = |name: &str| Suite::ALL.into_iter().find(|suite| suite.name() == name);
+        let suite =
+            |name| find(name).with_context(|| format!("unknown suite {name:?}: expected one of {}", Suite::ALL.map(Suite::name).join(", ")));
+        text.split(',').map(suite).collect::<anyhow::Result<_>>().map(Self)
     }
 
-    pub(crate) fn have(&self, part: Part) -> bool {
-        self.0.contains(&part)
+    pub(crate) fn contains(&self, suite: Suite) -> bool {
+        self.0.contains(&suite)
     }
 
-    pub(crate) fn have_any(&self, parts: &[Part]) -> bool {
-        parts.iter().any(|part| self.have(*part))
+    pub(crate) fn contains_any(&self, suites: &[Suite]) -> bool {
+        suites.iter().any(|suite| self.contains(*suite))
     }
 
     /// Returns whether any selected suite uses the three-node cluster.
-    pub(crate) fn three_nodes(&self) -> bool {
-        self.0.iter().any(|part| part.three_nodes())
+    pub(crate) fn needs_three_nodes(&self) -> bool {
+        self.0.iter().any(|suite| suite.needs_three_nodes())
     }
 
     /// Returns whether any selected suite needs signed-in users.
-    pub(crate) fn people(&self) -> bool {
-        self.0.iter().any(|part| part.people())
+    pub(crate) fn needs_users(&self) -> bool {
+        self.0.iter().any(|suite| suite.needs_users())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Part, Parts};
+    use super::{Suite, SuiteSelection};
 
     #[test]
-    fn parts_are_named_with_commas_between_them() {
-        let parts = Parts::parse("store,tokens").unwrap();
-        assert!(parts.have(Part::Store) && parts.have_any(&[Part::Scim, Part::Tokens]) && !parts.three_nodes());
-        assert!(Parts::parse("sign-in").unwrap().people());
+    fn suites_are_parsed_from_a_comma_separated_list() {
+        let suites = SuiteSelection::parse("store,tokens").unwrap();
+        assert!(suites.contains(Suite::Store) && suites.contains_any(&[Suite::Scim, Suite::Tokens]) && !suites.needs_three_nodes());
+        assert!(SuiteSelection::parse("sign-in").unwrap().needs_users());
         for wrong in ["", "store,", "Store", "store tokens"] {
-            assert!(Parts::parse(wrong).is_err(), "{wrong:?}");
+            assert!(SuiteSelection::parse(wrong).is_err(), "{wrong:?}");
         }
     }
 }

@@ -8,29 +8,29 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
-use woad_tests::{behind, eventually};
+use woad_tests::{wrap_command, eventually};
 
-use crate::report::progress;
-use crate::world::Under;
+use crate::report::print_progress;
+use crate::harness::ProcessWrapper;
 
 /// A start that takes longer than this has failed.
-const START_WITHIN: Duration = Duration::from_secs(20);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Finds a program or script installed by `scripts/peers.sh`, in the directory that `WOAD_PEERS` names.
 pub(crate) fn find(name: &str) -> Option<PathBuf> {
     let found =
-        std::env::var_os("WOAD_PEERS").map(|folder| PathBuf::from(folder).join(name)).filter(|path| path.exists());
+        std::env::var_os("WOAD_PEERS").map(|dir| PathBuf::from(dir).join(name)).filter(|path| path.exists());
     if found.is_none() {
-        progress(&format!("{name} is not in WOAD_PEERS: comparisons with it are skipped (see scripts/peers.sh)"));
+        print_progress(&format!("{name} is not in WOAD_PEERS: comparisons with it are skipped (see scripts/peers.sh)"));
     }
     found
 }
 
 /// Builds a peer's command with a clean environment, so that the benchmark's own variables do not configure the peer.
-pub(crate) fn command(program: &Path, under: Under) -> Command {
-    let mut command = behind(&under.words(), program);
-    let kept = ["PATH", "HOME"].into_iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
-    command.env_clear().envs(kept);
+pub(crate) fn build_command(program: &Path, wrapper: ProcessWrapper) -> Command {
+    let mut command = wrap_command(&wrapper.args(), program);
+    let inherited = ["PATH", "HOME"].into_iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
+    command.env_clear().envs(inherited);
     command
 }
 
@@ -42,6 +42,6 @@ pub(crate) fn start(command: &mut Command, log: &Path) -> anyhow::Result<Child> 
 }
 
 /// Waits until the address accepts connections.
-pub(crate) async fn listens(at: SocketAddr) -> anyhow::Result<()> {
-    eventually("a peer listens", START_WITHIN, async || TcpStream::connect(at).await.ok()).await.map(drop)
+pub(crate) async fn wait_until_listening(address: SocketAddr) -> anyhow::Result<()> {
+    eventually("a peer listens", START_TIMEOUT, async || TcpStream::connect(address).await.ok()).await.map(drop)
 }

@@ -2,37 +2,37 @@
 
 use std::time::Duration;
 
-use crate::load::{self, Call, Rate, Rates, Work, median};
+use crate::load::{self, LoadTarget, RunStats, RunSeries, Workload, median};
 use crate::machine::cpu_time;
-use crate::measure::{READERS, TIMES};
-use crate::report::Share;
+use crate::measure::{READERS, RUN_DURATIONS};
+use crate::report::CpuShare;
 
 /// The result of one run, with the CPU usage of the server and of the load generator.
 #[derive(Clone)]
-pub(crate) struct Run {
-    rate: Rate,
-    pub(crate) server: Share,
-    pub(crate) load: Share,
+pub(crate) struct PinnedRun {
+    rate: RunStats,
+    pub(crate) server: CpuShare,
+    pub(crate) load: CpuShare,
 }
 
-impl Run {
-    pub(crate) fn rates(runs: &[Self]) -> Rates {
+impl PinnedRun {
+    pub(crate) fn to_series(runs: &[Self]) -> RunSeries {
         runs.iter().map(|run| run.rate.clone()).collect()
     }
 
-    pub(crate) fn middle(runs: Vec<Self>) -> anyhow::Result<Self> {
+    pub(crate) fn median(runs: Vec<Self>) -> anyhow::Result<Self> {
         median(runs, |run| run.rate.per_second)
     }
 }
 
 /// Performs one run against the process with this ID, after a shorter warm-up run that is not counted.
-pub(crate) async fn measure<W: Work>(call: &Call, server: u32, work: impl Fn(Duration) -> W) -> anyhow::Result<Run> {
-    let (warm_up, long) = TIMES;
-    load::run(call, READERS, &work(warm_up)).await?;
-    let (server_before, own_before) = (cpu_time(server), cpu_time(std::process::id()));
-    let rate = load::run(call, READERS, &work(long)).await?;
-    let share = |now: Duration, before: Duration| Share::new(now.saturating_sub(before), &rate);
+pub(crate) async fn measure<W: Workload>(target: &LoadTarget, server: u32, workload: impl Fn(Duration) -> W) -> anyhow::Result<PinnedRun> {
+    let (warm_up, run_duration) = RUN_DURATIONS;
+    load::run(target, READERS, &workload(warm_up)).await?;
+    let (server_before, generator_before) = (cpu_time(server), cpu_time(std::process::id()));
+    let rate = load::run(target, READERS, &workload(run_duration)).await?;
+    let share = |now: Duration, before: Duration| CpuShare::new(now.saturating_sub(before), &rate);
     let server = share(cpu_time(server), server_before);
-    let load = share(cpu_time(std::process::id()), own_before);
-    Ok(Run { rate, server, load })
+    let load = share(cpu_time(std::process::id()), generator_before);
+    Ok(PinnedRun { rate, server, load })
 }

@@ -6,60 +6,60 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::load::Rate;
+use crate::load::RunStats;
 
-pub(crate) use self::svg::draw;
+pub(crate) use self::svg::render;
 
 /// The throughput and latency at one level of concurrency.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Point {
+pub(crate) struct LoadPoint {
     pub(crate) in_flight: usize,
     per_second: f64,
     p50: Duration,
     p99: Duration,
 }
 
-impl Point {
-    pub(crate) const fn new(in_flight: usize, rate: &Rate) -> Self {
+impl LoadPoint {
+    pub(crate) const fn new(in_flight: usize, rate: &RunStats) -> Self {
         Self { in_flight, per_second: rate.per_second, p50: rate.p50, p99: rate.p99 }
     }
 }
 
 /// The measurements of one server under rising load.
 #[derive(Clone, Debug)]
-pub(crate) struct Curve {
-    pub(crate) who: String,
-    pub(crate) points: Vec<Point>,
+pub(crate) struct LoadCurve {
+    pub(crate) server: String,
+    pub(crate) points: Vec<LoadPoint>,
 }
 
-impl Curve {
+impl LoadCurve {
     /// Returns the highest rate per second.
-    pub(crate) fn most(&self) -> f64 {
+    pub(crate) fn peak_rate(&self) -> f64 {
         self.points.iter().map(|point| point.per_second).fold(0.0, f64::max)
     }
 
     /// Formats the points as text.
-    pub(crate) fn text(&self) -> String {
-        let words = self.points.iter().map(|Point { in_flight, per_second, p50, p99 }| {
+    pub(crate) fn describe(&self) -> String {
+        let descriptions = self.points.iter().map(|LoadPoint { in_flight, per_second, p50, p99 }| {
             let ms = |time: &Duration| time.as_secs_f64() * 1e3;
             format!("{in_flight}: {per_second:.0} /s {:.1} {:.1}", ms(p50), ms(p99))
         });
-        format!("{} (in flight: rate, p50 and p99 in ms): {}", self.who, words.collect::<Vec<_>>().join("; "))
+        format!("{} (in flight: rate, p50 and p99 in ms): {}", self.server, descriptions.collect::<Vec<_>>().join("; "))
     }
 }
 
 /// The curves of servers that run the same workload.
 #[derive(Clone, Debug)]
-pub(crate) struct Panel {
+pub(crate) struct ChartPanel {
     pub(crate) title: String,
     /// The things whose rate is plotted, such as `tokens`.
-    pub(crate) what: &'static str,
-    pub(crate) curves: Vec<Curve>,
+    pub(crate) unit: &'static str,
+    pub(crate) curves: Vec<LoadCurve>,
 }
 
-impl Panel {
+impl ChartPanel {
     /// Returns the panel as JSON.
-    pub(crate) fn json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let curves = self.curves.iter().map(|curve| {
             let points = curve.points.iter().map(|point| {
                 json!({
@@ -67,7 +67,7 @@ impl Panel {
                     "p99_us": point.p99.as_micros(),
                 })
             });
-            json!({"who": curve.who, "points": points.collect::<Vec<_>>()})
+            json!({"who": curve.server, "points": points.collect::<Vec<_>>()})
         });
         json!({"title": self.title, "curves": curves.collect::<Vec<_>>()})
     }

@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
-use woad_tests::Person;
+use woad_tests::TestUser;
 
-use crate::disk::Flush;
-use crate::etcd::Etcd;
-use crate::families::{self, Families};
-use crate::memory::memory;
-use crate::parts::{Part, Parts};
+use crate::disk::FlushLatency;
+use crate::etcd::KvCluster;
+use crate::families::{self, RefreshFamilies};
+use crate::memory::add_memory_row;
+use crate::suites::{Suite, SuiteSelection};
 use crate::report::Report;
 use crate::scim::Provisioner;
-use crate::world::{Browser, Cluster, Refresh, Under, join_groups, make_people, register, start_nodes};
+use crate::harness::{Browser, BenchCluster, RefreshMode, ProcessWrapper, join_groups, create_users_with_passwords, register_application, start_nodes};
 use crate::{
-    assertions, bench, code, crowd, durable, empty, failover, follower_tokens, grants, introspection, load_curve,
-    machine, over_tls, refresh, scim, sign_in, slow_flush, store, tokens, userinfo, voms, world,
+    client_assertions, runner, code_redemption, sign_in_burst, durable_writes, empty_node, failover, follower_tokens, grants, introspection, load_curve,
+    machine, over_tls, refresh, scim, sign_in, slow_flush, store, tokens, userinfo, voms, harness,
 };
 
 /// The CPUs of the server and of the load generator, when each can have its own.
@@ -23,7 +23,7 @@ pub(crate) const LOAD_CPU: usize = 1;
 
 /// The number of users who can sign in: enough for a sign-in burst and for [`MORE_FAMILIES`], and so that no user signs
 /// in too often.
-const PEOPLE: usize = 200;
+const USER_COUNT: usize = 200;
 /// The number of refresh token families for most rows, and for the row that shows whether their number matters.
 const FAMILIES: usize = 1_000;
 const MORE_FAMILIES: usize = 10_000;
@@ -37,124 +37,124 @@ const SIGN_INS: [usize; 2] = [1, 8];
 const GROUPS: [&str; 5] = ["collaboration", "detectors", "tracker", "calibration", "shifts"];
 
 /// Runs the selected suites and prints the table.
-pub(crate) fn run(parts: &Parts) -> anyhow::Result<()> {
-    bench::run(async |folder, flush, report| {
-        if parts.have_any(&[Part::Empty, Part::Tokens, Part::Grants, Part::LoadCurve]) {
-            Box::pin(one_node(folder, parts, report)).await?;
+pub(crate) fn run(suites: &SuiteSelection) -> anyhow::Result<()> {
+    runner::run(async |dir, flush, report| {
+        if suites.contains_any(&[Suite::Empty, Suite::Tokens, Suite::Grants, Suite::LoadCurve]) {
+            Box::pin(run_single_node(dir, suites, report)).await?;
         }
-        if parts.have(Part::Store) {
-            Box::pin(store::run(folder, flush, report)).await?;
+        if suites.contains(Suite::Store) {
+            Box::pin(store::run(dir, flush, report)).await?;
         }
-        if parts.have(Part::Voms) {
-            Box::pin(voms::run(folder, report)).await?;
+        if suites.contains(Suite::Voms) {
+            Box::pin(voms::run(dir, report)).await?;
         }
-        if parts.three_nodes() {
-            Box::pin(three_nodes(folder, parts, flush, report)).await?;
+        if suites.needs_three_nodes() {
+            Box::pin(run_three_nodes(dir, suites, flush, report)).await?;
         }
         Ok(())
     })
 }
 
-async fn one_node(folder: &Path, parts: &Parts, report: &mut Report) -> anyhow::Result<()> {
+async fn run_single_node(dir: &Path, suites: &SuiteSelection, report: &mut Report) -> anyhow::Result<()> {
     let cpu = machine::can_pin().then_some(SERVER_CPU);
-    let mut cluster = start_nodes(1, None, folder).await?;
+    let mut cluster = start_nodes(1, None, dir).await?;
     let node = cluster.node_mut(0)?;
-    if parts.have(Part::Empty) {
-        empty::run(node, report).await?;
+    if suites.contains(Suite::Empty) {
+        empty_node::run(node, report).await?;
     }
     node.terminate().await?;
-    node.site.wrapper = Under { cpu, ..Under::default() }.words();
+    node.spec.wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() }.args();
     node.start(None)?;
-    node.ready().await?;
+    node.wait_until_ready().await?;
     machine::pin_self(cpu.map(|_| LOAD_CPU));
     for alg in ["ES256", "RS256"] {
-        if parts.have(Part::Tokens) {
-            tokens::run(node, folder, alg, cpu, report).await?;
+        if suites.contains(Suite::Tokens) {
+            tokens::run(node, dir, alg, cpu, report).await?;
         }
     }
-    if parts.have(Part::Grants) {
-        grants::run(node, folder, cpu, report).await?;
+    if suites.contains(Suite::Grants) {
+        grants::run(node, dir, cpu, report).await?;
     }
-    if parts.have(Part::LoadCurve) {
-        load_curve::tokens(node, cpu.is_some(), report).await?;
+    if suites.contains(Suite::LoadCurve) {
+        load_curve::measure_tokens(node, cpu.is_some(), report).await?;
     }
     machine::pin_self(None);
     cluster.stop().await
 }
 
-async fn three_nodes(folder: &Path, parts: &Parts, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
-    let mut cluster = Cluster::form(folder).await?;
-    if parts.have(Part::FollowerTokens) {
+async fn run_three_nodes(dir: &Path, suites: &SuiteSelection, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+    let mut cluster = BenchCluster::start(dir).await?;
+    if suites.contains(Suite::FollowerTokens) {
         follower_tokens::run(&cluster, report).await?;
     }
-    beside_etcd(&cluster, folder, parts, flush, report).await?;
-    if parts.have(Part::Tls) {
-        over_tls::run(&mut cluster, folder, flush, report).await?;
+    compare_with_etcd(&cluster, dir, suites, flush, report).await?;
+    if suites.contains(Suite::Tls) {
+        over_tls::run(&mut cluster, dir, flush, report).await?;
     }
-    let count = if parts.people() { PEOPLE } else { 0 };
-    let people = make_people(&cluster.leader()?.admin, &cluster.realm, count).await?;
-    let mut browsers = families::sign_in(&cluster, &people).await?;
-    if parts.have(Part::Introspection) {
-        user_introspection(&cluster, &people, &mut browsers, report).await?;
+    let count = if suites.needs_users() { USER_COUNT } else { 0 };
+    let users = create_users_with_passwords(&cluster.leader()?.admin, &cluster.realm, count).await?;
+    let mut browsers = families::sign_in_all(&cluster, &users).await?;
+    if suites.contains(Suite::Introspection) {
+        measure_user_introspection(&cluster, &users, &mut browsers, report).await?;
     }
-    if parts.have(Part::Code) {
-        code::run(&cluster, &mut browsers, flush, report).await?;
+    if suites.contains(Suite::Code) {
+        code_redemption::run(&cluster, &mut browsers, flush, report).await?;
     }
     let mut families = None;
-    if parts.have_any(&[Part::Refresh, Part::Assertions, Part::SlowFlush]) {
-        let (grown, rate) = refreshes(&cluster, &mut browsers, flush, report).await?;
+    if suites.contains_any(&[Suite::Refresh, Suite::Assertions, Suite::SlowFlush]) {
+        let (grown, rate) = measure_refreshes(&cluster, &mut browsers, flush, report).await?;
         families = Some(grown);
-        if parts.have(Part::Assertions) {
-            assertions::run(&cluster, rate, flush, report).await?;
+        if suites.contains(Suite::Assertions) {
+            client_assertions::run(&cluster, rate, flush, report).await?;
         }
     }
-    if parts.have(Part::Scim) {
+    if suites.contains(Suite::Scim) {
         let provisioner = Provisioner::register(&cluster).await?;
         for plan in CREATES {
-            scim::creates(&cluster, &provisioner, plan, flush, report).await?;
+            scim::measure_creates(&cluster, &provisioner, plan, flush, report).await?;
         }
-        scim::reads(&cluster, &provisioner, report).await?;
+        scim::measure_reads(&cluster, &provisioner, report).await?;
     }
     for in_flight in SIGN_INS {
-        if parts.have(Part::SignIn) {
-            sign_in::run(&cluster, &people, in_flight, report).await?;
+        if suites.contains(Suite::SignIn) {
+            sign_in::run(&cluster, &users, in_flight, report).await?;
         }
     }
-    if parts.have(Part::SignIn) {
-        crowd::run(&cluster, &people, report).await?;
+    if suites.contains(Suite::SignIn) {
+        sign_in_burst::run(&cluster, &users, report).await?;
     }
-    memory(&cluster, "after all this", report)?;
-    if parts.have(Part::Failover) {
+    add_memory_row(&cluster, "after all this", report)?;
+    if suites.contains(Suite::Failover) {
         Box::pin(failover::run(&mut cluster, report)).await?;
     }
-    if let Some(families) = families.filter(|_| parts.have(Part::SlowFlush)) {
-        slow_flush::run(&mut cluster, folder, &families, flush, report).await?;
+    if let Some(families) = families.filter(|_| suites.contains(Suite::SlowFlush)) {
+        slow_flush::run(&mut cluster, dir, &families, flush, report).await?;
     }
     cluster.processes.stop().await
 }
 
-async fn beside_etcd(
-    cluster: &Cluster,
-    folder: &Path,
-    parts: &Parts,
-    flush: Flush,
+async fn compare_with_etcd(
+    cluster: &BenchCluster,
+    dir: &Path,
+    suites: &SuiteSelection,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    if !parts.have_any(&[Part::Introspection, Part::Durable, Part::LoadCurve]) {
+    if !suites.contains_any(&[Suite::Introspection, Suite::Durable, Suite::LoadCurve]) {
         return Ok(());
     }
-    let mut etcd = Etcd::form(&folder.join("three"), Under::default(), None).await?;
-    if parts.have(Part::Introspection) {
-        let token = introspection::token_of_client(cluster).await?;
+    let mut etcd = KvCluster::start_etcd(&dir.join("three"), ProcessWrapper::default(), None).await?;
+    if suites.contains(Suite::Introspection) {
+        let token = introspection::issue_client_token(cluster).await?;
         introspection::run(cluster, etcd.as_ref(), &token, "client's", report).await?;
     }
-    for plan in durable::PLANS {
-        if parts.have(Part::Durable) {
-            durable::run(cluster, etcd.as_ref(), plan, flush, report).await?;
+    for plan in durable_writes::PLANS {
+        if suites.contains(Suite::Durable) {
+            durable_writes::run(cluster, etcd.as_ref(), plan, flush, report).await?;
         }
     }
-    if parts.have(Part::LoadCurve) {
-        load_curve::transactions(cluster, etcd.as_ref(), report).await?;
+    if suites.contains(Suite::LoadCurve) {
+        load_curve::measure_transactions(cluster, etcd.as_ref(), report).await?;
     }
     if let Some(etcd) = &mut etcd {
         etcd.stop().await?;
@@ -163,44 +163,44 @@ async fn beside_etcd(
 }
 
 /// A user's token depends on more state than a client's: the user, the consent, the grant, and the current groups.
-async fn user_introspection(
-    cluster: &Cluster,
-    people: &[Person],
+async fn measure_user_introspection(
+    cluster: &BenchCluster,
+    users: &[TestUser],
     browsers: &mut [Browser],
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let (admin, realm) = (cluster.admin()?, &cluster.realm);
-    let application = register(admin, realm, Refresh::Rotates).await?;
-    let (Some(person), Some(browser)) = (people.first(), browsers.first_mut()) else { return Ok(()) };
-    join_groups(admin, realm, person, &GROUPS).await?;
-    let token = world::tokens(&application, browser).await?.access;
-    let whose = format!("user's ({} groups)", GROUPS.len());
-    introspection::run(cluster, None, &token, &whose, report).await?;
-    userinfo::run(cluster, &token, &whose, report).await
+    let application = register_application(admin, realm, RefreshMode::Rotate).await?;
+    let (Some(user), Some(browser)) = (users.first(), browsers.first_mut()) else { return Ok(()) };
+    join_groups(admin, realm, user, &GROUPS).await?;
+    let token = harness::obtain_tokens(&application, browser).await?.access;
+    let token_kind = format!("user's ({} groups)", GROUPS.len());
+    introspection::run(cluster, None, &token, &token_kind, report).await?;
+    userinfo::run(cluster, &token, &token_kind, report).await
 }
 
 /// Adds the refresh rows. Returns the rotating families and their refresh rate per second.
-async fn refreshes(
-    cluster: &Cluster,
+async fn measure_refreshes(
+    cluster: &BenchCluster,
     browsers: &mut [Browser],
-    flush: Flush,
+    flush: FlushLatency,
     report: &mut Report,
-) -> anyhow::Result<(Families, f64)> {
+) -> anyhow::Result<(RefreshFamilies, f64)> {
     let (admin, realm) = (cluster.admin()?, &cluster.realm);
-    let keeping = Families::new(register(admin, realm, Refresh::Keeps).await?);
-    let rotating = Families::new(register(admin, realm, Refresh::Rotates).await?);
-    keeping.grow(browsers, PEOPLE).await?;
-    rotating.grow(browsers, FAMILIES).await?;
+    let non_rotating = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Reuse).await?);
+    let rotating = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
+    non_rotating.grow_to(browsers, USER_COUNT).await?;
+    rotating.grow_to(browsers, FAMILIES).await?;
     let mut rate = 0.0;
     for in_flight in REFRESHES {
-        refresh::kept(cluster, &keeping, in_flight, report).await?;
-        let plan = refresh::Plan { in_flight, delay: None, flush };
-        rate = refresh::rotation(cluster, &rotating, plan, None, report).await?;
+        refresh::measure_without_rotation(cluster, &non_rotating, in_flight, report).await?;
+        let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush };
+        rate = refresh::measure_rotation(cluster, &rotating, plan, None, report).await?;
     }
     let [_, in_flight] = REFRESHES;
     let before = (rotating.count(), rate);
-    rotating.grow(browsers, MORE_FAMILIES).await?;
-    let plan = refresh::Plan { in_flight, delay: None, flush };
-    let rate = refresh::rotation(cluster, &rotating, plan, Some(before), report).await?;
+    rotating.grow_to(browsers, MORE_FAMILIES).await?;
+    let plan = refresh::RotationPlan { in_flight, flush_delay: None, flush };
+    let rate = refresh::measure_rotation(cluster, &rotating, plan, Some(before), report).await?;
     Ok((rotating, rate))
 }

@@ -8,115 +8,115 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::Value;
 
-use crate::disk::Flush;
-use crate::families::Families;
-use crate::limit::Waits;
-use crate::load::{Ask, Work};
-use crate::measure::{self, Runs, TIMES};
-use crate::report::{Report, Row, micros};
-use crate::world::{Cluster, Refresh};
+use crate::disk::FlushLatency;
+use crate::families::RefreshFamilies;
+use crate::bottleneck::WaitCause;
+use crate::load::{RequestSpec, Workload};
+use crate::measure::{self, ClusterRuns, RUN_DURATIONS};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::{BenchCluster, RefreshMode};
 
 /// The step from one family of a connection to the next, so that a run is spread over all families however many there
 /// are. It is prime, so that every family is used once before any is used twice.
 const STRIDE: usize = 7919;
 
 /// Refreshes families in rotation. Each connection has its own families.
-struct Turn<'a> {
-    families: &'a Families,
+struct RefreshWorkload<'a> {
+    families: &'a RefreshFamilies,
     /// For each connection, the position of its next family.
-    at: RefCell<Vec<usize>>,
+    positions: RefCell<Vec<usize>>,
     until: Instant,
-    refresh: Refresh,
+    mode: RefreshMode,
 }
 
-impl<'a> Turn<'a> {
-    fn new(families: &'a Families, connections: usize, within: Duration, refresh: Refresh) -> Self {
+impl<'a> RefreshWorkload<'a> {
+    fn new(families: &'a RefreshFamilies, connections: usize, duration: Duration, refresh: RefreshMode) -> Self {
         let first = families.runs.replace(families.runs.get() + 1);
-        let at = RefCell::new(vec![first; connections]);
-        Self { families, at, until: Instant::now() + within, refresh }
+        let positions = RefCell::new(vec![first; connections]);
+        Self { families, positions, until: Instant::now() + duration, mode: refresh }
     }
 
     /// Returns the index of the family that a connection refreshes next.
-    fn family(&self, worker: usize) -> Option<usize> {
-        let at = self.at.borrow();
-        let (connections, count) = (at.len(), self.families.count());
-        let own = count.checked_sub(worker)?.div_ceil(connections).max(1);
-        Some(at.get(worker)? % own * connections + worker)
+    fn current_family(&self, worker: usize) -> Option<usize> {
+        let positions = self.positions.borrow();
+        let (connections, count) = (positions.len(), self.families.count());
+        let owned_count = count.checked_sub(worker)?.div_ceil(connections).max(1);
+        Some(positions.get(worker)? % owned_count * connections + worker)
     }
 }
 
 /// Extracts the refresh token from a response that also has an access token.
-fn refresh_token(body: &[u8]) -> Option<String> {
+fn parse_refresh_token(body: &[u8]) -> Option<String> {
     let body: Value = serde_json::from_slice(body).ok()?;
     body.get("access_token")?;
     Some(body.get("refresh_token")?.as_str()?.to_owned())
 }
 
-impl Work for Turn<'_> {
-    fn next(&self, worker: usize) -> Option<Ask> {
+impl Workload for RefreshWorkload<'_> {
+    fn next_request(&self, worker: usize) -> Option<RequestSpec> {
         let tokens = self.families.tokens.borrow();
-        let token = tokens.get(self.family(worker)?).filter(|_| Instant::now() < self.until)?;
-        Some(Ask::post("/token", Bytes::from(format!("grant_type=refresh_token&refresh_token={token}"))))
+        let token = tokens.get(self.current_family(worker)?).filter(|_| Instant::now() < self.until)?;
+        Some(RequestSpec::post("/token", Bytes::from(format!("grant_type=refresh_token&refresh_token={token}"))))
     }
 
-    fn accept(&self, worker: usize, answer: &Response<Bytes>) -> bool {
-        let Some(family) = self.family(worker) else { return false };
-        let (mut tokens, mut at) = (self.families.tokens.borrow_mut(), self.at.borrow_mut());
-        let (Some(held), Some(given)) = (tokens.get_mut(family), refresh_token(answer.body())) else { return false };
-        let kept = *held == given;
-        *held = given;
-        if let Some(at) = at.get_mut(worker) {
-            *at += STRIDE;
+    fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
+        let Some(family) = self.current_family(worker) else { return false };
+        let (mut tokens, mut positions) = (self.families.tokens.borrow_mut(), self.positions.borrow_mut());
+        let (Some(current), Some(returned)) = (tokens.get_mut(family), parse_refresh_token(response.body())) else { return false };
+        let is_unchanged = *current == returned;
+        *current = returned;
+        if let Some(positions) = positions.get_mut(worker) {
+            *positions += STRIDE;
         }
-        answer.status() == StatusCode::OK && kept == (self.refresh == Refresh::Keeps)
+        response.status() == StatusCode::OK && is_unchanged == (self.mode == RefreshMode::Reuse)
     }
 }
 
-async fn measure(cluster: &Cluster, families: &Families, in_flight: usize, how: Refresh) -> anyhow::Result<Runs> {
-    let call = cluster.call_by(&families.application.client, cluster.followers()?)?;
-    let work = |within| Turn::new(families, in_flight, within, how);
-    measure::all(cluster, &call, in_flight, work, TIMES).await
+async fn measure(cluster: &BenchCluster, families: &RefreshFamilies, in_flight: usize, mode: RefreshMode) -> anyhow::Result<ClusterRuns> {
+    let target = cluster.target_for(&families.application.client, cluster.followers()?)?;
+    let workload = |duration| RefreshWorkload::new(families, in_flight, duration, mode);
+    measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await
 }
 
 /// The parameters of a row of rotating refreshes.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Plan {
+pub(crate) struct RotationPlan {
     pub(crate) in_flight: usize,
     /// A delay added to every flush.
-    pub(crate) delay: Option<Duration>,
-    pub(crate) flush: Flush,
+    pub(crate) flush_delay: Option<Duration>,
+    pub(crate) flush: FlushLatency,
 }
 
-/// Adds a row for refreshes with rotation, compared with `before` if that is given. Returns the rate.
-pub(crate) async fn rotation(
-    cluster: &Cluster,
-    families: &Families,
-    plan: Plan,
-    before: Option<(usize, f64)>,
+/// Adds a row for refreshes with rotation, compared with `baseline` if that is given. Returns the rate.
+pub(crate) async fn measure_rotation(
+    cluster: &BenchCluster,
+    families: &RefreshFamilies,
+    plan: RotationPlan,
+    baseline: Option<(usize, f64)>,
     report: &mut Report,
 ) -> anyhow::Result<f64> {
-    let Plan { in_flight, delay, flush } = plan;
-    let runs = measure(cluster, families, in_flight, Refresh::Rotates).await?;
-    let added = delay.map(|delay| format!(", flush + {}", micros(delay))).unwrap_or_default();
+    let RotationPlan { in_flight, flush_delay: delay, flush } = plan;
+    let runs = measure(cluster, families, in_flight, RefreshMode::Rotate).await?;
+    let added = delay.map(|delay| format!(", flush + {}", format_duration(delay))).unwrap_or_default();
     let name = format!("refresh with rotation, {in_flight} in flight, both followers of three{added}");
-    let rate = runs.middle()?.rate.per_second;
-    let row = Row::durable(format!("{name}, {} families", families.count()), &runs, flush, delay)?;
-    report.add(match before {
+    let rate = runs.median()?.rate.per_second;
+    let row = ResultRow::from_durable_runs(format!("{name}, {} families", families.count()), &runs, flush, delay)?;
+    report.add(match baseline {
         None => row,
-        Some((count, figure)) => row.beside_figure(&format!("with {count} families"), figure, rate / figure),
+        Some((count, baseline_rate)) => row.with_peer_rate(&format!("with {count} families"), baseline_rate, rate / baseline_rate),
     });
     Ok(rate)
 }
 
 /// Adds a row for refreshes that reuse their token.
-pub(crate) async fn kept(
-    cluster: &Cluster,
-    families: &Families,
+pub(crate) async fn measure_without_rotation(
+    cluster: &BenchCluster,
+    families: &RefreshFamilies,
     in_flight: usize,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let runs = measure(cluster, families, in_flight, Refresh::Keeps).await?;
+    let runs = measure(cluster, families, in_flight, RefreshMode::Reuse).await?;
     let name = format!("refresh of a kept token (no write), {in_flight} in flight, both followers of three");
-    report.add(Row::runs(name, &runs, Waits::reads(in_flight))?);
+    report.add(ResultRow::from_runs(name, &runs, WaitCause::for_reads(in_flight))?);
     Ok(())
 }

@@ -6,38 +6,38 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::disk::Flush;
-use crate::limit::Waits;
-use crate::load::{Rate, Rates};
-use crate::machine::Seen;
-use crate::measure::Runs;
-use crate::plot::{self, Panel};
+use crate::disk::FlushLatency;
+use crate::bottleneck::WaitCause;
+use crate::load::{RunStats, RunSeries};
+use crate::machine::MachineLoad;
+use crate::measure::ClusterRuns;
+use crate::plot::{self, ChartPanel};
 
 /// The CPU usage of a process during a run.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Share {
+pub(crate) struct CpuShare {
     /// The percentage of one CPU.
     pub(crate) percent: f64,
     micros_per_request: f64,
 }
 
-impl Share {
-    pub(crate) fn new(cpu: Duration, rate: &Rate) -> Self {
+impl CpuShare {
+    pub(crate) fn new(cpu: Duration, rate: &RunStats) -> Self {
         Self {
-            percent: cpu.as_secs_f64() / rate.took.as_secs_f64() * 100.0,
+            percent: cpu.as_secs_f64() / rate.elapsed.as_secs_f64() * 100.0,
             micros_per_request: cpu.as_secs_f64() * 1e6 / f64::from(rate.requests.max(1)),
         }
     }
 }
 
-impl fmt::Display for Share {
+impl fmt::Display for CpuShare {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:.0} % of a core, {:.0} µs each", self.percent, self.micros_per_request)
     }
 }
 
 /// Formats a duration in microseconds or milliseconds, whichever suits it.
-pub(crate) fn micros(duration: Duration) -> String {
+pub(crate) fn format_duration(duration: Duration) -> String {
     match duration.as_secs_f64() {
         seconds if seconds < 0.001 => format!("{:.0} µs", seconds * 1e6),
         seconds => format!("{:.1} ms", seconds * 1e3),
@@ -45,132 +45,132 @@ pub(crate) fn micros(duration: Duration) -> String {
 }
 
 /// A row of the table, with notes below it.
-pub(crate) struct Row {
+pub(crate) struct ResultRow {
     name: String,
-    figure: String,
+    formatted_value: String,
     /// The lowest and the highest value of several runs.
     spread: Option<(f64, f64)>,
     p50: String,
     p99: String,
     /// The resource that limited the result.
-    limit: String,
-    beside: String,
+    bottleneck: String,
+    comparison: String,
     notes: Vec<String>,
     value: f64,
     unit: String,
     peers: Vec<Value>,
     /// Whether an earlier release was faster.
-    slower: bool,
+    is_regression: bool,
 }
 
-impl Row {
+impl ResultRow {
     pub(crate) fn new(name: impl Into<String>, figure: f64, unit: &str) -> Self {
         Self {
             name: name.into(),
-            figure: format!("{figure:.0} {unit}"),
+            formatted_value: format!("{figure:.0} {unit}"),
             spread: None,
             p50: String::new(),
             p99: String::new(),
-            limit: String::new(),
-            beside: String::new(),
+            bottleneck: String::new(),
+            comparison: String::new(),
             notes: vec![],
             value: figure,
             unit: unit.to_owned(),
             peers: vec![],
-            slower: false,
+            is_regression: false,
         }
     }
 
     /// Adds the latency percentiles of a run.
-    pub(crate) fn percentiles(self, rate: &Rate) -> Self {
-        Self { p50: micros(rate.p50), p99: micros(rate.p99), ..self }
+    pub(crate) fn with_percentiles(self, rate: &RunStats) -> Self {
+        Self { p50: format_duration(rate.p50), p99: format_duration(rate.p99), ..self }
     }
 
     /// Creates a row from the median run and the spread of a series.
     ///
     /// # Errors
     /// When there are no runs. The same applies to the methods that follow.
-    pub(crate) fn rates(name: impl Into<String>, rates: &Rates) -> anyhow::Result<Self> {
-        let rate = rates.middle()?;
-        Ok(Self { spread: Some(rates.spread()), ..Self::new(name, rate.per_second, "/s").percentiles(&rate) })
+    pub(crate) fn from_series(name: impl Into<String>, rates: &RunSeries) -> anyhow::Result<Self> {
+        let rate = rates.median()?;
+        Ok(Self { spread: Some(rates.rate_range()), ..Self::new(name, rate.per_second, "/s").with_percentiles(&rate) })
     }
 
     /// Creates a row from cluster runs, including the bottleneck and each process's CPU usage.
-    pub(crate) fn runs(name: impl Into<String>, runs: &Runs, waits: Waits) -> anyhow::Result<Self> {
-        let run = runs.middle()?;
-        Ok(Self::rates(name, &runs.rates())?.limit(run.used.limit(waits)).note(run.shares.to_string()))
+    pub(crate) fn from_runs(name: impl Into<String>, runs: &ClusterRuns, wait_cause: WaitCause) -> anyhow::Result<Self> {
+        let run = runs.median()?;
+        Ok(Self::from_series(name, &runs.rates())?.with_bottleneck(run.usage.bottleneck(wait_cause)).with_note(run.shares.to_string()))
     }
 
     /// Creates a row for requests that write, and shows the cost of a flush, plus `delay` if there is one.
-    pub(crate) fn durable(
+    pub(crate) fn from_durable_runs(
         name: impl Into<String>,
-        runs: &Runs,
-        flush: Flush,
+        runs: &ClusterRuns,
+        flush: FlushLatency,
         delay: Option<Duration>,
     ) -> anyhow::Result<Self> {
-        let added = delay.map(|delay| format!(" + {}", micros(delay))).unwrap_or_default();
-        let beside = format!("fdatasync p50 {} p99 {}{added}", micros(flush.p50), micros(flush.p99));
-        let run = runs.middle()?;
-        let row = Self::runs(name, runs, Waits::durable(run.in_flight))?;
-        Ok(row.beside_text(&beside).note(run.apply.to_string()))
+        let added = delay.map(|delay| format!(" + {}", format_duration(delay))).unwrap_or_default();
+        let beside = format!("fdatasync p50 {} p99 {}{added}", format_duration(flush.p50), format_duration(flush.p99));
+        let run = runs.median()?;
+        let row = Self::from_runs(name, runs, WaitCause::for_writes(run.in_flight))?;
+        Ok(row.with_comparison(&beside).with_note(run.apply.to_string()))
     }
 
     /// Sets the resource that limited the result.
-    pub(crate) fn limit(mut self, limit: impl Into<String>) -> Self {
-        self.limit = limit.into();
+    pub(crate) fn with_bottleneck(mut self, limit: impl Into<String>) -> Self {
+        self.bottleneck = limit.into();
         self
     }
 
     /// Adds a peer's rate, from runs that alternated with ours, and the ratio of ours to it.
-    pub(crate) fn beside(mut self, peer: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
-        let (rate, ratio, (lowest, highest)) = (theirs.middle()?, ours.over(theirs)?, theirs.spread());
+    pub(crate) fn with_peer(mut self, peer: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
+        let (rate, ratio, (lowest, highest)) = (theirs.median()?, ours.median_ratio(theirs)?, theirs.rate_range());
         self.peers.push(json!({
             "peer": peer, "per_second": rate.per_second, "ratio": ratio, "p50_us": rate.p50.as_micros(),
             "p99_us": rate.p99.as_micros(), "lowest": lowest, "highest": highest,
         }));
-        Ok(self.beside_text(&format!(
+        Ok(self.with_comparison(&format!(
             "{peer} {:.0} /s ({lowest:.0}–{highest:.0}, p99 {}), ratio {ratio:.2}",
             rate.per_second,
-            micros(rate.p99)
+            format_duration(rate.p99)
         )))
     }
 
     /// Adds an earlier release's rate, from runs that alternated with ours, and flags a regression if ours is slower by
     /// more than the variation between runs.
-    pub(crate) fn against(self, release: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
-        let (lowest, highest) = ours.surely_over(theirs)?;
+    pub(crate) fn with_earlier_release(self, release: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
+        let (lowest, highest) = ours.ratio_confidence_interval(theirs)?;
         let verdict = match (lowest, highest) {
             (_, highest) if highest < 1.0 => "SLOWER",
             (lowest, _) if lowest > 1.0 => "faster",
             _ => "no significant difference",
         };
-        let row = self.beside(release, theirs, ours)?;
-        let row = row.note(format!("{lowest:.2} to {highest:.2} times as fast as {release}: {verdict}"));
-        Ok(Self { slower: highest < 1.0, ..row })
+        let row = self.with_peer(release, theirs, ours)?;
+        let row = row.with_note(format!("{lowest:.2} to {highest:.2} times as fast as {release}: {verdict}"));
+        Ok(Self { is_regression: highest < 1.0, ..row })
     }
 
     /// Adds another rate for comparison, and the ratio of ours to it.
-    pub(crate) fn beside_figure(mut self, what: &str, figure: f64, ratio: f64) -> Self {
-        self.peers.push(json!({"peer": what, "per_second": figure, "ratio": ratio}));
-        self.beside_text(&format!("{what} {figure:.0} /s, ratio {ratio:.2}"))
+    pub(crate) fn with_peer_rate(mut self, label: &str, figure: f64, ratio: f64) -> Self {
+        self.peers.push(json!({"peer": label, "per_second": figure, "ratio": ratio}));
+        self.with_comparison(&format!("{label} {figure:.0} /s, ratio {ratio:.2}"))
     }
 
     /// Adds the median latency of a series that alternated with ours, and the ratio of ours to it.
-    pub(crate) fn beside_p50(mut self, what: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
-        let (p50, times) = (theirs.middle()?.p50, ours.times(theirs)?);
-        self.peers.push(json!({"peer": what, "p50_us": p50.as_micros(), "times": times}));
-        Ok(self.beside_text(&format!("{what} p50 {}: here {times:.2} times that", micros(p50))))
+    pub(crate) fn with_peer_latency(mut self, label: &str, theirs: &RunSeries, ours: &RunSeries) -> anyhow::Result<Self> {
+        let (p50, ratio) = (theirs.median()?.p50, ours.median_latency_ratio(theirs)?);
+        self.peers.push(json!({"peer": label, "p50_us": p50.as_micros(), "times": ratio}));
+        Ok(self.with_comparison(&format!("{label} p50 {}: here {ratio:.2} times that", format_duration(p50))))
     }
 
-    pub(crate) fn beside_text(mut self, text: &str) -> Self {
-        if !self.beside.is_empty() {
-            self.beside.push_str("; ");
+    pub(crate) fn with_comparison(mut self, text: &str) -> Self {
+        if !self.comparison.is_empty() {
+            self.comparison.push_str("; ");
         }
-        self.beside.push_str(text);
+        self.comparison.push_str(text);
         self
     }
 
-    pub(crate) fn note(mut self, text: impl Into<String>) -> Self {
+    pub(crate) fn with_note(mut self, text: impl Into<String>) -> Self {
         self.notes.push(text.into());
         self
     }
@@ -179,52 +179,52 @@ impl Row {
 /// The rows and charts that are printed at the end.
 #[derive(Default)]
 pub(crate) struct Report {
-    rows: Vec<Row>,
-    panels: Vec<Panel>,
+    rows: Vec<ResultRow>,
+    panels: Vec<ChartPanel>,
 }
 
 impl Report {
-    pub(crate) fn add(&mut self, row: Row) {
-        progress(&format!("{}: {}", row.name, row.figure));
+    pub(crate) fn add(&mut self, row: ResultRow) {
+        print_progress(&format!("{}: {}", row.name, row.formatted_value));
         self.rows.push(row);
     }
 
     /// Returns the names of the rows in which an earlier release was faster.
-    pub(crate) fn slower(&self) -> Vec<String> {
-        self.rows.iter().filter(|row| row.slower).map(|row| row.name.clone()).collect()
+    pub(crate) fn regressions(&self) -> Vec<String> {
+        self.rows.iter().filter(|row| row.is_regression).map(|row| row.name.clone()).collect()
     }
 
     /// Adds a panel to the chart.
-    pub(crate) fn show(&mut self, panel: Panel) {
+    pub(crate) fn add_panel(&mut self, panel: ChartPanel) {
         self.panels.push(panel);
     }
 
     /// Renders the chart, if it has any panels.
-    pub(crate) fn picture(&self) -> anyhow::Result<Option<String>> {
-        (!self.panels.is_empty()).then(|| plot::draw(&self.panels)).transpose()
+    pub(crate) fn render_svg(&self) -> anyhow::Result<Option<String>> {
+        (!self.panels.is_empty()).then(|| plot::render(&self.panels)).transpose()
     }
 
     /// Returns the report as JSON.
-    pub(crate) fn json(&self, heading: &str, seen: &Seen) -> Value {
+    pub(crate) fn to_json(&self, heading: &str, machine_load: &MachineLoad) -> Value {
         let rows = self.rows.iter().map(|row| {
             json!({
                 "what": row.name, "value": row.value, "unit": row.unit, "lowest": row.spread.map(|(lowest, _)| lowest),
                 "highest": row.spread.map(|(_, highest)| highest), "p50": row.p50, "p99": row.p99,
-                "limit": row.limit, "peers": row.peers, "beside": row.beside, "notes": row.notes,
+                "limit": row.bottleneck, "peers": row.peers, "beside": row.comparison, "notes": row.notes,
             })
         });
         json!({
-            "heading": heading, "valid": seen.valid, "foreign_share": seen.foreign_share,
+            "heading": heading, "valid": machine_load.valid, "foreign_share": machine_load.foreign_share,
             "rows": rows.collect::<Vec<_>>(),
-            "curves": self.panels.iter().map(Panel::json).collect::<Vec<_>>(),
+            "curves": self.panels.iter().map(ChartPanel::to_json).collect::<Vec<_>>(),
         })
     }
 
-    pub(crate) fn print(&self, heading: &str, seen: &Seen) -> io::Result<()> {
-        let spread = |row: &Row| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
+    pub(crate) fn print(&self, heading: &str, machine_load: &MachineLoad) -> io::Result<()> {
+        let spread = |row: &ResultRow| row.spread.map(|(from, to)| format!("{from:.0}–{to:.0}")).unwrap_or_default();
         let width =
-            |of: fn(&Row) -> &str| self.rows.iter().map(|row| of(row).chars().count()).max().unwrap_or_default();
-        let (name, figure, limit) = (width(|row| &row.name), width(|row| &row.figure), width(|row| &row.limit).max(5));
+            |column: fn(&ResultRow) -> &str| self.rows.iter().map(|row| column(row).chars().count()).max().unwrap_or_default();
+        let (name, figure, limit) = (width(|row| &row.name), width(|row| &row.formatted_value), width(|row| &row.bottleneck).max(5));
         let mut out = io::stdout().lock();
         writeln!(out, "\n{heading}\n")?;
         writeln!(
@@ -233,17 +233,17 @@ impl Report {
             "what", "median", "spread", "p50", "p99", "limit"
         )?;
         for row in &self.rows {
-            let Row { name: what, figure: median, p50, p99, limit: held, beside, .. } = row;
-            let apart = spread(row);
+            let ResultRow { name: label, formatted_value: median, p50, p99, bottleneck: bottleneck_text, comparison: beside, .. } = row;
+            let range = spread(row);
             let line =
-                format!("{what:name$}  {median:>figure$}  {apart:>13}  {p50:>8}  {p99:>8}  {held:limit$}  {beside}");
+                format!("{label:name$}  {median:>figure$}  {range:>13}  {p50:>8}  {p99:>8}  {bottleneck_text:limit$}  {beside}");
             writeln!(out, "{}", line.trim_end())?;
             for note in &row.notes {
                 writeln!(out, "    {note}")?;
             }
         }
-        let verdict = if seen.valid { "no other work disturbed the run" } else { "INVALID: the machine was busy with other work" };
-        let Seen { load_before, load_after, foreign_share, .. } = seen;
+        let verdict = if machine_load.valid { "no other work disturbed the run" } else { "INVALID: the machine was busy with other work" };
+        let MachineLoad { load_before, load_after, foreign_share, .. } = machine_load;
         let share = foreign_share * 100.0;
         writeln!(
             out,
@@ -254,12 +254,12 @@ impl Report {
 }
 
 /// Prints a progress message to standard error.
-pub(crate) fn progress(text: &str) {
+pub(crate) fn print_progress(text: &str) {
     // If standard error is closed, there is nowhere left to report the error.
     let _ = writeln!(io::stderr(), "woad-benches: {text}");
 }
 
 /// Prints the error that aborted the benchmark.
-pub(crate) fn error(text: &str) {
-    progress(text);
+pub(crate) fn print_error(text: &str) {
+    print_progress(text);
 }

@@ -9,61 +9,61 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::{Value, json};
 use woad_tests::Node;
 
-use crate::disk::Flush;
-use crate::limit::Waits;
-use crate::load::{self, Ask, Call, Mint, Once, Repeat};
-use crate::measure::{self, READERS, RUNS, Runs, TIMES};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, encoded};
+use crate::disk::FlushLatency;
+use crate::bottleneck::WaitCause;
+use crate::load::{self, RequestSpec, LoadTarget, MintWorkload, OnceWorkload, RepeatWorkload};
+use crate::measure::{self, READERS, RUNS, ClusterRuns, RUN_DURATIONS};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, url_encode};
 
-pub(crate) const USERS: &str = "/scim/v2/Users";
+pub(crate) const USERS_PATH: &str = "/scim/v2/Users";
 /// The number of clients that request pages with a total count.
-const COUNTERS: usize = 4;
+const COUNTING_CLIENTS: usize = 4;
 /// The number of resources per page: the maximum that the server returns.
-const PAGE: usize = 100;
+const PAGE_SIZE: usize = 100;
 /// The number of user names that are looked up in rotation.
-const NAMES: usize = 100;
+const LOOKUP_NAMES: usize = 100;
 
 /// A provisioning client.
 pub(crate) struct Provisioner {
     authorization: String,
     /// The number of users that it has created.
-    made: Cell<usize>,
+    created: Cell<usize>,
 }
 
 impl Provisioner {
     /// Registers the client and obtains its token.
-    pub(crate) async fn register(cluster: &Cluster) -> anyhow::Result<Self> {
+    pub(crate) async fn register(cluster: &BenchCluster) -> anyhow::Result<Self> {
         let scope = "scim:read scim:write iam:admin.read";
         let client = json!({"client_name": "provisioner", "grant_types": ["client_credentials"], "scope": scope});
-        let client = cluster.realm.client_of(cluster.admin()?, &json!({ "client": client })).await?;
-        let form = format!("grant_type=client_credentials&scope={}", encoded(scope));
-        let work = Mint::new(Ask::post("/token", form.into()), 1);
-        load::run(&cluster.call_by(&client, cluster.nodes())?, 1, &work).await?;
-        let token = work.into_tokens().pop().context("no token")?;
-        Ok(Self { authorization: format!("Bearer {token}"), made: Cell::new(0) })
+        let client = cluster.realm.create_client_from(cluster.admin()?, &json!({ "client": client })).await?;
+        let form = format!("grant_type=client_credentials&scope={}", url_encode(scope));
+        let workload = MintWorkload::new(RequestSpec::post("/token", form.into()), 1);
+        load::run(&cluster.target_for(&client, cluster.nodes())?, 1, &workload).await?;
+        let token = workload.into_tokens().pop().context("no token")?;
+        Ok(Self { authorization: format!("Bearer {token}"), created: Cell::new(0) })
     }
 
-    pub(crate) fn made(&self) -> usize {
-        self.made.get()
+    pub(crate) fn created(&self) -> usize {
+        self.created.get()
     }
 
     /// Returns a target that sends requests to these nodes as this client.
-    pub(crate) fn call<'a>(&self, nodes: impl IntoIterator<Item = &'a Node>, of: &Cluster) -> anyhow::Result<Call> {
-        let call = of.call_by(&of.client, nodes)?.with(AUTHORIZATION, &self.authorization)?;
-        call.with(CONTENT_TYPE, "application/scim+json")
+    pub(crate) fn target<'a>(&self, nodes: impl IntoIterator<Item = &'a Node>, cluster: &BenchCluster) -> anyhow::Result<LoadTarget> {
+        let target = cluster.target_for(&cluster.client, nodes)?.with_header(AUTHORIZATION, &self.authorization)?;
+        target.with_header(CONTENT_TYPE, "application/scim+json")
     }
 
     /// Returns a request that creates one more user.
-    pub(crate) fn create(&self) -> Ask {
-        Ask::post(USERS, body(self.made.replace(self.made.get() + 1)))
+    pub(crate) fn create_request(&self) -> RequestSpec {
+        RequestSpec::post(USERS_PATH, user_body(self.created.replace(self.created.get() + 1)))
     }
 
     /// Returns a workload that creates `count` more users. They have no passwords, because hashing would dominate the
     /// measurement.
-    pub(crate) fn creates(&self, count: usize) -> Once {
-        let first = self.made.replace(self.made.get() + count);
-        Once::new((first..first + count).map(|number| Ask::post(USERS, body(number))).collect(), StatusCode::CREATED)
+    pub(crate) fn create_workload(&self, count: usize) -> OnceWorkload {
+        let first = self.created.replace(self.created.get() + count);
+        OnceWorkload::new((first..first + count).map(|number| RequestSpec::post(USERS_PATH, user_body(number))).collect(), StatusCode::CREATED)
     }
 }
 
@@ -72,7 +72,7 @@ pub(crate) fn user_name(number: usize) -> String {
     format!("user{number:07}")
 }
 
-fn body(number: usize) -> Bytes {
+fn user_body(number: usize) -> Bytes {
     let name = user_name(number);
     let body = json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"],
@@ -86,66 +86,66 @@ fn body(number: usize) -> Bytes {
 }
 
 /// Builds the path for a page of users with the given query.
-pub(crate) fn listed(query: &str) -> String {
-    let more = if query.is_empty() { "" } else { "&" };
-    format!("{USERS}?count={PAGE}{more}{query}")
+pub(crate) fn list_path(query: &str) -> String {
+    let separator = if query.is_empty() { "" } else { "&" };
+    format!("{USERS_PATH}?count={PAGE_SIZE}{separator}{query}")
 }
 
 /// Adds a row for creating users.
-pub(crate) async fn creates(
-    cluster: &Cluster,
-    by: &Provisioner,
+pub(crate) async fn measure_creates(
+    cluster: &BenchCluster,
+    provisioner: &Provisioner,
     (in_flight, count): (usize, usize),
-    flush: Flush,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let call = by.call([follower], cluster)?;
-    let mut runs = Runs::default();
+    let target = provisioner.target([follower], cluster)?;
+    let mut runs = ClusterRuns::default();
     for _ in 0..RUNS {
-        runs.add(measure::once(cluster, &call, in_flight, &by.creates(count)).await?);
+        runs.add(measure::run_once(cluster, &target, in_flight, &provisioner.create_workload(count)).await?);
     }
-    report.add(Row::durable(format!("SCIM: user made, {in_flight} in flight, follower of three"), &runs, flush, None)?);
+    report.add(ResultRow::from_durable_runs(format!("SCIM: user made, {in_flight} in flight, follower of three"), &runs, flush, None)?);
     Ok(())
 }
 
 /// Runs the lookups and returns a GET request by ID for each user found.
-pub(crate) async fn by_id(call: &Call, lookups: &[Ask]) -> anyhow::Result<Vec<Ask>> {
+pub(crate) async fn requests_by_id(target: &LoadTarget, lookups: &[RequestSpec]) -> anyhow::Result<Vec<RequestSpec>> {
     let mut gets = Vec::new();
     for lookup in lookups {
-        let answer = call.answer(0, lookup).await?;
-        let found: Value = serde_json::from_slice(answer.body())?;
+        let response = target.send(0, lookup).await?;
+        let found: Value = serde_json::from_slice(response.body())?;
         let id = found.pointer("/Resources/0/id").and_then(Value::as_str).context("no user has that name")?;
-        gets.push(Ask::get(format!("{USERS}/{id}")));
+        gets.push(RequestSpec::get(format!("{USERS_PATH}/{id}")));
     }
     Ok(gets)
 }
 
 /// Builds lookups by name for a sample of this many users.
-pub(crate) fn lookups(users: usize) -> Vec<Ask> {
-    let names = (0..NAMES).map(|at| user_name(at * users / NAMES));
-    names.map(|name| Ask::get(format!("{USERS}?filter={}", encoded(&format!("userName eq \"{name}\""))))).collect()
+pub(crate) fn lookup_requests(users: usize) -> Vec<RequestSpec> {
+    let names = (0..LOOKUP_NAMES).map(|index| user_name(index * users / LOOKUP_NAMES));
+    names.map(|name| RequestSpec::get(format!("{USERS_PATH}?filter={}", url_encode(&format!("userName eq \"{name}\""))))).collect()
 }
 
 /// Adds rows for gets by ID, lookups by name, and pages.
-pub(crate) async fn reads(cluster: &Cluster, by: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
-    let users = by.made();
-    let lookups = lookups(users);
+pub(crate) async fn measure_reads(cluster: &BenchCluster, provisioner: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
+    let users = provisioner.created();
+    let lookups = lookup_requests(users);
     let [follower, _] = cluster.followers()?;
-    let call = by.call([follower], cluster)?;
-    let gets = by_id(&call, &lookups).await?;
-    let page = |paging: &str| vec![Ask::get(listed(paging))];
+    let target = provisioner.target([follower], cluster)?;
+    let gets = requests_by_id(&target, &lookups).await?;
+    let page = |paging: &str| vec![RequestSpec::get(list_path(paging))];
     let rows = [
         ("get by id".to_owned(), "\"userName\":", gets, READERS),
         ("`userName eq`".to_owned(), "\"totalResults\":1", lookups, READERS),
-        (format!("page of {PAGE} by cursor"), "\"nextCursor\":", page("cursor="), READERS),
-        (format!("page of {PAGE} with their total"), "\"totalResults\":", page(""), COUNTERS),
+        (format!("page of {PAGE_SIZE} by cursor"), "\"nextCursor\":", page("cursor="), READERS),
+        (format!("page of {PAGE_SIZE} with their total"), "\"totalResults\":", page(""), COUNTING_CLIENTS),
     ];
-    for (name, needle, asks, clients) in rows {
-        let work = |within| Repeat::new(&asks, within, needle);
-        let runs = measure::all(cluster, &call, clients, work, TIMES).await?;
+    for (name, needle, requests, clients) in rows {
+        let workload = |duration| RepeatWorkload::new(&requests, duration, needle);
+        let runs = measure::run_series(cluster, &target, clients, workload, RUN_DURATIONS).await?;
         let name = format!("SCIM: {name}, {clients} clients, follower of three, {users} users loaded");
-        report.add(Row::runs(name, &runs, Waits::Peers)?);
+        report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     }
     Ok(())
 }

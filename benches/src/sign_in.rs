@@ -10,105 +10,105 @@ use argon2::{Algorithm, Argon2, Params, Version};
 use bytes::Bytes;
 use http::header::{COOKIE, SET_COOKIE};
 use http::{Response, StatusCode};
-use woad_tests::{Node, Person};
+use woad_tests::{Node, TestUser};
 
-use crate::limit::Waits;
-use crate::load::{Ask, Work, median};
+use crate::bottleneck::WaitCause;
+use crate::load::{RequestSpec, Workload, median};
 use crate::measure;
-use crate::report::{Report, Row, micros};
-use crate::world::{Cluster, browser, form, login_form};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::{BenchCluster, open_browser, encode_form, fill_login_form};
 
 /// The node's argon2id parameters: 19 MiB, two passes, one lane.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
 /// The number of hashes timed to find the median.
-const HASHES: usize = 15;
+const HASH_SAMPLES: usize = 15;
 /// The default number of threads in the pool.
-const POOL: usize = 2;
+const POOL_THREADS: usize = 2;
 /// The duration of the warm-up and of each run.
-const TIMES: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(1200));
+const RUN_DURATIONS: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(1200));
 
 /// Signs all users in repeatedly.
-struct SignIns<'a> {
+struct SignInWorkload<'a> {
     forms: &'a [Bytes],
-    at: Cell<usize>,
+    position: Cell<usize>,
     until: Instant,
 }
 
-impl Work for SignIns<'_> {
-    fn next(&self, _: usize) -> Option<Ask> {
-        let at = self.at.get();
-        self.at.set((at + 1) % self.forms.len());
-        let form = self.forms.get(at).filter(|_| Instant::now() < self.until)?;
-        Some(Ask::post("/login", form.clone()))
+impl Workload for SignInWorkload<'_> {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        let position = self.position.get();
+        self.position.set((position + 1) % self.forms.len());
+        let form = self.forms.get(position).filter(|_| Instant::now() < self.until)?;
+        Some(RequestSpec::post("/login", form.clone()))
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        let cookies = answer.headers().get_all(SET_COOKIE);
-        let session = cookies.iter().any(|cookie| cookie.as_bytes().starts_with(b"__Host-woad="));
-        answer.status() == StatusCode::SEE_OTHER && session
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        let cookies = response.headers().get_all(SET_COOKIE);
+        let has_session = cookies.iter().any(|cookie| cookie.as_bytes().starts_with(b"__Host-woad="));
+        response.status() == StatusCode::SEE_OTHER && has_session
     }
 }
 
 /// Measures, in this process, how long a hash takes on one core.
-pub(crate) fn hash() -> anyhow::Result<Duration> {
+pub(crate) fn measure_hash_time() -> anyhow::Result<Duration> {
     let params = Params::new(MEMORY_KIB, PASSES, LANES, None).map_err(|error| anyhow::anyhow!("{error}"))?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
-    let mut took = Vec::new();
-    for _ in 0..HASHES {
+    let mut durations = Vec::new();
+    for _ in 0..HASH_SAMPLES {
         let (mut out, start) = ([0; 32], Instant::now());
         argon2
             .hash_password_into(b"gentle winter 47 harbour", &[7; 16], &mut out)
             .map_err(|e| anyhow::anyhow!("{e}"))?;
-        took.push(start.elapsed());
+        durations.push(start.elapsed());
     }
-    median(took, Duration::as_secs_f64)
+    median(durations, Duration::as_secs_f64)
 }
 
 /// Returns the cookies that are valid for all forms, and a filled-in login form for each user.
-pub(crate) async fn login_forms(
-    cluster: &Cluster,
+pub(crate) async fn fill_login_forms(
+    cluster: &BenchCluster,
     node: &Node,
-    people: &[Person],
+    users: &[TestUser],
 ) -> anyhow::Result<(String, Vec<Bytes>)> {
-    let mut browser = browser(node, Ipv4Addr::LOCALHOST, &cluster.realm);
+    let mut browser = open_browser(node, Ipv4Addr::LOCALHOST, &cluster.realm);
     let mut forms = Vec::new();
-    for person in people {
-        forms.push(Bytes::from(form(&login_form(&mut browser, person).await?.fields)));
+    for user in users {
+        forms.push(Bytes::from(encode_form(&fill_login_form(&mut browser, user).await?.fields)));
     }
-    Ok((browser.cookies(), forms))
+    Ok((browser.cookie_header(), forms))
 }
 
 /// Runs the benchmark and adds its row.
 pub(crate) async fn run(
-    cluster: &Cluster,
-    people: &[Person],
+    cluster: &BenchCluster,
+    users: &[TestUser],
     in_flight: usize,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let (cookies, forms) = login_forms(cluster, follower, people).await?;
-    let call = cluster.call(follower)?.with(COOKIE, &cookies)?.apart();
-    let at = Cell::new(0);
-    let work = |within| {
+    let (cookies, forms) = fill_login_forms(cluster, follower, users).await?;
+    let target = cluster.target(follower)?.with_header(COOKIE, &cookies)?.with_distinct_sources();
+    let position = Cell::new(0);
+    let workload = |duration| {
         // Use every user once before any user is used twice.
-        let first = at.replace((at.get() + forms.len() / 2) % forms.len());
-        SignIns { forms: &forms, at: Cell::new(first), until: Instant::now() + within }
+        let first = position.replace((position.get() + forms.len() / 2) % forms.len());
+        SignInWorkload { forms: &forms, position: Cell::new(first), until: Instant::now() + duration }
     };
-    let runs = measure::all(cluster, &call, in_flight, work, TIMES).await?;
-    let run = runs.middle()?;
-    let (hash, threads) = (hash()?, POOL.min(in_flight));
-    let limit = f64::from(u32::try_from(threads).context("threads")?) / hash.as_secs_f64();
-    let name = format!("sign-in, {in_flight} in flight, follower of three, {POOL} threads for passwords");
+    let runs = measure::run_series(cluster, &target, in_flight, workload, RUN_DURATIONS).await?;
+    let run = runs.median()?;
+    let (hash, threads) = (measure_hash_time()?, POOL_THREADS.min(in_flight));
+    let max_rate = f64::from(u32::try_from(threads).context("threads")?) / hash.as_secs_f64();
+    let name = format!("sign-in, {in_flight} in flight, follower of three, {POOL_THREADS} threads for passwords");
     report.add(
-        Row::runs(name, &runs, Waits::Pool)?
-            .beside_figure(
-                &format!("argon2id alone, {} each, {threads} at once", micros(hash)),
-                limit,
-                run.rate.per_second / limit,
+        ResultRow::from_runs(name, &runs, WaitCause::PasswordPool)?
+            .with_peer_rate(
+                &format!("argon2id alone, {} each, {threads} at once", format_duration(hash)),
+                max_rate,
+                run.rate.per_second / max_rate,
             )
-            .note(run.apply.to_string()),
+            .with_note(run.apply.to_string()),
     );
     Ok(())
 }

@@ -19,14 +19,14 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD as BASE64;
 use serde_json::{Value, json};
 
 /// The lifetime of a token.
-const LIFETIME: u64 = 3600;
+const LIFETIME_SECS: u64 = 3600;
 
-enum Key {
+enum SigningKey {
     Es256(EcdsaKeyPair),
     Rs256(RsaKeyPair),
 }
 
-impl Key {
+impl SigningKey {
     fn generate(alg: &str) -> anyhow::Result<Self> {
         match alg {
             "ES256" => Ok(Self::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING)?)),
@@ -50,13 +50,13 @@ impl Key {
     }
 }
 
-struct Signer {
-    key: Key,
+struct BareSigner {
+    key: SigningKey,
     header: String,
     random: SystemRandom,
 }
 
-fn token(signer: &Signer) -> Option<String> {
+fn issue_token(signer: &BareSigner) -> Option<String> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_secs();
     let mut id = [0; 24];
     rand::fill(&mut id).ok()?;
@@ -68,7 +68,7 @@ fn token(signer: &Signer) -> Option<String> {
         "nbf": now - 60,
         "scope": "storage.read:/data/run3",
         "iss": "https://es256.example.org",
-        "exp": now + LIFETIME,
+        "exp": now + LIFETIME_SECS,
         "iat": now,
         "jti": BASE64.encode(id),
         "client_id": client,
@@ -78,12 +78,12 @@ fn token(signer: &Signer) -> Option<String> {
     Some(format!("{message}.{}", BASE64.encode(signature)))
 }
 
-async fn handle(State(signer): State<Arc<Signer>>, _form: String) -> Result<Json<Value>, StatusCode> {
-    let token = token(&signer).ok_or(StatusCode::INTERNAL_SERVER_ERROR)?;
+async fn handle(State(signer): State<Arc<BareSigner>>, _form: String) -> Result<Json<Value>, StatusCode> {
+    let token = issue_token(&signer).ok_or(StatusCode::INTERNAL_SERVER_ERROR)?;
     Ok(Json(json!({
         "access_token": token,
         "token_type": "Bearer",
-        "expires_in": LIFETIME,
+        "expires_in": LIFETIME_SECS,
         "scope": "storage.read:/data/run3",
     })))
 }
@@ -92,7 +92,7 @@ async fn handle(State(signer): State<Arc<Signer>>, _form: String) -> Result<Json
 pub(crate) fn run(alg: &str, port: &str) -> anyhow::Result<()> {
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port.parse().context("PORT")?));
     let header = BASE64.encode(json!({"alg": alg, "typ": "at+jwt", "kid": "bench"}).to_string());
-    let signer = Signer { key: Key::generate(alg)?, header, random: SystemRandom::new() };
+    let signer = BareSigner { key: SigningKey::generate(alg)?, header, random: SystemRandom::new() };
     let router = Router::new().route("/token", post(handle)).route("/readyz", get(|| async {}));
     let router = router.with_state(Arc::new(signer));
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {

@@ -6,114 +6,114 @@ use std::time::Duration;
 
 use woad_tests::program;
 
-use crate::disk::Flush;
-use crate::etcd::{Ask, Etcd, KEYS};
-use crate::limit::{Meter, Waits};
-use crate::load::Rates;
+use crate::disk::FlushLatency;
+use crate::etcd::{KvWorkload, KvCluster, KEYS};
+use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::load::RunSeries;
 use crate::measure::{READERS, RUNS};
-use crate::report::{Report, Row, micros};
-use crate::world::Under;
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::ProcessWrapper;
 
 /// The number of concurrent puts, and the total per run.
 pub(crate) const PLANS: [(usize, usize); 3] = [(1, 600), (64, 11_000), (256, 22_000)];
 const SLOW_PLANS: [(usize, usize); 3] = [(1, 40), (64, 2_500), (256, 7_000)];
-pub(crate) const BYTES: usize = 750;
-const READ: Duration = Duration::from_millis(1_100);
+pub(crate) const VALUE_BYTES: usize = 750;
+const READ_DURATION: Duration = Duration::from_millis(1_100);
 
 /// Returns the name of the row for writes.
-pub(crate) fn row_of_writes(in_flight: usize) -> String {
-    format!("store: transactions of {BYTES} bytes, {in_flight} in flight, follower of three")
+pub(crate) fn write_row_name(in_flight: usize) -> String {
+    format!("store: transactions of {VALUE_BYTES} bytes, {in_flight} in flight, follower of three")
 }
 
 /// Returns the name of the row for reads.
-pub(crate) fn row_of_reads() -> String {
+pub(crate) fn read_row_name() -> String {
     format!("store: linearizable reads of a record, {READERS} clients, follower of three")
 }
 
-fn today() -> anyhow::Result<PathBuf> {
-    program("woad-bench-store")
+fn current_binary() -> anyhow::Result<PathBuf> {
+    find_program("woad-bench-store")
 }
 
 /// A series of runs, and the bottleneck of the last one.
 #[derive(Default)]
-struct Held {
-    rates: Rates,
-    limit: String,
+struct KvSeries {
+    rates: RunSeries,
+    bottleneck: String,
 }
 
-impl Held {
-    async fn ask(&mut self, of: &Etcd, ask: Ask, in_flight: usize, waits: Waits) -> anyhow::Result<()> {
-        let meter = Meter::start();
-        self.rates.add(of.run(ask, in_flight).await?);
-        self.limit = meter.stop().limit(waits);
+impl KvSeries {
+    async fn add_run(&mut self, cluster: &KvCluster, workload: KvWorkload, in_flight: usize, wait_cause: WaitCause) -> anyhow::Result<()> {
+        let meter = CpuMeter::start();
+        self.rates.add(cluster.run(workload, in_flight).await?);
+        self.bottleneck = meter.stop().bottleneck(wait_cause);
         Ok(())
     }
 
-    fn row(&self, name: String) -> anyhow::Result<Row> {
-        Ok(Row::rates(name, &self.rates)?.limit(&self.limit))
+    fn build_row(&self, name: String) -> anyhow::Result<ResultRow> {
+        Ok(ResultRow::from_series(name, &self.rates)?.with_bottleneck(&self.bottleneck))
     }
 
-    fn beside(&self, row: Row, peer: &str, theirs: &Self) -> anyhow::Result<Row> {
-        Ok(row.beside(peer, &theirs.rates, &self.rates)?.note(format!("etcd: {}", theirs.limit)))
+    fn with_peer(&self, row: ResultRow, peer: &str, theirs: &Self) -> anyhow::Result<ResultRow> {
+        Ok(row.with_peer(peer, &theirs.rates, &self.rates)?.with_note(format!("etcd: {}", theirs.bottleneck)))
     }
 }
 
-async fn writes(
-    ours: &Etcd,
-    etcd: Option<&Etcd>,
+async fn measure_writes(
+    ours: &KvCluster,
+    etcd: Option<&KvCluster>,
     plans: &[(usize, usize)],
-    flush: Flush,
-    added: &str,
+    flush: FlushLatency,
+    suffix: &str,
     report: &mut Report,
 ) -> anyhow::Result<()> {
     for (in_flight, count) in plans {
-        let (ask, waits) = (Ask::Puts { count: *count, bytes: BYTES }, Waits::durable(*in_flight));
-        let (mut own, mut theirs) = (Held::default(), Held::default());
+        let (workload, wait_cause) = (KvWorkload::Puts { count: *count, bytes: VALUE_BYTES }, WaitCause::for_writes(*in_flight));
+        let (mut our_runs, mut theirs) = (KvSeries::default(), KvSeries::default());
         for _ in 0..RUNS {
-            own.ask(ours, ask, *in_flight, waits).await?;
+            our_runs.add_run(ours, workload, *in_flight, wait_cause).await?;
             if let Some(etcd) = etcd {
-                theirs.ask(etcd, ask, *in_flight, waits).await?;
+                theirs.add_run(etcd, workload, *in_flight, wait_cause).await?;
             }
         }
-        let name = row_of_writes(*in_flight) + added;
-        let cost = format!("fdatasync p50 {} p99 {}", micros(flush.p50), micros(flush.p99));
-        let mut row = own.row(name)?.beside_text(&format!("{cost}{added}"));
+        let name = write_row_name(*in_flight) + suffix;
+        let cost = format!("fdatasync p50 {} p99 {}", format_duration(flush.p50), format_duration(flush.p99));
+        let mut row = our_runs.build_row(name)?.with_comparison(&format!("{cost}{suffix}"));
         if etcd.is_some() {
-            row = own.beside(row, "etcd, puts to its leader", &theirs)?;
+            row = our_runs.with_peer(row, "etcd, puts to its leader", &theirs)?;
         }
         report.add(row);
     }
     Ok(())
 }
 
-async fn reads(ours: &Etcd, etcd: Option<&Etcd>, report: &mut Report) -> anyhow::Result<()> {
+async fn measure_reads(ours: &KvCluster, etcd: Option<&KvCluster>, report: &mut Report) -> anyhow::Result<()> {
     for cluster in std::iter::once(ours).chain(etcd) {
-        cluster.run(Ask::Puts { count: KEYS, bytes: BYTES }, READERS).await?;
+        cluster.run(KvWorkload::Puts { count: KEYS, bytes: VALUE_BYTES }, READERS).await?;
     }
-    let (ask, waits) = (Ask::Gets(READ), Waits::reads(READERS));
-    let (mut linearizable, mut local, mut theirs) = (Held::default(), Held::default(), Held::default());
+    let (workload, wait_cause) = (KvWorkload::Gets(READ_DURATION), WaitCause::for_reads(READERS));
+    let (mut linearizable, mut local, mut theirs) = (KvSeries::default(), KvSeries::default(), KvSeries::default());
     for _ in 0..RUNS {
-        local.ask(ours, Ask::LocalGets(READ), READERS, waits).await?;
-        linearizable.ask(ours, ask, READERS, waits).await?;
+        local.add_run(ours, KvWorkload::LocalGets(READ_DURATION), READERS, wait_cause).await?;
+        linearizable.add_run(ours, workload, READERS, wait_cause).await?;
         if let Some(etcd) = etcd {
-            theirs.ask(etcd, ask, READERS, waits).await?;
+            theirs.add_run(etcd, workload, READERS, wait_cause).await?;
         }
     }
-    let mut row = linearizable.row(row_of_reads())?.beside("own local reads", &local.rates, &linearizable.rates)?;
+    let mut row = linearizable.build_row(read_row_name())?.with_peer("own local reads", &local.rates, &linearizable.rates)?;
     if etcd.is_some() {
-        row = linearizable.beside(row, "etcd, linearizable gets at a follower", &theirs)?;
+        row = linearizable.with_peer(row, "etcd, linearizable gets at a follower", &theirs)?;
     }
     report.add(row);
     Ok(())
 }
 
 /// Runs the benchmarks on two dedicated clusters, so that there is no other load on the machine.
-pub(crate) async fn run(folder: &Path, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
-    let folder = folder.join("alone");
-    let mut ours = Etcd::store(&today()?, &folder, Under::default(), None).await?;
-    let mut etcd = Etcd::form(&folder, Under::default(), None).await?;
-    writes(&ours, etcd.as_ref(), &PLANS, flush, "", report).await?;
-    reads(&ours, etcd.as_ref(), report).await?;
+pub(crate) async fn run(dir: &Path, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
+    let dir = dir.join("alone");
+    let mut ours = KvCluster::start_store(&current_binary()?, &dir, ProcessWrapper::default(), None).await?;
+    let mut etcd = KvCluster::start_etcd(&dir, ProcessWrapper::default(), None).await?;
+    measure_writes(&ours, etcd.as_ref(), &PLANS, flush, "", report).await?;
+    measure_reads(&ours, etcd.as_ref(), report).await?;
     ours.stop().await?;
     match &mut etcd {
         Some(etcd) => etcd.stop().await,
@@ -122,27 +122,27 @@ pub(crate) async fn run(folder: &Path, flush: Flush, report: &mut Report) -> any
 }
 
 /// Repeats the writes with slower flushes, delayed by the same means for both systems.
-pub(crate) async fn slow(
-    folder: &Path,
-    etcd: Option<&Etcd>,
+pub(crate) async fn run_with_strace_delay(
+    dir: &Path,
+    etcd: Option<&KvCluster>,
     delay: Duration,
-    flush: Flush,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let under = Under { flush_delay: Some(delay), ..Under::default() };
-    let mut ours = Etcd::store(&today()?, &folder.join("slow-store"), under, None).await?;
-    writes(&ours, etcd, &SLOW_PLANS, flush, &format!(", flush + {}", micros(delay)), report).await?;
+    let wrapper = ProcessWrapper { flush_delay: Some(delay), ..ProcessWrapper::default() };
+    let mut ours = KvCluster::start_store(&current_binary()?, &dir.join("slow-store"), wrapper, None).await?;
+    measure_writes(&ours, etcd, &SLOW_PLANS, flush, &format!(", flush + {}", format_duration(delay)), report).await?;
     ours.stop().await
 }
 
 /// Repeats the writes for the store only, which itself sleeps after each flush. This shows the cost without a tracer.
-pub(crate) async fn slow_by_itself(
-    folder: &Path,
+pub(crate) async fn run_with_builtin_delay(
+    dir: &Path,
     delay: Duration,
-    flush: Flush,
+    flush: FlushLatency,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let mut ours = Etcd::store(&today()?, &folder.join("sleeping-store"), Under::default(), Some(delay)).await?;
-    writes(&ours, None, &SLOW_PLANS, flush, &format!(", sleeps {} after a flush", micros(delay)), report).await?;
+    let mut ours = KvCluster::start_store(&current_binary()?, &dir.join("sleeping-store"), ProcessWrapper::default(), Some(delay)).await?;
+    measure_writes(&ours, None, &SLOW_PLANS, flush, &format!(", sleeps {} after a flush", format_duration(delay)), report).await?;
     ours.stop().await
 }

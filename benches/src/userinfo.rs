@@ -2,21 +2,21 @@
 
 use http::header::AUTHORIZATION;
 
-use crate::limit::Waits;
-use crate::load::{Ask, Repeat};
-use crate::measure::{self, READERS, TIMES};
-use crate::report::{Report, Row};
-use crate::world::Cluster;
+use crate::bottleneck::WaitCause;
+use crate::load::{RequestSpec, RepeatWorkload};
+use crate::measure::{self, READERS, RUN_DURATIONS};
+use crate::report::{Report, ResultRow};
+use crate::harness::BenchCluster;
 
-/// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndex` that a quorum
+/// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndexClient` that a quorum
 /// confirmed.
-pub(crate) async fn run(cluster: &Cluster, token: &str, whose: &str, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &BenchCluster, token: &str, token_kind: &str, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
-    let call = cluster.call(follower)?.with(AUTHORIZATION, &format!("Bearer {token}"))?;
-    let asks = [Ask::get("/userinfo".to_owned())];
-    let work = |within| Repeat::new(&asks, within, "\"sub\":");
-    let runs = measure::all(cluster, &call, READERS, work, TIMES).await?;
-    let name = format!("userinfo by a {whose} token, linearizable, follower of three, {READERS} clients");
-    report.add(Row::runs(name, &runs, Waits::Peers)?);
+    let target = cluster.target(follower)?.with_header(AUTHORIZATION, &format!("Bearer {token}"))?;
+    let requests = [RequestSpec::get("/userinfo".to_owned())];
+    let workload = |duration| RepeatWorkload::new(&requests, duration, "\"sub\":");
+    let runs = measure::run_series(cluster, &target, READERS, workload, RUN_DURATIONS).await?;
+    let name = format!("userinfo by a {token_kind} token, linearizable, follower of three, {READERS} clients");
+    report.add(ResultRow::from_runs(name, &runs, WaitCause::RoundTrips)?);
     Ok(())
 }

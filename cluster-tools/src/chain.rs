@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 /// The base, checkpoints and public keys of a chain. The first line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(crate) struct Anchors {
+pub(crate) struct ChainAnchors {
     pub(crate) chain: String,
     pub(crate) base_count: u64,
     pub(crate) base_head: String,
@@ -25,14 +25,14 @@ pub(crate) struct Anchors {
 
 /// The final count and head of a chain. The last line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(crate) struct End {
+pub(crate) struct ChainEnd {
     pub(crate) count: u64,
     pub(crate) head: String,
 }
 
 /// One event of a chain, and one line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
-pub(crate) struct Record {
+pub(crate) struct ChainRecord {
     pub(crate) number: u64,
     pub(crate) index: u64,
     pub(crate) at_ms: u64,
@@ -44,7 +44,7 @@ pub(crate) struct Record {
 
 /// The claims of a checkpoint.
 #[derive(Debug, Deserialize)]
-struct Claims {
+struct CheckpointClaims {
     purpose: String,
     chain: String,
     count: u64,
@@ -53,53 +53,53 @@ struct Claims {
 
 /// The reason that a chain failed verification.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Broken {
+pub(crate) enum ChainError {
     /// A record is invalid.
-    #[error("record {number} at index {index}: {why}")]
-    Record {
+    #[error("record {number} at index {index}: {reason}")]
+    InvalidRecord {
         /// The record's number in the chain.
         number: u64,
         /// The index of the Raft log entry that carried the record.
         index: u64,
         /// The check that failed.
-        why: &'static str,
+        reason: &'static str,
     },
     /// Events are missing at the end.
-    #[error("the chain ends after record {seen}, but should have {said} records")]
-    Short {
+    #[error("the chain ends after record {actual}, but should have {expected} records")]
+    Truncated {
         /// The number of the last record that is present.
-        seen: u64,
+        actual: u64,
         /// The expected number of records.
-        said: u64,
+        expected: u64,
     },
     /// The base, a checkpoint or the final head is invalid.
     #[error("{0}")]
-    Anchor(String),
+    InvalidAnchor(String),
 }
 
-fn digest_of(text: &str) -> Option<[u8; 32]> {
+fn parse_digest(text: &str) -> Option<[u8; 32]> {
     HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok()?.try_into().ok()
 }
 
 /// Verifies a checkpoint and returns the count and head that it signs.
-fn vouched(jws: &str, anchors: &Anchors) -> Result<(u64, String), Broken> {
-    let bad = |why: &str| Broken::Anchor(format!("a checkpoint {why}"));
-    let header = decode_header(jws).map_err(|_| bad("is malformed"))?;
-    let key = anchors.keys.iter().find(|key| key.common.key_id == header.kid).ok_or_else(|| bad("is signed with an unknown key"))?;
-    let key = DecodingKey::from_jwk(key).map_err(|_| bad("is signed with an unusable key"))?;
+fn verify_checkpoint(jws: &str, anchors: &ChainAnchors) -> Result<(u64, String), ChainError> {
+    let invalid = |reason: &str| ChainError::InvalidAnchor(format!("a checkpoint {reason}"));
+    let header = decode_header(jws).map_err(|_| invalid("is malformed"))?;
+    let key = anchors.keys.iter().find(|key| key.common.key_id == header.kid).ok_or_else(|| invalid("is signed with an unknown key"))?;
+    let key = DecodingKey::from_jwk(key).map_err(|_| invalid("is signed with an unusable key"))?;
     let mut validation = Validation::new(Algorithm::ES256);
     validation.validate_exp = false;
     validation.validate_aud = false;
     validation.required_spec_claims.clear();
-    let claims = decode::<Claims>(jws, &key, &validation).map_err(|_| bad("has an invalid signature"))?.claims;
+    let claims = decode::<CheckpointClaims>(jws, &key, &validation).map_err(|_| invalid("has an invalid signature"))?.claims;
     if claims.purpose != "audit-checkpoint" || claims.chain != anchors.chain {
-        return Err(bad("belongs to another chain"));
+        return Err(invalid("belongs to another chain"));
     }
     Ok((claims.count, claims.head))
 }
 
 /// Verifies the records of a chain in order.
-pub(crate) struct Verifier {
+pub(crate) struct ChainVerifier {
     count: u64,
     head: [u8; 32],
     /// The heads signed by checkpoints that have not been reached yet, by count.
@@ -109,37 +109,37 @@ pub(crate) struct Verifier {
     /// The number of verified records whose body was erased.
     pub(crate) erased: u64,
     /// The highest count covered by a signed checkpoint.
-    pub(crate) vouched: u64,
+    pub(crate) signed_through: u64,
 }
 
-impl Verifier {
+impl ChainVerifier {
     /// Starts at the base of the chain, which must match its checkpoint.
-    pub(crate) fn begin(anchors: &Anchors) -> Result<Self, Broken> {
-        let malformed = || Broken::Anchor("the base is malformed".to_owned());
-        let head = digest_of(&anchors.base_head).ok_or_else(malformed)?;
+    pub(crate) fn start(anchors: &ChainAnchors) -> Result<Self, ChainError> {
+        let malformed = || ChainError::InvalidAnchor("the base is malformed".to_owned());
+        let head = parse_digest(&anchors.base_head).ok_or_else(malformed)?;
         let mut this =
-            Self { count: anchors.base_count, head, expected: BTreeMap::new(), records: 0, erased: 0, vouched: 0 };
+            Self { count: anchors.base_count, head, expected: BTreeMap::new(), records: 0, erased: 0, signed_through: 0 };
         match &anchors.base_checkpoint {
             Some(jws) => {
-                if vouched(jws, anchors)? != (anchors.base_count, anchors.base_head.clone()) {
-                    return Err(Broken::Anchor("the base does not match its checkpoint".to_owned()));
+                if verify_checkpoint(jws, anchors)? != (anchors.base_count, anchors.base_head.clone()) {
+                    return Err(ChainError::InvalidAnchor("the base does not match its checkpoint".to_owned()));
                 }
-                this.vouched = anchors.base_count;
+                this.signed_through = anchors.base_count;
             }
             None if anchors.base_count == 0 && head == [0; 32] => {}
-            None => return Err(Broken::Anchor("the base has no checkpoint".to_owned())),
+            None => return Err(ChainError::InvalidAnchor("the base has no checkpoint".to_owned())),
         }
         if let Some(jws) = &anchors.checkpoint {
-            this.expect(jws, anchors)?;
+            this.add_checkpoint(jws, anchors)?;
         }
         Ok(this)
     }
 
     /// Registers a checkpoint to compare with later. A checkpoint before the current position is ignored.
-    fn expect(&mut self, jws: &str, anchors: &Anchors) -> Result<(), Broken> {
-        let (count, head) = vouched(jws, anchors)?;
+    fn add_checkpoint(&mut self, jws: &str, anchors: &ChainAnchors) -> Result<(), ChainError> {
+        let (count, head) = verify_checkpoint(jws, anchors)?;
         if count == self.count && head != HEXLOWER.encode(&self.head) {
-            return Err(Broken::Anchor(format!("the checkpoint after record {count} has a different head")));
+            return Err(ChainError::InvalidAnchor(format!("the checkpoint after record {count} has a different head")));
         }
         if count > self.count {
             self.expected.insert(count, head);
@@ -148,15 +148,15 @@ impl Verifier {
     }
 
     /// Verifies the next record.
-    pub(crate) fn take(&mut self, record: &Record) -> Result<(), Broken> {
-        let broken = |why| Broken::Record { number: record.number, index: record.index, why };
+    pub(crate) fn verify_record(&mut self, record: &ChainRecord) -> Result<(), ChainError> {
+        let invalid_record = |reason| ChainError::InvalidRecord { number: record.number, index: record.index, reason };
         if record.number != self.count + 1 {
-            return Err(broken("it is out of sequence: records are missing, duplicated or reordered"));
+            return Err(invalid_record("it is out of sequence: records are missing, duplicated or reordered"));
         }
-        let body_digest = digest_of(&record.body_digest).ok_or_else(|| broken("its digest is malformed"))?;
+        let body_digest = parse_digest(&record.body_digest).ok_or_else(|| invalid_record("its digest is malformed"))?;
         match &record.body {
             Some(body) if digest(&SHA256, body.as_bytes()).as_ref() != body_digest => {
-                return Err(broken("its body was altered"));
+                return Err(invalid_record("its body was altered"));
             }
             Some(_) => {}
             None => self.erased += 1,
@@ -170,13 +170,13 @@ impl Verifier {
         head.update(event.finish().as_ref());
         let head = head.finish();
         if HEXLOWER.encode(head.as_ref()) != record.head {
-            return Err(broken("its head does not match: the record was altered or replaced"));
+            return Err(invalid_record("its head does not match: the record was altered or replaced"));
         }
         if self.expected.get(&record.number).is_some_and(|expected| *expected != record.head) {
-            return Err(broken("a checkpoint has a different head here: the chain was rewritten up to this record"));
+            return Err(invalid_record("a checkpoint has a different head here: the chain was rewritten up to this record"));
         }
         if self.expected.remove(&record.number).is_some() {
-            self.vouched = record.number;
+            self.signed_through = record.number;
         }
         self.head.copy_from_slice(head.as_ref());
         self.count = record.number;
@@ -190,15 +190,15 @@ impl Verifier {
     }
 
     /// Verifies that the chain ends with the expected count and head.
-    pub(crate) fn end(&self, end: &End) -> Result<(), Broken> {
+    pub(crate) fn verify_end(&self, end: &ChainEnd) -> Result<(), ChainError> {
         if let Some(count) = self.expected.keys().next().filter(|_| self.count == end.count) {
-            return Err(Broken::Short { seen: self.count, said: *count });
+            return Err(ChainError::Truncated { actual: self.count, expected: *count });
         }
         if self.count != end.count {
-            return Err(Broken::Short { seen: self.count, said: end.count });
+            return Err(ChainError::Truncated { actual: self.count, expected: end.count });
         }
         if HEXLOWER.encode(&self.head) != end.head {
-            return Err(Broken::Anchor("the chain's head does not match the one computed from its records".to_owned()));
+            return Err(ChainError::InvalidAnchor("the chain's head does not match the one computed from its records".to_owned()));
         }
         Ok(())
     }
@@ -214,21 +214,21 @@ mod tests {
 
     use super::*;
 
-    struct Chain {
+    struct TestChain {
         key: EcdsaKeyPair,
-        records: Vec<Record>,
-        anchors: Anchors,
+        records: Vec<ChainRecord>,
+        anchors: ChainAnchors,
     }
 
-    impl Chain {
-        fn of(count: u64) -> Self {
+    impl TestChain {
+        fn with_records(count: u64) -> Self {
             let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
             let point = key.public_key().as_ref()[1..].to_vec();
             let part = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
             let jwk = json!({
                 "kty": "EC", "crv": "P-256", "kid": "k", "alg": "ES256", "x": part(&point[..32]), "y": part(&point[32..]),
             });
-            let anchors = Anchors {
+            let anchors = ChainAnchors {
                 chain: "vo".to_owned(),
                 base_count: 0,
                 base_head: "00".repeat(32),
@@ -238,7 +238,7 @@ mod tests {
             };
             let mut this = Self { key, records: Vec::new(), anchors };
             for number in 1..=count {
-                this.say(number);
+                this.append(number);
             }
             this
         }
@@ -247,14 +247,14 @@ mod tests {
             self.records.last().map_or_else(|| "00".repeat(32), |record| record.head.clone())
         }
 
-        fn say(&mut self, number: u64) {
+        fn append(&mut self, number: u64) {
             let body = format!(r#"{{"what":"test","n":{number}}}"#);
             let body_digest = digest(&SHA256, body.as_bytes());
             let event = digest(&SHA256, &[&number.to_be_bytes()[..], body_digest.as_ref()].concat());
-            let before = digest_of(&self.head()).unwrap();
+            let before = parse_digest(&self.head()).unwrap();
             let index = 10 * number;
             let head = digest(&SHA256, &[&before[..], &index.to_be_bytes(), event.as_ref()].concat());
-            self.records.push(Record {
+            self.records.push(ChainRecord {
                 number,
                 index,
                 at_ms: number,
@@ -273,27 +273,27 @@ mod tests {
             format!("{text}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature))
         }
 
-        fn verify(&self) -> Result<Verifier, Broken> {
-            let mut verifier = Verifier::begin(&self.anchors)?;
+        fn verify(&self) -> Result<ChainVerifier, ChainError> {
+            let mut verifier = ChainVerifier::start(&self.anchors)?;
             for record in &self.records {
-                verifier.take(record)?;
+                verifier.verify_record(record)?;
             }
-            verifier.end(&End { count: 5, head: self.head() })?;
+            verifier.verify_end(&ChainEnd { count: 5, head: self.head() })?;
             Ok(verifier)
         }
 
-        fn broken_at(&self) -> u64 {
+        fn broken_index(&self) -> u64 {
             match self.verify().err().unwrap() {
-                Broken::Record { index, .. } => index,
+                ChainError::InvalidRecord { index, .. } => index,
                 other => panic!("{other}"),
             }
         }
     }
 
     #[test]
-    fn the_first_record_that_was_deleted_altered_or_moved_is_named_by_its_index() {
-        type Change = fn(&mut Vec<Record>);
-        assert_eq!(Chain::of(5).verify().unwrap().records, 5);
+    fn first_deleted_altered_or_moved_record_is_reported_by_index() {
+        type Change = fn(&mut Vec<ChainRecord>);
+        assert_eq!(TestChain::with_records(5).verify().unwrap().records, 5);
         let changes: [(&str, Change, u64); 6] = [
             ("deleted", |records| drop(records.remove(1)), 30),
             ("body", |records| records[1].body = Some("{}".to_owned()), 20),
@@ -303,53 +303,53 @@ mod tests {
             ("doubled", |records| records.insert(2, records[1].clone()), 20),
         ];
         for (what, change, index) in changes {
-            let mut chain = Chain::of(5);
+            let mut chain = TestChain::with_records(5);
             change(&mut chain.records);
-            assert_eq!(chain.broken_at(), index, "{what}");
+            assert_eq!(chain.broken_index(), index, "{what}");
         }
     }
 
     #[test]
-    fn an_erased_body_breaks_nothing_and_is_counted() {
-        let mut chain = Chain::of(5);
+    fn erased_body_keeps_the_chain_valid_and_is_counted() {
+        let mut chain = TestChain::with_records(5);
         chain.records[2].body = None;
         assert_eq!(chain.verify().unwrap().erased, 1);
     }
 
     #[test]
-    fn who_rewrites_everything_is_found_by_the_checkpoint() {
-        let mut chain = Chain::of(5);
+    fn checkpoint_detects_a_fully_rewritten_chain() {
+        let mut chain = TestChain::with_records(5);
         chain.anchors.checkpoint = Some(chain.checkpoint(4, &chain.records[3].head));
-        assert_eq!(chain.verify().unwrap().vouched, 4);
-        let mut rewritten = Chain::of(0);
+        assert_eq!(chain.verify().unwrap().signed_through, 4);
+        let mut rewritten = TestChain::with_records(0);
         for number in [1, 2, 7, 4, 5] {
-            rewritten.say(number);
+            rewritten.append(number);
         }
         for (number, record) in (1..).zip(&mut rewritten.records) {
             record.number = number;
         }
         rewritten.anchors.clone_from(&chain.anchors);
-        assert_eq!(rewritten.broken_at(), 40);
+        assert_eq!(rewritten.broken_index(), 40);
         // A chain that was truncated before the checkpoint.
         chain.records.truncate(3);
-        let mut verifier = Verifier::begin(&chain.anchors).unwrap();
-        chain.records.iter().for_each(|record| verifier.take(record).unwrap());
-        assert_eq!(verifier.end(&End { count: 3, head: chain.head() }), Err(Broken::Short { seen: 3, said: 4 }));
+        let mut verifier = ChainVerifier::start(&chain.anchors).unwrap();
+        chain.records.iter().for_each(|record| verifier.verify_record(record).unwrap());
+        assert_eq!(verifier.verify_end(&ChainEnd { count: 3, head: chain.head() }), Err(ChainError::Truncated { actual: 3, expected: 4 }));
     }
 
     #[test]
-    fn a_pruned_chain_needs_who_vouches_for_its_base() {
-        let mut chain = Chain::of(5);
+    fn pruned_chain_needs_a_checkpoint_for_its_base() {
+        let mut chain = TestChain::with_records(5);
         let base = chain.records[1].head.clone();
         chain.records.drain(..2);
         (chain.anchors.base_count, chain.anchors.base_head) = (2, base.clone());
-        assert!(matches!(chain.verify(), Err(Broken::Anchor(_))), "nobody");
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "nobody");
         chain.anchors.base_checkpoint = Some(chain.checkpoint(2, &base));
         assert_eq!(chain.verify().unwrap().records, 3);
         chain.anchors.base_checkpoint = Some(chain.checkpoint(1, &base));
-        assert!(matches!(chain.verify(), Err(Broken::Anchor(_))), "of another place");
-        let forged = Chain::of(0).checkpoint(2, &base);
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "of another place");
+        let forged = TestChain::with_records(0).checkpoint(2, &base);
         chain.anchors.base_checkpoint = Some(forged);
-        assert!(matches!(chain.verify(), Err(Broken::Anchor(_))), "by another key");
+        assert!(matches!(chain.verify(), Err(ChainError::InvalidAnchor(_))), "by another key");
     }
 }

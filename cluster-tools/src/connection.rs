@@ -7,7 +7,7 @@ use clap::Args;
 /// The node to connect to. Any member of the cluster works.
 #[derive(Args)]
 #[command(next_help_heading = "Connection")]
-pub(crate) struct Connection {
+pub(crate) struct ConnectionArgs {
     /// Operations socket of a node on this machine.
     #[arg(
         long,

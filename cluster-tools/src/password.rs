@@ -9,85 +9,85 @@ use rustix::termios::{LocalModes, OptionalActions, SpecialCodeIndex, Termios, tc
 use tokio::signal::unix::{SignalKind, signal};
 use zeroize::Zeroizing;
 
-use crate::failure::Failure;
+use crate::error::CliError;
 use crate::input;
 
 /// Maximum length of a file's first line in bytes. The longest password is a quarter of this.
-const MAX_LINE: usize = 4096;
+const MAX_LINE_BYTES: usize = 4096;
 
 /// The offset that shells add to the signal number to form the exit code of a terminated program.
-const SIGNALLED: i32 = 128;
+const SIGNAL_EXIT_BASE: i32 = 128;
 /// The value that disables a terminal control character (`_POSIX_VDISABLE`).
-const NO_KEY: u8 = 0;
+const DISABLED_KEY: u8 = 0;
 
 /// Reads a password from the first line of a file; `-` is standard input.
-pub(crate) fn from_file(path: &Path) -> Result<Zeroizing<String>, Failure> {
-    let mut bytes = Zeroizing::new(Vec::with_capacity(MAX_LINE));
-    let read = input::open(path)?.take(MAX_LINE as u64).read_to_end(&mut bytes);
-    read.map_err(|source| Failure::File { path: path.to_owned(), source })?;
-    let unusable = |why: &str| Failure::Usage(format!("{} {why}", path.display()));
+pub(crate) fn from_file(path: &Path) -> Result<Zeroizing<String>, CliError> {
+    let mut bytes = Zeroizing::new(Vec::with_capacity(MAX_LINE_BYTES));
+    let read = input::open(path)?.take(MAX_LINE_BYTES as u64).read_to_end(&mut bytes);
+    read.map_err(|source| CliError::File { path: path.to_owned(), source })?;
+    let usage_error = |reason: &str| CliError::Usage(format!("{} {reason}", path.display()));
     let line = bytes.split(|byte| *byte == b'\n').next().unwrap_or_default();
-    if line.len() == MAX_LINE {
-        return Err(unusable("has a first line that is longer than any password"));
+    if line.len() == MAX_LINE_BYTES {
+        return Err(usage_error("has a first line that is longer than any password"));
     }
-    let line = woad_text_file::text(line.strip_suffix(b"\r").unwrap_or(line));
-    let line = line.map_err(|error| unusable(&error.to_string()))?;
-    if line.is_empty() { Err(unusable("has no password in its first line")) } else { Ok(line.to_owned().into()) }
+    let line = woad_text_file::decode_utf8(line.strip_suffix(b"\r").unwrap_or(line));
+    let line = line.map_err(|error| usage_error(&error.to_string()))?;
+    if line.is_empty() { Err(usage_error("has no password in its first line")) } else { Ok(line.to_owned().into()) }
 }
 
 /// Prompts for a password twice, without echo. Echo is restored even if a signal ends the program in the meantime.
-pub(crate) fn from_terminal(prompt: &str) -> Result<Zeroizing<String>, Failure> {
+pub(crate) fn from_terminal(prompt: &str) -> Result<Zeroizing<String>, CliError> {
     if !io::stdin().is_terminal() {
-        return Err(Failure::Usage("no terminal is available to prompt for the password; pass --file FILE, or --file -".to_owned()));
+        return Err(CliError::Usage("no terminal is available to prompt for the password; pass --file FILE, or --file -".to_owned()));
     }
-    let first = ask(prompt)?;
-    let again = ask("Repeat the password")?;
-    if *first == *again { Ok(first) } else { Err(Failure::Usage("the passwords differ; nothing was done".to_owned())) }
+    let first = prompt_secret(prompt)?;
+    let second = prompt_secret("Repeat the password")?;
+    if *first == *second { Ok(first) } else { Err(CliError::Usage("the passwords differ; nothing was done".to_owned())) }
 }
 
 /// Turns the terminal's echo off, and back on when dropped.
-struct Unseen(Termios);
+struct NoEchoGuard(Termios);
 
-impl Unseen {
+impl NoEchoGuard {
     fn new() -> io::Result<Self> {
-        let before = tcgetattr(io::stdin())?;
-        let mut silent = before.clone();
-        silent.local_modes.remove(LocalModes::ECHO);
+        let original = tcgetattr(io::stdin())?;
+        let mut no_echo = original.clone();
+        no_echo.local_modes.remove(LocalModes::ECHO);
         // Ctrl-Z here would leave the terminal without echo.
-        silent.special_codes[SpecialCodeIndex::VSUSP] = NO_KEY;
+        no_echo.special_codes[SpecialCodeIndex::VSUSP] = DISABLED_KEY;
         // Install the handlers first, so that a signal can never end the program with echo off.
-        interruptible(&before)?;
-        tcsetattr(io::stdin(), OptionalActions::Flush, &silent)?;
-        Ok(Self(before))
+        restore_terminal_on_signal(&original)?;
+        tcsetattr(io::stdin(), OptionalActions::Flush, &no_echo)?;
+        Ok(Self(original))
     }
 }
 
-impl Drop for Unseen {
+impl Drop for NoEchoGuard {
     fn drop(&mut self) {
-        show(&self.0);
+        restore_terminal(&self.0);
     }
 }
 
-fn show(before: &Termios) {
+fn restore_terminal(original: &Termios) {
     // If the terminal is gone, there is nothing to restore.
-    let _ = tcsetattr(io::stdin(), OptionalActions::Flush, before);
+    let _ = tcsetattr(io::stdin(), OptionalActions::Flush, original);
 }
 
 /// Installs handlers, for the rest of the program, that restore the terminal and then exit on a terminating signal.
-fn interruptible(before: &Termios) -> io::Result<()> {
+fn restore_terminal_on_signal(original: &Termios) -> io::Result<()> {
     static ONCE: OnceLock<()> = OnceLock::new();
     if ONCE.set(()).is_err() {
         return Ok(());
     }
     for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup(), SignalKind::quit()] {
         let mut signals = signal(kind)?;
-        let before = before.clone();
+        let original = original.clone();
         tokio::spawn(async move {
             if signals.recv().await.is_some() {
-                show(&before);
+                restore_terminal(&original);
                 // If standard error is closed, there is nowhere to report that.
                 let _ = writeln!(io::stderr());
-                std::process::exit(SIGNALLED.saturating_add(kind.as_raw_value()));
+                std::process::exit(SIGNAL_EXIT_BASE.saturating_add(kind.as_raw_value()));
             }
         });
     }
@@ -95,18 +95,18 @@ fn interruptible(before: &Termios) -> io::Result<()> {
 }
 
 /// Prompts for a secret once, without echo.
-pub(crate) fn ask(prompt: &str) -> Result<Zeroizing<String>, Failure> {
+pub(crate) fn prompt_secret(prompt: &str) -> Result<Zeroizing<String>, CliError> {
     // Standard error is not locked while waiting for input, so that the signal handler can write to it too.
-    let tell = |text: &str| write!(io::stderr(), "{text}").map_err(Failure::Machine);
+    let print_prompt = |text: &str| write!(io::stderr(), "{text}").map_err(CliError::Io);
     let mut line = Zeroizing::new(String::new());
     {
-        let _unseen = Unseen::new().map_err(Failure::Machine)?;
-        tell(&format!("{prompt}: "))?;
-        io::stdin().lock().read_line(&mut line).map_err(Failure::Machine)?;
+        let _unseen = NoEchoGuard::new().map_err(CliError::Io)?;
+        print_prompt(&format!("{prompt}: "))?;
+        io::stdin().lock().read_line(&mut line).map_err(CliError::Io)?;
     }
-    tell("\n")?;
+    print_prompt("\n")?;
     let password = line.trim_end_matches(['\r', '\n']);
-    if password.is_empty() { Err(Failure::NotConfirmed) } else { Ok(Zeroizing::new(password.to_owned())) }
+    if password.is_empty() { Err(CliError::NotConfirmed) } else { Ok(Zeroizing::new(password.to_owned())) }
 }
 
 #[cfg(test)]
@@ -114,10 +114,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_the_first_line_as_it_stands() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("password");
-        let long = format!("x\n{}", "\u{e9}".repeat(MAX_LINE));
+    fn password_is_the_first_line_verbatim() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("password");
+        let long = format!("x\n{}", "\u{e9}".repeat(MAX_LINE_BYTES));
         for (content, expected) in [
             ("correct horse \r\nmore", "correct horse "),
             ("batterystaple", "batterystaple"),
@@ -133,10 +133,10 @@ mod tests {
                 assert_eq!(from_file(&path).unwrap().as_str(), expected);
             }
         }
-        let long = "x".repeat(MAX_LINE);
+        let long = "x".repeat(MAX_LINE_BYTES);
         for bad in [&b""[..], b"\nsecond", b"\xff\xfe", b"\xef\xbb\xbf\r\n", b"Zo\xeb\n", long.as_bytes()] {
             std::fs::write(&path, bad).unwrap();
-            assert!(matches!(from_file(&path), Err(Failure::Usage(_))), "{bad:?}");
+            assert!(matches!(from_file(&path), Err(CliError::Usage(_))), "{bad:?}");
         }
     }
 }

@@ -29,13 +29,13 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
 /// When writing or renaming the file fails.
 pub(crate) fn replace(path: &Path, text: &str) -> io::Result<()> {
     let name = path.file_name().ok_or_else(|| io::Error::other("not a file name"))?;
-    let mut fresh = name.to_owned();
-    fresh.push(format!(".{}", std::process::id()));
-    let fresh = path.with_file_name(fresh);
-    write(&fresh, text)?;
-    fs::rename(&fresh, path).inspect_err(|_| {
+    let mut temporary = name.to_owned();
+    temporary.push(format!(".{}", std::process::id()));
+    let temporary = path.with_file_name(temporary);
+    write(&temporary, text)?;
+    fs::rename(&temporary, path).inspect_err(|_| {
         // The temporary file holds secrets and is no longer needed.
-        let _ = fs::remove_file(&fresh);
+        let _ = fs::remove_file(&temporary);
     })
 }
 
@@ -47,8 +47,8 @@ mod tests {
 
     #[test]
     fn a_file_is_private_and_never_overwritten() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("bundle");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("bundle");
         write(&path, "first").unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         assert_eq!(write(&path, "second").unwrap_err().kind(), io::ErrorKind::AlreadyExists);
@@ -57,12 +57,12 @@ mod tests {
 
     #[test]
     fn a_replaced_file_is_private_too() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("env");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("env");
         fs::write(&path, "old").unwrap();
         replace(&path, "new").unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         assert_eq!(fs::read_to_string(&path).unwrap(), "new");
-        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
     }
 }

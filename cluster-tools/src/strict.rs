@@ -7,24 +7,24 @@ use serde::de::{Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
 /// A JSON value in which no object has duplicate keys.
-pub(crate) struct Strict(pub(crate) Value);
+pub(crate) struct StrictJson(pub(crate) Value);
 
-impl Strict {
+impl StrictJson {
     /// Describes a parse error without quoting the input, which the parser's own message may do.
-    pub(crate) fn why(error: &serde_json::Error) -> &'static str {
+    pub(crate) fn describe_error(error: &serde_json::Error) -> &'static str {
         if error.is_data() { "an object has a duplicate key" } else { "not a JSON object" }
     }
 }
 
-impl<'de> Deserialize<'de> for Strict {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(Any).map(Self)
+impl<'de> Deserialize<'de> for StrictJson {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(StrictJsonVisitor).map(Self)
     }
 }
 
-struct Any;
+struct StrictJsonVisitor;
 
-impl<'de> Visitor<'de> for Any {
+impl<'de> Visitor<'de> for StrictJsonVisitor {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -61,7 +61,7 @@ impl<'de> Visitor<'de> for Any {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Value, A::Error> {
         let mut values = Vec::new();
-        while let Some(Strict(value)) = seq.next_element()? {
+        while let Some(StrictJson(value)) = seq.next_element()? {
             values.push(value);
         }
         Ok(values.into())
@@ -70,7 +70,7 @@ impl<'de> Visitor<'de> for Any {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Value, A::Error> {
         let mut fields = Map::new();
         while let Some(name) = map.next_key::<String>()? {
-            let Strict(value) = map.next_value()?;
+            let StrictJson(value) = map.next_value()?;
             if fields.insert(name, value).is_some() {
                 return Err(A::Error::custom("an object has a duplicate key"));
             }

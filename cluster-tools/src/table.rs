@@ -5,19 +5,19 @@ use std::fmt::Write as _;
 use serde_json::Value;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use crate::output::Screen;
-use crate::units::{bytes, duration, moment};
+use crate::output::ScreenSettings;
+use crate::units::{format_bytes, format_duration, format_timestamp};
 
 /// The number of spaces between columns.
-const GAP: usize = 2;
+const COLUMN_GAP: usize = 2;
 /// The minimum width of a column that is truncated to fit the terminal.
-const MIN_WIDTH: usize = 10;
+const MIN_COLUMN_WIDTH: usize = 10;
 const BOLD: &str = "\u{1b}[1m";
 const GREEN: &str = "\u{1b}[32m";
 const YELLOW: &str = "\u{1b}[33m";
-const PLAIN: &str = "\u{1b}[0m";
+const RESET: &str = "\u{1b}[0m";
 /// Cell values that are highlighted, with their colours.
-const TONES: [(&str, &str); 8] = [
+const CELL_COLOURS: [(&str, &str); 8] = [
     ("active", GREEN),
     ("granted", GREEN),
     ("PERMIT", GREEN),
@@ -30,28 +30,28 @@ const TONES: [(&str, &str); 8] = [
 
 /// Renders rows under their headings, each column as wide as its widest cell. If the terminal is too narrow, the widest
 /// columns are truncated, but never the first, whose values other commands take as arguments.
-pub(crate) fn columns(headings: &[&str], rows: &[Vec<String>]) -> String {
-    on(Screen::get(), headings, rows)
+pub(crate) fn render_columns(headings: &[&str], rows: &[Vec<String>]) -> String {
+    render_for_screen(ScreenSettings::get(), headings, rows)
 }
 
-fn on(screen: Screen, headings: &[&str], rows: &[Vec<String>]) -> String {
+fn render_for_screen(screen: ScreenSettings, headings: &[&str], rows: &[Vec<String>]) -> String {
     let headings: Vec<String> = headings.iter().map(|text| (*text).to_owned()).collect();
-    let all = || std::iter::once(&headings).chain(rows);
+    let all_rows = || std::iter::once(&headings).chain(rows);
     let width =
-        |column: usize| all().filter_map(|row| row.get(column)).map(|cell| cell.width()).max().unwrap_or_default();
+        |column: usize| all_rows().filter_map(|row| row.get(column)).map(|cell| cell.width()).max().unwrap_or_default();
     let mut widths: Vec<usize> = (0..headings.len()).map(width).collect();
-    if let Some(room) = screen.width {
-        narrow(&mut widths, room);
+    if let Some(available) = screen.width {
+        shrink_to_fit(&mut widths, available);
     }
     let mut out = String::new();
-    for (place, row) in all().enumerate() {
+    for (index, row) in all_rows().enumerate() {
         let last = row.iter().rposition(|cell| !cell.is_empty()).unwrap_or_default();
         for (column, (cell, width)) in row.iter().zip(&widths).take(last + 1).enumerate() {
-            let tone = if place == 0 { Some(BOLD) } else { tone(cell) };
-            let cell = cut(cell, *width);
-            let gap = if column < last { width + GAP - cell.width() } else { 0 };
-            match tone.filter(|_| screen.has_colours) {
-                Some(tone) => out.extend([tone, &cell, PLAIN]),
+            let colour = if index == 0 { Some(BOLD) } else { cell_colour(cell) };
+            let cell = truncate(cell, *width);
+            let gap = if column < last { width + COLUMN_GAP - cell.width() } else { 0 };
+            match colour.filter(|_| screen.has_colours) {
+                Some(colour) => out.extend([colour, &cell, RESET]),
                 None => out.push_str(&cell),
             }
             out.extend(std::iter::repeat_n(' ', gap));
@@ -61,23 +61,23 @@ fn on(screen: Screen, headings: &[&str], rows: &[Vec<String>]) -> String {
     out
 }
 
-fn tone(cell: &str) -> Option<&'static str> {
-    TONES.iter().find(|(text, _)| *text == cell).map(|(_, tone)| *tone)
+fn cell_colour(cell: &str) -> Option<&'static str> {
+    CELL_COLOURS.iter().find(|(text, _)| *text == cell).map(|(_, colour)| *colour)
 }
 
 /// Shrinks the widest columns until all fit, or until none can shrink further.
-fn narrow(widths: &mut [usize], room: usize) {
-    let gaps = GAP * widths.len().saturating_sub(1);
-    let mut excess = (widths.iter().sum::<usize>() + gaps).saturating_sub(room);
+fn shrink_to_fit(widths: &mut [usize], available: usize) {
+    let gaps = COLUMN_GAP * widths.len().saturating_sub(1);
+    let mut excess = (widths.iter().sum::<usize>() + gaps).saturating_sub(available);
     while excess > 0 {
-        let Some(widest) = widths.iter_mut().skip(1).max().filter(|width| **width > MIN_WIDTH) else { return };
+        let Some(widest) = widths.iter_mut().skip(1).max().filter(|width| **width > MIN_COLUMN_WIDTH) else { return };
         *widest -= 1;
         excess -= 1;
     }
 }
 
 /// Truncates a text to a width, ending it with `…` if it does not fit.
-fn cut(text: &str, width: usize) -> String {
+fn truncate(text: &str, width: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
     }
@@ -94,68 +94,68 @@ fn cut(text: &str, width: usize) -> String {
 }
 
 /// Renders labels and values, one pair per line. Fields without a value are omitted.
-pub(crate) fn fields(object: &Value, names: &[(&str, &str)]) -> String {
-    let shown: Vec<(&str, String)> =
-        names.iter().map(|(label, name)| (*label, cell(object, name))).filter(|(_, value)| value != NONE).collect();
-    let width = shown.iter().map(|(label, _)| label.width()).max().unwrap_or_default();
-    shown.iter().fold(String::new(), |mut out, (label, value)| {
+pub(crate) fn render_key_values(object: &Value, names: &[(&str, &str)]) -> String {
+    let entries: Vec<(&str, String)> =
+        names.iter().map(|(label, name)| (*label, format_cell(object, name))).filter(|(_, value)| value != PLACEHOLDER).collect();
+    let width = entries.iter().map(|(label, _)| label.width()).max().unwrap_or_default();
+    entries.iter().fold(String::new(), |mut out, (label, value)| {
         // Writing to a string cannot fail.
         let _ = writeln!(out, "{label:width$}  {value}");
         out
     })
 }
 
-const NONE: &str = "-";
+const PLACEHOLDER: &str = "-";
 
 /// Formats a field of an object as a table cell.
-pub(crate) fn cell(object: &Value, name: &str) -> String {
+pub(crate) fn format_cell(object: &Value, name: &str) -> String {
     let value = object.get(name).unwrap_or(&Value::Null);
     let number = value.as_u64();
-    let figure = match name {
+    let formatted = match name {
         // This is an elapsed time, not a timestamp.
         "last_ack_ms" => None,
-        "grace_ms" => number.and_then(|ms| duration(ms / 1000)),
-        "disk_free" => number.map(bytes),
-        "created_at" => number.and_then(moment),
-        name if name.ends_with("_ms") => number.and_then(moment),
-        "default_max_age" => number.and_then(duration),
-        name if name.ends_with("_seconds") => number.and_then(duration),
+        "grace_ms" => number.and_then(|ms| format_duration(ms / 1000)),
+        "disk_free" => number.map(format_bytes),
+        "created_at" => number.and_then(format_timestamp),
+        name if name.ends_with("_ms") => number.and_then(format_timestamp),
+        "default_max_age" => number.and_then(format_duration),
+        name if name.ends_with("_seconds") => number.and_then(format_duration),
         _ => None,
     };
-    figure.unwrap_or_else(|| text(value))
+    formatted.unwrap_or_else(|| format_value(value))
 }
 
-fn text(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     match value {
-        Value::Null => NONE.to_owned(),
+        Value::Null => PLACEHOLDER.to_owned(),
         Value::Bool(yes) => (if *yes { "yes" } else { "no" }).to_owned(),
         Value::Number(number) => number.to_string(),
-        Value::String(text) if text.is_empty() => NONE.to_owned(),
-        Value::String(text) => printable(text),
-        Value::Array(values) if values.is_empty() => NONE.to_owned(),
-        Value::Array(values) => values.iter().map(text).collect::<Vec<_>>().join(" "),
-        Value::Object(_) => printable(&value.to_string()),
+        Value::String(text) if text.is_empty() => PLACEHOLDER.to_owned(),
+        Value::String(text) => sanitise_text(text),
+        Value::Array(values) if values.is_empty() => PLACEHOLDER.to_owned(),
+        Value::Array(values) => values.iter().map(format_value).collect::<Vec<_>>().join(" "),
+        Value::Object(_) => sanitise_text(&value.to_string()),
     }
 }
 
 /// Replaces control characters, which could move a terminal's cursor.
-pub(crate) fn printable(text: &str) -> String {
+pub(crate) fn sanitise_text(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { '?' } else { c }).collect()
 }
 
 /// Returns whether a field of an object is `true`.
-pub(crate) fn is(object: &Value, name: &str) -> bool {
+pub(crate) fn is_true(object: &Value, name: &str) -> bool {
     object.get(name) == Some(&Value::Bool(true))
 }
 
 /// Returns the elements of an array field, or an empty slice if it is missing.
-pub(crate) fn list<'a>(answer: &'a Value, name: &str) -> &'a [Value] {
-    answer.get(name).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+pub(crate) fn array_field<'a>(response: &'a Value, name: &str) -> &'a [Value] {
+    response.get(name).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
 /// Builds one row for each object in an array field, from the given fields of the objects.
-pub(crate) fn rows(answer: &Value, name: &str, members: &[&str]) -> Vec<Vec<String>> {
-    list(answer, name).iter().map(|object| members.iter().map(|member| cell(object, member)).collect()).collect()
+pub(crate) fn extract_rows(response: &Value, name: &str, keys: &[&str]) -> Vec<Vec<String>> {
+    array_field(response, name).iter().map(|object| keys.iter().map(|key| format_cell(object, key)).collect()).collect()
 }
 
 #[cfg(test)]
@@ -166,8 +166,8 @@ mod tests {
 
     #[test]
     fn columns_line_up() {
-        let answer = json!({"x": [{"id": "a", "n": 1}, {"id": "long", "n": null}]});
-        let table = columns(&["ID", "N"], &rows(&answer, "x", &["id", "n"]));
+        let response = json!({"x": [{"id": "a", "n": 1}, {"id": "long", "n": null}]});
+        let table = render_columns(&["ID", "N"], &extract_rows(&response, "x", &["id", "n"]));
         assert_eq!(table, "ID    N\na     1\nlong  -\n");
     }
 
@@ -175,24 +175,24 @@ mod tests {
     fn a_table_fits_the_terminal() {
         let rows = [["0123456789abcdef", "Zoë 山田 太郎 and a long name", "active"].map(str::to_owned).to_vec()];
         let headings = ["ID", "NAME", "STATUS"];
-        let narrow = on(Screen { width: Some(40), has_colours: false }, &headings, &rows);
+        let narrow = render_for_screen(ScreenSettings { width: Some(40), has_colours: false }, &headings, &rows);
         assert_eq!(narrow, "ID                NAME            STATUS\n0123456789abcdef  Zoë 山田 太郎…  active\n");
         assert!(narrow.lines().all(|line| line.width() <= 40));
-        let wide = on(Screen::default(), &headings, &rows);
+        let wide = render_for_screen(ScreenSettings::default(), &headings, &rows);
         assert!(wide.contains("太郎 and a long name  active\n"), "{wide}");
-        let colours = on(Screen { width: None, has_colours: true }, &["A"], &[vec!["active".to_owned()]]);
+        let colours = render_for_screen(ScreenSettings { width: None, has_colours: true }, &["A"], &[vec!["active".to_owned()]]);
         assert_eq!(colours, "\u{1b}[1mA\u{1b}[0m\n\u{1b}[32mactive\u{1b}[0m\n");
     }
 
     #[test]
     fn fields_without_value_are_left_out() {
         let object = json!({"a": "x", "b": null, "idle_seconds": 600, "list": ["p", "q"]});
-        let shown = fields(&object, &[("a", "a"), ("none", "b"), ("unused", "idle_seconds"), ("list", "list")]);
-        assert_eq!(shown, "a       x\nunused  10 minutes\nlist    p q\n");
+        let entries = render_key_values(&object, &[("a", "a"), ("none", "b"), ("unused", "idle_seconds"), ("list", "list")]);
+        assert_eq!(entries, "a       x\nunused  10 minutes\nlist    p q\n");
     }
 
     #[test]
-    fn a_terminal_is_not_moved() {
-        assert_eq!(cell(&json!({"name": "a\u{1b}[2Jb\n"}), "name"), "a?[2Jb?");
+    fn control_characters_are_replaced() {
+        assert_eq!(format_cell(&json!({"name": "a\u{1b}[2Jb\n"}), "name"), "a?[2Jb?");
     }
 }

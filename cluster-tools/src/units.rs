@@ -10,7 +10,7 @@ const PRINTER: SpanPrinter = SpanPrinter::new()
     .direction(Direction::Suffix);
 
 /// Formats a duration, such as `1 hour 30 minutes`. Returns `None` if it is out of range.
-pub(crate) fn duration(seconds: u64) -> Option<String> {
+pub(crate) fn format_duration(seconds: u64) -> Option<String> {
     let span = Span::new().try_seconds(i64::try_from(seconds).ok()?).ok()?;
     let span = span.round(SpanRound::new().largest(Unit::Day).days_are_24_hours()).ok()?;
     Some(PRINTER.span_to_string(&span).replace(", ", " "))
@@ -18,21 +18,21 @@ pub(crate) fn duration(seconds: u64) -> Option<String> {
 
 /// Formats a timestamp, given in ms since 1970, in this machine's time zone: `2026-12-18 02:23:45+01:00`. Commands
 /// accept this format as input too.
-pub(crate) fn moment(ms: u64) -> Option<String> {
-    moment_in(ms, &TimeZone::system())
+pub(crate) fn format_timestamp(ms: u64) -> Option<String> {
+    format_timestamp_in(ms, &TimeZone::system())
 }
 
-fn moment_in(ms: u64, zone: &TimeZone) -> Option<String> {
-    let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
-    Some(at.to_zoned_datetime(zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string())
+fn format_timestamp_in(ms: u64, zone: &TimeZone) -> Option<String> {
+    let timestamp = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
+    Some(timestamp.to_zoned_datetime(zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string())
 }
 
 /// Formats a timestamp relative to now: `3 minutes ago`, `in 2 hours`.
-pub(crate) fn from_now(ms: u64) -> Option<String> {
-    between(Timestamp::now().as_millisecond(), i64::try_from(ms).ok()?)
+pub(crate) fn format_relative_time(ms: u64) -> Option<String> {
+    format_offset(Timestamp::now().as_millisecond(), i64::try_from(ms).ok()?)
 }
 
-fn between(now: i64, then: i64) -> Option<String> {
+fn format_offset(now: i64, then: i64) -> Option<String> {
     let seconds = then.checked_sub(now)? / 1000;
     let span = match seconds.unsigned_abs() {
         0 => return Some("now".to_owned()),
@@ -46,7 +46,7 @@ fn between(now: i64, then: i64) -> Option<String> {
 }
 
 /// Formats a size in binary units, such as `75.8 GiB`.
-pub(crate) fn bytes(count: u64) -> String {
+pub(crate) fn format_bytes(count: u64) -> String {
     let units = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     let Some((unit, name)) = (1_u32..).zip(units).take_while(|(power, _)| count >> (10 * power) > 0).last() else {
         return format!("{count} bytes");
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_have_units() {
+    fn quantities_are_formatted_with_units() {
         for (seconds, text) in [
             (0, "0 seconds"),
             (1, "1 second"),
@@ -69,9 +69,9 @@ mod tests {
             (43_200, "12 hours"),
             (2_592_000, "30 days"),
         ] {
-            assert_eq!(duration(seconds).as_deref(), Some(text));
+            assert_eq!(format_duration(seconds).as_deref(), Some(text));
         }
-        assert_eq!(duration(u64::MAX), None);
+        assert_eq!(format_duration(u64::MAX), None);
         for (count, text) in [
             (0, "0 bytes"),
             (1023, "1023 bytes"),
@@ -79,16 +79,16 @@ mod tests {
             (81_449_381_888, "75.8 GiB"),
             (u64::MAX, "15.9 EiB"),
         ] {
-            assert_eq!(bytes(count), text);
+            assert_eq!(format_bytes(count), text);
         }
     }
 
     #[test]
-    fn moments_are_local_and_far_or_near() {
+    fn timestamps_are_formatted_as_local_or_relative_time() {
         let zone = TimeZone::get("Europe/Zurich").unwrap();
-        assert_eq!(moment_in(1_797_556_225_000, &zone).unwrap(), "2026-12-18 02:10:25+01:00");
-        assert_eq!(moment_in(0, &TimeZone::UTC).unwrap(), "1970-01-01 00:00:00+00:00");
-        assert_eq!(moment(u64::MAX), None);
+        assert_eq!(format_timestamp_in(1_797_556_225_000, &zone).unwrap(), "2026-12-18 02:10:25+01:00");
+        assert_eq!(format_timestamp_in(0, &TimeZone::UTC).unwrap(), "1970-01-01 00:00:00+00:00");
+        assert_eq!(format_timestamp(u64::MAX), None);
         for (then, text) in [
             (1_000_000, "now"),
             (970_000, "30 seconds ago"),
@@ -96,7 +96,7 @@ mod tests {
             (1_000_000 + 7_300_000, "in 2 hours"),
             (1_000_000 + 864_000_000, "in 10 days"),
         ] {
-            assert_eq!(between(1_000_000, then).unwrap(), text);
+            assert_eq!(format_offset(1_000_000, then).unwrap(), text);
         }
     }
 }

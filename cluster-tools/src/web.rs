@@ -6,50 +6,50 @@ use std::time::Duration;
 
 use reqwest::{Certificate, Client, RequestBuilder, Url};
 
-use crate::failure::Failure;
+use crate::error::CliError;
 use crate::input;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum response size in bytes.
-const MAX_ANSWER: usize = 256 << 20;
+const MAX_RESPONSE_BYTES: usize = 256 << 20;
 
 /// Parses the URL of such a server. Tokens are sent to it, so it must use HTTPS or be on this machine.
-pub(crate) fn address(text: &str) -> Result<Url, String> {
+pub(crate) fn parse_url(text: &str) -> Result<Url, String> {
     let url = Url::parse(text).map_err(|_| "expected a URL such as https://iam.example.org".to_owned())?;
-    let is_here = matches!(url.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
-    let is_safe = url.scheme() == "https" || (url.scheme() == "http" && is_here);
+    let is_loopback = matches!(url.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
+    let is_safe = url.scheme() == "https" || (url.scheme() == "http" && is_loopback);
     let is_bare = url.username().is_empty() && url.password().is_none() && url.query().is_none();
     (is_safe && is_bare).then_some(url).ok_or_else(|| "the URL must use https, and have neither credentials nor a query".to_owned())
 }
 
-/// Builds a client that follows no redirects. `authorities` is a file of CAs to trust instead of this machine's; `at`
+/// Builds a client that follows no redirects. `ca_file` is a file of CAs to trust instead of this machine's; `resolve_override`
 /// overrides DNS for one host name.
-pub(crate) fn client(authorities: Option<&Path>, at: Option<(&str, SocketAddr)>) -> Result<Client, Failure> {
-    let mut builder = Client::builder().timeout(PATIENCE).redirect(reqwest::redirect::Policy::none()).no_proxy();
-    if let Some(path) = authorities {
-        let roots = Certificate::from_pem_bundle(input::text(path)?.as_bytes()).ok().filter(|roots| !roots.is_empty());
+pub(crate) fn build_client(ca_file: Option<&Path>, resolve_override: Option<(&str, SocketAddr)>) -> Result<Client, CliError> {
+    let mut builder = Client::builder().timeout(REQUEST_TIMEOUT).redirect(reqwest::redirect::Policy::none()).no_proxy();
+    if let Some(path) = ca_file {
+        let roots = Certificate::from_pem_bundle(input::read_text(path)?.as_bytes()).ok().filter(|roots| !roots.is_empty());
         builder = builder
-            .tls_certs_only(roots.ok_or_else(|| Failure::Usage(format!("{} contains no certificate", path.display())))?);
+            .tls_certs_only(roots.ok_or_else(|| CliError::Usage(format!("{} contains no certificate", path.display())))?);
     }
-    if let Some((host, address)) = at {
+    if let Some((host, address)) = resolve_override {
         builder = builder.resolve(host, address);
     }
-    builder.build().map_err(|error| Failure::Usage(format!("TLS: {error}")))
+    builder.build().map_err(|error| CliError::Usage(format!("TLS: {error}")))
 }
 
-/// Sends a request and returns the response's status and body. `place` identifies the server in errors.
-pub(crate) async fn send(request: RequestBuilder, place: &Url) -> Result<(u16, Vec<u8>), Failure> {
-    let failed = |error: reqwest::Error| {
+/// Sends a request and returns the response's status and body. `server_url` identifies the server in errors.
+pub(crate) async fn send(request: RequestBuilder, server_url: &Url) -> Result<(u16, Vec<u8>), CliError> {
+    let unreachable = |error: reqwest::Error| {
         // The request's URL may contain a secret.
         let error = error.without_url();
         let cause = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source()).last();
-        Failure::Unreachable { place: place.to_string(), why: cause.map(ToString::to_string).unwrap_or_default() }
+        CliError::Unreachable { endpoint: server_url.to_string(), reason: cause.map(ToString::to_string).unwrap_or_default() }
     };
-    let (mut response, mut body) = (request.send().await.map_err(failed)?, Vec::new());
-    while let Some(piece) = response.chunk().await.map_err(failed)? {
-        body.extend_from_slice(&piece);
-        if body.len() > MAX_ANSWER {
-            return Err(Failure::Stopped(format!("the response from {place} is larger than 256 MiB")));
+    let (mut response, mut body) = (request.send().await.map_err(unreachable)?, Vec::new());
+    while let Some(chunk) = response.chunk().await.map_err(unreachable)? {
+        body.extend_from_slice(&chunk);
+        if body.len() > MAX_RESPONSE_BYTES {
+            return Err(CliError::Aborted(format!("the response from {server_url} is larger than 256 MiB")));
         }
     }
     Ok((response.status().as_u16(), body))

@@ -27,79 +27,79 @@ fn run(node: &FakeNode, line: &str) -> Output {
     command(line).arg("--socket").arg(node.socket()).output().unwrap()
 }
 
-fn out(output: &Output) -> String {
-    assert!(output.status.success(), "{}", err(output));
+fn stdout_of(output: &Output) -> String {
+    assert!(output.status.success(), "{}", stderr_of(output));
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-fn err(output: &Output) -> String {
+fn stderr_of(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).unwrap()
 }
 
 #[test]
-fn a_realm_that_is_not_named_is_the_usual_or_the_only_one() {
-    let node = FakeNode::answering_each(&[(200, r#"{"realms":[{"id":"vo"}]}"#), (200, "{}")]);
-    out(&run(&node, "user show alice"));
+fn omitted_realm_is_the_default_or_the_only_one() {
+    let node = FakeNode::with_responses(&[(200, r#"{"realms":[{"id":"vo"}]}"#), (200, "{}")]);
+    stdout_of(&run(&node, "user show alice"));
     assert_eq!(node.requests(), ["GET /v1/realms", "GET /v1/realms/vo/users/name%3Aalice"]);
 
-    let node = FakeNode::answering(200, "{}");
+    let node = FakeNode::with_response(200, "{}");
     let mut usual = command("user show alice");
-    out(&usual.env("WOAD_REALM", "vo").arg("--socket").arg(node.socket()).output().unwrap());
+    stdout_of(&usual.env("WOAD_REALM", "vo").arg("--socket").arg(node.socket()).output().unwrap());
     assert_eq!(node.requests(), ["GET /v1/realms/vo/users/name%3Aalice"]);
 
-    for (realms, told) in
+    for (realms, expected_message) in
         [("[]", "there is no realm yet"), (r#"[{"id":"a"},{"id":"b"}]"#, "There are a, b. Say --realm a")]
     {
-        let node = FakeNode::answering(200, &format!(r#"{{"realms":{realms}}}"#));
+        let node = FakeNode::with_response(200, &format!(r#"{{"realms":{realms}}}"#));
         let output = run(&node, "user delete alice --yes");
         assert_eq!((output.status.code(), node.requests().len()), (Some(2), 1));
-        assert!(err(&output).contains(told), "{}", err(&output));
+        assert!(stderr_of(&output).contains(expected_message), "{}", stderr_of(&output));
     }
 }
 
 #[test]
-fn a_single_word_for_a_tree_is_the_realm() {
+fn single_argument_of_group_tree_is_the_realm() {
     let problem = |kind: &str| format!(r#"{{"type":"urn:woad:problem:no-such-{kind}","detail":"No such {kind}"}}"#);
-    for (line, kind, told) in [
+    for (line, kind, expected_message) in [
         ("group tree atlas", "realm", "if atlas is a group: group tree --realm REALM atlas"),
         ("group tree --realm vo atlas", "group", "there is no group atlas in realm vo"),
     ] {
-        let output = run(&FakeNode::answering(404, &problem(kind)), line);
-        assert!(output.status.code() == Some(1) && err(&output).contains(told), "{line}: {}", err(&output));
+        let output = run(&FakeNode::with_response(404, &problem(kind)), line);
+        assert!(output.status.code() == Some(1) && stderr_of(&output).contains(expected_message), "{line}: {}", stderr_of(&output));
     }
 }
 
 #[test]
-fn a_list_of_people_is_asked_for_as_far_as_it_is_shown() {
+fn user_list_fetches_only_what_is_shown() {
     let user = |name: &str| json!({"id": ALICE, "user_name": name, "status": "active", "emails": [{"value": "a@x"}]});
     let page = json!({"users": [user("alice"), user("bob")], "next": "bob", "total": 7});
-    let node = FakeNode::answering(200, &page.to_string());
+    let node = FakeNode::with_response(200, &page.to_string());
     let output = run(&node, "user list vo --search do --status active --limit 2 --after al");
     assert_eq!(
-        out(&output),
+        stdout_of(&output),
         "USER NAME  NAME  STATUS  E-MAIL\nalice      -     active  a@x\nbob        -     active  a@x\n"
     );
-    assert!(err(&output).contains("2 of 7 people; for the next ones, add --after bob"), "{}", err(&output));
+    assert!(stderr_of(&output).contains("2 of 7 people; for the next ones, add --after bob"), "{}", stderr_of(&output));
     let path = "/v1/realms/vo/users?sort=user%2Dname&status=active&search=do&count=2&after=al";
     assert_eq!(node.requests(), [format!("GET {path}")]);
 
-    let wide = out(&run(&node, "user list vo --limit 2 -o wide"));
+    let wide = stdout_of(&run(&node, "user list vo --limit 2 -o wide"));
     assert!(wide.contains(ALICE), "{wide}");
-    let yaml = out(&run(&node, "user list vo --limit 1 -o YAML"));
+    let yaml = stdout_of(&run(&node, "user list vo --limit 1 -o YAML"));
     assert!(yaml.starts_with("users:\n- id: ") && yaml.ends_with("next: bob\ntotal: 7\n"), "{yaml}");
     assert_eq!(run(&node, "user list vo --email a@x --limit 1").status.code(), Some(2));
 }
 
 #[test]
-fn events_and_policies_name_people_and_groups() {
+fn events_and_policies_show_user_and_group_names() {
     let event = |number: u64, what: &str, object: &str, changes: Value| {
         let event = json!({"what": what, "actor": {"kind": "user", "id": ALICE}, "object": object, "changes": changes});
         json!({"number": number, "at_ms": 60_000, "event": event})
     };
     let events = json!({"events": [event(1, "group.add_member", ATLAS, json!({"user": ALICE}))]});
     let named = r#"{"user_name":"alice","full_name":"atlas/production"}"#;
-    let node = FakeNode::answering_each(&[(200, &events.to_string()), (200, named), (200, named)]);
-    let table = out(&run(&node, "audit list --realm vo --from 1"));
+    let node = FakeNode::with_responses(&[(200, &events.to_string()), (200, named), (200, named)]);
+    let table = stdout_of(&run(&node, "audit list --realm vo --from 1"));
     assert_eq!(
         table,
         "NUMBER  AT                         WHO         WHAT              ON\n\
@@ -108,29 +108,29 @@ fn events_and_policies_name_people_and_groups() {
     assert_eq!(node.requests().len(), 3, "each is asked for once");
 
     let policies = json!({"scope_policies": [{"id": 2, "rule": "DENY", "matching": "EQ", "group": ATLAS}]});
-    let node = FakeNode::answering_each(&[(200, &policies.to_string()), (200, named)]);
-    let table = out(&run(&node, "policy list vo"));
+    let node = FakeNode::with_responses(&[(200, &policies.to_string()), (200, named)]);
+    let table = stdout_of(&run(&node, "policy list vo"));
     assert!(table.contains("2   DENY  group atlas/production  all "), "{table}");
 }
 
 #[test]
-fn a_session_is_told_by_its_browser() {
+fn session_list_shows_the_browser() {
     let agent = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
     let session = json!({
         "id": "s1", "address": "192.0.2.7", "user_agent": agent, "device": "Firefox, Linux", "created_ms": 60_000,
         "last_seen_ms": 60_000, "ends_ms": 120_000
     });
-    let node = FakeNode::answering(200, &json!({ "sessions": [session] }).to_string());
-    let table = out(&run(&node, "user sessions vo alice"));
+    let node = FakeNode::with_response(200, &json!({ "sessions": [session] }).to_string());
+    let table = stdout_of(&run(&node, "user sessions vo alice"));
     assert!(table.contains("s1       Firefox, Linux  192.0.2.7  ") && table.contains(" days ago"), "{table}");
     assert!(!table.contains(agent), "{table}");
-    let wide = out(&run(&node, "user sessions vo alice --output wide"));
+    let wide = stdout_of(&run(&node, "user sessions vo alice --output wide"));
     assert!(wide.contains(agent) && wide.contains("1970-01-01 00:01:00+00:00"), "{wide}");
 }
 
 #[test]
-fn a_program_is_told_in_json_what_is_wrong_with_its_command() {
-    for (line, told) in [
+fn usage_errors_are_json_when_json_output_is_requested() {
+    for (line, expected_message) in [
         (
             "user grant vo alice root -o json",
             "invalid value 'root' for '<AUTHORITY>' [possible values: administrator, reader]",
@@ -139,43 +139,43 @@ fn a_program_is_told_in_json_what_is_wrong_with_its_command() {
         ("-ojson burn", "unrecognized subcommand 'burn'"),
     ] {
         let output = command(line).output().unwrap();
-        let expected = json!({"error": told, "exit_code": 2, "status": null, "kind": null});
-        assert_eq!(serde_json::from_str::<Value>(&err(&output)).unwrap(), expected, "{line}");
+        let expected = json!({"error": expected_message, "exit_code": 2, "status": null, "kind": null});
+        assert_eq!(serde_json::from_str::<Value>(&stderr_of(&output)).unwrap(), expected, "{line}");
         assert_eq!(output.status.code(), Some(2), "{line}");
     }
 }
 
 #[test]
-fn colours_are_for_those_who_see_them() {
-    let node = FakeNode::answering(200, r#"{"realms":[{"id":"vo"}]}"#);
-    assert!(!out(&run(&node, "realm list")).contains('\u{1b}'));
-    assert!(out(&run(&node, "realm list --color always")).starts_with("\u{1b}[1mID"));
+fn piped_output_has_colours_only_on_request() {
+    let node = FakeNode::with_response(200, r#"{"realms":[{"id":"vo"}]}"#);
+    assert!(!stdout_of(&run(&node, "realm list")).contains('\u{1b}'));
+    assert!(stdout_of(&run(&node, "realm list --color always")).starts_with("\u{1b}[1mID"));
 }
 
 #[test]
 fn a_shell_completes_commands() {
-    let folder = tempfile::tempdir().unwrap();
-    let script = folder.path().join("woadctl.bash");
-    fs::write(&script, out(&command("completion bash").output().unwrap())).unwrap();
-    for (words, last, expected) in [("woadctl", "us", "user"), ("woadctl user", "sus", "suspend")] {
+    let dir = tempfile::tempdir().unwrap();
+    let script = dir.path().join("woadctl.bash");
+    fs::write(&script, stdout_of(&command("completion bash").output().unwrap())).unwrap();
+    for (args, last, expected) in [("woadctl", "us", "user"), ("woadctl user", "sus", "suspend")] {
         let line = format!(
-            ". {}; COMP_WORDS=({words} {last}); COMP_CWORD={}; _woadctl woadctl {last} ''; echo \"${{COMPREPLY[@]}}\"",
+            ". {}; COMP_WORDS=({args} {last}); COMP_CWORD={}; _woadctl woadctl {last} ''; echo \"${{COMPREPLY[@]}}\"",
             script.display(),
-            words.split(' ').count(),
+            args.split(' ').count(),
         );
         let completed = Command::new("bash").args(["--norc", "-c", &line]).output().unwrap();
-        assert!(out(&completed).split_whitespace().any(|word| word == expected), "{words}: {completed:?}");
+        assert!(stdout_of(&completed).split_whitespace().any(|word| word == expected), "{args}: {completed:?}");
     }
     for shell in ["zsh", "fish", "elvish", "powershell"] {
-        assert!(out(&command(&format!("completion {shell}")).output().unwrap()).contains("set-end-time"), "{shell}");
+        assert!(stdout_of(&command(&format!("completion {shell}")).output().unwrap()).contains("set-end-time"), "{shell}");
     }
 }
 
 #[test]
 fn each_command_has_a_manual_page() {
-    let folder = tempfile::tempdir().unwrap();
-    let manual = folder.path().join("share/man1");
-    out(&command(&format!("man {}", manual.display())).output().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let manual = dir.path().join("share/man1");
+    stdout_of(&command(&format!("man {}", manual.display())).output().unwrap());
     let page = fs::read_to_string(manual.join("woadctl-user-show.1")).unwrap();
     assert!(page.contains("woadctl user show alice") && page.contains("WOAD_REALM"), "{page}");
 }

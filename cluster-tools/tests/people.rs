@@ -39,35 +39,35 @@ fn run_with(socket: &Path, line: &str, input: &str) -> Output {
     child.wait_with_output().unwrap()
 }
 
-fn code(output: &Output) -> i32 {
+fn exit_code(output: &Output) -> i32 {
     output.status.code().unwrap()
 }
 
-fn out(output: &Output) -> String {
+fn stdout_of(output: &Output) -> String {
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-fn err(output: &Output) -> String {
+fn stderr_of(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).unwrap()
 }
 
-fn body(node: &FakeNode, place: usize) -> Value {
-    serde_json::from_str(&node.bodies()[place]).unwrap()
+fn request_body(node: &FakeNode, index: usize) -> Value {
+    serde_json::from_str(&node.bodies()[index]).unwrap()
 }
 
 /// Returns whether a body has the expected fields, and no others except empty ones (`""`, `false` or 0).
-fn says(found: &Value, expected: &Value) -> bool {
-    match (found, expected) {
-        (Value::Object(found), Value::Object(expected)) => {
+fn body_matches(actual: &Value, expected: &Value) -> bool {
+    match (actual, expected) {
+        (Value::Object(actual), Value::Object(expected)) => {
             let empty = |value: &Value| value == "" || value == false || value == 0;
             let member =
-                |(name, value): (&String, &Value)| expected.get(name).map_or(empty(value), |it| says(value, it));
-            found.iter().all(member) && expected.keys().all(|name| found.contains_key(name))
+                |(name, value): (&String, &Value)| expected.get(name).map_or(empty(value), |it| body_matches(value, it));
+            actual.iter().all(member) && expected.keys().all(|name| actual.contains_key(name))
         }
-        (Value::Array(found), Value::Array(expected)) => {
-            found.len() == expected.len() && found.iter().zip(expected).all(|(one, other)| says(one, other))
+        (Value::Array(actual), Value::Array(expected)) => {
+            actual.len() == expected.len() && actual.iter().zip(expected).all(|(one, other)| body_matches(one, other))
         }
-        _ => found == expected,
+        _ => actual == expected,
     }
 }
 
@@ -103,17 +103,17 @@ fn every_command_is_one_request() {
         ("user label remove vo alice hr.x/a=1", "DELETE /v1/realms/vo/users/name%3Aalice/labels/hr%2Ex%2Fa"),
         ("policy delete vo 2 --yes", "DELETE /v1/realms/vo/scope-policies/2"),
     ];
-    let node = FakeNode::answering(200, "{}");
-    for (place, (line, expected)) in table.iter().enumerate() {
+    let node = FakeNode::with_response(200, "{}");
+    for (index, (line, expected)) in table.iter().enumerate() {
         let output = run(node.socket(), line);
-        assert_eq!(code(&output), 0, "{line}: {}", err(&output));
-        assert_eq!(node.requests()[place], *expected, "{line}");
-        assert_eq!(node.bodies()[place], "", "{line}");
+        assert_eq!(exit_code(&output), 0, "{line}: {}", stderr_of(&output));
+        assert_eq!(node.requests()[index], *expected, "{line}");
+        assert_eq!(node.bodies()[index], "", "{line}");
     }
 }
 
 #[test]
-fn bodies_say_what_the_options_say() {
+fn request_bodies_match_the_options() {
     let at = 1_801_396_800_000_u64;
     let table = [
         (
@@ -163,16 +163,16 @@ fn bodies_say_what_the_options_say() {
             json!({"display_name": "VO", "settings": {"password_min_length": 12, "email_unique": false}}),
         ),
     ];
-    let node = FakeNode::answering(200, "{}");
-    for (place, (line, expected)) in table.iter().enumerate() {
+    let node = FakeNode::with_response(200, "{}");
+    for (index, (line, expected)) in table.iter().enumerate() {
         let output = run(node.socket(), line);
-        assert_eq!(code(&output), 0, "{line}: {}", err(&output));
-        assert!(says(&body(&node, place), expected), "{line}: {}", node.bodies()[place]);
+        assert_eq!(exit_code(&output), 0, "{line}: {}", stderr_of(&output));
+        assert!(body_matches(&request_body(&node, index), expected), "{line}: {}", node.bodies()[index]);
     }
 }
 
 #[test]
-fn end_dates_of_before_a_restore_are_listed_and_settled() {
+fn held_end_dates_are_listed_applied_and_dropped() {
     let held = json!({
         "held": [
             {"user": ID, "user_name": "alice", "end_ms": 1_801_396_800_000_u64, "held_ms": 1},
@@ -180,32 +180,32 @@ fn end_dates_of_before_a_restore_are_listed_and_settled() {
             {"user": ID, "end_ms": 1, "held_ms": 1},
         ]
     });
-    let node = FakeNode::answering(200, &held.to_string());
-    let listed = out(&run(node.socket(), "user held-end-dates vo --user alice"));
+    let node = FakeNode::with_response(200, &held.to_string());
+    let listed = stdout_of(&run(node.socket(), "user held-end-dates vo --user alice"));
     assert!(node.requests()[0].starts_with("GET /v1/realms/vo/held-end-dates?user=alice"), "{:?}", node.requests());
-    for shown in ["alice", "account", "member of atlas", ID] {
-        assert!(listed.contains(shown), "{shown}: {listed}");
+    for printed in ["alice", "account", "member of atlas", ID] {
+        assert!(listed.contains(printed), "{printed}: {listed}");
     }
     let kept = json!({ "user": ID, "user_name": "alice", "end_ms": 1, "held_ms": 1, "why": "the reason" });
     let settled = json!({ "applied": 2, "dropped": 1, "kept": [kept] });
-    let node = FakeNode::answering(200, &settled.to_string());
+    let node = FakeNode::with_response(200, &settled.to_string());
     let unasked = run(node.socket(), "user held-end-dates vo --apply");
-    assert!(code(&unasked) != 0 && err(&unasked).contains("--yes"), "{}", err(&unasked));
-    let node = FakeNode::answering(200, &settled.to_string());
-    let applied = out(&run(node.socket(), "user held-end-dates --realm vo --apply --yes"));
+    assert!(exit_code(&unasked) != 0 && stderr_of(&unasked).contains("--yes"), "{}", stderr_of(&unasked));
+    let node = FakeNode::with_response(200, &settled.to_string());
+    let applied = stdout_of(&run(node.socket(), "user held-end-dates --realm vo --apply --yes"));
     assert_eq!(applied, "2 put back, 1 dropped\nalice stays held: the reason\n");
-    assert_eq!(code(&run(node.socket(), "user held-end-dates vo --drop --yes")), 0);
+    assert_eq!(exit_code(&run(node.socket(), "user held-end-dates vo --drop --yes")), 0);
     assert_eq!(node.requests(), ["POST /v1/realms/vo/held-end-dates/apply", "POST /v1/realms/vo/held-end-dates/drop"]);
 }
 
 #[test]
 fn keys_and_certificates_come_from_files() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("file");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("file");
     fs::write(&file, "some text\n").unwrap();
-    let node = FakeNode::answering(200, "{}");
+    let node = FakeNode::with_response(200, "{}");
     let file = file.display();
-    for (place, (line, request, expected)) in [
+    for (index, (line, request, expected)) in [
         (
             format!("user ssh-key add vo alice --file {file} --primary"),
             "ssh-keys",
@@ -221,16 +221,16 @@ fn keys_and_certificates_come_from_files() {
     .into_iter()
     .enumerate()
     {
-        assert_eq!(code(&run(node.socket(), &line)), 0, "{line}");
-        assert_eq!(node.requests()[place], format!("POST /v1/realms/vo/users/name%3Aalice/{request}"));
-        assert!(says(&body(&node, place), &expected), "{line}: {}", node.bodies()[place]);
+        assert_eq!(exit_code(&run(node.socket(), &line)), 0, "{line}");
+        assert_eq!(node.requests()[index], format!("POST /v1/realms/vo/users/name%3Aalice/{request}"));
+        assert!(body_matches(&request_body(&node, index), &expected), "{line}: {}", node.bodies()[index]);
     }
     let output = run(node.socket(), "user ssh-key add vo alice --file /none");
-    assert_eq!((code(&output), node.requests().len()), (1, 3));
+    assert_eq!((exit_code(&output), node.requests().len()), (1, 3));
 }
 
 #[test]
-fn a_policy_is_changed_in_what_is_named_alone() {
+fn policy_update_changes_only_the_specified_fields() {
     let policy = json!({
         "id": 2, "description": "d", "rule": "DENY", "matching": "PATH", "group": "g-id", "scopes": ["a:/"],
         "created_ms": 1, "modified_ms": 2, "revision": 7
@@ -243,9 +243,9 @@ fn a_policy_is_changed_in_what_is_named_alone() {
         ("--user alice", json!({"group": null, "user": "alice"})),
         ("--everybody", json!({"group": null})),
     ] {
-        let node = FakeNode::answering(200, &policy.to_string());
+        let node = FakeNode::with_response(200, &policy.to_string());
         let output = run(node.socket(), &format!("policy update vo 2 {options}"));
-        assert_eq!(code(&output), 0, "{options}: {}", err(&output));
+        assert_eq!(exit_code(&output), 0, "{options}: {}", stderr_of(&output));
         assert_eq!(node.requests(), ["GET /v1/realms/vo/scope-policies/2", "PUT /v1/realms/vo/scope-policies/2"]);
         let mut expected = all.clone();
         for (name, value) in changed.as_object().unwrap() {
@@ -254,107 +254,107 @@ fn a_policy_is_changed_in_what_is_named_alone() {
                 value => expected[name] = value.clone(),
             }
         }
-        assert_eq!(body(&node, 1), expected, "{options}");
+        assert_eq!(request_body(&node, 1), expected, "{options}");
     }
-    let node = FakeNode::answering(200, "{}");
-    assert_eq!(code(&run(node.socket(), "policy update vo 2")), 2);
+    let node = FakeNode::with_response(200, "{}");
+    assert_eq!(exit_code(&run(node.socket(), "policy update vo 2")), 2);
     assert!(node.requests().is_empty());
 }
 
 #[test]
-fn a_program_gets_a_refusal_as_json() {
-    let node = FakeNode::answering(404, &PROBLEM.replace("KIND", "no-such-user"));
-    let nobody = "there is no user alice in realm vo; woadctl user list --search TEXT finds people";
+fn rejection_is_json_when_json_output_is_requested() {
+    let node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-user"));
+    let not_found = "there is no user alice in realm vo; woadctl user list --search TEXT finds people";
     for (line, error) in [
-        ("user show vo alice", nobody),
-        ("user suspend vo alice", nobody),
-        ("user set-end-time vo alice never", nobody),
+        ("user show vo alice", not_found),
+        ("user suspend vo alice", not_found),
+        ("user set-end-time vo alice never", not_found),
         ("member list vo a", "group a: in plain words"),
     ] {
         let output = run(node.socket(), &format!("{line} --output json"));
-        let told: Value = serde_json::from_str(&err(&output)).unwrap();
+        let message: Value = serde_json::from_str(&stderr_of(&output)).unwrap();
         let expected = json!({ "error": error, "exit_code": 1, "status": 404, "kind": "no-such-user" });
-        assert_eq!((code(&output), out(&output).as_str(), told), (1, "", expected), "{line}");
+        assert_eq!((exit_code(&output), stdout_of(&output).as_str(), message), (1, "", expected), "{line}");
     }
 }
 
 #[test]
-fn who_has_a_name_is_said() {
+fn name_conflict_identifies_the_existing_user() {
     let taken = |kind: &str| PROBLEM.replace("KIND", kind);
-    let node = FakeNode::answering_each(&[(409, &taken("name-taken")), (200, r#"{"user_name":"marie"}"#)]);
+    let node = FakeNode::with_responses(&[(409, &taken("name-taken")), (200, r#"{"user_name":"marie"}"#)]);
     let output = run(node.socket(), "user create vo Marie");
     assert!(
-        err(&output).contains("the user name Marie is taken by marie; woadctl user show marie"),
+        stderr_of(&output).contains("the user name Marie is taken by marie; woadctl user show marie"),
         "{}",
-        err(&output)
+        stderr_of(&output)
     );
-    let node = FakeNode::answering_each(&[
+    let node = FakeNode::with_responses(&[
         (409, &taken("email-taken")),
         (404, &taken("no-such-user")),
         (200, r#"{"users":[{"user_name":"marie"}]}"#),
     ]);
     let output = run(node.socket(), "user update vo ann --email m@x");
-    assert!(err(&output).contains("the e-mail address m@x is taken by marie"), "{}", err(&output));
+    assert!(stderr_of(&output).contains("the e-mail address m@x is taken by marie"), "{}", stderr_of(&output));
 }
 
 #[test]
-fn a_group_that_is_not_empty_says_who_is_in_it() {
+fn non_empty_group_error_lists_its_members() {
     let group = r#"{"full_name":"atlas","member_count":207,"members":["ann","bob"],"subgroups":["production"]}"#;
-    let node = FakeNode::answering_each(&[(409, &PROBLEM.replace("KIND", "not-empty")), (200, group)]);
+    let node = FakeNode::with_responses(&[(409, &PROBLEM.replace("KIND", "not-empty")), (200, group)]);
     let output = run(node.socket(), "group delete vo atlas --yes");
-    assert!(err(&output).contains("207: ann, bob, …; groups below it: production"), "{}", err(&output));
-    let table = out(&run(node.socket(), "group show vo atlas"));
+    assert!(stderr_of(&output).contains("207: ann, bob, …; groups below it: production"), "{}", stderr_of(&output));
+    let table = stdout_of(&run(node.socket(), "group show vo atlas"));
     assert!(table.contains("members    207: ann, bob, …\n"), "{table}");
 }
 
 #[test]
-fn a_word_too_many_is_explained() {
-    let node = FakeNode::answering(404, &PROBLEM.replace("KIND", "no-such-realm"));
+fn surplus_argument_is_explained() {
+    let node = FakeNode::with_response(404, &PROBLEM.replace("KIND", "no-such-realm"));
     let output = run(node.socket(), "user suspend alice bob");
-    let told = err(&output);
-    assert!(told.contains("there is no realm alice") && told.contains("one user at a time"), "{told}");
+    let message = stderr_of(&output);
+    assert!(message.contains("there is no realm alice") && message.contains("one user at a time"), "{message}");
 }
 
 #[test]
-fn an_import_ends_at_once_where_every_line_would_be_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("people.jsonl");
+fn import_stops_immediately_if_every_line_would_be_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("people.jsonl");
     fs::write(&file, "{\"kind\":\"user\",\"user_name\":\"a\"}\n".repeat(1000)).unwrap();
-    for (status, kind, told) in [
+    for (status, kind, message) in [
         (404, "no-such-realm", "woadctl: there is no realm vo; "),
         (401, "unauthorized", "woadctl: in plain words"),
         (403, "forbidden", "woadctl: in plain words"),
     ] {
-        let node = FakeNode::answering(status, &PROBLEM.replace("KIND", kind));
+        let node = FakeNode::with_response(status, &PROBLEM.replace("KIND", kind));
         let output = run(node.socket(), &format!("import --realm vo --file {} --parallel 4", file.display()));
-        assert_eq!(code(&output), 1, "{}", err(&output));
-        assert!(err(&output).contains(told) && node.requests().len() < 10, "{}", err(&output));
+        assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
+        assert!(stderr_of(&output).contains(message) && node.requests().len() < 10, "{}", stderr_of(&output));
     }
 }
 
 #[test]
-fn a_create_without_answer_says_how_to_find_out() {
-    let node = FakeNode::hanging_up();
+fn create_without_response_explains_how_to_check_the_outcome() {
+    let node = FakeNode::without_response();
     for line in
         ["user create vo alice", "group create vo a", "policy create vo --rule permit", "admin create --realm vo"]
     {
         let output = run(node.socket(), &format!("{line} --idempotency-key abc"));
-        assert_eq!(code(&output), 4, "{line}");
-        assert!(err(&output).contains("--idempotency-key abc"), "{}", err(&output));
+        assert_eq!(exit_code(&output), 4, "{line}");
+        assert!(stderr_of(&output).contains("--idempotency-key abc"), "{}", stderr_of(&output));
     }
 }
 
 #[test]
 fn a_password_comes_from_a_file_or_a_pipe_and_is_shown_nowhere() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("password");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("password");
     fs::write(&file, "s3cret horse\n").unwrap();
-    let node = FakeNode::answering(204, "");
+    let node = FakeNode::with_response(204, "");
     let output = run(node.socket(), &format!("user set-password vo alice --file {}", file.display()));
-    assert_eq!(code(&output), 0, "{}", err(&output));
+    assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
     let piped = run_with(node.socket(), "user set-password vo alice --file -", "s3cret horse\n");
     for output in [&output, &piped] {
-        assert!(!out(output).contains("s3cret") && !err(output).contains("s3cret"));
+        assert!(!stdout_of(output).contains("s3cret") && !stderr_of(output).contains("s3cret"));
     }
     assert_eq!(node.requests(), ["PUT /v1/realms/vo/users/name%3Aalice/password"; 2]);
     assert_eq!(node.bodies(), [r#"{"password":"s3cret horse"}"#; 2]);
@@ -363,55 +363,55 @@ fn a_password_comes_from_a_file_or_a_pipe_and_is_shown_nowhere() {
     for line in
         ["user set-password vo alice", "user set-password vo alice s3cret", "user create vo a --password s3cret"]
     {
-        assert_eq!(code(&run(node.socket(), line)), 2, "{line}");
+        assert_eq!(exit_code(&run(node.socket(), line)), 2, "{line}");
     }
     assert_eq!(node.requests().len(), 2);
 }
 
 #[test]
-fn a_link_is_all_that_is_printed() {
-    let answer = r#"{"url":"https://iam.example.org/link/t0ken","expires_ms":60000,"user":{"user_name":"root"}}"#;
-    let node = FakeNode::answering(201, answer);
+fn only_the_link_is_printed() {
+    let response = r#"{"url":"https://iam.example.org/link/t0ken","expires_ms":60000,"user":{"user_name":"root"}}"#;
+    let node = FakeNode::with_response(201, response);
     for line in ["admin create --realm vo --user-name root --email a@x", "user link vo root"] {
         let output = run(node.socket(), line);
-        assert_eq!(out(&output), "https://iam.example.org/link/t0ken\n", "{line}");
-        assert!(err(&output).contains("good once") && !err(&output).contains("t0ken"), "{}", err(&output));
+        assert_eq!(stdout_of(&output), "https://iam.example.org/link/t0ken\n", "{line}");
+        assert!(stderr_of(&output).contains("good once") && !stderr_of(&output).contains("t0ken"), "{}", stderr_of(&output));
     }
     assert_eq!(
-        body(&node, 0),
+        request_body(&node, 0),
         json!({"user_name": "root", "email": "a@x", "given": "", "family": "", "another": false})
     );
 
-    let node = FakeNode::answering(409, &PROBLEM.replace("KIND", "has-administrator"));
-    assert_eq!(code(&run(node.socket(), "admin create --realm vo")), 1);
-    assert_eq!(body(&node, 0), json!({"user_name": "admin", "email": "", "given": "", "family": "", "another": false}));
+    let node = FakeNode::with_response(409, &PROBLEM.replace("KIND", "has-administrator"));
+    assert_eq!(exit_code(&run(node.socket(), "admin create --realm vo")), 1);
+    assert_eq!(request_body(&node, 0), json!({"user_name": "admin", "email": "", "given": "", "family": "", "another": false}));
 
     // The response to a request that was repeated with the same idempotency key has no link to show.
-    let node = FakeNode::answering(201, r#"{"user":{"user_name":"root"},"note":"made by an earlier request"}"#);
+    let node = FakeNode::with_response(201, r#"{"user":{"user_name":"root"},"note":"made by an earlier request"}"#);
     let output = run(node.socket(), "admin create --realm vo");
-    assert_eq!((code(&output), out(&output)), (0, String::new()));
-    assert!(err(&output).contains("earlier request"), "{}", err(&output));
+    assert_eq!((exit_code(&output), stdout_of(&output)), (0, String::new()));
+    assert!(stderr_of(&output).contains("earlier request"), "{}", stderr_of(&output));
 }
 
 #[test]
 fn an_explanation_is_a_table_of_scopes() {
-    let answer = json!({
+    let response = json!({
         "verdict": "issued", "scope": "openid", "profile": "wlcg", "lifetime_seconds": 3600, "audience": [], "groups": [],
         "scopes": [
             {"scope": "openid", "outcome": "granted", "why": "no policy takes openid away"},
             {"scope": "x:/", "outcome": "dropped", "why": "a policy denies it", "level": "group", "policy": 2, "rule": "DENY"},
         ]
     });
-    let node = FakeNode::answering(200, &answer.to_string());
-    let table = out(&run(node.socket(), "explain token --realm vo --client c --user alice"));
+    let node = FakeNode::with_response(200, &response.to_string());
+    let table = stdout_of(&run(node.socket(), "explain token --realm vo --client c --user alice"));
     assert!(table.contains("openid  granted  -      -       -     no policy takes openid away\n"), "{table}");
     assert!(table.contains("x:/     dropped  group  2       DENY  a policy denies it\n"), "{table}");
 }
 
 #[test]
-fn an_import_goes_from_groups_to_memberships_and_tells_errors_by_line() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("people.jsonl");
+fn import_creates_groups_before_memberships_and_reports_errors_by_line() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("people.jsonl");
     let lines = [
         r#"{"kind":"membership","user":"alice","group":"a/b","ends":"2027-01-31T12:00:00Z"}"#,
         r#"{"kind":"user","user_name":"alice","password":"s3cret"}"#,
@@ -424,16 +424,16 @@ fn an_import_goes_from_groups_to_memberships_and_tells_errors_by_line() {
     ];
     fs::write(&file, lines.join("\n")).unwrap();
     let exists = PROBLEM.replace("KIND", "exists");
-    let refused = PROBLEM.replace("KIND", "invalid-user");
-    let node = FakeNode::answering_each(&[
+    let error = PROBLEM.replace("KIND", "invalid-user");
+    let node = FakeNode::with_responses(&[
         (201, "{}"),
         (409, &exists),
-        (400, &refused),
+        (400, &error),
         (200, r#"{"added":false}"#),
         (200, r#"{"added":true}"#),
     ]);
     let output = run(node.socket(), &format!("import --realm vo --file {} --output json", file.display()));
-    assert_eq!(code(&output), 1, "{}", err(&output));
+    assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
     assert_eq!(
         node.requests(),
         [
@@ -444,7 +444,7 @@ fn an_import_goes_from_groups_to_memberships_and_tells_errors_by_line() {
             "PUT /v1/realms/vo/groups/name%3Aa%2Fb/members/name%3Aalice",
         ]
     );
-    let full_names: Vec<Value> = [0, 1].map(|place| body(&node, place)["full_name"].clone()).to_vec();
+    let full_names: Vec<Value> = [0, 1].map(|index| request_body(&node, index)["full_name"].clone()).to_vec();
     assert_eq!(full_names, ["a", "a/b"]);
     assert_eq!(node.bodies()[4], r#"{"ends_ms":1801396800000}"#);
     let names = "its kind is none of group, user, membership, manager";
@@ -458,70 +458,70 @@ fn an_import_goes_from_groups_to_memberships_and_tells_errors_by_line() {
             {"line": 8, "kind": "membership", "why": "unknown field `until`: a membership has user, group, starts and ends"},
         ]
     });
-    assert_eq!(serde_json::from_str::<Value>(&out(&output)).unwrap(), expected);
-    assert!(err(&output).contains("groups: 2 of 2") && err(&output).contains("4 lines"), "{}", err(&output));
-    assert!(!err(&output).contains("s3cret") && !out(&output).contains("s3cret"));
+    assert_eq!(serde_json::from_str::<Value>(&stdout_of(&output)).unwrap(), expected);
+    assert!(stderr_of(&output).contains("groups: 2 of 2") && stderr_of(&output).contains("4 lines"), "{}", stderr_of(&output));
+    assert!(!stderr_of(&output).contains("s3cret") && !stdout_of(&output).contains("s3cret"));
 }
 
 #[test]
-fn an_import_says_of_somebody_erased_one_line_without_a_name() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("people.jsonl");
+fn import_reports_an_erased_user_in_one_line_without_the_name() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("people.jsonl");
     let lines = [
         r#"{"kind":"user","user_name":"mvogt","id":"6f1d2c3b-0a9e-4d57-8c11-000000000001","password":"s3cret"}"#,
         r#"{"kind":"membership","user":"MVogt","group":"a"}"#,
         r#"{"kind":"manager","user":"6f1d2c3b-0a9e-4d57-8c11-000000000001","group":"a"}"#,
     ];
     fs::write(&file, lines.join("\n")).unwrap();
-    let node = FakeNode::answering(409, &PROBLEM.replace("KIND", "erased"));
+    let node = FakeNode::with_response(409, &PROBLEM.replace("KIND", "erased"));
     let output = run(node.socket(), &format!("import --realm vo --file {} --output json", file.display()));
-    assert_eq!(code(&output), 1, "{}", err(&output));
+    assert_eq!(exit_code(&output), 1, "{}", stderr_of(&output));
     assert_eq!(node.requests(), ["POST /v1/realms/vo/users"]);
-    let told = out(&output) + &err(&output);
-    let errors = &serde_json::from_str::<Value>(&out(&output)).unwrap()["errors"];
-    assert_eq!(errors.as_array().unwrap().len(), 1, "{told}");
-    assert!(errors[0]["why"].as_str().unwrap().starts_with("erased, not created"), "{told}");
-    assert!(!told.to_lowercase().contains("mvogt"), "{told}");
+    let message = stdout_of(&output) + &stderr_of(&output);
+    let errors = &serde_json::from_str::<Value>(&stdout_of(&output)).unwrap()["errors"];
+    assert_eq!(errors.as_array().unwrap().len(), 1, "{message}");
+    assert!(errors[0]["why"].as_str().unwrap().starts_with("erased, not created"), "{message}");
+    assert!(!message.to_lowercase().contains("mvogt"), "{message}");
 }
 
 #[test]
-fn an_erasure_tells_what_went_once_nothing_is_left() {
-    let begun = r#"{"id":"x1","erased_ms":1,"done_ms":null,"removed":[]}"#;
+fn erase_waits_for_completion_and_reports_what_was_removed() {
+    let in_progress = r#"{"id":"x1","erased_ms":1,"done_ms":null,"removed":[]}"#;
     let done = r#"{"id":"x1","erased_ms":1,"done_ms":2,"removed":[{"what":"sessions","count":3}]}"#;
-    let node = FakeNode::answering_each(&[(200, begun), (200, begun), (200, done)]);
+    let node = FakeNode::with_responses(&[(200, in_progress), (200, in_progress), (200, done)]);
     let output = run(node.socket(), "user erase vo alice --yes");
-    assert_eq!((code(&output), &*out(&output)), (0, "erased: 3 sessions\n"), "{}", err(&output));
-    let asked = "GET /v1/realms/vo/erasures/x1";
-    assert_eq!(node.requests(), ["DELETE /v1/realms/vo/users/name%3Aalice?erase=true", asked, asked]);
-    assert!(err(&output).contains("the audit log calls them x1"), "{}", err(&output));
+    assert_eq!((exit_code(&output), &*stdout_of(&output)), (0, "erased: 3 sessions\n"), "{}", stderr_of(&output));
+    let requests = "GET /v1/realms/vo/erasures/x1";
+    assert_eq!(node.requests(), ["DELETE /v1/realms/vo/users/name%3Aalice?erase=true", requests, requests]);
+    assert!(stderr_of(&output).contains("the audit log calls them x1"), "{}", stderr_of(&output));
 }
 
 #[test]
-fn an_import_insists_until_the_answer_is_clear() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("people.jsonl");
+fn import_retries_until_the_outcome_is_known() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("people.jsonl");
     fs::write(&file, r#"{"kind":"user","user_name":"alice"}"#).unwrap();
     let unknown = PROBLEM.replace("KIND", "outcome-unknown");
     let unavailable = PROBLEM.replace("KIND", "unavailable");
     // The ID belongs to a user who has just been deleted.
-    let leaving = PROBLEM.replace("KIND", "being-removed");
-    let node = FakeNode::answering_each(&[(503, &unavailable), (503, &unknown), (409, &leaving), (201, "{}")]);
+    let being_removed = PROBLEM.replace("KIND", "being-removed");
+    let node = FakeNode::with_responses(&[(503, &unavailable), (503, &unknown), (409, &being_removed), (201, "{}")]);
     let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!(code(&output), 0, "{}", err(&output));
+    assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
     assert_eq!(node.requests().len(), 4);
 
     // If the node can't be reached at all, the import stops immediately.
-    let output = run(&folder.path().join("none"), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!(code(&output), 3, "{}", err(&output));
-    assert!(err(&output).contains("goes on from there"), "{}", err(&output));
+    let output = run(&dir.path().join("none"), &format!("import --realm vo --file {}", file.display()));
+    assert_eq!(exit_code(&output), 3, "{}", stderr_of(&output));
+    assert!(stderr_of(&output).contains("goes on from there"), "{}", stderr_of(&output));
 }
 
 #[test]
 fn an_export_is_private_and_can_be_imported() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("people.jsonl");
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("people.jsonl");
     let unavailable = PROBLEM.replace("KIND", "unavailable");
-    let node = FakeNode::answering_each(&[
+    let node = FakeNode::with_responses(&[
         (200, r#"{"groups":[{"id":"2","full_name":"a/b","leaf":"b"},{"id":"1","full_name":"a","leaf":"a"}]}"#),
         (200, r#"{"users":[{"id":"7","user_name":"alice","active":true}],"next":"7"}"#),
         // The cluster is electing a leader.
@@ -534,7 +534,7 @@ fn an_export_is_private_and_can_be_imported() {
     ]);
     let line = format!("export --realm vo --file {}", file.display());
     let output = run(node.socket(), &line);
-    assert_eq!(code(&output), 0, "{}", err(&output));
+    assert_eq!(exit_code(&output), 0, "{}", stderr_of(&output));
     let expected = [
         r#"{"kind":"group","id":"1","full_name":"a"}"#,
         r#"{"kind":"group","id":"2","full_name":"a/b"}"#,
@@ -547,12 +547,12 @@ fn an_export_is_private_and_can_be_imported() {
     assert_eq!(fs::read_to_string(&file).unwrap().lines().collect::<Vec<_>>(), expected);
     assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
     // An existing file is not overwritten.
-    assert_eq!(code(&run(node.socket(), &line)), 1);
+    assert_eq!(exit_code(&run(node.socket(), &line)), 1);
 
     // Both users are sent in one request.
-    let (made, people) = ((200, "{}"), (200, r#"{"outcomes":["created","exists"]}"#));
-    let node = FakeNode::answering_each(&[made, made, people, made, made, made]);
+    let (created, users) = ((200, "{}"), (200, r#"{"outcomes":["created","exists"]}"#));
+    let node = FakeNode::with_responses(&[created, created, users, created, created, created]);
     let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
-    assert_eq!((code(&output), node.requests().len()), (0, 6), "{}", err(&output));
+    assert_eq!((exit_code(&output), node.requests().len()), (0, 6), "{}", stderr_of(&output));
     assert!(node.requests()[2].ends_with("/v1/realms/vo/users/batch"), "{:?}", node.requests());
 }

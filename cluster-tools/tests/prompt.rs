@@ -27,7 +27,7 @@ struct Terminal {
 }
 
 impl Terminal {
-    fn with(node: &FakeNode, line: &str) -> Self {
+    fn spawn(node: &FakeNode, line: &str) -> Self {
         let pty = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
         grantpt(&pty).unwrap();
         unlockpt(&pty).unwrap();
@@ -36,91 +36,91 @@ impl Terminal {
         let mut open = OpenOptions::new();
         std::os::unix::fs::OpenOptionsExt::custom_flags(open.read(true).write(true), noctty);
         let tty = open.open(OsStr::from_bytes(name.as_bytes())).unwrap();
-        let at = || Stdio::from(OwnedFd::from(tty.try_clone().unwrap()));
+        let tty_stdio = || Stdio::from(OwnedFd::from(tty.try_clone().unwrap()));
         let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
         command.arg("--socket").arg(node.socket()).args(line.split(' ')).env_remove("WOAD_OPERATIONS_SOCKET");
-        let child = command.stdin(at()).stdout(at()).stderr(at()).spawn().unwrap();
+        let child = command.stdin(tty_stdio()).stdout(tty_stdio()).stderr(tty_stdio()).spawn().unwrap();
         let keyboard = File::from(pty);
         Self { screen: keyboard.try_clone().unwrap(), keyboard, tty, child }
     }
 
     /// Reads the screen until the output ends with this text.
-    fn until(&mut self, words: &str) -> String {
-        let mut seen = Vec::new();
-        while !seen.ends_with(words.as_bytes()) {
+    fn read_until(&mut self, suffix: &str) -> String {
+        let mut output = Vec::new();
+        while !output.ends_with(suffix.as_bytes()) {
             let mut byte = [0];
             self.screen.read_exact(&mut byte).unwrap();
-            seen.push(byte[0]);
+            output.push(byte[0]);
         }
-        String::from_utf8(seen).unwrap()
+        String::from_utf8(output).unwrap()
     }
 
     fn type_in(&mut self, text: &str) {
         self.keyboard.write_all(text.as_bytes()).unwrap();
     }
 
-    fn shows_what_is_typed(&self) -> bool {
+    fn is_echo_on(&self) -> bool {
         tcgetattr(&self.tty).unwrap().local_modes.contains(LocalModes::ECHO)
     }
 
-    fn signal(&mut self, signal: Signal) -> ExitStatus {
+    fn send_signal(&mut self, signal: Signal) -> ExitStatus {
         kill_process(Pid::from_child(&self.child), signal).unwrap();
         self.child.wait().unwrap()
     }
 }
 
 #[test]
-fn a_password_is_asked_for_twice_and_not_shown() {
-    let node = FakeNode::answering(204, "");
-    let mut terminal = Terminal::with(&node, "user set-password vo alice");
-    terminal.until("New password of alice: ");
-    assert!(!terminal.shows_what_is_typed());
+fn password_is_prompted_twice_without_echo() {
+    let node = FakeNode::with_response(204, "");
+    let mut terminal = Terminal::spawn(&node, "user set-password vo alice");
+    terminal.read_until("New password of alice: ");
+    assert!(!terminal.is_echo_on());
     terminal.type_in("s3cret horse\n");
-    let seen = terminal.until("Once more: ");
+    let output = terminal.read_until("Once more: ");
     terminal.type_in("s3cret horse\n");
-    let rest = terminal.until("password of alice is set\r\n");
-    assert!(!seen.contains("s3cret") && !rest.contains("s3cret"), "{seen}{rest}");
+    let rest = terminal.read_until("password of alice is set\r\n");
+    assert!(!output.contains("s3cret") && !rest.contains("s3cret"), "{output}{rest}");
     assert!(terminal.child.wait().unwrap().success());
-    assert!(terminal.shows_what_is_typed());
+    assert!(terminal.is_echo_on());
     assert_eq!(node.bodies(), [r#"{"password":"s3cret horse"}"#]);
 }
 
 #[test]
-fn two_passwords_that_differ_are_none() {
-    let node = FakeNode::answering(204, "");
-    let mut terminal = Terminal::with(&node, "user set-password vo alice");
-    terminal.until(": ");
+fn mismatched_passwords_are_rejected() {
+    let node = FakeNode::with_response(204, "");
+    let mut terminal = Terminal::spawn(&node, "user set-password vo alice");
+    terminal.read_until(": ");
     terminal.type_in("s3cret horse\n");
-    terminal.until(": ");
+    terminal.read_until(": ");
     terminal.type_in("s3cret house\n");
-    terminal.until("nothing was done\r\n");
+    terminal.read_until("nothing was done\r\n");
     assert_eq!(terminal.child.wait().unwrap().code(), Some(2));
     assert!(node.requests().is_empty());
 }
 
 #[test]
-fn a_password_without_answer_may_be_set() {
-    let node = FakeNode::hanging_up();
-    let mut terminal = Terminal::with(&node, "user set-password vo alice");
+fn set_password_without_response_has_unknown_outcome() {
+    let node = FakeNode::without_response();
+    let mut terminal = Terminal::spawn(&node, "user set-password vo alice");
     for _ in 0..2 {
-        terminal.until(": ");
+        terminal.read_until(": ");
         terminal.type_in("s3cret horse\n");
     }
-    let seen = terminal.until("it is not known whether it happened");
-    assert!(!seen.contains("s3cret"), "{seen}");
+    let output = terminal.read_until("it is not known whether it happened");
+    assert!(!output.contains("s3cret"), "{output}");
     assert_eq!(terminal.child.wait().unwrap().code(), Some(4));
 }
 
 #[test]
-fn who_leaves_the_prompt_gets_the_terminal_back() {
+fn signal_at_the_prompt_restores_the_terminal() {
     for (signal, code) in [(Signal::INT, 130), (Signal::TERM, 143), (Signal::HUP, 129), (Signal::QUIT, 131)] {
-        let node = FakeNode::answering(204, "");
-        let mut terminal = Terminal::with(&node, "user set-password vo alice");
-        terminal.until("New password of alice: ");
+        let node = FakeNode::with_response(204, "");
+        let mut terminal = Terminal::spawn(&node, "user set-password vo alice");
+        terminal.read_until("New password of alice: ");
         terminal.type_in("s3cr");
-        assert!(!terminal.shows_what_is_typed());
-        assert_eq!(terminal.signal(signal).code(), Some(code), "{signal:?}");
-        assert!(terminal.shows_what_is_typed(), "{signal:?}");
+        assert!(!terminal.is_echo_on());
+        assert_eq!(terminal.send_signal(signal).code(), Some(code), "{signal:?}");
+        assert!(terminal.is_echo_on(), "{signal:?}");
         assert!(node.requests().is_empty());
     }
 }

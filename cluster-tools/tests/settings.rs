@@ -10,22 +10,22 @@ use std::process::{Command, Output, Stdio};
 use fake_node::FakeNode;
 use serde_json::{Value, json};
 
-fn run(node: &FakeNode, words: &[&str]) -> Output {
+fn run(node: &FakeNode, args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
     command.env_remove("WOAD_OPERATOR_TOKEN").stdin(Stdio::null());
-    command.arg("--socket").arg(node.socket()).arg("settings").args(words).output().unwrap()
+    command.arg("--socket").arg(node.socket()).arg("settings").args(args).output().unwrap()
 }
 
-fn out(output: &Output) -> String {
+fn stdout_of(output: &Output) -> String {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-fn err(output: &Output) -> (i32, String) {
+fn exit_code_and_stderr(output: &Output) -> (i32, String) {
     (output.status.code().unwrap(), String::from_utf8(output.stderr.clone()).unwrap())
 }
 
-fn answer(version: u64, keep: Option<u64>) -> Value {
+fn settings_response(version: u64, keep: Option<u64>) -> Value {
     let backup = keep.map(|keep| {
         json!({
             "to": "s3://bucket/woad", "every_seconds": 86_400, "keep": keep, "keep_for_seconds": null,
@@ -40,14 +40,14 @@ fn answer(version: u64, keep: Option<u64>) -> Value {
 
 #[test]
 fn several_values_are_one_change() {
-    let node = FakeNode::answering(200, &answer(1, Some(7)).to_string());
-    let shown = out(&run(&node, &["set", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"]));
+    let node = FakeNode::with_response(200, &settings_response(1, Some(7)).to_string());
+    let printed = stdout_of(&run(&node, &["set", "backup.to=s3://bucket/woad", "backup.every=24h", "backup.keep_for=30 days"]));
     assert_eq!(node.requests(), ["PATCH /v1/cluster/settings"]);
     let sent: Value = serde_json::from_str(&node.bodies()[0]).unwrap();
     let backup = json!({ "to": "s3://bucket/woad", "every_seconds": 86_400, "keep_for_seconds": 2_592_000 });
     assert_eq!(sent, json!({ "backup": backup }));
-    let lines: Vec<&str> = shown.lines().collect();
-    assert!(lines[0].starts_with("version 1, made 19") && lines[0].ends_with(" by local:0"), "{shown}");
+    let lines: Vec<&str> = printed.lines().collect();
+    assert!(lines[0].starts_with("version 1, made 19") && lines[0].ends_with(" by local:0"), "{printed}");
     let expected = [
         "backup.to        s3://bucket/woad",
         "backup.every     1 day",
@@ -59,30 +59,30 @@ fn several_values_are_one_change() {
 }
 
 #[test]
-fn a_change_without_an_answer_may_have_happened() {
-    let (code, text) = err(&run(&FakeNode::hanging_up(), &["set", "backup.keep=7"]));
+fn change_without_response_has_unknown_outcome() {
+    let (code, text) = exit_code_and_stderr(&run(&FakeNode::without_response(), &["set", "backup.keep=7"]));
     assert!(code == 4 && text.contains("not known whether it happened"), "{text}");
 }
 
 #[test]
-fn the_end_of_a_schedule_is_confirmed_and_rests_on_what_was_seen() {
-    let node = FakeNode::answering(200, &answer(3, Some(7)).to_string());
-    let (code, text) = err(&run(&node, &["unset", "backup"]));
+fn unsetting_the_backup_schedule_needs_confirmation_and_is_conditional() {
+    let node = FakeNode::with_response(200, &settings_response(3, Some(7)).to_string());
+    let (code, text) = exit_code_and_stderr(&run(&node, &["unset", "backup"]));
     assert!(code == 2 && text.contains("to s3://bucket/woad?") && text.contains("--yes"), "{text}");
     assert_eq!(node.requests(), ["GET /v1/cluster/settings"], "nothing is changed");
-    out(&run(&node, &["unset", "backup", "--yes"]));
+    stdout_of(&run(&node, &["unset", "backup", "--yes"]));
     assert_eq!(node.bodies()[2], r#"{"backup":null}"#);
-    out(&run(&node, &["unset", "backup.keep", "backup.every"]));
+    stdout_of(&run(&node, &["unset", "backup.keep", "backup.every"]));
     assert_eq!(node.bodies()[4], r#"{"backup":{"keep":null,"every_seconds":null}}"#);
 
-    let refusal = r#"{"type":"urn:woad:problem:changed","detail":"Somebody changed the settings meanwhile"}"#;
-    let node = FakeNode::answering_each(&[(200, &answer(3, Some(7)).to_string()), (412, refusal)]);
-    let (code, text) = err(&run(&node, &["unset", "backup", "--yes"]));
+    let error = r#"{"type":"urn:woad:problem:changed","detail":"Somebody changed the settings meanwhile"}"#;
+    let node = FakeNode::with_responses(&[(200, &settings_response(3, Some(7)).to_string()), (412, error)]);
+    let (code, text) = exit_code_and_stderr(&run(&node, &["unset", "backup", "--yes"]));
     assert_eq!((code, text.as_str()), (1, "woadctl: somebody changed the settings meanwhile\n"));
 }
 
 #[test]
-fn the_history_is_read_and_gone_back_in() {
+fn settings_history_is_listed_and_rolled_back() {
     let with_changes = |mut version: Value, changes: Value| {
         version["changes"] = changes;
         version
@@ -90,34 +90,34 @@ fn the_history_is_read_and_gone_back_in() {
     let keep = json!([{ "name": "backup.keep", "old": 7, "new": 14 }]);
     let every = json!([{ "name": "backup.every_seconds", "old": null, "new": 3600 }]);
     let versions = [
-        with_changes(answer(4, Some(14)), keep),
-        with_changes(answer(3, Some(7)), every),
-        with_changes(answer(2, None), Value::Null),
+        with_changes(settings_response(4, Some(14)), keep),
+        with_changes(settings_response(3, Some(7)), every),
+        with_changes(settings_response(2, None), Value::Null),
     ];
     let history = json!({ "versions": versions, "revision": 44 }).to_string();
-    let node = FakeNode::answering(200, &history);
-    let table = out(&run(&node, &["history"]));
+    let node = FakeNode::with_response(200, &history);
+    let table = stdout_of(&run(&node, &["history"]));
     let lines: Vec<&str> = table.lines().collect();
     assert!(lines[1].starts_with("4 ") && lines[1].ends_with("local:0  backup.keep: 7 → 14"), "{table}");
     assert!(lines[2].ends_with("local:0  backup.every: - → 1 hour"), "{table}");
     assert!(lines[3].ends_with("the version before it is not kept any more"), "{table}");
 
-    let (code, text) = err(&run(&node, &["rollback", "2"]));
+    let (code, text) = exit_code_and_stderr(&run(&node, &["rollback", "2"]));
     assert!(code == 2 && text.contains("Version 2 has no schedule of backups"), "{text}");
-    let node = FakeNode::answering_each(&[(200, &history), (200, &answer(5, Some(7)).to_string())]);
-    assert!(out(&run(&node, &["rollback", "3"])).starts_with("version 5, "));
+    let node = FakeNode::with_responses(&[(200, &history), (200, &settings_response(5, Some(7)).to_string())]);
+    assert!(stdout_of(&run(&node, &["rollback", "3"])).starts_with("version 5, "));
     let place = "/v1/cluster/settings";
     assert_eq!(node.requests(), [format!("GET {place}/history"), format!("POST {place}/roll-back")]);
     assert_eq!(node.bodies()[1], r#"{"version":3}"#);
 }
 
 #[test]
-fn a_cluster_without_settings_says_how_to_begin() {
+fn empty_settings_show_how_to_set_the_first_one() {
     let empty =
         json!({ "version": 0, "changed_ms": null, "changed_by": "", "settings": { "backup": null }, "revision": 0 });
-    let node = FakeNode::answering(200, &empty.to_string());
-    assert!(out(&run(&node, &["show"])).contains("woadctl settings set backup.to="));
-    assert!(out(&run(&node, &["unset", "backup.keep"])).contains("woadctl settings set backup.to="));
+    let node = FakeNode::with_response(200, &empty.to_string());
+    assert!(stdout_of(&run(&node, &["show"])).contains("woadctl settings set backup.to="));
+    assert!(stdout_of(&run(&node, &["unset", "backup.keep"])).contains("woadctl settings set backup.to="));
     assert_eq!(node.requests().len(), 2, "there was nothing to unset");
-    assert_eq!(serde_json::from_str::<Value>(&out(&run(&node, &["show", "-o", "json"]))).unwrap(), empty);
+    assert_eq!(serde_json::from_str::<Value>(&stdout_of(&run(&node, &["show", "-o", "json"]))).unwrap(), empty);
 }

@@ -11,18 +11,18 @@ use std::process::{Command, Output, Stdio};
 use fake_node::FakeNode;
 use serde_json::{Value, json};
 
-fn run(node: &FakeNode, words: &[&str]) -> Output {
+fn run(node: &FakeNode, args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_woadctl"));
     command.env_remove("WOAD_OPERATOR_TOKEN").env_remove("WOAD_REALM").stdin(Stdio::null());
-    command.arg("--socket").arg(node.socket()).args(words).output().unwrap()
+    command.arg("--socket").arg(node.socket()).args(args).output().unwrap()
 }
 
-fn out(output: &Output) -> String {
+fn stdout_of(output: &Output) -> String {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout.clone()).unwrap()
 }
 
-fn vo() -> Value {
+fn sample_vo() -> Value {
     let signer =
         |issuer: &str| json!({"subject": "/CN=v", "issuer": issuer, "ends_ms": 1, "lsc": format!("/CN=v\n{issuer}\n")});
     json!({
@@ -34,7 +34,7 @@ fn vo() -> Value {
 
 #[test]
 fn every_command_is_one_request() {
-    let node = FakeNode::answering(200, &vo().to_string());
+    let node = FakeNode::with_response(200, &sample_vo().to_string());
     for (line, request, body) in [
         ("voms list vo", "GET /v1/realms/vo/vos", ""),
         ("voms show vo cms", "GET /v1/realms/vo/vos/cms", ""),
@@ -55,7 +55,7 @@ fn every_command_is_one_request() {
             r#"{"from":"/CN=a","to":"CN=b"}"#,
         ),
     ] {
-        out(&run(&node, &line.split(' ').collect::<Vec<_>>()));
+        stdout_of(&run(&node, &line.split(' ').collect::<Vec<_>>()));
         assert_eq!((node.requests().last().unwrap().as_str(), node.bodies().last().unwrap().as_str()), (request, body));
     }
     let idle = run(&node, &["voms", "set", "vo", "cms"]);
@@ -63,31 +63,31 @@ fn every_command_is_one_request() {
 }
 
 #[test]
-fn files_for_others_are_printed_as_they_are() {
-    let node = FakeNode::answering(200, &vo().to_string());
-    for (words, text) in [
+fn vomses_and_lsc_files_are_printed_verbatim() {
+    let node = FakeNode::with_response(200, &sample_vo().to_string());
+    for (args, text) in [
         (&["voms", "vomses", "vo", "cms"][..], "\"cms\" \"v.example\" \"15000\" \"/CN=v\" \"cms\"\n"),
         (&["voms", "lsc", "vo", "cms"], "/CN=v\n/CN=CA 1\n"),
         (&["voms", "lsc", "vo", "cms", "--other"], "/CN=v\n/CN=CA 2\n"),
     ] {
-        assert_eq!(out(&run(&node, words)), text);
+        assert_eq!(stdout_of(&run(&node, args)), text);
     }
-    let node = FakeNode::answering(200, r#"{"name":"cms"}"#);
+    let node = FakeNode::with_response(200, r#"{"name":"cms"}"#);
     let none = run(&node, &["voms", "lsc", "vo", "cms"]);
     assert!(String::from_utf8_lossy(&none.stderr).contains("woadctl voms show cms"), "{none:?}");
 }
 
 #[test]
-fn an_older_servers_files_go_along_and_a_waiting_certificate_shows_its_lsc_file() {
-    let (node, folder) = (FakeNode::answering(200, &vo().to_string()), tempfile::tempdir().unwrap());
+fn signer_files_are_sent_and_pending_certificate_shows_its_lsc_file() {
+    let (node, dir) = (FakeNode::with_response(200, &sample_vo().to_string()), tempfile::tempdir().unwrap());
     let [certificate, key] = ["c.pem", "k.pem"].map(|name| {
-        let path = folder.path().join(name);
+        let path = dir.path().join(name);
         fs::write(&path, format!("{name}\r\n")).unwrap();
         path.to_str().unwrap().to_owned()
     });
     let place = ["--host", "v.example", "--port", "15000"];
     let files = ["--certificate", &certificate, "--key", &key];
-    out(&run(&node, &[&["voms", "create", "vo", "cms"][..], &place, &files].concat()));
+    stdout_of(&run(&node, &[&["voms", "create", "vo", "cms"][..], &place, &files].concat()));
     let sent: Value = serde_json::from_str(&node.bodies()[0]).unwrap();
     let expected = json!({
         "name": "cms", "host": "v.example", "port": 15000, "settings": {}, "certificate": "c.pem\r\n", "key": "k.pem\r\n",
@@ -96,15 +96,15 @@ fn an_older_servers_files_go_along_and_a_waiting_certificate_shows_its_lsc_file(
     let alone = run(&node, &[&["voms", "create", "vo", "cms"][..], &place, &files[..2]].concat());
     assert_eq!(alone.status.code(), Some(2), "a certificate without its key");
 
-    let shown = out(&run(&node, &["voms", "import-certificate", "vo", "cms", "--certificate", &certificate]));
+    let printed = stdout_of(&run(&node, &["voms", "import-certificate", "vo", "cms", "--certificate", &certificate]));
     let lsc = "/etc/grid-security/vomsdir/cms/v.example.lsc for the one that waits:\n/CN=v\n/CN=CA 2\n";
-    assert!(shown.ends_with(lsc) && shown.contains("! it waits"), "{shown}");
+    assert!(printed.ends_with(lsc) && printed.contains("! it waits"), "{printed}");
 }
 
 #[test]
-fn a_vo_without_an_answer_may_have_been_made() {
+fn vo_creation_without_response_has_unknown_outcome() {
     let line = ["voms", "create", "vo", "cms", "--host", "v.example", "--port", "15000", "--idempotency-key", "k1"];
-    let failed = run(&FakeNode::hanging_up(), &line);
+    let failed = run(&FakeNode::without_response(), &line);
     let text = String::from_utf8_lossy(&failed.stderr);
     assert!(failed.status.code() == Some(4) && text.contains("--idempotency-key k1 makes nothing twice"), "{text}");
 }

@@ -72,12 +72,12 @@ pub enum Command {
 impl Cli {
     /// Returns the configuration file to read, if any.
     #[must_use]
-    pub fn file(&self) -> Option<PathBuf> {
-        let named = match &self.command {
+    pub fn config_file(&self) -> Option<PathBuf> {
+        let explicit = match &self.command {
             Some(Command::CheckConfig { file: Some(file) }) => Some(file.clone()),
             _ => self.config.clone(),
         };
         let default = Path::new(DEFAULT_FILE);
-        named.or_else(|| default.exists().then(|| default.to_owned()))
+        explicit.or_else(|| default.exists().then(|| default.to_owned()))
     }
 }

@@ -3,9 +3,9 @@
 
 use std::process::ExitCode;
 
-use raft_store::{Fault, StartError};
+use raft_store::{FatalError, StartError};
 
-use crate::folder::Unwritable;
+use crate::data_dir::UnwritableDirError;
 
 /// A log entry is not understood. A restart would reach the same entry, but a newer version may understand it.
 pub const SOFTWARE: u8 = 70;
@@ -19,43 +19,43 @@ pub const CONFIG: u8 = 78;
 
 /// Returns the exit code for an error.
 #[must_use]
-pub fn code(error: &anyhow::Error) -> ExitCode {
-    let known = error.chain().find_map(|cause| {
-        let fault = cause.downcast_ref().and_then(of_fault);
-        let folder = || cause.downcast_ref::<Unwritable>().map(|_| CONFIG);
-        fault.or_else(|| cause.downcast_ref().and_then(of_start)).or_else(folder)
+pub fn code_for(error: &anyhow::Error) -> ExitCode {
+    let code = error.chain().find_map(|cause| {
+        let fault = cause.downcast_ref().and_then(code_for_fault);
+        let data_dir = || cause.downcast_ref::<UnwritableDirError>().map(|_| CONFIG);
+        fault.or_else(|| cause.downcast_ref().and_then(code_for_start_error)).or_else(data_dir)
     });
-    known.map_or(ExitCode::FAILURE, ExitCode::from)
+    code.map_or(ExitCode::FAILURE, ExitCode::from)
 }
 
 /// Formats an error and its causes on one line. Many errors already include their cause, which is then not repeated.
 #[must_use]
-pub fn told(error: &anyhow::Error) -> String {
-    error.chain().map(ToString::to_string).fold(String::new(), |told, cause| {
-        if told.is_empty() {
+pub fn format_error(error: &anyhow::Error) -> String {
+    error.chain().map(ToString::to_string).fold(String::new(), |message, cause| {
+        if message.is_empty() {
             cause
-        } else if told.ends_with(&cause) {
-            told
+        } else if message.ends_with(&cause) {
+            message
         } else {
-            format!("{told}: {cause}")
+            format!("{message}: {cause}")
         }
     })
 }
 
-const fn of_fault(fault: &Fault) -> Option<u8> {
+const fn code_for_fault(fault: &FatalError) -> Option<u8> {
     match fault {
-        Fault::Damaged(_) | Fault::Behind(_) => Some(REJOIN),
-        Fault::Disk(_) => Some(DISK),
-        Fault::Apply(_) => Some(SOFTWARE),
-        Fault::Raft(_) => None,
+        FatalError::Damaged(_) | FatalError::Behind(_) => Some(REJOIN),
+        FatalError::Disk(_) => Some(DISK),
+        FatalError::Apply(_) => Some(SOFTWARE),
+        FatalError::Raft(_) => None,
     }
 }
 
-const fn of_start(error: &StartError) -> Option<u8> {
+const fn code_for_start_error(error: &StartError) -> Option<u8> {
     match error {
-        StartError::Damaged { .. } | StartError::Mixed(_) => Some(REJOIN),
+        StartError::Damaged { .. } | StartError::MismatchedFiles(_) => Some(REJOIN),
         StartError::Disk(_) => Some(DISK),
-        StartError::Apply(_) | StartError::Level { .. } => Some(SOFTWARE),
+        StartError::Apply(_) | StartError::UnsupportedLevel { .. } => Some(SOFTWARE),
         _ => None,
     }
 }
@@ -64,34 +64,34 @@ const fn of_start(error: &StartError) -> Option<u8> {
 mod tests {
     use super::*;
     use crate::runtime::RunError;
-    use crate::store::OpenError;
+    use crate::store::StoreOpenError;
 
     #[test]
-    fn a_cause_is_told_once() {
+    fn cause_is_not_repeated() {
         let file = || std::io::Error::other("is not text");
-        let said = crate::config::LoadError::Read { path: "a.toml".into(), source: file() };
-        assert_eq!(told(&anyhow::Error::new(said)), "a.toml: is not text");
-        assert_eq!(told(&anyhow::Error::new(file()).context("a.toml")), "a.toml: is not text");
+        let load_error = crate::config::ConfigLoadError::Read { path: "a.toml".into(), source: file() };
+        assert_eq!(format_error(&anyhow::Error::new(load_error)), "a.toml: is not text");
+        assert_eq!(format_error(&anyhow::Error::new(file()).context("a.toml")), "a.toml: is not text");
     }
 
     #[test]
-    fn the_reason_is_found_however_deep_it_lies() {
+    fn exit_code_is_found_at_any_depth_of_the_error_chain() {
         let text = || "why".to_owned();
-        let start = |error: StartError| anyhow::Error::new(RunError::Open(OpenError::Start(Box::new(error))));
+        let start = |error: StartError| anyhow::Error::new(RunError::Open(StoreOpenError::Start(Box::new(error))));
         for (error, expected) in [
-            (start(StartError::Damaged { why: text() }), REJOIN),
-            (start(StartError::Mixed(text())), REJOIN),
+            (start(StartError::Damaged { reason: text() }), REJOIN),
+            (start(StartError::MismatchedFiles(text())), REJOIN),
             (start(StartError::Disk(text())), DISK),
             (start(StartError::Apply(text())), SOFTWARE),
-            (start(StartError::Level { found: 2, known: 1 }), SOFTWARE),
+            (start(StartError::UnsupportedLevel { found: 2, supported: 1 }), SOFTWARE),
             (start(StartError::Locked("/".into())), 1),
-            (anyhow::Error::new(RunError::Failed(Fault::Damaged(text()))), REJOIN),
-            (anyhow::Error::new(RunError::Failed(Fault::Disk(text()))), DISK),
-            (anyhow::Error::new(RunError::Failed(Fault::Apply(text()))), SOFTWARE),
-            (anyhow::Error::new(RunError::Failed(Fault::Raft(text()))), 1),
-            (anyhow::Error::new(RunError::StoreHangs), 1),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Damaged(text()))), REJOIN),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Disk(text()))), DISK),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Apply(text()))), SOFTWARE),
+            (anyhow::Error::new(RunError::StoreFailed(FatalError::Raft(text()))), 1),
+            (anyhow::Error::new(RunError::StoreStopTimeout), 1),
         ] {
-            assert_eq!(code(&error), ExitCode::from(expected), "{error:#}");
+            assert_eq!(code_for(&error), ExitCode::from(expected), "{error:#}");
         }
     }
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use prometheus::proto::MetricType;
 
-use crate::metrics::Metrics;
+use crate::metrics::NodeMetrics;
 
 /// The names of the reported metrics, each with the labels to group by.
-const SHOWN: [(&str, &[&str]); 10] = [
+const REPORTED_METRICS: [(&str, &[&str]); 10] = [
     ("woad_backup_verified_timestamp_seconds", &[]),
     ("woad_clock_offset_seconds", &[]),
     ("woad_commit_seconds", &[]),
@@ -22,20 +22,20 @@ const SHOWN: [(&str, &[&str]); 10] = [
 
 /// Returns the statistics as JSON, for other nodes.
 #[must_use]
-pub fn answer(metrics: &Metrics) -> Option<String> {
-    serde_json::to_string(&figures(metrics)).ok()
+pub fn to_json(metrics: &NodeMetrics) -> Option<String> {
+    serde_json::to_string(&collect_stats(metrics)).ok()
 }
 
 #[expect(clippy::cast_precision_loss, reason = "precision is lost only beyond 2⁵³ requests")]
-fn figures(metrics: &Metrics) -> BTreeMap<String, f64> {
-    let mut all = BTreeMap::new();
+fn collect_stats(metrics: &NodeMetrics) -> BTreeMap<String, f64> {
+    let mut totals = BTreeMap::new();
     for family in metrics.registry().gather() {
-        let Some((name, told_apart)) = SHOWN.iter().find(|(name, _)| *name == family.name()) else { continue };
+        let Some((name, group_by)) = REPORTED_METRICS.iter().find(|(name, _)| *name == family.name()) else { continue };
         for metric in family.get_metric() {
-            let label = |wanted: &&str| metric.get_label().iter().find(|pair| pair.name() == *wanted);
-            let labels = told_apart.iter().map(|wanted| label(wanted).map_or("", |pair| pair.value()));
+            let label = |label_name: &&str| metric.get_label().iter().find(|pair| pair.name() == *label_name);
+            let labels = group_by.iter().map(|label_name| label(label_name).map_or("", |pair| pair.value()));
             let key = std::iter::once(*name).chain(labels).collect::<Vec<_>>().join(" ");
-            let mut add = |key: String, value: f64| *all.entry(key).or_default() += value;
+            let mut add = |key: String, value: f64| *totals.entry(key).or_default() += value;
             match family.get_field_type() {
                 MetricType::HISTOGRAM => {
                     let histogram = metric.get_histogram();
@@ -49,7 +49,7 @@ fn figures(metrics: &Metrics) -> BTreeMap<String, f64> {
             }
         }
     }
-    all
+    totals
 }
 
 #[cfg(test)]
@@ -59,14 +59,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn labels_that_are_not_told_apart_are_summed() {
-        let metrics = Metrics::new().unwrap();
+    fn metrics_are_summed_over_unlisted_labels() {
+        let metrics = NodeMetrics::new().unwrap();
         let http = woad_http::Metrics::register(metrics.registry()).unwrap();
         let took = std::time::Duration::from_millis(2);
         for (route, status) in [("/token", 200), ("/jwk", 200), ("/token", 503)] {
-            http.answered(route, &Method::GET, StatusCode::from_u16(status).unwrap(), took);
+            http.record_response(route, &Method::GET, StatusCode::from_u16(status).unwrap(), took);
         }
-        let figures = figures(&metrics);
+        let figures = collect_stats(&metrics);
         let of = |name: &str| figures.get(name).copied().unwrap_or_default();
         assert!((of("woad_http_requests_total 200") - 2.0).abs() < 1e-9, "{figures:?}");
         assert!((of("woad_http_request_seconds 0.001") - 0.0).abs() < 1e-9, "{figures:?}");

@@ -10,7 +10,7 @@ use rustix::fs::{Access, access};
 #[derive(Debug, thiserror::Error)]
 #[error("the data directory {} is not writable by user {user}: {source}; make that user its owner, or set another \
     directory in node.data_dir", path.display())]
-pub struct Unwritable {
+pub struct UnwritableDirError {
     path: PathBuf,
     user: u32,
     source: io::Error,
@@ -20,9 +20,9 @@ pub struct Unwritable {
 ///
 /// # Errors
 /// When this process cannot write there.
-pub fn check(path: &Path) -> Result<(), Unwritable> {
-    let looked_at = if path.exists() { path } else { path.parent().unwrap_or(path) };
-    access(looked_at, Access::WRITE_OK | Access::EXEC_OK).map_err(|error| Unwritable {
+pub fn check_writable(path: &Path) -> Result<(), UnwritableDirError> {
+    let dir = if path.exists() { path } else { path.parent().unwrap_or(path) };
+    access(dir, Access::WRITE_OK | Access::EXEC_OK).map_err(|error| UnwritableDirError {
         path: path.to_owned(),
         user: rustix::process::geteuid().as_raw(),
         source: error.into(),

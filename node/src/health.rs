@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use raft_store_core::cluster::{DiskSpace, Health};
+use raft_store_core::cluster::{DiskSpace, NodeHealth};
 use serde_json::{Map, Value, json};
 
-use crate::phase::Phase;
+use crate::phase::NodePhase;
 
 /// A quorum must have responded within this time. A partitioned node leaves the load balancer in less than 2 s, but an
 /// election (400 to 800 ms) is not enough to make it leave.
@@ -17,38 +17,38 @@ pub const MAX_CLOCK_OFFSET_MS: u64 = 5_000;
 
 /// One condition of readiness.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Check {
+pub struct ReadinessCheck {
     /// The name of the check in `/readyz`.
     pub name: &'static str,
     /// Whether the check passed.
     pub ok: bool,
     /// The observed value.
-    pub seen: Value,
+    pub observed: Value,
 }
 
 /// The health of a node at one point in time.
 #[derive(Clone, Debug)]
-pub struct Assessment {
+pub struct HealthAssessment {
     /// The node's lifecycle phase.
-    pub phase: Phase,
+    pub phase: NodePhase,
     /// Whether the node is live. False only when storage or Raft has failed permanently, so that a restart is needed.
     pub live: bool,
     /// All readiness checks. Empty until there is a store.
-    pub checks: Vec<Check>,
+    pub checks: Vec<ReadinessCheck>,
 }
 
-impl Assessment {
+impl HealthAssessment {
     /// Assesses the node from its phase and the health of its store, if it has one yet.
     #[must_use]
-    pub fn new(phase: Phase, health: Option<&Health>) -> Self {
+    pub fn new(phase: NodePhase, health: Option<&NodeHealth>) -> Self {
         let live = health.is_none_or(|health| health.storage_ok);
-        Self { phase, live, checks: health.map(checks).unwrap_or_default() }
+        Self { phase, live, checks: health.map(build_checks).unwrap_or_default() }
     }
 
     /// Returns whether the node should receive requests.
     #[must_use]
-    pub fn ready(&self) -> bool {
-        self.phase == Phase::Running && self.live && self.checks.iter().all(|check| check.ok)
+    pub fn is_ready(&self) -> bool {
+        self.phase == NodePhase::Running && self.live && self.checks.iter().all(|check| check.ok)
     }
 
     /// Returns the details for operators and monitoring on the operations listener.
@@ -57,15 +57,15 @@ impl Assessment {
         let checks: Map<String, Value> = self
             .checks
             .iter()
-            .map(|check| (check.name.to_owned(), json!({"ok": check.ok, "seen": check.seen})))
+            .map(|check| (check.name.to_owned(), json!({"ok": check.ok, "seen": check.observed})))
             .collect();
-        json!({"ready": self.ready(), "live": self.live, "phase": self.phase.to_string(), "checks": checks})
+        json!({"ready": self.is_ready(), "live": self.live, "phase": self.phase.to_string(), "checks": checks})
     }
 }
 
-fn checks(health: &Health) -> Vec<Check> {
+fn build_checks(health: &NodeHealth) -> Vec<ReadinessCheck> {
     let millis = |age: Duration| u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
-    let check = |name, ok, seen| Check { name, ok, seen };
+    let check = |name, ok, observed| ReadinessCheck { name, ok, observed };
     vec![
         check("member", health.initialised, json!(health.initialised)),
         check("storage", health.storage_ok, json!(health.storage_ok)),
@@ -86,7 +86,7 @@ fn checks(health: &Health) -> Vec<Check> {
         check("agreement", health.quarantined.is_none(), json!(health.quarantined)),
         check("disk", !health.fsync_stalled, json!(!health.fsync_stalled)),
         check("space", health.disk != DiskSpace::Exhausted, json!(health.disk.name())),
-        check("data", health.fault.is_none(), json!(health.fault)),
+        check("data", health.fatal_error.is_none(), json!(health.fatal_error)),
     ]
 }
 
@@ -94,8 +94,8 @@ fn checks(health: &Health) -> Vec<Check> {
 mod tests {
     use super::*;
 
-    fn healthy() -> Health {
-        Health {
+    fn healthy() -> NodeHealth {
+        NodeHealth {
             initialised: true,
             recovered: true,
             leader: Some(2),
@@ -107,23 +107,23 @@ mod tests {
             fsync_stalled: false,
             quarantined: None,
             disk: DiskSpace::Low,
-            fault: None,
+            fatal_error: None,
         }
     }
 
     #[test]
-    fn a_running_healthy_node_is_ready_in_no_other_phase() {
-        for phase in [Phase::Uninitialised, Phase::Starting, Phase::Running, Phase::Draining, Phase::Stopped] {
-            let seen = Assessment::new(phase, Some(&healthy()));
-            assert_eq!(seen.ready(), phase == Phase::Running, "{phase}");
-            assert!(seen.live);
+    fn healthy_node_is_ready_only_while_running() {
+        for phase in [NodePhase::Uninitialised, NodePhase::Starting, NodePhase::Running, NodePhase::Draining, NodePhase::Stopped] {
+            let observed = HealthAssessment::new(phase, Some(&healthy()));
+            assert_eq!(observed.is_ready(), phase == NodePhase::Running, "{phase}");
+            assert!(observed.live);
         }
     }
 
     #[test]
-    fn each_fault_makes_it_unready_and_is_named() {
-        type Fault = fn(&mut Health);
-        let faults: [(&str, Fault); 14] = [
+    fn each_failed_check_makes_the_node_unready_and_is_named() {
+        type BreakHealth = fn(&mut NodeHealth);
+        let faults: [(&str, BreakHealth); 14] = [
             ("member", |health| health.initialised = false),
             ("recovered", |health| health.recovered = false),
             ("leader", |health| health.leader = None),
@@ -137,22 +137,22 @@ mod tests {
             ("disk", |health| health.fsync_stalled = true),
             ("agreement", |health| health.quarantined = Some("its state differs".to_owned())),
             ("space", |health| health.disk = DiskSpace::Exhausted),
-            ("data", |health| health.fault = Some("it is behind".to_owned())),
+            ("data", |health| health.fatal_error = Some("it is behind".to_owned())),
         ];
         for (name, fault) in faults {
             let mut health = healthy();
             fault(&mut health);
-            let seen = Assessment::new(Phase::Running, Some(&health));
-            assert!(!seen.ready(), "{name}");
-            let failed: Vec<_> = seen.checks.iter().filter(|check| !check.ok).map(|check| check.name).collect();
+            let observed = HealthAssessment::new(NodePhase::Running, Some(&health));
+            assert!(!observed.is_ready(), "{name}");
+            let failed: Vec<_> = observed.checks.iter().filter(|check| !check.ok).map(|check| check.name).collect();
             assert_eq!(failed, [name]);
-            assert_eq!(seen.live, name != "storage");
+            assert_eq!(observed.live, name != "storage");
         }
     }
 
     #[test]
-    fn a_clock_nobody_has_compared_yet_is_no_fault() {
-        let health = Health { clock_offset_ms: None, ..healthy() };
-        assert!(Assessment::new(Phase::Running, Some(&health)).ready());
+    fn unknown_clock_offset_does_not_affect_readiness() {
+        let health = NodeHealth { clock_offset_ms: None, ..healthy() };
+        assert!(HealthAssessment::new(NodePhase::Running, Some(&health)).is_ready());
     }
 }

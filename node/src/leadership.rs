@@ -8,10 +8,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::cluster::Health;
-use raft_store_core::{Abort, Freshness, Request, Store, StoreError, View};
+use raft_store_core::cluster::NodeHealth;
+use raft_store_core::{AbortError, Freshness, StoreRequest, Store, StoreError, View};
 
-use crate::store::Member;
+use crate::store::ClusterMember;
 
 /// The leader's work stops when no quorum has responded for this long. It is longer than an election, so that a busy
 /// machine does not restart long-running jobs; [`Leadership::confirm`] covers the time in between.
@@ -37,7 +37,7 @@ pub(crate) struct Leadership {
 
 impl Leadership {
     /// Creates a claim that follows the health of a cluster member.
-    pub(crate) fn of(member: Arc<dyn Member>) -> Self {
+    pub(crate) fn from_member(member: Arc<dyn ClusterMember>) -> Self {
         let node = member.control().status().node.0;
         Self::new(member.store(), move || leads_with_quorum(&member.health(), node))
     }
@@ -54,15 +54,15 @@ impl Leadership {
     /// Reads from a linearizable view, and checks that this node is still the leader afterwards.
     pub(crate) async fn confirm<A: Send>(
         &self,
-        request: &Request,
-        read: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
+        request: &StoreRequest,
+        read: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<A, FenceError> {
-        let done = self.store.view(request, Freshness::Linearizable, read).await?;
-        if self.is_held() { Ok(done.answer) } else { Err(FenceError::NotLeader) }
+        let result = self.store.view(request, Freshness::Linearizable, read).await?;
+        if self.is_held() { Ok(result.value) } else { Err(FenceError::NotLeader) }
     }
 }
 
-fn leads_with_quorum(health: &Health, node: u64) -> bool {
+fn leads_with_quorum(health: &NodeHealth, node: u64) -> bool {
     health.leader == Some(node) && health.quorum_age.is_some_and(|age| age <= MAX_QUORUM_AGE)
 }
 
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn a_leader_without_a_recent_quorum_does_not_lead() {
-        let leads = |leader, quorum_age| leads_with_quorum(&Health { leader, quorum_age, ..Health::default() }, 1);
+        let leads = |leader, quorum_age| leads_with_quorum(&NodeHealth { leader, quorum_age, ..NodeHealth::default() }, 1);
         assert!(leads(Some(1), Some(MAX_QUORUM_AGE)));
         assert!(!leads(Some(1), Some(MAX_QUORUM_AGE + Duration::from_millis(1))));
         assert!(!leads(Some(1), None));

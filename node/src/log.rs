@@ -1,10 +1,10 @@
 //! Logging to standard error, one event per line.
 
 mod audit;
-mod cure;
-mod dial;
-mod failed;
-mod gathered;
+mod dev_hints;
+mod dynamic_level;
+mod recent_failures;
+mod buffered_writer;
 pub mod json;
 mod level;
 mod openraft_filter;
@@ -15,25 +15,25 @@ use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
 pub use self::audit::observer as audit_observer;
-use self::cure::Cures;
-pub use self::dial::{level, set_level};
-use self::failed::FailedRequests;
-pub use self::failed::{explain, failed_requests};
-use self::gathered::Gathered;
-pub use self::gathered::Rest;
-pub use self::level::{LevelError, filter};
+use self::dev_hints::DevHintsLayer;
+pub use self::dynamic_level::{current_level, set_level};
+use self::recent_failures::FailedRequestsLayer;
+pub use self::recent_failures::{explain, failed_requests};
+use self::buffered_writer::BufferedWriter;
+pub use self::buffered_writer::FlushGuard;
+pub use self::level::{LogLevelError, parse_filter};
 use self::openraft_filter::OpenraftFilter;
-use crate::config::{Format, Log};
+use crate::config::{LogFormat, LogConfig};
 
 /// An error in initialising the logger.
 #[derive(Debug, thiserror::Error)]
-pub enum LogError {
+pub enum LogInitError {
     /// The log level is invalid.
     #[error("log.level: {0}")]
-    Level(#[from] LevelError),
+    Level(#[from] LogLevelError),
     /// This process already has a logger.
     #[error("a logger is already installed")]
-    Installed,
+    AlreadyInstalled,
     /// The writer thread cannot be spawned.
     #[error("cannot spawn the log thread: {0}")]
     Thread(#[from] io::Error),
@@ -43,37 +43,37 @@ pub enum LogError {
 ///
 /// # Errors
 /// When the level is invalid, a logger is already installed, or the writer thread cannot be spawned.
-pub fn init(config: &Log) -> Result<Rest, LogError> {
-    start(config, false)
+pub fn init(config: &LogConfig) -> Result<FlushGuard, LogInitError> {
+    install(config, false)
 }
 
 /// Initialises logging like [`init`], and adds hints that tell application developers how to fix a rejected request.
 ///
 /// # Errors
 /// As for [`init`].
-pub fn init_for_development(config: &Log) -> Result<Rest, LogError> {
-    start(config, true)
+pub fn init_for_development(config: &LogConfig) -> Result<FlushGuard, LogInitError> {
+    install(config, true)
 }
 
-fn start(config: &Log, with_cures: bool) -> Result<Rest, LogError> {
-    let (lines, rest) = Gathered::new(io::stderr())?;
-    let cures = with_cures.then(|| Cures(lines.clone()));
-    let builder = tracing_subscriber::fmt().with_env_filter(filter(&config.level)?).with_writer(lines);
+fn install(config: &LogConfig, with_hints: bool) -> Result<FlushGuard, LogInitError> {
+    let (writer, guard) = BufferedWriter::new(io::stderr())?;
+    let hints = with_hints.then(|| DevHintsLayer(writer.clone()));
+    let builder = tracing_subscriber::fmt().with_env_filter(parse_filter(&config.level)?).with_writer(writer);
     let installed = match config.format {
-        Format::Json => {
-            let builder = builder.fmt_fields(json::Fields).event_format(json::Lines).with_filter_reloading();
+        LogFormat::Json => {
+            let builder = builder.fmt_fields(json::JsonFields).event_format(json::JsonFormatter).with_filter_reloading();
             let handle = builder.reload_handle();
             // Reloading fails only if the logger is gone, and then there is nothing to change.
-            dial::install(&config.level, move |filter| drop(handle.reload(filter)));
-            builder.finish().with(FailedRequests).with(cures).with(OpenraftFilter::default()).try_init()
+            dynamic_level::install(&config.level, move |filter| drop(handle.reload(filter)));
+            builder.finish().with(FailedRequestsLayer).with(hints).with(OpenraftFilter::default()).try_init()
         }
-        Format::Text => {
+        LogFormat::Text => {
             let builder = builder.with_ansi(false).with_filter_reloading();
             let handle = builder.reload_handle();
-            dial::install(&config.level, move |filter| drop(handle.reload(filter)));
-            builder.finish().with(FailedRequests).with(cures).with(OpenraftFilter::default()).try_init()
+            dynamic_level::install(&config.level, move |filter| drop(handle.reload(filter)));
+            builder.finish().with(FailedRequestsLayer).with(hints).with(OpenraftFilter::default()).try_init()
         }
     };
-    installed.map_err(|_| LogError::Installed)?;
-    Ok(rest)
+    installed.map_err(|_| LogInitError::AlreadyInstalled)?;
+    Ok(guard)
 }

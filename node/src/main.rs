@@ -10,57 +10,57 @@ use clap::{CommandFactory as _, Parser as _};
 use tokio_util::sync::CancellationToken;
 use woad::cli::{Cli, Command};
 use woad::config::{self, Config, Severity};
-use woad::program::Program;
-use woad::runtime::{self, Controls};
-use woad::{dev, exit, folder, log, processor, recover, reference, store};
+use woad::program::NodeBinary;
+use woad::runtime::{self, NodeControls};
+use woad::{dev, exit, data_dir, log, cpu, recover, reference, store};
 
 fn main() -> ExitCode {
-    match command(&Cli::parse()) {
+    match run_command(&Cli::parse()) {
         Ok(code) => code,
         Err(error) => {
             // If standard error is closed, there is nowhere left to report the error.
-            let _ = writeln!(io::stderr(), "woad: {}", exit::told(&error));
-            exit::code(&error)
+            let _ = writeln!(io::stderr(), "woad: {}", exit::format_error(&error));
+            exit::code_for(&error)
         }
     }
 }
 
-fn command(cli: &Cli) -> anyhow::Result<ExitCode> {
-    processor::check()?;
+fn run_command(cli: &Cli) -> anyhow::Result<ExitCode> {
+    cpu::check()?;
     match &cli.command {
-        Some(Command::CheckConfig { .. }) => check(cli),
-        Some(Command::Dev(args)) => dev(args),
-        Some(Command::SupportedLevel) => print(&format!("{}\n", raft_store_core::Level::SUPPORTED)),
-        Some(Command::ConfigReference) => print(&reference::configuration()),
-        Some(Command::MetricsReference) => print(&reference::metrics()?),
+        Some(Command::CheckConfig { .. }) => check_config(cli),
+        Some(Command::Dev(args)) => run_dev(args),
+        Some(Command::SupportedLevel) => print(&format!("{}\n", raft_store_core::ClusterLevel::SUPPORTED)),
+        Some(Command::ConfigReference) => print(&reference::render_configuration()),
+        Some(Command::MetricsReference) => print(&reference::render_metrics()?),
         Some(Command::Completion { shell }) => {
             clap_complete::generate(*shell, &mut Cli::command(), "woad", &mut io::stdout().lock());
             Ok(ExitCode::SUCCESS)
         }
-        Some(Command::Man { folder }) => {
-            std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
-            clap_mangen::generate_to(Cli::command().disable_help_subcommand(true), folder)?;
+        Some(Command::Man { folder: dir }) => {
+            std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+            clap_mangen::generate_to(Cli::command().disable_help_subcommand(true), dir)?;
             Ok(ExitCode::SUCCESS)
         }
-        Some(Command::Rejoin { token_file }) => rejoin(cli, token_file.as_deref()),
-        Some(Command::Recover(wanted)) => recover(cli, wanted),
-        Some(Command::Restore(wanted)) => restore(cli, wanted),
+        Some(Command::Rejoin { token_file }) => run_rejoin(cli, token_file.as_deref()),
+        Some(Command::Recover(wanted)) => run_recover(cli, wanted),
+        Some(Command::Restore(wanted)) => run_restore(cli, wanted),
         Some(Command::RestoreDrill) => Ok(woad::restore::run_drill()?),
         Some(Command::Run) | None => run(cli),
     }
 }
 
-fn load(cli: &Cli) -> anyhow::Result<Config> {
-    Ok(config::load(cli.file().as_deref(), std::env::vars_os())?)
+fn load_config(cli: &Cli) -> anyhow::Result<Config> {
+    Ok(config::load(cli.config_file().as_deref(), std::env::vars_os())?)
 }
 
-fn check(cli: &Cli) -> anyhow::Result<ExitCode> {
-    let report = load(cli)?.check();
+fn check_config(cli: &Cli) -> anyhow::Result<ExitCode> {
+    let report = load_config(cli)?.check();
     let mut out = io::stdout().lock();
     for finding in &report.findings {
         writeln!(out, "{finding}")?;
     }
-    Ok(if report.failed() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    Ok(if report.has_errors() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }
 
 fn print(text: &str) -> anyhow::Result<ExitCode> {
@@ -68,24 +68,24 @@ fn print(text: &str) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn recover(cli: &Cli, wanted: &recover::RecoverArgs) -> anyhow::Result<ExitCode> {
-    let config = load(cli)?;
+fn run_recover(cli: &Cli, args: &recover::RecoverArgs) -> anyhow::Result<ExitCode> {
+    let config = load_config(cli)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let outcome = runtime.block_on(recover::run(&config, wanted));
+    let outcome = runtime.block_on(recover::run(&config, args));
     runtime.shutdown_background();
     Ok(outcome?)
 }
 
-fn restore(cli: &Cli, wanted: &woad::restore::RestoreArgs) -> anyhow::Result<ExitCode> {
-    let config = load(cli)?;
-    dev::refuse_folder(&config.node.data_dir)?;
+fn run_restore(cli: &Cli, args: &woad::restore::RestoreArgs) -> anyhow::Result<ExitCode> {
+    let config = load_config(cli)?;
+    dev::ensure_not_dev_dir(&config.node.data_dir)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let outcome = runtime.block_on(woad::restore::run(&config, wanted));
+    let outcome = runtime.block_on(woad::restore::run(&config, args));
     runtime.shutdown_background();
     Ok(outcome?)
 }
 
-fn dev(args: &dev::DevArgs) -> anyhow::Result<ExitCode> {
+fn run_dev(args: &dev::DevArgs) -> anyhow::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let outcome = runtime.block_on(dev::run(args));
     keep_until_exit(runtime);
@@ -100,51 +100,51 @@ fn keep_until_exit(runtime: tokio::runtime::Runtime) {
 }
 
 /// Loads the configuration and checks that the node can start with it.
-fn usable(cli: &Cli) -> anyhow::Result<Config> {
-    let config = load(cli)?;
+fn load_valid_config(cli: &Cli) -> anyhow::Result<Config> {
+    let config = load_config(cli)?;
     let report = config.check();
-    if report.failed() {
+    if report.has_errors() {
         let errors = report.findings.iter().filter(|finding| finding.severity == Severity::Error);
         let errors: Vec<String> = errors.map(ToString::to_string).collect();
         anyhow::bail!("invalid configuration:\n{}", errors.join("\n"));
     }
-    dev::refuse_folder(&config.node.data_dir)?;
-    folder::check(&config.node.data_dir)?;
+    dev::ensure_not_dev_dir(&config.node.data_dir)?;
+    data_dir::check_writable(&config.node.data_dir)?;
     Ok(config)
 }
 
-fn rejoin(cli: &Cli, token_file: Option<&Path>) -> anyhow::Result<ExitCode> {
-    let config = usable(cli)?;
-    let token = woad::rejoin::token(&config, token_file)?;
+fn run_rejoin(cli: &Cli, token_file: Option<&Path>) -> anyhow::Result<ExitCode> {
+    let config = load_valid_config(cli)?;
+    let token = woad::rejoin::read_token(&config, token_file)?;
     let _rest = log::init(&config.log)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let rejoined = runtime.block_on(woad::rejoin::run(&config, &*store::opener(), token));
+    let rejoined = runtime.block_on(woad::rejoin::run(&config, &*store::default_opener(), token));
     runtime.shutdown_background();
-    print(&rejoined?.text())
+    print(&rejoined?.message())
 }
 
 fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let stop = CancellationToken::new();
-    let program = Arc::new(Program::new(cli.file(), stop.clone()));
-    let controls = Controls { stop, program: Some(Arc::clone(&program)), ..Controls::default() };
-    let config = usable(cli)?;
-    let rest = log::init(&config.log)?;
+    let program = Arc::new(NodeBinary::new(cli.config_file(), stop.clone()));
+    let controls = NodeControls { stop, program: Some(Arc::clone(&program)), ..NodeControls::default() };
+    let config = load_valid_config(cli)?;
+    let log_guard = log::init(&config.log)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("http").build()?;
     let outcome = runtime.block_on(async {
-        controls.on_signals().context("signals")?;
-        runtime::run(config, Arc::from(store::opener()), controls).await?;
+        controls.install_signal_handlers().context("signals")?;
+        runtime::run(config, Arc::from(store::default_opener()), controls).await?;
         anyhow::Ok(ExitCode::SUCCESS)
     });
     keep_until_exit(runtime);
     // A slow disk must not turn a restart into an exit. Acknowledged writes are already flushed, just as after a kill.
-    let store_is_late =
-        outcome.as_ref().is_err_and(|error| matches!(error.downcast_ref(), Some(runtime::RunError::StoreHangs)));
-    if program.restarts() && (outcome.is_ok() || store_is_late) {
-        if store_is_late {
+    let store_timed_out =
+        outcome.as_ref().is_err_and(|error| matches!(error.downcast_ref(), Some(runtime::RunError::StoreStopTimeout)));
+    if program.is_restarting() && (outcome.is_ok() || store_timed_out) {
+        if store_timed_out {
             tracing::warn!("the store did not stop in time; restarting anyway");
         }
-        drop(rest);
+        drop(log_guard);
         return Err(anyhow::Error::new(program.replace_process()).context("the restart failed"));
     }
-    outcome.inspect_err(|error| tracing::error!("{}", exit::told(error)))
+    outcome.inspect_err(|error| tracing::error!("{}", exit::format_error(error)))
 }

@@ -8,13 +8,13 @@ use prometheus::proto::{MetricFamily, MetricType};
 use prometheus::{Encoder as _, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder};
 
 use parking_lot::RwLock;
-use woad_admission::DoorMetrics;
+use woad_admission::ConnectionMetrics;
 use woad_http::LoadMetrics;
 
 use crate::VERSION;
 use crate::backup::BackupMetrics;
 use crate::jobs::JobMetrics;
-use crate::refusals::RefusalMetrics;
+use crate::refusals::RejectionMetrics;
 use crate::resources::MemoryMetrics;
 
 /// The source revision that this binary was built from, if the build specified one.
@@ -25,7 +25,7 @@ const REVISION: &str = match option_env!("BUILD_REVISION") {
 
 /// The description of a metric.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Family {
+pub struct MetricDescription {
     /// The metric type: `counter`, `gauge` or `histogram`.
     pub kind: &'static str,
     /// The help text.
@@ -44,12 +44,12 @@ pub struct TlsMetrics {
 }
 
 impl TlsMetrics {
-    fn new(prefix: &str, of: &str) -> prometheus::Result<Self> {
+    fn new(prefix: &str, listener: &str) -> prometheus::Result<Self> {
         let certificate_not_after = IntGauge::new(
             format!("{prefix}certificate_not_after_timestamp_seconds"),
-            format!("Unix time at which the certificate of the {of} listeners expires."),
+            format!("Unix time at which the certificate of the {listener} listeners expires."),
         )?;
-        let help = format!("Reloads of the {of} listeners' certificate by outcome.");
+        let help = format!("Reloads of the {listener} listeners' certificate by outcome.");
         let reloads = IntCounterVec::new(Opts::new(format!("{prefix}certificate_reloads_total"), help), &["outcome"])?;
         for outcome in ["ok", "failed"] {
             reloads.with_label_values(&[outcome]);
@@ -64,33 +64,33 @@ impl TlsMetrics {
 
 /// The metrics registry of this process, with the descriptions of its metrics.
 #[derive(Debug)]
-pub struct Metrics {
+pub struct NodeMetrics {
     registry: Registry,
-    families: RwLock<BTreeMap<String, Family>>,
+    families: RwLock<BTreeMap<String, MetricDescription>>,
     ready: IntGauge,
     /// The certificate of the HTTPS listeners.
     pub tls: TlsMetrics,
     /// The certificate of the VOMS listeners, if they have their own.
     pub voms_tls: TlsMetrics,
     /// VOMS requests.
-    pub voms: woad_voms::Metrics,
+    pub voms: woad_voms::VomsMetrics,
     /// The leader's jobs.
     pub jobs: JobMetrics,
     /// Backups.
     pub backups: BackupMetrics,
     /// Rejected operations.
-    pub refusals: RefusalMetrics,
+    pub rejections: RejectionMetrics,
     /// The connections of the HTTPS listeners.
-    pub https: DoorMetrics,
+    pub https: ConnectionMetrics,
     /// The connections of the operations listeners.
-    pub operations: DoorMetrics,
+    pub operations: ConnectionMetrics,
     /// Requests in progress.
     pub load: LoadMetrics,
     /// Memory use.
     pub memory: MemoryMetrics,
 }
 
-impl Metrics {
+impl NodeMetrics {
     /// Creates a registry with the node's own metrics.
     ///
     /// # Errors
@@ -102,10 +102,10 @@ impl Metrics {
         let ready = IntGauge::new("woad_ready", "1 while /readyz reports that this node should receive requests.")?;
         let tls = TlsMetrics::new("woad_tls_", "https")?;
         let voms_tls = TlsMetrics::new("woad_voms_tls_", "VOMS")?;
-        let voms = woad_voms::Metrics::new()?;
+        let voms = woad_voms::VomsMetrics::new()?;
         let jobs = JobMetrics::new()?;
-        let (backups, refusals) = (BackupMetrics::new()?, RefusalMetrics::new()?);
-        let (https, operations) = (DoorMetrics::new("https")?, DoorMetrics::new("operations")?);
+        let (backups, rejections) = (BackupMetrics::new()?, RejectionMetrics::new()?);
+        let (https, operations) = (ConnectionMetrics::new("https")?, ConnectionMetrics::new("operations")?);
         let (load, memory) = (LoadMetrics::new()?, MemoryMetrics::new()?);
         let (registry, families) = (Registry::new(), RwLock::default());
         let metrics = Self {
@@ -117,25 +117,25 @@ impl Metrics {
             voms,
             jobs,
             backups,
-            refusals,
+            rejections,
             https,
             operations,
             load,
             memory,
         };
-        metrics.add(Box::new(info))?;
-        metrics.add(Box::new(metrics.ready.clone()))?;
+        metrics.register(Box::new(info))?;
+        metrics.register(Box::new(metrics.ready.clone()))?;
         for collector in [&metrics.tls, &metrics.voms_tls].into_iter().flat_map(TlsMetrics::collectors) {
-            metrics.add(collector)?;
+            metrics.register(collector)?;
         }
-        let doors = [&metrics.https, &metrics.operations].into_iter().flat_map(DoorMetrics::collectors);
+        let connections = [&metrics.https, &metrics.operations].into_iter().flat_map(ConnectionMetrics::collectors);
         let limits = metrics.load.collectors().into_iter().chain(metrics.memory.collectors());
-        let work = metrics.jobs.collectors().into_iter().chain(metrics.refusals.collectors());
-        let work = work.chain(metrics.backups.collectors()).chain(metrics.voms.collectors());
-        for collector in work.chain(doors).chain(limits) {
-            metrics.add(collector)?;
+        let background = metrics.jobs.collectors().into_iter().chain(metrics.rejections.collectors());
+        let background = background.chain(metrics.backups.collectors()).chain(metrics.voms.collectors());
+        for collector in background.chain(connections).chain(limits) {
+            metrics.register(collector)?;
         }
-        metrics.add(Box::new(ProcessCollector::for_self()))?;
+        metrics.register(Box::new(ProcessCollector::for_self()))?;
         Ok(metrics)
     }
 
@@ -143,28 +143,28 @@ impl Metrics {
     ///
     /// # Errors
     /// When a metric name is malformed or already registered.
-    pub fn add(&self, collector: Box<dyn Collector>) -> prometheus::Result<()> {
-        let mut found = BTreeMap::new();
+    pub fn register(&self, collector: Box<dyn Collector>) -> prometheus::Result<()> {
+        let mut descriptions = BTreeMap::new();
         let kinds: BTreeMap<String, &'static str> = collector
             .collect()
             .iter()
-            .map(|family| (family.name().to_owned(), kind(family.get_field_type())))
+            .map(|family| (family.name().to_owned(), type_name(family.get_field_type())))
             .collect();
         for desc in collector.desc() {
             let kind = kinds.get(&desc.fq_name).copied().unwrap_or("gauge");
-            let fixed = desc.const_label_pairs.iter().map(|pair| pair.name().to_owned());
-            let labels = fixed.chain(desc.variable_labels.iter().cloned()).collect();
-            let family = Family { kind, help: desc.help.clone(), labels };
-            found.insert(desc.fq_name.clone(), family);
+            let const_labels = desc.const_label_pairs.iter().map(|pair| pair.name().to_owned());
+            let labels = const_labels.chain(desc.variable_labels.iter().cloned()).collect();
+            let family = MetricDescription { kind, help: desc.help.clone(), labels };
+            descriptions.insert(desc.fq_name.clone(), family);
         }
         self.registry.register(collector)?;
-        self.families.write().append(&mut found);
+        self.families.write().append(&mut descriptions);
         Ok(())
     }
 
     /// Returns the description of every metric by name, including those that have no value yet.
     #[must_use]
-    pub fn families(&self) -> BTreeMap<String, Family> {
+    pub fn families(&self) -> BTreeMap<String, MetricDescription> {
         self.families.read().clone()
     }
 
@@ -180,21 +180,21 @@ impl Metrics {
     /// When a collector returns malformed data.
     pub fn scrape(&self, ready: bool) -> prometheus::Result<Vec<u8>> {
         self.ready.set(i64::from(ready));
-        self.text()
+        self.encode()
     }
 
     /// Encodes all metrics, with readiness as of the last scrape.
     ///
     /// # Errors
     /// As for [`Self::scrape`].
-    pub fn text(&self) -> prometheus::Result<Vec<u8>> {
+    pub fn encode(&self) -> prometheus::Result<Vec<u8>> {
         let mut text = Vec::new();
         TextEncoder::new().encode(&self.registry.gather(), &mut text)?;
         Ok(text)
     }
 }
 
-const fn kind(kind: MetricType) -> &'static str {
+const fn type_name(kind: MetricType) -> &'static str {
     match kind {
         MetricType::COUNTER => "counter",
         MetricType::GAUGE => "gauge",
@@ -206,16 +206,16 @@ const fn kind(kind: MetricType) -> &'static str {
 
 /// Returns the descriptions of all metrics in a registry that have a value.
 #[must_use]
-pub fn families_of(registry: &Registry) -> BTreeMap<String, Family> {
+pub fn describe_families(registry: &Registry) -> BTreeMap<String, MetricDescription> {
     let gathered = registry.gather();
     let labels = |family: &MetricFamily| {
         let first = family.get_metric().first();
         first.map_or_else(Vec::new, |metric| metric.get_label().iter().map(|pair| pair.name().to_owned()).collect())
     };
     let described = gathered.iter().map(|family| {
-        let known =
-            Family { kind: kind(family.get_field_type()), help: family.help().to_owned(), labels: labels(family) };
-        (family.name().to_owned(), known)
+        let description =
+            MetricDescription { kind: type_name(family.get_field_type()), help: family.help().to_owned(), labels: labels(family) };
+        (family.name().to_owned(), description)
     });
     described.collect()
 }

@@ -6,11 +6,11 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 /// The time that HTTPS requests have to finish once the node is told to stop.
-pub const DRAIN: Duration = Duration::from_secs(1);
+pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The phases of a process, in order. The only backward transition is from a failed start to uninitialised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Phase {
+pub enum NodePhase {
     /// The data directory is empty, and the node waits to initialise or join a cluster. It serves only its operations
     /// listener.
     Uninitialised,
@@ -24,8 +24,8 @@ pub enum Phase {
     Stopped,
 }
 
-impl Phase {
-    const fn may_become(self, next: Self) -> bool {
+impl NodePhase {
+    const fn can_transition_to(self, next: Self) -> bool {
         matches!(
             (self, next),
             (Self::Uninitialised, Self::Starting)
@@ -36,7 +36,7 @@ impl Phase {
     }
 }
 
-impl fmt::Display for Phase {
+impl fmt::Display for NodePhase {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Uninitialised => "uninitialised",
@@ -51,27 +51,27 @@ impl fmt::Display for Phase {
 /// An invalid transition between phases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a node cannot go from {from} to {to}")]
-pub struct InvalidTransition {
+pub struct PhaseTransitionError {
     /// The current phase.
-    pub from: Phase,
+    pub from: NodePhase,
     /// The requested phase.
-    pub to: Phase,
+    pub to: NodePhase,
 }
 
 /// The shared, observable phase of this process.
 #[derive(Debug)]
-pub struct Phases(watch::Sender<Phase>);
+pub struct PhaseTracker(watch::Sender<NodePhase>);
 
-impl Default for Phases {
+impl Default for PhaseTracker {
     fn default() -> Self {
-        Self(watch::Sender::new(Phase::Uninitialised))
+        Self(watch::Sender::new(NodePhase::Uninitialised))
     }
 }
 
-impl Phases {
+impl PhaseTracker {
     /// Returns the current phase.
     #[must_use]
-    pub fn now(&self) -> Phase {
+    pub fn current(&self) -> NodePhase {
         *self.0.borrow()
     }
 
@@ -79,15 +79,15 @@ impl Phases {
     ///
     /// # Errors
     /// When the transition is invalid. Of two concurrent attempts at the same transition, one fails.
-    pub fn enter(&self, to: Phase) -> Result<(), InvalidTransition> {
+    pub fn enter(&self, to: NodePhase) -> Result<(), PhaseTransitionError> {
         let mut result = Ok(());
         self.0.send_if_modified(|phase| {
-            if phase.may_become(to) {
+            if phase.can_transition_to(to) {
                 tracing::info!(from = %phase, %to, "phase");
                 *phase = to;
                 true
             } else {
-                result = Err(InvalidTransition { from: *phase, to });
+                result = Err(PhaseTransitionError { from: *phase, to });
                 false
             }
         });
@@ -97,31 +97,31 @@ impl Phases {
 
 #[cfg(test)]
 mod tests {
-    use super::{Phase, Phases};
+    use super::{NodePhase, PhaseTracker};
 
     #[test]
-    fn a_node_goes_through_its_life_once() {
-        let phases = Phases::default();
-        for next in [Phase::Starting, Phase::Running, Phase::Draining, Phase::Stopped] {
+    fn node_passes_through_each_phase_once() {
+        let phases = PhaseTracker::default();
+        for next in [NodePhase::Starting, NodePhase::Running, NodePhase::Draining, NodePhase::Stopped] {
             assert_eq!(phases.enter(next), Ok(()));
-            assert_eq!(phases.now(), next);
+            assert_eq!(phases.current(), next);
         }
-        assert!(phases.enter(Phase::Running).is_err());
+        assert!(phases.enter(NodePhase::Running).is_err());
     }
 
     #[test]
-    fn only_one_of_two_starts_begins() {
-        let phases = Phases::default();
-        assert!(phases.enter(Phase::Starting).is_ok());
-        assert!(phases.enter(Phase::Starting).is_err());
-        assert!(phases.enter(Phase::Uninitialised).is_ok());
-        assert!(phases.enter(Phase::Starting).is_ok());
+    fn only_one_of_two_starts_succeeds() {
+        let phases = PhaseTracker::default();
+        assert!(phases.enter(NodePhase::Starting).is_ok());
+        assert!(phases.enter(NodePhase::Starting).is_err());
+        assert!(phases.enter(NodePhase::Uninitialised).is_ok());
+        assert!(phases.enter(NodePhase::Starting).is_ok());
     }
 
     #[test]
     fn a_node_may_be_stopped_before_it_serves() {
-        let phases = Phases::default();
-        assert!(phases.enter(Phase::Draining).is_ok());
-        assert!(phases.enter(Phase::Starting).is_err());
+        let phases = PhaseTracker::default();
+        assert!(phases.enter(NodePhase::Draining).is_ok());
+        assert!(phases.enter(NodePhase::Starting).is_err());
     }
 }

@@ -3,7 +3,7 @@
 /// Returns the CPU features that RocksDB's checksums are compiled for (`scripts/cxx.sh`), and whether each is
 /// supported.
 #[cfg(target_arch = "x86_64")]
-fn instructions() -> [(&'static str, bool); 2] {
+fn required_features() -> [(&'static str, bool); 2] {
     [
         ("SSE 4.2", std::arch::is_x86_feature_detected!("sse4.2")),
         ("PCLMULQDQ", std::arch::is_x86_feature_detected!("pclmulqdq")),
@@ -11,7 +11,7 @@ fn instructions() -> [(&'static str, bool); 2] {
 }
 
 #[cfg(not(target_arch = "x86_64"))]
-const fn instructions() -> [(&'static str, bool); 0] {
+const fn required_features() -> [(&'static str, bool); 0] {
     []
 }
 
@@ -21,7 +21,7 @@ const fn instructions() -> [(&'static str, bool); 0] {
 /// When a feature is missing. Without this check, the first checksum would kill the process with an illegal
 /// instruction.
 pub fn check() -> anyhow::Result<()> {
-    let missing: Vec<&str> = instructions().into_iter().filter_map(|(name, there)| (!there).then_some(name)).collect();
+    let missing: Vec<&str> = required_features().into_iter().filter_map(|(name, is_supported)| (!is_supported).then_some(name)).collect();
     anyhow::ensure!(
         missing.is_empty(),
         "this CPU does not support {}, which Woad requires and every x86-64 server made since 2011 has; in a \

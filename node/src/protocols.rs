@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use axum::Router;
-use woad_http::{Answers, Routes, Services, Shape, edge};
-use woad_ui::error::Pages;
+use woad_http::{RejectionResponder, Routes, Services, ErrorFormat, middleware};
+use woad_ui::error::DefaultPageRenderer;
 
 /// Returns the routes of each protocol.
 fn routes() -> [Routes<Services>; 10] {
@@ -14,7 +14,7 @@ fn routes() -> [Routes<Services>; 10] {
         woad_pages::routes(),
         woad_console::routes(),
         woad_scim::routes(),
-        woad_scim::routes_of_managers(),
+        woad_scim::source_routes(),
         woad_indigo::scim::routes(),
         woad_indigo::routes(),
         woad_voms::routes(),
@@ -24,23 +24,23 @@ fn routes() -> [Routes<Services>; 10] {
 
 /// Builds the router for all protocols over one set of services. Error pages have the same look as other pages,
 /// whichever protocol shows them.
-pub fn https(services: Services) -> Router {
-    let services = services.with_pages(Arc::new(Pages));
+pub fn https_router(services: Services) -> Router {
+    let services = services.with_pages(Arc::new(DefaultPageRenderer));
     let metrics = services.metrics.clone();
     let router =
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
-    let answers = Answers::from(Shape::OAuth).under("/scim", Shape::Scim).under("/voms", Shape::Problem);
-    let answers = answers.under("/iam/api/client-registration", Shape::OAuth).under("/iam", Shape::Iam);
-    let answers =
-        answers.under("/access/v1", Shape::Problem).under("/v1/realms", Shape::Problem).with_pages(services.clone());
-    edge::wrap_realms(router, answers, metrics, Some(services))
+    let error_formats = RejectionResponder::from(ErrorFormat::OAuth).with_path_format("/scim", ErrorFormat::Scim).with_path_format("/voms", ErrorFormat::Problem);
+    let error_formats = error_formats.with_path_format("/iam/api/client-registration", ErrorFormat::OAuth).with_path_format("/iam", ErrorFormat::Iam);
+    let error_formats =
+        error_formats.with_path_format("/access/v1", ErrorFormat::Problem).with_path_format("/v1/realms", ErrorFormat::Problem).with_pages(services.clone());
+    middleware::wrap_with_realms(router, error_formats, metrics, Some(services))
 }
 
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;
 
-    use woad_http::Requires;
+    use woad_http::RequirementKind;
 
     use super::*;
 
@@ -48,13 +48,13 @@ mod tests {
     fn the_security_model_names_every_path_that_is_open_without_credentials() {
         let document = include_str!("../../docs/security-model.md");
         for (what, kinds) in [
-            ("anybody", &[Requires::Public][..]),
-            ("anybody; who is known may do more", &[Requires::Anyone]),
+            ("anybody", &[RequirementKind::Public][..]),
+            ("anybody; who is known may do more", &[RequirementKind::OptionalAuth]),
             (
                 "anybody with a browser; pages show what belongs to who is signed in",
-                &[Requires::Page, Requires::OwnForm],
+                &[RequirementKind::Page, RequirementKind::CsrfCheckedForm],
             ),
-            ("clients; those without a secret give their id alone", &[Requires::ClientCredentials]),
+            ("clients; those without a secret give their id alone", &[RequirementKind::ClientCredentials]),
         ] {
             let routes = routes();
             let open = routes.iter().flat_map(Routes::declared).filter(|(.., requires)| kinds.contains(requires));

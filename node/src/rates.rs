@@ -3,31 +3,31 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use woad_admin::Question;
+use woad_admin::NodeQuery;
 use woad_http::Services;
 
-use crate::store::Member;
+use crate::store::ClusterMember;
 
 /// The interval between exchanges. A limit can be exceeded by the requests that arrive within this time.
-const EVERY: Duration = Duration::from_millis(500);
+const EXCHANGE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Returns this node's request counts, for other nodes.
 #[must_use]
-pub fn answer(services: &Services) -> Option<String> {
-    Some(services.rates.told()).filter(|told| !told.is_empty())
+pub fn local_counts(services: &Services) -> Option<String> {
+    Some(services.rates.export_counts()).filter(|counts| !counts.is_empty())
 }
 
 /// Polls the other nodes whenever this node applies a rate limit. Never returns.
-pub async fn exchange(services: Services, member: Arc<dyn Member>) {
-    let own = member.control().status().node;
+pub async fn run(services: Services, member: Arc<dyn ClusterMember>) {
+    let node_id = member.control().status().node;
     loop {
-        tokio::time::sleep(EVERY).await;
-        if !services.rates.is_needed() {
+        tokio::time::sleep(EXCHANGE_INTERVAL).await;
+        if !services.rates.has_recent_requests() {
             continue;
         }
-        for (node, told) in Question::Rates.ask(&*member.control()).await {
-            if node != own {
-                services.rates.heard(node.0, &told);
+        for (node, counts) in NodeQuery::Rates.broadcast(&*member.control()).await {
+            if node != node_id {
+                services.rates.merge_counts(node.0, &counts);
             }
         }
     }

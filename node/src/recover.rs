@@ -9,12 +9,12 @@ use std::process::ExitCode;
 
 use clap::Args;
 use raft_store::env::{Env as _, SystemEnv};
-use raft_store::recovery::{self, RecoverError, Step, Survivor};
-use raft_store_core::{Abort, View};
+use raft_store::recovery::{self, RecoveryError, RecoveryStep, SurvivorReport};
+use raft_store_core::{AbortError, View};
 use woad_identity::{Caller, realm, restore, token};
 
 use crate::config::Config;
-use crate::store::Options;
+use crate::store::StoreOptions;
 
 /// The arguments of `woad recover`.
 #[derive(Clone, Debug, Args)]
@@ -34,10 +34,10 @@ pub struct RecoverArgs {
 
 /// An error of `woad recover`.
 #[derive(Debug, thiserror::Error)]
-pub enum Failure {
+pub enum RecoverCommandError {
     /// The store could not be inspected or recovered.
     #[error(transparent)]
-    Recover(#[from] RecoverError),
+    Recover(#[from] RecoveryError),
     /// A file, standard input or standard output could not be read or written.
     #[error("{0}")]
     Io(#[from] io::Error),
@@ -47,21 +47,21 @@ pub enum Failure {
 }
 
 /// Prints the surviving node's state and what recovery would lose, before anything is changed.
-fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Result<()> {
-    let votes = if found.votes { "votes" } else { "does not vote" };
-    writeln!(out, "cluster         {}", found.cluster)?;
-    writeln!(out, "node            {} ({votes})", found.node)?;
-    writeln!(out, "last log entry  term {}, index {}", found.last_term, found.last_index)?;
-    writeln!(out, "applied         {}", found.applied)?;
-    for voter in &found.others {
-        let at = match voter.applied {
+fn print_survivor(survivor: &SurvivorReport, keep_tokens: bool, out: &mut impl Write) -> io::Result<()> {
+    let votes = if survivor.is_voter { "votes" } else { "does not vote" };
+    writeln!(out, "cluster         {}", survivor.cluster)?;
+    writeln!(out, "node            {} ({votes})", survivor.node)?;
+    writeln!(out, "last log entry  term {}, index {}", survivor.last_term, survivor.last_index)?;
+    writeln!(out, "applied         {}", survivor.applied)?;
+    for voter in &survivor.other_voters {
+        let reply = match voter.applied {
             Some((term, index)) => format!("answers; applied term {term}, index {index}"),
-            None if voter.answers => "answers".to_owned(),
+            None if voter.reachable => "answers".to_owned(),
             None => "no answer".to_owned(),
         };
-        writeln!(out, "other voter     node {} at {}: {at}", voter.node, voter.address)?;
+        writeln!(out, "other voter     node {} at {}: {reply}", voter.node, voter.address)?;
     }
-    if found.quorum {
+    if survivor.has_quorum {
         return writeln!(out, "\nA quorum is available. Start this node: there is nothing to recover from.");
     }
     writeln!(
@@ -72,7 +72,7 @@ fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Re
          data: they must join again as new nodes.\n\nIf several nodes survive, the one with the highest (term, \
          index) has lost the least: run this command on each of them first."
     )?;
-    if let Some(other) = found.outdone_by() {
+    if let Some(other) = survivor.find_more_advanced_voter() {
         writeln!(out, "NODE {} HAS MORE DATA than this one: recover that node instead.", other.node)?;
     }
     let tokens = if keep_tokens {
@@ -86,19 +86,19 @@ fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Re
 
 /// Returns the steps that tag the new incarnation and, unless `keep_tokens` is set, revoke each realm's tokens and
 /// sessions.
-fn steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<Step<'a>>, Abort> {
-    let incarnation = restore::life_of(view.position().applied);
+fn recovery_steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<RecoveryStep<'a>>, AbortError> {
+    let incarnation = restore::incarnation_of(view.position().applied);
     let tag = restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes));
-    let mut steps: Vec<Step<'a>> = vec![Box::new(move |tx| restore::tag_incarnation(tx, incarnation, &tag))];
+    let mut steps: Vec<RecoveryStep<'a>> = vec![Box::new(move |tx| restore::tag_incarnation(tx, incarnation, &tag))];
     if !keep_tokens {
         for realm in realm::list(view)? {
-            steps.push(Box::new(move |tx| token::end_all(tx, &realm.key, &Caller::system()).map(drop)));
+            steps.push(Box::new(move |tx| token::revoke_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }
     Ok(steps)
 }
 
-fn ask() -> io::Result<Option<String>> {
+fn prompt_cluster_id() -> io::Result<Option<String>> {
     if !io::stdin().is_terminal() {
         return Ok(None);
     }
@@ -115,20 +115,20 @@ fn ask() -> io::Result<Option<String>> {
 /// # Errors
 /// When the recovery or its input or output fails. The data directory is then unchanged, unless the error occurred
 /// after the recovery was written.
-pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failure> {
-    let options: raft_store::Options = Options::from(config).into();
-    let found = recovery::survey(options.clone()).await?;
+pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, RecoverCommandError> {
+    let options: raft_store::NodeOptions = StoreOptions::from(config).into();
+    let survivor = recovery::survey(options.clone()).await?;
     let mut out = io::stdout();
-    describe(&found, args.keep_tokens, &mut out)?;
-    if found.quorum {
+    print_survivor(&survivor, args.keep_tokens, &mut out)?;
+    if survivor.has_quorum {
         return Ok(ExitCode::FAILURE);
     }
-    let typed = match &args.yes {
-        Some(typed) => Some(typed.clone()),
-        None => ask()?,
+    let confirmation = match &args.yes {
+        Some(confirmation) => Some(confirmation.clone()),
+        None => prompt_cluster_id()?,
     };
-    let Some(typed) = typed else {
-        writeln!(out, "\nNothing was changed. To continue, pass --yes {}", found.cluster)?;
+    let Some(confirmation) = confirmation else {
+        writeln!(out, "\nNothing was changed. To continue, pass --yes {}", survivor.cluster)?;
         return Ok(ExitCode::FAILURE);
     };
     // Created before the recovery: the new bundle is given out only once, so its file must be writable.
@@ -136,21 +136,21 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failur
         Some(path) => Some(OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?),
         None => None,
     };
-    let steps = |view: &View<'_>| steps(view, args.keep_tokens);
-    let made = recovery::recover(options, &typed, &steps).await.inspect_err(|_| {
+    let steps = |view: &View<'_>| recovery_steps(view, args.keep_tokens);
+    let recovered = recovery::recover(options, &confirmation, &steps).await.inspect_err(|_| {
         if let Some(path) = &args.bundle {
             // We created this file, and it is still empty.
             let _ = std::fs::remove_file(path);
         }
     });
-    let (_, bundle) = made?;
+    let (_, bundle) = recovered?;
     let text = bundle.to_text()?;
     writeln!(
         out,
         "\nRecovered: node {} is cluster {}, incarnation {}.",
-        found.node,
+        survivor.node,
         bundle.cluster,
-        found.next_life().0 >> 44
+        survivor.next_incarnation_start().0 >> 44
     )?;
     match &mut file {
         Some(file) => match writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all()) {

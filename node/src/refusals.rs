@@ -6,30 +6,30 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounter, IntCounterVec, Opts};
-use raft_store_core::{Request, StoreError};
+use raft_store_core::{StoreRequest, StoreError};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::refusal::{self, RefusalKind, Run};
+use woad_identity::rejection::{self, RejectionKind, ProcessRun};
 
 use crate::foreign_callers::ForeignCallers;
-use crate::store::Member;
+use crate::store::ClusterMember;
 
 /// The interval between batches. It bounds what a crash can lose of this node's rejections, and the rate of log entries
 /// per realm.
-pub(crate) const EVERY: Duration = Duration::from_secs(10);
+pub(crate) const BATCH_INTERVAL: Duration = Duration::from_secs(10);
 /// How long shutdown waits for the last batches, and for a write that precedes them. Without a quorum, they would take
 /// their whole deadline.
-const AT_STOP: Duration = Duration::from_millis(300);
+const FINAL_FLUSH_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// The metrics of rejected operations.
 #[derive(Clone, Debug)]
-pub struct RefusalMetrics {
+pub struct RejectionMetrics {
     events: IntCounterVec,
     batches: IntCounter,
 }
 
-impl RefusalMetrics {
+impl RejectionMetrics {
     /// Creates the metrics with zero values.
     ///
     /// # Errors
@@ -56,63 +56,63 @@ impl RefusalMetrics {
         vec![Box::new(self.events.clone()), Box::new(self.batches.clone())]
     }
 
-    fn raise(&self, fate: &str, to: u64) {
+    fn advance_to(&self, fate: &str, total: u64) {
         let counter = self.events.with_label_values(&[fate]);
-        counter.inc_by(to.saturating_sub(counter.get()));
+        counter.inc_by(total.saturating_sub(counter.get()));
     }
 }
 
 /// The background task that records rejected operations.
-pub(crate) struct Recording {
+pub(crate) struct RejectionRecorderTask {
     stop: CancellationToken,
     task: JoinHandle<()>,
 }
 
-struct Recorder {
+struct RejectionRecorder {
     services: Services,
-    member: Arc<dyn Member>,
+    member: Arc<dyn ClusterMember>,
     callers: Arc<ForeignCallers>,
-    metrics: RefusalMetrics,
-    run: Run,
+    metrics: RejectionMetrics,
+    run: ProcessRun,
 }
 
-impl Recording {
+impl RejectionRecorderTask {
     /// Starts the task.
     pub(crate) fn start(
         services: Services,
-        member: Arc<dyn Member>,
+        member: Arc<dyn ClusterMember>,
         callers: Arc<ForeignCallers>,
-        metrics: RefusalMetrics,
+        metrics: RejectionMetrics,
     ) -> Self {
-        Self::start_every(EVERY, services, member, callers, metrics)
+        Self::start_with_interval(BATCH_INTERVAL, services, member, callers, metrics)
     }
 
-    fn start_every(
-        every: Duration,
+    fn start_with_interval(
+        interval: Duration,
         services: Services,
-        member: Arc<dyn Member>,
+        member: Arc<dyn ClusterMember>,
         callers: Arc<ForeignCallers>,
-        metrics: RefusalMetrics,
+        metrics: RejectionMetrics,
     ) -> Self {
         let stop = CancellationToken::new();
         let node = member.control().status().node.0;
         let stopped = stop.clone();
         let task = tokio::spawn(async move {
             let Ok(id) = services.random() else { return tracing::error!("cannot generate an ID for recording rejected operations: no randomness is available") };
-            let recorder = Recorder { services, member, callers, metrics, run: Run { node, id } };
-            while tokio::time::timeout(every, stopped.cancelled()).await.is_err() {
-                recorder.write(false).await;
-                recorder.callers.ask(&*recorder.member.control()).await;
+            let recorder = RejectionRecorder { services, member, callers, metrics, run: ProcessRun { node, id } };
+            while tokio::time::timeout(interval, stopped.cancelled()).await.is_err() {
+                recorder.flush(false).await;
+                recorder.callers.fetch_from_peers(&*recorder.member.control()).await;
             }
-            recorder.write(true).await;
+            recorder.flush(true).await;
         });
         Self { stop, task }
     }
 
     /// Writes the remaining batches, marked as the last ones, and stops the task.
-    pub(crate) async fn finished(mut self) {
+    pub(crate) async fn finish(mut self) {
         self.stop.cancel();
-        match tokio::time::timeout(AT_STOP, &mut self.task).await {
+        match tokio::time::timeout(FINAL_FLUSH_TIMEOUT, &mut self.task).await {
             Ok(Ok(())) => {}
             Ok(Err(_)) => tracing::error!("the task that records rejected operations panicked"),
             Err(_) => {
@@ -123,26 +123,26 @@ impl Recording {
     }
 }
 
-impl Recorder {
-    async fn write(&self, last: bool) {
-        let refusals = &self.services.refusals;
-        for peer in self.member.control().take_refused_peers() {
-            self.callers.note(&peer);
-            refusals.note_times(None, RefusalKind::Peer, peer.kind, peer.from, peer.count);
+impl RejectionRecorder {
+    async fn flush(&self, is_last: bool) {
+        let rejections = &self.services.rejections;
+        for peer in self.member.control().take_rejected_peers() {
+            self.callers.record(&peer);
+            rejections.record_many(None, RejectionKind::Peer, peer.kind, peer.from, peer.count);
         }
-        for (chain, batch) in refusals.take(last) {
-            let request = Request::new("refusals");
+        for (chain, batch) in rejections.pending_batches(is_last) {
+            let request = StoreRequest::new("refusals");
             let run = &self.run;
-            let done = self.services.store.transact(&request, |tx| refusal::write(tx, run, &chain, &batch)).await;
-            match done {
+            let result = self.services.store.transact(&request, |tx| rejection::write_batch(tx, run, &chain, &batch)).await;
+            match result {
                 Ok(_) => {
-                    refusals.written(&chain, batch.number);
+                    rejections.confirm_written(&chain, batch.number);
                     self.metrics.events.with_label_values(&["recorded"]).inc_by(batch.total());
                     self.metrics.batches.inc();
                 }
                 Err(StoreError::TooLarge) => {
                     tracing::error!(chain = chain.name(), "a batch of rejected operations is too large");
-                    refusals.give_up(&chain, &batch);
+                    rejections.give_up(&chain, &batch);
                 }
                 Err(error) => {
                     tracing::warn!(%error, chain = chain.name(), "rejected operations were not recorded yet");
@@ -150,9 +150,9 @@ impl Recorder {
                 }
             }
         }
-        let (noted, dropped) = refusals.totals();
-        self.metrics.raise("noted", noted);
-        self.metrics.raise("dropped", dropped);
+        let (noted, dropped) = rejections.totals();
+        self.metrics.advance_to("noted", noted);
+        self.metrics.advance_to("dropped", dropped);
     }
 }
 
@@ -162,49 +162,49 @@ mod tests {
     use woad_identity::RealmId;
 
     use super::*;
-    use crate::store::Presence;
+    use crate::store::DataDirState;
     use crate::store::memory::MemoryOpener;
 
     #[tokio::test(start_paused = true)]
-    async fn a_write_that_hangs_does_not_delay_the_stop() {
-        let recording = Recording { stop: CancellationToken::new(), task: tokio::spawn(std::future::pending()) };
-        assert!(tokio::time::timeout(2 * AT_STOP, recording.finished()).await.is_ok());
+    async fn hanging_write_does_not_delay_shutdown() {
+        let recording = RejectionRecorderTask { stop: CancellationToken::new(), task: tokio::spawn(std::future::pending()) };
+        assert!(tokio::time::timeout(2 * FINAL_FLUSH_TIMEOUT, recording.finish()).await.is_ok());
     }
 
     #[tokio::test]
-    async fn a_flood_of_refusals_is_one_event_an_interval_and_the_stop_says_it_is_the_last() {
+    async fn flood_of_rejections_is_one_event_per_interval_and_shutdown_marks_the_last() {
         const INTERVAL: Duration = Duration::from_millis(200);
         const TIMES: u32 = 10_000;
-        let opener = MemoryOpener::new(Presence::Member);
-        let member: Arc<dyn Member> = opener.member();
+        let opener = MemoryOpener::new(DataDirState::Member);
+        let member: Arc<dyn ClusterMember> = opener.member();
         let http = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(member.store(), http);
-        let metrics = RefusalMetrics::new().unwrap();
-        let recording = Recording::start_every(INTERVAL, services.clone(), member, Arc::default(), metrics.clone());
+        let metrics = RejectionMetrics::new().unwrap();
+        let recording = RejectionRecorderTask::start_with_interval(INTERVAL, services.clone(), member, Arc::default(), metrics.clone());
         let realm = RealmId::parse("vo").unwrap();
         let since = std::time::Instant::now();
         let mut noted = 0;
         while metrics.batches.get() < 3 {
             for at in 0..TIMES {
                 let address = Some(std::net::IpAddr::from(at.to_be_bytes()));
-                services.refusals.note(Some(&realm), RefusalKind::SignIn, "", address);
+                services.rejections.record(Some(&realm), RejectionKind::SignIn, "", address);
             }
             noted += u64::from(TIMES);
             tokio::time::sleep(Duration::from_millis(20)).await;
             let intervals = since.elapsed().as_millis() / INTERVAL.as_millis();
             assert!(u128::from(metrics.batches.get()) <= intervals + 1, "Raft carries one entry an interval");
         }
-        recording.finished().await;
+        recording.finish().await;
         assert_eq!(metrics.events.with_label_values(&["recorded"]).get(), noted, "none is lost");
-        let request = Request::new("test");
+        let request = StoreRequest::new("test");
         let events = services.store.view(&request, Freshness::Local, |view| view.audit_events("vo", 1, 100));
-        let events = events.await.unwrap().answer;
+        let events = events.await.unwrap().value;
         assert_eq!(events.len() as u64, metrics.batches.get());
         let bodies: Vec<serde_json::Value> =
             events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect();
         let of = |field: &str| bodies.iter().map(|body| body["changes"][field].clone()).collect::<Vec<_>>();
         assert_eq!(of("number"), (1..=bodies.len()).map(serde_json::Value::from).collect::<Vec<_>>(), "no gap");
-        assert_eq!(of("last").iter().filter(|last| **last == true).count(), 1);
+        assert_eq!(of("last").iter().filter(|is_last| **is_last == true).count(), 1);
         assert_eq!(of("last").last().unwrap(), &true);
     }
 }

@@ -9,42 +9,42 @@ use std::time::{Duration, SystemTime};
 use anyhow::Context as _;
 
 use crate::config::{Config, SecretText, read_bounded};
-use crate::store::{Member, Opener, Options};
+use crate::store::{ClusterMember, StoreOpener, StoreOptions};
 
 /// How long the command waits for the new node to become a voter. If it takes longer, the node is still promoted
 /// automatically.
-const VOTES: Duration = Duration::from_secs(60);
+const VOTER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval between checks of the node's role.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// The maximum size of a join token that is read from standard input.
-const MAX_TOKEN: u64 = 4096;
+const MAX_TOKEN_BYTES: u64 = 4096;
 
 /// The result of a rejoin.
 #[derive(Debug)]
-pub struct Rejoined {
+pub struct RejoinOutcome {
     /// The directory that the old data was moved to, or `None` if there was no data.
-    pub aside: Option<PathBuf>,
+    pub old_data_dir: Option<PathBuf>,
     /// The new node's ID.
     pub node: u64,
     /// The new node's role in the cluster.
-    pub standing: Standing,
+    pub role: RejoinedRole,
 }
 
 /// Reads the join token from the given file, otherwise from the configuration, otherwise from standard input.
 ///
 /// # Errors
 /// When no valid token can be read.
-pub fn token(config: &Config, file: Option<&Path>) -> anyhow::Result<SecretText> {
+pub fn read_token(config: &Config, file: Option<&Path>) -> anyhow::Result<SecretText> {
     let text = match file {
         Some(path) => {
             let bytes = read_bounded(path).with_context(|| path.display().to_string())?;
             SecretText::new(String::from_utf8_lossy(&bytes).trim().to_owned())
         }
         None => {
-            if let Some(token) = config.cluster.token().context("cluster.join_token_file")? {
+            if let Some(token) = config.cluster.load_join_token().context("cluster.join_token_file")? {
                 token
             } else {
-                let bytes = woad_text_file::read(io::stdin().lock(), MAX_TOKEN).context("standard input")?;
+                let bytes = woad_text_file::read(io::stdin().lock(), MAX_TOKEN_BYTES).context("standard input")?;
                 SecretText::new(String::from_utf8_lossy(&bytes).trim().to_owned())
             }
         }
@@ -59,62 +59,62 @@ pub fn token(config: &Config, file: Option<&Path>) -> anyhow::Result<SecretText>
 /// # Errors
 /// When another process uses the data directory, or no member admits this node. In the second case the old data has
 /// already been moved aside.
-pub async fn run(config: &Config, opener: &dyn Opener, token: SecretText) -> anyhow::Result<Rejoined> {
-    let options = Options::from(config);
-    let when = humantime::format_rfc3339_seconds(SystemTime::now()).to_string().replace([':', '-'], "");
-    let aside =
-        raft_store::move_damaged_data(&options.data_dir, &when).context("the old data cannot be moved aside")?;
+pub async fn run(config: &Config, opener: &dyn StoreOpener, token: SecretText) -> anyhow::Result<RejoinOutcome> {
+    let options = StoreOptions::from(config);
+    let timestamp = humantime::format_rfc3339_seconds(SystemTime::now()).to_string().replace([':', '-'], "");
+    let old_data_dir =
+        raft_store::move_damaged_data(&options.data_dir, &timestamp).context("the old data cannot be moved aside")?;
     let joined = opener.join(options, token).await;
-    let member = joined.with_context(|| match &aside {
-        Some(aside) => format!("the old data is in {}; run `woad rejoin` again with a new token", aside.display()),
+    let member = joined.with_context(|| match &old_data_dir {
+        Some(old_data_dir) => format!("the old data is in {}; run `woad rejoin` again with a new token", old_data_dir.display()),
         None => "run `woad rejoin` again with a new token".to_owned(),
     })?;
-    let standing = tokio::time::timeout(VOTES, settled(&*member)).await.unwrap_or(Standing::CatchesUp);
+    let role = tokio::time::timeout(VOTER_TIMEOUT, wait_for_role(&*member)).await.unwrap_or(RejoinedRole::CatchingUp);
     let node = member.control().status().node.0;
     member.shutdown().await;
-    Ok(Rejoined { aside, node, standing })
+    Ok(RejoinOutcome { old_data_dir, node, role })
 }
 
 /// The role of a node in its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum RejoinedRole {
     /// The node is a voter.
-    Votes,
+    Voter,
     /// The node is a read replica and will not vote.
-    Reads,
+    ReadReplica,
     /// The node is not a voter yet.
-    CatchesUp,
+    CatchingUp,
 }
 
 /// Waits until the node is a voter or a read replica.
-async fn settled(member: &dyn Member) -> Standing {
+async fn wait_for_role(member: &dyn ClusterMember) -> RejoinedRole {
     loop {
         let status = member.control().status();
-        match status.members.iter().find(|known| known.id == status.node) {
-            Some(own) if own.voter => return Standing::Votes,
-            Some(own) if own.reader => return Standing::Reads,
-            _ => tokio::time::sleep(LOOK).await,
+        match status.members.iter().find(|candidate| candidate.id == status.node) {
+            Some(own) if own.voter => return RejoinedRole::Voter,
+            Some(own) if own.read_replica => return RejoinedRole::ReadReplica,
+            _ => tokio::time::sleep(POLL_INTERVAL).await,
         }
     }
 }
 
-impl Rejoined {
+impl RejoinOutcome {
     /// Returns the message for the operator.
     #[must_use]
-    pub fn text(&self) -> String {
+    pub fn message(&self) -> String {
         let mut out = format!("this is now node {}", self.node);
-        out.push_str(match self.standing {
-            Standing::Votes => ", a voter",
-            Standing::Reads => ", a read replica as before",
-            Standing::CatchesUp => ", and will vote once it has caught up",
+        out.push_str(match self.role {
+            RejoinedRole::Voter => ", a voter",
+            RejoinedRole::ReadReplica => ", a read replica as before",
+            RejoinedRole::CatchingUp => ", and will vote once it has caught up",
         });
         out.push_str("; start the service (systemctl start woad)\n");
-        if let Some(aside) = &self.aside {
+        if let Some(old_data_dir) = &self.old_data_dir {
             // Writing to a string cannot fail.
             let _ = writeln!(
                 out,
                 "the old data is in {}: it contains the state and keys, so destroy it when it is no longer needed",
-                aside.display()
+                old_data_dir.display()
             );
         }
         out

@@ -9,14 +9,14 @@ use std::time::Duration;
 use sd_notify::NotifyState;
 use tokio::task::AbortHandle;
 
-use crate::status::Status;
+use crate::status::ProcessStatus;
 
 /// The interval at which a node that is still loading its data extends its startup timeout. The next constant is the
 /// length of each extension.
-const EVERY: Duration = Duration::from_secs(5);
-const MORE: u32 = 30_000_000;
+const EXTEND_INTERVAL: Duration = Duration::from_secs(5);
+const EXTEND_USEC: u32 = 30_000_000;
 
-fn tell(states: &[NotifyState<'_>]) {
+fn notify(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
         tracing::warn!(%error, "failed to notify systemd of this node's state");
     }
@@ -24,49 +24,49 @@ fn tell(states: &[NotifyState<'_>]) {
 
 /// Reports that the listeners are open, whether or not there is a quorum, so that starting three nodes in turn does not
 /// block on any of them.
-pub(crate) fn ready(text: &str) {
-    tell(&[NotifyState::Ready, NotifyState::Status(text)]);
+pub(crate) fn notify_ready(text: &str) {
+    notify(&[NotifyState::Ready, NotifyState::Status(text)]);
 }
 
 /// Reports that the process is about to exit.
-pub(crate) fn stopping() {
-    tell(&[NotifyState::Stopping]);
+pub(crate) fn notify_stopping() {
+    notify(&[NotifyState::Stopping]);
 }
 
 /// Reports that the process is about to execute a new binary, which will report readiness again.
-pub(crate) fn restarting() {
+pub(crate) fn notify_restarting() {
     match NotifyState::monotonic_usec_now() {
-        Ok(now) => tell(&[NotifyState::Reloading, now, NotifyState::Status("restarts")]),
+        Ok(now) => notify(&[NotifyState::Reloading, now, NotifyState::Status("restarts")]),
         Err(error) => tracing::warn!(%error, "failed to notify systemd of the restart"),
     }
 }
 
 /// Keeps extending systemd's startup timeout until it is dropped.
-pub(crate) struct MoreTime(#[expect(dead_code, reason = "the thread exits when this is dropped")] Option<Sender<()>>);
+pub(crate) struct StartupTimeoutExtender(#[expect(dead_code, reason = "the thread exits when this is dropped")] Option<Sender<()>>);
 
-impl MoreTime {
+impl StartupTimeoutExtender {
     /// Starts extending the timeout on an OS thread, because the runtime's threads may all be busy loading.
-    pub(crate) fn ask() -> Self {
+    pub(crate) fn start() -> Self {
         if std::env::var_os("NOTIFY_SOCKET").is_none() {
             return Self(None);
         }
-        let (over, ended) = channel();
-        let ask = move || {
-            tell(&[NotifyState::Status("loading its data"), NotifyState::ExtendTimeoutUsec(MORE)]);
-            while ended.recv_timeout(EVERY) == Err(RecvTimeoutError::Timeout) {
-                tell(&[NotifyState::ExtendTimeoutUsec(MORE)]);
+        let (stop_tx, stop_rx) = channel();
+        let extend = move || {
+            notify(&[NotifyState::Status("loading its data"), NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
+            while stop_rx.recv_timeout(EXTEND_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                notify(&[NotifyState::ExtendTimeoutUsec(EXTEND_USEC)]);
             }
         };
-        let started = thread::Builder::new().name("more-time".to_owned()).spawn(ask);
+        let started = thread::Builder::new().name("more-time".to_owned()).spawn(extend);
         if let Err(error) = started {
             tracing::warn!(%error, "cannot spawn the thread that extends systemd's startup timeout");
         }
-        Self(Some(over))
+        Self(Some(stop_tx))
     }
 }
 
 /// Pings systemd's watchdog while this process is responsive. A hung process stops pinging and is restarted.
-pub(crate) fn watchdog(status: Arc<Status>) -> Option<AbortHandle> {
+pub(crate) fn spawn_watchdog(status: Arc<ProcessStatus>) -> Option<AbortHandle> {
     let limit = sd_notify::watchdog_enabled()?;
     let task = tokio::spawn(async move {
         let mut ticks = tokio::time::interval(limit / 4);
@@ -75,7 +75,7 @@ pub(crate) fn watchdog(status: Arc<Status>) -> Option<AbortHandle> {
             // A deadlock would block here, because this takes the locks that every request takes. The result is
             // ignored, because being unready is no reason for a restart.
             let _ = status.assess();
-            tell(&[NotifyState::Watchdog]);
+            notify(&[NotifyState::Watchdog]);
         }
     });
     Some(task.abort_handle())

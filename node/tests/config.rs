@@ -12,22 +12,22 @@ use tempfile::TempDir;
 use woad::config::{Config, Severity, load};
 
 /// A directory with a certificate, its key and a valid configuration.
-struct World {
-    folder: TempDir,
+struct ConfigFixture {
+    dir: TempDir,
 }
 
-impl World {
+impl ConfigFixture {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-        let world = Self { folder };
-        world.write("cert.pem", &made.cert.pem(), 0o644);
-        world.write("key.pem", &made.signing_key.serialize_pem(), 0o600);
-        world
+        let dir = tempfile::tempdir().unwrap();
+        let certified = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+        let fixture = Self { dir };
+        fixture.write("cert.pem", &certified.cert.pem(), 0o644);
+        fixture.write("key.pem", &certified.signing_key.serialize_pem(), 0o600);
+        fixture
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
     fn write(&self, name: &str, text: &str, mode: u32) -> PathBuf {
@@ -38,18 +38,18 @@ impl World {
     }
 
     /// Writes the valid configuration with additional settings. `{}` in a value is replaced by the directory.
-    fn file(&self, more: &[(&str, &str)]) -> PathBuf {
+    fn write_config(&self, overrides: &[(&str, &str)]) -> PathBuf {
         let mut table: toml::Table = format!(
             "node.data_dir = '{0}/data'\n\
              https.listen = ['127.0.0.1:18443']\nhttps.certificate = '{0}/cert.pem'\nhttps.key = '{0}/key.pem'\n\
              peer.listen = '127.0.0.1:17443'\n",
-            self.folder.path().display()
+            self.dir.path().display()
         )
         .parse()
         .unwrap();
-        for (key, value) in more {
+        for (key, value) in overrides {
             let (section, key) = key.split_once('.').unwrap();
-            let value = value.replace("{}", &self.folder.path().display().to_string());
+            let value = value.replace("{}", &self.dir.path().display().to_string());
             let section = table.entry(section).or_insert_with(|| toml::Value::Table(toml::Table::new()));
             let parsed = format!("v = {value}").parse::<toml::Table>().unwrap().remove("v").unwrap();
             section.as_table_mut().unwrap().insert(key.to_owned(), parsed);
@@ -58,7 +58,7 @@ impl World {
     }
 }
 
-fn from_env(file: Option<&Path>, env: &[(&str, &str)]) -> Result<Config, String> {
+fn load_config(file: Option<&Path>, env: &[(&str, &str)]) -> Result<Config, String> {
     let env = env.iter().map(|(name, value)| (OsString::from(name), OsString::from(value)));
     load(file, env).map_err(|error| error.to_string())
 }
@@ -70,44 +70,44 @@ fn errors(config: &Config) -> Vec<String> {
 }
 
 #[test]
-fn a_good_file_has_no_errors() {
-    let world = World::new();
-    let config = from_env(Some(&world.file(&[])), &[]).unwrap();
+fn valid_file_has_no_errors() {
+    let fixture = ConfigFixture::new();
+    let config = load_config(Some(&fixture.write_config(&[])), &[]).unwrap();
     assert_eq!(errors(&config), Vec::<String>::new());
-    assert_eq!(config.socket(), world.path("data/woad.sock"));
-    assert_eq!(config.peer.advertised(), "127.0.0.1:17443");
+    assert_eq!(config.socket_path(), fixture.path("data/woad.sock"));
+    assert_eq!(config.peer.advertised_address(), "127.0.0.1:17443");
 }
 
 /// Converts text to the bytes that an editor might save.
-type Way<'a> = &'a dyn Fn(&str) -> Vec<u8>;
+type TextEncoder<'a> = &'a dyn Fn(&str) -> Vec<u8>;
 
 #[test]
-fn files_are_the_same_however_they_were_saved() {
-    let world = World::new();
-    let file = world.file(&[("operations.token_file", "'{}/token'"), ("cluster.join_token_file", "'{}/token'")]);
-    world.write("token", &"t".repeat(32), 0o600);
-    let marked = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
-    let utf16 = |text: &str| marked(text).encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let ways: [Way<'_>; 2] = [&|text| marked(text).into_bytes(), &utf16];
+fn files_load_the_same_in_every_supported_encoding() {
+    let fixture = ConfigFixture::new();
+    let file = fixture.write_config(&[("operations.token_file", "'{}/token'"), ("cluster.join_token_file", "'{}/token'")]);
+    fixture.write("token", &"t".repeat(32), 0o600);
+    let with_bom = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    let utf16 = |text: &str| with_bom(text).encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let ways: [TextEncoder<'_>; 2] = [&|text| with_bom(text).into_bytes(), &utf16];
     for way in ways {
-        for path in [&file, &world.path("cert.pem"), &world.path("key.pem"), &world.path("token")] {
+        for path in [&file, &fixture.path("cert.pem"), &fixture.path("key.pem"), &fixture.path("token")] {
             let before = fs::read_to_string(path).unwrap();
             fs::write(path, way(&before)).unwrap();
-            let config = from_env(Some(&file), &[]).unwrap();
+            let config = load_config(Some(&file), &[]).unwrap();
             assert_eq!(errors(&config), Vec::<String>::new(), "{}", path.display());
-            assert_eq!(config.cluster.token().unwrap().unwrap().reveal(), "t".repeat(32));
+            assert_eq!(config.cluster.load_join_token().unwrap().unwrap().reveal(), "t".repeat(32));
             fs::write(path, before).unwrap();
         }
     }
     // A legacy Windows encoding: the error reports the line.
     fs::write(&file, b"[node]\ndata_dir = 'Z\xfcrich'\n").unwrap();
-    let error = from_env(Some(&file), &[]).unwrap_err();
+    let error = load_config(Some(&file), &[]).unwrap_err();
     assert_eq!(error, format!("{}: is not UTF-8 (line 2); save it as UTF-8", file.display()));
 }
 
 #[test]
-fn a_variable_is_read_whole() {
-    let config = from_env(
+fn environment_variable_is_parsed_in_full() {
+    let config = load_config(
         None,
         &[
             ("WOAD_HTTPS_LISTEN", "127.0.0.1:1, [::1]:2"),
@@ -121,12 +121,12 @@ fn a_variable_is_read_whole() {
     assert_eq!(config.https.trusted_proxies.len(), 2);
     assert_eq!(config.node.data_dir, Path::new("/var/lib/woad"));
     // A second line is rejected, because it would be lost.
-    assert!(from_env(None, &[("WOAD_LIMITS_CONNECTIONS", "512\nrequests = 64")]).is_err());
+    assert!(load_config(None, &[("WOAD_LIMITS_CONNECTIONS", "512\nrequests = 64")]).is_err());
 }
 
 #[test]
-fn unknown_keys_and_wrong_types_stop_the_start_and_name_their_line() {
-    let world = World::new();
+fn unknown_keys_and_wrong_types_fail_startup_and_report_their_line() {
+    let fixture = ConfigFixture::new();
     for (text, line, part) in [
         ("[nodes]\n", 1, "unknown field `nodes`"),
         ("[node]\ndata-dir = 'x'\n", 2, "unknown field `data-dir`"),
@@ -143,35 +143,35 @@ fn unknown_keys_and_wrong_types_stop_the_start_and_name_their_line() {
         ("[node]\ndata_dir = 'a'\ndata_dir = 'b'\n", 3, "duplicate key"),
         ("[node\n", 1, ""),
     ] {
-        let file = world.write("woad.toml", text, 0o644);
-        let error = from_env(Some(&file), &[]).unwrap_err();
+        let file = fixture.write("woad.toml", text, 0o644);
+        let error = load_config(Some(&file), &[]).unwrap_err();
         assert!(error.starts_with(&format!("{}:{line}: ", file.display())) && error.contains(part), "{text}: {error}");
     }
 }
 
 #[test]
 fn no_error_shows_a_secret() {
-    let world = World::new();
+    let fixture = ConfigFixture::new();
     for text in [
         "[cluster]\njoin_token = 31415926\n",
         "[cluster]\njoin_token = ['31415926']\n",
         "[cluster]\njoin_token = '31415926\n",
     ] {
-        let file = world.write("woad.toml", text, 0o600);
-        let error = from_env(Some(&file), &[]).unwrap_err();
+        let file = fixture.write("woad.toml", text, 0o600);
+        let error = load_config(Some(&file), &[]).unwrap_err();
         assert!(!error.contains("31415926"), "{error}");
     }
-    let config = from_env(None, &[("WOAD_CLUSTER_JOIN_TOKEN", "31415926")]).unwrap();
+    let config = load_config(None, &[("WOAD_CLUSTER_JOIN_TOKEN", "31415926")]).unwrap();
     assert!(!format!("{config:?}").contains("31415926"));
     assert!(!toml::to_string(&config).unwrap().contains("31415926"));
-    assert_eq!(config.cluster.token().unwrap().unwrap().reveal(), "31415926");
+    assert_eq!(config.cluster.load_join_token().unwrap().unwrap().reveal(), "31415926");
 }
 
 #[test]
-fn the_environment_wins_over_the_file() {
-    let world = World::new();
-    let file = world.file(&[("log.level", "'debug'")]);
-    let config = from_env(
+fn environment_overrides_the_file() {
+    let fixture = ConfigFixture::new();
+    let file = fixture.write_config(&[("log.level", "'debug'")]);
+    let config = load_config(
         Some(&file),
         &[
             ("WOAD_LOG_LEVEL", "warn"),
@@ -190,7 +190,7 @@ fn the_environment_wins_over_the_file() {
     )
     .unwrap();
     assert_eq!(config.log.level, "warn");
-    assert_eq!(config.peer.advertised(), "node1.example.org:7443");
+    assert_eq!(config.peer.advertised_address(), "node1.example.org:7443");
     let members = config.peer.members();
     assert_eq!(
         members.into_iter().collect::<Vec<_>>(),
@@ -206,28 +206,28 @@ fn the_environment_wins_over_the_file() {
 }
 
 #[test]
-fn a_variable_that_names_no_setting_stops_the_start() {
+fn unknown_environment_variable_fails_startup() {
     for name in ["WOAD_PEER_ADVERTISED", "WOAD_", "WOAD_PEER", "WOAD_peer_listen", "WOAD_NODE_DATADIR"] {
-        let error = from_env(None, &[(name, "x")]).unwrap_err();
+        let error = load_config(None, &[(name, "x")]).unwrap_err();
         assert!(error.starts_with(name), "{error}");
     }
     for (name, value) in [("WOAD_PEER_LISTEN", "x"), ("WOAD_LIMITS_CONNECTIONS", "many"), ("WOAD_HTTPS_PLAIN", "1")] {
-        let error = from_env(None, &[(name, value)]).unwrap_err();
+        let error = load_config(None, &[(name, value)]).unwrap_err();
         assert!(error.starts_with(&format!("{name}: ")), "{error}");
     }
 }
 
 #[test]
-fn what_cannot_work_is_found_before_the_start() {
-    let world = World::new();
-    world.write("wide.pem", &fs::read_to_string(world.path("key.pem")).unwrap(), 0o644);
-    world.write("group.pem", &fs::read_to_string(world.path("key.pem")).unwrap(), 0o640);
+fn unusable_configuration_is_detected_before_startup() {
+    let fixture = ConfigFixture::new();
+    fixture.write("wide.pem", &fs::read_to_string(fixture.path("key.pem")).unwrap(), 0o644);
+    fixture.write("group.pem", &fs::read_to_string(fixture.path("key.pem")).unwrap(), 0o640);
     let other = rcgen::generate_simple_self_signed(vec!["other".to_owned()]).unwrap();
-    world.write("other.pem", &other.signing_key.serialize_pem(), 0o600);
-    world.write("text", "hello", 0o600);
-    world.write("short", "short", 0o600);
-    world.write("token", &format!("{}\n", "t".repeat(32)), 0o600);
-    world.write("two", &format!("{0}\n{0}\n", "t".repeat(32)), 0o600);
+    fixture.write("other.pem", &other.signing_key.serialize_pem(), 0o600);
+    fixture.write("text", "hello", 0o600);
+    fixture.write("short", "short", 0o600);
+    fixture.write("token", &format!("{}\n", "t".repeat(32)), 0o600);
+    fixture.write("two", &format!("{0}\n{0}\n", "t".repeat(32)), 0o600);
 
     let bad: &[(&[(&str, &str)], &str)] = &[
         (&[("https.listen", "[]")], "https.listen: names no address"),
@@ -277,7 +277,7 @@ fn what_cannot_work_is_found_before_the_start() {
         (&[("https.proxy_protocol", "true")], "https.proxy_protocol: believes nobody"),
     ];
     for (lines, expected) in bad {
-        let config = from_env(Some(&world.file(lines)), &[]).unwrap();
+        let config = load_config(Some(&fixture.write_config(lines)), &[]).unwrap();
         let found = errors(&config);
         assert!(found.iter().any(|error| error.contains(expected)), "{lines:?}: {found:?}");
     }
@@ -293,13 +293,13 @@ fn what_cannot_work_is_found_before_the_start() {
             ("https.trusted_proxies", "['::1']"),
         ],
     ] {
-        let config = from_env(Some(&world.file(lines)), &[]).unwrap();
+        let config = load_config(Some(&fixture.write_config(lines)), &[]).unwrap();
         assert_eq!(errors(&config), Vec::<String>::new(), "{lines:?}");
     }
 }
 
 #[test]
-fn plain_http_is_for_loopback_or_behind_named_proxies() {
+fn plain_http_requires_loopback_or_trusted_proxies() {
     let plain = |listen: &str, proxies: &str| {
         let env = [
             ("WOAD_HTTPS_PLAIN", "true"),
@@ -308,7 +308,7 @@ fn plain_http_is_for_loopback_or_behind_named_proxies() {
             ("WOAD_PEER_LISTEN", "127.0.0.1:7443"),
             ("WOAD_NODE_DATA_DIR", "data"),
         ];
-        errors(&from_env(None, &env).unwrap())
+        errors(&load_config(None, &env).unwrap())
     };
     assert_eq!(plain("127.0.0.1:8080", "[]"), Vec::<String>::new());
     assert_eq!(plain("0.0.0.0:8080", "10.0.0.0/24"), Vec::<String>::new());
@@ -316,11 +316,11 @@ fn plain_http_is_for_loopback_or_behind_named_proxies() {
 }
 
 #[test]
-fn a_pipe_in_a_files_place_is_refused_and_not_waited_for() {
-    let world = World::new();
-    let pipe = world.path("pipe");
+fn fifo_instead_of_a_file_is_rejected_without_blocking() {
+    let fixture = ConfigFixture::new();
+    let pipe = fixture.path("pipe");
     assert!(std::process::Command::new("mkfifo").arg(&pipe).status().unwrap().success());
-    let config = from_env(Some(&world.file(&[("https.certificate", "'{}/pipe'")])), &[]).unwrap();
+    let config = load_config(Some(&fixture.write_config(&[("https.certificate", "'{}/pipe'")])), &[]).unwrap();
     let (done, checked) = std::sync::mpsc::channel();
     std::thread::spawn(move || done.send(errors(&config)));
     let found = checked.recv_timeout(std::time::Duration::from_secs(10)).unwrap();
@@ -328,7 +328,7 @@ fn a_pipe_in_a_files_place_is_refused_and_not_waited_for() {
 }
 
 /// Generates text that resembles a configuration: known and unknown sections and keys, and values of every type.
-fn written() -> impl Strategy<Value = String> {
+fn config_text() -> impl Strategy<Value = String> {
     let name = "(node|https|peer|operations|cluster|log|limits|listen|certificate|key|plain|trusted_proxies|advertise\
                 |socket|token_file|join_token|level|format|connections|data_dir|debug_fsync_delay|[a-z_.\"]{0,8})";
     let value = "(true|-?[0-9]{1,20}|[0-9]e[0-9]{1,4}|nan|'[^'\n]{0,20}'|\"[a-z0-9.:/\\[\\]]{0,20}\"|\\['[0-9.:/]{0,20}'\\]|\
@@ -346,30 +346,30 @@ proptest! {
 
     /// For any file content, the configuration either loads or fails with a one-line error.
     #[test]
-    fn any_file_is_a_configuration_or_refused_in_one_line(text in written()) {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("woad.toml");
+    fn any_file_loads_or_is_rejected_with_a_one_line_error(text in config_text()) {
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("woad.toml");
         fs::write(&file, &text).unwrap();
-        match from_env(Some(&file), &[]) {
+        match load_config(Some(&file), &[]) {
             Ok(config) => drop(config.check()),
             Err(error) => prop_assert!(!error.contains('\n') && !error.is_empty(), "{}", error),
         }
     }
 
     #[test]
-    fn any_bytes_are_a_configuration_or_refused(bytes: Vec<u8>) {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("woad.toml");
+    fn arbitrary_bytes_load_or_are_rejected(bytes: Vec<u8>) {
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("woad.toml");
         fs::write(&file, &bytes).unwrap();
-        let _ = from_env(Some(&file), &[]);
+        let _ = load_config(Some(&file), &[]);
     }
 
     #[test]
-    fn any_value_of_a_variable_is_taken_or_refused(
+    fn any_variable_value_is_accepted_or_rejected(
         name in "WOAD_(NODE_DATA_DIR|HTTPS_(LISTEN|PLAIN|TRUSTED_PROXIES)|PEER_(LISTEN|ADVERTISE)|LIMITS_CONNECTIONS|LOG_LEVEL|NODE_DEBUG_FSYNC_DELAY|[A-Z_]{0,9})",
         value in "[^\\x00]{0,40}",
     ) {
-        match from_env(None, &[(&name, &value)]) {
+        match load_config(None, &[(&name, &value)]) {
             Ok(config) => drop(config.check()),
             Err(error) => prop_assert!(error.contains(&name), "{}", error),
         }
@@ -377,7 +377,7 @@ proptest! {
 }
 
 #[test]
-fn a_node_starts_in_the_shell_that_tries_the_demo() {
+fn demo_shell_variables_do_not_prevent_startup() {
     let variables = woad_admin::ShellVariable::ALL.iter().map(|variable| (variable.name().into(), "x".into()));
     assert!(load(None, variables).is_ok());
 }

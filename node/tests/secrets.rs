@@ -16,17 +16,17 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpStream, UnixStream};
 use woad::config::load;
 use woad::log::json;
-use woad::runtime::{Controls, run};
-use woad::store::Presence;
+use woad::runtime::{NodeControls, run};
+use woad::store::DataDirState;
 use woad::store::memory::MemoryOpener;
 
 const OPERATOR_TOKEN: &str = "operator-token-that-nobody-may-see-0123456789";
 const FORM: &str = "content-type: application/x-www-form-urlencoded\r\n";
 
 #[derive(Clone, Default)]
-struct Lines(Arc<Mutex<Vec<u8>>>);
+struct LogBuffer(Arc<Mutex<Vec<u8>>>);
 
-impl Write for Lines {
+impl Write for LogBuffer {
     fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
         self.0.lock().unwrap().extend_from_slice(bytes);
         Ok(bytes.len())
@@ -37,11 +37,11 @@ impl Write for Lines {
     }
 }
 
-fn free() -> SocketAddr {
+fn free_address() -> SocketAddr {
     ports::free().unwrap()
 }
 
-async fn ask(mut stream: impl AsyncRead + AsyncWrite + Unpin, line: &str, head: &str, body: &str) -> (u16, Value) {
+async fn send_request(mut stream: impl AsyncRead + AsyncWrite + Unpin, line: &str, head: &str, body: &str) -> (u16, Value) {
     let length = body.len();
     let request = format!("{line} HTTP/1.1\r\n{head}content-length: {length}\r\nconnection: close\r\n\r\n{body}");
     stream.write_all(request.as_bytes()).await.unwrap();
@@ -53,30 +53,30 @@ async fn ask(mut stream: impl AsyncRead + AsyncWrite + Unpin, line: &str, head: 
 
 #[tokio::test]
 async fn no_secret_is_logged_at_any_level() {
-    let lines = Lines::default();
+    let lines = LogBuffer::default();
     let writer = lines.clone();
-    let subscriber = tracing_subscriber::fmt().with_env_filter(woad::log::filter("trace").unwrap());
+    let subscriber = tracing_subscriber::fmt().with_env_filter(woad::log::parse_filter("trace").unwrap());
     let subscriber =
-        subscriber.with_writer(move || writer.clone()).fmt_fields(json::Fields).event_format(json::Lines).finish();
+        subscriber.with_writer(move || writer.clone()).fmt_fields(json::JsonFields).event_format(json::JsonFormatter).finish();
     // The test runtime is single-threaded, so the whole node runs on this thread.
     let guard = tracing::subscriber::set_default(subscriber);
 
-    let folder = tempfile::tempdir().unwrap();
-    let token_file = folder.path().join("token");
+    let dir = tempfile::tempdir().unwrap();
+    let token_file = dir.path().join("token");
     std::fs::write(&token_file, OPERATOR_TOKEN).unwrap();
     std::fs::set_permissions(&token_file, std::fs::Permissions::from_mode(0o600)).unwrap();
-    let (https, operations) = (free(), free());
+    let (https, operations) = (free_address(), free_address());
     let env = [
-        ("WOAD_NODE_DATA_DIR", folder.path().join("data").to_str().unwrap().to_owned()),
+        ("WOAD_NODE_DATA_DIR", dir.path().join("data").to_str().unwrap().to_owned()),
         ("WOAD_HTTPS_PLAIN", "true".to_owned()),
         ("WOAD_HTTPS_LISTEN", https.to_string()),
         ("WOAD_OPERATIONS_LISTEN", operations.to_string()),
         ("WOAD_OPERATIONS_TOKEN_FILE", token_file.to_str().unwrap().to_owned()),
-        ("WOAD_PEER_LISTEN", free().to_string()),
+        ("WOAD_PEER_LISTEN", free_address().to_string()),
     ];
     let config = load(None, env.map(|(name, value)| (name.into(), value.into()))).unwrap();
-    let (controls, socket) = (Controls::default(), config.socket());
-    let node = tokio::spawn(run(config, Arc::new(MemoryOpener::new(Presence::Member)), controls.clone()));
+    let (controls, socket) = (NodeControls::default(), config.socket_path());
+    let node = tokio::spawn(run(config, Arc::new(MemoryOpener::new(DataDirState::Member)), controls.clone()));
     let mut tries = 0;
     while TcpStream::connect(https).await.is_err() {
         tries += 1;
@@ -88,38 +88,38 @@ async fn no_secret_is_logged_at_any_level() {
     let json = "host: woad\r\ncontent-type: application/json\r\n";
     let realm = format!(r#"{{"id":"vo","issuer":"http://{https}"}}"#);
     let local = UnixStream::connect(&socket).await.unwrap();
-    assert_eq!(ask(local, "POST /v1/realms", json, &realm).await.0, 201);
+    assert_eq!(send_request(local, "POST /v1/realms", json, &realm).await.0, 201);
     let operator = |token: &str| format!("{json}authorization: Bearer {token}\r\n");
     let client = r#"{"client_id":"robot","client":{"client_name":"a robot","grant_types":["client_credentials"],
         "scope":"openid","allow_introspection":true}}"#;
     let clients = "POST /v1/realms/vo/clients";
     let wrong = format!("{OPERATOR_TOKEN}x");
     let by_tcp = async || TcpStream::connect(operations).await.unwrap();
-    assert_eq!(ask(by_tcp().await, clients, &operator(&wrong), client).await.0, 401);
-    let (status, made) = ask(by_tcp().await, clients, &operator(OPERATOR_TOKEN), client).await;
+    assert_eq!(send_request(by_tcp().await, clients, &operator(&wrong), client).await.0, 401);
+    let (status, made) = send_request(by_tcp().await, clients, &operator(OPERATOR_TOKEN), client).await;
     assert_eq!(status, 201, "{made}");
     let old = made["client_secret"].as_str().unwrap().to_owned();
     let rotate = "POST /v1/realms/vo/clients/robot/rotate-secret";
-    let (_, rotated) = ask(by_tcp().await, rotate, &operator(OPERATOR_TOKEN), "").await;
+    let (_, rotated) = send_request(by_tcp().await, rotate, &operator(OPERATOR_TOKEN), "").await;
     let secret = rotated["client_secret"].as_str().unwrap().to_owned();
 
     let host = format!("host: {https}\r\n");
-    let basic = |secret: &str| basic_of("robot", secret);
+    let basic = |secret: &str| basic_auth_header("robot", secret);
     let form = async |line: &str, authorization: &str, body: &str| {
         let head = if authorization.is_empty() { String::new() } else { format!("authorization: {authorization}\r\n") };
-        ask(TcpStream::connect(https).await.unwrap(), line, &format!("{host}{FORM}{head}"), body).await
+        send_request(TcpStream::connect(https).await.unwrap(), line, &format!("{host}{FORM}{head}"), body).await
     };
     let grant = "grant_type=client_credentials";
-    let (status, answer) = form("POST /token", &basic(&secret), grant).await;
-    assert_eq!(status, 200, "{answer}");
-    let token = answer["access_token"].as_str().unwrap().to_owned();
+    let (status, response) = form("POST /token", &basic(&secret), grant).await;
+    assert_eq!(status, 200, "{response}");
+    let token = response["access_token"].as_str().unwrap().to_owned();
     let with_token = format!("token={token}");
     assert_eq!(form("POST /introspect", &basic(&secret), &with_token).await.1["active"], true);
     for (line, authorization, body, status) in [
         ("POST /token", basic(&old), grant.to_owned(), 401),
         ("POST /token", format!("Bearer {token}"), grant.to_owned(), 401),
         // The secret in the wrong field, position or format.
-        ("POST /token", basic_of(&secret, "robot"), grant.to_owned(), 401),
+        ("POST /token", basic_auth_header(&secret, "robot"), grant.to_owned(), 401),
         ("POST /token", String::new(), format!("{grant}&client_id={secret}&client_secret=robot"), 401),
         ("POST /token", basic(&secret), format!("{grant}&client_secret={secret}x"), 400),
         ("POST /token", basic(&secret), format!("grant_type={secret}"), 400),
@@ -132,9 +132,9 @@ async fn no_secret_is_logged_at_any_level() {
         ("POST /revoke", basic(&secret), with_token.clone(), 200),
         ("POST /introspect", basic(&secret), with_token.clone(), 200),
     ] {
-        let answer = form(line, &authorization, &body).await;
-        assert_eq!(answer.0, status, "{line} {body}: {}", answer.1);
-        assert!(!answer.1.to_string().contains(&secret), "{line} {body}");
+        let response = form(line, &authorization, &body).await;
+        assert_eq!(response.0, status, "{line} {body}: {}", response.1);
+        assert!(!response.1.to_string().contains(&secret), "{line} {body}");
     }
     controls.stop.cancel();
     node.await.unwrap().unwrap();
@@ -146,23 +146,23 @@ async fn no_secret_is_logged_at_any_level() {
     }
     let signature = token.rsplit('.').next().unwrap();
     let hidden = [OPERATOR_TOKEN, &old, &secret, signature, &basic(&secret)[6..], &basic(&old)[6..]];
-    for (place, secret) in hidden.into_iter().enumerate() {
+    for (position, secret) in hidden.into_iter().enumerate() {
         let told = text.lines().find(|line| line.contains(secret));
-        assert_eq!(told, None, "secret {place} is in the log");
+        assert_eq!(told, None, "secret {position} is in the log");
     }
 }
 
-fn basic_of(id: &str, secret: &str) -> String {
+fn basic_auth_header(id: &str, secret: &str) -> String {
     use std::fmt::Write as _;
     // Hand-written Base64: three bytes become four characters.
     const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut out = "Basic ".to_owned();
-    for three in format!("{id}:{secret}").as_bytes().chunks(3) {
-        let word = three.iter().fold(0_u32, |word, byte| (word << 8) | u32::from(*byte)) << (8 * (3 - three.len()));
-        for place in 0..4 {
-            let six = usize::try_from((word >> (18 - 6 * place)) & 63).unwrap();
-            let shown = if place <= three.len() { char::from(ALPHABET[six]) } else { '=' };
-            write!(out, "{shown}").unwrap();
+    for chunk in format!("{id}:{secret}").as_bytes().chunks(3) {
+        let word = chunk.iter().fold(0_u32, |word, byte| (word << 8) | u32::from(*byte)) << (8 * (3 - chunk.len()));
+        for position in 0..4 {
+            let sextet = usize::try_from((word >> (18 - 6 * position)) & 63).unwrap();
+            let symbol = if position <= chunk.len() { char::from(ALPHABET[sextet]) } else { '=' };
+            write!(out, "{symbol}").unwrap();
         }
     }
     out

@@ -18,18 +18,18 @@ use rustls::{ClientConfig, RootCertStore};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
-use woad::metrics::Metrics;
-use woad::tls::{CertificateFiles, Reloader, provider, server_config};
+use woad::metrics::NodeMetrics;
+use woad::tls::{CertificateFiles, CertificateReloader, provider, server_config};
 
 /// Writes a new certificate for `localhost` and returns it.
-fn renew(folder: &Path) -> CertificateDer<'static> {
-    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-    fs::write(folder.join("key.pem"), made.signing_key.serialize_pem()).unwrap();
-    fs::write(folder.join("cert.pem"), made.cert.pem()).unwrap();
-    made.cert.der().clone()
+fn write_new_certificate(dir: &Path) -> CertificateDer<'static> {
+    let certified = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+    fs::write(dir.join("key.pem"), certified.signing_key.serialize_pem()).unwrap();
+    fs::write(dir.join("cert.pem"), certified.cert.pem()).unwrap();
+    certified.cert.der().clone()
 }
 
-async fn server(reloader: &Arc<Reloader>) -> SocketAddr {
+async fn start_server(reloader: &Arc<CertificateReloader>) -> SocketAddr {
     let config = server_config(reloader).unwrap();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
@@ -57,7 +57,7 @@ async fn handshake(address: SocketAddr, root: &CertificateDer<'static>) -> Resul
 }
 
 /// Waits until the reload counter for `outcome` reaches `count`.
-async fn until(metrics: &Metrics, outcome: &str, count: u64) {
+async fn wait_for_reloads(metrics: &NodeMetrics, outcome: &str, count: u64) {
     for _ in 0..200 {
         if metrics.tls.reloads.with_label_values(&[outcome]).get() >= count {
             return;
@@ -68,21 +68,21 @@ async fn until(metrics: &Metrics, outcome: &str, count: u64) {
 }
 
 #[tokio::test]
-async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
-    let folder = tempfile::tempdir().unwrap();
-    let first = renew(folder.path());
-    let metrics = Metrics::new().unwrap();
-    let files = CertificateFiles { certificate: folder.path().join("cert.pem"), key: folder.path().join("key.pem") };
+async fn new_certificate_is_served_and_invalid_one_is_ignored() {
+    let dir = tempfile::tempdir().unwrap();
+    let first = write_new_certificate(dir.path());
+    let metrics = NodeMetrics::new().unwrap();
+    let files = CertificateFiles { certificate: dir.path().join("cert.pem"), key: dir.path().join("key.pem") };
     let now = Arc::new(Notify::new());
-    let reloader = Reloader::open(files, metrics.tls.clone(), Arc::clone(&now)).unwrap();
-    let address = server(&reloader).await;
+    let reloader = CertificateReloader::open(files, metrics.tls.clone(), Arc::clone(&now)).unwrap();
+    let address = start_server(&reloader).await;
     tokio::spawn(Arc::clone(&reloader).watch());
     let (seen, protocol) = handshake(address, &first).await.unwrap();
     assert_eq!(seen, first.to_vec());
     assert_eq!(protocol, b"h2", "the server prefers HTTP/2");
 
     // The change is detected without a signal.
-    let second = renew(folder.path());
+    let second = write_new_certificate(dir.path());
     for _ in 0..200 {
         if handshake(address, &second).await.is_ok() {
             break;
@@ -94,22 +94,22 @@ async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
 
     // An invalid certificate changes only the metric.
     let failed = metrics.tls.reloads.with_label_values(&["failed"]).get();
-    fs::write(folder.path().join("cert.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
+    fs::write(dir.path().join("cert.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
         .unwrap();
     now.notify_one();
-    until(&metrics, "failed", failed + 1).await;
+    wait_for_reloads(&metrics, "failed", failed + 1).await;
     assert_eq!(handshake(address, &second).await.unwrap().0, second.to_vec());
 
     // A valid certificate is loaded again afterwards.
-    let third = renew(folder.path());
+    let third = write_new_certificate(dir.path());
     let good = metrics.tls.reloads.with_label_values(&["ok"]).get();
     now.notify_one();
-    until(&metrics, "ok", good + 1).await;
+    wait_for_reloads(&metrics, "ok", good + 1).await;
     assert_eq!(handshake(address, &third).await.unwrap().0, third.to_vec());
 }
 
 /// Builds a `ClientHello` with only the extensions that TLS 1.2 needs.
-fn hello(version: u16, suites: &[u16]) -> Vec<u8> {
+fn client_hello(version: u16, suites: &[u16]) -> Vec<u8> {
     let extensions: &[u8] = &[0, 10, 0, 4, 0, 2, 0, 23, 0, 13, 0, 6, 0, 4, 4, 3, 4, 1, 0, 11, 0, 2, 1, 0];
     let suites: Vec<u8> = suites.iter().flat_map(|suite| suite.to_be_bytes()).collect();
     let length = |len: usize| u16::try_from(len).unwrap().to_be_bytes();
@@ -132,14 +132,14 @@ fn hello(version: u16, suites: &[u16]) -> Vec<u8> {
 
 /// The minimum is TLS 1.2 with authenticated encryption.
 #[tokio::test]
-async fn old_versions_and_ciphers_are_refused() {
+async fn old_tls_versions_and_ciphers_are_rejected() {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     const GOOD: u16 = 0xc02b;
-    let folder = tempfile::tempdir().unwrap();
-    renew(folder.path());
-    let files = CertificateFiles { certificate: folder.path().join("cert.pem"), key: folder.path().join("key.pem") };
-    let reloader = Reloader::open(files, Metrics::new().unwrap().tls, Arc::default()).unwrap();
-    let address = server(&reloader).await;
+    let dir = tempfile::tempdir().unwrap();
+    write_new_certificate(dir.path());
+    let files = CertificateFiles { certificate: dir.path().join("cert.pem"), key: dir.path().join("key.pem") };
+    let reloader = CertificateReloader::open(files, NodeMetrics::new().unwrap().tls, Arc::default()).unwrap();
+    let address = start_server(&reloader).await;
     for (version, suites, accepted) in [
         (0x0303, &[GOOD][..], true),
         (0x0302, &[GOOD][..], false),
@@ -149,10 +149,10 @@ async fn old_versions_and_ciphers_are_refused() {
         (0x0303, &[0xc009, 0xc013, 0xc023, 0x0005, 0x000a, 0x002f, 0x009c, 0x0034, 0x0000], false),
     ] {
         let mut stream = TcpStream::connect(address).await.unwrap();
-        stream.write_all(&hello(version, suites)).await.unwrap();
-        let mut answer = [0; 7];
-        stream.read_exact(&mut answer).await.unwrap();
+        stream.write_all(&client_hello(version, suites)).await.unwrap();
+        let mut response = [0; 7];
+        stream.read_exact(&mut response).await.unwrap();
         // A handshake message, or a fatal alert.
-        assert_eq!(answer[0], if accepted { 22 } else { 21 }, "{version:x} {suites:x?}: {answer:?}");
+        assert_eq!(response[0], if accepted { 22 } else { 21 }, "{version:x} {suites:x?}: {response:?}");
     }
 }

@@ -6,20 +6,20 @@ use raft_store_core::store::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 /// A connection to a peer.
-pub trait Io: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
-impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Io for T {}
+pub trait PeerIo: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
+impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> PeerIo for T {}
 
 /// A type-erased connection to a peer.
-pub type BoxedIo = Box<dyn Io>;
+pub type BoxedPeerIo = Box<dyn PeerIo>;
 
 /// Opens authenticated connections to members.
-pub trait Net: Send + Sync {
+pub trait PeerDialer: Send + Sync {
     /// Connects to the member `node` at `address` and verifies that the peer is that member.
-    fn dial<'a>(&'a self, node: u64, address: &'a str) -> BoxFuture<'a, io::Result<BoxedIo>>;
+    fn dial<'a>(&'a self, node: u64, address: &'a str) -> BoxFuture<'a, io::Result<BoxedPeerIo>>;
 }
 
 /// Accepts connections from members.
-pub trait Incoming: Send {
+pub trait PeerAcceptor: Send {
     /// Returns the next connection and the authenticated ID of the node at its other end.
-    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedIo, u64)>>;
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedPeerIo, u64)>>;
 }

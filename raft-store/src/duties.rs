@@ -8,67 +8,67 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::{AttemptId, Request, TxDecision, View};
-use raft_store_core::{Declared, sweep};
+use raft_store_core::{AttemptId, StoreRequest, TxDecision, View};
+use raft_store_core::{TableDescriptor, sweep};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use crate::cluster::{Cluster, MOST_BYTES, NodeState, all_nodes, settle};
+use crate::cluster::{Cluster, MAX_RETAINED_BYTES, NodeState, list_nodes, mark_active};
 use crate::disk::LogStore;
-use crate::node::Compaction;
-use crate::origin::{Freshness, Origin};
+use crate::node::CompactionPolicy;
+use crate::origin::{FreshnessTracker, ReplicatedBackend};
 use crate::types::PeerNode;
 
 /// Interval between hellos to the peers.
-const GREET: Duration = Duration::from_secs(1);
+const HELLO_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between hellos until the clocks of a majority of the voters are known. Until then, a leader provides no
 /// time and no node can read.
-const GREET_SOON: Duration = Duration::from_millis(100);
+const INITIAL_HELLO_INTERVAL: Duration = Duration::from_millis(100);
 /// Interval between freshness probes.
-const PROBE: Duration = Duration::from_millis(100);
+const PROBE_INTERVAL: Duration = Duration::from_millis(100);
 /// Interval between checks whether to stand for election.
-const CAMPAIGN: Duration = Duration::from_millis(100);
+const CAMPAIGN_INTERVAL: Duration = Duration::from_millis(100);
 /// The leader lease, equal to the longest election timeout. No voter votes for another node before it expires.
-const LEASE: Duration = Duration::from_millis(800);
+const LEADER_LEASE: Duration = Duration::from_millis(800);
 /// The delay between successive voters standing for election. By then the previous one has won, so they do not split
 /// the vote.
-const IN_TURN: Duration = Duration::from_millis(300);
+const CAMPAIGN_STAGGER: Duration = Duration::from_millis(300);
 /// The timeout of a freshness probe.
-const PROBE_WAIT: Duration = Duration::from_millis(450);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(450);
 /// Interval between membership checks.
-const MEMBERSHIP: Duration = Duration::from_millis(200);
+const MEMBERSHIP_INTERVAL: Duration = Duration::from_millis(200);
 /// Interval between sweeps for expired records. Within a sweep, a full step is followed by the next after a pause.
-const SWEEP: Duration = Duration::from_secs(1);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest and longest pause between sweep steps. Within these bounds the pause is as long as the step took, which
 /// leaves about half of the time to other transactions, however many records expire at once.
 const SWEEP_PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(100));
 /// Interval between checks of the log size.
-const COMPACT: Duration = Duration::from_millis(500);
+const COMPACTION_INTERVAL: Duration = Duration::from_millis(500);
 /// Bytes of log after which a snapshot is built while the disk is nearly full.
-const SHORT_LOG: u64 = 8 * 1024 * 1024;
+const LOW_DISK_SNAPSHOT_BYTES: u64 = 8 * 1024 * 1024;
 /// Interval between updates of the synced log position in the sentinel (store.md 15).
-const NOTE: Duration = Duration::from_secs(1);
+const SENTINEL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between checks of free disk space.
-const LOOK: Duration = Duration::from_millis(250);
+const DISK_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between checks of the peer certificate.
-const RENEW: Duration = Duration::from_secs(1);
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between checks for key and CA rotations.
-const TRUST: Duration = Duration::from_millis(250);
+const TRUST_SYNC_INTERVAL: Duration = Duration::from_millis(250);
 /// A learner at most this many entries behind the leader becomes a voter.
-const CAUGHT_UP: u64 = 100;
+const MAX_PROMOTION_LAG: u64 = 100;
 
 /// The state shared by a node's background tasks.
-pub(crate) struct Duties {
+pub(crate) struct BackgroundTasks {
     pub(crate) cluster: Arc<Cluster>,
-    pub(crate) origin: Arc<Origin>,
-    pub(crate) freshness: Arc<Freshness>,
+    pub(crate) origin: Arc<ReplicatedBackend>,
+    pub(crate) freshness: Arc<FreshnessTracker>,
     pub(crate) log: LogStore,
-    pub(crate) compaction: Compaction,
-    pub(crate) tables: Vec<Declared>,
+    pub(crate) compaction: CompactionPolicy,
+    pub(crate) tables: Vec<TableDescriptor>,
     pub(crate) stop: CancellationToken,
 }
 
-impl Duties {
+impl BackgroundTasks {
     /// Starts all tasks; they end when `stop` is cancelled.
     pub(crate) fn start(self) {
         let this = Arc::new(self);
@@ -94,42 +94,42 @@ impl Duties {
                 });
             }};
         }
-        duty!(GREET, greet);
-        duty!(GREET, tell_address);
-        duty!(GREET, learn_leader);
-        duty!(PROBE, probe);
-        duty!(CAMPAIGN, campaign);
-        duty!(MEMBERSHIP, membership);
-        duty!(SWEEP, sweep);
-        duty!(RENEW, renew_certificate);
-        duty!(NOTE, note_synced);
-        duty!(LOOK, look_at_disk);
-        let watching = Arc::clone(&this);
-        tokio::spawn(async move { watching.end_on_fault().await });
-        duty!(TRUST, keep_trust);
-        tokio::spawn(async move { this.compact(every(COMPACT)).await });
+        duty!(HELLO_INTERVAL, send_hellos);
+        duty!(HELLO_INTERVAL, sync_addresses);
+        duty!(HELLO_INTERVAL, discover_leader);
+        duty!(PROBE_INTERVAL, probe);
+        duty!(CAMPAIGN_INTERVAL, campaign);
+        duty!(MEMBERSHIP_INTERVAL, reconcile_membership);
+        duty!(SWEEP_INTERVAL, sweep);
+        duty!(RENEWAL_INTERVAL, renew_certificate);
+        duty!(SENTINEL_INTERVAL, update_sentinel);
+        duty!(DISK_CHECK_INTERVAL, check_disk);
+        let watcher = Arc::clone(&this);
+        tokio::spawn(async move { watcher.stop_on_fatal_error().await });
+        duty!(TRUST_SYNC_INTERVAL, sync_trust);
+        tokio::spawn(async move { this.compact(every(COMPACTION_INTERVAL)).await });
     }
 
-    async fn greet(&self) {
-        self.cluster.greet().await;
-        while !self.cluster.knows_the_time() && !self.stop.is_cancelled() {
-            tokio::time::sleep(GREET_SOON).await;
-            self.cluster.greet().await;
+    async fn send_hellos(&self) {
+        self.cluster.broadcast_hello().await;
+        while !self.cluster.has_clock_quorum() && !self.stop.is_cancelled() {
+            tokio::time::sleep(INITIAL_HELLO_INTERVAL).await;
+            self.cluster.broadcast_hello().await;
         }
     }
 
-    async fn learn_leader(&self) {
-        self.cluster.learn_leader().await;
+    async fn discover_leader(&self) {
+        self.cluster.discover_leader().await;
     }
 
-    async fn tell_address(&self) {
-        self.cluster.tell_address().await;
-        self.cluster.note_addresses().await;
+    async fn sync_addresses(&self) {
+        self.cluster.announce_address().await;
+        self.cluster.record_announced_addresses().await;
     }
 
     async fn probe(&self) {
-        if self.freshness.age().is_none_or(|age| age >= PROBE) && self.origin.probe(PROBE_WAIT).await.is_err() {
-            self.freshness.timed_out();
+        if self.freshness.age().is_none_or(|age| age >= PROBE_INTERVAL) && self.origin.probe(PROBE_TIMEOUT).await.is_err() {
+            self.freshness.record_timeout();
         }
     }
 
@@ -138,74 +138,74 @@ impl Duties {
     /// voter that still hears from the leader rejects the request, as it does any pre-vote.
     async fn campaign(&self) {
         let Some(leader) = self.cluster.raft.server_metrics().borrow_watched().current_leader else { return };
-        let out = self.cluster.quarantine.has_left();
-        if out || leader == self.cluster.node || !self.freshness.found_no_leader() {
+        let is_quarantined = self.cluster.quarantine.is_active();
+        if is_quarantined || leader == self.cluster.node || !self.freshness.is_leader_gone() {
             return;
         }
         let mut others = self.cluster.voters();
         others.retain(|voter| {
-            *voter != leader && self.cluster.alive(*voter) && !self.cluster.quarantine.is_wrong(*voter)
+            *voter != leader && self.cluster.is_alive(*voter) && !self.cluster.quarantine.is_diverged(*voter)
         });
         let Some(turn) = others.iter().position(|voter| *voter == self.cluster.node) else { return };
-        let turn = IN_TURN * u32::try_from(turn).unwrap_or(u32::MAX);
-        if self.freshness.age().is_some_and(|age| age >= LEASE + turn) {
+        let turn = CAMPAIGN_STAGGER * u32::try_from(turn).unwrap_or(u32::MAX);
+        if self.freshness.age().is_some_and(|age| age >= LEADER_LEASE + turn) {
             drop(self.cluster.raft.trigger().elect(true).await);
         }
     }
 
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.cluster.raft.as_leader().is_ok()
     }
 
     /// Brings Raft's membership in line with the node records, one step at a time. Transfers leadership when this node
     /// is not fit to lead.
-    async fn membership(&self) {
-        if !self.leads() {
+    async fn reconcile_membership(&self) {
+        if !self.is_leader() {
             return;
         }
         // A disk probe can take seconds and must not delay a leadership transfer. It is cancelled when this leader
         // becomes unfit, and it does not hold the lock, which a stopping leader needs.
         let checked = tokio::select! {
             biased;
-            (why, to) = self.wait_until_unfit() => {
-                tracing::error!(why, "transferring leadership");
+            (reason, to) = self.wait_until_unfit() => {
+                tracing::error!(reason, "transferring leadership");
                 drop(self.cluster.transfer_as_leader(to).await);
                 return;
             }
             step = self.next_checked_step() => step,
         };
         let Some(checked) = checked else { return };
-        let Ok(change) = self.cluster.change.try_lock() else { return };
-        let step = self.next_step().filter(|step| self.leads() && *step == checked);
-        if let Some(Step::HandOver) = step {
+        let Ok(change) = self.cluster.change_lock.try_lock() else { return };
+        let step = self.next_step().filter(|step| self.is_leader() && *step == checked);
+        if let Some(MembershipStep::TransferLeadership) = step {
             drop(change);
             drop(self.cluster.transfer_as_leader(0).await);
         } else if let Some(step) = step
-            && let Err(error) = self.take(step).await
+            && let Err(error) = self.execute_step(step).await
         {
             tracing::warn!(%error, "a membership step failed and will be retried");
         }
     }
 
-    /// Waits until this node is the leader but should step down. Returns the result of [`Cluster::unfit_to_lead`].
+    /// Waits until this node is the leader but should step down. Returns the result of [`Cluster::find_step_down_reason`].
     async fn wait_until_unfit(&self) -> (&'static str, u64) {
         loop {
-            if self.leads()
-                && let Some(handover) = self.cluster.unfit_to_lead()
+            if self.is_leader()
+                && let Some(handover) = self.cluster.find_step_down_reason()
             {
                 return handover;
             }
-            tokio::time::sleep(MEMBERSHIP).await;
+            tokio::time::sleep(MEMBERSHIP_INTERVAL).await;
         }
     }
 
     /// Returns the next step, unless another change is in progress or the step promotes a node that fails the disk
     /// probe.
-    async fn next_checked_step(&self) -> Option<Step> {
+    async fn next_checked_step(&self) -> Option<MembershipStep> {
         // While another change holds the lock, every round would repeat the probe in vain.
-        drop(self.cluster.change.try_lock().ok()?);
+        drop(self.cluster.change_lock.try_lock().ok()?);
         match self.next_step()? {
-            Step::Promote(id) => self.cluster.probe_for_promotion(id).await.then_some(Step::Promote(id)),
+            MembershipStep::Promote(id) => self.cluster.probe_for_promotion(id).await.then_some(MembershipStep::Promote(id)),
             step => Some(step),
         }
     }
@@ -213,80 +213,80 @@ impl Duties {
     /// Returns the next step that brings Raft's membership in line with the node records. Returns `None` until this
     /// leader has applied an entry of its own term, because it may not know earlier decisions yet, and while the
     /// current membership is uncommitted, because it may still be reverted.
-    fn next_step(&self) -> Option<Step> {
+    fn next_step(&self) -> Option<MembershipStep> {
         let metrics = self.cluster.raft.metrics().borrow_watched().clone();
-        let own = metrics.last_applied.is_some_and(|id| id.leader_id.term == metrics.current_term);
+        let has_applied_own_term = metrics.last_applied.is_some_and(|id| id.leader_id.term == metrics.current_term);
         let config = &metrics.membership_config;
-        if !own || config.log_id() > &metrics.last_applied {
+        if !has_applied_own_term || config.log_id() > &metrics.last_applied {
             return None;
         }
         if config.membership().get_joint_config().len() > 1 {
-            return Some(Step::Flatten);
+            return Some(MembershipStep::LeaveJoint);
         }
         let kv = self.cluster.shared.view().ok()?;
         let view = View::open(&kv, &*self.cluster.sealer, self.cluster.shared.clock.now()).ok()?;
         let last = metrics.last_log_index.unwrap_or_default();
         let matched = metrics.replication.unwrap_or_default();
-        for node in all_nodes(&view).ok()? {
+        for node in list_nodes(&view).ok()? {
             let known = config.membership().get_node(&node.id);
-            let member = known.is_some();
-            let votes = config.voter_ids().any(|id| id == node.id);
+            let is_member = known.is_some();
+            let is_voter = config.voter_ids().any(|id| id == node.id);
             match node.state {
-                NodeState::Removed if node.id == self.cluster.node => return Some(Step::HandOver),
-                NodeState::Removed if member => return Some(Step::Expel(node.id)),
+                NodeState::Removed if node.id == self.cluster.node => return Some(MembershipStep::TransferLeadership),
+                NodeState::Removed if is_member => return Some(MembershipStep::Remove(node.id)),
                 NodeState::Removed => {}
                 _ if known.is_some_and(|known| known.address != node.address) => {
-                    return Some(Step::Move(node.id, node.address));
+                    return Some(MembershipStep::UpdateAddress(node.id, node.address));
                 }
-                _ if !member => return Some(Step::Learn(node.id, node.address)),
-                NodeState::Joining if votes => return Some(Step::Settle(node.id)),
+                _ if !is_member => return Some(MembershipStep::AddLearner(node.id, node.address)),
+                NodeState::Joining if is_voter => return Some(MembershipStep::MarkActive(node.id)),
                 // A leader that has completed a joint membership may have removed its own vote.
-                NodeState::Reader if node.id == self.cluster.node => return Some(Step::HandOver),
-                NodeState::Reader if votes => return Some(Step::Demote(node.id)),
-                NodeState::Joining | NodeState::Active if !votes && !self.cluster.is_promotion_postponed(node.id) => {
-                    let reached = matched.get(&node.id).and_then(Option::as_ref).map_or(0, |id| id.index);
-                    if reached > 0 && reached + CAUGHT_UP >= last && self.cluster.alive(node.id) {
-                        return Some(Step::Promote(node.id));
+                NodeState::ReadReplica if node.id == self.cluster.node => return Some(MembershipStep::TransferLeadership),
+                NodeState::ReadReplica if is_voter => return Some(MembershipStep::Demote(node.id)),
+                NodeState::Joining | NodeState::Active if !is_voter && !self.cluster.is_promotion_postponed(node.id) => {
+                    let matched_index = matched.get(&node.id).and_then(Option::as_ref).map_or(0, |id| id.index);
+                    if matched_index > 0 && matched_index + MAX_PROMOTION_LAG >= last && self.cluster.is_alive(node.id) {
+                        return Some(MembershipStep::Promote(node.id));
                     }
                 }
-                NodeState::Joining | NodeState::Active | NodeState::Reader => {}
+                NodeState::Joining | NodeState::Active | NodeState::ReadReplica => {}
             }
         }
         None
     }
 
-    async fn take(&self, step: Step) -> Result<(), raft_store_core::cluster::ClusterError> {
+    async fn execute_step(&self, step: MembershipStep) -> Result<(), raft_store_core::cluster::ClusterError> {
         match step {
-            Step::Expel(id) => self.cluster.expel(id).await,
-            Step::Learn(id, address) => {
+            MembershipStep::Remove(id) => self.cluster.remove_from_membership(id).await,
+            MembershipStep::AddLearner(id, address) => {
                 let node = PeerNode { address };
                 let added = self.cluster.raft.add_learner(id, node, false).await;
                 added.map(drop).map_err(|_| raft_store_core::cluster::ClusterError::Busy)
             }
-            Step::Move(id, address) => {
+            MembershipStep::UpdateAddress(id, address) => {
                 let moved = BTreeMap::from([(id, PeerNode { address })]);
-                self.cluster.change_members(ChangeMembers::SetNodes(moved), false).await
+                self.cluster.change_membership(ChangeMembers::SetNodes(moved), false).await
             }
-            Step::Promote(id) => {
+            MembershipStep::Promote(id) => {
                 // A new voter that has just failed would raise the quorum without contributing to it.
-                if !self.cluster.responding().await.contains(&id) {
+                if !self.cluster.find_responding_members().await.contains(&id) {
                     return Ok(());
                 }
-                self.cluster.change_members(ChangeMembers::AddVoterIds(BTreeSet::from([id])), false).await
+                self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::from([id])), false).await
             }
-            Step::Demote(id) => {
-                self.cluster.change_members(ChangeMembers::RemoveVoters(BTreeSet::from([id])), true).await
+            MembershipStep::Demote(id) => {
+                self.cluster.change_membership(ChangeMembers::RemoveVoters(BTreeSet::from([id])), true).await
             }
-            Step::Flatten => self.cluster.change_members(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await,
+            MembershipStep::LeaveJoint => self.cluster.change_membership(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await,
             // The caller does this, because a transfer takes the lock that is held here.
-            Step::HandOver => Ok(()),
-            Step::Settle(id) => {
-                let request = Request::new("membership");
+            MembershipStep::TransferLeadership => Ok(()),
+            MembershipStep::MarkActive(id) => {
+                let request = StoreRequest::new("membership");
                 let settled = self.cluster.store.transact(&request, |tx| {
-                    let news = settle(tx, id)?;
-                    Ok(if news { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) })
+                    let changed = mark_active(tx, id)?;
+                    Ok(if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) })
                 });
-                if settled.await?.answer {
+                if settled.await?.value {
                     tracing::info!(node = id, "a node has joined as voter");
                 }
                 Ok(())
@@ -296,7 +296,7 @@ impl Duties {
 
     /// Removes expired records, as the leader, in bounded steps.
     async fn sweep(&self) {
-        while self.leads() && !self.stop.is_cancelled() {
+        while self.is_leader() && !self.stop.is_cancelled() {
             let shared = &self.cluster.shared;
             let now = shared.clock.now();
             let attempt = AttemptId(self.cluster.env.random_id());
@@ -304,7 +304,7 @@ impl Duties {
             let step = {
                 let Ok(kv) = shared.view() else { return };
                 let level = shared.progress.lock().position.level.0;
-                sweep::step(&kv, &self.tables, level, now, attempt, now.plus_ms(5_000))
+                sweep::build_next_entry(&kv, &self.tables, level, now, attempt, now.plus_ms(5_000))
             };
             match step {
                 Ok(Some(entry)) => {
@@ -329,14 +329,14 @@ impl Duties {
             // Reads and writes files, which must not block the async runtime.
             tokio::task::block_in_place(|| {
                 self.cluster.try_unseal();
-                credentials.look(self.cluster.true_time());
+                credentials.renew_if_due(self.cluster.corrected_wall_time());
             });
         }
     }
 
-    async fn keep_trust(&self) {
+    async fn sync_trust(&self) {
         if let Some(credentials) = &self.cluster.credentials {
-            self.cluster.keep_trust(credentials).await;
+            self.cluster.sync_trust(credentials).await;
         }
     }
 
@@ -347,7 +347,7 @@ impl Duties {
         let mut snapshot_bytes = 0;
         let mut snapshot_at = Instant::now();
         let mut snapshot_index = 0;
-        let mut was_short = false;
+        let mut was_disk_low = false;
         loop {
             tokio::select! {
                 () = self.stop.cancelled() => return,
@@ -360,33 +360,33 @@ impl Duties {
             }
             let grown = bytes.saturating_sub(snapshot_bytes);
             // On a nearly full disk the log is kept short. A follower that lacks purged entries is sent the snapshot.
-            let short = self.cluster.space.seen().space != DiskSpace::Ample;
-            let became_short = !std::mem::replace(&mut was_short, short) && short;
-            let enough =
-                if short { SHORT_LOG.min(self.compaction.snapshot_bytes) } else { self.compaction.snapshot_bytes };
-            let due = grown >= enough
-                || (grown > 0 && became_short)
+            let is_disk_low = self.cluster.disk_monitor.usage().space != DiskSpace::Ample;
+            let disk_became_low = !std::mem::replace(&mut was_disk_low, is_disk_low) && is_disk_low;
+            let snapshot_threshold =
+                if is_disk_low { LOW_DISK_SNAPSHOT_BYTES.min(self.compaction.snapshot_bytes) } else { self.compaction.snapshot_bytes };
+            let due = grown >= snapshot_threshold
+                || (grown > 0 && disk_became_low)
                 || (grown > 0 && snapshot_at.elapsed() >= self.compaction.snapshot_interval);
             if due && applied > snapshot_index {
                 (snapshot_bytes, snapshot_at, snapshot_index) = (bytes, Instant::now(), applied);
                 drop(self.cluster.raft.trigger().snapshot().await);
             }
-            let (snapshot, spare) = {
+            let (snapshot, purgeable) = {
                 let metrics = self.cluster.raft.metrics();
                 let metrics = metrics.borrow_watched();
                 let last = metrics.last_log_index.unwrap_or_default();
-                let spare = self.cluster.catching_up.spare(metrics.replication.as_ref(), last);
-                (metrics.snapshot.map_or(0, |id| id.index), spare)
+                let purgeable = self.cluster.catching_up.purgeable_index(metrics.replication.as_ref(), last);
+                (metrics.snapshot.map_or(0, |id| id.index), purgeable)
             };
             let mut purge = 0;
             while let Some((at, index, at_bytes)) = marks.front().copied() {
                 let grown = bytes.saturating_sub(at_bytes);
-                let needless = short || grown >= self.compaction.keep_bytes || at.elapsed() >= self.compaction.keep_for;
+                let is_past_retention = is_disk_low || grown >= self.compaction.keep_bytes || at.elapsed() >= self.compaction.keep_for;
                 // On a nearly full disk, entries are not retained for backups: a full disk would break more than the
                 // backups.
-                let archived = short || self.cluster.keep_log.lock().is_none_or(|keep| keep.lets_go(index, grown));
-                let awaited = !short && index > spare && grown < MOST_BYTES;
-                if !needless || !archived || awaited || index > snapshot {
+                let archived = is_disk_low || self.cluster.backup_retention.lock().is_none_or(|keep| keep.allows_purge(index, grown));
+                let is_needed_by_follower = !is_disk_low && index > purgeable && grown < MAX_RETAINED_BYTES;
+                if !is_past_retention || !archived || is_needed_by_follower || index > snapshot {
                     break;
                 }
                 purge = index;
@@ -401,31 +401,31 @@ impl Duties {
 
 /// One step in reconciling Raft's membership with the node records.
 #[derive(PartialEq, Eq)]
-enum Step {
-    Expel(u64),
-    Learn(u64, String),
+enum MembershipStep {
+    Remove(u64),
+    AddLearner(u64, String),
     /// The member's address has changed.
-    Move(u64, String),
+    UpdateAddress(u64, String),
     Promote(u64),
     /// The voter becomes a permanent learner.
     Demote(u64),
     /// This leader is being demoted or removed, so another node must lead.
-    HandOver,
+    TransferLeadership,
     /// Completes a joint membership whose leader was lost between its two entries. Only leaders up to release 0.3 write
     /// one.
-    Flatten,
-    Settle(u64),
+    LeaveJoint,
+    MarkActive(u64),
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::single_node::one_node;
+    use crate::single_node::start_single_node;
     use crate::types::Membership;
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn a_joint_membership_of_an_earlier_leader_is_ended() {
-        let (_folder, node) = one_node().await;
+    async fn joint_membership_left_by_an_earlier_leader_is_completed() {
+        let (_folder, node) = start_single_node().await;
         let nodes: BTreeMap<u64, PeerNode> = node.cluster.members().into_iter().collect();
         let joint = Membership::new(vec![BTreeSet::from([1]); 2], nodes).unwrap();
         let written = node.raft.append_membership(joint, openraft::EntryPayload::Blank, []).await.unwrap();

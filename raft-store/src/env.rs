@@ -14,7 +14,7 @@ pub trait Env: Send + Sync {
     /// Returns the wall-clock time in ms since the Unix epoch. Used only for the leader's timestamps and for alarms.
     fn wall_ms(&self) -> i64;
     /// Returns the time since boot, including time spent suspended.
-    fn boot(&self) -> Duration;
+    fn boot_time(&self) -> Duration;
     /// Fills the buffer with cryptographic randomness.
     fn fill_random(&self, buffer: &mut [u8]);
     /// Runs blocking work off the async runtime's threads.
@@ -35,7 +35,7 @@ impl Env for SystemEnv {
         i64::try_from(since.as_millis()).unwrap_or(i64::MAX)
     }
 
-    fn boot(&self) -> Duration {
+    fn boot_time(&self) -> Duration {
         let now = clock_gettime(ClockId::Boottime);
         let seconds = u64::try_from(now.tv_sec).unwrap_or_default();
         Duration::new(seconds, u32::try_from(now.tv_nsec).unwrap_or_default())
@@ -74,7 +74,7 @@ impl SharedEnv {
     ///
     /// # Errors
     /// When the work ends without returning a result.
-    pub(crate) async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
+    pub(crate) async fn spawn_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
         let (sender, receiver) = oneshot::channel();
         self.run_blocking(Box::new(move || drop(sender.send(work()))));
         receiver.await.map_err(|_| io::Error::other("blocking work was interrupted"))

@@ -9,11 +9,11 @@ use tokio::sync::watch;
 use crate::disk::Sentinel;
 
 /// How long to wait for a fatal error to be recorded in the sentinel.
-const NOTING: Duration = Duration::from_secs(1);
+const SENTINEL_WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The reason this process no longer serves requests. After it, the node acknowledges nothing new.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
+pub enum FatalError {
     /// A file is corrupt. This is recorded in the sentinel, so that the data is never served again.
     #[error("{0}")]
     Damaged(String),
@@ -31,113 +31,113 @@ pub enum Fault {
     Raft(String),
 }
 
-impl Fault {
+impl FatalError {
     /// Classifies RocksDB's error from a failed read or write.
-    pub(crate) fn of_storage(error: &impl Display) -> Self {
+    pub(crate) fn from_storage_error(error: &impl Display) -> Self {
         let text = error.to_string();
         if text.contains("Corruption") { Self::Damaged(text) } else { Self::Disk(text) }
     }
 
     /// Returns whether the node must rejoin the cluster as a new node.
     #[must_use]
-    pub const fn asks_to_rejoin(&self) -> bool {
+    pub const fn requires_rejoin(&self) -> bool {
         matches!(self, Self::Damaged(_) | Self::Behind(_))
     }
 
     /// Returns whether the process keeps running, not ready, so that it can report the problem.
     #[must_use]
-    pub const fn leaves_process(&self) -> bool {
+    pub const fn keeps_process_running(&self) -> bool {
         matches!(self, Self::Behind(_))
     }
 }
 
 /// Receives fatal errors and notifies the tasks that wait for one.
-pub(crate) struct Faults {
-    first: watch::Sender<Option<Fault>>,
+pub(crate) struct FatalErrorSink {
+    first: watch::Sender<Option<FatalError>>,
     /// Whether the error has been recorded in the sentinel, or does not need to be.
-    noted: watch::Sender<bool>,
+    persisted: watch::Sender<bool>,
     sentinel: OnceLock<Arc<Sentinel>>,
 }
 
-impl Default for Faults {
+impl Default for FatalErrorSink {
     fn default() -> Self {
-        Self { first: watch::Sender::new(None), noted: watch::Sender::new(false), sentinel: OnceLock::new() }
+        Self { first: watch::Sender::new(None), persisted: watch::Sender::new(false), sentinel: OnceLock::new() }
     }
 }
 
-impl Faults {
+impl FatalErrorSink {
     /// Sets the sentinel that records the errors that must survive a restart.
-    pub(crate) fn keep_in(&self, sentinel: Arc<Sentinel>) {
+    pub(crate) fn set_sentinel(&self, sentinel: Arc<Sentinel>) {
         // Set once, when the node is assembled.
         let _ = self.sentinel.set(sentinel);
     }
 
     /// Reports a fatal error. The first one takes the node out of service; later ones are its consequences.
-    pub(crate) fn report(&self, fault: Fault) {
-        let news = self.first.send_if_modified(|first| {
-            let news = first.is_none();
-            if news {
+    pub(crate) fn report(&self, fault: FatalError) {
+        let is_first = self.first.send_if_modified(|first| {
+            let is_first = first.is_none();
+            if is_first {
                 *first = Some(fault.clone());
             }
-            news
+            is_first
         });
-        if !news {
+        if !is_first {
             return;
         }
         tracing::error!(%fault, "this node has stopped serving requests");
-        let noted = self.noted.clone();
-        let Some(sentinel) = self.sentinel.get().filter(|_| fault.asks_to_rejoin()).cloned() else {
-            noted.send_replace(true);
+        let persisted = self.persisted.clone();
+        let Some(sentinel) = self.sentinel.get().filter(|_| fault.requires_rejoin()).cloned() else {
+            persisted.send_replace(true);
             return;
         };
         // Uses a dedicated thread, because the disk may hang and the caller can be on any thread.
-        let noting = std::thread::Builder::new().name("fault".to_owned()).spawn(move || {
-            if let Err(error) = sentinel.faulted(&fault.to_string()) {
+        let spawned = std::thread::Builder::new().name("fault".to_owned()).spawn(move || {
+            if let Err(error) = sentinel.record_fatal_error(&fault.to_string()) {
                 tracing::error!(%error, "failed to record the fatal error in the sentinel");
             }
-            noted.send_replace(true);
+            persisted.send_replace(true);
         });
-        if let Err(error) = noting {
+        if let Err(error) = spawned {
             tracing::error!(%error, "failed to record the fatal error in the sentinel");
         }
     }
 
     /// Reports a RocksDB error.
-    pub(crate) fn storage(&self, error: &impl Display) {
-        self.report(Fault::of_storage(error));
+    pub(crate) fn report_storage_error(&self, error: &impl Display) {
+        self.report(FatalError::from_storage_error(error));
     }
 
     /// Reports corruption found in a checkpoint, which shares its files with the database. Other errors affect only the
     /// transfer.
-    pub(crate) fn checkpoint(&self, error: &impl Display) {
-        let fault = Fault::of_storage(error);
-        if matches!(fault, Fault::Damaged(_)) {
+    pub(crate) fn report_checkpoint_error(&self, error: &impl Display) {
+        let fault = FatalError::from_storage_error(error);
+        if matches!(fault, FatalError::Damaged(_)) {
             self.report(fault);
         }
     }
 
     /// Returns the first fatal error, if any.
-    pub(crate) fn first(&self) -> Option<Fault> {
+    pub(crate) fn first(&self) -> Option<FatalError> {
         self.first.borrow().clone()
     }
 
     /// Waits for a fatal error, and then briefly for it to be recorded in the sentinel.
-    pub(crate) async fn wait(&self) -> Fault {
-        let fault = self.wait_for_first().await;
-        let mut noted = self.noted.subscribe();
+    pub(crate) async fn wait(&self) -> FatalError {
+        let error = self.wait_for_first().await;
+        let mut persisted = self.persisted.subscribe();
         // If the disk hangs, nothing is recorded, and the same error is detected again later.
-        let _ = tokio::time::timeout(NOTING, noted.wait_for(|noted| *noted)).await;
-        fault
+        let _ = tokio::time::timeout(SENTINEL_WRITE_TIMEOUT, persisted.wait_for(|persisted| *persisted)).await;
+        error
     }
 
-    async fn wait_for_first(&self) -> Fault {
-        let mut seen = self.first.subscribe();
+    async fn wait_for_first(&self) -> FatalError {
+        let mut receiver = self.first.subscribe();
         loop {
-            if let Some(fault) = seen.borrow_and_update().clone() {
-                return fault;
+            if let Some(error) = receiver.borrow_and_update().clone() {
+                return error;
             }
             // The sender belongs to `self`, which outlives this call.
-            let _ = seen.changed().await;
+            let _ = receiver.changed().await;
         }
     }
 }

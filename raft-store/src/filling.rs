@@ -3,71 +3,71 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::fill::{self, Fillable, Filled};
-use raft_store_core::{Request, TxDecision, View};
+use raft_store_core::backfill::{self, IndexBackfill, BackfillProgress};
+use raft_store_core::{StoreRequest, TxDecision, View};
 use tokio_util::sync::CancellationToken;
 
 use crate::cluster::Cluster;
 
 /// Interval between checks whether an index needs a backfill.
-const LOOK: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Pause after each step, which leaves time for other transactions.
-const REST: Duration = Duration::from_millis(5);
+const STEP_PAUSE: Duration = Duration::from_millis(5);
 
 /// The background task that backfills late indexes while this node is the leader.
-pub(crate) struct IndexFilling {
+pub(crate) struct BackfillTask {
     pub(crate) cluster: Arc<Cluster>,
-    pub(crate) late: Vec<Fillable>,
+    pub(crate) pending: Vec<IndexBackfill>,
     pub(crate) stop: CancellationToken,
 }
 
-impl IndexFilling {
+impl BackfillTask {
     /// Starts the task. It ends when cancelled, or once all indexes are complete.
     pub(crate) fn start(mut self) {
         tokio::spawn(async move {
-            while !self.late.is_empty() {
-                if tokio::time::timeout(LOOK, self.stop.cancelled()).await.is_ok() {
+            while !self.pending.is_empty() {
+                if tokio::time::timeout(CHECK_INTERVAL, self.stop.cancelled()).await.is_ok() {
                     return;
                 }
-                self.look().await;
+                self.run_pending().await;
             }
         });
     }
 
-    async fn look(&mut self) {
-        let leads = self.cluster.raft.as_leader().is_ok();
-        for late in std::mem::take(&mut self.late) {
-            let filled = self.is_filled(&late) || (leads && self.fill(&late).await);
+    async fn run_pending(&mut self) {
+        let is_leader = self.cluster.raft.as_leader().is_ok();
+        for index in std::mem::take(&mut self.pending) {
+            let filled = self.is_complete(&index) || (is_leader && self.run_backfill(&index).await);
             if !filled {
-                self.late.push(late);
+                self.pending.push(index);
             }
         }
     }
 
-    fn is_filled(&self, late: &Fillable) -> bool {
+    fn is_complete(&self, index: &IndexBackfill) -> bool {
         let Ok(kv) = self.cluster.shared.view() else { return false };
         let view = View::open(&kv, &*self.cluster.sealer, self.cluster.shared.clock.now());
-        view.and_then(|view| fill::is_filled(&view, late)).unwrap_or(false)
+        view.and_then(|view| backfill::is_complete(&view, index)).unwrap_or(false)
     }
 
     /// Backfills an index while this node is the leader and the cluster level allows it. Returns whether the index is
     /// complete.
-    async fn fill(&self, late: &Fillable) -> bool {
-        let request = Request::new("index");
+    async fn run_backfill(&self, index: &IndexBackfill) -> bool {
+        let request = StoreRequest::new("index");
         loop {
-            let step = self.cluster.inside.transact(&request, |tx| {
-                let filled = fill::step(tx, late)?;
-                Ok(if filled == Filled::Before { TxDecision::NoWrite(filled) } else { TxDecision::Commit(filled) })
+            let step = self.cluster.internal_store.transact(&request, |tx| {
+                let filled = backfill::run_step(tx, index)?;
+                Ok(if filled == BackfillProgress::Idle { TxDecision::NoWrite(filled) } else { TxDecision::Commit(filled) })
             });
-            match step.await.map(|done| done.answer) {
-                Ok(Filled::Some) => tokio::time::sleep(REST).await,
-                Ok(Filled::All) => {
-                    tracing::info!(name = late.name, "an index backfill has completed");
+            match step.await.map(|done| done.value) {
+                Ok(BackfillProgress::Some) => tokio::time::sleep(STEP_PAUSE).await,
+                Ok(BackfillProgress::All) => {
+                    tracing::info!(name = index.name, "an index backfill has completed");
                     return true;
                 }
-                Ok(Filled::Before) => return false,
+                Ok(BackfillProgress::Idle) => return false,
                 Err(error) => {
-                    tracing::warn!(%error, name = late.name, "an index backfill failed and will be retried");
+                    tracing::warn!(%error, name = index.name, "an index backfill failed and will be retried");
                     return false;
                 }
             }

@@ -53,11 +53,11 @@ pub mod proto {
     tonic::include_proto!("woad.peer.v1");
 }
 
-pub use defence::DISK_HUNG;
+pub use defence::DISK_HANG_TIMEOUT;
 pub use disk::{SentinelError, Watermarks};
-pub use fault::Fault;
-pub use metrics::described;
+pub use fault::FatalError;
+pub use metrics::describe_metrics;
 pub use node::{
-    Compaction, Node, Options, Presence, REJOIN, StartError, init, join, move_damaged_data, presence, start,
+    CompactionPolicy, Node, NodeOptions, DataDirState, REJOIN_ADVICE, StartError, init, join, move_damaged_data, inspect_data_dir, start,
 };
 pub use trust::RecoveryBundle;

@@ -1,7 +1,7 @@
 //! A running node: how it is initialised, joined to a cluster or restarted, and shut down in order.
 
 mod assemble;
-mod follower;
+mod table_observer;
 mod move_damaged_data;
 mod options;
 mod peer_runtime;
@@ -9,41 +9,41 @@ mod start;
 mod stop;
 
 #[cfg(feature = "simulation")]
-pub(crate) use assemble::{Door, Entering, Ground, Opening};
+pub(crate) use assemble::{PeerListener, StartMode, NodeResources, NodeBuilder};
 pub use move_damaged_data::move_damaged_data;
-pub(crate) use move_damaged_data::{REPLACED, move_aside};
-pub use options::{Compaction, Options, Presence, REJOIN, StartError};
-pub use start::{init, join, presence, start};
+pub(crate) use move_damaged_data::{REPLACED_PREFIX, move_aside};
+pub use options::{CompactionPolicy, NodeOptions, DataDirState, REJOIN_ADVICE, StartError};
+pub use start::{init, join, inspect_data_dir, start};
 
-pub(crate) use assemble::{check_owner, identity_of, open_database, owner};
-pub(crate) use start::{MEMBER_FILE, address, read_member, take, write_member};
+pub(crate) use assemble::{check_owner, load_node_identity, open_database, encode_owner};
+pub(crate) use start::{MEMBER_FILE, parse_advertised_address, read_member_file, lock_data_dir, write_member_file};
 
 use openraft::async_runtime::WatchReceiver;
 use std::sync::Arc;
 
 use prometheus::core::Collector;
 use raft_store_core::Store;
-use raft_store_core::cluster::{ClusterControl, Health};
+use raft_store_core::cluster::{ClusterControl, NodeHealth};
 
 use self::peer_runtime::PeerRuntime;
 use crate::agreement::AgreementMetrics;
 use crate::cluster::Cluster;
-use crate::disk::{DataLock, Database, SyncThread};
-use crate::fault::Fault;
+use crate::disk::{DataDirLock, Database, SyncThread};
+use crate::fault::FatalError;
 use crate::machine::Raft;
-use crate::metrics::{PeerFailures, StoreCollector, StoreMetrics};
-use crate::origin::Freshness;
+use crate::metrics::{PeerFailureCounter, StoreCollector, StoreMetrics};
+use crate::origin::FreshnessTracker;
 
 /// Maximum age of the last contact with a quorum for the node to count as ready.
-const QUORUM_FRESH: std::time::Duration = std::time::Duration::from_millis(1_500);
+const MAX_QUORUM_AGE: std::time::Duration = std::time::Duration::from_millis(1_500);
 
 /// A running member of a cluster.
 pub struct Node {
     pub(crate) raft: Raft,
     pub(crate) cluster: Arc<Cluster>,
-    freshness: Arc<Freshness>,
+    freshness: Arc<FreshnessTracker>,
     metrics: Arc<StoreMetrics>,
-    failures: Arc<PeerFailures>,
+    failures: Arc<PeerFailureCounter>,
     agreement: AgreementMetrics,
     sync: Arc<SyncThread>,
     recovered: Arc<std::sync::atomic::AtomicBool>,
@@ -51,14 +51,14 @@ pub struct Node {
     #[cfg(feature = "simulation")]
     pub(crate) log: crate::disk::LogStore,
     /// Taken by the shutdown, which closes the resources in order.
-    held: parking_lot::Mutex<Option<Held>>,
+    resources: parking_lot::Mutex<Option<OwnedResources>>,
 }
 
 /// The resources that the shutdown closes last.
-struct Held {
+struct OwnedResources {
     database: Arc<Database>,
     runtime: PeerRuntime,
-    lock: Option<DataLock>,
+    lock: Option<DataDirLock>,
 }
 
 impl Node {
@@ -82,7 +82,7 @@ impl Node {
 
     /// Returns this node's health from local knowledge. Never waits or touches the disk.
     #[must_use]
-    pub fn health(&self) -> Health {
+    pub fn health(&self) -> NodeHealth {
         // Read before the leader, so that a deposed leader does not pair its old role with an age that it obtained as a
         // follower.
         let quorum_age = self.freshness.age().map(|age| age.max(std::time::Duration::from_millis(1)));
@@ -90,7 +90,7 @@ impl Node {
         let metrics = metrics.borrow_watched().clone();
         let committed = metrics.local_committed.map_or(0, |id| id.index);
         let applied = metrics.last_applied.map_or(0, |id| id.index);
-        Health {
+        NodeHealth {
             initialised: true,
             recovered: self.recovered.load(std::sync::atomic::Ordering::Relaxed),
             leader: metrics.current_leader,
@@ -100,22 +100,22 @@ impl Node {
             clock_offset_ms: self.cluster.offsets.skew_ms(self.cluster.node, &self.cluster.voters()),
             storage_ok: metrics.running_state.is_ok() && !self.sync.stats().has_failed(),
             quarantined: self.cluster.quarantine.reason(),
-            fsync_stalled: self.sync.stalled_for() > crate::cluster::SYNC_STALL,
-            disk: self.cluster.space.seen().space,
-            fault: self.cluster.shared.database.faults.first().map(|fault| fault.to_string()),
+            fsync_stalled: self.sync.stalled_for() > crate::cluster::SYNC_STALL_THRESHOLD,
+            disk: self.cluster.disk_monitor.usage().space,
+            fatal_error: self.cluster.shared.database.fatal_errors.first().map(|fatal_error| fatal_error.to_string()),
         }
     }
 
     /// Waits until a fatal error has taken this node out of service.
-    pub async fn failed(&self) -> Fault {
-        self.cluster.shared.database.faults.wait().await
+    pub async fn wait_for_fatal_error(&self) -> FatalError {
+        self.cluster.shared.database.fatal_errors.wait().await
     }
 
     /// Returns the limits for a node to count as ready: the maximum age of the last contact with a quorum, and the
     /// maximum clock offset in ms.
     #[must_use]
     pub const fn readiness_limits() -> (std::time::Duration, i64) {
-        (QUORUM_FRESH, raft_store_core::health::CLOCK_OFF_MS)
+        (MAX_QUORUM_AGE, raft_store_core::health::MAX_CLOCK_OFFSET_MS)
     }
 
     /// Returns this replica's applied index and a SHA-256 digest of its whole state, including retained outcomes. If
@@ -131,18 +131,18 @@ impl Node {
     /// Returns this node's metrics collectors.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let mut out = self.metrics.collectors();
-        out.push(self.failures.collector());
-        out.extend(self.cluster.shared.stats.collectors());
-        out.extend(self.sync.stats().collectors());
-        out.extend(self.cluster.shared.database.recent.collectors());
-        out.extend(self.agreement.collectors());
+        let mut collectors = self.metrics.collectors();
+        collectors.push(self.failures.collector());
+        collectors.extend(self.cluster.shared.stats.collectors());
+        collectors.extend(self.sync.stats().collectors());
+        collectors.extend(self.cluster.shared.database.cache_stats.collectors());
+        collectors.extend(self.agreement.collectors());
         let source =
-            crate::metrics::Source { cluster: Arc::clone(&self.cluster), freshness: Arc::clone(&self.freshness) };
-        match StoreCollector::of(source) {
-            Ok(collector) => out.push(Box::new(collector)),
+            crate::metrics::CollectorSource { cluster: Arc::clone(&self.cluster), freshness: Arc::clone(&self.freshness) };
+        match StoreCollector::new(source) {
+            Ok(collector) => collectors.push(Box::new(collector)),
             Err(error) => tracing::error!(%error, "failed to create the store's metrics"),
         }
-        out
+        collectors
     }
 }

@@ -11,19 +11,19 @@ use raft_store_core::{Timestamp, View};
 
 use crate::cluster::NodeFiles;
 use crate::env::SharedEnv;
-use crate::machine::Shared;
+use crate::machine::SharedState;
 use crate::trust::{CaPin, KeyringSealer, NodeIdentity, NodeKey, PeerAddress, PeerIdentity, PeerTls, ca, rotation};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The remaining lifetimes at which a failed renewal is logged, with increasing severity.
-const TOLD_AT: [u64; 4] = [30 * DAY_MS, 14 * DAY_MS, 3 * DAY_MS, 0];
+const WARNING_THRESHOLDS_MS: [u64; 4] = [30 * DAY_MS, 14 * DAY_MS, 3 * DAY_MS, 0];
 
 /// The reason a node's certificate could not be renewed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotRenewed {
+pub(crate) enum RenewalError {
     /// The state has no trusted CA yet, or it cannot be read.
     #[error("the CA in this node's state is not one that it trusts")]
-    NoAuthority,
+    NoTrustedCa,
     /// The CA's key is sealed, and this node has no cluster key or the wrong one.
     #[error("this node is sealed: it cannot decrypt the CA's key")]
     Sealed,
@@ -32,13 +32,13 @@ pub(crate) enum NotRenewed {
     Failed(String),
 }
 
-fn failed(error: &impl std::fmt::Display) -> NotRenewed {
-    NotRenewed::Failed(error.to_string())
+fn renewal_error(error: &impl std::fmt::Display) -> RenewalError {
+    RenewalError::Failed(error.to_string())
 }
 
 /// Renews the certificate of one node.
-pub(crate) struct Renewal {
-    pub(crate) shared: Arc<Shared>,
+pub(crate) struct CertificateRenewer {
+    pub(crate) shared: Arc<SharedState>,
     pub(crate) sealer: Arc<KeyringSealer>,
     pub(crate) files: NodeFiles,
     pub(crate) env: SharedEnv,
@@ -47,111 +47,111 @@ pub(crate) struct Renewal {
     pub(crate) lifetime_ms: u64,
 }
 
-impl Renewal {
+impl CertificateRenewer {
     /// Returns this node's wall-clock time.
-    pub(crate) fn wall(&self) -> Timestamp {
+    pub(crate) fn wall_time(&self) -> Timestamp {
         Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default())
     }
 
     /// Generates an identity for one-off calls if the stored certificate is due for renewal. Nothing is stored.
-    pub(crate) fn for_a_moment(&self, held: &NodeIdentity) -> Option<NodeIdentity> {
-        let now = self.wall();
-        if held.renew_due(now) { self.make(now).ok() } else { None }
+    pub(crate) fn temporary_identity(&self, current: &NodeIdentity) -> Option<NodeIdentity> {
+        let now = self.wall_time();
+        if current.is_renewal_due(now) { self.generate_identity(now).ok() } else { None }
     }
 
     /// Generates a new key, issues its certificate from this node's copy of the CA, and stores both in the data
     /// directory.
-    pub(crate) fn issue(&self, now: Timestamp) -> Result<NodeIdentity, NotRenewed> {
-        let identity = self.make(now)?;
-        self.files.store_identity(&identity).map_err(|error| failed(&error))?;
+    pub(crate) fn issue(&self, now: Timestamp) -> Result<NodeIdentity, RenewalError> {
+        let identity = self.generate_identity(now)?;
+        self.files.store_identity(&identity).map_err(|error| renewal_error(&error))?;
         Ok(identity)
     }
 
-    fn make(&self, now: Timestamp) -> Result<NodeIdentity, NotRenewed> {
-        let authority = {
-            let kv = self.shared.view().map_err(|error| failed(&error))?;
-            let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).map_err(|_| NotRenewed::NoAuthority)?;
+    fn generate_identity(&self, now: Timestamp) -> Result<NodeIdentity, RenewalError> {
+        let cluster_ca = {
+            let kv = self.shared.view().map_err(|error| renewal_error(&error))?;
+            let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).map_err(|_| RenewalError::NoTrustedCa)?;
             if self.sealer.is_sealed() {
-                return Err(NotRenewed::Sealed);
+                return Err(RenewalError::Sealed);
             }
-            rotation::issuing(&view).map_err(|_| NotRenewed::Sealed)?.ok_or(NotRenewed::NoAuthority)?
+            rotation::load_issuing_ca(&view).map_err(|_| RenewalError::Sealed)?.ok_or(RenewalError::NoTrustedCa)?
         };
         // A replica that is catching up passes through CAs that are no longer trusted.
-        let trusted = self.files.load_cas().map_err(|error| failed(&error))?;
-        if !trusted.iter().any(|known| CaPin::of(known) == Some(authority.pin())) {
-            return Err(NotRenewed::NoAuthority);
+        let trusted = self.files.load_cas().map_err(|error| renewal_error(&error))?;
+        if !trusted.iter().any(|known| CaPin::from_certificate(known) == Some(cluster_ca.pin())) {
+            return Err(RenewalError::NoTrustedCa);
         }
-        let key = NodeKey::generate().map_err(|error| failed(&error))?;
-        let certificate = authority
+        let key = NodeKey::generate().map_err(|error| renewal_error(&error))?;
+        let certificate = cluster_ca
             .issue(&ca::CertificateRequest {
-                csr: &key.request().map_err(|error| failed(&error))?,
+                csr: &key.create_csr().map_err(|error| renewal_error(&error))?,
                 node: self.name,
                 address: &self.address,
                 now,
                 serial: self.env.random_id(),
                 lifetime_ms: self.lifetime_ms,
             })
-            .map_err(|error| failed(&error))?;
-        let chain = vec![certificate, authority.certificate().clone()];
-        NodeIdentity::new(key, chain).map_err(|error| failed(&error))
+            .map_err(|error| renewal_error(&error))?;
+        let chain = vec![certificate, cluster_ca.certificate().clone()];
+        NodeIdentity::new(key, chain).map_err(|error| renewal_error(&error))
     }
 }
 
 /// A node's certificate and key, which are renewed before they expire.
-pub(crate) struct Credentials {
+pub(crate) struct PeerCredentials {
     pub(crate) tls: Arc<PeerTls>,
-    pub(crate) renewal: Renewal,
-    /// How many of the thresholds in [`TOLD_AT`] have been logged for the current certificate.
-    pub(crate) told: Mutex<usize>,
+    pub(crate) renewer: CertificateRenewer,
+    /// How many of the thresholds in [`WARNING_THRESHOLDS_MS`] have been logged for the current certificate.
+    pub(crate) warning_stage: Mutex<usize>,
 }
 
-impl Credentials {
+impl PeerCredentials {
     /// Checks the certificate once, and renews it if due. A certificate that was placed in the data directory by hand
     /// is also picked up.
-    pub(crate) fn look(&self, now: Timestamp) {
-        let held = match self.renewal.files.load_identity() {
-            Ok(held) => held,
-            Err(error) => return self.tell(now, &failed(&error)),
+    pub(crate) fn renew_if_due(&self, now: Timestamp) {
+        let current = match self.renewer.files.load_identity() {
+            Ok(current) => current,
+            Err(error) => return self.log_failure(now, &renewal_error(&error)),
         };
-        match held {
-            Some(held) if !held.renew_due(now) => {
-                *self.told.lock() = 0;
-                if held.not_after() != self.tls.presented_until()
-                    && let Err(error) = self.tls.replace(&held)
+        match current {
+            Some(current) if !current.is_renewal_due(now) => {
+                *self.warning_stage.lock() = 0;
+                if current.not_after() != self.tls.certificate_expiry()
+                    && let Err(error) = self.tls.replace_identity(&current)
                 {
                     tracing::error!(%error, "the peer certificate in the data directory is not usable");
                 }
             }
             _ => match self.renew(now) {
                 Ok(()) => {
-                    *self.told.lock() = 0;
-                    let expires_ms = self.tls.presented_until().0;
+                    *self.warning_stage.lock() = 0;
+                    let expires_ms = self.tls.certificate_expiry().0;
                     tracing::info!(expires_ms, "the peer certificate was renewed");
                 }
-                Err(error) => self.tell(now, &error),
+                Err(error) => self.log_failure(now, &error),
             },
         }
     }
 
     /// Issues a new certificate and starts presenting it.
-    pub(crate) fn renew(&self, now: Timestamp) -> Result<(), NotRenewed> {
-        let renewed = self.renewal.issue(now)?;
-        self.tls.replace(&renewed).map_err(|error| failed(&error))
+    pub(crate) fn renew(&self, now: Timestamp) -> Result<(), RenewalError> {
+        let renewed = self.renewer.issue(now)?;
+        self.tls.replace_identity(&renewed).map_err(|error| renewal_error(&error))
     }
 
-    /// Logs a failed renewal, once per threshold in [`TOLD_AT`] rather than on every check.
-    fn tell(&self, now: Timestamp, error: &NotRenewed) {
-        let left = self.tls.presented_until().0.saturating_sub(now.0);
-        let stage = TOLD_AT.iter().filter(|at| left <= **at).count();
-        let mut told = self.told.lock();
-        if stage <= *told {
+    /// Logs a failed renewal, once per threshold in [`WARNING_THRESHOLDS_MS`] rather than on every check.
+    fn log_failure(&self, now: Timestamp, error: &RenewalError) {
+        let remaining_ms = self.tls.certificate_expiry().0.saturating_sub(now.0);
+        let stage = WARNING_THRESHOLDS_MS.iter().filter(|at| remaining_ms <= **at).count();
+        let mut logged_stage = self.warning_stage.lock();
+        if stage <= *logged_stage {
             return;
         }
-        *told = stage;
-        let days = left / DAY_MS;
-        if left == 0 {
+        *logged_stage = stage;
+        let days = remaining_ms / DAY_MS;
+        if remaining_ms == 0 {
             tracing::error!(%error, "the peer certificate has expired and was not renewed: no other node can be reached");
-        } else if stage == TOLD_AT.len() - 1 {
+        } else if stage == WARNING_THRESHOLDS_MS.len() - 1 {
             tracing::error!(%error, days, "the peer certificate is about to expire and was not renewed");
         } else {
             tracing::warn!(%error, days, "the peer certificate was not renewed");

@@ -4,13 +4,13 @@
 //! Everything runs on the runtime that opens the member. None of this is compiled into production builds.
 
 mod damage;
-mod look;
+mod inspect;
 mod member;
 mod runtime;
 
 pub use crate::disk::FakeDisk;
-pub(crate) use damage::damage;
-pub use damage::{damage_next_run, damaged_runs};
-pub use look::{Look, Position};
-pub use member::{Flush, Parts, admit, init, join, start};
+pub(crate) use damage::corrupt_run_if_requested;
+pub use damage::{corrupt_next_run, corrupted_run_count};
+pub use inspect::{RaftStatus, LogPosition};
+pub use member::{SyncLatencyFn, SimulatedNodeParts, admit, init, join, start};
 pub use runtime::{SeededRuntime, seed};

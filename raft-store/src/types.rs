@@ -32,25 +32,25 @@ impl fmt::Display for PeerNode {
 
 /// The state machine's response to openraft, which is empty. The origin learns an outcome by applying the entry itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Applied;
+pub(crate) struct ApplyResponse;
 
-impl fmt::Display for Applied {
+impl fmt::Display for ApplyResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("applied")
     }
 }
 
 /// Reports the result of a proposal through a callback, so that no task has to wait for it.
-pub(crate) struct Callback<T>(Box<dyn FnOnce(T) + Send>);
+pub(crate) struct CallbackResponder<T>(Box<dyn FnOnce(T) + Send>);
 
-impl<T> Callback<T> {
+impl<T> CallbackResponder<T> {
     /// Creates a responder that calls `f` once. It runs on openraft's own task, so it must not block.
     pub(crate) fn new(f: impl FnOnce(T) + Send + 'static) -> Self {
         Self(Box::new(f))
     }
 }
 
-impl<T: Send + 'static> Responder<TypeConfig, T> for Callback<T> {
+impl<T: Send + 'static> Responder<TypeConfig, T> for CallbackResponder<T> {
     fn on_complete(self, result: T) {
         (self.0)(result);
     }
@@ -67,7 +67,7 @@ pub(crate) struct TypeConfig {}
 
 impl openraft::RaftTypeConfig for TypeConfig {
     type D = Proposal;
-    type R = Applied;
+    type R = ApplyResponse;
     type NodeId = u64;
     type Node = PeerNode;
     type Term = u64;
@@ -78,7 +78,7 @@ impl openraft::RaftTypeConfig for TypeConfig {
     type Payload = openraft::EntryPayload<Proposal, Membership>;
     type Entry = openraft::Entry<Self::LeaderId, Self::Payload>;
     type Responder<T>
-        = Callback<T>
+        = CallbackResponder<T>
     where
         T: openraft::OptionalSend + 'static;
     type Batch<T>

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 /// The status, headers and body of a response.
 #[derive(Clone, Debug)]
-pub struct Answer {
+pub struct HttpResponse {
     /// The status code.
     pub status: u16,
     /// The response headers.
@@ -15,7 +15,7 @@ pub struct Answer {
     pub body: String,
 }
 
-impl Answer {
+impl HttpResponse {
     /// Parses the body as JSON.
     ///
     /// # Errors
@@ -28,7 +28,7 @@ impl Answer {
     ///
     /// # Errors
     /// When the response has a different status.
-    pub fn expect(self, status: u16) -> Result<Self> {
+    pub fn expect_status(self, status: u16) -> Result<Self> {
         ensure!(self.status == status, "{status} expected: {} {}", self.status, self.body);
         Ok(self)
     }

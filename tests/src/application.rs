@@ -3,11 +3,11 @@
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 
-use crate::admin::Admin;
-use crate::answer::Answer;
-use crate::browser::{Browser, Page};
-use crate::endpoint::Endpoint;
-use crate::person::Person;
+use crate::admin_client::AdminClient;
+use crate::response::HttpResponse;
+use crate::browser::{Browser, BrowserPage};
+use crate::endpoint::HttpsEndpoint;
+use crate::user::TestUser;
 use crate::realm::{Client, Realm};
 
 /// A PKCE code verifier (RFC 7636, appendix B).
@@ -19,7 +19,7 @@ const SCOPE: &str = "openid profile email offline_access wlcg.groups";
 
 /// The OAuth client type of an application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum ClientType {
     /// A client with a secret. Its refresh tokens are rotated with a grace period.
     Confidential,
     /// A client without a secret. Its refresh tokens are rotated strictly.
@@ -28,7 +28,7 @@ pub enum Kind {
 
 /// The tokens of a successful token response.
 #[derive(Clone, Debug)]
-pub struct Tokens {
+pub struct TokenSet {
     /// The access token.
     pub access: String,
     /// The refresh token, or an empty string if none was issued.
@@ -37,13 +37,13 @@ pub struct Tokens {
     pub id: String,
 }
 
-impl Tokens {
+impl TokenSet {
     /// Extracts the tokens from a `/token` response.
     ///
     /// # Errors
     /// When the response is an error.
-    pub fn of(answer: Answer) -> Result<Self> {
-        let body = answer.expect(200)?.json()?;
+    pub fn from_response(response: HttpResponse) -> Result<Self> {
+        let body = response.expect_status(200)?.json()?;
         let text = |name: &str| body.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
         ensure!(body.get("access_token").is_some(), "no access_token");
         Ok(Self { access: text("access_token"), refresh: text("refresh_token"), id: text("id_token") })
@@ -52,26 +52,26 @@ impl Tokens {
 
 /// A web application that is registered as an OAuth client.
 #[derive(Clone, Debug)]
-pub struct Application {
+pub struct TestApplication {
     /// The client's credentials.
     pub client: Client,
     /// The registered redirect URI.
     pub redirect_uri: String,
-    kind: Kind,
+    client_type: ClientType,
 }
 
-fn encoded(pairs: &[(&str, &str)]) -> String {
+fn encode_query(pairs: &[(&str, &str)]) -> String {
     reqwest::Url::parse_with_params("http://x/", pairs)
         .ok()
         .and_then(|url| url.query().map(str::to_owned))
         .unwrap_or_default()
 }
 
-impl Application {
+impl TestApplication {
     /// Builds the admin API request body that creates the application's client.
     #[must_use]
-    pub fn body(id: &str, kind: Kind, redirect_uri: &str) -> Value {
-        let method = if kind == Kind::Public { "none" } else { "client_secret_basic" };
+    pub fn registration_body(id: &str, client_type: ClientType, redirect_uri: &str) -> Value {
+        let method = if client_type == ClientType::Public { "none" } else { "client_secret_basic" };
         json!({"client_id": id, "client": {
             "client_name": format!("application {id}"),
             "grant_types": ["authorization_code", "refresh_token", "urn:ietf:params:oauth:grant-type:device_code"],
@@ -87,23 +87,23 @@ impl Application {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn register(admin: &Admin, realm: &Realm, id: &str, kind: Kind) -> Result<Self> {
+    pub async fn register(admin: &AdminClient, realm: &Realm, id: &str, client_type: ClientType) -> Result<Self> {
         let redirect_uri = format!("https://{id}.test/callback");
-        let client = realm.client_of(admin, &Self::body(id, kind, &redirect_uri)).await?;
-        Ok(Self::of(client, &redirect_uri, kind))
+        let client = realm.create_client_from(admin, &Self::registration_body(id, client_type, &redirect_uri)).await?;
+        Ok(Self::from_client(client, &redirect_uri, client_type))
     }
 
     /// Creates an application for a client that is already registered.
     #[must_use]
-    pub fn of(client: Client, redirect_uri: &str, kind: Kind) -> Self {
-        Self { client, redirect_uri: redirect_uri.to_owned(), kind }
+    pub fn from_client(client: Client, redirect_uri: &str, client_type: ClientType) -> Self {
+        Self { client, redirect_uri: redirect_uri.to_owned(), client_type }
     }
 
-    /// Builds the path and query of an authorization request. `further` adds or replaces parameters; an empty value
+    /// Builds the path and query of an authorization request. `overrides` adds or replaces parameters; an empty value
     /// removes one.
     #[must_use]
-    pub fn authorize(&self, scope: &str, further: &[(&str, &str)]) -> String {
-        let mut all = vec![
+    pub fn authorization_url(&self, scope: &str, overrides: &[(&str, &str)]) -> String {
+        let mut parameters = vec![
             ("response_type", "code"),
             ("client_id", self.client.id.as_str()),
             ("redirect_uri", self.redirect_uri.as_str()),
@@ -113,21 +113,21 @@ impl Application {
             ("code_challenge", CHALLENGE),
             ("code_challenge_method", "S256"),
         ];
-        all.retain(|(name, _)| further.iter().all(|(other, _)| other != name));
-        all.extend(further.iter().filter(|(_, value)| !value.is_empty()));
-        format!("/authorize?{}", encoded(&all))
+        parameters.retain(|(name, _)| overrides.iter().all(|(other, _)| other != name));
+        parameters.extend(overrides.iter().filter(|(_, value)| !value.is_empty()));
+        format!("/authorize?{}", encode_query(&parameters))
     }
 
     /// Pushes the authorization request (PAR) as a public client, and returns the URL for the browser to open.
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn push(&self, at: &Endpoint, scope: &str, further: &[(&str, &str)]) -> Result<String> {
-        let url = reqwest::Url::parse(&format!("http://x{}", self.authorize(scope, further)))?;
+    pub async fn push_authorization_request(&self, endpoint: &HttpsEndpoint, scope: &str, overrides: &[(&str, &str)]) -> Result<String> {
+        let url = reqwest::Url::parse(&format!("http://x{}", self.authorization_url(scope, overrides)))?;
         let form: Vec<_> = url.query_pairs().collect();
-        let answer = at.send(at.request(http::Method::POST, "/par").form(&form)).await?.expect(201)?.json()?;
-        let uri = answer.get("request_uri").and_then(Value::as_str).context("no request_uri")?;
-        Ok(format!("/authorize?{}", encoded(&[("client_id", &self.client.id), ("request_uri", uri)])))
+        let response = endpoint.send(endpoint.request(http::Method::POST, "/par").form(&form)).await?.expect_status(201)?.json()?;
+        let uri = response.get("request_uri").and_then(Value::as_str).context("no request_uri")?;
+        Ok(format!("/authorize?{}", encode_query(&[("client_id", &self.client.id), ("request_uri", uri)])))
     }
 
     /// Signs a user in and gives consent if prompted. Returns the resulting page, normally the redirect back to the
@@ -135,27 +135,27 @@ impl Application {
     ///
     /// # Errors
     /// When a step of the flow fails.
-    pub async fn visit(&self, browser: &mut Browser, person: &Person, scope: &str) -> Result<Page> {
-        let page = browser.open(&self.authorize(scope, &[])).await?;
-        let page = browser.log_in(page, &person.user_name, &person.password).await?;
-        browser.approve(page).await
+    pub async fn run_authorization_flow(&self, browser: &mut Browser, user: &TestUser, scope: &str) -> Result<BrowserPage> {
+        let page = browser.open(&self.authorization_url(scope, &[])).await?;
+        let page = browser.log_in(page, &user.user_name, &user.password).await?;
+        browser.approve_consent(page).await
     }
 
     /// Signs a user in and returns the authorization code.
     ///
     /// # Errors
     /// When the browser is not redirected back with a code.
-    pub async fn code(&self, browser: &mut Browser, person: &Person, scope: &str) -> Result<String> {
-        self.code_in(&self.visit(browser, person, scope).await?)
+    pub async fn obtain_code(&self, browser: &mut Browser, user: &TestUser, scope: &str) -> Result<String> {
+        self.extract_code(&self.run_authorization_flow(browser, user, scope).await?)
     }
 
     /// Extracts the authorization code from the redirect back to the application.
     ///
     /// # Errors
     /// When the redirect goes elsewhere, or has the wrong `state` or no code.
-    pub fn code_in(&self, page: &Page) -> Result<String> {
-        ensure!(page.left()?.starts_with(&self.redirect_uri), "sent to {}", page.left()?);
-        ensure!(page.parameter("state") == "s t&ate", "another state: {}", page.left()?);
+    pub fn extract_code(&self, page: &BrowserPage) -> Result<String> {
+        ensure!(page.redirect_url()?.starts_with(&self.redirect_uri), "sent to {}", page.redirect_url()?);
+        ensure!(page.parameter("state") == "s t&ate", "another state: {}", page.redirect_url()?);
         Some(page.parameter("code")).filter(|code| !code.is_empty()).with_context(|| format!("no code: {page:?}"))
     }
 
@@ -163,16 +163,16 @@ impl Application {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn token(&self, at: &Endpoint, form: &[(&str, &str)]) -> Result<Answer> {
-        match self.kind {
-            Kind::Confidential => at.post("/token", &self.client, form).await,
-            Kind::Public => at.post_form("/token", &[form, &[("client_id", &self.client.id)]].concat()).await,
+    pub async fn request_token(&self, endpoint: &HttpsEndpoint, form: &[(&str, &str)]) -> Result<HttpResponse> {
+        match self.client_type {
+            ClientType::Confidential => endpoint.post_as_client("/token", &self.client, form).await,
+            ClientType::Public => endpoint.post_form("/token", &[form, &[("client_id", &self.client.id)]].concat()).await,
         }
     }
 
     /// Builds the token request form that redeems an authorization code.
     #[must_use]
-    pub fn redemption<'a>(&'a self, code: &'a str) -> [(&'a str, &'a str); 4] {
+    pub fn code_grant_form<'a>(&'a self, code: &'a str) -> [(&'a str, &'a str); 4] {
         [
             ("grant_type", "authorization_code"),
             ("code", code),
@@ -185,24 +185,24 @@ impl Application {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn redeem(&self, at: &Endpoint, code: &str) -> Result<Answer> {
-        self.token(at, &self.redemption(code)).await
+    pub async fn redeem_code(&self, endpoint: &HttpsEndpoint, code: &str) -> Result<HttpResponse> {
+        self.request_token(endpoint, &self.code_grant_form(code)).await
     }
 
     /// Sends a refresh token request.
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn refresh(&self, at: &Endpoint, token: &str) -> Result<Answer> {
-        self.token(at, &[("grant_type", "refresh_token"), ("refresh_token", token)]).await
+    pub async fn refresh(&self, endpoint: &HttpsEndpoint, token: &str) -> Result<HttpResponse> {
+        self.request_token(endpoint, &[("grant_type", "refresh_token"), ("refresh_token", token)]).await
     }
 
     /// Signs a user in and redeems the code at the given node.
     ///
     /// # Errors
     /// When the flow does not result in tokens.
-    pub async fn sign_in(&self, browser: &mut Browser, at: &Endpoint, person: &Person, scope: &str) -> Result<Tokens> {
-        let code = self.code(browser, person, scope).await?;
-        Tokens::of(self.redeem(at, &code).await?)
+    pub async fn sign_in(&self, browser: &mut Browser, endpoint: &HttpsEndpoint, user: &TestUser, scope: &str) -> Result<TokenSet> {
+        let code = self.obtain_code(browser, user, scope).await?;
+        TokenSet::from_response(self.redeem_code(endpoint, &code).await?)
     }
 }

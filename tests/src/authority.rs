@@ -13,25 +13,25 @@ use rustls_pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::TlsAcceptor;
 
 /// A CA that issues server certificates.
-pub struct Authority {
+pub struct TestCa {
     issuer: Issuer<'static, KeyPair>,
     pem: String,
 }
 
-impl Authority {
+impl TestCa {
     /// Creates a CA with the default name.
     ///
     /// # Errors
     /// When the crypto provider fails.
     pub fn new() -> Result<Self> {
-        Self::named("Authority of a test")
+        Self::with_name("Authority of a test")
     }
 
     /// Creates a CA with its own name, so that it can be trusted alongside another: OpenSSL distinguishes CAs by name.
     ///
     /// # Errors
     /// When the crypto provider fails.
-    pub fn named(name: &str) -> Result<Self> {
+    pub fn with_name(name: &str) -> Result<Self> {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         // OpenSSL treats a certificate as self-signed if its issuer has the same name.
@@ -51,29 +51,29 @@ impl Authority {
     ///
     /// # Errors
     /// When the files can't be generated or written.
-    pub fn issue(&self, names: &[&str], folder: &Path) -> Result<()> {
-        self.issue_until(names, folder, None)
+    pub fn issue(&self, names: &[&str], dir: &Path) -> Result<()> {
+        self.issue_until(names, dir, None)
     }
 
     /// Like [`Self::issue`], but if `year` is given, the certificate expires on 1 January of that year.
     ///
     /// # Errors
     /// When the files can't be generated or written.
-    pub fn issue_until(&self, names: &[&str], folder: &Path, year: Option<i32>) -> Result<()> {
-        self.write(names, folder, |params| {
+    pub fn issue_until(&self, names: &[&str], dir: &Path, year: Option<i32>) -> Result<()> {
+        self.write_certificate(names, dir, |params| {
             if let Some(year) = year {
                 params.not_after = rcgen::date_time_ymd(year, 1, 1);
             }
         })
     }
 
-    /// Like [`Self::issue`], but the certificate expires after `life`.
+    /// Like [`Self::issue`], but the certificate expires after `lifetime`.
     ///
     /// # Errors
     /// When the files can't be generated or written.
-    pub fn issue_for(&self, names: &[&str], folder: &Path, life: Duration) -> Result<()> {
-        let until = SystemTime::now().duration_since(UNIX_EPOCH)? + life;
-        self.write(names, folder, |params| params.not_after = rcgen::date_time_ymd(1970, 1, 1) + until)
+    pub fn issue_for(&self, names: &[&str], dir: &Path, lifetime: Duration) -> Result<()> {
+        let not_after = SystemTime::now().duration_since(UNIX_EPOCH)? + lifetime;
+        self.write_certificate(names, dir, |params| params.not_after = rcgen::date_time_ymd(1970, 1, 1) + not_after)
     }
 
     /// Builds a TLS acceptor for a test server at `127.0.0.1`.
@@ -89,13 +89,13 @@ impl Authority {
         Ok(Arc::new(tls.with_single_cert(chain, PrivatePkcs8KeyDer::from(key.serialize_der()).into())?).into())
     }
 
-    fn write(&self, names: &[&str], folder: &Path, change: impl FnOnce(&mut CertificateParams)) -> Result<()> {
+    fn write_certificate(&self, names: &[&str], dir: &Path, customize: impl FnOnce(&mut CertificateParams)) -> Result<()> {
         let mut params = CertificateParams::new(names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>())?;
-        change(&mut params);
+        customize(&mut params);
         let key = KeyPair::generate()?;
         let certificate = params.signed_by(&key, &self.issuer)?;
-        fs::write(folder.join("server.pem"), certificate.pem())?;
-        let path = folder.join("server.key");
+        fs::write(dir.join("server.pem"), certificate.pem())?;
+        let path = dir.join("server.key");
         fs::write(&path, key.serialize_pem())?;
         fs::set_permissions(path, fs::Permissions::from_mode(0o600))?;
         Ok(())

@@ -8,37 +8,37 @@ use anyhow::{Context as _, Result, bail, ensure};
 use http::Method;
 use http::header::SET_COOKIE;
 
-use crate::answer::Answer;
-use crate::endpoint::Endpoint;
-use crate::html::{Form, forms};
-use crate::transport::{RoundRobin, Transport};
+use crate::response::HttpResponse;
+use crate::endpoint::HttpsEndpoint;
+use crate::html::{HtmlForm, parse_forms};
+use crate::transport::{RoundRobinTransport, BrowserTransport};
 
 /// The maximum number of redirects in one navigation. A real flow has four.
-const REDIRECTS: usize = 12;
+const MAX_REDIRECTS: usize = 12;
 
 /// The result of a navigation.
 #[derive(Clone, Debug)]
-pub enum Page {
+pub enum BrowserPage {
     /// A page rendered by the provider.
-    Shown {
+    Rendered {
         /// The path and query of the page.
         path: String,
         /// The response that contains the page.
-        answer: Answer,
+        response: HttpResponse,
     },
     /// A redirect away from the provider, to this URL.
-    Left(String),
+    ExternalRedirect(String),
 }
 
-impl Page {
+impl BrowserPage {
     /// Returns the response of a rendered page.
     ///
     /// # Errors
     /// When the browser was redirected away from the provider.
-    pub fn answer(&self) -> Result<&Answer> {
+    pub fn response(&self) -> Result<&HttpResponse> {
         match self {
-            Self::Shown { answer, .. } => Ok(answer),
-            Self::Left(url) => bail!("sent to {url}"),
+            Self::Rendered { response, .. } => Ok(response),
+            Self::ExternalRedirect(url) => bail!("sent to {url}"),
         }
     }
 
@@ -46,17 +46,17 @@ impl Page {
     ///
     /// # Errors
     /// When a page was rendered instead.
-    pub fn left(&self) -> Result<&str> {
+    pub fn redirect_url(&self) -> Result<&str> {
         match self {
-            Self::Left(url) => Ok(url),
-            Self::Shown { path, answer } => bail!("shown instead: {path}: {} {}", answer.status, answer.body),
+            Self::ExternalRedirect(url) => Ok(url),
+            Self::Rendered { path, response } => bail!("shown instead: {path}: {} {}", response.status, response.body),
         }
     }
 
     /// Returns a query parameter of the external redirect URL, or an empty string if there is none.
     #[must_use]
     pub fn parameter(&self, name: &str) -> String {
-        let Self::Left(url) = self else { return String::new() };
+        let Self::ExternalRedirect(url) = self else { return String::new() };
         let Ok(url) = reqwest::Url::parse(url) else { return String::new() };
         let value = url.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned());
         value.unwrap_or_default()
@@ -66,12 +66,12 @@ impl Page {
     ///
     /// # Errors
     /// When the page has no such form.
-    pub fn form(&self, input: &str) -> Result<Form> {
-        let Self::Shown { path, answer } = self else { bail!("sent away: {self:?}") };
-        let mut form = forms(&answer.body)
+    pub fn form(&self, input: &str) -> Result<HtmlForm> {
+        let Self::Rendered { path, response } = self else { bail!("sent away: {self:?}") };
+        let mut form = parse_forms(&response.body)
             .into_iter()
-            .find(|form| form.has(input))
-            .with_context(|| format!("no form with {input}: {path}: {} {}", answer.status, answer.body))?;
+            .find(|form| form.has_field(input))
+            .with_context(|| format!("no form with {input}: {path}: {} {}", response.status, response.body))?;
         if form.action.is_empty() {
             form.action.clone_from(path);
         }
@@ -80,14 +80,14 @@ impl Page {
 
     /// Returns whether this is a rendered page whose form has the given input.
     #[must_use]
-    pub fn asks_for(&self, input: &str) -> bool {
-        matches!(self, Self::Shown { .. }) && self.form(input).is_ok()
+    pub fn has_input(&self, input: &str) -> bool {
+        matches!(self, Self::Rendered { .. }) && self.form(input).is_ok()
     }
 }
 
 /// A browser with its cookies.
 #[derive(Clone, Debug)]
-pub struct Browser<T = RoundRobin> {
+pub struct Browser<T = RoundRobinTransport> {
     /// The transport that carries requests to the provider.
     pub transport: T,
     issuer: String,
@@ -97,27 +97,27 @@ pub struct Browser<T = RoundRobin> {
 impl Browser {
     /// Creates a browser that sends its requests for `issuer` (an origin) to these nodes in round-robin order.
     #[must_use]
-    pub fn new(nodes: &[Endpoint], issuer: &str) -> Self {
-        Self::over(RoundRobin::new(nodes), issuer)
+    pub fn new(nodes: &[HttpsEndpoint], issuer: &str) -> Self {
+        Self::with_transport(RoundRobinTransport::new(nodes), issuer)
     }
 
     /// Returns a copy of this browser, including its cookies, that uses other nodes.
     #[must_use]
-    pub fn among(&self, nodes: &[Endpoint]) -> Self {
-        Self { transport: self.transport.among(nodes), ..self.clone() }
+    pub fn with_nodes(&self, nodes: &[HttpsEndpoint]) -> Self {
+        Self { transport: self.transport.with_nodes(nodes), ..self.clone() }
     }
 
     /// Creates a browser that sends all requests to one node.
     #[must_use]
-    pub fn at(node: &Endpoint, issuer: &str) -> Self {
+    pub fn for_node(node: &HttpsEndpoint, issuer: &str) -> Self {
         Self::new(slice::from_ref(node), issuer)
     }
 }
 
-impl<T: Transport> Browser<T> {
+impl<T: BrowserTransport> Browser<T> {
     /// Creates a browser that reaches `issuer` (an origin) through a custom transport.
     #[must_use]
-    pub fn over(transport: T, issuer: &str) -> Self {
+    pub fn with_transport(transport: T, issuer: &str) -> Self {
         Self { transport, issuer: issuer.to_owned(), cookies: BTreeMap::new() }
     }
 
@@ -129,9 +129,9 @@ impl<T: Transport> Browser<T> {
 
     /// Returns all cookies as the value of a `Cookie` header.
     #[must_use]
-    pub fn cookies(&self) -> String {
-        let all: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        all.join("; ")
+    pub fn cookie_header(&self) -> String {
+        let pairs: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        pairs.join("; ")
     }
 
     /// Sets a cookie, or removes it if the value is empty.
@@ -147,63 +147,63 @@ impl<T: Transport> Browser<T> {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn fetch(&mut self, method: Method, path: &str, form: Option<&[(String, String)]>) -> Result<Answer> {
-        let answer = self.transport.exchange(method, path, &self.cookies(), form).await?;
-        let set: Vec<String> =
-            answer.headers.get_all(SET_COOKIE).iter().filter_map(|it| Some(it.to_str().ok()?.to_owned())).collect();
-        for cookie in set {
+    pub async fn fetch(&mut self, method: Method, path: &str, form: Option<&[(String, String)]>) -> Result<HttpResponse> {
+        let response = self.transport.exchange(method, path, &self.cookie_header(), form).await?;
+        let set_cookies: Vec<String> =
+            response.headers.get_all(SET_COOKIE).iter().filter_map(|it| Some(it.to_str().ok()?.to_owned())).collect();
+        for cookie in set_cookies {
             let mut parts = cookie.split(';');
             let Some((name, value)) = parts.next().and_then(|pair| pair.split_once('=')) else { continue };
-            let over = parts.any(|part| part.trim().eq_ignore_ascii_case("max-age=0"));
-            self.set_cookie(name.trim(), if over { "" } else { value.trim() });
+            let is_expired = parts.any(|part| part.trim().eq_ignore_ascii_case("max-age=0"));
+            self.set_cookie(name.trim(), if is_expired { "" } else { value.trim() });
         }
-        Ok(answer)
+        Ok(response)
     }
 
-    async fn follow(&mut self, mut method: Method, path: &str, mut form: Option<&[(String, String)]>) -> Result<Page> {
+    async fn follow_redirects(&mut self, mut method: Method, path: &str, mut form: Option<&[(String, String)]>) -> Result<BrowserPage> {
         let mut path = path.to_owned();
-        for _ in 0..REDIRECTS {
-            let answer = self.fetch(method, &path, form).await?;
-            if !matches!(answer.status, 301 | 302 | 303 | 307 | 308) {
-                return Ok(Page::Shown { path, answer });
+        for _ in 0..MAX_REDIRECTS {
+            let response = self.fetch(method, &path, form).await?;
+            if !matches!(response.status, 301 | 302 | 303 | 307 | 308) {
+                return Ok(BrowserPage::Rendered { path, response });
             }
-            ensure!(answer.status == 303 || form.is_none(), "a form is answered by {}", answer.status);
-            let to = answer.header("location").to_owned();
-            path = match to.strip_prefix(&self.issuer) {
+            ensure!(response.status == 303 || form.is_none(), "a form is answered by {}", response.status);
+            let location = response.header("location").to_owned();
+            path = match location.strip_prefix(&self.issuer) {
                 Some(rest) if rest.is_empty() || rest.starts_with(['/', '?']) => {
                     format!("/{}", rest.trim_start_matches('/'))
                 }
-                _ if to.starts_with('/') && !to.starts_with("//") => to,
-                _ => return Ok(Page::Left(to)),
+                _ if location.starts_with('/') && !location.starts_with("//") => location,
+                _ => return Ok(BrowserPage::ExternalRedirect(location)),
             };
             (method, form) = (Method::GET, None);
         }
-        bail!("more than {REDIRECTS} redirects, the last to {path}")
+        bail!("more than {MAX_REDIRECTS} redirects, the last to {path}")
     }
 
     /// Opens a path at the provider and follows redirects.
     ///
     /// # Errors
     /// When no response arrives, or there are too many redirects.
-    pub async fn open(&mut self, path: &str) -> Result<Page> {
-        self.follow(Method::GET, path, None).await
+    pub async fn open(&mut self, path: &str) -> Result<BrowserPage> {
+        self.follow_redirects(Method::GET, path, None).await
     }
 
     /// Submits a form unchanged and follows redirects.
     ///
     /// # Errors
     /// When no response arrives, or there are too many redirects.
-    pub async fn submit(&mut self, form: &Form) -> Result<Page> {
+    pub async fn submit(&mut self, form: &HtmlForm) -> Result<BrowserPage> {
         let action = form.action.strip_prefix(&self.issuer).unwrap_or(&form.action);
-        self.follow(Method::POST, action, Some(&form.fields)).await
+        self.follow_redirects(Method::POST, action, Some(&form.fields)).await
     }
 
     /// Fills in and submits the login form. Any other page is returned unchanged.
     ///
     /// # Errors
     /// Same as [`Self::submit`].
-    pub async fn log_in(&mut self, page: Page, user_name: &str, password: &str) -> Result<Page> {
-        if !page.asks_for("password") {
+    pub async fn log_in(&mut self, page: BrowserPage, user_name: &str, password: &str) -> Result<BrowserPage> {
+        if !page.has_input("password") {
             return Ok(page);
         }
         // `find` is the form's other button, which continues with an organisation.
@@ -215,8 +215,8 @@ impl<T: Transport> Browser<T> {
     ///
     /// # Errors
     /// Same as [`Self::submit`].
-    pub async fn approve(&mut self, page: Page) -> Result<Page> {
-        if !page.asks_for("abort") {
+    pub async fn approve_consent(&mut self, page: BrowserPage) -> Result<BrowserPage> {
+        if !page.has_input("abort") {
             return Ok(page);
         }
         self.submit(&page.form("abort")?.without("abort")).await

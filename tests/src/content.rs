@@ -10,20 +10,20 @@ use anyhow::Result;
 ///
 /// # Errors
 /// When a file or directory can't be read.
-pub fn content_of(folder: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
-    let mut found = BTreeMap::new();
-    let mut folders = vec![folder.to_owned()];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder)? {
+pub fn read_dir_contents(dir: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
+    let mut contents = BTreeMap::new();
+    let mut pending = vec![dir.to_owned()];
+    while let Some(dir) = pending.pop() {
+        for entry in fs::read_dir(dir)? {
             let entry = entry?;
-            let kind = entry.file_type()?;
-            if kind.is_dir() {
-                found.insert(entry.path(), Vec::new());
-                folders.push(entry.path());
-            } else if kind.is_file() {
-                found.insert(entry.path(), fs::read(entry.path())?);
+            let file_type = entry.file_type()?;
+            if file_type.is_dir() {
+                contents.insert(entry.path(), Vec::new());
+                pending.push(entry.path());
+            } else if file_type.is_file() {
+                contents.insert(entry.path(), fs::read(entry.path())?);
             }
         }
     }
-    Ok(found)
+    Ok(contents)
 }

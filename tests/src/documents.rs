@@ -12,32 +12,32 @@ use hyper_util::rt::TokioIo;
 use tokio::net::TcpListener;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::authority::Authority;
+use crate::ca::TestCa;
 
 /// An HTTPS server for static documents. It runs until it is dropped.
-pub struct Documents {
+pub struct DocumentServer {
     origin: String,
-    all: Arc<Mutex<BTreeMap<String, Bytes>>>,
-    _serving: AbortOnDropHandle<()>,
+    documents: Arc<Mutex<BTreeMap<String, Bytes>>>,
+    _task: AbortOnDropHandle<()>,
 }
 
-impl Documents {
+impl DocumentServer {
     /// Starts a server without documents, with a certificate from the given CA.
     ///
     /// # Errors
     /// When the listener can't be bound.
-    pub async fn start(authority: &Authority) -> Result<Self> {
-        let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, authority.acceptor()?);
-        let (origin, all) =
+    pub async fn start(ca: &TestCa) -> Result<Self> {
+        let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?);
+        let (origin, documents) =
             (format!("https://{}", listener.local_addr()?), Arc::<Mutex<BTreeMap<String, Bytes>>>::default());
-        let served = Arc::clone(&all);
+        let served = Arc::clone(&documents);
         let service = hyper::service::service_fn(move |request: Request<Incoming>| {
             let path = request.uri().path_and_query().map_or("", |path| path.as_str());
-            let found = served.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
-            let status = if found.is_some() { 200 } else { 404 };
-            std::future::ready(Response::builder().status(status).body(Full::new(found.unwrap_or_default())))
+            let document = served.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
+            let status = if document.is_some() { 200 } else { 404 };
+            std::future::ready(Response::builder().status(status).body(Full::new(document.unwrap_or_default())))
         });
-        let serving = tokio::spawn(async move {
+        let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 let (tls, service) = (tls.clone(), service.clone());
                 tokio::spawn(async move {
@@ -46,12 +46,12 @@ impl Documents {
                 });
             }
         });
-        Ok(Self { origin, all, _serving: AbortOnDropHandle::new(serving) })
+        Ok(Self { origin, documents, _task: AbortOnDropHandle::new(task) })
     }
 
     /// Serves a document at a path, which may include a query, and returns its URL.
     pub fn put(&self, path: &str, document: String) -> String {
-        self.all.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());
+        self.documents.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());
         format!("{}{path}", self.origin)
     }
 }

@@ -6,50 +6,50 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use reqwest::{Certificate, Identity};
 
-use crate::answer::Answer;
+use crate::response::HttpResponse;
 use crate::node::{HOST, OTHER_HOST};
 use crate::realm::Client;
 
-const PATIENCE: Duration = Duration::from_secs(8);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 /// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy machine.
 /// A sign-in may also wait up to 15 s in the queue before that.
 pub(crate) const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
 /// The connect timeout. On loopback, a connection succeeds immediately or not at all.
-const CONNECT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A client for a node's HTTPS listener, addressed by a realm's host name.
 #[derive(Clone, Debug)]
-pub struct Endpoint {
-    base: String,
+pub struct HttpsEndpoint {
+    base_url: String,
     client: reqwest::Client,
     password_timeout: Duration,
 }
 
-impl Endpoint {
+impl HttpsEndpoint {
     /// Creates a client that trusts only the given CA.
     ///
     /// # Errors
     /// When the certificate is unusable.
-    pub fn new(address: SocketAddr, authority: &str) -> Result<Self> {
-        Ok(Self { password_timeout: PASSWORD_TIMEOUT, ..Self::with_patience(address, authority, PATIENCE)? })
+    pub fn new(address: SocketAddr, ca_pem: &str) -> Result<Self> {
+        Ok(Self { password_timeout: PASSWORD_TIMEOUT, ..Self::with_timeout(address, ca_pem, REQUEST_TIMEOUT)? })
     }
 
     /// Creates a client with a custom request timeout.
     ///
     /// # Errors
     /// When the certificate is unusable.
-    pub fn with_patience(address: SocketAddr, authority: &str, patience: Duration) -> Result<Self> {
+    pub fn with_timeout(address: SocketAddr, ca_pem: &str, timeout: Duration) -> Result<Self> {
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let client = reqwest::Client::builder()
-            .tls_certs_only([Certificate::from_pem(authority.as_bytes())?])
+            .tls_certs_only([Certificate::from_pem(ca_pem.as_bytes())?])
             .resolve(HOST, address)
             .resolve(OTHER_HOST, address)
-            .timeout(patience)
-            .connect_timeout(CONNECT.min(patience))
+            .timeout(timeout)
+            .connect_timeout(CONNECT_TIMEOUT.min(timeout))
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .build()?;
-        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: patience })
+        Ok(Self { base_url: format!("https://{HOST}:{}", address.port()), client, password_timeout: timeout })
     }
 
     /// Creates a client that connects from the given IP address, optionally with a client certificate and its key
@@ -57,20 +57,20 @@ impl Endpoint {
     ///
     /// # Errors
     /// When a certificate is unusable.
-    pub fn called_from(caller: IpAddr, address: SocketAddr, authority: &str, identity: Option<&str>) -> Result<Self> {
+    pub fn with_source_ip(source_ip: IpAddr, address: SocketAddr, ca_pem: &str, identity: Option<&str>) -> Result<Self> {
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let mut client = reqwest::Client::builder()
-            .tls_certs_only([Certificate::from_pem(authority.as_bytes())?])
+            .tls_certs_only([Certificate::from_pem(ca_pem.as_bytes())?])
             .resolve(HOST, address)
-            .local_address(caller)
-            .timeout(PATIENCE)
+            .local_address(source_ip)
+            .timeout(REQUEST_TIMEOUT)
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none());
         if let Some(pem) = identity {
             client = client.identity(Identity::from_pem(pem.as_bytes())?);
         }
         Ok(Self {
-            base: format!("https://{HOST}:{}", address.port()),
+            base_url: format!("https://{HOST}:{}", address.port()),
             client: client.build()?,
             password_timeout: PASSWORD_TIMEOUT,
         })
@@ -81,41 +81,41 @@ impl Endpoint {
     ///
     /// # Errors
     /// When the certificate is unusable.
-    pub fn behind_proxy(address: SocketAddr, authority: &str, issuer: &str) -> Result<Self> {
+    pub fn behind_proxy(address: SocketAddr, ca_pem: &str, issuer: &str) -> Result<Self> {
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let host = issuer.trim_start_matches("https://").trim_end_matches('/');
         let client = reqwest::Client::builder()
-            .tls_certs_only([Certificate::from_pem(authority.as_bytes())?])
+            .tls_certs_only([Certificate::from_pem(ca_pem.as_bytes())?])
             .resolve(HOST, address)
-            .timeout(PATIENCE)
+            .timeout(REQUEST_TIMEOUT)
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             // HTTP/2 would take the host from the URL instead.
             .http1_only()
             .default_headers([(http::header::HOST, host.parse()?)].into_iter().collect())
             .build()?;
-        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: PASSWORD_TIMEOUT })
+        Ok(Self { base_url: format!("https://{HOST}:{}", address.port()), client, password_timeout: PASSWORD_TIMEOUT })
     }
 
     /// Returns a client for the same listener under the second realm's host name.
     #[must_use]
-    pub fn elsewhere(&self) -> Self {
-        Self { base: self.base.replace(HOST, OTHER_HOST), ..self.clone() }
+    pub fn with_other_host(&self) -> Self {
+        Self { base_url: self.base_url.replace(HOST, OTHER_HOST), ..self.clone() }
     }
 
     /// Returns the scheme, host and port.
     #[must_use]
-    pub fn base(&self) -> &str {
-        &self.base
+    pub fn base_url(&self) -> &str {
+        &self.base_url
     }
 
     /// Returns a request builder for a path.
     pub fn request(&self, method: http::Method, path: &str) -> reqwest::RequestBuilder {
-        self.client.request(method, format!("{}{path}", self.base))
+        self.client.request(method, format!("{}{path}", self.base_url))
     }
 
     /// Applies the longer timeout to a request that contains a password.
-    fn with_timeout(&self, request: reqwest::RequestBuilder) -> Result<reqwest::RequestBuilder> {
+    fn apply_password_timeout(&self, request: reqwest::RequestBuilder) -> Result<reqwest::RequestBuilder> {
         let (client, request) = request.build_split();
         let mut request = request?;
         let body = request.body().and_then(reqwest::Body::as_bytes).map(String::from_utf8_lossy);
@@ -129,19 +129,19 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn send(&self, request: reqwest::RequestBuilder) -> Result<Answer> {
-        let response = self.with_timeout(request)?.send();
+    pub async fn send(&self, request: reqwest::RequestBuilder) -> Result<HttpResponse> {
+        let response = self.apply_password_timeout(request)?.send();
         let response = response.await?;
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let body = String::from_utf8_lossy(&response.bytes().await?).into_owned();
-        Ok(Answer { status, headers, body })
+        Ok(HttpResponse { status, headers, body })
     }
 
     /// Sends a GET request.
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn get(&self, path: &str) -> Result<Answer> {
+    pub async fn get(&self, path: &str) -> Result<HttpResponse> {
         self.send(self.request(http::Method::GET, path)).await
     }
 
@@ -149,7 +149,7 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn post(&self, path: &str, client: &Client, form: &[(&str, &str)]) -> Result<Answer> {
+    pub async fn post_as_client(&self, path: &str, client: &Client, form: &[(&str, &str)]) -> Result<HttpResponse> {
         let request = self.request(http::Method::POST, path).basic_auth(&client.id, Some(&client.secret));
         self.send(request.form(form)).await
     }
@@ -158,7 +158,7 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn post_form(&self, path: &str, form: &[(&str, &str)]) -> Result<Answer> {
+    pub async fn post_form(&self, path: &str, form: &[(&str, &str)]) -> Result<HttpResponse> {
         self.send(self.request(http::Method::POST, path).form(form)).await
     }
 
@@ -166,7 +166,7 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn get_as(&self, path: &str, token: &str) -> Result<Answer> {
+    pub async fn get_with_bearer(&self, path: &str, token: &str) -> Result<HttpResponse> {
         self.send(self.request(http::Method::GET, path).bearer_auth(token)).await
     }
 
@@ -174,17 +174,17 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn ask_token(&self, client: &Client, scope: &str) -> Result<Answer> {
-        self.post("/token", client, &[("grant_type", "client_credentials"), ("scope", scope)]).await
+    pub async fn request_token(&self, client: &Client, scope: &str) -> Result<HttpResponse> {
+        self.post_as_client("/token", client, &[("grant_type", "client_credentials"), ("scope", scope)]).await
     }
 
     /// Obtains an access token with the client credentials grant.
     ///
     /// # Errors
     /// When no token is issued.
-    pub async fn token(&self, client: &Client) -> Result<String> {
-        let answer = self.ask_token(client, "storage.read:/").await?.expect(200)?.json()?;
-        let token = answer.get("access_token").and_then(serde_json::Value::as_str);
+    pub async fn obtain_token(&self, client: &Client) -> Result<String> {
+        let response = self.request_token(client, "storage.read:/").await?.expect_status(200)?.json()?;
+        let token = response.get("access_token").and_then(serde_json::Value::as_str);
         token.map(str::to_owned).context("no access_token")
     }
 
@@ -192,15 +192,15 @@ impl Endpoint {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn introspect(&self, client: &Client, token: &str) -> Result<Answer> {
-        self.post("/introspect", client, &[("token", token)]).await
+    pub async fn introspect(&self, client: &Client, token: &str) -> Result<HttpResponse> {
+        self.post_as_client("/introspect", client, &[("token", token)]).await
     }
 
     /// Revokes a token.
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn revoke(&self, client: &Client, token: &str) -> Result<Answer> {
-        self.post("/revoke", client, &[("token", token)]).await
+    pub async fn revoke(&self, client: &Client, token: &str) -> Result<HttpResponse> {
+        self.post_as_client("/revoke", client, &[("token", token)]).await
     }
 }

@@ -8,7 +8,7 @@ use crate::cluster::Cluster;
 
 /// The leader's position in the restart order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Leader {
+pub enum LeaderOrder {
     /// Before the followers.
     First,
     /// After the followers.
@@ -20,20 +20,20 @@ pub enum Leader {
 ///
 /// # Errors
 /// When a node does not stop or start, or there is no leader afterwards.
-pub async fn exchange(cluster: &mut Cluster, program: Option<&Path>, turn: Leader) -> Result<()> {
+pub async fn run_rolling_upgrade(cluster: &mut Cluster, program: Option<&Path>, leader_order: LeaderOrder) -> Result<()> {
     let all: Vec<usize> = (0..cluster.nodes.len()).collect();
-    let mut left = all.clone();
-    while !left.is_empty() {
-        let leader = cluster.leader(&all).await?;
-        let is_turn_of_leader = turn == Leader::First && left.len() == all.len();
-        let next = left.iter().copied().find(|place| (*place == leader) == is_turn_of_leader);
-        let next = next.or_else(|| left.first().copied()).context("nobody is left")?;
-        left.retain(|place| *place != next);
+    let mut remaining = all.clone();
+    while !remaining.is_empty() {
+        let leader = cluster.wait_for_leader(&all).await?;
+        let is_leader_next = leader_order == LeaderOrder::First && remaining.len() == all.len();
+        let next = remaining.iter().copied().find(|index| (*index == leader) == is_leader_next);
+        let next = next.or_else(|| remaining.first().copied()).context("nobody is left")?;
+        remaining.retain(|index| *index != next);
         let node = cluster.node_mut(next)?;
         node.terminate().await?;
-        node.site.program = program.map(Path::to_owned);
+        node.spec.program = program.map(Path::to_owned);
         node.start(None)?;
-        node.ready().await?;
+        node.wait_until_ready().await?;
     }
-    cluster.leader(&all).await.map(drop)
+    cluster.wait_for_leader(&all).await.map(drop)
 }

@@ -14,20 +14,20 @@ const PROGRAM: &str = "/usr/sbin/exim4";
 
 /// A running Exim server, which is killed when this value is dropped.
 pub struct Exim {
-    folder: TempDir,
+    dir: TempDir,
     _process: Child,
 }
 
 /// Renders a configuration that delivers everything to one directory. Exim drops root privileges because this is not
 /// the system's configuration.
-fn configuration(at: SocketAddr, folder: &Path) -> String {
-    let (host, port, folder) = (at.ip(), at.port(), folder.display());
+fn render_config(address: SocketAddr, dir: &Path) -> String {
+    let (host, port, dir) = (address.ip(), address.port(), dir.display());
     format!(
         "daemon_smtp_ports = {port}
 local_interfaces = {host}
-spool_directory = {folder}/spool
-log_file_path = {folder}/%slog
-pid_file_path = {folder}/pid
+spool_directory = {dir}/spool
+log_file_path = {dir}/%slog
+pid_file_path = {dir}/pid
 primary_hostname = mail.woad.test
 tls_advertise_hosts =
 keep_environment =
@@ -40,7 +40,7 @@ all:
 begin transports
 kept:
   driver = appendfile
-  directory = {folder}/mails
+  directory = {dir}/mails
   maildir_format
   user = Debian-exim
   group = Debian-exim
@@ -55,33 +55,33 @@ impl Exim {
     ///
     /// # Errors
     /// When its directory can't be created, or it does not start.
-    pub fn start(at: SocketAddr) -> Result<Option<Self>> {
+    pub fn start(address: SocketAddr) -> Result<Option<Self>> {
         if !Path::new(PROGRAM).exists() || !rustix::process::getuid().is_root() {
             return Ok(None);
         }
-        let folder = TempDir::with_prefix("woad-exim-")?;
+        let dir = TempDir::with_prefix("woad-exim-")?;
         for name in ["", "spool", "mails"] {
-            let path = folder.path().join(name);
+            let path = dir.path().join(name);
             fs::create_dir_all(&path)?;
             fs::set_permissions(&path, fs::Permissions::from_mode(0o777))?;
         }
-        let file = folder.path().join("exim.conf");
-        fs::write(&file, configuration(at, folder.path()))?;
+        let file = dir.path().join("exim.conf");
+        fs::write(&file, render_config(address, dir.path()))?;
         let mut command = Command::new(PROGRAM);
         command.arg("-C").arg(&file).args(["-bdf", "-q1s"]).stdin(Stdio::null()).stdout(Stdio::null());
         let process = command.stderr(Stdio::null()).kill_on_drop(true).spawn()?;
-        Ok(Some(Self { folder, _process: process }))
+        Ok(Some(Self { dir, _process: process }))
     }
 
     /// Returns the emails delivered so far.
     ///
     /// # Errors
     /// When its directory can't be read.
-    pub fn delivered(&self) -> Result<Vec<String>> {
-        let new: PathBuf = self.folder.path().join("mails/new");
-        if !new.exists() {
+    pub fn delivered_emails(&self) -> Result<Vec<String>> {
+        let new_dir: PathBuf = self.dir.path().join("mails/new");
+        if !new_dir.exists() {
             return Ok(Vec::new());
         }
-        fs::read_dir(new)?.map(|file| Ok(fs::read_to_string(file?.path())?)).collect()
+        fs::read_dir(new_dir)?.map(|file| Ok(fs::read_to_string(file?.path())?)).collect()
     }
 }

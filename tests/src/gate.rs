@@ -13,27 +13,27 @@ use tokio::task::{JoinHandle, JoinSet};
 use crate::ports;
 
 /// A listener on loopback that forwards each new connection to the next node.
-pub struct Gate {
+pub struct LoadBalancer {
     address: SocketAddr,
-    carried: Arc<[AtomicUsize]>,
-    turns: watch::Sender<u64>,
+    connection_counts: Arc<[AtomicUsize]>,
+    resets: watch::Sender<u64>,
     task: JoinHandle<()>,
 }
 
-struct Nodes {
+struct Backends {
     addresses: Vec<SocketAddr>,
-    carried: Arc<[AtomicUsize]>,
+    connection_counts: Arc<[AtomicUsize]>,
     next: AtomicUsize,
 }
 
-impl Nodes {
+impl Backends {
     /// Connects to the next node that accepts a connection.
     async fn connect(&self) -> Option<TcpStream> {
         for _ in &self.addresses {
-            let place = self.next.fetch_add(1, Ordering::Relaxed) % self.addresses.len();
-            let (Some(address), Some(carried)) = (self.addresses.get(place), self.carried.get(place)) else { continue };
+            let index = self.next.fetch_add(1, Ordering::Relaxed) % self.addresses.len();
+            let (Some(address), Some(connection_counts)) = (self.addresses.get(index), self.connection_counts.get(index)) else { continue };
             if let Ok(stream) = TcpStream::connect(address).await {
-                carried.fetch_add(1, Ordering::Relaxed);
+                connection_counts.fetch_add(1, Ordering::Relaxed);
                 return Some(stream);
             }
         }
@@ -41,35 +41,35 @@ impl Nodes {
     }
 }
 
-async fn carry(mut from: TcpStream, nodes: Arc<Nodes>, mut turn: watch::Receiver<u64>) {
-    turn.mark_unchanged();
-    let Some(mut to) = nodes.connect().await else { return };
-    let _ = (from.set_nodelay(true), to.set_nodelay(true));
+async fn proxy_connection(mut client: TcpStream, backends: Arc<Backends>, mut reset: watch::Receiver<u64>) {
+    reset.mark_unchanged();
+    let Some(mut backend) = backends.connect().await else { return };
+    let _ = (client.set_nodelay(true), backend.set_nodelay(true));
     tokio::select! {
-        _ = copy_bidirectional(&mut from, &mut to) => {}
-        _ = turn.changed() => {}
+        _ = copy_bidirectional(&mut client, &mut backend) => {}
+        _ = reset.changed() => {}
     }
 }
 
-impl Gate {
+impl LoadBalancer {
     /// Starts a load balancer in front of these listeners.
     ///
     /// # Errors
     /// When there is no free port.
-    pub async fn open(addresses: Vec<SocketAddr>) -> Result<Self> {
+    pub async fn start(addresses: Vec<SocketAddr>) -> Result<Self> {
         let listener = TcpListener::bind(ports::free()?).await?;
         let address = listener.local_addr()?;
-        let carried: Arc<[AtomicUsize]> = addresses.iter().map(|_| AtomicUsize::new(0)).collect();
-        let nodes = Arc::new(Nodes { addresses, carried: Arc::clone(&carried), next: AtomicUsize::new(0) });
-        let (turns, turn) = watch::channel(0);
+        let connection_counts: Arc<[AtomicUsize]> = addresses.iter().map(|_| AtomicUsize::new(0)).collect();
+        let backends = Arc::new(Backends { addresses, connection_counts: Arc::clone(&connection_counts), next: AtomicUsize::new(0) });
+        let (resets, reset) = watch::channel(0);
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
-            while let Ok((from, _)) = listener.accept().await {
-                connections.spawn(carry(from, Arc::clone(&nodes), turn.clone()));
+            while let Ok((client, _)) = listener.accept().await {
+                connections.spawn(proxy_connection(client, Arc::clone(&backends), reset.clone()));
                 while connections.try_join_next().is_some() {}
             }
         });
-        Ok(Self { address, carried, turns, task })
+        Ok(Self { address, connection_counts, resets, task })
     }
 
     /// Returns the listening address.
@@ -91,18 +91,18 @@ impl Gate {
     }
 
     /// Closes all connections, so that a client that kept one open reaches another node.
-    pub fn turn(&self) {
-        self.turns.send_modify(|turn| *turn += 1);
+    pub fn reset_connections(&self) {
+        self.resets.send_modify(|reset| *reset += 1);
     }
 
     /// Returns the number of connections forwarded to each node.
     #[must_use]
-    pub fn carried(&self) -> Vec<usize> {
-        self.carried.iter().map(|count| count.load(Ordering::Relaxed)).collect()
+    pub fn connection_counts(&self) -> Vec<usize> {
+        self.connection_counts.iter().map(|count| count.load(Ordering::Relaxed)).collect()
     }
 }
 
-impl Drop for Gate {
+impl Drop for LoadBalancer {
     fn drop(&mut self) {
         self.task.abort();
     }

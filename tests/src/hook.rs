@@ -14,38 +14,38 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 
-use crate::authority::Authority;
+use crate::ca::TestCa;
 
 /// An HTTPS server that records every request verbatim.
 #[derive(Clone, Default)]
-pub struct Hook {
+pub struct WebhookServer {
     requests: Arc<Mutex<Vec<String>>>,
     /// The raw response to send. `None` sends status 204.
     response: Arc<Mutex<Option<String>>>,
 }
 
-impl Hook {
+impl WebhookServer {
     /// Starts listening at the given address, with a certificate from the given CA. Each response is delayed by
-    /// `pause`.
+    /// `delay`.
     ///
     /// # Errors
     /// When the address is in use, or the certificate can't be issued.
-    pub async fn start(at: SocketAddr, authority: &Authority, folder: &Path, pause: Duration) -> Result<Self> {
-        authority.issue(&["localhost", "127.0.0.1"], folder)?;
-        let chain = CertificateDer::pem_file_iter(folder.join("server.pem"))?.collect::<Result<Vec<_>, _>>()?;
-        let key = PrivateKeyDer::from_pem_slice(&fs::read(folder.join("server.key"))?)?;
+    pub async fn start(address: SocketAddr, ca: &TestCa, dir: &Path, delay: Duration) -> Result<Self> {
+        ca.issue(&["localhost", "127.0.0.1"], dir)?;
+        let chain = CertificateDer::pem_file_iter(dir.join("server.pem"))?.collect::<Result<Vec<_>, _>>()?;
+        let key = PrivateKeyDer::from_pem_slice(&fs::read(dir.join("server.key"))?)?;
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
         let tls = TlsAcceptor::from(Arc::new(tls.with_no_client_auth().with_single_cert(chain, key)?));
-        let listener = TcpListener::bind(at).await?;
-        let hook = Self::default();
-        let shared = hook.clone();
+        let listener = TcpListener::bind(address).await?;
+        let server = Self::default();
+        let shared = server.clone();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(serve(stream, tls.clone(), pause, shared.clone()));
+                tokio::spawn(handle_connection(stream, tls.clone(), delay, shared.clone()));
             }
         });
-        Ok(hook)
+        Ok(server)
     }
 
     /// Sets the status and body of all later responses.
@@ -65,7 +65,7 @@ impl Hook {
     ///
     /// # Errors
     /// When a request lacks the header.
-    pub fn values(&self, header: &str) -> Result<Vec<String>> {
+    pub fn header_values(&self, header: &str) -> Result<Vec<String>> {
         let requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
         let value = |request: &String| {
             let mut lines = request.lines().filter_map(|line| line.split_once(": "));
@@ -76,25 +76,25 @@ impl Hook {
     }
 }
 
-async fn serve(stream: TcpStream, tls: TlsAcceptor, pause: Duration, hook: Hook) -> Result<()> {
+async fn handle_connection(stream: TcpStream, tls: TlsAcceptor, delay: Duration, server: WebhookServer) -> Result<()> {
     let mut stream = tls.accept(stream).await?;
     let mut request = Vec::new();
-    while !is_whole(&String::from_utf8_lossy(&request)) {
+    while !is_complete(&String::from_utf8_lossy(&request)) {
         if stream.read_buf(&mut request).await? == 0 {
             return Ok(());
         }
     }
     let request = String::from_utf8_lossy(&request).into_owned();
-    hook.requests.lock().unwrap_or_else(PoisonError::into_inner).push(request);
-    tokio::time::sleep(pause).await;
-    let response = hook.response.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    server.requests.lock().unwrap_or_else(PoisonError::into_inner).push(request);
+    tokio::time::sleep(delay).await;
+    let response = server.response.lock().unwrap_or_else(PoisonError::into_inner).clone();
     stream
         .write_all(response.as_deref().unwrap_or("HTTP/1.1 204 No Content\r\nconnection: close\r\n\r\n").as_bytes())
         .await?;
     Ok(stream.shutdown().await?)
 }
 
-fn is_whole(request: &str) -> bool {
+fn is_complete(request: &str) -> bool {
     let Some((head, body)) = request.split_once("\r\n\r\n") else { return false };
     let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
     body.len() >= length.unwrap_or(0)

@@ -1,8 +1,8 @@
 //! The harness for system tests: real `woad` processes on loopback, accessed the way users, operators and attackers
 //! access them.
 //!
-//! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`Admin`] calls its
-//! operations socket, [`Endpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send, and
+//! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`AdminClient`] calls its
+//! operations socket, [`HttpsEndpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send, and
 //! [`peer`] calls its peer port. Tests wait for conditions, never for a fixed time, and end with [`Cluster::finish`],
 //! which checks what must hold after every test: the nodes are running and have the same state, there was no panic and
 //! no internal error, the logs contain no secrets, and each log field has a single type.
@@ -12,86 +12,86 @@
 //! - `WOAD_REQUIRE_ALL=1`: fails a test that would otherwise be skipped on this machine.
 //! - `WOAD_PYTHON`, `WOAD_NODE_MODULES` and `WOAD_ARTIFACTS`: set by `scripts/test.sh`.
 
-mod admin;
-mod answer;
+mod admin_client;
+mod response;
 mod application;
-mod authority;
+mod ca;
 mod browser;
 mod cluster;
-mod content;
-mod device;
-mod documents;
+mod dir_contents;
+mod device_flow;
+mod document_server;
 mod endpoint;
-mod exchange;
-mod exercised;
+mod rolling_upgrade;
+mod skip;
 mod exim;
-mod false_clock;
-mod foreign;
-mod gate;
+mod fake_clock;
+mod external_program;
+mod load_balancer;
 pub mod guide;
-mod hook;
+mod webhook_server;
 pub mod hosts;
 mod html;
 mod load;
 mod log_fields;
-mod mail_sink;
+mod smtp_sink;
 mod mariadb;
-mod middle;
+mod peer_proxy;
 mod node;
 pub mod peer;
-mod person;
+mod user;
 mod ports;
 mod program;
 pub mod raw;
 mod realm;
 pub mod saml;
 mod scim;
-mod service;
-mod site;
+mod private_key_jwt;
+mod node_spec;
 mod size;
 mod slapd;
 mod small_disk;
 mod state;
 pub mod tools;
 mod transport;
-mod turn;
+mod cluster_lock;
 mod vo;
 mod wait;
 
-pub use admin::Admin;
-pub use answer::Answer;
-pub use application::{Application, CHALLENGE, Kind, Tokens, VERIFIER};
-pub use authority::Authority;
-pub use browser::{Browser, Page};
-pub use cluster::{Cluster, Setup};
-pub use content::content_of;
-pub use device::DeviceCodes;
-pub use documents::Documents;
-pub use endpoint::Endpoint;
-pub use exchange::{Leader, exchange};
-pub use exercised::not_exercised;
+pub use admin_client::AdminClient;
+pub use response::HttpResponse;
+pub use application::{TestApplication, CHALLENGE, ClientType, TokenSet, VERIFIER};
+pub use ca::TestCa;
+pub use browser::{Browser, BrowserPage};
+pub use cluster::{Cluster, ClusterSetup};
+pub use dir_contents::read_dir_contents;
+pub use device_flow::DeviceCodes;
+pub use document_server::DocumentServer;
+pub use endpoint::HttpsEndpoint;
+pub use rolling_upgrade::{LeaderOrder, run_rolling_upgrade};
+pub use skip::skip_test;
 pub use exim::Exim;
-pub use false_clock::FalseClock;
-pub use foreign::{Foreign, artifacts, node_modules, python};
-pub use gate::Gate;
-pub use hook::Hook;
-pub use html::{Form, forms, unescaped};
-pub use load::{Acknowledged, Writers};
-pub use mail_sink::{MailSink, ReceivedMail};
+pub use fake_clock::FakeClock;
+pub use external_program::{ExternalProgram, create_artifacts_dir, find_node_modules, find_python};
+pub use load_balancer::LoadBalancer;
+pub use webhook_server::WebhookServer;
+pub use html::{HtmlForm, parse_forms, unescape_html};
+pub use load::{AcknowledgedWrites, BackgroundWriters};
+pub use smtp_sink::{SmtpSink, ReceivedEmail};
 pub use mariadb::MariaDb;
-pub use middle::Middle;
+pub use peer_proxy::PeerProxy;
 pub use node::{HOST, Node, OTHER_HOST};
-pub use person::{PASSWORD, Person};
+pub use user::{PASSWORD, TestUser};
 pub use ports::free as free_address;
-pub use program::program;
+pub use program::find_program;
 pub use realm::{Client, Realm};
-pub use scim::Scim;
-pub use service::Service;
-pub use site::{Site, behind};
-pub use size::sized;
+pub use scim::ScimClient;
+pub use private_key_jwt::PrivateKeyJwtClient;
+pub use node_spec::{NodeSpec, wrap_command};
+pub use size::quick_or_full;
 pub use slapd::Slapd;
 pub use small_disk::SmallDisk;
-pub use state::state_of;
-pub use transport::{RoundRobin, Transport};
+pub use state::read_replicated_state;
+pub use transport::{RoundRobinTransport, BrowserTransport};
 pub use vo::TestVo;
 pub use wait::eventually;

@@ -15,41 +15,41 @@ use rustix::fs::{FlockOperation, flock};
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
-use crate::foreign::artifacts;
-use crate::program::program;
+use crate::external_program::create_artifacts_dir;
+use crate::program::find_program;
 
 /// Log targets that produce thousands of lines, each from a single call site.
-const ALIKE: [&str; 2] = ["\"target\":\"woad::access\"", "\"target\":\"woad::issued\""];
+const HIGH_VOLUME_TARGETS: [&str; 2] = ["\"target\":\"woad::access\"", "\"target\":\"woad::issued\""];
 /// The number of lines of high-volume targets that are checked.
-const SOME: usize = 200;
+const HIGH_VOLUME_SAMPLE_LINES: usize = 200;
 
 /// The log fields that tests have observed for one build of the program.
 #[derive(Default, Serialize, Deserialize)]
-struct Known {
+struct LogSchema {
     program: String,
-    fields: BTreeMap<String, Seen>,
+    fields: BTreeMap<String, ObservedField>,
 }
 
 /// A field's type, and the first line that had it.
 #[derive(Serialize, Deserialize)]
-struct Seen {
+struct ObservedField {
     kind: String,
     line: String,
 }
 
 /// A visitor that records the type of a JSON value and of all values nested in it.
-struct Types<'a> {
+struct TypeCollector<'a> {
     path: String,
     found: &'a mut Vec<(String, &'static str)>,
 }
 
-impl Types<'_> {
-    fn is(self, kind: &'static str) {
+impl TypeCollector<'_> {
+    fn record(self, kind: &'static str) {
         self.found.push((self.path, kind));
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Types<'_> {
+impl<'de> DeserializeSeed<'de> for TypeCollector<'_> {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, value: D) -> Result<(), D::Error> {
@@ -57,7 +57,7 @@ impl<'de> DeserializeSeed<'de> for Types<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for Types<'_> {
+impl<'de> Visitor<'de> for TypeCollector<'_> {
     type Value = ();
 
     fn expecting(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -69,34 +69,34 @@ impl<'de> Visitor<'de> for Types<'_> {
     }
 
     fn visit_bool<E>(self, _: bool) -> Result<(), E> {
-        self.is("true or false");
+        self.record("true or false");
         Ok(())
     }
 
     fn visit_i64<E>(self, _: i64) -> Result<(), E> {
-        self.is("a number");
+        self.record("a number");
         Ok(())
     }
 
     fn visit_u64<E>(self, _: u64) -> Result<(), E> {
-        self.is("a number");
+        self.record("a number");
         Ok(())
     }
 
     fn visit_f64<E>(self, _: f64) -> Result<(), E> {
-        self.is("a number");
+        self.record("a number");
         Ok(())
     }
 
     fn visit_str<E>(self, _: &str) -> Result<(), E> {
-        self.is("text");
+        self.record("text");
         Ok(())
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<(), A::Error> {
         let path = format!("{}[]", self.path);
-        while list.next_element_seed(Types { path: path.clone(), found: self.found })?.is_some() {}
-        self.is("a list");
+        while list.next_element_seed(TypeCollector { path: path.clone(), found: self.found })?.is_some() {}
+        self.record("a list");
         Ok(())
     }
 
@@ -107,27 +107,27 @@ impl<'de> Visitor<'de> for Types<'_> {
             if !names.insert(name) {
                 self.found.push((path.clone(), "twice in a line"));
             }
-            object.next_value_seed(Types { path, found: self.found })?;
+            object.next_value_seed(TypeCollector { path, found: self.found })?;
         }
-        self.is("an object");
+        self.record("an object");
         Ok(())
     }
 }
 
-impl Known {
+impl LogSchema {
     /// Adds the fields of these lines.
-    fn add<'a>(&mut self, lines: impl Iterator<Item = &'a str>) -> Result<()> {
+    fn add_lines<'a>(&mut self, lines: impl Iterator<Item = &'a str>) -> Result<()> {
         let mut found = Vec::new();
         for line in lines {
-            let types = Types { path: String::new(), found: &mut found };
+            let collector = TypeCollector { path: String::new(), found: &mut found };
             // The last line of a killed node may be truncated.
-            let read = types.deserialize(&mut serde_json::Deserializer::from_str(line));
-            for (path, kind) in found.drain(..).filter(|_| read.is_ok()) {
+            let parsed = collector.deserialize(&mut serde_json::Deserializer::from_str(line));
+            for (path, kind) in found.drain(..).filter(|_| parsed.is_ok()) {
                 match self.fields.entry(path) {
-                    Entry::Vacant(new) => drop(new.insert(Seen { kind: kind.to_owned(), line: line.to_owned() })),
+                    Entry::Vacant(new) => drop(new.insert(ObservedField { kind: kind.to_owned(), line: line.to_owned() })),
                     Entry::Occupied(known) if known.get().kind == kind => {}
                     Entry::Occupied(known) => {
-                        let (path, Seen { kind: before, line: other }) = (known.key(), known.get());
+                        let (path, ObservedField { kind: before, line: other }) = (known.key(), known.get());
                         bail!(
                             "the log's field {path} is {kind} here, and {before} there; give one of them another name\n\
                              {line}\n{other}"
@@ -144,22 +144,22 @@ impl Known {
 ///
 /// # Errors
 /// When a field has different types in two lines. The error includes both lines.
-pub(crate) fn have_one_type(log: &str) -> Result<()> {
-    let under_test = program("woad")?.metadata().map(|about| format!("{} {}", about.ino(), about.ctime()))?;
-    let path = artifacts("log")?.join("fields.json");
+pub(crate) fn assert_consistent_types(log: &str) -> Result<()> {
+    let program_id = find_program("woad")?.metadata().map(|metadata| format!("{} {}", metadata.ino(), metadata.ctime()))?;
+    let path = create_artifacts_dir("log")?.join("fields.json");
     let mut file = File::options().create(true).truncate(false).read(true).write(true).open(path)?;
     flock(&file, FlockOperation::LockExclusive)?;
     let mut text = String::new();
     file.read_to_string(&mut text)?;
-    let mut known: Known = serde_json::from_str(&text).unwrap_or_default();
-    if known.program != under_test {
-        known = Known { program: under_test, ..Known::default() };
+    let mut known: LogSchema = serde_json::from_str(&text).unwrap_or_default();
+    if known.program != program_id {
+        known = LogSchema { program: program_id, ..LogSchema::default() };
     }
-    let (before, mut alike) = (known.fields.len(), 0);
-    known.add(log.lines().filter(|line| {
-        let one_of_many = ALIKE.iter().any(|target| line.contains(target));
-        alike += usize::from(one_of_many);
-        line.starts_with('{') && (!one_of_many || alike <= SOME)
+    let (before, mut high_volume_lines) = (known.fields.len(), 0);
+    known.add_lines(log.lines().filter(|line| {
+        let is_high_volume = HIGH_VOLUME_TARGETS.iter().any(|target| line.contains(target));
+        high_volume_lines += usize::from(is_high_volume);
+        line.starts_with('{') && (!is_high_volume || high_volume_lines <= HIGH_VOLUME_SAMPLE_LINES)
     }))?;
     if known.fields.len() > before {
         file.set_len(0)?;
@@ -174,10 +174,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_field_that_has_two_types_is_found() {
-        let check = |lines: &[&str]| Known::default().add(lines.iter().copied()).map_err(|error| error.to_string());
-        let fine = [r#"{"a":1,"b":{"a":"x"},"c":null,"d":[]}"#, r#"{"a":-2.5,"c":[1],"d":["x"]}"#, r#"{"a":"x","b"#];
-        assert_eq!(check(&fine), Ok(()));
+    fn field_with_two_types_is_detected() {
+        let check = |lines: &[&str]| LogSchema::default().add_lines(lines.iter().copied()).map_err(|error| error.to_string());
+        let consistent = [r#"{"a":1,"b":{"a":"x"},"c":null,"d":[]}"#, r#"{"a":-2.5,"c":[1],"d":["x"]}"#, r#"{"a":"x","b"#];
+        assert_eq!(check(&consistent), Ok(()));
         for (lines, told) in [
             ([r#"{"a":1}"#, r#"{"a":"1"}"#], "field .a is text here, and a number there"),
             ([r#"{"a":{"b":[1]}}"#, r#"{"a":{"b":[true]}}"#], "field .a.b[] is true or false here, and a number"),

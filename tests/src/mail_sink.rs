@@ -12,14 +12,14 @@ use tokio::sync::watch;
 
 /// A received email.
 #[derive(Clone, Debug, Default)]
-pub struct ReceivedMail {
+pub struct ReceivedEmail {
     /// The envelope recipient.
     pub to: String,
     /// The header and body, with dot-stuffing removed.
     pub text: String,
 }
 
-impl ReceivedMail {
+impl ReceivedEmail {
     /// Returns the part of the `Message-ID` before the `@`.
     #[must_use]
     pub fn id(&self) -> &str {
@@ -39,7 +39,7 @@ impl ReceivedMail {
     pub fn body(&self) -> String {
         let (header, body) = self.text.split_once("\n\n").unwrap_or_default();
         if header.to_ascii_lowercase().contains("content-transfer-encoding: quoted-printable") {
-            quoted_printable(body)
+            decode_quoted_printable(body)
         } else {
             body.to_owned()
         }
@@ -47,7 +47,7 @@ impl ReceivedMail {
 }
 
 /// Decodes quoted-printable text (RFC 2045 §6.7).
-fn quoted_printable(text: &str) -> String {
+fn decode_quoted_printable(text: &str) -> String {
     let mut out = Vec::new();
     let mut parts = text.split('=');
     out.extend_from_slice(parts.next().unwrap_or_default().as_bytes());
@@ -65,31 +65,31 @@ fn quoted_printable(text: &str) -> String {
 }
 
 /// An SMTP server that records every email and can delay or withhold its responses.
-pub struct MailSink {
-    kept: Arc<Mutex<Vec<ReceivedMail>>>,
+pub struct SmtpSink {
+    emails: Arc<Mutex<Vec<ReceivedEmail>>>,
     /// The number of emails that were received but not yet acknowledged to their senders.
-    unanswered: Arc<AtomicUsize>,
+    unacknowledged: Arc<AtomicUsize>,
     /// Whether responses are held back.
     held: watch::Sender<bool>,
 }
 
-impl MailSink {
+impl SmtpSink {
     /// The sink never responds to a recipient in this domain.
     pub const HANGING_DOMAIN: &str = "hangs.woad.test";
 
-    /// Starts listening at the given address. The acknowledgement of each email is delayed by `pause`.
+    /// Starts listening at the given address. The acknowledgement of each email is delayed by `delay`.
     ///
     /// # Errors
     /// When the address is in use.
-    pub async fn start(at: SocketAddr, pause: Duration) -> Result<Self> {
-        let listener = TcpListener::bind(at).await?;
-        let sink = Self { kept: Arc::default(), unanswered: Arc::default(), held: watch::Sender::new(false) };
+    pub async fn start(address: SocketAddr, delay: Duration) -> Result<Self> {
+        let listener = TcpListener::bind(address).await?;
+        let sink = Self { emails: Arc::default(), unacknowledged: Arc::default(), held: watch::Sender::new(false) };
         let held = sink.held.subscribe();
-        let (kept, unanswered) = (Arc::clone(&sink.kept), Arc::clone(&sink.unanswered));
+        let (emails, unacknowledged) = (Arc::clone(&sink.emails), Arc::clone(&sink.unacknowledged));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 // Errors are ignored: a client that disconnects has nothing more to send.
-                tokio::spawn(serve(stream, pause, Arc::clone(&kept), Arc::clone(&unanswered), held.clone()));
+                tokio::spawn(handle_connection(stream, delay, Arc::clone(&emails), Arc::clone(&unacknowledged), held.clone()));
             }
         });
         Ok(sink)
@@ -97,15 +97,15 @@ impl MailSink {
 
     /// Returns the section of a node's configuration that sends email to a sink at this address.
     #[must_use]
-    pub fn section(at: SocketAddr) -> String {
-        let (host, port) = (at.ip(), at.port());
+    pub fn config_section(address: SocketAddr) -> String {
+        let (host, port) = (address.ip(), address.port());
         format!("[mail]\nhost = '{host}'\nport = {port}\nsecurity = 'none'\nfrom = 'Woad <iam@woad.test>'\n")
     }
 
     /// Returns all emails received so far, in order.
     #[must_use]
-    pub fn mails(&self) -> Vec<ReceivedMail> {
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn emails(&self) -> Vec<ReceivedEmail> {
+        self.emails.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// While this is on, no sender learns that its email has arrived.
@@ -115,44 +115,44 @@ impl MailSink {
 
     /// Returns the number of emails that were received but not yet acknowledged to their senders.
     #[must_use]
-    pub fn unanswered(&self) -> usize {
-        self.unanswered.load(Ordering::SeqCst)
+    pub fn unacknowledged_count(&self) -> usize {
+        self.unacknowledged.load(Ordering::SeqCst)
     }
 }
 
-async fn serve(
+async fn handle_connection(
     stream: TcpStream,
-    pause: Duration,
-    kept: Arc<Mutex<Vec<ReceivedMail>>>,
-    unanswered: Arc<AtomicUsize>,
+    delay: Duration,
+    emails: Arc<Mutex<Vec<ReceivedEmail>>>,
+    unacknowledged: Arc<AtomicUsize>,
     mut held: watch::Receiver<bool>,
 ) -> Result<()> {
     let mut stream = BufReader::new(stream);
     stream.write_all(b"220 sink\r\n").await?;
-    let (mut mail, mut in_mail) = (ReceivedMail::default(), false);
+    let (mut email, mut in_data) = (ReceivedEmail::default(), false);
     let mut line = String::new();
     while stream.read_line(&mut line).await? > 0 {
         let text = line.trim_end_matches(['\r', '\n']);
-        if !in_mail {
+        if !in_data {
             if let Some(to) = text.strip_prefix("RCPT TO:") {
-                mail.to = to.trim_matches(['<', '>']).to_owned();
-                if mail.to.ends_with(MailSink::HANGING_DOMAIN) {
+                email.to = to.trim_matches(['<', '>']).to_owned();
+                if email.to.ends_with(SmtpSink::HANGING_DOMAIN) {
                     std::future::pending::<()>().await;
                 }
             }
-            in_mail = text == "DATA";
-            stream.write_all(if in_mail { b"354 go on\r\n" } else { b"250 fine\r\n" }).await?;
+            in_data = text == "DATA";
+            stream.write_all(if in_data { b"354 go on\r\n" } else { b"250 fine\r\n" }).await?;
         } else if text == "." {
-            kept.lock().unwrap_or_else(PoisonError::into_inner).push(std::mem::take(&mut mail));
-            in_mail = false;
-            unanswered.fetch_add(1, Ordering::SeqCst);
-            tokio::time::sleep(pause).await;
+            emails.lock().unwrap_or_else(PoisonError::into_inner).push(std::mem::take(&mut email));
+            in_data = false;
+            unacknowledged.fetch_add(1, Ordering::SeqCst);
+            tokio::time::sleep(delay).await;
             held.wait_for(|held| !held).await.map(drop)?;
-            unanswered.fetch_sub(1, Ordering::SeqCst);
+            unacknowledged.fetch_sub(1, Ordering::SeqCst);
             stream.write_all(b"250 kept\r\n").await?;
         } else {
-            mail.text.push_str(text.strip_prefix('.').unwrap_or(text));
-            mail.text.push('\n');
+            email.text.push_str(text.strip_prefix('.').unwrap_or(text));
+            email.text.push('\n');
         }
         line.clear();
     }

@@ -16,14 +16,14 @@ const PROGRAM: &str = "/usr/sbin/mariadbd";
 /// A running server with the database `old`.
 pub struct MariaDb {
     _child: tokio::process::Child,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl MariaDb {
     /// Returns whether the MariaDB server and client programs are installed.
     #[must_use]
     pub fn is_installed() -> bool {
-        Path::new(PROGRAM).exists() && tools::missing(&["mariadb", "mariadb-dump"]).is_empty()
+        Path::new(PROGRAM).exists() && tools::find_missing(&["mariadb", "mariadb-dump"]).is_empty()
     }
 
     /// Starts a server and loads these SQL files from `tests/import`.
@@ -31,43 +31,43 @@ impl MariaDb {
     /// # Errors
     /// When the server does not start, or a statement fails.
     pub async fn start(files: &[&str]) -> Result<Self> {
-        let folder = TempDir::with_prefix("woad-mariadb-")?;
-        let (at, user) = (folder.path().display(), tools::line("id -un")?);
-        fs::create_dir(folder.path().join("data"))?;
+        let dir = TempDir::with_prefix("woad-mariadb-")?;
+        let (path, user) = (dir.path().display(), tools::run_line("id -un")?);
+        fs::create_dir(dir.path().join("data"))?;
         fs::write(
-            folder.path().join("my.cnf"),
-            format!("[client]\nsocket = {at}/socket\ndefault-character-set = utf8mb4\n"),
+            dir.path().join("my.cnf"),
+            format!("[client]\nsocket = {path}/socket\ndefault-character-set = utf8mb4\n"),
         )?;
         let mut command = tokio::process::Command::new(PROGRAM);
         // Without accounts and InnoDB, the server needs no installation and starts immediately.
         command.args(["--no-defaults", "--skip-networking", "--skip-grant-tables", "--skip-innodb", "--skip-sync-frm"]);
         command.args(["--default-storage-engine=MyISAM", "--character-set-server=latin1"]);
         command.args([
-            format!("--datadir={at}/data"),
-            format!("--socket={at}/socket"),
+            format!("--datadir={path}/data"),
+            format!("--socket={path}/socket"),
             format!("--user={}", user.trim()),
         ]);
-        command.arg(format!("--tmpdir={at}"));
+        command.arg(format!("--tmpdir={path}"));
         command.env("TZ", "Europe/Rome").stdin(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
-        let server = Self { _child: command.spawn()?, folder };
-        let answers = async || server.client("mariadb", &["-e", "CREATE DATABASE old"], Stdio::null()).ok();
-        eventually("MariaDB answers", Duration::from_secs(30), answers).await?;
+        let server = Self { _child: command.spawn()?, dir };
+        let is_ready = async || server.run_client("mariadb", &["-e", "CREATE DATABASE old"], Stdio::null()).ok();
+        eventually("MariaDB answers", Duration::from_secs(30), is_ready).await?;
         for file in files {
-            server.load(file)?;
+            server.load_file(file)?;
         }
         Ok(server)
     }
 
     /// Returns the path of the option file with which clients find the server.
     #[must_use]
-    pub fn settings(&self) -> PathBuf {
-        self.folder.path().join("my.cnf")
+    pub fn option_file(&self) -> PathBuf {
+        self.dir.path().join("my.cnf")
     }
 
-    fn client(&self, program: &str, words: &[&str], input: Stdio) -> Result<Vec<u8>> {
-        let settings = format!("--defaults-file={}", self.settings().display());
-        let output = Command::new(program).arg(settings).args(words).stdin(input).output()?;
-        ensure!(output.status.success(), "{program} {words:?}: {}", String::from_utf8_lossy(&output.stderr));
+    fn run_client(&self, program: &str, args: &[&str], input: Stdio) -> Result<Vec<u8>> {
+        let defaults_option = format!("--defaults-file={}", self.option_file().display());
+        let output = Command::new(program).arg(defaults_option).args(args).stdin(input).output()?;
+        ensure!(output.status.success(), "{program} {args:?}: {}", String::from_utf8_lossy(&output.stderr));
         Ok(output.stdout)
     }
 
@@ -75,17 +75,17 @@ impl MariaDb {
     ///
     /// # Errors
     /// When a statement fails.
-    pub fn load(&self, file: &str) -> Result<()> {
+    pub fn load_file(&self, file: &str) -> Result<()> {
         let file = File::open(Path::new(env!("CARGO_MANIFEST_DIR")).join("import").join(file))?;
-        self.client("mariadb", &["old"], file.into()).map(drop)
+        self.run_client("mariadb", &["old"], file.into()).map(drop)
     }
 
     /// Executes SQL statements.
     ///
     /// # Errors
     /// When a statement fails.
-    pub fn run(&self, statements: &str) -> Result<()> {
-        self.client("mariadb", &["old", "-e", statements], Stdio::null()).map(drop)
+    pub fn execute(&self, statements: &str) -> Result<()> {
+        self.run_client("mariadb", &["old", "-e", statements], Stdio::null()).map(drop)
     }
 
     /// Runs `mariadb-dump` with these space-separated options and returns its output.
@@ -93,7 +93,7 @@ impl MariaDb {
     /// # Errors
     /// When the dump fails.
     pub fn dump(&self, options: &str) -> Result<Vec<u8>> {
-        let words: Vec<&str> = options.split_whitespace().chain(["old"]).collect();
-        self.client("mariadb-dump", &words, Stdio::null())
+        let args: Vec<&str> = options.split_whitespace().chain(["old"]).collect();
+        self.run_client("mariadb-dump", &args, Stdio::null())
     }
 }

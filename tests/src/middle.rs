@@ -21,23 +21,23 @@ use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::Instant;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-use crate::peer::{Identity, client_config};
+use crate::peer::{PeerIdentity, client_config};
 use backlog::CallerFaults;
 
 /// The length of the HTTP/2 connection preface.
-const PREFACE: usize = 24;
+const PREFACE_BYTES: usize = 24;
 /// The length of an HTTP/2 frame header: 3 bytes of length, the type, the flags and 4 bytes of stream ID.
-const HEADER: usize = 9;
+const FRAME_HEADER_BYTES: usize = 9;
 const DATA: u8 = 0;
 const PING: u8 = 6;
 /// The maximum number of frames held back on one connection.
-const PIECES: usize = 1024;
+const MAX_QUEUED_FRAMES: usize = 1024;
 
 /// A verifier that accepts any client certificate: the proxy only needs to identify the caller, not authorize it.
 #[derive(Debug)]
-struct Anybody(Arc<rustls::crypto::CryptoProvider>);
+struct AcceptAnyClientCert(Arc<rustls::crypto::CryptoProvider>);
 
-impl ClientCertVerifier for Anybody {
+impl ClientCertVerifier for AcceptAnyClientCert {
     fn client_auth_mandatory(&self) -> bool {
         false
     }
@@ -80,23 +80,23 @@ impl ClientCertVerifier for Anybody {
 
 /// The faults that the proxy injects into the traffic.
 #[derive(Debug, Default)]
-struct Will {
+struct ProxyFaults {
     /// The byte sequence that is corrupted in requests. If empty, nothing is corrupted.
     corrupted_word: Mutex<Vec<u8>>,
     /// Whether responses are read but not forwarded.
-    swallow: AtomicBool,
-    swallowed: AtomicUsize,
+    discard_responses: AtomicBool,
+    discarded_frames: AtomicUsize,
     /// The nominal delay of every frame in milliseconds. The actual delay is 0.5 to 1.5 times this value.
-    hold: AtomicU64,
+    delay_ms: AtomicU64,
     callers: Mutex<BTreeMap<IpAddr, CallerFaults>>,
 }
 
-impl Will {
+impl ProxyFaults {
     fn callers(&self) -> MutexGuard<'_, BTreeMap<IpAddr, CallerFaults>> {
         self.callers.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn faults_of(&self, caller: IpAddr) -> CallerFaults {
+    fn caller_faults(&self, caller: IpAddr) -> CallerFaults {
         self.callers().get(&caller).cloned().unwrap_or_default()
     }
 
@@ -105,36 +105,36 @@ impl Will {
         if word.is_empty() {
             return;
         }
-        let at = payload.windows(word.len()).position(|window| window == word.as_slice());
-        if let Some(letter) = at.and_then(|at| payload.get_mut(at)) {
-            *letter ^= 1;
+        let position = payload.windows(word.len()).position(|window| window == word.as_slice());
+        if let Some(byte) = position.and_then(|position| payload.get_mut(position)) {
+            *byte ^= 1;
         }
     }
 
     /// Returns the time at which to forward a frame of this length that has just arrived.
-    fn due(&self, length: usize) -> Instant {
-        let hold = self.hold.load(Ordering::Relaxed);
+    fn due_time(&self, length: usize) -> Instant {
+        let hold = self.delay_ms.load(Ordering::Relaxed);
         let jitter = u64::try_from(length).unwrap_or_default().wrapping_mul(7_919) % (hold + 1);
         Instant::now() + Duration::from_millis(if hold > 0 { hold / 2 + jitter } else { 0 })
     }
 }
 
 /// The time at which to forward a frame, and its bytes.
-type Due = (Instant, Vec<u8>);
+type ScheduledFrame = (Instant, Vec<u8>);
 
 /// Forwards frames in order, each at its scheduled time.
-async fn pass(mut pieces: mpsc::Receiver<Due>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
-    while let Some((due, piece)) = pieces.recv().await {
+async fn forward_frames(mut frames: mpsc::Receiver<ScheduledFrame>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
+    while let Some((due, frame)) = frames.recv().await {
         tokio::time::sleep_until(due).await;
-        to.write_all(&piece).await?;
+        to.write_all(&frame).await?;
         to.flush().await?;
     }
     Ok(())
 }
 
 /// Reads an HTTP/2 frame and returns its type, header and payload.
-async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; HEADER], Vec<u8>)> {
-    let mut header = [0; HEADER];
+async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; FRAME_HEADER_BYTES], Vec<u8>)> {
+    let mut header = [0; FRAME_HEADER_BYTES];
     from.read_exact(&mut header).await?;
     let [one, two, three, kind, ..] = header;
     let mut payload = vec![0; usize::try_from(u32::from_be_bytes([0, one, two, three]))?];
@@ -143,50 +143,50 @@ async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; HEA
 }
 
 /// A fault-injecting proxy in front of one member's peer listener.
-pub struct Middle {
+pub struct PeerProxy {
     address: SocketAddr,
-    will: Arc<Will>,
-    cuts: watch::Sender<u64>,
+    faults: Arc<ProxyFaults>,
+    resets: watch::Sender<u64>,
     task: JoinHandle<()>,
 }
 
 /// The member behind the proxy, and the locations of all members' keys.
-struct Behind {
+struct ProxyBackend {
     /// The address of the member's peer listener.
     target: SocketAddr,
     /// The member's data directory.
-    own: PathBuf,
+    data_dir: PathBuf,
     /// The data directories of all members.
-    members: Vec<PathBuf>,
-    will: Arc<Will>,
+    member_dirs: Vec<PathBuf>,
+    faults: Arc<ProxyFaults>,
 }
 
-impl Middle {
+impl PeerProxy {
     /// Starts listening at `address` for the member whose peer listener is `target` and whose data directory is `own`.
-    /// `members` are the data directories of all members. Keys are read on demand, because a member has none until it
+    /// `member_dirs` are the data directories of all members. Keys are read on demand, because a member has none until it
     /// joins.
     ///
     /// # Errors
     /// When the address is in use.
-    pub async fn open(address: SocketAddr, target: SocketAddr, own: PathBuf, members: Vec<PathBuf>) -> Result<Self> {
+    pub async fn start(address: SocketAddr, target: SocketAddr, own: PathBuf, member_dirs: Vec<PathBuf>) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
-        let (will, (cuts, cut)) = (Arc::<Will>::default(), watch::channel(0));
-        let behind = Arc::new(Behind { target, own, members, will: Arc::clone(&will) });
+        let (faults, (resets, reset)) = (Arc::<ProxyFaults>::default(), watch::channel(0));
+        let backend = Arc::new(ProxyBackend { target, data_dir: own, member_dirs, faults: Arc::clone(&faults) });
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = listener.accept().await {
-                let (behind, mut cut) = (Arc::clone(&behind), cut.clone());
-                cut.mark_unchanged();
+                let (backend, mut reset) = (Arc::clone(&backend), reset.clone());
+                reset.mark_unchanged();
                 connections.spawn(async move {
                     tokio::select! {
-                        _ = behind.carry(stream) => {}
-                        _ = cut.changed() => {}
+                        _ = backend.proxy_connection(stream) => {}
+                        _ = reset.changed() => {}
                     }
                 });
                 while connections.try_join_next().is_some() {}
             }
         });
-        Ok(Self { address, will, cuts, task })
+        Ok(Self { address, faults, resets, task })
     }
 
     /// Returns the listening address.
@@ -197,7 +197,7 @@ impl Middle {
 
     /// Changes one byte in the first occurrence of `word` in every request frame. The frame can still be parsed.
     pub fn corrupt(&self, word: &[u8]) {
-        *self.will.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
+        *self.faults.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
     }
 
     /// Undoes [`Self::corrupt`].
@@ -206,145 +206,145 @@ impl Middle {
     }
 
     /// Starts or stops discarding responses. Stopping also closes all connections, since the discarded frames are lost.
-    pub fn swallow(&self, on: bool) {
-        self.will.swallow.store(on, Ordering::Relaxed);
+    pub fn discard_responses(&self, on: bool) {
+        self.faults.discard_responses.store(on, Ordering::Relaxed);
         if !on {
-            self.cut();
+            self.reset_connections();
         }
     }
 
     /// Returns the number of response frames that were discarded.
     #[must_use]
-    pub fn swallowed(&self) -> usize {
-        self.will.swallowed.load(Ordering::Relaxed)
+    pub fn discarded_frames(&self) -> usize {
+        self.faults.discarded_frames.load(Ordering::Relaxed)
     }
 
     /// Delays every frame by 0.5 to 1.5 times the given duration.
-    pub fn hold(&self, long: Duration) {
-        self.will.hold.store(u64::try_from(long.as_millis()).unwrap_or_default(), Ordering::Relaxed);
+    pub fn set_delay(&self, delay: Duration) {
+        self.faults.delay_ms.store(u64::try_from(delay.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
     /// Holds the responses on each connection of `caller` in a backlog, from the first request that contains `marker`. HTTP/2
     /// pings still pass, so the connection stays open however long it is held.
     pub fn hold_responses(&self, caller: IpAddr, marker: &[u8]) {
-        self.will.callers().entry(caller).or_default().backlog_marker = marker.to_vec();
+        self.faults.callers().entry(caller).or_default().backlog_marker = marker.to_vec();
     }
 
     /// Lets the backlogs of `caller` drain, with `gap` between two frames.
     pub fn drain_responses(&self, caller: IpAddr, gap: Duration) {
-        self.will.callers().entry(caller).or_default().drain_gap = Some(gap);
+        self.faults.callers().entry(caller).or_default().drain_gap = Some(gap);
     }
 
     /// Discards all further requests of `caller`. Responses to earlier ones still pass. A connection with a backlog is exempt
     /// until that begins to drain.
     pub fn drop_requests(&self, caller: IpAddr) {
-        self.will.callers().entry(caller).or_default().drops_requests = true;
+        self.faults.callers().entry(caller).or_default().drops_requests = true;
     }
 
     /// Undoes [`Self::hold_responses`] and [`Self::drop_requests`], and closes all connections, since they may have
     /// lost frames.
     pub fn restore_callers(&self) {
-        self.will.callers().clear();
-        self.cut();
+        self.faults.callers().clear();
+        self.reset_connections();
     }
 
     /// Closes all connections.
-    pub fn cut(&self) {
-        self.cuts.send_modify(|cut| *cut += 1);
+    pub fn reset_connections(&self) {
+        self.resets.send_modify(|reset| *reset += 1);
     }
 }
 
-impl Drop for Middle {
+impl Drop for PeerProxy {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-impl Behind {
+impl ProxyBackend {
     fn acceptor(&self) -> Result<TlsAcceptor> {
-        let own = Identity::of_member(&self.own)?;
+        let own = PeerIdentity::from_data_dir(&self.data_dir)?;
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let mut config = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_safe_default_protocol_versions()?
-            .with_client_cert_verifier(Arc::new(Anybody(provider)))
+            .with_client_cert_verifier(Arc::new(AcceptAnyClientCert(provider)))
             .with_single_cert(own.chain, own.key)?;
         config.alpn_protocols = vec![b"h2".to_vec()];
         Ok(TlsAcceptor::from(Arc::new(config)))
     }
 
     /// Finds the identity of the member that has this certificate.
-    fn member(&self, certificate: &CertificateDer<'_>) -> Option<Identity> {
-        let all = self.members.iter().filter_map(|folder| Identity::of_member(folder).ok());
-        let mut all = all.filter(|identity| identity.chain.first() == Some(certificate));
-        all.next()
+    fn find_member_identity(&self, certificate: &CertificateDer<'_>) -> Option<PeerIdentity> {
+        let identities = self.member_dirs.iter().filter_map(|dir| PeerIdentity::from_data_dir(dir).ok());
+        let mut identities = identities.filter(|identity| identity.chain.first() == Some(certificate));
+        identities.next()
     }
 
-    async fn carry(&self, stream: TcpStream) -> Result<()> {
+    async fn proxy_connection(&self, stream: TcpStream) -> Result<()> {
         stream.set_nodelay(true)?;
         let source = stream.peer_addr()?.ip();
         let from = self.acceptor()?.accept(stream).await?;
         let certificate = from.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
-        let caller = certificate.and_then(|certificate| self.member(&certificate));
+        let caller = certificate.and_then(|certificate| self.find_member_identity(&certificate));
         let tcp = TcpStream::connect(self.target).await?;
         tcp.set_nodelay(true)?;
         let connector = TlsConnector::from(Arc::new(client_config(caller.as_ref())?));
         let to = connector.connect(ServerName::try_from("localhost")?, tcp).await?;
         let ((from_read, from_write), (to_read, to_write)) = (split(from), split(to));
-        let ((ask, asked), (answer, answered)) = (mpsc::channel(PIECES), mpsc::channel(PIECES));
-        let (has_backlog, (hold, held)) = (AtomicBool::new(false), mpsc::channel(PIECES));
-        let drain = backlog::drain(held, answer.clone(), || self.will.faults_of(source).drain_gap);
-        let read = self.answer(to_read, answer, &has_backlog, hold);
-        let responses = async { tokio::join!(read, drain, pass(answered, from_write)) };
+        let ((request_tx, request_rx), (response_tx, response_rx)) = (mpsc::channel(MAX_QUEUED_FRAMES), mpsc::channel(MAX_QUEUED_FRAMES));
+        let (has_backlog, (hold, backlog_rx)) = (AtomicBool::new(false), mpsc::channel(MAX_QUEUED_FRAMES));
+        let drain = backlog::drain(backlog_rx, response_tx.clone(), || self.faults.caller_faults(source).drain_gap);
+        let read = self.forward_responses(to_read, response_tx, &has_backlog, hold);
+        let responses = async { tokio::join!(read, drain, forward_frames(response_rx, from_write)) };
         tokio::select! {
-            ended = self.ask(source, from_read, ask, &has_backlog) => ended,
-            ended = pass(asked, to_write) => ended,
+            result = self.forward_requests(source, from_read, request_tx, &has_backlog) => result,
+            result = forward_frames(request_rx, to_write) => result,
             (read, drained, written) = responses => read.and(drained).and(written),
         }
     }
 
     /// Forwards requests frame by frame.
-    async fn ask(
+    async fn forward_requests(
         &self,
         source: IpAddr,
         mut from: impl AsyncRead + Unpin,
-        to: mpsc::Sender<Due>,
+        to: mpsc::Sender<ScheduledFrame>,
         has_backlog: &AtomicBool,
     ) -> Result<()> {
-        let mut preface = vec![0; PREFACE];
+        let mut preface = vec![0; PREFACE_BYTES];
         from.read_exact(&mut preface).await?;
         to.send((Instant::now(), preface)).await?;
         loop {
             let (kind, header, mut payload) = read_frame(&mut from).await?;
-            let faults = self.will.faults_of(source);
+            let faults = self.faults.caller_faults(source);
             let is_exempt = has_backlog.load(Ordering::Relaxed) && (kind == PING || faults.drain_gap.is_none());
             if faults.drops_requests && !is_exempt {
                 continue;
             }
             has_backlog.fetch_or(kind == DATA && faults.starts_backlog(&payload), Ordering::Relaxed);
             if kind == DATA {
-                self.will.corrupt(&mut payload);
+                self.faults.corrupt(&mut payload);
             }
-            to.send((self.will.due(payload.len()), [header.as_slice(), &payload].concat())).await?;
+            to.send((self.faults.due_time(payload.len()), [header.as_slice(), &payload].concat())).await?;
         }
     }
 
     /// Forwards responses frame by frame.
-    async fn answer(
+    async fn forward_responses(
         &self,
         mut from: impl AsyncRead + Unpin,
-        to: mpsc::Sender<Due>,
+        to: mpsc::Sender<ScheduledFrame>,
         has_backlog: &AtomicBool,
         backlog: mpsc::Sender<Vec<u8>>,
     ) -> Result<()> {
         loop {
             let (kind, header, payload) = read_frame(&mut from).await?;
             let frame = [header.as_slice(), &payload].concat();
-            if self.will.swallow.load(Ordering::Relaxed) {
-                self.will.swallowed.fetch_add(1, Ordering::Relaxed);
+            if self.faults.discard_responses.load(Ordering::Relaxed) {
+                self.faults.discarded_frames.fetch_add(1, Ordering::Relaxed);
             } else if kind != PING && has_backlog.load(Ordering::Relaxed) {
                 backlog.send(frame).await?;
             } else {
-                to.send((self.will.due(frame.len()), frame)).await?;
+                to.send((self.faults.due_time(frame.len()), frame)).await?;
             }
         }
     }

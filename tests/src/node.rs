@@ -13,10 +13,10 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tokio::process::Child;
 
-use crate::admin::Admin;
-use crate::authority::Authority;
-use crate::endpoint::Endpoint;
-use crate::site::Site;
+use crate::admin_client::AdminClient;
+use crate::ca::TestCa;
+use crate::endpoint::HttpsEndpoint;
+use crate::node_spec::NodeSpec;
 use crate::wait::eventually;
 
 /// The host name of the main test realm.
@@ -24,51 +24,51 @@ pub const HOST: &str = "iam.test";
 /// The host name of a second realm.
 pub const OTHER_HOST: &str = "other.test";
 /// The marker written to a node's log before each start.
-pub(crate) const LIFE: &str = "---- start";
+pub(crate) const START_MARKER: &str = "---- start";
 /// Appended to the start marker if the program is not the one under test.
-pub(crate) const OTHER_PROGRAM: &str = " of another program";
+pub(crate) const OTHER_PROGRAM_MARKER: &str = " of another program";
 /// Startup normally takes far less, but a busy machine may be slow.
-const START: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// A process that has not exited after this time is considered hung.
-const STOP: Duration = Duration::from_secs(15);
+const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A cluster node: its directory, its process while it is running, and clients for its listeners.
 pub struct Node {
     /// The node's zero-based index in the cluster. This is not its node ID.
-    pub place: usize,
+    pub index: usize,
     /// The client for the node's operations socket.
-    pub admin: Admin,
+    pub admin: AdminClient,
     /// The client for the node's HTTPS listener.
-    pub https: Endpoint,
+    pub https: HttpsEndpoint,
     /// The address of the HTTPS listener.
     pub https_address: SocketAddr,
     /// The address of the peer listener.
     pub peer_address: SocketAddr,
     /// The node's addresses and launch settings. Changes take effect at the next start; changes to the configuration
-    /// also require [`Self::configure`].
-    pub site: Site,
-    folder: PathBuf,
+    /// also require [`Self::write_config`].
+    pub spec: NodeSpec,
+    dir: PathBuf,
     child: Option<Child>,
 }
 
 impl Node {
     /// Creates the node's directory and configuration file without starting it.
-    pub(crate) fn prepare(root: &Path, place: usize, authority: &Authority, site: Site) -> Result<Self> {
-        let folder = root.join(format!("node-{}", place + 1));
-        fs::create_dir_all(&folder)?;
-        authority.issue(&[HOST, OTHER_HOST, "localhost", "127.0.0.1"], &folder)?;
-        let data = site.data.clone().unwrap_or_else(|| folder.join("data"));
+    pub(crate) fn prepare(root: &Path, index: usize, ca: &TestCa, spec: NodeSpec) -> Result<Self> {
+        let dir = root.join(format!("node-{}", index + 1));
+        fs::create_dir_all(&dir)?;
+        ca.issue(&[HOST, OTHER_HOST, "localhost", "127.0.0.1"], &dir)?;
+        let data = spec.data_dir.clone().unwrap_or_else(|| dir.join("data"));
         let node = Self {
-            place,
-            admin: Admin::new(data.join("woad.sock")),
-            https: Endpoint::new(site.https, authority.pem())?,
-            https_address: site.https,
-            peer_address: site.peer,
-            site,
-            folder,
+            index,
+            admin: AdminClient::new(data.join("woad.sock")),
+            https: HttpsEndpoint::new(spec.https, ca.pem())?,
+            https_address: spec.https,
+            peer_address: spec.peer,
+            spec,
+            dir,
             child: None,
         };
-        node.configure()?;
+        node.write_config()?;
         Ok(node)
     }
 
@@ -76,37 +76,37 @@ impl Node {
     ///
     /// # Errors
     /// When the file can't be written.
-    pub fn configure(&self) -> Result<()> {
-        let Site { https, plain, peer, advertise, node, sections, .. } = &self.site;
-        let (certificate, key) = (self.folder.join("server.pem"), self.folder.join("server.key"));
-        let served = if *plain {
+    pub fn write_config(&self) -> Result<()> {
+        let NodeSpec { https, plain, peer, advertise, node_settings: node, sections, .. } = &self.spec;
+        let (certificate, key) = (self.dir.join("server.pem"), self.dir.join("server.key"));
+        let tls_config = if *plain {
             "plain = true".to_owned()
         } else {
             format!("certificate = '{}'\nkey = '{}'", certificate.display(), key.display())
         };
-        let advertise = advertise.map(|at| format!("advertise = '{at}'\n")).unwrap_or_default();
+        let advertise = advertise.map(|address| format!("advertise = '{address}'\n")).unwrap_or_default();
         let config = format!(
-            "[node]\ndata_dir = '{}'\n{node}\n[https]\nlisten = ['{https}']\n{served}\n\
+            "[node]\ndata_dir = '{}'\n{node}\n[https]\nlisten = ['{https}']\n{tls_config}\n\
              [peer]\nlisten = '{peer}'\n{advertise}[log]\nlevel = 'info,openraft=warn'\n{sections}",
-            self.data().display(),
+            self.data_dir().display(),
         );
-        Ok(fs::write(self.config(), config)?)
+        Ok(fs::write(self.config_path(), config)?)
     }
 
     /// Returns the path of the data directory.
     #[must_use]
-    pub fn data(&self) -> PathBuf {
-        self.site.data.clone().unwrap_or_else(|| self.folder.join("data"))
+    pub fn data_dir(&self) -> PathBuf {
+        self.spec.data_dir.clone().unwrap_or_else(|| self.dir.join("data"))
     }
 
     /// Returns the path of the configuration file.
     #[must_use]
-    pub fn config(&self) -> PathBuf {
-        self.folder.join("woad.toml")
+    pub fn config_path(&self) -> PathBuf {
+        self.dir.join("woad.toml")
     }
 
     fn log_path(&self) -> PathBuf {
-        self.folder.join("log")
+        self.dir.join("log")
     }
 
     /// Returns everything that the node wrote to standard output and standard error, across all restarts.
@@ -120,16 +120,16 @@ impl Node {
     /// # Errors
     /// When the process can't be started.
     pub fn start(&mut self, join_token: Option<&str>) -> Result<()> {
-        ensure!(self.child.is_none(), "node {} runs already", self.place + 1);
+        ensure!(self.child.is_none(), "node {} runs already", self.index + 1);
         let mut log = File::options().create(true).append(true).open(self.log_path())?;
-        writeln!(log, "{LIFE}{}", if self.site.program.is_some() { OTHER_PROGRAM } else { "" })?;
-        let mut command = self.site.command()?;
-        command.arg("--config").arg(self.config());
+        writeln!(log, "{START_MARKER}{}", if self.spec.program.is_some() { OTHER_PROGRAM_MARKER } else { "" })?;
+        let mut command = self.spec.command()?;
+        command.arg("--config").arg(self.config_path());
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
             command.env_remove(name);
         }
         if let Some(token) = join_token {
-            let file = self.folder.join("join-token");
+            let file = self.dir.join("join-token");
             fs::write(&file, token)?;
             fs::set_permissions(&file, fs::Permissions::from_mode(0o600))?;
             command.env("WOAD_CLUSTER_JOIN_TOKEN_FILE", file);
@@ -137,7 +137,7 @@ impl Node {
         command.env("RUST_BACKTRACE", "1");
         // This makes `/proc/self/cwd` a different directory for each node, just as one path can be on different
         // machines.
-        command.current_dir(&self.folder);
+        command.current_dir(&self.dir);
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).kill_on_drop(true);
         self.child = Some(command.spawn()?);
         Ok(())
@@ -147,31 +147,31 @@ impl Node {
     ///
     /// # Errors
     /// When the process can't be started.
-    pub fn run(&self, words: &[&str]) -> Result<std::process::Output> {
-        let mut command = self.site.command()?.into_std();
+    pub fn run_command(&self, args: &[&str]) -> Result<std::process::Output> {
+        let mut command = self.spec.command()?.into_std();
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
             command.env_remove(name);
         }
-        Ok(command.arg("--config").arg(self.config()).args(words).stdin(Stdio::null()).output()?)
+        Ok(command.arg("--config").arg(self.config_path()).args(args).stdin(Stdio::null()).output()?)
     }
 
     /// Returns the process ID.
     ///
     /// # Errors
     /// When the process is not running.
-    pub fn process(&self) -> Result<u32> {
+    pub fn process_id(&self) -> Result<u32> {
         self.child.as_ref().and_then(Child::id).context("the node does not run")
     }
 
     fn pid(&self) -> Result<Pid> {
-        Pid::from_raw(i32::try_from(self.process()?)?).context("no process id")
+        Pid::from_raw(i32::try_from(self.process_id()?)?).context("no process id")
     }
 
     /// Returns whether the process is running.
     ///
     /// # Errors
     /// When the process status can't be queried.
-    pub fn runs(&mut self) -> Result<bool> {
+    pub fn is_running(&mut self) -> Result<bool> {
         Ok(match &mut self.child {
             Some(child) => child.try_wait()?.is_none(),
             None => false,
@@ -183,15 +183,15 @@ impl Node {
     /// # Errors
     /// When the process is not running.
     pub async fn kill(&mut self) -> Result<()> {
-        self.kill_now()?;
-        self.exited().await.map(drop)
+        self.send_sigkill()?;
+        self.wait_for_exit().await.map(drop)
     }
 
     /// Sends SIGKILL without waiting.
     ///
     /// # Errors
     /// When the process is not running.
-    pub fn kill_now(&self) -> Result<()> {
+    pub fn send_sigkill(&self) -> Result<()> {
         Ok(kill_process(self.pid()?, Signal::KILL)?)
     }
 
@@ -207,7 +207,7 @@ impl Node {
     ///
     /// # Errors
     /// When the process is not running.
-    pub fn wake(&self) -> Result<()> {
+    pub fn resume(&self) -> Result<()> {
         Ok(kill_process(self.pid()?, Signal::CONT)?)
     }
 
@@ -218,16 +218,16 @@ impl Node {
     pub async fn terminate(&mut self) -> Result<(ExitStatus, Duration)> {
         let start = Instant::now();
         kill_process(self.pid()?, Signal::TERM)?;
-        Ok((self.exited().await?, start.elapsed()))
+        Ok((self.wait_for_exit().await?, start.elapsed()))
     }
 
     /// Waits for the process to exit.
     ///
     /// # Errors
     /// When it does not exit in time.
-    pub async fn exited(&mut self) -> Result<ExitStatus> {
+    pub async fn wait_for_exit(&mut self) -> Result<ExitStatus> {
         let child = self.child.as_mut().context("the node does not run")?;
-        let status = tokio::time::timeout(STOP, child.wait()).await.context("the process does not end")??;
+        let status = tokio::time::timeout(STOP_TIMEOUT, child.wait()).await.context("the process does not end")??;
         self.child = None;
         Ok(status)
     }
@@ -236,16 +236,16 @@ impl Node {
     ///
     /// # Errors
     /// When the node is not ready within 30 s, or its process exits.
-    pub async fn ready(&mut self) -> Result<Duration> {
-        let what = format!("node {} is ready", self.place + 1);
+    pub async fn wait_until_ready(&mut self) -> Result<Duration> {
+        let condition = format!("node {} is ready", self.index + 1);
         let start = Instant::now();
         loop {
             let probe = self.admin.get("/readyz").await;
-            if probe.as_ref().is_ok_and(|answer| answer.status == 200) {
+            if probe.as_ref().is_ok_and(|response| response.status == 200) {
                 return Ok(start.elapsed());
             }
-            ensure!(self.runs()?, "the process ended before {what}");
-            ensure!(start.elapsed() < START, "not within {START:?}: {what}: {probe:?}");
+            ensure!(self.is_running()?, "the process ended before {condition}");
+            ensure!(start.elapsed() < START_TIMEOUT, "not within {START_TIMEOUT:?}: {condition}: {probe:?}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -254,9 +254,9 @@ impl Node {
     ///
     /// # Errors
     /// When it does not respond within 30 s.
-    pub async fn listens(&self) -> Result<()> {
-        let look = async || self.admin.get("/livez").await.ok().map(drop);
-        eventually("the operations socket answers", START, look).await.map(drop)
+    pub async fn wait_until_listening(&self) -> Result<()> {
+        let check = async || self.admin.get("/livez").await.ok().map(drop);
+        eventually("the operations socket answers", START_TIMEOUT, check).await.map(drop)
     }
 
     /// Returns the cluster status as this node sees it.
@@ -264,14 +264,14 @@ impl Node {
     /// # Errors
     /// When the request fails.
     pub async fn status(&self) -> Result<Value> {
-        self.admin.show("/v1/cluster").await
+        self.admin.get_json("/v1/cluster").await
     }
 
     /// Returns a numeric field of [`Self::status`].
     ///
     /// # Errors
     /// When the request fails or the field is missing.
-    pub async fn figure(&self, name: &str) -> Result<u64> {
+    pub async fn status_number(&self, name: &str) -> Result<u64> {
         self.status().await?.get(name).and_then(Value::as_u64).with_context(|| format!("no {name} in the status"))
     }
 }

@@ -23,21 +23,21 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 /// Every call must get a response or be disconnected within this time.
-const PATIENCE: Duration = Duration::from_secs(8);
+const CALL_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// A private key and its certificate chain.
-pub struct Identity {
+pub struct PeerIdentity {
     pub(crate) key: PrivateKeyDer<'static>,
     pub(crate) chain: Vec<CertificateDer<'static>>,
 }
 
-impl Identity {
+impl PeerIdentity {
     /// Loads a member's identity from its data directory.
     ///
     /// # Errors
     /// When the identity can't be read.
-    pub fn of_member(data: &Path) -> Result<Self> {
-        let pem = fs::read(data.join("peer").join("peer.pem"))?;
+    pub fn from_data_dir(data_dir: &Path) -> Result<Self> {
+        let pem = fs::read(data_dir.join("peer").join("peer.pem"))?;
         let chain = CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>()?;
         Ok(Self { key: PrivateKeyDer::from_pem_slice(&pem)?, chain })
     }
@@ -59,9 +59,9 @@ impl Identity {
 
 /// A verifier that accepts any server certificate, as an attacker would.
 #[derive(Debug)]
-struct Credulous(Arc<CryptoProvider>);
+struct AcceptAnyServerCert(Arc<CryptoProvider>);
 
-impl ServerCertVerifier for Credulous {
+impl ServerCertVerifier for AcceptAnyServerCert {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,
@@ -98,13 +98,13 @@ impl ServerCertVerifier for Credulous {
 
 /// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Called {
+pub enum CallOutcome {
     /// The call returned this gRPC status.
-    Status(u16),
+    GrpcStatus(u16),
     /// The call returned this HTTP status and no gRPC status.
-    Http(u16),
+    HttpStatus(u16),
     /// The connection was refused or closed.
-    CutOff,
+    Disconnected,
 }
 
 /// gRPC's `PERMISSION_DENIED`.
@@ -118,25 +118,25 @@ pub const UNAUTHENTICATED: u16 = 16;
 ///
 /// # Errors
 /// When the call hangs.
-pub async fn call(at: SocketAddr, identity: Option<&Identity>, method: &str, message: &[u8]) -> Result<Called> {
+pub async fn call(address: SocketAddr, identity: Option<&PeerIdentity>, method: &str, message: &[u8]) -> Result<CallOutcome> {
     let path = format!("/woad.peer.v1.Peer/{method}");
     let mut phase = "while connecting";
     let attempt = async {
-        let stream = connect(at, identity).await?;
+        let stream = connect(address, identity).await?;
         phase = "after the TLS handshake";
-        exchange(stream, &path, message).await
+        send_request(stream, &path, message).await
     };
-    let outcome = tokio::time::timeout(PATIENCE, attempt).await;
-    Ok(outcome.with_context(|| format!("{method} hangs {phase}"))?.unwrap_or(Called::CutOff))
+    let outcome = tokio::time::timeout(CALL_TIMEOUT, attempt).await;
+    Ok(outcome.with_context(|| format!("{method} hangs {phase}"))?.unwrap_or(CallOutcome::Disconnected))
 }
 
 /// Builds a TLS client configuration for the peer port that accepts any server certificate.
-pub(crate) fn client_config(identity: Option<&Identity>) -> Result<ClientConfig> {
+pub(crate) fn client_config(identity: Option<&PeerIdentity>) -> Result<ClientConfig> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let builder = ClientConfig::builder_with_provider(Arc::clone(&provider))
         .with_safe_default_protocol_versions()?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Credulous(provider)));
+        .with_custom_certificate_verifier(Arc::new(AcceptAnyServerCert(provider)));
     let mut config = match identity {
         Some(identity) => builder.with_client_auth_cert(identity.chain.clone(), identity.key.clone_key())?,
         None => builder.with_no_client_auth(),
@@ -145,13 +145,13 @@ pub(crate) fn client_config(identity: Option<&Identity>) -> Result<ClientConfig>
     Ok(config)
 }
 
-async fn connect(at: SocketAddr, identity: Option<&Identity>) -> Result<TlsStream<TcpStream>> {
-    let tcp = TcpStream::connect(at).await?;
+async fn connect(address: SocketAddr, identity: Option<&PeerIdentity>) -> Result<TlsStream<TcpStream>> {
+    let tcp = TcpStream::connect(address).await?;
     let connector = TlsConnector::from(Arc::new(client_config(identity)?));
     Ok(connector.connect(ServerName::try_from("localhost")?, tcp).await?)
 }
 
-async fn exchange(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> Result<Called> {
+async fn send_request(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> Result<CallOutcome> {
     let (mut sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
     let mut framed = vec![0];
     framed.extend(u32::try_from(message.len())?.to_be_bytes());
@@ -168,12 +168,12 @@ async fn exchange(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> R
     let body = body.collect().await?;
     let trailer = body.trailers().and_then(|trailers| trailers.get("grpc-status"));
     let status = parts.headers.get("grpc-status").or(trailer).and_then(|value| value.to_str().ok()?.parse().ok());
-    Ok(status.map_or(Called::Http(parts.status.as_u16()), Called::Status))
+    Ok(status.map_or(CallOutcome::HttpStatus(parts.status.as_u16()), CallOutcome::GrpcStatus))
 }
 
 /// Encodes a `Hello` message that claims to come from the given node.
 #[must_use]
-pub fn hello(cluster: &str, node: u8) -> Vec<u8> {
+pub fn encode_hello(cluster: &str, node: u8) -> Vec<u8> {
     let mut message = vec![0x0a, u8::try_from(cluster.len()).unwrap_or_default()];
     message.extend(cluster.as_bytes());
     message.extend([0x10, node]);

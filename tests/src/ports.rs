@@ -25,8 +25,8 @@ static RESERVED: Mutex<Vec<UnixDatagram>> = Mutex::new(Vec::new());
 /// restarts.
 fn reserve(port: u16) -> Option<()> {
     let name = net::SocketAddr::from_abstract_name(format!("woad-test-port-{port}")).ok()?;
-    let held = UnixDatagram::bind_addr(&name).ok()?;
-    RESERVED.lock().unwrap_or_else(PoisonError::into_inner).push(held);
+    let socket = UnixDatagram::bind_addr(&name).ok()?;
+    RESERVED.lock().unwrap_or_else(PoisonError::into_inner).push(socket);
     Some(())
 }
 

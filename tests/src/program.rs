@@ -9,15 +9,15 @@ use anyhow::{Context as _, Result, ensure};
 ///
 /// # Errors
 /// When the program was not built.
-pub fn program(name: &str) -> Result<PathBuf> {
-    let folder = if let Some(folder) = std::env::var_os("WOAD_BIN_DIR") {
-        PathBuf::from(folder)
+pub fn find_program(name: &str) -> Result<PathBuf> {
+    let dir = if let Some(dir) = std::env::var_os("WOAD_BIN_DIR") {
+        PathBuf::from(dir)
     } else {
-        let own = std::env::current_exe()?;
+        let current_exe = std::env::current_exe()?;
         // Cargo puts test executables in `deps`, below the directory of the programs.
-        own.ancestors().skip(1).find(|folder| !folder.ends_with("deps")).context("no target folder")?.to_owned()
+        current_exe.ancestors().skip(1).find(|dir| !dir.ends_with("deps")).context("no target folder")?.to_owned()
     };
-    let path = folder.join(name);
+    let path = dir.join(name);
     ensure!(path.exists(), "{} is missing; build it: cargo build -p {name}", path.display());
     Ok(path)
 }

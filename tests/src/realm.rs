@@ -3,7 +3,7 @@
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
-use crate::admin::Admin;
+use crate::admin_client::AdminClient;
 
 /// The credentials of an OAuth client.
 #[derive(Clone, Debug)]
@@ -28,10 +28,10 @@ impl Realm {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn create(admin: &Admin, id: &str, hosts: &[String], settings: Value) -> Result<Self> {
+    pub async fn create(admin: &AdminClient, id: &str, hosts: &[String], settings: Value) -> Result<Self> {
         let issuer = format!("https://{}", hosts.first().context("a realm needs a host")?);
         let body = json!({"id": id, "issuer": issuer, "hosts": hosts, "settings": settings});
-        admin.post("/v1/realms", &body).await?.expect(201)?;
+        admin.post("/v1/realms", &body).await?.expect_status(201)?;
         Ok(Self { id: id.to_owned(), issuer })
     }
 
@@ -62,8 +62,8 @@ impl Realm {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn client(&self, admin: &Admin, id: &str) -> Result<Client> {
-        self.client_of(admin, &Self::client_body(id)).await
+    pub async fn create_client(&self, admin: &AdminClient, id: &str) -> Result<Client> {
+        self.create_client_from(admin, &Self::client_body(id)).await
     }
 
     /// Creates the client that `body` describes. The node generates an ID if the body has none. A public client has an
@@ -71,10 +71,10 @@ impl Realm {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn client_of(&self, admin: &Admin, body: &Value) -> Result<Client> {
+    pub async fn create_client_from(&self, admin: &AdminClient, body: &Value) -> Result<Client> {
         let path = format!("/v1/realms/{}/clients", self.id);
-        let made = admin.post(&path, body).await?.expect(201)?.json()?;
-        let text = |at: &str| Some(made.pointer(at)?.as_str()?.to_owned());
+        let created = admin.post(&path, body).await?.expect_status(201)?.json()?;
+        let text = |pointer: &str| Some(created.pointer(pointer)?.as_str()?.to_owned());
         let id = text("/client/client_id").context("no client_id")?;
         Ok(Client { id, secret: text("/client_secret").unwrap_or_default() })
     }

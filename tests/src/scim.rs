@@ -5,52 +5,52 @@ use http::Method;
 use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 
-use crate::admin::Admin;
-use crate::answer::Answer;
-use crate::endpoint::Endpoint;
-use crate::person::{PASSWORD, Person};
+use crate::admin_client::AdminClient;
+use crate::response::HttpResponse;
+use crate::endpoint::HttpsEndpoint;
+use crate::user::{PASSWORD, TestUser};
 use crate::realm::{Client, Realm};
 
-const MEDIA: &str = "application/scim+json";
-const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
-const GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
-const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
+const SCIM_MEDIA_TYPE: &str = "application/scim+json";
+const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
+const GROUP_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
+const PATCH_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
 /// A SCIM client for one node, with its access token.
 #[derive(Clone, Debug)]
-pub struct Scim {
-    at: Endpoint,
+pub struct ScimClient {
+    endpoint: HttpsEndpoint,
     token: String,
 }
 
-impl Scim {
+impl ScimClient {
     /// Registers an OAuth client with the SCIM read and write scopes.
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn client(admin: &Admin, realm: &Realm) -> Result<Client> {
+    pub async fn register_client(admin: &AdminClient, realm: &Realm) -> Result<Client> {
         let body = json!({"client_id": "provisioner", "client": {
             "client_name": "provisioner",
             "grant_types": ["client_credentials"],
             "scope": "scim:read scim:write",
         }});
-        realm.client_of(admin, &body).await
+        realm.create_client_from(admin, &body).await
     }
 
     /// Obtains an access token from the node and returns a SCIM client that uses it.
     ///
     /// # Errors
     /// When no token is issued.
-    pub async fn connect(at: &Endpoint, client: &Client) -> Result<Self> {
-        let answer = at.ask_token(client, "scim:read scim:write").await?.expect(200)?.json()?;
-        let token = answer.get("access_token").and_then(Value::as_str).context("no access_token")?;
-        Ok(Self { at: at.clone(), token: token.to_owned() })
+    pub async fn connect(endpoint: &HttpsEndpoint, client: &Client) -> Result<Self> {
+        let response = endpoint.request_token(client, "scim:read scim:write").await?.expect_status(200)?.json()?;
+        let token = response.get("access_token").and_then(Value::as_str).context("no access_token")?;
+        Ok(Self { endpoint: endpoint.clone(), token: token.to_owned() })
     }
 
     /// Returns a client with the same token for another node.
     #[must_use]
-    pub fn at(&self, node: &Endpoint) -> Self {
-        Self { at: node.clone(), token: self.token.clone() }
+    pub fn with_endpoint(&self, node: &HttpsEndpoint) -> Self {
+        Self { endpoint: node.clone(), token: self.token.clone() }
     }
 
     /// Returns the access token.
@@ -63,19 +63,19 @@ impl Scim {
     ///
     /// # Errors
     /// When no response arrives.
-    pub async fn send(&self, method: Method, path: &str, body: Option<&Value>) -> Result<Answer> {
-        let mut request = self.at.request(method, &format!("/scim/v2{path}")).bearer_auth(&self.token);
+    pub async fn send(&self, method: Method, path: &str, body: Option<&Value>) -> Result<HttpResponse> {
+        let mut request = self.endpoint.request(method, &format!("/scim/v2{path}")).bearer_auth(&self.token);
         if let Some(body) = body {
-            request = request.header(CONTENT_TYPE, MEDIA).body(body.to_string());
+            request = request.header(CONTENT_TYPE, SCIM_MEDIA_TYPE).body(body.to_string());
         }
-        self.at.send(request).await
+        self.endpoint.send(request).await
     }
 
     /// Builds the request body that creates a user.
     #[must_use]
-    pub fn person_body(user_name: &str) -> Value {
+    pub fn user_body(user_name: &str) -> Value {
         json!({
-            "schemas": [USER],
+            "schemas": [USER_SCHEMA],
             "userName": user_name,
             "name": {"givenName": "Test", "familyName": user_name},
             "displayName": format!("Test {user_name}"),
@@ -89,59 +89,59 @@ impl Scim {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn person(&self, user_name: &str) -> Result<Person> {
-        let made = self.send(Method::POST, "/Users", Some(&Self::person_body(user_name))).await?.expect(201)?.json()?;
-        let id = made.get("id").and_then(Value::as_str).context("no id")?.to_owned();
-        Ok(Person { id, user_name: user_name.to_owned(), password: PASSWORD.to_owned() })
+    pub async fn create_user(&self, user_name: &str) -> Result<TestUser> {
+        let created = self.send(Method::POST, "/Users", Some(&Self::user_body(user_name))).await?.expect_status(201)?.json()?;
+        let id = created.get("id").and_then(Value::as_str).context("no id")?.to_owned();
+        Ok(TestUser { id, user_name: user_name.to_owned(), password: PASSWORD.to_owned() })
     }
 
     /// Creates a group and returns its ID.
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn group(&self, name: &str) -> Result<String> {
-        let body = json!({"schemas": [GROUP], "displayName": name});
-        let made = self.send(Method::POST, "/Groups", Some(&body)).await?.expect(201)?.json()?;
-        Ok(made.get("id").and_then(Value::as_str).context("no id")?.to_owned())
+    pub async fn create_group(&self, name: &str) -> Result<String> {
+        let body = json!({"schemas": [GROUP_SCHEMA], "displayName": name});
+        let created = self.send(Method::POST, "/Groups", Some(&body)).await?.expect_status(201)?.json()?;
+        Ok(created.get("id").and_then(Value::as_str).context("no id")?.to_owned())
     }
 
     /// Applies one PATCH operation to a resource. `path` is relative to `/scim/v2`.
     ///
     /// # Errors
     /// When no response arrives, or the request is rejected.
-    pub async fn patch(&self, path: &str, operation: Value) -> Result<Answer> {
-        let body = json!({"schemas": [PATCH], "Operations": [operation]});
-        let answer = self.send(Method::PATCH, path, Some(&body)).await?;
-        if answer.status == 204 { Ok(answer) } else { answer.expect(200) }
+    pub async fn patch(&self, path: &str, operation: Value) -> Result<HttpResponse> {
+        let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [operation]});
+        let response = self.send(Method::PATCH, path, Some(&body)).await?;
+        if response.status == 204 { Ok(response) } else { response.expect_status(200) }
     }
 
     /// Suspends or resumes a user.
     ///
     /// # Errors
     /// Same as [`Self::patch`].
-    pub async fn set_active(&self, person: &Person, active: bool) -> Result<()> {
+    pub async fn set_active(&self, user: &TestUser, active: bool) -> Result<()> {
         let operation = json!({"op": "replace", "path": "active", "value": active});
-        self.patch(&format!("/Users/{}", person.id), operation).await.map(drop)
+        self.patch(&format!("/Users/{}", user.id), operation).await.map(drop)
     }
 
     /// Changes a user's password.
     ///
     /// # Errors
     /// Same as [`Self::patch`].
-    pub async fn set_password(&self, person: &Person, password: &str) -> Result<()> {
+    pub async fn set_password(&self, user: &TestUser, password: &str) -> Result<()> {
         let operation = json!({"op": "replace", "path": "password", "value": password});
-        self.patch(&format!("/Users/{}", person.id), operation).await.map(drop)
+        self.patch(&format!("/Users/{}", user.id), operation).await.map(drop)
     }
 
     /// Adds a user to a group, or removes them from it.
     ///
     /// # Errors
     /// Same as [`Self::patch`].
-    pub async fn set_member(&self, group: &str, person: &Person, member: bool) -> Result<()> {
-        let operation = if member {
-            json!({"op": "add", "path": "members", "value": [{"value": person.id}]})
+    pub async fn set_member(&self, group: &str, user: &TestUser, is_member: bool) -> Result<()> {
+        let operation = if is_member {
+            json!({"op": "add", "path": "members", "value": [{"value": user.id}]})
         } else {
-            json!({"op": "remove", "path": format!("members[value eq \"{}\"]", person.id)})
+            json!({"op": "remove", "path": format!("members[value eq \"{}\"]", user.id)})
         };
         self.patch(&format!("/Groups/{group}"), operation).await.map(drop)
     }
@@ -150,7 +150,7 @@ impl Scim {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn delete(&self, person: &Person) -> Result<()> {
-        self.send(Method::DELETE, &format!("/Users/{}", person.id), None).await?.expect(204).map(drop)
+    pub async fn delete_user(&self, user: &TestUser) -> Result<()> {
+        self.send(Method::DELETE, &format!("/Users/{}", user.id), None).await?.expect_status(204).map(drop)
     }
 }

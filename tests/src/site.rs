@@ -8,11 +8,11 @@ use anyhow::{Result, ensure};
 use tokio::process::Command;
 
 use crate::ports;
-use crate::program::program;
+use crate::program::find_program;
 
 /// The specification of a node, which runs on loopback or in a network namespace and on a disk that the test created.
 #[derive(Clone, Debug)]
-pub struct Site {
+pub struct NodeSpec {
     /// The address of the HTTPS listener.
     pub https: SocketAddr,
     /// Whether that listener uses plain HTTP, which [`Node::https`](crate::Node::https) does not support.
@@ -22,7 +22,7 @@ pub struct Site {
     /// The address that other nodes connect to, if it differs from that of the peer listener.
     pub advertise: Option<SocketAddr>,
     /// The data directory. `None` uses `data` in the node's own directory.
-    pub data: Option<PathBuf>,
+    pub data_dir: Option<PathBuf>,
     /// The program to run instead of the one under test, such as that of an earlier release.
     pub program: Option<PathBuf>,
     /// A wrapper command with its arguments that starts the node's program, such as `nsenter`. It must `exec` that
@@ -31,36 +31,36 @@ pub struct Site {
     /// Environment variables to set in addition to the inherited ones.
     pub environment: Vec<(String, String)>,
     /// Additional lines for the `[node]` section of the configuration.
-    pub node: String,
+    pub node_settings: String,
     /// Additional sections of the configuration.
     pub sections: String,
 }
 
 /// Builds a command that runs a program through a wrapper that `exec`s it, such as `taskset -c 0`.
 #[must_use]
-pub fn behind(wrapper: &[OsString], program: &Path) -> Command {
+pub fn wrap_command(wrapper: &[OsString], program: &Path) -> Command {
     let Some((first, rest)) = wrapper.split_first() else { return Command::new(program) };
     let mut command = Command::new(first);
     command.args(rest).arg(program);
     command
 }
 
-impl Site {
+impl NodeSpec {
     /// Creates a specification with these addresses and default settings.
     #[must_use]
-    pub fn at(https: SocketAddr, peer: SocketAddr) -> Self {
+    pub fn new(https: SocketAddr, peer: SocketAddr) -> Self {
         let (wrapper, environment) = (Vec::new(), Vec::new());
-        let (node, sections) = (String::new(), String::new());
+        let (node_settings, sections) = (String::new(), String::new());
         Self {
             https,
             plain: false,
             peer,
             advertise: None,
-            data: None,
+            data_dir: None,
             program: None,
             wrapper,
             environment,
-            node,
+            node_settings,
             sections,
         }
     }
@@ -70,7 +70,7 @@ impl Site {
     /// # Errors
     /// When no free port is found.
     pub fn loopback() -> Result<Self> {
-        Ok(Self::at(ports::free()?, ports::free()?))
+        Ok(Self::new(ports::free()?, ports::free()?))
     }
 
     /// Builds the command that starts the node's program.
@@ -78,17 +78,17 @@ impl Site {
     /// # Errors
     /// When the program was not built.
     pub(crate) fn command(&self) -> Result<Command> {
-        let program = self.program.clone().map_or_else(|| program("woad"), Ok)?;
-        let mut command = behind(&self.wrapper, &program);
+        let program = self.program.clone().map_or_else(|| find_program("woad"), Ok)?;
+        let mut command = wrap_command(&self.wrapper, &program);
         command.envs(self.environment.iter().map(|(name, value)| (name, value)));
         Ok(command)
     }
 
     /// Checks that no two nodes have the same HTTPS address or the same peer address.
-    pub(crate) fn distinct(sites: &[Self]) -> Result<()> {
-        for (at, site) in sites.iter().enumerate() {
-            let again = sites.iter().skip(at + 1).any(|other| other.https == site.https || other.peer == site.peer);
-            ensure!(!again, "two nodes at {} or {}", site.https, site.peer);
+    pub(crate) fn ensure_distinct_addresses(specs: &[Self]) -> Result<()> {
+        for (index, spec) in specs.iter().enumerate() {
+            let is_duplicate = specs.iter().skip(index + 1).any(|other| other.https == spec.https || other.peer == spec.peer);
+            ensure!(!is_duplicate, "two nodes at {} or {}", spec.https, spec.peer);
         }
         Ok(())
     }

@@ -3,6 +3,6 @@
 /// Returns the first value in a regular run, where a test has the smallest size that can fail, and the second under
 /// `make test-full`.
 #[must_use]
-pub fn sized<T>(gate: T, full: T) -> T {
-    if std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1") { full } else { gate }
+pub fn quick_or_full<T>(quick: T, full: T) -> T {
+    if std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1") { full } else { quick }
 }

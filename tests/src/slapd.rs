@@ -16,8 +16,8 @@ use tempfile::TempDir;
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
-use crate::authority::Authority;
-use crate::person::PASSWORD;
+use crate::ca::TestCa;
+use crate::user::PASSWORD;
 use crate::wait::eventually;
 use crate::{ports, tools};
 
@@ -49,26 +49,26 @@ access to * by users read
 
 /// A running `slapd` server.
 pub struct Slapd {
-    plain: SocketAddr,
-    secure: SocketAddr,
-    authority: String,
+    ldap_address: SocketAddr,
+    ldaps_address: SocketAddr,
+    ca_pem: String,
     child: Option<Child>,
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl Slapd {
     /// The password of the bind DNs.
-    pub const SECRET: &str = "s3cret of the directory";
+    pub const BIND_PASSWORD: &str = "s3cret of the directory";
 
     /// Returns whether `slapd` and the LDAP client tools are installed.
     #[must_use]
     pub fn is_installed() -> bool {
-        Path::new(PROGRAM).exists() && tools::missing(&["ldapmodify"]).is_empty()
+        Path::new(PROGRAM).exists() && tools::find_missing(&["ldapmodify"]).is_empty()
     }
 
     /// Builds the LDIF entry of a user with this DN, who signs in with [`PASSWORD`].
     #[must_use]
-    pub fn person_at(dn: &str, uid: &str) -> String {
+    pub fn user_entry_at(dn: &str, uid: &str) -> String {
         let dn = BASE64_STANDARD.encode(dn);
         format!(
             "dn:: {dn}\nobjectClass: inetOrgPerson\nuid: {uid}\ncn: Test {uid}\ngivenName: Test\nsn: {uid}\n\
@@ -76,21 +76,21 @@ impl Slapd {
         )
     }
 
-    /// Builds the LDIF entry of a user with [the default DN](Self::dn).
+    /// Builds the LDIF entry of a user with [the default DN](Self::user_dn).
     #[must_use]
-    pub fn person(uid: &str) -> String {
-        Self::person_at(&Self::dn(uid), uid)
+    pub fn user_entry(uid: &str) -> String {
+        Self::user_entry_at(&Self::user_dn(uid), uid)
     }
 
     /// Returns the default DN of a user.
     #[must_use]
-    pub fn dn(uid: &str) -> String {
+    pub fn user_dn(uid: &str) -> String {
         format!("uid={uid},dc=lab")
     }
 
     /// Builds the LDIF entry of the group `cn=NAME,dc=lab`. The schema requires a member, so the root DN is in every
     /// group.
-    pub fn group(name: &str, members: impl IntoIterator<Item = String>) -> String {
+    pub fn group_entry(name: &str, members: impl IntoIterator<Item = String>) -> String {
         let start = format!("dn: cn={name},dc=lab\nobjectClass: groupOfNames\ncn: {name}\nmember: cn=root,dc=lab\n");
         let entry = members.into_iter().fold(start, |mut entry, dn| {
             // Writing to a string cannot fail.
@@ -104,20 +104,20 @@ impl Slapd {
     ///
     /// # Errors
     /// When the entries are rejected, or the server does not start.
-    pub async fn start(entries: &str, authority: &Authority) -> Result<Self> {
-        let folder = TempDir::with_prefix("woad-slapd-")?;
-        let at = folder.path().to_string_lossy().into_owned();
-        authority.issue(&["localhost", "127.0.0.1"], folder.path())?;
-        fs::write(folder.path().join("slapd.conf"), CONFIGURATION.replace("FOLDER", &at))?;
+    pub async fn start(entries: &str, ca: &TestCa) -> Result<Self> {
+        let dir = TempDir::with_prefix("woad-slapd-")?;
+        let path = dir.path().to_string_lossy().into_owned();
+        ca.issue(&["localhost", "127.0.0.1"], dir.path())?;
+        fs::write(dir.path().join("slapd.conf"), CONFIGURATION.replace("FOLDER", &path))?;
         let account = |name: &str| {
-            format!("dn: cn={name},dc=lab\nobjectClass: person\nsn: {name}\nuserPassword: {}\n\n", Self::SECRET)
+            format!("dn: cn={name},dc=lab\nobjectClass: person\nsn: {name}\nuserPassword: {}\n\n", Self::BIND_PASSWORD)
         };
-        let top = "dn: dc=lab\nobjectClass: dcObject\nobjectClass: organization\no: Lab\n\n";
-        fs::write(folder.path().join("all.ldif"), [top, &account("woad"), &account("limited"), entries].concat())?;
-        tools::run("/usr/sbin/slapadd", &["-q", "-f", &format!("{at}/slapd.conf"), "-l", &format!("{at}/all.ldif")])?;
-        let authority = authority.pem().to_owned();
-        let mut slapd = Self { plain: ports::free()?, secure: ports::free()?, authority, child: None, folder };
-        slapd.resume().await?;
+        let root_entry = "dn: dc=lab\nobjectClass: dcObject\nobjectClass: organization\no: Lab\n\n";
+        fs::write(dir.path().join("all.ldif"), [root_entry, &account("woad"), &account("limited"), entries].concat())?;
+        tools::run("/usr/sbin/slapadd", &["-q", "-f", &format!("{path}/slapd.conf"), "-l", &format!("{path}/all.ldif")])?;
+        let ca = ca.pem().to_owned();
+        let mut slapd = Self { ldap_address: ports::free()?, ldaps_address: ports::free()?, ca_pem: ca, child: None, dir };
+        slapd.restart().await?;
         Ok(slapd)
     }
 
@@ -125,12 +125,12 @@ impl Slapd {
     ///
     /// # Errors
     /// When the server does not start.
-    pub async fn resume(&mut self) -> Result<()> {
+    pub async fn restart(&mut self) -> Result<()> {
         let mut command = Command::new(PROGRAM);
-        command.args(["-d", "0", "-h", &format!("{} {}", self.starttls(), self.ldaps()), "-f"]);
-        command.arg(self.folder.path().join("slapd.conf")).stdin(Stdio::null()).kill_on_drop(true);
+        command.args(["-d", "0", "-h", &format!("{} {}", self.starttls_url(), self.ldaps_url()), "-f"]);
+        command.arg(self.dir.path().join("slapd.conf")).stdin(Stdio::null()).kill_on_drop(true);
         self.child = Some(command.spawn()?);
-        eventually("slapd listens", Duration::from_secs(30), async || TcpStream::connect(self.secure).await.ok())
+        eventually("slapd listens", Duration::from_secs(30), async || TcpStream::connect(self.ldaps_address).await.ok())
             .await
             .map(drop)
     }
@@ -161,28 +161,28 @@ impl Slapd {
         let is_stopped = |thread: std::fs::DirEntry| {
             std::fs::read_to_string(thread.path().join("status")).is_ok_and(|status| status.contains("State:\tT"))
         };
-        let look = async || std::fs::read_dir(&threads).ok()?.flatten().all(is_stopped).then_some(());
-        crate::wait::eventually("slapd has stopped", std::time::Duration::from_secs(30), look).await.map(drop)
+        let check = async || std::fs::read_dir(&threads).ok()?.flatten().all(is_stopped).then_some(());
+        crate::wait::eventually("slapd has stopped", std::time::Duration::from_secs(30), check).await.map(drop)
     }
 
     /// Returns the URL for LDAP over TLS.
     #[must_use]
-    pub fn ldaps(&self) -> String {
-        format!("ldaps://{}", self.secure)
+    pub fn ldaps_url(&self) -> String {
+        format!("ldaps://{}", self.ldaps_address)
     }
 
     /// Returns the URL for STARTTLS.
     #[must_use]
-    pub fn starttls(&self) -> String {
-        format!("ldap://{}", self.plain)
+    pub fn starttls_url(&self) -> String {
+        format!("ldap://{}", self.ldap_address)
     }
 
     /// Returns the settings of an identity source that reads this directory.
     #[must_use]
-    pub fn settings(&self) -> Value {
+    pub fn source_settings(&self) -> Value {
         json!({
-            "servers": self.ldaps(), "bind_dn": "cn=woad,dc=lab", "bind_password": Self::SECRET, "base": "dc=lab",
-            "certificate": self.authority,
+            "servers": self.ldaps_url(), "bind_dn": "cn=woad,dc=lab", "bind_password": Self::BIND_PASSWORD, "base": "dc=lab",
+            "certificate": self.ca_pem,
         })
     }
 
@@ -191,10 +191,10 @@ impl Slapd {
     /// # Errors
     /// When a change is rejected.
     pub fn modify(&self, ldif: &str) -> Result<()> {
-        let file = self.folder.path().join("change.ldif");
+        let file = self.dir.path().join("change.ldif");
         fs::write(&file, ldif)?;
-        let words =
-            ["-a", "-x", "-H", &self.starttls(), "-D", "cn=root,dc=lab", "-w", "root", "-f", &file.to_string_lossy()];
-        tools::run("ldapmodify", &words).map(drop)
+        let args =
+            ["-a", "-x", "-H", &self.starttls_url(), "-D", "cn=root,dc=lab", "-w", "root", "-f", &file.to_string_lossy()];
+        tools::run("ldapmodify", &args).map(drop)
     }
 }

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use anyhow::Result;
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
-use crate::exercised::not_exercised;
+use crate::skip::skip_test;
 
 /// A small in-memory file system that is mounted on a directory.
 pub struct SmallDisk(PathBuf);
@@ -17,18 +17,18 @@ impl SmallDisk {
     ///
     /// # Errors
     /// When the directory can't be created, or mounting fails and skipping tests is not allowed.
-    pub fn over(folder: &Path, size: &str) -> Result<Option<Self>> {
-        fs::create_dir_all(folder)?;
+    pub fn mount(dir: &Path, size: &str) -> Result<Option<Self>> {
+        fs::create_dir_all(dir)?;
         let mut command = Command::new("mount");
-        command.args(["-t", "tmpfs", "-o", &format!("size={size},mode=0700"), "tmpfs"]).arg(folder);
+        command.args(["-t", "tmpfs", "-o", &format!("size={size},mode=0700"), "tmpfs"]).arg(dir);
         let mounted = command.stderr(Stdio::null()).status().is_ok_and(|status| status.success());
         if !mounted {
-            not_exercised("full disks: mounting a small one needs root")?;
+            skip_test("full disks: mounting a small one needs root")?;
         }
-        Ok(mounted.then(|| Self(folder.to_owned())))
+        Ok(mounted.then(|| Self(dir.to_owned())))
     }
 
-    fn filler(&self) -> PathBuf {
+    fn filler_path(&self) -> PathBuf {
         self.0.join("filler")
     }
 
@@ -40,14 +40,14 @@ impl SmallDisk {
         self.free();
         let disk = statvfs(&self.0)?;
         let free = disk.f_bavail * disk.f_frsize / 1024;
-        let file = File::create(self.filler())?;
+        let file = File::create(self.filler_path())?;
         let length = free.saturating_sub(leave_kib) * 1024;
         Ok(fallocate(&file, FallocateFlags::empty(), 0, length)?)
     }
 
     /// Releases the space that [`Self::fill`] allocated, if any.
     pub fn free(&self) {
-        drop(fs::remove_file(self.filler()));
+        drop(fs::remove_file(self.filler_path()));
     }
 }
 

@@ -11,9 +11,9 @@ use crate::node::Node;
 ///
 /// # Errors
 /// When the node does not respond.
-pub async fn state_of(node: &Node) -> Result<BTreeMap<String, Value>> {
+pub async fn read_replicated_state(node: &Node) -> Result<BTreeMap<String, Value>> {
     let mut state = BTreeMap::new();
-    let realms = node.admin.show("/v1/realms").await?;
+    let realms = node.admin.get_json("/v1/realms").await?;
     let ids: Vec<String> = realms
         .get("realms")
         .and_then(Value::as_array)
@@ -22,41 +22,41 @@ pub async fn state_of(node: &Node) -> Result<BTreeMap<String, Value>> {
         .filter_map(|realm| realm.get("id")?.as_str().map(str::to_owned))
         .collect();
     state.insert("/v1/realms".to_owned(), realms);
-    chain(node, "/v1/cluster/audit", &mut state).await?;
+    read_audit_chain(node, "/v1/cluster/audit", &mut state).await?;
     for id in ids {
         let path = format!("/v1/realms/{id}");
         for path in [path.clone(), format!("{path}/keys"), format!("{path}/scope-policies")] {
-            let shown = node.admin.show(&path).await?;
-            state.insert(path, shown);
+            let body = node.admin.get_json(&path).await?;
+            state.insert(path, body);
         }
-        pages(node, &format!("{path}/clients"), &mut state).await?;
-        for user in pages(node, &format!("{path}/users"), &mut state).await? {
+        read_all_pages(node, &format!("{path}/clients"), &mut state).await?;
+        for user in read_all_pages(node, &format!("{path}/users"), &mut state).await? {
             let path = format!("{path}/users/{user}/sessions");
-            let shown = node.admin.show(&path).await?;
-            state.insert(path, shown);
+            let body = node.admin.get_json(&path).await?;
+            state.insert(path, body);
         }
-        for group in pages(node, &format!("{path}/groups"), &mut state).await? {
-            pages(node, &format!("{path}/groups/{group}/members"), &mut state).await?;
+        for group in read_all_pages(node, &format!("{path}/groups"), &mut state).await? {
+            read_all_pages(node, &format!("{path}/groups/{group}/members"), &mut state).await?;
             let path = format!("{path}/groups/{group}/managers");
-            let shown = node.admin.show(&path).await?;
-            state.insert(path, shown);
+            let body = node.admin.get_json(&path).await?;
+            state.insert(path, body);
         }
-        chain(node, &format!("{path}/audit"), &mut state).await?;
+        read_audit_chain(node, &format!("{path}/audit"), &mut state).await?;
     }
     Ok(state)
 }
 
 /// Reads all pages of a list into `state`, and returns the IDs of its items.
-async fn pages(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<Vec<String>> {
+async fn read_all_pages(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<Vec<String>> {
     let mut ids = Vec::new();
     let mut query = String::new();
     loop {
-        let at = format!("{path}{query}");
-        let page = node.admin.show(&at).await?;
+        let page_path = format!("{path}{query}");
+        let page = node.admin.get_json(&page_path).await?;
         let next = page.get("next").and_then(Value::as_str).map(str::to_owned);
         let lists = page.as_object().into_iter().flatten().filter_map(|(_, value)| value.as_array());
-        ids.extend(lists.flatten().filter_map(|one| one.get("id")?.as_str().map(str::to_owned)));
-        state.insert(at, page);
+        ids.extend(lists.flatten().filter_map(|item| item.get("id")?.as_str().map(str::to_owned)));
+        state.insert(page_path, page);
         match next {
             Some(next) => query = format!("?after={next}"),
             None => return Ok(ids),
@@ -65,13 +65,13 @@ async fn pages(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> 
 }
 
 /// Reads all pages of an audit chain into `state`.
-async fn chain(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<()> {
+async fn read_audit_chain(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<()> {
     let mut from = 1;
     loop {
-        let at = format!("{path}?from={from}");
-        let page = node.admin.show(&at).await?;
+        let page_path = format!("{path}?from={from}");
+        let page = node.admin.get_json(&page_path).await?;
         let events = page.get("events").and_then(Value::as_array).map_or(0, Vec::len);
-        state.insert(at, page);
+        state.insert(page_path, page);
         if events == 0 {
             return Ok(());
         }

@@ -9,11 +9,11 @@ use anyhow::{Context as _, Result, ensure};
 ///
 /// # Errors
 /// When the program can't be started or fails.
-pub fn run<S: AsRef<OsStr>>(program: &str, words: &[S]) -> Result<String> {
-    let output = Command::new(program).args(words).stdin(Stdio::null()).output().context(program.to_owned())?;
-    let words: Vec<_> = words.iter().map(|word| word.as_ref().to_string_lossy()).collect();
-    let error = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{program} {}: {}: {}", words.join(" "), output.status, error.trim());
+pub fn run<S: AsRef<OsStr>>(program: &str, args: &[S]) -> Result<String> {
+    let output = Command::new(program).args(args).stdin(Stdio::null()).output().context(program.to_owned())?;
+    let args: Vec<_> = args.iter().map(|arg| arg.as_ref().to_string_lossy()).collect();
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{program} {}: {}: {}", args.join(" "), output.status, stderr.trim());
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
@@ -21,16 +21,16 @@ pub fn run<S: AsRef<OsStr>>(program: &str, words: &[S]) -> Result<String> {
 ///
 /// # Errors
 /// Same as [`run`].
-pub fn line(words: &str) -> Result<String> {
-    let words: Vec<&str> = words.split_ascii_whitespace().collect();
-    let (program, rest) = words.split_first().context("no program")?;
+pub fn run_line(args: &str) -> Result<String> {
+    let args: Vec<&str> = args.split_ascii_whitespace().collect();
+    let (program, rest) = args.split_first().context("no program")?;
     run(program, rest)
 }
 
 /// Returns those of the given programs that are not on `PATH`.
 #[must_use]
-pub fn missing(programs: &[&'static str]) -> Vec<&'static str> {
+pub fn find_missing(programs: &[&'static str]) -> Vec<&'static str> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let found = |program: &str| std::env::split_paths(&path).any(|folder| folder.join(program).is_file());
-    programs.iter().copied().filter(|program| !found(program)).collect()
+    let is_on_path = |program: &str| std::env::split_paths(&path).any(|dir| dir.join(program).is_file());
+    programs.iter().copied().filter(|program| !is_on_path(program)).collect()
 }

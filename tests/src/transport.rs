@@ -4,11 +4,11 @@ use anyhow::{Context as _, Result};
 use http::Method;
 use http::header::COOKIE;
 
-use crate::answer::Answer;
-use crate::endpoint::Endpoint;
+use crate::response::HttpResponse;
+use crate::endpoint::HttpsEndpoint;
 
 /// A transport that carries a browser's requests to the provider.
-pub trait Transport {
+pub trait BrowserTransport {
     /// Sends a request with the given cookies and form, if any, and reads the whole response.
     fn exchange(
         &mut self,
@@ -16,35 +16,35 @@ pub trait Transport {
         path: &str,
         cookies: &str,
         form: Option<&[(String, String)]>,
-    ) -> impl Future<Output = Result<Answer>> + Send;
+    ) -> impl Future<Output = Result<HttpResponse>> + Send;
 }
 
 /// A transport that sends each request to the next node.
 #[derive(Clone, Debug)]
-pub struct RoundRobin {
-    nodes: Vec<Endpoint>,
+pub struct RoundRobinTransport {
+    nodes: Vec<HttpsEndpoint>,
     next: usize,
 }
 
-impl RoundRobin {
-    pub(crate) fn new(nodes: &[Endpoint]) -> Self {
+impl RoundRobinTransport {
+    pub(crate) fn new(nodes: &[HttpsEndpoint]) -> Self {
         Self { nodes: nodes.to_vec(), next: 0 }
     }
 
     /// Returns a transport for other nodes that continues from the same round-robin position.
-    pub(crate) fn among(&self, nodes: &[Endpoint]) -> Self {
+    pub(crate) fn with_nodes(&self, nodes: &[HttpsEndpoint]) -> Self {
         Self { nodes: nodes.to_vec(), ..*self }
     }
 }
 
-impl Transport for RoundRobin {
+impl BrowserTransport for RoundRobinTransport {
     async fn exchange(
         &mut self,
         method: Method,
         path: &str,
         cookies: &str,
         form: Option<&[(String, String)]>,
-    ) -> Result<Answer> {
+    ) -> Result<HttpResponse> {
         let node = self.nodes.get(self.next % self.nodes.len()).context("a browser needs a node")?;
         self.next += 1;
         let mut request = node.request(method, path);

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use anyhow::Result;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-static TURN: std::sync::LazyLock<Arc<Semaphore>> = std::sync::LazyLock::new(|| Arc::new(Semaphore::new(1)));
+static CLUSTER_LOCK: std::sync::LazyLock<Arc<Semaphore>> = std::sync::LazyLock::new(|| Arc::new(Semaphore::new(1)));
 
 /// Waits until no other test in this process has a cluster.
-pub(crate) async fn take() -> Result<OwnedSemaphorePermit> {
-    Ok(Arc::clone(&TURN).acquire_owned().await?)
+pub(crate) async fn acquire() -> Result<OwnedSemaphorePermit> {
+    Ok(Arc::clone(&CLUSTER_LOCK).acquire_owned().await?)
 }

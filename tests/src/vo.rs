@@ -9,23 +9,23 @@ use bytes::Bytes;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::admin::Admin;
-use crate::person::Person;
+use crate::admin_client::AdminClient;
+use crate::user::TestUser;
 use crate::realm::Realm;
 
 /// The host name that appears in every attribute certificate.
 const HOST: &str = "voms.test.example";
-const VO: &str = "test.vo";
+const VO_NAME: &str = "test.vo";
 
 /// The files and settings that nodes need to serve the test VO.
 pub struct TestVo {
-    folder: TempDir,
+    dir: TempDir,
 }
 
 impl TestVo {
     /// Returns the directory with the certificates, the keys and the acceptance script.
     #[must_use]
-    pub fn vectors() -> PathBuf {
+    pub fn test_data_dir() -> PathBuf {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("voms")
     }
 
@@ -35,38 +35,38 @@ impl TestVo {
     /// # Errors
     /// When the files can't be written.
     pub fn new() -> Result<Self> {
-        let folder = TempDir::with_prefix("woad-vo-")?;
-        fs::create_dir(folder.path().join("certificates"))?;
-        for file in fs::read_dir(Self::vectors().join("pki/certificates"))? {
+        let dir = TempDir::with_prefix("woad-vo-")?;
+        fs::create_dir(dir.path().join("certificates"))?;
+        for file in fs::read_dir(Self::test_data_dir().join("pki/certificates"))? {
             let file = file?;
-            fs::copy(file.path(), folder.path().join("certificates").join(file.file_name()))?;
+            fs::copy(file.path(), dir.path().join("certificates").join(file.file_name()))?;
         }
-        let key = folder.path().join("host.key.pem");
-        fs::write(&key, Self::read("host.key.pem")?)?;
+        let key = dir.path().join("host.key.pem");
+        fs::write(&key, Self::read_pki_file("host.key.pem")?)?;
         fs::set_permissions(key, fs::Permissions::from_mode(0o600))?;
-        Ok(Self { folder })
+        Ok(Self { dir })
     }
 
-    fn read(name: &str) -> Result<String> {
-        fs::read_to_string(Self::vectors().join("pki").join(name)).with_context(|| name.to_owned())
+    fn read_pki_file(name: &str) -> Result<String> {
+        fs::read_to_string(Self::test_data_dir().join("pki").join(name)).with_context(|| name.to_owned())
     }
 
     /// Returns the directory of CA certificates that the nodes read.
     #[must_use]
-    pub fn authorities(&self) -> PathBuf {
-        self.folder.path().join("certificates")
+    pub fn ca_dir(&self) -> PathBuf {
+        self.dir.path().join("certificates")
     }
 
     /// Returns the configuration sections for a node that serves the VO on this loopback port.
     #[must_use]
-    pub fn sections(&self, port: u16) -> String {
-        let pki = Self::vectors().join("pki");
+    pub fn config_sections(&self, port: u16) -> String {
+        let pki = Self::test_data_dir().join("pki");
         format!(
-            "[certificates]\nauthorities = '{}'\n[voms]\naddress = '127.0.0.1'\nports = {{ '{VO}' = {port} }}\n\
+            "[certificates]\nauthorities = '{}'\n[voms]\naddress = '127.0.0.1'\nports = {{ '{VO_NAME}' = {port} }}\n\
              certificate = '{}'\nkey = '{}'\n",
-            self.authorities().display(),
+            self.ca_dir().display(),
             pki.join("host.cert.pem").display(),
-            self.folder.path().join("host.key.pem").display(),
+            self.dir.path().join("host.key.pem").display(),
         )
     }
 
@@ -74,11 +74,11 @@ impl TestVo {
     ///
     /// # Errors
     /// When a request is rejected.
-    pub async fn create(&self, admin: &Admin, realm: &Realm) -> Result<Person> {
+    pub async fn create_with_member(&self, admin: &AdminClient, realm: &Realm) -> Result<TestUser> {
         let path = |rest: String| format!("/v1/realms/{}/{rest}", realm.id);
-        let alice = Person::create(admin, realm, "alice").await?;
-        let certificate = json!({ "pem": Self::read("user.cert.pem")? });
-        admin.post(&path(format!("users/{}/certificates", alice.id)), &certificate).await?.expect(200)?;
+        let alice = TestUser::create(admin, realm, "alice").await?;
+        let certificate = json!({ "pem": Self::read_pki_file("user.cert.pem")? });
+        admin.post(&path(format!("users/{}/certificates", alice.id)), &certificate).await?.expect_status(200)?;
         let (group, role) = (json!([]), json!([{ "name": "voms.role" }]));
         for (name, labels) in [
             ("", &group),
@@ -87,13 +87,13 @@ impl TestVo {
             ("/VO-Admin", &role),
             ("/production/production", &role),
         ] {
-            let group = json!({ "full_name": format!("{VO}{name}"), "labels": labels });
-            let made = admin.post(&path("groups".to_owned()), &group).await?.expect(201)?.json()?;
-            let id = made.get("id").and_then(Value::as_str).context("no id")?;
+            let group = json!({ "full_name": format!("{VO_NAME}{name}"), "labels": labels });
+            let created = admin.post(&path("groups".to_owned()), &group).await?.expect_status(201)?.json()?;
+            let id = created.get("id").and_then(Value::as_str).context("no id")?;
             let member = path(format!("groups/{id}/members/{}", alice.id));
-            admin.send("PUT", &member, "", Bytes::new()).await?.expect(200)?;
+            admin.send("PUT", &member, "", Bytes::new()).await?.expect_status(200)?;
         }
-        self.serve(admin, realm).await?;
+        self.create_vo(admin, realm).await?;
         Ok(alice)
     }
 
@@ -101,11 +101,11 @@ impl TestVo {
     ///
     /// # Errors
     /// When the request is rejected.
-    pub async fn serve(&self, admin: &Admin, realm: &Realm) -> Result<()> {
+    pub async fn create_vo(&self, admin: &AdminClient, realm: &Realm) -> Result<()> {
         let vo = json!({
-            "name": VO, "host": HOST, "port": 15000,
-            "certificate": Self::read("host.cert.pem")?, "key": Self::read("host.key.pem")?,
+            "name": VO_NAME, "host": HOST, "port": 15000,
+            "certificate": Self::read_pki_file("host.cert.pem")?, "key": Self::read_pki_file("host.key.pem")?,
         });
-        admin.post(&format!("/v1/realms/{}/vos", realm.id), &vo).await?.expect(201).map(drop)
+        admin.post(&format!("/v1/realms/{}/vos", realm.id), &vo).await?.expect_status(201).map(drop)
     }
 }

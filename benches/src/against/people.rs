@@ -8,90 +8,90 @@ use bytes::Bytes;
 use http::StatusCode;
 use serde_json::json;
 
-use super::Earlier;
-use crate::load::{self, Ask, Call, Once, Rates, Repeat};
-use crate::measure::{READERS, RUNS, TIMES};
-use crate::report::{Report, Row};
+use super::EarlierRelease;
+use crate::load::{self, RequestSpec, LoadTarget, OnceWorkload, RunSeries, RepeatWorkload};
+use crate::measure::{READERS, RUNS, RUN_DURATIONS};
+use crate::report::{Report, ResultRow};
 use crate::scim::{self, Provisioner};
-use crate::world::Cluster;
+use crate::harness::BenchCluster;
 
 /// The number of users that exist before the first run, and that each run creates or updates.
-const PEOPLE: usize = 300;
+const USER_COUNT: usize = 300;
 /// The number of concurrent requests.
 const IN_FLIGHT: usize = 32;
 
 /// The SCIM operation to measure.
 #[derive(Clone, Copy, Debug)]
-enum Does {
-    Makes,
-    Changes,
-    Lists,
+enum UserOperation {
+    Create,
+    Update,
+    List,
 }
 
 /// A SCIM client that drives a follower of a three-node cluster.
-struct Side {
-    by: Provisioner,
-    call: Call,
-    people: Vec<Ask>,
-    changes: Cell<usize>,
+struct ScimDriver {
+    provisioner: Provisioner,
+    target: LoadTarget,
+    user_requests: Vec<RequestSpec>,
+    update_count: Cell<usize>,
 }
 
-impl Side {
-    async fn new(cluster: &Cluster) -> anyhow::Result<Self> {
-        let by = Provisioner::register(cluster).await?;
+impl ScimDriver {
+    async fn new(cluster: &BenchCluster) -> anyhow::Result<Self> {
+        let provisioner = Provisioner::register(cluster).await?;
         let [follower, _] = cluster.followers()?;
-        let call = by.call([follower], cluster)?;
-        load::run(&call, IN_FLIGHT, &by.creates(PEOPLE)).await?;
-        let people = scim::by_id(&call, &scim::lookups(PEOPLE)).await?;
-        ensure!(people.len() > IN_FLIGHT, "too few users: two requests would update the same user concurrently");
-        Ok(Self { by, call, people, changes: Cell::new(0) })
+        let target = provisioner.target([follower], cluster)?;
+        load::run(&target, IN_FLIGHT, &provisioner.create_workload(USER_COUNT)).await?;
+        let user_requests = scim::requests_by_id(&target, &scim::lookup_requests(USER_COUNT)).await?;
+        ensure!(user_requests.len() > IN_FLIGHT, "too few users: two requests would update the same user concurrently");
+        Ok(Self { provisioner, target, user_requests, update_count: Cell::new(0) })
     }
 
     /// Builds a workload that gives users display names that they do not have yet.
-    fn changes(&self) -> Once {
-        let change = |person: &Ask| {
-            let name = format!("Changed {}", self.changes.replace(self.changes.get() + 1));
+    fn update_workload(&self) -> OnceWorkload {
+        let change = |user: &RequestSpec| {
+            let name = format!("Changed {}", self.update_count.replace(self.update_count.get() + 1));
             let operations = json!([{"op": "replace", "path": "displayName", "value": name}]);
             let body = json!({
                 "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"],
                 "Operations": operations,
             });
-            person.patch(Bytes::from(body.to_string()))
+            user.patch(Bytes::from(body.to_string()))
         };
-        Once::new(self.people.iter().cycle().take(PEOPLE).map(change).collect(), StatusCode::OK)
+        OnceWorkload::new(self.user_requests.iter().cycle().take(USER_COUNT).map(change).collect(), StatusCode::OK)
     }
 
-    async fn run(&self, does: Does) -> anyhow::Result<load::Rate> {
-        let (_, long) = TIMES;
-        match does {
-            Does::Makes => load::run(&self.call, IN_FLIGHT, &self.by.creates(PEOPLE)).await,
-            Does::Changes => load::run(&self.call, IN_FLIGHT, &self.changes()).await,
-            Does::Lists => {
-                let page = [Ask::get(scim::listed("cursor="))];
-                load::run(&self.call, READERS, &Repeat::new(&page, long, "\"nextCursor\":")).await
+    async fn run(&self, operation: UserOperation) -> anyhow::Result<load::RunStats> {
+        let (_, duration) = RUN_DURATIONS;
+        match operation {
+            UserOperation::Create => load::run(&self.target, IN_FLIGHT, &self.provisioner.create_workload(USER_COUNT)).await,
+            UserOperation::Update => load::run(&self.target, IN_FLIGHT, &self.update_workload()).await,
+            UserOperation::List => {
+                let page = [RequestSpec::get(scim::list_path("cursor="))];
+                load::run(&self.target, READERS, &RepeatWorkload::new(&page, duration, "\"nextCursor\":")).await
             }
         }
     }
 }
 
-pub(super) async fn run(earlier: Earlier<'_>, folder: &Path, report: &mut Report) -> anyhow::Result<()> {
-    let ours = Cluster::form(folder).await?;
-    let theirs = Cluster::form_by(Some(&earlier.programs.join("woad")), folder).await?;
-    let sides = (Side::new(&ours).await?, Side::new(&theirs).await?);
-    for (does, what) in [
-        (Does::Makes, "person made, 32 in flight"),
-        (Does::Changes, "person changed, 32 in flight"),
-        (Does::Lists, "page of 100 by cursor, 32 clients"),
+pub(super) async fn run(release: EarlierRelease<'_>, dir: &Path, report: &mut Report) -> anyhow::Result<()> {
+    let ours = BenchCluster::start(dir).await?;
+    let theirs = BenchCluster::start_with_binary(Some(&release.bin_dir.join("woad")), dir).await?;
+    let drivers = (ScimDriver::new(&ours).await?, ScimDriver::new(&theirs).await?);
+    for (operation, label) in [
+        (UserOperation::Create, "person made, 32 in flight"),
+        (UserOperation::Update, "person changed, 32 in flight"),
+        (UserOperation::List, "page of 100 by cursor, 32 clients"),
     ] {
-        let (mut own, mut before) = (Rates::default(), Rates::default());
+        let (mut current, mut before) = (RunSeries::default(), RunSeries::default());
         for _ in 0..RUNS {
-            own.add(sides.0.run(does).await?);
-            before.add(sides.1.run(does).await?);
+            current.add(drivers.0.run(operation).await?);
+            before.add(drivers.1.run(operation).await?);
         }
-        report.add(Row::rates(format!("SCIM: {what}, follower of three"), &own)?.against(
-            earlier.name,
+        report.add(ResultRow::from_series(format!("SCIM: {label}, follower of three"), &current)?.with_earlier_release(
+            release.name,
             &before,
-            &own,
+            &current,
         )?);
     }
     ours.processes.stop().await?;

@@ -8,70 +8,70 @@ use http::Response;
 use woad_tests::Node;
 
 use super::RUNS;
-use super::place::Place;
-use crate::load::{self, Ask, Call, Rate, Repeat, Work, median};
+use super::backup_dir::BackupDir;
+use crate::load::{self, RequestSpec, LoadTarget, RunStats, RepeatWorkload, Workload, median};
 use crate::measure::READERS;
-use crate::report::{Report, Row, micros};
-use crate::world::{Cluster, ask_token};
+use crate::report::{Report, ResultRow, format_duration};
+use crate::harness::{BenchCluster, token_request};
 
 /// The duration of the run that finds the peak rate, and of each run without a backup.
-const RUN: Duration = Duration::from_secs(2);
+const RUN_DURATION: Duration = Duration::from_secs(2);
 /// A string that every token response contains.
-const TOKEN: &str = "access_token";
+const TOKEN_MARKER: &str = "access_token";
 /// The fraction of the peak rate to apply.
-const PART: f64 = 0.25;
+const LOAD_FRACTION: f64 = 0.25;
 
 /// Repeats one request until another task has finished.
-struct Beside<'a> {
-    tokens: Repeat<'a>,
+struct BackgroundWorkload<'a> {
+    tokens: RepeatWorkload<'a>,
     ended: &'a Cell<bool>,
 }
 
-impl Work for Beside<'_> {
-    fn next(&self, worker: usize) -> Option<Ask> {
-        self.tokens.next(worker).filter(|_| !self.ended.get())
+impl Workload for BackgroundWorkload<'_> {
+    fn next_request(&self, worker: usize) -> Option<RequestSpec> {
+        self.tokens.next_request(worker).filter(|_| !self.ended.get())
     }
 
-    fn accept(&self, worker: usize, answer: &Response<Bytes>) -> bool {
-        self.tokens.accept(worker, answer)
+    fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
+        self.tokens.accept(worker, response)
     }
 }
 
 /// Requests tokens for as long as a backup takes.
-async fn during(node: &Node, place: &Place, call: &Call, asks: &[Ask]) -> anyhow::Result<Rate> {
+async fn measure_during_backup(node: &Node, backup_dir: &BackupDir, target: &LoadTarget, requests: &[RequestSpec]) -> anyhow::Result<RunStats> {
     /// A backup that takes longer than this has failed.
-    const LONGEST: Duration = Duration::from_secs(1800);
-    let mut backup = tokio::process::Command::from(place.command(node)?);
+    const BACKUP_TIMEOUT: Duration = Duration::from_secs(1800);
+    let mut backup = tokio::process::Command::from(backup_dir.backup_command(node)?);
     let mut backup = backup.stdout(std::process::Stdio::null()).kill_on_drop(true).spawn()?;
     let ended = Cell::new(false);
-    let work = Beside { tokens: Repeat::new(asks, LONGEST, TOKEN), ended: &ended };
-    let made = async {
+    let workload = BackgroundWorkload { tokens: RepeatWorkload::new(requests, BACKUP_TIMEOUT, TOKEN_MARKER), ended: &ended };
+    let wait_for_backup = async {
         let status = backup.wait().await;
         ended.set(true);
         status
     };
-    let (rate, status) = tokio::join!(load::run(call, READERS, &work), made);
+    let (rate, status) = tokio::join!(load::run(target, READERS, &workload), wait_for_backup);
     anyhow::ensure!(status?.success(), "the backup failed");
     rate
 }
 
 /// Runs the benchmark and adds its row.
-pub(super) async fn run(cluster: &Cluster, place: &Place, report: &mut Report) -> anyhow::Result<()> {
+pub(super) async fn run(cluster: &BenchCluster, backup_dir: &BackupDir, report: &mut Report) -> anyhow::Result<()> {
     let node = cluster.leader()?;
-    let (call, asks) = (cluster.call(node)?, [ask_token()]);
-    load::run(&call, READERS, &Repeat::new(&asks, RUN, TOKEN)).await?;
-    let most = load::run(&call, READERS, &Repeat::new(&asks, RUN, TOKEN)).await?;
+    let (target, requests) = (cluster.target(node)?, [token_request()]);
+    load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
+    let peak = load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
     let readers = f64::from(u32::try_from(READERS)?);
-    let call = call.thinking(Duration::from_secs_f64(readers / (most.per_second * PART)));
+    let target = target.with_think_time(Duration::from_secs_f64(readers / (peak.per_second * LOAD_FRACTION)));
     let mut runs = Vec::new();
     for _ in 0..RUNS {
-        let without = load::run(&call, READERS, &Repeat::new(&asks, RUN, TOKEN)).await?;
-        let with = during(node, place, &call, &asks).await?;
+        let without = load::run(&target, READERS, &RepeatWorkload::new(&requests, RUN_DURATION, TOKEN_MARKER)).await?;
+        let with = measure_during_backup(node, backup_dir, &target, &requests).await?;
         runs.push((with.p99.as_secs_f64() / without.p99.as_secs_f64(), with, without));
     }
     let (ratio, with, without) = median(runs, |(ratio, ..)| *ratio)?;
     let name = "tokens at a quarter of the highest rate, during a backup";
-    let beside = format!("p99 without a backup {}, ratio {ratio:.2}", micros(without.p99));
-    report.add(Row::new(name, with.per_second, "/s").percentiles(&with).beside_text(&beside));
+    let comparison = format!("p99 without a backup {}, ratio {ratio:.2}", format_duration(without.p99));
+    report.add(ResultRow::new(name, with.per_second, "/s").with_percentiles(&with).with_comparison(&comparison));
     Ok(())
 }

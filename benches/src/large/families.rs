@@ -2,48 +2,48 @@
 
 use std::time::{Duration, Instant};
 
-use crate::disk::Flush;
-use crate::families::{Families, MOST_OF_A_PERSON, sign_in};
-use crate::limit::{Meter, Waits};
-use crate::memory::memory;
-use crate::refresh::{self, Plan};
-use crate::report::{Report, Row, progress};
-use crate::world::{Cluster, Refresh, make_people, register};
+use crate::disk::FlushLatency;
+use crate::families::{RefreshFamilies, MAX_FAMILIES_PER_USER, sign_in_all};
+use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::memory::add_memory_row;
+use crate::refresh::{self, RotationPlan};
+use crate::report::{Report, ResultRow, print_progress};
+use crate::harness::{BenchCluster, RefreshMode, create_users_with_passwords, register_application};
 
 /// The number of families to compare with.
-const FEW: usize = 1_000;
+const BASELINE_FAMILIES: usize = 1_000;
 /// The baseline's families per user, or more if there are too few users.
-const FEW_OF_A_PERSON: usize = 10;
+const BASELINE_FAMILIES_PER_USER: usize = 10;
 /// The number of concurrent refreshes.
 const IN_FLIGHT: usize = 64;
 /// The number of users who sign in before their families are created. It is limited because a session expires after
 /// half an hour without use.
-const AT_ONCE: usize = 500;
+const USERS_PER_BATCH: usize = 500;
 
 /// Runs the benchmarks and adds their rows.
-pub(crate) async fn run(cluster: &Cluster, count: usize, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn run(cluster: &BenchCluster, count: usize, flush: FlushLatency, report: &mut Report) -> anyhow::Result<()> {
     let (admin, realm) = (cluster.admin()?, &cluster.realm);
-    let people = make_people(&cluster.leader()?.admin, realm, count.max(FEW).div_ceil(MOST_OF_A_PERSON)).await?;
-    let plan = Plan { in_flight: IN_FLIGHT, delay: None, flush };
+    let users = create_users_with_passwords(&cluster.leader()?.admin, realm, count.max(BASELINE_FAMILIES).div_ceil(MAX_FAMILIES_PER_USER)).await?;
+    let plan = RotationPlan { in_flight: IN_FLIGHT, flush_delay: None, flush };
     // Use a separate client, because a user's families are limited per client.
-    let few = Families::new(register(admin, realm, Refresh::Rotates).await?);
-    let some = people.len().min(FEW / FEW_OF_A_PERSON);
-    few.grow(&mut sign_in(cluster, people.get(..some).unwrap_or_default()).await?, FEW).await?;
-    let rate = refresh::rotation(cluster, &few, plan, None, report).await?;
-    let families = Families::new(register(admin, realm, Refresh::Rotates).await?);
-    let (mut took, mut limit) = (Duration::ZERO, String::new());
-    for people in people.chunks(AT_ONCE) {
-        let mut browsers = sign_in(cluster, people).await?;
-        let (start, meter) = (Instant::now(), Meter::start());
-        let each = count.saturating_sub(families.count()).div_ceil(browsers.len()).min(MOST_OF_A_PERSON);
-        families.begin(&mut browsers, each).await?;
-        took += start.elapsed();
-        limit = meter.stop().limit(Waits::Flush);
-        progress(&format!("{} families", families.count()));
+    let baseline = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
+    let baseline_users = users.len().min(BASELINE_FAMILIES / BASELINE_FAMILIES_PER_USER);
+    baseline.grow_to(&mut sign_in_all(cluster, users.get(..baseline_users).unwrap_or_default()).await?, BASELINE_FAMILIES).await?;
+    let rate = refresh::measure_rotation(cluster, &baseline, plan, None, report).await?;
+    let families = RefreshFamilies::new(register_application(admin, realm, RefreshMode::Rotate).await?);
+    let (mut elapsed, mut limit) = (Duration::ZERO, String::new());
+    for users in users.chunks(USERS_PER_BATCH) {
+        let mut browsers = sign_in_all(cluster, users).await?;
+        let (start, meter) = (Instant::now(), CpuMeter::start());
+        let per_user = count.saturating_sub(families.count()).div_ceil(browsers.len()).min(MAX_FAMILIES_PER_USER);
+        families.create_per_user(&mut browsers, per_user).await?;
+        elapsed += start.elapsed();
+        limit = meter.stop().bottleneck(WaitCause::Flush);
+        print_progress(&format!("{} families", families.count()));
     }
-    let per_second = f64::from(u32::try_from(families.count())?) / took.as_secs_f64();
-    let row = Row::new(format!("families begun by the code flow, {IN_FLIGHT} in flight"), per_second, "/s");
-    report.add(row.limit(limit));
-    refresh::rotation(cluster, &families, plan, Some((few.count(), rate)), report).await?;
-    memory(cluster, &format!("with {} families", families.count()), report)
+    let per_second = f64::from(u32::try_from(families.count())?) / elapsed.as_secs_f64();
+    let row = ResultRow::new(format!("families begun by the code flow, {IN_FLIGHT} in flight"), per_second, "/s");
+    report.add(row.with_bottleneck(limit));
+    refresh::measure_rotation(cluster, &families, plan, Some((baseline.count(), rate)), report).await?;
+    add_memory_row(cluster, &format!("with {} families", families.count()), report)
 }

@@ -4,40 +4,40 @@ use std::time::{Duration, Instant};
 
 use woad_tests::eventually;
 
-use crate::limit::{Meter, Waits};
-use crate::report::{Report, Row};
-use crate::world::{Cluster, Metrics, plain_site, ready_within, voters};
+use crate::bottleneck::{CpuMeter, WaitCause};
+use crate::report::{Report, ResultRow};
+use crate::harness::{BenchCluster, MetricsSample, plain_site, wait_until_ready, count_voters};
 
 use super::disk::used_mib;
 
 /// A join that takes longer than this has failed.
-const WITHIN: Duration = Duration::from_secs(1200);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(1200);
 
 /// Runs the benchmark and adds its row. The cluster has four nodes afterwards.
-pub(crate) async fn run(cluster: &mut Cluster, report: &mut Report) -> anyhow::Result<()> {
-    let token = cluster.processes.join_token(cluster.leader_place()).await?;
-    let place = cluster.processes.add(plain_site()?)?;
-    let goal = cluster.nodes().len();
-    let node = cluster.processes.node_mut(place)?;
-    let (start, meter) = (Instant::now(), Meter::start());
+pub(crate) async fn run(cluster: &mut BenchCluster, report: &mut Report) -> anyhow::Result<()> {
+    let token = cluster.processes.create_join_token(cluster.leader_index()).await?;
+    let index = cluster.processes.add_node(plain_site()?)?;
+    let expected_voters = cluster.nodes().len();
+    let node = cluster.processes.node_mut(index)?;
+    let (start, meter) = (Instant::now(), CpuMeter::start());
     node.start(Some(&token))?;
-    ready_within(node, WITHIN).await?;
+    wait_until_ready(node, JOIN_TIMEOUT).await?;
     let ready = start.elapsed();
-    let all_vote = async || (voters(&node.status().await.ok()?) == goal).then_some(());
-    eventually("the new node is a voter", WITHIN, all_vote).await?;
-    let (votes, used) = (start.elapsed(), meter.stop());
-    let node = cluster.processes.node(place)?;
-    let metrics = Metrics::of(node).await?;
+    let all_vote = async || (count_voters(&node.status().await.ok()?) == expected_voters).then_some(());
+    eventually("the new node is a voter", JOIN_TIMEOUT, all_vote).await?;
+    let (until_voter, usage) = (start.elapsed(), meter.stop());
+    let node = cluster.processes.node(index)?;
+    let metrics = MetricsSample::scrape(node).await?;
     let get = |name: &str| metrics.get(name).unwrap_or_default();
-    let row = Row::new("a fourth node joins, process to ready and voting", votes.as_secs_f64() * 1e3, "ms");
+    let row = ResultRow::new("a fourth node joins, process to ready and voting", until_voter.as_secs_f64() * 1e3, "ms");
     let row =
-        row.limit(used.limit(Waits::Peers)).beside_text(&format!("ready after {:.0} ms", ready.as_secs_f64() * 1e3));
-    report.add(row.note(format!(
+        row.with_bottleneck(usage.bottleneck(WaitCause::RoundTrips)).with_comparison(&format!("ready after {:.0} ms", ready.as_secs_f64() * 1e3));
+    report.add(row.with_note(format!(
         "{:.0} snapshots installed, log up to {:.0}; {:.0} MiB on its disk, {:.0} MiB on the leader's",
         get("woad_snapshot_installs_total"),
         get("woad_raft_applied_index"),
-        used_mib(&node.data()),
-        used_mib(&cluster.leader()?.data()),
+        used_mib(&node.data_dir()),
+        used_mib(&cluster.leader()?.data_dir()),
     )));
     Ok(())
 }

@@ -6,67 +6,67 @@ use std::time::Instant;
 use bytes::Bytes;
 use http::{Response, StatusCode};
 
-use crate::load::{self, Ask, Work, median};
+use crate::load::{self, RequestSpec, Workload, median};
 use crate::machine::cpu_time;
-use crate::report::{Report, Row};
+use crate::report::{Report, ResultRow};
 use crate::scim::Provisioner;
-use crate::world::{Cluster, START_WITHIN, ready_within};
+use crate::harness::{BenchCluster, START_TIMEOUT, wait_until_ready};
 
-const TIMES: usize = 3;
+const RESTARTS: usize = 3;
 /// The number of connections that write to the leader meanwhile.
 const WRITERS: usize = 4;
 
 /// Creates users until a flag is set.
-struct Writes<'a> {
-    by: &'a Provisioner,
-    over: &'a Cell<bool>,
-    made: Cell<u32>,
+struct CreateUsersWorkload<'a> {
+    provisioner: &'a Provisioner,
+    finished: &'a Cell<bool>,
+    created: Cell<u32>,
 }
 
-impl Work for Writes<'_> {
-    fn next(&self, _: usize) -> Option<Ask> {
-        (!self.over.get()).then(|| self.by.create())
+impl Workload for CreateUsersWorkload<'_> {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        (!self.finished.get()).then(|| self.provisioner.create_request())
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        self.made.set(self.made.get() + 1);
-        answer.status() == StatusCode::CREATED
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        self.created.set(self.created.get() + 1);
+        response.status() == StatusCode::CREATED
     }
 }
 
 /// Runs the benchmark and adds its row.
-pub(crate) async fn run(cluster: &mut Cluster, by: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
-    let users = by.made();
-    let (mut starts, mut worked, mut made) = (Vec::new(), Vec::new(), 0);
-    for _ in 0..TIMES {
-        let call = by.call([cluster.leader()?], cluster)?;
-        let over = Cell::new(false);
-        let writes = Writes { by, over: &over, made: Cell::new(0) };
+pub(crate) async fn run(cluster: &mut BenchCluster, provisioner: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
+    let users = provisioner.created();
+    let (mut starts, mut cpu_times, mut created) = (Vec::new(), Vec::new(), 0);
+    for _ in 0..RESTARTS {
+        let target = provisioner.target([cluster.leader()?], cluster)?;
+        let finished = Cell::new(false);
+        let writes = CreateUsersWorkload { provisioner, finished: &finished, created: Cell::new(0) };
         let follower = cluster.follower_mut()?;
         let restarting = async {
-            let done = async {
+            let result = async {
                 follower.terminate().await?;
                 let start = Instant::now();
                 follower.start(None)?;
-                ready_within(follower, START_WITHIN).await?;
-                anyhow::Ok((start.elapsed().as_secs_f64() * 1e3, cpu_time(follower.process()?).as_secs_f64() * 1e3))
+                wait_until_ready(follower, START_TIMEOUT).await?;
+                anyhow::Ok((start.elapsed().as_secs_f64() * 1e3, cpu_time(follower.process_id()?).as_secs_f64() * 1e3))
             }
             .await;
-            over.set(true);
-            done
+            finished.set(true);
+            result
         };
-        let (restarted, written) = futures::join!(restarting, load::run(&call, WRITERS, &writes));
-        let ((start, work), _) = (restarted?, written?);
+        let (restarted, written) = futures::join!(restarting, load::run(&target, WRITERS, &writes));
+        let ((start, cpu_ms), _) = (restarted?, written?);
         starts.push(start);
-        worked.push(work);
-        made += writes.made.get();
+        cpu_times.push(cpu_ms);
+        created += writes.created.get();
         cluster.settle().await?;
     }
     let slowest = starts.iter().copied().fold(0.0, f64::max);
     let name = format!("start of a follower with {users} users to /readyz 200, while the others take writes");
-    let work = median(worked, |each| *each)?;
-    let row = Row::new(name, median(starts, |each| *each)?, "ms").limit(format!("own work {work:.0} ms of cpu"));
+    let cpu_ms = median(cpu_times, |each| *each)?;
+    let row = ResultRow::new(name, median(starts, |each| *each)?, "ms").with_bottleneck(format!("own work {cpu_ms:.0} ms of cpu"));
     report
-        .add(row.note(format!("slowest of {TIMES}: {slowest:.0} ms; {made} users were created meanwhile, none rejected")));
+        .add(row.with_note(format!("slowest of {RESTARTS}: {slowest:.0} ms; {created} users were created meanwhile, none rejected")));
     Ok(())
 }

@@ -2,51 +2,51 @@
 
 use std::time::{Duration, Instant};
 
-use crate::limit::{Meter, Waits};
+use crate::bottleneck::{CpuMeter, WaitCause};
 use crate::load;
-use crate::memory::memory;
-use crate::report::{Report, Row, progress};
+use crate::memory::add_memory_row;
+use crate::report::{Report, ResultRow, print_progress};
 use crate::scim::{self, Provisioner};
-use crate::world::Cluster;
+use crate::harness::BenchCluster;
 
 /// The user counts at which baseline reads are measured, and at which memory is sampled along the way.
-const FEW: usize = 1_000;
-const MANY: usize = 100_000;
-const CREATES: usize = 64;
+const BASELINE_USERS: usize = 1_000;
+const MEMORY_CHECKPOINT_USERS: usize = 100_000;
+const CONCURRENT_CREATES: usize = 64;
 /// The number of creates between two progress messages.
-const AT_ONCE: usize = 10_000;
+const PROGRESS_STEP: usize = 10_000;
 /// The time allowed for one-off work after a load.
-const SETTLE: Duration = Duration::from_secs(2);
+const SETTLE_TIME: Duration = Duration::from_secs(2);
 
 /// Creates users until there are `count`. They have no passwords, because hashing would dominate the measurement.
-async fn load(cluster: &Cluster, by: &Provisioner, count: usize) -> anyhow::Result<()> {
-    let call = by.call(cluster.followers()?, cluster)?;
-    while by.made() < count {
-        load::run(&call, CREATES, &by.creates(AT_ONCE.min(count - by.made()))).await?;
-        progress(&format!("{} users", by.made()));
+async fn create_users(cluster: &BenchCluster, provisioner: &Provisioner, count: usize) -> anyhow::Result<()> {
+    let target = provisioner.target(cluster.followers()?, cluster)?;
+    while provisioner.created() < count {
+        load::run(&target, CONCURRENT_CREATES, &provisioner.create_workload(PROGRESS_STEP.min(count - provisioner.created()))).await?;
+        print_progress(&format!("{} users", provisioner.created()));
     }
     Ok(())
 }
 
 /// Runs the benchmarks and adds their rows.
-pub(crate) async fn run(cluster: &Cluster, by: &Provisioner, count: usize, report: &mut Report) -> anyhow::Result<()> {
-    load(cluster, by, FEW.min(count)).await?;
-    scim::reads(cluster, by, report).await?;
-    let (before, mut took, meter) = (by.made(), Duration::ZERO, Meter::start());
-    for goal in [MANY.min(count), count] {
+pub(crate) async fn run(cluster: &BenchCluster, provisioner: &Provisioner, count: usize, report: &mut Report) -> anyhow::Result<()> {
+    create_users(cluster, provisioner, BASELINE_USERS.min(count)).await?;
+    scim::measure_reads(cluster, provisioner, report).await?;
+    let (before, mut elapsed, meter) = (provisioner.created(), Duration::ZERO, CpuMeter::start());
+    for goal in [MEMORY_CHECKPOINT_USERS.min(count), count] {
         let start = Instant::now();
-        load(cluster, by, goal).await?;
-        took += start.elapsed();
-        if goal == MANY && goal < count {
-            tokio::time::sleep(SETTLE).await;
-            memory(cluster, &format!("after {goal} users were loaded"), report)?;
+        create_users(cluster, provisioner, goal).await?;
+        elapsed += start.elapsed();
+        if goal == MEMORY_CHECKPOINT_USERS && goal < count {
+            tokio::time::sleep(SETTLE_TIME).await;
+            add_memory_row(cluster, &format!("after {goal} users were loaded"), report)?;
         }
     }
-    let per_second = f64::from(u32::try_from(count - before)?) / took.as_secs_f64();
-    let name = format!("{count} users made by SCIM, {CREATES} in flight, both followers of three");
-    report.add(Row::new(name, per_second, "/s").limit(meter.stop().limit(Waits::Flush)));
-    tokio::time::sleep(SETTLE).await;
-    memory(cluster, &format!("after {count} users were loaded"), report)?;
-    scim::reads(cluster, by, report).await?;
-    memory(cluster, "after reads of them", report)
+    let per_second = f64::from(u32::try_from(count - before)?) / elapsed.as_secs_f64();
+    let name = format!("{count} users made by SCIM, {CONCURRENT_CREATES} in flight, both followers of three");
+    report.add(ResultRow::new(name, per_second, "/s").with_bottleneck(meter.stop().bottleneck(WaitCause::Flush)));
+    tokio::time::sleep(SETTLE_TIME).await;
+    add_memory_row(cluster, &format!("after {count} users were loaded"), report)?;
+    scim::measure_reads(cluster, provisioner, report).await?;
+    add_memory_row(cluster, "after reads of them", report)
 }

@@ -8,67 +8,67 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::{Value, json};
 
-use crate::load::{self, Ask, Call, Work};
-use crate::scim::listed;
+use crate::load::{self, RequestSpec, LoadTarget, Workload};
+use crate::scim::list_path;
 
-pub(crate) const GROUPS: &str = "/scim/v2/Groups";
-pub(crate) const MEMBERS: usize = 100;
+pub(crate) const GROUPS_PATH: &str = "/scim/v2/Groups";
+pub(crate) const MEMBERS_PER_GROUP: usize = 100;
 /// The number of groups created concurrently.
 const IN_FLIGHT: usize = 16;
 /// The number of groups of the user who is in many groups.
-const MANY: usize = 200;
+const BUSY_USER_GROUPS: usize = 200;
 
 /// The groups that have been created.
 #[derive(Default)]
-pub(crate) struct Groups {
+pub(crate) struct CreatedGroups {
     /// The groups' IDs, excluding the extra groups of the user who is in many.
     pub(crate) ids: RefCell<Vec<String>>,
 }
 
 /// Creates groups. Each takes two requests: one lists users by their position in user name order, and one creates a
 /// group of them.
-struct Make<'a> {
-    groups: &'a Groups,
+struct CreateGroupsWorkload<'a> {
+    groups: &'a CreatedGroups,
     next: Cell<usize>,
     end: usize,
     /// The create request that each worker sends next.
-    posts: RefCell<BTreeMap<usize, Ask>>,
+    pending_posts: RefCell<BTreeMap<usize, RequestSpec>>,
 }
 
-fn post(name: &str, members: &[Value]) -> Ask {
+fn create_group_request(name: &str, members: &[Value]) -> RequestSpec {
     let body = json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"],
         "displayName": name,
         "members": members.iter().map(|id| json!({ "value": id })).collect::<Vec<_>>(),
     });
-    Ask::post(GROUPS, Bytes::from(body.to_string()))
+    RequestSpec::post(GROUPS_PATH, Bytes::from(body.to_string()))
 }
 
 /// Returns the IDs in a list response.
-fn ids(list: &Value) -> Vec<Value> {
-    let all = list.get("Resources").and_then(Value::as_array);
-    all.into_iter().flatten().filter_map(|one| one.get("id").cloned()).collect()
+fn resource_ids(list: &Value) -> Vec<Value> {
+    let resources = list.get("Resources").and_then(Value::as_array);
+    resources.into_iter().flatten().filter_map(|resource| resource.get("id").cloned()).collect()
 }
 
-impl Work for Make<'_> {
-    fn next(&self, worker: usize) -> Option<Ask> {
-        if let Some(post) = self.posts.borrow_mut().remove(&worker) {
+impl Workload for CreateGroupsWorkload<'_> {
+    fn next_request(&self, worker: usize) -> Option<RequestSpec> {
+        if let Some(post) = self.pending_posts.borrow_mut().remove(&worker) {
             return Some(post);
         }
         let number = self.next.replace(self.next.get() + 1);
-        let first = number * MEMBERS + 1;
-        let page = Ask::get(listed(&format!("sortBy=userName&attributes=userName&startIndex={first}")));
+        let first = number * MEMBERS_PER_GROUP + 1;
+        let page = RequestSpec::get(list_path(&format!("sortBy=userName&attributes=userName&startIndex={first}")));
         (number < self.end).then_some(page)
     }
 
-    fn accept(&self, worker: usize, answer: &Response<Bytes>) -> bool {
-        let Ok(body) = serde_json::from_slice::<Value>(answer.body()) else { return false };
-        match answer.status() {
+    fn accept(&self, worker: usize, response: &Response<Bytes>) -> bool {
+        let Ok(body) = serde_json::from_slice::<Value>(response.body()) else { return false };
+        match response.status() {
             StatusCode::OK => {
-                let members = ids(&body);
+                let members = resource_ids(&body);
                 let name = members.first().and_then(Value::as_str).unwrap_or_default();
-                self.posts.borrow_mut().insert(worker, post(&format!("group-{name}"), &members));
-                members.len() == MEMBERS
+                self.pending_posts.borrow_mut().insert(worker, create_group_request(&format!("group-{name}"), &members));
+                members.len() == MEMBERS_PER_GROUP
             }
             StatusCode::CREATED => {
                 self.groups.ids.borrow_mut().extend(body.get("id").and_then(Value::as_str).map(str::to_owned));
@@ -79,21 +79,21 @@ impl Work for Make<'_> {
     }
 }
 
-impl Groups {
+impl CreatedGroups {
     /// Creates groups until there are `count`.
-    pub(crate) async fn load(&self, call: &Call, count: usize) -> anyhow::Result<()> {
+    pub(crate) async fn create_up_to(&self, target: &LoadTarget, count: usize) -> anyhow::Result<()> {
         let next = Cell::new(self.ids.borrow().len());
-        let make = Make { groups: self, next, end: count, posts: RefCell::default() };
-        load::run(call, IN_FLIGHT, &make).await?;
+        let workload = CreateGroupsWorkload { groups: self, next, end: count, pending_posts: RefCell::default() };
+        load::run(target, IN_FLIGHT, &workload).await?;
         Ok(())
     }
 
     /// Adds one user to many new groups with no other members, and returns the user's ID.
-    pub(crate) async fn busy_person(call: &Call) -> anyhow::Result<String> {
-        let first = call.answer(0, &Ask::get(listed("sortBy=userName&attributes=userName"))).await?;
-        let person = ids(&serde_json::from_slice(first.body())?).into_iter().next().context("there are no users")?;
-        let posts = (0..MANY).map(|number| post(&format!("own-{number}"), std::slice::from_ref(&person))).collect();
-        load::run(call, IN_FLIGHT, &load::Once::new(posts, StatusCode::CREATED)).await?;
-        Ok(person.as_str().unwrap_or_default().to_owned())
+    pub(crate) async fn create_busy_user(target: &LoadTarget) -> anyhow::Result<String> {
+        let first = target.send(0, &RequestSpec::get(list_path("sortBy=userName&attributes=userName"))).await?;
+        let user = resource_ids(&serde_json::from_slice(first.body())?).into_iter().next().context("there are no users")?;
+        let posts = (0..BUSY_USER_GROUPS).map(|number| create_group_request(&format!("own-{number}"), std::slice::from_ref(&user))).collect();
+        load::run(target, IN_FLIGHT, &load::OnceWorkload::new(posts, StatusCode::CREATED)).await?;
+        Ok(user.as_str().unwrap_or_default().to_owned())
     }
 }

@@ -1,92 +1,92 @@
 //! The requests for users and groups that are measured with small and large data sets.
 
-use super::groups::{GROUPS, Groups};
-use crate::load::{Ask, Call};
-use crate::scim::{USERS, by_id, listed, user_name};
-use crate::world::encoded;
+use super::groups::{GROUPS_PATH, CreatedGroups};
+use crate::load::{RequestSpec, LoadTarget};
+use crate::scim::{USERS_PATH, requests_by_id, list_path, user_name};
+use crate::harness::url_encode;
 
 /// The number of users or groups that are requested in rotation.
-pub(super) const IN_TURN: usize = 100;
+pub(super) const SAMPLE_SIZE: usize = 100;
 
 /// One kind of list or lookup request.
-pub(crate) struct Kind {
+pub(crate) struct ListScenario {
     pub(crate) name: &'static str,
     /// The node to send the requests to, and the credentials to use.
-    pub(crate) call: Call,
+    pub(crate) target: LoadTarget,
     /// The requests, which are sent in rotation.
-    pub(crate) asks: Vec<Ask>,
+    pub(crate) requests: Vec<RequestSpec>,
     /// A string that every response must contain.
     pub(crate) needle: &'static str,
 }
 
-impl Kind {
-    pub(super) fn new(name: &'static str, call: &Call, paths: Vec<String>, needle: &'static str) -> Self {
-        Self { name, call: call.clone(), asks: paths.into_iter().map(Ask::get).collect(), needle }
+impl ListScenario {
+    pub(super) fn new(name: &'static str, target: &LoadTarget, paths: Vec<String>, needle: &'static str) -> Self {
+        Self { name, target: target.clone(), requests: paths.into_iter().map(RequestSpec::get).collect(), needle }
     }
 }
 
-/// Returns [`IN_TURN`] evenly spaced positions among `count`.
-pub(super) fn spread(count: usize) -> impl Iterator<Item = usize> {
-    (0..IN_TURN).map(move |at| at * count / IN_TURN)
+/// Returns [`SAMPLE_SIZE`] evenly spaced positions among `count`.
+pub(super) fn sample_positions(count: usize) -> impl Iterator<Item = usize> {
+    (0..SAMPLE_SIZE).map(move |index| index * count / SAMPLE_SIZE)
 }
 
-fn filter(text: &str) -> String {
-    listed(&format!("filter={}", encoded(text)))
+fn filter_path(text: &str) -> String {
+    list_path(&format!("filter={}", url_encode(text)))
 }
 
 /// Builds a substring search over names and email addresses, as an administration page would send.
-fn search(text: &str) -> String {
-    filter(&format!("userName co \"{text}\" or displayName co \"{text}\" or emails co \"{text}\""))
+fn search_path(text: &str) -> String {
+    filter_path(&format!("userName co \"{text}\" or displayName co \"{text}\" or emails co \"{text}\""))
 }
 
 /// Builds the path for a page of a group's members.
-fn members(group: &str) -> String {
-    filter(&format!("groups.value eq \"{group}\""))
+fn members_path(group: &str) -> String {
+    filter_path(&format!("groups.value eq \"{group}\""))
 }
 
-/// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy` is the ID
+/// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy_user_id` is the ID
 /// of the user who is in many groups.
-pub(crate) async fn kinds(call: &Call, users: usize, groups: &Groups, busy: &str) -> anyhow::Result<Vec<Kind>> {
+pub(crate) async fn scim_scenarios(call: &LoadTarget, users: usize, groups: &CreatedGroups, busy_user_id: &str) -> anyhow::Result<Vec<ListScenario>> {
     let total = "\"totalResults\":";
-    let kind = |name, paths: Vec<String>, needle| Kind::new(name, call, paths, needle);
-    let one = |name, path: String| kind(name, vec![path], total);
-    let names = || spread(users).map(user_name).map(|name| filter(&format!("userName eq \"{name}\""))).collect();
-    let by_name = kind("`userName eq`", names(), "\"totalResults\":1");
+    let scenario = |name, paths: Vec<String>, needle| ListScenario::new(name, call, paths, needle);
+    let single = |name, path: String| scenario(name, vec![path], total);
+    let names = || sample_positions(users).map(user_name).map(|name| filter_path(&format!("userName eq \"{name}\""))).collect();
+    let by_name = scenario("`userName eq`", names(), "\"totalResults\":1");
     let ids = groups.ids.borrow().clone();
-    let in_turn = || spread(ids.len()).filter_map(|at| ids.get(at));
-    let indigo_members = in_turn().map(|id| format!("/scim/Groups/{id}/members?count=100")).collect();
+    let sampled_ids = || sample_positions(ids.len()).filter_map(|index| ids.get(index));
+    let indigo_members = sampled_ids().map(|id| format!("/scim/Groups/{id}/members?count=100")).collect();
     // Use more searches than a node caches, so that each is a cache miss.
-    let one_found = spread(users).map(|number| search(&format!("{number:07}"))).collect();
+    let one_found = sample_positions(users).map(|number| search_path(&format!("{number:07}"))).collect();
     // Include letters that no ID contains, because this search matches IDs too.
-    let by_name_at_indigo = spread(users).map(|number| format!("/iam/account/search?filter={}", user_name(number)));
-    let beginnings = ["r0000", "er0000", "ser0000", "user0000"];
-    let hundred_found = beginnings.iter().flat_map(|text| (0..10).map(move |digit| search(&format!("{text}{digit}"))));
+    let by_name_at_indigo = sample_positions(users).map(|number| format!("/iam/account/search?filter={}", user_name(number)));
+    let fragments = ["r0000", "er0000", "ser0000", "user0000"];
+    let hundred_found = fragments.iter().flat_map(|text| (0..10).map(move |digit| search_path(&format!("{text}{digit}"))));
     Ok(vec![
-        Kind {
+        ListScenario {
             name: "get by id",
-            call: call.clone(),
-            asks: by_id(call, &by_name.asks).await?,
+            target: call.clone(),
+            requests: requests_by_id(call, &by_name.requests).await?,
             needle: "\"userName\":",
         },
         by_name,
-        kind("somebody with 200 groups", vec![format!("{USERS}/{busy}")], "\"groups\":"),
-        one("first page", listed("")),
-        one("page in the middle", listed(&format!("startIndex={}", users / 2))),
-        kind("page by cursor", vec![listed("cursor=")], "\"nextCursor\":"),
-        one("sorted by userName, in the middle", listed(&format!("sortBy=userName&startIndex={}", users / 2))),
-        one("sorted by displayName", listed("sortBy=displayName")),
-        one("`userName sw`, all of them", filter("userName sw \"user\"")),
-        one("`meta.lastModified gt`, all of them", filter("meta.lastModified gt \"2020-01-01T00:00:00Z\"")),
-        kind("search that finds one", one_found, "\"totalResults\":1,"),
-        kind("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
-        kind("search that finds a hundred", hundred_found.collect(), "\"totalResults\":100,"),
-        one("search that finds everybody", search("user")),
-        kind("page of a group's members", in_turn().map(|id| members(id)).collect(), "\"totalResults\":100,"),
-        kind("the same at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
-        one("groups, first page", format!("{GROUPS}?count=100&attributes=displayName")),
-        one(
+        scenario("somebody with 200 groups", vec![format!("{USERS_PATH}/{busy_user_id}")], "\"groups\":"),
+        single("first page", list_path("")),
+        single("page in the middle", list_path(&format!("startIndex={}", users / 2))),
+        scenario("page by cursor", vec![list_path("cursor=")], "\"nextCursor\":"),
+        single("sorted by userName, in the middle", list_path(&format!("sortBy=userName&startIndex={}", users / 2))),
+        single("sorted by displayName", list_path("sortBy=displayName")),
+        single("`userName sw`, all of them", filter_path("userName sw \"user\"")),
+        single("`meta.lastModified gt`, all of them", filter_path("meta.lastModified gt \"2020-01-01T00:00:00Z\"")),
+        scenario("search that finds one", one_found, "\"totalResults\":1,"),
+        scenario("search at `/iam/account/search`", by_name_at_indigo.collect(), "\"totalResults\":1,"),
+        scenario("search that finds a hundred", hundred_found.collect(), "\"totalResults\":100,"),
+        single("search that finds everybody", search_path("user")),
+        scenario("page of a group's members", sampled_ids().map(|id| members_path(id)).collect(), "\"totalResults\":100,"),
+        scenario("the same at `/scim/Groups/{id}/members`", indigo_members, "\"totalResults\":100,"),
+        single("groups, first page", format!("{GROUPS_PATH}?count=100&attributes=displayName")),
+        single(
             "groups by a part of their name",
-            format!("{GROUPS}?attributes=displayName&filter={}", encoded("displayName co \"own-1\"")),
+            format!("{GROUPS_PATH}?attributes=displayName&filter={}", url_encode("displayName co \"own-1\"")),
         ),
     ])
 }

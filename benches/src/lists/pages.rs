@@ -5,65 +5,65 @@ use std::net::Ipv4Addr;
 use anyhow::Context as _;
 use http::header::{AUTHORIZATION, COOKIE};
 use serde_json::{Value, json};
-use woad_tests::Person;
+use woad_tests::TestUser;
 
-use super::groups::Groups;
-use super::kinds::{IN_TURN, Kind, spread};
-use crate::load::Call;
+use super::groups::CreatedGroups;
+use super::scenarios::{SAMPLE_SIZE, ListScenario, sample_positions};
+use crate::load::LoadTarget;
 use crate::scim::user_name;
-use crate::world::{Cluster, browser, sign_in};
+use crate::harness::{BenchCluster, open_browser, sign_in};
 
 /// The number of rows on a page of users.
-const ROWS: usize = 50;
+const ROWS_PER_PAGE: usize = 50;
 /// A string that every user's email address contains.
-const OF_EVERYBODY: &str = "example.org";
+const EMAIL_DOMAIN: &str = "example.org";
 
 /// Creates a user with a role, and signs them in.
-async fn visitor(cluster: &Cluster, name: &str, mut role: Value) -> anyhow::Result<Call> {
+async fn sign_in_with_role(cluster: &BenchCluster, name: &str, mut role: Value) -> anyhow::Result<LoadTarget> {
     let (admin, realm, node) = (cluster.admin()?, &cluster.realm, cluster.leader()?);
-    let person = Person::create(admin, realm, name).await?;
-    role.as_object_mut().context("no role")?.insert("user".to_owned(), json!(person.id));
-    let given = admin.post(&format!("/v1/realms/{}/roles", realm.id), &role).await?;
-    anyhow::ensure!(given.status < 300, "no role for {name}: {}", given.body);
-    let mut browser = browser(node, Ipv4Addr::LOCALHOST, realm);
-    sign_in(&mut browser, &person).await?;
-    cluster.call(node)?.without(&AUTHORIZATION).with(COOKIE, &browser.cookies())
+    let user_marker = TestUser::create(admin, realm, name).await?;
+    role.as_object_mut().context("no role")?.insert("user".to_owned(), json!(user_marker.id));
+    let granted = admin.post(&format!("/v1/realms/{}/roles", realm.id), &role).await?;
+    anyhow::ensure!(granted.status < 300, "no role for {name}: {}", granted.body);
+    let mut browser = open_browser(node, Ipv4Addr::LOCALHOST, realm);
+    sign_in(&mut browser, &user_marker).await?;
+    cluster.target(node)?.without_header(&AUTHORIZATION).with_header(COOKIE, &browser.cookie_header())
 }
 
-/// Returns all console scenarios for this number of users. `busy` is the ID of the user who is in many groups.
-pub(crate) async fn kinds(cluster: &Cluster, users: usize, groups: &Groups, busy: &str) -> anyhow::Result<Vec<Kind>> {
+/// Returns all console scenarios for this number of users. `busy_user_id` is the ID of the user who is in many groups.
+pub(crate) async fn console_scenarios(cluster: &BenchCluster, users: usize, groups: &CreatedGroups, busy_user_id: &str) -> anyhow::Result<Vec<ListScenario>> {
     let ids = groups.ids.borrow().clone();
-    let administrator = visitor(cluster, "administrator", json!({"role": "administrator"})).await?;
-    let manager = visitor(cluster, "manager", json!({"role": "manager", "of": "own-199"})).await?;
-    let kind = |name, paths: Vec<String>, needle| Kind::new(name, &administrator, paths, needle);
-    let one = |name, path: &str, needle| kind(name, vec![path.to_owned()], needle);
-    let behind = |place: usize| format!("/people?after={}", user_name(place));
+    let administrator = sign_in_with_role(cluster, "administrator", json!({"role": "administrator"})).await?;
+    let manager = sign_in_with_role(cluster, "manager", json!({"role": "manager", "of": "own-199"})).await?;
+    let scenario = |name, paths: Vec<String>, needle| ListScenario::new(name, &administrator, paths, needle);
+    let single = |name, path: &str, needle| scenario(name, vec![path.to_owned()], needle);
+    let page_after = |position: usize| format!("/people?after={}", user_name(position));
     // Use more searches than a node caches, so that each is a cache miss.
-    let found_once = |page: &str| spread(users).map(|at| format!("{page}?search={}", user_name(at))).collect();
-    let short = (1..=2).flat_map(|length| (0..=OF_EVERYBODY.len() - length).map(move |at| at..at + length));
-    let short = short.filter_map(|part| OF_EVERYBODY.get(part)).map(|text| format!("/people?search={text}"));
-    let of_nobody = (0..IN_TURN).map(|at| format!("/people?search=vogt{at}"));
-    let members = spread(ids.len()).filter_map(|at| ids.get(at)).map(|id| format!("/groups/{id}"));
-    let (next, person) = ("rel=\"next\"", "@example.org");
+    let found_once = |page: &str| sample_positions(users).map(|index| format!("{page}?search={}", user_name(index))).collect();
+    let short = (1..=2).flat_map(|length| (0..=EMAIL_DOMAIN.len() - length).map(move |index| index..index + length));
+    let short = short.filter_map(|part| EMAIL_DOMAIN.get(part)).map(|text| format!("/people?search={text}"));
+    let without_matches = (0..SAMPLE_SIZE).map(|index| format!("/people?search=vogt{index}"));
+    let members = sample_positions(ids.len()).filter_map(|index| ids.get(index)).map(|id| format!("/groups/{id}"));
+    let (next, user_marker) = ("rel=\"next\"", "@example.org");
     Ok(vec![
-        one("console: people, first page", "/people", next),
-        one("console: people, second page", &behind(ROWS), next),
-        one("console: people, last page", &behind(users - ROWS - 1), person),
-        one("console: people, pages of 10", "/people?rows=10", next),
-        one("console: people, pages of 100", "/people?rows=100", next),
-        one("console: people, newest first", "/people?sort=newest", next),
-        one("console: people who are suspended", "/people?only=suspended", "Nobody"),
-        one("console: people with a role", "/people?only=role", "1 person"),
-        kind("console: search that finds one", found_once("/people"), "1 person"),
-        kind("console: search for letters that are in every name", short.collect(), next),
-        kind("console: search for a word that is in none", of_nobody.collect(), "Nobody"),
-        kind("console: search in people, groups and applications", found_once("/search"), "1 person"),
-        one("console: somebody with 200 groups", &format!("/people/{busy}"), "own-199"),
-        kind("console: a group's members", members.collect(), "100 members"),
-        one("console: groups, first page", "/groups", next),
-        one("console: groups by a part of their name", "/groups?search=own-199", "own-199</bdi>"),
-        Kind::new("console: groups of a manager of one", &manager, vec!["/groups".to_owned()], "own-199</bdi>"),
-        one("console: history, pages of 100", "/history?rows=100", next),
-        one("console: overview", "/overview", "What changed"),
+        single("console: people, first page", "/people", next),
+        single("console: people, second page", &page_after(ROWS_PER_PAGE), next),
+        single("console: people, last page", &page_after(users - ROWS_PER_PAGE - 1), user_marker),
+        single("console: people, pages of 10", "/people?rows=10", next),
+        single("console: people, pages of 100", "/people?rows=100", next),
+        single("console: people, newest first", "/people?sort=newest", next),
+        single("console: people who are suspended", "/people?only=suspended", "Nobody"),
+        single("console: people with a role", "/people?only=role", "1 person"),
+        scenario("console: search that finds one", found_once("/people"), "1 person"),
+        scenario("console: search for letters that are in every name", short.collect(), next),
+        scenario("console: search for a word that is in none", without_matches.collect(), "Nobody"),
+        scenario("console: search in people, groups and applications", found_once("/search"), "1 person"),
+        single("console: somebody with 200 groups", &format!("/people/{busy_user_id}"), "own-199"),
+        scenario("console: a group's members", members.collect(), "100 members"),
+        single("console: groups, first page", "/groups", next),
+        single("console: groups by a part of their name", "/groups?search=own-199", "own-199</bdi>"),
+        ListScenario::new("console: groups of a manager of one", &manager, vec!["/groups".to_owned()], "own-199</bdi>"),
+        single("console: history, pages of 100", "/history?rows=100", next),
+        single("console: overview", "/overview", "What changed"),
     ])
 }

@@ -6,99 +6,99 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use http::{Response, StatusCode};
 
-use super::{Ask, Work};
+use super::{RequestSpec, Workload};
 
 /// Returns whether a response has status 200 and contains `needle`.
-fn holds(answer: &Response<Bytes>, needle: &str) -> bool {
-    answer.status() == StatusCode::OK && answer.body().windows(needle.len()).any(|part| part == needle.as_bytes())
+fn is_ok_and_contains(response: &Response<Bytes>, needle: &str) -> bool {
+    response.status() == StatusCode::OK && response.body().windows(needle.len()).any(|part| part == needle.as_bytes())
 }
 
 /// Sends these requests in rotation until a deadline.
-pub(crate) struct Repeat<'a> {
-    asks: &'a [Ask],
-    at: Cell<usize>,
+pub(crate) struct RepeatWorkload<'a> {
+    requests: &'a [RequestSpec],
+    position: Cell<usize>,
     until: Instant,
     /// A string that every response must contain.
     needle: &'static str,
 }
 
-impl<'a> Repeat<'a> {
-    pub(crate) fn new(asks: &'a [Ask], within: Duration, needle: &'static str) -> Self {
-        Self { asks, at: Cell::new(0), until: Instant::now() + within, needle }
+impl<'a> RepeatWorkload<'a> {
+    pub(crate) fn new(requests: &'a [RequestSpec], duration: Duration, needle: &'static str) -> Self {
+        Self { requests, position: Cell::new(0), until: Instant::now() + duration, needle }
     }
 }
 
-impl Work for Repeat<'_> {
-    fn next(&self, _: usize) -> Option<Ask> {
-        let at = self.at.get();
-        self.at.set((at + 1) % self.asks.len());
-        self.asks.get(at).filter(|_| Instant::now() < self.until).cloned()
+impl Workload for RepeatWorkload<'_> {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        let position = self.position.get();
+        self.position.set((position + 1) % self.requests.len());
+        self.requests.get(position).filter(|_| Instant::now() < self.until).cloned()
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        holds(answer, self.needle)
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        is_ok_and_contains(response, self.needle)
     }
 }
 
 /// Sends one request a fixed number of times.
-pub(crate) struct Times {
-    ask: Ask,
-    left: Cell<usize>,
+pub(crate) struct CountedWorkload {
+    request: RequestSpec,
+    remaining: Cell<usize>,
     /// A string that every response must contain.
     needle: &'static str,
 }
 
-impl Times {
-    pub(crate) const fn new(ask: Ask, count: usize, needle: &'static str) -> Self {
-        Self { ask, left: Cell::new(count), needle }
+impl CountedWorkload {
+    pub(crate) const fn new(request: RequestSpec, count: usize, needle: &'static str) -> Self {
+        Self { request, remaining: Cell::new(count), needle }
     }
 }
 
-impl Work for Times {
-    fn next(&self, _: usize) -> Option<Ask> {
-        let left = self.left.get().checked_sub(1)?;
-        self.left.set(left);
-        Some(self.ask.clone())
+impl Workload for CountedWorkload {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        let remaining = self.remaining.get().checked_sub(1)?;
+        self.remaining.set(remaining);
+        Some(self.request.clone())
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        holds(answer, self.needle)
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        is_ok_and_contains(response, self.needle)
     }
 }
 
 /// Sends each request once.
-pub(crate) struct Once {
-    asks: RefCell<Vec<Ask>>,
+pub(crate) struct OnceWorkload {
+    requests: RefCell<Vec<RequestSpec>>,
     /// The status that every response must have.
     status: StatusCode,
 }
 
-impl Once {
-    pub(crate) fn new(asks: Vec<Ask>, status: StatusCode) -> Self {
-        Self { asks: RefCell::new(asks), status }
+impl OnceWorkload {
+    pub(crate) fn new(requests: Vec<RequestSpec>, status: StatusCode) -> Self {
+        Self { requests: RefCell::new(requests), status }
     }
 }
 
-impl Work for Once {
-    fn next(&self, _: usize) -> Option<Ask> {
-        self.asks.borrow_mut().pop()
+impl Workload for OnceWorkload {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        self.requests.borrow_mut().pop()
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        answer.status() == self.status
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        response.status() == self.status
     }
 }
 
 /// Requests a fixed number of tokens and collects them.
-pub(crate) struct Mint {
-    ask: Ask,
-    left: Cell<usize>,
+pub(crate) struct MintWorkload {
+    request: RequestSpec,
+    remaining: Cell<usize>,
     tokens: RefCell<Vec<String>>,
 }
 
-impl Mint {
-    pub(crate) fn new(ask: Ask, count: usize) -> Self {
-        Self { ask, left: Cell::new(count), tokens: RefCell::default() }
+impl MintWorkload {
+    pub(crate) fn new(request: RequestSpec, count: usize) -> Self {
+        Self { request, remaining: Cell::new(count), tokens: RefCell::default() }
     }
 
     pub(crate) fn into_tokens(self) -> Vec<String> {
@@ -106,18 +106,18 @@ impl Mint {
     }
 }
 
-impl Work for Mint {
-    fn next(&self, _: usize) -> Option<Ask> {
-        let left = self.left.get().checked_sub(1)?;
-        self.left.set(left);
-        Some(self.ask.clone())
+impl Workload for MintWorkload {
+    fn next_request(&self, _: usize) -> Option<RequestSpec> {
+        let remaining = self.remaining.get().checked_sub(1)?;
+        self.remaining.set(remaining);
+        Some(self.request.clone())
     }
 
-    fn accept(&self, _: usize, answer: &Response<Bytes>) -> bool {
-        let body: Option<serde_json::Value> = serde_json::from_slice(answer.body()).ok();
+    fn accept(&self, _: usize, response: &Response<Bytes>) -> bool {
+        let body: Option<serde_json::Value> = serde_json::from_slice(response.body()).ok();
         let token = body.and_then(|body| Some(body.get("access_token")?.as_str()?.to_owned()));
-        let good = answer.status() == StatusCode::OK && token.is_some();
+        let is_valid = response.status() == StatusCode::OK && token.is_some();
         self.tokens.borrow_mut().extend(token);
-        good
+        is_valid
     }
 }

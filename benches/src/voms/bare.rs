@@ -19,10 +19,10 @@ use tokio_rustls::TlsAcceptor;
 use woad_tests::TestVo;
 
 /// The size of an attribute certificate without its signature.
-const CONTENT: usize = 1500;
+const CONTENT_BYTES: usize = 1500;
 
 fn setup() -> anyhow::Result<(TlsAcceptor, RsaKeyPair)> {
-    let pki = TestVo::vectors().join("pki");
+    let pki = TestVo::test_data_dir().join("pki");
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(pki.join("ca.cert.pem"))?)?;
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -35,7 +35,7 @@ fn setup() -> anyhow::Result<(TlsAcceptor, RsaKeyPair)> {
     Ok((TlsAcceptor::from(Arc::new(config)), signer))
 }
 
-async fn answer(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> anyhow::Result<()> {
+async fn handle_connection(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> anyhow::Result<()> {
     stream.set_nodelay(true)?;
     let mut stream = tls.accept(stream).await?;
     let (mut request, mut buffer) = (Vec::new(), [0; 1024]);
@@ -43,7 +43,7 @@ async fn answer(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> an
         let count = stream.read(&mut buffer).await?;
         request.extend_from_slice(buffer.get(..count).filter(|read| !read.is_empty()).context("the request is truncated")?);
     }
-    let mut content = vec![0; CONTENT];
+    let mut content = vec![0; CONTENT_BYTES];
     let mut signature = vec![0; signer.public_modulus_len()];
     signer.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), &content, &mut signature)?;
     content.extend(signature);
@@ -63,7 +63,7 @@ pub(crate) fn run(port: &str) -> anyhow::Result<()> {
             let (stream, _) = listener.accept().await?;
             let (tls, signer) = (tls.clone(), Arc::clone(&signer));
             // Ignore errors: a client that only probes the port disconnects before the handshake.
-            tokio::spawn(async move { drop(answer(stream, &tls, &signer).await) });
+            tokio::spawn(async move { drop(handle_connection(stream, &tls, &signer).await) });
         }
     })
 }

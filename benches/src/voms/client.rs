@@ -14,33 +14,33 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use woad_tests::TestVo;
 
-use crate::load::Rate;
+use crate::load::RunStats;
 
 /// The request, in the legacy protocol, which is the only one that Debian's server supports.
 const REQUEST: &[u8] =
     b"<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>G/test.vo</command><base64>1</base64>\
     <version>4</version><lifetime>43200</lifetime></voms>";
 /// The start of a base64-encoded attribute certificate in a response.
-const CERTIFICATE: &str = "<ac>MII";
-const ANSWERS: Duration = Duration::from_secs(10);
+const CERTIFICATE_PREFIX: &str = "<ac>MII";
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A user's VOMS client.
-pub(super) struct Client {
+pub(super) struct VomsClient {
     tls: TlsConnector,
 }
 
-impl Client {
+impl VomsClient {
     /// Creates Alice's client, with the certificate from the test vectors.
     pub(super) fn new() -> anyhow::Result<Self> {
-        let pki = TestVo::vectors().join("pki");
+        let pki = TestVo::test_data_dir().join("pki");
         let certificate = CertificateDer::from_pem_file(pki.join("user.cert.pem"))?;
-        Self::with(certificate, PrivateKeyDer::from_pem_file(pki.join("user.key.pem"))?)
+        Self::with_certificate(certificate, PrivateKeyDer::from_pem_file(pki.join("user.key.pem"))?)
     }
 
     /// Creates a client with this certificate and key.
-    pub(super) fn with(certificate: CertificateDer<'static>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
+    pub(super) fn with_certificate(certificate: CertificateDer<'static>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
         let mut roots = RootCertStore::empty();
-        roots.add(CertificateDer::from_pem_file(TestVo::vectors().join("pki/ca.cert.pem"))?)?;
+        roots.add(CertificateDer::from_pem_file(TestVo::test_data_dir().join("pki/ca.cert.pem"))?)?;
         let provider = rustls::crypto::aws_lc_rs::default_provider();
         let config = ClientConfig::builder_with_provider(provider.into()).with_safe_default_protocol_versions()?;
         let mut config = config.with_root_certificates(roots).with_client_auth_cert(vec![certificate], key)?;
@@ -50,34 +50,34 @@ impl Client {
     }
 
     /// Requests one attribute certificate.
-    pub(super) async fn ask(&self, port: u16) -> anyhow::Result<()> {
-        let answered = tokio::time::timeout(ANSWERS, async {
+    pub(super) async fn request_certificate(&self, port: u16) -> anyhow::Result<()> {
+        let exchange = tokio::time::timeout(REQUEST_TIMEOUT, async {
             let stream = TcpStream::connect(SocketAddr::from((Ipv4Addr::LOCALHOST, port))).await?;
             stream.set_nodelay(true)?;
             let mut stream = self.tls.connect(ServerName::try_from("localhost")?, stream).await?;
             stream.write_all(REQUEST).await?;
-            let mut answer = Vec::new();
+            let mut response = Vec::new();
             // Debian's server closes the connection without a TLS `close_notify`.
-            let ended = stream.read_to_end(&mut answer).await;
-            let text = String::from_utf8_lossy(&answer);
-            ensure!(text.contains(CERTIFICATE), "no attribute certificate ({ended:?}): {text}");
+            let read_result = stream.read_to_end(&mut response).await;
+            let text = String::from_utf8_lossy(&response);
+            ensure!(text.contains(CERTIFICATE_PREFIX), "no attribute certificate ({read_result:?}): {text}");
             Ok(())
         });
-        answered.await.context("no response in time")?
+        exchange.await.context("no response in time")?
     }
 
     /// Runs `clients` concurrent loops of sequential requests for the given duration.
-    pub(super) async fn run(&self, port: u16, clients: usize, within: Duration) -> anyhow::Result<Rate> {
-        let (start, took) = (Instant::now(), RefCell::new(Vec::new()));
-        let places = (0..clients).map(|_| async {
-            while start.elapsed() < within {
-                let asked = Instant::now();
-                self.ask(port).await?;
-                took.borrow_mut().push(asked.elapsed());
+    pub(super) async fn run(&self, port: u16, clients: usize, duration: Duration) -> anyhow::Result<RunStats> {
+        let (start, latencies) = (Instant::now(), RefCell::new(Vec::new()));
+        let workers = (0..clients).map(|_| async {
+            while start.elapsed() < duration {
+                let sent_at = Instant::now();
+                self.request_certificate(port).await?;
+                latencies.borrow_mut().push(sent_at.elapsed());
             }
             anyhow::Ok(())
         });
-        try_join_all(places).await?;
-        Ok(Rate::of(&mut took.borrow_mut(), start.elapsed()))
+        try_join_all(workers).await?;
+        Ok(RunStats::from_latencies(&mut latencies.borrow_mut(), start.elapsed()))
     }
 }

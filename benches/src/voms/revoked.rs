@@ -13,23 +13,23 @@ use serde_json::json;
 use time::{Duration, OffsetDateTime};
 use woad_tests::{Cluster, TestVo, free_address};
 
-use super::client::Client;
-use super::{CLIENTS, RUN, serve};
-use crate::load::Rates;
+use super::client::VomsClient;
+use super::{CLIENTS, RUN_DURATION, start_vo_cluster};
+use crate::load::RunSeries;
 use crate::measure::RUNS;
-use crate::report::{Report, Row};
-use crate::world::Under;
+use crate::report::{Report, ResultRow};
+use crate::harness::ProcessWrapper;
 
 /// As many entries as the CRL of a large CA has: about 5 MB.
-const REVOKED: u64 = 100_000;
+const REVOKED_COUNT: u64 = 100_000;
 
 /// A CA whose private key is available, unlike those of the test vectors.
-struct Authority {
+struct TestCa {
     issuer: Issuer<'static, KeyPair>,
     certificate: String,
 }
 
-fn params(name: &str) -> anyhow::Result<CertificateParams> {
+fn certificate_params(name: &str) -> anyhow::Result<CertificateParams> {
     let mut params = CertificateParams::new(Vec::<String>::new())?;
     params.distinguished_name.push(DnType::CommonName, name);
     params.not_before = OffsetDateTime::now_utc() - Duration::hours(1);
@@ -37,9 +37,9 @@ fn params(name: &str) -> anyhow::Result<CertificateParams> {
     Ok(params)
 }
 
-impl Authority {
+impl TestCa {
     fn new() -> anyhow::Result<Self> {
-        let (key, mut params) = (KeyPair::generate()?, params("Authority with a long list")?);
+        let (key, mut params) = (KeyPair::generate()?, certificate_params("Authority with a long list")?);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate = params.self_signed(&key)?.pem();
@@ -47,9 +47,9 @@ impl Authority {
     }
 
     /// Adds the CA to a node's trusted CAs, with a CRL of this many entries.
-    fn install(&self, authorities: &Path, revoked: u64) -> anyhow::Result<()> {
+    fn install(&self, ca_dir: &Path, revoked: u64) -> anyhow::Result<()> {
         let now = OffsetDateTime::now_utc();
-        let one = |serial: u64| RevokedCertParams {
+        let revoked_entry = |serial: u64| RevokedCertParams {
             serial_number: SerialNumber::from(serial),
             revocation_time: now,
             reason_code: None,
@@ -61,54 +61,54 @@ impl Authority {
             crl_number: SerialNumber::from(1),
             issuing_distribution_point: None,
             // These cannot collide with certificates in use, whose serial numbers are drawn from 2¹²⁸ values.
-            revoked_certs: (1..=revoked).map(one).collect(),
+            revoked_certs: (1..=revoked).map(revoked_entry).collect(),
             key_identifier_method: KeyIdMethod::Sha256,
         };
-        fs::write(authorities.join("long.pem"), &self.certificate)?;
-        Ok(fs::write(authorities.join("long.r0"), list.signed_by(&self.issuer)?.pem()?)?)
+        fs::write(ca_dir.join("long.pem"), &self.certificate)?;
+        Ok(fs::write(ca_dir.join("long.r0"), list.signed_by(&self.issuer)?.pem()?)?)
     }
 
     /// Issues a user certificate, and returns it in PEM with a client that uses it.
-    fn certify(&self) -> anyhow::Result<(String, Client)> {
-        let (key, mut params) = (KeyPair::generate()?, params("Somebody")?);
+    fn issue_user_certificate(&self) -> anyhow::Result<(String, VomsClient)> {
+        let (key, mut params) = (KeyPair::generate()?, certificate_params("Somebody")?);
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         let certificate = params.signed_by(&key, &self.issuer)?;
         let secret = PrivateKeyDer::try_from(key.serialize_der()).map_err(anyhow::Error::msg)?;
-        Ok((certificate.pem(), Client::with(CertificateDer::clone(certificate.der()), secret)?))
+        Ok((certificate.pem(), VomsClient::with_certificate(CertificateDer::clone(certificate.der()), secret)?))
     }
 }
 
 /// Starts a node that also serves the VO to the holder of this certificate.
-async fn node(
-    authority: &Authority,
+async fn start_node(
+    ca: &TestCa,
     revoked: u64,
-    person: &str,
-    under: Under,
-    folder: &Path,
+    user_pem: &str,
+    wrapper: ProcessWrapper,
+    dir: &Path,
 ) -> anyhow::Result<(Cluster, u16)> {
     let (vo, port) = (TestVo::new()?, free_address()?.port());
-    authority.install(&vo.authorities(), revoked)?;
-    let (cluster, realm, alice) = serve(&vo, &[port], under, folder).await?;
+    ca.install(&vo.ca_dir(), revoked)?;
+    let (cluster, realm, alice) = start_vo_cluster(&vo, &[port], wrapper, dir).await?;
     let path = format!("/v1/realms/{}/users/{}/certificates", realm.id, alice.id);
-    cluster.node(0)?.admin.post(&path, &json!({ "pem": person })).await?.expect(200)?;
+    cluster.node(0)?.admin.post(&path, &json!({ "pem": user_pem })).await?.expect_status(200)?;
     Ok((cluster, port))
 }
 
 /// Runs the benchmark and adds its row.
-pub(super) async fn run(folder: &Path, cpu: Option<usize>, report: &mut Report) -> anyhow::Result<()> {
-    let under = Under { cpu, ..Under::default() };
-    let authority = Authority::new()?;
-    let (person, client) = authority.certify()?;
-    let (without, port) = node(&authority, 0, &person, under, folder).await?;
-    let (with, long_port) = node(&authority, REVOKED, &person, under, folder).await?;
-    let (mut short, mut long) = (Rates::default(), Rates::default());
+pub(super) async fn run(dir: &Path, cpu: Option<usize>, report: &mut Report) -> anyhow::Result<()> {
+    let wrapper = ProcessWrapper { cpu, ..ProcessWrapper::default() };
+    let ca = TestCa::new()?;
+    let (user_pem, client) = ca.issue_user_certificate()?;
+    let (without, port) = start_node(&ca, 0, &user_pem, wrapper, dir).await?;
+    let (with, long_port) = start_node(&ca, REVOKED_COUNT, &user_pem, wrapper, dir).await?;
+    let (mut short, mut long) = (RunSeries::default(), RunSeries::default());
     for _ in 0..RUNS {
-        short.add(client.run(port, CLIENTS, RUN).await?);
-        long.add(client.run(long_port, CLIENTS, RUN).await?);
+        short.add(client.run(port, CLIENTS, RUN_DURATION).await?);
+        long.add(client.run(long_port, CLIENTS, RUN_DURATION).await?);
     }
-    let name = format!("the same, its authority having revoked {REVOKED} others");
-    report.add(Row::rates(name, &long)?.beside("an empty list", &short, &long)?);
+    let name = format!("the same, its authority having revoked {REVOKED_COUNT} others");
+    report.add(ResultRow::from_series(name, &long)?.with_peer("an empty list", &short, &long)?);
     without.stop().await?;
     with.stop().await
 }

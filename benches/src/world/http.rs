@@ -12,25 +12,25 @@ use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpSocket, TcpStream};
 
-use super::Tls;
+use super::ClientTls;
 
 /// An open connection.
-pub(crate) struct Connection(SendRequest<Full<Bytes>>);
+pub(crate) struct HttpConnection(SendRequest<Full<Bytes>>);
 
-impl Connection {
+impl HttpConnection {
     /// Connects from this loopback address, over TLS if a configuration is given.
-    pub(crate) async fn open(from: Ipv4Addr, to: SocketAddr, tls: Option<&Tls>) -> anyhow::Result<Self> {
+    pub(crate) async fn open(from: Ipv4Addr, to: SocketAddr, tls: Option<&ClientTls>) -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         socket.bind(SocketAddr::from((from, 0)))?;
         let stream: TcpStream = socket.connect(to).await.with_context(|| format!("connecting to {to}"))?;
         stream.set_nodelay(true)?;
         match tls {
-            None => Self::over(stream).await,
-            Some(tls) => Self::over(tls.http1(stream).await?).await,
+            None => Self::from_stream(stream).await,
+            Some(tls) => Self::from_stream(tls.connect_http1(stream).await?).await,
         }
     }
 
-    async fn over<S>(stream: S) -> anyhow::Result<Self>
+    async fn from_stream<S>(stream: S) -> anyhow::Result<Self>
     where
         S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
     {

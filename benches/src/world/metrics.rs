@@ -6,12 +6,12 @@ use woad_tests::Node;
 
 /// Metric values by name, summed over all labels.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Metrics(HashMap<String, f64>);
+pub(crate) struct MetricsSample(HashMap<String, f64>);
 
-impl Metrics {
+impl MetricsSample {
     /// Fetches a node's metrics.
-    pub(crate) async fn of(node: &Node) -> anyhow::Result<Self> {
-        Ok(Self::parse(&node.admin.get("/metrics").await?.expect(200)?.body))
+    pub(crate) async fn scrape(node: &Node) -> anyhow::Result<Self> {
+        Ok(Self::parse(&node.admin.get("/metrics").await?.expect_status(200)?.body))
     }
 
     fn parse(text: &str) -> Self {
@@ -30,7 +30,7 @@ impl Metrics {
     }
 
     /// Returns the increase of a value since an earlier sample, or `NaN` if it is missing.
-    pub(crate) fn since(&self, before: &Self, name: &str) -> f64 {
+    pub(crate) fn delta_since(&self, before: &Self, name: &str) -> f64 {
         match (self.0.get(name), before.0.get(name)) {
             (Some(now), Some(then)) => now - then,
             _ => f64::NAN,
@@ -44,10 +44,10 @@ mod tests {
 
     #[test]
     fn values_with_labels_are_summed() {
-        let before = Metrics::parse("# HELP a b\na{x=\"1\"} 1\na{x=\"2\"} 2\nb_sum 0.5\n");
-        let after = Metrics::parse("a{x=\"1\"} 5\na{x=\"2\"} 2\nb_sum 2\n");
-        assert!((after.since(&before, "a") - 4.0).abs() < 1e-9);
-        assert!((after.since(&before, "b_sum") - 1.5).abs() < 1e-9);
-        assert!(after.since(&before, "c").is_nan());
+        let before = MetricsSample::parse("# HELP a b\na{x=\"1\"} 1\na{x=\"2\"} 2\nb_sum 0.5\n");
+        let after = MetricsSample::parse("a{x=\"1\"} 5\na{x=\"2\"} 2\nb_sum 2\n");
+        assert!((after.delta_since(&before, "a") - 4.0).abs() < 1e-9);
+        assert!((after.delta_since(&before, "b_sum") - 1.5).abs() < 1e-9);
+        assert!(after.delta_since(&before, "c").is_nan());
     }
 }

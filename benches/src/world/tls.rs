@@ -5,31 +5,31 @@ use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
-use woad_tests::Authority;
-use woad_tests::raw::connector;
+use woad_tests::TestCa;
+use woad_tests::raw::build_connector;
 
 /// The host name that server certificates are issued for.
-pub(crate) const NAME: &str = "localhost";
+pub(crate) const SERVER_NAME: &str = "localhost";
 
 /// TLS connectors that trust one CA.
 #[derive(Clone)]
-pub(crate) struct Tls {
+pub(crate) struct ClientTls {
     http1: TlsConnector,
     http2: TlsConnector,
 }
 
-impl Tls {
-    pub(crate) fn new(authority: &Authority) -> anyhow::Result<Self> {
-        let (http1, http2) = (connector(authority.pem(), b"http/1.1")?, connector(authority.pem(), b"h2")?);
+impl ClientTls {
+    pub(crate) fn new(ca: &TestCa) -> anyhow::Result<Self> {
+        let (http1, http2) = (build_connector(ca.pem(), b"http/1.1")?, build_connector(ca.pem(), b"h2")?);
         Ok(Self { http1, http2 })
     }
 
-    pub(crate) async fn http1(&self, over: TcpStream) -> anyhow::Result<TlsStream<TcpStream>> {
-        self.http1.connect(ServerName::try_from(NAME)?, over).await.context("TLS")
+    pub(crate) async fn connect_http1(&self, stream: TcpStream) -> anyhow::Result<TlsStream<TcpStream>> {
+        self.http1.connect(ServerName::try_from(SERVER_NAME)?, stream).await.context("TLS")
     }
 
-    pub(crate) async fn http2(&self, over: TcpStream) -> std::io::Result<TlsStream<TcpStream>> {
-        let name = ServerName::try_from(NAME).map_err(std::io::Error::other)?;
-        self.http2.connect(name, over).await
+    pub(crate) async fn connect_http2(&self, stream: TcpStream) -> std::io::Result<TlsStream<TcpStream>> {
+        let name = ServerName::try_from(SERVER_NAME).map_err(std::io::Error::other)?;
+        self.http2.connect(name, stream).await
     }
 }

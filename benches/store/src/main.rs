@@ -25,32 +25,32 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use raft_store::{Compaction, Node, Options, Watermarks};
+use raft_store::{CompactionPolicy, Node, NodeOptions, Watermarks};
 
-use raft_store_core::cluster::Newcomer;
-use raft_store_core::{Declared, Request};
+use raft_store_core::cluster::JoinOptions;
+use raft_store_core::{TableDescriptor, StoreRequest};
 
 use pairs::Pairs;
-use service::Member;
+use service::KvService;
 
 const USAGE: &str = "usage: woad-bench-store [--flush-delay MILLISECONDS] DIR PEER_PORT CLIENT_PORT [JOIN_TOKEN]";
 /// The files that hold the join tokens of the second and third member, and how long these tokens are valid.
-const JOINING: [&str; 2] = ["token-2", "token-3"];
-const JOIN_WITHIN: Duration = Duration::from_secs(600);
+const JOIN_TOKEN_FILES: [&str; 2] = ["token-2", "token-3"];
+const JOIN_TOKEN_LIFETIME: Duration = Duration::from_secs(600);
 
-fn options(folder: &Path, port: u16, flush_delay: Option<Duration>) -> Options {
+fn build_options(dir: &Path, port: u16, flush_delay: Option<Duration>) -> NodeOptions {
     let listen = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    Options {
-        data_dir: folder.join("data"),
+    NodeOptions {
+        data_dir: dir.join("data"),
         peer_listen: listen,
         peer_advertise: listen.to_string(),
         peer_addresses: std::collections::BTreeMap::new(),
         cluster_key_file: None,
         debug_fsync_delay: flush_delay,
-        debug_certificate_life: None,
-        compaction: Compaction::default(),
+        debug_certificate_lifetime: None,
+        compaction: CompactionPolicy::default(),
         watermarks: Watermarks::default(),
-        tables: vec![Declared::of::<Pairs>()],
+        tables: vec![TableDescriptor::for_table::<Pairs>()],
         late_indexes: Vec::new(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
         audit_observer: None,
@@ -58,24 +58,24 @@ fn options(folder: &Path, port: u16, flush_delay: Option<Duration>) -> Options {
 }
 
 /// Starts the first member, which writes join tokens for the others into its directory.
-async fn first(folder: &Path, options: Options) -> anyhow::Result<Node> {
+async fn start_first_member(dir: &Path, options: NodeOptions) -> anyhow::Result<Node> {
     let (node, _) = raft_store::init(options).await?;
-    for name in JOINING {
-        let made = node.control().create_join_token(&Request::new("bench"), JOIN_WITHIN, Newcomer::default()).await;
-        let made = made.map_err(|error| anyhow::anyhow!("{error:?}"))?;
-        let part = folder.join("part");
-        std::fs::write(&part, &made.token)?;
-        std::fs::rename(&part, folder.join(name))?;
+    for name in JOIN_TOKEN_FILES {
+        let created = node.control().create_join_token(&StoreRequest::new("bench"), JOIN_TOKEN_LIFETIME, JoinOptions::default()).await;
+        let created = created.map_err(|error| anyhow::anyhow!("{error:?}"))?;
+        let temp_file = dir.join("part");
+        std::fs::write(&temp_file, &created.token)?;
+        std::fs::rename(&temp_file, dir.join(name))?;
     }
     Ok(node)
 }
 
-async fn run(folder: &Path, options: Options, client: u16, token: Option<&str>) -> anyhow::Result<()> {
+async fn run(dir: &Path, options: NodeOptions, client: u16, token: Option<&str>) -> anyhow::Result<()> {
     let node = match token {
         Some(token) => raft_store::join(options, token).await?,
-        None => first(folder, options).await?,
+        None => start_first_member(dir, options).await?,
     };
-    let member = Member::new(node.store(), node.control());
+    let member = KvService::new(node.store(), node.control());
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, client));
     let server = tonic::transport::Server::builder()
         .tcp_nodelay(true)
@@ -83,38 +83,38 @@ async fn run(folder: &Path, options: Options, client: u16, token: Option<&str>) 
         .add_service(rpc::maintenance_server::MaintenanceServer::new(member))
         .serve(address);
     tokio::select! {
-        ended = server => ended?,
-        fault = node.failed() => anyhow::bail!("{fault}"),
+        result = server => result?,
+        error = node.wait_for_fatal_error() => anyhow::bail!("{error}"),
     }
     Ok(())
 }
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let started = || {
-        let (delay, words) = match words.as_slice() {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let start = || {
+        let (delay, args) = match args.as_slice() {
             ["--flush-delay", delay, rest @ ..] => {
                 (Some(Duration::from_millis(delay.parse().context("milliseconds")?)), rest)
             }
             rest => (None, rest),
         };
-        let (folder, peer, client, token) = match words {
-            [folder, peer, client] => (folder, peer, client, None),
-            [folder, peer, client, token] => (folder, peer, client, Some(*token)),
+        let (dir, peer, client, token) = match args {
+            [dir, peer, client] => (dir, peer, client, None),
+            [dir, peer, client, token] => (dir, peer, client, Some(*token)),
             _ => anyhow::bail!(USAGE),
         };
-        let folder = PathBuf::from(folder);
+        let dir = PathBuf::from(dir);
         let port = |text: &str| text.parse::<u16>().context("invalid port");
         let provider = rustls::crypto::aws_lc_rs::default_provider();
         provider.install_default().map_err(|_| anyhow::anyhow!("a cryptography provider is already installed"))?;
         // As in the node, requests run on this runtime, and Raft on one of its own.
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("grpc").build()?;
-        let ended = runtime.block_on(run(&folder, options(&folder, port(peer)?, delay), port(client)?, token));
+        let result = runtime.block_on(run(&dir, build_options(&dir, port(peer)?, delay), port(client)?, token));
         runtime.shutdown_background();
-        ended
+        result
     };
-    match started() {
+    match start() {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             use std::io::Write as _;

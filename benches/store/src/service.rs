@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Done, Freshness, Read as _, Request as Ask, Store, StoreError, TxDecision};
+use raft_store_core::{StoreResponse, Freshness, Read as _, StoreRequest as Ask, Store, StoreError, TxDecision};
 use tonic::{Request, Response, Status};
 
 use crate::pairs::{Pair, Pairs};
@@ -13,34 +13,34 @@ use crate::rpc::{
 };
 
 #[derive(Clone)]
-pub(crate) struct Member {
+pub(crate) struct KvService {
     store: Store,
     control: Arc<dyn ClusterControl>,
 }
 
-fn failed(error: &StoreError) -> Status {
+fn to_status(error: &StoreError) -> Status {
     Status::unavailable(error.to_string())
 }
 
-fn number(revision: u64) -> i64 {
+fn to_i64(revision: u64) -> i64 {
     i64::try_from(revision).unwrap_or(i64::MAX)
 }
 
-impl Member {
+impl KvService {
     pub(crate) fn new(store: Store, control: Arc<dyn ClusterControl>) -> Self {
         Self { store, control }
     }
 
-    fn header<A>(done: &Done<A>) -> ResponseHeader {
-        ResponseHeader { member_id: 0, revision: number(done.revision.0) }
+    fn header<A>(result: &StoreResponse<A>) -> ResponseHeader {
+        ResponseHeader { member_id: 0, revision: to_i64(result.revision.0) }
     }
 }
 
 #[tonic::async_trait]
-impl kv_server::Kv for Member {
+impl kv_server::Kv for KvService {
     async fn put(&self, request: Request<PutRequest>) -> Result<Response<PutResponse>, Status> {
         let PutRequest { key, value } = request.into_inner();
-        let done = self
+        let result = self
             .store
             .transact(&Ask::new("put"), |tx| {
                 // Cannot fail with `Taken`: the table has no unique index.
@@ -48,37 +48,37 @@ impl kv_server::Kv for Member {
                 Ok(TxDecision::Commit(()))
             })
             .await
-            .map_err(|error| failed(&error))?;
-        Ok(Response::new(PutResponse { header: Some(Self::header(&done)) }))
+            .map_err(|error| to_status(&error))?;
+        Ok(Response::new(PutResponse { header: Some(Self::header(&result)) }))
     }
 
     async fn range(&self, request: Request<RangeRequest>) -> Result<Response<RangeResponse>, Status> {
         let RangeRequest { key, serializable } = request.into_inner();
-        let fresh = if serializable { Freshness::Local } else { Freshness::Linearizable };
-        let done = self.store.view(&Ask::new("range"), fresh, |view| view.get::<Pairs>(&key)).await;
-        let done = done.map_err(|error| failed(&error))?;
-        let header = Some(Self::header(&done));
-        let kvs: Vec<KeyValue> = done
-            .answer
+        let freshness = if serializable { Freshness::Local } else { Freshness::Linearizable };
+        let result = self.store.view(&Ask::new("range"), freshness, |view| view.get::<Pairs>(&key)).await;
+        let result = result.map_err(|error| to_status(&error))?;
+        let header = Some(Self::header(&result));
+        let kvs: Vec<KeyValue> = result
+            .value
             .into_iter()
             .map(|stored| KeyValue {
                 key: stored.key,
-                mod_revision: number(stored.revision.0),
+                mod_revision: to_i64(stored.revision.0),
                 value: stored.row.value,
             })
             .collect();
-        Ok(Response::new(RangeResponse { header, count: number(kvs.len() as u64), kvs }))
+        Ok(Response::new(RangeResponse { header, count: to_i64(kvs.len() as u64), kvs }))
     }
 }
 
 #[tonic::async_trait]
-impl maintenance_server::Maintenance for Member {
+impl maintenance_server::Maintenance for KvService {
     async fn status(&self, _: Request<StatusRequest>) -> Result<Response<StatusResponse>, Status> {
         let status = self.control.status();
         // Report a leader only once there are three voters: until then the cluster is still being formed.
         let formed = status.members.iter().filter(|member| member.voter).count() == 3;
         let leader = status.leader.filter(|_| formed).map_or(0, |leader| leader.0);
-        let header = Some(ResponseHeader { member_id: status.node.0, revision: number(status.applied) });
+        let header = Some(ResponseHeader { member_id: status.node.0, revision: to_i64(status.applied) });
         Ok(Response::new(StatusResponse { header, leader }))
     }
 }

@@ -11,38 +11,38 @@ use tokio::net::lookup_host;
 
 /// A DNS resolver that puts unresponsive addresses last.
 #[derive(Clone, Default)]
-pub(super) struct Addresses(Arc<Mutex<Known>>);
+pub(super) struct FailoverResolver(Arc<Mutex<ResolverState>>);
 
 #[derive(Default)]
-struct Known {
+struct ResolverState {
     /// The addresses in the order of the last attempt.
     tried: Vec<IpAddr>,
-    silent: BTreeSet<IpAddr>,
+    unresponsive: BTreeSet<IpAddr>,
 }
 
-impl Addresses {
+impl FailoverResolver {
     /// Marks the address that was tried first as unresponsive. Returns whether another address remains.
-    pub(super) fn first_is_silent(&self) -> bool {
-        let Known { tried, silent } = &mut *self.0.lock();
-        silent.extend(tried.first());
-        tried.iter().any(|address| !silent.contains(address))
+    pub(super) fn mark_first_unresponsive(&self) -> bool {
+        let ResolverState { tried, unresponsive } = &mut *self.0.lock();
+        unresponsive.extend(tried.first());
+        tried.iter().any(|address| !unresponsive.contains(address))
     }
 
-    fn in_order(&self, mut found: Vec<SocketAddr>) -> Vec<SocketAddr> {
-        let mut known = self.0.lock();
-        found.sort_by_key(|address| known.silent.contains(&address.ip()));
-        known.tried = found.iter().map(SocketAddr::ip).collect();
-        found
+    fn sort_addresses(&self, mut resolved: Vec<SocketAddr>) -> Vec<SocketAddr> {
+        let mut state = self.0.lock();
+        resolved.sort_by_key(|address| state.unresponsive.contains(&address.ip()));
+        state.tried = resolved.iter().map(SocketAddr::ip).collect();
+        resolved
     }
 }
 
-impl Resolve for Addresses {
+impl Resolve for FailoverResolver {
     fn resolve(&self, name: Name) -> Resolving {
-        let addresses = self.clone();
+        let resolver = self.clone();
         Box::pin(async move {
             // The port comes from the URL.
-            let found = lookup_host((name.as_str(), 0)).await?.collect();
-            Ok(Box::new(addresses.in_order(found).into_iter()) as Addrs)
+            let resolved = lookup_host((name.as_str(), 0)).await?.collect();
+            Ok(Box::new(resolver.sort_addresses(resolved).into_iter()) as Addrs)
         })
     }
 }
@@ -52,15 +52,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_address_has_its_turn() {
+    fn unresponsive_addresses_are_tried_last() {
         let [one, two, three] = ["192.0.2.1:0", "[2001:db8::2]:0", "192.0.2.3:0"].map(|text| text.parse().unwrap());
-        let addresses = Addresses::default();
-        assert_eq!(addresses.in_order(vec![one, two, three]), [one, two, three]);
-        assert!(addresses.first_is_silent());
+        let resolver = FailoverResolver::default();
+        assert_eq!(resolver.sort_addresses(vec![one, two, three]), [one, two, three]);
+        assert!(resolver.mark_first_unresponsive());
         // DNS servers return the addresses in a different order each time.
-        assert_eq!(addresses.in_order(vec![one, three, two]), [three, two, one]);
-        assert!(addresses.first_is_silent());
-        assert_eq!(addresses.in_order(vec![one, two, three]), [two, one, three]);
-        assert!(!addresses.first_is_silent());
+        assert_eq!(resolver.sort_addresses(vec![one, three, two]), [three, two, one]);
+        assert!(resolver.mark_first_unresponsive());
+        assert_eq!(resolver.sort_addresses(vec![one, two, three]), [two, one, three]);
+        assert!(!resolver.mark_first_unresponsive());
     }
 }

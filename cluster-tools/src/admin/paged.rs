@@ -2,14 +2,14 @@
 
 use serde_json::Value;
 
-use super::{Admin, Call};
-use crate::failure::Failure;
+use super::{AdminClient, ApiCall};
+use crate::error::CliError;
 
 /// The largest page size that is requested. No list of the API has larger pages.
-const MAX_PAGE: u32 = 500;
+const MAX_PAGE_SIZE: u32 = 500;
 
 /// A consecutive part of a list.
-pub(crate) struct Found {
+pub(crate) struct PartialList {
     pub(crate) entries: Vec<Value>,
     /// The cursor of the following entries; `None` if these are the last.
     pub(crate) next: Option<String>,
@@ -18,81 +18,81 @@ pub(crate) struct Found {
 }
 
 /// Reads a list page by page.
-pub(crate) struct Pages<'a, F> {
-    admin: &'a Admin,
+pub(crate) struct Paginator<'a, F> {
+    admin: &'a AdminClient,
     /// Builds the request for the first page.
-    first: F,
-    member: &'static str,
+    build_call: F,
+    list_key: &'static str,
     /// The cursor after which the next page begins; `None` for the first page.
     after: Option<String>,
-    ended: bool,
+    finished: bool,
     total: Option<u64>,
-    /// Whether pages are requested with [`Admin::insist`].
-    patient: bool,
+    /// Whether pages are requested with [`AdminClient::call_with_retries`].
+    retry: bool,
 }
 
-impl<'a, F: Fn() -> Call> Pages<'a, F> {
-    /// Creates a paginator. `first` builds the request for the first page, and `member` is the key of the entries in
+impl<'a, F: Fn() -> ApiCall> Paginator<'a, F> {
+    /// Creates a paginator. `build_call` builds the request for the first page, and `list_key` is the key of the entries in
     /// each response.
-    pub(crate) const fn new(admin: &'a Admin, member: &'static str, first: F) -> Self {
-        Self { admin, first, member, after: None, ended: false, total: None, patient: false }
+    pub(crate) const fn new(admin: &'a AdminClient, list_key: &'static str, build_call: F) -> Self {
+        Self { admin, build_call, list_key, after: None, finished: false, total: None, retry: false }
     }
 
     /// Starts after a cursor that an earlier page returned.
-    pub(crate) fn behind(self, place: Option<String>) -> Self {
-        Self { after: place, ..self }
+    pub(crate) fn starting_after(self, cursor: Option<String>) -> Self {
+        Self { after: cursor, ..self }
     }
 
-    /// Retries failed page requests, for a list that is part of a longer operation. See [`Admin::insist`].
-    pub(crate) fn patient(self) -> Self {
-        Self { patient: true, ..self }
+    /// Retries failed page requests, for a list that is part of a longer operation. See [`AdminClient::call_with_retries`].
+    pub(crate) fn with_retries(self) -> Self {
+        Self { retry: true, ..self }
     }
 
     /// Returns the entries of the next page, or `None` after the last page.
-    pub(crate) async fn next(&mut self) -> Result<Option<Vec<Value>>, Failure> {
-        self.page(None).await
+    pub(crate) async fn next_page(&mut self) -> Result<Option<Vec<Value>>, CliError> {
+        self.fetch_page(None).await
     }
 
-    async fn page(&mut self, count: Option<u32>) -> Result<Option<Vec<Value>>, Failure> {
-        if self.ended {
+    async fn fetch_page(&mut self, count: Option<u32>) -> Result<Option<Vec<Value>>, CliError> {
+        if self.finished {
             return Ok(None);
         }
         let call = || {
-            let call = count.iter().fold((self.first)(), |call, count| call.with("count", &count.to_string()));
-            self.after.iter().fold(call, |call, after| call.with("after", after))
+            let call = count.iter().fold((self.build_call)(), |call, count| call.query("count", &count.to_string()));
+            self.after.iter().fold(call, |call, after| call.query("after", after))
         };
-        let answer = if self.patient { self.admin.insist(call).await } else { self.admin.call(call()).await };
-        let mut answer = answer?;
-        let Some(Value::Array(entries)) = answer.get_mut(self.member).map(Value::take) else {
-            return Err(Failure::Answer);
+        let response = if self.retry { self.admin.call_with_retries(call).await } else { self.admin.call(call()).await };
+        let mut response = response?;
+        let Some(Value::Array(entries)) = response.get_mut(self.list_key).map(Value::take) else {
+            return Err(CliError::InvalidResponse);
         };
         // Stop at an empty page even if it has a cursor: following it could loop forever.
-        let next = answer.get("next").and_then(Value::as_str).filter(|_| !entries.is_empty());
+        let next = response.get("next").and_then(Value::as_str).filter(|_| !entries.is_empty());
         self.after = next.map(str::to_owned);
-        self.ended = self.after.is_none();
-        self.total = answer.get("total").and_then(Value::as_u64);
+        self.finished = self.after.is_none();
+        self.total = response.get("total").and_then(Value::as_u64);
         Ok(Some(entries))
     }
 
     /// Returns the first `limit` entries, or all of them if there is no limit. Requests no more than that from the
     /// node.
-    pub(crate) async fn at_most(mut self, limit: Option<u32>) -> Result<Found, Failure> {
+    pub(crate) async fn fetch_up_to(mut self, limit: Option<u32>) -> Result<PartialList, CliError> {
         let mut entries = Vec::new();
         loop {
-            let left = limit.map(|limit| limit.saturating_sub(u32::try_from(entries.len()).unwrap_or(u32::MAX)));
-            if left == Some(0) {
+            let remaining = limit.map(|limit| limit.saturating_sub(u32::try_from(entries.len()).unwrap_or(u32::MAX)));
+            if remaining == Some(0) {
                 break;
             }
-            let Some(page) = self.page(left.map(|left| left.min(MAX_PAGE))).await? else { break };
+            let Some(page) = self.fetch_page(remaining.map(|remaining| remaining.min(MAX_PAGE_SIZE))).await? else { break };
             entries.extend(page);
         }
-        Ok(Found { entries, next: self.after, total: self.total })
+        Ok(PartialList { entries, next: self.after, total: self.total })
     }
 
     /// Returns the entries of all pages.
-    pub(crate) async fn all(mut self) -> Result<Vec<Value>, Failure> {
+    pub(crate) async fn fetch_all(mut self) -> Result<Vec<Value>, CliError> {
         let mut all = Vec::new();
-        while let Some(entries) = self.next().await? {
+        while let Some(entries) = self.next_page().await? {
             all.extend(entries);
         }
         Ok(all)

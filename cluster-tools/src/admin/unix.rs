@@ -13,12 +13,12 @@ use tokio::net::UnixStream;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use super::stream::{Begun, SILENCE};
-use super::{ANSWER, Answer, CONNECT, Call, MAX_ANSWER, NoAnswer, age};
-use crate::failure::in_words;
+use super::stream::{StreamingResponse, IDLE_TIMEOUT};
+use super::{RESPONSE_TIMEOUT, RawResponse, CONNECT_TIMEOUT, ApiCall, MAX_RESPONSE_BYTES, TransportError, parse_age};
+use crate::error::describe_io_error;
 
 /// A response and its connection, which is closed on drop.
-struct Answered {
+struct OpenResponse {
     response: http::Response<Incoming>,
     _connection: AbortOnDrop,
 }
@@ -31,66 +31,66 @@ impl Drop for AbortOnDrop {
     }
 }
 
-async fn ask(path: &Path, call: &Call) -> Result<Answered, NoAnswer> {
-    let place = path.display().to_string();
-    let failed = |sent: bool, why: String| NoAnswer { place: place.clone(), why, sent };
-    let late = |sent: bool| failed(sent, "the request timed out".to_owned());
+async fn execute(path: &Path, call: &ApiCall) -> Result<OpenResponse, TransportError> {
+    let target = path.display().to_string();
+    let to_error = |sent: bool, reason: String| TransportError { target: target.clone(), reason, sent };
+    let timed_out = |sent: bool| to_error(sent, "the request timed out".to_owned());
 
-    let stream = timeout(CONNECT, UnixStream::connect(path)).await.map_err(|_| late(false))?;
-    let stream = stream.map_err(|error| failed(false, unanswered(&error)))?;
+    let stream = timeout(CONNECT_TIMEOUT, UnixStream::connect(path)).await.map_err(|_| timed_out(false))?;
+    let stream = stream.map_err(|error| to_error(false, describe_connect_error(&error)))?;
     let handshake = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
-    let (mut sender, connection) = handshake.map_err(|error| failed(false, error.to_string()))?;
+    let (mut sender, connection) = handshake.map_err(|error| to_error(false, error.to_string()))?;
 
-    let request = request(call).map_err(|error| failed(false, error.to_string()))?;
+    let request = build_request(call).map_err(|error| to_error(false, error.to_string()))?;
     // Queue the request before the connection task starts: a request that is queued while the connection closes can
     // hang forever (hyper issue 4122).
     let response = sender.send_request(request);
     let connection = AbortOnDrop(tokio::spawn(connection));
-    let response = timeout(call.timeout, response).await.map_err(|_| late(true))?;
-    let response = response.map_err(|error| failed(true, error.to_string()))?;
-    Ok(Answered { response, _connection: connection })
+    let response = timeout(call.timeout, response).await.map_err(|_| timed_out(true))?;
+    let response = response.map_err(|error| to_error(true, error.to_string()))?;
+    Ok(OpenResponse { response, _connection: connection })
 }
 
-pub(super) async fn send(path: &Path, call: &Call) -> Result<Answer, NoAnswer> {
-    let failed = |why: String| NoAnswer { place: path.display().to_string(), why, sent: true };
-    let answered = ask(path, call).await?;
-    let (status, age) = (answered.response.status().as_u16(), age(answered.response.headers()));
-    let body = Limited::new(answered.response.into_body(), MAX_ANSWER).collect();
-    let body = timeout(ANSWER, body).await.map_err(|_| failed("the request timed out".to_owned()))?;
-    let body = body.map_err(|error| failed(error.to_string()))?;
-    Ok(Answer { status, body: body.to_bytes(), age })
+pub(super) async fn send(path: &Path, call: &ApiCall) -> Result<RawResponse, TransportError> {
+    let to_error = |reason: String| TransportError { target: path.display().to_string(), reason, sent: true };
+    let opened = execute(path, call).await?;
+    let (status, age) = (opened.response.status().as_u16(), parse_age(opened.response.headers()));
+    let body = Limited::new(opened.response.into_body(), MAX_RESPONSE_BYTES).collect();
+    let body = timeout(RESPONSE_TIMEOUT, body).await.map_err(|_| to_error("the request timed out".to_owned()))?;
+    let body = body.map_err(|error| to_error(error.to_string()))?;
+    Ok(RawResponse { status, body: body.to_bytes(), age })
 }
 
 /// Sends a request and streams the response, without an overall timeout.
-pub(super) async fn stream(path: &Path, call: &Call) -> Result<Begun, NoAnswer> {
-    let Answered { response, _connection: connection } = ask(path, call).await?;
+pub(super) async fn stream(path: &Path, call: &ApiCall) -> Result<StreamingResponse, TransportError> {
+    let OpenResponse { response, _connection: connection } = execute(path, call).await?;
     let status = response.status().as_u16();
-    let pieces = futures::stream::unfold((response.into_body(), connection), |(mut body, connection)| async {
-        let piece = match timeout(SILENCE, body.frame()).await {
+    let chunks = futures::stream::unfold((response.into_body(), connection), |(mut body, connection)| async {
+        let chunk = match timeout(IDLE_TIMEOUT, body.frame()).await {
             Ok(None) => return None,
             Ok(Some(Ok(frame))) => Ok(frame.into_data().unwrap_or_default()),
             Ok(Some(Err(error))) => Err(error.to_string()),
             Err(_) => Err("the node stopped sending data".to_owned()),
         };
-        Some((piece, (body, connection)))
+        Some((chunk, (body, connection)))
     });
-    Ok(Begun { status, pieces: pieces.boxed() })
+    Ok(StreamingResponse { status, chunks: chunks.boxed() })
 }
 
 /// Describes why connecting to the socket failed, and how to fix it.
-fn unanswered(error: &io::Error) -> String {
-    let why = match error.kind() {
+fn describe_connect_error(error: &io::Error) -> String {
+    let reason = match error.kind() {
         io::ErrorKind::NotFound => {
             "the socket does not exist. Check that woad is running here, or pass its --socket or another node's --url"
         }
         io::ErrorKind::ConnectionRefused => "woad has exited and left its socket behind",
         io::ErrorKind::PermissionDenied => "permission denied on the socket; try sudo",
-        _ => return format!("cannot connect to the node: {}", in_words(error)),
+        _ => return format!("cannot connect to the node: {}", describe_io_error(error)),
     };
-    format!("cannot connect to the node: {why}")
+    format!("cannot connect to the node: {reason}")
 }
 
-fn request(call: &Call) -> http::Result<http::Request<Full<Bytes>>> {
+fn build_request(call: &ApiCall) -> http::Result<http::Request<Full<Bytes>>> {
     // RFC 9112 §3.2 requires a host, although a socket has none.
     let mut request = http::Request::builder().method(call.method.clone()).uri(&call.path).header(HOST, "localhost");
     for (name, value) in call.headers() {

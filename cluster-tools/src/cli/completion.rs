@@ -6,8 +6,8 @@ use clap::Args;
 use clap_complete::{Shell, generate};
 
 use crate::cli;
-use crate::failure::Failure;
-use crate::output::{note, write};
+use crate::error::CliError;
+use crate::output::{print_note, write_stdout};
 
 #[derive(Args)]
 pub(crate) struct CompletionArgs {
@@ -23,16 +23,16 @@ pub(crate) struct ManArgs {
     folder: PathBuf,
 }
 
-pub(super) fn print(args: &CompletionArgs) -> Result<(), Failure> {
+pub(super) fn print_script(args: &CompletionArgs) -> Result<(), CliError> {
     let mut script = Vec::new();
-    generate(args.shell, &mut cli::command(), "woadctl", &mut script);
-    write(&String::from_utf8_lossy(&script))
+    generate(args.shell, &mut cli::build_command(), "woadctl", &mut script);
+    write_stdout(&String::from_utf8_lossy(&script))
 }
 
-pub(super) fn manual(args: &ManArgs) -> Result<(), Failure> {
-    let failed = |source| Failure::File { path: args.folder.clone(), source };
-    std::fs::create_dir_all(&args.folder).map_err(failed)?;
-    clap_mangen::generate_to(cli::declared().disable_help_subcommand(true), &args.folder).map_err(failed)?;
-    note(&format!("the manual pages are in {}; start with woadctl.1", args.folder.display()));
+pub(super) fn write_man_pages(args: &ManArgs) -> Result<(), CliError> {
+    let file_error = |source| CliError::File { path: args.folder.clone(), source };
+    std::fs::create_dir_all(&args.folder).map_err(file_error)?;
+    clap_mangen::generate_to(cli::declared_command().disable_help_subcommand(true), &args.folder).map_err(file_error)?;
+    print_note(&format!("the manual pages are in {}; start with woadctl.1", args.folder.display()));
     Ok(())
 }

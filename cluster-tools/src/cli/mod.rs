@@ -3,23 +3,23 @@
 mod completion;
 mod dispatch;
 mod examples;
-mod realm_word;
+mod realm_arg;
 mod tree;
 
 use clap::{Parser, Subcommand};
 
 use crate::commands::{
-    app_policy, app_role, audit, backup, client, cluster, config, exchange, explain, export, group, idm, import,
-    invite, key, letter, lifecycle, log, mail, member, organisation, policy, realm, receiver, registration, report,
-    restore, review, role, rules, scope, settings, setup, support, token, top, upgrade, user, voms,
+    app_policy, app_role, audit, backup, client, cluster, config, exchange, explain, export, group, source, import,
+    invitation, key, email_template, lifecycle, log, email, member, organisation, policy, realm, subscription, registration, report,
+    restore, review, role, aup, scope, settings, setup, support, token, top, upgrade, user, voms,
 };
-use crate::connection::Connection;
+use crate::connection::ConnectionArgs;
 use crate::demo;
-use crate::output::{Colour, Format};
+use crate::output::{ColourMode, OutputFormat};
 
 pub(crate) use dispatch::run;
-pub(crate) use realm_word::{Line, Unfinished, read};
-pub(crate) use tree::{command, declared};
+pub(crate) use realm_arg::{ParsedCli, PendingCli, parse_args};
+pub(crate) use tree::{build_command, declared_command};
 
 const AFTER_HELP: &str = "\
 The realm:
@@ -39,54 +39,54 @@ Exit codes:
 #[command(name = "woadctl", version, about, after_help = AFTER_HELP)]
 pub(crate) struct Cli {
     #[command(flatten)]
-    pub(crate) connection: Connection,
+    pub(crate) connection: ConnectionArgs,
     /// Output format. wide shows all columns and does not truncate them to the terminal's width.
-    #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Output")]
-    pub(crate) output: Format,
+    #[arg(short, long, global = true, value_enum, default_value_t = OutputFormat::Table, help_heading = "Output")]
+    pub(crate) output: OutputFormat,
     /// When to colour tables. auto: on a terminal, unless `NO_COLOR` is set.
-    #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = Colour::Auto, help_heading = "Output")]
-    pub(crate) color: Colour,
+    #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = ColourMode::Auto, help_heading = "Output")]
+    pub(crate) color: ColourMode,
     #[command(subcommand)]
-    pub(crate) command: Command,
+    pub(crate) command: CliCommand,
     /// A hint to add if the realm is not found, because its argument may have been meant as something else.
     #[arg(skip)]
     pub(crate) realm_hint: Option<String>,
 }
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum CliCommand {
     /// Set up this host as the first node of a new cluster, or join an existing cluster. Prompts for missing options.
     Setup(Box<setup::SetupArgs>),
     /// Manage the cluster and its members.
     #[command(subcommand, aliases = ["node", "nodes"])]
-    Cluster(cluster::Command),
+    Cluster(cluster::ClusterCommand),
     /// Manage backups of the whole cluster. `woad restore` creates a new cluster from a backup.
     #[command(subcommand)]
-    Backup(backup::Command),
+    Backup(backup::BackupCommand),
     /// Former name of `backup drill`.
     #[command(subcommand, hide = true)]
-    Restore(restore::Command),
+    Restore(restore::RestoreCommand),
     /// Manage the tokens with which nodes join the cluster.
     #[command(subcommand)]
-    Token(token::Command),
+    Token(token::TokenCommand),
     /// Upgrade the cluster, and raise the cluster level once its nodes run a newer version.
     #[command(subcommand)]
-    Upgrade(upgrade::Command),
+    Upgrade(upgrade::UpgradeCommand),
     /// Manage cluster-wide settings, such as the backup schedule, and their history.
     #[command(subcommand)]
-    Settings(settings::Command),
+    Settings(settings::SettingsCommand),
     /// Manage realms. Each is an issuer with its own keys and clients.
     #[command(subcommand)]
-    Realm(realm::Command),
+    Realm(realm::RealmCommand),
     /// Manage the clients of a realm.
     #[command(subcommand)]
-    Client(Box<client::Command>),
+    Client(Box<client::ClientCommand>),
     /// Manage the users of a realm.
     #[command(subcommand)]
-    User(user::Command),
+    User(user::UserCommand),
     /// Manage the group tree of a realm.
     #[command(subcommand)]
-    Group(group::Command),
+    Group(group::GroupCommand),
     /// Manage group members.
     #[command(subcommand)]
     Member(member::MemberCommand),
@@ -98,89 +98,89 @@ pub(crate) enum Command {
     Admin(user::AdminCommand),
     /// Manage the roles that give users and groups permissions in a realm.
     #[command(subcommand)]
-    Role(role::Command),
+    Role(role::RoleCommand),
     /// Manage application roles, such as the editor of a wiki. They give no permissions in Woad itself.
     #[command(subcommand)]
-    AppRole(app_role::Command),
+    AppRole(app_role::AppRoleCommand),
     /// Manage the Cedar policies that decide the authorization requests of applications.
     #[command(subcommand)]
-    AppPolicy(app_policy::Command),
+    AppPolicy(app_policy::AppPolicyCommand),
     /// Report who has access to what, and why, today or on a past date.
-    Access(report::AccessArgs),
+    Access(report::AccessReportArgs),
     /// Report on usage, unused accounts and clients, and weak clients and settings.
     #[command(subcommand)]
-    Report(report::Command),
+    Report(report::ReportCommand),
     /// Manage access reviews, in which reviewers confirm or revoke each access.
     #[command(subcommand)]
-    Review(review::Command),
+    Review(review::ReviewCommand),
     /// Manage event subscriptions: webhooks, Shared Signals streams and SCIM targets.
     #[command(subcommand)]
-    Receiver(receiver::Command),
+    Receiver(subscription::SubscriptionCommand),
     /// Manage organisations: groups with their own email domains, branding and identity source.
     #[command(subcommand, alias = "organization")]
-    Organisation(organisation::Command),
+    Organisation(organisation::OrganisationCommand),
     /// Manage the expiry of accounts and clients, and approve bulk suspensions and removals.
     #[command(subcommand)]
-    Lifecycle(lifecycle::Command),
+    Lifecycle(lifecycle::LifecycleCommand),
     /// Manage the acceptable use policy (AUP) that all users must sign.
     #[command(subcommand, aliases = ["rule", "aup"])]
-    Rules(Box<rules::Command>),
+    Rules(Box<aup::AupCommand>),
     /// Manage registration requests.
     #[command(subcommand)]
-    Registration(registration::Command),
+    Registration(registration::RegistrationCommand),
     /// Manage invitations, which let users join through an emailed link without approval.
     #[command(subcommand, alias = "invitation")]
-    Invite(invite::Command),
+    Invite(invitation::InvitationCommand),
     /// Manage identity sources: the directories and identity providers that users come from.
     #[command(subcommand, aliases = ["identity-manager", "identity-managers"])]
-    Idm(idm::Command),
+    Idm(source::SourceCommand),
     /// Manage scope policies, which control the scopes that users can get in their tokens.
     #[command(subcommand)]
-    Policy(policy::Command),
+    Policy(policy::PolicyCommand),
     /// Manage the custom scopes of a realm.
     #[command(subcommand)]
-    Scope(scope::Command),
+    Scope(scope::ScopeCommand),
     /// Manage token exchange policies, which control which clients may exchange which tokens.
     #[command(subcommand)]
-    Exchange(exchange::Command),
+    Exchange(exchange::ExchangeCommand),
     /// Manage virtual organisations (VOs) for the users and sites of research grids.
     #[command(subcommand)]
-    Voms(voms::Command),
+    Voms(voms::VomsCommand),
     /// Explain the scopes of a token, the groups in a VOMS certificate, or a failed request.
     #[command(subcommand)]
-    Explain(explain::Command),
+    Explain(explain::ExplainCommand),
     /// Import users and groups from a file, or migrate from another server. Run it again to resume after an
     /// interruption.
     Import(Box<import::ImportArgs>),
     /// Send the same read requests to the old server and to this one, and list the differences.
-    Rehearse(Box<crate::commands::rehearse::RehearseArgs>),
+    Rehearse(Box<crate::commands::compare::CompareArgs>),
     /// Export the users and groups of a realm as JSON lines. Passwords are never exported.
-    Export(export::ExportArgs),
+    Export(export::ExportRealmArgs),
     /// Search, export and verify the audit log.
     #[command(subcommand)]
-    Audit(audit::Command),
+    Audit(audit::AuditCommand),
     /// Manage the signing keys of a realm.
     #[command(subcommand)]
-    Key(key::Command),
+    Key(key::KeyCommand),
     /// Show a live view of the nodes: requests, tokens, latencies, memory and disks. Press `q` to quit.
     Top(top::TopArgs),
     /// Show and change the log level of the nodes.
     #[command(subcommand)]
-    Log(log::Command),
+    Log(log::LogCommand),
     /// Customise the email templates of a realm.
     #[command(subcommand)]
-    Letter(letter::Command),
+    Letter(email_template::EmailTemplateCommand),
     /// Test email delivery, and manage outgoing emails.
     #[command(subcommand)]
-    Mail(mail::MailCommand),
+    Mail(email::EmailCommand),
     /// Test webhook delivery, and manage outgoing webhooks.
     #[command(subcommand)]
-    Webhook(mail::WebhookCommand),
+    Webhook(email::WebhookCommand),
     /// Write a diagnostic archive for developers, without secrets or the names of users.
-    SupportBundle(support::SupportArgs),
+    SupportBundle(support::SupportBundleArgs),
     /// Manage a realm's configuration as code, or convert the configuration of another server.
     #[command(subcommand)]
-    Config(config::Command),
+    Config(config::ConfigCommand),
     /// Run a three-node demo on this machine: load users, sign them in, suspend one, and kill the leader under load.
     Demo(demo::DemoArgs),
     /// Print a shell completion script.
@@ -195,21 +195,21 @@ mod tests {
 
     use super::*;
 
-    fn understood(lines: &[&str]) {
+    fn assert_all_parse(lines: &[&str]) {
         for line in lines {
-            let words = ["woadctl"].into_iter().chain(line.split(' '));
-            assert!(Cli::try_parse_from(words).is_ok(), "{line}");
+            let argv = ["woadctl"].into_iter().chain(line.split(' '));
+            assert!(Cli::try_parse_from(argv).is_ok(), "{line}");
         }
     }
 
     #[test]
-    fn the_command_line_is_sound() {
+    fn command_definition_is_valid() {
         Cli::command().debug_assert();
     }
 
     #[test]
     fn commands_are_noun_and_verb() {
-        understood(&[
+        assert_all_parse(&[
             "cluster init",
             "cluster init --bundle /root/bundle.json",
             "cluster status --output json",
@@ -312,8 +312,8 @@ mod tests {
     }
 
     #[test]
-    fn words_of_earlier_releases_go_on_working() {
-        understood(&[
+    fn spellings_of_earlier_releases_still_parse() {
+        assert_all_parse(&[
             "client enable vo id",
             "client disable vo id",
             "user restore vo alice",
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_command_is_refused() {
+    fn invalid_command_lines_are_rejected() {
         for line in [
             "",
             "cluster",
@@ -385,8 +385,8 @@ mod tests {
             "import --realm vo --file f --parallel 0",
             "cluster status --token-file t",
         ] {
-            let words = ["woadctl"].into_iter().chain(line.split(' ').filter(|word| !word.is_empty()));
-            assert!(Cli::try_parse_from(words).is_err(), "{line}");
+            let argv = ["woadctl"].into_iter().chain(line.split(' ').filter(|word| !word.is_empty()));
+            assert!(Cli::try_parse_from(argv).is_err(), "{line}");
         }
     }
 }

@@ -9,204 +9,204 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 
 use super::Cli;
-use super::tree::{NAMED_REALM, REALM, command};
+use super::tree::{REALM_OPTION, REALM_ARG, build_command};
 
 /// Stands in for the realm until it is known.
-const UNKNOWN: &str = "realm";
+const PLACEHOLDER_REALM: &str = "realm";
 
 /// A parsed command line.
-pub(crate) enum Line {
+pub(crate) enum ParsedCli {
     /// The command is ready to run.
-    Whole(Box<Cli>),
+    Complete(Box<Cli>),
     /// The command needs a realm, but none was given.
-    WithoutRealm(Box<Unfinished>),
+    MissingRealm(Box<PendingCli>),
 }
 
 /// A command line that still needs a realm.
-pub(crate) struct Unfinished {
+pub(crate) struct PendingCli {
     /// The command line, parsed with a placeholder realm.
     pub(crate) cli: Cli,
-    words: Vec<OsString>,
-    place: Place,
+    argv: Vec<OsString>,
+    slot: RealmSlot,
 }
 
 /// The position of the realm in a command line.
 #[derive(Clone)]
-struct Place {
+struct RealmSlot {
     /// The number of arguments before the realm, up to the end of the command's name.
-    behind: usize,
+    position: usize,
     /// Whether the realm is a positional argument instead of an option.
-    is_word: bool,
+    is_positional: bool,
     /// The names of the other required positional arguments, such as `user`.
-    others: Vec<String>,
+    other_positionals: Vec<String>,
 }
 
-/// Parses a command line. `usual` is used if the line has no realm.
+/// Parses a command line. `default_realm` is used if the line has no realm.
 ///
 /// # Errors
 /// When the command line is invalid, or asks for help.
-pub(crate) fn read(words: Vec<OsString>, usual: Option<&OsStr>) -> Result<Line, Error> {
-    let command = command();
-    let (words, place) = find(&command, noun_first(&command, words));
-    let whole = |cli| Line::Whole(Box::new(cli));
-    let Some(place) = place else { return parse(&command, &words).map(whole) };
-    let is_named =
-        place.options(&words).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
-    if is_named && place.is_word {
-        let matches = command.clone().try_get_matches_from(place.fill(&words, OsStr::new(UNKNOWN))?)?;
-        let realm = named(&matches).unwrap_or_default();
-        return parse(&command, &place.fill(&words, &realm)?).map(whole);
+pub(crate) fn parse_args(argv: Vec<OsString>, default_realm: Option<&OsStr>) -> Result<ParsedCli, Error> {
+    let command = build_command();
+    let (argv, slot) = locate_realm(&command, normalise_word_order(&command, argv));
+    let complete = |cli| ParsedCli::Complete(Box::new(cli));
+    let Some(slot) = slot else { return parse(&command, &argv).map(complete) };
+    let has_realm_option =
+        slot.option_args(&argv).any(|word| word == "--realm" || word.as_encoded_bytes().starts_with(b"--realm="));
+    if has_realm_option && slot.is_positional {
+        let matches = command.clone().try_get_matches_from(slot.insert_realm(&argv, OsStr::new(PLACEHOLDER_REALM))?)?;
+        let realm = find_realm_option(&matches).unwrap_or_default();
+        return parse(&command, &slot.insert_realm(&argv, &realm)?).map(complete);
     }
-    let missing = match parse(&command, &words) {
-        Err(error) if error.kind() == ErrorKind::MissingRequiredArgument && !is_named => error,
-        parsed => return parsed.map(|cli| whole(Cli { realm_hint: place.hint(), ..cli })),
+    let missing = match parse(&command, &argv) {
+        Err(error) if error.kind() == ErrorKind::MissingRequiredArgument && !has_realm_option => error,
+        parsed => return parsed.map(|cli| complete(Cli { realm_hint: slot.hint(), ..cli })),
     };
-    let cli = match parse(&command, &place.fill(&words, usual.unwrap_or(OsStr::new(UNKNOWN)))?) {
+    let cli = match parse(&command, &slot.insert_realm(&argv, default_realm.unwrap_or(OsStr::new(PLACEHOLDER_REALM)))?) {
         // The realm is present, so another argument is missing.
         Err(error) if error.kind() == ErrorKind::UnknownArgument => return Err(missing),
         parsed => parsed?,
     };
-    Ok(if usual.is_some() { whole(cli) } else { Line::WithoutRealm(Box::new(Unfinished { cli, words, place })) })
+    Ok(if default_realm.is_some() { complete(cli) } else { ParsedCli::MissingRealm(Box::new(PendingCli { cli, argv, slot })) })
 }
 
-impl Unfinished {
+impl PendingCli {
     /// Parses the command line again with this realm.
     ///
     /// # Errors
     /// When `realm` is not a valid argument.
-    pub(crate) fn with(self, realm: &str) -> Result<Cli, Error> {
-        parse(&command(), &self.place.fill(&self.words, OsStr::new(realm))?)
+    pub(crate) fn with_realm(self, realm: &str) -> Result<Cli, Error> {
+        parse(&build_command(), &self.slot.insert_realm(&self.argv, OsStr::new(realm))?)
     }
 }
 
-impl Place {
+impl RealmSlot {
     /// Returns the arguments that may be options of the command.
-    fn options<'a>(&self, words: &'a [OsString]) -> impl Iterator<Item = &'a OsString> {
-        words.iter().skip(self.behind).take_while(|word| *word != "--")
+    fn option_args<'a>(&self, argv: &'a [OsString]) -> impl Iterator<Item = &'a OsString> {
+        argv.iter().skip(self.position).take_while(|word| *word != "--")
     }
 
     /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users.
     fn hint(&self) -> Option<String> {
         let one = |name: &String| format!("one {name}");
-        let others: Vec<String> = self.others.iter().map(one).collect();
+        let others: Vec<String> = self.other_positionals.iter().map(one).collect();
         let takes = others.join(" and ");
-        (self.is_word && !others.is_empty())
+        (self.is_positional && !others.is_empty())
             .then(|| format!("This command takes {takes} at a time; an argument before that is read as the realm"))
     }
 
-    fn fill(&self, words: &[OsString], realm: &OsStr) -> Result<Vec<OsString>, Error> {
+    fn insert_realm(&self, argv: &[OsString], realm: &OsStr) -> Result<Vec<OsString>, Error> {
         if realm.is_empty() || realm.as_encoded_bytes().starts_with(b"-") {
-            let mut error = Error::new(ErrorKind::InvalidValue).with_cmd(&command());
+            let mut error = Error::new(ErrorKind::InvalidValue).with_cmd(&build_command());
             error.insert(ContextKind::InvalidArg, ContextValue::String("--realm <REALM>".to_owned()));
             error.insert(ContextKind::InvalidValue, ContextValue::String(realm.to_string_lossy().into_owned()));
             return Err(error);
         }
-        let mut word = OsString::from(if self.is_word { "" } else { "--realm=" });
+        let mut word = OsString::from(if self.is_positional { "" } else { "--realm=" });
         word.push(realm);
-        let mut filled = words.to_vec();
-        filled.insert(self.behind.min(words.len()), word);
+        let mut filled = argv.to_vec();
+        filled.insert(self.position.min(argv.len()), word);
         Ok(filled)
     }
 }
 
-fn parse(command: &Command, words: &[OsString]) -> Result<Cli, Error> {
-    let mut matches = command.clone().try_get_matches_from(words)?;
+fn parse(command: &Command, argv: &[OsString]) -> Result<Cli, Error> {
+    let mut matches = command.clone().try_get_matches_from(argv)?;
     Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.with_cmd(command))
 }
 
 /// Returns the value of `--realm` of the innermost subcommand.
-fn named(matches: &ArgMatches) -> Option<OsString> {
+fn find_realm_option(matches: &ArgMatches) -> Option<OsString> {
     match matches.subcommand() {
-        Some((_, below)) => named(below),
-        None => matches.try_get_one::<String>(NAMED_REALM).ok().flatten().map(OsString::from),
+        Some((_, subcommand)) => find_realm_option(subcommand),
+        None => matches.try_get_one::<String>(REALM_OPTION).ok().flatten().map(OsString::from),
     }
 }
 
 /// The subcommands of `cluster` that can be used without that noun.
-const OF_CLUSTER: [&str; 2] = ["status", "doctor"];
+const CLUSTER_SHORTCUTS: [&str; 2] = ["status", "doctor"];
 
 /// Moves the noun before the verb in `kubectl`-style lines such as `get users` or `delete user alice`, and inserts the
 /// noun for shortcuts such as `status`.
-fn noun_first(root: &Command, mut words: Vec<OsString>) -> Vec<OsString> {
-    let mut place = 1;
+fn normalise_word_order(root: &Command, mut argv: Vec<OsString>) -> Vec<OsString> {
+    let mut slot = 1;
     while let Some(word) =
-        words.get(place).map(|word| word.to_string_lossy().into_owned()).filter(|word| word.starts_with('-'))
+        argv.get(slot).map(|word| word.to_string_lossy().into_owned()).filter(|word| word.starts_with('-'))
     {
-        place += if takes_next(root, &word) { 2 } else { 1 };
+        slot += if takes_separate_value(root, &word) { 2 } else { 1 };
     }
-    if words.get(place).and_then(|word| word.to_str()).is_some_and(|word| OF_CLUSTER.contains(&word)) {
-        words.insert(place, "cluster".into());
-        return words;
+    if argv.get(slot).and_then(|word| word.to_str()).is_some_and(|word| CLUSTER_SHORTCUTS.contains(&word)) {
+        argv.insert(slot, "cluster".into());
+        return argv;
     }
-    let text = |place: usize| words.get(place).and_then(|word| word.to_str());
-    let (Some(verb), Some(noun)) = (text(place), text(place + 1)) else { return words };
+    let text = |slot: usize| argv.get(slot).and_then(|word| word.to_str());
+    let (Some(verb), Some(noun)) = (text(slot), text(slot + 1)) else { return argv };
     let is_verb = root.find_subcommand(verb).is_none();
     if is_verb && root.find_subcommand(noun).is_some_and(|noun| noun.find_subcommand(verb).is_some()) {
-        let names_none = text(place + 2).is_none_or(|next| next.starts_with('-'));
-        let lists = verb == "get" && names_none;
-        words.swap(place, place + 1);
-        if let Some(verb) = words.get_mut(place + 1).filter(|_| lists) {
+        let has_no_name = text(slot + 2).is_none_or(|next| next.starts_with('-'));
+        let is_list = verb == "get" && has_no_name;
+        argv.swap(slot, slot + 1);
+        if let Some(verb) = argv.get_mut(slot + 1).filter(|_| is_list) {
             *verb = "list".into();
         }
     }
-    words
+    argv
 }
 
 /// Finds the subcommand and the position of its realm, which is `None` if it needs no realm. A `--realm` before the
 /// subcommand, where `kubectl` accepts `--namespace`, is moved after it.
-fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) {
-    let (mut at, mut skip) = (root, false);
+fn locate_realm(root: &Command, argv: Vec<OsString>) -> (Vec<OsString>, Option<RealmSlot>) {
+    let (mut current, mut skip) = (root, false);
     let (mut start, mut moved): (Vec<OsString>, Vec<OsString>) = (Vec::new(), Vec::new());
-    let (mut words, mut own) = (words.into_iter(), None);
-    start.extend(words.next());
-    while let Some(word) = words.next() {
+    let (mut argv, mut own_option) = (argv.into_iter(), None);
+    start.extend(argv.next());
+    while let Some(word) = argv.next() {
         if std::mem::take(&mut skip) {
             start.push(word);
             continue;
         }
         let text = word.to_string_lossy().into_owned();
         if text == "--realm" || text.starts_with("--realm=") {
-            let value = if text == "--realm" { words.next() } else { None };
+            let value = if text == "--realm" { argv.next() } else { None };
             moved.extend([word].into_iter().chain(value));
             continue;
         }
         // An option of a command that also has subcommands: its value must not be taken for a subcommand.
         let option = text.strip_prefix("--").and_then(|option| option.split('=').next());
-        if at.is_subcommand_negates_reqs_set()
-            && at.get_arguments().any(|arg| !arg.is_global_set() && option.is_some() && arg.get_long() == option)
+        if current.is_subcommand_negates_reqs_set()
+            && current.get_arguments().any(|arg| !arg.is_global_set() && option.is_some() && arg.get_long() == option)
         {
-            own = Some(word);
+            own_option = Some(word);
             break;
         }
         start.push(word);
         if text.starts_with('-') {
-            skip = takes_next(root, &text);
+            skip = takes_separate_value(root, &text);
             continue;
         }
-        let Some(below) = at.find_subcommand(&text) else { break };
-        at = below;
-        if !at.has_subcommands() {
+        let Some(subcommand) = current.find_subcommand(&text) else { break };
+        current = subcommand;
+        if !current.has_subcommands() {
             break;
         }
     }
-    let behind = start.len();
+    let position = start.len();
     start.extend(moved);
-    start.extend(own);
-    start.extend(words);
-    let realm = at.get_arguments().find(|arg| arg.get_id() == REALM && arg.is_required_set());
-    let others = at.get_positionals().filter(|arg| arg.get_id() != REALM && arg.is_required_set());
+    start.extend(own_option);
+    start.extend(argv);
+    let realm = current.get_arguments().find(|arg| arg.get_id() == REALM_ARG && arg.is_required_set());
+    let others = current.get_positionals().filter(|arg| arg.get_id() != REALM_ARG && arg.is_required_set());
     let others = others.map(|arg| {
         arg.get_value_names()
             .and_then(|names| names.first())
             .map_or_else(|| arg.get_id().as_str().to_owned(), |name| name.to_lowercase())
     });
     let others = others.collect();
-    (start, realm.map(|realm| Place { behind, is_word: realm.is_positional(), others }))
+    (start, realm.map(|realm| RealmSlot { position, is_positional: realm.is_positional(), other_positionals: others }))
 }
 
 /// Returns whether a global option takes the next argument as its value: `--socket PATH`, but not `--socket=PATH` or
 /// `-ojson`.
-fn takes_next(root: &Command, word: &str) -> bool {
+fn takes_separate_value(root: &Command, word: &str) -> bool {
     let arg = root.get_arguments().find(|arg| {
         let long = arg.get_long().is_some_and(|name| word.strip_prefix("--") == Some(name));
         long || arg.get_short().is_some_and(|name| word.strip_prefix('-') == Some(name.encode_utf8(&mut [0; 4])))
@@ -222,24 +222,24 @@ mod tests {
     use crate::cli;
     use crate::commands::user;
 
-    fn line(text: &str, usual: Option<&str>) -> Result<Line, Error> {
-        let words = ["woadctl"].into_iter().chain(text.split(' ')).map(OsString::from);
-        read(words.collect(), usual.map(OsStr::new))
+    fn parse_line(text: &str, default_realm: Option<&str>) -> Result<ParsedCli, Error> {
+        let argv = ["woadctl"].into_iter().chain(text.split(' ')).map(OsString::from);
+        parse_args(argv.collect(), default_realm.map(OsStr::new))
     }
 
     /// Returns the realm and the user of a `user show` line. The realm is `?` if it still has to be looked up.
-    fn shown(text: &str, usual: Option<&str>) -> (String, String) {
-        let (cli, is_whole) = match line(text, usual).unwrap_or_else(|error| panic!("{text}: {error}")) {
-            Line::Whole(cli) => (*cli, true),
-            Line::WithoutRealm(unfinished) => (unfinished.cli, false),
+    fn parse_user_show(text: &str, default_realm: Option<&str>) -> (String, String) {
+        let (cli, is_complete) = match parse_line(text, default_realm).unwrap_or_else(|error| panic!("{text}: {error}")) {
+            ParsedCli::Complete(cli) => (*cli, true),
+            ParsedCli::MissingRealm(pending) => (pending.cli, false),
         };
-        let cli::Command::User(user::Command::Show(user)) = cli.command else { panic!("{text}") };
-        (if is_whole { user.realm } else { "?".to_owned() }, user.user)
+        let cli::CliCommand::User(user::UserCommand::Show(user)) = cli.command else { panic!("{text}") };
+        (if is_complete { user.realm } else { "?".to_owned() }, user.user)
     }
 
     #[test]
-    fn the_realm_is_a_word_an_option_the_usual_one_or_to_be_found_out() {
-        for (text, usual, realm) in [
+    fn realm_comes_from_argument_option_default_or_lookup() {
+        for (text, default_realm, realm) in [
             ("user show vo alice", None, "vo"),
             ("user show vo alice", Some("other"), "vo"),
             ("user show alice", Some("vo"), "vo"),
@@ -249,56 +249,56 @@ mod tests {
             ("--realm vo -o json user show alice", None, "vo"),
             ("--socket user -ojson users --output json get alice", Some("vo"), "vo"),
         ] {
-            assert_eq!(shown(text, usual), (realm.to_owned(), "alice".to_owned()), "{text}");
+            assert_eq!(parse_user_show(text, default_realm), (realm.to_owned(), "alice".to_owned()), "{text}");
         }
     }
 
     #[test]
-    fn a_line_that_was_whole_means_what_it_meant() {
-        let below = |text: &str, usual| {
-            let Ok(Line::Whole(cli)) = line(text, usual) else { panic!("{text}") };
-            let cli::Command::Group(crate::commands::group::Command::Tree(tree)) = cli.command else {
+    fn complete_command_line_ignores_the_default_realm() {
+        let subcommand = |text: &str, default_realm| {
+            let Ok(ParsedCli::Complete(cli)) = parse_line(text, default_realm) else { panic!("{text}") };
+            let cli::CliCommand::Group(crate::commands::group::GroupCommand::Tree(tree)) = cli.command else {
                 panic!("{text}")
             };
             (tree.realm, tree.group)
         };
         let atlas = Some("atlas".to_owned());
-        assert_eq!(below("group tree atlas", Some("vo")), ("atlas".to_owned(), None));
-        assert_eq!(below("group tree vo atlas", Some("x")), ("vo".to_owned(), atlas.clone()));
-        assert_eq!(below("group tree --realm vo atlas", Some("x")), ("vo".to_owned(), atlas));
-        assert_eq!(below("group tree", Some("vo")), ("vo".to_owned(), None));
+        assert_eq!(subcommand("group tree atlas", Some("vo")), ("atlas".to_owned(), None));
+        assert_eq!(subcommand("group tree vo atlas", Some("x")), ("vo".to_owned(), atlas.clone()));
+        assert_eq!(subcommand("group tree --realm vo atlas", Some("x")), ("vo".to_owned(), atlas));
+        assert_eq!(subcommand("group tree", Some("vo")), ("vo".to_owned(), None));
         // Without --realm, an audit command applies to the cluster's own chain.
-        let Ok(Line::Whole(cli)) = line("audit list", Some("vo")) else { panic!("audit list") };
-        assert!(matches!(cli.command, cli::Command::Audit(_)));
+        let Ok(ParsedCli::Complete(cli)) = parse_line("audit list", Some("vo")) else { panic!("audit list") };
+        assert!(matches!(cli.command, cli::CliCommand::Audit(_)));
     }
 
     #[test]
     fn a_verb_may_come_first() {
-        assert_eq!(shown("-o json get user alice --realm vo", None), ("vo".to_owned(), "alice".to_owned()));
+        assert_eq!(parse_user_show("-o json get user alice --realm vo", None), ("vo".to_owned(), "alice".to_owned()));
         for text in ["get users", "get user --search a", "list users", "-o wide get users --limit 2"] {
-            let Ok(Line::Whole(cli)) = line(text, Some("vo")) else { panic!("{text}") };
-            assert!(matches!(cli.command, cli::Command::User(user::Command::List(_))), "{text}");
+            let Ok(ParsedCli::Complete(cli)) = parse_line(text, Some("vo")) else { panic!("{text}") };
+            assert!(matches!(cli.command, cli::CliCommand::User(user::UserCommand::List(_))), "{text}");
         }
         for text in ["status", "get nodes", "nodes ls", "-o wide status"] {
-            let Ok(Line::Whole(cli)) = line(text, None) else { panic!("{text}") };
-            assert!(matches!(cli.command, cli::Command::Cluster(crate::commands::cluster::Command::Status)), "{text}");
+            let Ok(ParsedCli::Complete(cli)) = parse_line(text, None) else { panic!("{text}") };
+            assert!(matches!(cli.command, cli::CliCommand::Cluster(crate::commands::cluster::ClusterCommand::Status)), "{text}");
         }
         for text in ["get nothing", "burn users", "get"] {
-            assert!(line(text, Some("vo")).is_err(), "{text}");
+            assert!(parse_line(text, Some("vo")).is_err(), "{text}");
         }
     }
 
     #[test]
-    fn an_option_that_the_environment_gives_is_not_called_for() {
-        let Err(error) = line("--socket /s cluster promote", None) else { panic!("no node") };
+    fn usage_does_not_require_options_set_in_the_environment() {
+        let Err(error) = parse_line("--socket /s cluster promote", None) else { panic!("no node") };
         let text = error.to_string();
         assert!(text.contains("Usage: woadctl cluster promote [OPTIONS] <NODE>"), "{text}");
     }
 
     #[test]
-    fn a_first_word_that_may_be_no_realm_is_explained() {
-        let hint = |text: &str| match line(text, None) {
-            Ok(Line::Whole(cli)) => cli.realm_hint,
+    fn ambiguous_first_argument_gets_a_hint() {
+        let hint = |text: &str| match parse_line(text, None) {
+            Ok(ParsedCli::Complete(cli)) => cli.realm_hint,
             _ => panic!("{text}"),
         };
         assert!(hint("user suspend alice bob").unwrap().contains("one user"));
@@ -307,17 +307,17 @@ mod tests {
     }
 
     #[test]
-    fn options_name_the_realm_too() {
+    fn realm_option_can_be_omitted_too() {
         for text in ["export --file f", "import --file f", "explain token --client c", "admin create"] {
-            assert!(matches!(line(text, Some("vo")), Ok(Line::Whole(_))), "{text}");
-            assert!(matches!(line(text, None), Ok(Line::WithoutRealm(_))), "{text}");
-            assert!(matches!(line(&format!("{text} --realm vo"), Some("x")), Ok(Line::Whole(_))), "{text}");
+            assert!(matches!(parse_line(text, Some("vo")), Ok(ParsedCli::Complete(_))), "{text}");
+            assert!(matches!(parse_line(text, None), Ok(ParsedCli::MissingRealm(_))), "{text}");
+            assert!(matches!(parse_line(&format!("{text} --realm vo"), Some("x")), Ok(ParsedCli::Complete(_))), "{text}");
         }
     }
 
     #[test]
-    fn an_error_is_about_what_is_wrong() {
-        for (text, usual, kind, told) in [
+    fn parse_errors_name_the_wrong_argument() {
+        for (text, default_realm, kind, expected) in [
             ("user show", None, MissingRequiredArgument, "<USER>"),
             ("user grant vo alice", None, InvalidValue, "<AUTHORITY>"),
             ("user grant alice", None, MissingRequiredArgument, "<AUTHORITY>"),
@@ -328,8 +328,8 @@ mod tests {
             ("user show alice", Some("-x"), InvalidValue, "--realm"),
             ("cluster status --realm vo", None, UnknownArgument, "--realm"),
         ] {
-            let Err(error) = line(text, usual) else { panic!("{text}") };
-            assert!(error.kind() == kind && error.to_string().contains(told), "{text}: {error}");
+            let Err(error) = parse_line(text, default_realm) else { panic!("{text}") };
+            assert!(error.kind() == kind && error.to_string().contains(expected), "{text}: {error}");
         }
     }
 }

@@ -5,29 +5,29 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_admin_api::authorisation::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, TRY_POLICIES};
+use woad_admin_api::authorization::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, SIMULATE_POLICIES};
 
-use super::Operator;
-use super::report::{self, Form};
-use crate::admin::Call;
-use crate::failure::Failure;
+use super::OperatorContext;
+use super::report::{self, ReportFormatArgs};
+use crate::admin::ApiCall;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, columns, printable, rows};
+use crate::table::{format_cell, render_columns, sanitise_text, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum AppPolicyCommand {
     /// Validate files against the schema, run their test cases, and activate them as a new version.
-    Save(SaveArgs),
+    Save(SaveAppPolicyArgs),
     /// Show the files of a version, or write them to a directory.
-    Show(ShowArgs),
+    Show(ShowAppPolicyArgs),
     /// List the stored versions.
-    Versions(ClientArgs),
+    Versions(PolicyClientArgs),
     /// Activate the files of an earlier version again, as a new version.
-    Rollback(RollbackArgs),
+    Rollback(RollbackAppPolicyArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ClientArgs {
+pub(crate) struct PolicyClientArgs {
     /// Realm ID.
     realm: String,
     /// Client ID of the application.
@@ -35,7 +35,7 @@ pub(crate) struct ClientArgs {
 }
 
 #[derive(Args)]
-struct Trial {
+struct DryRunArgs {
     /// Save nothing, and list who would gain or lose which access.
     #[arg(long)]
     dry_run: bool,
@@ -46,9 +46,9 @@ struct Trial {
 }
 
 #[derive(Args)]
-pub(crate) struct SaveArgs {
+pub(crate) struct SaveAppPolicyArgs {
     #[command(flatten)]
-    of: ClientArgs,
+    of: PolicyClientArgs,
     /// File with policies (*.cedar), the schema (*.cedarschema) or test cases (*.json); can be repeated. Replaces the
     /// stored file of the same name.
     #[arg(long = "file", value_name = "FILE", required_unless_present_any = ["remove", "only"])]
@@ -63,13 +63,13 @@ pub(crate) struct SaveArgs {
     #[arg(long, value_name = "VERSION")]
     if_version: Option<u64>,
     #[command(flatten)]
-    trial: Trial,
+    trial: DryRunArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct ShowArgs {
+pub(crate) struct ShowAppPolicyArgs {
     #[command(flatten)]
-    of: ClientArgs,
+    of: PolicyClientArgs,
     /// Version to show. Default: the active version.
     #[arg(long = "of-version", value_name = "VERSION")]
     number: Option<u64>,
@@ -79,83 +79,83 @@ pub(crate) struct ShowArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct RollbackArgs {
+pub(crate) struct RollbackAppPolicyArgs {
     #[command(flatten)]
-    of: ClientArgs,
+    of: PolicyClientArgs,
     /// Version to roll back to.
     #[arg(long, value_name = "VERSION")]
     to: u64,
     #[command(flatten)]
-    trial: Trial,
+    trial: DryRunArgs,
 }
 
-async fn change(operator: &Operator, of: &ClientArgs, change: Value, trial: &Trial) -> Result<(), Failure> {
-    let parts = [of.realm.as_str(), &of.client];
-    if !trial.dry_run {
-        let told = |answer: &Value| {
-            format!("version {} of the policies of {} is active\n", cell(answer, "version"), of.client)
+async fn save_or_simulate(operator: &OperatorContext, target: &PolicyClientArgs, change: Value, simulation: &DryRunArgs) -> Result<(), CliError> {
+    let parts = [target.realm.as_str(), &target.client];
+    if !simulation.dry_run {
+        let render = |response: &Value| {
+            format!("version {} of the policies of {} is active\n", format_cell(response, "version"), target.client)
         };
-        return operator.tell(Call::send(&SAVE_POLICIES, &parts, &change), told).await;
+        return operator.call_and_show(ApiCall::with_body(&SAVE_POLICIES, &parts, &change), render).await;
     }
     let read = |path: &PathBuf| {
-        serde_json::from_str(&input::text(path)?)
-            .map_err(|error| Failure::Usage(format!("{}: {error}", path.display())))
+        serde_json::from_str(&input::read_text(path)?)
+            .map_err(|error| CliError::Usage(format!("{}: {error}", path.display())))
     };
-    let questions: Vec<Value> = trial.questions.as_ref().map(read).transpose()?.unwrap_or_default();
+    let questions: Vec<Value> = simulation.questions.as_ref().map(read).transpose()?.unwrap_or_default();
     let body = json!({ "change": change, "questions": questions });
-    report::show(operator, Form::default(), || Call::send(&TRY_POLICIES, &parts, &body)).await
+    report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_POLICIES, &parts, &body)).await
 }
 
-fn files(answer: &Value) -> impl Iterator<Item = (&String, &str)> {
-    let all = answer.get("files").and_then(Value::as_object).into_iter().flatten();
+fn policy_files(response: &Value) -> impl Iterator<Item = (&String, &str)> {
+    let all = response.get("files").and_then(Value::as_object).into_iter().flatten();
     all.map(|(name, text)| (name, text.as_str().unwrap_or_default()))
 }
 
-fn write_into(folder: &Path, answer: &Value) -> Result<(), Failure> {
-    fs::create_dir_all(folder).map_err(|source| Failure::File { path: folder.to_owned(), source })?;
-    for (name, text) in files(answer) {
-        let path = folder.join(Path::new(name).file_name().ok_or(Failure::Answer)?);
-        fs::write(&path, text).map_err(|source| Failure::File { path, source })?;
+fn write_files(dir: &Path, response: &Value) -> Result<(), CliError> {
+    fs::create_dir_all(dir).map_err(|source| CliError::File { path: dir.to_owned(), source })?;
+    for (name, text) in policy_files(response) {
+        let path = dir.join(Path::new(name).file_name().ok_or(CliError::InvalidResponse)?);
+        fs::write(&path, text).map_err(|source| CliError::File { path, source })?;
     }
     Ok(())
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: AppPolicyCommand) -> Result<(), CliError> {
     match command {
-        Command::Save(SaveArgs { of, files, remove, only, if_version, trial }) => {
-            let mut named: Map<String, Value> = remove.into_iter().map(|name| (name, Value::Null)).collect();
+        AppPolicyCommand::Save(SaveAppPolicyArgs { of: target, files, remove, only, if_version, trial: simulation }) => {
+            let mut changed_files: Map<String, Value> = remove.into_iter().map(|name| (name, Value::Null)).collect();
             for path in &files {
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-                if named.insert(name.clone(), input::text(path)?.as_str().into()).is_some() {
-                    return Err(Failure::Usage(format!("two files are named {name}")));
+                if changed_files.insert(name.clone(), input::read_text(path)?.as_str().into()).is_some() {
+                    return Err(CliError::Usage(format!("two files are named {name}")));
                 }
             }
-            change(operator, &of, json!({ "files": named, "only": only, "if_version": if_version }), &trial).await
+            save_or_simulate(operator, &target, json!({ "files": changed_files, "only": only, "if_version": if_version }), &simulation).await
         }
-        Command::Show(ShowArgs { of, number, out }) => {
-            let answer =
-                operator.call(Call::ask(&POLICIES, &[&of.realm, &of.client]).perhaps("version", number)).await?;
-            out.as_deref().map_or(Ok(()), |folder| write_into(folder, &answer))?;
-            operator.output.show(&answer, |answer| {
-                let mut lines = vec![format!("// version {}", cell(answer, "version"))];
-                for (name, text) in files(answer) {
-                    lines.push(format!("// {}", printable(name)));
+        AppPolicyCommand::Show(ShowAppPolicyArgs { of: target, number, out }) => {
+            let response =
+                operator.call(ApiCall::new(&POLICIES, &[&target.realm, &target.client]).query_opt("version", number)).await?;
+            out.as_deref().map_or(Ok(()), |dir| write_files(dir, &response))?;
+            operator.output.print(&response, |response| {
+                let mut lines = vec![format!("// version {}", format_cell(response, "version"))];
+                for (name, text) in policy_files(response) {
+                    lines.push(format!("// {}", sanitise_text(name)));
                     lines.extend(
-                        text.lines().filter(|_| out.is_none()).map(|line| printable(&line.replace('\t', "    "))),
+                        text.lines().filter(|_| out.is_none()).map(|line| sanitise_text(&line.replace('\t', "    "))),
                     );
                 }
                 lines.join("\n") + "\n"
             })
         }
-        Command::Versions(of) => {
-            let table = |answer: &_| {
-                let rows = rows(answer, "versions", &["version", "saved_ms", "policies", "tests", "files"]);
-                columns(&["VERSION", "SAVED", "POLICIES", "TESTS", "FILES"], &rows)
+        AppPolicyCommand::Versions(target) => {
+            let table = |response: &_| {
+                let rows = extract_rows(response, "versions", &["version", "saved_ms", "policies", "tests", "files"]);
+                render_columns(&["VERSION", "SAVED", "POLICIES", "TESTS", "FILES"], &rows)
             };
-            operator.tell(Call::ask(&POLICY_VERSIONS, &[&of.realm, &of.client]), table).await
+            operator.call_and_show(ApiCall::new(&POLICY_VERSIONS, &[&target.realm, &target.client]), table).await
         }
-        Command::Rollback(RollbackArgs { of, to, trial }) => {
-            change(operator, &of, json!({ "from_version": to }), &trial).await
+        AppPolicyCommand::Rollback(RollbackAppPolicyArgs { of: target, to, trial: simulation }) => {
+            save_or_simulate(operator, &target, json!({ "from_version": to }), &simulation).await
         }
     }
 }

@@ -2,49 +2,49 @@
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_admin_api::authorisation::{
-    APPROVE, Assignment, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REPORT, ROLES, TURN_DOWN, WITHDRAW,
+use woad_admin_api::authorization::{
+    APPROVE_PROPOSAL, AssignRoleRequest, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REPORT, ROLES, REJECT_PROPOSAL, REVOKE,
 };
 
-use super::Operator;
-use super::report::{self, Form};
-use super::role::HolderArgs;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::moment::{Moment, end, start};
-use crate::table::{columns, rows};
+use super::OperatorContext;
+use super::report::{self, ReportFormatArgs};
+use super::role::RoleHolderArgs;
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_end, parse_start};
+use crate::table::{render_columns, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum AppRoleCommand {
     /// Create a role, or replace its definition. Existing assignments are kept.
-    Set(SetArgs),
+    Set(SetAppRoleArgs),
     /// List the roles.
-    List(ListArgs),
+    List(ListAppRolesArgs),
     /// Delete a role. All its holders lose it.
-    Delete(DeleteArgs),
+    Delete(DeleteAppRoleArgs),
     /// Grant a role to a user, or to all members of a group. Granting it again replaces the start and end times.
-    Grant(GrantArgs),
+    Grant(GrantAppRoleArgs),
     /// Revoke a role from a user or a group. Takes effect immediately in authorization decisions on all nodes.
-    Withdraw(HeldArgs),
+    Withdraw(AppRoleAssignmentArgs),
     /// List the role assignments. `woadctl access` lists the users who effectively have a role.
-    Assignments(AssignmentsArgs),
+    Assignments(ListAssignmentsArgs),
     /// List the proposed assignments that await a second administrator's approval.
-    Proposals(RealmArgs),
+    Proposals(ListProposalsArgs),
     /// Approve a proposed assignment.
-    Approve(ProposalArgs),
+    Approve(DecideProposalArgs),
     /// Reject a proposed assignment.
-    TurnDown(ProposalArgs),
+    TurnDown(DecideProposalArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ListProposalsArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct RoleArgs {
+pub(crate) struct AppRoleArgs {
     /// Realm ID.
     realm: String,
     /// Role as CLIENT/NAME, such as wiki/editor. A name without a client is a realm role.
@@ -52,9 +52,9 @@ pub(crate) struct RoleArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetAppRoleArgs {
     #[command(flatten)]
-    role: RoleArgs,
+    role: AppRoleArgs,
     /// Description of the role.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
@@ -68,7 +68,7 @@ pub(crate) struct SetArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListAppRolesArgs {
     /// Realm ID.
     realm: String,
     /// Only the roles of this client.
@@ -77,113 +77,113 @@ pub(crate) struct ListArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteAppRoleArgs {
     #[command(flatten)]
-    role: RoleArgs,
+    role: AppRoleArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct HeldArgs {
+pub(crate) struct AppRoleAssignmentArgs {
     #[command(flatten)]
-    role: RoleArgs,
+    role: AppRoleArgs,
     #[command(flatten)]
-    holder: HolderArgs,
+    holder: RoleHolderArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct GrantArgs {
+pub(crate) struct GrantAppRoleArgs {
     #[command(flatten)]
-    held: HeldArgs,
+    held: AppRoleAssignmentArgs,
     /// Start time of the assignment. Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = start)]
-    starts: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_start)]
+    starts: Option<EpochMillis>,
     /// End time of the assignment; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: Option<EpochMillis>,
 }
 
 #[derive(Args)]
-pub(crate) struct AssignmentsArgs {
+pub(crate) struct ListAssignmentsArgs {
     #[command(flatten)]
-    of: ListArgs,
+    of: ListAppRolesArgs,
     /// Only the assignments of this role.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
     #[command(flatten)]
-    form: Form,
+    form: ReportFormatArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct ProposalArgs {
+pub(crate) struct DecideProposalArgs {
     #[command(flatten)]
-    role: RoleArgs,
+    role: AppRoleArgs,
     /// User for whom the role was proposed, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: String,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
-    let whom = |holder: &HolderArgs| holder.user.clone().or_else(|| holder.group.clone()).unwrap_or_default();
+pub(crate) async fn run(operator: &OperatorContext, command: AppRoleCommand) -> Result<(), CliError> {
+    let holder_name = |holder: &RoleHolderArgs| holder.user.clone().or_else(|| holder.group.clone()).unwrap_or_default();
     match command {
-        Command::Set(SetArgs { role: RoleArgs { realm, role }, description, includes, needs_approval }) => {
+        AppRoleCommand::Set(SetAppRoleArgs { role: AppRoleArgs { realm, role }, description, includes, needs_approval }) => {
             let body = json!({ "description": description, "includes": includes, "needs_approval": needs_approval });
             operator
-                .order(
-                    Call::send(&DEFINE_ROLE, &[&realm], &body).with("role", &role),
+                .call_and_report(
+                    ApiCall::with_body(&DEFINE_ROLE, &[&realm], &body).query("role", &role),
                     format!("role {role} saved"),
                 )
                 .await
         }
-        Command::List(ListArgs { realm, application }) => {
-            let table = |answer: &_| {
-                let rows = rows(answer, "roles", &["role", "includes", "needs_approval", "description"]);
-                columns(&["ROLE", "INCLUDES", "NEEDS APPROVAL", "DESCRIPTION"], &rows)
+        AppRoleCommand::List(ListAppRolesArgs { realm, application }) => {
+            let table = |response: &_| {
+                let rows = extract_rows(response, "roles", &["role", "includes", "needs_approval", "description"]);
+                render_columns(&["ROLE", "INCLUDES", "NEEDS APPROVAL", "DESCRIPTION"], &rows)
             };
-            operator.tell(Call::ask(&ROLES, &[&realm]).perhaps("application", application), table).await
+            operator.call_and_show(ApiCall::new(&ROLES, &[&realm]).query_opt("application", application), table).await
         }
-        Command::Delete(DeleteArgs { role: RoleArgs { realm, role }, confirmation }) => {
-            confirmation.ask(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
-            operator.delete(Call::ask(&DELETE_ROLE, &[&realm]).with("role", &role), "role", role).await
+        AppRoleCommand::Delete(DeleteAppRoleArgs { role: AppRoleArgs { realm, role }, confirmation }) => {
+            confirmation.confirm(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
+            operator.delete(ApiCall::new(&DELETE_ROLE, &[&realm]).query("role", &role), "role", role).await
         }
-        Command::Grant(GrantArgs { held: HeldArgs { role: RoleArgs { realm, role }, holder }, starts, ends }) => {
-            let done = format!("{role} granted to {}", whom(&holder));
-            let [starts_ms, ends_ms] = [starts, ends].map(|at| at.map(|Moment(ms)| ms));
-            let body = Assignment { role, user: holder.user, group: holder.group, starts_ms, ends_ms };
-            operator.order(Call::send(&GRANT, &[&realm], &body), done).await
+        AppRoleCommand::Grant(GrantAppRoleArgs { held: AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder }, starts, ends }) => {
+            let message = format!("{role} granted to {}", holder_name(&holder));
+            let [starts_ms, ends_ms] = [starts, ends].map(|at| at.map(|EpochMillis(ms)| ms));
+            let body = AssignRoleRequest { role, user: holder.user, group: holder.group, starts_ms, ends_ms };
+            operator.call_and_report(ApiCall::with_body(&GRANT, &[&realm], &body), message).await
         }
-        Command::Withdraw(HeldArgs { role: RoleArgs { realm, role }, holder }) => {
-            let done = format!("{role} revoked from {}", whom(&holder));
-            let call = Call::ask(&WITHDRAW, &[&realm])
-                .with("role", &role)
-                .perhaps("user", holder.user)
-                .perhaps("group", holder.group);
-            operator.order(call, done).await
+        AppRoleCommand::Withdraw(AppRoleAssignmentArgs { role: AppRoleArgs { realm, role }, holder }) => {
+            let message = format!("{role} revoked from {}", holder_name(&holder));
+            let call = ApiCall::new(&REVOKE, &[&realm])
+                .query("role", &role)
+                .query_opt("user", holder.user)
+                .query_opt("group", holder.group);
+            operator.call_and_report(call, message).await
         }
-        Command::Assignments(AssignmentsArgs { of, role, form }) => {
+        AppRoleCommand::Assignments(ListAssignmentsArgs { of: filter, role, form: report_format }) => {
             let call =
-                || Call::ask(&REPORT, &[&of.realm, "assignments"]).perhaps("application", of.application.as_ref());
-            report::show(operator, form, || call().perhaps("role", role.as_ref())).await
+                || ApiCall::new(&REPORT, &[&filter.realm, "assignments"]).query_opt("application", filter.application.as_ref());
+            report::show(operator, report_format, || call().query_opt("role", role.as_ref())).await
         }
-        Command::Proposals(RealmArgs { realm }) => {
-            let table = |answer: &_| {
-                let rows = rows(
-                    answer,
+        AppRoleCommand::Proposals(ListProposalsArgs { realm }) => {
+            let table = |response: &_| {
+                let rows = extract_rows(
+                    response,
                     "proposals",
                     &["role", "user_name", "proposed_by", "starts_ms", "ends_ms", "expires_ms"],
                 );
-                columns(&["ROLE", "FOR", "PROPOSED BY", "STARTS", "ENDS", "LAPSES"], &rows)
+                render_columns(&["ROLE", "FOR", "PROPOSED BY", "STARTS", "ENDS", "LAPSES"], &rows)
             };
-            operator.tell(Call::ask(&PROPOSALS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&PROPOSALS, &[&realm]), table).await
         }
-        Command::Approve(ProposalArgs { role: RoleArgs { realm, role }, user }) => {
-            let call = Call::ask(&APPROVE, &[&realm]).with("role", &role).with("user", &user);
-            operator.order(call, format!("{role} granted to {user}")).await
+        AppRoleCommand::Approve(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
+            let call = ApiCall::new(&APPROVE_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
+            operator.call_and_report(call, format!("{role} granted to {user}")).await
         }
-        Command::TurnDown(ProposalArgs { role: RoleArgs { realm, role }, user }) => {
-            let call = Call::ask(&TURN_DOWN, &[&realm]).with("role", &role).with("user", &user);
-            operator.order(call, format!("proposal of {role} for {user} rejected")).await
+        AppRoleCommand::TurnDown(DecideProposalArgs { role: AppRoleArgs { realm, role }, user }) => {
+            let call = ApiCall::new(&REJECT_PROPOSAL, &[&realm]).query("role", &role).query("user", &user);
+            operator.call_and_report(call, format!("proposal of {role} for {user} rejected")).await
         }
     }
 }

@@ -5,37 +5,37 @@ use std::marker::PhantomData;
 use clap::builder::{BoolValueParser, StringValueParser, TypedValueParser as _};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use serde_json::{Map, Value};
-use woad_admin_api::span;
-use woad_settings::{CLIENT_FIELDS, Field, REALM_SETTINGS, Value as Kind};
+use woad_admin_api::duration;
+use woad_settings::{CLIENT_FIELDS, FieldDescriptor, REALM_SETTINGS, FieldType as Kind};
 
 /// A set of fields that `woad_settings` declares.
-pub(crate) trait Declared {
-    const FIELDS: &'static [Field];
+pub(crate) trait DeclaredFields {
+    const FIELDS: &'static [FieldDescriptor];
 }
 
 /// The settings of a realm.
 pub(crate) enum RealmSettings {}
 
-impl Declared for RealmSettings {
-    const FIELDS: &'static [Field] = REALM_SETTINGS;
+impl DeclaredFields for RealmSettings {
+    const FIELDS: &'static [FieldDescriptor] = REALM_SETTINGS;
 }
 
 /// The client fields that need no file and no other option.
 pub(crate) enum ClientFields {}
 
-impl Declared for ClientFields {
-    const FIELDS: &'static [Field] = CLIENT_FIELDS;
+impl DeclaredFields for ClientFields {
+    const FIELDS: &'static [FieldDescriptor] = CLIENT_FIELDS;
 }
 
 /// The fields given on the command line, by their names in the API.
 pub(crate) struct DeclaredArgs<D> {
-    pub(crate) given: Map<String, Value>,
-    list: PhantomData<D>,
+    pub(crate) values: Map<String, Value>,
+    marker: PhantomData<D>,
 }
 
-impl<D: Declared> Args for DeclaredArgs<D> {
+impl<D: DeclaredFields> Args for DeclaredArgs<D> {
     fn augment_args(command: Command) -> Command {
-        command.args(D::FIELDS.iter().map(option))
+        command.args(D::FIELDS.iter().map(build_arg))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -43,19 +43,19 @@ impl<D: Declared> Args for DeclaredArgs<D> {
     }
 }
 
-impl<D: Declared> FromArgMatches for DeclaredArgs<D> {
+impl<D: DeclaredFields> FromArgMatches for DeclaredArgs<D> {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let given = D::FIELDS.iter().filter_map(|field| Some((field.name.to_owned(), given(field, matches)?)));
-        Ok(Self { given: given.collect(), list: PhantomData })
+        let values = D::FIELDS.iter().filter_map(|field| Some((field.name.to_owned(), read_value(field, matches)?)));
+        Ok(Self { values: values.collect(), marker: PhantomData })
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
-        self.given.extend(Self::from_arg_matches(matches)?.given);
+        self.values.extend(Self::from_arg_matches(matches)?.values);
         Ok(())
     }
 }
 
-fn option(field: &'static Field) -> Arg {
+fn build_arg(field: &'static FieldDescriptor) -> Arg {
     let help = field.help.strip_suffix('.').unwrap_or(field.help);
     let option = Arg::new(field.name).long(field.option).aliases(field.aliases).help(help);
     let text = || StringValueParser::new().map(Value::from);
@@ -65,15 +65,15 @@ fn option(field: &'static Field) -> Arg {
             option.value_name("BOOL").num_args(0..=1).default_missing_value("true").value_parser(parser)
         }
         Kind::Number => option.value_name("NUMBER").value_parser(value_parser!(u32).map(Value::from)),
-        Kind::Seconds => option.value_name("TIME").value_parser(|text: &str| span::seconds(text).map(Value::from)),
-        Kind::Milliseconds => option.value_name("TIME").value_parser(|text: &str| span::millis(text).map(Value::from)),
+        Kind::Seconds => option.value_name("TIME").value_parser(|text: &str| duration::parse_seconds(text).map(Value::from)),
+        Kind::Milliseconds => option.value_name("TIME").value_parser(|text: &str| duration::parse_millis(text).map(Value::from)),
         Kind::Text(name) => option.value_name(name).value_parser(text()),
         Kind::Texts(name) => option.value_name(name).value_parser(text()).action(ArgAction::Append),
     }
 }
 
 /// Returns the value of an option. A single empty value for a list gives the empty list, which unsets the field.
-fn given(field: &Field, matches: &ArgMatches) -> Option<Value> {
+fn read_value(field: &FieldDescriptor, matches: &ArgMatches) -> Option<Value> {
     let mut values = matches.get_many::<Value>(field.name)?.cloned();
     if let Kind::Texts(_) = field.value {
         let texts: Vec<Value> = values.collect();
@@ -83,7 +83,7 @@ fn given(field: &Field, matches: &ArgMatches) -> Option<Value> {
 }
 
 /// Returns the display label and the API name of each field.
-pub(crate) fn labels<D: Declared>() -> impl Iterator<Item = (&'static str, &'static str)> {
+pub(crate) fn field_labels<D: DeclaredFields>() -> impl Iterator<Item = (&'static str, &'static str)> {
     D::FIELDS.iter().map(|field| (field.label, field.name))
 }
 
@@ -95,19 +95,19 @@ mod tests {
     use super::*;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
         settings: DeclaredArgs<RealmSettings>,
     }
 
-    fn read(words: &[&str]) -> Result<Value, clap::Error> {
-        let line = Line::try_parse_from(["x"].iter().chain(words))?;
-        Ok(Value::Object(line.settings.given))
+    fn parse_settings(argv: &[&str]) -> Result<Value, clap::Error> {
+        let line = TestCli::try_parse_from(["x"].iter().chain(argv))?;
+        Ok(Value::Object(line.settings.values))
     }
 
     #[test]
-    fn options_become_what_the_api_takes() {
-        let words = [
+    fn options_are_converted_to_api_fields() {
+        let argv = [
             "--grace=10s",
             "--session-idle-seconds=60",
             "--session-lifetime=1h",
@@ -120,10 +120,10 @@ mod tests {
             "grace_ms": 10_000, "session_idle_seconds": 60, "session_absolute_seconds": 3600, "password_min_length": 9,
             "support_mail": "", "email_unique": false, "hide_statistics": true
         });
-        assert_eq!(read(&words).unwrap(), expected);
-        assert_eq!(read(&[]).unwrap(), json!({}));
+        assert_eq!(parse_settings(&argv).unwrap(), expected);
+        assert_eq!(parse_settings(&[]).unwrap(), json!({}));
         for bad in ["--grace=soon", "--email-unique=maybe", "--password-min-length=-1", "--support-mail"] {
-            assert!(read(&[bad]).is_err(), "{bad}");
+            assert!(parse_settings(&[bad]).is_err(), "{bad}");
         }
     }
 }

@@ -2,38 +2,38 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, LIST, ScopeRule};
+use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, LIST, ExchangeScopeRule};
 
-use super::Operator;
-use super::client::find_client;
+use super::OperatorContext;
+use super::client::resolve_client_id;
 use super::idempotency::IdempotencyArgs;
-use super::scopes::scopes;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, fields, list};
+use super::scope_list::parse_scopes;
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, render_key_values, array_field};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ExchangeCommand {
     /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
     /// type.
-    Permit(RuleArgs),
+    Permit(CreateExchangePolicyArgs),
     /// Deny an exchange that another policy permits.
-    Deny(RuleArgs),
+    Deny(CreateExchangePolicyArgs),
     /// List the exchange policies of a realm.
-    List(ListArgs),
+    List(ListExchangePoliciesArgs),
     /// Delete an exchange policy.
-    Delete(DeleteArgs),
+    Delete(DeleteExchangePolicyArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListExchangePoliciesArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct RuleArgs {
+pub(crate) struct CreateExchangePolicyArgs {
     /// Realm ID.
     realm: String,
     /// Apply to tokens issued to this client. Default: any client.
@@ -49,7 +49,7 @@ pub(crate) struct RuleArgs {
     #[arg(long, value_name = "SCOPE")]
     to_scope: Option<String>,
     /// Apply to this scope and the paths below it; can be repeated. Default: all scopes.
-    #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
     scopes: Vec<String>,
     /// Description of the policy.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
@@ -59,18 +59,18 @@ pub(crate) struct RuleArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteExchangePolicyArgs {
     /// Realm ID.
     realm: String,
     /// Policy ID.
     id: u64,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 /// Returns a permit rule for each scope. One argument may contain several scopes.
-fn permitted(scopes: &[String]) -> Vec<ScopeRule> {
-    let rule = |scope: &str| ScopeRule {
+fn to_scope_rules(scopes: &[String]) -> Vec<ExchangeScopeRule> {
+    let rule = |scope: &str| ExchangeScopeRule {
         rule: "PERMIT".to_owned(),
         matching: if scope.contains(":/") { "PATH" } else { "EQ" }.to_owned(),
         scope: scope.to_owned(),
@@ -78,71 +78,71 @@ fn permitted(scopes: &[String]) -> Vec<ScopeRule> {
     scopes.iter().flat_map(|word| word.split_whitespace()).map(rule).collect()
 }
 
-fn side(policy: &Value, client: &str, scope: &str) -> String {
-    match (cell(policy, client).as_str(), cell(policy, scope).as_str()) {
+fn format_client_selector(policy: &Value, client: &str, scope: &str) -> String {
+    match (format_cell(policy, client).as_str(), format_cell(policy, scope).as_str()) {
         ("-", "-") => "all".to_owned(),
         ("-", scope) => format!("all with {scope}"),
         (client, _) => client.to_owned(),
     }
 }
 
-fn scopes_of(policy: &Value) -> String {
-    let one = |rule: &Value| {
-        let (denies, scope) = (cell(rule, "rule") == "DENY", cell(rule, "scope"));
+fn format_scopes(policy: &Value) -> String {
+    let format_rule = |rule: &Value| {
+        let (denies, scope) = (format_cell(rule, "rule") == "DENY", format_cell(rule, "scope"));
         if denies { format!("not {scope}") } else { scope }
     };
-    let all: Vec<String> = list(policy, "scopes").iter().map(one).collect();
-    if all.is_empty() { "all".to_owned() } else { all.join(" ") }
+    let items: Vec<String> = array_field(policy, "scopes").iter().map(format_rule).collect();
+    if items.is_empty() { "all".to_owned() } else { items.join(" ") }
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: ExchangeCommand) -> Result<(), CliError> {
     match command {
-        Command::Permit(args) => create(operator, args, "PERMIT").await,
-        Command::Deny(args) => create(operator, args, "DENY").await,
-        Command::List(ListArgs { realm }) => {
-            let answer = operator.call(Call::ask(&LIST, &[&realm])).await?;
-            operator.output.show(&answer, |answer| {
+        ExchangeCommand::Permit(args) => create(operator, args, "PERMIT").await,
+        ExchangeCommand::Deny(args) => create(operator, args, "DENY").await,
+        ExchangeCommand::List(ListExchangePoliciesArgs { realm }) => {
+            let response = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
+            operator.output.print(&response, |response| {
                 let row = |policy: &Value| {
-                    let (from, to) = (side(policy, "from", "from_scope"), side(policy, "to", "to_scope"));
-                    let [id, rule, description] = ["id", "rule", "description"].map(|name| cell(policy, name));
-                    vec![id, rule, from, to, scopes_of(policy), description]
+                    let (from, to) = (format_client_selector(policy, "from", "from_scope"), format_client_selector(policy, "to", "to_scope"));
+                    let [id, rule, description] = ["id", "rule", "description"].map(|name| format_cell(policy, name));
+                    vec![id, rule, from, to, format_scopes(policy), description]
                 };
-                let rows: Vec<_> = list(answer, "exchange_policies").iter().map(row).collect();
-                columns(&["ID", "RULE", "TOKENS OF", "EXCHANGED BY", "SCOPES", "DESCRIPTION"], &rows)
+                let rows: Vec<_> = array_field(response, "exchange_policies").iter().map(row).collect();
+                render_columns(&["ID", "RULE", "TOKENS OF", "EXCHANGED BY", "SCOPES", "DESCRIPTION"], &rows)
             })
         }
-        Command::Delete(DeleteArgs { realm, id, confirmation }) => {
+        ExchangeCommand::Delete(DeleteExchangePolicyArgs { realm, id, confirmation }) => {
             let question = format!(
                 "Delete exchange policy {id} of realm {realm}? Tokens that were exchanged under it remain valid."
             );
-            let all = (Call::ask(&LIST, &[&realm]), "exchange_policies");
-            let what = format!("exchange policy {id} in realm {realm}");
-            let is_it = |policy: &Value| policy.get("id").and_then(Value::as_u64) == Some(id);
-            operator.confirm_listed(&confirmation, all, is_it, (&what, "exchange list"), &question).await?;
-            operator.delete(Call::ask(&DELETE, &[&realm, &id.to_string()]), "exchange policy", id).await
+            let items = (ApiCall::new(&LIST, &[&realm]), "exchange_policies");
+            let label = format!("exchange policy {id} in realm {realm}");
+            let is_target = |policy: &Value| policy.get("id").and_then(Value::as_u64) == Some(id);
+            operator.confirm_listed(&confirmation, items, is_target, (&label, "exchange list"), &question).await?;
+            operator.delete(ApiCall::new(&DELETE, &[&realm, &id.to_string()]), "exchange policy", id).await
         }
     }
 }
 
-async fn create(operator: &Operator, args: RuleArgs, rule: &str) -> Result<(), Failure> {
-    let RuleArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
-    let scopes = permitted(&scopes);
+async fn create(operator: &OperatorContext, args: CreateExchangePolicyArgs, rule: &str) -> Result<(), CliError> {
+    let CreateExchangePolicyArgs { realm, from, from_scope, to, to_scope, scopes, description, idempotency } = args;
+    let scopes = to_scope_rules(&scopes);
     let mut policy = ExchangePolicy { description, rule: rule.to_owned(), from, from_scope, to, to_scope, scopes };
-    let call = |policy: &ExchangePolicy| Call::send(&CREATE, &[&realm], policy).with_key(idempotency.key());
-    let mut answer = operator.call(call(&policy)).await;
-    if answer.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
+    let call = |policy: &ExchangePolicy| ApiCall::with_body(&CREATE, &[&realm], policy).with_idempotency_key(idempotency.key());
+    let mut response = operator.call(call(&policy)).await;
+    if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
         for client in [&mut policy.from, &mut policy.to].into_iter().flatten() {
-            *client = find_client(operator, &realm, client).await?;
+            *client = resolve_client_id(operator, &realm, client).await?;
         }
-        answer = operator.call(call(&policy)).await;
+        response = operator.call(call(&policy)).await;
     }
-    let answer = answer.map_err(|failure| idempotency.explain(failure))?;
-    operator.output.show(&answer, |policy| {
-        let mut shown = policy.clone();
-        if let Some(fields) = shown.as_object_mut() {
-            fields.insert("tokens_of".to_owned(), side(policy, "from", "from_scope").into());
-            fields.insert("by".to_owned(), side(policy, "to", "to_scope").into());
-            fields.insert("for".to_owned(), scopes_of(policy).into());
+    let response = response.map_err(|failure| idempotency.add_retry_hint(failure))?;
+    operator.output.print(&response, |policy| {
+        let mut view = policy.clone();
+        if let Some(fields) = view.as_object_mut() {
+            fields.insert("tokens_of".to_owned(), format_client_selector(policy, "from", "from_scope").into());
+            fields.insert("by".to_owned(), format_client_selector(policy, "to", "to_scope").into());
+            fields.insert("for".to_owned(), format_scopes(policy).into());
         }
         let names = [
             ("id", "id"),
@@ -152,6 +152,6 @@ async fn create(operator: &Operator, args: RuleArgs, rule: &str) -> Result<(), F
             ("scopes", "for"),
             ("description", "description"),
         ];
-        fields(&shown, &names)
+        render_key_values(&view, &names)
     })
 }

@@ -3,30 +3,30 @@
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::cluster::EXPLAIN_ERROR;
-use woad_admin_api::realm::{EXPLAIN_TOKEN, ExplainToken};
+use woad_admin_api::realm::{EXPLAIN_TOKEN, ExplainTokenRequest};
 use woad_admin_api::voms::EXPLAIN;
 
-use super::client::find_client;
-use super::grant_type::grant_type;
-use super::scopes::scopes;
+use super::client::resolve_client_id;
+use super::grant_type::parse_grant_type;
+use super::scope_list::parse_scopes;
 use super::user::UserArgs;
-use super::{Operator, voms};
-use crate::admin::{Call, reference};
-use crate::failure::Failure;
-use crate::table::{columns, fields, list, rows};
+use super::{OperatorContext, voms};
+use crate::admin::{ApiCall, format_reference};
+use crate::error::CliError;
+use crate::table::{render_columns, render_key_values, array_field, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ExplainCommand {
     /// Show which scopes a token would get, and the reason for each. No token is issued.
-    Token(TokenArgs),
+    Token(ExplainTokenArgs),
     /// Show which of a user's groups appear in VOMS certificates and tokens, and why.
     Voms(UserArgs),
     /// Show why a request failed, given the reference on its error page. Works for a request to any node.
-    Error(ErrorArgs),
+    Error(ExplainErrorArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct TokenArgs {
+pub(crate) struct ExplainTokenArgs {
     /// Realm ID.
     #[arg(long)]
     realm: String,
@@ -37,13 +37,13 @@ pub(crate) struct TokenArgs {
     #[arg(long)]
     user: Option<String>,
     /// Requested scopes, separated by spaces. Default: none.
-    #[arg(long, value_name = "SCOPES", value_parser = scopes)]
+    #[arg(long, value_name = "SCOPES", value_parser = parse_scopes)]
     scope: Option<String>,
     /// Requested audience; can be repeated.
     #[arg(long = "aud", value_name = "AUDIENCE")]
     audience: Vec<String>,
     /// Grant type. Default: the one that the client uses for users, or `client_credentials` for the client's own token.
-    #[arg(long, value_name = "TYPE", value_parser = grant_type)]
+    #[arg(long, value_name = "TYPE", value_parser = parse_grant_type)]
     grant: Option<String>,
     /// Explain a token exchange in which the original token belongs to this client.
     #[arg(long, value_name = "CLIENT")]
@@ -51,7 +51,7 @@ pub(crate) struct TokenArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ErrorArgs {
+pub(crate) struct ExplainErrorArgs {
     /// Reference shown on the error page, which is the end of the request ID in the nodes' logs. The full ID also
     /// works.
     reference: String,
@@ -61,13 +61,13 @@ const ERROR_FIELDS: [(&str, &str); 5] =
     [("status", "status"), ("method", "method"), ("path", "route"), ("when", "at_ms"), ("handled by node", "node")];
 
 /// Renders a failed request, starting with the reasons, which are what the operator is looking for.
-fn error_table(answer: &Value) -> String {
-    let reasons: Vec<&str> = list(answer, "reasons").iter().filter_map(Value::as_str).collect();
+fn render_error(response: &Value) -> String {
+    let reasons: Vec<&str> = array_field(response, "reasons").iter().filter_map(Value::as_str).collect();
     let reasons = if reasons.is_empty() { "the log gives no reason".to_owned() } else { reasons.join("\n") };
-    format!("{reasons}\n\n{}", fields(answer, &ERROR_FIELDS))
+    format!("{reasons}\n\n{}", render_key_values(response, &ERROR_FIELDS))
 }
 
-const FIELDS: [(&str, &str); 7] = [
+const TOKEN_FIELDS: [(&str, &str); 7] = [
     ("verdict", "verdict"),
     ("why", "why"),
     ("profile", "profile"),
@@ -77,32 +77,32 @@ const FIELDS: [(&str, &str); 7] = [
     ("lifetime", "lifetime_seconds"),
 ];
 
-fn table(answer: &Value) -> String {
-    let scopes = rows(answer, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
-    let scopes = columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "WHY"], &scopes);
-    let sometimes =
-        [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| answer.get(name).is_some());
-    format!("{}\n{scopes}", fields(answer, &FIELDS.into_iter().chain(sometimes).collect::<Vec<_>>()))
+fn render_token(response: &Value) -> String {
+    let scopes = extract_rows(response, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
+    let scopes = render_columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "WHY"], &scopes);
+    let optional =
+        [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| response.get(name).is_some());
+    format!("{}\n{scopes}", render_key_values(response, &TOKEN_FIELDS.into_iter().chain(optional).collect::<Vec<_>>()))
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: ExplainCommand) -> Result<(), CliError> {
     let args = match command {
-        Command::Token(args) => args,
-        Command::Voms(UserArgs { realm, user }) => {
-            return operator.tell(Call::ask(&EXPLAIN, &[&realm, &reference(&user)]), voms::explained).await;
+        ExplainCommand::Token(args) => args,
+        ExplainCommand::Voms(UserArgs { realm, user }) => {
+            return operator.call_and_show(ApiCall::new(&EXPLAIN, &[&realm, &format_reference(&user)]), voms::render_voms_explanation).await;
         }
-        Command::Error(args) => {
-            return operator.tell(Call::ask(&EXPLAIN_ERROR, &[args.reference.trim()]), error_table).await;
+        ExplainCommand::Error(args) => {
+            return operator.call_and_show(ApiCall::new(&EXPLAIN_ERROR, &[args.reference.trim()]), render_error).await;
         }
     };
-    let TokenArgs { realm, client, user, scope, audience, grant, from } = args;
-    let mut body = ExplainToken { client, user, scope, audience, grant, from };
-    let mut answer = operator.call(Call::send(&EXPLAIN_TOKEN, &[&realm], &body)).await;
-    if answer.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
+    let ExplainTokenArgs { realm, client, user, scope, audience, grant, from } = args;
+    let mut body = ExplainTokenRequest { client, user, scope, audience, grant, from };
+    let mut response = operator.call(ApiCall::with_body(&EXPLAIN_TOKEN, &[&realm], &body)).await;
+    if response.as_ref().is_err_and(|failure| failure.is_kind("no-such-client")) {
         for client in std::iter::once(&mut body.client).chain(&mut body.from) {
-            *client = find_client(operator, &realm, client).await?;
+            *client = resolve_client_id(operator, &realm, client).await?;
         }
-        answer = operator.call(Call::send(&EXPLAIN_TOKEN, &[&realm], &body)).await;
+        response = operator.call(ApiCall::with_body(&EXPLAIN_TOKEN, &[&realm], &body)).await;
     }
-    operator.output.show(&answer?, table)
+    operator.output.print(&response?, render_token)
 }

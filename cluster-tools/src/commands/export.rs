@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::Operator;
-use crate::export::{Broken, export};
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::export::{ExportError, export_realm};
+use crate::error::CliError;
 use crate::import::records::Progress;
-use crate::output::note;
+use crate::output::print_note;
 use crate::private_file;
 
 #[derive(Args)]
-pub(crate) struct ExportArgs {
+pub(crate) struct ExportRealmArgs {
     /// Realm ID.
     #[arg(long)]
     realm: String,
@@ -22,23 +22,23 @@ pub(crate) struct ExportArgs {
     file: PathBuf,
 }
 
-pub(crate) async fn run(operator: &Operator, args: ExportArgs) -> Result<(), Failure> {
-    let broken = |broken: Broken| match broken {
-        Broken::Node(failure) => failure,
-        Broken::Writing(source) => Failure::File { path: args.file.clone(), source },
+pub(crate) async fn run(operator: &OperatorContext, args: ExportRealmArgs) -> Result<(), CliError> {
+    let to_failure = |to_failure: ExportError| match to_failure {
+        ExportError::Node(failure) => failure,
+        ExportError::Write(source) => CliError::File { path: args.file.clone(), source },
     };
-    let progress = Progress::new(note);
+    let progress = Progress::new(print_note);
     let exported = if args.file == Path::new("-") {
         let mut out = BufWriter::new(io::stdout());
-        export(&operator.admin, &args.realm, &mut out, &progress).await.map_err(broken)?
+        export_realm(&operator.admin, &args.realm, &mut out, &progress).await.map_err(to_failure)?
     } else {
-        let file = private_file::create(&args.file).map_err(|error| broken(error.into()))?;
+        let file = private_file::create(&args.file).map_err(|error| to_failure(error.into()))?;
         let mut out = BufWriter::new(file);
-        let exported = export(&operator.admin, &args.realm, &mut out, &progress).await.map_err(broken)?;
-        out.flush().and_then(|()| out.get_ref().sync_all()).map_err(|error| broken(error.into()))?;
+        let exported = export_realm(&operator.admin, &args.realm, &mut out, &progress).await.map_err(to_failure)?;
+        out.flush().and_then(|()| out.get_ref().sync_all()).map_err(|error| to_failure(error.into()))?;
         exported
     };
-    note(&format!(
+    print_note(&format!(
         "{} groups, {} users, {} memberships and {} managers written; passwords are never included",
         exported.groups, exported.users, exported.memberships, exported.managers
     ));

@@ -3,45 +3,45 @@
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::group::{
-    CREATE, CreateGroup, DELETE, LIST, MOVE, MOVE_TO_TOP, MoveGroup, SHOW, TREE, UPDATE, UpdateGroup,
+    CREATE, CreateGroupRequest, DELETE, LIST, MOVE, MOVE_TO_TOP, MoveGroupRequest, SHOW, TREE, UPDATE, UpdateGroupRequest,
 };
 use woad_admin_api::user::Label;
-use woad_admin_api::{Endpoint, Object};
+use woad_admin_api::{Endpoint, JsonObject};
 
-use super::group_request::{self, RequestCommand};
+use super::group_request::{self, GroupRequestCommand};
 use super::idempotency::IdempotencyArgs;
-use super::labels::{label, written};
-use super::search::ListArgs;
-use super::{Operator, idle};
-use crate::admin::{Call, Pages, reference};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::labels::{parse_label, format_labels};
+use super::search::SearchListArgs;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, Paginator, format_reference};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, columns, fields, list as list_of, printable, rows};
+use crate::table::{format_cell, render_columns, render_key_values, array_field as list_of, sanitise_text, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum GroupCommand {
     /// Create a group. Its parent group must exist.
-    Create(CreateArgs),
+    Create(CreateGroupArgs),
     /// List the groups of a realm.
-    List(ListArgs),
+    List(SearchListArgs),
     /// Show the groups of a realm as a tree.
-    Tree(TreeArgs),
+    Tree(GroupTreeArgs),
     /// Show a group, with its description, member count, managers and subgroups.
     Show(GroupArgs),
     /// Update the given fields of a group.
-    Update(UpdateArgs),
+    Update(UpdateGroupArgs),
     /// Move a group and its subgroups to another parent. Its members join the new parent groups.
-    Move(MoveArgs),
+    Move(MoveGroupArgs),
     /// Delete a group that has neither members nor subgroups.
-    Delete(DeleteArgs),
+    Delete(DeleteGroupArgs),
     /// Manage requests to join a group.
     #[command(subcommand)]
-    Request(RequestCommand),
+    Request(GroupRequestCommand),
 }
 
 #[derive(Args)]
-pub(crate) struct TreeArgs {
+pub(crate) struct GroupTreeArgs {
     /// Realm ID.
     pub(crate) realm: String,
     /// Only the groups below this one, by ID or full name. A single argument is read as the realm, so use --realm to
@@ -58,13 +58,13 @@ pub(crate) struct GroupArgs {
 }
 
 impl GroupArgs {
-    pub(super) fn ask(&self, endpoint: &Endpoint) -> Call {
-        Call::ask(endpoint, &[&self.realm, &reference(&self.group)])
+    pub(super) fn build_call(&self, endpoint: &Endpoint) -> ApiCall {
+        ApiCall::new(endpoint, &[&self.realm, &format_reference(&self.group)])
     }
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateGroupArgs {
     /// Realm ID.
     realm: String,
     /// Full name of the group, such as `atlas/production`.
@@ -76,14 +76,14 @@ pub(crate) struct CreateArgs {
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     external_id: String,
     /// Label; can be repeated. With `wlcg.optional-group`, tokens carry the group only if it is requested.
-    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
+    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = parse_label)]
     labels: Vec<Label>,
     #[command(flatten)]
     idempotency: IdempotencyArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateGroupArgs {
     #[command(flatten)]
     group: GroupArgs,
     /// New last segment of the group's name. The full names of its subgroups change with it.
@@ -96,7 +96,7 @@ pub(crate) struct UpdateArgs {
     #[arg(long, value_name = "TEXT")]
     external_id: Option<String>,
     /// Label; can be repeated. Replaces all existing labels.
-    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
+    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = parse_label)]
     labels: Vec<Label>,
     /// Remove all labels.
     #[arg(long, conflicts_with = "labels")]
@@ -104,7 +104,7 @@ pub(crate) struct UpdateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct MoveArgs {
+pub(crate) struct MoveGroupArgs {
     #[command(flatten)]
     group: GroupArgs,
     /// New parent group, by ID or full name.
@@ -116,11 +116,11 @@ pub(crate) struct MoveArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteGroupArgs {
     #[command(flatten)]
     group: GroupArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 const FIELDS: [(&str, &str); 10] = [
@@ -136,66 +136,66 @@ const FIELDS: [(&str, &str); 10] = [
     ("created", "created_ms"),
 ];
 
-fn table(group: &Value) -> String {
-    let mut shown = group.clone();
-    if let Some(labels) = shown.get_mut("labels") {
-        *labels = written(group, "labels").into();
+fn render_group(group: &Value) -> String {
+    let mut view = group.clone();
+    if let Some(labels) = view.get_mut("labels") {
+        *labels = format_labels(group, "labels").into();
     }
-    if let Some(members) = shown.get_mut("members") {
-        *members = counted(group).into();
+    if let Some(members) = view.get_mut("members") {
+        *members = format_members(group).into();
     }
-    fields(&shown, &FIELDS)
+    render_key_values(&view, &FIELDS)
 }
 
 /// Formats a group's member count, with the names of some members.
-fn counted(group: &Value) -> String {
+fn format_members(group: &Value) -> String {
     /// The node stops counting here.
-    const MOST: u64 = 1000;
+    const MAX_COUNT: u64 = 1000;
     let count = group.get("member_count").and_then(Value::as_u64).unwrap_or_default();
-    let mut names: Vec<String> = list_of(group, "members").iter().filter_map(Value::as_str).map(printable).collect();
+    let mut names: Vec<String> = list_of(group, "members").iter().filter_map(Value::as_str).map(sanitise_text).collect();
     names.sort();
-    let more = if u64::try_from(names.len()).is_ok_and(|named| named < count) { ", …" } else { "" };
+    let more = if u64::try_from(names.len()).is_ok_and(|listed| listed < count) { ", …" } else { "" };
     match count {
         0 => "none".to_owned(),
-        MOST.. => format!("{MOST} or more: {}{more}", names.join(", ")),
+        MAX_COUNT.. => format!("{MAX_COUNT} or more: {}{more}", names.join(", ")),
         _ => format!("{count}: {}{more}", names.join(", ")),
     }
 }
 
 /// Renders a tree of groups, one line per group, with subgroups indented.
-fn drawn(tree: &Value, before: &str) -> String {
+fn render_tree(tree: &Value, indent: &str) -> String {
     let Some(groups) = tree.get("groups").and_then(Value::as_array) else { return String::new() };
     let last = groups.len().saturating_sub(1);
-    let lines = groups.iter().enumerate().map(|(place, group)| {
-        let (here, below) = if place == last { ("└── ", "    ") } else { ("├── ", "│   ") };
-        format!("{before}{here}{}\n{}", cell(group, "leaf"), drawn(group, &format!("{before}{below}")))
+    let lines = groups.iter().enumerate().map(|(index, group)| {
+        let (branch, below) = if index == last { ("└── ", "    ") } else { ("├── ", "│   ") };
+        format!("{indent}{branch}{}\n{}", format_cell(group, "leaf"), render_tree(group, &format!("{indent}{below}")))
     });
     lines.collect()
 }
 
-fn objects(labels: Vec<Label>) -> Vec<Object<Label>> {
-    labels.into_iter().map(Object).collect()
+fn wrap_labels(labels: Vec<Label>) -> Vec<JsonObject<Label>> {
+    labels.into_iter().map(JsonObject).collect()
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: GroupCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(args) => create(operator, args).await,
-        Command::List(args) => list(operator, &args).await,
-        Command::Tree(args) => tree(operator, &args).await,
-        Command::Show(group) => operator.tell(group.ask(&SHOW), table).await,
-        Command::Update(args) => update(operator, args).await,
-        Command::Move(MoveArgs { group, to: Some(parent), .. }) => {
-            let parts = [&*group.realm, &reference(&group.group)];
-            operator.tell(Call::send(&MOVE, &parts, &MoveGroup { parent }), table).await
+        GroupCommand::Create(args) => create(operator, args).await,
+        GroupCommand::List(args) => list(operator, &args).await,
+        GroupCommand::Tree(args) => show_tree(operator, &args).await,
+        GroupCommand::Show(group) => operator.call_and_show(group.build_call(&SHOW), render_group).await,
+        GroupCommand::Update(args) => update(operator, args).await,
+        GroupCommand::Move(MoveGroupArgs { group, to: Some(parent), .. }) => {
+            let parts = [&*group.realm, &format_reference(&group.group)];
+            operator.call_and_show(ApiCall::with_body(&MOVE, &parts, &MoveGroupRequest { parent }), render_group).await
         }
-        Command::Move(args) => operator.tell(args.group.ask(&MOVE_TO_TOP), table).await,
-        Command::Request(command) => group_request::run(operator, command).await,
-        Command::Delete(args) => {
+        GroupCommand::Move(args) => operator.call_and_show(args.group.build_call(&MOVE_TO_TOP), render_group).await,
+        GroupCommand::Request(command) => group_request::run(operator, command).await,
+        GroupCommand::Delete(args) => {
             let GroupArgs { realm, group } = &args.group;
             let question = format!("Delete group {group} of realm {realm}?");
-            operator.confirm(&args.confirmation, args.group.ask(&SHOW), &question).await?;
-            match operator.delete(args.group.ask(&DELETE), "group", group.as_str()).await {
-                Err(failure) if failure.is_kind("not-empty") => Err(full(operator, &args.group, failure).await),
+            operator.confirm(&args.confirmation, args.group.build_call(&SHOW), &question).await?;
+            match operator.delete(args.group.build_call(&DELETE), "group", group.as_str()).await {
+                Err(failure) if failure.is_kind("not-empty") => Err(not_empty_error(operator, &args.group, failure).await),
                 deleted => deleted,
             }
         }
@@ -203,69 +203,69 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
 }
 
 /// Adds the members and subgroups to the error for a group that cannot be deleted because it is not empty.
-async fn full(operator: &Operator, args: &GroupArgs, failure: Failure) -> Failure {
-    let Ok(group) = operator.call(args.ask(&SHOW)).await else { return failure };
-    let (members, below) = (counted(&group), cell(&group, "subgroups"));
+async fn not_empty_error(operator: &OperatorContext, args: &GroupArgs, failure: CliError) -> CliError {
+    let Ok(group) = operator.call(args.build_call(&SHOW)).await else { return failure };
+    let (members, below) = (format_members(&group), format_cell(&group, "subgroups"));
     let name = &args.group;
-    failure.saying(format!(
+    failure.with_message(format!(
         "group {name} is not empty. Members: {members}; subgroups: {}. Remove them first: woadctl member \
          remove, woadctl group delete",
         if below == "-" { "none" } else { &below }
     ))
 }
 
-async fn tree(operator: &Operator, args: &TreeArgs) -> Result<(), Failure> {
-    let call = args.group.iter().fold(Call::ask(&TREE, &[&args.realm]), |call, group| call.with("below", group));
-    let shown = operator.tell(call, |tree| drawn(tree, "")).await;
-    shown.map_err(|failure| match &args.group {
+async fn show_tree(operator: &OperatorContext, args: &GroupTreeArgs) -> Result<(), CliError> {
+    let call = args.group.iter().fold(ApiCall::new(&TREE, &[&args.realm]), |call, group| call.query("below", group));
+    let view = operator.call_and_show(call, |tree| render_tree(tree, "")).await;
+    view.map_err(|failure| match &args.group {
         None if failure.is_kind("no-such-realm") => {
-            let word = &args.realm;
-            failure.saying(format!("there is no realm {word}; if {word} is a group: group tree --realm REALM {word}"))
+            let argument = &args.realm;
+            failure.with_message(format!("there is no realm {argument}; if {argument} is a group: group tree --realm REALM {argument}"))
         }
         Some(group) if failure.is_kind("no-such-group") => {
-            failure.saying(format!("there is no group {group} in realm {}; woadctl group list shows all", args.realm))
+            failure.with_message(format!("there is no group {group} in realm {}; woadctl group list shows all", args.realm))
         }
         _ => failure,
     })
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs { realm, name, description, external_id, labels, idempotency } = args;
-    let body = CreateGroup {
+async fn create(operator: &OperatorContext, args: CreateGroupArgs) -> Result<(), CliError> {
+    let CreateGroupArgs { realm, name, description, external_id, labels, idempotency } = args;
+    let body = CreateGroupRequest {
         id: None,
         full_name: name,
         description,
-        labels: objects(labels),
+        labels: wrap_labels(labels),
         external_id,
-        ..CreateGroup::default()
+        ..CreateGroupRequest::default()
     };
-    let call = Call::send(&CREATE, &[&realm], &body).with_key(idempotency.key());
-    operator.tell(call, table).await.map_err(|failure| idempotency.explain(failure))
+    let call = ApiCall::with_body(&CREATE, &[&realm], &body).with_idempotency_key(idempotency.key());
+    operator.call_and_show(call, render_group).await.map_err(|failure| idempotency.add_retry_hint(failure))
 }
 
-async fn list(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
-    let all = Pages::new(&operator.admin, "groups", || Call::ask(&LIST, &[&args.realm])).all().await?;
-    let found = args.search.apply(all, &["full_name", "description"]);
-    operator.output.show(&found.answer("groups"), |answer| {
+async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
+    let all = Paginator::new(&operator.admin, "groups", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    let matched = args.search.apply(all, &["full_name", "description"]);
+    operator.output.print(&matched.to_json("groups"), |response| {
         if operator.output.is_wide() {
             let members = ["full_name", "description", "optional", "external_id", "created_ms", "id"];
             let headings = ["NAME", "DESCRIPTION", "OPTIONAL", "EXTERNAL ID", "CREATED", "ID"];
-            return columns(&headings, &rows(answer, "groups", &members));
+            return render_columns(&headings, &extract_rows(response, "groups", &members));
         }
-        columns(&["NAME", "DESCRIPTION"], &rows(answer, "groups", &["full_name", "description"]))
+        render_columns(&["NAME", "DESCRIPTION"], &extract_rows(response, "groups", &["full_name", "description"]))
     })?;
-    found.tell_rest("groups");
+    matched.note_next_page("groups");
     Ok(())
 }
 
-async fn update(operator: &Operator, args: UpdateArgs) -> Result<(), Failure> {
-    let UpdateArgs { group, leaf, description, external_id, labels, no_labels } = args;
-    let labels = (no_labels || !labels.is_empty()).then(|| objects(labels));
-    let body = UpdateGroup { leaf, description, labels, external_id, ..UpdateGroup::default() };
-    if input::fields(None, &body)?.is_empty() {
-        return Err(idle("group update"));
+async fn update(operator: &OperatorContext, args: UpdateGroupArgs) -> Result<(), CliError> {
+    let UpdateGroupArgs { group, leaf, description, external_id, labels, no_labels } = args;
+    let labels = (no_labels || !labels.is_empty()).then(|| wrap_labels(labels));
+    let body = UpdateGroupRequest { leaf, description, labels, external_id, ..UpdateGroupRequest::default() };
+    if input::merge_fields(None, &body)?.is_empty() {
+        return Err(empty_update_error("group update"));
     }
-    operator.tell(Call::send(&UPDATE, &[&group.realm, &reference(&group.group)], &body), table).await
+    operator.call_and_show(ApiCall::with_body(&UPDATE, &[&group.realm, &format_reference(&group.group)], &body), render_group).await
 }
 
 #[cfg(test)]
@@ -275,10 +275,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tree_is_drawn_a_line_a_group() {
+    fn tree_has_one_line_per_group() {
         let leaf = |name: &str| json!({"leaf": name, "groups": []});
         let tree =
             json!({"groups": [{"leaf": "a", "groups": [leaf("x"), leaf("y")]}, {"leaf": "b", "groups": [leaf("z")]}]});
-        assert_eq!(drawn(&tree, ""), "├── a\n│   ├── x\n│   └── y\n└── b\n    └── z\n");
+        assert_eq!(render_tree(&tree, ""), "├── a\n│   ├── x\n│   └── y\n└── b\n    └── z\n");
     }
 }

@@ -2,27 +2,27 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::Value;
-use woad_admin_api::group_request::{APPROVE, ApproveGroupRequest, LIST, REFUSE, RefuseGroupRequest};
+use woad_admin_api::group_request::{APPROVE, ApproveGroupRequest, LIST, REJECT, RejectGroupRequest};
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::moment::{Moment, end};
-use crate::table::{columns, fields, rows};
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_end};
+use crate::table::{render_columns, render_key_values, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum RequestCommand {
+pub(crate) enum GroupRequestCommand {
     /// List the pending requests, or all requests of a user, for a group, or in a state.
-    List(ListArgs),
+    List(ListGroupRequestsArgs),
     /// Approve a request. The user joins the group and all its parent groups, and is notified by email.
-    Approve(ApproveArgs),
+    Approve(ApproveGroupRequestArgs),
     /// Reject a request. The user gets an email with the reason.
-    Refuse(RefuseArgs),
+    Refuse(RejectGroupRequestArgs),
 }
 
 /// The state of a request to join a group.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum State {
+enum GroupRequestState {
     /// Awaiting a decision.
     Pending,
     /// Approved: the user was added to the group.
@@ -32,7 +32,7 @@ enum State {
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListGroupRequestsArgs {
     /// Realm ID.
     realm: String,
     /// Only the requests of this user, by ID or user name.
@@ -43,11 +43,11 @@ pub(crate) struct ListArgs {
     group: Option<String>,
     /// Only the requests in this state.
     #[arg(long, value_enum)]
-    state: Option<State>,
+    state: Option<GroupRequestState>,
 }
 
 #[derive(Args)]
-struct RequestArgs {
+struct GroupRequestArgs {
     /// Realm ID.
     realm: String,
     /// Request ID.
@@ -55,18 +55,18 @@ struct RequestArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ApproveArgs {
+pub(crate) struct ApproveGroupRequestArgs {
     #[command(flatten)]
-    request: RequestArgs,
+    request: GroupRequestArgs,
     /// End time of the membership; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: Option<EpochMillis>,
 }
 
 #[derive(Args)]
-pub(crate) struct RefuseArgs {
+pub(crate) struct RejectGroupRequestArgs {
     #[command(flatten)]
-    request: RequestArgs,
+    request: GroupRequestArgs,
     /// Reason for the rejection, which is sent to the user.
     #[arg(long, value_name = "TEXT")]
     reason: String,
@@ -81,30 +81,30 @@ const FIELDS: [(&str, &str); 6] = [
     ("reason", "reason"),
 ];
 
-fn one(request: &Value) -> String {
-    fields(request, &FIELDS)
+fn render_request(request: &Value) -> String {
+    render_key_values(request, &FIELDS)
 }
 
-fn table(answer: &Value) -> String {
-    let members = ["user_name", "group_name", "state", "created_ms", "notes", "id"];
-    columns(&["USER", "GROUP", "STATE", "SINCE", "NOTES", "ID"], &rows(answer, "requests", &members))
+fn render_list(response: &Value) -> String {
+    let keys = ["user_name", "group_name", "state", "created_ms", "notes", "id"];
+    render_columns(&["USER", "GROUP", "STATE", "SINCE", "NOTES", "ID"], &extract_rows(response, "requests", &keys))
 }
 
-pub(crate) async fn run(operator: &Operator, command: RequestCommand) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: GroupRequestCommand) -> Result<(), CliError> {
     match command {
-        RequestCommand::List(ListArgs { realm, user, group, state }) => {
+        GroupRequestCommand::List(ListGroupRequestsArgs { realm, user, group, state }) => {
             let state = state.and_then(|state| Some(state.to_possible_value()?.get_name().to_owned()));
-            let named = [("user", user), ("group", group), ("state", state)].into_iter();
-            let named = named.filter_map(|(name, value)| Some((name, value?)));
-            let call = named.fold(Call::ask(&LIST, &[&realm]), |call, (name, value)| call.with(name, &value));
-            operator.tell(call, table).await
+            let filters = [("user", user), ("group", group), ("state", state)].into_iter();
+            let filters = filters.filter_map(|(name, value)| Some((name, value?)));
+            let call = filters.fold(ApiCall::new(&LIST, &[&realm]), |call, (name, value)| call.query(name, &value));
+            operator.call_and_show(call, render_list).await
         }
-        RequestCommand::Approve(ApproveArgs { request: RequestArgs { realm, id }, ends }) => {
-            let body = ApproveGroupRequest { ends_ms: ends.map(|Moment(millis)| millis) };
-            operator.tell(Call::send(&APPROVE, &[&realm, &id], &body), one).await
+        GroupRequestCommand::Approve(ApproveGroupRequestArgs { request: GroupRequestArgs { realm, id }, ends }) => {
+            let body = ApproveGroupRequest { ends_ms: ends.map(|EpochMillis(millis)| millis) };
+            operator.call_and_show(ApiCall::with_body(&APPROVE, &[&realm, &id], &body), render_request).await
         }
-        RequestCommand::Refuse(RefuseArgs { request: RequestArgs { realm, id }, reason }) => {
-            operator.tell(Call::send(&REFUSE, &[&realm, &id], &RefuseGroupRequest { reason }), one).await
+        GroupRequestCommand::Refuse(RejectGroupRequestArgs { request: GroupRequestArgs { realm, id }, reason }) => {
+            operator.call_and_show(ApiCall::with_body(&REJECT, &[&realm, &id], &RejectGroupRequest { reason }), render_request).await
         }
     }
 }

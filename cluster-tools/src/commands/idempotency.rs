@@ -3,7 +3,7 @@
 use clap::Args;
 use uuid::Uuid;
 
-use crate::failure::Failure;
+use crate::error::CliError;
 
 #[derive(Args)]
 pub(crate) struct IdempotencyArgs {
@@ -19,10 +19,10 @@ impl IdempotencyArgs {
     }
 
     /// If the outcome is unknown, adds the advice to repeat the command with the same key.
-    pub(crate) fn explain(&self, failure: Failure) -> Failure {
+    pub(crate) fn add_retry_hint(&self, failure: CliError) -> CliError {
         match failure {
-            Failure::Unknown(why) => Failure::Unknown(format!(
-                "{why}; repeating the command with --idempotency-key {} creates no duplicate",
+            CliError::OutcomeUnknown(reason) => CliError::OutcomeUnknown(format!(
+                "{reason}; repeating the command with --idempotency-key {} creates no duplicate",
                 self.idempotency_key
             )),
             other => other,

@@ -3,20 +3,20 @@
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::invitation::{APPROVE, INVITE, Invite, LIST, REFUSE, RESEND, WITHDRAW};
+use woad_admin_api::invitation::{APPROVE, INVITE, CreateInvitationRequest, LIST, REJECT, RESEND, REVOKE};
 
-use super::Operator;
+use super::OperatorContext;
 use super::idempotency::IdempotencyArgs;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::table::{cell, columns, rows};
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum InvitationCommand {
     /// Invite a user. They get an email with a link that is valid for seven days.
-    Create(CreateArgs),
+    Create(CreateInvitationArgs),
     /// List the invitations that have not been accepted yet.
-    List(ListArgs),
+    List(ListInvitationsArgs),
     /// Send an invitation again. The earlier link stops working.
     Resend(InvitationArgs),
     /// Allow an existing user to accept an invitation that was sent to another email address.
@@ -28,7 +28,7 @@ pub(crate) enum Command {
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateInvitationArgs {
     /// Realm ID.
     realm: String,
     /// Email address of the invitee.
@@ -47,7 +47,7 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListInvitationsArgs {
     /// Realm ID.
     realm: String,
 }
@@ -61,39 +61,39 @@ pub(crate) struct InvitationArgs {
 }
 
 impl InvitationArgs {
-    fn ask(&self, endpoint: &Endpoint) -> Call {
-        Call::ask(endpoint, &[&self.realm, &self.id])
+    fn build_call(&self, endpoint: &Endpoint) -> ApiCall {
+        ApiCall::new(endpoint, &[&self.realm, &self.id])
     }
 }
 
-fn table(answer: &Value) -> String {
-    let members = ["id", "email", "groups", "inviter", "ends_ms", "mail", "claimant"];
-    columns(
+fn render_list(response: &Value) -> String {
+    let keys = ["id", "email", "groups", "inviter", "ends_ms", "mail", "claimant"];
+    render_columns(
         &["ID", "ADDRESS", "GROUPS", "BY", "ENDS", "MAIL", "CLAIMED BY"],
-        &rows(answer, "invitations", &members),
+        &extract_rows(response, "invitations", &keys),
     )
 }
 
 /// Sends a request for an invitation and reports the outcome.
-async fn done(operator: &Operator, args: InvitationArgs, endpoint: &Endpoint, what: &str) -> Result<(), Failure> {
-    operator.call(args.ask(endpoint)).await?;
-    operator.output.show(&json!({ what: args.id }), |_| format!("invitation {} is {what}\n", args.id))
+async fn call_and_report(operator: &OperatorContext, args: InvitationArgs, endpoint: &Endpoint, outcome: &str) -> Result<(), CliError> {
+    operator.call(args.build_call(endpoint)).await?;
+    operator.output.print(&json!({ outcome: args.id }), |_| format!("invitation {} is {outcome}\n", args.id))
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: InvitationCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(CreateArgs { realm, email, groups, name, language, idempotency }) => {
-            let body = Invite { email, name, language, groups };
-            let call = Call::send(&INVITE, &[&realm], &body).with_key(idempotency.key());
-            let told = |made: &Value| format!("{} is invited\n", cell(made, "email"));
-            operator.tell(call, told).await.map_err(|failure| idempotency.explain(failure))
+        InvitationCommand::Create(CreateInvitationArgs { realm, email, groups, name, language, idempotency }) => {
+            let body = CreateInvitationRequest { email, name, language, groups };
+            let call = ApiCall::with_body(&INVITE, &[&realm], &body).with_idempotency_key(idempotency.key());
+            let render = |created: &Value| format!("{} is invited\n", format_cell(created, "email"));
+            operator.call_and_show(call, render).await.map_err(|failure| idempotency.add_retry_hint(failure))
         }
-        Command::List(ListArgs { realm }) => operator.tell(Call::ask(&LIST, &[&realm]), table).await,
-        Command::Resend(args) => {
-            operator.tell(args.ask(&RESEND), |sent| format!("invitation sent to {} again\n", cell(sent, "email"))).await
+        InvitationCommand::List(ListInvitationsArgs { realm }) => operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await,
+        InvitationCommand::Resend(args) => {
+            operator.call_and_show(args.build_call(&RESEND), |sent| format!("invitation sent to {} again\n", format_cell(sent, "email"))).await
         }
-        Command::Approve(args) => done(operator, args, &APPROVE, "approved").await,
-        Command::Refuse(args) => done(operator, args, &REFUSE, "refused").await,
-        Command::Withdraw(args) => done(operator, args, &WITHDRAW, "withdrawn").await,
+        InvitationCommand::Approve(args) => call_and_report(operator, args, &APPROVE, "approved").await,
+        InvitationCommand::Refuse(args) => call_and_report(operator, args, &REJECT, "refused").await,
+        InvitationCommand::Withdraw(args) => call_and_report(operator, args, &REVOKE, "withdrawn").await,
     }
 }

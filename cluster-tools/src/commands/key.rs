@@ -5,41 +5,41 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeys, KEYS, ROTATE_KEY, RotateKey, WITHDRAW_KEY};
+use woad_admin_api::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeysRequest, KEYS, ROTATE_KEY, RotateKeyRequest, REVOKE_KEY};
 
-use super::Operator;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{columns, rows};
+use crate::table::{render_columns, extract_rows};
 
 /// The warning that services with a cached key set reject new tokens for a while.
-const AT_ONCE: &str = "Services that cache the key set (FTS for a day, Rucio for 12 hours, most others for less) \
+const IMMEDIATE_ROTATION_WARNING: &str = "Services that cache the key set (FTS for a day, Rucio for 12 hours, most others for less) \
     reject new tokens until they fetch it again";
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum KeyCommand {
     /// List the signing keys of a realm. Private keys are never shown.
-    List(RealmArgs),
+    List(ListKeysArgs),
     /// Rotate a signing key early. Each key is rotated automatically after 180 days.
-    Rotate(RotateArgs),
+    Rotate(RotateKeyArgs),
     /// Import the keys that signed tokens on a previous server, such as INDIGO IAM's keystore.
-    Import(ImportArgs),
+    Import(ImportKeysArgs),
     /// Allow clients to have their ID tokens signed with Ed25519.
     AllowEddsa(AllowEddsaArgs),
     /// Remove a possibly compromised key from the key set. Tokens that it signed become invalid.
-    Withdraw(WithdrawArgs),
+    Withdraw(RevokeKeyArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ListKeysArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct RotateArgs {
+pub(crate) struct RotateKeyArgs {
     /// Realm ID.
     realm: String,
     /// Algorithm of the key to rotate.
@@ -49,21 +49,21 @@ pub(crate) struct RotateArgs {
     #[arg(long)]
     at_once: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct WithdrawArgs {
+pub(crate) struct RevokeKeyArgs {
     /// Realm ID.
     realm: String,
     /// Key ID.
     kid: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct ImportArgs {
+pub(crate) struct ImportKeysArgs {
     /// Realm ID.
     realm: String,
     /// JSON Web Key Set with private keys; - for standard input.
@@ -80,48 +80,48 @@ pub(crate) struct AllowEddsaArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-fn keys(answer: &Value) -> String {
-    let rows = rows(answer, "keys", &["kid", "alg", "state", "created_ms", "signs_since_ms", "replaced_ms"]);
-    columns(&["KID", "ALG", "STATE", "CREATED", "SIGNS SINCE", "REPLACED"], &rows)
+fn render_keys(response: &Value) -> String {
+    let rows = extract_rows(response, "keys", &["kid", "alg", "state", "created_ms", "signs_since_ms", "replaced_ms"]);
+    render_columns(&["KID", "ALG", "STATE", "CREATED", "SIGNS SINCE", "REPLACED"], &rows)
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: KeyCommand) -> Result<(), CliError> {
     match command {
-        Command::List(RealmArgs { realm }) => operator.tell(Call::ask(&KEYS, &[&realm]), keys).await,
-        Command::Rotate(RotateArgs { realm, alg, at_once, confirmation }) => {
+        KeyCommand::List(ListKeysArgs { realm }) => operator.call_and_show(ApiCall::new(&KEYS, &[&realm]), render_keys).await,
+        KeyCommand::Rotate(RotateKeyArgs { realm, alg, at_once, confirmation }) => {
             if at_once {
-                let question = format!("Start signing with a new {alg} key in realm {realm} now? {AT_ONCE}.");
-                operator.confirm(&confirmation, Call::ask(&KEYS, &[&realm]), &question).await?;
+                let question = format!("Start signing with a new {alg} key in realm {realm} now? {IMMEDIATE_ROTATION_WARNING}.");
+                operator.confirm(&confirmation, ApiCall::new(&KEYS, &[&realm]), &question).await?;
             }
-            let body = RotateKey { alg: alg.to_ascii_uppercase(), at_once };
-            operator.tell(Call::send(&ROTATE_KEY, &[&realm], &body), keys).await
+            let body = RotateKeyRequest { alg: alg.to_ascii_uppercase(), at_once };
+            operator.call_and_show(ApiCall::with_body(&ROTATE_KEY, &[&realm], &body), render_keys).await
         }
-        Command::Import(ImportArgs { realm, file, signs }) => {
-            let body = ImportKeys { keystore: Secret(input::text(&file)?), signs };
-            operator.tell(Call::send(&IMPORT_KEYS, &[&realm], &body), keys).await
+        KeyCommand::Import(ImportKeysArgs { realm, file, signs }) => {
+            let body = ImportKeysRequest { keystore: Secret(input::read_text(&file)?), signs };
+            operator.call_and_show(ApiCall::with_body(&IMPORT_KEYS, &[&realm], &body), render_keys).await
         }
-        Command::AllowEddsa(AllowEddsaArgs { realm, confirmation }) => {
+        KeyCommand::AllowEddsa(AllowEddsaArgs { realm, confirmation }) => {
             let question = format!(
                 "Publish an Ed25519 key in realm {realm}? Some services reject a whole key set, and with it \
                  every token, if it has a key type that they do not know; `woadctl key withdraw` removes the key \
                  again."
             );
-            operator.confirm(&confirmation, Call::ask(&KEYS, &[&realm]), &question).await?;
-            operator.tell(Call::ask(&ALLOW_EDDSA, &[&realm]), keys).await
+            operator.confirm(&confirmation, ApiCall::new(&KEYS, &[&realm]), &question).await?;
+            operator.call_and_show(ApiCall::new(&ALLOW_EDDSA, &[&realm]), render_keys).await
         }
-        Command::Withdraw(WithdrawArgs { realm, kid, confirmation }) => {
+        KeyCommand::Withdraw(RevokeKeyArgs { realm, kid, confirmation }) => {
             let question = format!(
                 "Revoke key {kid} of realm {realm}? Every token that it signed will be rejected: by Woad \
                  immediately, and by services that cache the key set when they fetch it again."
             );
-            let what = format!("signing key {kid} in realm {realm}");
-            let all = (Call::ask(&KEYS, &[&realm]), "keys");
-            let is_it = |key: &Value| key.get("kid").and_then(Value::as_str) == Some(&kid);
-            operator.confirm_listed(&confirmation, all, is_it, (&what, "key list"), &question).await?;
-            operator.delete(Call::ask(&WITHDRAW_KEY, &[&realm, &kid]), "signing key", kid).await
+            let label = format!("signing key {kid} in realm {realm}");
+            let items = (ApiCall::new(&KEYS, &[&realm]), "keys");
+            let is_target = |key: &Value| key.get("kid").and_then(Value::as_str) == Some(&kid);
+            operator.confirm_listed(&confirmation, items, is_target, (&label, "key list"), &question).await?;
+            operator.delete(ApiCall::new(&REVOKE_KEY, &[&realm, &kid]), "signing key", kid).await
         }
     }
 }

@@ -3,10 +3,10 @@
 use serde_json::Value;
 use woad_admin_api::user::{Attribute, Label};
 
-use crate::table::list;
+use crate::table::array_field;
 
 /// Formats the labels or attributes of an API object in command-line syntax.
-pub(crate) fn written(object: &Value, member: &str) -> Vec<String> {
+pub(crate) fn format_labels(object: &Value, list_key: &str) -> Vec<String> {
     let text = |label: &Value, name: &str| label.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let pair = |label: &Value| {
         let (prefix, name, value) = (text(label, "prefix"), text(label, "name"), text(label, "value"));
@@ -14,22 +14,22 @@ pub(crate) fn written(object: &Value, member: &str) -> Vec<String> {
         let value = if value.is_empty() { value } else { format!("={value}") };
         format!("{prefix}{name}{value}")
     };
-    list(object, member).iter().map(pair).collect()
+    array_field(object, list_key).iter().map(pair).collect()
 }
 
 /// Returns a label's name, with its prefix if it has one.
-pub(crate) fn key(label: &Label) -> String {
+pub(crate) fn qualified_name(label: &Label) -> String {
     if label.prefix.is_empty() { label.name.clone() } else { format!("{}/{}", label.prefix, label.name) }
 }
 
 /// Parses `NAME=VALUE`.
-pub(crate) fn attribute(text: &str) -> Result<Attribute, String> {
+pub(crate) fn parse_attribute(text: &str) -> Result<Attribute, String> {
     let (name, value) = text.split_once('=').filter(|(name, _)| !name.is_empty()).ok_or("expected NAME=VALUE")?;
     Ok(Attribute { name: name.to_owned(), value: value.to_owned() })
 }
 
 /// Parses `[PREFIX/]NAME[=VALUE]`.
-pub(crate) fn label(text: &str) -> Result<Label, String> {
+pub(crate) fn parse_label(text: &str) -> Result<Label, String> {
     let (key, value) = text.split_once('=').unwrap_or((text, ""));
     let (prefix, name) = key.rsplit_once('/').unwrap_or(("", key));
     if name.is_empty() {

@@ -4,36 +4,36 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::letter::{LIST, LetterText, PREVIEW, RESET, SET, SHOW, TRY};
+use woad_admin_api::email_template::{LIST, EmailTemplateRequest, PREVIEW, RESET, SET, SHOW, PREVIEW_DRAFT};
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, columns, is, list, printable};
+use crate::table::{format_cell, render_columns, is_true, array_field, sanitise_text};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum EmailTemplateCommand {
     /// List the email templates of a realm, and which of them are customised.
-    List(ListArgs),
+    List(ListTemplatesArgs),
     /// Print an email template, for editing and passing to `set`.
-    Show(TextArgs),
+    Show(TemplateArgs),
     /// Replace an email template, or add one in another language. A template that does not render is rejected.
-    Set(SetArgs),
+    Set(SetTemplateArgs),
     /// Reset an email template to Woad's default.
-    Reset(TextArgs),
+    Reset(TemplateArgs),
     /// Preview an email as users would receive it, with sample values.
-    Preview(PreviewArgs),
+    Preview(PreviewTemplateArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListTemplatesArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct TextArgs {
+pub(crate) struct TemplateArgs {
     /// Realm ID.
     realm: String,
     /// Template ID, as shown by `list`.
@@ -44,75 +44,75 @@ pub(crate) struct TextArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetTemplateArgs {
     #[command(flatten)]
-    text: TextArgs,
+    text: TemplateArgs,
     /// File with the template; - for standard input.
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
 }
 
 #[derive(Args)]
-pub(crate) struct PreviewArgs {
+pub(crate) struct PreviewTemplateArgs {
     #[command(flatten)]
-    text: TextArgs,
+    text: TemplateArgs,
     /// File with a template to preview instead of the stored one; - for standard input.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
 
-fn text(file: &std::path::Path) -> Result<LetterText, Failure> {
-    Ok(LetterText { text: input::text(file)?.to_string() })
+fn read_template(file: &std::path::Path) -> Result<EmailTemplateRequest, CliError> {
+    Ok(EmailTemplateRequest { text: input::read_text(file)?.to_string() })
 }
 
 /// Renders one row for each email template.
-fn table(answer: &Value) -> String {
-    let all = list(answer, "letters");
-    let languages = |of: &str, only_own: bool| {
-        let texts = all.iter().filter(|text| cell(text, "letter") == of && (!only_own || is(text, "replaced")));
-        texts.map(|text| cell(text, "language")).collect::<Vec<_>>().join(" ")
+fn render_list(response: &Value) -> String {
+    let templates = array_field(response, "letters");
+    let languages = |template_id: &str, only_customised: bool| {
+        let texts = templates.iter().filter(|text| format_cell(text, "letter") == template_id && (!only_customised || is_true(text, "replaced")));
+        texts.map(|text| format_cell(text, "language")).collect::<Vec<_>>().join(" ")
     };
     let mut rows: Vec<Vec<String>> = Vec::new();
-    for text in all {
-        let name = cell(text, "letter");
+    for text in templates {
+        let name = format_cell(text, "letter");
         if rows.last().and_then(|row| row.first()) != Some(&name) {
-            rows.push(vec![name.clone(), languages(&name, false), languages(&name, true), cell(text, "when")]);
+            rows.push(vec![name.clone(), languages(&name, false), languages(&name, true), format_cell(text, "when")]);
         }
     }
-    columns(&["MAIL", "LANGUAGES", "REPLACED", "SENT WHEN"], &rows)
+    render_columns(&["MAIL", "LANGUAGES", "REPLACED", "SENT WHEN"], &rows)
 }
 
 /// Renders the text line by line, replacing other control characters, which could move the terminal's cursor.
-fn lines(answer: &Value) -> String {
-    let text = answer.get("text").and_then(Value::as_str).unwrap_or_default();
-    text.lines().map(|line| printable(line) + "\n").collect()
+fn render_text(response: &Value) -> String {
+    let text = response.get("text").and_then(Value::as_str).unwrap_or_default();
+    text.lines().map(|line| sanitise_text(line) + "\n").collect()
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: EmailTemplateCommand) -> Result<(), CliError> {
     match command {
-        Command::List(ListArgs { realm }) => operator.tell(Call::ask(&LIST, &[&realm]), table).await,
-        Command::Show(TextArgs { realm, letter, language }) => {
-            operator.tell(Call::ask(&SHOW, &[&realm, &letter, &language]), lines).await
+        EmailTemplateCommand::List(ListTemplatesArgs { realm }) => operator.call_and_show(ApiCall::new(&LIST, &[&realm]), render_list).await,
+        EmailTemplateCommand::Show(TemplateArgs { realm, letter: template, language }) => {
+            operator.call_and_show(ApiCall::new(&SHOW, &[&realm, &template, &language]), render_text).await
         }
-        Command::Set(SetArgs { text: TextArgs { realm, letter, language }, file }) => {
-            operator.call(Call::send(&SET, &[&realm, &letter, &language], &text(&file)?)).await?;
-            let set = json!({ "letter": letter, "language": language });
-            operator.output.show(&set, |_| format!("email template {letter} updated ({language})\n"))
+        EmailTemplateCommand::Set(SetTemplateArgs { text: TemplateArgs { realm, letter: template, language }, file }) => {
+            operator.call(ApiCall::with_body(&SET, &[&realm, &template, &language], &read_template(&file)?)).await?;
+            let set = json!({ "letter": template, "language": language });
+            operator.output.print(&set, |_| format!("email template {template} updated ({language})\n"))
         }
-        Command::Reset(TextArgs { realm, letter, language }) => {
-            operator.call(Call::ask(&RESET, &[&realm, &letter, &language])).await?;
-            let reset = json!({ "letter": letter, "language": language });
-            operator.output.show(&reset, |_| format!("email template {letter} reset to the default ({language})\n"))
+        EmailTemplateCommand::Reset(TemplateArgs { realm, letter: template, language }) => {
+            operator.call(ApiCall::new(&RESET, &[&realm, &template, &language])).await?;
+            let reset = json!({ "letter": template, "language": language });
+            operator.output.print(&reset, |_| format!("email template {template} reset to the default ({language})\n"))
         }
-        Command::Preview(PreviewArgs { text: TextArgs { realm, letter, language }, file }) => {
-            let parts = [realm.as_str(), &letter, &language];
+        EmailTemplateCommand::Preview(PreviewTemplateArgs { text: TemplateArgs { realm, letter: template, language }, file }) => {
+            let parts = [realm.as_str(), &template, &language];
             let call = match file {
-                Some(file) => Call::send(&TRY, &parts, &text(&file)?),
-                None => Call::ask(&PREVIEW, &parts),
+                Some(file) => ApiCall::with_body(&PREVIEW_DRAFT, &parts, &read_template(&file)?),
+                None => ApiCall::new(&PREVIEW, &parts),
             };
-            let whole =
-                |answer: &Value| format!("Subject: {}\n\n{}", printable(&cell(answer, "subject")), lines(answer));
-            operator.tell(call, whole).await
+            let render =
+                |response: &Value| format!("Subject: {}\n\n{}", sanitise_text(&format_cell(response, "subject")), render_text(response));
+            operator.call_and_show(call, render).await
         }
     }
 }

@@ -2,42 +2,42 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::lifecycle::{GO_ON, LIST, SPARE, Spare};
+use woad_admin_api::lifecycle::{APPROVE, LIST, EXEMPT, ExemptRequest};
 
-use super::Operator;
-use crate::admin::{Call, Pages};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, list};
+use super::OperatorContext;
+use crate::admin::{ApiCall, Paginator};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, array_field};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum LifecycleCommand {
     /// Show the accounts and clients that are expiring, their stage, and which of them await your approval.
-    Show(ShowArgs),
+    Show(ShowLifecycleArgs),
     /// Approve all suspensions and removals that are on hold because there are many of them.
-    GoOn(GoOnArgs),
+    GoOn(ApproveLifecycleArgs),
     /// Exempt a user or a client from expiry. One that was already suspended is resumed.
-    Spare(SpareArgs),
+    Spare(ExemptArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ShowArgs {
+pub(crate) struct ShowLifecycleArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct GoOnArgs {
+pub(crate) struct ApproveLifecycleArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 /// The user or client to exempt.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-struct WhomArgs {
+struct ExemptSubjectArgs {
     /// User, by ID or user name. The exemption lasts as long as the user has the label lifecycle.ignore.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
@@ -47,63 +47,63 @@ struct WhomArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SpareArgs {
+pub(crate) struct ExemptArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    whom: WhomArgs,
+    whom: ExemptSubjectArgs,
 }
 
-fn table(ends: &[Value]) -> String {
-    let waits = |one: &Value| one.get("waits").and_then(Value::as_bool).unwrap_or_default();
-    let row = |one: &Value| {
-        let name = if one.get("kind").is_some_and(|kind| kind == "client") { "id" } else { "name" };
-        let mut cells = [name, "kind", "cause", "stage", "until_ms"].map(|name| cell(one, name)).to_vec();
-        cells.push(if waits(one) { "your approval".to_owned() } else { String::new() });
+fn render_expiries(expiries: &[Value]) -> String {
+    let needs_approval = |entry: &Value| entry.get("waits").and_then(Value::as_bool).unwrap_or_default();
+    let row = |entry: &Value| {
+        let name = if entry.get("kind").is_some_and(|kind| kind == "client") { "id" } else { "name" };
+        let mut cells = [name, "kind", "cause", "stage", "until_ms"].map(|name| format_cell(entry, name)).to_vec();
+        cells.push(if needs_approval(entry) { "your approval".to_owned() } else { String::new() });
         cells
     };
-    let rows: Vec<_> = ends.iter().map(row).collect();
-    let listed = columns(&["NAME", "KIND", "CAUSE", "STAGE", "UNTIL", "WAITS FOR"], &rows);
-    match ends.iter().filter(|one| waits(one)).count() {
+    let rows: Vec<_> = expiries.iter().map(row).collect();
+    let listed = render_columns(&["NAME", "KIND", "CAUSE", "STAGE", "UNTIL", "WAITS FOR"], &rows);
+    match expiries.iter().filter(|entry| needs_approval(entry)).count() {
         0 => listed,
-        many => format!(
-            "{listed}\n{many} await your approval. `woadctl lifecycle go-on` suspends or removes them, \
+        pending => format!(
+            "{listed}\n{pending} await your approval. `woadctl lifecycle go-on` suspends or removes them, \
              `woadctl lifecycle spare` exempts one.\n"
         ),
     }
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: LifecycleCommand) -> Result<(), CliError> {
     match command {
-        Command::Show(ShowArgs { realm }) => {
-            let ends = Pages::new(&operator.admin, "ends", || Call::ask(&LIST, &[&realm])).all().await?;
-            operator.output.show(&json!({ "ends": ends }), |shown| table(list(shown, "ends")))
+        LifecycleCommand::Show(ShowLifecycleArgs { realm }) => {
+            let expiries = Paginator::new(&operator.admin, "ends", || ApiCall::new(&LIST, &[&realm])).fetch_all().await?;
+            operator.output.print(&json!({ "ends": expiries }), |listing| render_expiries(array_field(listing, "ends")))
         }
-        Command::GoOn(GoOnArgs { realm, confirmation }) => {
+        LifecycleCommand::GoOn(ApproveLifecycleArgs { realm, confirmation }) => {
             let question = format!("Suspend or remove all accounts and clients in realm {realm} that await your approval?");
-            operator.confirm(&confirmation, Call::ask(&LIST, &[&realm]), &question).await?;
-            let approved = go_on(operator, &realm).await?;
-            operator.output.show(&json!({ "approved": approved }), |_| match approved {
+            operator.confirm(&confirmation, ApiCall::new(&LIST, &[&realm]), &question).await?;
+            let approved = approve_all(operator, &realm).await?;
+            operator.output.print(&json!({ "approved": approved }), |_| match approved {
                 0 => "nothing was awaiting approval\n".to_owned(),
                 _ => format!("{approved} will be suspended or removed when due, most within minutes\n"),
             })
         }
-        Command::Spare(SpareArgs { realm, whom: WhomArgs { user, client } }) => {
-            let whom = user.as_ref().or(client.as_ref()).cloned().unwrap_or_default();
-            operator.call(Call::send(&SPARE, &[&realm], &Spare { user, client })).await?;
-            operator.output.show(&json!({ "spared": whom }), |spared| format!("{} is exempt\n", cell(spared, "spared")))
+        LifecycleCommand::Spare(ExemptArgs { realm, whom: ExemptSubjectArgs { user, client } }) => {
+            let subject = user.as_ref().or(client.as_ref()).cloned().unwrap_or_default();
+            operator.call(ApiCall::with_body(&EXEMPT, &[&realm], &ExemptRequest { user, client })).await?;
+            operator.output.print(&json!({ "spared": subject }), |exempted| format!("{} is exempt\n", format_cell(exempted, "spared")))
         }
     }
 }
 
 /// Approves the pending actions page by page, and returns their number.
-async fn go_on(operator: &Operator, realm: &str) -> Result<u64, Failure> {
+async fn approve_all(operator: &OperatorContext, realm: &str) -> Result<u64, CliError> {
     let (mut approved, mut after) = (0, None::<String>);
     loop {
-        let call = Call::ask(&GO_ON, &[realm]);
-        let answer = operator.call(after.iter().fold(call, |call, after| call.with("after", after))).await?;
-        approved += answer.get("approved").and_then(Value::as_u64).unwrap_or_default();
-        let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
+        let call = ApiCall::new(&APPROVE, &[realm]);
+        let response = operator.call(after.iter().fold(call, |call, after| call.query("after", after))).await?;
+        approved += response.get("approved").and_then(Value::as_u64).unwrap_or_default();
+        let next = response.get("next").and_then(Value::as_str).map(str::to_owned);
         // A cursor that is returned twice would loop forever.
         if next.is_none() || next == after {
             return Ok(approved);

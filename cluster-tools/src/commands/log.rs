@@ -4,42 +4,42 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::cluster::{LOG_LEVELS, LogLevel, SET_LOG_LEVEL};
+use woad_admin_api::cluster::{LOG_LEVELS, SetLogLevelRequest, SET_LOG_LEVEL};
 
-use super::Operator;
-use super::token::whole_seconds;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::table::{columns, rows};
+use super::OperatorContext;
+use super::token::parse_whole_seconds;
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::table::{render_columns, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum LogCommand {
     /// Show the log level of each node.
     Show,
     /// Change the log level of all nodes temporarily, without a restart.
-    Set(SetArgs),
+    Set(SetLogLevelArgs),
     /// Reset all nodes to their configured log level.
     Reset,
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetLogLevelArgs {
     /// Log level: error, warn, info, debug or trace. It can also be set per target, as in `info,raft_store=debug`.
     level: String,
     /// Duration of the change, such as 10m or 2h; at most 7d.
-    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = whole_seconds)]
+    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = parse_whole_seconds)]
     time: Duration,
 }
 
-fn table(answer: &Value) -> String {
-    columns(&["NODE", "LEVEL", "UNTIL"], &rows(answer, "nodes", &["node", "level", "until_ms"]))
+fn render_levels(response: &Value) -> String {
+    render_columns(&["NODE", "LEVEL", "UNTIL"], &extract_rows(response, "nodes", &["node", "level", "until_ms"]))
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
-    let wanted = match command {
-        Command::Show => return operator.tell(Call::ask(&LOG_LEVELS, &[]), table).await,
-        Command::Set(SetArgs { level, time }) => LogLevel { level: Some(level), seconds: Some(time.as_secs()) },
-        Command::Reset => LogLevel::default(),
+pub(crate) async fn run(operator: &OperatorContext, command: LogCommand) -> Result<(), CliError> {
+    let request = match command {
+        LogCommand::Show => return operator.call_and_show(ApiCall::new(&LOG_LEVELS, &[]), render_levels).await,
+        LogCommand::Set(SetLogLevelArgs { level, time: duration }) => SetLogLevelRequest { level: Some(level), seconds: Some(duration.as_secs()) },
+        LogCommand::Reset => SetLogLevelRequest::default(),
     };
-    operator.tell(Call::send(&SET_LOG_LEVEL, &[], &wanted), table).await
+    operator.call_and_show(ApiCall::with_body(&SET_LOG_LEVEL, &[], &request), render_levels).await
 }

@@ -4,53 +4,53 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use woad_admin_api::Secret;
-use woad_admin_api::outbox::TestMessage;
+use woad_admin_api::outbox::SendTestMessageRequest;
 
-use super::Operator;
-use super::outbox::{DropArgs, ListArgs, MessageArgs, discard, list, retry, show, test};
-use crate::failure::Failure;
+use super::OperatorContext;
+use super::outbox::{ConfirmMessageArgs, ListMessagesArgs, MessageArgs, discard, list, retry, show, send_test};
+use crate::error::CliError;
 use crate::input;
 
-const MAIL: &str = "mail";
-const WEBHOOK: &str = "webhook";
+const EMAIL_KIND: &str = "mail";
+const WEBHOOK_KIND: &str = "webhook";
 
 #[derive(Subcommand)]
-pub(crate) enum MailCommand {
+pub(crate) enum EmailCommand {
     /// Send a test email, and show the mail server's response.
-    Test(MailTestArgs),
+    Test(TestEmailArgs),
     /// List the latest emails and their delivery state.
-    List(ListArgs),
+    List(ListMessagesArgs),
     /// Show an email. Its text is kept until it is delivered.
     Show(MessageArgs),
     /// Retry an email that is waiting, failed or in doubt, immediately.
-    Retry(DropArgs),
+    Retry(ConfirmMessageArgs),
     /// Drop an email that is waiting, failed or in doubt.
-    Drop(DropArgs),
+    Drop(ConfirmMessageArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum WebhookCommand {
     /// Send a test webhook, and show whether the receiver accepted it.
-    Test(WebhookTestArgs),
+    Test(TestWebhookArgs),
     /// List the latest webhooks and their delivery state.
-    List(ListArgs),
+    List(ListMessagesArgs),
     /// Show a webhook. Its body is kept until it is delivered.
     Show(MessageArgs),
     /// Retry a webhook that is waiting, failed or in doubt, immediately.
-    Retry(DropArgs),
+    Retry(ConfirmMessageArgs),
     /// Drop a webhook that is waiting, failed or in doubt.
-    Drop(DropArgs),
+    Drop(ConfirmMessageArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct MailTestArgs {
+pub(crate) struct TestEmailArgs {
     /// Email address of the recipient.
     #[arg(long, value_name = "ADDRESS")]
     to: String,
 }
 
 #[derive(Args)]
-pub(crate) struct WebhookTestArgs {
+pub(crate) struct TestWebhookArgs {
     /// HTTPS URL of the receiver.
     #[arg(long, value_name = "URL")]
     to: String,
@@ -60,27 +60,27 @@ pub(crate) struct WebhookTestArgs {
     secret_file: Option<PathBuf>,
 }
 
-pub(crate) async fn run_mail(operator: &Operator, command: MailCommand) -> Result<(), Failure> {
+pub(crate) async fn run_email(operator: &OperatorContext, command: EmailCommand) -> Result<(), CliError> {
     match command {
-        MailCommand::Test(MailTestArgs { to }) => {
-            test(operator, &TestMessage { kind: MAIL.to_owned(), to, secret: None }).await
+        EmailCommand::Test(TestEmailArgs { to }) => {
+            send_test(operator, &SendTestMessageRequest { kind: EMAIL_KIND.to_owned(), to, secret: None }).await
         }
-        MailCommand::List(args) => list(operator, MAIL, &args).await,
-        MailCommand::Show(args) => show(operator, args).await,
-        MailCommand::Retry(args) => retry(operator, MAIL, args).await,
-        MailCommand::Drop(args) => discard(operator, MAIL, args).await,
+        EmailCommand::List(args) => list(operator, EMAIL_KIND, &args).await,
+        EmailCommand::Show(args) => show(operator, args).await,
+        EmailCommand::Retry(args) => retry(operator, EMAIL_KIND, args).await,
+        EmailCommand::Drop(args) => discard(operator, EMAIL_KIND, args).await,
     }
 }
 
-pub(crate) async fn run_webhook(operator: &Operator, command: WebhookCommand) -> Result<(), Failure> {
+pub(crate) async fn run_webhook(operator: &OperatorContext, command: WebhookCommand) -> Result<(), CliError> {
     match command {
-        WebhookCommand::Test(WebhookTestArgs { to, secret_file }) => {
-            let secret = secret_file.as_deref().map(input::text).transpose()?.map(Secret);
-            test(operator, &TestMessage { kind: WEBHOOK.to_owned(), to, secret }).await
+        WebhookCommand::Test(TestWebhookArgs { to, secret_file }) => {
+            let secret = secret_file.as_deref().map(input::read_text).transpose()?.map(Secret);
+            send_test(operator, &SendTestMessageRequest { kind: WEBHOOK_KIND.to_owned(), to, secret }).await
         }
-        WebhookCommand::List(args) => list(operator, WEBHOOK, &args).await,
+        WebhookCommand::List(args) => list(operator, WEBHOOK_KIND, &args).await,
         WebhookCommand::Show(args) => show(operator, args).await,
-        WebhookCommand::Retry(args) => retry(operator, WEBHOOK, args).await,
-        WebhookCommand::Drop(args) => discard(operator, WEBHOOK, args).await,
+        WebhookCommand::Retry(args) => retry(operator, WEBHOOK_KIND, args).await,
+        WebhookCommand::Drop(args) => discard(operator, WEBHOOK_KIND, args).await,
     }
 }

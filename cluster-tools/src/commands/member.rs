@@ -3,38 +3,38 @@
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
-use woad_admin_api::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_MANAGER, REMOVE_MEMBER, Span};
+use woad_admin_api::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_MANAGER, REMOVE_MEMBER, MembershipPeriod};
 
-use super::Operator;
+use super::OperatorContext;
 use super::group::GroupArgs;
 use super::search::SearchArgs;
-use crate::admin::{Call, Pages, reference};
-use crate::failure::Failure;
-use crate::moment::{Moment, end, start};
-use crate::table::{cell, columns, fields, rows};
+use crate::admin::{ApiCall, Paginator, format_reference};
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_end, parse_start};
+use crate::table::{format_cell, render_columns, render_key_values, extract_rows};
 
 #[derive(Subcommand)]
 pub(crate) enum MemberCommand {
     /// Add a user to a group and to all its parent groups.
     Add(AddMemberArgs),
     /// Remove a user from a group and from all its subgroups.
-    Remove(PairArgs),
+    Remove(GroupUserArgs),
     /// List the members of a group.
-    List(MemberListArgs),
+    List(ListMembersArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum ManagerCommand {
     /// Let a user manage the description and members of a group and its subgroups.
-    Add(PairArgs),
+    Add(GroupUserArgs),
     /// Remove a user from the managers of a group.
-    Remove(PairArgs),
+    Remove(GroupUserArgs),
     /// List the managers of a group.
     List(GroupArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct MemberListArgs {
+pub(crate) struct ListMembersArgs {
     #[command(flatten)]
     group: GroupArgs,
     #[command(flatten)]
@@ -43,87 +43,87 @@ pub(crate) struct MemberListArgs {
 
 /// A group and a user.
 #[derive(Args)]
-pub(crate) struct PairArgs {
+pub(crate) struct GroupUserArgs {
     #[command(flatten)]
     group: GroupArgs,
     /// User ID or user name.
     user: String,
 }
 
-impl PairArgs {
-    fn parts(&self) -> [String; 3] {
-        [self.group.realm.clone(), reference(&self.group.group), reference(&self.user)]
+impl GroupUserArgs {
+    fn path_params(&self) -> [String; 3] {
+        [self.group.realm.clone(), format_reference(&self.group.group), format_reference(&self.user)]
     }
 
-    async fn remove(&self, operator: &Operator, endpoint: &Endpoint) -> Result<(), Failure> {
-        operator.call(Call::ask(endpoint, &self.parts().each_ref().map(String::as_str))).await?;
+    async fn remove(&self, operator: &OperatorContext, endpoint: &Endpoint) -> Result<(), CliError> {
+        operator.call(ApiCall::new(endpoint, &self.path_params().each_ref().map(String::as_str))).await?;
         let removed = json!({ "removed": self.user });
-        operator.output.show(&removed, |removed| format!("{} is removed\n", cell(removed, "removed")))
+        operator.output.print(&removed, |removed| format!("{} is removed\n", format_cell(removed, "removed")))
     }
 }
 
 #[derive(Args)]
 pub(crate) struct AddMemberArgs {
     #[command(flatten)]
-    pair: PairArgs,
+    pair: GroupUserArgs,
     /// Start time of the membership, such as 2027-01-31 or "2027-01-31 12:00". Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = start)]
-    starts: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_start)]
+    starts: Option<EpochMillis>,
     /// End time of the membership; a date includes that whole day. Default: never for a new membership, unchanged for
     /// an existing one.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: Option<EpochMillis>,
 }
 
-pub(crate) async fn run_member(operator: &Operator, command: MemberCommand) -> Result<(), Failure> {
+pub(crate) async fn run_member(operator: &OperatorContext, command: MemberCommand) -> Result<(), CliError> {
     match command {
         MemberCommand::Add(args) => {
-            let parts = args.pair.parts();
+            let parts = args.pair.path_params();
             let parts = parts.each_ref().map(String::as_str);
-            let millis = |moment: Option<Moment>| moment.map_or(0, |Moment(millis)| millis);
-            let span = Span { starts_ms: millis(args.starts), ends_ms: millis(args.ends) };
-            let spanned = args.starts.is_some() || args.ends.is_some();
-            let call = if spanned { Call::send(&ADD_MEMBER, &parts, &span) } else { Call::ask(&ADD_MEMBER, &parts) };
-            operator.tell(call, added).await
+            let millis = |timestamp: Option<EpochMillis>| timestamp.map_or(0, |EpochMillis(millis)| millis);
+            let period = MembershipPeriod { starts_ms: millis(args.starts), ends_ms: millis(args.ends) };
+            let has_period = args.starts.is_some() || args.ends.is_some();
+            let call = if has_period { ApiCall::with_body(&ADD_MEMBER, &parts, &period) } else { ApiCall::new(&ADD_MEMBER, &parts) };
+            operator.call_and_show(call, render_membership).await
         }
         MemberCommand::Remove(pair) => pair.remove(operator, &REMOVE_MEMBER).await,
-        MemberCommand::List(args) => members(operator, &args).await,
+        MemberCommand::List(args) => list_members(operator, &args).await,
     }
 }
 
 /// Renders a membership that was created or already existed.
-fn added(member: &Value) -> String {
+fn render_membership(member: &Value) -> String {
     // Nodes of earlier versions return only the group's ID.
     let group = if member.get("group_name").is_some() { "group_name" } else { "group" };
-    fields(member, &[("user", "user_name"), ("group", group), ("starts", "starts_ms"), ("ends", "ends_ms")])
+    render_key_values(member, &[("user", "user_name"), ("group", group), ("starts", "starts_ms"), ("ends", "ends_ms")])
 }
 
-async fn members(operator: &Operator, args: &MemberListArgs) -> Result<(), Failure> {
-    let all = Pages::new(&operator.admin, "members", || args.group.ask(&MEMBERS)).all().await?;
-    let found = args.search.apply(all, &["user_name", "name"]);
-    operator.output.show(&found.answer("members"), |answer| {
-        let (mut members, mut headings) = (
+async fn list_members(operator: &OperatorContext, args: &ListMembersArgs) -> Result<(), CliError> {
+    let all = Paginator::new(&operator.admin, "members", || args.group.build_call(&MEMBERS)).fetch_all().await?;
+    let matched = args.search.apply(all, &["user_name", "name"]);
+    operator.output.print(&matched.to_json("members"), |response| {
+        let (mut keys, mut headings) = (
             vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"],
             vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "ENDS"],
         );
         if operator.output.is_wide() {
-            members.push("user");
+            keys.push("user");
             headings.push("ID");
         }
-        columns(&headings, &rows(answer, "members", &members))
+        render_columns(&headings, &extract_rows(response, "members", &keys))
     })?;
-    found.tell_rest("members");
+    matched.note_next_page("members");
     Ok(())
 }
 
-pub(crate) async fn run_manager(operator: &Operator, command: ManagerCommand) -> Result<(), Failure> {
-    let managers = |answer: &Value| columns(&["USER NAME", "ID"], &rows(answer, "managers", &["user_name", "user"]));
+pub(crate) async fn run_manager(operator: &OperatorContext, command: ManagerCommand) -> Result<(), CliError> {
+    let render_managers = |response: &Value| render_columns(&["USER NAME", "ID"], &extract_rows(response, "managers", &["user_name", "user"]));
     match command {
         ManagerCommand::Add(pair) => {
-            let parts = pair.parts();
-            operator.tell(Call::ask(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), managers).await
+            let parts = pair.path_params();
+            operator.call_and_show(ApiCall::new(&ADD_MANAGER, &parts.each_ref().map(String::as_str)), render_managers).await
         }
         ManagerCommand::Remove(pair) => pair.remove(operator, &REMOVE_MANAGER).await,
-        ManagerCommand::List(group) => operator.tell(group.ask(&MANAGERS), managers).await,
+        ManagerCommand::List(group) => operator.call_and_show(group.build_call(&MANAGERS), render_managers).await,
     }
 }

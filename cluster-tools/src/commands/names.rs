@@ -5,16 +5,16 @@ use std::collections::{BTreeSet, HashMap};
 use futures::{StreamExt as _, stream};
 use woad_admin_api::{client, group, user};
 
-use super::Operator;
-use crate::admin::{Call, is_id};
-use crate::table::cell;
+use super::OperatorContext;
+use crate::admin::{ApiCall, is_id};
+use crate::table::format_cell;
 
 /// The maximum number of concurrent requests.
-const AT_ONCE: usize = 8;
+const MAX_PARALLEL: usize = 8;
 
 /// The kind of object that an ID belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+pub(super) enum ObjectKind {
     User,
     Group,
     Client,
@@ -22,28 +22,28 @@ pub(super) enum Kind {
 
 /// Display names by ID.
 #[derive(Default)]
-pub(super) struct Names(HashMap<String, String>);
+pub(super) struct NameCache(HashMap<String, String>);
 
-impl Names {
+impl NameCache {
     /// Fetches the names of objects in a realm. An object that no longer exists, or never did, keeps its ID.
-    pub(super) async fn find(operator: &Operator, realm: &str, ids: impl IntoIterator<Item = (Kind, String)>) -> Self {
+    pub(super) async fn fetch(operator: &OperatorContext, realm: &str, ids: impl IntoIterator<Item = (ObjectKind, String)>) -> Self {
         let ids: BTreeSet<_> = ids.into_iter().filter(|(_, id)| is_id(id)).collect();
-        let look = async |(kind, id): (Kind, String)| {
+        let lookup = async |(kind, id): (ObjectKind, String)| {
             let parts = [realm, &id];
-            let (call, member) = match kind {
-                Kind::User => (Call::ask(&user::SHOW, &parts), "user_name"),
-                Kind::Group => (Call::ask(&group::SHOW, &parts), "full_name"),
-                Kind::Client => (Call::ask(&client::SHOW, &parts), "client_name"),
+            let (call, name_key) = match kind {
+                ObjectKind::User => (ApiCall::new(&user::SHOW, &parts), "user_name"),
+                ObjectKind::Group => (ApiCall::new(&group::SHOW, &parts), "full_name"),
+                ObjectKind::Client => (ApiCall::new(&client::SHOW, &parts), "client_name"),
             };
-            let name = cell(&operator.call(call).await.ok()?, member);
+            let name = format_cell(&operator.call(call).await.ok()?, name_key);
             Some((id, name)).filter(|(_, name)| name != "-")
         };
-        let found = stream::iter(ids).map(look).buffer_unordered(AT_ONCE).filter_map(async |found| found);
-        Self(found.collect().await)
+        let resolved = stream::iter(ids).map(lookup).buffer_unordered(MAX_PARALLEL).filter_map(async |resolved| resolved);
+        Self(resolved.collect().await)
     }
 
     /// Returns the name, or the ID itself if the name is unknown.
-    pub(super) fn of<'a>(&'a self, id: &'a str) -> &'a str {
+    pub(super) fn name_or_id<'a>(&'a self, id: &'a str) -> &'a str {
         self.0.get(id).map_or(id, String::as_str)
     }
 }

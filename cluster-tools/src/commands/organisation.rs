@@ -6,38 +6,38 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_admin_api::authorisation::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
+use woad_admin_api::authorization::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
 
-use super::{Operator, report};
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{OperatorContext, report};
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::output::note;
-use crate::table::{cell, columns, list, rows};
+use crate::output::print_note;
+use crate::table::{format_cell, render_columns, array_field, extract_rows};
 
 /// The maximum number of bytes read from a logo. The node enforces and reports its own limit.
-const MAX_LOGO: u64 = 512 * 1024;
+const MAX_LOGO_BYTES: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum OrganisationCommand {
     /// Turn a group into an organisation, or replace its organisation settings. The logo is kept unless another is
     /// given.
-    Set(SetArgs),
+    Set(SetOrganisationArgs),
     /// List the organisations.
-    List(RealmArgs),
+    List(ListOrganisationsArgs),
     /// Delete an organisation and disable its identity source. The group and all accounts are kept.
-    Delete(DeleteArgs),
+    Delete(DeleteOrganisationArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ListOrganisationsArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-struct GroupArgs {
+struct OrganisationArgs {
     /// Realm ID.
     realm: String,
     /// Group of the organisation, by ID or full name.
@@ -45,9 +45,9 @@ struct GroupArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetOrganisationArgs {
     #[command(flatten)]
-    of: GroupArgs,
+    of: OrganisationArgs,
     /// Name shown on the sign-in page.
     #[arg(long, value_name = "TEXT")]
     name: String,
@@ -63,48 +63,48 @@ pub(crate) struct SetArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteOrganisationArgs {
     #[command(flatten)]
-    of: GroupArgs,
+    of: OrganisationArgs,
     /// Keep the identity source enabled.
     #[arg(long)]
     keep_identity_manager: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: OrganisationCommand) -> Result<(), CliError> {
     match command {
-        Command::Set(SetArgs { of: GroupArgs { realm, group }, name, domains, identity_manager, logo_file }) => {
+        OrganisationCommand::Set(SetOrganisationArgs { of: OrganisationArgs { realm, group }, name, domains, identity_manager, logo_file }) => {
             let logo =
-                logo_file.map(|path| input::bytes(&path, MAX_LOGO)).transpose()?.map(|png| BASE64_STANDARD.encode(png));
+                logo_file.map(|path| input::read_bytes(&path, MAX_LOGO_BYTES)).transpose()?.map(|png| BASE64_STANDARD.encode(png));
             let body = json!({ "name": name, "domains": domains, "identity_manager": identity_manager, "logo": logo });
             operator
-                .order(
-                    Call::send(&SET_ORGANISATION, &[&realm], &body).with("group", &group),
+                .call_and_report(
+                    ApiCall::with_body(&SET_ORGANISATION, &[&realm], &body).query("group", &group),
                     format!("{group} is an organisation"),
                 )
                 .await
         }
-        Command::List(RealmArgs { realm }) => {
-            let table = |answer: &_| {
-                let rows = rows(answer, "organisations", &["group", "name", "domains", "identity_manager"]);
-                columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY SOURCE"], &rows)
+        OrganisationCommand::List(ListOrganisationsArgs { realm }) => {
+            let table = |response: &_| {
+                let rows = extract_rows(response, "organisations", &["group", "name", "domains", "identity_manager"]);
+                render_columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY SOURCE"], &rows)
             };
-            operator.tell(Call::ask(&ORGANISATIONS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&ORGANISATIONS, &[&realm]), table).await
         }
-        Command::Delete(DeleteArgs { of: GroupArgs { realm, group }, keep_identity_manager, confirmation }) => {
+        OrganisationCommand::Delete(DeleteOrganisationArgs { of: OrganisationArgs { realm, group }, keep_identity_manager, confirmation }) => {
             let stranded =
-                report::whole(operator, || Call::ask(&REPORT, &[&realm, "stranded"]).with("group", &group)).await?;
-            let names: Vec<String> = list(&stranded, "rows").iter().map(|person| cell(person, "user_name")).collect();
+                report::fetch_all_pages(operator, || ApiCall::new(&REPORT, &[&realm, "stranded"]).query("group", &group)).await?;
+            let names: Vec<String> = array_field(&stranded, "rows").iter().map(|user| format_cell(user, "user_name")).collect();
             if !names.is_empty() && !keep_identity_manager {
-                note(&format!("{} would have no way left to sign in: {}", names.len(), names.join(", ")));
+                print_note(&format!("{} would have no way left to sign in: {}", names.len(), names.join(", ")));
             }
             confirmation
-                .ask(&format!("Delete organisation {group} of realm {realm}? Its group and all accounts are kept."))?;
-            let call = Call::ask(&DELETE_ORGANISATION, &[&realm]).with("group", &group);
+                .confirm(&format!("Delete organisation {group} of realm {realm}? Its group and all accounts are kept."))?;
+            let call = ApiCall::new(&DELETE_ORGANISATION, &[&realm]).query("group", &group);
             operator
-                .delete(call.with("keep_identity_manager", &keep_identity_manager.to_string()), "organisation", group)
+                .delete(call.query("keep_identity_manager", &keep_identity_manager.to_string()), "organisation", group)
                 .await
         }
     }

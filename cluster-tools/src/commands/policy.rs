@@ -3,53 +3,53 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
-use woad_admin_api::authorisation::{ScopePolicyTrial, TRY_SCOPE_POLICY};
-use woad_admin_api::policy::{CREATE, DELETE, LIST, Policy, REPLACE, SHOW};
+use woad_admin_api::authorization::{SimulateScopePolicyRequest, SIMULATE_SCOPE_POLICY};
+use woad_admin_api::scope_policy::{CREATE, DELETE, LIST, ScopePolicyRequest, REPLACE, SHOW};
 
 use super::idempotency::IdempotencyArgs;
-use super::names::{Kind, Names};
-use super::report::{self, Form};
-use super::scopes::scopes;
-use super::{Operator, idle};
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, fields, list};
+use super::names::{ObjectKind, NameCache};
+use super::report::{self, ReportFormatArgs};
+use super::scope_list::parse_scopes;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, render_key_values, array_field};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum PolicyCommand {
     /// Create a scope policy, which permits or denies scopes in users' tokens.
-    Create(CreateArgs),
+    Create(CreatePolicyArgs),
     /// List the scope policies of a realm.
-    List(ListArgs),
+    List(ListPoliciesArgs),
     /// Show a scope policy.
     Show(PolicyArgs),
     /// Update the given fields of a scope policy.
-    Update(UpdateArgs),
+    Update(UpdatePolicyArgs),
     /// Delete a scope policy.
-    Delete(DeleteArgs),
+    Delete(DeletePolicyArgs),
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Rule {
+enum PolicyRule {
     Permit,
     Deny,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Matching {
+enum MatchingMode {
     Eq,
     Path,
     Regexp,
 }
 
 /// Returns a value's name in the API, which is upper case as in INDIGO IAM.
-fn upper(value: &impl ValueEnum) -> String {
+fn to_api_name(value: &impl ValueEnum) -> String {
     value.to_possible_value().map(|value| value.get_name().to_ascii_uppercase()).unwrap_or_default()
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListPoliciesArgs {
     /// Realm ID.
     realm: String,
 }
@@ -63,18 +63,18 @@ pub(crate) struct PolicyArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreatePolicyArgs {
     /// Realm ID.
     realm: String,
     /// Whether the scopes are permitted or denied. Among policies that are equally specific to a user, deny wins.
     #[arg(long, value_enum)]
-    rule: Rule,
+    rule: PolicyRule,
     /// Scope that the policy applies to; can be repeated. Default: all scopes.
-    #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
     scopes: Vec<String>,
     /// How requested scopes are matched: eq (equal), path (the path or below) or regexp.
-    #[arg(long, value_enum, default_value_t = Matching::Eq)]
-    matching: Matching,
+    #[arg(long, value_enum, default_value_t = MatchingMode::Eq)]
+    matching: MatchingMode,
     /// Apply only to this user, by ID or user name.
     #[arg(long, value_name = "USER", conflicts_with = "group")]
     user: Option<String>,
@@ -98,21 +98,21 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdatePolicyArgs {
     #[command(flatten)]
     policy: PolicyArgs,
     /// Whether the scopes are permitted or denied.
     #[arg(long, value_enum)]
-    rule: Option<Rule>,
+    rule: Option<PolicyRule>,
     /// Scope that the policy applies to; can be repeated. Replaces all existing scopes.
-    #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
+    #[arg(long = "scope", value_name = "SCOPE", value_parser = parse_scopes)]
     scopes: Vec<String>,
     /// Apply to all scopes.
     #[arg(long, conflicts_with = "scopes")]
     all_scopes: bool,
     /// How requested scopes are matched: eq (equal), path (the path or below) or regexp.
     #[arg(long, value_enum)]
-    matching: Option<Matching>,
+    matching: Option<MatchingMode>,
     /// Apply only to this user, by ID or user name.
     #[arg(long, value_name = "USER", conflicts_with = "group")]
     user: Option<String>,
@@ -137,14 +137,14 @@ pub(crate) struct UpdateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeletePolicyArgs {
     #[command(flatten)]
     policy: PolicyArgs,
     /// Change nothing, and list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 const FIELDS: [(&str, &str); 8] = [
@@ -159,85 +159,85 @@ const FIELDS: [(&str, &str); 8] = [
 ];
 
 /// Resolves the names of the users and groups that the policies apply to.
-async fn names(operator: &Operator, realm: &str, policies: &[Value]) -> Names {
+async fn resolve_names(operator: &OperatorContext, realm: &str, policies: &[Value]) -> NameCache {
     if !operator.output.is_table() {
-        return Names::default();
+        return NameCache::default();
     }
-    let of = |policy: &Value| [(Kind::User, cell(policy, "user")), (Kind::Group, cell(policy, "group"))];
-    Names::find(operator, realm, policies.iter().flat_map(of)).await
+    let referenced_ids = |policy: &Value| [(ObjectKind::User, format_cell(policy, "user")), (ObjectKind::Group, format_cell(policy, "group"))];
+    NameCache::fetch(operator, realm, policies.iter().flat_map(referenced_ids)).await
 }
 
 /// Formats the users that a policy applies to.
-fn whom(policy: &Value, names: &Names) -> String {
-    let whom = match (cell(policy, "user").as_str(), cell(policy, "group").as_str()) {
+fn format_subject(policy: &Value, names: &NameCache) -> String {
+    let subject = match (format_cell(policy, "user").as_str(), format_cell(policy, "group").as_str()) {
         ("-", "-") => "everybody".to_owned(),
-        ("-", group) => format!("group {}", names.of(group)),
-        (user, _) => format!("user {}", names.of(user)),
+        ("-", group) => format!("group {}", names.name_or_id(group)),
+        (user, _) => format!("user {}", names.name_or_id(user)),
     };
-    if policy.get("attribute").is_some() { format!("{whom} with {}", cell(policy, "attribute")) } else { whom }
+    if policy.get("attribute").is_some() { format!("{subject} with {}", format_cell(policy, "attribute")) } else { subject }
 }
 
 /// Sends a request and prints the policy in the response.
-async fn show(operator: &Operator, realm: &str, call: Call) -> Result<(), Failure> {
-    let answer = operator.call(call).await?;
-    let names = names(operator, realm, std::slice::from_ref(&answer)).await;
-    if let Some(warning) = answer.get("warning").and_then(Value::as_str).filter(|_| operator.output.is_table()) {
-        crate::output::note(&format!("Warning: {warning}."));
+async fn call_and_show(operator: &OperatorContext, realm: &str, call: ApiCall) -> Result<(), CliError> {
+    let response = operator.call(call).await?;
+    let names = resolve_names(operator, realm, std::slice::from_ref(&response)).await;
+    if let Some(warning) = response.get("warning").and_then(Value::as_str).filter(|_| operator.output.is_table()) {
+        crate::output::print_note(&format!("Warning: {warning}."));
     }
-    operator.output.show(&answer, |policy| {
-        let mut shown = policy.clone();
-        if let Some(fields) = shown.as_object_mut() {
-            fields.insert("whom".to_owned(), whom(policy, &names).into());
+    operator.output.print(&response, |policy| {
+        let mut view = policy.clone();
+        if let Some(fields) = view.as_object_mut() {
+            fields.insert("whom".to_owned(), format_subject(policy, &names).into());
         }
-        fields(&shown, &FIELDS)
+        render_key_values(&view, &FIELDS)
     })
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: PolicyCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(args) => create(operator, args).await,
-        Command::List(args) => {
-            let answer = operator.call(Call::ask(&LIST, &[&args.realm])).await?;
-            let names = names(operator, &args.realm, list(&answer, "scope_policies")).await;
-            operator.output.show(&answer, |answer| {
+        PolicyCommand::Create(args) => create(operator, args).await,
+        PolicyCommand::List(args) => {
+            let response = operator.call(ApiCall::new(&LIST, &[&args.realm])).await?;
+            let names = resolve_names(operator, &args.realm, array_field(&response, "scope_policies")).await;
+            operator.output.print(&response, |response| {
                 let row = |policy: &Value| {
                     let [rule, matching, scopes, description] =
-                        ["rule", "matching", "scopes", "description"].map(|name| cell(policy, name));
+                        ["rule", "matching", "scopes", "description"].map(|name| format_cell(policy, name));
                     let scopes = if scopes == "-" { "all".to_owned() } else { scopes };
                     let blocks_parents = policy.get("block_parents").is_some();
                     let matching = if blocks_parents { format!("{matching} and parents") } else { matching };
-                    vec![cell(policy, "id"), rule, whom(policy, &names), scopes, matching, description]
+                    vec![format_cell(policy, "id"), rule, format_subject(policy, &names), scopes, matching, description]
                 };
-                let rows: Vec<_> = list(answer, "scope_policies").iter().map(row).collect();
-                columns(&["ID", "RULE", "FOR", "SCOPES", "MATCHING", "DESCRIPTION"], &rows)
+                let rows: Vec<_> = array_field(response, "scope_policies").iter().map(row).collect();
+                render_columns(&["ID", "RULE", "FOR", "SCOPES", "MATCHING", "DESCRIPTION"], &rows)
             })
         }
-        Command::Show(PolicyArgs { realm, id }) => {
-            show(operator, &realm, Call::ask(&SHOW, &[&realm, &id.to_string()])).await
+        PolicyCommand::Show(PolicyArgs { realm, id }) => {
+            call_and_show(operator, &realm, ApiCall::new(&SHOW, &[&realm, &id.to_string()])).await
         }
-        Command::Update(args) => update(operator, args).await,
-        Command::Delete(DeleteArgs { policy, dry_run: true, .. }) => {
-            try_out(operator, &policy.realm, Some(policy.id), None).await
+        PolicyCommand::Update(args) => update(operator, args).await,
+        PolicyCommand::Delete(DeletePolicyArgs { policy, dry_run: true, .. }) => {
+            simulate(operator, &policy.realm, Some(policy.id), None).await
         }
-        Command::Delete(args) => {
+        PolicyCommand::Delete(args) => {
             let PolicyArgs { realm, id } = &args.policy;
             let question =
                 format!("Delete scope policy {id} of realm {realm}? New tokens will follow the remaining policies.");
             let parts = [realm.as_str(), &id.to_string()];
-            operator.confirm(&args.confirmation, Call::ask(&SHOW, &parts), &question).await?;
-            operator.delete(Call::ask(&DELETE, &parts), "policy", *id).await
+            operator.confirm(&args.confirmation, ApiCall::new(&SHOW, &parts), &question).await?;
+            operator.delete(ApiCall::new(&DELETE, &parts), "policy", *id).await
         }
     }
 }
 
 /// Lists who would gain or lose which scopes.
-async fn try_out(operator: &Operator, realm: &str, without: Option<u64>, with: Option<Policy>) -> Result<(), Failure> {
-    let trial = ScopePolicyTrial { without, with };
-    report::show(operator, Form::default(), || Call::send(&TRY_SCOPE_POLICY, &[realm], &trial)).await
+async fn simulate(operator: &OperatorContext, realm: &str, without: Option<u64>, with: Option<ScopePolicyRequest>) -> Result<(), CliError> {
+    let trial = SimulateScopePolicyRequest { without, with };
+    report::show(operator, ReportFormatArgs::default(), || ApiCall::with_body(&SIMULATE_SCOPE_POLICY, &[realm], &trial)).await
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs {
+async fn create(operator: &OperatorContext, args: CreatePolicyArgs) -> Result<(), CliError> {
+    let CreatePolicyArgs {
         realm,
         rule,
         scopes,
@@ -251,10 +251,10 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
         idempotency,
     } = args;
     let scopes = Some(scopes).filter(|scopes| !scopes.is_empty());
-    let policy = Policy {
+    let policy = ScopePolicyRequest {
         description,
-        rule: upper(&rule),
-        matching: upper(&matching),
+        rule: to_api_name(&rule),
+        matching: to_api_name(&matching),
         user,
         group,
         attribute,
@@ -262,40 +262,40 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
         block_parents: block_parents.unwrap_or_default(),
     };
     if dry_run {
-        return try_out(operator, &realm, None, Some(policy)).await;
+        return simulate(operator, &realm, None, Some(policy)).await;
     }
-    let call = Call::send(&CREATE, &[&realm], &policy).with_key(idempotency.key());
-    show(operator, &realm, call).await.map_err(|failure| idempotency.explain(failure))
+    let call = ApiCall::with_body(&CREATE, &[&realm], &policy).with_idempotency_key(idempotency.key());
+    call_and_show(operator, &realm, call).await.map_err(|failure| idempotency.add_retry_hint(failure))
 }
 
 /// The parts of the node's response that are needed to replace a policy.
 #[derive(Deserialize)]
-struct Known {
+struct StoredPolicy {
     revision: u64,
     #[serde(flatten)]
-    policy: Policy,
+    policy: ScopePolicyRequest,
 }
 
-impl UpdateArgs {
+impl UpdatePolicyArgs {
     /// Returns whether no option specifies a change.
-    const fn is_idle(&self) -> bool {
-        let whom = self.user.is_some() || self.group.is_some() || self.everybody;
-        let what = self.rule.is_some()
+    const fn is_empty(&self) -> bool {
+        let subject = self.user.is_some() || self.group.is_some() || self.everybody;
+        let changes_fields = self.rule.is_some()
             || self.matching.is_some()
             || self.description.is_some()
             || self.attribute.is_some()
             || self.block_parents.is_some();
-        !(whom || what || self.all_scopes || !self.scopes.is_empty())
+        !(subject || changes_fields || self.all_scopes || !self.scopes.is_empty())
     }
 
     /// Returns the old policy with the changes from the options applied.
-    fn over(self, old: Policy) -> Policy {
-        let whom = self.user.is_some() || self.group.is_some() || self.everybody;
-        let (user, group) = if whom { (self.user, self.group) } else { (old.user, old.group) };
-        Policy {
+    fn apply_to(self, old: ScopePolicyRequest) -> ScopePolicyRequest {
+        let subject = self.user.is_some() || self.group.is_some() || self.everybody;
+        let (user, group) = if subject { (self.user, self.group) } else { (old.user, old.group) };
+        ScopePolicyRequest {
             description: self.description.unwrap_or(old.description),
-            rule: self.rule.as_ref().map_or(old.rule, upper),
-            matching: self.matching.as_ref().map_or(old.matching, upper),
+            rule: self.rule.as_ref().map_or(old.rule, to_api_name),
+            matching: self.matching.as_ref().map_or(old.matching, to_api_name),
             user,
             group,
             attribute: self.attribute.or(old.attribute).filter(|text| !text.is_empty()),
@@ -310,16 +310,16 @@ impl UpdateArgs {
 }
 
 /// Reads the policy, then replaces it, because the API has no partial update. Fails if it was changed in between.
-async fn update(operator: &Operator, args: UpdateArgs) -> Result<(), Failure> {
-    if args.is_idle() {
-        return Err(idle("policy update"));
+async fn update(operator: &OperatorContext, args: UpdatePolicyArgs) -> Result<(), CliError> {
+    if args.is_empty() {
+        return Err(empty_update_error("policy update"));
     }
     let (realm, id) = (args.policy.realm.clone(), args.policy.id.to_string());
     let parts = [realm.as_str(), id.as_str()];
-    let answer = operator.call(Call::ask(&SHOW, &parts)).await?;
-    let Known { revision, policy } = serde_json::from_value(answer).map_err(|_| Failure::Answer)?;
+    let response = operator.call(ApiCall::new(&SHOW, &parts)).await?;
+    let StoredPolicy { revision, policy } = serde_json::from_value(response).map_err(|_| CliError::InvalidResponse)?;
     if args.dry_run {
-        return try_out(operator, &realm, Some(args.policy.id), Some(args.over(policy))).await;
+        return simulate(operator, &realm, Some(args.policy.id), Some(args.apply_to(policy))).await;
     }
-    show(operator, &realm, Call::send(&REPLACE, &parts, &args.over(policy)).if_revision(revision)).await
+    call_and_show(operator, &realm, ApiCall::with_body(&REPLACE, &parts, &args.apply_to(policy)).if_revision(revision)).await
 }

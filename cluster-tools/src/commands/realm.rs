@@ -6,42 +6,42 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::Object;
-use woad_admin_api::realm::{CREATE, CreateRealm, LIST, SHOW, UPDATE, UpdateRealm};
+use woad_admin_api::JsonObject;
+use woad_admin_api::realm::{CREATE, CreateRealmRequest, LIST, SHOW, UPDATE, UpdateRealmRequest};
 
-use super::declared::{DeclaredArgs, RealmSettings, labels};
+use super::declared_fields::{DeclaredArgs, RealmSettings, field_labels};
 use super::idempotency::IdempotencyArgs;
-use super::{Operator, idle};
-use crate::admin::{Admin, Call};
-use crate::connection::Connection;
-use crate::failure::Failure;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{AdminClient, ApiCall};
+use crate::connection::ConnectionArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, columns, fields, list, rows};
+use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
 
 /// The maximum number of bytes read from a logo. The node's limit is lower, so that it is the node that rejects a large
 /// logo.
-const MAX_LOGO: u64 = 512 * 1024;
+const MAX_LOGO_BYTES: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum RealmCommand {
     /// Create a realm with its first signing keys.
-    Create(CreateArgs),
+    Create(CreateRealmArgs),
     /// List all realms.
     List,
     /// Show a realm with its settings.
-    Show(RealmArgs),
+    Show(ShowRealmArgs),
     /// Update a realm's name, host names, logo and settings. Its ID and issuer cannot be changed.
-    Update(UpdateArgs),
+    Update(UpdateRealmArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ShowRealmArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateRealmArgs {
     /// Realm ID: lower-case letters, digits and inner hyphens.
     id: String,
     /// Issuer URL, published exactly as given: https, optionally with a path such as /realms/x.
@@ -60,7 +60,7 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateRealmArgs {
     /// Realm ID.
     realm: String,
     /// Display name of the realm.
@@ -82,58 +82,58 @@ pub(crate) struct UpdateArgs {
 const FIELDS: [(&str, &str); 5] =
     [("id", "id"), ("issuer", "issuer"), ("hosts", "hosts"), ("name", "display_name"), ("created", "created_ms")];
 
-fn table(realm: &Value) -> String {
+fn render_realm(realm: &Value) -> String {
     let settings = realm.get("settings").unwrap_or(&Value::Null);
-    let labels: Vec<_> = labels::<RealmSettings>().collect();
-    format!("{}\n{}", fields(realm, &FIELDS), fields(settings, &labels))
+    let labels: Vec<_> = field_labels::<RealmSettings>().collect();
+    format!("{}\n{}", render_key_values(realm, &FIELDS), render_key_values(settings, &labels))
 }
 
 /// Returns the ID of the only realm, for a command that specifies none.
-pub(crate) async fn only(connection: &Connection) -> Result<String, Failure> {
-    let answer = Admin::new(connection)?.call(Call::ask(&LIST, &[])).await?;
-    let ids: Vec<String> = list(&answer, "realms").iter().map(|realm| cell(realm, "id")).collect();
+pub(crate) async fn find_only_realm(connection: &ConnectionArgs) -> Result<String, CliError> {
+    let response = AdminClient::new(connection)?.call(ApiCall::new(&LIST, &[])).await?;
+    let ids: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
     match ids.as_slice() {
         [only] => Ok(only.clone()),
-        [] => Err(Failure::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
+        [] => Err(CliError::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
         [first, ..] => {
             let all = ids.join(", ");
-            Err(Failure::Usage(format!("there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}")))
+            Err(CliError::Usage(format!("there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}")))
         }
     }
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: RealmCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(args) => create(operator, args).await,
-        Command::List => {
-            let list = |answer: &Value| {
-                let rows = rows(answer, "realms", &["id", "issuer", "hosts", "created_ms"]);
-                columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows)
+        RealmCommand::Create(args) => create(operator, args).await,
+        RealmCommand::List => {
+            let list = |response: &Value| {
+                let rows = extract_rows(response, "realms", &["id", "issuer", "hosts", "created_ms"]);
+                render_columns(&["ID", "ISSUER", "HOSTS", "CREATED"], &rows)
             };
-            operator.tell(Call::ask(&LIST, &[]), list).await
+            operator.call_and_show(ApiCall::new(&LIST, &[]), list).await
         }
-        Command::Show(args) => operator.tell(Call::ask(&SHOW, &[&args.realm]), table).await,
-        Command::Update(args) => update(operator, args).await,
+        RealmCommand::Show(args) => operator.call_and_show(ApiCall::new(&SHOW, &[&args.realm]), render_realm).await,
+        RealmCommand::Update(args) => update(operator, args).await,
     }
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs { id, issuer, hosts, display_name, settings, idempotency } = args;
-    let realm = CreateRealm { id, issuer, hosts, display_name, settings: Object(settings.given) };
-    let call = Call::send(&CREATE, &[], &realm).with_key(idempotency.key());
-    operator.tell(call, table).await.map_err(|failure| idempotency.explain(failure))
+async fn create(operator: &OperatorContext, args: CreateRealmArgs) -> Result<(), CliError> {
+    let CreateRealmArgs { id, issuer, hosts, display_name, settings, idempotency } = args;
+    let realm = CreateRealmRequest { id, issuer, hosts, display_name, settings: JsonObject(settings.values) };
+    let call = ApiCall::with_body(&CREATE, &[], &realm).with_idempotency_key(idempotency.key());
+    operator.call_and_show(call, render_realm).await.map_err(|failure| idempotency.add_retry_hint(failure))
 }
 
-async fn update(operator: &Operator, args: UpdateArgs) -> Result<(), Failure> {
+async fn update(operator: &OperatorContext, args: UpdateRealmArgs) -> Result<(), CliError> {
     let logo_png = match &args.logo_file {
-        Some(path) => Some(STANDARD.encode(input::bytes(path, MAX_LOGO)?)),
+        Some(path) => Some(STANDARD.encode(input::read_bytes(path, MAX_LOGO_BYTES)?)),
         None => args.no_logo.then(String::new),
     };
-    let settings = Some(Object(args.settings.given)).filter(|settings| !settings.0.is_empty());
+    let settings = Some(JsonObject(args.settings.values)).filter(|settings| !settings.0.is_empty());
     let hosts = (!args.hosts.is_empty()).then_some(args.hosts);
-    let body = UpdateRealm { display_name: args.display_name, hosts, logo_png, settings };
-    if input::fields(None, &body)?.is_empty() {
-        return Err(idle("realm update"));
+    let body = UpdateRealmRequest { display_name: args.display_name, hosts, logo_png, settings };
+    if input::merge_fields(None, &body)?.is_empty() {
+        return Err(empty_update_error("realm update"));
     }
-    operator.tell(Call::send(&UPDATE, &[&args.realm], &body), table).await
+    operator.call_and_show(ApiCall::with_body(&UPDATE, &[&args.realm], &body), render_realm).await
 }

@@ -5,36 +5,36 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_admin_api::authorisation::{DELETE_RECEIVER, RECEIVERS, REPORT, SET_RECEIVER, SWITCH_OFF, SWITCH_ON};
+use woad_admin_api::authorization::{DELETE_SUBSCRIPTION, SUBSCRIPTIONS, REPORT, SET_SUBSCRIPTION, DISABLE_SUBSCRIPTION, ENABLE_SUBSCRIPTION};
 
-use super::Operator;
-use super::report::{self, Form};
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::OperatorContext;
+use super::report::{self, ReportFormatArgs};
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{columns, rows};
+use crate::table::{render_columns, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum SubscriptionCommand {
     /// Create a subscription, which receives events from now on, or replace its settings. The secret is kept unless
     /// another is given.
-    Set(SetArgs),
+    Set(SetSubscriptionArgs),
     /// List the subscriptions, with the position of each and its last response if delivery is failing.
-    List(RealmArgs),
+    List(ListSubscriptionsArgs),
     /// Resume delivery immediately, from where it stopped or from another position.
-    On(OnArgs),
+    On(EnableSubscriptionArgs),
     /// Pause delivery. Events that occur meanwhile are sent when it is resumed.
-    Off(ReceiverArgs),
+    Off(SubscriptionArgs),
     /// List the users that a SCIM target has rejected, with its responses.
-    Refused(ReceiverArgs),
+    Refused(SubscriptionArgs),
     /// Delete a subscription. A SCIM target keeps the users that it has.
-    Delete(DeleteArgs),
+    Delete(DeleteSubscriptionArgs),
 }
 
 #[derive(Clone, Copy, Serialize, ValueEnum)]
 #[serde(rename_all = "snake_case")]
-enum Kind {
+enum SubscriptionKind {
     /// Every event, signed according to Standard Webhooks.
     Webhook,
     /// Terminated sessions and changed credentials, as Shared Signals.
@@ -44,13 +44,13 @@ enum Kind {
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ListSubscriptionsArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct ReceiverArgs {
+pub(crate) struct SubscriptionArgs {
     /// Realm ID.
     realm: String,
     /// Subscription ID.
@@ -58,12 +58,12 @@ pub(crate) struct ReceiverArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetSubscriptionArgs {
     #[command(flatten)]
-    receiver: ReceiverArgs,
+    receiver: SubscriptionArgs,
     /// Type of subscription.
-    #[arg(long, value_enum, default_value_t = Kind::Webhook)]
-    kind: Kind,
+    #[arg(long, value_enum, default_value_t = SubscriptionKind::Webhook)]
+    kind: SubscriptionKind,
     /// HTTPS URL to deliver to. For a SCIM target, the base URL above /Users.
     #[arg(long, value_name = "URL")]
     to: String,
@@ -86,9 +86,9 @@ pub(crate) struct SetArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct OnArgs {
+pub(crate) struct EnableSubscriptionArgs {
     #[command(flatten)]
-    receiver: ReceiverArgs,
+    receiver: SubscriptionArgs,
     /// Resume with the event after this position, to replay or skip events. Positions are the numbers in woadctl audit
     /// list.
     #[arg(long, value_name = "POSITION")]
@@ -99,17 +99,17 @@ pub(crate) struct OnArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteSubscriptionArgs {
     #[command(flatten)]
-    receiver: ReceiverArgs,
+    receiver: SubscriptionArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: SubscriptionCommand) -> Result<(), CliError> {
     match command {
-        Command::Set(SetArgs {
-            receiver: ReceiverArgs { realm, id },
+        SubscriptionCommand::Set(SetSubscriptionArgs {
+            receiver: SubscriptionArgs { realm, id },
             kind,
             to,
             events,
@@ -118,45 +118,45 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             secret_file,
             new_key,
         }) => {
-            let secret = secret_file.as_deref().map(input::text).transpose()?;
+            let secret = secret_file.as_deref().map(input::read_text).transpose()?;
             let body = json!({
                 "kind": kind, "url": to, "events": events, "application": application, "groups": groups, "secret": secret.as_deref(),
                 "new_key": new_key,
             });
-            let told = |answer: &Value| match answer.get("key").and_then(Value::as_str) {
+            let render = |response: &Value| match response.get("key").and_then(Value::as_str) {
                 Some(key) => format!("subscription {id} saved. Its key is shown only once:\n{key}\n"),
                 None => format!("subscription {id} saved\n"),
             };
-            operator.tell(Call::send(&SET_RECEIVER, &[&realm, &id], &body), told).await
+            operator.call_and_show(ApiCall::with_body(&SET_SUBSCRIPTION, &[&realm, &id], &body), render).await
         }
-        Command::List(RealmArgs { realm }) => {
-            let table = |answer: &_| {
-                let rows = rows(
-                    answer,
+        SubscriptionCommand::List(ListSubscriptionsArgs { realm }) => {
+            let table = |response: &_| {
+                let rows = extract_rows(
+                    response,
                     "receivers",
                     &["id", "kind", "state", "position", "behind", "delivered_ms", "url", "answer"],
                 );
-                columns(&["ID", "KIND", "STATE", "POSITION", "BEHIND", "DELIVERED", "TO", "ANSWER"], &rows)
+                render_columns(&["ID", "KIND", "STATE", "POSITION", "BEHIND", "DELIVERED", "TO", "ANSWER"], &rows)
             };
-            operator.tell(Call::ask(&RECEIVERS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&SUBSCRIPTIONS, &[&realm]), table).await
         }
-        Command::On(OnArgs { receiver: ReceiverArgs { realm, id }, after, reconcile }) => {
-            let call = Call::send(&SWITCH_ON, &[&realm, &id], &json!({ "after": after, "reconcile": reconcile }));
-            operator.order(call, format!("subscription {id} is enabled")).await
+        SubscriptionCommand::On(EnableSubscriptionArgs { receiver: SubscriptionArgs { realm, id }, after, reconcile }) => {
+            let call = ApiCall::with_body(&ENABLE_SUBSCRIPTION, &[&realm, &id], &json!({ "after": after, "reconcile": reconcile }));
+            operator.call_and_report(call, format!("subscription {id} is enabled")).await
         }
-        Command::Off(ReceiverArgs { realm, id }) => {
-            operator.order(Call::ask(&SWITCH_OFF, &[&realm, &id]), format!("subscription {id} is disabled")).await
+        SubscriptionCommand::Off(SubscriptionArgs { realm, id }) => {
+            operator.call_and_report(ApiCall::new(&DISABLE_SUBSCRIPTION, &[&realm, &id]), format!("subscription {id} is disabled")).await
         }
-        Command::Refused(ReceiverArgs { realm, id }) => {
-            report::show(operator, Form::default(), || {
-                Call::ask(&REPORT, &[&realm, "refused-people"]).with("receiver", &id)
+        SubscriptionCommand::Refused(SubscriptionArgs { realm, id }) => {
+            report::show(operator, ReportFormatArgs::default(), || {
+                ApiCall::new(&REPORT, &[&realm, "refused-people"]).query("receiver", &id)
             })
             .await
         }
-        Command::Delete(DeleteArgs { receiver: ReceiverArgs { realm, id }, confirmation }) => {
+        SubscriptionCommand::Delete(DeleteSubscriptionArgs { receiver: SubscriptionArgs { realm, id }, confirmation }) => {
             confirmation
-                .ask(&format!("Delete subscription {id} of realm {realm}? Undelivered events will not be sent."))?;
-            operator.delete(Call::ask(&DELETE_RECEIVER, &[&realm, &id]), "receiver", id).await
+                .confirm(&format!("Delete subscription {id} of realm {realm}? Undelivered events will not be sent."))?;
+            operator.delete(ApiCall::new(&DELETE_SUBSCRIPTION, &[&realm, &id]), "receiver", id).await
         }
     }
 }

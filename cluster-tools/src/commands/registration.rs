@@ -2,38 +2,38 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
-use woad_admin_api::Object;
+use woad_admin_api::JsonObject;
 use woad_admin_api::registration::{
-    APPROVE, ApproveRegistration, LIST, OFFER, OfferRegistration, REFUSE, RESEND, RefuseRegistration,
-    ResendRegistration, SHOW,
+    APPROVE, ApproveRegistrationRequest, LIST, OFFER, OfferAccountRequest, REJECT, RESEND, RejectRegistrationRequest,
+    ResendRegistrationRequest, SHOW,
 };
 use woad_admin_api::user::Label;
 
-use super::Operator;
-use super::labels::label;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::table::{cell, columns, fields, list, rows};
+use super::OperatorContext;
+use super::labels::parse_label;
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum RegistrationCommand {
     /// List the registration requests that await a decision, or those with a given status.
-    List(ListArgs),
+    List(ListRegistrationsArgs),
     /// Show a request, with the delivery state of its email and the existing users who may be the applicant.
     Show(RegistrationArgs),
     /// Approve a request and create the account. The applicant gets an email with a link to choose a password.
-    Approve(ApproveArgs),
+    Approve(ApproveRegistrationArgs),
     /// Reject a request. The applicant gets an email with the reason, if they have verified their email address.
-    Refuse(RefuseArgs),
+    Refuse(RejectRegistrationArgs),
     /// Resend the link that an applicant is waiting for, optionally to a corrected email address.
-    Resend(ResendArgs),
+    Resend(ResendRegistrationArgs),
     /// Ask an applicant whether an existing account is theirs. Their second login is then linked to that account.
-    Offer(OfferArgs),
+    Offer(OfferAccountArgs),
 }
 
 /// The status of a registration request.
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Status {
+enum RegistrationStatus {
     /// The applicant has not confirmed their email address yet.
     New,
     /// Awaiting a decision.
@@ -45,12 +45,12 @@ enum Status {
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListRegistrationsArgs {
     /// Realm ID.
     realm: String,
     /// Only the requests with this status.
     #[arg(long, value_enum)]
-    status: Option<Status>,
+    status: Option<RegistrationStatus>,
 }
 
 #[derive(Args)]
@@ -63,7 +63,7 @@ pub(crate) struct RegistrationArgs {
 
 /// Selects one registration request, or all confirmed ones.
 #[derive(Args)]
-struct SeveralArgs {
+struct RegistrationSelectorArgs {
     /// Realm ID.
     realm: String,
     /// Registration request, by ID, user name or email address.
@@ -75,18 +75,18 @@ struct SeveralArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ApproveArgs {
+pub(crate) struct ApproveRegistrationArgs {
     #[command(flatten)]
-    which: SeveralArgs,
+    which: RegistrationSelectorArgs,
     /// Label for the account, as NAME, NAME=VALUE or PREFIX/NAME=VALUE; can be repeated.
-    #[arg(long = "label", value_name = "LABEL", value_parser = label)]
+    #[arg(long = "label", value_name = "LABEL", value_parser = parse_label)]
     labels: Vec<Label>,
 }
 
 #[derive(Args)]
-pub(crate) struct RefuseArgs {
+pub(crate) struct RejectRegistrationArgs {
     #[command(flatten)]
-    which: SeveralArgs,
+    which: RegistrationSelectorArgs,
     /// Reason for the rejection, which is sent to the applicant.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
@@ -96,7 +96,7 @@ pub(crate) struct RefuseArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ResendArgs {
+pub(crate) struct ResendRegistrationArgs {
     #[command(flatten)]
     registration: RegistrationArgs,
     /// Corrected email address, if the first one was wrong.
@@ -105,7 +105,7 @@ pub(crate) struct ResendArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct OfferArgs {
+pub(crate) struct OfferAccountArgs {
     #[command(flatten)]
     registration: RegistrationArgs,
     /// Existing user, by ID or user name.
@@ -128,66 +128,66 @@ const FIELDS: [(&str, &str); 12] = [
     ("mail server", "mail_answer"),
 ];
 
-fn one(registration: &Value) -> String {
-    let alike = list(registration, "similar").iter();
-    let alike = alike.map(|one| format!("may be {}: same {}\n", cell(one, "user_name"), cell(one, "by")));
-    fields(registration, &FIELDS) + &alike.collect::<String>()
+fn render_registration(registration: &Value) -> String {
+    let similar = array_field(registration, "similar").iter();
+    let similar = similar.map(|candidate| format!("may be {}: same {}\n", format_cell(candidate, "user_name"), format_cell(candidate, "by")));
+    render_key_values(registration, &FIELDS) + &similar.collect::<String>()
 }
 
-fn table(answer: &Value) -> String {
-    let members = ["user_name", "given_name", "family_name", "email", "status", "created_ms", "mail", "groups", "id"];
+fn render_list(response: &Value) -> String {
+    let keys = ["user_name", "given_name", "family_name", "email", "status", "created_ms", "mail", "groups", "id"];
     let headings = ["USER", "GIVEN", "FAMILY", "ADDRESS", "STATUS", "SINCE", "MAIL", "GROUPS", "ID"];
-    columns(&headings, &rows(answer, "registrations", &members))
+    render_columns(&headings, &extract_rows(response, "registrations", &keys))
 }
 
 impl RegistrationArgs {
-    fn path(&self) -> [&str; 2] {
+    fn path_params(&self) -> [&str; 2] {
         [&self.realm, &self.registration]
     }
 }
 
 /// Decides one registration request, or all confirmed ones in turn. An error for one request does not stop the others.
-async fn decide(operator: &Operator, which: SeveralArgs, call: impl Fn(&[&str]) -> Call) -> Result<(), Failure> {
-    let SeveralArgs { realm, registration, .. } = which;
+async fn decide(operator: &OperatorContext, selector: RegistrationSelectorArgs, call: impl Fn(&[&str]) -> ApiCall) -> Result<(), CliError> {
+    let RegistrationSelectorArgs { realm, registration, .. } = selector;
     if let Some(registration) = registration {
-        return operator.tell(call(&[&realm, &registration]), one).await;
+        return operator.call_and_show(call(&[&realm, &registration]), render_registration).await;
     }
-    let waiting = operator.call(Call::ask(&LIST, &[&realm]).with("status", "confirmed")).await?;
+    let pending = operator.call(ApiCall::new(&LIST, &[&realm]).query("status", "confirmed")).await?;
     let (mut decided, mut failed) = (Vec::new(), Vec::new());
-    for registration in list(&waiting, "registrations") {
-        match operator.call(call(&[&realm, &cell(registration, "id")])).await {
-            Ok(done) => decided.push(done),
-            Err(failure @ Failure::Refused { .. }) => {
-                failed.push(format!("{}: {}", cell(registration, "user_name"), failure.reason()));
+    for registration in array_field(&pending, "registrations") {
+        match operator.call(call(&[&realm, &format_cell(registration, "id")])).await {
+            Ok(updated) => decided.push(updated),
+            Err(failure @ CliError::Rejected { .. }) => {
+                failed.push(format!("{}: {}", format_cell(registration, "user_name"), failure.reason()));
             }
             Err(failure) => return Err(failure),
         }
     }
-    operator.output.show(&json!({ "registrations": decided }), table)?;
-    if failed.is_empty() { Ok(()) } else { Err(Failure::Stopped(format!("not decided: {}", failed.join("; ")))) }
+    operator.output.print(&json!({ "registrations": decided }), render_list)?;
+    if failed.is_empty() { Ok(()) } else { Err(CliError::Aborted(format!("not decided: {}", failed.join("; ")))) }
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: RegistrationCommand) -> Result<(), CliError> {
     match command {
-        Command::List(ListArgs { realm, status }) => {
+        RegistrationCommand::List(ListRegistrationsArgs { realm, status }) => {
             let status = status.and_then(|status| Some(status.to_possible_value()?.get_name().to_owned()));
-            let call = Call::ask(&LIST, &[&realm]);
-            operator.tell(status.iter().fold(call, |call, status| call.with("status", status)), table).await
+            let call = ApiCall::new(&LIST, &[&realm]);
+            operator.call_and_show(status.iter().fold(call, |call, status| call.query("status", status)), render_list).await
         }
-        Command::Show(args) => operator.tell(Call::ask(&SHOW, &args.path()), one).await,
-        Command::Approve(ApproveArgs { which, labels }) => {
-            let body = ApproveRegistration { labels: labels.into_iter().map(Object).collect() };
-            decide(operator, which, |path| Call::send(&APPROVE, path, &body)).await
+        RegistrationCommand::Show(args) => operator.call_and_show(ApiCall::new(&SHOW, &args.path_params()), render_registration).await,
+        RegistrationCommand::Approve(ApproveRegistrationArgs { which: selector, labels }) => {
+            let body = ApproveRegistrationRequest { labels: labels.into_iter().map(JsonObject).collect() };
+            decide(operator, selector, |path| ApiCall::with_body(&APPROVE, path, &body)).await
         }
-        Command::Refuse(RefuseArgs { which, reason, silent }) => {
-            let body = RefuseRegistration { reason, silent };
-            decide(operator, which, |path| Call::send(&REFUSE, path, &body)).await
+        RegistrationCommand::Refuse(RejectRegistrationArgs { which: selector, reason, silent }) => {
+            let body = RejectRegistrationRequest { reason, silent };
+            decide(operator, selector, |path| ApiCall::with_body(&REJECT, path, &body)).await
         }
-        Command::Resend(ResendArgs { registration, email }) => {
-            operator.tell(Call::send(&RESEND, &registration.path(), &ResendRegistration { email }), one).await
+        RegistrationCommand::Resend(ResendRegistrationArgs { registration, email }) => {
+            operator.call_and_show(ApiCall::with_body(&RESEND, &registration.path_params(), &ResendRegistrationRequest { email }), render_registration).await
         }
-        Command::Offer(OfferArgs { registration, user }) => {
-            operator.tell(Call::send(&OFFER, &registration.path(), &OfferRegistration { user }), one).await
+        RegistrationCommand::Offer(OfferAccountArgs { registration, user }) => {
+            operator.call_and_show(ApiCall::with_body(&OFFER, &registration.path_params(), &OfferAccountRequest { user }), render_registration).await
         }
     }
 }

@@ -2,18 +2,18 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_admin_api::authorisation::REPORT;
+use woad_admin_api::authorization::REPORT;
 use woad_admin_api::csv;
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::moment::{Moment, until};
-use crate::output::{note, write};
-use crate::table::{columns, list, printable};
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_until};
+use crate::output::{print_note, write_stdout};
+use crate::table::{render_columns, array_field, sanitise_text};
 
 #[derive(Args, Clone, Copy, Default)]
-pub(crate) struct Form {
+pub(crate) struct ReportFormatArgs {
     /// Output CSV, for a spreadsheet.
     #[arg(long)]
     csv: bool,
@@ -21,7 +21,7 @@ pub(crate) struct Form {
 
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-struct About {
+struct AccessSubjectArgs {
     /// Show the groups, roles and scopes of this user, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
@@ -40,59 +40,59 @@ struct About {
 }
 
 #[derive(Args)]
-pub(crate) struct AccessArgs {
+pub(crate) struct AccessReportArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    about: About,
+    about: AccessSubjectArgs,
     /// Show groups and application roles as they were at this time, or at the end of this date.
-    #[arg(long, value_name = "MOMENT", value_parser = until)]
-    at: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_until)]
+    at: Option<EpochMillis>,
     #[command(flatten)]
-    form: Form,
+    form: ReportFormatArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ReportArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    form: Form,
+    form: ReportFormatArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct DaysArgs {
+pub(crate) struct PeriodReportArgs {
     #[command(flatten)]
-    of: RealmArgs,
+    of: ReportArgs,
     /// Number of days to cover. Default: 30, or 180 for unused accounts and clients.
     #[arg(long, value_name = "DAYS")]
     days: Option<u32>,
 }
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ReportCommand {
     /// Report active users, sign-ins and tokens per day.
-    Usage(DaysArgs),
+    Usage(PeriodReportArgs),
     /// Report tokens per client. Nodes save their counts once an hour.
-    Tokens(DaysArgs),
+    Tokens(PeriodReportArgs),
     /// Report unused accounts.
-    UnusedAccounts(DaysArgs),
+    UnusedAccounts(PeriodReportArgs),
     /// Report unused clients.
-    UnusedClients(DaysArgs),
+    UnusedClients(PeriodReportArgs),
     /// Report clients and settings that are less secure than they could be, each with a remedy.
-    Weak(RealmArgs),
+    Weak(ReportArgs),
 }
 
 /// Fetches all pages of a report and merges them.
-pub(super) async fn whole(operator: &Operator, call: impl Fn() -> Call) -> Result<Value, Failure> {
+pub(super) async fn fetch_all_pages(operator: &OperatorContext, call: impl Fn() -> ApiCall) -> Result<Value, CliError> {
     let (mut rows, mut after) = (Vec::new(), None);
     loop {
-        let page = operator.call(call().perhaps("after", after)).await?;
-        let names: Vec<String> = list(&page, "columns").iter().map(csv::text).collect();
+        let page = operator.call(call().query_opt("after", after)).await?;
+        let names: Vec<String> = array_field(&page, "columns").iter().map(csv::value_to_text).collect();
         let object = |row: &Value| {
             names.iter().cloned().zip(row.as_array().into_iter().flatten().cloned()).collect::<Map<_, _>>()
         };
-        rows.extend(list(&page, "rows").iter().map(object));
+        rows.extend(array_field(&page, "rows").iter().map(object));
         after = page.get("next").and_then(Value::as_str).map(str::to_owned);
         if after.is_none() {
             let (complete, missing) = (page.get("complete"), page.get("missing"));
@@ -104,51 +104,51 @@ pub(super) async fn whole(operator: &Operator, call: impl Fn() -> Call) -> Resul
 }
 
 /// Prints a report. An incomplete report exits with code 1, so that no script mistakes it for a complete one.
-pub(super) async fn show(operator: &Operator, form: Form, call: impl Fn() -> Call) -> Result<(), Failure> {
-    let report = whole(operator, call).await?;
-    let names: Vec<String> = list(&report, "columns").iter().map(csv::text).collect();
+pub(super) async fn show(operator: &OperatorContext, report_format: ReportFormatArgs, call: impl Fn() -> ApiCall) -> Result<(), CliError> {
+    let report = fetch_all_pages(operator, call).await?;
+    let names: Vec<String> = array_field(&report, "columns").iter().map(csv::value_to_text).collect();
     let cells =
-        |row: &Value| names.iter().map(|name| row.get(name).map(csv::text).unwrap_or_default()).collect::<Vec<_>>();
-    let rows = list(&report, "rows");
-    if form.csv {
-        write(
-            &std::iter::once(csv::heads(&names)).chain(rows.iter().map(|row| csv::row(cells(row)))).collect::<String>(),
+        |row: &Value| names.iter().map(|name| row.get(name).map(csv::value_to_text).unwrap_or_default()).collect::<Vec<_>>();
+    let rows = array_field(&report, "rows");
+    if report_format.csv {
+        write_stdout(
+            &std::iter::once(csv::format_header(&names)).chain(rows.iter().map(|row| csv::format_row(cells(row)))).collect::<String>(),
         )?;
     } else {
-        operator.output.show(&report, |_| {
-            let heads: Vec<String> = names.iter().map(|name| name.to_uppercase().replace('_', " ")).collect();
-            let shown = |text: String| if text.is_empty() { "-".to_owned() } else { printable(&text) };
-            let rows: Vec<Vec<String>> = rows.iter().map(|row| cells(row).into_iter().map(shown).collect()).collect();
-            columns(&heads.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
+        operator.output.print(&report, |_| {
+            let headings: Vec<String> = names.iter().map(|name| name.to_uppercase().replace('_', " ")).collect();
+            let format_cell = |text: String| if text.is_empty() { "-".to_owned() } else { sanitise_text(&text) };
+            let rows: Vec<Vec<String>> = rows.iter().map(|row| cells(row).into_iter().map(format_cell).collect()).collect();
+            render_columns(&headings.iter().map(String::as_str).collect::<Vec<_>>(), &rows)
         })?;
     }
-    if let Some(why) = report.get("missing").and_then(Value::as_str) {
-        return Err(Failure::Stopped(format!("the report is incomplete: {why}")));
+    if let Some(reason) = report.get("missing").and_then(Value::as_str) {
+        return Err(CliError::Aborted(format!("the report is incomplete: {reason}")));
     }
     if operator.output.is_table() {
-        note(&format!("{} in total", rows.len()));
+        print_note(&format!("{} in total", rows.len()));
     }
     Ok(())
 }
 
-pub(crate) async fn access(operator: &Operator, args: AccessArgs) -> Result<(), Failure> {
-    let About { user, group, application, role, scope } = &args.about;
-    let named = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
+pub(crate) async fn run_access(operator: &OperatorContext, args: AccessReportArgs) -> Result<(), CliError> {
+    let AccessSubjectArgs { user, group, application, role, scope } = &args.about;
+    let filters = [("user", user), ("group", group), ("application", application), ("role", role), ("scope", scope)];
     let call = || {
-        let call = Call::ask(&REPORT, &[&args.realm, "access"])
-            .perhaps("at_ms", args.at.map(|Moment(ms)| ms.saturating_sub(1)));
-        named.iter().fold(call, |call, (name, value)| call.perhaps(name, value.as_ref()))
+        let call = ApiCall::new(&REPORT, &[&args.realm, "access"])
+            .query_opt("at_ms", args.at.map(|EpochMillis(ms)| ms.saturating_sub(1)));
+        filters.iter().fold(call, |call, (name, value)| call.query_opt(name, value.as_ref()))
     };
     show(operator, args.form, call).await
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
-    let (name, DaysArgs { of, days }) = match command {
-        Command::Usage(args) => ("usage", args),
-        Command::Tokens(args) => ("tokens", args),
-        Command::UnusedAccounts(args) => ("unused-accounts", args),
-        Command::UnusedClients(args) => ("unused-clients", args),
-        Command::Weak(of) => ("weak", DaysArgs { of, days: None }),
+pub(crate) async fn run(operator: &OperatorContext, command: ReportCommand) -> Result<(), CliError> {
+    let (name, PeriodReportArgs { of: common, days }) = match command {
+        ReportCommand::Usage(args) => ("usage", args),
+        ReportCommand::Tokens(args) => ("tokens", args),
+        ReportCommand::UnusedAccounts(args) => ("unused-accounts", args),
+        ReportCommand::UnusedClients(args) => ("unused-clients", args),
+        ReportCommand::Weak(common) => ("weak", PeriodReportArgs { of: common, days: None }),
     };
-    show(operator, of.form, || Call::ask(&REPORT, &[&of.realm, name]).perhaps("days", days)).await
+    show(operator, common.form, || ApiCall::new(&REPORT, &[&common.realm, name]).query_opt("days", days)).await
 }

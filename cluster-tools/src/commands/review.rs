@@ -2,48 +2,48 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::authorisation::{
-    ANSWER, APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, EXTEND_REVIEW, ExtendReviewRequest, REPORT, REVIEWS,
-    ReviewAnswer,
+use woad_admin_api::authorization::{
+    DECIDE_REVIEW, APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, EXTEND_REVIEW, ExtendReviewRequest, REPORT, REVIEWS,
+    DecideReviewRequest,
 };
 
-use super::Operator;
-use super::report::{self, Form};
-use super::role::HolderArgs;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::moment::{Moment, end};
-use crate::table::{cell, columns, list, rows};
+use super::OperatorContext;
+use super::report::{self, ReportFormatArgs};
+use super::role::RoleHolderArgs;
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_end};
+use crate::table::{format_cell, render_columns, array_field, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ReviewCommand {
     /// Start an access review. It opens once its list of entries is complete.
-    Create(CreateArgs),
+    Create(CreateReviewArgs),
     /// List the access reviews.
-    List(RealmArgs),
+    List(ListReviewsArgs),
     /// List the entries of an access review, with the decision on each.
-    Show(ShowArgs),
+    Show(ShowReviewArgs),
     /// Confirm an access.
-    Keep(AnswerArgs),
+    Keep(ReviewDecisionArgs),
     /// Revoke an access immediately.
-    Withdraw(AnswerArgs),
+    Withdraw(ReviewDecisionArgs),
     /// Extend the deadline of an access review. A held review accepts decisions again.
-    Extend(ExtendArgs),
+    Extend(ExtendReviewArgs),
     /// Close an access review without revoking the unanswered entries.
-    Cancel(ConfirmedArgs),
+    Cancel(ConfirmReviewArgs),
     /// Allow a held access review to revoke its unanswered entries.
-    Approve(ConfirmedArgs),
+    Approve(ConfirmReviewArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ListReviewsArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateReviewArgs {
     /// Realm ID.
     realm: String,
     /// Name of the access review.
@@ -56,8 +56,8 @@ pub(crate) struct CreateArgs {
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
     /// Deadline for decisions; a date includes that whole day.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Moment,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: EpochMillis,
     /// Revoke the entries that are not confirmed by the deadline. If these are more than 5 % and more than ten, the
     /// review is held for approval.
     #[arg(long)]
@@ -65,7 +65,7 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-struct Campaign {
+struct ReviewArgs {
     /// Realm ID.
     realm: String,
     /// Number of the access review.
@@ -73,128 +73,128 @@ struct Campaign {
 }
 
 #[derive(Args)]
-pub(crate) struct ShowArgs {
+pub(crate) struct ShowReviewArgs {
     #[command(flatten)]
-    campaign: Campaign,
+    campaign: ReviewArgs,
     #[command(flatten)]
-    form: Form,
+    form: ReportFormatArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct AnswerArgs {
+pub(crate) struct ReviewDecisionArgs {
     #[command(flatten)]
-    campaign: Campaign,
+    campaign: ReviewArgs,
     #[command(flatten)]
-    holder: HolderArgs,
+    holder: RoleHolderArgs,
     /// Role, such as wiki/editor. Omit it in the review of a group.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
 }
 
 #[derive(Args)]
-pub(crate) struct ExtendArgs {
+pub(crate) struct ExtendReviewArgs {
     #[command(flatten)]
-    campaign: Campaign,
+    campaign: ReviewArgs,
     /// New deadline; a date includes that whole day.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Moment,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: EpochMillis,
 }
 
 #[derive(Args)]
-pub(crate) struct ConfirmedArgs {
+pub(crate) struct ConfirmReviewArgs {
     #[command(flatten)]
-    campaign: Campaign,
+    campaign: ReviewArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-impl ConfirmedArgs {
+impl ConfirmReviewArgs {
     /// Checks that the access review exists, then asks for confirmation.
-    async fn confirm(&self, operator: &Operator, question: &str) -> Result<(), Failure> {
-        let Campaign { realm, id } = &self.campaign;
-        let is_it = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
-        let (look, what) = (Call::ask(&REVIEWS, &[realm]), format!("access review {id}"));
-        operator.confirm_listed(&self.confirmation, (look, "reviews"), is_it, (&what, "review list"), question).await
+    async fn confirm(&self, operator: &OperatorContext, question: &str) -> Result<(), CliError> {
+        let ReviewArgs { realm, id } = &self.campaign;
+        let is_target = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
+        let (lookup, label) = (ApiCall::new(&REVIEWS, &[realm]), format!("access review {id}"));
+        operator.confirm_listed(&self.confirmation, (lookup, "reviews"), is_target, (&label, "review list"), question).await
     }
 }
 
-fn held(answer: &Value) -> impl Iterator<Item = &Value> {
-    list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held")
+fn held_reviews(response: &Value) -> impl Iterator<Item = &Value> {
+    array_field(response, "reviews").iter().filter(|review| format_cell(review, "state") == "held")
 }
 
-fn held_counts(review: &Value) -> String {
-    format!("unanswered entries: {}, users affected: {}", cell(review, "held"), cell(review, "held_users"))
+fn format_held_counts(review: &Value) -> String {
+    format!("unanswered entries: {}, users affected: {}", format_cell(review, "held"), format_cell(review, "held_users"))
 }
 
 /// Renders a line for each held access review, with the commands that resolve it.
-fn held_notes(answer: &Value) -> String {
+fn render_held_notes(response: &Value) -> String {
     let note = |review: &Value| {
-        let (id, counts) = (cell(review, "id"), held_counts(review));
+        let (id, counts) = (format_cell(review, "id"), format_held_counts(review));
         format!("access review {id} is held ({counts}): woadctl review approve, extend or cancel\n")
     };
-    held(answer).map(note).collect()
+    held_reviews(response).map(note).collect()
 }
 
-async fn answer(
-    operator: &Operator,
-    AnswerArgs { campaign, holder, role }: AnswerArgs,
+async fn record_decision(
+    operator: &OperatorContext,
+    ReviewDecisionArgs { campaign, holder, role }: ReviewDecisionArgs,
     keep: bool,
-) -> Result<(), Failure> {
-    let body = ReviewAnswer { user: holder.user, group: holder.group, role, keep };
-    let done = if keep { "the access is confirmed" } else { "the access is revoked" };
-    operator.order(Call::send(&ANSWER, &[&campaign.realm, &campaign.id.to_string()], &body), done.to_owned()).await
+) -> Result<(), CliError> {
+    let body = DecideReviewRequest { user: holder.user, group: holder.group, role, keep };
+    let message = if keep { "the access is confirmed" } else { "the access is revoked" };
+    operator.call_and_report(ApiCall::with_body(&DECIDE_REVIEW, &[&campaign.realm, &campaign.id.to_string()], &body), message.to_owned()).await
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: ReviewCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(CreateArgs { realm, name, application, group, ends, withdraw_unanswered }) => {
+        ReviewCommand::Create(CreateReviewArgs { realm, name, application, group, ends, withdraw_unanswered }) => {
             let body = json!({
                 "name": name, "application": application, "group": group, "ends_ms": ends.0, "withdraw_unanswered": withdraw_unanswered,
             });
             operator
-                .tell(Call::send(&CREATE_REVIEW, &[&realm], &body), |answer| {
-                    format!("access review {} has started\n", cell(answer, "id"))
+                .call_and_show(ApiCall::with_body(&CREATE_REVIEW, &[&realm], &body), |response| {
+                    format!("access review {} has started\n", format_cell(response, "id"))
                 })
                 .await
         }
-        Command::List(RealmArgs { realm }) => {
-            let table = |answer: &_| {
-                let rows = rows(
-                    answer,
+        ReviewCommand::List(ListReviewsArgs { realm }) => {
+            let table = |response: &_| {
+                let rows = extract_rows(
+                    response,
                     "reviews",
                     &["id", "state", "application", "group", "ends_ms", "withdraw_unanswered", "name"],
                 );
-                columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "REVOKES UNANSWERED", "NAME"], &rows)
-                    + &held_notes(answer)
+                render_columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "REVOKES UNANSWERED", "NAME"], &rows)
+                    + &render_held_notes(response)
             };
-            operator.tell(Call::ask(&REVIEWS, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&REVIEWS, &[&realm]), table).await
         }
-        Command::Show(ShowArgs { campaign: Campaign { realm, id }, form }) => {
-            report::show(operator, form, || Call::ask(&REPORT, &[&realm, "review"]).with("review", &id.to_string()))
+        ReviewCommand::Show(ShowReviewArgs { campaign: ReviewArgs { realm, id }, form: report_format }) => {
+            report::show(operator, report_format, || ApiCall::new(&REPORT, &[&realm, "review"]).query("review", &id.to_string()))
                 .await
         }
-        Command::Keep(args) => answer(operator, args, true).await,
-        Command::Withdraw(args) => answer(operator, args, false).await,
-        Command::Extend(ExtendArgs { campaign: Campaign { realm, id }, ends }) => {
-            let call = Call::send(&EXTEND_REVIEW, &[&realm, &id.to_string()], &ExtendReviewRequest { ends_ms: ends.0 });
-            operator.order(call, format!("access review {id} is extended")).await
+        ReviewCommand::Keep(args) => record_decision(operator, args, true).await,
+        ReviewCommand::Withdraw(args) => record_decision(operator, args, false).await,
+        ReviewCommand::Extend(ExtendReviewArgs { campaign: ReviewArgs { realm, id }, ends }) => {
+            let call = ApiCall::with_body(&EXTEND_REVIEW, &[&realm, &id.to_string()], &ExtendReviewRequest { ends_ms: ends.0 });
+            operator.call_and_report(call, format!("access review {id} is extended")).await
         }
-        Command::Cancel(args) => {
-            let Campaign { realm, id } = &args.campaign;
+        ReviewCommand::Cancel(args) => {
+            let ReviewArgs { realm, id } = &args.campaign;
             args.confirm(operator, &format!("Cancel access review {id}? It cannot be reopened.")).await?;
             operator
-                .order(Call::ask(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("access review {id} is cancelled"))
+                .call_and_report(ApiCall::new(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("access review {id} is cancelled"))
                 .await
         }
-        Command::Approve(args) => {
-            let Campaign { realm, id } = &args.campaign;
-            let answer = operator.call(Call::ask(&REVIEWS, &[realm])).await?;
-            let review = held(&answer).find(|review| cell(review, "id") == id.to_string());
-            let counts = review.map(|review| format!(" ({})", held_counts(review))).unwrap_or_default();
+        ReviewCommand::Approve(args) => {
+            let ReviewArgs { realm, id } = &args.campaign;
+            let response = operator.call(ApiCall::new(&REVIEWS, &[realm])).await?;
+            let review = held_reviews(&response).find(|review| format_cell(review, "id") == id.to_string());
+            let counts = review.map(|review| format!(" ({})", format_held_counts(review))).unwrap_or_default();
             args.confirm(operator, &format!("Revoke every unanswered entry of access review {id}{counts}?"))
                 .await?;
-            let done = format!("access review {id} is revoking its unanswered entries");
-            operator.order(Call::ask(&APPROVE_REVIEW, &[realm, &id.to_string()]), done).await
+            let message = format!("access review {id} is revoking its unanswered entries");
+            operator.call_and_report(ApiCall::new(&APPROVE_REVIEW, &[realm, &id.to_string()]), message).await
         }
     }
 }

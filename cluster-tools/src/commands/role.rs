@@ -2,28 +2,28 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::role::{GRANT, GrantRole, LIST, RoleName, WITHDRAW};
+use woad_admin_api::role::{GRANT, GrantRoleRequest, LIST, RoleName, REVOKE};
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::moment::{Moment, end};
-use crate::table::{cell, columns, list};
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_end};
+use crate::table::{format_cell, render_columns, array_field};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum RoleCommand {
     /// Grant a role to a user, or to all members of a group. Granting it again replaces the end time.
-    Grant(GrantArgs),
+    Grant(GrantRoleArgs),
     /// List the role assignments of a realm, a user or a group.
-    List(ListArgs),
+    List(ListRolesArgs),
     /// Revoke a role from a user or a group. Takes effect immediately on all nodes.
-    Withdraw(RoleArgs),
+    Withdraw(RoleAssignmentArgs),
 }
 
 /// The user or group that holds a role.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-pub(super) struct HolderArgs {
+pub(super) struct RoleHolderArgs {
     /// User, by ID or user name.
     #[arg(long, value_name = "USER")]
     pub(super) user: Option<String>,
@@ -33,30 +33,30 @@ pub(super) struct HolderArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct RoleArgs {
+pub(crate) struct RoleAssignmentArgs {
     /// Realm ID.
     realm: String,
     /// Name of the role.
     #[arg(value_enum)]
     role: RoleName,
     #[command(flatten)]
-    holder: HolderArgs,
+    holder: RoleHolderArgs,
     /// For the manager role: the managed group, by ID or full name.
     #[arg(long, value_name = "GROUP", required_if_eq("role", "manager"))]
     of: Option<String>,
 }
 
 #[derive(Args)]
-pub(crate) struct GrantArgs {
+pub(crate) struct GrantRoleArgs {
     #[command(flatten)]
-    role: RoleArgs,
+    role: RoleAssignmentArgs,
     /// End time of the assignment; a date includes that whole day. Default: never.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    ends: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    ends: Option<EpochMillis>,
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListRolesArgs {
     /// Realm ID.
     realm: String,
     /// Only the roles of this user, by ID or user name, including those held through a group.
@@ -67,39 +67,39 @@ pub(crate) struct ListArgs {
     group: Option<String>,
 }
 
-fn table(answer: &Value) -> String {
-    let row = |role: &Value| ["role", "of_name", "user_name", "group_name", "ends_ms"].map(|name| cell(role, name));
-    let rows: Vec<_> = list(answer, "roles").iter().map(|role| row(role).to_vec()).collect();
-    columns(&["ROLE", "OF", "USER", "GROUP", "ENDS"], &rows)
+fn render_assignments(response: &Value) -> String {
+    let row = |role: &Value| ["role", "of_name", "user_name", "group_name", "ends_ms"].map(|name| format_cell(role, name));
+    let rows: Vec<_> = array_field(response, "roles").iter().map(|role| row(role).to_vec()).collect();
+    render_columns(&["ROLE", "OF", "USER", "GROUP", "ENDS"], &rows)
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: RoleCommand) -> Result<(), CliError> {
     match command {
-        Command::Grant(GrantArgs { role: RoleArgs { realm, role, holder, of }, ends }) => {
-            let HolderArgs { user, group } = holder;
-            let ends_ms = ends.map(|Moment(millis)| millis);
-            let body = GrantRole { role: role.name(), of, user, group, ends_ms };
-            operator.tell(Call::send(&GRANT, &[&realm], &body), table).await
+        RoleCommand::Grant(GrantRoleArgs { role: RoleAssignmentArgs { realm, role, holder, of }, ends }) => {
+            let RoleHolderArgs { user, group } = holder;
+            let ends_ms = ends.map(|EpochMillis(millis)| millis);
+            let body = GrantRoleRequest { role: role.name(), of, user, group, ends_ms };
+            operator.call_and_show(ApiCall::with_body(&GRANT, &[&realm], &body), render_assignments).await
         }
-        Command::List(ListArgs { realm, user, group }) => {
-            let named = [("user", user), ("group", group)];
-            operator.tell(with(Call::ask(&LIST, &[&realm]), &named), table).await
+        RoleCommand::List(ListRolesArgs { realm, user, group }) => {
+            let parameters = [("user", user), ("group", group)];
+            operator.call_and_show(add_query_parameters(ApiCall::new(&LIST, &[&realm]), &parameters), render_assignments).await
         }
-        Command::Withdraw(RoleArgs { realm, role, holder: HolderArgs { user, group }, of }) => {
+        RoleCommand::Withdraw(RoleAssignmentArgs { realm, role, holder: RoleHolderArgs { user, group }, of }) => {
             let role = role.name();
-            let whom = user.as_ref().or(group.as_ref()).cloned().unwrap_or_default();
-            let named = [("role", Some(role.clone())), ("of", of), ("user", user), ("group", group)];
-            operator.call(with(Call::ask(&WITHDRAW, &[&realm]), &named)).await?;
-            let withdrawn = json!({ "withdrawn": role, "from": whom });
-            operator.output.show(&withdrawn, |withdrawn| {
-                format!("{} no longer has the role {}\n", cell(withdrawn, "from"), cell(withdrawn, "withdrawn"))
+            let holder_name = user.as_ref().or(group.as_ref()).cloned().unwrap_or_default();
+            let parameters = [("role", Some(role.clone())), ("of", of), ("user", user), ("group", group)];
+            operator.call(add_query_parameters(ApiCall::new(&REVOKE, &[&realm]), &parameters)).await?;
+            let revoked = json!({ "withdrawn": role, "from": holder_name });
+            operator.output.print(&revoked, |revoked| {
+                format!("{} no longer has the role {}\n", format_cell(revoked, "from"), format_cell(revoked, "withdrawn"))
             })
         }
     }
 }
 
 /// Adds the query parameters that have a value.
-fn with(call: Call, parameters: &[(&str, Option<String>)]) -> Call {
-    let given = parameters.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
-    given.fold(call, |call, (name, value)| call.with(name, value))
+fn add_query_parameters(call: ApiCall, parameters: &[(&str, Option<String>)]) -> ApiCall {
+    let present = parameters.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
+    present.fold(call, |call, (name, value)| call.query(name, value))
 }

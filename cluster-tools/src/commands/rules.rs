@@ -4,42 +4,42 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::rules::{ASK, EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetRules, SignFor};
+use woad_admin_api::aup::{REQUEST_SIGNATURE, PREVIEW_EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetAupRequest, RecordSignatureRequest};
 
 use super::user::UserArgs;
-use super::{Operator, idle};
-use crate::admin::{Call, Pages, reference};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, Paginator, format_reference};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::moment::{Moment, end, moment};
-use crate::table::{cell, columns, fields, is, list, printable};
+use crate::timestamp::{EpochMillis, parse_end, parse_timestamp};
+use crate::table::{format_cell, render_columns, render_key_values, is_true, array_field, sanitise_text};
 use crate::units;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum AupCommand {
     /// Show the acceptable use policy (AUP).
-    Show(RealmArgs),
+    Show(ShowAupArgs),
     /// Create the AUP, or update the given fields. First shows how many users will have to sign, and by when.
-    Set(SetArgs),
+    Set(SetAupArgs),
     /// Require all users, or one user, to sign again. Until they do, they cannot sign in or get tokens.
-    Touch(TouchArgs),
+    Touch(TouchAupArgs),
     /// Remove the AUP, so that users no longer have to sign it.
-    Remove(RemoveArgs),
+    Remove(RemoveAupArgs),
     /// Record that a user has signed the AUP, on paper or elsewhere.
-    Sign(SignArgs),
+    Sign(SignAupArgs),
     /// List the users' signatures, and from when each user is blocked.
-    Signatures(ListArgs),
+    Signatures(ListSignaturesArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct RealmArgs {
+pub(crate) struct ShowAupArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetAupArgs {
     /// Realm ID.
     realm: String,
     /// URL at which the AUP is published; an empty value removes it.
@@ -59,45 +59,45 @@ pub(crate) struct SetArgs {
     remind: Option<Vec<u32>>,
     /// Deadline by which all users must sign again; a date includes that whole day. Default: in 14 days if the URL or
     /// text changes; otherwise signatures stay valid.
-    #[arg(long, value_name = "MOMENT", value_parser = end)]
-    sign_by: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_end)]
+    sign_by: Option<EpochMillis>,
     /// Keep the signatures although the URL or text changes, for example to fix a typo.
     #[arg(long, conflicts_with = "sign_by")]
     keep_signatures: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct TouchArgs {
+pub(crate) struct TouchAupArgs {
     /// Realm ID.
     realm: String,
     /// Only this user, by ID or user name. They are notified by email.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct RemoveArgs {
+pub(crate) struct RemoveAupArgs {
     /// Realm ID.
     realm: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct SignArgs {
+pub(crate) struct SignAupArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Time of the signature. Default: now.
-    #[arg(long, value_name = "MOMENT", value_parser = moment)]
-    at: Option<Moment>,
+    #[arg(long, value_name = "MOMENT", value_parser = parse_timestamp)]
+    at: Option<EpochMillis>,
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListSignaturesArgs {
     /// Realm ID.
     realm: String,
     /// Only the users who have not signed the current version, or whose signature has expired.
@@ -115,112 +115,112 @@ const FIELDS: [(&str, &str); 7] = [
     ("created", "created_ms"),
 ];
 
-fn table(rules: &Value) -> String {
-    let text = rules.get("text").and_then(Value::as_str).unwrap_or_default();
-    let mut shown = fields(rules, &FIELDS);
+fn render_aup(aup: &Value) -> String {
+    let text = aup.get("text").and_then(Value::as_str).unwrap_or_default();
+    let mut view = render_key_values(aup, &FIELDS);
     if !text.is_empty() {
-        shown.push('\n');
+        view.push('\n');
     }
     for line in text.lines() {
-        shown.extend(["  ", &printable(line), "\n"]);
+        view.extend(["  ", &sanitise_text(line), "\n"]);
     }
-    shown
+    view
 }
 
-fn signature(one: &Value) -> Vec<String> {
-    let state = if is(one, "stopped") {
+fn signature_row(entry: &Value) -> Vec<String> {
+    let state = if is_true(entry, "stopped") {
         "stopped"
-    } else if is(one, "is_present") {
+    } else if is_true(entry, "is_present") {
         "signed"
     } else {
         "must sign"
     };
-    vec![cell(one, "user_name"), state.to_owned(), cell(one, "signed_ms"), cell(one, "stop_ms")]
+    vec![format_cell(entry, "user_name"), state.to_owned(), format_cell(entry, "signed_ms"), format_cell(entry, "stop_ms")]
 }
 
-fn signatures(all: &[Value]) -> String {
-    columns(&["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"], &all.iter().map(signature).collect::<Vec<_>>())
+fn render_signatures(all: &[Value]) -> String {
+    render_columns(&["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"], &all.iter().map(signature_row).collect::<Vec<_>>())
 }
 
 /// Describes the effect of a change on users; `None` if it has none.
-fn effect(answer: &Value) -> Option<String> {
-    let number = |name: &str| answer.get(name).and_then(Value::as_u64);
-    let people = |count: u64| if count == 1 { "1 person".to_owned() } else { format!("{count} users") };
+fn describe_effect(response: &Value) -> Option<String> {
+    let number = |name: &str| response.get(name).and_then(Value::as_u64);
+    let users = |count: u64| if count == 1 { "1 person".to_owned() } else { format!("{count} users") };
     match (number("stopped"), number("to_sign")) {
         (Some(0), Some(0)) => None,
         (Some(0), Some(to_sign)) => {
-            let by = number("sign_by_ms").and_then(units::moment).unwrap_or_default();
-            Some(format!("{} will have to sign by {by}; until then they keep their access.", people(to_sign)))
+            let deadline = number("sign_by_ms").and_then(units::format_timestamp).unwrap_or_default();
+            Some(format!("{} will have to sign by {deadline}; until then they keep their access.", users(to_sign)))
         }
-        (Some(stopped), _) => {
-            Some(format!("{} cannot sign in or get tokens until they have signed.", people(stopped)))
+        (Some(blocked), _) => {
+            Some(format!("{} cannot sign in or get tokens until they have signed.", users(blocked)))
         }
         _ => Some("There are too many users to count how many this blocks.".to_owned()),
     }
 }
 
 /// Updates the AUP, after the operator has confirmed its effect on users.
-async fn set(operator: &Operator, realm: &str, body: &SetRules, confirmation: &Confirmation) -> Result<(), Failure> {
+async fn confirm_and_set(operator: &OperatorContext, realm: &str, body: &SetAupRequest, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
     if !confirmation.yes {
-        let answer = operator.call(Call::send(&EFFECT, &[realm], body)).await?;
-        if let Some(effect) = effect(&answer) {
-            confirmation.ask(&format!("{effect} Change the AUP of realm {realm}?"))?;
+        let response = operator.call(ApiCall::with_body(&PREVIEW_EFFECT, &[realm], body)).await?;
+        if let Some(effect) = describe_effect(&response) {
+            confirmation.confirm(&format!("{effect} Change the AUP of realm {realm}?"))?;
         }
     }
-    operator.tell(Call::send(&SET, &[realm], body), table).await
+    operator.call_and_show(ApiCall::with_body(&SET, &[realm], body), render_aup).await
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: AupCommand) -> Result<(), CliError> {
     match command {
-        Command::Show(RealmArgs { realm }) => operator.tell(Call::ask(&SHOW, &[&realm]), table).await,
-        Command::Set(args) => {
-            let text = args.text_file.as_deref().map(input::text).transpose()?;
-            let body = SetRules {
+        AupCommand::Show(ShowAupArgs { realm }) => operator.call_and_show(ApiCall::new(&SHOW, &[&realm]), render_aup).await,
+        AupCommand::Set(args) => {
+            let text = args.text_file.as_deref().map(input::read_text).transpose()?;
+            let body = SetAupRequest {
                 url: args.page,
                 text: text.map(|text| text.to_string()),
                 description: args.description,
                 validity_days: args.validity_days,
                 reminder_days: args.remind,
-                sign_by_ms: args.sign_by.map(|Moment(millis)| millis),
+                sign_by_ms: args.sign_by.map(|EpochMillis(millis)| millis),
                 keep_signatures: args.keep_signatures.then_some(true),
             };
             if json!(body) == json!({}) {
-                return Err(idle("rules set"));
+                return Err(empty_update_error("rules set"));
             }
-            set(operator, &args.realm, &body, &args.confirmation).await
+            confirm_and_set(operator, &args.realm, &body, &args.confirmation).await
         }
-        Command::Touch(TouchArgs { realm, user: None, confirmation }) => {
-            operator.call(Call::ask(&SHOW, &[&realm])).await?;
-            let body = SetRules { sign_by_ms: Some(0), ..SetRules::default() };
-            set(operator, &realm, &body, &confirmation).await
+        AupCommand::Touch(TouchAupArgs { realm, user: None, confirmation }) => {
+            operator.call(ApiCall::new(&SHOW, &[&realm])).await?;
+            let body = SetAupRequest { sign_by_ms: Some(0), ..SetAupRequest::default() };
+            confirm_and_set(operator, &realm, &body, &confirmation).await
         }
-        Command::Touch(TouchArgs { realm, user: Some(user), confirmation }) => {
+        AupCommand::Touch(TouchAupArgs { realm, user: Some(user), confirmation }) => {
             let question =
                 format!("{user} will not be able to sign in or get tokens until they have signed again. Require a \
                     new signature?");
-            operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
-            let call = Call::ask(&ASK, &[&realm, &reference(&user)]);
-            operator.tell(call, |one| signatures(std::slice::from_ref(one))).await
+            operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &question).await?;
+            let call = ApiCall::new(&REQUEST_SIGNATURE, &[&realm, &format_reference(&user)]);
+            operator.call_and_show(call, |entry| render_signatures(std::slice::from_ref(entry))).await
         }
-        Command::Remove(RemoveArgs { realm, confirmation }) => {
+        AupCommand::Remove(RemoveAupArgs { realm, confirmation }) => {
             let question = format!("Remove the AUP of realm {realm}? Users will no longer have to sign it.");
-            operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
-            operator.call(Call::ask(&REMOVE, &[&realm])).await?;
+            operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &question).await?;
+            operator.call(ApiCall::new(&REMOVE, &[&realm])).await?;
             let removed = json!({ "removed": realm });
-            operator.output.show(&removed, |_| format!("realm {realm} no longer has an AUP\n"))
+            operator.output.print(&removed, |_| format!("realm {realm} no longer has an AUP\n"))
         }
-        Command::Sign(SignArgs { user: UserArgs { realm, user }, at }) => {
-            let body = SignFor { signed_ms: at.map(|Moment(millis)| millis) };
-            let call = Call::send(&SIGN, &[&realm, &reference(&user)], &body);
-            operator.tell(call, |one| signatures(std::slice::from_ref(one))).await
+        AupCommand::Sign(SignAupArgs { user: UserArgs { realm, user }, at }) => {
+            let body = RecordSignatureRequest { signed_ms: at.map(|EpochMillis(millis)| millis) };
+            let call = ApiCall::with_body(&SIGN, &[&realm, &format_reference(&user)], &body);
+            operator.call_and_show(call, |entry| render_signatures(std::slice::from_ref(entry))).await
         }
-        Command::Signatures(ListArgs { realm, unsigned }) => {
+        AupCommand::Signatures(ListSignaturesArgs { realm, unsigned }) => {
             let call = || {
-                let call = Call::ask(&SIGNATURES, &[&realm]);
-                if unsigned { call.with("unsigned", "true") } else { call }
+                let call = ApiCall::new(&SIGNATURES, &[&realm]);
+                if unsigned { call.query("unsigned", "true") } else { call }
             };
-            let all = Pages::new(&operator.admin, "signatures", call).all().await?;
-            operator.output.show(&json!({ "signatures": all }), |shown| signatures(list(shown, "signatures")))
+            let all = Paginator::new(&operator.admin, "signatures", call).fetch_all().await?;
+            operator.output.print(&json!({ "signatures": all }), |view| render_signatures(array_field(view, "signatures")))
         }
     }
 }
@@ -230,13 +230,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_says_whom_it_stops() {
-        let said = |stopped: u64, to_sign: u64| {
-            effect(&json!({ "people": 9, "stopped": stopped, "to_sign": to_sign, "sign_by_ms": 1_801_396_800_000_u64 }))
+    fn change_reports_the_users_that_it_blocks() {
+        let describe = |blocked: u64, to_sign: u64| {
+            describe_effect(&json!({ "people": 9, "stopped": blocked, "to_sign": to_sign, "sign_by_ms": 1_801_396_800_000_u64 }))
         };
-        assert_eq!(said(0, 0), None);
-        assert!(said(0, 1).unwrap().starts_with("1 person will have to sign by 2027-01-31 "));
-        assert!(said(7, 7).unwrap().starts_with("7 people can't sign in"));
-        assert!(effect(&json!({ "sign_by_ms": 1 })).unwrap().contains("too many"));
+        assert_eq!(describe(0, 0), None);
+        assert!(describe(0, 1).unwrap().starts_with("1 person will have to sign by 2027-01-31 "));
+        assert!(describe(7, 7).unwrap().starts_with("7 people can't sign in"));
+        assert!(describe_effect(&json!({ "sign_by_ms": 1 })).unwrap().contains("too many"));
     }
 }

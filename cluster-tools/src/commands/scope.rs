@@ -4,27 +4,27 @@ use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::scope::{CREATE, DELETE, LIST, REPLACE, RealmScope};
 
-use super::Operator;
+use super::OperatorContext;
 use super::idempotency::IdempotencyArgs;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, fields, list, rows};
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, render_key_values, array_field, extract_rows};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ScopeCommand {
     /// Add a custom scope to a realm, or override a built-in one.
-    Create(CreateArgs),
+    Create(CreateScopeArgs),
     /// List the custom scopes of a realm.
-    List(ListArgs),
+    List(ListScopesArgs),
     /// Update the given fields of a scope.
-    Update(UpdateArgs),
+    Update(UpdateScopeArgs),
     /// Delete a scope. Clients that have it keep it.
-    Delete(DeleteArgs),
+    Delete(DeleteScopeArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateScopeArgs {
     /// Realm ID.
     realm: String,
     /// Name of the scope, such as compute.read. For a scope with paths, the part before `:/`.
@@ -46,13 +46,13 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListScopesArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateScopeArgs {
     /// Realm ID.
     realm: String,
     /// Scope ID.
@@ -72,13 +72,13 @@ pub(crate) struct UpdateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteScopeArgs {
     /// Realm ID.
     realm: String,
     /// Scope ID.
     id: u64,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 const FIELDS: [(&str, &str); 6] = [
@@ -90,50 +90,50 @@ const FIELDS: [(&str, &str); 6] = [
     ("with paths", "path"),
 ];
 
-fn shown(scope: &Value) -> String {
-    fields(scope, &FIELDS)
+fn render_scope(scope: &Value) -> String {
+    render_key_values(scope, &FIELDS)
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: ScopeCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(CreateArgs { realm, scope, description, restricted, default, path, idempotency }) => {
+        ScopeCommand::Create(CreateScopeArgs { realm, scope, description, restricted, default, path, idempotency }) => {
             let body = RealmScope { scope, description, restricted, default, path };
-            let call = Call::send(&CREATE, &[&realm], &body).with_key(idempotency.key());
-            let answer = operator.call(call).await.map_err(|failure| idempotency.explain(failure))?;
-            operator.output.show(&answer, shown)
+            let call = ApiCall::with_body(&CREATE, &[&realm], &body).with_idempotency_key(idempotency.key());
+            let response = operator.call(call).await.map_err(|failure| idempotency.add_retry_hint(failure))?;
+            operator.output.print(&response, render_scope)
         }
-        Command::List(ListArgs { realm }) => {
-            let table = |answer: &Value| {
-                let rows = rows(answer, "scopes", &["id", "scope", "restricted", "default", "path", "description"]);
-                columns(&["ID", "SCOPE", "RESTRICTED", "DEFAULT", "WITH PATHS", "DESCRIPTION"], &rows)
+        ScopeCommand::List(ListScopesArgs { realm }) => {
+            let table = |response: &Value| {
+                let rows = extract_rows(response, "scopes", &["id", "scope", "restricted", "default", "path", "description"]);
+                render_columns(&["ID", "SCOPE", "RESTRICTED", "DEFAULT", "WITH PATHS", "DESCRIPTION"], &rows)
             };
-            operator.tell(Call::ask(&LIST, &[&realm]), table).await
+            operator.call_and_show(ApiCall::new(&LIST, &[&realm]), table).await
         }
-        Command::Update(args) => update(operator, args).await,
-        Command::Delete(DeleteArgs { realm, id, confirmation }) => {
+        ScopeCommand::Update(args) => update(operator, args).await,
+        ScopeCommand::Delete(DeleteScopeArgs { realm, id, confirmation }) => {
             let question = format!("Delete scope {id} of realm {realm}? Clients that have it keep it.");
-            let what = format!("scope {id} in realm {realm}");
-            let is_it = |scope: &Value| scope.get("id").and_then(Value::as_u64) == Some(id);
-            let all = (Call::ask(&LIST, &[&realm]), "scopes");
-            operator.confirm_listed(&confirmation, all, is_it, (&what, "scope list"), &question).await?;
-            operator.delete(Call::ask(&DELETE, &[&realm, &id.to_string()]), "scope", id).await
+            let label = format!("scope {id} in realm {realm}");
+            let is_target = |scope: &Value| scope.get("id").and_then(Value::as_u64) == Some(id);
+            let items = (ApiCall::new(&LIST, &[&realm]), "scopes");
+            operator.confirm_listed(&confirmation, items, is_target, (&label, "scope list"), &question).await?;
+            operator.delete(ApiCall::new(&DELETE, &[&realm, &id.to_string()]), "scope", id).await
         }
     }
 }
 
-async fn update(operator: &Operator, args: UpdateArgs) -> Result<(), Failure> {
-    let UpdateArgs { realm, id, description, restricted, default, path } = args;
-    let all = operator.call(Call::ask(&LIST, &[&realm])).await?;
+async fn update(operator: &OperatorContext, args: UpdateScopeArgs) -> Result<(), CliError> {
+    let UpdateScopeArgs { realm, id, description, restricted, default, path } = args;
+    let items = operator.call(ApiCall::new(&LIST, &[&realm])).await?;
     let id = id.to_string();
-    let known = list(&all, "scopes").iter().find(|scope| cell(scope, "id") == id).cloned().unwrap_or_default();
-    let is = |name: &str| known.get(name).and_then(Value::as_bool).unwrap_or_default();
-    let text = |name: &str| known.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let current = array_field(&items, "scopes").iter().find(|scope| format_cell(scope, "id") == id).cloned().unwrap_or_default();
+    let flag = |name: &str| current.get(name).and_then(Value::as_bool).unwrap_or_default();
+    let text = |name: &str| current.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let body = RealmScope {
         scope: text("scope"),
         description: description.unwrap_or_else(|| text("description")),
-        restricted: restricted.unwrap_or_else(|| is("restricted")),
-        default: default.unwrap_or_else(|| is("default")),
-        path: path.unwrap_or_else(|| is("path")),
+        restricted: restricted.unwrap_or_else(|| flag("restricted")),
+        default: default.unwrap_or_else(|| flag("default")),
+        path: path.unwrap_or_else(|| flag("path")),
     };
-    operator.tell(Call::send(&REPLACE, &[&realm, &id], &body), shown).await
+    operator.call_and_show(ApiCall::with_body(&REPLACE, &[&realm, &id], &body), render_scope).await
 }

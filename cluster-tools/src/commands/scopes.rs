@@ -1,7 +1,7 @@
 //! Validates lists of scopes on the command line.
 
 /// Common scopes, without their paths. One of them after a comma shows that the comma was meant as a separator.
-const KNOWN: [&str; 21] = [
+const COMMON_SCOPES: [&str; 21] = [
     "openid",
     "profile",
     "email",
@@ -27,28 +27,28 @@ const KNOWN: [&str; 21] = [
 
 /// Validates a space-separated list of scopes. A scope may contain a comma, for example in a path, so two scopes joined
 /// by a comma would otherwise become one scope that no client requests.
-pub(crate) fn scopes(text: &str) -> Result<String, String> {
-    let known = |part: &str| part.is_empty() || KNOWN.contains(&part.split(':').next().unwrap_or_default());
-    let joined = |word: &str| word.split(',').skip(1).any(known);
-    if text.split_whitespace().any(joined) {
-        let apart = text.replace(',', " ");
-        let apart: Vec<&str> = apart.split_whitespace().collect();
-        return Err(format!("scopes are separated by spaces: \"{}\"", apart.join(" ")));
+pub(crate) fn parse_scopes(text: &str) -> Result<String, String> {
+    let is_common = |part: &str| part.is_empty() || COMMON_SCOPES.contains(&part.split(':').next().unwrap_or_default());
+    let has_separating_comma = |word: &str| word.split(',').skip(1).any(is_common);
+    if text.split_whitespace().any(has_separating_comma) {
+        let separated = text.replace(',', " ");
+        let separated: Vec<&str> = separated.split_whitespace().collect();
+        return Err(format!("scopes are separated by spaces: \"{}\"", separated.join(" ")));
     }
     Ok(text.to_owned())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::scopes;
+    use super::parse_scopes;
 
     #[test]
-    fn a_comma_between_scopes_is_no_part_of_one() {
+    fn comma_separated_scopes_are_rejected() {
         for good in ["", "openid profile", "storage.read:/a,b", "storage.read:/ openid"] {
-            assert_eq!(scopes(good).as_deref(), Ok(good));
+            assert_eq!(parse_scopes(good).as_deref(), Ok(good));
         }
         for bad in ["storage.read:/,openid", "storage.read:/, openid", "storage.read:/ ,openid"] {
-            assert_eq!(scopes(bad).unwrap_err(), "scopes are separated by spaces: \"storage.read:/ openid\"");
+            assert_eq!(parse_scopes(bad).unwrap_err(), "scopes are separated by spaces: \"storage.read:/ openid\"");
         }
     }
 }

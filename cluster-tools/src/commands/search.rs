@@ -4,10 +4,10 @@
 use clap::Args;
 use serde_json::{Value, json};
 
-use crate::output::note;
+use crate::output::print_note;
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct SearchListArgs {
     /// Realm ID.
     pub(super) realm: String,
     #[command(flatten)]
@@ -28,7 +28,7 @@ pub(crate) struct SearchArgs {
 }
 
 /// One page of search results.
-pub(super) struct Found {
+pub(super) struct SearchResults {
     entries: Vec<Value>,
     /// The number of matches on all pages.
     total: usize,
@@ -37,47 +37,47 @@ pub(super) struct Found {
 }
 
 impl SearchArgs {
-    /// Filters the entries by the fields in `members`, sorts them by the first of those, and returns the requested
+    /// Filters the entries by the fields in `keys`, sorts them by the first of those, and returns the requested
     /// page.
-    pub(super) fn apply(&self, mut entries: Vec<Value>, members: &[&str]) -> Found {
+    pub(super) fn apply(&self, mut entries: Vec<Value>, keys: &[&str]) -> SearchResults {
         let text =
-            |entry: &Value, member: &str| entry.get(member).and_then(Value::as_str).unwrap_or_default().to_lowercase();
-        let first = |entry: &Value| members.first().map(|member| text(entry, member));
+            |entry: &Value, key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default().to_lowercase();
+        let sort_key = |entry: &Value| keys.first().map(|key| text(entry, key));
         let search = self.search.as_deref().unwrap_or_default().to_lowercase();
         for word in search.split_whitespace() {
-            entries.retain(|entry| members.iter().any(|member| text(entry, member).contains(word)));
+            entries.retain(|entry| keys.iter().any(|key| text(entry, key).contains(word)));
         }
-        entries.sort_by_cached_key(first);
+        entries.sort_by_cached_key(sort_key);
         let total = entries.len();
         if let Some(after) = self.after.as_ref().map(|after| after.to_lowercase()) {
-            entries.retain(|entry| first(entry).is_some_and(|name| name > after));
+            entries.retain(|entry| sort_key(entry).is_some_and(|name| name > after));
         }
         let mut limit = self.limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(usize::MAX);
         // The next page starts after a name, so entries with the same name must stay on one page.
-        while entries.get(limit).is_some_and(|next| entries.get(limit - 1).and_then(first) == first(next)) {
+        while entries.get(limit).is_some_and(|next| entries.get(limit - 1).and_then(sort_key) == sort_key(next)) {
             limit += 1;
         }
-        let is_cut = entries.len() > limit;
+        let is_truncated = entries.len() > limit;
         entries.truncate(limit);
-        let last = entries.last().filter(|_| is_cut).and_then(|last| last.get(*members.first()?)?.as_str());
-        Found { next: last.map(str::to_owned), entries, total }
+        let last = entries.last().filter(|_| is_truncated).and_then(|last| last.get(*keys.first()?)?.as_str());
+        SearchResults { next: last.map(str::to_owned), entries, total }
     }
 }
 
-impl Found {
-    /// Returns the JSON output, with the entries under the key `member`.
-    pub(super) fn answer(&self, member: &str) -> Value {
+impl SearchResults {
+    /// Returns the JSON output, with the entries under the key `key`.
+    pub(super) fn to_json(&self, key: &str) -> Value {
         match &self.next {
-            Some(next) => json!({ member: self.entries, "next": next, "total": self.total }),
-            None => json!({ member: self.entries }),
+            Some(next) => json!({ key: self.entries, "next": next, "total": self.total }),
+            None => json!({ key: self.entries }),
         }
     }
 
     /// Prints how to get the next page, if there is one.
-    pub(super) fn tell_rest(&self, what: &str) {
+    pub(super) fn note_next_page(&self, noun: &str) {
         if let Some(next) = &self.next {
             let (count, total) = (self.entries.len(), self.total);
-            note(&format!("{count} of {total} {what}; for the next page, add --after '{next}'"));
+            print_note(&format!("{count} of {total} {noun}; for the next page, add --after '{next}'"));
         }
     }
 }
@@ -86,28 +86,28 @@ impl Found {
 mod tests {
     use super::*;
 
-    fn search(search: Option<&str>, limit: Option<u32>, after: Option<&str>) -> SearchArgs {
+    fn search_args(search: Option<&str>, limit: Option<u32>, after: Option<&str>) -> SearchArgs {
         SearchArgs { search: search.map(str::to_owned), limit, after: after.map(str::to_owned) }
     }
 
-    fn names(args: &SearchArgs) -> (Vec<String>, Option<String>) {
+    fn matching_names(args: &SearchArgs) -> (Vec<String>, Option<String>) {
         let all = vec![json!({"name": "b", "about": "Runs Jobs"}), json!({"name": "A"}), json!({"name": "jobs of b"})];
-        let found = args.apply(all, &["name", "about"]);
-        (found.entries.iter().map(|entry| entry["name"].as_str().unwrap().to_owned()).collect(), found.next)
+        let results = args.apply(all, &["name", "about"]);
+        (results.entries.iter().map(|entry| entry["name"].as_str().unwrap().to_owned()).collect(), results.next)
     }
 
     #[test]
-    fn each_word_counts_and_case_does_not() {
-        let found = |text: Option<&str>| names(&search(text, None, None)).0;
-        assert_eq!(found(None), ["A", "b", "jobs of b"]);
-        assert_eq!(found(Some("JOBS b")), ["b", "jobs of b"]);
-        assert_eq!(found(Some("none")), [""; 0]);
+    fn all_words_must_match_in_any_case() {
+        let results = |text: Option<&str>| matching_names(&search_args(text, None, None)).0;
+        assert_eq!(results(None), ["A", "b", "jobs of b"]);
+        assert_eq!(results(Some("JOBS b")), ["b", "jobs of b"]);
+        assert_eq!(results(Some("none")), [""; 0]);
     }
 
     #[test]
-    fn a_long_list_is_read_in_parts() {
-        let (first, next) = names(&search(None, Some(2), None));
-        assert_eq!((first, next.as_deref()), (vec!["A".to_owned(), "b".to_owned()], Some("b")));
-        assert_eq!(names(&search(None, Some(2), next.as_deref())), (vec!["jobs of b".to_owned()], None));
+    fn long_list_is_read_in_pages() {
+        let (sort_key, next) = matching_names(&search_args(None, Some(2), None));
+        assert_eq!((sort_key, next.as_deref()), (vec!["A".to_owned(), "b".to_owned()], Some("b")));
+        assert_eq!(matching_names(&search_args(None, Some(2), next.as_deref())), (vec!["jobs of b".to_owned()], None));
     }
 }

@@ -3,89 +3,89 @@
 use reqwest::header::{COOKIE, LOCATION, SET_COOKIE};
 use reqwest::{Method, StatusCode, Url};
 
-use super::fault::Fault;
-use super::html::first_form;
-use super::oauth::causes;
-use super::people::Person;
-use super::site::Site;
+use super::error::DemoError;
+use super::html::find_post_form;
+use super::oauth::format_error_chain;
+use super::users::DemoUser;
+use super::node::DemoNode;
 
 /// Maximum number of redirects and forms in one sign-in. A normal sign-in takes six.
-const STEPS: usize = 15;
+const MAX_STEPS: usize = 15;
 /// The name of these requests in errors.
-const WHAT: &str = "browser sign-in";
+const REQUEST_LABEL: &str = "browser sign-in";
 /// The name of the button that denies consent, which is never submitted.
-const REFUSES: &str = "abort";
+const DENY_BUTTON: &str = "abort";
 
 /// A browser session with one node.
 pub(super) struct Browser<'a> {
-    site: &'a Site,
-    person: &'a Person,
+    node: &'a DemoNode,
+    user: &'a DemoUser,
     cookies: Vec<(String, String)>,
     /// The requests made so far, for the demo's output.
-    pub(super) seen: Vec<String>,
+    pub(super) visited: Vec<String>,
 }
 
 impl<'a> Browser<'a> {
     /// Creates a browser for a user at a node.
-    pub(super) fn new(site: &'a Site, person: &'a Person) -> Self {
-        Self { site, person, cookies: Vec::new(), seen: Vec::new() }
+    pub(super) fn new(node: &'a DemoNode, user: &'a DemoUser) -> Self {
+        Self { node, user, cookies: Vec::new(), visited: Vec::new() }
     }
 
-    fn wrong(&self, seen: impl Into<String>) -> Fault {
-        Fault::Answer { number: self.site.number, what: WHAT, seen: seen.into() }
+    fn unexpected_response(&self, detail: impl Into<String>) -> DemoError {
+        DemoError::UnexpectedResponse { number: self.node.number, request: REQUEST_LABEL, detail: detail.into() }
     }
 
-    /// Follows redirects from a URL, signing in and giving consent, until a redirect points to `end`. Returns that
+    /// Follows redirects from a URL, signing in and giving consent, until a redirect points to `target_prefix`. Returns that
     /// redirect's URL without following it.
-    pub(super) async fn until(&mut self, from: Url, end: &str) -> Result<Url, Fault> {
-        let mut url = from;
+    pub(super) async fn navigate_until(&mut self, start: Url, target_prefix: &str) -> Result<Url, DemoError> {
+        let mut url = start;
         let mut form: Option<Vec<(String, String)>> = None;
-        for _ in 0..STEPS {
-            self.seen.push(format!("{} {}", if form.is_some() { "POST" } else { "GET" }, url.path()));
+        for _ in 0..MAX_STEPS {
+            self.visited.push(format!("{} {}", if form.is_some() { "POST" } else { "GET" }, url.path()));
             let (status, location, page) = self.send(&url, form.take()).await?;
             if let Some(location) = location.filter(|_| status.is_redirection()) {
-                url = url.join(&location).map_err(|_| self.wrong("the redirect target is not a valid URL"))?;
-                if url.as_str().starts_with(end) {
+                url = url.join(&location).map_err(|_| self.unexpected_response("the redirect target is not a valid URL"))?;
+                if url.as_str().starts_with(target_prefix) {
                     return Ok(url);
                 }
                 continue;
             }
-            let found = first_form(&page).filter(|_| status == StatusCode::OK);
-            let found = found.ok_or_else(|| self.wrong(format!("{status} at {} without a form", url.path())))?;
-            url = url.join(&found.action).map_err(|_| self.wrong("the form action is not a valid URL"))?;
-            form = Some(self.filled(found.fields));
+            let parsed_form = find_post_form(&page).filter(|_| status == StatusCode::OK);
+            let parsed_form = parsed_form.ok_or_else(|| self.unexpected_response(format!("{status} at {} without a form", url.path())))?;
+            url = url.join(&parsed_form.action).map_err(|_| self.unexpected_response("the form action is not a valid URL"))?;
+            form = Some(self.fill_form(parsed_form.fields));
         }
-        Err(self.wrong(format!("not finished after {STEPS} pages: {}", self.seen.join(", "))))
+        Err(self.unexpected_response(format!("not finished after {MAX_STEPS} pages: {}", self.visited.join(", "))))
     }
 
     /// Opens a page, which must be shown without a redirect or an error.
-    pub(super) async fn open(&mut self, url: &Url) -> Result<(), Fault> {
-        self.seen.push(format!("GET {}", url.path()));
+    pub(super) async fn open(&mut self, url: &Url) -> Result<(), DemoError> {
+        self.visited.push(format!("GET {}", url.path()));
         let (status, ..) = self.send(url, None).await?;
-        if status == StatusCode::OK { Ok(()) } else { Err(self.wrong(format!("{status} at {}", url.path()))) }
+        if status == StatusCode::OK { Ok(()) } else { Err(self.unexpected_response(format!("{status} at {}", url.path()))) }
     }
 
-    fn filled(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
-        let fields = fields.into_iter().filter(|(name, _)| name != REFUSES);
+    fn fill_form(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
+        let fields = fields.into_iter().filter(|(name, _)| name != DENY_BUTTON);
         let value = |name: &str, value: String| match name {
-            "username" => self.person.name.clone(),
-            "password" => self.person.password.clone(),
+            "username" => self.user.name.clone(),
+            "password" => self.user.password.clone(),
             _ => value,
         };
-        fields.map(|(name, given)| (name.clone(), value(&name, given))).collect()
+        fields.map(|(name, default_value)| (name.clone(), value(&name, default_value))).collect()
     }
 
     async fn send(
         &mut self,
         url: &Url,
         form: Option<Vec<(String, String)>>,
-    ) -> Result<(StatusCode, Option<String>, String), Fault> {
+    ) -> Result<(StatusCode, Option<String>, String), DemoError> {
         // Another origin must never receive this node's cookies or a user's password.
-        if url.origin() != Url::parse(&self.site.url).map_err(|_| self.wrong("invalid URL"))?.origin() {
-            return Err(self.wrong(format!("the page leads to another origin, {}", url.origin().ascii_serialization())));
+        if url.origin() != Url::parse(&self.node.url).map_err(|_| self.unexpected_response("invalid URL"))?.origin() {
+            return Err(self.unexpected_response(format!("the page leads to another origin, {}", url.origin().ascii_serialization())));
         }
         let method = if form.is_some() { Method::POST } else { Method::GET };
-        let mut request = self.site.client.request(method, url.clone());
+        let mut request = self.node.client.request(method, url.clone());
         let cookies: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
         if !cookies.is_empty() {
             request = request.header(COOKIE, cookies.join("; "));
@@ -93,24 +93,24 @@ impl<'a> Browser<'a> {
         if let Some(form) = &form {
             request = request.form(form);
         }
-        let no_answer =
-            |error: &reqwest::Error| Fault::NoAnswer { number: self.site.number, what: WHAT, why: causes(error) };
-        let response = request.send().await.map_err(|error| no_answer(&error))?;
+        let request_error =
+            |error: &reqwest::Error| DemoError::NoResponse { number: self.node.number, request: REQUEST_LABEL, reason: format_error_chain(error) };
+        let response = request.send().await.map_err(|error| request_error(&error))?;
         let status = response.status();
         let text = |value: &reqwest::header::HeaderValue| value.to_str().unwrap_or_default().to_owned();
         let location = response.headers().get(LOCATION).map(text);
-        let set: Vec<String> = response.headers().get_all(SET_COOKIE).iter().map(text).collect();
-        let page = response.text().await.map_err(|error| no_answer(&error))?;
-        for cookie in set {
-            self.keep(&cookie);
+        let set_cookies: Vec<String> = response.headers().get_all(SET_COOKIE).iter().map(text).collect();
+        let page = response.text().await.map_err(|error| request_error(&error))?;
+        for cookie in set_cookies {
+            self.store_cookie(&cookie);
         }
         Ok((status, location, page))
     }
 
-    fn keep(&mut self, cookie: &str) {
+    fn store_cookie(&mut self, cookie: &str) {
         let mut parts = cookie.split(';').map(str::trim);
         let Some((name, value)) = parts.next().and_then(|pair| pair.split_once('=')) else { return };
-        self.cookies.retain(|(known, _)| known != name);
+        self.cookies.retain(|(existing, _)| existing != name);
         if !value.is_empty() && !parts.any(|part| part.eq_ignore_ascii_case("max-age=0")) {
             self.cookies.push((name.to_owned(), value.to_owned()));
         }

@@ -11,24 +11,24 @@ use rustls::pki_types::{CertificateDer, UnixTime};
 use tokio::process::Command;
 use tokio::time::timeout;
 use woad_attribute_certificates::AttributeCertificate;
-use woad_grid_certificates::{Authorities, EndedLists};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy};
 
-use super::fault::Fault;
-use super::grid::{Grid, VO};
-use super::site::Site;
-use crate::commands::voms::check::{self, CheckArgs, CredentialArgs, Place};
+use super::error::DemoError;
+use super::grid::{GridFiles, VO};
+use super::node::DemoNode;
+use crate::commands::voms::check::{self, CheckVomsArgs, CredentialArgs, ServerAddress};
 
 /// The client from the Debian package `voms-clients`.
-pub(super) const DEBIANS: &str = "voms-proxy-init2";
+pub(super) const DEBIAN_CLIENT: &str = "voms-proxy-init2";
 /// The name of the fallback client.
-const OURS: &str = "woadctl voms check";
+const BUILTIN_CLIENT: &str = "woadctl voms check";
 /// The client generates an RSA key, which takes a while on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(30);
+const CLIENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A summary of the proxy that a client obtained.
-pub(super) struct Proxy {
+pub(super) struct IssuedProxy {
     /// The name of the client.
-    pub(super) by: &'static str,
+    pub(super) client: &'static str,
     /// Groups and roles in the attribute certificate.
     pub(super) fqans: Vec<String>,
 }
@@ -36,68 +36,68 @@ pub(super) struct Proxy {
 /// Returns whether Debian's client is on the search path.
 pub(super) fn is_installed() -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).any(|folder| folder.join(DEBIANS).is_file())
+    std::env::split_paths(&path).any(|dir| dir.join(DEBIAN_CLIENT).is_file())
 }
 
 /// Gets a proxy from one node. The client verifies the attribute certificate as sites do.
-pub(super) async fn proxy(grid: &Grid, site: &Site) -> Result<Proxy, Fault> {
+pub(super) async fn obtain_proxy(grid: &GridFiles, node: &DemoNode) -> Result<IssuedProxy, DemoError> {
     let path = grid.proxy();
     match fs::remove_file(&path) {
-        Err(source) if source.kind() != io::ErrorKind::NotFound => return Err(Fault::File { path, source }),
+        Err(source) if source.kind() != io::ErrorKind::NotFound => return Err(DemoError::File { path, source }),
         _ => {}
     }
-    let by = if is_installed() {
-        debians(grid, site).await?;
-        DEBIANS
+    let client = if is_installed() {
+        run_debian_client(grid, node).await?;
+        DEBIAN_CLIENT
     } else {
-        ours(grid, site).await?;
-        OURS
+        run_builtin_client(grid, node).await?;
+        BUILTIN_CLIENT
     };
-    let fqans = fqans(&path, &grid.authorities()).map_err(|why| wrong(site, by, why))?;
-    Ok(Proxy { by, fqans })
+    let fqans = read_proxy_fqans(&path, &grid.ca_dir()).map_err(|reason| unexpected_response(node, client, reason))?;
+    Ok(IssuedProxy { client, fqans })
 }
 
-fn wrong(site: &Site, what: &'static str, seen: String) -> Fault {
-    Fault::Answer { number: site.number, what, seen }
+fn unexpected_response(node: &DemoNode, request: &'static str, detail: String) -> DemoError {
+    DemoError::UnexpectedResponse { number: node.number, request, detail }
 }
 
-async fn debians(grid: &Grid, site: &Site) -> Result<(), Fault> {
-    let mut command = Command::new(DEBIANS);
-    command.args(["-quiet", "-voms", VO]).env_clear().envs(grid.environment()).env("HOME", &grid.folder);
+async fn run_debian_client(grid: &GridFiles, node: &DemoNode) -> Result<(), DemoError> {
+    let mut command = Command::new(DEBIAN_CLIENT);
+    command.args(["-quiet", "-voms", VO]).env_clear().envs(grid.environment()).env("HOME", &grid.dir);
     command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
     command.stdin(Stdio::null()).kill_on_drop(true);
-    let ended = timeout(PATIENCE, command.output()).await;
-    let output = ended.map_err(|_| wrong(site, DEBIANS, "timed out".to_owned()))??;
+    let result = timeout(CLIENT_TIMEOUT, command.output()).await;
+    let output = result.map_err(|_| unexpected_response(node, DEBIAN_CLIENT, "timed out".to_owned()))??;
     if output.status.success() {
         return Ok(());
     }
-    let said = [output.stdout, output.stderr].concat();
-    Err(wrong(site, DEBIANS, String::from_utf8_lossy(&said).trim().to_owned()))
+    let message = [output.stdout, output.stderr].concat();
+    Err(unexpected_response(node, DEBIAN_CLIENT, String::from_utf8_lossy(&message).trim().to_owned()))
 }
 
-async fn ours(grid: &Grid, site: &Site) -> Result<(), Fault> {
-    let args = CheckArgs {
-        server: Place { host: site.https.ip().to_string(), port: grid.port },
+async fn run_builtin_client(grid: &GridFiles, node: &DemoNode) -> Result<(), DemoError> {
+    let args = CheckVomsArgs {
+        server: ServerAddress { host: node.https_address.ip().to_string(), port: grid.port },
         fqans: Vec::new(),
         credential: CredentialArgs { cert: Some(grid.user_certificate()), key: Some(grid.user_key()), proxy: None },
-        ca_dir: grid.authorities(),
+        ca_dir: grid.ca_dir(),
         vomsdir: grid.vomsdir(),
         to: Some(grid.proxy()),
     };
-    let checked = tokio::task::spawn_blocking(move || check::findings(&args)).await;
-    let findings = checked.map_err(io::Error::other)?.map_err(|failure| wrong(site, OURS, failure.to_string()))?;
-    if findings.is_empty() { Ok(()) } else { Err(wrong(site, OURS, findings.join("; "))) }
+    let result = tokio::task::spawn_blocking(move || check::collect_findings(&args)).await;
+    let findings = result.map_err(io::Error::other)?.map_err(|failure| unexpected_response(node, BUILTIN_CLIENT, failure.to_string()))?;
+    if findings.is_empty() { Ok(()) } else { Err(unexpected_response(node, BUILTIN_CLIENT, findings.join("; "))) }
 }
 
 /// Reads the groups and roles in a proxy as a site does.
-fn fqans(proxy: &Path, authorities: &Path) -> Result<Vec<String>, String> {
+fn read_proxy_fqans(proxy: &Path, ca_dir: &Path) -> Result<Vec<String>, String> {
     let chain: Result<Vec<_>, _> = CertificateDer::pem_file_iter(proxy).and_then(Iterator::collect);
     let now = UnixTime::now();
-    let authorities = Authorities::load(authorities, EndedLists::Refuse, now).map_err(|error| error.to_string())?;
-    let presented = authorities.judge(&chain.map_err(|error| error.to_string())?, now);
-    let presented = presented.map_err(|refused| refused.to_string())?;
+    let ca_dir = TrustedCas::load(ca_dir, ExpiredCrlPolicy::Reject, now).map_err(|error| error.to_string())?;
+    let presented = ca_dir.validate_client(&chain.map_err(|error| error.to_string())?, now);
+    let presented = presented.map_err(|rejection| rejection.to_string())?;
     let der =
         presented.attribute_certificates.iter().flatten().next().ok_or("the proxy has no attribute certificate")?;
-    let read = AttributeCertificate::read(der).map_err(|fault| fault.to_string())?;
-    Ok(read.fqans.iter().map(|fqan| (*fqan).to_owned()).collect())
+    let certificate = AttributeCertificate::from_der(der).map_err(|parse_error| parse_error.to_string())?;
+    Ok(certificate.fqans.iter().map(|fqan| (*fqan).to_owned()).collect())
 }

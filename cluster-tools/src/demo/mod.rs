@@ -3,26 +3,26 @@
 mod browser;
 mod certificates;
 mod env_file;
-mod fault;
+mod error;
 mod grid;
 mod grid_client;
 mod html;
 mod load;
 mod oauth;
-mod people;
-mod person;
+mod users;
+mod user_flows;
 mod ports;
 mod processes;
-mod processor;
-mod report;
+mod cpu_usage;
+mod reporter;
 mod scim;
-mod site;
-mod stay;
+mod node;
+mod interactive;
 mod steps;
-mod turned_away;
+mod dropped_connections;
 mod verify;
 mod watchdog;
-mod world;
+mod cluster;
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
@@ -30,12 +30,12 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 
-pub(crate) use fault::Failed;
-use fault::Fault;
-pub(crate) use ports::{PortReservation, Ports};
-use report::Report;
+pub(crate) use error::DemoStepError;
+use error::DemoError;
+pub(crate) use ports::{PortReservation, NodePorts};
+use reporter::Reporter;
 pub(crate) use watchdog::Watchdog;
-use world::World;
+use cluster::DemoCluster;
 
 /// Arguments of `woadctl demo`.
 #[derive(Args)]
@@ -61,13 +61,13 @@ pub(crate) struct DemoArgs {
     #[arg(long, hide = true, value_name = "FOLDER", exclusive = true)]
     watchdog: Option<PathBuf>,
     #[command(flatten)]
-    unused: Unused,
+    unused: IgnoredConnectionArgs,
 }
 
 /// The connection options that every other command has. The demo ignores them, because it talks to its own nodes. They
 /// are declared here to hide them from its help: clap uses them instead of the global ones.
 #[derive(Args)]
-struct Unused {
+struct IgnoredConnectionArgs {
     #[arg(long, hide = true)]
     socket: Option<PathBuf>,
     #[arg(long, hide = true)]
@@ -82,58 +82,58 @@ struct Unused {
 ///
 /// # Errors
 /// The step that failed, with the cause.
-pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<Failed>> {
-    if let Some(folder) = &args.watchdog {
-        watchdog::watch(folder);
+pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<DemoStepError>> {
+    if let Some(dir) = &args.watchdog {
+        watchdog::run(dir);
         return Ok(());
     }
-    let report = Report::new(args.verbose, args.check);
-    let mut world = World::new(&args, &report).map_err(|why| Failed::boxed("preparing", why))?;
-    report.say("Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
+    let reporter = Reporter::new(args.verbose, args.check);
+    let mut cluster = DemoCluster::new(&args, &reporter).map_err(|cause| DemoStepError::boxed("preparing", cause))?;
+    reporter.print_line("Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
         takes about 25 seconds.");
-    report.line(&format!("All their files are in {}", world.path().display()));
-    let staying = Cell::new(false);
+    reporter.print_detail(&format!("All their files are in {}", cluster.path().display()));
+    let steps_finished = Cell::new(false);
     let outcome = tokio::select! {
-        outcome = told(&args, &mut world, &report, &staying) => outcome,
-        name = told_to_stop() => stopped(name, staying.get()),
+        outcome = run_and_keep_alive(&args, &mut cluster, &reporter, &steps_finished) => outcome,
+        name = wait_for_shutdown_signal() => signal_outcome(name, steps_finished.get()),
     };
     // Print the last lines of the nodes' logs before their directory is removed.
-    if let Err(failed) = &outcome
-        && (matches!(failed.why, Fault::Ended { .. })
-            || (args.check && !matches!(failed.why, Fault::Stopped(_) | Fault::NoneLeft | Fault::TooBusy { .. })))
+    if let Err(error) = &outcome
+        && (matches!(error.cause, DemoError::NodeExited { .. })
+            || (args.check && !matches!(error.cause, DemoError::Interrupted(_) | DemoError::AllNodesExited | DemoError::MachineTooBusy { .. })))
     {
-        world.last_words(&report);
+        cluster.print_log_tails(&reporter);
     }
-    env_file::remove(&world.env_file, world.path());
-    world.stop(&report).await;
+    env_file::remove(&cluster.env_file, cluster.path());
+    cluster.stop(&reporter).await;
     outcome
 }
 
 /// Treats a signal as an error only if it arrives before the last step has finished.
-fn stopped(signal: &'static str, staying: bool) -> Result<(), Box<Failed>> {
-    if staying { Ok(()) } else { Err(Failed::boxed("", Fault::Stopped(signal))) }
+fn signal_outcome(signal: &'static str, steps_finished: bool) -> Result<(), Box<DemoStepError>> {
+    if steps_finished { Ok(()) } else { Err(DemoStepError::boxed("", DemoError::Interrupted(signal))) }
 }
 
-/// Runs the demo steps, then sets `staying` and keeps the nodes running. Returns only with `--check` or on an error.
-async fn told(args: &DemoArgs, world: &mut World, report: &Report, staying: &Cell<bool>) -> Result<(), Box<Failed>> {
-    let story = steps::tell(world, report).await?;
-    let env_file: &Path = &world.env_file;
-    env_file::write(env_file, world, &story).map_err(|why| Failed::boxed("writing the environment file", why))?;
-    match &story.unfinished {
-        None => report.verdict(),
-        Some(failed) => report.say(&format!("\nThe remaining steps are skipped: {failed}.")),
+/// Runs the demo steps, then sets `steps_finished` and keeps the nodes running. Returns only with `--check` or on an error.
+async fn run_and_keep_alive(args: &DemoArgs, cluster: &mut DemoCluster, reporter: &Reporter, steps_finished: &Cell<bool>) -> Result<(), Box<DemoStepError>> {
+    let demo = steps::run_all(cluster, reporter).await?;
+    let env_file: &Path = &cluster.env_file;
+    env_file::write(env_file, cluster, &demo).map_err(|cause| DemoStepError::boxed("writing the environment file", cause))?;
+    match &demo.failed_step {
+        None => reporter.print_summary(),
+        Some(error) => reporter.print_line(&format!("\nThe remaining steps are skipped: {error}.")),
     }
     if args.check {
         return Ok(());
     }
-    world.learn_numbers().await;
-    staying.set(true);
-    stay::guide(world, &story, env_file, report).await;
-    Err(Failed::boxed("keeping the nodes running", stay::watch(world, report).await))
+    cluster.refresh_node_ids().await;
+    steps_finished.set(true);
+    interactive::print_guide(cluster, &demo, env_file, reporter).await;
+    Err(DemoStepError::boxed("keeping the nodes running", interactive::watch_nodes(cluster, reporter).await))
 }
 
 /// Waits for SIGINT, SIGTERM or SIGHUP, and returns its name.
-pub(crate) async fn told_to_stop() -> &'static str {
+pub(crate) async fn wait_for_shutdown_signal() -> &'static str {
     let listen = |kind| signal(kind).ok();
     let (mut interrupt, mut terminate, mut hangup) =
         (listen(SignalKind::interrupt()), listen(SignalKind::terminate()), listen(SignalKind::hangup()));

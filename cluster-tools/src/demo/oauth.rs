@@ -6,30 +6,30 @@ use std::time::{Duration, Instant};
 use reqwest::{Response, StatusCode};
 use serde_json::Value;
 
-use super::fault::Fault;
-use super::site::{ANSWER, Site};
-use super::steps::Credentials;
+use super::error::DemoError;
+use super::node::{RESPONSE_TIMEOUT, DemoNode};
+use super::steps::DemoCredentials;
 
 /// The scope of the tokens that the demo requests.
 pub(super) const SCOPE: &str = "storage.read:/demo";
 
 /// The content of a response, and how long the request took.
-pub(super) struct Timed<T> {
+pub(super) struct TimedResponse<T> {
     pub(super) value: T,
-    pub(super) took: Duration,
+    pub(super) elapsed: Duration,
 }
 
 /// The outcome of a revocation request.
-pub(super) enum Revoked {
+pub(super) enum RevocationOutcome {
     /// The revocation is durable.
     Acknowledged,
     /// The revocation may or may not have happened.
-    NotNow(String),
+    Unknown(String),
 }
 
 /// Formats a request error with its chain of causes, which reqwest does not print. Includes no part of the request
 /// except its URL.
-pub(super) fn causes(error: &reqwest::Error) -> String {
+pub(super) fn format_error_chain(error: &reqwest::Error) -> String {
     let mut text = error.to_string();
     let mut source = std::error::Error::source(error);
     while let Some(cause) = source {
@@ -41,7 +41,7 @@ pub(super) fn causes(error: &reqwest::Error) -> String {
 }
 
 /// Describes a response without including anything that may be secret.
-pub(super) fn describe(status: StatusCode, body: &[u8]) -> String {
+pub(super) fn describe_response(status: StatusCode, body: &[u8]) -> String {
     let body: Value = serde_json::from_slice(body).unwrap_or_default();
     let field = |name: &str| body.get(name).and_then(Value::as_str).map(str::to_owned);
     match (field("error"), field("error_description")) {
@@ -51,139 +51,139 @@ pub(super) fn describe(status: StatusCode, body: &[u8]) -> String {
     }
 }
 
-async fn form(
-    site: &Site,
-    credentials: &Credentials,
+async fn post_form(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
     path: &'static str,
     form: &[(&str, &str)],
-) -> Result<Response, Fault> {
-    let request = site.client.post(format!("{}{path}", site.url));
-    let request = request.basic_auth(&credentials.client, Some(&credentials.secret)).form(form);
-    request.send().await.map_err(|error| no_answer(site, path, &error))
+) -> Result<Response, DemoError> {
+    let request = node.client.post(format!("{}{path}", node.url));
+    let request = request.basic_auth(&credentials.client_id, Some(&credentials.secret)).form(form);
+    request.send().await.map_err(|error| no_response_error(node, path, &error))
 }
 
 /// Builds the error for a request that got no response.
-pub(super) fn no_answer(site: &Site, what: &'static str, error: &reqwest::Error) -> Fault {
-    let why = if error.is_timeout() {
-        format!("no response within {} s", ANSWER.as_secs())
-    } else if is_closed(error) {
+pub(super) fn no_response_error(node: &DemoNode, request_label: &'static str, error: &reqwest::Error) -> DemoError {
+    let reason = if error.is_timeout() {
+        format!("no response within {} s", RESPONSE_TIMEOUT.as_secs())
+    } else if is_connection_closed(error) {
         "the node closed the connection without a response".to_owned()
     } else {
-        causes(error)
+        format_error_chain(error)
     };
-    Fault::NoAnswer { number: site.number, what, why }
+    DemoError::NoResponse { number: node.number, request: request_label, reason }
 }
 
 /// Returns whether the peer closed the connection.
-fn is_closed(error: &reqwest::Error) -> bool {
+fn is_connection_closed(error: &reqwest::Error) -> bool {
     let mut causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
     causes.any(|cause| {
-        let ended = [io::ErrorKind::ConnectionReset, io::ErrorKind::BrokenPipe, io::ErrorKind::UnexpectedEof];
-        let of_system = cause.downcast_ref::<io::Error>().is_some_and(|error| ended.contains(&error.kind()));
-        of_system || cause.downcast_ref::<hyper::Error>().is_some_and(hyper::Error::is_incomplete_message)
+        let closed_kinds = [io::ErrorKind::ConnectionReset, io::ErrorKind::BrokenPipe, io::ErrorKind::UnexpectedEof];
+        let closed_by_os = cause.downcast_ref::<io::Error>().is_some_and(|error| closed_kinds.contains(&error.kind()));
+        closed_by_os || cause.downcast_ref::<hyper::Error>().is_some_and(hyper::Error::is_incomplete_message)
     })
 }
 
 /// Reads the JSON body of a 200 response. Any other status is an error.
-async fn json(site: &Site, what: &'static str, response: Response) -> Result<Value, Fault> {
+async fn read_json(node: &DemoNode, request_label: &'static str, response: Response) -> Result<Value, DemoError> {
     let status = response.status();
-    let body = response.bytes().await.map_err(|error| no_answer(site, what, &error))?;
-    let wrong = |seen: String| Fault::Answer { number: site.number, what, seen };
+    let body = response.bytes().await.map_err(|error| no_response_error(node, request_label, &error))?;
+    let unexpected = |detail: String| DemoError::UnexpectedResponse { number: node.number, request: request_label, detail };
     if status != StatusCode::OK {
-        return Err(wrong(describe(status, &body)));
+        return Err(unexpected(describe_response(status, &body)));
     }
-    serde_json::from_slice(&body).map_err(|_| wrong("200 without a JSON body".to_owned()))
+    serde_json::from_slice(&body).map_err(|_| unexpected("200 without a JSON body".to_owned()))
 }
 
 /// An access token issued to a client.
-pub(super) struct Issued {
+pub(super) struct IssuedToken {
     pub(super) token: String,
     /// The token's lifetime in seconds.
-    pub(super) lifetime: u64,
+    pub(super) lifetime_seconds: u64,
 }
 
 /// Requests a token with the demo's scope.
-pub(super) async fn token(site: &Site, credentials: &Credentials) -> Result<Timed<String>, Fault> {
-    let Timed { value, took } = token_of(site, credentials, SCOPE).await?;
-    Ok(Timed { value: value.token, took })
+pub(super) async fn request_token(node: &DemoNode, credentials: &DemoCredentials) -> Result<TimedResponse<String>, DemoError> {
+    let TimedResponse { value, elapsed } = request_token_for_scope(node, credentials, SCOPE).await?;
+    Ok(TimedResponse { value: value.token, elapsed })
 }
 
 /// Requests a token with exactly this scope.
-pub(super) async fn token_of(site: &Site, credentials: &Credentials, scope: &str) -> Result<Timed<Issued>, Fault> {
+pub(super) async fn request_token_for_scope(node: &DemoNode, credentials: &DemoCredentials, scope: &str) -> Result<TimedResponse<IssuedToken>, DemoError> {
     const PATH: &str = "/token";
     let started = Instant::now();
     let fields = [("grant_type", "client_credentials"), ("scope", scope)];
-    let answer = json(site, PATH, form(site, credentials, PATH, &fields).await?).await?;
-    let took = started.elapsed();
-    let text = |name: &str| answer.get(name).and_then(Value::as_str);
-    let lifetime = answer.get("expires_in").and_then(Value::as_u64);
+    let response = read_json(node, PATH, post_form(node, credentials, PATH, &fields).await?).await?;
+    let elapsed = started.elapsed();
+    let text = |name: &str| response.get(name).and_then(Value::as_str);
+    let lifetime = response.get("expires_in").and_then(Value::as_u64);
     match (text("access_token"), text("token_type"), text("scope"), lifetime) {
-        (Some(token), Some("Bearer"), Some(given), Some(lifetime)) if given == scope => {
-            Ok(Timed { value: Issued { token: token.to_owned(), lifetime }, took })
+        (Some(token), Some("Bearer"), Some(granted), Some(lifetime)) if granted == scope => {
+            Ok(TimedResponse { value: IssuedToken { token: token.to_owned(), lifetime_seconds: lifetime }, elapsed })
         }
-        _ => Err(Fault::Answer {
-            number: site.number,
-            what: PATH,
-            seen: "200 without a bearer token for the requested scope".to_owned(),
+        _ => Err(DemoError::UnexpectedResponse {
+            number: node.number,
+            request: PATH,
+            detail: "200 without a bearer token for the requested scope".to_owned(),
         }),
     }
 }
 
 /// Introspects a token on a node.
-pub(super) async fn introspect(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<Value>, Fault> {
+pub(super) async fn introspect(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<Value>, DemoError> {
     const PATH: &str = "/introspect";
     let started = Instant::now();
-    let value = json(site, PATH, form(site, credentials, PATH, &[("token", token)]).await?).await?;
-    Ok(Timed { value, took: started.elapsed() })
+    let value = read_json(node, PATH, post_form(node, credentials, PATH, &[("token", token)]).await?).await?;
+    Ok(TimedResponse { value, elapsed: started.elapsed() })
 }
 
 /// Checks whether a token of the credentials' client is active.
-pub(super) async fn active(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<bool>, Fault> {
+pub(super) async fn check_active(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<bool>, DemoError> {
     const PATH: &str = "/introspect";
-    let Timed { value: answer, took } = introspect(site, credentials, token).await?;
-    let wrong = |seen: &str| Fault::Answer { number: site.number, what: PATH, seen: seen.to_owned() };
-    match answer.get("active") {
+    let TimedResponse { value: response, elapsed } = introspect(node, credentials, token).await?;
+    let unexpected = |detail: &str| DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: detail.to_owned() };
+    match response.get("active") {
         Some(Value::Bool(true)) => {
-            let client = answer.get("client_id").and_then(Value::as_str);
-            if client == Some(&credentials.client) {
-                Ok(Timed { value: true, took })
+            let client = response.get("client_id").and_then(Value::as_str);
+            if client == Some(&credentials.client_id) {
+                Ok(TimedResponse { value: true, elapsed })
             } else {
-                Err(wrong("200, but for another client"))
+                Err(unexpected("200, but for another client"))
             }
         }
-        Some(Value::Bool(false)) if answer.as_object().is_some_and(|all| all.len() == 1) => {
-            Ok(Timed { value: false, took })
+        Some(Value::Bool(false)) if response.as_object().is_some_and(|object| object.len() == 1) => {
+            Ok(TimedResponse { value: false, elapsed })
         }
-        Some(Value::Bool(false)) => Err(wrong("200 and inactive, but with further details about the token")),
-        _ => Err(wrong("200 without a boolean active field")),
+        Some(Value::Bool(false)) => Err(unexpected("200 and inactive, but with further details about the token")),
+        _ => Err(unexpected("200 without a boolean active field")),
     }
 }
 
 /// Revokes a token, which is a durable write.
-pub(super) async fn revoke(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<Revoked>, Fault> {
+pub(super) async fn revoke(node: &DemoNode, credentials: &DemoCredentials, token: &str) -> Result<TimedResponse<RevocationOutcome>, DemoError> {
     const PATH: &str = "/revoke";
     let started = Instant::now();
-    let response = match form(site, credentials, PATH, &[("token", token)]).await {
+    let response = match post_form(node, credentials, PATH, &[("token", token)]).await {
         Ok(response) => response,
-        Err(fault) => return Ok(Timed { value: Revoked::NotNow(fault.to_string()), took: started.elapsed() }),
+        Err(error) => return Ok(TimedResponse { value: RevocationOutcome::Unknown(error.to_string()), elapsed: started.elapsed() }),
     };
     let status = response.status();
     let body = response.bytes().await.unwrap_or_default();
-    let took = started.elapsed();
+    let elapsed = started.elapsed();
     match status {
-        StatusCode::OK => Ok(Timed { value: Revoked::Acknowledged, took }),
-        StatusCode::SERVICE_UNAVAILABLE => Ok(Timed { value: Revoked::NotNow(describe(status, &body)), took }),
-        _ => Err(Fault::Answer { number: site.number, what: PATH, seen: describe(status, &body) }),
+        StatusCode::OK => Ok(TimedResponse { value: RevocationOutcome::Acknowledged, elapsed }),
+        StatusCode::SERVICE_UNAVAILABLE => Ok(TimedResponse { value: RevocationOutcome::Unknown(describe_response(status, &body)), elapsed }),
+        _ => Err(DemoError::UnexpectedResponse { number: node.number, request: PATH, detail: describe_response(status, &body) }),
     }
 }
 
 /// Fetches a public JSON document.
-pub(super) async fn document(site: &Site, path: &'static str) -> Result<Timed<Value>, Fault> {
+pub(super) async fn fetch_document(node: &DemoNode, path: &'static str) -> Result<TimedResponse<Value>, DemoError> {
     let started = Instant::now();
-    let response = site.client.get(format!("{}{path}", site.url)).send().await;
-    let response = response.map_err(|error| no_answer(site, path, &error))?;
-    let value = json(site, path, response).await?;
-    Ok(Timed { value, took: started.elapsed() })
+    let response = node.client.get(format!("{}{path}", node.url)).send().await;
+    let response = response.map_err(|error| no_response_error(node, path, &error))?;
+    let value = read_json(node, path, response).await?;
+    Ok(TimedResponse { value, elapsed: started.elapsed() })
 }
 
 #[cfg(test)]
@@ -191,11 +191,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_is_described_without_its_secrets() {
+    fn response_is_described_without_its_secrets() {
         let body =
             br#"{"error":"invalid_client","error_description":"Bad client credentials","access_token":"s3cret"}"#;
-        let text = describe(StatusCode::UNAUTHORIZED, body);
+        let text = describe_response(StatusCode::UNAUTHORIZED, body);
         assert_eq!(text, "401 invalid_client: Bad client credentials");
-        assert_eq!(describe(StatusCode::OK, b"s3cret"), "200 OK");
+        assert_eq!(describe_response(StatusCode::OK, b"s3cret"), "200 OK");
     }
 }

@@ -3,28 +3,28 @@
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
-use crate::import::records::{Kind, Line};
+use crate::import::records::{RecordKind, RecordLine};
 
 /// The number of users, including the three who can sign in.
-pub(super) const PEOPLE: usize = 1_000;
+pub(super) const USER_COUNT: usize = 1_000;
 /// The top-level groups.
-const TOP: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
+const TOP_LEVEL_GROUPS: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
 /// The subgroups of each top-level group.
-const BELOW: [&str; 9] =
+const SUBGROUPS: [&str; 9] =
     ["analysis", "calibration", "computing", "production", "pilot", "simulation", "software", "trigger", "upgrade"];
 /// The total number of groups.
-pub(super) const GROUPS: usize = TOP.len() * (1 + BELOW.len());
-const GIVEN: [&str; 8] = ["Ada", "Emmy", "Enrico", "Hedwig", "Lise", "Maria", "Niels", "Wolfgang"];
-const FAMILY: [&str; 7] = ["Bohr", "Fermi", "Kohn", "Lovelace", "Meitner", "Noether", "Pauli"];
+pub(super) const GROUP_COUNT: usize = TOP_LEVEL_GROUPS.len() * (1 + SUBGROUPS.len());
+const GIVEN_NAMES: [&str; 8] = ["Ada", "Emmy", "Enrico", "Hedwig", "Lise", "Maria", "Niels", "Wolfgang"];
+const FAMILY_NAMES: [&str; 7] = ["Bohr", "Fermi", "Kohn", "Lovelace", "Meitner", "Noether", "Pauli"];
 
 /// A user who can sign in. Does not implement `Debug`, because it holds a password.
 #[derive(Clone)]
-pub(super) struct Person {
+pub(super) struct DemoUser {
     pub(super) name: String,
     pub(super) password: String,
 }
 
-impl Person {
+impl DemoUser {
     fn new(name: &str) -> Self {
         let random = Uuid::new_v4().simple().to_string();
         // Four groups of four characters, so that the password is easy to type.
@@ -34,69 +34,69 @@ impl Person {
 }
 
 /// The generated users, and the records that import them into a realm.
-pub(super) struct People {
+pub(super) struct DemoUsers {
     /// The realm's administrator.
-    pub(super) administrator: Person,
+    pub(super) administrator: DemoUser,
     /// Stays active, so that the demo's user can sign in as her.
-    pub(super) alice: Person,
+    pub(super) alice: DemoUser,
     /// Is suspended during the demo.
-    pub(super) bob: Person,
+    pub(super) bob: DemoUser,
     /// The import records, in file order.
-    pub(super) lines: Vec<Line>,
+    pub(super) records: Vec<RecordLine>,
 }
 
-fn record(value: Value) -> Map<String, Value> {
+fn into_object(value: Value) -> Map<String, Value> {
     match value {
         Value::Object(record) => record,
         _ => Map::new(),
     }
 }
 
-impl People {
+impl DemoUsers {
     /// Generates the users and groups. Only the three users who sign in have passwords, because hashing a thousand
     /// would be slow.
     pub(super) fn new() -> Self {
-        let [alice, bob, administrator] = ["alice", "bob", "admin"].map(Person::new);
+        let [alice, bob, administrator] = ["alice", "bob", "admin"].map(DemoUser::new);
         let mut records = Vec::new();
         let mut leaves = Vec::new();
-        for top in TOP {
+        for top in TOP_LEVEL_GROUPS {
             records
-                .push((Kind::Group, record(json!({ "full_name": top, "description": format!("Experiment {top}") }))));
-            for below in BELOW {
-                let name = format!("{top}/{below}");
+                .push((RecordKind::Group, into_object(json!({ "full_name": top, "description": format!("Experiment {top}") }))));
+            for subgroup in SUBGROUPS {
+                let name = format!("{top}/{subgroup}");
                 // Tokens include an optional group only on request.
-                let labels = if below == "pilot" { json!([{ "name": "wlcg.optional-group" }]) } else { json!([]) };
-                records.push((Kind::Group, record(json!({ "full_name": name, "labels": labels }))));
+                let labels = if subgroup == "pilot" { json!([{ "name": "wlcg.optional-group" }]) } else { json!([]) };
+                records.push((RecordKind::Group, into_object(json!({ "full_name": name, "labels": labels }))));
                 leaves.push(name);
             }
         }
-        let given = GIVEN.iter().cycle();
-        let family = FAMILY.iter().cycle();
+        let given = GIVEN_NAMES.iter().cycle();
+        let family = FAMILY_NAMES.iter().cycle();
         let groups = leaves.iter().cycle();
-        for (number, ((given, family), group)) in (0..PEOPLE).zip(given.zip(family).zip(groups)) {
-            let test = match number {
+        for (number, ((given, family), group)) in (0..USER_COUNT).zip(given.zip(family).zip(groups)) {
+            let login_user = match number {
                 0 => Some(&alice),
                 1 => Some(&bob),
                 2 => Some(&administrator),
                 _ => None,
             };
-            let name = test.map_or_else(|| format!("person{number:04}"), |person| person.name.clone());
-            let mut user = record(json!({
+            let name = login_user.map_or_else(|| format!("person{number:04}"), |demo_user| demo_user.name.clone());
+            let mut user = into_object(json!({
                 "user_name": name, "name": { "given": given, "family": family },
                 "emails": [{ "value": format!("{name}@example.org"), "primary": true, "verified": true }],
                 "affiliation": "Demo",
             }));
-            if let Some(person) = test {
-                user.insert("password".to_owned(), person.password.as_str().into());
+            if let Some(demo_user) = login_user {
+                user.insert("password".to_owned(), demo_user.password.as_str().into());
             }
             if name == administrator.name {
                 user.insert("administrator".to_owned(), true.into());
             }
-            records.push((Kind::User, user));
-            records.push((Kind::Membership, record(json!({ "user": name, "group": group }))));
+            records.push((RecordKind::User, user));
+            records.push((RecordKind::Membership, into_object(json!({ "user": name, "group": group }))));
         }
-        let lines = (1..).zip(records).map(|(number, (kind, record))| Line::new(number, kind, record)).collect();
-        Self { administrator, alice, bob, lines }
+        let lines = (1..).zip(records).map(|(number, (kind, record))| RecordLine::new(number, kind, record)).collect();
+        Self { administrator, alice, bob, records: lines }
     }
 }
 
@@ -107,13 +107,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_thousand_people_have_different_names_and_three_can_sign_in() {
-        let people = People::new();
-        let of = |kind| people.lines.iter().filter(move |line| line.kind == kind);
-        let names: BTreeSet<String> = of(Kind::User).map(|line| line.text("user_name")).collect();
-        assert_eq!((names.len(), of(Kind::Group).count(), GROUPS), (PEOPLE, 50, 50));
-        assert_eq!(of(Kind::Membership).count(), PEOPLE);
-        assert_eq!(of(Kind::User).filter(|line| line.record().contains_key("password")).count(), 3);
-        assert_ne!(people.alice.password, people.bob.password);
+    fn users_have_unique_names_and_three_can_sign_in() {
+        let users = DemoUsers::new();
+        let of_kind = |kind| users.records.iter().filter(move |line| line.kind == kind);
+        let names: BTreeSet<String> = of_kind(RecordKind::User).map(|line| line.string_field("user_name")).collect();
+        assert_eq!((names.len(), of_kind(RecordKind::Group).count(), GROUP_COUNT), (USER_COUNT, 50, 50));
+        assert_eq!(of_kind(RecordKind::Membership).count(), USER_COUNT);
+        assert_eq!(of_kind(RecordKind::User).filter(|line| line.record().contains_key("password")).count(), 3);
+        assert_ne!(users.alice.password, users.bob.password);
     }
 }

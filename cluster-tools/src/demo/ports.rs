@@ -6,18 +6,18 @@ use std::net::SocketAddr;
 use tokio::net::TcpSocket;
 use uuid::Uuid;
 
-use super::fault::Fault;
-use super::site::ADDRESSES;
+use super::error::DemoError;
+use super::node::NODE_ADDRESSES;
 
 /// Ports are chosen from this range, below Linux's ephemeral ports (32768 and up). Otherwise an outgoing connection
 /// could take the port of a node that is restarting.
-const RANGE: std::ops::Range<u16> = 20_000..32_000;
+const PORT_RANGE: std::ops::Range<u16> = 20_000..32_000;
 /// If this many random ports are all in use, something else is wrong.
-const TRIES: usize = 200;
+const MAX_ATTEMPTS: usize = 200;
 
 /// One port for each listener, the same on all three addresses.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Ports {
+pub(crate) struct NodePorts {
     pub(crate) https: u16,
     pub(crate) peer: u16,
     pub(super) operations: u16,
@@ -28,9 +28,9 @@ pub(crate) struct Ports {
 /// that binds such a port by its number with `SO_REUSEADDR` still gets it, as the node does.
 pub(crate) struct PortReservation(Vec<TcpSocket>);
 
-impl Ports {
+impl NodePorts {
     /// Chooses four ports that are free on all three addresses.
-    pub(crate) fn reserve() -> Result<(Self, PortReservation), Fault> {
+    pub(crate) fn reserve() -> Result<(Self, PortReservation), DemoError> {
         let mut reservation = PortReservation(Vec::new());
         let https = reservation.add_port()?;
         let peer = reservation.add_port()?;
@@ -41,31 +41,31 @@ impl Ports {
 }
 
 impl PortReservation {
-    fn add_port(&mut self) -> Result<u16, Fault> {
-        let mut last = io::Error::other("no port was tried");
-        for _ in 0..TRIES {
+    fn add_port(&mut self) -> Result<u16, DemoError> {
+        let mut last_error = io::Error::other("no port was tried");
+        for _ in 0..MAX_ATTEMPTS {
             let port = random_port();
-            let sockets = ADDRESSES.iter().map(|ip| reserve(SocketAddr::from((*ip, port))));
+            let sockets = NODE_ADDRESSES.iter().map(|ip| bind_placeholder(SocketAddr::from((*ip, port))));
             match sockets.collect::<io::Result<Vec<_>>>() {
                 Ok(sockets) => {
                     self.0.extend(sockets);
                     return Ok(port);
                 }
-                Err(error) => last = error,
+                Err(error) => last_error = error,
             }
         }
-        Err(Fault::NoPort(last))
+        Err(DemoError::NoFreePort(last_error))
     }
 }
 
 fn random_port() -> u16 {
     let random = u16::try_from(Uuid::new_v4().as_u128() & 0xffff).unwrap_or_default();
-    RANGE.start + random % (RANGE.end - RANGE.start)
+    PORT_RANGE.start + random % (PORT_RANGE.end - PORT_RANGE.start)
 }
 
 /// Binds a socket that never listens. Binding without `SO_REUSEADDR` fails if the address is in use or reserved. Setting the option
 /// afterwards lets the node's listener, which sets it too, share the address.
-fn reserve(address: SocketAddr) -> io::Result<TcpSocket> {
+fn bind_placeholder(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = TcpSocket::new_v4()?;
     socket.bind(address)?;
     socket.set_reuseaddr(true)?;
@@ -80,14 +80,14 @@ mod tests {
 
     #[test]
     fn a_reserved_port_can_be_used_by_a_node_but_not_reserved_again() {
-        let (Ports { https, peer, operations, voms }, _reservation) = Ports::reserve().unwrap();
+        let (NodePorts { https, peer, operations, voms }, _reservation) = NodePorts::reserve().unwrap();
         let ports = [https, peer, operations, voms];
         let addresses: Vec<_> =
-            ports.iter().flat_map(|port| ADDRESSES.map(|ip| SocketAddr::from((ip, *port)))).collect();
+            ports.iter().flat_map(|port| NODE_ADDRESSES.map(|ip| SocketAddr::from((ip, *port)))).collect();
         // The second round simulates a restart.
         for _ in 0..2 {
             for address in &addresses {
-                assert_eq!(reserve(*address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+                assert_eq!(bind_placeholder(*address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
             }
             // All listen at once, so the ports differ.
             let listeners: io::Result<Vec<_>> = addresses.iter().map(TcpListener::bind).collect();

@@ -11,21 +11,21 @@ use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
-use super::fault::Fault;
-use super::site::Site;
+use super::error::DemoError;
+use super::node::DemoNode;
 use super::watchdog::Watchdog;
 
 /// A node that has not stopped by then is killed. Nodes guarantee to stop in less than 3 s.
-const STOP: Duration = Duration::from_secs(5);
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 /// Bytes to read from the end of a log.
-const TAIL: u64 = 16 * 1024;
+const TAIL_BYTES: u64 = 16 * 1024;
 /// Log lines to show for a node that exited unexpectedly.
 const TAIL_LINES: usize = 15;
 /// The only environment variables that nodes inherit. Settings for other nodes in the user's shell must not affect
 /// them.
-const VARIABLES: [&str; 4] = ["PATH", "HOME", "TMPDIR", "RUST_BACKTRACE"];
+const INHERITED_VARIABLES: [&str; 4] = ["PATH", "HOME", "TMPDIR", "RUST_BACKTRACE"];
 
-struct Process {
+struct NodeProcess {
     number: u8,
     pid: u32,
     child: Child,
@@ -33,33 +33,33 @@ struct Process {
 
 /// The timing of a node's kill.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Killed {
+pub(super) struct KillTimes {
     /// The time just before the signal was sent.
-    pub(super) signalled: Instant,
+    pub(super) signalled_at: Instant,
     /// The time by which the process had certainly exited.
-    pub(super) dead: Instant,
+    pub(super) exited_at: Instant,
 }
 
 /// The running nodes.
-pub(super) struct Processes {
+pub(super) struct NodeProcesses {
     binary: PathBuf,
-    running: Vec<Process>,
+    running: Vec<NodeProcess>,
     watchdog: Watchdog,
 }
 
-impl Processes {
+impl NodeProcesses {
     /// Checks that the binary exists and starts the watchdog. Starts no node.
-    pub(super) fn new(binary: PathBuf, folder: &Path, keep: bool) -> Result<Self, Fault> {
+    pub(super) fn new(binary: PathBuf, dir: &Path, keep: bool) -> Result<Self, DemoError> {
         let usable = fs::metadata(&binary).is_ok_and(|meta| meta.is_file());
         if !usable {
-            return Err(Fault::NoBinary(binary));
+            return Err(DemoError::BinaryNotFound(binary));
         }
-        Ok(Self { binary, running: Vec::new(), watchdog: Watchdog::start(folder, keep)? })
+        Ok(Self { binary, running: Vec::new(), watchdog: Watchdog::start(dir, keep)? })
     }
 
     /// Registers the environment file, which the watchdog removes together with the directory.
-    pub(super) fn guard(&mut self, env_file: &Path) {
-        self.watchdog.env_file(env_file);
+    pub(super) fn register_env_file(&mut self, env_file: &Path) {
+        self.watchdog.register_env_file(env_file);
     }
 
     /// Returns the path of the node binary.
@@ -68,52 +68,52 @@ impl Processes {
     }
 
     /// Starts a node.
-    pub(super) fn start(&mut self, site: &Site) -> Result<u32, Fault> {
-        let failed = |path: &Path| {
+    pub(super) fn start(&mut self, node: &DemoNode) -> Result<u32, DemoError> {
+        let file_error = |path: &Path| {
             let path = path.to_owned();
-            move |source| Fault::File { path, source }
+            move |source| DemoError::File { path, source }
         };
-        let log = OpenOptions::new().create(true).append(true).open(site.log()).map_err(failed(&site.log()))?;
-        let errors = log.try_clone().map_err(failed(&site.log()))?;
-        let mut command = self.program(site);
-        command.stdout(log).stderr(errors);
-        let child = command.spawn().map_err(failed(&self.binary))?;
+        let log = OpenOptions::new().create(true).append(true).open(node.log_path()).map_err(file_error(&node.log_path()))?;
+        let stderr_log = log.try_clone().map_err(file_error(&node.log_path()))?;
+        let mut command = self.build_command(node);
+        command.stdout(log).stderr(stderr_log);
+        let child = command.spawn().map_err(file_error(&self.binary))?;
         let pid = child.id().unwrap_or_default();
-        self.watchdog.started(pid);
-        self.running.push(Process { number: site.number, pid, child });
+        self.watchdog.register_process(pid);
+        self.running.push(NodeProcess { number: node.number, pid, child });
         Ok(pid)
     }
 
     /// Builds a command that runs the binary with a node's configuration, in the node's directory.
-    fn program(&self, site: &Site) -> Command {
+    fn build_command(&self, node: &DemoNode) -> Command {
         let mut command = Command::new(&self.binary);
-        command.arg("--config").arg(site.config()).current_dir(&site.folder).stdin(Stdio::null());
-        command.env_clear().envs(VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
+        command.arg("--config").arg(node.config_path()).current_dir(&node.dir).stdin(Stdio::null());
+        command.env_clear().envs(INHERITED_VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
         // Use a separate process group, so that Ctrl-C reaches only the demo, which stops the nodes cleanly.
         command.process_group(0).kill_on_drop(true);
         command
     }
 
     /// Runs a subcommand of the binary for a stopped node. Returns its standard output.
-    pub(super) async fn command(
+    pub(super) async fn run_command(
         &mut self,
-        site: &Site,
+        node: &DemoNode,
         name: &'static str,
         options: &[&OsStr],
-    ) -> Result<String, Fault> {
-        let mut command = self.program(site);
+    ) -> Result<String, DemoError> {
+        let mut command = self.build_command(node);
         command.arg(name).args(options).stdout(Stdio::piped()).stderr(Stdio::piped());
-        let failed = |source| Fault::File { path: self.binary.clone(), source };
-        let child = command.spawn().map_err(failed)?;
+        let file_error = |source| DemoError::File { path: self.binary.clone(), source };
+        let child = command.spawn().map_err(file_error)?;
         let pid = child.id().unwrap_or_default();
-        self.watchdog.started(pid);
+        self.watchdog.register_process(pid);
         let output = child.wait_with_output().await;
-        self.watchdog.ended(pid);
+        self.watchdog.unregister_process(pid);
         let output = output?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim_end().to_owned();
         if !output.status.success() {
-            let (number, status) = (site.number, output.status.to_string());
-            return Err(Fault::Command { number, name, status, words: text(&output.stderr) });
+            let (number, status) = (node.number, output.status.to_string());
+            return Err(DemoError::CommandFailed { number, name, status, stderr: text(&output.stderr) });
         }
         Ok(text(&output.stdout))
     }
@@ -124,20 +124,20 @@ impl Processes {
     }
 
     /// Fails if a node has exited unexpectedly.
-    pub(super) fn check(&mut self) -> Result<(), Fault> {
-        match self.ended() {
-            Some((number, status)) => Err(Fault::Ended { number, status }),
+    pub(super) fn check_running(&mut self) -> Result<(), DemoError> {
+        match self.take_exited() {
+            Some((number, status)) => Err(DemoError::NodeExited { number, status }),
             None => Ok(()),
         }
     }
 
     /// Returns the number and exit status of a node that has exited since the last call, and stops tracking it.
-    pub(super) fn ended(&mut self) -> Option<(u8, String)> {
-        for place in 0..self.running.len() {
-            let process = self.running.get_mut(place)?;
+    pub(super) fn take_exited(&mut self) -> Option<(u8, String)> {
+        for index in 0..self.running.len() {
+            let process = self.running.get_mut(index)?;
             if let Ok(Some(status)) = process.child.try_wait() {
-                let process = self.running.swap_remove(place);
-                self.watchdog.ended(process.pid);
+                let process = self.running.swap_remove(index);
+                self.watchdog.unregister_process(process.pid);
                 return Some((process.number, status.to_string()));
             }
         }
@@ -145,15 +145,15 @@ impl Processes {
     }
 
     /// Kills a node with SIGKILL and waits for it to exit.
-    pub(super) async fn kill(&mut self, number: u8) -> Result<Killed, Fault> {
-        let place = self.running.iter().position(|process| process.number == number);
-        let place = place.ok_or_else(|| Fault::NotHeld(format!("node {number} is not running")))?;
-        let mut process = self.running.swap_remove(place);
-        let signalled = Instant::now();
-        let killed = process.child.kill().await;
-        self.watchdog.ended(process.pid);
-        killed.map_err(Fault::Machine)?;
-        Ok(Killed { signalled, dead: Instant::now() })
+    pub(super) async fn kill(&mut self, number: u8) -> Result<KillTimes, DemoError> {
+        let index = self.running.iter().position(|process| process.number == number);
+        let index = index.ok_or_else(|| DemoError::CheckFailed(format!("node {number} is not running")))?;
+        let mut process = self.running.swap_remove(index);
+        let signalled_at = Instant::now();
+        let result = process.child.kill().await;
+        self.watchdog.unregister_process(process.pid);
+        result.map_err(DemoError::Io)?;
+        Ok(KillTimes { signalled_at, exited_at: Instant::now() })
     }
 
     /// Stops all nodes with SIGTERM. Returns those that had to be killed or did not exit cleanly.
@@ -164,32 +164,32 @@ impl Processes {
                 let _ = kill_process(pid, Signal::TERM);
             }
         }
-        let mut bad = Vec::new();
+        let mut unclean = Vec::new();
         for mut process in std::mem::take(&mut self.running) {
-            match timeout(STOP, process.child.wait()).await {
+            match timeout(STOP_TIMEOUT, process.child.wait()).await {
                 Ok(Ok(status)) if status.success() => {}
-                Ok(Ok(status)) => bad.push((process.number, status.to_string())),
-                Ok(Err(error)) => bad.push((process.number, error.to_string())),
+                Ok(Ok(status)) => unclean.push((process.number, status.to_string())),
+                Ok(Err(error)) => unclean.push((process.number, error.to_string())),
                 Err(_) => {
                     // Dropping the child sends the kill signal again.
                     let _ = process.child.kill().await;
-                    bad.push((process.number, format!("still running {} s after SIGTERM; killed", STOP.as_secs())));
+                    unclean.push((process.number, format!("still running {} s after SIGTERM; killed", STOP_TIMEOUT.as_secs())));
                 }
             }
-            self.watchdog.ended(process.pid);
+            self.watchdog.unregister_process(process.pid);
         }
-        bad
+        unclean
     }
 }
 
 /// Reads the last lines of a node's log.
-pub(super) fn last_lines(site: &Site) -> Vec<String> {
+pub(super) fn read_log_tail(node: &DemoNode) -> Vec<String> {
     let read = || -> io::Result<Vec<u8>> {
-        let mut file = File::open(site.log())?;
-        let start = file.metadata()?.len().saturating_sub(TAIL);
+        let mut file = File::open(node.log_path())?;
+        let start = file.metadata()?.len().saturating_sub(TAIL_BYTES);
         file.seek(SeekFrom::Start(start))?;
         let mut bytes = Vec::new();
-        file.take(TAIL).read_to_end(&mut bytes)?;
+        file.take(TAIL_BYTES).read_to_end(&mut bytes)?;
         Ok(bytes)
     };
     let bytes = read().unwrap_or_default();

@@ -11,40 +11,40 @@ use serde::Serialize;
 use serde_json::Value;
 use woad_admin_api::cluster::STATUS;
 
-use super::certificates::Authority;
-use super::fault::Fault;
-use super::grid::Grid;
-use super::ports::Ports;
-use crate::admin::{Admin, Call};
-use crate::failure::Failure;
+use super::certificates::DemoCa;
+use super::error::DemoError;
+use super::grid::GridFiles;
+use super::ports::NodePorts;
+use crate::admin::{AdminClient, ApiCall};
+use crate::error::CliError;
 use crate::private_file;
 
 /// The IP addresses of the three nodes.
-pub(super) const ADDRESSES: [Ipv4Addr; 3] =
+pub(super) const NODE_ADDRESSES: [Ipv4Addr; 3] =
     [Ipv4Addr::LOCALHOST, Ipv4Addr::new(127, 0, 0, 2), Ipv4Addr::new(127, 0, 0, 3)];
 /// Timeout of one HTTPS request. It is longer than the node's own write deadline, so that the node itself reports an
 /// unknown outcome.
-pub(super) const ANSWER: Duration = Duration::from_secs(8);
+pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Nodes close connections that are idle for 20 s. The client closes its own earlier, so that no request races with the
 /// close.
-const IDLE: Duration = Duration::from_secs(5);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A node's directory, addresses and clients. Its process is managed by [`super::processes`].
-pub(super) struct Site {
+pub(super) struct DemoNode {
     /// 1, 2 or 3.
     pub(super) number: u8,
-    pub(super) folder: PathBuf,
-    pub(super) https: SocketAddr,
+    pub(super) dir: PathBuf,
+    pub(super) https_address: SocketAddr,
     /// The base URL, without a trailing slash.
     pub(super) url: String,
     pub(super) client: Client,
-    admin: Admin,
+    admin: AdminClient,
     /// The node's ID in the cluster, which changes after a restore.
     id: AtomicU64,
 }
 
 #[derive(Serialize)]
-struct NodeFile<'a> {
+struct NodeConfigFile<'a> {
     node: NodeSection,
     https: HttpsSection,
     certificates: CertificatesSection,
@@ -94,50 +94,50 @@ struct ClusterSection {
     join_token_file: Option<PathBuf>,
 }
 
-impl Site {
+impl DemoNode {
     /// Creates the node's directory and all its files except the data.
     pub(super) fn prepare(
         number: u8,
         address: Ipv4Addr,
         parent: &Path,
-        ports: Ports,
-        authority: &Authority,
-        grid: &Grid,
+        ports: NodePorts,
+        ca: &DemoCa,
+        grid: &GridFiles,
         token_file: &Path,
-    ) -> Result<Self, Fault> {
-        let folder = parent.join(format!("node{number}"));
-        let failed = |path: &Path| {
+    ) -> Result<Self, DemoError> {
+        let dir = parent.join(format!("node{number}"));
+        let file_error = |path: &Path| {
             let path = path.to_owned();
-            move |source| Fault::File { path, source }
+            move |source| DemoError::File { path, source }
         };
-        std::fs::create_dir(&folder).map_err(failed(&folder))?;
-        let certified = authority.certify(address)?;
-        let (certificate, key) = (folder.join("tls.pem"), folder.join("tls.key"));
-        private_file::write(&certificate, &certified.certificate).map_err(failed(&certificate))?;
-        private_file::write(&key, &certified.key).map_err(failed(&key))?;
+        std::fs::create_dir(&dir).map_err(file_error(&dir))?;
+        let tls = ca.issue_node_certificate(address)?;
+        let (certificate, key) = (dir.join("tls.pem"), dir.join("tls.key"));
+        private_file::write(&certificate, &tls.certificate).map_err(file_error(&certificate))?;
+        private_file::write(&key, &tls.key).map_err(file_error(&key))?;
 
         let https = SocketAddr::from((address, ports.https));
         let operations = SocketAddr::from((address, ports.operations));
-        let socket = folder.join("woad.sock");
-        let file = NodeFile {
-            node: NodeSection { data_dir: data(&folder) },
+        let socket = dir.join("woad.sock");
+        let file = NodeConfigFile {
+            node: NodeSection { data_dir: data_dir_in(&dir) },
             https: HttpsSection { listen: [https], certificate, key },
-            certificates: CertificatesSection { authorities: grid.authorities() },
+            certificates: CertificatesSection { authorities: grid.ca_dir() },
             // The VO's port is the same on all addresses.
             voms: VomsSection { address },
             peer: PeerSection { listen: SocketAddr::from((address, ports.peer)) },
             operations: OperationsSection { socket: socket.clone(), listen: operations, token_file },
             // The first node creates the cluster; the others join it.
-            cluster: ClusterSection { join_token_file: (number > 1).then(|| folder.join("join-token")) },
+            cluster: ClusterSection { join_token_file: (number > 1).then(|| dir.join("join-token")) },
         };
-        let path = folder.join("woad.toml");
-        let text = toml::to_string(&file).map_err(|error| failed(&path)(std::io::Error::other(error)))?;
-        private_file::write(&path, &text).map_err(failed(&path))?;
+        let path = dir.join("woad.toml");
+        let text = toml::to_string(&file).map_err(|error| file_error(&path)(std::io::Error::other(error)))?;
+        private_file::write(&path, &text).map_err(file_error(&path))?;
 
-        let client = client(&authority.pem)?;
+        let client = build_https_client(&ca.pem)?;
         let url = format!("https://{https}");
-        let (admin, id) = (Admin::unix(socket), AtomicU64::new(u64::from(number)));
-        Ok(Self { number, folder, https, url, client, admin, id })
+        let (admin, id) = (AdminClient::unix(socket), AtomicU64::new(u64::from(number)));
+        Ok(Self { number, dir, https_address: https, url, client, admin, id })
     }
 
     /// Returns the node's ID, as `woadctl cluster status` shows it.
@@ -146,35 +146,35 @@ impl Site {
     }
 
     /// Fetches the node's current ID and stores it.
-    pub(super) async fn learn_id(&self) {
-        let status = self.try_admin(Call::ask(&STATUS, &[])).await.unwrap_or_default();
+    pub(super) async fn refresh_id(&self) {
+        let status = self.try_call_admin(ApiCall::new(&STATUS, &[])).await.unwrap_or_default();
         if let Some(id) = status.get("node").and_then(Value::as_u64) {
             self.id.store(id, Relaxed);
         }
     }
 
     /// Writes the join token for a new node.
-    pub(super) fn put_join_token(&self, token: &str) -> Result<(), Fault> {
-        let path = self.folder.join("join-token");
-        private_file::replace(&path, token).map_err(|source| Fault::File { path: path.clone(), source })
+    pub(super) fn write_join_token(&self, token: &str) -> Result<(), DemoError> {
+        let path = self.dir.join("join-token");
+        private_file::replace(&path, token).map_err(|source| DemoError::File { path: path.clone(), source })
     }
 
     /// Returns the node's data directory.
-    pub(super) fn data(&self) -> PathBuf {
-        data(&self.folder)
+    pub(super) fn data_dir(&self) -> PathBuf {
+        data_dir_in(&self.dir)
     }
 
-    pub(super) fn config(&self) -> PathBuf {
-        self.folder.join("woad.toml")
+    pub(super) fn config_path(&self) -> PathBuf {
+        self.dir.join("woad.toml")
     }
 
     /// Returns the path of the operations socket.
-    pub(super) fn socket(&self) -> PathBuf {
-        self.folder.join("woad.sock")
+    pub(super) fn socket_path(&self) -> PathBuf {
+        self.dir.join("woad.sock")
     }
 
-    pub(super) fn log(&self) -> PathBuf {
-        self.folder.join("woad.log")
+    pub(super) fn log_path(&self) -> PathBuf {
+        self.dir.join("woad.log")
     }
 
     /// Returns the path of the operations socket relative to the demo's directory, for display.
@@ -183,37 +183,37 @@ impl Site {
     }
 
     /// Returns the client for the node's admin API.
-    pub(super) const fn administration(&self) -> &Admin {
+    pub(super) const fn admin_client(&self) -> &AdminClient {
         &self.admin
     }
 
     /// Calls the node's admin API.
-    pub(super) async fn admin(&self, call: Call) -> Result<Value, Fault> {
-        self.try_admin(call).await.map_err(|failure| Fault::Admin { number: self.number, failure: Box::new(failure) })
+    pub(super) async fn call_admin(&self, call: ApiCall) -> Result<Value, DemoError> {
+        self.try_call_admin(call).await.map_err(|failure| DemoError::AdminApi { number: self.number, failure: Box::new(failure) })
     }
 
     /// Calls the node's admin API and returns the original error, for callers that expect failures.
-    pub(super) async fn try_admin(&self, call: Call) -> Result<Value, Failure> {
+    pub(super) async fn try_call_admin(&self, call: ApiCall) -> Result<Value, CliError> {
         self.admin.call(call).await
     }
 }
 
-fn data(folder: &Path) -> PathBuf {
-    folder.join("data")
+fn data_dir_in(dir: &Path) -> PathBuf {
+    dir.join("data")
 }
 
 /// Builds a client that trusts only the demo's CA, reuses its connections and never retries.
-fn client(authority: &str) -> Result<Client, Fault> {
+fn build_https_client(ca: &str) -> Result<Client, DemoError> {
     let build = || {
         Client::builder()
-            .tls_certs_only([Certificate::from_pem(authority.as_bytes())?])
+            .tls_certs_only([Certificate::from_pem(ca.as_bytes())?])
             .http1_only()
-            .timeout(ANSWER)
-            .pool_idle_timeout(IDLE)
+            .timeout(RESPONSE_TIMEOUT)
+            .pool_idle_timeout(IDLE_TIMEOUT)
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .retry(reqwest::retry::never())
             .build()
     };
-    build().map_err(Fault::Client)
+    build().map_err(DemoError::HttpClient)
 }

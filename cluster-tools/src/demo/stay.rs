@@ -7,58 +7,58 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 
-use super::fault::Fault;
+use super::error::DemoError;
 use super::grid::{HOST, VO};
-use super::grid_client::{self, DEBIANS};
-use super::person;
-use super::processes::last_lines;
-use super::report::Report;
-use super::site::Site;
-use super::steps::Story;
-use super::world::World;
+use super::grid_client::{self, DEBIAN_CLIENT};
+use super::user_flows;
+use super::processes::read_log_tail;
+use super::reporter::Reporter;
+use super::node::DemoNode;
+use super::steps::DemoOutcome;
+use super::cluster::DemoCluster;
 
 /// How often the processes are checked.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Returns the sign-in URL. The browser has to trust the demo's certificate authority, or the user has to ignore its
 /// warning.
-pub(super) fn sign_in_url(world: &World) -> String {
-    world.sites.first().map(|site| format!("{}/account", site.url)).unwrap_or_default()
+pub(super) fn sign_in_url(cluster: &DemoCluster) -> String {
+    cluster.nodes.first().map(|node| format!("{}/account", node.url)).unwrap_or_default()
 }
 
 /// Returns the URL of the admin console.
-pub(super) fn console_url(world: &World) -> String {
-    world.sites.first().map(|site| person::console_url(site)).unwrap_or_default()
+pub(super) fn console_url(cluster: &DemoCluster) -> String {
+    cluster.nodes.first().map(|node| user_flows::console_url(node)).unwrap_or_default()
 }
 
 /// Chooses the node to suggest killing, and returns whether it is the leader. Prefers the leader, unless that is the
 /// first node, which the pages and commands use.
-async fn victim(world: &World) -> Option<(&Site, bool)> {
-    let leader = world.roles().await.ok().map(|roles| roles.leader.number).filter(|number| *number != 1);
+async fn choose_node_to_kill(cluster: &DemoCluster) -> Option<(&DemoNode, bool)> {
+    let leader = cluster.fetch_roles().await.ok().map(|roles| roles.leader.number).filter(|number| *number != 1);
     let number = leader.unwrap_or(3);
-    world.sites.iter().find(|site| site.number == number).map(|site| (&**site, leader.is_some()))
+    cluster.nodes.iter().find(|node| node.number == number).map(|node| (&**node, leader.is_some()))
 }
 
 /// Quotes a path for a shell, if necessary.
-fn word(path: &Path) -> String {
+fn quote_path(path: &Path) -> String {
     let text = path.to_string_lossy();
-    let plain = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
-    if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+    let is_safe = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
+    if text.chars().all(is_safe) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// Formats the commands with which the user can get a proxy manually.
-fn proxy(world: &World) -> String {
+fn format_proxy_command(cluster: &DemoCluster) -> String {
     if grid_client::is_installed() {
-        format!("{DEBIANS} -voms {VO}\n       voms-proxy-info2 -all")
+        format!("{DEBIAN_CLIENT} -voms {VO}\n       voms-proxy-info2 -all")
     } else {
-        format!("woadctl voms check {HOST}:{}", world.grid.port)
+        format!("woadctl voms check {HOST}:{}", cluster.grid.port)
     }
 }
 
 /// Prints suggestions for what to try.
-pub(super) async fn guide(world: &World, story: &Story, env_file: &Path, report: &Report) {
-    let (administrator, alice) = (&story.loaded.administrator, &story.loaded.alice);
-    report.say(&format!(
+pub(super) async fn print_guide(cluster: &DemoCluster, demo: &DemoOutcome, env_file: &Path, reporter: &Reporter) {
+    let (administrator, alice) = (&demo.seeded.administrator, &demo.seeded.alice);
+    reporter.print_line(&format!(
         "
 The cluster runs on. Five things to try:
 
@@ -78,52 +78,52 @@ The cluster runs on. Five things to try:
        {}",
         administrator.name,
         administrator.password,
-        console_url(world),
+        console_url(cluster),
         alice.name,
         alice.password,
-        sign_in_url(world),
-        word(env_file),
+        sign_in_url(cluster),
+        quote_path(env_file),
         alice.name,
-        word(&world.grid.variables()),
-        proxy(world),
+        quote_path(&cluster.grid.env_file()),
+        format_proxy_command(cluster),
     ));
-    if let Some((site, leads)) = victim(world).await
-        && let Some(pid) = world.processes.pid(site.number)
+    if let Some((node, is_leader)) = choose_node_to_kill(cluster).await
+        && let Some(pid) = cluster.processes.pid(node.number)
     {
-        let (which, then) = if leads { (", the leader", " Another node is now the leader.") } else { ("", "") };
-        report.say(&format!(
+        let (leader_note, election_note) = if is_leader { (", the leader", " Another node is now the leader.") } else { ("", "") };
+        reporter.print_line(&format!(
             "
-5. Kill node {}{which}, and ask again:
+5. Kill node {}{leader_note}, and ask again:
        kill -9 {pid}
        woadctl cluster status
-   Reload the page, too: you are still signed in.{then}",
-            site.id(),
+   Reload the page, too: you are still signed in.{election_note}",
+            node.id(),
         ));
     }
-    report.say("\nCtrl-C stops the nodes and removes everything. More to try: docs/demo.md");
+    reporter.print_line("\nCtrl-C stops the nodes and removes everything. More to try: docs/demo.md");
 }
 
 /// Starts reading the terminal, and returns a channel with one message per line. Returns `None` if there is no
 /// terminal.
-fn typed() -> Option<mpsc::UnboundedReceiver<()>> {
+fn spawn_stdin_reader() -> Option<mpsc::UnboundedReceiver<()>> {
     if !io::stdin().is_terminal() {
         return None;
     }
-    let (tell, heard) = mpsc::unbounded_channel();
+    let (sender, receiver) = mpsc::unbounded_channel();
     // Use a dedicated thread, because the runtime would wait for a blocking task at shutdown.
-    let reading = thread::Builder::new().name("terminal".to_owned()).spawn(move || {
+    let reader = thread::Builder::new().name("terminal".to_owned()).spawn(move || {
         for _line in io::stdin().lines().map_while(Result::ok) {
-            if tell.send(()).is_err() {
+            if sender.send(()).is_err() {
                 return;
             }
         }
     });
-    reading.is_ok().then_some(heard)
+    reader.is_ok().then_some(receiver)
 }
 
 /// Waits for Enter, or forever if there is no terminal.
-async fn enter(typed: &mut Option<mpsc::UnboundedReceiver<()>>) {
-    if let Some(lines) = typed
+async fn wait_for_enter(stdin_lines: &mut Option<mpsc::UnboundedReceiver<()>>) {
+    if let Some(lines) = stdin_lines
         && lines.recv().await.is_some()
     {
         return;
@@ -133,42 +133,42 @@ async fn enter(typed: &mut Option<mpsc::UnboundedReceiver<()>>) {
 
 /// Reports each node that exits; the user may have stopped it on purpose. On a terminal, Enter restarts it. Without a
 /// terminal, returns when no node is left.
-pub(super) async fn watch(world: &mut World, report: &Report) -> Fault {
-    let mut typed = typed();
+pub(super) async fn watch_nodes(cluster: &mut DemoCluster, reporter: &Reporter) -> DemoError {
+    let mut stdin_lines = spawn_stdin_reader();
     loop {
         tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            () = enter(&mut typed) => match world.start_missing() {
-                Ok(started) => started.iter().for_each(|id| report.say(&format!("Node {id} is restarting."))),
-                Err(why) => return why,
+            () = tokio::time::sleep(POLL_INTERVAL) => {}
+            () = wait_for_enter(&mut stdin_lines) => match cluster.start_stopped_nodes() {
+                Ok(started) => started.iter().for_each(|id| reporter.print_line(&format!("Node {id} is restarting."))),
+                Err(error) => return error,
             },
         }
-        while let Some((number, status)) = world.processes.ended() {
-            if let Some(site) = world.sites.iter().find(|site| site.number == number) {
-                report.say(&format!("\nNode {} has ended ({status}).", site.id()));
+        while let Some((number, status)) = cluster.processes.take_exited() {
+            if let Some(node) = cluster.nodes.iter().find(|node| node.number == number) {
+                reporter.print_line(&format!("\nNode {} has ended ({status}).", node.id()));
                 // The node was not killed by a signal, so its log has the cause.
                 if !status.starts_with("signal") {
-                    for line in last_lines(site) {
-                        report.say(&format!("  {line}"));
+                    for line in read_log_tail(node) {
+                        reporter.print_line(&format!("  {line}"));
                     }
                 }
-                report.say(&if typed.is_some() {
+                reporter.print_line(&if stdin_lines.is_some() {
                     "Press Enter here to start it again.".to_owned()
                 } else {
-                    start(world, site)
+                    format_start_hint(cluster, node)
                 });
             }
-            let left = world.sites.iter().any(|site| world.processes.pid(site.number).is_some());
-            if !left && typed.is_none() {
-                return Fault::NoneLeft;
+            let any_running = cluster.nodes.iter().any(|node| cluster.processes.pid(node.number).is_some());
+            if !any_running && stdin_lines.is_none() {
+                return DemoError::AllNodesExited;
             }
         }
     }
 }
 
 /// Formats the command that restarts a node manually.
-fn start(world: &World, site: &Site) -> String {
-    let (binary, config) = (word(world.processes.binary()), word(&site.config()));
+fn format_start_hint(cluster: &DemoCluster, node: &DemoNode) -> String {
+    let (binary, config) = (quote_path(cluster.processes.binary()), quote_path(&node.config_path()));
     // The user's shell sets this variable for `woadctl`. In the node, it would override the configuration file.
     format!("To start it again: env -u WOAD_OPERATIONS_SOCKET {binary} --config {config}")
 }

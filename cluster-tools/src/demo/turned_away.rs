@@ -3,11 +3,11 @@
 
 use futures::StreamExt as _;
 
-use super::site::Site;
-use crate::admin::Call;
+use super::node::DemoNode;
+use crate::admin::ApiCall;
 
 /// The connection counters of the HTTPS listener, each with its meaning. `docs/metrics.md` describes them.
-const COUNTED: [(&str, &str, &str); 8] = [
+const DROP_REASONS: [(&str, &str, &str); 8] = [
     ("refused", "source", "the connection limit per IP address was reached (limits.connections_per_source)"),
     ("refused", "full", "all connection slots were in use (limits.connections)"),
     ("refused", "system", "the system ran out of file descriptors or memory"),
@@ -19,23 +19,23 @@ const COUNTED: [(&str, &str, &str); 8] = [
 ];
 
 /// Returns a sentence for each reason why the node has closed connections, or nothing if it closed none.
-pub(super) async fn told(site: &Site) -> Vec<String> {
-    let Ok(mut pieces) = site.administration().stream(Call::get("/metrics")).await else { return Vec::new() };
+pub(super) async fn describe(node: &DemoNode) -> Vec<String> {
+    let Ok(mut chunks) = node.admin_client().stream(ApiCall::get("/metrics")).await else { return Vec::new() };
     let mut text = Vec::new();
-    while let Some(Ok(piece)) = pieces.next().await {
-        text.extend_from_slice(&piece);
+    while let Some(Ok(chunk)) = chunks.next().await {
+        text.extend_from_slice(&chunk);
     }
     let text = String::from_utf8_lossy(&text);
-    COUNTED.iter().filter_map(|counted| sentence(site.id(), &text, counted)).collect()
+    DROP_REASONS.iter().filter_map(|counter| describe_counter(node.id(), &text, counter)).collect()
 }
 
-fn sentence(node: u64, metrics: &str, (what, reason, why): &(&str, &str, &str)) -> Option<String> {
+fn describe_counter(node: u64, metrics: &str, (action, reason, description): &(&str, &str, &str)) -> Option<String> {
     let labels = [format!("reason=\"{reason}\""), "listener=\"https\"".to_owned()];
-    let is_it = |line: &&str| {
-        line.starts_with(&format!("woad_connections_{what}_total{{")) && labels.iter().all(|label| line.contains(label))
+    let is_match = |line: &&str| {
+        line.starts_with(&format!("woad_connections_{action}_total{{")) && labels.iter().all(|label| line.contains(label))
     };
-    let count = metrics.lines().find(is_it)?.rsplit(' ').next()?;
-    (count != "0").then(|| format!("node {node} closed {count} connections without a response: {why}"))
+    let count = metrics.lines().find(is_match)?.rsplit(' ').next()?;
+    (count != "0").then(|| format!("node {node} closed {count} connections without a response: {description}"))
 }
 
 #[cfg(test)]
@@ -43,11 +43,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_says_whom_it_turned_away_and_why() {
+    fn dropped_connections_are_reported_with_their_reason() {
         let metrics = "woad_connections_refused_total{listener=\"https\",reason=\"full\"} 0\n\
                        woad_connections_refused_total{listener=\"https\",reason=\"source\"} 12\n\
                        woad_connections_refused_total{listener=\"operations\",reason=\"full\"} 3\n";
-        let told: Vec<String> = COUNTED.iter().filter_map(|counted| sentence(2, metrics, counted)).collect();
-        assert!(told.len() == 1 && told[0].contains("node 2 closed 12 connections"), "{told:?}");
+        let messages: Vec<String> = DROP_REASONS.iter().filter_map(|counter| describe_counter(2, metrics, counter)).collect();
+        assert!(messages.len() == 1 && messages[0].contains("node 2 closed 12 connections"), "{messages:?}");
     }
 }

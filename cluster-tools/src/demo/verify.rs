@@ -7,9 +7,9 @@ use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::fault::Fault;
+use super::error::DemoError;
 use super::oauth::SCOPE;
-use super::steps::Credentials;
+use super::steps::DemoCredentials;
 
 /// The audience of a WLCG token that has no specific audience.
 const ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
@@ -17,16 +17,16 @@ const ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
 const WLCG_VERSION: &str = "1.0";
 /// Allowed clock skew in seconds. The nodes share this machine's clock, so a larger difference means that the token is
 /// wrong.
-const CLOCK_SKEW: u64 = 5;
+const CLOCK_SKEW_SECONDS: u64 = 5;
 /// The maximum lifetime of an access token in the WLCG profile, in seconds.
-const MAX_LIFETIME: u64 = 6 * 3600;
+const MAX_LIFETIME_SECONDS: u64 = 6 * 3600;
 
 /// Verifies tokens against the expected issuer, keys and audience.
 #[derive(Clone)]
-pub(super) struct Verifier {
+pub(super) struct TokenVerifier {
     keys: JwkSet,
     issuer: String,
-    client: String,
+    client_id: String,
 }
 
 #[derive(Deserialize)]
@@ -43,36 +43,36 @@ struct Claims {
 }
 
 /// Details of a verified token, for the demo's output.
-pub(super) struct Verified {
+pub(super) struct VerifiedToken {
     pub(super) alg: &'static str,
     pub(super) kid: String,
-    pub(super) lifetime: u64,
+    pub(super) lifetime_seconds: u64,
 }
 
-impl Verifier {
+impl TokenVerifier {
     /// Creates a verifier from a published JWK set.
-    pub(super) fn new(keys: Value, credentials: &Credentials) -> Result<Self, Fault> {
-        let no_keys = |_| Fault::NotHeld("the published key set is not a valid JWK set".to_owned());
-        let keys: JwkSet = serde_json::from_value(keys).map_err(no_keys)?;
-        Ok(Self { keys, issuer: credentials.issuer.clone(), client: credentials.client.clone() })
+    pub(super) fn new(keys: Value, credentials: &DemoCredentials) -> Result<Self, DemoError> {
+        let invalid_key_set = |_| DemoError::CheckFailed("the published key set is not a valid JWK set".to_owned());
+        let keys: JwkSet = serde_json::from_value(keys).map_err(invalid_key_set)?;
+        Ok(Self { keys, issuer: credentials.issuer.clone(), client_id: credentials.client_id.clone() })
     }
 
     /// Returns the number of keys.
-    pub(super) fn keys(&self) -> usize {
+    pub(super) fn key_count(&self) -> usize {
         self.keys.keys.len()
     }
 
     /// Verifies a token that a node has just issued.
-    pub(super) fn verify(&self, number: u8, token: &str) -> Result<Verified, Fault> {
-        self.verify_older(number, token, Duration::ZERO)
+    pub(super) fn verify(&self, number: u8, token: &str) -> Result<VerifiedToken, DemoError> {
+        self.verify_with_age(number, token, Duration::ZERO)
     }
 
     /// Verifies a token that a node issued `age` ago.
-    pub(super) fn verify_older(&self, number: u8, token: &str, age: Duration) -> Result<Verified, Fault> {
-        self.check(token, age).map_err(|why| Fault::Token { number, why })
+    pub(super) fn verify_with_age(&self, number: u8, token: &str, age: Duration) -> Result<VerifiedToken, DemoError> {
+        self.check(token, age).map_err(|reason| DemoError::InvalidToken { number, reason })
     }
 
-    fn check(&self, token: &str, age: Duration) -> Result<Verified, String> {
+    fn check(&self, token: &str, age: Duration) -> Result<VerifiedToken, String> {
         let header = decode_header(token).map_err(|error| error.to_string())?;
         let alg = match header.alg {
             Algorithm::ES256 => "ES256",
@@ -85,7 +85,7 @@ impl Verifier {
         let mut validation = Validation::new(header.alg);
         validation.set_required_spec_claims(&["exp", "nbf", "iss", "aud", "sub"]);
         validation.validate_nbf = true;
-        validation.leeway = CLOCK_SKEW;
+        validation.leeway = CLOCK_SKEW_SECONDS;
         validation.set_issuer(&[&self.issuer]);
         validation.set_audience(&[ANY_AUDIENCE]);
         let claims = decode::<Claims>(token, &key, &validation).map_err(|error| error.to_string())?.claims;
@@ -94,17 +94,17 @@ impl Verifier {
         let lifetime = claims.exp.saturating_sub(claims.iat);
         let checks = [
             (claims.wlcg_ver == WLCG_VERSION, "wlcg.ver"),
-            (claims.sub == self.client, "sub"),
-            (claims.client_id == self.client, "client_id"),
+            (claims.sub == self.client_id, "sub"),
+            (claims.client_id == self.client_id, "client_id"),
             (claims.scope == SCOPE, "scope"),
             (!claims.jti.is_empty(), "jti"),
-            (claims.iat.abs_diff(now.saturating_sub(age.as_secs())) <= CLOCK_SKEW, "iat"),
+            (claims.iat.abs_diff(now.saturating_sub(age.as_secs())) <= CLOCK_SKEW_SECONDS, "iat"),
             (claims.nbf <= claims.iat, "nbf"),
-            ((1..=MAX_LIFETIME).contains(&lifetime), "exp"),
+            ((1..=MAX_LIFETIME_SECONDS).contains(&lifetime), "exp"),
         ];
-        match checks.into_iter().find(|(held, _)| !held) {
+        match checks.into_iter().find(|(passed, _)| !passed) {
             Some((_, claim)) => Err(format!("its claim {claim} has an unexpected value")),
-            None => Ok(Verified { alg, kid, lifetime }),
+            None => Ok(VerifiedToken { alg, kid, lifetime_seconds: lifetime }),
         }
     }
 }
@@ -122,31 +122,31 @@ mod tests {
         let mut out = String::new();
         for chunk in bytes.chunks(3) {
             let group = chunk.iter().fold(0u32, |group, byte| group << 8 | u32::from(*byte)) << (8 * (3 - chunk.len()));
-            for place in 0..=chunk.len() {
-                out.push(char::from(ALPHABET[(group >> (18 - 6 * place)) as usize & 63]));
+            for index in 0..=chunk.len() {
+                out.push(char::from(ALPHABET[(group >> (18 - 6 * index)) as usize & 63]));
             }
         }
         out
     }
 
-    struct Issuer {
+    struct TestIssuer {
         key: KeyPair,
-        verifier: Verifier,
+        verifier: TokenVerifier,
     }
 
-    impl Issuer {
+    impl TestIssuer {
         fn new() -> Self {
             let key = KeyPair::generate().unwrap();
             let point = key.der_bytes();
             let (x, y) = (base64url(&point[1..33]), base64url(&point[33..]));
             let jwk = json!({"keys": [{"kty": "EC", "crv": "P-256", "kid": "k", "alg": "ES256", "x": x, "y": y}]});
-            let credentials = Credentials {
+            let credentials = DemoCredentials {
                 realm: "demo".to_owned(),
                 issuer: "https://127.0.0.1:1/".to_owned(),
-                client: "c".to_owned(),
+                client_id: "c".to_owned(),
                 secret: String::new(),
             };
-            Self { key, verifier: Verifier::new(jwk, &credentials).unwrap() }
+            Self { key, verifier: TokenVerifier::new(jwk, &credentials).unwrap() }
         }
 
         fn claims() -> Value {
@@ -164,25 +164,25 @@ mod tests {
     }
 
     #[test]
-    fn a_token_as_it_should_be_verifies() {
-        let issuer = Issuer::new();
-        let verified = issuer.verifier.verify(1, &issuer.sign(&Issuer::claims())).unwrap();
-        assert_eq!((verified.alg, verified.lifetime), ("ES256", 3600));
+    fn valid_token_verifies() {
+        let issuer = TestIssuer::new();
+        let verified = issuer.verifier.verify(1, &issuer.sign(&TestIssuer::claims())).unwrap();
+        assert_eq!((verified.alg, verified.lifetime_seconds), ("ES256", 3600));
     }
 
     #[test]
-    fn an_older_token_verifies_by_its_age() {
-        let issuer = Issuer::new();
-        let mut claims = Issuer::claims();
+    fn older_token_verifies_given_its_age() {
+        let issuer = TestIssuer::new();
+        let mut claims = TestIssuer::claims();
         claims["iat"] = json!(claims["iat"].as_u64().unwrap() - 30);
         let token = issuer.sign(&claims);
         assert!(issuer.verifier.verify(1, &token).is_err());
-        assert!(issuer.verifier.verify_older(1, &token, Duration::from_secs(30)).is_ok());
+        assert!(issuer.verifier.verify_with_age(1, &token, Duration::from_secs(30)).is_ok());
     }
 
     #[test]
-    fn one_wrong_claim_is_enough() {
-        let issuer = Issuer::new();
+    fn token_with_one_wrong_claim_is_rejected() {
+        let issuer = TestIssuer::new();
         for (claim, wrong) in [
             ("wlcg.ver", json!("2.0")),
             ("sub", json!("other")),
@@ -196,7 +196,7 @@ mod tests {
             ("nbf", json!(u32::MAX)),
             ("jti", json!("")),
         ] {
-            let mut claims = Issuer::claims();
+            let mut claims = TestIssuer::claims();
             claims[claim] = wrong.clone();
             assert!(issuer.verifier.verify(1, &issuer.sign(&claims)).is_err(), "{claim} = {wrong}");
         }
@@ -204,9 +204,9 @@ mod tests {
 
     #[test]
     fn a_foreign_or_forged_signature_does_not_verify() {
-        let (issuer, other) = (Issuer::new(), Issuer::new());
-        assert!(issuer.verifier.verify(1, &other.sign(&Issuer::claims())).is_err());
-        let token = issuer.sign(&Issuer::claims());
+        let (issuer, other) = (TestIssuer::new(), TestIssuer::new());
+        assert!(issuer.verifier.verify(1, &other.sign(&TestIssuer::claims())).is_err());
+        let token = issuer.sign(&TestIssuer::claims());
         let unsigned = &token[..=token.rfind('.').unwrap()];
         assert!(issuer.verifier.verify(1, unsigned).is_err());
         assert!(issuer.verifier.verify(1, "x").is_err());

@@ -16,49 +16,49 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::env_file;
 
 /// The number of attempts to remove the directory, and the delay between them.
-const REMOVALS: u32 = 50;
-const PAUSE: Duration = Duration::from_millis(100);
+const REMOVE_ATTEMPTS: u32 = 50;
+const REMOVE_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// The write end of the watchdog's pipe. Dropping it kills the registered processes.
 pub(crate) struct Watchdog(ChildStdin);
 
 impl Watchdog {
     /// Starts the watchdog in its own process group, so that Ctrl-C on a terminal does not reach it.
-    pub(crate) fn start(folder: &Path, keep: bool) -> io::Result<Self> {
+    pub(crate) fn start(dir: &Path, keep: bool) -> io::Result<Self> {
         let mut command = Command::new(std::env::current_exe()?);
-        command.args(["demo", "--watchdog"]).arg(folder).process_group(0);
+        command.args(["demo", "--watchdog"]).arg(dir).process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
         let pipe = command.spawn()?.stdin.ok_or_else(|| io::Error::other("no pipe"))?;
         let mut watchdog = Self(pipe);
         if keep {
-            watchdog.tell("keep");
+            watchdog.send_line("keep");
         }
         Ok(watchdog)
     }
 
-    fn tell(&mut self, line: &str) {
+    fn send_line(&mut self, line: &str) {
         // If the watchdog is gone, the demo still stops the nodes when it exits normally.
         let _ = writeln!(self.0, "{line}");
     }
 
-    pub(super) fn env_file(&mut self, path: &Path) {
-        self.tell(&format!("={}", path.display()));
+    pub(super) fn register_env_file(&mut self, path: &Path) {
+        self.send_line(&format!("={}", path.display()));
     }
 
-    pub(crate) fn started(&mut self, pid: u32) {
-        self.tell(&format!("+{pid}"));
+    pub(crate) fn register_process(&mut self, pid: u32) {
+        self.send_line(&format!("+{pid}"));
     }
 
-    pub(crate) fn ended(&mut self, pid: u32) {
-        self.tell(&format!("-{pid}"));
+    pub(crate) fn unregister_process(&mut self, pid: u32) {
+        self.send_line(&format!("-{pid}"));
     }
 }
 
 /// Runs the watchdog process: reads the pipe until it closes, then cleans up.
-pub(super) fn watch(folder: &Path) {
+pub(super) fn run(dir: &Path) {
     let mut running = BTreeSet::new();
     let mut keep = false;
-    let mut variables = None;
+    let mut env_path = None;
     for line in io::stdin().lock().lines().map_while(Result::ok) {
         if line == "keep" {
             keep = true;
@@ -67,7 +67,7 @@ pub(super) fn watch(folder: &Path) {
         } else if let Some(pid) = line.strip_prefix('-') {
             running.remove(pid);
         } else if let Some(path) = line.strip_prefix('=') {
-            variables = Some(PathBuf::from(path));
+            env_path = Some(PathBuf::from(path));
         }
     }
     for pid in &running {
@@ -76,17 +76,17 @@ pub(super) fn watch(folder: &Path) {
             let _ = kill_process(pid, Signal::KILL);
         }
     }
-    if let Some(path) = variables {
-        env_file::remove(&path, folder);
+    if let Some(path) = env_path {
+        env_file::remove(&path, dir);
     }
     if !keep {
         // The directory is usually gone already. If not, a process that was just killed may still be writing to it.
-        for _ in 0..REMOVALS {
-            let removed = std::fs::remove_dir_all(folder);
-            if removed.is_ok() || !folder.exists() {
+        for _ in 0..REMOVE_ATTEMPTS {
+            let removed = std::fs::remove_dir_all(dir);
+            if removed.is_ok() || !dir.exists() {
                 break;
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(REMOVE_RETRY_DELAY);
         }
     }
 }

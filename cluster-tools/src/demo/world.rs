@@ -13,53 +13,53 @@ use uuid::Uuid;
 use woad_admin_api::cluster::STATUS;
 
 use super::DemoArgs;
-use super::certificates::Authority;
+use super::certificates::DemoCa;
 use super::env_file;
-use super::fault::Fault;
-use super::grid::Grid;
-use super::ports::{PortReservation, Ports};
-use super::processes::{Processes, last_lines};
-use super::processor::{Share, Shares};
-use super::report::Report;
-use super::site::{ADDRESSES, Site};
-use crate::admin::Call;
+use super::error::DemoError;
+use super::grid::GridFiles;
+use super::ports::{PortReservation, NodePorts};
+use super::processes::{NodeProcesses, read_log_tail};
+use super::cpu_usage::{CpuUsage, CpuSnapshot};
+use super::reporter::Reporter;
+use super::node::{NODE_ADDRESSES, DemoNode};
+use crate::admin::ApiCall;
 use crate::private_file;
 
-/// How often [`World::until`] checks whether its condition holds.
-const LOOK: Duration = Duration::from_millis(50);
+/// How often [`DemoCluster::wait_until`] checks whether its condition holds.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// On a busy machine, the demo waits this many times longer than the normal limit.
-const PATIENCE: u32 = 10;
+const BUSY_TIMEOUT_FACTOR: u32 = 10;
 
 /// The state of a demo run.
-pub(super) struct World {
+pub(super) struct DemoCluster {
     /// The demo's directory, mode 0700. It is removed on drop, except with `--keep`.
-    pub(super) folder: TempDir,
+    pub(super) dir: TempDir,
     /// The three nodes, ordered by number.
-    pub(super) sites: Vec<Arc<Site>>,
-    pub(super) processes: Processes,
+    pub(super) nodes: Vec<Arc<DemoNode>>,
+    pub(super) processes: NodeProcesses,
     /// The operator token for the operations listeners.
     pub(super) operator_token: String,
     /// The path of the environment file for the user's shell.
     pub(super) env_file: PathBuf,
     /// The CA that signs the demo's certificates.
-    pub(super) authority: Authority,
-    pub(super) grid: Grid,
-    report: Report,
+    pub(super) ca: DemoCa,
+    pub(super) grid: GridFiles,
+    reporter: Reporter,
     keep: bool,
     /// The processes' CPU usage at the start of the current step.
-    shares: Shares,
+    step_start_cpu: CpuSnapshot,
     _reservation: PortReservation,
 }
 
 /// The leader and the two followers.
 #[derive(Clone)]
-pub(super) struct Roles {
-    pub(super) leader: Arc<Site>,
-    pub(super) first: Arc<Site>,
-    pub(super) second: Arc<Site>,
+pub(super) struct NodeRoles {
+    pub(super) leader: Arc<DemoNode>,
+    pub(super) first_follower: Arc<DemoNode>,
+    pub(super) second_follower: Arc<DemoNode>,
 }
 
-fn binary(args: &DemoArgs) -> Result<PathBuf, Fault> {
+fn resolve_node_binary(args: &DemoArgs) -> Result<PathBuf, DemoError> {
     match &args.node_binary {
         // A bare file name would be looked up in `PATH`.
         Some(path) => Ok(std::path::absolute(path)?),
@@ -67,196 +67,196 @@ fn binary(args: &DemoArgs) -> Result<PathBuf, Fault> {
     }
 }
 
-impl World {
+impl DemoCluster {
     /// Creates all files and reserves the ports, but starts no node.
-    pub(super) fn new(args: &DemoArgs, report: &Report) -> Result<Self, Fault> {
+    pub(super) fn new(args: &DemoArgs, reporter: &Reporter) -> Result<Self, DemoError> {
         let private = Permissions::from_mode(0o700);
-        let mut folder = tempfile::Builder::new().prefix("woad-demo-").permissions(private).tempdir()?;
-        folder.disable_cleanup(args.keep);
-        let env_file = env_file::place(args.env_file.as_deref(), folder.path())?;
-        env_file::clear(&env_file)?;
-        let mut processes = Processes::new(binary(args)?, folder.path(), args.keep)?;
-        processes.guard(&env_file);
+        let mut dir = tempfile::Builder::new().prefix("woad-demo-").permissions(private).tempdir()?;
+        dir.disable_cleanup(args.keep);
+        let env_file = env_file::resolve_path(args.env_file.as_deref(), dir.path())?;
+        env_file::remove_stale(&env_file)?;
+        let mut processes = NodeProcesses::new(resolve_node_binary(args)?, dir.path(), args.keep)?;
+        processes.register_env_file(&env_file);
         let write = |name: &str, text: &str| {
-            let path = folder.path().join(name);
-            private_file::write(&path, text).map_err(|source| Fault::File { path: path.clone(), source })?;
-            Ok::<_, Fault>(path)
+            let path = dir.path().join(name);
+            private_file::write(&path, text).map_err(|source| DemoError::File { path: path.clone(), source })?;
+            Ok::<_, DemoError>(path)
         };
-        let authority = Authority::new()?;
-        write("ca.pem", &authority.pem)?;
+        let ca = DemoCa::new()?;
+        write("ca.pem", &ca.pem)?;
         let operator_token = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
         let token_file = write("operator-token", &operator_token)?;
-        let (ports, reservation) = Ports::reserve()?;
-        let grid = Grid::prepare(folder.path(), ports.voms, &authority)?;
-        let mut sites = Vec::new();
-        for (number, address) in (1..).zip(ADDRESSES) {
-            let site = Site::prepare(number, address, folder.path(), ports, &authority, &grid, &token_file)?;
-            sites.push(Arc::new(site));
+        let (ports, reservation) = NodePorts::reserve()?;
+        let grid = GridFiles::prepare(dir.path(), ports.voms, &ca)?;
+        let mut nodes = Vec::new();
+        for (number, address) in (1..).zip(NODE_ADDRESSES) {
+            let node = DemoNode::prepare(number, address, dir.path(), ports, &ca, &grid, &token_file)?;
+            nodes.push(Arc::new(node));
         }
-        let (report, keep) = (report.clone(), args.keep);
+        let (reporter, keep) = (reporter.clone(), args.keep);
         Ok(Self {
-            folder,
-            sites,
+            dir,
+            nodes,
             processes,
             operator_token,
             env_file,
-            authority,
+            ca,
             grid,
-            report,
+            reporter,
             keep,
-            shares: Shares::default(),
+            step_start_cpu: CpuSnapshot::default(),
             _reservation: reservation,
         })
     }
 
     /// Returns the path of the CA certificate.
-    pub(super) fn ca(&self) -> PathBuf {
-        self.folder.path().join("ca.pem")
+    pub(super) fn ca_path(&self) -> PathBuf {
+        self.dir.path().join("ca.pem")
     }
 
     /// Returns the path of the cluster's recovery bundle.
-    pub(super) fn bundle(&self) -> PathBuf {
-        self.folder.path().join("recovery-bundle.json")
+    pub(super) fn bundle_path(&self) -> PathBuf {
+        self.dir.path().join("recovery-bundle.json")
     }
 
     /// Saves the recovery bundle, which a node returns only once.
-    pub(super) fn keep_bundle(&self, bundle: &Value) -> Result<(), Fault> {
-        let path = self.bundle();
-        private_file::write(&path, &format!("{bundle:#}\n")).map_err(|source| Fault::File { path, source })
+    pub(super) fn save_bundle(&self, bundle: &Value) -> Result<(), DemoError> {
+        let path = self.bundle_path();
+        private_file::write(&path, &format!("{bundle:#}\n")).map_err(|source| DemoError::File { path, source })
     }
 
     /// Returns the demo's directory.
     pub(super) fn path(&self) -> &Path {
-        self.folder.path()
+        self.dir.path()
     }
 
     /// Queries all nodes for their role. Fails unless exactly one reports that it is the leader.
-    pub(super) async fn roles(&self) -> Result<Roles, Fault> {
+    pub(super) async fn fetch_roles(&self) -> Result<NodeRoles, DemoError> {
         let (mut leaders, mut others) = (Vec::new(), Vec::new());
-        for site in &self.sites {
-            let status = site.admin(Call::ask(&STATUS, &[])).await?;
-            let leads = status.get("state").and_then(Value::as_str) == Some("leader");
-            (if leads { &mut leaders } else { &mut others }).push(Arc::clone(site));
+        for node in &self.nodes {
+            let status = node.call_admin(ApiCall::new(&STATUS, &[])).await?;
+            let is_leader = status.get("state").and_then(Value::as_str) == Some("leader");
+            (if is_leader { &mut leaders } else { &mut others }).push(Arc::clone(node));
         }
         match (leaders.as_slice(), others.as_slice()) {
             ([leader], [first, second]) => {
                 let (leader, first, second) = (Arc::clone(leader), Arc::clone(first), Arc::clone(second));
-                Ok(Roles { leader, first, second })
+                Ok(NodeRoles { leader, first_follower: first, second_follower: second })
             }
-            _ => Err(Fault::NotHeld(format!("{} of three nodes report that they are the leader", leaders.len()))),
+            _ => Err(DemoError::CheckFailed(format!("{} of three nodes report that they are the leader", leaders.len()))),
         }
     }
 
-    /// Calls `look` every 50 ms until it succeeds. Fails if a node exits in the meantime. With `--check`, also fails
-    /// after `limit`; otherwise warns the user at that point, and fails after [`PATIENCE`] times as long.
-    pub(super) async fn until<T>(
+    /// Calls `probe` every 50 ms until it succeeds. Fails if a node exits in the meantime. With `--check`, also fails
+    /// after `limit`; otherwise warns the user at that point, and fails after [`BUSY_TIMEOUT_FACTOR`] times as long.
+    pub(super) async fn wait_until<T>(
         &mut self,
-        what: &str,
+        condition: &str,
         limit: Duration,
-        look: impl AsyncFn() -> Result<T, String>,
-    ) -> Result<T, Fault> {
+        probe: impl AsyncFn() -> Result<T, String>,
+    ) -> Result<T, DemoError> {
         let started = Instant::now();
-        let patience = if self.report.is_strict() { 1 } else { PATIENCE };
-        let mut told = self.report.is_strict();
+        let factor = if self.reporter.is_strict() { 1 } else { BUSY_TIMEOUT_FACTOR };
+        let mut warned = self.reporter.is_strict();
         loop {
-            let seen = match look().await {
-                Ok(come) => return Ok(come),
-                Err(seen) => seen,
+            let last_state = match probe().await {
+                Ok(value) => return Ok(value),
+                Err(last_state) => last_state,
             };
-            self.processes.check()?;
-            if started.elapsed() > limit && !told {
-                told = true;
-                self.report.slow(&format!("Waited more than {} s for: {what}", limit.as_secs()));
+            self.processes.check_running()?;
+            if started.elapsed() > limit && !warned {
+                warned = true;
+                self.reporter.warn_slow(&format!("Waited more than {} s for: {condition}", limit.as_secs()));
             }
-            if started.elapsed() > limit * patience {
+            if started.elapsed() > limit * factor {
                 let seconds = started.elapsed().as_secs();
-                return Err(Fault::Late { what: what.to_owned(), seconds, seen });
+                return Err(DemoError::Timeout { condition: condition.to_owned(), seconds, last_state });
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Waits until a node's operations socket responds.
-    pub(super) async fn answers(&mut self, site: &Site, limit: Duration) -> Result<(), Fault> {
-        let what = format!("a response on node {}'s operations socket", site.number);
-        let look = async || site.try_admin(Call::get("/livez")).await.map(drop).map_err(|failure| failure.to_string());
-        self.until(&what, limit, look).await
+    pub(super) async fn wait_for_socket(&mut self, node: &DemoNode, limit: Duration) -> Result<(), DemoError> {
+        let condition = format!("a response on node {}'s operations socket", node.number);
+        let probe = async || node.try_call_admin(ApiCall::get("/livez")).await.map(drop).map_err(|failure| failure.to_string());
+        self.wait_until(&condition, limit, probe).await
     }
 
     /// Waits until a node reports over HTTPS that it is ready for requests.
-    pub(super) async fn ready(&mut self, site: &Site, limit: Duration) -> Result<(), Fault> {
-        let url = format!("{}/readyz", site.url);
-        let look = async || match site.client.get(&url).send().await {
-            Ok(answer) if answer.status().is_success() => Ok(()),
-            Ok(answer) => Err(answer.status().to_string()),
+    pub(super) async fn wait_until_ready(&mut self, node: &DemoNode, limit: Duration) -> Result<(), DemoError> {
+        let url = format!("{}/readyz", node.url);
+        let probe = async || match node.client.get(&url).send().await {
+            Ok(response) if response.status().is_success() => Ok(()),
+            Ok(response) => Err(response.status().to_string()),
             Err(_) => Err("no response".to_owned()),
         };
-        self.until(&format!("readiness of node {}", site.number), limit, look).await
+        self.wait_until(&format!("readiness of node {}", node.number), limit, probe).await
     }
 
     /// Starts the nodes that are not running, and returns their IDs in the cluster.
-    pub(super) fn start_missing(&mut self) -> Result<Vec<u64>, Fault> {
+    pub(super) fn start_stopped_nodes(&mut self) -> Result<Vec<u64>, DemoError> {
         let mut started = Vec::new();
-        for site in &self.sites {
-            if self.processes.pid(site.number).is_none() {
-                self.processes.start(site)?;
-                started.push(site.id());
+        for node in &self.nodes {
+            if self.processes.pid(node.number).is_none() {
+                self.processes.start(node)?;
+                started.push(node.id());
             }
         }
         Ok(started)
     }
 
     /// Records the CPU usage at the start of a step.
-    pub(super) fn begin(&mut self) {
-        self.shares = self.shares_now();
+    pub(super) fn begin_step(&mut self) {
+        self.step_start_cpu = self.capture_cpu();
     }
 
-    fn shares_now(&self) -> Shares {
-        Shares::now(self.sites.iter().filter_map(|site| self.processes.pid(site.number)))
+    fn capture_cpu(&self) -> CpuSnapshot {
+        CpuSnapshot::capture(self.nodes.iter().filter_map(|node| self.processes.pid(node.number)))
     }
 
     /// Returns the CPU usage since the step began.
-    pub(super) fn share(&self) -> Share {
-        self.shares_now().since(&self.shares)
+    pub(super) fn step_cpu_usage(&self) -> CpuUsage {
+        self.capture_cpu().since(&self.step_start_cpu)
     }
 
     /// Returns the root cause of an error in the current step: a node that has exited, or else an overloaded machine,
     /// or else the error itself.
-    pub(super) fn explain(&mut self, why: Fault) -> Fault {
-        let share = self.share();
-        self.processes.check().err().unwrap_or_else(|| why.with(share))
+    pub(super) fn find_root_cause(&mut self, error: DemoError) -> DemoError {
+        let cpu_usage = self.step_cpu_usage();
+        self.processes.check_running().err().unwrap_or_else(|| error.with_cpu_usage(cpu_usage))
     }
 
     /// Refreshes the nodes' IDs in the cluster.
-    pub(super) async fn learn_numbers(&self) {
-        for site in &self.sites {
-            site.learn_id().await;
+    pub(super) async fn refresh_node_ids(&self) {
+        for node in &self.nodes {
+            node.refresh_id().await;
         }
     }
 
     /// Prints the last log lines of the nodes that exited unexpectedly, or of all nodes if none did.
-    pub(super) fn last_words(&mut self, report: &Report) {
-        let ended: Vec<u8> =
-            self.sites.iter().map(|site| site.number).filter(|number| self.processes.pid(*number).is_none()).collect();
-        for site in self.sites.iter().filter(|site| ended.is_empty() || ended.contains(&site.number)) {
-            let lines = last_lines(site);
+    pub(super) fn print_log_tails(&mut self, reporter: &Reporter) {
+        let exited: Vec<u8> =
+            self.nodes.iter().map(|node| node.number).filter(|number| self.processes.pid(*number).is_none()).collect();
+        for node in self.nodes.iter().filter(|node| exited.is_empty() || exited.contains(&node.number)) {
+            let lines = read_log_tail(node);
             if lines.is_empty() {
                 continue;
             }
-            report.say(&format!("\nLast lines of node {}'s log:", site.number));
+            reporter.print_line(&format!("\nLast lines of node {}'s log:", node.number));
             for line in lines {
-                report.say(&format!("  {line}"));
+                reporter.print_line(&format!("  {line}"));
             }
         }
     }
 
     /// Stops all nodes. The directory is removed later, on drop.
-    pub(super) async fn stop(&mut self, report: &Report) {
-        for (number, how) in self.processes.stop().await {
-            report.say(&format!("node {number} did not stop cleanly: {how}"));
+    pub(super) async fn stop(&mut self, reporter: &Reporter) {
+        for (number, status) in self.processes.stop().await {
+            reporter.print_line(&format!("node {number} did not stop cleanly: {status}"));
         }
         if self.keep {
-            report.say(&format!("The demo's files are kept in {}", self.path().display()));
+            reporter.print_line(&format!("The demo's files are kept in {}", self.path().display()));
         }
     }
 }

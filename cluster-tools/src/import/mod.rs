@@ -1,4 +1,4 @@
-//! Migration from another server: its data is read into a [`Plan`], which is sent to a node and produces a [`Report`].
+//! Migration from another server: its data is read into a [`ImportPlan`], which is sent to a node and produces a [`ImportReport`].
 //!
 //! The source is read completely before anything is written, so that a problem with the source as a whole stops the
 //! import in time.
@@ -14,6 +14,6 @@ pub(crate) mod scim;
 mod send;
 pub(crate) mod voms;
 
-pub(crate) use plan::Plan;
-pub(crate) use report::{Report, Verdict};
-pub(crate) use send::Sender;
+pub(crate) use plan::ImportPlan;
+pub(crate) use report::{ImportReport, RowVerdict};
+pub(crate) use send::PlanSender;

@@ -6,25 +6,25 @@ use std::path::PathBuf;
 use clap::Args;
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
-use woad_admin_api::import::{FormerGroup, FormerPerson, Thing};
-use woad_admin_api::user::{Certificate, LinkedAccount, Provider, SshKey};
+use woad_admin_api::import::{ImportedGroup, ImportedUser, ImportRecordKind};
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
 
-use super::plan::{Named, is_uuid};
-use super::{Plan, Verdict};
-use crate::failure::Failure;
+use super::plan::{RowRef, is_uuid};
+use super::{ImportPlan, RowVerdict};
+use crate::error::CliError;
 use crate::import::records::Progress;
 use crate::input;
-use crate::output::note;
-use crate::table::list;
-use crate::web;
+use crate::output::print_note;
+use crate::table::array_field;
+use crate::external_http;
 
-const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
-const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
+const ENTERPRISE_SCHEMA: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
+const INDIGO_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 
 #[derive(Args)]
-pub(crate) struct ScimArgs {
+pub(crate) struct ImportScimArgs {
     /// Base URL of the SCIM server, under which it serves /Users and /Groups.
-    #[arg(long, value_name = "URL", value_parser = web::address)]
+    #[arg(long, value_name = "URL", value_parser = external_http::parse_url)]
     from: Url,
     /// File with a bearer token that has read access to the server; - for standard input.
     #[arg(long, value_name = "FILE")]
@@ -38,79 +38,79 @@ pub(crate) struct ScimArgs {
 }
 
 /// Returns an attribute. Attribute names are case-insensitive (RFC 7643 §2.1).
-fn part<'a>(of: &'a Value, name: &str) -> &'a Value {
-    let found = of.as_object().and_then(|all| all.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)));
-    found.map_or(&Value::Null, |(_, value)| value)
+fn get_attribute<'a>(object: &'a Value, name: &str) -> &'a Value {
+    let attribute = object.as_object().and_then(|resources| resources.iter().find(|(candidate, _)| candidate.eq_ignore_ascii_case(name)));
+    attribute.map_or(&Value::Null, |(_, value)| value)
 }
 
-fn text<'a>(of: &'a Value, name: &str) -> &'a str {
-    part(of, name).as_str().unwrap_or_default()
+fn get_str<'a>(object: &'a Value, name: &str) -> &'a str {
+    get_attribute(object, name).as_str().unwrap_or_default()
 }
 
-fn each<'a>(of: &'a Value, name: &str) -> impl Iterator<Item = &'a Value> + use<'a> {
-    part(of, name).as_array().into_iter().flatten()
+fn iter_array<'a>(object: &'a Value, name: &str) -> impl Iterator<Item = &'a Value> + use<'a> {
+    get_attribute(object, name).as_array().into_iter().flatten()
 }
 
 /// Reads a boolean attribute. Some servers write booleans as strings.
-fn flag(of: &Value, name: &str) -> Option<bool> {
-    part(of, name).as_bool().or_else(|| text(of, name).to_lowercase().parse().ok())
+fn get_bool(object: &Value, name: &str) -> Option<bool> {
+    get_attribute(object, name).as_bool().or_else(|| get_str(object, name).to_lowercase().parse().ok())
 }
 
-fn time(of: &Value, name: &str) -> Option<u64> {
-    let ms = |at: jiff::Timestamp| u64::try_from(at.as_millisecond()).ok();
+fn get_timestamp_ms(object: &Value, name: &str) -> Option<u64> {
+    let ms = |timestamp: jiff::Timestamp| u64::try_from(timestamp.as_millisecond()).ok();
     // An invalid time is treated as one in the past.
-    Some(text(of, name)).filter(|text| !text.is_empty()).map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
+    Some(get_str(object, name)).filter(|text| !text.is_empty()).map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
 }
 
 /// Fetches all resources of a type. Fails if the server returns fewer than it counts, because users would otherwise be
 /// omitted silently.
-async fn all(client: &Client, (args, token): (&ScimArgs, &str), kind: &'static str) -> Result<Vec<Value>, Failure> {
-    let (mut all, mut ids, progress) = (Vec::new(), BTreeSet::new(), Progress::new(note));
+async fn fetch_all(client: &Client, (args, token): (&ImportScimArgs, &str), kind: &'static str) -> Result<Vec<Value>, CliError> {
+    let (mut resources, mut ids, progress) = (Vec::new(), BTreeSet::new(), Progress::new(print_note));
     let (address, mut start) = (format!("{}/{kind}", args.from.as_str().trim_end_matches('/')), 1);
     progress.begin(kind, None);
     loop {
         let request = client.get(&address).query(&[("startIndex", start), ("count", usize::from(args.page_size))]);
-        let (status, body) = web::send(
+        let (status, body) = external_http::send(
             request.bearer_auth(token).header("accept", "application/scim+json, application/json"),
             &args.from,
         )
         .await?;
         let page = serde_json::from_slice::<Value>(&body).ok().filter(|_| status == 200);
-        let total = page.as_ref().and_then(|page| part(page, "totalResults").as_u64());
+        let total = page.as_ref().and_then(|page| get_attribute(page, "totalResults").as_u64());
         let Some((page, total)) = page.zip(total) else {
-            return Err(Failure::Stopped(format!(
+            return Err(CliError::Aborted(format!(
                 "{address} returned {status} without a SCIM list response; nothing was written"
             )));
         };
-        let before = all.len();
-        start += each(&page, "Resources").count();
-        all.extend(each(&page, "Resources").filter(|one| ids.insert(text(one, "id").to_owned())).cloned());
-        progress.advance((all.len() - before) as u64);
-        if all.len() as u64 >= total {
+        let before = resources.len();
+        start += iter_array(&page, "Resources").count();
+        resources.extend(iter_array(&page, "Resources").filter(|item| ids.insert(get_str(item, "id").to_owned())).cloned());
+        progress.advance((resources.len() - before) as u64);
+        if resources.len() as u64 >= total {
             progress.end();
-            return Ok(all);
+            return Ok(resources);
         }
-        if all.len() == before {
-            return Err(Failure::Stopped(format!("{address} reports {total} resources but returned {before}; nothing was written")));
+        if resources.len() == before {
+            return Err(CliError::Aborted(format!("{address} reports {total} resources but returned {before}; nothing was written")));
         }
     }
 }
 
 /// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
-fn entries(of: &Value, name: &str, members: &[(&str, &str)]) -> Value {
-    let entry = |one: &Value| {
+fn map_entries(object: &Value, name: &str, mapping: &[(&str, &str)]) -> Value {
+    let entry = |item: &Value| {
         let mut entry: serde_json::Map<_, _> =
-            members.iter().map(|(ours, theirs)| ((*ours).to_owned(), text(one, theirs).into())).collect();
-        entry.extend(flag(one, "primary").filter(|is| *is).map(|is| ("primary".to_owned(), is.into())));
+            mapping.iter().map(|(target_name, source_name)| ((*target_name).to_owned(), get_str(item, source_name).into())).collect();
+        entry.extend(get_bool(item, "primary").filter(|is_primary| *is_primary).map(|is_primary| ("primary".to_owned(), is_primary.into())));
         Value::Object(entry)
     };
-    each(of, name).map(entry).collect()
+    iter_array(object, name).map(entry).collect()
 }
 
-fn fields(user: &Value) -> Value {
+fn map_fields(user: &Value) -> Value {
     let (name, enterprise, indigo, id) =
-        (part(user, "name"), part(user, ENTERPRISE), part(user, INDIGO), text(user, "id"));
-    let typed = |name| entries(user, name, &[("value", "value"), ("kind", "type")]);
+        (get_attribute(user, "name"), get_attribute(user, ENTERPRISE_SCHEMA), get_attribute(user, INDIGO_SCHEMA), get_str(user, "id"));
+    let multi_valued = |name| map_entries(user, name, &[("value", "value"), ("kind", "type")]);
     let address = [
         ("formatted", "formatted"),
         ("street", "streetAddress"),
@@ -121,82 +121,82 @@ fn fields(user: &Value) -> Value {
         ("kind", "type"),
     ];
     json!({
-        "id": is_uuid(id).then_some(id), "user_name": text(user, "userName"), "active": flag(user, "active").unwrap_or(part(user, "active").is_null()),
-        "external_id": Some(text(user, "externalId")).filter(|own| !own.is_empty() || is_uuid(id)).unwrap_or(id),
+        "id": is_uuid(id).then_some(id), "user_name": get_str(user, "userName"), "active": get_bool(user, "active").unwrap_or(get_attribute(user, "active").is_null()),
+        "external_id": Some(get_str(user, "externalId")).filter(|own_id| !own_id.is_empty() || is_uuid(id)).unwrap_or(id),
         "name": {
-            "given": text(name, "givenName"), "family": text(name, "familyName"), "middle": text(name, "middleName"),
-            "prefix": text(name, "honorificPrefix"), "suffix": text(name, "honorificSuffix"), "formatted": text(name, "formatted"),
+            "given": get_str(name, "givenName"), "family": get_str(name, "familyName"), "middle": get_str(name, "middleName"),
+            "prefix": get_str(name, "honorificPrefix"), "suffix": get_str(name, "honorificSuffix"), "formatted": get_str(name, "formatted"),
         },
-        "display_name": text(user, "displayName"), "nick_name": text(user, "nickName"), "profile_url": text(user, "profileUrl"),
-        "title": text(user, "title"), "user_type": text(user, "userType"), "preferred_language": text(user, "preferredLanguage"),
-        "locale": text(user, "locale"), "timezone": text(user, "timezone"), "emails": typed("emails"), "phones": typed("phoneNumbers"),
-        "photos": typed("photos"), "roles": typed("roles"), "entitlements": typed("entitlements"), "addresses": entries(user, "addresses", &address),
+        "display_name": get_str(user, "displayName"), "nick_name": get_str(user, "nickName"), "profile_url": get_str(user, "profileUrl"),
+        "title": get_str(user, "title"), "user_type": get_str(user, "userType"), "preferred_language": get_str(user, "preferredLanguage"),
+        "locale": get_str(user, "locale"), "timezone": get_str(user, "timezone"), "emails": multi_valued("emails"), "phones": multi_valued("phoneNumbers"),
+        "photos": multi_valued("photos"), "roles": multi_valued("roles"), "entitlements": multi_valued("entitlements"), "addresses": map_entries(user, "addresses", &address),
         "enterprise": {
-            "employee_number": text(enterprise, "employeeNumber"), "cost_center": text(enterprise, "costCenter"),
-            "organization": text(enterprise, "organization"), "division": text(enterprise, "division"),
-            "department": text(enterprise, "department"), "manager": text(part(enterprise, "manager"), "value"),
+            "employee_number": get_str(enterprise, "employeeNumber"), "cost_center": get_str(enterprise, "costCenter"),
+            "organization": get_str(enterprise, "organization"), "division": get_str(enterprise, "division"),
+            "department": get_str(enterprise, "department"), "manager": get_str(get_attribute(enterprise, "manager"), "value"),
         },
-        "end_time_ms": time(indigo, "endTime"), "affiliation": text(indigo, "affiliation"), "service_account": flag(indigo, "serviceAccount"),
-        "attributes": entries(indigo, "attributes", &[("name", "name"), ("value", "value")]),
-        "labels": entries(indigo, "labels", &[("prefix", "prefix"), ("name", "name"), ("value", "value")]),
+        "end_time_ms": get_timestamp_ms(indigo, "endTime"), "affiliation": get_str(indigo, "affiliation"), "service_account": get_bool(indigo, "serviceAccount"),
+        "attributes": map_entries(indigo, "attributes", &[("name", "name"), ("value", "value")]),
+        "labels": map_entries(indigo, "labels", &[("prefix", "prefix"), ("name", "name"), ("value", "value")]),
     })
 }
 
 /// Adds a user's certificates, SSH keys and linked accounts from INDIGO IAM's schema extension.
-fn identities(plan: &mut Plan, named: Named<'_>, key: &str, indigo: &Value) {
-    let owned = |one: &Value, name| text(one, name).to_owned();
-    let primary = |one| flag(one, "primary") == Some(true);
-    for one in each(indigo, "certificates") {
+fn add_identities(plan: &mut ImportPlan, row_ref: RowRef<'_>, key: &str, indigo: &Value) {
+    let owned = |item: &Value, name| get_str(item, name).to_owned();
+    let primary = |item| get_bool(item, "primary") == Some(true);
+    for item in iter_array(indigo, "certificates") {
         let (subject, issuer, pem) =
-            (owned(one, "subjectDn"), owned(one, "issuerDn"), owned(one, "pemEncodedCertificate"));
-        plan.certificate(
-            named,
+            (owned(item, "subjectDn"), owned(item, "issuerDn"), owned(item, "pemEncodedCertificate"));
+        plan.add_certificate(
+            row_ref,
             key,
-            Certificate { subject, issuer, pem, label: owned(one, "display"), primary: primary(one) },
+            Certificate { subject, issuer, pem, label: owned(item, "display"), primary: primary(item) },
         );
     }
-    for one in each(indigo, "sshKeys") {
-        plan.ssh_key(
-            named,
+    for item in iter_array(indigo, "sshKeys") {
+        plan.add_ssh_key(
+            row_ref,
             key,
-            SshKey { value: owned(one, "value"), label: owned(one, "display"), primary: primary(one) },
+            SshKey { value: owned(item, "value"), label: owned(item, "display"), primary: primary(item) },
         );
     }
-    for one in each(indigo, "oidcIds") {
-        plan.linked(
-            named,
+    for item in iter_array(indigo, "oidcIds") {
+        plan.add_linked_account(
+            row_ref,
             key,
-            LinkedAccount { kind: Provider::Oidc, issuer: owned(one, "issuer"), subject: owned(one, "subject") },
+            LinkedAccount { kind: ProviderProtocol::Oidc, issuer: owned(item, "issuer"), subject: owned(item, "subject") },
         );
     }
-    for one in each(indigo, "samlIds") {
-        let subject = format!("{}:{}", text(one, "attributeId"), text(one, "userId"));
-        plan.linked(named, key, LinkedAccount { kind: Provider::Saml, issuer: owned(one, "idpId"), subject });
+    for item in iter_array(indigo, "samlIds") {
+        let subject = format!("{}:{}", get_str(item, "attributeId"), get_str(item, "userId"));
+        plan.add_linked_account(row_ref, key, LinkedAccount { kind: ProviderProtocol::Saml, issuer: owned(item, "idpId"), subject });
     }
 }
 
 /// Adds the groups, whose names are paths, and any parent groups that the server does not have.
-fn groups(plan: &mut Plan, all: &[Value], key: impl Fn(&str, &str) -> String) {
-    let path = |group| text(group, "displayName").trim_matches('/');
-    let by_path: BTreeMap<&str, &str> = all.iter().map(|group| (path(group), text(group, "id"))).collect();
+fn add_groups(plan: &mut ImportPlan, resources: &[Value], key: impl Fn(&str, &str) -> String) {
+    let path = |group| get_str(group, "displayName").trim_matches('/');
+    let by_path: BTreeMap<&str, &str> = resources.iter().map(|group| (path(group), get_str(group, "id"))).collect();
     let key_of = |path: &str| {
         by_path.get(path).map_or_else(|| format!("group:name:{}", path.to_lowercase()), |id| key("group", id))
     };
-    for group in all {
-        let (full, id) = (path(group), text(group, "id"));
-        let above =
-            full.match_indices('/').filter_map(|(at, _)| full.get(..at)).filter(|above| !by_path.contains_key(above));
-        for (name, own, id) in above.map(|above| (above, key_of(above), "")).chain([(full, key("group", id), id)]) {
+    for group in resources {
+        let (full, id) = (path(group), get_str(group, "id"));
+        let ancestor =
+            full.match_indices('/').filter_map(|(timestamp, _)| full.get(..timestamp)).filter(|ancestor| !by_path.contains_key(ancestor));
+        for (name, own_id, id) in ancestor.map(|ancestor| (ancestor, key_of(ancestor), "")).chain([(full, key("group", id), id)]) {
             let (parent, leaf) =
                 name.rsplit_once('/').map_or((None, name), |(parent, leaf)| (Some(key_of(parent)), leaf));
-            let former = FormerGroup {
+            let former = ImportedGroup {
                 id: is_uuid(id).then(|| id.to_owned()),
                 parent,
                 name: leaf.to_owned(),
-                ..FormerGroup::default()
+                ..ImportedGroup::default()
             };
-            if !id.is_empty() || !plan.has(&own) {
-                plan.add_below(name.matches('/').count(), ("Groups", name), own, Thing::Group(former));
+            if !id.is_empty() || !plan.contains(&own_id) {
+                plan.add_at_depth(name.matches('/').count(), ("Groups", name), own_id, ImportRecordKind::Group(former));
             }
         }
     }
@@ -206,43 +206,43 @@ fn groups(plan: &mut Plan, all: &[Value], key: impl Fn(&str, &str) -> String) {
 ///
 /// # Errors
 /// When the server does not return all of them.
-pub(crate) async fn plan(args: &ScimArgs) -> Result<Plan, Failure> {
-    let (client, token) = (web::client(args.server_ca_file.as_deref(), None)?, input::text(&args.bearer_file)?);
-    let (users, teams) =
-        (all(&client, (args, token.trim()), "Users").await?, all(&client, (args, token.trim()), "Groups").await?);
+pub(crate) async fn build_plan(args: &ImportScimArgs) -> Result<ImportPlan, CliError> {
+    let (client, token) = (external_http::build_client(args.server_ca_file.as_deref(), None)?, input::read_text(&args.bearer_file)?);
+    let (users, group_resources) =
+        (fetch_all(&client, (args, token.trim()), "Users").await?, fetch_all(&client, (args, token.trim()), "Groups").await?);
     // IDs that are not UUIDs are unique only within one server.
     let key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };
-    let mut plan = Plan::default();
-    groups(&mut plan, &teams, key);
+    let mut plan = ImportPlan::default();
+    add_groups(&mut plan, &group_resources, key);
     for user in &users {
-        let (named, own) = (("Users", text(user, "userName")), key("person", text(user, "id")));
-        if !is_uuid(text(user, "id")) {
-            plan.say(Verdict::Altered, named, "gets a new id, because the old one is not a UUID");
+        let (row_ref, own_id) = (("Users", get_str(user, "userName")), key("person", get_str(user, "id")));
+        if !is_uuid(get_str(user, "id")) {
+            plan.report_row(RowVerdict::Altered, row_ref, "gets a new id, because the old one is not a UUID");
         }
-        let signed_ms = time(part(user, INDIGO), "aupSignatureTime").unwrap_or_default();
-        let rest = FormerPerson {
-            created_ms: time(part(user, "meta"), "created").unwrap_or_default(),
+        let signed_ms = get_timestamp_ms(get_attribute(user, INDIGO_SCHEMA), "aupSignatureTime").unwrap_or_default();
+        let extra = ImportedUser {
+            created_ms: get_timestamp_ms(get_attribute(user, "meta"), "created").unwrap_or_default(),
             signed_ms,
-            ..FormerPerson::default()
+            ..ImportedUser::default()
         };
-        plan.person(named, &own, fields(user), rest);
-        identities(&mut plan, named, &own, part(user, INDIGO));
+        plan.add_user(row_ref, &own_id, map_fields(user), extra);
+        add_identities(&mut plan, row_ref, &own_id, get_attribute(user, INDIGO_SCHEMA));
         // Some servers list memberships only on the user, others only on the group.
-        for group in each(user, "groups") {
-            plan.membership(
-                ("Users", &format!("{}: {}", named.1, text(group, "display"))),
-                &own,
-                &key("group", text(group, "value")),
+        for group in iter_array(user, "groups") {
+            plan.add_membership(
+                ("Users", &format!("{}: {}", row_ref.1, get_str(group, "display"))),
+                &own_id,
+                &key("group", get_str(group, "value")),
             );
         }
     }
-    for group in &teams {
-        for member in list(group, "members") {
-            let (id, what) =
-                (text(member, "value"), format!("{}: {}", text(group, "displayName"), text(member, "value")));
-            if !plan.has(&key("group", id)) {
-                plan.membership(("Groups", &what), &key("person", id), &key("group", text(group, "id")));
+    for group in &group_resources {
+        for member in array_field(group, "members") {
+            let (id, label) =
+                (get_str(member, "value"), format!("{}: {}", get_str(group, "displayName"), get_str(member, "value")));
+            if !plan.contains(&key("group", id)) {
+                plan.add_membership(("Groups", &label), &key("person", id), &key("group", get_str(group, "id")));
             }
         }
     }

@@ -3,79 +3,79 @@
 use std::collections::BTreeSet;
 
 use futures::{StreamExt as _, stream};
-use woad_admin_api::import::{IMPORT, ImportOutcomes, ImportRecords, MOST_AT_ONCE, Outcome, State, Thing};
+use woad_admin_api::import::{IMPORT, ImportRecordsResponse, ImportRecordsRequest, MAX_BATCH_SIZE, ImportOutcome, ImportStatus, ImportRecordKind};
 
-use super::Plan;
-use super::plan::{Item, Stage};
-use super::report::{Report, Verdict};
-use crate::admin::{Admin, Call};
-use crate::failure::Failure;
+use super::ImportPlan;
+use super::plan::{PlanItem, ImportStage};
+use super::report::{ImportReport, RowVerdict};
+use crate::admin::{AdminClient, ApiCall};
+use crate::error::CliError;
 use crate::import::records::Progress;
 
 /// Sends an import plan to a realm.
-pub(crate) struct Sender<'a> {
-    pub(crate) admin: &'a Admin,
+pub(crate) struct PlanSender<'a> {
+    pub(crate) admin: &'a AdminClient,
     pub(crate) realm: &'a str,
     /// The maximum number of concurrent requests.
-    pub(crate) at_once: usize,
+    pub(crate) concurrency: usize,
     pub(crate) dry_run: bool,
     pub(crate) progress: &'a Progress,
 }
 
 /// Returns whether the node must hash a password for this record, which takes longer than everything else.
-fn is_slow(item: &Item) -> bool {
-    matches!(&item.record.thing, Thing::Person(person) if person.fields.password.is_some())
+fn needs_password_hashing(item: &PlanItem) -> bool {
+    matches!(&item.record.thing, ImportRecordKind::Person(user) if user.fields.password.is_some())
 }
 
 /// Returns whether an error is about the records sent, and not about the caller, the realm or the cluster.
-fn is_about_records(failure: &Failure) -> bool {
-    matches!(failure, Failure::Refused { status: 400 | 413, .. })
+fn is_record_error(failure: &CliError) -> bool {
+    matches!(failure, CliError::Rejected { status: 400 | 413, .. })
 }
 
-impl Sender<'_> {
+impl PlanSender<'_> {
     /// Sends all records, and adds their outcomes to the plan's report.
     ///
     /// # Errors
     /// When the node can't be reached, or rejects the caller or the realm. The report covers what was done until then.
-    pub(crate) async fn run(&self, plan: &mut Plan) -> Result<(), Failure> {
+    pub(crate) async fn run(&self, plan: &mut ImportPlan) -> Result<(), CliError> {
         // In a dry run, the keys of the records that would exist by now.
         let mut planned = BTreeSet::new();
         for (stage, items) in &plan.stages {
             self.progress.begin(stage.kind, Some(items.len() as u64));
-            let sent = self.stage(*stage, items, &mut planned, &mut plan.report).await;
+            let results = self.send_stage(*stage, items, &mut planned, &mut plan.report).await;
             self.progress.end();
-            sent?;
+            results?;
         }
         Ok(())
     }
 
-    async fn stage(
+    async fn send_stage(
         &self,
-        stage: Stage,
-        items: &[Item],
+        stage: ImportStage,
+        items: &[PlanItem],
         planned: &mut BTreeSet<String>,
-        report: &mut Report,
-    ) -> Result<(), Failure> {
-        let together =
-            items.chunk_by(|one, next| !is_slow(one) && !is_slow(next)).flat_map(|run| run.chunks(MOST_AT_ONCE));
-        let sent = stream::iter(together).map(|items| async move { (items, self.batch(items).await) });
-        let mut sent = sent.buffer_unordered(if stage.in_turn { 1 } else { self.at_once });
-        while let Some((items, outcomes)) = sent.next().await {
-            for (item, Outcome { mut state, mut notes }) in items.iter().zip(outcomes?) {
-                if state == State::Lacks {
+        report: &mut ImportReport,
+    ) -> Result<(), CliError> {
+        let batches =
+            items.chunk_by(|previous, next| !needs_password_hashing(previous) && !needs_password_hashing(next)).flat_map(|run| run.chunks(MAX_BATCH_SIZE));
+        let results = stream::iter(batches).map(|items| async move { (items, self.send_batch(items).await) });
+        let mut results = results.buffer_unordered(if stage.sequential { 1 } else { self.concurrency });
+        while let Some((items, outcomes)) = results.next().await {
+            for (item, ImportOutcome { mut state, mut notes }) in items.iter().zip(outcomes?) {
+                if state == ImportStatus::Lacks {
                     let key = notes.pop().unwrap_or_default();
                     if planned.contains(&key) {
-                        state = State::Carried;
+                        state = ImportStatus::Carried;
                     } else {
                         notes.push(format!("its {} was not carried", key.split(':').next().unwrap_or_default()));
                     }
                 }
-                if self.dry_run && !matches!(state, State::Refused | State::Lacks) {
+                if self.dry_run && !matches!(state, ImportStatus::Refused | ImportStatus::Lacks) {
                     planned.insert(item.record.key.clone());
                 }
-                report.count(stage.kind, state);
+                report.count_record(stage.kind, state);
                 for note in notes {
-                    report.say(verdict(item, state, &note), &item.place, &item.what, note);
+                    report.add_line(choose_verdict(item, state, &note), &item.location, &item.label, note);
                 }
             }
             self.progress.advance(items.len() as u64);
@@ -85,39 +85,39 @@ impl Sender<'_> {
 
     /// Sends a batch. If it is too large for one transaction, or one of its records is invalid, sends the records again
     /// one by one.
-    async fn batch(&self, items: &[Item]) -> Result<Vec<Outcome>, Failure> {
-        match self.request(items).await {
-            Err(failure) if is_about_records(&failure) => {}
-            done => return done,
+    async fn send_batch(&self, items: &[PlanItem]) -> Result<Vec<ImportOutcome>, CliError> {
+        match self.send_request(items).await {
+            Err(failure) if is_record_error(&failure) => {}
+            result => return result,
         }
         let mut outcomes = Vec::with_capacity(items.len());
-        for alone in items.chunks(1) {
-            outcomes.extend(match self.request(alone).await {
-                Err(failure) if is_about_records(&failure) => {
-                    vec![Outcome { state: State::Refused, notes: vec![failure.reason()] }]
+        for single in items.chunks(1) {
+            outcomes.extend(match self.send_request(single).await {
+                Err(failure) if is_record_error(&failure) => {
+                    vec![ImportOutcome { state: ImportStatus::Refused, notes: vec![failure.reason()] }]
                 }
-                done => done?,
+                result => result?,
             });
         }
         Ok(outcomes)
     }
 
-    async fn request(&self, items: &[Item]) -> Result<Vec<Outcome>, Failure> {
+    async fn send_request(&self, items: &[PlanItem]) -> Result<Vec<ImportOutcome>, CliError> {
         let body =
-            ImportRecords { records: items.iter().map(|item| item.record.clone()).collect(), dry_run: self.dry_run };
-        let answer = self.admin.insist(|| Call::send(&IMPORT, &[self.realm], &body)).await?;
-        let answer: ImportOutcomes = serde_json::from_value(answer).map_err(|_| Failure::Answer)?;
-        Some(answer.outcomes).filter(|outcomes| outcomes.len() == items.len()).ok_or(Failure::Answer)
+            ImportRecordsRequest { records: items.iter().map(|item| item.record.clone()).collect(), dry_run: self.dry_run };
+        let response = self.admin.call_with_retries(|| ApiCall::with_body(&IMPORT, &[self.realm], &body)).await?;
+        let response: ImportRecordsResponse = serde_json::from_value(response).map_err(|_| CliError::InvalidResponse)?;
+        Some(response.outcomes).filter(|outcomes| outcomes.len() == items.len()).ok_or(CliError::InvalidResponse)
     }
 }
 
-fn verdict(item: &Item, state: State, note: &str) -> Verdict {
+fn choose_verdict(item: &PlanItem, state: ImportStatus, note: &str) -> RowVerdict {
     match (state, &item.record.thing) {
-        (State::Refused | State::Lacks, _) => Verdict::NotCarried,
-        (State::Differs, _) => Verdict::Kept,
-        (_, Thing::Person(person)) if person.known_password.is_some() && note.starts_with("without password") => {
-            Verdict::Urgent
+        (ImportStatus::Refused | ImportStatus::Lacks, _) => RowVerdict::NotCarried,
+        (ImportStatus::Differs, _) => RowVerdict::Kept,
+        (_, ImportRecordKind::Person(user)) if user.known_password.is_some() && note.starts_with("without password") => {
+            RowVerdict::Urgent
         }
-        (State::Carried | State::There, _) => Verdict::Altered,
+        (ImportStatus::Carried | ImportStatus::There, _) => RowVerdict::Altered,
     }
 }

@@ -5,17 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::import::{FormerApplication, FormerPerson, Thing};
-use woad_admin_api::rules::SetRules;
+use woad_admin_api::import::{ImportedRegistration, ImportedUser, ImportRecordKind};
+use woad_admin_api::aup::SetAupRequest;
 use woad_admin_api::user::Certificate;
 
-use super::dump::{Dump, DumpArgs, Index, Row, Schema};
-use super::plan::typed;
-use super::{Plan, Verdict};
-use crate::failure::Failure;
+use super::dump::{DatabaseDump, DumpArgs, RowIndex, DumpRow, SourceSchema};
+use super::plan::parse_typed;
+use super::{ImportPlan, RowVerdict};
+use crate::error::CliError;
 
 #[derive(Args)]
-pub(crate) struct VomsArgs {
+pub(crate) struct ImportVomsArgs {
     #[command(flatten)]
     dump: DumpArgs,
     /// Generic attribute that holds the user names, such as nickname. Without this option, or for users without the
@@ -25,37 +25,37 @@ pub(crate) struct VomsArgs {
 }
 
 /// Tables that are imported, or that are needed to interpret others.
-const READ: &str = "usr certificate ca groups roles m attributes usr_attrs group_attrs role_attrs aup aup_version aup_acc_record admins acl2 \
+const IMPORTED_TABLES: &str = "usr certificate ca groups roles m attributes usr_attrs group_attrs role_attrs aup aup_version aup_acc_record admins acl2 \
     acl2_permissions req requester_info vo_membership_req group_membership_req role_membership_req certificate_request membership_rem_req version";
 /// The bit mask of all ACL permissions.
-const ALL_RIGHTS: u64 = 16_383;
+const ALL_PERMISSIONS: u64 = 16_383;
 /// The DN prefix of the built-in administrators, which are not users.
-const SYSTEM: &str = "/O=VOMS/O=System/";
+const SYSTEM_ADMIN_PREFIX: &str = "/O=VOMS/O=System/";
 
-const SCHEMA: Schema = Schema {
+const SCHEMA: SourceSchema = SourceSchema {
     product: "VOMS Admin",
-    needed: &[
+    required_tables: &[
         ("usr", &["userid", "suspended", "end_time"]),
         ("certificate", &["usr_id", "subject_string", "ca_id", "suspended"]),
         ("ca", &["cid", "subject_string"]),
         ("groups", &["gid", "dn"]),
         ("m", &["userid", "gid", "rid"]),
     ],
-    sieve: |table, _| READ.split(' ').any(|name| name == table.name()),
+    filter_row: |table, _| IMPORTED_TABLES.split(' ').any(|name| name == table.name()),
     has_timestamps: |_| false,
 };
 
 /// The dump, with indexes of the tables that others refer to.
-struct Vo<'a> {
-    dump: &'a Dump,
+struct VomsDatabase<'a> {
+    dump: &'a DatabaseDump,
     name: &'a str,
-    people: Index<'a>,
-    authorities: Index<'a>,
-    groups: Index<'a>,
-    roles: Index<'a>,
-    attributes: Index<'a>,
+    users: RowIndex<'a>,
+    cas: RowIndex<'a>,
+    groups: RowIndex<'a>,
+    roles: RowIndex<'a>,
+    attributes: RowIndex<'a>,
     /// Certificates by their subject.
-    certificates: Index<'a>,
+    certificates: RowIndex<'a>,
 }
 
 /// Returns the plan key of a group, which is based on its FQAN.
@@ -63,22 +63,22 @@ fn group_key(fqan: &str) -> String {
     format!("group:voms:{fqan}")
 }
 
-impl<'a> Vo<'a> {
-    fn person_key(&self, number: &str) -> String {
-        format!("person:voms:{}:{number}", self.name)
+impl<'a> VomsDatabase<'a> {
+    fn user_key(&self, row_id: &str) -> String {
+        format!("person:voms:{}:{row_id}", self.name)
     }
 
-    fn called(&self, number: &str) -> String {
-        self.people
-            .one(number)
-            .map_or_else(|| number.to_owned(), |row| format!("{} {} ({number})", row.text("name"), row.text("surname")))
+    fn user_label(&self, row_id: &str) -> String {
+        self.users
+            .find_first(row_id)
+            .map_or_else(|| row_id.to_owned(), |row| format!("{} {} ({row_id})", row.text("name"), row.text("surname")))
     }
 
-    fn issuer(&self, number: &str) -> &'a str {
-        self.authorities.one(number).map_or("", |row| row.text("subject_string"))
+    fn issuer(&self, row_id: &str) -> &'a str {
+        self.cas.find_first(row_id).map_or("", |row| row.text("subject_string"))
     }
 
-    fn certificate(&self, row: Row<'_>) -> Certificate {
+    fn map_certificate(&self, row: DumpRow<'_>) -> Certificate {
         Certificate {
             subject: row.text("subject_string").to_owned(),
             issuer: self.issuer(row.text("ca_id")).to_owned(),
@@ -87,110 +87,110 @@ impl<'a> Vo<'a> {
     }
 
     /// Returns the row ID of the user who has this certificate, if there is exactly one.
-    fn holder(&self, subject: &str, issuer: &str) -> Option<&'a str> {
-        let all = self
+    fn find_holder(&self, subject: &str, issuer: &str) -> Option<&'a str> {
+        let rows = self
             .certificates
-            .all(subject)
+            .find_all(subject)
             .iter()
-            .filter(|row| self.issuer(row.text("ca_id")) == issuer && !row.is("suspended"));
-        let mut holders: BTreeSet<&str> = all.map(|row| row.text("usr_id")).collect();
+            .filter(|row| self.issuer(row.text("ca_id")) == issuer && !row.is_true("suspended"));
+        let mut holders: BTreeSet<&str> = rows.map(|row| row.text("usr_id")).collect();
         holders.pop_first().filter(|_| holders.is_empty())
     }
 
     /// Returns the FQAN of a group, or of a role in it. Returns `None` if the dump lacks the group or the role.
     fn fqan(&self, group: &str, role: &str) -> Option<String> {
-        let group = self.groups.one(group)?.text("dn");
+        let group = self.groups.find_first(group)?.text("dn");
         Some(if role.is_empty() {
             group.to_owned()
         } else {
-            format!("{group}/Role={}", self.roles.one(role)?.text("role"))
+            format!("{group}/Role={}", self.roles.find_first(role)?.text("role"))
         })
     }
 
-    fn attribute_name(&self, row: Row<'_>) -> &'a str {
-        self.attributes.one(row.text("a_id")).map_or("", |one| one.text("a_name"))
+    fn attribute_name(&self, row: DumpRow<'_>) -> &'a str {
+        self.attributes.find_first(row.text("a_id")).map_or("", |entry| entry.text("a_name"))
     }
 
-    fn attributes(&self, rows: impl IntoIterator<Item = Row<'a>>) -> Vec<Value> {
+    fn map_attributes(&self, rows: impl IntoIterator<Item = DumpRow<'a>>) -> Vec<Value> {
         rows.into_iter().map(|row| json!({ "name": self.attribute_name(row), "value": row.text("a_value") })).collect()
     }
 }
 
-fn groups(plan: &mut Plan, vo: &Vo<'_>) {
-    let (of_groups, of_roles) = (vo.dump.by("group_attrs", "g_id"), vo.dump.by("role_attrs", "g_id"));
-    let plain = vo.dump.rows("groups").map(|row| (row.text("gid"), ""));
-    let held: BTreeSet<_> =
+fn add_groups(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
+    let (group_attributes, role_attributes) = (vo.dump.index_by("group_attrs", "g_id"), vo.dump.index_by("role_attrs", "g_id"));
+    let plain_groups = vo.dump.rows("groups").map(|row| (row.text("gid"), ""));
+    let held_roles: BTreeSet<_> =
         vo.dump.rows("m").map(|row| (row.text("gid"), row.text("rid"))).filter(|(_, role)| !role.is_empty()).collect();
-    for (number, role) in plain.chain(held.iter().copied()) {
-        let Some((fqan, row)) = vo.fqan(number, role).zip(vo.groups.one(number)) else { continue };
+    for (row_id, role) in plain_groups.chain(held_roles.iter().copied()) {
+        let Some((fqan, row)) = vo.fqan(row_id, role).zip(vo.groups.find_first(row_id)) else { continue };
         // Derive the parent from the name, because the root group is stored as its own parent.
-        let (above, leaf) = fqan.rsplit_once('/').unwrap_or_default();
-        let (name, named) = (leaf.strip_prefix("Role=").unwrap_or(leaf), (&*row.place("gid"), fqan.as_str()));
-        let own = if role.is_empty() { &of_groups } else { &of_roles };
-        let attributes = vo.attributes(own.all(number).iter().copied().filter(|row| row.text("r_id") == role));
+        let (parent_path, leaf) = fqan.rsplit_once('/').unwrap_or_default();
+        let (name, row_ref) = (leaf.strip_prefix("Role=").unwrap_or(leaf), (&*row.location("gid"), fqan.as_str()));
+        let own_attributes = if role.is_empty() { &group_attributes } else { &role_attributes };
+        let attributes = vo.map_attributes(own_attributes.find_all(row_id).iter().copied().filter(|row| row.text("r_id") == role));
         if !attributes.is_empty() {
-            let why = if role.is_empty() {
+            let reason = if role.is_empty() {
                 "its generic attributes are copied to the current members, and do not follow later membership changes"
             } else {
                 "its generic attributes stay on its group, and appear in no attribute certificate"
             };
-            plan.say(Verdict::Altered, named, why);
+            plan.report_row(RowVerdict::Altered, row_ref, reason);
         }
         let group = json!({
-            "parent": (!above.is_empty()).then(|| group_key(above)), "name": name, "attributes": attributes,
+            "parent": (!parent_path.is_empty()).then(|| group_key(parent_path)), "name": name, "attributes": attributes,
             "description": role.is_empty().then(|| row.text("description")),
             "labels": (!role.is_empty()).then(|| json!([{ "name": "voms.role" }, { "name": "wlcg.optional-group" }])),
         });
         // Merging a role and a group with the same name would give the members of each the access of the other.
-        if !role.is_empty() && plan.has(&group_key(&format!("{above}/{name}"))) {
-            plan.refuse(named, "a sibling group has the same name as this role");
+        if !role.is_empty() && plan.contains(&group_key(&format!("{parent_path}/{name}"))) {
+            plan.reject(row_ref, "a sibling group has the same name as this role");
             continue;
         }
-        match typed(group) {
-            Ok(group) => plan.add_below(fqan.matches('/').count(), named, group_key(&fqan), Thing::Group(group)),
-            Err(why) => plan.refuse(named, why),
+        match parse_typed(group) {
+            Ok(group) => plan.add_at_depth(fqan.matches('/').count(), row_ref, group_key(&fqan), ImportRecordKind::Group(group)),
+            Err(reason) => plan.reject(row_ref, reason),
         }
     }
-    let unheld = vo.dump.rows("role_attrs").filter(|row| !held.contains(&(row.text("g_id"), row.text("r_id"))));
-    plan.leave("role_attrs", unheld.count(), "no user holds these roles");
+    let unassigned = vo.dump.rows("role_attrs").filter(|row| !held_roles.contains(&(row.text("g_id"), row.text("r_id"))));
+    plan.skip_rows("role_attrs", unassigned.count(), "no user holds these roles");
     let mut memberships: Vec<_> = vo.dump.rows("m").collect();
     memberships.sort_by_key(|row| row.number("userid"));
     for row in memberships {
         let fqan = vo.fqan(row.text("gid"), row.text("rid")).unwrap_or_default();
-        let what = format!("{}: {fqan}", vo.called(row.text("userid")));
-        plan.membership((&row.place("mapping_id"), &what), &vo.person_key(row.text("userid")), &group_key(&fqan));
+        let row_label = format!("{}: {fqan}", vo.user_label(row.text("userid")));
+        plan.add_membership((&row.location("mapping_id"), &row_label), &vo.user_key(row.text("userid")), &group_key(&fqan));
     }
 }
 
 /// Adds the acceptable use policy (AUP). Returns the row ID of its active version.
-fn rules<'a>(plan: &mut Plan, vo: &Vo<'a>) -> Option<&'a str> {
-    let version = vo.dump.rows("aup_version").find(|row| row.is("active"))?;
+fn add_aup<'a>(plan: &mut ImportPlan, vo: &VomsDatabase<'a>) -> Option<&'a str> {
+    let version = vo.dump.rows("aup_version").find(|row| row.is_true("active"))?;
     let days = vo
         .dump
-        .by("aup", "id")
-        .one(version.text("aup_id"))
+        .index_by("aup", "id")
+        .find_first(version.text("aup_id"))
         .and_then(|aup| u32::try_from(aup.number("reacceptanceperiod")?).ok());
     let (url, text) = (version.text("url").to_owned(), version.text("text").to_owned());
-    let rules = SetRules { url: Some(url), text: Some(text), validity_days: days, ..SetRules::default() };
-    let thing = Thing::Rules { rules, since_ms: version.time("lastforcedreacceptancetime") };
-    plan.add((&version.place("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), thing);
+    let aup_body = SetAupRequest { url: Some(url), text: Some(text), validity_days: days, ..SetAupRequest::default() };
+    let data = ImportRecordKind::Rules { rules: aup_body, since_ms: version.timestamp_ms("lastforcedreacceptancetime") };
+    plan.add_record((&version.location("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), data);
     Some(version.text("id"))
 }
 
-fn people(plan: &mut Plan, vo: &Vo<'_>, args: &VomsArgs, labelled: &BTreeMap<(String, String), String>) {
-    let version = rules(plan, vo);
-    let (signatures, certificates) = (vo.dump.by("aup_acc_record", "usr_id"), vo.dump.by("certificate", "usr_id"));
-    let (attributes, label) = (vo.dump.by("usr_attrs", "u_id"), format!("voms.{}.id", vo.name));
-    let (memberships, of_groups) = (vo.dump.by("m", "userid"), vo.dump.by("group_attrs", "g_id"));
+fn add_users(plan: &mut ImportPlan, vo: &VomsDatabase<'_>, args: &ImportVomsArgs, users_by_label: &BTreeMap<(String, String), String>) {
+    let version = add_aup(plan, vo);
+    let (signatures, certificates) = (vo.dump.index_by("aup_acc_record", "usr_id"), vo.dump.index_by("certificate", "usr_id"));
+    let (attributes, label) = (vo.dump.index_by("usr_attrs", "u_id"), format!("voms.{}.id", vo.name));
+    let (memberships, group_attributes) = (vo.dump.index_by("m", "userid"), vo.dump.index_by("group_attrs", "g_id"));
     for row in vo.dump.rows("usr") {
-        let (number, own) = (row.text("userid"), attributes.all(row.text("userid")));
-        let chosen = own.iter().find(|one| Some(vo.attribute_name(**one)) == args.user_name_attribute.as_deref());
-        let chosen = chosen.map(|one| one.text("a_value")).filter(|name| !name.is_empty());
+        let (row_id, own_attributes) = (row.text("userid"), attributes.find_all(row.text("userid")));
+        let preferred_name = own_attributes.iter().find(|entry| Some(vo.attribute_name(**entry)) == args.user_name_attribute.as_deref());
+        let preferred_name = preferred_name.map(|entry| entry.text("a_value")).filter(|name| !name.is_empty());
         // Attribute certificates contain only the user's own attributes, each name once.
-        let (groups, mut names) = (memberships.texts(number, "gid"), BTreeSet::new());
-        let all = own.iter().chain(groups.iter().flat_map(|group| of_groups.all(group))).copied();
-        let attributes = vo.attributes(all.filter(|one| names.insert(one.text("a_id"))));
-        let mut labels = vec![json!({ "name": label, "value": number })];
+        let (groups, mut names) = (memberships.column_values(row_id, "gid"), BTreeSet::new());
+        let rows = own_attributes.iter().chain(groups.iter().flat_map(|group| group_attributes.find_all(group))).copied();
+        let attributes = vo.map_attributes(rows.filter(|entry| names.insert(entry.text("a_id"))));
+        let mut labels = vec![json!({ "name": label, "value": row_id })];
         for (prefix, name, column) in
             [("hr.cern", "cern_person_id", "orgdb_id"), ("", "voms.suspension", "suspension_reason_code")]
         {
@@ -201,48 +201,48 @@ fn people(plan: &mut Plan, vo: &Vo<'_>, args: &VomsArgs, labelled: &BTreeMap<(St
         }
         let (email, phone) = (row.text("email_address").trim(), row.text("phone_number"));
         let fields = json!({
-            "user_name": chosen.map_or_else(|| format!("voms.{number}"), str::to_owned), "active": !row.is("suspended"),
+            "user_name": preferred_name.map_or_else(|| format!("voms.{row_id}"), str::to_owned), "active": !row.is_true("suspended"),
             "name": { "given": row.text("name"), "family": row.text("surname") }, "affiliation": row.text("institution"),
             "emails": (!email.is_empty()).then(|| json!([{ "value": email, "kind": "work", "primary": true }])),
             "phones": [{ "value": phone }], "addresses": [{ "formatted": row.text("address") }], "attributes": attributes,
-            "labels": labels, "end_time_ms": Some(row.time("end_time")).filter(|end| *end != 0),
+            "labels": labels, "end_time_ms": Some(row.timestamp_ms("end_time")).filter(|end| *end != 0),
         });
         let signed = signatures
-            .all(number)
+            .find_all(row_id)
             .iter()
-            .filter(|one| Some(one.text("aup_version_id")) == version && one.flag("valid") != Some(false));
-        let theirs = certificates.all(number).iter().filter(|one| !one.is("suspended") || row.is("suspended"));
-        let rest = FormerPerson {
-            created_ms: row.time("creation_time"),
-            signed_ms: signed.map(|one| one.time("last_acceptance_date")).max().unwrap_or_default(),
-            same_as: labelled.get(&(label.clone(), number.to_owned())).cloned(),
-            same_as_holder_of: theirs.map(|one| vo.certificate(*one)).collect(),
-            ..FormerPerson::default()
+            .filter(|entry| Some(entry.text("aup_version_id")) == version && entry.flag("valid") != Some(false));
+        let user_certificates = certificates.find_all(row_id).iter().filter(|entry| !entry.is_true("suspended") || row.is_true("suspended"));
+        let extra = ImportedUser {
+            created_ms: row.timestamp_ms("creation_time"),
+            signed_ms: signed.map(|entry| entry.timestamp_ms("last_acceptance_date")).max().unwrap_or_default(),
+            same_as: users_by_label.get(&(label.clone(), row_id.to_owned())).cloned(),
+            same_as_holder_of: user_certificates.map(|entry| vo.map_certificate(*entry)).collect(),
+            ..ImportedUser::default()
         };
-        plan.person((&row.place("userid"), &vo.called(number)), &vo.person_key(number), fields, rest);
+        plan.add_user((&row.location("userid"), &vo.user_label(row_id)), &vo.user_key(row_id), fields, extra);
     }
-    let mut all: Vec<_> = vo.dump.rows("certificate").collect();
-    all.sort_by_key(|row| row.number("usr_id"));
-    for row in all {
-        let (number, place) = (row.text("usr_id"), row.place("id"));
-        let what = format!("{}: {}", vo.called(number), row.text("subject_string"));
+    let mut rows: Vec<_> = vo.dump.rows("certificate").collect();
+    rows.sort_by_key(|row| row.number("usr_id"));
+    for row in rows {
+        let (row_id, location) = (row.text("usr_id"), row.location("id"));
+        let row_label = format!("{}: {}", vo.user_label(row_id), row.text("subject_string"));
         // VOMS Admin suspends a user's certificates together with the user, with the same reason code. These become
         // valid again when the user is resumed.
-        let with_person = |person: Row<'_>| {
-            person.is("suspended") && person.text("suspension_reason_code") == row.text("suspension_reason_code")
+        let suspended_with_user = |user: DumpRow<'_>| {
+            user.is_true("suspended") && user.text("suspension_reason_code") == row.text("suspension_reason_code")
         };
-        if row.is("suspended") && !vo.people.one(number).is_some_and(with_person) {
-            plan.refuse((&place, &what), format!("it is suspended: {}", row.text("suspended_reason")));
+        if row.is_true("suspended") && !vo.users.find_first(row_id).is_some_and(suspended_with_user) {
+            plan.reject((&location, &row_label), format!("it is suspended: {}", row.text("suspended_reason")));
         } else {
-            plan.certificate((&place, &what), &vo.person_key(number), vo.certificate(row));
+            plan.add_certificate((&location, &row_label), &vo.user_key(row_id), vo.map_certificate(row));
         }
     }
 }
 
 /// Adds administrators and group managers. Full permissions on the VO's root group make a realm administrator; full
 /// permissions on another group make a manager of that group.
-fn administrators(plan: &mut Plan, vo: &Vo<'_>) {
-    let (lists, rights) = (vo.dump.by("acl2", "acl_id"), vo.dump.by("acl2_permissions", "admin_id"));
+fn add_administrators(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
+    let (acls, permissions) = (vo.dump.index_by("acl2", "acl_id"), vo.dump.index_by("acl2_permissions", "admin_id"));
     let mut holders: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for row in vo.dump.rows("m") {
         holders
@@ -250,115 +250,115 @@ fn administrators(plan: &mut Plan, vo: &Vo<'_>) {
             .or_default()
             .push(row.text("userid"));
     }
-    for admin in vo.dump.rows("admins").filter(|admin| !admin.text("dn").starts_with(SYSTEM)) {
-        let (named, all) = ((&*admin.place("adminid"), admin.text("dn")), rights.all(admin.text("adminid")));
-        let is_whole =
-            |right: &&Row<'_>| right.number("permissions").is_some_and(|mask| mask & ALL_RIGHTS == ALL_RIGHTS);
-        let whole = all.iter().filter(is_whole).filter_map(|right| lists.one(right.text("acl_id")));
-        let whole = whole.filter(|list| list.text("role_id").is_empty() && !list.is("defaultacl"));
-        let groups: BTreeSet<String> = whole.filter_map(|list| vo.fqan(list.text("group_id"), "")).collect();
-        let people = holders
-            .get(named.1)
+    for admin in vo.dump.rows("admins").filter(|admin| !admin.text("dn").starts_with(SYSTEM_ADMIN_PREFIX)) {
+        let (row_ref, rows) = ((&*admin.location("adminid"), admin.text("dn")), permissions.find_all(admin.text("adminid")));
+        let is_full =
+            |permission: &&DumpRow<'_>| permission.number("permissions").is_some_and(|mask| mask & ALL_PERMISSIONS == ALL_PERMISSIONS);
+        let full_access = rows.iter().filter(is_full).filter_map(|permission| acls.find_first(permission.text("acl_id")));
+        let full_access = full_access.filter(|list| list.text("role_id").is_empty() && !list.is_true("defaultacl"));
+        let groups: BTreeSet<String> = full_access.filter_map(|list| vo.fqan(list.text("group_id"), "")).collect();
+        let users = holders
+            .get(row_ref.1)
             .cloned()
-            .unwrap_or_else(|| vo.holder(named.1, vo.issuer(admin.text("ca"))).into_iter().collect());
+            .unwrap_or_else(|| vo.find_holder(row_ref.1, vo.issuer(admin.text("ca"))).into_iter().collect());
         let is_root = groups.contains(&format!("/{}", vo.name));
-        if !all.is_empty() && people.is_empty() {
-            plan.refuse(named, "no member has this certificate or this role");
-        } else if !is_root && all.iter().any(|right| !is_whole(&right)) {
-            plan.refuse(named, "partial permissions on a group have no equivalent in Woad");
+        if !rows.is_empty() && users.is_empty() {
+            plan.reject(row_ref, "no member has this certificate or this role");
+        } else if !is_root && rows.iter().any(|permission| !is_full(&permission)) {
+            plan.reject(row_ref, "partial permissions on a group have no equivalent in Woad");
         }
-        for person in people.into_iter().map(|number| vo.person_key(number)) {
+        for user in users.into_iter().map(|row_id| vo.user_key(row_id)) {
             if is_root {
-                plan.administrator(named, &person);
+                plan.add_administrator(row_ref, &user);
             } else {
                 for group in &groups {
-                    plan.manager(named, &person, &group_key(group));
+                    plan.add_manager(row_ref, &user, &group_key(group));
                 }
             }
         }
     }
 }
 
-fn requests(plan: &mut Plan, vo: &Vo<'_>) {
-    let by_request = |table| vo.dump.by(table, "request_id");
+fn add_requests(plan: &mut ImportPlan, vo: &VomsDatabase<'_>) {
+    let by_request = |table| vo.dump.index_by(table, "request_id");
     let (joins, groups, roles) =
         (by_request("vo_membership_req"), by_request("group_membership_req"), by_request("role_membership_req"));
-    let requesters = vo.dump.by("requester_info", "id");
-    let (decided, open): (Vec<_>, Vec<_>) =
+    let requesters = vo.dump.index_by("requester_info", "id");
+    let (decided, pending): (Vec<_>, Vec<_>) =
         vo.dump.rows("req").partition(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
-    plan.leave("req", decided.len(), "these requests have already been decided");
-    for row in open {
-        let (id, who) = (row.text("request_id"), requesters.one(row.text("requester_info_id")));
-        let text = |column| who.map_or("", |who| who.text(column));
-        let (place, key) = (row.place("request_id"), format!("request:voms:{}:{id}", vo.name));
-        let named = (place.as_str(), text("certificatesubject"));
-        let of_role = roles.one(id).map(|one| format!("{}/Role={}", one.text("groupname"), one.text("rolename")));
-        let group = groups.one(id).map(|one| one.text("groupname").to_owned()).or(of_role);
-        if let Some((group, person)) = group.zip(vo.holder(named.1, text("certificateissuer"))) {
-            plan.add(
-                named,
+    plan.skip_rows("req", decided.len(), "these requests have already been decided");
+    for row in pending {
+        let (id, requester) = (row.text("request_id"), requesters.find_first(row.text("requester_info_id")));
+        let text = |column| requester.map_or("", |requester| requester.text(column));
+        let (location, key) = (row.location("request_id"), format!("request:voms:{}:{id}", vo.name));
+        let row_ref = (location.as_str(), text("certificatesubject"));
+        let role_fqan = roles.find_first(id).map(|entry| format!("{}/Role={}", entry.text("groupname"), entry.text("rolename")));
+        let group = groups.find_first(id).map(|entry| entry.text("groupname").to_owned()).or(role_fqan);
+        if let Some((group, user)) = group.zip(vo.find_holder(row_ref.1, text("certificateissuer"))) {
+            plan.add_record(
+                row_ref,
                 key,
-                Thing::GroupRequest {
-                    person: vo.person_key(person),
+                ImportRecordKind::GroupRequest {
+                    person: vo.user_key(user),
                     group: group_key(&group),
                     notes: row.text("user_message").to_owned(),
                 },
             );
-        } else if joins.one(id).is_some() && row.text("status") != "SUBMITTED" {
-            let application = FormerApplication {
+        } else if joins.find_first(id).is_some() && row.text("status") != "SUBMITTED" {
+            let registration = ImportedRegistration {
                 user_name: format!("voms.applicant{id}"),
                 given: text("name").to_owned(),
                 family: text("surname").to_owned(),
                 email: text("emailaddress").to_owned(),
                 affiliation: text("institution").to_owned(),
                 certificate: Some(Certificate {
-                    subject: named.1.to_owned(),
+                    subject: row_ref.1.to_owned(),
                     issuer: text("certificateissuer").to_owned(),
                     ..Certificate::default()
                 }),
-                created_ms: row.time("creationdate"),
-                ..FormerApplication::default()
+                created_ms: row.timestamp_ms("creationdate"),
+                ..ImportedRegistration::default()
             };
-            plan.add(named, key, Thing::Application(Box::new(application)));
+            plan.add_record(row_ref, key, ImportRecordKind::Application(Box::new(registration)));
         } else {
-            plan.refuse(named, "only confirmed registration requests, and members' requests for groups and roles, \
+            plan.reject(row_ref, "only confirmed registration requests, and members' requests for groups and roles, \
                 are imported: it must be submitted again");
         }
     }
 }
 
-/// Reads the dump and builds the import plan. `labelled` maps label names and values to the IDs of the realm's users.
+/// Reads the dump and builds the import plan. `users_by_label` maps label names and values to the IDs of the realm's users.
 ///
 /// # Errors
 /// When the dump can't be read, or is not from VOMS Admin.
-pub(crate) fn plan(args: &VomsArgs, labelled: &BTreeMap<(String, String), String>) -> Result<Plan, Failure> {
+pub(crate) fn build_plan(args: &ImportVomsArgs, users_by_label: &BTreeMap<(String, String), String>) -> Result<ImportPlan, CliError> {
     let dump = &args.dump.read(&SCHEMA)?;
     let root = dump.rows("groups").find_map(|row| row.text("dn").strip_prefix('/').filter(|name| !name.contains('/')));
-    let name = root.filter(|_| dump.count("usr") != 0);
-    let vo = Vo {
+    let name = root.filter(|_| dump.count_rows("usr") != 0);
+    let vo = VomsDatabase {
         dump,
         name: name.ok_or_else(|| {
-            Failure::Stopped("the dump has no users or no groups: was it created with --no-data?".to_owned())
+            CliError::Aborted("the dump has no users or no groups: was it created with --no-data?".to_owned())
         })?,
-        people: dump.by("usr", "userid"),
-        authorities: dump.by("ca", "cid"),
-        groups: dump.by("groups", "gid"),
-        roles: dump.by("roles", "rid"),
-        attributes: dump.by("attributes", "a_id"),
-        certificates: dump.by("certificate", "subject_string"),
+        users: dump.index_by("usr", "userid"),
+        cas: dump.index_by("ca", "cid"),
+        groups: dump.index_by("groups", "gid"),
+        roles: dump.index_by("roles", "rid"),
+        attributes: dump.index_by("attributes", "a_id"),
+        certificates: dump.index_by("certificate", "subject_string"),
     };
-    let mut plan = Plan::default();
-    people(&mut plan, &vo, args, labelled);
-    groups(&mut plan, &vo);
-    administrators(&mut plan, &vo);
-    requests(&mut plan, &vo);
-    for (name, table) in dump.tables.iter().filter(|(name, _)| !READ.split(' ').any(|read| read == *name)) {
-        let why = match name.as_str() {
+    let mut plan = ImportPlan::default();
+    add_users(&mut plan, &vo, args, users_by_label);
+    add_groups(&mut plan, &vo);
+    add_administrators(&mut plan, &vo);
+    add_requests(&mut plan, &vo);
+    for (name, table) in dump.tables.iter().filter(|(name, _)| !IMPORTED_TABLES.split(' ').any(|imported| imported == *name)) {
+        let reason = match name.as_str() {
             "audit_event" | "audit_event_data" => "keep the dump for as long as you must retain these audit events",
             "managers" | "managers_groups" => "these addresses received email about a group; in Woad, the group's managers do",
             _ => "the old server's own bookkeeping",
         };
-        plan.leave(name, table.count, why);
+        plan.skip_rows(name, table.total_rows, reason);
     }
     Ok(plan)
 }

@@ -9,51 +9,51 @@ use std::thread;
 use tempfile::TempDir;
 
 /// The requests received, each as its request line without the HTTP version, and its body.
-type Seen = Arc<Mutex<Vec<(String, String)>>>;
+type RequestLog = Arc<Mutex<Vec<(String, String)>>>;
 
 /// A response's headers, status and body.
-type Answer = (String, u16, String);
+type CannedResponse = (String, u16, String);
 
 pub(crate) struct FakeNode {
-    _folder: TempDir,
+    _dir: TempDir,
     socket: PathBuf,
-    seen: Seen,
+    request_log: RequestLog,
 }
 
 impl FakeNode {
     /// Starts a node that gives the same response to every request.
-    pub(crate) fn answering(status: u16, body: &str) -> Self {
-        Self::answering_each(&[(status, body)])
+    pub(crate) fn with_response(status: u16, body: &str) -> Self {
+        Self::with_responses(&[(status, body)])
     }
 
     /// Starts a node that gives these responses in order, and then repeats the last one.
-    pub(crate) fn answering_each(answers: &[(u16, &str)]) -> Self {
-        Self::start(answers.iter().map(|(status, body)| Some((String::new(), *status, (*body).to_owned()))).collect())
+    pub(crate) fn with_responses(responses: &[(u16, &str)]) -> Self {
+        Self::start(responses.iter().map(|(status, body)| Some((String::new(), *status, (*body).to_owned()))).collect())
     }
 
     /// Starts a node that gives the same response to every request, from a state that is this many seconds old.
-    pub(crate) fn aged(seconds: u64, body: &str) -> Self {
+    pub(crate) fn with_stale_response(seconds: u64, body: &str) -> Self {
         Self::start(vec![Some((format!("age: {seconds}\r\n"), 200, body.to_owned()))])
     }
 
     /// Starts a node that reads requests and closes the connection without responding.
-    pub(crate) fn hanging_up() -> Self {
+    pub(crate) fn without_response() -> Self {
         Self::start(vec![None])
     }
 
-    fn start(answers: Vec<Option<Answer>>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let socket = folder.path().join("woad.sock");
+    fn start(responses: Vec<Option<CannedResponse>>) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let socket = dir.path().join("woad.sock");
         let listener = UnixListener::bind(&socket).unwrap();
-        let seen = Seen::default();
-        let log = Arc::clone(&seen);
+        let request_log = RequestLog::default();
+        let log = Arc::clone(&request_log);
         thread::spawn(move || {
-            for (place, stream) in listener.incoming().enumerate() {
-                let answer = answers.get(place).or(answers.last()).unwrap();
-                answer_one(stream.unwrap(), answer.as_ref(), &log);
+            for (index, stream) in listener.incoming().enumerate() {
+                let response = responses.get(index).or(responses.last()).unwrap();
+                serve_request(stream.unwrap(), response.as_ref(), &log);
             }
         });
-        Self { _folder: folder, socket, seen }
+        Self { _dir: dir, socket, request_log }
     }
 
     pub(crate) fn socket(&self) -> &Path {
@@ -61,15 +61,15 @@ impl FakeNode {
     }
 
     pub(crate) fn requests(&self) -> Vec<String> {
-        self.seen.lock().unwrap().iter().map(|(line, _)| line.clone()).collect()
+        self.request_log.lock().unwrap().iter().map(|(line, _)| line.clone()).collect()
     }
 
     pub(crate) fn bodies(&self) -> Vec<String> {
-        self.seen.lock().unwrap().iter().map(|(_, body)| body.clone()).collect()
+        self.request_log.lock().unwrap().iter().map(|(_, body)| body.clone()).collect()
     }
 }
 
-fn answer_one(mut stream: UnixStream, answer: Option<&Answer>, seen: &Seen) {
+fn serve_request(mut stream: UnixStream, response: Option<&CannedResponse>, request_log: &RequestLog) {
     let mut reader = BufReader::new(stream.try_clone().unwrap());
     let mut start = String::new();
     reader.read_line(&mut start).unwrap();
@@ -87,8 +87,8 @@ fn answer_one(mut stream: UnixStream, answer: Option<&Answer>, seen: &Seen) {
     let mut body = vec![0; length];
     reader.read_exact(&mut body).unwrap();
     let line = start.trim().trim_end_matches(" HTTP/1.1").to_owned();
-    seen.lock().unwrap().push((line, String::from_utf8(body).unwrap()));
-    if let Some((headers, status, body)) = answer {
+    request_log.lock().unwrap().push((line, String::from_utf8(body).unwrap()));
+    if let Some((headers, status, body)) = response {
         let length = body.len();
         let head = format!(
             "HTTP/1.1 {status} x\r\ncontent-type: application/json\r\ncontent-length: {length}\r\n{headers}\r\n"

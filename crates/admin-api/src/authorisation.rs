@@ -5,12 +5,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::endpoint::endpoints;
-use crate::policy::Policy;
+use crate::scope_policy::ScopePolicyRequest;
 
 /// An assignment of an application role to a user, or to all members of a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Assignment {
+#[schemars(rename = "Assignment")]
+pub struct AssignRoleRequest {
     /// The role, such as `wiki/editor`.
     pub role: String,
     /// The user, by ID or user name.
@@ -26,17 +27,19 @@ pub struct Assignment {
 /// A scope policy change to simulate without applying it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ScopePolicyTrial {
+#[schemars(rename = "ScopePolicyTrial")]
+pub struct SimulateScopePolicyRequest {
     /// The ID of a policy that would be replaced or deleted.
     pub without: Option<u64>,
     /// A policy that would be created, or would replace the one in `without`.
-    pub with: Option<Policy>,
+    pub with: Option<ScopePolicyRequest>,
 }
 
 /// A decision in an access review.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ReviewAnswer {
+#[schemars(rename = "ReviewAnswer")]
+pub struct DecideReviewRequest {
     /// The user whose access is reviewed, by ID or user name.
     pub user: Option<String>,
     /// The group that holds the role, by ID or full name. An alternative to `user`.
@@ -64,15 +67,15 @@ endpoints! {
     /// Delete an application role.
     DELETE_ROLE: Delete "/v1/realms/{realm}/application-roles" {"role"};
     /// Grant an application role to a user or a group.
-    GRANT: Post "/v1/realms/{realm}/application-roles/assignments" [Required Assignment];
+    GRANT: Post "/v1/realms/{realm}/application-roles/assignments" [Required AssignRoleRequest];
     /// Revoke an application role from a user or a group.
-    WITHDRAW: Delete "/v1/realms/{realm}/application-roles/assignments" {"role" "user" "group"};
+    REVOKE: Delete "/v1/realms/{realm}/application-roles/assignments" {"role" "user" "group"};
     /// List the role assignments that await approval by a second administrator.
     PROPOSALS: Get "/v1/realms/{realm}/application-roles/proposals" {"stale"};
     /// Approve a proposed role assignment.
-    APPROVE: Post "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
+    APPROVE_PROPOSAL: Post "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
     /// Reject a proposed role assignment.
-    TURN_DOWN: Delete "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
+    REJECT_PROPOSAL: Delete "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
     /// Show an application's policy files.
     POLICIES: Get "/v1/realms/{realm}/clients/{client}/policies" {"version" "stale"};
     /// Validate a change to an application's policies and activate it as a new version.
@@ -80,19 +83,19 @@ endpoints! {
     /// List the versions of an application's policies.
     POLICY_VERSIONS: Get "/v1/realms/{realm}/clients/{client}/policies/versions" {"stale"};
     /// Report who would gain or lose which access after a change to an application's policies.
-    TRY_POLICIES: Post "/v1/realms/{realm}/clients/{client}/policies/dry-run" [Required Value] {"after"};
+    SIMULATE_POLICIES: Post "/v1/realms/{realm}/clients/{client}/policies/dry-run" [Required Value] {"after"};
     /// Report who would gain or lose which scopes after a change to a scope policy.
-    TRY_SCOPE_POLICY: Post "/v1/realms/{realm}/scope-policy-dry-run" [Required ScopePolicyTrial] {"after"};
+    SIMULATE_SCOPE_POLICY: Post "/v1/realms/{realm}/scope-policy-dry-run" [Required SimulateScopePolicyRequest] {"after"};
     /// List event subscriptions with their delivery status.
-    RECEIVERS: Get "/v1/realms/{realm}/receivers" {"stale"};
+    SUBSCRIPTIONS: Get "/v1/realms/{realm}/receivers" {"stale"};
     /// Create an event subscription or replace its settings.
-    SET_RECEIVER: Put "/v1/realms/{realm}/receivers/{receiver}" [Required Value];
+    SET_SUBSCRIPTION: Put "/v1/realms/{realm}/receivers/{receiver}" [Required Value];
     /// Delete an event subscription.
-    DELETE_RECEIVER: Delete "/v1/realms/{realm}/receivers/{receiver}";
+    DELETE_SUBSCRIPTION: Delete "/v1/realms/{realm}/receivers/{receiver}";
     /// Resume delivery for an event subscription, from where it stopped or from another position.
-    SWITCH_ON: Post "/v1/realms/{realm}/receivers/{receiver}/on" [Optional Value];
+    ENABLE_SUBSCRIPTION: Post "/v1/realms/{realm}/receivers/{receiver}/on" [Optional Value];
     /// Stop delivery for an event subscription.
-    SWITCH_OFF: Post "/v1/realms/{realm}/receivers/{receiver}/off";
+    DISABLE_SUBSCRIPTION: Post "/v1/realms/{realm}/receivers/{receiver}/off";
     /// Generate a report, or its next page.
     REPORT: Get "/v1/realms/{realm}/reports/{report}" {"user" "group" "application" "role" "scope" "at_ms" "days" "review" "receiver" "after"};
     /// List access reviews.
@@ -100,7 +103,7 @@ endpoints! {
     /// Start an access review.
     CREATE_REVIEW: Post "/v1/realms/{realm}/reviews" [Required Value];
     /// Confirm or revoke one item of an access review.
-    ANSWER: Post "/v1/realms/{realm}/reviews/{review}/answers" [Required ReviewAnswer];
+    DECIDE_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/answers" [Required DecideReviewRequest];
     /// Extend the deadline of an access review. A review on hold accepts decisions again.
     EXTEND_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/extend" [Required ExtendReviewRequest];
     /// Close an access review without revoking undecided access.

@@ -8,7 +8,8 @@ use crate::endpoint::endpoints;
 /// Options for an on-demand backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct CreateBackup {
+#[schemars(rename = "CreateBackup")]
+pub struct CreateBackupRequest {
     /// Additional recipients (`age1…`) that can decrypt the backup, besides the cluster's recovery bundle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recipients: Vec<String>,
@@ -49,7 +50,7 @@ pub struct BackupStatus {
 
 endpoints! {
     /// Create a backup and stream its sealed objects as they become ready
-    CREATE: Post "/v1/backups" [Optional CreateBackup];
+    CREATE: Post "/v1/backups" [Optional CreateBackupRequest];
     /// Show the keys that decrypt this cluster's backups
     KEYS: Get "/v1/backups/keys";
 }

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use crate::endpoint::endpoints;
-use crate::fields::fields;
-use crate::object::Object;
+use crate::optional_fields::fields;
+use crate::object::JsonObject;
 
 /// Client fields, keyed by their INDIGO IAM names.
 pub type ClientFields = Map<String, Value>;
@@ -14,7 +14,8 @@ pub type ClientFields = Map<String, Value>;
 /// The type of application, which determines a new client's defaults. Explicit fields override the defaults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-pub enum Template {
+#[schemars(rename = "Template")]
+pub enum ClientTemplate {
     /// A server-side web application that can keep a secret: `authorization_code`, `refresh_token`,
     /// `client_secret_basic`.
     Web,
@@ -27,22 +28,22 @@ pub enum Template {
     Service,
 }
 
-impl Template {
+impl ClientTemplate {
     /// Returns the template's default client fields.
     #[must_use]
-    pub fn fields(self) -> ClientFields {
-        let for_people = "openid profile email offline_access";
+    pub fn default_fields(self) -> ClientFields {
+        let user_scopes = "openid profile email offline_access";
         let fields = match self {
             Self::Web => json!({
                 "grant_types": ["authorization_code", "refresh_token"],
                 "token_endpoint_auth_method": "client_secret_basic",
-                "scope": for_people,
+                "scope": user_scopes,
             }),
             Self::Browser => json!({
                 "grant_types": ["authorization_code", "refresh_token"],
                 "token_endpoint_auth_method": "none",
                 "code_challenge_method": "S256",
-                "scope": for_people,
+                "scope": user_scopes,
             }),
             Self::Desktop => json!({
                 "grant_types":
@@ -50,7 +51,7 @@ impl Template {
                 "token_endpoint_auth_method": "none",
                 "code_challenge_method": "S256",
                 "redirect_uris": ["http://127.0.0.1/callback", "http://localhost/callback"],
-                "scope": for_people,
+                "scope": user_scopes,
             }),
             Self::Service => json!({
                 "grant_types": ["client_credentials"],
@@ -65,21 +66,23 @@ impl Template {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(bound = "F: Default + JsonSchema + Serialize")]
-pub struct CreateClient<F = ClientFields> {
+#[schemars(rename = "CreateClient")]
+pub struct CreateClientRequest<F = ClientFields> {
     /// The client ID. Default: a generated UUID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_id: Option<String>,
     /// The type of application that the client is for.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub template: Option<Template>,
+    pub template: Option<ClientTemplate>,
     /// The client's fields.
     #[serde(default)]
-    pub client: Object<F>,
+    pub client: JsonObject<F>,
 }
 
 fields! {
     /// Options for rotating a client secret.
-    RotateSecret {
+    #[schemars(rename = "RotateSecret")]
+    RotateSecretRequest {
         /// Whether to also revoke the tokens issued so far. Use this when the secret has leaked.
         end_tokens: bool,
     }
@@ -87,7 +90,7 @@ fields! {
 
 endpoints! {
     /// Create a client. Its secret is shown only once.
-    CREATE: Post "/v1/realms/{realm}/clients" [Required CreateClient];
+    CREATE: Post "/v1/realms/{realm}/clients" [Required CreateClientRequest];
     /// List a realm's clients in pages, ordered by ID.
     LIST: Get "/v1/realms/{realm}/clients" {"count" "after" "stale"};
     /// Show a client, without its secret.
@@ -101,5 +104,5 @@ endpoints! {
     /// Disable a client. Its access tokens are invalid on every node when the call returns.
     DISABLE: Post "/v1/realms/{realm}/clients/{client}/disable";
     /// Generate a new client secret, shown only once. The old secret stops working.
-    ROTATE_SECRET: Post "/v1/realms/{realm}/clients/{client}/rotate-secret" [Optional RotateSecret];
+    ROTATE_SECRET: Post "/v1/realms/{realm}/clients/{client}/rotate-secret" [Optional RotateSecretRequest];
 }

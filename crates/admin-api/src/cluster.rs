@@ -5,11 +5,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::Secret;
 use crate::endpoint::endpoints;
-use crate::fields::fields;
+use crate::optional_fields::fields;
 
 fields! {
     /// Options for a join token, which lets one node join the cluster.
-    JoinToken {
+    #[schemars(rename = "JoinToken")]
+    CreateJoinTokenRequest {
         /// The lifetime of the token, in seconds.
         valid_seconds: u64,
         /// Whether the node joins as a read replica, which holds all data and serves every request but never votes.
@@ -21,7 +22,8 @@ fields! {
 
 fields! {
     /// The target of a leadership transfer.
-    Transfer {
+    #[schemars(rename = "Transfer")]
+    TransferLeadershipRequest {
         /// The new leader. Default: the most up-to-date member.
         to: u64,
     }
@@ -29,7 +31,8 @@ fields! {
 
 fields! {
     /// A temporary log level for all nodes.
-    LogLevel {
+    #[schemars(rename = "LogLevel")]
+    SetLogLevelRequest {
         /// A level such as `debug`, or levels by log target such as `info,raft_store=debug`. Default: each node's
         /// configured level.
         level: String,
@@ -41,7 +44,8 @@ fields! {
 /// The credentials with which this node joins a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct JoinCluster {
+#[schemars(rename = "JoinCluster")]
+pub struct JoinClusterRequest {
     /// A join token created by a member of that cluster.
     pub token: Secret,
 }
@@ -49,7 +53,8 @@ pub struct JoinCluster {
 /// The retention period of audit events.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Retention {
+#[schemars(rename = "Retention")]
+pub struct SetRetentionRequest {
     /// The number of days to keep events. Null keeps them indefinitely.
     pub keep_days: Option<u32>,
 }
@@ -58,17 +63,17 @@ endpoints! {
     /// Initialise a new cluster on this node. The recovery bundle is shown only once.
     INIT: Post "/v1/cluster/init";
     /// Join this node to a cluster. The node must not belong to one yet.
-    JOIN: Post "/v1/cluster/join" [Required JoinCluster];
+    JOIN: Post "/v1/cluster/join" [Required JoinClusterRequest];
     /// Show the cluster's status as this node sees it.
     STATUS: Get "/v1/cluster";
     /// Confirm that the recovery bundle is stored safely.
     CONFIRM_CUSTODY: Post "/v1/cluster/custody";
     /// List the access restrictions that a restore has reverted.
-    REVERTED: Get "/v1/cluster/reverted-restrictions" {"count" "after"};
+    REVERTED_RESTRICTIONS: Get "/v1/cluster/reverted-restrictions" {"count" "after"};
     /// Remove the first entries from the list of reverted restrictions. Does not change any access.
     ACKNOWLEDGE_REVERTED: Post "/v1/cluster/reverted-restrictions/acknowledge";
     /// Create a token that lets one node join.
-    CREATE_JOIN_TOKEN: Post "/v1/cluster/join-tokens" [Optional JoinToken];
+    CREATE_JOIN_TOKEN: Post "/v1/cluster/join-tokens" [Optional CreateJoinTokenRequest];
     /// Remove a member.
     REMOVE: Delete "/v1/cluster/members/{node}" {"destroyed"};
     /// Promote a read replica to a voter.
@@ -82,17 +87,17 @@ endpoints! {
     /// Finish rotations without waiting for unresponsive nodes.
     FINISH_ROTATION: Post "/v1/cluster/finish-rotation";
     /// Transfer leadership to another node.
-    TRANSFER: Post "/v1/cluster/transfer" [Optional Transfer];
+    TRANSFER: Post "/v1/cluster/transfer" [Optional TransferLeadershipRequest];
     /// Show how far the cluster level can be raised, and what blocks it.
     PLAN_UPGRADE: Get "/v1/cluster/upgrade";
     /// Raise the cluster level to the highest level that every member supports.
     FINALISE_UPGRADE: Post "/v1/cluster/upgrade/finalise";
     /// Show the result of the last replica consistency check.
-    AGREEMENT: Get "/v1/cluster/agreement";
+    CONSISTENCY: Get "/v1/cluster/agreement";
     /// Start a replica consistency check.
     VERIFY: Post "/v1/cluster/verify";
     /// Show selected metrics of each node.
-    FIGURES: Get "/v1/cluster/figures";
+    STATS: Get "/v1/cluster/figures";
     /// Show which binary each node runs, and which is installed on its host.
     PROGRAMS: Get "/v1/cluster/programs";
     /// Stop a node gracefully and restart it with the binary installed on its host.
@@ -102,7 +107,7 @@ endpoints! {
     /// Show the log level of each node.
     LOG_LEVELS: Get "/v1/cluster/log-level";
     /// Temporarily change the log level of all nodes.
-    SET_LOG_LEVEL: Put "/v1/cluster/log-level" [Required LogLevel];
+    SET_LOG_LEVEL: Put "/v1/cluster/log-level" [Required SetLogLevelRequest];
     /// Explain a failed request, given the reference on its error page. Any node may have served the request.
     EXPLAIN_ERROR: Get "/v1/errors/{reference}";
     /// List the cluster's audit events.
@@ -111,7 +116,7 @@ endpoints! {
     SEARCH_EVENTS: Get "/v1/cluster/audit/search"
         {"actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
     /// Set the retention period of the cluster's audit events.
-    RETAIN_EVENTS: Put "/v1/cluster/audit/retention" [Required Retention];
+    SET_EVENT_RETENTION: Put "/v1/cluster/audit/retention" [Required SetRetentionRequest];
     /// Erase the body of one of the cluster's audit events.
     ERASE_EVENT: Delete "/v1/cluster/audit/{number}";
     /// List a realm's audit events.
@@ -120,7 +125,7 @@ endpoints! {
     SEARCH_REALM_EVENTS: Get "/v1/realms/{realm}/audit/search"
         {"person" "actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
     /// Set the retention period of a realm's audit events.
-    RETAIN_REALM_EVENTS: Put "/v1/realms/{realm}/audit/retention" [Required Retention];
+    SET_REALM_EVENT_RETENTION: Put "/v1/realms/{realm}/audit/retention" [Required SetRetentionRequest];
     /// Erase the body of one of a realm's audit events.
     ERASE_REALM_EVENT: Delete "/v1/realms/{realm}/audit/{number}";
 }

@@ -25,14 +25,14 @@ pub const LIST: &str = "list";
 pub const RENAMED_FROM: &str = "renamed_from";
 
 /// The field values of an item, by field name.
-pub type Fields = Map<String, Value>;
+pub type ItemFields = Map<String, Value>;
 
 /// A section of the configuration. A section may refer to items of the sections before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ConfigurationSection")]
 #[expect(missing_docs, reason = "each variant is described in docs/configuration-as-code.md")]
-pub enum Section {
+pub enum ConfigSection {
     Realm,
     Groups,
     Scopes,
@@ -48,7 +48,7 @@ pub enum Section {
 
 /// The layout of a section in configuration files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum SectionFormat {
     /// Items keyed by name.
     Named,
     /// The fields of a single item, whose name is empty.
@@ -57,47 +57,47 @@ pub enum Form {
     List,
 }
 
-impl Section {
+impl ConfigSection {
     /// All sections, each with its name in files and its format.
-    pub const ALL: [(Self, &'static str, Form); 11] = [
-        (Self::Realm, "realm", Form::Single),
-        (Self::Groups, "groups", Form::Named),
-        (Self::Scopes, "scopes", Form::Named),
-        (Self::Settings, "settings", Form::Single),
-        (Self::IdentityManagers, "identity_managers", Form::Named),
-        (Self::Clients, "clients", Form::Named),
-        (Self::Roles, "roles", Form::Named),
-        (Self::ApplicationPolicies, "application_policies", Form::Named),
-        (Self::ScopePolicies, "scope_policies", Form::List),
-        (Self::ExchangePolicies, "exchange_policies", Form::List),
-        (Self::RulesOfUse, "rules_of_use", Form::Single),
+    pub const ALL: [(Self, &'static str, SectionFormat); 11] = [
+        (Self::Realm, "realm", SectionFormat::Single),
+        (Self::Groups, "groups", SectionFormat::Named),
+        (Self::Scopes, "scopes", SectionFormat::Named),
+        (Self::Settings, "settings", SectionFormat::Single),
+        (Self::IdentityManagers, "identity_managers", SectionFormat::Named),
+        (Self::Clients, "clients", SectionFormat::Named),
+        (Self::Roles, "roles", SectionFormat::Named),
+        (Self::ApplicationPolicies, "application_policies", SectionFormat::Named),
+        (Self::ScopePolicies, "scope_policies", SectionFormat::List),
+        (Self::ExchangePolicies, "exchange_policies", SectionFormat::List),
+        (Self::RulesOfUse, "rules_of_use", SectionFormat::Single),
     ];
 
     /// Returns the section's name in files.
     #[must_use]
     pub fn name(self) -> &'static str {
-        Self::ALL.iter().find(|(known, ..)| *known == self).map_or("", |(_, name, _)| name)
+        Self::ALL.iter().find(|(candidate, ..)| *candidate == self).map_or("", |(_, name, _)| name)
     }
 
     /// Returns the section's format.
     #[must_use]
-    pub fn form(self) -> Form {
-        Self::ALL.iter().find(|(known, ..)| *known == self).map_or(Form::Named, |(.., form)| *form)
+    pub fn format(self) -> SectionFormat {
+        Self::ALL.iter().find(|(candidate, ..)| *candidate == self).map_or(SectionFormat::Named, |(.., form)| *form)
     }
 
     /// Returns the section with the given name.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL.iter().find(|(_, known, _)| *known == name).map(|(section, ..)| *section)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.iter().find(|(_, candidate, _)| *candidate == name).map(|(section, ..)| *section)
     }
 }
 
 /// A page of a section's items, without secrets.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationPage")]
-pub struct Page {
+pub struct ConfigSectionPage {
     /// The items, by name.
-    pub items: BTreeMap<String, Fields>,
+    pub items: BTreeMap<String, ItemFields>,
     /// The value of `after` for the next page. Null on the last page.
     pub next: Option<String>,
     /// The sequence number of the realm's latest audit event.
@@ -108,13 +108,13 @@ pub struct Page {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WantedItem")]
-pub struct Wanted {
+pub struct DesiredItem {
     /// The item's section.
-    pub section: Section,
+    pub section: ConfigSection,
     /// The item's name.
     pub name: String,
     /// The item's fields. Null deletes the item.
-    pub fields: Option<Fields>,
+    pub fields: Option<ItemFields>,
     /// Fields that cannot be read back. Each is written only if it differs from the stored value.
     #[serde(default)]
     pub secrets: BTreeMap<String, Secret>,
@@ -128,9 +128,9 @@ pub struct Wanted {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WantedItems")]
-pub struct Items {
+pub struct ConfigItemsRequest {
     /// The items: at most 100, except in a simulation.
-    pub items: Vec<Wanted>,
+    pub items: Vec<DesiredItem>,
     /// The audit log position at which the files were exported. A later change that was never applied from files is
     /// treated as a manual change.
     #[serde(default)]
@@ -141,7 +141,7 @@ pub struct Items {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "PlanAction")]
-pub enum Action {
+pub enum PlanAction {
     /// Creates the item.
     Create,
     /// Updates the item.
@@ -155,7 +155,7 @@ pub enum Action {
 /// A field that differs, or a list entry that is added or removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanDifference")]
-pub struct Difference {
+pub struct FieldDifference {
     /// The field's name.
     pub field: String,
     /// The stored value. Null if there is none.
@@ -167,7 +167,7 @@ pub struct Difference {
 /// The reason why an item was, or would be, rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanRefusal")]
-pub struct Refusal {
+pub struct PlanRejection {
     /// A human-readable explanation.
     pub detail: String,
     /// Whether another step may resolve the cause.
@@ -177,19 +177,19 @@ pub struct Refusal {
 /// A plan step: an item whose stored state differs from the files.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanStep")]
-pub struct Step {
+pub struct PlanStep {
     /// The item's section.
-    pub section: Section,
+    pub section: ConfigSection,
     /// The item's name.
     pub name: String,
     /// The action to take.
-    pub action: Action,
+    pub action: PlanAction,
     /// The fields that change.
-    pub changes: Vec<Difference>,
+    pub changes: Vec<FieldDifference>,
     /// The names of the secrets that change.
     pub secrets: Vec<String>,
     /// The fields that differ but can be changed only by operators.
-    pub compared: Vec<Difference>,
+    pub compared: Vec<FieldDifference>,
     /// The number of objects that the step deletes.
     pub deletions: usize,
     /// The access that users lose, and the other items that are removed with this item.
@@ -202,7 +202,7 @@ pub struct Step {
     /// The author and time (ms since the Unix epoch) of the last manual change, if recent audit events record it.
     pub author: Option<(String, u64)>,
     /// The reason why the step would currently be rejected.
-    pub refusal: Option<Refusal>,
+    pub refusal: Option<PlanRejection>,
     /// A fingerprint of the item's stored state.
     pub seen: String,
 }
@@ -210,9 +210,9 @@ pub struct Step {
 /// The plan for a set of items.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationPlan")]
-pub struct Plan {
+pub struct ConfigPlan {
     /// One step for each item that differs, in the order of the items.
-    pub steps: Vec<Step>,
+    pub steps: Vec<PlanStep>,
     /// Problems with stored items that do not prevent applying the files.
     #[serde(default)]
     pub warnings: Vec<String>,
@@ -221,18 +221,18 @@ pub struct Plan {
 /// The result of applying a set of items.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationApplied")]
-pub struct Applied {
+pub struct ApplyConfigResponse {
     /// One entry per item: the reason for its rejection, or null if the item is in the desired state.
-    pub refusals: Vec<Option<Refusal>>,
+    pub refusals: Vec<Option<PlanRejection>>,
 }
 
 endpoints! {
     /// Export a section of a realm's configuration
     EXPORT: Get "/v1/realms/{realm}/configuration/sections/{section}" {"after"};
     /// Show what applying the items would change, without writing anything
-    PLAN: Post "/v1/realms/{realm}/configuration/plan" [Required Items];
+    PLAN: Post "/v1/realms/{realm}/configuration/plan" [Required ConfigItemsRequest];
     /// Plan items in sequence, each on the result of the earlier ones, without writing. Every rejection is final
-    SIMULATE: Post "/v1/realms/{realm}/configuration/simulate" [Required Items];
+    SIMULATE: Post "/v1/realms/{realm}/configuration/simulate" [Required ConfigItemsRequest];
     /// Apply items, each one atomically. Repeating the request is safe
-    APPLY: Post "/v1/realms/{realm}/configuration/apply" [Required Items];
+    APPLY: Post "/v1/realms/{realm}/configuration/apply" [Required ConfigItemsRequest];
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// The characters that are percent-encoded in a path segment: all but the unreserved ones (RFC 3986 §2.3). `.` is
 /// encoded too, so that no parameter can become the segment `..`.
-const IN_SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'~');
+const SEGMENT_ENCODE_SET: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'~');
 
 /// An HTTP request method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ impl Method {
 
 /// Whether an endpoint takes a request body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Body {
+pub enum BodyRequirement {
     /// A request with a body is rejected.
     None,
     /// A missing body is treated as a body with all fields omitted.
@@ -49,11 +49,12 @@ pub enum Body {
 /// The body type of an operation that takes no body.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Nothing {}
+#[schemars(rename = "Nothing")]
+pub struct EmptyBody {}
 
 /// An operation of the admin API. `B` is the type of its request body.
 #[derive(Debug)]
-pub struct Endpoint<B = Nothing> {
+pub struct Endpoint<B = EmptyBody> {
     /// The HTTP method.
     pub method: Method,
     /// The path, with a `{name}` placeholder for each path parameter.
@@ -61,7 +62,7 @@ pub struct Endpoint<B = Nothing> {
     /// A one-line summary of the operation.
     pub summary: &'static str,
     /// Whether the operation takes a request body.
-    pub body: Body,
+    pub body: BodyRequirement,
     /// The accepted query parameters.
     pub query: &'static [&'static str],
     pub(crate) of: PhantomData<fn() -> B>,
@@ -100,17 +101,17 @@ impl<B> Copy for Endpoint<B> {}
 
 impl<B> Endpoint<B> {
     /// Returns the names of the path parameters.
-    pub fn parts(&self) -> impl Iterator<Item = &'static str> {
+    pub fn parameter_names(&self) -> impl Iterator<Item = &'static str> {
         self.path.split('{').skip(1).filter_map(|rest| rest.split('}').next())
     }
 
     /// Builds a request path from the given values of the path parameters, in order.
     #[must_use]
-    pub fn at(&self, parts: &[&str]) -> String {
+    pub fn build_path(&self, values: &[&str]) -> String {
         let mut pieces = self.path.split('{');
         let mut path = pieces.next().unwrap_or_default().to_owned();
-        for (piece, part) in pieces.zip(parts) {
-            path.extend(utf8_percent_encode(part, IN_SEGMENT));
+        for (piece, value) in pieces.zip(values) {
+            path.extend(utf8_percent_encode(value, SEGMENT_ENCODE_SET));
             path.push_str(piece.split_once('}').map_or("", |(_, rest)| rest));
         }
         path
@@ -121,10 +122,10 @@ impl<B> Endpoint<B> {
 mod tests {
 
     #[test]
-    fn a_part_stays_one_segment() {
+    fn path_parameter_stays_one_segment() {
         let endpoint = crate::client::ENABLE;
-        assert_eq!(endpoint.parts().collect::<Vec<_>>(), ["realm", "client"]);
-        assert_eq!(endpoint.at(&["vo", "host/a b"]), "/v1/realms/vo/clients/host%2Fa%20b/enable");
-        assert_eq!(endpoint.at(&["..", "%"]), "/v1/realms/%2E%2E/clients/%25/enable");
+        assert_eq!(endpoint.parameter_names().collect::<Vec<_>>(), ["realm", "client"]);
+        assert_eq!(endpoint.build_path(&["vo", "host/a b"]), "/v1/realms/vo/clients/host%2Fa%20b/enable");
+        assert_eq!(endpoint.build_path(&["..", "%"]), "/v1/realms/%2E%2E/clients/%25/enable");
     }
 }

@@ -9,7 +9,8 @@ use crate::endpoint::endpoints;
 /// The erased user to readmit.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Readmit {
+#[schemars(rename = "Readmit")]
+pub struct ReadmitUserRequest {
     /// The user's former user name, or one of their email addresses.
     pub login: String,
 }
@@ -20,5 +21,5 @@ endpoints! {
     /// Show the progress of an erasure, and what was removed.
     SHOW: Get "/v1/realms/{realm}/erasures/{erasure}";
     /// Allow an erased user to use their former user name again.
-    READMIT: Post "/v1/realms/{realm}/readmissions" [Required Readmit];
+    READMIT: Post "/v1/realms/{realm}/readmissions" [Required ReadmitUserRequest];
 }

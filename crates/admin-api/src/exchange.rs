@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::policy::equal;
+use crate::scope_policy::default_matching;
 
 /// A token exchange policy. Each side selects one client, the clients that have a scope, or, if neither is given, all
 /// clients.
@@ -15,7 +15,7 @@ pub struct ExchangePolicy {
     #[serde(default)]
     pub description: String,
     /// `PERMIT` or `DENY`.
-    #[serde(default = "permit")]
+    #[serde(default = "default_rule")]
     pub rule: String,
     /// Applies to tokens of this client.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -32,24 +32,25 @@ pub struct ExchangePolicy {
     /// The scopes that may be exchanged: at least one rule must permit a scope, and none may deny it. Without rules,
     /// all scopes are permitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub scopes: Vec<ScopeRule>,
+    pub scopes: Vec<ExchangeScopeRule>,
 }
 
 /// A rule of an exchange policy that permits or denies scopes.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ScopeRule {
+#[schemars(rename = "ScopeRule")]
+pub struct ExchangeScopeRule {
     /// `PERMIT` or `DENY`.
-    #[serde(default = "permit")]
+    #[serde(default = "default_rule")]
     pub rule: String,
     /// How scopes are matched: `EQ`, `PATH` or `REGEXP`.
-    #[serde(default = "equal")]
+    #[serde(default = "default_matching")]
     pub matching: String,
     /// The scope, path or regular expression to match.
     pub scope: String,
 }
 
-fn permit() -> String {
+fn default_rule() -> String {
     "PERMIT".to_owned()
 }
 

@@ -7,20 +7,20 @@ use serde::{Deserialize, Deserializer};
 ///
 /// # Errors
 /// When the value is null or has the wrong type.
-pub fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
-    T::deserialize(from).map(Some)
+pub fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(deserializer: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(deserializer).map(Some)
 }
 
 /// Declares a request body in which every field is optional.
 macro_rules! fields {
     ($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* }) => {
-        $(#[$doc])*
         #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
+        $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
             $(
                 $(#[$of_field])*
-                #[serde(deserialize_with = "crate::given", skip_serializing_if = "Option::is_none")]
+                #[serde(deserialize_with = "crate::deserialize_non_null", skip_serializing_if = "Option::is_none")]
                 pub $field: Option<$kind>,
             )*
         }

@@ -5,14 +5,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::fields::fields;
-use crate::object::Object;
+use crate::optional_fields::fields;
+use crate::object::JsonObject;
 use crate::user::{Attribute, Label};
 
 /// A group to create.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct CreateGroup {
+#[schemars(rename = "CreateGroup")]
+pub struct CreateGroupRequest {
     /// The group's UUID. Default: a generated one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
@@ -23,11 +24,11 @@ pub struct CreateGroup {
     pub description: String,
     /// The group's labels.
     #[serde(default)]
-    pub labels: Vec<Object<Label>>,
+    pub labels: Vec<JsonObject<Label>>,
     /// The group's attributes.
     // Nodes of the previous release reject unknown fields.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub attributes: Vec<Object<Attribute>>,
+    pub attributes: Vec<JsonObject<Attribute>>,
     /// The group's ID in the provisioning system.
     #[serde(default)]
     pub external_id: String,
@@ -35,15 +36,16 @@ pub struct CreateGroup {
 
 fields! {
     /// Changes to a group. An empty string or list clears a field.
-    UpdateGroup {
+    #[schemars(rename = "UpdateGroup")]
+    UpdateGroupRequest {
         /// The last segment of the group's name.
         leaf: String,
         /// The purpose of the group.
         description: String,
         /// The complete list of the group's labels.
-        labels: Vec<Object<Label>>,
+        labels: Vec<JsonObject<Label>>,
         /// The complete list of the group's attributes.
-        attributes: Vec<Object<Attribute>>,
+        attributes: Vec<JsonObject<Attribute>>,
         /// The group's ID in the provisioning system.
         external_id: String,
     }
@@ -52,7 +54,8 @@ fields! {
 /// The new position of a group in the tree.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct MoveGroup {
+#[schemars(rename = "MoveGroup")]
+pub struct MoveGroupRequest {
     /// The new parent group, by ID or full name.
     pub parent: String,
 }
@@ -61,7 +64,8 @@ pub struct MoveGroup {
 /// existing one is left unchanged.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct Span {
+#[schemars(rename = "Span")]
+pub struct MembershipPeriod {
     /// Start time, in ms since the Unix epoch. Zero: when the membership is created.
     pub starts_ms: u64,
     /// End time, in ms since the Unix epoch. Zero: no expiry.
@@ -70,7 +74,7 @@ pub struct Span {
 
 endpoints! {
     /// Create a group. Its parent group must exist.
-    CREATE: Post "/v1/realms/{realm}/groups" [Required CreateGroup];
+    CREATE: Post "/v1/realms/{realm}/groups" [Required CreateGroupRequest];
     /// List a realm's groups in pages, ordered by ID.
     LIST: Get "/v1/realms/{realm}/groups" {"count" "after" "stale"};
     /// Show a realm's group tree, or the subtree below one group.
@@ -78,17 +82,17 @@ endpoints! {
     /// Show a group with its subgroups, managers and member count.
     SHOW: Get "/v1/realms/{realm}/groups/{group}" {"stale"};
     /// Update the specified fields of a group.
-    UPDATE: Patch "/v1/realms/{realm}/groups/{group}" [Required UpdateGroup];
+    UPDATE: Patch "/v1/realms/{realm}/groups/{group}" [Required UpdateGroupRequest];
     /// Delete a group that has neither members nor subgroups.
     DELETE: Delete "/v1/realms/{realm}/groups/{group}";
     /// Move a group, with its subgroups, under another group.
-    MOVE: Put "/v1/realms/{realm}/groups/{group}/parent" [Required MoveGroup];
+    MOVE: Put "/v1/realms/{realm}/groups/{group}/parent" [Required MoveGroupRequest];
     /// Move a group, with its subgroups, to the top level.
     MOVE_TO_TOP: Delete "/v1/realms/{realm}/groups/{group}/parent";
     /// List a group's members in pages, ordered by ID.
     MEMBERS: Get "/v1/realms/{realm}/groups/{group}/members" {"count" "after" "stale"};
     /// Add a user to a group and to all its ancestor groups.
-    ADD_MEMBER: Put "/v1/realms/{realm}/groups/{group}/members/{user}" [Optional Span];
+    ADD_MEMBER: Put "/v1/realms/{realm}/groups/{group}/members/{user}" [Optional MembershipPeriod];
     /// Remove a user from a group and from all its subgroups.
     REMOVE_MEMBER: Delete "/v1/realms/{realm}/groups/{group}/members/{user}";
     /// List the managers of a group.

@@ -17,7 +17,8 @@ pub struct ApproveGroupRequest {
 /// The rejection of a request to join a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct RefuseGroupRequest {
+#[schemars(rename = "RefuseGroupRequest")]
+pub struct RejectGroupRequest {
     /// The reason, which is shown to the user.
     pub reason: String,
 }
@@ -28,5 +29,5 @@ endpoints! {
     /// Approve a request to join a group.
     APPROVE: Post "/v1/realms/{realm}/group-requests/{request}/approve" [Optional ApproveGroupRequest];
     /// Reject a request to join a group.
-    REFUSE: Post "/v1/realms/{realm}/group-requests/{request}/refuse" [Required RefuseGroupRequest];
+    REJECT: Post "/v1/realms/{realm}/group-requests/{request}/refuse" [Required RejectGroupRequest];
 }

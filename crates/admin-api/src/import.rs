@@ -10,22 +10,22 @@ use serde::{Deserialize, Serialize};
 use crate::client::ClientFields;
 use crate::endpoint::endpoints;
 use crate::exchange::ExchangePolicy;
-use crate::idm::Settings;
-use crate::object::Object;
-use crate::policy::Policy;
-use crate::rules::SetRules;
+use crate::identity_source::SourceSettingValues;
+use crate::object::JsonObject;
+use crate::scope_policy::ScopePolicyRequest;
+use crate::aup::SetAupRequest;
 use crate::scope::RealmScope;
 use crate::secret::Secret;
 use crate::user::{Attribute, Certificate, Label, LinkedAccount, SshKey, UserFields};
 
 /// The maximum number of records in one request.
-pub const MOST_AT_ONCE: usize = 25;
+pub const MAX_BATCH_SIZE: usize = 25;
 /// A prefix for references in place of a key. It is followed by the ID or name of a user or group that exists in the
 /// realm, however it was created.
-pub const HERE: &str = "here:";
+pub const EXISTING_PREFIX: &str = "here:";
 /// The maximum number of refresh tokens that a realm keeps for one user: per client, and across all clients. Tokens
 /// that services obtained by token exchange are not counted.
-pub const MOST_TOKENS: (usize, usize) = (100, 1_000);
+pub const MAX_REFRESH_TOKENS: (usize, usize) = (100, 1_000);
 
 /// Returns the record key of a client.
 #[must_use]
@@ -36,8 +36,8 @@ pub fn client_key(id: &str) -> String {
 /// Declares request bodies whose fields are optional and default to empty.
 macro_rules! records {
     ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
-        $(#[$doc])*
         #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+        $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         pub struct $name {
             $($(#[$of_field])* pub $field: $kind,)*
@@ -47,7 +47,8 @@ macro_rules! records {
 
 records! {
     /// A user to import, including everything that blocks access to the account.
-    FormerPerson {
+    #[schemars(rename = "FormerPerson")]
+    ImportedUser {
         /// The user's fields, including `id`, `end_time_ms` and a plaintext `password`, but without roles and
         /// identities.
         fields: UserFields,
@@ -68,7 +69,7 @@ records! {
         /// The seed of the user's authenticator app, in base64.
         totp_seed: Option<Secret>,
         /// The user's passkeys.
-        passkeys: Vec<FormerPasskey>,
+        passkeys: Vec<ImportedPasskey>,
         /// For a source that does not use Woad's IDs: the matching user in the realm. If that user exists, no account
         /// is created.
         same_as: Option<String>,
@@ -78,7 +79,8 @@ records! {
         manager: Option<(String, String)>,
     }
     /// A passkey to import.
-    FormerPasskey {
+    #[schemars(rename = "FormerPasskey")]
+    ImportedPasskey {
         /// The credential ID, in base64.
         id: String,
         /// The COSE key, in base64.
@@ -93,7 +95,8 @@ records! {
         signs_in_alone: bool,
     }
     /// A group to import.
-    FormerGroup {
+    #[schemars(rename = "FormerGroup")]
+    ImportedGroup {
         /// The group's ID. If omitted, an existing group with the same name is treated as this group.
         id: Option<String>,
         /// The record key of the parent group.
@@ -105,12 +108,13 @@ records! {
         /// The group's ID in the provisioning system.
         external_id: String,
         /// The group's labels.
-        labels: Vec<Object<Label>>,
+        labels: Vec<JsonObject<Label>>,
         /// The group's attributes.
-        attributes: Vec<Object<Attribute>>,
+        attributes: Vec<JsonObject<Attribute>>,
     }
     /// A client to import.
-    FormerClient {
+    #[schemars(rename = "FormerClient")]
+    ImportedClient {
         /// The client ID.
         id: String,
         /// The client's fields.
@@ -131,7 +135,8 @@ records! {
         registration_tokens: Vec<String>,
     }
     /// A user's grant to a client: a refresh token or a consent.
-    FormerGrant {
+    #[schemars(rename = "FormerGrant")]
+    ImportedGrant {
         /// The record key of the user.
         person: String,
         /// The client ID.
@@ -150,7 +155,8 @@ records! {
         exchanged: bool,
     }
     /// A pending registration request to import.
-    FormerApplication {
+    #[schemars(rename = "FormerApplication")]
+    ImportedRegistration {
         /// The ID that the account will have. Default: a generated one.
         account: Option<String>,
         /// The requested user name.
@@ -166,7 +172,7 @@ records! {
         /// The applicant's reason for joining.
         notes: String,
         /// The labels for the account.
-        labels: Vec<Object<Label>>,
+        labels: Vec<JsonObject<Label>>,
         /// The certificate that the applicant registered with.
         certificate: Option<Certificate>,
         /// The external account that the applicant registered with.
@@ -182,7 +188,7 @@ records! {
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[schemars(rename = "ImportedThing")]
 #[expect(missing_docs, reason = "the names are self-explanatory")]
-pub enum Thing {
+pub enum ImportRecordKind {
     /// A JSON Web Key Set with one private key.
     Key {
         keystore: Secret,
@@ -196,16 +202,16 @@ pub enum Thing {
     },
     Scope(RealmScope),
     Rules {
-        rules: SetRules,
+        rules: SetAupRequest,
         since_ms: u64,
     },
     IdentityManager {
         id: String,
         preset: String,
-        settings: Settings,
+        settings: SourceSettingValues,
     },
-    Group(FormerGroup),
-    Person(Box<FormerPerson>),
+    Group(ImportedGroup),
+    Person(Box<ImportedUser>),
     Certificate {
         person: String,
         certificate: Certificate,
@@ -234,7 +240,7 @@ pub enum Thing {
     Reader {
         person: String,
     },
-    Client(Box<FormerClient>),
+    Client(Box<ImportedClient>),
     Owner {
         person: String,
         client: String,
@@ -254,16 +260,16 @@ pub enum Thing {
     /// Indicates that the source lacks the scope policy that permits all scopes to all users, which every new realm
     /// has.
     NoPermitAll,
-    ScopePolicy(Policy),
+    ScopePolicy(ScopePolicyRequest),
     ExchangePolicy(ExchangePolicy),
     PairwiseSubject {
         person: String,
         sector: String,
         subject: String,
     },
-    Approval(FormerGrant),
-    RefreshToken(FormerGrant),
-    Application(Box<FormerApplication>),
+    Approval(ImportedGrant),
+    RefreshToken(ImportedGrant),
+    Application(Box<ImportedRegistration>),
     GroupRequest {
         person: String,
         group: String,
@@ -275,19 +281,20 @@ pub enum Thing {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ImportedRecord")]
-pub struct Record {
+pub struct ImportRecord {
     /// The record's stable key in the source.
     pub key: String,
     /// The record's content.
-    pub thing: Thing,
+    pub thing: ImportRecordKind,
 }
 
 /// Records to import in one transaction.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ImportRecords {
+#[schemars(rename = "ImportRecords")]
+pub struct ImportRecordsRequest {
     /// The records.
-    pub records: Vec<Record>,
+    pub records: Vec<ImportRecord>,
     /// Whether to report the outcomes without writing anything.
     #[serde(default)]
     pub dry_run: bool,
@@ -297,7 +304,7 @@ pub struct ImportRecords {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ImportState")]
-pub enum State {
+pub enum ImportStatus {
     /// The record was imported by this request.
     Carried,
     /// The record was imported earlier, or already existed in the realm.
@@ -313,9 +320,9 @@ pub enum State {
 /// The import status of a record, with explanatory notes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ImportOutcome")]
-pub struct Outcome {
+pub struct ImportOutcome {
     /// The record's status.
-    pub state: State,
+    pub state: ImportStatus,
     /// The reason for the status, or the parts of the record that were omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
@@ -323,12 +330,13 @@ pub struct Outcome {
 
 /// The outcomes of an import request.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct ImportOutcomes {
+#[schemars(rename = "ImportOutcomes")]
+pub struct ImportRecordsResponse {
     /// The outcome of each record, in the order of the request.
-    pub outcomes: Vec<Outcome>,
+    pub outcomes: Vec<ImportOutcome>,
 }
 
 endpoints! {
     /// Import up to 25 records from another server. A record is imported only once, even if later changed or deleted.
-    IMPORT: Post "/v1/realms/{realm}/import" [Required ImportRecords];
+    IMPORT: Post "/v1/realms/{realm}/import" [Required ImportRecordsRequest];
 }

@@ -8,7 +8,8 @@ use crate::endpoint::endpoints;
 /// An invitation to send.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Invite {
+#[schemars(rename = "Invite")]
+pub struct CreateInvitationRequest {
     /// The invitee's email address.
     pub email: String,
     /// The invitee's name, for the greeting in the email.
@@ -24,7 +25,7 @@ pub struct Invite {
 
 endpoints! {
     /// Send an invitation by email.
-    INVITE: Post "/v1/realms/{realm}/invitations" [Required Invite];
+    INVITE: Post "/v1/realms/{realm}/invitations" [Required CreateInvitationRequest];
     /// List the invitations that have not been accepted yet.
     LIST: Get "/v1/realms/{realm}/invitations" {"stale"};
     /// Resend an invitation. The previous link stops working.
@@ -32,7 +33,7 @@ endpoints! {
     /// Allow a member to use an invitation that was sent to another email address.
     APPROVE: Post "/v1/realms/{realm}/invitations/{invitation}/approve";
     /// Reject a member's use of an invitation that was sent to another email address.
-    REFUSE: Post "/v1/realms/{realm}/invitations/{invitation}/refuse";
+    REJECT: Post "/v1/realms/{realm}/invitations/{invitation}/refuse";
     /// Revoke an invitation.
-    WITHDRAW: Delete "/v1/realms/{realm}/invitations/{invitation}";
+    REVOKE: Delete "/v1/realms/{realm}/invitations/{invitation}";
 }

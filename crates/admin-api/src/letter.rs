@@ -8,7 +8,8 @@ use crate::endpoint::endpoints;
 /// An email template. Its first line is `Subject: …` and its second line is empty.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct LetterText {
+#[schemars(rename = "LetterText")]
+pub struct EmailTemplateRequest {
     /// The subject line and the body.
     pub text: String,
 }
@@ -19,11 +20,11 @@ endpoints! {
     /// Show an email template in one language.
     SHOW: Get "/v1/realms/{realm}/letters/{letter}/{language}" {"stale"};
     /// Replace an email template, or add one in another language.
-    SET: Put "/v1/realms/{realm}/letters/{letter}/{language}" [Required LetterText];
+    SET: Put "/v1/realms/{realm}/letters/{letter}/{language}" [Required EmailTemplateRequest];
     /// Reset an email template to Woad's built-in text.
     RESET: Delete "/v1/realms/{realm}/letters/{letter}/{language}";
     /// Preview an email as users would receive it, with sample values.
     PREVIEW: Get "/v1/realms/{realm}/letters/{letter}/{language}/preview";
     /// Preview an email from a template that has not been saved, with sample values.
-    TRY: Post "/v1/realms/{realm}/letters/{letter}/{language}/preview" [Required LetterText];
+    PREVIEW_DRAFT: Post "/v1/realms/{realm}/letters/{letter}/{language}/preview" [Required EmailTemplateRequest];
 }

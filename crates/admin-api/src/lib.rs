@@ -4,7 +4,7 @@
 //! OpenAPI document are generated from the endpoints, and `woadctl` calls them, so a field added here is known to all
 //! three.
 
-pub mod authorisation;
+pub mod authorization;
 pub mod backup;
 pub mod client;
 pub mod cluster;
@@ -13,32 +13,32 @@ pub mod csv;
 mod endpoint;
 pub mod erasure;
 pub mod exchange;
-mod fields;
+mod optional_fields;
 pub mod group;
 pub mod group_request;
-pub mod idm;
+pub mod identity_source;
 pub mod import;
 pub mod invitation;
-pub mod letter;
+pub mod email_template;
 pub mod lifecycle;
 mod object;
-pub mod order;
+pub mod user_list;
 pub mod outbox;
-pub mod policy;
+pub mod scope_policy;
 pub mod realm;
 pub mod registration;
 pub mod role;
-pub mod rules;
+pub mod aup;
 pub mod scope;
 mod secret;
 pub mod settings;
 mod shell;
-pub mod span;
+pub mod duration;
 pub mod user;
 pub mod voms;
 
-pub use endpoint::{Body, Endpoint, Method, Nothing};
-pub use fields::given;
-pub use object::Object;
+pub use endpoint::{BodyRequirement, Endpoint, Method, EmptyBody};
+pub use optional_fields::given;
+pub use object::JsonObject;
 pub use secret::Secret;
 pub use shell::ShellVariable;

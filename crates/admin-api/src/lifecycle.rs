@@ -8,7 +8,8 @@ use crate::endpoint::endpoints;
 /// The user or client to exempt. Specify exactly one.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Spare {
+#[schemars(rename = "Spare")]
+pub struct ExemptRequest {
     /// A user, by ID or user name. The user stays exempt as long as they have the label `lifecycle.ignore`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
@@ -21,7 +22,7 @@ endpoints! {
     /// List the accounts and clients whose expiry has been announced, with the stage each has reached.
     LIST: Get "/v1/realms/{realm}/lifecycle" {"after" "count" "stale"};
     /// Approve the suspensions and removals that await approval on one page of the lifecycle list.
-    GO_ON: Post "/v1/realms/{realm}/lifecycle/go-on" {"after" "count"};
+    APPROVE: Post "/v1/realms/{realm}/lifecycle/go-on" {"after" "count"};
     /// Exempt a user or client from expiry. If suspended, it is resumed.
-    SPARE: Post "/v1/realms/{realm}/lifecycle/spare" [Required Spare];
+    EXEMPT: Post "/v1/realms/{realm}/lifecycle/spare" [Required ExemptRequest];
 }

@@ -13,29 +13,29 @@ use serde::{Deserialize, Deserializer, Serialize};
 /// fields in order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub struct Object<T>(pub T);
+pub struct JsonObject<T>(pub T);
 
-struct Fields<T>(PhantomData<T>);
+struct ObjectVisitor<T>(PhantomData<T>);
 
-impl<'de, T: Deserialize<'de>> Visitor<'de> for Fields<T> {
-    type Value = Object<T>;
+impl<'de, T: Deserialize<'de>> Visitor<'de> for ObjectVisitor<T> {
+    type Value = JsonObject<T>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("an object")
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Object<T>, A::Error> {
-        T::deserialize(MapAccessDeserializer::new(map)).map(Object)
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<JsonObject<T>, A::Error> {
+        T::deserialize(MapAccessDeserializer::new(map)).map(JsonObject)
     }
 }
 
-impl<'de, T: Deserialize<'de>> Deserialize<'de> for Object<T> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_map(Fields(PhantomData))
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for JsonObject<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(ObjectVisitor(PhantomData))
     }
 }
 
-impl<T: JsonSchema> JsonSchema for Object<T> {
+impl<T: JsonSchema> JsonSchema for JsonObject<T> {
     fn schema_name() -> Cow<'static, str> {
         T::schema_name()
     }
@@ -64,8 +64,8 @@ mod tests {
     }
 
     #[test]
-    fn only_objects_are_objects() {
-        let parse = serde_json::from_str::<Object<Sample>>;
+    fn only_json_objects_are_accepted() {
+        let parse = serde_json::from_str::<JsonObject<Sample>>;
         assert_eq!(parse(r#"{"a":1}"#).unwrap().0, Sample { a: 1 });
         for bad in ["[1]", "1", "null", r#"{"a":1,"a":1}"#, r#"{"a":1,"b":1}"#, "{}"] {
             assert!(parse(bad).is_err(), "{bad}");

@@ -31,7 +31,7 @@ pub enum UserAuthority {
 }
 
 /// Implements conversions to and from names, so that query parameters use the same names as the command line.
-macro_rules! named {
+macro_rules! impl_value_names {
     ($($kind:ident)*) => {$(
         impl $kind {
             /// Returns the value's name.
@@ -55,4 +55,4 @@ macro_rules! named {
     )*};
 }
 
-named! { UserOrder UserStatus UserAuthority }
+impl_value_names! { UserOrder UserStatus UserAuthority }

@@ -9,7 +9,8 @@ use crate::secret::Secret;
 /// A message with which an operator tests delivery.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct TestMessage {
+#[schemars(rename = "TestMessage")]
+pub struct SendTestMessageRequest {
     /// `mail` or `webhook`.
     pub kind: String,
     /// An email address, or the HTTPS URL of a webhook.
@@ -22,7 +23,7 @@ pub struct TestMessage {
 
 endpoints! {
     /// Queue a message that tests delivery.
-    TEST: Post "/v1/cluster/messages" [Required TestMessage];
+    TEST: Post "/v1/cluster/messages" [Required SendTestMessageRequest];
     /// List the latest messages of a kind, without their content.
     LIST: Get "/v1/cluster/messages" {"kind" "state" "count" "stale"};
     /// Show a message with its content, which is kept only until the message is delivered.

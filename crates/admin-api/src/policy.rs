@@ -8,14 +8,15 @@ use crate::endpoint::endpoints;
 /// A scope policy. It applies to one user, to the members of a group, or to all users.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct Policy {
+#[schemars(rename = "Policy")]
+pub struct ScopePolicyRequest {
     /// The purpose of the policy.
     #[serde(default)]
     pub description: String,
     /// `PERMIT` or `DENY`.
     pub rule: String,
     /// How scopes are matched: `EQ`, `PATH` or `REGEXP`.
-    #[serde(default = "equal")]
+    #[serde(default = "default_matching")]
     pub matching: String,
     /// The user that the policy applies to, by ID or user name.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -36,19 +37,19 @@ pub struct Policy {
 }
 
 /// Returns the matching mode of a policy that specifies none.
-pub(crate) fn equal() -> String {
+pub(crate) fn default_matching() -> String {
     "EQ".to_owned()
 }
 
 endpoints! {
     /// Create a scope policy.
-    CREATE: Post "/v1/realms/{realm}/scope-policies" [Required Policy];
+    CREATE: Post "/v1/realms/{realm}/scope-policies" [Required ScopePolicyRequest];
     /// List a realm's scope policies.
     LIST: Get "/v1/realms/{realm}/scope-policies" {"stale"};
     /// Show a scope policy.
     SHOW: Get "/v1/realms/{realm}/scope-policies/{policy}" {"stale"};
     /// Replace a scope policy.
-    REPLACE: Put "/v1/realms/{realm}/scope-policies/{policy}" [Required Policy];
+    REPLACE: Put "/v1/realms/{realm}/scope-policies/{policy}" [Required ScopePolicyRequest];
     /// Delete a scope policy.
     DELETE: Delete "/v1/realms/{realm}/scope-policies/{policy}";
 }

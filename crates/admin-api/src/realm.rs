@@ -5,18 +5,19 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::endpoint::endpoints;
-use crate::fields::given;
-use crate::object::Object;
+use crate::optional_fields::given;
+use crate::object::JsonObject;
 use crate::secret::Secret;
 
 /// Realm settings, keyed by their names in `woad_settings::REALM_SETTINGS`.
-pub type Settings = Map<String, Value>;
+pub type RealmSettingValues = Map<String, Value>;
 
 /// A realm to create. A node deserializes the settings into its own type `S`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(bound = "S: Default + JsonSchema + Serialize")]
-pub struct CreateRealm<S = Settings> {
+#[schemars(rename = "CreateRealm")]
+pub struct CreateRealmRequest<S = RealmSettingValues> {
     /// The realm ID: lower-case letters, digits and inner hyphens.
     pub id: String,
     /// The issuer: an `https` URL, optionally with a path. It is published exactly as given.
@@ -29,14 +30,15 @@ pub struct CreateRealm<S = Settings> {
     pub display_name: String,
     /// The realm's settings. Omitted settings have their defaults.
     #[serde(default)]
-    pub settings: Object<S>,
+    pub settings: JsonObject<S>,
 }
 
 /// Changes to a realm. Omitted fields are left unchanged. A node deserializes the settings into its own type `S`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default, bound(deserialize = "S: Default + Deserialize<'de>"))]
 #[schemars(bound = "S: Default + JsonSchema + Serialize")]
-pub struct UpdateRealm<S = Settings> {
+#[schemars(rename = "UpdateRealm")]
+pub struct UpdateRealmRequest<S = RealmSettingValues> {
     /// The realm's display name.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
@@ -48,13 +50,14 @@ pub struct UpdateRealm<S = Settings> {
     pub logo_png: Option<String>,
     /// The realm's settings.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
-    pub settings: Option<Object<S>>,
+    pub settings: Option<JsonObject<S>>,
 }
 
 /// The token request to explain.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ExplainToken {
+#[schemars(rename = "ExplainToken")]
+pub struct ExplainTokenRequest {
     /// The client ID.
     pub client: String,
     /// The user, by ID or user name. If omitted, the token is for the client itself.
@@ -77,7 +80,8 @@ pub struct ExplainToken {
 /// The signing key to rotate, and when the rotation takes effect.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct RotateKey {
+#[schemars(rename = "RotateKey")]
+pub struct RotateKeyRequest {
     /// `ES256` or `RS256`.
     pub alg: String,
     /// Whether the next key starts signing immediately, instead of two days after it is published. Services that cache
@@ -89,7 +93,8 @@ pub struct RotateKey {
 /// The token signing keys of a realm's previous server.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ImportKeys {
+#[schemars(rename = "ImportKeys")]
+pub struct ImportKeysRequest {
     /// A JSON Web Key Set with private keys, such as INDIGO IAM's keystore.
     pub keystore: Secret,
     /// The ID of the key that signs from now on. If omitted, all imported keys are used only for verification.
@@ -99,23 +104,23 @@ pub struct ImportKeys {
 
 endpoints! {
     /// Create a realm with its initial signing keys.
-    CREATE: Post "/v1/realms" [Required CreateRealm];
+    CREATE: Post "/v1/realms" [Required CreateRealmRequest];
     /// List realms.
     LIST: Get "/v1/realms" {"stale"};
     /// Show a realm with its settings.
     SHOW: Get "/v1/realms/{realm}" {"stale"};
     /// Update a realm's display name, host names, logo and settings.
-    UPDATE: Patch "/v1/realms/{realm}" [Required UpdateRealm];
+    UPDATE: Patch "/v1/realms/{realm}" [Required UpdateRealmRequest];
     /// List a realm's signing keys (public keys only).
     KEYS: Get "/v1/realms/{realm}/keys" {"stale"};
     /// Publish the next signing key for an algorithm, or activate it immediately.
-    ROTATE_KEY: Post "/v1/realms/{realm}/keys" [Required RotateKey];
+    ROTATE_KEY: Post "/v1/realms/{realm}/keys" [Required RotateKeyRequest];
     /// Import the token signing keys of the realm's previous server.
-    IMPORT_KEYS: Post "/v1/realms/{realm}/keys/import" [Required ImportKeys];
+    IMPORT_KEYS: Post "/v1/realms/{realm}/keys/import" [Required ImportKeysRequest];
     /// Allow the realm's clients to have their ID tokens signed with Ed25519.
     ALLOW_EDDSA: Post "/v1/realms/{realm}/keys/eddsa";
     /// Remove a possibly compromised key from the key set. All tokens that it signed become invalid.
-    WITHDRAW_KEY: Delete "/v1/realms/{realm}/keys/{kid}";
+    REVOKE_KEY: Delete "/v1/realms/{realm}/keys/{kid}";
     /// Explain which scopes a token would have, and why. Does not issue a token.
-    EXPLAIN_TOKEN: Post "/v1/realms/{realm}/explain-token" [Required ExplainToken];
+    EXPLAIN_TOKEN: Post "/v1/realms/{realm}/explain-token" [Required ExplainTokenRequest];
 }

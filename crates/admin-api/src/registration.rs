@@ -4,22 +4,24 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::object::Object;
+use crate::object::JsonObject;
 use crate::user::Label;
 
 /// Options for approving a registration request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ApproveRegistration {
+#[schemars(rename = "ApproveRegistration")]
+pub struct ApproveRegistrationRequest {
     /// The labels for the new account.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub labels: Vec<Object<Label>>,
+    pub labels: Vec<JsonObject<Label>>,
 }
 
 /// Options for rejecting a registration request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct RefuseRegistration {
+#[schemars(rename = "RefuseRegistration")]
+pub struct RejectRegistrationRequest {
     /// The reason for the rejection.
     pub reason: String,
     /// Whether to reject without sending the applicant an email.
@@ -29,7 +31,8 @@ pub struct RefuseRegistration {
 /// Options for resending the applicant's email.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ResendRegistration {
+#[schemars(rename = "ResendRegistration")]
+pub struct ResendRegistrationRequest {
     /// The correct email address, if the original one was wrong.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
@@ -38,7 +41,8 @@ pub struct ResendRegistration {
 /// An existing account that may belong to the applicant.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct OfferRegistration {
+#[schemars(rename = "OfferRegistration")]
+pub struct OfferAccountRequest {
     /// The member, by ID or user name.
     pub user: String,
 }
@@ -49,11 +53,11 @@ endpoints! {
     /// Show a registration request, the delivery status of its email, and members who may be the applicant.
     SHOW: Get "/v1/realms/{realm}/registrations/{registration}" {"stale"};
     /// Approve a registration request. The applicant receives an email with a link to set a password.
-    APPROVE: Post "/v1/realms/{realm}/registrations/{registration}/approve" [Optional ApproveRegistration];
+    APPROVE: Post "/v1/realms/{realm}/registrations/{registration}/approve" [Optional ApproveRegistrationRequest];
     /// Reject a registration request.
-    REFUSE: Post "/v1/realms/{realm}/registrations/{registration}/refuse" [Optional RefuseRegistration];
+    REJECT: Post "/v1/realms/{realm}/registrations/{registration}/refuse" [Optional RejectRegistrationRequest];
     /// Resend the applicant's link. An earlier link to confirm the email address stops working.
-    RESEND: Post "/v1/realms/{realm}/registrations/{registration}/resend" [Optional ResendRegistration];
+    RESEND: Post "/v1/realms/{realm}/registrations/{registration}/resend" [Optional ResendRegistrationRequest];
     /// Ask an applicant whether an existing account is theirs. They confirm it while signed in to that account.
-    OFFER: Post "/v1/realms/{realm}/registrations/{registration}/offer" [Required OfferRegistration];
+    OFFER: Post "/v1/realms/{realm}/registrations/{registration}/offer" [Required OfferAccountRequest];
 }

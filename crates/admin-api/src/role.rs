@@ -34,7 +34,8 @@ impl RoleName {
 /// A role to grant to a user, or to all members of a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct GrantRole {
+#[schemars(rename = "GrantRole")]
+pub struct GrantRoleRequest {
     /// `administrator`, `reader`, `auditor`, `people-administrator`, `client-administrator` or `manager`.
     pub role: String,
     /// For `manager` only: the managed group, by ID or full name.
@@ -53,9 +54,9 @@ pub struct GrantRole {
 
 endpoints! {
     /// Grant a role to a user or a group, or change the end time of a temporary role.
-    GRANT: Post "/v1/realms/{realm}/roles" [Required GrantRole];
+    GRANT: Post "/v1/realms/{realm}/roles" [Required GrantRoleRequest];
     /// List a realm's role assignments, or those of one user or group.
     LIST: Get "/v1/realms/{realm}/roles" {"user" "group" "stale"};
     /// Revoke a role from a user or a group.
-    WITHDRAW: Delete "/v1/realms/{realm}/roles" {"role" "of" "user" "group"};
+    REVOKE: Delete "/v1/realms/{realm}/roles" {"role" "of" "user" "group"};
 }

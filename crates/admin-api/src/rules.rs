@@ -4,12 +4,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::fields::fields;
+use crate::optional_fields::fields;
 
 fields! {
     /// A new acceptable use policy, or changes to it. Omitted fields are left unchanged; an empty string clears a
     /// field.
-    SetRules {
+    #[schemars(rename = "SetRules")]
+    SetAupRequest {
         /// The URL at which the policy is published.
         url: String,
         /// The policy itself, as plain text.
@@ -31,7 +32,8 @@ fields! {
 /// A signature to record on a user's behalf.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SignFor {
+#[schemars(rename = "SignFor")]
+pub struct RecordSignatureRequest {
     /// The time at which the user signed, in ms since the Unix epoch. Default: now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signed_ms: Option<u64>,
@@ -41,15 +43,15 @@ endpoints! {
     /// Show the acceptable use policy.
     SHOW: Get "/v1/realms/{realm}/rules" {"stale"};
     /// Create or update a realm's acceptable use policy.
-    SET: Patch "/v1/realms/{realm}/rules" [Required SetRules];
+    SET: Patch "/v1/realms/{realm}/rules" [Required SetAupRequest];
     /// Show how many users a change to the acceptable use policy would block, and when. Changes nothing.
-    EFFECT: Post "/v1/realms/{realm}/rules/effect" [Required SetRules];
+    PREVIEW_EFFECT: Post "/v1/realms/{realm}/rules/effect" [Required SetAupRequest];
     /// Remove the acceptable use policy. Users no longer have to sign.
     REMOVE: Delete "/v1/realms/{realm}/rules";
     /// List users' signatures and when each user is blocked: all users, or only those who have to sign.
     SIGNATURES: Get "/v1/realms/{realm}/rules/signatures" {"count" "after" "unsigned" "stale"};
     /// Record that a user has signed the acceptable use policy.
-    SIGN: Put "/v1/realms/{realm}/users/{user}/rules-signature" [Optional SignFor];
+    SIGN: Put "/v1/realms/{realm}/users/{user}/rules-signature" [Optional RecordSignatureRequest];
     /// Require a user to sign again. The user receives an email and is blocked until they sign.
-    ASK: Delete "/v1/realms/{realm}/users/{user}/rules-signature";
+    REQUEST_SIGNATURE: Delete "/v1/realms/{realm}/users/{user}/rules-signature";
 }

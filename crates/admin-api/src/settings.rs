@@ -4,8 +4,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::fields::fields;
-use crate::object::Object;
+use crate::optional_fields::fields;
+use crate::object::JsonObject;
 
 fields! {
     /// The schedule and target of backups. Omitted fields are left unchanged; null resets a field to its default.
@@ -34,16 +34,18 @@ fields! {
 
 fields! {
     /// Changes to the cluster settings, as a merge patch (RFC 7396).
-    UpdateSettings {
+    #[schemars(rename = "UpdateSettings")]
+    UpdateSettingsRequest {
         /// The backup schedule. Null: backups are created only when an operator requests one.
-        backup: Option<Object<BackupSchedule>>,
+        backup: Option<JsonObject<BackupSchedule>>,
     }
 }
 
 /// The settings version to roll back to.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct RollBack {
+#[schemars(rename = "RollBack")]
+pub struct RollBackSettingsRequest {
     /// The version number.
     pub version: u64,
 }
@@ -52,9 +54,9 @@ endpoints! {
     /// Show the cluster's settings.
     SHOW: Get "/v1/cluster/settings" {"stale"};
     /// Update the specified settings atomically.
-    UPDATE: Patch "/v1/cluster/settings" [Required UpdateSettings];
+    UPDATE: Patch "/v1/cluster/settings" [Required UpdateSettingsRequest];
     /// List the last 100 versions of the settings, newest first.
     HISTORY: Get "/v1/cluster/settings/history" {"stale"};
     /// Create a new version of the settings with the content of an earlier one.
-    ROLL_BACK: Post "/v1/cluster/settings/roll-back" [Required RollBack];
+    ROLL_BACK: Post "/v1/cluster/settings/roll-back" [Required RollBackSettingsRequest];
 }

@@ -30,7 +30,8 @@ variables! {
     Url1 "WOAD_URL_1"
     Url2 "WOAD_URL_2"
     Url3 "WOAD_URL_3"
-    Authority "WOAD_CA"
+    #[schemars(rename = "Authority")]
+    Ca "WOAD_CA"
     Realm "WOAD_REALM"
     ClientId "WOAD_CLIENT_ID"
     ClientSecret "WOAD_CLIENT_SECRET"
@@ -44,11 +45,13 @@ variables! {
     AdminPassword "WOAD_ADMIN_PASSWORD"
     ConsoleUrl "WOAD_CONSOLE_URL"
     Bundle "WOAD_BUNDLE"
-    Folder "WOAD_DIR"
+    #[schemars(rename = "Folder")]
+    Dir "WOAD_DIR"
     VomsHost "WOAD_VOMS_HOST"
     VomsPort "WOAD_VOMS_PORT"
     VomsVo "WOAD_VOMS_VO"
-    VomsFolder "WOAD_VOMS_DIR"
+    #[schemars(rename = "VomsFolder")]
+    VomsDir "WOAD_VOMS_DIR"
     Pid1 "WOAD_PID_1"
     Pid2 "WOAD_PID_2"
     Pid3 "WOAD_PID_3"

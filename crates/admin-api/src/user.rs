@@ -4,15 +4,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
-use crate::fields::fields;
-use crate::object::Object;
+use crate::optional_fields::fields;
+use crate::object::JsonObject;
 use crate::secret::Secret;
 
 /// Declares the component types of a user record. Omitted fields are empty.
 macro_rules! parts {
     ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
-        $(#[$doc])*
         #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+        $(#[$doc])*
         #[serde(deny_unknown_fields, default)]
         #[expect(missing_docs, reason = "the field names are self-explanatory")]
         pub struct $name {
@@ -100,7 +100,8 @@ pub struct SshKey {
 /// A reference to an existing SSH key.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct KnownSshKey {
+#[schemars(rename = "KnownSshKey")]
+pub struct RemoveSshKeyRequest {
     /// The key's digest in base64, as displayed. It may have OpenSSH's `SHA256:` prefix.
     pub fingerprint: String,
 }
@@ -110,7 +111,7 @@ pub struct KnownSshKey {
 #[serde(deny_unknown_fields)]
 pub struct LinkedAccount {
     /// The provider's protocol.
-    pub kind: Provider,
+    pub kind: ProviderProtocol,
     /// The provider's issuer or entity ID.
     pub issuer: String,
     /// The user's identifier at the provider.
@@ -121,7 +122,8 @@ pub struct LinkedAccount {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "each variant is the protocol of that name")]
-pub enum Provider {
+#[schemars(rename = "Provider")]
+pub enum ProviderProtocol {
     Oidc,
     Saml,
 }
@@ -135,7 +137,7 @@ fields! {
         /// Whether the user may sign in.
         active: bool,
         /// The components of the user's name.
-        name: Object<Name>,
+        name: JsonObject<Name>,
         /// The full name for display, if it is not the first and last name.
         display_name: String,
         /// The user's nickname.
@@ -153,29 +155,29 @@ fields! {
         /// The time zone, as a name from the tz database.
         timezone: String,
         /// Email addresses. The primary address is used, or the first if none is primary.
-        emails: Vec<Object<Email>>,
+        emails: Vec<JsonObject<Email>>,
         /// Telephone numbers.
-        phones: Vec<Object<Phone>>,
+        phones: Vec<JsonObject<Phone>>,
         /// Postal addresses.
-        addresses: Vec<Object<Address>>,
+        addresses: Vec<JsonObject<Address>>,
         /// Photos, by URL.
-        photos: Vec<Object<Photo>>,
+        photos: Vec<JsonObject<Photo>>,
         /// The user's ID in the provisioning system.
         external_id: String,
         /// Attributes, which are included in attribute certificates.
-        attributes: Vec<Object<Attribute>>,
+        attributes: Vec<JsonObject<Attribute>>,
         /// Labels.
-        labels: Vec<Object<Label>>,
+        labels: Vec<JsonObject<Label>>,
         /// Whether this is a service account, used by a program rather than a human.
         service_account: bool,
         /// The user's institution.
         affiliation: String,
         /// The user's organisational details.
-        enterprise: Object<Enterprise>,
+        enterprise: JsonObject<Enterprise>,
         /// Roles.
-        roles: Vec<Object<Role>>,
+        roles: Vec<JsonObject<Role>>,
         /// Entitlements.
-        entitlements: Vec<Object<Role>>,
+        entitlements: Vec<JsonObject<Role>>,
         /// The user's identity assurance levels, such as `https://refeds.org/assurance/IAP/medium`.
         assurance: Vec<String>,
         /// The URL of the user's website.
@@ -197,18 +199,19 @@ fields! {
         /// Whether the user has read access to the whole realm.
         reader: bool,
         /// Certificates that identify the user.
-        certificates: Vec<Object<Certificate>>,
+        certificates: Vec<JsonObject<Certificate>>,
         /// Public SSH keys.
-        ssh_keys: Vec<Object<SshKey>>,
+        ssh_keys: Vec<JsonObject<SshKey>>,
         /// Linked accounts at external identity providers.
-        linked: Vec<Object<LinkedAccount>>,
+        linked: Vec<JsonObject<LinkedAccount>>,
     }
 }
 
 /// An administrator to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
-pub struct CreateAdministrator {
+#[schemars(rename = "CreateAdministrator")]
+pub struct CreateAdministratorRequest {
     /// User name of the administrator.
     #[arg(long, value_name = "NAME", default_value = "admin")]
     pub user_name: String,
@@ -231,12 +234,13 @@ pub struct CreateAdministrator {
 }
 
 /// The maximum number of users in a batch, set by the number of records that a transaction may change.
-pub const MOST_AT_ONCE: usize = 10;
+pub const MAX_BATCH_SIZE: usize = 10;
 
 /// A batch of users to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct CreateUsers {
+#[schemars(rename = "CreateUsers")]
+pub struct CreateUsersRequest {
     /// The users, with the same fields as for a single user but without passwords.
     pub users: Vec<UserFields>,
 }
@@ -244,7 +248,8 @@ pub struct CreateUsers {
 /// The end time of an account.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SetEndTime {
+#[schemars(rename = "SetEndTime")]
+pub struct SetEndTimeRequest {
     /// The end time, in ms since the Unix epoch. Must be greater than zero.
     pub end_time_ms: u64,
 }
@@ -252,7 +257,8 @@ pub struct SetEndTime {
 /// The value of an attribute or a label.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SetValue {
+#[schemars(rename = "SetValue")]
+pub struct SetValueRequest {
     /// The value.
     pub value: String,
 }
@@ -260,7 +266,8 @@ pub struct SetValue {
 /// A password to set.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SetPassword {
+#[schemars(rename = "SetPassword")]
+pub struct SetPasswordRequest {
     /// The new password.
     pub password: Secret,
     /// Whether the password is temporary: it only lets the user choose a new one at sign-in.
@@ -270,7 +277,8 @@ pub struct SetPassword {
 
 fields! {
     /// Options for a one-time link at which a user sets their password.
-    CreateLink {
+    #[schemars(rename = "CreateLink")]
+    CreatePasswordLinkRequest {
         /// The lifetime of the link, in seconds. Default: the maximum.
         valid_seconds: u64,
     }
@@ -278,11 +286,11 @@ fields! {
 
 endpoints! {
     /// Create a realm administrator, with a one-time link at which they set their password.
-    CREATE_ADMINISTRATOR: Post "/v1/realms/{realm}/administrators" [Required CreateAdministrator];
+    CREATE_ADMINISTRATOR: Post "/v1/realms/{realm}/administrators" [Required CreateAdministratorRequest];
     /// Create a user.
     CREATE: Post "/v1/realms/{realm}/users" [Required UserFields];
     /// Create up to ten users without passwords in one request.
-    CREATE_BATCH: Post "/v1/realms/{realm}/users/batch" [Required CreateUsers];
+    CREATE_BATCH: Post "/v1/realms/{realm}/users/batch" [Required CreateUsersRequest];
     /// List a realm's users in pages: all by ID, sorted search results, or matches for a name or email address.
     LIST: Get "/v1/realms/{realm}/users" {"count" "after" "name" "email" "search" "status" "authority" "sort" "reverse" "stale"};
     /// Show a user with their groups, without the password.
@@ -292,13 +300,13 @@ endpoints! {
     /// Delete a user. On return, the name is free and tokens are invalid on every node. `erase=true`: see erasures.
     DELETE: Delete "/v1/realms/{realm}/users/{user}" {"erase"};
     /// Export all data held about a user, to be given to that user.
-    DATA: Get "/v1/realms/{realm}/users/{user}/data";
+    EXPORT_DATA: Get "/v1/realms/{realm}/users/{user}/data";
     /// Suspend a user. Their sessions and tokens are invalid on every node when the call returns.
     SUSPEND: Post "/v1/realms/{realm}/users/{user}/suspend";
     /// Allow a suspended user to sign in again. Their earlier sessions and tokens stay invalid.
     RESTORE: Post "/v1/realms/{realm}/users/{user}/restore";
     /// Set an account's end time.
-    SET_END_TIME: Put "/v1/realms/{realm}/users/{user}/end-time" [Required SetEndTime];
+    SET_END_TIME: Put "/v1/realms/{realm}/users/{user}/end-time" [Required SetEndTimeRequest];
     /// Remove an account's end time.
     CLEAR_END_TIME: Delete "/v1/realms/{realm}/users/{user}/end-time";
     /// List the end times of accounts and memberships that are on hold since a restore, for all users or one.
@@ -310,13 +318,13 @@ endpoints! {
     /// Grant a user the administrator or reader authority of the realm.
     GRANT: Put "/v1/realms/{realm}/users/{user}/authorities/{authority}";
     /// Revoke the administrator or reader authority from a user.
-    WITHDRAW: Delete "/v1/realms/{realm}/users/{user}/authorities/{authority}";
+    REVOKE: Delete "/v1/realms/{realm}/users/{user}/authorities/{authority}";
     /// Set one attribute of a user. Other attributes are left unchanged.
-    SET_ATTRIBUTE: Put "/v1/realms/{realm}/users/{user}/attributes/{name}" [Required SetValue];
+    SET_ATTRIBUTE: Put "/v1/realms/{realm}/users/{user}/attributes/{name}" [Required SetValueRequest];
     /// Remove one attribute of a user.
     REMOVE_ATTRIBUTE: Delete "/v1/realms/{realm}/users/{user}/attributes/{name}";
     /// Set one label of a user, given as `[prefix/]name`. Other labels are left unchanged.
-    SET_LABEL: Put "/v1/realms/{realm}/users/{user}/labels/{label}" [Required SetValue];
+    SET_LABEL: Put "/v1/realms/{realm}/users/{user}/labels/{label}" [Required SetValueRequest];
     /// Remove one label of a user.
     REMOVE_LABEL: Delete "/v1/realms/{realm}/users/{user}/labels/{label}";
     /// Add a certificate to a user, or update the label and primary flag of an existing one.
@@ -326,15 +334,15 @@ endpoints! {
     /// Add a public SSH key to a user, or update the label and primary flag of an existing one.
     ADD_SSH_KEY: Post "/v1/realms/{realm}/users/{user}/ssh-keys" [Required SshKey];
     /// Remove a user's public SSH key.
-    REMOVE_SSH_KEY: Post "/v1/realms/{realm}/users/{user}/ssh-keys/remove" [Required KnownSshKey];
+    REMOVE_SSH_KEY: Post "/v1/realms/{realm}/users/{user}/ssh-keys/remove" [Required RemoveSshKeyRequest];
     /// Link a user's account at an external identity provider.
     LINK_ACCOUNT: Post "/v1/realms/{realm}/users/{user}/linked" [Required LinkedAccount];
     /// Unlink a user's account at an external identity provider.
     UNLINK_ACCOUNT: Post "/v1/realms/{realm}/users/{user}/linked/remove" [Required LinkedAccount];
     /// Set a user's permanent or temporary password. Their sessions and tokens become invalid on every node.
-    SET_PASSWORD: Put "/v1/realms/{realm}/users/{user}/password" [Required SetPassword];
+    SET_PASSWORD: Put "/v1/realms/{realm}/users/{user}/password" [Required SetPasswordRequest];
     /// Create a one-time link at which a user sets their password.
-    CREATE_LINK: Post "/v1/realms/{realm}/users/{user}/set-password-link" [Optional CreateLink];
+    CREATE_LINK: Post "/v1/realms/{realm}/users/{user}/set-password-link" [Optional CreatePasswordLinkRequest];
     /// List a user's second factors.
     FACTORS: Get "/v1/realms/{realm}/users/{user}/factors";
     /// Remove all second factors of a user, and terminate their sessions.
@@ -342,7 +350,7 @@ endpoints! {
     /// List a user's sessions.
     SESSIONS: Get "/v1/realms/{realm}/users/{user}/sessions";
     /// Terminate a user's sessions, and revoke every token that clients hold on their behalf.
-    END_SESSIONS: Delete "/v1/realms/{realm}/users/{user}/sessions";
+    TERMINATE_SESSIONS: Delete "/v1/realms/{realm}/users/{user}/sessions";
     /// Terminate one of a user's sessions.
-    END_SESSION: Delete "/v1/realms/{realm}/users/{user}/sessions/{session}";
+    TERMINATE_SESSION: Delete "/v1/realms/{realm}/users/{user}/sessions/{session}";
 }

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::Secret;
 use crate::endpoint::endpoints;
-use crate::fields::fields;
-use crate::object::Object;
+use crate::optional_fields::fields;
+use crate::object::JsonObject;
 
 fields! {
     /// The settings of a VO. Omitted settings are left unchanged, or have their defaults in a new VO.
@@ -17,7 +17,7 @@ fields! {
             long = "max-lifetime",
             alias = "max-lifetime-seconds",
             value_name = "TIME",
-            value_parser = crate::span::seconds,
+            value_parser = crate::duration::parse_seconds,
         )]
         max_lifetime_seconds: u32,
         /// Write FQANs without /Role=NULL/Capability=NULL, as sites with old policies may require.
@@ -42,7 +42,8 @@ fields! {
 /// A VO to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct CreateVo {
+#[schemars(rename = "CreateVo")]
+pub struct CreateVoRequest {
     /// The VO name: dot-separated labels of lower-case letters, digits and hyphens. The realm's top-level group of this
     /// name holds the VO's members.
     pub name: String,
@@ -52,7 +53,7 @@ pub struct CreateVo {
     pub port: u16,
     /// The VO's settings.
     #[serde(default)]
-    pub settings: Object<VoSettings>,
+    pub settings: JsonObject<VoSettings>,
     /// The signing certificate of a previous server, in PEM. If omitted, the response contains a certificate signing
     /// request.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -67,20 +68,22 @@ pub struct CreateVo {
 
 fields! {
     /// Changes to a VO.
-    UpdateVo {
+    #[schemars(rename = "UpdateVo")]
+    UpdateVoRequest {
         /// The host name by which clients and sites know the VO.
         host: String,
         /// The port by which clients and sites know the VO.
         port: u16,
         /// The VO's settings.
-        settings: Object<VoSettings>,
+        settings: JsonObject<VoSettings>,
     }
 }
 
 /// Options for a certificate signing request to send to a CA.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct RequestCertificate {
+#[schemars(rename = "RequestCertificate")]
+pub struct CreateCsrRequest {
     /// Whether to generate a new key, replacing any key that awaits its certificate. Otherwise the request is for the
     /// waiting key or, if there is none, for the current key.
     pub new_key: bool,
@@ -92,7 +95,8 @@ pub struct RequestCertificate {
 /// A certificate issued by a CA, or taken from another server.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct ImportCertificate {
+#[schemars(rename = "ImportCertificate")]
+pub struct ImportCertificateRequest {
     /// The certificate with its CA chain, in PEM.
     pub certificate: String,
     /// The certificate's private key in PEM, if it is not one of the VO's keys.
@@ -103,7 +107,8 @@ pub struct ImportCertificate {
 /// A CA whose name has changed.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct MoveIssuer {
+#[schemars(rename = "MoveIssuer")]
+pub struct MoveIssuerRequest {
     /// The CA's previous name, such as `CN=CA,C=IT` or `/C=IT/CN=CA`.
     pub from: String,
     /// The CA's new name.
@@ -112,19 +117,19 @@ pub struct MoveIssuer {
 
 endpoints! {
     /// Create a VO with a new key and a certificate signing request, or with a previous server's key and certificate.
-    CREATE: Post "/v1/realms/{realm}/vos" [Required CreateVo];
+    CREATE: Post "/v1/realms/{realm}/vos" [Required CreateVoRequest];
     /// List a realm's VOs.
     LIST: Get "/v1/realms/{realm}/vos" {"stale"};
     /// Show a VO with its signers and the details that sites need.
     SHOW: Get "/v1/realms/{realm}/vos/{vo}" {"stale"};
     /// Update a VO's settings.
-    UPDATE: Patch "/v1/realms/{realm}/vos/{vo}" [Required UpdateVo];
+    UPDATE: Patch "/v1/realms/{realm}/vos/{vo}" [Required UpdateVoRequest];
     /// Delete a VO with its keys. Its groups are kept.
     DELETE: Delete "/v1/realms/{realm}/vos/{vo}";
     /// Create a certificate signing request to send to a CA.
-    REQUEST: Post "/v1/realms/{realm}/vos/{vo}/request-certificate" [Optional RequestCertificate];
+    CREATE_CSR: Post "/v1/realms/{realm}/vos/{vo}/request-certificate" [Optional CreateCsrRequest];
     /// Import a VO's certificate. If its subject or issuer differs, it is staged until the signer is switched.
-    IMPORT: Post "/v1/realms/{realm}/vos/{vo}/certificate" [Required ImportCertificate];
+    IMPORT: Post "/v1/realms/{realm}/vos/{vo}/certificate" [Required ImportCertificateRequest];
     /// Switch to the staged signer, or back to the previous one.
     SWITCH: Post "/v1/realms/{realm}/vos/{vo}/switch";
     /// List, in pages and with their certificates, the members of a VO, of one of its groups or of one of its roles.
@@ -132,5 +137,5 @@ endpoints! {
     /// Explain which of a user's groups appear in attribute certificates and tokens, and why.
     EXPLAIN: Get "/v1/realms/{realm}/users/{user}/voms";
     /// Update the CA name in the certificates of one page of users.
-    MOVE_ISSUER: Post "/v1/realms/{realm}/certificates/move-issuer" [Required MoveIssuer] {"count" "after"};
+    MOVE_ISSUER: Post "/v1/realms/{realm}/certificates/move-issuer" [Required MoveIssuerRequest] {"count" "after"};
 }

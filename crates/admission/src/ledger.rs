@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
-use crate::door::{Caps, Refusal};
-use crate::source::Source;
+use crate::connection_limiter::{ConnectionCaps, AdmissionError};
+use crate::address::SourceAddress;
 
 /// The number of recently authenticated sources that are remembered.
-const MAX_PROVED: usize = 64;
+const MAX_AUTHENTICATED_SOURCES: usize = 64;
 
 /// The activity state of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Doing {
+pub(crate) enum ConnectionState {
     /// The connection has not sent a request yet.
     Fresh,
     /// The connection has sent a request before, but has none in flight.
@@ -19,17 +19,17 @@ pub(crate) enum Doing {
     Busy,
 }
 
-struct Known {
-    source: Source,
+struct TrackedConnection {
+    source: SourceAddress,
     privileged: bool,
-    doing: Doing,
+    state: ConnectionState,
     /// When the connection entered its current state, as a value of the event counter.
     since: u64,
 }
 
 #[derive(Default)]
-struct Share {
-    all: usize,
+struct SourceConnections {
+    total: usize,
     /// The IDs of fresh connections, in order of arrival.
     fresh: BTreeSet<u64>,
     /// Idle connections, as pairs of idle-since time and ID.
@@ -38,153 +38,153 @@ struct Share {
 
 /// The connections of one limiter, by ID.
 #[derive(Default)]
-pub(crate) struct Ledger {
+pub(crate) struct ConnectionTable {
     events: u64,
-    known: HashMap<u64, Known>,
-    shares: HashMap<Source, Share>,
+    connections: HashMap<u64, TrackedConnection>,
+    by_source: HashMap<SourceAddress, SourceConnections>,
     /// The number of fresh connections of each unprivileged source. The last entry has the most.
-    heaviest: BTreeSet<(usize, Source)>,
+    fresh_by_source: BTreeSet<(usize, SourceAddress)>,
     fresh: usize,
     idle: BTreeSet<(u64, u64)>,
-    proved: VecDeque<Source>,
+    authenticated: VecDeque<SourceAddress>,
 }
 
 /// The result of admitting a connection.
-pub(crate) struct Entry {
+pub(crate) struct Admission {
     pub(crate) id: u64,
     /// The ID and state of the connection that must be closed to make room.
-    pub(crate) goes: Option<(u64, Doing)>,
+    pub(crate) evicted: Option<(u64, ConnectionState)>,
 }
 
-impl Ledger {
+impl ConnectionTable {
     /// Returns whether a connection from this source has authenticated recently.
-    pub(crate) fn has_proved(&self, source: Source) -> bool {
-        self.proved.contains(&source)
+    pub(crate) fn is_authenticated(&self, source: SourceAddress) -> bool {
+        self.authenticated.contains(&source)
     }
 
-    pub(crate) fn prove(&mut self, source: Source) {
-        self.proved.retain(|known| *known != source);
-        self.proved.push_back(source);
-        if self.proved.len() > MAX_PROVED {
-            self.proved.pop_front();
+    pub(crate) fn mark_authenticated(&mut self, source: SourceAddress) {
+        self.authenticated.retain(|known| *known != source);
+        self.authenticated.push_back(source);
+        if self.authenticated.len() > MAX_AUTHENTICATED_SOURCES {
+            self.authenticated.pop_front();
         }
     }
 
     /// Admits a connection, evicting another one if there is no room.
-    pub(crate) fn enter(&mut self, source: Source, privileged: bool, caps: &Caps) -> Result<Entry, Refusal> {
-        let share = self.shares.get(&source);
-        let own = share.map_or(0, |share| share.all);
-        let goes = if !privileged && own >= caps.per_source {
-            let oldest = share.and_then(|share| share.fresh.first().copied().or(share.idle.first().map(|(_, id)| *id)));
-            Some(oldest.ok_or(Refusal::Source)?)
+    pub(crate) fn admit(&mut self, source: SourceAddress, privileged: bool, caps: &ConnectionCaps) -> Result<Admission, AdmissionError> {
+        let group = self.by_source.get(&source);
+        let source_total = group.map_or(0, |group| group.total);
+        let evicted = if !privileged && source_total >= caps.per_source {
+            let oldest = group.and_then(|group| group.fresh.first().copied().or(group.idle.first().map(|(_, id)| *id)));
+            Some(oldest.ok_or(AdmissionError::SourceLimitReached)?)
         } else if self.fresh >= caps.fresh {
-            Some(self.oldest_fresh(privileged).ok_or(Refusal::Full)?)
-        } else if self.known.len() >= caps.total {
+            Some(self.oldest_fresh(privileged).ok_or(AdmissionError::ListenerFull)?)
+        } else if self.connections.len() >= caps.total {
             let idle = self.idle.first().map(|(_, id)| *id);
-            Some(self.oldest_fresh(privileged).or(idle).ok_or(Refusal::Full)?)
+            Some(self.oldest_fresh(privileged).or(idle).ok_or(AdmissionError::ListenerFull)?)
         } else {
             None
         };
-        let goes = goes.and_then(|id| self.leave(id).map(|doing| (id, doing)));
+        let evicted = evicted.and_then(|id| self.remove(id).map(|state| (id, state)));
         self.events += 1;
         let id = self.events;
-        self.known.insert(id, Known { source, privileged, doing: Doing::Fresh, since: id });
-        self.shares.entry(source).or_default().all += 1;
-        self.put(id);
-        Ok(Entry { id, goes })
+        self.connections.insert(id, TrackedConnection { source, privileged, state: ConnectionState::Fresh, since: id });
+        self.by_source.entry(source).or_default().total += 1;
+        self.enqueue(id);
+        Ok(Admission { id, evicted })
     }
 
     /// Returns the oldest fresh connection of the source that has the most fresh connections. A privileged connection
     /// is selected only for another privileged one, and only if there is no other candidate.
     fn oldest_fresh(&self, privileged: bool) -> Option<u64> {
-        let of = |source: &Source| self.shares.get(source)?.fresh.first().copied();
-        if let Some((_, source)) = self.heaviest.last() {
-            return of(source);
+        let oldest_of = |source: &SourceAddress| self.by_source.get(source)?.fresh.first().copied();
+        if let Some((_, source)) = self.fresh_by_source.last() {
+            return oldest_of(source);
         }
         if self.fresh == 0 || !privileged {
             return None;
         }
-        self.shares.values().filter_map(|share| share.fresh.first().copied()).min()
+        self.by_source.values().filter_map(|group| group.fresh.first().copied()).min()
     }
 
     /// Records a connection's new state.
-    pub(crate) fn does(&mut self, id: u64, doing: Doing) {
-        if !self.known.contains_key(&id) {
+    pub(crate) fn set_state(&mut self, id: u64, state: ConnectionState) {
+        if !self.connections.contains_key(&id) {
             return;
         }
-        self.take(id);
+        self.dequeue(id);
         self.events += 1;
         let now = self.events;
-        if let Some(known) = self.known.get_mut(&id) {
-            (known.doing, known.since) = (doing, now);
+        if let Some(known) = self.connections.get_mut(&id) {
+            (known.state, known.since) = (state, now);
         }
-        self.put(id);
+        self.enqueue(id);
     }
 
     /// Removes a connection and returns its last state, or `None` if it was already removed.
-    pub(crate) fn leave(&mut self, id: u64) -> Option<Doing> {
-        self.take(id);
-        let known = self.known.remove(&id)?;
-        if let Some(share) = self.shares.get_mut(&known.source) {
-            share.all -= 1;
-            if share.all == 0 {
-                self.shares.remove(&known.source);
+    pub(crate) fn remove(&mut self, id: u64) -> Option<ConnectionState> {
+        self.dequeue(id);
+        let known = self.connections.remove(&id)?;
+        if let Some(group) = self.by_source.get_mut(&known.source) {
+            group.total -= 1;
+            if group.total == 0 {
+                self.by_source.remove(&known.source);
             }
         }
-        Some(known.doing)
+        Some(known.state)
     }
 
     /// Adds a connection to the eviction queues.
-    fn put(&mut self, id: u64) {
-        self.order(id, true);
+    fn enqueue(&mut self, id: u64) {
+        self.update_queues(id, true);
     }
 
-    fn take(&mut self, id: u64) {
-        self.order(id, false);
+    fn dequeue(&mut self, id: u64) {
+        self.update_queues(id, false);
     }
 
-    fn order(&mut self, id: u64, add: bool) {
-        let Some(known) = self.known.get(&id) else { return };
+    fn update_queues(&mut self, id: u64, add: bool) {
+        let Some(known) = self.connections.get(&id) else { return };
         let (source, privileged, since) = (known.source, known.privileged, known.since);
-        let Some(share) = self.shares.get_mut(&source) else { return };
-        match known.doing {
-            Doing::Fresh => {
-                let before = share.fresh.len();
-                let changed = if add { share.fresh.insert(id) } else { share.fresh.remove(&id) };
-                let after = share.fresh.len();
+        let Some(group) = self.by_source.get_mut(&source) else { return };
+        match known.state {
+            ConnectionState::Fresh => {
+                let before = group.fresh.len();
+                let changed = if add { group.fresh.insert(id) } else { group.fresh.remove(&id) };
+                let after = group.fresh.len();
                 if !changed {
                     return;
                 }
                 self.fresh = self.fresh + after - before;
                 if !privileged {
-                    self.heaviest.remove(&(before, source));
+                    self.fresh_by_source.remove(&(before, source));
                     if after > 0 {
-                        self.heaviest.insert((after, source));
+                        self.fresh_by_source.insert((after, source));
                     }
                 }
             }
-            Doing::Idle if add => {
-                share.idle.insert((since, id));
+            ConnectionState::Idle if add => {
+                group.idle.insert((since, id));
                 self.idle.insert((since, id));
             }
-            Doing::Idle => {
-                share.idle.remove(&(since, id));
+            ConnectionState::Idle => {
+                group.idle.remove(&(since, id));
                 self.idle.remove(&(since, id));
             }
-            Doing::Busy => {}
+            ConnectionState::Busy => {}
         }
     }
 }
 
 #[cfg(test)]
-impl Ledger {
+impl ConnectionTable {
     pub(crate) fn len(&self) -> usize {
-        self.known.len()
+        self.connections.len()
     }
 
     /// Returns whether all collections and counters are empty.
     pub(crate) fn is_empty(&self) -> bool {
-        let Self { known, shares, heaviest, fresh, idle, .. } = self;
+        let Self { connections: known, by_source: shares, fresh_by_source: heaviest, fresh, idle, .. } = self;
         known.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh == 0 && idle.is_empty()
     }
 }

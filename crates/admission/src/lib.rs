@@ -1,18 +1,18 @@
 //! Admission control: limits on connections, on failed authentications, and on requests.
 //!
-//! This crate does no I/O. A [`Door`] counts connections by [`Source`] and selects the connection to evict for a new
+//! This crate does no I/O. A [`ConnectionLimiter`] counts connections by [`SourceAddress`] and selects the connection to evict for a new
 //! one; the owner of that connection closes it. A [`Throttle`] counts failed authentications by source address and by
-//! the account or client they targeted. [`Rates`] counts the requests of admitted callers.
+//! the account or client they targeted. [`RateLimiter`] counts the requests of admitted callers.
 
-mod door;
-mod ledger;
+mod connection_limiter;
+mod connection_table;
 mod metrics;
-mod rates;
-mod source;
+mod rate_limiter;
+mod address;
 mod throttle;
 
-pub use door::{Caps, Door, MAX_CLOSING, Place, Refusal, RequestUnderWay};
-pub use metrics::DoorMetrics;
-pub use rates::{MAX_RATED, RateKey, Rates};
-pub use source::{Network, Source};
-pub use throttle::{Credential, MAX_CREDENTIALS, MAX_SOURCES, Named, Throttle, ThrottleLimits, Throttled};
+pub use connection_limiter::{ConnectionCaps, ConnectionLimiter, MAX_CLOSING, ConnectionSlot, AdmissionError, InFlightRequest};
+pub use metrics::ConnectionMetrics;
+pub use rate_limiter::{MAX_RATE_KEYS, RateKey, RateLimiter};
+pub use address::{IpNetwork, SourceAddress};
+pub use throttle::{CredentialHash, MAX_CREDENTIALS, MAX_SOURCES, PrincipalHash, Throttle, ThrottleLimits, ThrottledError};

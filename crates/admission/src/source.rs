@@ -7,7 +7,7 @@ use std::str::FromStr;
 /// The address block that one customer usually controls: an IPv4 address, or an IPv6 /64, within which new addresses
 /// are free.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Source {
+pub enum SourceAddress {
     /// A Unix socket, which has no address.
     Local,
     /// An IPv4 address.
@@ -16,10 +16,10 @@ pub enum Source {
     V6(u64),
 }
 
-impl Source {
+impl SourceAddress {
     /// Returns the block that an IP address belongs to. An IPv4 address seen through an IPv6 socket is treated as IPv4.
     #[must_use]
-    pub fn of(address: IpAddr) -> Self {
+    pub fn from_ip(address: IpAddr) -> Self {
         match address.to_canonical() {
             IpAddr::V4(address) => Self::V4(address),
             IpAddr::V6(address) => Self::V6(u64::try_from(address.to_bits() >> 64).unwrap_or_default()),
@@ -27,7 +27,7 @@ impl Source {
     }
 }
 
-impl fmt::Display for Source {
+impl fmt::Display for SourceAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Local => f.write_str("local"),
@@ -39,12 +39,12 @@ impl fmt::Display for Source {
 
 /// An IP address or a network in CIDR notation, such as `10.0.0.7` or `10.0.0.0/24`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Network {
+pub struct IpNetwork {
     address: IpAddr,
     prefix: u8,
 }
 
-impl Network {
+impl IpNetwork {
     /// Returns whether the address is in the network. An IPv4 address seen through an IPv6 socket is treated as IPv4.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
@@ -62,30 +62,30 @@ impl Network {
     }
 }
 
-impl FromStr for Network {
+impl FromStr for IpNetwork {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let wrong = || format!("`{text}` is neither an address nor a network like 10.0.0.0/24");
+        let invalid = || format!("`{text}` is neither an address nor a network like 10.0.0.0/24");
         let (address, prefix) = text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
-        let address: IpAddr = address.parse().map_err(|_| wrong())?;
+        let address: IpAddr = address.parse().map_err(|_| invalid())?;
         let bits = if address.is_ipv4() { 32 } else { 128 };
-        let prefix: u8 = prefix.map_or(Ok(bits), str::parse).map_err(|_| wrong())?;
+        let prefix: u8 = prefix.map_or(Ok(bits), str::parse).map_err(|_| invalid())?;
         if prefix > bits {
-            return Err(wrong());
+            return Err(invalid());
         }
         // IPv4-mapped addresses are compared as IPv4, so a mapped network that stayed in IPv6 form would not contain
         // its own addresses.
         match (address, address.to_canonical()) {
             (IpAddr::V6(_), mapped @ IpAddr::V4(_)) => {
-                Ok(Self { address: mapped, prefix: prefix.checked_sub(96).ok_or_else(wrong)? })
+                Ok(Self { address: mapped, prefix: prefix.checked_sub(96).ok_or_else(invalid)? })
             }
             (address, _) => Ok(Self { address, prefix }),
         }
     }
 }
 
-impl fmt::Display for Network {
+impl fmt::Display for IpNetwork {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.address, self.prefix)
     }
@@ -96,8 +96,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_source_is_what_one_customer_has() {
-        let source = |text: &str| Source::of(text.parse().unwrap());
+    fn source_is_an_ipv4_address_or_an_ipv6_64_prefix() {
+        let source = |text: &str| SourceAddress::from_ip(text.parse().unwrap());
         assert_eq!(source("192.0.2.7"), source("::ffff:192.0.2.7"));
         assert_ne!(source("192.0.2.7"), source("192.0.2.8"));
         assert_eq!(source("2001:db8:1:2::1"), source("2001:db8:1:2:ffff::9"));
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_contains_its_addresses_only() {
+    fn network_contains_only_its_own_addresses() {
         for (network, address, inside) in [
             ("10.0.0.0/24", "10.0.0.200", true),
             ("10.0.0.0/24", "10.0.1.0", false),
@@ -122,11 +122,11 @@ mod tests {
             ("::ffff:10.0.0.0/120", "10.0.0.9", true),
             ("::ffff:10.0.0.0/120", "10.0.1.9", false),
         ] {
-            let parsed: Network = network.parse().unwrap();
+            let parsed: IpNetwork = network.parse().unwrap();
             assert_eq!(parsed.contains(address.parse().unwrap()), inside, "{network} {address}");
         }
-        for wrong in ["", "10.0.0.0/33", "10.0.0/24", "10.0.0.0/-1", "::/129", "::ffff:10.0.0.0/95", "example.org"] {
-            assert!(wrong.parse::<Network>().is_err(), "{wrong}");
+        for invalid in ["", "10.0.0.0/33", "10.0.0/24", "10.0.0.0/-1", "::/129", "::ffff:10.0.0.0/95", "example.org"] {
+            assert!(invalid.parse::<IpNetwork>().is_err(), "{invalid}");
         }
     }
 }

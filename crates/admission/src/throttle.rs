@@ -11,16 +11,16 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-use crate::source::Source;
+use crate::address::SourceAddress;
 
 /// Maximum number of sources whose failures are tracked.
 pub const MAX_SOURCES: usize = 65_536;
 /// Maximum number of credentials remembered as valid in each of two generations, the current and the previous one.
 pub const MAX_CREDENTIALS: usize = 32_768;
 /// How long unused credentials are remembered.
-const REMEMBERED: Duration = Duration::from_secs(600);
+const CREDENTIAL_TTL: Duration = Duration::from_secs(600);
 /// The weight of one failure. It is large, so that fractions of a failure can expire.
-const ONE: u64 = 60_000;
+const FAILURE_WEIGHT: u64 = 60_000;
 
 /// The number of failures that are tolerated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,135 +33,135 @@ pub struct ThrottleLimits {
 
 /// An irreversible hash of a credential, keyed with a secret of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Credential(u64);
+pub struct CredentialHash(u64);
 
 /// A hash of the account or client that a credential claims to belong to, keyed with a secret of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Named(u64);
+pub struct PrincipalHash(u64);
 
 /// The credential must not be checked now, because there were too many failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Throttled {
+pub struct ThrottledError {
     /// How long to wait before trying again.
-    pub wait: Duration,
+    pub retry_after: Duration,
     /// Whether the address is throttled only because of failures for names that do not exist. If so, an attempt for an
     /// existing name may proceed.
-    pub unless_known: bool,
+    pub unknown_principals_only: bool,
 }
 
-struct Failures {
+struct FailureBucket {
     weight: u64,
-    at: Instant,
+    updated_at: Instant,
 }
 
 #[derive(Default)]
-struct Known {
-    now: HashSet<(Source, Credential)>,
-    before: HashSet<(Source, Credential)>,
-    since: Option<Instant>,
+struct ValidCredentials {
+    current: HashSet<(SourceAddress, CredentialHash)>,
+    previous: HashSet<(SourceAddress, CredentialHash)>,
+    rotated_at: Option<Instant>,
 }
 
 /// Counts failed authentications and throttles further attempts.
 pub struct Throttle {
     limits: ThrottleLimits,
     key: RandomState,
-    failures: Mutex<HashMap<(Source, Option<Named>), Failures>>,
-    known: Mutex<Known>,
+    failures: Mutex<HashMap<(SourceAddress, Option<PrincipalHash>), FailureBucket>>,
+    valid_credentials: Mutex<ValidCredentials>,
 }
 
 impl Throttle {
     /// Creates a throttle with no recorded failures.
     #[must_use]
     pub fn new(limits: ThrottleLimits) -> Self {
-        Self { limits, key: RandomState::new(), failures: Mutex::default(), known: Mutex::default() }
+        Self { limits, key: RandomState::new(), failures: Mutex::default(), valid_credentials: Mutex::default() }
     }
 
     /// Returns a keyed hash of the credential, used to recognise a credential that was valid before.
     #[must_use]
-    pub fn credential(&self, who: &[u8], secret: &[u8]) -> Credential {
-        Credential(self.key.hash_one((who, secret)))
+    pub fn hash_credential(&self, name: &[u8], secret: &[u8]) -> CredentialHash {
+        CredentialHash(self.key.hash_one((name, secret)))
     }
 
     /// Returns a keyed hash of the account or client that a credential claims to belong to.
     #[must_use]
-    pub fn named(&self, who: &[u8]) -> Named {
-        Named(self.key.hash_one(who))
+    pub fn hash_principal(&self, name: &[u8]) -> PrincipalHash {
+        PrincipalHash(self.key.hash_one(name))
     }
 
     /// Decides whether the credential may be checked now.
     ///
     /// # Errors
-    /// See [`Throttled`].
-    pub fn admit(&self, source: Source, named: Named, credential: Credential) -> Result<(), Throttled> {
-        self.admit_at(source, named, credential, Instant::now())
+    /// See [`ThrottledError`].
+    pub fn admit(&self, source: SourceAddress, principal: PrincipalHash, credential: CredentialHash) -> Result<(), ThrottledError> {
+        self.admit_at(source, principal, credential, Instant::now())
     }
 
-    fn admit_at(&self, source: Source, named: Named, credential: Credential, now: Instant) -> Result<(), Throttled> {
-        let most = u64::from(self.limits.burst) * ONE;
+    fn admit_at(&self, source: SourceAddress, principal: PrincipalHash, credential: CredentialHash, now: Instant) -> Result<(), ThrottledError> {
+        let max_weight = u64::from(self.limits.burst) * FAILURE_WEIGHT;
         if self.limits.burst == 0 {
             return Ok(());
         }
         let over = {
             let failures = self.failures.lock();
-            let weight = |of| failures.get(&(source, of)).map_or(0, |failures| self.left(failures, now));
-            [(weight(Some(named)), false), (weight(None), true)].into_iter().find(|(weight, _)| weight + ONE > most)
+            let weight = |bucket_key| failures.get(&(source, bucket_key)).map_or(0, |failures| self.remaining_weight(failures, now));
+            [(weight(Some(principal)), false), (weight(None), true)].into_iter().find(|(weight, _)| weight + FAILURE_WEIGHT > max_weight)
         };
-        let Some((weight, unless_known)) = over else { return Ok(()) };
-        let known = self.known.lock();
-        if known.now.contains(&(source, credential)) || known.before.contains(&(source, credential)) {
+        let Some((weight, unknown_principals_only)) = over else { return Ok(()) };
+        let valid = self.valid_credentials.lock();
+        if valid.current.contains(&(source, credential)) || valid.previous.contains(&(source, credential)) {
             return Ok(());
         }
         let rate = u64::from(self.limits.per_minute).max(1);
-        let wait =
-            Duration::from_millis((weight + ONE).saturating_sub(most).div_ceil(rate)).max(Duration::from_secs(1));
-        Err(Throttled { wait, unless_known })
+        let retry_after =
+            Duration::from_millis((weight + FAILURE_WEIGHT).saturating_sub(max_weight).div_ceil(rate)).max(Duration::from_secs(1));
+        Err(ThrottledError { retry_after, unknown_principals_only })
     }
 
     /// Returns the weight of the failures that have not expired at `now`.
-    fn left(&self, failures: &Failures, now: Instant) -> u64 {
-        let elapsed = u64::try_from(now.saturating_duration_since(failures.at).as_millis()).unwrap_or(u64::MAX);
+    fn remaining_weight(&self, failures: &FailureBucket, now: Instant) -> u64 {
+        let elapsed = u64::try_from(now.saturating_duration_since(failures.updated_at).as_millis()).unwrap_or(u64::MAX);
         failures.weight.saturating_sub(elapsed.saturating_mul(u64::from(self.limits.per_minute)))
     }
 
-    /// Records an invalid credential. `named` is the targeted account or client, or `None` if the name does not exist.
-    pub fn failed(&self, source: Source, named: Option<Named>) {
-        self.failed_at(source, named, Instant::now());
+    /// Records an invalid credential. `principal` is the targeted account or client, or `None` if the name does not exist.
+    pub fn record_failure(&self, source: SourceAddress, principal: Option<PrincipalHash>) {
+        self.record_failure_at(source, principal, Instant::now());
     }
 
-    fn failed_at(&self, source: Source, named: Option<Named>, now: Instant) {
-        let of = (source, named);
+    fn record_failure_at(&self, source: SourceAddress, principal: Option<PrincipalHash>, now: Instant) {
+        let bucket_key = (source, principal);
         if self.limits.burst == 0 {
             return;
         }
-        let most = u64::from(self.limits.burst) * ONE;
-        let mut all = self.failures.lock();
-        if all.len() >= MAX_SOURCES && !all.contains_key(&of) {
-            all.retain(|_, failures| self.left(failures, now) > most / 2);
-            if all.len() >= MAX_SOURCES {
-                all.clear();
+        let max_weight = u64::from(self.limits.burst) * FAILURE_WEIGHT;
+        let mut buckets = self.failures.lock();
+        if buckets.len() >= MAX_SOURCES && !buckets.contains_key(&bucket_key) {
+            buckets.retain(|_, failures| self.remaining_weight(failures, now) > max_weight / 2);
+            if buckets.len() >= MAX_SOURCES {
+                buckets.clear();
             }
         }
-        let failures = all.entry(of).or_insert(Failures { weight: 0, at: now });
-        let weight = self.left(failures, now).saturating_add(ONE).min(most);
-        *failures = Failures { weight, at: now };
+        let failures = buckets.entry(bucket_key).or_insert(FailureBucket { weight: 0, updated_at: now });
+        let weight = self.remaining_weight(failures, now).saturating_add(FAILURE_WEIGHT).min(max_weight);
+        *failures = FailureBucket { weight, updated_at: now };
     }
 
     /// Records a valid credential.
-    pub fn proved(&self, source: Source, credential: Credential) {
-        self.proved_at(source, credential, Instant::now());
+    pub fn record_success(&self, source: SourceAddress, credential: CredentialHash) {
+        self.record_success_at(source, credential, Instant::now());
     }
 
-    fn proved_at(&self, source: Source, credential: Credential, now: Instant) {
+    fn record_success_at(&self, source: SourceAddress, credential: CredentialHash, now: Instant) {
         if self.limits.burst == 0 {
             return;
         }
-        let mut known = self.known.lock();
-        let since = *known.since.get_or_insert(now);
-        if known.now.len() >= MAX_CREDENTIALS || now.saturating_duration_since(since) >= REMEMBERED {
-            known.before = std::mem::take(&mut known.now);
-            known.since = Some(now);
+        let mut valid = self.valid_credentials.lock();
+        let since = *valid.rotated_at.get_or_insert(now);
+        if valid.current.len() >= MAX_CREDENTIALS || now.saturating_duration_since(since) >= CREDENTIAL_TTL {
+            valid.previous = std::mem::take(&mut valid.current);
+            valid.rotated_at = Some(now);
         }
-        known.now.insert((source, credential));
+        valid.current.insert((source, credential));
     }
 }
 
@@ -169,82 +169,82 @@ impl Throttle {
 mod tests {
     use super::*;
 
-    fn throttle() -> Throttle {
+    fn new_throttle() -> Throttle {
         Throttle::new(ThrottleLimits { burst: 3, per_minute: 6 })
     }
 
     #[test]
-    fn failures_are_limited_and_come_back_by_and_by() {
-        let (throttle, start) = (throttle(), Instant::now());
-        let (one, other, whom) = (Source::V6(1), Source::V6(2), throttle.named(b"nobody"));
-        let guess = |n: u8| throttle.credential(b"client", &[n]);
+    fn failures_are_limited_and_the_allowance_recovers_over_time() {
+        let (throttle, start) = (new_throttle(), Instant::now());
+        let (one, other, principal) = (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"nobody"));
+        let guess = |n: u8| throttle.hash_credential(b"client", &[n]);
         for n in 0..3 {
-            assert_eq!(throttle.admit_at(one, whom, guess(n), start), Ok(()));
-            throttle.failed_at(one, None, start);
+            assert_eq!(throttle.admit_at(one, principal, guess(n), start), Ok(()));
+            throttle.record_failure_at(one, None, start);
         }
         assert_eq!(
-            throttle.admit_at(one, whom, guess(3), start),
-            Err(Throttled { wait: Duration::from_secs(10), unless_known: true })
+            throttle.admit_at(one, principal, guess(3), start),
+            Err(ThrottledError { retry_after: Duration::from_secs(10), unknown_principals_only: true })
         );
-        assert_eq!(throttle.admit_at(other, whom, guess(3), start), Ok(()));
+        assert_eq!(throttle.admit_at(other, principal, guess(3), start), Ok(()));
         let later = start + Duration::from_secs(10);
-        assert_eq!(throttle.admit_at(one, whom, guess(3), later), Ok(()));
-        throttle.failed_at(one, None, later);
-        assert!(throttle.admit_at(one, whom, guess(4), later).is_err());
-        assert_eq!(throttle.admit_at(one, whom, guess(4), start + Duration::from_secs(600)), Ok(()));
+        assert_eq!(throttle.admit_at(one, principal, guess(3), later), Ok(()));
+        throttle.record_failure_at(one, None, later);
+        assert!(throttle.admit_at(one, principal, guess(4), later).is_err());
+        assert_eq!(throttle.admit_at(one, principal, guess(4), start + Duration::from_secs(600)), Ok(()));
     }
 
     /// One client uses an outdated secret from an address that a whole institution shares.
     #[test]
-    fn who_fails_by_name_stops_nobody_else() {
-        let (throttle, now, here) = (throttle(), Instant::now(), Source::V6(1));
-        let (wrong, neighbour) = (throttle.named(b"outdated"), throttle.named(b"neighbour"));
+    fn failures_of_a_known_client_do_not_throttle_other_clients() {
+        let (throttle, now, here) = (new_throttle(), Instant::now(), SourceAddress::V6(1));
+        let (wrong, neighbour) = (throttle.hash_principal(b"outdated"), throttle.hash_principal(b"neighbour"));
         for _ in 0..1_000 {
-            throttle.failed_at(here, Some(wrong), now);
+            throttle.record_failure_at(here, Some(wrong), now);
         }
-        let secret = throttle.credential(b"", b"secret");
-        assert!(throttle.admit_at(here, wrong, secret, now).is_err_and(|throttled| !throttled.unless_known));
+        let secret = throttle.hash_credential(b"", b"secret");
+        assert!(throttle.admit_at(here, wrong, secret, now).is_err_and(|throttled| !throttled.unknown_principals_only));
         assert_eq!(throttle.admit_at(here, neighbour, secret, now), Ok(()));
     }
 
     #[test]
-    fn what_was_right_lately_is_not_stopped_by_a_neighbours_guesses() {
-        let (throttle, start) = (throttle(), Instant::now());
-        let (here, elsewhere, whom) = (Source::V6(1), Source::V6(2), throttle.named(b"robot"));
-        let (good, new) = (throttle.credential(b"robot", b"secret"), throttle.credential(b"robot", b"guess"));
-        throttle.proved_at(here, good, start);
+    fn recently_valid_credential_is_not_throttled_by_guesses_from_its_address() {
+        let (throttle, start) = (new_throttle(), Instant::now());
+        let (here, elsewhere, principal) = (SourceAddress::V6(1), SourceAddress::V6(2), throttle.hash_principal(b"robot"));
+        let (good, new) = (throttle.hash_credential(b"robot", b"secret"), throttle.hash_credential(b"robot", b"guess"));
+        throttle.record_success_at(here, good, start);
         for _ in 0..1_000 {
-            throttle.failed_at(here, None, start);
-            throttle.failed_at(elsewhere, None, start);
+            throttle.record_failure_at(here, None, start);
+            throttle.record_failure_at(elsewhere, None, start);
         }
-        assert!(throttle.admit_at(here, whom, good, start).is_ok());
-        assert!(throttle.admit_at(here, whom, new, start).is_err());
-        assert!(throttle.admit_at(elsewhere, whom, good, start).is_err(), "right somewhere else is not right here");
-        let later = start + REMEMBERED;
-        throttle.proved_at(elsewhere, new, later);
-        throttle.failed_at(here, None, later);
-        throttle.failed_at(here, None, later);
-        throttle.failed_at(here, None, later);
-        assert!(throttle.admit_at(here, whom, good, later).is_ok(), "one generation later");
-        throttle.proved_at(elsewhere, new, later + REMEMBERED);
+        assert!(throttle.admit_at(here, principal, good, start).is_ok());
+        assert!(throttle.admit_at(here, principal, new, start).is_err());
+        assert!(throttle.admit_at(elsewhere, principal, good, start).is_err(), "right somewhere else is not right here");
+        let later = start + CREDENTIAL_TTL;
+        throttle.record_success_at(elsewhere, new, later);
+        throttle.record_failure_at(here, None, later);
+        throttle.record_failure_at(here, None, later);
+        throttle.record_failure_at(here, None, later);
+        assert!(throttle.admit_at(here, principal, good, later).is_ok(), "one generation later");
+        throttle.record_success_at(elsewhere, new, later + CREDENTIAL_TTL);
         for _ in 0..3 {
-            throttle.failed_at(here, None, later + REMEMBERED);
+            throttle.record_failure_at(here, None, later + CREDENTIAL_TTL);
         }
-        assert!(throttle.admit_at(here, whom, good, later + REMEMBERED).is_err(), "not used for long");
+        assert!(throttle.admit_at(here, principal, good, later + CREDENTIAL_TTL).is_err(), "not used for long");
     }
 
     #[test]
-    fn memory_is_bounded_and_zero_counts_nothing() {
-        let (throttle, start) = (throttle(), Instant::now());
+    fn memory_is_bounded_and_zero_burst_disables_counting() {
+        let (throttle, start) = (new_throttle(), Instant::now());
         for n in 0..u64::try_from(MAX_SOURCES + 10).unwrap() {
-            throttle.failed_at(Source::V6(n), None, start);
-            throttle.proved_at(Source::V6(n), throttle.credential(b"", b""), start);
+            throttle.record_failure_at(SourceAddress::V6(n), None, start);
+            throttle.record_success_at(SourceAddress::V6(n), throttle.hash_credential(b"", b""), start);
         }
         assert!(throttle.failures.lock().len() <= MAX_SOURCES);
-        let known = throttle.known.lock();
-        assert!(known.now.len() <= MAX_CREDENTIALS && known.before.len() <= MAX_CREDENTIALS);
+        let valid = throttle.valid_credentials.lock();
+        assert!(valid.current.len() <= MAX_CREDENTIALS && valid.previous.len() <= MAX_CREDENTIALS);
         let off = Throttle::new(ThrottleLimits { burst: 0, per_minute: 0 });
-        off.failed(Source::Local, None);
-        assert_eq!(off.admit(Source::Local, off.named(b""), off.credential(b"", b"")), Ok(()));
+        off.record_failure(SourceAddress::Local, None);
+        assert_eq!(off.admit(SourceAddress::Local, off.hash_principal(b""), off.hash_credential(b"", b"")), Ok(()));
     }
 }

@@ -3,14 +3,14 @@
 /// The content of an attribute certificate to be signed. The caller must already have checked that the user holds these
 /// groups, roles and attributes.
 #[derive(Clone, Copy, Debug)]
-pub struct Content<'a> {
+pub struct AttributeCertificateContent<'a> {
     /// The DER-encoded subject of the user's certificate. It is never the subject of a proxy, and never the
     /// certificate's issuer (which RFC 5755 requires, but Java sites reject).
     pub holder: &'a [u8],
     /// The serial number of the user's certificate, as encoded in its DER.
     pub holder_serial: &'a [u8],
     /// The policy authority, `VO://HOST:PORT`. Sites look for the file `VO/HOST.lsc`.
-    pub authority: &'a str,
+    pub policy_authority: &'a str,
     /// Groups and roles. Sites use the first one to choose the user's account.
     pub fqans: &'a [String],
     /// Additional attributes of the user.

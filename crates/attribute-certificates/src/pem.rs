@@ -5,18 +5,18 @@ use base64::prelude::BASE64_STANDARD;
 use zeroize::Zeroizing;
 
 /// The number of base64 characters per line.
-const LINE: usize = 64;
+const LINE_LENGTH: usize = 64;
 
 /// Encodes DER as PEM with a label such as `CERTIFICATE` or `PRIVATE KEY`. The result is zeroized on drop.
 #[must_use]
 pub fn to_pem(label: &str, der: &[u8]) -> Zeroizing<String> {
     let text = Zeroizing::new(BASE64_STANDARD.encode(der));
-    let edges = 2 * ("-----BEGIN -----\n".len() + label.len());
+    let boundary_len = 2 * ("-----BEGIN -----\n".len() + label.len());
     // Allocate the final size up front: growing the buffer would leave a partial copy of the key in freed memory.
-    let mut out = Zeroizing::new(String::with_capacity(edges + text.len() + text.len() / LINE + 1));
+    let mut out = Zeroizing::new(String::with_capacity(boundary_len + text.len() + text.len() / LINE_LENGTH + 1));
     out.extend(["-----BEGIN ", label, "-----"]);
-    for (place, c) in text.char_indices() {
-        if place % LINE == 0 {
+    for (index, c) in text.char_indices() {
+        if index % LINE_LENGTH == 0 {
             out.push('\n');
         }
         out.push(c);
@@ -33,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pem_is_written_as_openssl_does() {
+    fn pem_output_matches_openssl() {
         let key = include_str!("../../../tests/voms/pki/host.key.pem");
         let der = PrivatePkcs8KeyDer::from_pem_slice(key.as_bytes()).unwrap();
         assert_eq!(*to_pem("PRIVATE KEY", der.secret_pkcs8_der()), key);

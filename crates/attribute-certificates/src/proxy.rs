@@ -4,14 +4,14 @@
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::der::{
-    BIT_STRING, BOOLEAN, CONTEXT_0, CONTEXT_3, INTEGER, RSA_KEY, RSA_SHA256, bits, certificate_time, element, id,
-    object_id, octets, sequence,
+    BIT_STRING, BOOLEAN, CONTEXT_0, CONTEXT_3, INTEGER, RSA_KEY, RSA_SHA256, bit_string, certificate_time, element, id,
+    object_id, octet_string, sequence,
 };
-use crate::{KeyFault, Malformed, Name, SerialNumber, SigningKey};
+use crate::{SigningKeyError, DerError, X500Name, SerialNumber, SigningKey};
 
 /// An unsigned proxy certificate.
 #[derive(Clone, Copy, Debug)]
-pub struct Proxy<'a> {
+pub struct ProxyCertificate<'a> {
     /// The DER-encoded certificate of the signer: a user's certificate or another proxy.
     pub issuer: &'a [u8],
     /// The proxy's own key.
@@ -28,7 +28,7 @@ pub struct Proxy<'a> {
 
 /// The signature algorithm of the issuer's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Algorithm {
+pub enum ProxySignatureAlgorithm {
     /// RSA PKCS #1 v1.5 with SHA-256.
     RsaSha256,
     /// ECDSA with SHA-256.
@@ -37,34 +37,34 @@ pub enum Algorithm {
 
 /// An error while creating a proxy certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ProxyFault {
+pub enum ProxyCertificateError {
     /// The issuer is not a valid certificate or has no name.
     #[error("cannot parse the issuer's certificate")]
-    Issuer(#[from] Malformed),
+    InvalidIssuer(#[from] DerError),
     /// A validity time cannot be represented in a certificate.
     #[error("the validity period is out of range for a certificate")]
-    Time,
+    TimeOutOfRange,
     /// Signing with the issuer's key failed.
     #[error("signing with the issuer's key failed")]
-    Key(#[from] KeyFault),
+    SigningFailed(#[from] SigningKeyError),
 }
 
-impl Proxy<'_> {
+impl ProxyCertificate<'_> {
     /// Returns the signed proxy in DER. `sign` is called once, with the bytes that the issuer's key must sign.
     ///
     /// # Errors
-    /// See [`ProxyFault`].
+    /// See [`ProxyCertificateError`].
     pub fn sign(
         &self,
-        algorithm: Algorithm,
-        sign: impl FnOnce(&[u8]) -> Result<Vec<u8>, KeyFault>,
-    ) -> Result<Vec<u8>, ProxyFault> {
-        let (_, issuer) = X509Certificate::from_der(self.issuer).map_err(|_| Malformed)?;
+        algorithm: ProxySignatureAlgorithm,
+        sign: impl FnOnce(&[u8]) -> Result<Vec<u8>, SigningKeyError>,
+    ) -> Result<Vec<u8>, ProxyCertificateError> {
+        let (_, issuer) = X509Certificate::from_der(self.issuer).map_err(|_| DerError)?;
         let not_after = self.not_after.min(issuer.validity().not_after.timestamp());
-        let time = |at| certificate_time(at).ok_or(ProxyFault::Time);
+        let time = |at| certificate_time(at).ok_or(ProxyCertificateError::TimeOutOfRange);
         // Other software writes the serial number in decimal here.
         let number = u128::from_be_bytes(self.serial.0).to_string();
-        let subject = Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);
+        let subject = X500Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);
         let algorithm = algorithm.identifier();
         let info = sequence(&[
             // Version 3.
@@ -74,29 +74,29 @@ impl Proxy<'_> {
             issuer.subject().as_raw(),
             &sequence(&[&time(self.not_before)?, &time(not_after)?]),
             &subject.to_der(),
-            &sequence(&[RSA_KEY, &bits(self.key.public())]),
-            &element(CONTEXT_3, &[&sequence(&[&self.extensions()])]),
+            &sequence(&[RSA_KEY, &bit_string(self.key.public_key())]),
+            &element(CONTEXT_3, &[&sequence(&[&self.encode_extensions()])]),
         ]);
-        Ok(sequence(&[&info, algorithm, &bits(&sign(&info)?)]))
+        Ok(sequence(&[&info, algorithm, &bit_string(&sign(&info)?)]))
     }
 
-    fn extensions(&self) -> Vec<u8> {
+    fn encode_extensions(&self) -> Vec<u8> {
         // The "inherit all" policy: the proxy has all permissions of its issuer.
         let policy = sequence(&[&sequence(&[&object_id(id::INHERIT_ALL)])]);
         let critical =
-            |kind, value: &[u8]| sequence(&[&object_id(kind), &element(BOOLEAN, &[&[0xff]]), &octets(value)]);
+            |oid, value: &[u8]| sequence(&[&object_id(oid), &element(BOOLEAN, &[&[0xff]]), &octet_string(value)]);
         // Digital signature and key encipherment. The leading 5 is the number of unused bits.
         let usage = element(BIT_STRING, &[&[5, 0b1010_0000]]);
-        let mut all = [critical(id::PROXY, &policy), critical(id::KEY_USAGE, &usage)].concat();
+        let mut extensions = [critical(id::PROXY, &policy), critical(id::KEY_USAGE, &usage)].concat();
         if !self.attribute_certificates.is_empty() {
             let list = sequence(&[&sequence(self.attribute_certificates)]);
-            all.extend(sequence(&[&object_id(id::CERTIFICATES_IN_PROXY), &octets(&list)]));
+            extensions.extend(sequence(&[&object_id(id::CERTIFICATES_IN_PROXY), &octet_string(&list)]));
         }
-        all
+        extensions
     }
 }
 
-impl Algorithm {
+impl ProxySignatureAlgorithm {
     const fn identifier(self) -> &'static [u8] {
         match self {
             Self::RsaSha256 => RSA_SHA256,
@@ -115,11 +115,11 @@ mod tests {
     const SAMPLE: &[u8] = include_bytes!("../testdata/java_ga.der");
 
     #[test]
-    fn a_proxy_names_its_issuer_and_carries_attribute_certificates() {
+    fn proxy_has_its_issuers_name_and_carries_attribute_certificates() {
         let alice = CertificateDer::from_pem_slice(include_bytes!("../../../tests/voms/pki/user.cert.pem")).unwrap();
         let alice_key = SigningKey::from_pem(include_bytes!("../../../tests/voms/pki/user.key.pem")).unwrap();
         let key = SigningKey::from_pem(include_bytes!("../../../tests/voms/pki/host.key.pem")).unwrap();
-        let proxy = Proxy {
+        let proxy = ProxyCertificate {
             issuer: &alice,
             key: &key,
             attribute_certificates: &[SAMPLE],
@@ -127,19 +127,19 @@ mod tests {
             not_before: 1_800_000_000,
             not_after: i64::MAX,
         };
-        let der = proxy.sign(Algorithm::RsaSha256, |text| alice_key.sign(text)).unwrap();
+        let der = proxy.sign(ProxySignatureAlgorithm::RsaSha256, |text| alice_key.sign(text)).unwrap();
         let (rest, read) = X509Certificate::from_der(&der).unwrap();
         assert!(rest.is_empty());
-        let subject = Name::from_der(read.subject().as_raw()).unwrap().slash();
+        let subject = X500Name::from_der(read.subject().as_raw()).unwrap().to_openssl();
         assert_eq!(subject, "/C=IT/O=Test Grid/CN=Alice Example/CN=85070591730234615865843651857942052864");
         // The proxy must not outlive Alice's own certificate.
         let (_, own) = X509Certificate::from_der(&alice).unwrap();
         assert_eq!((read.issuer(), read.validity().not_after), (own.subject(), own.validity().not_after));
         let carried = read.extensions().iter().find(|one| one.oid.as_bytes() == id::CERTIFICATES_IN_PROXY).unwrap();
-        assert_eq!(crate::in_proxy(carried.value), Ok(vec![SAMPLE]));
+        assert_eq!(crate::parse_proxy_extension(carried.value), Ok(vec![SAMPLE]));
         let public = aws_lc_rs::signature::UnparsedPublicKey::new(
             &aws_lc_rs::signature::RSA_PKCS1_2048_8192_SHA256,
-            alice_key.public(),
+            alice_key.public_key(),
         );
         public.verify(read.tbs_certificate.as_ref(), &read.signature_value.data).unwrap();
     }

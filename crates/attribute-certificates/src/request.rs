@@ -1,7 +1,7 @@
 //! Certificate signing requests (PKCS #10, RFC 2986), used to order a signer's certificate from a CA.
 
-use crate::der::{CONTEXT_0, INTEGER, RSA_KEY, RSA_SHA256, SET, bits, element, id, object_id, octets, sequence};
-use crate::{KeyFault, Name, SigningKey, to_pem};
+use crate::der::{CONTEXT_0, INTEGER, RSA_KEY, RSA_SHA256, SET, bit_string, element, id, object_id, octet_string, sequence};
+use crate::{SigningKeyError, X500Name, SigningKey, to_pem};
 
 /// A `GeneralName` that is a DNS name.
 const DNS_NAME: u8 = 0x82;
@@ -12,18 +12,18 @@ impl SigningKey {
     ///
     /// # Errors
     /// When signing fails.
-    pub fn request(&self, subject: &Name, host: &str) -> Result<String, KeyFault> {
+    pub fn create_csr(&self, subject: &X500Name, host: &str) -> Result<String, SigningKeyError> {
         let names = sequence(&[&element(DNS_NAME, &[host.as_bytes()])]);
-        let extension = sequence(&[&object_id(id::ALTERNATIVE_NAMES), &octets(&names)]);
+        let extension = sequence(&[&object_id(id::ALTERNATIVE_NAMES), &octet_string(&names)]);
         let extensions = sequence(&[&object_id(id::EXTENSION_REQUEST), &element(SET, &[&sequence(&[&extension])])]);
         let info = sequence(&[
             &element(INTEGER, &[&[0]]),
             &subject.to_der(),
-            &sequence(&[RSA_KEY, &bits(self.public())]),
+            &sequence(&[RSA_KEY, &bit_string(self.public_key())]),
             &element(CONTEXT_0, &[&extensions]),
         ]);
         let signature = self.sign(&info)?;
-        Ok(to_pem("CERTIFICATE REQUEST", &sequence(&[&info, RSA_SHA256, &bits(&signature)])).to_string())
+        Ok(to_pem("CERTIFICATE REQUEST", &sequence(&[&info, RSA_SHA256, &bit_string(&signature)])).to_string())
     }
 }
 
@@ -37,16 +37,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_for_a_new_key_is_signed_by_it_and_names_the_host() {
+    fn csr_is_signed_by_its_key_and_contains_the_host_name() {
         let key = SigningKey::generate().unwrap();
-        let subject = Name::parse("/DC=example/DC=lab/OU=computers/CN=voms.lab.example").unwrap();
-        let request = key.request(&subject, "voms.lab.example").unwrap();
+        let subject = X500Name::parse("/DC=example/DC=lab/OU=computers/CN=voms.lab.example").unwrap();
+        let request = key.create_csr(&subject, "voms.lab.example").unwrap();
         let (rest, pem) = parse_x509_pem(request.as_bytes()).unwrap();
         assert_eq!((pem.label.as_str(), rest.len()), ("CERTIFICATE REQUEST", 0));
         let (rest, read) = X509CertificationRequest::from_der(&pem.contents).unwrap();
         assert!(rest.is_empty());
         let info = &read.certification_request_info;
-        assert_eq!(Name::from_der(info.subject.as_raw()), Ok(subject));
+        assert_eq!(X500Name::from_der(info.subject.as_raw()), Ok(subject));
         let named = read.requested_extensions().unwrap().any(|extension| match extension {
             ParsedExtension::SubjectAlternativeName(names) => {
                 names.general_names == [GeneralName::DNSName("voms.lab.example")]

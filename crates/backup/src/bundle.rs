@@ -6,10 +6,10 @@ use base64::prelude::BASE64_STANDARD;
 use serde::Deserialize;
 use zeroize::{Zeroize as _, Zeroizing};
 
-use crate::key::{BackupKey, CryptoError, KeyRing};
+use crate::key::{BackupKey, CryptoError, BackupKeyRing};
 
 /// Separates backup keys from other keys that are derived from a cluster key.
-const PURPOSE: &[u8] = b"woad backup\0";
+const DERIVATION_LABEL: &[u8] = b"woad backup\0";
 
 /// An error while deriving keys from a recovery bundle. It never quotes the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -23,39 +23,39 @@ pub enum BundleError {
 }
 
 #[derive(Deserialize)]
-struct Bundle {
+struct RecoveryBundleKeys {
     cluster_key: String,
     #[serde(default)]
     earlier_cluster_keys: Vec<String>,
 }
 
-impl Drop for Bundle {
+impl Drop for RecoveryBundleKeys {
     fn drop(&mut self) {
         self.cluster_key.zeroize();
         self.earlier_cluster_keys.zeroize();
     }
 }
 
-fn key(text: &str) -> Result<BackupKey, BundleError> {
+fn derive_backup_key(text: &str) -> Result<BackupKey, BundleError> {
     let key = Zeroizing::new(BASE64_STANDARD.decode(text).map_err(|_| BundleError::Malformed)?);
     if key.len() != 32 {
         return Err(BundleError::Malformed);
     }
-    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), PURPOSE);
+    let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), DERIVATION_LABEL);
     let secret = Zeroizing::new(<[u8; 32]>::try_from(tag.as_ref()).map_err(|_| CryptoError)?);
     Ok(BackupKey::from_secret(&secret)?)
 }
 
-impl KeyRing {
+impl BackupKeyRing {
     /// Derives the backup keys from a recovery bundle: from its current cluster key and from the keys that it replaced.
     ///
     /// # Errors
     /// See [`BundleError`].
     pub fn from_bundle(text: &str) -> Result<Self, BundleError> {
-        let bundle: Bundle =
+        let bundle: RecoveryBundleKeys =
             serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| BundleError::Malformed)?;
-        let earlier = bundle.earlier_cluster_keys.iter().map(|text| key(text)).collect::<Result<_, _>>()?;
-        Ok(Self { sealing: key(&bundle.cluster_key)?, earlier })
+        let earlier = bundle.earlier_cluster_keys.iter().map(|text| derive_backup_key(text)).collect::<Result<_, _>>()?;
+        Ok(Self { current: derive_backup_key(&bundle.cluster_key)?, previous: earlier })
     }
 }
 
@@ -64,14 +64,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bundle_gives_its_keys_and_other_texts_none() {
+    fn keys_are_derived_from_a_bundle_and_other_input_is_rejected() {
         let [one, two] = [[1; 32], [2; 32]].map(|key| BASE64_STANDARD.encode(key));
         let text = format!("{{\"format\":\"x\",\"cluster_key\":\"{one}\",\"earlier_cluster_keys\":[\"{two}\"]}}");
-        let keys = KeyRing::from_bundle(&format!("\u{feff}{text}\r\n")).unwrap();
-        assert_eq!(keys.earlier.len(), 1);
-        assert_ne!(keys.sealing.id(), keys.earlier[0].id());
+        let keys = BackupKeyRing::from_bundle(&format!("\u{feff}{text}\r\n")).unwrap();
+        assert_eq!(keys.previous.len(), 1);
+        assert_ne!(keys.current.id(), keys.previous[0].id());
         for wrong in ["", "{}", "[]", &text.replace(&one, "AAAA"), &text.replace(&two, "!")] {
-            assert_eq!(KeyRing::from_bundle(wrong).err(), Some(BundleError::Malformed), "{wrong}");
+            assert_eq!(BackupKeyRing::from_bundle(wrong).err(), Some(BundleError::Malformed), "{wrong}");
         }
     }
 }

@@ -2,28 +2,28 @@
 
 use serde::Serialize;
 
-use crate::manifest::Manifest;
+use crate::manifest::BackupManifest;
 
 /// All backups and log segments found at a target.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Catalogue {
+pub struct BackupCatalogue {
     /// One entry per cluster ID, sorted by ID.
-    pub lives: Vec<Life>,
+    pub lives: Vec<IncarnationBackups>,
 }
 
 /// The backups and log segments that one incarnation of a cluster has written.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Life {
+pub struct IncarnationBackups {
     /// The cluster ID.
     pub cluster: String,
     /// Complete backups, oldest first. Their signatures have not been verified.
     pub backups: Vec<Backup>,
     /// Log segments in index order. Only their names have been read.
-    pub segments: Vec<Segment>,
+    pub segments: Vec<LogSegment>,
     /// Backups without a manifest: uploads that are in progress or were interrupted.
-    pub incomplete: Vec<Incomplete>,
+    pub incomplete: Vec<IncompleteUpload>,
     /// Backups that cannot be restored, at least by this version.
-    pub damaged: Vec<Damaged>,
+    pub damaged: Vec<DamagedBackup>,
     /// The time of the last write, by the target's clock.
     #[serde(skip)]
     pub(crate) modified_ms: u64,
@@ -36,12 +36,12 @@ pub struct Backup {
     pub sealed_bytes: u64,
     /// The backup's manifest.
     #[serde(flatten)]
-    pub manifest: Manifest,
+    pub manifest: BackupManifest,
 }
 
 /// A segment of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Segment {
+pub struct LogSegment {
     /// The cluster ID.
     pub cluster: String,
     /// The segment's name.
@@ -58,7 +58,7 @@ pub struct Segment {
 
 /// The objects of an upload that was interrupted or is still in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Incomplete {
+pub struct IncompleteUpload {
     /// The name that the backup would have, or the name of the object.
     pub name: String,
     /// The number of bytes written so far.
@@ -71,7 +71,7 @@ pub struct Incomplete {
 
 /// A backup that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Damaged {
+pub struct DamagedBackup {
     /// The backup's name.
     pub name: String,
     /// The index of the backup's last log entry, according to its name.
@@ -89,16 +89,16 @@ pub struct Damaged {
 
 /// A contiguous run of log segments.
 #[derive(Clone, Debug)]
-pub struct Chain<'a> {
+pub struct SegmentChain<'a> {
     /// The segments in order. Adjacent segments may overlap.
-    pub segments: Vec<&'a Segment>,
+    pub segments: Vec<&'a LogSegment>,
     /// The first range of entries that is missing although later segments exist.
-    pub hole: Option<Hole>,
+    pub gap: Option<LogGap>,
 }
 
 /// A range of log entries that no segment contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Hole {
+pub struct LogGap {
     /// The index of the last entry before the gap.
     pub after_index: u64,
     /// The cluster time of that entry, or `None` if it is the entry from which the chain was to start.
@@ -109,26 +109,26 @@ pub struct Hole {
     pub before_ms: u64,
 }
 
-impl Catalogue {
+impl BackupCatalogue {
     /// Returns the backups and segments of the cluster with the given ID.
     #[must_use]
-    pub fn life(&self, cluster: &str) -> Option<&Life> {
-        self.lives.iter().find(|life| life.cluster == cluster)
+    pub fn find_incarnation(&self, cluster: &str) -> Option<&IncarnationBackups> {
+        self.lives.iter().find(|incarnation| incarnation.cluster == cluster)
     }
 }
 
-impl Life {
+impl IncarnationBackups {
     /// Returns the segments that continue from the entry `index`, such as a backup's last entry, up to the first gap.
     #[must_use]
-    pub fn chain(&self, index: u64) -> Chain<'_> {
-        let mut segments: Vec<&Segment> = Vec::new();
+    pub fn segments_after(&self, index: u64) -> SegmentChain<'_> {
+        let mut segments: Vec<&LogSegment> = Vec::new();
         let mut reached = index;
-        let mut hole = None;
+        let mut gap = None;
         for segment in self.segments.iter().filter(|segment| segment.last_index > index) {
             if segment.first_index > reached.saturating_add(1) {
                 let after_ms = segments.last().map(|last| last.last_ms);
                 let (before_index, before_ms) = (segment.first_index, segment.last_ms);
-                hole = Some(Hole { after_index: reached, after_ms, before_index, before_ms });
+                gap = Some(LogGap { after_index: reached, after_ms, before_index, before_ms });
                 break;
             }
             if segment.last_index > reached {
@@ -136,7 +136,7 @@ impl Life {
                 segments.push(segment);
             }
         }
-        Chain { segments, hole }
+        SegmentChain { segments, gap }
     }
 
     /// Returns the latest cluster time that can be restored, in milliseconds since the Unix epoch: the end of the
@@ -144,13 +144,13 @@ impl Life {
     #[must_use]
     pub fn restorable_until(&self) -> Option<u64> {
         let newest = &self.backups.last()?.manifest.about;
-        let shipped = self.chain(newest.index).segments.last().map(|segment| segment.last_ms);
+        let shipped = self.segments_after(newest.index).segments.last().map(|segment| segment.last_ms);
         Some(newest.time_ms.max(shipped.unwrap_or_default()))
     }
 }
 
-impl Segment {
-    pub(crate) fn object(&self) -> String {
+impl LogSegment {
+    pub(crate) fn object_name(&self) -> String {
         format!("{}/log/{}", self.cluster, self.name)
     }
 }
@@ -159,8 +159,8 @@ impl Segment {
 mod tests {
     use super::*;
 
-    fn life(segments: &[(u64, u64)]) -> Life {
-        let segment = |(first_index, last_index): &(u64, u64)| Segment {
+    fn incarnation_with_segments(segments: &[(u64, u64)]) -> IncarnationBackups {
+        let segment = |(first_index, last_index): &(u64, u64)| LogSegment {
             cluster: "c".to_owned(),
             name: format!("{first_index}-{last_index}"),
             first_index: *first_index,
@@ -168,26 +168,26 @@ mod tests {
             last_ms: last_index * 1000,
             sealed_bytes: 1,
         };
-        Life { segments: segments.iter().map(segment).collect(), ..Life::default() }
+        IncarnationBackups { segments: segments.iter().map(segment).collect(), ..IncarnationBackups::default() }
     }
 
     #[test]
-    fn a_chain_leads_on_until_a_hole() {
-        let hole =
-            |after_index, after_ms, before_index, before_ms| Hole { after_index, after_ms, before_index, before_ms };
+    fn chain_continues_until_a_gap() {
+        let gap =
+            |after_index, after_ms, before_index, before_ms| LogGap { after_index, after_ms, before_index, before_ms };
         for (segments, index, names, expected) in [
             (&[][..], 5, "", None),
             (&[(1, 3), (4, 9), (10, 12)], 5, "4-9 10-12", None),
             (&[(1, 3), (4, 9), (10, 12)], 12, "", None),
             // A new leader shipped entries that the old leader had already shipped.
             (&[(1, 4), (3, 4), (3, 9), (10, 12)], 0, "1-4 3-9 10-12", None),
-            (&[(1, 3), (5, 9)], 0, "1-3", Some(hole(3, Some(3000), 5, 9000))),
-            (&[(7, 9)], 5, "", Some(hole(5, None, 7, 9000))),
+            (&[(1, 3), (5, 9)], 0, "1-3", Some(gap(3, Some(3000), 5, 9000))),
+            (&[(7, 9)], 5, "", Some(gap(5, None, 7, 9000))),
         ] {
-            let life = life(segments);
-            let chain = life.chain(index);
+            let incarnation = incarnation_with_segments(segments);
+            let chain = incarnation.segments_after(index);
             let found: Vec<&str> = chain.segments.iter().map(|segment| segment.name.as_str()).collect();
-            assert_eq!((found.join(" ").as_str(), chain.hole), (names, expected), "{segments:?} after {index}");
+            assert_eq!((found.join(" ").as_str(), chain.gap), (names, expected), "{segments:?} after {index}");
         }
     }
 }

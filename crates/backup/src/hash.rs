@@ -14,7 +14,7 @@ pub struct Sha256([u8; 32]);
 impl Sha256 {
     /// Computes the hash of `bytes`.
     #[must_use]
-    pub fn of(bytes: &[u8]) -> Self {
+    pub fn digest(bytes: &[u8]) -> Self {
         Self::from_digest(digest(&SHA256, bytes).as_ref())
     }
 

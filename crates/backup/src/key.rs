@@ -7,7 +7,7 @@ use aws_lc_rs::error::{KeyRejected, Unspecified};
 use aws_lc_rs::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 use zeroize::Zeroizing;
 
-use crate::age::{Identity, Recipient, derive};
+use crate::age::{AgeIdentity, AgeRecipient, derive_key};
 use crate::hash::Sha256;
 
 /// The cryptographic library failed. This happens only when memory or randomness is unavailable, or for an invalid
@@ -32,7 +32,7 @@ impl From<KeyRejected> for CryptoError {
 #[derive(Clone)]
 pub struct BackupKey {
     id: String,
-    identity: Identity,
+    identity: AgeIdentity,
     signer: Arc<Ed25519KeyPair>,
 }
 
@@ -42,11 +42,11 @@ impl BackupKey {
     /// # Errors
     /// [`CryptoError`].
     pub fn from_secret(secret: &[u8; 32]) -> Result<Self, CryptoError> {
-        let identity = Identity::new(derive(secret, &[], b"woad backup: age identity")?)?;
-        let seed = derive(secret, &[], b"woad backup: signature of manifests")?;
+        let identity = AgeIdentity::new(derive_key(secret, &[], b"woad backup: age identity")?)?;
+        let seed = derive_key(secret, &[], b"woad backup: signature of manifests")?;
         let signer = Ed25519KeyPair::from_seed_unchecked(seed.as_ref())?;
         let public = [identity.recipient().to_string().as_bytes(), signer.public_key().as_ref()].concat();
-        let id = Sha256::of(&public).to_string().chars().take(16).collect();
+        let id = Sha256::digest(&public).to_string().chars().take(16).collect();
         Ok(Self { id, identity, signer: Arc::new(signer) })
     }
 
@@ -58,18 +58,18 @@ impl BackupKey {
 
     /// Returns the public encryption key.
     #[must_use]
-    pub fn recipient(&self) -> Recipient {
+    pub fn recipient(&self) -> AgeRecipient {
         self.identity.recipient()
     }
 
     /// Returns the secret key as `AGE-SECRET-KEY-1…`, with which the `age` tool can decrypt the parts of a backup. Keep
     /// it secret.
     #[must_use]
-    pub fn identity_text(&self) -> Zeroizing<String> {
-        self.identity.text()
+    pub fn export_age_identity(&self) -> Zeroizing<String> {
+        self.identity.to_secret_string()
     }
 
-    pub(crate) fn identity(&self) -> &Identity {
+    pub(crate) fn identity(&self) -> &AgeIdentity {
         &self.identity
     }
 
@@ -90,14 +90,14 @@ impl fmt::Debug for BackupKey {
 
 /// The current backup key and the keys that rotations have replaced.
 #[derive(Clone, Debug)]
-pub struct KeyRing {
+pub struct BackupKeyRing {
     /// The key that seals and signs new objects.
-    pub sealing: BackupKey,
+    pub current: BackupKey,
     /// Replaced keys, used only to decrypt and verify the objects written with them.
-    pub earlier: Vec<BackupKey>,
+    pub previous: Vec<BackupKey>,
 }
 
-impl KeyRing {
+impl BackupKeyRing {
     /// Returns the key with the given ID.
     #[must_use]
     pub fn find(&self, id: &str) -> Option<&BackupKey> {
@@ -105,6 +105,6 @@ impl KeyRing {
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = &BackupKey> {
-        std::iter::once(&self.sealing).chain(&self.earlier)
+        std::iter::once(&self.current).chain(&self.previous)
     }
 }

@@ -8,11 +8,11 @@
 //! <cluster id>/log/<name>                      a segment of the log
 //! ```
 //!
-//! A backup is created by a [`Packer`] and written by an [`Upload`]. [`Target::catalogue`] lists it, [`verify`] reads
+//! A backup is created by a [`BackupPacker`] and written by an [`BackupUpload`]. [`BackupTarget::load_catalogue`] lists it, [`verify`] reads
 //! all of it back, and [`open_part`] returns its plaintext.
 
 mod age;
-mod bundle;
+mod recovery_bundle;
 mod catalogue;
 mod hash;
 mod key;
@@ -23,26 +23,26 @@ mod packer;
 mod part;
 mod prune;
 mod segment;
-mod signed;
+mod signed_document;
 pub mod stream;
 mod target;
 mod upload;
 mod verify;
 
-pub use age::{AgeError, Recipient, RecipientError};
-pub use bundle::BundleError;
-pub use catalogue::{Backup, Catalogue, Chain, Damaged, Hole, Incomplete, Life, Segment};
+pub use age::{AgeError, AgeRecipient, AgeRecipientError};
+pub use recovery_bundle::BundleError;
+pub use catalogue::{Backup, BackupCatalogue, SegmentChain, DamagedBackup, LogGap, IncompleteUpload, IncarnationBackups, LogSegment};
 pub use hash::Sha256;
-pub use key::{BackupKey, CryptoError, KeyRing};
-pub use manifest::{About, Manifest, Part, Verified};
-pub use packer::{Object, PackError, Packer};
+pub use key::{BackupKey, CryptoError, BackupKeyRing};
+pub use manifest::{BackupMetadata, BackupManifest, BackupPart, VerifiedManifest};
+pub use packer::{BackupObject, PackError, BackupPacker};
 pub use part::{PartError, PartReader, open_part};
-pub use prune::{Entry, Policy, Pruned, prune};
-pub use segment::{SegmentAbout, SegmentError, SegmentHead, open_segment, pack_segment};
-pub use signed::SignedError;
-pub use target::{Address, AddressError, Credentials, CredentialsError, Target, TargetError, TargetErrorKind};
-pub use upload::{Upload, UploadError};
+pub use prune::{PruneEntry, RetentionPolicy, PruneReport, prune};
+pub use segment::{SegmentMetadata, SegmentError, SegmentHeader, open_segment, pack_segment};
+pub use signed_document::SignedDocumentError;
+pub use target::{TargetAddress, TargetAddressError, CredentialsFile, CredentialsError, BackupTarget, TargetError, TargetErrorKind};
+pub use upload::{BackupUpload, UploadError};
 pub use verify::{VerifyError, verify};
 
 /// Maximum plaintext size of a part or a segment, in bytes.
-pub const MAX_PLAIN: u64 = 64 * 1024 * 1024;
+pub const MAX_PLAINTEXT_BYTES: u64 = 64 * 1024 * 1024;

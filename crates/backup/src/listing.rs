@@ -4,149 +4,149 @@ use std::collections::{BTreeMap, HashMap};
 
 use futures::{FutureExt as _, StreamExt as _, stream};
 
-use crate::catalogue::{Backup, Catalogue, Damaged, Incomplete, Life, Segment};
-use crate::manifest::Manifest;
-use crate::name::{BackupName, SegmentName, is_word};
-use crate::signed::SignedError;
-use crate::target::{MARK, Stored, Target, TargetError};
+use crate::catalogue::{Backup, BackupCatalogue, DamagedBackup, IncompleteUpload, IncarnationBackups, LogSegment};
+use crate::manifest::BackupManifest;
+use crate::name::{BackupName, SegmentName, is_valid_component};
+use crate::signed_document::SignedDocumentError;
+use crate::target::{MARKER_NAME, StoredObject, BackupTarget, TargetError};
 
 /// Maximum size of a manifest, enough for about fifty thousand parts.
-const MAX_MANIFEST: u64 = 16 * 1024 * 1024;
+const MAX_MANIFEST_BYTES: u64 = 16 * 1024 * 1024;
 /// The number of manifests that are read concurrently.
-const READERS: usize = 8;
+const CONCURRENT_MANIFEST_READS: usize = 8;
 
-impl Target {
+impl BackupTarget {
     /// Lists the target and reads every manifest.
     ///
     /// # Errors
     /// When the target cannot be read. A problem with a single backup is reported in the catalogue instead.
-    pub async fn catalogue(&self) -> Result<Catalogue, TargetError> {
-        Ok(Catalogue { lives: self.lives("").await? })
+    pub async fn load_catalogue(&self) -> Result<BackupCatalogue, TargetError> {
+        Ok(BackupCatalogue { lives: self.list_incarnations("").await? })
     }
 
     /// Returns the backups and segments of one cluster, if it has any. Other objects at the target are not read, so
     /// they cannot interfere.
     ///
     /// # Errors
-    /// As for [`Self::catalogue`].
-    pub async fn life(&self, cluster: &str) -> Result<Option<Life>, TargetError> {
-        Ok(self.lives(cluster).await?.pop())
+    /// As for [`Self::load_catalogue`].
+    pub async fn load_incarnation(&self, cluster: &str) -> Result<Option<IncarnationBackups>, TargetError> {
+        Ok(self.list_incarnations(cluster).await?.pop())
     }
 
-    async fn lives(&self, under: &str) -> Result<Vec<Life>, TargetError> {
-        let mut lives = BTreeMap::<String, Found>::new();
-        for object in self.list(under).await?.into_iter().filter(|object| object.name != MARK) {
-            let steps: Vec<&str> = object.name.split('/').collect();
-            match steps.as_slice() {
-                [cluster, "full", backup, part] if is_word(cluster) && BackupName::parse(backup).is_some() => {
-                    let life = lives.entry((*cluster).to_owned()).or_default();
+    async fn list_incarnations(&self, prefix: &str) -> Result<Vec<IncarnationBackups>, TargetError> {
+        let mut incarnations = BTreeMap::<String, IncarnationObjects>::new();
+        for object in self.list(prefix).await?.into_iter().filter(|object| object.name != MARKER_NAME) {
+            let path_segments: Vec<&str> = object.name.split('/').collect();
+            match path_segments.as_slice() {
+                [cluster, "full", backup, part] if is_valid_component(cluster) && BackupName::parse(backup).is_some() => {
+                    let incarnation = incarnations.entry((*cluster).to_owned()).or_default();
                     let part = (*part).to_owned();
-                    life.backups.entry((*backup).to_owned()).or_default().insert(part, object);
+                    incarnation.backups.entry((*backup).to_owned()).or_default().insert(part, object);
                 }
-                [cluster, "log", name] if is_word(cluster) => {
-                    lives.entry((*cluster).to_owned()).or_default().log.push(((*name).to_owned(), object));
+                [cluster, "log", name] if is_valid_component(cluster) => {
+                    incarnations.entry((*cluster).to_owned()).or_default().log.push(((*name).to_owned(), object));
                 }
                 _ => {}
             }
         }
         let mut read = Vec::new();
-        for (cluster, found) in lives {
-            read.push(self.read_life(cluster, found).await?);
+        for (cluster, found) in incarnations {
+            read.push(self.read_incarnation(cluster, found).await?);
         }
         Ok(read)
     }
 
-    async fn read_life(&self, cluster: String, found: Found) -> Result<Life, TargetError> {
+    async fn read_incarnation(&self, cluster: String, found: IncarnationObjects) -> Result<IncarnationBackups, TargetError> {
         let objects =
             found.log.iter().map(|(_, object)| object).chain(found.backups.values().flat_map(HashMap::values));
         let modified_ms = objects.map(|object| object.modified_ms).max().unwrap_or_default();
-        let mut life = Life { cluster, modified_ms, ..Life::default() };
+        let mut incarnation = IncarnationBackups { cluster, modified_ms, ..IncarnationBackups::default() };
         for (name, object) in found.log {
             match SegmentName::parse(&name) {
                 Some(SegmentName { last_ms, first_index, last_index }) => {
-                    let (cluster, sealed_bytes) = (life.cluster.clone(), object.bytes);
-                    life.segments.push(Segment { cluster, name, first_index, last_index, last_ms, sealed_bytes });
+                    let (cluster, sealed_bytes) = (incarnation.cluster.clone(), object.bytes);
+                    incarnation.segments.push(LogSegment { cluster, name, first_index, last_index, last_ms, sealed_bytes });
                 }
-                None => life.incomplete.push(Incomplete::new(name, vec![object])),
+                None => incarnation.incomplete.push(IncompleteUpload::new(name, vec![object])),
             }
         }
-        life.segments
+        incarnation.segments
             .sort_by(|a, b| (a.first_index, a.last_index, &a.name).cmp(&(b.first_index, b.last_index, &b.name)));
 
-        let (complete, cut_off): (Vec<_>, Vec<_>) =
+        let (complete, interrupted): (Vec<_>, Vec<_>) =
             found.backups.into_iter().partition(|(_, objects)| objects.contains_key("manifest"));
-        life.incomplete.extend(cut_off.into_iter().map(|(name, objects)| Incomplete::new(name, objects.into_values())));
-        let cluster = &life.cluster;
+        incarnation.incomplete.extend(interrupted.into_iter().map(|(name, objects)| IncompleteUpload::new(name, objects.into_values())));
+        let cluster = &incarnation.cluster;
         let manifests = complete.into_iter().map(|(name, objects)| {
             let read = async move {
-                let read = self.get(&format!("{cluster}/full/{name}/manifest"), MAX_MANIFEST).await;
+                let read = self.get(&format!("{cluster}/full/{name}/manifest"), MAX_MANIFEST_BYTES).await;
                 (name, objects, read)
             };
             // Without boxing, the compiler cannot prove that the enclosing future is `Send`.
             read.boxed()
         });
         let manifests = stream::iter(manifests.collect::<Vec<_>>());
-        let mut manifests = manifests.buffered(READERS);
+        let mut manifests = manifests.buffered(CONCURRENT_MANIFEST_READS);
         while let Some((name, objects, read)) = manifests.next().await {
             let backup = match read {
-                Ok(bytes) => Manifest::parse(&bytes).map_err(|error| match error {
-                    SignedError::Newer { .. } => Flaw::Newer(format!("its manifest {error}")),
-                    changed => Flaw::Damage(format!("its manifest {changed}")),
+                Ok(bytes) => BackupManifest::parse(&bytes).map_err(|error| match error {
+                    SignedDocumentError::NewerFormat { .. } => BackupProblem::NewerVersion(format!("its manifest {error}")),
+                    other => BackupProblem::Corrupt(format!("its manifest {other}")),
                 }),
                 Err(TargetError { kind, .. }) => {
                     // If the target still responds, only this object is unreadable and the other backups remain usable.
-                    self.content().await?;
-                    Err(Flaw::Unread(format!("its manifest cannot be read: {kind}")))
+                    self.find_any_object().await?;
+                    Err(BackupProblem::Unreadable(format!("its manifest cannot be read: {kind}")))
                 }
             };
-            let complete = |manifest| complete_backup(cluster, &name, &objects, manifest).map_err(Flaw::Damage);
+            let complete = |manifest| check_completeness(cluster, &name, &objects, manifest).map_err(BackupProblem::Corrupt);
             match backup.and_then(complete) {
-                Ok(backup) => life.backups.push(backup),
-                Err(flaw) => {
+                Ok(backup) => incarnation.backups.push(backup),
+                Err(problem) => {
                     // The name always parses: other names were not collected as backups.
-                    let Some(name_says) = BackupName::parse(&name) else { continue };
-                    life.damaged.push(flaw.of(name, name_says));
+                    let Some(parsed_name) = BackupName::parse(&name) else { continue };
+                    incarnation.damaged.push(problem.into_damaged_backup(name, parsed_name));
                 }
             }
         }
         drop(manifests);
-        life.backups.sort_by(|a, b| {
+        incarnation.backups.sort_by(|a, b| {
             (a.manifest.about.index, &a.manifest.name).cmp(&(b.manifest.about.index, &b.manifest.name))
         });
-        Ok(life)
+        Ok(incarnation)
     }
 }
 
 /// The objects stored under one cluster ID.
 #[derive(Default)]
-struct Found {
-    backups: BTreeMap<String, HashMap<String, Stored>>,
-    log: Vec<(String, Stored)>,
+struct IncarnationObjects {
+    backups: BTreeMap<String, HashMap<String, StoredObject>>,
+    log: Vec<(String, StoredObject)>,
 }
 
 /// The reason a backup cannot be used, with a message.
-enum Flaw {
+enum BackupProblem {
     /// A newer version created the backup.
-    Newer(String),
+    NewerVersion(String),
     /// The manifest cannot be read at present: a bad sector, another user's file, or an overloaded store.
-    Unread(String),
+    Unreadable(String),
     /// Something is missing or was modified.
-    Damage(String),
+    Corrupt(String),
 }
 
-impl Flaw {
-    fn of(self, name: String, BackupName { time_ms, index }: BackupName) -> Damaged {
-        let (newer, may_be_whole) = (matches!(self, Self::Newer(_)), !matches!(self, Self::Damage(_)));
-        let (Self::Newer(why) | Self::Unread(why) | Self::Damage(why)) = self;
-        Damaged { name, index, time_ms, why, newer, may_be_whole }
+impl BackupProblem {
+    fn into_damaged_backup(self, name: String, BackupName { time_ms, index }: BackupName) -> DamagedBackup {
+        let (newer, may_be_whole) = (matches!(self, Self::NewerVersion(_)), !matches!(self, Self::Corrupt(_)));
+        let (Self::NewerVersion(reason) | Self::Unreadable(reason) | Self::Corrupt(reason)) = self;
+        DamagedBackup { name, index, time_ms, why: reason, newer, may_be_whole }
     }
 }
 
-fn complete_backup(
+fn check_completeness(
     cluster: &str,
     name: &str,
-    objects: &HashMap<String, Stored>,
-    manifest: Manifest,
+    objects: &HashMap<String, StoredObject>,
+    manifest: BackupManifest,
 ) -> Result<Backup, String> {
     if manifest.about.cluster != cluster || manifest.name != name {
         return Err(format!("its manifest belongs to {}/full/{}", manifest.about.cluster, manifest.name));
@@ -163,8 +163,8 @@ fn complete_backup(
     Ok(Backup { sealed_bytes: manifest.sealed_bytes(), manifest })
 }
 
-impl Incomplete {
-    fn new(name: String, objects: impl IntoIterator<Item = Stored>) -> Self {
+impl IncompleteUpload {
+    fn new(name: String, objects: impl IntoIterator<Item = StoredObject>) -> Self {
         let mut incomplete = Self { name, bytes: 0, modified_ms: 0, objects: Vec::new() };
         for object in objects {
             incomplete.bytes += object.bytes;

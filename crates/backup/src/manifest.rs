@@ -6,15 +6,15 @@ use std::ops::Deref;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::MAX_PLAIN;
+use crate::MAX_PLAINTEXT_BYTES;
 use crate::hash::Sha256;
-use crate::key::KeyRing;
-use crate::name::{BackupName, is_word};
-use crate::signed::{self, Kind, Signature, SignedError};
+use crate::key::BackupKeyRing;
+use crate::name::{BackupName, is_valid_component};
+use crate::signed_document::{self, DocumentKind, DocumentSignature, SignedDocumentError};
 
 /// Identifies the state that a backup contains and the node that created it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct About {
+pub struct BackupMetadata {
     /// The cluster ID: lower-case letters, digits and hyphens.
     pub cluster: String,
     /// The cluster's incarnation number.
@@ -35,7 +35,7 @@ pub struct About {
 
 /// One object of a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Part {
+pub struct BackupPart {
     /// The object's name within the backup.
     pub name: String,
     /// The section of the state that the part belongs to.
@@ -50,14 +50,14 @@ pub struct Part {
 
 /// The list of a backup's parts. Verify it before using the parts.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Manifest {
+pub struct BackupManifest {
     /// The format version.
     pub format: u32,
     /// The backup's name.
     pub name: String,
     /// The state that the backup contains.
     #[serde(flatten)]
-    pub about: About,
+    pub about: BackupMetadata,
     /// When the backup was started, by the creating node's clock, in milliseconds since the Unix epoch.
     pub made_ms: u64,
     /// The ID of the key that sealed and signed the backup.
@@ -69,27 +69,27 @@ pub struct Manifest {
     /// The total size of the plaintext.
     pub plain_bytes: u64,
     /// The parts, in order.
-    pub parts: Vec<Part>,
+    pub parts: Vec<BackupPart>,
     #[serde(skip)]
-    pub(crate) signature: Option<Signature>,
+    pub(crate) signature: Option<DocumentSignature>,
 }
 
 /// A manifest whose signature was verified with one of the backup keys.
 #[derive(Clone, Debug, Serialize)]
 #[serde(transparent)]
-pub struct Verified(Manifest);
+pub struct VerifiedManifest(BackupManifest);
 
-impl Manifest {
+impl BackupManifest {
     /// Parses a manifest without verifying its signature.
     ///
     /// # Errors
-    /// See [`SignedError`].
-    pub fn parse(bytes: &Bytes) -> Result<Self, SignedError> {
-        let (mut manifest, signature, rest) = signed::read::<Self>(Kind::Manifest, bytes)?;
+    /// See [`SignedDocumentError`].
+    pub fn parse(bytes: &Bytes) -> Result<Self, SignedDocumentError> {
+        let (mut manifest, signature, rest) = signed_document::read::<Self>(DocumentKind::Manifest, bytes)?;
         if !rest.is_empty() {
-            return Err(SignedError::Malformed("there is trailing data after its signature".to_owned()));
+            return Err(SignedDocumentError::Malformed("there is trailing data after its signature".to_owned()));
         }
-        manifest.check().map_err(|what| SignedError::Malformed(what.to_owned()))?;
+        manifest.validate().map_err(|reason| SignedDocumentError::Malformed(reason.to_owned()))?;
         manifest.signature = Some(signature);
         Ok(manifest)
     }
@@ -97,10 +97,10 @@ impl Manifest {
     /// Verifies that one of `keys` signed the manifest exactly as it was read.
     ///
     /// # Errors
-    /// See [`SignedError`].
-    pub fn verify(&self, keys: &KeyRing) -> Result<Verified, SignedError> {
-        self.signature.as_ref().ok_or(SignedError::Signature)?.verify(keys)?;
-        Ok(Verified(self.clone()))
+    /// See [`SignedDocumentError`].
+    pub fn verify(&self, keys: &BackupKeyRing) -> Result<VerifiedManifest, SignedDocumentError> {
+        self.signature.as_ref().ok_or(SignedDocumentError::InvalidSignature)?.verify(keys)?;
+        Ok(VerifiedManifest(self.clone()))
     }
 
     /// Returns the total size of the sealed parts.
@@ -110,34 +110,34 @@ impl Manifest {
     }
 
     /// Returns the name of the backup's directory, relative to the cluster's directory.
-    pub(crate) fn folder(&self) -> String {
+    pub(crate) fn dir_name(&self) -> String {
         format!("full/{}", self.name)
     }
 
     /// Checks that the manifest is internally consistent.
-    fn check(&self) -> Result<(), &'static str> {
-        if !is_word(&self.about.cluster) || BackupName::parse(&self.name).is_none() {
+    fn validate(&self) -> Result<(), &'static str> {
+        if !is_valid_component(&self.about.cluster) || BackupName::parse(&self.name).is_none() {
             return Err("its cluster ID or backup name is invalid");
         }
         let mut names = HashSet::new();
-        let mut plain = 0_u64;
+        let mut total_plain_bytes = 0_u64;
         for part in &self.parts {
-            if !is_word(&part.name) || !names.insert(&part.name) {
+            if !is_valid_component(&part.name) || !names.insert(&part.name) {
                 return Err("a part's name is invalid or duplicated");
             }
-            if part.plain_bytes > MAX_PLAIN {
+            if part.plain_bytes > MAX_PLAINTEXT_BYTES {
                 return Err("a part exceeds the maximum size");
             }
-            plain = plain.saturating_add(part.plain_bytes);
+            total_plain_bytes = total_plain_bytes.saturating_add(part.plain_bytes);
         }
-        if plain == self.plain_bytes { Ok(()) } else { Err("the sizes of its parts do not add up") }
+        if total_plain_bytes == self.plain_bytes { Ok(()) } else { Err("the sizes of its parts do not add up") }
     }
 }
 
-impl Deref for Verified {
-    type Target = Manifest;
+impl Deref for VerifiedManifest {
+    type Target = BackupManifest;
 
-    fn deref(&self) -> &Manifest {
+    fn deref(&self) -> &BackupManifest {
         &self.0
     }
 }

@@ -5,19 +5,19 @@ use std::io::Read as _;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::MAX_PLAIN;
-use crate::age::Recipient;
-use crate::catalogue::Segment;
+use crate::MAX_PLAINTEXT_BYTES;
+use crate::age::AgeRecipient;
+use crate::catalogue::LogSegment;
 use crate::hash::Sha256;
-use crate::key::KeyRing;
-use crate::name::{SegmentName, is_word};
-use crate::packer::{Object, PackError, all_recipients};
-use crate::part::{PartError, PartReader, Sealer, check};
-use crate::signed::{self, FORMAT, Kind, SignedError};
+use crate::key::BackupKeyRing;
+use crate::name::{SegmentName, is_valid_component};
+use crate::packer::{BackupObject, PackError, collect_recipients};
+use crate::part::{PartError, PartReader, PartSealer, verify_size_and_hash};
+use crate::signed_document::{self, FORMAT_VERSION, DocumentKind, SignedDocumentError};
 
 /// Identifies the entries in a segment and the node that shipped it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SegmentAbout {
+pub struct SegmentMetadata {
     /// The cluster ID.
     pub cluster: String,
     /// The cluster's incarnation number.
@@ -42,12 +42,12 @@ pub struct SegmentAbout {
 
 /// The signed first line of a segment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct SegmentHead {
+pub struct SegmentHeader {
     /// The format version.
     pub format: u32,
     /// The entries that the segment contains.
     #[serde(flatten)]
-    pub about: SegmentAbout,
+    pub about: SegmentMetadata,
     /// The ID of the key that sealed and signed the segment.
     pub key: String,
     /// The recipients that can decrypt the segment in addition to that key.
@@ -67,10 +67,10 @@ pub struct SegmentHead {
 pub enum SegmentError {
     /// The header cannot be verified.
     #[error(transparent)]
-    Head(#[from] SignedError),
+    Header(#[from] SignedDocumentError),
     /// The segment is stored under the name of a different segment.
     #[error("contains entries {first_index} to {last_index} of cluster {cluster}, which does not match its name")]
-    Name {
+    NameMismatch {
         /// The cluster that the segment belongs to.
         cluster: String,
         /// The index of the segment's first entry.
@@ -86,63 +86,63 @@ pub enum SegmentError {
 /// Packs a segment into an object. `random` distinguishes two segments that are shipped at the same time.
 ///
 /// # Errors
-/// When `plain` is larger than [`MAX_PLAIN`], and in the other cases of [`PackError`].
+/// When `plain` is larger than [`MAX_PLAINTEXT_BYTES`], and in the other cases of [`PackError`].
 pub fn pack_segment(
-    keys: &KeyRing,
-    recipients: &[Recipient],
-    about: SegmentAbout,
+    keys: &BackupKeyRing,
+    recipients: &[AgeRecipient],
+    metadata: SegmentMetadata,
     plain: &[u8],
     random: [u8; 8],
-) -> Result<Object, PackError> {
+) -> Result<BackupObject, PackError> {
     let plain_bytes = plain.len() as u64;
-    if plain_bytes > MAX_PLAIN {
-        return Err(PackError::Piece(plain_bytes));
+    if plain_bytes > MAX_PLAINTEXT_BYTES {
+        return Err(PackError::InputTooLarge(plain_bytes));
     }
-    if !is_word(&about.cluster) {
-        return Err(PackError::Cluster(about.cluster));
+    if !is_valid_component(&metadata.cluster) {
+        return Err(PackError::InvalidClusterId(metadata.cluster));
     }
-    let SegmentAbout { last_ms, first_index, last_index, .. } = about;
+    let SegmentMetadata { last_ms, first_index, last_index, .. } = metadata;
     if plain.is_empty() || first_index > last_index {
         return Err(PackError::Empty);
     }
-    let name = SegmentName { last_ms, first_index, last_index }.text(random).ok_or(PackError::Time(last_ms))?;
-    let key = &keys.sealing;
-    let recipients = all_recipients(key, recipients)?;
-    let mut sealer = Sealer::new(&recipients)?;
+    let name = SegmentName { last_ms, first_index, last_index }.format(random).ok_or(PackError::TimeOutOfRange(last_ms))?;
+    let key = &keys.current;
+    let recipients = collect_recipients(key, recipients)?;
+    let mut sealer = PartSealer::new(&recipients)?;
     sealer.write(plain)?;
     let body = sealer.finish()?;
-    let head = SegmentHead {
-        format: FORMAT,
-        about,
+    let header = SegmentHeader {
+        format: FORMAT_VERSION,
+        about: metadata,
         key: key.id().to_owned(),
-        recipients: recipients.iter().skip(1).map(Recipient::to_string).collect(),
-        sha256: Sha256::of(plain),
+        recipients: recipients.iter().skip(1).map(AgeRecipient::to_string).collect(),
+        sha256: Sha256::digest(plain),
         plain_bytes,
-        sealed_sha256: Sha256::of(&body),
+        sealed_sha256: Sha256::digest(&body),
         sealed_bytes: body.len() as u64,
     };
-    let mut text = signed::write(Kind::Segment, &head, key)?;
+    let mut text = signed_document::write(DocumentKind::Segment, &header, key)?;
     text.extend_from_slice(&body);
-    Ok(Object { name: format!("log/{name}"), bytes: text.into() })
+    Ok(BackupObject { name: format!("log/{name}"), bytes: text.into() })
 }
 
 /// Verifies a segment that was read from a target, and returns its header and plaintext.
 ///
 /// # Errors
 /// When the segment was modified, is encrypted for other keys, or does not match its name.
-pub fn open_segment(keys: &KeyRing, segment: &Segment, bytes: &Bytes) -> Result<(SegmentHead, Vec<u8>), SegmentError> {
-    let (head, signature, body) = signed::read::<SegmentHead>(Kind::Segment, bytes)?;
+pub fn open_segment(keys: &BackupKeyRing, segment: &LogSegment, bytes: &Bytes) -> Result<(SegmentHeader, Vec<u8>), SegmentError> {
+    let (header, signature, body) = signed_document::read::<SegmentHeader>(DocumentKind::Segment, bytes)?;
     signature.verify(keys)?;
-    let SegmentAbout { cluster, first_index, last_index, .. } = &head.about;
+    let SegmentMetadata { cluster, first_index, last_index, .. } = &header.about;
     if (cluster, *first_index, *last_index) != (&segment.cluster, segment.first_index, segment.last_index) {
         let (first_index, last_index) = (*first_index, *last_index);
-        return Err(SegmentError::Name { cluster: cluster.clone(), first_index, last_index });
+        return Err(SegmentError::NameMismatch { cluster: cluster.clone(), first_index, last_index });
     }
-    check(&body, head.sealed_bytes, head.sealed_sha256)?;
+    verify_size_and_hash(&body, header.sealed_bytes, header.sealed_sha256)?;
     let mut plain = Vec::new();
-    PartReader::new(keys, body, head.plain_bytes)?.read_to_end(&mut plain).map_err(PartError::from)?;
-    if Sha256::of(&plain) != head.sha256 {
-        return Err(PartError::Changed.into());
+    PartReader::new(keys, body, header.plain_bytes)?.read_to_end(&mut plain).map_err(PartError::from)?;
+    if Sha256::digest(&plain) != header.sha256 {
+        return Err(PartError::HashMismatch.into());
     }
-    Ok((head, plain))
+    Ok((header, plain))
 }

@@ -4,18 +4,18 @@ use std::collections::HashMap;
 
 use crate::catalogue::Backup;
 use crate::hash::Sha256;
-use crate::manifest::Manifest;
-use crate::name::is_word;
-use crate::packer::Object;
-use crate::signed::SignedError;
-use crate::target::TargetErrorKind::{Busy, Silent, Unreachable};
-use crate::target::{Target, TargetError};
+use crate::manifest::BackupManifest;
+use crate::name::is_valid_component;
+use crate::packer::BackupObject;
+use crate::signed_document::SignedDocumentError;
+use crate::target::TargetErrorKind::{Busy, TimedOut, Unreachable};
+use crate::target::{BackupTarget, TargetError};
 
 /// A backup that is being written. The remains of a failed upload never count as a backup. They are deleted if the
 /// target allows it, to free the space.
 #[derive(Debug)]
-pub struct Upload {
-    target: Target,
+pub struct BackupUpload {
+    target: BackupTarget,
     cluster: String,
     /// The size and hash of each object that was written and read back. `None` means that the write was started, so the
     /// object may exist.
@@ -30,28 +30,28 @@ pub enum UploadError {
     Target(#[from] TargetError),
     /// The cluster ID is not a valid directory name.
     #[error("{0:?} is not a valid backup directory name: use lower-case letters, digits and hyphens")]
-    Cluster(String),
+    InvalidClusterId(String),
     /// The last object is not a valid manifest.
     #[error("the manifest {0}")]
-    Manifest(#[from] SignedError),
+    Manifest(#[from] SignedDocumentError),
     /// The manifest belongs to another cluster.
     #[error("the manifest belongs to cluster {0}")]
-    OtherCluster(String),
+    ClusterMismatch(String),
     /// The manifest lists a part that was not written or is no longer at the target.
     #[error("{0} was written, but is now missing or modified; something else is deleting or changing objects at the target")]
-    Part(String),
+    PartMissing(String),
 }
 
-impl Upload {
+impl BackupUpload {
     /// Starts an upload after checking the target's marker. A new, empty target gets a marker.
     ///
     /// # Errors
     /// When the target has a different marker, contains other data, or cannot be reached.
-    pub async fn begin(target: &Target, cluster: &str) -> Result<Self, UploadError> {
-        if !is_word(cluster) {
-            return Err(UploadError::Cluster(cluster.to_owned()));
+    pub async fn begin(target: &BackupTarget, cluster: &str) -> Result<Self, UploadError> {
+        if !is_valid_component(cluster) {
+            return Err(UploadError::InvalidClusterId(cluster.to_owned()));
         }
-        target.ready().await?;
+        target.prepare_for_write().await?;
         Ok(Self { target: target.clone(), cluster: cluster.to_owned(), written: HashMap::new() })
     }
 
@@ -59,27 +59,27 @@ impl Upload {
     ///
     /// # Errors
     /// When the part cannot be written or reads back differently. The whole upload is then aborted.
-    pub async fn put(&mut self, object: Object) -> Result<(), UploadError> {
+    pub async fn put(&mut self, object: BackupObject) -> Result<(), UploadError> {
         let written = self.write(object).await;
         if written.is_err() {
-            self.give_up().await;
+            self.abort().await;
         }
         written
     }
 
-    async fn write(&mut self, object: Object) -> Result<(), UploadError> {
-        let Object { name, bytes } = object;
+    async fn write(&mut self, object: BackupObject) -> Result<(), UploadError> {
+        let BackupObject { name, bytes } = object;
         self.written.insert(name.clone(), None);
         self.target.put(&format!("{}/{name}", self.cluster), bytes.clone()).await?;
-        let about = move || (bytes.len() as u64, Sha256::of(&bytes));
+        let size_and_hash = move || (bytes.len() as u64, Sha256::digest(&bytes));
         // The task fails only when the runtime shuts down.
-        let about = tokio::task::spawn_blocking(about).await.map_err(|_| UploadError::Part(name.clone()))?;
-        self.written.insert(name, Some(about));
+        let size_and_hash = tokio::task::spawn_blocking(size_and_hash).await.map_err(|_| UploadError::PartMissing(name.clone()))?;
+        self.written.insert(name, Some(size_and_hash));
         Ok(())
     }
 
     /// Deletes the objects written so far, as far as the target allows.
-    pub async fn give_up(&mut self) {
+    pub async fn abort(&mut self) {
         let mut names: Vec<String> = std::mem::take(&mut self.written).into_keys().collect();
         // Delete the manifest first: without its parts it would look like a damaged backup.
         names.sort_by_key(|name| !name.ends_with("/manifest"));
@@ -95,30 +95,30 @@ impl Upload {
     ///
     /// # Errors
     /// When a part is missing or the target's marker has changed. The whole upload is then aborted.
-    pub async fn complete(mut self, manifest: Object) -> Result<Backup, UploadError> {
+    pub async fn complete(mut self, manifest: BackupObject) -> Result<Backup, UploadError> {
         let completed = self.publish(manifest).await;
         match &completed {
             // The manifest write may still succeed, and the backup would then need its parts.
-            Ok(_) | Err(UploadError::Target(TargetError { kind: Silent(_) | Unreachable(_) | Busy(_), .. })) => {}
-            Err(_) => self.give_up().await,
+            Ok(_) | Err(UploadError::Target(TargetError { kind: TimedOut(_) | Unreachable(_) | Busy(_), .. })) => {}
+            Err(_) => self.abort().await,
         }
         completed
     }
 
-    async fn publish(&mut self, manifest: Object) -> Result<Backup, UploadError> {
-        let parsed = Manifest::parse(&manifest.bytes)?;
+    async fn publish(&mut self, manifest: BackupObject) -> Result<Backup, UploadError> {
+        let parsed = BackupManifest::parse(&manifest.bytes)?;
         if parsed.about.cluster != self.cluster {
-            return Err(UploadError::OtherCluster(parsed.about.cluster));
+            return Err(UploadError::ClusterMismatch(parsed.about.cluster));
         }
-        self.target.ready().await?;
-        let folder = format!("{}/{}", self.cluster, parsed.folder());
-        let stored = self.target.list(&folder).await?;
+        self.target.prepare_for_write().await?;
+        let dir = format!("{}/{}", self.cluster, parsed.dir_name());
+        let stored = self.target.list(&dir).await?;
         let stored: HashMap<_, _> = stored.iter().map(|object| (object.name.as_str(), object.bytes)).collect();
         for part in &parsed.parts {
-            let name = format!("{}/{}", parsed.folder(), part.name);
+            let name = format!("{}/{}", parsed.dir_name(), part.name);
             let written = self.written.get(&name) == Some(&Some((part.sealed_bytes, part.sha256)));
-            if !written || stored.get(format!("{folder}/{}", part.name).as_str()) != Some(&part.sealed_bytes) {
-                return Err(UploadError::Part(name));
+            if !written || stored.get(format!("{dir}/{}", part.name).as_str()) != Some(&part.sealed_bytes) {
+                return Err(UploadError::PartMissing(name));
             }
         }
         self.written.insert(manifest.name.clone(), None);
@@ -127,13 +127,13 @@ impl Upload {
     }
 }
 
-impl Target {
+impl BackupTarget {
     /// Writes a segment, reads it back, and compares it. `cluster` is the ID of the cluster that it belongs to.
     ///
     /// # Errors
     /// As for a backup.
-    pub async fn put_segment(&self, cluster: &str, segment: Object) -> Result<(), UploadError> {
-        let mut upload = Upload::begin(self, cluster).await?;
+    pub async fn put_segment(&self, cluster: &str, segment: BackupObject) -> Result<(), UploadError> {
+        let mut upload = BackupUpload::begin(self, cluster).await?;
         upload.put(segment).await
     }
 }

@@ -7,14 +7,14 @@ use bytes::Bytes;
 
 use crate::catalogue::Backup;
 use crate::hash::Sha256;
-use crate::key::KeyRing;
-use crate::manifest::{Part, Verified};
+use crate::key::BackupKeyRing;
+use crate::manifest::{BackupPart, VerifiedManifest};
 use crate::part::{PartError, open_part};
-use crate::signed::SignedError;
-use crate::target::{Target, TargetError, TargetErrorKind};
+use crate::signed_document::SignedDocumentError;
+use crate::target::{BackupTarget, TargetError, TargetErrorKind};
 
 /// The number of plaintext bytes that are hashed at a time.
-const PIECE: usize = 64 * 1024;
+const HASH_CHUNK_BYTES: usize = 64 * 1024;
 
 /// The reason a backup cannot be restored.
 #[derive(Debug, thiserror::Error)]
@@ -25,7 +25,7 @@ pub enum VerifyError {
         /// The backup's name.
         backup: String,
         /// The underlying error.
-        error: SignedError,
+        error: SignedDocumentError,
     },
     /// A part is missing or cannot be read.
     #[error(transparent)]
@@ -42,7 +42,7 @@ pub enum VerifyError {
     },
     /// Every part matches the manifest, but the hash of their combined plaintext does not.
     #[error("{backup}: the combined digest of its parts does not match the manifest")]
-    Digest {
+    DigestMismatch {
         /// The backup's name.
         backup: String,
     },
@@ -54,9 +54,9 @@ impl VerifyError {
     pub const fn is_damage(&self) -> bool {
         match self {
             Self::Target(TargetError { kind, .. }) => {
-                matches!(kind, TargetErrorKind::Missing | TargetErrorKind::TooLarge { .. })
+                matches!(kind, TargetErrorKind::ObjectNotFound | TargetErrorKind::TooLarge { .. })
             }
-            Self::Manifest { .. } | Self::Part { .. } | Self::Digest { .. } => true,
+            Self::Manifest { .. } | Self::Part { .. } | Self::DigestMismatch { .. } => true,
         }
     }
 }
@@ -66,37 +66,37 @@ impl VerifyError {
 /// # Errors
 /// When the manifest or a part is invalid or unreadable. The error identifies the first such part.
 pub async fn verify(
-    target: &Target,
+    target: &BackupTarget,
     backup: &Backup,
-    keys: &KeyRing,
+    keys: &BackupKeyRing,
     mut progress: impl FnMut(u64, u64),
-) -> Result<Verified, VerifyError> {
+) -> Result<VerifiedManifest, VerifyError> {
     let name = || backup.manifest.name.clone();
     let manifest = backup.manifest.verify(keys).map_err(|error| VerifyError::Manifest { backup: name(), error })?;
     let total = manifest.sealed_bytes();
-    let mut state = Context::new(&SHA256);
-    let mut done = 0;
-    progress(done, total);
+    let mut hasher = Context::new(&SHA256);
+    let mut bytes_done = 0;
+    progress(bytes_done, total);
     for part in &manifest.parts {
-        let sealed = target.part(backup, part).await?;
-        let (keys, of) = (keys.clone(), part.clone());
-        let hashed = tokio::task::spawn_blocking(move || hash(state, &keys, &of, sealed)).await;
-        let hashed = hashed.unwrap_or_else(|error| Err(PartError::Unpack(std::io::Error::other(error))));
-        let failed = |error| VerifyError::Part { backup: name(), part: part.name.clone(), error };
-        state = hashed.map_err(failed)?;
-        done += part.sealed_bytes;
-        progress(done, total);
+        let sealed = target.read_part(backup, part).await?;
+        let (keys, owned_part) = (keys.clone(), part.clone());
+        let hashed = tokio::task::spawn_blocking(move || hash_part(hasher, &keys, &owned_part, sealed)).await;
+        let hashed = hashed.unwrap_or_else(|error| Err(PartError::Decompress(std::io::Error::other(error))));
+        let to_error = |error| VerifyError::Part { backup: name(), part: part.name.clone(), error };
+        hasher = hashed.map_err(to_error)?;
+        bytes_done += part.sealed_bytes;
+        progress(bytes_done, total);
     }
-    if Sha256::finish(state) == manifest.sha256 { Ok(manifest) } else { Err(VerifyError::Digest { backup: name() }) }
+    if Sha256::finish(hasher) == manifest.sha256 { Ok(manifest) } else { Err(VerifyError::DigestMismatch { backup: name() }) }
 }
 
-fn hash(mut state: Context, keys: &KeyRing, part: &Part, sealed: Bytes) -> Result<Context, PartError> {
+fn hash_part(mut hasher: Context, keys: &BackupKeyRing, part: &BackupPart, sealed: Bytes) -> Result<Context, PartError> {
     let mut plain = open_part(keys, part, sealed)?;
-    let mut piece = vec![0; PIECE];
+    let mut chunk = vec![0; HASH_CHUNK_BYTES];
     loop {
-        match plain.read(&mut piece)? {
-            0 => return Ok(state),
-            count => state.update(piece.get(..count).unwrap_or_default()),
+        match plain.read(&mut chunk)? {
+            0 => return Ok(hasher),
+            count => hasher.update(chunk.get(..count).unwrap_or_default()),
         }
     }
 }

@@ -4,23 +4,23 @@
 use x509_parser::extensions::{GeneralName as Parsed, GeneralSubtree, NameConstraints};
 
 use crate::certificate::Certificate;
-use crate::name::{EMAIL, Name};
+use crate::name::{EMAIL, CertificateName};
 
 /// A name in a certificate, or the base of a subtree in a constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum GeneralName {
-    Directory(Name),
-    Mail(String),
+    Directory(CertificateName),
+    Email(String),
     Host(String),
     /// An IP address. In a constraint it is followed by its mask.
-    Address(Vec<u8>),
+    IpAddress(Vec<u8>),
     /// Any other name type, identified by its tag.
     Other(u32),
 }
 
 /// The `nameConstraints` extension.
 #[derive(Clone, Debug)]
-pub(crate) struct Constraints {
+pub(crate) struct SubtreeConstraints {
     permitted: Vec<GeneralName>,
     excluded: Vec<GeneralName>,
 }
@@ -28,10 +28,10 @@ pub(crate) struct Constraints {
 impl GeneralName {
     pub(crate) fn new(name: &Parsed<'_>) -> Self {
         match name {
-            Parsed::DirectoryName(name) => Self::Directory(Name::new(name)),
-            Parsed::RFC822Name(address) => Self::Mail(address.to_ascii_lowercase()),
+            Parsed::DirectoryName(name) => Self::Directory(CertificateName::from_x509(name)),
+            Parsed::RFC822Name(address) => Self::Email(address.to_ascii_lowercase()),
             Parsed::DNSName(host) => Self::Host(host.to_ascii_lowercase()),
-            Parsed::IPAddress(address) => Self::Address(address.to_vec()),
+            Parsed::IPAddress(address) => Self::IpAddress(address.to_vec()),
             Parsed::OtherName(..) => Self::Other(0),
             Parsed::X400Address(_) => Self::Other(3),
             Parsed::EDIPartyName(_) => Self::Other(5),
@@ -42,7 +42,7 @@ impl GeneralName {
     }
 
     /// Returns whether both names have the same type, so that a constraint applies to a name.
-    fn is_like(&self, other: &Self) -> bool {
+    fn is_same_type(&self, other: &Self) -> bool {
         use std::mem::discriminant;
         match (self, other) {
             (Self::Other(a), Self::Other(b)) => a == b,
@@ -54,27 +54,27 @@ impl GeneralName {
 
     fn tag(&self) -> Option<u32> {
         match self {
-            Self::Mail(_) => Some(1),
+            Self::Email(_) => Some(1),
             Self::Host(_) => Some(2),
             Self::Directory(_) => Some(4),
-            Self::Address(_) => Some(7),
+            Self::IpAddress(_) => Some(7),
             Self::Other(_) => None,
         }
     }
 
     /// Returns whether the name is within the subtree, or `None` if that cannot be determined.
-    fn is_within(&self, part: &Self) -> Option<bool> {
-        match (self, part) {
-            (Self::Directory(name), Self::Directory(part)) => Some(name.is_within(part)),
-            (Self::Host(host), Self::Host(part)) => Some(host_is_within(host, part)),
-            (Self::Mail(address), Self::Mail(part)) if part.contains('@') => Some(address == part),
-            (Self::Mail(address), Self::Mail(part)) => {
+    fn is_within(&self, subtree: &Self) -> Option<bool> {
+        match (self, subtree) {
+            (Self::Directory(name), Self::Directory(subtree)) => Some(name.is_within(subtree)),
+            (Self::Host(host), Self::Host(subtree)) => Some(is_host_within(host, subtree)),
+            (Self::Email(address), Self::Email(subtree)) if subtree.contains('@') => Some(address == subtree),
+            (Self::Email(address), Self::Email(subtree)) => {
                 let (_, host) = address.rsplit_once('@')?;
                 // Without a leading dot, the constraint matches only that exact host.
-                Some(if part.starts_with('.') { host_is_within(host, part) } else { host == part })
+                Some(if subtree.starts_with('.') { is_host_within(host, subtree) } else { host == subtree })
             }
-            (Self::Address(address), Self::Address(part)) => {
-                let (network, mask) = part.split_at_checked(address.len())?;
+            (Self::IpAddress(address), Self::IpAddress(subtree)) => {
+                let (network, mask) = subtree.split_at_checked(address.len())?;
                 (mask.len() == address.len()).then(|| {
                     address.iter().zip(network).zip(mask).all(|((one, other), mask)| one & mask == other & mask)
                 })
@@ -84,7 +84,7 @@ impl GeneralName {
     }
 }
 
-impl Constraints {
+impl SubtreeConstraints {
     pub(crate) fn new(constraints: &NameConstraints<'_>) -> Self {
         let names = |trees: &Option<Vec<GeneralSubtree<'_>>>| {
             trees.iter().flatten().map(|tree| GeneralName::new(&tree.base)).collect()
@@ -93,30 +93,30 @@ impl Constraints {
     }
 
     /// Returns whether a CA with these constraints may issue `certificate`, directly or through the CAs below it.
-    pub(crate) fn allow(&self, certificate: &Certificate) -> bool {
+    pub(crate) fn allows(&self, certificate: &Certificate) -> bool {
         let subject =
             Some(GeneralName::Directory(certificate.subject.clone())).filter(|_| !certificate.subject.is_empty());
         // Older certificates have the email address only in the subject.
-        let has_mail = certificate.other_names.iter().any(|name| matches!(name, GeneralName::Mail(_)));
-        let mail =
-            certificate.subject.texts(EMAIL).filter(|_| !has_mail).map(|text| GeneralName::Mail(text.to_owned()));
-        subject.iter().chain(&certificate.other_names).cloned().chain(mail).all(|name| self.allow_name(&name))
+        let has_email = certificate.alternative_names.iter().any(|name| matches!(name, GeneralName::Email(_)));
+        let email =
+            certificate.subject.text_values(EMAIL).filter(|_| !has_email).map(|text| GeneralName::Email(text.to_owned()));
+        subject.iter().chain(&certificate.alternative_names).cloned().chain(email).all(|name| self.allows_name(&name))
     }
 
-    fn allow_name(&self, name: &GeneralName) -> bool {
-        let permitted: Vec<_> = self.permitted.iter().filter(|part| part.is_like(name)).collect();
-        let excluded = self.excluded.iter().filter(|part| part.is_like(name));
+    fn allows_name(&self, name: &GeneralName) -> bool {
+        let permitted: Vec<_> = self.permitted.iter().filter(|subtree| subtree.is_same_type(name)).collect();
+        let excluded = self.excluded.iter().filter(|subtree| subtree.is_same_type(name));
         // A name that cannot be compared is treated as excluded and as not permitted.
-        (permitted.is_empty() || permitted.iter().any(|part| name.is_within(part) == Some(true)))
-            && excluded.into_iter().all(|part| name.is_within(part) == Some(false))
+        (permitted.is_empty() || permitted.iter().any(|subtree| name.is_within(subtree) == Some(true)))
+            && excluded.into_iter().all(|subtree| name.is_within(subtree) == Some(false))
     }
 }
 
-fn host_is_within(host: &str, part: &str) -> bool {
+fn is_host_within(host: &str, subtree: &str) -> bool {
     let host = host.strip_suffix('.').unwrap_or(host);
-    match host.strip_suffix(part) {
+    match host.strip_suffix(subtree) {
         Some("") => true,
-        Some(before) => part.is_empty() || part.starts_with('.') || before.ends_with('.'),
+        Some(before) => subtree.is_empty() || subtree.starts_with('.') || before.ends_with('.'),
         None => false,
     }
 }

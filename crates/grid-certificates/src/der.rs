@@ -17,22 +17,22 @@ pub(crate) mod tag {
 
 /// The input is not DER, or has a different element than the format requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct BadDer;
+pub(crate) struct DerError;
 
 /// A DER element.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Element<'a> {
+pub(crate) struct DerElement<'a> {
     pub(crate) tag: u8,
     pub(crate) content: &'a [u8],
     /// The whole element: tag, length and content.
-    pub(crate) whole: &'a [u8],
+    pub(crate) encoded: &'a [u8],
 }
 
 /// A reader over the unread part of an element's content.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Reader<'a>(&'a [u8]);
+pub(crate) struct DerReader<'a>(&'a [u8]);
 
-impl<'a> Reader<'a> {
+impl<'a> DerReader<'a> {
     pub(crate) fn new(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
@@ -52,51 +52,51 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the next element.
-    pub(crate) fn any(&mut self) -> Result<Element<'a>, BadDer> {
-        let (tag, rest) = self.0.split_first().ok_or(BadDer)?;
-        let (first, rest) = rest.split_first().ok_or(BadDer)?;
+    pub(crate) fn read_any(&mut self) -> Result<DerElement<'a>, DerError> {
+        let (tag, rest) = self.0.split_first().ok_or(DerError)?;
+        let (first, rest) = rest.split_first().ok_or(DerError)?;
         // None of the formats read here uses multi-byte tags (above 30).
         if tag & 0x1f == 0x1f {
-            return Err(BadDer);
+            return Err(DerError);
         }
         let (length, rest) = match first {
             0..=0x7f => (usize::from(*first), rest),
             0x81..=0x84 => {
-                let (digits, rest) = rest.split_at_checked(usize::from(first & 0x7f)).ok_or(BadDer)?;
+                let (digits, rest) = rest.split_at_checked(usize::from(first & 0x7f)).ok_or(DerError)?;
                 (digits.iter().fold(0, |length, digit| length << 8 | usize::from(*digit)), rest)
             }
             // DER has no indefinite length, and nothing needs more than four length bytes.
-            _ => return Err(BadDer),
+            _ => return Err(DerError),
         };
-        let (content, rest) = rest.split_at_checked(length).ok_or(BadDer)?;
-        let whole = self.0.get(..self.0.len() - rest.len()).ok_or(BadDer)?;
+        let (content, rest) = rest.split_at_checked(length).ok_or(DerError)?;
+        let encoded = self.0.get(..self.0.len() - rest.len()).ok_or(DerError)?;
         self.0 = rest;
-        Ok(Element { tag: *tag, content, whole })
+        Ok(DerElement { tag: *tag, content, encoded })
     }
 
     /// Reads the next element, which must have the given tag.
-    pub(crate) fn expect(&mut self, tag: u8) -> Result<Element<'a>, BadDer> {
-        Some(self.any()?).filter(|element| element.tag == tag).ok_or(BadDer)
+    pub(crate) fn read_tagged(&mut self, tag: u8) -> Result<DerElement<'a>, DerError> {
+        Some(self.read_any()?).filter(|element| element.tag == tag).ok_or(DerError)
     }
 
     /// Reads the next element if it has the given tag.
-    pub(crate) fn optional(&mut self, tag: u8) -> Result<Option<Element<'a>>, BadDer> {
-        if self.peek() == Some(tag) { self.any().map(Some) } else { Ok(None) }
+    pub(crate) fn read_optional(&mut self, tag: u8) -> Result<Option<DerElement<'a>>, DerError> {
+        if self.peek() == Some(tag) { self.read_any().map(Some) } else { Ok(None) }
     }
 
     /// Reads the next element, which must be a SEQUENCE, and returns a reader for its content.
-    pub(crate) fn sequence(&mut self) -> Result<Self, BadDer> {
-        self.expect(tag::SEQUENCE).map(|element| Self(element.content))
+    pub(crate) fn read_sequence(&mut self) -> Result<Self, DerError> {
+        self.read_tagged(tag::SEQUENCE).map(|element| Self(element.content))
     }
 
     /// Fails unless all input has been consumed.
-    pub(crate) fn end(self) -> Result<(), BadDer> {
-        if self.is_empty() { Ok(()) } else { Err(BadDer) }
+    pub(crate) fn expect_end(self) -> Result<(), DerError> {
+        if self.is_empty() { Ok(()) } else { Err(DerError) }
     }
 }
 
 /// Strips redundant leading zeros from an integer, so that each number has a single representation.
-pub(crate) fn integer(mut content: &[u8]) -> &[u8] {
+pub(crate) fn normalize_integer(mut content: &[u8]) -> &[u8] {
     while let [0, rest @ ..] = content {
         if rest.first().is_none_or(|next| *next >= 0x80) {
             break;
@@ -111,19 +111,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn elements_are_read_in_turn() {
-        let mut reader = Reader::new(b"\x30\x03\x02\x01\x05\x04\x81\x01x");
-        let mut inner = reader.sequence().unwrap();
-        assert_eq!(inner.expect(tag::INTEGER).unwrap().content, [5]);
-        inner.end().unwrap();
-        assert!(reader.optional(tag::INTEGER).unwrap().is_none());
-        let text = reader.optional(tag::OCTET_STRING).unwrap().unwrap();
-        assert_eq!((text.content, text.whole), (&b"x"[..], &b"\x04\x81\x01x"[..]));
-        reader.end().unwrap();
+    fn elements_are_read_in_order() {
+        let mut reader = DerReader::new(b"\x30\x03\x02\x01\x05\x04\x81\x01x");
+        let mut inner = reader.read_sequence().unwrap();
+        assert_eq!(inner.read_tagged(tag::INTEGER).unwrap().content, [5]);
+        inner.expect_end().unwrap();
+        assert!(reader.read_optional(tag::INTEGER).unwrap().is_none());
+        let text = reader.read_optional(tag::OCTET_STRING).unwrap().unwrap();
+        assert_eq!((text.content, text.encoded), (&b"x"[..], &b"\x04\x81\x01x"[..]));
+        reader.expect_end().unwrap();
     }
 
     #[test]
-    fn what_is_cut_or_endless_is_refused() {
+    fn truncated_and_indefinite_lengths_are_rejected() {
         for bad in [
             &b""[..],
             b"\x30",
@@ -134,20 +134,20 @@ mod tests {
             b"\x30\x85\0\0\0\0\0",
             b"\x3f\x81\x01\x00",
         ] {
-            assert!(Reader::new(bad).any().is_err(), "{bad:x?}");
+            assert!(DerReader::new(bad).read_any().is_err(), "{bad:x?}");
         }
     }
 
     #[test]
-    fn a_number_has_one_form() {
-        for (given, kept) in [
+    fn integers_are_normalized() {
+        for (input, expected) in [
             (&b"\x00"[..], &b"\x00"[..]),
             (b"\x00\x00\x05", b"\x05"),
             (b"\x00\x80", b"\x00\x80"),
             (b"\x00\x00\x80", b"\x00\x80"),
             (b"\x80", b"\x80"),
         ] {
-            assert_eq!(integer(given), kept);
+            assert_eq!(normalize_integer(input), expected);
         }
     }
 }

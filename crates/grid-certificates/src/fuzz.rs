@@ -3,15 +3,15 @@
 use x509_parser::prelude::{FromDer, X509Name};
 
 use crate::certificate::Certificate;
-use crate::name::Name;
+use crate::name::CertificateName;
 use crate::policy;
 use crate::revocation::RevocationList;
 
 /// Returns the number of entries in a revocation list, if it was issued by the given CA. Both inputs are DER.
 #[must_use]
-pub fn revocation_list(authority: &[u8], list: &[u8]) -> Option<usize> {
-    let authority = Certificate::new(authority).ok()?;
-    RevocationList::new(list, std::iter::once(&authority)).ok().map(|list| list.len())
+pub fn parse_revocation_list(ca: &[u8], list: &[u8]) -> Option<usize> {
+    let ca = Certificate::from_der(ca).ok()?;
+    RevocationList::parse_and_verify(list, std::iter::once(&ca)).ok().map(|list| list.len())
 }
 
 /// Returns whether the rules in a policy file allow a CA to certify `subject`, a DER-encoded name, or `None` if the
@@ -19,6 +19,6 @@ pub fn revocation_list(authority: &[u8], list: &[u8]) -> Option<usize> {
 #[must_use]
 pub fn permits(signing_policy: bool, text: &str, subject: &[u8]) -> Option<bool> {
     let (_, subject) = X509Name::from_der(subject).ok()?;
-    let parse = if signing_policy { policy::signing_policy } else { policy::namespaces };
-    Some(policy::allow(&parse(text).ok()?, &Name::new(&subject)))
+    let parse = if signing_policy { policy::parse_signing_policy } else { policy::parse_namespaces };
+    Some(policy::is_allowed(&parse(text).ok()?, &CertificateName::from_x509(&subject)))
 }

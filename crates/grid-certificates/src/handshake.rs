@@ -11,26 +11,26 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, UnixTime};
 use webpki::RawPublicKeyEntity;
 
-use crate::key::Key;
+use crate::key::CertificateKey;
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
-use crate::refused::{Refused, Whose};
+use crate::error::{CertificateValidationError, CertificateRole};
 
 /// A client certificate verifier that completes every handshake in which the client proves possession of its
 /// certificate's key, regardless of the issuer.
 ///
 /// This lets the response to a request explain why a client is rejected, which a failed handshake cannot. **An
-/// established connection is not yet authenticated**: pass `peer_certificates()` to [`crate::Authorities::judge`] for
+/// established connection is not yet authenticated**: pass `peer_certificates()` to [`crate::TrustedCas::validate_client`] for
 /// every request, including after a resumed handshake, which bypasses this verifier.
 ///
 /// A client is rejected during the handshake if its proof would be worthless because its key is too small or of an
-/// unknown type: see [`refused_handshake`].
+/// unknown type: see [`handshake_rejection`].
 #[derive(Debug)]
-pub struct ProvenKey {
+pub struct KeyPossessionVerifier {
     algorithms: WebPkiSupportedAlgorithms,
     mandatory: bool,
 }
 
-impl ProvenKey {
+impl KeyPossessionVerifier {
     /// Creates a verifier that rejects clients without a certificate.
     #[must_use]
     pub fn mandatory(provider: &CryptoProvider) -> Arc<Self> {
@@ -44,16 +44,16 @@ impl ProvenKey {
     }
 }
 
-/// Returns the reason for a failed handshake, if [`ProvenKey`] rejected the client's certificate.
+/// Returns the reason for a failed handshake, if [`KeyPossessionVerifier`] rejected the client's certificate.
 #[must_use]
-pub fn refused_handshake(error: &Error) -> Option<&Refused> {
+pub fn handshake_rejection(error: &Error) -> Option<&CertificateValidationError> {
     match error {
         Error::InvalidCertificate(CertificateError::Other(OtherError(inner))) => inner.downcast_ref(),
         _ => None,
     }
 }
 
-impl ClientCertVerifier for ProvenKey {
+impl ClientCertVerifier for KeyPossessionVerifier {
     fn client_auth_mandatory(&self) -> bool {
         self.mandatory
     }
@@ -69,12 +69,12 @@ impl ClientCertVerifier for ProvenKey {
         intermediates: &[CertificateDer<'_>],
         _now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        let bytes = intermediates.iter().map(|one| one.len()).sum::<usize>() + end_entity.len();
+        let bytes = intermediates.iter().map(|item| item.len()).sum::<usize>() + end_entity.len();
         if intermediates.len() >= MAX_CERTIFICATES || bytes > MAX_CHAIN_BYTES {
-            return Err(refuse(Refused::TooLarge));
+            return Err(to_tls_error(CertificateValidationError::TooLarge));
         }
-        match key(end_entity)?.fault() {
-            Some(fault) => Err(refuse(Refused::Key { whose: Whose::Presented, fault })),
+        match extract_key(end_entity)?.problem() {
+            Some(error) => Err(to_tls_error(CertificateValidationError::UnusableKey { role: CertificateRole::Presented, cause: error })),
             None => Ok(ClientCertVerified::assertion()),
         }
     }
@@ -85,14 +85,14 @@ impl ClientCertVerifier for ProvenKey {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let key = key(certificate)?;
+        let key = extract_key(certificate)?;
         let info = key.info();
         let key = RawPublicKeyEntity::try_from(&info).map_err(|_| CertificateError::BadEncoding)?;
         let algorithms = self.algorithms.mapping.iter().find(|(scheme, _)| *scheme == signed.scheme);
         let (_, algorithms) = algorithms.ok_or(PeerMisbehaved::SignedHandshakeWithUnadvertisedSigScheme)?;
         // In TLS 1.2, a signature scheme does not specify the key's curve.
-        let proven = algorithms.iter().any(|one| key.verify_signature(*one, message, signed.signature()).is_ok());
-        if proven { Ok(HandshakeSignatureValid::assertion()) } else { Err(CertificateError::BadSignature.into()) }
+        let is_valid = algorithms.iter().any(|item| key.verify_signature(*item, message, signed.signature()).is_ok());
+        if is_valid { Ok(HandshakeSignatureValid::assertion()) } else { Err(CertificateError::BadSignature.into()) }
     }
 
     fn verify_tls13_signature(
@@ -103,7 +103,7 @@ impl ClientCertVerifier for ProvenKey {
     ) -> Result<HandshakeSignatureValid, Error> {
         // The built-in certificate check of rustls would reject proxies, because it does not know their critical
         // extension.
-        verify_tls13_signature_with_raw_key(message, &key(certificate)?.info(), signed, &self.algorithms)
+        verify_tls13_signature_with_raw_key(message, &extract_key(certificate)?.info(), signed, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -111,10 +111,10 @@ impl ClientCertVerifier for ProvenKey {
     }
 }
 
-fn key(certificate: &CertificateDer<'_>) -> Result<Key, Error> {
-    Key::of(certificate).map_err(|fault| refuse(Refused::Malformed { place: 1, fault }))
+fn extract_key(certificate: &CertificateDer<'_>) -> Result<CertificateKey, Error> {
+    CertificateKey::from_certificate(certificate).map_err(|error| to_tls_error(CertificateValidationError::Malformed { position: 1, cause: error }))
 }
 
-fn refuse(refused: Refused) -> Error {
-    Error::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(refused))))
+fn to_tls_error(error: CertificateValidationError) -> Error {
+    Error::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(error))))
 }

@@ -8,7 +8,7 @@ use x509_parser::nom::Parser as _;
 use x509_parser::prelude::{AlgorithmIdentifier, SubjectPublicKeyInfo, X509CertificateParser};
 use x509_parser::public_key::PublicKey;
 
-use crate::certificate::Malformed;
+use crate::certificate::MalformedCertificateError;
 
 /// The smallest RSA key size that is trusted, in bits.
 const MIN_RSA_BITS: usize = 2048;
@@ -39,17 +39,17 @@ static ALGORITHMS: [&dyn SignatureVerificationAlgorithm; 16] = [
 
 /// A public key.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Key {
+pub(crate) struct CertificateKey {
     /// The encoded `SubjectPublicKeyInfo`.
     info: Vec<u8>,
     /// The key bits inside the `SubjectPublicKeyInfo`.
     bits: Vec<u8>,
-    fault: Option<KeyFault>,
+    problem: Option<UnusableKeyError>,
 }
 
 /// The reason a public key is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum KeyFault {
+pub enum UnusableKeyError {
     /// The RSA key is small enough to have been broken.
     #[error("key too small: {0} bits")]
     TooSmall(usize),
@@ -63,7 +63,7 @@ pub enum KeyFault {
 
 /// Signed bytes with their signature, as in a certificate or a revocation list.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Signed<'a> {
+pub(crate) struct SignedData<'a> {
     pub(crate) message: &'a [u8],
     /// The algorithm's OID, in DER without tag and length.
     pub(crate) algorithm: &'a [u8],
@@ -72,42 +72,42 @@ pub(crate) struct Signed<'a> {
 
 /// The reason a signature is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SignatureFault {
+pub(crate) enum SignatureError {
     /// The signature was not made with this key.
-    Wrong,
+    Mismatch,
     /// The algorithm uses SHA-1 or MD5, which allow forged signatures, or is too rare to be supported.
-    Algorithm,
+    UnsupportedAlgorithm,
     /// The signer's key is too weak or of an unknown type.
-    Key(KeyFault),
+    UnusableKey(UnusableKeyError),
 }
 
-impl Key {
+impl CertificateKey {
     pub(crate) fn new(info: &SubjectPublicKeyInfo<'_>) -> Self {
-        let fault = match info.parsed() {
-            Ok(PublicKey::RSA(key)) => rsa_fault(key.modulus),
+        let error = match info.parsed() {
+            Ok(PublicKey::RSA(key)) => check_rsa_size(key.modulus),
             // The parser does not recognise Ed25519. A key for which `webpki` has no algorithm cannot verify anything.
             Ok(PublicKey::EC(_) | PublicKey::Unknown(_)) => {
-                let known = ALGORITHMS.iter().any(|one| is_of(info.raw, one.public_key_alg_id().as_ref()));
-                (!known).then_some(KeyFault::Unsupported)
+                let is_supported = ALGORITHMS.iter().any(|candidate| has_key_algorithm(info.raw, candidate.public_key_alg_id().as_ref()));
+                (!is_supported).then_some(UnusableKeyError::Unsupported)
             }
-            _ => Some(KeyFault::Unsupported),
+            _ => Some(UnusableKeyError::Unsupported),
         };
-        Self { info: info.raw.to_vec(), bits: info.subject_public_key.data.to_vec(), fault }
+        Self { info: info.raw.to_vec(), bits: info.subject_public_key.data.to_vec(), problem: error }
     }
 
     /// Extracts the key from a certificate without examining its other fields.
-    pub(crate) fn of(certificate: &[u8]) -> Result<Self, Malformed> {
+    pub(crate) fn from_certificate(certificate: &[u8]) -> Result<Self, MalformedCertificateError> {
         let parsed = X509CertificateParser::new().with_deep_parse_extensions(false).parse(certificate);
-        let (rest, parsed) = parsed.map_err(|_| Malformed("not a DER-encoded certificate"))?;
+        let (rest, parsed) = parsed.map_err(|_| MalformedCertificateError("not a DER-encoded certificate"))?;
         if !rest.is_empty() {
-            return Err(Malformed("there is trailing data after the certificate"));
+            return Err(MalformedCertificateError("there is trailing data after the certificate"));
         }
         Ok(Self::new(parsed.public_key()))
     }
 
     /// Returns the reason this key is not accepted, if there is one.
-    pub(crate) fn fault(&self) -> Option<KeyFault> {
-        self.fault
+    pub(crate) fn problem(&self) -> Option<UnusableKeyError> {
+        self.problem
     }
 
     /// Returns the `SubjectPublicKeyInfo`.
@@ -116,59 +116,59 @@ impl Key {
     }
 
     /// Verifies that the data was signed with this key.
-    pub(crate) fn verify(&self, signed: Signed<'_>) -> Result<(), SignatureFault> {
-        if let Some(fault) = self.fault {
-            return Err(SignatureFault::Key(fault));
+    pub(crate) fn verify(&self, signed: SignedData<'_>) -> Result<(), SignatureError> {
+        if let Some(error) = self.problem {
+            return Err(SignatureError::UnusableKey(error));
         }
         let info = self.info();
-        let key = RawPublicKeyEntity::try_from(&info).map_err(|_| SignatureFault::Key(KeyFault::Unsupported))?;
-        let mut fault = SignatureFault::Algorithm;
+        let key = RawPublicKeyEntity::try_from(&info).map_err(|_| SignatureError::UnusableKey(UnusableKeyError::Unsupported))?;
+        let mut error = SignatureError::UnsupportedAlgorithm;
         // Several algorithms can share an OID and differ only in their parameters or in the key's curve.
-        for algorithm in ALGORITHMS.iter().filter(|one| begins_with(one.signature_alg_id().as_ref(), signed.algorithm))
+        for algorithm in ALGORITHMS.iter().filter(|candidate| starts_with_oid(candidate.signature_alg_id().as_ref(), signed.algorithm))
         {
             match key.verify_signature(*algorithm, signed.message, signed.signature) {
                 Ok(()) => return Ok(()),
-                Err(_) => fault = SignatureFault::Wrong,
+                Err(_) => error = SignatureError::Mismatch,
             }
         }
-        Err(fault)
+        Err(error)
     }
 
     /// Like [`Self::verify`], but also accepts SHA-1. Use it only for data that the operator installed and that can
     /// only restrict access.
-    pub(crate) fn verify_installed(&self, signed: Signed<'_>) -> Result<(), SignatureFault> {
-        if signed.algorithm != SHA1_WITH_RSA || self.fault.is_some() {
+    pub(crate) fn verify_allowing_sha1(&self, signed: SignedData<'_>) -> Result<(), SignatureError> {
+        if signed.algorithm != SHA1_WITH_RSA || self.problem.is_some() {
             return self.verify(signed);
         }
         UnparsedPublicKey::new(&RSA_PKCS1_2048_8192_SHA1_FOR_LEGACY_USE_ONLY, &self.bits)
             .verify(signed.message, signed.signature)
-            .map_err(|_| SignatureFault::Wrong)
+            .map_err(|_| SignatureError::Mismatch)
     }
 }
 
-impl<'a> Signed<'a> {
+impl<'a> SignedData<'a> {
     pub(crate) fn new(message: &'a [u8], algorithm: &'a AlgorithmIdentifier<'_>, signature: &'a [u8]) -> Self {
         Self { message, algorithm: algorithm.algorithm.as_bytes(), signature }
     }
 }
 
-fn rsa_fault(modulus: &[u8]) -> Option<KeyFault> {
+fn check_rsa_size(modulus: &[u8]) -> Option<UnusableKeyError> {
     let digits = modulus.iter().skip_while(|byte| **byte == 0);
     let bits = digits.clone().next().map_or(0, |first| digits.count() * 8 - first.leading_zeros() as usize);
     match bits {
-        ..MIN_RSA_BITS => Some(KeyFault::TooSmall(bits)),
+        ..MIN_RSA_BITS => Some(UnusableKeyError::TooSmall(bits)),
         MIN_RSA_BITS..=MAX_RSA_BITS => None,
-        _ => Some(KeyFault::TooLarge(bits)),
+        _ => Some(UnusableKeyError::TooLarge(bits)),
     }
 }
 
 /// Returns whether a `SubjectPublicKeyInfo` has this algorithm, given as the content of its first SEQUENCE.
-fn is_of(info: &[u8], algorithm: &[u8]) -> bool {
-    let mut reader = crate::der::Reader::new(info);
-    reader.sequence().and_then(|mut inner| inner.sequence()).is_ok_and(|found| found.rest() == algorithm)
+fn has_key_algorithm(info: &[u8], algorithm: &[u8]) -> bool {
+    let mut reader = crate::der::DerReader::new(info);
+    reader.read_sequence().and_then(|mut inner| inner.read_sequence()).is_ok_and(|found| found.rest() == algorithm)
 }
 
 /// Returns whether the content of an `AlgorithmIdentifier` starts with this OID.
-fn begins_with(identifier: &[u8], object_id: &[u8]) -> bool {
-    crate::der::Reader::new(identifier).any().is_ok_and(|first| first.content == object_id)
+fn starts_with_oid(identifier: &[u8], object_id: &[u8]) -> bool {
+    crate::der::DerReader::new(identifier).read_any().is_ok_and(|first| first.content == object_id)
 }

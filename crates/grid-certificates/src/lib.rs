@@ -4,15 +4,15 @@
 //! which may in turn sign another proxy. CAs are installed as a directory of files, with revocation lists and with
 //! policies that restrict the subjects each CA may certify.
 //!
-//! - [`ProvenKey`] plugs into TLS and makes clients prove possession of their key.
-//! - [`Trust`] holds the current [`Authorities`] of such a directory.
-//! - [`Authorities::judge`] returns the identity behind a certificate chain, or a readable reason for rejecting it.
+//! - [`KeyPossessionVerifier`] plugs into TLS and makes clients prove possession of their key.
+//! - [`CaTrustStore`] holds the current [`TrustedCas`] of such a directory.
+//! - [`TrustedCas::validate_client`] returns the identity behind a certificate chain, or a readable reason for rejecting it.
 //!
 //! This crate knows nothing about HTTP, accounts, or the contents of the VOMS attributes in proxies.
 
-mod authorities;
+mod trusted_cas;
 mod certificate;
-mod constraints;
+mod name_constraints;
 mod der;
 #[doc(hidden)]
 pub mod fuzz;
@@ -21,21 +21,21 @@ mod key;
 mod limits;
 mod name;
 mod policy;
-mod presented;
+mod validate;
 mod provider;
 mod proxy;
-mod refused;
+mod error;
 mod revocation;
 mod time;
-mod trust;
+mod trust_store;
 
-pub use authorities::{Authorities, AuthorityReport, EndedLists, Finding, ListReport};
-pub use certificate::Malformed;
-pub use handshake::{ProvenKey, refused_handshake};
-pub use key::KeyFault;
+pub use trusted_cas::{TrustedCas, CaReport, ExpiredCrlPolicy, CaFinding, CrlStatus};
+pub use certificate::MalformedCertificateError;
+pub use handshake::{KeyPossessionVerifier, handshake_rejection};
+pub use key::UnusableKeyError;
 pub use limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES};
-pub use name::Name;
-pub use presented::Presented;
+pub use name::CertificateName;
+pub use validate::ValidatedChain;
 pub use provider::crypto_provider;
-pub use refused::{ListFault, ProxyFault, Refused, Whose};
-pub use trust::Trust;
+pub use error::{CrlError, InvalidProxyError, CertificateValidationError, CertificateRole};
+pub use trust_store::CaTrustStore;

@@ -12,7 +12,7 @@ pub(crate) const MAX_FILES: usize = 20_000;
 /// Maximum size of a certificate file or a signing policy file, in bytes.
 pub(crate) const MAX_FILE_BYTES: u64 = 1024 * 1024;
 /// Maximum size of a revocation list file, in bytes.
-pub(crate) const MAX_LIST_BYTES: u64 = 64 * 1024 * 1024;
+pub(crate) const MAX_CRL_BYTES: u64 = 64 * 1024 * 1024;
 
 /// The tolerated clock skew: a certificate's validity may start this many seconds in the future.
-pub(crate) const SKEW: i64 = 300;
+pub(crate) const MAX_CLOCK_SKEW_SECS: i64 = 300;

@@ -9,7 +9,7 @@ use x509_parser::der_parser::asn1_rs::{Any, Tag};
 use x509_parser::prelude::{FromDer, X509Name};
 
 /// Maximum number of characters of a name that messages show.
-const SHOWN: usize = 300;
+const MAX_DISPLAY_CHARS: usize = 300;
 
 /// OpenSSL's keywords for name attributes. Other attributes are written as OIDs.
 const KEYWORDS: [(&str, &str); 21] = [
@@ -44,46 +44,46 @@ pub(crate) const EMAIL: &str = "1.2.840.113549.1.9.1";
 /// in OpenSSL and as RFC 5280 §7.1 requires. Software that creates proxies, and CAs that renew their certificate, may
 /// write the same text in a different encoding.
 #[derive(Clone)]
-pub struct Name(Arc<Parsed>);
+pub struct CertificateName(Arc<ParsedName>);
 
-struct Parsed {
+struct ParsedName {
     der: Vec<u8>,
-    parts: Vec<Vec<Attribute>>,
+    rdns: Vec<Vec<NameAttribute>>,
 }
 
 /// One attribute of a name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Attribute {
-    pub(crate) kind: String,
-    value: Value,
+pub(crate) struct NameAttribute {
+    pub(crate) oid: String,
+    value: AttributeValue,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Value {
+enum AttributeValue {
     /// A string, normalized for comparison.
     Text(String),
     /// The tag and bytes of a value that is not a string.
     Other(u32, Vec<u8>),
 }
 
-impl Name {
-    pub(crate) fn new(name: &X509Name<'_>) -> Self {
-        let part = |attributes: &mut dyn Iterator<Item = Attribute>| {
+impl CertificateName {
+    pub(crate) fn from_x509(name: &X509Name<'_>) -> Self {
+        let part = |attributes: &mut dyn Iterator<Item = NameAttribute>| {
             let mut part: Vec<_> = attributes.collect();
             // The attributes of an RDN are a set, so their order is irrelevant.
             part.sort();
             part
         };
-        let parts = name.iter_rdn().map(|one| {
-            part(&mut one.iter().map(|attribute| Attribute {
-                kind: attribute.attr_type().to_id_string(),
-                value: match text(attribute.attr_value()) {
-                    Some(text) => Value::Text(comparable(&text)),
-                    None => Value::Other(attribute.attr_value().tag().0, attribute.attr_value().data.to_vec()),
+        let rdns = name.iter_rdn().map(|rdn| {
+            part(&mut rdn.iter().map(|attribute| NameAttribute {
+                oid: attribute.attr_type().to_id_string(),
+                value: match decode_text(attribute.attr_value()) {
+                    Some(text) => AttributeValue::Text(normalize(&text)),
+                    None => AttributeValue::Other(attribute.attr_value().tag().0, attribute.attr_value().data.to_vec()),
                 },
             }))
         });
-        Self(Arc::new(Parsed { der: name.as_raw().to_vec(), parts: parts.collect() }))
+        Self(Arc::new(ParsedName { der: name.as_raw().to_vec(), rdns: rdns.collect() }))
     }
 
     /// Returns the DER exactly as it appears in the certificate.
@@ -95,37 +95,37 @@ impl Name {
     /// Returns whether the name has no attributes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.parts.is_empty()
+        self.0.rdns.is_empty()
     }
 
     /// Returns the RDNs, starting with the country or domain.
-    pub(crate) fn parts(&self) -> &[Vec<Attribute>] {
-        &self.0.parts
+    pub(crate) fn rdns(&self) -> &[Vec<NameAttribute>] {
+        &self.0.rdns
     }
 
     /// Returns the normalized string values of the attributes with this OID.
-    pub(crate) fn texts(&self, kind: &str) -> impl Iterator<Item = &str> {
-        self.0.parts.iter().flatten().filter(move |attribute| attribute.kind == kind).filter_map(Attribute::text)
+    pub(crate) fn text_values(&self, oid: &str) -> impl Iterator<Item = &str> {
+        self.0.rdns.iter().flatten().filter(move |attribute| attribute.oid == oid).filter_map(NameAttribute::text)
     }
 
     /// Returns whether the name equals `other` or is below it.
     pub(crate) fn is_within(&self, other: &Self) -> bool {
-        self.0.parts.starts_with(&other.0.parts)
+        self.0.rdns.starts_with(&other.0.rdns)
     }
 
     /// Returns the complete, unescaped name in the slash format that sites use in their files. Not safe for logs: use
     /// `Display` there.
-    pub(crate) fn slashes(&self) -> String {
+    pub(crate) fn to_slash_format(&self) -> String {
         let Ok((_, name)) = X509Name::from_der(&self.0.der) else { return String::new() };
         let mut out = String::new();
-        for one in name.iter_rdn() {
-            for (place, attribute) in one.iter().enumerate() {
-                out.push(if place == 0 { '/' } else { '+' });
+        for rdn in name.iter_rdn() {
+            for (index, attribute) in rdn.iter().enumerate() {
+                out.push(if index == 0 { '/' } else { '+' });
                 let id = attribute.attr_type().to_id_string();
-                let keyword = KEYWORDS.iter().find(|(_, of)| *of == id);
+                let keyword = KEYWORDS.iter().find(|(_, keyword_oid)| *keyword_oid == id);
                 out.push_str(keyword.map_or(&id, |(keyword, _)| keyword));
                 out.push('=');
-                match text(attribute.attr_value()) {
+                match decode_text(attribute.attr_value()) {
                     Some(text) => out.push_str(&text),
                     None => out.extend(attribute.attr_value().data.iter().map(|byte| format!("\\x{byte:02X}"))),
                 }
@@ -135,50 +135,50 @@ impl Name {
     }
 }
 
-impl Attribute {
+impl NameAttribute {
     pub(crate) fn text(&self) -> Option<&str> {
         match &self.value {
-            Value::Text(text) => Some(text),
-            Value::Other(..) => None,
+            AttributeValue::Text(text) => Some(text),
+            AttributeValue::Other(..) => None,
         }
     }
 }
 
-impl PartialEq for Name {
+impl PartialEq for CertificateName {
     fn eq(&self, other: &Self) -> bool {
-        self.0.parts == other.0.parts
+        self.0.rdns == other.0.rdns
     }
 }
 
-impl Eq for Name {}
+impl Eq for CertificateName {}
 
-impl Hash for Name {
+impl Hash for CertificateName {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.parts.hash(state);
+        self.0.rdns.hash(state);
     }
 }
 
 /// Formats the name with slashes for messages and logs, escaping control characters and truncating overlong names.
-impl fmt::Display for Name {
+impl fmt::Display for CertificateName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_empty() {
             return f.write_str("(no name)");
         }
-        shown(&self.slashes(), f)
+        write_sanitized(&self.to_slash_format(), f)
     }
 }
 
-impl fmt::Debug for Name {
+impl fmt::Debug for CertificateName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Name({self})")
     }
 }
 
 /// Writes untrusted text into a message, escaped and truncated.
-pub(crate) fn shown(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    for (place, c) in text.chars().enumerate() {
+pub(crate) fn write_sanitized(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    for (index, c) in text.chars().enumerate() {
         match c {
-            _ if place == SHOWN => return f.write_str("…"),
+            _ if index == MAX_DISPLAY_CHARS => return f.write_str("…"),
             // Bidirectional control characters would reverse the rest of the line.
             '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
                 write!(f, "{}", c.escape_unicode())?;
@@ -191,7 +191,7 @@ pub(crate) fn shown(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
 }
 
 /// Decodes a value as text, if it has a string type.
-fn text(value: &Any<'_>) -> Option<String> {
+fn decode_text(value: &Any<'_>) -> Option<String> {
     let units = |size: usize| Some(value.data.chunks_exact(size)).filter(|units| units.remainder().is_empty());
     match value.tag() {
         Tag::Utf8String | Tag::PrintableString | Tag::Ia5String | Tag::NumericString | Tag::VisibleString => {
@@ -212,7 +212,7 @@ fn text(value: &Any<'_>) -> Option<String> {
 }
 
 /// Normalizes text for comparison.
-fn comparable(text: &str) -> String {
+fn normalize(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for word in text.split_ascii_whitespace() {
         if !out.is_empty() {

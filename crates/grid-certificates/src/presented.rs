@@ -2,31 +2,31 @@
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 
-use crate::authorities::{Authorities, Authority};
+use crate::trusted_cas::{TrustedCas, TrustedCa};
 use crate::certificate::Certificate;
-use crate::key::SignatureFault;
+use crate::key::SignatureError;
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
-use crate::name::Name;
-use crate::proxy::{self, Behind};
-use crate::refused::{ProxyFault, Refused, Whose};
-use crate::time::{seconds, unix_time};
+use crate::name::CertificateName;
+use crate::proxy::{self, ProxyChain};
+use crate::error::{InvalidProxyError, CertificateValidationError, CertificateRole};
+use crate::time::{to_seconds, to_unix_time};
 
 /// A user or host whose certificate chains to an installed CA. Possession of the key must be proved by TLS: see
-/// [`crate::ProvenKey`].
+/// [`crate::KeyPossessionVerifier`].
 #[derive(Clone, Debug)]
-pub struct Presented {
+pub struct ValidatedChain {
     /// The end-entity certificate of the user or host, behind all proxies.
     pub certificate: CertificateDer<'static>,
     /// The subject of the end-entity certificate.
-    pub subject: Name,
+    pub subject: CertificateName,
     /// The issuer, as encoded in the end-entity certificate.
-    pub issuer: Name,
+    pub issuer: CertificateName,
     /// The DER content of its serial number: big-endian, possibly with a leading zero.
     pub serial: Vec<u8>,
     /// The last second in which the end-entity certificate is valid.
     pub not_after: UnixTime,
     /// The last second in which all certificates from the presented one up to the CA are valid.
-    pub ends: UnixTime,
+    pub chain_not_after: UnixTime,
     /// The number of proxies in the chain.
     pub proxies: usize,
     /// Whether any of the proxies is limited. Each service decides what a limited proxy may not do.
@@ -38,62 +38,62 @@ pub struct Presented {
 
 /// The kind of caller that a certificate must have been issued for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Callers {
-    Clients,
+enum CallerKind {
+    Client,
     /// Many hosts have only a server certificate, and also use it when they call other services.
-    Hosts,
+    Host,
 }
 
-impl Authorities {
+impl TrustedCas {
     /// Validates the certificates that a client presented, in TLS order with its own first. Certificates that are not
     /// part of the path are ignored.
     ///
     /// # Errors
-    /// See [`Refused`].
-    pub fn judge(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Presented, Refused> {
-        self.judge_for(chain, Callers::Clients, now)
+    /// See [`CertificateValidationError`].
+    pub fn validate_client(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+        self.validate_for(chain, CallerKind::Client, now)
     }
 
-    /// Like [`Self::judge`], but also accepts server certificates, which public CAs issue to hosts.
+    /// Like [`Self::validate_client`], but also accepts server certificates, which public CAs issue to hosts.
     ///
     /// # Errors
-    /// See [`Refused`].
-    pub fn judge_host(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<Presented, Refused> {
-        self.judge_for(chain, Callers::Hosts, now)
+    /// See [`CertificateValidationError`].
+    pub fn validate_host(&self, chain: &[CertificateDer<'_>], now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+        self.validate_for(chain, CallerKind::Host, now)
     }
 
-    fn judge_for(&self, chain: &[CertificateDer<'_>], callers: Callers, now: UnixTime) -> Result<Presented, Refused> {
-        let (chain, unreadable) = read(chain)?;
-        self.judge_read(&chain, callers, seconds(now)).map_err(|refused| match refused {
+    fn validate_for(&self, chain: &[CertificateDer<'_>], caller_kind: CallerKind, now: UnixTime) -> Result<ValidatedChain, CertificateValidationError> {
+        let (chain, unreadable) = parse_chain(chain)?;
+        self.validate_parsed(&chain, caller_kind, to_seconds(now)).map_err(|error| match error {
             // The missing certificate may be the one that could not be parsed.
-            Refused::UnknownAuthority(_) | Refused::Proxy { fault: ProxyFault::NoIssuer { .. }, .. } => {
-                unreadable.unwrap_or(refused)
+            CertificateValidationError::UnknownCa(_) | CertificateValidationError::InvalidProxy { cause: InvalidProxyError::IssuerNotSent { .. }, .. } => {
+                unreadable.unwrap_or(error)
             }
-            refused => refused,
+            error => error,
         })
     }
 
-    fn judge_read(&self, chain: &[Certificate], callers: Callers, now: i64) -> Result<Presented, Refused> {
-        let behind = proxy::walk(chain, now)?;
-        let Behind { end_entity, proxies, limited } = &behind;
-        let proxies: Vec<_> = proxies.iter().filter_map(|place| chain.get(*place)).collect();
-        let person = chain.get(*end_entity).ok_or(Refused::NoCertificate)?;
-        check_end_entity(person, callers, now)?;
-        let path = self.path(person, chain, callers, now)?;
-        path.check(self, now)?;
-        let ends = proxies.iter().chain(&path.certificates()).map(|one| one.valid.1).min();
-        Ok(Presented {
-            certificate: person.der.clone(),
-            subject: person.subject.clone(),
-            issuer: person.issuer.clone(),
-            serial: person.serial.clone(),
-            not_after: unix_time(person.valid.1),
-            ends: unix_time(ends.unwrap_or(person.valid.1)),
+    fn validate_parsed(&self, chain: &[Certificate], caller_kind: CallerKind, now: i64) -> Result<ValidatedChain, CertificateValidationError> {
+        let proxy_chain = proxy::validate_chain(chain, now)?;
+        let ProxyChain { end_entity, proxies, limited } = &proxy_chain;
+        let proxies: Vec<_> = proxies.iter().filter_map(|index| chain.get(*index)).collect();
+        let leaf = chain.get(*end_entity).ok_or(CertificateValidationError::NoCertificate)?;
+        check_end_entity(leaf, caller_kind, now)?;
+        let path = self.build_path(leaf, chain, caller_kind, now)?;
+        path.validate(self, now)?;
+        let chain_not_after = proxies.iter().chain(&path.certificates()).map(|item| item.validity.1).min();
+        Ok(ValidatedChain {
+            certificate: leaf.der.clone(),
+            subject: leaf.subject.clone(),
+            issuer: leaf.issuer.clone(),
+            serial: leaf.serial.clone(),
+            not_after: to_unix_time(leaf.validity.1),
+            chain_not_after: to_unix_time(chain_not_after.unwrap_or(leaf.validity.1)),
             proxies: proxies.len(),
             limited: *limited,
             attribute_certificates: proxies
                 .iter()
-                .map(|one| one.attribute_certificates.clone())
+                .map(|item| item.attribute_certificates.clone())
                 .filter(|certificates| !certificates.is_empty())
                 .collect(),
         })
@@ -101,24 +101,24 @@ impl Authorities {
 
     /// Builds the path from an end-entity certificate to the first installed CA. Each certificate is visited once, so
     /// CAs that signed each other cost no more than others.
-    fn path<'a>(
+    fn build_path<'a>(
         &'a self,
-        person: &'a Certificate,
+        leaf: &'a Certificate,
         sent: &'a [Certificate],
-        callers: Callers,
+        caller_kind: CallerKind,
         now: i64,
-    ) -> Result<Path<'a>, Refused> {
+    ) -> Result<CertificationPath<'a>, CertificateValidationError> {
         let mut seen = vec![false; sent.len()];
-        let mut ways = vec![vec![person]];
+        let mut pending = vec![vec![leaf]];
         // Keep the first error: the one closest to the end entity is the most informative.
         let mut refused = None;
-        while let Some(way) = ways.pop() {
-            let Some(last) = way.last().copied() else { continue };
-            let whose = whose(last, way.len());
-            match self.issuer_of(last) {
-                Ok(authority) => return Ok(Path { way, authority }),
-                Err(Some((authority, fault))) => {
-                    refused.get_or_insert_with(|| Refused::signature(whose, last, &authority.certificate, fault));
+        while let Some(partial_path) = pending.pop() {
+            let Some(last) = partial_path.last().copied() else { continue };
+            let role = certificate_role(last, partial_path.len());
+            match self.find_issuer(last) {
+                Ok(ca) => return Ok(CertificationPath { chain: partial_path, trusted_ca: ca }),
+                Err(Some((ca, error))) => {
+                    refused.get_or_insert_with(|| CertificateValidationError::from_signature_error(role, last, &ca.certificate, error));
                     // Only an installed CA may sign under its name, because users are identified by the name of their
                     // issuer.
                     continue;
@@ -126,83 +126,83 @@ impl Authorities {
                 Err(None) => {}
             }
             for (candidate, seen) in sent.iter().zip(&mut seen) {
-                if *seen || std::ptr::eq(candidate, person) || !last.names_as_issuer(candidate) {
+                if *seen || std::ptr::eq(candidate, leaf) || !last.has_issuer_name_of(candidate) {
                     continue;
                 }
-                let fit = match last.is_signed_by(candidate) {
-                    Ok(()) => check_sent_authority(candidate, last, callers, now),
+                let result = match last.verify_signed_by(candidate) {
+                    Ok(()) => check_intermediate_ca(candidate, last, caller_kind, now),
                     // Another certificate with the same name may have signed it.
-                    Err(SignatureFault::Wrong) => continue,
-                    Err(fault) => Err(Refused::signature(whose.clone(), last, candidate, fault)),
+                    Err(SignatureError::Mismatch) => continue,
+                    Err(error) => Err(CertificateValidationError::from_signature_error(role.clone(), last, candidate, error)),
                 };
                 *seen = true;
-                match fit {
-                    Ok(()) => ways.push(way.iter().copied().chain([candidate]).collect()),
-                    Err(fault) => refused = refused.or(Some(fault)),
+                match result {
+                    Ok(()) => pending.push(partial_path.iter().copied().chain([candidate]).collect()),
+                    Err(error) => refused = refused.or(Some(error)),
                 }
             }
-            if refused.is_none() && ways.is_empty() {
-                refused = Some(Refused::UnknownAuthority(last.issuer.clone()));
+            if refused.is_none() && pending.is_empty() {
+                refused = Some(CertificateValidationError::UnknownCa(last.issuer.clone()));
             }
         }
-        Err(refused.unwrap_or_else(|| Refused::UnknownAuthority(person.issuer.clone())))
+        Err(refused.unwrap_or_else(|| CertificateValidationError::UnknownCa(leaf.issuer.clone())))
     }
 }
 
 /// A certification path from a user or host to an installed CA.
-struct Path<'a> {
+struct CertificationPath<'a> {
     /// The end-entity certificate, followed by the intermediate CA certificates that the client sent.
-    way: Vec<&'a Certificate>,
-    authority: &'a Authority,
+    chain: Vec<&'a Certificate>,
+    trusted_ca: &'a TrustedCa,
 }
 
-impl<'a> Path<'a> {
+impl<'a> CertificationPath<'a> {
     fn certificates(&self) -> Vec<&'a Certificate> {
-        self.way.iter().copied().chain([&self.authority.certificate]).collect()
+        self.chain.iter().copied().chain([&self.trusted_ca.certificate]).collect()
     }
 
     /// Checks the restrictions that CAs place on the certificates below them, for the installed CA and for the
     /// installed CAs above it.
-    fn check(&self, authorities: &Authorities, now: i64) -> Result<(), Refused> {
-        let Some(nearest) = self.way.last() else { return Ok(()) };
-        if !self.authority.may_name(&nearest.subject) {
-            let authority = self.authority.certificate.subject.clone();
-            return Err(Refused::Policy { subject: nearest.subject.clone(), authority });
+    fn validate(&self, cas: &TrustedCas, now: i64) -> Result<(), CertificateValidationError> {
+        let Some(nearest) = self.chain.last() else { return Ok(()) };
+        if !self.trusted_ca.may_certify(&nearest.subject) {
+            let ca = self.trusted_ca.certificate.subject.clone();
+            return Err(CertificateValidationError::SigningPolicyViolation { subject: nearest.subject.clone(), ca });
         }
-        let mut below = self.way.clone();
-        for authority in [self.authority].into_iter().chain(authorities.above(self.authority)) {
-            let certificate = &authority.certificate;
-            certificate.check_time(Whose::Authority(certificate.subject.clone()), now)?;
+        let mut below = self.chain.clone();
+        for ca in [self.trusted_ca].into_iter().chain(cas.ancestors(self.trusted_ca)) {
+            let certificate = &ca.certificate;
+            certificate.check_validity(CertificateRole::Ca(certificate.subject.clone()), now)?;
             if let Some(nearest) = below.last() {
-                authorities.check_revocation(authority, nearest, whose(nearest, below.len()), now)?;
+                cas.check_revocation(ca, nearest, certificate_role(nearest, below.len()), now)?;
             }
             below.push(certificate);
         }
-        for (place, certificate) in below.iter().enumerate() {
-            let (under, _) = below.split_at_checked(place).unwrap_or_default();
-            check_below(certificate, under)?;
+        for (index, certificate) in below.iter().enumerate() {
+            let (under, _) = below.split_at_checked(index).unwrap_or_default();
+            check_ca_constraints(certificate, under)?;
         }
         Ok(())
     }
 }
 
 /// Returns the role of the last certificate in a path of the given length.
-fn whose(last: &Certificate, length: usize) -> Whose {
-    if length == 1 { Whose::EndEntity } else { Whose::Authority(last.subject.clone()) }
+fn certificate_role(last: &Certificate, length: usize) -> CertificateRole {
+    if length == 1 { CertificateRole::EndEntity } else { CertificateRole::Ca(last.subject.clone()) }
 }
 
 /// Parses the presented certificates, within the size limits. The first must be parsable; a parse error in another one
 /// is returned alongside the result.
-fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<Refused>), Refused> {
-    if chain.len() > MAX_CERTIFICATES || chain.iter().map(|one| one.len()).sum::<usize>() > MAX_CHAIN_BYTES {
-        return Err(Refused::TooLarge);
+fn parse_chain(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<CertificateValidationError>), CertificateValidationError> {
+    if chain.len() > MAX_CERTIFICATES || chain.iter().map(|item| item.len()).sum::<usize>() > MAX_CHAIN_BYTES {
+        return Err(CertificateValidationError::TooLarge);
     }
     let mut certificates = Vec::new();
     let mut unreadable = None;
-    for (place, der) in chain.iter().enumerate() {
-        match Certificate::new(der).map_err(|fault| Refused::Malformed { place: place + 1, fault }) {
+    for (index, der) in chain.iter().enumerate() {
+        match Certificate::from_der(der).map_err(|error| CertificateValidationError::Malformed { position: index + 1, cause: error }) {
             Ok(certificate) => certificates.push(certificate),
-            Err(refused) if place == 0 => return Err(refused),
+            Err(refused) if index == 0 => return Err(refused),
             Err(refused) => unreadable = Some(refused),
         }
     }
@@ -210,66 +210,66 @@ fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<Refuse
 }
 
 /// Checks the requirements that an end-entity certificate must meet on its own.
-fn check_end_entity(person: &Certificate, callers: Callers, now: i64) -> Result<(), Refused> {
-    if person.is_draft_proxy {
-        return Err(Refused::Proxy { subject: person.subject.clone(), fault: ProxyFault::Legacy });
+fn check_end_entity(leaf: &Certificate, caller_kind: CallerKind, now: i64) -> Result<(), CertificateValidationError> {
+    if leaf.is_draft_proxy {
+        return Err(CertificateValidationError::InvalidProxy { subject: leaf.subject.clone(), cause: InvalidProxyError::Legacy });
     }
-    person.check_time(Whose::EndEntity, now)?;
-    if let Some(fault) = person.key.fault() {
-        return Err(Refused::Key { whose: Whose::EndEntity, fault });
+    leaf.check_validity(CertificateRole::EndEntity, now)?;
+    if let Some(error) = leaf.key.problem() {
+        return Err(CertificateValidationError::UnusableKey { role: CertificateRole::EndEntity, cause: error });
     }
-    check_extensions(person, Whose::EndEntity)?;
-    let signs = person.usage.is_none_or(|usage| usage.digital_signature);
-    if person.authority == Some(true) || !signs || !is_for(person, callers) {
-        return Err(Refused::Purpose(Whose::EndEntity));
+    check_extensions(leaf, CertificateRole::EndEntity)?;
+    let can_sign = leaf.key_usage.is_none_or(|usage| usage.digital_signature);
+    if leaf.is_ca == Some(true) || !can_sign || !has_purpose(leaf, caller_kind) {
+        return Err(CertificateValidationError::WrongPurpose(CertificateRole::EndEntity));
     }
     Ok(())
 }
 
 /// Checks an intermediate CA certificate that the client sent and that is not installed.
-fn check_sent_authority(
-    authority: &Certificate,
+fn check_intermediate_ca(
+    ca: &Certificate,
     below: &Certificate,
-    callers: Callers,
+    caller_kind: CallerKind,
     now: i64,
-) -> Result<(), Refused> {
-    if authority.authority != Some(true) || authority.usage.is_some_and(|usage| !usage.certificates) {
-        let (subject, issuer) = (below.subject.clone(), authority.subject.clone());
+) -> Result<(), CertificateValidationError> {
+    if ca.is_ca != Some(true) || ca.key_usage.is_some_and(|usage| !usage.key_cert_sign) {
+        let (subject, issuer) = (below.subject.clone(), ca.subject.clone());
         return Err(if proxy::is_legacy(below) {
-            Refused::Proxy { subject, fault: ProxyFault::Legacy }
+            CertificateValidationError::InvalidProxy { subject, cause: InvalidProxyError::Legacy }
         } else {
-            Refused::NoAuthority { subject, issuer }
+            CertificateValidationError::IssuerNotCa { subject, issuer }
         });
     }
-    let whose = || Whose::Authority(authority.subject.clone());
-    authority.check_time(whose(), now)?;
-    check_extensions(authority, whose())?;
-    if is_for(authority, callers) { Ok(()) } else { Err(Refused::Purpose(whose())) }
+    let role = || CertificateRole::Ca(ca.subject.clone());
+    ca.check_validity(role(), now)?;
+    check_extensions(ca, role())?;
+    if has_purpose(ca, caller_kind) { Ok(()) } else { Err(CertificateValidationError::WrongPurpose(role())) }
 }
 
-fn check_extensions(certificate: &Certificate, whose: Whose) -> Result<(), Refused> {
-    match &certificate.not_understood {
-        Some(id) => Err(Refused::Extension { whose, id: id.clone() }),
+fn check_extensions(certificate: &Certificate, role: CertificateRole) -> Result<(), CertificateValidationError> {
+    match &certificate.unknown_critical_extension {
+        Some(id) => Err(CertificateValidationError::UnknownCriticalExtension { role, id: id.clone() }),
         None => Ok(()),
     }
 }
 
-fn is_for(certificate: &Certificate, callers: Callers) -> bool {
-    certificate.purposes.is_none_or(|purposes| purposes.client || (callers == Callers::Hosts && purposes.server))
+fn has_purpose(certificate: &Certificate, caller_kind: CallerKind) -> bool {
+    certificate.extended_key_usage.is_none_or(|purposes| purposes.client || (caller_kind == CallerKind::Host && purposes.server))
 }
 
 /// Checks a CA's path length and name constraints against the certificates below it, which are ordered with the nearest
 /// last.
-fn check_below(authority: &Certificate, under: &[&Certificate]) -> Result<(), Refused> {
+fn check_ca_constraints(ca: &Certificate, under: &[&Certificate]) -> Result<(), CertificateValidationError> {
     // Self-issued intermediate certificates are exempt from both constraints.
-    let counted = |place: usize, one: &&Certificate| place == 0 || !one.is_self_issued();
-    let under = || under.iter().enumerate().filter(|(place, one)| counted(*place, one)).map(|(_, one)| *one);
-    if authority.path_length.is_some_and(|most| under().count().saturating_sub(1) > most as usize) {
-        return Err(Refused::PathLength(authority.subject.clone()));
+    let counted = |index: usize, item: &&Certificate| index == 0 || !item.is_self_issued();
+    let under = || under.iter().enumerate().filter(|(index, item)| counted(*index, item)).map(|(_, item)| *item);
+    if ca.path_length.is_some_and(|max| under().count().saturating_sub(1) > max as usize) {
+        return Err(CertificateValidationError::PathTooLong(ca.subject.clone()));
     }
-    let Some(constraints) = &authority.constraints else { return Ok(()) };
-    match under().find(|one| !constraints.allow(one)) {
-        Some(one) => Err(Refused::Constraints { subject: one.subject.clone(), authority: authority.subject.clone() }),
+    let Some(constraints) = &ca.constraints else { return Ok(()) };
+    match under().find(|item| !constraints.allows(item)) {
+        Some(item) => Err(CertificateValidationError::NameConstraintViolation { subject: item.subject.clone(), ca: ca.subject.clone() }),
         None => Ok(()),
     }
 }

@@ -21,7 +21,7 @@ pub fn crypto_provider() -> CryptoProvider {
 #[derive(Debug)]
 struct Secp521r1;
 
-struct KeyExchange {
+struct P521KeyExchange {
     private: EphemeralPrivateKey,
     public: PublicKey,
 }
@@ -30,7 +30,7 @@ impl SupportedKxGroup for Secp521r1 {
     fn start(&self) -> Result<Box<dyn ActiveKeyExchange>, Error> {
         let private = EphemeralPrivateKey::generate(&ECDH_P521, &SystemRandom::new()).map_err(|_| GetRandomFailed)?;
         let public = private.compute_public_key().map_err(|_| GetRandomFailed)?;
-        Ok(Box::new(KeyExchange { private, public }))
+        Ok(Box::new(P521KeyExchange { private, public }))
     }
 
     fn name(&self) -> NamedGroup {
@@ -38,7 +38,7 @@ impl SupportedKxGroup for Secp521r1 {
     }
 }
 
-impl ActiveKeyExchange for KeyExchange {
+impl ActiveKeyExchange for P521KeyExchange {
     fn complete(self: Box<Self>, peer: &[u8]) -> Result<SharedSecret, Error> {
         let invalid = || Error::from(PeerMisbehaved::InvalidKeyShare);
         // The library also accepts other point formats, which TLS forbids.
@@ -63,23 +63,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_sides_get_one_secret() {
+    fn both_sides_derive_the_same_secret() {
         let (one, other) = (Secp521r1.start().unwrap(), Secp521r1.start().unwrap());
-        let (of_one, of_other) = (one.pub_key().to_vec(), other.pub_key().to_vec());
-        let secret = one.complete(&of_other).unwrap();
+        let (first_public, second_public) = (one.pub_key().to_vec(), other.pub_key().to_vec());
+        let secret = one.complete(&second_public).unwrap();
         // RFC 8446 §7.4.2: leading zeros are kept.
         assert_eq!(secret.secret_bytes().len(), 66);
-        assert_eq!(secret.secret_bytes(), other.complete(&of_one).unwrap().secret_bytes());
+        assert_eq!(secret.secret_bytes(), other.complete(&first_public).unwrap().secret_bytes());
     }
 
     #[test]
-    fn only_uncompressed_points_of_the_curve_are_taken() {
+    fn only_uncompressed_points_on_the_curve_are_accepted() {
         let point = Secp521r1.start().unwrap().pub_key().to_vec();
         let compressed = [&[2 + (point[132] & 1)], &point[1..67]].concat();
-        let beside = [&point[..132], &[point[132] ^ 1]].concat();
-        for bad in [&[][..], &[0], &compressed, &beside, &[&point[..], &[0]].concat(), &[4; 133]] {
-            let refused = Secp521r1.start().unwrap().complete(bad).err();
-            assert_eq!(refused, Some(PeerMisbehaved::InvalidKeyShare.into()), "{bad:x?}");
+        let off_curve = [&point[..132], &[point[132] ^ 1]].concat();
+        for bad in [&[][..], &[0], &compressed, &off_curve, &[&point[..], &[0]].concat(), &[4; 133]] {
+            let error = Secp521r1.start().unwrap().complete(bad).err();
+            assert_eq!(error, Some(PeerMisbehaved::InvalidKeyShare.into()), "{bad:x?}");
         }
     }
 }

@@ -2,11 +2,11 @@
 
 use x509_parser::prelude::X509Extension;
 
-use crate::certificate::{Certificate, Malformed};
-use crate::der::{BadDer, Reader, tag};
+use crate::certificate::{Certificate, MalformedCertificateError};
+use crate::der::{DerError, DerReader, tag};
 use crate::limits::MAX_PROXIES;
-use crate::name::{COMMON_NAME, Name};
-use crate::refused::{ProxyFault, Refused, Whose};
+use crate::name::{COMMON_NAME, CertificateName};
+use crate::error::{InvalidProxyError, CertificateValidationError, CertificateRole};
 
 /// `id-ppl-inheritAll`: the proxy has all permissions of its issuer.
 const INHERIT_ALL: &[u8] = b"\x2b\x06\x01\x05\x05\x07\x15\x01";
@@ -17,17 +17,17 @@ const LIMITED: &[u8] = b"\x2b\x06\x01\x04\x01\x9b\x50\x01\x01\x01\x09";
 
 /// The `proxyCertInfo` extension.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ProxyInformation {
+pub(crate) struct ProxyCertInfo {
     critical: bool,
     /// The maximum number of proxies below this one.
     path_length: Option<u64>,
-    language: Language,
+    language: PolicyLanguage,
     has_policy: bool,
 }
 
 /// The policy language of a proxy. In most cases it defines the policy on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Language {
+enum PolicyLanguage {
     InheritAll,
     Limited,
     Independent,
@@ -36,7 +36,7 @@ enum Language {
 
 /// The validated proxies of a chain and the end entity that they belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Behind {
+pub(crate) struct ProxyChain {
     /// The index of the end-entity certificate in the chain.
     pub(crate) end_entity: usize,
     /// The indexes of the proxies, starting with the presented one.
@@ -44,153 +44,153 @@ pub(crate) struct Behind {
     pub(crate) limited: bool,
 }
 
-impl ProxyInformation {
-    pub(crate) fn new(extension: &X509Extension<'_>) -> Result<Self, Malformed> {
-        Self::read(extension.critical, extension.value)
-            .map_err(|_| Malformed("its proxy information cannot be parsed"))
+impl ProxyCertInfo {
+    pub(crate) fn new(extension: &X509Extension<'_>) -> Result<Self, MalformedCertificateError> {
+        Self::parse(extension.critical, extension.value)
+            .map_err(|_| MalformedCertificateError("its proxy information cannot be parsed"))
     }
 
-    fn read(critical: bool, value: &[u8]) -> Result<Self, BadDer> {
-        let mut outer = Reader::new(value);
-        let mut inner = outer.sequence()?;
-        outer.end()?;
-        let path_length = inner.optional(tag::INTEGER)?.map(|length| number(length.content)).transpose()?;
-        let mut policy = inner.sequence()?;
-        inner.end()?;
-        let language = match policy.expect(tag::OBJECT_ID)?.content {
-            INHERIT_ALL => Language::InheritAll,
-            LIMITED => Language::Limited,
-            INDEPENDENT => Language::Independent,
-            _ => Language::Other,
+    fn parse(critical: bool, value: &[u8]) -> Result<Self, DerError> {
+        let mut outer = DerReader::new(value);
+        let mut inner = outer.read_sequence()?;
+        outer.expect_end()?;
+        let path_length = inner.read_optional(tag::INTEGER)?.map(|length| parse_path_length(length.content)).transpose()?;
+        let mut policy = inner.read_sequence()?;
+        inner.expect_end()?;
+        let language = match policy.read_tagged(tag::OBJECT_ID)?.content {
+            INHERIT_ALL => PolicyLanguage::InheritAll,
+            LIMITED => PolicyLanguage::Limited,
+            INDEPENDENT => PolicyLanguage::Independent,
+            _ => PolicyLanguage::Other,
         };
-        let has_policy = policy.optional(tag::OCTET_STRING)?.is_some();
-        policy.end()?;
+        let has_policy = policy.read_optional(tag::OCTET_STRING)?.is_some();
+        policy.expect_end()?;
         Ok(Self { critical, path_length, language, has_policy })
     }
 }
 
 /// Parses a path length. A value too large for `u64` means no limit.
-fn number(content: &[u8]) -> Result<u64, BadDer> {
-    match crate::der::integer(content) {
-        [] | [0x80..=0xff, ..] => Err(BadDer),
+fn parse_path_length(content: &[u8]) -> Result<u64, DerError> {
+    match crate::der::normalize_integer(content) {
+        [] | [0x80..=0xff, ..] => Err(DerError),
         digits if digits.len() > 8 => Ok(u64::MAX),
         digits => Ok(digits.iter().fold(0, |number, digit| number << 8 | u64::from(*digit))),
     }
 }
 
 /// Parses the attribute certificates that a VOMS client stored in this extension.
-pub(crate) fn attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>, Malformed> {
+pub(crate) fn parse_attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>, MalformedCertificateError> {
     let read = || {
-        let mut outer = Reader::new(value);
-        let mut certificates = outer.sequence()?.sequence()?;
-        outer.end()?;
+        let mut outer = DerReader::new(value);
+        let mut certificates = outer.read_sequence()?.read_sequence()?;
+        outer.expect_end()?;
         let mut found = Vec::new();
         while !certificates.is_empty() {
-            found.push(certificates.expect(tag::SEQUENCE)?.whole.to_vec());
+            found.push(certificates.read_tagged(tag::SEQUENCE)?.encoded.to_vec());
         }
         Ok(found)
     };
-    read().map_err(|BadDer| Malformed("its VOMS attributes cannot be parsed"))
+    read().map_err(|DerError| MalformedCertificateError("its VOMS attributes cannot be parsed"))
 }
 
 /// Validates the proxies from the presented certificate, the first of `chain`, up to the certificate of the user or
 /// host.
-pub(crate) fn walk(chain: &[Certificate], now: i64) -> Result<Behind, Refused> {
-    let mut current = chain.first().ok_or(Refused::NoCertificate)?;
-    let mut behind = Behind { end_entity: 0, proxies: Vec::new(), limited: false };
-    while let Some(information) = &current.proxy {
-        let below = behind.proxies.len();
-        let fault = |fault| Refused::Proxy { subject: current.subject.clone(), fault };
+pub(crate) fn validate_chain(chain: &[Certificate], now: i64) -> Result<ProxyChain, CertificateValidationError> {
+    let mut current = chain.first().ok_or(CertificateValidationError::NoCertificate)?;
+    let mut proxy_chain = ProxyChain { end_entity: 0, proxies: Vec::new(), limited: false };
+    while let Some(info) = &current.proxy {
+        let below = proxy_chain.proxies.len();
+        let error = |error| CertificateValidationError::InvalidProxy { subject: current.subject.clone(), cause: error };
         if below == MAX_PROXIES {
-            return Err(fault(ProxyFault::TooMany));
+            return Err(error(InvalidProxyError::TooMany));
         }
-        current.check_time(Whose::Proxy, now)?;
-        if let Some(fault) = current.key.fault() {
-            return Err(Refused::Key { whose: Whose::Proxy, fault });
+        current.check_validity(CertificateRole::Proxy, now)?;
+        if let Some(error) = current.key.problem() {
+            return Err(CertificateValidationError::UnusableKey { role: CertificateRole::Proxy, cause: error });
         }
-        check_form(current, information).map_err(fault)?;
-        if information.path_length.is_some_and(|most| (below as u64) > most) {
-            return Err(fault(ProxyFault::PathLength));
+        check_form(current, info).map_err(error)?;
+        if info.path_length.is_some_and(|max| (below as u64) > max) {
+            return Err(error(InvalidProxyError::PathTooLong));
         }
-        let (place, issuer) = issuer(chain, current, &behind.proxies)?;
-        check_issuer(issuer).map_err(fault)?;
-        if !extends(&current.subject, &issuer.subject) {
-            return Err(fault(ProxyFault::Subject { issuer: issuer.subject.clone() }));
+        let (index, issuer) = find_issuer(chain, current, &proxy_chain.proxies)?;
+        check_issuer(issuer).map_err(error)?;
+        if !is_proxy_subject(&current.subject, &issuer.subject) {
+            return Err(error(InvalidProxyError::SubjectMismatch { issuer: issuer.subject.clone() }));
         }
-        behind.limited |= information.language == Language::Limited;
-        behind.proxies.push(behind.end_entity);
-        behind.end_entity = place;
+        proxy_chain.limited |= info.language == PolicyLanguage::Limited;
+        proxy_chain.proxies.push(proxy_chain.end_entity);
+        proxy_chain.end_entity = index;
         current = issuer;
     }
-    Ok(behind)
+    Ok(proxy_chain)
 }
 
 /// Checks the form of a proxy certificate (RFC 3820 §3).
-fn check_form(proxy: &Certificate, information: &ProxyInformation) -> Result<(), ProxyFault> {
-    let signs = proxy.usage.is_none_or(|usage| usage.digital_signature && !usage.certificates);
-    match information.language {
-        _ if !proxy.is_v3 || !information.critical => Err(ProxyFault::Form("the proxy information is not critical")),
-        _ if proxy.has_alternative_names => Err(ProxyFault::Form("it has alternative names")),
-        _ if proxy.authority == Some(true) => Err(ProxyFault::Form("it is marked as a CA certificate")),
-        _ if !signs => Err(ProxyFault::Form("its key usage is not valid for a proxy")),
-        _ if proxy.purposes.is_some_and(|purposes| !purposes.client) => Err(ProxyFault::Form("it is not valid for client authentication")),
-        _ if proxy.not_understood.is_some() => Err(ProxyFault::Form("it has an unknown critical extension")),
-        Language::InheritAll if information.has_policy => Err(ProxyFault::Form("it has a policy although its policy language allows none")),
-        Language::InheritAll | Language::Limited => Ok(()),
-        Language::Independent => Err(ProxyFault::Independent),
-        Language::Other => Err(ProxyFault::Policy),
+fn check_form(proxy: &Certificate, info: &ProxyCertInfo) -> Result<(), InvalidProxyError> {
+    let has_valid_usage = proxy.key_usage.is_none_or(|usage| usage.digital_signature && !usage.key_cert_sign);
+    match info.language {
+        _ if !proxy.is_v3 || !info.critical => Err(InvalidProxyError::Malformed("the proxy information is not critical")),
+        _ if proxy.has_alternative_names => Err(InvalidProxyError::Malformed("it has alternative names")),
+        _ if proxy.is_ca == Some(true) => Err(InvalidProxyError::Malformed("it is marked as a CA certificate")),
+        _ if !has_valid_usage => Err(InvalidProxyError::Malformed("its key usage is not valid for a proxy")),
+        _ if proxy.extended_key_usage.is_some_and(|purposes| !purposes.client) => Err(InvalidProxyError::Malformed("it is not valid for client authentication")),
+        _ if proxy.unknown_critical_extension.is_some() => Err(InvalidProxyError::Malformed("it has an unknown critical extension")),
+        PolicyLanguage::InheritAll if info.has_policy => Err(InvalidProxyError::Malformed("it has a policy although its policy language allows none")),
+        PolicyLanguage::InheritAll | PolicyLanguage::Limited => Ok(()),
+        PolicyLanguage::Independent => Err(InvalidProxyError::Independent),
+        PolicyLanguage::Other => Err(InvalidProxyError::UnknownPolicyLanguage),
     }
 }
 
 /// Checks that the holder of this certificate may issue proxies.
-fn check_issuer(issuer: &Certificate) -> Result<(), ProxyFault> {
-    if issuer.authority == Some(true) {
-        return Err(ProxyFault::OfAuthority);
+fn check_issuer(issuer: &Certificate) -> Result<(), InvalidProxyError> {
+    if issuer.is_ca == Some(true) {
+        return Err(InvalidProxyError::IssuedByCa);
     }
-    if issuer.usage.is_some_and(|usage| !usage.digital_signature) {
-        return Err(ProxyFault::Form("its issuer's key may not sign"));
+    if issuer.key_usage.is_some_and(|usage| !usage.digital_signature) {
+        return Err(InvalidProxyError::Malformed("its issuer's key may not sign"));
     }
     Ok(())
 }
 
 /// Returns the certificate that signed `proxy`, with its index in the chain.
-fn issuer<'c>(
+fn find_issuer<'c>(
     chain: &'c [Certificate],
     proxy: &Certificate,
     below: &[usize],
-) -> Result<(usize, &'c Certificate), Refused> {
+) -> Result<(usize, &'c Certificate), CertificateValidationError> {
     let others = || {
-        let is_other = |(place, one): &(usize, &Certificate)| !below.contains(place) && !std::ptr::eq(*one, proxy);
+        let is_other = |(index, certificate): &(usize, &Certificate)| !below.contains(index) && !std::ptr::eq(*certificate, proxy);
         chain.iter().enumerate().filter(is_other)
     };
     let mut refused = None;
-    for (place, candidate) in others().filter(|(_, one)| proxy.names_as_issuer(one)) {
-        match proxy.is_signed_by(candidate) {
-            Ok(()) => return Ok((place, candidate)),
-            Err(fault) => refused = Some(Refused::signature(Whose::Proxy, proxy, candidate, fault)),
+    for (index, candidate) in others().filter(|(_, certificate)| proxy.has_issuer_name_of(certificate)) {
+        match proxy.verify_signed_by(candidate) {
+            Ok(()) => return Ok((index, candidate)),
+            Err(error) => refused = Some(CertificateValidationError::from_signature_error(CertificateRole::Proxy, proxy, candidate, error)),
         }
     }
-    let fault = || {
+    let error = || {
         // The proxy may have been signed by a certificate other than its stated issuer. Reporting both names shows what
         // went wrong.
-        let signer = others().find(|(_, one)| proxy.is_signed_by(one).is_ok());
+        let signer = others().find(|(_, certificate)| proxy.verify_signed_by(certificate).is_ok());
         match signer {
-            Some((_, signer)) => ProxyFault::Issuer { named: proxy.issuer.clone(), signer: signer.subject.clone() },
-            None => ProxyFault::NoIssuer { named: proxy.issuer.clone() },
+            Some((_, signer)) => InvalidProxyError::IssuerMismatch { stated: proxy.issuer.clone(), signer: signer.subject.clone() },
+            None => InvalidProxyError::IssuerNotSent { stated: proxy.issuer.clone() },
         }
     };
-    Err(refused.unwrap_or_else(|| Refused::Proxy { subject: proxy.subject.clone(), fault: fault() }))
+    Err(refused.unwrap_or_else(|| CertificateValidationError::InvalidProxy { subject: proxy.subject.clone(), cause: error() }))
 }
 
 /// Returns whether `proxy` equals `issuer` with one common name appended.
-fn extends(proxy: &Name, issuer: &Name) -> bool {
-    let Some((last, before)) = proxy.parts().split_last() else { return false };
-    before == issuer.parts() && matches!(last.as_slice(), [only] if only.kind == COMMON_NAME)
+fn is_proxy_subject(proxy: &CertificateName, issuer: &CertificateName) -> bool {
+    let Some((last, before)) = proxy.rdns().split_last() else { return false };
+    before == issuer.rdns() && matches!(last.as_slice(), [only] if only.oid == COMMON_NAME)
 }
 
 /// Returns whether the certificate is a Globus Toolkit 2 proxy, which has no extension and is recognised only by its
 /// name.
 pub(crate) fn is_legacy(certificate: &Certificate) -> bool {
-    let last = certificate.subject.parts().last().and_then(|part| part.first()).and_then(|last| last.text());
-    matches!(last, Some("proxy" | "limited proxy")) && extends(&certificate.subject, &certificate.issuer)
+    let last = certificate.subject.rdns().last().and_then(|part| part.first()).and_then(|last| last.text());
+    matches!(last, Some("proxy" | "limited proxy")) && is_proxy_subject(&certificate.subject, &certificate.issuer)
 }

@@ -4,14 +4,14 @@ use std::fmt;
 
 use time::OffsetDateTime;
 
-use crate::certificate::{Certificate, Malformed};
-use crate::key::{KeyFault, SignatureFault};
-use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES, SKEW};
-use crate::name::Name;
+use crate::certificate::{Certificate, MalformedCertificateError};
+use crate::key::{UnusableKeyError, SignatureError};
+use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES, MAX_CLOCK_SKEW_SECS};
+use crate::name::CertificateName;
 
 /// The reason a certificate chain was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum CertificateValidationError {
     /// No certificate was presented.
     #[error("no certificate was presented")]
     NoCertificate,
@@ -19,171 +19,171 @@ pub enum Refused {
     #[error("the certificate chain is too large: the limit is {MAX_CERTIFICATES} certificates and {} KiB in total", MAX_CHAIN_BYTES / 1024)]
     TooLarge,
     /// A certificate cannot be parsed.
-    #[error("certificate {place} of the presented chain cannot be parsed: {fault}")]
+    #[error("certificate {position} of the presented chain cannot be parsed: {cause}")]
     Malformed {
         /// The certificate's position in the chain, starting at 1.
-        place: usize,
+        position: usize,
         /// The parse error.
-        fault: Malformed,
+        cause: MalformedCertificateError,
     },
     /// A certificate has expired.
-    #[error("{whose} expired on {}", Day(*at))]
+    #[error("{role} expired on {}", DisplayTime(*at))]
     Expired {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The last second in which it was valid, since the Unix epoch.
         at: i64,
     },
     /// A certificate is not valid yet.
-    #[error("{whose} is not valid until {}: are the clocks correct?", Day(*from))]
+    #[error("{role} is not valid until {}: are the clocks correct?", DisplayTime(*from))]
     NotYetValid {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The first second in which it is valid, since the Unix epoch.
         from: i64,
     },
     /// The issuer is not installed, and none of the presented certificates leads to an installed CA.
     #[error("unknown CA {0}")]
-    UnknownAuthority(Name),
+    UnknownCa(CertificateName),
     /// The signature was not made by the issuer of that name.
-    #[error("{whose} has an invalid signature: it was not made with the key of {issuer}")]
-    Signature {
+    #[error("{role} has an invalid signature: it was not made with the key of {issuer}")]
+    InvalidSignature {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The expected signer.
-        issuer: Name,
+        issuer: CertificateName,
     },
     /// The signature uses SHA-1 or another weak or unsupported algorithm.
-    #[error("{whose} was signed by {issuer} with an algorithm that is too weak or not supported: the minimum is SHA-256")]
-    Algorithm {
+    #[error("{role} was signed by {issuer} with an algorithm that is too weak or not supported: the minimum is SHA-256")]
+    WeakAlgorithm {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The signer.
-        issuer: Name,
+        issuer: CertificateName,
     },
     /// A key in the chain is not acceptable.
-    #[error("{whose} cannot be used: {fault}")]
-    Key {
+    #[error("{role} cannot be used: {cause}")]
+    UnusableKey {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The problem with the key.
-        fault: KeyFault,
+        cause: UnusableKeyError,
     },
     /// A certificate has been revoked.
-    #[error("{whose} was revoked by {authority}")]
+    #[error("{role} was revoked by {ca}")]
     Revoked {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The CA that revoked it.
-        authority: Name,
+        ca: CertificateName,
     },
     /// The revocation status cannot be determined.
-    #[error("the revocation list of {authority} cannot be used: {fault}")]
-    RevocationList {
+    #[error("the revocation list of {ca} cannot be used: {cause}")]
+    UnusableCrl {
         /// The CA that the list belongs to.
-        authority: Name,
+        ca: CertificateName,
         /// The problem with the list.
-        fault: ListFault,
+        cause: CrlError,
     },
     /// A proxy certificate is invalid.
-    #[error("the proxy certificate {subject} is rejected: {fault}")]
-    Proxy {
+    #[error("the proxy certificate {subject} is rejected: {cause}")]
+    InvalidProxy {
         /// The proxy's subject.
-        subject: Name,
+        subject: CertificateName,
         /// The problem with the proxy.
-        fault: ProxyFault,
+        cause: InvalidProxyError,
     },
     /// A certificate was issued for a different purpose.
     #[error("{0} was not issued for client authentication")]
-    Purpose(Whose),
+    WrongPurpose(CertificateRole),
     /// A certificate was signed by an issuer that is not a CA.
     #[error("{subject} was signed by {issuer}, which is not a CA")]
-    NoAuthority {
+    IssuerNotCa {
         /// The subject of the signed certificate.
-        subject: Name,
+        subject: CertificateName,
         /// The signer.
-        issuer: Name,
+        issuer: CertificateName,
     },
     /// There are more CAs below a CA than its path length allows.
     #[error("there are more CAs below {0} than it allows")]
-    PathLength(Name),
+    PathTooLong(CertificateName),
     /// A certificate has a critical extension that is not recognised.
-    #[error("{whose} has an unknown critical extension ({id})")]
-    Extension {
+    #[error("{role} has an unknown critical extension ({id})")]
+    UnknownCriticalExtension {
         /// The affected certificate.
-        whose: Whose,
+        role: CertificateRole,
         /// The extension's OID.
         id: String,
     },
     /// The name constraints of the issuing CA, or of a CA above it, exclude the subject.
-    #[error("{subject} is outside the names for which {authority} may issue certificates (name constraints)")]
-    Constraints {
+    #[error("{subject} is outside the names for which {ca} may issue certificates (name constraints)")]
+    NameConstraintViolation {
         /// The rejected subject.
-        subject: Name,
+        subject: CertificateName,
         /// The CA whose certificate excludes the subject.
-        authority: Name,
+        ca: CertificateName,
     },
     /// The signing policy or namespaces file installed next to the CA excludes the subject.
-    #[error("{subject} is outside the names for which {authority} may issue certificates (signing policy)")]
-    Policy {
+    #[error("{subject} is outside the names for which {ca} may issue certificates (signing policy)")]
+    SigningPolicyViolation {
         /// The rejected subject.
-        subject: Name,
+        subject: CertificateName,
         /// The CA whose policy excludes the subject.
-        authority: Name,
+        ca: CertificateName,
     },
 }
 
 /// The reason a proxy certificate is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ProxyFault {
+pub enum InvalidProxyError {
     /// The chain has more than [`MAX_PROXIES`] proxies.
     #[error("the chain has more than {MAX_PROXIES} proxies")]
     TooMany,
     /// The proxy violates RFC 3820.
     #[error("{0}")]
-    Form(&'static str),
+    Malformed(&'static str),
     /// There are more proxies below this proxy than its path length allows.
     #[error("there are more proxies below it than it allows")]
-    PathLength,
+    PathTooLong,
     /// The proxy has none of its issuer's permissions.
     #[error("it is an independent proxy, which has none of its issuer's permissions")]
     Independent,
     /// The proxy restricts permissions in an unsupported policy language.
     #[error("its policy is in an unknown language")]
-    Policy,
+    UnknownPolicyLanguage,
     /// The proxy has the format of Globus Toolkit 2 or 3.
     #[error("it is a legacy proxy: create an RFC 3820 proxy (voms-proxy-init -rfc)")]
     Legacy,
     /// The proxy was signed by a CA, which may not have proxies.
     #[error("it was signed by a CA")]
-    OfAuthority,
+    IssuedByCa,
     /// The subject is not the issuer's subject with one common name appended.
     #[error("its subject should be {issuer}/CN=…")]
-    Subject {
+    SubjectMismatch {
         /// The subject of the proxy's issuer.
-        issuer: Name,
+        issuer: CertificateName,
     },
     /// The stated issuer differs from the actual signer.
-    #[error("its stated issuer is {named}, but it was signed by {signer}")]
-    Issuer {
+    #[error("its stated issuer is {stated}, but it was signed by {signer}")]
+    IssuerMismatch {
         /// The stated issuer.
-        named: Name,
+        stated: CertificateName,
         /// The actual signer.
-        signer: Name,
+        signer: CertificateName,
     },
     /// The issuer's certificate was not sent.
-    #[error("the certificate of its issuer {named} was not sent")]
-    NoIssuer {
+    #[error("the certificate of its issuer {stated} was not sent")]
+    IssuerNotSent {
         /// The stated issuer.
-        named: Name,
+        stated: CertificateName,
     },
 }
 
 /// The reason a revocation list cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ListFault {
+pub enum CrlError {
     /// The list has expired. Holds the time by which a newer one was due.
-    #[error("it expired on {}", Day(*.0))]
+    #[error("it expired on {}", DisplayTime(*.0))]
     Expired(i64),
     /// The list cannot be parsed or was not issued by the CA.
     #[error("{0}")]
@@ -192,7 +192,7 @@ pub enum ListFault {
 
 /// Identifies a certificate of the chain in error messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Whose {
+pub enum CertificateRole {
     /// The certificate that the client presented, of whatever kind.
     Presented,
     /// A proxy certificate.
@@ -200,10 +200,10 @@ pub enum Whose {
     /// The certificate of the user or host.
     EndEntity,
     /// A CA certificate.
-    Authority(Name),
+    Ca(CertificateName),
 }
 
-impl Refused {
+impl CertificateValidationError {
     /// Returns the reason as a metric label. The set of values is small and does not depend on the client's input.
     #[must_use]
     pub fn reason(&self) -> &'static str {
@@ -213,64 +213,64 @@ impl Refused {
             Self::Malformed { .. } => "malformed",
             Self::Expired { .. } => "expired",
             Self::NotYetValid { .. } => "not_yet_valid",
-            Self::UnknownAuthority(_) => "unknown_authority",
-            Self::Signature { .. } => "bad_signature",
-            Self::Algorithm { .. } => "weak_signature",
-            Self::Key { .. } => "weak_key",
+            Self::UnknownCa(_) => "unknown_authority",
+            Self::InvalidSignature { .. } => "bad_signature",
+            Self::WeakAlgorithm { .. } => "weak_signature",
+            Self::UnusableKey { .. } => "weak_key",
             Self::Revoked { .. } => "revoked",
-            Self::RevocationList { .. } => "revocation_list",
-            Self::Proxy { .. } => "proxy",
-            Self::Purpose(_) => "purpose",
-            Self::NoAuthority { .. } | Self::PathLength(_) => "no_authority",
-            Self::Extension { .. } => "extension",
-            Self::Constraints { .. } => "name_constraints",
-            Self::Policy { .. } => "signing_policy",
+            Self::UnusableCrl { .. } => "revocation_list",
+            Self::InvalidProxy { .. } => "proxy",
+            Self::WrongPurpose(_) => "purpose",
+            Self::IssuerNotCa { .. } | Self::PathTooLong(_) => "no_authority",
+            Self::UnknownCriticalExtension { .. } => "extension",
+            Self::NameConstraintViolation { .. } => "name_constraints",
+            Self::SigningPolicyViolation { .. } => "signing_policy",
         }
     }
 
-    pub(crate) fn signature(whose: Whose, of: &Certificate, issuer: &Certificate, fault: SignatureFault) -> Self {
+    pub(crate) fn from_signature_error(role: CertificateRole, certificate: &Certificate, issuer: &Certificate, error: SignatureError) -> Self {
         let name = || issuer.subject.clone();
-        match fault {
-            SignatureFault::Wrong => Self::Signature { whose, issuer: name() },
-            SignatureFault::Algorithm => Self::Algorithm { whose, issuer: name() },
+        match error {
+            SignatureError::Mismatch => Self::InvalidSignature { role, issuer: name() },
+            SignatureError::UnsupportedAlgorithm => Self::WeakAlgorithm { role, issuer: name() },
             // Attribute the error to the owner of the key, which is the signer.
-            SignatureFault::Key(fault) if of.proxy.is_some() && issuer.proxy.is_some() => {
-                Self::Key { whose: Whose::Proxy, fault }
+            SignatureError::UnusableKey(error) if certificate.proxy.is_some() && issuer.proxy.is_some() => {
+                Self::UnusableKey { role: CertificateRole::Proxy, cause: error }
             }
-            SignatureFault::Key(fault) if of.proxy.is_some() => Self::Key { whose: Whose::EndEntity, fault },
-            SignatureFault::Key(fault) => Self::Key { whose: Whose::Authority(name()), fault },
+            SignatureError::UnusableKey(error) if certificate.proxy.is_some() => Self::UnusableKey { role: CertificateRole::EndEntity, cause: error },
+            SignatureError::UnusableKey(error) => Self::UnusableKey { role: CertificateRole::Ca(name()), cause: error },
         }
     }
 }
 
 impl Certificate {
     /// Rejects the certificate outside its validity period.
-    pub(crate) fn check_time(&self, whose: Whose, now: i64) -> Result<(), Refused> {
-        let (from, until) = self.valid;
+    pub(crate) fn check_validity(&self, role: CertificateRole, now: i64) -> Result<(), CertificateValidationError> {
+        let (from, until) = self.validity;
         if now > until {
-            return Err(Refused::Expired { whose, at: until });
+            return Err(CertificateValidationError::Expired { role, at: until });
         }
-        if now.saturating_add(SKEW) < from || from > until {
-            return Err(Refused::NotYetValid { whose, from });
+        if now.saturating_add(MAX_CLOCK_SKEW_SECS) < from || from > until {
+            return Err(CertificateValidationError::NotYetValid { role, from });
         }
         Ok(())
     }
 }
 
-impl fmt::Display for Whose {
+impl fmt::Display for CertificateRole {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Proxy => f.write_str("the proxy certificate"),
             Self::Presented | Self::EndEntity => f.write_str("the certificate"),
-            Self::Authority(name) => write!(f, "the certificate of the CA {name}"),
+            Self::Ca(name) => write!(f, "the certificate of the CA {name}"),
         }
     }
 }
 
 /// Displays seconds since the Unix epoch as a UTC date and time.
-pub(crate) struct Day(pub(crate) i64);
+pub(crate) struct DisplayTime(pub(crate) i64);
 
-impl fmt::Display for Day {
+impl fmt::Display for DisplayTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match OffsetDateTime::from_unix_timestamp(self.0) {
             Ok(at) => write!(f, "{} {:02}:{:02} UTC", at.date(), at.hour(), at.minute()),

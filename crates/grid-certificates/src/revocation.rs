@@ -4,75 +4,75 @@ use x509_parser::prelude::{AlgorithmIdentifier, FromDer, X509Name};
 use x509_parser::time::ASN1Time;
 
 use crate::certificate::Certificate;
-use crate::der::{BadDer, Reader, integer, tag};
-use crate::key::{Key, Signed};
-use crate::name::Name;
+use crate::der::{DerError, DerReader, normalize_integer, tag};
+use crate::key::{CertificateKey, SignedData};
+use crate::name::CertificateName;
 
 /// `issuingDistributionPoint`: the scope of the list.
 const DISTRIBUTION_POINT: &[u8] = b"\x55\x1d\x1c";
 /// `deltaCRLIndicator`: the list contains only the changes since another list.
-const DELTA: &[u8] = b"\x55\x1d\x1b";
+const DELTA_CRL_INDICATOR: &[u8] = b"\x55\x1d\x1b";
 
 /// A verified revocation list of a CA.
 #[derive(Debug)]
 pub(crate) struct RevocationList {
-    pub(crate) issuer: Name,
+    pub(crate) issuer: CertificateName,
     /// The key that signed the list.
-    pub(crate) signer: Key,
-    pub(crate) issued: i64,
+    pub(crate) signer: CertificateKey,
+    pub(crate) this_update: i64,
     /// The time by which a newer list is due, if the list specifies one.
-    pub(crate) next: Option<i64>,
+    pub(crate) next_update: Option<i64>,
     /// The revoked serial numbers, sorted.
     revoked: Vec<Box<[u8]>>,
 }
 
 /// The reason a revocation list cannot be loaded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum BadList {
+pub(crate) enum CrlLoadError {
     /// The list cannot be parsed, so its issuer is unknown too.
     #[error("it cannot be parsed or is truncated")]
     Unreadable,
     /// The list's issuer is not an installed CA.
     #[error("it was issued by {0}, which is not installed")]
-    Stranger(Name),
+    UnknownIssuer(CertificateName),
     /// The list belongs to the CA with this name, but is invalid.
     #[error("{1}")]
-    Of(Name, &'static str),
+    Invalid(CertificateName, &'static str),
 }
 
 impl RevocationList {
     /// Parses a revocation list and verifies that one of the given CAs signed it.
-    pub(crate) fn new<'c>(der: &[u8], authorities: impl Iterator<Item = &'c Certificate>) -> Result<Self, BadList> {
-        let mut outer = Reader::new(der);
-        let mut list = outer.sequence().map_err(|BadDer| BadList::Unreadable)?;
-        let signed = list.expect(tag::SEQUENCE).map_err(|BadDer| BadList::Unreadable)?;
-        let mut inner = Reader::new(signed.content);
-        let issuer = issuer(&mut inner).map_err(|BadDer| BadList::Unreadable)?;
-        let of = |fault| BadList::Of(issuer.clone(), fault);
-        let unreadable = |BadDer| of("it cannot be parsed or is truncated");
+    pub(crate) fn parse_and_verify<'c>(der: &[u8], cas: impl Iterator<Item = &'c Certificate>) -> Result<Self, CrlLoadError> {
+        let mut outer = DerReader::new(der);
+        let mut list = outer.read_sequence().map_err(|DerError| CrlLoadError::Unreadable)?;
+        let signed = list.read_tagged(tag::SEQUENCE).map_err(|DerError| CrlLoadError::Unreadable)?;
+        let mut inner = DerReader::new(signed.content);
+        let issuer = read_issuer(&mut inner).map_err(|DerError| CrlLoadError::Unreadable)?;
+        let invalid = |error| CrlLoadError::Invalid(issuer.clone(), error);
+        let unreadable = |DerError| invalid("it cannot be parsed or is truncated");
 
-        let authorities: Vec<_> = authorities.filter(|authority| authority.subject == issuer).collect();
-        if authorities.is_empty() {
-            return Err(BadList::Stranger(issuer));
+        let cas: Vec<_> = cas.filter(|ca| ca.subject == issuer).collect();
+        if cas.is_empty() {
+            return Err(CrlLoadError::UnknownIssuer(issuer));
         }
-        let algorithm = list.expect(tag::SEQUENCE).map_err(unreadable)?;
-        let signature = list.expect(tag::BIT_STRING).map_err(unreadable)?;
-        let (_, algorithm) = AlgorithmIdentifier::from_der(algorithm.whole).map_err(|_| unreadable(BadDer))?;
-        let signature = signature.content.strip_prefix(&[0]).ok_or(BadDer).map_err(unreadable)?;
-        let signed = Signed::new(signed.whole, &algorithm, signature);
-        let signer = authorities.iter().find(|authority| authority.key.verify_installed(signed).is_ok());
-        let signer = signer.ok_or_else(|| of("it was not signed by the CA"))?.key.clone();
+        let algorithm = list.read_tagged(tag::SEQUENCE).map_err(unreadable)?;
+        let signature = list.read_tagged(tag::BIT_STRING).map_err(unreadable)?;
+        let (_, algorithm) = AlgorithmIdentifier::from_der(algorithm.encoded).map_err(|_| unreadable(DerError))?;
+        let signature = signature.content.strip_prefix(&[0]).ok_or(DerError).map_err(unreadable)?;
+        let signed = SignedData::new(signed.encoded, &algorithm, signature);
+        let signer = cas.iter().find(|ca| ca.key.verify_allowing_sha1(signed).is_ok());
+        let signer = signer.ok_or_else(|| invalid("it was not signed by the CA"))?.key.clone();
 
-        let issued = time(&mut inner).map_err(unreadable)?;
-        let has_next = matches!(inner.peek(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
-        let next = has_next.then(|| time(&mut inner)).transpose().map_err(unreadable)?;
-        let entries = inner.optional(tag::SEQUENCE).map_err(unreadable)?;
-        let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| revoked(Reader::new(entries.content)));
-        let revoked = revoked.map_err(unreadable)?.ok_or_else(|| of("it covers certificates of other CAs"))?;
+        let this_update = read_time(&mut inner).map_err(unreadable)?;
+        let has_next_update = matches!(inner.peek(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
+        let next_update = has_next_update.then(|| read_time(&mut inner)).transpose().map_err(unreadable)?;
+        let entries = inner.read_optional(tag::SEQUENCE).map_err(unreadable)?;
+        let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| read_revoked_serials(DerReader::new(entries.content)));
+        let revoked = revoked.map_err(unreadable)?.ok_or_else(|| invalid("it covers certificates of other CAs"))?;
         if !is_complete(inner).map_err(unreadable)? {
-            return Err(of("it covers only some certificates"));
+            return Err(invalid("it covers only some certificates"));
         }
-        Ok(Self { issuer, signer, issued, next, revoked })
+        Ok(Self { issuer, signer, this_update, next_update, revoked })
     }
 
     /// Returns the number of revoked certificates.
@@ -82,44 +82,44 @@ impl RevocationList {
 
     /// Returns whether both are copies of the same list.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
-        (self.issued, self.next) == (other.issued, other.next)
+        (self.this_update, self.next_update) == (other.this_update, other.next_update)
             && self.signer == other.signer
             && self.issuer == other.issuer
             && self.revoked == other.revoked
     }
 
     /// Returns whether the certificate with this serial number is revoked.
-    pub(crate) fn has(&self, serial: &[u8]) -> bool {
-        self.revoked.binary_search_by(|one| one.as_ref().cmp(integer(serial))).is_ok()
+    pub(crate) fn contains(&self, serial: &[u8]) -> bool {
+        self.revoked.binary_search_by(|item| item.as_ref().cmp(normalize_integer(serial))).is_ok()
     }
 }
 
 /// Skips the version and the algorithm, and reads the issuer name.
-fn issuer(list: &mut Reader<'_>) -> Result<Name, BadDer> {
+fn read_issuer(list: &mut DerReader<'_>) -> Result<CertificateName, DerError> {
     // A list without a version field is version 1, which differs only in having no extensions.
-    list.optional(tag::INTEGER)?;
-    list.expect(tag::SEQUENCE)?;
-    let name = list.expect(tag::SEQUENCE)?;
-    X509Name::from_der(name.whole).map(|(_, name)| Name::new(&name)).map_err(|_| BadDer)
+    list.read_optional(tag::INTEGER)?;
+    list.read_tagged(tag::SEQUENCE)?;
+    let name = list.read_tagged(tag::SEQUENCE)?;
+    X509Name::from_der(name.encoded).map(|(_, name)| CertificateName::from_x509(&name)).map_err(|_| DerError)
 }
 
-fn time(list: &mut Reader<'_>) -> Result<i64, BadDer> {
-    let (_, time) = ASN1Time::from_der(list.any()?.whole).map_err(|_| BadDer)?;
+fn read_time(list: &mut DerReader<'_>) -> Result<i64, DerError> {
+    let (_, time) = ASN1Time::from_der(list.read_any()?.encoded).map_err(|_| DerError)?;
     Ok(time.timestamp())
 }
 
 /// Reads and sorts the revoked serial numbers. Returns `None` if an entry has a critical extension: the only one in use
 /// belongs to lists that cover several CAs.
-fn revoked(mut entries: Reader<'_>) -> Result<Option<Vec<Box<[u8]>>>, BadDer> {
+fn read_revoked_serials(mut entries: DerReader<'_>) -> Result<Option<Vec<Box<[u8]>>>, DerError> {
     let mut found = Vec::new();
     while !entries.is_empty() {
-        let mut entry = entries.sequence()?;
-        found.push(Box::from(integer(entry.expect(tag::INTEGER)?.content)));
-        entry.any()?;
-        if let Some(extensions) = entry.optional(tag::SEQUENCE)? {
-            let mut extensions = Reader::new(extensions.content);
+        let mut entry = entries.read_sequence()?;
+        found.push(Box::from(normalize_integer(entry.read_tagged(tag::INTEGER)?.content)));
+        entry.read_any()?;
+        if let Some(extensions) = entry.read_optional(tag::SEQUENCE)? {
+            let mut extensions = DerReader::new(extensions.content);
             while !extensions.is_empty() {
-                if extension(&mut extensions)?.critical {
+                if read_extension(&mut extensions)?.critical {
                     return Ok(None);
                 }
             }
@@ -129,41 +129,41 @@ fn revoked(mut entries: Reader<'_>) -> Result<Option<Vec<Box<[u8]>>>, BadDer> {
     Ok(Some(found))
 }
 
-struct Extension<'a> {
+struct CrlExtension<'a> {
     id: &'a [u8],
     critical: bool,
     value: &'a [u8],
 }
 
-fn extension<'a>(extensions: &mut Reader<'a>) -> Result<Extension<'a>, BadDer> {
-    let mut one = extensions.sequence()?;
-    let id = one.expect(tag::OBJECT_ID)?.content;
-    let critical = one.optional(tag::BOOLEAN)?.is_some_and(|critical| critical.content != [0]);
-    let value = one.expect(tag::OCTET_STRING)?.content;
-    Ok(Extension { id, critical, value })
+fn read_extension<'a>(extensions: &mut DerReader<'a>) -> Result<CrlExtension<'a>, DerError> {
+    let mut item = extensions.read_sequence()?;
+    let id = item.read_tagged(tag::OBJECT_ID)?.content;
+    let critical = item.read_optional(tag::BOOLEAN)?.is_some_and(|critical| critical.content != [0]);
+    let value = item.read_tagged(tag::OCTET_STRING)?.content;
+    Ok(CrlExtension { id, critical, value })
 }
 
 /// Returns whether, according to its extensions, the list covers all certificates of its CA.
-fn is_complete(mut list: Reader<'_>) -> Result<bool, BadDer> {
-    let Some(extensions) = list.optional(tag::CONTEXT_0)? else { return Ok(true) };
-    let mut extensions = Reader::new(extensions.content).sequence()?;
+fn is_complete(mut list: DerReader<'_>) -> Result<bool, DerError> {
+    let Some(extensions) = list.read_optional(tag::CONTEXT_0)? else { return Ok(true) };
+    let mut extensions = DerReader::new(extensions.content).read_sequence()?;
     while !extensions.is_empty() {
-        let one = extension(&mut extensions)?;
-        let tells_all = match one.id {
+        let item = read_extension(&mut extensions)?;
+        let covers_all = match item.id {
             DISTRIBUTION_POINT => {
-                let mut scope = Reader::new(one.value).sequence()?;
-                let mut all = true;
+                let mut scope = DerReader::new(item.value).read_sequence()?;
+                let mut is_unrestricted = true;
                 while !scope.is_empty() {
                     // [0] gives the list's location and [1] restricts it to users and hosts. Both are acceptable here.
-                    let one = scope.any()?;
-                    all &= matches!(one.tag, 0xa0 | 0x81) || one.content == [0];
+                    let item = scope.read_any()?;
+                    is_unrestricted &= matches!(item.tag, 0xa0 | 0x81) || item.content == [0];
                 }
-                all
+                is_unrestricted
             }
-            DELTA => false,
-            _ => !one.critical,
+            DELTA_CRL_INDICATOR => false,
+            _ => !item.critical,
         };
-        if !tells_all {
+        if !covers_all {
             return Ok(false);
         }
     }

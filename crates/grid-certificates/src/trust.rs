@@ -8,40 +8,40 @@ use arc_swap::ArcSwap;
 use parking_lot::Mutex;
 use rustls_pki_types::UnixTime;
 
-use crate::authorities::{Authorities, EndedLists, Finding, Folder, Known};
-use crate::time::seconds;
+use crate::trusted_cas::{TrustedCas, ExpiredCrlPolicy, CaFinding, CaDirectory, LastGoodFiles};
+use crate::time::to_seconds;
 
 /// The installed CAs as of the last refresh of their directory.
 #[derive(Debug)]
-pub struct Trust {
+pub struct CaTrustStore {
     path: PathBuf,
-    ended_lists: EndedLists,
-    current: ArcSwap<Authorities>,
+    expired_crl_policy: ExpiredCrlPolicy,
+    current: ArcSwap<TrustedCas>,
     /// The files seen by the last load. The lock is held during a refresh, so that an older state never replaces a
     /// newer one.
-    read: Mutex<Folder>,
+    last_scan: Mutex<CaDirectory>,
 }
 
-impl Trust {
-    /// Loads the directory for the first time: see [`Authorities::load`]. The findings are available through
-    /// [`Self::authorities`].
+impl CaTrustStore {
+    /// Loads the directory for the first time: see [`TrustedCas::load`]. The findings are available through
+    /// [`Self::trusted_cas`].
     ///
     /// # Errors
     /// When the directory cannot be listed.
-    pub fn open(path: &Path, ended_lists: EndedLists, now: UnixTime) -> io::Result<Self> {
-        let folder = Folder::look(path)?;
-        let authorities = Authorities::read(&folder, ended_lists, now, &Known::default());
+    pub fn open(path: &Path, expired_crl_policy: ExpiredCrlPolicy, now: UnixTime) -> io::Result<Self> {
+        let dir = CaDirectory::scan(path)?;
+        let cas = TrustedCas::from_directory(&dir, expired_crl_policy, now, &LastGoodFiles::default());
         Ok(Self {
             path: path.to_owned(),
-            ended_lists,
-            current: ArcSwap::from_pointee(authorities),
-            read: Mutex::new(folder),
+            expired_crl_policy,
+            current: ArcSwap::from_pointee(cas),
+            last_scan: Mutex::new(dir),
         })
     }
 
     /// Returns the current CAs. Call it once per request, so that the request sees a consistent state.
     #[must_use]
-    pub fn authorities(&self) -> Arc<Authorities> {
+    pub fn trusted_cas(&self) -> Arc<TrustedCas> {
         self.current.load_full()
     }
 
@@ -52,17 +52,17 @@ impl Trust {
     ///
     /// # Errors
     /// When the directory cannot be listed. The previously loaded state remains in effect.
-    pub fn refresh(&self, now: UnixTime) -> io::Result<Option<Vec<Finding>>> {
-        let mut read = self.read.lock();
-        let folder = Folder::look(&self.path)?;
-        let old = self.authorities();
-        if folder == *read && old.next_change.is_none_or(|at| seconds(now) <= at) {
+    pub fn refresh(&self, now: UnixTime) -> io::Result<Option<Vec<CaFinding>>> {
+        let mut last_scan = self.last_scan.lock();
+        let dir = CaDirectory::scan(&self.path)?;
+        let old = self.trusted_cas();
+        if dir == *last_scan && old.next_change.is_none_or(|timestamp| to_seconds(now) <= timestamp) {
             return Ok(None);
         }
-        let new = Authorities::read(&folder, self.ended_lists, now, &old.known);
+        let new = TrustedCas::from_directory(&dir, self.expired_crl_policy, now, &old.last_good);
         let findings = new.findings().iter().filter(|finding| !old.findings().contains(finding)).cloned().collect();
         self.current.store(Arc::new(new));
-        *read = folder;
+        *last_scan = dir;
         Ok(Some(findings))
     }
 }
@@ -79,18 +79,18 @@ mod tests {
     const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
     #[test]
-    fn a_list_is_read_again_only_when_its_file_or_its_authority_changes() {
+    fn crl_is_reloaded_only_when_its_file_or_its_ca_changes() {
         let now = UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000));
-        let folder = TempDir::new().unwrap();
+        let dir = TempDir::new().unwrap();
         let copy = |from: &str, to: &str| {
-            let new = folder.path().join("new~");
+            let new = dir.path().join("new~");
             fs::copy(format!("{DATA}/{from}"), &new).unwrap();
-            fs::rename(new, folder.path().join(to)).unwrap();
+            fs::rename(new, dir.path().join(to)).unwrap();
         };
         copy("pki/ca.cert.pem", "ca.pem");
         copy("pki/crl-revokes-user2.pem", "ca.r0");
-        let trust = Trust::open(folder.path(), EndedLists::Use, now).unwrap();
-        let list = || trust.authorities().known.lists.values().next().cloned();
+        let trust = CaTrustStore::open(dir.path(), ExpiredCrlPolicy::Use, now).unwrap();
+        let list = || trust.trusted_cas().last_good.lists.values().next().cloned();
         let first = list().unwrap();
 
         copy("openssl/sha1-ca.pem", "other.pem");
@@ -101,7 +101,7 @@ mod tests {
         assert!(trust.refresh(now).unwrap().is_some());
         assert!(!Arc::ptr_eq(&first, &list().unwrap()));
 
-        fs::remove_file(folder.path().join("ca.pem")).unwrap();
+        fs::remove_file(dir.path().join("ca.pem")).unwrap();
         assert!(trust.refresh(now).unwrap().is_some());
         assert!(list().is_none(), "nobody is there whose signature it has");
     }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use http::StatusCode;
 
-use crate::address::Place;
+use crate::address::SpecialAddressKind;
 
 /// The reason an outbound request failed. Show it only in logs and to operators: it would reveal the operator's network
 /// to the party that specified the server.
@@ -13,28 +13,28 @@ use crate::address::Place;
 pub enum FetchError {
     /// The URL is not an `https` URL, or contains credentials.
     #[error("must be an https URL without credentials")]
-    Address,
+    InvalidUrl,
     /// The host name cannot be resolved.
     #[error("{host} cannot be resolved: {error}")]
-    Unknown {
+    UnresolvedHost {
         /// The host.
         host: String,
         /// The resolver's error.
         error: io::Error,
     },
     /// The host is in a network that requests on behalf of third parties must not reach.
-    #[error("{host} is at {address}, an address of {place}; to allow it, add its network to `outgoing.allow`")]
-    Denied {
+    #[error("{host} is at {address}, an address of {kind}; to allow it, add its network to `outgoing.allow`")]
+    AddressDenied {
         /// The host.
         host: String,
         /// One of the host's IP addresses.
         address: IpAddr,
         /// The kind of that address.
-        place: Place,
+        kind: SpecialAddressKind,
     },
     /// The port is not the protocol's standard port.
     #[error("{host} would be contacted on the non-standard port {port}; to allow it, add its network to `outgoing.allow`")]
-    Port {
+    PortDenied {
         /// The host.
         host: String,
         /// The port.
@@ -45,7 +45,7 @@ pub enum FetchError {
     Connection(#[from] io::Error),
     /// The trusted CA certificates cannot be loaded.
     #[error("{0}")]
-    Authorities(String),
+    CaCertificates(String),
     /// The response was not valid HTTP or was interrupted.
     #[error("no valid response: {0}")]
     Http(#[from] hyper::Error),

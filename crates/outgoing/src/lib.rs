@@ -12,24 +12,24 @@
 mod address;
 mod error;
 mod exchange;
-mod fetch;
-mod mail;
+mod client;
+mod email;
 mod slots;
-mod trust;
+mod tls;
 mod webhook;
 
 #[cfg(test)]
-mod fetch_test;
+mod client_test;
 #[cfg(test)]
-mod mail_test;
+mod email_test;
 #[cfg(test)]
 mod test_server;
 
-pub use address::{Place, place};
+pub use address::{SpecialAddressKind, classify_address};
 pub use error::FetchError;
-pub use exchange::Answer;
-pub use fetch::{Call, Outgoing};
-pub use mail::{Letter, MailFault, MailServer, MailSettings, Offered, Security, WrongSettings};
-pub use slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, Purpose, Requester};
-pub use trust::Trust;
-pub use webhook::signature;
+pub use exchange::OutgoingResponse;
+pub use client::{OutgoingRequest, OutgoingClient};
+pub use email::{OutgoingEmail, EmailDeliveryError, SmtpClient, SmtpSettings, PendingDelivery, SmtpTlsMode, InvalidSenderError};
+pub use slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, RequestPurpose, Requester};
+pub use tls::TlsOverrides;
+pub use webhook::sign_webhook;

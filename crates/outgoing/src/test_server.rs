@@ -18,39 +18,39 @@ pub(crate) struct Server {
     /// The server's self-signed certificate.
     certificate: NamedTempFile,
     connections: Arc<AtomicUsize>,
-    answer: Arc<Mutex<String>>,
+    response: Arc<Mutex<String>>,
     request: Arc<Mutex<String>>,
 }
 
 impl Server {
     pub(crate) async fn start() -> Self {
-        let own = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+        let self_signed = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
         let mut certificate = NamedTempFile::new().unwrap();
-        certificate.write_all(own.cert.pem().as_bytes()).unwrap();
-        let key = PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
+        certificate.write_all(self_signed.cert.pem().as_bytes()).unwrap();
+        let key = PrivateKeyDer::Pkcs8(self_signed.signing_key.serialize_der().into());
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions().unwrap();
-        let tls = tls.with_no_client_auth().with_single_cert(vec![own.cert.der().clone()], key).unwrap();
+        let tls = tls.with_no_client_auth().with_single_cert(vec![self_signed.cert.der().clone()], key).unwrap();
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let server = Self {
             port: listener.local_addr().unwrap().port(),
             certificate,
             connections: Arc::default(),
-            answer: Arc::default(),
+            response: Arc::default(),
             request: Arc::default(),
         };
-        let (connections, answer) = (Arc::clone(&server.connections), Arc::clone(&server.answer));
-        let last = Arc::clone(&server.request);
+        let (connections, response) = (Arc::clone(&server.connections), Arc::clone(&server.response));
+        let last_request = Arc::clone(&server.request);
         tokio::spawn(async move {
             let tls = TlsAcceptor::from(Arc::new(tls));
             while let Ok((stream, _)) = listener.accept().await {
                 connections.fetch_add(1, Ordering::SeqCst);
-                let answer = answer.lock().unwrap().clone();
+                let response = response.lock().unwrap().clone();
                 let Ok(mut stream) = tls.accept(stream).await else { continue };
                 let mut request = Vec::new();
-                while !is_whole(&request) && stream.read_buf(&mut request).await.is_ok_and(|read| read > 0) {}
-                *last.lock().unwrap() = String::from_utf8(request).unwrap();
-                let _ = stream.write_all(answer.as_bytes()).await;
+                while !is_complete_request(&request) && stream.read_buf(&mut request).await.is_ok_and(|read| read > 0) {}
+                *last_request.lock().unwrap() = String::from_utf8(request).unwrap();
+                let _ = stream.write_all(response.as_bytes()).await;
                 let _ = stream.shutdown().await;
             }
         });
@@ -58,10 +58,10 @@ impl Server {
     }
 
     /// Sets the response for all later requests.
-    pub(crate) fn answers(&self, status: &str, headers: &str, body: &str) {
+    pub(crate) fn set_response(&self, status: &str, headers: &str, body: &str) {
         let length = body.len();
-        let answer = format!("HTTP/1.1 {status}\r\n{headers}content-length: {length}\r\n\r\n{body}");
-        *self.answer.lock().unwrap() = answer;
+        let response = format!("HTTP/1.1 {status}\r\n{headers}content-length: {length}\r\n\r\n{body}");
+        *self.response.lock().unwrap() = response;
     }
 
     pub(crate) fn url(&self, host: &str) -> String {
@@ -85,7 +85,7 @@ impl Server {
 }
 
 /// Returns whether a request has been received completely.
-fn is_whole(request: &[u8]) -> bool {
+fn is_complete_request(request: &[u8]) -> bool {
     let request = String::from_utf8_lossy(request);
     let Some((head, body)) = request.split_once("\r\n\r\n") else { return false };
     let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());

@@ -2,23 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use crate::binding::Received;
-use crate::fault::Fault;
-use crate::names::{ASSERTION, METADATA, POST, PROTOCOL, REDIRECT, SOAP};
-use crate::role::{self, MAX_CERTIFICATES, MAX_ID, address, certificates};
-use crate::xml::{self, Element, Scope};
+use crate::binding::ReceivedMessage;
+use crate::error::SamlError;
+use crate::namespaces::{ASSERTION, METADATA, POST, PROTOCOL, REDIRECT, SOAP};
+use crate::role_descriptor::{self, MAX_CERTIFICATES, MAX_ENTITY_ID_BYTES, endpoint_url, read_certificates};
+use crate::xml::{self, Element, NamespaceScope};
 use crate::{encryption, instant};
 
 /// Maximum size of a service provider's metadata.
-const MAX_METADATA: usize = 48 * 1024;
+const MAX_METADATA_BYTES: usize = 48 * 1024;
 /// Maximum combined size of a request's ID and its context classes, because both are carried in URLs.
-const MAX_CARRIED: usize = 512;
+const MAX_CARRIED_BYTES: usize = 512;
 /// How long a request is valid, in seconds.
-const MAX_AGE: u64 = 3600;
+const MAX_REQUEST_AGE_SECS: u64 = 3600;
 
 /// A SAML service provider, as described by its metadata. Endpoints that it does not have are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Application {
+pub struct SamlSp {
     /// The entity ID.
     #[prost(string, tag = "1")]
     pub entity_id: String,
@@ -50,7 +50,7 @@ pub struct Application {
 
 /// A verified authentication request from a service provider. Values that it does not specify are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Requested {
+pub struct VerifiedAuthnRequest {
     /// The request ID, or empty if the service provider sent no request.
     pub id: String,
     /// The URL to send the response to. It has not yet been checked that the URL belongs to the service provider.
@@ -68,98 +68,98 @@ pub struct Requested {
 }
 
 fn is_true(element: &Element, attribute: &str) -> bool {
-    ["true", "1"].contains(&element.value(attribute))
+    ["true", "1"].contains(&element.attribute_or_empty(attribute))
 }
 
-impl Application {
+impl SamlSp {
     /// Parses metadata supplied by an administrator. It is trusted, so no signature is required.
     ///
     /// # Errors
     /// When the metadata is invalid. The error describes what it must be.
     pub fn parse(metadata: &str) -> Result<Self, &'static str> {
-        if metadata.len() > MAX_METADATA {
+        if metadata.len() > MAX_METADATA_BYTES {
             return Err("at most 48 KiB");
         }
         let text = metadata.trim_start_matches(['\u{feff}', ' ', '\t', '\r', '\n']);
-        let root = xml::parse(text.as_bytes(), Scope::default()).map_err(|_| "well-formed XML without a DOCTYPE")?;
-        let entities = root.descendants().filter(|one| one.is(METADATA, "EntityDescriptor"));
+        let root = xml::parse(text.as_bytes(), NamespaceScope::default()).map_err(|_| "well-formed XML without a DOCTYPE")?;
+        let entities = root.descendants().filter(|element| element.is(METADATA, "EntityDescriptor"));
         let found: Vec<_> =
-            entities.filter_map(|entity| Some((entity, role::find(entity, "SPSSODescriptor")?))).collect();
+            entities.filter_map(|entity| Some((entity, role_descriptor::find(entity, "SPSSODescriptor")?))).collect();
         let [(entity, role)] = found[..] else { return Err("the metadata of exactly one SAML 2 service provider") };
-        let consumers = || role.all(METADATA, "AssertionConsumerService").filter(|one| one.value("Binding") == POST);
-        let default = consumers().find(|one| is_true(one, "isDefault")).or_else(|| consumers().next());
-        let location = |service: &Element| service.value("Location").trim().to_owned();
-        let logout = |binding| role.all(METADATA, "SingleLogoutService").find(|one| one.value("Binding") == binding);
-        let application = Self {
-            entity_id: entity.value("entityID").trim().to_owned(),
-            consumers: consumers().map(|one| (one.value("index").to_owned(), location(one))).collect(),
+        let consumers = || role.children_named(METADATA, "AssertionConsumerService").filter(|element| element.attribute_or_empty("Binding") == POST);
+        let default = consumers().find(|element| is_true(element, "isDefault")).or_else(|| consumers().next());
+        let location = |service: &Element| service.attribute_or_empty("Location").trim().to_owned();
+        let logout = |binding| role.children_named(METADATA, "SingleLogoutService").find(|element| element.attribute_or_empty("Binding") == binding);
+        let sp = Self {
+            entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
+            consumers: consumers().map(|element| (element.attribute_or_empty("index").to_owned(), location(element))).collect(),
             default_consumer: default.map(location).ok_or("with an AssertionConsumerService for HTTP-POST")?,
-            certificates: certificates(role, "signing"),
-            encryption_certificate: (certificates(role, "encryption").into_iter())
-                .find(|der| encryption::recipient(der).is_some())
+            certificates: read_certificates(role, "signing"),
+            encryption_certificate: (read_certificates(role, "encryption").into_iter())
+                .find(|der| encryption::parse_encryption_key(der).is_some())
                 .unwrap_or_default(),
             signs_requests: is_true(role, "AuthnRequestsSigned"),
-            logout_url: address(logout(REDIRECT), "Location"),
-            logout_response_url: address(logout(REDIRECT), "ResponseLocation"),
-            soap_logout_url: address(logout(SOAP), "Location"),
+            logout_url: endpoint_url(logout(REDIRECT), "Location"),
+            logout_response_url: endpoint_url(logout(REDIRECT), "ResponseLocation"),
+            soap_logout_url: endpoint_url(logout(SOAP), "Location"),
         };
-        if !(1..=MAX_ID).contains(&application.entity_id.len()) || application.entity_id.contains(char::is_control) {
+        if !(1..=MAX_ENTITY_ID_BYTES).contains(&sp.entity_id.len()) || sp.entity_id.contains(char::is_control) {
             Err("with an entityID of at most 1024 bytes")
-        } else if !(usize::from(application.signs_requests)..=MAX_CERTIFICATES)
-            .contains(&application.certificates.len())
+        } else if !(usize::from(sp.signs_requests)..=MAX_CERTIFICATES)
+            .contains(&sp.certificates.len())
         {
             Err("with at most 8 signing certificates, and at least one if requests are signed")
         } else {
-            Ok(application)
+            Ok(sp)
         }
     }
 
     /// Verifies an authentication request from this service provider that arrived at `destination`.
     ///
     /// # Errors
-    /// See [`Fault`].
-    pub fn request(&self, received: &Received, destination: &str, now: u64) -> Result<Requested, Fault> {
+    /// See [`SamlError`].
+    pub fn verify_authn_request(&self, received: &ReceivedMessage, destination: &str, now: u64) -> Result<VerifiedAuthnRequest, SamlError> {
         let request = &received.root;
         if !request.is(PROTOCOL, "AuthnRequest") {
-            return Err(Fault::NotOne("AuthnRequest"));
+            return Err(SamlError::NotExactlyOne("AuthnRequest"));
         }
         // Without a key in the metadata, a signature proves nothing.
-        let is_signed = !self.certificates.is_empty() && received.is_signed(&self.certificates)?;
+        let is_signed = !self.certificates.is_empty() && received.verify_signature(&self.certificates)?;
         if self.signs_requests && !is_signed {
-            return Err(Fault::Unsigned);
+            return Err(SamlError::Unsigned);
         }
-        Fault::unless_equal("Issuer", &request.one(ASSERTION, "Issuer")?.text(), &self.entity_id)?;
-        Fault::unless_equal("Destination", request.attribute("Destination").unwrap_or(destination), destination)?;
-        Fault::unless_equal("ProtocolBinding", request.attribute("ProtocolBinding").unwrap_or(POST), POST)?;
-        let issued = instant::needed(request, "IssueInstant")?;
-        instant::check(issued, issued + MAX_AGE, now)?;
+        SamlError::ensure_equal("Issuer", &request.required_child(ASSERTION, "Issuer")?.text(), &self.entity_id)?;
+        SamlError::ensure_equal("Destination", request.attribute("Destination").unwrap_or(destination), destination)?;
+        SamlError::ensure_equal("ProtocolBinding", request.attribute("ProtocolBinding").unwrap_or(POST), POST)?;
+        let issued = instant::parse_required(request, "IssueInstant")?;
+        instant::check_validity(issued, issued + MAX_REQUEST_AGE_SECS, now)?;
         let consumer = match request.attribute("AssertionConsumerServiceIndex") {
             Some(index) => {
-                self.consumers.get(index).ok_or_else(|| Fault::unsupported("this AssertionConsumerServiceIndex"))?
+                self.consumers.get(index).ok_or_else(|| SamlError::unsupported("this AssertionConsumerServiceIndex"))?
             }
             None => request.attribute("AssertionConsumerServiceURL").unwrap_or(&self.default_consumer),
         };
-        let wanted = request.optional(PROTOCOL, "RequestedAuthnContext")?;
-        let requested = Requested {
-            id: request.attribute("ID").filter(|id| !id.is_empty()).ok_or(Fault::NotOne("ID"))?.to_owned(),
+        let requested_context = request.optional_child(PROTOCOL, "RequestedAuthnContext")?;
+        let requested = VerifiedAuthnRequest {
+            id: request.attribute("ID").filter(|id| !id.is_empty()).ok_or(SamlError::NotExactlyOne("ID"))?.to_owned(),
             consumer: consumer.to_owned(),
             force: is_true(request, "ForceAuthn"),
             passive: is_true(request, "IsPassive"),
             name_format: request
-                .optional(PROTOCOL, "NameIDPolicy")?
-                .map_or("", |policy| policy.value("Format"))
+                .optional_child(PROTOCOL, "NameIDPolicy")?
+                .map_or("", |policy| policy.attribute_or_empty("Format"))
                 .to_owned(),
-            contexts: wanted
+            contexts: requested_context
                 .into_iter()
-                .flat_map(|all| all.all(ASSERTION, "AuthnContextClassRef"))
+                .flat_map(|all| all.children_named(ASSERTION, "AuthnContextClassRef"))
                 .map(Element::text)
                 .collect(),
-            exact: wanted.is_some_and(|wanted| ["", "exact"].contains(&wanted.value("Comparison"))),
+            exact: requested_context.is_some_and(|requested_context| ["", "exact"].contains(&requested_context.attribute_or_empty("Comparison"))),
         };
         let carried =
             requested.contexts.iter().chain([&requested.id, &requested.name_format]).map(|text| text.len() + 3);
-        if carried.sum::<usize>() > MAX_CARRIED {
-            return Err(Fault::TooLarge("512 bytes for the ID, name format and context classes together"));
+        if carried.sum::<usize>() > MAX_CARRIED_BYTES {
+            return Err(SamlError::TooLarge("512 bytes for the ID, name format and context classes together"));
         }
         Ok(requested)
     }

@@ -2,7 +2,7 @@
 
 /// A well-known SAML attribute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Known {
+pub struct KnownAttribute {
     /// The friendly name, as used in a directory.
     pub name: &'static str,
     /// The URI, as used in an assertion.
@@ -11,15 +11,15 @@ pub struct Known {
     pub is_scoped: bool,
 }
 
-const fn plain(name: &'static str, uri: &'static str) -> Known {
-    Known { name, uri, is_scoped: false }
+const fn plain(name: &'static str, uri: &'static str) -> KnownAttribute {
+    KnownAttribute { name, uri, is_scoped: false }
 }
 
-const fn scoped(name: &'static str, uri: &'static str) -> Known {
-    Known { name, uri, is_scoped: true }
+const fn scoped(name: &'static str, uri: &'static str) -> KnownAttribute {
+    KnownAttribute { name, uri, is_scoped: true }
 }
 
-const KNOWN: &[Known] = &[
+const KNOWN_ATTRIBUTES: &[KnownAttribute] = &[
     scoped("subject-id", "urn:oasis:names:tc:SAML:attribute:subject-id"),
     scoped("pairwise-id", "urn:oasis:names:tc:SAML:attribute:pairwise-id"),
     scoped("eduPersonUniqueId", "urn:oid:1.3.6.1.4.1.5923.1.1.1.13"),
@@ -49,14 +49,14 @@ const KNOWN: &[Known] = &[
 /// Finds the attribute with this name or URI. Case and hyphens in names are ignored, because INDIGO IAM writes
 /// `subjectId`.
 #[must_use]
-pub fn known(called: &str) -> Option<&'static Known> {
-    let letters = |name: &str| name.replace('-', "").to_ascii_lowercase();
-    let name = letters(called.strip_prefix("urn:mace:dir:attribute-def:").unwrap_or(called));
-    KNOWN.iter().find(|known| known.uri == called).or_else(|| KNOWN.iter().find(|known| letters(known.name) == name))
+pub fn find_known(name_or_uri: &str) -> Option<&'static KnownAttribute> {
+    let normalize = |name: &str| name.replace('-', "").to_ascii_lowercase();
+    let name = normalize(name_or_uri.strip_prefix("urn:mace:dir:attribute-def:").unwrap_or(name_or_uri));
+    KNOWN_ATTRIBUTES.iter().find(|known| known.uri == name_or_uri).or_else(|| KNOWN_ATTRIBUTES.iter().find(|known| normalize(known.name) == name))
 }
 
 /// Returns the canonical key for an attribute: its URI if it is well known, otherwise the given name.
 #[must_use]
-pub fn uri(called: &str) -> &str {
-    known(called).map_or(called, |known| known.uri)
+pub fn canonical_uri(name_or_uri: &str) -> &str {
+    find_known(name_or_uri).map_or(name_or_uri, |known| known.uri)
 }

@@ -9,15 +9,15 @@ use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
 use url::form_urlencoded::{self, Serializer};
 
-use crate::certificate::any_signed;
-use crate::fault::Fault;
-use crate::key_pair::KeyPairs;
-use crate::names::ASSERTION;
+use crate::certificate::is_signed_by_any;
+use crate::error::SamlError;
+use crate::key_pair::SamlKeyPairs;
+use crate::namespaces::ASSERTION;
 use crate::signature::{self, RSA_SHA256};
-use crate::xml::{self, Element, Scope, Tag};
+use crate::xml::{self, Element, NamespaceScope, ElementBuilder};
 
 /// Maximum size of a decoded message.
-pub const MAX_MESSAGE: usize = 256 * 1024;
+pub const MAX_MESSAGE_BYTES: usize = 256 * 1024;
 
 pub(crate) const REQUEST: &str = "SAMLRequest";
 pub(crate) const RESPONSE: &str = "SAMLResponse";
@@ -32,100 +32,100 @@ struct QuerySignature {
 }
 
 /// An incoming SAML message. Nothing in it has been verified.
-pub struct Received {
+pub struct ReceivedMessage {
     pub(crate) root: Element,
     signature: Option<QuerySignature>,
     /// The value that the sender wants returned with the response.
     pub relay_state: String,
 }
 
-fn from_base64(text: &str) -> Result<Vec<u8>, Fault> {
+fn decode_base64(text: &str) -> Result<Vec<u8>, SamlError> {
     let compact: Vec<u8> = text.bytes().filter(|byte| !byte.is_ascii_whitespace()).collect();
-    BASE64_STANDARD.decode(compact).map_err(|_| Fault::Encoding("invalid base64"))
+    BASE64_STANDARD.decode(compact).map_err(|_| SamlError::InvalidEncoding("invalid base64"))
 }
 
-fn parsed(bytes: &[u8]) -> Result<Element, Fault> {
-    if bytes.len() > MAX_MESSAGE {
-        Err(Fault::TooLarge("256 KiB per message"))
+fn parse_message(bytes: &[u8]) -> Result<Element, SamlError> {
+    if bytes.len() > MAX_MESSAGE_BYTES {
+        Err(SamlError::TooLarge("256 KiB per message"))
     } else {
-        xml::parse(bytes, Scope::default())
+        xml::parse(bytes, NamespaceScope::default())
     }
 }
 
 /// Returns the raw `name=value` pair from a query string.
-fn pair<'a>(query: &'a str, name: &'static str) -> Result<Option<&'a str>, Fault> {
+fn find_parameter<'a>(query: &'a str, name: &'static str) -> Result<Option<&'a str>, SamlError> {
     let mut all = query.split('&').filter(|pair| pair.split('=').next() == Some(name));
     match (all.next(), all.next()) {
         (found, None) => Ok(found),
-        _ => Err(Fault::NotOne(name)),
+        _ => Err(SamlError::NotExactlyOne(name)),
     }
 }
 
-fn value_of(pair: Option<&str>) -> String {
+fn decode_value(pair: Option<&str>) -> String {
     let decoded = form_urlencoded::parse(pair.unwrap_or_default().as_bytes()).next();
     decoded.map(|(_, value)| value.into_owned()).unwrap_or_default()
 }
 
-impl Received {
+impl ReceivedMessage {
     /// Decodes a message from the form fields of the HTTP-POST binding.
     ///
     /// # Errors
-    /// When the message [is malformed](Fault::is_malformed).
-    pub fn posted(message: &str, relay_state: &str) -> Result<Self, Fault> {
-        Ok(Self { root: parsed(&from_base64(message)?)?, signature: None, relay_state: relay_state.to_owned() })
+    /// When the message [is malformed](SamlError::is_malformed).
+    pub fn from_post(message: &str, relay_state: &str) -> Result<Self, SamlError> {
+        Ok(Self { root: parse_message(&decode_base64(message)?)?, signature: None, relay_state: relay_state.to_owned() })
     }
 
     /// Decodes a request from the raw query string of the HTTP-Redirect binding.
     ///
     /// # Errors
     /// When the request is malformed or a parameter is repeated.
-    pub fn redirected(query: &str) -> Result<Self, Fault> {
-        let pairs = [pair(query, REQUEST)?, pair(query, RELAY_STATE)?, pair(query, "SigAlg")?];
-        let [message, relay_state, algorithm] = pairs.map(value_of);
+    pub fn from_redirect(query: &str) -> Result<Self, SamlError> {
+        let pairs = [find_parameter(query, REQUEST)?, find_parameter(query, RELAY_STATE)?, find_parameter(query, "SigAlg")?];
+        let [message, relay_state, algorithm] = pairs.map(decode_value);
         let mut bytes = Vec::new();
         let inflated =
-            DeflateDecoder::new(&from_base64(&message)?[..]).take(MAX_MESSAGE as u64 + 1).read_to_end(&mut bytes);
-        inflated.map_err(|_| Fault::Encoding("not compressed with DEFLATE"))?;
+            DeflateDecoder::new(&decode_base64(&message)?[..]).take(MAX_MESSAGE_BYTES as u64 + 1).read_to_end(&mut bytes);
+        inflated.map_err(|_| SamlError::InvalidEncoding("not compressed with DEFLATE"))?;
         let covered = pairs.into_iter().flatten().collect::<Vec<_>>().join("&");
-        let value = pair(query, "Signature")?.map(|pair| from_base64(&value_of(Some(pair)))).transpose()?;
+        let value = find_parameter(query, "Signature")?.map(|pair| decode_base64(&decode_value(Some(pair)))).transpose()?;
         let signature = value.map(|value| QuerySignature { covered, algorithm, value });
-        Ok(Self { root: parsed(&bytes)?, signature, relay_state })
+        Ok(Self { root: parse_message(&bytes)?, signature, relay_state })
     }
 
     /// Returns the claimed issuer, which determines the keys to verify the message with.
     #[must_use]
     pub fn issuer(&self) -> String {
-        let holders = [&self.root].into_iter().chain(self.root.all(ASSERTION, "Assertion"));
-        holders.flat_map(|holder| holder.all(ASSERTION, "Issuer")).next().map(Element::text).unwrap_or_default()
+        let elements = [&self.root].into_iter().chain(self.root.children_named(ASSERTION, "Assertion"));
+        elements.flat_map(|element| element.children_named(ASSERTION, "Issuer")).next().map(Element::text).unwrap_or_default()
     }
 
     /// Returns the ID of the request that the message claims to respond to, or an empty string.
     #[must_use]
     pub fn in_response_to(&self) -> &str {
-        self.root.value("InResponseTo")
+        self.root.attribute_or_empty("InResponseTo")
     }
 
     /// Returns whether the whole message is signed, in the way its binding defines. An invalid signature is an error.
-    pub(crate) fn is_signed(&self, certificates: &[Vec<u8>]) -> Result<bool, Fault> {
+    pub(crate) fn verify_signature(&self, certificates: &[Vec<u8>]) -> Result<bool, SamlError> {
         let Some(QuerySignature { covered, algorithm, value }) = &self.signature else {
-            return signature::is_signed(&self.root, certificates);
+            return signature::verify_enveloped(&self.root, certificates);
         };
-        let holds = any_signed(certificates, signature::algorithm(algorithm)?, covered.as_bytes(), value);
-        if holds { Ok(true) } else { Err(Fault::Signature) }
+        let is_valid = is_signed_by_any(certificates, signature::parse_algorithm(algorithm)?, covered.as_bytes(), value);
+        if is_valid { Ok(true) } else { Err(SamlError::InvalidSignature) }
     }
 }
 
 /// Builds the signed URL that carries a message to an endpoint. `parameter` is [`REQUEST`] or [`RESPONSE`].
-pub(crate) fn redirect(
+pub(crate) fn build_redirect_url(
     endpoint: &str,
-    (parameter, message): (&str, &Tag),
+    (parameter, message): (&str, &ElementBuilder),
     relay_state: &str,
-    keys: &KeyPairs,
+    keys: &SamlKeyPairs,
 ) -> String {
-    let mut deflating = DeflateEncoder::new(Vec::new(), Compression::default());
+    let mut encoder = DeflateEncoder::new(Vec::new(), Compression::default());
     // Writing to memory cannot fail.
     let deflated =
-        deflating.write_all(message.to_string().as_bytes()).and_then(|()| deflating.finish()).unwrap_or_default();
+        encoder.write_all(message.to_string().as_bytes()).and_then(|()| encoder.finish()).unwrap_or_default();
     let covered = Serializer::new(String::new())
         .append_pair(parameter, &BASE64_STANDARD.encode(deflated))
         .extend_pairs((!relay_state.is_empty()).then_some((RELAY_STATE, relay_state)))

@@ -7,15 +7,15 @@ use x509_parser::parse_x509_certificate;
 
 /// Returns the certificates in a PEM text.
 #[must_use]
-pub fn in_pem(pem: &str) -> Vec<Vec<u8>> {
+pub fn parse_pem(pem: &str) -> Vec<Vec<u8>> {
     CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().map(|der| der.to_vec()).collect()
 }
 
 /// Returns the latest expiry time among the certificates.
 #[must_use]
-pub fn last_end(certificates: &[Vec<u8>]) -> Option<u64> {
-    let end = |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
-    certificates.iter().filter_map(end).max()
+pub fn latest_expiry(certificates: &[Vec<u8>]) -> Option<u64> {
+    let expiry = |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
+    certificates.iter().filter_map(expiry).max()
 }
 
 pub(crate) fn public_key(der: &[u8]) -> Option<Vec<u8>> {
@@ -23,7 +23,7 @@ pub(crate) fn public_key(der: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Returns whether the signature was made with the key of any of the certificates.
-pub(crate) fn any_signed(
+pub(crate) fn is_signed_by_any(
     certificates: &[Vec<u8>],
     algorithm: &'static dyn VerificationAlgorithm,
     message: &[u8],

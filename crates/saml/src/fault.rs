@@ -1,14 +1,14 @@
 //! The reasons for rejecting a SAML message or document.
 
 /// Maximum number of characters of untrusted text that an error repeats.
-const QUOTED: usize = 200;
+const MAX_QUOTED_CHARS: usize = 200;
 
 /// The reason a SAML message or document was rejected. Intended for logs and administrators.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Fault {
+pub enum SamlError {
     /// The input is not XML that this crate can parse.
     #[error("invalid XML: {0}")]
-    Xml(String),
+    InvalidXml(String),
     /// The input has a document type declaration, which could define entities.
     #[error("a DOCTYPE is not allowed; is this an HTML page?")]
     Doctype,
@@ -17,10 +17,10 @@ pub enum Fault {
     TooLarge(&'static str),
     /// The message is not encoded as its binding requires.
     #[error("not encoded as the SAML binding requires: {0}")]
-    Encoding(&'static str),
+    InvalidEncoding(&'static str),
     /// This element or attribute is missing or occurs more than once.
     #[error("exactly one {0} is required")]
-    NotOne(&'static str),
+    NotExactlyOne(&'static str),
     /// The input uses this unsupported algorithm or feature.
     #[error("{0} is not accepted")]
     Unsupported(String),
@@ -29,16 +29,16 @@ pub enum Fault {
     Unsigned,
     /// The signature refers to a different element.
     #[error("the signature does not refer to the element that contains it")]
-    Reference,
+    InvalidReference,
     /// The signature was not made with any of the known keys.
     #[error("it is not signed by a known key (RSA of at least 2048 bits, P-256 or P-384)")]
-    Signature,
+    InvalidSignature,
     /// The content differs from what was signed.
     #[error("it was modified after it was signed")]
-    Digest,
+    DigestMismatch,
     /// None of Woad's keys can decrypt the data.
     #[error("it is not encrypted for one of our keys, or is damaged")]
-    Decryption,
+    DecryptionFailed,
     /// AES-CBC was used without a signature. An attacker who can modify the ciphertext could then recover the
     /// plaintext.
     #[error("AES-CBC is accepted only in a signed response: configure the identity provider to use AES-GCM or to \
@@ -46,7 +46,7 @@ pub enum Fault {
     UnsignedCbc,
     /// The identity provider reports that the sign-in failed.
     #[error("the identity provider returned the status {0}")]
-    Status(String),
+    FailureStatus(String),
     /// The response does not belong to any request.
     #[error("it is not a response to any of our requests")]
     Unsolicited,
@@ -58,27 +58,27 @@ pub enum Fault {
     Expired,
     /// The validity period has not started.
     #[error("it is not valid yet: is the sender's clock ahead?")]
-    Early,
+    NotYetValid,
 }
 
 /// Makes untrusted text safe for a log by replacing control characters and truncating it.
-pub(crate) fn quoted(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(QUOTED).collect()
+pub(crate) fn sanitize(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(MAX_QUOTED_CHARS).collect()
 }
 
-impl Fault {
+impl SamlError {
     /// Returns whether the input could not even be parsed.
     #[must_use]
     pub const fn is_malformed(&self) -> bool {
-        matches!(self, Self::Xml(_) | Self::Doctype | Self::TooLarge(_) | Self::Encoding(_))
+        matches!(self, Self::InvalidXml(_) | Self::Doctype | Self::TooLarge(_) | Self::InvalidEncoding(_))
     }
 
-    pub(crate) fn unsupported(what: &str) -> Self {
-        Self::Unsupported(quoted(what))
+    pub(crate) fn unsupported(feature: &str) -> Self {
+        Self::Unsupported(sanitize(feature))
     }
 
     /// Fails unless the value with this name equals the expected one.
-    pub(crate) fn unless_equal(name: &'static str, found: &str, expected: &str) -> Result<(), Self> {
-        if found == expected { Ok(()) } else { Err(Self::Mismatch(name, format!("\"{}\"", quoted(found)))) }
+    pub(crate) fn ensure_equal(name: &'static str, actual: &str, expected: &str) -> Result<(), Self> {
+        if actual == expected { Ok(()) } else { Err(Self::Mismatch(name, format!("\"{}\"", sanitize(actual)))) }
     }
 }

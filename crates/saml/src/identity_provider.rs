@@ -3,24 +3,24 @@
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use crate::application::{Application, Requested};
-use crate::fault::Fault;
-use crate::key_pair::KeyPairs;
-use crate::logout::Logouts;
+use crate::saml_sp::{SamlSp, VerifiedAuthnRequest};
+use crate::error::SamlError;
+use crate::key_pair::SamlKeyPairs;
+use crate::logout::SingleLogout;
 use crate::name_id::NameId;
-use crate::names::{ASSERTION, POST, PROTOCOL, REDIRECT};
-use crate::role::{self, key_descriptor, service};
-use crate::signature::signed;
-use crate::xml::Tag;
+use crate::namespaces::{ASSERTION, POST, PROTOCOL, REDIRECT};
+use crate::role_descriptor::{self, build_key_descriptor, build_service};
+use crate::signature::sign_element;
+use crate::xml::ElementBuilder;
 use crate::{attribute, encryption, instant, message};
 
 /// How long an assertion is valid, in seconds.
-const LIFE: u64 = 300;
+const ASSERTION_LIFETIME_SECS: u64 = 300;
 /// The number of seconds by which a service provider's clock may be behind.
-const EARLY: u64 = 30;
+const NOT_BEFORE_SKEW_SECS: u64 = 30;
 
 /// Woad's own SAML identity provider, which issues responses to service providers.
-pub struct IdentityProvider {
+pub struct LocalIdp {
     /// Woad's entity ID.
     pub entity_id: String,
     /// The endpoint for authentication requests.
@@ -28,22 +28,22 @@ pub struct IdentityProvider {
     /// The endpoint for logout messages.
     pub logout_url: String,
     /// The signing keys.
-    pub keys: KeyPairs,
+    pub keys: SamlKeyPairs,
 }
 
 /// The information about a user that an assertion gives to a service provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Statement {
+pub struct AssertionContent {
     /// The service provider's entity ID.
     pub audience: String,
     /// The certificate to encrypt the assertion for, or `None` to leave it unencrypted.
-    pub recipient: Option<Vec<u8>>,
+    pub encryption_certificate: Option<Vec<u8>>,
     /// The user's name ID at this service provider.
     pub name_id: NameId,
     /// The session index by which the service provider refers to the user's session.
     pub session_index: String,
     /// The time at which the user signed in.
-    pub signed_in: u64,
+    pub authn_instant: u64,
     /// The authentication context class of the sign-in.
     pub context: String,
     /// The user's attributes, by name or URI.
@@ -52,7 +52,7 @@ pub struct Statement {
 
 /// The status of a response that carries no assertion (SAML Core §3.2.2.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
+pub enum FailureStatus {
     /// The user or a policy denied the request.
     RequestDenied,
     /// The request is passive, but a page would have to be shown.
@@ -63,99 +63,99 @@ pub enum Status {
     InvalidNameIdPolicy,
 }
 
-fn attribute_tag((name, values): &(String, Vec<String>)) -> Tag {
-    let known = attribute::known(name).filter(|known| known.uri == name);
+fn build_attribute((name, values): &(String, Vec<String>)) -> ElementBuilder {
+    let known = attribute::find_known(name).filter(|known| known.uri == name);
     let format = if name.contains(':') { "uri" } else { "basic" };
-    Tag::new("saml:Attribute")
-        .with("Name", name)
-        .with("NameFormat", &format!("urn:oasis:names:tc:SAML:2.0:attrname-format:{format}"))
-        .with("FriendlyName", known.map_or("", |known| known.name))
-        .children(values.iter().map(|value| Tag::new("saml:AttributeValue").text(value)))
+    ElementBuilder::new("saml:Attribute")
+        .attribute("Name", name)
+        .attribute("NameFormat", &format!("urn:oasis:names:tc:SAML:2.0:attrname-format:{format}"))
+        .attribute("FriendlyName", known.map_or("", |known| known.name))
+        .children(values.iter().map(|value| ElementBuilder::new("saml:AttributeValue").text(value)))
 }
 
-impl IdentityProvider {
+impl LocalIdp {
     /// Renders the identity provider's metadata with the given display name.
     #[must_use]
-    pub fn metadata(&self, name: &str) -> String {
-        let shown = Tag::new("mdui:UIInfo").child(Tag::new("mdui:DisplayName").with("xml:lang", "en").text(name));
+    pub fn render_metadata(&self, name: &str) -> String {
+        let ui_info = ElementBuilder::new("mdui:UIInfo").child(ElementBuilder::new("mdui:DisplayName").attribute("xml:lang", "en").text(name));
         let formats = [NameId::PERSISTENT, NameId::TRANSIENT, NameId::EMAIL];
-        let role = Tag::new("md:IDPSSODescriptor")
-            .with("protocolSupportEnumeration", PROTOCOL)
-            .child(Tag::new("md:Extensions").child(shown))
-            .children(self.keys.certificates().map(|der| key_descriptor("signing", der)))
-            .children([REDIRECT, POST].map(|binding| service("md:SingleLogoutService", binding, &self.logout_url)))
-            .children(formats.map(|format| Tag::new("md:NameIDFormat").text(format)))
-            .children([REDIRECT, POST].map(|binding| service("md:SingleSignOnService", binding, &self.sign_in_url)));
-        role::document(&self.entity_id, role)
+        let role = ElementBuilder::new("md:IDPSSODescriptor")
+            .attribute("protocolSupportEnumeration", PROTOCOL)
+            .child(ElementBuilder::new("md:Extensions").child(ui_info))
+            .children(self.keys.certificates().map(|der| build_key_descriptor("signing", der)))
+            .children([REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)))
+            .children(formats.map(|format| ElementBuilder::new("md:NameIDFormat").text(format)))
+            .children([REDIRECT, POST].map(|binding| build_service("md:SingleSignOnService", binding, &self.sign_in_url)));
+        role_descriptor::render_document(&self.entity_id, role)
     }
 
-    fn assertion(&self, request: &Requested, told: &Statement, id: &str, now: u64) -> Result<Tag, Fault> {
-        let until = instant::write(now + LIFE);
-        let head = Tag::new("saml:Assertion")
-            .with("xmlns:saml", ASSERTION)
-            .with("ID", &format!("{id}-a"))
-            .with("Version", "2.0")
-            .with("IssueInstant", &instant::write(now))
-            .child(Tag::new("saml:Issuer").text(&self.entity_id));
-        let data = Tag::new("saml:SubjectConfirmationData")
-            .with("NotOnOrAfter", &until)
-            .with("Recipient", &request.consumer)
-            .with("InResponseTo", &request.id);
-        let bearer = Tag::new("saml:SubjectConfirmation").with("Method", "urn:oasis:names:tc:SAML:2.0:cm:bearer");
+    fn build_assertion(&self, request: &VerifiedAuthnRequest, content: &AssertionContent, id: &str, now: u64) -> Result<ElementBuilder, SamlError> {
+        let not_on_or_after = instant::format_datetime(now + ASSERTION_LIFETIME_SECS);
+        let head = ElementBuilder::new("saml:Assertion")
+            .attribute("xmlns:saml", ASSERTION)
+            .attribute("ID", &format!("{id}-a"))
+            .attribute("Version", "2.0")
+            .attribute("IssueInstant", &instant::format_datetime(now))
+            .child(ElementBuilder::new("saml:Issuer").text(&self.entity_id));
+        let data = ElementBuilder::new("saml:SubjectConfirmationData")
+            .attribute("NotOnOrAfter", &not_on_or_after)
+            .attribute("Recipient", &request.consumer)
+            .attribute("InResponseTo", &request.id);
+        let bearer = ElementBuilder::new("saml:SubjectConfirmation").attribute("Method", "urn:oasis:names:tc:SAML:2.0:cm:bearer");
         let mut rest = vec![
-            Tag::new("saml:Subject").child(told.name_id.tag()).child(bearer.child(data)),
-            Tag::new("saml:Conditions")
-                .with("NotBefore", &instant::write(now.saturating_sub(EARLY)))
-                .with("NotOnOrAfter", &until)
-                .child(Tag::new("saml:AudienceRestriction").child(Tag::new("saml:Audience").text(&told.audience))),
-            Tag::new("saml:AuthnStatement")
-                .with("AuthnInstant", &instant::write(told.signed_in))
-                .with("SessionIndex", &told.session_index)
-                .child(Tag::new("saml:AuthnContext").child(Tag::new("saml:AuthnContextClassRef").text(&told.context))),
+            ElementBuilder::new("saml:Subject").child(content.name_id.to_xml()).child(bearer.child(data)),
+            ElementBuilder::new("saml:Conditions")
+                .attribute("NotBefore", &instant::format_datetime(now.saturating_sub(NOT_BEFORE_SKEW_SECS)))
+                .attribute("NotOnOrAfter", &not_on_or_after)
+                .child(ElementBuilder::new("saml:AudienceRestriction").child(ElementBuilder::new("saml:Audience").text(&content.audience))),
+            ElementBuilder::new("saml:AuthnStatement")
+                .attribute("AuthnInstant", &instant::format_datetime(content.authn_instant))
+                .attribute("SessionIndex", &content.session_index)
+                .child(ElementBuilder::new("saml:AuthnContext").child(ElementBuilder::new("saml:AuthnContextClassRef").text(&content.context))),
         ];
-        if !told.attributes.is_empty() {
-            rest.push(Tag::new("saml:AttributeStatement").children(told.attributes.iter().map(attribute_tag)));
+        if !content.attributes.is_empty() {
+            rest.push(ElementBuilder::new("saml:AttributeStatement").children(content.attributes.iter().map(build_attribute)));
         }
-        let assertion = signed(head, rest, &self.keys)?;
-        let Some(recipient) = &told.recipient else { return Ok(assertion) };
+        let assertion = sign_element(head, rest, &self.keys)?;
+        let Some(recipient) = &content.encryption_certificate else { return Ok(assertion) };
         let data =
-            encryption::encrypt(&assertion, recipient).ok_or_else(|| Fault::unsupported("the service provider's encryption key"))?;
-        Ok(Tag::new("saml:EncryptedAssertion").child(data))
+            encryption::encrypt(&assertion, recipient).ok_or_else(|| SamlError::unsupported("the service provider's encryption key"))?;
+        Ok(ElementBuilder::new("saml:EncryptedAssertion").child(data))
     }
 
     /// Builds the response to a request, encoded for a form field. Both the response and its assertion are signed.
     ///
     /// # Errors
     /// When the response is too large to be signed.
-    pub fn respond(
+    pub fn build_response(
         &self,
-        request: &Requested,
-        told: Result<&Statement, Status>,
+        request: &VerifiedAuthnRequest,
+        content: Result<&AssertionContent, FailureStatus>,
         id: &str,
         now: u64,
-    ) -> Result<String, Fault> {
-        let refused = |code| vec![message::status("Responder", Some(code))];
-        let rest = match told {
-            Ok(told) => vec![message::status("Success", None), self.assertion(request, told, id, now)?],
-            Err(Status::RequestDenied) => refused("RequestDenied"),
-            Err(Status::NoPassive) => refused("NoPassive"),
-            Err(Status::NoAuthnContext) => refused("NoAuthnContext"),
-            Err(Status::InvalidNameIdPolicy) => refused("InvalidNameIDPolicy"),
+    ) -> Result<String, SamlError> {
+        let failure = |code| vec![message::build_status("Responder", Some(code))];
+        let rest = match content {
+            Ok(content) => vec![message::build_status("Success", None), self.build_assertion(request, content, id, now)?],
+            Err(FailureStatus::RequestDenied) => failure("RequestDenied"),
+            Err(FailureStatus::NoPassive) => failure("NoPassive"),
+            Err(FailureStatus::NoAuthnContext) => failure("NoAuthnContext"),
+            Err(FailureStatus::InvalidNameIdPolicy) => failure("InvalidNameIDPolicy"),
         };
         let head = message::begin("samlp:Response", id, (&self.entity_id, &request.consumer), now);
-        Ok(BASE64_STANDARD.encode(signed(head.with("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
+        Ok(BASE64_STANDARD.encode(sign_element(head.attribute("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }
 
     /// Returns the single logout handler for a service provider.
     #[must_use]
-    pub fn logouts<'a>(&'a self, application: &'a Application) -> Logouts<'a> {
-        Logouts {
-            us: (&self.entity_id, &self.logout_url),
+    pub fn single_logout<'a>(&'a self, sp: &'a SamlSp) -> SingleLogout<'a> {
+        SingleLogout {
+            local: (&self.entity_id, &self.logout_url),
             keys: &self.keys,
-            peer: &application.entity_id,
-            certificates: &application.certificates,
-            request_url: &application.logout_url,
-            response_url: &application.logout_response_url,
+            peer: &sp.entity_id,
+            certificates: &sp.certificates,
+            request_url: &sp.logout_url,
+            response_url: &sp.logout_response_url,
         }
     }
 }

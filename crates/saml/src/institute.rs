@@ -4,28 +4,28 @@ use std::collections::BTreeMap;
 
 use regex::RegexBuilder;
 
-use crate::fault::{Fault, quoted};
+use crate::error::{SamlError, sanitize};
 use crate::instant;
-use crate::names::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH, UI, XML};
-use crate::role::{self, MAX_CERTIFICATES, MAX_ID, address, certificates};
+use crate::namespaces::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH, UI, XML};
+use crate::role_descriptor::{self, MAX_CERTIFICATES, MAX_ENTITY_ID_BYTES, endpoint_url, read_certificates};
 use crate::xml::Element;
 
 /// The entity attributes whose values are treated as categories: the entity's own categories, those that it supports,
 /// and its certifications.
-const CATEGORIES: [&str; 3] = [
+const CATEGORY_ATTRIBUTES: [&str; 3] = [
     "http://macedir.org/entity-category",
     "http://macedir.org/entity-category-support",
     "urn:oasis:names:tc:SAML:attribute:assurance-certification",
 ];
 /// Maximum size of the data that is stored for one identity provider.
-const MAX_KEPT: usize = 64 * 1024;
+const MAX_STORED_BYTES: usize = 64 * 1024;
 /// Maximum size of a compiled scope pattern.
-const MAX_PATTERN: usize = 256 * 1024;
+const MAX_PATTERN_BYTES: usize = 256 * 1024;
 
 /// An external SAML identity provider, as described by its metadata. The endpoints are those for the HTTP-Redirect
 /// binding; missing ones are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Institute {
+pub struct SamlIdp {
     /// The entity ID.
     pub entity_id: String,
     /// The display names, by language.
@@ -50,87 +50,87 @@ pub struct Institute {
 
 /// The reason an identity provider cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{entity_id}: {why}")]
-pub struct Unusable {
+#[error("{entity_id}: {reason}")]
+pub struct UnusableIdpError {
     /// The identity provider's entity ID.
     pub entity_id: String,
     /// A description of the problem.
-    pub why: String,
+    pub reason: String,
 }
 
-fn extensions<'a>(of: &'a Element, namespace: &'static str, name: &'static str) -> impl Iterator<Item = &'a Element> {
-    of.all(METADATA, "Extensions").flat_map(move |extensions| extensions.all(namespace, name))
+fn find_extensions<'a>(parent: &'a Element, namespace: &'static str, name: &'static str) -> impl Iterator<Item = &'a Element> {
+    parent.children_named(METADATA, "Extensions").flat_map(move |extensions| extensions.children_named(namespace, name))
 }
 
-fn by_language<'a>(names: impl Iterator<Item = &'a Element>) -> BTreeMap<String, String> {
-    let named = |name: &Element| {
+fn names_by_language<'a>(names: impl Iterator<Item = &'a Element>) -> BTreeMap<String, String> {
+    let to_entry = |name: &Element| {
         let language = name.attribute_in(XML, "lang").unwrap_or("en").to_ascii_lowercase();
-        (language, quoted(&name.text().split_whitespace().collect::<Vec<_>>().join(" ")))
+        (language, sanitize(&name.text().split_whitespace().collect::<Vec<_>>().join(" ")))
     };
-    names.map(named).filter(|(_, name)| !name.is_empty()).collect()
+    names.map(to_entry).filter(|(_, name)| !name.is_empty()).collect()
 }
 
-fn scope(element: &Element) -> String {
-    if ["true", "1"].contains(&element.value("regexp")) { format!("/{}/", element.text()) } else { element.text() }
+fn parse_scope(element: &Element) -> String {
+    if ["true", "1"].contains(&element.attribute_or_empty("regexp")) { format!("/{}/", element.text()) } else { element.text() }
 }
 
-impl Institute {
+impl SamlIdp {
     /// Parses an `EntityDescriptor` whose enclosing groups expire at `limit`. Returns `None` if it is not a SAML 2
     /// identity provider.
-    pub(crate) fn of(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, Unusable>> {
-        let role = role::find(entity, "IDPSSODescriptor")?;
-        let read = Self::read(entity, role, limit).map_err(|fault| fault.to_string());
-        let checked = read.and_then(|institute| institute.lack(now).map_or(Ok(institute), |why| Err(why.to_owned())));
-        Some(checked.map_err(|why| Unusable { entity_id: quoted(entity.value("entityID")), why }))
+    pub(crate) fn from_entity(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, UnusableIdpError>> {
+        let role = role_descriptor::find(entity, "IDPSSODescriptor")?;
+        let parsed = Self::parse(entity, role, limit).map_err(|error| error.to_string());
+        let checked = parsed.and_then(|idp| idp.find_problem(now).map_or(Ok(idp), |reason| Err(reason.to_owned())));
+        Some(checked.map_err(|reason| UnusableIdpError { entity_id: sanitize(entity.attribute_or_empty("entityID")), reason }))
     }
 
-    fn read(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, Fault> {
-        let service = |name| role.all(METADATA, name).find(|service| service.value("Binding") == REDIRECT);
-        let shown = |name| extensions(role, UI, "UIInfo").flat_map(move |info| info.all(UI, name));
-        let mut names = by_language(shown("DisplayName"));
+    fn parse(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, SamlError> {
+        let service = |name| role.children_named(METADATA, name).find(|service| service.attribute_or_empty("Binding") == REDIRECT);
+        let ui_elements = |name| find_extensions(role, UI, "UIInfo").flat_map(move |info| info.children_named(UI, name));
+        let mut names = names_by_language(ui_elements("DisplayName"));
         if names.is_empty() {
-            names = by_language(
-                entity.all(METADATA, "Organization").flat_map(|one| one.all(METADATA, "OrganizationDisplayName")),
+            names = names_by_language(
+                entity.children_named(METADATA, "Organization").flat_map(|element| element.children_named(METADATA, "OrganizationDisplayName")),
             );
         }
         let attributes =
-            extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes").flat_map(|all| all.all(ASSERTION, "Attribute"));
+            find_extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes").flat_map(|all| all.children_named(ASSERTION, "Attribute"));
         let categories = attributes
-            .filter(|one| CATEGORIES.contains(&one.value("Name")))
-            .flat_map(|one| one.all(ASSERTION, "AttributeValue"));
-        let ends = [limit, instant::of(entity, "validUntil")?, instant::of(role, "validUntil")?];
+            .filter(|element| CATEGORY_ATTRIBUTES.contains(&element.attribute_or_empty("Name")))
+            .flat_map(|element| element.children_named(ASSERTION, "AttributeValue"));
+        let expiries = [limit, instant::parse_optional(entity, "validUntil")?, instant::parse_optional(role, "validUntil")?];
         Ok(Self {
-            entity_id: entity.value("entityID").trim().to_owned(),
+            entity_id: entity.attribute_or_empty("entityID").trim().to_owned(),
             names,
-            keywords: shown("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
-            certificates: certificates(role, "signing"),
-            sign_in_url: address(service("SingleSignOnService"), "Location"),
-            logout_url: address(service("SingleLogoutService"), "Location"),
-            logout_response_url: address(service("SingleLogoutService"), "ResponseLocation"),
-            scopes: [entity, role].into_iter().flat_map(|of| extensions(of, SHIBBOLETH, "Scope")).map(scope).collect(),
+            keywords: ui_elements("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
+            certificates: read_certificates(role, "signing"),
+            sign_in_url: endpoint_url(service("SingleSignOnService"), "Location"),
+            logout_url: endpoint_url(service("SingleLogoutService"), "Location"),
+            logout_response_url: endpoint_url(service("SingleLogoutService"), "ResponseLocation"),
+            scopes: [entity, role].into_iter().flat_map(|parent| find_extensions(parent, SHIBBOLETH, "Scope")).map(parse_scope).collect(),
             categories: categories.map(Element::text).collect(),
-            valid_until: ends.into_iter().flatten().min(),
+            valid_until: expiries.into_iter().flatten().min(),
         })
     }
 
-    fn lack(&self, now: u64) -> Option<&'static str> {
-        let faults = [
+    fn find_problem(&self, now: u64) -> Option<&'static str> {
+        let checks = [
             (
-                !(1..=MAX_ID).contains(&self.entity_id.len()) || self.entity_id.contains(char::is_control),
+                !(1..=MAX_ENTITY_ID_BYTES).contains(&self.entity_id.len()) || self.entity_id.contains(char::is_control),
                 "its entity ID is not a URI of at most 1024 bytes",
             ),
-            (self.valid_until.is_some_and(|end| end <= now), "its validUntil has passed"),
+            (self.valid_until.is_some_and(|expiry| expiry <= now), "its validUntil has passed"),
             (self.certificates.is_empty(), "it has no signing certificate"),
             (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
             (self.sign_in_url.is_empty(), "it has no https sign-in endpoint for HTTP-Redirect"),
-            (self.size() > MAX_KEPT, "its names, keys and scopes exceed 64 KiB"),
+            (self.approximate_size() > MAX_STORED_BYTES, "its names, keys and scopes exceed 64 KiB"),
         ];
-        faults.into_iter().find_map(|(applies, why)| applies.then_some(why))
+        checks.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
     }
 
     /// Returns the approximate number of bytes needed to store the identity provider.
     #[must_use]
-    pub fn size(&self) -> usize {
+    pub fn approximate_size(&self) -> usize {
         let single = [&self.entity_id, &self.keywords, &self.sign_in_url, &self.logout_url, &self.logout_response_url];
         let texts = single
             .into_iter()
@@ -143,12 +143,12 @@ impl Institute {
 
     /// Returns whether the domain after the `@` of a value is within the identity provider's scopes.
     #[must_use]
-    pub fn speaks_for(&self, value: &str) -> bool {
+    pub fn is_in_scope(&self, value: &str) -> bool {
         let Some((_, domain)) = value.split_once('@').filter(|(_, domain)| !domain.contains('@')) else { return false };
         self.scopes.iter().any(|scope| match scope.strip_prefix('/').and_then(|rest| rest.strip_suffix('/')) {
             Some(pattern) => {
-                let whole = RegexBuilder::new(&format!("^(?:{pattern})$")).size_limit(MAX_PATTERN).build();
-                whole.is_ok_and(|whole| whole.is_match(domain))
+                let regex = RegexBuilder::new(&format!("^(?:{pattern})$")).size_limit(MAX_PATTERN_BYTES).build();
+                regex.is_ok_and(|regex| regex.is_match(domain))
             }
             None => scope.eq_ignore_ascii_case(domain),
         })

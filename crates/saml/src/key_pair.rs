@@ -15,59 +15,59 @@ use crate::{certificate, instant};
 /// unauthenticated input.
 const MAX_KEYS: usize = 2;
 /// The lifetime of a generated certificate, in seconds.
-const LIFE: u64 = 20 * 365 * 86_400;
+const CERTIFICATE_LIFETIME_SECS: u64 = 20 * 365 * 86_400;
 
 /// An error while loading or generating SAML keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UnusableKey {
+pub enum KeyPairError {
     /// There is no key, or there are too many.
     #[error("expected one or two unencrypted private keys in PEM, with their certificates")]
-    Count,
+    WrongKeyCount,
     /// The key's type or size is not supported.
     #[error("expected an RSA key of 2048 to 8192 bits")]
-    Kind,
+    UnsupportedKey,
     /// No certificate matches the key.
     #[error("each key's certificate must be included in the same text")]
     NoCertificate,
     /// Key generation failed.
     #[error("key generation failed")]
-    NotMade,
+    GenerationFailed,
 }
 
-struct Pair {
+struct SamlKeyPair {
     signing: RsaKeyPair,
     decrypting: PrivateDecryptingKey,
     certificate: Vec<u8>,
 }
 
 /// Woad's SAML key pairs. The first key signs; all of them are published and can decrypt.
-pub struct KeyPairs(Vec<Pair>);
+pub struct SamlKeyPairs(Vec<SamlKeyPair>);
 
-impl Pair {
-    fn of(key: &PrivateKeyDer<'_>, certificates: &[Vec<u8>]) -> Result<Self, UnusableKey> {
+impl SamlKeyPair {
+    fn new(key: &PrivateKeyDer<'_>, certificates: &[Vec<u8>]) -> Result<Self, KeyPairError> {
         let signing = match key {
             PrivateKeyDer::Pkcs1(key) => RsaKeyPair::from_der(key.secret_pkcs1_der()),
             other => RsaKeyPair::from_pkcs8(other.secret_der()),
         };
-        let signing = signing.map_err(|_| UnusableKey::Kind)?;
-        let pkcs8: Pkcs8V1Der<'_> = signing.as_der().map_err(|_| UnusableKey::Kind)?;
-        let decrypting = PrivateDecryptingKey::from_pkcs8(pkcs8.as_ref()).map_err(|_| UnusableKey::Kind)?;
-        let is_its = |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
-        let certificate = certificates.iter().find(is_its).ok_or(UnusableKey::NoCertificate)?.clone();
+        let signing = signing.map_err(|_| KeyPairError::UnsupportedKey)?;
+        let pkcs8: Pkcs8V1Der<'_> = signing.as_der().map_err(|_| KeyPairError::UnsupportedKey)?;
+        let decrypting = PrivateDecryptingKey::from_pkcs8(pkcs8.as_ref()).map_err(|_| KeyPairError::UnsupportedKey)?;
+        let matches_key = |der: &&Vec<u8>| certificate::public_key(der).as_deref() == Some(signing.public_key().as_ref());
+        let certificate = certificates.iter().find(matches_key).ok_or(KeyPairError::NoCertificate)?.clone();
         Ok(Self { signing, decrypting, certificate })
     }
 }
 
-impl KeyPairs {
+impl SamlKeyPairs {
     /// Parses PEM keys and certificates in any order and with any text between them, as `openssl pkcs12` writes them.
     ///
     /// # Errors
-    /// See [`UnusableKey`].
-    pub fn parse(pem: &str) -> Result<Self, UnusableKey> {
+    /// See [`KeyPairError`].
+    pub fn parse(pem: &str) -> Result<Self, KeyPairError> {
         let keys: Result<Vec<_>, _> = PrivateKeyDer::pem_slice_iter(pem.as_bytes()).collect();
-        let keys = keys.ok().filter(|keys| (1..=MAX_KEYS).contains(&keys.len())).ok_or(UnusableKey::Count)?;
-        let certificates = certificate::in_pem(pem);
-        keys.iter().map(|key| Pair::of(key, &certificates)).collect::<Result<_, _>>().map(Self)
+        let keys = keys.ok().filter(|keys| (1..=MAX_KEYS).contains(&keys.len())).ok_or(KeyPairError::WrongKeyCount)?;
+        let certificates = certificate::parse_pem(pem);
+        keys.iter().map(|key| SamlKeyPair::new(key, &certificates)).collect::<Result<_, _>>().map(Self)
     }
 
     /// Generates a key and a certificate for `name`, in the format that [`parse`](Self::parse) reads. This takes about
@@ -75,14 +75,14 @@ impl KeyPairs {
     ///
     /// # Errors
     /// When no randomness is available.
-    pub fn generate(name: &str, now: u64) -> Result<Zeroizing<String>, UnusableKey> {
+    pub fn generate(name: &str, now: u64) -> Result<Zeroizing<String>, KeyPairError> {
         let key =
-            rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072).map_err(|_| UnusableKey::NotMade)?;
+            rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072).map_err(|_| KeyPairError::GenerationFailed)?;
         let mut parameters = CertificateParams::default();
         parameters.distinguished_name = DistinguishedName::new();
         parameters.distinguished_name.push(DnType::CommonName, name);
-        (parameters.not_before, parameters.not_after) = (instant::moment(now), instant::moment(now + LIFE));
-        let certificate = parameters.self_signed(&key).map_err(|_| UnusableKey::NotMade)?;
+        (parameters.not_before, parameters.not_after) = (instant::to_datetime(now), instant::to_datetime(now + CERTIFICATE_LIFETIME_SECS));
+        let certificate = parameters.self_signed(&key).map_err(|_| KeyPairError::GenerationFailed)?;
         Ok(Zeroizing::new([Zeroizing::new(key.serialize_pem()).as_str(), &certificate.pem()].concat()))
     }
 
@@ -92,7 +92,7 @@ impl KeyPairs {
 
     /// Signs with RSA and SHA-256. If the library fails, the signature is empty and the receiver rejects it.
     pub(crate) fn sign(&self, message: &[u8]) -> Vec<u8> {
-        let sign = |pair: &Pair| {
+        let sign = |pair: &SamlKeyPair| {
             let mut signature = vec![0; pair.signing.public_modulus_len()];
             pair.signing.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), message, &mut signature).ok().map(|()| signature)
         };
@@ -103,8 +103,8 @@ impl KeyPairs {
     pub(crate) fn unwrap_key(&self, algorithm: &'static OaepAlgorithm, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         self.0.iter().find_map(|pair| {
             let key = OaepPrivateDecryptingKey::new(pair.decrypting.clone()).ok()?;
-            let mut room = Zeroizing::new(vec![0; key.min_output_size()]);
-            Some(Zeroizing::new(key.decrypt(algorithm, wrapped, &mut room, None).ok()?.to_vec()))
+            let mut buffer = Zeroizing::new(vec![0; key.min_output_size()]);
+            Some(Zeroizing::new(key.decrypt(algorithm, wrapped, &mut buffer, None).ok()?.to_vec()))
         })
     }
 }

@@ -7,35 +7,35 @@
 //! This crate knows nothing about accounts, does not read the clock, and opens no files or connections. Times are
 //! seconds since the Unix epoch.
 
-mod application;
+mod saml_sp;
 mod assertion;
 pub mod attribute;
 mod binding;
 pub mod certificate;
 mod encryption;
-mod fault;
-mod identity_provider;
+mod error;
+mod local_idp;
 mod instant;
-mod institute;
+mod saml_idp;
 mod key_pair;
 mod logout;
 mod message;
 pub mod metadata;
 mod name_id;
-mod names;
+mod namespaces;
 mod response;
-mod role;
-mod service_provider;
+mod role_descriptor;
+mod local_sp;
 mod signature;
 mod xml;
 
-pub use application::{Application, Requested};
-pub use assertion::Assertion;
-pub use binding::{MAX_MESSAGE, Received};
-pub use fault::Fault;
-pub use identity_provider::{IdentityProvider, Statement, Status};
-pub use institute::{Institute, Unusable};
-pub use key_pair::{KeyPairs, UnusableKey};
-pub use logout::{LogoutRequest, Logouts};
+pub use saml_sp::{SamlSp, VerifiedAuthnRequest};
+pub use assertion::VerifiedAssertion;
+pub use binding::{MAX_MESSAGE_BYTES, ReceivedMessage};
+pub use error::SamlError;
+pub use local_idp::{LocalIdp, AssertionContent, FailureStatus};
+pub use saml_idp::{SamlIdp, UnusableIdpError};
+pub use key_pair::{SamlKeyPairs, KeyPairError};
+pub use logout::{LogoutRequest, SingleLogout};
 pub use name_id::NameId;
-pub use service_provider::{AuthnRequest, ServiceProvider};
+pub use local_sp::{AuthnRequest, LocalSp};

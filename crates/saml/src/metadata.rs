@@ -1,54 +1,54 @@
 //! Streams the metadata of one identity provider or of a whole federation, holding one entity in memory at a time.
 //!
-//! A document is read twice. [`verify`] hashes its canonical form, and only then does [`read`] return its contents.
+//! A document is read twice. [`verify`] hashes its canonical form, and only then does [`read_idps`] return its contents.
 
 use std::io::BufRead;
 
-use crate::fault::Fault;
+use crate::error::SamlError;
 use crate::instant;
-use crate::institute::{Institute, Unusable};
-use crate::names::{METADATA, SIGNATURE};
-use crate::signature::Promise;
-use crate::xml::{Canonical, Element, Reader, Scope, Token};
+use crate::saml_idp::{SamlIdp, UnusableIdpError};
+use crate::namespaces::{METADATA, SIGNATURE};
+use crate::signature::SignedDigest;
+use crate::xml::{Canonicalizer, Element, XmlReader, NamespaceScope, XmlToken};
 
 const ENTITY: &str = "EntityDescriptor";
 const GROUP: &str = "EntitiesDescriptor";
 /// Maximum number of whitespace and processing instruction tokens before the signature. They are buffered until the
 /// signature specifies how to hash them.
-const MAX_LEADING: usize = 16;
+const MAX_LEADING_TOKENS: usize = 16;
 
 /// The start of a document, up to the end of its signature.
-struct Head<R> {
-    reader: Reader<R>,
+struct DocumentHead<R> {
+    reader: XmlReader<R>,
     root: Element,
-    leading: Vec<Token>,
+    leading: Vec<XmlToken>,
     /// The signed digest, or `None` if no signature is required.
-    promise: Option<Promise>,
+    signed_digest: Option<SignedDigest>,
     valid_until: Option<u64>,
 }
 
-impl<R: BufRead> Head<R> {
-    fn of(input: R, certificates: &[Vec<u8>], now: u64) -> Result<Self, Fault> {
-        let mut reader = Reader::new(input, Scope::default());
-        let root = reader.root()?;
+impl<R: BufRead> DocumentHead<R> {
+    fn read(input: R, certificates: &[Vec<u8>], now: u64) -> Result<Self, SamlError> {
+        let mut reader = XmlReader::new(input, NamespaceScope::default());
+        let root = reader.read_root()?;
         if !root.is(METADATA, ENTITY) && !root.is(METADATA, GROUP) {
-            return Err(Fault::NotOne("EntityDescriptor or EntitiesDescriptor"));
+            return Err(SamlError::NotExactlyOne("EntityDescriptor or EntitiesDescriptor"));
         }
-        let valid_until = instant::of(&root, "validUntil")?;
-        let (mut leading, mut promise) = (Vec::new(), None);
-        while !certificates.is_empty() && promise.is_none() {
-            match reader.next()? {
-                Token::Start(first) if first.is(SIGNATURE, "Signature") => {
-                    promise = Some(Promise::of(&reader.whole(first)?, (&root, true), certificates)?);
+        let valid_until = instant::parse_optional(&root, "validUntil")?;
+        let (mut leading, mut signed_digest) = (Vec::new(), None);
+        while !certificates.is_empty() && signed_digest.is_none() {
+            match reader.next_token()? {
+                XmlToken::Start(first) if first.is(SIGNATURE, "Signature") => {
+                    signed_digest = Some(SignedDigest::from_signature(&reader.read_element(first)?, (&root, true), certificates)?);
                 }
-                other @ (Token::Text(_) | Token::Instruction(_)) if leading.len() < MAX_LEADING => leading.push(other),
-                _ => return Err(Fault::Unsigned),
+                other @ (XmlToken::Text(_) | XmlToken::Instruction(_)) if leading.len() < MAX_LEADING_TOKENS => leading.push(other),
+                _ => return Err(SamlError::Unsigned),
             }
         }
-        if valid_until.is_some_and(|end| end <= now) {
-            Err(Fault::Expired)
+        if valid_until.is_some_and(|expiry| expiry <= now) {
+            Err(SamlError::Expired)
         } else {
-            Ok(Self { reader, root, leading, promise, valid_until })
+            Ok(Self { reader, root, leading, signed_digest, valid_until })
         }
     }
 }
@@ -57,66 +57,66 @@ impl<R: BufRead> Head<R> {
 /// certificates. It does not check that the rest of the document matches the signature.
 ///
 /// # Errors
-/// See [`Fault`].
-pub fn verify_beginning(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<(), Fault> {
-    Head::of(input, certificates, now).map(drop)
+/// See [`SamlError`].
+pub fn verify_head(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<(), SamlError> {
+    DocumentHead::read(input, certificates, now).map(drop)
 }
 
 /// Verifies that one of these certificates signed the whole document, and returns the document's expiry. If there are
 /// no certificates, no signature is required.
 ///
 /// # Errors
-/// See [`Fault`].
-pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<Option<u64>, Fault> {
-    let Head { mut reader, root, leading, promise, valid_until } = Head::of(input, certificates, now)?;
-    let Some(promise) = promise else { return Ok(valid_until) };
-    let mut hasher = promise.hasher();
-    let mut canonical = Canonical::new(&promise.prefixes, |piece| hasher.update(piece.as_bytes()));
-    canonical.start(&root);
+/// See [`SamlError`].
+pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result<Option<u64>, SamlError> {
+    let DocumentHead { mut reader, root, leading, signed_digest, valid_until } = DocumentHead::read(input, certificates, now)?;
+    let Some(signed_digest) = signed_digest else { return Ok(valid_until) };
+    let mut hasher = signed_digest.hasher();
+    let mut canonical = Canonicalizer::new(&signed_digest.prefixes, |chunk| hasher.update(chunk.as_bytes()));
+    canonical.write_start(&root);
     for token in &leading {
-        canonical.token(token);
+        canonical.write_token(token);
     }
     while !canonical.is_complete() {
-        canonical.token(&reader.next()?);
+        canonical.write_token(&reader.next_token()?);
     }
     reader.finish()?;
-    promise.check(hasher).map(|()| valid_until)
+    signed_digest.verify_digest(hasher).map(|()| valid_until)
 }
 
-/// Passes each identity provider in a document to `take`, until that returns `false`. Anything inside a signature is
+/// Passes each identity provider in a document to `visit`, until that returns `false`. Anything inside a signature is
 /// ignored.
 ///
 /// # Errors
 /// When the document is not valid XML or exceeds a limit.
-pub fn read(
+pub fn read_idps(
     input: impl BufRead,
     now: u64,
-    mut take: impl FnMut(Result<Institute, Unusable>) -> bool,
-) -> Result<(), Fault> {
-    let Head { mut reader, root, .. } = Head::of(input, &[], now)?;
+    mut visit: impl FnMut(Result<SamlIdp, UnusableIdpError>) -> bool,
+) -> Result<(), SamlError> {
+    let DocumentHead { mut reader, root, .. } = DocumentHead::read(input, &[], now)?;
     if root.is(METADATA, ENTITY) {
-        let entity = reader.whole(root)?;
+        let entity = reader.read_element(root)?;
         reader.finish()?;
         // The document's expiry is not stored with the identity provider, because it changes every time the document is
         // published.
-        Institute::of(&entity, None, now).map(|found| take(found.map(|one| Institute { valid_until: None, ..one })));
+        SamlIdp::from_entity(&entity, None, now).map(|parsed| visit(parsed.map(|idp| SamlIdp { valid_until: None, ..idp })));
         return Ok(());
     }
     // The expiry of each open group, except the outermost.
     let mut limits = vec![None];
     while let Some(&limit) = limits.last() {
-        match reader.next()? {
-            Token::Start(group) if group.is(METADATA, GROUP) => {
-                limits.push([limit, instant::of(&group, "validUntil")?].into_iter().flatten().min());
+        match reader.next_token()? {
+            XmlToken::Start(group) if group.is(METADATA, GROUP) => {
+                limits.push([limit, instant::parse_optional(&group, "validUntil")?].into_iter().flatten().min());
             }
-            Token::Start(other) => {
-                let other = reader.whole(other)?;
-                if other.is(METADATA, ENTITY) && Institute::of(&other, limit, now).is_some_and(|found| !take(found)) {
+            XmlToken::Start(other) => {
+                let other = reader.read_element(other)?;
+                if other.is(METADATA, ENTITY) && SamlIdp::from_entity(&other, limit, now).is_some_and(|parsed| !visit(parsed)) {
                     return Ok(());
                 }
             }
-            Token::End => drop(limits.pop()),
-            Token::Text(_) | Token::Instruction(_) => {}
+            XmlToken::End => drop(limits.pop()),
+            XmlToken::Text(_) | XmlToken::Instruction(_) => {}
         }
     }
     reader.finish()
@@ -126,15 +126,15 @@ pub fn read(
 ///
 /// # Errors
 /// When the document is unusable. The error describes the problem.
-pub fn single(document: &[u8], now: u64) -> Result<Institute, String> {
-    let mut all = Vec::new();
-    let take = |found| {
-        all.push(found);
-        all.len() < 2
+pub fn parse_single_idp(document: &[u8], now: u64) -> Result<SamlIdp, String> {
+    let mut idps = Vec::new();
+    let visit = |parsed| {
+        idps.push(parsed);
+        idps.len() < 2
     };
-    read(document, now, take).map_err(|fault| fault.to_string())?;
-    match (all.pop(), all.pop()) {
-        (Some(one), None) => one.map_err(|unusable| unusable.to_string()),
+    read_idps(document, now, visit).map_err(|error| error.to_string())?;
+    match (idps.pop(), idps.pop()) {
+        (Some(idp), None) => idp.map_err(|unusable| unusable.to_string()),
         (None, _) => Err("it does not describe a SAML 2 identity provider".to_owned()),
         (Some(_), Some(_)) => Err("it describes several identity providers, like the metadata of a federation".to_owned()),
     }

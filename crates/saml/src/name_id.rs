@@ -3,13 +3,13 @@
 use serde::{Deserialize, Serialize};
 
 use crate::encryption::decrypt;
-use crate::fault::Fault;
-use crate::key_pair::KeyPairs;
-use crate::names::ASSERTION;
-use crate::xml::{Element, Tag};
+use crate::error::SamlError;
+use crate::key_pair::SamlKeyPairs;
+use crate::namespaces::ASSERTION;
+use crate::xml::{Element, ElementBuilder};
 
 /// Maximum size of each part of a name ID, and of a session index, because they are stored with sessions.
-pub(crate) const MAX_PART: usize = 1024;
+pub(crate) const MAX_PART_BYTES: usize = 1024;
 
 /// A `NameID`. Missing parts are empty.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, prost::Message)]
@@ -39,28 +39,28 @@ impl NameId {
     pub const UNSPECIFIED: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 
     /// Reads the plain or encrypted name ID from an element whose signature has been verified.
-    pub(crate) fn within(holder: &Element, keys: &KeyPairs) -> Result<Option<Self>, Fault> {
+    pub(crate) fn find_in(parent: &Element, keys: &SamlKeyPairs) -> Result<Option<Self>, SamlError> {
         let decrypted =
-            holder.optional(ASSERTION, "EncryptedID")?.map(|sealed| decrypt(sealed, keys, true)).transpose()?;
-        let element = match (holder.optional(ASSERTION, "NameID")?, &decrypted) {
+            parent.optional_child(ASSERTION, "EncryptedID")?.map(|sealed| decrypt(sealed, keys, true)).transpose()?;
+        let element = match (parent.optional_child(ASSERTION, "NameID")?, &decrypted) {
             (None, None) => return Ok(None),
             (Some(element), None) | (None, Some(element)) if element.is(ASSERTION, "NameID") => element,
-            _ => return Err(Fault::NotOne("NameID")),
+            _ => return Err(SamlError::NotExactlyOne("NameID")),
         };
         let [format, name_qualifier, sp_name_qualifier] =
-            ["Format", "NameQualifier", "SPNameQualifier"].map(|name| element.value(name).to_owned());
+            ["Format", "NameQualifier", "SPNameQualifier"].map(|name| element.attribute_or_empty(name).to_owned());
         let value = element.text();
-        if [&value, &format, &name_qualifier, &sp_name_qualifier].iter().any(|part| part.len() > MAX_PART) {
-            return Err(Fault::TooLarge("1024 bytes in a NameID"));
+        if [&value, &format, &name_qualifier, &sp_name_qualifier].iter().any(|part| part.len() > MAX_PART_BYTES) {
+            return Err(SamlError::TooLarge("1024 bytes in a NameID"));
         }
         Ok((!value.is_empty()).then_some(Self { value, format, name_qualifier, sp_name_qualifier }))
     }
 
-    pub(crate) fn tag(&self) -> Tag {
-        Tag::new("saml:NameID")
-            .with("Format", &self.format)
-            .with("NameQualifier", &self.name_qualifier)
-            .with("SPNameQualifier", &self.sp_name_qualifier)
+    pub(crate) fn to_xml(&self) -> ElementBuilder {
+        ElementBuilder::new("saml:NameID")
+            .attribute("Format", &self.format)
+            .attribute("NameQualifier", &self.name_qualifier)
+            .attribute("SPNameQualifier", &self.sp_name_qualifier)
             .text(&self.value)
     }
 }

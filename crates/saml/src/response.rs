@@ -2,66 +2,66 @@
 
 use std::collections::BTreeSet;
 
-use crate::assertion::Assertion;
-use crate::binding::Received;
+use crate::assertion::VerifiedAssertion;
+use crate::binding::ReceivedMessage;
 use crate::encryption::decrypt;
-use crate::fault::{Fault, quoted};
-use crate::institute::Institute;
-use crate::names::{ASSERTION, PROTOCOL, SUCCESS};
-use crate::service_provider::ServiceProvider;
-use crate::signature::is_signed;
+use crate::error::{SamlError, sanitize};
+use crate::saml_idp::SamlIdp;
+use crate::namespaces::{ASSERTION, PROTOCOL, SUCCESS};
+use crate::local_sp::LocalSp;
+use crate::signature::verify_enveloped;
 use crate::xml::Element;
 
-fn check_status(response: &Element) -> Result<(), Fault> {
-    let code = response.one(PROTOCOL, "Status")?.one(PROTOCOL, "StatusCode")?;
-    if code.value("Value") == SUCCESS {
+fn check_status(response: &Element) -> Result<(), SamlError> {
+    let code = response.required_child(PROTOCOL, "Status")?.required_child(PROTOCOL, "StatusCode")?;
+    if code.attribute_or_empty("Value") == SUCCESS {
         return Ok(());
     }
-    let codes = code.descendants().filter_map(|code| code.value("Value").rsplit(':').next());
-    Err(Fault::Status(quoted(&codes.collect::<Vec<_>>().join(", "))))
+    let codes = code.descendants().filter_map(|code| code.attribute_or_empty("Value").rsplit(':').next());
+    Err(SamlError::FailureStatus(sanitize(&codes.collect::<Vec<_>>().join(", "))))
 }
 
 /// Rejects the document structures used in signature wrapping attacks. None of them would be trusted anyway, but no
 /// legitimate identity provider sends them.
-fn check_shape(root: &Element) -> Result<(), Fault> {
-    let is_assertion = |one: &&Element| one.is(ASSERTION, "Assertion") || one.is(ASSERTION, "EncryptedAssertion");
+fn check_structure(root: &Element) -> Result<(), SamlError> {
+    let is_assertion = |node: &&Element| node.is(ASSERTION, "Assertion") || node.is(ASSERTION, "EncryptedAssertion");
     if root.descendants().filter(is_assertion).count() != 1 {
-        return Err(Fault::NotOne("Assertion"));
+        return Err(SamlError::NotExactlyOne("Assertion"));
     }
     let mut ids = BTreeSet::new();
-    let are_unique = root.descendants().filter_map(|one| one.attribute("ID")).all(|id| ids.insert(id));
-    if are_unique { Ok(()) } else { Err(Fault::NotOne("element with each ID")) }
+    let are_unique = root.descendants().filter_map(|node| node.attribute("ID")).all(|id| ids.insert(id));
+    if are_unique { Ok(()) } else { Err(SamlError::NotExactlyOne("element with each ID")) }
 }
 
-impl ServiceProvider<'_> {
+impl LocalSp<'_> {
     /// Verifies a response and returns its single assertion. The identity provider must have signed the response, the
     /// assertion, or both.
     ///
     /// # Errors
-    /// See [`Fault`].
-    pub fn assertion(&self, received: &Received, institute: &Institute, now: u64) -> Result<Assertion, Fault> {
-        let (response, certificates) = (&received.root, institute.certificates.as_slice());
+    /// See [`SamlError`].
+    pub fn verify_response(&self, received: &ReceivedMessage, idp: &SamlIdp, now: u64) -> Result<VerifiedAssertion, SamlError> {
+        let (response, certificates) = (&received.root, idp.certificates.as_slice());
         if !response.is(PROTOCOL, "Response") {
-            return Err(Fault::NotOne("Response"));
+            return Err(SamlError::NotExactlyOne("Response"));
         }
         check_status(response)?;
-        check_shape(response)?;
-        let request = Some(received.in_response_to()).filter(|id| !id.is_empty()).ok_or(Fault::Unsolicited)?;
-        Fault::unless_equal("Issuer", &received.issuer(), &institute.entity_id)?;
-        let is_covered = received.is_signed(certificates)?;
-        if is_covered || response.attribute("Destination").is_some() {
-            Fault::unless_equal("Destination", response.value("Destination"), &self.consumer_url)?;
+        check_structure(response)?;
+        let request = Some(received.in_response_to()).filter(|id| !id.is_empty()).ok_or(SamlError::Unsolicited)?;
+        SamlError::ensure_equal("Issuer", &received.issuer(), &idp.entity_id)?;
+        let is_response_signed = received.verify_signature(certificates)?;
+        if is_response_signed || response.attribute("Destination").is_some() {
+            SamlError::ensure_equal("Destination", response.attribute_or_empty("Destination"), &self.consumer_url)?;
         }
-        let sealed = response.optional(ASSERTION, "EncryptedAssertion")?;
-        let decrypted = sealed.map(|sealed| decrypt(sealed, self.keys, is_covered)).transpose()?;
+        let sealed = response.optional_child(ASSERTION, "EncryptedAssertion")?;
+        let decrypted = sealed.map(|sealed| decrypt(sealed, self.keys, is_response_signed)).transpose()?;
         let assertion = match &decrypted {
-            Some(element) if element.is(ASSERTION, "Assertion") => check_shape(element).map(|()| element)?,
-            Some(_) => return Err(Fault::NotOne("Assertion")),
-            None => response.one(ASSERTION, "Assertion")?,
+            Some(element) if element.is(ASSERTION, "Assertion") => check_structure(element).map(|()| element)?,
+            Some(_) => return Err(SamlError::NotExactlyOne("Assertion")),
+            None => response.required_child(ASSERTION, "Assertion")?,
         };
-        if !is_signed(assertion, certificates)? && !is_covered {
-            return Err(Fault::Unsigned);
+        if !verify_enveloped(assertion, certificates)? && !is_response_signed {
+            return Err(SamlError::Unsigned);
         }
-        Assertion::of(assertion, self, (&institute.entity_id, request), now)
+        VerifiedAssertion::from_element(assertion, self, (&idp.entity_id, request), now)
     }
 }

@@ -1,17 +1,17 @@
 //! Woad as a SAML service provider: its metadata and its authentication requests.
 
-use crate::attribute::Known;
+use crate::attribute::KnownAttribute;
 use crate::binding::{self, REQUEST};
-use crate::institute::Institute;
-use crate::key_pair::KeyPairs;
-use crate::logout::Logouts;
+use crate::saml_idp::SamlIdp;
+use crate::key_pair::SamlKeyPairs;
+use crate::logout::SingleLogout;
 use crate::message;
-use crate::names::{POST, PROTOCOL, REDIRECT};
-use crate::role::{self, key_descriptor, service};
-use crate::xml::Tag;
+use crate::namespaces::{POST, PROTOCOL, REDIRECT};
+use crate::role_descriptor::{self, build_key_descriptor, build_service};
+use crate::xml::ElementBuilder;
 
 /// Woad's own SAML service provider, through which users sign in at external identity providers.
-pub struct ServiceProvider<'a> {
+pub struct LocalSp<'a> {
     /// Woad's entity ID.
     pub entity_id: String,
     /// The assertion consumer service URL, to which responses are posted.
@@ -19,7 +19,7 @@ pub struct ServiceProvider<'a> {
     /// The endpoint for logout messages.
     pub logout_url: String,
     /// The keys for signing and decryption.
-    pub keys: &'a KeyPairs,
+    pub keys: &'a SamlKeyPairs,
 }
 
 /// An authentication request to an identity provider.
@@ -37,67 +37,67 @@ pub struct AuthnRequest<'a> {
     pub relay_state: &'a str,
 }
 
-impl ServiceProvider<'_> {
+impl LocalSp<'_> {
     /// Builds the URL to which the browser is redirected to sign in.
     #[must_use]
-    pub fn sign_in(&self, institute: &Institute, request: &AuthnRequest<'_>, now: u64) -> String {
-        let classes = request.contexts.iter().map(|class| Tag::new("saml:AuthnContextClassRef").text(class));
-        let contexts = Tag::new("samlp:RequestedAuthnContext").with("Comparison", "exact").children(classes);
-        let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &institute.sign_in_url), now)
-            .with("AssertionConsumerServiceURL", &self.consumer_url)
-            .with("ProtocolBinding", POST)
-            .with("ForceAuthn", if request.force { "true" } else { "" })
-            .child(Tag::new("samlp:NameIDPolicy").with("Format", request.name_format).with("AllowCreate", "true"))
+    pub fn build_sign_in_url(&self, idp: &SamlIdp, request: &AuthnRequest<'_>, now: u64) -> String {
+        let classes = request.contexts.iter().map(|class| ElementBuilder::new("saml:AuthnContextClassRef").text(class));
+        let contexts = ElementBuilder::new("samlp:RequestedAuthnContext").attribute("Comparison", "exact").children(classes);
+        let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &idp.sign_in_url), now)
+            .attribute("AssertionConsumerServiceURL", &self.consumer_url)
+            .attribute("ProtocolBinding", POST)
+            .attribute("ForceAuthn", if request.force { "true" } else { "" })
+            .child(ElementBuilder::new("samlp:NameIDPolicy").attribute("Format", request.name_format).attribute("AllowCreate", "true"))
             .children((!request.contexts.is_empty()).then_some(contexts));
-        binding::redirect(&institute.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
+        binding::build_redirect_url(&idp.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
     }
 
     /// Renders the service provider's metadata, with its display name, its privacy notice URL (which may be empty) and
     /// the attributes that it requests.
     #[must_use]
-    pub fn metadata(&self, name: &str, privacy_url: &str, wanted: &[&Known]) -> String {
-        let english = |tag, text| Tag::new(tag).with("xml:lang", "en").text(text);
-        let shown = Tag::new("mdui:UIInfo")
+    pub fn render_metadata(&self, name: &str, privacy_url: &str, attributes: &[&KnownAttribute]) -> String {
+        let english = |tag, text| ElementBuilder::new(tag).attribute("xml:lang", "en").text(text);
+        let ui_info = ElementBuilder::new("mdui:UIInfo")
             .child(english("mdui:DisplayName", name))
             .children((!privacy_url.is_empty()).then(|| english("mdui:PrivacyStatementURL", privacy_url)));
         let keys = ["signing", "encryption"]
             .into_iter()
-            .flat_map(|purpose| self.keys.certificates().map(move |der| key_descriptor(purpose, der)));
-        let requested = wanted.iter().map(|known| {
-            Tag::new("md:RequestedAttribute")
-                .with("Name", known.uri)
-                .with("NameFormat", "urn:oasis:names:tc:SAML:2.0:attrname-format:uri")
-                .with("FriendlyName", known.name)
+            .flat_map(|purpose| self.keys.certificates().map(move |der| build_key_descriptor(purpose, der)));
+        let requested = attributes.iter().map(|known| {
+            ElementBuilder::new("md:RequestedAttribute")
+                .attribute("Name", known.uri)
+                .attribute("NameFormat", "urn:oasis:names:tc:SAML:2.0:attrname-format:uri")
+                .attribute("FriendlyName", known.name)
         });
-        let requested = Tag::new("md:AttributeConsumingService")
-            .with("index", "0")
+        let requested = ElementBuilder::new("md:AttributeConsumingService")
+            .attribute("index", "0")
             .child(english("md:ServiceName", name))
             .children(requested);
-        let role = Tag::new("md:SPSSODescriptor")
-            .with("protocolSupportEnumeration", PROTOCOL)
-            .with("AuthnRequestsSigned", "true")
-            .child(Tag::new("md:Extensions").child(shown))
+        let role = ElementBuilder::new("md:SPSSODescriptor")
+            .attribute("protocolSupportEnumeration", PROTOCOL)
+            .attribute("AuthnRequestsSigned", "true")
+            .child(ElementBuilder::new("md:Extensions").child(ui_info))
             .children(keys)
-            .children([REDIRECT, POST].map(|binding| service("md:SingleLogoutService", binding, &self.logout_url)))
+            .children([REDIRECT, POST].map(|binding| build_service("md:SingleLogoutService", binding, &self.logout_url)))
             .child(
-                service("md:AssertionConsumerService", POST, &self.consumer_url)
-                    .with("index", "0")
-                    .with("isDefault", "true"),
+                build_service("md:AssertionConsumerService", POST, &self.consumer_url)
+                    .attribute("index", "0")
+                    .attribute("isDefault", "true"),
             )
-            .children((!wanted.is_empty()).then_some(requested));
-        role::document(&self.entity_id, role)
+            .children((!attributes.is_empty()).then_some(requested));
+        role_descriptor::render_document(&self.entity_id, role)
     }
 
     /// Returns the single logout handler for an identity provider.
     #[must_use]
-    pub fn logouts<'a>(&'a self, institute: &'a Institute) -> Logouts<'a> {
-        Logouts {
-            us: (&self.entity_id, &self.logout_url),
+    pub fn single_logout<'a>(&'a self, idp: &'a SamlIdp) -> SingleLogout<'a> {
+        SingleLogout {
+            local: (&self.entity_id, &self.logout_url),
             keys: self.keys,
-            peer: &institute.entity_id,
-            certificates: &institute.certificates,
-            request_url: &institute.logout_url,
-            response_url: &institute.logout_response_url,
+            peer: &idp.entity_id,
+            certificates: &idp.certificates,
+            request_url: &idp.logout_url,
+            response_url: &idp.logout_response_url,
         }
     }
 }

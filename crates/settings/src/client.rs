@@ -1,6 +1,6 @@
 //! The client fields that are stored exactly as they are sent.
 
-use crate::{Field, describe};
+use crate::{FieldDescriptor, describe};
 
 /// Invokes the macro `$declare` with every client field that is stored exactly as it is sent. Fields that need more
 /// handling, such as keys, scopes and algorithms, are in `api/domain/identity/src/clients/client`.
@@ -173,4 +173,4 @@ macro_rules! client_fields {
 }
 
 /// The descriptions of the client fields, in display order.
-pub const CLIENT_FIELDS: &[Field] = client_fields!(describe);
+pub const CLIENT_FIELDS: &[FieldDescriptor] = client_fields!(describe);

@@ -15,7 +15,7 @@
 //! [`REALM_SETTINGS`] and [`CLIENT_FIELDS`], from which `woadctl` builds its options and labels.
 
 mod client;
-pub mod idm;
+pub mod identity_source;
 mod realm;
 
 pub use client::CLIENT_FIELDS;
@@ -23,7 +23,7 @@ pub use realm::REALM_SETTINGS;
 
 /// The user-facing description of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Field {
+pub struct FieldDescriptor {
     /// The field's name in the API.
     pub name: &'static str,
     /// The label shown before the field's value in listings.
@@ -35,12 +35,12 @@ pub struct Field {
     /// Former names of the option, which are still accepted.
     pub aliases: &'static [&'static str],
     /// The type of the field's value.
-    pub value: Value,
+    pub value: FieldType,
 }
 
 /// The type of a field's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Value {
+pub enum FieldType {
     /// True or false.
     Switch,
     /// An integer.
@@ -55,7 +55,7 @@ pub enum Value {
     Texts(&'static str),
 }
 
-/// Generates a list of [`Field`]s.
+/// Generates a list of [`FieldDescriptor`]s.
 macro_rules! describe {
     ($(
         $(#[doc = $help:tt])+
@@ -63,7 +63,7 @@ macro_rules! describe {
         #[stored($($_stored:tt)+)]
         $name:ident: $_type:ty $(= $_default:expr)?,
     )*) => {
-        &[$($crate::Field {
+        &[$($crate::FieldDescriptor {
             name: stringify!($name),
             label: $label,
             help: concat!($($help),+).trim_ascii(),

@@ -1,6 +1,6 @@
 //! The settings of a realm.
 
-use crate::{Field, describe};
+use crate::{FieldDescriptor, describe};
 
 /// Invokes the macro `$declare` with every realm setting, in display order.
 ///
@@ -9,7 +9,7 @@ use crate::{Field, describe};
 ///
 /// - The doc comment becomes the `woadctl` help text and the description in the API.
 /// - `shown`: the `label` shown before the value; the `option` of `woadctl realm create` and `update`, with former
-///   names after `|`; and the type of the `value`, a [`Value`](crate::Value).
+///   names after `|`; and the type of the `value`, a [`FieldType`](crate::FieldType).
 /// - `stored`: the type and tag in the realm's record, as in a `.proto` file. Use the next free tag; the compiler
 ///   rejects duplicates. A tag and its type must never change.
 /// - `since`: until the cluster reaches this level, the setting can only have its default. Nodes of version 0.1 drop
@@ -44,7 +44,7 @@ macro_rules! realm_settings {
 
             /// Maximum lifetime that a client's access tokens may have.
             #[shown(label = "max access token lifetime", option = "max-access-token-lifetime" | "max-access-token-seconds", value = Seconds)]
-            #[stored(uint32, tag = "17", since = 1, limits = within(1, Settings::MAX_ACCESS_TOKEN), right = Operate)]
+            #[stored(uint32, tag = "17", since = 1, limits = within(1, Settings::MAX_ACCESS_TOKEN_SECONDS), right = Operate)]
             max_access_token_seconds: u32 = 21_600, // six hours, as in the WLCG profile
 
             /// Default lifetime of refresh tokens, for clients that do not set one.
@@ -138,7 +138,7 @@ macro_rules! realm_settings {
             /// The users who may register clients, besides operators: `nobody`, `people` (signed-in users) or `anyone`.
             #[shown(label = "client registration", option = "client-registration", value = Text("WHO"))]
             #[stored(int32, tag = "28", since = 2, limits = any, right = Operate)]
-            client_registration: Registrants = Registrants::People,
+            client_registration: ClientRegistrationPolicy = ClientRegistrationPolicy::Users,
 
             /// Additional scopes that clients registered this way may have, such as storage.read:/; an empty value
             /// unsets them.
@@ -184,7 +184,7 @@ macro_rules! realm_settings {
             /// email address is enough to get an account).
             #[shown(label = "self-registration", option = "registration", value = Text("HOW"))]
             #[stored(int32, tag = "40", since = 3, limits = any, right = Administer)]
-            registration: Admission = Admission::Off,
+            registration: RegistrationMode = RegistrationMode::Off,
 
             /// Comma-separated groups, by full name or ID, that users can ask to join in their registration request.
             /// The managers of these groups may then decide on the request. An empty value unsets them.
@@ -202,7 +202,7 @@ macro_rules! realm_settings {
             /// a role) or `everybody`.
             #[shown(label = "MFA required for", option = "second-factor-for", value = Text("WHOM"))]
             #[stored(int32, tag = "55", since = 3, limits = any, right = Administer)]
-            second_factor_for: SecondFactorFor = SecondFactorFor::Nobody,
+            second_factor_for: MfaRequirement = MfaRequirement::Nobody,
 
             /// Comma-separated groups whose members must also use multi-factor authentication. They are stored by ID,
             /// so renaming a group has no effect.
@@ -310,4 +310,4 @@ macro_rules! realm_settings {
 }
 
 /// The descriptions of the realm settings, in display order.
-pub const REALM_SETTINGS: &[Field] = realm_settings!(describe);
+pub const REALM_SETTINGS: &[FieldDescriptor] = realm_settings!(describe);

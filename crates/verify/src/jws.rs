@@ -9,21 +9,21 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 /// A public key together with the only algorithm that it may be used with.
-pub(crate) struct Key(DecodingKey, Algorithm);
+pub(crate) struct VerificationKey(DecodingKey, Algorithm);
 
 /// Returns the SHA-256 of `bytes`, truncated to `length` bytes, in base64url.
-pub(crate) fn hashed(bytes: &[u8], length: usize) -> String {
+pub(crate) fn truncated_sha256(bytes: &[u8], length: usize) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes).as_ref().get(..length).unwrap_or_default())
 }
 
 /// Parses a JWS header. Returns `None` if it has critical parameters.
-pub(crate) fn header(text: &str) -> Option<Map<String, Value>> {
+pub(crate) fn parse_header(text: &str) -> Option<Map<String, Value>> {
     let header: Map<String, Value> =
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(text.split('.').next()?).ok()?).ok()?;
     (!header.contains_key("crit")).then_some(header)
 }
 
-impl Key {
+impl VerificationKey {
     /// Creates a key, or returns `None` if the JWK is not a public key for this algorithm.
     pub(crate) fn new(jwk: &Jwk, algorithm: &Value) -> Option<Self> {
         let name = algorithm.as_str().filter(|name| !name.starts_with("HS"))?;
@@ -32,7 +32,7 @@ impl Key {
     }
 
     /// Returns the claims if this key signed them. The claims themselves are not validated.
-    pub(crate) fn signed<T: DeserializeOwned>(&self, text: &str) -> Option<T> {
+    pub(crate) fn verify<T: DeserializeOwned>(&self, text: &str) -> Option<T> {
         let mut validation = Validation::new(self.1);
         (validation.validate_exp, validation.validate_nbf, validation.validate_aud) = (false, false, false);
         validation.required_spec_claims.clear();

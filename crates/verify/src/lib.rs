@@ -7,14 +7,14 @@
 //! ```
 
 mod jws;
-mod known;
+mod realm_state;
 mod proof;
 mod refused;
 mod settings;
 mod token;
 mod verifier;
 
-pub use known::NotRead;
+pub use realm_state::NotRead;
 pub use proof::Request;
 pub use refused::Refused;
 pub use settings::Settings;

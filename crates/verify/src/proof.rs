@@ -7,11 +7,11 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::jws::{self, Key};
-use crate::settings::LEEWAY;
+use crate::jws::{self, VerificationKey};
+use crate::settings::CLOCK_SKEW_SECS;
 
 /// Maximum number of remembered proofs. If more arrive within two minutes, they are rejected.
-const MOST_PROOFS: usize = 1_000_000;
+const MAX_PROOFS: usize = 1_000_000;
 
 /// The parts of an HTTP request that the verifier needs. For tokens that are not sender-constrained, `authorization` is
 /// enough.
@@ -36,7 +36,7 @@ impl std::fmt::Debug for Request<'_> {
 }
 
 #[derive(Deserialize)]
-struct Claims {
+struct DpopClaims {
     jti: String,
     htm: String,
     htu: String,
@@ -46,29 +46,29 @@ struct Claims {
 
 /// The proofs that this process has accepted, ordered by issue time.
 #[derive(Default)]
-pub(crate) struct Used(Mutex<BTreeSet<(u64, String)>>);
+pub(crate) struct ReplayCache(Mutex<BTreeSet<(u64, String)>>);
 
-impl Used {
+impl ReplayCache {
     /// Accepts and records the request's proof if it is valid, unused, and signed by the key with this thumbprint.
-    fn takes(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
+    fn accept_dpop_proof(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
         let text = request.dpop.filter(|text| text.len() <= 8192)?;
-        let header = jws::header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
+        let header = jws::parse_header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
         let jwk = Jwk::deserialize(header.get("jwk").filter(|jwk| jwk.get("d").is_none())?).ok()?;
-        let proof: Claims = Key::new(&jwk, header.get("alg")?)?.signed(text)?;
-        let made = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();
-        let fits = jwk.thumbprint(ThumbprintHash::SHA256).ok()? == thumbprint
+        let proof: DpopClaims = VerificationKey::new(&jwk, header.get("alg")?)?.verify(text)?;
+        let issued_at = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();
+        let is_valid = jwk.thumbprint(ThumbprintHash::SHA256).ok()? == thumbprint
             && (proof.htm.as_str(), Some(proof.htu.as_str())) == (request.method, request.url.split(['?', '#']).next())
-            && proof.ath == jws::hashed(token.as_bytes(), 32)
-            && made.abs_diff(now) <= LEEWAY;
+            && proof.ath == jws::truncated_sha256(token.as_bytes(), 32)
+            && issued_at.abs_diff(now) <= CLOCK_SKEW_SECS;
         let mut used = self.0.lock();
-        *used = used.split_off(&(now.saturating_sub(2 * LEEWAY), String::new()));
-        let id = jws::hashed(format!("{thumbprint} {}", proof.jti).as_bytes(), 16);
-        (fits && used.len() < MOST_PROOFS && used.insert((made, id))).then_some(())
+        *used = used.split_off(&(now.saturating_sub(2 * CLOCK_SKEW_SECS), String::new()));
+        let id = jws::truncated_sha256(format!("{thumbprint} {}", proof.jti).as_bytes(), 16);
+        (is_valid && used.len() < MAX_PROOFS && used.insert((issued_at, id))).then_some(())
     }
 
     /// Returns whether a request proves the `cnf` claim of its token. A confirmation method that this version does not
     /// know always fails.
-    pub(crate) fn proves(
+    pub(crate) fn verify_binding(
         &self,
         request: &Request<'_>,
         (is_dpop, token): (bool, &str),
@@ -76,11 +76,11 @@ impl Used {
         now: u64,
     ) -> bool {
         let Some(cnf) = cnf else { return !is_dpop };
-        let only = |name| cnf.as_object().filter(|all| all.len() == 1)?.get(name)?.as_str();
-        match (only("jkt"), only("x5t#S256")) {
-            (Some(key), _) => is_dpop && self.takes(request, (token, key), now).is_some(),
+        let sole_member = |name| cnf.as_object().filter(|all| all.len() == 1)?.get(name)?.as_str();
+        match (sole_member("jkt"), sole_member("x5t#S256")) {
+            (Some(key), _) => is_dpop && self.accept_dpop_proof(request, (token, key), now).is_some(),
             (_, Some(certificate)) => {
-                !is_dpop && request.certificate.is_some_and(|der| jws::hashed(der, 32) == certificate)
+                !is_dpop && request.certificate.is_some_and(|der| jws::truncated_sha256(der, 32) == certificate)
             }
             _ => false,
         }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// The tolerated clock skew, in seconds.
-pub(crate) const LEEWAY: u64 = 60;
+pub(crate) const CLOCK_SKEW_SECS: u64 = 60;
 
 /// The configuration of a verifier: the realm, the accepted audiences, the client credentials and the freshness limits.
 #[derive(Clone)]

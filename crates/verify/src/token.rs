@@ -8,13 +8,13 @@ pub struct Token(pub(crate) Map<String, Value>);
 
 /// Splits a path into its segments. Returns `None` if the path could resolve to a different location than it appears
 /// to.
-fn names(path: &str) -> Option<Vec<&str>> {
-    let all: Vec<&str> = path.strip_prefix('/')?.split_terminator('/').collect();
-    let is_plain = |name: &&str| {
-        let hides = ["%2e", "%2f", "%5c", "%25", "\\"].iter().any(|part| name.to_ascii_lowercase().contains(part));
-        !hides && !matches!(name.split(';').next(), Some("" | "." | "..")) && !name.contains(char::is_control)
+fn path_segments(path: &str) -> Option<Vec<&str>> {
+    let values: Vec<&str> = path.strip_prefix('/')?.split_terminator('/').collect();
+    let is_safe = |segment: &&str| {
+        let has_escape = ["%2e", "%2f", "%5c", "%25", "\\"].iter().any(|part| segment.to_ascii_lowercase().contains(part));
+        !has_escape && !matches!(segment.split(';').next(), Some("" | "." | "..")) && !segment.contains(char::is_control)
     };
-    all.iter().all(is_plain).then_some(all)
+    values.iter().all(is_safe).then_some(values)
 }
 
 impl Token {
@@ -24,45 +24,45 @@ impl Token {
         &self.0
     }
 
-    pub(crate) fn text(&self, claim: &str) -> &str {
+    pub(crate) fn string_claim(&self, claim: &str) -> &str {
         self.0.get(claim).and_then(Value::as_str).unwrap_or_default()
     }
 
     /// Returns the values of a claim that is a string or a list of strings.
-    pub(crate) fn texts(&self, claim: &str) -> impl Iterator<Item = &str> {
-        let all = self
+    pub(crate) fn string_claims(&self, claim: &str) -> impl Iterator<Item = &str> {
+        let values = self
             .0
             .get(claim)
             .map_or(&[][..], |value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice));
-        all.iter().filter_map(Value::as_str)
+        values.iter().filter_map(Value::as_str)
     }
 
     /// Returns the ID of the token's user or client.
     #[must_use]
     pub fn subject(&self) -> &str {
-        self.text("sub")
+        self.string_claim("sub")
     }
 
     /// Returns whether the token has exactly this scope.
     #[must_use]
     pub fn has_scope(&self, scope: &str) -> bool {
-        self.text("scope").split_whitespace().any(|own| own == scope)
+        self.string_claim("scope").split_whitespace().any(|granted| granted == scope)
     }
 
     /// Returns whether the token has a scope such as `storage.read` for this path or for one of its parent directories.
     /// The path is written as in a URL. A path with `..`, an empty segment, or an encoded `/` or `.` is never allowed.
     #[must_use]
     pub fn allows(&self, scope: &str, path: &str) -> bool {
-        let mut folders =
-            self.text("scope").split_whitespace().filter_map(|own| names(own.strip_prefix(scope)?.strip_prefix(':')?));
-        names(path).is_some_and(|asked| folders.any(|folder| asked.starts_with(&folder)))
+        let mut dirs =
+            self.string_claim("scope").split_whitespace().filter_map(|granted| path_segments(granted.strip_prefix(scope)?.strip_prefix(':')?));
+        path_segments(path).is_some_and(|requested| dirs.any(|folder| requested.starts_with(&folder)))
     }
 
     /// Returns whether the token lists this group in `groups` or `wlcg.groups`, with or without the leading slash.
     #[must_use]
     pub fn is_in(&self, group: &str) -> bool {
-        self.texts("groups")
-            .chain(self.texts("wlcg.groups"))
-            .any(|own| own.trim_start_matches('/') == group.trim_start_matches('/'))
+        self.string_claims("groups")
+            .chain(self.string_claims("wlcg.groups"))
+            .any(|granted| granted.trim_start_matches('/') == group.trim_start_matches('/'))
     }
 }

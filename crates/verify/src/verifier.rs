@@ -6,25 +6,25 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use parking_lot::RwLock;
 use serde_json::Value;
 
-use crate::known::{Known, NotRead};
-use crate::proof::{Request, Used};
+use crate::realm_state::{RealmState, NotRead};
+use crate::proof::{Request, ReplayCache};
 use crate::refused::Refused;
-use crate::settings::{LEEWAY, Settings};
+use crate::settings::{CLOCK_SKEW_SECS, Settings};
 use crate::token::Token;
 
-const MAX_TOKEN: usize = 8192;
+const MAX_TOKEN_BYTES: usize = 8192;
 
 /// Validates the tokens of one realm for one service. Clones share the fetched keys and revocations.
 #[derive(Clone)]
-pub struct Verifier(Arc<Shared>);
+pub struct Verifier(Arc<VerifierInner>);
 
-struct Shared {
+struct VerifierInner {
     settings: Settings,
     http: reqwest::Client,
-    known: RwLock<Option<Arc<Known>>>,
+    state: RwLock<Option<Arc<RealmState>>>,
     /// Serializes refreshes, so that an older list never replaces a newer one.
-    reading: tokio::sync::Mutex<()>,
-    used: Used,
+    refresh_lock: tokio::sync::Mutex<()>,
+    replay_cache: ReplayCache,
 }
 
 impl std::fmt::Debug for Verifier {
@@ -33,16 +33,16 @@ impl std::fmt::Debug for Verifier {
     }
 }
 
-fn seconds(time: SystemTime) -> u64 {
+fn unix_seconds(time: SystemTime) -> u64 {
     time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
 
 /// Returns the revision at which a token was issued, and all keys under which a revocation list entry could apply to
 /// it.
-fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
-    let [id, client, subject] = ["jti", "client_id", "sub"].map(|claim| token.text(claim));
+fn revocation_keys(token: &Token) -> Option<(u64, Vec<String>)> {
+    let [id, client, subject] = ["jti", "client_id", "sub"].map(|claim| token.string_claim(claim));
     let ["w1", revision, grant, _] = id.split('.').collect::<Vec<_>>()[..] else { return None };
-    let about = vec![
+    let lookup_keys = vec![
         "realm".to_owned(),
         format!("token {id}"),
         format!("grant {grant}"),
@@ -52,7 +52,7 @@ fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
         format!("subject {subject}"),
         format!("consent {subject} {client}"),
     ];
-    (!client.is_empty() && !subject.is_empty()).then_some((u64::from_str_radix(revision, 16).ok()?, about))
+    (!client.is_empty() && !subject.is_empty()).then_some((u64::from_str_radix(revision, 16).ok()?, lookup_keys))
 }
 
 impl Verifier {
@@ -60,12 +60,12 @@ impl Verifier {
     /// are trusted.
     #[must_use]
     pub fn new(settings: Settings, http: reqwest::Client) -> Self {
-        Self(Arc::new(Shared {
+        Self(Arc::new(VerifierInner {
             settings,
             http,
-            known: RwLock::default(),
-            reading: tokio::sync::Mutex::default(),
-            used: Used::default(),
+            state: RwLock::default(),
+            refresh_lock: tokio::sync::Mutex::default(),
+            replay_cache: ReplayCache::default(),
         }))
     }
 
@@ -74,10 +74,10 @@ impl Verifier {
     /// # Errors
     /// See [`NotRead`].
     pub async fn refresh(&self) -> Result<(), NotRead> {
-        let _turn = self.0.reading.lock().await;
-        let old = self.0.known.read().clone();
-        let new = Known::read(&self.0.http, &self.0.settings, old.as_deref(), seconds(SystemTime::now())).await?;
-        *self.0.known.write() = Some(Arc::new(new));
+        let _turn = self.0.refresh_lock.lock().await;
+        let old = self.0.state.read().clone();
+        let new = RealmState::fetch(&self.0.http, &self.0.settings, old.as_deref(), unix_seconds(SystemTime::now())).await?;
+        *self.0.state.write() = Some(Arc::new(new));
         Ok(())
     }
 
@@ -105,41 +105,41 @@ impl Verifier {
     /// # Errors
     /// See [`Refused`].
     pub fn check_at(&self, request: &Request<'_>, now: SystemTime) -> Result<Token, Refused> {
-        let (Shared { settings, used, .. }, now) = (&*self.0, seconds(now));
-        let longest = settings.max_list_age.min(settings.max_keys_age).as_secs();
+        let (VerifierInner { settings, replay_cache, .. }, now) = (&*self.0, unix_seconds(now));
+        let max_age = settings.max_list_age.min(settings.max_keys_age).as_secs();
         let is_fresh =
-            |known: &Arc<Known>| now.saturating_sub(known.read_at) <= longest && known.read_at <= now + LEEWAY;
-        let known = self.0.known.read().clone().filter(is_fresh).ok_or(Refused::Stale)?;
+            |state: &Arc<RealmState>| now.saturating_sub(state.fetched_at) <= max_age && state.fetched_at <= now + CLOCK_SKEW_SECS;
+        let state = self.0.state.read().clone().filter(is_fresh).ok_or(Refused::Stale)?;
 
         let (scheme, text) = request
             .authorization
             .split_once(' ')
-            .filter(|(_, text)| text.len() <= MAX_TOKEN)
+            .filter(|(_, text)| text.len() <= MAX_TOKEN_BYTES)
             .ok_or(Refused::Invalid)?;
         let is_dpop = scheme.eq_ignore_ascii_case("DPoP");
-        let claims = known
+        let claims = state
             .keys
-            .signed(text, &[None, Some("at+jwt")])
+            .verify(text, &[None, Some("at+jwt")])
             .filter(|_| is_dpop || scheme.eq_ignore_ascii_case("Bearer"));
-        let token = claims.map(Token).filter(|token| token.text("iss") == settings.issuer).ok_or(Refused::Invalid)?;
-        let (revision, about) = concerns(&token).ok_or(Refused::Invalid)?;
+        let token = claims.map(Token).filter(|token| token.string_claim("iss") == settings.issuer).ok_or(Refused::Invalid)?;
+        let (revision, lookup_keys) = revocation_keys(&token).ok_or(Refused::Invalid)?;
         let time = |claim| token.0.get(claim).map(Value::as_u64);
-        let (Some(Some(ends)), Some(begins)) = (time("exp"), time("nbf").unwrap_or(Some(0))) else {
+        let (Some(Some(expires_at)), Some(not_before)) = (time("exp"), time("nbf").unwrap_or(Some(0))) else {
             return Err(Refused::Invalid);
         };
-        if now >= ends || begins > now + LEEWAY {
+        if now >= expires_at || not_before > now + CLOCK_SKEW_SECS {
             return Err(Refused::Expired);
         }
         // The list identifies users by their IDs in the sector of the verifier's client, so it does not cover the users
         // in tokens of another sector.
-        let is_of_other_sector =
-            token.text("sector") != known.list.sector && token.subject() != token.text("client_id");
-        if is_of_other_sector || !token.texts("aud").any(|named| settings.audiences.iter().any(|own| own == named)) {
+        let is_other_sector =
+            token.string_claim("sector") != state.revocations.sector && token.subject() != token.string_claim("client_id");
+        if is_other_sector || !token.string_claims("aud").any(|audience| settings.audiences.iter().any(|accepted| accepted == audience)) {
             return Err(Refused::Audience);
         }
-        if known.list.ends(revision, &about) {
+        if state.revocations.is_revoked(revision, &lookup_keys) {
             return Err(Refused::Revoked);
         }
-        if used.proves(request, (is_dpop, text), token.0.get("cnf"), now) { Ok(token) } else { Err(Refused::Unproved) }
+        if replay_cache.verify_binding(request, (is_dpop, text), token.0.get("cnf"), now) { Ok(token) } else { Err(Refused::Unproved) }
     }
 }

@@ -5,76 +5,76 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The delay before the first retry. It doubles with each further failure.
-const AGAIN: Duration = Duration::from_secs(30);
-const LONGEST: Duration = Duration::from_secs(15 * 60);
+const INITIAL_BACKOFF: Duration = Duration::from_secs(30);
+const MAX_BACKOFF: Duration = Duration::from_secs(15 * 60);
 
 /// The next action of the backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Step<B> {
+pub(super) enum BackupStep<B> {
     /// Create a new backup.
-    Make,
+    Create,
     /// Read this backup back to verify it, then prune older ones.
-    Check(B),
+    Verify(B),
 }
 
 /// The timing of full backups. `B` is the type that represents a backup.
 #[derive(Debug)]
-pub(super) struct Agenda<B> {
-    every: Duration,
+pub(super) struct BackupTimetable<B> {
+    interval: Duration,
     /// When the next backup is due.
     due: Instant,
     /// The earliest time of the next attempt.
     not_before: Instant,
     /// The latest backup, until it has been verified.
-    unchecked: Option<B>,
+    unverified: Option<B>,
     /// The number of failures since the last successful verification.
     failures: u32,
 }
 
-impl<B: Clone> Agenda<B> {
-    pub(super) const fn new(every: Duration, due: Instant, unchecked: Option<B>, now: Instant) -> Self {
-        Self { every, due, not_before: now, unchecked, failures: 0 }
+impl<B: Clone> BackupTimetable<B> {
+    pub(super) const fn new(interval: Duration, due: Instant, unverified: Option<B>, now: Instant) -> Self {
+        Self { interval, due, not_before: now, unverified, failures: 0 }
     }
 
-    /// Returns the next step and its time. `at_once` requests a new backup before it is due.
-    pub(super) fn next(&self, at_once: bool) -> (Instant, Step<B>) {
-        let make = if at_once { self.not_before } else { self.due.max(self.not_before) };
-        match &self.unchecked {
+    /// Returns the next step and its time. `immediately` requests a new backup before it is due.
+    pub(super) fn next_step(&self, immediately: bool) -> (Instant, BackupStep<B>) {
+        let create_at = if immediately { self.not_before } else { self.due.max(self.not_before) };
+        match &self.unverified {
             // The first verification attempt precedes a backup that is due, because old backups are pruned to make room
             // only while a verified one exists.
-            Some(backup) if self.not_before < make || (self.failures == 0 && !at_once) => {
-                (self.not_before, Step::Check(backup.clone()))
+            Some(backup) if self.not_before < create_at || (self.failures == 0 && !immediately) => {
+                (self.not_before, BackupStep::Verify(backup.clone()))
             }
-            _ => (make, Step::Make),
+            _ => (create_at, BackupStep::Create),
         }
     }
 
-    /// Records the completion of a backup that started at `begun`.
-    pub(super) fn made(&mut self, begun: Instant, backup: B) {
-        (self.due, self.not_before) = (begun + self.every, begun);
-        self.unchecked = Some(backup);
+    /// Records the completion of a backup that started at `started`.
+    pub(super) fn record_created(&mut self, started: Instant, backup: B) {
+        (self.due, self.not_before) = (started + self.interval, started);
+        self.unverified = Some(backup);
     }
 
     /// Records that the latest backup is verified and older ones are pruned.
-    pub(super) fn checked(&mut self) {
-        (self.unchecked, self.failures) = (None, 0);
+    pub(super) fn record_verified(&mut self) {
+        (self.unverified, self.failures) = (None, 0);
     }
 
     /// Records that verification failed although the backup may be intact. It is retried until the next backup is due.
-    pub(super) fn not_checked(&mut self, now: Instant) {
-        self.not_before = now + self.pause();
+    pub(super) fn record_verify_error(&mut self, now: Instant) {
+        self.not_before = now + self.next_backoff();
     }
 
     /// Records that no backup was created, or that the new backup is corrupt.
-    pub(super) fn failed(&mut self, now: Instant) {
-        self.not_before = now + self.pause();
-        (self.due, self.unchecked) = (self.not_before, None);
+    pub(super) fn record_failure(&mut self, now: Instant) {
+        self.not_before = now + self.next_backoff();
+        (self.due, self.unverified) = (self.not_before, None);
     }
 
-    fn pause(&mut self) -> Duration {
-        let pause = AGAIN.saturating_mul(1 << self.failures.min(16)).min(LONGEST).min(self.every);
+    fn next_backoff(&mut self) -> Duration {
+        let backoff = INITIAL_BACKOFF.saturating_mul(1 << self.failures.min(16)).min(MAX_BACKOFF).min(self.interval);
         self.failures += 1;
-        pause
+        backoff
     }
 }
 
@@ -86,58 +86,58 @@ mod tests {
 
     /// Follows a timetable for one day, with each step taking one second. `outcome` decides how each step ends. Returns
     /// the times of the backups, in seconds, and the number of verifications.
-    fn day(outcome: impl Fn(&Step<u32>, &mut Agenda<u32>, Instant)) -> (Vec<u64>, usize) {
-        let begun = Instant::now();
-        let mut agenda = Agenda::new(DAY, begun, None, begun);
-        let (mut now, mut made, mut checks) = (begun, Vec::new(), 0);
+    fn simulate_day(outcome: impl Fn(&BackupStep<u32>, &mut BackupTimetable<u32>, Instant)) -> (Vec<u64>, usize) {
+        let started = Instant::now();
+        let mut timetable = BackupTimetable::new(DAY, started, None, started);
+        let (mut now, mut created, mut checks) = (started, Vec::new(), 0);
         loop {
-            let (at, step) = agenda.next(false);
+            let (at, step) = timetable.next_step(false);
             now = now.max(at);
-            if now >= begun + DAY {
-                return (made, checks);
+            if now >= started + DAY {
+                return (created, checks);
             }
             match &step {
-                Step::Make => made.push((now - begun).as_secs()),
-                Step::Check(_) => checks += 1,
+                BackupStep::Create => created.push((now - started).as_secs()),
+                BackupStep::Verify(_) => checks += 1,
             }
-            outcome(&step, &mut agenda, now);
+            outcome(&step, &mut timetable, now);
             now += Duration::from_secs(1);
         }
     }
 
     #[test]
-    fn a_complete_backup_is_not_made_again_because_its_check_fails() {
-        let (made, checks) = day(|step, agenda, now| match step {
-            Step::Make => agenda.made(now, 1),
-            Step::Check(_) => agenda.not_checked(now),
+    fn failed_verification_does_not_repeat_a_complete_backup() {
+        let (created, checks) = simulate_day(|step, timetable, now| match step {
+            BackupStep::Create => timetable.record_created(now, 1),
+            BackupStep::Verify(_) => timetable.record_verify_error(now),
         });
-        assert_eq!(made, [0]);
+        assert_eq!(created, [0]);
         assert!((50..120).contains(&checks), "{checks}");
     }
 
     #[test]
-    fn what_fails_is_tried_again_less_and_less_often() {
-        let (made, _) = day(|_, agenda, now| agenda.failed(now));
-        assert_eq!(made[..7], [0, 30, 90, 210, 450, 930, 1830]);
-        assert!(made.len() < 110, "{}", made.len());
+    fn failures_are_retried_with_backoff() {
+        let (created, _) = simulate_day(|_, timetable, now| timetable.record_failure(now));
+        assert_eq!(created[..7], [0, 30, 90, 210, 450, 930, 1830]);
+        assert!(created.len() < 110, "{}", created.len());
         // A target that corrupts everything written to it is not filled up either.
-        let (damaged, _) = day(|step, agenda, now| match step {
-            Step::Make => agenda.made(now, 1),
-            Step::Check(_) => agenda.failed(now),
+        let (damaged, _) = simulate_day(|step, timetable, now| match step {
+            BackupStep::Create => timetable.record_created(now, 1),
+            BackupStep::Verify(_) => timetable.record_failure(now),
         });
         assert!(damaged.len() < 110, "{}", damaged.len());
     }
 
     #[test]
-    fn a_hole_in_the_log_brings_a_backup_at_once_but_no_sooner_than_another_attempt() {
+    fn log_gap_triggers_an_immediate_backup_but_respects_backoff() {
         let now = Instant::now();
-        let mut agenda = Agenda::new(DAY, now + DAY, Some(1), now);
-        assert_eq!(agenda.next(false), (now, Step::Check(1)));
-        assert_eq!(agenda.next(true), (now, Step::Make));
-        agenda.failed(now);
-        assert_eq!(agenda.next(true), (now + AGAIN, Step::Make));
-        agenda.made(now + AGAIN, 2);
-        agenda.checked();
-        assert_eq!(agenda.next(false), (now + AGAIN + DAY, Step::Make));
+        let mut timetable = BackupTimetable::new(DAY, now + DAY, Some(1), now);
+        assert_eq!(timetable.next_step(false), (now, BackupStep::Verify(1)));
+        assert_eq!(timetable.next_step(true), (now, BackupStep::Create));
+        timetable.record_failure(now);
+        assert_eq!(timetable.next_step(true), (now + INITIAL_BACKOFF, BackupStep::Create));
+        timetable.record_created(now + INITIAL_BACKOFF, 2);
+        timetable.record_verified();
+        assert_eq!(timetable.next_step(false), (now + INITIAL_BACKOFF + DAY, BackupStep::Create));
     }
 }

@@ -7,16 +7,16 @@ use std::time::SystemTime;
 
 use bytes::Bytes;
 use futures::StreamExt as _;
-use raft_store::backup::{CopyPosition, Piece, StateCopy};
+use raft_store::backup::{CopyPosition, StatePiece, StateCopy};
 use tokio::sync::{mpsc, oneshot};
 use woad_admin::BackupStream;
-use woad_backup::stream::Frame;
-use woad_backup::{About, KeyRing, PackError, Packer, Recipient};
-use woad_http::services::{NoRandomness, Random as _, SystemRandom};
+use woad_backup::stream::BackupFrame;
+use woad_backup::{BackupMetadata, BackupKeyRing, PackError, BackupPacker, AgeRecipient};
+use woad_http::services::{RandomError, RandomSource as _, SystemRandom};
 
 /// The number of packed objects queued for the consumer. These and the object being packed make up a backup's memory
 /// use.
-const WAITING: usize = 1;
+const MAX_QUEUED_OBJECTS: usize = 1;
 /// The number of state pieces, about 1 MiB each, that are read ahead of packing.
 const READ_AHEAD: usize = 4;
 /// The nice value. On a busy CPU it yields a tenth of the share of other threads, so a backup uses spare capacity but
@@ -24,13 +24,13 @@ const READ_AHEAD: usize = 4;
 const NICE: i32 = 10;
 
 /// Lowers the scheduling priority of the calling thread.
-pub(super) fn yield_to_others() {
+pub(super) fn lower_thread_priority() {
     // On failure, the thread merely keeps its normal priority.
     let _ = rustix::process::nice(NICE);
 }
 
 /// Runs `work` on a low-priority thread. The work is cancelled when the returned future is dropped.
-pub(super) async fn aside<T, E, F>(work: impl FnOnce() -> F + Send + 'static) -> Result<T, E>
+pub(super) async fn run_low_priority<T, E, F>(work: impl FnOnce() -> F + Send + 'static) -> Result<T, E>
 where
     T: Send + 'static,
     E: From<io::Error> + Send + 'static,
@@ -38,7 +38,7 @@ where
 {
     let (mut done, result) = oneshot::channel();
     let run = move || {
-        yield_to_others();
+        lower_thread_priority();
         let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
             Ok(runtime) => runtime,
             // Sending fails if the caller is no longer waiting, here and below.
@@ -58,13 +58,13 @@ where
 }
 
 /// Returns random bytes that distinguish two objects created in the same second.
-pub(super) fn random() -> Result<[u8; 8], NoRandomness> {
+pub(super) fn random_suffix() -> Result<[u8; 8], RandomError> {
     let mut random = [0; 8];
     SystemRandom.fill(&mut random).map(|()| random)
 }
 
-fn about(position: &CopyPosition) -> About {
-    About {
+fn backup_metadata(position: &CopyPosition) -> BackupMetadata {
+    BackupMetadata {
         cluster: position.cluster.clone(),
         incarnation: position.incarnation,
         node: position.node,
@@ -90,15 +90,15 @@ pub(super) enum CopyError {
     Random,
     /// The consumer dropped the channel.
     #[error("the consumer stopped reading the backup")]
-    Gone,
+    ReceiverDropped,
 }
 
 /// A piece of the state, or `None` at its end, with the number of records read so far.
-type ReadAhead = io::Result<(Option<Piece>, u64)>;
+type ReadAheadResult = io::Result<(Option<StatePiece>, u64)>;
 
 /// Reads a copy of the state on its own thread while earlier pieces are packed. The thread inherits the caller's low
 /// priority.
-fn read(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAhead>> {
+fn spawn_reader(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAheadResult>> {
     let (sender, receiver) = queue::sync_channel(READ_AHEAD);
     let work = move || {
         loop {
@@ -114,41 +114,41 @@ fn read(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAhead>> {
     Ok(receiver)
 }
 
-fn pack(
+fn pack_state(
     state: StateCopy,
-    keys: &KeyRing,
-    recipients: &[Recipient],
-    mut give: impl FnMut(Frame) -> Result<(), CopyError>,
+    keys: &BackupKeyRing,
+    recipients: &[AgeRecipient],
+    mut emit: impl FnMut(BackupFrame) -> Result<(), CopyError>,
 ) -> Result<(), CopyError> {
-    let made = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    let made_ms = u64::try_from(made.as_millis()).unwrap_or_default();
-    let random = random().map_err(|_| CopyError::Random)?;
-    let mut packer = Packer::new(keys, recipients, about(state.position()), made_ms, random)?;
-    give(Frame::Begin(state.progress().1))?;
-    let pieces = read(state)?;
+    let created = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    let created_ms = u64::try_from(created.as_millis()).unwrap_or_default();
+    let random = random_suffix().map_err(|_| CopyError::Random)?;
+    let mut packer = BackupPacker::new(keys, recipients, backup_metadata(state.position()), created_ms, random)?;
+    emit(BackupFrame::Begin(state.progress().1))?;
+    let pieces = spawn_reader(state)?;
     loop {
         // A reader thread that panics sends nothing. Without the end of the state, the backup is incomplete.
         let ended_early = |_| io::Error::other("the reader thread exited unexpectedly");
-        let (piece, read) = pieces.recv().map_err(ended_early)??;
+        let (piece, records_read) = pieces.recv().map_err(ended_early)??;
         let Some(piece) = piece else {
-            return packer.finish()?.into_iter().try_for_each(|object| give(Frame::Object(object, read)));
+            return packer.finish()?.into_iter().try_for_each(|object| emit(BackupFrame::Object(object, records_read)));
         };
         if let Some(object) = packer.write(piece.section, &piece.plain)? {
-            give(Frame::Object(object, read))?;
+            emit(BackupFrame::Object(object, records_read))?;
         }
     }
 }
 
 /// The output of a packing thread. The last frame is the manifest; an error ends the output early.
-pub(super) type Packed = mpsc::Receiver<Result<Frame, CopyError>>;
+pub(super) type FrameReceiver = mpsc::Receiver<Result<BackupFrame, CopyError>>;
 
 /// Starts packing a copy of the state, as fast as the consumer takes the objects.
-pub(super) fn start(state: StateCopy, keys: KeyRing, recipients: Vec<Recipient>) -> Packed {
-    let (sender, receiver) = mpsc::channel(WAITING);
+pub(super) fn start(state: StateCopy, keys: BackupKeyRing, recipients: Vec<AgeRecipient>) -> FrameReceiver {
+    let (sender, receiver) = mpsc::channel(MAX_QUEUED_OBJECTS);
     let work = move || {
-        yield_to_others();
-        let give = |frame| sender.blocking_send(Ok(frame)).map_err(|_| CopyError::Gone);
-        if let Err(error) = pack(state, &keys, &recipients, give) {
+        lower_thread_priority();
+        let emit = |frame| sender.blocking_send(Ok(frame)).map_err(|_| CopyError::ReceiverDropped);
+        if let Err(error) = pack_state(state, &keys, &recipients, emit) {
             tracing::warn!(%error, "the backup did not complete");
             // Sending fails when the consumer is gone.
             let _ = sender.blocking_send(Err(error));
@@ -161,13 +161,13 @@ pub(super) fn start(state: StateCopy, keys: KeyRing, recipients: Vec<Recipient>)
 }
 
 /// Converts packed frames into the byte stream that a node sends to `woadctl`.
-pub(super) fn stream(packed: Packed) -> BackupStream {
-    let frames = futures::stream::unfold(Some(packed), |packed| async {
-        let mut packed = packed?;
-        Some(match packed.recv().await {
-            Some(Ok(frame)) => (frame.to_bytes(), Some(packed)),
-            Some(Err(error)) => ([Frame::end(Err(error.to_string())), Bytes::new()], None),
-            None => ([Frame::end(Ok(())), Bytes::new()], None),
+pub(super) fn into_stream(frames_rx: FrameReceiver) -> BackupStream {
+    let frames = futures::stream::unfold(Some(frames_rx), |frames_rx| async {
+        let mut frames_rx = frames_rx?;
+        Some(match frames_rx.recv().await {
+            Some(Ok(frame)) => (frame.to_bytes(), Some(frames_rx)),
+            Some(Err(error)) => ([BackupFrame::encode_end(Err(error.to_string())), Bytes::new()], None),
+            None => ([BackupFrame::encode_end(Ok(())), Bytes::new()], None),
         })
     });
     frames.flat_map(|bytes| futures::stream::iter(bytes.map(Ok::<_, io::Error>))).boxed()

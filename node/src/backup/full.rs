@@ -2,89 +2,89 @@
 
 use std::sync::Arc;
 
-use raft_store_core::Request;
+use raft_store_core::StoreRequest;
 use tokio::time::Instant;
-use woad_backup::stream::Frame;
-use woad_backup::{Backup, KeyRing, Policy, Target, Upload, prune, verify};
+use woad_backup::stream::BackupFrame;
+use woad_backup::{Backup, BackupKeyRing, RetentionPolicy, BackupTarget, BackupUpload, prune, verify};
 
-use super::agenda::{Agenda, Step};
-use super::copy::{self, Packed, aside};
+use super::timetable::{BackupTimetable, BackupStep};
+use super::pack::{self, FrameReceiver, run_low_priority};
 use super::log_end::LogEnd;
-use super::place;
-use super::runner::{Failure, Work};
+use super::target;
+use super::runner::{BoxError, BackupWorker};
 use super::status::wall_ms;
 
-impl Work {
-    pub(super) async fn make_backups(self: Arc<Self>, mut agenda: Agenda<Backup>) {
+impl BackupWorker {
+    pub(super) async fn run_full_backups(self: Arc<Self>, mut timetable: BackupTimetable<Backup>) {
         let mut log = self.log.subscribe();
         loop {
-            let at_once = log.borrow_and_update().is_cut;
-            let (at, step) = agenda.next(at_once);
+            let immediately = log.borrow_and_update().has_gap;
+            let (at, step) = timetable.next_step(immediately);
             tokio::select! {
                 () = tokio::time::sleep_until(at) => {}
                 Ok(()) = log.changed() => continue,
             }
-            let (work, begun) = (Arc::clone(&self), Instant::now());
-            let fault = match step {
-                Step::Make => match aside(async move || work.make_backup().await).await {
+            let (work, started) = (Arc::clone(&self), Instant::now());
+            let message = match step {
+                BackupStep::Create => match run_low_priority(async move || work.create_backup().await).await {
                     Ok(backup) => {
-                        agenda.made(begun, backup);
+                        timetable.record_created(started, backup);
                         continue;
                     }
                     Err(error) => {
-                        agenda.failed(Instant::now());
+                        timetable.record_failure(Instant::now());
                         error.to_string()
                     }
                 },
-                Step::Check(backup) => match aside(async move || work.check(&backup).await).await {
+                BackupStep::Verify(backup) => match run_low_priority(async move || work.verify_and_prune(&backup).await).await {
                     Ok(None) => {
-                        agenda.checked();
-                        self.board.change(|status| status.backup_fault.clear());
+                        timetable.record_verified();
+                        self.board.update(|status| status.backup_fault.clear());
                         continue;
                     }
                     Ok(Some(damage)) => {
-                        agenda.failed(Instant::now());
+                        timetable.record_failure(Instant::now());
                         damage
                     }
                     Err(error) => {
-                        agenda.not_checked(Instant::now());
+                        timetable.record_verify_error(Instant::now());
                         error.to_string()
                     }
                 },
             };
-            tracing::warn!(error = fault, place = self.schedule.to, "a scheduled backup failed and will be retried");
-            self.board.change(|status| status.backup_fault = fault);
+            tracing::warn!(error = message, place = self.schedule.to, "a scheduled backup failed and will be retried");
+            self.board.update(|status| status.backup_fault = message);
         }
     }
 
-    async fn make_backup(&self) -> Result<Backup, Failure> {
-        let target = place::ready(&self.schedule).await?;
-        let keys = place::keys(&self.source)?;
-        self.make_room(&target, &keys).await;
-        let begun_ms = wall_ms();
-        let state = self.source.state(&Request::new("job:backup")).await?;
+    async fn create_backup(&self) -> Result<Backup, BoxError> {
+        let target = target::open_checked(&self.schedule).await?;
+        let keys = target::key_ring(&self.source)?;
+        self.prune_if_verified(&target, &keys).await;
+        let started_ms = wall_ms();
+        let state = self.source.copy_state(&StoreRequest::new("job:backup")).await?;
         self.fence().await;
-        let mut upload = Upload::begin(&target, &self.cluster).await?;
-        let mut packed = copy::start(state, keys, place::recipients(&self.schedule));
-        let manifest = match write_parts(&mut upload, &mut packed).await {
+        let mut upload = BackupUpload::begin(&target, &self.cluster).await?;
+        let mut frames = pack::start(state, keys, target::recipients(&self.schedule));
+        let manifest = match write_parts(&mut upload, &mut frames).await {
             Ok(manifest) => manifest,
             Err(error) => {
-                upload.give_up().await;
+                upload.abort().await;
                 return Err(error);
             }
         };
         // Writing the manifest commits the backup, and writing the parts may have taken minutes.
         self.fence().await;
         let backup = upload.complete(manifest).await?;
-        self.made(&backup, begun_ms);
+        self.record_backup(&backup, started_ms);
         Ok(backup)
     }
 
     /// Reads a backup back to verify it, then prunes older ones. Returns a description of the damage if the backup is
     /// corrupt.
-    async fn check(&self, backup: &Backup) -> Result<Option<String>, Failure> {
-        let target = place::ready(&self.schedule).await?;
-        let keys = place::keys(&self.source)?;
+    async fn verify_and_prune(&self, backup: &Backup) -> Result<Option<String>, BoxError> {
+        let target = target::open_checked(&self.schedule).await?;
+        let keys = target::key_ring(&self.source)?;
         let name = &backup.manifest.name;
         match verify(&target, backup, &keys, |_, _| ()).await {
             Ok(_) => {}
@@ -92,57 +92,57 @@ impl Work {
             Err(error) => return Err(format!("the latest backup cannot be read back: {error}").into()),
         }
         let ms = backup.manifest.about.time_ms;
-        self.board.change(|status| status.verified_ms = Some(ms));
+        self.board.update(|status| status.verified_ms = Some(ms));
         tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was created and verified");
-        let removed = self.remove_old(&target, &keys, Some(name)).await;
+        let removed = self.prune_old(&target, &keys, Some(name)).await;
         removed.map_err(|error| format!("old backups cannot be removed: {error}"))?;
         Ok(None)
     }
 
     /// Prunes old backups before a new one is created, because a full target could otherwise never take a new one. Does
     /// so only if the latest backup, which is kept, has been verified.
-    pub(super) async fn make_room(&self, target: &Target, keys: &KeyRing) {
+    pub(super) async fn prune_if_verified(&self, target: &BackupTarget, keys: &BackupKeyRing) {
         if self.is_newest_verified()
-            && let Err(error) = self.remove_old(target, keys, None).await
+            && let Err(error) = self.prune_old(target, keys, None).await
         {
             tracing::warn!(%error, place = self.schedule.to, "failed to remove old backups");
         }
     }
 
-    async fn remove_old(&self, target: &Target, keys: &KeyRing, verified: Option<&str>) -> Result<(), Failure> {
+    async fn prune_old(&self, target: &BackupTarget, keys: &BackupKeyRing, verified: Option<&str>) -> Result<(), BoxError> {
         let keep_for_ms = self.schedule.keep_for_seconds.map(|seconds| seconds.saturating_mul(1000));
-        let policy = Policy { keep: Some(self.schedule.keep), keep_for_ms };
+        let policy = RetentionPolicy { keep: Some(self.schedule.keep), keep_for_ms };
         self.fence().await;
         let pruned = prune(target, &self.cluster, policy, keys, verified).await?;
         for removed in &pruned.removed {
             tracing::info!(name = removed.name, why = removed.why, "an old backup was removed");
         }
-        for refused in &pruned.refused {
-            tracing::info!(name = refused.name, why = refused.why, "an old backup was kept because the backup target did not delete it");
+        for retained in &pruned.refused {
+            tracing::info!(name = retained.name, why = retained.why, "an old backup was kept because the backup target did not delete it");
         }
         Ok(())
     }
 
-    fn made(&self, backup: &Backup, begun_ms: u64) {
-        let about = &backup.manifest.about;
-        self.board.change(|status| {
+    fn record_backup(&self, backup: &Backup, started_ms: u64) {
+        let metadata = &backup.manifest.about;
+        self.board.update(|status| {
             status.newest = Some(backup.manifest.name.clone());
-            status.newest_ms = Some(about.time_ms);
+            status.newest_ms = Some(metadata.time_ms);
             // The log before this backup is still shipped, to allow restoring to points between the backups.
             if status.saved_ms.is_none() {
-                (status.saved_index, status.saved_ms) = (about.index, Some(about.time_ms));
-                status.complete_ms = Some(begun_ms);
+                (status.saved_index, status.saved_ms) = (metadata.index, Some(metadata.time_ms));
+                status.complete_ms = Some(started_ms);
             }
         });
-        self.log.send_replace(LogEnd { index: about.index, ms: about.time_ms, is_cut: false });
+        self.log.send_replace(LogEnd { index: metadata.index, ms: metadata.time_ms, has_gap: false });
     }
 }
 
 /// Writes every part and returns the manifest, which is the last object.
-async fn write_parts(upload: &mut Upload, packed: &mut Packed) -> Result<woad_backup::Object, Failure> {
+async fn write_parts(upload: &mut BackupUpload, frames: &mut FrameReceiver) -> Result<woad_backup::BackupObject, BoxError> {
     let mut manifest = None;
-    while let Some(frame) = packed.recv().await {
-        if let Frame::Object(object, _) = frame?
+    while let Some(frame) = frames.recv().await {
+        if let BackupFrame::Object(object, _) = frame?
             && let Some(part) = manifest.replace(object)
         {
             upload.put(part).await?;

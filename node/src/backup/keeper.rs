@@ -6,44 +6,44 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use raft_store::backup::BackupSource;
-use raft_store_core::{Freshness, Request, Store};
+use raft_store_core::{Freshness, StoreRequest, Store};
 use tokio::runtime::Runtime;
 use tokio_util::sync::{CancellationToken, DropGuard};
-use woad_admin::{BackupStatus, Question};
-use woad_identity::settings::{self, BackupSchedule, Drills};
+use woad_admin::{BackupStatus, NodeQuery};
+use woad_identity::settings::{self, BackupSchedule, DrillStatus};
 
 use super::BackupMetrics;
-use super::runner::Runner;
-use super::status::{Board, keep};
+use super::runner::ScheduleRunner;
+use super::status::{StatusBoard, log_retention};
 use crate::leadership::Leadership;
-use crate::store::Member;
+use crate::store::ClusterMember;
 
 /// The interval between checks of the settings and of leadership.
-const LOOK: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The interval between status queries to the node that runs the schedule.
-const ASK: Duration = Duration::from_secs(5);
+const STATUS_QUERY_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Follows the backup schedule until it is dropped.
-pub struct Keeper {
+pub struct BackupScheduler {
     stop: CancellationToken,
     runtime: Option<Runtime>,
 }
 
-struct Follow {
-    member: Arc<dyn Member>,
+struct SchedulerTask {
+    member: Arc<dyn ClusterMember>,
     store: Store,
     source: BackupSource,
-    board: Arc<Board>,
+    board: Arc<StatusBoard>,
     metrics: BackupMetrics,
     stop: CancellationToken,
 }
 
-impl Keeper {
+impl BackupScheduler {
     /// Starts the scheduler on its own runtime, so that a hung disk cannot block request threads.
     pub(super) fn start(
-        member: Arc<dyn Member>,
+        member: Arc<dyn ClusterMember>,
         source: BackupSource,
-        board: Arc<Board>,
+        board: Arc<StatusBoard>,
         metrics: BackupMetrics,
     ) -> std::io::Result<Self> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -53,13 +53,13 @@ impl Keeper {
             .enable_all()
             .build()?;
         let stop = CancellationToken::new();
-        let follow = Follow { store: member.store(), member, source, board, metrics, stop: stop.clone() };
-        runtime.spawn(follow.run());
+        let task = SchedulerTask { store: member.store(), member, source, board, metrics, stop: stop.clone() };
+        runtime.spawn(task.run());
         Ok(Self { stop, runtime: Some(runtime) })
     }
 }
 
-impl Drop for Keeper {
+impl Drop for BackupScheduler {
     fn drop(&mut self) {
         self.stop.cancel();
         if let Some(runtime) = self.runtime.take() {
@@ -69,43 +69,43 @@ impl Drop for Keeper {
     }
 }
 
-impl Follow {
+impl SchedulerTask {
     async fn run(self) {
-        let leadership = Leadership::of(Arc::clone(&self.member));
-        let mut runner: Option<Runner> = None;
+        let leadership = Leadership::from_member(Arc::clone(&self.member));
+        let mut runner: Option<ScheduleRunner> = None;
         let mut last_shipment: Option<DropGuard> = None;
-        let mut asked = None::<Instant>;
-        while tokio::time::timeout(LOOK, self.stop.cancelled()).await.is_err() {
-            let Some((schedule, drills)) = self.settings().await else { continue };
+        let mut last_query = None::<Instant>;
+        while tokio::time::timeout(POLL_INTERVAL, self.stop.cancelled()).await.is_err() {
+            let Some((schedule, drills)) = self.load_settings().await else { continue };
             let Some(schedule) = schedule else {
                 (runner, last_shipment) = (None, None);
                 self.board.set(None);
-                self.source.keep_log(None);
-                self.metrics.show(None);
+                self.source.set_log_retention(None);
+                self.metrics.update(None);
                 continue;
             };
-            let leads = leadership.is_held();
-            self.board.is_own.store(leads, Ordering::Relaxed);
-            drop(last_shipment.take_if(|_| leads || self.knows_another_leader()));
-            if !leads {
+            let is_leader = leadership.is_held();
+            self.board.is_local.store(is_leader, Ordering::Relaxed);
+            drop(last_shipment.take_if(|_| is_leader || self.knows_another_leader()));
+            if !is_leader {
                 if let Some(runner) = runner.take().filter(|_| !self.knows_another_leader()) {
                     last_shipment = Some(runner.stop_and_ship_log());
                 }
-                if asked.is_none_or(|asked| asked.elapsed() >= ASK) {
-                    asked = Some(Instant::now());
-                    self.ask().await;
+                if last_query.is_none_or(|last_query| last_query.elapsed() >= STATUS_QUERY_INTERVAL) {
+                    last_query = Some(Instant::now());
+                    self.fetch_status().await;
                 }
             } else if runner.as_ref().is_none_or(|runner| runner.schedule != schedule) {
                 // Stop the old runner first.
                 drop(runner.take());
                 let (source, control) = (self.source.clone(), self.member.control());
                 let (store, board) = (self.store.clone(), Arc::clone(&self.board));
-                runner = Some(Runner::start(source, store, control, leadership.clone(), schedule.clone(), board));
+                runner = Some(ScheduleRunner::start(source, store, control, leadership.clone(), schedule.clone(), board));
             }
-            self.board.note_drills(&drills);
-            let known = self.board.get();
-            self.metrics.show(known.as_ref());
-            self.source.keep_log(Some(keep(known.as_ref(), schedule.log_cap_bytes)));
+            self.board.record_drills(&drills);
+            let status = self.board.get();
+            self.metrics.update(status.as_ref());
+            self.source.set_log_retention(Some(log_retention(status.as_ref(), schedule.log_cap_bytes)));
         }
     }
 
@@ -114,19 +114,19 @@ impl Follow {
     }
 
     /// Reads the schedule and the results of restore drills. Returns `None` if they cannot be read now.
-    async fn settings(&self) -> Option<(Option<BackupSchedule>, Drills)> {
-        let request = Request::new("job:backup");
+    async fn load_settings(&self) -> Option<(Option<BackupSchedule>, DrillStatus)> {
+        let request = StoreRequest::new("job:backup");
         let read = self
             .store
-            .view(&request, Freshness::Local, |view| Ok((settings::current(view)?.backup, settings::drills(view)?)));
-        read.await.ok().map(|done| done.answer)
+            .view(&request, Freshness::Local, |view| Ok((settings::load_current(view)?.backup, settings::load_drill_status(view)?)));
+        read.await.ok().map(|result| result.value)
     }
 
     /// Fetches the backup status from the node that runs the schedule.
-    async fn ask(&self) {
-        let answers = Question::BackupStatus.ask(&*self.member.control()).await;
-        let told = answers.iter().filter_map(|(_, text)| serde_json::from_str::<BackupStatus>(text).ok());
-        if let Some(status) = told.max_by_key(|status| status.saved_index) {
+    async fn fetch_status(&self) {
+        let responses = NodeQuery::BackupStatus.broadcast(&*self.member.control()).await;
+        let statuses = responses.iter().filter_map(|(_, text)| serde_json::from_str::<BackupStatus>(text).ok());
+        if let Some(status) = statuses.max_by_key(|status| status.saved_index) {
             self.board.set(Some(status));
         }
     }

@@ -40,7 +40,7 @@ impl BackupMetrics {
             "1 if the last restore drill failed, or if none has finished for twice the configured interval.",
         )?;
         let metrics = Self { verified, saved, failing, drilled, not_proven };
-        metrics.show(None);
+        metrics.update(None);
         Ok(metrics)
     }
 
@@ -56,12 +56,12 @@ impl BackupMetrics {
         ]
     }
 
-    pub(super) fn show(&self, status: Option<&BackupStatus>) {
+    pub(super) fn update(&self, status: Option<&BackupStatus>) {
         let seconds = |ms: Option<u64>| i64::try_from(ms.unwrap_or_default() / 1000).unwrap_or(i64::MAX);
         self.verified.set(seconds(status.and_then(|status| status.verified_ms)));
         self.saved.set(seconds(status.and_then(|status| status.complete_ms)));
         self.drilled.set(seconds(status.and_then(|status| status.drilled_ms)));
-        let fails = |fault: fn(&BackupStatus) -> &str| status.is_some_and(|status| !fault(status).is_empty());
+        let fails = |error_of: fn(&BackupStatus) -> &str| status.is_some_and(|status| !error_of(status).is_empty());
         self.failing.with_label_values(&["backup"]).set(fails(|status| &status.backup_fault).into());
         self.not_proven.set(fails(|status| &status.drill_fault).into());
         self.failing.with_label_values(&["log"]).set(fails(|status| &status.log_fault).into());

@@ -1,16 +1,16 @@
 //! Scheduled and on-demand backups of the cluster, created by this node.
 
-mod agenda;
-mod copy;
+mod timetable;
+mod pack;
 mod drill;
 mod full;
-mod keeper;
+mod scheduler;
 mod log_end;
 mod metrics;
-mod place;
+mod target;
 mod runner;
-mod ship;
-mod sight;
+mod log_shipping;
+mod target_probe;
 mod status;
 #[cfg(test)]
 pub(crate) mod testing;
@@ -22,99 +22,99 @@ use std::sync::atomic::Ordering;
 use data_encoding::HEXLOWER;
 use raft_store::Watermarks;
 use raft_store::backup::BackupSource;
-use raft_store_core::Request;
+use raft_store_core::StoreRequest;
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::health::Finding;
+use raft_store_core::health::HealthFinding;
 use raft_store_core::store::BoxFuture;
 use woad_admin::BackupStatus;
 use woad_admin::{BackupError, BackupStream};
-use woad_backup::Recipient;
+use woad_backup::AgeRecipient;
 use woad_identity::settings::BackupSchedule;
 use zeroize::Zeroizing;
 
-use crate::store::{Member, Options};
-use sight::Sights;
-use status::Board;
+use crate::store::{ClusterMember, StoreOptions};
+use target_probe::ProbeCache;
+use status::StatusBoard;
 
-pub use keeper::Keeper;
+pub use scheduler::BackupScheduler;
 pub use metrics::BackupMetrics;
-pub(crate) use place::{PlaceError, ready as open_place};
+pub(crate) use target::{BackupTargetError, open_checked as open_place};
 
 /// Creates backups from the node's own store.
-pub struct Backups {
+pub struct BackupService {
     source: BackupSource,
-    board: Arc<Board>,
-    sights: Sights,
-    data: PathBuf,
+    status_board: Arc<StatusBoard>,
+    probes: ProbeCache,
+    data_dir: PathBuf,
     watermarks: Watermarks,
 }
 
-impl Backups {
+impl BackupService {
     /// Creates the service without starting any work.
     #[must_use]
-    pub fn new(source: BackupSource, options: &Options) -> Self {
-        let (data, watermarks) = (options.data_dir.clone(), options.watermarks);
-        Self { source, board: Arc::default(), sights: Sights::default(), data, watermarks }
+    pub fn new(source: BackupSource, options: &StoreOptions) -> Self {
+        let (data_dir, watermarks) = (options.data_dir.clone(), options.watermarks);
+        Self { source, status_board: Arc::default(), probes: ProbeCache::default(), data_dir, watermarks }
     }
 
     /// Starts the scheduler, which follows the backup schedule in the cluster settings until it is dropped.
     ///
     /// # Errors
     /// When the scheduler's threads cannot be spawned.
-    pub fn keep_schedule(&self, member: Arc<dyn Member>, metrics: BackupMetrics) -> std::io::Result<Keeper> {
-        self.clear_drill();
-        Keeper::start(member, self.source.clone(), Arc::clone(&self.board), metrics)
+    pub fn start_scheduler(&self, member: Arc<dyn ClusterMember>, metrics: BackupMetrics) -> std::io::Result<BackupScheduler> {
+        self.remove_drill_dir();
+        BackupScheduler::start(member, self.source.clone(), Arc::clone(&self.status_board), metrics)
     }
 
     /// Returns the backup problems that need an operator's attention.
     #[must_use]
-    pub fn findings(&self) -> Vec<Finding> {
-        self.board.get().map(|status| status::findings(&status)).unwrap_or_default()
+    pub fn findings(&self) -> Vec<HealthFinding> {
+        self.status_board.get().map(|status| status::findings(&status)).unwrap_or_default()
     }
 
     /// Returns the backup status as JSON for other nodes, if this node runs the schedule.
     #[must_use]
-    pub fn told_status(&self) -> Option<String> {
-        let is_own = self.board.is_own.load(Ordering::Relaxed);
-        serde_json::to_string(&self.board.get().filter(|_| is_own)?).ok()
+    pub fn status_for_peers(&self) -> Option<String> {
+        let is_own = self.status_board.is_local.load(Ordering::Relaxed);
+        serde_json::to_string(&self.status_board.get().filter(|_| is_own)?).ok()
     }
 
     /// Returns what this node sees at a backup target, for another node. The first call only starts the probe.
     #[must_use]
-    pub fn look_at(&self, place: &str) -> Option<String> {
-        self.sights.answer(place)
+    pub fn probe_target(&self, query: &str) -> Option<String> {
+        self.probes.respond(query)
     }
 
-    async fn begin(&self, request: &Request, recipients: &[String]) -> Result<BackupStream, BackupError> {
+    async fn start_backup(&self, request: &StoreRequest, recipients: &[String]) -> Result<BackupStream, BackupError> {
         let parse = |text: &String| {
-            text.parse::<Recipient>().map_err(|error| BackupError::Recipient(format!("recipient {text:?}: {error}")))
+            text.parse::<AgeRecipient>().map_err(|error| BackupError::InvalidRecipient(format!("recipient {text:?}: {error}")))
         };
-        let recipients: Vec<Recipient> = recipients.iter().map(parse).collect::<Result<_, _>>()?;
-        let keys = place::keys(&self.source).map_err(|_| BackupError::Sealed)?;
-        let state = self.source.state(request).await?;
-        Ok(copy::stream(copy::start(state, keys, recipients)))
+        let recipients: Vec<AgeRecipient> = recipients.iter().map(parse).collect::<Result<_, _>>()?;
+        let keys = target::key_ring(&self.source).map_err(|_| BackupError::Sealed)?;
+        let state = self.source.copy_state(request).await?;
+        Ok(pack::into_stream(pack::start(state, keys, recipients)))
     }
 }
 
-impl woad_admin::Backups for Backups {
+impl woad_admin::BackupService for BackupService {
     fn create<'a>(
         &'a self,
-        request: &'a Request,
+        request: &'a StoreRequest,
         recipients: &'a [String],
     ) -> BoxFuture<'a, Result<BackupStream, BackupError>> {
-        Box::pin(self.begin(request, recipients))
+        Box::pin(self.start_backup(request, recipients))
     }
 
     fn status(&self) -> Option<BackupStatus> {
-        self.board.get()
+        self.status_board.get()
     }
 
-    fn agree_on_place<'a>(
+    fn verify_target<'a>(
         &'a self,
         control: &'a dyn ClusterControl,
         schedule: &'a BackupSchedule,
     ) -> BoxFuture<'a, Result<(), String>> {
-        Box::pin(sight::agree(control, schedule))
+        Box::pin(target_probe::ensure_shared(control, schedule))
     }
 
     fn keys(&self) -> Option<Vec<Zeroizing<String>>> {

@@ -5,38 +5,38 @@ use std::time::Duration;
 
 use raft_store::backup::BackupSource;
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Request, Store};
+use raft_store_core::{StoreRequest, Store};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
-use woad_backup::{Backup, Target};
+use woad_backup::{Backup, BackupTarget};
 use woad_identity::Caller;
-use woad_identity::settings::{self, BackupSchedule, note_mark};
+use woad_identity::settings::{self, BackupSchedule, save_backup_mark};
 
-use super::agenda::Agenda;
-use super::copy::aside;
+use super::timetable::BackupTimetable;
+use super::pack::run_low_priority;
 use super::log_end::LogEnd;
-use super::place;
-use super::status::{Board, taken_over};
+use super::target;
+use super::status::{StatusBoard, initial_status};
 use crate::leadership::Leadership;
 
 /// The maximum delay between attempts to inspect the target. No log is saved until an attempt succeeds.
-const AGAIN: Duration = Duration::from_secs(30);
+const MAX_TARGET_RETRY: Duration = Duration::from_secs(30);
 /// The delay between attempts to have a quorum confirm this leader.
 const FENCE_RETRY: Duration = Duration::from_millis(250);
 /// The delay between attempts to ship the log after the quorum was lost.
 const LAST_SHIPMENT_RETRY: Duration = Duration::from_secs(5);
 
-pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
+pub(super) type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Runs one schedule until it is dropped.
-pub(super) struct Runner {
+pub(super) struct ScheduleRunner {
     pub(super) schedule: BackupSchedule,
-    work: Arc<Work>,
+    worker: Arc<BackupWorker>,
     stop: DropGuard,
 }
 
-pub(super) struct Work {
+pub(super) struct BackupWorker {
     pub(super) source: BackupSource,
     pub(super) store: Store,
     pub(super) control: Arc<dyn ClusterControl>,
@@ -44,44 +44,44 @@ pub(super) struct Work {
     pub(super) schedule: BackupSchedule,
     pub(super) cluster: String,
     pub(super) node: u64,
-    pub(super) board: Arc<Board>,
+    pub(super) board: Arc<StatusBoard>,
     /// The end of the log after the latest backup, as of the time when that backup was found or created.
     pub(super) log: watch::Sender<LogEnd>,
 }
 
-impl Runner {
+impl ScheduleRunner {
     pub(super) fn start(
         source: BackupSource,
         store: Store,
         control: Arc<dyn ClusterControl>,
         leadership: Leadership,
         schedule: BackupSchedule,
-        board: Arc<Board>,
+        board: Arc<StatusBoard>,
     ) -> Self {
         let status = control.status();
         let (cluster, node) = (status.cluster_id, status.node.0);
-        board.set(Some(taken_over(board.get(), node, &schedule.to)));
+        board.set(Some(initial_status(board.get(), node, &schedule.to)));
         let stop = CancellationToken::new();
-        let (kept, log) = (schedule.clone(), watch::Sender::default());
-        let work = Arc::new(Work { source, store, control, leadership, schedule, cluster, node, board, log });
-        let (until, running) = (stop.clone(), Arc::clone(&work));
+        let (own_schedule, log) = (schedule.clone(), watch::Sender::default());
+        let worker = Arc::new(BackupWorker { source, store, control, leadership, schedule, cluster, node, board, log });
+        let (stop_token, running) = (stop.clone(), Arc::clone(&worker));
         tokio::spawn(async move {
             tokio::select! {
-                () = until.cancelled() => {}
+                () = stop_token.cancelled() => {}
                 () = running.run() => {}
             }
         });
-        Self { schedule: kept, work, stop: stop.drop_guard() }
+        Self { schedule: own_schedule, worker, stop: stop.drop_guard() }
     }
 
     /// Stops the schedule and ships the rest of the log in the background, until that succeeds or the guard is dropped.
     /// Used by a leader that has lost its quorum, because no other node may be left to save its last entries.
     pub(super) fn stop_and_ship_log(self) -> DropGuard {
-        let Self { work, stop, .. } = self;
+        let Self { worker, stop, .. } = self;
         drop(stop);
         let stop = CancellationToken::new();
         tokio::spawn(stop.clone().run_until_cancelled_owned(async move {
-            while !work.ship_unsaved().await {
+            while !worker.ship_unsaved().await {
                 tokio::time::sleep(LAST_SHIPMENT_RETRY).await;
             }
         }));
@@ -89,12 +89,12 @@ impl Runner {
     }
 }
 
-impl Work {
-    fn every(&self) -> Duration {
+impl BackupWorker {
+    fn backup_interval(&self) -> Duration {
         Duration::from_secs(self.schedule.every_seconds.into())
     }
 
-    pub(super) fn ship_every(&self) -> Duration {
+    pub(super) fn ship_interval(&self) -> Duration {
         Duration::from_secs(self.schedule.ship_log_seconds.into())
     }
 
@@ -102,8 +102,8 @@ impl Work {
     /// happens, the scheduler stops this runner. Precedes every full backup and every deletion at the backup target.
     pub(super) async fn fence(&self) {
         loop {
-            let request = Request::new("job:backup");
-            let current = self.leadership.confirm(&request, |view| Ok(settings::current(view)?.backup)).await;
+            let request = StoreRequest::new("job:backup");
+            let current = self.leadership.confirm(&request, |view| Ok(settings::load_current(view)?.backup)).await;
             if current.is_ok_and(|current| current.as_ref() == Some(&self.schedule)) {
                 return;
             }
@@ -112,58 +112,58 @@ impl Work {
     }
 
     async fn run(self: Arc<Self>) {
-        let agenda = loop {
-            let work = Arc::clone(&self);
-            match aside(async move || work.look().await).await {
-                Ok(agenda) => break agenda,
+        let timetable = loop {
+            let worker = Arc::clone(&self);
+            match run_low_priority(async move || worker.inspect_target().await).await {
+                Ok(timetable) => break timetable,
                 Err(error) => {
                     tracing::warn!(%error, place = self.schedule.to, "the backup target cannot be used");
-                    let fault = error.to_string();
-                    self.board.change(|status| (status.backup_fault, status.log_fault) = (fault.clone(), fault));
-                    tokio::time::sleep(AGAIN.min(self.ship_every())).await;
+                    let message = error.to_string();
+                    self.board.update(|status| (status.backup_fault, status.log_fault) = (message.clone(), message));
+                    tokio::time::sleep(MAX_TARGET_RETRY.min(self.ship_interval())).await;
                 }
             }
         };
-        tokio::join!(Arc::clone(&self).make_backups(agenda), self.ship_log());
+        tokio::join!(Arc::clone(&self).run_full_backups(timetable), self.ship_log());
     }
 
     /// Reads the contents of the target and plans the next step.
-    async fn look(&self) -> Result<Agenda<Backup>, Failure> {
-        let target = place::ready(&self.schedule).await?;
+    async fn inspect_target(&self) -> Result<BackupTimetable<Backup>, BoxError> {
+        let target = target::open_checked(&self.schedule).await?;
         if self.schedule.mark.is_empty() {
-            self.note_mark(&target).await?;
+            self.record_marker(&target).await?;
             // This changed the schedule, so the scheduler will stop this runner and start a new one.
             std::future::pending::<()>().await;
         }
-        let life = target.life(&self.cluster).await?.unwrap_or_default();
+        let incarnation = target.load_incarnation(&self.cluster).await?.unwrap_or_default();
         let now = Instant::now();
-        let Some(newest) = life.backups.last() else {
+        let Some(newest) = incarnation.backups.last() else {
             // The previous status is meaningless without a backup. A failure stays reported until there is one.
-            self.board.change(|status| {
+            self.board.update(|status| {
                 (status.newest, status.newest_ms, status.verified_ms) = (None, None, None);
                 (status.saved_index, status.saved_ms, status.complete_ms) = (0, None, None);
             });
-            return Ok(Agenda::new(self.every(), now, None, now));
+            return Ok(BackupTimetable::new(self.backup_interval(), now, None, now));
         };
-        let (about, end) = (&newest.manifest.about, LogEnd::of(&life, newest));
+        let (metadata, end) = (&newest.manifest.about, LogEnd::after_backup(&incarnation, newest));
         self.log.send_replace(end);
-        let saved = end.unsaved_since(&life);
-        self.board.change(|status| {
+        let saved = end.unsaved_since(&incarnation);
+        self.board.update(|status| {
             status.newest = Some(newest.manifest.name.clone());
-            status.newest_ms = Some(about.time_ms);
+            status.newest_ms = Some(metadata.time_ms);
             (status.saved_index, status.saved_ms) = (saved.index, Some(saved.ms));
         });
         // The next backup is due within one interval, however wrong the clock was when the latest one was created.
-        let age = self.control.status().clock.0.saturating_sub(about.time_ms);
-        let due = self.every().saturating_sub(Duration::from_millis(age));
-        let unchecked = (!self.is_newest_verified()).then(|| newest.clone());
-        if unchecked.is_none() && !due.is_zero() {
+        let age = self.control.status().clock.0.saturating_sub(metadata.time_ms);
+        let due = self.backup_interval().saturating_sub(Duration::from_millis(age));
+        let unverified = (!self.is_newest_verified()).then(|| newest.clone());
+        if unverified.is_none() && !due.is_zero() {
             // Otherwise the next step shows whether the failure persists.
-            self.board.change(|status| status.backup_fault.clear());
+            self.board.update(|status| status.backup_fault.clear());
         }
         // The schedule may have been changed to keep fewer backups because the target is full.
-        self.make_room(&target, &place::keys(&self.source)?).await;
-        Ok(Agenda::new(self.every(), now + due, unchecked, now))
+        self.prune_if_verified(&target, &target::key_ring(&self.source)?).await;
+        Ok(BackupTimetable::new(self.backup_interval(), now + due, unverified, now))
     }
 
     /// Returns whether the latest backup has been verified, by this node or by the previous leader.
@@ -172,11 +172,11 @@ impl Work {
     }
 
     /// Records the target's marker in the settings, so that the target can be recognised later.
-    async fn note_mark(&self, target: &Target) -> Result<(), Failure> {
-        let mark = target.mark().await?.unwrap_or_default();
-        let place = &self.schedule.to;
-        let request = Request::new("job:backup");
-        self.store.transact(&request, |tx| note_mark(tx, place, &mark, &Caller::job("backup"))).await?;
+    async fn record_marker(&self, target: &BackupTarget) -> Result<(), BoxError> {
+        let marker = target.read_marker().await?.unwrap_or_default();
+        let location = &self.schedule.to;
+        let request = StoreRequest::new("job:backup");
+        self.store.transact(&request, |tx| save_backup_mark(tx, location, &marker, &Caller::job("backup"))).await?;
         Ok(())
     }
 }

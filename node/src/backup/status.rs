@@ -4,10 +4,10 @@ use std::sync::atomic::AtomicBool;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
-use raft_store::backup::KeepLog;
-use raft_store_core::health::Finding;
+use raft_store::backup::BackupLogRetention;
+use raft_store_core::health::HealthFinding;
 use woad_admin::BackupStatus;
-use woad_identity::settings::Drills;
+use woad_identity::settings::DrillStatus;
 
 /// Returns this machine's wall-clock time, in ms.
 pub(super) fn wall_ms() -> u64 {
@@ -17,22 +17,22 @@ pub(super) fn wall_ms() -> u64 {
 
 /// Returns which part of the log to retain until it is saved. While the saved index is unknown, that is everything, up
 /// to the limit.
-pub(super) fn keep(status: Option<&BackupStatus>, at_most: u64) -> KeepLog {
-    KeepLog { after: status.map_or(0, |status| status.saved_index), at_most }
+pub(super) fn log_retention(status: Option<&BackupStatus>, at_most: u64) -> BackupLogRetention {
+    BackupLogRetention { after: status.map_or(0, |status| status.saved_index), max_bytes: at_most }
 }
 
 /// Returns the initial status of a node that takes over the schedule or starts a new one. Existing knowledge about the
 /// same target is kept, even while the target is unreachable. A failure stays reported until this node has saved
 /// something itself, so that an alert does not restart.
-pub(super) fn taken_over(told: Option<BackupStatus>, node: u64, place: &str) -> BackupStatus {
-    let told = told.filter(|told| told.place == place).unwrap_or_default();
-    BackupStatus { node, place: place.to_owned(), ..told }
+pub(super) fn initial_status(previous: Option<BackupStatus>, node: u64, place: &str) -> BackupStatus {
+    let previous = previous.filter(|previous| previous.place == place).unwrap_or_default();
+    BackupStatus { node, place: place.to_owned(), ..previous }
 }
 
 /// Returns the problems that need an operator's attention.
-pub(super) fn findings(status: &BackupStatus) -> Vec<Finding> {
+pub(super) fn findings(status: &BackupStatus) -> Vec<HealthFinding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
-    let finding = |code, what, remedy: &str| Finding { code, node: None, what, remedy: remedy.to_owned(), seconds };
+    let finding = |code, what, remedy: &str| HealthFinding { code, node: None, message: what, remedy: remedy.to_owned(), seconds };
     let place = &status.place;
     let backup = (!status.backup_fault.is_empty()).then(|| {
         finding(
@@ -48,7 +48,7 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<Finding> {
             "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/runbook.md",
         )
     });
-    let drill = (!status.drill_fault.is_empty()).then(|| Finding {
+    let drill = (!status.drill_fault.is_empty()).then(|| HealthFinding {
         // The start of the failure is unknown, because drills are infrequent.
         seconds: None,
         ..finding(
@@ -62,13 +62,13 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<Finding> {
 
 /// The backup status, shared between the backup tasks.
 #[derive(Debug, Default)]
-pub(super) struct Board {
+pub(super) struct StatusBoard {
     status: Mutex<Option<BackupStatus>>,
     /// Whether this node runs the schedule. Otherwise the status was reported by another node.
-    pub(super) is_own: AtomicBool,
+    pub(super) is_local: AtomicBool,
 }
 
-impl Board {
+impl StatusBoard {
     pub(super) fn get(&self) -> Option<BackupStatus> {
         self.status.lock().clone()
     }
@@ -78,20 +78,20 @@ impl Board {
     }
 
     /// Records the cluster-wide results of restore drills.
-    pub(super) fn note_drills(&self, drills: &Drills) {
+    pub(super) fn record_drills(&self, drills: &DrillStatus) {
         if let Some(status) = &mut *self.status.lock() {
             status.drilled_ms = drills.succeeded_ms;
-            status.drill_fault.clone_from(&drills.fault);
+            status.drill_fault.clone_from(&drills.failure);
         }
     }
 
     /// Applies `change` to the status, and tracks when a failure began.
-    pub(super) fn change(&self, change: impl FnOnce(&mut BackupStatus)) {
-        let mut held = self.status.lock();
-        let status = held.get_or_insert_default();
+    pub(super) fn update(&self, change: impl FnOnce(&mut BackupStatus)) {
+        let mut guard = self.status.lock();
+        let status = guard.get_or_insert_default();
         change(status);
-        let fails = !status.backup_fault.is_empty() || !status.log_fault.is_empty();
-        if !fails {
+        let is_failing = !status.backup_fault.is_empty() || !status.log_fault.is_empty();
+        if !is_failing {
             status.failing_since_ms = None;
         } else if status.failing_since_ms.is_none() {
             status.failing_since_ms = Some(wall_ms());
@@ -104,32 +104,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn log_that_is_not_saved_is_kept_whoever_takes_over() {
-        let told =
+    fn unsaved_log_is_retained_after_a_leader_change() {
+        let previous =
             BackupStatus { saved_index: 70, newest: Some("b".into()), place: "/backups".into(), ..Default::default() };
-        let next = taken_over(Some(told.clone()), 2, "/backups");
+        let next = initial_status(Some(previous.clone()), 2, "/backups");
         assert_eq!((next.node, next.newest.as_deref()), (2, Some("b")));
-        assert_eq!(keep(Some(&next), 9), KeepLog { after: 70, at_most: 9 });
+        assert_eq!(log_retention(Some(&next), 9), BackupLogRetention { after: 70, max_bytes: 9 });
         // Nothing is known yet about the contents of a different target.
-        let moved = taken_over(Some(told), 2, "/elsewhere");
-        assert_eq!(keep(Some(&moved), 9), KeepLog { after: 0, at_most: 9 });
-        assert_eq!(keep(None, 9), KeepLog { after: 0, at_most: 9 });
+        let moved = initial_status(Some(previous), 2, "/elsewhere");
+        assert_eq!(log_retention(Some(&moved), 9), BackupLogRetention { after: 0, max_bytes: 9 });
+        assert_eq!(log_retention(None, 9), BackupLogRetention { after: 0, max_bytes: 9 });
     }
 
     #[test]
-    fn a_failure_is_a_finding_until_it_is_over() {
-        let board = Board::default();
+    fn failure_is_reported_until_it_is_resolved() {
+        let board = StatusBoard::default();
         assert!(board.get().is_none());
-        board.change(|status| status.place = "/backups".to_owned());
+        board.update(|status| status.place = "/backups".to_owned());
         assert!(findings(&board.get().unwrap()).is_empty());
-        board.change(|status| status.log_fault = "the disk is full".to_owned());
-        board.change(|status| status.backup_fault = "the disk is full".to_owned());
+        board.update(|status| status.log_fault = "the disk is full".to_owned());
+        board.update(|status| status.backup_fault = "the disk is full".to_owned());
         let found = findings(&board.get().unwrap());
         assert_eq!(found.iter().map(|finding| finding.code).collect::<Vec<_>>(), ["backup-failing", "log-not-saved"]);
-        assert!(found.iter().all(|finding| finding.seconds.is_some() && finding.what.contains("the disk is full")));
-        board.note_drills(&Drills { succeeded_ms: None, fault: "damaged".to_owned() });
-        assert!(findings(&board.get().unwrap()).last().unwrap().what.contains("damaged"));
-        board.change(|status| (status.log_fault, status.backup_fault) = Default::default());
+        assert!(found.iter().all(|finding| finding.seconds.is_some() && finding.message.contains("the disk is full")));
+        board.record_drills(&DrillStatus { succeeded_ms: None, failure: "damaged".to_owned() });
+        assert!(findings(&board.get().unwrap()).last().unwrap().message.contains("damaged"));
+        board.update(|status| (status.log_fault, status.backup_fault) = Default::default());
         assert_eq!(board.get().unwrap().failing_since_ms, None);
     }
 }

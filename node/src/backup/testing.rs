@@ -1,28 +1,28 @@
 //! A backup target with backups and log segments, for unit tests.
 
-use woad_backup::{About, BackupKey, KeyRing, Life, Packer, SegmentAbout, Target, Upload, pack_segment};
+use woad_backup::{BackupMetadata, BackupKey, BackupKeyRing, IncarnationBackups, BackupPacker, SegmentMetadata, BackupTarget, BackupUpload, pack_segment};
 
 const CLUSTER: &str = "c";
 
 /// Returns the key ring that seals the test backups.
-pub(crate) fn keys() -> KeyRing {
-    KeyRing { sealing: BackupKey::from_secret(&[1; 32]).unwrap(), earlier: Vec::new() }
+pub(crate) fn key_ring() -> BackupKeyRing {
+    BackupKeyRing { current: BackupKey::from_secret(&[1; 32]).unwrap(), previous: Vec::new() }
 }
 
 /// Creates a target and returns the incarnation saved in it. Each of `backups` is a last log index with its time in ms.
 /// Each of `log` is a segment's first index, last index and the time of its last entry.
-pub(crate) async fn saved(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> Life {
-    let folder = tempfile::tempdir().unwrap();
-    let target = Target::open(&folder.path().to_str().unwrap().parse().unwrap(), None).unwrap();
+pub(crate) async fn create_target_with(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> IncarnationBackups {
+    let dir = tempfile::tempdir().unwrap();
+    let target = BackupTarget::open(&dir.path().to_str().unwrap().parse().unwrap(), None).unwrap();
     let (incarnation, node, level, term) = (0, 1, 1, 1);
     for (index, time_ms) in backups.iter().copied() {
         let (cluster, version) = (CLUSTER.to_owned(), String::new());
-        let about = About { cluster, incarnation, node, version, level, index, term, time_ms };
-        let mut packer = Packer::new(&keys(), &[], about, time_ms, [1; 8]).unwrap();
+        let metadata = BackupMetadata { cluster, incarnation, node, version, level, index, term, time_ms };
+        let mut packer = BackupPacker::new(&key_ring(), &[], metadata, time_ms, [1; 8]).unwrap();
         packer.write("state", b"x").unwrap();
         let mut objects = packer.finish().unwrap();
         let manifest = objects.pop().unwrap();
-        let mut upload = Upload::begin(&target, CLUSTER).await.unwrap();
+        let mut upload = BackupUpload::begin(&target, CLUSTER).await.unwrap();
         for part in objects {
             upload.put(part).await.unwrap();
         }
@@ -30,7 +30,7 @@ pub(crate) async fn saved(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> Li
     }
     for (first_index, last_index, last_ms) in log.iter().copied() {
         let (cluster, version, first_ms) = (CLUSTER.to_owned(), String::new(), last_ms);
-        let about = SegmentAbout {
+        let metadata = SegmentMetadata {
             cluster,
             incarnation,
             node,
@@ -42,7 +42,7 @@ pub(crate) async fn saved(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> Li
             first_ms,
             last_ms,
         };
-        target.put_segment(CLUSTER, pack_segment(&keys(), &[], about, b"x", [1; 8]).unwrap()).await.unwrap();
+        target.put_segment(CLUSTER, pack_segment(&key_ring(), &[], metadata, b"x", [1; 8]).unwrap()).await.unwrap();
     }
-    target.life(CLUSTER).await.unwrap().unwrap()
+    target.load_incarnation(CLUSTER).await.unwrap().unwrap()
 }

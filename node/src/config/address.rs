@@ -6,36 +6,36 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use serde::{Deserialize, Deserializer, de};
 
 /// An IP address with its port.
-struct Address(SocketAddr);
+struct ListenAddress(SocketAddr);
 
-impl<'de> Deserialize<'de> for Address {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        parse(&Cow::<str>::deserialize(from)?).map(Self).map_err(de::Error::custom)
+impl<'de> Deserialize<'de> for ListenAddress {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        parse(&Cow::<str>::deserialize(deserializer)?).map(Self).map_err(de::Error::custom)
     }
 }
 
 /// Deserializes a key that holds one address.
-pub(super) fn one<'de, D: Deserializer<'de>>(from: D) -> Result<SocketAddr, D::Error> {
-    Address::deserialize(from).map(|Address(address)| address)
+pub(super) fn deserialize_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SocketAddr, D::Error> {
+    ListenAddress::deserialize(deserializer).map(|ListenAddress(address)| address)
 }
 
 /// Deserializes a key that holds an optional address.
-pub(super) fn optional<'de, D: Deserializer<'de>>(from: D) -> Result<Option<SocketAddr>, D::Error> {
-    one(from).map(Some)
+pub(super) fn deserialize_optional<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<SocketAddr>, D::Error> {
+    deserialize_one(deserializer).map(Some)
 }
 
 /// Deserializes a key that holds a list of addresses.
-pub(super) fn several<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<SocketAddr>, D::Error> {
-    Ok(Vec::<Address>::deserialize(from)?.into_iter().map(|Address(address)| address).collect())
+pub(super) fn deserialize_list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<SocketAddr>, D::Error> {
+    Ok(Vec::<ListenAddress>::deserialize(deserializer)?.into_iter().map(|ListenAddress(address)| address).collect())
 }
 
 fn parse(text: &str) -> Result<SocketAddr, String> {
     let text = text.trim();
-    text.parse().map_err(|_| format!("`{text}` is not an address:port{}", advice(text)))
+    text.parse().map_err(|_| format!("`{text}` is not an address:port{}", suggest_fix(text)))
 }
 
 /// Returns a hint at the intended address, to be appended to the error message.
-fn advice(text: &str) -> String {
+fn suggest_fix(text: &str) -> String {
     if let Ok(address) = text.trim_matches(['[', ']']).parse::<IpAddr>() {
         return format!("; add the port, as in {}", SocketAddr::new(address, 8443));
     }
@@ -56,7 +56,7 @@ mod tests {
     use super::parse;
 
     #[test]
-    fn an_address_that_is_none_says_what_would_be_one() {
+    fn invalid_address_error_suggests_a_valid_one() {
         assert_eq!(parse(" [::]:8443\n"), Ok("[::]:8443".parse().unwrap()));
         for (text, advice) in [
             (":::8443", "; for all addresses write [::]:8443"),

@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Https, Report, address};
+use super::{HttpsConfig, ConfigReport, address};
 
 /// Client certificates with which users, their proxies and grid hosts authenticate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Certificates {
+#[schemars(rename = "Certificates")]
+pub struct CertificatesConfig {
     /// Directory of trusted CAs, as the IGTF packages install it: certificates, revocation lists and signing policies.
     /// It is checked for changes every few seconds.
     pub authorities: PathBuf,
@@ -19,7 +20,7 @@ pub struct Certificates {
     /// with a certificate there, and link certificates to their account. Each realm that uses this needs `host:port`
     /// among its hosts.
     #[schemars(with = "Vec<String>")]
-    #[serde(deserialize_with = "address::several")]
+    #[serde(deserialize_with = "address::deserialize_list")]
     pub listen: Vec<SocketAddr>,
     /// The port at which browsers reach these listeners, if something in front of this node forwards from a different
     /// port.
@@ -31,17 +32,17 @@ pub struct Certificates {
     pub forwarded: bool,
 }
 
-impl Default for Certificates {
+impl Default for CertificatesConfig {
     fn default() -> Self {
         let authorities = PathBuf::from("/etc/grid-security/certificates");
         Self { authorities, listen: Vec::new(), public_port: None, forwarded: false }
     }
 }
 
-impl Certificates {
+impl CertificatesConfig {
     /// Returns whether users can present a certificate to this node's pages.
     #[must_use]
-    pub fn sign_people_in(&self) -> bool {
+    pub fn is_login_enabled(&self) -> bool {
         !self.listen.is_empty() || self.forwarded
     }
 
@@ -51,8 +52,8 @@ impl Certificates {
         self.public_port.or_else(|| self.listen.first().map(SocketAddr::port))
     }
 
-    pub(super) fn check(&self, https: &Https, report: &mut Report) {
-        self.check_authorities(report);
+    pub(super) fn check(&self, https: &HttpsConfig, report: &mut ConfigReport) {
+        self.check_ca_dir(report);
         for address in &self.listen {
             if address.port() == 0 {
                 report.error("certificates.listen", format!("{address} has no port"));
@@ -72,17 +73,17 @@ impl Certificates {
         }
     }
 
-    fn check_authorities(&self, report: &mut Report) {
+    fn check_ca_dir(&self, report: &mut ConfigReport) {
         const KEY: &str = "certificates.authorities";
-        let folder = self.authorities.display();
+        let dir = self.authorities.display();
         match std::fs::read_dir(&self.authorities) {
-            Ok(_) => report.info(KEY, folder.to_string()),
+            Ok(_) => report.info(KEY, dir.to_string()),
             // A node without VOs and without certificate sign-in needs no CA directory.
             Err(error)
                 if self.authorities == Self::default().authorities
-                    && !self.sign_people_in()
+                    && !self.is_login_enabled()
                     && error.kind() == std::io::ErrorKind::NotFound => {}
-            Err(error) => report.error(KEY, format!("{folder}: {error}")),
+            Err(error) => report.error(KEY, format!("{dir}: {error}")),
         }
     }
 }

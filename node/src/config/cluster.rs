@@ -5,13 +5,14 @@ use std::path::{Path, PathBuf};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Report, SecretText};
+use super::{ConfigReport, SecretText};
 use crate::config::read_bounded;
 
 /// The credentials that the node needs to join a cluster and to be a member of it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Cluster {
+#[schemars(rename = "Cluster")]
+pub struct ClusterConfig {
     /// File that holds the cluster key, to keep it separate from the data it decrypts. Default: a file in
     /// `node.data_dir`, written when the cluster is created or joined.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -25,24 +26,24 @@ pub struct Cluster {
     pub join_token: Option<SecretText>,
 }
 
-impl Cluster {
-    pub(super) fn check(&self, member: bool, report: &mut Report) {
+impl ClusterConfig {
+    pub(super) fn check(&self, is_member: bool, report: &mut ConfigReport) {
         if self.join_token.is_some() && self.join_token_file.is_some() {
             report.error("cluster.join_token", "is set together with cluster.join_token_file; choose one");
         }
         if self.join_token.as_ref().is_some_and(|token| token.reveal().trim().is_empty()) {
             report.error("cluster.join_token", "is empty");
         }
-        if member {
+        if is_member {
             // A join token is used only once, so its file may be gone by the next start.
         } else if let Some(path) = &self.join_token_file
-            && let Some(bytes) = report.secret_file("cluster.join_token_file", path)
+            && let Some(bytes) = report.read_secret_file("cluster.join_token_file", path)
             && bytes.trim_ascii().is_empty()
         {
             report.error("cluster.join_token_file", format!("{} is empty", path.display()));
         }
         if let Some(path) = &self.key_file {
-            check_key(path, report);
+            check_key_file(path, report);
         }
     }
 
@@ -50,7 +51,7 @@ impl Cluster {
     ///
     /// # Errors
     /// When the token file cannot be read.
-    pub fn token(&self) -> std::io::Result<Option<SecretText>> {
+    pub fn load_join_token(&self) -> std::io::Result<Option<SecretText>> {
         let Some(path) = &self.join_token_file else {
             return Ok(self.join_token.clone().map(|token| SecretText::new(token.reveal().trim().to_owned())));
         };
@@ -61,10 +62,10 @@ impl Cluster {
 }
 
 /// The file may still be missing: making or joining the cluster writes it.
-fn check_key(path: &Path, report: &mut Report) {
+fn check_key_file(path: &Path, report: &mut ConfigReport) {
     const KEY: &str = "cluster.key_file";
     if path.exists() {
-        if report.key_file(KEY, path).is_some() {
+        if report.read_key_file(KEY, path).is_some() {
             report.info(KEY, path.display().to_string());
         }
     } else if path.parent().is_some_and(|parent| parent.as_os_str().is_empty() || parent.is_dir()) {

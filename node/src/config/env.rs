@@ -26,7 +26,7 @@ pub(crate) static SCHEMA: LazyLock<Json> = LazyLock::new(|| {
 
 /// A setting found in the environment.
 #[derive(Clone, Debug)]
-pub(super) struct Setting {
+pub(super) struct EnvSetting {
     /// The name of the variable.
     pub(super) name: String,
     /// The configuration section.
@@ -39,82 +39,82 @@ pub(super) struct Setting {
 
 /// An invalid environment variable.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Environment {
+pub enum EnvVarError {
     /// The variable matches no setting.
     #[error("{0} is not a known setting (see `woad config-reference`)")]
-    Unknown(String),
+    UnknownSetting(String),
     /// The variable's value is not UTF-8.
     #[error("{0} is not UTF-8")]
-    NotText(String),
+    NotUtf8(String),
 }
 
 /// Returns whether a variable with the prefix is meant for other programs. A node may be started from a shell that has
 /// the demo's variables.
-fn is_for_others(name: &str) -> bool {
+fn is_ignored(name: &str) -> bool {
     NOT_SETTINGS.contains(&name) || ShellVariable::ALL.iter().any(|variable| variable.name() == name)
 }
 
 /// Returns all settings in an environment, sorted by variable name. Variables of other programs are ignored.
-pub(super) fn settings(env: impl IntoIterator<Item = (OsString, OsString)>) -> Result<Vec<Setting>, Environment> {
-    let mut found = Vec::new();
+pub(super) fn parse_settings(env: impl IntoIterator<Item = (OsString, OsString)>) -> Result<Vec<EnvSetting>, EnvVarError> {
+    let mut settings = Vec::new();
     for (name, text) in env {
         let name = name.to_string_lossy().into_owned();
-        if !name.starts_with(PREFIX) || is_for_others(&name) {
+        if !name.starts_with(PREFIX) || is_ignored(&name) {
             continue;
         }
-        let text = text.into_string().map_err(|_| Environment::NotText(name.clone()))?;
-        let (section, key, schema) = target(&name).ok_or_else(|| Environment::Unknown(name.clone()))?;
-        found.push(Setting { value: value(schema, &text), name, section, key });
+        let text = text.into_string().map_err(|_| EnvVarError::NotUtf8(name.clone()))?;
+        let (section, key, schema) = find_key(&name).ok_or_else(|| EnvVarError::UnknownSetting(name.clone()))?;
+        settings.push(EnvSetting { value: parse_value(schema, &text), name, section, key });
     }
-    found.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(found)
+    settings.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(settings)
 }
 
 /// Returns the name of the variable that sets a key.
-pub(crate) fn variable(section: &str, key: &str) -> String {
+pub(crate) fn variable_name(section: &str, key: &str) -> String {
     format!("{PREFIX}{}_{}", section.to_uppercase(), key.to_uppercase())
 }
 
-fn target(name: &str) -> Option<(String, String, &'static Json)> {
+fn find_key(name: &str) -> Option<(String, String, &'static Json)> {
     let sections = SCHEMA.get("properties")?.as_object()?;
     sections.iter().find_map(|(section, schema)| {
         let keys = schema.get("properties")?.as_object()?;
-        let (key, schema) = keys.iter().find(|(key, _)| variable(section, key) == name)?;
+        let (key, schema) = keys.iter().find(|(key, _)| variable_name(section, key) == name)?;
         Some((section.clone(), key.clone(), schema))
     })
 }
 
 /// Returns whether a key's schema allows a JSON type.
-pub(crate) fn admits(schema: &Json, kind: &str) -> bool {
-    let of = |value: &Json| match value {
-        Json::String(one) => one == kind,
-        Json::Array(several) => several.iter().any(|one| one == kind),
+pub(crate) fn allows_type(schema: &Json, kind: &str) -> bool {
+    let matches_type = |value: &Json| match value {
+        Json::String(type_name) => type_name == kind,
+        Json::Array(names) => names.iter().any(|type_name| type_name == kind),
         _ => false,
     };
     let nested = ["anyOf", "oneOf"].iter().filter_map(|name| schema.get(name)?.as_array()).flatten();
-    schema.get("type").is_some_and(of)
+    schema.get("type").is_some_and(matches_type)
         || (kind == "string" && schema.get("enum").is_some())
-        || nested.into_iter().any(|inner| admits(inner, kind))
+        || nested.into_iter().any(|inner| allows_type(inner, kind))
 }
 
 /// Parses a variable's value as TOML, or takes it as a string if it is not valid TOML. A string key gets the text
 /// unchanged, so a token of digits stays a string. A list key also accepts elements separated by commas or spaces. A
 /// trailing newline is removed, because it comes from the file that the variable was read from.
-fn value(schema: &Json, text: &str) -> Value {
+fn parse_value(schema: &Json, text: &str) -> Value {
     let text = text.trim_end_matches(['\r', '\n']);
     let table = format!("value = {text}").parse::<toml::Table>().ok();
     // Further lines would define other keys.
     let parsed = table.filter(|table| table.len() == 1).and_then(|mut table| table.remove("value"));
     let parsed = match parsed {
-        Some(value) if value.is_str() || !admits(schema, "string") => value,
+        Some(value) if value.is_str() || !allows_type(schema, "string") => value,
         _ => Value::String(text.to_owned()),
     };
     match parsed {
-        Value::String(text) if admits(schema, "array") => {
+        Value::String(text) if allows_type(schema, "array") => {
             let elements = text.split([',', ' ', '\t', '\n']).map(str::trim).filter(|element| !element.is_empty());
             Value::Array(elements.map(|element| Value::String(element.to_owned())).collect())
         }
-        value if admits(schema, "array") && !value.is_array() => Value::Array(vec![value]),
+        value if allows_type(schema, "array") && !value.is_array() => Value::Array(vec![value]),
         value => value,
     }
 }

@@ -8,10 +8,10 @@ use std::str::FromStr;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
-use woad_admission::Network;
+use woad_admission::IpNetwork;
 use woad_http::ForwardedHeader;
 
-use super::{Report, address};
+use super::{ConfigReport, address};
 use crate::tls::pem;
 
 /// More listeners than a machine has external interfaces.
@@ -20,10 +20,11 @@ const MAX_LISTENERS: usize = 16;
 /// The listeners for users and clients.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Https {
+#[schemars(rename = "Https")]
+pub struct HttpsConfig {
     /// Addresses to listen on, each `address:port`.
     #[schemars(with = "Vec<String>")]
-    #[serde(deserialize_with = "address::several")]
+    #[serde(deserialize_with = "address::deserialize_list")]
     pub listen: Vec<SocketAddr>,
     /// PEM file with the server certificate and its intermediate certificates. Reloaded within a second of a change,
     /// and on SIGHUP.
@@ -42,7 +43,7 @@ pub struct Https {
     pub trusted_proxies: Vec<TrustedProxy>,
     /// The header in which trusted proxies report the client's IP address: `x-forwarded-for` or `forwarded`. The other
     /// header is ignored, because it would come from the client.
-    pub forwarded_header: Forwarded,
+    pub forwarded_header: ForwardedHeaderConfig,
     /// Expect a PROXY protocol header (version 1 or 2) on connections from `trusted_proxies`. Use this with
     /// pass-through proxies, so that this node handles TLS and client certificates. It applies to all HTTPS listeners;
     /// connections from other addresses have no such header.
@@ -52,7 +53,8 @@ pub struct Https {
 /// The header in which trusted proxies report the client's IP address.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum Forwarded {
+#[schemars(rename = "Forwarded")]
+pub enum ForwardedHeaderConfig {
     /// `X-Forwarded-For`, which every proxy supports.
     #[default]
     XForwardedFor,
@@ -60,16 +62,16 @@ pub enum Forwarded {
     Forwarded,
 }
 
-impl From<Forwarded> for ForwardedHeader {
-    fn from(header: Forwarded) -> Self {
+impl From<ForwardedHeaderConfig> for ForwardedHeader {
+    fn from(header: ForwardedHeaderConfig) -> Self {
         match header {
-            Forwarded::XForwardedFor => Self::XForwardedFor,
-            Forwarded::Forwarded => Self::Forwarded,
+            ForwardedHeaderConfig::XForwardedFor => Self::XForwardedFor,
+            ForwardedHeaderConfig::Forwarded => Self::Forwarded,
         }
     }
 }
 
-impl Default for Https {
+impl Default for HttpsConfig {
     fn default() -> Self {
         Self {
             listen: vec![SocketAddr::from(([0, 0, 0, 0], 8443))],
@@ -77,14 +79,14 @@ impl Default for Https {
             key: None,
             plain: false,
             trusted_proxies: Vec::new(),
-            forwarded_header: Forwarded::default(),
+            forwarded_header: ForwardedHeaderConfig::default(),
             proxy_protocol: false,
         }
     }
 }
 
-impl Https {
-    pub(super) fn check(&self, report: &mut Report) {
+impl HttpsConfig {
+    pub(super) fn check(&self, report: &mut ConfigReport) {
         self.check_addresses(report);
         if self.proxy_protocol && self.trusted_proxies.is_empty() {
             report.error("https.proxy_protocol", "has no trusted proxies: list them in https.trusted_proxies");
@@ -96,7 +98,7 @@ impl Https {
         }
     }
 
-    fn check_addresses(&self, report: &mut Report) {
+    fn check_addresses(&self, report: &mut ConfigReport) {
         const KEY: &str = "https.listen";
         if self.listen.is_empty() {
             report.error(KEY, "must list at least one address");
@@ -113,7 +115,7 @@ impl Https {
         }
     }
 
-    fn check_plain(&self, report: &mut Report) {
+    fn check_plain(&self, report: &mut ConfigReport) {
         const KEY: &str = "https.plain";
         if self.certificate.is_some() || self.key.is_some() {
             report.error(KEY, "is set together with a certificate or key; choose one");
@@ -124,7 +126,7 @@ impl Https {
         }
     }
 
-    fn check_certificate(&self, report: &mut Report) {
+    fn check_certificate(&self, report: &mut ConfigReport) {
         let (Some(certificate), Some(key)) = (&self.certificate, &self.key) else {
             for (name, value) in [("https.certificate", &self.certificate), ("https.key", &self.key)] {
                 if value.is_none() {
@@ -133,22 +135,22 @@ impl Https {
             }
             return;
         };
-        let chain = report.file("https.certificate", certificate);
-        let secret = report.secret_file("https.key", key);
+        let chain = report.read_file("https.certificate", certificate);
+        let secret = report.read_secret_file("https.key", key);
         let (Some(chain), Some(secret)) = (chain, secret) else { return };
-        match pem::certified_key(&chain, &secret) {
-            Ok(found) => match found.days_left(std::time::SystemTime::now()) {
-                left if left < 0 => report.warning("https.certificate", "has expired"),
-                left => report.info("https.certificate", format!("{} ({left} days left)", certificate.display())),
+        match pem::parse_certified_key(&chain, &secret) {
+            Ok(certified) => match certified.days_left(std::time::SystemTime::now()) {
+                days_left if days_left < 0 => report.warning("https.certificate", "has expired"),
+                days_left => report.info("https.certificate", format!("{} ({days_left} days left)", certificate.display())),
             },
-            Err(error) => report.error(error.key(), error.to_string()),
+            Err(error) => report.error(error.config_key(), error.to_string()),
         }
     }
 }
 
 /// An IP address or network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TrustedProxy(pub Network);
+pub struct TrustedProxy(pub IpNetwork);
 
 impl TrustedProxy {
     /// Returns whether the address is in the network. An IPv4-mapped IPv6 address is treated as IPv4.

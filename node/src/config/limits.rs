@@ -3,9 +3,9 @@
 use raft_store::Watermarks;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_http::limits::FAILURES;
+use woad_http::limits::AUTH_FAILURE_LIMITS;
 
-use super::Report;
+use super::ConfigReport;
 
 /// Fewer would let one browser's connections starve the rest.
 const MIN_CONNECTIONS: u32 = 16;
@@ -23,7 +23,7 @@ const MIN_REQUESTS: u32 = 32;
 /// Further requests would only queue.
 const MAX_REQUESTS: u32 = 100_000;
 /// Even an empty node does not fit in less.
-const MIN_MEMORY: u32 = 128;
+const MIN_MEMORY_MIB: u32 = 128;
 
 /// A higher value would be no limit in practice.
 const MAX_FAILURES: u32 = 1_000_000;
@@ -42,7 +42,8 @@ const DEFAULT_PASSWORD_QUEUE: u32 = 64;
 /// Limits that may need adjusting to the size of the machine. All other limits are constants (see the table of limits).
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Limits {
+#[schemars(rename = "Limits")]
+pub struct LimitsConfig {
     /// Maximum number of open connections on the HTTPS listeners, about 40 KiB each. At the limit, a new connection
     /// evicts one that has not sent a request yet or has been idle longest. If all connections are busy, the new one is
     /// closed.
@@ -82,7 +83,7 @@ pub struct Limits {
     pub disk_reserve_bytes: u64,
 }
 
-impl Default for Limits {
+impl Default for LimitsConfig {
     fn default() -> Self {
         let disk = Watermarks::default();
         Self {
@@ -90,8 +91,8 @@ impl Default for Limits {
             connections_per_source: DEFAULT_CONNECTIONS_PER_SOURCE,
             requests: DEFAULT_REQUESTS,
             memory_mib: 0,
-            failures: FAILURES.burst,
-            failures_per_minute: FAILURES.per_minute,
+            failures: AUTH_FAILURE_LIMITS.burst,
+            failures_per_minute: AUTH_FAILURE_LIMITS.per_minute,
             password_threads: DEFAULT_PASSWORD_THREADS,
             password_queue: DEFAULT_PASSWORD_QUEUE,
             disk_soft_percent: disk.soft_percent,
@@ -103,7 +104,7 @@ impl Default for Limits {
     }
 }
 
-impl Limits {
+impl LimitsConfig {
     /// Returns the thresholds at which the disk is considered nearly full and full.
     #[must_use]
     pub const fn watermarks(&self) -> Watermarks {
@@ -116,8 +117,8 @@ impl Limits {
         }
     }
 
-    pub(super) fn check(&self, report: &mut Report) {
-        for (key, value, least, most) in [
+    pub(super) fn check(&self, report: &mut ConfigReport) {
+        for (key, value, min, max) in [
             ("limits.connections", self.connections, MIN_CONNECTIONS, MAX_CONNECTIONS),
             ("limits.connections_per_source", self.connections_per_source, 1, MAX_CONNECTIONS),
             ("limits.requests", self.requests, MIN_REQUESTS, MAX_REQUESTS),
@@ -126,8 +127,8 @@ impl Limits {
             ("limits.password_threads", self.password_threads, MIN_PASSWORD_THREADS, MAX_PASSWORD_THREADS),
             ("limits.password_queue", self.password_queue, 0, MAX_PASSWORD_QUEUE),
         ] {
-            if !(least..=most).contains(&value) {
-                report.error(key, format!("{value} is not between {least} and {most}"));
+            if !(min..=max).contains(&value) {
+                report.error(key, format!("{value} is not between {min} and {max}"));
             }
         }
         if self.disk_soft_percent > 100 {
@@ -139,8 +140,8 @@ impl Limits {
         if self.disk_hard_bytes > self.disk_soft_bytes {
             report.error("limits.disk_hard_bytes", "is more than limits.disk_soft_bytes");
         }
-        if self.memory_mib != 0 && self.memory_mib < MIN_MEMORY {
-            report.error("limits.memory_mib", format!("{} is neither 0 nor at least {MIN_MEMORY}", self.memory_mib));
+        if self.memory_mib != 0 && self.memory_mib < MIN_MEMORY_MIB {
+            report.error("limits.memory_mib", format!("{} is neither 0 nor at least {MIN_MEMORY_MIB}", self.memory_mib));
         }
     }
 }

@@ -15,7 +15,7 @@ pub const DEFAULT_FILE: &str = "/etc/woad/woad.toml";
 
 /// An error in loading the configuration. No message contains a value that may be secret.
 #[derive(Debug, thiserror::Error)]
-pub enum LoadError {
+pub enum ConfigLoadError {
     /// The file cannot be read.
     #[error("{}: {source}", path.display())]
     Read {
@@ -44,7 +44,7 @@ pub enum LoadError {
     },
     /// An environment variable matches no setting or is not UTF-8.
     #[error(transparent)]
-    Environment(#[from] env::Environment),
+    Environment(#[from] env::EnvVarError),
 }
 
 /// Loads the file, if one is given, and applies environment overrides.
@@ -54,17 +54,17 @@ pub enum LoadError {
 pub fn load(
     file: Option<&Path>,
     environment: impl IntoIterator<Item = (OsString, OsString)>,
-) -> Result<Config, LoadError> {
+) -> Result<Config, ConfigLoadError> {
     let mut table = match file {
-        Some(path) => read(path)?,
+        Some(path) => read_file(path)?,
         None => Table::new(),
     };
-    for setting in env::settings(environment)? {
-        let env::Setting { name, section, key, value } = setting;
-        let alone =
+    for setting in env::parse_settings(environment)? {
+        let env::EnvSetting { name, section, key, value } = setting;
+        let single_setting =
             Table::from_iter([(section.clone(), Value::Table(Table::from_iter([(key.clone(), value.clone())])))]);
-        if let Err(error) = Config::deserialize(alone) {
-            return Err(LoadError::Variable { name, message: one_line(error.message()) });
+        if let Err(error) = Config::deserialize(single_setting) {
+            return Err(ConfigLoadError::Variable { name, message: to_single_line(error.message()) });
         }
         let section = table.entry(section).or_insert_with(|| Value::Table(Table::new()));
         if let Value::Table(section) = section {
@@ -72,35 +72,35 @@ pub fn load(
         }
     }
     Config::deserialize(table)
-        .map_err(|error| LoadError::Variable { name: "configuration".to_owned(), message: one_line(error.message()) })
+        .map_err(|error| ConfigLoadError::Variable { name: "configuration".to_owned(), message: to_single_line(error.message()) })
 }
 
-fn read(path: &Path) -> Result<Table, LoadError> {
-    let failed = |source| LoadError::Read { path: path.to_owned(), source };
-    let bytes = read_bounded(path).map_err(failed)?;
-    let text = woad_text_file::text(&bytes).map_err(|error| failed(io::Error::other(error)))?;
+fn read_file(path: &Path) -> Result<Table, ConfigLoadError> {
+    let read_error = |source| ConfigLoadError::Read { path: path.to_owned(), source };
+    let bytes = read_bounded(path).map_err(read_error)?;
+    let text = woad_text_file::decode_utf8(&bytes).map_err(|error| read_error(io::Error::other(error)))?;
     // Parser errors quote the line, which may contain a secret, so only the line number and the message are shown.
-    let wrong = |error: toml::de::Error| {
+    let parse_error = |error: toml::de::Error| {
         let upto = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
         let line = upto.bytes().filter(|byte| *byte == b'\n').count() + 1;
-        LoadError::File { path: path.to_owned(), line, message: one_line(error.message()) }
+        ConfigLoadError::File { path: path.to_owned(), line, message: to_single_line(error.message()) }
     };
-    let parsed = toml::Deserializer::parse(text).map_err(wrong)?;
+    let parsed = toml::Deserializer::parse(text).map_err(parse_error)?;
     serde_path_to_error::deserialize::<_, Config>(parsed).map_err(|error| {
         let key = error.path().to_string();
-        let mut fault = wrong(error.into_inner());
+        let mut load_error = parse_error(error.into_inner());
         // For an unknown key, the message already contains its name.
-        if let LoadError::File { message, .. } = &mut fault
+        if let ConfigLoadError::File { message, .. } = &mut load_error
             && !message.starts_with("unknown field")
             && key != "."
         {
             *message = format!("{key}: {message}");
         }
-        fault
+        load_error
     })?;
-    toml::from_str::<Table>(text).map_err(wrong)
+    toml::from_str::<Table>(text).map_err(parse_error)
 }
 
-fn one_line(message: &str) -> String {
+fn to_single_line(message: &str) -> String {
     message.trim_end().replace('\n', "; ")
 }

@@ -4,15 +4,16 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_outgoing::{MailServer, MailSettings, Security};
+use woad_outgoing::{SmtpClient, SmtpSettings, SmtpTlsMode};
 use zeroize::Zeroizing;
 
-use super::{Report, read_bounded};
+use super::{ConfigReport, read_bounded};
 
 /// The SMTP server through which Woad sends email.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Mail {
+#[schemars(rename = "Mail")]
+pub struct EmailConfig {
     /// The server's host name, such as `smtp.example.org`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
@@ -22,7 +23,7 @@ pub struct Mail {
     /// How the connection is secured: `tls` (implicit TLS), `starttls` (required; nothing is sent without it), or
     /// `none`, for a server on this machine. The server's certificate is verified against this machine's CAs and those
     /// in `outgoing.authorities`.
-    pub security: MailSecurity,
+    pub security: SmtpSecurity,
     /// The sender of emails: `iam@example.org` or `Example <iam@example.org>`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
@@ -37,7 +38,8 @@ pub struct Mail {
 /// How the connection to the SMTP server is secured.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
-pub enum MailSecurity {
+#[schemars(rename = "MailSecurity")]
+pub enum SmtpSecurity {
     /// Implicit TLS.
     #[default]
     Tls,
@@ -47,8 +49,8 @@ pub enum MailSecurity {
     None,
 }
 
-impl Mail {
-    pub(super) fn check(&self, report: &mut Report) {
+impl EmailConfig {
+    pub(super) fn check(&self, report: &mut ConfigReport) {
         let Some(host) = &self.host else {
             if *self != Self::default() {
                 report.error("mail.host", "is missing: the host name of the SMTP server");
@@ -61,28 +63,28 @@ impl Mail {
         if self.user.is_some() != self.password_file.is_some() {
             report.error("mail.user", "and mail.password_file must be set together");
         }
-        if self.security == MailSecurity::None && self.user.is_some() {
+        if self.security == SmtpSecurity::None && self.user.is_some() {
             report.error("mail.security", "is none: the password would be sent unencrypted; choose tls or starttls");
         }
         if let Some(path) = &self.password_file
-            && let Some(bytes) = report.secret_file("mail.password_file", path)
+            && let Some(bytes) = report.read_secret_file("mail.password_file", path)
             && bytes.trim_ascii().is_empty()
         {
             report.error("mail.password_file", format!("{} is empty", path.display()));
         }
-        if !report.failed() {
-            match self.server(None) {
+        if !report.has_errors() {
+            match self.build_server(None) {
                 Ok(_) => report.info("mail.host", format!("{host}:{}", self.port())),
-                Err((key, why)) => report.error(key, why),
+                Err((key, reason)) => report.error(key, reason),
             }
         }
     }
 
     fn port(&self) -> u16 {
         self.port.unwrap_or(match self.security {
-            MailSecurity::Tls => 465,
-            MailSecurity::Starttls => 587,
-            MailSecurity::None => 25,
+            SmtpSecurity::Tls => 465,
+            SmtpSecurity::Starttls => 587,
+            SmtpSecurity::None => 25,
         })
     }
 
@@ -90,30 +92,30 @@ impl Mail {
     ///
     /// # Errors
     /// When a setting is invalid. The error holds its key and the reason.
-    pub fn server(&self, authorities: Option<PathBuf>) -> Result<Option<MailServer>, (&'static str, String)> {
+    pub fn build_server(&self, ca_file: Option<PathBuf>) -> Result<Option<SmtpClient>, (&'static str, String)> {
         let (Some(host), Some(from)) = (&self.host, &self.from) else { return Ok(None) };
         let login = match (&self.user, &self.password_file) {
             (Some(user), Some(path)) => {
-                let failed = |why: String| ("mail.password_file", format!("{}: {why}", path.display()));
-                let bytes = read_bounded(path).map_err(|error| failed(error.to_string()))?;
-                let text = std::str::from_utf8(&bytes).map_err(|_| failed("is not text".to_owned()))?;
+                let file_error = |reason: String| ("mail.password_file", format!("{}: {reason}", path.display()));
+                let bytes = read_bounded(path).map_err(|error| file_error(error.to_string()))?;
+                let text = std::str::from_utf8(&bytes).map_err(|_| file_error("is not text".to_owned()))?;
                 Some((user.clone(), Zeroizing::new(text.trim().to_owned())))
             }
             _ => None,
         };
-        let settings = MailSettings {
+        let settings = SmtpSettings {
             host: host.clone(),
             port: self.port(),
             security: match self.security {
-                MailSecurity::Tls => Security::Tls,
-                MailSecurity::Starttls => Security::StartTls,
-                MailSecurity::None => Security::None,
+                SmtpSecurity::Tls => SmtpTlsMode::Tls,
+                SmtpSecurity::Starttls => SmtpTlsMode::StartTls,
+                SmtpSecurity::None => SmtpTlsMode::None,
             },
             login,
             from: from.clone(),
-            authorities,
+            ca_file,
         };
-        MailServer::new(settings).map(Some).map_err(|wrong| ("mail.from", wrong.to_string()))
+        SmtpClient::new(settings).map(Some).map_err(|wrong| ("mail.from", wrong.to_string()))
     }
 }
 
@@ -121,24 +123,24 @@ impl Mail {
 mod tests {
     use super::*;
 
-    fn faults(text: &str) -> Vec<String> {
-        let mail: Mail = toml::from_str(text).unwrap();
-        let mut report = Report::default();
-        mail.check(&mut report);
+    fn check_findings(text: &str) -> Vec<String> {
+        let config: EmailConfig = toml::from_str(text).unwrap();
+        let mut report = ConfigReport::default();
+        config.check(&mut report);
         report.findings.iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn a_mail_server_is_whole_or_not_there() {
-        assert!(faults("").is_empty());
-        assert_eq!(faults("host = 'mx'\nfrom = 'Woad <iam@example.org>'"), ["ok      mail.host: mx:465"]);
+    fn smtp_settings_must_be_complete_or_absent() {
+        assert!(check_findings("").is_empty());
+        assert_eq!(check_findings("host = 'mx'\nfrom = 'Woad <iam@example.org>'"), ["ok      mail.host: mx:465"]);
         for (text, key) in [
             ("from = 'iam@example.org'", "mail.host"),
             ("host = 'mx'", "mail.from"),
             ("host = 'mx'\nfrom = 'Woad'", "mail.from"),
             ("host = 'mx'\nfrom = 'iam@example.org'\nuser = 'iam'", "mail.user"),
         ] {
-            let faults = faults(text);
+            let faults = check_findings(text);
             assert!(faults.len() == 1 && faults[0].starts_with(&format!("error   {key}: ")), "{faults:?}");
         }
     }

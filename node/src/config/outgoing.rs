@@ -7,12 +7,13 @@ use rustls::pki_types::pem::PemObject as _;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Report, TrustedProxy};
+use super::{ConfigReport, TrustedProxy};
 
 /// Restrictions on this node's outgoing requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Outgoing {
+#[schemars(rename = "Outgoing")]
+pub struct OutgoingConfig {
     /// IP addresses (`10.0.0.7`) and networks (`10.0.0.0/24`) that may be reached despite the restriction, on any port.
     /// Use this for your internal services.
     #[schemars(with = "Vec<String>")]
@@ -22,13 +23,13 @@ pub struct Outgoing {
     pub authorities: Option<PathBuf>,
 }
 
-impl Outgoing {
-    pub(super) fn check(&self, report: &mut Report) {
+impl OutgoingConfig {
+    pub(super) fn check(&self, report: &mut ConfigReport) {
         const KEY: &str = "outgoing.authorities";
         let Some(path) = &self.authorities else { return };
-        let Some(pem) = report.file(KEY, path) else { return };
+        let Some(pem) = report.read_file(KEY, path) else { return };
         match CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>() {
-            Ok(found) if !found.is_empty() => report.info(KEY, format!("{} ({})", path.display(), found.len())),
+            Ok(certificates) if !certificates.is_empty() => report.info(KEY, format!("{} ({})", path.display(), certificates.len())),
             _ => report.error(KEY, format!("{}: does not contain valid PEM certificates", path.display())),
         }
     }

@@ -6,18 +6,19 @@ use std::net::{IpAddr, SocketAddr};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Report, address};
+use super::{ConfigReport, address};
 
 /// The maximum length of a DNS name (RFC 1035 §2.3.4).
-const MAX_HOST: usize = 253;
+const MAX_HOST_LEN: usize = 253;
 
 /// The listener for the other nodes. It always uses mutual TLS with the cluster's own CA.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Peer {
+#[schemars(rename = "Peer")]
+pub struct PeerConfig {
     /// Address to listen on, `address:port`.
     #[schemars(with = "String")]
-    #[serde(deserialize_with = "address::one")]
+    #[serde(deserialize_with = "address::deserialize_one")]
     pub listen: SocketAddr,
     /// The address that the other nodes connect to, `host:port`. Default: `listen`, unless that is a wildcard address.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -27,26 +28,26 @@ pub struct Peer {
     pub members: Vec<String>,
 }
 
-impl Default for Peer {
+impl Default for PeerConfig {
     fn default() -> Self {
         Self { listen: SocketAddr::from(([0, 0, 0, 0], 7443)), advertise: None, members: Vec::new() }
     }
 }
 
-impl Peer {
+impl PeerConfig {
     /// Returns the address that the other nodes connect to.
     #[must_use]
-    pub fn advertised(&self) -> String {
+    pub fn advertised_address(&self) -> String {
         self.advertise.clone().unwrap_or_else(|| self.listen.to_string())
     }
 
     /// Returns the configured addresses of other members, by node ID.
     #[must_use]
     pub fn members(&self) -> BTreeMap<u64, String> {
-        self.members.iter().filter_map(|text| member(text).ok()).collect()
+        self.members.iter().filter_map(|text| parse_member(text).ok()).collect()
     }
 
-    pub(super) fn check(&self, report: &mut Report) {
+    pub(super) fn check(&self, report: &mut ConfigReport) {
         const KEY: &str = "peer.advertise";
         if self.listen.port() == 0 {
             report.error("peer.listen", format!("{} has no port", self.listen));
@@ -58,30 +59,30 @@ impl Peer {
                 report.error(KEY, format!("is not set, and other nodes can't connect to {}", self.listen));
             }
             None => {}
-            Some(text) => match advertisable(text) {
+            Some(text) => match validate_advertised(text) {
                 Ok(()) => report.info(KEY, text.clone()),
-                Err(why) => report.error(KEY, format!("`{text}` {why}")),
+                Err(reason) => report.error(KEY, format!("`{text}` {reason}")),
             },
         }
         for text in &self.members {
-            match member(text) {
+            match parse_member(text) {
                 Ok((id, address)) => report.info("peer.members", format!("node {id} will be contacted at {address}")),
-                Err(why) => report.error("peer.members", format!("`{text}` {why}")),
+                Err(reason) => report.error("peer.members", format!("`{text}` {reason}")),
             }
         }
     }
 }
 
 /// Parses `ID=host:port`.
-fn member(text: &str) -> Result<(u64, String), &'static str> {
+fn parse_member(text: &str) -> Result<(u64, String), &'static str> {
     let (id, address) = text.split_once('=').ok_or("is not ID=host:port")?;
     let id = id.trim().parse().map_err(|_| "does not start with a node ID")?;
     let address = address.trim();
-    advertisable(address).map(|()| (id, address.to_owned()))
+    validate_advertised(address).map(|()| (id, address.to_owned()))
 }
 
 /// Checks that the text is a `host:port` that other nodes can connect to.
-fn advertisable(text: &str) -> Result<(), &'static str> {
+fn validate_advertised(text: &str) -> Result<(), &'static str> {
     let (host, port) = text.rsplit_once(':').ok_or("is not host:port")?;
     match port.parse::<u16>() {
         Ok(0) => return Err("has no port"),
@@ -93,13 +94,13 @@ fn advertisable(text: &str) -> Result<(), &'static str> {
     match address {
         Some(address) if address.is_unspecified() => Err("is a wildcard address, which other nodes cannot connect to"),
         Some(IpAddr::V6(_)) if literal.is_none() => Err("needs brackets around its IPv6 address"),
-        None if literal.is_some() || !hostname(host) => Err("is not host:port"),
+        None if literal.is_some() || !is_hostname(host) => Err("is not host:port"),
         Some(_) | None => Ok(()),
     }
 }
 
 /// Returns whether `host` is a valid host name (RFC 1123 §2.1).
-fn hostname(host: &str) -> bool {
+fn is_hostname(host: &str) -> bool {
     let label = |label: &str| {
         (1..=63).contains(&label.len())
             && !label.starts_with('-')
@@ -107,17 +108,17 @@ fn hostname(host: &str) -> bool {
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
     let numeric = host.rsplit('.').next().is_some_and(|last| last.bytes().all(|byte| byte.is_ascii_digit()));
-    host.len() <= MAX_HOST && !numeric && host.split('.').all(label)
+    host.len() <= MAX_HOST_LEN && !numeric && host.split('.').all(label)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::advertisable;
+    use super::validate_advertised;
 
     #[test]
-    fn only_what_others_can_connect_to_is_advertised() {
+    fn only_connectable_addresses_can_be_advertised() {
         for good in ["10.0.0.1:7443", "node-1.example.org:7443", "localhost:1", "[2001:db8::1]:7443"] {
-            assert_eq!(advertisable(good), Ok(()), "{good}");
+            assert_eq!(validate_advertised(good), Ok(()), "{good}");
         }
         for bad in [
             "",
@@ -136,7 +137,7 @@ mod tests {
             "https://node1:7443",
             "-a:7443",
         ] {
-            assert!(advertisable(bad).is_err(), "{bad}");
+            assert!(validate_advertised(bad).is_err(), "{bad}");
         }
     }
 }

@@ -28,7 +28,7 @@ pub enum Severity {
 
 /// One finding of a configuration check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
+pub struct ConfigFinding {
     /// The severity.
     pub severity: Severity,
     /// The key, as `section.key`.
@@ -37,7 +37,7 @@ pub struct Finding {
     pub text: String,
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for ConfigFinding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let severity = match self.severity {
             Severity::Error => "error",
@@ -50,15 +50,15 @@ impl fmt::Display for Finding {
 
 /// All findings of a configuration check.
 #[derive(Clone, Debug, Default)]
-pub struct Report {
+pub struct ConfigReport {
     /// The findings, in the order of the sections.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<ConfigFinding>,
 }
 
-impl Report {
+impl ConfigReport {
     /// Returns whether any finding prevents the node from starting.
     #[must_use]
-    pub fn failed(&self) -> bool {
+    pub fn has_errors(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
     }
 
@@ -78,11 +78,11 @@ impl Report {
     }
 
     fn push(&mut self, severity: Severity, key: &str, text: String) {
-        self.findings.push(Finding { severity, key: key.to_owned(), text });
+        self.findings.push(ConfigFinding { severity, key: key.to_owned(), text });
     }
 
     /// Reads the file that a key refers to. On failure, records an error and returns `None`.
-    pub(super) fn file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
+    pub(super) fn read_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
         match read_bounded(path) {
             Ok(bytes) => Some(bytes),
             Err(error) => {
@@ -93,20 +93,20 @@ impl Report {
     }
 
     /// Reads a file that holds a secret. Its mode must be 0640 or stricter.
-    pub(super) fn secret_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
-        self.private(key, path, SECRET_FORBIDDEN_MODE, "0640")
+    pub(super) fn read_secret_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
+        self.read_private_file(key, path, SECRET_FORBIDDEN_MODE, "0640")
     }
 
     /// Reads the cluster key file, which only its owner may access: its mode must be 0600 or stricter.
-    pub(super) fn key_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
-        self.private(key, path, KEY_FORBIDDEN_MODE, "0600")
+    pub(super) fn read_key_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
+        self.read_private_file(key, path, KEY_FORBIDDEN_MODE, "0600")
     }
 
-    fn private(&mut self, key: &str, path: &Path, forbidden: u32, widest: &str) -> Option<Zeroizing<Vec<u8>>> {
-        let bytes = self.file(key, path)?;
+    fn read_private_file(&mut self, key: &str, path: &Path, forbidden: u32, max_mode: &str) -> Option<Zeroizing<Vec<u8>>> {
+        let bytes = self.read_file(key, path)?;
         let mode = fs::metadata(path).map(|meta| meta.permissions().mode() & 0o7777).ok()?;
         if mode & forbidden != 0 {
-            self.error(key, format!("{}: mode {mode:04o} is wider than {widest}", path.display()));
+            self.error(key, format!("{}: mode {mode:04o} is wider than {max_mode}", path.display()));
             return None;
         }
         Some(bytes)
@@ -118,12 +118,12 @@ impl Report {
 /// # Errors
 /// When the file cannot be read, is not a regular file, or is larger than 1 MiB.
 pub fn read_bounded(path: &Path) -> std::io::Result<Zeroizing<Vec<u8>>> {
-    let regular = |meta: &fs::Metadata| {
+    let ensure_regular = |meta: &fs::Metadata| {
         if meta.is_file() { Ok(()) } else { Err(std::io::Error::other("is not a regular file")) }
     };
     // Also checked before opening, because opening a pipe blocks until it has a writer.
-    regular(&fs::metadata(path)?)?;
+    ensure_regular(&fs::metadata(path)?)?;
     let file = fs::File::open(path)?;
-    regular(&file.metadata()?)?;
+    ensure_regular(&file.metadata()?)?;
     woad_text_file::read(file, MAX_FILE_BYTES)
 }

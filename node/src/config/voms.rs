@@ -7,13 +7,14 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::Report;
+use super::ConfigReport;
 use crate::tls::pem;
 
 /// The listeners for VOMS clients. The node has one for each VO that was created with `woadctl voms`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub struct Voms {
+#[schemars(rename = "Voms")]
+pub struct VomsConfig {
     /// The IP address that the listeners bind to.
     #[schemars(with = "String")]
     pub address: IpAddr,
@@ -29,20 +30,20 @@ pub struct Voms {
     pub key: Option<PathBuf>,
 }
 
-impl Default for Voms {
+impl Default for VomsConfig {
     fn default() -> Self {
         Self { address: Ipv4Addr::UNSPECIFIED.into(), ports: BTreeMap::new(), certificate: None, key: None }
     }
 }
 
-impl Voms {
+impl VomsConfig {
     /// Returns the address at which this node serves a VO, given the VO's own port.
     #[must_use]
-    pub fn listen(&self, vo: &str, port: u16) -> SocketAddr {
+    pub fn listen_address(&self, vo: &str, port: u16) -> SocketAddr {
         SocketAddr::new(self.address, self.ports.get(vo).copied().unwrap_or(port))
     }
 
-    pub(super) fn check(&self, report: &mut Report) {
+    pub(super) fn check(&self, report: &mut ConfigReport) {
         for (vo, port) in &self.ports {
             if *port == 0 {
                 report.error("voms.ports", format!("{vo}: 0 is not a valid port"));
@@ -56,10 +57,10 @@ impl Voms {
                 return report.error(missing, "is not set");
             }
         };
-        let chain = report.file("voms.certificate", certificate);
-        let secret = report.secret_file("voms.key", key);
+        let chain = report.read_file("voms.certificate", certificate);
+        let secret = report.read_secret_file("voms.key", key);
         let (Some(chain), Some(secret)) = (chain, secret) else { return };
-        match pem::certified_key(&chain, &secret) {
+        match pem::parse_certified_key(&chain, &secret) {
             Ok(_) => report.info("voms.certificate", certificate.display().to_string()),
             Err(error) => report.error("voms.certificate", error.to_string()),
         }

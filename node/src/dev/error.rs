@@ -4,15 +4,15 @@ use std::io;
 use std::path::PathBuf;
 
 use raft_store_core::StoreError;
-use woad_http::services::NoRandomness;
+use woad_http::services::RandomError;
 use woad_identity::keys::KeyError;
-use woad_identity::realm::InvalidIssuer;
-use woad_identity::user::InvalidUser;
-use woad_identity::{DomainError, InvalidId};
+use woad_identity::realm::InvalidIssuerError;
+use woad_identity::user::InvalidUserError;
+use woad_identity::{DomainError, InvalidIdError};
 
-use crate::log::LogError;
+use crate::log::LogInitError;
 use crate::runtime::RunError;
-use crate::store::OpenError;
+use crate::store::StoreOpenError;
 
 /// An error that prevents `woad dev` from starting or makes it fail.
 #[derive(Debug, thiserror::Error)]
@@ -30,7 +30,7 @@ pub enum DevError {
         "--data {}: this directory belongs to a member of a cluster. `woad dev` uses only its own directories: \
          specify one that is new or empty", .0.display()
     )]
-    Member(PathBuf),
+    MemberDirectory(PathBuf),
     /// The directory holds unrelated files.
     #[error(
         "--data {}: this directory contains other files. `woad dev` uses only its own directories: specify one \
@@ -40,23 +40,23 @@ pub enum DevError {
     NotEmpty(PathBuf),
     /// An option differs from the value that the directory was created with.
     #[error(
-        "--{option} {asked}: the directory {} was created with {kept}, which cannot be changed. Omit \
+        "--{option} {requested}: the directory {} was created with {stored}, which cannot be changed. Omit \
          --{option}, or specify another directory",
         path.display()
     )]
-    Kept {
+    OptionConflict {
         /// The name of the option, without its hyphens.
         option: &'static str,
         /// The requested value.
-        asked: String,
+        requested: String,
         /// The value stored in the directory.
-        kept: String,
+        stored: String,
         /// The path of the directory.
         path: PathBuf,
     },
     /// The user name is invalid.
     #[error("--user {0:?}: {1}")]
-    User(String, #[source] InvalidUser),
+    InvalidUser(String, #[source] InvalidUserError),
     /// The environment file exists and was not written by `woad dev`.
     #[error(
         "--env-file {}: this file was not written by `woad dev` and will not be overwritten. Specify another \
@@ -67,7 +67,7 @@ pub enum DevError {
     #[error(
         "port {0} is in use, perhaps by another `woad dev`. Choose another with --port, or any free port with --port 0"
     )]
-    PortTaken(u16),
+    PortInUse(u16),
     /// The port cannot be bound.
     #[error("port {port}: {source}")]
     Port {
@@ -84,34 +84,34 @@ pub enum DevError {
         "--redirect-uri {0}: must be an https URL without a #fragment, or a URL on http://localhost or \
          http://127.0.0.1, such as http://localhost:3000/cb"
     )]
-    RedirectUri(String),
+    InvalidRedirectUri(String),
     /// The realm rejected the value of an option.
     #[error("{0}")]
-    Refused(#[from] DomainError),
+    Domain(#[from] DomainError),
     /// The store failed to save the realm, user or client.
     #[error("store error: {0}")]
     Store(#[from] StoreError),
     /// The system's random number generator failed.
     #[error(transparent)]
-    Randomness(#[from] NoRandomness),
+    Randomness(#[from] RandomError),
     /// The signing keys could not be generated.
     #[error("signing keys: {0}")]
     Keys(#[from] KeyError),
     /// The client secret stored in the directory was modified.
     #[error("the secret in dev.json is corrupt: remove the directory and start again")]
-    Secret,
+    CorruptSecret,
     /// One of the built-in IDs of `woad dev` is invalid.
     #[error(transparent)]
-    Id(#[from] InvalidId),
+    Id(#[from] InvalidIdError),
     /// The issuer is invalid.
     #[error(transparent)]
-    Issuer(#[from] InvalidIssuer),
+    Issuer(#[from] InvalidIssuerError),
     /// A task panicked.
     #[error("a startup task failed: {0}")]
     Task(#[from] tokio::task::JoinError),
     /// Logging could not be initialised.
     #[error(transparent)]
-    Log(#[from] LogError),
+    Log(#[from] LogInitError),
     /// The node failed.
     #[error(transparent)]
     Node(RunError),
@@ -121,9 +121,9 @@ impl From<RunError> for DevError {
     /// Unwraps errors that `DevOpener` raised, so that they are reported unchanged.
     fn from(error: RunError) -> Self {
         match error {
-            RunError::Open(OpenError::Start(source)) => match source.downcast::<Self>() {
-                Ok(refused) => *refused,
-                Err(source) => Self::Node(RunError::Open(OpenError::Start(source))),
+            RunError::Open(StoreOpenError::Start(source)) => match source.downcast::<Self>() {
+                Ok(dev_error) => *dev_error,
+                Err(source) => Self::Node(RunError::Open(StoreOpenError::Start(source))),
             },
             other => Self::Node(other),
         }

@@ -10,10 +10,10 @@ use tempfile::TempDir;
 use super::DevError;
 
 /// The file that marks a `woad dev` directory and holds the settings needed to reuse it.
-const MARK: &str = "dev.json";
+const MARKER_FILE: &str = "dev.json";
 
 /// The directory in which `woad dev` keeps its data.
-pub(super) struct Folder {
+pub(super) struct DevDataDir {
     path: PathBuf,
     /// Removes the directory when dropped.
     temporary: Option<TempDir>,
@@ -23,33 +23,33 @@ pub(super) struct Folder {
 ///
 /// # Errors
 /// When `path` is a `woad dev` directory.
-pub fn refuse_folder(path: &Path) -> anyhow::Result<()> {
+pub fn ensure_not_dev_dir(path: &Path) -> anyhow::Result<()> {
     anyhow::ensure!(
-        !path.join(MARK).exists(),
+        !path.join(MARKER_FILE).exists(),
         "node.data_dir: {} was created by `woad dev` and cannot be used by a server. Specify another directory",
         path.display()
     );
     Ok(())
 }
 
-impl Folder {
+impl DevDataDir {
     /// Opens the requested directory, or a temporary one. A requested directory must be new, empty, or created by
     /// `woad dev`.
-    pub(super) fn open(named: Option<&Path>) -> Result<Self, DevError> {
-        let Some(path) = named else {
+    pub(super) fn open(requested: Option<&Path>) -> Result<Self, DevError> {
+        let Some(path) = requested else {
             let temporary = tempfile::Builder::new().prefix("woad-dev-").tempdir();
             let temporary = temporary.map_err(|source| DevError::File { path: std::env::temp_dir(), source })?;
             return Ok(Self { path: temporary.path().to_owned(), temporary: Some(temporary) });
         };
-        let failed = |source| DevError::File { path: path.to_owned(), source };
+        let file_error = |source| DevError::File { path: path.to_owned(), source };
         // Use an absolute path, because the printed commands may be run from another directory.
-        let path = &std::path::absolute(path).map_err(failed)?;
-        DirBuilder::new().mode(0o700).recursive(true).create(path).map_err(failed)?;
-        if !path.join(MARK).exists() {
-            if matches!(raft_store::presence(path), Ok(raft_store::Presence::Member)) {
-                return Err(DevError::Member(path.to_owned()));
+        let path = &std::path::absolute(path).map_err(file_error)?;
+        DirBuilder::new().mode(0o700).recursive(true).create(path).map_err(file_error)?;
+        if !path.join(MARKER_FILE).exists() {
+            if matches!(raft_store::inspect_data_dir(path), Ok(raft_store::DataDirState::Member)) {
+                return Err(DevError::MemberDirectory(path.to_owned()));
             }
-            if fs::read_dir(path).map_err(failed)?.next().is_some() {
+            if fs::read_dir(path).map_err(file_error)?.next().is_some() {
                 return Err(DevError::NotEmpty(path.to_owned()));
             }
         }
@@ -66,29 +66,29 @@ impl Folder {
     }
 
     /// Returns the stored settings, if the directory was used before.
-    pub(super) fn kept(&self) -> Result<Option<Vec<u8>>, DevError> {
-        match fs::read(self.path.join(MARK)) {
+    pub(super) fn read_settings(&self) -> Result<Option<Vec<u8>>, DevError> {
+        match fs::read(self.path.join(MARKER_FILE)) {
             Ok(bytes) => Ok(Some(bytes)),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(source) => Err(self.failed(source)),
+            Err(source) => Err(self.marker_error(source)),
         }
     }
 
     /// Stores the settings, readable only by the current user. This precedes the creation of the store, so that no
     /// store lacks its marker file.
-    pub(super) fn keep(&self, bytes: &[u8]) -> Result<(), DevError> {
-        let (path, fresh) = (self.path.join(MARK), self.path.join("dev.json.new"));
+    pub(super) fn write_settings(&self, bytes: &[u8]) -> Result<(), DevError> {
+        let (path, temp_path) = (self.path.join(MARKER_FILE), self.path.join("dev.json.new"));
         let write = || {
-            let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&fresh)?;
+            let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&temp_path)?;
             file.write_all(bytes)?;
             file.sync_all()?;
-            fs::rename(&fresh, path)
+            fs::rename(&temp_path, path)
         };
-        write().map_err(|source| self.failed(source))
+        write().map_err(|source| self.marker_error(source))
     }
 
     /// Wraps an I/O error on the marker file.
-    pub(super) fn failed(&self, source: io::Error) -> DevError {
-        DevError::File { path: self.path.join(MARK), source }
+    pub(super) fn marker_error(&self, source: io::Error) -> DevError {
+        DevError::File { path: self.path.join(MARKER_FILE), source }
     }
 }

@@ -4,13 +4,13 @@
 //! it is opened. It reads neither a configuration file nor the environment, so no settings of a real server can leak
 //! in.
 
-mod application;
+mod settings;
 mod env_file;
 mod error;
-mod folder;
+mod data_dir;
 mod opener;
 mod ports;
-mod screen;
+mod banner;
 mod seed;
 
 use std::io::{self, Write as _};
@@ -24,19 +24,19 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
 pub use error::DevError;
-pub use folder::refuse_folder;
+pub use data_dir::ensure_not_dev_dir;
 
-use self::application::Application;
+use self::settings::DevSettings;
 use self::env_file::EnvFile;
-use self::folder::Folder;
+use self::data_dir::DevDataDir;
 use self::opener::DevOpener;
-use self::seed::Seed;
-use crate::config::{Config, Format, Log, Peer};
-use crate::runtime::{self, Controls};
+use self::seed::SeedData;
+use crate::config::{Config, LogFormat, LogConfig, PeerConfig};
+use crate::runtime::{self, NodeControls};
 use crate::store;
 
 /// The log filter: warnings, plus the reasons why requests are rejected, which application developers need.
-const LOG: &str = "warn,woad_oauth=info,woad_pages=info,woad_ui=info,woad_http::bearer=info";
+const LOG_FILTER: &str = "warn,woad_oauth=info,woad_pages=info,woad_ui=info,woad_http::bearer=info";
 
 /// The arguments of `woad dev`.
 #[derive(Clone, Debug, Default, Args)]
@@ -73,51 +73,51 @@ pub async fn run(args: &DevArgs) -> Result<(), DevError> {
         // Standard error may be closed.
         let _ = writeln!(io::stderr(), "woad dev does not read a configuration file: {} is ignored", file.display());
     }
-    let stop = stopped_by_signals()?;
-    let folder = Folder::open(args.data.as_deref())?;
-    let mut env_file = EnvFile::reserve(args.env_file.as_deref(), folder.path())?;
-    let application = Application::of(&folder, args)?;
-    let listen = ports::listeners(application.port)?;
-    let config = config(&folder, listen);
+    let stop = cancel_on_signals()?;
+    let dir = DevDataDir::open(args.data.as_deref())?;
+    let mut env_file = EnvFile::reserve(args.env_file.as_deref(), dir.path())?;
+    let settings = DevSettings::load_or_create(&dir, args)?;
+    let listen = ports::listen_addresses(settings.port)?;
+    let config = build_config(&dir, listen);
     let _rest = crate::log::init_for_development(&config.log)?;
 
-    let controls = Controls { stop: stop.clone(), ..Controls::default() };
+    let controls = NodeControls { stop: stop.clone(), ..NodeControls::default() };
     let serving = Arc::clone(&controls.serving);
-    let opener = DevOpener::new(store::opener(), Seed::new(application.clone(), &args.redirect_uris));
-    let socket = config.socket();
+    let opener = DevOpener::new(store::default_opener(), SeedData::new(settings.clone(), &args.redirect_uris));
+    let socket = config.socket_path();
     let node = runtime::run(config, Arc::new(opener), controls);
     tokio::pin!(node);
     tokio::select! {
-        ended = &mut node => return ended.map_err(DevError::from),
+        result = &mut node => return result.map_err(DevError::from),
         () = serving.notified() => {}
     }
-    let told = env_file
-        .write(&application)
-        .and_then(|()| screen::show(&application, &folder, &socket, &env_file, started.elapsed()));
-    if told.is_err() {
+    let announced = env_file
+        .write(&settings)
+        .and_then(|()| banner::print(&settings, &dir, &socket, &env_file, started.elapsed()));
+    if announced.is_err() {
         stop.cancel();
     }
     node.await?;
-    told
+    announced
 }
 
-fn config(folder: &Folder, listen: Vec<SocketAddr>) -> Config {
+fn build_config(dir: &DevDataDir, listen: Vec<SocketAddr>) -> Config {
     let mut config = Config::default();
-    folder.path().clone_into(&mut config.node.data_dir);
+    dir.path().clone_into(&mut config.node.data_dir);
     config.https.listen = listen;
     config.https.plain = true;
-    config.peer = Peer {
+    config.peer = PeerConfig {
         listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
-        advertise: Some(store::NO_PEERS.to_owned()),
-        ..Peer::default()
+        advertise: Some(store::UNREACHABLE_PEER_ADDRESS.to_owned()),
+        ..PeerConfig::default()
     };
-    config.log = Log { level: LOG.to_owned(), format: Format::Text };
+    config.log = LogConfig { level: LOG_FILTER.to_owned(), format: LogFormat::Text };
     config
 }
 
 /// Returns a token that is cancelled by SIGINT, SIGTERM or SIGHUP. SIGHUP is sent when the terminal is closed, and the
 /// temporary directory must be removed then too.
-fn stopped_by_signals() -> Result<CancellationToken, DevError> {
+fn cancel_on_signals() -> Result<CancellationToken, DevError> {
     let stop = CancellationToken::new();
     for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
         let (mut signals, stop) = (signal(kind).map_err(DevError::Signals)?, stop.clone());

@@ -2,52 +2,52 @@
 
 use std::sync::Arc;
 
-use super::seed::Seed;
+use super::seed::SeedData;
 use crate::config::SecretText;
-use crate::store::{Bundle, Member, OpenError, Opener, Opening, Options, Presence};
+use crate::store::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
 
 /// An opener that initialises a cluster automatically if there is none.
 pub(super) struct DevOpener {
-    inner: Box<dyn Opener>,
-    seed: Arc<Seed>,
+    inner: Box<dyn StoreOpener>,
+    seed: Arc<SeedData>,
 }
 
 impl DevOpener {
-    pub(super) fn new(inner: Box<dyn Opener>, seed: Seed) -> Self {
+    pub(super) fn new(inner: Box<dyn StoreOpener>, seed: SeedData) -> Self {
         Self { inner, seed: Arc::new(seed) }
     }
 }
 
-impl Opener for DevOpener {
+impl StoreOpener for DevOpener {
     /// Always reports a member, because [`Self::start`] creates one.
-    fn presence(&self, _: &Options) -> Result<Presence, OpenError> {
-        Ok(Presence::Member)
+    fn data_dir_state(&self, _: &StoreOptions) -> Result<DataDirState, StoreOpenError> {
+        Ok(DataDirState::Member)
     }
 
-    fn init(&self, options: Options) -> Opening<(Arc<dyn Member>, Bundle)> {
+    fn init(&self, options: StoreOptions) -> OpenFuture<(Arc<dyn ClusterMember>, BundleText)> {
         self.inner.init(options)
     }
 
-    fn join(&self, options: Options, token: SecretText) -> Opening<Arc<dyn Member>> {
+    fn join(&self, options: StoreOptions, token: SecretText) -> OpenFuture<Arc<dyn ClusterMember>> {
         self.inner.join(options, token)
     }
 
-    fn start(&self, options: Options) -> Opening<Arc<dyn Member>> {
-        let presence = self.inner.presence(&options);
-        let opening: Opening<Arc<dyn Member>> = match presence {
+    fn start(&self, options: StoreOptions) -> OpenFuture<Arc<dyn ClusterMember>> {
+        let presence = self.inner.data_dir_state(&options);
+        let opening: OpenFuture<Arc<dyn ClusterMember>> = match presence {
             Err(error) => return Box::pin(async { Err(error) }),
-            Ok(Presence::Member) => self.inner.start(options),
-            Ok(Presence::Fresh) => {
-                let made = self.inner.init(options);
-                Box::pin(async { made.await.map(|(member, _)| member) })
+            Ok(DataDirState::Member) => self.inner.start(options),
+            Ok(DataDirState::Empty) => {
+                let init = self.inner.init(options);
+                Box::pin(async { init.await.map(|(member, _)| member) })
             }
         };
         let seed = Arc::clone(&self.seed);
         Box::pin(async move {
-            let prepared = matches!(presence, Ok(Presence::Fresh)).then(|| seed.prepare());
+            let prepared = matches!(presence, Ok(DataDirState::Empty)).then(|| seed.prepare());
             let member = opening.await?;
-            let filled = seed.fill(&member.store(), prepared).await;
-            filled.map_err(|error| OpenError::Start(Box::new(error)))?;
+            let seeded = seed.apply(&member.store(), prepared).await;
+            seeded.map_err(|error| StoreOpenError::Start(Box::new(error)))?;
             Ok(member)
         })
     }

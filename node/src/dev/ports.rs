@@ -8,7 +8,7 @@ use tokio::net::TcpSocket;
 use super::DevError;
 
 /// The number of ports to try before giving up.
-const TRIES: usize = 20;
+const MAX_ATTEMPTS: usize = 20;
 
 /// Reserves a free port until the process ends. Linux assigns a bound port to no other socket, and lets the node's listener
 /// share it, because both set `SO_REUSEADDR` and this socket never listens.
@@ -24,29 +24,29 @@ fn reserve() -> io::Result<u16> {
 /// Returns `port` if it is free, or any free port if `port` is 0.
 pub(super) fn choose(port: u16) -> Result<u16, DevError> {
     if port != 0 {
-        return listeners(port).map(|_| port);
+        return listen_addresses(port).map(|_| port);
     }
-    let mut last = DevError::PortTaken(0);
-    for _ in 0..TRIES {
+    let mut last_error = DevError::PortInUse(0);
+    for _ in 0..MAX_ATTEMPTS {
         let port = reserve().map_err(|source| DevError::Port { port, source })?;
-        match listeners(port) {
+        match listen_addresses(port) {
             Ok(_) => return Ok(port),
-            Err(error) => last = error,
+            Err(error) => last_error = error,
         }
     }
-    Err(last)
+    Err(last_error)
 }
 
 /// Returns the addresses to listen on, so that `localhost` works however it is resolved: 127.0.0.1, and `::1` if
 /// available. Fails if another program uses the port on either.
-pub(super) fn listeners(port: u16) -> Result<Vec<SocketAddr>, DevError> {
-    let free = |address: SocketAddr| match TcpListener::bind(address) {
-        Err(error) if error.kind() == io::ErrorKind::AddrInUse => Err(DevError::PortTaken(port)),
-        tried => Ok(tried.map(drop)),
+pub(super) fn listen_addresses(port: u16) -> Result<Vec<SocketAddr>, DevError> {
+    let try_bind = |address: SocketAddr| match TcpListener::bind(address) {
+        Err(error) if error.kind() == io::ErrorKind::AddrInUse => Err(DevError::PortInUse(port)),
+        result => Ok(result.map(drop)),
     };
     let (v4, v6) = (SocketAddr::from((Ipv4Addr::LOCALHOST, port)), SocketAddr::from((Ipv6Addr::LOCALHOST, port)));
-    free(v4)?.map_err(|source| DevError::Port { port, source })?;
-    Ok(if free(v6)?.is_ok() { vec![v4, v6] } else { vec![v4] })
+    try_bind(v4)?.map_err(|source| DevError::Port { port, source })?;
+    Ok(if try_bind(v6)?.is_ok() { vec![v4, v6] } else { vec![v4] })
 }
 
 #[cfg(test)]

@@ -4,52 +4,52 @@ use std::io::{self, Write as _};
 use std::path::Path;
 use std::time::Duration;
 
-use super::application::{Application, CLIENT};
+use super::settings::{DevSettings, CLIENT_ID};
 use super::env_file::EnvFile;
-use super::folder::Folder;
+use super::data_dir::DevDataDir;
 use super::{DevError, seed};
 
 /// The number of redirect URI paths per terminal line.
-const PATHS_A_LINE: usize = 6;
+const PATHS_PER_LINE: usize = 6;
 
 /// Quotes a path for a shell, if necessary.
-fn word(path: &Path) -> String {
+fn shell_quote(path: &Path) -> String {
     let text = path.to_string_lossy();
-    let plain = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
-    if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+    let is_safe = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
+    if text.chars().all(is_safe) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// Prints the issuer, client and users, and commands to try.
-pub(super) fn show(
-    application: &Application,
-    folder: &Folder,
+pub(super) fn print(
+    settings: &DevSettings,
+    dir: &DevDataDir,
     socket: &Path,
     env_file: &EnvFile,
     took: Duration,
 ) -> Result<(), DevError> {
-    let (issuer, secret) = (application.issuer(), application.secret()?);
-    let Application { user, password, second, .. } = application;
+    let (issuer, secret) = (settings.issuer(), settings.secret()?);
+    let DevSettings { user, password, second, .. } = settings;
     let (all, some) = (seed::LEADS, seed::TEAM);
-    let people = match second {
+    let users = match second {
         Some(second) => format!("{user}, in the groups {some} and {all}; or {second}, only in {some}"),
         None => user.clone(),
     };
-    let end = if folder.is_temporary() {
+    let exit_hint = if dir.is_temporary() {
         "Ctrl-C stops the server and removes all data. To keep the issuer, client and users for the next run: \
          --data DIR"
             .to_owned()
     } else {
-        format!("Ctrl-C stops the server. The data is kept in {} for the next run.", word(folder.path()))
+        format!("Ctrl-C stops the server. The data is kept in {} for the next run.", shell_quote(dir.path()))
     };
-    let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_A_LINE).map(|some| some.join("  ")).collect();
+    let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_PER_LINE).map(|some| some.join("  ")).collect();
     let text = format!(
         "\
 Woad for development, ready in {took:.1} s. It answers on this machine alone, over plain HTTP: never use it as a server.
 
   issuer         {issuer}
-  client id      {CLIENT}
+  client id      {CLIENT_ID}
   client secret  {secret}
-  sign in as     {people}
+  sign in as     {users}
   password       {password}
 
 The application may have people sent back to http://localhost or http://127.0.0.1, any port, at
@@ -63,15 +63,15 @@ The same as variables (for docker run --env-file: {plain}), and a first token:
 More people and clients: woadctl --socket {socket} user list {realm}
 
 When a request is refused, this terminal says why.
-{end}
+{exit_hint}
 
 ",
         took = took.as_secs_f64(),
         secret = secret.reveal(),
         paths = paths.join("\n  "),
-        env_file = word(env_file.path()),
-        plain = word(env_file.plain()),
-        socket = word(socket),
+        env_file = shell_quote(env_file.path()),
+        plain = shell_quote(env_file.container_path()),
+        socket = shell_quote(socket),
         realm = seed::REALM,
     );
     // A closed standard output must not stop the server.

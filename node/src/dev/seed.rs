@@ -1,19 +1,19 @@
 //! The realm, users, groups and client of `woad dev`, created in one transaction.
 
-use raft_store_core::{Abort, Freshness, Request, Store, Tx};
+use raft_store_core::{AbortError, Freshness, StoreRequest, Store, Tx};
 use tokio::task::{JoinHandle, spawn_blocking};
-use woad_identity::access::{Right, see};
+use woad_identity::access::{Permission, authorize_read};
 use woad_identity::client::{self, ClientPatch, NewClient};
 use woad_identity::group::{self, NewGroup};
 use woad_identity::keys::{GeneratedKey, SigningAlg, generate};
 use woad_identity::password::{HashParams, PasswordHash, hash};
-use woad_identity::realm::{self, HostName, Issuer, NewRealm, Registrants, Settings};
-use woad_identity::step::{self, Step as _, Stop};
-use woad_identity::user::{self, Email, Name, NewUser, Provenance, UserPatch};
+use woad_identity::realm::{self, HostName, Issuer, NewRealm, ClientRegistrationPolicy, Settings};
+use woad_identity::step::{self, TransactionStep as _, HandlerError};
+use woad_identity::user::{self, Email, NameParts, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, Kid, RealmId, UserId};
 
 use super::DevError;
-use super::application::{Application, CLIENT, random};
+use super::settings::{DevSettings, CLIENT_ID, random_bytes};
 
 /// The realm ID.
 pub(super) const REALM: &str = "dev";
@@ -43,14 +43,14 @@ const SCOPES: &str = "openid profile email address phone offline_access wlcg.gro
 const LOGOUT_PORTS: [u16; 6] = [3000, 4200, 5000, 5173, 8000, 8080];
 
 /// The provenance of the users' data.
-const BY: Provenance = Provenance::Administrator;
+const PROVENANCE: Provenance = Provenance::Administrator;
 
 /// The background task that computes the keys and the password hash.
-pub(super) type Preparation = JoinHandle<Result<KeysAndPassword, DevError>>;
+pub(super) type PreparationTask = JoinHandle<Result<KeysAndPassword, DevError>>;
 
 /// The initial contents of the store.
-pub(super) struct Seed {
-    application: Application,
+pub(super) struct SeedData {
+    settings: DevSettings,
     redirect_uris: Vec<String>,
 }
 
@@ -61,19 +61,19 @@ pub(super) struct KeysAndPassword {
 }
 
 impl KeysAndPassword {
-    fn make(password: &str) -> Result<Self, DevError> {
+    fn generate(password: &str) -> Result<Self, DevError> {
         let key = |alg: SigningAlg| {
-            let kid = format!("{}-{:016x}", alg.name().to_ascii_lowercase(), u64::from_be_bytes(random()?));
+            let kid = format!("{}-{:016x}", alg.name().to_ascii_lowercase(), u64::from_be_bytes(random_bytes()?));
             Ok::<_, DevError>(generate(alg, Kid::parse(&kid)?)?)
         };
-        let keys = SigningAlg::FIRST.into_iter().map(key).collect::<Result<_, _>>()?;
-        let password = hash(HashParams::default(), random()?, password).map_err(DomainError::from)?;
+        let keys = SigningAlg::REQUIRED.into_iter().map(key).collect::<Result<_, _>>()?;
+        let password = hash(HashParams::default(), random_bytes()?, password).map_err(DomainError::from)?;
         Ok(Self { keys, password })
     }
 }
 
 /// Builds an email address for the user, because libraries expect one.
-fn email(user: &str) -> Email {
+fn build_email(user: &str) -> Email {
     let plain: String = user.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_')).collect();
     let value = if user.contains('@') {
         user.to_owned()
@@ -83,116 +83,116 @@ fn email(user: &str) -> Email {
     Email { value, primary: true, verified: true, ..Email::default() }
 }
 
-fn person(user: &str) -> UserPatch {
-    let mut letters = user.chars();
-    let given = letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect();
+fn build_user_patch(user: &str) -> UserPatch {
+    let mut chars = user.chars();
+    let given = chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect();
     UserPatch {
         user_name: Some(user.to_owned()),
-        name: Some(Name { given, family: "Example".to_owned(), ..Name::default() }),
-        emails: Some(vec![email(user)]),
+        name: Some(NameParts { given, family: "Example".to_owned(), ..NameParts::default() }),
+        emails: Some(vec![build_email(user)]),
         ..UserPatch::default()
     }
 }
 
-impl Seed {
+impl SeedData {
     /// Creates the seed. `redirect_uris` are added to the client's default ones.
-    pub(super) fn new(application: Application, redirect_uris: &[String]) -> Self {
-        Self { application, redirect_uris: redirect_uris.to_vec() }
+    pub(super) fn new(settings: DevSettings, redirect_uris: &[String]) -> Self {
+        Self { settings, redirect_uris: redirect_uris.to_vec() }
     }
 
     /// Starts generating the keys and hashing the password, which takes longer than creating the store.
-    pub(super) fn prepare(&self) -> Preparation {
-        let password = self.application.password.clone();
-        spawn_blocking(move || KeysAndPassword::make(&password))
+    pub(super) fn prepare(&self) -> PreparationTask {
+        let password = self.settings.password.clone();
+        spawn_blocking(move || KeysAndPassword::generate(&password))
     }
 
     /// Creates the records that are missing from the store.
-    pub(super) async fn fill(&self, store: &Store, prepared: Option<Preparation>) -> Result<(), DevError> {
+    pub(super) async fn apply(&self, store: &Store, prepared: Option<PreparationTask>) -> Result<(), DevError> {
         let id = RealmId::parse(REALM)?;
-        let request = Request::new("dev");
-        let known = store.view(&request, Freshness::Linearizable, |view| Ok(realm::get(view, &id)?.is_some())).await?;
-        if known.answer {
+        let request = StoreRequest::new("dev");
+        let existing = store.view(&request, Freshness::Linearizable, |view| Ok(realm::get(view, &id)?.is_some())).await?;
+        if existing.value {
             return self.add_redirect_uris(store, &id).await;
         }
-        let made = prepared.unwrap_or_else(|| self.prepare()).await??;
-        let new = self.realm(id)?;
-        let (secret_key, user, second) = (random()?, UserId::from_random(random()?), UserId::from_random(random()?));
-        let (team, leads) = (GroupId::from_random(random()?), GroupId::from_random(random()?));
-        let client = NewClient { id: ClientId::parse(CLIENT)?, fields: self.client(), dynamically_registered: false };
-        let secret = self.application.secret()?;
+        let secrets = prepared.unwrap_or_else(|| self.prepare()).await??;
+        let new = self.build_realm(id)?;
+        let (secret_key, user, second) = (random_bytes()?, UserId::from_random(random_bytes()?), UserId::from_random(random_bytes()?));
+        let (team, leads) = (GroupId::from_random(random_bytes()?), GroupId::from_random(random_bytes()?));
+        let client = NewClient { id: ClientId::parse(CLIENT_ID)?, fields: self.build_client(), dynamically_registered: false };
+        let secret = self.settings.secret()?;
         let caller = Caller::system();
-        let filled = store.transact(&request, |tx| {
-            step::all(tx, |tx: &mut Tx<'_>| {
-                realm::create(tx, &new, &made.keys, &secret_key, &caller).step()?;
-                let realm = realm::get(tx, &new.id)?.ok_or_else(|| Abort::corrupt("a new realm is missing"))?;
+        let seeded = store.transact(&request, |tx| {
+            step::run_all(tx, |tx: &mut Tx<'_>| {
+                realm::create(tx, &new, &secrets.keys, &secret_key, &caller).into_result()?;
+                let realm = realm::get(tx, &new.id)?.ok_or_else(|| AbortError::corrupt("a new realm is missing"))?;
                 let mut groups = vec![(user, leads)];
-                let mut people = vec![(user, &self.application.user)];
-                if let Some(name) = &self.application.second {
-                    people.push((second, name));
+                let mut users = vec![(user, &self.settings.user)];
+                if let Some(name) = &self.settings.second {
+                    users.push((second, name));
                     groups.push((second, team));
                 }
-                for (id, name) in people {
-                    let person = NewUser { id, fields: person(name), provenance: BY };
-                    user::create(tx, &realm, &person, Some(&made.password), &caller).step()?;
+                for (id, name) in users {
+                    let new_user = NewUser { id, fields: build_user_patch(name), provenance: PROVENANCE };
+                    user::create(tx, &realm, &new_user, Some(&secrets.password), &caller).into_result()?;
                 }
                 for (id, parent, name) in [(team, None, TEAM), (leads, Some(team), "leads")] {
                     let new = NewGroup { id, parent, name: name.to_owned(), ..NewGroup::default() };
-                    group::create(tx, &realm.key, &new, &caller).step()?;
+                    group::create(tx, &realm.key, &new, &caller).into_result()?;
                 }
                 for (id, group) in groups {
-                    group::add_member(tx, &realm.key, id, group, None, BY, &caller).step()?;
+                    group::add_member(tx, &realm.key, id, group, None, PROVENANCE, &caller).into_result()?;
                 }
-                client::create(tx, &realm, &client, &secret, &caller).step()?;
-                Ok::<_, Stop<DomainError>>(())
+                client::create(tx, &realm, &client, &secret, &caller).into_result()?;
+                Ok::<_, HandlerError<DomainError>>(())
             })
         });
-        filled.await?.answer.map_err(|refused| self.told(refused))
+        seeded.await?.value.map_err(|error| self.to_dev_error(error))
     }
 
     async fn add_redirect_uris(&self, store: &Store, id: &RealmId) -> Result<(), DevError> {
-        let (client, caller) = (ClientId::parse(CLIENT)?, Caller::system());
-        let request = Request::new("dev");
+        let (client, caller) = (ClientId::parse(CLIENT_ID)?, Caller::system());
+        let request = StoreRequest::new("dev");
         let added = store.transact(&request, |tx| {
-            step::all(tx, |tx: &mut Tx<'_>| {
+            step::run_all(tx, |tx: &mut Tx<'_>| {
                 let Some(realm) = realm::get(tx, id)? else { return Ok(()) };
-                let known = see(tx, id, &caller, Right::ReadRealm)?.client(&client)?;
-                let Some(mut uris) = known.map(|known| known.row.redirect_uris) else { return Ok(()) };
-                let more: Vec<String> = self.redirect_uris.iter().filter(|uri| !uris.contains(uri)).cloned().collect();
-                if !more.is_empty() {
-                    uris.extend(more);
+                let existing = authorize_read(tx, id, &caller, Permission::ReadRealm)?.client(&client)?;
+                let Some(mut uris) = existing.map(|existing| existing.row.redirect_uris) else { return Ok(()) };
+                let missing: Vec<String> = self.redirect_uris.iter().filter(|uri| !uris.contains(uri)).cloned().collect();
+                if !missing.is_empty() {
+                    uris.extend(missing);
                     let patch = ClientPatch { redirect_uris: Some(uris), ..ClientPatch::default() };
-                    client::update(tx, &realm, &client, &patch, &caller).step()?;
+                    client::update(tx, &realm, &client, &patch, &caller).into_result()?;
                 }
-                Ok::<_, Stop<DomainError>>(())
+                Ok::<_, HandlerError<DomainError>>(())
             })
         });
-        added.await?.answer.map_err(|refused| self.told(refused))
+        added.await?.value.map_err(|error| self.to_dev_error(error))
     }
 
     /// Converts a domain error, attributing it to the option that caused it. All other values are built in.
-    fn told(&self, refused: DomainError) -> DevError {
-        if refused.field == Some("redirect_uris") && !self.redirect_uris.is_empty() {
-            let bad: Vec<&str> =
+    fn to_dev_error(&self, error: DomainError) -> DevError {
+        if error.field == Some("redirect_uris") && !self.redirect_uris.is_empty() {
+            let invalid: Vec<&str> =
                 self.redirect_uris.iter().map(String::as_str).filter(|uri| !client::is_redirect_uri(uri)).collect();
-            DevError::RedirectUri(bad.join(" "))
+            DevError::InvalidRedirectUri(invalid.join(" "))
         } else {
-            refused.into()
+            error.into()
         }
     }
 
-    fn realm(&self, id: RealmId) -> Result<NewRealm, DevError> {
-        let host = |name| HostName::parse(&self.application.host(name));
+    fn build_realm(&self, id: RealmId) -> Result<NewRealm, DevError> {
+        let host = |name| HostName::parse(&self.settings.host(name));
         let hosts = [host("localhost"), host("127.0.0.1"), host("[::1]")].into_iter().filter_map(Result::ok).collect();
-        let issuer = Issuer::parse(&self.application.issuer())?;
+        let issuer = Issuer::parse(&self.settings.issuer())?;
         // Allows testing clients that use dynamic registration.
-        let settings = Settings { client_registration: Registrants::Anyone, ..Settings::default() };
+        let settings = Settings { client_registration: ClientRegistrationPolicy::Anyone, ..Settings::default() };
         Ok(NewRealm { id, issuer, hosts, display_name: "Development".to_owned(), settings })
     }
 
-    fn client(&self) -> ClientPatch {
-        let usual =
+    fn build_client(&self) -> ClientPatch {
+        let defaults =
             REDIRECT_HOSTS.iter().flat_map(|host| REDIRECT_PATHS.iter().map(move |path| format!("{host}{path}")));
-        let mut redirect_uris: Vec<String> = usual.collect();
+        let mut redirect_uris: Vec<String> = defaults.collect();
         for uri in &self.redirect_uris {
             if !redirect_uris.contains(uri) {
                 redirect_uris.push(uri.clone());

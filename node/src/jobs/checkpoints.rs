@@ -2,37 +2,37 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Chain, Freshness, StoreError, View};
-use woad_identity::audit::{self, Due, Step};
+use raft_store_core::{AbortError, AuditChain, Freshness, StoreError, View};
+use woad_identity::audit::{self, CheckpointTask, CheckpointAction};
 use woad_identity::realm;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The maximum number of steps for one chain before the next chain's turn.
-const STEPS_AT_ONCE: usize = 16;
+const MAX_STEPS_PER_TURN: usize = 16;
 
 /// The job that signs and prunes audit chains.
 #[derive(Default)]
-pub(super) struct Checkpoints;
+pub(super) struct AuditCheckpointJob;
 
-impl Job for Checkpoints {
+impl Job for AuditCheckpointJob {
     const NAME: &'static str = "audit_checkpoints";
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        let found = work.store().view(&work.request(), Freshness::Local, chains).await;
-        let Ok(found) = found else { return work.failed() };
-        for chain in found.answer {
-            for _ in 0..STEPS_AT_ONCE {
-                if work.is_over() {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let chains = ctx.store().view(&ctx.request(), Freshness::Local, list_chains).await;
+        let Ok(chains) = chains else { return ctx.record_failure() };
+        for chain in chains.value {
+            for _ in 0..MAX_STEPS_PER_TURN {
+                if ctx.is_cancelled() {
                     return;
                 }
-                match step(work, &chain).await {
-                    Ok(true) => work.done(),
+                match run_step(ctx, &chain).await {
+                    Ok(true) => ctx.record_success(),
                     Ok(false) => break,
                     Err(error) => {
                         tracing::warn!(%error, chain = chain.name(), "failed to sign an audit chain; will retry");
-                        return work.failed();
+                        return ctx.record_failure();
                     }
                 }
             }
@@ -40,38 +40,38 @@ impl Job for Checkpoints {
     }
 }
 
-fn chains(view: &View<'_>) -> Result<Vec<Chain>, Abort> {
-    let realms = realm::list(view)?.into_iter().map(|realm| Chain::Realm(realm.key.to_string()));
-    Ok(std::iter::once(Chain::Cluster).chain(realms).collect())
+fn list_chains(view: &View<'_>) -> Result<Vec<AuditChain>, AbortError> {
+    let realms = realm::list(view)?.into_iter().map(|realm| AuditChain::Realm(realm.key.to_string()));
+    Ok(std::iter::once(AuditChain::Cluster).chain(realms).collect())
 }
 
 /// A checkpoint, signed outside the transaction that writes it.
-enum Prepared {
-    Nothing,
-    NoKey,
-    Signed(Due, String),
+enum PreparedCheckpoint {
+    NotDue,
+    KeyMissing,
+    Signed(CheckpointTask, String),
 }
 
 /// Runs one step. Returns whether it did any work, in which case there may be more.
-async fn step(work: &Work, chain: &Chain) -> Result<bool, StoreError> {
-    let request = work.request();
-    let prepared = work.store().view(&request, Freshness::Local, |view| {
-        let Some(due) = audit::due(view, chain)? else { return Ok(Prepared::Nothing) };
-        Ok(match audit::sign(view, &due)? {
-            None => Prepared::NoKey,
-            Some(Ok(jws)) => Prepared::Signed(due, jws),
+async fn run_step(ctx: &JobContext, chain: &AuditChain) -> Result<bool, StoreError> {
+    let request = ctx.request();
+    let prepared = ctx.store().view(&request, Freshness::Local, |view| {
+        let Some(due) = audit::next_task(view, chain)? else { return Ok(PreparedCheckpoint::NotDue) };
+        Ok(match audit::sign_head(view, &due)? {
+            None => PreparedCheckpoint::KeyMissing,
+            Some(Ok(jws)) => PreparedCheckpoint::Signed(due, jws),
             Some(Err(error)) => {
                 tracing::error!(%error, "a checkpoint could not be signed");
-                Prepared::Nothing
+                PreparedCheckpoint::NotDue
             }
         })
     });
-    match prepared.await?.answer {
-        Prepared::Nothing => Ok(false),
-        Prepared::NoKey => make_key(work).await,
-        Prepared::Signed(due, jws) => {
-            work.store().transact(&request, |tx| audit::write(tx, &due, &jws)).await?;
-            if due.step != Step::Checkpoint {
+    match prepared.await?.value {
+        PreparedCheckpoint::NotDue => Ok(false),
+        PreparedCheckpoint::KeyMissing => create_signing_key(ctx).await,
+        PreparedCheckpoint::Signed(due, jws) => {
+            ctx.store().transact(&request, |tx| audit::apply_task(tx, &due, &jws)).await?;
+            if due.action != CheckpointAction::Checkpoint {
                 tracing::info!(chain = chain.name(), through = due.head.count, "old audit events were pruned");
             }
             Ok(true)
@@ -79,12 +79,12 @@ async fn step(work: &Work, chain: &Chain) -> Result<bool, StoreError> {
     }
 }
 
-async fn make_key(work: &Work) -> Result<bool, StoreError> {
+async fn create_signing_key(ctx: &JobContext) -> Result<bool, StoreError> {
     let mut random = [0; 8];
-    if work.services.random.fill(&mut random).is_err() {
+    if ctx.services.random.fill(&mut random).is_err() {
         return Ok(false);
     }
-    let Ok(key) = audit::new_key(&random) else { return Ok(false) };
-    work.store().transact(&work.request(), |tx| audit::store_key(tx, &key)).await?;
+    let Ok(key) = audit::generate_key(&random) else { return Ok(false) };
+    ctx.store().transact(&ctx.request(), |tx| audit::store_key(tx, &key)).await?;
     Ok(true)
 }

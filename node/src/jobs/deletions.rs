@@ -3,44 +3,44 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_identity::user::{self, Purge};
+use woad_identity::user::{self, PurgeProgress};
 use woad_identity::{RealmId, UserId};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The maximum number of steps for one user before the next user's turn, so that one user with many records does not
 /// hold up the others. The next round does the rest.
-const STEPS_AT_ONCE: usize = 64;
+const MAX_STEPS_PER_TURN: usize = 64;
 
 /// The job that purges the records of deleted users.
 #[derive(Default)]
-pub(super) struct Deletions;
+pub(super) struct UserDeletionJob;
 
-impl Job for Deletions {
+impl Job for UserDeletionJob {
     const NAME: &'static str = "user_deletion";
     // Nothing waits for this job: a deleted user is gone before the remaining records are.
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        let found = work.store().view(&work.request(), Freshness::Local, user::being_deleted).await;
-        let Ok(found) = found else { return work.failed() };
-        let pending = found.answer;
-        work.metrics.pending_deletions.set(i64::try_from(pending.len()).unwrap_or(i64::MAX));
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let result = ctx.store().view(&ctx.request(), Freshness::Local, user::list_being_deleted).await;
+        let Ok(result) = result else { return ctx.record_failure() };
+        let pending = result.value;
+        ctx.metrics.pending_deletions.set(i64::try_from(pending.len()).unwrap_or(i64::MAX));
         for (realm, id) in pending {
-            for _ in 0..STEPS_AT_ONCE {
-                if work.is_over() {
+            for _ in 0..MAX_STEPS_PER_TURN {
+                if ctx.is_cancelled() {
                     return;
                 }
-                match step(work, &realm, id).await {
-                    Ok(Purge::More) => work.done(),
-                    Ok(Purge::Done) => {
-                        work.done();
-                        work.metrics.pending_deletions.dec();
+                match run_step(ctx, &realm, id).await {
+                    Ok(PurgeProgress::More) => ctx.record_success(),
+                    Ok(PurgeProgress::Done) => {
+                        ctx.record_success();
+                        ctx.metrics.pending_deletions.dec();
                         break;
                     }
                     Err(error) => {
                         tracing::warn!(%error, realm = %realm, user = %id, "a deletion step failed; will retry");
-                        return work.failed();
+                        return ctx.record_failure();
                     }
                 }
             }
@@ -48,9 +48,9 @@ impl Job for Deletions {
     }
 }
 
-async fn step(work: &Work, realm: &RealmId, id: UserId) -> Result<Purge, StoreError> {
-    let done = work.store().transact(&work.request(), |tx| user::purge_step(tx, realm, id)).await?;
-    Ok(done.answer)
+async fn run_step(ctx: &JobContext, realm: &RealmId, id: UserId) -> Result<PurgeProgress, StoreError> {
+    let result = ctx.store().transact(&ctx.request(), |tx| user::purge_step(tx, realm, id)).await?;
+    Ok(result.value)
 }
 
 #[cfg(test)]
@@ -69,14 +69,14 @@ mod tests {
     const MEMBERSHIPS: u8 = 150;
 
     #[tokio::test]
-    async fn what_is_left_of_the_deleted_goes_in_steps_and_others_stay() {
+    async fn deleted_users_are_purged_in_steps_and_others_are_kept() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
-        let (gone, stays) = (UserId([1; 16]), UserId([2; 16]));
-        for (id, status) in [(gone, DELETING), (stays, 1)] {
+        let (deleted, kept) = (UserId([1; 16]), UserId([2; 16]));
+        for (id, status) in [(deleted, DELETING), (kept, 1)] {
             memory
                 .run(|tx| {
-                    let name = if id == stays { "anna" } else { "" };
+                    let name = if id == kept { "anna" } else { "" };
                     let row = User { status, user_name: name.to_owned(), ..User::default() };
                     tx.put::<Users>((realm.clone(), id), row)?.unwrap();
                     for group in 0..MEMBERSHIPS {
@@ -88,18 +88,18 @@ mod tests {
                 .unwrap();
         }
         // Two nodes may both believe that they are the leader.
-        let (work, other) = (Work::on(&memory, Deletions::NAME), Work::on(&memory, Deletions::NAME));
-        let (mut one, mut two) = (Deletions, Deletions);
-        tokio::join!(one.round(&work), two.round(&other));
+        let (ctx, other) = (JobContext::for_test(&memory, UserDeletionJob::NAME), JobContext::for_test(&memory, UserDeletionJob::NAME));
+        let (mut one, mut two) = (UserDeletionJob, UserDeletionJob);
+        tokio::join!(one.run_round(&ctx), two.run_round(&other));
 
         let left = |id: UserId| {
             let of = (realm.clone(), id);
-            memory.look(|view| Ok((view.get::<Users>(&of)?.is_some(), view.scan::<Memberships>(&of, None, 500)?.len())))
+            memory.with_view(|view| Ok((view.get::<Users>(&of)?.is_some(), view.scan::<Memberships>(&of, None, 500)?.len())))
         };
-        assert_eq!(left(gone).unwrap(), (false, 0));
-        assert_eq!(left(stays).unwrap(), (true, usize::from(MEMBERSHIPS)));
-        assert_eq!(work.metrics.pending_deletions.get(), 0);
-        assert!(work.metrics.steps(Deletions::NAME, "done") >= 2);
-        assert_eq!(work.metrics.steps(Deletions::NAME, "failed"), 0);
+        assert_eq!(left(deleted).unwrap(), (false, 0));
+        assert_eq!(left(kept).unwrap(), (true, usize::from(MEMBERSHIPS)));
+        assert_eq!(ctx.metrics.pending_deletions.get(), 0);
+        assert!(ctx.metrics.steps(UserDeletionJob::NAME, "done") >= 2);
+        assert_eq!(ctx.metrics.steps(UserDeletionJob::NAME, "failed"), 0);
     }
 }

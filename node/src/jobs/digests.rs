@@ -3,62 +3,62 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use raft_store_core::{Abort, Freshness, View};
-use woad_enrolment::digest::{self, Digest};
+use raft_store_core::{AbortError, Freshness, View};
+use woad_enrolment::digest::{self, ApproverDigest};
 use woad_identity::{RealmId, realm};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// After scanning all pending requests, of which there may be thousands, the job pauses for this multiple of the scan
 /// time.
-const RESTS: u32 = 20;
+const PAUSE_FACTOR: u32 = 20;
 
 /// The job that emails digests of pending requests to approvers.
 #[derive(Default)]
-pub(super) struct Digests {
-    rests_until: Option<Instant>,
+pub(super) struct DigestJob {
+    paused_until: Option<Instant>,
 }
 
-impl Job for Digests {
+impl Job for DigestJob {
     const NAME: &'static str = "digests";
-    const EVERY: Duration = Duration::from_secs(5);
+    const INTERVAL: Duration = Duration::from_secs(5);
 
-    async fn round(&mut self, work: &Work) {
-        let began = Instant::now();
-        if self.rests_until.is_some_and(|until| began < until) {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let started = Instant::now();
+        if self.paused_until.is_some_and(|until| started < until) {
             return;
         }
-        let found = work.store().view(&work.request(), Freshness::Local, due).await;
-        self.rests_until = Some(Instant::now() + began.elapsed() * RESTS);
-        let Ok(found) = found else { return work.failed() };
+        let due = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
+        self.paused_until = Some(Instant::now() + started.elapsed() * PAUSE_FACTOR);
+        let Ok(due) = due else { return ctx.record_failure() };
         let mut held = BTreeSet::new();
-        for (realm, digest) in found.answer {
-            if work.is_over() {
+        for (realm, digest) in due.value {
+            if ctx.is_cancelled() {
                 return;
             }
             if held.contains(&realm) {
                 continue;
             }
-            let Ok(random) = work.services.random() else { return work.failed() };
-            let told = work.store().transact(&work.request(), |tx| digest::tell(tx, &realm, &digest, random)).await;
-            match told {
-                Ok(told) if told.answer => work.done(),
+            let Ok(random) = ctx.services.random() else { return ctx.record_failure() };
+            let queued = ctx.store().transact(&ctx.request(), |tx| digest::send_digest(tx, &realm, &digest, random)).await;
+            match queued {
+                Ok(queued) if queued.value => ctx.record_success(),
                 // Too many emails are queued. The next round retries.
                 Ok(_) => drop(held.insert(realm)),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "failed to notify approvers of pending requests; will retry");
-                    work.failed();
+                    ctx.record_failure();
                 }
             }
         }
-        work.report_held(held);
+        ctx.report_held(held);
     }
 }
 
-fn due(view: &View<'_>) -> Result<Vec<(RealmId, Digest)>, Abort> {
-    let mut all = Vec::new();
+fn find_due(view: &View<'_>) -> Result<Vec<(RealmId, ApproverDigest)>, AbortError> {
+    let mut digests = Vec::new();
     for realm in realm::list(view)? {
-        all.extend(digest::due(view, &realm)?.into_iter().map(|digest| (realm.key.clone(), digest)));
+        digests.extend(digest::list_due(view, &realm)?.into_iter().map(|digest| (realm.key.clone(), digest)));
     }
-    Ok(all)
+    Ok(digests)
 }

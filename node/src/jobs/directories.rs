@@ -5,122 +5,122 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Freshness, StoreError, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
-use woad_connectors::{Asker, Remote, saml, sync};
-use woad_identity::{ManagerId, RealmId, realm};
-use woad_identity_sources::runs::{self, Plan};
-use woad_identity_sources::saml::load;
-use woad_identity_sources::{Kind, Source, attention};
+use woad_connectors::{SourceRequestContext, SourceConnector, saml_sp, sync};
+use woad_identity::{SourceId, RealmId, realm};
+use woad_identity_sources::sync_runs::{self, SyncPlan};
+use woad_identity_sources::saml_sp::metadata_sync;
+use woad_identity_sources::{SourceKind, SourceConfig, warnings};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The number of directories that are synchronised concurrently, so that a slow one delays no other.
-const AT_ONCE: usize = 4;
+const MAX_CONCURRENT_SYNCS: usize = 4;
 /// The interval between counts of source warnings.
-const COUNT_EVERY: Duration = Duration::from_secs(5);
+const WARNING_COUNT_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The job that synchronises identity sources.
 #[derive(Default)]
-pub(super) struct Directories {
+pub(super) struct SourceSyncJob {
     /// The running synchronisations, which are aborted when this node loses leadership.
     runs: JoinSet<()>,
-    progress: Arc<Mutex<Progress>>,
-    counted: Option<Instant>,
+    progress: Arc<Mutex<SyncProgress>>,
+    last_counted: Option<Instant>,
 }
 
 #[derive(Clone, Default)]
-struct Progress {
-    running: BTreeSet<(RealmId, ManagerId)>,
+struct SyncProgress {
+    running: BTreeSet<(RealmId, SourceId)>,
     /// When the last synchronisation of each source completed.
-    ended: BTreeMap<(RealmId, ManagerId), Instant>,
+    finished: BTreeMap<(RealmId, SourceId), Instant>,
 }
 
 /// Marks a source as being synchronised until it is dropped.
-struct Running(Arc<Mutex<Progress>>, (RealmId, ManagerId));
+struct SyncGuard(Arc<Mutex<SyncProgress>>, (RealmId, SourceId));
 
-impl Drop for Running {
+impl Drop for SyncGuard {
     fn drop(&mut self) {
         self.0.lock().running.remove(&self.1);
     }
 }
 
-fn all(view: &View<'_>) -> Result<Vec<Source>, Abort> {
-    let mut all = Vec::new();
+fn list_sources(view: &View<'_>) -> Result<Vec<SourceConfig>, AbortError> {
+    let mut sources = Vec::new();
     for realm in realm::list(view)? {
-        all.extend(Source::all(view, &realm.key)?);
+        sources.extend(SourceConfig::list(view, &realm.key)?);
     }
-    Ok(all)
+    Ok(sources)
 }
 
-async fn run(work: Work, remote: Arc<Remote>, plan: Plan, running: Running) {
-    if work.confirm(|_| Ok(())).await.is_err() {
-        return work.failed();
+async fn sync_source(ctx: JobContext, remote: Arc<SourceConnector>, plan: SyncPlan, running: SyncGuard) {
+    if ctx.confirm(|_| Ok(())).await.is_err() {
+        return ctx.record_failure();
     }
-    let asker = Asker { services: &work.services, request: work.request(), caller: work.caller() };
-    let done = match remote.source().kind {
-        Kind::Saml => saml::load(&asker, &remote, &plan, &work.folder).await,
-        _ => sync::run(&asker, &remote, &plan).await,
+    let source_ctx = SourceRequestContext { services: &ctx.services, request: ctx.request(), caller: ctx.caller() };
+    let result = match remote.source().kind {
+        SourceKind::Saml => saml_sp::load_metadata(&source_ctx, &remote, &plan, &ctx.data_dir).await,
+        _ => sync::run(&source_ctx, &remote, &plan).await,
     };
-    match done {
+    match result {
         Ok(_) => {
-            running.0.lock().ended.insert(running.1.clone(), Instant::now());
-            work.done();
+            running.0.lock().finished.insert(running.1.clone(), Instant::now());
+            ctx.record_success();
         }
         Err(error) => {
             let (realm, manager) = (&remote.source().realm, &remote.source().id);
             tracing::warn!(%realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
-            work.failed();
+            ctx.record_failure();
         }
     }
 }
 
 /// Removes the SAML IdPs of metadata sources that no identity source refers to any more.
-async fn sweep(work: &Work) -> Result<(), StoreError> {
-    while !work.is_over() {
-        let keys = work.store().view(&work.request(), Freshness::Local, load::orphans).await?.answer;
+async fn remove_orphaned_idps(ctx: &JobContext) -> Result<(), StoreError> {
+    while !ctx.is_cancelled() {
+        let keys = ctx.store().view(&ctx.request(), Freshness::Local, metadata_sync::find_orphans).await?.value;
         if keys.is_empty() {
             break;
         }
-        work.store().transact(&work.request(), |tx| load::remove_orphans(tx, &keys).map(TxDecision::Commit)).await?;
+        ctx.store().transact(&ctx.request(), |tx| metadata_sync::remove_orphans(tx, &keys).map(TxDecision::Commit)).await?;
     }
     Ok(())
 }
 
-impl Job for Directories {
+impl Job for SourceSyncJob {
     const NAME: &'static str = "directories";
-    const EVERY: Duration = Duration::from_millis(500);
+    const INTERVAL: Duration = Duration::from_millis(500);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         while self.runs.try_join_next().is_some() {}
         // Read before the view, so that a run that finishes in between does not appear to be due again.
-        let Progress { running, ended } = self.progress.lock().clone();
-        let counts = self.counted.is_none_or(|at| at.elapsed() >= COUNT_EVERY);
-        let look = |view: &View<'_>| {
-            let (mut due, mut needs) = (Vec::new(), 0);
-            for source in all(view)? {
-                needs += if counts { attention(view, &source)?.len() } else { 0 };
+        let SyncProgress { running, finished } = self.progress.lock().clone();
+        let count_warnings = self.last_counted.is_none_or(|at| at.elapsed() >= WARNING_COUNT_INTERVAL);
+        let scan = |view: &View<'_>| {
+            let (mut due, mut warnings) = (Vec::new(), 0);
+            for source in list_sources(view)? {
+                warnings += if count_warnings { list_warnings(view, &source)?.len() } else { 0 };
                 let key = (source.realm.clone(), source.id.clone());
                 let plan =
-                    runs::due(view, &source)?.or(load::due(view, &source, ended.get(&key).map(Instant::elapsed))?);
+                    sync_runs::find_due(view, &source)?.or(metadata_sync::find_due(view, &source, finished.get(&key).map(Instant::elapsed))?);
                 if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
-                    due.extend(Remote::get(&work.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)));
+                    due.extend(SourceConnector::get(&ctx.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)));
                 }
             }
-            Ok((due, needs))
+            Ok((due, warnings))
         };
-        let Ok(looked) = work.store().view(&work.request(), Freshness::Local, look).await else { return };
-        let (due, needs) = looked.answer;
-        if counts {
-            self.counted = Some(Instant::now());
-            work.metrics.manager_warnings.set(i64::try_from(needs).unwrap_or(i64::MAX));
-            if sweep(work).await.is_err() {
-                work.failed();
+        let Ok(scanned) = ctx.store().view(&ctx.request(), Freshness::Local, scan).await else { return };
+        let (due, warnings) = scanned.value;
+        if count_warnings {
+            self.last_counted = Some(Instant::now());
+            ctx.metrics.source_warnings.set(i64::try_from(warnings).unwrap_or(i64::MAX));
+            if remove_orphaned_idps(ctx).await.is_err() {
+                ctx.record_failure();
             }
         }
-        for (key, remote, plan) in due.into_iter().take(AT_ONCE.saturating_sub(running.len())) {
+        for (key, remote, plan) in due.into_iter().take(MAX_CONCURRENT_SYNCS.saturating_sub(running.len())) {
             self.progress.lock().running.insert(key.clone());
-            self.runs.spawn(run(work.clone(), remote, plan, Running(Arc::clone(&self.progress), key)));
+            self.runs.spawn(sync_source(ctx.clone(), remote, plan, SyncGuard(Arc::clone(&self.progress), key)));
         }
     }
 }

@@ -2,76 +2,76 @@
 
 use std::time::{Duration, Instant};
 
-use raft_store_core::{Abort, Freshness, Read as _, View};
-use woad_identity::access::{self, Right};
+use raft_store_core::{AbortError, Freshness, Read as _, View};
+use woad_identity::access::{self, Permission};
 use woad_identity::{Caller, RealmId, UserId, realm};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The number of users that one step examines.
-const PAGE: usize = 1000;
+const PAGE_SIZE: usize = 1000;
 /// The interval from the start of one count to the start of the next.
-const COUNT: Duration = Duration::from_secs(24 * 3600);
+const COUNT_INTERVAL: Duration = Duration::from_secs(24 * 3600);
 /// A certificate is counted from this many seconds before its expiry.
-const SOON: u64 = 30 * 24 * 3600;
+const EXPIRY_WINDOW_SECONDS: u64 = 30 * 24 * 3600;
 
 /// The job that counts expiring certificates, with its progress on this leader.
 #[derive(Debug, Default)]
-pub(super) struct EndingCertificates {
-    began: Option<Instant>,
+pub(super) struct ExpiringCertificatesJob {
+    started: Option<Instant>,
     /// The realms that are not fully counted yet. `after` is the last user examined in the last of them.
-    left: Vec<RealmId>,
+    remaining_realms: Vec<RealmId>,
     after: Option<UserId>,
-    ending: i64,
+    expiring: i64,
 }
 
-impl Job for EndingCertificates {
+impl Job for ExpiringCertificatesJob {
     const NAME: &'static str = "ending_certificates";
     // The delay between two pages.
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        let begins = self.left.is_empty();
-        if begins && self.began.is_some_and(|began| began.elapsed() < COUNT) {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let is_new_count = self.remaining_realms.is_empty();
+        if is_new_count && self.started.is_some_and(|started| started.elapsed() < COUNT_INTERVAL) {
             return;
         }
-        let (by, request) = (work.caller(), work.request());
-        let found = work.store().view(&request, Freshness::Local, |view| {
-            let left = if begins {
+        let (caller, request) = (ctx.caller(), ctx.request());
+        let result = ctx.store().view(&request, Freshness::Local, |view| {
+            let remaining_realms = if is_new_count {
                 realm::list(view)?.into_iter().map(|realm| realm.key).collect()
             } else {
-                self.left.clone()
+                self.remaining_realms.clone()
             };
-            let page = match left.last() {
-                Some(realm) => page(view, realm, self.after, &by)?,
+            let page = match remaining_realms.last() {
+                Some(realm) => count_page(view, realm, self.after, &caller)?,
                 None => (0, None),
             };
-            Ok((left, page))
+            Ok((remaining_realms, page))
         });
-        let Ok(found) = found.await else { return work.failed() };
-        if begins {
-            *self = Self { began: Some(Instant::now()), ..Self::default() };
+        let Ok(result) = result.await else { return ctx.record_failure() };
+        if is_new_count {
+            *self = Self { started: Some(Instant::now()), ..Self::default() };
         }
-        let (left, (ending, after)) = found.answer;
-        (self.left, self.after) = (left, after);
-        self.ending += ending;
+        let (remaining_realms, (expiring, after)) = result.value;
+        (self.remaining_realms, self.after) = (remaining_realms, after);
+        self.expiring += expiring;
         if after.is_none() {
-            self.left.pop();
+            self.remaining_realms.pop();
         }
-        if self.left.is_empty() {
-            work.metrics.ending_certificates.set(self.ending);
+        if self.remaining_realms.is_empty() {
+            ctx.metrics.expiring_certificates.set(self.expiring);
         }
-        work.done();
+        ctx.record_success();
     }
 }
 
 /// Counts the certificates in a page of users that expire soon or expired equally recently. Also returns where the next
 /// page starts.
-fn page(view: &View<'_>, realm: &RealmId, after: Option<UserId>, by: &Caller) -> Result<(i64, Option<UserId>), Abort> {
-    let people = access::see(view, realm, by, Right::ReadPeople)?.users(after, PAGE)?;
+fn count_page(view: &View<'_>, realm: &RealmId, after: Option<UserId>, caller: &Caller) -> Result<(i64, Option<UserId>), AbortError> {
+    let users = access::authorize_read(view, realm, caller, Permission::ReadUsers)?.users(after, PAGE_SIZE)?;
     let now = view.now().seconds();
-    let certificates = people.iter().flat_map(|person| &person.row.certificates);
-    let ending = certificates.filter_map(woad_identity::user::Certificate::ends).filter(|at| at.abs_diff(now) <= SOON);
-    let next = (people.len() == PAGE).then(|| people.last().map(|last| last.key.1)).flatten();
-    Ok((i64::try_from(ending.count()).unwrap_or(i64::MAX), next))
+    let certificates = users.iter().flat_map(|user| &user.row.certificates);
+    let expiring = certificates.filter_map(woad_identity::user::Certificate::not_after).filter(|at| at.abs_diff(now) <= EXPIRY_WINDOW_SECONDS);
+    let next = (users.len() == PAGE_SIZE).then(|| users.last().map(|last| last.key.1)).flatten();
+    Ok((i64::try_from(expiring.count()).unwrap_or(i64::MAX), next))
 }

@@ -3,58 +3,58 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _, StoreError, TxDecision, View};
-use woad_http::idempotency::Records;
-use woad_identity::erasure::{self, ErasedPeople, Erasing, Look, Taken};
+use woad_http::idempotency::IdempotencyRecords;
+use woad_identity::erasure::{self, ErasedUsers, ErasureScan, ScanOutcome, StepOutcome};
 use woad_identity::{RealmId, UserId};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The number of idempotency keys that one scan reads.
-const KEYS_READ: usize = 1_000;
+const KEYS_PER_SCAN: usize = 1_000;
 
 /// The job that carries out erasures.
 #[derive(Default)]
-pub(super) struct Erasures;
+pub(super) struct ErasureJob;
 
-impl Job for Erasures {
+impl Job for ErasureJob {
     const NAME: &'static str = "erasures";
     // The requester of an erasure is waiting for the report.
-    const EVERY: Duration = Duration::from_secs(1);
+    const INTERVAL: Duration = Duration::from_secs(1);
 
-    async fn round(&mut self, work: &Work) {
-        let found = work.store().view(&work.request(), Freshness::Local, erasure::under_way).await;
-        let Ok(found) = found else { return work.failed() };
-        for at in found.answer {
-            if work.is_over() {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let pending = ctx.store().view(&ctx.request(), Freshness::Local, erasure::list_in_progress).await;
+        let Ok(pending) = pending else { return ctx.record_failure() };
+        for user_key in pending.value {
+            if ctx.is_cancelled() {
                 return;
             }
-            if let Err(error) = erase(work, &at).await {
-                tracing::warn!(%error, realm = %at.0, person = %at.1, "an erasure was interrupted; will retry");
-                return work.failed();
+            if let Err(error) = erase_user(ctx, &user_key).await {
+                tracing::warn!(%error, realm = %user_key.0, person = %user_key.1, "an erasure was interrupted; will retry");
+                return ctx.record_failure();
             }
         }
     }
 }
 
 /// Removes one user's traces until none is left or this node loses leadership. The next leader then starts over.
-async fn erase(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
-    forget_keys(work, at).await?;
-    let (request, caller) = (work.request(), work.caller());
-    let mut erasing = Erasing::new(at.clone());
-    while !work.is_over() {
-        let looked = work.store().view(&request, Freshness::Local, |view| erasing.look(view)).await?;
-        let step = match looked.answer {
-            Look::Found(step) => step,
-            Look::Further => {
+async fn erase_user(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<(), StoreError> {
+    delete_idempotency_keys(ctx, user_key).await?;
+    let (request, caller) = (ctx.request(), ctx.caller());
+    let mut erasure_scan = ErasureScan::new(user_key.clone());
+    while !ctx.is_cancelled() {
+        let scanned = ctx.store().view(&request, Freshness::Local, |view| erasure_scan.scan_next(view)).await?;
+        let step = match scanned.value {
+            ScanOutcome::Found(step) => step,
+            ScanOutcome::Continue => {
                 tokio::task::yield_now().await;
                 continue;
             }
-            Look::End => return Ok(()),
+            ScanOutcome::Finished => return Ok(()),
         };
         loop {
-            let taken = work.store().transact(&request, |tx| erasure::take(tx, at, &step, &caller)).await?;
-            work.done();
-            if taken.answer == Taken::Next || work.is_over() {
+            let applied = ctx.store().transact(&request, |tx| erasure::apply_step(tx, user_key, &step, &caller)).await?;
+            ctx.record_success();
+            if applied.value == StepOutcome::Next || ctx.is_cancelled() {
                 break;
             }
         }
@@ -64,19 +64,19 @@ async fn erase(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
 
 /// Deletes the idempotency key of the request that created the account, which holds the user's ID for a day. The domain
 /// layer does not know about these keys.
-async fn forget_keys(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
-    let (store, request, realm) = (work.store(), work.request(), at.0.to_string());
-    let erased = store.view(&request, Freshness::Local, |view| view.get::<ErasedPeople>(at)).await?.answer;
+async fn delete_idempotency_keys(ctx: &JobContext, user_key: &(RealmId, UserId)) -> Result<(), StoreError> {
+    let (store, request, realm) = (ctx.store(), ctx.request(), user_key.0.to_string());
+    let erased = store.view(&request, Freshness::Local, |view| view.get::<ErasedUsers>(user_key)).await?.value;
     let traces = erased.and_then(|erased| erased.row.traces);
     let Some(id) = traces.and_then(|traces| traces.id.try_into().ok()).map(UserId) else { return Ok(()) };
-    let (made, mut after) = (id.to_string(), None);
+    let (created_id, mut after) = (id.to_string(), None);
     loop {
-        let look = |view: &View<'_>| view.scan::<Records>(&realm, after.as_ref(), KEYS_READ);
-        let keys = store.view(&request, Freshness::Local, look).await?.answer;
-        for key in keys.iter().filter(|key| key.row.made == made) {
-            store.transact(&request, |tx| tx.delete::<Records>(&key.key).map(TxDecision::Commit)).await?;
+        let scan = |view: &View<'_>| view.scan::<IdempotencyRecords>(&realm, after.as_ref(), KEYS_PER_SCAN);
+        let keys = store.view(&request, Freshness::Local, scan).await?.value;
+        for key in keys.iter().filter(|key| key.row.created_id == created_id) {
+            store.transact(&request, |tx| tx.delete::<IdempotencyRecords>(&key.key).map(TxDecision::Commit)).await?;
         }
-        match keys.last().filter(|_| keys.len() == KEYS_READ) {
+        match keys.last().filter(|_| keys.len() == KEYS_PER_SCAN) {
             Some(last) => after = Some(last.key.clone()),
             None => return Ok(()),
         }
@@ -87,14 +87,14 @@ async fn forget_keys(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreErr
 mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
-    use woad_http::idempotency::Record;
-    use woad_identity::erasure::{ErasedPerson, Traces};
+    use woad_http::idempotency::IdempotencyRecord;
+    use woad_identity::erasure::{ErasedUser, UserTraces};
     use woad_identity::user::{User, Users};
 
     use super::*;
 
     #[tokio::test]
-    async fn who_is_erased_is_gone_after_a_round_and_two_nodes_may_do_it_at_once() {
+    async fn erasure_completes_in_one_round_even_when_two_nodes_run_it() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_http::tables());
         let realm = RealmId::parse("vo").unwrap();
         let (gone, called) = (UserId([1; 16]), UserId([2; 16]));
@@ -102,25 +102,25 @@ mod tests {
             .run(|tx| {
                 // Status 3: being deleted.
                 tx.put::<Users>((realm.clone(), gone), User { status: 3, ..User::default() })?.unwrap();
-                let traces = Some(Traces { id: gone.0.to_vec(), ..Traces::default() });
-                tx.put::<ErasedPeople>((realm.clone(), called), ErasedPerson { traces, ..ErasedPerson::default() })?
+                let traces = Some(UserTraces { id: gone.0.to_vec(), ..UserTraces::default() });
+                tx.put::<ErasedUsers>((realm.clone(), called), ErasedUser { traces, ..ErasedUser::default() })?
                     .unwrap();
-                for (key, made) in [(1, gone), (2, called)] {
-                    let record = Record { made: made.to_string(), expires_ms: u64::MAX, ..Record::default() };
-                    tx.put::<Records>((realm.to_string(), [key; 32]), record)?.unwrap();
+                for (key, created_id) in [(1, gone), (2, called)] {
+                    let record = IdempotencyRecord { created_id: created_id.to_string(), expires_ms: u64::MAX, ..IdempotencyRecord::default() };
+                    tx.put::<IdempotencyRecords>((realm.to_string(), [key; 32]), record)?.unwrap();
                 }
                 Ok(TxDecision::Commit(()))
             })
             .unwrap();
-        let (work, other) = (Work::on(&memory, Erasures::NAME), Work::on(&memory, Erasures::NAME));
-        let (mut one, mut two) = (Erasures, Erasures);
-        tokio::join!(one.round(&work), two.round(&other));
-        let left = memory.look(|view| {
-            let erased = view.get::<ErasedPeople>(&(realm.clone(), called))?.unwrap().row;
-            let keys = view.scan::<Records>(&realm.to_string(), None, 9)?.len();
+        let (ctx, other) = (JobContext::for_test(&memory, ErasureJob::NAME), JobContext::for_test(&memory, ErasureJob::NAME));
+        let (mut one, mut two) = (ErasureJob, ErasureJob);
+        tokio::join!(one.run_round(&ctx), two.run_round(&other));
+        let left = memory.with_view(|view| {
+            let erased = view.get::<ErasedUsers>(&(realm.clone(), called))?.unwrap().row;
+            let keys = view.scan::<IdempotencyRecords>(&realm.to_string(), None, 9)?.len();
             Ok((view.get::<Users>(&(realm.clone(), gone))?.is_some(), erased.traces.is_some(), erased.done_ms, keys))
         });
         assert_eq!(left.unwrap(), (false, false, 1_000, 1));
-        assert_eq!(work.metrics.steps(Erasures::NAME, "failed"), 0);
+        assert_eq!(ctx.metrics.steps(ErasureJob::NAME, "failed"), 0);
     }
 }

@@ -4,42 +4,42 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, View};
 use woad_identity::group;
-use woad_identity::user::Purge;
+use woad_identity::user::PurgeProgress;
 use woad_identity::{GroupId, RealmId};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The maximum number of steps for one group before the next group's turn.
-const STEPS_AT_ONCE: usize = 64;
-const GROUPS_AT_ONCE: usize = 100;
+const MAX_STEPS_PER_TURN: usize = 64;
+const MAX_GROUPS_PER_ROUND: usize = 100;
 
 /// The job that purges the records of deleted groups.
 #[derive(Default)]
-pub(super) struct GroupRemains;
+pub(super) struct GroupDeletionJob;
 
-impl Job for GroupRemains {
+impl Job for GroupDeletionJob {
     const NAME: &'static str = "group_deletion";
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        let pending = |view: &View<'_>| group::being_removed(view, GROUPS_AT_ONCE);
-        let found = work.store().view(&work.request(), Freshness::Local, pending).await;
-        let Ok(found) = found else { return work.failed() };
-        for (realm, id) in found.answer {
-            for _ in 0..STEPS_AT_ONCE {
-                if work.is_over() {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let pending = |view: &View<'_>| group::list_being_removed(view, MAX_GROUPS_PER_ROUND);
+        let groups = ctx.store().view(&ctx.request(), Freshness::Local, pending).await;
+        let Ok(groups) = groups else { return ctx.record_failure() };
+        for (realm, id) in groups.value {
+            for _ in 0..MAX_STEPS_PER_TURN {
+                if ctx.is_cancelled() {
                     return;
                 }
-                match step(work, &realm, id).await {
-                    Ok(left) => {
-                        work.done();
-                        if left == Purge::Done {
+                match run_step(ctx, &realm, id).await {
+                    Ok(progress) => {
+                        ctx.record_success();
+                        if progress == PurgeProgress::Done {
                             break;
                         }
                     }
                     Err(error) => {
                         tracing::warn!(%error, %realm, group_id = %id, "a deletion step failed; will retry");
-                        return work.failed();
+                        return ctx.record_failure();
                     }
                 }
             }
@@ -47,6 +47,6 @@ impl Job for GroupRemains {
     }
 }
 
-async fn step(work: &Work, realm: &RealmId, id: GroupId) -> Result<Purge, StoreError> {
-    Ok(work.store().transact(&work.request(), |tx| group::remove_step(tx, realm, id)).await?.answer)
+async fn run_step(ctx: &JobContext, realm: &RealmId, id: GroupId) -> Result<PurgeProgress, StoreError> {
+    Ok(ctx.store().transact(&ctx.request(), |tx| group::purge_step(tx, realm, id)).await?.value)
 }

@@ -7,39 +7,39 @@ use woad_enrolment::group_request;
 use woad_identity::outbox::{self, Priority};
 use woad_identity::{RealmId, realm};
 
-use super::realm_steps::{self, Progress};
-use super::{Job, Work};
+use super::realm_steps::{self, StepProgress};
+use super::{Job, JobContext};
 
 /// The job that sends reminders about pending group requests.
 #[derive(Default)]
-pub(super) struct GroupRequests;
+pub(super) struct GroupRequestReminderJob;
 
-impl Job for GroupRequests {
+impl Job for GroupRequestReminderJob {
     const NAME: &'static str = "group_requests";
-    const EVERY: Duration = Duration::from_secs(60);
+    const INTERVAL: Duration = Duration::from_secs(60);
 
-    async fn round(&mut self, work: &Work) {
-        realm_steps::run(work, |realm| step(work, realm)).await;
+    async fn run_round(&mut self, ctx: &JobContext) {
+        realm_steps::run(ctx, |realm| run_step(ctx, realm)).await;
     }
 }
 
-async fn step(work: &Work, realm: RealmId) -> Result<Progress, StoreError> {
-    let request = work.request();
-    let found = work.store().view(&request, Freshness::Local, |view| {
+async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, StoreError> {
+    let request = ctx.request();
+    let result = ctx.store().view(&request, Freshness::Local, |view| {
         let Some(stored) = realm::get(view, &realm)? else { return Ok(None) };
-        let due = group_request::due(view, &stored)?;
+        let due = group_request::list_due(view, &stored)?;
         if due.is_empty() {
             return Ok(None);
         }
         Ok(Some((stored, due, outbox::has_room_for_email(view, &realm, Priority::Bulk)?)))
     });
-    let Some((stored, due, has_room)) = found.await?.answer else { return Ok(Progress::Idle) };
+    let Some((stored, due, has_room)) = result.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
-        return Ok(Progress::Held);
+        return Ok(StepProgress::Held);
     }
-    let Ok(random) = work.services.random() else { return Ok(Progress::Idle) };
-    work.store().transact(&request, |tx| group_request::remind(tx, &stored, &due, random)).await?;
-    Ok(Progress::Advanced)
+    let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
+    ctx.store().transact(&request, |tx| group_request::send_reminders(tx, &stored, &due, random)).await?;
+    Ok(StepProgress::Advanced)
 }
 
 #[cfg(test)]
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn requests_for_groups_that_are_gone_are_removed() {
+    async fn requests_for_deleted_groups_are_removed() {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
         let put = memory.run(|tx| {
@@ -70,7 +70,7 @@ mod tests {
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
-        GroupRequests.round(&Work::on(&memory, GroupRequests::NAME)).await;
-        assert!(memory.look(|view| requests::pending(view, &realm)).unwrap().is_empty());
+        GroupRequestReminderJob.run_round(&JobContext::for_test(&memory, GroupRequestReminderJob::NAME)).await;
+        assert!(memory.with_view(|view| requests::list_pending(view, &realm)).unwrap().is_empty());
     }
 }

@@ -27,14 +27,14 @@ impl HeldJobs {
     }
 
     /// Replaces a job's set of held realms, and logs the newly held ones.
-    pub(super) fn set(&self, job: &'static str, now: BTreeSet<RealmId>) {
-        self.gauge.with_label_values(&[job]).set(i64::try_from(now.len()).unwrap_or(i64::MAX));
-        let mut all = self.realms.lock();
-        let before = all.entry(job).or_default();
-        for realm in now.difference(before) {
+    pub(super) fn set(&self, job: &'static str, current: BTreeSet<RealmId>) {
+        self.gauge.with_label_values(&[job]).set(i64::try_from(current.len()).unwrap_or(i64::MAX));
+        let mut by_job = self.realms.lock();
+        let previous = by_job.entry(job).or_default();
+        for realm in current.difference(previous) {
             tracing::info!(job, %realm, "a job is held back until fewer emails of this realm are queued; see woadctl mail list");
         }
-        *before = now;
+        *previous = current;
     }
 
     /// Clears all held realms. Called when this node loses leadership.

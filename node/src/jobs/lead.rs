@@ -9,69 +9,69 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::Job;
-use super::work::Work;
+use super::context::JobContext;
 
 /// The interval between leadership checks.
-const LOOK: Duration = Duration::from_millis(250);
+const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The time that a job has to finish its current step when this node stops or loses leadership. An unresponsive server
 /// is not waited for any longer.
-pub(super) const GRACE: Duration = Duration::from_millis(500);
+pub(super) const STOP_GRACE_PERIOD: Duration = Duration::from_millis(500);
 
 /// An entry in the list of jobs.
-pub(super) struct Declared {
+pub(super) struct JobDefinition {
     pub(super) name: &'static str,
-    rounds: fn(Work) -> BoxFuture<'static, ()>,
+    start: fn(JobContext) -> BoxFuture<'static, ()>,
 }
 
 /// Creates the list entry for a job type.
-pub(super) const fn declare<J: Job>() -> Declared {
-    Declared { name: J::NAME, rounds: |work| rounds::<J>(work).boxed() }
+pub(super) const fn declare<J: Job>() -> JobDefinition {
+    JobDefinition { name: J::NAME, start: |ctx| run_rounds::<J>(ctx).boxed() }
 }
 
 /// Runs the jobs whenever this node is the leader, until the node stops.
-pub(super) async fn follow(jobs: &[Declared], leads: impl Fn() -> bool, work: &Work) {
-    let stops = || timeout(LOOK, work.stop.cancelled()).map(|stopped| stopped.is_ok());
-    while !work.stop.is_cancelled() {
-        if leads() {
-            let over = work.stop.child_token();
+pub(super) async fn run_while_leader(jobs: &[JobDefinition], is_leader: impl Fn() -> bool, ctx: &JobContext) {
+    let wait_for_stop = || timeout(LEADER_POLL_INTERVAL, ctx.stop.cancelled()).map(|stopped| stopped.is_ok());
+    while !ctx.stop.is_cancelled() {
+        if is_leader() {
+            let cancel = ctx.stop.child_token();
             let mut tasks = JoinSet::new();
             for job in jobs {
-                tasks.spawn(run(job.rounds, work.of(job.name, &over)));
+                tasks.spawn(run_job(job.start, ctx.for_job(job.name, &cancel)));
             }
-            while leads() && !stops().await {}
-            over.cancel();
+            while is_leader() && !wait_for_stop().await {}
+            cancel.cancel();
             while tasks.join_next().await.is_some() {}
-            work.metrics.leads_no_more();
+            ctx.metrics.reset_leader_gauges();
         } else {
-            stops().await;
+            wait_for_stop().await;
         }
     }
 }
 
 /// Runs one job until it is cancelled.
-async fn run(rounds: fn(Work) -> BoxFuture<'static, ()>, work: Work) {
-    let over = work.stop.clone();
+async fn run_job(start: fn(JobContext) -> BoxFuture<'static, ()>, ctx: JobContext) {
+    let cancel = ctx.stop.clone();
     tokio::select! {
-        () = rounds(work) => {}
-        () = over.cancelled().then(|()| sleep(GRACE)) => {}
+        () = start(ctx) => {}
+        () = cancel.cancelled().then(|()| sleep(STOP_GRACE_PERIOD)) => {}
     }
 }
 
-async fn rounds<J: Job>(work: Work) {
+async fn run_rounds<J: Job>(ctx: JobContext) {
     let mut job = J::default();
     loop {
         // The job's state is discarded after a panic.
-        if AssertUnwindSafe(job.round(&work)).catch_unwind().await.is_err() {
+        if AssertUnwindSafe(job.run_round(&ctx)).catch_unwind().await.is_err() {
             tracing::error!(job = J::NAME, "a job panicked and was restarted; please report this bug");
-            work.failed();
+            ctx.record_failure();
             job = J::default();
         }
-        if timeout(J::EVERY, work.stop.cancelled()).await.is_ok() {
+        if timeout(J::INTERVAL, ctx.stop.cancelled()).await.is_ok() {
             return;
         }
     }
 }
 
 #[cfg(test)]
-#[path = "lead_test.rs"]
+#[path = "runner_test.rs"]
 mod tests;

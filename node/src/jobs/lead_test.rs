@@ -13,95 +13,95 @@ const FOREVER: Duration = Duration::from_secs(3600);
 
 /// A job that waits for a server that never responds.
 #[derive(Default)]
-struct Silent;
+struct HangingJob;
 
-impl Job for Silent {
+impl Job for HangingJob {
     const NAME: &'static str = "silent";
-    const EVERY: Duration = Duration::from_secs(1);
+    const INTERVAL: Duration = Duration::from_secs(1);
 
-    async fn round(&mut self, work: &Work) {
-        work.done();
+    async fn run_round(&mut self, ctx: &JobContext) {
+        ctx.record_success();
         std::future::pending::<()>().await;
     }
 }
 
 /// A job that counts its rounds, and panics in its third round after each start.
 #[derive(Default)]
-struct Quick(u32);
+struct FastJob(u32);
 
-impl Job for Quick {
+impl Job for FastJob {
     const NAME: &'static str = "quick";
-    const EVERY: Duration = Duration::from_secs(1);
+    const INTERVAL: Duration = Duration::from_secs(1);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         self.0 += 1;
         assert_ne!(self.0, 3, "a bug");
-        work.done();
+        ctx.record_success();
     }
 }
 
-const BOTH: [Declared; 2] = [declare::<Silent>(), declare::<Quick>()];
+const TEST_JOBS: [JobDefinition; 2] = [declare::<HangingJob>(), declare::<FastJob>()];
 
-fn work() -> Work {
-    Work::on(&MemoryStore::new(Timestamp(1), woad_identity::tables()), "")
+fn test_context() -> JobContext {
+    JobContext::for_test(&MemoryStore::new(Timestamp(1), woad_identity::tables()), "")
 }
 
-fn steps(work: &Work) -> [u64; 3] {
-    [(Silent::NAME, "done"), (Quick::NAME, "done"), (Quick::NAME, "failed")]
-        .map(|(job, how)| work.metrics.steps(job, how))
+fn step_counts(ctx: &JobContext) -> [u64; 3] {
+    [(HangingJob::NAME, "done"), (FastJob::NAME, "done"), (FastJob::NAME, "failed")]
+        .map(|(job, outcome)| ctx.metrics.steps(job, outcome))
 }
 
 /// Waits until the fast job has completed the given number of steps.
-async fn quick(work: &Work, wanted: u64) {
-    let taken = async {
-        while steps(work)[1] < wanted {
+async fn wait_for_fast_steps(ctx: &JobContext, count: u64) {
+    let reached = async {
+        while step_counts(ctx)[1] < count {
             sleep(Duration::from_millis(10)).await;
         }
     };
-    timeout(FOREVER, taken).await.expect("it is held up");
+    timeout(FOREVER, reached).await.expect("it is held up");
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_job_whose_server_never_answers_delays_no_other_job_and_no_stop() {
-    let work = work();
-    let told = async {
-        quick(&work, 2).await;
-        assert_eq!(steps(&work), [1, 2, 0], "the silent one is at its first step still");
-        work.stop.cancel();
+async fn hanging_job_delays_neither_other_jobs_nor_shutdown() {
+    let ctx = test_context();
+    let driver = async {
+        wait_for_fast_steps(&ctx, 2).await;
+        assert_eq!(step_counts(&ctx), [1, 2, 0], "the silent one is at its first step still");
+        ctx.stop.cancel();
         Instant::now()
     };
-    let ((), told) = tokio::join!(follow(&BOTH, || true, &work), told);
-    assert!(told.elapsed() <= GRACE + Duration::from_millis(10), "{:?}", told.elapsed());
+    let ((), driver) = tokio::join!(run_while_leader(&TEST_JOBS, || true, &ctx), driver);
+    assert!(driver.elapsed() <= STOP_GRACE_PERIOD + Duration::from_millis(10), "{:?}", driver.elapsed());
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_job_that_fails_by_a_bug_begins_anew() {
-    let work = work();
-    let told = async {
-        quick(&work, 5).await;
-        work.stop.cancel();
+async fn panicking_job_is_restarted() {
+    let ctx = test_context();
+    let driver = async {
+        wait_for_fast_steps(&ctx, 5).await;
+        ctx.stop.cancel();
     };
-    tokio::join!(follow(&BOTH, || true, &work), told);
-    assert_eq!(steps(&work), [1, 5, 2]);
+    tokio::join!(run_while_leader(&TEST_JOBS, || true, &ctx), driver);
+    assert_eq!(step_counts(&ctx), [1, 5, 2]);
 }
 
 #[tokio::test(start_paused = true)]
-async fn jobs_move_with_the_lead() {
-    let (one, other, leader) = (work(), work(), Cell::new(1));
+async fn jobs_move_to_the_new_leader() {
+    let (one, other, leader) = (test_context(), test_context(), Cell::new(1));
     let moves = async {
-        quick(&one, 1).await;
-        assert_eq!(steps(&other), [0, 0, 0]);
+        wait_for_fast_steps(&one, 1).await;
+        assert_eq!(step_counts(&other), [0, 0, 0]);
         leader.set(2);
-        quick(&other, 2).await;
+        wait_for_fast_steps(&other, 2).await;
         // By now the first node has abandoned its hanging job.
-        let before = steps(&one);
-        quick(&other, 4).await;
-        assert_eq!(steps(&one), before);
+        let before = step_counts(&one);
+        wait_for_fast_steps(&other, 4).await;
+        assert_eq!(step_counts(&one), before);
         leader.set(1);
-        quick(&one, before[1] + 1).await;
-        assert_eq!(steps(&one)[0], 2, "it asks once more");
+        wait_for_fast_steps(&one, before[1] + 1).await;
+        assert_eq!(step_counts(&one)[0], 2, "it asks once more");
         one.stop.cancel();
         other.stop.cancel();
     };
-    tokio::join!(follow(&BOTH, || leader.get() == 1, &one), follow(&BOTH, || leader.get() == 2, &other), moves);
+    tokio::join!(run_while_leader(&TEST_JOBS, || leader.get() == 1, &one), run_while_leader(&TEST_JOBS, || leader.get() == 2, &other), moves);
 }

@@ -3,83 +3,83 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
 
-use raft_store_core::{Freshness, StoreError, Stored, TxDecision, View};
-use woad_enrolment::lifecycle::{self, Due, NotTaken, Tally};
-use woad_identity::ending::Whose;
+use raft_store_core::{Freshness, StoreError, StoredRecord, TxDecision, View};
+use woad_enrolment::lifecycle::{self, DueAction, LifecycleActionError, ExpiryTally};
+use woad_identity::expiry::LifecycleSubject;
 use woad_identity::outbox::{self, OutboxError};
 use woad_identity::realm::{self, Realms};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The minimum delay between the end of one run and the start of the next, by the wall clock.
-const LOOK: Duration = Duration::from_secs(60);
+const MIN_RUN_INTERVAL: Duration = Duration::from_secs(60);
 /// The delay is also at least this multiple of the run's scan time, because stages last for days and the node has other
 /// work.
-const RESTS: u32 = 20;
+const PAUSE_FACTOR: u32 = 20;
 /// The number of users that are examined together, which takes about 10 ms.
-const PAGE: usize = 1000;
+const PAGE_SIZE: usize = 1000;
 /// The pause between pages, to keep request latency low.
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// The job that warns, suspends and removes expired or unused accounts and clients.
 #[derive(Default)]
-pub(super) struct Lifecycles {
+pub(super) struct LifecycleJob {
     /// When the last run finished, and the delay until the next one.
-    last: Option<(SystemTime, Duration)>,
+    last_run: Option<(SystemTime, Duration)>,
 }
 
 /// An error that interrupts a run. The next run continues the work.
 #[derive(Debug, thiserror::Error)]
-enum Unfinished {
+enum LifecycleRunError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error("the system's random number generator is unavailable")]
     NoRandomness,
     #[error(transparent)]
-    NotTaken(#[from] NotTaken),
+    StepRejected(#[from] LifecycleActionError),
     #[error("this node is no longer the leader")]
-    Over,
+    Cancelled,
 }
 
-impl Job for Lifecycles {
+impl Job for LifecycleJob {
     const NAME: &'static str = "lifecycle";
     // Short, so that a change of the wall clock is noticed soon.
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         let now = SystemTime::now();
-        if self.last.is_some_and(|(last, rest)| now.duration_since(last).is_ok_and(|past| past < rest)) {
+        if self.last_run.is_some_and(|(last, pause)| now.duration_since(last).is_ok_and(|elapsed| elapsed < pause)) {
             return;
         }
-        let request = work.request();
-        let found = work.store().view(&request, Freshness::Local, |view| {
+        let request = ctx.request();
+        let realms = ctx.store().view(&request, Freshness::Local, |view| {
             let mut all = Vec::new();
             for realm in realm::list(view)? {
-                if lifecycle::is_on(view, &realm)? {
+                if lifecycle::is_enabled(view, &realm)? {
                     all.push(realm);
                 }
             }
             Ok(all)
         });
-        let Ok(found) = found.await else { return work.failed() };
+        let Ok(realms) = realms.await else { return ctx.record_failure() };
         let (mut waiting, mut held, mut scan_time) = (0, BTreeSet::new(), Duration::ZERO);
-        for realm in found.answer {
-            match run(work, &realm).await {
+        for realm in realms.value {
+            match run_realm(ctx, &realm).await {
                 Ok(summary) => {
                     waiting += summary.awaiting_approval;
                     scan_time += summary.scan_time;
                     held.extend(summary.is_held.then_some(realm.key));
                 }
-                Err(Unfinished::Over) => return,
+                Err(LifecycleRunError::Cancelled) => return,
                 Err(error) => {
                     tracing::warn!(%error, realm = %realm.key, "failed to process all account expiries; will retry");
-                    work.failed();
+                    ctx.record_failure();
                 }
             }
         }
-        work.report_held(held);
-        work.metrics.ends_waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
-        self.last = Some((SystemTime::now(), LOOK.max(scan_time * RESTS)));
+        ctx.report_held(held);
+        ctx.metrics.expiries_awaiting_approval.set(i64::try_from(waiting).unwrap_or(i64::MAX));
+        self.last_run = Some((SystemTime::now(), MIN_RUN_INTERVAL.max(scan_time * PAUSE_FACTOR)));
     }
 }
 
@@ -94,14 +94,14 @@ struct RunSummary {
 }
 
 /// Scans all users and clients of a realm, and applies the steps that are due.
-async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinished> {
-    let (mut due, mut people, mut clients) = (Vec::new(), Tally::default(), Tally::default());
-    let (by, began) = (work.caller(), Instant::now());
+async fn run_realm(ctx: &JobContext, realm: &StoredRecord<Realms>) -> Result<RunSummary, LifecycleRunError> {
+    let (mut due, mut users, mut clients) = (Vec::new(), ExpiryTally::default(), ExpiryTally::default());
+    let (caller, started) = (ctx.caller(), Instant::now());
     let mut after = None;
     loop {
-        let page = look(work, |view| lifecycle::people(view, realm, after, PAGE, &by)).await?;
+        let page = read_page(ctx, |view| lifecycle::scan_users(view, realm, after, PAGE_SIZE, &caller)).await?;
         due.extend(page.due);
-        people.add(page.tally);
+        users.merge(page.tally);
         after = page.next;
         if after.is_none() {
             break;
@@ -109,76 +109,76 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinish
     }
     let mut after = None;
     loop {
-        let page = look(work, |view| lifecycle::clients(view, realm, after.as_ref(), &by)).await?;
+        let page = read_page(ctx, |view| lifecycle::scan_clients(view, realm, after.as_ref(), &caller)).await?;
         due.extend(page.due);
-        clients.add(page.tally);
+        clients.merge(page.tally);
         after = page.next;
         if after.is_none() {
             break;
         }
     }
-    let scan_time = began.elapsed();
+    let scan_time = started.elapsed();
     // Suspensions and removals first, then warnings, then reminders.
-    due.sort_by_key(|due| due.step.required_email());
+    due.sort_by_key(|due| due.action.required_email());
     let mut is_held = false;
     for due in due {
-        let tally = if matches!(due.whose, Whose::Person(_)) { people } else { clients };
-        if due.step.ends() && !due.approved && tally.is_too_many() {
+        let tally = if matches!(due.subject, LifecycleSubject::User(_)) { users } else { clients };
+        if due.action.is_destructive() && !due.approved && tally.needs_approval() {
             continue;
         }
-        match take(work, realm, &due).await {
+        match apply_step(ctx, realm, &due).await {
             // The next run finds them again.
-            Ok(()) | Err(Unfinished::NotTaken(NotTaken::LastAdministrator)) => {}
+            Ok(()) | Err(LifecycleRunError::StepRejected(LifecycleActionError::LastAdministrator)) => {}
             // The remaining steps need emails that are no more urgent than this one.
-            Err(Unfinished::NotTaken(NotTaken::Mail(OutboxError::Full))) => {
+            Err(LifecycleRunError::StepRejected(LifecycleActionError::Outbox(OutboxError::Full))) => {
                 is_held = true;
                 break;
             }
             Err(error) => return Err(error),
         }
     }
-    let random = work.services.random().map_err(|_| Unfinished::NoRandomness)?;
-    let waiting = people.waiting() + clients.waiting();
-    let request = work.request();
-    let asked = work.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) if waiting != 0 => lifecycle::ask(tx, &realm, people, clients, random, &by),
-        Some(realm) => lifecycle::settle(tx, &realm, &by),
+    let random = ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?;
+    let waiting = users.awaiting_approval() + clients.awaiting_approval();
+    let request = ctx.request();
+    let recorded = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
+        Some(realm) if waiting != 0 => lifecycle::request_approval(tx, &realm, users, clients, random, &caller),
+        Some(realm) => lifecycle::clear_approval_request(tx, &realm, &caller),
         None => Ok(TxDecision::NoWrite(())),
     });
-    asked.await?;
+    recorded.await?;
     Ok(RunSummary { awaiting_approval: waiting, is_held, scan_time })
 }
 
-async fn look<T: Send>(
-    work: &Work,
-    look: impl FnMut(&View<'_>) -> Result<T, raft_store_core::Abort> + Send,
-) -> Result<T, Unfinished> {
-    if work.is_over() {
-        return Err(Unfinished::Over);
+async fn read_page<T: Send>(
+    ctx: &JobContext,
+    read: impl FnMut(&View<'_>) -> Result<T, raft_store_core::AbortError> + Send,
+) -> Result<T, LifecycleRunError> {
+    if ctx.is_cancelled() {
+        return Err(LifecycleRunError::Cancelled);
     }
-    let seen = work.store().view(&work.request(), Freshness::Local, look).await?.answer;
+    let page = ctx.store().view(&ctx.request(), Freshness::Local, read).await?.value;
     tokio::time::sleep(PAUSE).await;
-    Ok(seen)
+    Ok(page)
 }
 
-async fn take(work: &Work, realm: &Stored<Realms>, due: &Due) -> Result<(), Unfinished> {
-    if work.is_over() {
-        return Err(Unfinished::Over);
+async fn apply_step(ctx: &JobContext, realm: &StoredRecord<Realms>, due: &DueAction) -> Result<(), LifecycleRunError> {
+    if ctx.is_cancelled() {
+        return Err(LifecycleRunError::Cancelled);
     }
-    let (random, by) = (work.services.random().map_err(|_| Unfinished::NoRandomness)?, work.caller());
-    let request = work.request();
-    if let Some(priority) = due.step.required_email() {
+    let (random, caller) = (ctx.services.random().map_err(|_| LifecycleRunError::NoRandomness)?, ctx.caller());
+    let request = ctx.request();
+    if let Some(priority) = due.action.required_email() {
         let has_room = |view: &View<'_>| outbox::has_room_for_email(view, &realm.key, priority);
-        if !work.store().view(&request, Freshness::Local, has_room).await?.answer {
-            return Err(NotTaken::Mail(OutboxError::Full).into());
+        if !ctx.store().view(&request, Freshness::Local, has_room).await?.value {
+            return Err(LifecycleActionError::Outbox(OutboxError::Full).into());
         }
     }
-    let taken = work.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
-        Some(realm) => lifecycle::take(tx, &realm, due, random, &by),
+    let applied = ctx.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
+        Some(realm) => lifecycle::apply_action(tx, &realm, due, random, &caller),
         None => Ok(TxDecision::NoWrite(Ok(false))),
     });
-    if taken.await?.answer? {
-        work.done();
+    if applied.await?.value? {
+        ctx.record_success();
     }
     Ok(())
 }
@@ -187,7 +187,7 @@ async fn take(work: &Work, realm: &Stored<Realms>, due: &Due) -> Result<(), Unfi
 mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
-    use woad_identity::outbox::{Kind, LimitChange, Priority, Queue, State};
+    use woad_identity::outbox::{MessageKind, LimitChange, Priority, Queue, MessageState};
     use woad_identity::realm::Realm;
     use woad_identity::user::{Email, User, Users};
     use woad_identity::{Caller, RealmId, UserId, domain, user};
@@ -198,7 +198,7 @@ mod tests {
     const NOW: Timestamp = Timestamp(1_800_000_000_000);
 
     /// Creates a realm with a grace period of one week and the given number of users, some of whom have just expired.
-    fn world(people: u32, ended: u32) -> std::sync::Arc<MemoryStore> {
+    fn create_store(users: u32, expired: u32) -> std::sync::Arc<MemoryStore> {
         let memory = MemoryStore::new(NOW, woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
         let put = memory.run(|tx| {
@@ -207,10 +207,10 @@ mod tests {
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
-        for first in (0..people).step_by(100) {
+        for first in (0..users).step_by(100) {
             let put = memory.run(|tx| {
-                for number in first..people.min(first + 100) {
-                    let end_time_ms = if number < ended { NOW.0 - 1 } else { 0 };
+                for number in first..users.min(first + 100) {
+                    let end_time_ms = if number < expired { NOW.0 - 1 } else { 0 };
                     let mut id = [0; 16];
                     id[..4].copy_from_slice(&number.to_be_bytes());
                     let row = User { user_name: format!("p{number}"), status: 1, end_time_ms, ..User::default() };
@@ -223,41 +223,41 @@ mod tests {
         memory
     }
 
-    fn active(memory: &MemoryStore) -> usize {
+    fn count_active_users(memory: &MemoryStore) -> usize {
         let realm = RealmId::parse("vo").unwrap();
-        let all = memory.look(|view| view.scan::<Users>(&realm, None, 9_999)).unwrap();
-        all.iter().filter(|one| one.row.status().unwrap() == user::Status::Active).count()
+        let all = memory.with_view(|view| view.scan::<Users>(&realm, None, 9_999)).unwrap();
+        all.iter().filter(|one| one.row.status().unwrap() == user::UserStatus::Active).count()
     }
 
     async fn run_now(memory: &std::sync::Arc<MemoryStore>) -> i64 {
-        let work = Work::on(memory, Lifecycles::NAME);
+        let ctx = JobContext::for_test(memory, LifecycleJob::NAME);
         // Starts with a fresh job, as a new leader does.
-        Lifecycles::default().round(&work).await;
-        assert_eq!(work.metrics.steps(Lifecycles::NAME, "failed"), 0);
-        work.metrics.ends_waiting.get()
+        LifecycleJob::default().run_round(&ctx).await;
+        assert_eq!(ctx.metrics.steps(LifecycleJob::NAME, "failed"), 0);
+        ctx.metrics.expiries_awaiting_approval.get()
     }
 
     /// A directory that responds with "success" and no entries must not expire every account.
     #[tokio::test(start_paused = true)]
-    async fn a_run_that_would_end_many_touches_nobody_and_asks() {
-        let memory = world(1_000, 300);
-        assert_eq!((run_now(&memory).await, active(&memory)), (0, 1_000), "all are warned");
+    async fn mass_expiry_suspends_no_user_and_requests_approval() {
+        let memory = create_store(1_000, 300);
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 1_000), "all are warned");
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
-        assert_eq!((run_now(&memory).await, active(&memory)), (300, 1_000));
-        assert_eq!((run_now(&memory).await, active(&memory)), (300, 1_000));
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (300, 1_000));
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (300, 1_000));
 
         let realm = RealmId::parse("vo").unwrap();
-        let by = Caller::system();
-        let all = memory.look(|view| lifecycle::list(view, &realm, None, 9_999, &by)).unwrap();
-        assert!(all.len() == 300 && all.iter().all(|one| one.waits));
-        let ends: Vec<_> = all.into_iter().map(|one| (one.whose, one.stage)).collect();
-        assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &by)).unwrap(), 300);
-        assert_eq!((run_now(&memory).await, active(&memory)), (0, 700));
+        let caller = Caller::system();
+        let all = memory.with_view(|view| lifecycle::list(view, &realm, None, 9_999, &caller)).unwrap();
+        assert!(all.len() == 300 && all.iter().all(|one| one.awaits_approval));
+        let ends: Vec<_> = all.into_iter().map(|one| (one.subject, one.stage)).collect();
+        assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &caller)).unwrap(), 300);
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 700));
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_full_outbox_delays_no_suspension_and_the_removal_is_announced_later() {
-        let (memory, realm) = (world(3, 2), RealmId::parse("vo").unwrap());
+        let (memory, realm) = (create_store(3, 2), RealmId::parse("vo").unwrap());
         run_now(&memory).await;
         let changed = memory.run(|tx| {
             let row = Realm { removal_days: 30, ..realm::get(tx, &realm)?.unwrap().row };
@@ -269,24 +269,24 @@ mod tests {
         });
         changed.unwrap();
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
-        let work = Work::on(&memory, Lifecycles::NAME);
+        let ctx = JobContext::for_test(&memory, LifecycleJob::NAME);
         let full = Some(Priority::Urgent);
         for (rejects, held, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
             let limit = LimitChange { queue: Queue::emails(&realm), rejects };
-            memory.run(|tx| outbox::change_limit(tx, &limit)).unwrap();
-            Lifecycles::default().round(&work).await;
-            let written = memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 9, &Caller::system())).unwrap();
-            assert_eq!((active(&memory), work.metrics.held_realms(Lifecycles::NAME), written.len()), (1, held, emails));
+            memory.run(|tx| outbox::apply_limit_change(tx, &limit)).unwrap();
+            LifecycleJob::default().run_round(&ctx).await;
+            let written = memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system())).unwrap();
+            assert_eq!((count_active_users(&memory), ctx.metrics.held_realms(LifecycleJob::NAME), written.len()), (1, held, emails));
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn few_are_suspended_without_a_question() {
-        let memory = world(20, 10);
+    async fn few_users_are_suspended_without_approval() {
+        let memory = create_store(20, 10);
         run_now(&memory).await;
         memory.set_now(NOW.plus_ms(7 * DAY_MS));
-        assert_eq!((run_now(&memory).await, active(&memory)), (0, 10));
-        let mails = memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 9, &Caller::system())).unwrap();
-        assert!(mails.is_empty(), "nobody here has an address");
+        assert_eq!((run_now(&memory).await, count_active_users(&memory)), (0, 10));
+        let emails = memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 9, &Caller::system())).unwrap();
+        assert!(emails.is_empty(), "nobody here has an address");
     }
 }

@@ -5,27 +5,27 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError};
 use woad_identity::backchannel;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The maximum number of users of one realm before the next realm's turn.
-const USERS_AT_ONCE: usize = 16;
+const MAX_USERS_PER_TURN: usize = 16;
 
 /// The job that queues back-channel logout messages.
 #[derive(Default)]
-pub(super) struct Logouts;
+pub(super) struct LogoutJob;
 
-impl Job for Logouts {
+impl Job for LogoutJob {
     const NAME: &'static str = "logouts";
-    const EVERY: Duration = Duration::from_millis(500);
+    const INTERVAL: Duration = Duration::from_millis(500);
 
-    async fn round(&mut self, work: &Work) {
-        while !work.is_over() {
-            match step(work).await {
-                Ok(true) => work.done(),
+    async fn run_round(&mut self, ctx: &JobContext) {
+        while !ctx.is_cancelled() {
+            match run_step(ctx).await {
+                Ok(true) => ctx.record_success(),
                 Ok(false) => return,
                 Err(error) => {
                     tracing::warn!(%error, "failed to notify clients of a sign-out; will retry");
-                    return work.failed();
+                    return ctx.record_failure();
                 }
             }
         }
@@ -33,15 +33,15 @@ impl Job for Logouts {
 }
 
 /// Runs one step. Returns whether it did any work, in which case there may be more.
-async fn step(work: &Work) -> Result<bool, StoreError> {
-    let due = work
+async fn run_step(ctx: &JobContext) -> Result<bool, StoreError> {
+    let due = ctx
         .store()
-        .view(&work.request(), Freshness::Local, |view| backchannel::due(view, USERS_AT_ONCE))
+        .view(&ctx.request(), Freshness::Local, |view| backchannel::list_due(view, MAX_USERS_PER_TURN))
         .await?
-        .answer;
-    for person in &due {
-        let Ok(random) = work.services.random() else { return Ok(false) };
-        work.store().transact(&work.request(), |tx| backchannel::tell(tx, person, random)).await?;
+        .value;
+    for user in &due {
+        let Ok(random) = ctx.services.random() else { return Ok(false) };
+        ctx.store().transact(&ctx.request(), |tx| backchannel::enqueue_notifications(tx, user, random)).await?;
     }
     Ok(!due.is_empty())
 }

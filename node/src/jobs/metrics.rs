@@ -14,10 +14,10 @@ pub struct JobMetrics {
     steps: IntCounterVec,
     pub(super) held: HeldJobs,
     pub(super) pending_deletions: IntGauge,
-    pub(super) ending_certificates: IntGauge,
-    pub(super) ends_waiting: IntGauge,
+    pub(super) expiring_certificates: IntGauge,
+    pub(super) expiries_awaiting_approval: IntGauge,
     pub(super) reviews_held: IntGauge,
-    pub(super) manager_warnings: IntGauge,
+    pub(super) source_warnings: IntGauge,
     pub(super) outbox: OutboxMetrics,
 }
 
@@ -38,12 +38,12 @@ impl JobMetrics {
             "woad_user_deletions_pending",
             "Deleted users whose records are not yet fully removed; counted by the leader, 0 elsewhere.",
         )?;
-        let ending_certificates = IntGauge::new(
+        let expiring_certificates = IntGauge::new(
             "woad_certificates_ending",
             "Certificates linked to users that expire within 30 days or expired in the last 30; counted once a \
              day by the leader, 0 elsewhere.",
         )?;
-        let ends_waiting = IntGauge::new(
+        let expiries_awaiting_approval = IntGauge::new(
             "woad_ends_waiting",
             "Users and clients whose suspension or removal awaits approval because too many are affected; \
              counted by the leader, 0 elsewhere.",
@@ -52,7 +52,7 @@ impl JobMetrics {
             "woad_reviews_held",
             "Access reviews that revoke nothing until an administrator approves; counted by the leader, 0 elsewhere.",
         )?;
-        let manager_warnings = IntGauge::new(
+        let source_warnings = IntGauge::new(
             "woad_identity_manager_warnings",
             "Warnings of identity sources: secrets, keys and certificates that expire within 30 days, and \
              failed or waiting synchronisations; counted by the leader, 0 elsewhere.",
@@ -61,10 +61,10 @@ impl JobMetrics {
             steps,
             held: HeldJobs::new(JOBS.iter().map(|job| job.name))?,
             pending_deletions,
-            ending_certificates,
-            ends_waiting,
+            expiring_certificates,
+            expiries_awaiting_approval,
             reviews_held,
-            manager_warnings,
+            source_warnings,
             outbox: OutboxMetrics::new()?,
         })
     }
@@ -76,27 +76,27 @@ impl JobMetrics {
             Box::new(self.steps.clone()),
             Box::new(self.held.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
-            Box::new(self.ending_certificates.clone()),
-            Box::new(self.ends_waiting.clone()),
+            Box::new(self.expiring_certificates.clone()),
+            Box::new(self.expiries_awaiting_approval.clone()),
             Box::new(self.reviews_held.clone()),
-            Box::new(self.manager_warnings.clone()),
+            Box::new(self.source_warnings.clone()),
         ];
         own.into_iter().chain(self.outbox.collectors()).collect()
     }
 
-    pub(super) fn step(&self, job: &str, outcome: &str) {
+    pub(super) fn record_step(&self, job: &str, outcome: &str) {
         self.steps.with_label_values(&[job, outcome]).inc();
     }
 
     /// Resets the gauges that only the leader maintains.
-    pub(super) fn leads_no_more(&self) {
+    pub(super) fn reset_leader_gauges(&self) {
         self.held.clear();
         self.pending_deletions.set(0);
-        self.ending_certificates.set(0);
-        self.ends_waiting.set(0);
+        self.expiring_certificates.set(0);
+        self.expiries_awaiting_approval.set(0);
         self.reviews_held.set(0);
-        self.manager_warnings.set(0);
-        self.outbox.count(&BTreeMap::new(), false);
+        self.source_warnings.set(0);
+        self.outbox.set_counts(&BTreeMap::new(), false);
     }
 
     #[cfg(test)]

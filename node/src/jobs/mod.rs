@@ -2,37 +2,37 @@
 //!
 //! To add a job, create a file with a type that implements `Job`, and list it in `JOBS`.
 
-mod checkpoints;
-mod deletions;
+mod audit_checkpoints;
+mod user_deletion;
 mod digests;
-mod directories;
-mod ending_certificates;
-mod ending_memberships;
+mod source_sync;
+mod expiring_certificates;
+mod expiring_memberships;
 mod erasures;
 mod fence;
-mod figures;
-mod group_remains;
+mod usage_stats;
+mod group_deletion;
 mod group_requests;
 mod held;
-mod lead;
-mod lifecycles;
+mod runner;
+mod account_lifecycle;
 mod listings;
 mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
 mod realm_steps;
-mod receivers;
+mod subscriptions;
 mod references;
 mod restore_drill;
-mod reviews;
-mod role_remains;
+mod access_reviews;
+mod role_cleanup;
 mod scheduled_events;
-mod signing_keys;
+mod key_rotation;
 mod unused_clients;
-mod usage_rules;
-mod uses;
-mod work;
+mod aup_reminders;
+mod last_activity;
+mod context;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -41,40 +41,40 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 
-use crate::backup::Backups;
+use crate::backup::BackupService;
 use crate::leadership::Leadership;
-use crate::phase::DRAIN;
-use crate::store::Member;
-use lead::{Declared, declare};
+use crate::phase::DRAIN_TIMEOUT;
+use crate::store::ClusterMember;
+use runner::{JobDefinition, declare};
 
 pub use metrics::JobMetrics;
-pub use outbox::{MAIL_CONNECTIONS, MAILS_AT_ONCE, OutboxMetrics, Post, WEBHOOKS_PER_QUEUE};
-use work::Work;
+pub use outbox::{MAX_SMTP_CONNECTIONS, MAX_CONCURRENT_EMAILS, OutboxMetrics, MessageDispatcher, WEBHOOKS_PER_QUEUE};
+use context::JobContext;
 
 /// The jobs that run on the leader.
-const JOBS: &[Declared] = &[
-    declare::<deletions::Deletions>(),
-    declare::<erasures::Erasures>(),
-    declare::<group_remains::GroupRemains>(),
-    declare::<unused_clients::UnusedClients>(),
-    declare::<checkpoints::Checkpoints>(),
-    declare::<ending_certificates::EndingCertificates>(),
-    declare::<signing_keys::SigningKeys>(),
-    declare::<restore_drill::RestoreDrill>(),
-    declare::<outbox::Outbox>(),
-    declare::<usage_rules::UsageRules>(),
-    declare::<digests::Digests>(),
-    declare::<group_requests::GroupRequests>(),
-    declare::<ending_memberships::EndingMemberships>(),
-    declare::<notices::Notices>(),
-    declare::<lifecycles::Lifecycles>(),
-    declare::<logouts::Logouts>(),
-    declare::<directories::Directories>(),
-    declare::<receivers::Receivers>(),
-    declare::<reviews::Reviews>(),
-    declare::<role_remains::RoleRemains>(),
-    declare::<references::ReferenceMigration>(),
-    declare::<scheduled_events::ScheduledEvents>(),
+const JOBS: &[JobDefinition] = &[
+    declare::<user_deletion::UserDeletionJob>(),
+    declare::<erasures::ErasureJob>(),
+    declare::<group_deletion::GroupDeletionJob>(),
+    declare::<unused_clients::UnusedClientsJob>(),
+    declare::<audit_checkpoints::AuditCheckpointJob>(),
+    declare::<expiring_certificates::ExpiringCertificatesJob>(),
+    declare::<key_rotation::KeyRotationJob>(),
+    declare::<restore_drill::RestoreDrillJob>(),
+    declare::<outbox::OutboxJob>(),
+    declare::<aup_reminders::AupReminderJob>(),
+    declare::<digests::DigestJob>(),
+    declare::<group_requests::GroupRequestReminderJob>(),
+    declare::<expiring_memberships::ExpiringMembershipsJob>(),
+    declare::<notices::NoticeJob>(),
+    declare::<account_lifecycle::LifecycleJob>(),
+    declare::<logouts::LogoutJob>(),
+    declare::<source_sync::SourceSyncJob>(),
+    declare::<subscriptions::SubscriptionJob>(),
+    declare::<access_reviews::AccessReviewJob>(),
+    declare::<role_cleanup::RoleCleanupJob>(),
+    declare::<references::ReferenceMigrationJob>(),
+    declare::<scheduled_events::ScheduledEventsJob>(),
 ];
 
 /// A job that runs on the leader. It is created afresh each time the node becomes the leader, and knows only the stored
@@ -87,31 +87,31 @@ trait Job: Default + Send + 'static {
     /// The job's name in metrics, in the audit log and in its request IDs.
     const NAME: &'static str;
     /// The delay between the end of one round and the start of the next. The first round starts immediately.
-    const EVERY: Duration;
+    const INTERVAL: Duration;
 
     /// Does the work that is due. It may take any time and wait for other servers without delaying other jobs. Once
-    /// [`Work::is_over`] is true it should return soon, and it is dropped [shortly afterwards](lead::GRACE).
-    fn round(&mut self, work: &Work) -> impl Future<Output = ()> + Send;
+    /// [`JobContext::is_cancelled`] is true it should return soon, and it is dropped [shortly afterwards](runner::STOP_GRACE_PERIOD).
+    fn run_round(&mut self, ctx: &JobContext) -> impl Future<Output = ()> + Send;
 }
 
-/// Runs all jobs until `stop` is cancelled. Stopping takes at most half a second, or [`DRAIN`] while messages are being
+/// Runs all jobs until `stop` is cancelled. Stopping takes at most half a second, or [`DRAIN_TIMEOUT`] while messages are being
 /// sent.
 pub async fn run(
     services: Services,
-    member: Arc<dyn Member>,
-    backups: Option<Arc<Backups>>,
+    member: Arc<dyn ClusterMember>,
+    backups: Option<Arc<BackupService>>,
     metrics: JobMetrics,
-    (post, folder): (Arc<Post>, PathBuf),
+    (dispatcher, data_dir): (Arc<MessageDispatcher>, PathBuf),
     stop: CancellationToken,
 ) {
-    let lists = tokio::spawn(listings::run(services.clone(), stop.clone()));
-    let active = tokio::spawn(uses::run(services.clone(), stop.clone()));
-    let own = member.control().status().node.0;
-    let counting = tokio::spawn(figures::run(services.clone(), own, stop.clone()));
-    let work = Work { backups, folder, ..Work::new(services, own, Leadership::of(member), metrics, post, stop) };
-    let settling = tokio::spawn(outbox::settle_own(work.of(outbox::Outbox::NAME, &work.stop)));
-    lead::follow(JOBS, || work.leadership.is_held(), &work).await;
-    work.post.finish(DRAIN).await;
-    settling.abort();
-    drop((lists.await, active.await, counting.await));
+    let listings_task = tokio::spawn(listings::run(services.clone(), stop.clone()));
+    let activity_task = tokio::spawn(last_activity::run(services.clone(), stop.clone()));
+    let node_id = member.control().status().node.0;
+    let stats_task = tokio::spawn(usage_stats::run(services.clone(), node_id, stop.clone()));
+    let ctx = JobContext { backups, data_dir, ..JobContext::new(services, node_id, Leadership::from_member(member), metrics, dispatcher, stop) };
+    let recovery_task = tokio::spawn(outbox::resolve_own_interrupted(ctx.for_job(outbox::OutboxJob::NAME, &ctx.stop)));
+    runner::run_while_leader(JOBS, || ctx.leadership.is_held(), &ctx).await;
+    ctx.dispatcher.drain(DRAIN_TIMEOUT).await;
+    recovery_task.abort();
+    drop((listings_task.await, activity_task.await, stats_task.await));
 }

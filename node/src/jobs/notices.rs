@@ -7,34 +7,34 @@ use woad_enrolment::notice;
 use woad_identity::outbox::{self, Priority};
 use woad_identity::{RealmId, realm};
 
-use super::realm_steps::{self, Progress};
-use super::{Job, Work};
+use super::realm_steps::{self, StepProgress};
+use super::{Job, JobContext};
 
 /// The job that queues notification emails.
 #[derive(Default)]
-pub(super) struct Notices;
+pub(super) struct NoticeJob;
 
-impl Job for Notices {
+impl Job for NoticeJob {
     const NAME: &'static str = "notices";
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        realm_steps::run(work, |realm| step(work, realm)).await;
+    async fn run_round(&mut self, ctx: &JobContext) {
+        realm_steps::run(ctx, |realm| run_step(ctx, realm)).await;
     }
 }
 
-async fn step(work: &Work, realm: RealmId) -> Result<Progress, StoreError> {
-    let request = work.request();
-    let due = work.store().view(&request, Freshness::Local, |view| {
+async fn run_step(ctx: &JobContext, realm: RealmId) -> Result<StepProgress, StoreError> {
+    let request = ctx.request();
+    let due = ctx.store().view(&request, Freshness::Local, |view| {
         let Some(stored) = realm::get(view, &realm)? else { return Ok(None) };
-        let Some(due) = notice::due(view, &stored)? else { return Ok(None) };
+        let Some(due) = notice::find_due(view, &stored)? else { return Ok(None) };
         Ok(Some((due, outbox::has_room_for_email(view, &realm, Priority::Notice)?)))
     });
-    let Some((due, has_room)) = due.await?.answer else { return Ok(Progress::Idle) };
+    let Some((due, has_room)) = due.await?.value else { return Ok(StepProgress::Idle) };
     if !has_room {
-        return Ok(Progress::Held);
+        return Ok(StepProgress::Held);
     }
-    let Ok(random) = work.services.random() else { return Ok(Progress::Idle) };
-    let told = work.store().transact(&request, |tx| notice::tell(tx, &realm, &due, random)).await?;
-    Ok(Progress::from_accepted(told.answer))
+    let Ok(random) = ctx.services.random() else { return Ok(StepProgress::Idle) };
+    let queued = ctx.store().transact(&request, |tx| notice::send_due(tx, &realm, &due, random)).await?;
+    Ok(StepProgress::from_accepted(queued.value))
 }

@@ -6,14 +6,14 @@ use std::collections::BTreeSet;
 use raft_store_core::{Freshness, StoreError};
 use woad_identity::{RealmId, realm};
 
-use super::Work;
+use super::JobContext;
 
 /// The maximum number of steps for one realm before the next realm's turn.
-const STEPS_AT_ONCE: usize = 64;
+const MAX_STEPS_PER_TURN: usize = 64;
 
 /// The result of one step for one realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Progress {
+pub(super) enum StepProgress {
     /// Nothing is due.
     Idle,
     /// Work was done, and there may be more.
@@ -22,7 +22,7 @@ pub(super) enum Progress {
     Held,
 }
 
-impl Progress {
+impl StepProgress {
     /// Converts the result of a transaction that returns whether the outbox accepted its emails.
     pub(super) const fn from_accepted(accepted: bool) -> Self {
         if accepted { Self::Advanced } else { Self::Held }
@@ -30,33 +30,33 @@ impl Progress {
 }
 
 /// Runs steps for each realm, and reports the realms for which the job is held back.
-pub(super) async fn run<Step: Future<Output = Result<Progress, StoreError>>>(
-    work: &Work,
+pub(super) async fn run<Step: Future<Output = Result<StepProgress, StoreError>>>(
+    ctx: &JobContext,
     step: impl Fn(RealmId) -> Step,
 ) {
-    let Ok(realms) = work.store().view(&work.request(), Freshness::Local, |view| realm::list(view)).await else {
-        return work.failed();
+    let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await else {
+        return ctx.record_failure();
     };
     let mut held = BTreeSet::new();
-    for realm in realms.answer.into_iter().map(|realm| realm.key) {
-        for _ in 0..STEPS_AT_ONCE {
-            if work.is_over() {
+    for realm in realms.value.into_iter().map(|realm| realm.key) {
+        for _ in 0..MAX_STEPS_PER_TURN {
+            if ctx.is_cancelled() {
                 return;
             }
             match step(realm.clone()).await {
-                Ok(Progress::Advanced) => {
-                    work.done();
+                Ok(StepProgress::Advanced) => {
+                    ctx.record_success();
                     continue;
                 }
-                Ok(Progress::Idle) => {}
-                Ok(Progress::Held) => drop(held.insert(realm.clone())),
+                Ok(StepProgress::Idle) => {}
+                Ok(StepProgress::Held) => drop(held.insert(realm.clone())),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, job = work.job, "a job failed to queue its emails; will retry");
-                    work.failed();
+                    tracing::warn!(%error, %realm, job = ctx.job, "a job failed to queue its emails; will retry");
+                    ctx.record_failure();
                 }
             }
             break;
         }
     }
-    work.report_held(held);
+    ctx.report_held(held);
 }

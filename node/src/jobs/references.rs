@@ -4,50 +4,50 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _, StoreError, View};
-use woad_http::Pace;
+use woad_http::WorkPacer;
 use woad_identity::policy_set::BINDINGS_SINCE;
 use woad_identity::{RealmId, domain, realm, references};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// Migrates each realm once per term of leadership, after the upgrade is finalised.
 #[derive(Default)]
-pub(super) struct ReferenceMigration {
+pub(super) struct ReferenceMigrationJob {
     migrated: BTreeSet<RealmId>,
 }
 
-impl Job for ReferenceMigration {
+impl Job for ReferenceMigrationJob {
     const NAME: &'static str = "references";
-    const EVERY: Duration = Duration::from_secs(5);
+    const INTERVAL: Duration = Duration::from_secs(5);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         let list = |view: &View<'_>| if view.level() < BINDINGS_SINCE { Ok(Vec::new()) } else { realm::list(view) };
-        let Ok(realms) = work.store().view(&work.request(), Freshness::Local, list).await else { return work.failed() };
-        for realm in realms.answer.into_iter().map(|realm| realm.key) {
+        let Ok(realms) = ctx.store().view(&ctx.request(), Freshness::Local, list).await else { return ctx.record_failure() };
+        for realm in realms.value.into_iter().map(|realm| realm.key) {
             if self.migrated.contains(&realm) {
                 continue;
             }
-            match migrate(work, &realm).await {
+            match migrate(ctx, &realm).await {
                 Ok(()) => drop(self.migrated.insert(realm)),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "failed to bind group names to IDs; will retry");
-                    work.failed();
+                    ctx.record_failure();
                 }
             }
         }
     }
 }
 
-async fn migrate(work: &Work, realm: &RealmId) -> Result<(), StoreError> {
-    let mut pace = Pace::default();
-    while !work.is_over()
-        && work.store().transact(&work.request(), |tx| references::migrate_step(tx, realm)).await?.answer
+async fn migrate(ctx: &JobContext, realm: &RealmId) -> Result<(), StoreError> {
+    let mut pace = WorkPacer::default();
+    while !ctx.is_cancelled()
+        && ctx.store().transact(&ctx.request(), |tx| references::migrate_step(tx, realm)).await?.value
     {
-        work.done();
-        pace.rest().await;
+        ctx.record_success();
+        pace.pause().await;
     }
-    let find = |view: &View<'_>| domain::references::unresolved(view, realm);
-    let count = work.store().view(&work.request(), Freshness::Local, find).await?.answer.len();
+    let find = |view: &View<'_>| domain::references::list_unresolved(view, realm);
+    let count = ctx.store().view(&ctx.request(), Freshness::Local, find).await?.value.len();
     if count != 0 {
         tracing::warn!(%realm, count, "settings or policies refer to objects that do not exist; `woadctl report weak` lists them");
     }

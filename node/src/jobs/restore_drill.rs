@@ -3,41 +3,41 @@
 use std::time::Duration;
 
 use raft_store_core::Freshness;
-use woad_identity::settings::{drill_due, note_drill};
+use woad_identity::settings::{find_due_drill, save_drill_result};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The job that runs restore drills when they are due.
 #[derive(Default)]
-pub(super) struct RestoreDrill;
+pub(super) struct RestoreDrillJob;
 
-impl Job for RestoreDrill {
+impl Job for RestoreDrillJob {
     const NAME: &'static str = "restore_drill";
-    const EVERY: Duration = Duration::from_secs(5);
+    const INTERVAL: Duration = Duration::from_secs(5);
 
-    async fn round(&mut self, work: &Work) {
-        let Some(backups) = work.backups.as_ref().filter(|backups| backups.has_whole_backup()) else { return };
-        let found = work.store().view(&work.request(), Freshness::Local, |view| drill_due(view)).await;
-        let Ok(found) = found else { return work.failed() };
-        let Some(schedule) = found.answer else { return };
-        if work.confirm(|_| Ok(())).await.is_err() {
-            return work.failed();
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let Some(backups) = ctx.backups.as_ref().filter(|backups| backups.has_verified_backup()) else { return };
+        let due = ctx.store().view(&ctx.request(), Freshness::Local, |view| find_due_drill(view)).await;
+        let Ok(due) = due else { return ctx.record_failure() };
+        let Some(schedule) = due.value else { return };
+        if ctx.confirm(|_| Ok(())).await.is_err() {
+            return ctx.record_failure();
         }
         tracing::info!(place = schedule.to, "starting a restore drill");
-        let Some(outcome) = backups.drill(&schedule).await else { return };
-        let (name, fault) = (&outcome.backup, &outcome.fault);
-        if fault.is_empty() {
+        let Some(outcome) = backups.run_drill(&schedule).await else { return };
+        let (name, failure) = (&outcome.backup, &outcome.fault);
+        if failure.is_empty() {
             tracing::info!(backup = name, "the latest backup was restored in a drill, and all checks passed");
         } else {
             tracing::warn!(
                 backup = name,
-                error = fault,
+                error = failure,
                 place = schedule.to,
                 "a restore drill failed; will retry"
             );
         }
-        let by = work.caller();
-        let noted = work.store().transact(&work.request(), |tx| note_drill(tx, &schedule.to, name, fault, &by)).await;
-        if noted.is_ok() && fault.is_empty() { work.done() } else { work.failed() }
+        let caller = ctx.caller();
+        let recorded = ctx.store().transact(&ctx.request(), |tx| save_drill_result(tx, &schedule.to, name, failure, &caller)).await;
+        if recorded.is_ok() && failure.is_empty() { ctx.record_success() } else { ctx.record_failure() }
     }
 }

@@ -5,36 +5,36 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError};
 use woad_authorization::review;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The job that advances access reviews.
 #[derive(Default)]
-pub(super) struct Reviews;
+pub(super) struct AccessReviewJob;
 
-impl Job for Reviews {
+impl Job for AccessReviewJob {
     const NAME: &'static str = "reviews";
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        if let Err(error) = all(work).await {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        if let Err(error) = advance_due_reviews(ctx).await {
             tracing::warn!(%error, "failed to advance an access review; will retry");
-            work.failed();
+            ctx.record_failure();
         }
     }
 }
 
-async fn all(work: &Work) -> Result<(), StoreError> {
-    let found = work.store().view(&work.request(), Freshness::Local, review::due).await?.answer;
-    work.metrics.reviews_held.set(i64::try_from(found.held).unwrap_or(i64::MAX));
-    for campaign in found.due {
-        let (mut cursor, caller) = (None, work.caller());
-        while !work.is_over() {
-            cursor = work
+async fn advance_due_reviews(ctx: &JobContext) -> Result<(), StoreError> {
+    let reviews = ctx.store().view(&ctx.request(), Freshness::Local, review::find_due).await?.value;
+    ctx.metrics.reviews_held.set(i64::try_from(reviews.held).unwrap_or(i64::MAX));
+    for campaign in reviews.due {
+        let (mut cursor, caller) = (None, ctx.caller());
+        while !ctx.is_cancelled() {
+            cursor = ctx
                 .store()
-                .transact(&work.request(), |tx| review::step(tx, &campaign, cursor.as_ref(), &caller))
+                .transact(&ctx.request(), |tx| review::run_step(tx, &campaign, cursor.as_ref(), &caller))
                 .await?
-                .answer;
-            work.done();
+                .value;
+            ctx.record_success();
             if cursor.is_none() {
                 break;
             }

@@ -3,42 +3,42 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_authorization::sweep::Sweep;
-use woad_http::Pace;
+use woad_authorization::sweep::SweepCursor;
+use woad_http::WorkPacer;
 use woad_identity::realm;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The job that removes these leftover records. It skips its first round, because a new leader has more urgent work and
 /// the records are harmless.
 #[derive(Default)]
-pub(super) struct RoleRemains {
+pub(super) struct RoleCleanupJob {
     has_waited: bool,
 }
 
-impl Job for RoleRemains {
+impl Job for RoleCleanupJob {
     const NAME: &'static str = "role-remains";
-    const EVERY: Duration = Duration::from_secs(3600);
+    const INTERVAL: Duration = Duration::from_secs(3600);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         if std::mem::replace(&mut self.has_waited, true)
-            && let Err(error) = all(work).await
+            && let Err(error) = sweep_realms(ctx).await
         {
             tracing::warn!(%error, "failed to remove the remaining records of deleted roles; will retry");
-            work.failed();
+            ctx.record_failure();
         }
     }
 }
 
-async fn all(work: &Work) -> Result<(), StoreError> {
-    let mut pace = Pace::default();
-    for realm in work.store().view(&work.request(), Freshness::Local, |view| realm::list(view)).await?.answer {
-        let mut next = Some(Sweep::default());
-        while let Some(sweep) = next.filter(|_| !work.is_over()) {
-            next = work.store().transact(&work.request(), |tx| sweep.step(tx, &realm.key)).await?.answer;
-            pace.rest().await;
+async fn sweep_realms(ctx: &JobContext) -> Result<(), StoreError> {
+    let mut pace = WorkPacer::default();
+    for realm in ctx.store().view(&ctx.request(), Freshness::Local, |view| realm::list(view)).await?.value {
+        let mut next = Some(SweepCursor::default());
+        while let Some(sweep) = next.filter(|_| !ctx.is_cancelled()) {
+            next = ctx.store().transact(&ctx.request(), |tx| sweep.step(tx, &realm.key)).await?.value;
+            pace.pause().await;
         }
-        work.done();
+        ctx.record_success();
     }
     Ok(())
 }

@@ -2,75 +2,75 @@
 
 use std::time::{Duration, SystemTime};
 
-use raft_store_core::{Abort, Freshness, StoreError, View};
+use raft_store_core::{AbortError, Freshness, StoreError, View};
 use woad_identity::keys::{self, GeneratedKey, SigningAlg, generate};
 use woad_identity::{Kid, RealmId, realm};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The interval between checks. It uses the wall clock, like all deadlines here, which have days of slack.
-const LOOK: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The job that rotates signing keys.
 #[derive(Default)]
-pub(super) struct SigningKeys {
-    looked: Option<SystemTime>,
+pub(super) struct KeyRotationJob {
+    last_check: Option<SystemTime>,
 }
 
-impl Job for SigningKeys {
+impl Job for KeyRotationJob {
     const NAME: &'static str = "signing_keys";
     // Short, so that a change of the wall clock is noticed soon.
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         let now = SystemTime::now();
-        if self.looked.is_some_and(|last| now.duration_since(last).is_ok_and(|past| past < LOOK)) {
+        if self.last_check.is_some_and(|last| now.duration_since(last).is_ok_and(|elapsed| elapsed < CHECK_INTERVAL)) {
             return;
         }
-        self.looked = Some(now);
-        let found = work.store().view(&work.request(), Freshness::Local, due).await;
-        let Ok(found) = found else { return work.failed() };
-        for (realm, algs) in found.answer {
-            if work.is_over() {
+        self.last_check = Some(now);
+        let due = ctx.store().view(&ctx.request(), Freshness::Local, find_due).await;
+        let Ok(due) = due else { return ctx.record_failure() };
+        for (realm, algs) in due.value {
+            if ctx.is_cancelled() {
                 return;
             }
-            match step(work, &realm, algs).await {
-                Ok(()) => work.done(),
+            match rotate_keys(ctx, &realm, algs).await {
+                Ok(()) => ctx.record_success(),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "failed to rotate signing keys; will retry");
-                    work.failed();
+                    ctx.record_failure();
                 }
             }
         }
     }
 }
 
-fn due(view: &View<'_>) -> Result<Vec<(RealmId, Vec<SigningAlg>)>, Abort> {
-    let mut all = Vec::new();
+fn find_due(view: &View<'_>) -> Result<Vec<(RealmId, Vec<SigningAlg>)>, AbortError> {
+    let mut due = Vec::new();
     for realm in realm::list(view)? {
-        all.extend(keys::due(view, &realm.key)?.map(|algs| (realm.key, algs)));
+        due.extend(keys::find_due_algorithms(view, &realm.key)?.map(|algs| (realm.key, algs)));
     }
-    Ok(all)
+    Ok(due)
 }
 
-async fn step(work: &Work, realm: &RealmId, algs: Vec<SigningAlg>) -> Result<(), StoreError> {
-    let mut made = Vec::new();
+async fn rotate_keys(ctx: &JobContext, realm: &RealmId, algs: Vec<SigningAlg>) -> Result<(), StoreError> {
+    let mut new_keys = Vec::new();
     for alg in algs {
-        made.extend(make(work, alg).await);
+        new_keys.extend(generate_key(ctx, alg).await);
     }
-    let by = work.caller();
-    work.store().transact(&work.request(), |tx| keys::take_due(tx, realm, &made, &by)).await?;
-    for key in made {
+    let caller = ctx.caller();
+    ctx.store().transact(&ctx.request(), |tx| keys::apply_due_rotation(tx, realm, &new_keys, &caller)).await?;
+    for key in new_keys {
         tracing::info!(%realm, kid = %key.kid, alg = key.alg.name(), "the next signing key was published");
     }
     Ok(())
 }
 
 /// Generates a key. Returns `None` if no randomness is available; the next round then retries.
-async fn make(work: &Work, alg: SigningAlg) -> Option<GeneratedKey> {
+async fn generate_key(ctx: &JobContext, alg: SigningAlg) -> Option<GeneratedKey> {
     let mut random = [0; 8];
-    work.services.random.fill(&mut random).ok()?;
-    let kid = Kid::fresh(alg.name(), random);
+    ctx.services.random.fill(&mut random).ok()?;
+    let kid = Kid::from_random(alg.name(), random);
     // Generating an RSA key takes a few hundred ms.
     tokio::task::spawn_blocking(move || generate(alg, kid)).await.ok()?.ok()
 }

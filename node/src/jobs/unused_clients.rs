@@ -5,33 +5,33 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError};
 use woad_identity::client::registration;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 
 /// The maximum number of steps in one round. The next round continues.
-const STEPS_AT_ONCE: usize = 64;
+const MAX_STEPS_PER_ROUND: usize = 64;
 
 /// The job that deletes unused dynamically registered clients.
 #[derive(Default)]
-pub(super) struct UnusedClients;
+pub(super) struct UnusedClientsJob;
 
-impl Job for UnusedClients {
+impl Job for UnusedClientsJob {
     const NAME: &'static str = "unused_clients";
-    const EVERY: Duration = Duration::from_secs(2);
+    const INTERVAL: Duration = Duration::from_secs(2);
 
-    async fn round(&mut self, work: &Work) {
-        for _ in 0..STEPS_AT_ONCE {
-            if work.is_over() {
+    async fn run_round(&mut self, ctx: &JobContext) {
+        for _ in 0..MAX_STEPS_PER_ROUND {
+            if ctx.is_cancelled() {
                 return;
             }
-            match step(work).await {
+            match delete_batch(ctx).await {
                 Ok(0) => return,
                 Ok(deleted) => {
                     tracing::info!(deleted, "deleted unused dynamically registered clients");
-                    work.done();
+                    ctx.record_success();
                 }
                 Err(error) => {
                     tracing::warn!(%error, "failed to delete unused clients; will retry");
-                    return work.failed();
+                    return ctx.record_failure();
                 }
             }
         }
@@ -39,21 +39,21 @@ impl Job for UnusedClients {
 }
 
 /// Deletes one batch of clients, and returns their number.
-async fn step(work: &Work) -> Result<usize, StoreError> {
-    let request = work.request();
-    let due = work.store().view(&request, Freshness::Local, registration::due).await?.answer;
+async fn delete_batch(ctx: &JobContext) -> Result<usize, StoreError> {
+    let request = ctx.request();
+    let due = ctx.store().view(&request, Freshness::Local, registration::list_expired).await?.value;
     if due.is_empty() {
         return Ok(0);
     }
-    let by = work.caller();
-    Ok(work.store().transact(&request, |tx| registration::expire(tx, &due, &by)).await?.answer)
+    let caller = ctx.caller();
+    Ok(ctx.store().transact(&request, |tx| registration::expire(tx, &due, &caller)).await?.value)
 }
 
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::client::registration::{Registration, Registrations};
+    use woad_identity::client::registration::{ClientRegistration, Registrations};
     use woad_identity::client::{Client, Clients};
     use woad_identity::{ClientId, RealmId};
 
@@ -63,7 +63,7 @@ mod tests {
     const UNUSED: u8 = 30;
 
     #[tokio::test]
-    async fn unused_clients_go_in_steps_and_others_stay() {
+    async fn unused_clients_are_deleted_in_steps_and_others_are_kept() {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
         for number in 0..UNUSED + 2 {
@@ -72,16 +72,16 @@ mod tests {
             let at = (realm.clone(), ClientId::from_random([number; 16]));
             let made = memory.run(|tx| {
                 tx.put::<Clients>(at.clone(), Client::default())?.unwrap();
-                tx.put::<Registrations>(at.clone(), Registration { ends_ms, ..Registration::default() })?.unwrap();
+                tx.put::<Registrations>(at.clone(), ClientRegistration { ends_ms, ..ClientRegistration::default() })?.unwrap();
                 Ok(TxDecision::Commit(()))
             });
             made.unwrap();
         }
-        let work = Work::on(&memory, UnusedClients::NAME);
-        UnusedClients.round(&work).await;
+        let ctx = JobContext::for_test(&memory, UnusedClientsJob::NAME);
+        UnusedClientsJob.run_round(&ctx).await;
         let left =
-            memory.look(|view| Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::due(view)?)));
+            memory.with_view(|view| Ok((view.count(<Clients as raft_store_core::Table>::ID)?, registration::list_expired(view)?)));
         assert_eq!(left.unwrap(), (2, vec![]));
-        assert_eq!(work.metrics.steps(UnusedClients::NAME, "done"), 3);
+        assert_eq!(ctx.metrics.steps(UnusedClientsJob::NAME, "done"), 3);
     }
 }

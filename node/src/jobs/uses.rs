@@ -1,35 +1,35 @@
-//! Records, on every node, which users and clients were active: see [`woad_identity::uses`].
+//! Records, on every node, which users and clients were active: see [`woad_identity::activity`].
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Request, StoreError};
+use raft_store_core::{Freshness, StoreRequest, StoreError};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::uses;
+use woad_identity::activity;
 
 /// The interval between writes. A crash loses at most this much activity, which the next use records again.
-const EVERY: Duration = Duration::from_secs(60);
+const FLUSH_INTERVAL: Duration = Duration::from_secs(60);
 /// The number of users and clients that are looked up together, to keep request latency low.
-const LOOKED_UP: usize = 1000;
+const LOOKUP_BATCH_SIZE: usize = 1000;
 /// The number of users and clients per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
-const STEP: usize = 100;
+const WRITE_BATCH_SIZE: usize = 100;
 
 /// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, stop: CancellationToken) {
-    while tokio::time::timeout(EVERY, stop.cancelled()).await.is_err() {
-        if let Err(error) = write(&services).await {
+    while tokio::time::timeout(FLUSH_INTERVAL, stop.cancelled()).await.is_err() {
+        if let Err(error) = flush(&services).await {
             tracing::debug!(%error, "failed to record the last activity of users and clients");
         }
     }
 }
 
 /// Records the users and clients that were active since the last flush.
-async fn write(services: &Services) -> Result<(), StoreError> {
-    let request = Request::new("uses");
-    for seen in services.uses.take().chunks(LOOKED_UP) {
-        let due = services.store.view(&request, Freshness::Local, |view| uses::due(view, seen)).await?.answer;
-        for some in due.chunks(STEP) {
-            services.store.transact(&request, |tx| uses::write(tx, some)).await?;
+async fn flush(services: &Services) -> Result<(), StoreError> {
+    let request = StoreRequest::new("uses");
+    for active in services.activity.drain().chunks(LOOKUP_BATCH_SIZE) {
+        let due = services.store.view(&request, Freshness::Local, |view| activity::filter_due(view, active)).await?.value;
+        for batch in due.chunks(WRITE_BATCH_SIZE) {
+            services.store.transact(&request, |tx| activity::write(tx, batch)).await?;
         }
     }
     Ok(())
@@ -39,15 +39,15 @@ async fn write(services: &Services) -> Result<(), StoreError> {
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Read as _, Store, Timestamp, TxDecision};
-    use woad_identity::ending::Whose;
-    use woad_identity::last_use::{self, Moment};
+    use woad_identity::expiry::LifecycleSubject;
+    use woad_identity::last_use::{self, TimestampKey};
     use woad_identity::user::{User, Users};
     use woad_identity::{RealmId, UserId};
 
     use super::*;
 
     #[tokio::test]
-    async fn a_use_is_written_down_once_a_day() {
+    async fn activity_is_recorded_once_a_day() {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_identity::tables());
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(std::sync::Arc::<MemoryStore>::clone(&memory)), metrics);
@@ -58,17 +58,17 @@ mod tests {
             Ok(TxDecision::Commit(()))
         });
         put.unwrap();
-        let last = |who| memory.look(|view| last_use::at(view, &realm, Moment::Used(who))).unwrap();
-        let revision = || memory.look(|view| Ok(view.revision())).unwrap();
+        let last = |who| memory.with_view(|view| last_use::get(view, &realm, TimestampKey::Used(who))).unwrap();
+        let revision = || memory.with_view(|view| Ok(view.revision())).unwrap();
         for hours in [0, 23, 1] {
-            let now = memory.look(|view| Ok(view.now())).unwrap().plus_ms(hours * 3_600_000);
+            let now = memory.with_view(|view| Ok(view.now())).unwrap().plus_ms(hours * 3_600_000);
             memory.set_now(now);
             let before = revision();
             for _ in 0..1_000 {
-                services.uses.note(&realm, Whose::Person(mira));
+                services.activity.record(&realm, LifecycleSubject::User(mira));
             }
-            services.uses.note(&realm, Whose::Person(nobody));
-            write(&services).await.unwrap();
+            services.activity.record(&realm, LifecycleSubject::User(nobody));
+            flush(&services).await.unwrap();
             assert_eq!(revision() != before, hours != 23);
             assert_eq!(last(mira) == Some(now), hours != 23);
         }

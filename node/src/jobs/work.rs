@@ -4,18 +4,18 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use raft_store_core::{Request, Store};
+use raft_store_core::{StoreRequest, Store};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::{Caller, RealmId};
 
-use super::{JobMetrics, Post};
-use crate::backup::Backups;
+use super::{JobMetrics, MessageDispatcher};
+use crate::backup::BackupService;
 use crate::leadership::Leadership;
 
 /// The dependencies of a job while this node is the leader.
 #[derive(Clone)]
-pub(super) struct Work {
+pub(super) struct JobContext {
     /// The services shared with request handlers: randomness, metrics, pages.
     pub(super) services: Services,
     /// This node's ID.
@@ -23,30 +23,30 @@ pub(super) struct Work {
     pub(super) leadership: Leadership,
     pub(super) metrics: JobMetrics,
     /// This node's backup service, or `None` if its store does not support backups.
-    pub(super) backups: Option<Arc<Backups>>,
+    pub(super) backups: Option<Arc<BackupService>>,
     /// The dispatcher for outbox messages.
-    pub(super) post: Arc<Post>,
+    pub(super) dispatcher: Arc<MessageDispatcher>,
     /// The data directory, where large files are kept temporarily.
-    pub(super) folder: PathBuf,
+    pub(super) data_dir: PathBuf,
     /// The job's name.
     pub(super) job: &'static str,
     pub(super) stop: CancellationToken,
 }
 
-impl Work {
+impl JobContext {
     pub(super) fn new(
         services: Services,
         node: u64,
         leadership: Leadership,
         metrics: JobMetrics,
-        post: Arc<Post>,
+        dispatcher: Arc<MessageDispatcher>,
         stop: CancellationToken,
     ) -> Self {
-        Self { services, node, leadership, metrics, backups: None, post, folder: PathBuf::new(), job: "", stop }
+        Self { services, node, leadership, metrics, backups: None, dispatcher, data_dir: PathBuf::new(), job: "", stop }
     }
 
     /// Returns a copy of the context for one job, valid until `stop` is cancelled.
-    pub(super) fn of(&self, job: &'static str, stop: &CancellationToken) -> Self {
+    pub(super) fn for_job(&self, job: &'static str, stop: &CancellationToken) -> Self {
         Self { job, stop: stop.clone(), ..self.clone() }
     }
 
@@ -56,8 +56,8 @@ impl Work {
     }
 
     /// Creates a store request with the job's name in its ID.
-    pub(super) fn request(&self) -> Request {
-        Request::new(format!("job:{}", self.job))
+    pub(super) fn request(&self) -> StoreRequest {
+        StoreRequest::new(format!("job:{}", self.job))
     }
 
     /// Returns the job's identity in the audit log.
@@ -66,13 +66,13 @@ impl Work {
     }
 
     /// Returns whether this node is stopping or has lost leadership. Jobs check this between steps.
-    pub(super) fn is_over(&self) -> bool {
+    pub(super) fn is_cancelled(&self) -> bool {
         self.stop.is_cancelled()
     }
 
     /// Counts a completed step.
-    pub(super) fn done(&self) {
-        self.metrics.step(self.job, "done");
+    pub(super) fn record_success(&self) {
+        self.metrics.record_step(self.job, "done");
     }
 
     /// Reports, at the end of a round, the realms for which the outbox had no room.
@@ -81,19 +81,19 @@ impl Work {
     }
 
     /// Counts a failed step.
-    pub(super) fn failed(&self) {
-        self.metrics.step(self.job, "failed");
+    pub(super) fn record_failure(&self) {
+        self.metrics.record_step(self.job, "failed");
     }
 }
 
 #[cfg(test)]
-impl Work {
+impl JobContext {
     /// Creates the context for one job on an in-memory store.
-    pub(super) fn on(memory: &Arc<raft_store_core::memory::MemoryStore>, job: &'static str) -> Self {
+    pub(super) fn for_test(memory: &Arc<raft_store_core::memory::MemoryStore>, job: &'static str) -> Self {
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<raft_store_core::memory::MemoryStore>::clone(memory)), metrics);
-        let post = Arc::new(Post::new(None, Arc::new(woad_outgoing::Outgoing::new([], None))));
+        let dispatcher = Arc::new(MessageDispatcher::new(None, Arc::new(woad_outgoing::OutgoingClient::new([], None))));
         let leadership = Leadership::new(services.store.clone(), || true);
-        Self { job, ..Self::new(services, 1, leadership, JobMetrics::new().unwrap(), post, CancellationToken::new()) }
+        Self { job, ..Self::new(services, 1, leadership, JobMetrics::new().unwrap(), dispatcher, CancellationToken::new()) }
     }
 }

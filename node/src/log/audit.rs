@@ -17,10 +17,10 @@ pub fn observer() -> Arc<AuditObserver> {
         if !tracing::enabled!(target: TARGET, Level::INFO) {
             return Box::new(|_| ());
         }
-        let lines = audit::lines(evaluated);
+        let lines = audit::build_log_lines(evaluated);
         Box::new(move |commit| {
             for line in lines {
-                tracing::info!(target: TARGET, "{}", line.text(commit));
+                tracing::info!(target: TARGET, "{}", line.into_json(commit));
             }
         })
     })

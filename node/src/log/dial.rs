@@ -8,23 +8,23 @@ use serde::Deserialize;
 use serde_json::json;
 use tracing_subscriber::EnvFilter;
 
-use super::level::{LevelError, filter};
+use super::level::{LogLevelError, parse_filter};
 
 /// A callback that replaces the logger's filter.
-type Turn = Box<dyn Fn(EnvFilter) + Send + Sync>;
+type ReloadFilter = Box<dyn Fn(EnvFilter) + Send + Sync>;
 
 /// Process-wide, like the logger.
-static DIAL: OnceLock<Dial> = OnceLock::new();
+static LEVEL_CONTROL: OnceLock<LevelControl> = OnceLock::new();
 
-struct Dial {
-    turn: Turn,
+struct LevelControl {
+    reload: ReloadFilter,
     configured: String,
-    now: Mutex<Now>,
+    state: Mutex<LevelOverride>,
 }
 
 /// An operator's request to change the log level.
 #[derive(Deserialize)]
-struct Wanted {
+struct SetLevelRequest {
     /// The new level. `None` restores the configured level.
     level: Option<String>,
     seconds: u64,
@@ -32,37 +32,37 @@ struct Wanted {
 
 /// The level that currently overrides the configuration.
 #[derive(Default)]
-struct Now {
+struct LevelOverride {
     level: Option<(String, SystemTime)>,
     /// Incremented by each change, so that the timer of an earlier override does not reset a later one.
-    turns: u64,
+    generation: u64,
 }
 
 /// Registers the callback that changes the level. Only the first call has an effect.
-pub(super) fn install(configured: &str, turn: impl Fn(EnvFilter) + Send + Sync + 'static) {
-    let _ = DIAL.set(Dial { turn: Box::new(turn), configured: configured.to_owned(), now: Mutex::default() });
+pub(super) fn install(configured: &str, reload: impl Fn(EnvFilter) + Send + Sync + 'static) {
+    let _ = LEVEL_CONTROL.set(LevelControl { reload: Box::new(reload), configured: configured.to_owned(), state: Mutex::default() });
 }
 
 /// Returns this node's log level as JSON.
 #[must_use]
-pub fn level() -> Option<String> {
-    DIAL.get().map(Dial::told)
+pub fn current_level() -> Option<String> {
+    LEVEL_CONTROL.get().map(LevelControl::to_json)
 }
 
 /// Changes the log level at another node's request, and returns the new level as JSON. Must be called within a runtime.
 #[must_use]
-pub fn set_level(wanted: &str) -> Option<String> {
-    let dial = DIAL.get()?;
-    Some(match dial.set(&serde_json::from_str(wanted).ok()?) {
-        Ok(()) => dial.told(),
+pub fn set_level(request: &str) -> Option<String> {
+    let control = LEVEL_CONTROL.get()?;
+    Some(match control.set(&serde_json::from_str(request).ok()?) {
+        Ok(()) => control.to_json(),
         Err(error) => json!({ "refused": error.to_string() }).to_string(),
     })
 }
 
-impl Dial {
-    fn told(&self) -> String {
-        let now = self.now.lock();
-        let (level, until) = match &now.level {
+impl LevelControl {
+    fn to_json(&self) -> String {
+        let state = self.state.lock();
+        let (level, until) = match &state.level {
             None => (&self.configured, None),
             Some((level, until)) => (level, until.duration_since(UNIX_EPOCH).ok()),
         };
@@ -70,29 +70,29 @@ impl Dial {
         json!({"level": {"level": level, "until_ms": until_ms}}).to_string()
     }
 
-    fn set(&'static self, wanted: &Wanted) -> Result<(), LevelError> {
-        let mut now = self.now.lock();
-        (self.turn)(filter(wanted.level.as_ref().unwrap_or(&self.configured))?);
-        now.turns += 1;
-        let time = Duration::from_secs(wanted.seconds);
-        now.level = wanted.level.clone().map(|level| (level, SystemTime::now() + time));
-        if now.level.is_some() {
-            tokio::spawn(self.reset_after(time, now.turns));
+    fn set(&'static self, request: &SetLevelRequest) -> Result<(), LogLevelError> {
+        let mut state = self.state.lock();
+        (self.reload)(parse_filter(request.level.as_ref().unwrap_or(&self.configured))?);
+        state.generation += 1;
+        let duration = Duration::from_secs(request.seconds);
+        state.level = request.level.clone().map(|level| (level, SystemTime::now() + duration));
+        if state.level.is_some() {
+            tokio::spawn(self.reset_after(duration, state.generation));
         }
         Ok(())
     }
 
-    async fn reset_after(&self, time: Duration, turns: u64) {
-        tokio::time::sleep(time).await;
-        let mut now = self.now.lock();
-        if now.turns != turns {
+    async fn reset_after(&self, duration: Duration, generation: u64) {
+        tokio::time::sleep(duration).await;
+        let mut state = self.state.lock();
+        if state.generation != generation {
             return;
         }
         // The configured level was already parsed successfully at startup.
-        if let Ok(filter) = filter(&self.configured) {
-            (self.turn)(filter);
+        if let Ok(filter) = parse_filter(&self.configured) {
+            (self.reload)(filter);
         }
-        now.level = None;
+        state.level = None;
         tracing::info!(log_level = self.configured, "the configured log level applies again");
     }
 }

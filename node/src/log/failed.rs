@@ -14,16 +14,16 @@ use tracing_subscriber::layer::Context;
 use tracing_subscriber::registry::LookupSpan;
 
 /// The number of failed requests that are kept.
-const REQUESTS: usize = 2_000;
+const MAX_REQUESTS: usize = 2_000;
 /// The maximum number of reasons kept per request. The next constant limits their length.
-const REASONS: usize = 8;
-const CHARACTERS: usize = 400;
+const MAX_REASONS: usize = 8;
+const MAX_REASON_CHARS: usize = 400;
 
 /// The number of trailing characters of a request ID that error pages show. These are random and identify the request;
 /// the start of the ID is a timestamp.
-const SHOWN: usize = 8;
+const REFERENCE_LEN: usize = 8;
 
-struct Failed {
+struct FailedRequest {
     id: String,
     at_ms: u64,
     method: String,
@@ -32,8 +32,8 @@ struct Failed {
     reasons: Vec<String>,
 }
 
-impl Failed {
-    fn told(&self) -> Value {
+impl FailedRequest {
+    fn to_json(&self) -> Value {
         json!({
             "id": self.id, "at_ms": self.at_ms, "method": self.method, "route": self.route, "status": self.status,
             "reasons": self.reasons,
@@ -42,34 +42,34 @@ impl Failed {
 }
 
 /// Process-wide, like the logger.
-static FAILED: Mutex<VecDeque<Failed>> = Mutex::new(VecDeque::new());
+static FAILED_REQUESTS: Mutex<VecDeque<FailedRequest>> = Mutex::new(VecDeque::new());
 
 /// Returns the details of a failed request, given its ID or the suffix that error pages show. Returns `None` if the
 /// request is unknown.
 #[must_use]
 pub fn explain(reference: &str) -> Option<Value> {
-    let all = FAILED.lock();
-    let meant = |failed: &&Failed| reference.len() >= SHOWN && failed.id.ends_with(reference);
-    all.iter().rev().find(meant).map(Failed::told)
+    let requests = FAILED_REQUESTS.lock();
+    let is_match = |failed: &&FailedRequest| reference.len() >= REFERENCE_LEN && failed.id.ends_with(reference);
+    requests.iter().rev().find(is_match).map(FailedRequest::to_json)
 }
 
 /// Returns all recorded failed requests, newest first.
 #[must_use]
 pub fn failed_requests() -> Vec<Value> {
-    FAILED.lock().iter().rev().map(Failed::told).collect()
+    FAILED_REQUESTS.lock().iter().rev().map(FailedRequest::to_json).collect()
 }
 
 /// The reasons logged so far for a span's request.
-struct Reasons(Vec<String>);
+struct LoggedReasons(Vec<String>);
 
 /// Collects an event's text: its message, then the other fields.
 #[derive(Default)]
-struct Text {
+struct EventTextVisitor {
     message: String,
     fields: String,
 }
 
-impl Visit for Text {
+impl Visit for EventTextVisitor {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         // Writing to a string cannot fail.
         let _ = match field.name() {
@@ -87,14 +87,14 @@ impl Visit for Text {
 
 /// Collects the text fields of an access log line.
 #[derive(Default)]
-struct Access {
+struct AccessLogVisitor {
     id: String,
     method: String,
     route: String,
     status: u64,
 }
 
-impl Visit for Access {
+impl Visit for AccessLogVisitor {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
             "request_id" => self.id = format!("{value:?}"),
@@ -111,9 +111,9 @@ impl Visit for Access {
 
 /// Reads only the status, which costs successful requests almost nothing.
 #[derive(Default)]
-struct Status(u64);
+struct StatusVisitor(u64);
 
-impl Visit for Status {
+impl Visit for StatusVisitor {
     fn record_debug(&mut self, _: &Field, _: &dyn fmt::Debug) {}
 
     fn record_u64(&mut self, field: &Field, value: u64) {
@@ -125,47 +125,47 @@ impl Visit for Status {
 
 /// A layer that records failed requests for [`explain`]. It sees only the events that `log.level` lets through.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct FailedRequests;
+pub(super) struct FailedRequestsLayer;
 
-impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequests {
+impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for FailedRequestsLayer {
     fn on_event(&self, event: &Event<'_>, context: Context<'_, S>) {
-        let about = event.metadata();
+        let metadata = event.metadata();
         let request = || context.event_scope(event)?.find(|span| span.name() == "request");
-        if about.target() == "woad::access" {
-            let mut status = Status::default();
+        if metadata.target() == "woad::access" {
+            let mut status = StatusVisitor::default();
             event.record(&mut status);
             if status.0 < 400 {
                 return;
             }
-            let mut access = Access { status: status.0, ..Access::default() };
+            let mut access = AccessLogVisitor { status: status.0, ..AccessLogVisitor::default() };
             event.record(&mut access);
-            let reasons = request().and_then(|span| span.extensions_mut().remove::<Reasons>());
-            remember(access, reasons.map(|Reasons(texts)| texts).unwrap_or_default());
-        } else if (about.fields().field("reason").is_some() || *about.level() <= Level::WARN)
+            let reasons = request().and_then(|span| span.extensions_mut().remove::<LoggedReasons>());
+            record_failure(access, reasons.map(|LoggedReasons(texts)| texts).unwrap_or_default());
+        } else if (metadata.fields().field("reason").is_some() || *metadata.level() <= Level::WARN)
             && let Some(span) = request()
         {
-            let mut text = Text::default();
+            let mut text = EventTextVisitor::default();
             event.record(&mut text);
-            let text: String = (text.message + &text.fields).chars().take(CHARACTERS).collect();
+            let text: String = (text.message + &text.fields).chars().take(MAX_REASON_CHARS).collect();
             let mut extensions = span.extensions_mut();
-            match extensions.get_mut::<Reasons>() {
-                Some(Reasons(texts)) if texts.len() < REASONS => texts.push(text),
+            match extensions.get_mut::<LoggedReasons>() {
+                Some(LoggedReasons(texts)) if texts.len() < MAX_REASONS => texts.push(text),
                 Some(_) => {}
-                None => extensions.insert(Reasons(vec![text])),
+                None => extensions.insert(LoggedReasons(vec![text])),
             }
         }
     }
 }
 
-fn remember(access: Access, reasons: Vec<String>) {
+fn record_failure(access: AccessLogVisitor, reasons: Vec<String>) {
     let at = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    let Access { id, method, route, status } = access;
+    let AccessLogVisitor { id, method, route, status } = access;
     let at_ms = u64::try_from(at.as_millis()).unwrap_or_default();
-    let mut all = FAILED.lock();
-    if all.len() >= REQUESTS {
-        all.pop_front();
+    let mut requests = FAILED_REQUESTS.lock();
+    if requests.len() >= MAX_REQUESTS {
+        requests.pop_front();
     }
-    all.push_back(Failed { id, at_ms, method, route, status, reasons });
+    requests.push_back(FailedRequest { id, at_ms, method, route, status, reasons });
 }
 
 #[cfg(test)]
@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn a_failed_request_is_explained_by_its_id() {
-        let subscriber = tracing_subscriber::registry().with(FailedRequests);
+        let subscriber = tracing_subscriber::registry().with(FailedRequestsLayer);
         tracing::subscriber::with_default(subscriber, || {
             request("01a2935b-ff4b487e400e", 400, Some("expired"));
             request("01a2935b-ff4b487e400f", 200, Some("not asked for"));

@@ -16,30 +16,30 @@ use tracing_subscriber::registry::LookupSpan;
 use super::audit;
 
 /// Fields with this name prefix have a JSON value, such as a list or an object. The prefix is omitted from the output.
-const JSON: &str = "json.";
+const JSON_FIELD_PREFIX: &str = "json.";
 
 /// A writer that escapes text for a JSON string (RFC 8259 §7).
-struct Escaped<'a>(&'a mut dyn fmt::Write);
+struct JsonEscaper<'a>(&'a mut dyn fmt::Write);
 
-impl fmt::Write for Escaped<'_> {
+impl fmt::Write for JsonEscaper<'_> {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         let mut rest = text;
         while let Some(at) = rest.bytes().position(|byte| byte < 0x20 || byte == b'"' || byte == b'\\') {
             let (plain, special) = rest.split_at(at);
             self.0.write_str(plain)?;
-            let mut letters = special.chars();
-            match letters.next() {
+            let mut chars = special.chars();
+            match chars.next() {
                 Some('\n') => self.0.write_str("\\n")?,
                 Some('\r') => self.0.write_str("\\r")?,
                 Some('\t') => self.0.write_str("\\t")?,
-                Some(letter @ ('"' | '\\')) => {
+                Some(ch @ ('"' | '\\')) => {
                     self.0.write_char('\\')?;
-                    self.0.write_char(letter)?;
+                    self.0.write_char(ch)?;
                 }
-                Some(letter) => write!(self.0, "\\u{:04x}", u32::from(letter))?,
+                Some(ch) => write!(self.0, "\\u{:04x}", u32::from(ch))?,
                 None => {}
             }
-            rest = letters.as_str();
+            rest = chars.as_str();
         }
         self.0.write_str(rest)
     }
@@ -50,8 +50,8 @@ impl fmt::Write for Escaped<'_> {
 fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
     let at = OffsetDateTime::from(at);
     let mut text = *b"0000-00-00T00:00:00.000000Z";
-    let mut put = |place: usize, digits: usize, mut value: u32| {
-        for digit in text.iter_mut().skip(place).take(digits).rev() {
+    let mut put = |offset: usize, digits: usize, mut value: u32| {
+        for digit in text.iter_mut().skip(offset).take(digits).rev() {
             *digit = b'0' + u8::try_from(value % 10).unwrap_or_default();
             value /= 10;
         }
@@ -67,9 +67,9 @@ fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
 }
 
 /// Collects only an event's message.
-struct Message<'a>(&'a mut String);
+struct MessageVisitor<'a>(&'a mut String);
 
-impl Visit for Message<'_> {
+impl Visit for MessageVisitor<'_> {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         if field.name() == "message" {
             // Writing to a string cannot fail.
@@ -79,86 +79,86 @@ impl Visit for Message<'_> {
 }
 
 /// Writes the members of a JSON object, without its braces.
-struct Members<'a> {
+struct JsonMemberWriter<'a> {
     out: &'a mut dyn fmt::Write,
     first: bool,
     result: fmt::Result,
 }
 
-impl<'a> Members<'a> {
+impl<'a> JsonMemberWriter<'a> {
     const fn new(out: &'a mut dyn fmt::Write, first: bool) -> Self {
         Self { out, first, result: Ok(()) }
     }
 
-    fn member(&mut self, field: &Field, value: impl FnOnce(&mut dyn fmt::Write) -> fmt::Result) {
+    fn write_member(&mut self, field: &Field, value: impl FnOnce(&mut dyn fmt::Write) -> fmt::Result) {
         if self.result.is_err() {
             return;
         }
         let comma = if std::mem::replace(&mut self.first, false) { "" } else { "," };
         // Field names need no escaping: they are identifiers or our own literals.
         let name = field.name();
-        let name = name.strip_prefix("r#").or_else(|| name.strip_prefix(JSON)).unwrap_or(name);
+        let name = name.strip_prefix("r#").or_else(|| name.strip_prefix(JSON_FIELD_PREFIX)).unwrap_or(name);
         let started = [comma, "\"", name, "\":"].into_iter().try_for_each(|part| self.out.write_str(part));
         self.result = started.and_then(|()| value(self.out));
     }
 
-    fn quoted(&mut self, field: &Field, text: impl FnOnce(&mut Escaped<'_>) -> fmt::Result) {
-        self.member(field, |out| {
+    fn write_quoted(&mut self, field: &Field, text: impl FnOnce(&mut JsonEscaper<'_>) -> fmt::Result) {
+        self.write_member(field, |out| {
             out.write_char('"')?;
-            text(&mut Escaped(out))?;
+            text(&mut JsonEscaper(out))?;
             out.write_char('"')
         });
     }
 
-    fn plain(&mut self, field: &Field, value: impl fmt::Display) {
-        self.member(field, |out| write!(out, "{value}"));
+    fn write_plain(&mut self, field: &Field, value: impl fmt::Display) {
+        self.write_member(field, |out| write!(out, "{value}"));
     }
 }
 
-impl Visit for Members<'_> {
+impl Visit for JsonMemberWriter<'_> {
     fn record_f64(&mut self, field: &Field, value: f64) {
-        if value.is_finite() { self.plain(field, value) } else { self.plain(field, "null") }
+        if value.is_finite() { self.write_plain(field, value) } else { self.write_plain(field, "null") }
     }
 
     fn record_i64(&mut self, field: &Field, value: i64) {
-        self.plain(field, value);
+        self.write_plain(field, value);
     }
 
     fn record_u64(&mut self, field: &Field, value: u64) {
-        self.plain(field, value);
+        self.write_plain(field, value);
     }
 
     fn record_i128(&mut self, field: &Field, value: i128) {
-        self.plain(field, value);
+        self.write_plain(field, value);
     }
 
     fn record_u128(&mut self, field: &Field, value: u128) {
-        self.plain(field, value);
+        self.write_plain(field, value);
     }
 
     fn record_bool(&mut self, field: &Field, value: bool) {
-        self.plain(field, value);
+        self.write_plain(field, value);
     }
 
     fn record_str(&mut self, field: &Field, value: &str) {
-        self.quoted(field, |out| out.write_str(value));
+        self.write_quoted(field, |out| out.write_str(value));
     }
 
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
-        if field.name().starts_with(JSON) {
-            return self.member(field, |out| write!(out, "{value:?}"));
+        if field.name().starts_with(JSON_FIELD_PREFIX) {
+            return self.write_member(field, |out| write!(out, "{value:?}"));
         }
-        self.quoted(field, |out| write!(out, "{value:?}"));
+        self.write_quoted(field, |out| write!(out, "{value:?}"));
     }
 }
 
 /// Formats span fields as JSON members without braces.
 #[derive(Clone, Copy, Debug)]
-pub struct Fields;
+pub struct JsonFields;
 
-impl<'writer> FormatFields<'writer> for Fields {
+impl<'writer> FormatFields<'writer> for JsonFields {
     fn format_fields<R: RecordFields>(&self, mut writer: Writer<'writer>, fields: R) -> fmt::Result {
-        let mut members = Members::new(&mut writer, true);
+        let mut members = JsonMemberWriter::new(&mut writer, true);
         fields.record(&mut members);
         members.result
     }
@@ -170,7 +170,7 @@ impl<'writer> FormatFields<'writer> for Fields {
     ) -> fmt::Result {
         let first = current.fields.is_empty();
         let mut writer = current.as_writer();
-        let mut members = Members::new(&mut writer, first);
+        let mut members = JsonMemberWriter::new(&mut writer, first);
         fields.record(&mut members);
         members.result
     }
@@ -178,42 +178,42 @@ impl<'writer> FormatFields<'writer> for Fields {
 
 /// Formats an event as one JSON object: its own fields at the top level, and the enclosing span as one member.
 #[derive(Clone, Copy, Debug)]
-pub struct Lines;
+pub struct JsonFormatter;
 
-impl<S> FormatEvent<S, Fields> for Lines
+impl<S> FormatEvent<S, JsonFields> for JsonFormatter
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
 {
     fn format_event(
         &self,
-        context: &FmtContext<'_, S, Fields>,
+        context: &FmtContext<'_, S, JsonFields>,
         mut writer: Writer<'_>,
         event: &Event<'_>,
     ) -> fmt::Result {
-        let about = event.metadata();
-        if about.target() == audit::TARGET {
+        let metadata = event.metadata();
+        if metadata.target() == audit::TARGET {
             // The audit line's own members come first, in their original order.
             let mut line = String::new();
-            event.record(&mut Message(&mut line));
+            event.record(&mut MessageVisitor(&mut line));
             let members = line.strip_suffix('}').ok_or(fmt::Error)?;
-            return writeln!(writer, "{members},\"level\":\"{}\",\"target\":\"{}\"}}", about.level(), about.target());
+            return writeln!(writer, "{members},\"level\":\"{}\",\"target\":\"{}\"}}", metadata.level(), metadata.target());
         }
         writer.write_str("{\"timestamp\":\"")?;
         write_time(&mut writer, SystemTime::now())?;
         writer.write_str("\",\"level\":\"")?;
-        writer.write_str(about.level().as_str())?;
+        writer.write_str(metadata.level().as_str())?;
         writer.write_char('"')?;
-        let mut members = Members::new(&mut writer, false);
+        let mut members = JsonMemberWriter::new(&mut writer, false);
         event.record(&mut members);
         members.result?;
-        for part in [",\"target\":\"", about.target(), "\""] {
+        for part in [",\"target\":\"", metadata.target(), "\""] {
             writer.write_str(part)?;
         }
         let parent = event.parent().and_then(|id| context.span(id)).or_else(|| context.lookup_current());
         if let Some(span) = parent {
             writer.write_str(",\"span\":{")?;
             let extensions = span.extensions();
-            if let Some(fields) = extensions.get::<FormattedFields<Fields>>().filter(|fields| !fields.is_empty()) {
+            if let Some(fields) = extensions.get::<FormattedFields<JsonFields>>().filter(|fields| !fields.is_empty()) {
                 write!(writer, "{fields},")?;
             }
             write!(writer, "\"name\":\"{}\"}}", span.name())?;
@@ -233,9 +233,9 @@ mod tests {
     use super::*;
 
     #[derive(Clone, Default)]
-    struct Kept(Arc<Mutex<Vec<u8>>>);
+    struct CapturedOutput(Arc<Mutex<Vec<u8>>>);
 
-    impl io::Write for Kept {
+    impl io::Write for CapturedOutput {
         fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
             self.0.lock().unwrap().extend_from_slice(bytes);
             Ok(bytes.len())
@@ -246,7 +246,7 @@ mod tests {
         }
     }
 
-    impl MakeWriter<'_> for Kept {
+    impl MakeWriter<'_> for CapturedOutput {
         type Writer = Self;
 
         fn make_writer(&self) -> Self {
@@ -255,18 +255,18 @@ mod tests {
     }
 
     /// Captures the logged lines and parses them with an independent JSON parser.
-    fn lines(said: impl FnOnce()) -> Vec<Value> {
-        let kept = Kept::default();
-        let builder = tracing_subscriber::fmt().fmt_fields(Fields).event_format(Lines).with_writer(kept.clone());
-        tracing::subscriber::with_default(builder.finish(), said);
-        let bytes = kept.0.lock().unwrap().clone();
+    fn capture_lines(emit: impl FnOnce()) -> Vec<Value> {
+        let captured = CapturedOutput::default();
+        let builder = tracing_subscriber::fmt().fmt_fields(JsonFields).event_format(JsonFormatter).with_writer(captured.clone());
+        tracing::subscriber::with_default(builder.finish(), emit);
+        let bytes = captured.0.lock().unwrap().clone();
         let text = String::from_utf8(bytes).unwrap();
         assert!(text.ends_with('\n'));
         text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 
     #[test]
-    fn a_time_is_written_as_others_write_it() {
+    fn timestamp_matches_the_standard_format() {
         for micros in [0, 1, 951_782_399_999_999, 1_798_761_599_000_100, 4_102_444_800_123_456] {
             let at = SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros);
             let mut text = String::new();
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn every_kind_of_value_is_json() {
         let odd = "a \"b\" \\ c\n\r\t\u{1}\u{7f} ä 🦀";
-        let found = lines(|| {
+        let lines = capture_lines(|| {
             let error: &dyn std::error::Error = &io::Error::other("no \"way\"");
             tracing::warn!(
                 odd,
@@ -296,7 +296,7 @@ mod tests {
                 "said {odd}"
             );
         });
-        let line = &found[0];
+        let line = &lines[0];
         for (name, value) in [
             ("level", json!("WARN")),
             ("odd", json!(odd)),
@@ -320,31 +320,31 @@ mod tests {
 
     #[test]
     fn lists_and_objects_are_not_quoted() {
-        let found = lines(|| tracing::info!("@type" = "T", "json.scopes" = %json!(["a", "b"]), "said"));
-        assert_eq!((&found[0]["@type"], &found[0]["scopes"]), (&json!("T"), &json!(["a", "b"])));
+        let lines = capture_lines(|| tracing::info!("@type" = "T", "json.scopes" = %json!(["a", "b"]), "said"));
+        assert_eq!((&lines[0]["@type"], &lines[0]["scopes"]), (&json!("T"), &json!(["a", "b"])));
     }
 
     #[test]
-    fn a_line_of_the_audit_log_is_its_own_object() {
-        let said = json!({"@type": "T", "timestamp": "T", "message": "a \"b\""});
-        let found = lines(|| tracing::info!(target: audit::TARGET, "{said}"));
-        let mut wanted = said;
-        wanted["level"] = "INFO".into();
-        wanted["target"] = audit::TARGET.into();
-        assert_eq!(found[0].to_string(), wanted.to_string(), "order counts");
+    fn audit_line_keeps_its_own_members() {
+        let emit = json!({"@type": "T", "timestamp": "T", "message": "a \"b\""});
+        let lines = capture_lines(|| tracing::info!(target: audit::TARGET, "{emit}"));
+        let mut expected = emit;
+        expected["level"] = "INFO".into();
+        expected["target"] = audit::TARGET.into();
+        assert_eq!(lines[0].to_string(), expected.to_string(), "order counts");
     }
 
     #[test]
-    fn the_span_around_an_event_is_one_member() {
-        let found = lines(|| {
+    fn enclosing_span_is_written_as_one_member() {
+        let lines = capture_lines(|| {
             let span = tracing::info_span!("request", id = "a\"b", later = tracing::field::Empty);
             span.in_scope(|| tracing::info!("before"));
             span.record("later", 7);
             span.in_scope(|| tracing::info!("after"));
             tracing::info_span!("bare").in_scope(|| tracing::info!("in"));
         });
-        assert_eq!(found[0]["span"], json!({"id": "a\"b", "name": "request"}));
-        assert_eq!(found[1]["span"], json!({"id": "a\"b", "later": 7, "name": "request"}));
-        assert_eq!(found[2]["span"], json!({"name": "bare"}));
+        assert_eq!(lines[0]["span"], json!({"id": "a\"b", "name": "request"}));
+        assert_eq!(lines[1]["span"], json!({"id": "a\"b", "later": 7, "name": "request"}));
+        assert_eq!(lines[2]["span"], json!({"name": "bare"}));
     }
 }

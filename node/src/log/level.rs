@@ -4,14 +4,14 @@ use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::LevelFilter;
 
 /// The level of log targets that the text does not list.
-const REST: LevelFilter = LevelFilter::INFO;
+const DEFAULT_LEVEL: LevelFilter = LevelFilter::INFO;
 /// openraft is very verbose at `info`, so it is capped at this level unless it is listed.
-const OPENRAFT: (&str, LevelFilter) = ("openraft", LevelFilter::WARN);
+const OPENRAFT_CAP: (&str, LevelFilter) = ("openraft", LevelFilter::WARN);
 
 /// An invalid log level. Only levels are accepted, because the logger would treat any other word as a target name and
 /// silence all other targets.
 #[derive(Debug, thiserror::Error)]
-pub enum LevelError {
+pub enum LogLevelError {
     /// The text contains no level.
     #[error("no level is given: use error, warn, info, debug or trace, or levels by target such as info,raft_store=debug")]
     Empty,
@@ -25,32 +25,32 @@ pub enum LevelError {
 ///
 /// # Errors
 /// When the text is empty or contains an invalid part.
-pub fn filter(text: &str) -> Result<EnvFilter, LevelError> {
-    let (mut all, mut parts): (_, Vec<(String, LevelFilter)>) = (None, Vec::new());
-    for written in text.split(',').map(str::trim).filter(|written| !written.is_empty()) {
-        let unknown = || LevelError::Unknown(written.escape_debug().to_string());
-        match written.split_once('=') {
-            None => all = Some(level(written).ok_or_else(unknown)?),
-            Some((name, text)) if is_name(name.trim()) => {
+pub fn parse_filter(text: &str) -> Result<EnvFilter, LogLevelError> {
+    let (mut default_level, mut targets): (_, Vec<(String, LevelFilter)>) = (None, Vec::new());
+    for directive in text.split(',').map(str::trim).filter(|directive| !directive.is_empty()) {
+        let unknown = || LogLevelError::Unknown(directive.escape_debug().to_string());
+        match directive.split_once('=') {
+            None => default_level = Some(parse_level(directive).ok_or_else(unknown)?),
+            Some((name, text)) if is_target_name(name.trim()) => {
                 // Crate names are written with hyphens, but log targets use underscores.
-                parts.push((name.trim().replace('-', "_"), level(text.trim()).ok_or_else(unknown)?));
+                targets.push((name.trim().replace('-', "_"), parse_level(text.trim()).ok_or_else(unknown)?));
             }
             Some(_) => return Err(unknown()),
         }
     }
-    if all.is_none() && parts.is_empty() {
-        return Err(LevelError::Empty);
+    if default_level.is_none() && targets.is_empty() {
+        return Err(LogLevelError::Empty);
     }
-    let all = all.unwrap_or(REST);
-    if !parts.iter().any(|(name, _)| name.starts_with(OPENRAFT.0)) {
-        parts.push((OPENRAFT.0.to_owned(), OPENRAFT.1.min(all)));
+    let default_level = default_level.unwrap_or(DEFAULT_LEVEL);
+    if !targets.iter().any(|(name, _)| name.starts_with(OPENRAFT_CAP.0)) {
+        targets.push((OPENRAFT_CAP.0.to_owned(), OPENRAFT_CAP.1.min(default_level)));
     }
-    let parts = parts.iter().map(|(name, level)| format!("{name}={level}"));
-    let directives: Vec<String> = parts.chain([all.to_string()]).collect();
-    EnvFilter::builder().parse(directives.join(",")).map_err(|_| LevelError::Unknown(text.to_owned()))
+    let targets = targets.iter().map(|(name, level)| format!("{name}={level}"));
+    let directives: Vec<String> = targets.chain([default_level.to_string()]).collect();
+    EnvFilter::builder().parse(directives.join(",")).map_err(|_| LogLevelError::Unknown(text.to_owned()))
 }
 
-fn level(text: &str) -> Option<LevelFilter> {
+fn parse_level(text: &str) -> Option<LevelFilter> {
     // The name that syslog and Python use.
     if text.eq_ignore_ascii_case("warning") {
         return Some(LevelFilter::WARN);
@@ -60,7 +60,7 @@ fn level(text: &str) -> Option<LevelFilter> {
 }
 
 /// Returns whether the text is a valid log target: a crate or one of its modules.
-fn is_name(text: &str) -> bool {
+fn is_target_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b':' | b'-'))
 }
 
@@ -69,15 +69,15 @@ mod tests {
     use super::*;
 
     /// Returns the filter's directives, sorted.
-    fn read(text: &str) -> Result<Vec<String>, String> {
-        let filter = filter(text).map_err(|error| error.to_string())?.to_string();
+    fn parse_directives(text: &str) -> Result<Vec<String>, String> {
+        let filter = parse_filter(text).map_err(|error| error.to_string())?.to_string();
         let mut directives: Vec<String> = filter.split(',').map(str::to_owned).collect();
         directives.sort();
         Ok(directives)
     }
 
     #[test]
-    fn levels_are_taken_by_part_and_what_is_not_named_is_still_heard() {
+    fn levels_apply_per_target_and_unlisted_targets_are_still_logged() {
         for (text, directives) in [
             ("info", &["info", "openraft=warn"][..]),
             ("WARN", &["openraft=warn", "warn"]),
@@ -88,13 +88,13 @@ mod tests {
             ("error", &["error", "openraft=error"]),
             ("off", &["off", "openraft=off"]),
         ] {
-            assert_eq!(read(text).unwrap(), directives, "{text}");
+            assert_eq!(parse_directives(text).unwrap(), directives, "{text}");
         }
     }
 
     #[test]
-    fn a_word_that_is_no_level_is_refused_by_name() {
-        for (text, why) in [
+    fn unknown_level_is_rejected_and_named() {
+        for (text, reason) in [
             ("inof", "`inof` is no level"),
             ("info.", "`info.` is no level"),
             ("none", "`none` is no level"),
@@ -108,8 +108,8 @@ mod tests {
             ("", "names no level"),
             (" ,", "names no level"),
         ] {
-            let told = read(text).unwrap_err();
-            assert!(told.starts_with(why) && told.contains("trace"), "{text}: {told}");
+            let told = parse_directives(text).unwrap_err();
+            assert!(told.starts_with(reason) && told.contains("trace"), "{text}: {told}");
         }
     }
 }

@@ -48,14 +48,14 @@ impl<S: Subscriber> Layer<S> for OpenraftFilter {
             return true;
         }
         match *event.metadata().level() {
-            Level::ERROR => !is_shutdown_message(&message_of(event)),
-            Level::WARN => self.admit_warning(message_of(event), Instant::now()),
+            Level::ERROR => !is_shutdown_message(&event_message(event)),
+            Level::WARN => self.admit_warning(event_message(event), Instant::now()),
             _ => true,
         }
     }
 }
 
-fn message_of(event: &Event<'_>) -> String {
+fn event_message(event: &Event<'_>) -> String {
     let mut message = String::new();
     event.record(&mut |field: &Field, value: &dyn fmt::Debug| {
         if field.name() == "message" {
@@ -68,7 +68,7 @@ fn message_of(event: &Event<'_>) -> String {
 /// Returns whether a message only reports that Raft has stopped. The messages are in openraft's `raft/raft_inner.rs`,
 /// `raft/stream_append.rs` and `core/heartbeat/worker.rs`.
 fn is_shutdown_message(message: &str) -> bool {
-    // `Fatal::Stopped`, as opposed to a storage error or a panic.
+    // `FatalApplyError::Stopped`, as opposed to a storage error or a panic.
     message.ends_with(": raft stopped")
         // Follows a line with the cause.
         || message.starts_with("failed to receive from RaftCore")
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_requested_stop_is_no_error_but_a_failure_is() {
+    fn shutdown_errors_are_dropped_but_failures_are_kept() {
         for (message, expected) in [
             ("stream_append: RaftCore stopped: raft stopped", 0),
             ("failed to send RaftMsg to RaftCore: Vote, error: raft stopped", 0),
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lasting_warning_is_logged_again_after_the_interval() {
+    fn persistent_warning_is_logged_again_after_the_interval() {
         let (filter, start) = (OpenraftFilter::default(), Instant::now());
         let admit = |seconds| filter.admit_warning("unreachable".to_owned(), start + Duration::from_secs(seconds));
         assert_eq!([0, 9, 10, 19, 20].map(admit), [true, false, true, false, true]);

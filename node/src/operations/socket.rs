@@ -37,11 +37,11 @@ pub enum SocketError {
 
 /// A guard that removes the socket file when dropped.
 #[derive(Debug)]
-pub struct Socket {
+pub struct SocketGuard {
     path: PathBuf,
 }
 
-impl Drop for Socket {
+impl Drop for SocketGuard {
     fn drop(&mut self) {
         // No process listens on it any more. If this fails, the next start replaces it.
         let _ = fs::remove_file(&self.path);
@@ -52,9 +52,9 @@ impl Drop for Socket {
 ///
 /// # Errors
 /// [`SocketError::TooLong`] or [`SocketError::NotAFile`].
-pub fn path_fits(path: &Path) -> Result<(), SocketError> {
-    let making = making(path)?.join("s");
-    if path.as_os_str().as_bytes().len().max(making.as_os_str().as_bytes().len()) > MAX_PATH {
+pub fn validate_path(path: &Path) -> Result<(), SocketError> {
+    let staging_path = staging_dir(path)?.join("s");
+    if path.as_os_str().as_bytes().len().max(staging_path.as_os_str().as_bytes().len()) > MAX_PATH {
         return Err(SocketError::TooLong(path.to_owned()));
     }
     Ok(())
@@ -67,22 +67,22 @@ pub fn path_fits(path: &Path) -> Result<(), SocketError> {
 ///
 /// # Errors
 /// When the path is invalid or in use, or a system call fails.
-pub fn bind(path: &Path) -> Result<(UnixListener, Socket), SocketError> {
-    path_fits(path)?;
-    must_be_free(path)?;
-    let folder = making(path)?;
-    let bound = bind_within(&folder, path);
-    let _ = fs::remove_dir(&folder);
+pub fn bind(path: &Path) -> Result<(UnixListener, SocketGuard), SocketError> {
+    validate_path(path)?;
+    ensure_unused(path)?;
+    let dir = staging_dir(path)?;
+    let bound = bind_within(&dir, path);
+    let _ = fs::remove_dir(&dir);
     let listener = bound.map_err(|source| SocketError::Io { path: path.to_owned(), source })?;
-    Ok((listener, Socket { path: path.to_owned() }))
+    Ok((listener, SocketGuard { path: path.to_owned() }))
 }
 
-fn bind_within(folder: &Path, path: &Path) -> io::Result<UnixListener> {
+fn bind_within(dir: &Path, path: &Path) -> io::Result<UnixListener> {
     // Remove the leftovers of a killed process that had the same process ID.
-    let _ = fs::remove_file(folder.join("s"));
-    let _ = fs::remove_dir(folder);
-    DirBuilder::new().mode(0o700).create(folder)?;
-    let inner = folder.join("s");
+    let _ = fs::remove_file(dir.join("s"));
+    let _ = fs::remove_dir(dir);
+    DirBuilder::new().mode(0o700).create(dir)?;
+    let inner = dir.join("s");
     let listener = UnixListener::bind(&inner)?;
     fs::set_permissions(&inner, Permissions::from_mode(0o600))?;
     listener.set_nonblocking(true)?;
@@ -90,14 +90,14 @@ fn bind_within(folder: &Path, path: &Path) -> io::Result<UnixListener> {
     Ok(listener)
 }
 
-fn making(path: &Path) -> Result<PathBuf, SocketError> {
+fn staging_dir(path: &Path) -> Result<PathBuf, SocketError> {
     if path.file_name().is_none() {
         return Err(SocketError::NotAFile(path.to_owned()));
     }
     Ok(path.with_file_name(format!(".w{}", std::process::id())))
 }
 
-fn must_be_free(path: &Path) -> Result<(), SocketError> {
+fn ensure_unused(path: &Path) -> Result<(), SocketError> {
     let kind = match fs::symlink_metadata(path) {
         Ok(meta) => meta.file_type(),
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
@@ -119,20 +119,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_socket_is_private_and_gone_when_dropped() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("woad.sock");
+    fn socket_is_private_and_removed_on_drop() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("woad.sock");
         let (listener, socket) = bind(&path).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         UnixStream::connect(&path).unwrap();
         drop((listener, socket));
-        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 0);
     }
 
     #[test]
-    fn a_dead_socket_is_replaced_a_live_one_is_not() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("woad.sock");
+    fn stale_socket_is_replaced_but_a_live_one_is_not() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("woad.sock");
         drop(UnixListener::bind(&path).unwrap());
         assert!(path.exists());
         let first = bind(&path).unwrap();
@@ -142,18 +142,18 @@ mod tests {
     }
 
     #[test]
-    fn a_file_in_its_place_is_left_alone() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("woad.sock");
+    fn regular_file_at_the_socket_path_is_kept() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("woad.sock");
         fs::write(&path, "mine").unwrap();
         assert!(matches!(bind(&path), Err(SocketError::NotASocket(_))));
         assert_eq!(fs::read(&path).unwrap(), b"mine");
     }
 
     #[test]
-    fn a_path_that_the_kernel_would_cut_is_refused() {
+    fn path_that_the_kernel_would_truncate_is_rejected() {
         let long = PathBuf::from("/").join("x".repeat(107));
-        assert!(matches!(path_fits(&long), Err(SocketError::TooLong(_))));
-        assert!(matches!(path_fits(Path::new("/")), Err(SocketError::NotAFile(_))));
+        assert!(matches!(validate_path(&long), Err(SocketError::TooLong(_))));
+        assert!(matches!(validate_path(Path::new("/")), Err(SocketError::NotAFile(_))));
     }
 }

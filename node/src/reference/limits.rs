@@ -5,24 +5,24 @@ use std::time::Duration;
 use raft_store_core::limits as store;
 
 /// One row of the table of limits.
-pub(super) struct Limit {
+pub(super) struct LimitEntry {
     pub(super) name: String,
     pub(super) value: String,
     pub(super) reason: String,
 }
 
 /// Returns all limits, grouped by component.
-pub(super) fn all() -> Vec<Limit> {
-    let rows = node().into_iter().chain(peers()).chain(transactions()).chain(people()).chain(sign_in()).chain(grants());
-    let rows = rows.chain(client_keys()).chain(messages()).chain(watch());
-    let rows = rows.map(|(name, value, reason)| Limit { name: name.to_owned(), value, reason: reason.to_owned() });
+pub(super) fn list_all() -> Vec<LimitEntry> {
+    let rows = node_limits().into_iter().chain(peer_limits()).chain(transaction_limits()).chain(user_limits()).chain(login_limits()).chain(grant_limits());
+    let rows = rows.chain(client_key_limits()).chain(message_limits()).chain(monitoring_limits());
+    let rows = rows.map(|(name, value, reason)| LimitEntry { name: name.to_owned(), value, reason: reason.to_owned() });
     let tables = [
         woad_http::limits::TABLE,
         woad_scim_resources::limits::TABLE,
         woad_scim::limits::TABLE,
         woad_indigo::limits::TABLE,
     ];
-    let fixed = tables.into_iter().flatten().map(|(name, value, reason)| Limit {
+    let fixed = tables.into_iter().flatten().map(|(name, value, reason)| LimitEntry {
         name: (*name).to_owned(),
         value: (*value).to_owned(),
         reason: (*reason).to_owned(),
@@ -30,50 +30,50 @@ pub(super) fn all() -> Vec<Limit> {
     rows.chain(fixed).collect()
 }
 
-type Row = (&'static str, String, &'static str);
+type LimitRow = (&'static str, String, &'static str);
 
-fn node() -> Vec<Row> {
+fn node_limits() -> Vec<LimitRow> {
     use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
-    use crate::phase::DRAIN;
-    use crate::resources::{FEWEST_FILES, HARD_PERCENT, SOFT_PERCENT};
+    use crate::phase::DRAIN_TIMEOUT;
+    use crate::resources::{MIN_OPEN_FILES, HARD_PERCENT, SOFT_PERCENT};
     use crate::runtime::OPERATIONS_CONNECTIONS;
     vec![
-        ("Readiness: time since a quorum last responded", span(MAX_QUORUM_AGE), "a partitioned node leaves the load balancer within 2 s"),
+        ("Readiness: time since a quorum last responded", format_duration(MAX_QUORUM_AGE), "a partitioned node leaves the load balancer within 2 s"),
         ("Readiness: committed entries not yet applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),
-        ("Readiness: clock offset from the voters' median", millis(MAX_CLOCK_OFFSET_MS), "token timestamps would be wrong"),
-        ("Time for requests in progress at shutdown", span(DRAIN), "the whole shutdown takes less than 3 s"),
-        ("Duration of a disk flush after which the process exits", span(raft_store::DISK_HUNG), "leadership has been transferred long before"),
+        ("Readiness: clock offset from the voters' median", format_millis(MAX_CLOCK_OFFSET_MS), "token timestamps would be wrong"),
+        ("Time for requests in progress at shutdown", format_duration(DRAIN_TIMEOUT), "the whole shutdown takes less than 3 s"),
+        ("Duration of a disk flush after which the process exits", format_duration(raft_store::DISK_HANG_TIMEOUT), "leadership has been transferred long before"),
         ("Connections per operations listener", OPERATIONS_CONNECTIONS.to_string(), "a few monitors and operators"),
-        ("Open files required to start", FEWEST_FILES.to_string(), "Raft and the database need a reserved share"),
+        ("Open files required to start", MIN_OPEN_FILES.to_string(), "Raft and the database need a reserved share"),
         ("Memory use above which fewer requests are admitted", format!("{SOFT_PERCENT} %"), "respond with 503 before the OOM killer strikes"),
         ("Memory use above which only a minimum of requests is admitted", format!("{HARD_PERCENT} %"), "requests in progress must still finish"),
     ]
 }
 
-fn watch() -> Vec<Row> {
-    use raft_store_core::agreement::{EVERY_MS, LASTS_MS};
+fn monitoring_limits() -> Vec<LimitRow> {
+    use raft_store_core::agreement::{ROUND_INTERVAL_MS, ROUND_TIMEOUT_MS};
     use raft_store_core::audit::MAX_PRUNED;
-    use woad_identity::{audit, refusal};
+    use woad_identity::{audit, rejection};
     vec![
-        ("Interval between replica consistency checks", millis(EVERY_MS), "the longest time that corruption goes undetected"),
-        ("Time to wait for the responses to a consistency check", millis(LASTS_MS), "a large state takes minutes to read"),
-        ("Interval between batches of rejected operations", span(crate::refusals::EVERY), "a crash loses at most this much"),
+        ("Interval between replica consistency checks", format_millis(ROUND_INTERVAL_MS), "the longest time that corruption goes undetected"),
+        ("Time to wait for the responses to a consistency check", format_millis(ROUND_TIMEOUT_MS), "a large state takes minutes to read"),
+        ("Interval between batches of rejected operations", format_duration(crate::refusals::BATCH_INTERVAL), "a crash loses at most this much"),
         (
             "Distinct subjects and networks per batch of rejected operations",
-            refusal::MAX_COUNTED.to_string(),
+            rejection::MAX_ORIGINS.to_string(),
             "a flood must not fill the log",
         ),
-        ("Audit chains for which rejected operations are counted at a time", refusal::MAX_CHAINS.to_string(), "bounds memory"),
-        ("Characters of a rejected operation's subject", refusal::MAX_SUBJECT.to_string(), "bounds memory and log size"),
+        ("Audit chains for which rejected operations are counted at a time", rejection::MAX_CHAINS.to_string(), "bounds memory"),
+        ("Characters of a rejected operation's subject", rejection::MAX_SUBJECT_CHARS.to_string(), "bounds memory and log size"),
         (
             "Audit events after which a chain's head is signed",
-            audit::AFTER_EVENTS.to_string(),
+            audit::CHECKPOINT_AFTER_EVENTS.to_string(),
             "bounds what could be rewritten undetected",
         ),
-        ("Time after which a chain's head is signed", millis(audit::AFTER_MS), "at most one entry per minute"),
+        ("Time after which a chain's head is signed", format_millis(audit::CHECKPOINT_AFTER_MS), "at most one entry per minute"),
         (
             "Audit events examined per search request",
-            audit::MAX_LOOKED_AT.to_string(),
+            audit::MAX_SCANNED.to_string(),
             "the response says where to continue",
         ),
         ("Audit events pruned at a time", MAX_PRUNED.to_string(), "applying the entry removes each event by its key"),
@@ -81,17 +81,17 @@ fn watch() -> Vec<Row> {
     ]
 }
 
-fn transactions() -> Vec<Row> {
+fn transaction_limits() -> Vec<LimitRow> {
     vec![
         ("Guards per transaction", store::MAX_GUARDS.to_string(), "bounds the reads when it is applied"),
         ("Mutations per transaction", store::MAX_MUTATIONS.to_string(), "bounds the writes when it is applied"),
         ("Bytes per transaction", store::MAX_ENTRY_BYTES.to_string(), "it must fit in one append message"),
         ("Transaction retries after conflicts", store::MAX_RETRIES.to_string(), "then 503: other requests are writing the same record"),
-        ("Deadline of a store request", span(store::DEFAULT_DEADLINE), "callers give up at about that time"),
-        ("Latest deadline that a leader accepts", millis(store::MAX_DEADLINE_MS), "outcomes are retained only for a limited time"),
+        ("Deadline of a store request", format_duration(store::DEFAULT_DEADLINE), "callers give up at about that time"),
+        ("Latest deadline that a leader accepts", format_millis(store::MAX_DEADLINE_MS), "outcomes are retained only for a limited time"),
         (
             "Retention of transaction outcomes",
-            millis(store::OUTCOME_RETENTION_MS),
+            format_millis(store::OUTCOME_RETENTION_MS),
             "longer than the deadline plus resends",
         ),
         (
@@ -106,26 +106,26 @@ fn transactions() -> Vec<Row> {
     ]
 }
 
-fn peers() -> Vec<Row> {
-    use raft_store::limits::{FAILED_JOINS, HANDSHAKE, JOINS, MEMBERS, STRANGER_BYTES, STRANGERS};
+fn peer_limits() -> Vec<LimitRow> {
+    use raft_store::limits::{FAILED_JOINS, HANDSHAKE_TIMEOUT, MAX_CONCURRENT_JOINS, MEMBER_CONNECTIONS, MAX_ANONYMOUS_BYTES, ANONYMOUS_CONNECTIONS};
     let joins = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
     vec![
-        ("Connections on the peer port", MEMBERS.total.to_string(), "each member holds only a few"),
-        ("Concurrent handshakes on the peer port", MEMBERS.fresh.to_string(), "a new one evicts the oldest"),
-        ("Handshake timeout on the peer port", span(HANDSHAKE), "members take milliseconds"),
-        ("Connections without a certificate on the peer port", STRANGERS.total.to_string(), "they can only request to join"),
-        ("Connections without a certificate on the peer port, per IP address", STRANGERS.per_source.to_string(), "a new one evicts the oldest"),
-        ("Bytes per join request", STRANGER_BYTES.to_string(), "a certificate request and a token"),
-        ("Concurrent join requests", JOINS.to_string(), "further nodes try another member"),
+        ("Connections on the peer port", MEMBER_CONNECTIONS.total.to_string(), "each member holds only a few"),
+        ("Concurrent handshakes on the peer port", MEMBER_CONNECTIONS.fresh.to_string(), "a new one evicts the oldest"),
+        ("Handshake timeout on the peer port", format_duration(HANDSHAKE_TIMEOUT), "members take milliseconds"),
+        ("Connections without a certificate on the peer port", ANONYMOUS_CONNECTIONS.total.to_string(), "they can only request to join"),
+        ("Connections without a certificate on the peer port, per IP address", ANONYMOUS_CONNECTIONS.per_source.to_string(), "a new one evicts the oldest"),
+        ("Bytes per join request", MAX_ANONYMOUS_BYTES.to_string(), "a certificate request and a token"),
+        ("Concurrent join requests", MAX_CONCURRENT_JOINS.to_string(), "further nodes try another member"),
         ("Failed join requests per IP address", joins, "a token cannot be guessed, but checking one has a cost"),
     ]
 }
 
-fn people() -> Vec<Row> {
+fn user_limits() -> Vec<LimitRow> {
     use woad_enrolment::group_request::MAX_PENDING;
-    use woad_identity::group::{MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF, MAX_MANAGERS, MAX_MEMBERSHIPS};
+    use woad_identity::group::{MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME, MAX_MANAGERS, MAX_MEMBERSHIPS};
     use woad_identity::password::MAX_PASSWORD_BYTES;
-    use woad_identity::policy::{MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE, MAX_POLICY_SCOPES};
+    use woad_identity::policy::{MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE_BYTES, MAX_POLICY_SCOPES};
     use woad_identity::realm::MAX_LOGO_BYTES;
     use woad_identity::user::limits;
     vec![
@@ -140,118 +140,118 @@ fn people() -> Vec<Row> {
         ("Certificates, keys or linked identities per user, each", limits::IDENTITIES.to_string(), "each needs index entries"),
         ("Groups per user, including ancestor groups", MAX_MEMBERSHIPS.to_string(), "a transaction guards each of them"),
         ("Nesting depth of groups", MAX_DEPTH.to_string(), "every level is read for a member's token"),
-        ("Characters of a group's name", MAX_LEAF.to_string(), "the size of INDIGO IAM's column"),
+        ("Characters of a group's name", MAX_LEAF_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "the size of INDIGO IAM's column"),
         ("Managers per group", MAX_MANAGERS.to_string(), "more would not be meaningful management"),
         ("Pending group requests per user", MAX_PENDING.to_string(), "an approver has to read each"),
         ("Bytes of a password", MAX_PASSWORD_BYTES.to_string(), "attackers must not be able to make hashing expensive"),
         ("Scope policies per realm", MAX_POLICIES.to_string(), "all are read for a user's token"),
         ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each has to be compared"),
-        ("Characters of a policy's scope", MAX_POLICY_SCOPE.to_string(), "the size of INDIGO IAM's column"),
+        ("Characters of a policy's scope", MAX_POLICY_SCOPE_BYTES.to_string(), "the size of INDIGO IAM's column"),
         ("Policies with patterns", MAX_PATTERNS.to_string(), "each has to be compiled"),
         ("Bytes of a realm's logo", MAX_LOGO_BYTES.to_string(), "it is stored in the replicated state"),
     ]
 }
 
-fn sign_in() -> Vec<Row> {
+fn login_limits() -> Vec<LimitRow> {
     use woad_identity::signin::{
-        ACCOUNT_FREE, DEVICE_FREE, DEVICE_REMEMBERED, LONGEST_DELAY_MS, PAIR_FREE, REMEMBERED_MS, SOURCE_FREE,
-        USER_CODES_FREE,
+        FREE_ATTEMPTS_PER_ACCOUNT, FREE_ATTEMPTS_PER_DEVICE, DEVICE_COOKIE_LIFETIME, MAX_DELAY_MS, FREE_ATTEMPTS_PER_NAME_AND_NETWORK, COUNTER_LIFETIME_MS, FREE_ATTEMPTS_PER_NETWORK,
+        FREE_USER_CODE_ATTEMPTS,
     };
     use woad_identity::{authorize, csrf, link, session};
     vec![
-        ("Login attempts without delay: per user name and network", PAIR_FREE.to_string(), "users mistype"),
-        ("Login attempts without delay: per known browser", DEVICE_FREE.to_string(), "users mistype"),
-        ("Login attempts without delay: per account", ACCOUNT_FREE.to_string(), "at most 100 in twelve hours"),
-        ("Login attempts without delay: per network", SOURCE_FREE.to_string(), "a whole institution may share one IP address"),
-        ("Wrong device user codes without delay: per user", USER_CODES_FREE.to_string(), "users mistype"),
-        ("Wrong device user codes without delay: per network", SOURCE_FREE.to_string(), "a whole institution may share one IP address"),
-        ("Maximum login delay", millis(LONGEST_DELAY_MS), "no user is locked out permanently"),
-        ("Time for which login attempts are remembered", millis(REMEMBERED_MS), "after that, typing errors are forgotten"),
-        ("Time for which a browser stays known", span(DEVICE_REMEMBERED), "it becomes unknown again after half a year without a login"),
+        ("Login attempts without delay: per user name and network", FREE_ATTEMPTS_PER_NAME_AND_NETWORK.to_string(), "users mistype"),
+        ("Login attempts without delay: per known browser", FREE_ATTEMPTS_PER_DEVICE.to_string(), "users mistype"),
+        ("Login attempts without delay: per account", FREE_ATTEMPTS_PER_ACCOUNT.to_string(), "at most 100 in twelve hours"),
+        ("Login attempts without delay: per network", FREE_ATTEMPTS_PER_NETWORK.to_string(), "a whole institution may share one IP address"),
+        ("Wrong device user codes without delay: per user", FREE_USER_CODE_ATTEMPTS.to_string(), "users mistype"),
+        ("Wrong device user codes without delay: per network", FREE_ATTEMPTS_PER_NETWORK.to_string(), "a whole institution may share one IP address"),
+        ("Maximum login delay", format_millis(MAX_DELAY_MS), "no user is locked out permanently"),
+        ("Time for which login attempts are remembered", format_millis(COUNTER_LIFETIME_MS), "after that, typing errors are forgotten"),
+        ("Time for which a browser stays known", format_duration(DEVICE_COOKIE_LIFETIME), "it becomes unknown again after half a year without a login"),
         ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
-        ("Lifetime of a one-time link", span(link::MAX_LIFETIME), "it stays in the user's mailbox"),
-        ("Lifetime of a form", span(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
-        ("Time that an authorization request waits for the user", span(authorize::MAX_WAIT), "clients discard their own state"),
+        ("Lifetime of a one-time link", format_duration(link::MAX_LIFETIME), "it stays in the user's mailbox"),
+        ("Lifetime of a form", format_duration(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
+        ("Time that an authorization request waits for the user", format_duration(authorize::MAX_WAIT), "clients discard their own state"),
     ]
 }
 
-fn grants() -> Vec<Row> {
+fn grant_limits() -> Vec<LimitRow> {
     use woad_identity::client::registration::{
-        IDLE_MS, MAX_CLIENTS_OF_PERSON, MAX_OWNERS, REGISTRATIONS_PER_HOUR, UNUSED_MS,
+        IDLE_LIFETIME_MS, MAX_CLIENTS_PER_USER, MAX_OWNERS, REGISTRATIONS_PER_HOUR, UNUSED_LIFETIME_MS,
     };
     use woad_identity::{code, device, refresh};
     vec![
-        ("Lifetime of an authorization code", millis(code::CODE_LIFE_MS), "RFC 9700: a code that is not used immediately is probably stolen"),
-        ("Time for which a used authorization code is remembered", millis(code::USED_CODE_KEPT_MS), "a second use revokes the tokens issued for it"),
+        ("Lifetime of an authorization code", format_millis(code::CODE_LIFETIME_MS), "RFC 9700: a code that is not used immediately is probably stolen"),
+        ("Time for which a used authorization code is remembered", format_millis(code::USED_CODE_RETENTION_MS), "a second use revokes the tokens issued for it"),
         (
             "Minimum time to redeem an approved device code",
-            millis(device::APPROVED_LIFE_MS),
+            format_millis(device::APPROVED_LIFETIME_MS),
             "some devices poll infrequently",
         ),
-        ("Time for which an expired device code is remembered", millis(device::ENDED_KEPT_MS), "the device and the user are told the reason"),
+        ("Time for which an expired device code is remembered", format_millis(device::EXPIRED_RETENTION_MS), "the device and the user are told the reason"),
         (
             "Time for which a redeemed device code returns the same tokens",
-            millis(device::REPEATED_MS),
+            format_millis(device::RETRY_WINDOW_MS),
             "clients retry when a response is lost",
         ),
-        ("Grace period of a rotated refresh token", millis(refresh::GRACE_MS), "clients retry when a response is lost"),
+        ("Grace period of a rotated refresh token", format_millis(refresh::GRACE_MS), "clients retry when a response is lost"),
         (
             "Refresh token families per user and client",
             refresh::MAX_FAMILIES_PER_CLIENT.to_string(),
             "a new one evicts the oldest",
         ),
         ("Refresh token families per user", refresh::MAX_FAMILIES.to_string(), "a new one evicts the oldest"),
-        ("Clients registered per user", MAX_CLIENTS_OF_PERSON.to_string(), "more indicates a runaway program"),
+        ("Clients registered per user", MAX_CLIENTS_PER_USER.to_string(), "more indicates a runaway program"),
         ("Owners per client", MAX_OWNERS.to_string(), "all are removed with the client, in one transaction"),
         (
             "Anonymous client registrations per network and hour",
             REGISTRATIONS_PER_HOUR.to_string(),
             "a whole institution may share one IP address",
         ),
-        ("Bytes of client metadata", woad_oauth::MAX_METADATA.to_string(), "clients send less than a tenth of this"),
-        ("Lifetime of a dynamically registered client that is never used", millis(UNUSED_MS), "some clients register at every start"),
+        ("Bytes of client metadata", woad_oauth::MAX_METADATA_BYTES.to_string(), "clients send less than a tenth of this"),
+        ("Lifetime of a dynamically registered client that is never used", format_millis(UNUSED_LIFETIME_MS), "some clients register at every start"),
         (
             "Lifetime of a dynamically registered client after its last use",
-            format!("{} days", IDLE_MS / 86_400_000),
+            format!("{} days", IDLE_LIFETIME_MS / 86_400_000),
             "or longer, while its refresh tokens are valid",
         ),
     ]
 }
 
-fn client_keys() -> Vec<Row> {
-    use woad_http::client_keys::{LAST_KEYS, MAX_KEY_SET_BYTES, PAUSE};
-    use woad_identity::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFE_SECONDS};
-    let keys = woad_outgoing::Purpose::ClientKeys;
+fn client_key_limits() -> Vec<LimitRow> {
+    use woad_http::client_keys::{STALE_KEYS_GRACE, MAX_KEY_SET_BYTES, REFETCH_INTERVAL};
+    use woad_identity::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFETIME_SECONDS};
+    let keys = woad_outgoing::RequestPurpose::ClientKeys;
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
-    let seconds = |seconds| span(Duration::from_secs(seconds));
+    let seconds = |seconds| format_duration(Duration::from_secs(seconds));
     vec![
         ("Bytes of a client assertion", MAX_ASSERTION_BYTES.to_string(), "the same as for an access token"),
-        ("Remaining lifetime of a client assertion", seconds(MAX_LIFE_SECONDS), "its ID is remembered for that long"),
+        ("Remaining lifetime of a client assertion", seconds(MAX_LIFETIME_SECONDS), "its ID is remembered for that long"),
         ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clocks differ"),
         ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
         ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "it is held in memory"),
-        ("Delay before a client's keys are fetched again", span(PAUSE), "anyone can send an assertion that matches no key"),
-        ("Time for which a client's cached keys are used while fetching fails", span(LAST_KEYS), "its server may be down"),
-        ("Timeout for fetching a client's keys", span(keys.longest()), "a request is waiting for them"),
+        ("Delay before a client's keys are fetched again", format_duration(REFETCH_INTERVAL), "anyone can send an assertion that matches no key"),
+        ("Time for which a client's cached keys are used while fetching fails", format_duration(STALE_KEYS_GRACE), "its server may be down"),
+        ("Timeout for fetching a client's keys", format_duration(keys.timeout()), "a request is waiting for them"),
         ("Concurrent requests for client keys", limits.connections.to_string(), "clients choose these servers"),
         ("Concurrent requests for client keys, per server", limits.per_server.to_string(), "the server may never respond"),
     ]
 }
 
-fn messages() -> Vec<Row> {
-    use woad_identity::{mail_count, outbox};
-    let webhooks = woad_outgoing::Purpose::Webhooks;
+fn message_limits() -> Vec<LimitRow> {
+    use woad_identity::{email_rate_limit, outbox};
+    let webhooks = woad_outgoing::RequestPurpose::Webhooks;
     vec![
-        ("Webhook timeout", span(webhooks.longest()), "the endpoint may never respond"),
+        ("Webhook timeout", format_duration(webhooks.timeout()), "the endpoint may never respond"),
         (
             "Concurrent emails",
-            crate::jobs::MAILS_AT_ONCE.to_string(),
+            crate::jobs::MAX_CONCURRENT_EMAILS.to_string(),
             "few mail servers accept more connections from one sender",
         ),
         (
             "Concurrent emails, including stalled ones",
-            crate::jobs::MAIL_CONNECTIONS.to_string(),
+            crate::jobs::MAX_SMTP_CONNECTIONS.to_string(),
             "a slow recipient must not delay others",
         ),
         (
@@ -262,15 +262,15 @@ fn messages() -> Vec<Row> {
         ("Concurrent webhooks per realm and server", crate::jobs::WEBHOOKS_PER_QUEUE.to_string(), "the server may never respond"),
         (
             "Emails to one address triggered by anonymous requests",
-            mail_count::ADDRESS_FREE.to_string(),
+            email_rate_limit::ADDRESS_BURST.to_string(),
             "then one every 20 minutes: enough for a lost link, but not for a flood",
         ),
         (
             "Emails triggered by anonymous requests from one network",
-            mail_count::NETWORK_FREE.to_string(),
+            email_rate_limit::NETWORK_BURST.to_string(),
             "then one every 30 seconds: a school may register during one lesson",
         ),
-        ("Bytes of a custom email template", woad_enrolment::letter::MAX_SOURCE.to_string(), "emails are read by humans"),
+        ("Bytes of a custom email template", woad_enrolment::email::MAX_SOURCE_BYTES.to_string(), "emails are read by humans"),
         (
             "Queued messages per realm and destination: urgent, notice, lifecycle, bulk",
             outbox::Priority::ALL
@@ -285,17 +285,17 @@ fn messages() -> Vec<Row> {
             format!("{} KiB", outbox::MAX_CONTENT_BYTES / 1024),
             "a message is written in the same transaction as its cause",
         ),
-        ("Time for which delivery of a message is retried", span(outbox::LIFE), "a server may be down over a long weekend"),
-        ("Time for which a finished message stays listed", span(outbox::KEPT), "a user may ask about it"),
+        ("Time for which delivery of a message is retried", format_duration(outbox::RETRY_PERIOD), "a server may be down over a long weekend"),
+        ("Time for which a finished message stays listed", format_duration(outbox::RETENTION), "a user may ask about it"),
     ]
 }
 
-fn span(duration: Duration) -> String {
+fn format_duration(duration: Duration) -> String {
     humantime::format_duration(duration).to_string()
 }
 
-fn millis(millis: u64) -> String {
-    span(Duration::from_millis(millis))
+fn format_millis(millis: u64) -> String {
+    format_duration(Duration::from_millis(millis))
 }
 
 #[cfg(test)]
@@ -304,6 +304,6 @@ mod tests {
     fn no_limit_of_the_store_is_missing() {
         let source = include_str!("../../../raft-store/core/src/limits.rs");
         let constants = source.lines().filter(|line| line.starts_with("pub const")).count();
-        assert_eq!(super::transactions().len(), constants);
+        assert_eq!(super::transaction_limits().len(), constants);
     }
 }

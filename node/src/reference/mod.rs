@@ -4,10 +4,10 @@ mod configuration;
 mod limits;
 mod metrics;
 
-pub use configuration::configuration;
-pub use metrics::metrics;
+pub use configuration::render_configuration;
+pub use metrics::render_metrics;
 
 /// Escapes text for a cell of a Markdown table.
-fn cell(text: &str) -> String {
+fn escape_cell(text: &str) -> String {
     text.replace('|', "\\|").replace('\n', " ")
 }

@@ -1,11 +1,11 @@
 //! The memory and file descriptors of this process, and how they are allocated.
 
-mod files;
+mod open_files;
 mod memory;
 mod plan;
 mod pressure;
 
-pub use files::{FEWEST_FILES, FilesError, raise as raise_files};
-pub use memory::{limit as memory_limit, used as memory_used};
-pub use plan::{MAX_DELIVERY_CONNECTIONS, Plan};
-pub use pressure::{HARD_PERCENT, MemoryMetrics, PERIOD, SOFT_PERCENT, watch};
+pub use open_files::{MIN_OPEN_FILES, OpenFileLimitError, raise_limit as raise_files};
+pub use memory::{memory_limit, memory_used};
+pub use plan::{MAX_DELIVERY_CONNECTIONS, ResourcePlan};
+pub use pressure::{HARD_PERCENT, MemoryMetrics, SAMPLE_INTERVAL, SOFT_PERCENT, watch};

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use prometheus::IntGauge;
 use prometheus::core::Collector;
-use woad_http::Load;
+use woad_http::LoadShedder;
 
 use super::memory_used;
 
 /// The interval at which memory use is sampled.
-pub const PERIOD: Duration = Duration::from_millis(200);
+pub const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
 /// Up to this percentage of the memory limit, the full configured load is admitted.
 pub const SOFT_PERCENT: u64 = 70;
 /// From this percentage of the memory limit upwards, only the minimum load is admitted.
@@ -42,25 +42,25 @@ impl MemoryMetrics {
 }
 
 /// Returns the share of the configured load to admit, in thousandths.
-fn given(used: u64, limit: u64) -> u64 {
+fn admitted_per_mille(used: u64, limit: u64) -> u64 {
     let (soft, hard) = (limit / 100 * SOFT_PERCENT, limit / 100 * HARD_PERCENT);
     (hard.saturating_sub(used)).saturating_mul(1000) / (hard - soft).max(1)
 }
 
 /// Samples memory use and adjusts the admitted load, until the future is dropped.
-pub async fn watch(load: Arc<Load>, limit: u64, metrics: MemoryMetrics) {
+pub async fn watch(load: Arc<LoadShedder>, limit: u64, metrics: MemoryMetrics) {
     metrics.limit.set(i64::try_from(limit).unwrap_or(i64::MAX));
-    let mut ticks = tokio::time::interval(PERIOD);
-    let mut short = false;
+    let mut ticks = tokio::time::interval(SAMPLE_INTERVAL);
+    let mut is_short = false;
     loop {
         ticks.tick().await;
         let Some(used) = memory_used() else { return };
         metrics.used.set(i64::try_from(used).unwrap_or(i64::MAX));
-        let given = given(used, limit);
-        load.give(usize::try_from(given).unwrap_or(usize::MAX));
-        if short != (given < 1000) {
-            short = !short;
-            if short {
+        let admitted = admitted_per_mille(used, limit);
+        load.set_capacity(usize::try_from(admitted).unwrap_or(usize::MAX));
+        if is_short != (admitted < 1000) {
+            is_short = !is_short;
+            if is_short {
                 tracing::warn!(used, limit, "memory is short: admitting fewer requests");
             } else {
                 tracing::info!(used, limit, "memory is no longer short");
@@ -71,13 +71,13 @@ pub async fn watch(load: Arc<Load>, limit: u64, metrics: MemoryMetrics) {
 
 #[cfg(test)]
 mod tests {
-    use super::given;
+    use super::admitted_per_mille;
 
     #[test]
-    fn less_is_let_in_the_less_memory_there_is() {
+    fn fewer_requests_are_admitted_as_memory_runs_short() {
         for (used, expected) in [(0, 2000..=u64::MAX), (70, 1000..=1000), (80, 500..=500), (90, 0..=0), (200, 0..=0)] {
-            let given = given(used * 1_000_000, 100_000_000);
-            assert!(expected.contains(&given), "{used}: {given}");
+            let admitted = admitted_per_mille(used * 1_000_000, 100_000_000);
+            assert!(expected.contains(&admitted), "{used}: {admitted}");
         }
     }
 }

@@ -3,21 +3,21 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use woad_backup::Address;
+use woad_backup::TargetAddress;
 
 use super::copy::CopyArgs;
-use super::moment::{Moment, moment};
+use super::restore_point::{RestorePoint, parse_restore_point};
 
 /// The backup to restore, the restore point, and further options.
 #[derive(Clone, Debug, Args)]
 pub struct RestoreArgs {
     /// The backup target: a directory, or `s3://BUCKET/PREFIX`.
-    #[arg(long, value_name = "PLACE", value_parser = address)]
-    pub(super) from: Address,
+    #[arg(long, value_name = "PLACE", value_parser = parse_address)]
+    pub(super) from: TargetAddress,
     /// The restore point: a time with its time zone ("2026-12-18 10:00:04+01:00", or ...Z for UTC), or the index of the
     /// last log entry to include. Default: everything that was saved.
-    #[arg(long, value_name = "TIME|INDEX", value_parser = moment)]
-    pub(super) until: Option<Moment>,
+    #[arg(long, value_name = "TIME|INDEX", value_parser = parse_restore_point)]
+    pub(super) until: Option<RestorePoint>,
     /// The recovery bundle that decrypts the backup. A cluster's latest bundle decrypts all its backups.
     #[arg(long, value_name = "FILE")]
     pub(super) bundle: PathBuf,
@@ -51,6 +51,6 @@ pub struct RestoreArgs {
     pub(super) copy: CopyArgs,
 }
 
-fn address(text: &str) -> Result<Address, String> {
-    text.parse().map_err(|error: woad_backup::AddressError| error.to_string())
+fn parse_address(text: &str) -> Result<TargetAddress, String> {
+    text.parse().map_err(|error: woad_backup::TargetAddressError| error.to_string())
 }

@@ -10,9 +10,9 @@ use clap::Args;
 use serde::Serialize;
 use woad_identity::restore::{ExtractOmissions, Inventory, LaterRestriction};
 
-use super::Failure;
-use super::chains::Chains;
-use super::prove::Proven;
+use super::RestoreCommandError;
+use super::audit_chains::AuditChainCheck;
+use super::prove::ReplayProof;
 
 /// Options for restoring a copy.
 #[derive(Clone, Debug, Args)]
@@ -39,7 +39,7 @@ pub(super) struct CopyArgs {
 
 /// The report of a restore.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Report {
+pub(super) struct RestoreReport {
     /// The ID of the cluster that created the backup.
     pub(super) cluster: String,
     /// The backup's name.
@@ -69,35 +69,35 @@ pub(super) struct Report {
     pub(super) inventory: Inventory,
     /// The result of verifying the audit chains.
     #[serde(flatten)]
-    pub(super) chains: Chains,
+    pub(super) chains: AuditChainCheck,
     /// The result of `--prove`. `None` if it was not requested, or if no older backup leads to this one.
-    pub(super) proven: Option<Proven>,
+    pub(super) proven: Option<ReplayProof>,
     /// The time taken to read the backup.
     pub(super) read_seconds: f64,
     /// The time taken to create the new cluster.
     pub(super) write_seconds: f64,
 }
 
-/// The file for a [`Report`]. It is created before the restore, so that nothing is restored if it cannot be written. It
+/// The file for a [`RestoreReport`]. It is created before the restore, so that nothing is restored if it cannot be written. It
 /// is removed if it is dropped without a report.
 pub(super) struct ReportFile(Option<(PathBuf, File)>);
 
 impl ReportFile {
-    pub(super) fn create(path: Option<&PathBuf>) -> Result<Self, Failure> {
+    pub(super) fn create(path: Option<&PathBuf>) -> Result<Self, RestoreCommandError> {
         let Some(path) = path else { return Ok(Self(None)) };
         let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path);
-        Ok(Self(Some((path.clone(), file.map_err(Failure::io(path.display()))?))))
+        Ok(Self(Some((path.clone(), file.map_err(RestoreCommandError::io(path.display()))?))))
     }
 
     /// Returns whether a report was requested.
-    pub(super) const fn is_wanted(&self) -> bool {
+    pub(super) const fn is_requested(&self) -> bool {
         self.0.is_some()
     }
 
-    pub(super) fn write(mut self, report: &Report) -> Result<(), Failure> {
+    pub(super) fn write(mut self, report: &RestoreReport) -> Result<(), RestoreCommandError> {
         let Some((path, mut file)) = self.0.take() else { return Ok(()) };
         let text = serde_json::to_string_pretty(report).map_err(std::io::Error::other);
-        text.and_then(|text| writeln!(file, "{text}")).map_err(Failure::io(path.display()))
+        text.and_then(|text| writeln!(file, "{text}")).map_err(RestoreCommandError::io(path.display()))
     }
 }
 

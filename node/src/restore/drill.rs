@@ -12,37 +12,37 @@ use std::process::ExitCode;
 use std::thread;
 use std::time::Duration;
 
-use raft_store::recovery::restore::Restoring;
+use raft_store::recovery::restore::RestoreSession;
 use raft_store::trust::ClusterKey;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
-use woad_identity::restore::{RestorePlan, signing_faults, withdrawals_since};
+use woad_identity::restore::{RestorePlan, check_signing, revocations_since};
 use woad_identity::settings::BackupSchedule;
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::build::{self, Contents};
-use super::{Failure, key_ring, plan, prove, remove_folder};
-use crate::backup::{PlaceError, open_place};
+use super::build::{self, StateContents};
+use super::{RestoreCommandError, key_ring, plan, prove, remove_dir_with_retries};
+use crate::backup::{BackupTargetError, open_place};
 use crate::config::Config;
-use crate::store::Options;
+use crate::store::StoreOptions;
 
 /// The maximum duration of a drill.
-pub(crate) const LONGEST: Duration = Duration::from_secs(6 * 3600);
+pub(crate) const DRILL_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// The interval between checks of the free disk space.
-const LOOK: Duration = Duration::from_secs(1);
+const DISK_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The state exists twice on disk: as it was proven or as in the backup, and as last known.
-const COPIES: u64 = 2;
+const STATE_COPIES: u64 = 2;
 /// The disk space that an empty database takes, in addition to the states.
-const ROOM: u64 = 512 * 1024 * 1024;
+const DATABASE_OVERHEAD: u64 = 512 * 1024 * 1024;
 /// The maximum size of a request, enough for a few hundred keys.
-const MAX_ORDER: u64 = 64 * 1024;
+const MAX_REQUEST_BYTES: u64 = 64 * 1024;
 /// Makes the kernel kill this process first when memory is short, rather than the node.
-const ENDS_FIRST: &str = "1000";
+const OOM_SCORE_ADJ: &str = "1000";
 
 /// The node's request to this process, as one line of JSON on standard input. End of input means that the node no
 /// longer waits for the result.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Order {
+pub(crate) struct DrillRequest {
     /// The backup target, as in [`BackupSchedule`].
     pub(crate) to: String,
     pub(crate) credentials_file: String,
@@ -57,7 +57,7 @@ pub(crate) struct Order {
     pub(crate) keys: Vec<[u8; 32]>,
 }
 
-impl Drop for Order {
+impl Drop for DrillRequest {
     fn drop(&mut self) {
         self.keys.zeroize();
     }
@@ -65,7 +65,7 @@ impl Drop for Order {
 
 /// The result of the drill, as one line of JSON on standard output.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Outcome {
+pub(crate) struct DrillOutcome {
     /// The backup's name. Empty if none was found.
     pub(crate) backup: String,
     /// The reason why the backup cannot be relied on. Empty if the drill succeeded.
@@ -74,26 +74,26 @@ pub(crate) struct Outcome {
 
 /// The reason why a drill failed.
 #[derive(Debug, thiserror::Error)]
-enum Fault {
+enum DrillError {
     #[error(transparent)]
-    Restore(#[from] Failure),
+    Restore(#[from] RestoreCommandError),
     #[error(transparent)]
-    Place(#[from] PlaceError),
+    Target(#[from] BackupTargetError),
     #[error("{0}")]
-    Folder(#[from] io::Error),
+    Io(#[from] io::Error),
     #[error("the cluster keys can't be read")]
-    Keys,
+    InvalidKeys,
     #[error(
         "the restored state may need {needed} MiB on the node's disk, but of the {free} MiB that are free the \
-         drill may use only {room}"
+         drill may use only {available}"
     )]
-    Room { needed: u64, free: u64, room: u64 },
+    InsufficientSpace { needed: u64, free: u64, available: u64 },
     #[error("the restored state exceeded the disk space allowed for a drill")]
-    TooLarge,
-    #[error("the drill took longer than {} hours", LONGEST.as_secs() / 3600)]
-    TooLong,
+    DiskLimitExceeded,
+    #[error("the drill took longer than {} hours", DRILL_TIMEOUT.as_secs() / 3600)]
+    TimedOut,
     #[error("{0}")]
-    Checks(String),
+    ChecksFailed(String),
 }
 
 /// Runs the drill requested on standard input, and writes the outcome to standard output.
@@ -113,25 +113,25 @@ pub fn run() -> io::Result<ExitCode> {
         }
     }
     // Fails only where there is no /proc.
-    let _ = fs::write("/proc/self/oom_score_adj", ENDS_FIRST);
-    let mut line = Zeroizing::new(String::with_capacity(usize::try_from(MAX_ORDER).unwrap_or_default()));
-    io::stdin().lock().take(MAX_ORDER).read_line(&mut line)?;
-    let order: Order = serde_json::from_str(&line)?;
-    let folder = order.folder.clone();
-    end_with_the_node(folder.clone())?;
-    let outcome = runtime.block_on(bounded(order));
+    let _ = fs::write("/proc/self/oom_score_adj", OOM_SCORE_ADJ);
+    let mut line = Zeroizing::new(String::with_capacity(usize::try_from(MAX_REQUEST_BYTES).unwrap_or_default()));
+    io::stdin().lock().take(MAX_REQUEST_BYTES).read_line(&mut line)?;
+    let request: DrillRequest = serde_json::from_str(&line)?;
+    let dir = request.folder.clone();
+    exit_when_stdin_closes(dir.clone())?;
+    let outcome = runtime.block_on(run_with_limits(request));
     runtime.shutdown_background();
-    remove_folder(&folder);
+    remove_dir_with_retries(&dir);
     writeln!(io::stdout(), "{}", serde_json::to_string(&outcome)?)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Exits this process when the node exits or stops waiting. The directory is removed first, because it holds all users'
 /// data.
-fn end_with_the_node(folder: PathBuf) -> io::Result<()> {
+fn exit_when_stdin_closes(dir: PathBuf) -> io::Result<()> {
     let wait = move || {
         let _ = io::copy(&mut io::stdin().lock(), &mut io::sink());
-        remove_folder(&folder);
+        remove_dir_with_retries(&dir);
         // Blocking work cannot be stopped in any other way.
         std::process::exit(1);
     };
@@ -139,76 +139,76 @@ fn end_with_the_node(folder: PathBuf) -> io::Result<()> {
 }
 
 /// Returns the number of free bytes on a directory's disk.
-fn free(folder: &Path) -> io::Result<u64> {
-    let disk = rustix::fs::statvfs(folder)?;
+fn free_bytes(dir: &Path) -> io::Result<u64> {
+    let disk = rustix::fs::statvfs(dir)?;
     Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
 /// Returns how many of the free bytes must stay free: half of them, and at least the node's reserve.
-fn least(free: u64, spared: u64) -> u64 {
-    (free / 2).max(spared)
+fn min_free_bytes(free: u64, reserved: u64) -> u64 {
+    (free / 2).max(reserved)
 }
 
 /// Runs the drill within the limits on time and disk space.
-async fn bounded(order: Order) -> Outcome {
-    let (folder, spared) = (order.folder.clone(), order.spared);
-    let (name, named) = std::sync::mpsc::channel();
-    let tried = async {
-        remove_folder(&folder);
-        fs::DirBuilder::new().mode(0o700).create(&folder)?;
-        let least = least(free(&folder)?, spared);
+async fn run_with_limits(request: DrillRequest) -> DrillOutcome {
+    let (dir, reserved) = (request.folder.clone(), request.spared);
+    let (name, name_rx) = std::sync::mpsc::channel();
+    let attempt = async {
+        remove_dir_with_retries(&dir);
+        fs::DirBuilder::new().mode(0o700).create(&dir)?;
+        let min_free = min_free_bytes(free_bytes(&dir)?, reserved);
         // Runs in its own task, because it blocks its thread for a long time.
-        let drill = tokio::spawn(async move { drill(&order, &name).await });
-        let grows = async {
-            while free(&folder).is_ok_and(|free| free >= least) {
-                tokio::time::sleep(LOOK).await;
+        let drill = tokio::spawn(async move { restore_and_check(&request, &name).await });
+        let disk_watch = async {
+            while free_bytes(&dir).is_ok_and(|free| free >= min_free) {
+                tokio::time::sleep(DISK_POLL_INTERVAL).await;
             }
         };
         tokio::select! {
-            done = drill => done.unwrap_or_else(|error| Err(Fault::Checks(error.to_string()))),
-            () = grows => Err(Fault::TooLarge),
-            () = tokio::time::sleep(LONGEST) => Err(Fault::TooLong),
+            result = drill => result.unwrap_or_else(|error| Err(DrillError::ChecksFailed(error.to_string()))),
+            () = disk_watch => Err(DrillError::DiskLimitExceeded),
+            () = tokio::time::sleep(DRILL_TIMEOUT) => Err(DrillError::TimedOut),
         }
     };
-    let fault = tried.await.err().map(|fault| fault.to_string()).unwrap_or_default();
-    Outcome { backup: named.try_recv().unwrap_or_default(), fault }
+    let fault = attempt.await.err().map(|fault| fault.to_string()).unwrap_or_default();
+    DrillOutcome { backup: name_rx.try_recv().unwrap_or_default(), fault }
 }
 
 /// Restores the latest backup and checks it. Sends the backup's name as soon as it is known.
-async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<(), Fault> {
-    let keys: Option<Vec<ClusterKey>> = order.keys.iter().map(|key| ClusterKey::from_bytes(key)).collect();
-    let keys = keys.ok_or(Fault::Keys)?;
-    let ring = key_ring(&keys).map_err(Failure::from)?;
+async fn restore_and_check(request: &DrillRequest, name: &std::sync::mpsc::Sender<String>) -> Result<(), DrillError> {
+    let keys: Option<Vec<ClusterKey>> = request.keys.iter().map(|key| ClusterKey::from_bytes(key)).collect();
+    let keys = keys.ok_or(DrillError::InvalidKeys)?;
+    let ring = key_ring(&keys).map_err(RestoreCommandError::from)?;
     let schedule = BackupSchedule {
-        to: order.to.clone(),
-        credentials_file: order.credentials_file.clone(),
-        mark: order.mark.clone(),
+        to: request.to.clone(),
+        credentials_file: request.credentials_file.clone(),
+        mark: request.mark.clone(),
         ..BackupSchedule::default()
     };
     let target = open_place(&schedule).await?;
-    let catalogue = target.catalogue().await.map_err(Failure::from)?;
-    let life = plan::life(&catalogue, None, &order.cluster).map_err(Failure::from)?;
-    let plan = plan::plan(life, None, &ring).map_err(Failure::from)?;
+    let catalogue = target.load_catalogue().await.map_err(RestoreCommandError::from)?;
+    let incarnation = plan::find_incarnation(&catalogue, None, &request.cluster).map_err(RestoreCommandError::from)?;
+    let plan = plan::build_plan(incarnation, None, &ring).map_err(RestoreCommandError::from)?;
     let manifest = &plan.point.backup.manifest;
     let _ = name.send(manifest.name.clone());
-    let (needed, free) = (manifest.plain_bytes.saturating_mul(COPIES).saturating_add(ROOM), free(&order.folder)?);
-    let room = free.saturating_sub(least(free, order.spared));
-    if needed > room {
-        return Err(Fault::Room { needed: needed >> 20, free: free >> 20, room: room >> 20 });
+    let (needed, free) = (manifest.plain_bytes.saturating_mul(STATE_COPIES).saturating_add(DATABASE_OVERHEAD), free_bytes(&request.folder)?);
+    let available = free.saturating_sub(min_free_bytes(free, request.spared));
+    if needed > available {
+        return Err(DrillError::InsufficientSpace { needed: needed >> 20, free: free >> 20, available: available >> 20 });
     }
 
     let mut config = Config::default();
-    config.node.data_dir.clone_from(&order.folder);
-    let options = Options::from(&config);
-    prove::prove(options.clone(), &target, (life, plan.point.backup), &ring).await?;
-    let restoring = Restoring::begin(options.into()).map_err(Failure::from)?;
-    let states = build::states(&restoring, &target, &plan, &ring, &keys).await?;
+    config.node.data_dir.clone_from(&request.folder);
+    let options = StoreOptions::from(&config);
+    prove::verify_replay(options.clone(), &target, (incarnation, plan.point.backup), &ring).await?;
+    let restoring = RestoreSession::begin(options.into()).map_err(RestoreCommandError::from)?;
+    let states = build::rebuild_states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list must be readable too.
-    let changes = states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?))?;
-    let Contents { inventory, chains, .. } = states.contents(&changes)?;
-    let signing = states.point.view(signing_faults).map_err(Failure::from)?;
-    let faults: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
-    if faults.is_empty() { Ok(()) } else { Err(Fault::Checks(faults.join("; "))) }
+    let changes = states.compare(|past, last| RestorePlan::new(past, last, revocations_since(past, last)?))?;
+    let StateContents { inventory, chains, .. } = states.inspect_contents(&changes)?;
+    let signing = states.point.view(check_signing).map_err(RestoreCommandError::from)?;
+    let problems: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
+    if problems.is_empty() { Ok(()) } else { Err(DrillError::ChecksFailed(problems.join("; "))) }
 }
 
 #[cfg(test)]
@@ -216,10 +216,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_drill_leaves_the_node_the_disk_that_it_needs() {
+    fn drill_leaves_the_disk_space_that_the_node_needs() {
         const GIB: u64 = 1024 * 1024 * 1024;
-        for (free, room) in [(20, 10), (10, 5), (7, 2), (3, 0)] {
-            assert_eq!((free * GIB).saturating_sub(least(free * GIB, 5 * GIB)), room * GIB, "{free} GiB");
+        for (free, available) in [(20, 10), (10, 5), (7, 2), (3, 0)] {
+            assert_eq!((free * GIB).saturating_sub(min_free_bytes(free * GIB, 5 * GIB)), available * GIB, "{free} GiB");
         }
     }
 }

@@ -5,34 +5,34 @@ use std::sync::Arc;
 
 use futures::{Stream, StreamExt as _, stream};
 use tokio::task::{block_in_place, spawn};
-use woad_backup::{Backup, KeyRing, Part, PartError, Target, open_part};
+use woad_backup::{Backup, BackupKeyRing, BackupPart, PartError, BackupTarget, open_part};
 
-use super::Failure;
+use super::RestoreCommandError;
 
 /// The number of parts that are decrypted while another is written. Each has at most 64 MiB.
-const AHEAD: usize = 2;
+const READ_AHEAD: usize = 2;
 
 /// Returns the parts in order, each with its plaintext. The first part that does not match the manifest yields an
 /// error.
 pub(super) fn open_ahead(
-    target: &Target,
+    target: &BackupTarget,
     backup: &Backup,
-    keys: &KeyRing,
-) -> impl Stream<Item = Result<(Part, Vec<u8>), Failure>> + Unpin + use<> {
+    keys: &BackupKeyRing,
+) -> impl Stream<Item = Result<(BackupPart, Vec<u8>), RestoreCommandError>> + Unpin + use<> {
     let (target, backup, keys) = (target.clone(), Arc::new(backup.clone()), keys.clone());
     let opening = stream::iter(backup.manifest.parts.clone()).map(move |part| {
         let (target, backup, keys) = (target.clone(), Arc::clone(&backup), keys.clone());
         spawn(async move {
-            let sealed = target.part(&backup, &part).await?;
+            let sealed = target.read_part(&backup, &part).await?;
             let plain = block_in_place(|| {
                 let mut plain = Vec::new();
                 open_part(&keys, &part, sealed)?.read_to_end(&mut plain)?;
                 Ok::<_, PartError>(plain)
             });
             let backup = &backup.manifest.name;
-            let plain = plain.map_err(|error| Failure::damaged(&format!("{backup}/{}", part.name), backup, &error))?;
+            let plain = plain.map_err(|error| RestoreCommandError::damaged(&format!("{backup}/{}", part.name), backup, &error))?;
             Ok((part, plain))
         })
     });
-    opening.buffered(AHEAD).map(|opened| opened.unwrap_or_else(|error| Err(Failure::Part(error.to_string()))))
+    opening.buffered(READ_AHEAD).map(|opened| opened.unwrap_or_else(|error| Err(RestoreCommandError::UnusablePart(error.to_string()))))
 }

@@ -2,44 +2,44 @@
 
 use std::io::{self, Write};
 
-use woad_backup::{Backup, Catalogue, Hole, KeyRing, Life, Segment, SignedError};
+use woad_backup::{Backup, BackupCatalogue, LogGap, BackupKeyRing, IncarnationBackups, LogSegment, SignedDocumentError};
 
-use super::moment::{Moment, utc};
+use super::restore_point::{RestorePoint, format_utc};
 
 /// The reason why a restore point cannot be reached.
 #[derive(Debug, thiserror::Error)]
-pub enum NoPlan {
+pub enum ReplayPlanError {
     /// The target has no backups of this cluster.
-    #[error("there are no backups of cluster {wanted} here, only of: {known}. Use --cluster to choose one")]
-    OtherCluster {
+    #[error("there are no backups of cluster {requested} here, only of: {available}. Use --cluster to choose one")]
+    ClusterNotFound {
         /// The requested cluster.
-        wanted: String,
+        requested: String,
         /// The clusters that have backups at the target.
-        known: String,
+        available: String,
     },
     /// The target has no backups at all.
     #[error("there are no backups here")]
-    Nothing,
+    NoBackups,
     /// The target has no complete backup.
     #[error("{0} has no manifest: it was not finished, or the manifest is lost. There is no other backup here")]
-    Unfinished(String),
+    IncompleteBackup(String),
     /// A required backup cannot be used.
-    #[error("{backup}: {why}. To restore from the remaining data: --without {backup}")]
-    Damaged {
+    #[error("{backup}: {reason}. To restore from the remaining data: --without {backup}")]
+    DamagedBackup {
         /// The name of the backup.
         backup: String,
         /// The description of the damage.
-        why: String,
+        reason: String,
     },
     /// No backup or log segment has the name that was to be excluded.
     #[error("--without: there is no backup or log segment {0:?} here; `woadctl backup list` shows the backups")]
-    Unknown(String),
+    UnknownName(String),
     /// Part of the log is missing.
     #[error(
         "the log is missing after entry {after_index} and resumes at entry {before_index}. To restore the \
          state before the gap: --until {after_index}"
     )]
-    LostLog {
+    MissingLog {
         /// The last entry before the gap.
         after_index: u64,
         /// The first entry after the gap.
@@ -61,7 +61,7 @@ pub enum NoPlan {
         "the restore point is in a gap: nothing was saved between {after} (log entry {after_index}) and \
          {before} (log entry {before_index})"
     )]
-    Hole {
+    InLogGap {
         /// The last time before the gap.
         after: String,
         /// The index of the last entry before the gap.
@@ -73,40 +73,40 @@ pub enum NoPlan {
     },
     /// The backup was not signed with any of the available keys.
     #[error("{backup} {error}. Use the latest recovery bundle of its cluster")]
-    Key {
+    WrongKey {
         /// The name of the backup.
         backup: String,
         /// The verification error.
-        error: woad_backup::SignedError,
+        error: woad_backup::SignedDocumentError,
     },
 }
 
 /// Returns the backups of the given cluster, or by default those of the bundle's cluster.
-pub(super) fn life<'a>(catalogue: &'a Catalogue, named: Option<&str>, bundle: &str) -> Result<&'a Life, NoPlan> {
-    let wanted = named.map_or_else(|| bundle.to_owned(), |id| id.trim().to_ascii_lowercase());
-    let known: Vec<&str> = catalogue.lives.iter().map(|life| life.cluster.as_str()).collect();
-    match catalogue.life(&wanted) {
-        Some(life) => Ok(life),
-        None if known.is_empty() => Err(NoPlan::Nothing),
-        None => Err(NoPlan::OtherCluster { wanted, known: known.join(", ") }),
+pub(super) fn find_incarnation<'a>(catalogue: &'a BackupCatalogue, cluster_id: Option<&str>, bundle: &str) -> Result<&'a IncarnationBackups, ReplayPlanError> {
+    let requested = cluster_id.map_or_else(|| bundle.to_owned(), |id| id.trim().to_ascii_lowercase());
+    let available: Vec<&str> = catalogue.lives.iter().map(|incarnation| incarnation.cluster.as_str()).collect();
+    match catalogue.find_incarnation(&requested) {
+        Some(incarnation) => Ok(incarnation),
+        None if available.is_empty() => Err(ReplayPlanError::NoBackups),
+        None => Err(ReplayPlanError::ClusterNotFound { requested, available: available.join(", ") }),
     }
 }
 
 /// Removes the given backups and log segments from the catalogue.
-pub(super) fn leave_out(catalogue: &mut Catalogue, names: &[String]) -> Result<(), NoPlan> {
+pub(super) fn exclude(catalogue: &mut BackupCatalogue, names: &[String]) -> Result<(), ReplayPlanError> {
     for name in names {
         let mut found = false;
         let mut is_other = |other: &String| {
             found |= other == name;
             other != name
         };
-        for life in &mut catalogue.lives {
-            life.backups.retain(|backup| is_other(&backup.manifest.name));
-            life.damaged.retain(|damaged| is_other(&damaged.name));
-            life.segments.retain(|segment| is_other(&segment.name));
+        for incarnation in &mut catalogue.lives {
+            incarnation.backups.retain(|backup| is_other(&backup.manifest.name));
+            incarnation.damaged.retain(|damaged| is_other(&damaged.name));
+            incarnation.segments.retain(|segment| is_other(&segment.name));
         }
         if !found {
-            return Err(NoPlan::Unknown(name.clone()));
+            return Err(ReplayPlanError::UnknownName(name.clone()));
         }
     }
     Ok(())
@@ -114,119 +114,119 @@ pub(super) fn leave_out(catalogue: &mut Catalogue, names: &[String]) -> Result<(
 
 /// A backup and the log that follows it.
 #[derive(Clone, Debug)]
-pub(super) struct Leg<'a> {
+pub(super) struct ReplayPath<'a> {
     pub(super) backup: &'a Backup,
-    pub(super) log: Vec<&'a Segment>,
+    pub(super) log: Vec<&'a LogSegment>,
     /// The gap at which the log ends, if later entries were saved.
-    pub(super) hole: Option<Hole>,
+    pub(super) gap: Option<LogGap>,
 }
 
-impl<'a> Leg<'a> {
-    fn of(life: &'a Life, backup: &'a Backup) -> Self {
-        let chain = life.chain(backup.manifest.about.index);
-        Self { backup, log: chain.segments, hole: chain.hole }
+impl<'a> ReplayPath<'a> {
+    fn from_backup(incarnation: &'a IncarnationBackups, backup: &'a Backup) -> Self {
+        let chain = incarnation.segments_after(backup.manifest.about.index);
+        Self { backup, log: chain.segments, gap: chain.gap }
     }
 
     fn end(&self) -> (u64, u64) {
-        let about = &self.backup.manifest.about;
-        self.log.last().map_or((about.index, about.time_ms), |last| (last.last_index, last.last_ms))
+        let metadata = &self.backup.manifest.about;
+        self.log.last().map_or((metadata.index, metadata.time_ms), |last| (last.last_index, last.last_ms))
     }
 }
 
 /// The paths to the restore point and to the last known state.
 #[derive(Clone, Debug)]
-pub(super) struct Plan<'a> {
-    pub(super) point: Leg<'a>,
-    pub(super) until: Option<Moment>,
+pub(super) struct ReplayPlan<'a> {
+    pub(super) point: ReplayPath<'a>,
+    pub(super) until: Option<RestorePoint>,
     /// The path from a newer backup. `None` if the log that leads to the restore point also leads to the last state.
-    pub(super) last: Option<Leg<'a>>,
+    pub(super) last: Option<ReplayPath<'a>>,
 }
 
 /// Returns the error that explains why there is no complete backup.
-fn nothing(life: &Life) -> NoPlan {
-    match (life.damaged.last(), life.incomplete.last()) {
-        (Some(damaged), _) => NoPlan::Damaged { backup: damaged.name.clone(), why: damaged.why.clone() },
-        (None, Some(rest)) => NoPlan::Unfinished(rest.name.clone()),
-        (None, None) => NoPlan::Nothing,
+fn no_backup_error(incarnation: &IncarnationBackups) -> ReplayPlanError {
+    match (incarnation.damaged.last(), incarnation.incomplete.last()) {
+        (Some(damaged), _) => ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() },
+        (None, Some(incomplete)) => ReplayPlanError::IncompleteBackup(incomplete.name.clone()),
+        (None, None) => ReplayPlanError::NoBackups,
     }
 }
 
 /// Finds the latest backup from which the log leads to the restore point.
-pub(super) fn plan<'a>(life: &'a Life, until: Option<Moment>, keys: &KeyRing) -> Result<Plan<'a>, NoPlan> {
-    let newest = life.backups.last().ok_or_else(|| nothing(life))?;
+pub(super) fn build_plan<'a>(incarnation: &'a IncarnationBackups, until: Option<RestorePoint>, keys: &BackupKeyRing) -> Result<ReplayPlan<'a>, ReplayPlanError> {
+    let newest = incarnation.backups.last().ok_or_else(|| no_backup_error(incarnation))?;
     let before = |index: u64, time_ms: u64| match until {
         None => true,
-        Some(Moment::Index(wanted)) => index <= wanted,
-        Some(Moment::Time(wanted)) => time_ms <= wanted,
+        Some(RestorePoint::Index(requested)) => index <= requested,
+        Some(RestorePoint::Time(requested)) => time_ms <= requested,
     };
-    let about = |backup: &'a Backup| &backup.manifest.about;
-    let backup = life.backups.iter().rev().find(|backup| before(about(backup).index, about(backup).time_ms));
+    let metadata = |backup: &'a Backup| &backup.manifest.about;
+    let backup = incarnation.backups.iter().rev().find(|backup| before(metadata(backup).index, metadata(backup).time_ms));
     // An older backup would work only if the log since then still exists, so the operator must decide.
-    let after = backup.map(|backup| about(backup).index);
-    let needed = life.damaged.iter().rev().find(|damaged| {
+    let after = backup.map(|backup| metadata(backup).index);
+    let needed = incarnation.damaged.iter().rev().find(|damaged| {
         let is_next = after.is_none_or(|after| damaged.index > after) && before(damaged.index, damaged.time_ms);
-        is_next || damaged.index > about(newest).index
+        is_next || damaged.index > metadata(newest).index
     });
     if let Some(damaged) = needed {
-        return Err(NoPlan::Damaged { backup: damaged.name.clone(), why: damaged.why.clone() });
+        return Err(ReplayPlanError::DamagedBackup { backup: damaged.name.clone(), reason: damaged.why.clone() });
     }
     let Some(backup) = backup else {
-        let oldest = life.backups.first().unwrap_or(newest);
-        return Err(NoPlan::TooEarly(utc(about(oldest).time_ms)));
+        let oldest = incarnation.backups.first().unwrap_or(newest);
+        return Err(ReplayPlanError::TooEarly(format_utc(metadata(oldest).time_ms)));
     };
-    let point = Leg::of(life, backup);
+    let point = ReplayPath::from_backup(incarnation, backup);
     let (index, time) = point.end();
     let reached = match until {
-        None => point.hole.is_none(),
-        Some(Moment::Index(wanted)) => wanted <= index,
+        None => point.gap.is_none(),
+        Some(RestorePoint::Index(requested)) => requested <= index,
         // A segment's name has a resolution of whole seconds.
-        Some(Moment::Time(wanted)) => wanted / 1000 <= time / 1000,
+        Some(RestorePoint::Time(requested)) => requested / 1000 <= time / 1000,
     };
     if !reached {
-        let next = life.backups.iter().map(about).find(|next| next.index > index);
+        let next = incarnation.backups.iter().map(metadata).find(|next| next.index > index);
         let next = next.map(|next| (next.index, next.time_ms));
-        let next = next.into_iter().chain(point.hole.map(|hole| (hole.before_index, hole.before_ms))).min();
+        let next = next.into_iter().chain(point.gap.map(|gap| (gap.before_index, gap.before_ms))).min();
         return Err(match (next, until) {
-            (Some((before_index, _)), None) => NoPlan::LostLog { after_index: index, before_index },
+            (Some((before_index, _)), None) => ReplayPlanError::MissingLog { after_index: index, before_index },
             (Some((before_index, before)), _) => {
-                NoPlan::Hole { after: utc(time), after_index: index, before: utc(before), before_index }
+                ReplayPlanError::InLogGap { after: format_utc(time), after_index: index, before: format_utc(before), before_index }
             }
-            (None, _) => NoPlan::TooLate { last: utc(time), index },
+            (None, _) => ReplayPlanError::TooLate { last: format_utc(time), index },
         });
     }
     let is_newer = newest.manifest.about.index > backup.manifest.about.index;
-    let last = is_newer.then(|| Leg::of(life, newest));
-    for leg in std::iter::once(&point).chain(&last) {
-        let manifest = &leg.backup.manifest;
+    let last = is_newer.then(|| ReplayPath::from_backup(incarnation, newest));
+    for path in std::iter::once(&point).chain(&last) {
+        let manifest = &path.backup.manifest;
         let backup = manifest.name.clone();
         manifest.verify(keys).map_err(|error| match error {
-            SignedError::OtherKey { .. } => NoPlan::Key { backup, error },
-            changed => NoPlan::Damaged { backup, why: format!("its manifest {changed}") },
+            SignedDocumentError::UnknownKey { .. } => ReplayPlanError::WrongKey { backup, error },
+            changed => ReplayPlanError::DamagedBackup { backup, reason: format!("its manifest {changed}") },
         })?;
     }
-    Ok(Plan { point, until, last })
+    Ok(ReplayPlan { point, until, last })
 }
 
-impl Plan<'_> {
+impl ReplayPlan<'_> {
     /// Returns whether the saved log ends within the requested second. Segment names have a resolution of whole
     /// seconds.
     fn ends_within_the_last_second(&self) -> bool {
-        matches!(self.until, Some(Moment::Time(wanted)) if wanted / 1000 == self.point.end().1 / 1000)
+        matches!(self.until, Some(RestorePoint::Time(requested)) if requested / 1000 == self.point.end().1 / 1000)
     }
 
     /// Writes a summary of what will be read.
-    pub(super) fn tell(&self, out: &mut impl Write) -> io::Result<()> {
-        let about = &self.point.backup.manifest.about;
-        writeln!(out, "cluster   {}", about.cluster)?;
-        writeln!(out, "backup    {}, as of {}", self.point.backup.manifest.name, utc(about.time_ms))?;
+    pub(super) fn write_summary(&self, out: &mut impl Write) -> io::Result<()> {
+        let metadata = &self.point.backup.manifest.about;
+        writeln!(out, "cluster   {}", metadata.cluster)?;
+        writeln!(out, "backup    {}, as of {}", self.point.backup.manifest.name, format_utc(metadata.time_ms))?;
         let (index, time) = self.last.as_ref().unwrap_or(&self.point).end();
-        writeln!(out, "saved     up to {} (log entry {index})", utc(time))?;
-        if let Some(hole) = self.last.as_ref().unwrap_or(&self.point).hole {
-            writeln!(out, "missing   log entries {} to {}", hole.after_index + 1, hole.before_index - 1)?;
+        writeln!(out, "saved     up to {} (log entry {index})", format_utc(time))?;
+        if let Some(gap) = self.last.as_ref().unwrap_or(&self.point).gap {
+            writeln!(out, "missing   log entries {} to {}", gap.after_index + 1, gap.before_index - 1)?;
         }
         if self.ends_within_the_last_second() {
             let (index, time) = self.point.end();
-            let at = utc(time);
+            let at = format_utc(time);
             writeln!(
                 out,
                 "last      log entry {index}, at {at}: any later entries in the same second were not saved"
@@ -237,11 +237,11 @@ impl Plan<'_> {
 }
 
 /// Returns the highest log index that each cluster has saved, including in damaged backups.
-pub(super) fn saved_indexes(catalogue: &Catalogue) -> Vec<u64> {
-    let highest = |life: &Life| {
-        let backups = life.backups.iter().map(|backup| backup.manifest.about.index);
-        let damaged = life.damaged.iter().map(|backup| backup.index);
-        life.segments.iter().map(|segment| segment.last_index).chain(backups).chain(damaged).max()
+pub(super) fn saved_indexes(catalogue: &BackupCatalogue) -> Vec<u64> {
+    let highest = |incarnation: &IncarnationBackups| {
+        let backups = incarnation.backups.iter().map(|backup| backup.manifest.about.index);
+        let damaged = incarnation.damaged.iter().map(|backup| backup.index);
+        incarnation.segments.iter().map(|segment| segment.last_index).chain(backups).chain(damaged).max()
     };
     catalogue.lives.iter().filter_map(highest).collect()
 }

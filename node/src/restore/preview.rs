@@ -2,24 +2,24 @@
 
 use std::io::{self, Write};
 
-use raft_store_core::{Level, Revision, Timestamp};
-use woad_backup::{Catalogue, Life};
-use woad_identity::restore::{RestorePlan, Restriction, summary};
+use raft_store_core::{ClusterLevel, Revision, Timestamp};
+use woad_backup::{BackupCatalogue, IncarnationBackups};
+use woad_identity::restore::{RestorePlan, Restriction, summarise_revocations};
 
 use super::RestoreArgs;
-use super::moment::utc;
+use super::restore_point::format_utc;
 
 /// The number of reverted restrictions that are printed for each table, unless `--list-all` is given.
 const MAX_LISTED: usize = 20;
 /// The maximum width of a line of names.
-const WIDTH: usize = 110;
+const LINE_WIDTH: usize = 110;
 
 /// Writes a label and a wrapped list of names. Writes nothing if the list is empty.
 pub(super) fn write_names(label: &str, names: &[&str], out: &mut impl Write) -> io::Result<()> {
     let Some((first, rest)) = names.split_first() else { return Ok(()) };
     let mut line = format!("{label}: {first}");
     for name in rest {
-        if line.len() + name.len() > WIDTH {
+        if line.len() + name.len() > LINE_WIDTH {
             writeln!(out, "{line},")?;
             line = format!("    {name}");
         } else {
@@ -30,8 +30,8 @@ pub(super) fn write_names(label: &str, names: &[&str], out: &mut impl Write) -> 
 }
 
 /// Warns if the restore finalises an upgrade.
-pub(super) fn write_level(level: Level, out: &mut impl Write) -> io::Result<()> {
-    if level >= Level::SUPPORTED {
+pub(super) fn write_level(level: ClusterLevel, out: &mut impl Write) -> io::Result<()> {
+    if level >= ClusterLevel::SUPPORTED {
         return Ok(());
     }
     writeln!(
@@ -40,12 +40,12 @@ pub(super) fn write_level(level: Level, out: &mut impl Write) -> io::Result<()> 
          releases of Woad can't join or run the new cluster. To keep that option, restore with the woad binary \
          of the earlier release.",
         level.0,
-        Level::SUPPORTED.0
+        ClusterLevel::SUPPORTED.0
     )
 }
 
 /// Warns of other clusters with newer backups at the same target: an earlier restore of `restored` may have created them.
-pub(super) fn write_newer_clusters(catalogue: &Catalogue, restored: &Life, out: &mut impl Write) -> io::Result<()> {
+pub(super) fn write_newer_clusters(catalogue: &BackupCatalogue, restored: &IncarnationBackups, out: &mut impl Write) -> io::Result<()> {
     for other in &catalogue.lives {
         if let Some(until) = other.restorable_until().filter(|until| Some(*until) > restored.restorable_until()) {
             writeln!(
@@ -54,7 +54,7 @@ pub(super) fn write_newer_clusters(catalogue: &Catalogue, restored: &Life, out: 
                  neither repeated nor listed: restore with its recovery bundle instead, or pass --end-tokens and repeat them \
                  yourself.",
                 other.cluster,
-                utc(until)
+                format_utc(until)
             )?;
         }
     }
@@ -67,15 +67,15 @@ fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) 
         "\nThese later changes may have narrowed access and are NOT repeated, so that access returns. After the restore, \
          woadctl cluster reverted lists them:"
     )?;
-    for of_table in reverted.chunk_by(|one, other| one.table == other.table) {
-        writeln!(out, "{:>8}  {}", of_table.len(), of_table.first().map_or("", |first| first.table))?;
-        for Restriction { realm, user, change, .. } in of_table.iter().take(limit) {
+    for table_changes in reverted.chunk_by(|one, other| one.table == other.table) {
+        writeln!(out, "{:>8}  {}", table_changes.len(), table_changes.first().map_or("", |first| first.table))?;
+        for Restriction { realm, user, change, .. } in table_changes.iter().take(limit) {
             let realm = if realm.is_empty() { "cluster" } else { realm };
             let user = user.as_ref().map(|(_, name)| format!("user {name}: ")).unwrap_or_default();
             writeln!(out, "          {realm}: {user}{change}")?;
         }
-        if of_table.len() > limit {
-            writeln!(out, "          and {} more (--list-all prints them)", of_table.len() - limit)?;
+        if table_changes.len() > limit {
+            writeln!(out, "          and {} more (--list-all prints them)", table_changes.len() - limit)?;
         }
     }
     Ok(())
@@ -88,10 +88,10 @@ pub(super) fn write_plan(
     args: &RestoreArgs,
     out: &mut impl Write,
 ) -> io::Result<()> {
-    writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", utc(time.0))?;
-    if !plan.withdrawals.is_empty() {
+    writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", format_utc(time.0))?;
+    if !plan.revocations.is_empty() {
         writeln!(out, "Later revocations are repeated (--leave-out AUTHOR excludes those of one author):")?;
-        write!(out, "{}", summary(&plan.withdrawals))?;
+        write!(out, "{}", summarise_revocations(&plan.revocations))?;
     } else if plan.reverted.is_empty() {
         writeln!(out, "No later change is known to have narrowed access.")?;
     }
@@ -102,11 +102,11 @@ pub(super) fn write_plan(
         writeln!(out, "\nHeld, because later changes are lost:")?;
     }
     for held in &plan.held {
-        writeln!(out, "{:>8}  {}", held.count.map(|count| count.to_string()).unwrap_or_default(), held.text)?;
+        writeln!(out, "{:>8}  {}", held.count.map(|count| count.to_string()).unwrap_or_default(), held.description)?;
     }
     writeln!(out)?;
     write_names("Taken from the last known state", &plan.kept_latest, out)?;
-    write_names("Ended", &plan.ended, out)?;
+    write_names("Ended", &plan.invalidated, out)?;
     let tokens = if args.end_tokens {
         "All tokens are revoked. Users must sign in again."
     } else {
@@ -125,9 +125,9 @@ pub(super) fn write_plan(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::testing::saved;
+    use crate::backup::testing::create_target_with;
 
-    fn written(write: impl FnOnce(&mut Vec<u8>) -> io::Result<()>) -> String {
+    fn capture_output(write: impl FnOnce(&mut Vec<u8>) -> io::Result<()>) -> String {
         let mut out = Vec::new();
         write(&mut out).unwrap();
         String::from_utf8(out).unwrap()
@@ -135,23 +135,23 @@ mod tests {
 
     #[test]
     fn only_a_restore_of_an_earlier_level_warns_that_it_finalises_the_upgrade() {
-        assert!(written(|out| write_level(Level::PEOPLE, out)).contains("raises the cluster level from 3 to"));
-        assert_eq!(written(|out| write_level(Level::SUPPORTED, out)), "");
+        assert!(capture_output(|out| write_level(ClusterLevel::RELEASE_0_3, out)).contains("raises the cluster level from 3 to"));
+        assert_eq!(capture_output(|out| write_level(ClusterLevel::SUPPORTED, out)), "");
     }
 
     #[tokio::test]
-    async fn only_newer_backups_of_another_cluster_are_warned_of() {
-        let old = saved(&[(10, 1_000)], &[(11, 30, 3_000)]).await;
-        let mut new = saved(&[(40, 5_000)], &[]).await;
+    async fn only_newer_backups_of_another_cluster_cause_a_warning() {
+        let old = create_target_with(&[(10, 1_000)], &[(11, 30, 3_000)]).await;
+        let mut new = create_target_with(&[(40, 5_000)], &[]).await;
         new.cluster = "successor".into();
-        let catalogue = Catalogue { lives: vec![old.clone(), new.clone()] };
-        let warning = written(|out| write_newer_clusters(&catalogue, &old, out));
+        let catalogue = BackupCatalogue { lives: vec![old.clone(), new.clone()] };
+        let warning = capture_output(|out| write_newer_clusters(&catalogue, &old, out));
         assert!(warning.contains("cluster successor has newer backups here"), "{warning}");
-        assert_eq!(written(|out| write_newer_clusters(&catalogue, &new, out)), "");
+        assert_eq!(capture_output(|out| write_newer_clusters(&catalogue, &new, out)), "");
     }
 
     #[test]
-    fn a_long_list_is_cut_for_each_table_and_says_so() {
+    fn long_list_is_truncated_per_table_with_a_notice() {
         let one = |table, change: &str| Restriction {
             realm: "vo".into(),
             table,
@@ -160,7 +160,7 @@ mod tests {
             change: change.into(),
         };
         let reverted = [one("groups", "first"), one("groups", "second"), one("clients", "third")];
-        let text = written(|out| write_reverted(&reverted, 1, out));
+        let text = capture_output(|out| write_reverted(&reverted, 1, out));
         assert!(text.contains("vo: first") && text.contains("and 1 more") && text.contains("vo: third"), "{text}");
         assert!(!text.contains("second"), "{text}");
     }

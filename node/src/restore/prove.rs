@@ -3,19 +3,19 @@
 use std::time::Instant;
 
 use data_encoding::HEXLOWER;
-use raft_store::recovery::restore::{Restoring, StateOf};
+use raft_store::recovery::restore::{RestoreSession, RestoreStateKind};
 use serde::Serialize;
-use woad_backup::{Backup, KeyRing, Life, Target};
+use woad_backup::{Backup, BackupKeyRing, IncarnationBackups, BackupTarget};
 
-use super::Failure;
-use super::build::read;
-use super::moment::Moment;
-use super::plan::Leg;
-use crate::store::Options;
+use super::RestoreCommandError;
+use super::build::load_state;
+use super::restore_point::RestorePoint;
+use super::plan::ReplayPath;
+use crate::store::StoreOptions;
 
 /// The evidence that a state is identical when built in two ways.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Proven {
+pub(super) struct ReplayProof {
     /// The older backup.
     pub(super) from: String,
     /// The number of log segments between the two backups.
@@ -27,14 +27,14 @@ pub(super) struct Proven {
 }
 
 /// Finds the latest older backup from which the log leads to `to`.
-fn way<'a>(life: &'a Life, to: &Backup) -> Option<Leg<'a>> {
+fn find_replay_path<'a>(incarnation: &'a IncarnationBackups, to: &Backup) -> Option<ReplayPath<'a>> {
     let end = to.manifest.about.index;
-    let older = life.backups.iter().rev().filter(|backup| backup.manifest.about.index < end);
+    let older = incarnation.backups.iter().rev().filter(|backup| backup.manifest.about.index < end);
     older.into_iter().find_map(|backup| {
-        let mut log = life.chain(backup.manifest.about.index).segments;
+        let mut log = incarnation.segments_after(backup.manifest.about.index).segments;
         log.last().filter(|last| last.last_index >= end)?;
         log.retain(|segment| segment.first_index <= end);
-        Some(Leg { backup, log, hole: None })
+        Some(ReplayPath { backup, log, gap: None })
     })
 }
 
@@ -42,27 +42,27 @@ fn way<'a>(life: &'a Life, to: &Backup) -> Option<Leg<'a>> {
 /// digest in the backup's manifest. Returns `None` if no older backup leads to it.
 ///
 /// # Errors
-/// [`Failure::Differs`] when the states differ, and other errors when something cannot be read.
-pub(super) async fn prove(
-    options: Options,
-    target: &Target,
-    (life, backup): (&Life, &Backup),
-    keys: &KeyRing,
-) -> Result<Option<Proven>, Failure> {
-    let begun = Instant::now();
-    let Some(leg) = way(life, backup) else { return Ok(None) };
-    let from = leg.backup.manifest.verify(keys).map_err(|error| {
-        let name = leg.backup.manifest.name.clone();
-        super::plan::NoPlan::Key { backup: name, error }
+/// [`RestoreCommandError::StateMismatch`] when the states differ, and other errors when something cannot be read.
+pub(super) async fn verify_replay(
+    options: StoreOptions,
+    target: &BackupTarget,
+    (incarnation, backup): (&IncarnationBackups, &Backup),
+    keys: &BackupKeyRing,
+) -> Result<Option<ReplayProof>, RestoreCommandError> {
+    let started = Instant::now();
+    let Some(path) = find_replay_path(incarnation, backup) else { return Ok(None) };
+    let from = path.backup.manifest.verify(keys).map_err(|error| {
+        let name = path.backup.manifest.name.clone();
+        super::plan::ReplayPlanError::WrongKey { backup: name, error }
     })?;
-    let restoring = Restoring::begin(options.into())?;
-    let end = Moment::Index(backup.manifest.about.index);
-    let state = read(restoring.load(StateOf::Last)?, target, &leg, Some(end), keys).await?;
+    let restoring = RestoreSession::begin(options.into())?;
+    let end = RestorePoint::Index(backup.manifest.about.index);
+    let state = load_state(restoring.load(RestoreStateKind::Last)?, target, &path, Some(end), keys).await?;
     let digest = HEXLOWER.encode(&tokio::task::block_in_place(|| state.digest())?);
     drop(state);
     if digest != backup.manifest.sha256.to_string() {
-        return Err(Failure::Differs { from: from.name.clone(), to: backup.manifest.name.clone() });
+        return Err(RestoreCommandError::StateMismatch { from: from.name.clone(), to: backup.manifest.name.clone() });
     }
-    let (segments, seconds) = (leg.log.len(), begun.elapsed().as_secs_f64());
-    Ok(Some(Proven { from: from.name.clone(), segments, digest, seconds }))
+    let (segments, seconds) = (path.log.len(), started.elapsed().as_secs_f64());
+    Ok(Some(ReplayProof { from: from.name.clone(), segments, digest, seconds }))
 }

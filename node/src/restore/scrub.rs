@@ -15,91 +15,91 @@ use std::time::Duration;
 use raft_store::RecoveryBundle;
 use raft_store::backup::StateCopy;
 use raft_store::env::{Env as _, SystemEnv};
-use raft_store::recovery::restore::{Restored, Restoring, StateOf};
-use raft_store::recovery::{Loading, Rebuild};
+use raft_store::recovery::restore::{RestoreOutcome, RestoreSession, RestoreStateKind};
+use raft_store::recovery::{StateLoader, RebuiltState};
 use raft_store::trust::earlier_keys::EarlierKeys;
 use raft_store::trust::join_tokens::JoinTokens;
 use raft_store::trust::keyring::{self, DataKeys};
 use raft_store_core::key::Key as _;
 use raft_store_core::layout::row_key;
-use raft_store_core::{Request, Table as _, View};
+use raft_store_core::{StoreRequest, Table as _, View};
 use tokio::signal::unix::{SignalKind, signal};
 use woad_identity::password::{self, HashParams, PasswordHash};
 use woad_identity::restore::{
-    ScrubSummary, Scrubbed, Stays, fresh_secrets, give_password, note_scrub, password_steps, renew, scrub_steps,
+    ScrubSummary, ScrubCounts, ScrubFilter, generate_realm_secrets, set_shared_password, audit_scrub, list_password_batches, store_realm_secrets, scrub_steps,
 };
 
-use super::build::{States, step};
+use super::build::{RebuiltStates, boxed_step};
 use super::preview::write_names;
-use super::{Failure, remove_folder};
+use super::{RestoreCommandError, remove_dir_with_retries};
 use crate::config::Config;
-use crate::store::{Member, NO_PEERS, Options, opener};
+use crate::store::{ClusterMember, UNREACHABLE_PEER_ADDRESS, StoreOptions, default_opener};
 
 /// The directory within the data directory in which a restore builds its state.
-const FOLDER: &str = "restore";
+const RESTORE_DIR: &str = "restore";
 /// The subdirectory of the first incarnation.
-const FIRST_LIFE: &str = "first-life";
+const FIRST_INCARNATION_DIR: &str = "first-life";
 /// The names under which a complete copy waits for the node's next start, which moves it into place.
-const COMPLETE: [&str; 2] = ["ready", "placing"];
+const COMPLETE_NAMES: [&str; 2] = ["ready", "placing"];
 /// The maximum size of the password file.
-const MAX_PASSWORD: u64 = 4096;
+const MAX_PASSWORD_FILE_BYTES: u64 = 4096;
 /// The number of attempts to read from a node that is not the leader yet. Each waits for a few seconds.
-const QUESTIONS: u32 = 12;
+const MAX_COPY_ATTEMPTS: u32 = 12;
 
 /// A scrubbed restore in progress, with the locations of its two incarnations.
-pub(super) struct TwoLives {
-    first: Options,
-    second: Restoring,
+pub(super) struct ScrubRun {
+    first: StoreOptions,
+    second: RestoreSession,
 }
 
-impl TwoLives {
+impl ScrubRun {
     /// Takes over the data directory.
-    pub(super) fn begin(config: &Config) -> Result<Self, Failure> {
-        let second = Restoring::begin(Options::from(config).into())?;
-        let folder = config.node.data_dir.join(FOLDER);
-        leave_nothing(folder.clone());
-        let first = Options {
-            data_dir: folder.join(FIRST_LIFE),
+    pub(super) fn begin(config: &Config) -> Result<Self, RestoreCommandError> {
+        let second = RestoreSession::begin(StoreOptions::from(config).into())?;
+        let dir = config.node.data_dir.join(RESTORE_DIR);
+        clean_up_on_signal(dir.clone());
+        let first = StoreOptions {
+            data_dir: dir.join(FIRST_INCARNATION_DIR),
             peer_listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
-            peer_advertise: NO_PEERS.to_owned(),
+            peer_advertise: UNREACHABLE_PEER_ADDRESS.to_owned(),
             cluster_key_file: None,
-            ..Options::from(config)
+            ..StoreOptions::from(config)
         };
         Ok(Self { first, second })
     }
 
     /// Begins the restore into the first incarnation's directory, where the states are built.
-    pub(super) fn restoring(&self) -> Result<Restoring, Failure> {
-        Ok(Restoring::begin(self.first.clone().into())?)
+    pub(super) fn begin_first_incarnation(&self) -> Result<RestoreSession, RestoreCommandError> {
+        Ok(RestoreSession::begin(self.first.clone().into())?)
     }
 
     /// Creates the test copy. Every user gets the password, if one is given.
-    pub(super) async fn make(
+    pub(super) async fn create_copy(
         self,
-        states: States,
-        restoring: Restoring,
+        states: RebuiltStates,
+        restoring: RestoreSession,
         bundle: &RecoveryBundle,
         backup: &str,
         password: Option<&PasswordHash>,
         out: &mut impl Write,
-    ) -> Result<Restored, Failure> {
-        let (first, newest, scrubbed) = rewrite(states, restoring, bundle)?;
-        let Scrubbed { people, groups, clients } = scrubbed;
-        let told = writeln!(out, "\nrewritten: {people} users, {groups} groups, {clients} clients");
-        told.map_err(Failure::io("standard output"))?;
-        let member = opener().start(self.first.clone()).await.map_err(|error| Failure::Scrub(error.to_string()))?;
-        let copied = copy(&*member, self.second.load(StateOf::Point)?, newest).await;
+    ) -> Result<RestoreOutcome, RestoreCommandError> {
+        let (first, newest, scrubbed) = rewrite_records(states, restoring, bundle)?;
+        let ScrubCounts { users, groups, clients } = scrubbed;
+        let written = writeln!(out, "\nrewritten: {users} users, {groups} groups, {clients} clients");
+        written.map_err(RestoreCommandError::io("standard output"))?;
+        let member = default_opener().start(self.first.clone()).await.map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
+        let copied = copy_retained(&*member, self.second.load(RestoreStateKind::Point)?, newest).await;
         member.shutdown().await;
-        let state = tokio::task::block_in_place(|| copied?.finish().map_err(Failure::from))?;
+        let state = tokio::task::block_in_place(|| copied?.finish().map_err(RestoreCommandError::from))?;
         state.unseal(std::slice::from_ref(&first.cluster_key))?;
         // The copy needs no earlier keys, because it has no earlier backups.
-        let bundle = RecoveryBundle { earlier: Vec::new(), ..first };
-        tokio::task::block_in_place(|| begin(self.second, state, &bundle, (backup, scrubbed), password))
+        let bundle = RecoveryBundle { earlier_keys: Vec::new(), ..first };
+        tokio::task::block_in_place(|| create_second_incarnation(self.second, state, &bundle, (backup, scrubbed), password))
     }
 }
 
 /// Exits this process on a signal. The partial restore is removed first, because it holds all users' data.
-fn leave_nothing(folder: PathBuf) {
+fn clean_up_on_signal(dir: PathBuf) {
     tokio::spawn(async move {
         let listen = |kind| signal(kind).ok();
         let (mut interrupt, mut terminate) = (listen(SignalKind::interrupt()), listen(SignalKind::terminate()));
@@ -108,8 +108,8 @@ fn leave_nothing(folder: PathBuf) {
             Some(()) = async { terminate.as_mut()?.recv().await } => {}
             else => return,
         }
-        if !COMPLETE.iter().any(|name| folder.join(name).exists()) {
-            remove_folder(&folder);
+        if !COMPLETE_NAMES.iter().any(|name| dir.join(name).exists()) {
+            remove_dir_with_retries(&dir);
         }
         // Blocking work cannot be stopped in any other way.
         std::process::exit(1);
@@ -118,32 +118,32 @@ fn leave_nothing(folder: PathBuf) {
 
 /// Rewrites the records in transactions of the first incarnation. Returns its bundle, the number of its latest data
 /// key, and the counts of rewritten records.
-fn rewrite(
-    states: States,
-    restoring: Restoring,
+fn rewrite_records(
+    states: RebuiltStates,
+    restoring: RestoreSession,
     bundle: &RecoveryBundle,
-) -> Result<(RecoveryBundle, u32, Scrubbed), Failure> {
-    let States { point, last } = states;
+) -> Result<(RecoveryBundle, u32, ScrubCounts), RestoreCommandError> {
+    let RebuiltStates { point, last } = states;
     // The next data key is generated with the new incarnation.
-    let newest = last.view(keyring::next_number)?;
-    let scrubbed = Cell::new(Scrubbed::default());
-    let made = last.view(|known| {
+    let newest = last.view(keyring::next_key_id)?;
+    let scrubbed = Cell::new(ScrubCounts::default());
+    let finished = last.view(|latest| {
         let steps = |past: &View<'_>| {
-            let (steps, found) = scrub_steps(past, known)?;
-            scrubbed.set(found);
+            let (steps, counts) = scrub_steps(past, latest)?;
+            scrubbed.set(counts);
             Ok(steps)
         };
         Ok(tokio::task::block_in_place(|| restoring.finish(point, &last, bundle, &steps)))
     });
-    Ok((made??.bundle, newest, scrubbed.get()))
+    Ok((finished??.bundle, newest, scrubbed.get()))
 }
 
 /// Copies the records that may be retained from the running first incarnation.
-async fn copy(member: &dyn Member, mut to: Loading, newest: u32) -> Result<Loading, Failure> {
-    let source = member.backup().ok_or_else(|| Failure::Scrub("this store can't be copied".to_owned()))?;
+async fn copy_retained(member: &dyn ClusterMember, mut to: StateLoader, newest: u32) -> Result<StateLoader, RestoreCommandError> {
+    let source = member.backup_source().ok_or_else(|| RestoreCommandError::Scrub("this store can't be copied".to_owned()))?;
     let mut state = None;
-    for _ in 0..QUESTIONS {
-        match source.state(&Request::new("restore:scrub")).await {
+    for _ in 0..MAX_COPY_ATTEMPTS {
+        match source.copy_state(&StoreRequest::new("restore:scrub")).await {
             Ok(copied) => {
                 state = Some(copied);
                 break;
@@ -153,61 +153,61 @@ async fn copy(member: &dyn Member, mut to: Loading, newest: u32) -> Result<Loadi
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    let state = state.ok_or_else(|| Failure::Scrub("the rewritten state can't be read".to_owned()))?;
+    let state = state.ok_or_else(|| RestoreCommandError::Scrub("the rewritten state can't be read".to_owned()))?;
     tokio::task::block_in_place(|| copy_state(state, &mut to, newest))?;
     Ok(to)
 }
 
-fn copy_state(mut state: StateCopy, to: &mut Loading, newest: u32) -> Result<(), Failure> {
+fn copy_state(mut state: StateCopy, to: &mut StateLoader, newest: u32) -> Result<(), RestoreCommandError> {
     let newest = row_key(DataKeys::ID, &newest.to_bytes());
-    let forgotten = [DataKeys::ID, EarlierKeys::ID, JoinTokens::ID].map(|table| row_key(table, &[]));
-    let mut stays = Stays::default();
-    let mut goes =
-        |key: &[u8]| stays.look(key) && (key == newest || !forgotten.iter().any(|table| key.starts_with(table)));
-    let failed = || Failure::io("the rewritten state");
-    while let Some(piece) = state.next_piece().map_err(failed())? {
+    let dropped_tables = [DataKeys::ID, EarlierKeys::ID, JoinTokens::ID].map(|table| row_key(table, &[]));
+    let mut retained = ScrubFilter::default();
+    let mut is_copied =
+        |key: &[u8]| retained.should_copy(key) && (key == newest || !dropped_tables.iter().any(|table| key.starts_with(table)));
+    let read_error = || RestoreCommandError::io("the rewritten state");
+    while let Some(piece) = state.next_piece().map_err(read_error())? {
         let (mut rest, mut kept) = (piece.plain.as_slice(), Vec::new());
         while !rest.is_empty() {
-            let whole = rest;
-            let key = part(&mut rest).map_err(failed())?;
-            part(&mut rest).map_err(failed())?;
+            let record = rest;
+            let key = read_length_prefixed(&mut rest).map_err(read_error())?;
+            read_length_prefixed(&mut rest).map_err(read_error())?;
             // Request outcomes contain only random IDs.
-            if piece.section != "state" || goes(key) {
-                kept.extend_from_slice(whole.get(..whole.len() - rest.len()).unwrap_or_default());
+            if piece.section != "state" || is_copied(key) {
+                kept.extend_from_slice(record.get(..record.len() - rest.len()).unwrap_or_default());
             }
         }
-        to.take(piece.section, &mut kept.as_slice())?;
+        to.load_piece(piece.section, &mut kept.as_slice())?;
     }
     Ok(())
 }
 
 /// Reads the next field of a state copy: an 8-byte length, then that many bytes.
-fn part<'a>(rest: &mut &'a [u8]) -> io::Result<&'a [u8]> {
+fn read_length_prefixed<'a>(rest: &mut &'a [u8]) -> io::Result<&'a [u8]> {
     let mut length = [0; 8];
     rest.read_exact(&mut length)?;
     let length = usize::try_from(u64::from_be_bytes(length)).unwrap_or(usize::MAX);
-    let (part, behind) = rest.split_at_checked(length).ok_or(io::ErrorKind::UnexpectedEof)?;
-    *rest = behind;
+    let (part, remainder) = rest.split_at_checked(length).ok_or(io::ErrorKind::UnexpectedEof)?;
+    *rest = remainder;
     Ok(part)
 }
 
 /// Creates the second incarnation, with its own keys.
-fn begin(
-    restoring: Restoring,
-    state: Rebuild,
+fn create_second_incarnation(
+    restoring: RestoreSession,
+    state: RebuiltState,
     bundle: &RecoveryBundle,
-    (backup, scrubbed): (&str, Scrubbed),
+    (backup, scrubbed): (&str, ScrubCounts),
     password: Option<&PasswordHash>,
-) -> Result<Restored, Failure> {
-    let secrets = state.view(|view| fresh_secrets(view, &|buffer| SystemEnv.fill_random(buffer)))?;
-    let secrets = secrets.map_err(|error| Failure::Scrub(error.to_string()))?;
-    let people = if password.is_some() { state.view(password_steps)? } else { Vec::new() };
+) -> Result<RestoreOutcome, RestoreCommandError> {
+    let secrets = state.view(|view| generate_realm_secrets(view, &|buffer| SystemEnv.fill_random(buffer)))?;
+    let secrets = secrets.map_err(|error| RestoreCommandError::Scrub(error.to_string()))?;
+    let users = if password.is_some() { state.view(list_password_batches)? } else { Vec::new() };
     let last = state.branch()?;
     let steps = |_: &View<'_>| {
-        let mut all = vec![step(|tx| note_scrub(tx, backup, scrubbed))];
-        all.extend(secrets.iter().map(|fresh| step(move |tx| renew(tx, fresh))));
+        let mut all = vec![boxed_step(|tx| audit_scrub(tx, backup, scrubbed))];
+        all.extend(secrets.iter().map(|fresh| boxed_step(move |tx| store_realm_secrets(tx, fresh))));
         if let Some(hash) = password {
-            all.extend(people.iter().map(|some| step(move |tx| give_password(tx, some, hash))));
+            all.extend(users.iter().map(|batch| boxed_step(move |tx| set_shared_password(tx, batch, hash))));
         }
         Ok(all)
     };
@@ -215,22 +215,22 @@ fn begin(
 }
 
 /// Hashes the password in a file, without a trailing newline.
-pub(super) fn hashed(path: Option<&PathBuf>) -> Result<Option<PasswordHash>, Failure> {
+pub(super) fn load_password_hash(path: Option<&PathBuf>) -> Result<Option<PasswordHash>, RestoreCommandError> {
     path.map(|path| read_password(path)).transpose()
 }
 
-fn read_password(path: &Path) -> Result<PasswordHash, Failure> {
-    let file = File::open(path).and_then(|file| woad_text_file::read(file, MAX_PASSWORD));
-    let bytes = file.map_err(Failure::io(path.display()))?;
-    let text = std::str::from_utf8(&bytes).map_err(|_| Failure::Scrub(format!("{}: is not text", path.display())))?;
+fn read_password(path: &Path) -> Result<PasswordHash, RestoreCommandError> {
+    let file = File::open(path).and_then(|file| woad_text_file::read(file, MAX_PASSWORD_FILE_BYTES));
+    let bytes = file.map_err(RestoreCommandError::io(path.display()))?;
+    let text = std::str::from_utf8(&bytes).map_err(|_| RestoreCommandError::Scrub(format!("{}: is not text", path.display())))?;
     let mut salt = [0; 16];
     SystemEnv.fill_random(&mut salt);
     let hashed = password::hash(HashParams::default(), salt, text.trim_end_matches(['\r', '\n']));
-    hashed.map_err(|error| Failure::Scrub(format!("{}: {error}", path.display())))
+    hashed.map_err(|error| RestoreCommandError::Scrub(format!("{}: {error}", path.display())))
 }
 
 /// Writes a description of the test copy.
-pub(super) fn tell(summary: &ScrubSummary, has_password: bool, out: &mut impl Write) -> io::Result<()> {
+pub(super) fn write_preview(summary: &ScrubSummary, has_password: bool, out: &mut impl Write) -> io::Result<()> {
     let sign_in = if has_password {
         "All users can sign in with the test password."
     } else {

@@ -5,13 +5,13 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::Path;
 
-use raft_store::recovery::restore::Restored;
+use raft_store::recovery::restore::RestoreOutcome;
 
 use super::copy::CopyArgs;
 use crate::config::{Config, Severity};
 
 /// Lists the problems with this machine's configuration and certificates, which no backup contains.
-pub(super) fn missing_files(config: &Config, out: &mut impl Write) -> io::Result<()> {
+pub(super) fn write_config_problems(config: &Config, out: &mut impl Write) -> io::Result<()> {
     let findings = config.check().findings;
     let missing: Vec<_> = findings.iter().filter(|finding| finding.severity != Severity::Info).collect();
     if missing.is_empty() {
@@ -22,26 +22,26 @@ pub(super) fn missing_files(config: &Config, out: &mut impl Write) -> io::Result
 }
 
 /// Outputs the new recovery bundle and explains the next steps.
-pub(super) fn restored(
-    restored: &Restored,
+pub(super) fn write_restored(
+    restored: &RestoreOutcome,
     file: Option<&mut File>,
     copy: &CopyArgs,
     out: &mut impl Write,
 ) -> io::Result<()> {
     let bundle = &restored.bundle;
     writeln!(out, "\nRestored: this machine is node {} of the new cluster {}.", restored.node, bundle.cluster)?;
-    if let Some(aside) = &restored.aside {
-        writeln!(out, "The previous contents of the data directory are in {}.", aside.display())?;
+    if let Some(old_data_dir) = &restored.replaced_dir {
+        writeln!(out, "The previous contents of the data directory are in {}.", old_data_dir.display())?;
     }
     let text = bundle.to_text().map_err(io::Error::other)?;
     match file.map(|file| writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all())) {
         Some(Ok(())) => {
-            let opens = if copy.scrub {
+            let coverage = if copy.scrub {
                 "does not open the old cluster's backups"
             } else {
                 "also opens the old cluster's backups"
             };
-            writeln!(out, "The new recovery bundle was written to the file. It {opens}.")?;
+            writeln!(out, "The new recovery bundle was written to the file. It {coverage}.")?;
         }
         // The bundle cannot be generated again, so print it.
         Some(Err(error)) => {
@@ -62,24 +62,24 @@ pub(super) fn restored(
 
 /// Transfers the restored files to the owner of the data directory, because the service cannot read files that belong
 /// to root.
-pub(super) fn give_to_owner(data: &Path, key: Option<&Path>) -> io::Result<()> {
-    let owner = fs::metadata(data)?;
+pub(super) fn chown_to_dir_owner(data_dir: &Path, key: Option<&Path>) -> io::Result<()> {
+    let owner = fs::metadata(data_dir)?;
     let root = rustix::process::geteuid().is_root();
     if !root || owner.uid() == 0 {
         return Ok(());
     }
-    give(data, owner.uid(), owner.gid())?;
+    chown_recursively(data_dir, owner.uid(), owner.gid())?;
     key.map_or(Ok(()), |key| chown(key, Some(owner.uid()), Some(owner.gid())))
 }
 
-fn give(folder: &Path, user: u32, group: u32) -> io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+fn chown_recursively(dir: &Path, user: u32, group: u32) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
         let entry = entry?;
         if entry.file_type()?.is_dir() {
-            give(&entry.path(), user, group)?;
+            chown_recursively(&entry.path(), user, group)?;
         } else {
             std::os::unix::fs::lchown(entry.path(), Some(user), Some(group))?;
         }
     }
-    chown(folder, Some(user), Some(group))
+    chown(dir, Some(user), Some(group))
 }

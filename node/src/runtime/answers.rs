@@ -2,56 +2,56 @@
 
 use std::sync::{Arc, Weak};
 
-use woad_admin::Question;
+use woad_admin::NodeQuery;
 use woad_http::Services;
 
-use crate::backup::Backups;
+use crate::backup::BackupService;
 use crate::foreign_callers::ForeignCallers;
-use crate::metrics::Metrics;
-use crate::program::{Present, Program};
-use crate::status::Status;
-use crate::support::{self, Support};
-use crate::{figures, log, rates};
+use crate::metrics::NodeMetrics;
+use crate::program::{NodeSnapshot, NodeBinary};
+use crate::status::ProcessStatus;
+use crate::support::{self, SupportReporter};
+use crate::{stats, log, rate_exchange};
 
 /// The components that provide the responses to other nodes' queries.
-pub(super) struct Answers {
+pub(super) struct PeerQueryHandler {
     pub(super) node: u64,
     /// A weak reference, because the status owns the member, which owns this handler.
-    pub(super) status: Weak<Status>,
+    pub(super) status: Weak<ProcessStatus>,
     pub(super) services: Services,
-    pub(super) metrics: Arc<Metrics>,
-    pub(super) program: Option<Arc<Program>>,
-    pub(super) support: Arc<Support>,
-    pub(super) backups: Option<Arc<Backups>>,
+    pub(super) metrics: Arc<NodeMetrics>,
+    pub(super) program: Option<Arc<NodeBinary>>,
+    pub(super) support: Arc<SupportReporter>,
+    pub(super) backups: Option<Arc<BackupService>>,
     pub(super) callers: Arc<ForeignCallers>,
 }
 
-impl Answers {
+impl PeerQueryHandler {
     /// Responds to a query. Returns `None` if this node has nothing to report, or runs an older version that does not
     /// know the query.
-    pub(super) fn answer(&self, question: &str) -> Option<String> {
-        match Question::parse(question)? {
-            Question::FailedRequest(reference) => Some(log::explain(reference)?.to_string()),
-            Question::Figures => figures::answer(&self.metrics),
-            Question::LogLevel => log::level(),
-            Question::SetLogLevel(wanted) => log::set_level(wanted),
-            Question::Program => Some(self.program.as_ref()?.told(self.present()?)),
-            Question::RestartProgram(node) if node == self.node => {
-                Some(self.program.as_ref()?.restart(self.present()?.level))
+    pub(super) fn respond(&self, query: &str) -> Option<String> {
+        match NodeQuery::parse(query)? {
+            NodeQuery::FailedRequest(reference) => Some(log::explain(reference)?.to_string()),
+            NodeQuery::Stats => stats::to_json(&self.metrics),
+            NodeQuery::LogLevel => log::current_level(),
+            NodeQuery::SetLogLevel(request) => log::set_level(request),
+            NodeQuery::Binary => Some(self.program.as_ref()?.status_json(self.node_snapshot()?)),
+            NodeQuery::Restart(node) if node == self.node => {
+                Some(self.program.as_ref()?.restart(self.node_snapshot()?.level))
             }
-            Question::RestartProgram(_) => None,
-            Question::Report => self.support.report(),
-            Question::ReportedMetrics(piece) => support::reported_metrics(&self.metrics, piece),
-            Question::Rates => rates::answer(&self.services),
-            Question::ForeignCallers => self.callers.answer(),
-            Question::BackupStatus => self.backups.as_ref()?.told_status(),
-            Question::BackupPlace(place) => self.backups.as_ref()?.look_at(place),
+            NodeQuery::Restart(_) => None,
+            NodeQuery::SupportReport => self.support.report(),
+            NodeQuery::SupportMetrics(chunk) => support::metrics_chunk(&self.metrics, chunk),
+            NodeQuery::Rates => rate_exchange::local_counts(&self.services),
+            NodeQuery::ForeignCallers => self.callers.to_json(),
+            NodeQuery::BackupStatus => self.backups.as_ref()?.status_for_peers(),
+            NodeQuery::BackupTarget(probe) => self.backups.as_ref()?.probe_target(probe),
         }
     }
 
-    fn present(&self) -> Option<Present> {
+    fn node_snapshot(&self) -> Option<NodeSnapshot> {
         let status = self.status.upgrade()?;
         let level = status.member()?.control().status().level;
-        Some(Present { ready: status.assess().ready(), level })
+        Some(NodeSnapshot { ready: status.assess().is_ready(), level })
     }
 }

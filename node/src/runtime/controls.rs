@@ -7,11 +7,11 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::program::Program;
+use crate::program::NodeBinary;
 
 /// The handles that control a running node.
 #[derive(Clone, Debug, Default)]
-pub struct Controls {
+pub struct NodeControls {
     /// Cancel this to stop the node gracefully.
     pub stop: CancellationToken,
     /// Notify this to reload the certificate.
@@ -19,16 +19,16 @@ pub struct Controls {
     /// Notified by the node once all its listeners are open.
     pub serving: Arc<Notify>,
     /// The binary that the node may be told to restart into. `None`: the node cannot be restarted remotely.
-    pub program: Option<Arc<Program>>,
+    pub program: Option<Arc<NodeBinary>>,
 }
 
-impl Controls {
+impl NodeControls {
     /// Connects signals to the handles: SIGTERM and SIGINT stop the node, a second one exits immediately, and SIGHUP
     /// reloads. Must be called within a runtime.
     ///
     /// # Errors
     /// When the signal handlers cannot be installed.
-    pub fn on_signals(&self) -> io::Result<()> {
+    pub fn install_signal_handlers(&self) -> io::Result<()> {
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut hangup = signal(SignalKind::hangup())?;
@@ -36,8 +36,8 @@ impl Controls {
         tokio::spawn(async move {
             loop {
                 tokio::select! {
-                    _ = terminate.recv() => ask(&stop, "SIGTERM"),
-                    _ = interrupt.recv() => ask(&stop, "SIGINT"),
+                    _ = terminate.recv() => request_stop(&stop, "SIGTERM"),
+                    _ = interrupt.recv() => request_stop(&stop, "SIGINT"),
                     _ = hangup.recv() => reload.notify_one(),
                 }
             }
@@ -46,7 +46,7 @@ impl Controls {
     }
 }
 
-fn ask(stop: &CancellationToken, name: &'static str) {
+fn request_stop(stop: &CancellationToken, name: &'static str) {
     if stop.is_cancelled() {
         tracing::error!(signal = name, "received a second stop signal; exiting immediately");
         std::process::exit(1);

@@ -3,43 +3,43 @@
 use std::sync::{Arc, OnceLock};
 
 use raft_store_core::store::BoxFuture;
-use woad_admin::{InitError, Running};
+use woad_admin::{ClusterInitError, RunningNode};
 use woad_admission::Throttle;
 use woad_http::{ClientCertificates, PasswordPool, Services};
-use woad_outgoing::Outgoing;
+use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
 use super::RunError;
-use super::answers::Answers;
-use super::news::News;
-use crate::backup::Backups;
+use super::peer_queries::PeerQueryHandler;
+use super::cluster_summary::ClusterSummaryProvider;
+use crate::backup::BackupService;
 use crate::config::SecretText;
 use crate::foreign_callers::ForeignCallers;
-use crate::metrics::Metrics;
-use crate::phase::{InvalidTransition, Phase};
-use crate::program::Program;
-use crate::status::Status;
-use crate::store::{Member, Opener, Options};
-use crate::support::Support;
+use crate::metrics::NodeMetrics;
+use crate::phase::{PhaseTransitionError, NodePhase};
+use crate::program::NodeBinary;
+use crate::status::ProcessStatus;
+use crate::store::{ClusterMember, StoreOpener, StoreOptions};
+use crate::support::SupportReporter;
 
 /// Opens the process's only store, for the first caller that requests it.
-pub struct Lifecycle(Arc<Inner>);
+pub struct StoreLifecycle(Arc<LifecycleState>);
 
-struct Inner {
-    status: Arc<Status>,
-    opener: Arc<dyn Opener>,
-    options: Options,
-    parts: Parts,
+struct LifecycleState {
+    status: Arc<ProcessStatus>,
+    opener: Arc<dyn StoreOpener>,
+    options: StoreOptions,
+    dependencies: ServiceDependencies,
     services: OnceLock<Services>,
     /// Set together with the services. An inner `None` means that the store does not support backups.
-    backups: OnceLock<Option<Arc<Backups>>>,
+    backups: OnceLock<Option<Arc<BackupService>>>,
     foreign_callers: Arc<ForeignCallers>,
 }
 
 /// The dependencies that protocols need in addition to the store.
-pub struct Parts {
+pub struct ServiceDependencies {
     /// All metrics of this process.
-    pub metrics: Arc<Metrics>,
+    pub metrics: Arc<NodeMetrics>,
     /// The metrics of the protocols.
     pub http: woad_http::Metrics,
     /// The thread pool that hashes passwords.
@@ -49,92 +49,92 @@ pub struct Parts {
     /// The validation of client certificates.
     pub certificates: Option<Arc<ClientCertificates>>,
     /// The client for outgoing requests, such as those for clients' published keys.
-    pub outgoing: Arc<Outgoing>,
+    pub outgoing: Arc<OutgoingClient>,
     /// The binary that this process was started from.
-    pub program: Option<Arc<Program>>,
+    pub program: Option<Arc<NodeBinary>>,
     /// This node's part of a support bundle.
-    pub support: Arc<Support>,
+    pub support: Arc<SupportReporter>,
 }
 
-impl Inner {
-    fn opened(&self, member: Arc<dyn Member>) {
+impl LifecycleState {
+    fn on_opened(&self, member: Arc<dyn ClusterMember>) {
         // The phase permits only one opening at a time, and none after the first that succeeds.
-        let parts = &self.parts;
-        let backups = member.backup().map(|source| Arc::new(Backups::new(source, &self.options)));
-        let news = News { status: Arc::downgrade(&self.status), backups: backups.clone() };
-        let services = Services::new(member.store(), parts.http.clone())
-            .with_passwords(parts.passwords.clone())
-            .with_throttle(Arc::clone(&parts.throttle))
-            .with_certificates(parts.certificates.clone())
-            .with_outgoing(Arc::clone(&parts.outgoing))
+        let dependencies = &self.dependencies;
+        let backups = member.backup_source().map(|source| Arc::new(BackupService::new(source, &self.options)));
+        let summary = ClusterSummaryProvider { status: Arc::downgrade(&self.status), backups: backups.clone() };
+        let services = Services::new(member.store(), dependencies.http.clone())
+            .with_passwords(dependencies.passwords.clone())
+            .with_throttle(Arc::clone(&dependencies.throttle))
+            .with_certificates(dependencies.certificates.clone())
+            .with_outgoing(Arc::clone(&dependencies.outgoing))
             .with_session_check(woad_connectors::confirm_session)
-            .with_cluster(Arc::new(news));
+            .with_cluster(Arc::new(summary));
         let _ = self.services.set(services.clone());
-        let answers = Answers {
+        let handler = PeerQueryHandler {
             node: member.control().status().node.0,
             status: Arc::downgrade(&self.status),
             services,
-            metrics: Arc::clone(&parts.metrics),
-            program: parts.program.clone(),
-            support: Arc::clone(&parts.support),
+            metrics: Arc::clone(&dependencies.metrics),
+            program: dependencies.program.clone(),
+            support: Arc::clone(&dependencies.support),
             backups: backups.clone(),
             callers: Arc::clone(&self.foreign_callers),
         };
         let _ = self.backups.set(backups);
-        member.control().answer_with(Arc::new(move |question: &str| answers.answer(question)));
+        member.control().set_query_handler(Arc::new(move |query: &str| handler.respond(query)));
         self.status.set_member(member);
     }
 
     /// Creates the cluster. Runs to completion even if the caller stops waiting.
-    async fn init(&self) -> Result<Zeroizing<String>, InitError> {
+    async fn init(&self) -> Result<Zeroizing<String>, ClusterInitError> {
         match self.opener.init(self.options.clone()).await {
             Ok((member, bundle)) => {
-                self.opened(member);
+                self.on_opened(member);
                 Ok(bundle)
             }
             Err(error) => {
                 tracing::error!(%error, "failed to create the cluster");
                 // Fails only if the node was told to stop in the meantime.
-                let _ = self.status.phases.enter(Phase::Uninitialised);
-                Err(InitError::Failed(error.to_string()))
+                let _ = self.status.phases.enter(NodePhase::Uninitialised);
+                Err(ClusterInitError::Failed(error.to_string()))
             }
         }
     }
 
     /// Joins a cluster. Runs to completion even if the caller stops waiting.
-    async fn join(&self, token: SecretText) -> Result<(), InitError> {
+    async fn join(&self, token: SecretText) -> Result<(), ClusterInitError> {
         match self.opener.join(self.options.clone(), token).await {
             Ok(member) => {
-                self.opened(member);
+                self.on_opened(member);
                 Ok(())
             }
             Err(error) => {
                 tracing::error!(%error, "failed to join the cluster");
                 // Fails only if the node was told to stop in the meantime.
-                let _ = self.status.phases.enter(Phase::Uninitialised);
-                Err(InitError::Failed(error.to_string()))
+                let _ = self.status.phases.enter(NodePhase::Uninitialised);
+                Err(ClusterInitError::Failed(error.to_string()))
             }
         }
     }
 
     /// Enters the starting phase to create or join a cluster, unless that has already happened.
-    fn begin(&self) -> Result<(), InitError> {
-        self.status.phases.enter(Phase::Starting).map_err(|refused: InvalidTransition| match refused.from {
-            Phase::Draining | Phase::Stopped => InitError::Failed(refused.to_string()),
-            _ => InitError::Initialised,
+    fn enter_starting(&self) -> Result<(), ClusterInitError> {
+        self.status.phases.enter(NodePhase::Starting).map_err(|transition: PhaseTransitionError| match transition.from {
+            NodePhase::Draining | NodePhase::Stopped => ClusterInitError::Failed(transition.to_string()),
+            _ => ClusterInitError::AlreadyInitialised,
         })
     }
 }
 
-impl Lifecycle {
+impl StoreLifecycle {
     /// Creates the lifecycle without opening the store.
     #[must_use]
-    pub fn new(status: Arc<Status>, opener: Arc<dyn Opener>, options: Options, parts: Parts) -> Self {
-        Self(Arc::new(Inner {
+    pub fn new(status: Arc<ProcessStatus>, opener: Arc<dyn StoreOpener>, options: StoreOptions, dependencies: ServiceDependencies) -> Self {
+        Self(Arc::new(LifecycleState {
             status,
             opener,
             options,
-            parts,
+            dependencies,
             services: OnceLock::new(),
             backups: OnceLock::new(),
             foreign_callers: Arc::default(),
@@ -149,7 +149,7 @@ impl Lifecycle {
 
     /// Returns the backup service, once there is a store that supports backups.
     #[must_use]
-    pub fn backups(&self) -> Option<Arc<Backups>> {
+    pub fn backups(&self) -> Option<Arc<BackupService>> {
         self.0.backups.get().cloned().flatten()
     }
 
@@ -159,13 +159,13 @@ impl Lifecycle {
         Arc::clone(&self.0.foreign_callers)
     }
 
-    /// Opens the store in the data directory. A member is in [`Phase::Starting`] from the start of its process.
+    /// Opens the store in the data directory. A member is in [`NodePhase::Starting`] from the start of its process.
     ///
     /// # Errors
     /// When the store cannot be opened.
     pub async fn start(&self) -> Result<(), RunError> {
         let member = self.0.opener.start(self.0.options.clone()).await?;
-        self.0.opened(member);
+        self.0.on_opened(member);
         Ok(())
     }
 
@@ -174,46 +174,46 @@ impl Lifecycle {
     /// # Errors
     /// When the cluster does not admit this node.
     pub async fn join(&self, token: SecretText) -> Result<(), RunError> {
-        self.0.status.phases.enter(Phase::Starting)?;
+        self.0.status.phases.enter(NodePhase::Starting)?;
         let member = self.0.opener.join(self.0.options.clone(), token).await?;
-        self.0.opened(member);
+        self.0.on_opened(member);
         Ok(())
     }
 }
 
-impl woad_admin::Lifecycle for Lifecycle {
-    fn running(&self) -> Option<Running> {
-        if !matches!(self.0.status.phases.now(), Phase::Starting | Phase::Running) {
+impl woad_admin::NodeLifecycle for StoreLifecycle {
+    fn running(&self) -> Option<RunningNode> {
+        if !matches!(self.0.status.phases.current(), NodePhase::Starting | NodePhase::Running) {
             return None;
         }
         let member = self.0.status.member()?;
         let backups = self.backups();
         let mut findings = self.0.foreign_callers.findings();
         findings.extend(backups.iter().flat_map(|backups| backups.findings()));
-        let backups = backups.map(|backups| backups as Arc<dyn woad_admin::Backups>);
-        Some(Running { services: self.services()?.clone(), control: member.control(), backups, findings })
+        let backups = backups.map(|backups| backups as Arc<dyn woad_admin::BackupService>);
+        Some(RunningNode { services: self.services()?.clone(), control: member.control(), backups, findings })
     }
 
     fn is_starting_or_stopping(&self) -> bool {
-        self.0.status.phases.now() != Phase::Uninitialised
+        self.0.status.phases.current() != NodePhase::Uninitialised
     }
 
-    fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, InitError>> {
+    fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, ClusterInitError>> {
         let inner = Arc::clone(&self.0);
         Box::pin(async move {
-            inner.begin()?;
-            let made = tokio::spawn(async move { inner.init().await }).await;
-            made.unwrap_or_else(|error| Err(InitError::Failed(error.to_string())))
+            inner.enter_starting()?;
+            let created = tokio::spawn(async move { inner.init().await }).await;
+            created.unwrap_or_else(|error| Err(ClusterInitError::Failed(error.to_string())))
         })
     }
 
-    fn join(&self, token: Zeroizing<String>) -> BoxFuture<'_, Result<(), InitError>> {
+    fn join(&self, token: Zeroizing<String>) -> BoxFuture<'_, Result<(), ClusterInitError>> {
         let inner = Arc::clone(&self.0);
         Box::pin(async move {
-            inner.begin()?;
+            inner.enter_starting()?;
             let token = SecretText::new(token.trim().to_owned());
             let joined = tokio::spawn(async move { inner.join(token).await }).await;
-            joined.unwrap_or_else(|error| Err(InitError::Failed(error.to_string())))
+            joined.unwrap_or_else(|error| Err(ClusterInitError::Failed(error.to_string())))
         })
     }
 }

@@ -1,12 +1,12 @@
 //! Runs a node from startup to shutdown.
 
-mod answers;
+mod peer_queries;
 mod controls;
 mod failure;
 mod lifecycle;
 mod listeners;
-mod news;
-mod stop;
+mod cluster_summary;
+mod shutdown;
 mod voms;
 
 use std::io;
@@ -16,30 +16,30 @@ use std::sync::Arc;
 use tokio::task::{AbortHandle, JoinHandle};
 use tokio_util::sync::CancellationToken;
 
-use woad_admission::{Network, Throttle, ThrottleLimits};
-use woad_http::{ClientCertificates, Judge, Load, PasswordPool};
-use woad_outgoing::Outgoing;
+use woad_admission::{IpNetwork, Throttle, ThrottleLimits};
+use woad_http::{ClientCertificates, ClientCertValidator, LoadShedder, PasswordPool};
+use woad_outgoing::OutgoingClient;
 
-pub use controls::Controls;
-pub use lifecycle::Lifecycle;
-use lifecycle::Parts;
-pub use listeners::{OPERATIONS_CONNECTIONS, OPERATIONS_DRAIN};
+pub use controls::NodeControls;
+pub use lifecycle::StoreLifecycle;
+use lifecycle::ServiceDependencies;
+pub use listeners::{OPERATIONS_CONNECTIONS, OPERATIONS_DRAIN_TIMEOUT};
 
-use crate::backup::{Backups, Keeper};
+use crate::backup::{BackupService, BackupScheduler};
 use crate::config::Config;
 use crate::jobs;
-use crate::metrics::Metrics;
+use crate::metrics::NodeMetrics;
 use crate::operations::socket::SocketError;
-use crate::phase::{InvalidTransition, Phase};
-use crate::rates;
-use crate::refusals::Recording;
-use crate::resources::{self, FilesError, Plan};
-use crate::status::Status;
-use crate::store::{Member, OpenError, Opener, Options, Presence};
-use crate::supervisor::{self, MoreTime};
-use crate::support::Support;
-use crate::tls::ReloadError;
-use crate::voms::Authorities;
+use crate::phase::{PhaseTransitionError, NodePhase};
+use crate::rate_exchange;
+use crate::refusals::RejectionRecorderTask;
+use crate::resources::{self, OpenFileLimitError, ResourcePlan};
+use crate::status::ProcessStatus;
+use crate::store::{ClusterMember, StoreOpenError, StoreOpener, StoreOptions, DataDirState};
+use crate::supervisor::{self, StartupTimeoutExtender};
+use crate::support::SupportReporter;
+use crate::tls::CertificateLoadError;
+use crate::voms::CaDirectory;
 
 /// An error that prevents a node from starting or from stopping gracefully.
 #[derive(Debug, thiserror::Error)]
@@ -57,89 +57,89 @@ pub enum RunError {
     Socket(#[from] SocketError),
     /// The certificate cannot be used.
     #[error(transparent)]
-    Certificate(#[from] ReloadError),
+    Certificate(#[from] CertificateLoadError),
     /// TLS cannot be set up.
     #[error("TLS: {0}")]
     Tls(#[from] rustls::Error),
     /// A file that the configuration refers to cannot be read.
-    #[error("{key}: {why}")]
+    #[error("{key}: {reason}")]
     File {
         /// The configuration key.
         key: &'static str,
         /// The description of the problem.
-        why: String,
+        reason: String,
     },
     /// The store could not be created, joined or opened.
     #[error(transparent)]
-    Open(#[from] OpenError),
+    Open(#[from] StoreOpenError),
     /// The process cannot get enough file descriptors.
     #[error(transparent)]
-    Files(#[from] FilesError),
+    OpenFileLimit(#[from] OpenFileLimitError),
     /// A metric name is already registered.
     #[error("metrics: {0}")]
     Metrics(#[from] prometheus::Error),
     /// The node attempted an invalid phase transition.
     #[error(transparent)]
-    Phase(#[from] InvalidTransition),
+    Phase(#[from] PhaseTransitionError),
     /// The threads for backups cannot be spawned.
     #[error("cannot spawn the backup threads: {0}")]
     Threads(#[source] io::Error),
     /// The store has failed permanently.
     #[error("this node has stopped serving: {0}")]
-    Failed(#[source] raft_store::Fault),
+    StoreFailed(#[source] raft_store::FatalError),
     /// The store did not stop in time.
     #[error("the store did not stop in time")]
-    StoreHangs,
+    StoreStopTimeout,
 }
 
 /// Runs a node until it is told to stop.
 ///
 /// # Errors
 /// When the node cannot start, its store fails, or it does not stop in time.
-pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) -> Result<(), RunError> {
-    let options = Options::from(&config);
-    let presence = opener.presence(&options)?;
-    let metrics = Arc::new(Metrics::new()?);
-    let status = Arc::new(Status::default());
+pub async fn run(config: Config, opener: Arc<dyn StoreOpener>, controls: NodeControls) -> Result<(), RunError> {
+    let options = StoreOptions::from(&config);
+    let presence = opener.data_dir_state(&options)?;
+    let metrics = Arc::new(NodeMetrics::new()?);
+    let status = Arc::new(ProcessStatus::default());
     // Before the operations listener opens, because a member must never report that it belongs to no cluster.
-    if presence == Presence::Member {
-        status.phases.enter(Phase::Starting)?;
+    if presence == DataDirState::Member {
+        status.phases.enter(NodePhase::Starting)?;
     }
     let http = woad_http::Metrics::register(metrics.registry())?;
     let limits = &config.limits;
     let throttle = ThrottleLimits { burst: limits.failures, per_minute: limits.failures_per_minute };
-    let authorities = Authorities::of(config.certificates.authorities.clone());
-    let allowed: Vec<Network> = config.outgoing.allow.iter().map(|allowed| allowed.0).collect();
-    let plan = Plan::of(&config.limits, resources::raise_files()?, resources::memory_limit());
+    let ca_directory = CaDirectory::from_path(config.certificates.authorities.clone());
+    let allowed: Vec<IpNetwork> = config.outgoing.allow.iter().map(|allowed| allowed.0).collect();
+    let plan = ResourcePlan::from_limits(&config.limits, resources::raise_files()?, resources::memory_limit());
     tracing::info!(?plan, "resource limits of this machine");
-    let outgoing = Outgoing::new(allowed, config.outgoing.authorities.clone());
+    let outgoing = OutgoingClient::new(allowed, config.outgoing.authorities.clone());
     let outgoing = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
-    let mail = config.mail.server(config.outgoing.authorities.clone());
-    let mail = mail.map_err(|(key, why)| RunError::File { key, why })?;
-    let post = Arc::new(jobs::Post::new(mail, Arc::clone(&outgoing)));
-    let parts = Parts {
+    let smtp = config.mail.build_server(config.outgoing.authorities.clone());
+    let smtp = smtp.map_err(|(key, reason)| RunError::File { key, reason })?;
+    let dispatcher = Arc::new(jobs::MessageDispatcher::new(smtp, Arc::clone(&outgoing)));
+    let dependencies = ServiceDependencies {
         metrics: Arc::clone(&metrics),
         http: http.clone(),
-        passwords: passwords(&config, &http),
+        passwords: password_pool(&config, &http),
         throttle: Arc::new(Throttle::new(throttle)),
-        certificates: client_certificates(&config, &authorities, &metrics).map(Arc::new),
+        certificates: client_certificates(&config, &ca_directory, &metrics).map(Arc::new),
         outgoing,
         program: controls.program.clone(),
-        support: Arc::new(Support::new(&config)),
+        support: Arc::new(SupportReporter::new(&config)),
     };
-    let lifecycle = Lifecycle::new(Arc::clone(&status), opener, options, parts);
+    let lifecycle = StoreLifecycle::new(Arc::clone(&status), opener, options, dependencies);
     let lifecycle = Arc::new(lifecycle);
-    let load = Load::new(plan.load, metrics.load.clone());
+    let load = LoadShedder::new(plan.load, metrics.load.clone());
     let pressure = resources::watch(Arc::clone(&load), plan.memory, metrics.memory.clone());
     let pressure = tokio::spawn(pressure);
-    let part = listeners::Shared { status, lifecycle, http, metrics, plan, load, authorities, post };
+    let shared = listeners::ListenerDependencies { status, lifecycle, http, metrics, plan, load, ca_directory, dispatcher };
 
     // The operations listener opens first and closes last, because it reports on everything else.
     let operations_stop = CancellationToken::new();
-    let operations = listeners::operations(&config, &part, &operations_stop)?;
-    let outcome = serve(&config, presence, &part, &controls).await;
+    let operations = listeners::open_operations(&config, &shared, &operations_stop)?;
+    let outcome = serve(&config, presence, &shared, &controls).await;
     operations_stop.cancel();
-    operations.finished().await;
+    operations.join().await;
     pressure.abort();
     outcome
 }
@@ -147,16 +147,16 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
 /// Sets up the handling of client certificates, if users can present one to this node.
 fn client_certificates(
     config: &Config,
-    authorities: &Arc<Authorities>,
-    metrics: &Metrics,
+    ca_directory: &Arc<CaDirectory>,
+    metrics: &NodeMetrics,
 ) -> Option<ClientCertificates> {
-    let (authorities, counts) = (Arc::clone(authorities), metrics.voms.clone());
-    let judge =
-        Judge::new(Arc::new(move || authorities.newest()), Arc::new(move |reason| counts.certificate_refused(reason)));
-    config.certificates.sign_people_in().then(|| ClientCertificates::new(judge, config.certificates.port()))
+    let (ca_directory, voms_metrics) = (Arc::clone(ca_directory), metrics.voms.clone());
+    let validator =
+        ClientCertValidator::new(Arc::new(move || ca_directory.current()), Arc::new(move |reason| voms_metrics.record_certificate_rejected(reason)));
+    config.certificates.is_login_enabled().then(|| ClientCertificates::new(validator, config.certificates.port()))
 }
 
-fn passwords(config: &Config, metrics: &woad_http::Metrics) -> PasswordPool {
+fn password_pool(config: &Config, metrics: &woad_http::Metrics) -> PasswordPool {
     // The configuration was validated, so there is at least one thread.
     let threads = usize::try_from(config.limits.password_threads).ok().and_then(NonZeroUsize::new);
     let queue = usize::try_from(config.limits.password_queue).unwrap_or(usize::MAX);
@@ -165,50 +165,50 @@ fn passwords(config: &Config, metrics: &woad_http::Metrics) -> PasswordPool {
 
 async fn serve(
     config: &Config,
-    presence: Presence,
-    part: &listeners::Shared,
-    controls: &Controls,
+    presence: DataDirState,
+    shared: &listeners::ListenerDependencies,
+    controls: &NodeControls,
 ) -> Result<(), RunError> {
     let started = tokio::select! {
         biased;
         () = controls.stop.cancelled() => Ok(None),
-        started = start(config, presence, part, controls) => started.map(Some),
+        started = start(config, presence, shared, controls) => started.map(Some),
     };
-    let watchdog = supervisor::watchdog(Arc::clone(&part.status));
-    let failed = if let Ok(Some(_)) = &started { failure::until_stopped(part, controls).await } else { Ok(()) };
+    let watchdog = supervisor::spawn_watchdog(Arc::clone(&shared.status));
+    let failed = if let Ok(Some(_)) = &started { failure::wait_for_stop(shared, controls).await } else { Ok(()) };
     let (serving, outcome) = match started {
         Ok(serving) => (serving, failed),
         Err(error) => (None, Err(error)),
     };
-    if !controls.program.as_ref().is_some_and(|program| program.restarts()) {
-        supervisor::stopping();
+    if !controls.program.as_ref().is_some_and(|program| program.is_restarting()) {
+        supervisor::notify_stopping();
     }
-    let stopped = stop::stop(&part.status, serving).await;
+    let stopped = shutdown::stop_gracefully(&shared.status, serving).await;
     watchdog.inspect(AbortHandle::abort);
     outcome.and(stopped)
 }
 
 /// The tasks of a running node.
-struct Serving {
-    https: listeners::Https,
-    voms: Option<voms::Voms>,
-    jobs: Jobs,
-    refusals: Option<Recording>,
+struct RunningTasks {
+    https: listeners::HttpsListeners,
+    voms: Option<voms::VomsServer>,
+    jobs: JobTasks,
+    rejections: Option<RejectionRecorderTask>,
     /// The backup scheduler.
-    backups: Option<Keeper>,
+    backups: Option<BackupScheduler>,
 }
 
 /// The background jobs, which work only while this node is the leader.
-struct Jobs {
+struct JobTasks {
     stop: CancellationToken,
     task: JoinHandle<()>,
     /// The task that polls the other nodes for their request counts.
     rates: Option<AbortHandle>,
 }
 
-impl Jobs {
+impl JobTasks {
     /// Stops the jobs, and returns when the steps in progress have finished.
-    async fn finished(self) {
+    async fn shut_down(self) {
         self.stop.cancel();
         if let Some(rates) = self.rates {
             rates.abort();
@@ -219,7 +219,7 @@ impl Jobs {
     }
 }
 
-impl Serving {
+impl RunningTasks {
     /// Stops accepting new work, and returns when the work in progress has finished or timed out.
     async fn drain(self) {
         drop(self.backups);
@@ -228,9 +228,9 @@ impl Serving {
                 voms.drain().await;
             }
         };
-        tokio::join!(self.https.drain(), voms, self.jobs.finished());
-        if let Some(refusals) = self.refusals {
-            refusals.finished().await;
+        tokio::join!(self.https.drain(), voms, self.jobs.shut_down());
+        if let Some(rejections) = self.rejections {
+            rejections.finish().await;
         }
     }
 }
@@ -238,63 +238,63 @@ impl Serving {
 /// Opens the store and then the HTTPS listeners.
 async fn start(
     config: &Config,
-    presence: Presence,
-    part: &listeners::Shared,
-    controls: &Controls,
-) -> Result<Serving, RunError> {
+    presence: DataDirState,
+    shared: &listeners::ListenerDependencies,
+    controls: &NodeControls,
+) -> Result<RunningTasks, RunError> {
     // A member needs no join token, so it does not matter what happened to the token file.
-    let token = if presence == Presence::Fresh { token(config)? } else { None };
-    let waits = (presence == Presence::Member || token.is_some()).then(MoreTime::ask);
+    let token = if presence == DataDirState::Empty { load_join_token(config)? } else { None };
+    let timeout_extension = (presence == DataDirState::Member || token.is_some()).then(StartupTimeoutExtender::start);
     match (presence, token) {
-        (Presence::Member, _) => part.lifecycle.start().await?,
-        (Presence::Fresh, Some(token)) => part.lifecycle.join(token).await?,
-        (Presence::Fresh, None) => {
-            tracing::warn!(socket = %config.socket().display(), "waiting for `woadctl cluster init` or a join token");
-            supervisor::ready("waiting for `woadctl cluster init` or a join token");
+        (DataDirState::Member, _) => shared.lifecycle.start().await?,
+        (DataDirState::Empty, Some(token)) => shared.lifecycle.join(token).await?,
+        (DataDirState::Empty, None) => {
+            tracing::warn!(socket = %config.socket_path().display(), "waiting for `woadctl cluster init` or a join token");
+            supervisor::notify_ready("waiting for `woadctl cluster init` or a join token");
         }
     }
-    let member = part.status.opened().await;
+    let member = shared.status.wait_for_member().await;
     for collector in member.collectors() {
-        part.metrics.add(collector)?;
+        shared.metrics.register(collector)?;
     }
-    let https = listeners::https(config, part, &controls.reload)?;
-    let voms = voms::Voms::start(config, part, &https)?;
-    let recording = |services: &woad_http::Services| {
-        let callers = part.lifecycle.foreign_callers();
-        Recording::start(services.clone(), Arc::clone(&member), callers, part.metrics.refusals.clone())
+    let https = listeners::open_https(config, shared, &controls.reload)?;
+    let voms = voms::VomsServer::start(config, shared, &https)?;
+    let start_recorder = |services: &woad_http::Services| {
+        let callers = shared.lifecycle.foreign_callers();
+        RejectionRecorderTask::start(services.clone(), Arc::clone(&member), callers, shared.metrics.rejections.clone())
     };
-    let refusals = part.lifecycle.services().map(recording);
-    let keep = |backups: Arc<Backups>| backups.keep_schedule(Arc::clone(&member), part.metrics.backups.clone());
-    let backups = part.lifecycle.backups().map(keep).transpose().map_err(RunError::Threads)?;
-    let jobs = start_jobs(part, member, config.node.data_dir.clone());
-    part.status.phases.enter(Phase::Running)?;
-    drop(waits);
-    supervisor::ready("serves");
+    let rejections = shared.lifecycle.services().map(start_recorder);
+    let start_scheduler = |backups: Arc<BackupService>| backups.start_scheduler(Arc::clone(&member), shared.metrics.backups.clone());
+    let backups = shared.lifecycle.backups().map(start_scheduler).transpose().map_err(RunError::Threads)?;
+    let jobs = start_jobs(shared, member, config.node.data_dir.clone());
+    shared.status.phases.enter(NodePhase::Running)?;
+    drop(timeout_extension);
+    supervisor::notify_ready("serves");
     controls.serving.notify_one();
-    Ok(Serving { https, voms, jobs, refusals, backups })
+    Ok(RunningTasks { https, voms, jobs, rejections, backups })
 }
 
-fn start_jobs(part: &listeners::Shared, member: Arc<dyn Member>, folder: std::path::PathBuf) -> Jobs {
+fn start_jobs(shared: &listeners::ListenerDependencies, member: Arc<dyn ClusterMember>, data_dir: std::path::PathBuf) -> JobTasks {
     let stop = CancellationToken::new();
-    let metrics = part.metrics.jobs.clone();
-    let services = part.lifecycle.services();
+    let metrics = shared.metrics.jobs.clone();
+    let services = shared.lifecycle.services();
     let rates =
-        services.map(|services| tokio::spawn(rates::exchange(services.clone(), Arc::clone(&member))).abort_handle());
+        services.map(|services| tokio::spawn(rate_exchange::run(services.clone(), Arc::clone(&member))).abort_handle());
     let task = match services {
         Some(services) => tokio::spawn(jobs::run(
             services.clone(),
             member,
-            part.lifecycle.backups(),
+            shared.lifecycle.backups(),
             metrics,
-            (Arc::clone(&part.post), folder),
+            (Arc::clone(&shared.dispatcher), data_dir),
             stop.clone(),
         )),
         None => tokio::spawn(async {}),
     };
-    Jobs { stop, task, rates }
+    JobTasks { stop, task, rates }
 }
 
-fn token(config: &Config) -> Result<Option<crate::config::SecretText>, RunError> {
-    let failed = |error: io::Error| RunError::File { key: "cluster.join_token_file", why: error.to_string() };
-    config.cluster.token().map_err(failed)
+fn load_join_token(config: &Config) -> Result<Option<crate::config::SecretText>, RunError> {
+    let failed = |error: io::Error| RunError::File { key: "cluster.join_token_file", reason: error.to_string() };
+    config.cluster.load_join_token().map_err(failed)
 }

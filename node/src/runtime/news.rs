@@ -2,28 +2,28 @@
 
 use std::sync::{Arc, Weak};
 
-use raft_store_core::health::MISSED_CALLS;
-use woad_admin::Backups as _;
-use woad_http::{ClusterNews, Fares};
+use raft_store_core::health::MISSED_CALLS_THRESHOLD;
+use woad_admin::BackupService as _;
+use woad_http::{ClusterHealthProvider, ClusterHealthSummary};
 
-use crate::backup::Backups;
-use crate::status::Status;
+use crate::backup::BackupService;
+use crate::status::ProcessStatus;
 
 /// Provides the cluster's health summary from the node's status and backups.
-pub(super) struct News {
+pub(super) struct ClusterSummaryProvider {
     /// A weak reference, because the status owns the member, whose services own this provider.
-    pub(super) status: Weak<Status>,
-    pub(super) backups: Option<Arc<Backups>>,
+    pub(super) status: Weak<ProcessStatus>,
+    pub(super) backups: Option<Arc<BackupService>>,
 }
 
-impl ClusterNews for News {
-    fn fares(&self) -> Option<Fares> {
+impl ClusterHealthProvider for ClusterSummaryProvider {
+    fn health_summary(&self) -> Option<ClusterHealthSummary> {
         let cluster = self.status.upgrade()?.member()?.control().status();
         let backup = self.backups.as_ref().and_then(|backups| backups.status());
-        Some(Fares {
+        Some(ClusterHealthSummary {
             nodes: cluster.members.len(),
-            answering: cluster.members.iter().filter(|member| member.missed_calls < MISSED_CALLS).count(),
-            saved_ms: backup.and_then(|backup| backup.newest_ms.max(backup.saved_ms)),
+            reachable: cluster.members.iter().filter(|member| member.missed_calls < MISSED_CALLS_THRESHOLD).count(),
+            last_backup_ms: backup.and_then(|backup| backup.newest_ms.max(backup.saved_ms)),
         })
     }
 }

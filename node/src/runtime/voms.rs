@@ -5,29 +5,29 @@ use std::sync::Arc;
 use tokio::task::JoinSet;
 
 use super::RunError;
-use super::listeners::{Https, Shared};
+use super::listeners::{HttpsListeners, ListenerDependencies};
 use crate::config::Config;
-use crate::tls::{CertificateFiles, Reloader};
-use crate::voms::{Listeners, Parts};
+use crate::tls::{CertificateFiles, CertificateReloader};
+use crate::voms::{VomsListeners, VomsDependencies};
 
 /// The VOMS listeners and their background tasks.
-pub(super) struct Voms {
-    listeners: Listeners,
+pub(super) struct VomsServer {
+    listeners: VomsListeners,
     /// Aborted when dropped.
-    _watches: JoinSet<()>,
+    _watchers: JoinSet<()>,
 }
 
-impl Voms {
+impl VomsServer {
     /// Opens the listeners, if this node has a store and a certificate to serve.
-    pub(super) fn start(config: &Config, shared: &Shared, https: &Https) -> Result<Option<Self>, RunError> {
+    pub(super) fn start(config: &Config, shared: &ListenerDependencies, https: &HttpsListeners) -> Result<Option<Self>, RunError> {
         let Some(services) = shared.lifecycle.services() else { return Ok(None) };
-        let mut watches = JoinSet::new();
+        let mut watchers = JoinSet::new();
         let certificate = match (&config.voms.certificate, &config.voms.key, &https.certificate) {
             (Some(certificate), Some(key), _) => {
                 let files = CertificateFiles { certificate: certificate.clone(), key: key.clone() };
                 // The certificate is reloaded within a second of a change, so it needs no reload signal.
-                let reloader = Reloader::open(files, shared.metrics.voms_tls.clone(), Arc::default())?;
-                watches.spawn(Arc::clone(&reloader).watch());
+                let reloader = CertificateReloader::open(files, shared.metrics.voms_tls.clone(), Arc::default())?;
+                watchers.spawn(Arc::clone(&reloader).watch());
                 reloader
             }
             (_, _, Some(certificate)) => Arc::clone(certificate),
@@ -35,15 +35,15 @@ impl Voms {
             // through it.
             _ => return Ok(None),
         };
-        let listeners = Listeners::start(Parts {
+        let listeners = VomsListeners::start(VomsDependencies {
             services: services.clone(),
             config: config.voms.clone(),
             certificate,
-            authorities: Arc::clone(&shared.authorities),
-            door: Arc::clone(&https.door),
+            ca_directory: Arc::clone(&shared.ca_directory),
+            limiter: Arc::clone(&https.limiter),
             metrics: shared.metrics.voms.clone(),
         })?;
-        Ok(Some(Self { listeners, _watches: watches }))
+        Ok(Some(Self { listeners, _watchers: watchers }))
     }
 
     /// Returns when requests have finished or timed out.

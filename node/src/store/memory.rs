@@ -6,28 +6,28 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use parking_lot::Mutex;
 use prometheus::core::Collector;
 use raft_store_core::cluster::{
-    ClusterControl, ClusterError, ClusterStatus, DiskSpace, Health, JoinToken, Newcomer, TrustStatus,
+    ClusterControl, ClusterError, ClusterStatus, DiskSpace, NodeHealth, IssuedJoinToken, JoinOptions, TrustStatus,
 };
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::store::{BoxFuture, Request};
+use raft_store_core::store::{BoxFuture, StoreRequest};
 use raft_store_core::{NodeId, Store, Timestamp};
 
-use super::{Bundle, Member, OpenError, Opener, Opening, Options, Presence};
+use super::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
 use crate::config::SecretText;
 
 /// The only node of an in-memory cluster.
-const ONLY: NodeId = NodeId(1);
+const ONLY_NODE: NodeId = NodeId(1);
 
 /// Opens a single in-memory store.
 pub struct MemoryOpener {
-    presence: Presence,
+    presence: DataDirState,
     member: Arc<MemoryMember>,
 }
 
 impl MemoryOpener {
     /// Creates an opener that reports `presence` for every data directory.
     #[must_use]
-    pub fn new(presence: Presence) -> Self {
+    pub fn new(presence: DataDirState) -> Self {
         Self { presence, member: Arc::new(MemoryMember::default()) }
     }
 
@@ -38,22 +38,22 @@ impl MemoryOpener {
     }
 }
 
-impl Opener for MemoryOpener {
-    fn presence(&self, _: &Options) -> Result<Presence, OpenError> {
+impl StoreOpener for MemoryOpener {
+    fn data_dir_state(&self, _: &StoreOptions) -> Result<DataDirState, StoreOpenError> {
         Ok(self.presence)
     }
 
-    fn init(&self, _: Options) -> Opening<(Arc<dyn Member>, Bundle)> {
-        let member: Arc<dyn Member> = self.member();
-        Box::pin(async { Ok((member, Bundle::new("{\"memory\":true}".to_owned()))) })
+    fn init(&self, _: StoreOptions) -> OpenFuture<(Arc<dyn ClusterMember>, BundleText)> {
+        let member: Arc<dyn ClusterMember> = self.member();
+        Box::pin(async { Ok((member, BundleText::new("{\"memory\":true}".to_owned()))) })
     }
 
-    fn join(&self, _: Options, _: SecretText) -> Opening<Arc<dyn Member>> {
-        Box::pin(async { Err(OpenError::Join("an in-memory store cannot join a cluster".into())) })
+    fn join(&self, _: StoreOptions, _: SecretText) -> OpenFuture<Arc<dyn ClusterMember>> {
+        Box::pin(async { Err(StoreOpenError::Join("an in-memory store cannot join a cluster".into())) })
     }
 
-    fn start(&self, _: Options) -> Opening<Arc<dyn Member>> {
-        let member: Arc<dyn Member> = self.member();
+    fn start(&self, _: StoreOptions) -> OpenFuture<Arc<dyn ClusterMember>> {
+        let member: Arc<dyn ClusterMember> = self.member();
         Box::pin(async { Ok(member) })
     }
 }
@@ -61,19 +61,19 @@ impl Opener for MemoryOpener {
 /// An in-memory store that presents itself as a single-node cluster.
 pub struct MemoryMember {
     store: Arc<MemoryStore>,
-    health: Mutex<Health>,
+    health: Mutex<NodeHealth>,
 }
 
 impl Default for MemoryMember {
     fn default() -> Self {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis());
-        let health = Health {
+        let health = NodeHealth {
             initialised: true,
             recovered: true,
-            leader: Some(ONLY.0),
+            leader: Some(ONLY_NODE.0),
             quorum_age: Some(Duration::ZERO),
             storage_ok: true,
-            ..Health::default()
+            ..NodeHealth::default()
         };
         let store = MemoryStore::new(Timestamp(u64::try_from(now).unwrap_or(u64::MAX)), woad_http::tables());
         Self { store, health: Mutex::new(health) }
@@ -82,21 +82,21 @@ impl Default for MemoryMember {
 
 impl MemoryMember {
     /// Changes the health that this member reports.
-    pub fn set_health(&self, change: impl FnOnce(&mut Health)) {
+    pub fn set_health(&self, change: impl FnOnce(&mut NodeHealth)) {
         change(&mut self.health.lock());
     }
 }
 
-impl Member for MemoryMember {
+impl ClusterMember for MemoryMember {
     fn store(&self) -> Store {
-        Store::new(Arc::clone(&self.store) as _).observed_by(Some(crate::log::audit_observer()))
+        Store::new(Arc::clone(&self.store) as _).with_observer(Some(crate::log::audit_observer()))
     }
 
     fn control(&self) -> Arc<dyn ClusterControl> {
         Arc::new(MemoryControl)
     }
 
-    fn health(&self) -> Health {
+    fn health(&self) -> NodeHealth {
         self.health.lock().clone()
     }
 
@@ -115,10 +115,10 @@ impl ClusterControl for MemoryControl {
     fn status(&self) -> ClusterStatus {
         ClusterStatus {
             cluster_id: "memory".to_owned(),
-            node: ONLY,
+            node: ONLY_NODE,
             state: "leader".to_owned(),
             term: 1,
-            leader: Some(ONLY),
+            leader: Some(ONLY_NODE),
             last_log: 0,
             applied: 0,
             purged: 0,
@@ -131,7 +131,7 @@ impl ClusterControl for MemoryControl {
             version: crate::VERSION.to_owned(),
             disk: DiskSpace::Ample,
             disk_free: 0,
-            fault: None,
+            fatal_error: None,
             members: Vec::new(),
             health: raft_store_core::health::ClusterHealth::default(),
         }
@@ -139,39 +139,39 @@ impl ClusterControl for MemoryControl {
 
     fn create_join_token<'a>(
         &'a self,
-        _: &'a Request,
+        _: &'a StoreRequest,
         _: Duration,
-        _: Newcomer,
-    ) -> BoxFuture<'a, Result<JoinToken, ClusterError>> {
+        _: JoinOptions,
+    ) -> BoxFuture<'a, Result<IssuedJoinToken, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no members".to_owned())) })
     }
 
     fn remove<'a>(
         &'a self,
-        _: &'a Request,
+        _: &'a StoreRequest,
         node: NodeId,
         _: bool,
-    ) -> BoxFuture<'a, Result<Option<Bundle>, ClusterError>> {
-        Box::pin(async move { Err(ClusterError::NoSuchMember(node)) })
+    ) -> BoxFuture<'a, Result<Option<BundleText>, ClusterError>> {
+        Box::pin(async move { Err(ClusterError::MemberNotFound(node)) })
     }
 
-    fn rotate_key<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
+    fn rotate_key<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<BundleText, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no keys".to_owned())) })
     }
 
-    fn rotate_authority<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
+    fn rotate_ca<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<BundleText, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no CA".to_owned())) })
     }
 
-    fn finish_rotation<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {
+    fn finish_rotation<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {
         Box::pin(async { Ok(Vec::new()) })
     }
 
-    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::Request) -> BoxFuture<'a, Result<bool, ClusterError>> {
+    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async { Ok(true) })
     }
 
-    fn transfer<'a>(&'a self, _: &'a Request, _: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
-        Box::pin(async { Ok(ONLY) })
+    fn transfer_leadership<'a>(&'a self, _: &'a StoreRequest, _: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
+        Box::pin(async { Ok(ONLY_NODE) })
     }
 }

@@ -6,19 +6,19 @@ use prometheus::core::Collector;
 use raft_store::backup::BackupSource;
 use raft_store::{Node, RecoveryBundle};
 use raft_store_core::Store;
-use raft_store_core::cluster::{ClusterControl, Health};
+use raft_store_core::cluster::{ClusterControl, NodeHealth};
 use raft_store_core::store::BoxFuture;
 
-use super::{Bundle, Member, OpenError, Opener, Opening, Options, Presence};
+use super::{BundleText, ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
 use crate::config::SecretText;
 
 /// Opens members of real clusters.
 pub(super) struct ReplicatedOpener;
 
-impl From<Options> for raft_store::Options {
-    fn from(options: Options) -> Self {
-        let defaults = raft_store::Compaction::default();
-        let compaction = raft_store::Compaction {
+impl From<StoreOptions> for raft_store::NodeOptions {
+    fn from(options: StoreOptions) -> Self {
+        let defaults = raft_store::CompactionPolicy::default();
+        let compaction = raft_store::CompactionPolicy {
             snapshot_bytes: options.debug_snapshot_bytes.unwrap_or(defaults.snapshot_bytes),
             keep_bytes: options.debug_snapshot_bytes.map_or(defaults.keep_bytes, |bytes| bytes / 4),
             ..defaults
@@ -30,7 +30,7 @@ impl From<Options> for raft_store::Options {
             peer_addresses: options.peer_addresses,
             cluster_key_file: options.cluster_key_file,
             debug_fsync_delay: options.debug_fsync_delay,
-            debug_certificate_life: options.debug_certificate_life,
+            debug_certificate_lifetime: options.debug_certificate_lifetime,
             compaction,
             watermarks: options.watermarks,
             tables: woad_http::tables(),
@@ -41,48 +41,48 @@ impl From<Options> for raft_store::Options {
     }
 }
 
-fn bundle_text(bundle: &RecoveryBundle) -> Result<Bundle, OpenError> {
-    bundle.to_text().map_err(|error| OpenError::Init(Box::new(error)))
+fn bundle_text(bundle: &RecoveryBundle) -> Result<BundleText, StoreOpenError> {
+    bundle.to_text().map_err(|error| StoreOpenError::Init(Box::new(error)))
 }
 
-impl Opener for ReplicatedOpener {
-    fn presence(&self, options: &Options) -> Result<Presence, OpenError> {
-        match raft_store::presence(&options.data_dir) {
-            Ok(raft_store::Presence::Fresh) => Ok(Presence::Fresh),
-            Ok(raft_store::Presence::Member) => Ok(Presence::Member),
-            Err(error) => Err(OpenError::Folder(Box::new(error))),
+impl StoreOpener for ReplicatedOpener {
+    fn data_dir_state(&self, options: &StoreOptions) -> Result<DataDirState, StoreOpenError> {
+        match raft_store::inspect_data_dir(&options.data_dir) {
+            Ok(raft_store::DataDirState::Fresh) => Ok(DataDirState::Empty),
+            Ok(raft_store::DataDirState::Member) => Ok(DataDirState::Member),
+            Err(error) => Err(StoreOpenError::DataDir(Box::new(error))),
         }
     }
 
-    fn init(&self, options: Options) -> Opening<(Arc<dyn Member>, Bundle)> {
+    fn init(&self, options: StoreOptions) -> OpenFuture<(Arc<dyn ClusterMember>, BundleText)> {
         Box::pin(async move {
-            let made = raft_store::init(options.into()).await;
-            let (node, bundle) = made.map_err(|error| OpenError::Init(Box::new(error)))?;
-            Ok((Arc::new(Replicated(node)) as Arc<dyn Member>, bundle_text(&bundle)?))
+            let created = raft_store::init(options.into()).await;
+            let (node, bundle) = created.map_err(|error| StoreOpenError::Init(Box::new(error)))?;
+            Ok((Arc::new(ReplicatedMember(node)) as Arc<dyn ClusterMember>, bundle_text(&bundle)?))
         })
     }
 
-    fn join(&self, options: Options, token: SecretText) -> Opening<Arc<dyn Member>> {
+    fn join(&self, options: StoreOptions, token: SecretText) -> OpenFuture<Arc<dyn ClusterMember>> {
         Box::pin(async move {
             let joined = raft_store::join(options.into(), token.reveal()).await;
-            let node = joined.map_err(|error| OpenError::Join(Box::new(error)))?;
-            Ok(Arc::new(Replicated(node)) as Arc<dyn Member>)
+            let node = joined.map_err(|error| StoreOpenError::Join(Box::new(error)))?;
+            Ok(Arc::new(ReplicatedMember(node)) as Arc<dyn ClusterMember>)
         })
     }
 
-    fn start(&self, options: Options) -> Opening<Arc<dyn Member>> {
+    fn start(&self, options: StoreOptions) -> OpenFuture<Arc<dyn ClusterMember>> {
         Box::pin(async move {
             let started = raft_store::start(options.into()).await;
-            let node = started.map_err(|error| OpenError::Start(Box::new(error)))?;
-            Ok(Arc::new(Replicated(node)) as Arc<dyn Member>)
+            let node = started.map_err(|error| StoreOpenError::Start(Box::new(error)))?;
+            Ok(Arc::new(ReplicatedMember(node)) as Arc<dyn ClusterMember>)
         })
     }
 }
 
 /// A member of a real cluster.
-struct Replicated(Node);
+struct ReplicatedMember(Node);
 
-impl Member for Replicated {
+impl ClusterMember for ReplicatedMember {
     fn store(&self) -> Store {
         self.0.store()
     }
@@ -91,11 +91,11 @@ impl Member for Replicated {
         self.0.control()
     }
 
-    fn health(&self) -> Health {
+    fn health(&self) -> NodeHealth {
         self.0.health()
     }
 
-    fn backup(&self) -> Option<BackupSource> {
+    fn backup_source(&self) -> Option<BackupSource> {
         Some(self.0.backup())
     }
 
@@ -103,8 +103,8 @@ impl Member for Replicated {
         self.0.collectors()
     }
 
-    fn failed(&self) -> BoxFuture<'_, raft_store::Fault> {
-        Box::pin(self.0.failed())
+    fn wait_for_failure(&self) -> BoxFuture<'_, raft_store::FatalError> {
+        Box::pin(self.0.wait_for_fatal_error())
     }
 
     fn shutdown(&self) -> BoxFuture<'_, ()> {

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use rustls::ServerConfig;
 use rustls::crypto::CryptoProvider;
 use rustls::version::{TLS12, TLS13};
-use woad_grid_certificates::{ProvenKey, crypto_provider};
+use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider};
 
-pub use reload::{CertificateFiles, ReloadError, Reloader};
+pub use reload::{CertificateFiles, CertificateLoadError, CertificateReloader};
 
 /// Returns the crypto provider of this process.
 #[must_use]
@@ -24,12 +24,12 @@ pub fn provider() -> Arc<CryptoProvider> {
 ///
 /// # Errors
 /// When the provider does not support these TLS versions.
-pub fn server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
+pub fn server_config(reloader: &Arc<CertificateReloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13, &TLS12])?
         .with_no_client_auth()
         .with_cert_resolver(Arc::clone(reloader) as _);
-    config.alpn_protocols = http();
+    config.alpn_protocols = alpn_protocols();
     Ok(Arc::new(config))
 }
 
@@ -38,17 +38,17 @@ pub fn server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rust
 ///
 /// # Errors
 /// As for [`server_config`].
-pub fn asking_server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
+pub fn client_auth_server_config(reloader: &Arc<CertificateReloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let provider = Arc::new(crypto_provider());
-    let clients = ProvenKey::optional(&provider);
+    let verifier = KeyPossessionVerifier::optional(&provider);
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&TLS13, &TLS12])?
-        .with_client_cert_verifier(clients)
+        .with_client_cert_verifier(verifier)
         .with_cert_resolver(Arc::clone(reloader) as _);
-    config.alpn_protocols = http();
+    config.alpn_protocols = alpn_protocols();
     Ok(Arc::new(config))
 }
 
-fn http() -> Vec<Vec<u8>> {
+fn alpn_protocols() -> Vec<Vec<u8>> {
     vec![b"h2".to_vec(), b"http/1.1".to_vec()]
 }

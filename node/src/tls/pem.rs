@@ -9,27 +9,27 @@ use rustls::sign::CertifiedKey;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 use zeroize::Zeroizing;
 
-const SECONDS_A_DAY: i64 = 86_400;
+const SECONDS_PER_DAY: i64 = 86_400;
 /// No public CA has longer chains. More certificates indicate a bundle of roots instead of a chain.
-const MAX_CHAIN: usize = 16;
+const MAX_CHAIN_LEN: usize = 16;
 /// The marker of a key that is encrypted with a password.
-const ENCRYPTED: &[u8] = b"ENCRYPTED";
+const ENCRYPTED_MARKER: &[u8] = b"ENCRYPTED";
 
 /// A certificate chain with its matching key.
 #[derive(Clone, Debug)]
-pub struct Loaded {
+pub struct LoadedCertificate {
     /// The chain and key, for rustls.
     pub key: Arc<CertifiedKey>,
     /// The expiry time of the server's own certificate, in seconds since the Unix epoch.
     pub not_after: i64,
 }
 
-impl Loaded {
+impl LoadedCertificate {
     /// Returns the whole days until the certificate expires. Negative once it has expired.
     #[must_use]
     pub fn days_left(&self, now: SystemTime) -> i64 {
         let now = now.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-        (self.not_after - i64::try_from(now).unwrap_or(i64::MAX)).div_euclid(SECONDS_A_DAY)
+        (self.not_after - i64::try_from(now).unwrap_or(i64::MAX)).div_euclid(SECONDS_PER_DAY)
     }
 }
 
@@ -44,7 +44,7 @@ pub enum PemError {
     BadCertificate,
     /// The certificate file contains too many certificates.
     #[error("contains more than 16 certificates")]
-    LongChain,
+    ChainTooLong,
     /// The key file contains no private key.
     #[error("contains no PEM private key")]
     NoKey,
@@ -56,16 +56,16 @@ pub enum PemError {
     BadKey,
     /// The key does not match the certificate.
     #[error("is not the key of the certificate")]
-    Mismatch,
+    KeyMismatch,
 }
 
 impl PemError {
     /// Returns the configuration key of the offending file.
     #[must_use]
-    pub const fn key(self) -> &'static str {
+    pub const fn config_key(self) -> &'static str {
         match self {
-            Self::NoCertificate | Self::BadCertificate | Self::LongChain => "https.certificate",
-            Self::NoKey | Self::EncryptedKey | Self::BadKey | Self::Mismatch => "https.key",
+            Self::NoCertificate | Self::BadCertificate | Self::ChainTooLong => "https.certificate",
+            Self::NoKey | Self::EncryptedKey | Self::BadKey | Self::KeyMismatch => "https.key",
         }
     }
 }
@@ -75,12 +75,12 @@ impl PemError {
 ///
 /// # Errors
 /// When the chain or the key is missing or unusable, or they do not match.
-pub fn certified_key(chain: &[u8], key: &[u8]) -> Result<Loaded, PemError> {
-    let (chain, key) = (unindented(chain), unindented(key));
+pub fn parse_certified_key(chain: &[u8], key: &[u8]) -> Result<LoadedCertificate, PemError> {
+    let (chain, key) = (strip_indentation(chain), strip_indentation(key));
     let chain: Vec<CertificateDer<'static>> =
         CertificateDer::pem_slice_iter(&chain).collect::<Result<_, _>>().map_err(|_| PemError::BadCertificate)?;
-    if chain.len() > MAX_CHAIN {
-        return Err(PemError::LongChain);
+    if chain.len() > MAX_CHAIN_LEN {
+        return Err(PemError::ChainTooLong);
     }
     let mut not_after = None;
     for der in &chain {
@@ -90,19 +90,19 @@ pub fn certified_key(chain: &[u8], key: &[u8]) -> Result<Loaded, PemError> {
     let not_after = not_after.ok_or(PemError::NoCertificate)?;
     let key = PrivateKeyDer::from_pem_slice(&key).map_err(|_| {
         // PKCS #8 marks encryption in its label, and the older format in a header line.
-        let encrypted = key.windows(ENCRYPTED.len()).any(|part| part == ENCRYPTED);
+        let encrypted = key.windows(ENCRYPTED_MARKER.len()).any(|part| part == ENCRYPTED_MARKER);
         if encrypted { PemError::EncryptedKey } else { PemError::NoKey }
     })?;
     match CertifiedKey::from_der(chain, key, &super::provider()) {
-        Ok(key) => Ok(Loaded { key: Arc::new(key), not_after }),
-        Err(rustls::Error::InconsistentKeys(_)) => Err(PemError::Mismatch),
+        Ok(key) => Ok(LoadedCertificate { key: Arc::new(key), not_after }),
+        Err(rustls::Error::InconsistentKeys(_)) => Err(PemError::KeyMismatch),
         Err(_) => Err(PemError::BadKey),
     }
 }
 
 /// Strips indentation from PEM. The parser would silently skip an indented section, such as one copied from a YAML
 /// file.
-fn unindented(pem: &[u8]) -> Zeroizing<Vec<u8>> {
+fn strip_indentation(pem: &[u8]) -> Zeroizing<Vec<u8>> {
     let mut out = Zeroizing::new(Vec::with_capacity(pem.len() + 1));
     for line in pem.split(|byte| *byte == b'\n') {
         out.extend_from_slice(line.trim_ascii());
@@ -115,26 +115,26 @@ fn unindented(pem: &[u8]) -> Zeroizing<Vec<u8>> {
 mod tests {
     use super::*;
 
-    fn made() -> (String, String) {
-        let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
-        (made.cert.pem(), made.signing_key.serialize_pem())
+    fn generate_certificate() -> (String, String) {
+        let generated = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+        (generated.cert.pem(), generated.signing_key.serialize_pem())
     }
 
     #[test]
     fn an_indented_chain_is_read_whole() {
-        let ((cert, key), (other, _)) = (made(), made());
+        let ((cert, key), (other, _)) = (generate_certificate(), generate_certificate());
         let chain = format!("{cert}{}", other.replace('\n', "\r\n  "));
         let indented = key.replace('\n', "\n\t");
-        assert_eq!(certified_key(chain.as_bytes(), indented.as_bytes()).unwrap().key.cert.len(), 2);
+        assert_eq!(parse_certified_key(chain.as_bytes(), indented.as_bytes()).unwrap().key.cert.len(), 2);
     }
 
     #[test]
-    fn an_encrypted_key_is_told_from_none() {
-        let (cert, _) = made();
+    fn encrypted_key_is_distinguished_from_a_missing_one() {
+        let (cert, _) = generate_certificate();
         let pkcs8 = "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n";
         let older = "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n";
         for (key, error) in [(pkcs8, PemError::EncryptedKey), (older, PemError::EncryptedKey), ("", PemError::NoKey)] {
-            assert_eq!(certified_key(cert.as_bytes(), key.as_bytes()).unwrap_err(), error);
+            assert_eq!(parse_certified_key(cert.as_bytes(), key.as_bytes()).unwrap_err(), error);
         }
     }
 }

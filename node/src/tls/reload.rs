@@ -13,12 +13,12 @@ use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use tokio::sync::Notify;
 
-use super::pem::{self, Loaded, PemError};
+use super::pem::{self, LoadedCertificate, PemError};
 use crate::config::read_bounded;
 use crate::metrics::TlsMetrics;
 
 /// The interval between checks of the files: short enough for a renewal script, at negligible cost.
-const POLL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The paths of a certificate and its key.
 #[derive(Clone, Debug)]
@@ -31,7 +31,7 @@ pub struct CertificateFiles {
 
 /// An error in loading the certificate files.
 #[derive(Debug, thiserror::Error)]
-pub enum ReloadError {
+pub enum CertificateLoadError {
     /// A file cannot be read.
     #[error("{}: {source}", path.display())]
     Read {
@@ -41,13 +41,13 @@ pub enum ReloadError {
         source: io::Error,
     },
     /// The certificate or the key is invalid.
-    #[error("{} {}", .0.key(), .0)]
+    #[error("{} {}", .0.config_key(), .0)]
     Pem(#[from] PemError),
 }
 
 /// Identifies a version of a file, even if it was renamed into place or its modification time was preserved.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Version {
+struct FileVersion {
     inode: u64,
     size: u64,
     modified: (i64, i64),
@@ -57,47 +57,47 @@ struct Version {
 /// Holds the served certificate. An unusable change is logged once and counted, and the previous certificate stays in
 /// use.
 #[derive(Debug)]
-pub struct Reloader {
+pub struct CertificateReloader {
     files: CertificateFiles,
     served: ArcSwap<CertifiedKey>,
-    seen: Mutex<[Option<Version>; 2]>,
-    now: Arc<Notify>,
+    last_versions: Mutex<[Option<FileVersion>; 2]>,
+    reload_signal: Arc<Notify>,
     metrics: TlsMetrics,
 }
 
-impl Reloader {
-    /// Reads the files for the first time. Notifying `now` reloads them without waiting for the next check (SIGHUP).
+impl CertificateReloader {
+    /// Reads the files for the first time. Notifying `reload_signal` reloads them without waiting for the next check (SIGHUP).
     ///
     /// # Errors
     /// When the files cannot be read or are invalid.
-    pub fn open(files: CertificateFiles, metrics: TlsMetrics, now: Arc<Notify>) -> Result<Arc<Self>, ReloadError> {
-        let seen = versions(&files);
-        let loaded = read(&files)?;
+    pub fn open(files: CertificateFiles, metrics: TlsMetrics, reload_signal: Arc<Notify>) -> Result<Arc<Self>, CertificateLoadError> {
+        let last_versions = file_versions(&files);
+        let loaded = load_certificate(&files)?;
         metrics.certificate_not_after.set(loaded.not_after);
-        Ok(Arc::new(Self { files, served: ArcSwap::new(loaded.key), seen: Mutex::new(seen), now, metrics }))
+        Ok(Arc::new(Self { files, served: ArcSwap::new(loaded.key), last_versions: Mutex::new(last_versions), reload_signal, metrics }))
     }
 
     /// Checks the files every second, and whenever a reload is signalled. Runs indefinitely.
     pub async fn watch(self: Arc<Self>) {
         loop {
             // `Err` means that the interval elapsed. A signal reloads the files even if they appear unchanged.
-            let told = tokio::time::timeout(POLL, self.now.notified()).await.is_ok();
+            let force = tokio::time::timeout(POLL_INTERVAL, self.reload_signal.notified()).await.is_ok();
             let this = Arc::clone(&self);
             // The files may be on a slow network file system, so never read them on a thread that serves requests.
-            if tokio::task::spawn_blocking(move || this.look(told)).await.is_err() {
+            if tokio::task::spawn_blocking(move || this.reload_if_changed(force)).await.is_err() {
                 return;
             }
         }
     }
 
-    fn look(&self, told: bool) {
-        let versions = versions(&self.files);
-        let mut seen = self.seen.lock();
-        if *seen == versions && !told {
+    fn reload_if_changed(&self, force: bool) {
+        let versions = file_versions(&self.files);
+        let mut last_versions = self.last_versions.lock();
+        if *last_versions == versions && !force {
             return;
         }
-        *seen = versions;
-        match read(&self.files) {
+        *last_versions = versions;
+        match load_certificate(&self.files) {
             Ok(loaded) => {
                 self.served.store(loaded.key);
                 self.metrics.certificate_not_after.set(loaded.not_after);
@@ -112,21 +112,21 @@ impl Reloader {
     }
 }
 
-impl ResolvesServerCert for Reloader {
+impl ResolvesServerCert for CertificateReloader {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(self.served.load_full())
     }
 }
 
-fn read(files: &CertificateFiles) -> Result<Loaded, ReloadError> {
-    let bytes = |path: &Path| read_bounded(path).map_err(|source| ReloadError::Read { path: path.to_owned(), source });
-    Ok(pem::certified_key(&bytes(&files.certificate)?, &bytes(&files.key)?)?)
+fn load_certificate(files: &CertificateFiles) -> Result<LoadedCertificate, CertificateLoadError> {
+    let bytes = |path: &Path| read_bounded(path).map_err(|source| CertificateLoadError::Read { path: path.to_owned(), source });
+    Ok(pem::parse_certified_key(&bytes(&files.certificate)?, &bytes(&files.key)?)?)
 }
 
-fn versions(files: &CertificateFiles) -> [Option<Version>; 2] {
+fn file_versions(files: &CertificateFiles) -> [Option<FileVersion>; 2] {
     [&files.certificate, &files.key].map(|path| {
         let meta = fs::metadata(path).ok()?;
-        Some(Version {
+        Some(FileVersion {
             inode: meta.ino(),
             size: meta.size(),
             modified: (meta.mtime(), meta.mtime_nsec()),

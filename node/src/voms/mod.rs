@@ -2,7 +2,7 @@
 //! deleted.
 
 mod listener;
-mod trust;
+mod ca_directory;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -10,7 +10,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Request};
+use raft_store_core::{Freshness, StoreRequest};
 use rustls::ServerConfig;
 use rustls::server::NoServerSessionStorage;
 use rustls::version::{TLS12, TLS13};
@@ -18,60 +18,60 @@ use tokio::net::TcpListener;
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use woad_admission::Door;
-use woad_grid_certificates::{ProvenKey, crypto_provider};
+use woad_admission::ConnectionLimiter;
+use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider};
 use woad_http::Services;
 use woad_http::server::TlsProvider;
 use woad_identity::{VoName, voms};
-use woad_voms::{Authority, Metrics};
+use woad_voms::{AttributeAuthority, VomsMetrics};
 
 use crate::config;
-use crate::tls::Reloader;
-use listener::Listener;
-pub use trust::Authorities;
+use crate::tls::CertificateReloader;
+use listener::VoListener;
+pub use ca_directory::CaDirectory;
 
 /// The interval between checks of the list of VOs, which is read from this node's local state.
-const LOOK: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The delay before a port is tried again after a failure.
-const TRY_AGAIN: Duration = Duration::from_secs(5);
+const BIND_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// The dependencies of the listeners.
-pub struct Parts {
+pub struct VomsDependencies {
     /// The services, including the replicated store.
     pub services: Services,
     /// The `[voms]` configuration.
-    pub config: config::Voms,
+    pub config: config::VomsConfig,
     /// The server's certificate.
-    pub certificate: Arc<Reloader>,
+    pub certificate: Arc<CertificateReloader>,
     /// The CAs that are trusted for client certificates.
-    pub authorities: Arc<Authorities>,
+    pub ca_directory: Arc<CaDirectory>,
     /// The connection limiter.
-    pub door: Arc<Door>,
+    pub limiter: Arc<ConnectionLimiter>,
     /// The VOMS metrics.
-    pub metrics: Metrics,
+    pub metrics: VomsMetrics,
 }
 
 /// The VOMS listeners of this node.
-pub struct Listeners {
+pub struct VomsListeners {
     stop: CancellationToken,
     task: JoinHandle<()>,
 }
 
 /// An open listener.
-struct Open {
+struct OpenListener {
     address: SocketAddr,
     stop: CancellationToken,
 }
 
-impl Listeners {
+impl VomsListeners {
     /// Opens a listener for each VO, and keeps the listeners in line with the list of VOs.
     ///
     /// # Errors
     /// When TLS cannot be set up.
-    pub fn start(parts: Parts) -> Result<Self, rustls::Error> {
-        let tls = server_config(&parts.certificate)?;
+    pub fn start(dependencies: VomsDependencies) -> Result<Self, rustls::Error> {
+        let tls = server_config(&dependencies.certificate)?;
         let stop = CancellationToken::new();
-        let task = tokio::spawn(follow(parts, Arc::new(move || Arc::clone(&tls)), stop.clone()));
+        let task = tokio::spawn(reconcile_listeners(dependencies, Arc::new(move || Arc::clone(&tls)), stop.clone()));
         Ok(Self { stop, task })
     }
 
@@ -86,12 +86,12 @@ impl Listeners {
 
 /// Builds a TLS configuration that requests a client certificate. It admits any client that proves possession of its
 /// certificate's key or presents no certificate, so that the response can explain what is wrong.
-fn server_config(certificate: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
+fn server_config(certificate: &Arc<CertificateReloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let provider = Arc::new(crypto_provider());
-    let clients = ProvenKey::optional(&provider);
+    let verifier = KeyPossessionVerifier::optional(&provider);
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&TLS13, &TLS12])?
-        .with_client_cert_verifier(clients)
+        .with_client_cert_verifier(verifier)
         .with_cert_resolver(Arc::clone(certificate) as _);
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     // Each client makes a single connection, so sessions would never be resumed.
@@ -101,40 +101,40 @@ fn server_config(certificate: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustl
 }
 
 /// Reconciles the open listeners with the list of VOs, until `stop` is cancelled.
-async fn follow(parts: Parts, tls: TlsProvider, stop: CancellationToken) {
-    let authorities = Arc::clone(&parts.authorities);
+async fn reconcile_listeners(dependencies: VomsDependencies, tls: TlsProvider, stop: CancellationToken) {
+    let ca_directory = Arc::clone(&dependencies.ca_directory);
     let authority =
-        Authority::new(parts.services.clone(), Arc::new(move || authorities.newest()), parts.metrics.clone());
+        AttributeAuthority::new(dependencies.services.clone(), Arc::new(move || ca_directory.current()), dependencies.metrics.clone());
     let authority = Arc::new(authority);
-    let (mut open, mut tasks): (BTreeMap<VoName, Open>, _) = (BTreeMap::new(), JoinSet::new());
+    let (mut open, mut tasks): (BTreeMap<VoName, OpenListener>, _) = (BTreeMap::new(), JoinSet::new());
     loop {
-        let mut pause = LOOK;
-        match wanted(&parts).await {
-            Ok(wanted) => {
+        let mut pause = POLL_INTERVAL;
+        match desired_addresses(&dependencies).await {
+            Ok(desired) => {
                 open.retain(|vo, open| {
-                    let stays = wanted.get(vo) == Some(&open.address);
-                    if !stays {
+                    let is_current = desired.get(vo) == Some(&open.address);
+                    if !is_current {
                         open.stop.cancel();
                         tracing::info!(%vo, address = %open.address, "VOMS listener closed");
                     }
-                    stays
+                    is_current
                 });
-                for (vo, address) in wanted {
+                for (vo, address) in desired {
                     if open.contains_key(&vo) {
                         continue;
                     }
                     match TcpListener::bind(address).await {
                         Ok(socket) => {
                             let stop = CancellationToken::new();
-                            let (tls, door) = (Arc::clone(&tls), Arc::clone(&parts.door));
-                            let listener = Listener { vo: vo.clone(), socket, tls, door };
+                            let (tls, limiter) = (Arc::clone(&tls), Arc::clone(&dependencies.limiter));
+                            let listener = VoListener { vo: vo.clone(), socket, tls, limiter };
                             tasks.spawn(listener.serve(Arc::clone(&authority), stop.clone()));
                             tracing::info!(%vo, %address, "VOMS listener open");
-                            open.insert(vo, Open { address, stop });
+                            open.insert(vo, OpenListener { address, stop });
                         }
                         Err(error) => {
                             tracing::error!(%vo, %address, %error, "cannot open a VOMS listener; will retry");
-                            pause = TRY_AGAIN;
+                            pause = BIND_RETRY_DELAY;
                         }
                     }
                 }
@@ -154,13 +154,13 @@ async fn follow(parts: Parts, tls: TlsProvider, stop: CancellationToken) {
 }
 
 /// Returns the address at which this node should serve each VO.
-async fn wanted(parts: &Parts) -> io::Result<BTreeMap<VoName, SocketAddr>> {
-    let request = Request::new("voms-listeners");
-    let vos = parts.services.store.view(&request, Freshness::Local, |view| voms::list(view)).await;
-    let vos = vos.map_err(io::Error::other)?.answer;
-    let place = |name: &VoName, port| parts.config.listen(name.as_str(), port);
+async fn desired_addresses(dependencies: &VomsDependencies) -> io::Result<BTreeMap<VoName, SocketAddr>> {
+    let request = StoreRequest::new("voms-listeners");
+    let vos = dependencies.services.store.view(&request, Freshness::Local, |view| voms::list(view)).await;
+    let vos = vos.map_err(io::Error::other)?.value;
+    let address_of = |name: &VoName, port| dependencies.config.listen_address(name.as_str(), port);
     Ok(vos
         .into_iter()
-        .filter_map(|vo| Some((vo.key.1.clone(), place(&vo.key.1, u16::try_from(vo.row.port).ok()?))))
+        .filter_map(|vo| Some((vo.key.1.clone(), address_of(&vo.key.1, u16::try_from(vo.row.port).ok()?))))
         .collect())
 }

@@ -3,15 +3,15 @@
 use crate::ids::{NodeId, Timestamp};
 
 /// Interval between rounds, in ms of cluster time. This is the longest that corruption goes undetected.
-pub const EVERY_MS: u64 = 3_600_000;
+pub const ROUND_INTERVAL_MS: u64 = 3_600_000;
 /// How long a round waits for missing hashes, in ms of cluster time.
-pub const LASTS_MS: u64 = 1_800_000;
+pub const ROUND_TIMEOUT_MS: u64 = 1_800_000;
 /// A new request joins a round that started less than this long ago, in ms of cluster time.
-pub const JOINED_MS: u64 = 30_000;
+pub const ROUND_JOIN_WINDOW_MS: u64 = 30_000;
 
 /// The result of hashing a node's state at a round's log index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Finding {
+pub enum StateHash {
     /// The SHA-256 digest of the whole state.
     Digest([u8; 32]),
     /// The state could not be read. Holds the storage error message.
@@ -20,20 +20,20 @@ pub enum Finding {
 
 /// A node that takes part in a round.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Asked {
+pub struct RoundParticipant {
     /// The node's ID.
     pub node: NodeId,
     /// Whether the node was a voter when the round started. Only voters count towards the majority.
     pub voter: bool,
     /// The node's hash, if it has reported one.
-    pub finding: Option<Finding>,
+    pub hash: Option<StateHash>,
     /// How long hashing took, in ms; 0 until the node has reported.
     pub took_ms: u64,
 }
 
 /// The outcome of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Agreement {
+pub enum AgreementOutcome {
     /// Some hashes are missing, and those received do not contradict each other.
     Pending,
     /// A majority of voters has the same digest and no node has a different one. Nodes that have not reported were not
@@ -45,7 +45,7 @@ pub enum Agreement {
     NoMajority,
 }
 
-impl Agreement {
+impl AgreementOutcome {
     /// Returns the display name.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -60,9 +60,9 @@ impl Agreement {
 
 /// How one replica's hash compares with the majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum ReplicaVerdict {
     /// The node has not reported a hash.
-    Silent,
+    NotReported,
     /// The node has the majority's digest.
     Agrees,
     /// The node's digest differs from that of a majority of voters: its state is wrong.
@@ -70,128 +70,128 @@ pub enum Standing {
     /// The node could not read its state.
     Damaged,
     /// There was no majority to compare the digest with.
-    Unjudged,
+    Undetermined,
 }
 
-impl Standing {
+impl ReplicaVerdict {
     /// Returns the display name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Silent => "silent",
+            Self::NotReported => "silent",
             Self::Agrees => "agrees",
             Self::Differs => "differs",
             Self::Damaged => "damaged",
-            Self::Unjudged => "unjudged",
+            Self::Undetermined => "unjudged",
         }
     }
 }
 
 /// Returns the digest reported by more than half of all voters. Voters that have not reported count towards the total.
 #[must_use]
-pub fn majority(asked: &[Asked]) -> Option<[u8; 32]> {
-    let voters = asked.iter().filter(|node| node.voter).count();
-    let values = voters_values(asked);
+pub fn majority_digest(participants: &[RoundParticipant]) -> Option<[u8; 32]> {
+    let voters = participants.iter().filter(|node| node.voter).count();
+    let values = voter_digests(participants);
     values.iter().find(|value| 2 * values.iter().filter(|other| other == value).count() > voters).copied()
 }
 
-fn voters_values(asked: &[Asked]) -> Vec<[u8; 32]> {
-    let voters = asked.iter().filter(|node| node.voter);
+fn voter_digests(participants: &[RoundParticipant]) -> Vec<[u8; 32]> {
+    let voters = participants.iter().filter(|node| node.voter);
     voters
-        .filter_map(|node| match &node.finding {
-            Some(Finding::Digest(value)) => Some(*value),
+        .filter_map(|node| match &node.hash {
+            Some(StateHash::Digest(value)) => Some(*value),
             _ => None,
         })
         .collect()
 }
 
-/// Computes the outcome of a round. `over` means that missing hashes are no longer awaited.
+/// Computes the outcome of a round. `is_over` means that missing hashes are no longer awaited.
 #[must_use]
-pub fn judge(asked: &[Asked], over: bool) -> Agreement {
-    let standings = || asked.iter().map(|node| standing(node, asked));
-    if majority(asked).is_some() {
-        return if standings().any(|standing| matches!(standing, Standing::Differs | Standing::Damaged)) {
-            Agreement::Minority
-        } else if over || standings().all(|standing| standing != Standing::Silent) {
-            Agreement::Agreed
+pub fn evaluate_round(participants: &[RoundParticipant], is_over: bool) -> AgreementOutcome {
+    let verdicts = || participants.iter().map(|node| evaluate_replica(node, participants));
+    if majority_digest(participants).is_some() {
+        return if verdicts().any(|verdict| matches!(verdict, ReplicaVerdict::Differs | ReplicaVerdict::Damaged)) {
+            AgreementOutcome::Minority
+        } else if is_over || verdicts().all(|verdict| verdict != ReplicaVerdict::NotReported) {
+            AgreementOutcome::Agreed
         } else {
-            Agreement::Pending
+            AgreementOutcome::Pending
         };
     }
-    let values = voters_values(asked);
-    let silent = asked.iter().filter(|node| node.voter && node.finding.is_none()).count();
-    let voters = asked.iter().filter(|node| node.voter).count();
+    let values = voter_digests(participants);
+    let unreported = participants.iter().filter(|node| node.voter && node.hash.is_none()).count();
+    let voters = participants.iter().filter(|node| node.voter).count();
     let best = values.iter().map(|value| values.iter().filter(|other| *other == value).count()).max().unwrap_or(0);
     let differ = values.iter().any(|value| Some(value) != values.first());
-    let reachable = 2 * (best + silent) > voters && !over;
-    let unreadable = standings().any(|standing| standing == Standing::Damaged);
-    if !reachable && (differ || (unreadable && silent == 0)) { Agreement::NoMajority } else { Agreement::Pending }
+    let reachable = 2 * (best + unreported) > voters && !is_over;
+    let unreadable = verdicts().any(|verdict| verdict == ReplicaVerdict::Damaged);
+    if !reachable && (differ || (unreadable && unreported == 0)) { AgreementOutcome::NoMajority } else { AgreementOutcome::Pending }
 }
 
 /// Compares one node's hash with those of all participants in its round.
 #[must_use]
-pub fn standing(node: &Asked, asked: &[Asked]) -> Standing {
-    match (&node.finding, majority(asked)) {
-        (None, _) => Standing::Silent,
-        (Some(Finding::Unreadable(_)), _) => Standing::Damaged,
-        (Some(Finding::Digest(_)), None) => Standing::Unjudged,
-        (Some(Finding::Digest(value)), Some(majority)) if *value == majority => Standing::Agrees,
-        (Some(Finding::Digest(_)), Some(_)) => Standing::Differs,
+pub fn evaluate_replica(node: &RoundParticipant, participants: &[RoundParticipant]) -> ReplicaVerdict {
+    match (&node.hash, majority_digest(participants)) {
+        (None, _) => ReplicaVerdict::NotReported,
+        (Some(StateHash::Unreadable(_)), _) => ReplicaVerdict::Damaged,
+        (Some(StateHash::Digest(_)), None) => ReplicaVerdict::Undetermined,
+        (Some(StateHash::Digest(value)), Some(majority)) if *value == majority => ReplicaVerdict::Agrees,
+        (Some(StateHash::Digest(_)), Some(_)) => ReplicaVerdict::Differs,
     }
 }
 
 /// An agreement round as recorded in the replicated state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Round {
+pub struct AgreementRound {
     /// The log index at which all participants hash their state.
     pub index: u64,
     /// When the round started, in cluster time.
-    pub began: Timestamp,
+    pub started_at: Timestamp,
     /// The reason the round was started.
     pub reason: String,
     /// All nodes that were asked for a hash.
-    pub asked: Vec<Asked>,
+    pub participants: Vec<RoundParticipant>,
     /// The outcome so far.
-    pub agreement: Agreement,
+    pub outcome: AgreementOutcome,
 }
 
 /// The latest agreement rounds, as known to this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AgreementStatus {
     /// The latest round.
-    pub round: Option<Round>,
+    pub round: Option<AgreementRound>,
     /// The log index and cluster time of the latest round that ended in agreement; zero if there is none.
     pub verified: (u64, Timestamp),
     /// The reason this node is quarantined, if it is.
-    pub left: Option<String>,
+    pub quarantine_reason: Option<String>,
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const A: Option<Finding> = Some(Finding::Digest([1; 32]));
-    const B: Option<Finding> = Some(Finding::Digest([2; 32]));
-    const C: Option<Finding> = Some(Finding::Digest([3; 32]));
+    const A: Option<StateHash> = Some(StateHash::Digest([1; 32]));
+    const B: Option<StateHash> = Some(StateHash::Digest([2; 32]));
+    const C: Option<StateHash> = Some(StateHash::Digest([3; 32]));
 
-    fn bad() -> Option<Finding> {
-        Finding::Unreadable("checksum".to_owned()).into()
+    fn unreadable_hash() -> Option<StateHash> {
+        StateHash::Unreadable("checksum".to_owned()).into()
     }
 
-    fn of(voters: &[Option<Finding>]) -> Vec<Asked> {
-        let asked = |(at, finding): (usize, &Option<Finding>)| Asked {
+    fn voters_with_hashes(voters: &[Option<StateHash>]) -> Vec<RoundParticipant> {
+        let participants = |(at, hash): (usize, &Option<StateHash>)| RoundParticipant {
             node: NodeId(at as u64 + 1),
             voter: true,
-            finding: finding.clone(),
+            hash: hash.clone(),
             took_ms: 0,
         };
-        voters.iter().enumerate().map(asked).collect()
+        voters.iter().enumerate().map(participants).collect()
     }
 
     #[test]
-    fn a_majority_of_voters_decides_and_silence_counts_against_it() {
-        use Agreement::{Agreed, Minority, NoMajority, Pending};
-        let cases: [(&[Option<Finding>], Agreement, Agreement); 14] = [
+    fn majority_of_all_voters_decides_including_those_that_have_not_reported() {
+        use AgreementOutcome::{Agreed, Minority, NoMajority, Pending};
+        let cases: [(&[Option<StateHash>], AgreementOutcome, AgreementOutcome); 14] = [
             (&[None, None, None], Pending, Pending),
             (&[A, None, None], Pending, Pending),
             (&[A, A, None], Pending, Agreed),
@@ -201,33 +201,33 @@ mod tests {
             (&[A, B, C], NoMajority, NoMajority),
             (&[A, B], NoMajority, NoMajority),
             (&[A], Agreed, Agreed),
-            (&[A, A, bad()], Minority, Minority),
-            (&[A, bad(), bad()], NoMajority, NoMajority),
+            (&[A, A, unreadable_hash()], Minority, Minority),
+            (&[A, unreadable_hash(), unreadable_hash()], NoMajority, NoMajority),
             (&[A, A, B, B, None], Pending, NoMajority),
             (&[A, A, B, B, C], NoMajority, NoMajority),
-            (&[bad()], NoMajority, NoMajority),
+            (&[unreadable_hash()], NoMajority, NoMajority),
         ];
         for (findings, before, after) in cases {
-            assert_eq!(judge(&of(findings), false), before, "{findings:?}");
-            assert_eq!(judge(&of(findings), true), after, "{findings:?}, over");
+            assert_eq!(evaluate_round(&voters_with_hashes(findings), false), before, "{findings:?}");
+            assert_eq!(evaluate_round(&voters_with_hashes(findings), true), after, "{findings:?}, over");
         }
     }
 
     #[test]
-    fn a_learner_is_compared_and_makes_no_majority() {
-        let mut asked = of(&[A, B, B]);
-        asked[2].voter = false;
-        assert_eq!(judge(&asked, false), Agreement::NoMajority);
-        let mut asked = of(&[A, A, B]);
-        asked[2].voter = false;
-        assert_eq!(judge(&asked, false), Agreement::Minority);
-        assert_eq!(standing(&asked[2], &asked), Standing::Differs);
-        assert_eq!(standing(&asked[0], &asked), Standing::Agrees);
+    fn learner_is_compared_but_does_not_count_towards_the_majority() {
+        let mut participants = voters_with_hashes(&[A, B, B]);
+        participants[2].voter = false;
+        assert_eq!(evaluate_round(&participants, false), AgreementOutcome::NoMajority);
+        let mut participants = voters_with_hashes(&[A, A, B]);
+        participants[2].voter = false;
+        assert_eq!(evaluate_round(&participants, false), AgreementOutcome::Minority);
+        assert_eq!(evaluate_replica(&participants[2], &participants), ReplicaVerdict::Differs);
+        assert_eq!(evaluate_replica(&participants[0], &participants), ReplicaVerdict::Agrees);
     }
 
     #[test]
-    fn without_a_majority_nobody_differs() {
-        let asked = of(&[A, B, C]);
-        assert!(asked.iter().all(|node| standing(node, &asked) == Standing::Unjudged));
+    fn no_replica_is_marked_as_different_without_a_majority() {
+        let participants = voters_with_hashes(&[A, B, C]);
+        assert!(participants.iter().all(|node| evaluate_replica(node, &participants) == ReplicaVerdict::Undetermined));
     }
 }

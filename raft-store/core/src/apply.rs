@@ -3,20 +3,20 @@
 
 use prost::Message;
 
-use crate::audit::{self, Base, Head, MAX_PRUNED, StoredEvent};
-use crate::ids::{AttemptId, Level, Revision, Timestamp};
+use crate::audit::{self, ChainBase, ChainHead, MAX_PRUNED, StoredEvent};
+use crate::ids::{AttemptId, ClusterLevel, Revision, Timestamp};
 use crate::kv::{Keyspace, KvError, ReadKv};
 use crate::layout::{self, RowValue};
 use crate::mutant::Mutant;
 use crate::outcomes::Outcomes;
 pub use crate::overlay::Overlay;
-pub use crate::position::{POSITION, Position};
-use crate::read::Abort;
+pub use crate::position::{POSITION_KEY, ApplyPosition};
+use crate::read::AbortError;
 use crate::wire::{self, guard, mutation};
 
 /// The verdict on a log entry. The numbers in `encode` are stored on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum ApplyVerdict {
     /// The entry's mutations were written.
     Committed,
     /// The value at this key had changed.
@@ -29,7 +29,7 @@ pub enum Verdict {
     TimeGuard,
 }
 
-impl Verdict {
+impl ApplyVerdict {
     pub(crate) fn encode(&self) -> (u32, Vec<u8>) {
         match self {
             Self::Committed => (1, Vec::new()),
@@ -40,25 +40,25 @@ impl Verdict {
         }
     }
 
-    pub(crate) fn decode(number: u32, conflict: Vec<u8>) -> Result<Self, Abort> {
+    pub(crate) fn decode(number: u32, conflict: Vec<u8>) -> Result<Self, AbortError> {
         Ok(match number {
             1 => Self::Committed,
             2 => Self::Conflict(conflict),
             3 => Self::Late,
             4 => Self::LevelChanged,
             5 => Self::TimeGuard,
-            _ => return Err(Abort::corrupt("outcome")),
+            _ => return Err(AbortError::corrupt("outcome")),
         })
     }
 }
 
 /// The result of applying one entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Applied {
+pub struct AppliedEntry {
     /// The attempt that the entry belongs to.
     pub attempt: AttemptId,
     /// The verdict on the attempt.
-    pub verdict: Verdict,
+    pub verdict: ApplyVerdict,
     /// The log index at which the attempt was decided: for a duplicate, that of the earlier entry.
     pub index: Revision,
     /// The timestamp of the entry at `index`.
@@ -69,19 +69,19 @@ pub struct Applied {
 
 /// An error that prevents apply from continuing. The node stops, because skipping an entry would make replicas diverge.
 #[derive(Debug, thiserror::Error)]
-pub enum Fatal {
+pub enum FatalApplyError {
     /// Storage failed.
     #[error(transparent)]
     Kv(#[from] KvError),
     /// Stored data is corrupt.
     #[error(transparent)]
-    Abort(#[from] Abort),
+    Abort(#[from] AbortError),
     /// The entry cannot be decoded, or has a guard or mutation from a newer version.
     #[error("log entry {0} is not supported by this version")]
-    Unknown(Revision),
+    UnknownEntry(Revision),
     /// The entry raises the cluster level above what this binary supports.
-    #[error("cluster level {0} is above the highest level that this version supports, {supported}", supported = Level::SUPPORTED)]
-    Level(Level),
+    #[error("cluster level {0} is above the highest level that this version supports, {supported}", supported = ClusterLevel::SUPPORTED)]
+    UnsupportedLevel(ClusterLevel),
 }
 
 /// Applies one entry at `index` on top of `kv` and advances `position`.
@@ -90,82 +90,82 @@ pub enum Fatal {
 /// compared with the cluster clock, not with the entry's own timestamp, which can only move that clock forward.
 ///
 /// # Errors
-/// [`Fatal`]: the node stops.
+/// [`FatalApplyError`]: the node stops.
 pub fn apply(
     kv: &mut Overlay<'_>,
     outcomes: &mut Outcomes,
-    position: &mut Position,
+    position: &mut ApplyPosition,
     index: Revision,
-    entry: &wire::Entry,
-) -> Result<Applied, Fatal> {
-    let attempt: [u8; 16] = entry.attempt.as_slice().try_into().map_err(|_| Fatal::Unknown(index))?;
+    entry: &wire::TxEntry,
+) -> Result<AppliedEntry, FatalApplyError> {
+    let attempt: [u8; 16] = entry.attempt.as_slice().try_into().map_err(|_| FatalApplyError::UnknownEntry(index))?;
     let attempt = AttemptId(attempt);
     position.applied = index;
     position.clock = position.clock.max(Timestamp(entry.stamp_ms));
     let stamp = position.clock;
     outcomes.purge(position.clock, kv);
 
-    if let Some(known) = outcomes.get(attempt, kv)?
-        && !Mutant::Undeduplicated.lives()
+    if let Some(previous) = outcomes.get(attempt, kv)?
+        && !Mutant::Undeduplicated.is_active()
     {
-        return Ok(Applied { attempt, duplicate: true, ..known });
+        return Ok(AppliedEntry { attempt, duplicate: true, ..previous });
     }
-    let verdict = judge(kv, position.level, stamp, index, entry)?;
-    if verdict == Verdict::Committed {
+    let verdict = check_preconditions(kv, position.level, stamp, index, entry)?;
+    if verdict == ApplyVerdict::Committed {
         for change in &entry.mutations {
-            write(kv, position, index, stamp, change)?;
+            apply_mutation(kv, position, index, stamp, change)?;
         }
         for event in &entry.audit {
-            chain(kv, index, stamp, event)?;
+            append_audit_event(kv, index, stamp, event)?;
         }
     }
-    if !(Mutant::ConflictForgotten.lives() && matches!(verdict, Verdict::Conflict(_))) {
-        outcomes.remember(index, stamp, attempt, &verdict, kv);
+    if !(Mutant::ConflictForgotten.is_active() && matches!(verdict, ApplyVerdict::Conflict(_))) {
+        outcomes.record(index, stamp, attempt, &verdict, kv);
     }
-    Ok(Applied { attempt, verdict, index, stamp, duplicate: false })
+    Ok(AppliedEntry { attempt, verdict, index, stamp, duplicate: false })
 }
 
-fn judge(
+fn check_preconditions(
     kv: &dyn ReadKv,
-    level: Level,
+    level: ClusterLevel,
     stamp: Timestamp,
     index: Revision,
-    entry: &wire::Entry,
-) -> Result<Verdict, Fatal> {
+    entry: &wire::TxEntry,
+) -> Result<ApplyVerdict, FatalApplyError> {
     if stamp.0 > entry.deadline_ms {
-        return Ok(Verdict::Late);
+        return Ok(ApplyVerdict::Late);
     }
     if level.0 != entry.level {
-        return Ok(Verdict::LevelChanged);
+        return Ok(ApplyVerdict::LevelChanged);
     }
     for guard in &entry.guards {
-        match guard.kind.as_ref().ok_or(Fatal::Unknown(index))? {
-            guard::Kind::Unchanged(at) if changed(kv, at)? => return Ok(Verdict::Conflict(at.key.clone())),
+        match guard.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(index))? {
+            guard::Kind::Unchanged(at) if has_changed(kv, at)? => return Ok(ApplyVerdict::Conflict(at.key.clone())),
             guard::Kind::Absent(key) if kv.get(Keyspace::State, key)?.is_some() => {
-                return Ok(Verdict::Conflict(key.clone()));
+                return Ok(ApplyVerdict::Conflict(key.clone()));
             }
-            guard::Kind::Before(at) if stamp.0 >= *at => return Ok(Verdict::TimeGuard),
-            guard::Kind::NotBefore(at) if stamp.0 < *at => return Ok(Verdict::TimeGuard),
+            guard::Kind::Before(at) if stamp.0 >= *at => return Ok(ApplyVerdict::TimeGuard),
+            guard::Kind::NotBefore(at) if stamp.0 < *at => return Ok(ApplyVerdict::TimeGuard),
             _ => {}
         }
     }
-    Ok(Verdict::Committed)
+    Ok(ApplyVerdict::Committed)
 }
 
-fn changed(kv: &dyn ReadKv, at: &wire::At) -> Result<bool, KvError> {
+fn has_changed(kv: &dyn ReadKv, at: &wire::KeyRevision) -> Result<bool, KvError> {
     let value = kv.get(Keyspace::State, &at.key)?;
-    Ok(value.as_deref().and_then(layout::revision_of) != Some(Revision(at.revision)))
+    Ok(value.as_deref().and_then(layout::parse_revision) != Some(Revision(at.revision)))
 }
 
 /// Returns the key of a guard that does not hold in this state, so that a conflict is detected before the entry is
 /// appended. Time guards are ignored. A state older than the entry's view yields false conflicts.
 ///
 /// # Errors
-/// [`Fatal::Unknown`] for guards of a newer version.
-pub fn early_conflict(kv: &dyn ReadKv, entry: &wire::Entry) -> Result<Option<Vec<u8>>, Fatal> {
+/// [`FatalApplyError::UnknownEntry`] for guards of a newer version.
+pub fn find_early_conflict(kv: &dyn ReadKv, entry: &wire::TxEntry) -> Result<Option<Vec<u8>>, FatalApplyError> {
     for guard in &entry.guards {
-        match guard.kind.as_ref().ok_or(Fatal::Unknown(Revision(0)))? {
-            guard::Kind::Unchanged(at) if changed(kv, at)? => return Ok(Some(at.key.clone())),
+        match guard.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(Revision(0)))? {
+            guard::Kind::Unchanged(at) if has_changed(kv, at)? => return Ok(Some(at.key.clone())),
             guard::Kind::Absent(key) if kv.get(Keyspace::State, key)?.is_some() => return Ok(Some(key.clone())),
             _ => {}
         }
@@ -173,16 +173,16 @@ pub fn early_conflict(kv: &dyn ReadKv, entry: &wire::Entry) -> Result<Option<Vec
     Ok(None)
 }
 
-fn write(
+fn apply_mutation(
     kv: &mut Overlay<'_>,
-    position: &mut Position,
+    position: &mut ApplyPosition,
     index: Revision,
     stamp: Timestamp,
     change: &wire::Mutation,
-) -> Result<(), Fatal> {
-    match change.kind.as_ref().ok_or(Fatal::Unknown(index))? {
+) -> Result<(), FatalApplyError> {
+    match change.kind.as_ref().ok_or(FatalApplyError::UnknownEntry(index))? {
         mutation::Kind::Put(put) => {
-            drop_expiry(kv, &put.key)?;
+            remove_expiry_entry(kv, &put.key)?;
             let expires = (put.expires_ms != 0).then_some(Timestamp(put.expires_ms));
             if let Some(at) = expires {
                 kv.set(Keyspace::State, layout::expiry_key(at, &put.key), Some(Vec::new()));
@@ -190,46 +190,46 @@ fn write(
             kv.set(Keyspace::State, put.key.clone(), Some(layout::row_value(index, expires, &put.fields)));
         }
         mutation::Kind::Delete(key) => {
-            drop_expiry(kv, key)?;
+            remove_expiry_entry(kv, key)?;
             kv.set(Keyspace::State, key.clone(), None);
         }
         mutation::Kind::IndexPut(entry) => {
-            kv.set(Keyspace::State, entry.key.clone(), Some(layout::index_value(index, &entry.of)));
+            kv.set(Keyspace::State, entry.key.clone(), Some(layout::index_value(index, &entry.record_key)));
         }
         mutation::Kind::IndexDelete(key) | mutation::Kind::Forget(key) => kv.set(Keyspace::State, key.clone(), None),
         mutation::Kind::Touch(key) => {
             kv.set(Keyspace::State, key.clone(), Some(index.0.to_be_bytes().to_vec()));
         }
-        mutation::Kind::DeleteIf(gone) => {
-            let current = kv.get(Keyspace::State, &gone.key)?;
-            let same = current.as_deref().and_then(layout::revision_of) == Some(Revision(gone.revision));
-            if same && stamp.0 >= gone.not_before_ms {
-                drop_expiry(kv, &gone.key)?;
-                kv.set(Keyspace::State, gone.key.clone(), None);
-                for entry in &gone.index_entries {
+        mutation::Kind::DeleteIf(removal) => {
+            let current = kv.get(Keyspace::State, &removal.key)?;
+            let same = current.as_deref().and_then(layout::parse_revision) == Some(Revision(removal.revision));
+            if same && stamp.0 >= removal.not_before_ms {
+                remove_expiry_entry(kv, &removal.key)?;
+                kv.set(Keyspace::State, removal.key.clone(), None);
+                for entry in &removal.index_entries {
                     kv.set(Keyspace::State, entry.clone(), None);
                 }
             }
         }
         mutation::Kind::Level(level) => {
-            let level = Level(*level);
-            if level > Level::SUPPORTED {
-                return Err(Fatal::Level(level));
+            let level = ClusterLevel(*level);
+            if level > ClusterLevel::SUPPORTED {
+                return Err(FatalApplyError::UnsupportedLevel(level));
             }
             position.level = position.level.max(level);
         }
-        mutation::Kind::AuditPrune(gone) => prune(kv, gone)?,
-        mutation::Kind::AuditErase(gone) => {
-            let key = audit::event_key(&gone.chain, gone.number);
+        mutation::Kind::AuditPrune(removal) => prune_audit_chain(kv, removal)?,
+        mutation::Kind::AuditErase(removal) => {
+            let key = audit::event_key(&removal.chain, removal.number);
             if let Some(value) = kv.get(Keyspace::State, &key)? {
-                kv.set(Keyspace::State, key, Some(StoredEvent::erased(value)));
+                kv.set(Keyspace::State, key, Some(StoredEvent::erase_body(value)));
             }
         }
     }
     Ok(())
 }
 
-fn drop_expiry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), Fatal> {
+fn remove_expiry_entry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), FatalApplyError> {
     let Some(old) = kv.get(Keyspace::State, row)? else { return Ok(()) };
     if let Some(at) = RowValue::parse(&old)?.expires {
         kv.set(Keyspace::State, layout::expiry_key(at, row), None);
@@ -237,11 +237,11 @@ fn drop_expiry(kv: &mut Overlay<'_>, row: &[u8]) -> Result<(), Fatal> {
     Ok(())
 }
 
-fn chain(kv: &mut Overlay<'_>, index: Revision, stamp: Timestamp, event: &wire::AuditEvent) -> Result<(), Fatal> {
+fn append_audit_event(kv: &mut Overlay<'_>, index: Revision, stamp: Timestamp, event: &wire::AuditEvent) -> Result<(), FatalApplyError> {
     let head_key = audit::head_key(&event.chain);
-    let head = kv.get(Keyspace::State, &head_key)?.map_or(Ok(Head::EMPTY), |bytes| Head::parse(&bytes))?;
+    let head = kv.get(Keyspace::State, &head_key)?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))?;
     let body_digest = audit::body_digest(&event.body);
-    let after = head.extend(index, audit::digest(stamp, body_digest));
+    let after = head.extend(index, audit::event_digest(stamp, body_digest));
     let stored =
         StoredEvent { number: after.count, index, stamp, body_digest, head: after.digest, body: event.body.clone() };
     kv.set(Keyspace::State, audit::event_key(&event.chain, after.count), Some(stored.to_value()));
@@ -251,20 +251,20 @@ fn chain(kv: &mut Overlay<'_>, index: Revision, stamp: Timestamp, event: &wire::
 
 /// Removes the oldest events of a chain and advances its base. Pruning the same events again does nothing, so two
 /// leaders can prune concurrently.
-fn prune(kv: &mut Overlay<'_>, gone: &wire::AuditPrune) -> Result<(), Fatal> {
-    let base_key = audit::base_key(&gone.chain);
-    let base = kv.get(Keyspace::State, &base_key)?.map_or(Ok(Base::WHOLE), |bytes| Base::parse(&bytes))?;
-    let bounded = gone.through.checked_sub(gone.from).is_some_and(|more| more < MAX_PRUNED);
-    if !bounded || base.head.count.checked_add(1) != Some(gone.from) {
+fn prune_audit_chain(kv: &mut Overlay<'_>, removal: &wire::AuditPrune) -> Result<(), FatalApplyError> {
+    let base_key = audit::base_key(&removal.chain);
+    let base = kv.get(Keyspace::State, &base_key)?.map_or(Ok(ChainBase::UNPRUNED), |bytes| ChainBase::parse(&bytes))?;
+    let bounded = removal.through.checked_sub(removal.from).is_some_and(|more| more < MAX_PRUNED);
+    if !bounded || base.head.count.checked_add(1) != Some(removal.from) {
         return Ok(());
     }
-    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&gone.chain, gone.through))? else { return Ok(()) };
-    let last = StoredEvent::parse(gone.through, &last)?;
-    for number in gone.from..=gone.through {
-        kv.set(Keyspace::State, audit::event_key(&gone.chain, number), None);
+    let Some(last) = kv.get(Keyspace::State, &audit::event_key(&removal.chain, removal.through))? else { return Ok(()) };
+    let last = StoredEvent::parse(removal.through, &last)?;
+    for number in removal.from..=removal.through {
+        kv.set(Keyspace::State, audit::event_key(&removal.chain, number), None);
     }
-    let head = Head { count: gone.through, digest: last.head };
-    let base = Base { head, checkpoint: gone.checkpoint.clone() };
+    let head = ChainHead { count: removal.through, digest: last.head };
+    let base = ChainBase { head, checkpoint: removal.checkpoint.clone() };
     kv.set(Keyspace::State, base_key, Some(base.to_bytes()));
     Ok(())
 }
@@ -272,6 +272,6 @@ fn prune(kv: &mut Overlay<'_>, gone: &wire::AuditPrune) -> Result<(), Fatal> {
 /// Decodes an entry from the log. Returns `None` if the bytes are not an entry of any version; every replica skips such
 /// an entry and continues.
 #[must_use]
-pub fn decode(bytes: &[u8]) -> Option<wire::Entry> {
-    wire::Entry::decode(bytes).ok().filter(|entry| entry.attempt.len() == 16)
+pub fn decode(bytes: &[u8]) -> Option<wire::TxEntry> {
+    wire::TxEntry::decode(bytes).ok().filter(|entry| entry.attempt.len() == 16)
 }

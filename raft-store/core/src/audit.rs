@@ -8,19 +8,19 @@
 use sha2::{Digest, Sha256};
 
 use crate::ids::{Revision, Timestamp};
-use crate::layout::Kind;
-use crate::read::Abort;
+use crate::layout::KeyKind;
+use crate::read::AbortError;
 
 /// The audit chain that an event belongs to. Each realm has one, and so does the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Chain {
+pub enum AuditChain {
     /// The cluster's chain.
     Cluster,
     /// The chain of the realm with this ID, which must not be empty.
     Realm(String),
 }
 
-impl Chain {
+impl AuditChain {
     /// Returns the chain's name in log entries; empty for the cluster.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -33,18 +33,18 @@ impl Chain {
 
 /// The body of an audit event, encoded by the caller. The chain holds its digest, so that the body can be erased.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event(pub Vec<u8>);
+pub struct EncodedEvent(pub Vec<u8>);
 
 /// The head of an audit chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Head {
+pub struct ChainHead {
     /// The number of events so far.
     pub count: u64,
     /// The chain's digest.
     pub digest: [u8; 32],
 }
 
-impl Head {
+impl ChainHead {
     /// The head of a chain without events.
     pub const EMPTY: Self = Self { count: 0, digest: [0; 32] };
 
@@ -68,9 +68,9 @@ impl Head {
     ///
     /// # Errors
     /// When the bytes are not a stored head.
-    pub fn parse(bytes: &[u8]) -> Result<Self, Abort> {
-        let (count, digest) = bytes.split_first_chunk::<8>().ok_or_else(|| Abort::corrupt("audit head"))?;
-        let digest = digest.try_into().map_err(|_| Abort::corrupt("audit head"))?;
+    pub fn parse(bytes: &[u8]) -> Result<Self, AbortError> {
+        let (count, digest) = bytes.split_first_chunk::<8>().ok_or_else(|| AbortError::corrupt("audit head"))?;
+        let digest = digest.try_into().map_err(|_| AbortError::corrupt("audit head"))?;
         Ok(Self { count: u64::from_be_bytes(*count), digest })
     }
 }
@@ -86,7 +86,7 @@ pub fn body_digest(body: &[u8]) -> [u8; 32] {
 
 /// Computes the digest of an event from its timestamp and the digest of its body.
 #[must_use]
-pub fn digest(stamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
+pub fn event_digest(stamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
     let mut hash = Sha256::new();
     hash.update(stamp.0.to_be_bytes());
     hash.update(body);
@@ -95,9 +95,9 @@ pub fn digest(stamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
 
 fn chain_prefix(chain: &str, part: u8) -> Vec<u8> {
     let mut writer = crate::key::KeyWriter::default();
-    writer.fixed(&[Kind::Audit as u8]);
-    writer.variable(chain.as_bytes());
-    writer.fixed(&[part]);
+    writer.write_fixed(&[KeyKind::Audit as u8]);
+    writer.write_variable(chain.as_bytes());
+    writer.write_fixed(&[part]);
     writer.into_bytes()
 }
 
@@ -129,16 +129,16 @@ pub fn event_key(chain: &str, number: u64) -> Vec<u8> {
 
 /// The start of a chain, with the checkpoint that attests to the pruned events.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Base {
-    /// The head after the last pruned event; [`Head::EMPTY`] when nothing was pruned.
-    pub head: Head,
+pub struct ChainBase {
+    /// The head after the last pruned event; [`ChainHead::EMPTY`] when nothing was pruned.
+    pub head: ChainHead,
     /// The checkpoint, as its signer encoded it.
     pub checkpoint: Vec<u8>,
 }
 
-impl Base {
+impl ChainBase {
     /// The base of a chain from which nothing was pruned.
-    pub const WHOLE: Self = Self { head: Head::EMPTY, checkpoint: Vec::new() };
+    pub const UNPRUNED: Self = Self { head: ChainHead::EMPTY, checkpoint: Vec::new() };
 
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let mut out = self.head.to_bytes();
@@ -150,9 +150,9 @@ impl Base {
     ///
     /// # Errors
     /// When the bytes are not a stored base.
-    pub fn parse(bytes: &[u8]) -> Result<Self, Abort> {
-        let (head, checkpoint) = bytes.split_at_checked(40).ok_or_else(|| Abort::corrupt("audit base"))?;
-        Ok(Self { head: Head::parse(head)?, checkpoint: checkpoint.to_vec() })
+    pub fn parse(bytes: &[u8]) -> Result<Self, AbortError> {
+        let (head, checkpoint) = bytes.split_at_checked(40).ok_or_else(|| AbortError::corrupt("audit base"))?;
+        Ok(Self { head: ChainHead::parse(head)?, checkpoint: checkpoint.to_vec() })
     }
 }
 
@@ -193,12 +193,12 @@ impl StoredEvent {
     ///
     /// # Errors
     /// When the bytes are not a stored event.
-    pub fn parse(number: u64, value: &[u8]) -> Result<Self, Abort> {
-        let bad = || Abort::corrupt("audit event");
-        let (index, rest) = value.split_first_chunk::<8>().ok_or_else(bad)?;
-        let (stamp, rest) = rest.split_first_chunk::<8>().ok_or_else(bad)?;
-        let (body_digest, rest) = rest.split_first_chunk::<32>().ok_or_else(bad)?;
-        let (head, body) = rest.split_first_chunk::<32>().ok_or_else(bad)?;
+    pub fn parse(number: u64, value: &[u8]) -> Result<Self, AbortError> {
+        let corrupt = || AbortError::corrupt("audit event");
+        let (index, rest) = value.split_first_chunk::<8>().ok_or_else(corrupt)?;
+        let (stamp, rest) = rest.split_first_chunk::<8>().ok_or_else(corrupt)?;
+        let (body_digest, rest) = rest.split_first_chunk::<32>().ok_or_else(corrupt)?;
+        let (head, body) = rest.split_first_chunk::<32>().ok_or_else(corrupt)?;
         Ok(Self {
             number,
             index: Revision(u64::from_be_bytes(*index)),
@@ -210,7 +210,7 @@ impl StoredEvent {
     }
 
     /// Strips the body from a stored event's value.
-    pub(crate) fn erased(mut value: Vec<u8>) -> Vec<u8> {
+    pub(crate) fn erase_body(mut value: Vec<u8>) -> Vec<u8> {
         value.truncate(EVENT_HEADER);
         value
     }
@@ -218,9 +218,9 @@ impl StoredEvent {
     /// Returns the head after this event if the event follows `before` and is unmodified. A body that is present must
     /// be the original one.
     #[must_use]
-    pub fn follows(&self, before: Head) -> Option<Head> {
+    pub fn verify_after(&self, before: ChainHead) -> Option<ChainHead> {
         let body = self.body.is_empty() || body_digest(&self.body) == self.body_digest;
-        let after = before.extend(self.index, digest(self.stamp, self.body_digest));
+        let after = before.extend(self.index, event_digest(self.stamp, self.body_digest));
         (body && self.number == after.count && self.head == after.digest).then_some(after)
     }
 }

@@ -9,28 +9,28 @@ use std::collections::VecDeque;
 use parking_lot::Mutex;
 
 use crate::ids::{Revision, TableId};
-use crate::kv::{Batch, Keyspace, Write};
-use crate::layout::{self, Kind};
-use crate::position::Position;
+use crate::kv::{Batch, Keyspace, WriteOp};
+use crate::layout::{self, KeyKind};
+use crate::position::ApplyPosition;
 
 /// Maximum number of keys tracked per table, about 6 MiB. A reader that has missed more changes must reread the whole
 /// table.
-const MOST: usize = 1 << 16;
+const MAX_KEYS_PER_TABLE: usize = 1 << 16;
 
 /// The written keys of each table that a reader has queried. Each table can have only one reader, because a query
 /// discards the keys up to the reader's revision.
 #[derive(Debug, Default)]
-pub struct ChangedKeys(Mutex<Tables>);
+pub struct ChangedKeys(Mutex<TrackerState>);
 
 #[derive(Debug, Default)]
-struct Tables {
+struct TrackerState {
     /// The revision after the last batch.
     last: Revision,
-    asked_about: Vec<Table>,
+    tracked: Vec<TrackedTable>,
 }
 
 #[derive(Debug)]
-struct Table {
+struct TrackedTable {
     id: TableId,
     /// All keys written after this revision are in `keys`.
     from: Revision,
@@ -40,30 +40,30 @@ struct Table {
 impl ChangedKeys {
     /// Records a batch's keys. Must be called for every batch before it is written, so that a view that includes the
     /// batch also knows its keys.
-    pub fn note(&self, batch: &Batch) {
+    pub fn record_batch(&self, batch: &Batch) {
         let mut tables = self.0.lock();
         // After a batch without a position, the state's revision is unknown, and `between` returns `None` from then on.
-        let revision = Position::after(batch).unwrap_or(Revision(u64::MAX));
+        let revision = ApplyPosition::applied_index_after(batch).unwrap_or(Revision(u64::MAX));
         tables.last = tables.last.max(revision);
         if revision.0 == u64::MAX {
-            tables.asked_about.clear();
+            tables.tracked.clear();
         }
-        if tables.asked_about.is_empty() {
+        if tables.tracked.is_empty() {
             return;
         }
         for write in &batch.writes {
             match write {
-                Write::Set(Keyspace::State, key, _) if Kind::of(key) == Some(Kind::Row) => {
-                    let id = layout::id_of(key);
-                    if let Some(table) = tables.asked_about.iter_mut().find(|table| Some(table.id.0) == id) {
-                        table.note(revision, layout::typed_part(key));
+                WriteOp::Set(Keyspace::State, key, _) if KeyKind::from_key(key) == Some(KeyKind::Row) => {
+                    let id = layout::parse_id(key);
+                    if let Some(table) = tables.tracked.iter_mut().find(|table| Some(table.id.0) == id) {
+                        table.record_key(revision, layout::typed_part(key));
                     }
                 }
-                Write::DeleteRange(Keyspace::State, ..) => {
-                    tables.asked_about.clear();
+                WriteOp::DeleteRange(Keyspace::State, ..) => {
+                    tables.tracked.clear();
                     return;
                 }
-                Write::Set(..) | Write::DeleteRange(..) => {}
+                WriteOp::Set(..) | WriteOp::DeleteRange(..) => {}
             }
         }
     }
@@ -74,14 +74,14 @@ impl ChangedKeys {
     pub fn between(&self, table: TableId, since: Revision, until: Revision) -> Option<Vec<Box<[u8]>>> {
         let mut tables = self.0.lock();
         let last = tables.last;
-        let Some(table) = tables.asked_about.iter_mut().find(|known| known.id == table) else {
-            tables.asked_about.push(Table { id: table, from: last, keys: VecDeque::new() });
+        let Some(table) = tables.tracked.iter_mut().find(|known| known.id == table) else {
+            tables.tracked.push(TrackedTable { id: table, from: last, keys: VecDeque::new() });
             return None;
         };
         if since < table.from {
             return None;
         }
-        table.forget(since);
+        table.discard_through(since);
         let known = table.keys.iter().take_while(|(revision, _)| *revision <= until);
         let mut keys: Vec<Box<[u8]>> = known.map(|(_, key)| key.clone()).collect();
         keys.sort_unstable();
@@ -90,18 +90,18 @@ impl ChangedKeys {
     }
 }
 
-impl Table {
-    fn note(&mut self, revision: Revision, key: &[u8]) {
-        if self.keys.len() == MOST
+impl TrackedTable {
+    fn record_key(&mut self, revision: Revision, key: &[u8]) {
+        if self.keys.len() == MAX_KEYS_PER_TABLE
             && let Some((oldest, _)) = self.keys.pop_front()
         {
-            self.forget(oldest);
+            self.discard_through(oldest);
         }
         self.keys.push_back((revision, key.into()));
     }
 
     /// Discards the keys written up to and including `until`.
-    fn forget(&mut self, until: Revision) {
+    fn discard_through(&mut self, until: Revision) {
         self.from = self.from.max(until);
         while self.keys.front().is_some_and(|(revision, _)| *revision <= until) {
             self.keys.pop_front();
@@ -116,26 +116,26 @@ impl Table {
 mod tests {
     use super::*;
 
-    const PEOPLE: TableId = TableId(7);
+    const USERS: TableId = TableId(7);
 
     fn batch(revision: u64, keys: &[&[u8]]) -> Batch {
-        let set = |key: &&[u8]| Write::Set(Keyspace::State, layout::row_key(PEOPLE, key), None);
-        let position = Position { applied: Revision(revision), ..Position::default() };
-        Batch { writes: keys.iter().map(set).chain([position.write()]).collect() }
+        let set = |key: &&[u8]| WriteOp::Set(Keyspace::State, layout::row_key(USERS, key), None);
+        let position = ApplyPosition { applied: Revision(revision), ..ApplyPosition::default() };
+        Batch { writes: keys.iter().map(set).chain([position.to_write_op()]).collect() }
     }
 
     fn between(changed: &ChangedKeys, since: u64, until: u64) -> Option<Vec<Vec<u8>>> {
-        let keys = changed.between(PEOPLE, Revision(since), Revision(until))?;
+        let keys = changed.between(USERS, Revision(since), Revision(until))?;
         Some(keys.into_iter().map(Vec::from).collect())
     }
 
     #[test]
-    fn what_was_written_is_known_from_the_first_question_on() {
+    fn writes_are_tracked_from_the_first_query() {
         let changed = ChangedKeys::default();
-        changed.note(&batch(4, &[b"a"]));
+        changed.record_batch(&batch(4, &[b"a"]));
         assert_eq!(between(&changed, 0, 4), None, "nobody had asked about this table");
-        changed.note(&batch(6, &[b"c", b"b"]));
-        changed.note(&batch(9, &[b"b"]));
+        changed.record_batch(&batch(6, &[b"c", b"b"]));
+        changed.record_batch(&batch(9, &[b"b"]));
         assert_eq!(between(&changed, 3, 9), None, "the first batch was not noted");
         assert_eq!(between(&changed, 4, 6), Some(vec![b"b".to_vec(), b"c".to_vec()]));
         assert_eq!(between(&changed, 4, 9), Some(vec![b"b".to_vec(), b"c".to_vec()]));
@@ -146,24 +146,24 @@ mod tests {
     }
 
     #[test]
-    fn so_many_keys_are_known_and_what_is_not_is_never_taken_for_unchanged() {
+    fn tracked_keys_are_bounded_and_untracked_keys_never_count_as_unchanged() {
         let changed = ChangedKeys::default();
         assert_eq!(between(&changed, 0, 0), None);
-        for revision in 1..=MOST as u64 {
-            changed.note(&batch(revision, &[&revision.to_be_bytes()]));
+        for revision in 1..=MAX_KEYS_PER_TABLE as u64 {
+            changed.record_batch(&batch(revision, &[&revision.to_be_bytes()]));
         }
-        assert_eq!(between(&changed, 0, u64::MAX).map(|keys| keys.len()), Some(MOST));
-        changed.note(&batch(1 << 40, &[b"one more", b"and another"]));
+        assert_eq!(between(&changed, 0, u64::MAX).map(|keys| keys.len()), Some(MAX_KEYS_PER_TABLE));
+        changed.record_batch(&batch(1 << 40, &[b"one more", b"and another"]));
         assert_eq!(between(&changed, 1, u64::MAX), None);
-        assert_eq!(between(&changed, 2, u64::MAX).map(|keys| keys.len()), Some(MOST));
+        assert_eq!(between(&changed, 2, u64::MAX).map(|keys| keys.len()), Some(MAX_KEYS_PER_TABLE));
 
         let mut gone = batch(1 << 41, &[]);
-        gone.writes.push(Write::DeleteRange(Keyspace::State, vec![0], vec![9]));
-        changed.note(&gone);
+        gone.writes.push(WriteOp::DeleteRange(Keyspace::State, vec![0], vec![9]));
+        changed.record_batch(&gone);
         assert_eq!(between(&changed, 1 << 40, 1 << 41), None);
         assert_eq!(between(&changed, 1 << 41, 1 << 41), Some(vec![]));
 
-        changed.note(&Batch { writes: vec![Write::Set(Keyspace::State, layout::row_key(PEOPLE, b"x"), None)] });
+        changed.record_batch(&Batch { writes: vec![WriteOp::Set(Keyspace::State, layout::row_key(USERS, b"x"), None)] });
         for _ in 0..2 {
             assert_eq!(between(&changed, 1 << 41, 1 << 42), None, "it does not say where the state is since");
         }

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use crate::agreement::AgreementStatus;
 use crate::health::ClusterHealth;
 use crate::ids::{NodeId, Revision, Timestamp};
-use crate::store::{BoxFuture, Request, StoreError};
+use crate::store::{BoxFuture, StoreRequest, StoreError};
 
 /// The free-space state of a node's disk (store.md 17).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +42,7 @@ impl DiskSpace {
 /// The status of a cluster member, as seen by one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which operators see by name")]
-pub struct Member {
+pub struct MemberStatus {
     /// The member's node ID.
     pub id: NodeId,
     /// The address of the member's peer listener.
@@ -50,7 +50,7 @@ pub struct Member {
     /// Whether the member is a voter. False for a learner, and for a node whose promotion is not committed yet.
     pub voter: bool,
     /// Whether the member is a read replica, which has all data and serves every request but never votes.
-    pub reader: bool,
+    pub read_replica: bool,
     /// The member that this one was admitted to replace.
     pub replaces: Option<NodeId>,
     /// Whether the member is believed to be the leader.
@@ -69,7 +69,7 @@ pub struct Member {
     /// The software version that the member reported; `None` if it has not been heard from recently.
     pub version: Option<String>,
     /// Whether this node rejects the member because it has lost data that it once had. It must rejoin the cluster.
-    pub behind: bool,
+    pub lost_data: bool,
 }
 
 /// How far the cluster level can be raised (store.md 20).
@@ -82,7 +82,7 @@ pub struct UpgradePlan {
     /// The highest level that the responding node supports.
     pub newest: u32,
     /// The reasons the level cannot be raised to `newest`, with the remedy: one sentence per node.
-    pub hindrances: Vec<String>,
+    pub blockers: Vec<String>,
 }
 
 /// One node's view of certificates and keys.
@@ -100,7 +100,7 @@ pub struct TrustStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RotationStatus {
     /// The name of the key or CA being rotated.
-    pub what: String,
+    pub subject: String,
     /// The step that every node must complete now.
     pub stage: String,
     /// When the rotation started, in cluster time.
@@ -147,25 +147,25 @@ pub struct ClusterStatus {
     /// Free bytes on the disk, excluding the reserve.
     pub disk_free: u64,
     /// The fatal error that took the node out of service, if any.
-    pub fault: Option<String>,
+    pub fatal_error: Option<String>,
     /// All members.
-    pub members: Vec<Member>,
+    pub members: Vec<MemberStatus>,
     /// The health of the whole cluster.
     pub health: ClusterHealth,
 }
 
 /// The role of a joining node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Newcomer {
+pub struct JoinOptions {
     /// Whether the node joins as a read replica, which never votes.
-    pub reader: bool,
+    pub read_replica: bool,
     /// The member that the node replaces. That member stays in the cluster until it is removed.
     pub replaces: Option<NodeId>,
 }
 
 /// A newly issued token that lets one node join. It is shown only once.
 #[derive(Clone, PartialEq, Eq)]
-pub struct JoinToken {
+pub struct IssuedJoinToken {
     /// The token to start the new node with.
     pub token: String,
     /// When the token expires, in cluster time.
@@ -177,13 +177,13 @@ pub struct JoinToken {
 pub enum ClusterError {
     /// There is no such member.
     #[error("node {0} is not a member")]
-    NoSuchMember(NodeId),
+    MemberNotFound(NodeId),
     /// The operation would leave no quorum, or no quorum that is caught up.
     #[error("{0}")]
     Unsafe(String),
     /// The remaining voters would tolerate fewer failures than the current ones. The operator can override this.
     #[error("{0}")]
-    TolerateLess(String),
+    ReducesFaultTolerance(String),
     /// Another membership change is in progress.
     #[error("another membership change is in progress")]
     Busy,
@@ -192,12 +192,12 @@ pub enum ClusterError {
     Store(#[from] StoreError),
 }
 
-/// The [`RefusedPeer::kind`] of nodes that belong to another cluster.
+/// The [`RejectedPeer::kind`] of nodes that belong to another cluster.
 pub const OTHER_CLUSTER: &str = "other_cluster";
 
 /// Peers that were rejected for the same reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RefusedPeer {
+pub struct RejectedPeer {
     /// The reason for the rejection.
     pub kind: &'static str,
     /// The peer's IP address, if known.
@@ -207,7 +207,7 @@ pub struct RefusedPeer {
 }
 
 /// Handles application-level queries from other members. Returns `None` if it has no information.
-pub type Answerer = dyn Fn(&str) -> Option<String> + Send + Sync;
+pub type QueryHandler = dyn Fn(&str) -> Option<String> + Send + Sync;
 
 /// Operations on the cluster. Each can be called on any member; the leader carries it out.
 pub trait ClusterControl: Send + Sync {
@@ -216,67 +216,67 @@ pub trait ClusterControl: Send + Sync {
     /// Creates a single-use join token. Returns once the token is durable on a quorum.
     fn create_join_token<'a>(
         &'a self,
-        cx: &'a Request,
-        valid: Duration,
-        newcomer: Newcomer,
-    ) -> BoxFuture<'a, Result<JoinToken, ClusterError>>;
+        cx: &'a StoreRequest,
+        lifetime: Duration,
+        join_options: JoinOptions,
+    ) -> BoxFuture<'a, Result<IssuedJoinToken, ClusterError>>;
     /// Promotes a read replica to a voter, which takes effect once it has caught up. Returns whether it is already a
     /// voter.
-    fn promote<'a>(&'a self, _: &'a Request, node: NodeId) -> BoxFuture<'a, Result<bool, ClusterError>> {
-        Box::pin(async move { Err(ClusterError::NoSuchMember(node)) })
+    fn promote<'a>(&'a self, _: &'a StoreRequest, node: NodeId) -> BoxFuture<'a, Result<bool, ClusterError>> {
+        Box::pin(async move { Err(ClusterError::MemberNotFound(node)) })
     }
     /// Demotes a voter to a read replica. Returns once it no longer votes. The flag forces the demotion even if the
     /// remaining voters tolerate fewer failures.
-    fn demote<'a>(&'a self, _: &'a Request, node: NodeId, _: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
-        Box::pin(async move { Err(ClusterError::NoSuchMember(node)) })
+    fn demote<'a>(&'a self, _: &'a StoreRequest, node: NodeId, _: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
+        Box::pin(async move { Err(ClusterError::MemberNotFound(node)) })
     }
     /// Removes a member. Returns once the new membership is committed. Unless the member's data and keys are known to
     /// be destroyed, this also starts rotations of the cluster key and the CA, and returns the new recovery bundle.
     fn remove<'a>(
         &'a self,
-        cx: &'a Request,
+        cx: &'a StoreRequest,
         node: NodeId,
         destroyed: bool,
     ) -> BoxFuture<'a, Result<Option<Zeroizing<String>>, ClusterError>>;
     /// Starts a rotation of the cluster key and returns the new recovery bundle, which is available only this once. The
     /// rotation continues in the background.
-    fn rotate_key<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
+    fn rotate_key<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
     /// Starts a rotation of the CA and returns the new recovery bundle, which is available only this once. The rotation
     /// continues in the background.
-    fn rotate_authority<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
+    fn rotate_ca<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
     /// Stops rotations from waiting for unresponsive nodes, and returns those nodes. They cannot return with their
     /// current state.
-    fn finish_rotation<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>>;
+    fn finish_rotation<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>>;
     /// Records that the recovery bundle is stored safely. Returns `false` if that was already recorded.
-    fn confirm_custody<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<bool, ClusterError>>;
+    fn confirm_custody<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>>;
     /// Returns how far the cluster level can be raised. Never waits for other nodes.
     fn upgrade_plan(&self) -> UpgradePlan {
         UpgradePlan::default()
     }
     /// Irreversibly raises the cluster level to the highest that every member supports. Returns the resulting level.
-    fn raise_level<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<u32, ClusterError>> {
+    fn raise_level<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<u32, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("cannot raise the cluster level: there is no cluster".to_owned())) })
     }
     /// Transfers leadership to a voter (`None`: the most up-to-date one). Returns once that voter is the leader.
-    fn transfer<'a>(&'a self, cx: &'a Request, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>>;
+    fn transfer_leadership<'a>(&'a self, cx: &'a StoreRequest, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>>;
     /// Returns this node's view of the agreement between replicas. Never waits for other nodes.
     fn agreement(&self) -> AgreementStatus {
         AgreementStatus::default()
     }
     /// Returns the peers rejected at this node's peer port since the last call.
-    fn take_refused_peers(&self) -> Vec<RefusedPeer> {
+    fn take_rejected_peers(&self) -> Vec<RejectedPeer> {
         Vec::new()
     }
     /// Sets the handler for queries from other members. Only the first call has an effect.
-    fn answer_with(&self, _: Arc<Answerer>) {}
+    fn set_query_handler(&self, _: Arc<QueryHandler>) {}
     /// Queries every member, including this node, and returns the responses of those that have information. Waits at
     /// most one second.
-    fn ask<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
+    fn query_members<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
         Box::pin(async { Vec::new() })
     }
     /// Asks every replica to hash its state, and returns the log index at which they do so. Does not wait for the
     /// hashes.
-    fn verify<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Revision, ClusterError>> {
+    fn verify<'a>(&'a self, _: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("there are no replicas to compare".to_owned())) })
     }
 }
@@ -284,14 +284,14 @@ pub trait ClusterControl: Send + Sync {
 /// A node's own fitness to serve, collected without waiting and without disk access.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which readiness shows by name")]
-pub struct Health {
+pub struct NodeHealth {
     /// Whether the node is a member of a cluster.
     pub initialised: bool,
     /// Whether the node has applied everything that was committed when it started.
     pub recovered: bool,
     /// The leader, if known.
     pub leader: Option<u64>,
-    /// Time since this node sent its last successful `ReadIndex`; `None` if there has been none since startup. A quorum
+    /// Time since this node sent its last successful `ReadIndexClient`; `None` if there has been none since startup. A quorum
     /// acknowledged the leader after that request was sent, however late the responses arrived.
     pub quorum_age: Option<Duration>,
     /// The number of committed entries that are not applied yet.
@@ -310,5 +310,5 @@ pub struct Health {
     /// The free-space state of the node's disk.
     pub disk: DiskSpace,
     /// The fatal error that took the node out of service, if any. The node does not recover until the process restarts.
-    pub fault: Option<String>,
+    pub fatal_error: Option<String>,
 }

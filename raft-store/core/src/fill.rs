@@ -3,21 +3,21 @@
 
 use prost::Message;
 
-use crate::ids::{IndexId, Level, TableId};
+use crate::ids::{IndexId, ClusterLevel, TableId};
 use crate::key::Key;
 use crate::kv::{Keyspace, prefix_end};
 use crate::layout::{self, RowValue};
-use crate::read::{Abort, Cause, Read};
+use crate::read::{AbortError, AbortCause, Read};
 use crate::row::Row as _;
-use crate::table::{self, Index, IndexEntry, IndexSet, Set, Table, Through};
+use crate::table::{self, Index, IndexEntry, IndexSet, RecordSet, Table, SetAccessPath};
 use crate::tx::Tx;
 
 /// The backfill progress of each late index, by index ID. Key 0 holds the level at which the cluster was created.
-pub struct Fills;
+pub struct Backfills;
 
 /// The backfill progress of one late index or, at key 0, the level at which the cluster was created.
 #[derive(Clone, PartialEq, Message)]
-pub struct Fill {
+pub struct BackfillRow {
     /// The typed key of the last record that was indexed.
     #[prost(bytes = "vec", tag = "1")]
     after: Vec<u8>,
@@ -26,109 +26,109 @@ pub struct Fill {
     done: bool,
     /// The level at which the cluster was created.
     #[prost(uint32, tag = "3")]
-    began: u32,
+    initial_level: u32,
 }
 
-impl Table for Fills {
+impl Table for Backfills {
     type Key = u16;
-    type Row = Fill;
+    type Row = BackfillRow;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = TableId(40);
     const NAME: &'static str = "index_fills";
-    const SINCE: Level = Level::LATE_INDEXES;
+    const SINCE: ClusterLevel = ClusterLevel::LATE_INDEXES;
 }
 
-const BEGINNING: u16 = 0;
+const INITIAL_LEVEL_KEY: u16 = 0;
 /// Maximum number of records indexed by one transaction.
-const STEP: usize = 128;
-/// A transaction ends after this many index entries, even before it reaches [`STEP`] records.
-const ENTRIES: usize = 256;
+const MAX_RECORDS_PER_STEP: usize = 128;
+/// A transaction ends after this many index entries, even before it reaches [`MAX_RECORDS_PER_STEP`] records.
+const MAX_ENTRIES_PER_STEP: usize = 256;
 
 /// Raises a new cluster to the latest level and records that level. Indexes up to that level need no backfill.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
-pub fn begin_cluster(tx: &mut Tx<'_>) -> Result<(), Abort> {
-    tx.raise_level(Level::SUPPORTED);
+/// An [`AbortError`], to be passed on with `?`.
+pub fn init_cluster_level(tx: &mut Tx<'_>) -> Result<(), AbortError> {
+    tx.raise_level(ClusterLevel::SUPPORTED);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Fills>(BEGINNING, Fill { began: Level::SUPPORTED.0, ..Fill::default() })?;
+    let _ = tx.put::<Backfills>(INITIAL_LEVEL_KEY, BackfillRow { initial_level: ClusterLevel::SUPPORTED.0, ..BackfillRow::default() })?;
     Ok(())
 }
 
 /// Fails unless the index covers every record. Sets that are read through an index also need this check.
-pub(crate) fn readable<T: Table>(read: &impl Read, index: IndexId, name: &'static str) -> Result<(), Abort> {
+pub(crate) fn ensure_index_readable<T: Table>(read: &impl Read, index: IndexId, name: &'static str) -> Result<(), AbortError> {
     let since = T::Indexes::since(index).unwrap_or(T::SINCE);
     if since <= T::SINCE {
         return Ok(());
     }
     if read.level() < since {
-        return Err(Cause::Level(name).into());
+        return Err(AbortCause::LevelTooLow(name).into());
     }
-    let began = read.get::<Fills>(&BEGINNING)?.map_or(Level::FIRST, |stored| Level(stored.row.began));
-    if began >= since || read.get::<Fills>(&index.0)?.is_some_and(|stored| stored.row.done) {
+    let initial_level = read.get::<Backfills>(&INITIAL_LEVEL_KEY)?.map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
+    if initial_level >= since || read.get::<Backfills>(&index.0)?.is_some_and(|stored| stored.row.done) {
         return Ok(());
     }
-    Err(Cause::Filling(name).into())
+    Err(AbortCause::Backfilling(name).into())
 }
 
-/// Like [`readable`], for a declared set and the index through which it is read, if any.
-pub(crate) fn set_readable<S: Set>(read: &impl Read) -> Result<(), Abort> {
-    let name = <S::Of as Table>::NAME;
+/// Like [`ensure_index_readable`], for a declared set and the index through which it is read, if any.
+pub(crate) fn ensure_set_readable<S: RecordSet>(read: &impl Read) -> Result<(), AbortError> {
+    let name = <S::Table as Table>::NAME;
     if read.level() < S::SINCE {
-        return Err(Cause::Level(name).into());
+        return Err(AbortCause::LevelTooLow(name).into());
     }
-    match S::THROUGH {
-        Through::Primary => Ok(()),
-        Through::Index(index) => readable::<S::Of>(read, index, name),
+    match S::ACCESS_PATH {
+        SetAccessPath::Primary => Ok(()),
+        SetAccessPath::Index(index) => ensure_index_readable::<S::Table>(read, index, name),
     }
 }
 
 /// Computes a record's index entries from its typed key and encoded fields.
-type EntriesOf = fn(&[u8], &[u8]) -> Result<Vec<IndexEntry>, Abort>;
+type IndexEntriesFn = fn(&[u8], &[u8]) -> Result<Vec<IndexEntry>, AbortError>;
 
 /// Describes a late index to the job that backfills it.
 #[derive(Clone, Copy)]
-pub struct Fillable {
+pub struct IndexBackfill {
     /// The index name, for log messages.
     pub name: &'static str,
     index: IndexId,
-    since: Level,
+    since: ClusterLevel,
     table: TableId,
-    entries: EntriesOf,
+    entries: IndexEntriesFn,
 }
 
-impl Fillable {
+impl IndexBackfill {
     /// Describes the index `I`.
     #[must_use]
-    pub fn of<I: Index>() -> Self {
+    pub fn for_index<I: Index>() -> Self {
         let (index, since) = (I::ID, I::SINCE);
-        Self { name: I::NAME, index, since, table: <I::Of as Table>::ID, entries: entries_of::<I> }
+        Self { name: I::NAME, index, since, table: <I::Table as Table>::ID, entries: compute_index_entries::<I> }
     }
 }
 
-fn entries_of<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<IndexEntry>, Abort> {
-    let key = <I::Of as Table>::Key::from_bytes(key)?;
-    let row = <I::Of as Table>::Row::decode_fields(fields).map_err(|_| Abort::corrupt(<I::Of as Table>::NAME))?;
+fn compute_index_entries<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<IndexEntry>, AbortError> {
+    let key = <I::Table as Table>::Key::from_bytes(key)?;
+    let row = <I::Table as Table>::Row::decode_fields(fields).map_err(|_| AbortError::corrupt(<I::Table as Table>::NAME))?;
     let mut entries = Vec::new();
-    table::entries_of::<I>(&key, &row, Level::SUPPORTED, &mut entries);
+    table::append_index_entries::<I>(&key, &row, ClusterLevel::SUPPORTED, &mut entries);
     Ok(entries)
 }
 
 /// Returns whether a late index covers every record.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
-pub fn is_filled(read: &impl Read, late: &Fillable) -> Result<bool, Abort> {
-    let began = read.get::<Fills>(&BEGINNING)?.map_or(Level::FIRST, |stored| Level(stored.row.began));
-    Ok(began >= late.since || read.get::<Fills>(&late.index.0)?.is_some_and(|stored| stored.row.done))
+/// An [`AbortError`], to be passed on with `?`.
+pub fn is_complete(read: &impl Read, index_backfill: &IndexBackfill) -> Result<bool, AbortError> {
+    let initial_level = read.get::<Backfills>(&INITIAL_LEVEL_KEY)?.map_or(ClusterLevel::FIRST, |stored| ClusterLevel(stored.row.initial_level));
+    Ok(initial_level >= index_backfill.since || read.get::<Backfills>(&index_backfill.index.0)?.is_some_and(|stored| stored.row.done))
 }
 
-/// The result of a [`step`].
+/// The result of a [`run_step`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Filled {
+pub enum BackfillProgress {
     /// Nothing can be done now, or the backfill is already complete. The transaction must not commit.
-    Before,
+    Idle,
     /// Some records were indexed; there may be more.
     Some,
     /// The last records were indexed.
@@ -139,34 +139,34 @@ pub enum Filled {
 /// themselves. If one of them changes a record in this batch, this transaction conflicts.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
-pub fn step(tx: &mut Tx<'_>, late: &Fillable) -> Result<Filled, Abort> {
-    if tx.level() < late.since {
-        return Ok(Filled::Before);
+/// An [`AbortError`], to be passed on with `?`.
+pub fn run_step(tx: &mut Tx<'_>, index_backfill: &IndexBackfill) -> Result<BackfillProgress, AbortError> {
+    if tx.level() < index_backfill.since {
+        return Ok(BackfillProgress::Idle);
     }
-    if is_filled(tx, late)? {
-        return Ok(Filled::Before);
+    if is_complete(tx, index_backfill)? {
+        return Ok(BackfillProgress::Idle);
     }
-    let so_far = tx.get::<Fills>(&late.index.0)?.map(|stored| stored.row).unwrap_or_default();
-    let prefix = layout::row_key(late.table, &[]);
-    let mut from = layout::row_key(late.table, &so_far.after);
-    if !so_far.after.is_empty() {
+    let progress = tx.get::<Backfills>(&index_backfill.index.0)?.map(|stored| stored.row).unwrap_or_default();
+    let prefix = layout::row_key(index_backfill.table, &[]);
+    let mut from = layout::row_key(index_backfill.table, &progress.after);
+    if !progress.after.is_empty() {
         from.push(0);
     }
-    let pairs = tx.kv().range(Keyspace::State, &from, &prefix_end(&prefix), STEP)?;
-    let mut done = pairs.len() < STEP;
-    let (mut after, mut written) = (so_far.after, 0);
+    let pairs = tx.kv().range(Keyspace::State, &from, &prefix_end(&prefix), MAX_RECORDS_PER_STEP)?;
+    let mut done = pairs.len() < MAX_RECORDS_PER_STEP;
+    let (mut after, mut written) = (progress.after, 0);
     for (physical, value) in pairs {
-        if written >= ENTRIES {
+        if written >= MAX_ENTRIES_PER_STEP {
             done = false;
             break;
         }
         let typed = layout::typed_part(&physical).to_vec();
-        let entries = (late.entries)(&typed, RowValue::parse(&value)?.fields)?;
+        let entries = (index_backfill.entries)(&typed, RowValue::parse(&value)?.fields)?;
         written += entries.len();
-        tx.enter(physical, &typed, entries)?;
+        tx.add_index_entries(physical, &typed, entries)?;
         after = typed;
     }
-    let _ = tx.put::<Fills>(late.index.0, Fill { after, done, began: 0 })?;
-    Ok(if done { Filled::All } else { Filled::Some })
+    let _ = tx.put::<Backfills>(index_backfill.index.0, BackfillRow { after, done, initial_level: 0 })?;
+    Ok(if done { BackfillProgress::All } else { BackfillProgress::Some })
 }

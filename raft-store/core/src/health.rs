@@ -10,11 +10,11 @@ use std::time::Duration;
 use crate::cluster::DiskSpace;
 
 /// A member counts as silent when no node has heard from it for this long.
-pub const SILENT_AFTER: Duration = Duration::from_secs(3);
+pub const SILENCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The number of consecutive unanswered calls, one per second, after which a finding is reported.
-pub const MISSED_CALLS: u32 = 3;
+pub const MISSED_CALLS_THRESHOLD: u32 = 3;
 /// Maximum offset of a clock from the voters' median, in ms. A node with a larger offset is not ready.
-pub const CLOCK_OFF_MS: i64 = 5_000;
+pub const MAX_CLOCK_OFFSET_MS: i64 = 5_000;
 
 /// A member's report on itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct MemberReport {
     /// The offset of the member's clock from the voters' median, in ms.
     pub clock_offset_ms: i64,
     /// The reason the member is running but not serving, if any.
-    pub fault: Option<String>,
+    pub failure: Option<String>,
     /// The members that do not respond to this member's calls, each with the number of consecutive missed calls, one
     /// per second.
     pub unanswered: BTreeMap<u64, u32>,
@@ -38,7 +38,7 @@ pub struct MemberReport {
 
 /// A member as listed in the Raft membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Membership {
+pub struct MemberConfig {
     /// The member's node ID.
     pub id: u64,
     /// Whether the member is a voter.
@@ -51,7 +51,7 @@ pub struct Membership {
 
 /// The overall condition of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Condition {
+pub enum ClusterCondition {
     /// There are no findings.
     #[default]
     Healthy,
@@ -61,7 +61,7 @@ pub enum Condition {
     NoQuorum,
 }
 
-impl Condition {
+impl ClusterCondition {
     /// Returns the name used in API responses.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -75,13 +75,13 @@ impl Condition {
 
 /// A problem that needs an operator's attention.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
+pub struct HealthFinding {
     /// The machine-readable code.
     pub code: &'static str,
     /// The affected member; `None` for the whole cluster.
     pub node: Option<u64>,
     /// A description of the problem.
-    pub what: String,
+    pub message: String,
     /// How to fix the problem.
     pub remedy: String,
     /// How long the problem has lasted, in seconds, if known.
@@ -92,11 +92,11 @@ pub struct Finding {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterHealth {
     /// The overall condition.
-    pub condition: Condition,
+    pub condition: ClusterCondition,
     /// A one-line summary.
     pub summary: String,
     /// The problems found, most severe first.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<HealthFinding>,
     /// The members whose promotion is not committed yet. They count towards the required quorum, but not as voters of a
     /// healthy cluster.
     pub pending_promotions: Vec<u64>,
@@ -105,86 +105,86 @@ pub struct ClusterHealth {
 /// Evaluates a cluster's health from its members' reports. `reports` holds the latest report of each member that has
 /// been heard from.
 #[must_use]
-pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> ClusterHealth {
-    let heard = |id: u64| reports.get(&id).filter(|report| report.age < SILENT_AFTER);
-    let voters: Vec<&Membership> = members.iter().filter(|member| member.voter).collect();
-    let reached = voters.iter().filter(|voter| heard(voter.id).is_some()).count();
-    let served = voters.iter().any(|voter| heard(voter.id).is_some_and(|report| report.has_quorum));
-    let mut findings: Vec<Finding> = Vec::new();
+pub fn evaluate_cluster(members: &[MemberConfig], reports: &BTreeMap<u64, MemberReport>) -> ClusterHealth {
+    let recent_report = |id: u64| reports.get(&id).filter(|report| report.age < SILENCE_TIMEOUT);
+    let voters: Vec<&MemberConfig> = members.iter().filter(|member| member.voter).collect();
+    let reachable = voters.iter().filter(|voter| recent_report(voter.id).is_some()).count();
+    let has_quorum = voters.iter().any(|voter| recent_report(voter.id).is_some_and(|report| report.has_quorum));
+    let mut findings: Vec<HealthFinding> = Vec::new();
     for member in members {
-        match heard(member.id) {
-            None => findings.push(silent(member.id, reports)),
+        match recent_report(member.id) {
+            None => findings.push(silent_member_finding(member.id, reports)),
             Some(report) => {
-                findings.extend(unwell(member.id, report));
-                findings.extend(one_way(member.id, report, members, &heard));
+                findings.extend(self_reported_findings(member.id, report));
+                findings.extend(one_way_link_findings(member.id, report, members, &recent_report));
             }
         }
     }
     let pending = voters.iter().filter(|voter| voter.is_promotion_pending).map(|voter| voter.id);
     let health = ClusterHealth { pending_promotions: pending.collect(), ..ClusterHealth::default() };
-    if reached <= voters.len() / 2 || !served {
+    if reachable <= voters.len() / 2 || !has_quorum {
         let (all, needed) = (voters.len(), voters.len() / 2 + 1);
-        let why = if reached < needed {
-            format!("{reached} of {all} voters can be reached from here")
+        let reason = if reachable < needed {
+            format!("{reachable} of {all} voters can be reached from here")
         } else {
             "no node leads".to_owned()
         };
-        findings.insert(0, no_quorum(reached, needed));
-        let summary = format!("NO QUORUM: {why}; nothing can be written");
-        return ClusterHealth { findings, ..health }.with_summary(Condition::NoQuorum, summary);
+        findings.insert(0, no_quorum_finding(reachable, needed));
+        let summary = format!("NO QUORUM: {reason}; nothing can be written");
+        return ClusterHealth { findings, ..health }.with_summary(ClusterCondition::NoQuorum, summary);
     }
     if findings.is_empty() {
         // An older report may predate the last election.
         let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
         let leader = newest.and_then(|report| report.leader);
-        let leads = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
+        let leader_suffix = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
         let committed = voters.len() - health.pending_promotions.len();
         let voters = if committed == 1 { "1 voter".to_owned() } else { format!("{committed} voters") };
-        return health.with_summary(Condition::Healthy, format!("healthy: {voters}{leads}"));
+        return health.with_summary(ClusterCondition::Healthy, format!("healthy: {voters}{leader_suffix}"));
     }
-    health.with(findings)
+    health.with_findings(findings)
 }
 
 impl ClusterHealth {
     /// Adds further findings and updates the condition and summary.
     #[must_use]
-    pub fn with(mut self, findings: Vec<Finding>) -> Self {
+    pub fn with_findings(mut self, findings: Vec<HealthFinding>) -> Self {
         self.findings.extend(findings);
-        if self.condition != Condition::NoQuorum
+        if self.condition != ClusterCondition::NoQuorum
             && let Some(first) = self.findings.first()
         {
             let more = match self.findings.len() - 1 {
                 0 => String::new(),
                 more => format!(" (and {more} more)"),
             };
-            let summary = format!("degraded: {}{more}", first.what);
-            return self.with_summary(Condition::Degraded, summary);
+            let summary = format!("degraded: {}{more}", first.message);
+            return self.with_summary(ClusterCondition::Degraded, summary);
         }
         self
     }
 
     /// Sets the condition and its summary, to which the pending promotions are appended.
-    fn with_summary(self, condition: Condition, mut summary: String) -> Self {
-        let effect = if condition == Condition::Healthy { "" } else { " and already counts towards the quorum" };
+    fn with_summary(self, condition: ClusterCondition, mut summary: String) -> Self {
+        let effect = if condition == ClusterCondition::Healthy { "" } else { " and already counts towards the quorum" };
         summary.extend(self.pending_promotions.iter().map(|node| format!("; node {node} is being promoted{effect}")));
         Self { condition, summary, ..self }
     }
 }
 
-fn no_quorum(reached: usize, needed: usize) -> Finding {
-    let remedy = if reached < needed {
+fn no_quorum_finding(reachable: usize, needed: usize) -> HealthFinding {
+    let remedy = if reachable < needed {
         "start the silent nodes, or fix the network between them; if they are permanently lost, see \"A lost \
          quorum\" in docs/runbook.md"
     } else {
         "wait a few seconds for an election; if no leader is elected, check the network between the nodes"
     };
-    let what = format!("a quorum needs {needed} voters that can reach each other; writes and sign-ins are rejected");
-    Finding { code: "no-quorum", node: None, what, remedy: remedy.to_owned(), seconds: None }
+    let message = format!("a quorum needs {needed} voters that can reach each other; writes and sign-ins are rejected");
+    HealthFinding { code: "no-quorum", node: None, message, remedy: remedy.to_owned(), seconds: None }
 }
 
-fn silent(id: u64, reports: &BTreeMap<u64, MemberReport>) -> Finding {
+fn silent_member_finding(id: u64, reports: &BTreeMap<u64, MemberReport>) -> HealthFinding {
     let seconds = reports.values().filter_map(|report| report.unanswered.get(&id)).max().copied().map(u64::from);
-    let what = match seconds {
+    let message = match seconds {
         Some(seconds) => format!("node {id} has been silent for {seconds} s"),
         None => format!("node {id} is silent"),
     };
@@ -192,20 +192,20 @@ fn silent(id: u64, reports: &BTreeMap<u64, MemberReport>) -> Finding {
         "start it, or check its network; if it is permanently lost, replace it with a new node: woadctl \
          cluster replace {id}"
     );
-    Finding { code: "silent", node: Some(id), what, remedy, seconds }
+    HealthFinding { code: "silent", node: Some(id), message, remedy, seconds }
 }
 
 /// Returns the problems that a member reports about itself.
-fn unwell(id: u64, report: &MemberReport) -> Vec<Finding> {
-    let finding = |code, what: String, remedy: &str| {
+fn self_reported_findings(id: u64, report: &MemberReport) -> Vec<HealthFinding> {
+    let finding = |code, message: String, remedy: &str| {
         let (node, remedy) = (Some(id), remedy.to_owned());
-        Finding { code, node, what, remedy, seconds: None }
+        HealthFinding { code, node, message, remedy, seconds: None }
     };
     let mut out = Vec::new();
-    if let Some(fault) = &report.fault {
+    if let Some(failure) = &report.failure {
         out.push(finding(
             "fault",
-            format!("node {id} does not serve: {fault}"),
+            format!("node {id} does not serve: {failure}"),
             "see \"A damaged node\" in docs/runbook.md",
         ));
     } else if !report.has_quorum {
@@ -229,34 +229,34 @@ fn unwell(id: u64, report: &MemberReport) -> Vec<Finding> {
             "free some space there, or give it a larger disk",
         )),
     }
-    if report.clock_offset_ms.unsigned_abs() > CLOCK_OFF_MS.unsigned_abs() {
+    if report.clock_offset_ms.unsigned_abs() > MAX_CLOCK_OFFSET_MS.unsigned_abs() {
         let seconds = report.clock_offset_ms.unsigned_abs() / 1000;
         let side = if report.clock_offset_ms > 0 { "ahead of" } else { "behind" };
-        let what = format!("the clock of node {id} is {seconds} s {side} the others'");
-        out.push(finding("clock", what, "correct the clock, and check NTP on that node"));
+        let message = format!("the clock of node {id} is {seconds} s {side} the others'");
+        out.push(finding("clock", message, "correct the clock, and check NTP on that node"));
     }
     out
 }
 
 /// Returns a finding for each member that is up but does not respond to this one.
-fn one_way<'a>(
+fn one_way_link_findings<'a>(
     id: u64,
     report: &MemberReport,
-    members: &[Membership],
-    heard: &impl Fn(u64) -> Option<&'a MemberReport>,
-) -> Vec<Finding> {
-    let deaf = members.iter().filter_map(|member| {
+    members: &[MemberConfig],
+    recent_report: &impl Fn(u64) -> Option<&'a MemberReport>,
+) -> Vec<HealthFinding> {
+    let findings = members.iter().filter_map(|member| {
         let missed = *report.unanswered.get(&member.id)?;
-        heard(member.id).filter(|_| missed >= MISSED_CALLS)?;
-        Some(Finding {
+        recent_report(member.id).filter(|_| missed >= MISSED_CALLS_THRESHOLD)?;
+        Some(HealthFinding {
             code: "unanswered",
             node: Some(member.id),
-            what: format!("node {id} gets no answer from node {} for {missed} s, though both are up", member.id),
+            message: format!("node {id} gets no answer from node {} for {missed} s, though both are up", member.id),
             remedy: format!("open {} for node {id}, or correct peer.advertise of node {}", member.address, member.id),
             seconds: Some(missed.into()),
         })
     });
-    deaf.collect()
+    findings.collect()
 }
 
 #[cfg(test)]

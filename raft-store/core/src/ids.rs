@@ -54,7 +54,7 @@ number!(
 );
 number!(
     /// The replicated cluster level, which determines the features whose data may be written.
-    Level,
+    ClusterLevel,
     u32
 );
 
@@ -73,21 +73,21 @@ impl Revision {
     }
 }
 
-impl Level {
+impl ClusterLevel {
     /// The level of the first release.
     pub const FIRST: Self = Self(1);
-    /// Indexes added to tables that already have records; see [`crate::fill`].
+    /// Indexes added to tables that already have records; see [`crate::backfill`].
     pub const LATE_INDEXES: Self = Self(2);
     /// Cluster settings, previous cluster keys, and the records that a restore leaves.
     pub const BACKUPS: Self = Self(2);
     /// Read replicas, which never vote, and members that replace other members.
-    pub const READERS: Self = Self(2);
+    pub const READ_REPLICAS: Self = Self(2);
     /// Virtual organisations and their signing keys.
     pub const VOMS: Self = Self(2);
     /// Sessions that were authenticated with a certificate.
     pub const CERTIFICATE_SESSIONS: Self = Self(2);
     /// Roles with a range and an expiry, multi-step sign-ins, and messages that survive a change of leader.
-    pub const PEOPLE: Self = Self(3);
+    pub const RELEASE_0_3: Self = Self(3);
     /// Every stored format that is new in release 0.4.
     pub const RELEASE_0_4: Self = Self(4);
     /// The highest level that this binary supports. A new cluster starts at this level. An existing cluster is raised
@@ -96,7 +96,7 @@ impl Level {
 
     /// Describes the features that this level enables, for operators.
     #[must_use]
-    pub const fn brings(self) -> &'static str {
+    pub const fn feature_summary(self) -> &'static str {
         match self.0 {
             1 => "all features of the first release",
             2 => {

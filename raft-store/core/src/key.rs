@@ -3,12 +3,12 @@
 //! A tuple is encoded as the concatenation of its parts, and every part is self-delimiting. The encoding of a tuple's
 //! leading parts is therefore a prefix of the encoding of the whole tuple.
 
-use crate::read::Abort;
+use crate::read::AbortError;
 
 /// Terminates a string. Sorts before every escaped or ordinary byte.
-const END: u8 = 0x01;
+const TERMINATOR: u8 = 0x01;
 /// Follows a literal NUL inside a string.
-const ESCAPED: u8 = 0xff;
+const NUL_ESCAPE: u8 = 0xff;
 
 /// Collects the parts of a key.
 #[derive(Default)]
@@ -16,19 +16,19 @@ pub struct KeyWriter(Vec<u8>);
 
 impl KeyWriter {
     /// Appends fixed-width bytes unchanged.
-    pub fn fixed(&mut self, bytes: &[u8]) {
+    pub fn write_fixed(&mut self, bytes: &[u8]) {
         self.0.extend_from_slice(bytes);
     }
 
     /// Appends variable-length bytes, escaped and terminated.
-    pub fn variable(&mut self, bytes: &[u8]) {
+    pub fn write_variable(&mut self, bytes: &[u8]) {
         for byte in bytes {
             self.0.push(*byte);
             if *byte == 0 {
-                self.0.push(ESCAPED);
+                self.0.push(NUL_ESCAPE);
             }
         }
-        self.0.extend_from_slice(&[0, END]);
+        self.0.extend_from_slice(&[0, TERMINATOR]);
     }
 
     /// Returns the encoded key.
@@ -52,8 +52,8 @@ impl<'a> KeyReader<'a> {
     ///
     /// # Errors
     /// When fewer than `N` bytes are left.
-    pub fn fixed<const N: usize>(&mut self) -> Result<[u8; N], Abort> {
-        let (head, rest) = self.0.split_first_chunk::<N>().ok_or_else(|| Abort::corrupt("short key"))?;
+    pub fn read_fixed<const N: usize>(&mut self) -> Result<[u8; N], AbortError> {
+        let (head, rest) = self.0.split_first_chunk::<N>().ok_or_else(|| AbortError::corrupt("short key"))?;
         self.0 = rest;
         Ok(*head)
     }
@@ -62,19 +62,19 @@ impl<'a> KeyReader<'a> {
     ///
     /// # Errors
     /// When the string is not terminated.
-    pub fn variable(&mut self) -> Result<Vec<u8>, Abort> {
+    pub fn read_variable(&mut self) -> Result<Vec<u8>, AbortError> {
         let mut out = Vec::new();
         loop {
             match self.0 {
-                [0, END, rest @ ..] => {
+                [0, TERMINATOR, rest @ ..] => {
                     self.0 = rest;
                     return Ok(out);
                 }
-                [0, ESCAPED, rest @ ..] => {
+                [0, NUL_ESCAPE, rest @ ..] => {
                     out.push(0);
                     self.0 = rest;
                 }
-                [0, ..] | [] => return Err(Abort::corrupt("unterminated key")),
+                [0, ..] | [] => return Err(AbortError::corrupt("unterminated key")),
                 [byte, rest @ ..] => {
                     out.push(*byte);
                     self.0 = rest;
@@ -98,7 +98,7 @@ pub trait Key: Sized + Clone {
     ///
     /// # Errors
     /// When the bytes are not a key of this type.
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort>;
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError>;
 
     /// Encodes this key on its own.
     fn to_bytes(&self) -> Vec<u8> {
@@ -111,37 +111,37 @@ pub trait Key: Sized + Clone {
     ///
     /// # Errors
     /// When the bytes are not a key of this type, or bytes are left over.
-    fn from_bytes(bytes: &[u8]) -> Result<Self, Abort> {
+    fn from_bytes(bytes: &[u8]) -> Result<Self, AbortError> {
         let mut reader = KeyReader::new(bytes);
         let key = Self::read(&mut reader)?;
-        if reader.is_empty() { Ok(key) } else { Err(Abort::corrupt("key has trailing bytes")) }
+        if reader.is_empty() { Ok(key) } else { Err(AbortError::corrupt("key has trailing bytes")) }
     }
 }
 
 impl Key for String {
     fn write(&self, to: &mut KeyWriter) {
-        to.variable(self.as_bytes());
+        to.write_variable(self.as_bytes());
     }
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
-        Self::from_utf8(from.variable()?).map_err(|_| Abort::corrupt("key is not UTF-8"))
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
+        Self::from_utf8(from.read_variable()?).map_err(|_| AbortError::corrupt("key is not UTF-8"))
     }
 }
 
 impl Key for Vec<u8> {
     fn write(&self, to: &mut KeyWriter) {
-        to.variable(self);
+        to.write_variable(self);
     }
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
-        from.variable()
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
+        from.read_variable()
     }
 }
 
 impl<const N: usize> Key for [u8; N] {
     fn write(&self, to: &mut KeyWriter) {
-        to.fixed(self);
+        to.write_fixed(self);
     }
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
-        from.fixed()
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
+        from.read_fixed()
     }
 }
 
@@ -151,7 +151,7 @@ macro_rules! integers {
             fn write(&self, to: &mut KeyWriter) {
                 to.fixed(&self.to_be_bytes());
             }
-            fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+            fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
                 Ok(Self::from_be_bytes(from.fixed()?))
             }
         }
@@ -167,7 +167,7 @@ macro_rules! tuples {
                 let ($($part,)*) = self;
                 $($part.write(to);)*
             }
-            fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+            fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
                 Ok(($($part::read(from)?,)*))
             }
         }
@@ -183,7 +183,7 @@ macro_rules! key_newtype {
             fn write(&self, to: &mut $crate::KeyWriter) {
                 $crate::Key::write(&self.0, to);
             }
-            fn read(from: &mut $crate::KeyReader<'_>) -> Result<Self, $crate::Abort> {
+            fn read(from: &mut $crate::KeyReader<'_>) -> Result<Self, $crate::AbortError> {
                 Ok(Self($crate::Key::read(from)?))
             }
         }

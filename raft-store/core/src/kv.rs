@@ -17,7 +17,7 @@ pub enum Keyspace {
 pub struct KvError(pub String);
 
 /// A key and its value.
-pub type Pair = (Vec<u8>, Vec<u8>);
+pub type KvPair = (Vec<u8>, Vec<u8>);
 
 /// A consistent view of both maps.
 pub trait ReadKv: Send + Sync {
@@ -31,19 +31,19 @@ pub trait ReadKv: Send + Sync {
     ///
     /// # Errors
     /// When the storage cannot be read.
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError>;
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError>;
 
     /// Returns every pair whose key starts with `prefix`, in ascending order.
     ///
     /// # Errors
     /// When the storage cannot be read.
-    fn prefix(&self, space: Keyspace, prefix: &[u8]) -> Result<Vec<Pair>, KvError> {
+    fn prefix(&self, space: Keyspace, prefix: &[u8]) -> Result<Vec<KvPair>, KvError> {
         self.range(space, prefix, &prefix_end(prefix), usize::MAX)
     }
 
     /// Returns the typed keys of a table's records that were written after `since`, up to this view; `None` if this
-    /// replica does not know them (see [`crate::changed`]).
-    fn changed(&self, _table: TableId, _since: Revision) -> Option<Vec<Box<[u8]>>> {
+    /// replica does not know them (see [`crate::changed_keys`]).
+    fn changed_keys(&self, _table: TableId, _since: Revision) -> Option<Vec<Box<[u8]>>> {
         None
     }
 }
@@ -63,7 +63,7 @@ pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
 
 /// A single write in a batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Write {
+pub enum WriteOp {
     /// Sets or removes one key.
     Set(Keyspace, Vec<u8>, Option<Vec<u8>>),
     /// Removes the keys with `from <= key < to`.
@@ -74,7 +74,7 @@ pub enum Write {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Batch {
     /// The writes, in order.
-    pub writes: Vec<Write>,
+    pub writes: Vec<WriteOp>,
 }
 
 /// A key-value store that distinguishes pending writes from durable ones, which survive a power failure.

@@ -4,12 +4,12 @@
 //! that apply can compare revisions without decoding a row.
 
 use crate::ids::{IndexId, MarkerId, Revision, SetId, TableId, Timestamp};
-use crate::read::Abort;
+use crate::read::AbortError;
 
 /// The kinds of physical key, in storage order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
-pub enum Kind {
+pub enum KeyKind {
     /// Apply position, membership, cluster clock and level.
     Meta = 0,
     /// A record.
@@ -26,10 +26,10 @@ pub enum Kind {
     Audit = 6,
 }
 
-impl Kind {
+impl KeyKind {
     /// Returns the kind of a physical key.
     #[must_use]
-    pub fn of(key: &[u8]) -> Option<Self> {
+    pub fn from_key(key: &[u8]) -> Option<Self> {
         Some(match key.first()? {
             0 => Self::Meta,
             1 => Self::Row,
@@ -43,7 +43,7 @@ impl Kind {
     }
 }
 
-fn keyed(kind: Kind, id: u16, key: &[u8]) -> Vec<u8> {
+fn build_key(kind: KeyKind, id: u16, key: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(3 + key.len());
     out.push(kind as u8);
     out.extend_from_slice(&id.to_be_bytes());
@@ -54,31 +54,31 @@ fn keyed(kind: Kind, id: u16, key: &[u8]) -> Vec<u8> {
 /// Returns the physical key of a record.
 #[must_use]
 pub fn row_key(table: TableId, key: &[u8]) -> Vec<u8> {
-    keyed(Kind::Row, table.0, key)
+    build_key(KeyKind::Row, table.0, key)
 }
 
 /// Returns the physical key of an index entry.
 #[must_use]
 pub fn index_key(index: IndexId, key: &[u8]) -> Vec<u8> {
-    keyed(Kind::Index, index.0, key)
+    build_key(KeyKind::Index, index.0, key)
 }
 
 /// Returns the physical key of a set's epoch.
 #[must_use]
 pub fn epoch_key(set: SetId, prefix: &[u8]) -> Vec<u8> {
-    keyed(Kind::Epoch, set.0, prefix)
+    build_key(KeyKind::Epoch, set.0, prefix)
 }
 
 /// Returns the physical key of a marker.
 #[must_use]
 pub fn marker_key(marker: MarkerId, key: &[u8]) -> Vec<u8> {
-    keyed(Kind::Marker, marker.0, key)
+    build_key(KeyKind::Marker, marker.0, key)
 }
 
 /// Returns the physical key of a record's entry in the expiry index.
 #[must_use]
 pub fn expiry_key(at: Timestamp, row: &[u8]) -> Vec<u8> {
-    let mut out = vec![Kind::Expiry as u8];
+    let mut out = vec![KeyKind::Expiry as u8];
     out.extend_from_slice(&at.0.to_be_bytes());
     out.extend_from_slice(row);
     out
@@ -87,14 +87,14 @@ pub fn expiry_key(at: Timestamp, row: &[u8]) -> Vec<u8> {
 /// Returns the physical key of a meta record.
 #[must_use]
 pub fn meta_key(name: &str) -> Vec<u8> {
-    let mut out = vec![Kind::Meta as u8];
+    let mut out = vec![KeyKind::Meta as u8];
     out.extend_from_slice(name.as_bytes());
     out
 }
 
 /// Returns the two-byte table, index, set or marker ID that follows the kind byte.
 #[must_use]
-pub fn id_of(key: &[u8]) -> Option<u16> {
+pub fn parse_id(key: &[u8]) -> Option<u16> {
     match key {
         [_, high, low, ..] => Some(u16::from_be_bytes([*high, *low])),
         _ => None,
@@ -108,16 +108,16 @@ pub fn typed_part(key: &[u8]) -> &[u8] {
 }
 
 /// The version of a record's frame (not of its fields).
-pub const FRAME: u8 = 1;
-const HEADER: usize = 8 + 8 + 1;
+pub const FRAME_VERSION: u8 = 1;
+const HEADER_LEN: usize = 8 + 8 + 1;
 
 /// Encodes a record's value: revision, expiry (0 for never), frame version and fields.
 #[must_use]
 pub fn row_value(revision: Revision, expires: Option<Timestamp>, fields: &[u8]) -> Vec<u8> {
-    let mut out = Vec::with_capacity(HEADER + fields.len());
+    let mut out = Vec::with_capacity(HEADER_LEN + fields.len());
     out.extend_from_slice(&revision.0.to_be_bytes());
     out.extend_from_slice(&expires.map_or(0, |at| at.0).to_be_bytes());
-    out.push(FRAME);
+    out.push(FRAME_VERSION);
     out.extend_from_slice(fields);
     out
 }
@@ -137,13 +137,13 @@ impl<'a> RowValue<'a> {
     ///
     /// # Errors
     /// When the value is too short or has an unknown frame version.
-    pub fn parse(value: &'a [u8]) -> Result<Self, Abort> {
-        let short = || Abort::corrupt("record too short");
-        let (revision, rest) = value.split_first_chunk::<8>().ok_or_else(short)?;
-        let (expires, rest) = rest.split_first_chunk::<8>().ok_or_else(short)?;
-        let (frame, fields) = rest.split_first().ok_or_else(short)?;
-        if *frame != FRAME {
-            return Err(Abort::corrupt("record has an unknown frame version"));
+    pub fn parse(value: &'a [u8]) -> Result<Self, AbortError> {
+        let too_short = || AbortError::corrupt("record too short");
+        let (revision, rest) = value.split_first_chunk::<8>().ok_or_else(too_short)?;
+        let (expires, rest) = rest.split_first_chunk::<8>().ok_or_else(too_short)?;
+        let (frame, fields) = rest.split_first().ok_or_else(too_short)?;
+        if *frame != FRAME_VERSION {
+            return Err(AbortError::corrupt("record has an unknown frame version"));
         }
         let expires = u64::from_be_bytes(*expires);
         Ok(Self {
@@ -156,13 +156,13 @@ impl<'a> RowValue<'a> {
 
 /// Returns the revision at the start of any guarded value.
 #[must_use]
-pub fn revision_of(value: &[u8]) -> Option<Revision> {
+pub fn parse_revision(value: &[u8]) -> Option<Revision> {
     value.first_chunk::<8>().map(|bytes| Revision(u64::from_be_bytes(*bytes)))
 }
 
 /// Returns the typed key of the record that an index entry's value points to.
 #[must_use]
-pub fn index_of(value: &[u8]) -> &[u8] {
+pub fn parse_index_target(value: &[u8]) -> &[u8] {
     value.get(8..).unwrap_or_default()
 }
 

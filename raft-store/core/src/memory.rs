@@ -8,40 +8,40 @@ use parking_lot::Mutex;
 use prost::Message;
 use zeroize::Zeroizing;
 
-use crate::apply::{self, Overlay, Position, Verdict};
-use crate::changed::ChangedKeys;
-use crate::check::check;
-use crate::declared::Declared;
-use crate::fill;
-use crate::ids::{AttemptId, Level, Revision, TableId, Timestamp};
-use crate::kv::{Batch, Keyspace, Kv, KvError, Pair, ReadKv, Write};
+use crate::apply::{self, Overlay, ApplyPosition, ApplyVerdict};
+use crate::changed_keys::ChangedKeys;
+use crate::check::validate_entry;
+use crate::descriptor::TableDescriptor;
+use crate::backfill;
+use crate::ids::{AttemptId, ClusterLevel, Revision, TableId, Timestamp};
+use crate::kv::{Batch, Keyspace, Kv, KvError, KvPair, ReadKv, WriteOp};
 use crate::outcomes::Outcomes;
-use crate::read::Abort;
-use crate::seal::{SealError, Sealed, Sealer};
-use crate::store::{Backend, BoxFuture, Done, Freshness, Request, StoreError, TxDecision, TxFn, ViewFn};
+use crate::read::AbortError;
+use crate::seal::{SealError, SealedValue, Sealer};
+use crate::store::{Backend, BoxFuture, StoreResponse, Freshness, StoreRequest, StoreError, TxDecision, TxFn, ViewFn};
 use crate::table::Table as _;
 use crate::tx::Tx;
 use crate::view::View;
 use crate::wire;
 
-mod tally;
+mod counters;
 
-use tally::{Counted, Tally};
-pub use tally::{Reads, Written};
+use counters::{CountingKv, ReadCounters};
+pub use counters::{ReadCounts, EntrySize};
 
-type Map = BTreeMap<(Keyspace, Vec<u8>), Vec<u8>>;
+type KvMap = BTreeMap<(Keyspace, Vec<u8>), Vec<u8>>;
 
 /// Ordered in-memory maps, with separate pending and durable state.
 #[derive(Clone, Default)]
 pub struct MemoryKv {
-    pending: Arc<Mutex<Arc<Map>>>,
-    durable: Arc<Mutex<Arc<Map>>>,
+    pending: Arc<Mutex<Arc<KvMap>>>,
+    durable: Arc<Mutex<Arc<KvMap>>>,
     changed: Arc<ChangedKeys>,
 }
 
 /// A snapshot of a [`MemoryKv`].
 #[derive(Clone)]
-pub struct MemorySnapshot(Arc<Map>, Arc<ChangedKeys>);
+pub struct MemorySnapshot(Arc<KvMap>, Arc<ChangedKeys>);
 
 impl MemoryKv {
     /// Returns a snapshot of the current state.
@@ -52,8 +52,8 @@ impl MemoryKv {
 
     /// Returns an independent copy.
     fn fork(&self) -> Self {
-        let half = |map: &Mutex<Arc<Map>>| Arc::new(Mutex::new(Arc::clone(&map.lock())));
-        Self { pending: half(&self.pending), durable: half(&self.durable), changed: Arc::default() }
+        let copy_map = |map: &Mutex<Arc<KvMap>>| Arc::new(Mutex::new(Arc::clone(&map.lock())));
+        Self { pending: copy_map(&self.pending), durable: copy_map(&self.durable), changed: Arc::default() }
     }
 
     /// Returns the state that would survive a power failure.
@@ -80,20 +80,20 @@ impl Kv for MemoryKv {
     }
 
     fn write(&self, batch: Batch) -> Result<(), KvError> {
-        self.changed.note(&batch);
+        self.changed.record_batch(&batch);
         let mut pending = self.pending.lock();
         let map = Arc::make_mut(&mut pending);
         for write in batch.writes {
             match write {
-                Write::Set(space, key, Some(value)) => {
+                WriteOp::Set(space, key, Some(value)) => {
                     map.insert((space, key), value);
                 }
-                Write::Set(space, key, None) => {
+                WriteOp::Set(space, key, None) => {
                     map.remove(&(space, key));
                 }
-                Write::DeleteRange(space, from, to) => {
-                    let gone: Vec<_> = map.range((space, from)..(space, to)).map(|(key, _)| key.clone()).collect();
-                    for key in gone {
+                WriteOp::DeleteRange(space, from, to) => {
+                    let deleted: Vec<_> = map.range((space, from)..(space, to)).map(|(key, _)| key.clone()).collect();
+                    for key in deleted {
                         map.remove(&key);
                     }
                 }
@@ -113,7 +113,7 @@ impl ReadKv for MemorySnapshot {
         Ok(self.0.get(&(space, key.to_vec())).cloned())
     }
 
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         if from >= to {
             return Ok(Vec::new());
         }
@@ -121,8 +121,8 @@ impl ReadKv for MemorySnapshot {
         Ok(range.take(limit).map(|((_, key), value)| (key.clone(), value.clone())).collect())
     }
 
-    fn changed(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
-        let position = Position::read(self).ok()?;
+    fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
+        let position = ApplyPosition::read(self).ok()?;
         self.1.between(table, since, position.applied)
     }
 }
@@ -131,62 +131,62 @@ impl ReadKv for MemorySnapshot {
 pub struct PlainSealer;
 
 impl Sealer for PlainSealer {
-    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<Sealed, SealError> {
-        let mut out = u32::try_from(record.len()).map_err(|_| SealError::Forged)?.to_be_bytes().to_vec();
+    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<SealedValue, SealError> {
+        let mut out = u32::try_from(record.len()).map_err(|_| SealError::InvalidCiphertext)?.to_be_bytes().to_vec();
         out.extend_from_slice(record);
         out.extend(plain.iter().map(|byte| byte ^ 0x5a));
-        Ok(Sealed(out))
+        Ok(SealedValue(out))
     }
 
-    fn open(&self, record: &[u8], sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, SealError> {
-        let (len, rest) = sealed.0.split_first_chunk::<4>().ok_or(SealError::Forged)?;
-        let len = usize::try_from(u32::from_be_bytes(*len)).map_err(|_| SealError::Forged)?;
-        let (bound, plain) = rest.split_at_checked(len).ok_or(SealError::Forged)?;
+    fn open(&self, record: &[u8], sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, SealError> {
+        let (len, rest) = sealed.0.split_first_chunk::<4>().ok_or(SealError::InvalidCiphertext)?;
+        let len = usize::try_from(u32::from_be_bytes(*len)).map_err(|_| SealError::InvalidCiphertext)?;
+        let (bound, plain) = rest.split_at_checked(len).ok_or(SealError::InvalidCiphertext)?;
         if bound != record {
-            return Err(SealError::Forged);
+            return Err(SealError::InvalidCiphertext);
         }
         Ok(Zeroizing::new(plain.iter().map(|byte| byte ^ 0x5a).collect()))
     }
 }
 
-struct Replica {
+struct MemoryReplica {
     kv: MemoryKv,
     outcomes: Outcomes,
-    position: Position,
+    position: ApplyPosition,
     now: Timestamp,
-    written: Written,
+    last_entry_size: EntrySize,
 }
 
 /// A [`Backend`] over one [`MemoryKv`]. Its clock advances only when it is set.
 pub struct MemoryStore {
-    replica: Mutex<Replica>,
+    replica: Mutex<MemoryReplica>,
     /// The declared tables. Writes to other tables are rejected, as a leader would reject them.
     tables: BTreeSet<TableId>,
-    tally: Tally,
+    counters: ReadCounters,
 }
 
 impl MemoryStore {
     /// Creates an empty store for these tables at the given cluster time.
     #[must_use]
-    pub fn new(now: Timestamp, tables: impl IntoIterator<Item = Declared>) -> Arc<Self> {
-        let position = Position { level: Level::FIRST, ..Position::default() };
+    pub fn new(now: Timestamp, tables: impl IntoIterator<Item = TableDescriptor>) -> Arc<Self> {
+        let position = ApplyPosition { level: ClusterLevel::FIRST, ..ApplyPosition::default() };
         let (kv, outcomes) = (MemoryKv::default(), Outcomes::default());
-        let replica = Mutex::new(Replica { kv, outcomes, position, now, written: Written::default() });
-        let tables = tables.into_iter().map(|table| table.id).chain([fill::Fills::ID]).collect();
-        let this = Self { replica, tables, tally: Tally::default() };
-        this.begin();
+        let replica = Mutex::new(MemoryReplica { kv, outcomes, position, now, last_entry_size: EntrySize::default() });
+        let tables = tables.into_iter().map(|table| table.id).chain([backfill::Backfills::ID]).collect();
+        let this = Self { replica, tables, counters: ReadCounters::default() };
+        this.initialise();
         Arc::new(this)
     }
 
     /// Starts at the latest level, as a new cluster does. Then resets the position, so that a test's first transaction
     /// has revision 1.
-    fn begin(&self) {
-        let begun = self.run(|tx| fill::begin_cluster(tx).map(TxDecision::Commit));
-        debug_assert!(begun.is_ok(), "the first write to an empty store cannot fail");
+    fn initialise(&self) {
+        let result = self.run(|tx| backfill::init_cluster_level(tx).map(TxDecision::Commit));
+        debug_assert!(result.is_ok(), "the first write to an empty store cannot fail");
         let replica = &mut *self.replica.lock();
-        (replica.outcomes, replica.written) = (Outcomes::default(), Written::default());
-        replica.position = Position { level: replica.position.level, ..Position::default() };
-        let written = replica.kv.write(Batch { writes: vec![replica.position.write()] });
+        (replica.outcomes, replica.last_entry_size) = (Outcomes::default(), EntrySize::default());
+        replica.position = ApplyPosition { level: replica.position.level, ..ApplyPosition::default() };
+        let written = replica.kv.write(Batch { writes: vec![replica.position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
     }
 
@@ -195,19 +195,19 @@ impl MemoryStore {
     #[must_use]
     pub fn fork(&self, next: Revision) -> Arc<Self> {
         let replica = self.replica.lock();
-        let position = Position { applied: Revision(next.0.saturating_sub(1)), ..replica.position };
+        let position = ApplyPosition { applied: Revision(next.0.saturating_sub(1)), ..replica.position };
         let (kv, outcomes) = (replica.kv.fork(), Outcomes::default());
-        let written = kv.write(Batch { writes: vec![position.write()] });
+        let written = kv.write(Batch { writes: vec![position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
-        let replica = Mutex::new(Replica { kv, outcomes, position, now: replica.now, written: Written::default() });
-        Arc::new(Self { replica, tables: self.tables.clone(), tally: Tally::default() })
+        let replica = Mutex::new(MemoryReplica { kv, outcomes, position, now: replica.now, last_entry_size: EntrySize::default() });
+        Arc::new(Self { replica, tables: self.tables.clone(), counters: ReadCounters::default() })
     }
 
     /// Sets the cluster level. A lower level simulates an upgrade that has not been finalised yet.
-    pub fn set_level(&self, level: Level) {
+    pub fn set_level(&self, level: ClusterLevel) {
         let mut replica = self.replica.lock();
         replica.position.level = level;
-        let written = replica.kv.write(Batch { writes: vec![replica.position.write()] });
+        let written = replica.kv.write(Batch { writes: vec![replica.position.to_write_op()] });
         debug_assert!(written.is_ok(), "in-memory writes cannot fail");
     }
 
@@ -224,81 +224,81 @@ impl MemoryStore {
 
     /// Returns the number of reads so far.
     #[must_use]
-    pub fn reads(&self) -> Reads {
-        self.tally.reads()
+    pub fn read_counts(&self) -> ReadCounts {
+        self.counters.reads()
     }
 
     /// Returns the size of the last applied transaction.
     #[must_use]
-    pub fn written(&self) -> Written {
-        self.replica.lock().written
+    pub fn last_entry_size(&self) -> EntrySize {
+        self.replica.lock().last_entry_size
     }
 
     /// Runs a transaction synchronously.
     ///
     /// # Errors
     /// The same as [`crate::Store::transact`].
-    pub fn run<A>(&self, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, Abort>) -> Result<A, StoreError> {
-        let mut answer = None;
+    pub fn run<A>(&self, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>) -> Result<A, StoreError> {
+        let mut result = None;
         let mut run = |tx: &mut Tx<'_>| {
             Ok(match f(tx)? {
                 TxDecision::Commit(value) => {
-                    answer = Some(value);
+                    result = Some(value);
                     TxDecision::Commit(())
                 }
                 TxDecision::NoWrite(value) => {
-                    answer = Some(value);
+                    result = Some(value);
                     TxDecision::NoWrite(())
                 }
             })
         };
         self.commit(&mut run)?;
-        answer.ok_or(StoreError::Stopped)
+        result.ok_or(StoreError::Stopped)
     }
 
     /// Runs a read synchronously.
     ///
     /// # Errors
     /// The same as [`crate::Store::view`].
-    pub fn look<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> Result<A, StoreError> {
+    pub fn with_view<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, AbortError>) -> Result<A, StoreError> {
         let replica = self.replica.lock();
         let snapshot = replica.kv.snapshot();
         let now = replica.now;
         drop(replica);
-        let counted = Counted { kv: &snapshot, tally: &self.tally };
-        View::open(&counted, &PlainSealer, now).and_then(|view| f(&view)).map_err(|abort| error(&abort))
+        let counted = CountingKv { kv: &snapshot, counters: &self.counters };
+        View::open(&counted, &PlainSealer, now).and_then(|view| f(&view)).map_err(|abort| to_store_error(&abort))
     }
 
-    fn commit(&self, f: &mut dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, Abort>) -> Result<Done<()>, StoreError> {
+    fn commit(&self, f: &mut dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, AbortError>) -> Result<StoreResponse<()>, StoreError> {
         let mut replica = self.replica.lock();
         let snapshot = replica.kv.snapshot();
         let now = replica.now.max(replica.position.clock);
-        let counted = Counted { kv: &snapshot, tally: &self.tally };
-        let view = View::open(&counted, &PlainSealer, now).map_err(|abort| error(&abort))?;
+        let counted = CountingKv { kv: &snapshot, counters: &self.counters };
+        let view = View::open(&counted, &PlainSealer, now).map_err(|abort| to_store_error(&abort))?;
         let mut tx = Tx::new(view);
         let index = Revision(replica.position.applied.0 + 1);
-        match f(&mut tx).map_err(|abort| error(&abort))? {
-            TxDecision::NoWrite(()) => Ok(Done { answer: (), revision: replica.position.applied, age: Duration::ZERO }),
+        match f(&mut tx).map_err(|abort| to_store_error(&abort))? {
+            TxDecision::NoWrite(()) => Ok(StoreResponse { value: (), revision: replica.position.applied, age: Duration::ZERO }),
             TxDecision::Commit(()) => {
                 let mut attempt = [0; 16];
                 attempt[..8].copy_from_slice(&index.0.to_be_bytes());
-                let entry = tx.finish(AttemptId(attempt), now.plus_ms(5_000)).map_err(|abort| error(&abort))?;
-                check(&entry, |table| self.tables.contains(&table)).map_err(|_| StoreError::Stopped)?;
+                let entry = tx.finish(AttemptId(attempt), now.plus_ms(5_000)).map_err(|abort| to_store_error(&abort))?;
+                validate_entry(&entry, |table| self.tables.contains(&table)).map_err(|_| StoreError::Stopped)?;
                 let bytes = entry.encode_to_vec();
-                let mut entry = wire::Entry::decode(bytes.as_slice()).map_err(|_| StoreError::Stopped)?;
+                let mut entry = wire::TxEntry::decode(bytes.as_slice()).map_err(|_| StoreError::Stopped)?;
                 entry.stamp_ms = now.0;
                 let replica = &mut *replica;
-                replica.written = Written::of(&entry, bytes.len());
+                replica.last_entry_size = EntrySize::from_entry(&entry, bytes.len());
                 let mut overlay = Overlay::new(&snapshot);
                 let applied = apply::apply(&mut overlay, &mut replica.outcomes, &mut replica.position, index, &entry)
                     .map_err(|_| StoreError::Stopped)?;
-                overlay.push(replica.position.write());
+                overlay.push(replica.position.to_write_op());
                 let batch = overlay.into_batch();
                 // While a snapshot is held, this write would copy the whole map.
                 drop(snapshot);
                 replica.kv.write(batch).map_err(|_| StoreError::Stopped)?;
                 match applied.verdict {
-                    Verdict::Committed => Ok(Done { answer: (), revision: index, age: Duration::ZERO }),
+                    ApplyVerdict::Committed => Ok(StoreResponse { value: (), revision: index, age: Duration::ZERO }),
                     _ => Err(StoreError::Contended),
                 }
             }
@@ -306,37 +306,37 @@ impl MemoryStore {
     }
 }
 
-fn error(abort: &Abort) -> StoreError {
+fn to_store_error(abort: &AbortError) -> StoreError {
     if abort.is_too_large() {
         StoreError::TooLarge
     } else if abort.is_sealed() {
         StoreError::Sealed
-    } else if let Some(what) = abort.needs_level() {
-        StoreError::Level(what)
-    } else if let Some(why) = abort.denial() {
-        StoreError::Denied(why)
+    } else if let Some(name) = abort.needs_level() {
+        StoreError::LevelTooLow(name)
+    } else if let Some(reason) = abort.denial() {
+        StoreError::Denied(reason)
     } else {
         StoreError::Stopped
     }
 }
 
 impl Backend for MemoryStore {
-    fn transact<'a>(&'a self, _: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        let done = self.commit(f);
-        Box::pin(std::future::ready(done))
+    fn transact<'a>(&'a self, _: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        let result = self.commit(f);
+        Box::pin(std::future::ready(result))
     }
 
     fn view<'a>(
         &'a self,
-        _: &'a Request,
+        _: &'a StoreRequest,
         _: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        let done = self.look(|view| {
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        let result = self.with_view(|view| {
             f(view)?;
-            Ok(Done { answer: (), revision: view.position().applied, age: Duration::ZERO })
+            Ok(StoreResponse { value: (), revision: view.position().applied, age: Duration::ZERO })
         });
-        Box::pin(std::future::ready(done))
+        Box::pin(std::future::ready(result))
     }
 
     fn applied(&self) -> Option<Revision> {

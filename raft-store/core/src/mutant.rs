@@ -1,11 +1,11 @@
 //! Deliberate bugs for test-only builds, one per process, which prove that the fault-injection tests can fail.
 //!
-//! A build without the `mutants` feature contains none of them: [`Mutant::lives`] is then `false` at compile time. With
-//! the feature, the environment variable [`VARIABLE`] selects the mutant; if it is unset, the build behaves normally.
+//! A build without the `mutants` feature contains none of them: [`Mutant::is_active`] is then `false` at compile time. With
+//! the feature, the environment variable [`MUTANT_ENV_VAR`] selects the mutant; if it is unset, the build behaves normally.
 //! `tests/simulation/mutants.txt` and `tests/chaos/mutants.txt` list the scenario or seed that catches each mutant.
 
 /// The environment variable that selects the process's mutant by its [`Mutant::name`].
-pub const VARIABLE: &str = "RAFT_STORE_MUTANT";
+pub const MUTANT_ENV_VAR: &str = "RAFT_STORE_MUTANT";
 
 macro_rules! mutants {
     ($($(#[doc = $doc:literal])+ $variant:ident = $name:literal,)+) => {
@@ -19,7 +19,7 @@ macro_rules! mutants {
             /// All mutants.
             pub const ALL: &'static [Self] = &[$(Self::$variant,)+];
 
-            /// Returns the name used in [`VARIABLE`] and in the mutant lists.
+            /// Returns the name used in [`MUTANT_ENV_VAR`] and in the mutant lists.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -37,7 +37,7 @@ mutants! {
     ReadThenWrite = "read-then-write-consume",
     /// A follower serves linearizable reads from its local state.
     StaleIntrospection = "stale-introspection",
-    /// A read joins a `ReadIndex` request that is already in flight.
+    /// A read joins a `ReadIndexClient` request that is already in flight.
     JoinedInFlight = "read-index-joined-in-flight",
     /// A read opens its view before waiting for the read index.
     ViewBeforeWait = "view-opened-before-wait",
@@ -69,7 +69,7 @@ mutants! {
     VoteUnsynced = "vote-not-synced",
     /// The log is purged beyond what the snapshot holds.
     EarlyPurge = "early-purge",
-    /// The age of a read is measured from the `ReadIndex` response instead of the request.
+    /// The age of a read is measured from the `ReadIndexClient` response instead of the request.
     GraceFromReceipt = "grace-from-receipt",
     /// A heartbeat is acknowledged without checking which leader Raft knows.
     HeartbeatUnasked = "heartbeat-answered-unasked",
@@ -83,15 +83,15 @@ impl Mutant {
     #[must_use]
     #[inline(always)]
     #[expect(clippy::inline_always, reason = "release builds must contain no trace of a mutant")]
-    pub const fn lives(self) -> bool {
+    pub const fn is_active(self) -> bool {
         false
     }
 
     /// Returns whether this bug is enabled in the current process.
     #[cfg(feature = "mutants")]
     #[must_use]
-    pub fn lives(self) -> bool {
-        static CHOSEN: std::sync::LazyLock<Option<String>> = std::sync::LazyLock::new(|| std::env::var(VARIABLE).ok());
+    pub fn is_active(self) -> bool {
+        static CHOSEN: std::sync::LazyLock<Option<String>> = std::sync::LazyLock::new(|| std::env::var(MUTANT_ENV_VAR).ok());
         CHOSEN.as_deref() == Some(self.name())
     }
 }
@@ -101,11 +101,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_distinct_and_none_lives_unasked() {
+    fn names_are_distinct_and_no_mutant_is_active_by_default() {
         let mut names: Vec<&str> = Mutant::ALL.iter().map(|mutant| mutant.name()).collect();
         names.sort_unstable();
         names.dedup();
         assert_eq!(names.len(), Mutant::ALL.len());
-        assert!(Mutant::ALL.iter().all(|mutant| !mutant.lives()));
+        assert!(Mutant::ALL.iter().all(|mutant| !mutant.is_active()));
     }
 }

@@ -5,11 +5,11 @@ use std::collections::{HashMap, VecDeque};
 
 use prost::Message;
 
-use crate::apply::{Applied, Overlay, Verdict};
+use crate::apply::{AppliedEntry, Overlay, ApplyVerdict};
 use crate::ids::{AttemptId, Revision, Timestamp};
-use crate::kv::{Keyspace, ReadKv, Write};
+use crate::kv::{Keyspace, ReadKv, WriteOp};
 use crate::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
-use crate::read::Abort;
+use crate::read::AbortError;
 use crate::wire::OutcomeRecord;
 
 /// The outcomes of attempts, with the log index of each. They are derived only from the log, so they are the same on
@@ -25,13 +25,13 @@ impl Outcomes {
     ///
     /// # Errors
     /// When storage fails or a record is malformed.
-    pub fn load(kv: &dyn ReadKv) -> Result<Self, Abort> {
+    pub fn load(kv: &dyn ReadKv) -> Result<Self, AbortError> {
         let mut out = Self::default();
         for (key, value) in kv.prefix(Keyspace::Outcomes, &[])? {
-            let index = key.try_into().map(u64::from_be_bytes).map_err(|_| Abort::corrupt("outcome key"))?;
+            let index = key.try_into().map(u64::from_be_bytes).map_err(|_| AbortError::corrupt("outcome key"))?;
             let record = decode(&value)?;
-            let attempt: [u8; 16] = record.attempt.try_into().map_err(|_| Abort::corrupt("outcome"))?;
-            out.note(Revision(index), Timestamp(record.stamp_ms), AttemptId(attempt));
+            let attempt: [u8; 16] = record.attempt.try_into().map_err(|_| AbortError::corrupt("outcome"))?;
+            out.track(Revision(index), Timestamp(record.stamp_ms), AttemptId(attempt));
         }
         Ok(out)
     }
@@ -52,30 +52,30 @@ impl Outcomes {
     ///
     /// # Errors
     /// When its record cannot be read.
-    pub fn get(&self, attempt: AttemptId, kv: &dyn ReadKv) -> Result<Option<Applied>, Abort> {
+    pub fn get(&self, attempt: AttemptId, kv: &dyn ReadKv) -> Result<Option<AppliedEntry>, AbortError> {
         let Some(index) = self.by_attempt.get(&attempt).copied() else { return Ok(None) };
         let value = kv.get(Keyspace::Outcomes, &index.0.to_be_bytes())?;
-        let record = decode(&value.ok_or_else(|| Abort::corrupt("outcome record is missing"))?)?;
-        let verdict = Verdict::decode(record.verdict, record.conflict)?;
+        let record = decode(&value.ok_or_else(|| AbortError::corrupt("outcome record is missing"))?)?;
+        let verdict = ApplyVerdict::decode(record.verdict, record.conflict)?;
         let stamp = Timestamp(record.stamp_ms);
-        Ok(Some(Applied { attempt, verdict, index, stamp, duplicate: false }))
+        Ok(Some(AppliedEntry { attempt, verdict, index, stamp, duplicate: false }))
     }
 
-    pub(crate) fn remember(
+    pub(crate) fn record(
         &mut self,
         index: Revision,
         stamp: Timestamp,
         attempt: AttemptId,
-        verdict: &Verdict,
+        verdict: &ApplyVerdict,
         kv: &mut Overlay<'_>,
     ) {
         let (verdict, conflict) = verdict.encode();
         let record = OutcomeRecord { attempt: attempt.0.to_vec(), stamp_ms: stamp.0, verdict, conflict };
         kv.set(Keyspace::Outcomes, index.0.to_be_bytes().to_vec(), Some(record.encode_to_vec()));
-        self.note(index, stamp, attempt);
+        self.track(index, stamp, attempt);
     }
 
-    fn note(&mut self, index: Revision, stamp: Timestamp, attempt: AttemptId) {
+    fn track(&mut self, index: Revision, stamp: Timestamp, attempt: AttemptId) {
         self.by_attempt.insert(attempt, index);
         self.in_order.push_back((index, stamp, attempt));
     }
@@ -92,10 +92,10 @@ impl Outcomes {
             self.by_attempt.remove(&attempt);
         }
         let from = first.0.to_be_bytes().to_vec();
-        kv.push(Write::DeleteRange(Keyspace::Outcomes, from, (last.0 + 1).to_be_bytes().to_vec()));
+        kv.push(WriteOp::DeleteRange(Keyspace::Outcomes, from, (last.0 + 1).to_be_bytes().to_vec()));
     }
 }
 
-fn decode(value: &[u8]) -> Result<OutcomeRecord, Abort> {
-    OutcomeRecord::decode(value).map_err(|_| Abort::corrupt("outcome"))
+fn decode(value: &[u8]) -> Result<OutcomeRecord, AbortError> {
+    OutcomeRecord::decode(value).map_err(|_| AbortError::corrupt("outcome"))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use crate::kv::{Batch, Keyspace, KvError, Pair, ReadKv, Write};
+use crate::kv::{Batch, Keyspace, KvError, KvPair, ReadKv, WriteOp};
 
 /// A snapshot with a batch's writes on top of it, so that each entry in the batch sees the earlier ones.
 pub struct Overlay<'a> {
@@ -21,7 +21,7 @@ impl<'a> Overlay<'a> {
 
     /// Adds a write.
     pub fn set(&mut self, space: Keyspace, key: Vec<u8>, value: Option<Vec<u8>>) {
-        self.batch.writes.push(Write::Set(space, key.clone(), value.clone()));
+        self.batch.writes.push(WriteOp::Set(space, key.clone(), value.clone()));
         match space {
             Keyspace::State => self.state.insert(key, value),
             Keyspace::Outcomes => self.outcomes.insert(key, value),
@@ -29,7 +29,7 @@ impl<'a> Overlay<'a> {
     }
 
     /// Adds a write whose key this batch does not read again.
-    pub fn push(&mut self, write: Write) {
+    pub fn push(&mut self, write: WriteOp) {
         self.batch.writes.push(write);
     }
 
@@ -49,7 +49,7 @@ impl ReadKv for Overlay<'_> {
         top.map_or_else(|| self.base.get(space, key), |value| Ok(value.clone()))
     }
 
-    fn range(&self, _: Keyspace, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, _: Keyspace, _: &[u8], _: &[u8], _: usize) -> Result<Vec<KvPair>, KvError> {
         Err(KvError("apply does not scan".to_owned()))
     }
 }

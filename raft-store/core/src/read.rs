@@ -2,27 +2,27 @@
 
 use zeroize::Zeroizing;
 
-use crate::ids::{Level, Revision, Timestamp};
+use crate::ids::{ClusterLevel, Revision, Timestamp};
 use crate::kv::KvError;
-use crate::seal::{SealError, Sealed};
-use crate::table::{Marker, Set, Stored, Table, Unique};
+use crate::seal::{SealError, SealedValue};
+use crate::table::{Marker, RecordSet, StoredRecord, Table, UniqueIndex};
 use crate::view::View;
 
 /// An error that aborts an evaluation. It is opaque: domain code only propagates it with `?`.
 #[derive(Debug, thiserror::Error)]
 #[error(transparent)]
-pub struct Abort(#[from] pub(crate) Cause);
+pub struct AbortError(#[from] pub(crate) AbortCause);
 
 /// The reason the caller is not authorized. A denial is a result, not a failure, and is as linearizable as any other
 /// result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Denied {
+pub enum PermissionDenial {
     /// The caller's session or token is no longer valid.
     #[error("the session or token is no longer valid")]
-    Ended,
+    CredentialInvalid,
     /// The session or token is valid, but lacks this permission.
     #[error("needs {0}")]
-    Needs(&'static str),
+    MissingPermission(&'static str),
     /// The target has more permissions than the caller.
     #[error("needs at least the permissions of the target")]
     Outranked,
@@ -31,9 +31,9 @@ pub enum Denied {
     StepUpRequired,
 }
 
-/// The cause of an [`Abort`].
+/// The cause of an [`AbortError`].
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Cause {
+pub(crate) enum AbortCause {
     #[error(transparent)]
     Kv(#[from] KvError),
     #[error("corrupt: {0}")]
@@ -43,33 +43,33 @@ pub(crate) enum Cause {
     #[error("transaction too large")]
     TooLarge,
     #[error("{0} needs a higher cluster level")]
-    Level(&'static str),
+    LevelTooLow(&'static str),
     #[error("the index {0} is still being backfilled")]
-    Filling(&'static str),
+    Backfilling(&'static str),
     #[error(transparent)]
-    Denied(Denied),
+    Denied(PermissionDenial),
 }
 
-impl Abort {
-    /// Creates an error for malformed stored data. `what` identifies the data.
+impl AbortError {
+    /// Creates an error for malformed stored data. `name` identifies the data.
     #[must_use]
-    pub fn corrupt(what: &str) -> Self {
-        Self(Cause::Corrupt(what.to_owned()))
+    pub fn corrupt(name: &str) -> Self {
+        Self(AbortCause::Corrupt(name.to_owned()))
     }
 
     /// Creates an error that denies access: nothing is written, and the call fails with [`StoreError::Denied`].
     ///
     /// [`StoreError::Denied`]: crate::StoreError::Denied
     #[must_use]
-    pub const fn denied(why: Denied) -> Self {
-        Self(Cause::Denied(why))
+    pub const fn denied(denial: PermissionDenial) -> Self {
+        Self(AbortCause::Denied(denial))
     }
 
     /// Returns the reason for the denial, if this is one.
     #[must_use]
-    pub const fn denial(&self) -> Option<Denied> {
+    pub const fn denial(&self) -> Option<PermissionDenial> {
         match self.0 {
-            Cause::Denied(why) => Some(why),
+            AbortCause::Denied(denial) => Some(denial),
             _ => None,
         }
     }
@@ -77,40 +77,40 @@ impl Abort {
     /// Returns whether the cause is that this node lacks the cluster key.
     #[must_use]
     pub const fn is_sealed(&self) -> bool {
-        matches!(self.0, Cause::Seal(SealError::NodeSealed))
+        matches!(self.0, AbortCause::Seal(SealError::NodeSealed))
     }
 
     /// Returns the table or index that needs a higher cluster level, if that is the cause.
     #[must_use]
     pub const fn needs_level(&self) -> Option<&'static str> {
         match self.0 {
-            Cause::Level(what) => Some(what),
+            AbortCause::LevelTooLow(name) => Some(name),
             _ => None,
         }
     }
 
     /// Returns whether the cause is an index that is still being backfilled. The read can be retried later.
     #[must_use]
-    pub const fn is_filling(&self) -> bool {
-        matches!(self.0, Cause::Filling(_))
+    pub const fn is_backfilling(&self) -> bool {
+        matches!(self.0, AbortCause::Backfilling(_))
     }
 
     /// Returns whether the transaction exceeded a limit in [`crate::limits`].
     #[must_use]
     pub const fn is_too_large(&self) -> bool {
-        matches!(self.0, Cause::TooLarge)
+        matches!(self.0, AbortCause::TooLarge)
     }
 }
 
-impl From<KvError> for Abort {
+impl From<KvError> for AbortError {
     fn from(error: KvError) -> Self {
-        Self(Cause::Kv(error))
+        Self(AbortCause::Kv(error))
     }
 }
 
-impl From<SealError> for Abort {
+impl From<SealError> for AbortError {
     fn from(error: SealError) -> Self {
-        Self(Cause::Seal(error))
+        Self(AbortCause::Seal(error))
     }
 }
 
@@ -121,47 +121,47 @@ pub trait Read {
     ///
     /// # Errors
     /// When storage fails.
-    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort>;
+    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError>;
 
     /// Returns the record with this unique index key.
     ///
     /// # Errors
     /// When storage fails.
-    fn find<U: Unique>(&self, key: &U::Key) -> Result<Option<Stored<U::Of>>, Abort>;
+    fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError>;
 
     /// Returns every record of a declared set, ordered by the table's key or by the index through which the set is
     /// read.
     ///
     /// # Errors
     /// When storage fails.
-    fn all<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Stored<S::Of>>, Abort>;
+    fn all<S: RecordSet>(&self, prefix: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError>;
 
     /// Returns an upper bound on the number of records that [`all`](Self::all) would return, without reading them. It
     /// includes expired records that are not swept yet, and may include records that this transaction deleted.
     ///
     /// # Errors
     /// When storage fails.
-    fn count_bound<S: Set>(&self, of: &S::Prefix) -> Result<usize, Abort>;
+    fn count_bound<S: RecordSet>(&self, prefix: &S::Prefix) -> Result<usize, AbortError>;
 
     /// Returns the revision at which a record of a declared set was last added, removed or changed; `None` if never.
     /// Expired records leave the set when they are swept.
     ///
     /// # Errors
     /// When storage fails.
-    fn epoch<S: Set>(&self, of: &S::Prefix) -> Result<Option<Revision>, Abort>;
+    fn epoch<S: RecordSet>(&self, prefix: &S::Prefix) -> Result<Option<Revision>, AbortError>;
 
     /// Returns the revision at which a marker was last touched; [`Revision::UNCOMMITTED`] if that was in the current
     /// transaction.
     ///
     /// # Errors
     /// When storage fails.
-    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, Abort>;
+    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError>;
 
     /// Decrypts a sealed field of the record of `T` at `key`.
     ///
     /// # Errors
     /// When the node is sealed or the ciphertext does not belong to this record.
-    fn open<T: Table>(&self, key: &T::Key, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, Abort>;
+    fn open<T: Table>(&self, key: &T::Key, sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, AbortError>;
 
     /// Returns the cluster time of this evaluation.
     fn now(&self) -> Timestamp;
@@ -170,7 +170,7 @@ pub trait Read {
     fn revision(&self) -> Revision;
 
     /// Returns the cluster level in the view.
-    fn level(&self) -> Level;
+    fn level(&self) -> ClusterLevel;
 
     /// Returns the underlying snapshot, for scans and for more reads than a transaction can guard. It does not show the
     /// transaction's own writes, and a decision based on it needs another guard.

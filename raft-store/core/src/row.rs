@@ -27,7 +27,7 @@ impl<M: Message + Default + Clone> Row for M {
 /// Returns `new`, preceded by the top-level fields of `old` that `R` does not know. The store does this for records;
 /// call it yourself for messages encoded inside a record.
 #[must_use]
-pub fn keep_unknown<R: Row>(old: &[u8], new: Vec<u8>) -> Vec<u8> {
+pub fn preserve_unknown_fields<R: Row>(old: &[u8], new: Vec<u8>) -> Vec<u8> {
     if R::decode_fields(old).is_ok_and(|row| row.encode_fields() == old) {
         return new;
     }
@@ -72,13 +72,13 @@ mod tests {
     use super::*;
 
     #[derive(Clone, PartialEq, Message)]
-    struct Older {
+    struct OlderRow {
         #[prost(string, tag = "1")]
         name: String,
     }
 
     #[derive(Clone, PartialEq, Message)]
-    struct Newer {
+    struct NewerRow {
         #[prost(string, tag = "1")]
         name: String,
         #[prost(uint64, tag = "9")]
@@ -87,10 +87,10 @@ mod tests {
 
     #[test]
     fn unknown_field_survives_a_rewrite_by_an_older_version() {
-        let stored = Newer { name: "a".into(), added: 7 }.encode_fields();
-        let mut row = Older::decode_fields(&stored).unwrap();
+        let stored = NewerRow { name: "a".into(), added: 7 }.encode_fields();
+        let mut row = OlderRow::decode_fields(&stored).unwrap();
         row.name = "b".into();
-        let rewritten = keep_unknown::<Older>(&stored, row.encode_fields());
-        assert_eq!(Newer::decode_fields(&rewritten).unwrap(), Newer { name: "b".into(), added: 7 });
+        let rewritten = preserve_unknown_fields::<OlderRow>(&stored, row.encode_fields());
+        assert_eq!(NewerRow::decode_fields(&rewritten).unwrap(), NewerRow { name: "b".into(), added: 7 });
     }
 }

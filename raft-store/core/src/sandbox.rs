@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::apply::{self, Overlay, Verdict};
+use crate::apply::{self, Overlay, ApplyVerdict};
 use crate::ids::{AttemptId, Revision};
-use crate::kv::{Keyspace, KvError, Pair, ReadKv, Write};
+use crate::kv::{Keyspace, KvError, KvPair, ReadKv, WriteOp};
 use crate::limits::MAX_DEADLINE_MS;
 use crate::outcomes::Outcomes;
-use crate::read::{Abort, Read as _};
+use crate::read::{AbortError, Read as _};
 use crate::store::TxDecision;
 use crate::tx::Tx;
 use crate::view::View;
@@ -29,7 +29,7 @@ impl<'a> Sandbox<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn view(&self) -> Result<View<'_>, Abort> {
+    pub fn view(&self) -> Result<View<'_>, AbortError> {
         View::open(self, self.base.sealer, self.base.now())
     }
 
@@ -37,7 +37,7 @@ impl<'a> Sandbox<'a> {
     ///
     /// # Errors
     /// When the transaction aborts or is too large. The state is unchanged then.
-    pub fn transact<A>(&mut self, run: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, Abort>) -> Result<A, Abort> {
+    pub fn transact<A>(&mut self, run: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>) -> Result<A, AbortError> {
         let view = self.view()?;
         let (mut position, now) = (view.position(), view.now());
         let mut tx = Tx::new(view);
@@ -49,14 +49,14 @@ impl<'a> Sandbox<'a> {
         entry.stamp_ms = now.0;
         let (mut overlay, index) = (Overlay::new(self), Revision(position.applied.0 + 1));
         let applied = apply::apply(&mut overlay, &mut Outcomes::default(), &mut position, index, &entry);
-        if !applied.is_ok_and(|applied| applied.verdict == Verdict::Committed) {
-            return Err(Abort::corrupt("transaction in a sandbox"));
+        if !applied.is_ok_and(|applied| applied.verdict == ApplyVerdict::Committed) {
+            return Err(AbortError::corrupt("transaction in a sandbox"));
         }
-        overlay.push(position.write());
+        overlay.push(position.to_write_op());
         for write in overlay.into_batch().writes {
             match write {
-                Write::Set(space, key, value) => drop(self.writes.insert((space, key), value)),
-                Write::DeleteRange(space, from, to) => {
+                WriteOp::Set(space, key, value) => drop(self.writes.insert((space, key), value)),
+                WriteOp::DeleteRange(space, from, to) => {
                     let deleted = self.range(space, &from, &to, usize::MAX)?;
                     self.writes.extend(deleted.into_iter().map(|(key, _)| ((space, key), None)));
                 }
@@ -71,7 +71,7 @@ impl ReadKv for Sandbox<'_> {
         self.writes.get(&(space, key.to_vec())).map_or_else(|| self.base.kv.get(space, key), |value| Ok(value.clone()))
     }
 
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         if from >= to {
             return Ok(Vec::new());
         }
@@ -92,7 +92,7 @@ impl ReadKv for Sandbox<'_> {
 mod tests {
     use super::*;
     use crate::memory::MemoryStore;
-    use crate::{Declared, Table, TableId, Timestamp};
+    use crate::{TableDescriptor, Table, TableId, Timestamp};
 
     struct Numbers;
 
@@ -107,12 +107,12 @@ mod tests {
 
     #[test]
     fn transactions_see_each_other_and_leave_the_store_unchanged() {
-        let store = MemoryStore::new(Timestamp(1), [Declared::of::<Numbers>()]);
+        let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Numbers>()]);
         for key in [1, 2, 4, 5] {
             store.run(|tx| tx.put::<Numbers>(key, String::new()).map(TxDecision::Commit)).unwrap().unwrap();
         }
         let before = store.kv().dump();
-        let keys = store.look(|view| {
+        let keys = store.with_view(|view| {
             let mut sandbox = Sandbox::new(view);
             for key in [3, 9] {
                 sandbox.transact(|tx| tx.put::<Numbers>(key, String::new()).map(TxDecision::Commit))?.unwrap();

@@ -4,7 +4,7 @@ use zeroize::Zeroizing;
 
 /// The ciphertext of a field, as stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sealed(pub Vec<u8>);
+pub struct SealedValue(pub Vec<u8>);
 
 /// An error from sealing or opening a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -14,7 +14,7 @@ pub enum SealError {
     NodeSealed,
     /// The ciphertext belongs to another record, or was modified.
     #[error("sealed field cannot be decrypted")]
-    Forged,
+    InvalidCiphertext,
 }
 
 /// Seals and opens fields with the replicated keyring. Each call to `seal` generates a fresh nonce.
@@ -23,11 +23,11 @@ pub trait Sealer: Send + Sync {
     ///
     /// # Errors
     /// [`SealError::NodeSealed`].
-    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<Sealed, SealError>;
+    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<SealedValue, SealError>;
 
     /// Decrypts a value that was sealed for the record at `record`.
     ///
     /// # Errors
     /// See [`SealError`].
-    fn open(&self, record: &[u8], sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, SealError>;
+    fn open(&self, record: &[u8], sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, SealError>;
 }

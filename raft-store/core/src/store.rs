@@ -7,24 +7,24 @@ use std::time::Duration;
 
 use crate::ids::{AttemptId, Revision};
 use crate::limits::DEFAULT_DEADLINE;
-use crate::read::{Abort, Denied};
-use crate::tx::{Evaluated, Tx};
+use crate::read::{AbortError, PermissionDenial};
+use crate::tx::{EvaluatedTx, Tx};
 use crate::view::View;
 
 /// The context of a request to the store.
 #[derive(Clone, Debug)]
-pub struct Request {
+pub struct StoreRequest {
     /// The request ID, for this node's logs. Never sent to other nodes.
     pub id: String,
     /// The longest the caller waits, measured from the call.
-    pub within: Duration,
+    pub timeout: Duration,
 }
 
-impl Request {
+impl StoreRequest {
     /// Creates a request with the default deadline.
     #[must_use]
     pub fn new(id: impl Into<String>) -> Self {
-        Self { id: id.into(), within: DEFAULT_DEADLINE }
+        Self { id: id.into(), timeout: DEFAULT_DEADLINE }
     }
 }
 
@@ -42,15 +42,15 @@ impl<A> TxDecision<A> {
     /// commits.
     pub fn into_inner(self) -> A {
         match self {
-            Self::Commit(answer) | Self::NoWrite(answer) => answer,
+            Self::Commit(result) | Self::NoWrite(result) => result,
         }
     }
 
     /// Maps the result and keeps the decision.
     pub fn map<B>(self, f: impl FnOnce(A) -> B) -> TxDecision<B> {
         match self {
-            Self::Commit(answer) => TxDecision::Commit(f(answer)),
-            Self::NoWrite(answer) => TxDecision::NoWrite(f(answer)),
+            Self::Commit(result) => TxDecision::Commit(f(result)),
+            Self::NoWrite(result) => TxDecision::NoWrite(f(result)),
         }
     }
 }
@@ -58,7 +58,7 @@ impl<A> TxDecision<A> {
 /// How fresh a view must be (store.md 13, 14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::NotDone`] without a quorum.
+    /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::Unavailable`] without a quorum.
     Linearizable,
     /// Sees at least this revision.
     AtLeast(Revision),
@@ -74,9 +74,9 @@ pub enum Freshness {
 
 /// A closure's result, with the revision and age of the state it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Done<A> {
+pub struct StoreResponse<A> {
     /// The value that the closure returned.
-    pub answer: A,
+    pub value: A,
     /// The revision of the commit, or of the view if nothing was written.
     pub revision: Revision,
     /// How long ago the state was last known to be current; zero for linearizable reads and for commits.
@@ -88,13 +88,13 @@ pub struct Done<A> {
 pub enum StoreError {
     /// The request definitely had no effect and can be retried.
     #[error("store temporarily unavailable, nothing happened")]
-    NotDone {
+    Unavailable {
         /// How long to wait before retrying.
-        retry: Duration,
+        retry_after: Duration,
     },
     /// The transaction may have been committed, or may still be. Never report it as failed.
     #[error("outcome of attempt {attempt} is unknown")]
-    Unknown {
+    OutcomeUnknown {
         /// The attempt whose outcome is unknown.
         attempt: AttemptId,
     },
@@ -106,10 +106,10 @@ pub enum StoreError {
     Full,
     /// The request needs a higher cluster level; nothing was written.
     #[error("{0} needs a higher cluster level: run `woadctl upgrade finalise`")]
-    Level(&'static str),
+    LevelTooLow(&'static str),
     /// The caller is not authorized; nothing was written.
     #[error("denied: {0}")]
-    Denied(Denied),
+    Denied(PermissionDenial),
     /// The transaction exceeds a limit; nothing was written.
     #[error("transaction too large")]
     TooLarge,
@@ -124,21 +124,21 @@ pub enum StoreError {
 /// A boxed future, for methods of trait objects.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// A transaction's closure. [`Store`] keeps its result, so that [`Backend`] needs no type parameter for it.
-pub type TxFn<'a> = dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, Abort> + Send + 'a;
+pub type TxFn<'a> = dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, AbortError> + Send + 'a;
 /// A view's closure. As with [`TxFn`], its result is kept separately.
-pub type ViewFn<'a> = dyn FnMut(&View<'_>) -> Result<(), Abort> + Send + 'a;
+pub type ViewFn<'a> = dyn FnMut(&View<'_>) -> Result<(), AbortError> + Send + 'a;
 
 /// The implementation behind a [`Store`]: replicated or in-memory.
 pub trait Backend: Send + Sync {
     /// See [`Store::transact`].
-    fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>>;
+    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>>;
     /// See [`Store::view`].
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
-        fresh: Freshness,
+        cx: &'a StoreRequest,
+        freshness: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>>;
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>>;
     /// See [`Store::applied`].
     fn applied(&self) -> Option<Revision> {
         None
@@ -150,7 +150,7 @@ pub type AfterCommit = Box<dyn FnOnce(Revision) + Send>;
 /// Inspects a transaction that would add audit events, after each evaluation. Only the last callback returned is run,
 /// and only once the commit is known: never for an attempt that failed or whose outcome remains unknown. The
 /// transaction's caller waits for both the observer and the callback, so neither may block.
-pub type AuditObserver = dyn Fn(Evaluated<'_, '_>) -> AfterCommit + Send + Sync;
+pub type AuditObserver = dyn Fn(EvaluatedTx<'_, '_>) -> AfterCommit + Send + Sync;
 
 /// A handle on the replicated state. Cheap to clone.
 #[derive(Clone)]
@@ -168,7 +168,7 @@ impl Store {
 
     /// Sets an observer for the audit events committed through this handle and its clones.
     #[must_use]
-    pub fn observed_by(self, observer: Option<Arc<AuditObserver>>) -> Self {
+    pub fn with_observer(self, observer: Option<Arc<AuditObserver>>) -> Self {
         Self { observer, ..self }
     }
 
@@ -186,58 +186,58 @@ impl Store {
     /// linearizable.
     ///
     /// # Errors
-    /// [`StoreError::Unknown`] when the outcome could not be determined in time. After any other error, nothing was
+    /// [`StoreError::OutcomeUnknown`] when the outcome could not be determined in time. After any other error, nothing was
     /// written.
     pub async fn transact<A: Send>(
         &self,
-        cx: &Request,
-        mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, Abort> + Send,
-    ) -> Result<Done<A>, StoreError> {
-        let mut answer = Err(StoreError::Stopped);
-        let mut after = None;
+        cx: &StoreRequest,
+        mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError> + Send,
+    ) -> Result<StoreResponse<A>, StoreError> {
+        let mut result = Err(StoreError::Stopped);
+        let mut after_commit = None;
         let mut run = |tx: &mut Tx<'_>| {
-            let (value, commits) = match or_denied(f(tx))? {
+            let (value, commits) = match denial_to_result(f(tx))? {
                 Ok(TxDecision::Commit(value)) => (Ok(value), true),
                 Ok(TxDecision::NoWrite(value)) => (Ok(value), false),
                 Err(denied) => (Err(denied), false),
             };
-            answer = value;
-            let evaluated = Evaluated::of(tx);
+            result = value;
+            let evaluated = EvaluatedTx::new(tx);
             let observer = self.observer.as_ref().filter(|_| commits && evaluated.events().next().is_some());
-            after = observer.map(|observer| observer(evaluated));
+            after_commit = observer.map(|observer| observer(evaluated));
             Ok(if commits { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
         };
-        let done = self.backend.transact(cx, &mut run).await?;
-        if let Some(after) = after {
-            after(done.revision);
+        let response = self.backend.transact(cx, &mut run).await?;
+        if let Some(after_commit) = after_commit {
+            after_commit(response.revision);
         }
-        Ok(Done { answer: answer?, revision: done.revision, age: done.age })
+        Ok(StoreResponse { value: result?, revision: response.revision, age: response.age })
     }
 
     /// Reads with the given freshness.
     ///
     /// # Errors
-    /// [`StoreError::NotDone`] when the freshness cannot be achieved in time.
+    /// [`StoreError::Unavailable`] when the freshness cannot be achieved in time.
     pub async fn view<A: Send>(
         &self,
-        cx: &Request,
-        fresh: Freshness,
-        mut f: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
-    ) -> Result<Done<A>, StoreError> {
-        let mut answer = Err(StoreError::Stopped);
+        cx: &StoreRequest,
+        freshness: Freshness,
+        mut f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<StoreResponse<A>, StoreError> {
+        let mut result = Err(StoreError::Stopped);
         let mut run = |view: &View<'_>| {
-            answer = or_denied(f(view))?;
+            result = denial_to_result(f(view))?;
             Ok(())
         };
-        let done = self.backend.view(cx, fresh, &mut run).await?;
-        Ok(Done { answer: answer?, revision: done.revision, age: done.age })
+        let response = self.backend.view(cx, freshness, &mut run).await?;
+        Ok(StoreResponse { value: result?, revision: response.revision, age: response.age })
     }
 }
 
 /// Turns a denial from a failure into a result, so that it meets the same freshness requirement as any other result.
-fn or_denied<T>(evaluated: Result<T, Abort>) -> Result<Result<T, StoreError>, Abort> {
+fn denial_to_result<T>(evaluated: Result<T, AbortError>) -> Result<Result<T, StoreError>, AbortError> {
     match evaluated {
         Ok(value) => Ok(Ok(value)),
-        Err(abort) => abort.denial().map(|why| Err(StoreError::Denied(why))).ok_or(abort),
+        Err(abort) => abort.denial().map(|denial| Err(StoreError::Denied(denial))).ok_or(abort),
     }
 }

@@ -2,12 +2,12 @@
 
 use prost::Message;
 
-use crate::declared::Declared;
+use crate::descriptor::TableDescriptor;
 use crate::ids::{AttemptId, Timestamp};
 use crate::kv::{Keyspace, ReadKv};
-use crate::layout::{self, Kind, RowValue};
+use crate::layout::{self, KeyKind, RowValue};
 use crate::limits::{MAX_ENTRY_BYTES, SWEEP_STEP};
-use crate::read::Abort;
+use crate::read::AbortError;
 use crate::wire::{self, DeleteIf, mutation};
 
 /// Builds the log entry for the next sweep step, which removes at most [`SWEEP_STEP`] expired records. Returns `None`
@@ -17,15 +17,15 @@ use crate::wire::{self, DeleteIf, mutation};
 ///
 /// # Errors
 /// When storage fails, or an expired record belongs to a table that is not in `tables`.
-pub fn step(
+pub fn build_next_entry(
     kv: &dyn ReadKv,
-    tables: &[Declared],
+    tables: &[TableDescriptor],
     level: u32,
     now: Timestamp,
     attempt: AttemptId,
     deadline: Timestamp,
-) -> Result<Option<wire::Entry>, Abort> {
-    let from = [Kind::Expiry as u8];
+) -> Result<Option<wire::TxEntry>, AbortError> {
+    let from = [KeyKind::Expiry as u8];
     let to = layout::expiry_key(now.plus_ms(1), &[]);
     let mut mutations = Vec::new();
     let mut bytes = 0;
@@ -33,36 +33,36 @@ pub fn step(
         let row = key.get(9..).unwrap_or_default().to_vec();
         // An expiry entry without a record must be an error: the sweep cannot remove it and would silently get stuck on
         // it.
-        let orphan = || Abort::corrupt("expiry index without record");
+        let orphan = || AbortError::corrupt("expiry index without record");
         let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan)?;
         let parsed = RowValue::parse(&value)?;
         let expires = parsed.expires.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan)?;
-        let table = layout::id_of(&row).unwrap_or_default();
-        let known = tables.iter().find(|known| known.id.0 == table);
-        let known = known.ok_or_else(|| Abort::corrupt("expired record of an unknown table"))?;
-        let gone = wire::Mutation {
+        let table = layout::parse_id(&row).unwrap_or_default();
+        let descriptor = tables.iter().find(|descriptor| descriptor.id.0 == table);
+        let descriptor = descriptor.ok_or_else(|| AbortError::corrupt("expired record of an unknown table"))?;
+        let deletion = wire::Mutation {
             kind: Some(mutation::Kind::DeleteIf(DeleteIf {
                 revision: parsed.revision.0,
                 not_before_ms: expires.0,
-                index_entries: (known.entries)(layout::typed_part(&row), parsed.fields)?,
+                index_entries: (descriptor.index_keys)(layout::typed_part(&row), parsed.fields)?,
                 key: row,
             })),
         };
-        bytes += gone.encoded_len();
+        bytes += deletion.encoded_len();
         if bytes > MAX_ENTRY_BYTES / 2 && !mutations.is_empty() {
             break;
         }
-        mutations.push(gone);
+        mutations.push(deletion);
     }
     if mutations.is_empty() {
         return Ok(None);
     }
-    Ok(Some(wire::Entry {
+    Ok(Some(wire::TxEntry {
         attempt: attempt.0.to_vec(),
         deadline_ms: deadline.0,
         level,
         mutations,
-        ..wire::Entry::default()
+        ..wire::TxEntry::default()
     }))
 }
 
@@ -70,8 +70,8 @@ pub fn step(
 ///
 /// # Errors
 /// When storage fails.
-pub fn lag_ms(kv: &dyn ReadKv, now: Timestamp) -> Result<u64, Abort> {
-    let first = kv.range(Keyspace::State, &[Kind::Expiry as u8], &[Kind::Audit as u8], 1)?;
+pub fn lag_ms(kv: &dyn ReadKv, now: Timestamp) -> Result<u64, AbortError> {
+    let first = kv.range(Keyspace::State, &[KeyKind::Expiry as u8], &[KeyKind::Audit as u8], 1)?;
     let oldest = first.first().and_then(|(key, _)| key.get(1..9)?.try_into().ok()).map(u64::from_be_bytes);
     Ok(oldest.map_or(0, |at| now.0.saturating_sub(at)))
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::{IndexId, Level, MarkerId, Revision, SetId, TableId, Timestamp};
+use crate::ids::{IndexId, ClusterLevel, MarkerId, Revision, SetId, TableId, Timestamp};
 use crate::key::{Key, KeyWriter};
 use crate::layout;
 use crate::row::Row;
@@ -15,14 +15,14 @@ pub trait Table: Sized + 'static {
     type Row: Row;
     /// The indexes, as a tuple of [`Index`] types.
     type Indexes: IndexSet<Self>;
-    /// The declared sets, as a tuple of [`Set`] types. Each put and delete touches their epochs.
+    /// The declared sets, as a tuple of [`RecordSet`] types. Each put and delete touches their epochs.
     type Sets: SetList<Self>;
     /// The table ID. Never reused.
     const ID: TableId;
     /// The table name, for errors and metrics.
     const NAME: &'static str;
     /// The cluster level from which the table may be written.
-    const SINCE: Level = Level::FIRST;
+    const SINCE: ClusterLevel = ClusterLevel::FIRST;
     /// Whether new records are accepted while the disk is nearly full. Only for tables whose records revoke or
     /// terminate something: a revocation must never fail because the disk is full.
     const WRITABLE_WHEN_DISK_FULL: bool = false;
@@ -33,34 +33,34 @@ pub trait Table: Sized + 'static {
 }
 
 /// A table whose records can be written without reading them first, because it has no indexes or sets.
-pub trait Blind: Table<Indexes = (), Sets = ()> {}
+pub trait BlindWriteTable: Table<Indexes = (), Sets = ()> {}
 
 /// A secondary index on a table.
 pub trait Index: 'static {
     /// The indexed table.
-    type Of: Table;
+    type Table: Table;
     /// The key by which records are found.
     type Key: Key;
     /// The index ID. Never reused.
     const ID: IndexId;
-    /// The index name, reported in [`Taken`].
+    /// The index name, reported in [`DuplicateKeyError`].
     const NAME: &'static str;
     /// Whether each key can belong to only one record.
     const UNIQUE: bool;
     /// The cluster level from which the index is maintained. If it is above the table's level, a job backfills the
-    /// existing records, and the index cannot be read until that has finished (see [`crate::fill`]). Such an index must
+    /// existing records, and the index cannot be read until that has finished (see [`crate::backfill`]). Such an index must
     /// not be unique.
-    const SINCE: Level = <Self::Of as Table>::SINCE;
+    const SINCE: ClusterLevel = <Self::Table as Table>::SINCE;
     /// Returns the index keys of a record.
-    fn keys(key: &<Self::Of as Table>::Key, row: &<Self::Of as Table>::Row) -> Vec<Self::Key>;
+    fn keys(key: &<Self::Table as Table>::Key, row: &<Self::Table as Table>::Row) -> Vec<Self::Key>;
 }
 
 /// An index in which no two records share a key. Its `UNIQUE` must be true.
-pub trait Unique: Index {}
+pub trait UniqueIndex: Index {}
 
 /// How the records of a set are found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Through {
+pub enum SetAccessPath {
     /// By a prefix of the table's primary key.
     Primary,
     /// By a prefix of this index's keys.
@@ -68,19 +68,19 @@ pub enum Through {
 }
 
 /// A set of records that transactions read as a whole, guarded by one epoch.
-pub trait Set: 'static {
+pub trait RecordSet: 'static {
     /// The table that holds the records.
-    type Of: Table;
+    type Table: Table;
     /// The key of the set: a prefix of the records' keys, or of an index's keys.
     type Prefix: Key;
     /// The set ID. Never reused.
     const ID: SetId;
     /// How the set's records are found.
-    const THROUGH: Through;
+    const ACCESS_PATH: SetAccessPath;
     /// The cluster level from which its epoch is touched and the set may be read.
-    const SINCE: Level = <Self::Of as Table>::SINCE;
+    const SINCE: ClusterLevel = <Self::Table as Table>::SINCE;
     /// Returns the keys of the sets that a record belongs to.
-    fn prefixes(key: &<Self::Of as Table>::Key, row: &<Self::Of as Table>::Row) -> Vec<Self::Prefix>;
+    fn prefixes(key: &<Self::Table as Table>::Key, row: &<Self::Table as Table>::Row) -> Vec<Self::Prefix>;
 }
 
 /// A not-before marker: a record whose revision invalidates everything issued before it (store.md 11).
@@ -92,10 +92,10 @@ pub trait Marker: 'static {
 }
 
 /// A record with its key and revision. Only the store assigns revisions: other crates get a record by reading it, or
-/// from [`Stored::uncommitted`].
+/// from [`StoredRecord::uncommitted`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Stored<T: Table> {
+pub struct StoredRecord<T: Table> {
     /// The primary key.
     pub key: T::Key,
     /// The record's fields.
@@ -104,7 +104,7 @@ pub struct Stored<T: Table> {
     pub revision: Revision,
 }
 
-impl<T: Table> Stored<T> {
+impl<T: Table> StoredRecord<T> {
     /// Wraps a record that the current transaction has written, or a draft that is not stored at all.
     #[must_use]
     pub const fn uncommitted(key: T::Key, row: T::Row) -> Self {
@@ -115,7 +115,7 @@ impl<T: Table> Stored<T> {
 /// A write was rejected because another record already has this key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("taken: {index}")]
-pub struct Taken {
+pub struct DuplicateKeyError {
     /// The name of the unique index, or of the table if the record's own key is taken.
     pub index: &'static str,
 }
@@ -136,9 +136,9 @@ pub trait IndexSet<T: Table> {
     /// The index IDs.
     const IDS: &'static [IndexId];
     /// Returns the cluster level from which the given index is maintained.
-    fn since(index: IndexId) -> Option<Level>;
+    fn since(index: IndexId) -> Option<ClusterLevel>;
     /// Appends the entries that a record has at a cluster level.
-    fn entries(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<IndexEntry>);
+    fn entries(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<IndexEntry>);
 }
 
 /// The declared sets of a table.
@@ -146,22 +146,22 @@ pub trait SetList<T: Table> {
     /// The set IDs.
     const IDS: &'static [SetId];
     /// Appends the physical keys of the epochs that a write of this record touches at a cluster level.
-    fn epochs(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<Vec<u8>>);
+    fn epochs(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>);
 }
 
 /// Returns whether `I` is in its table's list of indexes. If it were not, its entries would never be written.
-pub(crate) const fn index_is_declared<I: Index>() -> bool {
-    has_index(<<I::Of as Table>::Indexes as IndexSet<I::Of>>::IDS, I::ID)
+pub(crate) const fn is_index_declared<I: Index>() -> bool {
+    has_index(<<I::Table as Table>::Indexes as IndexSet<I::Table>>::IDS, I::ID)
 }
 
 /// Returns whether `S` is in its table's list of sets, and the index through which it is read is in the list of
 /// indexes. Otherwise its epoch would not be touched, and reading the set would guard nothing.
-pub(crate) const fn set_is_declared<S: Set>() -> bool {
-    let through = match S::THROUGH {
-        Through::Primary => true,
-        Through::Index(index) => has_index(<<S::Of as Table>::Indexes as IndexSet<S::Of>>::IDS, index),
+pub(crate) const fn is_set_declared<S: RecordSet>() -> bool {
+    let is_path_declared = match S::ACCESS_PATH {
+        SetAccessPath::Primary => true,
+        SetAccessPath::Index(index) => has_index(<<S::Table as Table>::Indexes as IndexSet<S::Table>>::IDS, index),
     };
-    through && has_set(<<S::Of as Table>::Sets as SetList<S::Of>>::IDS, S::ID)
+    is_path_declared && has_set(<<S::Table as Table>::Sets as SetList<S::Table>>::IDS, S::ID)
 }
 
 const fn has_index(ids: &[IndexId], id: IndexId) -> bool {
@@ -180,34 +180,34 @@ const fn has_set(ids: &[SetId], id: SetId) -> bool {
 
 /// Returns the physical key of a record's entry in an index. If the index is not unique, the record's primary key
 /// follows the index key.
-pub(crate) fn index_entry<I: Index>(found_by: &I::Key, record: &<I::Of as Table>::Key) -> Vec<u8> {
+pub(crate) fn index_entry_key<I: Index>(lookup_key: &I::Key, record: &<I::Table as Table>::Key) -> Vec<u8> {
     let mut writer = KeyWriter::default();
-    found_by.write(&mut writer);
+    lookup_key.write(&mut writer);
     if !I::UNIQUE {
         record.write(&mut writer);
     }
     layout::index_key(I::ID, &writer.into_bytes())
 }
 
-pub(crate) fn entries_of<I: Index>(
-    key: &<I::Of as Table>::Key,
-    row: &<I::Of as Table>::Row,
-    level: Level,
+pub(crate) fn append_index_entries<I: Index>(
+    key: &<I::Table as Table>::Key,
+    row: &<I::Table as Table>::Row,
+    level: ClusterLevel,
     out: &mut Vec<IndexEntry>,
 ) {
     const {
-        let late = I::SINCE.0 > <I::Of as Table>::SINCE.0;
-        assert!(!(I::UNIQUE && late), "an index added after its table cannot be unique: existing records may share a key");
+        let is_late = I::SINCE.0 > <I::Table as Table>::SINCE.0;
+        assert!(!(I::UNIQUE && is_late), "an index added after its table cannot be unique: existing records may share a key");
     }
     if level < I::SINCE {
         return;
     }
-    for found_by in I::keys(key, row) {
-        out.push(IndexEntry { key: index_entry::<I>(&found_by, key), unique: I::UNIQUE, name: I::NAME });
+    for lookup_key in I::keys(key, row) {
+        out.push(IndexEntry { key: index_entry_key::<I>(&lookup_key, key), unique: I::UNIQUE, name: I::NAME });
     }
 }
 
-fn epochs_of<S: Set>(key: &<S::Of as Table>::Key, row: &<S::Of as Table>::Row, level: Level, out: &mut Vec<Vec<u8>>) {
+fn append_epoch_keys<S: RecordSet>(key: &<S::Table as Table>::Key, row: &<S::Table as Table>::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>) {
     if level < S::SINCE {
         return;
     }
@@ -217,23 +217,23 @@ fn epochs_of<S: Set>(key: &<S::Of as Table>::Key, row: &<S::Of as Table>::Row, l
 macro_rules! lists {
     ($(($($part:ident),*)),*) => {$(
         #[allow(unused_variables, reason = "one macro for every arity")]
-        impl<T: Table, $($part: Index<Of = T>),*> IndexSet<T> for ($($part,)*) {
+        impl<T: Table, $($part: Index<Table = T>),*> IndexSet<T> for ($($part,)*) {
             const IDS: &'static [IndexId] = &[$($part::ID),*];
-            fn since(index: IndexId) -> Option<Level> {
+            fn since(index: IndexId) -> Option<ClusterLevel> {
                 $(if index == $part::ID {
                     return Some($part::SINCE);
                 })*
                 None
             }
-            fn entries(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<IndexEntry>) {
-                $(entries_of::<$part>(key, row, level, out);)*
+            fn entries(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<IndexEntry>) {
+                $(append_index_entries::<$part>(key, row, level, out);)*
             }
         }
         #[allow(unused_variables, reason = "one macro for every arity")]
-        impl<T: Table, $($part: Set<Of = T>),*> SetList<T> for ($($part,)*) {
+        impl<T: Table, $($part: RecordSet<Table = T>),*> SetList<T> for ($($part,)*) {
             const IDS: &'static [SetId] = &[$($part::ID),*];
-            fn epochs(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<Vec<u8>>) {
-                $(epochs_of::<$part>(key, row, level, out);)*
+            fn epochs(key: &T::Key, row: &T::Row, level: ClusterLevel, out: &mut Vec<Vec<u8>>) {
+                $(append_epoch_keys::<$part>(key, row, level, out);)*
             }
         }
     )*};

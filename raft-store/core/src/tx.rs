@@ -6,22 +6,22 @@ mod forget;
 mod reads;
 mod scan;
 
-pub use evaluated::Evaluated;
+pub use evaluated::EvaluatedTx;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::audit::{Chain, Event};
-use crate::ids::{Level, Revision, Timestamp};
+use crate::audit::{AuditChain, EncodedEvent};
+use crate::ids::{ClusterLevel, Revision, Timestamp};
 use crate::key::Key;
 use crate::kv::{Keyspace, ReadKv};
 use crate::layout;
 use crate::mutant::Mutant;
-use crate::read::{Abort, Cause, Read};
-use crate::row::{Row, keep_unknown};
-use crate::seal::Sealed;
-use crate::table::{Blind, IndexEntry, IndexSet, Marker, SetList, Stored, Table, Taken};
-use crate::view::{Raw, View};
+use crate::read::{AbortError, AbortCause, Read};
+use crate::row::{Row, preserve_unknown_fields};
+use crate::seal::SealedValue;
+use crate::table::{BlindWriteTable, IndexEntry, IndexSet, Marker, SetList, StoredRecord, Table, DuplicateKeyError};
+use crate::view::{RawRecord, View};
 use crate::wire;
 
 /// Every key that was read, with its revision (`None`: absent).
@@ -34,12 +34,12 @@ struct ReadSet {
 
 /// A buffered write of this transaction.
 #[derive(Clone)]
-enum Pending {
+enum PendingWrite {
     Put { fields: Vec<u8>, expires: Option<Timestamp> },
     Deleted,
 }
 
-impl Pending {
+impl PendingWrite {
     fn put<T: Table>(fields: Vec<u8>, row: &T::Row) -> Self {
         // On disk, an expiry of zero means never.
         Self::Put { fields, expires: T::expires(row).map(|at| at.max(Timestamp(1))) }
@@ -47,7 +47,7 @@ impl Pending {
 }
 
 /// An existing record that is about to be replaced or deleted.
-struct Present {
+struct ExistingRecord {
     fields: Vec<u8>,
     live: bool,
 }
@@ -56,13 +56,13 @@ struct Present {
 pub struct Tx<'a> {
     view: View<'a>,
     reads: RefCell<ReadSet>,
-    rows: BTreeMap<Vec<u8>, Pending>,
+    rows: BTreeMap<Vec<u8>, PendingWrite>,
     index: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     touched: BTreeSet<Vec<u8>>,
     forgotten: BTreeSet<Vec<u8>>,
-    level: Option<Level>,
+    level: Option<ClusterLevel>,
     audit: Vec<wire::AuditEvent>,
-    of_audit: Vec<wire::mutation::Kind>,
+    audit_mutations: Vec<wire::mutation::Kind>,
 }
 
 impl<'a> Tx<'a> {
@@ -78,7 +78,7 @@ impl<'a> Tx<'a> {
             forgotten: BTreeSet::new(),
             level: None,
             audit: Vec::new(),
-            of_audit: Vec::new(),
+            audit_mutations: Vec::new(),
         }
     }
 
@@ -86,22 +86,22 @@ impl<'a> Tx<'a> {
     #[must_use]
     pub fn has_written(&self) -> bool {
         let written = !self.rows.is_empty() || !self.index.is_empty() || !self.touched.is_empty();
-        let more = !self.forgotten.is_empty() || !self.audit.is_empty() || !self.of_audit.is_empty();
+        let more = !self.forgotten.is_empty() || !self.audit.is_empty() || !self.audit_mutations.is_empty();
         written || more || self.level.is_some()
     }
 
     fn guard(&self, key: Vec<u8>, revision: Option<Revision>) {
-        if Mutant::ReadThenWrite.lives() {
+        if Mutant::ReadThenWrite.is_active() {
             return;
         }
         self.reads.borrow_mut().keys.entry(key).or_insert(revision);
     }
 
     /// Adds a guard that the record is still live, or still expired, at commit time, whichever it was when it was read.
-    fn guard_time(&self, raw: &Raw) {
-        let Some(at) = raw.expires.filter(|_| !Mutant::ReadThenWrite.lives()) else { return };
+    fn guard_time(&self, raw: &RawRecord) {
+        let Some(at) = raw.expires.filter(|_| !Mutant::ReadThenWrite.is_active()) else { return };
         let mut reads = self.reads.borrow_mut();
-        if raw.live(self.view.now()) {
+        if raw.is_live(self.view.now()) {
             reads.before = Some(reads.before.map_or(at, |before| before.min(at)));
         } else {
             reads.not_before = Some(reads.not_before.map_or(at, |after| after.max(at)));
@@ -109,8 +109,8 @@ impl<'a> Tx<'a> {
     }
 
     /// Reads and guards a record from the view, expired or not, ignoring this transaction's own writes.
-    fn base(&self, physical: &[u8]) -> Result<Option<Raw>, Abort> {
-        let raw = self.view.raw(physical)?;
+    fn read_base(&self, physical: &[u8]) -> Result<Option<RawRecord>, AbortError> {
+        let raw = self.view.get_raw(physical)?;
         self.guard(physical.to_vec(), raw.as_ref().map(|raw| raw.revision));
         if let Some(raw) = &raw {
             self.guard_time(raw);
@@ -119,23 +119,23 @@ impl<'a> Tx<'a> {
     }
 
     /// Reads back this transaction's own write at a key.
-    fn own<T: Table>(&self, pending: &Pending, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
+    fn read_own_write<T: Table>(&self, pending: &PendingWrite, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
         match pending {
-            Pending::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
-                Ok(Some(Stored::uncommitted(key.clone(), decode::<T>(fields)?)))
+            PendingWrite::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
+                Ok(Some(StoredRecord::uncommitted(key.clone(), decode::<T>(fields)?)))
             }
-            Pending::Put { .. } | Pending::Deleted => Ok(None),
+            PendingWrite::Put { .. } | PendingWrite::Deleted => Ok(None),
         }
     }
 
     /// Creates a record.
     ///
     /// # Errors
-    /// The inner result is [`Taken`] when a live record has the same key or unique index key; nothing is written then.
-    /// The outer result is an [`Abort`], to be propagated with `?`.
-    pub fn insert<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), Taken>, Abort> {
+    /// The inner result is [`DuplicateKeyError`] when a live record has the same key or unique index key; nothing is written then.
+    /// The outer result is an [`AbortError`], to be propagated with `?`.
+    pub fn insert<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), DuplicateKeyError>, AbortError> {
         if self.get::<T>(&key)?.is_some() {
-            return Ok(Err(Taken { index: T::NAME }));
+            return Ok(Err(DuplicateKeyError { index: T::NAME }));
         }
         self.put::<T>(key, row)
     }
@@ -143,16 +143,16 @@ impl<'a> Tx<'a> {
     /// Creates or replaces a record, and updates its index entries and the epochs of its sets.
     ///
     /// # Errors
-    /// The inner result is [`Taken`] when another live record has the same unique index key; nothing is written then.
-    /// The outer result is an [`Abort`], to be propagated with `?`.
+    /// The inner result is [`DuplicateKeyError`] when another live record has the same unique index key; nothing is written then.
+    /// The outer result is an [`AbortError`], to be propagated with `?`.
     #[allow(clippy::needless_pass_by_value, reason = "writing a record consumes it")]
-    pub fn put<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), Taken>, Abort> {
+    pub fn put<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), DuplicateKeyError>, AbortError> {
         if self.level() < T::SINCE {
-            return Err(Cause::Level(T::NAME).into());
+            return Err(AbortCause::LevelTooLow(T::NAME).into());
         }
         let typed = key.to_bytes();
         let physical = layout::row_key(T::ID, &typed);
-        let old = self.present(&physical)?;
+        let old = self.find_existing(&physical)?;
         let old_row = old.as_ref().map(|old| decode::<T>(&old.fields)).transpose()?;
 
         let mut new_entries = Vec::new();
@@ -165,15 +165,15 @@ impl<'a> Tx<'a> {
         let added: Vec<&IndexEntry> = new_entries.iter().filter(|entry| !old_entries.contains(entry)).collect();
         let mut expired = Vec::new();
         for entry in added.iter().filter(|entry| entry.unique) {
-            let Some(holder) = self.holder(&entry.key)?.filter(|holder| *holder != typed) else { continue };
-            let holder = T::Key::from_bytes(&holder)?;
-            if self.get::<T>(&holder)?.is_some() {
-                return Ok(Err(Taken { index: entry.name }));
+            let Some(owner) = self.find_unique_key_owner(&entry.key)?.filter(|owner| *owner != typed) else { continue };
+            let owner = T::Key::from_bytes(&owner)?;
+            if self.get::<T>(&owner)?.is_some() {
+                return Ok(Err(DuplicateKeyError { index: entry.name }));
             }
-            expired.push(holder);
+            expired.push(owner);
         }
-        for holder in expired {
-            self.delete::<T>(&holder)?;
+        for owner in expired {
+            self.delete::<T>(&owner)?;
         }
         for entry in &old_entries {
             if !new_entries.contains(entry) {
@@ -188,33 +188,33 @@ impl<'a> Tx<'a> {
         let mut fields = row.encode_fields();
         // Fields unknown to this version are preserved only from a live record: an expired one counts as absent.
         if let Some(old) = old.filter(|old| old.live) {
-            fields = keep_unknown::<T::Row>(&old.fields, fields);
+            fields = preserve_unknown_fields::<T::Row>(&old.fields, fields);
         }
-        self.rows.insert(physical, Pending::put::<T>(fields, &row));
+        self.rows.insert(physical, PendingWrite::put::<T>(fields, &row));
         Ok(Ok(()))
     }
 
     /// Writes a record without reading it first. Only for tables without indexes or sets.
     ///
     /// # Errors
-    /// An [`Abort`], to be passed on with `?`.
-    pub fn put_blind<T: Blind>(&mut self, key: &T::Key, row: &T::Row) -> Result<(), Abort> {
+    /// An [`AbortError`], to be passed on with `?`.
+    pub fn put_blind<T: BlindWriteTable>(&mut self, key: &T::Key, row: &T::Row) -> Result<(), AbortError> {
         if self.level() < T::SINCE {
-            return Err(Cause::Level(T::NAME).into());
+            return Err(AbortCause::LevelTooLow(T::NAME).into());
         }
         let physical = layout::row_key(T::ID, &key.to_bytes());
-        self.rows.insert(physical, Pending::put::<T>(row.encode_fields(), row));
+        self.rows.insert(physical, PendingWrite::put::<T>(row.encode_fields(), row));
         Ok(())
     }
 
     /// Deletes a record. Returns whether a live record existed.
     ///
     /// # Errors
-    /// An [`Abort`], to be passed on with `?`.
-    pub fn delete<T: Table>(&mut self, key: &T::Key) -> Result<bool, Abort> {
+    /// An [`AbortError`], to be passed on with `?`.
+    pub fn delete<T: Table>(&mut self, key: &T::Key) -> Result<bool, AbortError> {
         let physical = layout::row_key(T::ID, &key.to_bytes());
         let live = self.get::<T>(key)?.is_some();
-        if let Some(old) = self.present(&physical)? {
+        if let Some(old) = self.find_existing(&physical)? {
             self.remove::<T>(key, physical, &old.fields)?;
         }
         Ok(live)
@@ -226,34 +226,34 @@ impl<'a> Tx<'a> {
     }
 
     /// Adds an event to a chain. It is written only if the transaction commits.
-    pub fn audit(&mut self, chain: &Chain, event: Event) {
+    pub fn audit(&mut self, chain: &AuditChain, event: EncodedEvent) {
         self.audit.push(wire::AuditEvent { chain: chain.name().to_owned(), body: event.0 });
     }
 
     /// Removes the events `from` to `through` of a chain, at most [`crate::audit::MAX_PRUNED`] of them. Does nothing
     /// unless `from` is the oldest remaining event. `checkpoint` attests to the head after `through`.
-    pub fn prune_audit(&mut self, chain: &Chain, from: u64, through: u64, checkpoint: Vec<u8>) {
+    pub fn prune_audit(&mut self, chain: &AuditChain, from: u64, through: u64, checkpoint: Vec<u8>) {
         let chain = chain.name().to_owned();
-        self.of_audit.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune { chain, from, through, checkpoint }));
+        self.audit_mutations.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune { chain, from, through, checkpoint }));
     }
 
     /// Removes the body of an event; the chain can still be verified.
-    pub fn erase_audit(&mut self, chain: &Chain, number: u64) {
+    pub fn erase_audit(&mut self, chain: &AuditChain, number: u64) {
         let chain = chain.name().to_owned();
-        self.of_audit.push(wire::mutation::Kind::AuditErase(wire::AuditErase { chain, number }));
+        self.audit_mutations.push(wire::mutation::Kind::AuditErase(wire::AuditErase { chain, number }));
     }
 
     /// Seals a field of the record of `T` at `key`, with a fresh nonce on every attempt.
     ///
     /// # Errors
     /// When the node is sealed.
-    pub fn seal<T: Table>(&self, key: &T::Key, plain: &[u8]) -> Result<Sealed, Abort> {
+    pub fn seal<T: Table>(&self, key: &T::Key, plain: &[u8]) -> Result<SealedValue, AbortError> {
         Ok(self.view.sealer.seal(&layout::row_key(T::ID, &key.to_bytes()), plain)?)
     }
 
     /// Raises the cluster level; a lower or equal one changes nothing. Later writes of this transaction already use the
     /// new level.
-    pub fn raise_level(&mut self, level: Level) {
+    pub fn raise_level(&mut self, level: ClusterLevel) {
         self.level = Some(level);
     }
 
@@ -263,36 +263,36 @@ impl<'a> Tx<'a> {
     }
 
     /// Adds index entries for an existing record, without changing the record.
-    pub(crate) fn enter(&mut self, physical: Vec<u8>, typed: &[u8], entries: Vec<IndexEntry>) -> Result<(), Abort> {
-        let revision = self.view.raw(&physical)?.map(|raw| raw.revision);
+    pub(crate) fn add_index_entries(&mut self, physical: Vec<u8>, typed: &[u8], entries: Vec<IndexEntry>) -> Result<(), AbortError> {
+        let revision = self.view.get_raw(&physical)?.map(|raw| raw.revision);
         self.guard(physical, revision);
         self.index.extend(entries.into_iter().map(|entry| (entry.key, Some(typed.to_vec()))));
         Ok(())
     }
 
     /// Returns the record at a physical key as this transaction sees it, including expired records.
-    fn present(&self, physical: &[u8]) -> Result<Option<Present>, Abort> {
+    fn find_existing(&self, physical: &[u8]) -> Result<Option<ExistingRecord>, AbortError> {
         let now = self.view.now();
         Ok(match self.rows.get(physical) {
-            Some(Pending::Put { fields, expires }) => {
-                Some(Present { fields: fields.clone(), live: expires.is_none_or(|at| now < at) })
+            Some(PendingWrite::Put { fields, expires }) => {
+                Some(ExistingRecord { fields: fields.clone(), live: expires.is_none_or(|at| now < at) })
             }
-            Some(Pending::Deleted) => None,
-            None => self.base(physical)?.map(|raw| Present { live: raw.live(now), fields: raw.fields }),
+            Some(PendingWrite::Deleted) => None,
+            None => self.read_base(physical)?.map(|raw| ExistingRecord { live: raw.is_live(now), fields: raw.fields }),
         })
     }
 
     /// Returns the typed key of the record that owns a unique index key, expired or not. Guards the index entry.
-    fn holder(&self, entry: &[u8]) -> Result<Option<Vec<u8>>, Abort> {
+    fn find_unique_key_owner(&self, entry: &[u8]) -> Result<Option<Vec<u8>>, AbortError> {
         if let Some(own) = self.index.get(entry) {
             return Ok(own.clone());
         }
         let value = self.view.kv.get(Keyspace::State, entry)?;
-        self.guard(entry.to_vec(), value.as_deref().and_then(layout::revision_of));
-        Ok(value.map(|value| layout::index_of(&value).to_vec()))
+        self.guard(entry.to_vec(), value.as_deref().and_then(layout::parse_revision));
+        Ok(value.map(|value| layout::parse_index_target(&value).to_vec()))
     }
 
-    fn remove<T: Table>(&mut self, key: &T::Key, physical: Vec<u8>, old: &[u8]) -> Result<(), Abort> {
+    fn remove<T: Table>(&mut self, key: &T::Key, physical: Vec<u8>, old: &[u8]) -> Result<(), AbortError> {
         let row = decode::<T>(old)?;
         let mut entries = Vec::new();
         T::Indexes::entries(key, &row, self.level(), &mut entries);
@@ -300,19 +300,19 @@ impl<'a> Tx<'a> {
             self.index.insert(entry.key, None);
         }
         self.touch_sets::<T>(key, Some(&row));
-        self.rows.insert(physical, Pending::Deleted);
+        self.rows.insert(physical, PendingWrite::Deleted);
         Ok(())
     }
 
     fn touch_sets<T: Table>(&mut self, key: &T::Key, row: Option<&T::Row>) {
         let mut epochs = Vec::new();
-        if let Some(row) = row.filter(|_| !Mutant::EpochUntouched.lives()) {
+        if let Some(row) = row.filter(|_| !Mutant::EpochUntouched.is_active()) {
             T::Sets::epochs(key, row, self.level(), &mut epochs);
         }
         self.touched.extend(epochs);
     }
 }
 
-fn decode<T: Table>(fields: &[u8]) -> Result<T::Row, Abort> {
-    T::Row::decode_fields(fields).map_err(|_| Abort::corrupt(T::NAME))
+fn decode<T: Table>(fields: &[u8]) -> Result<T::Row, AbortError> {
+    T::Row::decode_fields(fields).map_err(|_| AbortError::corrupt(T::NAME))
 }

@@ -4,18 +4,18 @@ use std::collections::BTreeSet;
 
 use zeroize::Zeroizing;
 
-use crate::apply::Position;
-use crate::audit::{self, Base, Head, StoredEvent};
-use crate::fill;
-use crate::ids::{Level, Revision, TableId, Timestamp};
+use crate::apply::ApplyPosition;
+use crate::audit::{self, ChainBase, ChainHead, StoredEvent};
+use crate::backfill;
+use crate::ids::{ClusterLevel, Revision, TableId, Timestamp};
 use crate::key::Key;
-use crate::kv::{Keyspace, Pair, ReadKv, prefix_end};
+use crate::kv::{Keyspace, KvPair, ReadKv, prefix_end};
 use crate::layout::{self, RowValue};
-use crate::read::{Abort, Read};
+use crate::read::{AbortError, Read};
 use crate::row::Row;
-use crate::seal::{Sealed, Sealer};
+use crate::seal::{SealedValue, Sealer};
 use crate::table::{
-    Index, Marker, Set, Stored, Table, Through, Unique, index_entry, index_is_declared, set_is_declared,
+    Index, Marker, RecordSet, StoredRecord, Table, SetAccessPath, UniqueIndex, index_entry_key, is_index_declared, is_set_declared,
 };
 
 /// Reads from one snapshot at one cluster time.
@@ -23,24 +23,24 @@ pub struct View<'a> {
     pub(crate) kv: &'a dyn ReadKv,
     pub(crate) sealer: &'a dyn Sealer,
     now: Timestamp,
-    position: Position,
+    position: ApplyPosition,
 }
 
 /// A record as stored. It may have expired.
-pub(crate) struct Raw {
+pub(crate) struct RawRecord {
     pub(crate) revision: Revision,
     pub(crate) expires: Option<Timestamp>,
     pub(crate) fields: Vec<u8>,
 }
 
-impl Raw {
-    pub(crate) fn live(&self, now: Timestamp) -> bool {
+impl RawRecord {
+    pub(crate) fn is_live(&self, now: Timestamp) -> bool {
         self.expires.is_none_or(|at| now < at)
     }
 
-    pub(crate) fn decode<T: Table>(&self, key: T::Key) -> Result<Stored<T>, Abort> {
-        let row = T::Row::decode_fields(&self.fields).map_err(|_| Abort::corrupt(T::NAME))?;
-        Ok(Stored { key, row, revision: self.revision })
+    pub(crate) fn decode<T: Table>(&self, key: T::Key) -> Result<StoredRecord<T>, AbortError> {
+        let row = T::Row::decode_fields(&self.fields).map_err(|_| AbortError::corrupt(T::NAME))?;
+        Ok(StoredRecord { key, row, revision: self.revision })
     }
 }
 
@@ -49,45 +49,45 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When the apply position cannot be read.
-    pub fn open(kv: &'a dyn ReadKv, sealer: &'a dyn Sealer, now: Timestamp) -> Result<Self, Abort> {
-        let position = Position::read(kv)?;
+    pub fn open(kv: &'a dyn ReadKv, sealer: &'a dyn Sealer, now: Timestamp) -> Result<Self, AbortError> {
+        let position = ApplyPosition::read(kv)?;
         Ok(Self { kv, sealer, now: now.max(position.clock), position })
     }
 
     /// Returns the apply position, which was read from the snapshot itself.
     #[must_use]
-    pub const fn position(&self) -> Position {
+    pub const fn position(&self) -> ApplyPosition {
         self.position
     }
 
-    pub(crate) fn raw(&self, physical: &[u8]) -> Result<Option<Raw>, Abort> {
+    pub(crate) fn get_raw(&self, physical: &[u8]) -> Result<Option<RawRecord>, AbortError> {
         let Some(value) = self.kv.get(Keyspace::State, physical)? else { return Ok(None) };
         let parsed = RowValue::parse(&value)?;
-        Ok(Some(Raw { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() }))
+        Ok(Some(RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() }))
     }
 
     /// Returns the stored records or index entries of a set, in key order.
-    pub(crate) fn pairs_of_set<S: Set>(&self, of: &[u8]) -> Result<Vec<Pair>, Abort> {
+    pub(crate) fn scan_set<S: RecordSet>(&self, of: &[u8]) -> Result<Vec<KvPair>, AbortError> {
         // Every write of a member touches the set's epoch, so a set without an epoch is empty. Reading the epoch is
         // much cheaper than a prefix scan. However, a set that is newer than its table may hold records written before
         // it had an epoch.
-        let is_as_old = S::SINCE.0 <= <S::Of as Table>::SINCE.0;
-        if is_as_old && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, of))?.is_none() {
+        let is_as_old_as_table = S::SINCE.0 <= <S::Table as Table>::SINCE.0;
+        if is_as_old_as_table && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, of))?.is_none() {
             return Ok(Vec::new());
         }
-        let prefix = match S::THROUGH {
-            Through::Primary => layout::row_key(S::Of::ID, of),
-            Through::Index(index) => layout::index_key(index, of),
+        let prefix = match S::ACCESS_PATH {
+            SetAccessPath::Primary => layout::row_key(S::Table::ID, of),
+            SetAccessPath::Index(index) => layout::index_key(index, of),
         };
         Ok(self.kv.prefix(Keyspace::State, &prefix)?)
     }
 
     /// Returns the typed keys of a set's records without duplicates, ordered by the table's key or by the set's index.
-    pub(crate) fn set_keys<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Vec<u8>>, Abort> {
-        let pairs = self.pairs_of_set::<S>(&of.to_bytes())?.into_iter();
-        Ok(match S::THROUGH {
-            Through::Primary => pairs.map(|(key, _)| layout::typed_part(&key).to_vec()).collect(),
-            Through::Index(_) => distinct(pairs.map(|(_, value)| layout::index_of(&value).to_vec())),
+    pub(crate) fn list_set_keys<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<Vec<u8>>, AbortError> {
+        let pairs = self.scan_set::<S>(&of.to_bytes())?.into_iter();
+        Ok(match S::ACCESS_PATH {
+            SetAccessPath::Primary => pairs.map(|(key, _)| layout::typed_part(&key).to_vec()).collect(),
+            SetAccessPath::Index(_) => deduplicate(pairs.map(|(_, value)| layout::parse_index_target(&value).to_vec())),
         })
     }
 
@@ -101,7 +101,7 @@ impl<'a> View<'a> {
         prefix: &impl Key,
         after: Option<&T::Key>,
         limit: usize,
-    ) -> Result<Vec<Stored<T>>, Abort> {
+    ) -> Result<Vec<StoredRecord<T>>, AbortError> {
         let prefix = layout::row_key(T::ID, &prefix.to_bytes());
         let mut from = prefix.clone();
         if let Some(after) = after {
@@ -113,13 +113,13 @@ impl<'a> View<'a> {
         let end = prefix_end(&prefix);
         let mut out = Vec::new();
         while out.len() < limit {
-            let step = (limit - out.len()).clamp(16, 1024);
-            let pairs = self.kv.range(Keyspace::State, &from, &end, step)?;
-            let done = pairs.len() < step;
+            let batch_size = (limit - out.len()).clamp(16, 1024);
+            let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
+            let done = pairs.len() < batch_size;
             for (key, value) in pairs {
                 let parsed = RowValue::parse(&value)?;
-                let raw = Raw { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() };
-                if raw.live(self.now) && out.len() < limit {
+                let raw = RawRecord { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() };
+                if raw.is_live(self.now) && out.len() < limit {
                     out.push(raw.decode(T::Key::from_bytes(layout::typed_part(&key))?)?);
                 }
                 from = key;
@@ -136,13 +136,13 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn scan_index<I: Index>(&self, prefix: &impl Key) -> Result<Vec<Stored<I::Of>>, Abort> {
-        const { assert!(index_is_declared::<I>(), "not an index of its table") }
-        fill::readable::<I::Of>(self, I::ID, I::NAME)?;
+    pub fn scan_index<I: Index>(&self, prefix: &impl Key) -> Result<Vec<StoredRecord<I::Table>>, AbortError> {
+        const { assert!(is_index_declared::<I>(), "not an index of its table") }
+        backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
         let entries = self.kv.prefix(Keyspace::State, &layout::index_key(I::ID, &prefix.to_bytes()))?;
         let mut out = Vec::with_capacity(entries.len());
-        for typed in distinct(entries.into_iter().map(|(_, value)| layout::index_of(&value).to_vec())) {
-            out.extend(self.get::<I::Of>(&<I::Of as Table>::Key::from_bytes(&typed)?)?);
+        for typed in deduplicate(entries.into_iter().map(|(_, value)| layout::parse_index_target(&value).to_vec())) {
+            out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(&typed)?)?);
         }
         Ok(out)
     }
@@ -156,28 +156,28 @@ impl<'a> View<'a> {
     pub fn page_index<I: Index>(
         &self,
         prefix: &impl Key,
-        after: Option<(&I::Key, &<I::Of as Table>::Key)>,
+        after: Option<(&I::Key, &<I::Table as Table>::Key)>,
         limit: usize,
-    ) -> Result<Vec<Stored<I::Of>>, Abort> {
-        const { assert!(index_is_declared::<I>(), "not an index of its table") }
-        fill::readable::<I::Of>(self, I::ID, I::NAME)?;
+    ) -> Result<Vec<StoredRecord<I::Table>>, AbortError> {
+        const { assert!(is_index_declared::<I>(), "not an index of its table") }
+        backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
         let prefix = layout::index_key(I::ID, &prefix.to_bytes());
         let end = prefix_end(&prefix);
         let mut from = prefix;
-        if let Some((found_by, record)) = after {
-            let mut next = index_entry::<I>(found_by, record);
+        if let Some((lookup_key, record)) = after {
+            let mut next = index_entry_key::<I>(lookup_key, record);
             next.push(0);
             // A cursor from elsewhere, such as another realm, must not move the start back before the prefix.
             from = from.max(next);
         }
         let mut out = Vec::new();
         while out.len() < limit {
-            let step = (limit - out.len()).clamp(16, 1024);
-            let pairs = self.kv.range(Keyspace::State, &from, &end, step)?;
-            let done = pairs.len() < step;
+            let batch_size = (limit - out.len()).clamp(16, 1024);
+            let pairs = self.kv.range(Keyspace::State, &from, &end, batch_size)?;
+            let done = pairs.len() < batch_size;
             for (key, value) in pairs {
                 if out.len() < limit {
-                    out.extend(self.get::<I::Of>(&<I::Of as Table>::Key::from_bytes(layout::index_of(&value))?)?);
+                    out.extend(self.get::<I::Table>(&<I::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?)?);
                 }
                 from = key;
                 from.push(0);
@@ -194,21 +194,21 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn count_index<I: Index>(&self, prefix: &impl Key, limit: usize) -> Result<usize, Abort> {
-        const { assert!(index_is_declared::<I>(), "not an index of its table") }
-        fill::readable::<I::Of>(self, I::ID, I::NAME)?;
+    pub fn count_index<I: Index>(&self, prefix: &impl Key, limit: usize) -> Result<usize, AbortError> {
+        const { assert!(is_index_declared::<I>(), "not an index of its table") }
+        backfill::ensure_index_readable::<I::Table>(self, I::ID, I::NAME)?;
         let from = layout::index_key(I::ID, &prefix.to_bytes());
         Ok(self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?.len())
     }
 
     /// Returns the keys of the records of `T` that were written after `since`, up to this view, each once. Returns
     /// `None` if this replica does not know them. The caller must then read the table from this view, and can later
-    /// query changes from this view's revision (see [`crate::changed`]).
+    /// query changes from this view's revision (see [`crate::changed_keys`]).
     ///
     /// # Errors
     /// When a key cannot be decoded as a key of this table.
-    pub fn changed<T: Table>(&self, since: Revision) -> Result<Option<Vec<T::Key>>, Abort> {
-        let keys = self.kv.changed(T::ID, since);
+    pub fn changed_keys<T: Table>(&self, since: Revision) -> Result<Option<Vec<T::Key>>, AbortError> {
+        let keys = self.kv.changed_keys(T::ID, since);
         keys.map(|keys| keys.iter().map(|key| T::Key::from_bytes(key)).collect()).transpose()
     }
 
@@ -216,7 +216,7 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn markers<M: Marker>(&self, prefix: &impl Key, limit: usize) -> Result<Vec<M::Key>, Abort> {
+    pub fn list_markers<M: Marker>(&self, prefix: &impl Key, limit: usize) -> Result<Vec<M::Key>, AbortError> {
         let from = layout::marker_key(M::ID, &prefix.to_bytes());
         let pairs = self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?;
         pairs.iter().map(|(key, _)| M::Key::from_bytes(layout::typed_part(key))).collect()
@@ -227,16 +227,16 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn markers_after<M: Marker>(
+    pub fn list_markers_after<M: Marker>(
         &self,
         prefix: &impl Key,
         after: Option<&[u8]>,
         limit: usize,
-    ) -> Result<Vec<(M::Key, Revision)>, Abort> {
+    ) -> Result<Vec<(M::Key, Revision)>, AbortError> {
         let first = layout::marker_key(M::ID, &prefix.to_bytes());
         let from = after.map(|key| [layout::marker_key(M::ID, key), vec![0]].concat()).filter(|from| *from > first);
         let pairs = self.kv.range(Keyspace::State, from.as_ref().unwrap_or(&first), &prefix_end(&first), limit)?;
-        let revision = |value: &[u8]| layout::revision_of(value).ok_or_else(|| Abort::corrupt("marker"));
+        let revision = |value: &[u8]| layout::parse_revision(value).ok_or_else(|| AbortError::corrupt("marker"));
         pairs.iter().map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, revision(value)?))).collect()
     }
 
@@ -244,7 +244,7 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn count(&self, table: TableId) -> Result<usize, Abort> {
+    pub fn count(&self, table: TableId) -> Result<usize, AbortError> {
         Ok(self.kv.prefix(Keyspace::State, &layout::row_key(table, &[]))?.len())
     }
 
@@ -252,23 +252,23 @@ impl<'a> View<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn audit_head(&self, chain: &str) -> Result<Head, Abort> {
-        self.kv.get(Keyspace::State, &audit::head_key(chain))?.map_or(Ok(Head::EMPTY), |bytes| Head::parse(&bytes))
+    pub fn audit_head(&self, chain: &str) -> Result<ChainHead, AbortError> {
+        self.kv.get(Keyspace::State, &audit::head_key(chain))?.map_or(Ok(ChainHead::EMPTY), |bytes| ChainHead::parse(&bytes))
     }
 
     /// Returns the base at which an audit chain starts.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn audit_base(&self, chain: &str) -> Result<Base, Abort> {
-        self.kv.get(Keyspace::State, &audit::base_key(chain))?.map_or(Ok(Base::WHOLE), |bytes| Base::parse(&bytes))
+    pub fn audit_base(&self, chain: &str) -> Result<ChainBase, AbortError> {
+        self.kv.get(Keyspace::State, &audit::base_key(chain))?.map_or(Ok(ChainBase::UNPRUNED), |bytes| ChainBase::parse(&bytes))
     }
 
     /// Returns at most `limit` events of a chain, starting at number `from`.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn audit_events(&self, chain: &str, from: u64, limit: usize) -> Result<Vec<StoredEvent>, Abort> {
+    pub fn audit_events(&self, chain: &str, from: u64, limit: usize) -> Result<Vec<StoredEvent>, AbortError> {
         let start = audit::event_key(chain, from);
         let end = prefix_end(&audit::events_prefix(chain));
         let pairs = self.kv.range(Keyspace::State, &start, &end, limit)?;
@@ -278,7 +278,7 @@ impl<'a> View<'a> {
 }
 
 /// Removes duplicates, keeping the first occurrence. A record can have several keys in an index.
-pub(crate) fn distinct(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
+pub(crate) fn deduplicate(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
     let mut seen = BTreeSet::new();
     keys.filter(|key| seen.insert(key.clone())).collect()
 }
@@ -288,49 +288,49 @@ impl Read for View<'_> {
         self
     }
 
-    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
-        let raw = self.raw(&layout::row_key(T::ID, &key.to_bytes()))?;
-        raw.filter(|raw| raw.live(self.now)).map(|raw| raw.decode(key.clone())).transpose()
+    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
+        let raw = self.get_raw(&layout::row_key(T::ID, &key.to_bytes()))?;
+        raw.filter(|raw| raw.is_live(self.now)).map(|raw| raw.decode(key.clone())).transpose()
     }
 
-    fn find<U: Unique>(&self, key: &U::Key) -> Result<Option<Stored<U::Of>>, Abort> {
-        const { assert!(U::UNIQUE && index_is_declared::<U>(), "not a unique index of its table") }
+    fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError> {
+        const { assert!(U::UNIQUE && is_index_declared::<U>(), "not a unique index of its table") }
         let Some(value) = self.kv.get(Keyspace::State, &layout::index_key(U::ID, &key.to_bytes()))? else {
             return Ok(None);
         };
-        let of = <U::Of as Table>::Key::from_bytes(layout::index_of(&value))?;
-        self.get::<U::Of>(&of)
+        let of = <U::Table as Table>::Key::from_bytes(layout::parse_index_target(&value))?;
+        self.get::<U::Table>(&of)
     }
 
-    fn all<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Stored<S::Of>>, Abort> {
-        const { assert!(set_is_declared::<S>(), "not a set of its table") }
-        fill::set_readable::<S>(self)?;
+    fn all<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+        const { assert!(is_set_declared::<S>(), "not a set of its table") }
+        backfill::ensure_set_readable::<S>(self)?;
         let mut out = Vec::new();
-        for key in self.set_keys::<S>(of)? {
-            out.extend(self.get::<S::Of>(&<S::Of as Table>::Key::from_bytes(&key)?)?);
+        for key in self.list_set_keys::<S>(of)? {
+            out.extend(self.get::<S::Table>(&<S::Table as Table>::Key::from_bytes(&key)?)?);
         }
         Ok(out)
     }
 
-    fn count_bound<S: Set>(&self, of: &S::Prefix) -> Result<usize, Abort> {
-        const { assert!(set_is_declared::<S>(), "not a set of its table") }
-        fill::set_readable::<S>(self)?;
-        Ok(self.set_keys::<S>(of)?.len())
+    fn count_bound<S: RecordSet>(&self, of: &S::Prefix) -> Result<usize, AbortError> {
+        const { assert!(is_set_declared::<S>(), "not a set of its table") }
+        backfill::ensure_set_readable::<S>(self)?;
+        Ok(self.list_set_keys::<S>(of)?.len())
     }
 
-    fn epoch<S: Set>(&self, of: &S::Prefix) -> Result<Option<Revision>, Abort> {
-        const { assert!(set_is_declared::<S>(), "not a set of its table") }
-        fill::set_readable::<S>(self)?;
+    fn epoch<S: RecordSet>(&self, of: &S::Prefix) -> Result<Option<Revision>, AbortError> {
+        const { assert!(is_set_declared::<S>(), "not a set of its table") }
+        backfill::ensure_set_readable::<S>(self)?;
         let value = self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, &of.to_bytes()))?;
-        Ok(value.as_deref().and_then(layout::revision_of))
+        Ok(value.as_deref().and_then(layout::parse_revision))
     }
 
-    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, Abort> {
+    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError> {
         let value = self.kv.get(Keyspace::State, &layout::marker_key(M::ID, &key.to_bytes()))?;
-        Ok(value.as_deref().and_then(layout::revision_of))
+        Ok(value.as_deref().and_then(layout::parse_revision))
     }
 
-    fn open<T: Table>(&self, key: &T::Key, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, Abort> {
+    fn open<T: Table>(&self, key: &T::Key, sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, AbortError> {
         Ok(self.sealer.open(&layout::row_key(T::ID, &key.to_bytes()), sealed)?)
     }
 
@@ -342,7 +342,7 @@ impl Read for View<'_> {
         self.position.applied
     }
 
-    fn level(&self) -> Level {
+    fn level(&self) -> ClusterLevel {
         self.position.level
     }
 }

@@ -4,7 +4,7 @@ use prost::{Message, Oneof};
 
 /// An evaluated transaction.
 #[derive(Clone, PartialEq, Message)]
-pub struct Entry {
+pub struct TxEntry {
     /// The attempt ID, 16 bytes.
     #[prost(bytes = "vec", tag = "1")]
     pub attempt: Vec<u8>,
@@ -48,7 +48,7 @@ pub mod guard {
     pub enum Kind {
         /// The value at the key has this revision.
         #[prost(message, tag = "1")]
-        Unchanged(super::At),
+        Unchanged(super::KeyRevision),
         /// There is no value at the key.
         #[prost(bytes = "vec", tag = "2")]
         Absent(Vec<u8>),
@@ -63,7 +63,7 @@ pub mod guard {
 
 /// A key at a revision.
 #[derive(Clone, PartialEq, Message)]
-pub struct At {
+pub struct KeyRevision {
     /// The physical key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,
@@ -114,7 +114,7 @@ pub mod mutation {
         /// Removes the body of an audit event.
         #[prost(message, tag = "9")]
         AuditErase(super::AuditErase),
-        /// Removes an epoch or a marker. Written from level [`PEOPLE`](crate::Level::PEOPLE) on.
+        /// Removes an epoch or a marker. Written from level [`PEOPLE`](crate::Level::RELEASE_0_3) on.
         #[prost(bytes = "vec", tag = "10")]
         Forget(Vec<u8>),
     }
@@ -142,7 +142,7 @@ pub struct IndexPut {
     pub key: Vec<u8>,
     /// The record's typed key.
     #[prost(bytes = "vec", tag = "2")]
-    pub of: Vec<u8>,
+    pub record_key: Vec<u8>,
 }
 
 /// An expired record to remove atomically with its index entries.
@@ -210,7 +210,7 @@ pub struct OutcomeRecord {
     /// The timestamp of the attempt's entry, in ms.
     #[prost(uint64, tag = "2")]
     pub stamp_ms: u64,
-    /// The encoded [`crate::apply::Verdict`].
+    /// The encoded [`crate::apply::ApplyVerdict`].
     #[prost(uint32, tag = "3")]
     pub verdict: u32,
     /// The key of the guard that failed.

@@ -4,64 +4,64 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::agreement::{Agreement, AgreementStatus, EVERY_MS, Finding, Standing, standing};
+use raft_store_core::agreement::{AgreementOutcome, AgreementStatus, ROUND_INTERVAL_MS, StateHash, ReplicaVerdict, evaluate_replica};
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{Request, Revision, Store, TxDecision, View};
+use raft_store_core::{StoreRequest, Revision, Store, TxDecision, View};
 use tokio_util::sync::CancellationToken;
 
-use super::{AgreementMetrics, Hashed, begin, look, rows};
+use super::{AgreementMetrics, HashReport, begin_round, load_status, rows};
 use crate::cluster::Cluster;
 
 /// Interval between checks of the latest round.
-const LOOK: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between attempts to report a hash or to start a round.
-const AGAIN: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The background tasks that start agreement rounds, report hashes and quarantine this node.
-pub(crate) struct Agreeing {
+pub(crate) struct AgreementTasks {
     pub(crate) cluster: Arc<Cluster>,
     /// The store handle for the node's own tasks, which works even when the node is quarantined.
-    pub(crate) inside: Store,
+    pub(crate) internal_store: Store,
     pub(crate) metrics: AgreementMetrics,
     pub(crate) stop: CancellationToken,
 }
 
 /// Asks every member to hash its state, and returns the log index at which they do so. `missed` is a pending round that
-/// must not be joined; see [`Agreeing::missed`].
-pub(crate) async fn ask(
+/// must not be joined; see [`AgreementTasks::find_missed_round`].
+pub(crate) async fn request_round(
     cluster: &Cluster,
     store: &Store,
-    cx: &Request,
+    cx: &StoreRequest,
     reason: &str,
     missed: Option<Revision>,
 ) -> Result<Revision, ClusterError> {
     let voters = cluster.voters();
     let mut learners: Vec<u64> = cluster.members().into_iter().map(|(node, _)| node).collect();
     learners.retain(|node| !voters.contains(node));
-    let asked = store.transact(cx, |tx| {
-        Ok(match begin(tx, reason, &voters, &learners, missed)? {
+    let requested = store.transact(cx, |tx| {
+        Ok(match begin_round(tx, reason, &voters, &learners, missed)? {
             None => TxDecision::Commit(None),
             joined => TxDecision::NoWrite(joined),
         })
     });
-    let done = asked.await?;
-    Ok(done.answer.unwrap_or(done.revision))
+    let response = requested.await?;
+    Ok(response.value.unwrap_or(response.revision))
 }
 
-impl Agreeing {
+impl AgreementTasks {
     /// Starts the tasks; they end when `stop` is cancelled.
     pub(crate) fn start(self) {
         let this = Arc::new(self);
-        let (answering, beginning) = (Arc::clone(&this), Arc::clone(&this));
-        tokio::spawn(async move { answering.answer().await });
-        tokio::spawn(async move { beginning.begin().await });
+        let (reporter, scheduler) = (Arc::clone(&this), Arc::clone(&this));
+        tokio::spawn(async move { reporter.report_hashes().await });
+        tokio::spawn(async move { scheduler.schedule_rounds().await });
         tokio::spawn(async move {
-            let mut ticks = tokio::time::interval(LOOK);
+            let mut ticks = tokio::time::interval(CHECK_INTERVAL);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             loop {
                 tokio::select! {
                     () = this.stop.cancelled() => return,
-                    _ = ticks.tick() => this.look().await,
+                    _ = ticks.tick() => this.check_latest_round().await,
                 }
             }
         });
@@ -69,13 +69,13 @@ impl Agreeing {
 
     /// Starts rounds: hourly if this node is the leader, after this node has installed a snapshot, and to replace a
     /// round that this node has missed.
-    async fn begin(&self) {
-        let started = self.cluster.env.boot();
+    async fn schedule_rounds(&self) {
+        let started = self.cluster.env.boot_time();
         let mut installed = self.cluster.shared.stats.snapshots_installed.get();
         let mut missed_before = None;
-        while tokio::time::timeout(AGAIN, self.stop.cancelled()).await.is_err() {
+        while tokio::time::timeout(RETRY_INTERVAL, self.stop.cancelled()).await.is_err() {
             let installs = self.cluster.shared.stats.snapshots_installed.get();
-            let missed = self.missed();
+            let missed = self.find_missed_round();
             // The state shows a new round shortly before the hasher is notified of it, so only two consecutive checks
             // prove a miss.
             let surely_missed = missed.is_some() && missed == missed_before;
@@ -84,12 +84,12 @@ impl Agreeing {
                 format!("node {} installed a snapshot", self.cluster.node)
             } else if surely_missed {
                 format!("node {} was away when the last one began", self.cluster.node)
-            } else if self.cluster.raft.as_leader().is_ok() && self.hourly_is_due(started) {
+            } else if self.cluster.raft.as_leader().is_ok() && self.is_hourly_round_due(started) {
                 "hourly".to_owned()
             } else {
                 continue;
             };
-            match ask(&self.cluster, &self.inside, &Request::new("agreement"), &reason, missed).await {
+            match request_round(&self.cluster, &self.internal_store, &StoreRequest::new("agreement"), &reason, missed).await {
                 Ok(_) => installed = installs,
                 Err(error) => tracing::warn!(%error, "failed to start a comparison of the replicas"),
             }
@@ -98,111 +98,111 @@ impl Agreeing {
 
     /// Returns the latest round if this node can never report for it: the round arrived in a snapshot or before a
     /// restart, so its log entry will not be applied here again.
-    fn missed(&self) -> Option<Revision> {
-        let round = self.seen()?.round.filter(|round| round.agreement == Agreement::Pending)?;
-        let silent = round.asked.iter().any(|asked| asked.node.0 == self.cluster.node && asked.finding.is_none());
+    fn find_missed_round(&self) -> Option<Revision> {
+        let round = self.status()?.round.filter(|round| round.outcome == AgreementOutcome::Pending)?;
+        let silent = round.participants.iter().any(|requested| requested.node.0 == self.cluster.node && requested.hash.is_none());
         let at = Revision(round.index);
-        (silent && !self.cluster.shared.hasher.was_told(at)).then_some(at)
+        (silent && !self.cluster.shared.hasher.has_reached(at)).then_some(at)
     }
 
     /// Returns whether the hourly round is due. Before the first round, the hour counts from the start of this process.
-    fn hourly_is_due(&self, started: Duration) -> bool {
-        let every = Duration::from_millis(EVERY_MS);
-        match self.seen() {
+    fn is_hourly_round_due(&self, started: Duration) -> bool {
+        let every = Duration::from_millis(ROUND_INTERVAL_MS);
+        match self.status() {
             Some(AgreementStatus { round: Some(round), .. }) => {
-                self.cluster.shared.clock.now() >= round.began.plus_ms(EVERY_MS)
+                self.cluster.shared.clock.now() >= round.started_at.plus_ms(ROUND_INTERVAL_MS)
             }
-            _ => self.cluster.env.boot().saturating_sub(started) >= every,
+            _ => self.cluster.env.boot_time().saturating_sub(started) >= every,
         }
     }
 
     /// Writes the hasher's results to the log. Each is retried until it is written or its round is over.
-    async fn answer(&self) {
-        let Some(mut found) = self.cluster.shared.hasher.found.lock().take() else { return };
+    async fn report_hashes(&self) {
+        let Some(mut receiver) = self.cluster.shared.hasher.receiver.lock().take() else { return };
         loop {
             let hashed = tokio::select! {
                 () = self.stop.cancelled() => return,
-                hashed = found.recv() => hashed,
+                hashed = receiver.recv() => hashed,
             };
             let Some(hashed) = hashed else { return };
-            self.metrics.seconds.set(hashed.took.as_secs_f64());
-            let told = self.tell(&hashed);
-            if let Finding::Unreadable(why) = &hashed.found {
+            self.metrics.seconds.set(hashed.duration.as_secs_f64());
+            let report = self.report_hash(&hashed);
+            if let StateHash::Unreadable(why) = &hashed.hash {
                 tracing::error!(index = hashed.index.0, %why, "this node's state cannot be read");
                 // This node is quarantined even if its report could not be written.
-                drop(tokio::time::timeout(Duration::from_secs(10), told).await);
-                self.leave(&format!("its state cannot be read: {why}")).await;
+                drop(tokio::time::timeout(Duration::from_secs(10), report).await);
+                self.enter_quarantine(&format!("its state cannot be read: {why}")).await;
             } else {
-                told.await;
+                report.await;
             }
         }
     }
 
-    async fn tell(&self, hashed: &Hashed) {
+    async fn report_hash(&self, hashed: &HashReport) {
         let node = self.cluster.node;
         loop {
-            let request = Request::new("agreement");
-            let told = self.inside.transact(&request, |tx| {
-                let news = rows::answer(tx, node, hashed)?;
-                Ok(if news { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
+            let request = StoreRequest::new("agreement");
+            let report = self.internal_store.transact(&request, |tx| {
+                let is_written = rows::record_hash(tx, node, hashed)?;
+                Ok(if is_written { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
             });
-            match told.await {
+            match report.await {
                 Ok(_) => return,
                 Err(error) => tracing::warn!(%error, "failed to write this node's hash for a comparison of the replicas"),
             }
-            if tokio::time::timeout(AGAIN, self.stop.cancelled()).await.is_ok() {
+            if tokio::time::timeout(RETRY_INTERVAL, self.stop.cancelled()).await.is_ok() {
                 return;
             }
         }
     }
 
-    fn seen(&self) -> Option<AgreementStatus> {
-        self.cluster.agreement_seen()
+    fn status(&self) -> Option<AgreementStatus> {
+        self.cluster.local_agreement_status()
     }
 
     /// Acts on the latest round: updates metrics, records which nodes must not be elected, and quarantines this node if
     /// its state differs from the majority's.
-    async fn look(&self) {
-        self.metrics.quarantined.set(i64::from(self.cluster.quarantine.has_left()));
-        let Some(seen) = self.seen() else { return };
-        self.metrics.verified_index.set(i64::try_from(seen.verified.0).unwrap_or(i64::MAX));
-        self.metrics.verified_time.set(Duration::from_millis(seen.verified.1.0).as_secs_f64());
-        let Some(round) = seen.round else { return };
-        let bad = matches!(round.agreement, Agreement::Minority | Agreement::NoMajority);
-        if bad && self.metrics.mismatch.get() == 0 {
-            tracing::error!(index = round.index, agreement = round.agreement.name(), "the replicas differ");
+    async fn check_latest_round(&self) {
+        self.metrics.quarantined.set(i64::from(self.cluster.quarantine.is_active()));
+        let Some(status) = self.status() else { return };
+        self.metrics.verified_index.set(i64::try_from(status.verified.0).unwrap_or(i64::MAX));
+        self.metrics.verified_time.set(Duration::from_millis(status.verified.1.0).as_secs_f64());
+        let Some(round) = status.round else { return };
+        let is_mismatch = matches!(round.outcome, AgreementOutcome::Minority | AgreementOutcome::NoMajority);
+        if is_mismatch && self.metrics.mismatch.get() == 0 {
+            tracing::error!(index = round.index, agreement = round.outcome.name(), "the replicas differ");
         }
-        self.metrics.mismatch.set(i64::from(bad));
-        let wrong = round
-            .asked
+        self.metrics.mismatch.set(i64::from(is_mismatch));
+        let diverged = round
+            .participants
             .iter()
-            .filter(|node| matches!(standing(node, &round.asked), Standing::Differs | Standing::Damaged));
-        self.cluster.quarantine.note_wrong(wrong.map(|node| node.node.0).collect());
-        let own = round.asked.iter().find(|node| node.node.0 == self.cluster.node);
-        if own.is_some_and(|own| standing(own, &round.asked) == Standing::Differs) {
-            let why = format!("at index {} its state differs from that of a majority", round.index);
-            self.leave(&why).await;
+            .filter(|node| matches!(evaluate_replica(node, &round.participants), ReplicaVerdict::Differs | ReplicaVerdict::Damaged));
+        self.cluster.quarantine.set_diverged(diverged.map(|node| node.node.0).collect());
+        let own = round.participants.iter().find(|node| node.node.0 == self.cluster.node);
+        if own.is_some_and(|own| evaluate_replica(own, &round.participants) == ReplicaVerdict::Differs) {
+            let reason = format!("at index {} its state differs from that of a majority", round.index);
+            self.enter_quarantine(&reason).await;
         }
     }
 
     /// Quarantines this node. If it is the leader and there are other voters, it transfers leadership first.
-    async fn leave(&self, reason: &str) {
+    async fn enter_quarantine(&self, reason: &str) {
         let cluster = &self.cluster;
-        while !cluster.quarantine.has_left() && !self.stop.is_cancelled() {
+        while !cluster.quarantine.is_active() && !self.stop.is_cancelled() {
             let others = cluster.voters().iter().any(|voter| *voter != cluster.node);
             if cluster.raft.as_leader().is_err() || !others {
                 cluster.raft.runtime_config().elect(false);
                 let (shared, quarantine) = (Arc::clone(&cluster.shared), Arc::clone(&cluster.quarantine));
                 let reason = reason.to_owned();
-                let left = cluster.env.blocking(move || quarantine.leave(&shared.database, &reason));
-                drop(left.await);
+                let quarantined = cluster.env.spawn_blocking(move || quarantine.enter(&shared.database, &reason));
+                drop(quarantined.await);
                 self.metrics.quarantined.set(1);
                 return;
             }
             tracing::error!(%reason, "transferring leadership");
             if let Err(error) = cluster.transfer_as_leader(0).await {
                 tracing::error!(%error, "failed to transfer leadership; retrying");
-                tokio::time::sleep(LOOK).await;
+                tokio::time::sleep(CHECK_INTERVAL).await;
             }
         }
     }
@@ -210,11 +210,11 @@ impl Agreeing {
 
 impl Cluster {
     /// Returns the agreement status according to this replica's own state.
-    pub(crate) fn agreement_seen(&self) -> Option<AgreementStatus> {
+    pub(crate) fn local_agreement_status(&self) -> Option<AgreementStatus> {
         let kv = self.shared.view().ok()?;
         let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
-        let mut seen = look(&view).ok()?;
-        seen.left = self.quarantine.reason();
-        Some(seen)
+        let mut status = load_status(&view).ok()?;
+        status.quarantine_reason = self.quarantine.reason();
+        Some(status)
     }
 }

@@ -10,105 +10,105 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use raft_store_core::Revision;
-use raft_store_core::agreement::Finding;
+use raft_store_core::agreement::StateHash;
 use tokio::sync::mpsc;
 
-use crate::machine::{Shared, digest_of, scrub_log};
+use crate::machine::{SharedState, compute_digest, scrub_log};
 
 /// How long to work between pauses. Short compared with the duration of a request.
-const SLICE: Duration = Duration::from_millis(4);
+const WORK_SLICE: Duration = Duration::from_millis(4);
 /// Each pause is this many times as long as the preceding work, so hashing uses at most a quarter of one core and of
 /// the disk.
-const REST: u32 = 3;
+const PAUSE_FACTOR: u32 = 3;
 /// Maximum length of a pause, however long the slice took, so that a shutdown is noticed.
-const LONGEST_REST: Duration = Duration::from_millis(50);
+const MAX_PAUSE: Duration = Duration::from_millis(50);
 
 /// This node's hash at a round's log index.
 #[derive(Clone, Debug)]
-pub(crate) struct Hashed {
+pub(crate) struct HashReport {
     pub(crate) index: Revision,
-    pub(crate) found: Finding,
-    pub(crate) took: Duration,
+    pub(crate) hash: StateHash,
+    pub(crate) duration: Duration,
 }
 
 /// Hashes the state in the background, for the latest round only.
-pub(crate) struct Hasher {
-    newest: AtomicU64,
+pub(crate) struct StateHasher {
+    latest_round: AtomicU64,
     stopped: AtomicBool,
     running: Mutex<Option<JoinHandle<()>>>,
-    results: mpsc::UnboundedSender<Hashed>,
+    sender: mpsc::UnboundedSender<HashReport>,
     /// Taken by the task that reports the hashes.
-    pub(crate) found: Mutex<Option<mpsc::UnboundedReceiver<Hashed>>>,
+    pub(crate) receiver: Mutex<Option<mpsc::UnboundedReceiver<HashReport>>>,
 }
 
-impl Default for Hasher {
+impl Default for StateHasher {
     fn default() -> Self {
         let (results, found) = mpsc::unbounded_channel();
         Self {
-            newest: AtomicU64::new(0),
+            latest_round: AtomicU64::new(0),
             stopped: AtomicBool::new(false),
             running: Mutex::default(),
-            results,
-            found: Mutex::new(Some(found)),
+            sender: results,
+            receiver: Mutex::new(Some(found)),
         }
     }
 }
 
-impl Hasher {
+impl StateHasher {
     /// Takes a snapshot of the current state, at `index`, and hashes it in the background. Returns once the snapshot is
     /// taken, which takes as long as starting a thread. Hashing for an older round is abandoned.
-    pub(crate) fn hash_here(shared: &Arc<Shared>, index: Revision) {
+    pub(crate) fn start_hashing(shared: &Arc<SharedState>, index: Revision) {
         let this = &shared.hasher;
-        this.newest.store(index.0, Ordering::SeqCst);
+        this.latest_round.store(index.0, Ordering::SeqCst);
         if !shared.env.has_threads() {
-            return Self::hash(shared, index, || (), &mut Unmetered);
+            return Self::hash(shared, index, || (), &mut NoopPacer);
         }
-        let (held, holds) = sync_channel::<()>(0);
+        let (snapshot_taken, snapshot_ready) = sync_channel::<()>(0);
         let shared = Arc::clone(shared);
         let thread = std::thread::Builder::new().name("hash".to_owned()).spawn(move || {
-            let mut pace = Pace { goes_on: || shared.hasher.goes_on(index), since: Instant::now() };
-            let held = || {
+            let mut pace = DutyCyclePacer { should_continue: || shared.hasher.should_continue(index), since: Instant::now() };
+            let snapshot_taken = || {
                 // An error means that apply is no longer waiting.
-                let _ = held.send(());
+                let _ = snapshot_taken.send(());
             };
-            Self::hash(&shared, index, held, &mut pace);
+            Self::hash(&shared, index, snapshot_taken, &mut pace);
         });
         match thread {
             Ok(thread) => {
                 // An error means that the thread has already exited.
-                let _ = holds.recv();
+                let _ = snapshot_ready.recv();
                 *this.running.lock() = Some(thread);
             }
             Err(error) => tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash"),
         }
     }
 
-    /// Hashes the state as of this call. Calls `held` once the snapshot is taken.
-    fn hash(shared: &Shared, index: Revision, held: impl FnOnce(), meter: &mut impl Meter) {
-        let started = shared.env.boot();
+    /// Hashes the state as of this call. Calls `snapshot_taken` once the snapshot is taken.
+    fn hash(shared: &SharedState, index: Revision, snapshot_taken: impl FnOnce(), pacer: &mut impl Pacer) {
+        let started = shared.env.boot_time();
         let view = shared.view();
-        held();
+        snapshot_taken();
         let read = || -> io::Result<Option<[u8; 32]>> {
-            let Some(digest) = digest_of(&view?, meter)? else { return Ok(None) };
-            Ok(scrub_log(shared, meter)?.then_some(digest))
+            let Some(digest) = compute_digest(&view?, pacer)? else { return Ok(None) };
+            Ok(scrub_log(shared, pacer)?.then_some(digest))
         };
         let found = match read() {
-            Ok(Some(digest)) => Finding::Digest(digest),
+            Ok(Some(digest)) => StateHash::Digest(digest),
             Ok(None) => return,
-            Err(error) => Finding::Unreadable(error.to_string()),
+            Err(error) => StateHash::Unreadable(error.to_string()),
         };
-        let took = shared.env.boot().saturating_sub(started);
+        let duration = shared.env.boot_time().saturating_sub(started);
         // The receiver is gone when the node is stopping.
-        drop(shared.hasher.results.send(Hashed { index, found, took }));
+        drop(shared.hasher.sender.send(HashReport { index, hash: found, duration }));
     }
 
     /// Returns whether this process has reached the round at `index`.
-    pub(crate) fn was_told(&self, index: Revision) -> bool {
-        self.newest.load(Ordering::SeqCst) >= index.0
+    pub(crate) fn has_reached(&self, index: Revision) -> bool {
+        self.latest_round.load(Ordering::SeqCst) >= index.0
     }
 
-    fn goes_on(&self, index: Revision) -> bool {
-        self.newest.load(Ordering::SeqCst) == index.0 && !self.stopped.load(Ordering::SeqCst)
+    fn should_continue(&self, index: Revision) -> bool {
+        self.latest_round.load(Ordering::SeqCst) == index.0 && !self.stopped.load(Ordering::SeqCst)
     }
 
     /// Cancels hashing in progress and waits until it has released its view.
@@ -121,25 +121,25 @@ impl Hasher {
 }
 
 /// Alternates short work slices with longer pauses.
-struct Pace<F> {
-    goes_on: F,
+struct DutyCyclePacer<F> {
+    should_continue: F,
     since: Instant,
 }
 
 /// Throttles a long scan, which calls it between small pieces of work.
-pub(crate) trait Meter {
+pub(crate) trait Pacer {
     /// Pauses if a pause is due, and returns whether to continue.
-    fn meter(&mut self) -> ControlFlow<()>;
+    fn pace(&mut self) -> ControlFlow<()>;
 }
 
-impl<F: FnMut() -> bool> Meter for Pace<F> {
-    fn meter(&mut self) -> ControlFlow<()> {
+impl<F: FnMut() -> bool> Pacer for DutyCyclePacer<F> {
+    fn pace(&mut self) -> ControlFlow<()> {
         let worked = self.since.elapsed();
-        if worked >= SLICE {
-            if !(self.goes_on)() {
+        if worked >= WORK_SLICE {
+            if !(self.should_continue)() {
                 return ControlFlow::Break(());
             }
-            std::thread::sleep((worked * REST).min(LONGEST_REST));
+            std::thread::sleep((worked * PAUSE_FACTOR).min(MAX_PAUSE));
             self.since = Instant::now();
         }
         ControlFlow::Continue(())
@@ -147,10 +147,10 @@ impl<F: FnMut() -> bool> Meter for Pace<F> {
 }
 
 /// A pacer that never pauses.
-pub(crate) struct Unmetered;
+pub(crate) struct NoopPacer;
 
-impl Meter for Unmetered {
-    fn meter(&mut self) -> ControlFlow<()> {
+impl Pacer for NoopPacer {
+    fn pace(&mut self) -> ControlFlow<()> {
         ControlFlow::Continue(())
     }
 }

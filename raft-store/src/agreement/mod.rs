@@ -6,14 +6,14 @@
 //! quarantines itself; a leader transfers leadership first. If no digest has a majority, every node raises an alarm and
 //! none is quarantined, because the correct state is unknown. A node that restarts during a round does not report.
 
-mod duty;
+mod tasks;
 mod hasher;
 mod metrics;
 mod quarantine;
 mod rows;
 
-pub(crate) use duty::{Agreeing, ask};
-pub(crate) use hasher::{Hashed, Hasher, Meter, Unmetered};
+pub(crate) use tasks::{AgreementTasks, request_round};
+pub(crate) use hasher::{HashReport, StateHasher, Pacer, NoopPacer};
 pub(crate) use metrics::AgreementMetrics;
 pub(crate) use quarantine::Quarantine;
-pub(crate) use rows::{TABLES, asks_for_hash, begin, look};
+pub(crate) use rows::{TABLES, is_round_start, begin_round, load_status};

@@ -10,26 +10,26 @@ use parking_lot::Mutex;
 use crate::disk::Database;
 
 /// The meta record that stores the reason, so that the quarantine survives a restart.
-const KEPT: &str = "quarantine";
+const META_KEY: &str = "quarantine";
 /// The remedy shown to the operator.
-pub(crate) const REJOIN: &str = "stop this node, remove it with `woadctl cluster remove` on another node, empty its \
+pub(crate) const REJOIN_HINT: &str = "stop this node, remove it with `woadctl cluster remove` on another node, empty its \
     data directory, and let it join again as a new node";
 
 /// Whether this node is quarantined, and which nodes the latest round found to have diverged.
 #[derive(Default)]
 pub(crate) struct Quarantine {
-    left: AtomicBool,
+    active: AtomicBool,
     reason: Mutex<Option<String>>,
-    wrong: Mutex<BTreeSet<u64>>,
+    diverged: Mutex<BTreeSet<u64>>,
 }
 
 impl Quarantine {
     /// Loads the quarantine state from the database.
     pub(crate) fn open(database: &Database) -> io::Result<Arc<Self>> {
         let this = Self::default();
-        if let Some(reason) = database.meta(KEPT)? {
+        if let Some(reason) = database.meta(META_KEY)? {
             let reason = String::from_utf8_lossy(&reason).into_owned();
-            tracing::error!(%reason, "this node was quarantined earlier and stays out of service: {REJOIN}");
+            tracing::error!(%reason, "this node was quarantined earlier and stays out of service: {REJOIN_HINT}");
             this.set(reason);
         }
         Ok(Arc::new(this))
@@ -37,21 +37,21 @@ impl Quarantine {
 
     fn set(&self, reason: String) {
         *self.reason.lock() = Some(reason);
-        self.left.store(true, Ordering::SeqCst);
+        self.active.store(true, Ordering::SeqCst);
     }
 
     /// Quarantines this node. This takes effect in this process even if the reason cannot be stored.
-    pub(crate) fn leave(&self, database: &Database, reason: &str) {
-        tracing::error!(%reason, "this node is quarantined and leaves service: {REJOIN}");
+    pub(crate) fn enter(&self, database: &Database, reason: &str) {
+        tracing::error!(%reason, "this node is quarantined and leaves service: {REJOIN_HINT}");
         self.set(reason.to_owned());
-        if let Err(error) = database.set_meta(KEPT, reason.as_bytes()) {
+        if let Err(error) = database.set_meta(META_KEY, reason.as_bytes()) {
             tracing::error!(%error, "failed to store the reason for this node's quarantine");
         }
     }
 
     /// Returns whether this node is quarantined.
-    pub(crate) fn has_left(&self) -> bool {
-        self.left.load(Ordering::SeqCst)
+    pub(crate) fn is_active(&self) -> bool {
+        self.active.load(Ordering::SeqCst)
     }
 
     /// Returns the reason for the quarantine, if any.
@@ -60,12 +60,12 @@ impl Quarantine {
     }
 
     /// Records the nodes that the latest round found to have diverged.
-    pub(super) fn note_wrong(&self, nodes: BTreeSet<u64>) {
-        *self.wrong.lock() = nodes;
+    pub(super) fn set_diverged(&self, nodes: BTreeSet<u64>) {
+        *self.diverged.lock() = nodes;
     }
 
     /// Returns whether a node is known here to have diverged, and therefore must not lead.
-    pub(crate) fn is_wrong(&self, node: u64) -> bool {
-        self.wrong.lock().contains(&node)
+    pub(crate) fn is_diverged(&self, node: u64) -> bool {
+        self.diverged.lock().contains(&node)
     }
 }

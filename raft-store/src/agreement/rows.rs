@@ -1,13 +1,13 @@
 //! The replicated records of agreement: one for the latest round, and one for each node's latest hash report.
 
 use prost::Message;
-use raft_store_core::agreement::{Agreement, AgreementStatus, Asked, Finding, JOINED_MS, LASTS_MS, Round, judge};
-use raft_store_core::apply::{Applied, Verdict};
+use raft_store_core::agreement::{AgreementOutcome, AgreementStatus, RoundParticipant, StateHash, ROUND_JOIN_WINDOW_MS, ROUND_TIMEOUT_MS, AgreementRound, evaluate_round};
+use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::{
-    Abort, Declared, Key, NodeId, Read, Revision, Stored, Table, TableId, Timestamp, Tx, layout, wire,
+    AbortError, TableDescriptor, Key, NodeId, Read, Revision, StoredRecord, Table, TableId, Timestamp, Tx, layout, wire,
 };
 
-use super::Hashed;
+use super::HashReport;
 
 /// The latest round, at the empty key. Its revision is the log index at which all members hash their state.
 pub(crate) struct Rounds;
@@ -15,7 +15,7 @@ pub(crate) struct Rounds;
 #[derive(Clone, PartialEq, Message)]
 pub(crate) struct RoundRow {
     #[prost(uint64, tag = "1")]
-    began_ms: u64,
+    started_ms: u64,
     #[prost(string, tag = "2")]
     reason: String,
     #[prost(uint64, repeated, tag = "3")]
@@ -39,10 +39,10 @@ impl Table for Rounds {
 }
 
 /// The latest hash report of each node.
-pub(crate) struct Answers;
+pub(crate) struct HashReports;
 
 #[derive(Clone, PartialEq, Message)]
-pub(crate) struct AnswerRow {
+pub(crate) struct HashReportRow {
     /// The log index of the round that the report belongs to.
     #[prost(uint64, tag = "1")]
     round: u64,
@@ -55,9 +55,9 @@ pub(crate) struct AnswerRow {
     took_ms: u64,
 }
 
-impl Table for Answers {
+impl Table for HashReports {
     type Key = u64;
-    type Row = AnswerRow;
+    type Row = HashReportRow;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = TableId(31);
@@ -65,81 +65,81 @@ impl Table for Answers {
 }
 
 /// The tables of this module.
-pub(crate) const TABLES: [Declared; 2] = [Declared::of::<Rounds>(), Declared::of::<Answers>()];
+pub(crate) const TABLES: [TableDescriptor; 2] = [TableDescriptor::for_table::<Rounds>(), TableDescriptor::for_table::<HashReports>()];
 
 /// Returns whether an applied entry starts a round. This node must then hash its state at this index.
-pub(crate) fn asks_for_hash(entry: &wire::Entry, applied: &Applied) -> bool {
-    if applied.verdict != Verdict::Committed || applied.duplicate {
+pub(crate) fn is_round_start(entry: &wire::TxEntry, applied: &AppliedEntry) -> bool {
+    if applied.verdict != ApplyVerdict::Committed || applied.duplicate {
         return false;
     }
     entry.mutations.iter().any(|change| match &change.kind {
         Some(wire::mutation::Kind::Put(put)) => {
-            layout::id_of(&put.key) == Some(Rounds::ID.0) && put.key == layout::row_key(Rounds::ID, &().to_bytes())
+            layout::parse_id(&put.key) == Some(Rounds::ID.0) && put.key == layout::row_key(Rounds::ID, &().to_bytes())
         }
         _ => false,
     })
 }
 
-fn answer_of(read: &impl Read, node: u64, voter: bool, round: Revision) -> Result<Asked, Abort> {
-    let row = read.get::<Answers>(&node)?.map(|stored| stored.row).filter(|row| row.round == round.0);
+fn load_participant(read: &impl Read, node: u64, voter: bool, round: Revision) -> Result<RoundParticipant, AbortError> {
+    let row = read.get::<HashReports>(&node)?.map(|stored| stored.row).filter(|row| row.round == round.0);
     let took_ms = row.as_ref().map_or(0, |row| row.took_ms);
-    let finding = row.map(|row| match row.digest.try_into() {
-        Ok(digest) => Finding::Digest(digest),
-        Err(_) => Finding::Unreadable(row.error),
+    let hash = row.map(|row| match row.digest.try_into() {
+        Ok(digest) => StateHash::Digest(digest),
+        Err(_) => StateHash::Unreadable(row.error),
     });
-    Ok(Asked { node: NodeId(node), voter, finding, took_ms })
+    Ok(RoundParticipant { node: NodeId(node), voter, hash, took_ms })
 }
 
-fn round_of(read: &impl Read, stored: &Stored<Rounds>) -> Result<Round, Abort> {
+fn load_round(read: &impl Read, stored: &StoredRecord<Rounds>) -> Result<AgreementRound, AbortError> {
     let row = &stored.row;
-    let began = Timestamp(row.began_ms);
-    let mut asked = Vec::new();
+    let started_at = Timestamp(row.started_ms);
+    let mut participants = Vec::new();
     for (nodes, voter) in [(&row.voters, true), (&row.learners, false)] {
         for node in nodes {
-            asked.push(answer_of(read, *node, voter, stored.revision)?);
+            participants.push(load_participant(read, *node, voter, stored.revision)?);
         }
     }
-    let agreement = judge(&asked, read.now() >= began.plus_ms(LASTS_MS));
-    Ok(Round { index: stored.revision.0, began, reason: row.reason.clone(), asked, agreement })
+    let outcome = evaluate_round(&participants, read.now() >= started_at.plus_ms(ROUND_TIMEOUT_MS));
+    Ok(AgreementRound { index: stored.revision.0, started_at, reason: row.reason.clone(), participants, outcome })
 }
 
 /// Loads the latest round and the latest agreement. This node's quarantine reason is not part of the replicated state.
-pub(crate) fn look(read: &impl Read) -> Result<AgreementStatus, Abort> {
+pub(crate) fn load_status(read: &impl Read) -> Result<AgreementStatus, AbortError> {
     let Some(stored) = read.get::<Rounds>(&())? else { return Ok(AgreementStatus::default()) };
-    let round = round_of(read, &stored)?;
-    let verified = if round.agreement == Agreement::Agreed {
-        (round.index, round.began)
+    let round = load_round(read, &stored)?;
+    let verified = if round.outcome == AgreementOutcome::Agreed {
+        (round.index, round.started_at)
     } else {
         (stored.row.verified_index, Timestamp(stored.row.verified_ms))
     };
-    Ok(AgreementStatus { round: Some(round), verified, left: None })
+    Ok(AgreementStatus { round: Some(round), verified, quarantine_reason: None })
 }
 
-/// Starts a round, or returns a pending round to join instead: one younger than [`JOINED_MS`] that the caller has not
+/// Starts a round, or returns a pending round to join instead: one younger than [`ROUND_JOIN_WINDOW_MS`] that the caller has not
 /// missed.
-pub(crate) fn begin(
+pub(crate) fn begin_round(
     tx: &mut Tx<'_>,
     reason: &str,
     voters: &[u64],
     learners: &[u64],
     missed: Option<Revision>,
-) -> Result<Option<Revision>, Abort> {
+) -> Result<Option<Revision>, AbortError> {
     let now = tx.now();
-    let before = look(tx)?;
-    if let Some(round) = &before.round
-        && round.agreement == Agreement::Pending
-        && now < round.began.plus_ms(JOINED_MS)
+    let previous = load_status(tx)?;
+    if let Some(round) = &previous.round
+        && round.outcome == AgreementOutcome::Pending
+        && now < round.started_at.plus_ms(ROUND_JOIN_WINDOW_MS)
         && missed != Some(Revision(round.index))
     {
         return Ok(Some(Revision(round.index)));
     }
     let row = RoundRow {
-        began_ms: now.0,
+        started_ms: now.0,
         reason: reason.to_owned(),
         voters: voters.to_vec(),
         learners: learners.to_vec(),
-        verified_index: before.verified.0,
-        verified_ms: before.verified.1.0,
+        verified_index: previous.verified.0,
+        verified_ms: previous.verified.1.0,
     };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Rounds>((), row)?;
@@ -147,21 +147,21 @@ pub(crate) fn begin(
 }
 
 /// Writes a node's hash report. Returns `false`, and writes nothing, if its round is no longer the latest.
-pub(super) fn answer(tx: &mut Tx<'_>, node: u64, hashed: &Hashed) -> Result<bool, Abort> {
+pub(super) fn record_hash(tx: &mut Tx<'_>, node: u64, hashed: &HashReport) -> Result<bool, AbortError> {
     if tx.get::<Rounds>(&())?.map(|stored| stored.revision) != Some(hashed.index) {
         return Ok(false);
     }
-    let (digest, error) = match &hashed.found {
-        Finding::Digest(digest) => (digest.to_vec(), String::new()),
-        Finding::Unreadable(why) => (Vec::new(), why.chars().take(MAX_WHY).collect()),
+    let (digest, error) = match &hashed.hash {
+        StateHash::Digest(digest) => (digest.to_vec(), String::new()),
+        StateHash::Unreadable(reason) => (Vec::new(), reason.chars().take(MAX_ERROR_CHARS).collect()),
     };
-    let took_ms = u64::try_from(hashed.took.as_millis()).unwrap_or(u64::MAX);
-    let _ = tx.put::<Answers>(node, AnswerRow { round: hashed.index.0, digest, error, took_ms })?;
+    let took_ms = u64::try_from(hashed.duration.as_millis()).unwrap_or(u64::MAX);
+    let _ = tx.put::<HashReports>(node, HashReportRow { round: hashed.index.0, digest, error, took_ms })?;
     Ok(true)
 }
 
 /// Maximum number of characters stored from a storage error message.
-const MAX_WHY: usize = 512;
+const MAX_ERROR_CHARS: usize = 512;
 
 #[cfg(test)]
 mod tests {
@@ -171,62 +171,62 @@ mod tests {
 
     use super::*;
 
-    fn found(index: u64, byte: u8) -> Hashed {
-        Hashed { index: Revision(index), found: Finding::Digest([byte; 32]), took: Duration::ZERO }
+    fn hash_report(index: u64, byte: u8) -> HashReport {
+        HashReport { index: Revision(index), hash: StateHash::Digest([byte; 32]), duration: Duration::ZERO }
     }
 
-    fn began(store: &MemoryStore) -> Option<Revision> {
-        began_by(store, None)
+    fn start_test_round(store: &MemoryStore) -> Option<Revision> {
+        start_test_round_after_miss(store, None)
     }
 
-    fn began_by(store: &MemoryStore, missed: Option<Revision>) -> Option<Revision> {
-        store.run(|tx| begin(tx, "test", &[1, 2, 3], &[4], missed).map(TxDecision::Commit)).unwrap()
+    fn start_test_round_after_miss(store: &MemoryStore, missed: Option<Revision>) -> Option<Revision> {
+        store.run(|tx| begin_round(tx, "test", &[1, 2, 3], &[4], missed).map(TxDecision::Commit)).unwrap()
     }
 
-    fn looked(store: &MemoryStore) -> AgreementStatus {
-        store.look(|view| look(view)).unwrap()
+    fn status_in(store: &MemoryStore) -> AgreementStatus {
+        store.with_view(|view| load_status(view)).unwrap()
     }
 
-    fn says(store: &MemoryStore, node: u64, hashed: &Hashed) -> bool {
-        store.run(|tx| answer(tx, node, hashed).map(TxDecision::Commit)).unwrap()
+    fn submit_report(store: &MemoryStore, node: u64, hashed: &HashReport) -> bool {
+        store.run(|tx| record_hash(tx, node, hashed).map(TxDecision::Commit)).unwrap()
     }
 
     #[test]
-    fn whoever_missed_a_round_begins_another_and_the_next_joins_that_one() {
+    fn node_that_missed_a_round_starts_another_which_the_next_request_joins() {
         let store = MemoryStore::new(Timestamp(1_000), TABLES);
-        assert_eq!(began(&store), None);
-        let missed = Some(Revision(looked(&store).round.unwrap().index));
-        assert_eq!(began_by(&store, missed), None);
-        let second = Some(Revision(looked(&store).round.unwrap().index));
+        assert_eq!(start_test_round(&store), None);
+        let missed = Some(Revision(status_in(&store).round.unwrap().index));
+        assert_eq!(start_test_round_after_miss(&store, missed), None);
+        let second = Some(Revision(status_in(&store).round.unwrap().index));
         assert!(second > missed);
-        assert_eq!(began_by(&store, missed), second);
+        assert_eq!(start_test_round_after_miss(&store, missed), second);
     }
 
     #[test]
-    fn a_round_collects_its_own_answers_and_what_was_verified_outlives_it() {
+    fn round_collects_only_its_own_reports_and_the_verified_index_outlives_it() {
         let store = MemoryStore::new(Timestamp(1_000), TABLES);
-        assert_eq!(began(&store), None);
-        let first = looked(&store).round.unwrap();
-        assert_eq!(began(&store), Some(Revision(first.index)), "asked again, it is joined");
+        assert_eq!(start_test_round(&store), None);
+        let first = status_in(&store).round.unwrap();
+        assert_eq!(start_test_round(&store), Some(Revision(first.index)), "asked again, it is joined");
         for node in 1..=4 {
-            assert!(says(&store, node, &found(first.index, 7)));
+            assert!(submit_report(&store, node, &hash_report(first.index, 7)));
         }
-        let seen = looked(&store);
-        assert_eq!(seen.round.unwrap().agreement, Agreement::Agreed);
+        let seen = status_in(&store);
+        assert_eq!(seen.round.unwrap().outcome, AgreementOutcome::Agreed);
         assert_eq!(seen.verified, (first.index, Timestamp(1_000)));
 
         store.set_now(Timestamp(50_000));
-        assert_eq!(began(&store), None);
-        let seen = looked(&store);
+        assert_eq!(start_test_round(&store), None);
+        let seen = status_in(&store);
         assert_eq!(seen.verified, (first.index, Timestamp(1_000)));
         let second = seen.round.unwrap();
-        assert!(second.asked.iter().all(|node| node.finding.is_none()), "old answers count no more");
-        assert!(!says(&store, 1, &found(first.index, 7)), "too late for the first");
+        assert!(second.participants.iter().all(|node| node.hash.is_none()), "old answers count no more");
+        assert!(!submit_report(&store, 1, &hash_report(first.index, 7)), "too late for the first");
         for (node, byte) in [(1, 1), (2, 2), (3, 1)] {
-            assert!(says(&store, node, &found(second.index, byte)));
+            assert!(submit_report(&store, node, &hash_report(second.index, byte)));
         }
-        let seen = looked(&store);
-        assert_eq!(seen.round.unwrap().agreement, Agreement::Minority);
+        let seen = status_in(&store);
+        assert_eq!(seen.round.unwrap().outcome, AgreementOutcome::Minority);
         assert_eq!(seen.verified.0, first.index);
     }
 }

@@ -6,14 +6,14 @@ use openraft::EntryPayload;
 use prost::Message;
 use raft_store_core::apply::decode;
 
-use super::plain;
-use crate::convert::record_to;
+use super::framing;
+use crate::convert::entry_to_proto;
 use crate::disk::LogStore;
 use crate::types::Entry;
 
 /// An error from copying log entries.
 #[derive(Debug, thiserror::Error)]
-pub enum LogError {
+pub enum LogCopyError {
     /// The requested entries were purged.
     #[error("the log entries directly after entry {0} were purged")]
     Purged(u64),
@@ -38,7 +38,7 @@ pub struct LogCopy {
 }
 
 /// Returns the cluster time of an entry, in ms.
-pub(crate) fn stamp_of(entry: &Entry) -> Option<u64> {
+pub(crate) fn entry_timestamp(entry: &Entry) -> Option<u64> {
     match &entry.payload {
         EntryPayload::Normal(proposal) => decode(&proposal.0).map(|entry| entry.stamp_ms),
         _ => None,
@@ -46,20 +46,20 @@ pub(crate) fn stamp_of(entry: &Entry) -> Option<u64> {
 }
 
 impl LogCopy {
-    pub(super) fn read(log: &LogStore, after: u64, applied: u64, max_bytes: usize) -> Result<Option<Self>, LogError> {
+    pub(super) fn read(log: &LogStore, after: u64, applied: u64, max_bytes: usize) -> Result<Option<Self>, LogCopyError> {
         if applied <= after {
             return Ok(None);
         }
-        let entries = log.committed(after + 1, applied + 1, max_bytes)?;
-        let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Err(LogError::Purged(after)) };
+        let entries = log.read_committed(after + 1, applied + 1, max_bytes)?;
+        let (Some(first), Some(last)) = (entries.first(), entries.last()) else { return Err(LogCopyError::Purged(after)) };
         if first.log_id.index != after + 1 {
-            return Err(LogError::Purged(after));
+            return Err(LogCopyError::Purged(after));
         }
         let mut plain = Vec::new();
         for entry in &entries {
-            plain::push(&mut plain, &record_to(entry).encode_to_vec());
+            framing::write_part(&mut plain, &entry_to_proto(entry).encode_to_vec());
         }
-        let times_ms = entries.iter().find_map(stamp_of).zip(entries.iter().rev().find_map(stamp_of));
+        let times_ms = entries.iter().find_map(entry_timestamp).zip(entries.iter().rev().find_map(entry_timestamp));
         Ok(Some(Self {
             first: first.log_id.index,
             last: last.log_id.index,

@@ -2,16 +2,16 @@
 
 /// The part of the log that is retained for backups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct KeepLog {
+pub struct BackupLogRetention {
     /// The index of the last entry that is stored safely elsewhere.
     pub after: u64,
     /// Maximum number of log bytes to retain.
-    pub at_most: u64,
+    pub max_bytes: u64,
 }
 
-impl KeepLog {
+impl BackupLogRetention {
     /// Returns whether the entry at `index` may be purged, given that `followed_by` bytes were appended after it.
-    pub(crate) const fn lets_go(self, index: u64, followed_by: u64) -> bool {
-        index <= self.after || followed_by > self.at_most
+    pub(crate) const fn allows_purge(self, index: u64, followed_by: u64) -> bool {
+        index <= self.after || followed_by > self.max_bytes
     }
 }

@@ -2,18 +2,18 @@
 
 mod log;
 mod log_retention;
-pub(crate) mod plain;
+pub(crate) mod framing;
 mod state;
 
 use std::sync::Arc;
 
-use raft_store_core::{Freshness, Request, StoreError, View};
+use raft_store_core::{Freshness, StoreRequest, StoreError, View};
 use zeroize::Zeroizing;
 
-pub(crate) use log::stamp_of;
-pub use log::{LogCopy, LogError};
-pub use log_retention::KeepLog;
-pub use state::{Piece, StateCopy};
+pub(crate) use log::entry_timestamp;
+pub use log::{LogCopy, LogCopyError};
+pub use log_retention::BackupLogRetention;
+pub use state::{StatePiece, StateCopy};
 
 use crate::cluster::Cluster;
 use crate::recovery::INCARNATION_BITS;
@@ -57,11 +57,11 @@ impl BackupSource {
     ///
     /// # Errors
     /// When no quorum responds in time, or the disk fails.
-    pub async fn state(&self, cx: &Request) -> Result<StateCopy, StoreError> {
-        self.cluster.inside.view(cx, Freshness::Linearizable, |_| Ok(())).await?;
+    pub async fn copy_state(&self, cx: &StoreRequest) -> Result<StateCopy, StoreError> {
+        self.cluster.internal_store.view(cx, Freshness::Linearizable, |_| Ok(())).await?;
         let shared = Arc::clone(&self.cluster.shared);
         let (cluster, node) = (self.cluster.id_text.clone(), self.cluster.node);
-        let copied = self.cluster.env.blocking(move || StateCopy::of(&shared, cluster, node)).await;
+        let copied = self.cluster.env.spawn_blocking(move || StateCopy::create(&shared, cluster, node)).await;
         copied.and_then(|copied| copied).map_err(|error| {
             tracing::error!(%error, "the state cannot be copied for a backup");
             StoreError::Stopped
@@ -72,10 +72,10 @@ impl BackupSource {
     /// yet.
     ///
     /// # Errors
-    /// See [`LogError`].
-    pub async fn log(&self, after: u64, max_bytes: usize) -> Result<Option<LogCopy>, LogError> {
+    /// See [`LogCopyError`].
+    pub async fn copy_log(&self, after: u64, max_bytes: usize) -> Result<Option<LogCopy>, LogCopyError> {
         let (log, applied) = (self.cluster.log.clone(), self.cluster.shared.applied_index().0);
-        self.cluster.env.blocking(move || LogCopy::read(&log, after, applied, max_bytes)).await?
+        self.cluster.env.spawn_blocking(move || LogCopy::read(&log, after, applied, max_bytes)).await?
     }
 
     /// Returns the cluster ID.
@@ -102,18 +102,18 @@ impl BackupSource {
     /// leave this machine. Returns `None` on a node without a cluster key.
     #[must_use]
     pub fn cluster_keys(&self) -> Option<Vec<ClusterKey>> {
-        let held = self.cluster.sealer.cluster_key()?;
+        let current = self.cluster.sealer.cluster_key()?;
         let kv = self.cluster.shared.view().ok()?;
         let view = View::open(&kv, &*self.cluster.sealer, self.cluster.shared.clock.now()).ok()?;
-        let earlier = earlier_keys::all(&view).ok()?;
-        let earlier = earlier.into_iter().filter(|key| key.id() != held.id());
-        Some(std::iter::once((*held).clone()).chain(earlier).collect())
+        let earlier = earlier_keys::list(&view).ok()?;
+        let earlier = earlier.into_iter().filter(|key| key.id() != current.id());
+        Some(std::iter::once((*current).clone()).chain(earlier).collect())
     }
 
     /// Keeps log entries above `after` from being purged, as long as they take no more than the given number of bytes.
     /// `None` means that backups need no entries. The setting is lost at a restart, after which no entry is purged for
     /// a few minutes.
-    pub fn keep_log(&self, keep: Option<KeepLog>) {
-        *self.cluster.keep_log.lock() = keep;
+    pub fn set_log_retention(&self, retention: Option<BackupLogRetention>) {
+        *self.cluster.backup_retention.lock() = retention;
     }
 }

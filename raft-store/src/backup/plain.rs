@@ -4,10 +4,10 @@
 use std::io::{self, Read};
 
 /// Maximum size of a part, in bytes. It exceeds the size limit of any record or log entry.
-const MAX_PART: u64 = 16 * 1024 * 1024;
+const MAX_PART_BYTES: u64 = 16 * 1024 * 1024;
 
 /// Appends a part.
-pub(crate) fn push(out: &mut Vec<u8>, part: &[u8]) {
+pub(crate) fn write_part(out: &mut Vec<u8>, part: &[u8]) {
     out.extend_from_slice(&(part.len() as u64).to_be_bytes());
     out.extend_from_slice(part);
 }
@@ -16,8 +16,8 @@ pub(crate) fn push(out: &mut Vec<u8>, part: &[u8]) {
 ///
 /// # Errors
 /// When the input ends within a part, or declares a part that is too long.
-pub(crate) fn next(from: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
-    let malformed = |what: &str| io::Error::new(io::ErrorKind::InvalidData, format!("the copy {what}"));
+pub(crate) fn read_part(from: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
+    let malformed = |problem: &str| io::Error::new(io::ErrorKind::InvalidData, format!("the copy {problem}"));
     let mut length = [0; 8];
     let mut filled = 0;
     while let Some(rest) = length.get_mut(filled..).filter(|rest| !rest.is_empty()) {
@@ -30,7 +30,7 @@ pub(crate) fn next(from: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
         }
     }
     let length = u64::from_be_bytes(length);
-    if length > MAX_PART {
+    if length > MAX_PART_BYTES {
         return Err(malformed("has a part that is too long"));
     }
     let mut part = Vec::new();
@@ -43,19 +43,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_are_read_as_they_were_written_and_a_cut_is_noticed() {
+    fn parts_round_trip_and_truncation_is_detected() {
         let mut out = Vec::new();
         for part in [b"one".as_slice(), b"", b"three"] {
-            push(&mut out, part);
+            write_part(&mut out, part);
         }
         let mut whole = out.as_slice();
-        let read: Vec<_> = std::iter::from_fn(|| next(&mut whole).unwrap()).collect();
+        let read: Vec<_> = std::iter::from_fn(|| read_part(&mut whole).unwrap()).collect();
         assert_eq!(read, [b"one".to_vec(), Vec::new(), b"three".to_vec()]);
         for end in 1..out.len() {
             let mut cut = &out[..end];
             let mut found = 0;
             let outcome = loop {
-                match next(&mut cut) {
+                match read_part(&mut cut) {
                     Ok(Some(_)) => found += 1,
                     other => break other,
                 }
@@ -63,6 +63,6 @@ mod tests {
             let boundary = [11, 19].contains(&end);
             assert_eq!(outcome.is_ok(), boundary, "cut at {end} after {found} parts");
         }
-        assert!(next(&mut [0xff_u8; 20].as_slice()).is_err());
+        assert!(read_part(&mut [0xff_u8; 20].as_slice()).is_err());
     }
 }

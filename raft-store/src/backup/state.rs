@@ -3,15 +3,15 @@
 use std::io;
 use std::sync::Arc;
 
-use super::{CopyPosition, plain};
-use crate::machine::{Chunks, Heading, STATE, Shared, copy_state, position_of};
+use super::{CopyPosition, framing};
+use crate::machine::{ChunkReader, StreamHeader, STATE_FAMILY, SharedState, copy_state, read_position};
 use crate::proto::snapshot_chunk::Part;
 use crate::recovery::INCARNATION_BITS;
 use crate::types::Vote;
 
 /// A batch of records from a copy, as length-prefixed parts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct StatePiece {
     /// `state` or `outcomes`.
     pub section: &'static str,
     /// Alternating keys and values.
@@ -21,18 +21,18 @@ pub struct Piece {
 /// A copy of the state that is read in pieces. It is a RocksDB checkpoint on disk, deleted when this value is dropped,
 /// so a slow reader ties up only some disk space.
 pub struct StateCopy {
-    chunks: Chunks,
+    chunks: ChunkReader,
     position: CopyPosition,
     /// The number of records, as estimated by the database.
     records: u64,
 }
 
 impl StateCopy {
-    pub(super) fn of(shared: &Arc<Shared>, cluster: String, node: u64) -> io::Result<Self> {
+    pub(super) fn create(shared: &Arc<SharedState>, cluster: String, node: u64) -> io::Result<Self> {
         let snapshot = copy_state(shared)?;
-        let position = position_of(&snapshot.snapshot)?;
+        let position = read_position(&snapshot.snapshot)?;
         let last = snapshot.meta.last_log_id.ok_or_else(|| io::Error::other("the state is empty"))?;
-        let heading = Heading { vote: Vote::new(0, 0), meta: snapshot.meta, cluster_id: String::new() };
+        let heading = StreamHeader { vote: Vote::new(0, 0), meta: snapshot.meta, cluster_id: String::new() };
         let position = CopyPosition {
             cluster,
             incarnation: last.index >> INCARNATION_BITS,
@@ -46,7 +46,7 @@ impl StateCopy {
         let generation = database.generation.load();
         let estimate = |family: &str| database.engine.property(family, "rocksdb.estimate-num-keys");
         let records = generation.families().into_iter().filter_map(estimate).sum();
-        Ok(Self { chunks: Chunks::open(&snapshot.snapshot, &heading)?, position, records })
+        Ok(Self { chunks: ChunkReader::open(&snapshot.snapshot, &heading)?, position, records })
     }
 
     /// Returns the log position of the copy.
@@ -66,16 +66,16 @@ impl StateCopy {
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn next_piece(&mut self) -> io::Result<Option<Piece>> {
-        while let Some(chunk) = self.chunks.next()? {
+    pub fn next_piece(&mut self) -> io::Result<Option<StatePiece>> {
+        while let Some(chunk) = self.chunks.next_chunk()? {
             if let Some(Part::Run(run)) = chunk.part {
                 let mut plain = Vec::new();
                 for pair in &run.pairs {
-                    plain::push(&mut plain, &pair.key);
-                    plain::push(&mut plain, &pair.value);
+                    framing::write_part(&mut plain, &pair.key);
+                    framing::write_part(&mut plain, &pair.value);
                 }
-                let section = if run.family == STATE { "state" } else { "outcomes" };
-                return Ok(Some(Piece { section, plain }));
+                let section = if run.family == STATE_FAMILY { "state" } else { "outcomes" };
+                return Ok(Some(StatePiece { section, plain }));
             }
         }
         Ok(None)

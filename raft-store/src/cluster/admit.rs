@@ -7,19 +7,19 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
-use raft_store_core::cluster::Newcomer;
-use raft_store_core::{Level, Read as _, Request, StoreError, Timestamp, TxDecision};
+use raft_store_core::cluster::JoinOptions;
+use raft_store_core::{ClusterLevel, Read as _, StoreRequest, StoreError, Timestamp, TxDecision};
 use rustls_pki_types::ServerName;
 use tokio::sync::Semaphore;
 use tokio_rustls::TlsConnector;
 use tonic::Status;
 use tonic::transport::{Endpoint, Uri};
-use woad_admission::{Source, Throttle};
+use woad_admission::{SourceAddress, Throttle};
 
-use super::JoinRefused;
+use super::JoinClusterError;
 use super::{Cluster, nodes};
-use crate::limits::{FAILED_JOINS, JOINS};
-use crate::net::RefusedPeers;
+use crate::limits::{FAILED_JOINS, MAX_CONCURRENT_JOINS};
+use crate::net::RejectedPeerCounter;
 use crate::proto;
 use crate::trust::events;
 use crate::trust::{
@@ -27,12 +27,12 @@ use crate::trust::{
 };
 
 /// How long a joining node waits for one member to accept the connection, and then for its response.
-const JOIN_WAIT: Duration = Duration::from_secs(8);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(8);
 
-static FAILURES: LazyLock<Throttle> = LazyLock::new(|| Throttle::new(FAILED_JOINS));
-static PLACES: Semaphore = Semaphore::const_new(JOINS);
+static JOIN_THROTTLE: LazyLock<Throttle> = LazyLock::new(|| Throttle::new(FAILED_JOINS));
+static JOIN_SLOTS: Semaphore = Semaphore::const_new(MAX_CONCURRENT_JOINS);
 
-fn store_status(error: &StoreError) -> Status {
+fn store_error_to_status(error: &StoreError) -> Status {
     match error {
         StoreError::Sealed => Status::unavailable("this member is sealed; try another member"),
         _ => Status::unavailable(error.to_string()),
@@ -40,41 +40,41 @@ fn store_status(error: &StoreError) -> Status {
 }
 
 /// Formats the detail of the audit event for a new node.
-fn joined_as(address: &PeerAddress, newcomer: Newcomer) -> String {
-    let reader = if newcomer.reader { " reader" } else { "" };
-    let replaces = newcomer.replaces.map(|node| format!(" replaces={node}")).unwrap_or_default();
+fn format_join_detail(address: &PeerAddress, join_options: JoinOptions) -> String {
+    let reader = if join_options.read_replica { " reader" } else { "" };
+    let replaces = join_options.replaces.map(|node| format!(" replaces={node}")).unwrap_or_default();
     format!("address={address}{reader}{replaces}")
 }
 
 impl Cluster {
     /// Handles a join request.
-    pub(crate) async fn admit(
+    pub(crate) async fn handle_join(
         &self,
         request: proto::JoinRequest,
         from: Option<IpAddr>,
     ) -> Result<proto::JoinResponse, Status> {
-        let Ok(_place) = PLACES.try_acquire() else {
+        let Ok(_place) = JOIN_SLOTS.try_acquire() else {
             return Err(Status::unavailable("too many concurrent join requests; try another member"));
         };
-        let source = from.map_or(Source::Local, Source::of);
-        let credential = FAILURES.credential(request.token_id.as_bytes(), &request.secret);
-        FAILURES.admit(source, FAILURES.named(b""), credential).map_err(|throttled| {
-            self.refused.note(RefusedPeers::JOIN, from);
+        let source = from.map_or(SourceAddress::Local, SourceAddress::from_ip);
+        let credential = JOIN_THROTTLE.hash_credential(request.token_id.as_bytes(), &request.secret);
+        JOIN_THROTTLE.admit(source, JOIN_THROTTLE.hash_principal(b""), credential).map_err(|throttled| {
+            self.rejected_peers.record(RejectedPeerCounter::JOIN, from);
             let text =
-                format!("too many failed join attempts from {source}; wait {} s", throttled.wait.as_secs().max(1));
+                format!("too many failed join attempts from {source}; wait {} s", throttled.retry_after.as_secs().max(1));
             Status::resource_exhausted(text)
         })?;
-        let answer = self.let_in(request, from).await;
-        if answer.as_ref().is_err_and(|status| status.code() == tonic::Code::PermissionDenied) {
-            FAILURES.failed(source, None);
+        let response = self.admit_node(request, from).await;
+        if response.as_ref().is_err_and(|status| status.code() == tonic::Code::PermissionDenied) {
+            JOIN_THROTTLE.record_failure(source, None);
         }
-        answer
+        response
     }
 
-    async fn let_in(&self, request: proto::JoinRequest, from: Option<IpAddr>) -> Result<proto::JoinResponse, Status> {
-        let refused = || Status::permission_denied("the join token is unknown, expired, used, or issued for another node");
-        let id: TokenId = request.token_id.parse().map_err(|_| refused())?;
-        let secret = TokenSecret::from_bytes(&request.secret).ok_or_else(refused)?;
+    async fn admit_node(&self, request: proto::JoinRequest, from: Option<IpAddr>) -> Result<proto::JoinResponse, Status> {
+        let invalid_token = || Status::permission_denied("the join token is unknown, expired, used, or issued for another node");
+        let id: TokenId = request.token_id.parse().map_err(|_| invalid_token())?;
+        let secret = TokenSecret::from_bytes(&request.secret).ok_or_else(invalid_token)?;
         let address: PeerAddress =
             request.peer_address.parse().map_err(|_| Status::invalid_argument("the peer address is not host:port"))?;
         if request.supported_level < self.shared.progress.lock().position.level.0 {
@@ -91,40 +91,40 @@ impl Cluster {
 
         let admitted = self
             .store
-            .transact(&Request::new("join"), |tx| {
+            .transact(&StoreRequest::new("join"), |tx| {
                 // The cluster level may have been raised since the check above.
                 if request.supported_level < tx.level().0 {
                     return Ok(TxDecision::NoWrite(Err("its version is older than the cluster's level".to_owned())));
                 }
-                let newcomer = match join_tokens::redeem(tx, id, &secret, &address)? {
-                    Ok(newcomer) => newcomer,
+                let join_options = match join_tokens::redeem(tx, id, &secret, &address)? {
+                    Ok(join_options) => join_options,
                     Err(why) => return Ok(TxDecision::NoWrite(Err(why.to_string()))),
                 };
-                let Some(authority) = rotation::issuing(tx)? else {
+                let Some(issuing_ca) = rotation::load_issuing_ca(tx)? else {
                     return Ok(TxDecision::NoWrite(Err("there is no cluster yet".to_owned())));
                 };
-                let node = nodes::allocate(tx, &address.to_string(), newcomer)?;
-                let certificate = authority.issue(&ca::CertificateRequest {
+                let node = nodes::register_node(tx, &address.to_string(), join_options)?;
+                let certificate = issuing_ca.issue(&ca::CertificateRequest {
                     csr: &request.csr_der,
                     node: PeerIdentity { cluster: self.id, node: raft_store_core::NodeId(node) },
                     address: &address,
                     now: wall,
                     serial,
-                    lifetime_ms: self.certificate_life_ms,
+                    lifetime_ms: self.certificate_lifetime_ms,
                 });
                 let Ok(certificate) = certificate else {
                     return Ok(TxDecision::NoWrite(Err("the certificate request is not usable".to_owned())));
                 };
-                events::record(tx, events::NODE_JOINED, node.to_string(), joined_as(&address, newcomer));
-                let authorities: Vec<u8> = rotation::trusted(tx)?.iter().flat_map(|der| der.iter().copied()).collect();
-                Ok(TxDecision::Commit(Ok((node, certificate, authorities))))
+                events::record(tx, events::NODE_JOINED, node.to_string(), format_join_detail(&address, join_options));
+                let trusted_cas: Vec<u8> = rotation::trusted_cas(tx)?.iter().flat_map(|der| der.iter().copied()).collect();
+                Ok(TxDecision::Commit(Ok((node, certificate, trusted_cas))))
             })
             .await
-            .map_err(|error| store_status(&error))?;
-        let (node, certificate, authorities) = admitted.answer.map_err(|why| {
+            .map_err(|error| store_error_to_status(&error))?;
+        let (node, certificate, trusted_cas) = admitted.value.map_err(|why| {
             tracing::warn!(%why, %address, "a join request was rejected");
-            self.refused.note(RefusedPeers::JOIN, from);
-            refused()
+            self.rejected_peers.record(RejectedPeerCounter::JOIN, from);
+            invalid_token()
         })?;
         tracing::info!(node, %address, "a node was admitted");
         let members = self.members().into_iter();
@@ -132,7 +132,7 @@ impl Cluster {
             node,
             cluster_id: self.id_text.clone(),
             certificate_der: certificate.to_vec(),
-            ca_der: authorities,
+            ca_der: trusted_cas,
             cluster_key: key.expose().to_vec(),
             members: members.map(|(id, peer)| proto::Member { id, address: peer.address }).collect(),
         })
@@ -141,25 +141,25 @@ impl Cluster {
 
 /// Sends a join request to each member listed in the token, in turn. A member must present a certificate from the CA
 /// that the token pins.
-pub(crate) async fn ask_to_join(
+pub(crate) async fn request_join(
     token: &JoinToken,
     key: &NodeKey,
     address: &PeerAddress,
     clock: &WallClock,
-) -> Result<proto::JoinResponse, JoinRefused> {
-    let crypto = |error: &dyn std::fmt::Display| JoinRefused::Crypto(error.to_string());
-    let tls = join_tls::joining(token.pin, clock).map_err(|error| crypto(&error))?;
+) -> Result<proto::JoinResponse, JoinClusterError> {
+    let crypto = |error: &dyn std::fmt::Display| JoinClusterError::Crypto(error.to_string());
+    let tls = join_tls::join_client_config(token.pin, clock).map_err(|error| crypto(&error))?;
     let request = proto::JoinRequest {
         token_id: token.id.to_string(),
         secret: token.secret.expose().to_vec(),
-        csr_der: key.request().map_err(|error| crypto(&error))?,
+        csr_der: key.create_csr().map_err(|error| crypto(&error))?,
         peer_address: address.to_string(),
-        supported_level: Level::SUPPORTED.0,
+        supported_level: ClusterLevel::SUPPORTED.0,
     };
-    let mut last = String::from("the token lists no member");
+    let mut last_error = String::from("the token lists no member");
     for member in &token.addresses {
         let (tls, to) = (tls.clone(), member.to_string());
-        let endpoint = Endpoint::from_static("http://peer.woad.invalid").connect_timeout(JOIN_WAIT);
+        let endpoint = Endpoint::from_static("http://peer.woad.invalid").connect_timeout(JOIN_TIMEOUT);
         let connect = endpoint.connect_with_connector(tower::service_fn(move |_: Uri| {
             let (tls, to) = (tls.clone(), to.clone());
             async move {
@@ -168,32 +168,32 @@ pub(crate) async fn ask_to_join(
                 TlsConnector::from(tls).connect(name, stream).await.map(TokioIo::new)
             }
         }));
-        let channel = match tokio::time::timeout(JOIN_WAIT, connect).await {
+        let channel = match tokio::time::timeout(JOIN_TIMEOUT, connect).await {
             Ok(Ok(channel)) => channel,
             Ok(Err(error)) => {
-                last = format!("{member}: {}", chain(&error));
+                last_error = format!("{member}: {}", format_error_chain(&error));
                 continue;
             }
             Err(_) => {
-                last = format!("{member}: no answer in {} s", JOIN_WAIT.as_secs());
+                last_error = format!("{member}: no answer in {} s", JOIN_TIMEOUT.as_secs());
                 continue;
             }
         };
         let mut client = proto::peer_client::PeerClient::new(channel);
-        match tokio::time::timeout(JOIN_WAIT, client.join(request.clone())).await {
-            Ok(Ok(answer)) => return Ok(answer.into_inner()),
+        match tokio::time::timeout(JOIN_TIMEOUT, client.join(request.clone())).await {
+            Ok(Ok(response)) => return Ok(response.into_inner()),
             Ok(Err(status)) if status.code() == tonic::Code::Unavailable => {
-                last = format!("{member}: {}", status.message());
+                last_error = format!("{member}: {}", status.message());
             }
-            Ok(Err(status)) => return Err(JoinRefused::Refused(status.message().to_owned())),
-            Err(_) => last = format!("{member}: no answer in {} s", JOIN_WAIT.as_secs()),
+            Ok(Err(status)) => return Err(JoinClusterError::Rejected(status.message().to_owned())),
+            Err(_) => last_error = format!("{member}: no answer in {} s", JOIN_TIMEOUT.as_secs()),
         }
     }
-    Err(JoinRefused::Unreachable(last))
+    Err(JoinClusterError::Unreachable(last_error))
 }
 
 /// Formats an error with its chain of causes.
-fn chain(error: &dyn std::error::Error) -> String {
+fn format_error_chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();
     while let Some(cause) = source {

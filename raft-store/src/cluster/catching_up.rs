@@ -10,20 +10,20 @@ use parking_lot::Mutex;
 use crate::types::LogId;
 
 /// Maximum number of log bytes retained for these members. A member that is further behind is sent another snapshot.
-pub(crate) const MOST_BYTES: u64 = 4 * 1024 * 1024 * 1024;
+pub(crate) const MAX_RETAINED_BYTES: u64 = 4 * 1024 * 1024 * 1024;
 /// A member that lacks at most this many entries has caught up. From then on, the log that is retained for all
 /// followers is enough for it.
-const CAUGHT_UP: u64 = 100;
+const MAX_CAUGHT_UP_LAG: u64 = 100;
 
 /// The last log index of the snapshot sent to each member. Each `Arc` identifies one transfer.
 #[derive(Default)]
-pub(crate) struct CatchingUp(Mutex<BTreeMap<u64, Arc<u64>>>);
+pub(crate) struct CatchUpTracker(Mutex<BTreeMap<u64, Arc<u64>>>);
 
 /// Retains the log for the receiver of a snapshot. Dropping it releases the log, because the next attempt sends the
 /// latest snapshot.
 #[must_use]
 pub(crate) struct LogRetention {
-    catching_up: Arc<CatchingUp>,
+    tracker: Arc<CatchUpTracker>,
     member: u64,
     index: Arc<u64>,
     is_complete: bool,
@@ -38,7 +38,7 @@ impl LogRetention {
 
 impl Drop for LogRetention {
     fn drop(&mut self) {
-        let mut sent = self.catching_up.0.lock();
+        let mut sent = self.tracker.0.lock();
         // openraft can start the next transfer before it has dropped this one.
         let is_newest = sent.get(&self.member).is_some_and(|index| Arc::ptr_eq(index, &self.index));
         if is_newest && !self.is_complete {
@@ -47,22 +47,22 @@ impl Drop for LogRetention {
     }
 }
 
-impl CatchingUp {
+impl CatchUpTracker {
     /// Retains the log after `index` for a member that is being sent a snapshot up to that entry.
     pub(crate) fn start_transfer(self: &Arc<Self>, member: u64, index: u64) -> LogRetention {
         let index = Arc::new(index);
         self.0.lock().insert(member, Arc::clone(&index));
-        LogRetention { catching_up: Arc::clone(self), member, index, is_complete: false }
+        LogRetention { tracker: Arc::clone(self), member, index, is_complete: false }
     }
 
     /// Returns the index up to which no tracked member needs the log, which ends at `last`. `replicated` holds each
     /// member's matched log ID, which only the leader knows.
-    pub(crate) fn spare(&self, replicated: Option<&BTreeMap<u64, Option<LogId>>>, last: u64) -> u64 {
+    pub(crate) fn purgeable_index(&self, replicated: Option<&BTreeMap<u64, Option<LogId>>>, last: u64) -> u64 {
         let mut sent = self.0.lock();
-        let reached = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
+        let matched = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
         // A former member needs no log, and a node that is no longer the leader retains it for no member.
-        sent.retain(|member, sent| reached(member).is_some_and(|it| it < **sent || it + CAUGHT_UP < last));
-        let needed = sent.iter().map(|(member, sent)| reached(member).unwrap_or_default().max(**sent));
+        sent.retain(|member, sent| matched(member).is_some_and(|it| it < **sent || it + MAX_CAUGHT_UP_LAG < last));
+        let needed = sent.iter().map(|(member, sent)| matched(member).unwrap_or_default().max(**sent));
         needed.min().unwrap_or(u64::MAX)
     }
 }
@@ -80,38 +80,38 @@ mod tests {
     }
 
     #[test]
-    fn the_log_behind_a_snapshot_stays_until_its_receiver_has_caught_up() {
-        let catching_up = Arc::new(CatchingUp::default());
-        let spare = |members: &[(u64, u64)], last| catching_up.spare(Some(&replicated(members)), last);
-        assert_eq!(spare(&[(1, 900), (2, 0)], 900), u64::MAX, "nobody was sent a snapshot");
-        catching_up.start_transfer(2, 500).complete();
-        let replaced = catching_up.start_transfer(3, 700);
-        let _in_progress = catching_up.start_transfer(3, 700);
+    fn log_after_a_snapshot_is_retained_until_its_receiver_has_caught_up() {
+        let tracker = Arc::new(CatchUpTracker::default());
+        let purgeable = |members: &[(u64, u64)], last| tracker.purgeable_index(Some(&replicated(members)), last);
+        assert_eq!(purgeable(&[(1, 900), (2, 0)], 900), u64::MAX, "nobody was sent a snapshot");
+        tracker.start_transfer(2, 500).complete();
+        let replaced = tracker.start_transfer(3, 700);
+        let _in_progress = tracker.start_transfer(3, 700);
         drop(replaced);
-        assert!(catching_up.0.lock().contains_key(&3));
-        assert_eq!(spare(&[(1, 700), (2, 0), (3, 650)], 700), 500, "3 lacks little, but has no snapshot yet");
-        assert_eq!(spare(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both have theirs");
-        assert_eq!(spare(&[(1, 900), (2, 780), (3, 850)], 900), 780, "3 has caught up");
-        assert_eq!(spare(&[(1, 900), (2, 800)], 900), u64::MAX);
+        assert!(tracker.0.lock().contains_key(&3));
+        assert_eq!(purgeable(&[(1, 700), (2, 0), (3, 650)], 700), 500, "3 lacks little, but has no snapshot yet");
+        assert_eq!(purgeable(&[(1, 900), (2, 500), (3, 700)], 900), 500, "both have theirs");
+        assert_eq!(purgeable(&[(1, 900), (2, 780), (3, 850)], 900), 780, "3 has caught up");
+        assert_eq!(purgeable(&[(1, 900), (2, 800)], 900), u64::MAX);
     }
 
     #[test]
-    fn the_log_stays_for_nobody_who_refused_the_snapshot_or_left_nor_under_another_leader() {
-        let catching_up = Arc::new(CatchingUp::default());
+    fn log_is_released_after_a_rejected_snapshot_a_removal_or_a_leader_change() {
+        let tracker = Arc::new(CatchUpTracker::default());
         let two = replicated(&[(2, 0)]);
         let end: [&dyn Fn() -> u64; 3] = [
             &|| {
-                drop(catching_up.start_transfer(2, 500));
-                catching_up.spare(Some(&two), 900)
+                drop(tracker.start_transfer(2, 500));
+                tracker.purgeable_index(Some(&two), 900)
             },
-            &|| catching_up.spare(Some(&BTreeMap::new()), 900),
-            &|| catching_up.spare(None, 900),
+            &|| tracker.purgeable_index(Some(&BTreeMap::new()), 900),
+            &|| tracker.purgeable_index(None, 900),
         ];
         for end in end {
-            catching_up.start_transfer(2, 500).complete();
-            assert_eq!(catching_up.spare(Some(&two), 900), 500);
+            tracker.start_transfer(2, 500).complete();
+            assert_eq!(tracker.purgeable_index(Some(&two), 900), 500);
             assert_eq!(end(), u64::MAX);
-            assert_eq!(catching_up.spare(Some(&two), 900), u64::MAX);
+            assert_eq!(tracker.purgeable_index(Some(&two), 900), u64::MAX);
         }
     }
 }

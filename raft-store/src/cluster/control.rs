@@ -9,72 +9,72 @@ use std::time::Duration;
 use openraft::ServerState;
 use raft_store_core::agreement::AgreementStatus;
 use raft_store_core::cluster::{
-    Answerer, ClusterControl, ClusterError, ClusterStatus, JoinToken as Shown, Member, Newcomer, RefusedPeer,
+    QueryHandler, ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken as Shown, MemberStatus, JoinOptions, RejectedPeer,
     TrustStatus, UpgradePlan,
 };
 use raft_store_core::store::BoxFuture;
-use raft_store_core::{Level, NodeId, Read as _, Request, Revision, StoreError, TxDecision, View};
+use raft_store_core::{ClusterLevel, NodeId, Read as _, StoreRequest, Revision, StoreError, TxDecision, View};
 
 use super::Cluster;
-use super::nodes::{KnownNode, NodeState, all_nodes};
-use super::roles::NOT_YET;
-use super::rotate::Bundle;
+use super::nodes::{NodeRecord, NodeState, list_nodes};
+use super::roles::LEVEL_TOO_LOW_MESSAGE;
+use super::rotate::RecoveryBundleText;
 use crate::trust::{JoinToken, PeerAddress, cluster_record, join_tokens, rotation};
 use crate::types::members_until_removal;
 
 /// Interval between checks whether the CA is still being rotated.
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Cluster {
     /// Waits until the CA is no longer being rotated, because a join token pins a single CA.
-    async fn authority_settled(&self, within: Duration) -> Result<(), ClusterError> {
-        let since = self.env.boot();
-        while self.rotates_authority() {
-            if self.env.boot().saturating_sub(since) > within {
-                let why = "the CA is being rotated, and a join token pins a single CA: create the token after the \
+    async fn wait_for_ca_rotation(&self, timeout: Duration) -> Result<(), ClusterError> {
+        let since = self.env.boot_time();
+        while self.is_rotating_ca() {
+            if self.env.boot_time().saturating_sub(since) > timeout {
+                let reason = "the CA is being rotated, and a join token pins a single CA: create the token after the \
                     rotation has finished (woadctl cluster status)";
-                return Err(ClusterError::Unsafe(why.to_owned()));
+                return Err(ClusterError::Unsafe(reason.to_owned()));
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
-    async fn make_join_token(&self, cx: &Request, valid: Duration, newcomer: Newcomer) -> Result<Shown, ClusterError> {
-        self.authority_settled(cx.within).await?;
+    async fn issue_join_token(&self, cx: &StoreRequest, lifetime: Duration, join_options: JoinOptions) -> Result<Shown, ClusterError> {
+        self.wait_for_ca_rotation(cx.timeout).await?;
         let addresses: Vec<PeerAddress> =
             self.members().into_iter().filter_map(|(_, peer)| peer.address.parse().ok()).collect();
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let shared = self.store.view(cx, raft_store_core::Freshness::Linearizable, |view| {
             // The issuing CA comes first.
-            Ok(rotation::trusted(view)?.first().and_then(crate::trust::CaPin::of))
+            Ok(rotation::trusted_cas(view)?.first().and_then(crate::trust::CaPin::from_certificate))
         });
-        let pin = shared.await?.answer.ok_or(StoreError::Stopped)?;
+        let pin = shared.await?.value.ok_or(StoreError::Stopped)?;
         let token = JoinToken::generate(pin, addresses, &fill).ok_or(StoreError::Stopped)?;
-        let made = self.store.transact(cx, |tx| {
-            if newcomer != Newcomer::default() && tx.level() < Level::READERS {
-                return Ok(TxDecision::NoWrite(Err(NOT_YET.to_owned())));
+        let created = self.store.transact(cx, |tx| {
+            if join_options != JoinOptions::default() && tx.level() < ClusterLevel::READ_REPLICAS {
+                return Ok(TxDecision::NoWrite(Err(LEVEL_TOO_LOW_MESSAGE.to_owned())));
             }
-            let made = join_tokens::create(tx, &token, valid, None, newcomer)?.map_err(|error| error.to_string());
-            Ok(if made.is_ok() { TxDecision::Commit(made) } else { TxDecision::NoWrite(made) })
+            let created = join_tokens::create(tx, &token, lifetime, None, join_options)?.map_err(|error| error.to_string());
+            Ok(if created.is_ok() { TxDecision::Commit(created) } else { TxDecision::NoWrite(created) })
         });
-        let expires = made.await?.answer.map_err(ClusterError::Unsafe)?;
+        let expires = created.await?.value.map_err(ClusterError::Unsafe)?;
         Ok(Shown { token: token.to_text().to_string(), expires })
     }
 }
 
 /// Returns whether a node is a voter regardless of how a membership change in progress ends. Only the first (old)
 /// configuration of a joint membership counts, because the change may still fail to commit for lack of a vote there.
-fn votes(halves: &[BTreeSet<u64>], node: u64) -> bool {
-    halves.first().is_some_and(|before| before.contains(&node))
+fn is_voter_in(configs: &[BTreeSet<u64>], node: u64) -> bool {
+    configs.first().is_some_and(|before| before.contains(&node))
 }
 
 /// Returns the members whose promotion has started but is not committed. Raft already needs their votes, but the
 /// cluster cannot rely on them to survive a failure.
 pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeConfig>) -> Vec<u64> {
-    let halves = metrics.committed_membership_config.membership().get_joint_config();
+    let configs = metrics.committed_membership_config.membership().get_joint_config();
     let (committed, pending): (Vec<u64>, Vec<u64>) =
-        metrics.membership_config.voter_ids().partition(|id| votes(halves, *id));
+        metrics.membership_config.voter_ids().partition(|id| is_voter_in(configs, *id));
     // A node that is catching up replays past promotions, and may not know yet that any of the voters is committed.
     let is_catching_up = metrics.local_committed < metrics.cluster_committed || committed.is_empty();
     if is_catching_up { Vec::new() } else { pending }
@@ -82,7 +82,7 @@ pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeC
 
 impl Cluster {
     /// Returns whether an operator has confirmed custody of the recovery bundle, according to this replica.
-    fn custody_confirmed(&self) -> bool {
+    fn is_custody_confirmed(&self) -> bool {
         let confirmed = || -> Option<bool> {
             let kv = self.shared.view().ok()?;
             let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
@@ -92,10 +92,10 @@ impl Cluster {
     }
 
     /// Returns the records of all nodes, according to this replica.
-    pub(crate) fn records(&self) -> Vec<KnownNode> {
-        let read = || -> Option<Vec<KnownNode>> {
+    pub(crate) fn node_records(&self) -> Vec<NodeRecord> {
+        let read = || -> Option<Vec<NodeRecord>> {
             let kv = self.shared.view().ok()?;
-            all_nodes(&View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?).ok()
+            list_nodes(&View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?).ok()
         };
         read().unwrap_or_default()
     }
@@ -106,30 +106,30 @@ impl ClusterControl for Cluster {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
         // Operators act on a promotion or removal that they see, so it is shown only once it is committed.
-        let halves = metrics.committed_membership_config.membership().get_joint_config();
+        let configs = metrics.committed_membership_config.membership().get_joint_config();
         let nodes = members_until_removal(&metrics);
         let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
-        let (room, now, records) = (self.space.seen(), self.env.boot(), self.records());
+        let (disk_usage, now, records) = (self.disk_monitor.usage(), self.env.boot_time(), self.node_records());
         let members = nodes.iter().map(|(id, node)| {
             let own = *id == self.node;
             let record = records.iter().find(|record| record.id == *id);
-            let heard = self.peers.lately(*id, now);
+            let peer_info = self.peers.get_recent(*id, now);
             let matched = metrics.replication.as_ref().and_then(|known| known.get(id)?.as_ref().map(|id| id.index));
             let ack = metrics.heartbeat.as_ref().and_then(|known| known.get(id)?.as_ref().map(|at| at.elapsed()));
-            Member {
+            MemberStatus {
                 id: NodeId(*id),
                 peer_address: node.address.clone(),
-                voter: votes(halves, *id),
-                reader: record.is_some_and(|record| record.state == NodeState::Reader),
+                voter: is_voter_in(configs, *id),
+                read_replica: record.is_some_and(|record| record.state == NodeState::ReadReplica),
                 replaces: record.and_then(|record| record.replaces),
                 leader: metrics.current_leader == Some(*id),
                 matched,
                 last_ack_ms: ack.map(|ack| u64::try_from(ack.as_millis()).unwrap_or(u64::MAX)),
-                missed_calls: self.reach.silent_seconds(*id),
-                disk: if own { Some(room.space) } else { heard.as_ref().map(|heard| heard.disk) },
-                supports: if own { Some(Level::SUPPORTED.0) } else { heard.as_ref().map(|heard| heard.supports.0) },
-                version: if own { Some(self.version.clone()) } else { heard.map(|heard| heard.version) },
-                behind: self.gate.is_behind(*id),
+                missed_calls: self.reachability.silent_seconds(*id),
+                disk: if own { Some(disk_usage.space) } else { peer_info.as_ref().map(|peer_info| peer_info.disk) },
+                supports: if own { Some(ClusterLevel::SUPPORTED.0) } else { peer_info.as_ref().map(|peer_info| peer_info.supports.0) },
+                version: if own { Some(self.version.clone()) } else { peer_info.map(|peer_info| peer_info.version) },
+                lost_data: self.gate.is_behind(*id),
             }
         });
         let position = self.shared.progress.lock().position;
@@ -153,16 +153,16 @@ impl ClusterControl for Cluster {
             level: position.level.0,
             clock: self.shared.clock.now(),
             sealed: self.sealer.is_sealed(),
-            custody_confirmed: self.custody_confirmed(),
+            custody_confirmed: self.is_custody_confirmed(),
             trust: TrustStatus {
-                certificate_expires: self.credentials.as_ref().map(|own| own.tls.presented_until()).unwrap_or_default(),
+                certificate_expires: self.credentials.as_ref().map(|own| own.tls.certificate_expiry()).unwrap_or_default(),
                 incarnation: metrics.last_log_index.unwrap_or_default() >> crate::recovery::INCARNATION_BITS,
                 rotations: self.rotations(),
             },
             version: self.version.clone(),
-            disk: room.space,
-            disk_free: room.free,
-            fault: self.shared.database.faults.first().map(|fault| fault.to_string()),
+            disk: disk_usage.space,
+            disk_free: disk_usage.free,
+            fatal_error: self.shared.database.fatal_errors.first().map(|fault| fault.to_string()),
             members: members.collect(),
             health: self.cluster_health(),
         }
@@ -170,83 +170,83 @@ impl ClusterControl for Cluster {
 
     fn create_join_token<'a>(
         &'a self,
-        cx: &'a Request,
-        valid: Duration,
-        newcomer: Newcomer,
+        cx: &'a StoreRequest,
+        lifetime: Duration,
+        join_options: JoinOptions,
     ) -> BoxFuture<'a, Result<Shown, ClusterError>> {
-        Box::pin(self.make_join_token(cx, valid, newcomer))
+        Box::pin(self.issue_join_token(cx, lifetime, join_options))
     }
 
-    fn promote<'a>(&'a self, cx: &'a Request, node: NodeId) -> BoxFuture<'a, Result<bool, ClusterError>> {
-        Box::pin(self.let_vote(cx, node))
+    fn promote<'a>(&'a self, cx: &'a StoreRequest, node: NodeId) -> BoxFuture<'a, Result<bool, ClusterError>> {
+        Box::pin(self.promote_to_voter(cx, node))
     }
 
-    fn demote<'a>(&'a self, cx: &'a Request, node: NodeId, anyway: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
-        Box::pin(self.let_read_only(cx, node, anyway))
+    fn demote<'a>(&'a self, cx: &'a StoreRequest, node: NodeId, force: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
+        Box::pin(self.demote_to_read_replica(cx, node, force))
     }
 
     fn remove<'a>(
         &'a self,
-        _: &'a Request,
+        _: &'a StoreRequest,
         node: NodeId,
         destroyed: bool,
-    ) -> BoxFuture<'a, Result<Option<Bundle>, ClusterError>> {
-        Box::pin(self.remove_anywhere(node, !destroyed))
+    ) -> BoxFuture<'a, Result<Option<RecoveryBundleText>, ClusterError>> {
+        Box::pin(self.remove_member(node, !destroyed))
     }
 
-    fn rotate_key<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
-        Box::pin(self.rotate_key_here(cx))
+    fn rotate_key<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<RecoveryBundleText, ClusterError>> {
+        Box::pin(self.start_key_rotation(cx))
     }
 
-    fn rotate_authority<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
-        Box::pin(self.rotate_authority_here(cx))
+    fn rotate_ca<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<RecoveryBundleText, ClusterError>> {
+        Box::pin(self.start_ca_rotation(cx))
     }
 
-    fn finish_rotation<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {
+    fn finish_rotation<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {
         Box::pin(self.finish_rotations(cx))
     }
 
-    fn confirm_custody<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<bool, ClusterError>> {
+    fn confirm_custody<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async move {
-            let noted = self.store.transact(cx, |tx| {
-                let news = cluster_record::confirm_custody(tx)?;
-                Ok(if news { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) })
+            let transaction = self.store.transact(cx, |tx| {
+                let changed = cluster_record::confirm_custody(tx)?;
+                Ok(if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) })
             });
-            Ok(noted.await?.answer)
+            Ok(transaction.await?.value)
         })
     }
 
     fn agreement(&self) -> AgreementStatus {
-        self.agreement_seen().unwrap_or_default()
+        self.local_agreement_status().unwrap_or_default()
     }
 
-    fn take_refused_peers(&self) -> Vec<RefusedPeer> {
-        self.refused.take()
+    fn take_rejected_peers(&self) -> Vec<RejectedPeer> {
+        self.rejected_peers.take()
     }
 
-    fn verify<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Revision, ClusterError>> {
-        Box::pin(crate::agreement::ask(self, &self.inside, cx, "asked for", None))
+    fn verify<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<Revision, ClusterError>> {
+        Box::pin(crate::agreement::request_round(self, &self.internal_store, cx, "asked for", None))
     }
 
-    fn answer_with(&self, answerer: Arc<Answerer>) {
+    fn set_query_handler(&self, handler: Arc<QueryHandler>) {
         // Set once, when the node starts.
-        let _ = self.answerer.set(answerer);
+        let _ = self.query_handler.set(handler);
     }
 
-    fn ask<'a>(&'a self, question: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
-        Box::pin(self.ask_all(question))
+    fn query_members<'a>(&'a self, query: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
+        Box::pin(self.query_all_members(query))
     }
 
     fn upgrade_plan(&self) -> UpgradePlan {
         self.plan_upgrade()
     }
 
-    fn raise_level<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<u32, ClusterError>> {
+    fn raise_level<'a>(&'a self, cx: &'a StoreRequest) -> BoxFuture<'a, Result<u32, ClusterError>> {
         Box::pin(self.finalise_upgrade(cx))
     }
 
-    fn transfer<'a>(&'a self, _: &'a Request, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
-        Box::pin(self.transfer_anywhere(to))
+    fn transfer_leadership<'a>(&'a self, _: &'a StoreRequest, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
+        Box::pin(self.transfer_via_leader(to))
     }
 }
 
@@ -255,12 +255,12 @@ mod tests {
     use openraft::ChangeMembers;
 
     use super::*;
-    use crate::single_node::one_node;
+    use crate::single_node::start_single_node;
     use crate::types::PeerNode;
 
     #[tokio::test(flavor = "multi_thread")]
     async fn an_uncommitted_promotion_is_not_reported() {
-        let (_folder, node) = one_node().await;
+        let (_folder, node) = start_single_node().await;
         let unreachable = PeerNode { address: crate::ports::free().unwrap().to_string() };
         node.raft.add_learner(2, unreachable, false).await.unwrap();
         let wait = node.raft.wait(None);
@@ -280,7 +280,7 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_node_that_replays_the_log_reports_no_past_promotion() {
-        let (_folder, node) = one_node().await;
+        let (_folder, node) = start_single_node().await;
         let wait = node.raft.wait(None);
         let mut metrics = wait.metrics(|metrics| metrics.local_committed.is_some(), "a commit").await.unwrap();
         node.shutdown().await;
@@ -299,11 +299,11 @@ mod tests {
     }
 
     #[test]
-    fn a_node_votes_once_the_change_that_makes_it_a_voter_is_through() {
+    fn node_is_a_voter_once_its_promotion_is_complete() {
         let (two, three) = (BTreeSet::from([1, 2]), BTreeSet::from([1, 2, 3]));
-        assert!(!votes(&[two.clone(), three.clone()], 3), "2 may be lost before it has agreed");
-        assert!(votes(std::slice::from_ref(&three), 3));
-        assert!(votes(&[three, two.clone()], 3), "its vote still counts");
-        assert!(!votes(&[two], 3) && !votes(&[], 3));
+        assert!(!is_voter_in(&[two.clone(), three.clone()], 3), "2 may be lost before it has agreed");
+        assert!(is_voter_in(std::slice::from_ref(&three), 3));
+        assert!(is_voter_in(&[three, two.clone()], 3), "its vote still counts");
+        assert!(!is_voter_in(&[two], 3) && !is_voter_in(&[], 3));
     }
 }

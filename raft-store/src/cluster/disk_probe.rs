@@ -16,7 +16,7 @@ use crate::proto;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a promotion is postponed after a failed probe, per node that awaits promotion. It exceeds
 /// [`PROBE_TIMEOUT`], so that other membership changes proceed however many disks hang.
-const PROMOTION_RETRY: Duration = Duration::from_secs(5);
+const PROMOTION_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// Formats the error message for nodes that failed the probe.
 pub(super) fn describe_failure(nodes: &[u64]) -> String {
@@ -31,15 +31,15 @@ impl Cluster {
         let can_write = self.can_write(node).await;
         if !can_write {
             tracing::warn!(node, why = describe_failure(&[node]), "a promotion is postponed");
-            let waiting = self.records().into_iter().filter(|record| record.state == NodeState::Joining);
-            let delay = waiting.map(|_| PROMOTION_RETRY).sum::<Duration>().max(PROMOTION_RETRY);
-            self.postponed_promotions.lock().insert(node, self.env.boot() + delay);
+            let waiting = self.node_records().into_iter().filter(|record| record.state == NodeState::Joining);
+            let delay = waiting.map(|_| PROMOTION_RETRY_DELAY).sum::<Duration>().max(PROMOTION_RETRY_DELAY);
+            self.postponed_promotions.lock().insert(node, self.env.boot_time() + delay);
         }
         can_write
     }
 
     pub(crate) fn is_promotion_postponed(&self, node: u64) -> bool {
-        self.postponed_promotions.lock().get(&node).is_some_and(|until| self.env.boot() < *until)
+        self.postponed_promotions.lock().get(&node).is_some_and(|until| self.env.boot_time() < *until)
     }
 
     /// Writes to this node's disk and waits until that is durable.

@@ -6,7 +6,7 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::{ClusterHealth, MemberReport, Membership, SILENT_AFTER, judge};
+use raft_store_core::health::{ClusterHealth, MemberReport, MemberConfig, SILENCE_TIMEOUT, evaluate_cluster};
 
 use super::Cluster;
 use super::control::pending_voters;
@@ -14,38 +14,38 @@ use super::peer_status::disk_space;
 use crate::proto;
 
 /// Maximum number of reports accepted from one message. It exceeds the size of any cluster.
-const MOST: usize = 64;
+const MAX_REPORTS: usize = 64;
 /// Maximum number of characters kept from a failure message.
-const FAULT_CHARACTERS: usize = 500;
+const MAX_FAILURE_CHARS: usize = 500;
 
 /// The latest report of each other member, with the time it was created, in this node's boot time.
-pub(crate) struct Reports {
-    newest: Mutex<BTreeMap<u64, (Duration, MemberReport)>>,
+pub(crate) struct HealthReports {
+    latest: Mutex<BTreeMap<u64, (Duration, MemberReport)>>,
     /// When this node started, in boot time.
     started: Duration,
 }
 
-impl Reports {
+impl HealthReports {
     pub(crate) fn new(started: Duration) -> Self {
-        Self { newest: Mutex::default(), started }
+        Self { latest: Mutex::default(), started }
     }
 
     /// Stores a report unless a newer one is known.
-    fn take(&self, now: Duration, node: u64, report: MemberReport) {
-        let made = now.saturating_sub(report.age);
-        let mut all = self.newest.lock();
-        if all.get(&node).is_none_or(|(known, _)| *known <= made) {
-            all.insert(node, (made, report));
+    fn record(&self, now: Duration, node: u64, report: MemberReport) {
+        let created_at = now.saturating_sub(report.age);
+        let mut all = self.latest.lock();
+        if all.get(&node).is_none_or(|(known, _)| *known <= created_at) {
+            all.insert(node, (created_at, report));
         }
     }
 
-    fn newest(&self, now: Duration) -> BTreeMap<u64, MemberReport> {
-        let all = self.newest.lock();
-        let aged = |(made, report): &(Duration, MemberReport)| MemberReport {
-            age: now.saturating_sub(*made),
+    fn latest(&self, now: Duration) -> BTreeMap<u64, MemberReport> {
+        let all = self.latest.lock();
+        let aged = |(created_at, report): &(Duration, MemberReport)| MemberReport {
+            age: now.saturating_sub(*created_at),
             ..report.clone()
         };
-        all.iter().map(|(node, kept)| (*node, aged(kept))).collect()
+        all.iter().map(|(node, entry)| (*node, aged(entry))).collect()
     }
 }
 
@@ -58,21 +58,21 @@ fn to_message(node: u64, report: MemberReport) -> proto::MemberReport {
         leader: report.leader.unwrap_or_default(),
         disk: report.disk as u32,
         clock_offset_ms: report.clock_offset_ms,
-        fault: report.fault.unwrap_or_default(),
+        fault: report.failure.unwrap_or_default(),
         unanswered: unanswered.map(|(node, calls)| proto::Unanswered { node, calls }).collect(),
     }
 }
 
 fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
-    let fault: String = report.fault.chars().take(FAULT_CHARACTERS).collect();
-    let unanswered = report.unanswered.into_iter().take(MOST);
+    let failure: String = report.fault.chars().take(MAX_FAILURE_CHARS).collect();
+    let unanswered = report.unanswered.into_iter().take(MAX_REPORTS);
     let known = MemberReport {
         age: Duration::from_millis(report.age_ms),
         has_quorum: report.has_quorum,
         leader: Some(report.leader).filter(|leader| *leader != 0),
         disk: disk_space(report.disk),
         clock_offset_ms: report.clock_offset_ms,
-        fault: (!fault.is_empty()).then_some(fault),
+        failure: (!failure.is_empty()).then_some(failure),
         unanswered: unanswered.map(|missed| (missed.node, missed.calls)).collect(),
     };
     (report.node, known)
@@ -81,45 +81,45 @@ fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
 impl Cluster {
     fn own_report(&self) -> MemberReport {
         let metrics = self.raft.metrics().borrow_watched().clone();
-        let fault = self.quarantine.reason();
-        let fault = fault.or_else(|| self.shared.database.faults.first().map(|fault| fault.to_string()));
-        let fault = fault.or_else(|| self.sealer.is_sealed().then(|| "it lacks the cluster key".to_owned()));
-        let stalls = || self.sync.stalled_for() > super::SYNC_STALL;
-        let others = self.members().into_iter().map(|(id, _)| (id, self.reach.silent_seconds(id)));
+        let failure = self.quarantine.reason();
+        let failure = failure.or_else(|| self.shared.database.fatal_errors.first().map(|failure| failure.to_string()));
+        let failure = failure.or_else(|| self.sealer.is_sealed().then(|| "it lacks the cluster key".to_owned()));
+        let is_stalled = || self.sync.stalled_for() > super::SYNC_STALL_THRESHOLD;
+        let others = self.members().into_iter().map(|(id, _)| (id, self.reachability.silent_seconds(id)));
         // A node that has just started does not count as cut off yet.
-        let age = self.freshness.age().unwrap_or_else(|| self.env.boot().saturating_sub(self.reports.started));
+        let age = self.freshness.age().unwrap_or_else(|| self.env.boot_time().saturating_sub(self.reports.started));
         MemberReport {
             age: Duration::ZERO,
-            has_quorum: age <= SILENT_AFTER,
+            has_quorum: age <= SILENCE_TIMEOUT,
             leader: metrics.current_leader,
-            disk: self.space.seen().space,
+            disk: self.disk_monitor.usage().space,
             clock_offset_ms: self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),
-            fault: fault.or_else(|| stalls().then(|| "its disk does not respond".to_owned())),
+            failure: failure.or_else(|| is_stalled().then(|| "its disk does not respond".to_owned())),
             unanswered: others.filter(|(_, missed)| *missed > 0).collect(),
         }
     }
 
     /// Returns the latest report of every member heard from recently, directly or through others.
-    fn reports(&self) -> BTreeMap<u64, MemberReport> {
-        let mut all = self.reports.newest(self.env.boot());
-        all.retain(|_, report| report.age < SILENT_AFTER);
+    fn recent_reports(&self) -> BTreeMap<u64, MemberReport> {
+        let mut all = self.reports.latest(self.env.boot_time());
+        all.retain(|_, report| report.age < SILENCE_TIMEOUT);
         all.insert(self.node, self.own_report());
         all
     }
 
     /// Returns the reports to forward to other members.
-    pub(super) fn told_reports(&self) -> Vec<proto::MemberReport> {
-        self.reports().into_iter().map(|(node, report)| to_message(node, report)).collect()
+    pub(super) fn outgoing_reports(&self) -> Vec<proto::MemberReport> {
+        self.recent_reports().into_iter().map(|(node, report)| to_message(node, report)).collect()
     }
 
     /// Stores the reports received from the member `from`. An older version sends none, which shows only that it is up.
-    pub(super) fn take_reports(&self, from: u64, disk: DiskSpace, told: Vec<proto::MemberReport>) {
-        let now = self.env.boot();
-        if told.is_empty() {
-            self.reports.take(now, from, MemberReport { has_quorum: true, disk, ..MemberReport::default() });
+    pub(super) fn receive_reports(&self, from: u64, disk: DiskSpace, reports: Vec<proto::MemberReport>) {
+        let now = self.env.boot_time();
+        if reports.is_empty() {
+            self.reports.record(now, from, MemberReport { has_quorum: true, disk, ..MemberReport::default() });
         }
-        for (node, report) in told.into_iter().take(MOST).map(from_message).filter(|(node, _)| *node != self.node) {
-            self.reports.take(now, node, report);
+        for (node, report) in reports.into_iter().take(MAX_REPORTS).map(from_message).filter(|(node, _)| *node != self.node) {
+            self.reports.record(now, node, report);
         }
     }
 
@@ -127,12 +127,12 @@ impl Cluster {
     pub(crate) fn cluster_health(&self) -> ClusterHealth {
         let metrics = self.raft.metrics().borrow_watched().clone();
         let (config, pending) = (&metrics.membership_config, pending_voters(&metrics));
-        let members = config.nodes().map(|(&id, node)| Membership {
+        let members = config.nodes().map(|(&id, node)| MemberConfig {
             id,
             voter: config.voter_ids().any(|voter| voter == id),
             is_promotion_pending: pending.contains(&id),
             address: node.address.clone(),
         });
-        judge(&members.collect::<Vec<_>>(), &self.reports())
+        evaluate_cluster(&members.collect::<Vec<_>>(), &self.recent_reports())
     }
 }

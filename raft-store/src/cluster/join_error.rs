@@ -2,16 +2,16 @@
 
 /// An error from joining a cluster.
 #[derive(Debug, thiserror::Error)]
-pub enum JoinRefused {
+pub enum JoinClusterError {
     /// A member rejected the request, for the given reason.
     #[error("the cluster rejected the join request: {0}")]
-    Refused(String),
+    Rejected(String),
     /// No member could be reached.
     #[error("no member answered: {0}")]
     Unreachable(String),
     /// The token is malformed.
     #[error(transparent)]
-    Token(#[from] crate::trust::join_token::Malformed),
+    Token(#[from] crate::trust::join_token::ParseJoinTokenError),
     /// The cryptography provider could not create a key or a TLS configuration.
     #[error("{0}")]
     Crypto(String),

@@ -4,29 +4,29 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::SILENT_AFTER;
+use raft_store_core::health::SILENCE_TIMEOUT;
 
 /// The information that a peer last reported.
 #[derive(Clone)]
-pub(crate) struct Heard {
+pub(crate) struct PeerHello {
     /// When it was received, in this node's boot time.
     pub(super) at: Duration,
     pub(crate) disk: DiskSpace,
     /// The highest cluster level that the peer supports.
-    pub(crate) supports: Level,
+    pub(crate) supports: ClusterLevel,
     pub(crate) version: String,
     /// The address that the peer reports for itself. Empty for an older version.
     pub(crate) address: String,
 }
 
-impl Heard {
+impl PeerHello {
     pub(super) fn new(at: Duration, disk: u32, supports: u32, version: &str, address: &str) -> Self {
         Self {
             at,
             disk: disk_space(disk),
-            supports: Level(supports),
+            supports: ClusterLevel(supports),
             version: version.to_owned(),
             address: address.to_owned(),
         }
@@ -35,26 +35,26 @@ impl Heard {
 
 /// The latest information from each peer.
 #[derive(Default)]
-pub(crate) struct Peers(Mutex<BTreeMap<u64, Heard>>);
+pub(crate) struct PeerDirectory(Mutex<BTreeMap<u64, PeerHello>>);
 
-impl Peers {
-    pub(super) fn note(&self, node: u64, heard: Heard) {
+impl PeerDirectory {
+    pub(super) fn record(&self, node: u64, heard: PeerHello) {
         self.0.lock().insert(node, heard);
     }
 
     /// Returns a peer's information, if it was received recently.
-    pub(crate) fn lately(&self, node: u64, now: Duration) -> Option<Heard> {
-        self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.at) < SILENT_AFTER).cloned()
+    pub(crate) fn get_recent(&self, node: u64, now: Duration) -> Option<PeerHello> {
+        self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.at) < SILENCE_TIMEOUT).cloned()
     }
 
     /// Returns a peer's information, if it was received at or after the given boot time.
-    pub(crate) fn since(&self, node: u64, then: Duration) -> Option<Heard> {
+    pub(crate) fn get_since(&self, node: u64, then: Duration) -> Option<PeerHello> {
         self.0.lock().get(&node).filter(|heard| heard.at >= then).cloned()
     }
 
     /// Returns a peer's disk state, if the peer was heard from recently.
     pub(crate) fn disk(&self, node: u64, now: Duration) -> Option<DiskSpace> {
-        Some(self.lately(node, now)?.disk)
+        Some(self.get_recent(node, now)?.disk)
     }
 }
 

@@ -9,17 +9,17 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use openraft::raft::AppendEntriesRequest;
 use parking_lot::Mutex;
-use raft_store_core::health::MISSED_CALLS;
+use raft_store_core::health::MISSED_CALLS_THRESHOLD;
 
 use super::Cluster;
-use crate::convert::{vote_from, vote_to};
+use crate::convert::{vote_from_proto, vote_to_proto};
 use crate::proto;
 use crate::types::Vote;
 
 /// How long to wait for a member to report the leader.
-const SAYS: Duration = Duration::from_millis(800);
+const LEADER_QUERY_TIMEOUT: Duration = Duration::from_millis(800);
 /// How long a follower's complaint stays valid.
-const FRESH: Duration = Duration::from_secs(1);
+const COMPLAINT_TTL: Duration = Duration::from_secs(1);
 
 /// Consecutive calls that a member did not respond to.
 struct MissedCalls {
@@ -31,18 +31,18 @@ struct MissedCalls {
 
 /// This node's view of the connectivity between itself and the other members.
 #[derive(Default)]
-pub(crate) struct Reach {
+pub(crate) struct Reachability {
     /// The consecutive calls that each member did not respond to.
     missed: Mutex<BTreeMap<u64, MissedCalls>>,
     /// When each follower last reported that it cannot reach this leader, in boot time.
     complaints: Mutex<BTreeMap<u64, Duration>>,
 }
 
-impl Reach {
+impl Reachability {
     /// Records whether a member responded to the call that was sent at the boot time `sent`.
-    pub(crate) fn called(&self, node: u64, sent: Duration, answered: bool) {
+    pub(crate) fn record_call(&self, node: u64, sent: Duration, responded: bool) {
         let mut missed = self.missed.lock();
-        if answered {
+        if responded {
             missed.remove(&node);
         } else {
             let calls = missed.entry(node).or_insert(MissedCalls { count: 0, first: sent, last: sent });
@@ -52,7 +52,7 @@ impl Reach {
     }
 
     /// Returns the number of calls that a member has missed since it last responded.
-    fn missed(&self, node: u64) -> u32 {
+    fn missed_calls(&self, node: u64) -> u32 {
         self.missed.lock().get(&node).map_or(0, |calls| calls.count)
     }
 
@@ -66,14 +66,14 @@ impl Reach {
     }
 
     /// Returns whether a member has stopped responding to calls.
-    pub(crate) fn misses(&self, node: u64) -> bool {
-        self.missed(node) >= MISSED_CALLS
+    pub(crate) fn is_unresponsive(&self, node: u64) -> bool {
+        self.missed_calls(node) >= MISSED_CALLS_THRESHOLD
     }
 
     /// Records whether a follower's heartbeat response said that it cannot reach this leader.
-    pub(crate) fn told(&self, by: u64, now: Duration, unreached: bool) {
+    pub(crate) fn record_follower_report(&self, by: u64, now: Duration, is_unreachable: bool) {
         let mut complaints = self.complaints.lock();
-        if unreached {
+        if is_unreachable {
             complaints.insert(by, now);
         } else if complaints.contains_key(&by) {
             complaints.remove(&by);
@@ -81,9 +81,9 @@ impl Reach {
     }
 
     /// Returns whether so many voters cannot reach this leader that the rest, including the leader, are not a quorum.
-    fn serves_no_quorum(&self, voters: &[u64], now: Duration) -> bool {
+    fn is_unreachable_by_quorum(&self, voters: &[u64], now: Duration) -> bool {
         let complaints = self.complaints.lock();
-        let complains = |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < FRESH);
+        let complains = |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < COMPLAINT_TTL);
         let complaining = voters.iter().filter(complains).count();
         complaining > 0 && voters.len() - complaining <= voters.len() / 2
     }
@@ -91,34 +91,34 @@ impl Reach {
 
 impl Cluster {
     /// Returns whether this leader should step down in favour of a reachable one.
-    pub(crate) fn is_unreached(&self) -> bool {
-        self.reach.serves_no_quorum(&self.voters(), self.env.boot())
+    pub(crate) fn is_unreachable_leader(&self) -> bool {
+        self.reachability.is_unreachable_by_quorum(&self.voters(), self.env.boot_time())
     }
 
     /// Asks the other voters for the leader while this node knows none. A leader announces itself, but may be unable to
     /// reach this node.
-    pub(crate) async fn learn_leader(&self) {
+    pub(crate) async fn discover_leader(&self) {
         for member in self.voters().into_iter().filter(|member| *member != self.node) {
             if self.raft.metrics().borrow_watched().current_leader.is_some() {
                 return;
             }
-            self.ask_who_leads(member).await;
+            self.query_leader(member).await;
         }
     }
 
     /// Asks a member who the leader is, and adopts its response.
-    pub(crate) async fn ask_who_leads(&self, member: u64) {
+    pub(crate) async fn query_leader(&self, member: u64) {
         let Some((_, peer)) = self.members().into_iter().find(|(id, _)| *id == member) else { return };
         // A pre-vote changes nothing, and its response contains the member's current vote.
-        let nobody = Vote::new(0, self.node);
-        let request = proto::VoteRequest { vote: Some(vote_to(&nobody)), ..proto::VoteRequest::default() };
+        let empty_vote = Vote::new(0, self.node);
+        let request = proto::VoteRequest { vote: Some(vote_to_proto(&empty_vote)), ..proto::VoteRequest::default() };
         let mut client = self.client(member, &peer.address);
-        let Ok(Ok(answer)) = tokio::time::timeout(SAYS, client.pre_vote(request)).await else { return };
-        let Ok(vote) = vote_from(answer.into_inner().vote) else { return };
+        let Ok(Ok(response)) = tokio::time::timeout(LEADER_QUERY_TIMEOUT, client.pre_vote(request)).await else { return };
+        let Ok(vote) = vote_from_proto(response.into_inner().vote) else { return };
         // A committed vote identifies an elected leader, no matter which node reports it.
         if vote.committed && vote.leader_id.node_id != self.node && vote > self.raft.metrics().borrow_watched().vote {
-            let word = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
-            drop(self.raft.append_entries(word).await);
+            let heartbeat = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
+            drop(self.raft.append_entries(heartbeat).await);
         }
     }
 }
@@ -128,45 +128,45 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_leader_is_unreached_when_those_who_reach_it_are_no_quorum() {
+    fn leader_is_unreachable_when_the_voters_that_reach_it_are_no_quorum() {
         let now = Duration::from_secs(100);
-        let unreached = |voters: &[u64], by: &[u64]| {
-            let reach = Reach::default();
+        let is_unreachable = |voters: &[u64], by: &[u64]| {
+            let reach = Reachability::default();
             for by in by {
-                reach.told(*by, now, true);
+                reach.record_follower_report(*by, now, true);
             }
-            let later = reach.serves_no_quorum(voters, now + FRESH);
+            let later = reach.is_unreachable_by_quorum(voters, now + COMPLAINT_TTL);
             assert!(!later, "nobody has said it lately");
-            reach.serves_no_quorum(voters, now)
+            reach.is_unreachable_by_quorum(voters, now)
         };
-        assert!(!unreached(&[1], &[]) && !unreached(&[1, 2, 3], &[]));
-        assert!(unreached(&[1, 2], &[2]));
-        assert!(!unreached(&[1, 2, 3], &[2]) && unreached(&[1, 2, 3], &[2, 3]));
-        assert!(!unreached(&[1, 2, 3, 4, 5], &[2, 3]) && unreached(&[1, 2, 3, 4, 5], &[2, 3, 4]));
-        assert!(!unreached(&[1, 2, 3], &[2, 7]), "7 has no vote");
+        assert!(!is_unreachable(&[1], &[]) && !is_unreachable(&[1, 2, 3], &[]));
+        assert!(is_unreachable(&[1, 2], &[2]));
+        assert!(!is_unreachable(&[1, 2, 3], &[2]) && is_unreachable(&[1, 2, 3], &[2, 3]));
+        assert!(!is_unreachable(&[1, 2, 3, 4, 5], &[2, 3]) && is_unreachable(&[1, 2, 3, 4, 5], &[2, 3, 4]));
+        assert!(!is_unreachable(&[1, 2, 3], &[2, 7]), "7 has no vote");
     }
 
     #[test]
     fn frequent_calls_do_not_lengthen_the_reported_silence() {
         for (interval_ms, calls) in [(1000, 5), (999, 5), (1001, 5), (100, 41)] {
-            let reach = Reach::default();
+            let reach = Reachability::default();
             for call in 0..calls {
-                reach.called(2, Duration::from_millis(60_000 + call * interval_ms), false);
+                reach.record_call(2, Duration::from_millis(60_000 + call * interval_ms), false);
             }
             assert_eq!(reach.silent_seconds(2), 5, "a call every {interval_ms} ms");
-            reach.called(2, Duration::from_secs(65), true);
+            reach.record_call(2, Duration::from_secs(65), true);
             assert_eq!(reach.silent_seconds(2), 0);
         }
     }
 
     #[test]
-    fn a_member_is_missed_after_some_calls_in_a_row() {
-        let reach = Reach::default();
-        for answered in [false, false, true, false, false] {
-            reach.called(2, Duration::ZERO, answered);
-            assert!(!reach.misses(2));
+    fn member_is_unresponsive_after_consecutive_missed_calls() {
+        let reach = Reachability::default();
+        for responded in [false, false, true, false, false] {
+            reach.record_call(2, Duration::ZERO, responded);
+            assert!(!reach.is_unresponsive(2));
         }
-        reach.called(2, Duration::ZERO, false);
-        assert!(reach.misses(2) && !reach.misses(3));
+        reach.record_call(2, Duration::ZERO, false);
+        assert!(reach.is_unresponsive(2) && !reach.is_unresponsive(3));
     }
 }

@@ -7,35 +7,35 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{AttemptId, NodeId, Request, StoreError, TxDecision};
+use raft_store_core::{AttemptId, NodeId, StoreRequest, StoreError, TxDecision};
 use tonic::Status;
 
 use super::disk_probe::describe_failure;
 use super::nodes::{self, NodeState};
-use super::rotate::{Bundle, UNDER_WAY};
-use super::{Cluster, status};
+use super::rotate::{RecoveryBundleText, CA_ROTATION_IN_PROGRESS};
+use super::{Cluster, error_to_status};
 use crate::proto;
 use crate::trust::events;
 use crate::trust::rotation::JoinTokensNotBefore;
 use crate::types::members_until_removal;
 
 /// How long a membership change may take.
-pub(super) const TAKES: Duration = Duration::from_secs(10);
+pub(super) const MEMBERSHIP_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between checks whether a change has taken effect.
-pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Cluster {
-    pub(super) fn known(&self, node: u64) -> bool {
+    pub(super) fn is_member(&self, node: u64) -> bool {
         members_until_removal(&self.raft.metrics().borrow_watched()).contains_key(&node)
     }
 
     /// Fails if there is no quorum now, or if too few of the remaining voters respond and can write.
     pub(super) async fn check_quorum_without(&self, node: u64) -> Result<(), ClusterError> {
-        self.check_quorum_among(node, |voter| self.alive(voter))?;
-        let mut responding = self.responding().await;
+        self.check_quorum_among(node, |voter| self.is_alive(voter))?;
+        let mut responding = self.find_responding_members().await;
         // A busy node may miss one hello.
         if self.check_quorum_among(node, |voter| responding.contains(&voter)).is_err() {
-            responding = self.responding().await;
+            responding = self.find_responding_members().await;
         }
         self.check_quorum_among(node, |voter| responding.contains(&voter))?;
         self.check_disks_without(node).await
@@ -52,153 +52,153 @@ impl Cluster {
 
     /// Returns the error for a change that may still take effect, and so must not be reported as rejected.
     pub(super) fn outcome_unknown(&self) -> ClusterError {
-        ClusterError::Store(StoreError::Unknown { attempt: AttemptId(self.env.random_id()) })
+        ClusterError::Store(StoreError::OutcomeUnknown { attempt: AttemptId(self.env.random_id()) })
     }
 
     fn check_quorum_among(&self, node: u64, responds: impl Fn(u64) -> bool) -> Result<(), ClusterError> {
         let voters = self.voters();
         let now = voters.iter().filter(|voter| responds(**voter)).count();
         if now <= voters.len() / 2 {
-            let why = format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
-            return Err(ClusterError::Unsafe(why));
+            let reason = format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
+            return Err(ClusterError::Unsafe(reason));
         }
-        let left: Vec<u64> = voters.into_iter().filter(|voter| *voter != node).collect();
-        if left.is_empty() {
+        let remaining: Vec<u64> = voters.into_iter().filter(|voter| *voter != node).collect();
+        if remaining.is_empty() {
             return Err(ClusterError::Unsafe("it is the last voter".to_owned()));
         }
-        let alive = left.iter().filter(|voter| responds(**voter)).count();
-        if alive <= left.len() / 2 {
-            let why = format!("of the {} remaining voters only {alive} respond: there would be no quorum", left.len());
-            return Err(ClusterError::Unsafe(why));
+        let alive = remaining.iter().filter(|voter| responds(**voter)).count();
+        if alive <= remaining.len() / 2 {
+            let reason = format!("of the {} remaining voters only {alive} respond: there would be no quorum", remaining.len());
+            return Err(ClusterError::Unsafe(reason));
         }
         Ok(())
     }
 
     /// Removes a member, as the leader, and waits until the new membership is committed.
-    pub(crate) async fn remove_as_leader(&self, node: u64, rotate: bool) -> Result<Option<Bundle>, Status> {
-        self.remove_here(node, rotate).await.map_err(|error| status(&error))
+    pub(crate) async fn remove_as_leader(&self, node: u64, rotate: bool) -> Result<Option<RecoveryBundleText>, Status> {
+        self.remove_locally(node, rotate).await.map_err(|error| error_to_status(&error))
     }
 
-    async fn remove_here(&self, node: u64, rotate: bool) -> Result<Option<Bundle>, ClusterError> {
-        if !self.known(node) {
-            return Err(ClusterError::NoSuchMember(NodeId(node)));
+    async fn remove_locally(&self, node: u64, rotate: bool) -> Result<Option<RecoveryBundleText>, ClusterError> {
+        if !self.is_member(node) {
+            return Err(ClusterError::MemberNotFound(NodeId(node)));
         }
         self.check_quorum_without(node).await?;
         if node == self.node {
             return Err(ClusterError::Unsafe("it is the leader; leadership must be transferred first".to_owned()));
         }
-        let _change = self.changing().await?;
-        let request = Request { id: "cluster remove".to_owned(), within: TAKES };
-        let fresh = if rotate { Some(self.fresh(&request, true).await?) } else { None };
+        let _change = self.lock_changes().await?;
+        let request = StoreRequest { id: "cluster remove".to_owned(), timeout: MEMBERSHIP_CHANGE_TIMEOUT };
+        let material = if rotate { Some(self.generate_rotation_material(&request, true).await?) } else { None };
         let removed = self.store.transact(&request, |tx| {
             if !nodes::set_state(tx, node, NodeState::Removed)? {
                 return Ok(TxDecision::NoWrite(Ok(false)));
             }
             // Invalidates all join tokens: the removed node may have one, and could use it to admit another node.
             tx.touch::<JoinTokensNotBefore>(&());
-            if let Some(fresh) = &fresh
-                && let Err(under_way) = self.begin_both(tx, fresh)?
+            if let Some(material) = &material
+                && let Err(in_progress) = self.begin_key_and_ca_rotation(tx, material)?
             {
-                return Ok(TxDecision::NoWrite(Err(under_way)));
+                return Ok(TxDecision::NoWrite(Err(in_progress)));
             }
-            let how = if rotate { "keys rotate" } else { "destroyed" };
-            events::record(tx, events::NODE_REMOVED, node.to_string(), how.to_owned());
+            let detail = if rotate { "keys rotate" } else { "destroyed" };
+            events::record(tx, events::NODE_REMOVED, node.to_string(), detail.to_owned());
             Ok(TxDecision::Commit(Ok(true)))
         });
-        let news = removed.await?.answer.map_err(|_| ClusterError::Unsafe(UNDER_WAY.to_owned()))?;
-        let is_expelled = self.expelled(node).await;
+        let changed = removed.await?.value.map_err(|_| ClusterError::Unsafe(CA_ROTATION_IN_PROGRESS.to_owned()))?;
+        let is_removed = self.wait_for_removal(node).await;
         // If another request has removed the node in the meantime, that request returned the valid bundle. This bundle
         // belongs to no rotation.
-        match fresh.filter(|_| news) {
+        match material.filter(|_| changed) {
             // The keys rotate even if the membership changes only later, and this is the only copy of their bundle.
-            Some(fresh) => self.bundle_of(fresh).map(Some),
-            None if is_expelled => Ok(None),
+            Some(material) => self.build_recovery_bundle(material).map(Some),
+            None if is_removed => Ok(None),
             None => Err(self.outcome_unknown()),
         }
     }
 
     /// Waits until a recorded removal has taken effect in Raft's membership, and returns whether that happened in time.
     /// While this node is the leader it makes the change itself; any later leader does so in its background tasks.
-    async fn expelled(&self, node: u64) -> bool {
-        let since = self.env.boot();
+    async fn wait_for_removal(&self, node: u64) -> bool {
+        let since = self.env.boot_time();
         loop {
             if self.raft.as_leader().is_ok() {
                 // A failed attempt is retried.
-                drop(self.expel(node).await);
+                drop(self.remove_from_membership(node).await);
             }
-            if !self.known(node) {
-                self.channels.forget(node);
+            if !self.is_member(node) {
+                self.channels.remove_peer(node);
                 return true;
             }
-            if self.env.boot().saturating_sub(since) > TAKES {
+            if self.env.boot_time().saturating_sub(since) > MEMBERSHIP_CHANGE_TIMEOUT {
                 return false;
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Removes a node from Raft's membership.
-    pub(crate) async fn expel(&self, node: u64) -> Result<(), ClusterError> {
-        let gone = BTreeSet::from([node]);
+    pub(crate) async fn remove_from_membership(&self, node: u64) -> Result<(), ClusterError> {
+        let node_ids = BTreeSet::from([node]);
         if self.voters().contains(&node) {
-            self.change_members(ChangeMembers::RemoveVoters(gone.clone()), false).await?;
+            self.change_membership(ChangeMembers::RemoveVoters(node_ids.clone()), false).await?;
         }
         if self.members().iter().any(|(id, _)| *id == node) {
-            self.change_members(ChangeMembers::RemoveNodes(gone), false).await?;
+            self.change_membership(ChangeMembers::RemoveNodes(node_ids), false).await?;
         }
-        self.channels.forget(node);
+        self.channels.remove_peer(node);
         Ok(())
     }
 
     /// Makes one membership change and waits for its commit. With `retain`, voters that lose their vote stay as
     /// learners.
-    pub(crate) async fn change_members(
+    pub(crate) async fn change_membership(
         &self,
         change: ChangeMembers<u64, crate::types::PeerNode>,
         retain: bool,
     ) -> Result<(), ClusterError> {
-        let changed = tokio::time::timeout(TAKES, self.raft.change_membership(change, retain)).await;
+        let changed = tokio::time::timeout(MEMBERSHIP_CHANGE_TIMEOUT, self.raft.change_membership(change, retain)).await;
         match changed {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => {
                 tracing::warn!(%error, "membership change failed");
                 Err(ClusterError::Busy)
             }
-            Err(_) => Err(ClusterError::Store(StoreError::NotDone { retry: Duration::from_secs(1) })),
+            Err(_) => Err(ClusterError::Store(StoreError::Unavailable { retry_after: Duration::from_secs(1) })),
         }
     }
 
     /// Removes a member, whichever node is the leader. If the member itself is the leader, leadership is transferred
     /// first.
-    pub(super) async fn remove_anywhere(&self, node: NodeId, rotate: bool) -> Result<Option<Bundle>, ClusterError> {
-        if !self.known(node.0) {
-            return Err(ClusterError::NoSuchMember(node));
+    pub(super) async fn remove_member(&self, node: NodeId, rotate: bool) -> Result<Option<RecoveryBundleText>, ClusterError> {
+        if !self.is_member(node.0) {
+            return Err(ClusterError::MemberNotFound(node));
         }
-        self.check_quorum_among(node.0, |voter| self.alive(voter))?;
-        let leads = self.raft.server_metrics().borrow_watched().current_leader == Some(node.0);
-        if leads {
+        self.check_quorum_among(node.0, |voter| self.is_alive(voter))?;
+        let is_leader = self.raft.server_metrics().borrow_watched().current_leader == Some(node.0);
+        if is_leader {
             // A removal that the next leader would reject is not worth a leadership transfer.
             self.check_disks_without(node.0).await?;
-            let next = self.transfer_anywhere(None).await?;
+            let next = self.transfer_via_leader(None).await?;
             // This node may be the last to learn of the new leader, and would ask the old one to remove itself.
-            self.wait_leader(next.0).await?;
+            self.wait_for_leader(next.0).await?;
         }
-        let Some((leader, peer)) = self.other_leader() else { return self.remove_here(node.0, rotate).await };
+        let Some((leader, peer)) = self.remote_leader() else { return self.remove_locally(node.0, rotate).await };
         let mut client = self.client(leader, &peer.address);
         let request = proto::RemoveRequest { node: node.0, rotate };
-        let answer = client
+        let response = client
             .remove(request)
             .await
-            .map_err(|refusal| match refusal.code() {
-                tonic::Code::NotFound => ClusterError::NoSuchMember(node),
+            .map_err(|status| match status.code() {
+                tonic::Code::NotFound => ClusterError::MemberNotFound(node),
                 // The leader does not know the outcome, or its response was lost.
-                code if code == tonic::Code::Unknown || std::error::Error::source(&refusal).is_some() => {
+                code if code == tonic::Code::Unknown || std::error::Error::source(&status).is_some() => {
                     self.outcome_unknown()
                 }
-                _ => super::refused(&refusal),
+                _ => super::status_to_error(&status),
             })?
             .into_inner();
-        let bundle = Bundle::new(answer.bundle);
+        let bundle = RecoveryBundleText::new(response.bundle);
         Ok((!bundle.is_empty()).then_some(bundle))
     }
 }

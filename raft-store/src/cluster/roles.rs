@@ -3,23 +3,23 @@
 
 use openraft::async_runtime::WatchReceiver as _;
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{Level, NodeId, Read as _, Request, TxDecision};
+use raft_store_core::{ClusterLevel, NodeId, Read as _, StoreRequest, TxDecision};
 
 use super::Cluster;
-use super::nodes::{self, KnownNode, NodeState};
-use super::remove::{LOOK_AGAIN, TAKES};
+use super::nodes::{self, NodeRecord, NodeState};
+use super::remove::{POLL_INTERVAL, MEMBERSHIP_CHANGE_TIMEOUT};
 use crate::trust::events;
 
 /// The error for a write that members running an earlier version would not understand.
-pub(super) const NOT_YET: &str = "members running an earlier version support neither read replicas nor replacements: \
+pub(super) const LEVEL_TOO_LOW_MESSAGE: &str = "members running an earlier version support neither read replicas nor replacements: \
     run `woadctl upgrade finalise` once all are upgraded";
 
 /// Returns how many failures this number of voters tolerates.
-const fn tolerated(voters: usize) -> usize {
+const fn tolerated_failures(voters: usize) -> usize {
     voters.saturating_sub(1) / 2
 }
 
-fn failures(count: usize) -> String {
+fn format_failures(count: usize) -> String {
     match count {
         0 => "no failure".to_owned(),
         1 => "one failure".to_owned(),
@@ -29,83 +29,83 @@ fn failures(count: usize) -> String {
 
 impl Cluster {
     /// Promotes a read replica to a voter. Returns whether it is a voter yet: it has to catch up first.
-    pub(super) async fn let_vote(&self, cx: &Request, node: NodeId) -> Result<bool, ClusterError> {
-        let noted = self.store.transact(cx, |tx| {
-            let found = nodes::all_nodes(tx)?.into_iter().find(|known| known.id == node.0);
-            match found.map(|known| known.state) {
+    pub(super) async fn promote_to_voter(&self, cx: &StoreRequest, node: NodeId) -> Result<bool, ClusterError> {
+        let transaction = self.store.transact(cx, |tx| {
+            let found = nodes::list_nodes(tx)?.into_iter().find(|recorded| recorded.id == node.0);
+            match found.map(|recorded| recorded.state) {
                 None | Some(NodeState::Removed) => return Ok(TxDecision::NoWrite(false)),
                 Some(NodeState::Joining | NodeState::Active) => return Ok(TxDecision::NoWrite(true)),
-                Some(NodeState::Reader) => {}
+                Some(NodeState::ReadReplica) => {}
             }
             nodes::set_state(tx, node.0, NodeState::Joining)?;
             events::record(tx, events::NODE_PROMOTED, node.to_string(), String::new());
             Ok(TxDecision::Commit(true))
         });
-        if !noted.await?.answer {
-            return Err(ClusterError::NoSuchMember(node));
+        if !transaction.await?.value {
+            return Err(ClusterError::MemberNotFound(node));
         }
-        Ok(self.comes_to_vote(node.0, true).await)
+        Ok(self.wait_for_voter_status(node.0, true).await)
     }
 
     /// Demotes a voter to a read replica, and waits until it no longer votes.
-    pub(super) async fn let_read_only(&self, cx: &Request, node: NodeId, anyway: bool) -> Result<(), ClusterError> {
-        if !self.known(node.0) {
-            return Err(ClusterError::NoSuchMember(node));
+    pub(super) async fn demote_to_read_replica(&self, cx: &StoreRequest, node: NodeId, force: bool) -> Result<(), ClusterError> {
+        if !self.is_member(node.0) {
+            return Err(ClusterError::MemberNotFound(node));
         }
-        let voting = self.voters();
-        if voting.contains(&node.0) {
+        let voter_ids = self.voters();
+        if voter_ids.contains(&node.0) {
             self.check_quorum_without(node.0).await?;
         }
-        let noted = self.store.transact(cx, |tx| {
-            if tx.level() < Level::READERS {
-                return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe(NOT_YET.to_owned()))));
+        let transaction = self.store.transact(cx, |tx| {
+            if tx.level() < ClusterLevel::READ_REPLICAS {
+                return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe(LEVEL_TOO_LOW_MESSAGE.to_owned()))));
             }
             // Reading the set of nodes serialises concurrent demotions, so the second is checked against the result of
             // the first.
-            let known = nodes::all_nodes(tx)?;
+            let recorded = nodes::list_nodes(tx)?;
             // A node that has just become a voter is recorded as active slightly later.
-            let votes = |known: &&KnownNode| match known.state {
+            let is_voter = |recorded: &&NodeRecord| match recorded.state {
                 NodeState::Active => true,
-                NodeState::Joining => voting.contains(&known.id),
-                NodeState::Reader | NodeState::Removed => false,
+                NodeState::Joining => voter_ids.contains(&recorded.id),
+                NodeState::ReadReplica | NodeState::Removed => false,
             };
-            let voters = known.iter().filter(votes).count();
-            let left = known.iter().filter(votes).filter(|known| known.id != node.0).count();
-            match known.iter().find(|known| known.id == node.0).map(|known| known.state) {
+            let voters = recorded.iter().filter(is_voter).count();
+            let remaining = recorded.iter().filter(is_voter).filter(|recorded| recorded.id != node.0).count();
+            match recorded.iter().find(|recorded| recorded.id == node.0).map(|recorded| recorded.state) {
                 None | Some(NodeState::Removed) => {
-                    return Ok(TxDecision::NoWrite(Err(ClusterError::NoSuchMember(node))));
+                    return Ok(TxDecision::NoWrite(Err(ClusterError::MemberNotFound(node))));
                 }
-                Some(NodeState::Reader) => return Ok(TxDecision::NoWrite(Ok(()))),
+                Some(NodeState::ReadReplica) => return Ok(TxDecision::NoWrite(Ok(()))),
                 Some(NodeState::Joining | NodeState::Active) => {}
             }
-            if left == 0 {
+            if remaining == 0 {
                 return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe("it is the last voter".to_owned()))));
             }
-            if tolerated(left) < tolerated(voters) && !anyway {
-                let (now, then) = (failures(tolerated(voters)), failures(tolerated(left)));
-                let why = format!("{voters} voters tolerate {now}; the remaining {left} would tolerate {then}");
-                return Ok(TxDecision::NoWrite(Err(ClusterError::TolerateLess(why))));
+            if tolerated_failures(remaining) < tolerated_failures(voters) && !force {
+                let (now, then) = (format_failures(tolerated_failures(voters)), format_failures(tolerated_failures(remaining)));
+                let reason = format!("{voters} voters tolerate {now}; the remaining {remaining} would tolerate {then}");
+                return Ok(TxDecision::NoWrite(Err(ClusterError::ReducesFaultTolerance(reason))));
             }
-            nodes::set_state(tx, node.0, NodeState::Reader)?;
+            nodes::set_state(tx, node.0, NodeState::ReadReplica)?;
             events::record(tx, events::NODE_DEMOTED, node.to_string(), String::new());
             Ok(TxDecision::Commit(Ok(())))
         });
-        noted.await?.answer?;
+        transaction.await?.value?;
         // The record is authoritative: a change that takes longer continues in the background.
-        if self.comes_to_vote(node.0, false).await { Ok(()) } else { Err(self.outcome_unknown()) }
+        if self.wait_for_voter_status(node.0, false).await { Ok(()) } else { Err(self.outcome_unknown()) }
     }
 
     /// Waits until the node is, or no longer is, a voter in the committed membership. Returns whether that happened in
     /// time.
-    async fn comes_to_vote(&self, node: u64, vote: bool) -> bool {
-        let since = self.env.boot();
+    async fn wait_for_voter_status(&self, node: u64, vote: bool) -> bool {
+        let since = self.env.boot_time();
         let metrics = self.raft.metrics();
         let is_voter = || metrics.borrow_watched().committed_membership_config.voter_ids().any(|voter| voter == node);
         while is_voter() != vote {
-            if self.env.boot().saturating_sub(since) > TAKES {
+            if self.env.boot_time().saturating_sub(since) > MEMBERSHIP_CHANGE_TIMEOUT {
                 return false;
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         true
     }
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_even_number_tolerates_no_more_than_one_less() {
-        assert_eq!([0, 1, 2, 3, 4, 5].map(tolerated), [0, 0, 0, 1, 1, 2]);
+    fn even_voter_count_tolerates_no_more_failures_than_one_voter_fewer() {
+        assert_eq!([0, 1, 2, 3, 4, 5].map(tolerated_failures), [0, 0, 0, 1, 1, 2]);
     }
 }

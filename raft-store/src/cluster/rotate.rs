@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::cluster::{ClusterError, RotationStatus};
-use raft_store_core::{Abort, Freshness, NodeId, Request, StoreError, Timestamp, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, NodeId, StoreRequest, StoreError, Timestamp, TxDecision, View};
 use rustls_pki_types::CertificateDer;
 use tokio::time::Instant;
 use tonic::Status;
@@ -12,136 +12,136 @@ use zeroize::Zeroizing;
 
 use super::{Cluster, nodes};
 use crate::proto;
-use crate::renewal::Credentials;
+use crate::renewal::PeerCredentials;
 use crate::trust::keyring::{self, DataKey};
-use crate::trust::rotation::{self, ConfirmationRow, RotationRow, What};
+use crate::trust::rotation::{self, ConfirmationRow, RotationRow, RotationTarget};
 use crate::trust::{CaPin, ClusterCa, ClusterKey, RecoveryBundle, cluster_record, earlier_keys};
 
 /// Time limit for a read of the state and for a step.
-const WITHIN: Duration = Duration::from_secs(2);
+const STEP_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long to wait for a peer's response when requesting the new cluster key.
-const KEY_WAIT: Duration = Duration::from_millis(800);
+const KEY_FETCH_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// How long a new cluster key is kept although the state shows no rotation. This exceeds the time that the transaction
 /// starting a rotation can take. If the key were deleted, no node would have it when the rotation starts.
-const BEGINNING: Duration = Duration::from_secs(30);
+const NEW_KEY_GRACE: Duration = Duration::from_secs(30);
 
 /// The printable recovery bundle. A secret.
-pub(super) type Bundle = Zeroizing<String>;
+pub(super) type RecoveryBundleText = Zeroizing<String>;
 
 /// The rotations recorded in the replicated state.
-struct Seen {
+struct RotationState {
     trusted: Vec<CertificateDer<'static>>,
     key: Option<RotationRow>,
-    authority: Option<RotationRow>,
-    noted: ConfirmationRow,
+    ca: Option<RotationRow>,
+    confirmation: ConfirmationRow,
     /// Whether all nodes are ready for the leader's next step.
     ready: bool,
     /// Whether the CA's key is sealed with a data key that is no longer used for sealing.
-    reseal: bool,
+    needs_reseal: bool,
 }
 
-impl Seen {
-    fn of(view: &View<'_>, node: u64, sealing: Option<u32>) -> Result<Self, Abort> {
-        let (key, authority) = (rotation::running(view, What::ClusterKey)?, rotation::running(view, What::Authority)?);
-        let nodes = nodes::present_nodes(view)?;
-        let current = match (&authority, &key) {
-            (Some(row), _) => Some((What::Authority, row)),
-            (None, Some(row)) => Some((What::ClusterKey, row)),
+impl RotationState {
+    fn load(view: &View<'_>, node: u64, sealing: Option<u32>) -> Result<Self, AbortError> {
+        let (key, ca) = (rotation::find_in_progress(view, RotationTarget::ClusterKey)?, rotation::find_in_progress(view, RotationTarget::Ca)?);
+        let nodes = nodes::current_node_ids(view)?;
+        let current = match (&ca, &key) {
+            (Some(row), _) => Some((RotationTarget::Ca, row)),
+            (None, Some(row)) => Some((RotationTarget::ClusterKey, row)),
             (None, None) => None,
         };
         let ready = match current {
-            Some((what, row)) => rotation::awaited(view, what, row, &nodes)?.is_empty(),
+            Some((kind, row)) => rotation::pending_nodes(view, kind, row, &nodes)?.is_empty(),
             None => false,
         };
         let reseal = match sealing {
-            Some(sealing) if current.is_none() => cluster_record::sealed_under_another(view, sealing)?,
+            Some(sealing) if current.is_none() => cluster_record::needs_reseal(view, sealing)?,
             _ => false,
         };
-        let noted = rotation::confirmation(view, node)?;
-        Ok(Self { trusted: rotation::trusted(view)?, key, authority, noted, ready, reseal })
+        let recorded = rotation::load_confirmation(view, node)?;
+        Ok(Self { trusted: rotation::trusted_cas(view)?, key, ca, confirmation: recorded, ready, needs_reseal: reseal })
     }
 
-    const fn rotates(&self) -> bool {
-        self.key.is_some() || self.authority.is_some()
+    const fn is_rotating(&self) -> bool {
+        self.key.is_some() || self.ca.is_some()
     }
 }
 
 /// The key material for a new rotation, generated before its transaction.
-pub(super) struct Fresh {
+pub(super) struct RotationMaterial {
     /// The current cluster key.
-    held: Arc<ClusterKey>,
+    current_key: Arc<ClusterKey>,
     key: ClusterKey,
     /// The key of an unfinished rotation that this one supersedes. Nodes that already had it have sealed backups with
     /// it.
-    given_up: Option<ClusterKey>,
+    abandoned_key: Option<ClusterKey>,
     /// The previous keys that the new recovery bundle also contains.
-    earlier: Vec<ClusterKey>,
-    wrappings: Vec<(u32, keyring::Wrapping)>,
-    authority: ClusterCa,
+    previous_keys: Vec<ClusterKey>,
+    wrappings: Vec<(u32, keyring::WrappedKey)>,
+    ca: ClusterCa,
 }
 
-fn stopped(error: impl std::fmt::Display) -> ClusterError {
+fn rotation_error(error: impl std::fmt::Display) -> ClusterError {
     tracing::error!(%error, "failed to start a rotation");
     ClusterError::Unsafe(error.to_string())
 }
 
 impl Cluster {
-    fn trust_request() -> Request {
-        Request { id: "trust".to_owned(), within: WITHIN }
+    fn trust_request() -> StoreRequest {
+        StoreRequest { id: "trust".to_owned(), timeout: STEP_TIMEOUT }
     }
 
-    fn seen_here(&self) -> Option<Seen> {
+    fn local_rotation_state(&self) -> Option<RotationState> {
         let kv = self.shared.view().ok()?;
         let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
-        Seen::of(&view, self.node, self.sealer.sealing()).ok()
+        RotationState::load(&view, self.node, self.sealer.sealing_key_id()).ok()
     }
 
     /// Brings this node's trusted CAs and cluster key in line with the replicated state. A cheap local read shows
     /// whether there is anything to do. If so, a linearizable read decides what, because a replica that is catching up
     /// still shows old rotations.
-    pub(crate) async fn keep_trust(&self, credentials: &Credentials) {
-        let Some(here) = self.seen_here().filter(|seen| !seen.trusted.is_empty()) else { return };
+    pub(crate) async fn sync_trust(&self, credentials: &PeerCredentials) {
+        let Some(local) = self.local_rotation_state().filter(|state| !state.trusted.is_empty()) else { return };
         let idle =
-            !here.rotates() && !here.reseal && credentials.tls.trusts(&here.trusted) && !self.files.has_next_key();
+            !local.is_rotating() && !local.needs_reseal && credentials.tls.trusts_exactly(&local.trusted) && !self.files.has_next_key();
         if idle {
             return;
         }
         let request = Self::trust_request();
-        let looked = self
-            .inside
-            .view(&request, Freshness::Linearizable, |view| Seen::of(view, self.node, self.sealer.sealing()));
-        let Ok(seen) = looked.await.map(|done| done.answer) else { return };
-        if seen.trusted.is_empty() {
+        let read = self
+            .internal_store
+            .view(&request, Freshness::Linearizable, |view| RotationState::load(view, self.node, self.sealer.sealing_key_id()));
+        let Ok(state) = read.await.map(|done| done.value) else { return };
+        if state.trusted.is_empty() {
             return;
         }
-        if let Err(error) = tokio::task::block_in_place(|| self.follow_authorities(credentials, &seen)) {
+        if let Err(error) = tokio::task::block_in_place(|| self.sync_cas(credentials, &state)) {
             tracing::error!(%error, "failed to install the cluster's CA certificates");
             return;
         }
-        if let Err(error) = self.follow_key(&seen).await {
+        if let Err(error) = self.sync_cluster_key(&state).await {
             tracing::error!(%error, "failed to store the new cluster key; the rotation waits for this node");
             return;
         }
-        self.note(credentials, &seen).await;
+        self.confirm_rotation_progress(credentials, &state).await;
         if self.raft.as_leader().is_ok() {
-            self.go_on(&seen).await;
+            self.advance_rotation(&state).await;
         }
     }
 
     /// Stores and trusts the cluster's CAs. Once the new CA issues certificates, renews this node's certificate from
     /// it.
-    fn follow_authorities(&self, credentials: &Credentials, seen: &Seen) -> Result<(), Box<dyn std::error::Error>> {
+    fn sync_cas(&self, credentials: &PeerCredentials, state: &RotationState) -> Result<(), Box<dyn std::error::Error>> {
         let tls = &credentials.tls;
-        if !tls.trusts(&seen.trusted) {
-            self.files.store_cas(&seen.trusted)?;
-            tls.trust(&seen.trusted)?;
-            tracing::info!(authorities = seen.trusted.len(), "the trusted CAs have changed");
+        if !tls.trusts_exactly(&state.trusted) {
+            self.files.store_cas(&state.trusted)?;
+            tls.set_trusted_cas(&state.trusted)?;
+            tracing::info!(authorities = state.trusted.len(), "the trusted CAs have changed");
         }
-        if seen.authority.as_ref().is_some_and(|row| row.issues)
-            && seen.trusted.first().and_then(CaPin::of) != tls.presented_by()
+        if state.ca.as_ref().is_some_and(|row| row.is_issuing)
+            && state.trusted.first().and_then(CaPin::from_certificate) != tls.issuer_pin()
         {
-            credentials.renew(self.true_time())?;
+            credentials.renew(self.corrected_wall_time())?;
             tracing::info!("the peer certificate was renewed from the new CA");
         }
         Ok(())
@@ -149,34 +149,34 @@ impl Cluster {
 
     /// Fetches the new cluster key and stores it next to the old one. Once the rotation has finished, it replaces the
     /// old one.
-    async fn follow_key(&self, seen: &Seen) -> Result<(), crate::trust::FileError> {
-        let held = self.sealer.cluster_key();
-        let Some(row) = &seen.key else {
-            let made = *self.new_key.lock();
-            let begins = |held: &ClusterKey| made.is_some_and(|(id, at)| id != held.id() && at.elapsed() < BEGINNING);
-            if let Some(held) = held.filter(|held| !begins(held)) {
-                return tokio::task::block_in_place(|| self.files.settle_keys(&held));
+    async fn sync_cluster_key(&self, state: &RotationState) -> Result<(), crate::trust::KeyFileError> {
+        let current_key = self.sealer.cluster_key();
+        let Some(row) = &state.key else {
+            let generated = *self.new_key.lock();
+            let is_rotation_starting = |current_key: &ClusterKey| generated.is_some_and(|(id, at)| id != current_key.id() && at.elapsed() < NEW_KEY_GRACE);
+            if let Some(current_key) = current_key.filter(|current_key| !is_rotation_starting(current_key)) {
+                return tokio::task::block_in_place(|| self.files.finalise_keys(&current_key));
             }
             return Ok(());
         };
-        let right = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
-        if seen.authority.is_some() || held.is_some_and(|held| right(&held)) {
+        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
+        if state.ca.is_some() || current_key.is_some_and(|current_key| is_new_key(&current_key)) {
             return Ok(());
         }
-        let kept = tokio::task::block_in_place(|| self.files.load_keys())?.into_iter().find(right);
-        let key = if let Some(key) = kept {
+        let stored = tokio::task::block_in_place(|| self.files.load_keys())?.into_iter().find(is_new_key);
+        let key = if let Some(key) = stored {
             key
         } else {
-            let Some(key) = self.fetch_key(row).await.filter(right) else { return Ok(()) };
+            let Some(key) = self.fetch_key(row).await.filter(is_new_key) else { return Ok(()) };
             tokio::task::block_in_place(|| self.files.store_next_key(&key))?;
             key
         };
-        let opened = || -> Option<()> {
+        let unseal = || -> Option<()> {
             let kv = self.shared.view().ok()?;
             let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
             self.sealer.unseal(key, &view).ok()?.ok()
         };
-        if opened().is_some() {
+        if unseal().is_some() {
             tracing::info!("this node has the new cluster key");
         }
         Ok(())
@@ -190,9 +190,9 @@ impl Cluster {
         for (id, peer) in members {
             let mut client = self.client(id, &peer.address);
             let request = proto::ClusterKeyRequest { id: row.cluster_key.clone() };
-            let answer = tokio::time::timeout(KEY_WAIT, client.cluster_key(request)).await;
-            if let Ok(Ok(answer)) = answer {
-                let bytes = Zeroizing::new(answer.into_inner().key);
+            let response = tokio::time::timeout(KEY_FETCH_TIMEOUT, client.cluster_key(request)).await;
+            if let Ok(Ok(response)) = response {
+                let bytes = Zeroizing::new(response.into_inner().key);
                 return ClusterKey::from_bytes(&bytes);
             }
         }
@@ -200,9 +200,9 @@ impl Cluster {
     }
 
     /// Returns the new cluster key to a member, if this node has it and the CA is not being rotated.
-    pub(crate) fn give_key(&self, request: &proto::ClusterKeyRequest) -> Result<proto::ClusterKeyResponse, Status> {
-        let seen = self.seen_here().ok_or_else(|| Status::unavailable("the state cannot be read"))?;
-        let rotating = seen.key.is_some_and(|row| row.cluster_key == request.id) && seen.authority.is_none();
+    pub(crate) fn handle_key_request(&self, request: &proto::ClusterKeyRequest) -> Result<proto::ClusterKeyResponse, Status> {
+        let state = self.local_rotation_state().ok_or_else(|| Status::unavailable("the state cannot be read"))?;
+        let rotating = state.key.is_some_and(|row| row.cluster_key == request.id) && state.ca.is_none();
         if !rotating {
             return Err(Status::failed_precondition("that key is not being distributed now"));
         }
@@ -214,47 +214,47 @@ impl Cluster {
     }
 
     /// Records this node's progress in the rotations.
-    async fn note(&self, credentials: &Credentials, seen: &Seen) {
-        if !seen.rotates() {
+    async fn confirm_rotation_progress(&self, credentials: &PeerCredentials, state: &RotationState) {
+        if !state.is_rotating() {
             return;
         }
-        let mine = ConfirmationRow {
+        let confirmation = ConfirmationRow {
             cluster_key: self.sealer.cluster_key().map(|key| key.id().0.to_vec()).unwrap_or_default(),
-            trusts: credentials.tls.trusted_pins().iter().map(|pin| pin.0.to_vec()).collect(),
-            presents: credentials.tls.presented_by().map(|pin| pin.0.to_vec()).unwrap_or_default(),
+            trusted_pins: credentials.tls.trusted_pins().iter().map(|pin| pin.0.to_vec()).collect(),
+            issuer_pin: credentials.tls.issuer_pin().map(|pin| pin.0.to_vec()).unwrap_or_default(),
         };
-        if mine == seen.noted {
+        if confirmation == state.confirmation {
             return;
         }
         let request = Self::trust_request();
-        let noted = self.inside.transact(&request, |tx| {
-            let news = rotation::confirm(tx, self.node, &mine)?;
-            Ok(if news { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
+        let recorded = self.internal_store.transact(&request, |tx| {
+            let changed = rotation::confirm(tx, self.node, &confirmation)?;
+            Ok(if changed { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
         });
-        if let Err(error) = noted.await {
+        if let Err(error) = recorded.await {
             tracing::debug!(%error, "rotation progress not recorded yet");
         }
     }
 
     /// As the leader, takes the next step if all nodes are ready for it.
-    async fn go_on(&self, seen: &Seen) {
+    async fn advance_rotation(&self, state: &RotationState) {
         let request = Self::trust_request();
-        let commit = |did: bool| if did { TxDecision::Commit(did) } else { TxDecision::NoWrite(did) };
-        let done = if seen.authority.is_some() && seen.ready {
-            let advance = self.inside.transact(&request, |tx| {
-                let nodes = nodes::present_nodes(tx)?;
-                rotation::advance_authority(tx, &nodes).map(commit)
+        let commit = |changed: bool| if changed { TxDecision::Commit(changed) } else { TxDecision::NoWrite(changed) };
+        let done = if state.ca.is_some() && state.ready {
+            let advance = self.internal_store.transact(&request, |tx| {
+                let nodes = nodes::current_node_ids(tx)?;
+                rotation::advance_ca_rotation(tx, &nodes).map(commit)
             });
             advance.await
-        } else if seen.key.is_some() && seen.ready {
-            let Some((number, wrapping)) = self.next_data_key() else { return };
-            let end = self.inside.transact(&request, |tx| {
-                let nodes = nodes::present_nodes(tx)?;
-                rotation::end_key(tx, &nodes, number, &wrapping).map(commit)
+        } else if state.key.is_some() && state.ready {
+            let Some((number, wrapping)) = self.generate_data_key() else { return };
+            let end = self.internal_store.transact(&request, |tx| {
+                let nodes = nodes::current_node_ids(tx)?;
+                rotation::finish_key_rotation(tx, &nodes, number, &wrapping).map(commit)
             });
             end.await
-        } else if seen.reseal {
-            let reseal = self.inside.transact(&request, |tx| {
+        } else if state.needs_reseal {
+            let reseal = self.internal_store.transact(&request, |tx| {
                 cluster_record::reseal(tx)?;
                 Ok(TxDecision::Commit(true))
             });
@@ -263,159 +263,159 @@ impl Cluster {
             return;
         };
         match done {
-            Ok(done) if done.answer => tracing::info!("a rotation advanced by one step"),
+            Ok(done) if done.value => tracing::info!("a rotation advanced by one step"),
             Ok(_) => {}
             Err(error) => tracing::warn!(%error, "a rotation step failed and will be retried"),
         }
     }
 
-    fn next_data_key(&self) -> Option<(u32, keyring::Wrapping)> {
+    fn generate_data_key(&self) -> Option<(u32, keyring::WrappedKey)> {
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let kv = self.shared.view().ok()?;
         let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
-        let number = keyring::next_number(&view).ok()?;
+        let number = keyring::next_key_id(&view).ok()?;
         let key = DataKey::generate(number, &fill);
-        keyring::wrapped(&key, &*self.sealer.cluster_key()?, &fill).ok().map(|wrapping| (number, wrapping))
+        keyring::wrap_key(&key, &*self.sealer.cluster_key()?, &fill).ok().map(|wrapping| (number, wrapping))
     }
 
     /// Generates new key material. The new cluster key is stored in this node's key file when this returns.
-    pub(super) async fn fresh(&self, cx: &Request, with_key: bool) -> Result<Fresh, ClusterError> {
+    pub(super) async fn generate_rotation_material(&self, cx: &StoreRequest, with_key: bool) -> Result<RotationMaterial, ClusterError> {
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
-        let held = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
+        let current_key = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
         let now = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
-        let authority = ClusterCa::generate(self.id, now, self.env.random_id()).map_err(stopped)?;
-        let key = if with_key { ClusterKey::generate(&fill) } else { (*held).clone() };
-        let looked = self.store.view(cx, Freshness::Linearizable, |view| {
-            let wrappings = if with_key { keyring::wrapped_again(view, &held, &key, &fill)? } else { Ok(Vec::new()) };
-            Ok((earlier_keys::all(view)?, wrappings, rotation::running(view, What::ClusterKey)?))
+        let ca = ClusterCa::generate(self.id, now, self.env.random_id()).map_err(rotation_error)?;
+        let key = if with_key { ClusterKey::generate(&fill) } else { (*current_key).clone() };
+        let read = self.store.view(cx, Freshness::Linearizable, |view| {
+            let wrappings = if with_key { keyring::rewrap_all(view, &current_key, &key, &fill)? } else { Ok(Vec::new()) };
+            Ok((earlier_keys::list(view)?, wrappings, rotation::find_in_progress(view, RotationTarget::ClusterKey)?))
         });
-        let (mut earlier, wrappings, running) = looked.await?.answer;
-        let wrappings = wrappings.map_err(stopped)?;
+        let (mut previous_keys, wrappings, running) = read.await?.value;
+        let wrappings = wrappings.map_err(rotation_error)?;
         if !with_key {
-            return Ok(Fresh { held, key, given_up: None, earlier, wrappings, authority });
+            return Ok(RotationMaterial { current_key, key, abandoned_key: None, previous_keys, wrappings, ca });
         }
-        let given_up = match running {
-            Some(row) if row.cluster_key != held.id().0 => self.key_of(&row).await,
+        let abandoned_key = match running {
+            Some(row) if row.cluster_key != current_key.id().0 => self.find_rotation_key(&row).await,
             _ => None,
         };
-        let replaced: Vec<ClusterKey> = std::iter::once(&*held).chain(&given_up).cloned().collect();
-        earlier.retain(|key| replaced.iter().all(|replaced| replaced.id() != key.id()));
-        let earlier = replaced.into_iter().chain(earlier).collect();
+        let replaced: Vec<ClusterKey> = std::iter::once(&*current_key).chain(&abandoned_key).cloned().collect();
+        previous_keys.retain(|key| replaced.iter().all(|replaced| replaced.id() != key.id()));
+        let previous_keys = replaced.into_iter().chain(previous_keys).collect();
         *self.new_key.lock() = Some((key.id(), Instant::now()));
         // This can run on the caller's runtime, and must not write after the shutdown has unlocked the data directory.
         let stored = self.tasks.run(async { tokio::task::block_in_place(|| self.files.store_next_key(&key)) });
-        stored.await.ok_or(StoreError::Stopped)?.map_err(stopped)?;
-        Ok(Fresh { held, key, given_up, earlier, wrappings, authority })
+        stored.await.ok_or(StoreError::Stopped)?.map_err(rotation_error)?;
+        Ok(RotationMaterial { current_key, key, abandoned_key, previous_keys, wrappings, ca })
     }
 
     /// Returns the new key of a rotation, from this node's files or from another member.
-    async fn key_of(&self, row: &RotationRow) -> Option<ClusterKey> {
-        let right = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
-        let kept = tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(right);
-        if kept.is_some() { kept } else { self.fetch_key(row).await.filter(right) }
+    async fn find_rotation_key(&self, row: &RotationRow) -> Option<ClusterKey> {
+        let is_new_key = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
+        let stored = tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(is_new_key);
+        if stored.is_some() { stored } else { self.fetch_key(row).await.filter(is_new_key) }
     }
 
     /// Starts a rotation of the cluster key, as part of a larger transaction.
-    fn begin_key(&self, tx: &mut raft_store_core::Tx<'_>, fresh: &Fresh) -> Result<(), Abort> {
-        if let Some(key) = &fresh.given_up {
-            earlier_keys::remember(tx, key)?;
+    fn begin_key_rotation(&self, tx: &mut raft_store_core::Tx<'_>, material: &RotationMaterial) -> Result<(), AbortError> {
+        if let Some(key) = &material.abandoned_key {
+            earlier_keys::archive(tx, key)?;
         }
-        rotation::begin_key(tx, &fresh.held, fresh.key.id(), self.node, &fresh.wrappings)
+        rotation::begin_key_rotation(tx, &material.current_key, material.key.id(), self.node, &material.wrappings)
     }
 
     /// Starts rotations of both the CA and the cluster key, as part of a larger transaction.
-    pub(super) fn begin_both(
+    pub(super) fn begin_key_and_ca_rotation(
         &self,
         tx: &mut raft_store_core::Tx<'_>,
-        fresh: &Fresh,
-    ) -> Result<Result<(), rotation::UnderWay>, Abort> {
-        if let Err(under_way) = rotation::begin_authority(tx, &fresh.authority)? {
-            return Ok(Err(under_way));
+        material: &RotationMaterial,
+    ) -> Result<Result<(), rotation::RotationInProgressError>, AbortError> {
+        if let Err(in_progress) = rotation::begin_ca_rotation(tx, &material.ca)? {
+            return Ok(Err(in_progress));
         }
-        self.begin_key(tx, fresh)?;
+        self.begin_key_rotation(tx, material)?;
         Ok(Ok(()))
     }
 
-    pub(super) fn bundle_of(&self, fresh: Fresh) -> Result<Bundle, ClusterError> {
-        let Fresh { key: cluster_key, earlier, authority: ca, .. } = fresh;
+    pub(super) fn build_recovery_bundle(&self, material: RotationMaterial) -> Result<RecoveryBundleText, ClusterError> {
+        let RotationMaterial { key: cluster_key, previous_keys, ca: ca, .. } = material;
         let created = self.shared.clock.now();
-        RecoveryBundle { cluster: self.id, created, cluster_key, earlier, ca }.to_text().map_err(stopped)
+        RecoveryBundle { cluster: self.id, created, cluster_key, earlier_keys: previous_keys, ca }.to_text().map_err(rotation_error)
     }
 
     /// Starts a rotation of the cluster key.
-    pub(super) async fn rotate_key_here(&self, cx: &Request) -> Result<Bundle, ClusterError> {
-        let _one = self.changing().await?;
-        let fresh = self.fresh(cx, true).await?;
-        let begun = self.store.transact(cx, |tx| {
-            self.begin_key(tx, &fresh)?;
-            Ok(TxDecision::Commit(rotation::lasting(tx)?))
+    pub(super) async fn start_key_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
+        let _one = self.lock_changes().await?;
+        let material = self.generate_rotation_material(cx, true).await?;
+        let started = self.store.transact(cx, |tx| {
+            self.begin_key_rotation(tx, &material)?;
+            Ok(TxDecision::Commit(rotation::load_final_ca(tx)?))
         });
-        let authority = begun.await?.answer.ok_or(StoreError::Stopped)?;
-        self.bundle_of(Fresh { authority, ..fresh })
+        let ca = started.await?.value.ok_or(StoreError::Stopped)?;
+        self.build_recovery_bundle(RotationMaterial { ca, ..material })
     }
 
     /// Starts a rotation of the CA.
-    pub(super) async fn rotate_authority_here(&self, cx: &Request) -> Result<Bundle, ClusterError> {
-        let _one = self.changing().await?;
-        let fresh = self.fresh(cx, false).await?;
-        let begun = self.store.transact(cx, |tx| {
-            let begun = rotation::begin_authority(tx, &fresh.authority)?;
-            Ok(if begun.is_ok() { TxDecision::Commit(begun) } else { TxDecision::NoWrite(begun) })
+    pub(super) async fn start_ca_rotation(&self, cx: &StoreRequest) -> Result<RecoveryBundleText, ClusterError> {
+        let _one = self.lock_changes().await?;
+        let material = self.generate_rotation_material(cx, false).await?;
+        let started = self.store.transact(cx, |tx| {
+            let started = rotation::begin_ca_rotation(tx, &material.ca)?;
+            Ok(if started.is_ok() { TxDecision::Commit(started) } else { TxDecision::NoWrite(started) })
         });
-        begun.await?.answer.map_err(|_| ClusterError::Unsafe(UNDER_WAY.to_owned()))?;
-        self.bundle_of(fresh)
+        started.await?.value.map_err(|_| ClusterError::Unsafe(CA_ROTATION_IN_PROGRESS.to_owned()))?;
+        self.build_recovery_bundle(material)
     }
 
     /// Lets the rotations continue without the unresponsive nodes that they are waiting for. Returns those nodes.
-    pub(super) async fn finish_rotations(&self, cx: &Request) -> Result<Vec<NodeId>, ClusterError> {
+    pub(super) async fn finish_rotations(&self, cx: &StoreRequest) -> Result<Vec<NodeId>, ClusterError> {
         let waiting: std::collections::BTreeSet<u64> =
             self.rotations().into_iter().flat_map(|rotation| rotation.waiting_for).map(|node| node.0).collect();
-        let gone: Vec<u64> = waiting.into_iter().filter(|node| !self.alive(*node)).collect();
-        if gone.is_empty() {
-            let why = "no rotation is waiting for an unresponsive node".to_owned();
-            return Err(ClusterError::Unsafe(why));
+        let unresponsive: Vec<u64> = waiting.into_iter().filter(|node| !self.is_alive(*node)).collect();
+        if unresponsive.is_empty() {
+            let reason = "no rotation is waiting for an unresponsive node".to_owned();
+            return Err(ClusterError::Unsafe(reason));
         }
-        let left = self.store.transact(cx, |tx| {
-            let any = rotation::leave_behind(tx, &gone)?;
+        let transaction = self.store.transact(cx, |tx| {
+            let any = rotation::skip_nodes(tx, &unresponsive)?;
             Ok(if any { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
         });
-        left.await?;
-        Ok(gone.into_iter().map(NodeId).collect())
+        transaction.await?;
+        Ok(unresponsive.into_iter().map(NodeId).collect())
     }
 
     /// Returns whether the CA is being rotated, according to this replica.
-    pub(super) fn rotates_authority(&self) -> bool {
-        self.seen_here().is_some_and(|seen| seen.authority.is_some())
+    pub(super) fn is_rotating_ca(&self) -> bool {
+        self.local_rotation_state().is_some_and(|state| state.ca.is_some())
     }
 
     /// Returns the rotations in progress, according to this replica.
     pub(super) fn rotations(&self) -> Vec<RotationStatus> {
-        let look = || -> Option<Vec<RotationStatus>> {
+        let load = || -> Option<Vec<RotationStatus>> {
             let kv = self.shared.view().ok()?;
             let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
-            let nodes = nodes::present_nodes(&view).ok()?;
+            let nodes = nodes::current_node_ids(&view).ok()?;
             let mut out = Vec::new();
-            for what in [What::Authority, What::ClusterKey] {
-                let Some(row) = rotation::running(&view, what).ok()? else { continue };
-                let stage = match (what, row.issues) {
-                    (What::ClusterKey, _) => "every node keeps the new key",
-                    (What::Authority, false) => "every node trusts both",
-                    (What::Authority, true) => "every node gets a certificate of the new one",
+            for kind in [RotationTarget::Ca, RotationTarget::ClusterKey] {
+                let Some(row) = rotation::find_in_progress(&view, kind).ok()? else { continue };
+                let stage = match (kind, row.is_issuing) {
+                    (RotationTarget::ClusterKey, _) => "every node keeps the new key",
+                    (RotationTarget::Ca, false) => "every node trusts both",
+                    (RotationTarget::Ca, true) => "every node gets a certificate of the new one",
                 };
-                let waiting = rotation::awaited(&view, what, &row, &nodes).ok()?;
+                let waiting = rotation::pending_nodes(&view, kind, &row, &nodes).ok()?;
                 out.push(RotationStatus {
-                    what: what.name().to_owned(),
+                    subject: kind.name().to_owned(),
                     stage: stage.to_owned(),
-                    since: Timestamp(row.since_ms),
+                    since: Timestamp(row.started_ms),
                     waiting_for: waiting.into_iter().map(NodeId).collect(),
                 });
             }
             Some(out)
         };
-        look().unwrap_or_default()
+        load().unwrap_or_default()
     }
 }
 
 /// The error message when a CA rotation cannot start.
-pub(super) const UNDER_WAY: &str = "the CA is being rotated and the new one already issues certificates: wait for \
+pub(super) const CA_ROTATION_IN_PROGRESS: &str = "the CA is being rotated and the new one already issues certificates: wait for \
     that rotation to finish, or skip the nodes that it is waiting for (woadctl cluster finish-rotation)";

@@ -3,86 +3,86 @@
 use std::time::Duration;
 
 use raft_store_core::cluster::{ClusterError, UpgradePlan};
-use raft_store_core::health::SILENT_AFTER;
-use raft_store_core::{Level, Read as _, Request, TxDecision, View};
+use raft_store_core::health::SILENCE_TIMEOUT;
+use raft_store_core::{ClusterLevel, Read as _, StoreRequest, TxDecision, View};
 
 use super::Cluster;
-use super::nodes::present_nodes;
+use super::nodes::current_node_ids;
 use crate::trust::events;
 
 /// Interval between requests to members that have not responded.
-const ASK_AGAIN: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 impl Cluster {
     /// Computes how far the level can be raised, from what each node has reported since the boot time `since`. `nodes`
     /// must be all nodes of the cluster.
-    fn plan(&self, level: Level, nodes: &[u64], since: Duration) -> UpgradePlan {
-        let newest = Level::SUPPORTED;
+    fn build_upgrade_plan(&self, level: ClusterLevel, nodes: &[u64], since: Duration) -> UpgradePlan {
+        let newest = ClusterLevel::SUPPORTED;
         let mut possible = newest;
-        let mut unheard = false;
-        let mut hindrances = Vec::new();
+        let mut has_silent_node = false;
+        let mut blockers = Vec::new();
         for node in nodes.iter().filter(|node| **node != self.node) {
-            let Some(heard) = self.peers.since(*node, since) else {
-                unheard = true;
-                hindrances.push(format!(
+            let Some(info) = self.peers.get_since(*node, since) else {
+                has_silent_node = true;
+                blockers.push(format!(
                     "node {node} does not answer, so its supported level is unknown: start it, or remove it \
                      with `woadctl cluster remove {node}`"
                 ));
                 continue;
             };
-            possible = possible.min(heard.supports);
-            if heard.supports < newest {
-                let (version, supports) = (heard.version, heard.supports);
-                hindrances.push(format!(
+            possible = possible.min(info.supports);
+            if info.supports < newest {
+                let (version, supports) = (info.version, info.supports);
+                blockers.push(format!(
                     "node {node} has version {version}, which supports level {supports}: install {} there",
                     self.version
                 ));
             }
         }
-        let possible = if unheard { level } else { possible.max(level) };
-        UpgradePlan { level: level.0, possible: possible.0, newest: newest.0, hindrances }
+        let possible = if has_silent_node { level } else { possible.max(level) };
+        UpgradePlan { level: level.0, possible: possible.0, newest: newest.0, blockers }
     }
 
     pub(super) fn plan_upgrade(&self) -> UpgradePlan {
-        let seen = || -> Option<UpgradePlan> {
+        let load = || -> Option<UpgradePlan> {
             let kv = self.shared.view().ok()?;
             let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;
-            let lately = self.env.boot().saturating_sub(SILENT_AFTER);
-            Some(self.plan(view.level(), &present_nodes(&view).ok()?, lately))
+            let recent_cutoff = self.env.boot_time().saturating_sub(SILENCE_TIMEOUT);
+            Some(self.build_upgrade_plan(view.level(), &current_node_ids(&view).ok()?, recent_cutoff))
         };
-        seen().unwrap_or_default()
+        load().unwrap_or_default()
     }
 
     /// Asks every member for its version, and returns the boot time at which it started asking. A member may have been
     /// restarted with an older version since its last report.
-    async fn ask_versions(&self) -> Duration {
-        let since = self.env.boot();
+    async fn refresh_peer_versions(&self) -> Duration {
+        let since = self.env.boot_time();
         loop {
-            self.greet().await;
-            let heard = |(id, _)| id == self.node || self.peers.since(id, since).is_some();
-            if self.members().into_iter().all(heard) || self.env.boot().saturating_sub(since) >= SILENT_AFTER {
+            self.broadcast_hello().await;
+            let info = |(id, _)| id == self.node || self.peers.get_since(id, since).is_some();
+            if self.members().into_iter().all(info) || self.env.boot_time().saturating_sub(since) >= SILENCE_TIMEOUT {
                 return since;
             }
-            tokio::time::sleep(ASK_AGAIN).await;
+            tokio::time::sleep(RETRY_INTERVAL).await;
         }
     }
 
     /// Raises the level as far as all nodes support. The transaction reads the set of nodes, so it is retried if a node
     /// joins in the meantime.
-    pub(super) async fn finalise_upgrade(&self, cx: &Request) -> Result<u32, ClusterError> {
-        let since = self.ask_versions().await;
+    pub(super) async fn finalise_upgrade(&self, cx: &StoreRequest) -> Result<u32, ClusterError> {
+        let since = self.refresh_peer_versions().await;
         let raised = self.store.transact(cx, |tx| {
-            let plan = self.plan(tx.level(), &present_nodes(tx)?, since);
+            let plan = self.build_upgrade_plan(tx.level(), &current_node_ids(tx)?, since);
             if plan.possible > plan.level {
-                tx.raise_level(Level(plan.possible));
+                tx.raise_level(ClusterLevel(plan.possible));
                 events::record(tx, events::LEVEL_RAISED, plan.possible.to_string(), format!("from={}", plan.level));
                 return Ok(TxDecision::Commit(Ok(plan.possible)));
             }
             if plan.level >= plan.newest {
                 return Ok(TxDecision::NoWrite(Ok(plan.level)));
             }
-            Ok(TxDecision::NoWrite(Err(plan.hindrances.join("; "))))
+            Ok(TxDecision::NoWrite(Err(plan.blockers.join("; "))))
         });
-        raised.await?.answer.map_err(ClusterError::Unsafe)
+        raised.await?.value.map_err(ClusterError::Unsafe)
     }
 }

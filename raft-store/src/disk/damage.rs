@@ -5,7 +5,7 @@ use std::path::Path;
 
 /// The reason a database cannot be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Refusal {
+pub(crate) enum OpenFailure {
     /// A file is corrupt: it does not have the contents that were written.
     Damaged(String),
     /// The disk is failing, full or read-only.
@@ -13,7 +13,7 @@ pub(crate) enum Refusal {
 }
 
 /// Error messages that indicate a problem with the disk, not with the files.
-const OF_THE_DISK: [&str; 6] = [
+const DISK_ERROR_PATTERNS: [&str; 6] = [
     "No space left on device",
     "Disk quota exceeded",
     "Input/output error",
@@ -23,23 +23,23 @@ const OF_THE_DISK: [&str; 6] = [
 ];
 
 /// Returns whether an error message indicates a problem with the disk, not with the data on it.
-pub(crate) fn is_of_the_disk(words: &str) -> bool {
-    OF_THE_DISK.iter().any(|known| words.contains(known))
+pub(crate) fn is_disk_error(message: &str) -> bool {
+    DISK_ERROR_PATTERNS.iter().any(|pattern| message.contains(pattern))
 }
 
 /// Classifies a RocksDB error message. If it mentions no file, the write-ahead log is named as the corrupt one.
-pub(crate) fn judge(folder: &Path, words: &str) -> Refusal {
-    let database = folder.join("db");
-    if is_of_the_disk(words) {
-        return Refusal::Disk(format!("{words} ({})", database.display()));
+pub(crate) fn classify_open_error(dir: &Path, message: &str) -> OpenFailure {
+    let database = dir.join("db");
+    if is_disk_error(message) {
+        return OpenFailure::Disk(format!("{message} ({})", database.display()));
     }
-    let named = [".sst", "MANIFEST", "CURRENT", ".log", "OPTIONS"].iter().any(|name| words.contains(name));
-    let file = if named { database.display().to_string() } else { logs(&database) };
-    Refusal::Damaged(format!("the database does not open: {words} ({file})"))
+    let names_file = [".sst", "MANIFEST", "CURRENT", ".log", "OPTIONS"].iter().any(|name| message.contains(name));
+    let file = if names_file { database.display().to_string() } else { format_wal_files(&database) };
+    OpenFailure::Damaged(format!("the database does not open: {message} ({file})"))
 }
 
 /// Formats the paths of the write-ahead log files.
-fn logs(database: &Path) -> String {
+fn format_wal_files(database: &Path) -> String {
     let entries = fs::read_dir(database).into_iter().flatten().flatten().map(|entry| entry.path());
     let mut logs: Vec<String> = entries
         .filter(|path| path.extension().is_some_and(|extension| extension == "log"))
@@ -54,27 +54,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_full_or_failing_disk_is_no_damage() {
-        for words in [
+    fn full_or_failing_disk_is_not_corruption() {
+        for message in [
             "IO error: No space left on device: While appending to file: /d/db/000012.log: No space left on device",
             "IO error: While open a file for appending: /d/db/MANIFEST-000004: Read-only file system",
             "IO error: While fdatasync: /d/db/000012.log: Input/output error",
         ] {
-            assert!(matches!(judge(Path::new("/d"), words), Refusal::Disk(_)), "{words}");
+            assert!(matches!(classify_open_error(Path::new("/d"), message), OpenFailure::Disk(_)), "{message}");
         }
     }
 
     #[test]
-    fn damage_names_its_file() {
-        let folder = tempfile::tempdir().unwrap();
-        fs::create_dir(folder.path().join("db")).unwrap();
-        fs::write(folder.path().join("db/000012.log"), "").unwrap();
-        for (words, file) in [
+    fn corruption_error_names_the_file() {
+        let dir = tempfile::tempdir().unwrap();
+        fs::create_dir(dir.path().join("db")).unwrap();
+        fs::write(dir.path().join("db/000012.log"), "").unwrap();
+        for (message, file) in [
             ("Corruption: checksum mismatch", "db/000012.log"),
             ("Corruption: bad block in /d/db/000017.sst", "/d/db/000017.sst"),
         ] {
-            let Refusal::Damaged(text) = judge(folder.path(), words) else { panic!("{words}") };
-            assert!(text.contains(file) && text.contains(words), "{text}");
+            let OpenFailure::Damaged(text) = classify_open_error(dir.path(), message) else { panic!("{message}") };
+            assert!(text.contains(file) && text.contains(message), "{text}");
         }
     }
 }

@@ -13,76 +13,76 @@ use std::sync::Arc;
 /// A key and value as returned by an engine.
 pub(crate) type RawPair = (Box<[u8]>, Box<[u8]>);
 /// An iterator over key-value pairs in ascending order.
-pub(crate) type Pairs<'a> = Box<dyn Iterator<Item = io::Result<RawPair>> + 'a>;
+pub(crate) type PairIter<'a> = Box<dyn Iterator<Item = io::Result<RawPair>> + 'a>;
 
 /// Selects one of the two column families that a snapshot or batch was opened over. The families are looked up once,
 /// not for every key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Of {
+pub(crate) enum FamilySlot {
     First,
     Second,
 }
 
 /// Read access to column families.
-pub(crate) trait Reader: Send + Sync {
+pub(crate) trait EngineReader: Send + Sync {
     /// Returns the value at `key`.
     fn get(&self, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
     /// Opens a consistent snapshot of two column families.
-    fn freeze<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>>;
+    fn open_snapshot<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>>;
 }
 
 /// A consistent snapshot, in which later writes are not visible.
-pub(crate) trait Frozen: Send + Sync {
+pub(crate) trait EngineSnapshot: Send + Sync {
     /// Returns the value at `key`.
-    fn get(&self, of: Of, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
+    fn get(&self, slot: FamilySlot, key: &[u8]) -> io::Result<Option<Vec<u8>>>;
     /// Iterates over the pairs with `from <= key < to` in ascending order; to the end if `to` is `None`.
-    fn scan<'a>(&'a self, of: Of, from: &[u8], to: Option<&[u8]>) -> Pairs<'a>;
+    fn scan<'a>(&'a self, slot: FamilySlot, from: &[u8], to: Option<&[u8]>) -> PairIter<'a>;
     /// Iterates over all pairs in ascending order to detect corruption: checksums are verified and no cache is filled.
-    fn scrub(&self, of: Of) -> Pairs<'_> {
-        self.scan(of, &[], None)
+    fn scrub(&self, slot: FamilySlot) -> PairIter<'_> {
+        self.scan(slot, &[], None)
     }
 }
 
 /// Writes that take effect atomically, in order.
-pub(crate) trait Batch {
+pub(crate) trait EngineBatch {
     /// Sets a value.
-    fn put(&mut self, of: Of, key: &[u8], value: &[u8]);
+    fn put(&mut self, slot: FamilySlot, key: &[u8], value: &[u8]);
     /// Removes a key.
-    fn delete(&mut self, of: Of, key: &[u8]);
+    fn delete(&mut self, slot: FamilySlot, key: &[u8]);
     /// Removes the keys with `from <= key < to`.
-    fn delete_range(&mut self, of: Of, from: &[u8], to: &[u8]);
+    fn delete_range(&mut self, slot: FamilySlot, from: &[u8], to: &[u8]);
     /// Returns the encoded size of the batch.
-    fn bytes(&self) -> usize;
+    fn size_bytes(&self) -> usize;
     /// Makes the batch readable. With `synced`, also makes it and all earlier writes durable.
     fn commit(self: Box<Self>, synced: bool) -> io::Result<()>;
 }
 
 /// An open database.
-pub(crate) trait Engine: Reader {
+pub(crate) trait Engine: EngineReader {
     /// Returns the names of all column families.
     fn families(&self) -> io::Result<Vec<String>>;
     /// Iterates over the pairs with `from <= key < to` in ascending order; to the end if `to` is `None`. The iterator
     /// sees a consistent state.
-    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<Pairs<'a>>;
+    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<PairIter<'a>>;
     /// Iterates over all pairs of a column family in ascending order to detect corruption: checksums are verified and
     /// no cache is filled.
-    fn scrub<'a>(&'a self, family: &str) -> io::Result<Pairs<'a>> {
+    fn scrub<'a>(&'a self, family: &str) -> io::Result<PairIter<'a>> {
         self.scan(family, &[], None)
     }
     /// Returns the pair with the greatest key.
     fn last(&self, family: &str) -> io::Result<Option<RawPair>>;
     /// Returns an empty batch over two column families.
-    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Batch + 'a>>;
+    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineBatch + 'a>>;
     /// Returns a number that increases with each batch, if this engine has one.
-    fn sequence(&self) -> Option<u64> {
+    fn sequence_number(&self) -> Option<u64> {
         None
     }
     /// Makes everything written so far durable.
     fn sync(&self) -> io::Result<()>;
     /// Durably creates an empty column family.
-    fn create(&self, family: &str) -> io::Result<()>;
+    fn create_family(&self, family: &str) -> io::Result<()>;
     /// Durably drops a column family.
-    fn remove(&self, family: &str) -> io::Result<()>;
+    fn drop_family(&self, family: &str) -> io::Result<()>;
     /// Durably moves a sorted run into an empty column family.
     fn ingest(&self, family: &str, run: &Path) -> io::Result<()>;
     /// Writes a copy of the current state to `path`, and makes that state durable.
@@ -96,7 +96,7 @@ pub(crate) trait Engine: Reader {
 }
 
 /// Writes pairs in ascending order, for later ingestion.
-pub(crate) trait SortedRun: Send {
+pub(crate) trait SortedRunWriter: Send {
     /// Adds a pair.
     fn put(&mut self, key: &[u8], value: &[u8]) -> io::Result<()>;
     /// Finishes the run.
@@ -106,19 +106,19 @@ pub(crate) trait SortedRun: Send {
 /// The file system around a database, whose directories hold checkpoints and sorted runs.
 pub(crate) trait Volume: Send + Sync + fmt::Debug {
     /// Opens a checkpoint read-only.
-    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn Reader>>;
+    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn EngineReader>>;
     /// Starts a sorted run at a path.
-    fn sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRun>>;
+    fn create_sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRunWriter>>;
     /// Creates a directory and its parents.
-    fn create(&self, folder: &Path) -> io::Result<()>;
+    fn create_dir(&self, dir: &Path) -> io::Result<()>;
     /// Lists the entries of a directory.
-    fn list(&self, folder: &Path) -> io::Result<Vec<PathBuf>>;
+    fn list_dir(&self, dir: &Path) -> io::Result<Vec<PathBuf>>;
     /// Returns whether a path exists.
     fn exists(&self, path: &Path) -> bool;
     /// Durably renames a directory.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
     /// Removes a directory recursively.
-    fn remove(&self, folder: &Path) -> io::Result<()>;
+    fn remove_dir(&self, dir: &Path) -> io::Result<()>;
 }
 
 /// A shared volume.

@@ -7,13 +7,13 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 
 use super::database::{Database, Generation};
-use super::engine::{Engine as _, Of, Reader};
+use super::engine::{Engine as _, FamilySlot, EngineReader};
 use super::fake::FakeDisk;
 
 const FAMILIES: [&str; 2] = ["log", "data.1"];
 
 #[derive(Clone, Debug)]
-enum Step {
+enum EngineOp {
     Write(Vec<(bool, u8, Option<u8>)>, bool),
     DeleteRange(bool, u8, u8),
     Sync,
@@ -22,64 +22,64 @@ enum Step {
     Kill,
 }
 
-fn step() -> impl Strategy<Value = Step> {
+fn engine_op() -> impl Strategy<Value = EngineOp> {
     let write = prop::collection::vec((any::<bool>(), 0..24u8, any::<Option<u8>>()), 0..6);
     prop_oneof![
-        8 => (write, any::<bool>()).prop_map(|(writes, synced)| Step::Write(writes, synced)),
-        2 => (any::<bool>(), 0..24u8, 0..24u8).prop_map(|(of, a, b)| Step::DeleteRange(of, a.min(b), a.max(b))),
-        1 => Just(Step::Sync),
-        1 => Just(Step::Checkpoint),
-        1 => Just(Step::Kill),
+        8 => (write, any::<bool>()).prop_map(|(writes, synced)| EngineOp::Write(writes, synced)),
+        2 => (any::<bool>(), 0..24u8, 0..24u8).prop_map(|(of, a, b)| EngineOp::DeleteRange(of, a.min(b), a.max(b))),
+        1 => Just(EngineOp::Sync),
+        1 => Just(EngineOp::Checkpoint),
+        1 => Just(EngineOp::Kill),
     ]
 }
 
-const fn of(second: bool) -> Of {
-    if second { Of::Second } else { Of::First }
+const fn family_slot(second: bool) -> FamilySlot {
+    if second { FamilySlot::Second } else { FamilySlot::First }
 }
 
-fn dump(reader: &dyn Reader) -> Vec<(bool, Vec<u8>, Vec<u8>)> {
-    let view = reader.freeze(FAMILIES).unwrap();
+fn dump(reader: &dyn EngineReader) -> Vec<(bool, Vec<u8>, Vec<u8>)> {
+    let view = reader.open_snapshot(FAMILIES).unwrap();
     let mut out = Vec::new();
     for second in [false, true] {
-        for pair in view.scan(of(second), &[], None) {
+        for pair in view.scan(family_slot(second), &[], None) {
             let (key, value) = pair.unwrap();
-            assert_eq!(view.get(of(second), &key).unwrap().as_deref(), Some(&*value));
+            assert_eq!(view.get(family_slot(second), &key).unwrap().as_deref(), Some(&*value));
             out.push((second, key.into_vec(), value.into_vec()));
         }
     }
     out
 }
 
-fn run(database: &Database, step: &Step) {
+fn apply_op(database: &Database, step: &EngineOp) {
     match step {
-        Step::Write(writes, synced) => {
+        EngineOp::Write(writes, synced) => {
             let mut batch = database.engine.batch(FAMILIES).unwrap();
             for (second, key, value) in writes {
                 match value {
-                    Some(value) => batch.put(of(*second), &[*key], &[*value]),
-                    None => batch.delete(of(*second), &[*key]),
+                    Some(value) => batch.put(family_slot(*second), &[*key], &[*value]),
+                    None => batch.delete(family_slot(*second), &[*key]),
                 }
             }
             batch.commit(*synced).unwrap();
         }
-        Step::DeleteRange(second, from, to) => {
+        EngineOp::DeleteRange(second, from, to) => {
             let mut batch = database.engine.batch(FAMILIES).unwrap();
-            batch.delete_range(of(*second), &[*from], &[*to]);
+            batch.delete_range(family_slot(*second), &[*from], &[*to]);
             batch.commit(false).unwrap();
         }
-        Step::Sync => database.flush().unwrap(),
-        Step::Checkpoint => {
-            let path = database.folder.join("copy");
-            drop(database.volume.remove(&path));
+        EngineOp::Sync => database.sync_wal().unwrap(),
+        EngineOp::Checkpoint => {
+            let path = database.data_dir.join("copy");
+            drop(database.volume.remove_dir(&path));
             database.engine.checkpoint(&path).unwrap();
             let copy = database.volume.open_checkpoint(&path).unwrap();
             assert_eq!(dump(&*copy), dump(&*database.engine));
         }
-        Step::Kill => {}
+        EngineOp::Kill => {}
     }
 }
 
-fn fake(disk: &FakeDisk) -> Database {
+fn open_fake(disk: &FakeDisk) -> Database {
     Database::fake(disk, Path::new("/node")).unwrap()
 }
 
@@ -87,18 +87,18 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
     #[test]
-    fn both_engines_hold_the_same_after_the_same_operations(steps in prop::collection::vec(step(), 1..40)) {
-        let folder = tempfile::tempdir().unwrap();
+    fn both_engines_hold_the_same_data_after_the_same_operations(steps in prop::collection::vec(engine_op(), 1..40)) {
+        let dir = tempfile::tempdir().unwrap();
         let disk = FakeDisk::default();
-        let (mut real, mut simulated) = (Database::open(folder.path()).unwrap(), fake(&disk));
+        let (mut real, mut simulated) = (Database::open(dir.path()).unwrap(), open_fake(&disk));
         for step in steps {
-            run(&real, &step);
-            run(&simulated, &step);
-            if matches!(step, Step::Kill) {
+            apply_op(&real, &step);
+            apply_op(&simulated, &step);
+            if matches!(step, EngineOp::Kill) {
                 drop(real);
-                real = Database::open(folder.path()).unwrap();
+                real = Database::open(dir.path()).unwrap();
                 disk.crash(|pending| pending);
-                simulated = fake(&disk);
+                simulated = open_fake(&disk);
             }
             prop_assert_eq!(dump(&*real.engine), dump(&*simulated.engine));
             prop_assert_eq!(real.engine.last("log").unwrap(), simulated.engine.last("log").unwrap());
@@ -108,13 +108,13 @@ proptest! {
 
 #[test]
 fn both_engines_ingest_runs_and_drop_generations_alike() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let disk = FakeDisk::default();
-    for database in [Database::open(folder.path()).unwrap(), fake(&disk)] {
-        let staged = folder.path().join("staged");
-        database.volume.create(&staged).unwrap();
+    for database in [Database::open(dir.path()).unwrap(), open_fake(&disk)] {
+        let staged = dir.path().join("staged");
+        database.volume.create_dir(&staged).unwrap();
         let file = staged.join("state.sst");
-        let mut run = database.volume.sorted_run(&file).unwrap();
+        let mut run = database.volume.create_sorted_run(&file).unwrap();
         for key in 1..4u8 {
             run.put(&[key], &[key]).unwrap();
         }
@@ -123,14 +123,14 @@ fn both_engines_ingest_runs_and_drop_generations_alike() {
         assert!(database.volume.exists(&file));
         let next = Generation::new(2);
         database.create_generation(&next).unwrap();
-        database.engine.ingest(next.state(), &file).unwrap();
+        database.engine.ingest(next.state_family(), &file).unwrap();
         let mut families = database.engine.families().unwrap();
         families.retain(|family| family != "default");
         families.sort();
         assert_eq!(families, ["data.1", "data.2", "log", "meta", "outcomes.1", "outcomes.2"]);
-        assert_eq!(database.engine.get(next.state(), &[3]).unwrap(), Some(vec![3]));
+        assert_eq!(database.engine.get(next.state_family(), &[3]).unwrap(), Some(vec![3]));
         database.drop_other_generations();
-        assert!(database.engine.get(next.state(), &[3]).is_err());
+        assert!(database.engine.get(next.state_family(), &[3]).is_err());
         database.engine.reclaim("log", &[9]).unwrap();
         database.close();
     }
@@ -138,9 +138,9 @@ fn both_engines_ingest_runs_and_drop_generations_alike() {
 
 /// Otherwise a power failure can leave a database that RocksDB fails to open: see the tests of `wal`.
 #[test]
-fn the_families_of_a_generation_are_there_before_the_log_is_synced() {
+fn column_families_of_a_generation_exist_before_the_wal_is_synced() {
     let disk = FakeDisk::default();
-    let database = fake(&disk);
+    let database = open_fake(&disk);
     let present = Arc::new(Mutex::new(Vec::new()));
     let (seen, same) = (Arc::clone(&present), disk.clone());
     disk.before_sync(move || *seen.lock() = same.open(&[]).families().unwrap());
@@ -155,10 +155,10 @@ fn a_crash_leaves_what_was_synced_and_a_prefix_of_the_rest() {
     let disk = FakeDisk::default();
     let put = |database: &Database, key: u8, synced: bool| {
         let mut batch = database.engine.batch(FAMILIES).unwrap();
-        batch.put(Of::First, &[key], &[key]);
+        batch.put(FamilySlot::First, &[key], &[key]);
         batch.commit(synced).unwrap();
     };
-    let database = fake(&disk);
+    let database = open_fake(&disk);
     put(&database, 1, false);
     put(&database, 2, true);
     for key in 3..7 {
@@ -166,11 +166,11 @@ fn a_crash_leaves_what_was_synced_and_a_prefix_of_the_rest() {
     }
     assert_eq!(disk.crash(|pending| pending - 3), 3);
     assert!(database.engine.last("log").is_err(), "who opened it before the crash reaches it no more");
-    let database = fake(&disk);
+    let database = open_fake(&disk);
     assert_eq!(dump(&*database.engine).len(), 3);
     put(&database, 9, false);
     disk.crash(|_| 0);
-    assert_eq!(dump(&*fake(&disk).engine).len(), 3);
+    assert_eq!(dump(&*open_fake(&disk).engine).len(), 3);
 }
 
 /// Asserts at compile time that the database can be shared between threads.

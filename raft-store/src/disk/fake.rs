@@ -10,32 +10,32 @@ use std::sync::Arc;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::engine::{Batch, Engine, Frozen, Of, Pairs, RawPair, Reader};
+use super::engine::{EngineBatch, Engine, EngineSnapshot, FamilySlot, PairIter, RawPair, EngineReader};
 
 mod volume;
 
 /// The pairs of a column family. Snapshots and checkpoints share them until the next write.
-type Map = Arc<BTreeMap<Bytes, Bytes>>;
-type Families = BTreeMap<String, Map>;
+type FamilyMap = Arc<BTreeMap<Bytes, Bytes>>;
+type Families = BTreeMap<String, FamilyMap>;
 
 #[derive(Clone)]
-enum Write {
+enum FakeWrite {
     Set(Bytes, Option<Bytes>),
-    Range(Bytes, Bytes),
+    DeleteRange(Bytes, Bytes),
 }
 
-type Writes = Vec<(String, Write)>;
-type BeforeSync = Arc<dyn Fn() + Send + Sync>;
+type BatchWrites = Vec<(String, FakeWrite)>;
+type BeforeSyncHook = Arc<dyn Fn() + Send + Sync>;
 
-fn apply(families: &mut Families, writes: &Writes) {
+fn apply(families: &mut Families, writes: &BatchWrites) {
     for (family, write) in writes {
         // Dropping a column family takes effect immediately, while earlier batches may still be pending.
         let Some(map) = families.get_mut(family) else { continue };
         let map = Arc::make_mut(map);
         match write {
-            Write::Set(key, Some(value)) => drop(map.insert(key.clone(), value.clone())),
-            Write::Set(key, None) => drop(map.remove(key)),
-            Write::Range(from, to) => {
+            FakeWrite::Set(key, Some(value)) => drop(map.insert(key.clone(), value.clone())),
+            FakeWrite::Set(key, None) => drop(map.remove(key)),
+            FakeWrite::DeleteRange(from, to) => {
                 let gone: Vec<Bytes> = range(map, from, Some(&to[..])).map(|(key, _)| key.clone()).collect();
                 for key in &gone {
                     map.remove(key);
@@ -55,30 +55,30 @@ fn range<'a>(
     map.range::<[u8], _>((Bound::Included(from), to))
 }
 
-fn boxed((key, value): (&Bytes, &Bytes)) -> RawPair {
+fn to_raw_pair((key, value): (&Bytes, &Bytes)) -> RawPair {
     (Box::from(&key[..]), Box::from(&value[..]))
 }
 
-fn gone(what: &dyn fmt::Display) -> io::Error {
-    io::Error::new(io::ErrorKind::NotFound, format!("there is no {what}"))
+fn not_found_error(name: &dyn fmt::Display) -> io::Error {
+    io::Error::new(io::ErrorKind::NotFound, format!("there is no {name}"))
 }
 
 #[derive(Default)]
-struct Inner {
+struct FakeDiskState {
     /// The state that is guaranteed to survive a crash.
     durable: Families,
     /// The state that reads see.
     current: Families,
     /// Batches that are only in `current`, oldest first.
-    pending: VecDeque<Writes>,
-    files: BTreeMap<PathBuf, volume::File>,
+    pending: VecDeque<BatchWrites>,
+    files: BTreeMap<PathBuf, volume::FakeFile>,
     /// The number of crashes. An engine opened before a crash can no longer access the disk.
-    life: u64,
+    boot_count: u64,
     syncs: u64,
-    before_sync: Option<BeforeSync>,
+    before_sync: Option<BeforeSyncHook>,
 }
 
-impl Inner {
+impl FakeDiskState {
     fn sync(&mut self) {
         for writes in std::mem::take(&mut self.pending) {
             apply(&mut self.durable, &writes);
@@ -89,7 +89,7 @@ impl Inner {
 
 /// The disk of one simulated node, which outlives the node's crashes. Cheap to clone; all clones share one disk.
 #[derive(Clone, Default)]
-pub struct FakeDisk(Arc<Mutex<Inner>>);
+pub struct FakeDisk(Arc<Mutex<FakeDiskState>>);
 
 impl fmt::Debug for FakeDisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -108,7 +108,7 @@ impl FakeDisk {
             apply(&mut inner.durable, &writes);
         }
         inner.current = inner.durable.clone();
-        inner.life += 1;
+        inner.boot_count += 1;
         lost
     }
 
@@ -124,99 +124,99 @@ impl FakeDisk {
         self.0.lock().before_sync = Some(Arc::new(before));
     }
 
-    /// Opens the disk's database. A new one gets the column families in `fresh`.
-    pub(crate) fn open(&self, fresh: &[&str]) -> FakeEngine {
+    /// Opens the disk's database. A new one gets the column families in `initial_families`.
+    pub(crate) fn open(&self, initial_families: &[&str]) -> FakeEngine {
         let mut inner = self.0.lock();
         if inner.current.is_empty() {
-            for family in fresh {
-                inner.current.insert((*family).to_owned(), Map::default());
-                inner.durable.insert((*family).to_owned(), Map::default());
+            for family in initial_families {
+                inner.current.insert((*family).to_owned(), FamilyMap::default());
+                inner.durable.insert((*family).to_owned(), FamilyMap::default());
             }
         }
-        FakeEngine { disk: self.clone(), life: inner.life }
+        FakeEngine { disk: self.clone(), boot_count: inner.boot_count }
     }
 }
 
 /// The database on a [`FakeDisk`], usable until the next crash.
 pub(crate) struct FakeEngine {
     disk: FakeDisk,
-    life: u64,
+    boot_count: u64,
 }
 
 impl FakeEngine {
-    fn with<T>(&self, f: impl FnOnce(&mut Inner) -> io::Result<T>) -> io::Result<T> {
+    fn with_state<T>(&self, f: impl FnOnce(&mut FakeDiskState) -> io::Result<T>) -> io::Result<T> {
         let mut inner = self.disk.0.lock();
-        if inner.life != self.life {
+        if inner.boot_count != self.boot_count {
             return Err(io::Error::other("the machine has crashed"));
         }
         f(&mut inner)
     }
 
-    fn map(&self, family: &str) -> io::Result<Map> {
-        self.with(|inner| inner.current.get(family).cloned().ok_or_else(|| gone(&family)))
+    fn map(&self, family: &str) -> io::Result<FamilyMap> {
+        self.with_state(|inner| inner.current.get(family).cloned().ok_or_else(|| not_found_error(&family)))
     }
 }
 
-struct FakeFrozen([Map; 2]);
+struct FakeSnapshot([FamilyMap; 2]);
 
-impl FakeFrozen {
-    const fn of(&self, of: Of) -> &Map {
+impl FakeSnapshot {
+    const fn family(&self, slot: FamilySlot) -> &FamilyMap {
         let [first, second] = &self.0;
-        match of {
-            Of::First => first,
-            Of::Second => second,
+        match slot {
+            FamilySlot::First => first,
+            FamilySlot::Second => second,
         }
     }
 }
 
-impl Frozen for FakeFrozen {
-    fn get(&self, of: Of, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
-        Ok(self.of(of).get(key).map(|value| value.to_vec()))
+impl EngineSnapshot for FakeSnapshot {
+    fn get(&self, slot: FamilySlot, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
+        Ok(self.family(slot).get(key).map(|value| value.to_vec()))
     }
 
-    fn scan<'a>(&'a self, of: Of, from: &[u8], to: Option<&[u8]>) -> Pairs<'a> {
-        Box::new(range(self.of(of), from, to).map(|pair| Ok(boxed(pair))))
+    fn scan<'a>(&'a self, slot: FamilySlot, from: &[u8], to: Option<&[u8]>) -> PairIter<'a> {
+        Box::new(range(self.family(slot), from, to).map(|pair| Ok(to_raw_pair(pair))))
     }
 }
 
 struct FakeBatch<'a> {
     engine: &'a FakeEngine,
     families: [String; 2],
-    writes: Writes,
+    writes: BatchWrites,
     bytes: usize,
 }
 
 impl FakeBatch<'_> {
-    fn push(&mut self, of: Of, bytes: usize, write: Write) {
+    fn push(&mut self, slot: FamilySlot, bytes: usize, write: FakeWrite) {
         let [first, second] = &self.families;
-        let family = if of == Of::First { first } else { second };
+        let family = if slot == FamilySlot::First { first } else { second };
         self.bytes += bytes;
         self.writes.push((family.clone(), write));
     }
 }
 
-impl Batch for FakeBatch<'_> {
-    fn put(&mut self, of: Of, key: &[u8], value: &[u8]) {
-        let write = Write::Set(Bytes::copy_from_slice(key), Some(Bytes::copy_from_slice(value)));
-        self.push(of, key.len() + value.len(), write);
+impl EngineBatch for FakeBatch<'_> {
+    fn put(&mut self, slot: FamilySlot, key: &[u8], value: &[u8]) {
+        let write = FakeWrite::Set(Bytes::copy_from_slice(key), Some(Bytes::copy_from_slice(value)));
+        self.push(slot, key.len() + value.len(), write);
     }
 
-    fn delete(&mut self, of: Of, key: &[u8]) {
-        self.push(of, key.len(), Write::Set(Bytes::copy_from_slice(key), None));
+    fn delete(&mut self, slot: FamilySlot, key: &[u8]) {
+        self.push(slot, key.len(), FakeWrite::Set(Bytes::copy_from_slice(key), None));
     }
 
-    fn delete_range(&mut self, of: Of, from: &[u8], to: &[u8]) {
-        let write = Write::Range(Bytes::copy_from_slice(from), Bytes::copy_from_slice(to));
-        self.push(of, from.len() + to.len(), write);
+    fn delete_range(&mut self, slot: FamilySlot, from: &[u8], to: &[u8]) {
+        let write = FakeWrite::DeleteRange(Bytes::copy_from_slice(from), Bytes::copy_from_slice(to));
+        self.push(slot, from.len() + to.len(), write);
     }
 
-    fn bytes(&self) -> usize {
+    fn size_bytes(&self) -> usize {
         self.bytes
     }
 
     fn commit(self: Box<Self>, synced: bool) -> io::Result<()> {
         let writes = self.writes;
-        self.engine.with(|inner| {
+        self.engine.with_state(|inner| {
             apply(&mut inner.current, &writes);
             inner.pending.push_back(writes);
             if synced {
@@ -227,31 +227,31 @@ impl Batch for FakeBatch<'_> {
     }
 }
 
-impl Reader for FakeEngine {
+impl EngineReader for FakeEngine {
     fn get(&self, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
         Ok(self.map(family)?.get(key).map(|value| value.to_vec()))
     }
 
-    fn freeze<'a>(&'a self, [first, second]: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
-        Ok(Box::new(FakeFrozen([self.map(first)?, self.map(second)?])))
+    fn open_snapshot<'a>(&'a self, [first, second]: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>> {
+        Ok(Box::new(FakeSnapshot([self.map(first)?, self.map(second)?])))
     }
 }
 
 impl Engine for FakeEngine {
     fn families(&self) -> io::Result<Vec<String>> {
-        self.with(|inner| Ok(inner.current.keys().cloned().collect()))
+        self.with_state(|inner| Ok(inner.current.keys().cloned().collect()))
     }
 
-    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<Pairs<'a>> {
-        let pairs: Vec<_> = range(&*self.map(family)?, from, to).map(|pair| Ok(boxed(pair))).collect();
+    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<PairIter<'a>> {
+        let pairs: Vec<_> = range(&*self.map(family)?, from, to).map(|pair| Ok(to_raw_pair(pair))).collect();
         Ok(Box::new(pairs.into_iter()))
     }
 
     fn last(&self, family: &str) -> io::Result<Option<RawPair>> {
-        Ok(self.map(family)?.last_key_value().map(boxed))
+        Ok(self.map(family)?.last_key_value().map(to_raw_pair))
     }
 
-    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Batch + 'a>> {
+    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineBatch + 'a>> {
         Ok(Box::new(FakeBatch { engine: self, families: families.map(str::to_owned), writes: Vec::new(), bytes: 0 }))
     }
 
@@ -260,29 +260,29 @@ impl Engine for FakeEngine {
         if let Some(before) = before {
             before();
         }
-        self.with(|inner| {
+        self.with_state(|inner| {
             inner.sync();
             Ok(())
         })
     }
 
-    fn create(&self, family: &str) -> io::Result<()> {
-        self.with(|inner| {
-            inner.current.insert(family.to_owned(), Map::default());
-            inner.durable.insert(family.to_owned(), Map::default());
+    fn create_family(&self, family: &str) -> io::Result<()> {
+        self.with_state(|inner| {
+            inner.current.insert(family.to_owned(), FamilyMap::default());
+            inner.durable.insert(family.to_owned(), FamilyMap::default());
             Ok(())
         })
     }
 
-    fn remove(&self, family: &str) -> io::Result<()> {
-        self.with(|inner| {
+    fn drop_family(&self, family: &str) -> io::Result<()> {
+        self.with_state(|inner| {
             inner.durable.remove(family);
-            inner.current.remove(family).map(drop).ok_or_else(|| gone(&family))
+            inner.current.remove(family).map(drop).ok_or_else(|| not_found_error(&family))
         })
     }
 
     fn ingest(&self, family: &str, run: &Path) -> io::Result<()> {
-        self.with(|inner| {
+        self.with_state(|inner| {
             let map = volume::take_run(&mut inner.files, run)?;
             if inner.current.get(family).is_none_or(|known| !known.is_empty()) {
                 return Err(io::Error::other("a sorted run can be ingested only into an empty column family"));
@@ -294,15 +294,15 @@ impl Engine for FakeEngine {
     }
 
     fn checkpoint(&self, path: &Path) -> io::Result<()> {
-        self.with(|inner| {
+        self.with_state(|inner| {
             inner.sync();
-            inner.files.insert(path.to_owned(), volume::File::Checkpoint(inner.current.clone()));
+            inner.files.insert(path.to_owned(), volume::FakeFile::Checkpoint(inner.current.clone()));
             Ok(())
         })
     }
 
     fn reclaim(&self, family: &str, to: &[u8]) -> io::Result<()> {
-        self.with(|inner| {
+        self.with_state(|inner| {
             for families in [&mut inner.durable, &mut inner.current] {
                 if let Some(map) = families.get_mut(family) {
                     let kept = Arc::make_mut(map).split_off(to);

@@ -5,46 +5,46 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::engine::{Frozen, Reader, SortedRun, Volume};
+use super::engine::{EngineSnapshot, EngineReader, SortedRunWriter, Volume};
 use super::io_error;
 use super::rocks::{self, Db};
-use super::run::RunFolder;
+use super::sorted_run::SstRunWriter;
 
 /// The local file system.
 #[derive(Debug)]
-pub(crate) struct Folder;
+pub(crate) struct LocalVolume;
 
 /// A database opened read-only.
-struct Checkpoint(Db);
+struct RocksCheckpoint(Db);
 
-impl Reader for Checkpoint {
+impl EngineReader for RocksCheckpoint {
     fn get(&self, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
         rocks::get(&self.0, family, key)
     }
 
-    fn freeze<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
-        rocks::freeze(&self.0, families)
+    fn open_snapshot<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>> {
+        rocks::open_snapshot(&self.0, families)
     }
 }
 
-impl Volume for Folder {
-    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn Reader>> {
-        let options = rocks::checkpoint();
+impl Volume for LocalVolume {
+    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn EngineReader>> {
+        let options = rocks::checkpoint_options();
         let names = Db::list_cf(&options, path).map_err(io_error)?;
         let db = Db::open_cf_for_read_only(&options, path, names, false).map_err(io_error)?;
-        Ok(Box::new(Checkpoint(db)))
+        Ok(Box::new(RocksCheckpoint(db)))
     }
 
-    fn sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRun>> {
-        Ok(Box::new(RunFolder::create(path)?))
+    fn create_sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRunWriter>> {
+        Ok(Box::new(SstRunWriter::create(path)?))
     }
 
-    fn create(&self, folder: &Path) -> io::Result<()> {
-        fs::create_dir_all(folder)
+    fn create_dir(&self, dir: &Path) -> io::Result<()> {
+        fs::create_dir_all(dir)
     }
 
-    fn list(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
-        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect()
+    fn list_dir(&self, dir: &Path) -> io::Result<Vec<PathBuf>> {
+        fs::read_dir(dir)?.map(|entry| Ok(entry?.path())).collect()
     }
 
     fn exists(&self, path: &Path) -> bool {
@@ -57,7 +57,7 @@ impl Volume for Folder {
         fs::File::open(parent)?.sync_all()
     }
 
-    fn remove(&self, folder: &Path) -> io::Result<()> {
-        fs::remove_dir_all(folder)
+    fn remove_dir(&self, dir: &Path) -> io::Result<()> {
+        fs::remove_dir_all(dir)
     }
 }

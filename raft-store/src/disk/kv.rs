@@ -3,80 +3,80 @@
 use std::io;
 use std::sync::Arc;
 
-use raft_store_core::apply::{POSITION, Position};
-use raft_store_core::changed::ChangedKeys;
-use raft_store_core::kv::{Batch, Kv, Pair, Write};
+use raft_store_core::apply::{POSITION_KEY, ApplyPosition};
+use raft_store_core::changed_keys::ChangedKeys;
+use raft_store_core::kv::{Batch, Kv, KvPair, WriteOp};
 use raft_store_core::{Keyspace, KvError, ReadKv, Revision, TableId};
 
-use super::database::{Database, Generation, PositionAt};
-use super::engine::{Frozen, Of, Pairs, RawPair};
-use super::recent::{Recent, RecentStats};
-use crate::fault::Faults;
+use super::database::{Database, Generation, CachedPosition};
+use super::engine::{EngineSnapshot, FamilySlot, PairIter, RawPair};
+use super::record_cache::{RecordCache, RecordCacheStats};
+use crate::fault::FatalErrorSink;
 
 /// A consistent view of the column families of one generation.
 pub(crate) struct StateView<'a> {
-    frozen: Box<dyn Frozen + 'a>,
+    snapshot: Box<dyn EngineSnapshot + 'a>,
     /// Failed reads are reported here, which takes the node out of service. `None` for a checkpoint.
-    faults: Option<&'a Faults>,
+    fatal_errors: Option<&'a FatalErrorSink>,
     /// `None` for a checkpoint, and for a state without an apply position.
-    known: Option<Known<'a>>,
+    cache: Option<SnapshotCache<'a>>,
 }
 
 /// Cached values of a snapshot, which avoid database reads.
-struct Known<'a> {
-    values: Arc<Recent>,
+struct SnapshotCache<'a> {
+    values: Arc<RecordCache>,
     changed: Arc<ChangedKeys>,
-    stats: &'a RecentStats,
+    stats: &'a RecordCacheStats,
     /// The encoded apply position, which every view reads first.
     position: Vec<u8>,
     /// The snapshot's revision.
-    at: u64,
+    revision: u64,
 }
 
 /// Returns the encoded apply position of a snapshot that was opened at this engine sequence number or later. It is read
 /// once between two batches, not once per view.
-fn position(
-    frozen: &dyn Frozen,
+fn read_position(
+    snapshot: &dyn EngineSnapshot,
     database: &Database,
     generation: &Generation,
     sequence: Option<u64>,
 ) -> io::Result<Option<Vec<u8>>> {
     // If nothing was written in the meantime, the snapshot shows exactly the writes up to that sequence number.
-    let Some(sequence) = sequence.filter(|sequence| database.engine.sequence() == Some(*sequence)) else {
-        return frozen.get(Of::First, &POSITION);
+    let Some(sequence) = sequence.filter(|sequence| database.engine.sequence_number() == Some(*sequence)) else {
+        return snapshot.get(FamilySlot::First, &POSITION_KEY);
     };
-    if let Some(known) = generation.position.load().as_deref().filter(|known| known.sequence == sequence) {
-        return Ok(Some(known.record.clone()));
+    if let Some(cached) = generation.position.load().as_deref().filter(|cached| cached.sequence == sequence) {
+        return Ok(Some(cached.record.clone()));
     }
-    let record = frozen.get(Of::First, &POSITION)?;
-    generation.position.store(record.clone().map(|record| Arc::new(PositionAt { sequence, record })));
+    let record = snapshot.get(FamilySlot::First, &POSITION_KEY)?;
+    generation.position.store(record.clone().map(|record| Arc::new(CachedPosition { sequence, record })));
     Ok(record)
 }
 
-impl<'a> Known<'a> {
-    fn of(
-        frozen: &dyn Frozen,
+impl<'a> SnapshotCache<'a> {
+    fn load(
+        snapshot: &dyn EngineSnapshot,
         database: &'a Database,
         generation: &Generation,
         sequence: Option<u64>,
     ) -> io::Result<Option<Self>> {
-        let position = position(frozen, database, generation, sequence)?;
+        let position = read_position(snapshot, database, generation, sequence)?;
         Ok(position.and_then(|position| {
-            let at = Position::applied_in(&position)?.0;
-            let (values, changed) = (Arc::clone(&generation.recent), Arc::clone(&generation.changed));
-            Some(Self { values, changed, stats: &database.recent, position, at })
+            let revision = ApplyPosition::parse_applied_index(&position)?.0;
+            let (values, changed) = (Arc::clone(&generation.cache), Arc::clone(&generation.changed));
+            Some(Self { values, changed, stats: &database.cache_stats, position, revision })
         }))
     }
 }
 
-fn failed(error: impl std::fmt::Display) -> KvError {
+fn to_kv_error(error: impl std::fmt::Display) -> KvError {
     KvError(error.to_string())
 }
 
-pub(super) const fn of(space: Keyspace) -> Of {
+pub(super) const fn family_slot(space: Keyspace) -> FamilySlot {
     match space {
-        Keyspace::State => Of::First,
-        Keyspace::Outcomes => Of::Second,
+        Keyspace::State => FamilySlot::First,
+        Keyspace::Outcomes => FamilySlot::Second,
     }
 }
 
@@ -88,7 +88,7 @@ impl<'a> StateView<'a> {
     pub(crate) fn open(database: &'a Database) -> io::Result<Self> {
         loop {
             let generation = database.generation.load();
-            let opened = Self::of(database, &generation);
+            let opened = Self::open_generation(database, &generation);
             // A snapshot installation may have replaced and dropped the generation between the two steps.
             if opened.is_ok() || database.generation.load().number == generation.number {
                 return opened;
@@ -100,76 +100,76 @@ impl<'a> StateView<'a> {
     ///
     /// # Errors
     /// When the generation is missing.
-    pub(crate) fn of(database: &'a Database, generation: &Generation) -> io::Result<Self> {
-        let sequence = database.engine.sequence();
-        let frozen = database.engine.freeze(generation.families())?;
-        let known =
-            Known::of(&*frozen, database, generation, sequence).inspect_err(|error| database.faults.storage(error))?;
-        Ok(Self { frozen, faults: Some(&database.faults), known })
+    pub(crate) fn open_generation(database: &'a Database, generation: &Generation) -> io::Result<Self> {
+        let sequence = database.engine.sequence_number();
+        let snapshot = database.engine.open_snapshot(generation.families())?;
+        let cached =
+            SnapshotCache::load(&*snapshot, database, generation, sequence).inspect_err(|error| database.fatal_errors.report_storage_error(error))?;
+        Ok(Self { snapshot, fatal_errors: Some(&database.fatal_errors), cache: cached })
     }
 
     /// Creates a view of the two column families of a checkpoint.
-    pub(crate) const fn frozen(frozen: Box<dyn Frozen + 'a>) -> Self {
-        Self { frozen, faults: None, known: None }
+    pub(crate) const fn from_checkpoint(snapshot: Box<dyn EngineSnapshot + 'a>) -> Self {
+        Self { snapshot, fatal_errors: None, cache: None }
     }
 
     /// Reports a failed read, which must never be treated as an absent key.
-    fn failed(&self, error: &io::Error) -> KvError {
-        if let Some(faults) = self.faults {
-            faults.storage(error);
+    fn report_read_error(&self, error: &io::Error) -> KvError {
+        if let Some(fatal_errors) = self.fatal_errors {
+            fatal_errors.report_storage_error(error);
         }
-        failed(error)
+        to_kv_error(error)
     }
 
     /// Iterates over all pairs of one keyspace in order, to detect corruption.
-    pub(crate) fn scrub(&self, space: Keyspace) -> Pairs<'_> {
-        self.frozen.scrub(of(space))
+    pub(crate) fn scrub(&self, space: Keyspace) -> PairIter<'_> {
+        self.snapshot.scrub(family_slot(space))
     }
 }
 
 impl ReadKv for StateView<'_> {
     fn get(&self, space: Keyspace, key: &[u8]) -> Result<Option<Vec<u8>>, KvError> {
-        let read = || self.frozen.get(of(space), key).map_err(|error| self.failed(&error));
-        let (Some(known), Keyspace::State) = (&self.known, space) else { return read() };
-        if *key == POSITION {
-            return Ok(Some(known.position.clone()));
+        let read = || self.snapshot.get(family_slot(space), key).map_err(|error| self.report_read_error(&error));
+        let (Some(cached), Keyspace::State) = (&self.cache, space) else { return read() };
+        if *key == POSITION_KEY {
+            return Ok(Some(cached.position.clone()));
         }
-        if let Some(value) = known.values.get(key, known.at) {
-            known.stats.known.inc();
+        if let Some(value) = cached.values.get(key, cached.revision) {
+            cached.stats.hits.inc();
             return Ok(value);
         }
-        known.stats.looked_up.inc();
+        cached.stats.misses.inc();
         let value = read()?;
-        known.values.keep(key, value.as_deref(), known.at);
+        cached.values.insert(key, value.as_deref(), cached.revision);
         Ok(value)
     }
 
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         if from >= to {
             return Ok(Vec::new());
         }
-        let pairs = self.frozen.scan(of(space), from, Some(to)).take(limit);
+        let pairs = self.snapshot.scan(family_slot(space), from, Some(to)).take(limit);
         let plain = |(key, value): RawPair| (key.into_vec(), value.into_vec());
-        pairs.map(|pair| pair.map(plain).map_err(|error| self.failed(&error))).collect()
+        pairs.map(|pair| pair.map(plain).map_err(|error| self.report_read_error(&error))).collect()
     }
 
-    fn changed(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
-        let known = self.known.as_ref()?;
-        known.changed.between(table, since, Revision(known.at))
+    fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
+        let cached = self.cache.as_ref()?;
+        cached.changed.between(table, since, Revision(cached.revision))
     }
 }
 
 /// Invalidates the cached values of a batch's keys. Must be called before the batch is written, so that every view that
 /// includes the batch knows what it changed.
-fn note_changes(recent: &Recent, batch: &Batch) {
+fn invalidate_cache(cache: &RecordCache, batch: &Batch) {
     // Without a position, the revision after the batch is unknown. Using the highest revision makes its keys always be
     // read from disk.
-    let revision = Position::after(batch).map_or(u64::MAX, |applied| applied.0);
+    let revision = ApplyPosition::applied_index_after(batch).map_or(u64::MAX, |applied| applied.0);
     for write in &batch.writes {
         match write {
-            Write::Set(Keyspace::State, key, _) => recent.changing(key, revision),
-            Write::DeleteRange(Keyspace::State, ..) => recent.changing_all(revision),
-            Write::Set(Keyspace::Outcomes, ..) | Write::DeleteRange(Keyspace::Outcomes, ..) => {}
+            WriteOp::Set(Keyspace::State, key, _) => cache.invalidate(key, revision),
+            WriteOp::DeleteRange(Keyspace::State, ..) => cache.invalidate_all(revision),
+            WriteOp::Set(Keyspace::Outcomes, ..) | WriteOp::DeleteRange(Keyspace::Outcomes, ..) => {}
         }
     }
 }
@@ -178,26 +178,26 @@ impl Kv for Database {
     type Snapshot<'a> = StateView<'a>;
 
     fn snapshot(&self) -> Result<StateView<'_>, KvError> {
-        StateView::open(self).map_err(failed)
+        StateView::open(self).map_err(to_kv_error)
     }
 
     /// Writes to the current generation without a sync. The sync of the next log append makes this write durable too.
     fn write(&self, batch: Batch) -> Result<(), KvError> {
         let generation = self.generation.load();
-        note_changes(&generation.recent, &batch);
-        generation.changed.note(&batch);
-        let mut out = self.engine.batch(generation.families()).map_err(failed)?;
+        invalidate_cache(&generation.cache, &batch);
+        generation.changed.record_batch(&batch);
+        let mut out = self.engine.batch(generation.families()).map_err(to_kv_error)?;
         for write in batch.writes {
             match write {
-                Write::Set(space, key, Some(value)) => out.put(of(space), &key, &value),
-                Write::Set(space, key, None) => out.delete(of(space), &key),
-                Write::DeleteRange(space, from, to) => out.delete_range(of(space), &from, &to),
+                WriteOp::Set(space, key, Some(value)) => out.put(family_slot(space), &key, &value),
+                WriteOp::Set(space, key, None) => out.delete(family_slot(space), &key),
+                WriteOp::DeleteRange(space, from, to) => out.delete_range(family_slot(space), &from, &to),
             }
         }
-        out.commit(false).map_err(failed)
+        out.commit(false).map_err(to_kv_error)
     }
 
     fn sync(&self) -> Result<(), KvError> {
-        self.flush().map_err(failed)
+        self.sync_wal().map_err(to_kv_error)
     }
 }

@@ -8,19 +8,19 @@ use rustix::fs::{FlockOperation, flock};
 
 /// An exclusive lock, held while a process uses a data directory.
 #[derive(Debug)]
-pub(crate) struct DataLock {
+pub(crate) struct DataDirLock {
     /// Closing the file releases the lock.
     _file: File,
 }
 
-impl DataLock {
+impl DataDirLock {
     /// Acquires the lock without waiting.
     ///
     /// # Errors
     /// `WouldBlock` when another process holds it.
-    pub(crate) fn take(folder: &Path) -> io::Result<Self> {
+    pub(crate) fn try_acquire(dir: &Path) -> io::Result<Self> {
         let file =
-            OpenOptions::new().create(true).truncate(false).write(true).read(true).open(folder.join("woad.lock"))?;
+            OpenOptions::new().create(true).truncate(false).write(true).read(true).open(dir.join("woad.lock"))?;
         flock(&file, FlockOperation::NonBlockingLockExclusive)?;
         Ok(Self { _file: file })
     }

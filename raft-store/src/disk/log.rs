@@ -14,13 +14,13 @@ use prost::Message;
 use raft_store_core::Mutant;
 use tokio::sync::oneshot;
 
-use super::database::{DATABASE, Database, LOG};
-use super::engine::Of;
+use super::database::{DATABASE_DIR, Database, LOG_FAMILY};
+use super::engine::FamilySlot;
 use super::io_error;
-use super::newest::NewestEntries;
-use super::sentinel::{Present, Sentinel};
-use super::sync::{SyncThread, Waiter};
-use crate::convert::{log_id_from, log_id_to, malformed, record_from, record_to, vote_from, vote_to};
+use super::entry_cache::EntryCache;
+use super::sentinel::{StoredRaftState, Sentinel};
+use super::sync::{SyncThread, SyncWaiter};
+use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, entry_from_proto, entry_to_proto, vote_from_proto, vote_to_proto};
 use crate::proto;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
@@ -28,15 +28,15 @@ use crate::types::{Entry, LogId, TypeConfig, Vote};
 /// and small ones lose little when a slow link breaks.
 const MAX_APPEND_BYTES: usize = 256 * 1024;
 
-struct Ends {
+struct LogBounds {
     purged: Option<LogId>,
     last: Option<LogId>,
-    newest: NewestEntries,
+    cache: EntryCache,
 }
 
-impl Ends {
+impl LogBounds {
     /// Returns the lowest index that has not been purged.
-    fn floor(&self) -> u64 {
+    fn first_index(&self) -> u64 {
         self.purged.map_or(0, |purged| purged.index + 1)
     }
 }
@@ -46,7 +46,7 @@ impl Ends {
 pub(crate) struct LogStore {
     database: Arc<Database>,
     sync: Arc<SyncThread>,
-    ends: Arc<Mutex<Ends>>,
+    bounds: Arc<Mutex<LogBounds>>,
     /// Bytes appended since startup, for the snapshot policy.
     appended: Arc<AtomicU64>,
     sentinel: Option<Arc<Sentinel>>,
@@ -58,24 +58,24 @@ impl LogStore {
     /// # Errors
     /// When the stored log IDs cannot be read.
     pub(crate) fn open(database: Arc<Database>, sync: Arc<SyncThread>) -> io::Result<Self> {
-        let purged = read_id(&database, "purged")?;
-        let last = last_entry(&database)?;
-        let ends = Ends { last: last.max(purged), purged, newest: NewestEntries::default() };
-        Ok(Self { database, sync, ends: Arc::new(Mutex::new(ends)), appended: Arc::default(), sentinel: None })
+        let purged = read_log_id(&database, "purged")?;
+        let last = read_last_log_id(&database)?;
+        let log_bounds = LogBounds { last: last.max(purged), purged, cache: EntryCache::default() };
+        Ok(Self { database, sync, bounds: Arc::new(Mutex::new(log_bounds)), appended: Arc::default(), sentinel: None })
     }
 
     /// Reads the generation, vote and last log ID from the database, for comparison with the sentinel.
     ///
     /// # Errors
     /// When the database cannot be read.
-    pub(crate) fn present(database: &Database) -> io::Result<Present> {
-        let last = last_entry(database)?.max(read_id(database, "purged")?);
-        Ok(Present { generation: database.generation.load().number, vote: read_vote(database)?, last })
+    pub(crate) fn read_stored_state(database: &Database) -> io::Result<StoredRaftState> {
+        let last = read_last_log_id(database)?.max(read_log_id(database, "purged")?);
+        Ok(StoredRaftState { generation: database.generation.load().number, vote: read_vote(database)?, last })
     }
 
     /// Attaches a sentinel, which records each vote before the response is sent, and how far the log is synced.
     #[must_use]
-    pub(crate) fn watched_by(self, sentinel: Arc<Sentinel>) -> Self {
+    pub(crate) fn with_sentinel(self, sentinel: Arc<Sentinel>) -> Self {
         Self { sentinel: Some(sentinel), ..self }
     }
 
@@ -83,16 +83,16 @@ impl LogStore {
     ///
     /// # Errors
     /// When the disk fails.
-    pub(crate) async fn note_synced(&self) -> io::Result<()> {
+    pub(crate) async fn update_sentinel(&self) -> io::Result<()> {
         let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
         let generation = self.database.generation.load().number;
-        let Some(mark) = sentinel.mark(generation, || self.last()) else { return Ok(()) };
-        if !sentinel.is_news(&mark) {
+        let Some(mark) = sentinel.begin_sync(generation, || self.last_log_id()) else { return Ok(()) };
+        if !sentinel.has_changed(&mark) {
             return Ok(());
         }
-        let mark = mark.with_log(&self.database.folder.join(DATABASE));
-        self.durable().await?;
-        blocking(move || sentinel.synced(mark)).await
+        let mark = mark.with_wal_position(&self.database.data_dir.join(DATABASE_DIR));
+        self.wait_for_sync().await?;
+        run_blocking(move || sentinel.record_sync(mark)).await
     }
 
     /// Returns whether there is a sentinel, which [`probe_disk`](Self::probe_disk) writes to.
@@ -106,13 +106,13 @@ impl LogStore {
     /// When the disk fails, or an earlier write does not complete within `timeout`.
     pub(crate) async fn probe_disk(&self, timeout: Duration) -> io::Result<()> {
         let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
-        blocking(move || sentinel.rewrite(timeout)).await
+        run_blocking(move || sentinel.rewrite(timeout)).await
     }
 
     /// Returns the last log ID, synced or not.
     #[must_use]
-    pub(crate) fn last(&self) -> Option<LogId> {
-        self.ends.lock().last
+    pub(crate) fn last_log_id(&self) -> Option<LogId> {
+        self.bounds.lock().last
     }
 
     /// Returns the vote, synced or not.
@@ -130,26 +130,26 @@ impl LogStore {
     }
 
     /// Returns the lowest index that has not been purged.
-    pub(crate) fn floor(&self) -> u64 {
-        self.ends.lock().floor()
+    pub(crate) fn first_index(&self) -> u64 {
+        self.bounds.lock().first_index()
     }
 
     /// Returns the last purged log ID and the last log ID.
     #[cfg(feature = "simulation")]
-    pub(crate) fn ends(&self) -> (Option<LogId>, Option<LogId>) {
-        let ends = self.ends.lock();
-        (ends.purged, ends.last)
+    pub(crate) fn log_bounds(&self) -> (Option<LogId>, Option<LogId>) {
+        let log_bounds = self.bounds.lock();
+        (log_bounds.purged, log_bounds.last)
     }
 
     /// Returns a log ID beyond the one that may be purged, for [`Mutant::EarlyPurge`].
-    fn beyond(&self, log_id: LogId) -> io::Result<LogId> {
+    fn log_id_beyond(&self, log_id: LogId) -> io::Result<LogId> {
         let above = self.read(log_id.index + 1, None, MAX_APPEND_BYTES)?;
         Ok(above.iter().rev().nth(1).map_or(log_id, |entry| entry.log_id))
     }
 
-    async fn durable(&self) -> io::Result<()> {
+    async fn wait_for_sync(&self) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
-        self.sync.enqueue(Waiter::Saved(sender))?;
+        self.sync.enqueue(SyncWaiter::Saved(sender))?;
         receiver.await.map_err(|_| io::Error::other("the sync thread has stopped"))?
     }
 
@@ -157,15 +157,15 @@ impl LogStore {
     ///
     /// # Errors
     /// When they cannot be read.
-    pub(crate) fn committed(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
+    pub(crate) fn read_committed(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
         self.read(from, Some(to), max_bytes)
     }
 
     fn read(&self, from: u64, to: Option<u64>, max_bytes: usize) -> io::Result<Vec<Entry>> {
         let first = {
-            let ends = self.ends.lock();
-            let first = from.max(ends.floor());
-            if let Some(entries) = to.and_then(|to| ends.newest.read(first, to, max_bytes)) {
+            let log_bounds = self.bounds.lock();
+            let first = from.max(log_bounds.first_index());
+            if let Some(entries) = to.and_then(|to| log_bounds.cache.read(first, to, max_bytes)) {
                 return Ok(entries);
             }
             first
@@ -173,20 +173,20 @@ impl LogStore {
         let to = to.map(u64::to_be_bytes);
         let mut out: Vec<Entry> = Vec::new();
         let mut bytes = 0;
-        for pair in self.database.engine.scan(LOG, &first.to_be_bytes(), to.as_ref().map(<[u8; 8]>::as_slice))? {
+        for pair in self.database.engine.scan(LOG_FAMILY, &first.to_be_bytes(), to.as_ref().map(<[u8; 8]>::as_slice))? {
             let (_, value) = pair?;
             bytes += value.len();
             if bytes > max_bytes && !out.is_empty() {
                 break;
             }
             let entry = decode(&value)?;
-            let follows = match out.last() {
+            let is_contiguous = match out.last() {
                 Some(last) => last.log_id.index + 1 == entry.log_id.index,
                 // A gap at the front is valid if the entries were purged in the meantime, or if the log did not start
                 // at zero. Only a purge removes entries from the front.
-                None => entry.log_id.index == first || first == 0 || entry.log_id.index <= self.floor(),
+                None => entry.log_id.index == first || first == 0 || entry.log_id.index <= self.first_index(),
             };
-            if !follows {
+            if !is_contiguous {
                 return Err(io::Error::new(io::ErrorKind::InvalidData, "the log has a hole"));
             }
             out.push(entry);
@@ -195,29 +195,29 @@ impl LogStore {
     }
 }
 
-async fn blocking(work: impl FnOnce() -> io::Result<()> + Send + 'static) -> io::Result<()> {
+async fn run_blocking(work: impl FnOnce() -> io::Result<()> + Send + 'static) -> io::Result<()> {
     tokio::task::spawn_blocking(work).await.map_err(io_error)?
 }
 
 fn decode(value: &[u8]) -> io::Result<Entry> {
-    record_from(proto::LogRecord::decode(value).map_err(|_| malformed("log record"))?)
+    entry_from_proto(proto::LogRecord::decode(value).map_err(|_| malformed("log record"))?)
 }
 
-fn read_id(database: &Database, key: &str) -> io::Result<Option<LogId>> {
+fn read_log_id(database: &Database, key: &str) -> io::Result<Option<LogId>> {
     let Some(bytes) = database.meta(key)? else { return Ok(None) };
-    log_id_from(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("log id"))?).map(Some)
+    log_id_from_proto(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("log id"))?).map(Some)
 }
 
 fn read_vote(database: &Database) -> io::Result<Option<Vote>> {
     let Some(bytes) = database.meta("vote")? else { return Ok(None) };
-    vote_from(Some(proto::Vote::decode(bytes.as_slice()).map_err(|_| malformed("vote"))?)).map(Some)
+    vote_from_proto(Some(proto::Vote::decode(bytes.as_slice()).map_err(|_| malformed("vote"))?)).map(Some)
 }
 
-fn last_entry(database: &Database) -> io::Result<Option<LogId>> {
-    database.engine.last(LOG)?.map(|(_, value)| Ok(decode(&value)?.log_id)).transpose()
+fn read_last_log_id(database: &Database) -> io::Result<Option<LogId>> {
+    database.engine.last(LOG_FAMILY)?.map(|(_, value)| Ok(decode(&value)?.log_id)).transpose()
 }
 
-fn bounds(range: &impl RangeBounds<u64>) -> (u64, Option<u64>) {
+fn to_index_range(range: &impl RangeBounds<u64>) -> (u64, Option<u64>) {
     let from = match range.start_bound() {
         Bound::Included(from) => *from,
         Bound::Excluded(from) => from + 1,
@@ -236,7 +236,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
         &mut self,
         range: RB,
     ) -> io::Result<Vec<Entry>> {
-        let (from, to) = bounds(&range);
+        let (from, to) = to_index_range(&range);
         self.read(from, to, usize::MAX)
     }
 
@@ -255,8 +255,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
-        let ends = self.ends.lock();
-        Ok(LogState { last_purged_log_id: ends.purged, last_log_id: ends.last })
+        let log_bounds = self.bounds.lock();
+        Ok(LogState { last_purged_log_id: log_bounds.purged, last_log_id: log_bounds.last })
     }
 
     async fn get_log_reader(&mut self) -> Self::LogReader {
@@ -266,16 +266,16 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         {
             let mut batch = self.database.log_batch()?;
-            batch.put(Of::Second, b"vote", &vote_to(vote).encode_to_vec());
+            batch.put(FamilySlot::Second, b"vote", &vote_to_proto(vote).encode_to_vec());
             batch.commit(false)?;
         }
-        if Mutant::VoteUnsynced.lives() {
+        if Mutant::VoteUnsynced.is_active() {
             return Ok(());
         }
-        self.durable().await?;
+        self.wait_for_sync().await?;
         let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
         let vote = *vote;
-        blocking(move || sentinel.voted(&vote)).await
+        run_blocking(move || sentinel.record_vote(&vote)).await
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>
@@ -286,39 +286,39 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let mut batch = self.database.log_batch()?;
         let mut written = Vec::new();
         for entry in entries {
-            let record = record_to(&entry).encode_to_vec();
-            batch.put(Of::First, &entry.log_id.index.to_be_bytes(), &record);
+            let record = entry_to_proto(&entry).encode_to_vec();
+            batch.put(FamilySlot::First, &entry.log_id.index.to_be_bytes(), &record);
             written.push((entry, record.len()));
         }
-        self.appended.fetch_add(batch.bytes() as u64, Ordering::Relaxed);
+        self.appended.fetch_add(batch.size_bytes() as u64, Ordering::Relaxed);
         batch.commit(false)?;
         if let Some((entry, _)) = written.last() {
-            let mut ends = self.ends.lock();
-            ends.last = Some(entry.log_id);
-            ends.newest.append(written);
+            let mut log_bounds = self.bounds.lock();
+            log_bounds.last = Some(entry.log_id);
+            log_bounds.cache.append(written);
         }
-        if Mutant::AcknowledgeEarly.lives() {
+        if Mutant::AcknowledgeEarly.is_active() {
             callback.io_completed(Ok(()));
-            return self.sync.enqueue(Waiter::Saved(oneshot::channel().0));
+            return self.sync.enqueue(SyncWaiter::Saved(oneshot::channel().0));
         }
-        self.sync.enqueue(Waiter::Appended(callback))
+        self.sync.enqueue(SyncWaiter::Appended(callback))
     }
 
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {
         let from = last_log_id.map_or(0, |last| last.index + 1);
-        let Some(last) = self.ends.lock().last else { return Ok(()) };
+        let Some(last) = self.bounds.lock().last else { return Ok(()) };
         if last.index < from {
             return Ok(());
         }
-        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.truncating(last_log_id)).transpose()?;
+        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.begin_truncation(last_log_id)).transpose()?;
         let mut batch = self.database.log_batch()?;
         for index in from..=last.index {
-            batch.delete(Of::First, &index.to_be_bytes());
+            batch.delete(FamilySlot::First, &index.to_be_bytes());
         }
-        self.ends.lock().newest.truncate(from);
+        self.bounds.lock().cache.truncate(from);
         batch.commit(false)?;
-        let mut ends = self.ends.lock();
-        ends.last = last_log_id.or(ends.purged);
+        let mut log_bounds = self.bounds.lock();
+        log_bounds.last = last_log_id.or(log_bounds.purged);
         Ok(())
     }
 
@@ -326,30 +326,30 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         // The simulation has no sentinel that could be busy writing, so it waits for its disk instead.
         #[cfg(feature = "simulation")]
         if self.sentinel.is_none() {
-            self.durable().await?;
+            self.wait_for_sync().await?;
         }
-        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.changing());
-        let log_id = if Mutant::EarlyPurge.lives() { self.beyond(log_id)? } else { log_id };
+        let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.begin_log_change());
+        let log_id = if Mutant::EarlyPurge.is_active() { self.log_id_beyond(log_id)? } else { log_id };
         {
             // Update the bounds before deleting the entries: a reader that misses them must see that they were purged.
-            let mut ends = self.ends.lock();
-            ends.purged = Some(log_id);
-            ends.newest.purge(log_id.index);
-            if ends.last.is_none_or(|last| last.index <= log_id.index) {
-                ends.last = Some(log_id);
+            let mut log_bounds = self.bounds.lock();
+            log_bounds.purged = Some(log_id);
+            log_bounds.cache.purge(log_id.index);
+            if log_bounds.last.is_none_or(|last| last.index <= log_id.index) {
+                log_bounds.last = Some(log_id);
             }
         }
         {
             let mut batch = self.database.log_batch()?;
-            batch.put(Of::Second, b"purged", &log_id_to(&log_id).encode_to_vec());
+            batch.put(FamilySlot::Second, b"purged", &log_id_to_proto(&log_id).encode_to_vec());
             // Delete from index zero: reclaimed files may have contained older tombstones, and the entries that those
             // covered in the remaining files would reappear.
-            batch.delete_range(Of::First, &0_u64.to_be_bytes(), &(log_id.index + 1).to_be_bytes());
+            batch.delete_range(FamilySlot::First, &0_u64.to_be_bytes(), &(log_id.index + 1).to_be_bytes());
             batch.commit(false)?;
         }
         // Reclaiming files is immediate and irreversible, so the purge must be durable first. Otherwise a power failure
         // would leave a hole in the log.
-        self.durable().await?;
-        self.database.engine.reclaim(LOG, &log_id.index.to_be_bytes())
+        self.wait_for_sync().await?;
+        self.database.engine.reclaim(LOG_FAMILY, &log_id.index.to_be_bytes())
     }
 }

@@ -12,26 +12,26 @@ use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Revision, TableId, layout, wire};
 use tempfile::TempDir;
 
-use super::{Database, LOG, LogStore, Of, SyncThread};
-use crate::convert::record_to;
+use super::{Database, LOG_FAMILY, LogStore, FamilySlot, SyncThread};
+use crate::convert::entry_to_proto;
 use crate::env::SharedEnv;
-use crate::machine::{Machine, digest};
+use crate::machine::{StateMachine, digest};
 use crate::types::{Entry, LeaderId, LogId, Proposal, TypeConfig, Vote};
 
 /// One node's storage, without Raft.
-struct Disk {
+struct TestStorage {
     database: Arc<Database>,
     sync: Arc<SyncThread>,
     log: LogStore,
-    machine: Machine,
+    machine: StateMachine,
 }
 
-impl Disk {
-    fn open(folder: &Path) -> std::io::Result<Self> {
-        let database = Arc::new(Database::open(folder).map_err(std::io::Error::other)?);
+impl TestStorage {
+    fn open(dir: &Path) -> std::io::Result<Self> {
+        let database = Arc::new(Database::open(dir).map_err(std::io::Error::other)?);
         let sync = SyncThread::start(Arc::clone(&database), None)?;
         let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync))?;
-        let machine = Machine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer))?;
+        let machine = StateMachine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer))?;
         Ok(Self { database, sync, log, machine })
     }
 
@@ -68,40 +68,40 @@ fn id(term: u64, index: u64) -> LogId {
 fn entry(term: u64, index: u64) -> Entry {
     let key = layout::row_key(TableId(900), &index.to_be_bytes());
     let put = wire::mutation::Kind::Put(wire::Put { key, fields: index.to_be_bytes().to_vec(), expires_ms: 0 });
-    let transaction = wire::Entry {
+    let transaction = wire::TxEntry {
         attempt: u128::from(index).to_be_bytes().to_vec(),
         deadline_ms: 1_000_000,
         level: 1,
         mutations: vec![wire::Mutation { kind: Some(put) }],
         stamp_ms: 1_000 + index,
         origin: 1,
-        ..wire::Entry::default()
+        ..wire::TxEntry::default()
     };
     Entry { log_id: id(term, index), payload: EntryPayload::Normal(Proposal(transaction.encode_to_vec().into())) }
 }
 
-fn copy(from: &Path, to: &Path) {
+fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for entry in fs::read_dir(from).unwrap() {
         let path = entry.unwrap().path();
         let target = to.join(path.file_name().unwrap());
         if path.is_dir() {
-            copy(&path, &target);
+            copy_dir(&path, &target);
         } else {
             fs::copy(&path, &target).unwrap();
         }
     }
 }
 
-fn wal(folder: &Path) -> PathBuf {
-    let logs = fs::read_dir(folder.join("db")).unwrap().map(|entry| entry.unwrap().path());
-    logs.filter(|path| path.extension().is_some_and(|ending| ending == "log")).max().unwrap()
+fn latest_wal_path(dir: &Path) -> PathBuf {
+    let logs = fs::read_dir(dir.join("db")).unwrap().map(|entry| entry.unwrap().path());
+    logs.filter(|path| path.extension().is_some_and(|extension| extension == "log")).max().unwrap()
 }
 
 #[tokio::test]
-async fn what_was_truncated_stays_gone_and_what_replaced_it_stays() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn truncated_entries_stay_deleted_and_their_replacements_persist() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 11).await;
     disk.log.truncate_after(Some(id(1, 6))).await.unwrap();
     assert_eq!(disk.state().await.last_log_id, Some(id(1, 6)));
@@ -109,9 +109,9 @@ async fn what_was_truncated_stays_gone_and_what_replaced_it_stays() {
     disk.log.save_vote(&Vote::new(2, 1)).await.unwrap();
     disk.close();
 
-    let mut disk = Disk::open(folder.path()).unwrap();
-    let wanted: Vec<(u64, u64)> = (1..7).map(|index| (1, index)).chain([(2, 7), (2, 8)]).collect();
-    assert_eq!(disk.entries().await, wanted);
+    let mut disk = TestStorage::open(dir.path()).unwrap();
+    let expected: Vec<(u64, u64)> = (1..7).map(|index| (1, index)).chain([(2, 7), (2, 8)]).collect();
+    assert_eq!(disk.entries().await, expected);
     assert_eq!(disk.state().await.last_log_id, Some(id(2, 8)));
     assert_eq!(disk.log.read_vote().await.unwrap(), Some(Vote::new(2, 1)));
     disk.log.truncate_after(None).await.unwrap();
@@ -121,22 +121,22 @@ async fn what_was_truncated_stays_gone_and_what_replaced_it_stays() {
 
 /// Reclaiming a file removes the tombstones in it, so the entries that they covered in the remaining files reappear.
 #[tokio::test]
-async fn a_purged_entry_that_shows_again_is_not_the_end_of_the_log() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn reappearing_purged_entry_is_not_the_end_of_the_log() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 101).await;
     disk.log.purge(id(1, 100)).await.unwrap();
-    let again = |disk: &Disk| disk.database.engine.scan(LOG, &[], None).unwrap().count();
+    let again = |disk: &TestStorage| disk.database.engine.scan(LOG_FAMILY, &[], None).unwrap().count();
     let mut batch = disk.database.log_batch().unwrap();
-    batch.put(Of::First, &60_u64.to_be_bytes(), &record_to(&entry(1, 60)).encode_to_vec());
+    batch.put(FamilySlot::First, &60_u64.to_be_bytes(), &entry_to_proto(&entry(1, 60)).encode_to_vec());
     batch.commit(true).unwrap();
     assert_eq!(again(&disk), 1);
     disk.close();
 
-    let mut disk = Disk::open(folder.path()).unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     let state = disk.state().await;
     assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(id(1, 100)), Some(id(1, 100))));
-    assert_eq!(LogStore::present(&disk.database).unwrap().last, Some(id(1, 100)));
+    assert_eq!(LogStore::read_stored_state(&disk.database).unwrap().last, Some(id(1, 100)));
     assert_eq!(disk.entries().await, []);
     disk.append(1, 101, 103).await;
     disk.log.purge(id(1, 102)).await.unwrap();
@@ -145,13 +145,13 @@ async fn a_purged_entry_that_shows_again_is_not_the_end_of_the_log() {
 }
 
 #[tokio::test]
-async fn a_purged_log_begins_after_what_was_purged() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn purged_log_starts_after_the_last_purged_entry() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 101).await;
     disk.log.purge(id(1, 40)).await.unwrap();
     disk.close();
-    let mut disk = Disk::open(folder.path()).unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     assert_eq!(disk.entries().await.first(), Some(&(1, 41)));
     let state = disk.state().await;
     assert_eq!((state.last_purged_log_id, state.last_log_id), (Some(id(1, 40)), Some(id(1, 100))));
@@ -159,15 +159,15 @@ async fn a_purged_log_begins_after_what_was_purged() {
     assert_eq!(disk.entries().await, []);
     assert_eq!(disk.state().await.last_log_id, Some(id(1, 100)));
     disk.close();
-    let mut disk = Disk::open(folder.path()).unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     assert_eq!(disk.state().await.last_log_id, Some(id(1, 100)));
     disk.close();
 }
 
 #[tokio::test]
-async fn entries_in_memory_are_those_on_disk() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn cached_entries_match_those_on_disk() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 21).await;
     for step in 0..5 {
         match step {
@@ -193,13 +193,13 @@ async fn entries_in_memory_are_those_on_disk() {
 
 #[tokio::test]
 async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     disk.append(1, 1, 21).await;
     disk.log.purge(id(1, 5)).await.unwrap();
     let remove = |index: u64| {
         let mut batch = disk.database.log_batch().unwrap();
-        batch.delete(Of::First, &index.to_be_bytes());
+        batch.delete(FamilySlot::First, &index.to_be_bytes());
         batch.commit(false).unwrap();
     };
     remove(12);
@@ -215,9 +215,9 @@ async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
 
 /// Runs appends, applies, purges and votes, and returns a copy of the directory in which they are only in the
 /// write-ahead log, not flushed to SST files.
-async fn life() -> TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn record_workload() -> TempDir {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     for step in 0..20 {
         let from = 1 + step * 5;
         disk.append(1, from, from + 5).await;
@@ -229,15 +229,15 @@ async fn life() -> TempDir {
     }
     let copied = tempfile::tempdir().unwrap();
     disk.log.save_vote(&Vote::new(99, 1)).await.unwrap();
-    copy(folder.path(), copied.path());
+    copy_dir(dir.path(), copied.path());
     disk.close();
     copied
 }
 
 /// Returns the digest of the state after each index, from a replica without failures.
-async fn prefixes(to: u64) -> Vec<(Revision, [u8; 32])> {
-    let folder = tempfile::tempdir().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
+async fn digests_by_index(to: u64) -> Vec<(Revision, [u8; 32])> {
+    let dir = tempfile::tempdir().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
     let mut out = vec![digest(&disk.machine.0).unwrap()];
     for index in 1..to {
         disk.apply(1, index, index + 1).await;
@@ -248,24 +248,24 @@ async fn prefixes(to: u64) -> Vec<(Revision, [u8; 32])> {
 }
 
 #[tokio::test]
-async fn whatever_tail_of_the_write_ahead_log_is_lost_a_consistent_prefix_is_left() {
-    let lived = life().await;
-    let states = prefixes(101).await;
-    let length = fs::metadata(wal(lived.path())).unwrap().len();
+async fn losing_any_wal_tail_leaves_a_consistent_prefix() {
+    let recorded = record_workload().await;
+    let states = digests_by_index(101).await;
+    let length = fs::metadata(latest_wal_path(recorded.path())).unwrap().len();
     // Irregular offsets cut every kind of record at every kind of position.
     for cut in (0..=24).map(|step| length * step / 24 + step % 7).filter(|cut| *cut <= length) {
-        let folder = tempfile::tempdir().unwrap();
-        copy(lived.path(), folder.path());
-        fs::OpenOptions::new().write(true).open(wal(folder.path())).unwrap().set_len(cut).unwrap();
-        let mut disk = Disk::open(folder.path()).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        copy_dir(recorded.path(), dir.path());
+        fs::OpenOptions::new().write(true).open(latest_wal_path(dir.path())).unwrap().set_len(cut).unwrap();
+        let mut disk = TestStorage::open(dir.path()).unwrap();
         let state = disk.state().await;
         let purged = state.last_purged_log_id.map_or(0, |id| id.index);
         let last = state.last_log_id.map_or(0, |id| id.index);
         let found = digest(&disk.machine.0).unwrap();
         let applied = found.0.0;
         assert!(purged <= applied && applied <= last, "cut at {cut}: {purged} <= {applied} <= {last}");
-        let wanted: Vec<(u64, u64)> = (purged + 1..=last).map(|index| (1, index)).collect();
-        assert_eq!(disk.entries().await, wanted, "cut at {cut}");
+        let expected: Vec<(u64, u64)> = (purged + 1..=last).map(|index| (1, index)).collect();
+        assert_eq!(disk.entries().await, expected, "cut at {cut}");
         assert_eq!(found, states[usize::try_from(applied).unwrap()], "cut at {cut}");
         // The log continues from there.
         disk.append(2, last + 1, last + 3).await;
@@ -275,25 +275,25 @@ async fn whatever_tail_of_the_write_ahead_log_is_lost_a_consistent_prefix_is_lef
 }
 
 #[tokio::test]
-async fn damage_inside_the_synced_part_is_refused_at_open() {
-    let lived = life().await;
-    let length = usize::try_from(fs::metadata(wal(lived.path())).unwrap().len()).unwrap();
+async fn corruption_in_the_synced_wal_is_rejected_at_open() {
+    let recorded = record_workload().await;
+    let length = usize::try_from(fs::metadata(latest_wal_path(recorded.path())).unwrap().len()).unwrap();
     for at in [length / 5, length / 2, length * 3 / 4] {
-        let folder = tempfile::tempdir().unwrap();
-        copy(lived.path(), folder.path());
-        let path = wal(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        copy_dir(recorded.path(), dir.path());
+        let path = latest_wal_path(dir.path());
         let mut bytes = fs::read(&path).unwrap();
         bytes[at] ^= 0x10;
         fs::write(&path, bytes).unwrap();
-        assert!(Disk::open(folder.path()).is_err(), "flipped at {at} of {length}");
+        assert!(TestStorage::open(dir.path()).is_err(), "flipped at {at} of {length}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_snapshot_is_rebuilt_only_if_the_log_does_not_continue_it() {
-    let folder = TempDir::new().unwrap();
-    let mut disk = Disk::open(folder.path()).unwrap();
-    let snapshot_at_start = async |disk: &mut Disk| {
+    let dir = TempDir::new().unwrap();
+    let mut disk = TestStorage::open(dir.path()).unwrap();
+    let snapshot_at_start = async |disk: &mut TestStorage| {
         openraft::StorageHelper::new(&mut disk.log, &mut disk.machine).with_id(1).get_initial_state().await.unwrap();
         disk.machine.get_current_snapshot().await.unwrap().unwrap().meta.last_log_id.unwrap().index
     };

@@ -1,14 +1,14 @@
 //! Storage: one RocksDB database with one write-ahead log for vote, Raft log and state, so that a crash leaves a prefix
 //! of what was written (store.md 15).
 
-mod damage;
+mod open_failure;
 mod database;
 mod engine;
 #[cfg(test)]
 mod engine_test;
 #[cfg(any(test, feature = "simulation"))]
 mod fake;
-mod folder;
+mod local_volume;
 mod kv;
 mod lock;
 mod log;
@@ -16,10 +16,10 @@ mod log;
 mod log_test;
 mod monitor;
 mod new_log;
-mod newest;
-mod recent;
+mod entry_cache;
+mod record_cache;
 mod rocks;
-mod run;
+mod sorted_run;
 mod sentinel;
 #[cfg(test)]
 mod suite_test;
@@ -28,20 +28,20 @@ mod sync;
 mod sync_test;
 mod wal;
 
-pub(crate) use damage::{Refusal, is_of_the_disk, judge};
+pub(crate) use open_failure::{OpenFailure, is_disk_error, classify_open_error};
 #[cfg(test)]
 pub(crate) use database::Generation;
-pub(crate) use database::{Database, LOG, OpenError};
-pub(crate) use engine::{Of, Reader, SharedVolume, SortedRun};
+pub(crate) use database::{Database, LOG_FAMILY, OpenError};
+pub(crate) use engine::{FamilySlot, EngineReader, SharedVolume, SortedRunWriter};
 #[cfg(any(test, feature = "simulation"))]
 pub use fake::FakeDisk;
-pub(crate) use folder::Folder;
+pub(crate) use local_volume::LocalVolume;
 pub(crate) use kv::StateView;
-pub(crate) use lock::DataLock;
+pub(crate) use lock::DataDirLock;
 pub(crate) use log::LogStore;
 pub(crate) use monitor::DiskMonitor;
 pub use monitor::Watermarks;
-pub(crate) use recent::RecentStats;
+pub(crate) use record_cache::RecordCacheStats;
 pub(crate) use sentinel::Sentinel;
 pub use sentinel::SentinelError;
 pub(crate) use sync::{SyncStats, SyncThread};

@@ -12,12 +12,12 @@ use raft_store_core::cluster::DiskSpace;
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 /// The name of the ballast file in the data directory.
-const BALLAST: &str = "ballast";
+const BALLAST_FILE: &str = "ballast";
 /// The reserve takes at most one fiftieth of the disk.
-const RESERVE_PART: u64 = 50;
+const RESERVE_DIVISOR: u64 = 50;
 /// Once free space has fallen below a watermark, it must rise a quarter above the watermark to clear it. Otherwise the
 /// state could change with every compaction.
-const HYSTERESIS: u64 = 4;
+const HYSTERESIS_DIVISOR: u64 = 4;
 
 /// The free-space watermarks. Of each percentage and byte limit the smaller applies: the percentage on small disks, the
 /// bytes on large ones.
@@ -50,27 +50,27 @@ impl Default for Watermarks {
 
 /// The watermarks of one disk, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Marks {
+struct Thresholds {
     soft: u64,
     hard: u64,
     reserve: u64,
 }
 
-impl Marks {
-    fn of(disk: u64, wanted: &Watermarks) -> Self {
+impl Thresholds {
+    fn for_disk(disk: u64, watermarks: &Watermarks) -> Self {
         let part = |percent: u8, bytes: u64| (disk / 100 * u64::from(percent)).min(bytes);
         Self {
-            soft: part(wanted.soft_percent, wanted.soft_bytes),
-            hard: part(wanted.hard_percent, wanted.hard_bytes),
-            reserve: wanted.reserve_bytes.min(disk / RESERVE_PART),
+            soft: part(watermarks.soft_percent, watermarks.soft_bytes),
+            hard: part(watermarks.hard_percent, watermarks.hard_bytes),
+            reserve: watermarks.reserve_bytes.min(disk / RESERVE_DIVISOR),
         }
     }
 
-    /// Returns the state that follows `now` when `free` bytes are free, excluding the reserve.
-    fn next(self, now: DiskSpace, free: u64) -> DiskSpace {
-        let left = |mark: u64| free > mark.saturating_add(mark / HYSTERESIS);
-        let past_hard = free < self.hard || (matches!(now, DiskSpace::Exhausted) && !left(self.hard));
-        let past_soft = free < self.soft || (!matches!(now, DiskSpace::Ample) && !left(self.soft));
+    /// Returns the state that follows `current` when `free` bytes are free, excluding the reserve.
+    fn next_state(self, current: DiskSpace, free: u64) -> DiskSpace {
+        let has_recovered = |mark: u64| free > mark.saturating_add(mark / HYSTERESIS_DIVISOR);
+        let past_hard = free < self.hard || (matches!(current, DiskSpace::Exhausted) && !has_recovered(self.hard));
+        let past_soft = free < self.soft || (!matches!(current, DiskSpace::Ample) && !has_recovered(self.soft));
         match (past_hard, past_soft) {
             (true, _) => DiskSpace::Exhausted,
             (false, true) => DiskSpace::Low,
@@ -79,14 +79,14 @@ impl Marks {
     }
 
     /// Returns whether there is enough free space to allocate the reserve again.
-    const fn may_reserve(self, free_beside: u64) -> bool {
-        free_beside > self.soft.saturating_add(self.soft / HYSTERESIS)
+    const fn can_reserve(self, free: u64) -> bool {
+        free > self.soft.saturating_add(self.soft / HYSTERESIS_DIVISOR)
     }
 }
 
 /// A measurement of free disk space.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Seen {
+pub(crate) struct DiskUsage {
     pub(crate) space: DiskSpace,
     /// Free bytes, excluding the reserve.
     pub(crate) free: u64,
@@ -97,13 +97,13 @@ pub(crate) struct Seen {
 /// Monitors free space on the disk of a data directory.
 pub(crate) struct DiskMonitor {
     /// `None` for a disk that never fills up.
-    folder: Option<PathBuf>,
-    wanted: Watermarks,
-    seen: Mutex<Seen>,
+    data_dir: Option<PathBuf>,
+    watermarks: Watermarks,
+    usage: Mutex<DiskUsage>,
 }
 
-fn free_of(folder: &Path) -> io::Result<(u64, u64)> {
-    let disk = statvfs(folder)?;
+fn total_and_available_bytes(dir: &Path) -> io::Result<(u64, u64)> {
+    let disk = statvfs(dir)?;
     Ok((disk.f_blocks.saturating_mul(disk.f_frsize), disk.f_bavail.saturating_mul(disk.f_frsize)))
 }
 
@@ -112,28 +112,28 @@ impl DiskMonitor {
     ///
     /// # Errors
     /// When the directory's file system cannot be queried.
-    pub(crate) fn open(folder: &Path, wanted: Watermarks) -> io::Result<Self> {
-        let seen = Mutex::new(Seen { reserved: folder.join(BALLAST).exists(), ..Seen::default() });
-        let space = Self { folder: Some(folder.to_owned()), wanted, seen };
-        space.look()?;
+    pub(crate) fn open(dir: &Path, watermarks: Watermarks) -> io::Result<Self> {
+        let usage = Mutex::new(DiskUsage { reserved: dir.join(BALLAST_FILE).exists(), ..DiskUsage::default() });
+        let space = Self { data_dir: Some(dir.to_owned()), watermarks, usage };
+        space.refresh()?;
         Ok(space)
     }
 
     /// Returns a monitor for a disk that never fills up, for simulations.
     #[cfg(feature = "simulation")]
-    pub(crate) fn endless() -> Self {
-        Self { folder: None, wanted: Watermarks::default(), seen: Mutex::default() }
+    pub(crate) fn unlimited() -> Self {
+        Self { data_dir: None, watermarks: Watermarks::default(), usage: Mutex::default() }
     }
 
     /// Returns whether there is a real disk, which can fill up.
-    pub(crate) const fn ends(&self) -> bool {
-        self.folder.is_some()
+    pub(crate) const fn is_finite(&self) -> bool {
+        self.data_dir.is_some()
     }
 
     /// Returns the last measurement. Never blocks on the disk.
     #[must_use]
-    pub(crate) fn seen(&self) -> Seen {
-        *self.seen.lock()
+    pub(crate) fn usage(&self) -> DiskUsage {
+        *self.usage.lock()
     }
 
     /// Measures free space, and releases the reserve at the hard watermark or allocates it again. May block on the
@@ -141,43 +141,43 @@ impl DiskMonitor {
     ///
     /// # Errors
     /// When the file system cannot be queried.
-    pub(crate) fn look(&self) -> io::Result<Seen> {
-        let before = self.seen();
-        let Some(folder) = &self.folder else { return Ok(before) };
-        let (disk, available) = free_of(folder)?;
-        let marks = Marks::of(disk, &self.wanted);
-        let free = if before.reserved { available } else { available.saturating_sub(marks.reserve) };
-        let space = marks.next(before.space, free);
+    pub(crate) fn refresh(&self) -> io::Result<DiskUsage> {
+        let before = self.usage();
+        let Some(dir) = &self.data_dir else { return Ok(before) };
+        let (disk, available) = total_and_available_bytes(dir)?;
+        let thresholds = Thresholds::for_disk(disk, &self.watermarks);
+        let free = if before.reserved { available } else { available.saturating_sub(thresholds.reserve) };
+        let space = thresholds.next_state(before.space, free);
         let mut reserved = before.reserved;
         if space == DiskSpace::Exhausted && reserved {
-            fs::remove_file(folder.join(BALLAST))?;
+            fs::remove_file(dir.join(BALLAST_FILE))?;
             reserved = false;
-        } else if !reserved && marks.reserve > 0 && marks.may_reserve(free) {
-            reserved = reserve(folder, marks.reserve);
+        } else if !reserved && thresholds.reserve > 0 && thresholds.can_reserve(free) {
+            reserved = allocate_ballast(dir, thresholds.reserve);
         }
-        let seen = Seen { space, free, reserved };
-        *self.seen.lock() = seen;
+        let usage = DiskUsage { space, free, reserved };
+        *self.usage.lock() = usage;
         if space != before.space {
-            say(space, free);
+            log_state_change(space, free);
         }
-        Ok(seen)
+        Ok(usage)
     }
 }
 
-fn reserve(folder: &Path, bytes: u64) -> bool {
-    let path = folder.join(BALLAST);
-    let taken = OpenOptions::new().create(true).truncate(true).write(true).open(&path).and_then(|file: File| {
+fn allocate_ballast(dir: &Path, bytes: u64) -> bool {
+    let path = dir.join(BALLAST_FILE);
+    let result = OpenOptions::new().create(true).truncate(true).write(true).open(&path).and_then(|file: File| {
         fallocate(&file, FallocateFlags::empty(), 0, bytes)?;
         file.sync_all()
     });
-    if let Err(error) = &taken {
+    if let Err(error) = &result {
         tracing::debug!(%error, "failed to allocate the disk reserve");
         drop(fs::remove_file(path));
     }
-    taken.is_ok()
+    result.is_ok()
 }
 
-fn say(space: DiskSpace, free: u64) {
+fn log_state_change(space: DiskSpace, free: u64) {
     match space {
         DiskSpace::Ample => tracing::warn!(free, "the disk has enough free space again"),
         DiskSpace::Low => tracing::error!(free, "the disk is nearly full: writes that create records are rejected"),
@@ -194,18 +194,18 @@ mod tests {
     const GIB: u64 = 1024 * 1024 * 1024;
 
     #[test]
-    fn percent_counts_on_small_disks_and_bytes_on_large_ones() {
-        let small = Marks::of(64 * 1024 * 1024, &Watermarks::default());
+    fn percent_limit_applies_to_small_disks_and_byte_limit_to_large_ones() {
+        let small = Thresholds::for_disk(64 * 1024 * 1024, &Watermarks::default());
         assert_eq!((small.soft / 1024, small.hard / 1024, small.reserve / 1024), (6553, 3276, 1310));
-        let large = Marks::of(4096 * GIB, &Watermarks::default());
+        let large = Thresholds::for_disk(4096 * GIB, &Watermarks::default());
         assert_eq!((large.soft, large.hard, large.reserve), (4 * GIB, GIB, GIB / 16));
     }
 
     #[test]
-    fn a_watermark_is_left_only_with_a_fourth_more_than_it() {
+    fn state_improves_only_a_quarter_above_the_watermark() {
         use DiskSpace::{Ample, Exhausted, Low};
-        let marks = Marks { soft: 1000, hard: 400, reserve: 100 };
-        for (now, free, next) in [
+        let thresholds = Thresholds { soft: 1000, hard: 400, reserve: 100 };
+        for (current, free, next) in [
             (Ample, 1000, Ample),
             (Ample, 999, Low),
             (Low, 1250, Low),
@@ -216,25 +216,25 @@ mod tests {
             (Exhausted, 501, Low),
             (Exhausted, 1251, Ample),
         ] {
-            assert_eq!(marks.next(now, free), next, "{now:?} with {free}");
+            assert_eq!(thresholds.next_state(current, free), next, "{current:?} with {free}");
         }
     }
 
     #[test]
-    fn the_reserve_is_released_at_the_hard_watermark_and_taken_again_with_room() {
-        let folder = tempfile::tempdir().unwrap();
-        let ballast = folder.path().join(BALLAST);
+    fn reserve_is_released_at_the_hard_watermark_and_reallocated_when_space_returns() {
+        let dir = tempfile::tempdir().unwrap();
+        let ballast = dir.path().join(BALLAST_FILE);
         let roomy = Watermarks { soft_bytes: 2, hard_bytes: 1, reserve_bytes: 8192, ..Watermarks::default() };
-        let space = DiskMonitor::open(folder.path(), roomy).unwrap();
+        let space = DiskMonitor::open(dir.path(), roomy).unwrap();
         assert_eq!(fs::metadata(&ballast).unwrap().len(), 8192);
-        assert_eq!((space.seen().space, space.seen().reserved), (DiskSpace::Ample, true));
+        assert_eq!((space.usage().space, space.usage().reserved), (DiskSpace::Ample, true));
 
         let full = Watermarks { hard_percent: 100, hard_bytes: u64::MAX, ..roomy };
-        let space = DiskMonitor::open(folder.path(), full).unwrap();
-        assert_eq!((space.seen().space, space.seen().reserved), (DiskSpace::Exhausted, false));
+        let space = DiskMonitor::open(dir.path(), full).unwrap();
+        assert_eq!((space.usage().space, space.usage().reserved), (DiskSpace::Exhausted, false));
         assert!(!ballast.exists());
 
-        let space = DiskMonitor::open(folder.path(), roomy).unwrap();
-        assert!(space.seen().reserved && ballast.exists());
+        let space = DiskMonitor::open(dir.path(), roomy).unwrap();
+        assert!(space.usage().reserved && ballast.exists());
     }
 }

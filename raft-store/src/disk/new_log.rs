@@ -3,14 +3,14 @@
 use std::io;
 
 use raft_store_core::Keyspace;
-use raft_store_core::kv::{Batch, Write};
+use raft_store_core::kv::{Batch, WriteOp};
 
 use super::database::Database;
-use super::engine::Of;
-use super::kv::{StateView, of};
+use super::engine::FamilySlot;
+use super::kv::{StateView, family_slot};
 
 /// Bytes copied in one batch.
-const COPY: usize = 1024 * 1024;
+const COPY_BATCH_BYTES: usize = 1024 * 1024;
 
 impl Database {
     /// Copies a view into a new generation, verifying checksums, and adds `changes`. One synced write then makes that
@@ -25,15 +25,15 @@ impl Database {
         changes: Batch,
         meta: &[(&str, Option<Vec<u8>>)],
     ) -> io::Result<()> {
-        let next = self.generation.load().next();
+        let next = self.generation.load().successor();
         self.create_generation(&next)?;
         let families = next.families();
         for space in [Keyspace::State, Keyspace::Outcomes] {
             let mut batch = self.engine.batch(families)?;
             for pair in view.scrub(space) {
                 let (key, value) = pair?;
-                batch.put(of(space), &key, &value);
-                if batch.bytes() >= COPY {
+                batch.put(family_slot(space), &key, &value);
+                if batch.size_bytes() >= COPY_BATCH_BYTES {
                     std::mem::replace(&mut batch, self.engine.batch(families)?).commit(false)?;
                 }
             }
@@ -42,22 +42,22 @@ impl Database {
         let mut batch = self.engine.batch(families)?;
         for write in changes.writes {
             match write {
-                Write::Set(space, key, Some(value)) => batch.put(of(space), &key, &value),
-                Write::Set(space, key, None) => batch.delete(of(space), &key),
-                Write::DeleteRange(space, from, to) => batch.delete_range(of(space), &from, &to),
+                WriteOp::Set(space, key, Some(value)) => batch.put(family_slot(space), &key, &value),
+                WriteOp::Set(space, key, None) => batch.delete(family_slot(space), &key),
+                WriteOp::DeleteRange(space, from, to) => batch.delete_range(family_slot(space), &from, &to),
             }
         }
         batch.commit(true)?;
 
         let mut switch = self.log_batch()?;
-        switch.delete_range(Of::First, &0u64.to_be_bytes(), &u64::MAX.to_be_bytes());
+        switch.delete_range(FamilySlot::First, &0u64.to_be_bytes(), &u64::MAX.to_be_bytes());
         for (name, value) in meta {
             match value {
-                Some(value) => switch.put(Of::Second, name.as_bytes(), value),
-                None => switch.delete(Of::Second, name.as_bytes()),
+                Some(value) => switch.put(FamilySlot::Second, name.as_bytes(), value),
+                None => switch.delete(FamilySlot::Second, name.as_bytes()),
             }
         }
-        switch.put(Of::Second, b"generation", &next.number.to_be_bytes());
+        switch.put(FamilySlot::Second, b"generation", &next.number.to_be_bytes());
         switch.commit(true)
     }
 }

@@ -7,16 +7,16 @@ use crate::types::Entry;
 
 /// Maximum size of the cache, in bytes. The entries in flight in a busy cluster take a fraction of this; lagging
 /// followers are served from disk.
-const MOST: usize = 1024 * 1024;
+const MAX_CACHED_BYTES: usize = 1024 * 1024;
 
 /// Consecutive entries, oldest first, each with the size of its record on disk.
 #[derive(Default)]
-pub(super) struct NewestEntries {
+pub(super) struct EntryCache {
     entries: VecDeque<(Entry, usize)>,
     bytes: usize,
 }
 
-impl NewestEntries {
+impl EntryCache {
     /// Adds entries that were written.
     pub(super) fn append(&mut self, written: Vec<(Entry, usize)>) {
         for (entry, bytes) in written {
@@ -26,12 +26,12 @@ impl NewestEntries {
             self.bytes += bytes;
             self.entries.push_back((entry, bytes));
         }
-        while self.bytes > MOST {
-            self.forget_oldest();
+        while self.bytes > MAX_CACHED_BYTES {
+            self.evict_oldest();
         }
     }
 
-    fn forget_oldest(&mut self) {
+    fn evict_oldest(&mut self) {
         self.bytes -= self.entries.pop_front().map_or(self.bytes, |(_, bytes)| bytes);
     }
 
@@ -45,7 +45,7 @@ impl NewestEntries {
     /// Removes the entries up to and including this index.
     pub(super) fn purge(&mut self, through: u64) {
         while self.entries.front().is_some_and(|(first, _)| first.log_id.index <= through) {
-            self.forget_oldest();
+            self.evict_oldest();
         }
     }
 
@@ -79,54 +79,54 @@ mod tests {
     use super::*;
     use crate::types::{LeaderId, LogId};
 
-    fn written(term: u64, indexes: std::ops::Range<u64>, bytes: usize) -> Vec<(Entry, usize)> {
+    fn blank_entries(term: u64, indexes: std::ops::Range<u64>, bytes: usize) -> Vec<(Entry, usize)> {
         let entry = |index| Entry { log_id: LogId::new(LeaderId::new(term, 1), index), payload: EntryPayload::Blank };
         indexes.map(|index| (entry(index), bytes)).collect()
     }
 
-    fn read(of: &NewestEntries, from: u64, to: u64, max_bytes: usize) -> Option<Vec<(u64, u64)>> {
-        let entries = of.read(from, to, max_bytes)?;
+    fn read(cache: &EntryCache, from: u64, to: u64, max_bytes: usize) -> Option<Vec<(u64, u64)>> {
+        let entries = cache.read(from, to, max_bytes)?;
         Some(entries.iter().map(|entry| (entry.log_id.leader_id.term, entry.log_id.index)).collect())
     }
 
     #[test]
-    fn a_range_is_read_whole_or_from_disk() {
-        let mut newest = NewestEntries::default();
-        assert_eq!(read(&newest, 1, 2, usize::MAX), None);
-        newest.append(written(1, 5..10, 100));
-        assert_eq!(read(&newest, 5, 8, usize::MAX), Some(vec![(1, 5), (1, 6), (1, 7)]));
-        assert_eq!(read(&newest, 8, 8, usize::MAX), Some(vec![]));
+    fn range_is_served_only_if_fully_cached() {
+        let mut cache = EntryCache::default();
+        assert_eq!(read(&cache, 1, 2, usize::MAX), None);
+        cache.append(blank_entries(1, 5..10, 100));
+        assert_eq!(read(&cache, 5, 8, usize::MAX), Some(vec![(1, 5), (1, 6), (1, 7)]));
+        assert_eq!(read(&cache, 8, 8, usize::MAX), Some(vec![]));
         for (from, to) in [(4, 8), (8, 11), (10, 12), (8, 7)] {
-            assert_eq!(read(&newest, from, to, usize::MAX), None, "{from}..{to}");
+            assert_eq!(read(&cache, from, to, usize::MAX), None, "{from}..{to}");
         }
-        assert_eq!(read(&newest, 5, 10, 250), Some(vec![(1, 5), (1, 6)]));
-        assert_eq!(read(&newest, 5, 10, 1), Some(vec![(1, 5)]), "one at least");
+        assert_eq!(read(&cache, 5, 10, 250), Some(vec![(1, 5), (1, 6)]));
+        assert_eq!(read(&cache, 5, 10, 1), Some(vec![(1, 5)]), "one at least");
     }
 
     #[test]
-    fn what_was_cut_off_or_purged_is_not_read_again() {
-        let mut newest = NewestEntries::default();
-        newest.append(written(1, 1..10, 100));
-        newest.truncate(6);
-        assert_eq!(read(&newest, 5, 7, usize::MAX), None);
-        newest.append(written(2, 6..8, 100));
-        newest.purge(3);
-        assert_eq!(read(&newest, 3, 5, usize::MAX), None);
-        assert_eq!(read(&newest, 4, 8, usize::MAX), Some(vec![(1, 4), (1, 5), (2, 6), (2, 7)]));
-        assert_eq!(newest.bytes, 400);
-        newest.append(written(3, 20..21, 100));
-        assert_eq!(read(&newest, 7, 8, usize::MAX), None, "after a snapshot the log goes on elsewhere");
-        assert_eq!((read(&newest, 20, 21, usize::MAX), newest.bytes), (Some(vec![(3, 20)]), 100));
-        newest.purge(99);
-        assert_eq!((newest.entries.len(), newest.bytes), (0, 0));
+    fn truncated_or_purged_entries_are_not_served() {
+        let mut cache = EntryCache::default();
+        cache.append(blank_entries(1, 1..10, 100));
+        cache.truncate(6);
+        assert_eq!(read(&cache, 5, 7, usize::MAX), None);
+        cache.append(blank_entries(2, 6..8, 100));
+        cache.purge(3);
+        assert_eq!(read(&cache, 3, 5, usize::MAX), None);
+        assert_eq!(read(&cache, 4, 8, usize::MAX), Some(vec![(1, 4), (1, 5), (2, 6), (2, 7)]));
+        assert_eq!(cache.bytes, 400);
+        cache.append(blank_entries(3, 20..21, 100));
+        assert_eq!(read(&cache, 7, 8, usize::MAX), None, "after a snapshot the log goes on elsewhere");
+        assert_eq!((read(&cache, 20, 21, usize::MAX), cache.bytes), (Some(vec![(3, 20)]), 100));
+        cache.purge(99);
+        assert_eq!((cache.entries.len(), cache.bytes), (0, 0));
     }
 
     #[test]
-    fn so_many_bytes_are_kept() {
-        let mut newest = NewestEntries::default();
-        newest.append(written(1, 1..101, MOST / 10));
-        assert_eq!((newest.entries.len(), read(&newest, 91, 101, usize::MAX).map(|read| read.len())), (10, Some(10)));
-        newest.append(written(1, 101..102, MOST + 1));
-        assert_eq!((newest.entries.len(), newest.bytes), (0, 0));
+    fn cache_size_is_bounded() {
+        let mut cache = EntryCache::default();
+        cache.append(blank_entries(1, 1..101, MAX_CACHED_BYTES / 10));
+        assert_eq!((cache.entries.len(), read(&cache, 91, 101, usize::MAX).map(|read| read.len())), (10, Some(10)));
+        cache.append(blank_entries(1, 101..102, MAX_CACHED_BYTES + 1));
+        assert_eq!((cache.entries.len(), cache.bytes), (0, 0));
     }
 }

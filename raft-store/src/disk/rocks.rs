@@ -12,31 +12,31 @@ use rocksdb::{
     MultiThreaded, Options, ReadOptions, SnapshotWithThreadMode, WriteBatch, WriteOptions,
 };
 
-use super::engine::{Batch, Engine, Frozen, Of, Pairs, RawPair, Reader};
-use super::wal::End;
-use super::{io_error, run};
+use super::engine::{EngineBatch, Engine, EngineSnapshot, FamilySlot, PairIter, RawPair, EngineReader};
+use super::wal::WalTail;
+use super::{io_error, sorted_run};
 
 pub(super) type Db = DBWithThreadMode<MultiThreaded>;
-type Handle<'a> = Arc<BoundColumnFamily<'a>>;
+type FamilyHandle<'a> = Arc<BoundColumnFamily<'a>>;
 
 /// Size of the block cache, in bytes. It is small, because an empty node must stay under 80 MiB.
-const BLOCK_CACHE: usize = 32 * 1024 * 1024;
+const BLOCK_CACHE_BYTES: usize = 32 * 1024 * 1024;
 /// The cache has four shards. With RocksDB's default of 64, no block larger than 0.5 MiB would be cached.
 const CACHE_SHARD_BITS: i32 = 2;
 /// Size of an index or filter partition, in bytes: the same as a block.
-const METADATA_BLOCK: usize = 4096;
+const METADATA_BLOCK_BYTES: usize = 4096;
 /// Size at which a memtable is flushed, in bytes.
-const MEMTABLE: usize = 16 * 1024 * 1024;
+const MEMTABLE_BYTES: usize = 16 * 1024 * 1024;
 /// All column families are flushed when the write-ahead log reaches this size, so that an idle family does not pin it.
-const MAX_WAL: u64 = 128 * 1024 * 1024;
+const MAX_WAL_BYTES: u64 = 128 * 1024 * 1024;
 
-pub(super) fn options(end: End) -> Options {
+pub(super) fn db_options(wal_tail: WalTail) -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
     options.create_missing_column_families(true);
     // The default mode, point-in-time recovery, silently rolls back past a corrupt record, which would lose
     // acknowledged, synced entries. It is used only for a WAL whose tail may be torn.
-    options.set_wal_recovery_mode(if end == End::Torn || Mutant::DefaultRecovery.lives() {
+    options.set_wal_recovery_mode(if wal_tail == WalTail::Torn || Mutant::DefaultRecovery.is_active() {
         DBRecoveryMode::PointInTime
     } else {
         DBRecoveryMode::TolerateCorruptedTailRecords
@@ -45,18 +45,18 @@ pub(super) fn options(end: End) -> Options {
     // and the newer file would be replayed after the hole.
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_atomic_flush(true);
-    options.set_max_total_wal_size(MAX_WAL);
+    options.set_max_total_wal_size(MAX_WAL_BYTES);
     options.set_max_background_jobs(2);
     options.set_bytes_per_sync(1024 * 1024);
     options.set_keep_log_file_num(4);
     options.set_max_open_files(512);
     options.set_stats_dump_period_sec(0);
-    family(&mut options, None, false);
+    configure_family(&mut options, None, false);
     options
 }
 
-fn family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
-    options.set_write_buffer_size(MEMTABLE);
+fn configure_family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
+    options.set_write_buffer_size(MEMTABLE_BYTES);
     options.set_max_write_buffer_number(3);
     options.set_compression_type(if bloom { DBCompressionType::Lz4 } else { DBCompressionType::None });
     // A write stall in any column family stalls Raft appends.
@@ -70,7 +70,7 @@ fn family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
         table.set_cache_index_and_filter_blocks(true);
         table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
         table.set_partition_filters(true);
-        table.set_metadata_block_size(METADATA_BLOCK);
+        table.set_metadata_block_size(METADATA_BLOCK_BYTES);
         table.set_pin_top_level_index_and_filter(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
     }
@@ -81,81 +81,81 @@ fn family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
 }
 
 /// Returns the options for column families that hold state, and for SST files written for them.
-pub(super) fn of_state(cache: &Cache) -> Options {
+pub(super) fn state_family_options(cache: &Cache) -> Options {
     let mut options = Options::default();
-    family(&mut options, Some(cache), true);
+    configure_family(&mut options, Some(cache), true);
     options
 }
 
 /// Returns the options for a read-only checkpoint. Its manifest may list WAL files, which RocksDB removes from it
 /// unless WAL tracking is enabled. In a read-only database, that attempt crashes.
-pub(super) fn checkpoint() -> Options {
+pub(super) fn checkpoint_options() -> Options {
     let mut options = Options::default();
     options.set_track_and_verify_wals_in_manifest(true);
     options
 }
 
 /// An open RocksDB.
-pub(crate) struct Rocks {
+pub(crate) struct RocksEngine {
     pub(super) db: Db,
     path: PathBuf,
     /// The options of the column families that hold state.
-    data: Options,
+    state_options: Options,
 }
 
-impl Rocks {
-    /// Opens or creates the database at `path`. A new one gets the column families in `fresh`. Families for which
+impl RocksEngine {
+    /// Opens or creates the database at `path`. A new one gets the column families in `initial_families`. Families for which
     /// `holds_state` is true are tuned for random reads, the others for sequential reads.
     pub(super) fn open(
         path: &Path,
-        fresh: &[&str],
+        initial_families: &[&str],
         holds_state: fn(&str) -> bool,
-        end: End,
+        wal_tail: WalTail,
     ) -> Result<Self, rocksdb::Error> {
-        let base = options(end);
+        let base = db_options(wal_tail);
         let mut cache = LruCacheOptions::default();
-        cache.set_capacity(BLOCK_CACHE);
+        cache.set_capacity(BLOCK_CACHE_BYTES);
         cache.set_num_shard_bits(CACHE_SHARD_BITS);
         let cache = Cache::new_lru_cache_opts(&cache);
-        let data = of_state(&cache);
+        let state_options = state_family_options(&cache);
         let mut log = Options::default();
-        family(&mut log, None, false);
+        configure_family(&mut log, None, false);
         let names = if path.join("CURRENT").exists() {
             Db::list_cf(&base, path)?
         } else {
-            std::iter::once("default").chain(fresh.iter().copied()).map(str::to_owned).collect()
+            std::iter::once("default").chain(initial_families.iter().copied()).map(str::to_owned).collect()
         };
         let families = names.into_iter().map(|name| {
-            let options = if holds_state(&name) { &data } else { &log };
+            let options = if holds_state(&name) { &state_options } else { &log };
             ColumnFamilyDescriptor::new(name, options.clone())
         });
         let db = Db::open_cf_descriptors(&base, path, families)?;
-        Ok(Self { db, path: path.to_owned(), data })
+        Ok(Self { db, path: path.to_owned(), state_options })
     }
 }
 
-fn handle<'a>(db: &'a Db, name: &str) -> io::Result<Handle<'a>> {
+fn family_handle<'a>(db: &'a Db, name: &str) -> io::Result<FamilyHandle<'a>> {
     db.cf_handle(name).ok_or_else(|| io::Error::other(format!("no column family {name}")))
 }
 
 /// The handles of two column families.
-struct Two<'a>([Handle<'a>; 2]);
+struct FamilyPair<'a>([FamilyHandle<'a>; 2]);
 
-impl<'a> Two<'a> {
-    fn of(db: &'a Db, [first, second]: [&str; 2]) -> io::Result<Self> {
-        Ok(Self([handle(db, first)?, handle(db, second)?]))
+impl<'a> FamilyPair<'a> {
+    fn resolve(db: &'a Db, [first, second]: [&str; 2]) -> io::Result<Self> {
+        Ok(Self([family_handle(db, first)?, family_handle(db, second)?]))
     }
 
-    const fn get(&self, of: Of) -> &Handle<'a> {
+    const fn get(&self, slot: FamilySlot) -> &FamilyHandle<'a> {
         let [first, second] = &self.0;
-        match of {
-            Of::First => first,
-            Of::Second => second,
+        match slot {
+            FamilySlot::First => first,
+            FamilySlot::Second => second,
         }
     }
 }
 
-fn bounded(to: Option<&[u8]>) -> ReadOptions {
+fn bounded_read_options(to: Option<&[u8]>) -> ReadOptions {
     let mut options = ReadOptions::default();
     if let Some(to) = to {
         options.set_iterate_upper_bound(to);
@@ -164,58 +164,58 @@ fn bounded(to: Option<&[u8]>) -> ReadOptions {
 }
 
 /// Readahead for a scrub, in bytes: many blocks per read, because a scrub reads all of them.
-const SCRUB_AHEAD: usize = 1024 * 1024;
+const SCRUB_READAHEAD_BYTES: usize = 1024 * 1024;
 
-fn scrubbing() -> ReadOptions {
+fn scrub_read_options() -> ReadOptions {
     let mut options = ReadOptions::default();
     options.set_verify_checksums(true);
     options.fill_cache(false);
-    options.set_readahead_size(SCRUB_AHEAD);
+    options.set_readahead_size(SCRUB_READAHEAD_BYTES);
     options
 }
 
-struct RocksFrozen<'a> {
+struct RocksSnapshot<'a> {
     snapshot: SnapshotWithThreadMode<'a, Db>,
-    families: Two<'a>,
+    families: FamilyPair<'a>,
 }
 
-impl Frozen for RocksFrozen<'_> {
-    fn get(&self, of: Of, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
-        self.snapshot.get_cf(self.families.get(of), key).map_err(io_error)
+impl EngineSnapshot for RocksSnapshot<'_> {
+    fn get(&self, slot: FamilySlot, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
+        self.snapshot.get_cf(self.families.get(slot), key).map_err(io_error)
     }
 
-    fn scan<'a>(&'a self, of: Of, from: &[u8], to: Option<&[u8]>) -> Pairs<'a> {
+    fn scan<'a>(&'a self, slot: FamilySlot, from: &[u8], to: Option<&[u8]>) -> PairIter<'a> {
         let mode = IteratorMode::From(from, Direction::Forward);
-        let pairs = self.snapshot.iterator_cf_opt(self.families.get(of), bounded(to), mode);
+        let pairs = self.snapshot.iterator_cf_opt(self.families.get(slot), bounded_read_options(to), mode);
         Box::new(pairs.map(|pair| pair.map_err(io_error)))
     }
 
-    fn scrub(&self, of: Of) -> Pairs<'_> {
-        let pairs = self.snapshot.iterator_cf_opt(self.families.get(of), scrubbing(), IteratorMode::Start);
+    fn scrub(&self, slot: FamilySlot) -> PairIter<'_> {
+        let pairs = self.snapshot.iterator_cf_opt(self.families.get(slot), scrub_read_options(), IteratorMode::Start);
         Box::new(pairs.map(|pair| pair.map_err(io_error)))
     }
 }
 
 struct RocksBatch<'a> {
     db: &'a Db,
-    families: Two<'a>,
+    families: FamilyPair<'a>,
     batch: WriteBatch,
 }
 
-impl Batch for RocksBatch<'_> {
-    fn put(&mut self, of: Of, key: &[u8], value: &[u8]) {
-        self.batch.put_cf(self.families.get(of), key, value);
+impl EngineBatch for RocksBatch<'_> {
+    fn put(&mut self, slot: FamilySlot, key: &[u8], value: &[u8]) {
+        self.batch.put_cf(self.families.get(slot), key, value);
     }
 
-    fn delete(&mut self, of: Of, key: &[u8]) {
-        self.batch.delete_cf(self.families.get(of), key);
+    fn delete(&mut self, slot: FamilySlot, key: &[u8]) {
+        self.batch.delete_cf(self.families.get(slot), key);
     }
 
-    fn delete_range(&mut self, of: Of, from: &[u8], to: &[u8]) {
-        self.batch.delete_range_cf(self.families.get(of), from, to);
+    fn delete_range(&mut self, slot: FamilySlot, from: &[u8], to: &[u8]) {
+        self.batch.delete_range_cf(self.families.get(slot), from, to);
     }
 
-    fn bytes(&self) -> usize {
+    fn size_bytes(&self) -> usize {
         self.batch.size_in_bytes()
     }
 
@@ -230,49 +230,49 @@ impl Batch for RocksBatch<'_> {
 }
 
 /// Opens a consistent snapshot of two column families of a live database or a checkpoint.
-pub(super) fn freeze<'a>(db: &'a Db, families: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
-    Ok(Box::new(RocksFrozen { families: Two::of(db, families)?, snapshot: db.snapshot() }))
+pub(super) fn open_snapshot<'a>(db: &'a Db, families: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>> {
+    Ok(Box::new(RocksSnapshot { families: FamilyPair::resolve(db, families)?, snapshot: db.snapshot() }))
 }
 
 pub(super) fn get(db: &Db, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
-    db.get_cf(&handle(db, family)?, key).map_err(io_error)
+    db.get_cf(&family_handle(db, family)?, key).map_err(io_error)
 }
 
-impl Reader for Rocks {
+impl EngineReader for RocksEngine {
     fn get(&self, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
         get(&self.db, family, key)
     }
 
-    fn freeze<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
-        freeze(&self.db, families)
+    fn open_snapshot<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>> {
+        open_snapshot(&self.db, families)
     }
 }
 
-impl Engine for Rocks {
+impl Engine for RocksEngine {
     fn families(&self) -> io::Result<Vec<String>> {
-        Db::list_cf(&self.data, &self.path).map_err(io_error)
+        Db::list_cf(&self.state_options, &self.path).map_err(io_error)
     }
 
-    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<Pairs<'a>> {
+    fn scan<'a>(&'a self, family: &str, from: &[u8], to: Option<&[u8]>) -> io::Result<PairIter<'a>> {
         let mode = IteratorMode::From(from, Direction::Forward);
-        let pairs = self.db.iterator_cf_opt(&handle(&self.db, family)?, bounded(to), mode);
+        let pairs = self.db.iterator_cf_opt(&family_handle(&self.db, family)?, bounded_read_options(to), mode);
         Ok(Box::new(pairs.map(|pair| pair.map_err(io_error))))
     }
 
-    fn scrub<'a>(&'a self, family: &str) -> io::Result<Pairs<'a>> {
-        let pairs = self.db.iterator_cf_opt(&handle(&self.db, family)?, scrubbing(), IteratorMode::Start);
+    fn scrub<'a>(&'a self, family: &str) -> io::Result<PairIter<'a>> {
+        let pairs = self.db.iterator_cf_opt(&family_handle(&self.db, family)?, scrub_read_options(), IteratorMode::Start);
         Ok(Box::new(pairs.map(|pair| pair.map_err(io_error))))
     }
 
     fn last(&self, family: &str) -> io::Result<Option<RawPair>> {
-        self.db.iterator_cf(&handle(&self.db, family)?, IteratorMode::End).next().transpose().map_err(io_error)
+        self.db.iterator_cf(&family_handle(&self.db, family)?, IteratorMode::End).next().transpose().map_err(io_error)
     }
 
-    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn Batch + 'a>> {
-        Ok(Box::new(RocksBatch { db: &self.db, families: Two::of(&self.db, families)?, batch: WriteBatch::default() }))
+    fn batch<'a>(&'a self, families: [&str; 2]) -> io::Result<Box<dyn EngineBatch + 'a>> {
+        Ok(Box::new(RocksBatch { db: &self.db, families: FamilyPair::resolve(&self.db, families)?, batch: WriteBatch::default() }))
     }
 
-    fn sequence(&self) -> Option<u64> {
+    fn sequence_number(&self) -> Option<u64> {
         Some(self.db.latest_sequence_number())
     }
 
@@ -280,19 +280,19 @@ impl Engine for Rocks {
         self.db.flush_wal(true).map_err(io_error)
     }
 
-    fn create(&self, family: &str) -> io::Result<()> {
-        self.db.create_cf(family, &self.data).map_err(io_error)
+    fn create_family(&self, family: &str) -> io::Result<()> {
+        self.db.create_cf(family, &self.state_options).map_err(io_error)
     }
 
-    fn remove(&self, family: &str) -> io::Result<()> {
+    fn drop_family(&self, family: &str) -> io::Result<()> {
         self.db.drop_cf(family).map_err(io_error)
     }
 
     fn ingest(&self, family: &str, run: &Path) -> io::Result<()> {
         let mut options = IngestExternalFileOptions::default();
         options.set_move_files(true);
-        let family = handle(&self.db, family)?;
-        self.db.ingest_external_file_cf_opts(&family, &options, run::files(run)?).map_err(io_error)
+        let family = family_handle(&self.db, family)?;
+        self.db.ingest_external_file_cf_opts(&family, &options, sorted_run::list_files(run)?).map_err(io_error)
     }
 
     fn checkpoint(&self, path: &Path) -> io::Result<()> {
@@ -300,7 +300,7 @@ impl Engine for Rocks {
     }
 
     fn reclaim(&self, family: &str, to: &[u8]) -> io::Result<()> {
-        self.db.delete_file_in_range_cf(&handle(&self.db, family)?, &[][..], to).map_err(io_error)
+        self.db.delete_file_in_range_cf(&family_handle(&self.db, family)?, &[][..], to).map_err(io_error)
     }
 
     fn property(&self, family: &str, name: &str) -> Option<u64> {

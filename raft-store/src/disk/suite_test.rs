@@ -10,54 +10,54 @@ use tempfile::TempDir;
 
 use super::{Database, FakeDisk, LogStore, SyncThread};
 use crate::env::SharedEnv;
-use crate::machine::Machine;
+use crate::machine::StateMachine;
 use crate::types::TypeConfig;
 
-struct Guard {
-    _folder: Option<TempDir>,
+struct StorageGuard {
+    _dir: Option<TempDir>,
     database: Arc<Database>,
     sync: Arc<SyncThread>,
 }
 
-impl Drop for Guard {
+impl Drop for StorageGuard {
     fn drop(&mut self) {
         self.sync.stop();
         self.database.close();
     }
 }
 
-struct Builder {
+struct TestStoreBuilder {
     simulated: bool,
 }
 
-impl StoreBuilder<TypeConfig, LogStore, Machine, Guard> for Builder {
-    async fn build(&self) -> Result<(Guard, LogStore, Machine), StorageError<TypeConfig>> {
-        let (folder, database) = if self.simulated {
+impl StoreBuilder<TypeConfig, LogStore, StateMachine, StorageGuard> for TestStoreBuilder {
+    async fn build(&self) -> Result<(StorageGuard, LogStore, StateMachine), StorageError<TypeConfig>> {
+        let (dir, database) = if self.simulated {
             (None, Database::fake(&FakeDisk::default(), Path::new("/node")).unwrap())
         } else {
-            let folder = tempfile::tempdir().unwrap();
-            let database = Database::open(folder.path()).unwrap();
-            (Some(folder), database)
+            let dir = tempfile::tempdir().unwrap();
+            let database = Database::open(dir.path()).unwrap();
+            (Some(dir), database)
         };
         let database = Arc::new(database);
         let sync = SyncThread::start(Arc::clone(&database), None).unwrap();
         let log = LogStore::open(Arc::clone(&database), Arc::clone(&sync)).unwrap();
-        let machine = Machine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer)).unwrap();
-        Ok((Guard { _folder: folder, database, sync }, log, machine))
+        let machine = StateMachine::open(Arc::clone(&database), SharedEnv::system(), Arc::new(PlainSealer)).unwrap();
+        Ok((StorageGuard { _dir: dir, database, sync }, log, machine))
     }
 }
 
-fn passes(builder: Builder) {
+fn run_suite(builder: TestStoreBuilder) {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     runtime.block_on(Suite::test_all(builder)).unwrap();
 }
 
 #[test]
 fn openraft_storage_suite_passes() {
-    passes(Builder { simulated: false });
+    run_suite(TestStoreBuilder { simulated: false });
 }
 
 #[test]
 fn openraft_storage_suite_passes_on_the_simulated_disk() {
-    passes(Builder { simulated: true });
+    run_suite(TestStoreBuilder { simulated: true });
 }

@@ -17,13 +17,13 @@ use super::database::Database;
 use crate::types::TypeConfig;
 
 /// A caller that waits for durability.
-pub(crate) enum Waiter {
+pub(crate) enum SyncWaiter {
     Appended(IOFlushed<TypeConfig>),
     Saved(oneshot::Sender<io::Result<()>>),
 }
 
-impl Waiter {
-    fn done(self, result: Result<&(), &io::Error>) {
+impl SyncWaiter {
+    fn notify(self, result: Result<&(), &io::Error>) {
         let result = result.copied().map_err(|error| io::Error::new(error.kind(), error.to_string()));
         match self {
             Self::Appended(callback) => callback.io_completed(result),
@@ -37,16 +37,16 @@ pub(crate) struct SyncStats {
     /// The duration of each sync, in seconds.
     pub(crate) seconds: Histogram,
     /// The number of appends and votes that each sync made durable.
-    pub(crate) served: Histogram,
+    pub(crate) waiters_per_sync: Histogram,
     /// When the oldest pending waiter arrived, in ms since the thread started, plus one; zero if there is none.
-    oldest: AtomicU64,
+    oldest_waiter_ms: AtomicU64,
     failed: AtomicBool,
 }
 
 /// Histogram buckets for the sync duration, in seconds: from a write cache to a spinning disk and a hung one.
-const SECONDS: [f64; 10] = [0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.005, 0.02, 0.1, 1.0, 5.0];
+const SYNC_SECONDS_BUCKETS: [f64; 10] = [0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.005, 0.02, 0.1, 1.0, 5.0];
 /// Histogram buckets for the number of waiters per sync.
-const SERVED: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 1024.0];
+const WAITER_BUCKETS: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 1024.0];
 
 impl SyncStats {
     pub(crate) fn new() -> prometheus::Result<Self> {
@@ -54,20 +54,20 @@ impl SyncStats {
             Histogram::with_opts(HistogramOpts::new(name, help).buckets(bounds.to_vec()))
         };
         Ok(Self {
-            seconds: histogram("woad_wal_fsync_seconds", "Duration of a sync of the write-ahead log.", &SECONDS)?,
-            served: histogram("woad_wal_fsync_callbacks", "Appends and votes that one sync made durable.", &SERVED)?,
-            oldest: AtomicU64::new(0),
+            seconds: histogram("woad_wal_fsync_seconds", "Duration of a sync of the write-ahead log.", &SYNC_SECONDS_BUCKETS)?,
+            waiters_per_sync: histogram("woad_wal_fsync_callbacks", "Appends and votes that one sync made durable.", &WAITER_BUCKETS)?,
+            oldest_waiter_ms: AtomicU64::new(0),
             failed: AtomicBool::new(false),
         })
     }
 
     pub(crate) fn collectors(&self) -> Vec<Box<dyn prometheus::core::Collector>> {
-        vec![Box::new(self.seconds.clone()), Box::new(self.served.clone())]
+        vec![Box::new(self.seconds.clone()), Box::new(self.waiters_per_sync.clone())]
     }
 
-    fn record(&self, took: Duration, served: usize) {
-        self.seconds.observe(took.as_secs_f64());
-        self.served.observe(f64::from(u32::try_from(served).unwrap_or(u32::MAX)));
+    fn record(&self, duration: Duration, waiter_count: usize) {
+        self.seconds.observe(duration.as_secs_f64());
+        self.waiters_per_sync.observe(f64::from(u32::try_from(waiter_count).unwrap_or(u32::MAX)));
     }
 
     /// Returns whether a sync has failed. The node must stop in that case.
@@ -77,15 +77,15 @@ impl SyncStats {
     }
 }
 
-/// A waiter and its arrival time, in the units of [`SyncStats::oldest`].
-struct Queued {
+/// A waiter and its arrival time, in the units of [`SyncStats::oldest_waiter_ms`].
+struct QueuedWaiter {
     since: u64,
-    waiter: Waiter,
+    waiter: SyncWaiter,
 }
 
 /// The thread and its queue.
 pub(crate) struct SyncThread {
-    queue: Mutex<Option<UnboundedSender<Queued>>>,
+    queue: Mutex<Option<UnboundedSender<QueuedWaiter>>>,
     handle: Mutex<Option<JoinHandle<()>>>,
     stats: Arc<SyncStats>,
     started: Instant,
@@ -101,12 +101,12 @@ impl SyncThread {
         let stats = Arc::clone(&this.stats);
         let handle = std::thread::Builder::new()
             .name("wal-sync".to_owned())
-            .spawn(move || run(&database, queue, delay, &stats))?;
+            .spawn(move || run_sync_loop(&database, queue, delay, &stats))?;
         *this.handle.lock() = Some(handle);
         Ok(this)
     }
 
-    fn new() -> io::Result<(Arc<Self>, UnboundedReceiver<Queued>)> {
+    fn new() -> io::Result<(Arc<Self>, UnboundedReceiver<QueuedWaiter>)> {
         let (sender, receiver) = unbounded_channel();
         let this = Self {
             queue: Mutex::new(Some(sender)),
@@ -129,20 +129,20 @@ impl SyncThread {
         tokio::spawn(async move {
             while let Some(first) = queue.recv().await {
                 let start = Instant::now();
-                let waiters = all(first, &mut queue, &stats);
+                let waiters = drain_waiters(first, &mut queue, &stats);
                 tokio::time::sleep(pause()).await;
-                finish(waiters, &database.flush(), start, &stats);
+                complete_sync(waiters, &database.sync_wal(), start, &stats);
             }
         });
         Ok(this)
     }
 
     /// Queues a waiter, which is notified once everything written before this call is durable.
-    pub(crate) fn enqueue(&self, waiter: Waiter) -> io::Result<()> {
+    pub(crate) fn enqueue(&self, waiter: SyncWaiter) -> io::Result<()> {
         let since = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX) + 1;
-        let _ = self.stats.oldest.compare_exchange(0, since, Ordering::Relaxed, Ordering::Relaxed);
+        let _ = self.stats.oldest_waiter_ms.compare_exchange(0, since, Ordering::Relaxed, Ordering::Relaxed);
         let queue = self.queue.lock();
-        let sent = queue.as_ref().map(|queue| queue.send(Queued { since, waiter }));
+        let sent = queue.as_ref().map(|queue| queue.send(QueuedWaiter { since, waiter }));
         match sent {
             Some(Ok(())) => Ok(()),
             _ => Err(io::Error::other("the sync thread has stopped")),
@@ -152,7 +152,7 @@ impl SyncThread {
     /// Returns how long the oldest waiter has been waiting.
     #[must_use]
     pub(crate) fn stalled_for(&self) -> Duration {
-        match self.stats.oldest.load(Ordering::Relaxed) {
+        match self.stats.oldest_waiter_ms.load(Ordering::Relaxed) {
             0 => Duration::ZERO,
             since => self.started.elapsed().saturating_sub(Duration::from_millis(since - 1)),
         }
@@ -175,36 +175,36 @@ impl SyncThread {
     }
 }
 
-fn run(database: &Database, mut queue: UnboundedReceiver<Queued>, delay: Option<Duration>, stats: &SyncStats) {
+fn run_sync_loop(database: &Database, mut queue: UnboundedReceiver<QueuedWaiter>, delay: Option<Duration>, stats: &SyncStats) {
     while let Some(first) = queue.blocking_recv() {
         let start = Instant::now();
-        let waiters = all(first, &mut queue, stats);
-        let result = database.flush();
+        let waiters = drain_waiters(first, &mut queue, stats);
+        let result = database.sync_wal();
         if let Some(delay) = delay {
             std::thread::sleep(delay);
         }
-        finish(waiters, &result, start, stats);
+        complete_sync(waiters, &result, start, stats);
     }
 }
 
 /// Collects all waiters that the sync starting now will serve.
-fn all(first: Queued, queue: &mut UnboundedReceiver<Queued>, stats: &SyncStats) -> Vec<Waiter> {
+fn drain_waiters(first: QueuedWaiter, queue: &mut UnboundedReceiver<QueuedWaiter>, stats: &SyncStats) -> Vec<SyncWaiter> {
     // Requests that arrived during the last sync have been waiting since then.
-    stats.oldest.store(first.since, Ordering::Relaxed);
+    stats.oldest_waiter_ms.store(first.since, Ordering::Relaxed);
     let mut waiters = vec![first.waiter];
     waiters.extend(std::iter::from_fn(|| queue.try_recv().ok()).map(|queued| queued.waiter));
     waiters
 }
 
-fn finish(waiters: Vec<Waiter>, result: &io::Result<()>, start: Instant, stats: &SyncStats) {
+fn complete_sync(waiters: Vec<SyncWaiter>, result: &io::Result<()>, start: Instant, stats: &SyncStats) {
     stats.record(start.elapsed(), waiters.len());
-    stats.oldest.store(0, Ordering::Relaxed);
+    stats.oldest_waiter_ms.store(0, Ordering::Relaxed);
     if let Err(error) = result {
         stats.failed.store(true, Ordering::Relaxed);
         tracing::error!(%error, "the write-ahead log could not be synced");
     }
     for waiter in waiters {
-        waiter.done(result.as_ref());
+        waiter.notify(result.as_ref());
     }
 }
 
@@ -213,14 +213,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_comes_during_a_flush_counts_as_waiting_in_the_next() {
-        let folder = tempfile::tempdir().unwrap();
-        let database = Arc::new(Database::open(folder.path()).unwrap());
+    fn waiter_that_arrives_during_a_sync_counts_as_waiting_in_the_next() {
+        let dir = tempfile::tempdir().unwrap();
+        let database = Arc::new(Database::open(dir.path()).unwrap());
         let flush = Duration::from_millis(300);
         let sync = SyncThread::start(Arc::clone(&database), Some(flush)).unwrap();
         let enqueue = || {
             let (sender, receiver) = oneshot::channel();
-            sync.enqueue(Waiter::Saved(sender)).unwrap();
+            sync.enqueue(SyncWaiter::Saved(sender)).unwrap();
             receiver
         };
         let first = enqueue();
@@ -232,7 +232,7 @@ mod tests {
         second.blocking_recv().unwrap().unwrap();
         sync.stop();
         assert_eq!(sync.stalled_for(), Duration::ZERO);
-        assert!(sync.enqueue(Waiter::Saved(oneshot::channel().0)).is_err());
+        assert!(sync.enqueue(SyncWaiter::Saved(oneshot::channel().0)).is_err());
         database.close();
     }
 }

@@ -14,19 +14,19 @@ use super::{Database, FakeDisk, LogStore, SyncThread};
 use crate::types::{Entry, LeaderId, LogId, TypeConfig};
 
 /// Makes each sync of this disk signal the returned receiver, and then wait for a message from the returned sender.
-fn hold(disk: &FakeDisk) -> (Receiver<()>, Sender<()>) {
-    let (begins, begun) = mpsc::channel();
-    let (go, goes) = mpsc::channel();
-    let goes = Mutex::new(goes);
+fn pause_syncs(disk: &FakeDisk) -> (Receiver<()>, Sender<()>) {
+    let (started_tx, started) = mpsc::channel();
+    let (resume, resume_rx) = mpsc::channel();
+    let resume_rx = Mutex::new(resume_rx);
     disk.before_sync(move || {
-        let _ = begins.send(());
-        let _ = goes.lock().recv();
+        let _ = started_tx.send(());
+        let _ = resume_rx.lock().recv();
     });
-    (begun, go)
+    (started, resume)
 }
 
 #[tokio::test]
-async fn appends_that_come_during_a_flush_share_exactly_one_more() {
+async fn appends_that_arrive_during_a_sync_share_exactly_one_more() {
     const LATE: u64 = 64;
     let disk = FakeDisk::default();
     let database = Arc::new(Database::fake(&disk, Path::new("/node")).unwrap());
@@ -37,24 +37,24 @@ async fn appends_that_come_during_a_flush_share_exactly_one_more() {
         let entry = Entry { log_id, payload: EntryPayload::Blank };
         log.append([entry], IOFlushed::signal(flushed)).await.unwrap();
     };
-    let (begun, go) = hold(&disk);
+    let (started, resume) = pause_syncs(&disk);
     let before = disk.syncs();
 
     let (flushed, early) = TypeConfig::oneshot();
     append(1, flushed).await;
-    begun.recv().unwrap();
+    started.recv().unwrap();
     let mut late = Vec::new();
     for index in 2..2 + LATE {
         let (flushed, receiver) = TypeConfig::oneshot();
         append(index, flushed).await;
         late.push(receiver);
     }
-    go.send(()).unwrap();
+    resume.send(()).unwrap();
     early.await.unwrap().unwrap();
-    begun.recv().unwrap();
+    started.recv().unwrap();
     assert!(late.iter_mut().all(|late| late.try_recv().is_err()), "the first flush may have come too early for them");
     // From here on, syncs are no longer paused.
-    drop(go);
+    drop(resume);
     for late in late {
         late.await.unwrap().unwrap();
     }

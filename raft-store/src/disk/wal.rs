@@ -12,25 +12,25 @@ use std::path::{Path, PathBuf};
 use prost::Message;
 
 /// RocksDB writes records in blocks of this size. No record spans two blocks.
-const BLOCK: usize = 32 * 1024;
+const BLOCK_BYTES: usize = 32 * 1024;
 /// Size of a record header: checksum, length and type.
-const HEADER: usize = 7;
+const HEADER_BYTES: usize = 7;
 
 /// The state that the tail of the WAL may be in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum End {
+pub(super) enum WalTail {
     /// At most the last record is incomplete. Anything else that cannot be read is corruption.
-    Whole,
+    Intact,
     /// The tail may be in any state. The WAL is valid up to the first unreadable record.
     Torn,
 }
 
 /// The position up to which a WAL file was synced. Its records are intact up to there.
 #[derive(Clone, Copy, PartialEq, Message)]
-pub(super) struct Synced {
+pub(super) struct WalPosition {
     /// The number in the WAL file's name.
     #[prost(uint64, tag = "1")]
-    number: u64,
+    file_number: u64,
     #[prost(uint64, tag = "2")]
     bytes: u64,
 }
@@ -40,20 +40,20 @@ pub(super) fn boot_id() -> String {
     fs::read_to_string("/proc/sys/kernel/random/boot_id").map(|id| id.trim().to_owned()).unwrap_or_default()
 }
 
-fn path(database: &Path, number: u64) -> PathBuf {
+fn wal_path(database: &Path, number: u64) -> PathBuf {
     database.join(format!("{number:06}.log"))
 }
 
-impl Synced {
+impl WalPosition {
     /// Returns the current end of the newest WAL file, which a sync that starts now makes durable.
-    pub(super) fn by_the_next_sync(database: &Path) -> Option<Self> {
+    pub(super) fn current_end(database: &Path) -> Option<Self> {
         let logs = fs::read_dir(database).ok()?.flatten().filter_map(|entry| {
             let name = entry.file_name();
             name.to_str()?.strip_suffix(".log")?.parse().ok()
         });
         let number = logs.max()?;
-        let bytes = fs::metadata(path(database, number)).ok()?.len();
-        Some(Self { number, bytes })
+        let bytes = fs::metadata(wal_path(database, number)).ok()?.len();
+        Some(Self { file_number: number, bytes })
     }
 
     /// Describes any corruption in the synced part. A WAL file that no longer exists was flushed to SST files;
@@ -61,8 +61,8 @@ impl Synced {
     ///
     /// # Errors
     /// When the file cannot be read.
-    pub(super) fn damage(self, database: &Path) -> io::Result<Option<String>> {
-        let path = path(database, self.number);
+    pub(super) fn find_corruption(self, database: &Path) -> io::Result<Option<String>> {
+        let path = wal_path(database, self.file_number);
         let log = match File::open(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             log => log?,
@@ -72,75 +72,75 @@ impl Synced {
         if length < synced {
             return Ok(Some(format!("the write-ahead log {path} has {length} bytes, {synced} were synced")));
         }
-        let damaged = first_damaged(log.take(synced))?;
+        let damaged = find_first_corrupt_record(log.take(synced))?;
         Ok(damaged.map(|at| format!("the write-ahead log {path} is damaged at byte {at}; {synced} were synced")))
     }
 }
 
 /// Returns the offset of the first record with a wrong checksum. A record that extends past the end of the input is not
 /// checked.
-fn first_damaged(mut log: impl Read) -> io::Result<Option<u64>> {
-    let mut before = 0;
+fn find_first_corrupt_record(mut log: impl Read) -> io::Result<Option<u64>> {
+    let mut block_offset = 0;
     loop {
-        let mut block = Vec::with_capacity(BLOCK);
-        log.by_ref().take(BLOCK as u64).read_to_end(&mut block)?;
+        let mut block = Vec::with_capacity(BLOCK_BYTES);
+        log.by_ref().take(BLOCK_BYTES as u64).read_to_end(&mut block)?;
         let mut rest = block.as_slice();
         // The rest of a block is padding if it is too short for a header.
-        while let Some((&[a, b, c, d, low, high, kind], after)) = rest.split_first_chunk::<HEADER>() {
-            let at = before + (block.len() - rest.len()) as u64;
+        while let Some((&[a, b, c, d, low, high, kind], after)) = rest.split_first_chunk::<HEADER_BYTES>() {
+            let at = block_offset + (block.len() - rest.len()) as u64;
             let Some((body, next)) = after.split_at_checked(usize::from(u16::from_le_bytes([low, high]))) else {
-                return Ok((block.len() == BLOCK).then_some(at));
+                return Ok((block.len() == BLOCK_BYTES).then_some(at));
             };
-            if u32::from_le_bytes([a, b, c, d]) != masked(crc32c::crc32c_append(crc32c::crc32c(&[kind]), body)) {
+            if u32::from_le_bytes([a, b, c, d]) != mask_checksum(crc32c::crc32c_append(crc32c::crc32c(&[kind]), body)) {
                 return Ok(Some(at));
             }
             rest = next;
         }
-        if block.len() < BLOCK {
+        if block.len() < BLOCK_BYTES {
             return Ok(None);
         }
-        before += BLOCK as u64;
+        block_offset += BLOCK_BYTES as u64;
     }
 }
 
 /// Masks a checksum the way RocksDB stores it.
-const fn masked(checksum: u32) -> u32 {
+const fn mask_checksum(checksum: u32) -> u32 {
     checksum.rotate_right(15).wrapping_add(0xa282_ead8)
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::database::Database;
-    use super::super::engine::Of;
-    use super::super::engine::SortedRun as _;
-    use super::super::rocks::{self, Db, Rocks};
-    use super::super::run::{self, RunFolder};
+    use super::super::engine::FamilySlot;
+    use super::super::engine::SortedRunWriter as _;
+    use super::super::rocks::{self, Db, RocksEngine};
+    use super::super::sorted_run::{self, SstRunWriter};
     use super::*;
 
     /// Creates and closes a database whose WAL has records of many sizes, some longer than a block.
-    fn written() -> (tempfile::TempDir, Synced) {
-        let folder = tempfile::tempdir().unwrap();
-        let database = Database::open(folder.path()).unwrap();
+    fn populated_database() -> (tempfile::TempDir, WalPosition) {
+        let dir = tempfile::tempdir().unwrap();
+        let database = Database::open(dir.path()).unwrap();
         for number in 0..200_usize {
             let mut batch = database.log_batch().unwrap();
-            batch.put(Of::First, &number.to_be_bytes(), &vec![7; number * number * 2]);
+            batch.put(FamilySlot::First, &number.to_be_bytes(), &vec![7; number * number * 2]);
             batch.commit(false).unwrap();
         }
-        let synced = Synced::by_the_next_sync(&folder.path().join("db")).unwrap();
+        let synced = WalPosition::current_end(&dir.path().join("db")).unwrap();
         database.close();
         assert!(synced.bytes > 4_000_000, "{synced:?}");
-        (folder, synced)
+        (dir, synced)
     }
 
     /// Opens a database with several WAL files, as there are while memtables wait to be flushed. Here they are never
     /// flushed.
-    fn with_several_logs(folder: &Path, synced: bool) -> Db {
-        let mut options = rocks::options(End::Whole);
+    fn open_with_several_wals(dir: &Path, synced: bool) -> Db {
+        let mut options = rocks::db_options(WalTail::Intact);
         options.set_atomic_flush(false);
         options.set_max_write_buffer_number(16);
         options.set_min_write_buffer_number_to_merge(15);
         options.set_write_buffer_size(64 * 1024);
-        let database = Db::open(&options, folder).unwrap();
+        let database = Db::open(&options, dir).unwrap();
         for number in 0..2_000_u32 {
             database.put(number.to_be_bytes(), [7; 100]).unwrap();
             if synced && number % 10 == 9 {
@@ -151,10 +151,10 @@ mod tests {
     }
 
     /// Returns RocksDB's error for a copy in which the second-to-last WAL file is truncated.
-    fn refusal_without_the_end_of_an_older_log(folder: &Path, end: End) -> String {
+    fn open_error_after_truncating_an_older_wal(dir: &Path, end: WalTail) -> String {
         let copy = tempfile::tempdir().unwrap();
         let mut logs = Vec::new();
-        for entry in fs::read_dir(folder).unwrap() {
+        for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let target = copy.path().join(path.file_name().unwrap());
             fs::copy(&path, &target).unwrap();
@@ -165,63 +165,63 @@ mod tests {
         logs.sort();
         let older = fs::OpenOptions::new().write(true).open(&logs[logs.len() - 2]).unwrap();
         older.set_len(older.metadata().unwrap().len() - 20_000).unwrap();
-        let opened = Rocks::open(copy.path(), &[], |_| false, end);
+        let opened = RocksEngine::open(copy.path(), &[], |_| false, end);
         opened.err().expect("an older log was cut").to_string()
     }
 
     /// Replaying the later records would leave a hole in the state.
     #[test]
-    fn an_older_log_that_was_cut_is_refused() {
-        let folder = tempfile::tempdir().unwrap();
-        let _database = with_several_logs(folder.path(), true);
-        for end in [End::Whole, End::Torn] {
-            let said = refusal_without_the_end_of_an_older_log(folder.path(), end);
-            assert!(said.contains("Size mismatch"), "{said}");
+    fn truncated_older_wal_is_rejected() {
+        let dir = tempfile::tempdir().unwrap();
+        let _database = open_with_several_wals(dir.path(), true);
+        for end in [WalTail::Intact, WalTail::Torn] {
+            let message = open_error_after_truncating_an_older_wal(dir.path(), end);
+            assert!(message.contains("Size mismatch"), "{message}");
         }
     }
 
     /// This is why a generation is filled only after a sync.
     #[test]
-    fn a_family_that_was_filled_before_older_logs_were_synced_is_refused_after_a_power_cut() {
-        let folder = tempfile::tempdir().unwrap();
-        let database = with_several_logs(folder.path(), false);
+    fn family_filled_before_older_wals_were_synced_is_rejected_after_a_power_failure() {
+        let dir = tempfile::tempdir().unwrap();
+        let database = open_with_several_wals(dir.path(), false);
         database.create_cf("data.2", &rocksdb::Options::default()).unwrap();
         let runs = tempfile::tempdir().unwrap();
         let run = runs.path().join("run");
-        let mut writer = RunFolder::create(&run).unwrap();
+        let mut writer = SstRunWriter::create(&run).unwrap();
         writer.put(b"key", b"value").unwrap();
         writer.finish().unwrap();
         let family = database.cf_handle("data.2").unwrap();
-        database.ingest_external_file_cf(&family, run::files(&run).unwrap()).unwrap();
-        let said = refusal_without_the_end_of_an_older_log(folder.path(), End::Torn);
-        assert!(said.contains("Column family inconsistency"), "{said}");
+        database.ingest_external_file_cf(&family, sorted_run::list_files(&run).unwrap()).unwrap();
+        let message = open_error_after_truncating_an_older_wal(dir.path(), WalTail::Torn);
+        assert!(message.contains("Column family inconsistency"), "{message}");
     }
 
     #[test]
-    fn a_log_of_rocksdb_is_sound_up_to_any_byte() {
-        let (folder, synced) = written();
-        let database = folder.path().join("db");
+    fn rocksdb_wal_is_valid_up_to_any_offset() {
+        let (dir, synced) = populated_database();
+        let database = dir.path().join("db");
         for bytes in (0..synced.bytes).step_by(99_991).chain([synced.bytes]) {
-            assert_eq!(Synced { bytes, ..synced }.damage(&database).unwrap(), None, "{bytes}");
+            assert_eq!(WalPosition { bytes, ..synced }.find_corruption(&database).unwrap(), None, "{bytes}");
         }
-        assert_eq!(Synced { number: 999, ..synced }.damage(&database).unwrap(), None, "it is gone");
+        assert_eq!(WalPosition { file_number: 999, ..synced }.find_corruption(&database).unwrap(), None, "it is gone");
     }
 
     #[test]
-    fn damage_below_what_was_synced_is_found_and_above_it_is_not() {
-        let (folder, synced) = written();
-        let database = folder.path().join("db");
-        let file = path(&database, synced.number);
+    fn corruption_is_detected_only_below_the_synced_offset() {
+        let (dir, synced) = populated_database();
+        let database = dir.path().join("db");
+        let file = wal_path(&database, synced.file_number);
         let mut bytes = fs::read(&file).unwrap();
         let middle = bytes.len() / 2;
         bytes[middle..middle + 4096].fill(0);
         fs::write(&file, &bytes).unwrap();
-        let damage = synced.damage(&database).unwrap().unwrap();
+        let damage = synced.find_corruption(&database).unwrap().unwrap();
         assert!(damage.contains(".log is damaged at byte"), "{damage}");
-        let before = Synced { bytes: middle as u64, ..synced };
-        assert_eq!(before.damage(&database).unwrap(), None);
+        let block_offset = WalPosition { bytes: middle as u64, ..synced };
+        assert_eq!(block_offset.find_corruption(&database).unwrap(), None);
         fs::write(&file, &bytes[..middle]).unwrap();
-        let damage = synced.damage(&database).unwrap().unwrap();
+        let damage = synced.find_corruption(&database).unwrap().unwrap();
         assert!(damage.contains("were synced"), "{damage}");
     }
 }

@@ -5,28 +5,28 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::snapshot::{self, SnapshotSource};
-use super::{Shared, apply, load_progress, stream};
+use super::{SharedState, apply, load_progress, stream};
 use crate::disk::StateView;
 use crate::types::SnapshotMeta;
 
 /// Replaces the state with the snapshot. A crash at any point leaves either the old or the new state.
-pub(super) async fn install(shared: &Arc<Shared>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
+pub(super) async fn install(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
     let (env, shared, meta) = (shared.env.clone(), Arc::clone(shared), meta.clone());
-    env.blocking(move || install_blocking(&shared, &meta, source)).await?
+    env.spawn_blocking(move || install_blocking(&shared, &meta, source)).await?
 }
 
-fn install_blocking(shared: &Arc<Shared>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
+fn install_blocking(shared: &Arc<SharedState>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
     let database = &shared.database;
-    let staged = stream::stage(&database.volume, &database.folder, source, meta)?;
-    let next = database.generation.load().next();
+    let staged = stream::stage(&database.volume, &database.data_dir, source, meta)?;
+    let next = database.generation.load().successor();
     database.create_generation(&next)?;
-    for (name, run) in [(next.state(), stream::state_run(&staged)), (next.outcomes(), stream::outcomes_run(&staged))] {
+    for (name, run) in [(next.state_family(), stream::state_run_path(&staged)), (next.outcomes_family(), stream::outcomes_run_path(&staged))] {
         // The outcomes may be empty, whereas the state always contains at least its position.
-        if name == next.state() || database.volume.exists(&run) {
+        if name == next.state_family() || database.volume.exists(&run) {
             database.engine.ingest(name, &run)?;
         }
     }
-    if load_progress(&StateView::of(database, &next)?)?.log_id != meta.last_log_id {
+    if load_progress(&StateView::open_generation(database, &next)?)?.log_id != meta.last_log_id {
         return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot's state does not match the snapshot's last log ID"));
     }
     // The state machine's lock blocks its readers during the switch. Open views keep their own RocksDB snapshot.
@@ -41,9 +41,9 @@ fn install_blocking(shared: &Arc<Shared>, meta: &SnapshotMeta, source: SnapshotS
     drop(progress);
     *shared.installed.lock() = meta.last_log_id;
     shared.applied.send_replace(applied);
-    apply::tell_from_outcomes(shared, &view);
+    apply::notify_waiters_from_outcomes(shared, &view);
     drop(view);
-    shared.observe();
+    shared.notify_observer();
     database.drop_other_generations();
     shared.stats.snapshots_installed.inc();
     snapshot::build(shared).map(drop)

@@ -4,7 +4,7 @@ mod apply;
 mod digest;
 mod install;
 #[cfg(test)]
-mod recent_test;
+mod record_cache_test;
 mod snapshot;
 mod stats;
 mod stream;
@@ -18,54 +18,54 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use parking_lot::Mutex;
-use raft_store_core::apply::Position;
+use raft_store_core::apply::ApplyPosition;
 use raft_store_core::outcomes::Outcomes;
-use raft_store_core::{Keyspace, Level, ReadKv, Revision, Sealer, layout};
+use raft_store_core::{Keyspace, ClusterLevel, ReadKv, Revision, Sealer, layout};
 use tokio::sync::watch;
 
-pub(crate) use apply::{note_position, step};
-pub(crate) use digest::{digest, digest_of, scrub_log};
+pub(crate) use apply::{write_position, apply_entry};
+pub(crate) use digest::{digest, compute_digest, scrub_log};
 pub(crate) use snapshot::SnapshotCatalog;
 pub(crate) use snapshot::SnapshotSource;
-pub(crate) use snapshot::{build as copy_state, position_of};
+pub(crate) use snapshot::{build as copy_state, read_position};
 pub(crate) use stats::ApplyStats;
-pub(crate) use stream::{CHUNK_LIMIT, Chunks, Heading, Received, STATE, crc as run_checksum, meta_of};
-pub(crate) use waiters::Waiters;
+pub(crate) use stream::{MAX_CHUNK_BYTES, ChunkReader, StreamHeader, SnapshotReceiver, STATE_FAMILY, run_checksum, parse_header};
+pub(crate) use waiters::OutcomeWaiters;
 
-use crate::agreement::Hasher;
+use crate::agreement::StateHasher;
 use crate::clock::ClusterClock;
-use crate::convert::{log_id_from, malformed, stored_membership_from};
+use crate::convert::{log_id_from_proto, malformed, stored_membership_from_proto};
 use crate::disk::{Database, StateView};
 use crate::env::SharedEnv;
 use crate::proto;
 use crate::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
 
 pub(crate) type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotSource>;
-pub(crate) type Raft = openraft::Raft<TypeConfig, Machine>;
+pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 /// Observes the state after every apply that touched the store's own tables (IDs below 100).
-pub(crate) trait Observer: Send + Sync {
+pub(crate) trait StateObserver: Send + Sync {
     /// Called after such an apply, or a snapshot installation, has been written.
-    fn changed(&self, view: &dyn ReadKv);
+    fn on_state_changed(&self, view: &dyn ReadKv);
 }
 
 /// The progress of the state machine, kept in memory alongside the database.
-pub(crate) struct Progress {
+pub(crate) struct ApplyProgress {
     pub(crate) outcomes: Outcomes,
-    pub(crate) position: Position,
+    pub(crate) position: ApplyPosition,
     pub(crate) log_id: Option<LogId>,
     pub(crate) membership: StoredMembership,
 }
 
 /// The state shared between the state machine and its users.
-pub(crate) struct Shared {
+pub(crate) struct SharedState {
     pub(crate) database: Arc<Database>,
     pub(crate) env: SharedEnv,
     pub(crate) clock: ClusterClock,
-    pub(crate) waiters: Waiters,
+    pub(crate) waiters: OutcomeWaiters,
     pub(crate) sealer: Arc<dyn Sealer>,
     /// Held while entries are applied.
-    pub(crate) progress: Mutex<Progress>,
+    pub(crate) progress: Mutex<ApplyProgress>,
     /// A copy of the cluster level in `progress`, for callers that cannot wait for that lock.
     level: AtomicU32,
     /// The last index that is applied and readable.
@@ -74,37 +74,37 @@ pub(crate) struct Shared {
     pub(crate) snapshots: SnapshotCatalog,
     /// The last log ID of the latest snapshot that this process has installed.
     pub(crate) installed: Mutex<Option<LogId>>,
-    pub(crate) observer: Mutex<Option<Arc<dyn Observer>>>,
-    pub(crate) hasher: Hasher,
+    pub(crate) observer: Mutex<Option<Arc<dyn StateObserver>>>,
+    pub(crate) hasher: StateHasher,
 }
 
 /// The state machine as openraft uses it. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Machine(pub(crate) Arc<Shared>);
+pub(crate) struct StateMachine(pub(crate) Arc<SharedState>);
 
-pub(crate) fn load_progress(view: &dyn ReadKv) -> io::Result<Progress> {
+pub(crate) fn load_progress(view: &dyn ReadKv) -> io::Result<ApplyProgress> {
     use prost::Message;
-    let failed = |error: &dyn std::error::Error| io::Error::other(error.to_string());
-    let meta = |name: &str| view.get(Keyspace::State, &layout::meta_key(name)).map_err(|error| failed(&error));
+    let to_io_error = |error: &dyn std::error::Error| io::Error::other(error.to_string());
+    let meta = |name: &str| view.get(Keyspace::State, &layout::meta_key(name)).map_err(|error| to_io_error(&error));
     let log_id = meta("log_id")?
-        .map(|bytes| log_id_from(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("applied log id"))?))
+        .map(|bytes| log_id_from_proto(proto::LogId::decode(bytes.as_slice()).map_err(|_| malformed("applied log id"))?))
         .transpose()?;
     let membership = meta("membership")?
         .map(|bytes| {
             let stored = proto::StoredMembership::decode(bytes.as_slice());
-            stored_membership_from(stored.map_err(|_| malformed("membership"))?)
+            stored_membership_from_proto(stored.map_err(|_| malformed("membership"))?)
         })
         .transpose()?
         .unwrap_or_default();
-    Ok(Progress {
-        outcomes: Outcomes::load(view).map_err(|error| failed(&error))?,
-        position: Position::read(view).map_err(|error| failed(&error))?,
+    Ok(ApplyProgress {
+        outcomes: Outcomes::load(view).map_err(|error| to_io_error(&error))?,
+        position: ApplyPosition::read(view).map_err(|error| to_io_error(&error))?,
         log_id,
         membership,
     })
 }
 
-impl Machine {
+impl StateMachine {
     /// Opens the state machine on a database.
     ///
     /// # Errors
@@ -117,12 +117,12 @@ impl Machine {
         let clock = ClusterClock::new(env.clone());
         clock.observe(progress.position.clock);
         let (applied, _) = watch::channel(progress.position.applied.0);
-        let snapshots = SnapshotCatalog::open(&database.volume, &database.folder)?;
-        Ok(Self(Arc::new(Shared {
+        let snapshots = SnapshotCatalog::open(&database.volume, &database.data_dir)?;
+        Ok(Self(Arc::new(SharedState {
             database,
             env,
             clock,
-            waiters: Waiters::default(),
+            waiters: OutcomeWaiters::default(),
             sealer,
             level: AtomicU32::new(progress.position.level.0),
             progress: Mutex::new(progress),
@@ -131,35 +131,35 @@ impl Machine {
             snapshots,
             installed: Mutex::default(),
             observer: Mutex::new(None),
-            hasher: Hasher::default(),
+            hasher: StateHasher::default(),
         })))
     }
 }
 
-impl Shared {
+impl SharedState {
     /// Opens a view of the current state.
     pub(crate) fn view(&self) -> io::Result<StateView<'_>> {
         StateView::open(&self.database)
     }
 
     /// Returns the cluster level as of the last entry applied on this node.
-    pub(crate) fn level(&self) -> Level {
-        Level(self.level.load(Ordering::Relaxed))
+    pub(crate) fn level(&self) -> ClusterLevel {
+        ClusterLevel(self.level.load(Ordering::Relaxed))
     }
 
     pub(crate) fn applied_index(&self) -> Revision {
         Revision(*self.applied.borrow())
     }
 
-    pub(crate) fn observe(&self) {
+    pub(crate) fn notify_observer(&self) {
         let observer = self.observer.lock().clone();
         if let (Some(observer), Ok(view)) = (observer, self.view()) {
-            observer.changed(&view);
+            observer.on_state_changed(&view);
         }
     }
 }
 
-impl RaftStateMachine<TypeConfig> for Machine {
+impl RaftStateMachine<TypeConfig> for StateMachine {
     type SnapshotData = SnapshotSource;
     type SnapshotBuilder = Self;
 
@@ -188,11 +188,11 @@ impl RaftStateMachine<TypeConfig> for Machine {
     }
 }
 
-impl RaftSnapshotBuilder<TypeConfig> for Machine {
+impl RaftSnapshotBuilder<TypeConfig> for StateMachine {
     type SnapshotData = SnapshotSource;
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         let shared = Arc::clone(&self.0);
-        self.0.env.blocking(move || snapshot::build(&shared)).await?
+        self.0.env.spawn_blocking(move || snapshot::build(&shared)).await?
     }
 }

@@ -6,124 +6,124 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use raft_store_core::apply::Position;
-use raft_store_core::kv::Pair;
+use raft_store_core::apply::ApplyPosition;
+use raft_store_core::kv::KvPair;
 use raft_store_core::{Keyspace, KvError, ReadKv};
 
 use super::Snapshot;
-use super::{Shared, load_progress};
-use crate::disk::{Reader, SharedVolume, StateView};
+use super::{SharedState, load_progress};
+use crate::disk::{EngineReader, SharedVolume, StateView};
 use crate::types::SnapshotMeta;
 
 /// The location of a snapshot's data.
 #[derive(Clone, Debug)]
 pub(crate) enum SnapshotSource {
     /// A checkpoint of a whole database.
-    Checkpoint(Arc<CheckpointFolder>),
+    Checkpoint(Arc<CheckpointDir>),
     /// Sorted runs that were received from another node and verified.
-    Staged(Arc<StagedFolder>),
+    Staged(Arc<StagedDir>),
 }
 
 /// A checkpoint directory. Once a newer checkpoint has superseded it, it is removed when its last reference is dropped.
 #[derive(Debug)]
-pub(crate) struct CheckpointFolder {
+pub(crate) struct CheckpointDir {
     volume: SharedVolume,
     path: PathBuf,
     superseded: Mutex<bool>,
 }
 
-impl CheckpointFolder {
+impl CheckpointDir {
     /// Opens the checkpoint for reading.
-    pub(super) fn open(&self) -> io::Result<Box<dyn Reader>> {
+    pub(super) fn open(&self) -> io::Result<Box<dyn EngineReader>> {
         self.volume.open_checkpoint(&self.path)
     }
 }
 
-impl Drop for CheckpointFolder {
+impl Drop for CheckpointDir {
     fn drop(&mut self) {
         if *self.superseded.lock() {
-            drop(self.volume.remove(&self.path));
+            drop(self.volume.remove_dir(&self.path));
         }
     }
 }
 
 /// A directory of received snapshot files. It is removed when dropped.
 #[derive(Debug)]
-pub(crate) struct StagedFolder {
+pub(crate) struct StagedDir {
     pub(super) volume: SharedVolume,
     pub(super) path: PathBuf,
 }
 
-impl Drop for StagedFolder {
+impl Drop for StagedDir {
     fn drop(&mut self) {
-        drop(self.volume.remove(&self.path));
+        drop(self.volume.remove_dir(&self.path));
     }
 }
 
 /// The snapshots that this node holds. Only the newest is kept.
 pub(crate) struct SnapshotCatalog {
     volume: SharedVolume,
-    folder: PathBuf,
-    current: Mutex<Option<Arc<CheckpointFolder>>>,
+    dir: PathBuf,
+    current: Mutex<Option<Arc<CheckpointDir>>>,
     /// Held while a snapshot is built, because Raft and a snapshot installation may each start a build at the same
     /// time.
-    building: Mutex<()>,
+    build_lock: Mutex<()>,
 }
 
 impl SnapshotCatalog {
     /// Finds the newest finished snapshot and removes unfinished ones.
-    pub(crate) fn open(volume: &SharedVolume, data: &Path) -> io::Result<Self> {
-        let folder = data.join("snapshots");
-        volume.create(&folder)?;
-        drop(volume.remove(&data.join("staged")));
-        let mut found: Vec<(u64, PathBuf)> = Vec::new();
-        for path in volume.list(&folder)? {
+    pub(crate) fn open(volume: &SharedVolume, data_dir: &Path) -> io::Result<Self> {
+        let dir = data_dir.join("snapshots");
+        volume.create_dir(&dir)?;
+        drop(volume.remove_dir(&data_dir.join("staged")));
+        let mut checkpoints: Vec<(u64, PathBuf)> = Vec::new();
+        for path in volume.list_dir(&dir)? {
             let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
             match name.split_once('-').and_then(|(index, _)| index.parse().ok()) {
-                Some(index) if path.extension().is_none() => found.push((index, path)),
-                _ => volume.remove(&path)?,
+                Some(index) if path.extension().is_none() => checkpoints.push((index, path)),
+                _ => volume.remove_dir(&path)?,
             }
         }
-        found.sort();
-        let newest = found.pop();
-        for (_, path) in found {
-            volume.remove(&path)?;
+        checkpoints.sort();
+        let newest = checkpoints.pop();
+        for (_, path) in checkpoints {
+            volume.remove_dir(&path)?;
         }
-        let mut this = Self { volume: Arc::clone(volume), folder, current: Mutex::new(None), building: Mutex::new(()) };
-        *this.current.get_mut() = newest.map(|(_, path)| this.checkpoint(path));
+        let mut this = Self { volume: Arc::clone(volume), dir, current: Mutex::new(None), build_lock: Mutex::new(()) };
+        *this.current.get_mut() = newest.map(|(_, path)| this.checkpoint_dir(path));
         Ok(this)
     }
 
-    fn checkpoint(&self, path: PathBuf) -> Arc<CheckpointFolder> {
+    fn checkpoint_dir(&self, path: PathBuf) -> Arc<CheckpointDir> {
         let volume = Arc::clone(&self.volume);
-        Arc::new(CheckpointFolder { volume, path, superseded: Mutex::new(false) })
+        Arc::new(CheckpointDir { volume, path, superseded: Mutex::new(false) })
     }
 
     /// Returns the index of the current snapshot's last entry, or zero if there is no snapshot.
     #[cfg(feature = "simulation")]
     pub(crate) fn index(&self) -> u64 {
         let current = self.current.lock();
-        let name = current.as_ref().and_then(|folder| folder.path.file_name()).unwrap_or_default().to_string_lossy();
+        let name = current.as_ref().and_then(|dir| dir.path.file_name()).unwrap_or_default().to_string_lossy();
         name.split('-').next().and_then(|index| index.parse().ok()).unwrap_or_default()
     }
 
     pub(crate) fn current(&self) -> Option<Snapshot> {
-        let folder = self.current.lock().clone()?;
-        let meta = match folder.open().and_then(|checkpoint| read_meta(&*checkpoint)) {
+        let dir = self.current.lock().clone()?;
+        let meta = match dir.open().and_then(|checkpoint| read_meta(&*checkpoint)) {
             Ok(meta) => meta,
             Err(error) => {
-                tracing::warn!(%error, folder = %folder.path.display(), "failed to read a snapshot; discarding it");
-                *folder.superseded.lock() = true;
+                tracing::warn!(%error, folder = %dir.path.display(), "failed to read a snapshot; discarding it");
+                *dir.superseded.lock() = true;
                 *self.current.lock() = None;
                 return None;
             }
         };
-        Some(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(folder) })
+        Some(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(dir) })
     }
 }
 
 /// Returns the names of a checkpoint's state and outcome column families.
-pub(super) fn families(checkpoint: &dyn Reader) -> io::Result<[String; 2]> {
+pub(super) fn read_family_names(checkpoint: &dyn EngineReader) -> io::Result<[String; 2]> {
     let number = match checkpoint.get("meta", b"generation")? {
         None => 1,
         Some(bytes) => {
@@ -134,64 +134,64 @@ pub(super) fn families(checkpoint: &dyn Reader) -> io::Result<[String; 2]> {
 }
 
 /// A view of a checkpoint without its outcomes, which are not needed to read its position.
-struct WithoutOutcomes<'a>(StateView<'a>);
+struct StateOnlyView<'a>(StateView<'a>);
 
-impl ReadKv for WithoutOutcomes<'_> {
+impl ReadKv for StateOnlyView<'_> {
     fn get(&self, space: Keyspace, key: &[u8]) -> Result<Option<Vec<u8>>, KvError> {
         self.0.get(space, key)
     }
 
-    fn range(&self, _: Keyspace, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, _: Keyspace, _: &[u8], _: &[u8], _: usize) -> Result<Vec<KvPair>, KvError> {
         Ok(Vec::new())
     }
 }
 
-fn progress_of(checkpoint: &dyn Reader) -> io::Result<super::Progress> {
-    let [state, outcomes] = families(checkpoint)?;
-    load_progress(&WithoutOutcomes(StateView::frozen(checkpoint.freeze([&state, &outcomes])?)))
+fn read_progress(checkpoint: &dyn EngineReader) -> io::Result<super::ApplyProgress> {
+    let [state, outcomes] = read_family_names(checkpoint)?;
+    load_progress(&StateOnlyView(StateView::from_checkpoint(checkpoint.open_snapshot([&state, &outcomes])?)))
 }
 
 /// Returns the cluster level of a checkpoint's state, which a node must support to install it.
-pub(super) fn level_of(checkpoint: &dyn Reader) -> io::Result<u32> {
-    progress_of(checkpoint).map(|progress| progress.position.level.0)
+pub(super) fn read_cluster_level(checkpoint: &dyn EngineReader) -> io::Result<u32> {
+    read_progress(checkpoint).map(|progress| progress.position.level.0)
 }
 
 /// Returns the applied position of a snapshot's state.
-pub(crate) fn position_of(source: &SnapshotSource) -> io::Result<Position> {
-    let SnapshotSource::Checkpoint(folder) = source else {
+pub(crate) fn read_position(source: &SnapshotSource) -> io::Result<ApplyPosition> {
+    let SnapshotSource::Checkpoint(dir) = source else {
         return Err(io::Error::other("only a checkpoint has a position"));
     };
-    progress_of(&*folder.open()?).map(|progress| progress.position)
+    read_progress(&*dir.open()?).map(|progress| progress.position)
 }
 
-fn read_meta(checkpoint: &dyn Reader) -> io::Result<SnapshotMeta> {
-    let progress = progress_of(checkpoint)?;
+fn read_meta(checkpoint: &dyn EngineReader) -> io::Result<SnapshotMeta> {
+    let progress = read_progress(checkpoint)?;
     Ok(SnapshotMeta { last_log_id: progress.log_id, last_membership: progress.membership })
 }
 
 /// Builds a snapshot of the applied state and makes it the current one.
-pub(crate) fn build(shared: &Shared) -> io::Result<Snapshot> {
+pub(crate) fn build(shared: &SharedState) -> io::Result<Snapshot> {
     let catalog = &shared.snapshots;
-    let _building = catalog.building.lock();
-    let unfinished = catalog.folder.join("unfinished.tmp");
+    let _building = catalog.build_lock.lock();
+    let unfinished = catalog.dir.join("unfinished.tmp");
     let volume = &catalog.volume;
-    drop(volume.remove(&unfinished));
+    drop(volume.remove_dir(&unfinished));
     shared.database.engine.checkpoint(&unfinished)?;
     let meta = read_meta(&*volume.open_checkpoint(&unfinished)?)?;
     let (index, term) = meta.last_log_id.map_or((0, 0), |id| (id.index, id.leader_id.term));
-    let path = catalog.folder.join(format!("{index}-{term}"));
+    let path = catalog.dir.join(format!("{index}-{term}"));
 
     let mut current = catalog.current.lock();
-    if let Some(same) = current.as_ref().filter(|current| current.path == path) {
-        volume.remove(&unfinished)?;
-        return Ok(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(Arc::clone(same)) });
+    if let Some(existing) = current.as_ref().filter(|current| current.path == path) {
+        volume.remove_dir(&unfinished)?;
+        return Ok(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(Arc::clone(existing)) });
     }
-    drop(volume.remove(&path));
+    drop(volume.remove_dir(&path));
     volume.rename(&unfinished, &path)?;
-    let folder = catalog.checkpoint(path);
-    if let Some(old) = current.replace(Arc::clone(&folder)) {
+    let dir = catalog.checkpoint_dir(path);
+    if let Some(old) = current.replace(Arc::clone(&dir)) {
         *old.superseded.lock() = true;
     }
     shared.stats.snapshots_built.inc();
-    Ok(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(folder) })
+    Ok(Snapshot { meta, snapshot: SnapshotSource::Checkpoint(dir) })
 }

@@ -19,18 +19,18 @@ pub(crate) struct ApplyStats {
 
 impl ApplyStats {
     pub(crate) fn new() -> prometheus::Result<Self> {
-        let count = |name: &str, help: &str| IntCounter::new(name, help);
+        let counter = |name: &str, help: &str| IntCounter::new(name, help);
         Ok(Self {
-            entries: count("woad_apply_entries_total", "Transactions applied.")?,
-            batches: count("woad_apply_batches_total", "Write batches produced by applying entries.")?,
+            entries: counter("woad_apply_entries_total", "Transactions applied.")?,
+            batches: counter("woad_apply_batches_total", "Write batches produced by applying entries.")?,
             seconds: Counter::new("woad_apply_seconds_total", "Time spent applying entries.")?,
-            bytes: count("woad_apply_bytes_total", "Bytes of transactions applied.")?,
-            guards: count("woad_apply_guards_total", "Guards checked while applying entries.")?,
-            conflicts: count("woad_apply_conflicts_total", "Transactions that conflicted with a concurrent change.")?,
-            duplicates: count("woad_dedup_hits_total", "Duplicate attempts detected while applying entries.")?,
-            poisoned: count("woad_apply_poisoned_total", "Log entries that could not be decoded and had no effect.")?,
-            snapshots_built: count("woad_snapshot_builds_total", "Snapshots built.")?,
-            snapshots_installed: count("woad_snapshot_installs_total", "Snapshots installed.")?,
+            bytes: counter("woad_apply_bytes_total", "Bytes of transactions applied.")?,
+            guards: counter("woad_apply_guards_total", "Guards checked while applying entries.")?,
+            conflicts: counter("woad_apply_conflicts_total", "Transactions that conflicted with a concurrent change.")?,
+            duplicates: counter("woad_dedup_hits_total", "Duplicate attempts detected while applying entries.")?,
+            poisoned: counter("woad_apply_poisoned_total", "Log entries that could not be decoded and had no effect.")?,
+            snapshots_built: counter("woad_snapshot_builds_total", "Snapshots built.")?,
+            snapshots_installed: counter("woad_snapshot_installs_total", "Snapshots installed.")?,
         })
     }
 

@@ -10,29 +10,29 @@ use prometheus::proto::MetricFamily;
 use prometheus::{Gauge, GaugeVec, IntGauge, IntGaugeVec, Opts};
 
 use crate::cluster::{Cluster, NodeState};
-use crate::origin::Freshness;
+use crate::origin::FreshnessTracker;
 
 /// The components that a collector reads from.
 #[derive(Clone)]
-pub(crate) struct Source {
+pub(crate) struct CollectorSource {
     pub(crate) cluster: Arc<Cluster>,
-    pub(crate) freshness: Arc<Freshness>,
+    pub(crate) freshness: Arc<FreshnessTracker>,
 }
 
 /// A Prometheus collector that reads the state of Raft, the state machine and storage on each scrape.
 pub struct StoreCollector {
-    source: Option<Source>,
-    values: IntGaugeVec,
-    single: Vec<(&'static str, IntGauge)>,
-    seconds: Vec<(&'static str, Gauge)>,
+    source: Option<CollectorSource>,
+    disk_free: IntGaugeVec,
+    int_gauges: Vec<(&'static str, IntGauge)>,
+    duration_gauges: Vec<(&'static str, Gauge)>,
     state: IntGaugeVec,
     lag: IntGaugeVec,
     acks: GaugeVec,
-    rocks: IntGaugeVec,
+    rocksdb: IntGaugeVec,
 }
 
 /// The name and help text of each integer gauge.
-const SINGLE: [(&str, &str); 20] = [
+const INT_GAUGES: [(&str, &str); 20] = [
     ("woad_raft_term", "Current term."),
     ("woad_raft_leader_id", "ID of the leader known to this node; 0 if there is none."),
     ("woad_raft_has_leader", "Whether this node knows a leader."),
@@ -62,7 +62,7 @@ const SINGLE: [(&str, &str); 20] = [
 ];
 
 /// The name and help text of each gauge that measures a duration in seconds.
-const SECONDS: [(&str, &str); 5] = [
+const DURATION_GAUGES: [(&str, &str); 5] = [
     ("woad_raft_quorum_ack_age_seconds", "Time since a quorum last acknowledged this leader; -1 if this node is not the leader."),
     ("woad_freshness_seconds", "Age of this replica's last confirmed read; -1 if there has been none since startup."),
     ("woad_clock_offset_seconds", "Offset of this node's clock from the median of the voters' clocks."),
@@ -74,7 +74,7 @@ const SECONDS: [(&str, &str); 5] = [
 ];
 
 /// The RocksDB integer properties that are exported.
-const ROCKS: [(&str, &str); 8] = [
+const ROCKSDB_PROPERTIES: [(&str, &str); 8] = [
     ("rocksdb.estimate-num-keys", "estimate_num_keys"),
     ("rocksdb.total-sst-files-size", "total_sst_files_bytes"),
     ("rocksdb.cur-size-all-mem-tables", "memtables_bytes"),
@@ -86,21 +86,21 @@ const ROCKS: [(&str, &str); 8] = [
 ];
 
 impl StoreCollector {
-    fn make(source: Option<Source>) -> prometheus::Result<Self> {
-        let single = SINGLE
+    fn build(source: Option<CollectorSource>) -> prometheus::Result<Self> {
+        let int_gauges = INT_GAUGES
             .iter()
             .map(|(name, help)| IntGauge::new(*name, *help).map(|gauge| (*name, gauge)))
             .collect::<prometheus::Result<_>>()?;
-        let seconds = SECONDS
+        let seconds = DURATION_GAUGES
             .iter()
             .map(|(name, help)| Gauge::new(*name, *help).map(|gauge| (*name, gauge)))
             .collect::<prometheus::Result<_>>()?;
         let vector = |name: &str, help: &str, label: &str| IntGaugeVec::new(Opts::new(name, help), &[label]);
         Ok(Self {
             source,
-            single,
-            seconds,
-            values: vector(
+            int_gauges,
+            duration_gauges: seconds,
+            disk_free: vector(
                 "woad_disk_free_bytes",
                 "Free bytes on the disk of the data directory, excluding the reserve.",
                 "folder",
@@ -111,21 +111,21 @@ impl StoreCollector {
                 Opts::new("woad_peer_last_ack_seconds", "Time since a member last responded; reported only by the leader."),
                 &["peer"],
             )?,
-            rocks: vector("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
+            rocksdb: vector("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
         })
     }
 
-    pub(crate) fn of(source: Source) -> prometheus::Result<Self> {
-        Self::make(Some(source))
+    pub(crate) fn new(source: CollectorSource) -> prometheus::Result<Self> {
+        Self::build(Some(source))
     }
 
     /// Creates a collector without a source, which is used only to describe its metrics.
     pub(crate) fn detached() -> prometheus::Result<Self> {
-        Self::make(None)
+        Self::build(None)
     }
 
     fn set(&self, name: &str, value: impl TryInto<i64>) {
-        let gauge = self.single.iter().find(|(known, _)| *known == name);
+        let gauge = self.int_gauges.iter().find(|(gauge_name, _)| *gauge_name == name);
         debug_assert!(gauge.is_some(), "unknown metric {name}");
         if let Some((_, gauge)) = gauge {
             gauge.set(value.try_into().unwrap_or(i64::MAX));
@@ -133,14 +133,14 @@ impl StoreCollector {
     }
 
     fn set_seconds(&self, name: &str, seconds: f64) {
-        let gauge = self.seconds.iter().find(|(known, _)| *known == name);
+        let gauge = self.duration_gauges.iter().find(|(gauge_name, _)| *gauge_name == name);
         debug_assert!(gauge.is_some(), "unknown metric {name}");
         if let Some((_, gauge)) = gauge {
             gauge.set(seconds);
         }
     }
 
-    fn refresh(&self, source: &Source) {
+    fn refresh(&self, source: &CollectorSource) {
         let cluster = &source.cluster;
         let metrics = cluster.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
@@ -152,9 +152,9 @@ impl StoreCollector {
         self.set("woad_raft_has_leader", i64::from(metrics.current_leader.is_some()));
         self.set("woad_raft_voters", voters.len() as u64);
         self.set("woad_raft_learners", metrics.membership_config.nodes().count().saturating_sub(voters.len()) as u64);
-        let records = cluster.records();
-        let readers = records.iter().filter(|record| record.state == NodeState::Reader);
-        self.set("woad_raft_readers", readers.count() as u64);
+        let records = cluster.node_records();
+        let read_replicas = records.iter().filter(|record| record.state == NodeState::ReadReplica);
+        self.set("woad_raft_readers", read_replicas.count() as u64);
         let last = metrics.last_log_index.unwrap_or_default();
         let applied = index(metrics.last_applied);
         let committed = index(metrics.local_committed);
@@ -170,14 +170,14 @@ impl StoreCollector {
         self.set_seconds("woad_freshness_seconds", age);
         self.set("woad_freshness_cut_off", i64::from(source.freshness.is_cut_off()));
         for state in ["leader", "follower", "candidate", "learner"] {
-            let is = matches!(
+            let is_current = matches!(
                 (state, metrics.state),
                 ("leader", ServerState::Leader)
                     | ("follower", ServerState::Follower)
                     | ("candidate", ServerState::Candidate)
                     | ("learner", ServerState::Learner)
             );
-            self.state.with_label_values(&[state]).set(i64::from(is));
+            self.state.with_label_values(&[state]).set(i64::from(is_current));
         }
         self.lag.reset();
         for (peer, matched) in metrics.replication.iter().flatten() {
@@ -186,18 +186,18 @@ impl StoreCollector {
         }
         self.acks.reset();
         for (peer, at) in metrics.heartbeat.iter().flatten() {
-            let silent = match at {
+            let silent_seconds = match at {
                 Some(at) => at.elapsed().as_secs_f64(),
                 // The peer has not responded since this node became the leader. It misses one call per second.
-                None if *peer != cluster.node => cluster.reach.silent_seconds(*peer).into(),
+                None if *peer != cluster.node => cluster.reachability.silent_seconds(*peer).into(),
                 None => continue,
             };
-            self.acks.with_label_values(&[&peer.to_string()]).set(silent);
+            self.acks.with_label_values(&[&peer.to_string()]).set(silent_seconds);
         }
         self.refresh_storage(source);
     }
 
-    fn refresh_storage(&self, source: &Source) {
+    fn refresh_storage(&self, source: &CollectorSource) {
         let cluster = &source.cluster;
         let (remembered, level) = {
             let progress = cluster.shared.progress.lock();
@@ -213,37 +213,37 @@ impl StoreCollector {
         let held = cluster.offsets.behind_ms(cluster.node, &cluster.voters(), floor).unwrap_or_default();
         self.set_seconds("woad_cluster_time_held_seconds", std::time::Duration::from_millis(held).as_secs_f64());
         let now = u64::try_from(cluster.env.wall_ms()).unwrap_or_default();
-        let until = cluster.credentials.as_ref().map_or(now, |own| own.tls.presented_until().0);
-        let left = std::time::Duration::from_millis(until.abs_diff(now)).as_secs_f64();
-        self.set_seconds("woad_peer_certificate_expiry_seconds", if until < now { -left } else { left });
-        for (property, label) in ROCKS {
+        let until = cluster.credentials.as_ref().map_or(now, |credentials| credentials.tls.certificate_expiry().0);
+        let remaining = std::time::Duration::from_millis(until.abs_diff(now)).as_secs_f64();
+        self.set_seconds("woad_peer_certificate_expiry_seconds", if until < now { -remaining } else { remaining });
+        for (property, label) in ROCKSDB_PROPERTIES {
             let value = cluster.shared.database.property(property);
-            self.rocks.with_label_values(&[label]).set(i64::try_from(value).unwrap_or(i64::MAX));
+            self.rocksdb.with_label_values(&[label]).set(i64::try_from(value).unwrap_or(i64::MAX));
         }
-        let room = cluster.space.seen();
-        self.values.with_label_values(&["data"]).set(i64::try_from(room.free).unwrap_or(i64::MAX));
-        self.set("woad_disk_space", room.space as u64);
-        self.set("woad_disk_reserved", i64::from(room.reserved));
-        self.set("woad_fault", i64::from(cluster.shared.database.faults.first().is_some()));
+        let usage = cluster.disk_monitor.usage();
+        self.disk_free.with_label_values(&["data"]).set(i64::try_from(usage.free).unwrap_or(i64::MAX));
+        self.set("woad_disk_space", usage.space as u64);
+        self.set("woad_disk_reserved", i64::from(usage.reserved));
+        self.set("woad_fault", i64::from(cluster.shared.database.fatal_errors.first().is_some()));
     }
 
-    fn parts(&self) -> Vec<&dyn Collector> {
-        let mut parts: Vec<&dyn Collector> = self.single.iter().map(|(_, gauge)| gauge as &dyn Collector).collect();
-        parts.extend(self.seconds.iter().map(|(_, gauge)| gauge as &dyn Collector));
-        parts.extend([&self.values as &dyn Collector, &self.state, &self.lag, &self.acks, &self.rocks]);
-        parts
+    fn collectors(&self) -> Vec<&dyn Collector> {
+        let mut collectors: Vec<&dyn Collector> = self.int_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector).collect();
+        collectors.extend(self.duration_gauges.iter().map(|(_, gauge)| gauge as &dyn Collector));
+        collectors.extend([&self.disk_free as &dyn Collector, &self.state, &self.lag, &self.acks, &self.rocksdb]);
+        collectors
     }
 }
 
 impl Collector for StoreCollector {
     fn desc(&self) -> Vec<&Desc> {
-        self.parts().into_iter().flat_map(Collector::desc).collect()
+        self.collectors().into_iter().flat_map(Collector::desc).collect()
     }
 
     fn collect(&self) -> Vec<MetricFamily> {
         if let Some(source) = &self.source {
             self.refresh(source);
         }
-        self.parts().into_iter().flat_map(Collector::collect).collect()
+        self.collectors().into_iter().flat_map(Collector::collect).collect()
     }
 }

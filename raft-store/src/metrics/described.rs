@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts};
-use woad_admission::DoorMetrics;
+use woad_admission::ConnectionMetrics;
 
 /// Latency buckets in seconds, from a memory read to a slow disk.
-const BUCKETS: [f64; 13] = [0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
+const LATENCY_BUCKETS: [f64; 13] = [0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
 /// Buckets for the number of guards or mutations per transaction.
-const SIZES: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 512.0];
+const SIZE_BUCKETS: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 512.0];
 
-fn named(table: Option<u16>) -> String {
+fn table_label(table: Option<u16>) -> String {
     table.map_or_else(|| "none".to_owned(), |table| table.to_string())
 }
 
@@ -28,10 +28,10 @@ pub struct StoreMetrics {
     read_index: Histogram,
     read_index_failed: IntCounter,
     read_index_rounds: IntCounter,
-    grace: IntCounter,
-    refused: IntCounterVec,
-    members: DoorMetrics,
-    strangers: DoorMetrics,
+    grace_reads: IntCounter,
+    rejected: IntCounterVec,
+    member_connections: ConnectionMetrics,
+    anonymous_connections: ConnectionMetrics,
 }
 
 fn histogram(name: &str, help: &str, buckets: &[f64]) -> prometheus::Result<Histogram> {
@@ -49,10 +49,10 @@ impl StoreMetrics {
             commit: histogram(
                 "woad_commit_seconds",
                 "Time from the first send of an attempt until its outcome is applied on this node.",
-                &BUCKETS,
+                &LATENCY_BUCKETS,
             )?,
-            guards: histogram("woad_transaction_guards", "Guards per transaction.", &SIZES)?,
-            mutations: histogram("woad_transaction_mutations", "Mutations per transaction.", &SIZES)?,
+            guards: histogram("woad_transaction_guards", "Guards per transaction.", &SIZE_BUCKETS)?,
+            mutations: histogram("woad_transaction_mutations", "Mutations per transaction.", &SIZE_BUCKETS)?,
             conflicts: IntCounterVec::new(
                 Opts::new(
                     "woad_transaction_conflicts_total",
@@ -74,7 +74,7 @@ impl StoreMetrics {
             read_index: histogram(
                 "woad_read_index_seconds",
                 "Time from the arrival of a read until its confirmed index is applied on this node.",
-                &BUCKETS,
+                &LATENCY_BUCKETS,
             )?,
             read_index_failed: IntCounter::new(
                 "woad_read_index_failures_total",
@@ -84,73 +84,73 @@ impl StoreMetrics {
                 "woad_read_index_rounds_total",
                 "ReadIndex requests sent by this node, each shared by all waiting reads.",
             )?,
-            grace: IntCounter::new(
+            grace_reads: IntCounter::new(
                 "woad_grace_reads_total",
                 "Reads for token issuance served from local state within the grace period.",
             )?,
-            refused: {
+            rejected: {
                 let help = "Requests rejected immediately because the queue of waiting `writes` or `reads` was full.";
-                let refused = IntCounterVec::new(Opts::new("woad_store_refused_total", help), &["kind"])?;
+                let rejected = IntCounterVec::new(Opts::new("woad_store_refused_total", help), &["kind"])?;
                 for kind in ["writes", "reads"] {
-                    refused.with_label_values(&[kind]);
+                    rejected.with_label_values(&[kind]);
                 }
-                refused
+                rejected
             },
-            members: DoorMetrics::new("peer")?,
-            strangers: DoorMetrics::new("join")?,
+            member_connections: ConnectionMetrics::new("peer")?,
+            anonymous_connections: ConnectionMetrics::new("join")?,
         })
     }
 
-    pub(crate) fn proposed(&self, guards: usize, mutations: usize) {
+    pub(crate) fn record_proposal(&self, guards: usize, mutations: usize) {
         self.proposals.inc();
         self.guards.observe(f64::from(u32::try_from(guards).unwrap_or(u32::MAX)));
         self.mutations.observe(f64::from(u32::try_from(mutations).unwrap_or(u32::MAX)));
     }
 
-    pub(crate) fn settled(&self, took: Duration) {
-        self.commit.observe(took.as_secs_f64());
+    pub(crate) fn record_commit_latency(&self, duration: Duration) {
+        self.commit.observe(duration.as_secs_f64());
     }
 
-    pub(crate) fn conflict(&self, table: Option<u16>) {
-        self.conflicts.with_label_values(&[&named(table)]).inc();
+    pub(crate) fn record_conflict(&self, table: Option<u16>) {
+        self.conflicts.with_label_values(&[&table_label(table)]).inc();
     }
 
-    pub(crate) fn exhausted(&self, table: Option<u16>) {
-        self.exhausted.with_label_values(&[&named(table)]).inc();
+    pub(crate) fn record_retries_exhausted(&self, table: Option<u16>) {
+        self.exhausted.with_label_values(&[&table_label(table)]).inc();
     }
 
-    pub(crate) fn unknown(&self) {
+    pub(crate) fn record_unknown_outcome(&self) {
         self.unknown.inc();
     }
 
-    /// Counts a `ReadIndex` request to the leader, which all waiting reads share.
-    pub(crate) fn read_index_round(&self) {
+    /// Counts a `ReadIndexClient` request to the leader, which all waiting reads share.
+    pub(crate) fn record_read_index_round(&self) {
         self.read_index_rounds.inc();
     }
 
-    pub(crate) fn read_index(&self, took: Duration, confirmed: bool) {
-        self.read_index.observe(took.as_secs_f64());
+    pub(crate) fn record_read_index(&self, duration: Duration, confirmed: bool) {
+        self.read_index.observe(duration.as_secs_f64());
         if !confirmed {
             self.read_index_failed.inc();
         }
     }
 
-    pub(crate) fn issued_in_grace(&self) {
-        self.grace.inc();
+    pub(crate) fn record_grace_read(&self) {
+        self.grace_reads.inc();
     }
 
     /// Returns the connection metrics of the peer port: for members, and for connections without a certificate.
-    pub(crate) fn doors(&self) -> (DoorMetrics, DoorMetrics) {
-        (self.members.clone(), self.strangers.clone())
+    pub(crate) fn connection_metrics(&self) -> (ConnectionMetrics, ConnectionMetrics) {
+        (self.member_connections.clone(), self.anonymous_connections.clone())
     }
 
-    pub(crate) fn refused(&self, kind: &str) {
-        self.refused.with_label_values(&[kind]).inc();
+    pub(crate) fn record_rejection(&self, kind: &str) {
+        self.rejected.with_label_values(&[kind]).inc();
     }
 
     pub(crate) fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let doors = self.members.collectors().into_iter().chain(self.strangers.collectors());
-        let mut out: Vec<Box<dyn Collector>> = vec![
+        let connection_collectors = self.member_connections.collectors().into_iter().chain(self.anonymous_connections.collectors());
+        let mut collectors: Vec<Box<dyn Collector>> = vec![
             Box::new(self.proposals.clone()),
             Box::new(self.commit.clone()),
             Box::new(self.guards.clone()),
@@ -161,11 +161,11 @@ impl StoreMetrics {
             Box::new(self.read_index.clone()),
             Box::new(self.read_index_failed.clone()),
             Box::new(self.read_index_rounds.clone()),
-            Box::new(self.grace.clone()),
-            Box::new(self.refused.clone()),
+            Box::new(self.grace_reads.clone()),
+            Box::new(self.rejected.clone()),
         ];
-        out.extend(doors);
-        out
+        collectors.extend(connection_collectors);
+        collectors
     }
 }
 
@@ -173,13 +173,13 @@ impl StoreMetrics {
 ///
 /// # Errors
 /// When a metric name is invalid.
-pub fn described() -> prometheus::Result<Vec<Box<dyn Collector>>> {
-    let mut out = StoreMetrics::new()?.collectors();
-    out.push(super::PeerFailures::new()?.collector());
-    out.extend(crate::machine::ApplyStats::new()?.collectors());
-    out.extend(crate::disk::SyncStats::new()?.collectors());
-    out.extend(crate::disk::RecentStats::new()?.collectors());
-    out.extend(crate::agreement::AgreementMetrics::new()?.collectors());
-    out.push(Box::new(super::StoreCollector::detached()?));
-    Ok(out)
+pub fn describe_metrics() -> prometheus::Result<Vec<Box<dyn Collector>>> {
+    let mut collectors = StoreMetrics::new()?.collectors();
+    collectors.push(super::PeerFailureCounter::new()?.collector());
+    collectors.extend(crate::machine::ApplyStats::new()?.collectors());
+    collectors.extend(crate::disk::SyncStats::new()?.collectors());
+    collectors.extend(crate::disk::RecordCacheStats::new()?.collectors());
+    collectors.extend(crate::agreement::AgreementMetrics::new()?.collectors());
+    collectors.push(Box::new(super::StoreCollector::detached()?));
+    Ok(collectors)
 }

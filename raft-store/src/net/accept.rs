@@ -14,50 +14,50 @@ use tokio::sync::mpsc;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
-use woad_admission::{Door, DoorMetrics, Place};
+use woad_admission::{ConnectionLimiter, ConnectionMetrics, ConnectionSlot};
 
-use super::RefusedPeers;
-use super::listener::{PeerInfo, PeerStream, TlsPeer};
-use super::trusting::Trusting;
-use crate::limits::{HANDSHAKE, MEMBERS, STRANGERS};
+use super::RejectedPeerCounter;
+use super::listener::{CallerInfo, InboundStream, InboundTlsStream};
+use super::trust_checked_stream::TrustCheckedStream;
+use crate::limits::{HANDSHAKE_TIMEOUT, MEMBER_CONNECTIONS, ANONYMOUS_CONNECTIONS};
 use crate::trust::{PeerTls, verify};
 
 /// How long to wait when the system has no file descriptor left for a connection.
-const PAUSE: Duration = Duration::from_millis(20);
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(20);
 /// Minimum interval between log messages about accept failures or too many connections.
-const LOG: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The connection limiters of the peer port.
-pub(crate) struct Doors {
-    members: Arc<Door>,
-    strangers: Arc<Door>,
-    refused: Arc<RefusedPeers>,
+pub(crate) struct PeerLimiters {
+    members: Arc<ConnectionLimiter>,
+    anonymous: Arc<ConnectionLimiter>,
+    rejected_peers: Arc<RejectedPeerCounter>,
 }
 
-impl Doors {
+impl PeerLimiters {
     /// Creates the limiters, which report to the given metrics.
-    pub(crate) fn new(members: DoorMetrics, strangers: DoorMetrics, refused: Arc<RefusedPeers>) -> Self {
-        Self { members: Door::new(MEMBERS, [], members), strangers: Door::new(STRANGERS, [], strangers), refused }
+    pub(crate) fn new(members: ConnectionMetrics, anonymous: ConnectionMetrics, rejected_peers: Arc<RejectedPeerCounter>) -> Self {
+        Self { members: ConnectionLimiter::new(MEMBER_CONNECTIONS, [], members), anonymous: ConnectionLimiter::new(ANONYMOUS_CONNECTIONS, [], anonymous), rejected_peers }
     }
 }
 
 /// Holds a connection's slot in one of the limiters.
-pub(crate) struct Held {
-    _place: Arc<Place>,
+pub(crate) struct SlotGuard {
+    _slot: Arc<ConnectionSlot>,
     /// Resolves when an anonymous connection is evicted for another.
-    go: Option<Pin<Box<dyn Future<Output = ()> + Send + Sync>>>,
-    gone: bool,
+    eviction: Option<Pin<Box<dyn Future<Output = ()> + Send + Sync>>>,
+    evicted: bool,
 }
 
-impl Held {
+impl SlotGuard {
     /// Fails if the connection has been evicted and must close.
-    pub(super) fn must_go(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
-        if let Some(Poll::Ready(())) = self.go.as_mut().map(|go| go.as_mut().poll(cx)) {
+    pub(super) fn check_evicted(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
+        if let Some(Poll::Ready(())) = self.eviction.as_mut().map(|eviction| eviction.as_mut().poll(cx)) {
             // A completed future must not be polled again.
-            self.go = None;
-            self.gone = true;
+            self.eviction = None;
+            self.evicted = true;
         }
-        if self.gone {
+        if self.evicted {
             return Err(io::Error::new(io::ErrorKind::ConnectionAborted, "connection evicted for a newer one"));
         }
         Ok(())
@@ -66,15 +66,15 @@ impl Held {
 
 /// Limits how often a message is logged.
 #[derive(Default)]
-struct Told(Option<Instant>);
+struct LogThrottle(Option<Instant>);
 
-impl Told {
-    fn now(&mut self) -> bool {
-        let due = self.0.is_none_or(|told| told.elapsed() >= LOG);
-        if due {
+impl LogThrottle {
+    fn should_log(&mut self) -> bool {
+        let is_due = self.0.is_none_or(|log_throttle| log_throttle.elapsed() >= LOG_INTERVAL);
+        if is_due {
             self.0 = Some(Instant::now());
         }
-        due
+        is_due
     }
 }
 
@@ -82,36 +82,36 @@ impl Told {
 pub(super) async fn accept(
     listener: TcpListener,
     tls: Arc<PeerTls>,
-    doors: Doors,
-    sender: mpsc::Sender<io::Result<TlsPeer>>,
+    limiters: PeerLimiters,
+    sender: mpsc::Sender<io::Result<InboundTlsStream>>,
     stop: CancellationToken,
 ) {
-    let doors = Arc::new(doors);
-    let mut told = Told::default();
+    let limiters = Arc::new(limiters);
+    let mut log_throttle = LogThrottle::default();
     loop {
         let accepted = tokio::select! {
             () = stop.cancelled() => return,
-            accepted = doors.members.accept(listener.accept()) => accepted,
+            accepted = limiters.members.accept(listener.accept()) => accepted,
         };
         match accepted {
-            Ok((stream, from)) => match doors.members.enter(Some(from.ip())) {
-                Ok(place) => {
-                    let (tls, doors, sender) = (Arc::clone(&tls), Arc::clone(&doors), sender.clone());
-                    tokio::spawn(async move { admit(stream, from, &tls, place, &doors, sender).await });
+            Ok((stream, from)) => match limiters.members.acquire(Some(from.ip())) {
+                Ok(slot) => {
+                    let (tls, limiters, sender) = (Arc::clone(&tls), Arc::clone(&limiters), sender.clone());
+                    tokio::spawn(async move { admit(stream, from, &tls, slot, &limiters, sender).await });
                 }
                 Err(refusal) => {
-                    doors.refused.note(RefusedPeers::TOO_MANY, Some(from.ip()));
-                    if told.now() {
+                    limiters.rejected_peers.record(RejectedPeerCounter::TOO_MANY, Some(from.ip()));
+                    if log_throttle.should_log() {
                         tracing::warn!(%from, ?refusal, "rejecting peer connections");
                     }
                 }
             },
             Err(error) => {
-                doors.members.metrics().system_refused();
-                if told.now() {
+                limiters.members.metrics().record_system_rejection();
+                if log_throttle.should_log() {
                     tracing::warn!(%error, "failed to accept a peer connection");
                 }
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
             }
         }
     }
@@ -123,55 +123,55 @@ async fn admit(
     stream: TcpStream,
     from: SocketAddr,
     tls: &Arc<PeerTls>,
-    place: Place,
-    doors: &Doors,
-    sender: mpsc::Sender<io::Result<TlsPeer>>,
+    slot: ConnectionSlot,
+    limiters: &PeerLimiters,
+    sender: mpsc::Sender<io::Result<InboundTlsStream>>,
 ) {
-    let shaken = tokio::select! {
-        () = place.must_go() => return,
-        shaken = tokio::time::timeout(HANDSHAKE, shake(stream, from.ip(), tls)) => shaken,
+    let handshake = tokio::select! {
+        () = slot.wait_for_eviction() => return,
+        handshake = tokio::time::timeout(HANDSHAKE_TIMEOUT, perform_handshake(stream, from.ip(), tls)) => handshake,
     };
-    match shaken {
+    match handshake {
         Ok(Ok((stream, info))) => {
-            let held = if info.node.is_some() {
-                place.proved();
-                Held { _place: Arc::new(place), go: None, gone: false }
+            let guard = if info.node.is_some() {
+                slot.mark_authenticated();
+                SlotGuard { _slot: Arc::new(slot), eviction: None, evicted: false }
             } else {
-                drop(place);
-                let Ok(place) = doors.strangers.enter(Some(from.ip())) else {
-                    doors.refused.note(RefusedPeers::TOO_MANY, Some(from.ip()));
+                drop(slot);
+                let Ok(slot) = limiters.anonymous.acquire(Some(from.ip())) else {
+                    limiters.rejected_peers.record(RejectedPeerCounter::TOO_MANY, Some(from.ip()));
                     return;
                 };
-                let place = Arc::new(place);
-                let watched = Arc::clone(&place);
-                Held { _place: place, go: Some(Box::pin(async move { watched.must_go().await })), gone: false }
+                let slot = Arc::new(slot);
+                let watched_slot = Arc::clone(&slot);
+                SlotGuard { _slot: slot, eviction: Some(Box::pin(async move { watched_slot.wait_for_eviction().await })), evicted: false }
             };
-            drop(sender.send(Ok(PeerStream::held(stream, info, held))).await);
+            drop(sender.send(Ok(InboundStream::with_slot(stream, info, guard))).await);
         }
         Ok(Err(error)) => {
             tracing::info!(%from, %error, "peer handshake failed");
-            let other = verify::is_of_another_cluster(&error);
-            let kind = if other { RefusedPeers::OTHER_CLUSTER } else { RefusedPeers::HANDSHAKE };
-            doors.refused.note(kind, Some(from.ip()));
+            let is_other_cluster = verify::is_foreign_cluster_error(&error);
+            let kind = if is_other_cluster { RejectedPeerCounter::OTHER_CLUSTER } else { RejectedPeerCounter::HANDSHAKE };
+            limiters.rejected_peers.record(kind, Some(from.ip()));
         }
         Err(_) => {
-            doors.members.metrics().slow_handshake();
+            limiters.members.metrics().record_handshake_timeout();
             tracing::info!(%from, "peer handshake timed out");
         }
     }
 }
 
-async fn shake(
+async fn perform_handshake(
     stream: TcpStream,
     from: IpAddr,
     tls: &Arc<PeerTls>,
-) -> io::Result<(Trusting<TlsStream<TcpStream>>, PeerInfo)> {
+) -> io::Result<(TrustCheckedStream<TlsStream<TcpStream>>, CallerInfo)> {
     stream.set_nodelay(true)?;
-    let changes = tls.changes();
-    let config = tls.server().map_err(crate::disk::io_error)?;
+    let changes = tls.trust_version();
+    let config = tls.server_config().map_err(crate::disk::io_error)?;
     let stream = TlsAcceptor::from(config).accept(stream).await?;
     let certificates = stream.get_ref().1.peer_certificates().map(<[_]>::to_vec);
-    let node = tls.peer(certificates.as_deref()).map(|peer| peer.node.0);
-    let stream = Trusting::new(stream, Arc::clone(tls), changes, certificates.as_deref());
-    Ok((stream, PeerInfo { node, from: Some(from) }))
+    let node = tls.peer_identity(certificates.as_deref()).map(|peer| peer.node.0);
+    let stream = TrustCheckedStream::new(stream, Arc::clone(tls), changes, certificates.as_deref());
+    Ok((stream, CallerInfo { node, remote_ip: Some(from) }))
 }

@@ -10,14 +10,14 @@ use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tonic::transport::{Channel, Endpoint, Uri};
 
-use super::MESSAGE_LIMIT;
-use crate::dial::Net;
+use super::MAX_MESSAGE_BYTES;
+use crate::dial::PeerDialer;
 use crate::proto::peer_client::PeerClient;
 
 /// The purpose of a channel. Each purpose has its own channel, because a large append or snapshot must not delay a
 /// heartbeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Purpose {
+pub(crate) enum ChannelPurpose {
     Append,
     Heartbeat,
     Snapshot,
@@ -31,54 +31,54 @@ pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 const PING_TIMEOUT: Duration = Duration::from_secs(1);
 /// The ping timeout while a snapshot is sent. On a slow link, a ping waits behind the data that is already in the
 /// network's buffers.
-const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(20);
+const SNAPSHOT_PING_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The addresses of the members.
 #[derive(Default)]
-struct Places {
+struct AddressBook {
     /// The address most recently requested for each peer.
     known: Mutex<BTreeMap<u64, String>>,
     /// Addresses that the cluster may not know yet: configured by an operator at startup, or announced by the member
     /// itself and found reachable.
-    given: Mutex<BTreeMap<u64, String>>,
+    hints: Mutex<BTreeMap<u64, String>>,
 }
 
-impl Places {
+impl AddressBook {
     /// Returns the address for a connection attempt, alternating between the hinted and the known address.
-    fn of(&self, node: u64, tries: usize) -> String {
-        let of = |places: &Mutex<BTreeMap<u64, String>>| places.lock().get(&node).cloned();
-        let given = if tries.is_multiple_of(2) { of(&self.given) } else { None };
-        given.or_else(|| of(&self.known)).unwrap_or_default()
+    fn address_for_attempt(&self, node: u64, attempts: usize) -> String {
+        let lookup = |addresses: &Mutex<BTreeMap<u64, String>>| addresses.lock().get(&node).cloned();
+        let hints = if attempts.is_multiple_of(2) { lookup(&self.hints) } else { None };
+        hints.or_else(|| lookup(&self.known)).unwrap_or_default()
     }
 }
 
 /// The open channels to the peers.
-pub(crate) struct Channels {
-    net: Arc<dyn Net>,
+pub(crate) struct PeerChannels {
+    dialer: Arc<dyn PeerDialer>,
     /// Connections run on the peer runtime, regardless of which task requests them.
     runtime: Handle,
-    places: Arc<Places>,
-    open: Mutex<BTreeMap<(u64, Purpose), Channel>>,
+    addresses: Arc<AddressBook>,
+    open: Mutex<BTreeMap<(u64, ChannelPurpose), Channel>>,
 }
 
-impl Channels {
-    /// Creates the channels. `given` holds addresses to try in addition to those that the cluster knows.
-    pub(crate) fn new(net: Arc<dyn Net>, given: BTreeMap<u64, String>) -> Self {
-        let places = Arc::new(Places { given: Mutex::new(given), ..Places::default() });
-        Self { net, runtime: Handle::current(), places, open: Mutex::default() }
+impl PeerChannels {
+    /// Creates the channels. `hints` holds addresses to try in addition to those that the cluster knows.
+    pub(crate) fn new(dialer: Arc<dyn PeerDialer>, hints: BTreeMap<u64, String>) -> Self {
+        let addresses = Arc::new(AddressBook { hints: Mutex::new(hints), ..AddressBook::default() });
+        Self { dialer, runtime: Handle::current(), addresses, open: Mutex::default() }
     }
 
     /// Returns a client for the peer at `address`, which connects on first use. If the address changes, an open
     /// connection is kept, and the next connection of every client goes to the new address.
-    pub(crate) fn client(&self, node: u64, address: &str, purpose: Purpose) -> PeerClient<Channel> {
+    pub(crate) fn client(&self, node: u64, address: &str, purpose: ChannelPurpose) -> PeerClient<Channel> {
         {
-            let mut known = self.places.known.lock();
+            let mut known = self.addresses.known.lock();
             if known.get(&node).is_none_or(|known| known != address) {
                 known.insert(node, address.to_owned());
             }
         }
         let channel = self.open.lock().entry((node, purpose)).or_insert_with(|| self.connect(node, purpose)).clone();
-        PeerClient::new(channel).max_decoding_message_size(MESSAGE_LIMIT).max_encoding_message_size(MESSAGE_LIMIT)
+        PeerClient::new(channel).max_decoding_message_size(MAX_MESSAGE_BYTES).max_encoding_message_size(MAX_MESSAGE_BYTES)
     }
 
     /// Returns the runtime on which peer connections run.
@@ -86,40 +86,40 @@ impl Channels {
         &self.runtime
     }
 
-    fn connect(&self, node: u64, purpose: Purpose) -> Channel {
+    fn connect(&self, node: u64, purpose: ChannelPurpose) -> Channel {
         let _here = self.runtime.enter();
-        let (net, places, tries) = (Arc::clone(&self.net), Arc::clone(&self.places), AtomicUsize::new(0));
-        let patience = if purpose == Purpose::Snapshot { SNAPSHOT_TIMEOUT } else { PING_TIMEOUT };
+        let (dialer, addresses, attempts) = (Arc::clone(&self.dialer), Arc::clone(&self.addresses), AtomicUsize::new(0));
+        let ping_timeout = if purpose == ChannelPurpose::Snapshot { SNAPSHOT_PING_TIMEOUT } else { PING_TIMEOUT };
         // The host name is not used: the peer is authenticated by its certificate.
         let endpoint = Endpoint::from_static("http://peer.woad.invalid")
             .http2_keep_alive_interval(PING_INTERVAL)
-            .keep_alive_timeout(patience)
+            .keep_alive_timeout(ping_timeout)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(4 * 1024 * 1024)
             .initial_connection_window_size(8 * 1024 * 1024);
         endpoint.connect_with_connector_lazy(tower::service_fn(move |_: Uri| {
-            let (net, address) = (Arc::clone(&net), places.of(node, tries.fetch_add(1, Ordering::Relaxed)));
+            let (dialer, address) = (Arc::clone(&dialer), addresses.address_for_attempt(node, attempts.fetch_add(1, Ordering::Relaxed)));
             async move {
-                let dialled = tokio::time::timeout(CONNECT_TIMEOUT, net.dial(node, &address)).await;
+                let dialled = tokio::time::timeout(CONNECT_TIMEOUT, dialer.dial(node, &address)).await;
                 dialled.map_err(|_| std::io::Error::from(std::io::ErrorKind::TimedOut))?.map(TokioIo::new)
             }
         }))
     }
 
     /// Returns whether a member is reachable at an address. If it is, the address is also used for later connections.
-    pub(crate) async fn finds(&self, node: u64, address: &str) -> bool {
-        let found = matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.net.dial(node, address)).await, Ok(Ok(_)));
-        if found {
-            self.places.given.lock().insert(node, address.to_owned());
+    pub(crate) async fn probe_address(&self, node: u64, address: &str) -> bool {
+        let is_reachable = matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.dialer.dial(node, address)).await, Ok(Ok(_)));
+        if is_reachable {
+            self.addresses.hints.lock().insert(node, address.to_owned());
         }
-        found
+        is_reachable
     }
 
     /// Drops the channels and addresses of a peer that is no longer a member.
-    pub(crate) fn forget(&self, node: u64) {
+    pub(crate) fn remove_peer(&self, node: u64) {
         self.open.lock().retain(|(known, _), _| *known != node);
-        self.places.known.lock().remove(&node);
-        self.places.given.lock().remove(&node);
+        self.addresses.known.lock().remove(&node);
+        self.addresses.hints.lock().remove(&node);
     }
 }
 
@@ -128,12 +128,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_member_is_looked_for_where_it_was_given_and_where_it_is_known() {
-        let places = Places::default();
-        places.given.lock().insert(1, "new:1".to_owned());
-        places.known.lock().extend([(1, "old:1".to_owned()), (2, "old:2".to_owned())]);
-        let tried = |node| [0, 1, 2].map(|tries| places.of(node, tries));
-        assert_eq!(tried(1), ["new:1", "old:1", "new:1"]);
-        assert_eq!(tried(2), ["old:2", "old:2", "old:2"]);
+    fn attempts_alternate_between_the_hinted_and_the_known_address() {
+        let addresses = AddressBook::default();
+        addresses.hints.lock().insert(1, "new:1".to_owned());
+        addresses.known.lock().extend([(1, "old:1".to_owned()), (2, "old:2".to_owned())]);
+        let attempted = |node| [0, 1, 2].map(|attempts| addresses.address_for_attempt(node, attempts));
+        assert_eq!(attempted(1), ["new:1", "old:1", "new:1"]);
+        assert_eq!(attempted(2), ["old:2", "old:2", "old:2"]);
     }
 }

@@ -18,19 +18,19 @@ use raft_store_core::Mutant;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::transport::Channel;
 
-use super::announce::{Announced, Replicated};
-use super::channels::{Channels, Purpose};
-use super::commits::overtaken;
-use super::gate::Gate;
+use super::announce::{LogAnnouncement, ReplicationTracker};
+use super::channels::{PeerChannels, ChannelPurpose};
+use super::commit_coalescing::coalesce_commits;
+use super::gate::PeerGate;
 use super::heartbeat_acks::HeartbeatAcks;
-use super::line::Line;
+use super::call_stream::CallStream;
 use super::{heartbeat, keep_alive, snapshots};
-use crate::cluster::{CatchingUp, LogRetention, Reach};
-use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, record_to, vote_from, vote_to};
+use crate::cluster::{CatchUpTracker, LogRetention, Reachability};
+use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, entry_to_proto, vote_from_proto, vote_to_proto};
 use crate::env::SharedEnv;
-use crate::fault::Faults;
+use crate::fault::FatalErrorSink;
 use crate::machine::{Snapshot, SnapshotSource};
-use crate::metrics::PeerFailures;
+use crate::metrics::PeerFailureCounter;
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{LogId, PeerNode, TypeConfig, Vote};
@@ -40,20 +40,20 @@ use crate::types::{LogId, PeerNode, TypeConfig, Vote};
 pub(crate) struct NetworkFactory {
     pub(crate) node: u64,
     pub(crate) cluster_id: String,
-    pub(crate) channels: Arc<Channels>,
-    pub(crate) failures: Arc<PeerFailures>,
+    pub(crate) channels: Arc<PeerChannels>,
+    pub(crate) failures: Arc<PeerFailureCounter>,
     pub(crate) env: SharedEnv,
-    pub(crate) gate: Arc<Gate>,
-    pub(crate) replicated: Replicated,
+    pub(crate) gate: Arc<PeerGate>,
+    pub(crate) replication: ReplicationTracker,
     pub(crate) acks: Arc<HeartbeatAcks>,
-    pub(crate) reach: Arc<Reach>,
-    pub(crate) catching_up: Arc<CatchingUp>,
-    pub(crate) faults: Arc<Faults>,
+    pub(crate) reachability: Arc<Reachability>,
+    pub(crate) catch_up: Arc<CatchUpTracker>,
+    pub(crate) fatal_errors: Arc<FatalErrorSink>,
 }
 
 impl NetworkFactory {
-    fn network(&self, target: u64, node: &PeerNode, purpose: Purpose) -> Network {
-        let peer = Peer {
+    fn create_network(&self, target: u64, node: &PeerNode, purpose: ChannelPurpose) -> PeerNetwork {
+        let peer = RemotePeer {
             from: self.node,
             target,
             cluster_id: self.cluster_id.clone(),
@@ -61,44 +61,44 @@ impl NetworkFactory {
             failures: Arc::clone(&self.failures),
             env: self.env.clone(),
             gate: Arc::clone(&self.gate),
-            replicated: self.replicated.clone(),
+            replication: self.replication.clone(),
             acks: Arc::clone(&self.acks),
-            reach: Arc::clone(&self.reach),
-            catching_up: Arc::clone(&self.catching_up),
-            faults: Arc::clone(&self.faults),
+            reachability: Arc::clone(&self.reachability),
+            catch_up: Arc::clone(&self.catch_up),
+            fatal_errors: Arc::clone(&self.fatal_errors),
         };
-        Network { peer, purpose, heartbeats: None, snapshot: None }
+        PeerNetwork { peer, purpose, heartbeats: None, snapshot: None }
     }
 }
 
 impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
-    type Network = Network;
+    type Network = PeerNetwork;
 
-    async fn new_client(&mut self, target: u64, node: &PeerNode) -> Network {
-        self.network(target, node, Purpose::Append)
+    async fn new_client(&mut self, target: u64, node: &PeerNode) -> PeerNetwork {
+        self.create_network(target, node, ChannelPurpose::Append)
     }
 
-    async fn new_heartbeat_client(&mut self, target: u64, node: &PeerNode) -> Network {
-        self.network(target, node, Purpose::Heartbeat)
+    async fn new_heartbeat_client(&mut self, target: u64, node: &PeerNode) -> PeerNetwork {
+        self.create_network(target, node, ChannelPurpose::Heartbeat)
     }
 
-    async fn new_snapshot_client(&mut self, target: u64, node: &PeerNode) -> Network {
-        self.network(target, node, Purpose::Snapshot)
+    async fn new_snapshot_client(&mut self, target: u64, node: &PeerNode) -> PeerNetwork {
+        self.create_network(target, node, ChannelPurpose::Snapshot)
     }
 }
 
 /// Delay between attempts to reach a peer that is down. It is shorter than the heartbeat interval, so that a peer that
 /// returns is found immediately.
-const REFUSED_PAUSE: Duration = Duration::from_millis(80);
+const RECONNECT_DELAY: Duration = Duration::from_millis(80);
 
 /// The timeout for opening a stream. openraft suggests less than a heartbeat interval, which is too short over a long
 /// distance: the stream would never open.
-const OPENS: Duration = Duration::from_secs(2);
+const STREAM_OPEN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A client for one peer and one purpose.
-pub(crate) struct Network {
-    peer: Peer,
-    purpose: Purpose,
+pub(crate) struct PeerNetwork {
+    peer: RemotePeer,
+    purpose: ChannelPurpose,
     /// The stream of the previous heartbeat, if that heartbeat got a response.
     heartbeats: Option<HeartbeatStream>,
     snapshot: Option<SnapshotTransfer>,
@@ -116,61 +116,61 @@ struct SnapshotTransfer {
 }
 
 /// The connection to a peer, and the shared state that tracks that peer.
-struct Peer {
+struct RemotePeer {
     from: u64,
     target: u64,
     cluster_id: String,
     client: PeerClient<Channel>,
-    failures: Arc<PeerFailures>,
+    failures: Arc<PeerFailureCounter>,
     env: SharedEnv,
-    gate: Arc<Gate>,
-    replicated: Replicated,
+    gate: Arc<PeerGate>,
+    replication: ReplicationTracker,
     acks: Arc<HeartbeatAcks>,
-    reach: Arc<Reach>,
-    catching_up: Arc<CatchingUp>,
-    faults: Arc<Faults>,
+    reachability: Arc<Reachability>,
+    catch_up: Arc<CatchUpTracker>,
+    fatal_errors: Arc<FatalErrorSink>,
 }
 
 type RpcError = RPCError<TypeConfig>;
-type HeartbeatStream = Line<proto::HeartbeatRequest, proto::HeartbeatResponse>;
+type HeartbeatStream = CallStream<proto::HeartbeatRequest, proto::HeartbeatResponse>;
 
-fn append_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::AppendRequest {
+fn append_to_proto(request: &AppendEntriesRequest<TypeConfig>) -> proto::AppendRequest {
     proto::AppendRequest {
-        vote: Some(vote_to(&request.vote)),
-        previous: request.prev_log_id.as_ref().map(log_id_to),
-        entries: request.entries.iter().map(record_to).collect(),
-        committed: request.leader_commit.as_ref().map(log_id_to),
+        vote: Some(vote_to_proto(&request.vote)),
+        previous: request.prev_log_id.as_ref().map(log_id_to_proto),
+        entries: request.entries.iter().map(entry_to_proto).collect(),
+        committed: request.leader_commit.as_ref().map(log_id_to_proto),
     }
 }
 
-fn append_result(response: proto::AppendResponse) -> io::Result<AppendResult<TypeConfig>> {
+fn append_result_from_proto(response: proto::AppendResponse) -> io::Result<AppendResult<TypeConfig>> {
     use append_response::Result as Answer;
     Ok(match response.result.ok_or_else(|| malformed("append response"))? {
-        Answer::Matched(matched) => Ok(optional_log_id_from(matched.log_id)?),
+        Answer::Matched(matched) => Ok(optional_log_id_from_proto(matched.log_id)?),
         // The protocol has no hint about the follower's log, so openraft finds the last common entry by binary search.
-        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from(log_id)?, hint: None }),
-        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from(Some(vote))?)),
+        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None }),
+        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
     })
 }
 
-fn network(error: &io::Error) -> RpcError {
+fn network_error(error: &io::Error) -> RpcError {
     RPCError::Network(NetworkError::new(error))
 }
 
-impl Peer {
-    fn failed(&self, kind: RPCTypes, status: &tonic::Status) -> RpcError {
-        self.failures.count(self.target, kind_name(kind));
+impl RemotePeer {
+    fn record_failure(&self, kind: RPCTypes, status: &tonic::Status) -> RpcError {
+        self.failures.record(self.target, kind_name(kind));
         match status.code() {
             // An unreachable peer triggers a backoff; every other failure is retried soon.
             tonic::Code::Unavailable | tonic::Code::Unimplemented | tonic::Code::PermissionDenied => {
                 RPCError::Unreachable(Unreachable::new(status))
             }
-            tonic::Code::DeadlineExceeded => self.timeout(kind, Duration::ZERO),
+            tonic::Code::DeadlineExceeded => self.timeout_error(kind, Duration::ZERO),
             _ => RPCError::Network(NetworkError::new(status)),
         }
     }
 
-    fn timeout(&self, action: RPCTypes, timeout: Duration) -> RpcError {
+    fn timeout_error(&self, action: RPCTypes, timeout: Duration) -> RpcError {
         RPCError::Timeout(Timeout { action, id: self.from, target: self.target, timeout })
     }
 
@@ -178,51 +178,51 @@ impl Peer {
     async fn call<T>(
         &self,
         kind: RPCTypes,
-        limit: Duration,
+        timeout: Duration,
         call: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     ) -> Result<T, RpcError> {
-        match tokio::time::timeout(limit, call).await {
+        match tokio::time::timeout(timeout, call).await {
             Ok(Ok(response)) => Ok(response.into_inner()),
-            Ok(Err(status)) => Err(self.failed(kind, &status)),
+            Ok(Err(status)) => Err(self.record_failure(kind, &status)),
             Err(_) => {
-                self.failures.count(self.target, kind_name(kind));
-                Err(self.timeout(kind, limit))
+                self.failures.record(self.target, kind_name(kind));
+                Err(self.timeout_error(kind, timeout))
             }
         }
     }
 
     /// Opens a stream. A peer that announces less than it has acknowledged to this leader is rejected from then on, and
     /// openraft sees none of its responses (store.md 15).
-    async fn open<A>(
+    async fn open_stream<A>(
         &self,
         call: impl Future<Output = Result<tonic::Response<tonic::Streaming<A>>, tonic::Status>>,
     ) -> Result<tonic::Streaming<A>, RpcError> {
-        self.gate.check_target(self.target).map_err(|status| self.failed(RPCTypes::AppendEntries, &status))?;
+        self.gate.check_target(self.target).map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))?;
         // Read before the call, because the announcement may or may not include what the peer acknowledges in the
         // meantime.
-        let had = self.replicated.to(self.target);
+        let had = self.replication.acknowledged_by(self.target);
         let announced = async move {
             let response = call.await?;
             let announced =
-                Announced::read(response.metadata()).map_err(|error| tonic::Status::internal(error.to_string()))?;
+                LogAnnouncement::read(response.metadata()).map_err(|error| tonic::Status::internal(error.to_string()))?;
             Ok(tonic::Response::new((response.into_inner(), announced)))
         };
-        let (answers, announced) = self.call(RPCTypes::AppendEntries, OPENS, announced).await?;
-        if let Some(had) = had.filter(|had| announced.lacks(had)) {
+        let (responses, announced) = self.call(RPCTypes::AppendEntries, STREAM_OPEN_TIMEOUT, announced).await?;
+        if let Some(had) = had.filter(|had| announced.has_lost(had)) {
             tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost log entries that it had acknowledged; rejecting it");
-            self.gate.refuse_behind(self.target);
-            self.gate.check_target(self.target).map_err(|status| self.failed(RPCTypes::AppendEntries, &status))?;
+            self.gate.reject_as_behind(self.target);
+            self.gate.check_target(self.target).map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))?;
         }
-        Ok(answers)
+        Ok(responses)
     }
 
     /// Completes when the peer acknowledges another append, but only under the mutant that mistakes this for a
     /// heartbeat response.
     async fn mutant_append_ack(&self) {
-        if !Mutant::ConfirmedByAppends.lives() {
+        if !Mutant::ConfirmedByAppends.is_active() {
             return std::future::pending().await;
         }
-        let matched = || self.replicated.to(self.target).map(|acknowledged| acknowledged.last);
+        let matched = || self.replication.acknowledged_by(self.target).map(|acknowledged| acknowledged.last);
         let before = matched();
         while matched() <= before {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -234,38 +234,38 @@ impl Peer {
     /// earlier response.
     async fn exchange_heartbeat(
         &self,
-        line: Option<HeartbeatStream>,
+        stream: Option<HeartbeatStream>,
         request: proto::HeartbeatRequest,
     ) -> Result<(proto::HeartbeatResponse, HeartbeatStream), RpcError> {
-        if let Some(line) = line
-            && let Ok(answered) = line.ask(request).await
+        if let Some(stream) = stream
+            && let Ok(exchange) = stream.call(request).await
         {
-            return Ok(answered);
+            return Ok(exchange);
         }
         // There is no stream yet, or its peer is gone, or it ended with an error.
         let mut client = self.client.clone();
-        let line = Line::open(async |requests| {
+        let stream = CallStream::open(async |requests| {
             let call = async move { client.heartbeat(requests).await };
-            let opened = self.open(call).await;
+            let opened = self.open_stream(call).await;
             if opened.is_err() {
                 // openraft has no backoff for heartbeats, and every read triggers one.
-                tokio::time::sleep(REFUSED_PAUSE).await;
+                tokio::time::sleep(RECONNECT_DELAY).await;
             }
             opened
         });
-        line.await?.ask(request).await.map_err(|status| self.failed(RPCTypes::AppendEntries, &status))
+        stream.await?.call(request).await.map_err(|status| self.record_failure(RPCTypes::AppendEntries, &status))
     }
 
     fn start_snapshot(&self, vote: Vote, snapshot: Snapshot) -> SnapshotTransfer {
         let (node, last, env) = (self.target, snapshot.meta.last_log_id, self.env.clone());
-        let (index, since) = (last.map_or(0, |last| last.index), env.boot());
+        let (index, started_at) = (last.map_or(0, |last| last.index), env.boot_time());
         tracing::info!(node, index, "sending a snapshot");
-        let retention = self.catching_up.start_transfer(node, index);
-        let (client, faults) = (self.client.clone(), Arc::clone(&self.faults));
-        let sending = snapshots::send(client, vote, snapshot, self.cluster_id.clone(), env.clone(), faults);
+        let retention = self.catch_up.start_transfer(node, index);
+        let (client, fatal_errors) = (self.client.clone(), Arc::clone(&self.fatal_errors));
+        let sending = snapshots::send(client, vote, snapshot, self.cluster_id.clone(), env.clone(), fatal_errors);
         let task = tokio::spawn(async move {
             let sent = sending.await;
-            let took_ms = env.boot().saturating_sub(since).as_millis();
+            let took_ms = env.boot_time().saturating_sub(started_at).as_millis();
             match &sent {
                 Ok(_) => tracing::info!(node, index, took_ms, "a snapshot was installed"),
                 Err(status) => {
@@ -277,26 +277,26 @@ impl Peer {
         SnapshotTransfer { last, task: AbortOnDropHandle::new(task), retention }
     }
 
-    async fn ask_vote(
+    async fn request_vote(
         &self,
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
-        pre: bool,
+        is_pre_vote: bool,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let request = proto::VoteRequest {
-            vote: Some(vote_to(&rpc.vote)),
-            last: rpc.last_log_id.as_ref().map(log_id_to),
+            vote: Some(vote_to_proto(&rpc.vote)),
+            last: rpc.last_log_id.as_ref().map(log_id_to_proto),
             leadership_transfer: rpc.leadership_transfer_from.is_some(),
-            transfer_from: rpc.leadership_transfer_from.as_ref().map(vote_to),
+            transfer_from: rpc.leadership_transfer_from.as_ref().map(vote_to_proto),
         };
         let mut client = self.client.clone();
-        let call = async move { if pre { client.pre_vote(request).await } else { client.vote(request).await } };
-        let answer = self.call(RPCTypes::Vote, option.soft_ttl(), call).await?;
+        let call = async move { if is_pre_vote { client.pre_vote(request).await } else { client.vote(request).await } };
+        let response = self.call(RPCTypes::Vote, option.soft_ttl(), call).await?;
         let parse = || -> io::Result<VoteResponse<TypeConfig>> {
-            let last = optional_log_id_from(answer.last)?;
-            Ok(VoteResponse::new(vote_from(answer.vote)?, last, answer.granted))
+            let last = optional_log_id_from_proto(response.last)?;
+            Ok(VoteResponse::new(vote_from_proto(response.vote)?, last, response.granted))
         };
-        parse().map_err(|error| network(&error))
+        parse().map_err(|error| network_error(&error))
     }
 }
 
@@ -310,33 +310,33 @@ const fn kind_name(kind: RPCTypes) -> &'static str {
     }
 }
 
-impl Network {
+impl PeerNetwork {
     /// Sends a heartbeat and records its acknowledgement.
     async fn send_heartbeat(
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
     ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let peer = &self.peer;
-        peer.gate.check_target(peer.target).map_err(|status| peer.failed(RPCTypes::AppendEntries, &status))?;
+        peer.gate.check_target(peer.target).map_err(|status| peer.record_failure(RPCTypes::AppendEntries, &status))?;
         let sent = peer.acks.register(request.vote.leader_id);
         let response = tokio::select! {
             biased;
-            exchanged = peer.exchange_heartbeat(self.heartbeats.take(), heartbeat::request_to(&request)) => {
+            exchanged = peer.exchange_heartbeat(self.heartbeats.take(), heartbeat::request_to_proto(&request)) => {
                 let (response, stream) = exchanged?;
                 self.heartbeats = Some(stream);
                 response
             }
-            () = peer.mutant_append_ack() => heartbeat::response_to(&Ok(None)),
+            () = peer.mutant_append_ack() => heartbeat::response_to_proto(&Ok(None)),
         };
         if heartbeat::accepts_leader(&response) {
             peer.acks.acknowledge(peer.target, sent);
         }
-        peer.reach.told(peer.target, peer.env.boot(), response.unreached);
-        heartbeat::result_from(response).map_err(|error| network(&error))
+        peer.reachability.record_follower_report(peer.target, peer.env.boot_time(), response.unreached);
+        heartbeat::result_from_proto(response).map_err(|error| network_error(&error))
     }
 }
 
-impl RaftNetworkV2<TypeConfig> for Network {
+impl RaftNetworkV2<TypeConfig> for PeerNetwork {
     type SnapshotData = SnapshotSource;
 
     async fn append_entries(
@@ -345,7 +345,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
         option: RPCOption,
     ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let mut stream = self.stream_append(futures::stream::iter([rpc]), option).await?;
-        stream.next().await.ok_or_else(|| network(&malformed("append stream: no response")))?
+        stream.next().await.ok_or_else(|| network_error(&malformed("append stream: no response")))?
     }
 
     fn stream_append<S>(
@@ -357,18 +357,18 @@ impl RaftNetworkV2<TypeConfig> for Network {
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + openraft::OptionalSend + Unpin + 'static,
     {
         Box::pin(async move {
-            if self.purpose == Purpose::Heartbeat {
+            if self.purpose == ChannelPurpose::Heartbeat {
                 let mut input = input;
                 let Some(request) = input.next().await else { return Ok(futures::stream::empty().boxed()) };
                 return Ok(futures::stream::once(async move { self.send_heartbeat(request).await }).boxed());
             }
             let peer = &self.peer;
-            let requests = overtaken(input, peer.target).map(|request| append_to(&request));
+            let requests = coalesce_commits(input, peer.target).map(|request| append_to_proto(&request));
             let mut client = peer.client.clone();
-            let answers = peer.open(async move { client.append(keep_alive::request(requests)).await }).await?;
-            let results = keep_alive::remove(answers).map(move |answer| match answer {
-                Ok(answer) => append_result(answer).map_err(|error| network(&error)),
-                Err(status) => Err(peer.failed(RPCTypes::AppendEntries, &status)),
+            let responses = peer.open_stream(async move { client.append(keep_alive::build_request(requests)).await }).await?;
+            let results = keep_alive::remove(responses).map(move |response| match response {
+                Ok(response) => append_result_from_proto(response).map_err(|error| network_error(&error)),
+                Err(status) => Err(peer.record_failure(RPCTypes::AppendEntries, &status)),
             });
             Ok(results.boxed())
         })
@@ -379,7 +379,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        self.peer.ask_vote(rpc, option, false).await
+        self.peer.request_vote(rpc, option, false).await
     }
 
     async fn pre_vote(
@@ -387,7 +387,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
         rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        self.peer.ask_vote(rpc, option, true).await
+        self.peer.request_vote(rpc, option, true).await
     }
 
     async fn full_snapshot(
@@ -398,9 +398,9 @@ impl RaftNetworkV2<TypeConfig> for Network {
         _: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         let peer = &self.peer;
-        let failed = |status: tonic::Status| peer.failed(RPCTypes::InstallSnapshot, &status);
+        let to_error = |status: tonic::Status| peer.record_failure(RPCTypes::InstallSnapshot, &status);
         let running = self.snapshot.take().filter(|transfer| transfer.last == snapshot.meta.last_log_id);
-        peer.gate.check_target(peer.target).map_err(failed)?;
+        peer.gate.check_target(peer.target).map_err(to_error)?;
         let transfer = self.snapshot.insert(running.unwrap_or_else(|| peer.start_snapshot(vote, snapshot)));
         let joined = tokio::select! {
             biased;
@@ -408,7 +408,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
             joined = &mut transfer.task => joined,
         };
         let finished = self.snapshot.take();
-        let vote = joined.unwrap_or_else(|error| Err(tonic::Status::internal(error.to_string()))).map_err(failed)?;
+        let vote = joined.unwrap_or_else(|error| Err(tonic::Status::internal(error.to_string()))).map_err(to_error)?;
         if let Some(transfer) = finished {
             transfer.retention.complete();
         }
@@ -418,7 +418,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
     /// Only snapshots are retried with openraft's growing delays: a follower that has returned may be needed for the
     /// next commit.
     fn backoff(&self) -> Option<Backoff> {
-        (self.purpose != Purpose::Snapshot).then(|| Backoff::new(std::iter::repeat(REFUSED_PAUSE)))
+        (self.purpose != ChannelPurpose::Snapshot).then(|| Backoff::new(std::iter::repeat(RECONNECT_DELAY)))
     }
 
     async fn transfer_leader(
@@ -427,28 +427,28 @@ impl RaftNetworkV2<TypeConfig> for Network {
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
         let request = proto::TransferRequest {
-            from: Some(vote_to(req.from_leader())),
+            from: Some(vote_to_proto(req.from_leader())),
             to: *req.to_node_id(),
-            last: req.last_log_id().map(log_id_to),
+            last: req.last_log_id().map(log_id_to_proto),
         };
         let mut client = self.peer.client.clone();
         let call = client.transfer(request);
-        let answer = self.peer.call(RPCTypes::TransferLeader, option.soft_ttl(), call).await?;
-        transfer_result(answer).map_err(|error| network(&error))
+        let response = self.peer.call(RPCTypes::TransferLeader, option.soft_ttl(), call).await?;
+        transfer_result_from_proto(response).map_err(|error| network_error(&error))
     }
 }
 
-fn transfer_result(answer: proto::TransferResponse) -> io::Result<TransferLeaderResponse<TypeConfig>> {
+fn transfer_result_from_proto(response: proto::TransferResponse) -> io::Result<TransferLeaderResponse<TypeConfig>> {
     use transfer_response::Result as Answer;
-    Ok(match answer.result.ok_or_else(|| malformed("transfer response"))? {
+    Ok(match response.result.ok_or_else(|| malformed("transfer response"))? {
         Answer::Done(_) => Ok(()),
         Answer::VoteChanged(changed) => Err(TransferLeaderError::VoteChanged {
-            expected: vote_from(changed.expected)?,
-            actual: vote_from(changed.actual)?,
+            expected: vote_from_proto(changed.expected)?,
+            actual: vote_from_proto(changed.actual)?,
         }),
         Answer::NotFlushed(ids) => Err(TransferLeaderError::LogNotFlushed {
-            expected: optional_log_id_from(ids.expected)?,
-            actual: optional_log_id_from(ids.actual)?,
+            expected: optional_log_id_from_proto(ids.expected)?,
+            actual: optional_log_id_from_proto(ids.actual)?,
         }),
     })
 }

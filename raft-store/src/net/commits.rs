@@ -16,31 +16,31 @@ use tokio::time::{Instant, timeout_at};
 use crate::types::{Entry, LogId, TypeConfig};
 
 /// Maximum delay of a commit notification to a follower that is not waiting for it.
-const LATER: Duration = Duration::from_millis(2);
+const MAX_COMMIT_DELAY: Duration = Duration::from_millis(2);
 
-type Request = AppendEntriesRequest<TypeConfig>;
+type AppendRequest = AppendEntriesRequest<TypeConfig>;
 
 /// Decodes only the origin of a transaction in the log. Other fields are skipped.
 #[derive(Clone, PartialEq, Message)]
-struct Came {
+struct TransactionOrigin {
     #[prost(uint64, tag = "15")]
     origin: u64,
 }
 
 /// Returns whether a member may be waiting for the commit of an entry.
-fn awaits(member: u64, entry: &Entry) -> bool {
+fn may_await_commit(member: u64, entry: &Entry) -> bool {
     match &entry.payload {
-        EntryPayload::Normal(proposal) => Came::decode(&proposal.0[..]).is_ok_and(|came| came.origin == member),
+        EntryPayload::Normal(proposal) => TransactionOrigin::decode(&proposal.0[..]).is_ok_and(|transaction| transaction.origin == member),
         EntryPayload::Blank | EntryPayload::Membership(_) => true,
     }
 }
 
-fn index(log_id: Option<&LogId>) -> u64 {
+fn index_or_zero(log_id: Option<&LogId>) -> u64 {
     log_id.map_or(0, |log_id| log_id.index)
 }
 
 /// Tracks the requests sent to a member on one stream.
-struct Sent {
+struct StreamProgress {
     member: u64,
     /// The last entry whose commit the member may be waiting for. It is unknown before the first request.
     awaited: Option<u64>,
@@ -48,37 +48,37 @@ struct Sent {
     committed: u64,
 }
 
-impl Sent {
-    fn may_wait(&self, request: &Request) -> bool {
+impl StreamProgress {
+    fn can_delay(&self, request: &AppendRequest) -> bool {
         request.entries.is_empty() && self.awaited.is_some_and(|awaited| awaited <= self.committed)
     }
 
-    fn note(&mut self, request: &Request) {
+    fn record(&mut self, request: &AppendRequest) {
         // The entries sent on an earlier stream are unknown, so any of them may be awaited.
-        let awaited = self.awaited.unwrap_or_else(|| index(request.prev_log_id.as_ref()));
-        let last = request.entries.iter().rev().find(|entry| awaits(self.member, entry));
+        let awaited = self.awaited.unwrap_or_else(|| index_or_zero(request.prev_log_id.as_ref()));
+        let last = request.entries.iter().rev().find(|entry| may_await_commit(self.member, entry));
         self.awaited = Some(last.map_or(awaited, |entry| entry.log_id.index));
-        self.committed = self.committed.max(index(request.leader_commit.as_ref()));
+        self.committed = self.committed.max(index_or_zero(request.leader_commit.as_ref()));
     }
 }
 
 /// Returns the requests for a member, omitting commit-only requests that the next request supersedes before the member
 /// needs them.
-pub(super) fn overtaken<S>(requests: S, member: u64) -> impl Stream<Item = Request> + Send + 'static
+pub(super) fn coalesce_commits<S>(requests: S, member: u64) -> impl Stream<Item = AppendRequest> + Send + 'static
 where
-    S: Stream<Item = Request> + Send + Unpin + 'static,
+    S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
-    let sent = Sent { member, awaited: None, committed: 0 };
-    unfold((requests.fuse(), sent), |(mut requests, mut sent)| async move {
+    let progress = StreamProgress { member, awaited: None, committed: 0 };
+    unfold((requests.fuse(), progress), |(mut requests, mut progress)| async move {
         let mut request = requests.next().await?;
-        let until = Instant::now() + LATER;
-        while sent.may_wait(&request) {
+        let deadline = Instant::now() + MAX_COMMIT_DELAY;
+        while progress.can_delay(&request) {
             // Each request includes all the commit information of the previous one.
-            let Ok(Some(next)) = timeout_at(until, requests.next()).await else { break };
+            let Ok(Some(next)) = timeout_at(deadline, requests.next()).await else { break };
             request = next;
         }
-        sent.note(&request);
-        Some((request, (requests, sent)))
+        progress.record(&request);
+        Some((request, (requests, progress)))
     })
 }
 
@@ -100,12 +100,12 @@ mod tests {
     }
 
     /// Builds a request with entries after `previous` that originated at the given nodes.
-    fn request(previous: u64, origins: &[u64], committed: u64) -> Request {
+    fn request(previous: u64, origins: &[u64], committed: u64) -> AppendRequest {
         let entry = |(index, origin): (u64, &u64)| {
-            let entry = wire::Entry { attempt: vec![7; 16], origin: *origin, ..wire::Entry::default() };
+            let entry = wire::TxEntry { attempt: vec![7; 16], origin: *origin, ..wire::TxEntry::default() };
             Entry { log_id: id(index), payload: EntryPayload::Normal(Proposal(entry.encode_to_vec().into())) }
         };
-        Request {
+        AppendRequest {
             vote: Vote::new_committed(1, 1),
             prev_log_id: Some(id(previous)),
             entries: (previous + 1..).zip(origins).map(entry).collect(),
@@ -114,42 +114,42 @@ mod tests {
     }
 
     /// Returns the previous index, number of entries and commit index of each request that is sent.
-    async fn sent(requests: Vec<Request>) -> Vec<(u64, usize, u64)> {
-        let told = |request: Request| {
-            let (previous, committed) = (index(request.prev_log_id.as_ref()), index(request.leader_commit.as_ref()));
+    async fn coalesced_requests(requests: Vec<AppendRequest>) -> Vec<(u64, usize, u64)> {
+        let output = |request: AppendRequest| {
+            let (previous, committed) = (index_or_zero(request.prev_log_id.as_ref()), index_or_zero(request.leader_commit.as_ref()));
             (previous, request.entries.len(), committed)
         };
-        overtaken(iter(requests), MEMBER).map(told).collect().await
+        coalesce_commits(iter(requests), MEMBER).map(output).collect().await
     }
 
     #[tokio::test]
-    async fn a_commit_that_nobody_there_waits_for_comes_with_the_next_entries() {
-        let all = vec![request(4, &[], 4), request(4, &[3], 4), request(5, &[], 5), request(5, &[3], 5)];
-        assert_eq!(sent(all).await, [(4, 0, 4), (4, 1, 4), (5, 1, 5)]);
+    async fn unawaited_commit_is_sent_with_the_next_entries() {
+        let requests = vec![request(4, &[], 4), request(4, &[3], 4), request(5, &[], 5), request(5, &[3], 5)];
+        assert_eq!(coalesced_requests(requests).await, [(4, 0, 4), (4, 1, 4), (5, 1, 5)]);
     }
 
     #[tokio::test]
-    async fn a_commit_that_somebody_there_waits_for_is_told_at_once() {
-        let all = vec![request(4, &[MEMBER, 3], 4), request(6, &[], 5), request(6, &[], 6), request(6, &[3], 6)];
-        assert_eq!(sent(all).await, [(4, 2, 4), (6, 0, 5), (6, 1, 6)]);
+    async fn awaited_commit_is_sent_immediately() {
+        let requests = vec![request(4, &[MEMBER, 3], 4), request(6, &[], 5), request(6, &[], 6), request(6, &[3], 6)];
+        assert_eq!(coalesced_requests(requests).await, [(4, 2, 4), (6, 0, 5), (6, 1, 6)]);
     }
 
     #[tokio::test]
-    async fn what_an_earlier_stream_sent_may_be_waited_for() {
-        let all =
+    async fn entries_from_an_earlier_stream_count_as_awaited() {
+        let requests =
             vec![request(9, &[], 7), request(9, &[], 8), request(9, &[], 9), request(9, &[], 10), request(9, &[], 11)];
-        assert_eq!(sent(all).await, [(9, 0, 7), (9, 0, 8), (9, 0, 9), (9, 0, 11)]);
+        assert_eq!(coalesced_requests(requests).await, [(9, 0, 7), (9, 0, 8), (9, 0, 9), (9, 0, 11)]);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_commit_without_anything_after_it_is_told_a_moment_later() {
+    async fn trailing_commit_is_sent_after_a_short_delay() {
         let (sender, requests) = unbounded_channel();
-        let mut told = Box::pin(overtaken(UnboundedReceiverStream::new(requests), MEMBER));
+        let mut output = Box::pin(coalesce_commits(UnboundedReceiverStream::new(requests), MEMBER));
         sender.send(request(4, &[3], 4)).unwrap();
-        told.next().await.unwrap();
+        output.next().await.unwrap();
         sender.send(request(5, &[], 5)).unwrap();
         let asked = Instant::now();
-        assert_eq!(told.next().await.unwrap().leader_commit, Some(id(5)));
-        assert_eq!(asked.elapsed(), LATER);
+        assert_eq!(output.next().await.unwrap().leader_commit, Some(id(5)));
+        assert_eq!(asked.elapsed(), MAX_COMMIT_DELAY);
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use arc_swap::ArcSwap;
 
 #[derive(Debug, Default)]
-struct Known {
+struct RemovedNodes {
     /// The IDs of removed nodes.
     removed: BTreeSet<u64>,
 }
@@ -15,27 +15,27 @@ struct Known {
 /// A node that is not in this replica's membership may be a member that joined after the last entry applied here, so
 /// only IDs that are known to be removed are rejected. IDs are never reused.
 #[derive(Debug, Default)]
-pub(crate) struct Gate {
-    known: ArcSwap<Known>,
+pub(crate) struct PeerGate {
+    removed_nodes: ArcSwap<RemovedNodes>,
     /// Nodes that this node, as the leader, found to have lost acknowledged entries.
     behind: ArcSwap<BTreeSet<u64>>,
     /// Removed nodes whose call has been logged. A removed node that is still running calls many times a second.
     logged: parking_lot::Mutex<BTreeSet<u64>>,
 }
 
-impl Gate {
+impl PeerGate {
     /// Replaces the set of removed nodes.
     pub(crate) fn set_removed(&self, removed: BTreeSet<u64>) {
-        self.known.store(std::sync::Arc::new(Known { removed }));
+        self.removed_nodes.store(std::sync::Arc::new(RemovedNodes { removed }));
     }
 
     /// Returns whether the node may call this node.
-    pub(crate) fn admits(&self, node: u64) -> bool {
-        !self.known.load().removed.contains(&node) && !self.is_behind(node)
+    pub(crate) fn is_admitted(&self, node: u64) -> bool {
+        !self.removed_nodes.load().removed.contains(&node) && !self.is_behind(node)
     }
 
     /// Rejects a node from now on, because its log has lost entries that it had acknowledged (store.md 15).
-    pub(crate) fn refuse_behind(&self, node: u64) {
+    pub(crate) fn reject_as_behind(&self, node: u64) {
         self.behind.rcu(|behind| {
             let mut behind = BTreeSet::clone(behind);
             behind.insert(node);
@@ -51,36 +51,36 @@ impl Gate {
     /// Checks whether Raft may send to the node. It may send to a removed node, because a majority may need that node
     /// until its removal is committed.
     pub(crate) fn check_target(&self, node: u64) -> Result<(), tonic::Status> {
-        if self.is_behind(node) { Err(tonic::Status::permission_denied(BEHIND)) } else { Ok(()) }
+        if self.is_behind(node) { Err(tonic::Status::permission_denied(BEHIND_MESSAGE)) } else { Ok(()) }
     }
 
     /// Checks whether the node may call this node, and returns the gRPC status to send if not.
     pub(crate) fn check(&self, node: u64) -> Result<(), tonic::Status> {
-        if self.admits(node) {
+        if self.is_admitted(node) {
             return Ok(());
         }
         self.check_target(node)?;
         if self.logged.lock().insert(node) {
             tracing::warn!(node, "rejected a call from a removed node");
         }
-        Err(tonic::Status::permission_denied(REMOVED))
+        Err(tonic::Status::permission_denied(REMOVED_MESSAGE))
     }
 }
 
 /// The error message for a removed node. The text is part of the protocol.
-const REMOVED: &str = "this node was removed from the cluster";
+const REMOVED_MESSAGE: &str = "this node was removed from the cluster";
 
 /// The error message for a node that has lost acknowledged entries. The text is part of the protocol.
-const BEHIND: &str = "this node has lost what it had acknowledged: it must join again as a new node";
+const BEHIND_MESSAGE: &str = "this node has lost what it had acknowledged: it must join again as a new node";
 
 /// Returns whether a peer rejected a call because this node has lost acknowledged entries.
-pub(crate) fn says_behind(status: &tonic::Status) -> bool {
-    status.code() == tonic::Code::PermissionDenied && status.message() == BEHIND
+pub(crate) fn is_behind_status(status: &tonic::Status) -> bool {
+    status.code() == tonic::Code::PermissionDenied && status.message() == BEHIND_MESSAGE
 }
 
 /// Returns whether a peer rejected a call because this node was removed.
-pub(crate) fn says_removed(status: &tonic::Status) -> bool {
-    status.code() == tonic::Code::PermissionDenied && status.message() == REMOVED
+pub(crate) fn is_removed_status(status: &tonic::Status) -> bool {
+    status.code() == tonic::Code::PermissionDenied && status.message() == REMOVED_MESSAGE
 }
 
 #[cfg(test)]
@@ -88,15 +88,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn removed_nodes_and_nodes_that_lost_data_are_told_so_and_no_other() {
-        let gate = Gate::default();
+    fn only_removed_nodes_and_nodes_that_lost_data_are_rejected() {
+        let gate = PeerGate::default();
         gate.set_removed(BTreeSet::from([2]));
-        gate.refuse_behind(3);
+        gate.reject_as_behind(3);
         assert!(gate.check(1).is_ok());
-        assert!(says_removed(&gate.check(2).unwrap_err()) && !gate.is_behind(2));
-        assert!(says_behind(&gate.check(3).unwrap_err()));
-        assert!(gate.check_target(2).is_ok() && says_behind(&gate.check_target(3).unwrap_err()));
+        assert!(is_removed_status(&gate.check(2).unwrap_err()) && !gate.is_behind(2));
+        assert!(is_behind_status(&gate.check(3).unwrap_err()));
+        assert!(gate.check_target(2).is_ok() && is_behind_status(&gate.check_target(3).unwrap_err()));
         gate.set_removed(BTreeSet::new());
-        assert!(!gate.admits(3));
+        assert!(!gate.is_admitted(3));
     }
 }

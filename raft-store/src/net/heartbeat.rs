@@ -1,4 +1,4 @@
-//! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndex` waits
+//! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndexClient` waits
 //! for a quorum of them.
 //!
 //! A response acknowledges no entry, so it does not wait for recent appends to be synced (docs/adr/0029).
@@ -9,36 +9,36 @@ use openraft::errors::RaftError;
 use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use raft_store_core::Mutant;
 
-use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, vote_from, vote_to};
+use crate::convert::{log_id_from_proto, log_id_to_proto, malformed, optional_log_id_from_proto, vote_from_proto, vote_to_proto};
 use crate::machine::Raft;
 use crate::proto::{self, heartbeat_response::Result as Answer};
 use crate::types::TypeConfig;
 
-pub(crate) fn request_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::HeartbeatRequest {
+pub(crate) fn request_to_proto(request: &AppendEntriesRequest<TypeConfig>) -> proto::HeartbeatRequest {
     proto::HeartbeatRequest {
-        vote: Some(vote_to(&request.vote)),
-        previous: request.prev_log_id.as_ref().map(log_id_to),
-        committed: request.leader_commit.as_ref().map(log_id_to),
+        vote: Some(vote_to_proto(&request.vote)),
+        previous: request.prev_log_id.as_ref().map(log_id_to_proto),
+        committed: request.leader_commit.as_ref().map(log_id_to_proto),
     }
 }
 
 /// # Errors
 /// When the vote or a log ID is malformed.
-pub(crate) fn request_from(request: proto::HeartbeatRequest) -> io::Result<AppendEntriesRequest<TypeConfig>> {
+pub(crate) fn request_from_proto(request: proto::HeartbeatRequest) -> io::Result<AppendEntriesRequest<TypeConfig>> {
     Ok(AppendEntriesRequest {
-        vote: vote_from(request.vote)?,
-        prev_log_id: optional_log_id_from(request.previous)?,
+        vote: vote_from_proto(request.vote)?,
+        prev_log_id: optional_log_id_from_proto(request.previous)?,
         entries: Vec::new(),
-        leader_commit: optional_log_id_from(request.committed)?,
+        leader_commit: optional_log_id_from_proto(request.committed)?,
     })
 }
 
 /// Converts a response into openraft's result. An acknowledged heartbeat implies nothing about any entry.
-pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<AppendResult<TypeConfig>> {
+pub(super) fn result_from_proto(response: proto::HeartbeatResponse) -> io::Result<AppendResult<TypeConfig>> {
     Ok(match response.result.ok_or_else(|| malformed("heartbeat response"))? {
         Answer::Heard(_) => Ok(None),
-        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from(log_id)?, hint: None }),
-        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from(Some(vote))?)),
+        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from_proto(log_id)?, hint: None }),
+        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from_proto(Some(vote))?)),
     })
 }
 
@@ -47,11 +47,11 @@ pub(super) const fn accepts_leader(response: &proto::HeartbeatResponse) -> bool 
     matches!(response.result, Some(Answer::Heard(_) | Answer::Conflict(_)))
 }
 
-pub(super) fn response_to(result: &AppendResult<TypeConfig>) -> proto::HeartbeatResponse {
+pub(super) fn response_to_proto(result: &AppendResult<TypeConfig>) -> proto::HeartbeatResponse {
     let result = match result {
         Ok(_) => Answer::Heard(proto::Blank {}),
-        Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to(log_id)),
-        Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to(vote)),
+        Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to_proto(log_id)),
+        Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to_proto(vote)),
     };
     proto::HeartbeatResponse { result: Some(result), unreached: false }
 }
@@ -61,10 +61,10 @@ pub(super) async fn receive(
     raft: &Raft,
     rpc: AppendEntriesRequest<TypeConfig>,
 ) -> Result<proto::HeartbeatResponse, RaftError<TypeConfig>> {
-    if Mutant::HeartbeatUnasked.lives() {
+    if Mutant::HeartbeatUnasked.is_active() {
         let raft = raft.clone();
         tokio::spawn(async move { drop(raft.append_entries(rpc).await) });
-        return Ok(response_to(&Ok(None)));
+        return Ok(response_to_proto(&Ok(None)));
     }
-    Ok(response_to(&raft.append_entries(rpc).await?))
+    Ok(response_to_proto(&raft.append_entries(rpc).await?))
 }

@@ -38,7 +38,7 @@ impl HeartbeatAcks {
     /// Records that `peer` knew no later leader when it received `heartbeat`.
     pub(super) fn acknowledge(&self, peer: u64, heartbeat: SentHeartbeat) {
         self.newest.send_modify(|newest| {
-            if newest.get(&peer).is_none_or(|known| known.number < heartbeat.number) {
+            if newest.get(&peer).is_none_or(|recorded| recorded.number < heartbeat.number) {
                 newest.insert(peer, heartbeat);
             }
         });
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn a_heartbeat_sent_before_the_read_does_not_confirm_it_however_late_the_response() {
+    fn heartbeat_sent_before_the_read_never_confirms_it() {
         let acks = HeartbeatAcks::default();
         let earlier = acks.register(leader(7));
         let first = acks.next_number();

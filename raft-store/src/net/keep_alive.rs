@@ -16,17 +16,17 @@ use crate::proto::AppendResponse;
 
 /// The request header with which a leader requests keep-alives. A leader running release 0.3 would reject them as
 /// malformed.
-const HEADER: &str = "woad-keep-alive";
+const KEEP_ALIVE_HEADER: &str = "woad-keep-alive";
 
 /// Builds a request that opens an append stream with keep-alives.
-pub(super) fn request<S>(appends: S) -> Request<S> {
+pub(super) fn build_request<S>(appends: S) -> Request<S> {
     let mut request = Request::new(appends);
-    request.metadata_mut().insert(HEADER, MetadataValue::from_static("1"));
+    request.metadata_mut().insert(KEEP_ALIVE_HEADER, MetadataValue::from_static("1"));
     request
 }
 
 pub(super) fn is_requested<S>(request: &Request<S>) -> bool {
-    request.metadata().contains_key(HEADER)
+    request.metadata().contains_key(KEEP_ALIVE_HEADER)
 }
 
 /// Inserts keep-alives into the pauses between responses.

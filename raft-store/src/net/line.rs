@@ -1,4 +1,4 @@
-//! A stream to a peer with one request in flight at a time. Frequent calls (heartbeats, `ReadIndex`) reuse it, because
+//! A stream to a peer with one request in flight at a time. Frequent calls (heartbeats, `ReadIndexClient`) reuse it, because
 //! opening a stream costs both ends more than the call itself.
 
 use tokio::sync::mpsc;
@@ -6,12 +6,12 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
 /// An open stream on which every request so far has received its response.
-pub(crate) struct Line<Q, A> {
+pub(crate) struct CallStream<Q, A> {
     requests: mpsc::Sender<Q>,
-    answers: Streaming<A>,
+    responses: Streaming<A>,
 }
 
-impl<Q: Send + 'static, A> Line<Q, A> {
+impl<Q: Send + 'static, A> CallStream<Q, A> {
     /// Opens a stream. `call` receives the stream of requests and returns the stream of responses.
     ///
     /// # Errors
@@ -20,8 +20,8 @@ impl<Q: Send + 'static, A> Line<Q, A> {
         call: impl AsyncFnOnce(ReceiverStream<Q>) -> Result<Streaming<A>, E>,
     ) -> Result<Self, E> {
         let (requests, receiver) = mpsc::channel(1);
-        let answers = call(ReceiverStream::new(receiver)).await?;
-        Ok(Self { requests, answers })
+        let responses = call(ReceiverStream::new(receiver)).await?;
+        Ok(Self { requests, responses })
     }
 
     /// Sends a request and returns the response together with the stream. If the response does not arrive or is not
@@ -29,10 +29,10 @@ impl<Q: Send + 'static, A> Line<Q, A> {
     ///
     /// # Errors
     /// When the stream has ended.
-    pub(crate) async fn ask(mut self, request: Q) -> Result<(A, Self), Status> {
-        let ended = || Status::unavailable("the stream has ended");
-        self.requests.send(request).await.map_err(|_| ended())?;
-        let answer = self.answers.message().await?.ok_or_else(ended)?;
-        Ok((answer, self))
+    pub(crate) async fn call(mut self, request: Q) -> Result<(A, Self), Status> {
+        let stream_ended = || Status::unavailable("the stream has ended");
+        self.requests.send(request).await.map_err(|_| stream_ended())?;
+        let response = self.responses.message().await?.ok_or_else(stream_ended)?;
+        Ok((response, self))
     }
 }

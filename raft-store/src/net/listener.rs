@@ -17,58 +17,58 @@ use tokio_util::sync::CancellationToken;
 use tonic::body::Body;
 use tonic::transport::server::Connected;
 
-use super::MESSAGE_LIMIT;
-use super::accept::{Doors, Held, accept};
+use super::MAX_MESSAGE_BYTES;
+use super::accept::{PeerLimiters, SlotGuard, accept};
 use super::server::PeerService;
-use super::trusting::Trusting;
-use crate::limits::STRANGER_BYTES;
+use super::trust_checked_stream::TrustCheckedStream;
+use crate::limits::MAX_ANONYMOUS_BYTES;
 use crate::proto::peer_server::PeerServer;
 use crate::trust::PeerTls;
 
 /// Maximum size of the request headers, in bytes.
-const HEADER_LIMIT: u32 = 16 * 1024;
+const MAX_HEADER_BYTES: u32 = 16 * 1024;
 /// Maximum number of concurrent calls on one connection.
-const STREAMS: u32 = 1024;
+const MAX_CONCURRENT_STREAMS: u32 = 1024;
 
 /// The caller of a connection: the node named in its certificate, or no node if it is anonymous.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct PeerInfo {
+pub(crate) struct CallerInfo {
     pub(crate) node: Option<u64>,
     /// The remote IP address; `None` if the connection is not over TCP.
-    pub(crate) from: Option<IpAddr>,
+    pub(crate) remote_ip: Option<IpAddr>,
 }
 
 /// An accepted connection with its authenticated caller.
-pub(crate) struct PeerStream<S> {
+pub(crate) struct InboundStream<S> {
     stream: S,
-    info: PeerInfo,
-    held: Option<Held>,
+    info: CallerInfo,
+    slot: Option<SlotGuard>,
 }
 
-impl<S> PeerStream<S> {
+impl<S> InboundStream<S> {
     /// Creates a connection that holds a limiter slot.
-    pub(super) const fn held(stream: S, info: PeerInfo, held: Held) -> Self {
-        Self { stream, info, held: Some(held) }
+    pub(super) const fn with_slot(stream: S, info: CallerInfo, slot: SlotGuard) -> Self {
+        Self { stream, info, slot: Some(slot) }
     }
 }
 
-impl<S> Connected for PeerStream<S> {
-    type ConnectInfo = PeerInfo;
-    fn connect_info(&self) -> PeerInfo {
+impl<S> Connected for InboundStream<S> {
+    type ConnectInfo = CallerInfo;
+    fn connect_info(&self) -> CallerInfo {
         self.info
     }
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for PeerStream<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for InboundStream<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        if let Some(held) = &mut self.held {
-            held.must_go(cx)?;
+        if let Some(slot) = &mut self.slot {
+            slot.check_evicted(cx)?;
         }
         Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for PeerStream<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for InboundStream<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, buf)
     }
@@ -91,20 +91,20 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for PeerStream<S> {
 }
 
 /// An accepted connection over TCP and TLS.
-pub(super) type TlsPeer = PeerStream<Trusting<TlsStream<TcpStream>>>;
+pub(super) type InboundTlsStream = InboundStream<TrustCheckedStream<TlsStream<TcpStream>>>;
 /// Maximum number of connections that are accepted but not yet served.
-const ACCEPTED: usize = 16;
+const ACCEPT_QUEUE_SIZE: usize = 16;
 
 /// Serves peers over mutual TLS until cancelled.
 pub(crate) async fn serve_tls(
     listener: TcpListener,
     tls: Arc<PeerTls>,
-    doors: Doors,
+    limiters: PeerLimiters,
     service: PeerService,
     stop: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
-    let (sender, receiver) = mpsc::channel::<io::Result<TlsPeer>>(ACCEPTED);
-    let acceptor = tokio::spawn(accept(listener, tls, doors, sender, stop.clone()));
+    let (sender, receiver) = mpsc::channel::<io::Result<InboundTlsStream>>(ACCEPT_QUEUE_SIZE);
+    let acceptor = tokio::spawn(accept(listener, tls, limiters, sender, stop.clone()));
     let result = serve(receiver, service, stop).await;
     acceptor.abort();
     result
@@ -113,14 +113,14 @@ pub(crate) async fn serve_tls(
 /// Serves peers whose connections are authenticated elsewhere, until cancelled.
 #[cfg(feature = "simulation")]
 pub(crate) async fn serve_plain(
-    mut incoming: Box<dyn crate::dial::Incoming>,
+    mut incoming: Box<dyn crate::dial::PeerAcceptor>,
     service: PeerService,
     stop: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
-    let (sender, receiver) = mpsc::channel(ACCEPTED);
+    let (sender, receiver) = mpsc::channel(ACCEPT_QUEUE_SIZE);
     let acceptor = tokio::spawn(async move {
         while let Ok((stream, node)) = incoming.accept().await {
-            let peer = PeerStream { stream, info: PeerInfo { node: Some(node), from: None }, held: None };
+            let peer = InboundStream { stream, info: CallerInfo { node: Some(node), remote_ip: None }, slot: None };
             if sender.send(Ok(peer)).await.is_err() {
                 return;
             }
@@ -132,34 +132,34 @@ pub(crate) async fn serve_plain(
 }
 
 async fn serve<S: AsyncRead + AsyncWrite + Send + Unpin + 'static>(
-    incoming: mpsc::Receiver<io::Result<PeerStream<S>>>,
+    incoming: mpsc::Receiver<io::Result<InboundStream<S>>>,
     service: PeerService,
     stop: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let server =
-        PeerServer::new(service).max_decoding_message_size(MESSAGE_LIMIT).max_encoding_message_size(MESSAGE_LIMIT);
+        PeerServer::new(service).max_decoding_message_size(MAX_MESSAGE_BYTES).max_encoding_message_size(MAX_MESSAGE_BYTES);
     tonic::transport::Server::builder()
         .http2_keepalive_interval(Some(Duration::from_secs(2)))
         .http2_keepalive_timeout(Some(Duration::from_secs(2)))
-        .http2_max_header_list_size(HEADER_LIMIT)
-        .max_concurrent_streams(STREAMS)
+        .http2_max_header_list_size(MAX_HEADER_BYTES)
+        .max_concurrent_streams(MAX_CONCURRENT_STREAMS)
         .initial_stream_window_size(4 * 1024 * 1024)
         .initial_connection_window_size(8 * 1024 * 1024)
-        .layer(tower::layer::layer_fn(MembersOnly))
+        .layer(tower::layer::layer_fn(RequireCertificate))
         .add_service(server)
         .serve_with_incoming_shutdown(ReceiverStream::new(incoming), stop.cancelled_owned())
         .await
 }
 
 /// The only method that anonymous callers may use.
-const JOIN: &str = "/woad.peer.v1.Peer/Join";
+const JOIN_PATH: &str = "/woad.peer.v1.Peer/Join";
 
 /// Rejects anonymous callers before any of their message is decoded. Whether an authenticated caller is still a member
 /// is checked on every call.
 #[derive(Clone)]
-struct MembersOnly<S>(S);
+struct RequireCertificate<S>(S);
 
-impl<S, R> tower::Service<http::Request<Body>> for MembersOnly<S>
+impl<S, R> tower::Service<http::Request<Body>> for RequireCertificate<S>
 where
     S: tower::Service<http::Request<Body>, Response = http::Response<R>>,
     S::Future: Send + 'static,
@@ -174,15 +174,15 @@ where
     }
 
     fn call(&mut self, request: http::Request<Body>) -> Self::Future {
-        let known = request.extensions().get::<PeerInfo>().is_some_and(|info| info.node.is_some());
-        if known {
+        let is_authenticated = request.extensions().get::<CallerInfo>().is_some_and(|info| info.node.is_some());
+        if is_authenticated {
             return futures::future::Either::Left(self.0.call(request));
         }
-        if request.uri().path() == JOIN {
-            let bounded = request.map(|body| Body::new(Limited::new(body, STRANGER_BYTES)));
-            return futures::future::Either::Left(self.0.call(bounded));
+        if request.uri().path() == JOIN_PATH {
+            let limited_request = request.map(|body| Body::new(Limited::new(body, MAX_ANONYMOUS_BYTES)));
+            return futures::future::Either::Left(self.0.call(limited_request));
         }
-        let refusal = tonic::Status::unauthenticated("a certificate of this cluster is required");
-        futures::future::Either::Right(futures::future::ready(Ok(refusal.into_http())))
+        let status = tonic::Status::unauthenticated("a certificate of this cluster is required");
+        futures::future::Either::Right(futures::future::ready(Ok(status.into_http())))
     }
 }

@@ -10,10 +10,10 @@ use openraft::raft::AppendEntriesRequest;
 
 use crate::types::TypeConfig;
 
-type Request = AppendEntriesRequest<TypeConfig>;
+type AppendRequest = AppendEntriesRequest<TypeConfig>;
 
 /// Checks that the entries of an append are consecutive and follow its previous log ID.
-pub(super) fn check_contiguous(request: &Request) -> io::Result<()> {
+pub(super) fn check_contiguous(request: &AppendRequest) -> io::Result<()> {
     let mut indexes = (request.prev_log_id.next_index()..).zip(request.entries.iter().map(|entry| entry.log_id.index));
     match indexes.find(|(expected, found)| expected != found) {
         None => Ok(()),
@@ -32,9 +32,9 @@ mod tests {
     use super::*;
     use crate::types::{Entry, LeaderId, LogId, Vote};
 
-    fn request(previous: Option<u64>, entries: &[u64]) -> Request {
+    fn request(previous: Option<u64>, entries: &[u64]) -> AppendRequest {
         let id = |index: u64| LogId::new(LeaderId::new(1, 1), index);
-        Request {
+        AppendRequest {
             vote: Vote::new_committed(1, 1),
             prev_log_id: previous.map(id),
             entries: entries.iter().map(|index| Entry { log_id: id(*index), payload: EntryPayload::Blank }).collect(),

@@ -5,35 +5,35 @@ mod accept;
 mod announce;
 mod channels;
 mod client;
-mod commits;
+mod commit_coalescing;
 mod gate;
 pub(crate) mod heartbeat;
 mod heartbeat_acks;
 mod keep_alive;
-mod line;
+mod call_stream;
 mod listener;
 mod log_gaps;
-mod news;
-mod refused;
+mod response_dedup;
+mod rejected_peers;
 mod server;
 mod snapshots;
 mod tls;
-mod trusting;
+mod trust_checked_stream;
 
-pub(crate) use accept::Doors;
-pub(crate) use announce::Replicated;
-pub(crate) use channels::{Channels, Purpose};
+pub(crate) use accept::PeerLimiters;
+pub(crate) use announce::ReplicationTracker;
+pub(crate) use channels::{PeerChannels, ChannelPurpose};
 pub(crate) use client::NetworkFactory;
-pub(crate) use gate::{Gate, says_behind, says_removed};
+pub(crate) use gate::{PeerGate, is_behind_status, is_removed_status};
 pub(crate) use heartbeat_acks::HeartbeatAcks;
-pub(crate) use line::Line;
+pub(crate) use call_stream::CallStream;
 #[cfg(feature = "simulation")]
 pub(crate) use listener::serve_plain;
 pub(crate) use listener::serve_tls;
-pub(crate) use refused::RefusedPeers;
+pub(crate) use rejected_peers::RejectedPeerCounter;
 pub(crate) use server::PeerService;
-pub(crate) use tls::TlsNet;
+pub(crate) use tls::TlsDialer;
 
 /// Maximum size of a message, in bytes. It fits an append from release 0.3 (2 MiB), a proposal (1 MiB) and a snapshot
 /// run.
-pub(crate) const MESSAGE_LIMIT: usize = 8 * 1024 * 1024;
+pub(crate) const MAX_MESSAGE_BYTES: usize = 8 * 1024 * 1024;

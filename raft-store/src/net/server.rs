@@ -13,16 +13,16 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::announce::Announced;
-use super::gate::Gate;
-use super::listener::PeerInfo;
+use super::announce::LogAnnouncement;
+use super::gate::PeerGate;
+use super::listener::CallerInfo;
 use super::log_gaps::check_contiguous;
-use super::news::news;
-use super::{RefusedPeers, heartbeat, keep_alive, snapshots};
+use super::response_dedup::dedup_responses;
+use super::{RejectedPeerCounter, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
-use crate::convert::{log_id_to, optional_log_id_from, record_from, vote_from, vote_to};
+use crate::convert::{log_id_to_proto, optional_log_id_from_proto, entry_from_proto, vote_from_proto, vote_to_proto};
 use crate::machine::{Raft, Snapshot};
-use crate::origin::{ProposalRefused, Proposed, Proposer};
+use crate::origin::{ProposalRejection, IncomingProposal, Proposer};
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{TypeConfig, Vote};
 
@@ -30,39 +30,39 @@ use crate::types::{TypeConfig, Vote};
 #[derive(Clone)]
 pub(crate) struct PeerService {
     pub(crate) raft: Raft,
-    pub(crate) gate: Arc<Gate>,
+    pub(crate) gate: Arc<PeerGate>,
     pub(crate) proposer: Proposer,
     pub(crate) cluster: Arc<Cluster>,
 }
 
 /// Maximum number of rejections waiting to be sent on one proposal stream.
-const REFUSALS: usize = 1024;
+const REJECTION_QUEUE_SIZE: usize = 1024;
 
-fn malformed(error: &std::io::Error) -> Status {
+fn invalid_argument_status(error: &std::io::Error) -> Status {
     Status::invalid_argument(error.to_string())
 }
 
-fn stopped(error: &impl std::fmt::Display) -> Status {
+fn raft_unavailable_status(error: &impl std::fmt::Display) -> Status {
     Status::unavailable(format!("raft: {error}"))
 }
 
 impl PeerService {
     /// Runs a handler that can block, so that the node's shutdown waits for it.
-    async fn tracked<T>(&self, handler: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
+    async fn run_tracked<T>(&self, handler: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
         self.cluster.tasks.run(handler).await.ok_or_else(|| Status::unavailable("the node is stopping"))?
     }
 
     /// Returns the caller's node ID, if it is a member that has not been removed.
-    fn member<T>(&self, request: &Request<T>) -> Result<u64, Status> {
-        let info = request.extensions().get::<PeerInfo>().copied();
+    fn authenticate_member<T>(&self, request: &Request<T>) -> Result<u64, Status> {
+        let info = request.extensions().get::<CallerInfo>().copied();
         let node = info
             .and_then(|info| info.node)
             .ok_or_else(|| Status::unauthenticated("a certificate of this cluster is required"))?;
         let checked = self.gate.check(node).map(|()| node);
-        checked.inspect_err(|_| self.cluster.refused.note(RefusedPeers::REMOVED, None))
+        checked.inspect_err(|_| self.cluster.rejected_peers.record(RejectedPeerCounter::REMOVED, None))
     }
 
-    fn speaks_for_itself(node: u64, vote: &Vote) -> Result<(), Status> {
+    fn check_vote_owner(node: u64, vote: &Vote) -> Result<(), Status> {
         if vote.leader_id.node_id == node {
             Ok(())
         } else {
@@ -71,109 +71,109 @@ impl PeerService {
         }
     }
 
-    fn vote_request(&self, request: proto::VoteRequest) -> std::io::Result<VoteRequest<TypeConfig>> {
+    fn parse_vote_request(&self, request: proto::VoteRequest) -> std::io::Result<VoteRequest<TypeConfig>> {
         let leadership_transfer_from = match request.transfer_from {
-            Some(from) => Some(vote_from(Some(from))?),
+            Some(from) => Some(vote_from_proto(Some(from))?),
             // Release 0.3 does not send the leader that started the transfer. Without it, the election would wait for
             // this node's leader lease to expire.
             None => request.leadership_transfer.then(|| self.raft.metrics().borrow_watched().vote),
         };
         Ok(VoteRequest {
-            vote: vote_from(request.vote)?,
-            last_log_id: optional_log_id_from(request.last)?,
+            vote: vote_from_proto(request.vote)?,
+            last_log_id: optional_log_id_from_proto(request.last)?,
             leadership_transfer_from,
         })
     }
 
     /// Returns this member's last log ID and vote. Call this before reading the first request of a stream, so that it
     /// includes everything acknowledged earlier.
-    fn announced(&self) -> Result<Announced, Status> {
+    fn build_announcement(&self) -> Result<LogAnnouncement, Status> {
         // The order matters: the vote for a later leader is stored before the log is truncated for that leader.
-        let last = self.cluster.last_held();
-        let vote = self.cluster.log.vote().map_err(|error| stopped(&error))?;
-        Ok(Announced { last, vote })
+        let last = self.cluster.last_stored_log_id();
+        let vote = self.cluster.log.vote().map_err(|error| raft_unavailable_status(&error))?;
+        Ok(LogAnnouncement { last, vote })
     }
 
-    async fn vote_for(
+    async fn handle_vote(
         &self,
         request: Request<proto::VoteRequest>,
-        pre: bool,
+        is_pre_vote: bool,
     ) -> Result<Response<proto::VoteResponse>, Status> {
-        let node = self.member(&request)?;
-        let rpc = self.vote_request(request.into_inner()).map_err(|error| malformed(&error))?;
-        Self::speaks_for_itself(node, &rpc.vote)?;
-        let answer = if pre { self.raft.pre_vote(rpc).await } else { self.raft.vote(rpc).await };
-        let answer = answer.map_err(|error| stopped(&error))?;
+        let node = self.authenticate_member(&request)?;
+        let rpc = self.parse_vote_request(request.into_inner()).map_err(|error| invalid_argument_status(&error))?;
+        Self::check_vote_owner(node, &rpc.vote)?;
+        let response = if is_pre_vote { self.raft.pre_vote(rpc).await } else { self.raft.vote(rpc).await };
+        let response = response.map_err(|error| raft_unavailable_status(&error))?;
         #[cfg(feature = "simulation")]
-        if !pre && answer.vote_granted {
-            let mut answered = self.cluster.answered.lock();
-            if answered.is_none_or(|known| known < answer.vote) {
-                *answered = Some(answer.vote);
+        if !is_pre_vote && response.vote_granted {
+            let mut granted_vote = self.cluster.granted_vote.lock();
+            if granted_vote.is_none_or(|current_vote| current_vote < response.vote) {
+                *granted_vote = Some(response.vote);
             }
         }
         Ok(Response::new(proto::VoteResponse {
-            vote: Some(vote_to(&answer.vote)),
-            granted: answer.vote_granted,
-            last: answer.last_log_id.as_ref().map(log_id_to),
+            vote: Some(vote_to_proto(&response.vote)),
+            granted: response.vote_granted,
+            last: response.last_log_id.as_ref().map(log_id_to_proto),
         }))
     }
 }
 
-fn append_from(request: proto::AppendRequest) -> std::io::Result<AppendEntriesRequest<TypeConfig>> {
+fn append_from_proto(request: proto::AppendRequest) -> std::io::Result<AppendEntriesRequest<TypeConfig>> {
     let append = AppendEntriesRequest {
-        vote: vote_from(request.vote)?,
-        prev_log_id: optional_log_id_from(request.previous)?,
-        entries: request.entries.into_iter().map(record_from).collect::<std::io::Result<_>>()?,
-        leader_commit: optional_log_id_from(request.committed)?,
+        vote: vote_from_proto(request.vote)?,
+        prev_log_id: optional_log_id_from_proto(request.previous)?,
+        entries: request.entries.into_iter().map(entry_from_proto).collect::<std::io::Result<_>>()?,
+        leader_commit: optional_log_id_from_proto(request.committed)?,
     };
     check_contiguous(&append)?;
     Ok(append)
 }
 
-type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+type ResponseStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 #[tonic::async_trait]
 impl proto::peer_server::Peer for PeerService {
-    type AppendStream = Answers<proto::AppendResponse>;
-    type HeartbeatStream = Answers<proto::HeartbeatResponse>;
-    type ProposeStream = Answers<proto::ProposeAnswer>;
-    type ReadIndexStream = Answers<proto::ReadIndexResponse>;
+    type AppendStream = ResponseStream<proto::AppendResponse>;
+    type HeartbeatStream = ResponseStream<proto::HeartbeatResponse>;
+    type ProposeStream = ResponseStream<proto::ProposeAnswer>;
+    type ReadIndexStream = ResponseStream<proto::ReadIndexResponse>;
 
     async fn append(
         &self,
         request: Request<Streaming<proto::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
-        let node = self.member(&request)?;
-        let announced = self.announced()?;
+        let node = self.authenticate_member(&request)?;
+        let announcement = self.build_announcement()?;
         let gate = Arc::clone(&self.gate);
         let wants_keep_alives = keep_alive::is_requested(&request);
-        let refusal: Arc<parking_lot::Mutex<Option<Status>>> = Arc::default();
-        let refused = Arc::clone(&refusal);
+        let rejection: Arc<parking_lot::Mutex<Option<Status>>> = Arc::default();
+        let rejections = Arc::clone(&rejection);
         let requests = request.into_inner().map(move |message| {
             let accepted = message.and_then(|message| {
-                let rpc = append_from(message).map_err(|error| malformed(&error))?;
+                let rpc = append_from_proto(message).map_err(|error| invalid_argument_status(&error))?;
                 gate.check(node)?;
-                Self::speaks_for_itself(node, &rpc.vote)?;
+                Self::check_vote_owner(node, &rpc.vote)?;
                 Ok(rpc)
             });
-            accepted.map_err(|status| *refused.lock() = Some(status)).ok()
+            accepted.map_err(|status| *rejections.lock() = Some(status)).ok()
         });
         let requests = requests.take_while(|rpc| ready(rpc.is_some())).filter_map(ready);
-        let answers = news(self.raft.stream_append(requests)).map(|answer| {
+        let responses = dedup_responses(self.raft.stream_append(requests)).map(|answer| {
             use append_response::Result as Answer;
-            let result = match answer.map_err(|error| stopped(&error))? {
-                Ok(matched) => Answer::Matched(proto::Matched { log_id: matched.as_ref().map(log_id_to) }),
-                Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to(&log_id)),
-                Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to(&vote)),
+            let result = match answer.map_err(|error| raft_unavailable_status(&error))? {
+                Ok(matched) => Answer::Matched(proto::Matched { log_id: matched.as_ref().map(log_id_to_proto) }),
+                Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to_proto(&log_id)),
+                Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to_proto(&vote)),
             };
             Ok(proto::AppendResponse { result: Some(result) })
         });
         // Requests that were accepted before the rejection get their responses first.
-        let why = futures::stream::once(async move { refusal.lock().take().map(Err) }).filter_map(ready);
-        let answers = answers.chain(why);
-        let answers = if wants_keep_alives { keep_alive::insert(answers).boxed() } else { answers.boxed() };
-        let mut response = Response::new(answers);
-        announced.write(response.metadata_mut());
+        let trailing_error = futures::stream::once(async move { rejection.lock().take().map(Err) }).filter_map(ready);
+        let responses = responses.chain(trailing_error);
+        let responses = if wants_keep_alives { keep_alive::insert(responses).boxed() } else { responses.boxed() };
+        let mut response = Response::new(responses);
+        announcement.write(response.metadata_mut());
         Ok(response)
     }
 
@@ -181,30 +181,30 @@ impl proto::peer_server::Peer for PeerService {
         &self,
         request: Request<Streaming<proto::HeartbeatRequest>>,
     ) -> Result<Response<Self::HeartbeatStream>, Status> {
-        let node = self.member(&request)?;
-        let announced = self.announced()?;
-        let this = Arc::new(self.clone());
-        let answers: Self::HeartbeatStream = Box::pin(request.into_inner().then(move |beat| {
-            let this = Arc::clone(&this);
+        let node = self.authenticate_member(&request)?;
+        let announcement = self.build_announcement()?;
+        let service = Arc::new(self.clone());
+        let responses: Self::HeartbeatStream = Box::pin(request.into_inner().then(move |message| {
+            let service = Arc::clone(&service);
             async move {
-                let rpc = heartbeat::request_from(beat?).map_err(|error| malformed(&error))?;
-                this.gate.check(node)?;
-                Self::speaks_for_itself(node, &rpc.vote)?;
-                let heard = heartbeat::receive(&this.raft, rpc).await.map_err(|error| stopped(&error))?;
-                Ok(proto::HeartbeatResponse { unreached: this.cluster.reach.misses(node), ..heard })
+                let rpc = heartbeat::request_from_proto(message?).map_err(|error| invalid_argument_status(&error))?;
+                service.gate.check(node)?;
+                Self::check_vote_owner(node, &rpc.vote)?;
+                let heartbeat_response = heartbeat::receive(&service.raft, rpc).await.map_err(|error| raft_unavailable_status(&error))?;
+                Ok(proto::HeartbeatResponse { unreached: service.cluster.reachability.is_unresponsive(node), ..heartbeat_response })
             }
         }));
-        let mut response = Response::new(answers);
-        announced.write(response.metadata_mut());
+        let mut response = Response::new(responses);
+        announcement.write(response.metadata_mut());
         Ok(response)
     }
 
     async fn vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteResponse>, Status> {
-        self.vote_for(request, false).await
+        self.handle_vote(request, false).await
     }
 
     async fn pre_vote(&self, request: Request<proto::VoteRequest>) -> Result<Response<proto::VoteResponse>, Status> {
-        self.vote_for(request, true).await
+        self.handle_vote(request, true).await
     }
 
     async fn transfer(
@@ -212,25 +212,25 @@ impl proto::peer_server::Peer for PeerService {
         request: Request<proto::TransferRequest>,
     ) -> Result<Response<proto::TransferResponse>, Status> {
         use transfer_response::Result as Answer;
-        let node = self.member(&request)?;
+        let node = self.authenticate_member(&request)?;
         let request = request.into_inner();
-        let from = vote_from(request.from).map_err(|error| malformed(&error))?;
-        Self::speaks_for_itself(node, &from)?;
-        if request.to == self.cluster.node && self.cluster.quarantine.has_left() {
+        let from = vote_from_proto(request.from).map_err(|error| invalid_argument_status(&error))?;
+        Self::check_vote_owner(node, &from)?;
+        if request.to == self.cluster.node && self.cluster.quarantine.is_active() {
             return Err(Status::failed_precondition("this node is quarantined"));
         }
-        let last = optional_log_id_from(request.last).map_err(|error| malformed(&error))?;
+        let last = optional_log_id_from_proto(request.last).map_err(|error| invalid_argument_status(&error))?;
         let rpc = TransferLeaderRequest::new(from, request.to, last);
-        let answer = self.raft.handle_transfer_leader(rpc).await.map_err(|error| stopped(&error))?;
-        let result = match answer {
+        let response = self.raft.handle_transfer_leader(rpc).await.map_err(|error| raft_unavailable_status(&error))?;
+        let result = match response {
             Ok(()) => Answer::Done(proto::Blank {}),
             Err(TransferLeaderError::VoteChanged { expected, actual }) => Answer::VoteChanged(proto::VoteChanged {
-                expected: Some(vote_to(&expected)),
-                actual: Some(vote_to(&actual)),
+                expected: Some(vote_to_proto(&expected)),
+                actual: Some(vote_to_proto(&actual)),
             }),
             Err(TransferLeaderError::LogNotFlushed { expected, actual }) => Answer::NotFlushed(proto::NotFlushed {
-                expected: expected.as_ref().map(log_id_to),
-                actual: actual.as_ref().map(log_id_to),
+                expected: expected.as_ref().map(log_id_to_proto),
+                actual: actual.as_ref().map(log_id_to_proto),
             }),
         };
         Ok(Response::new(proto::TransferResponse { result: Some(result) }))
@@ -240,105 +240,105 @@ impl proto::peer_server::Peer for PeerService {
         &self,
         request: Request<Streaming<proto::SnapshotChunk>>,
     ) -> Result<Response<proto::SnapshotResponse>, Status> {
-        let node = self.member(&request)?;
-        let known = self.raft.metrics().borrow_watched().vote;
+        let node = self.authenticate_member(&request)?;
+        let current_vote = self.raft.metrics().borrow_watched().vote;
         let check = |vote: &Vote| {
-            Self::speaks_for_itself(node, vote)?;
+            Self::check_vote_owner(node, vote)?;
             // A stale leader is rejected before it sends the snapshot's data.
-            if *vote < known { Err(Status::failed_precondition("there is a newer leader")) } else { Ok(()) }
+            if *vote < current_vote { Err(Status::failed_precondition("there is a newer leader")) } else { Ok(()) }
         };
-        let place = snapshots::Place {
+        let context = snapshots::ReceiveContext {
             env: &self.cluster.env,
             volume: &self.cluster.shared.database.volume,
-            folder: self.cluster.folder(),
+            data_dir: self.cluster.data_dir(),
             cluster_id: self.cluster.cluster_id(),
         };
-        let (vote, meta, source) = snapshots::receive(request.into_inner(), place, check).await?;
-        let answer = self
+        let (vote, meta, source) = snapshots::receive(request.into_inner(), context, check).await?;
+        let response = self
             .raft
             .install_full_snapshot(vote, Snapshot { meta, snapshot: source })
             .await
-            .map_err(|error| stopped(&error))?;
-        Ok(Response::new(proto::SnapshotResponse { vote: Some(vote_to(&answer.vote)) }))
+            .map_err(|error| raft_unavailable_status(&error))?;
+        Ok(Response::new(proto::SnapshotResponse { vote: Some(vote_to_proto(&response.vote)) }))
     }
 
     async fn propose(
         &self,
         request: Request<Streaming<proto::ProposeBatch>>,
     ) -> Result<Response<Self::ProposeStream>, Status> {
-        let node = self.member(&request)?;
+        let node = self.authenticate_member(&request)?;
         let mut batches = request.into_inner();
-        let (refusals, refused) = mpsc::channel::<ProposalRefused>(REFUSALS);
+        let (rejection_sender, rejections) = mpsc::channel::<ProposalRejection>(REJECTION_QUEUE_SIZE);
         let (proposer, gate) = (self.proposer.clone(), Arc::clone(&self.gate));
         tokio::spawn(async move {
             while let Ok(Some(batch)) = batches.message().await {
-                if !gate.admits(node) {
+                if !gate.is_admitted(node) {
                     return;
                 }
                 for proposal in batch.proposals {
-                    let Ok(entry) = wire::Entry::decode(proposal.entry.as_slice()) else {
+                    let Ok(entry) = wire::TxEntry::decode(proposal.entry.as_slice()) else {
                         tracing::warn!(node, "malformed proposal");
                         return;
                     };
-                    let item = Proposed {
+                    let item = IncomingProposal {
                         entry,
-                        bytes: proposal.entry.len(),
-                        again: proposal.again,
+                        encoded_len: proposal.entry.len(),
+                        is_resend: proposal.again,
                         origin: node,
-                        refusals: refusals.clone(),
+                        rejections: rejection_sender.clone(),
                     };
                     proposer.submit(item).await;
                 }
             }
         });
-        let answers = ReceiverStream::new(refused).ready_chunks(64).map(|refused| {
-            Ok(proto::ProposeAnswer { refusals: refused.into_iter().map(ProposalRefused::into_message).collect() })
+        let responses = ReceiverStream::new(rejections).ready_chunks(64).map(|rejections| {
+            Ok(proto::ProposeAnswer { refusals: rejections.into_iter().map(ProposalRejection::into_message).collect() })
         });
         // Followers of every release ignore a response that contains no rejections.
-        Ok(Response::new(Box::pin(keep_alive::insert(answers))))
+        Ok(Response::new(Box::pin(keep_alive::insert(responses))))
     }
 
     async fn read_index(
         &self,
         request: Request<Streaming<proto::ReadIndexRequest>>,
     ) -> Result<Response<Self::ReadIndexStream>, Status> {
-        let node = self.member(&request)?;
+        let node = self.authenticate_member(&request)?;
         let (cluster, gate) = (Arc::clone(&self.cluster), Arc::clone(&self.gate));
-        let answers = request.into_inner().then(move |asked| {
+        let responses = request.into_inner().then(move |message| {
             let (cluster, gate) = (Arc::clone(&cluster), Arc::clone(&gate));
             async move {
-                asked?;
+                message?;
                 gate.check(node)?;
-                let (index, clock) = cluster.leader_reads.read_index().await.map_err(|error| stopped(&error))?;
+                let (index, clock) = cluster.leader_reads.read_index().await.map_err(|error| raft_unavailable_status(&error))?;
                 Ok(proto::ReadIndexResponse { index, clock_ms: clock.0 })
             }
         });
-        Ok(Response::new(Box::pin(answers)))
+        Ok(Response::new(Box::pin(responses)))
     }
 
     async fn hello(&self, request: Request<proto::HelloRequest>) -> Result<Response<proto::HelloResponse>, Status> {
-        let node = self.member(&request)?;
+        let node = self.authenticate_member(&request)?;
         let hello = request.into_inner();
         if hello.cluster_id != self.cluster.cluster_id() || hello.node != node {
             return Err(Status::permission_denied("the node in the message does not match the certificate"));
         }
-        Ok(Response::new(self.cluster.hello(&hello)))
+        Ok(Response::new(self.cluster.handle_hello(&hello)))
     }
 
     async fn probe_disk(&self, request: Request<proto::Blank>) -> Result<Response<proto::Blank>, Status> {
-        self.member(&request)?;
+        self.authenticate_member(&request)?;
         self.cluster.probe_own_disk().await.map(|()| Response::new(proto::Blank {}))
     }
 
     async fn join(&self, request: Request<proto::JoinRequest>) -> Result<Response<proto::JoinResponse>, Status> {
-        let from = request.extensions().get::<PeerInfo>().and_then(|info| info.from);
-        self.cluster.admit(request.into_inner(), from).await.map(Response::new)
+        let from = request.extensions().get::<CallerInfo>().and_then(|info| info.remote_ip);
+        self.cluster.handle_join(request.into_inner(), from).await.map(Response::new)
     }
 
     async fn remove(&self, request: Request<proto::RemoveRequest>) -> Result<Response<proto::RemoveResponse>, Status> {
-        self.member(&request)?;
+        self.authenticate_member(&request)?;
         let request = request.into_inner();
-        let bundle = self.tracked(self.cluster.remove_as_leader(request.node, request.rotate)).await?;
+        let bundle = self.run_tracked(self.cluster.remove_as_leader(request.node, request.rotate)).await?;
         Ok(Response::new(proto::RemoveResponse { bundle: bundle.map(|text| (*text).clone()).unwrap_or_default() }))
     }
 
@@ -346,21 +346,21 @@ impl proto::peer_server::Peer for PeerService {
         &self,
         request: Request<proto::ClusterKeyRequest>,
     ) -> Result<Response<proto::ClusterKeyResponse>, Status> {
-        let node = self.member(&request)?;
-        let answer = self.tracked(async { self.cluster.give_key(request.get_ref()) }).await?;
+        let node = self.authenticate_member(&request)?;
+        let response = self.run_tracked(async { self.cluster.handle_key_request(request.get_ref()) }).await?;
         tracing::info!(node, "sent the new cluster key to a member");
-        Ok(Response::new(answer))
+        Ok(Response::new(response))
     }
 
     async fn ask(&self, request: Request<proto::AskRequest>) -> Result<Response<proto::AskResponse>, Status> {
-        self.member(&request)?;
-        let answer = self.tracked(async { Ok(self.cluster.answer(&request.get_ref().question)) }).await?;
-        Ok(Response::new(proto::AskResponse { answer: answer.unwrap_or_default() }))
+        self.authenticate_member(&request)?;
+        let response = self.run_tracked(async { Ok(self.cluster.handle_query(&request.get_ref().question)) }).await?;
+        Ok(Response::new(proto::AskResponse { answer: response.unwrap_or_default() }))
     }
 
     async fn moved(&self, request: Request<proto::MovedRequest>) -> Result<Response<proto::Blank>, Status> {
-        let node = self.member(&request)?;
-        self.cluster.hear_address(node, &request.into_inner().address).await?;
+        let node = self.authenticate_member(&request)?;
+        self.cluster.handle_address_change(node, &request.into_inner().address).await?;
         Ok(Response::new(proto::Blank {}))
     }
 
@@ -368,7 +368,7 @@ impl proto::peer_server::Peer for PeerService {
         &self,
         request: Request<proto::TransferLeaderRequest>,
     ) -> Result<Response<proto::TransferLeaderResponse>, Status> {
-        self.member(&request)?;
+        self.authenticate_member(&request)?;
         let leader = self.cluster.transfer_as_leader(request.into_inner().to).await?;
         Ok(Response::new(proto::TransferLeaderResponse { leader }))
     }

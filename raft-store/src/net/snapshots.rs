@@ -5,30 +5,30 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message;
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
-use crate::convert::vote_from;
+use crate::convert::vote_from_proto;
 use crate::disk::SharedVolume;
 use crate::env::SharedEnv;
-use crate::fault::Faults;
-use crate::machine::{Chunks, Heading, Received, Snapshot, SnapshotSource, meta_of};
+use crate::fault::FatalErrorSink;
+use crate::machine::{ChunkReader, StreamHeader, SnapshotReceiver, Snapshot, SnapshotSource, parse_header};
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{SnapshotChunk, snapshot_chunk::Part};
 use crate::types::{SnapshotMeta, Vote};
 
 /// Number of chunks that are read ahead of the network.
-const AHEAD: usize = 4;
+const READ_AHEAD_CHUNKS: usize = 4;
 /// How long either side waits for the next chunk.
-const IDLE: Duration = Duration::from_secs(20);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long the sender waits for the next chunk to be consumed, or for the response after the last one. The receiver
 /// installs the snapshot before it responds.
-const INSTALL: Duration = Duration::from_secs(600);
+const INSTALL_TIMEOUT: Duration = Duration::from_secs(600);
 
-fn status(error: &io::Error) -> Status {
+fn io_error_to_status(error: &io::Error) -> Status {
     match error.kind() {
         io::ErrorKind::InvalidData => Status::data_loss(error.to_string()),
         _ => Status::internal(error.to_string()),
@@ -42,111 +42,111 @@ pub(super) async fn send(
     snapshot: Snapshot,
     cluster_id: String,
     env: SharedEnv,
-    faults: Arc<Faults>,
+    fatal_errors: Arc<FatalErrorSink>,
 ) -> Result<Vote, Status> {
-    let (sender, receiver) = mpsc::channel::<SnapshotChunk>(AHEAD);
-    let (taken, mut progress) = watch::channel(());
-    let heading = Heading { vote, meta: snapshot.meta, cluster_id };
+    let (sender, receiver) = mpsc::channel::<SnapshotChunk>(READ_AHEAD_CHUNKS);
+    let (progress_sender, mut progress) = watch::channel(());
+    let stream_header = StreamHeader { vote, meta: snapshot.meta, cluster_id };
     let producer = tokio::spawn(async move {
-        let produced = produce(env, snapshot.snapshot, heading, sender, taken).await;
+        let produced = produce_chunks(env, snapshot.snapshot, stream_header, sender, progress_sender).await;
         if let Err(error) = &produced {
             // The checkpoint shares its files with the database.
-            faults.checkpoint(error);
+            fatal_errors.report_checkpoint_error(error);
         }
         produced
     });
     let call = client.snapshot(ReceiverStream::new(receiver));
     tokio::pin!(call);
-    let answer = loop {
+    let response = loop {
         tokio::select! {
-            answer = &mut call => break answer?.into_inner(),
+            response = &mut call => break response?.into_inner(),
             Ok(()) = progress.changed() => {}
-            () = tokio::time::sleep(INSTALL) => {
+            () = tokio::time::sleep(INSTALL_TIMEOUT) => {
                 return Err(Status::deadline_exceeded("the snapshot was not installed in time"));
             }
         }
     };
     match producer.await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => return Err(status(&error)),
+        Ok(Err(error)) => return Err(io_error_to_status(&error)),
         Err(error) => return Err(Status::internal(error.to_string())),
     }
-    vote_from(answer.vote).map_err(|error| status(&error))
+    vote_from_proto(response.vote).map_err(|error| io_error_to_status(&error))
 }
 
 /// Reads chunks as fast as the network consumes them.
-async fn produce(
+async fn produce_chunks(
     env: SharedEnv,
     source: SnapshotSource,
-    heading: Heading,
+    stream_header: StreamHeader,
     sender: mpsc::Sender<SnapshotChunk>,
-    taken: watch::Sender<()>,
+    progress_sender: watch::Sender<()>,
 ) -> io::Result<()> {
-    let mut chunks = env.blocking(move || Chunks::open(&source, &heading)).await??;
+    let mut chunks = env.spawn_blocking(move || ChunkReader::open(&source, &stream_header)).await??;
     loop {
-        let (back, chunk) = env
-            .blocking(move || {
-                let chunk = chunks.next();
+        let (returned, chunk) = env
+            .spawn_blocking(move || {
+                let chunk = chunks.next_chunk();
                 (chunks, chunk)
             })
             .await?;
-        chunks = back;
+        chunks = returned;
         let Some(chunk) = chunk? else { return Ok(()) };
-        debug_assert!(chunk.encoded_len() <= crate::machine::CHUNK_LIMIT);
+        debug_assert!(chunk.encoded_len() <= crate::machine::MAX_CHUNK_BYTES);
         if sender.send(chunk).await.is_err() {
             return Ok(());
         }
-        taken.send_replace(());
+        progress_sender.send_replace(());
     }
 }
 
 /// The environment and directory into which snapshots are received.
-pub(super) struct Place<'a> {
+pub(super) struct ReceiveContext<'a> {
     pub(super) env: &'a SharedEnv,
     pub(super) volume: &'a SharedVolume,
-    pub(super) folder: &'a std::path::Path,
+    pub(super) data_dir: &'a std::path::Path,
     pub(super) cluster_id: &'a str,
 }
 
 /// Receives and verifies a snapshot's files. Nothing is installed yet.
 pub(super) async fn receive(
     mut stream: Streaming<SnapshotChunk>,
-    place: Place<'_>,
+    context: ReceiveContext<'_>,
     check: impl FnOnce(&Vote) -> Result<(), Status>,
 ) -> Result<(Vote, SnapshotMeta, SnapshotSource), Status> {
-    let first = next(&mut stream).await?;
+    let first = next_chunk(&mut stream).await?;
     let Some(Part::Header(header)) = first.part else {
         return Err(Status::invalid_argument("a snapshot must begin with its header"));
     };
-    if header.cluster_id != place.cluster_id {
+    if header.cluster_id != context.cluster_id {
         return Err(Status::permission_denied("the snapshot belongs to another cluster"));
     }
-    if header.level > Level::SUPPORTED.0 {
+    if header.level > ClusterLevel::SUPPORTED.0 {
         return Err(Status::failed_precondition("the snapshot requires a newer version"));
     }
-    let (vote, meta) = meta_of(&header).map_err(|error| status(&error))?;
+    let (vote, meta) = parse_header(&header).map_err(|error| io_error_to_status(&error))?;
     check(&vote)?;
     // openraft would treat this combination as a corrupt cluster and panic.
     if meta.last_log_id.is_some_and(|last| last.leader_id > vote.leader_id) {
         return Err(Status::invalid_argument("the snapshot contains entries of a later leader than its sender"));
     }
-    let mut received = Received::start(place.volume, place.folder, &meta).map_err(|error| status(&error))?;
+    let mut receiver = SnapshotReceiver::start(context.volume, context.data_dir, &meta).map_err(|error| io_error_to_status(&error))?;
     loop {
-        match next(&mut stream).await?.part {
+        match next_chunk(&mut stream).await?.part {
             #[cfg_attr(not(feature = "simulation"), expect(unused_mut, reason = "only the simulation mutates the run"))]
             Some(Part::Run(mut run)) => {
                 #[cfg(feature = "simulation")]
-                crate::simulation::damage(&mut run);
-                let work = place.env.blocking(move || {
-                    let result = received.run(&run);
-                    (received, result)
+                crate::simulation::corrupt_run_if_requested(&mut run);
+                let work = context.env.spawn_blocking(move || {
+                    let result = receiver.receive_run(&run);
+                    (receiver, result)
                 });
-                let (back, result) = work.await.map_err(|error| status(&error))?;
-                received = back;
-                result.map_err(|error| status(&error))?;
+                let (returned, result) = work.await.map_err(|error| io_error_to_status(&error))?;
+                receiver = returned;
+                result.map_err(|error| io_error_to_status(&error))?;
             }
             Some(Part::Trailer(trailer)) => {
-                let source = received.finish(&trailer).map_err(|error| status(&error))?;
+                let source = receiver.finish(&trailer).map_err(|error| io_error_to_status(&error))?;
                 return Ok((vote, meta, source));
             }
             _ => return Err(Status::invalid_argument("unexpected part in the snapshot stream")),
@@ -154,8 +154,8 @@ pub(super) async fn receive(
     }
 }
 
-async fn next(stream: &mut Streaming<SnapshotChunk>) -> Result<SnapshotChunk, Status> {
-    tokio::time::timeout(IDLE, stream.message())
+async fn next_chunk(stream: &mut Streaming<SnapshotChunk>) -> Result<SnapshotChunk, Status> {
+    tokio::time::timeout(IDLE_TIMEOUT, stream.message())
         .await
         .map_err(|_| Status::deadline_exceeded("the snapshot stream timed out"))??
         .ok_or_else(|| Status::data_loss("the snapshot stream ended early"))

@@ -7,17 +7,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::fill::Fillable;
-use raft_store_core::{AuditObserver, Declared};
+use raft_store_core::backfill::IndexBackfill;
+use raft_store_core::{AuditObserver, TableDescriptor};
 
-use crate::cluster::JoinRefused;
+use crate::cluster::JoinClusterError;
 use crate::disk::{OpenError, SentinelError, Watermarks};
-use crate::trust::FileError;
+use crate::trust::KeyFileError;
 use crate::trust::ca::NODE_LIFETIME_MS;
 
 /// The policy for building snapshots and purging the log (store.md 17).
 #[derive(Clone, Copy, Debug)]
-pub struct Compaction {
+pub struct CompactionPolicy {
     /// A snapshot is built after this many bytes of log.
     pub snapshot_bytes: u64,
     /// A snapshot is built after this interval, if anything was written.
@@ -28,7 +28,7 @@ pub struct Compaction {
     pub keep_for: Duration,
 }
 
-impl Default for Compaction {
+impl Default for CompactionPolicy {
     fn default() -> Self {
         Self {
             snapshot_bytes: 256 * 1024 * 1024,
@@ -41,7 +41,7 @@ impl Default for Compaction {
 
 /// The options of a node.
 #[derive(Clone)]
-pub struct Options {
+pub struct NodeOptions {
     /// The directory that holds all of the node's data.
     pub data_dir: PathBuf,
     /// The address on which to listen for other nodes.
@@ -56,31 +56,31 @@ pub struct Options {
     /// An extra delay after every sync, to simulate a disk that really syncs. For benchmarks.
     pub debug_fsync_delay: Option<Duration>,
     /// Overrides the 90-day lifetime of the peer certificates that this node issues. For tests.
-    pub debug_certificate_life: Option<Duration>,
+    pub debug_certificate_lifetime: Option<Duration>,
     /// The policy for building snapshots and purging the log.
-    pub compaction: Compaction,
+    pub compaction: CompactionPolicy,
     /// The thresholds at which the disk counts as nearly full and as full.
     pub watermarks: Watermarks,
     /// All tables of the domain. The leader rejects writes to any other table.
-    pub tables: Vec<Declared>,
+    pub tables: Vec<TableDescriptor>,
     /// All indexes of the domain that were added to a table that already had records.
-    pub late_indexes: Vec<Fillable>,
+    pub late_indexes: Vec<IndexBackfill>,
     /// This software's version, shown to operators.
     pub version: String,
     /// Is notified of the audit events that this node's transactions commit, including the store's own.
     pub audit_observer: Option<Arc<AuditObserver>>,
 }
 
-impl Options {
-    pub(crate) fn certificate_life_ms(&self) -> u64 {
-        let asked = self.debug_certificate_life.and_then(|life| u64::try_from(life.as_millis()).ok());
-        asked.unwrap_or(NODE_LIFETIME_MS)
+impl NodeOptions {
+    pub(crate) fn certificate_lifetime_ms(&self) -> u64 {
+        let configured = self.debug_certificate_lifetime.and_then(|lifetime| u64::try_from(lifetime.as_millis()).ok());
+        configured.unwrap_or(NODE_LIFETIME_MS)
     }
 }
 
 /// The state of a data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Presence {
+pub enum DataDirState {
     /// The directory is empty, or holds the remains of an interrupted init or join.
     Fresh,
     /// The directory belongs to a member of a cluster.
@@ -88,7 +88,7 @@ pub enum Presence {
 }
 
 /// The remedy when a node's data must not be served.
-pub const REJOIN: &str = "This node must not serve again under its old ID: run `woadctl cluster rejoin NODE` on a \
+pub const REJOIN_ADVICE: &str = "This node must not serve again under its old ID: run `woadctl cluster rejoin NODE` on a \
     healthy node, then `woad rejoin` on this one (docs/runbook.md, \"A damaged node\")";
 
 /// The reason a node could not be initialised, joined to a cluster or started.
@@ -105,10 +105,10 @@ pub enum StartError {
     Database(#[from] OpenError),
     /// A key or certificate file is not usable.
     #[error(transparent)]
-    File(#[from] FileError),
+    File(#[from] KeyFileError),
     /// The data directory already belongs to a member.
     #[error("the data directory already belongs to node {node} of cluster {cluster}")]
-    Member {
+    AlreadyMember {
         /// The member's node ID.
         node: u64,
         /// The member's cluster ID.
@@ -118,10 +118,10 @@ pub enum StartError {
     #[error("the data directory does not belong to a cluster member: run init or join first")]
     NotMember,
     /// The data on disk must not be served.
-    #[error("{why}. {REJOIN}")]
+    #[error("{reason}. {REJOIN_ADVICE}")]
     Damaged {
         /// A description of the damage, including the affected file.
-        why: String,
+        reason: String,
     },
     /// The disk is failing.
     #[error("disk failure: {0}")]
@@ -131,24 +131,24 @@ pub enum StartError {
     Apply(String),
     /// Database, certificate and key do not belong to the same node.
     #[error("the data directory mixes nodes: {0}")]
-    Mixed(String),
+    MismatchedFiles(String),
     /// The cluster is at a level that this version does not support.
-    #[error("the cluster is at level {found}, but this version supports only up to level {known}: install a newer version")]
-    Level {
+    #[error("the cluster is at level {found}, but this version supports only up to level {supported}: install a newer version")]
+    UnsupportedLevel {
         /// The cluster level of the stored state.
         found: u32,
         /// The highest cluster level that this binary supports.
-        known: u32,
+        supported: u32,
     },
     /// The system clock is obviously wrong.
     #[error("the system clock shows {0} ms since 1970, which cannot be right; set the clock first")]
-    Clock(u64),
+    ImplausibleClock(u64),
     /// The advertised peer address is malformed.
     #[error("{0:?} is not host:port")]
-    Address(String),
+    InvalidAddress(String),
     /// The cluster did not admit this node.
     #[error(transparent)]
-    Join(#[from] JoinRefused),
+    Join(#[from] JoinClusterError),
     /// Key material or TLS is not usable.
     #[error("key or certificate error: {0}")]
     Trust(String),
@@ -160,13 +160,13 @@ pub enum StartError {
 impl From<SentinelError> for StartError {
     fn from(error: SentinelError) -> Self {
         match error {
-            SentinelError::Owner { .. } => Self::Mixed(error.to_string()),
+            SentinelError::WrongOwner { .. } => Self::MismatchedFiles(error.to_string()),
             SentinelError::Io { source, .. } => Self::Io(source),
-            _ => Self::Damaged { why: error.to_string() },
+            _ => Self::Damaged { reason: error.to_string() },
         }
     }
 }
 
-pub(super) fn trust(error: impl std::fmt::Display) -> StartError {
+pub(super) fn trust_error(error: impl std::fmt::Display) -> StartError {
     StartError::Trust(error.to_string())
 }

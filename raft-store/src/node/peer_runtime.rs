@@ -14,8 +14,8 @@ impl PeerRuntime {
     }
 
     /// Cancels all tasks, and drops `resources` once the blocking work has also ended. Returns `false` if that work
-    /// takes longer than `limit`; the resources are then dropped later, in the background.
-    pub(super) fn stop(mut self, limit: Duration, resources: impl Send + 'static) -> bool {
+    /// takes longer than `timeout`; the resources are then dropped later, in the background.
+    pub(super) fn stop(mut self, timeout: Duration, resources: impl Send + 'static) -> bool {
         let runtime = self.0.take();
         let (sender, receiver) = mpsc::channel();
         let wait = move || {
@@ -26,7 +26,7 @@ impl PeerRuntime {
         // If no thread can be spawned, the closure is dropped here, which waits without a timeout.
         drop(std::thread::Builder::new().name("raft-stop".to_owned()).spawn(wait));
         // The resources are sent back, so that the timeout does not apply to closing them.
-        !matches!(receiver.recv_timeout(limit), Err(RecvTimeoutError::Timeout))
+        !matches!(receiver.recv_timeout(timeout), Err(RecvTimeoutError::Timeout))
     }
 }
 

@@ -3,61 +3,61 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::apply::Verdict;
+use raft_store_core::apply::ApplyVerdict;
 use raft_store_core::limits::{MAX_IN_FLIGHT, MAX_RETRIES, MAX_WAITING};
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
 use raft_store_core::{
-    Abort, AttemptId, Done, Freshness as Wanted, Mutant, Request, Revision, StoreError, Timestamp, Tx, TxDecision,
+    AbortError, AttemptId, StoreResponse, Freshness as Wanted, Mutant, StoreRequest, Revision, StoreError, Timestamp, Tx, TxDecision,
     View, layout, wire,
 };
 use tokio::sync::{OwnedMutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, timeout_at};
 
-use super::freshness::Freshness;
-use super::queues::Queues;
-use super::read_index::{ReadIndex, Unconfirmed};
-use super::settle::{Settled, Settler};
+use super::freshness::FreshnessTracker;
+use super::conflict_queues::ConflictQueues;
+use super::read_index::{ReadIndexClient, ReadIndexError};
+use super::submit::{SubmitOutcome, AttemptSubmitter};
 use crate::agreement::Quarantine;
-use crate::clock::Moment;
+use crate::clock::ClockSample;
 use crate::env::SharedEnv;
-use crate::machine::Shared;
+use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
 use crate::proto::RefusalKind;
 
 /// How long a linearizable read waits for a quorum. A new leader is elected within 1.5 s, so a leader change only
 /// delays a read; without a quorum, the read fails within two seconds.
-const LINEARIZABLE_WAIT: Duration = Duration::from_millis(1_900);
+const LINEARIZABLE_READ_TIMEOUT: Duration = Duration::from_millis(1_900);
 /// How long an issuing read waits for a quorum before it falls back on the grace period, if there is one.
-const ISSUING_WAIT: Duration = Duration::from_millis(300);
+const ISSUING_READ_TIMEOUT: Duration = Duration::from_millis(300);
 /// The `Retry-After` value for a request that had no effect.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// The first backoff after a conflict. It is doubled for each retry, with jitter.
-const BACKOFF_MS: u64 = 2;
+const INITIAL_BACKOFF_MS: u64 = 2;
 
 /// Runs the transactions and reads of the requests that this node receives.
-pub(crate) struct Origin {
-    pub(super) settler: Settler,
-    pub(super) read_index: ReadIndex,
-    pub(super) freshness: Arc<Freshness>,
-    pub(super) shared: Arc<Shared>,
+pub(crate) struct ReplicatedBackend {
+    pub(super) submitter: AttemptSubmitter,
+    pub(super) read_index: ReadIndexClient,
+    pub(super) freshness: Arc<FreshnessTracker>,
+    pub(super) shared: Arc<SharedState>,
     env: SharedEnv,
-    queues: Queues,
+    conflict_queues: ConflictQueues,
     in_flight: Semaphore,
     waiting: Semaphore,
     metrics: Arc<StoreMetrics>,
     quarantine: Arc<Quarantine>,
 }
 
-const NOT_DONE: StoreError = StoreError::NotDone { retry: RETRY_AFTER };
+const NOT_DONE: StoreError = StoreError::Unavailable { retry_after: RETRY_AFTER };
 
-fn store_error(abort: &Abort) -> StoreError {
+fn abort_to_store_error(abort: &AbortError) -> StoreError {
     if abort.is_too_large() {
         StoreError::TooLarge
     } else if abort.is_sealed() {
         StoreError::Sealed
-    } else if let Some(what) = abort.needs_level() {
-        StoreError::Level(what)
-    } else if abort.is_filling() {
+    } else if let Some(feature) = abort.needs_level() {
+        StoreError::LevelTooLow(feature)
+    } else if abort.is_backfilling() {
         NOT_DONE
     } else {
         tracing::error!(%abort, "a transaction or read was aborted");
@@ -66,31 +66,31 @@ fn store_error(abort: &Abort) -> StoreError {
 }
 
 /// The result of running a transaction's closure.
-enum Evaluated {
-    Answer(Revision, Moment),
-    Commit(wire::Entry, AttemptId),
+enum Evaluation {
+    ReadOnly(Revision, ClockSample),
+    Commit(wire::TxEntry, AttemptId),
 }
 
-impl Origin {
+impl ReplicatedBackend {
     #[expect(clippy::too_many_arguments, reason = "called once, where the node is assembled")]
     pub(crate) fn new(
         raft: crate::machine::Raft,
-        forwarder: super::Forwarder,
-        read_index: ReadIndex,
-        freshness: Arc<Freshness>,
-        shared: Arc<Shared>,
+        forwarder: super::ProposalForwarder,
+        read_index: ReadIndexClient,
+        freshness: Arc<FreshnessTracker>,
+        shared: Arc<SharedState>,
         env: SharedEnv,
         metrics: Arc<StoreMetrics>,
         quarantine: Arc<Quarantine>,
     ) -> Self {
-        let settler = Settler { raft, shared: Arc::clone(&shared), forwarder };
+        let submitter = AttemptSubmitter { raft, shared: Arc::clone(&shared), forwarder };
         Self {
-            settler,
+            submitter,
             read_index,
             freshness,
             shared,
             env,
-            queues: Queues::default(),
+            conflict_queues: ConflictQueues::default(),
             in_flight: Semaphore::new(MAX_IN_FLIGHT),
             waiting: Semaphore::new(MAX_WAITING),
             metrics,
@@ -98,270 +98,270 @@ impl Origin {
         }
     }
 
-    /// Runs the closure on a view at or above `floor`.
-    fn evaluate(&self, f: &mut TxFn<'_>, floor: Revision, left: Duration) -> Result<Evaluated, StoreError> {
+    /// Runs the closure on a view at or above `min_revision`.
+    fn evaluate(&self, f: &mut TxFn<'_>, min_revision: Revision, remaining: Duration) -> Result<Evaluation, StoreError> {
         let kv = self.shared.view().map_err(|_| StoreError::Stopped)?;
-        let moment = self.shared.clock.moment();
-        let view = View::open(&kv, &*self.shared.sealer, moment.time).map_err(|abort| store_error(&abort))?;
+        let clock_sample = self.shared.clock.sample();
+        let view = View::open(&kv, &*self.shared.sealer, clock_sample.time).map_err(|abort| abort_to_store_error(&abort))?;
         let revision = view.position().applied;
-        if revision < floor {
+        if revision < min_revision {
             return Err(NOT_DONE);
         }
         // The view's time is never behind the applied state, whereas a clock that was reset may be.
         let now = raft_store_core::Read::now(&view);
         let mut tx = Tx::new(view);
-        match f(&mut tx).map_err(|abort| store_error(&abort))? {
-            TxDecision::NoWrite(()) => Ok(Evaluated::Answer(revision, moment)),
+        match f(&mut tx).map_err(|abort| abort_to_store_error(&abort))? {
+            TxDecision::NoWrite(()) => Ok(Evaluation::ReadOnly(revision, clock_sample)),
             TxDecision::Commit(()) => {
                 let attempt = AttemptId(self.env.random_id());
-                let left = u64::try_from(left.as_millis()).unwrap_or(u64::MAX);
-                let entry = tx.finish(attempt, now.plus_ms(left)).map_err(|abort| store_error(&abort))?;
-                Ok(Evaluated::Commit(entry, attempt))
+                let remaining = u64::try_from(remaining.as_millis()).unwrap_or(u64::MAX);
+                let entry = tx.finish(attempt, now.plus_ms(remaining)).map_err(|abort| abort_to_store_error(&abort))?;
+                Ok(Evaluation::Commit(entry, attempt))
             }
         }
     }
 
     /// Waits for a slot among the attempts in flight. Fails immediately if too many requests are already waiting.
-    async fn turn(&self, deadline: Instant) -> Result<SemaphorePermit<'_>, StoreError> {
+    async fn acquire_permit(&self, deadline: Instant) -> Result<SemaphorePermit<'_>, StoreError> {
         if let Ok(permit) = self.in_flight.try_acquire() {
             return Ok(permit);
         }
         let Ok(_waiting) = self.waiting.try_acquire() else {
-            self.metrics.refused("writes");
+            self.metrics.record_rejection("writes");
             return Err(NOT_DONE);
         };
         let permit = timeout_at(deadline, self.in_flight.acquire()).await;
         permit.map_err(|_| NOT_DONE)?.map_err(|_| StoreError::Stopped)
     }
 
-    pub(super) async fn run(&self, cx: &Request, f: &mut TxFn<'_>) -> Result<Done<()>, StoreError> {
-        let deadline = Instant::now() + cx.within;
-        let _permit = self.turn(deadline).await?;
+    pub(super) async fn run_transaction(&self, cx: &StoreRequest, f: &mut TxFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+        let deadline = Instant::now() + cx.timeout;
+        let _permit = self.acquire_permit(deadline).await?;
         // An index, confirmed by the leader, that covers everything acknowledged before this request arrived.
         let mut confirmed: Option<Revision> = None;
-        let mut floor = Revision(0);
-        let mut turn: Option<OwnedMutexGuard<()>> = None;
+        let mut min_revision = Revision(0);
+        let mut conflict_guard: Option<OwnedMutexGuard<()>> = None;
         let mut retries = 0;
         loop {
-            let left = deadline.saturating_duration_since(Instant::now());
-            if left.is_zero() {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            if remaining.is_zero() {
                 return Err(NOT_DONE);
             }
-            let (entry, attempt) = match self.evaluate(f, floor, left)? {
-                Evaluated::Answer(revision, moment) => match confirmed {
-                    _ if Mutant::UnconfirmedAnswer.lives() => {
-                        return Ok(Done { answer: (), revision, age: Duration::ZERO });
+            let (entry, attempt) = match self.evaluate(f, min_revision, remaining)? {
+                Evaluation::ReadOnly(revision, clock_sample) => match confirmed {
+                    _ if Mutant::UnconfirmedAnswer.is_active() => {
+                        return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
                     }
                     Some(index) if revision >= index => {
-                        return Ok(Done { answer: (), revision, age: Duration::ZERO });
+                        return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
                     }
                     _ => {
-                        let index = self.confirm(LINEARIZABLE_WAIT.min(left)).await?;
+                        let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(remaining)).await?;
                         // A result also depends on the time: a record has expired only if the leader's clock agrees.
-                        if revision >= index && !self.shared.clock.was_put_right_since(moment) {
-                            return Ok(Done { answer: (), revision, age: Duration::ZERO });
+                        if revision >= index && !self.shared.clock.was_corrected_since(clock_sample) {
+                            return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
                         }
                         confirmed = Some(index);
-                        floor = floor.max(index);
+                        min_revision = min_revision.max(index);
                         continue;
                     }
                 },
-                Evaluated::Commit(entry, attempt) => (entry, attempt),
+                Evaluation::Commit(entry, attempt) => (entry, attempt),
             };
-            self.metrics.proposed(entry.guards.len(), entry.mutations.len());
+            self.metrics.record_proposal(entry.guards.len(), entry.mutations.len());
             let started = Instant::now();
-            let settled = self.settler.settle(&entry, attempt, deadline).await;
-            self.metrics.settled(started.elapsed());
-            let applied = match settled {
-                Settled::Outcome(applied) => applied,
-                Settled::Refused(RefusalKind::RefusalLevel, _) => {
-                    self.again(&mut retries, None, deadline).await?;
+            let submit_result = self.submitter.submit(&entry, attempt, deadline).await;
+            self.metrics.record_commit_latency(started.elapsed());
+            let applied = match submit_result {
+                SubmitOutcome::Applied(applied) => applied,
+                SubmitOutcome::Rejected(RefusalKind::RefusalLevel, _) => {
+                    self.back_off(&mut retries, None, deadline).await?;
                     continue;
                 }
-                Settled::Refused(RefusalKind::RefusalLate | RefusalKind::RefusalDeadlineTooFar, stamp) => {
-                    self.shared.clock.restart(stamp);
-                    self.again(&mut retries, None, deadline).await?;
+                SubmitOutcome::Rejected(RefusalKind::RefusalLate | RefusalKind::RefusalDeadlineTooFar, stamp) => {
+                    self.shared.clock.reset(stamp);
+                    self.back_off(&mut retries, None, deadline).await?;
                     continue;
                 }
-                Settled::Refused(RefusalKind::RefusalFull, _) => return Err(StoreError::Full),
-                Settled::Refused(kind, _) => {
+                SubmitOutcome::Rejected(RefusalKind::RefusalFull, _) => return Err(StoreError::Full),
+                SubmitOutcome::Rejected(kind, _) => {
                     tracing::error!(?kind, "the leader rejected a proposal");
                     return Err(StoreError::Stopped);
                 }
-                Settled::NotSent => return Err(NOT_DONE),
-                Settled::Unknown if Mutant::UnknownReevaluated.lives() => {
-                    self.again(&mut retries, None, deadline).await?;
+                SubmitOutcome::NotSent => return Err(NOT_DONE),
+                SubmitOutcome::Unknown if Mutant::UnknownReevaluated.is_active() => {
+                    self.back_off(&mut retries, None, deadline).await?;
                     continue;
                 }
-                Settled::Unknown => {
-                    self.metrics.unknown();
-                    return Err(StoreError::Unknown { attempt });
+                SubmitOutcome::Unknown => {
+                    self.metrics.record_unknown_outcome();
+                    return Err(StoreError::OutcomeUnknown { attempt });
                 }
             };
             let mut table = None;
             match applied.verdict {
-                Verdict::Committed => {
-                    return Ok(Done { answer: (), revision: applied.index, age: Duration::ZERO });
+                ApplyVerdict::Committed => {
+                    return Ok(StoreResponse { value: (), revision: applied.index, age: Duration::ZERO });
                 }
-                Verdict::Conflict(key) => {
-                    table = layout::id_of(&key);
-                    self.metrics.conflict(table);
+                ApplyVerdict::Conflict(key) => {
+                    table = layout::parse_id(&key);
+                    self.metrics.record_conflict(table);
                     // A request holds at most one conflict lock, and releases it before it waits for another.
-                    drop(turn.take());
-                    let waited = timeout_at(deadline, self.queues.turn(&key)).await;
-                    turn = Some(waited.map_err(|_| StoreError::Contended)?);
-                    floor = floor.max(applied.index);
+                    drop(conflict_guard.take());
+                    let waited = timeout_at(deadline, self.conflict_queues.lock_key(&key)).await;
+                    conflict_guard = Some(waited.map_err(|_| StoreError::Contended)?);
+                    min_revision = min_revision.max(applied.index);
                 }
-                Verdict::LevelChanged => floor = floor.max(applied.index),
-                Verdict::Late | Verdict::TimeGuard => {
-                    self.shared.clock.restart(applied.stamp);
-                    floor = floor.max(applied.index);
+                ApplyVerdict::LevelChanged => min_revision = min_revision.max(applied.index),
+                ApplyVerdict::Late | ApplyVerdict::TimeGuard => {
+                    self.shared.clock.reset(applied.stamp);
+                    min_revision = min_revision.max(applied.index);
                 }
             }
-            self.again(&mut retries, table, deadline).await?;
+            self.back_off(&mut retries, table, deadline).await?;
         }
     }
 
     /// Sleeps for a random backoff before the next attempt. Fails after too many attempts, and counts that in a metric
     /// for the table of the last conflict.
-    async fn again(&self, retries: &mut u32, table: Option<u16>, deadline: Instant) -> Result<(), StoreError> {
+    async fn back_off(&self, retries: &mut u32, table: Option<u16>, deadline: Instant) -> Result<(), StoreError> {
         *retries += 1;
         if *retries > MAX_RETRIES {
-            self.metrics.exhausted(table);
+            self.metrics.record_retries_exhausted(table);
             return Err(StoreError::Contended);
         }
-        let ceiling = BACKOFF_MS << (*retries - 1).min(6);
+        let ceiling = INITIAL_BACKOFF_MS << (*retries - 1).min(6);
         let [random, ..] = self.env.random_id();
         let pause = Duration::from_micros(ceiling * 1000 * (u64::from(random) + 1) / 256);
         tokio::time::sleep_until((Instant::now() + pause).min(deadline)).await;
         Ok(())
     }
 
-    async fn confirm(&self, within: Duration) -> Result<Revision, StoreError> {
+    async fn confirm_read_index(&self, timeout: Duration) -> Result<Revision, StoreError> {
         let started = Instant::now();
-        let confirmed = self.read_index.confirm(within).await;
-        self.metrics.read_index(started.elapsed(), confirmed.is_ok());
-        confirmed.map_err(|why| {
-            if why == Unconfirmed::TooMany {
-                self.metrics.refused("reads");
-            } else if within >= ISSUING_WAIT {
+        let confirmed = self.read_index.confirm(timeout).await;
+        self.metrics.record_read_index(started.elapsed(), confirmed.is_ok());
+        confirmed.map_err(|reason| {
+            if reason == ReadIndexError::QueueFull {
+                self.metrics.record_rejection("reads");
+            } else if timeout >= ISSUING_READ_TIMEOUT {
                 // A short deadline shows nothing about the quorum, so only a full wait marks this replica as cut off.
-                self.freshness.timed_out();
+                self.freshness.record_timeout();
             }
             NOT_DONE
         })
     }
 
-    /// Runs the closure once, on a view at or above `floor`.
-    fn look(&self, f: &mut ViewFn<'_>, floor: Revision) -> Result<Revision, StoreError> {
+    /// Runs the closure once, on a view at or above `min_revision`.
+    fn read_local(&self, f: &mut ViewFn<'_>, min_revision: Revision) -> Result<Revision, StoreError> {
         let kv = self.shared.view().map_err(|_| StoreError::Stopped)?;
         let now: Timestamp = self.shared.clock.now();
-        let view = View::open(&kv, &*self.shared.sealer, now).map_err(|abort| store_error(&abort))?;
+        let view = View::open(&kv, &*self.shared.sealer, now).map_err(|abort| abort_to_store_error(&abort))?;
         let revision = view.position().applied;
-        if revision < floor {
+        if revision < min_revision {
             return Err(NOT_DONE);
         }
-        f(&view).map_err(|abort| store_error(&abort))?;
+        f(&view).map_err(|abort| abort_to_store_error(&abort))?;
         Ok(revision)
     }
 
-    pub(super) async fn read(&self, cx: &Request, wanted: Wanted, f: &mut ViewFn<'_>) -> Result<Done<()>, StoreError> {
-        match wanted {
+    pub(super) async fn read(&self, cx: &StoreRequest, freshness: Wanted, f: &mut ViewFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+        match freshness {
             Wanted::Local => {
                 let age = self.freshness.age().unwrap_or(Duration::MAX);
-                let revision = self.look(f, Revision(0))?;
-                Ok(Done { answer: (), revision, age })
+                let revision = self.read_local(f, Revision(0))?;
+                Ok(StoreResponse { value: (), revision, age })
             }
-            Wanted::AtLeast(floor) => {
+            Wanted::AtLeast(min_revision) => {
                 // A view shows a batch shortly before its index is published as applied, and the minimum revision may
                 // come from such a view.
-                if self.shared.applied_index() < floor && self.look(&mut |_| Ok(()), floor).is_err() {
-                    let index = self.confirm(LINEARIZABLE_WAIT.min(cx.within)).await?;
-                    if index < floor {
+                if self.shared.applied_index() < min_revision && self.read_local(&mut |_| Ok(()), min_revision).is_err() {
+                    let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                    if index < min_revision {
                         // The revision is in the future, and the read must not wait until something is written.
                         return Err(NOT_DONE);
                     }
                 }
-                let revision = self.look(f, floor)?;
-                Ok(Done { answer: (), revision, age: self.freshness.age().unwrap_or(Duration::MAX) })
+                let revision = self.read_local(f, min_revision)?;
+                Ok(StoreResponse { value: (), revision, age: self.freshness.age().unwrap_or(Duration::MAX) })
             }
-            Wanted::Linearizable if Mutant::StaleIntrospection.lives() => {
-                let revision = self.look(f, Revision(0))?;
-                Ok(Done { answer: (), revision, age: Duration::ZERO })
+            Wanted::Linearizable if Mutant::StaleIntrospection.is_active() => {
+                let revision = self.read_local(f, Revision(0))?;
+                Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
-            Wanted::Linearizable if Mutant::ViewBeforeWait.lives() => {
-                let revision = self.look(f, Revision(0))?;
-                self.confirm(LINEARIZABLE_WAIT.min(cx.within)).await?;
-                Ok(Done { answer: (), revision, age: Duration::ZERO })
+            Wanted::Linearizable if Mutant::ViewBeforeWait.is_active() => {
+                let revision = self.read_local(f, Revision(0))?;
+                self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
             Wanted::Linearizable => {
-                let index = self.confirm(LINEARIZABLE_WAIT.min(cx.within)).await?;
-                let revision = self.look(f, index)?;
-                Ok(Done { answer: (), revision, age: Duration::ZERO })
+                let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.min(cx.timeout)).await?;
+                let revision = self.read_local(f, index)?;
+                Ok(StoreResponse { value: (), revision, age: Duration::ZERO })
             }
             Wanted::Issuing { grace } => self.read_issuing(cx, grace, f).await,
         }
     }
 
-    async fn read_issuing(&self, cx: &Request, grace: Duration, f: &mut ViewFn<'_>) -> Result<Done<()>, StoreError> {
-        let within_grace = || self.freshness.within(grace);
-        let skip = self.freshness.is_cut_off() && within_grace().is_some();
-        if !skip && let Ok(index) = self.confirm(ISSUING_WAIT.min(cx.within)).await {
-            let revision = self.look(f, index)?;
-            return Ok(Done { answer: (), revision, age: Duration::ZERO });
+    async fn read_issuing(&self, cx: &StoreRequest, grace: Duration, f: &mut ViewFn<'_>) -> Result<StoreResponse<()>, StoreError> {
+        let within_grace = || self.freshness.age_within(grace);
+        let skip_confirmation = self.freshness.is_cut_off() && within_grace().is_some();
+        if !skip_confirmation && let Ok(index) = self.confirm_read_index(ISSUING_READ_TIMEOUT.min(cx.timeout)).await {
+            let revision = self.read_local(f, index)?;
+            return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
         }
         if within_grace().is_none() {
-            let index = self.confirm(LINEARIZABLE_WAIT.saturating_sub(ISSUING_WAIT).min(cx.within)).await?;
-            let revision = self.look(f, index)?;
-            return Ok(Done { answer: (), revision, age: Duration::ZERO });
+            let index = self.confirm_read_index(LINEARIZABLE_READ_TIMEOUT.saturating_sub(ISSUING_READ_TIMEOUT).min(cx.timeout)).await?;
+            let revision = self.read_local(f, index)?;
+            return Ok(StoreResponse { value: (), revision, age: Duration::ZERO });
         }
-        let revision = self.look(f, Revision(0))?;
+        let revision = self.read_local(f, Revision(0))?;
         // A pause during the evaluation may have used up the grace period.
         let age = within_grace().ok_or(NOT_DONE)?;
-        self.metrics.issued_in_grace();
-        Ok(Done { answer: (), revision, age })
+        self.metrics.record_grace_read();
+        Ok(StoreResponse { value: (), revision, age })
     }
 }
 
-impl Backend for Origin {
-    fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        if self.quarantine.has_left() {
+impl Backend for ReplicatedBackend {
+    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        if self.quarantine.is_active() {
             return Box::pin(std::future::ready(Err(NOT_DONE)));
         }
-        Box::pin(self.run(cx, f))
+        Box::pin(self.run_transaction(cx, f))
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
-        fresh: Wanted,
+        cx: &'a StoreRequest,
+        freshness: Wanted,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        if self.quarantine.has_left() {
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        if self.quarantine.is_active() {
             return Box::pin(std::future::ready(Err(NOT_DONE)));
         }
-        Box::pin(self.read(cx, fresh, f))
+        Box::pin(self.read(cx, freshness, f))
     }
 
     fn applied(&self) -> Option<Revision> {
-        (!self.quarantine.has_left()).then(|| self.shared.applied_index())
+        (!self.quarantine.is_active()).then(|| self.shared.applied_index())
     }
 }
 
-impl Origin {
-    /// Sends a `ReadIndex` to update this replica's freshness. A rejection because too many reads are waiting does not
+impl ReplicatedBackend {
+    /// Sends a `ReadIndexClient` to update this replica's freshness. A rejection because too many reads are waiting does not
     /// indicate a lost quorum.
-    pub(crate) async fn probe(&self, within: Duration) -> Result<(), Unconfirmed> {
-        match self.read_index.confirm(within).await {
-            Err(Unconfirmed::TooMany) | Ok(_) => Ok(()),
-            unanswered => unanswered.map(drop),
+    pub(crate) async fn probe(&self, timeout: Duration) -> Result<(), ReadIndexError> {
+        match self.read_index.confirm(timeout).await {
+            Err(ReadIndexError::QueueFull) | Ok(_) => Ok(()),
+            failed => failed.map(drop),
         }
     }
 
     /// Submits one step of the expiry sweep, and returns whether it was committed.
-    pub(crate) async fn sweep(&self, entry: &wire::Entry, attempt: AttemptId) -> bool {
+    pub(crate) async fn sweep(&self, entry: &wire::TxEntry, attempt: AttemptId) -> bool {
         let deadline = Instant::now() + raft_store_core::limits::DEFAULT_DEADLINE;
-        let settled = self.settler.settle(entry, attempt, deadline).await;
-        matches!(settled, Settled::Outcome(applied) if applied.verdict == Verdict::Committed)
+        let submit_result = self.submitter.submit(entry, attempt, deadline).await;
+        matches!(submit_result, SubmitOutcome::Applied(applied) if applied.verdict == ApplyVerdict::Committed)
     }
 }

@@ -4,40 +4,40 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::growth::grows;
+use raft_store_core::growth::creates_records;
 use raft_store_core::{TableId, wire};
 
-use crate::cluster::Peers;
+use crate::cluster::PeerDirectory;
 use crate::disk::DiskMonitor;
 use crate::env::SharedEnv;
 
 /// Tables with lower IDs are internal to the store: membership, keyring and join tokens.
-const FIRST_FOREIGN_TABLE: u16 = 100;
+const FIRST_DOMAIN_TABLE: u16 = 100;
 
 /// Decides for the proposer whether the disks have room for an entry.
 pub(crate) struct DiskAdmission {
     pub(crate) node: u64,
-    pub(crate) space: Arc<DiskMonitor>,
-    pub(crate) peers: Arc<Peers>,
+    pub(crate) disk_monitor: Arc<DiskMonitor>,
+    pub(crate) peers: Arc<PeerDirectory>,
     pub(crate) env: SharedEnv,
     /// Tables that accept new records even when the disk is nearly full.
-    pub(crate) writable: BTreeSet<TableId>,
+    pub(crate) exempt_tables: BTreeSet<TableId>,
 }
 
 impl DiskAdmission {
     /// Returns whether the entry creates records while the leader's disk, or the disks of a majority of the voters, are
     /// nearly full.
-    pub(crate) fn refuses(&self, entry: &wire::Entry, voters: &[u64]) -> bool {
-        self.is_short(voters) && grows(entry, |table| table.0 < FIRST_FOREIGN_TABLE || self.writable.contains(&table))
+    pub(crate) fn should_reject(&self, entry: &wire::TxEntry, voters: &[u64]) -> bool {
+        self.is_disk_low(voters) && creates_records(entry, |table| table.0 < FIRST_DOMAIN_TABLE || self.exempt_tables.contains(&table))
     }
 
-    fn is_short(&self, voters: &[u64]) -> bool {
-        let own = self.space.seen().space;
-        let now = self.env.boot();
-        let short = voters.iter().filter(|voter| {
-            let space = if **voter == self.node { Some(own) } else { self.peers.disk(**voter, now) };
+    fn is_disk_low(&self, voters: &[u64]) -> bool {
+        let local_space = self.disk_monitor.usage().space;
+        let now = self.env.boot_time();
+        let low_voters = voters.iter().filter(|voter| {
+            let space = if **voter == self.node { Some(local_space) } else { self.peers.disk(**voter, now) };
             space.is_some_and(|space| space != DiskSpace::Ample)
         });
-        own != DiskSpace::Ample || short.count() > voters.len() / 2
+        local_space != DiskSpace::Ample || low_voters.count() > voters.len() / 2
     }
 }

@@ -8,75 +8,75 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::StreamExt;
 use tokio_stream::wrappers::ReceiverStream;
 
-use super::proposer::{ProposalRefused, Proposed, Proposer};
-use crate::net::{Channels, Purpose};
+use super::proposer::{ProposalRejection, IncomingProposal, Proposer};
+use crate::net::{PeerChannels, ChannelPurpose};
 use crate::proto;
 
 /// Maximum number of proposals in one message.
-const BATCH: usize = 128;
+const MAX_BATCH_PROPOSALS: usize = 128;
 /// A message is sent once its proposals exceed this many bytes.
 const BATCH_BYTES: usize = 2 * 1024 * 1024;
 /// Maximum number of messages waiting to be sent.
-const AHEAD: usize = 4;
+const MAX_QUEUED_BATCHES: usize = 4;
 
 /// An encoded proposal, without timestamp and origin.
 #[derive(Clone)]
-pub(crate) struct Attempt {
+pub(crate) struct EncodedAttempt {
     pub(crate) id: Vec<u8>,
     pub(crate) bytes: Arc<Vec<u8>>,
-    pub(crate) again: bool,
+    pub(crate) is_resend: bool,
 }
 
 /// Resolves when the send is rejected, and fails when its outcome is unknown.
-pub(crate) type Refusal = oneshot::Receiver<ProposalRefused>;
+pub(crate) type RejectionReceiver = oneshot::Receiver<ProposalRejection>;
 
-struct Queued {
-    attempt: Attempt,
-    refused: oneshot::Sender<ProposalRefused>,
+struct QueuedAttempt {
+    attempt: EncodedAttempt,
+    rejection: oneshot::Sender<ProposalRejection>,
 }
 
-struct Stream {
+struct LeaderStream {
     address: String,
-    queue: mpsc::Sender<Queued>,
+    queue: mpsc::Sender<QueuedAttempt>,
 }
 
 /// A transport that delivers proposals to the leader.
-pub(super) trait Sends: Send + Sync {
+pub(super) trait ProposalSender: Send + Sync {
     /// Sends an attempt to the leader at `address`. If the future is dropped before it completes, nothing was sent.
-    fn send(&self, leader: u64, address: &str, attempt: Attempt) -> impl Future<Output = Refusal> + Send;
+    fn send(&self, leader: u64, address: &str, attempt: EncodedAttempt) -> impl Future<Output = RejectionReceiver> + Send;
 }
 
 /// Sends proposals to the leader, which may be this node.
-pub(crate) struct Forwarder {
+pub(crate) struct ProposalForwarder {
     node: u64,
     local: Proposer,
-    channels: Arc<Channels>,
-    streams: Mutex<BTreeMap<u64, Stream>>,
+    channels: Arc<PeerChannels>,
+    streams: Mutex<BTreeMap<u64, LeaderStream>>,
 }
 
-impl Forwarder {
-    pub(crate) fn new(node: u64, local: Proposer, channels: Arc<Channels>) -> Self {
+impl ProposalForwarder {
+    pub(crate) fn new(node: u64, local: Proposer, channels: Arc<PeerChannels>) -> Self {
         Self { node, local, channels, streams: Mutex::default() }
     }
 
-    async fn send_here(&self, attempt: Attempt, refused: oneshot::Sender<ProposalRefused>) {
+    async fn send_local(&self, attempt: EncodedAttempt, rejection_sender: oneshot::Sender<ProposalRejection>) {
         use prost::Message;
-        let Ok(entry) = raft_store_core::wire::Entry::decode(attempt.bytes.as_slice()) else { return };
-        let (refusals, mut receiver) = mpsc::channel(1);
+        let Ok(entry) = raft_store_core::wire::TxEntry::decode(attempt.bytes.as_slice()) else { return };
+        let (rejections, mut receiver) = mpsc::channel(1);
         let bytes = attempt.bytes.len();
-        let proposed = Proposed { entry, bytes, again: attempt.again, origin: self.node, refusals };
-        self.local.submit(proposed).await;
+        let proposal = IncomingProposal { entry, encoded_len: bytes, is_resend: attempt.is_resend, origin: self.node, rejections };
+        self.local.submit(proposal).await;
         self.channels.runtime().spawn(async move {
             // `None` means that the entry was appended and applied, or that Raft has stopped. If the sender were
             // dropped, the send would count as lost.
             match receiver.recv().await {
-                Some(refusal) => drop(refused.send(refusal)),
-                None => refused_never(refused).await,
+                Some(rejection) => drop(rejection_sender.send(rejection)),
+                None => hold_until_closed(rejection_sender).await,
             }
         });
     }
 
-    fn stream(&self, leader: u64, address: &str) -> mpsc::Sender<Queued> {
+    fn stream_to(&self, leader: u64, address: &str) -> mpsc::Sender<QueuedAttempt> {
         let mut streams = self.streams.lock();
         if let Some(stream) = streams.get(&leader)
             && stream.address == address
@@ -85,51 +85,51 @@ impl Forwarder {
             return stream.queue.clone();
         }
         let (queue, receiver) = mpsc::channel(raft_store_core::limits::MAX_IN_FLIGHT);
-        let client = self.channels.client(leader, address, Purpose::Calls);
-        self.channels.runtime().spawn(run(client, receiver));
-        streams.insert(leader, Stream { address: address.to_owned(), queue: queue.clone() });
+        let client = self.channels.client(leader, address, ChannelPurpose::Calls);
+        self.channels.runtime().spawn(run_stream(client, receiver));
+        streams.insert(leader, LeaderStream { address: address.to_owned(), queue: queue.clone() });
         queue
     }
 }
 
-impl Sends for Forwarder {
-    async fn send(&self, leader: u64, address: &str, attempt: Attempt) -> Refusal {
-        let (refused, refusal) = oneshot::channel();
+impl ProposalSender for ProposalForwarder {
+    async fn send(&self, leader: u64, address: &str, attempt: EncodedAttempt) -> RejectionReceiver {
+        let (rejection_sender, rejection) = oneshot::channel();
         if leader == self.node {
-            self.send_here(attempt, refused).await;
-            return refusal;
+            self.send_local(attempt, rejection_sender).await;
+            return rejection;
         }
-        let queue = self.stream(leader, address);
-        drop(queue.send(Queued { attempt, refused }).await);
-        refusal
+        let queue = self.stream_to(leader, address);
+        drop(queue.send(QueuedAttempt { attempt, rejection: rejection_sender }).await);
+        rejection
     }
 }
 
 /// Keeps a sender alive until its receiver is dropped.
-async fn refused_never(mut refused: oneshot::Sender<ProposalRefused>) {
-    refused.closed().await;
+async fn hold_until_closed(mut rejection_sender: oneshot::Sender<ProposalRejection>) {
+    rejection_sender.closed().await;
 }
 
-type Waiting = Arc<Mutex<BTreeMap<Vec<u8>, oneshot::Sender<ProposalRefused>>>>;
+type PendingSends = Arc<Mutex<BTreeMap<Vec<u8>, oneshot::Sender<ProposalRejection>>>>;
 
-async fn run(mut client: proto::peer_client::PeerClient<tonic::transport::Channel>, mut queue: mpsc::Receiver<Queued>) {
-    let waiting: Waiting = Arc::default();
-    let (batches, receiver) = mpsc::channel(AHEAD);
-    let answers = client.propose(ReceiverStream::new(receiver));
-    let pump = pump(&mut queue, &batches, &waiting);
+async fn run_stream(mut client: proto::peer_client::PeerClient<tonic::transport::Channel>, mut queue: mpsc::Receiver<QueuedAttempt>) {
+    let pending: PendingSends = Arc::default();
+    let (batches, receiver) = mpsc::channel(MAX_QUEUED_BATCHES);
+    let responses = client.propose(ReceiverStream::new(receiver));
+    let pump = send_batches(&mut queue, &batches, &pending);
     let listen = async {
-        let mut answers = match answers.await {
-            Ok(answers) => answers.into_inner(),
+        let mut responses = match responses.await {
+            Ok(responses) => responses.into_inner(),
             Err(status) => {
                 tracing::debug!(code = ?status.code(), "failed to open a proposal stream");
                 return;
             }
         };
-        while let Some(Ok(answer)) = answers.next().await {
-            for refusal in answer.refusals {
-                let sender = waiting.lock().remove(&refusal.attempt);
+        while let Some(Ok(response)) = responses.next().await {
+            for rejection in response.refusals {
+                let sender = pending.lock().remove(&rejection.attempt);
                 if let Some(sender) = sender {
-                    drop(sender.send(ProposalRefused::from_message(refusal)));
+                    drop(sender.send(ProposalRejection::from_message(rejection)));
                 }
             }
         }
@@ -140,17 +140,17 @@ async fn run(mut client: proto::peer_client::PeerClient<tonic::transport::Channe
     queue.close();
 }
 
-async fn pump(queue: &mut mpsc::Receiver<Queued>, batches: &mpsc::Sender<proto::ProposeBatch>, waiting: &Waiting) {
-    let mut queued = Vec::with_capacity(BATCH);
-    while queue.recv_many(&mut queued, BATCH).await > 0 {
+async fn send_batches(queue: &mut mpsc::Receiver<QueuedAttempt>, batches: &mpsc::Sender<proto::ProposeBatch>, pending: &PendingSends) {
+    let mut queued = Vec::with_capacity(MAX_BATCH_PROPOSALS);
+    while queue.recv_many(&mut queued, MAX_BATCH_PROPOSALS).await > 0 {
         // Remove the sends that are no longer awaited, because their outcome is known.
-        waiting.lock().retain(|_, sender| !sender.is_closed());
+        pending.lock().retain(|_, sender| !sender.is_closed());
         let mut proposals = Vec::with_capacity(queued.len());
         let mut bytes = 0;
         for item in queued.drain(..) {
             bytes += item.attempt.bytes.len();
-            waiting.lock().insert(item.attempt.id, item.refused);
-            proposals.push(proto::Proposal { entry: item.attempt.bytes.to_vec(), again: item.attempt.again });
+            pending.lock().insert(item.attempt.id, item.rejection);
+            proposals.push(proto::Proposal { entry: item.attempt.bytes.to_vec(), again: item.attempt.is_resend });
             if bytes > BATCH_BYTES {
                 bytes = 0;
                 let batch = proto::ProposeBatch { proposals: std::mem::take(&mut proposals) };

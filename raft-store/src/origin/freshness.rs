@@ -8,97 +8,97 @@ use parking_lot::Mutex;
 use crate::env::SharedEnv;
 
 #[derive(Clone, Copy)]
-struct Success {
+struct ClockReading {
     boot: Duration,
     wall_ms: i64,
 }
 
-/// Tracks the replica's age, measured from the send time of the last successful `ReadIndex` that it has applied.
-pub(crate) struct Freshness {
+/// Tracks the replica's age, measured from the send time of the last successful `ReadIndexClient` that it has applied.
+pub(crate) struct FreshnessTracker {
     env: SharedEnv,
-    last: Mutex<Option<Success>>,
+    last: Mutex<Option<ClockReading>>,
     /// Set by a timeout. Issuing reads then skip waiting for a quorum until a probe succeeds.
     cut_off: AtomicBool,
     /// The leader's process did not even accept the last connection.
     leader_gone: AtomicBool,
     /// This node was removed from the cluster, so its state is no longer valid.
-    ended: AtomicBool,
+    removed: AtomicBool,
 }
 
-/// The time at which a `ReadIndex` was sent.
+/// The time at which a `ReadIndexClient` was sent.
 #[derive(Clone, Copy)]
-pub(crate) struct Sent(Success);
+pub(crate) struct SendTime(ClockReading);
 
-impl Freshness {
+impl FreshnessTracker {
     pub(crate) fn new(env: SharedEnv) -> Self {
         Self {
             env,
             last: Mutex::default(),
             cut_off: AtomicBool::new(false),
             leader_gone: AtomicBool::new(false),
-            ended: AtomicBool::new(false),
+            removed: AtomicBool::new(false),
         }
     }
 
-    /// Returns the current time. Call this just before sending a `ReadIndex`.
-    pub(crate) fn sending(&self) -> Sent {
-        Sent(Success { boot: self.env.boot(), wall_ms: self.env.wall_ms() })
+    /// Returns the current time. Call this just before sending a `ReadIndexClient`.
+    pub(crate) fn start_request(&self) -> SendTime {
+        SendTime(ClockReading { boot: self.env.boot_time(), wall_ms: self.env.wall_ms() })
     }
 
-    /// Records that the `ReadIndex` sent at that time has succeeded, and that its index is applied on this node.
-    pub(crate) fn succeeded(&self, sent: Sent) {
+    /// Records that the `ReadIndexClient` sent at that time has succeeded, and that its index is applied on this node.
+    pub(crate) fn record_success(&self, sent_at: SendTime) {
         let mut last = self.last.lock();
-        if last.is_none_or(|last| last.boot < sent.0.boot) {
-            *last = Some(sent.0);
+        if last.is_none_or(|last| last.boot < sent_at.0.boot) {
+            *last = Some(sent_at.0);
         }
         self.cut_off.store(false, Ordering::Relaxed);
         self.leader_gone.store(false, Ordering::Relaxed);
     }
 
     /// Records that a call to the leader could not connect.
-    pub(crate) fn leader_is_gone(&self) {
+    pub(crate) fn record_leader_gone(&self) {
         self.leader_gone.store(true, Ordering::Relaxed);
     }
 
     /// Returns whether the last call to the leader could not connect.
-    pub(crate) fn found_no_leader(&self) -> bool {
+    pub(crate) fn is_leader_gone(&self) -> bool {
         self.leader_gone.load(Ordering::Relaxed)
     }
 
-    /// Records that a `ReadIndex` timed out.
-    pub(crate) fn timed_out(&self) {
+    /// Records that a `ReadIndexClient` timed out.
+    pub(crate) fn record_timeout(&self) {
         self.cut_off.store(true, Ordering::Relaxed);
     }
 
-    /// Returns whether the last `ReadIndex` got no response.
+    /// Returns whether the last `ReadIndexClient` got no response.
     pub(crate) fn is_cut_off(&self) -> bool {
         self.cut_off.load(Ordering::Relaxed)
     }
 
     /// Records that the other members report this node as removed. It has no grace period from then on.
-    pub(crate) fn end(&self) {
-        self.ended.store(true, Ordering::Relaxed);
+    pub(crate) fn mark_removed(&self) {
+        self.removed.store(true, Ordering::Relaxed);
     }
 
     /// Returns whether this node was removed from the cluster.
-    pub(crate) fn has_ended(&self) -> bool {
-        self.ended.load(Ordering::Relaxed)
+    pub(crate) fn is_removed(&self) -> bool {
+        self.removed.load(Ordering::Relaxed)
     }
 
     /// Returns the age if it is within the grace period. A grace period of zero covers nothing, not even a state
     /// confirmed at this instant.
-    pub(crate) fn within(&self, grace: Duration) -> Option<Duration> {
+    pub(crate) fn age_within(&self, grace: Duration) -> Option<Duration> {
         self.age().filter(|age| !grace.is_zero() && *age <= grace)
     }
 
     /// Returns the age by the boot clock or the wall clock, whichever is larger. Returns `None` before the first
     /// success after startup.
     pub(crate) fn age(&self) -> Option<Duration> {
-        if self.has_ended() {
+        if self.is_removed() {
             return None;
         }
         let last = (*self.last.lock())?;
-        let boot = self.env.boot().saturating_sub(last.boot);
+        let boot = self.env.boot_time().saturating_sub(last.boot);
         let wall = u64::try_from(self.env.wall_ms().saturating_sub(last.wall_ms)).unwrap_or_default();
         Some(boot.max(Duration::from_millis(wall)))
     }
@@ -109,13 +109,13 @@ mod tests {
     use super::*;
 
     /// An environment in which no time passes.
-    struct Still;
+    struct FrozenEnv;
 
-    impl crate::env::Env for Still {
+    impl crate::env::Env for FrozenEnv {
         fn wall_ms(&self) -> i64 {
             1_700_000_000_000
         }
-        fn boot(&self) -> Duration {
+        fn boot_time(&self) -> Duration {
             Duration::from_secs(60)
         }
         fn fill_random(&self, buffer: &mut [u8]) {
@@ -127,15 +127,15 @@ mod tests {
     }
 
     #[test]
-    fn a_grace_of_zero_is_none_even_at_the_instant_of_a_success() {
-        let freshness = Freshness::new(SharedEnv(std::sync::Arc::new(Still)));
+    fn zero_grace_period_never_applies_even_right_after_a_success() {
+        let freshness = FreshnessTracker::new(SharedEnv(std::sync::Arc::new(FrozenEnv)));
         assert_eq!(
-            freshness.within(Duration::from_secs(10)),
+            freshness.age_within(Duration::from_secs(10)),
             None,
             "a restarted node has none before its first success"
         );
-        freshness.succeeded(freshness.sending());
-        assert_eq!(freshness.within(Duration::from_millis(1)), Some(Duration::ZERO));
-        assert_eq!(freshness.within(Duration::ZERO), None);
+        freshness.record_success(freshness.start_request());
+        assert_eq!(freshness.age_within(Duration::from_millis(1)), Some(Duration::ZERO));
+        assert_eq!(freshness.age_within(Duration::ZERO), None);
     }
 }

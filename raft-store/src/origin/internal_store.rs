@@ -3,24 +3,24 @@
 use std::sync::Arc;
 
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{Done, Freshness, Request, StoreError};
+use raft_store_core::{StoreResponse, Freshness, StoreRequest, StoreError};
 
-use super::Origin;
+use super::ReplicatedBackend;
 
 /// A backend for background tasks that keeps working while the node is quarantined.
-pub(crate) struct InternalStore(pub(crate) Arc<Origin>);
+pub(crate) struct InternalStore(pub(crate) Arc<ReplicatedBackend>);
 
 impl Backend for InternalStore {
-    fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        Box::pin(self.0.run(cx, f))
+    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        Box::pin(self.0.run_transaction(cx, f))
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
-        fresh: Freshness,
+        cx: &'a StoreRequest,
+        freshness: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        Box::pin(self.0.read(cx, fresh, f))
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        Box::pin(self.0.read(cx, freshness, f))
     }
 }

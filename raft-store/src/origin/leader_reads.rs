@@ -1,4 +1,4 @@
-//! The leader's side of a `ReadIndex` (docs/store.md, rule 13).
+//! The leader's side of a `ReadIndexClient` (docs/store.md, rule 13).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,12 +8,12 @@ use openraft::async_runtime::WatchReceiver;
 use raft_store_core::Timestamp;
 use tokio::time::{Instant, timeout_at};
 
-use super::leader_time::LeaderTime;
+use super::leader_time::LeaderClock;
 use crate::machine::Raft;
 use crate::net::HeartbeatAcks;
 
 /// How long the leader waits for a quorum's responses.
-const QUORUM_WAIT: Duration = Duration::from_millis(400);
+const QUORUM_TIMEOUT: Duration = Duration::from_millis(400);
 
 /// The reason this node cannot confirm a read as the leader.
 #[derive(Debug, thiserror::Error)]
@@ -29,22 +29,22 @@ pub(crate) enum LeaderReadError {
     ClocksUnknown,
 }
 
-/// Serves `ReadIndex` requests from this node and its followers.
+/// Serves `ReadIndexClient` requests from this node and its followers.
 #[derive(Clone)]
 pub(crate) struct LeaderReads {
     pub(crate) raft: Raft,
     pub(crate) acks: Arc<HeartbeatAcks>,
-    pub(crate) time: LeaderTime,
+    pub(crate) time: LeaderClock,
 }
 
 impl LeaderReads {
     /// Returns an index that covers every write acknowledged before this call, and the timestamp that the leader would
     /// give an entry now. Completes once a quorum has acknowledged heartbeats that were sent after this call began.
     pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
-        let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_WAIT);
+        let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_TIMEOUT);
         // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends,
         // and reads must not depend on how it pairs those with their requests (docs/adr/0056).
-        let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_WAIT);
+        let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_TIMEOUT);
         let linearizer = self.raft.get_read_linearizer(option).await;
         let linearizer = linearizer.map_err(|error| LeaderReadError::Raft(error.to_string()))?;
         let leader = *linearizer.read_log_id().committed_leader_id();
@@ -60,7 +60,7 @@ impl LeaderReads {
         let quorum = self.acks.wait_for_quorum(leader, first_heartbeat, membership.membership().get_joint_config());
         timeout_at(deadline, quorum).await.map_err(|_| LeaderReadError::NoQuorum)?;
         let voters: Vec<u64> = membership.voter_ids().collect();
-        let time = self.time.tell(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
+        let time = self.time.current_time(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
         Ok((linearizer.read_log_id().index(), time))
     }
 }

@@ -1,36 +1,36 @@
-//! The cluster time that a leader returns with a `ReadIndex` (store.md 10).
+//! The cluster time that a leader returns with a `ReadIndexClient` (store.md 10).
 
 use std::sync::Arc;
 
 use raft_store_core::Timestamp;
 
-use super::stamper::Offsets;
-use crate::machine::Shared;
+use super::clock_offsets::ClockOffsets;
+use crate::machine::SharedState;
 
 /// Provides the cluster time on the leader.
 ///
 /// Only entries carry timestamps. A cluster that is idle, or was down for an hour, can only extrapolate the time from
 /// its last timestamp and its monotonic clock, which may differ from the real time.
 #[derive(Clone)]
-pub(crate) struct LeaderTime {
+pub(crate) struct LeaderClock {
     node: u64,
-    shared: Arc<Shared>,
-    offsets: Arc<Offsets>,
+    shared: Arc<SharedState>,
+    offsets: Arc<ClockOffsets>,
 }
 
-impl LeaderTime {
-    pub(crate) const fn new(node: u64, shared: Arc<Shared>, offsets: Arc<Offsets>) -> Self {
+impl LeaderClock {
+    pub(crate) const fn new(node: u64, shared: Arc<SharedState>, offsets: Arc<ClockOffsets>) -> Self {
         Self { node, shared, offsets }
     }
 
     /// Returns the timestamp that this leader would give an entry now, and corrects the local cluster clock to it.
     /// Returns `None` while the median of the voters' clocks is unknown, because the last local reading may predate an
     /// outage.
-    pub(crate) fn tell(&self, voters: &[u64]) -> Option<Timestamp> {
+    pub(crate) fn current_time(&self, voters: &[u64]) -> Option<Timestamp> {
         let clock = &self.shared.clock;
-        let asked = clock.moment();
-        let stamp = self.offsets.stamp(self.node, voters, clock.floor())?;
-        clock.put_right(stamp, asked);
+        let sample = clock.sample();
+        let stamp = self.offsets.next_stamp(self.node, voters, clock.floor())?;
+        clock.sync_to_leader(stamp, sample);
         Some(stamp)
     }
 }

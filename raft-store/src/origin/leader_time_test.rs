@@ -3,27 +3,27 @@
 use std::time::{Duration, SystemTime};
 
 use raft_store_core::memory::PlainSealer;
-use raft_store_core::{Freshness, Read, Request, TxDecision};
+use raft_store_core::{Freshness, Read, StoreRequest, TxDecision};
 
 use super::*;
-use crate::clock::TOLERATED_MS;
+use crate::clock::MAX_LEAD_MS;
 use crate::disk::Database;
 use crate::env::{Env, SharedEnv};
-use crate::machine::Machine;
-use crate::single_node::one_node;
+use crate::machine::StateMachine;
+use crate::single_node::start_single_node;
 
 const HOUR_MS: u64 = 3_600_000;
 
 /// An environment whose clocks do not advance.
-struct Standing {
+struct FrozenEnv {
     wall_ms: u64,
 }
 
-impl Env for Standing {
+impl Env for FrozenEnv {
     fn wall_ms(&self) -> i64 {
         i64::try_from(self.wall_ms).unwrap()
     }
-    fn boot(&self) -> Duration {
+    fn boot_time(&self) -> Duration {
         Duration::from_secs(1000)
     }
     fn fill_random(&self, _: &mut [u8]) {}
@@ -33,20 +33,20 @@ impl Env for Standing {
 }
 
 #[test]
-fn who_knows_only_the_last_stamp_is_told_the_voters_time_or_that_it_stands_still() {
-    let folder = tempfile::tempdir().unwrap();
-    let env = |wall_ms| SharedEnv(Arc::new(Standing { wall_ms }));
-    let database = Arc::new(Database::open(folder.path()).unwrap());
-    let Machine(shared) = Machine::open(database, env(0), Arc::new(PlainSealer)).unwrap();
+fn leader_time_follows_the_voters_but_never_precedes_the_last_timestamp() {
+    let dir = tempfile::tempdir().unwrap();
+    let env = |wall_ms| SharedEnv(Arc::new(FrozenEnv { wall_ms }));
+    let database = Arc::new(Database::open(dir.path()).unwrap());
+    let StateMachine(shared) = StateMachine::open(database, env(0), Arc::new(PlainSealer)).unwrap();
     let told = |wall_ms, voters: &[u64]| {
-        let offsets = Arc::new(Offsets::new(env(wall_ms)));
-        LeaderTime::new(1, Arc::clone(&shared), offsets).tell(voters).map(|time| time.0)
+        let offsets = Arc::new(ClockOffsets::new(env(wall_ms)));
+        LeaderClock::new(1, Arc::clone(&shared), offsets).current_time(voters).map(|time| time.0)
     };
     let last = 10 * HOUR_MS;
     shared.clock.observe(Timestamp(last));
 
     assert_eq!(told(last - HOUR_MS, &[1]), Some(last), "voters whose clocks are behind hold the time");
-    shared.clock.restart(Timestamp(last + 2 * HOUR_MS));
+    shared.clock.reset(Timestamp(last + 2 * HOUR_MS));
     assert_eq!(told(last - HOUR_MS, &[1]), Some(last));
     assert_eq!(shared.clock.now(), Timestamp(last), "what a node reckoned by itself is put back");
 
@@ -66,11 +66,11 @@ fn wall_ms() -> u64 {
 /// The node's own probes correct its clock ten times a second, sometimes before the test's transaction runs. The test
 /// then retries.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_judged_by_a_clock_that_ran_ahead_is_judged_again() {
-    let (_folder, node) = one_node().await;
+async fn result_evaluated_with_a_fast_clock_is_evaluated_again() {
+    let (_folder, node) = start_single_node().await;
     let (store, clock) = (&node.cluster.store, &node.cluster.shared.clock);
-    let request = Request::new("r");
-    let ahead = || clock.restart(Timestamp(wall_ms() + HOUR_MS));
+    let request = StoreRequest::new("r");
+    let ahead = || clock.reset(Timestamp(wall_ms() + HOUR_MS));
     let is_ahead = |time: Timestamp| time.0 > wall_ms() + HOUR_MS / 2;
 
     loop {
@@ -80,8 +80,8 @@ async fn an_answer_judged_by_a_clock_that_ran_ahead_is_judged_again() {
             judged.push(tx.now());
             Ok(TxDecision::NoWrite(tx.now()))
         });
-        let answer = done.await.unwrap().answer;
-        assert!(answer.0 <= wall_ms() + TOLERATED_MS, "by the leader's time");
+        let response = done.await.unwrap().value;
+        assert!(response.0 <= wall_ms() + MAX_LEAD_MS, "by the leader's time");
         if is_ahead(judged[0]) {
             assert_eq!(judged.len(), 2);
             break;
@@ -90,7 +90,7 @@ async fn an_answer_judged_by_a_clock_that_ran_ahead_is_judged_again() {
     for fresh in [Freshness::Linearizable, Freshness::Issuing { grace: Duration::from_secs(60) }] {
         ahead();
         let read = store.view(&request, fresh, |view| Ok(view.now())).await.unwrap();
-        assert!(read.answer.0 <= wall_ms() + TOLERATED_MS, "{fresh:?}");
+        assert!(read.value.0 <= wall_ms() + MAX_LEAD_MS, "{fresh:?}");
     }
 
     let mut times = 0;

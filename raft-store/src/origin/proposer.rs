@@ -9,68 +9,68 @@ use std::time::Duration;
 
 use openraft::errors::ClientWriteError;
 use prost::Message;
-use raft_store_core::apply::early_conflict;
-use raft_store_core::check::{Malformed, check};
+use raft_store_core::apply::find_early_conflict;
+use raft_store_core::check::{MalformedEntryError, validate_entry};
 use raft_store_core::limits::{MAX_DEADLINE_MS, MAX_ENTRY_BYTES};
-use raft_store_core::{Level, Mutant, TableId, Timestamp, wire};
+use raft_store_core::{ClusterLevel, Mutant, TableId, Timestamp, wire};
 use tokio::sync::mpsc;
 
 use super::disk_admission::DiskAdmission;
-use super::stamper::Offsets;
-use crate::machine::{Raft, Shared};
+use super::clock_offsets::ClockOffsets;
+use crate::machine::{Raft, SharedState};
 use crate::proto::{self, RefusalKind};
-use crate::types::{Callback, LeaderId, Proposal};
+use crate::types::{CallbackResponder, LeaderId, Proposal};
 
 /// Maximum number of proposals queued for the proposer. Further ones wait at their origins.
-const QUEUE: usize = 1024;
+const QUEUE_SIZE: usize = 1024;
 /// Maximum number of proposals timestamped in one batch.
-const BATCH: usize = 256;
+const MAX_BATCH_PROPOSALS: usize = 256;
 /// How long a new leader waits for the entries of earlier leaders to be applied, before it assigns timestamps.
-const INHERIT: Duration = Duration::from_secs(2);
+const INHERITED_ENTRIES_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A proposal received by the leader.
-pub(crate) struct Proposed {
-    pub(crate) entry: wire::Entry,
+pub(crate) struct IncomingProposal {
+    pub(crate) entry: wire::TxEntry,
     /// The encoded length of the entry, in bytes.
-    pub(crate) bytes: usize,
+    pub(crate) encoded_len: usize,
     /// Whether an earlier send of this attempt may have been appended.
-    pub(crate) again: bool,
+    pub(crate) is_resend: bool,
     /// The node that sent the proposal, according to its certificate.
     pub(crate) origin: u64,
-    pub(crate) refusals: mpsc::Sender<ProposalRefused>,
+    pub(crate) rejections: mpsc::Sender<ProposalRejection>,
 }
 
 /// The rejection of a send that was not appended, or whose entry was discarded.
 #[derive(Clone, Debug)]
-pub(crate) struct ProposalRefused {
+pub(crate) struct ProposalRejection {
     pub(crate) attempt: Vec<u8>,
     pub(crate) kind: RefusalKind,
     pub(crate) stamp: Timestamp,
 }
 
-impl ProposalRefused {
+impl ProposalRejection {
     pub(crate) fn into_message(self) -> proto::Refusal {
         proto::Refusal { attempt: self.attempt, kind: self.kind as i32, stamp_ms: self.stamp.0 }
     }
 
-    pub(crate) fn from_message(refusal: proto::Refusal) -> Self {
-        let kind = RefusalKind::try_from(refusal.kind).unwrap_or(RefusalKind::RefusalUnknown);
-        Self { attempt: refusal.attempt, kind, stamp: Timestamp(refusal.stamp_ms) }
+    pub(crate) fn from_message(message: proto::Refusal) -> Self {
+        let kind = RefusalKind::try_from(message.kind).unwrap_or(RefusalKind::RefusalUnknown);
+        Self { attempt: message.attempt, kind, stamp: Timestamp(message.stamp_ms) }
     }
 }
 
 /// A handle to the proposer's queue.
 #[derive(Clone)]
 pub(crate) struct Proposer {
-    queue: mpsc::Sender<Proposed>,
+    queue: mpsc::Sender<IncomingProposal>,
     paused: Arc<AtomicBool>,
     newer_origin: Arc<AtomicU64>,
 }
 
 /// While this guard is held, the proposer appends nothing.
-pub(crate) struct Paused(Arc<AtomicBool>);
+pub(crate) struct PauseGuard(Arc<AtomicBool>);
 
-impl Drop for Paused {
+impl Drop for PauseGuard {
     fn drop(&mut self) {
         self.0.store(false, Ordering::SeqCst);
     }
@@ -80,34 +80,34 @@ impl Proposer {
     /// Starts the proposer task.
     pub(crate) fn start(
         raft: Raft,
-        shared: Arc<Shared>,
-        offsets: Arc<Offsets>,
+        shared: Arc<SharedState>,
+        offsets: Arc<ClockOffsets>,
         node: u64,
         tables: BTreeSet<TableId>,
-        room: DiskAdmission,
+        disk_admission: DiskAdmission,
     ) -> Self {
-        let (sender, receiver) = mpsc::channel(QUEUE);
+        let (sender, receiver) = mpsc::channel(QUEUE_SIZE);
         let paused = Arc::new(AtomicBool::new(false));
         let newer_origin = Arc::new(AtomicU64::new(0));
-        let task = Task {
+        let task = ProposerTask {
             raft,
             shared,
             offsets,
             node,
             tables,
-            room,
+            disk_admission,
             paused: Arc::clone(&paused),
             newer_origin: Arc::clone(&newer_origin),
-            reign: None,
-            last: Timestamp(0),
+            ready_leader: None,
+            last_stamp: Timestamp(0),
         };
         tokio::spawn(task.run(receiver));
         Self { queue: sender, paused, newer_origin }
     }
 
     /// Queues a proposal, waiting while the queue is full.
-    pub(crate) async fn submit(&self, proposed: Proposed) {
-        drop(self.queue.send(proposed).await);
+    pub(crate) async fn submit(&self, incoming: IncomingProposal) {
+        drop(self.queue.send(incoming).await);
     }
 
     /// Returns and clears the last node whose proposal was rejected because it writes to a table that this version does
@@ -117,61 +117,61 @@ impl Proposer {
     }
 
     /// Rejects new proposals while the returned guard is held. Their origins retry them.
-    pub(crate) fn pause(&self) -> Paused {
+    pub(crate) fn pause(&self) -> PauseGuard {
         self.paused.store(true, Ordering::SeqCst);
-        Paused(Arc::clone(&self.paused))
+        PauseGuard(Arc::clone(&self.paused))
     }
 }
 
-struct Task {
+struct ProposerTask {
     raft: Raft,
-    shared: Arc<Shared>,
-    offsets: Arc<Offsets>,
+    shared: Arc<SharedState>,
+    offsets: Arc<ClockOffsets>,
     node: u64,
     /// All tables that this binary knows.
     tables: BTreeSet<TableId>,
-    room: DiskAdmission,
+    disk_admission: DiskAdmission,
     /// Set while leadership is being transferred.
     paused: Arc<AtomicBool>,
     /// See [`Proposer::take_newer_origin`]. Zero means none.
     newer_origin: Arc<AtomicU64>,
     /// The leadership of this node for which all entries of earlier leaders have been applied.
-    reign: Option<LeaderId>,
-    last: Timestamp,
+    ready_leader: Option<LeaderId>,
+    last_stamp: Timestamp,
 }
 
 /// A validated and timestamped proposal that is ready to be appended.
-struct Stamped {
+struct StampedProposal {
     bytes: Vec<u8>,
     attempt: Vec<u8>,
-    refusals: mpsc::Sender<ProposalRefused>,
+    rejections: mpsc::Sender<ProposalRejection>,
     stamp: Timestamp,
 }
 
-impl Stamped {
-    fn refuse(self, kind: RefusalKind) {
-        drop(self.refusals.try_send(ProposalRefused { attempt: self.attempt, kind, stamp: self.stamp }));
+impl StampedProposal {
+    fn reject(self, kind: RefusalKind) {
+        drop(self.rejections.try_send(ProposalRejection { attempt: self.attempt, kind, stamp: self.stamp }));
     }
 }
 
-impl Task {
-    async fn run(mut self, mut queue: mpsc::Receiver<Proposed>) {
-        let mut batch = Vec::with_capacity(BATCH);
-        while queue.recv_many(&mut batch, BATCH).await > 0 {
-            let leader = self.leadership().await;
+impl ProposerTask {
+    async fn run(mut self, mut queue: mpsc::Receiver<IncomingProposal>) {
+        let mut batch = Vec::with_capacity(MAX_BATCH_PROPOSALS);
+        while queue.recv_many(&mut batch, MAX_BATCH_PROPOSALS).await > 0 {
+            let leader = self.wait_for_leadership().await;
             let voters: Vec<u64> = self.raft.voter_ids().collect();
             let level = self.shared.level();
             let Some(leader) = leader else {
-                batch.drain(..).for_each(|proposed| self.refuse(&proposed, RefusalKind::RefusalNotLeader));
+                batch.drain(..).for_each(|incoming| self.reject(&incoming, RefusalKind::RefusalNotLeader));
                 continue;
             };
             let mut stamped = Vec::with_capacity(batch.len());
-            for proposed in batch.drain(..) {
-                let last = self.last.max(self.shared.clock.floor());
-                self.last = self.offsets.stamp(self.node, &voters, last).unwrap_or(last);
-                match self.objection(&proposed, level, &voters) {
-                    Some(kind) => self.refuse(&proposed, kind),
-                    None => stamped.push(self.stamped(proposed)),
+            for incoming in batch.drain(..) {
+                let last_stamp = self.last_stamp.max(self.shared.clock.floor());
+                self.last_stamp = self.offsets.next_stamp(self.node, &voters, last_stamp).unwrap_or(last_stamp);
+                match self.find_rejection_reason(&incoming, level, &voters) {
+                    Some(kind) => self.reject(&incoming, kind),
+                    None => stamped.push(self.stamp_proposal(incoming)),
                 }
             }
             // Propose them back to back, because Raft appends and replicates together all the entries that are waiting.
@@ -183,87 +183,87 @@ impl Task {
 
     /// Returns this node's leader ID once all entries of earlier leaders are applied, because new timestamps must not
     /// be lower than theirs.
-    async fn leadership(&mut self) -> Option<LeaderId> {
+    async fn wait_for_leadership(&mut self) -> Option<LeaderId> {
         let leader = self.raft.as_leader().ok().map(|leader| *leader.leader_id())?;
-        if self.reign == Some(leader) {
+        if self.ready_leader == Some(leader) {
             return Some(leader);
         }
         let inherited = self.raft.metrics().borrow_watched().last_log_index.unwrap_or_default();
         let mut applied = self.shared.applied.subscribe();
-        let waited = tokio::time::timeout(INHERIT, applied.wait_for(|applied| *applied >= inherited)).await;
+        let waited = tokio::time::timeout(INHERITED_ENTRIES_TIMEOUT, applied.wait_for(|applied| *applied >= inherited)).await;
         if !matches!(waited, Ok(Ok(_))) {
             return None;
         }
-        self.last = self.last.max(self.shared.progress.lock().position.clock);
-        self.reign = Some(leader);
-        self.raft.as_leader().ok().map(|now| *now.leader_id()).filter(|now| *now == leader)
+        self.last_stamp = self.last_stamp.max(self.shared.progress.lock().position.clock);
+        self.ready_leader = Some(leader);
+        self.raft.as_leader().ok().map(|current| *current.leader_id()).filter(|current| *current == leader)
     }
 
-    fn refuse(&self, proposed: &Proposed, kind: RefusalKind) {
-        let refused = ProposalRefused { attempt: proposed.entry.attempt.clone(), kind, stamp: self.last };
+    fn reject(&self, incoming: &IncomingProposal, kind: RefusalKind) {
+        let rejection = ProposalRejection { attempt: incoming.entry.attempt.clone(), kind, stamp: self.last_stamp };
         // A full channel means that the origin is not reading rejections. It will resend.
-        drop(proposed.refusals.try_send(refused));
+        drop(incoming.rejections.try_send(rejection));
     }
 
     /// Returns the reason a proposal must not be appended, if there is one. A resend is only checked for being
     /// well-formed and for a deadline that is not too far ahead; the state machine decides the rest.
-    fn objection(&self, proposed: &Proposed, level: Level, voters: &[u64]) -> Option<RefusalKind> {
-        let entry = &proposed.entry;
+    fn find_rejection_reason(&self, incoming: &IncomingProposal, level: ClusterLevel, voters: &[u64]) -> Option<RefusalKind> {
+        let entry = &incoming.entry;
         // The state machine cannot skip an entry that it does not understand, so a malformed entry in the log would
         // stop every node.
-        let malformed = check(entry, |table| self.tables.contains(&table));
-        if let Err(Malformed::Table(table)) = malformed {
-            tracing::warn!(origin = proposed.origin, %table, "a proposal writes to a table that this version does not know");
-            self.newer_origin.store(proposed.origin, Ordering::SeqCst);
+        let malformed = validate_entry(entry, |table| self.tables.contains(&table));
+        if let Err(MalformedEntryError::Table(table)) = malformed {
+            tracing::warn!(origin = incoming.origin, %table, "a proposal writes to a table that this version does not know");
+            self.newer_origin.store(incoming.origin, Ordering::SeqCst);
             return Some(RefusalKind::RefusalUnknownTable);
         }
-        if malformed.is_err() || proposed.bytes > MAX_ENTRY_BYTES {
-            tracing::error!(origin = proposed.origin, ?malformed, "rejected a malformed proposal");
+        if malformed.is_err() || incoming.encoded_len > MAX_ENTRY_BYTES {
+            tracing::error!(origin = incoming.origin, ?malformed, "rejected a malformed proposal");
             return Some(RefusalKind::RefusalMalformed);
         }
-        if entry.deadline_ms > self.last.0.saturating_add(MAX_DEADLINE_MS) {
+        if entry.deadline_ms > self.last_stamp.0.saturating_add(MAX_DEADLINE_MS) {
             return Some(RefusalKind::RefusalDeadlineTooFar);
         }
-        if proposed.again {
-            if Mutant::EarlyConflict.lives()
-                && self.shared.view().is_ok_and(|view| matches!(early_conflict(&view, entry), Ok(Some(_))))
+        if incoming.is_resend {
+            if Mutant::EarlyConflict.is_active()
+                && self.shared.view().is_ok_and(|view| matches!(find_early_conflict(&view, entry), Ok(Some(_))))
             {
                 return Some(RefusalKind::RefusalLevel);
             }
             return None;
         }
-        if entry.deadline_ms < self.last.0 {
+        if entry.deadline_ms < self.last_stamp.0 {
             return Some(RefusalKind::RefusalLate);
         }
         if entry.level != level.0 {
             return Some(RefusalKind::RefusalLevel);
         }
-        if self.room.refuses(entry, voters) {
+        if self.disk_admission.should_reject(entry, voters) {
             return Some(RefusalKind::RefusalFull);
         }
         None
     }
 
-    fn stamped(&self, mut proposed: Proposed) -> Stamped {
-        proposed.entry.stamp_ms = self.last.0;
-        proposed.entry.origin = proposed.origin;
-        let bytes = proposed.entry.encode_to_vec();
-        Stamped { bytes, attempt: proposed.entry.attempt, refusals: proposed.refusals, stamp: self.last }
+    fn stamp_proposal(&self, mut incoming: IncomingProposal) -> StampedProposal {
+        incoming.entry.stamp_ms = self.last_stamp.0;
+        incoming.entry.origin = incoming.origin;
+        let bytes = incoming.entry.encode_to_vec();
+        StampedProposal { bytes, attempt: incoming.entry.attempt, rejections: incoming.rejections, stamp: self.last_stamp }
     }
 
-    async fn propose(&self, leader: LeaderId, proposal: Stamped) {
+    async fn propose(&self, leader: LeaderId, proposal: StampedProposal) {
         if self.paused.load(Ordering::SeqCst) {
-            proposal.refuse(RefusalKind::RefusalBusy);
+            proposal.reject(RefusalKind::RefusalBusy);
             return;
         }
-        let Stamped { bytes, attempt, refusals, stamp } = proposal;
-        let responder = Callback::new(move |result: openraft::raft::ClientWriteResult<_>| {
+        let StampedProposal { bytes, attempt, rejections, stamp } = proposal;
+        let responder = CallbackResponder::new(move |result: openraft::raft::ClientWriteResult<_>| {
             let kind = match result {
                 Ok(_) => return,
                 Err(ClientWriteError::ForwardToLeader(_)) => RefusalKind::RefusalNotLeader,
                 Err(_) => RefusalKind::RefusalDiscarded,
             };
-            drop(refusals.try_send(ProposalRefused { attempt, kind, stamp }));
+            drop(rejections.try_send(ProposalRejection { attempt, kind, stamp }));
         });
         let sent = self.raft.write(Proposal(bytes.into())).with_leader(leader).responder(responder).await;
         if let Err(error) = sent {

@@ -9,16 +9,16 @@ use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
 
 /// This node's queues, by conflicting key.
 #[derive(Default)]
-pub(crate) struct Queues(Mutex<HashMap<Vec<u8>, Arc<Turn<()>>>>);
+pub(crate) struct ConflictQueues(Mutex<HashMap<Vec<u8>, Arc<Turn<()>>>>);
 
-impl Queues {
+impl ConflictQueues {
     /// Waits for the lock of a key. The caller must not hold the lock of another key.
-    pub(crate) async fn turn(&self, key: &[u8]) -> OwnedMutexGuard<()> {
-        let turn = {
+    pub(crate) async fn lock_key(&self, key: &[u8]) -> OwnedMutexGuard<()> {
+        let key_lock = {
             let mut queues = self.0.lock();
-            queues.retain(|_, turn| Arc::strong_count(turn) > 1);
+            queues.retain(|_, key_lock| Arc::strong_count(key_lock) > 1);
             Arc::clone(queues.entry(key.to_vec()).or_default())
         };
-        turn.lock_owned().await
+        key_lock.lock_owned().await
     }
 }

@@ -1,4 +1,4 @@
-//! Batches `ReadIndex` requests. A read shares only a request that is sent after the read arrived (store.md 13).
+//! Batches `ReadIndexClient` requests. A read shares only a request that is sent after the read arrived (store.md 13).
 
 use openraft::async_runtime::WatchReceiver;
 use std::error::Error as _;
@@ -12,57 +12,57 @@ use raft_store_core::{Mutant, Revision, Timestamp};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use super::freshness::{Freshness, Sent};
+use super::freshness::{FreshnessTracker, SendTime};
 use super::leader_reads::LeaderReads;
-use super::leader_time::LeaderTime;
+use super::leader_time::LeaderClock;
 use crate::machine::Raft;
-use crate::machine::Shared;
+use crate::machine::SharedState;
 use crate::metrics::StoreMetrics;
-use crate::net::{Channels, Line, Purpose};
+use crate::net::{PeerChannels, CallStream, ChannelPurpose};
 use crate::proto;
 
 /// How long a follower waits for the leader's response.
-const CALL_WAIT: Duration = Duration::from_millis(450);
+const CALL_TIMEOUT: Duration = Duration::from_millis(450);
 
 /// The reason a read was not confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Unconfirmed {
+pub(crate) enum ReadIndexError {
     /// No confirmation arrived in time.
-    Unanswered,
+    NoResponse,
     /// Too many reads are waiting. This shows nothing about the quorum.
-    TooMany,
+    QueueFull,
 }
 
-use Unconfirmed::Unanswered;
+use ReadIndexError::NoResponse;
 
-type Confirmed = Result<(u64, Sent), Unconfirmed>;
+type ReadIndexResult = Result<(u64, SendTime), ReadIndexError>;
 
-/// A handle to the task that sends `ReadIndex` requests.
+/// A handle to the task that sends `ReadIndexClient` requests.
 #[derive(Clone)]
-pub(crate) struct ReadIndex {
-    asks: mpsc::Sender<oneshot::Sender<Confirmed>>,
+pub(crate) struct ReadIndexClient {
+    requests: mpsc::Sender<oneshot::Sender<ReadIndexResult>>,
     raft: Raft,
     node: u64,
-    shared: Arc<Shared>,
-    freshness: Arc<Freshness>,
-    time: LeaderTime,
+    shared: Arc<SharedState>,
+    freshness: Arc<FreshnessTracker>,
+    time: LeaderClock,
 }
 
-impl ReadIndex {
+impl ReadIndexClient {
     /// Starts the task.
     pub(crate) fn start(
         raft: Raft,
         node: u64,
-        channels: Arc<Channels>,
-        shared: Arc<Shared>,
-        freshness: Arc<Freshness>,
+        channels: Arc<PeerChannels>,
+        shared: Arc<SharedState>,
+        freshness: Arc<FreshnessTracker>,
         leader_reads: LeaderReads,
         metrics: Arc<StoreMetrics>,
     ) -> Self {
-        let (asks, receiver) = mpsc::channel(MAX_READERS);
+        let (requests, receiver) = mpsc::channel(MAX_READERS);
         let time = leader_reads.time.clone();
-        let task = Task {
-            line: Mutex::default(),
+        let task = ReadIndexTask {
+            stream: Mutex::default(),
             raft: raft.clone(),
             node,
             channels,
@@ -71,13 +71,13 @@ impl ReadIndex {
             leader_reads,
         };
         let task = Arc::new(task);
-        let ask = move || {
+        let fetch = move || {
             let task = Arc::clone(&task);
-            metrics.read_index_round();
-            async move { task.ask().await }
+            metrics.record_read_index_round();
+            async move { task.fetch_index().await }
         };
-        tokio::spawn(share(Arc::clone(&freshness), receiver, ask));
-        Self { asks, raft, node, shared, freshness, time }
+        tokio::spawn(batch_requests(Arc::clone(&freshness), receiver, fetch));
+        Self { requests, raft, node, shared, freshness, time }
     }
 
     /// Returns the applied index if this node is the only member, in which case no confirmation is needed.
@@ -85,80 +85,80 @@ impl ReadIndex {
     /// Every acknowledged write has then already been applied here. It was acknowledged either by this node, or by a
     /// member of an earlier membership, in which case it precedes the current membership entry, which is applied. No
     /// other node can commit anything.
-    fn alone(&self) -> Option<Revision> {
+    fn single_node_index(&self) -> Option<Revision> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let (config, applied) = (&metrics.membership_config, metrics.last_applied.as_ref()?);
-        let leads = metrics.state == ServerState::Leader && applied.leader_id.term == metrics.current_term;
+        let is_leader = metrics.state == ServerState::Leader && applied.leader_id.term == metrics.current_term;
         let mut members = config.nodes();
-        let alone = members.next().is_some_and(|(id, _)| *id == self.node) && members.next().is_none();
-        let counts = leads && alone && config.log_id().as_ref() <= Some(applied);
-        counts.then(|| self.shared.applied_index())
+        let is_only_member = members.next().is_some_and(|(id, _)| *id == self.node) && members.next().is_none();
+        let is_valid = is_leader && is_only_member && config.log_id().as_ref() <= Some(applied);
+        is_valid.then(|| self.shared.applied_index())
     }
 
     /// Returns an index that covers everything acknowledged before this call, once that index is applied on this node.
-    pub(crate) async fn confirm(&self, within: Duration) -> Result<Revision, Unconfirmed> {
-        let sent = self.freshness.sending();
-        if let Some(index) = self.alone()
-            && self.time.tell(&[self.node]).is_some()
+    pub(crate) async fn confirm(&self, timeout: Duration) -> Result<Revision, ReadIndexError> {
+        let sent = self.freshness.start_request();
+        if let Some(index) = self.single_node_index()
+            && self.time.current_time(&[self.node]).is_some()
         {
-            self.freshness.succeeded(sent);
+            self.freshness.record_success(sent);
             return Ok(index);
         }
-        let confirmed = tokio::time::timeout(within, async {
+        let confirmed = tokio::time::timeout(timeout, async {
             let (index, sent) = loop {
                 let (sender, receiver) = oneshot::channel();
-                self.asks.try_send(sender).map_err(|error| match error {
-                    TrySendError::Full(_) => Unconfirmed::TooMany,
-                    TrySendError::Closed(_) => Unanswered,
+                self.requests.try_send(sender).map_err(|error| match error {
+                    TrySendError::Full(_) => ReadIndexError::QueueFull,
+                    TrySendError::Closed(_) => NoResponse,
                 })?;
-                if let Ok(confirmed) = receiver.await.map_err(|_| Unanswered)? {
+                if let Ok(confirmed) = receiver.await.map_err(|_| NoResponse)? {
                     break confirmed;
                 }
             };
             let mut applied = self.shared.applied.subscribe();
-            applied.wait_for(|applied| *applied >= index).await.map_err(|_| Unanswered)?;
-            self.freshness.succeeded(sent);
+            applied.wait_for(|applied| *applied >= index).await.map_err(|_| NoResponse)?;
+            self.freshness.record_success(sent);
             Ok(Revision(index))
         })
         .await;
-        confirmed.unwrap_or(Err(Unanswered))
+        confirmed.unwrap_or(Err(NoResponse))
     }
 }
 
-/// An open `ReadIndex` stream to a leader.
-struct Kept {
+/// An open `ReadIndexClient` stream to a leader.
+struct LeaderStream {
     leader: u64,
     address: String,
-    line: Line<proto::ReadIndexRequest, proto::ReadIndexResponse>,
+    stream: CallStream<proto::ReadIndexRequest, proto::ReadIndexResponse>,
 }
 
-struct Task {
-    line: Mutex<Option<Kept>>,
+struct ReadIndexTask {
+    stream: Mutex<Option<LeaderStream>>,
     raft: Raft,
     node: u64,
-    channels: Arc<Channels>,
-    shared: Arc<Shared>,
-    freshness: Arc<Freshness>,
+    channels: Arc<PeerChannels>,
+    shared: Arc<SharedState>,
+    freshness: Arc<FreshnessTracker>,
     leader_reads: LeaderReads,
 }
 
 /// Repeatedly sends one request on behalf of all the reads that have arrived.
-async fn share<A: Future<Output = Result<u64, Unconfirmed>>>(
-    freshness: Arc<Freshness>,
-    mut asks: mpsc::Receiver<oneshot::Sender<Confirmed>>,
-    mut ask: impl FnMut() -> A,
+async fn batch_requests<A: Future<Output = Result<u64, ReadIndexError>>>(
+    freshness: Arc<FreshnessTracker>,
+    mut requests: mpsc::Receiver<oneshot::Sender<ReadIndexResult>>,
+    mut fetch: impl FnMut() -> A,
 ) {
     let mut waiting = Vec::new();
-    while asks.recv_many(&mut waiting, MAX_READERS).await > 0 {
+    while requests.recv_many(&mut waiting, MAX_READERS).await > 0 {
         // The reads in `waiting` arrived before this request is sent, so its response is valid for them. Later reads
         // wait for the next request.
-        let sent = freshness.sending();
-        let answer = ask().await;
-        let sent = if Mutant::GraceFromReceipt.lives() { freshness.sending() } else { sent };
-        let confirmed = answer.map(|index| (index, sent));
-        while Mutant::JoinedInFlight.lives()
-            && let Ok(joined) = asks.try_recv()
+        let sent = freshness.start_request();
+        let response = fetch().await;
+        let sent = if Mutant::GraceFromReceipt.is_active() { freshness.start_request() } else { sent };
+        let confirmed = response.map(|index| (index, sent));
+        while Mutant::JoinedInFlight.is_active()
+            && let Ok(joined) = requests.try_recv()
         {
             waiting.push(joined);
         }
@@ -168,63 +168,63 @@ async fn share<A: Future<Output = Result<u64, Unconfirmed>>>(
     }
 }
 
-impl Task {
+impl ReadIndexTask {
     /// Calls the leader, reusing the previous call's stream while it is open.
-    async fn call(&self, leader: u64, address: &str) -> Result<proto::ReadIndexResponse, tonic::Status> {
-        let kept = self.line.lock().take().filter(|kept| kept.leader == leader && kept.address == address);
-        if let Some(Kept { line, address, .. }) = kept
-            && let Ok((answer, line)) = line.ask(proto::ReadIndexRequest {}).await
+    async fn call_leader(&self, leader: u64, address: &str) -> Result<proto::ReadIndexResponse, tonic::Status> {
+        let cached = self.stream.lock().take().filter(|cached| cached.leader == leader && cached.address == address);
+        if let Some(LeaderStream { stream, address, .. }) = cached
+            && let Ok((response, stream)) = stream.call(proto::ReadIndexRequest {}).await
         {
-            *self.line.lock() = Some(Kept { leader, address, line });
-            return Ok(answer);
+            *self.stream.lock() = Some(LeaderStream { leader, address, stream });
+            return Ok(response);
         }
-        let mut client = self.channels.client(leader, address, Purpose::Calls);
-        let opened = async |requests| client.read_index(requests).await.map(tonic::Response::into_inner);
-        let line = Line::open(opened).await?;
-        let (answer, line) = line.ask(proto::ReadIndexRequest {}).await?;
-        *self.line.lock() = Some(Kept { leader, address: address.to_owned(), line });
-        Ok(answer)
+        let mut client = self.channels.client(leader, address, ChannelPurpose::Calls);
+        let open_stream = async |requests| client.read_index(requests).await.map(tonic::Response::into_inner);
+        let stream = CallStream::open(open_stream).await?;
+        let (response, stream) = stream.call(proto::ReadIndexRequest {}).await?;
+        *self.stream.lock() = Some(LeaderStream { leader, address: address.to_owned(), stream });
+        Ok(response)
     }
 
-    async fn ask(&self) -> Result<u64, Unconfirmed> {
+    async fn fetch_index(&self) -> Result<u64, ReadIndexError> {
         let (leader, address) = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
-            let leader = metrics.current_leader.ok_or(Unanswered);
+            let leader = metrics.current_leader.ok_or(NoResponse);
             let node = leader.map(|leader| metrics.membership_config.get_node(&leader).cloned());
             (leader, node)
         };
         let Ok(leader) = leader else {
             // Avoids spinning while there is no leader.
             tokio::time::sleep(Duration::from_millis(10)).await;
-            return Err(Unanswered);
+            return Err(NoResponse);
         };
         if leader == self.node {
-            let answer = self.leader_reads.read_index().await;
-            if answer.is_err() {
+            let response = self.leader_reads.read_index().await;
+            if response.is_err() {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
-            return answer.map(|(index, _)| index).map_err(|_| Unanswered);
+            return response.map(|(index, _)| index).map_err(|_| NoResponse);
         }
         let Ok(Some(peer)) = address else {
             // The leader is not in this node's membership: this node has not caught up, or was removed.
             tokio::time::sleep(Duration::from_millis(10)).await;
-            return Err(Unanswered);
+            return Err(NoResponse);
         };
-        let asked = self.shared.clock.moment();
-        match tokio::time::timeout(CALL_WAIT, self.call(leader, &peer.address)).await {
-            Ok(Ok(answer)) => {
-                self.shared.clock.put_right(Timestamp(answer.clock_ms), asked);
-                return Ok(answer.index);
+        let sample = self.shared.clock.sample();
+        match tokio::time::timeout(CALL_TIMEOUT, self.call_leader(leader, &peer.address)).await {
+            Ok(Ok(response)) => {
+                self.shared.clock.sync_to_leader(Timestamp(response.clock_ms), sample);
+                return Ok(response.index);
             }
             // A transport error rather than a response from the leader: its process is gone.
             Ok(Err(status)) if status.code() == tonic::Code::Unavailable && status.source().is_some() => {
-                self.freshness.leader_is_gone();
+                self.freshness.record_leader_gone();
             }
             _ => {}
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
-        Err(Unanswered)
+        Err(NoResponse)
     }
 }
 
@@ -233,27 +233,27 @@ mod tests {
     use super::*;
     use crate::env::SharedEnv;
 
-    type Ask = oneshot::Sender<Result<u64, Unconfirmed>>;
+    type PendingRequest = oneshot::Sender<Result<u64, ReadIndexError>>;
 
     /// The reads of a node with a limited queue.
-    struct Readers(mpsc::Sender<oneshot::Sender<Confirmed>>);
+    struct TestReaders(mpsc::Sender<oneshot::Sender<ReadIndexResult>>);
 
-    impl Readers {
+    impl TestReaders {
         /// Also returns a receiver of the task's requests, which the test responds to.
-        fn new(most: usize) -> (Self, mpsc::UnboundedReceiver<Ask>) {
-            let freshness = Arc::new(Freshness::new(SharedEnv::system()));
-            let (asks, receiver) = mpsc::channel(most);
-            let (sent, sendings) = mpsc::unbounded_channel();
-            let ask = move || {
-                let (answer, answered) = oneshot::channel();
-                sent.send(answer).unwrap();
-                async { answered.await.unwrap() }
+        fn new(capacity: usize) -> (Self, mpsc::UnboundedReceiver<PendingRequest>) {
+            let freshness = Arc::new(FreshnessTracker::new(SharedEnv::system()));
+            let (requests, receiver) = mpsc::channel(capacity);
+            let (sent, sent_requests) = mpsc::unbounded_channel();
+            let fetch = move || {
+                let (response, response_receiver) = oneshot::channel();
+                sent.send(response).unwrap();
+                async { response_receiver.await.unwrap() }
             };
-            tokio::spawn(share(freshness, receiver, ask));
-            (Self(asks), sendings)
+            tokio::spawn(batch_requests(freshness, receiver, fetch));
+            (Self(requests), sent_requests)
         }
 
-        fn arrive(&self) -> oneshot::Receiver<Confirmed> {
+        fn start_read(&self) -> oneshot::Receiver<ReadIndexResult> {
             let (sender, receiver) = oneshot::channel();
             self.0.try_send(sender).unwrap();
             receiver
@@ -261,39 +261,39 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_reader_never_shares_a_read_index_that_was_sent_before_it_came() {
-        let (readers, mut sendings) = Readers::new(2);
-        let early = readers.arrive();
-        let first = sendings.recv().await.unwrap();
-        let (mut late, mut later) = (readers.arrive(), readers.arrive());
+    async fn read_never_shares_a_read_index_sent_before_it_arrived() {
+        let (readers, mut sent_requests) = TestReaders::new(2);
+        let early = readers.start_read();
+        let first = sent_requests.recv().await.unwrap();
+        let (mut late, mut later) = (readers.start_read(), readers.start_read());
         let (one_more, _) = oneshot::channel();
         assert!(matches!(readers.0.try_send(one_more), Err(TrySendError::Full(_))), "as many wait as may");
         first.send(Ok(7)).unwrap();
         assert_eq!(early.await.unwrap().unwrap().0, 7);
-        let second = sendings.recv().await.unwrap();
+        let second = sent_requests.recv().await.unwrap();
         assert!(late.try_recv().is_err() && later.try_recv().is_err());
         second.send(Ok(9)).unwrap();
         assert_eq!(late.await.unwrap().unwrap().0, 9);
         assert_eq!(later.await.unwrap().unwrap().0, 9);
-        assert!(sendings.try_recv().is_err(), "both late readers share one");
+        assert!(sent_requests.try_recv().is_err(), "both late readers share one");
     }
 
     #[tokio::test]
-    async fn all_who_wait_share_exactly_one_read_index_whatever_their_number() {
+    async fn any_number_of_waiting_reads_share_exactly_one_read_index() {
         for number in [1, 2, 64, MAX_READERS] {
-            let (readers, mut sendings) = Readers::new(MAX_READERS);
-            let early = readers.arrive();
-            let first = sendings.recv().await.unwrap();
-            let late: Vec<_> = (0..number).map(|_| readers.arrive()).collect();
+            let (readers, mut sent_requests) = TestReaders::new(MAX_READERS);
+            let early = readers.start_read();
+            let first = sent_requests.recv().await.unwrap();
+            let late: Vec<_> = (0..number).map(|_| readers.start_read()).collect();
             first.send(Ok(7)).unwrap();
             assert_eq!(early.await.unwrap().unwrap().0, 7);
-            sendings.recv().await.unwrap().send(Ok(9)).unwrap();
+            sent_requests.recv().await.unwrap().send(Ok(9)).unwrap();
             for late in late {
                 assert_eq!(late.await.unwrap().unwrap().0, 9, "of {number}");
             }
             // Without readers the task ends, so no further request can arrive.
             drop(readers);
-            assert!(sendings.recv().await.is_none(), "one for {number}");
+            assert!(sent_requests.recv().await.is_none(), "one for {number}");
         }
     }
 }

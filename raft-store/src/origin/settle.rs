@@ -5,32 +5,32 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message;
-use raft_store_core::apply::{Applied, Verdict};
+use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::limits::OUTCOME_RETENTION_MS;
 use raft_store_core::{AttemptId, Mutant, Timestamp, wire};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::forward::{Attempt, Forwarder, Refusal, Sends};
-use super::proposer::ProposalRefused;
-use crate::machine::{Raft, Shared};
+use super::forward::{EncodedAttempt, ProposalForwarder, RejectionReceiver, ProposalSender};
+use super::proposer::ProposalRejection;
+use crate::machine::{Raft, SharedState};
 use crate::proto::RefusalKind;
 use crate::types::Vote;
 
 /// An attempt without an outcome is resent after this interval, because a stream may have broken unnoticed.
-const RESEND: Duration = Duration::from_secs(1);
+const RESEND_INTERVAL: Duration = Duration::from_secs(1);
 /// For this long after an attempt's deadline, in cluster time, every replica still retains its outcome. It is well
 /// below [`OUTCOME_RETENTION_MS`], because the attempt itself takes time.
-const REMEMBERED_MS: u64 = OUTCOME_RETENTION_MS / 3;
+const OUTCOME_GUARANTEED_MS: u64 = OUTCOME_RETENTION_MS / 3;
 /// Delay between a rejection and the next send.
-const PAUSE: Duration = Duration::from_millis(15);
+const RETRY_DELAY: Duration = Duration::from_millis(15);
 
 /// The final result of an attempt.
-pub(super) enum Settled {
+pub(super) enum SubmitOutcome {
     /// The attempt was applied, with this result.
-    Outcome(Applied),
+    Applied(AppliedEntry),
     /// The attempt was rejected and none of its sends was appended, so it had no effect.
-    Refused(RefusalKind, Timestamp),
+    Rejected(RefusalKind, Timestamp),
     /// The deadline passed before any send could have been appended, so the attempt had no effect.
     NotSent,
     /// The deadline passed, and a send may have been appended.
@@ -38,88 +38,88 @@ pub(super) enum Settled {
 }
 
 /// Sends attempts to the leader and waits for their outcomes.
-pub(super) struct Settler<S = Forwarder> {
+pub(super) struct AttemptSubmitter<S = ProposalForwarder> {
     pub(super) raft: Raft,
-    pub(super) shared: Arc<Shared>,
+    pub(super) shared: Arc<SharedState>,
     pub(super) forwarder: S,
 }
 
 /// Removes the attempt's waiter when its outcome is known or the attempt is abandoned.
-struct Registered<'a> {
-    shared: &'a Shared,
+struct WaiterGuard<'a> {
+    shared: &'a SharedState,
     attempt: AttemptId,
 }
 
-impl Drop for Registered<'_> {
+impl Drop for WaiterGuard<'_> {
     fn drop(&mut self) {
-        self.shared.waiters.forget(self.attempt);
+        self.shared.waiters.unregister(self.attempt);
     }
 }
 
-impl<S: Sends> Settler<S> {
+impl<S: ProposalSender> AttemptSubmitter<S> {
     /// Sends the entry until its outcome is known or `deadline` has passed. Every send carries the same bytes.
-    pub(super) async fn settle(&self, entry: &wire::Entry, attempt: AttemptId, deadline: Instant) -> Settled {
+    pub(super) async fn submit(&self, entry: &wire::TxEntry, attempt: AttemptId, deadline: Instant) -> SubmitOutcome {
         let mut outcome = self.shared.waiters.register(attempt);
-        let _registered = Registered { shared: &self.shared, attempt };
+        let _registered = WaiterGuard { shared: &self.shared, attempt };
         let bytes = Arc::new(entry.encode_to_vec());
         let mut in_doubt = false;
         loop {
-            let Some((leader, address)) = self.leader(deadline).await else {
-                return give_up(&mut outcome, entry, in_doubt);
+            let Some((leader, address)) = self.wait_for_leader(deadline).await else {
+                return outcome_at_deadline(&mut outcome, entry, in_doubt);
             };
             if Instant::now() >= deadline {
-                return give_up(&mut outcome, entry, in_doubt);
+                return outcome_at_deadline(&mut outcome, entry, in_doubt);
             }
-            let send = Attempt { id: attempt.0.to_vec(), bytes: Arc::clone(&bytes), again: in_doubt };
+            let send = EncodedAttempt { id: attempt.0.to_vec(), bytes: Arc::clone(&bytes), is_resend: in_doubt };
             // A send that is still waiting for room in the queue at the deadline was certainly not sent.
-            let Ok(refusal) = timeout_at(deadline, self.forwarder.send(leader, &address, send)).await else {
-                return give_up(&mut outcome, entry, in_doubt);
+            let Ok(rejection_receiver) = timeout_at(deadline, self.forwarder.send(leader, &address, send)).await else {
+                return outcome_at_deadline(&mut outcome, entry, in_doubt);
             };
-            let answer = tokio::select! {
+            let status = tokio::select! {
                 biased;
                 applied = &mut outcome => match applied {
-                    Ok(applied) => return believed(applied, entry, in_doubt),
-                    Err(_) => return Settled::Unknown,
+                    Ok(applied) => return interpret_outcome(applied, entry, in_doubt),
+                    Err(_) => return SubmitOutcome::Unknown,
                 },
-                answer = self.answer(refusal, leader) => answer,
+                status = self.wait_for_send_status(rejection_receiver, leader) => status,
                 () = sleep_until(deadline) => {
-                    return give_up(&mut outcome, entry, true);
+                    return outcome_at_deadline(&mut outcome, entry, true);
                 }
             };
-            match answer {
-                Answer::Refused(ProposalRefused { kind: RefusalKind::RefusalDiscarded, .. })
-                    if Mutant::DiscardedRejected.lives() =>
+            match status {
+                SendStatus::Rejected(ProposalRejection { kind: RefusalKind::RefusalDiscarded, .. })
+                    if Mutant::DiscardedRejected.is_active() =>
                 {
-                    return Settled::NotSent;
+                    return SubmitOutcome::NotSent;
                 }
-                Answer::Refused(refused) if definite(refused.kind) => {
-                    let retry = matches!(
-                        refused.kind,
+                SendStatus::Rejected(rejection) if is_definite_rejection(rejection.kind) => {
+                    let is_retryable = matches!(
+                        rejection.kind,
                         RefusalKind::RefusalNotLeader | RefusalKind::RefusalBusy | RefusalKind::RefusalUnknownTable
                     );
-                    if !retry && (!in_doubt || Mutant::EarlyConflict.lives()) {
-                        return Settled::Refused(refused.kind, refused.stamp);
+                    if !is_retryable && (!in_doubt || Mutant::EarlyConflict.is_active()) {
+                        return SubmitOutcome::Rejected(rejection.kind, rejection.stamp);
                     }
                 }
-                Answer::Lost | Answer::Silent | Answer::LeaderChanged if Mutant::UnknownReevaluated.lives() => {
-                    return Settled::Unknown;
+                SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged if Mutant::UnknownReevaluated.is_active() => {
+                    return SubmitOutcome::Unknown;
                 }
-                Answer::Refused(_) | Answer::Lost | Answer::Silent | Answer::LeaderChanged => in_doubt = true,
+                SendStatus::Rejected(_) | SendStatus::StreamLost | SendStatus::TimedOut | SendStatus::LeaderChanged => in_doubt = true,
             }
-            let pause = (Instant::now() + PAUSE).min(deadline);
+            let retry_at = (Instant::now() + RETRY_DELAY).min(deadline);
             tokio::select! {
                 biased;
                 applied = &mut outcome => match applied {
-                    Ok(applied) => return believed(applied, entry, in_doubt),
-                    Err(_) => return Settled::Unknown,
+                    Ok(applied) => return interpret_outcome(applied, entry, in_doubt),
+                    Err(_) => return SubmitOutcome::Unknown,
                 },
-                () = sleep_until(pause) => {}
+                () = sleep_until(retry_at) => {}
             }
         }
     }
 
     /// Waits until a leader is known, and returns its ID and address.
-    async fn leader(&self, deadline: Instant) -> Option<(u64, String)> {
+    async fn wait_for_leader(&self, deadline: Instant) -> Option<(u64, String)> {
         let mut metrics = self.raft.server_metrics();
         loop {
             {
@@ -136,43 +136,43 @@ impl<S: Sends> Settler<S> {
 
     /// Completes when another node becomes the leader. It watches the vote, because a follower's metrics change with
     /// every append and heartbeat.
-    async fn replacement_of(&self, leader: u64) {
+    async fn wait_for_new_leader(&self, leader: u64) {
         let mut votes = self.raft.watch_vote_progress();
         // Until the vote for `leader` is synced, this is still the vote for its predecessor.
-        let flushed = votes.get();
-        if self.raft.server_metrics().borrow_watched().current_leader.is_some_and(|now| now != leader) {
+        let synced_vote = votes.get();
+        if self.raft.server_metrics().borrow_watched().current_leader.is_some_and(|current| current != leader) {
             return;
         }
-        let is_successor = |vote: Vote| Some(vote) != flushed && vote.committed && vote.leader_id.node_id != leader;
+        let is_successor = |vote: Vote| Some(vote) != synced_vote && vote.committed && vote.leader_id.node_id != leader;
         if votes.wait_until(|vote| vote.is_some_and(is_successor)).await.is_err() {
             std::future::pending::<()>().await;
         }
     }
 
-    async fn answer(&self, refusal: Refusal, leader: u64) -> Answer {
+    async fn wait_for_send_status(&self, rejection_receiver: RejectionReceiver, leader: u64) -> SendStatus {
         tokio::select! {
             biased;
-            refused = refusal => refused.map_or(Answer::Lost, Answer::Refused),
-            () = self.replacement_of(leader) => Answer::LeaderChanged,
-            () = tokio::time::sleep(RESEND) => Answer::Silent,
+            rejection = rejection_receiver => rejection.map_or(SendStatus::StreamLost, SendStatus::Rejected),
+            () = self.wait_for_new_leader(leader) => SendStatus::LeaderChanged,
+            () = tokio::time::sleep(RESEND_INTERVAL) => SendStatus::TimedOut,
         }
     }
 }
 
-enum Answer {
+enum SendStatus {
     /// This send was rejected, or its entry was discarded.
-    Refused(ProposalRefused),
+    Rejected(ProposalRejection),
     /// The stream broke.
-    Lost,
+    StreamLost,
     /// Another node is now the leader.
     LeaderChanged,
     /// No response arrived in time.
-    Silent,
+    TimedOut,
 }
 
 /// Returns whether a rejection proves that this send was not appended. A leader running a newer version may send a
 /// rejection whose meaning is unknown.
-const fn definite(kind: RefusalKind) -> bool {
+const fn is_definite_rejection(kind: RefusalKind) -> bool {
     !matches!(kind, RefusalKind::RefusalDiscarded | RefusalKind::RefusalUnknown)
 }
 
@@ -180,20 +180,20 @@ const fn definite(kind: RefusalKind) -> bool {
 /// verdict may belong to the second entry while the first took effect: if cluster time has jumped ahead in the
 /// meantime, the first outcome may no longer be retained, and this replica may have missed it by installing a snapshot.
 /// The outcome is then unknown.
-fn believed(applied: Applied, entry: &wire::Entry, in_doubt: bool) -> Settled {
-    let forgotten = applied.stamp.0 > entry.deadline_ms.saturating_add(REMEMBERED_MS);
-    let against = applied.verdict != Verdict::Committed && !applied.duplicate;
-    if in_doubt && against && forgotten { Settled::Unknown } else { Settled::Outcome(applied) }
+fn interpret_outcome(applied: AppliedEntry, entry: &wire::TxEntry, in_doubt: bool) -> SubmitOutcome {
+    let may_be_forgotten = applied.stamp.0 > entry.deadline_ms.saturating_add(OUTCOME_GUARANTEED_MS);
+    let is_negative = applied.verdict != ApplyVerdict::Committed && !applied.duplicate;
+    if in_doubt && is_negative && may_be_forgotten { SubmitOutcome::Unknown } else { SubmitOutcome::Applied(applied) }
 }
 
-fn give_up(outcome: &mut oneshot::Receiver<Applied>, entry: &wire::Entry, in_doubt: bool) -> Settled {
+fn outcome_at_deadline(outcome: &mut oneshot::Receiver<AppliedEntry>, entry: &wire::TxEntry, in_doubt: bool) -> SubmitOutcome {
     match outcome.try_recv() {
-        Ok(applied) => believed(applied, entry, in_doubt),
-        Err(_) if in_doubt => Settled::Unknown,
-        Err(_) => Settled::NotSent,
+        Ok(applied) => interpret_outcome(applied, entry, in_doubt),
+        Err(_) if in_doubt => SubmitOutcome::Unknown,
+        Err(_) => SubmitOutcome::NotSent,
     }
 }
 
 #[cfg(test)]
-#[path = "settle_test.rs"]
+#[path = "submit_test.rs"]
 mod tests;

@@ -4,16 +4,16 @@ use std::collections::VecDeque;
 
 use parking_lot::Mutex;
 use raft_store_core::Revision;
-use raft_store_core::apply::Verdict;
+use raft_store_core::apply::ApplyVerdict;
 
 use super::*;
 use crate::node::Node;
-use crate::single_node::one_node;
+use crate::single_node::start_single_node;
 
 /// The scripted behaviour of one send.
 #[derive(Clone, Copy)]
-enum Fate {
-    Refused(RefusalKind),
+enum SendBehaviour {
+    Rejected(RefusalKind),
     /// The stream breaks.
     Lost,
     /// The send never gets past the queue.
@@ -25,123 +25,123 @@ enum Fate {
 }
 
 /// A sender that follows a script of behaviours. The last behaviour repeats.
-struct Script {
-    shared: Arc<Shared>,
-    fates: Mutex<VecDeque<Fate>>,
-    marked_again: Mutex<Vec<bool>>,
+struct ScriptedSender {
+    shared: Arc<SharedState>,
+    behaviours: Mutex<VecDeque<SendBehaviour>>,
+    resend_flags: Mutex<Vec<bool>>,
 }
 
 const ATTEMPT: AttemptId = AttemptId([9; 16]);
 
-fn late(stamp: u64) -> Applied {
-    Applied { verdict: Verdict::Late, stamp: Timestamp(stamp), ..applied() }
+fn late_outcome(stamp: u64) -> AppliedEntry {
+    AppliedEntry { verdict: ApplyVerdict::Late, stamp: Timestamp(stamp), ..committed_outcome() }
 }
 
-fn applied() -> Applied {
+fn committed_outcome() -> AppliedEntry {
     let (index, stamp) = (Revision(77), Timestamp(5));
-    Applied { attempt: ATTEMPT, verdict: Verdict::Committed, index, stamp, duplicate: false }
+    AppliedEntry { attempt: ATTEMPT, verdict: ApplyVerdict::Committed, index, stamp, duplicate: false }
 }
 
-impl Sends for Script {
-    async fn send(&self, _: u64, _: &str, attempt: Attempt) -> Refusal {
-        self.marked_again.lock().push(attempt.again);
-        let fate = {
-            let mut fates = self.fates.lock();
-            let next = fates.pop_front().unwrap();
-            if fates.is_empty() {
-                fates.push_back(next);
+impl ProposalSender for ScriptedSender {
+    async fn send(&self, _: u64, _: &str, attempt: EncodedAttempt) -> RejectionReceiver {
+        self.resend_flags.lock().push(attempt.is_resend);
+        let behaviour = {
+            let mut behaviours = self.behaviours.lock();
+            let next = behaviours.pop_front().unwrap();
+            if behaviours.is_empty() {
+                behaviours.push_back(next);
             }
             next
         };
-        let (sender, refusal) = oneshot::channel();
-        match fate {
-            Fate::Refused(kind) => {
-                drop(sender.send(ProposalRefused { attempt: attempt.id, kind, stamp: Timestamp(3) }));
+        let (sender, rejection) = oneshot::channel();
+        match behaviour {
+            SendBehaviour::Rejected(kind) => {
+                drop(sender.send(ProposalRejection { attempt: attempt.id, kind, stamp: Timestamp(3) }));
             }
-            Fate::Lost => drop(sender),
-            Fate::Stuck => std::future::pending().await,
-            Fate::Applied => {
-                self.shared.waiters.tell(applied());
+            SendBehaviour::Lost => drop(sender),
+            SendBehaviour::Stuck => std::future::pending().await,
+            SendBehaviour::Applied => {
+                self.shared.waiters.notify(committed_outcome());
                 std::mem::forget(sender);
             }
-            Fate::Late(stamp) => {
-                self.shared.waiters.tell(late(stamp));
+            SendBehaviour::Late(stamp) => {
+                self.shared.waiters.notify(late_outcome(stamp));
                 std::mem::forget(sender);
             }
         }
-        refusal
+        rejection
     }
 }
 
-struct World {
-    _folder: tempfile::TempDir,
+struct Fixture {
+    _dir: tempfile::TempDir,
     node: Node,
 }
 
-impl World {
+impl Fixture {
     async fn new() -> Self {
-        let (folder, node) = one_node().await;
-        Self { _folder: folder, node }
+        let (dir, node) = start_single_node().await;
+        Self { _dir: dir, node }
     }
 
     /// Submits an attempt with these behaviours, and returns its result and which of its sends were marked as resends.
-    async fn settle(&self, fates: &[Fate]) -> (Settled, Vec<bool>) {
+    async fn submit(&self, behaviours: &[SendBehaviour]) -> (SubmitOutcome, Vec<bool>) {
         let shared = Arc::clone(&self.node.cluster.shared);
-        let fates = Mutex::new(fates.iter().copied().collect());
-        let forwarder = Script { shared: Arc::clone(&shared), fates, marked_again: Mutex::default() };
-        let settler = Settler { raft: self.node.raft.clone(), shared, forwarder };
+        let behaviours = Mutex::new(behaviours.iter().copied().collect());
+        let forwarder = ScriptedSender { shared: Arc::clone(&shared), behaviours, resend_flags: Mutex::default() };
+        let submitter = AttemptSubmitter { raft: self.node.raft.clone(), shared, forwarder };
         let deadline = Instant::now() + Duration::from_millis(120);
-        let settled = settler.settle(&wire::Entry::default(), ATTEMPT, deadline).await;
+        let outcome = submitter.submit(&wire::TxEntry::default(), ATTEMPT, deadline).await;
         assert!(Instant::now() < deadline + Duration::from_secs(2), "not long after its deadline");
-        assert!(settler.shared.waiters.pending().is_empty(), "nobody waits any more");
-        (settled, settler.forwarder.marked_again.into_inner())
+        assert!(submitter.shared.waiters.pending().is_empty(), "nobody waits any more");
+        (outcome, submitter.forwarder.resend_flags.into_inner())
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn refused_means_that_no_send_was_appended() {
+async fn rejected_means_that_no_send_was_appended() {
     use RefusalKind::{RefusalBusy, RefusalDiscarded, RefusalFull, RefusalLate, RefusalNotLeader, RefusalUnknown};
-    let world = World::new().await;
+    let fixture = Fixture::new().await;
 
-    let (settled, again) = world.settle(&[Fate::Refused(RefusalLate)]).await;
-    assert!(matches!(settled, Settled::Refused(RefusalLate, Timestamp(3))));
-    assert_eq!(again, [false]);
-    let (settled, again) = world.settle(&[RefusalNotLeader, RefusalBusy, RefusalFull].map(Fate::Refused)).await;
-    assert!(matches!(settled, Settled::Refused(RefusalFull, _)));
-    assert_eq!(again, [false; 3]);
-    let (settled, again) = world.settle(&[Fate::Refused(RefusalNotLeader)]).await;
-    assert!(matches!(settled, Settled::NotSent));
-    assert!(again.len() > 1 && !again.contains(&true));
-    let (settled, _) = world.settle(&[Fate::Stuck]).await;
-    assert!(matches!(settled, Settled::NotSent));
+    let (outcome, resend_flags) = fixture.submit(&[SendBehaviour::Rejected(RefusalLate)]).await;
+    assert!(matches!(outcome, SubmitOutcome::Rejected(RefusalLate, Timestamp(3))));
+    assert_eq!(resend_flags, [false]);
+    let (outcome, resend_flags) = fixture.submit(&[RefusalNotLeader, RefusalBusy, RefusalFull].map(SendBehaviour::Rejected)).await;
+    assert!(matches!(outcome, SubmitOutcome::Rejected(RefusalFull, _)));
+    assert_eq!(resend_flags, [false; 3]);
+    let (outcome, resend_flags) = fixture.submit(&[SendBehaviour::Rejected(RefusalNotLeader)]).await;
+    assert!(matches!(outcome, SubmitOutcome::NotSent));
+    assert!(resend_flags.len() > 1 && !resend_flags.contains(&true));
+    let (outcome, _) = fixture.submit(&[SendBehaviour::Stuck]).await;
+    assert!(matches!(outcome, SubmitOutcome::NotSent));
 
     // If the outcome of one send is unknown, so is the attempt's, even if the next send is rejected.
-    for doubtful in [Fate::Lost, Fate::Refused(RefusalDiscarded), Fate::Refused(RefusalUnknown)] {
+    for in_doubt in [SendBehaviour::Lost, SendBehaviour::Rejected(RefusalDiscarded), SendBehaviour::Rejected(RefusalUnknown)] {
         for next in [RefusalLate, RefusalFull, RefusalNotLeader] {
-            let (settled, again) = world.settle(&[doubtful, Fate::Refused(next)]).await;
-            assert!(matches!(settled, Settled::Unknown));
-            assert!(!again[0] && again[1..].iter().all(|again| *again));
+            let (outcome, resend_flags) = fixture.submit(&[in_doubt, SendBehaviour::Rejected(next)]).await;
+            assert!(matches!(outcome, SubmitOutcome::Unknown));
+            assert!(!resend_flags[0] && resend_flags[1..].iter().all(|resend_flags| *resend_flags));
         }
-        let (settled, _) = world.settle(&[doubtful, Fate::Stuck]).await;
-        assert!(matches!(settled, Settled::Unknown));
-        let (settled, again) = world.settle(&[doubtful, Fate::Applied]).await;
-        assert!(matches!(settled, Settled::Outcome(found) if found == applied()));
-        assert_eq!(again, [false, true]);
+        let (outcome, _) = fixture.submit(&[in_doubt, SendBehaviour::Stuck]).await;
+        assert!(matches!(outcome, SubmitOutcome::Unknown));
+        let (outcome, resend_flags) = fixture.submit(&[in_doubt, SendBehaviour::Applied]).await;
+        assert!(matches!(outcome, SubmitOutcome::Applied(found) if found == committed_outcome()));
+        assert_eq!(resend_flags, [false, true]);
     }
-    let (settled, _) = world.settle(&[Fate::Applied]).await;
-    assert!(matches!(settled, Settled::Outcome(_)));
-    world.node.shutdown().await;
+    let (outcome, _) = fixture.submit(&[SendBehaviour::Applied]).await;
+    assert!(matches!(outcome, SubmitOutcome::Applied(_)));
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_second_send_found_late_after_a_leap_of_cluster_time_says_nothing_of_the_first() {
-    let world = World::new().await;
+async fn late_resend_after_a_cluster_time_jump_leaves_the_outcome_unknown() {
+    let fixture = Fixture::new().await;
     // The entry's deadline is zero.
-    let (settled, _) = world.settle(&[Fate::Lost, Fate::Late(REMEMBERED_MS + 1)]).await;
-    assert!(matches!(settled, Settled::Unknown), "the outcome of the first may be forgotten");
-    let (settled, _) = world.settle(&[Fate::Lost, Fate::Late(REMEMBERED_MS)]).await;
-    assert!(matches!(settled, Settled::Outcome(found) if found == late(REMEMBERED_MS)), "it would be remembered");
-    let (settled, _) = world.settle(&[Fate::Late(REMEMBERED_MS + 1)]).await;
-    assert!(matches!(settled, Settled::Outcome(_)), "there was no other");
-    world.node.shutdown().await;
+    let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
+    assert!(matches!(outcome, SubmitOutcome::Unknown), "the outcome of the first may be forgotten");
+    let (outcome, _) = fixture.submit(&[SendBehaviour::Lost, SendBehaviour::Late(OUTCOME_GUARANTEED_MS)]).await;
+    assert!(matches!(outcome, SubmitOutcome::Applied(found) if found == late_outcome(OUTCOME_GUARANTEED_MS)), "it would be remembered");
+    let (outcome, _) = fixture.submit(&[SendBehaviour::Late(OUTCOME_GUARANTEED_MS + 1)]).await;
+    assert!(matches!(outcome, SubmitOutcome::Applied(_)), "there was no other");
+    fixture.node.shutdown().await;
 }

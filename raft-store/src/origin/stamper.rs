@@ -9,74 +9,74 @@ use raft_store_core::Timestamp;
 use crate::env::SharedEnv;
 
 /// How long a measured offset stays valid.
-const FRESH: Duration = Duration::from_secs(10);
+const OFFSET_TTL: Duration = Duration::from_secs(10);
 
 /// For each voter that has responded, its wall clock minus this node's boot clock.
-pub(crate) struct Offsets {
+pub(crate) struct ClockOffsets {
     env: SharedEnv,
-    heard: Mutex<Heard>,
+    samples: Mutex<OffsetSamples>,
 }
 
 #[derive(Default)]
-struct Heard {
+struct OffsetSamples {
     by_node: BTreeMap<u64, (i64, Duration)>,
     /// The last median that was computed from a majority.
     median: Option<i64>,
 }
 
-fn ms(duration: Duration) -> i64 {
+fn to_millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
 
-impl Offsets {
+impl ClockOffsets {
     pub(crate) fn new(env: SharedEnv) -> Self {
-        Self { env, heard: Mutex::default() }
+        Self { env, samples: Mutex::default() }
     }
 
     /// Records a peer's wall clock, which was read half a round trip ago.
-    pub(crate) fn heard(&self, node: u64, wall_ms: i64, round_trip: Duration) {
-        let now = self.env.boot();
-        let offset = wall_ms.saturating_add(ms(round_trip / 2)).saturating_sub(ms(now));
-        self.heard.lock().by_node.insert(node, (offset, now));
+    pub(crate) fn record(&self, node: u64, wall_ms: i64, round_trip: Duration) {
+        let now = self.env.boot_time();
+        let offset = wall_ms.saturating_add(to_millis(round_trip / 2)).saturating_sub(to_millis(now));
+        self.samples.lock().by_node.insert(node, (offset, now));
     }
 
     /// Returns the lower median of the voters' offsets, if a majority has responded in the last ten seconds. Otherwise
     /// returns the last median.
     pub(crate) fn median(&self, own: u64, voters: &[u64]) -> Option<i64> {
-        let now = self.env.boot();
-        let mut heard = self.heard.lock();
-        let own_offset = self.env.wall_ms().saturating_sub(ms(now));
-        heard.by_node.insert(own, (own_offset, now));
+        let now = self.env.boot_time();
+        let mut samples = self.samples.lock();
+        let own_offset = self.env.wall_ms().saturating_sub(to_millis(now));
+        samples.by_node.insert(own, (own_offset, now));
         let mut offsets: Vec<i64> = voters
             .iter()
-            .filter_map(|voter| heard.by_node.get(voter))
-            .filter(|(_, at)| now.saturating_sub(*at) < FRESH)
+            .filter_map(|voter| samples.by_node.get(voter))
+            .filter(|(_, at)| now.saturating_sub(*at) < OFFSET_TTL)
             .map(|(offset, _)| *offset)
             .collect();
         if offsets.len() > voters.len() / 2 {
             offsets.sort_unstable();
-            heard.median = offsets.get((offsets.len() - 1) / 2).copied();
+            samples.median = offsets.get((offsets.len() - 1) / 2).copied();
         }
-        heard.median
+        samples.median
     }
 
     /// Returns the offset of this node's wall clock from the median, in ms.
     pub(crate) fn skew_ms(&self, own: u64, voters: &[u64]) -> Option<i64> {
         let median = self.median(own, voters)?;
-        let own = self.env.wall_ms().saturating_sub(ms(self.env.boot()));
+        let own = self.env.wall_ms().saturating_sub(to_millis(self.env.boot_time()));
         Some(own.saturating_sub(median))
     }
 
     /// Returns how far the median is behind `time`, in ms. A leader's time is held at `time` for that long.
     pub(crate) fn behind_ms(&self, own: u64, voters: &[u64], time: Timestamp) -> Option<u64> {
-        let now = ms(self.env.boot()).saturating_add(self.median(own, voters)?);
+        let now = to_millis(self.env.boot_time()).saturating_add(self.median(own, voters)?);
         Some(time.0.saturating_sub(u64::try_from(now).unwrap_or_default()))
     }
 
     /// Returns the next timestamp, which is never lower than the last one. Returns `None` if no median is known; the
     /// caller then repeats the last timestamp.
-    pub(crate) fn stamp(&self, own: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
-        let now = ms(self.env.boot()).saturating_add(self.median(own, voters)?);
+    pub(crate) fn next_stamp(&self, own: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
+        let now = to_millis(self.env.boot_time()).saturating_add(self.median(own, voters)?);
         Some(last.max(Timestamp(u64::try_from(now).unwrap_or_default())))
     }
 }
@@ -86,30 +86,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_wrong_clock_of_three_moves_nothing() {
+    fn one_wrong_clock_of_three_has_no_effect() {
         let env = SharedEnv::system();
-        let offsets = Offsets::new(env.clone());
-        offsets.heard(2, env.wall_ms(), Duration::ZERO);
-        offsets.heard(3, env.wall_ms() + 3_600_000, Duration::ZERO);
-        let stamp = offsets.stamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
+        let offsets = ClockOffsets::new(env.clone());
+        offsets.record(2, env.wall_ms(), Duration::ZERO);
+        offsets.record(3, env.wall_ms() + 3_600_000, Duration::ZERO);
+        let stamp = offsets.next_stamp(1, &[1, 2, 3], Timestamp(0)).unwrap().0;
         assert!(stamp.abs_diff(u64::try_from(env.wall_ms()).unwrap()) < 1_000);
     }
 
     #[test]
-    fn a_median_behind_a_time_is_so_far_behind_it() {
+    fn behind_ms_reports_how_far_the_median_lags() {
         let env = SharedEnv::system();
-        let offsets = Offsets::new(env.clone());
+        let offsets = ClockOffsets::new(env.clone());
         let wall = u64::try_from(env.wall_ms()).unwrap();
         let behind = offsets.behind_ms(1, &[1], Timestamp(wall + 3_600_000)).unwrap();
         assert!(behind <= 3_600_000 && behind > 3_500_000, "{behind}");
         assert_eq!(offsets.behind_ms(1, &[1], Timestamp(wall - 1)), Some(0));
         assert_eq!(offsets.behind_ms(1, &[1, 2, 3], Timestamp(wall)), Some(0), "one clock was a majority a moment ago");
-        assert_eq!(Offsets::new(env).behind_ms(1, &[1, 2, 3], Timestamp(wall)), None);
+        assert_eq!(ClockOffsets::new(env).behind_ms(1, &[1, 2, 3], Timestamp(wall)), None);
     }
 
     #[test]
-    fn without_a_majority_there_is_no_new_stamp() {
-        let offsets = Offsets::new(SharedEnv::system());
-        assert_eq!(offsets.stamp(1, &[1, 2, 3], Timestamp(7)), None);
+    fn without_a_majority_there_is_no_new_timestamp() {
+        let offsets = ClockOffsets::new(SharedEnv::system());
+        assert_eq!(offsets.next_stamp(1, &[1, 2, 3], Timestamp(7)), None);
     }
 }

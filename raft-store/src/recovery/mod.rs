@@ -10,26 +10,26 @@ mod force_new_cluster;
 mod new_cluster;
 mod rebuild;
 pub mod restore;
-mod settle;
+mod staged_files;
 mod survey;
-mod tail;
+mod write_overlay;
 
-use raft_store_core::{Abort, Tx, View};
+use raft_store_core::{AbortError, Tx, View};
 
-pub use rebuild::{Loading, Rebuild, Until};
-pub use survey::{Survivor, Voter, survey};
+pub use rebuild::{StateLoader, RebuiltState, ReplayLimit};
+pub use survey::{SurvivorReport, VoterStatus, survey};
 
 pub use force_new_cluster::recover;
 
-use crate::node::{Options, StartError};
+use crate::node::{NodeOptions, StartError};
 
 /// Completes a recovery or restore that a crash interrupted. The caller must hold the data directory's lock.
 ///
 /// # Errors
 /// When the files cannot be read or written.
-pub(crate) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
+pub(crate) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError> {
     restore::finish_interrupted(options)?;
-    settle::finish_interrupted(options)
+    staged_files::finish_interrupted(options)
 }
 
 /// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
@@ -37,7 +37,7 @@ pub(crate) const INCARNATION_BITS: u32 = 44;
 
 /// Returns the first log index of a cluster that is restored or recovered at the given time. Two independent attempts
 /// choose the same incarnation, so the index also grows with the clock, faster than a log does (ADR 0058).
-fn first_index(incarnation: u64, wall_ms: i64) -> u64 {
+fn first_log_index(incarnation: u64, wall_ms: i64) -> u64 {
     /// 2026-01-01.
     const EPOCH_MS: u64 = 1_767_225_600_000;
     const INDEXES_PER_MS: u64 = 4;
@@ -48,26 +48,26 @@ fn first_index(incarnation: u64, wall_ms: i64) -> u64 {
 }
 
 /// A change that the domain makes to the new cluster before any request is served. Each step is a separate transaction.
-pub type Step<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a>;
+pub type RecoveryStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), AbortError> + 'a>;
 
 /// Determines the domain's steps from the survivor's state.
-pub type Steps<'a> = &'a dyn Fn(&View<'_>) -> Result<Vec<Step<'a>>, Abort>;
+pub type RecoveryStepsFn<'a> = &'a dyn Fn(&View<'_>) -> Result<Vec<RecoveryStep<'a>>, AbortError>;
 
 /// The reason a survivor could not be turned into a new cluster. See [`recover`] for the resulting state of the data
 /// directory.
 #[derive(Debug, thiserror::Error)]
-pub enum RecoverError {
+pub enum RecoveryError {
     /// The data directory cannot be opened as a member's.
     #[error(transparent)]
     Start(#[from] StartError),
     /// A quorum of voters is reachable, so nothing has been lost.
     #[error(
-        "{answering} of {voters} voters are reachable, including this one: that is a quorum. Start this node \
+        "{reachable} of {voters} voters are reachable, including this one: that is a quorum. Start this node \
          instead, and nothing is lost"
     )]
-    Quorum {
+    QuorumAvailable {
         /// The number of reachable voters, including this one.
-        answering: usize,
+        reachable: usize,
         /// The total number of voters.
         voters: usize,
     },
@@ -82,14 +82,14 @@ pub enum RecoverError {
     State(String),
 }
 
-impl From<std::io::Error> for RecoverError {
+impl From<std::io::Error> for RecoveryError {
     fn from(error: std::io::Error) -> Self {
         Self::State(error.to_string())
     }
 }
 
-impl From<Abort> for RecoverError {
-    fn from(error: Abort) -> Self {
+impl From<AbortError> for RecoveryError {
+    fn from(error: AbortError) -> Self {
         Self::State(error.to_string())
     }
 }
@@ -99,8 +99,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_index_grows_with_the_clock_and_stays_in_its_incarnation() {
-        assert_eq!(first_index(1, 1_800_000_001_000) - first_index(1, 1_800_000_000_000), 4_000);
-        assert_eq!([i64::MIN, 0, i64::MAX].map(|wall_ms| first_index(1, wall_ms)), [1 << 44, 1 << 44, 3 << 43]);
+    fn first_index_grows_with_the_clock_and_stays_within_its_incarnation() {
+        assert_eq!(first_log_index(1, 1_800_000_001_000) - first_log_index(1, 1_800_000_000_000), 4_000);
+        assert_eq!([i64::MIN, 0, i64::MAX].map(|wall_ms| first_log_index(1, wall_ms)), [1 << 44, 1 << 44, 3 << 43]);
     }
 }

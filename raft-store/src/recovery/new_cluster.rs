@@ -3,16 +3,16 @@
 
 use openraft::vote::RaftLeaderId;
 use prost::Message;
-use raft_store_core::apply::{Overlay, Verdict, apply};
-use raft_store_core::kv::{Batch, Write};
-use raft_store_core::{Abort, AttemptId, Keyspace, NodeId, ReadKv, Revision, Timestamp, Tx, View, layout, wire};
+use raft_store_core::apply::{Overlay, ApplyVerdict, apply};
+use raft_store_core::kv::{Batch, WriteOp};
+use raft_store_core::{AbortError, AttemptId, Keyspace, NodeId, ReadKv, Revision, Timestamp, Tx, View, layout, wire};
 
-use super::RecoverError;
-use super::tail::Tail;
-use crate::convert::{log_id_to, membership_from, stored_membership_to, vote_to};
+use super::RecoveryError;
+use super::write_overlay::WriteOverlay;
+use crate::convert::{log_id_to_proto, membership_from_proto, stored_membership_to_proto, vote_to_proto};
 use crate::env::SharedEnv;
-use crate::machine::Progress;
-use crate::node::{self, Options};
+use crate::machine::ApplyProgress;
+use crate::node::{self, NodeOptions};
 use crate::proto;
 use crate::trust::{ClusterCa, ClusterId, KeyringSealer, NodeIdentity, NodeKey, PeerIdentity, ca};
 use crate::types::{LeaderId, LogId, StoredMembership, Vote};
@@ -20,124 +20,124 @@ use crate::types::{LeaderId, LogId, StoredMembership, Vote};
 /// How far a step's deadline is ahead of its timestamp. Steps are applied immediately.
 const DEADLINE_MS: u64 = 10_000;
 
-pub(super) fn state(error: impl std::fmt::Display) -> RecoverError {
-    RecoverError::State(error.to_string())
+pub(super) fn state_error(error: impl std::fmt::Display) -> RecoveryError {
+    RecoveryError::State(error.to_string())
 }
 
 /// The only node of the new cluster.
 #[derive(Clone, Copy)]
-pub(super) struct Founder<'a> {
+pub(super) struct FoundingNode<'a> {
     pub(super) env: &'a SharedEnv,
-    pub(super) options: &'a Options,
+    pub(super) options: &'a NodeOptions,
     pub(super) sealer: &'a KeyringSealer,
     pub(super) node: u64,
 }
 
 /// Builds the state of the new cluster.
-pub(super) struct NewCluster<'a> {
-    pub(super) founder: Founder<'a>,
-    pub(super) tail: Tail<'a>,
-    pub(super) progress: Progress,
+pub(super) struct NewClusterBuilder<'a> {
+    pub(super) founder: FoundingNode<'a>,
+    pub(super) overlay: WriteOverlay<'a>,
+    pub(super) progress: ApplyProgress,
     /// The log index of the next step.
-    pub(super) next: u64,
+    pub(super) next_index: u64,
 }
 
 /// The writes that hand the state and its log over to the new cluster.
-pub(super) struct Begun {
+pub(super) struct NewClusterWrites {
     pub(super) state: Batch,
     /// The metadata records stored next to the log. `None` deletes the record.
     pub(super) meta: [(&'static str, Option<Vec<u8>>); 4],
 }
 
-impl<'a> NewCluster<'a> {
-    pub(super) fn on(founder: Founder<'a>, state: &'a dyn ReadKv, progress: Progress, next: u64) -> Self {
-        Self { founder, tail: Tail::new(state), progress, next }
+impl<'a> NewClusterBuilder<'a> {
+    pub(super) fn new(founder: FoundingNode<'a>, state: &'a dyn ReadKv, progress: ApplyProgress, next_index: u64) -> Self {
+        Self { founder, overlay: WriteOverlay::new(state), progress, next_index }
     }
 
-    pub(super) fn apply(&mut self, index: u64, entry: &wire::Entry) -> Result<Verdict, RecoverError> {
-        let mut overlay = Overlay::new(&self.tail);
-        let Progress { outcomes, position, .. } = &mut self.progress;
-        let applied = apply(&mut overlay, outcomes, position, Revision(index), entry).map_err(state)?;
-        overlay.push(position.write());
+    pub(super) fn apply(&mut self, index: u64, entry: &wire::TxEntry) -> Result<ApplyVerdict, RecoveryError> {
+        let mut overlay = Overlay::new(&self.overlay);
+        let ApplyProgress { outcomes, position, .. } = &mut self.progress;
+        let applied = apply(&mut overlay, outcomes, position, Revision(index), entry).map_err(state_error)?;
+        overlay.push(position.to_write_op());
         let batch = overlay.into_batch();
-        self.tail.add(batch);
+        self.overlay.add(batch);
         Ok(applied.verdict)
     }
 
-    pub(super) fn view(&self) -> Result<View<'_>, Abort> {
-        View::open(&self.tail, self.founder.sealer, self.progress.position.clock)
+    pub(super) fn view(&self) -> Result<View<'_>, AbortError> {
+        View::open(&self.overlay, self.founder.sealer, self.progress.position.clock)
     }
 
     /// Runs and applies one transaction of the new cluster.
-    pub(super) fn step(&mut self, f: &dyn Fn(&mut Tx<'_>) -> Result<(), Abort>) -> Result<(), RecoverError> {
-        let Founder { env, sealer, node, .. } = self.founder;
-        let wall = u64::try_from(env.wall_ms()).unwrap_or_default();
-        let stamp = self.progress.position.clock.max(Timestamp(wall));
+    pub(super) fn run_step(&mut self, f: &dyn Fn(&mut Tx<'_>) -> Result<(), AbortError>) -> Result<(), RecoveryError> {
+        let FoundingNode { env, sealer, node, .. } = self.founder;
+        let wall_ms = u64::try_from(env.wall_ms()).unwrap_or_default();
+        let stamp = self.progress.position.clock.max(Timestamp(wall_ms));
         let entry = {
-            let mut tx = Tx::new(View::open(&self.tail, sealer, stamp)?);
+            let mut tx = Tx::new(View::open(&self.overlay, sealer, stamp)?);
             f(&mut tx)?;
             let entry = tx.finish(AttemptId(env.random_id()), stamp.plus_ms(DEADLINE_MS))?;
-            wire::Entry { stamp_ms: stamp.0, origin: node, ..entry }
+            wire::TxEntry { stamp_ms: stamp.0, origin: node, ..entry }
         };
-        match self.apply(self.next, &entry)? {
-            Verdict::Committed => {
-                self.next += 1;
+        match self.apply(self.next_index, &entry)? {
+            ApplyVerdict::Committed => {
+                self.next_index += 1;
                 Ok(())
             }
-            other => Err(state(format_args!("a recovery step was not applied: {other:?}"))),
+            other => Err(state_error(format_args!("a recovery step was not applied: {other:?}"))),
         }
     }
 
     /// Finishes the new cluster and returns its writes. `term` must be higher than every term of the old log.
-    pub(super) fn end(mut self, cluster: ClusterId, term: u64) -> Result<Begun, RecoverError> {
-        let Founder { options, node, .. } = self.founder;
+    pub(super) fn finish(mut self, cluster: ClusterId, term: u64) -> Result<NewClusterWrites, RecoveryError> {
+        let FoundingNode { options, node, .. } = self.founder;
         let leader = LeaderId::new(term, node);
-        let last = LogId::new(leader, self.next - 1);
-        let alone = proto::Membership {
+        let last = LogId::new(leader, self.next_index - 1);
+        let single_voter = proto::Membership {
             configs: vec![proto::VoterSet { voters: vec![node] }],
             nodes: vec![proto::Member { id: node, address: options.peer_advertise.clone() }],
         };
-        let membership = stored_membership_to(&StoredMembership::new(Some(last), membership_from(alone)?));
-        let meta = |name: &str, bytes: Vec<u8>| Write::Set(Keyspace::State, layout::meta_key(name), Some(bytes));
+        let membership = stored_membership_to_proto(&StoredMembership::new(Some(last), membership_from_proto(single_voter)?));
+        let meta = |name: &str, bytes: Vec<u8>| WriteOp::Set(Keyspace::State, layout::meta_key(name), Some(bytes));
         let writes =
-            vec![meta("membership", membership.encode_to_vec()), meta("log_id", log_id_to(&last).encode_to_vec())];
-        self.tail.add(Batch { writes });
-        let vote = vote_to(&Vote { leader_id: leader, committed: true });
+            vec![meta("membership", membership.encode_to_vec()), meta("log_id", log_id_to_proto(&last).encode_to_vec())];
+        self.overlay.add(Batch { writes });
+        let vote = vote_to_proto(&Vote { leader_id: leader, committed: true });
         let meta = [
             ("vote", Some(vote.encode_to_vec())),
-            ("purged", Some(log_id_to(&last).encode_to_vec())),
+            ("purged", Some(log_id_to_proto(&last).encode_to_vec())),
             // Versions up to 0.2 stored this record.
             ("committed", None),
-            ("owner", Some(node::owner(node, cluster))),
+            ("owner", Some(node::encode_owner(node, cluster))),
         ];
-        Ok(Begun { state: self.tail.into_batch(), meta })
+        Ok(NewClusterWrites { state: self.overlay.into_batch(), meta })
     }
 }
 
 /// The new cluster's ID and CA, and the identity of its first node.
-pub(super) struct Anew {
+pub(super) struct NewClusterCredentials {
     pub(super) id: ClusterId,
-    pub(super) authority: ClusterCa,
+    pub(super) ca: ClusterCa,
     pub(super) identity: NodeIdentity,
 }
 
-impl Anew {
-    pub(super) fn of(env: &SharedEnv, options: &Options, node: u64) -> Result<Self, RecoverError> {
+impl NewClusterCredentials {
+    pub(super) fn generate(env: &SharedEnv, options: &NodeOptions, node: u64) -> Result<Self, RecoveryError> {
         let now = Timestamp(u64::try_from(env.wall_ms()).unwrap_or_default());
         let id = ClusterId::generate(&|buffer| env.fill_random(buffer));
-        let authority = ClusterCa::generate(id, now, env.random_id()).map_err(state)?;
-        let key = NodeKey::generate().map_err(state)?;
-        let certificate = authority
+        let cluster_ca = ClusterCa::generate(id, now, env.random_id()).map_err(state_error)?;
+        let key = NodeKey::generate().map_err(state_error)?;
+        let certificate = cluster_ca
             .issue(&ca::CertificateRequest {
-                csr: &key.request().map_err(state)?,
+                csr: &key.create_csr().map_err(state_error)?,
                 node: PeerIdentity { cluster: id, node: NodeId(node) },
-                address: &node::address(options)?,
+                address: &node::parse_advertised_address(options)?,
                 now,
                 serial: env.random_id(),
-                lifetime_ms: options.certificate_life_ms(),
+                lifetime_ms: options.certificate_lifetime_ms(),
             })
-            .map_err(state)?;
-        let identity = NodeIdentity::new(key, vec![certificate, authority.certificate().clone()]).map_err(state)?;
-        Ok(Self { id, authority, identity })
+            .map_err(state_error)?;
+        let identity = NodeIdentity::new(key, vec![certificate, cluster_ca.certificate().clone()]).map_err(state_error)?;
+        Ok(Self { id, ca: cluster_ca, identity })
     }
 }

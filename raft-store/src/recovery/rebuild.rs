@@ -7,24 +7,24 @@ use std::sync::Arc;
 use prost::Message;
 use raft_store_core::apply::Overlay;
 use raft_store_core::kv::Kv as _;
-use raft_store_core::{Abort, Level, Revision, Timestamp, View};
+use raft_store_core::{AbortError, ClusterLevel, Revision, Timestamp, View};
 
 use super::restore::RestoreError;
-use crate::backup::plain;
-use crate::convert::{malformed, record_from};
-use crate::disk::{Database, SortedRun, StateView};
+use crate::backup::framing;
+use crate::convert::{malformed, entry_from_proto};
+use crate::disk::{Database, SortedRunWriter, StateView};
 use crate::env::SharedEnv;
-use crate::machine::{Progress, load_progress, note_position, step};
+use crate::machine::{ApplyProgress, load_progress, write_position, apply_entry};
 use crate::proto;
 use crate::trust::{ClusterKey, KeyringSealer};
 use crate::types::Entry;
 
 /// Maximum number of entries written in one batch.
-const BATCH: usize = 256;
+const MAX_BATCH_ENTRIES: usize = 256;
 
 /// The point at which a log replay stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Until {
+pub enum ReplayLimit {
     /// At the end of the log.
     End,
     /// After the entry with this index.
@@ -33,111 +33,111 @@ pub enum Until {
     Time(u64),
 }
 
-impl Until {
+impl ReplayLimit {
     fn excludes(self, entry: &Entry) -> bool {
         match self {
             Self::End => false,
             Self::Index(last) => entry.log_id.index > last,
-            Self::Time(last) => crate::backup::stamp_of(entry).is_some_and(|stamp| stamp > last),
+            Self::Time(last) => crate::backup::entry_timestamp(entry).is_some_and(|stamp| stamp > last),
         }
     }
 }
 
-struct OpenRun {
+struct OpenSortedRun {
     section: String,
-    writer: Box<dyn SortedRun>,
-    last: Vec<u8>,
+    writer: Box<dyn SortedRunWriter>,
+    last_key: Vec<u8>,
 }
 
 /// Loads the records of a backed-up state, in key order.
-pub struct Loading {
+pub struct StateLoader {
     env: SharedEnv,
-    folder: PathBuf,
+    dir: PathBuf,
     database: Database,
-    open: Option<OpenRun>,
+    open_run: Option<OpenSortedRun>,
 }
 
-impl Loading {
-    pub(super) fn begin(env: SharedEnv, folder: &Path) -> Result<Self, RestoreError> {
-        let database = Database::open(folder).map_err(crate::node::StartError::from)?;
-        Ok(Self { env, folder: folder.to_owned(), database, open: None })
+impl StateLoader {
+    pub(super) fn begin(env: SharedEnv, dir: &Path) -> Result<Self, RestoreError> {
+        let database = Database::open(dir).map_err(crate::node::StartError::from)?;
+        Ok(Self { env, dir: dir.to_owned(), database, open_run: None })
     }
 
-    fn run(&self, section: &str) -> PathBuf {
-        self.folder.join(format!("run-{section}"))
+    fn run_path(&self, section: &str) -> PathBuf {
+        self.dir.join(format!("run-{section}"))
     }
 
-    /// Loads one piece of a section; see [`crate::backup::Piece`].
+    /// Loads one piece of a section; see [`crate::backup::StatePiece`].
     ///
     /// # Errors
     /// When the piece is malformed or out of order, or the disk fails.
-    pub fn take(&mut self, section: &str, plain: &mut dyn Read) -> Result<(), RestoreError> {
+    pub fn load_piece(&mut self, section: &str, reader: &mut dyn Read) -> Result<(), RestoreError> {
         if !["state", "outcomes"].contains(&section) {
             return Err(RestoreError::Content(format!(
                 "it has a section {section:?}, which this version does not know"
             )));
         }
-        if self.open.as_ref().is_none_or(|open| open.section != section) {
-            self.close()?;
-            let writer = self.database.volume.sorted_run(&self.run(section))?;
-            self.open = Some(OpenRun { section: section.to_owned(), writer, last: Vec::new() });
+        if self.open_run.as_ref().is_none_or(|open| open.section != section) {
+            self.close_run()?;
+            let writer = self.database.volume.create_sorted_run(&self.run_path(section))?;
+            self.open_run = Some(OpenSortedRun { section: section.to_owned(), writer, last_key: Vec::new() });
         }
-        let Some(open) = &mut self.open else { return Ok(()) };
-        while let Some(key) = plain::next(plain)? {
-            let value = plain::next(plain)?.ok_or_else(|| malformed("backup: a key has no value"))?;
-            if !open.last.is_empty() && key <= open.last {
+        let Some(open) = &mut self.open_run else { return Ok(()) };
+        while let Some(key) = framing::read_part(reader)? {
+            let value = framing::read_part(reader)?.ok_or_else(|| malformed("backup: a key has no value"))?;
+            if !open.last_key.is_empty() && key <= open.last_key {
                 return Err(RestoreError::Content("its records are out of order".to_owned()));
             }
             open.writer.put(&key, &value)?;
-            open.last = key;
+            open.last_key = key;
         }
         Ok(())
     }
 
-    fn close(&mut self) -> io::Result<()> {
-        self.open.take().map_or(Ok(()), |mut open| open.writer.finish())
+    fn close_run(&mut self) -> io::Result<()> {
+        self.open_run.take().map_or(Ok(()), |mut open| open.writer.finish())
     }
 
     /// Returns the state, after all pieces have been loaded.
     ///
     /// # Errors
     /// When the backup contains no state or one from a newer version, or the disk fails.
-    pub fn finish(mut self) -> Result<Rebuild, RestoreError> {
-        self.close()?;
+    pub fn finish(mut self) -> Result<RebuiltState, RestoreError> {
+        self.close_run()?;
         let generation = self.database.generation.load_full();
-        for (section, family) in [("state", generation.state()), ("outcomes", generation.outcomes())] {
-            let run = self.run(section);
+        for (section, family) in [("state", generation.state_family()), ("outcomes", generation.outcomes_family())] {
+            let run = self.run_path(section);
             if self.database.volume.exists(&run) {
                 self.database.engine.ingest(family, &run)?;
-                self.database.volume.remove(&run)?;
+                self.database.volume.remove_dir(&run)?;
             }
         }
-        Rebuild::over(self.env, self.folder, self.database)
+        RebuiltState::from_database(self.env, self.dir, self.database)
     }
 }
 
 /// A state rebuilt from a backup, which does not belong to any cluster yet.
-pub struct Rebuild {
+pub struct RebuiltState {
     pub(super) env: SharedEnv,
-    pub(super) folder: PathBuf,
+    pub(super) dir: PathBuf,
     pub(super) database: Arc<Database>,
-    pub(super) progress: Progress,
+    pub(super) progress: ApplyProgress,
     pub(super) sealer: Arc<KeyringSealer>,
 }
 
-impl Rebuild {
-    fn over(env: SharedEnv, folder: PathBuf, database: Database) -> Result<Self, RestoreError> {
+impl RebuiltState {
+    fn from_database(env: SharedEnv, dir: PathBuf, database: Database) -> Result<Self, RestoreError> {
         let progress = load_progress(&StateView::open(&database)?)?;
         if progress.log_id.is_none() {
             return Err(RestoreError::Content("it contains no state".to_owned()));
         }
-        let (found, known) = (progress.position.level.0, Level::SUPPORTED.0);
-        if found > known {
-            return Err(crate::node::StartError::Level { found, known }.into());
+        let (found, supported) = (progress.position.level.0, ClusterLevel::SUPPORTED.0);
+        if found > supported {
+            return Err(crate::node::StartError::UnsupportedLevel { found, supported }.into());
         }
         let random = env.clone();
         let sealer = Arc::new(KeyringSealer::new(move |buffer| random.fill_random(buffer)));
-        Ok(Self { env, folder, database: Arc::new(database), progress, sealer })
+        Ok(Self { env, dir, database: Arc::new(database), progress, sealer })
     }
 
     /// Returns the last applied index and the cluster time at that entry.
@@ -151,24 +151,24 @@ impl Rebuild {
     ///
     /// # Errors
     /// When entries are missing or malformed, or the disk fails.
-    pub fn replay(&mut self, plain: &mut dyn Read, until: Until) -> Result<bool, RestoreError> {
+    pub fn replay(&mut self, reader: &mut dyn Read, limit: ReplayLimit) -> Result<bool, RestoreError> {
         loop {
             let mut entries = Vec::new();
-            let mut ended = false;
-            while entries.len() < BATCH {
-                let Some(record) = plain::next(plain)? else { break };
+            let mut limit_reached = false;
+            while entries.len() < MAX_BATCH_ENTRIES {
+                let Some(record) = framing::read_part(reader)? else { break };
                 let record = proto::LogRecord::decode(record.as_slice()).map_err(|_| malformed("log record"))?;
-                let entry = record_from(record)?;
-                if until.excludes(&entry) {
-                    ended = true;
+                let entry = entry_from_proto(record)?;
+                if limit.excludes(&entry) {
+                    limit_reached = true;
                     break;
                 }
                 entries.push(entry);
             }
-            let more = entries.len() == BATCH;
+            let has_more = entries.len() == MAX_BATCH_ENTRIES;
             self.apply(entries)?;
-            if ended || !more {
-                return Ok(ended);
+            if limit_reached || !has_more {
+                return Ok(limit_reached);
             }
         }
     }
@@ -176,21 +176,21 @@ impl Rebuild {
     fn apply(&mut self, entries: Vec<Entry>) -> Result<(), RestoreError> {
         let view = StateView::open(&self.database)?;
         let mut overlay = Overlay::new(&view);
-        let mut any = false;
+        let mut has_applied = false;
         for entry in entries {
             let (index, applied) = (entry.log_id.index, self.progress.position.applied.0);
             if index <= applied {
                 continue;
             }
             if index != applied + 1 {
-                return Err(RestoreError::Gap { after: applied, next: index });
+                return Err(RestoreError::LogGap { after: applied, next: index });
             }
-            any = true;
-            let stepped = step(&mut self.progress, &mut overlay, entry);
-            stepped.map_err(|error| RestoreError::Content(error.to_string()))?;
+            has_applied = true;
+            let outcome = apply_entry(&mut self.progress, &mut overlay, entry);
+            outcome.map_err(|error| RestoreError::Content(error.to_string()))?;
         }
-        if any {
-            note_position(&self.progress, &mut overlay);
+        if has_applied {
+            write_position(&self.progress, &mut overlay);
             let batch = overlay.into_batch();
             drop(view);
             self.database.write(batch).map_err(crate::disk::io_error)?;
@@ -203,11 +203,11 @@ impl Rebuild {
     /// # Errors
     /// When the disk fails.
     pub fn branch(&self) -> Result<Self, RestoreError> {
-        let folder = self.folder.with_extension("branch");
-        std::fs::create_dir_all(&folder)?;
-        self.database.engine.checkpoint(&folder.join("db"))?;
-        let database = Database::open(&folder).map_err(crate::node::StartError::from)?;
-        let branch = Self::over(self.env.clone(), folder, database)?;
+        let dir = self.dir.with_extension("branch");
+        std::fs::create_dir_all(&dir)?;
+        self.database.engine.checkpoint(&dir.join("db"))?;
+        let database = Database::open(&dir).map_err(crate::node::StartError::from)?;
+        let branch = Self::from_database(self.env.clone(), dir, database)?;
         if let Some(key) = self.sealer.cluster_key() {
             branch.unseal(&[(*key).clone()])?;
         }
@@ -221,21 +221,21 @@ impl Rebuild {
     pub fn unseal(&self, keys: &[ClusterKey]) -> Result<(), RestoreError> {
         let kv = StateView::open(&self.database)?;
         let view = View::open(&kv, &*self.sealer, Timestamp(0))?;
-        let mut why = None;
+        let mut first_error = None;
         for key in keys {
             match self.sealer.unseal(key.clone(), &view)? {
                 Ok(()) => return Ok(()),
-                Err(error) => drop(why.get_or_insert(error)),
+                Err(error) => drop(first_error.get_or_insert(error)),
             }
         }
-        Err(RestoreError::Key(why.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string())))
+        Err(RestoreError::Key(first_error.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string())))
     }
 
     /// Runs a closure on a view of the state.
     ///
     /// # Errors
     /// When the state cannot be read, or the closure fails.
-    pub fn view<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> Result<A, RestoreError> {
+    pub fn view<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, AbortError>) -> Result<A, RestoreError> {
         let kv = StateView::open(&self.database)?;
         let view = View::open(&kv, &*self.sealer, self.progress.position.clock)?;
         Ok(f(&view)?)
@@ -246,7 +246,7 @@ impl Rebuild {
     /// # Errors
     /// When the disk fails.
     pub fn digest(&self) -> Result<[u8; 32], RestoreError> {
-        let digest = crate::machine::digest_of(&StateView::open(&self.database)?, &mut crate::agreement::Unmetered)?;
+        let digest = crate::machine::compute_digest(&StateView::open(&self.database)?, &mut crate::agreement::NoopPacer)?;
         Ok(digest.ok_or_else(|| io::Error::other("the digest was interrupted"))?)
     }
 }

@@ -10,28 +10,28 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use raft_store_core::kv::Kv as _;
-use raft_store_core::{Abort, Level, Timestamp};
+use raft_store_core::{AbortError, ClusterLevel, Timestamp};
 
-use super::new_cluster::{Anew, Founder, NewCluster, state};
-use super::rebuild::{Loading, Rebuild};
-use super::{INCARNATION_BITS, RecoverError, Step, Steps, first_index};
-use crate::cluster::{NodeFiles, all_nodes, leave_only};
-use crate::disk::{DataLock, Of, Sentinel, StateView};
+use super::new_cluster::{NewClusterCredentials, FoundingNode, NewClusterBuilder, state_error};
+use super::rebuild::{StateLoader, RebuiltState};
+use super::{INCARNATION_BITS, RecoveryError, RecoveryStep, RecoveryStepsFn, first_log_index};
+use crate::cluster::{NodeFiles, list_nodes, remove_all_except};
+use crate::disk::{DataDirLock, FamilySlot, Sentinel, StateView};
 use crate::env::SharedEnv;
 use crate::machine::load_progress;
-use crate::node::{self, Options, StartError};
+use crate::node::{self, NodeOptions, StartError};
 use crate::trust::{ClusterKey, RecoveryBundle, cluster_record, earlier_keys, keyring};
 
 /// The subdirectory of the data directory in which the restore is built.
-const FOLDER: &str = "restore";
+const WORK_DIR: &str = "restore";
 /// The new member's directory within the work directory.
-const POINT: &str = "point";
+const POINT_DIR: &str = "point";
 /// A marker file showing that the new member is complete. It names the directory for the old files.
-const READY: &str = "ready";
+const READY_MARKER: &str = "ready";
 /// A marker file showing that the old files have been moved aside.
-const PLACING: &str = "placing";
+const PLACING_MARKER: &str = "placing";
 /// Number of steps written in one batch.
-const STEPS: usize = 256;
+const STEPS_PER_BATCH: usize = 256;
 /// Maximum number of incarnations that a restore skips. The domain records all of them in one transaction, and a stray
 /// file with an absurd index must not prevent a restore.
 const MAX_SKIPPED_INCARNATIONS: u64 = 256;
@@ -50,7 +50,7 @@ pub enum RestoreError {
     Content(String),
     /// Log entries are missing.
     #[error("the log after entry {after} is missing; it resumes at entry {next}")]
-    Gap {
+    LogGap {
         /// The last entry before the gap.
         after: u64,
         /// The first entry after the gap.
@@ -61,29 +61,29 @@ pub enum RestoreError {
     Key(String),
     /// The new cluster could not be created.
     #[error(transparent)]
-    Recover(#[from] RecoverError),
+    Recovery(#[from] RecoveryError),
 }
 
-impl From<Abort> for RestoreError {
-    fn from(error: Abort) -> Self {
+impl From<AbortError> for RestoreError {
+    fn from(error: AbortError) -> Self {
         Self::Content(error.to_string())
     }
 }
 
 /// A restore in progress in a data directory. If it is dropped without [`Self::finish`], the directory is left
 /// unchanged.
-pub struct Restoring {
+pub struct RestoreSession {
     env: SharedEnv,
-    options: Options,
-    folder: PathBuf,
+    options: NodeOptions,
+    work_dir: PathBuf,
     /// The incarnations of other known clusters.
     used_incarnations: BTreeSet<u64>,
-    _lock: DataLock,
+    _lock: DataDirLock,
 }
 
 /// Selects one of the two states that a restore builds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StateOf {
+pub enum RestoreStateKind {
     /// The state at the restore point, which the new cluster continues from.
     Point,
     /// The last known state of the old cluster.
@@ -91,34 +91,34 @@ pub enum StateOf {
 }
 
 /// The result of a completed restore.
-pub struct Restored {
+pub struct RestoreOutcome {
     /// The new cluster's recovery bundle, which also opens the backups of the old cluster.
     pub bundle: RecoveryBundle,
     /// The ID of the new cluster's first node.
     pub node: u64,
     /// The directory to which the previous contents of the data directory were moved.
-    pub aside: Option<PathBuf>,
+    pub replaced_dir: Option<PathBuf>,
 }
 
-impl Restoring {
+impl RestoreSession {
     /// Starts a restore by locking the data directory.
     ///
     /// # Errors
     /// When another process is using the directory, or the disk fails.
-    pub fn begin(options: Options) -> Result<Self, RestoreError> {
-        let lock = node::take(&options.data_dir)?;
+    pub fn begin(options: NodeOptions) -> Result<Self, RestoreError> {
+        let lock = node::lock_data_dir(&options.data_dir)?;
         finish_interrupted(&options)?;
-        let folder = options.data_dir.join(FOLDER);
-        remove(&folder)?;
-        fs::create_dir(&folder)?;
+        let dir = options.data_dir.join(WORK_DIR);
+        remove_dir_if_exists(&dir)?;
+        fs::create_dir(&dir)?;
         // Earlier restores have moved the clusters that they replaced into subdirectories.
         let members =
             fs::read_dir(&options.data_dir)?.flatten().map(|entry| entry.path()).chain([options.data_dir.clone()]);
         let replaced = members.filter_map(|member| Sentinel::last_index(&member));
-        let mut restoring =
-            Self { env: SharedEnv::system(), options, folder, used_incarnations: BTreeSet::new(), _lock: lock };
-        restoring.skip_incarnations_of(replaced);
-        Ok(restoring)
+        let mut session =
+            Self { env: SharedEnv::system(), options, work_dir: dir, used_incarnations: BTreeSet::new(), _lock: lock };
+        session.skip_incarnations_of(replaced);
+        Ok(session)
     }
 
     /// Records log indexes of other clusters, which earlier restores of the same backups may have created. A higher
@@ -130,124 +130,124 @@ impl Restoring {
     /// Returns the incarnation of the new cluster, which is higher than that of the `last` state and of every other
     /// known cluster.
     #[must_use]
-    pub fn next_incarnation(&self, last: &Rebuild) -> u64 {
-        let own = last.progress.log_id.map_or(0, |id| id.index >> INCARNATION_BITS);
-        self.used_incarnations.range(own..=own + MAX_SKIPPED_INCARNATIONS).next_back().unwrap_or(&own) + 1
+    pub fn next_incarnation(&self, last: &RebuiltState) -> u64 {
+        let last_incarnation = last.progress.log_id.map_or(0, |id| id.index >> INCARNATION_BITS);
+        self.used_incarnations.range(last_incarnation..=last_incarnation + MAX_SKIPPED_INCARNATIONS).next_back().unwrap_or(&last_incarnation) + 1
     }
 
     /// Starts loading a backed-up state.
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn load(&self, state: StateOf) -> Result<Loading, RestoreError> {
+    pub fn load(&self, state: RestoreStateKind) -> Result<StateLoader, RestoreError> {
         let name = match state {
-            StateOf::Point => POINT,
-            StateOf::Last => "last",
+            RestoreStateKind::Point => POINT_DIR,
+            RestoreStateKind::Last => "last",
         };
-        Loading::begin(self.env.clone(), &self.folder.join(name))
+        StateLoader::begin(self.env.clone(), &self.work_dir.join(name))
     }
 
     /// Creates a new cluster from `point`. `last` is the last known state of the old cluster, which provides the data
-    /// keys and the node IDs in use; `domain` determines the domain's own steps.
+    /// keys and the node IDs in use; `domain_steps` determines the domain's own steps.
     ///
     /// # Errors
     /// See [`RestoreError`]. The data directory is then unchanged.
     pub fn finish(
         self,
-        mut point: Rebuild,
-        last: &Rebuild,
+        mut point: RebuiltState,
+        last: &RebuiltState,
         bundle: &RecoveryBundle,
-        domain: Steps<'_>,
-    ) -> Result<Restored, RestoreError> {
-        let Some(held) = last.sealer.cluster_key() else { return Err(RecoverError::Sealed.into()) };
+        domain_steps: RecoveryStepsFn<'_>,
+    ) -> Result<RestoreOutcome, RestoreError> {
+        let Some(current_key) = last.sealer.cluster_key() else { return Err(RecoveryError::Sealed.into()) };
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let key = ClusterKey::generate(&fill);
-        let earlier = known_keys(last, &held, bundle)?;
+        let earlier = collect_cluster_keys(last, &current_key, bundle)?;
         let (node, keys, next_data_key) = last.view(|view| {
-            let highest = all_nodes(view)?.iter().map(|node| node.id).max().unwrap_or_default();
-            Ok((highest + 1, keyring::wrapped_again(view, &held, &key, &fill)?, keyring::next_number(view)?))
+            let highest = list_nodes(view)?.iter().map(|node| node.id).max().unwrap_or_default();
+            Ok((highest + 1, keyring::rewrap_all(view, &current_key, &key, &fill)?, keyring::next_key_id(view)?))
         })?;
         let keys = keys.map_err(|error| RestoreError::Key(error.to_string()))?;
         // Anyone with an old bundle and an old backup knows the old data keys.
-        let fresh = keyring::DataKey::generate(next_data_key, &fill);
-        let fresh = keyring::wrapped(&fresh, &key, &fill).map_err(state)?;
-        let anew = Anew::of(&self.env, &self.options, node)?;
-        let old = last.progress.log_id.ok_or_else(|| state("the last state has no position"))?;
+        let new_data_key = keyring::DataKey::generate(next_data_key, &fill);
+        let new_data_key = keyring::wrap_key(&new_data_key, &key, &fill).map_err(state_error)?;
+        let credentials = NewClusterCredentials::generate(&self.env, &self.options, node)?;
+        let old = last.progress.log_id.ok_or_else(|| state_error("the last state has no position"))?;
         let incarnation = self.next_incarnation(last);
-        let from = last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
+        let old_cluster_id = last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
         let address = self.options.peer_advertise.clone();
         // Determined at the cluster time of the restore point, because its records would count as expired later.
-        let steps = point.view(domain)?;
+        let steps = point.view(domain_steps)?;
 
         let sealer = std::sync::Arc::clone(&point.sealer);
-        let founder = Founder { env: &self.env, options: &self.options, sealer: &sealer, node };
-        let mut building = Building { founder, point: &mut point, next: first_index(incarnation, self.env.wall_ms()) };
-        if building.point.progress.position.level < Level::SUPPORTED {
-            building.steps(&[Box::new(|tx| {
-                tx.raise_level(Level::SUPPORTED);
+        let founder = FoundingNode { env: &self.env, options: &self.options, sealer: &sealer, node };
+        let mut builder = RestoreBuilder { founder, point: &mut point, next_index: first_log_index(incarnation, self.env.wall_ms()) };
+        if builder.point.progress.position.level < ClusterLevel::SUPPORTED {
+            builder.run_steps(&[Box::new(|tx| {
+                tx.raise_level(ClusterLevel::SUPPORTED);
                 Ok(())
             })])?;
         }
-        building.steps(&[Box::new(|tx| {
-            leave_only(tx, node, &address)?;
+        builder.run_steps(&[Box::new(|tx| {
+            remove_all_except(tx, node, &address)?;
             for (number, wrapping) in &keys {
-                keyring::adopt(tx, *number, wrapping)?;
+                keyring::import_key(tx, *number, wrapping)?;
             }
-            keyring::add(tx, next_data_key, &fresh)?;
+            keyring::add(tx, next_data_key, &new_data_key)?;
             for key in &earlier {
-                earlier_keys::remember(tx, key)?;
+                earlier_keys::archive(tx, key)?;
             }
-            let of = cluster_record::PreviousCluster {
-                from: &from,
+            let previous = cluster_record::PreviousCluster {
+                cluster_id: &old_cluster_id,
                 incarnation,
-                last: (old.leader_id.term, old.index),
-                key: &key,
+                last_log_id: (old.leader_id.term, old.index),
+                cluster_key: &key,
                 next_data_key: next_data_key + 1,
             };
-            cluster_record::begin_again(tx, anew.id, &anew.authority, &of)
+            cluster_record::reinitialise(tx, credentials.id, &credentials.ca, &previous)
         })])?;
-        for some in steps.chunks(STEPS) {
-            building.steps(some)?;
+        for chunk in steps.chunks(STEPS_PER_BATCH) {
+            builder.run_steps(chunk)?;
         }
-        building.end(anew.id, old.leader_id.term + 1)?;
+        builder.finish(credentials.id, old.leader_id.term + 1)?;
 
-        let folder = point.folder.clone();
+        let dir = point.dir.clone();
         point.database.close();
         drop(point);
-        let files = NodeFiles::new(&folder, None);
-        files.store_identity(&anew.identity)?;
-        files.store_cas(std::slice::from_ref(anew.authority.certificate()))?;
+        let files = NodeFiles::new(&dir, None);
+        files.store_identity(&credentials.identity)?;
+        files.store_cas(std::slice::from_ref(credentials.ca.certificate()))?;
         files.store_key(&key).map_err(StartError::from)?;
-        Sentinel::create(&folder, &anew.id.to_string(), node)?;
-        node::write_member(&folder, node, anew.id)?;
+        Sentinel::create(&dir, &credentials.id.to_string(), node)?;
+        node::write_member_file(&dir, node, credentials.id)?;
         let created = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
-        fs::write(self.folder.join("ready.tmp"), format!("{}{}", node::REPLACED, created.0))?;
-        fs::File::open(self.folder.join("ready.tmp"))?.sync_all()?;
-        fs::rename(self.folder.join("ready.tmp"), self.folder.join(READY))?;
-        fs::File::open(&self.folder)?.sync_all()?;
+        fs::write(self.work_dir.join("ready.tmp"), format!("{}{}", node::REPLACED_PREFIX, created.0))?;
+        fs::File::open(self.work_dir.join("ready.tmp"))?.sync_all()?;
+        fs::rename(self.work_dir.join("ready.tmp"), self.work_dir.join(READY_MARKER))?;
+        fs::File::open(&self.work_dir)?.sync_all()?;
         // The new cluster exists from here on, so its bundle must reach the operator even if this fails.
-        let aside = place(&self.options).unwrap_or_else(|error| {
+        let replaced_dir = move_into_place(&self.options).unwrap_or_else(|error| {
             tracing::error!(%error, "failed to move the new cluster's files into place; the node's next start does that");
             None
         });
-        let bundle = RecoveryBundle { cluster: anew.id, created, cluster_key: key, earlier, ca: anew.authority };
-        Ok(Restored { bundle, node, aside })
+        let bundle = RecoveryBundle { cluster: credentials.id, created, cluster_key: key, earlier_keys: earlier, ca: credentials.ca };
+        Ok(RestoreOutcome { bundle, node, replaced_dir })
     }
 }
 
-impl Drop for Restoring {
+impl Drop for RestoreSession {
     fn drop(&mut self) {
-        if !self.folder.join(READY).exists() && !self.folder.join(PLACING).exists() {
-            drop(remove(&self.folder));
+        if !self.work_dir.join(READY_MARKER).exists() && !self.work_dir.join(PLACING_MARKER).exists() {
+            drop(remove_dir_if_exists(&self.work_dir));
         }
     }
 }
 
 /// Returns every cluster key that backups of the old cluster may be sealed with, the most recent first.
-fn known_keys(last: &Rebuild, held: &ClusterKey, bundle: &RecoveryBundle) -> Result<Vec<ClusterKey>, RestoreError> {
-    let mut known: Vec<ClusterKey> = vec![held.clone()];
-    let stored = last.view(earlier_keys::all)?;
-    for key in std::iter::once(&bundle.cluster_key).chain(&stored).chain(&bundle.earlier) {
+fn collect_cluster_keys(last: &RebuiltState, current_key: &ClusterKey, bundle: &RecoveryBundle) -> Result<Vec<ClusterKey>, RestoreError> {
+    let mut known: Vec<ClusterKey> = vec![current_key.clone()];
+    let stored = last.view(earlier_keys::list)?;
+    for key in std::iter::once(&bundle.cluster_key).chain(&stored).chain(&bundle.earlier_keys) {
         if known.iter().all(|known| known.id() != key.id()) {
             known.push(key.clone());
         }
@@ -256,45 +256,45 @@ fn known_keys(last: &Rebuild, held: &ClusterKey, bundle: &RecoveryBundle) -> Res
 }
 
 /// Converts the state at the restore point into the new cluster's state.
-struct Building<'a> {
-    founder: Founder<'a>,
-    point: &'a mut Rebuild,
-    next: u64,
+struct RestoreBuilder<'a> {
+    founder: FoundingNode<'a>,
+    point: &'a mut RebuiltState,
+    next_index: u64,
 }
 
-impl Building<'_> {
-    fn steps(&mut self, steps: &[Step<'_>]) -> Result<(), RestoreError> {
+impl RestoreBuilder<'_> {
+    fn run_steps(&mut self, steps: &[RecoveryStep<'_>]) -> Result<(), RestoreError> {
         let kv = StateView::open(&self.point.database)?;
-        let mut new = NewCluster::on(self.founder, &kv, load_progress(&kv)?, self.next);
+        let mut new_cluster = NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index);
         for step in steps {
-            new.step(&**step)?;
+            new_cluster.run_step(&**step)?;
         }
-        self.next = new.next;
-        let batch = new.tail.into_batch();
-        self.point.progress = new.progress;
+        self.next_index = new_cluster.next_index;
+        let batch = new_cluster.overlay.into_batch();
+        self.point.progress = new_cluster.progress;
         drop(kv);
         Ok(self.point.database.write(batch).map_err(crate::disk::io_error)?)
     }
 
-    fn end(self, cluster: crate::trust::ClusterId, term: u64) -> Result<(), RestoreError> {
+    fn finish(self, cluster: crate::trust::ClusterId, term: u64) -> Result<(), RestoreError> {
         let database = &self.point.database;
         let kv = StateView::open(database)?;
-        let begun = NewCluster::on(self.founder, &kv, load_progress(&kv)?, self.next).end(cluster, term)?;
+        let changes = NewClusterBuilder::new(self.founder, &kv, load_progress(&kv)?, self.next_index).finish(cluster, term)?;
         drop(kv);
-        database.write(begun.state).map_err(crate::disk::io_error)?;
+        database.write(changes.state).map_err(crate::disk::io_error)?;
         let mut batch = database.log_batch()?;
-        for (name, value) in &begun.meta {
+        for (name, value) in &changes.meta {
             match value {
-                Some(value) => batch.put(Of::Second, name.as_bytes(), value),
-                None => batch.delete(Of::Second, name.as_bytes()),
+                Some(value) => batch.put(FamilySlot::Second, name.as_bytes(), value),
+                None => batch.delete(FamilySlot::Second, name.as_bytes()),
             }
         }
         Ok(batch.commit(true)?)
     }
 }
 
-fn remove(folder: &Path) -> io::Result<()> {
-    match fs::remove_dir_all(folder) {
+fn remove_dir_if_exists(dir: &Path) -> io::Result<()> {
+    match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => Ok(()),
     }
@@ -302,23 +302,23 @@ fn remove(folder: &Path) -> io::Result<()> {
 
 /// Removes the remains of a completed restore. The marker file is removed last: while it exists, the next start after a
 /// crash continues here.
-fn clear(folder: &Path) -> io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+fn remove_work_dir(dir: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
         let entry = entry?;
         if entry.file_type()?.is_dir() {
-            remove(&entry.path())?;
+            remove_dir_if_exists(&entry.path())?;
         }
     }
-    remove(folder)
+    remove_dir_if_exists(dir)
 }
 
 /// Returns whether a completed restore is waiting to be moved into place.
 ///
 /// # Errors
 /// When the directory cannot be read.
-pub(crate) fn is_waiting(data: &Path) -> io::Result<bool> {
-    let folder = data.join(FOLDER);
-    Ok(folder.join(READY).try_exists()? || folder.join(PLACING).try_exists()?)
+pub(crate) fn is_pending(data_dir: &Path) -> io::Result<bool> {
+    let dir = data_dir.join(WORK_DIR);
+    Ok(dir.join(READY_MARKER).try_exists()? || dir.join(PLACING_MARKER).try_exists()?)
 }
 
 /// Finishes a restore that a crash interrupted, if it had been built completely. The caller must hold the data
@@ -326,34 +326,34 @@ pub(crate) fn is_waiting(data: &Path) -> io::Result<bool> {
 ///
 /// # Errors
 /// When the files cannot be moved.
-pub(crate) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
-    if is_waiting(&options.data_dir)? {
+pub(crate) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError> {
+    if is_pending(&options.data_dir)? {
         tracing::warn!("finishing an interrupted restore");
-        place(options)?;
+        move_into_place(options)?;
     }
     Ok(())
 }
 
 /// Moves the old files aside and the new ones into place. It is safe to repeat after a crash.
-fn place(options: &Options) -> Result<Option<PathBuf>, StartError> {
-    let data = &options.data_dir;
-    let folder = data.join(FOLDER);
-    let (ready, placing, point) = (folder.join(READY), folder.join(PLACING), folder.join(POINT));
+fn move_into_place(options: &NodeOptions) -> Result<Option<PathBuf>, StartError> {
+    let data_dir = &options.data_dir;
+    let dir = data_dir.join(WORK_DIR);
+    let (ready, placing, point) = (dir.join(READY_MARKER), dir.join(PLACING_MARKER), dir.join(POINT_DIR));
     if ready.try_exists()? {
         let name = fs::read_to_string(&ready)?;
-        node::move_aside(data, &name, &[FOLDER])?;
+        node::move_aside(data_dir, &name, &[WORK_DIR])?;
         fs::rename(&ready, &placing)?;
-        fs::File::open(&folder)?.sync_all()?;
+        fs::File::open(&dir)?.sync_all()?;
     }
-    let aside = data.join(fs::read_to_string(&placing)?);
-    if let Some(outside) = &options.cluster_key_file {
-        let (files, aside) = (NodeFiles::new(data, Some(outside)), NodeFiles::new(&aside, None));
-        if let Some(new) = NodeFiles::new(&point, None).load_key()? {
-            if let Some(old) = files.load_key()?.filter(|old| old.id() != new.id()) {
-                aside.create()?;
-                aside.store_key(&old)?;
+    let replaced_dir = data_dir.join(fs::read_to_string(&placing)?);
+    if let Some(external_key_path) = &options.cluster_key_file {
+        let (files, replaced_dir) = (NodeFiles::new(data_dir, Some(external_key_path)), NodeFiles::new(&replaced_dir, None));
+        if let Some(new_cluster) = NodeFiles::new(&point, None).load_key()? {
+            if let Some(old) = files.load_key()?.filter(|old| old.id() != new_cluster.id()) {
+                replaced_dir.create_data_dir()?;
+                replaced_dir.store_key(&old)?;
             }
-            files.store_key(&new)?;
+            files.store_key(&new_cluster)?;
             fs::remove_file(point.join("cluster.key"))?;
         }
     }
@@ -365,9 +365,9 @@ fn place(options: &Options) -> Result<Option<PathBuf>, StartError> {
     // The member file, which identifies the directory's owner, is moved last.
     names.sort_by_key(|name| name == node::MEMBER_FILE);
     for name in names {
-        fs::rename(point.join(&name), data.join(&name))?;
+        fs::rename(point.join(&name), data_dir.join(&name))?;
     }
-    fs::File::open(data)?.sync_all()?;
-    clear(&folder)?;
-    Ok(Some(aside).filter(|aside| aside.exists()))
+    fs::File::open(data_dir)?.sync_all()?;
+    remove_work_dir(&dir)?;
+    Ok(Some(replaced_dir).filter(|replaced_dir| replaced_dir.exists()))
 }

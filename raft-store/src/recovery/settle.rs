@@ -9,18 +9,18 @@ use rustls_pki_types::CertificateDer;
 
 use crate::cluster::NodeFiles;
 use crate::disk::Sentinel;
-use crate::node::{self, Options, StartError};
+use crate::node::{self, NodeOptions, StartError};
 use crate::trust::{ClusterId, NodeIdentity};
 
 /// The staging directory within the data directory.
-const ASIDE: &str = "recovery";
+const STAGING_DIR: &str = "recovery";
 
 /// New files that are staged but not installed yet.
-pub(super) struct Aside(PathBuf);
+pub(super) struct StagedFiles(PathBuf);
 
-impl Aside {
-    pub(super) fn of(data: &Path) -> Self {
-        Self(data.join(ASIDE))
+impl StagedFiles {
+    pub(super) fn in_data_dir(data_dir: &Path) -> Self {
+        Self(data_dir.join(STAGING_DIR))
     }
 
     /// Writes the member file, the node's certificate and the CA certificate. Returns once they are synced.
@@ -29,14 +29,14 @@ impl Aside {
         node: u64,
         cluster: ClusterId,
         identity: &NodeIdentity,
-        authority: &CertificateDer<'_>,
+        ca_certificate: &CertificateDer<'_>,
     ) -> Result<(), StartError> {
-        remove(&self.0)?;
+        remove_dir_if_exists(&self.0)?;
         fs::create_dir(&self.0)?;
         let files = NodeFiles::new(&self.0, None);
         files.store_identity(identity)?;
-        files.store_cas(std::slice::from_ref(authority))?;
-        node::write_member(&self.0, node, cluster)?;
+        files.store_cas(std::slice::from_ref(ca_certificate))?;
+        node::write_member_file(&self.0, node, cluster)?;
         if let Some(parent) = self.0.parent() {
             fs::File::open(parent)?.sync_all()?;
         }
@@ -44,27 +44,27 @@ impl Aside {
     }
 
     /// Installs the staged files, with the member file last. It is safe to repeat.
-    fn settle(&self, options: &Options) -> Result<(), StartError> {
-        let data = &options.data_dir;
+    fn install(&self, options: &NodeOptions) -> Result<(), StartError> {
+        let data_dir = &options.data_dir;
         // These snapshots belong to the old log.
         for old in ["snapshots", "staged"] {
-            remove(&data.join(old))?;
+            remove_dir_if_exists(&data_dir.join(old))?;
         }
-        let (aside, placed) = (NodeFiles::new(&self.0, None), NodeFiles::new(data, None));
-        if let Some(identity) = aside.load_identity()? {
-            placed.store_identity(&identity)?;
+        let (staged, installed) = (NodeFiles::new(&self.0, None), NodeFiles::new(data_dir, None));
+        if let Some(identity) = staged.load_identity()? {
+            installed.store_identity(&identity)?;
         }
-        placed.store_cas(&aside.load_cas()?)?;
-        let (node, cluster) = node::read_member(&self.0)?;
+        installed.store_cas(&staged.load_cas()?)?;
+        let (node, cluster) = node::read_member_file(&self.0)?;
         // The old sentinel records promises made to the old cluster.
-        Sentinel::create(data, &cluster.to_string(), node)?;
-        node::write_member(data, node, cluster)?;
-        Ok(remove(&self.0)?)
+        Sentinel::create(data_dir, &cluster.to_string(), node)?;
+        node::write_member_file(data_dir, node, cluster)?;
+        Ok(remove_dir_if_exists(&self.0)?)
     }
 }
 
-fn remove(folder: &Path) -> io::Result<()> {
-    match fs::remove_dir_all(folder) {
+fn remove_dir_if_exists(dir: &Path) -> io::Result<()> {
+    match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => Ok(()),
     }
@@ -75,20 +75,20 @@ fn remove(folder: &Path) -> io::Result<()> {
 ///
 /// # Errors
 /// When the files cannot be read or written.
-pub(super) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
-    let aside = Aside::of(&options.data_dir);
-    if !aside.0.try_exists()? {
+pub(super) fn finish_interrupted(options: &NodeOptions) -> Result<(), StartError> {
+    let staged = StagedFiles::in_data_dir(&options.data_dir);
+    if !staged.0.try_exists()? {
         return Ok(());
     }
     // If the staging directory is incomplete, the recovery cannot have gone any further.
-    let owner = node::read_member(&aside.0).ok().map(|(node, cluster)| node::owner(node, cluster));
+    let owner = node::read_member_file(&staged.0).ok().map(|(node, cluster)| node::encode_owner(node, cluster));
     let database = node::open_database(&options.data_dir, false)?;
-    let found = database.meta("owner");
+    let stored_owner = database.meta("owner");
     database.close();
     drop(database);
-    if owner.is_some() && found? == owner {
+    if owner.is_some() && stored_owner? == owner {
         tracing::warn!("finishing an interrupted recovery");
-        return aside.settle(options);
+        return staged.install(options);
     }
-    Ok(remove(&aside.0)?)
+    Ok(remove_dir_if_exists(&staged.0)?)
 }

@@ -3,32 +3,32 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use raft_store_core::kv::{Batch, Pair, Write};
+use raft_store_core::kv::{Batch, KvPair, WriteOp};
 use raft_store_core::{Keyspace, KvError, ReadKv};
 
-type Written = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
+type PendingWrites = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
 /// An overlay that, unlike the state machine's, supports range scans. It is kept in memory, because the log tail that
 /// it replays is small.
-pub(super) struct Tail<'a> {
+pub(super) struct WriteOverlay<'a> {
     base: &'a dyn ReadKv,
-    state: Written,
-    outcomes: Written,
+    state: PendingWrites,
+    outcomes: PendingWrites,
     batch: Batch,
 }
 
-impl<'a> Tail<'a> {
+impl<'a> WriteOverlay<'a> {
     pub(super) fn new(base: &'a dyn ReadKv) -> Self {
-        Self { base, state: Written::new(), outcomes: Written::new(), batch: Batch::default() }
+        Self { base, state: PendingWrites::new(), outcomes: PendingWrites::new(), batch: Batch::default() }
     }
 
     /// Adds writes. Reads ignore range deletions: only outcomes are deleted that way, and they are not scanned again.
     pub(super) fn add(&mut self, batch: Batch) {
         for write in &batch.writes {
             match write {
-                Write::Set(Keyspace::State, key, value) => drop(self.state.insert(key.clone(), value.clone())),
-                Write::Set(Keyspace::Outcomes, key, value) => drop(self.outcomes.insert(key.clone(), value.clone())),
-                Write::DeleteRange(..) => {}
+                WriteOp::Set(Keyspace::State, key, value) => drop(self.state.insert(key.clone(), value.clone())),
+                WriteOp::Set(Keyspace::Outcomes, key, value) => drop(self.outcomes.insert(key.clone(), value.clone())),
+                WriteOp::DeleteRange(..) => {}
             }
         }
         self.batch.writes.extend(batch.writes);
@@ -38,7 +38,7 @@ impl<'a> Tail<'a> {
         self.batch
     }
 
-    const fn written(&self, space: Keyspace) -> &Written {
+    const fn pending_writes(&self, space: Keyspace) -> &PendingWrites {
         match space {
             Keyspace::State => &self.state,
             Keyspace::Outcomes => &self.outcomes,
@@ -46,23 +46,23 @@ impl<'a> Tail<'a> {
     }
 }
 
-impl ReadKv for Tail<'_> {
+impl ReadKv for WriteOverlay<'_> {
     fn get(&self, space: Keyspace, key: &[u8]) -> Result<Option<Vec<u8>>, KvError> {
-        self.written(space).get(key).map_or_else(|| self.base.get(space, key), |value| Ok(value.clone()))
+        self.pending_writes(space).get(key).map_or_else(|| self.base.get(space, key), |value| Ok(value.clone()))
     }
 
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError> {
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
         if from >= to {
             return Ok(Vec::new());
         }
         // Each write may shadow one pair of the base, so that many more pairs are read.
-        let within = (Bound::Included(from), Bound::Excluded(to));
-        let written: Vec<_> = self.written(space).range::<[u8], _>(within).collect();
-        let below = self.base.range(space, from, to, limit.saturating_add(written.len()))?;
-        let mut all: BTreeMap<Vec<u8>, Option<Vec<u8>>> =
-            below.into_iter().map(|(key, value)| (key, Some(value))).collect();
-        all.extend(written.into_iter().map(|(key, value)| (key.clone(), value.clone())));
-        Ok(all.into_iter().filter_map(|(key, value)| Some((key, value?))).take(limit).collect())
+        let bounds = (Bound::Included(from), Bound::Excluded(to));
+        let pending: Vec<_> = self.pending_writes(space).range::<[u8], _>(bounds).collect();
+        let base_pairs = self.base.range(space, from, to, limit.saturating_add(pending.len()))?;
+        let mut merged: BTreeMap<Vec<u8>, Option<Vec<u8>>> =
+            base_pairs.into_iter().map(|(key, value)| (key, Some(value))).collect();
+        merged.extend(pending.into_iter().map(|(key, value)| (key.clone(), value.clone())));
+        Ok(merged.into_iter().filter_map(|(key, value)| Some((key, value?))).take(limit).collect())
     }
 }
 
@@ -75,15 +75,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_written_hides_what_lies_below() {
+    fn pending_writes_shadow_the_base_state() {
         let store = MemoryStore::new(Timestamp(1), []);
         let snapshot = store.kv().snapshot();
         let set = |key: &str, value: Option<&str>| {
-            Write::Set(Keyspace::State, format!("~{key}").into_bytes(), value.map(|value| value.as_bytes().to_vec()))
+            WriteOp::Set(Keyspace::State, format!("~{key}").into_bytes(), value.map(|value| value.as_bytes().to_vec()))
         };
-        let mut below = Tail::new(&snapshot);
-        below.add(Batch { writes: vec![set("a", Some("1")), set("b", Some("2")), set("c", Some("3"))] });
-        let mut top = Tail::new(&below);
+        let mut base_pairs = WriteOverlay::new(&snapshot);
+        base_pairs.add(Batch { writes: vec![set("a", Some("1")), set("b", Some("2")), set("c", Some("3"))] });
+        let mut top = WriteOverlay::new(&base_pairs);
         top.add(Batch { writes: vec![set("b", None), set("d", Some("4")), set("c", Some("5"))] });
         let range = |limit| -> Vec<String> {
             let pairs = top.range(Keyspace::State, b"~", &prefix_end(b"~"), limit).unwrap();

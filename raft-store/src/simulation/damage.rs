@@ -5,28 +5,28 @@ use std::cell::Cell;
 use crate::proto::SnapshotRun;
 
 thread_local! {
-    static DUE: Cell<bool> = const { Cell::new(false) };
-    static DONE: Cell<u64> = const { Cell::new(0) };
+    static CORRUPT_NEXT: Cell<bool> = const { Cell::new(false) };
+    static CORRUPTED_COUNT: Cell<u64> = const { Cell::new(0) };
 }
 
 /// Corrupts the next snapshot run that any member of this thread's simulation receives.
-pub fn damage_next_run() {
-    DUE.set(true);
+pub fn corrupt_next_run() {
+    CORRUPT_NEXT.set(true);
 }
 
 /// Returns the number of runs that were corrupted.
 #[must_use]
-pub fn damaged_runs() -> u64 {
-    DONE.get()
+pub fn corrupted_run_count() -> u64 {
+    CORRUPTED_COUNT.get()
 }
 
 /// Flips the last bit of a run's middle value, if corruption was requested.
-pub(crate) fn damage(run: &mut SnapshotRun) {
+pub(crate) fn corrupt_run_if_requested(run: &mut SnapshotRun) {
     let middle = run.pairs.len() / 2;
     if let Some(last) = run.pairs.get_mut(middle).and_then(|pair| pair.value.last_mut())
-        && DUE.replace(false)
+        && CORRUPT_NEXT.replace(false)
     {
         *last ^= 1;
-        DONE.set(DONE.get() + 1);
+        CORRUPTED_COUNT.set(CORRUPTED_COUNT.get() + 1);
     }
 }

@@ -8,13 +8,13 @@ use prost::Message;
 use raft_store_core::wire::OutcomeRecord;
 use raft_store_core::{Keyspace, ReadKv};
 
-use crate::convert::record_to;
+use crate::convert::entry_to_proto;
 use crate::node::Node;
 use crate::types::members_until_removal;
 
 /// A log ID: the index, the term and the leader of that term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Position {
+pub struct LogPosition {
     /// The term.
     pub term: u64,
     /// The leader of the term.
@@ -25,23 +25,23 @@ pub struct Position {
 
 /// A member's Raft state at one point in time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Look {
+pub struct RaftStatus {
     /// The vote: term, candidate, and whether a quorum has granted it.
     pub vote: (u64, u64, bool),
     /// Whether the member considers itself the leader of its term.
-    pub leads: bool,
+    pub is_leader: bool,
     /// The node that the member considers the leader.
     pub leader: Option<u64>,
     /// The last entry of the member's log.
-    pub last: Option<Position>,
+    pub last: Option<LogPosition>,
     /// The highest entry that the member knows to be committed.
-    pub committed: Option<Position>,
+    pub committed: Option<LogPosition>,
     /// The last entry applied.
-    pub applied: Option<Position>,
+    pub applied: Option<LogPosition>,
     /// The index of the last entry in the member's snapshot; zero if it has none.
     pub snapshot: u64,
     /// The last entry purged from the member's log.
-    pub purged: Option<Position>,
+    pub purged: Option<LogPosition>,
     /// The voters known to the member.
     pub voters: Vec<u64>,
     /// Whether a membership change is still uncommitted.
@@ -56,28 +56,28 @@ pub struct Look {
     pub entries: (u64, u64, u64),
 }
 
-fn position(id: crate::types::LogId) -> Position {
-    Position { term: id.leader_id.term, leader: id.leader_id.node_id, index: id.index }
+fn to_log_position(id: crate::types::LogId) -> LogPosition {
+    LogPosition { term: id.leader_id.term, leader: id.leader_id.node_id, index: id.index }
 }
 
 impl Node {
     /// Returns the member's current Raft state.
     #[must_use]
-    pub fn look(&self) -> Look {
+    pub fn raft_status(&self) -> RaftStatus {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let stats = &self.cluster.shared.stats;
-        let (purged, last) = self.log.ends();
+        let (purged, last) = self.log.log_bounds();
         let vote = metrics.vote;
-        Look {
+        RaftStatus {
             vote: (vote.leader_id.term, vote.leader_id.node_id, vote.committed),
-            leads: metrics.state == openraft::ServerState::Leader,
+            is_leader: metrics.state == openraft::ServerState::Leader,
             leader: metrics.current_leader,
-            last: last.map(position),
-            committed: metrics.local_committed.map(position),
-            applied: self.cluster.shared.progress.lock().log_id.map(position),
+            last: last.map(to_log_position),
+            committed: metrics.local_committed.map(to_log_position),
+            applied: self.cluster.shared.progress.lock().log_id.map(to_log_position),
             snapshot: self.cluster.shared.snapshots.index(),
-            purged: purged.map(position),
+            purged: purged.map(to_log_position),
             voters: metrics.membership_config.membership().voter_ids().collect(),
             is_changing: metrics.membership_config.log_id() != metrics.committed_membership_config.log_id(),
             members: members_until_removal(&metrics).into_keys().collect(),
@@ -90,25 +90,25 @@ impl Node {
     /// Returns whether the member has installed a snapshot but not yet purged its log, which does not match the state
     /// until then.
     #[must_use]
-    pub fn installs(&self) -> bool {
-        *self.cluster.shared.installed.lock() > self.log.ends().0
+    pub fn is_installing_snapshot(&self) -> bool {
+        *self.cluster.shared.installed.lock() > self.log.log_bounds().0
     }
 
     /// Returns the last entry that the member would announce to a leader now.
     #[must_use]
-    pub fn announced_last(&self) -> Option<Position> {
-        self.cluster.last_held().map(position)
+    pub fn announced_last(&self) -> Option<LogPosition> {
+        self.cluster.last_stored_log_id().map(to_log_position)
     }
 
     /// Returns the position and checksum of each log entry, starting at an index.
     ///
     /// # Errors
     /// When the log cannot be read or has a gap.
-    pub async fn entries(&self, from: u64) -> std::io::Result<Vec<(Position, u32)>> {
+    pub async fn log_checksums(&self, from: u64) -> std::io::Result<Vec<(LogPosition, u32)>> {
         let entries = self.log.clone().try_get_log_entries(from..).await?;
         Ok(entries
             .iter()
-            .map(|entry| (position(entry.log_id), crc32c::crc32c(&record_to(entry).encode_to_vec())))
+            .map(|entry| (to_log_position(entry.log_id), crc32c::crc32c(&entry_to_proto(entry).encode_to_vec())))
             .collect())
     }
 
@@ -116,7 +116,7 @@ impl Node {
     ///
     /// # Errors
     /// When the state cannot be read.
-    pub fn stamps(&self) -> std::io::Result<BTreeMap<u64, u64>> {
+    pub fn outcome_timestamps(&self) -> std::io::Result<BTreeMap<u64, u64>> {
         let view = self.cluster.shared.view()?;
         let outcomes = view.prefix(Keyspace::Outcomes, &[]).map_err(std::io::Error::other)?;
         let stamps = outcomes.into_iter().map(|(key, value)| {
@@ -128,16 +128,16 @@ impl Node {
 
     /// Returns the highest vote that this node has granted to another node since it started.
     #[must_use]
-    pub fn answered_vote(&self) -> Option<(u64, u64, bool)> {
-        let vote = (*self.cluster.answered.lock())?;
+    pub fn granted_vote(&self) -> Option<(u64, u64, bool)> {
+        let vote = (*self.cluster.granted_vote.lock())?;
         Some((vote.leader_id.term, vote.leader_id.node_id, vote.committed))
     }
 
     /// Returns the reason Raft has stopped; empty while it is running.
     #[must_use]
-    pub fn why_stopped(&self) -> String {
-        if let Some(fault) = self.cluster.shared.database.faults.first() {
-            return fault.to_string();
+    pub fn stop_reason(&self) -> String {
+        if let Some(fatal_error) = self.cluster.shared.database.fatal_errors.first() {
+            return fatal_error.to_string();
         }
         self.raft.metrics().borrow_watched().running_state.as_ref().err().map(ToString::to_string).unwrap_or_default()
     }

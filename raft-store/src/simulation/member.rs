@@ -5,47 +5,47 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::cluster::Newcomer;
-use raft_store_core::{Declared, Request, TxDecision, fill};
+use raft_store_core::cluster::JoinOptions;
+use raft_store_core::{TableDescriptor, StoreRequest, TxDecision, backfill};
 
 use super::FakeDisk;
-use crate::cluster::{NodeFiles, allocate, first_node, settle};
-use crate::dial::{Incoming, Net};
+use crate::cluster::{NodeFiles, register_node, insert_first_node, mark_active};
+use crate::dial::{PeerAcceptor, PeerDialer};
 use crate::disk::{Database, SyncThread};
 use crate::env::SharedEnv;
-use crate::node::{Compaction, Door, Entering, Ground, Node, Opening, Options, StartError};
+use crate::node::{CompactionPolicy, PeerListener, StartMode, NodeResources, Node, NodeBuilder, NodeOptions, StartError};
 use crate::trust::keyring::{self, DataKey};
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer};
 use crate::types::PeerNode;
 
 /// Returns how long the disk's next sync takes.
-pub type Flush = Box<dyn FnMut() -> Duration + Send>;
+pub type SyncLatencyFn = Box<dyn FnMut() -> Duration + Send>;
 
 /// How long a new cluster may take to elect a leader and write its first record.
-const FIRST_WRITE: Duration = Duration::from_secs(15);
+const FIRST_WRITE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The components of a simulated member.
-pub struct Parts {
+pub struct SimulatedNodeParts {
     /// The node ID.
     pub node: u64,
     /// The peer address as `host:port`, as the other members know it.
     pub address: String,
     /// A real directory, which holds only the cluster key.
-    pub folder: PathBuf,
+    pub data_dir: PathBuf,
     /// The simulated disk, which holds everything else.
     pub disk: FakeDisk,
     /// The latency of that disk's syncs.
-    pub flush: Flush,
+    pub sync_latency: SyncLatencyFn,
     /// Clocks and randomness. Blocking work runs immediately, on the calling task.
     pub env: SharedEnv,
     /// Opens connections to the other members.
-    pub net: Arc<dyn Net>,
+    pub dialer: Arc<dyn PeerDialer>,
     /// Accepts connections from the other members.
-    pub incoming: Box<dyn Incoming>,
+    pub acceptor: Box<dyn PeerAcceptor>,
     /// The policy for building snapshots and purging the log.
-    pub compaction: Compaction,
+    pub compaction: CompactionPolicy,
     /// The domain's tables.
-    pub tables: Vec<Declared>,
+    pub tables: Vec<TableDescriptor>,
 }
 
 /// Returns the ID of every simulated cluster. The ID and the key are fixed, because nothing is secret in a simulation.
@@ -57,31 +57,31 @@ fn cluster_key() -> ClusterKey {
     ClusterKey::generate(&|bytes| bytes.fill(9))
 }
 
-fn wrong(error: impl std::fmt::Display) -> StartError {
+fn to_start_error(error: impl std::fmt::Display) -> StartError {
     StartError::Trust(error.to_string())
 }
 
-impl Parts {
-    async fn open(self, entering: Entering, begin: Option<&DataKey>) -> Result<Node, StartError> {
-        let files = NodeFiles::new(&self.folder, None);
+impl SimulatedNodeParts {
+    async fn open(self, mode: StartMode, first_data_key: Option<&DataKey>) -> Result<Node, StartError> {
+        let files = NodeFiles::new(&self.data_dir, None);
         if files.load_key()?.is_none() {
             files.store_key(&cluster_key())?;
         }
         let env = self.env.clone();
         let sealer = Arc::new(KeyringSealer::new(move |buffer| env.fill_random(buffer)));
-        if let Some(first) = begin {
-            sealer.begin(cluster_key(), first).map_err(wrong)?;
+        if let Some(first) = first_data_key {
+            sealer.init_with_first_key(cluster_key(), first).map_err(to_start_error)?;
         }
-        let database = Arc::new(Database::fake(&self.disk, &self.folder)?);
-        let sync = SyncThread::simulated(Arc::clone(&database), self.flush)?;
-        let options = Options {
-            data_dir: self.folder,
+        let database = Arc::new(Database::fake(&self.disk, &self.data_dir)?);
+        let sync = SyncThread::simulated(Arc::clone(&database), self.sync_latency)?;
+        let options = NodeOptions {
+            data_dir: self.data_dir,
             peer_listen: ([0, 0, 0, 0], 0).into(),
             peer_advertise: self.address,
             peer_addresses: std::collections::BTreeMap::new(),
             cluster_key_file: None,
             debug_fsync_delay: None,
-            debug_certificate_life: None,
+            debug_certificate_lifetime: None,
             compaction: self.compaction,
             watermarks: crate::disk::Watermarks::default(),
             tables: self.tables,
@@ -89,20 +89,20 @@ impl Parts {
             version: "simulated".to_owned(),
             audit_observer: None,
         };
-        let opening =
-            Opening { env: self.env, options, files, lock: None, node: self.node, cluster: cluster_id(), entering };
-        opening.check_owner(&database)?;
-        let space = Arc::new(crate::disk::DiskMonitor::endless());
-        let ground = Ground {
+        let builder =
+            NodeBuilder { env: self.env, options, files, lock: None, node: self.node, cluster: cluster_id(), mode };
+        builder.check_owner(&database)?;
+        let disk_monitor = Arc::new(crate::disk::DiskMonitor::unlimited());
+        let resources = NodeResources {
             database,
             sync,
-            space,
+            disk_monitor,
             sentinel: None,
-            net: self.net,
-            door: Door::Plain(self.incoming),
+            dialer: self.dialer,
+            listener: PeerListener::Plain(self.acceptor),
             tls: None,
         };
-        opening.assemble(sealer, ground).await
+        builder.assemble(sealer, resources).await
     }
 }
 
@@ -111,25 +111,25 @@ impl Parts {
 ///
 /// # Errors
 /// See [`StartError`].
-pub async fn init(parts: Parts, members: &[(u64, String)]) -> Result<Node, StartError> {
+pub async fn init(parts: SimulatedNodeParts, members: &[(u64, String)]) -> Result<Node, StartError> {
     let env = parts.env.clone();
     let fill = |buffer: &mut [u8]| env.fill_random(buffer);
-    let first = DataKey::generate(keyring::FIRST, &fill);
-    let wrapping = keyring::wrapped(&first, &cluster_key(), &fill).map_err(wrong)?;
-    let node = parts.open(Entering::Init, Some(&first)).await?;
+    let first = DataKey::generate(keyring::FIRST_KEY_ID, &fill);
+    let wrapping = keyring::wrap_key(&first, &cluster_key(), &fill).map_err(to_start_error)?;
+    let node = parts.open(StartMode::Init, Some(&first)).await?;
     let peers: BTreeMap<u64, PeerNode> =
         members.iter().map(|(id, address)| (*id, PeerNode { address: address.clone() })).collect();
     node.raft.initialize(peers).await.map_err(|error| StartError::Raft(error.to_string()))?;
-    let request = Request { id: "init".to_owned(), within: FIRST_WRITE };
+    let request = StoreRequest { id: "init".to_owned(), timeout: FIRST_WRITE_TIMEOUT };
     let written = node.cluster.store.transact(&request, |tx| {
-        keyring::add(tx, keyring::FIRST, &wrapping)?;
-        fill::begin_cluster(tx)?;
+        keyring::add(tx, keyring::FIRST_KEY_ID, &wrapping)?;
+        backfill::init_cluster_level(tx)?;
         for (id, address) in members {
             if *id == 1 {
-                first_node(tx, address)?;
+                insert_first_node(tx, address)?;
             } else {
-                let given = allocate(tx, address, Newcomer::default())?;
-                settle(tx, given)?;
+                let allocated = register_node(tx, address, JoinOptions::default())?;
+                mark_active(tx, allocated)?;
             }
         }
         Ok(TxDecision::Commit(()))
@@ -144,24 +144,24 @@ pub async fn init(parts: Parts, members: &[(u64, String)]) -> Result<Node, Start
 /// # Errors
 /// When the transaction fails.
 pub async fn admit(node: &Node, address: &str) -> Result<u64, raft_store_core::StoreError> {
-    let request = Request::new("join");
-    let given =
-        node.cluster.store.transact(&request, |tx| Ok(TxDecision::Commit(allocate(tx, address, Newcomer::default())?)));
-    Ok(given.await?.answer)
+    let request = StoreRequest::new("join");
+    let allocated =
+        node.cluster.store.transact(&request, |tx| Ok(TxDecision::Commit(register_node(tx, address, JoinOptions::default())?)));
+    Ok(allocated.await?.value)
 }
 
 /// Opens a member that has been admitted and has no data yet.
 ///
 /// # Errors
 /// See [`StartError`].
-pub async fn join(parts: Parts) -> Result<Node, StartError> {
-    parts.open(Entering::Join, None).await
+pub async fn join(parts: SimulatedNodeParts) -> Result<Node, StartError> {
+    parts.open(StartMode::Join, None).await
 }
 
 /// Restarts an existing member.
 ///
 /// # Errors
 /// See [`StartError`].
-pub async fn start(parts: Parts) -> Result<Node, StartError> {
-    parts.open(Entering::Again, None).await
+pub async fn start(parts: SimulatedNodeParts) -> Result<Node, StartError> {
+    parts.open(StartMode::Restart, None).await
 }

@@ -12,13 +12,13 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
 thread_local! {
-    static SOURCE: RefCell<Option<SmallRng>> = const { RefCell::new(None) };
+    static SEEDED_RNG: RefCell<Option<SmallRng>> = const { RefCell::new(None) };
 }
 
 /// Seeds the random numbers that openraft generates on this thread from now on. A thread that never calls this uses the
 /// operating system's randomness, so a build that includes this runtime by accident behaves like one without it.
 pub fn seed(seed: u64) {
-    SOURCE.set(Some(SmallRng::seed_from_u64(seed)));
+    SEEDED_RNG.set(Some(SmallRng::seed_from_u64(seed)));
 }
 
 /// The tokio runtime, with randomness from [`seed`].
@@ -67,8 +67,8 @@ impl AsyncRuntime for SeededRuntime {
     }
 
     fn thread_rng() -> SmallRng {
-        let drawn = SOURCE.with_borrow_mut(|source| source.as_mut().map(SmallRng::from_rng));
-        drawn.unwrap_or_else(|| SmallRng::from_rng(&mut TokioRuntime::thread_rng()))
+        let seeded = SEEDED_RNG.with_borrow_mut(|source| source.as_mut().map(SmallRng::from_rng));
+        seeded.unwrap_or_else(|| SmallRng::from_rng(&mut TokioRuntime::thread_rng()))
     }
 
     fn new(threads: usize) -> Self {

@@ -5,20 +5,20 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 
 /// Maximum length of a DNS host name (RFC 1035 §2.3.4).
-const MAX_HOST: usize = 253;
+const MAX_HOST_LEN: usize = 253;
 /// Maximum length of a label in a host name (RFC 1035 §2.3.4).
-const MAX_LABEL: usize = 63;
+const MAX_LABEL_LEN: usize = 63;
 
 /// An address of the form `host:port`. The host is a DNS name, an IPv4 address, or an IPv6 address in brackets.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerAddress {
-    host: Host,
+    host: PeerHost,
     port: u16,
 }
 
 /// The host of a [`PeerAddress`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Host {
+pub enum PeerHost {
     /// An IP address.
     Ip(IpAddr),
     /// A DNS name, in lower case.
@@ -28,12 +28,12 @@ pub enum Host {
 /// The text is not of the form `host:port`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not an address of the form host:port")]
-pub struct NotAnAddress;
+pub struct ParseAddressError;
 
 impl PeerAddress {
     /// Returns the host.
     #[must_use]
-    pub const fn host(&self) -> &Host {
+    pub const fn host(&self) -> &PeerHost {
         &self.host
     }
 
@@ -45,20 +45,20 @@ impl PeerAddress {
 }
 
 impl FromStr for PeerAddress {
-    type Err = NotAnAddress;
+    type Err = ParseAddressError;
 
-    fn from_str(text: &str) -> Result<Self, NotAnAddress> {
-        let (host, port) = text.rsplit_once(':').ok_or(NotAnAddress)?;
+    fn from_str(text: &str) -> Result<Self, ParseAddressError> {
+        let (host, port) = text.rsplit_once(':').ok_or(ParseAddressError)?;
         if !port.bytes().all(|byte| byte.is_ascii_digit()) {
-            return Err(NotAnAddress);
+            return Err(ParseAddressError);
         }
-        let port = port.parse().ok().filter(|port| *port != 0).ok_or(NotAnAddress)?;
+        let port = port.parse().ok().filter(|port| *port != 0).ok_or(ParseAddressError)?;
         let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
         let host = match bracketed {
-            Some(host) => Host::Ip(IpAddr::V6(host.parse::<Ipv6Addr>().map_err(|_| NotAnAddress)?)),
+            Some(host) => PeerHost::Ip(IpAddr::V6(host.parse::<Ipv6Addr>().map_err(|_| ParseAddressError)?)),
             None => match host.parse::<Ipv4Addr>() {
-                Ok(ip) => Host::Ip(IpAddr::V4(ip)),
-                Err(_) => Host::Name(name(host)?),
+                Ok(ip) => PeerHost::Ip(IpAddr::V4(ip)),
+                Err(_) => PeerHost::Name(parse_host_name(host)?),
             },
         };
         Ok(Self { host, port })
@@ -67,16 +67,16 @@ impl FromStr for PeerAddress {
 
 /// Parses a host name as defined by RFC 952 and RFC 1123 §2.1. Its last label must not be numeric, because that would
 /// be a mistyped IPv4 address.
-fn name(text: &str) -> Result<String, NotAnAddress> {
+fn parse_host_name(text: &str) -> Result<String, ParseAddressError> {
     let label = |label: &str| {
-        (1..=MAX_LABEL).contains(&label.len())
+        (1..=MAX_LABEL_LEN).contains(&label.len())
             && !label.starts_with('-')
             && !label.ends_with('-')
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
     let last = text.rsplit('.').next().unwrap_or_default();
-    if text.len() > MAX_HOST || !text.split('.').all(label) || last.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(NotAnAddress);
+    if text.len() > MAX_HOST_LEN || !text.split('.').all(label) || last.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Err(ParseAddressError);
     }
     Ok(text.to_ascii_lowercase())
 }
@@ -84,9 +84,9 @@ fn name(text: &str) -> Result<String, NotAnAddress> {
 impl fmt::Display for PeerAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.host {
-            Host::Ip(IpAddr::V6(ip)) => write!(f, "[{ip}]:{}", self.port),
-            Host::Ip(IpAddr::V4(ip)) => write!(f, "{ip}:{}", self.port),
-            Host::Name(name) => write!(f, "{name}:{}", self.port),
+            PeerHost::Ip(IpAddr::V6(ip)) => write!(f, "[{ip}]:{}", self.port),
+            PeerHost::Ip(IpAddr::V4(ip)) => write!(f, "{ip}:{}", self.port),
+            PeerHost::Name(name) => write!(f, "{name}:{}", self.port),
         }
     }
 }
@@ -140,7 +140,7 @@ mod tests {
             "a,b:1",
             long.as_str(),
         ] {
-            assert_eq!(text.parse::<PeerAddress>(), Err(NotAnAddress), "{text}");
+            assert_eq!(text.parse::<PeerAddress>(), Err(ParseAddressError), "{text}");
         }
     }
 }

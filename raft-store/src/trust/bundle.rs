@@ -25,13 +25,13 @@ pub enum BundleError {
     Malformed,
     /// The bundle has a version that this software does not know.
     #[error("the recovery bundle has an unknown version")]
-    Version,
+    UnknownVersion,
     /// The CA's certificate and key are malformed or do not match.
     #[error("the recovery bundle's CA is damaged")]
-    Authority,
+    InvalidCa,
     /// A cluster key is malformed.
     #[error("the recovery bundle's cluster key is damaged")]
-    ClusterKey,
+    InvalidClusterKey,
 }
 
 /// The cluster key and the CA. It does not implement `Debug`.
@@ -43,7 +43,7 @@ pub struct RecoveryBundle {
     /// The key that wraps the data keys.
     pub cluster_key: ClusterKey,
     /// The cluster keys that this one has replaced, which open the backups made while they were in use.
-    pub earlier: Vec<ClusterKey>,
+    pub earlier_keys: Vec<ClusterKey>,
     /// The CA that issues the nodes' certificates.
     pub ca: ClusterCa,
 }
@@ -51,7 +51,7 @@ pub struct RecoveryBundle {
 /// The serialised form of a bundle.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Text {
+struct BundleJson {
     format: String,
     cluster_id: String,
     created_ms: u64,
@@ -62,7 +62,7 @@ struct Text {
     ca_private_key: String,
 }
 
-impl Drop for Text {
+impl Drop for BundleJson {
     fn drop(&mut self) {
         self.cluster_key.zeroize();
         self.earlier_cluster_keys.zeroize();
@@ -72,7 +72,7 @@ impl Drop for Text {
 
 /// Only the field that distinguishes versions.
 #[derive(Deserialize)]
-struct Format {
+struct BundleFormat {
     format: String,
 }
 
@@ -82,12 +82,12 @@ impl RecoveryBundle {
     /// # Errors
     /// Never in practice, because only strings and a number are serialised.
     pub fn to_text(&self) -> Result<Zeroizing<String>, BundleError> {
-        let text = Text {
+        let text = BundleJson {
             format: FORMAT.to_owned(),
             cluster_id: self.cluster.to_string(),
             created_ms: self.created.0,
             cluster_key: self.cluster_key.to_text().as_str().to_owned(),
-            earlier_cluster_keys: self.earlier.iter().map(|key| key.to_text().as_str().to_owned()).collect(),
+            earlier_cluster_keys: self.earlier_keys.iter().map(|key| key.to_text().as_str().to_owned()).collect(),
             ca_certificate: pem::encode(pem::CERTIFICATE, self.ca.certificate()).as_str().to_owned(),
             ca_private_key: pem::encode(pem::PRIVATE_KEY, self.ca.private_key()).as_str().to_owned(),
         };
@@ -102,22 +102,22 @@ impl RecoveryBundle {
         if text.len() > MAX_BYTES {
             return Err(BundleError::Malformed);
         }
-        let Format { format } = serde_json::from_str(text).map_err(|_| BundleError::Malformed)?;
+        let BundleFormat { format } = serde_json::from_str(text).map_err(|_| BundleError::Malformed)?;
         if format != FORMAT {
-            return Err(BundleError::Version);
+            return Err(BundleError::UnknownVersion);
         }
-        let text: Text = serde_json::from_str(text).map_err(|_| BundleError::Malformed)?;
+        let text: BundleJson = serde_json::from_str(text).map_err(|_| BundleError::Malformed)?;
         let cluster = text.cluster_id.parse().map_err(|_| BundleError::Malformed)?;
-        let cluster_key = ClusterKey::from_text(text.cluster_key.as_bytes()).ok_or(BundleError::ClusterKey)?;
+        let cluster_key = ClusterKey::from_text(text.cluster_key.as_bytes()).ok_or(BundleError::InvalidClusterKey)?;
         let earlier = text.earlier_cluster_keys.iter().map(|key| ClusterKey::from_text(key.as_bytes()));
-        let earlier = earlier.collect::<Option<_>>().ok_or(BundleError::ClusterKey)?;
+        let earlier = earlier.collect::<Option<_>>().ok_or(BundleError::InvalidClusterKey)?;
         let certificate = CertificateDer::from_pem_slice(text.ca_certificate.as_bytes());
-        let certificate = certificate.map_err(|_| BundleError::Authority)?;
+        let certificate = certificate.map_err(|_| BundleError::InvalidCa)?;
         let key = PrivatePkcs8KeyDer::from_pem_slice(text.ca_private_key.as_bytes());
-        let mut key = key.map_err(|_| BundleError::Authority)?;
-        let ca = ClusterCa::from_parts(certificate, key.secret_pkcs8_der()).map_err(|_| BundleError::Authority);
+        let mut key = key.map_err(|_| BundleError::InvalidCa)?;
+        let ca = ClusterCa::from_parts(certificate, key.secret_pkcs8_der()).map_err(|_| BundleError::InvalidCa);
         key.zeroize();
-        Ok(Self { cluster, created: Timestamp(text.created_ms), cluster_key, earlier, ca: ca? })
+        Ok(Self { cluster, created: Timestamp(text.created_ms), cluster_key, earlier_keys: earlier, ca: ca? })
     }
 }
 
@@ -129,11 +129,11 @@ mod tests {
     fn bundle() -> RecoveryBundle {
         let (cluster, ca) = (testing::cluster(1), testing::ca(1));
         let earlier = vec![ClusterKey::generate(&fill), ClusterKey::generate(&fill)];
-        RecoveryBundle { cluster, created: NOW, cluster_key: ClusterKey::generate(&fill), earlier, ca }
+        RecoveryBundle { cluster, created: NOW, cluster_key: ClusterKey::generate(&fill), earlier_keys: earlier, ca }
     }
 
     #[test]
-    fn printed_and_read_back() {
+    fn bundle_round_trips_through_text() {
         let bundle = bundle();
         let text = bundle.to_text().unwrap();
         assert!(text.is_ascii() && text.contains("-----BEGIN PRIVATE KEY-----\\n"));
@@ -141,13 +141,13 @@ mod tests {
         assert_eq!((again.cluster, again.created), (bundle.cluster, bundle.created));
         assert_eq!(again.cluster_key.expose(), bundle.cluster_key.expose());
         let ids = |keys: &[ClusterKey]| keys.iter().map(ClusterKey::id).collect::<Vec<_>>();
-        assert_eq!(ids(&again.earlier), ids(&bundle.earlier));
+        assert_eq!(ids(&again.earlier_keys), ids(&bundle.earlier_keys));
         assert_eq!(again.ca.private_key(), bundle.ca.private_key());
         assert_eq!(again.ca.certificate(), bundle.ca.certificate());
     }
 
     #[test]
-    fn damaged_bundles_are_refused_by_name() {
+    fn damaged_bundles_are_rejected_with_a_specific_error() {
         let text = bundle().to_text().unwrap();
         let other = testing::ca(2);
         let change = |field: &str, to: &str| {
@@ -160,18 +160,18 @@ mod tests {
             (String::new(), BundleError::Malformed),
             ("[]".to_owned(), BundleError::Malformed),
             (text[..text.len() - 2].to_owned(), BundleError::Malformed),
-            (change("format", "woad-recovery-bundle-2"), BundleError::Version),
+            (change("format", "woad-recovery-bundle-2"), BundleError::UnknownVersion),
             (change("more", "x"), BundleError::Malformed),
             (change("cluster_id", "x"), BundleError::Malformed),
             (change("created_ms", "x"), BundleError::Malformed),
-            (change("cluster_key", "AAAA"), BundleError::ClusterKey),
+            (change("cluster_key", "AAAA"), BundleError::InvalidClusterKey),
             (
                 text.replacen("earlier_cluster_keys\": [\n    \"", "earlier_cluster_keys\": [\n    \"!", 1),
-                BundleError::ClusterKey,
+                BundleError::InvalidClusterKey,
             ),
-            (change("ca_certificate", &foreign), BundleError::Authority),
-            (change("ca_certificate", ""), BundleError::Authority),
-            (change("ca_private_key", ""), BundleError::Authority),
+            (change("ca_certificate", &foreign), BundleError::InvalidCa),
+            (change("ca_certificate", ""), BundleError::InvalidCa),
+            (change("ca_private_key", ""), BundleError::InvalidCa),
             (" ".repeat(MAX_BYTES + 1), BundleError::Malformed),
         ] {
             assert_eq!(RecoveryBundle::from_text(&wrong).err(), Some(error), "{error}");

@@ -14,10 +14,10 @@ use rustls_pki_types::CertificateDer;
 use time::OffsetDateTime;
 use zeroize::Zeroizing;
 
-use super::address::{Host, PeerAddress};
+use super::address::{PeerHost, PeerAddress};
 use super::cluster_id::ClusterId;
-use super::csr::ProvenKey;
-use super::p256::{BadKey, P256Key};
+use super::csr::VerifiedCsrKey;
+use super::p256::{InvalidKeyError, P256Key};
 use super::peer_identity::PeerIdentity;
 use super::x509;
 
@@ -31,31 +31,31 @@ pub const NODE_LIFETIME_MS: u64 = 90 * DAY_MS;
 pub const BACKDATE_MS: u64 = 3600 * 1000;
 
 /// A serial number of 128 random bits (RFC 5280 §4.1.2.2 allows 20 bytes).
-pub type Serial = [u8; 16];
+pub type CertificateSerial = [u8; 16];
 
 /// The reason a CA operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CaError {
     /// The CSR is malformed, its key is not P-256, or its signature does not prove possession of the key.
     #[error("invalid certificate request: it is malformed, has no P-256 key, or is not signed by that key")]
-    BadRequest,
+    InvalidCsr,
     /// The CA's certificate or key cannot be parsed, or the two do not match.
     #[error("the certificate and key of the cluster's CA do not match")]
-    NotAPair,
+    KeyMismatch,
     /// The CA itself has expired.
     #[error("the cluster's CA has expired")]
     Expired,
     /// The time cannot be represented in a certificate.
     #[error("time out of range")]
-    Time,
+    TimeOutOfRange,
     /// The crypto provider failed.
     #[error("the certificate could not be generated")]
     Provider,
 }
 
-impl From<BadKey> for CaError {
-    fn from(_: BadKey) -> Self {
-        Self::NotAPair
+impl From<InvalidKeyError> for CaError {
+    fn from(_: InvalidKeyError) -> Self {
+        Self::KeyMismatch
     }
 }
 
@@ -66,7 +66,7 @@ pub struct CaPin(pub [u8; 32]);
 impl CaPin {
     /// Computes the pin of a certificate's key.
     #[must_use]
-    pub fn of(certificate: &CertificateDer<'_>) -> Option<Self> {
+    pub fn from_certificate(certificate: &CertificateDer<'_>) -> Option<Self> {
         let info = x509::public_key_info(certificate)?;
         digest(&SHA256, &info).as_ref().try_into().ok().map(Self)
     }
@@ -95,7 +95,7 @@ pub struct CertificateRequest<'a> {
     /// The current time.
     pub now: Timestamp,
     /// A random serial number.
-    pub serial: Serial,
+    pub serial: CertificateSerial,
     /// The certificate's lifetime in ms: [`NODE_LIFETIME_MS`], except in tests.
     pub lifetime_ms: u64,
 }
@@ -112,9 +112,9 @@ impl ClusterCa {
     /// Generates a CA for a new cluster, valid for [`CA_LIFETIME_MS`].
     ///
     /// # Errors
-    /// [`CaError::Time`], [`CaError::Provider`].
-    pub fn generate(cluster: ClusterId, now: Timestamp, serial: Serial) -> Result<Self, CaError> {
-        let mut params = params(now, now.plus_ms(CA_LIFETIME_MS), serial)?;
+    /// [`CaError::TimeOutOfRange`], [`CaError::Provider`].
+    pub fn generate(cluster: ClusterId, now: Timestamp, serial: CertificateSerial) -> Result<Self, CaError> {
+        let mut params = base_params(now, now.plus_ms(CA_LIFETIME_MS), serial)?;
         params.distinguished_name = common_name(&format!("Woad cluster {cluster}"));
         // The CA may issue node certificates, but never an intermediate CA.
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -127,15 +127,15 @@ impl ClusterCa {
     /// Creates a CA from its certificate (DER) and private key (PKCS #8).
     ///
     /// # Errors
-    /// [`CaError::NotAPair`].
+    /// [`CaError::KeyMismatch`].
     pub fn from_parts(certificate: CertificateDer<'static>, pkcs8: &[u8]) -> Result<Self, CaError> {
         let key = P256Key::from_pkcs8(pkcs8)?;
-        if x509::public_key(&certificate).as_deref() != Some(key.public()) {
-            return Err(CaError::NotAPair);
+        if x509::public_key(&certificate).as_deref() != Some(key.public_point()) {
+            return Err(CaError::KeyMismatch);
         }
-        let (_, not_after) = x509::validity(&certificate).ok_or(CaError::NotAPair)?;
-        let pin = CaPin::of(&certificate).ok_or(CaError::NotAPair)?;
-        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(|_| CaError::NotAPair)?;
+        let (_, not_after) = x509::validity(&certificate).ok_or(CaError::KeyMismatch)?;
+        let pin = CaPin::from_certificate(&certificate).ok_or(CaError::KeyMismatch)?;
+        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(|_| CaError::KeyMismatch)?;
         Ok(Self { issuer, certificate, pin, not_after })
     }
 
@@ -162,20 +162,20 @@ impl ClusterCa {
     /// # Errors
     /// See [`CaError`].
     pub fn issue(&self, request: &CertificateRequest<'_>) -> Result<CertificateDer<'static>, CaError> {
-        let key = ProvenKey::of(request.csr).ok_or(CaError::BadRequest)?;
+        let key = VerifiedCsrKey::from_csr(request.csr).ok_or(CaError::InvalidCsr)?;
         if self.not_after <= request.now {
             return Err(CaError::Expired);
         }
         let not_after = request.now.plus_ms(request.lifetime_ms).min(self.not_after);
-        let mut params = params(request.now, not_after, request.serial)?;
+        let mut params = base_params(request.now, not_after, request.serial)?;
         let NodeId(node) = request.node.node;
         params.distinguished_name = common_name(&format!("Woad node {node}"));
-        let ia5 = |text: String| Ia5String::try_from(text).map_err(|_| CaError::BadRequest);
+        let ia5 = |text: String| Ia5String::try_from(text).map_err(|_| CaError::InvalidCsr);
         params.subject_alt_names = vec![
             SanType::URI(ia5(request.node.to_string())?),
             match request.address.host() {
-                Host::Ip(ip) => SanType::IpAddress(*ip),
-                Host::Name(name) => SanType::DnsName(ia5(name.clone())?),
+                PeerHost::Ip(ip) => SanType::IpAddress(*ip),
+                PeerHost::Name(name) => SanType::DnsName(ia5(name.clone())?),
             },
         ];
         params.is_ca = IsCa::ExplicitNoCa;
@@ -187,10 +187,10 @@ impl ClusterCa {
     }
 }
 
-fn params(now: Timestamp, not_after: Timestamp, serial: Serial) -> Result<CertificateParams, CaError> {
+fn base_params(now: Timestamp, not_after: Timestamp, serial: CertificateSerial) -> Result<CertificateParams, CaError> {
     let mut params = CertificateParams::default();
-    params.not_before = date(Timestamp(now.0.saturating_sub(BACKDATE_MS)))?;
-    params.not_after = date(not_after)?;
+    params.not_before = to_date_time(Timestamp(now.0.saturating_sub(BACKDATE_MS)))?;
+    params.not_after = to_date_time(not_after)?;
     // Makes the serial number positive in DER, without a leading zero byte that would shorten it.
     let [first, rest @ ..] = serial;
     let first = (first & 0x7f) | 0x40;
@@ -198,9 +198,9 @@ fn params(now: Timestamp, not_after: Timestamp, serial: Serial) -> Result<Certif
     Ok(params)
 }
 
-fn date(at: Timestamp) -> Result<OffsetDateTime, CaError> {
-    let seconds = i64::try_from(at.seconds()).map_err(|_| CaError::Time)?;
-    OffsetDateTime::from_unix_timestamp(seconds).map_err(|_| CaError::Time)
+fn to_date_time(at: Timestamp) -> Result<OffsetDateTime, CaError> {
+    let seconds = i64::try_from(at.seconds()).map_err(|_| CaError::TimeOutOfRange)?;
+    OffsetDateTime::from_unix_timestamp(seconds).map_err(|_| CaError::TimeOutOfRange)
 }
 
 fn common_name(text: &str) -> DistinguishedName {
@@ -217,7 +217,7 @@ mod tests {
     use crate::trust::testing::{self, NOW};
     use crate::trust::{NodeKey, identity};
 
-    fn issued(ca: &ClusterCa, csr: &[u8]) -> Result<CertificateDer<'static>, CaError> {
+    fn issue_for_csr(ca: &ClusterCa, csr: &[u8]) -> Result<CertificateDer<'static>, CaError> {
         ca.issue(&CertificateRequest {
             csr,
             node: PeerIdentity { cluster: testing::cluster(1), node: NodeId(4) },
@@ -229,9 +229,9 @@ mod tests {
     }
 
     #[test]
-    fn certificate_says_what_the_cluster_decided() {
+    fn certificate_contains_what_the_cluster_decided() {
         let ca = testing::ca(1);
-        let der = issued(&ca, &NodeKey::generate().unwrap().request().unwrap()).unwrap();
+        let der = issue_for_csr(&ca, &NodeKey::generate().unwrap().create_csr().unwrap()).unwrap();
         let (_, parsed) = X509Certificate::from_der(&der).unwrap();
         let san = parsed.subject_alternative_name().unwrap().unwrap();
         let uri = format!("woad://{}/4", testing::cluster(1));
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_request_asks_for_beyond_its_key_is_ignored() {
+    fn everything_in_a_csr_except_its_key_is_ignored() {
         let ca = testing::ca(1);
         let key = P256Key::generate().unwrap();
         let mut greedy = CertificateParams::new(vec!["evil.example.org".to_owned()]).unwrap();
@@ -256,38 +256,38 @@ mod tests {
         greedy.subject_alt_names.push(SanType::URI("woad://x/1".to_owned().try_into().unwrap()));
         greedy.key_usages = vec![KeyUsagePurpose::KeyCertSign];
         greedy.extended_key_usages = vec![ExtendedKeyUsagePurpose::Any];
-        let der = issued(&ca, greedy.serialize_request(&key).unwrap().der()).unwrap();
+        let der = issue_for_csr(&ca, greedy.serialize_request(&key).unwrap().der()).unwrap();
         let (_, parsed) = X509Certificate::from_der(&der).unwrap();
         assert!(!parsed.is_ca());
         assert!(!parsed.key_usage().unwrap().unwrap().value.key_cert_sign());
-        assert_eq!(PeerIdentity::of_certificate(&der).unwrap().node, NodeId(4));
+        assert_eq!(PeerIdentity::from_certificate(&der).unwrap().node, NodeId(4));
         assert_eq!(parsed.subject_alternative_name().unwrap().unwrap().value.general_names.len(), 2);
     }
 
     #[test]
-    fn requests_without_proof_of_possession_are_refused() {
+    fn csr_without_proof_of_possession_is_rejected() {
         let ca = testing::ca(1);
-        let mut request = NodeKey::generate().unwrap().request().unwrap();
+        let mut request = NodeKey::generate().unwrap().create_csr().unwrap();
         let mut longer = request.clone();
         longer.push(0);
-        assert_eq!(issued(&ca, &longer).unwrap_err(), CaError::BadRequest, "trailing byte");
-        assert_eq!(issued(&ca, &request[..request.len() - 1]).unwrap_err(), CaError::BadRequest, "truncated");
+        assert_eq!(issue_for_csr(&ca, &longer).unwrap_err(), CaError::InvalidCsr, "trailing byte");
+        assert_eq!(issue_for_csr(&ca, &request[..request.len() - 1]).unwrap_err(), CaError::InvalidCsr, "truncated");
         *request.last_mut().unwrap() ^= 1;
-        assert_eq!(issued(&ca, &request).unwrap_err(), CaError::BadRequest, "forged signature");
-        assert_eq!(issued(&ca, &[]).unwrap_err(), CaError::BadRequest, "empty");
-        assert_eq!(issued(&ca, &[0x30; 5000]).unwrap_err(), CaError::BadRequest, "oversized");
+        assert_eq!(issue_for_csr(&ca, &request).unwrap_err(), CaError::InvalidCsr, "forged signature");
+        assert_eq!(issue_for_csr(&ca, &[]).unwrap_err(), CaError::InvalidCsr, "empty");
+        assert_eq!(issue_for_csr(&ca, &[0x30; 5000]).unwrap_err(), CaError::InvalidCsr, "oversized");
         for algorithm in [&rcgen::PKCS_ED25519, &rcgen::PKCS_ECDSA_P384_SHA384] {
             let other = rcgen::KeyPair::generate_for(algorithm).unwrap();
             let request = CertificateParams::default().serialize_request(&other).unwrap();
-            assert_eq!(issued(&ca, request.der()).unwrap_err(), CaError::BadRequest, "another kind of key");
+            assert_eq!(issue_for_csr(&ca, request.der()).unwrap_err(), CaError::InvalidCsr, "another kind of key");
         }
     }
 
     #[test]
-    fn nothing_outlives_the_authority() {
+    fn no_certificate_outlives_the_ca() {
         let ca = testing::ca(1);
         let key = NodeKey::generate().unwrap();
-        let csr = key.request().unwrap();
+        let csr = key.create_csr().unwrap();
         let end = NOW.plus_ms(CA_LIFETIME_MS);
         let node = PeerIdentity { cluster: testing::cluster(1), node: NodeId(4) };
         let address = "127.0.0.1:1".parse().unwrap();
@@ -300,15 +300,15 @@ mod tests {
     }
 
     #[test]
-    fn authority_comes_back_from_its_parts_and_only_from_its_own() {
+    fn ca_is_restored_only_from_a_matching_certificate_and_key() {
         let (ca, other) = (testing::ca(1), testing::ca(2));
         let again = ClusterCa::from_parts(ca.certificate().clone(), ca.private_key()).unwrap();
         assert_eq!(again.pin(), ca.pin());
         assert_ne!(ca.pin(), other.pin());
         let mixed = ClusterCa::from_parts(ca.certificate().clone(), other.private_key());
-        assert_eq!(mixed.err(), Some(CaError::NotAPair));
-        assert_eq!(ClusterCa::from_parts(ca.certificate().clone(), b"junk").err(), Some(CaError::NotAPair));
+        assert_eq!(mixed.err(), Some(CaError::KeyMismatch));
+        assert_eq!(ClusterCa::from_parts(ca.certificate().clone(), b"junk").err(), Some(CaError::KeyMismatch));
         let junk = CertificateDer::from(vec![1, 2, 3]);
-        assert_eq!(ClusterCa::from_parts(junk, ca.private_key()).err(), Some(CaError::NotAPair));
+        assert_eq!(ClusterCa::from_parts(junk, ca.private_key()).err(), Some(CaError::KeyMismatch));
     }
 }

@@ -9,7 +9,7 @@ const LATEST_MS: u64 = 4_102_444_800_000;
 /// Returns whether a wall clock reading of `now_ms` (milliseconds since the Unix epoch) is plausible. A cluster is not
 /// created under an implausible clock, because its certificates and its cluster time would start from there.
 #[must_use]
-pub const fn clock_plausible(now_ms: u64) -> bool {
+pub const fn is_clock_plausible(now_ms: u64) -> bool {
     EARLIEST_MS <= now_ms && now_ms < LATEST_MS
 }
 
@@ -18,7 +18,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn clocks_before_this_software_or_after_the_century_are_wrong() {
+    fn clocks_before_2026_or_from_2100_are_implausible() {
         for (now, plausible) in [
             (0, false),
             (EARLIEST_MS - 1, false),
@@ -27,7 +27,7 @@ mod tests {
             (LATEST_MS, false),
             (u64::MAX, false),
         ] {
-            assert_eq!(clock_plausible(now), plausible, "{now}");
+            assert_eq!(is_clock_plausible(now), plausible, "{now}");
         }
     }
 }

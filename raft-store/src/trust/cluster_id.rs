@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use uuid::{Builder, Uuid};
 
-use super::{Fill, random};
+use super::{FillRandom, random_bytes};
 
 /// The permanent ID of a cluster: a UUID, written only in lower case with hyphens.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -14,22 +14,22 @@ pub struct ClusterId(Uuid);
 /// The text is not a cluster ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a cluster ID")]
-pub struct NotAClusterId;
+pub struct ParseClusterIdError;
 
 impl ClusterId {
     /// Generates a new ID (RFC 9562 version 4).
     #[must_use]
-    pub fn generate(fill: Fill<'_>) -> Self {
-        Self(Builder::from_random_bytes(random(fill)).into_uuid())
+    pub fn generate(fill: FillRandom<'_>) -> Self {
+        Self(Builder::from_random_bytes(random_bytes(fill)).into_uuid())
     }
 }
 
 impl FromStr for ClusterId {
-    type Err = NotAClusterId;
+    type Err = ParseClusterIdError;
 
-    fn from_str(text: &str) -> Result<Self, NotAClusterId> {
-        let id = Self(Uuid::try_parse(text).map_err(|_| NotAClusterId)?);
-        if id.to_string() == text { Ok(id) } else { Err(NotAClusterId) }
+    fn from_str(text: &str) -> Result<Self, ParseClusterIdError> {
+        let id = Self(Uuid::try_parse(text).map_err(|_| ParseClusterIdError)?);
+        if id.to_string() == text { Ok(id) } else { Err(ParseClusterIdError) }
     }
 }
 
@@ -50,13 +50,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_spelling_only() {
+    fn only_the_canonical_form_parses() {
         let id = ClusterId::generate(&|bytes| bytes.fill(0xab));
         assert_eq!(id.to_string().parse(), Ok(id));
         let text = id.to_string();
         for wrong in [text.to_uppercase(), text.replace('-', ""), format!("{{{text}}}"), format!("urn:uuid:{text}")] {
-            assert_eq!(wrong.parse::<ClusterId>(), Err(NotAClusterId), "{wrong}");
+            assert_eq!(wrong.parse::<ClusterId>(), Err(ParseClusterIdError), "{wrong}");
         }
-        assert_eq!("".parse::<ClusterId>(), Err(NotAClusterId));
+        assert_eq!("".parse::<ClusterId>(), Err(ParseClusterIdError));
     }
 }

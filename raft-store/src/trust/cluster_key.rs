@@ -12,8 +12,8 @@ use base64::engine::general_purpose::STANDARD;
 use data_encoding::HEXLOWER;
 use zeroize::Zeroizing;
 
-use super::private_file::{self, FileError};
-use super::{Fill, random};
+use super::private_file::{self, KeyFileError};
+use super::{FillRandom, random_bytes};
 
 /// Size of an AES-256 key, in bytes.
 pub const KEY_BYTES: usize = 32;
@@ -44,7 +44,7 @@ impl fmt::Debug for ClusterKeyId {
 /// The wrapped key was modified, or was wrapped with another cluster key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the data key cannot be unwrapped")]
-pub struct Unwrappable;
+pub struct KeyWrapError;
 
 /// A key of 256 random bits. It does not implement `Debug`.
 #[derive(Clone)]
@@ -53,8 +53,8 @@ pub struct ClusterKey(Zeroizing<[u8; KEY_BYTES]>);
 impl ClusterKey {
     /// Generates a new key.
     #[must_use]
-    pub fn generate(fill: Fill<'_>) -> Self {
-        Self(Zeroizing::new(random(fill)))
+    pub fn generate(fill: FillRandom<'_>) -> Self {
+        Self(Zeroizing::new(random_bytes(fill)))
     }
 
     /// Creates a key from raw bytes. Returns `None` unless there are exactly [`KEY_BYTES`].
@@ -108,7 +108,7 @@ impl ClusterKey {
     ///
     /// # Errors
     /// When the file cannot be written.
-    pub fn save(&self, path: &Path) -> Result<(), FileError> {
+    pub fn save(&self, path: &Path) -> Result<(), KeyFileError> {
         let mut text = Zeroizing::new(String::with_capacity(KEY_BYTES * 2));
         text.push_str(&self.to_text());
         text.push('\n');
@@ -119,26 +119,26 @@ impl ClusterKey {
     ///
     /// # Errors
     /// When the file is unreadable, is accessible to other users, or does not contain a key.
-    pub fn load(path: &Path) -> Result<Option<Self>, FileError> {
+    pub fn load(path: &Path) -> Result<Option<Self>, KeyFileError> {
         let Some(text) = private_file::read(path)? else { return Ok(None) };
         let line = text.strip_suffix(b"\n").unwrap_or(&text);
-        let key = Self::from_text(line).ok_or_else(|| FileError::malformed(path, "not 32 bytes in base64"))?;
+        let key = Self::from_text(line).ok_or_else(|| KeyFileError::malformed(path, "not 32 bytes in base64"))?;
         Ok(Some(key))
     }
 
     /// Wraps the data key with the given ID. Returns the nonce, ciphertext and tag.
-    pub(super) fn wrap(&self, id: u32, key: &[u8; KEY_BYTES], fill: Fill<'_>) -> Result<Vec<u8>, Unwrappable> {
-        seal(&self.aead()?, &wrap_aad(id), key, fill).map_err(|Failed| Unwrappable)
+    pub(super) fn wrap(&self, id: u32, key: &[u8; KEY_BYTES], fill: FillRandom<'_>) -> Result<Vec<u8>, KeyWrapError> {
+        seal(&self.aead_key()?, &wrap_aad(id), key, fill).map_err(|AeadError| KeyWrapError)
     }
 
     /// Unwraps the data key with the given ID.
-    pub(super) fn unwrap(&self, id: u32, wrapped: &[u8]) -> Result<Zeroizing<Vec<u8>>, Unwrappable> {
-        let key = open(&self.aead()?, &wrap_aad(id), wrapped).map_err(|Failed| Unwrappable)?;
-        if key.len() == KEY_BYTES { Ok(key) } else { Err(Unwrappable) }
+    pub(super) fn unwrap(&self, id: u32, wrapped: &[u8]) -> Result<Zeroizing<Vec<u8>>, KeyWrapError> {
+        let key = open(&self.aead_key()?, &wrap_aad(id), wrapped).map_err(|AeadError| KeyWrapError)?;
+        if key.len() == KEY_BYTES { Ok(key) } else { Err(KeyWrapError) }
     }
 
-    fn aead(&self) -> Result<LessSafeKey, Unwrappable> {
-        aead(self.0.as_ref()).map_err(|Failed| Unwrappable)
+    fn aead_key(&self) -> Result<LessSafeKey, KeyWrapError> {
+        aead_key(self.0.as_ref()).map_err(|AeadError| KeyWrapError)
     }
 }
 
@@ -148,30 +148,30 @@ fn wrap_aad(id: u32) -> Vec<u8> {
 
 /// Encryption or decryption failed. There are never any further details.
 #[derive(Debug)]
-pub(super) struct Failed;
+pub(super) struct AeadError;
 
 /// Creates an AES-256-GCM-SIV key (RFC 8452). With it, a repeated nonce reveals only whether two plaintexts are equal.
-pub(super) fn aead(key: &[u8]) -> Result<LessSafeKey, Failed> {
-    UnboundKey::new(&AES_256_GCM_SIV, key).map(LessSafeKey::new).map_err(|_| Failed)
+pub(super) fn aead_key(key: &[u8]) -> Result<LessSafeKey, AeadError> {
+    UnboundKey::new(&AES_256_GCM_SIV, key).map(LessSafeKey::new).map_err(|_| AeadError)
 }
 
 /// Encrypts a plaintext, and returns the nonce, ciphertext and tag.
-pub(super) fn seal(key: &LessSafeKey, aad: &[u8], plain: &[u8], fill: Fill<'_>) -> Result<Vec<u8>, Failed> {
-    let nonce: [u8; NONCE_LEN] = random(fill);
+pub(super) fn seal(key: &LessSafeKey, aad: &[u8], plaintext: &[u8], fill: FillRandom<'_>) -> Result<Vec<u8>, AeadError> {
+    let nonce: [u8; NONCE_LEN] = random_bytes(fill);
     // Allocated up front, so that no reallocation leaves a copy of the plaintext behind.
-    let mut body = Vec::with_capacity(plain.len() + key.algorithm().tag_len());
-    body.extend_from_slice(plain);
+    let mut body = Vec::with_capacity(plaintext.len() + key.algorithm().tag_len());
+    body.extend_from_slice(plaintext);
     let nonce_bytes = nonce;
-    key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(aad), &mut body).map_err(|_| Failed)?;
+    key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(aad), &mut body).map_err(|_| AeadError)?;
     Ok([nonce_bytes.as_slice(), &body].concat())
 }
 
 /// Decrypts the output of [`seal`].
-pub(super) fn open(key: &LessSafeKey, aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, Failed> {
-    let (nonce, body) = sealed.split_first_chunk::<NONCE_LEN>().ok_or(Failed)?;
+pub(super) fn open(key: &LessSafeKey, aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, AeadError> {
+    let (nonce, body) = sealed.split_first_chunk::<NONCE_LEN>().ok_or(AeadError)?;
     let mut body = Zeroizing::new(body.to_vec());
     let nonce = Nonce::assume_unique_for_key(*nonce);
-    let len = key.open_in_place(nonce, Aad::from(aad), &mut body).map_err(|_| Failed)?.len();
+    let len = key.open_in_place(nonce, Aad::from(aad), &mut body).map_err(|_| AeadError)?.len();
     body.truncate(len);
     Ok(body)
 }
@@ -185,22 +185,22 @@ mod tests {
     use crate::trust::testing::fill;
 
     #[test]
-    fn file_round_trip_for_the_owner_alone() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("cluster.key");
+    fn key_file_round_trips_and_is_private() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("cluster.key");
         assert!(ClusterKey::load(&path).unwrap().is_none());
         let key = ClusterKey::generate(&fill);
         key.save(&path).unwrap();
         assert_eq!(ClusterKey::load(&path).unwrap().unwrap().expose(), key.expose());
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         fs::set_permissions(&path, fs::Permissions::from_mode(0o640)).unwrap();
-        assert!(matches!(ClusterKey::load(&path), Err(FileError::Exposed { mode: 0o640, .. })));
+        assert!(matches!(ClusterKey::load(&path), Err(KeyFileError::InsecureMode { mode: 0o640, .. })));
     }
 
     #[test]
-    fn a_file_that_holds_no_key_is_named_and_its_content_is_not() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("cluster.key");
+    fn malformed_file_error_names_the_file_but_not_its_content() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("cluster.key");
         let text = ClusterKey::generate(&fill).to_text();
         let contents = ["", "\n", &text[..40], &format!("{}\n\n", *text), &format!(" {}", *text), &"A".repeat(88)];
         for content in contents {
@@ -212,18 +212,18 @@ mod tests {
     }
 
     #[test]
-    fn data_keys_unwrap_under_their_cluster_key_and_number_only() {
+    fn data_key_unwraps_only_with_its_cluster_key_and_id() {
         let (key, other) = (ClusterKey::generate(&fill), ClusterKey::generate(&fill));
         let data = [9; KEY_BYTES];
         let wrapped = key.wrap(3, &data, &fill).unwrap();
         assert_eq!(key.unwrap(3, &wrapped).unwrap().as_slice(), data);
-        assert_eq!(key.unwrap(4, &wrapped), Err(Unwrappable), "another number");
-        assert_eq!(other.unwrap(3, &wrapped), Err(Unwrappable), "another cluster key");
+        assert_eq!(key.unwrap(4, &wrapped), Err(KeyWrapError), "another number");
+        assert_eq!(other.unwrap(3, &wrapped), Err(KeyWrapError), "another cluster key");
         for at in 0..wrapped.len() {
             let mut changed = wrapped.clone();
             changed[at] ^= 1;
-            assert_eq!(key.unwrap(3, &changed), Err(Unwrappable), "byte {at}");
-            assert_eq!(key.unwrap(3, &wrapped[..at]), Err(Unwrappable), "cut at {at}");
+            assert_eq!(key.unwrap(3, &changed), Err(KeyWrapError), "byte {at}");
+            assert_eq!(key.unwrap(3, &wrapped[..at]), Err(KeyWrapError), "cut at {at}");
         }
         assert_ne!(key.id(), other.id());
         assert_eq!(key.id(), ClusterKey::from_bytes(key.expose()).unwrap().id());

@@ -1,7 +1,7 @@
 //! The cluster record: a single row, written by the transaction that creates the cluster.
 
 use prost::Message;
-use raft_store_core::{Abort, Read, Sealed, Table, TableId, Tx};
+use raft_store_core::{AbortError, Read, SealedValue, Table, TableId, Tx};
 use rustls_pki_types::CertificateDer;
 
 use super::ca::ClusterCa;
@@ -44,11 +44,11 @@ impl Table for ClusterRecord {
 /// The state already belongs to a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the cluster already exists")]
-pub struct Exists;
+pub struct ClusterExistsError;
 
 /// The parsed cluster record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Cluster {
+pub struct ClusterInfo {
     /// The cluster ID.
     pub id: ClusterId,
     /// The CA certificate.
@@ -60,9 +60,9 @@ pub struct Cluster {
 /// Writes the cluster record, with the CA's key sealed.
 ///
 /// # Errors
-/// Inner error: [`Exists`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
-pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(), Exists>, Abort> {
-    let Sealed(ca_key_sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
+/// Inner error: [`ClusterExistsError`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
+pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(), ClusterExistsError>, AbortError> {
+    let SealedValue(ca_key_sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
     let row = ClusterRow {
         cluster_id: id.to_string(),
         created_ms: tx.now().0,
@@ -71,7 +71,7 @@ pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(
         custody_confirmed_ms: 0,
     };
     if tx.insert::<ClusterRecord>((), row)?.is_err() {
-        return Ok(Err(Exists));
+        return Ok(Err(ClusterExistsError));
     }
     events::record(tx, events::CLUSTER_CREATED, id.to_string(), format!("ca_pin={}", ca.pin()));
     Ok(Ok(()))
@@ -81,11 +81,11 @@ pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(
 /// node.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn get(read: &impl Read) -> Result<Option<Cluster>, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn get(read: &impl Read) -> Result<Option<ClusterInfo>, AbortError> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
-    let id = stored.row.cluster_id.parse().map_err(|_| Abort::corrupt("cluster id"))?;
-    Ok(Some(Cluster {
+    let id = stored.row.cluster_id.parse().map_err(|_| AbortError::corrupt("cluster id"))?;
+    Ok(Some(ClusterInfo {
         id,
         ca_certificate: CertificateDer::from(stored.row.ca_certificate),
         custody_confirmed: stored.row.custody_confirmed_ms != 0,
@@ -95,20 +95,20 @@ pub fn get(read: &impl Read) -> Result<Option<Cluster>, Abort> {
 /// Loads the CA with its private key. This works on any member that is not sealed.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn ca(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
+/// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
+pub fn load_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
-    let key = read.open::<ClusterRecord>(&(), &Sealed(stored.row.ca_key_sealed))?;
+    let key = read.open::<ClusterRecord>(&(), &SealedValue(stored.row.ca_key_sealed))?;
     let certificate = CertificateDer::from(stored.row.ca_certificate);
-    ClusterCa::from_parts(certificate, &key).map(Some).map_err(|_| Abort::corrupt("cluster CA"))
+    ClusterCa::from_parts(certificate, &key).map(Some).map_err(|_| AbortError::corrupt("cluster CA"))
 }
 
 /// Records that an operator has the recovery bundle in safe custody. Returns whether that changed anything; commit only
 /// if it did.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, AbortError> {
     let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Ok(false) };
     let mut row = stored.row;
     if row.custody_confirmed_ms != 0 {
@@ -123,14 +123,14 @@ pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, Abort> {
 }
 
 /// Resets the confirmation of custody, because a new recovery bundle has been issued.
-pub(super) fn custody_wanted(tx: &mut Tx<'_>) -> Result<(), Abort> {
-    change(tx, |row| row.custody_confirmed_ms = 0)
+pub(super) fn reset_custody(tx: &mut Tx<'_>) -> Result<(), AbortError> {
+    update_row(tx, |row| row.custody_confirmed_ms = 0)
 }
 
 /// Replaces the CA. `sealed` is the new CA's private key, sealed for this record.
-pub(super) fn replace_authority(tx: &mut Tx<'_>, next: &ClusterCa, sealed: Vec<u8>) -> Result<(), Abort> {
-    change(tx, |row| {
-        row.ca_certificate = next.certificate().to_vec();
+pub(super) fn replace_ca(tx: &mut Tx<'_>, next_ca: &ClusterCa, sealed: Vec<u8>) -> Result<(), AbortError> {
+    update_row(tx, |row| {
+        row.ca_certificate = next_ca.certificate().to_vec();
         row.ca_key_sealed = sealed;
     })
 }
@@ -138,60 +138,60 @@ pub(super) fn replace_authority(tx: &mut Tx<'_>, next: &ClusterCa, sealed: Vec<u
 /// Reseals the CA's key with the current data key. Commit afterwards.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed. The caller must propagate it.
-pub fn reseal(tx: &mut Tx<'_>) -> Result<(), Abort> {
-    let Some(authority) = ca(tx)? else { return Ok(()) };
-    let Sealed(sealed) = tx.seal::<ClusterRecord>(&(), authority.private_key())?;
-    change(tx, |row| row.ca_key_sealed = sealed)
+/// An [`AbortError`] when the node is sealed. The caller must propagate it.
+pub fn reseal(tx: &mut Tx<'_>) -> Result<(), AbortError> {
+    let Some(cluster_ca) = load_ca(tx)? else { return Ok(()) };
+    let SealedValue(sealed) = tx.seal::<ClusterRecord>(&(), cluster_ca.private_key())?;
+    update_row(tx, |row| row.ca_key_sealed = sealed)
 }
 
 /// Returns whether the CA's key is sealed with a data key other than the given one.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn sealed_under_another(read: &impl Read, data_key: u32) -> Result<bool, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn needs_reseal(read: &impl Read, data_key: u32) -> Result<bool, AbortError> {
     let stored = read.get::<ClusterRecord>(&())?;
-    Ok(stored.is_some_and(|stored| sealer::data_key_of(&stored.row.ca_key_sealed) != Some(data_key)))
+    Ok(stored.is_some_and(|stored| sealer::data_key_id(&stored.row.ca_key_sealed) != Some(data_key)))
 }
 
 /// The cluster that lost its quorum, as its survivor knows it.
 pub(crate) struct PreviousCluster<'a> {
     /// The old cluster's ID.
-    pub(crate) from: &'a str,
+    pub(crate) cluster_id: &'a str,
     /// The incarnation of the new cluster.
     pub(crate) incarnation: u64,
     /// The term and index of the survivor's last entry in the old cluster's log.
-    pub(crate) last: (u64, u64),
+    pub(crate) last_log_id: (u64, u64),
     /// The cluster key that the survivor holds.
-    pub(crate) key: &'a ClusterKey,
+    pub(crate) cluster_key: &'a ClusterKey,
     /// The ID of the next data key.
     pub(crate) next_data_key: u32,
 }
 
 /// Rewrites the record for the new cluster, with a new ID and CA. The old cluster's join tokens and rotations become
 /// invalid.
-pub(crate) fn begin_again(
+pub(crate) fn reinitialise(
     tx: &mut Tx<'_>,
     id: ClusterId,
     ca: &ClusterCa,
-    of: &PreviousCluster<'_>,
-) -> Result<(), Abort> {
-    let Sealed(sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
-    change(tx, |row| {
+    previous: &PreviousCluster<'_>,
+) -> Result<(), AbortError> {
+    let SealedValue(sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
+    update_row(tx, |row| {
         row.cluster_id = id.to_string();
         row.custody_confirmed_ms = 0;
     })?;
-    replace_authority(tx, ca, sealed)?;
-    rotation::forget(tx)?;
-    keyring::only_under(tx, &of.key.id().0, of.next_data_key)?;
-    let (term, index) = of.last;
-    let detail = format!("from={} incarnation={} last_term={term} last_index={index}", of.from, of.incarnation);
+    replace_ca(tx, ca, sealed)?;
+    rotation::clear_all(tx)?;
+    keyring::retain_wrappings(tx, &previous.cluster_key.id().0, previous.next_data_key)?;
+    let (term, index) = previous.last_log_id;
+    let detail = format!("from={} incarnation={} last_term={term} last_index={index}", previous.cluster_id, previous.incarnation);
     events::record(tx, events::CLUSTER_RECOVERED, id.to_string(), detail);
     Ok(())
 }
 
-fn change(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), Abort> {
-    let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Err(Abort::corrupt("the cluster record is missing")) };
+fn update_row(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), AbortError> {
+    let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Err(AbortError::corrupt("the cluster record is missing")) };
     let mut row = stored.row;
     f(&mut row);
     // Cannot fail with `Taken`: the table has no unique index.
@@ -202,26 +202,26 @@ fn change(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), Abort>
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
-    use raft_store_core::{AttemptId, Level, TxDecision, View};
+    use raft_store_core::{AttemptId, ClusterLevel, TxDecision, View};
 
     use super::*;
     use crate::trust::testing::{self, NOW, fill};
     use crate::trust::{ClusterKey, KeyringSealer, keyring};
 
     #[test]
-    fn made_once_and_its_authority_signs_again() {
+    fn record_is_created_once_and_its_ca_can_be_reloaded() {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
-        let (id, authority) = (testing::cluster(1), testing::ca(1));
-        assert!(store.look(|view| get(view)).unwrap().is_none());
-        assert!(store.look(|view| ca(view)).unwrap().is_none());
-        store.run(|tx| create(tx, id, &authority).map(TxDecision::Commit)).unwrap().unwrap();
-        let again = store.run(|tx| create(tx, id, &authority).map(TxDecision::NoWrite)).unwrap();
-        assert_eq!(again, Err(Exists));
-        let found = store.look(|view| get(view)).unwrap().unwrap();
+        let (id, cluster_ca) = (testing::cluster(1), testing::ca(1));
+        assert!(store.with_view(|view| get(view)).unwrap().is_none());
+        assert!(store.with_view(|view| load_ca(view)).unwrap().is_none());
+        store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::Commit)).unwrap().unwrap();
+        let again = store.run(|tx| create(tx, id, &cluster_ca).map(TxDecision::NoWrite)).unwrap();
+        assert_eq!(again, Err(ClusterExistsError));
+        let found = store.with_view(|view| get(view)).unwrap().unwrap();
         assert_eq!((found.id, found.custody_confirmed), (id, false));
-        assert_eq!(found.ca_certificate, *authority.certificate());
-        let opened = store.look(|view| ca(view)).unwrap().unwrap();
-        assert_eq!(opened.private_key(), authority.private_key());
+        assert_eq!(found.ca_certificate, *cluster_ca.certificate());
+        let opened = store.with_view(|view| load_ca(view)).unwrap().unwrap();
+        assert_eq!(opened.private_key(), cluster_ca.private_key());
     }
 
     #[test]
@@ -232,31 +232,31 @@ mod tests {
         store.run(|tx| create(tx, testing::cluster(1), &testing::ca(1)).map(TxDecision::Commit)).unwrap().unwrap();
         assert!(confirm());
         assert!(!confirm());
-        assert!(store.look(|view| get(view)).unwrap().unwrap().custody_confirmed);
+        assert!(store.with_view(|view| get(view)).unwrap().unwrap().custody_confirmed);
     }
 
     #[test]
-    fn the_authority_is_in_the_entry_only_sealed_under_the_key_of_the_same_transaction() {
-        let (key, data) = (ClusterKey::generate(&fill), keyring::DataKey::generate(keyring::FIRST, &fill));
+    fn log_entry_contains_the_ca_key_only_sealed_with_the_data_key_of_the_same_transaction() {
+        let (key, data) = (ClusterKey::generate(&fill), keyring::DataKey::generate(keyring::FIRST_KEY_ID, &fill));
         let sealer = KeyringSealer::new(fill);
-        sealer.begin(key.clone(), &data).unwrap();
-        let wrapping = keyring::wrapped(&data, &key, &fill).unwrap();
-        let authority = testing::ca(1);
+        sealer.init_with_first_key(key.clone(), &data).unwrap();
+        let wrapping = keyring::wrap_key(&data, &key, &fill).unwrap();
+        let cluster_ca = testing::ca(1);
         let empty = MemoryStore::new(NOW, crate::trust::TABLES);
         // An empty state has no cluster level. In a real cluster, the first transaction follows the entry that sets
         // one.
         let raise = |tx: &mut Tx<'_>| {
-            tx.raise_level(Level::FIRST);
+            tx.raise_level(ClusterLevel::FIRST);
             Ok(TxDecision::Commit(()))
         };
         empty.run(raise).unwrap();
         let snapshot = empty.kv().snapshot();
         let mut tx = Tx::new(View::open(&snapshot, &sealer, NOW).unwrap());
         keyring::add(&mut tx, data.id(), &wrapping).unwrap();
-        create(&mut tx, testing::cluster(1), &authority).unwrap().unwrap();
-        assert_eq!(ca(&tx).unwrap().unwrap().private_key(), authority.private_key());
+        create(&mut tx, testing::cluster(1), &cluster_ca).unwrap().unwrap();
+        assert_eq!(load_ca(&tx).unwrap().unwrap().private_key(), cluster_ca.private_key());
         let entry = tx.finish(AttemptId([1; 16]), NOW).unwrap().encode_to_vec();
-        let scalar = &authority.private_key()[36..68];
+        let scalar = &cluster_ca.private_key()[36..68];
         assert!(!entry.windows(32).any(|window| window == scalar || window == key.expose()));
     }
 }

@@ -12,12 +12,12 @@ pub(super) const MAX_CSR_BYTES: usize = 4096;
 const POINT_BYTES: usize = 65;
 
 /// The public key of a CSR whose signature has proved possession of the private key.
-pub(crate) struct ProvenKey([u8; POINT_BYTES]);
+pub(crate) struct VerifiedCsrKey([u8; POINT_BYTES]);
 
-impl ProvenKey {
+impl VerifiedCsrKey {
     /// Verifies a CSR and returns its key. Returns `None` if the CSR is malformed, has another kind of key, or is not
     /// signed by that key.
-    pub(crate) fn of(request: &[u8]) -> Option<Self> {
+    pub(crate) fn from_csr(request: &[u8]) -> Option<Self> {
         if request.len() > MAX_CSR_BYTES {
             return None;
         }
@@ -25,10 +25,10 @@ impl ProvenKey {
         let info = &parsed.certification_request_info;
         let key = &info.subject_pki;
         let curve = key.algorithm.parameters.as_ref()?.as_oid().ok()?;
-        let expected = key.algorithm.algorithm == OID_KEY_TYPE_EC_PUBLIC_KEY
+        let is_supported = key.algorithm.algorithm == OID_KEY_TYPE_EC_PUBLIC_KEY
             && curve == OID_EC_P256
             && parsed.signature_algorithm.algorithm == OID_SIG_ECDSA_WITH_SHA256;
-        if !rest.is_empty() || !expected {
+        if !rest.is_empty() || !is_supported {
             return None;
         }
         let point: [u8; POINT_BYTES] = key.subject_public_key.data.as_ref().try_into().ok()?;
@@ -38,7 +38,7 @@ impl ProvenKey {
     }
 }
 
-impl PublicKeyData for ProvenKey {
+impl PublicKeyData for VerifiedCsrKey {
     fn der_bytes(&self) -> &[u8] {
         &self.0
     }

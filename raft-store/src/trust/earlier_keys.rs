@@ -2,7 +2,7 @@
 //! recovery bundle includes them. They no longer wrap any data key, and open nothing that was written later.
 
 use prost::Message;
-use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Tx, View};
+use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, Table, TableId, Tx, View};
 
 use super::cluster_key::ClusterKey;
 
@@ -27,20 +27,20 @@ impl Table for EarlierKeys {
     type Sets = ();
     const ID: TableId = TableId(15);
     const NAME: &'static str = "earlier_cluster_keys";
-    const SINCE: Level = Level::BACKUPS;
+    const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }
 
 /// Archives a key that is being replaced. If the cluster level is too low, nothing is written; the bundle that is
 /// issued now still contains the key.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed. The caller must propagate it.
-pub fn remember(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), Abort> {
+/// An [`AbortError`] when the node is sealed. The caller must propagate it.
+pub fn archive(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), AbortError> {
     if tx.level() < EarlierKeys::SINCE {
         return Ok(());
     }
     let id = u64::from_be_bytes(key.id().0);
-    let Sealed(sealed) = tx.seal::<EarlierKeys>(&id, key.expose())?;
+    let SealedValue(sealed) = tx.seal::<EarlierKeys>(&id, key.expose())?;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<EarlierKeys>(id, EarlierKeyRow { sealed, replaced_ms: tx.now().0 })?;
     Ok(())
@@ -49,13 +49,13 @@ pub fn remember(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), Abort> {
 /// Returns all earlier keys, the most recently replaced first.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed or a key was tampered with. The caller must propagate it.
-pub fn all(view: &View<'_>) -> Result<Vec<ClusterKey>, Abort> {
+/// An [`AbortError`] when the node is sealed or a key was tampered with. The caller must propagate it.
+pub fn list(view: &View<'_>) -> Result<Vec<ClusterKey>, AbortError> {
     let mut rows = view.scan::<EarlierKeys>(&(), None, usize::MAX)?;
     rows.sort_by_key(|stored| std::cmp::Reverse(stored.row.replaced_ms));
-    let open = |stored: &raft_store_core::Stored<EarlierKeys>| {
-        let plain = view.open::<EarlierKeys>(&stored.key, &Sealed(stored.row.sealed.clone()))?;
-        ClusterKey::from_bytes(&plain).ok_or_else(|| Abort::corrupt("earlier cluster key"))
+    let decrypt = |stored: &raft_store_core::StoredRecord<EarlierKeys>| {
+        let plaintext = view.open::<EarlierKeys>(&stored.key, &SealedValue(stored.row.sealed.clone()))?;
+        ClusterKey::from_bytes(&plaintext).ok_or_else(|| AbortError::corrupt("earlier cluster key"))
     };
-    rows.iter().map(open).collect()
+    rows.iter().map(decrypt).collect()
 }

@@ -1,6 +1,6 @@
 //! Audit events about certificates, keys and members, which are recorded in the cluster's own audit chain.
 
-use raft_store_core::{Chain, Event, Tx};
+use raft_store_core::{AuditChain, EncodedEvent, Tx};
 use serde::{Deserialize, Serialize};
 
 /// The body of an event, in JSON like all other audit events. Fields are never renamed, because bodies are retained for
@@ -30,7 +30,7 @@ pub const TOKEN_REDEEMED: &str = "join_token.redeemed";
 pub const DATA_KEY_CREATED: &str = "data_key.created";
 
 /// A rotation started. Subject: the rotation's target.
-pub const ROTATION_BEGUN: &str = "rotation.begun";
+pub const ROTATION_STARTED: &str = "rotation.begun";
 /// A rotation finished, so the old key or CA is no longer valid. Subject: the rotation's target.
 pub const ROTATION_ENDED: &str = "rotation.ended";
 /// An operator stopped a rotation from waiting for some nodes. Subject: the rotation's target.
@@ -59,5 +59,5 @@ pub(crate) fn record(tx: &mut Tx<'_>, action: &str, subject: String, detail: Str
     let event = TrustEvent { action: action.to_owned(), subject, at_ms, detail };
     // Serialising a struct of strings and a number cannot fail.
     let body = serde_json::to_vec(&event).unwrap_or_default();
-    tx.audit(&Chain::Cluster, Event(body));
+    tx.audit(&AuditChain::Cluster, EncodedEvent(body));
 }

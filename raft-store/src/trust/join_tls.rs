@@ -6,16 +6,16 @@ use rustls::ClientConfig;
 
 use super::ca::CaPin;
 use super::peer_tls::{self, PeerTlsError, WallClock};
-use super::verify::PinnedServer;
+use super::verify::PinnedServerVerifier;
 
 /// Builds the client configuration for the join call. It presents no client certificate, and accepts any member whose
 /// chain ends in the CA that the token pins. No other CA is ever accepted, not even on first use.
 ///
 /// # Errors
 /// When the provider lacks TLS 1.3.
-pub fn joining(pin: CaPin, clock: &WallClock) -> Result<Arc<ClientConfig>, PeerTlsError> {
-    let provider = peer_tls::provider();
-    let verifier = PinnedServer::new(&provider, pin);
-    let config = peer_tls::client(&provider, clock, Arc::new(verifier))?;
-    Ok(Arc::new(peer_tls::finish(config.with_no_client_auth())))
+pub fn join_client_config(pin: CaPin, clock: &WallClock) -> Result<Arc<ClientConfig>, PeerTlsError> {
+    let provider = peer_tls::crypto_provider();
+    let verifier = PinnedServerVerifier::new(&provider, pin);
+    let config = peer_tls::client_config_builder(&provider, clock, Arc::new(verifier))?;
+    Ok(Arc::new(peer_tls::apply_client_defaults(config.with_no_client_auth())))
 }

@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 
 use super::address::PeerAddress;
 use super::ca::CaPin;
-use super::{Fill, random};
+use super::{FillRandom, random_bytes};
 
 const VERSION: &str = "woad1";
 /// Maximum number of addresses in a token, which bounds how many are tried in turn. A cluster has three to five
@@ -44,12 +44,12 @@ impl fmt::Debug for TokenId {
 }
 
 impl FromStr for TokenId {
-    type Err = Malformed;
+    type Err = ParseJoinTokenError;
 
-    fn from_str(text: &str) -> Result<Self, Malformed> {
-        let number = u64::from_str_radix(text, 16).map_err(|_| Malformed)?;
+    fn from_str(text: &str) -> Result<Self, ParseJoinTokenError> {
+        let number = u64::from_str_radix(text, 16).map_err(|_| ParseJoinTokenError)?;
         let id = Self(number.to_be_bytes());
-        if id.to_string() == text { Ok(id) } else { Err(Malformed) }
+        if id.to_string() == text { Ok(id) } else { Err(ParseJoinTokenError) }
     }
 }
 
@@ -60,8 +60,8 @@ pub struct TokenSecret(Zeroizing<[u8; 32]>);
 impl TokenSecret {
     /// Generates a new secret.
     #[must_use]
-    pub fn generate(fill: Fill<'_>) -> Self {
-        Self(Zeroizing::new(random(fill)))
+    pub fn generate(fill: FillRandom<'_>) -> Self {
+        Self(Zeroizing::new(random_bytes(fill)))
     }
 
     /// Returns the raw secret, to be sent to the cluster.
@@ -101,7 +101,7 @@ impl fmt::Debug for TokenSecret {
 /// The text is not a join token. The error does not quote the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a join token")]
-pub struct Malformed;
+pub struct ParseJoinTokenError;
 
 /// A parsed join token.
 #[derive(Clone, Debug)]
@@ -119,9 +119,9 @@ pub struct JoinToken {
 impl JoinToken {
     /// Generates a new token. Returns `None` if there are no addresses, or too many.
     #[must_use]
-    pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill: Fill<'_>) -> Option<Self> {
-        let bounded = (1..=MAX_ADDRESSES).contains(&addresses.len());
-        bounded.then(|| Self { id: TokenId(random(fill)), secret: TokenSecret::generate(fill), pin, addresses })
+    pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill: FillRandom<'_>) -> Option<Self> {
+        let is_valid_count = (1..=MAX_ADDRESSES).contains(&addresses.len());
+        is_valid_count.then(|| Self { id: TokenId(random_bytes(fill)), secret: TokenSecret::generate(fill), pin, addresses })
     }
 
     /// Encodes the token as text. The result is a secret.
@@ -140,32 +140,32 @@ impl JoinToken {
 }
 
 impl FromStr for JoinToken {
-    type Err = Malformed;
+    type Err = ParseJoinTokenError;
 
-    fn from_str(text: &str) -> Result<Self, Malformed> {
+    fn from_str(text: &str) -> Result<Self, ParseJoinTokenError> {
         if text.len() > MAX_TOKEN_BYTES {
-            return Err(Malformed);
+            return Err(ParseJoinTokenError);
         }
         let mut parts = text.split('.');
-        let mut part = || parts.next().ok_or(Malformed);
+        let mut part = || parts.next().ok_or(ParseJoinTokenError);
         if part()? != VERSION {
-            return Err(Malformed);
+            return Err(ParseJoinTokenError);
         }
         let (id, secret, pin, addresses) = (part()?, part()?, part()?, part()?);
         if parts.next().is_some() {
-            return Err(Malformed);
+            return Err(ParseJoinTokenError);
         }
-        let decode = |text: &str| URL_SAFE_NO_PAD.decode(text).map(Zeroizing::new).map_err(|_| Malformed);
+        let decode = |text: &str| URL_SAFE_NO_PAD.decode(text).map(Zeroizing::new).map_err(|_| ParseJoinTokenError);
         let addresses = decode(addresses)?;
-        let addresses = std::str::from_utf8(&addresses).map_err(|_| Malformed)?;
-        let addresses = addresses.split(',').map(str::parse).collect::<Result<Vec<_>, _>>().map_err(|_| Malformed)?;
+        let addresses = std::str::from_utf8(&addresses).map_err(|_| ParseJoinTokenError)?;
+        let addresses = addresses.split(',').map(str::parse).collect::<Result<Vec<_>, _>>().map_err(|_| ParseJoinTokenError)?;
         if addresses.len() > MAX_ADDRESSES {
-            return Err(Malformed);
+            return Err(ParseJoinTokenError);
         }
         Ok(Self {
             id: id.parse()?,
-            secret: TokenSecret::from_bytes(&decode(secret)?).ok_or(Malformed)?,
-            pin: CaPin(decode(pin)?.as_slice().try_into().map_err(|_| Malformed)?),
+            secret: TokenSecret::from_bytes(&decode(secret)?).ok_or(ParseJoinTokenError)?,
+            pin: CaPin(decode(pin)?.as_slice().try_into().map_err(|_| ParseJoinTokenError)?),
             addresses,
         })
     }
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn text_says_everything() {
+    fn token_round_trips_through_text() {
         let token = token();
         let parsed: JoinToken = token.to_text().parse().unwrap();
         assert_eq!((parsed.id, parsed.pin, &parsed.addresses), (token.id, token.pin, &token.addresses));
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_exact_form_is_a_token() {
+    fn only_the_exact_format_parses() {
         let text = token().to_text();
         let parts: Vec<&str> = text.split('.').collect();
         let with = |at: usize, part: &str| {
@@ -230,7 +230,7 @@ mod tests {
             ("addresses not UTF-8", with(4, &URL_SAFE_NO_PAD.encode([0xff; 8]))),
             ("huge", format!("{}{}", *text, "A".repeat(MAX_TOKEN_BYTES))),
         ] {
-            assert_eq!(wrong.parse::<JoinToken>().err(), Some(Malformed), "{what}");
+            assert_eq!(wrong.parse::<JoinToken>().err(), Some(ParseJoinTokenError), "{what}");
         }
     }
 
@@ -245,11 +245,11 @@ mod tests {
     }
 
     #[test]
-    fn debug_does_not_tell_the_secret() {
+    fn debug_output_does_not_reveal_the_secret() {
         let token = token();
-        let shown = format!("{token:?}");
+        let debug_text = format!("{token:?}");
         let secret = URL_SAFE_NO_PAD.encode(token.secret.expose());
-        assert!(shown.contains("[redacted]") && shown.contains(&token.id.to_string()));
-        assert!(!shown.contains(&secret) && !shown.contains(&format!("{:?}", token.secret.expose())));
+        assert!(debug_text.contains("[redacted]") && debug_text.contains(&token.id.to_string()));
+        assert!(!debug_text.contains(&secret) && !debug_text.contains(&format!("{:?}", token.secret.expose())));
     }
 }

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use prost::Message;
-use raft_store_core::cluster::Newcomer;
-use raft_store_core::{Abort, NodeId, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::cluster::JoinOptions;
+use raft_store_core::{AbortError, NodeId, Read, Table, TableId, Timestamp, Tx};
 
 use super::address::PeerAddress;
 use super::events;
@@ -38,9 +38,9 @@ pub struct JoinTokenRow {
     #[prost(string, tag = "4")]
     pub bound_address: String,
     /// Whether the node becomes a read replica. This and the next field are written from
-    /// [`Level::READERS`](raft_store_core::Level::READERS) on.
+    /// [`UnsupportedLevel::READ_REPLICAS`](raft_store_core::Level::READ_REPLICAS) on.
     #[prost(bool, tag = "5")]
-    pub reader: bool,
+    pub read_replica: bool,
     /// The member that the node replaces; 0 if none.
     #[prost(uint64, tag = "6")]
     pub replaces: u64,
@@ -61,11 +61,11 @@ impl Table for JoinTokens {
 /// The requested lifetime is below [`MIN_LIFETIME`] or above [`MAX_LIFETIME`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a join token's lifetime must be between {} and {} seconds", MIN_LIFETIME.as_secs(), MAX_LIFETIME.as_secs())]
-pub struct BadLifetime;
+pub struct InvalidLifetimeError;
 
 /// The reason a token does not admit a node. It is only logged: the caller learns only that the token was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum JoinRefused {
+pub enum JoinTokenRejection {
     /// The token never existed, has expired, or was already used.
     #[error("join token is unknown, expired or used")]
     Unknown,
@@ -77,33 +77,33 @@ pub enum JoinRefused {
     WrongAddress,
 }
 
-/// Stores a new token that is valid for `valid` from now. Returns its expiry time.
+/// Stores a new token that is valid for `lifetime` from now. Returns its expiry time.
 ///
 /// # Errors
-/// Inner error: [`BadLifetime`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
+/// Inner error: [`InvalidLifetimeError`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
 pub fn create(
     tx: &mut Tx<'_>,
     token: &JoinToken,
-    valid: Duration,
-    bound: Option<&PeerAddress>,
-    newcomer: Newcomer,
-) -> Result<Result<Timestamp, BadLifetime>, Abort> {
-    if !(MIN_LIFETIME..=MAX_LIFETIME).contains(&valid) {
-        return Ok(Err(BadLifetime));
+    lifetime: Duration,
+    bound_address: Option<&PeerAddress>,
+    join_options: JoinOptions,
+) -> Result<Result<Timestamp, InvalidLifetimeError>, AbortError> {
+    if !(MIN_LIFETIME..=MAX_LIFETIME).contains(&lifetime) {
+        return Ok(Err(InvalidLifetimeError));
     }
     let now = tx.now();
-    let expires = now.plus_ms(u64::try_from(valid.as_millis()).unwrap_or(u64::MAX));
+    let expires = now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
     let row = JoinTokenRow {
         secret_hash: token.secret.hash(),
         expires_ms: expires.0,
         created_ms: now.0,
-        bound_address: bound.map(ToString::to_string).unwrap_or_default(),
-        reader: newcomer.reader,
-        replaces: newcomer.replaces.map_or(0, |node| node.0),
+        bound_address: bound_address.map(ToString::to_string).unwrap_or_default(),
+        read_replica: join_options.read_replica,
+        replaces: join_options.replaces.map_or(0, |node| node.0),
     };
     if tx.insert::<JoinTokens>(token.id, row)?.is_err() {
         // Two tokens got the same 64 random bits. It is better to fail than to replace the other token.
-        return Err(Abort::corrupt("duplicate join token ID"));
+        return Err(AbortError::corrupt("duplicate join token ID"));
     }
     let detail = format!("expires_ms={}", expires.0);
     events::record(tx, events::TOKEN_CREATED, token.id.to_string(), detail);
@@ -114,33 +114,33 @@ pub fn create(
 /// commit after `Ok`, and must not commit after a rejection. A wrong secret leaves the token unchanged.
 ///
 /// # Errors
-/// Inner error: [`JoinRefused`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
+/// Inner error: [`JoinTokenRejection`]; nothing is written then. Outer error: an [`AbortError`], which the caller must propagate.
 pub fn redeem(
     tx: &mut Tx<'_>,
     id: TokenId,
     secret: &TokenSecret,
     address: &PeerAddress,
-) -> Result<Result<Newcomer, JoinRefused>, Abort> {
+) -> Result<Result<JoinOptions, JoinTokenRejection>, AbortError> {
     let Some(token) = tx.get::<JoinTokens>(&id)? else {
         // Does the same work as for an existing token, so that timing does not distinguish the two cases.
         let _ = secret.matches(&[0; 32]);
-        return Ok(Err(JoinRefused::Unknown));
+        return Ok(Err(JoinTokenRejection::Unknown));
     };
-    if tx.marker::<JoinTokensNotBefore>(&())?.is_some_and(|void| token.revision < void) {
+    if tx.marker::<JoinTokensNotBefore>(&())?.is_some_and(|not_before| token.revision < not_before) {
         let _ = secret.matches(&[0; 32]);
-        return Ok(Err(JoinRefused::Unknown));
+        return Ok(Err(JoinTokenRejection::Unknown));
     }
     if !secret.matches(&token.row.secret_hash) {
-        return Ok(Err(JoinRefused::WrongSecret));
+        return Ok(Err(JoinTokenRejection::WrongSecret));
     }
-    let bound = &token.row.bound_address;
-    if !bound.is_empty() && *bound != address.to_string() {
-        return Ok(Err(JoinRefused::WrongAddress));
+    let bound_address = &token.row.bound_address;
+    if !bound_address.is_empty() && *bound_address != address.to_string() {
+        return Ok(Err(JoinTokenRejection::WrongAddress));
     }
     tx.delete::<JoinTokens>(&id)?;
     events::record(tx, events::TOKEN_REDEEMED, id.to_string(), format!("address={address}"));
     let replaces = Some(token.row.replaces).filter(|node| *node != 0).map(NodeId);
-    Ok(Ok(Newcomer { reader: token.row.reader, replaces }))
+    Ok(Ok(JoinOptions { read_replica: token.row.read_replica, replaces }))
 }
 
 #[cfg(test)]
@@ -157,73 +157,73 @@ mod tests {
         "10.0.0.4:7000".parse().unwrap()
     }
 
-    fn world(bound: Option<&PeerAddress>) -> (Arc<MemoryStore>, JoinToken) {
+    fn store_with_token(bound_address: Option<&PeerAddress>) -> (Arc<MemoryStore>, JoinToken) {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         let token = JoinToken::generate(testing::ca(1).pin(), vec![address()], &testing::fill).unwrap();
-        let create = |tx: &mut Tx<'_>| create(tx, &token, DEFAULT_LIFETIME, bound, Newcomer::default());
-        let made = store.run(|tx| create(tx).map(TxDecision::Commit)).unwrap();
-        assert_eq!(made, Ok(NOW.plus_ms(3_600_000)));
+        let create = |tx: &mut Tx<'_>| create(tx, &token, DEFAULT_LIFETIME, bound_address, JoinOptions::default());
+        let created = store.run(|tx| create(tx).map(TxDecision::Commit)).unwrap();
+        assert_eq!(created, Ok(NOW.plus_ms(3_600_000)));
         (store, token)
     }
 
-    fn try_redeem(store: &MemoryStore, token: &JoinToken, address: &PeerAddress) -> Result<(), JoinRefused> {
+    fn try_redeem(store: &MemoryStore, token: &JoinToken, address: &PeerAddress) -> Result<(), JoinTokenRejection> {
         let run = |tx: &mut Tx<'_>| {
-            let answer = redeem(tx, token.id, &token.secret, address)?;
-            Ok(if answer.is_ok() { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) })
+            let result = redeem(tx, token.id, &token.secret, address)?;
+            Ok(if result.is_ok() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
         };
         store.run(run).unwrap().map(|_| ())
     }
 
     #[test]
-    fn a_token_lets_one_node_in_once() {
-        let (store, token) = world(None);
+    fn token_admits_one_node_once() {
+        let (store, token) = store_with_token(None);
         assert_eq!(try_redeem(&store, &token, &address()), Ok(()));
-        assert_eq!(try_redeem(&store, &token, &address()), Err(JoinRefused::Unknown));
+        assert_eq!(try_redeem(&store, &token, &address()), Err(JoinTokenRejection::Unknown));
     }
 
     #[test]
-    fn a_wrong_secret_is_refused_and_burns_nothing() {
-        let (store, token) = world(None);
+    fn wrong_secret_is_rejected_and_does_not_consume_the_token() {
+        let (store, token) = store_with_token(None);
         let wrong = JoinToken { secret: TokenSecret::generate(&testing::fill), ..token.clone() };
-        assert_eq!(try_redeem(&store, &wrong, &address()), Err(JoinRefused::WrongSecret));
+        assert_eq!(try_redeem(&store, &wrong, &address()), Err(JoinTokenRejection::WrongSecret));
         let unknown = JoinToken { id: TokenId([0; 8]), ..token.clone() };
-        assert_eq!(try_redeem(&store, &unknown, &address()), Err(JoinRefused::Unknown));
+        assert_eq!(try_redeem(&store, &unknown, &address()), Err(JoinTokenRejection::Unknown));
         assert_eq!(try_redeem(&store, &token, &address()), Ok(()));
     }
 
     #[test]
-    fn an_expired_token_is_refused() {
-        let (store, token) = world(None);
+    fn expired_token_is_rejected() {
+        let (store, token) = store_with_token(None);
         store.set_now(NOW.plus_ms(3_599_999));
-        assert_eq!(store.look(|view| view.get::<JoinTokens>(&token.id)).unwrap().unwrap().key, token.id);
+        assert_eq!(store.with_view(|view| view.get::<JoinTokens>(&token.id)).unwrap().unwrap().key, token.id);
         store.set_now(NOW.plus_ms(3_600_000));
-        assert_eq!(try_redeem(&store, &token, &address()), Err(JoinRefused::Unknown));
+        assert_eq!(try_redeem(&store, &token, &address()), Err(JoinTokenRejection::Unknown));
     }
 
     #[test]
-    fn a_bound_token_lets_only_its_node_in() {
-        let (store, token) = world(Some(&address()));
-        assert_eq!(try_redeem(&store, &token, &"10.0.0.5:7000".parse().unwrap()), Err(JoinRefused::WrongAddress));
+    fn bound_token_admits_only_its_address() {
+        let (store, token) = store_with_token(Some(&address()));
+        assert_eq!(try_redeem(&store, &token, &"10.0.0.5:7000".parse().unwrap()), Err(JoinTokenRejection::WrongAddress));
         assert_eq!(try_redeem(&store, &token, &address()), Ok(()));
     }
 
     #[test]
-    fn lives_outside_the_bounds_are_refused() {
+    fn lifetime_outside_the_bounds_is_rejected() {
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         let token = JoinToken::generate(testing::ca(1).pin(), vec![address()], &testing::fill).unwrap();
         let (short, long) = (MIN_LIFETIME.mul_f32(0.9), MAX_LIFETIME.mul_f32(1.1));
-        for valid in [Duration::ZERO, short, long, Duration::MAX] {
-            let made =
-                store.run(|tx| create(tx, &token, valid, None, Newcomer::default()).map(TxDecision::NoWrite)).unwrap();
-            assert_eq!(made, Err(BadLifetime), "{valid:?}");
+        for lifetime in [Duration::ZERO, short, long, Duration::MAX] {
+            let created =
+                store.run(|tx| create(tx, &token, lifetime, None, JoinOptions::default()).map(TxDecision::NoWrite)).unwrap();
+            assert_eq!(created, Err(InvalidLifetimeError), "{lifetime:?}");
         }
     }
 
     #[test]
-    fn making_and_using_are_audited_and_the_secret_is_nowhere() {
-        let (store, token) = world(None);
+    fn creation_and_redemption_are_audited_without_the_secret() {
+        let (store, token) = store_with_token(None);
         try_redeem(&store, &token, &address()).unwrap();
-        let events = store.look(|view| view.audit_events("", 1, 10)).unwrap();
+        let events = store.with_view(|view| view.audit_events("", 1, 10)).unwrap();
         let actions: Vec<_> = events
             .iter()
             .map(|event| serde_json::from_slice::<events::TrustEvent>(&event.body).unwrap())

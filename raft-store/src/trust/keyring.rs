@@ -2,14 +2,14 @@
 
 use data_encoding::HEXLOWER;
 use prost::Message;
-use raft_store_core::{Abort, Read, Table, TableId, Tx, View};
+use raft_store_core::{AbortError, Read, Table, TableId, Tx, View};
 use zeroize::Zeroizing;
 
-use super::cluster_key::{ClusterKey, ClusterKeyId, KEY_BYTES, Unwrappable};
-use super::{Fill, events, random};
+use super::cluster_key::{ClusterKey, ClusterKeyId, KEY_BYTES, KeyWrapError};
+use super::{FillRandom, events, random_bytes};
 
 /// The ID of a new cluster's first data key.
-pub const FIRST: u32 = 1;
+pub const FIRST_KEY_ID: u32 = 1;
 
 /// The table of data keys, by ID.
 pub struct DataKeys;
@@ -19,7 +19,7 @@ pub struct DataKeys;
 pub struct DataKeyRow {
     /// The key, wrapped once for each cluster key in use: one normally, or two while the cluster key is being rotated.
     #[prost(message, repeated, tag = "1")]
-    pub wrappings: Vec<Wrapping>,
+    pub wrappings: Vec<WrappedKey>,
     /// The cluster time at which the key was created, in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
@@ -30,7 +30,7 @@ pub struct DataKeyRow {
 
 /// A data key wrapped with one cluster key.
 #[derive(Clone, PartialEq, Eq, Message)]
-pub struct Wrapping {
+pub struct WrappedKey {
     /// The ID of the cluster key.
     #[prost(bytes = "vec", tag = "1")]
     pub cluster_key: Vec<u8>,
@@ -70,8 +70,8 @@ pub struct DataKey {
 impl DataKey {
     /// Generates a new key.
     #[must_use]
-    pub fn generate(id: u32, fill: Fill<'_>) -> Self {
-        Self { id, key: Zeroizing::new(random(fill)) }
+    pub fn generate(id: u32, fill: FillRandom<'_>) -> Self {
+        Self { id, key: Zeroizing::new(random_bytes(fill)) }
     }
 
     /// Returns the key's ID.
@@ -109,20 +109,20 @@ pub enum KeyringError {
 ///
 /// # Errors
 /// When the crypto provider fails.
-pub fn wrapped(key: &DataKey, under: &ClusterKey, fill: Fill<'_>) -> Result<Wrapping, Unwrappable> {
-    let wrapped = under.wrap(key.id, key.bytes(), fill)?;
-    Ok(Wrapping { cluster_key: under.id().0.to_vec(), wrapped })
+pub fn wrap_key(key: &DataKey, wrapping_key: &ClusterKey, fill: FillRandom<'_>) -> Result<WrappedKey, KeyWrapError> {
+    let wrapped = wrapping_key.wrap(key.id, key.bytes(), fill)?;
+    Ok(WrappedKey { cluster_key: wrapping_key.id().0.to_vec(), wrapped })
 }
 
 /// Adds a data key to the keyring. It is used for sealing from then on.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn add(tx: &mut Tx<'_>, id: u32, wrapping: &Wrapping) -> Result<(), Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn add(tx: &mut Tx<'_>, id: u32, wrapping: &WrappedKey) -> Result<(), AbortError> {
     let row =
         DataKeyRow { wrappings: vec![wrapping.clone()], created_ms: tx.now().0, state: DataKeyState::Active.into() };
     if tx.insert::<DataKeys>(id, row)?.is_err() {
-        return Err(Abort::corrupt("the data key already exists"));
+        return Err(AbortError::corrupt("the data key already exists"));
     }
     events::record(tx, events::DATA_KEY_CREATED, id.to_string(), String::new());
     Ok(())
@@ -131,9 +131,9 @@ pub fn add(tx: &mut Tx<'_>, id: u32, wrapping: &Wrapping) -> Result<(), Abort> {
 /// Modifies the wrappings of a data key.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<Wrapping>)) -> Result<(), Abort> {
-    let Some(stored) = tx.get::<DataKeys>(&id)? else { return Err(Abort::corrupt("the data key is missing")) };
+/// Only an [`AbortError`], which the caller must propagate.
+pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<WrappedKey>)) -> Result<(), AbortError> {
+    let Some(stored) = tx.get::<DataKeys>(&id)? else { return Err(AbortError::corrupt("the data key is missing")) };
     let mut row = stored.row;
     change(&mut row.wrappings);
     // Cannot fail with `Taken`: the table has no unique index.
@@ -144,22 +144,22 @@ pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<Wrap
 /// Imports a data key from another state into the keyring, with only the given wrapping.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub(crate) fn adopt(tx: &mut Tx<'_>, id: u32, wrapping: &Wrapping) -> Result<(), Abort> {
-    let held = tx.get::<DataKeys>(&id)?.map(|stored| stored.row);
+/// Only an [`AbortError`], which the caller must propagate.
+pub(crate) fn import_key(tx: &mut Tx<'_>, id: u32, wrapping: &WrappedKey) -> Result<(), AbortError> {
+    let current = tx.get::<DataKeys>(&id)?.map(|stored| stored.row);
     let (created_ms, state) = (tx.now().0, DataKeyState::Active.into());
-    let held = held.unwrap_or(DataKeyRow { wrappings: Vec::new(), created_ms, state });
+    let current = current.unwrap_or(DataKeyRow { wrappings: Vec::new(), created_ms, state });
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<DataKeys>(id, DataKeyRow { wrappings: vec![wrapping.clone()], ..held })?;
+    let _ = tx.put::<DataKeys>(id, DataKeyRow { wrappings: vec![wrapping.clone()], ..current })?;
     Ok(())
 }
 
-/// For every data key with an ID below `end`, removes all wrappings except the one for the given cluster key.
+/// For every data key with an ID below `end_id`, removes all wrappings except the one for the given cluster key.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub(super) fn only_under(tx: &mut Tx<'_>, cluster_key: &[u8], end: u32) -> Result<(), Abort> {
-    for id in FIRST..end {
+/// Only an [`AbortError`], which the caller must propagate.
+pub(super) fn retain_wrappings(tx: &mut Tx<'_>, cluster_key: &[u8], end_id: u32) -> Result<(), AbortError> {
+    for id in FIRST_KEY_ID..end_id {
         if tx.get::<DataKeys>(&id)?.is_some() {
             rewrap(tx, id, |wrappings| wrappings.retain(|wrapping| wrapping.cluster_key == cluster_key))?;
         }
@@ -170,50 +170,50 @@ pub(super) fn only_under(tx: &mut Tx<'_>, cluster_key: &[u8], end: u32) -> Resul
 /// Returns the ID of the next data key, according to a view.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn next_number(view: &View<'_>) -> Result<u32, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn next_key_id(view: &View<'_>) -> Result<u32, AbortError> {
     let rows = view.scan::<DataKeys>(&(), None, usize::MAX)?;
-    Ok(rows.last().map_or(FIRST, |stored| stored.key + 1))
+    Ok(rows.last().map_or(FIRST_KEY_ID, |stored| stored.key + 1))
 }
 
 /// Returns every data key of a view, wrapped with another cluster key.
 ///
 /// # Errors
-/// Inner error: `held` does not open the keyring. Outer error: an [`Abort`], which the caller must propagate.
-pub fn wrapped_again(
+/// Inner error: `current` does not open the keyring. Outer error: an [`AbortError`], which the caller must propagate.
+pub fn rewrap_all(
     view: &View<'_>,
-    held: &ClusterKey,
-    under: &ClusterKey,
-    fill: Fill<'_>,
-) -> Result<Result<Vec<(u32, Wrapping)>, KeyringError>, Abort> {
-    let wrap = |opened: Opened| {
-        let id = opened.key.id();
-        wrapped(&opened.key, under, fill).map(|wrapping| (id, wrapping)).map_err(|_| KeyringError::Damaged(id))
+    current: &ClusterKey,
+    wrapping_key: &ClusterKey,
+    fill: FillRandom<'_>,
+) -> Result<Result<Vec<(u32, WrappedKey)>, KeyringError>, AbortError> {
+    let wrap = |unwrapped: UnwrappedKey| {
+        let id = unwrapped.key.id();
+        wrap_key(&unwrapped.key, wrapping_key, fill).map(|wrapping| (id, wrapping)).map_err(|_| KeyringError::Damaged(id))
     };
-    Ok(open(view, held)?.and_then(|keys| keys.into_iter().map(wrap).collect()))
+    Ok(open(view, current)?.and_then(|keys| keys.into_iter().map(wrap).collect()))
 }
 
 /// Unwraps every data key of a view, and returns each with its state.
-pub(super) fn open(view: &View<'_>, under: &ClusterKey) -> Result<Result<Vec<Opened>, KeyringError>, Abort> {
+pub(super) fn open(view: &View<'_>, wrapping_key: &ClusterKey) -> Result<Result<Vec<UnwrappedKey>, KeyringError>, AbortError> {
     let rows = view.scan::<DataKeys>(&(), None, usize::MAX)?;
-    Ok(rows.iter().map(|stored| open_one(stored.key, &stored.row, under)).collect())
+    Ok(rows.iter().map(|stored| unwrap_key(stored.key, &stored.row, wrapping_key)).collect())
 }
 
 /// An unwrapped data key from the keyring.
-pub(super) struct Opened {
+pub(super) struct UnwrappedKey {
     pub(super) key: DataKey,
-    pub(super) seals: bool,
+    pub(super) is_active: bool,
 }
 
-fn open_one(id: u32, row: &DataKeyRow, under: &ClusterKey) -> Result<Opened, KeyringError> {
-    let held = under.id();
-    let Some(wrapping) = row.wrappings.iter().find(|wrapping| wrapping.cluster_key == held.0) else {
+fn unwrap_key(id: u32, row: &DataKeyRow, wrapping_key: &ClusterKey) -> Result<UnwrappedKey, KeyringError> {
+    let current = wrapping_key.id();
+    let Some(wrapping) = row.wrappings.iter().find(|wrapping| wrapping.cluster_key == current.0) else {
         let first = row.wrappings.first().map(|wrapping| wrapping.cluster_key.as_slice()).unwrap_or_default();
         let needed = HEXLOWER.encode(first);
-        return Err(KeyringError::WrongClusterKey { held, needed });
+        return Err(KeyringError::WrongClusterKey { held: current, needed });
     };
-    let plain = under.unwrap(id, &wrapping.wrapped).map_err(|_| KeyringError::Damaged(id))?;
+    let plaintext = wrapping_key.unwrap(id, &wrapping.wrapped).map_err(|_| KeyringError::Damaged(id))?;
     let mut key = Zeroizing::new([0; KEY_BYTES]);
-    key.copy_from_slice(&plain);
-    Ok(Opened { key: DataKey { id, key }, seals: row.state == i32::from(DataKeyState::Active) })
+    key.copy_from_slice(&plaintext);
+    Ok(UnwrappedKey { key: DataKey { id, key }, is_active: row.state == i32::from(DataKeyState::Active) })
 }

@@ -8,7 +8,7 @@
 //! Nothing here reads a clock or waits. The time is passed in as an argument, and so are the random bytes of tokens,
 //! keys and nonces; only key pairs and signatures take their randomness from the crypto provider.
 
-use raft_store_core::Declared;
+use raft_store_core::TableDescriptor;
 
 pub mod address;
 pub mod bundle;
@@ -42,32 +42,32 @@ mod x509;
 pub use address::PeerAddress;
 pub use bundle::RecoveryBundle;
 pub use ca::{CaError, CaPin, ClusterCa};
-pub use clock::clock_plausible;
+pub use clock::is_clock_plausible;
 pub use cluster_id::ClusterId;
 pub use cluster_key::{ClusterKey, ClusterKeyId};
 pub use identity::{NodeIdentity, NodeKey};
 pub use join_token::{JoinToken, TokenId, TokenSecret};
 pub use peer_identity::PeerIdentity;
 pub use peer_tls::{PeerTls, WallClock};
-pub use private_file::FileError;
+pub use private_file::KeyFileError;
 pub use sealer::KeyringSealer;
 pub(crate) use x509::split as split_certificates;
 
 /// The tables of this module. Table IDs 10 to 19 are reserved for it.
-pub const TABLES: [Declared; 6] = [
-    Declared::of::<join_tokens::JoinTokens>(),
-    Declared::of::<keyring::DataKeys>(),
-    Declared::of::<cluster_record::ClusterRecord>(),
-    Declared::of::<rotation::Rotations>(),
-    Declared::of::<rotation::Confirmations>(),
-    Declared::of::<earlier_keys::EarlierKeys>(),
+pub const TABLES: [TableDescriptor; 6] = [
+    TableDescriptor::for_table::<join_tokens::JoinTokens>(),
+    TableDescriptor::for_table::<keyring::DataKeys>(),
+    TableDescriptor::for_table::<cluster_record::ClusterRecord>(),
+    TableDescriptor::for_table::<rotation::Rotations>(),
+    TableDescriptor::for_table::<rotation::Confirmations>(),
+    TableDescriptor::for_table::<earlier_keys::EarlierKeys>(),
 ];
 
 /// A function that fills a slice with cryptographically secure random bytes.
-pub type Fill<'a> = &'a dyn Fn(&mut [u8]);
+pub type FillRandom<'a> = &'a dyn Fn(&mut [u8]);
 
 /// Returns `N` random bytes.
-pub(crate) fn random<const N: usize>(fill: Fill<'_>) -> [u8; N] {
+pub(crate) fn random_bytes<const N: usize>(fill: FillRandom<'_>) -> [u8; N] {
     let mut bytes = [0; N];
     fill(&mut bytes);
     bytes

@@ -14,16 +14,16 @@ pub(super) struct P256Key {
 /// The bytes are not a P-256 private key, or the crypto provider failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a P-256 private key")]
-pub struct BadKey;
+pub struct InvalidKeyError;
 
 impl P256Key {
-    pub(super) fn generate() -> Result<Self, BadKey> {
+    pub(super) fn generate() -> Result<Self, InvalidKeyError> {
         let document = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, &SystemRandom::new());
-        Self::from_pkcs8(document.map_err(|_| BadKey)?.as_ref())
+        Self::from_pkcs8(document.map_err(|_| InvalidKeyError)?.as_ref())
     }
 
-    pub(super) fn from_pkcs8(pkcs8: &[u8]) -> Result<Self, BadKey> {
-        let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, pkcs8).map_err(|_| BadKey)?;
+    pub(super) fn from_pkcs8(pkcs8: &[u8]) -> Result<Self, InvalidKeyError> {
+        let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, pkcs8).map_err(|_| InvalidKeyError)?;
         Ok(Self { pair, pkcs8: Zeroizing::new(pkcs8.to_vec()) })
     }
 
@@ -32,14 +32,14 @@ impl P256Key {
     }
 
     /// Returns the public key as an encoded point.
-    pub(super) fn public(&self) -> &[u8] {
+    pub(super) fn public_point(&self) -> &[u8] {
         self.pair.public_key().as_ref()
     }
 }
 
 impl PublicKeyData for P256Key {
     fn der_bytes(&self) -> &[u8] {
-        self.public()
+        self.public_point()
     }
 
     fn algorithm(&self) -> &'static SignatureAlgorithm {

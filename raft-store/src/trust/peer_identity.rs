@@ -23,7 +23,7 @@ pub struct PeerIdentity {
 /// The certificate or text does not identify a cluster node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the certificate does not identify a cluster node")]
-pub struct Nameless;
+pub struct ParsePeerIdentityError;
 
 impl PeerIdentity {
     /// Reads the identity from an end-entity certificate. This does not verify the certificate: only those that
@@ -31,26 +31,26 @@ impl PeerIdentity {
     ///
     /// # Errors
     /// When the certificate has no URI, more than one, or one of another form.
-    pub fn of_certificate(certificate: &CertificateDer<'_>) -> Result<Self, Nameless> {
-        let uris = x509::uris(certificate).ok_or(Nameless)?;
+    pub fn from_certificate(certificate: &CertificateDer<'_>) -> Result<Self, ParsePeerIdentityError> {
+        let uris = x509::san_uris(certificate).ok_or(ParsePeerIdentityError)?;
         match uris.as_slice() {
             [uri] => uri.parse(),
-            _ => Err(Nameless),
+            _ => Err(ParsePeerIdentityError),
         }
     }
 }
 
 impl FromStr for PeerIdentity {
-    type Err = Nameless;
+    type Err = ParsePeerIdentityError;
 
-    fn from_str(text: &str) -> Result<Self, Nameless> {
-        let (cluster, node) = text.strip_prefix(SCHEME).and_then(|rest| rest.split_once('/')).ok_or(Nameless)?;
+    fn from_str(text: &str) -> Result<Self, ParsePeerIdentityError> {
+        let (cluster, node) = text.strip_prefix(SCHEME).and_then(|rest| rest.split_once('/')).ok_or(ParsePeerIdentityError)?;
         let identity = Self {
-            cluster: cluster.parse().map_err(|_| Nameless)?,
-            node: NodeId(node.parse().ok().filter(|node| *node != 0).ok_or(Nameless)?),
+            cluster: cluster.parse().map_err(|_| ParsePeerIdentityError)?,
+            node: NodeId(node.parse().ok().filter(|node| *node != 0).ok_or(ParsePeerIdentityError)?),
         };
         // Only the canonical form is accepted: no sign and no leading zero.
-        if identity.to_string() == text { Ok(identity) } else { Err(Nameless) }
+        if identity.to_string() == text { Ok(identity) } else { Err(ParsePeerIdentityError) }
     }
 }
 
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_spelling_only() {
+    fn only_the_canonical_form_parses() {
         let cluster = ClusterId::generate(&|bytes| bytes.fill(7));
         let identity = PeerIdentity { cluster, node: NodeId(12) };
         let text = identity.to_string();
@@ -85,7 +85,7 @@ mod tests {
             "woad:///12".to_owned(),
             String::new(),
         ] {
-            assert_eq!(wrong.parse::<PeerIdentity>(), Err(Nameless), "{wrong}");
+            assert_eq!(wrong.parse::<PeerIdentity>(), Err(ParsePeerIdentityError), "{wrong}");
         }
     }
 }

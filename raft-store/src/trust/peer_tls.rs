@@ -23,7 +23,7 @@ use super::ca::CaPin;
 use super::cluster_id::ClusterId;
 use super::identity::NodeIdentity;
 use super::peer_identity::PeerIdentity;
-use super::verify::{self, MemberClient, MemberServer};
+use super::verify::{self, MemberClientVerifier, MemberServerVerifier};
 
 /// HTTP/2, the only protocol that gRPC uses.
 const ALPN: &[u8] = b"h2";
@@ -33,7 +33,7 @@ const ALPN: &[u8] = b"h2";
 pub enum PeerTlsError {
     /// The node's certificate belongs to another cluster, or a renewed certificate belongs to another node.
     #[error("the certificate belongs to {found}, not to {expected}")]
-    Foreign {
+    IdentityMismatch {
         /// The expected cluster, or the expected node of a cluster.
         expected: String,
         /// The identity in the certificate.
@@ -67,30 +67,30 @@ impl fmt::Debug for WallClock {
     }
 }
 
-/// This node's TLS state for all peer connections. Configurations built from it follow [`Self::replace`]: a renewed
+/// This node's TLS state for all peer connections. Configurations built from it follow [`Self::replace_identity`]: a renewed
 /// certificate is presented from the next handshake on.
 pub struct PeerTls {
     name: PeerIdentity,
-    trusted: ArcSwap<Trusted>,
+    trusted: ArcSwap<TrustedCas>,
     /// Incremented whenever the trusted CAs change.
-    changes: AtomicU64,
-    presented: Presented,
+    trust_version: AtomicU64,
+    presented: IdentityResolver,
     /// The expiry time of the presented certificate, in ms.
-    until: AtomicU64,
+    not_after_ms: AtomicU64,
     /// The CA that issued the presented certificate.
-    presented_by: ArcSwapOption<CaPin>,
+    issuer_pin: ArcSwapOption<CaPin>,
     provider: Arc<CryptoProvider>,
     clock: WallClock,
 }
 
 /// The trusted CAs: one normally, or two during a rotation.
-struct Trusted {
+struct TrustedCas {
     certificates: Vec<CertificateDer<'static>>,
     roots: Arc<RootCertStore>,
 }
 
-impl Trusted {
-    fn of(certificates: &[CertificateDer<'static>]) -> Result<Self, rustls::Error> {
+impl TrustedCas {
+    fn from_certificates(certificates: &[CertificateDer<'static>]) -> Result<Self, rustls::Error> {
         let mut roots = RootCertStore::empty();
         for certificate in certificates {
             roots.add(certificate.clone())?;
@@ -106,22 +106,22 @@ impl PeerTls {
     /// See [`PeerTlsError`].
     pub fn new(
         cluster: ClusterId,
-        authorities: &[CertificateDer<'static>],
+        ca_certificates: &[CertificateDer<'static>],
         identity: &NodeIdentity,
         clock: WallClock,
     ) -> Result<Self, PeerTlsError> {
         let name = identity.name();
         if name.cluster != cluster {
-            return Err(PeerTlsError::Foreign { expected: cluster.to_string(), found: name });
+            return Err(PeerTlsError::IdentityMismatch { expected: cluster.to_string(), found: name });
         }
-        let trusted = ArcSwap::from_pointee(Trusted::of(authorities)?);
-        let provider = provider();
-        let certified = certified(identity, &provider)?;
-        let presented = Presented(Arc::new(ArcSwap::from_pointee(certified)));
-        let until = AtomicU64::new(identity.not_after().0);
-        let presented_by = ArcSwapOption::from_pointee(issuer(identity));
-        let changes = AtomicU64::new(0);
-        Ok(Self { name, trusted, changes, presented, until, presented_by, provider, clock })
+        let trusted = ArcSwap::from_pointee(TrustedCas::from_certificates(ca_certificates)?);
+        let provider = crypto_provider();
+        let certified = to_certified_key(identity, &provider)?;
+        let presented = IdentityResolver(Arc::new(ArcSwap::from_pointee(certified)));
+        let not_after_ms = AtomicU64::new(identity.not_after().0);
+        let issuer_pin = ArcSwapOption::from_pointee(find_issuer_pin(identity));
+        let trust_version = AtomicU64::new(0);
+        Ok(Self { name, trusted, trust_version, presented, not_after_ms, issuer_pin, provider, clock })
     }
 
     /// Returns this node's identity.
@@ -134,20 +134,20 @@ impl PeerTls {
     ///
     /// # Errors
     /// When the certificate belongs to another node or is unusable. The old one then stays in use.
-    pub fn replace(&self, identity: &NodeIdentity) -> Result<(), PeerTlsError> {
+    pub fn replace_identity(&self, identity: &NodeIdentity) -> Result<(), PeerTlsError> {
         if identity.name() != self.name {
-            return Err(PeerTlsError::Foreign { expected: self.name.to_string(), found: identity.name() });
+            return Err(PeerTlsError::IdentityMismatch { expected: self.name.to_string(), found: identity.name() });
         }
-        self.presented.0.store(Arc::new(certified(identity, &self.provider)?));
-        self.until.store(identity.not_after().0, Ordering::Relaxed);
-        self.presented_by.store(issuer(identity).map(Arc::new));
+        self.presented.0.store(Arc::new(to_certified_key(identity, &self.provider)?));
+        self.not_after_ms.store(identity.not_after().0, Ordering::Relaxed);
+        self.issuer_pin.store(find_issuer_pin(identity).map(Arc::new));
         Ok(())
     }
 
     /// Returns the pin of the CA that issued the presented certificate.
     #[must_use]
-    pub fn presented_by(&self) -> Option<CaPin> {
-        self.presented_by.load_full().map(|pin| *pin)
+    pub fn issuer_pin(&self) -> Option<CaPin> {
+        self.issuer_pin.load_full().map(|pin| *pin)
     }
 
     /// Trusts only the given CAs from the next handshake on. Existing connections that another CA authenticated are
@@ -155,50 +155,50 @@ impl PeerTls {
     ///
     /// # Errors
     /// When one of them is not a valid certificate. Nothing changes then.
-    pub fn trust(&self, authorities: &[CertificateDer<'static>]) -> Result<(), PeerTlsError> {
-        self.trusted.store(Arc::new(Trusted::of(authorities)?));
-        self.changes.fetch_add(1, Ordering::Release);
+    pub fn set_trusted_cas(&self, ca_certificates: &[CertificateDer<'static>]) -> Result<(), PeerTlsError> {
+        self.trusted.store(Arc::new(TrustedCas::from_certificates(ca_certificates)?));
+        self.trust_version.fetch_add(1, Ordering::Release);
         Ok(())
     }
 
     /// Returns whether exactly these CAs are trusted, in this order.
     #[must_use]
-    pub fn trusts(&self, authorities: &[CertificateDer<'_>]) -> bool {
-        self.trusted.load().certificates == authorities
+    pub fn trusts_exactly(&self, ca_certificates: &[CertificateDer<'_>]) -> bool {
+        self.trusted.load().certificates == ca_certificates
     }
 
     /// Returns the pins of the trusted CAs.
     #[must_use]
     pub fn trusted_pins(&self) -> Vec<CaPin> {
-        self.trusted.load().certificates.iter().filter_map(|der| CaPin::of(der)).collect()
+        self.trusted.load().certificates.iter().filter_map(|der| CaPin::from_certificate(der)).collect()
     }
 
     /// Returns a counter that increases whenever the trusted CAs change.
-    pub(crate) fn changes(&self) -> u64 {
-        self.changes.load(Ordering::Acquire)
+    pub(crate) fn trust_version(&self) -> u64 {
+        self.trust_version.load(Ordering::Acquire)
     }
 
     /// Returns whether the chain that a peer presented in its handshake is still issued by a trusted CA.
-    pub(crate) fn still_trusts(&self, presented: &[CertificateDer<'_>]) -> bool {
-        let Some((leaf, more)) = presented.split_first() else { return false };
+    pub(crate) fn is_still_trusted(&self, presented: &[CertificateDer<'_>]) -> bool {
+        let Some((leaf, intermediates)) = presented.split_first() else { return false };
         let algorithms = self.provider.signature_verification_algorithms.all;
-        verify::is_of_authority(leaf, more, &self.trusted.load().roots, algorithms)
+        verify::is_issued_by(leaf, intermediates, &self.trusted.load().roots, algorithms)
     }
 
     /// Returns the expiry time of the presented certificate.
     #[must_use]
-    pub fn presented_until(&self) -> Timestamp {
-        Timestamp(self.until.load(Ordering::Relaxed))
+    pub fn certificate_expiry(&self) -> Timestamp {
+        Timestamp(self.not_after_ms.load(Ordering::Relaxed))
     }
 
     /// Builds the configuration of the peer listener. A client certificate is optional, because the join call has none;
-    /// every other call must be rejected unless [`Self::peer`] returns a member. A certificate that is presented must
+    /// every other call must be rejected unless [`Self::peer_identity`] returns a member. A certificate that is presented must
     /// belong to this cluster.
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.
-    pub fn server(&self) -> Result<Arc<ServerConfig>, PeerTlsError> {
-        let verifier = MemberClient::new(&self.trusted.load().roots, &self.provider, self.name.cluster)?;
+    pub fn server_config(&self) -> Result<Arc<ServerConfig>, PeerTlsError> {
+        let verifier = MemberClientVerifier::new(&self.trusted.load().roots, &self.provider, self.name.cluster)?;
         let mut config = ServerConfig::builder_with_details(Arc::clone(&self.provider), Arc::new(self.clock.clone()))
             .with_protocol_versions(&[&TLS13])?
             .with_client_cert_verifier(Arc::new(verifier))
@@ -215,41 +215,41 @@ impl PeerTls {
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.
-    pub fn client(&self, expected: NodeId) -> Result<Arc<ClientConfig>, PeerTlsError> {
+    pub fn client_config(&self, expected: NodeId) -> Result<Arc<ClientConfig>, PeerTlsError> {
         let expected = PeerIdentity { cluster: self.name.cluster, node: expected };
-        let verifier = MemberServer::new(&self.trusted.load().roots, &self.provider, expected);
-        let config = client(&self.provider, &self.clock, Arc::new(verifier))?;
-        Ok(Arc::new(finish(config.with_client_cert_resolver(Arc::new(self.presented.clone())))))
+        let verifier = MemberServerVerifier::new(&self.trusted.load().roots, &self.provider, expected);
+        let config = client_config_builder(&self.provider, &self.clock, Arc::new(verifier))?;
+        Ok(Arc::new(apply_client_defaults(config.with_client_cert_resolver(Arc::new(self.presented.clone())))))
     }
 
     /// Returns the identity that a handshake has authenticated, or `None` for a connection without a client
     /// certificate. Whether the node is still a member must be checked separately.
     #[must_use]
-    pub fn peer(&self, certificates: Option<&[CertificateDer<'_>]>) -> Option<PeerIdentity> {
-        let peer = PeerIdentity::of_certificate(certificates?.first()?).ok()?;
+    pub fn peer_identity(&self, certificates: Option<&[CertificateDer<'_>]>) -> Option<PeerIdentity> {
+        let peer = PeerIdentity::from_certificate(certificates?.first()?).ok()?;
         (peer.cluster == self.name.cluster).then_some(peer)
     }
 }
 
 /// Returns the crypto provider used for all peer TLS.
-pub(super) fn provider() -> Arc<CryptoProvider> {
+pub(super) fn crypto_provider() -> Arc<CryptoProvider> {
     Arc::new(aws_lc_rs::default_provider())
 }
 
-type AwaitsIdentity = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
+type ClientConfigBuilder = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
 
 /// Starts a client configuration with a custom server verifier.
-pub(super) fn client(
+pub(super) fn client_config_builder(
     provider: &Arc<CryptoProvider>,
     clock: &WallClock,
     verifier: Arc<dyn ServerCertVerifier>,
-) -> Result<AwaitsIdentity, rustls::Error> {
+) -> Result<ClientConfigBuilder, rustls::Error> {
     let builder = ClientConfig::builder_with_details(Arc::clone(provider), Arc::new(clock.clone()));
     Ok(builder.with_protocol_versions(&[&TLS13])?.dangerous().with_custom_certificate_verifier(verifier))
 }
 
 /// Applies the settings that all peer clients share.
-pub(super) fn finish(mut config: ClientConfig) -> ClientConfig {
+pub(super) fn apply_client_defaults(mut config: ClientConfig) -> ClientConfig {
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
     config.enable_early_data = false;
@@ -258,27 +258,27 @@ pub(super) fn finish(mut config: ClientConfig) -> ClientConfig {
     config
 }
 
-fn certified(identity: &NodeIdentity, provider: &CryptoProvider) -> Result<CertifiedKey, rustls::Error> {
+fn to_certified_key(identity: &NodeIdentity, provider: &CryptoProvider) -> Result<CertifiedKey, rustls::Error> {
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(identity.private_key().as_slice())).clone_key();
     CertifiedKey::from_der(identity.chain().to_vec(), key, provider)
 }
 
 /// Returns the pin of the CA that issued an identity, which is the second certificate of its chain.
-fn issuer(identity: &NodeIdentity) -> Option<CaPin> {
-    identity.chain().get(1).and_then(CaPin::of)
+fn find_issuer_pin(identity: &NodeIdentity) -> Option<CaPin> {
+    identity.chain().get(1).and_then(CaPin::from_certificate)
 }
 
 /// Provides rustls with the certificate and key that this node currently presents.
 #[derive(Clone, Debug)]
-struct Presented(Arc<ArcSwap<CertifiedKey>>);
+struct IdentityResolver(Arc<ArcSwap<CertifiedKey>>);
 
-impl ResolvesServerCert for Presented {
+impl ResolvesServerCert for IdentityResolver {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(self.0.load_full())
     }
 }
 
-impl ResolvesClientCert for Presented {
+impl ResolvesClientCert for IdentityResolver {
     fn resolve(&self, _: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
         Some(self.0.load_full())
     }

@@ -12,38 +12,38 @@ use rustls::{
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName};
 
 use super::ca::{BACKDATE_MS, CaPin, ClusterCa, NODE_LIFETIME_MS};
-use super::join_tls::joining;
+use super::join_tls::join_client_config;
 use super::peer_tls::{self, PeerTlsError};
 use super::testing::{self, NOW};
-use super::verify::{PeerRefused, refusal};
+use super::verify::{PeerCertificateError, peer_certificate_error};
 use super::{NodeIdentity, PeerIdentity, PeerTls, WallClock};
 
 /// Both ends of a completed handshake.
-struct Held {
+struct ConnectionPair {
     client: ClientConnection,
     server: ServerConnection,
 }
 
 /// Exchanges bytes until both ends have completed the handshake, or one fails. The error is that of the end that failed
 /// first, not the alert that the other end then receives.
-fn shake(client: Arc<ClientConfig>, server: Arc<ServerConfig>) -> Result<Held, Error> {
+fn handshake(client: Arc<ClientConfig>, server: Arc<ServerConfig>) -> Result<ConnectionPair, Error> {
     let name = ServerName::try_from("whatever.invalid").unwrap();
     let mut client: Connection = ClientConnection::new(client, name).unwrap().into();
     let mut server: Connection = ServerConnection::new(server).unwrap().into();
     for _ in 0..10 {
-        carry(&mut client, &mut server)?;
-        carry(&mut server, &mut client)?;
+        transfer_records(&mut client, &mut server)?;
+        transfer_records(&mut server, &mut client)?;
     }
     match (client, server) {
         (Connection::Client(client), Connection::Server(server)) => {
             assert!(!client.is_handshaking() && !server.is_handshaking());
-            Ok(Held { client, server })
+            Ok(ConnectionPair { client, server })
         }
         _ => unreachable!(),
     }
 }
 
-fn carry(from: &mut Connection, to: &mut Connection) -> Result<(), Error> {
+fn transfer_records(from: &mut Connection, to: &mut Connection) -> Result<(), Error> {
     let mut wire = Vec::new();
     while from.wants_write() {
         from.write_tls(&mut wire).unwrap();
@@ -56,21 +56,21 @@ fn carry(from: &mut Connection, to: &mut Connection) -> Result<(), Error> {
     Ok(())
 }
 
-fn at(now: Timestamp) -> WallClock {
+fn clock_at(now: Timestamp) -> WallClock {
     WallClock::new(move || now.0)
 }
 
-fn side_of(identity: &NodeIdentity, ca: &ClusterCa, of: u8) -> PeerTls {
-    PeerTls::new(testing::cluster(of), std::slice::from_ref(ca.certificate()), identity, at(NOW)).unwrap()
+fn tls_for(identity: &NodeIdentity, ca: &ClusterCa, of: u8) -> PeerTls {
+    PeerTls::new(testing::cluster(of), std::slice::from_ref(ca.certificate()), identity, clock_at(NOW)).unwrap()
 }
 
-fn member(ca: &ClusterCa, of: u8, node: u64) -> PeerTls {
-    side_of(&testing::node(ca, of, node, NOW), ca, of)
+fn member_tls(ca: &ClusterCa, of: u8, node: u64) -> PeerTls {
+    tls_for(&testing::node(ca, of, node, NOW), ca, of)
 }
 
 /// Builds a client that trusts everything `side` trusts but presents `chain`, as a hostile client would.
-fn presenting(side: &PeerTls, expected: u64, chain: Vec<CertificateDer<'static>>, key: &[u8]) -> Arc<ClientConfig> {
-    let mut config = Arc::unwrap_or_clone(side.client(NodeId(expected)).unwrap());
+fn client_presenting(side: &PeerTls, expected: u64, chain: Vec<CertificateDer<'static>>, key: &[u8]) -> Arc<ClientConfig> {
+    let mut config = Arc::unwrap_or_clone(side.client_config(NodeId(expected)).unwrap());
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(key)).clone_key();
     let presented = rustls::sign::CertifiedKey::from_der(chain, key, config.crypto_provider()).unwrap();
     config.client_auth_cert_resolver = Arc::new(rustls::sign::SingleCertAndKey::from(presented));
@@ -87,7 +87,7 @@ fn self_signed(of: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
     (vec![params.self_signed(&key).unwrap().der().clone()], key.serialize_der())
 }
 
-fn invalid(result: Result<Held, Error>) -> CertificateError {
+fn expect_certificate_error(result: Result<ConnectionPair, Error>) -> CertificateError {
     match result {
         Err(Error::InvalidCertificate(error)) => error,
         Err(other) => panic!("refused for another reason: {other}"),
@@ -95,131 +95,131 @@ fn invalid(result: Result<Held, Error>) -> CertificateError {
     }
 }
 
-fn refused(result: Result<Held, Error>) -> PeerRefused {
+fn expect_rejection(result: Result<ConnectionPair, Error>) -> PeerCertificateError {
     let error = result.err().expect("handshake held");
-    refusal(&error).unwrap_or_else(|| panic!("refused for another reason: {error}")).clone()
+    peer_certificate_error(&error).unwrap_or_else(|| panic!("refused for another reason: {error}")).clone()
 }
 
 #[test]
-fn members_know_each_other_by_node_id() {
+fn members_identify_each_other_by_node_id() {
     let ca = testing::ca(1);
-    let (one, two) = (member(&ca, 1, 1), member(&ca, 1, 2));
-    let held = shake(two.client(NodeId(1)).unwrap(), one.server().unwrap()).unwrap();
-    assert_eq!(one.peer(held.server.peer_certificates()), Some(two.name()));
-    assert_eq!(two.peer(held.client.peer_certificates()), Some(one.name()));
-    assert_eq!(held.server.protocol_version(), Some(rustls::ProtocolVersion::TLSv1_3));
-    assert_eq!(held.server.alpn_protocol(), Some(b"h2".as_slice()));
+    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let connected = handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap()).unwrap();
+    assert_eq!(one.peer_identity(connected.server.peer_certificates()), Some(two.name()));
+    assert_eq!(two.peer_identity(connected.client.peer_certificates()), Some(one.name()));
+    assert_eq!(connected.server.protocol_version(), Some(rustls::ProtocolVersion::TLSv1_3));
+    assert_eq!(connected.server.alpn_protocol(), Some(b"h2".as_slice()));
 }
 
 #[test]
 fn sessions_are_never_resumed() {
     let ca = testing::ca(1);
-    let (client, server) = (member(&ca, 1, 2).client(NodeId(1)).unwrap(), member(&ca, 1, 1).server().unwrap());
+    let (client, server) = (member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), member_tls(&ca, 1, 1).server_config().unwrap());
     for _ in 0..3 {
-        let held = shake(Arc::clone(&client), Arc::clone(&server)).unwrap();
-        assert_eq!(held.client.handshake_kind(), Some(HandshakeKind::Full));
+        let connected = handshake(Arc::clone(&client), Arc::clone(&server)).unwrap();
+        assert_eq!(connected.client.handshake_kind(), Some(HandshakeKind::Full));
     }
 }
 
 #[test]
-fn a_client_without_certificate_is_nobody() {
+fn client_without_a_certificate_has_no_identity() {
     let ca = testing::ca(1);
-    let one = member(&ca, 1, 1);
-    let held = shake(joining(ca.pin(), &at(NOW)).unwrap(), one.server().unwrap()).unwrap();
-    assert!(held.server.peer_certificates().is_none());
-    assert_eq!(one.peer(held.server.peer_certificates()), None);
+    let one = member_tls(&ca, 1, 1);
+    let connected = handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), one.server_config().unwrap()).unwrap();
+    assert!(connected.server.peer_certificates().is_none());
+    assert_eq!(one.peer_identity(connected.server.peer_certificates()), None);
 }
 
 #[test]
-fn a_client_of_another_cluster_is_refused() {
+fn client_of_another_cluster_is_rejected() {
     let (ca, other) = (testing::ca(1), testing::ca(2));
-    let server = member(&ca, 1, 1).server().unwrap();
+    let server = member_tls(&ca, 1, 1).server_config().unwrap();
     // This client accepts the server, so it is the server that must reject it.
     let foreign = testing::node(&other, 2, 2, NOW);
-    let side = member(&ca, 1, 9);
-    let client = presenting(&side, 1, foreign.chain().to_vec(), foreign.private_key());
-    assert_eq!(refused(shake(client, Arc::clone(&server))), PeerRefused::ForeignCluster(foreign.name()));
+    let side = member_tls(&ca, 1, 9);
+    let client = client_presenting(&side, 1, foreign.chain().to_vec(), foreign.private_key());
+    assert_eq!(expect_rejection(handshake(client, Arc::clone(&server))), PeerCertificateError::ForeignCluster(foreign.name()));
     // Claiming this cluster's ID under the other CA does not help either.
     let forged = testing::node(&other, 1, 2, NOW);
-    let client = presenting(&side, 1, forged.chain().to_vec(), forged.private_key());
-    assert_eq!(invalid(shake(client, server)), CertificateError::UnknownIssuer);
+    let client = client_presenting(&side, 1, forged.chain().to_vec(), forged.private_key());
+    assert_eq!(expect_certificate_error(handshake(client, server)), CertificateError::UnknownIssuer);
 }
 
 #[test]
-fn another_clusters_name_under_our_authority_is_refused() {
+fn identity_of_another_cluster_issued_by_our_ca_is_rejected() {
     let ca = testing::ca(1);
-    let (server, side) = (member(&ca, 1, 1).server().unwrap(), member(&ca, 1, 9));
+    let (server, side) = (member_tls(&ca, 1, 1).server_config().unwrap(), member_tls(&ca, 1, 9));
     let mislabelled = testing::node(&ca, 2, 2, NOW);
-    let client = presenting(&side, 1, mislabelled.chain().to_vec(), mislabelled.private_key());
-    assert_eq!(refused(shake(client, server)), PeerRefused::ForeignCluster(mislabelled.name()));
-    let result = PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &mislabelled, at(NOW));
-    assert!(matches!(result, Err(PeerTlsError::Foreign { .. })));
+    let client = client_presenting(&side, 1, mislabelled.chain().to_vec(), mislabelled.private_key());
+    assert_eq!(expect_rejection(handshake(client, server)), PeerCertificateError::ForeignCluster(mislabelled.name()));
+    let result = PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &mislabelled, clock_at(NOW));
+    assert!(matches!(result, Err(PeerTlsError::IdentityMismatch { .. })));
 }
 
 #[test]
-fn a_server_that_is_another_node_is_refused() {
+fn server_that_is_another_node_is_rejected() {
     let ca = testing::ca(1);
-    let (one, two) = (member(&ca, 1, 1), member(&ca, 1, 2));
-    let found = refused(shake(two.client(NodeId(3)).unwrap(), one.server().unwrap()));
+    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
+    let found = expect_rejection(handshake(two.client_config(NodeId(3)).unwrap(), one.server_config().unwrap()));
     let expected = PeerIdentity { cluster: testing::cluster(1), node: NodeId(3) };
-    assert_eq!(found, PeerRefused::WrongNode { expected, found: one.name() });
+    assert_eq!(found, PeerCertificateError::WrongNode { expected, found: one.name() });
 }
 
 #[test]
-fn a_server_of_another_cluster_is_refused() {
+fn server_of_another_cluster_is_rejected() {
     let (ca, other) = (testing::ca(1), testing::ca(2));
-    let foreign = member(&other, 2, 1);
-    let result = shake(member(&ca, 1, 2).client(NodeId(1)).unwrap(), foreign.server().unwrap());
-    assert_eq!(refused(result), PeerRefused::ForeignCluster(foreign.name()));
+    let foreign = member_tls(&other, 2, 1);
+    let result = handshake(member_tls(&ca, 1, 2).client_config(NodeId(1)).unwrap(), foreign.server_config().unwrap());
+    assert_eq!(expect_rejection(result), PeerCertificateError::ForeignCluster(foreign.name()));
 }
 
 #[test]
-fn self_signed_and_public_authorities_are_refused_on_both_sides() {
+fn self_signed_certificates_and_public_cas_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
-    let (one, two) = (member(&ca, 1, 1), member(&ca, 1, 2));
+    let (one, two) = (member_tls(&ca, 1, 1), member_tls(&ca, 1, 2));
     let (chain, key) = self_signed(1, 2);
-    let client = presenting(&two, 1, chain, &key);
-    assert_eq!(invalid(shake(client, one.server().unwrap())), CertificateError::UnknownIssuer);
+    let client = client_presenting(&two, 1, chain, &key);
+    assert_eq!(expect_certificate_error(handshake(client, one.server_config().unwrap())), CertificateError::UnknownIssuer);
 
     let (chain, key) = self_signed(1, 1);
-    let server = ServerConfig::builder_with_provider(peer_tls::provider())
+    let server = ServerConfig::builder_with_provider(peer_tls::crypto_provider())
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_no_client_auth()
         .with_single_cert(chain, PrivatePkcs8KeyDer::from(key).into())
         .unwrap();
     let server = Arc::new(server);
-    assert_eq!(invalid(shake(two.client(NodeId(1)).unwrap(), Arc::clone(&server))), CertificateError::UnknownIssuer);
-    assert_eq!(refused(shake(joining(ca.pin(), &at(NOW)).unwrap(), server)), PeerRefused::PinMismatch);
+    assert_eq!(expect_certificate_error(handshake(two.client_config(NodeId(1)).unwrap(), Arc::clone(&server))), CertificateError::UnknownIssuer);
+    assert_eq!(expect_rejection(handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), server)), PeerCertificateError::PinMismatch);
 }
 
 #[test]
-fn the_authority_itself_is_no_node() {
+fn ca_certificate_is_not_accepted_as_a_node() {
     let ca = testing::ca(1);
-    let side = member(&ca, 1, 9);
-    let client = presenting(&side, 1, vec![ca.certificate().clone()], ca.private_key());
-    assert!(shake(client, member(&ca, 1, 1).server().unwrap()).is_err());
+    let side = member_tls(&ca, 1, 9);
+    let client = client_presenting(&side, 1, vec![ca.certificate().clone()], ca.private_key());
+    assert!(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap()).is_err());
 }
 
 #[test]
-fn tls_1_2_is_not_spoken() {
+fn tls_1_2_is_rejected() {
     let ca = testing::ca(1);
     let mut roots = RootCertStore::empty();
     roots.add(ca.certificate().clone()).unwrap();
-    let client = ClientConfig::builder_with_provider(peer_tls::provider())
+    let client = ClientConfig::builder_with_provider(peer_tls::crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS12])
         .unwrap()
         .with_root_certificates(roots)
         .with_no_client_auth();
-    let result = shake(Arc::new(client), member(&ca, 1, 1).server().unwrap());
+    let result = handshake(Arc::new(client), member_tls(&ca, 1, 1).server_config().unwrap());
     assert!(matches!(result.err(), Some(Error::PeerIncompatible(_))));
 }
 
 #[test]
-fn expired_and_future_certificates_are_refused_on_both_sides() {
+fn expired_and_not_yet_valid_certificates_are_rejected_on_both_sides() {
     let ca = testing::ca(1);
     let early = Timestamp(NOW.0 - BACKDATE_MS - 1000);
-    for (now, held) in [
+    for (now, connected) in [
         (early, false),
         (NOW, true),
         (NOW.plus_ms(NODE_LIFETIME_MS - 1000), true),
@@ -227,15 +227,15 @@ fn expired_and_future_certificates_are_refused_on_both_sides() {
     ] {
         let side = |node: u64, clock: Timestamp| {
             let identity = testing::node(&ca, 1, node, NOW);
-            PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, at(clock)).unwrap()
+            PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, clock_at(clock)).unwrap()
         };
         // First the client's clock is at that time, then the server's.
-        let client_sees = shake(side(2, now).client(NodeId(1)).unwrap(), side(1, NOW).server().unwrap());
-        assert_eq!(client_sees.is_ok(), held, "client at {now}");
-        let server_sees = shake(side(2, NOW).client(NodeId(1)).unwrap(), side(1, now).server().unwrap());
-        assert_eq!(server_sees.is_ok(), held, "server at {now}");
-        let joins = shake(joining(ca.pin(), &at(now)).unwrap(), side(1, NOW).server().unwrap());
-        assert_eq!(joins.is_ok(), held, "joining at {now}");
+        let client_sees = handshake(side(2, now).client_config(NodeId(1)).unwrap(), side(1, NOW).server_config().unwrap());
+        assert_eq!(client_sees.is_ok(), connected, "client at {now}");
+        let server_sees = handshake(side(2, NOW).client_config(NodeId(1)).unwrap(), side(1, now).server_config().unwrap());
+        assert_eq!(server_sees.is_ok(), connected, "server at {now}");
+        let joins = handshake(join_client_config(ca.pin(), &clock_at(now)).unwrap(), side(1, NOW).server_config().unwrap());
+        assert_eq!(joins.is_ok(), connected, "joining at {now}");
     }
 }
 
@@ -257,58 +257,58 @@ fn a_renewed_certificate_is_presented_without_restart() {
         .unwrap()
     };
     let (one, two) = (side(1), side(2));
-    let (client, server) = (two.client(NodeId(1)).unwrap(), one.server().unwrap());
-    assert!(shake(Arc::clone(&client), Arc::clone(&server)).is_ok());
+    let (client, server) = (two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
+    assert!(handshake(Arc::clone(&client), Arc::clone(&server)).is_ok());
 
     let later = NOW.plus_ms(NODE_LIFETIME_MS + 1000);
     time.store(later.0, Ordering::Relaxed);
-    let expired = shake(Arc::clone(&client), Arc::clone(&server));
-    assert!(matches!(invalid(expired), CertificateError::ExpiredContext { .. }));
+    let expired = handshake(Arc::clone(&client), Arc::clone(&server));
+    assert!(matches!(expect_certificate_error(expired), CertificateError::ExpiredContext { .. }));
 
     let renewed = [testing::node(&ca, 1, 1, later), testing::node(&ca, 1, 2, later)];
-    one.replace(&renewed[0]).unwrap();
-    two.replace(&renewed[1]).unwrap();
-    let held = shake(client, server).unwrap();
-    assert_eq!(held.client.peer_certificates().unwrap()[0], renewed[0].chain()[0]);
-    assert_eq!(held.server.peer_certificates().unwrap()[0], renewed[1].chain()[0]);
-    assert!(matches!(one.replace(&renewed[1]), Err(PeerTlsError::Foreign { .. })), "another node's");
+    one.replace_identity(&renewed[0]).unwrap();
+    two.replace_identity(&renewed[1]).unwrap();
+    let connected = handshake(client, server).unwrap();
+    assert_eq!(connected.client.peer_certificates().unwrap()[0], renewed[0].chain()[0]);
+    assert_eq!(connected.server.peer_certificates().unwrap()[0], renewed[1].chain()[0]);
+    assert!(matches!(one.replace_identity(&renewed[1]), Err(PeerTlsError::IdentityMismatch { .. })), "another node's");
 }
 
 #[test]
-fn joining_accepts_the_pinned_authority_and_no_other() {
+fn joining_accepts_only_the_pinned_ca() {
     let (ca, other) = (testing::ca(1), testing::ca(2));
-    let join = |pin: CaPin, server: &PeerTls| shake(joining(pin, &at(NOW)).unwrap(), server.server().unwrap());
-    assert!(join(ca.pin(), &member(&ca, 1, 1)).is_ok());
-    assert_eq!(refused(join(ca.pin(), &member(&other, 2, 1))), PeerRefused::PinMismatch);
-    assert_eq!(refused(join(CaPin([0; 32]), &member(&ca, 1, 1))), PeerRefused::PinMismatch);
+    let join = |pin: CaPin, server: &PeerTls| handshake(join_client_config(pin, &clock_at(NOW)).unwrap(), server.server_config().unwrap());
+    assert!(join(ca.pin(), &member_tls(&ca, 1, 1)).is_ok());
+    assert_eq!(expect_rejection(join(ca.pin(), &member_tls(&other, 2, 1))), PeerCertificateError::PinMismatch);
+    assert_eq!(expect_rejection(join(CaPin([0; 32]), &member_tls(&ca, 1, 1))), PeerCertificateError::PinMismatch);
 
     // An impostor presents the right CA's certificate together with its own chain.
     let impostor = testing::node(&other, 1, 1, NOW);
     let chain = vec![impostor.chain()[0].clone(), ca.certificate().clone()];
-    let server = ServerConfig::builder_with_provider(peer_tls::provider())
+    let server = ServerConfig::builder_with_provider(peer_tls::crypto_provider())
         .with_safe_default_protocol_versions()
         .unwrap()
         .with_no_client_auth()
         .with_single_cert(chain, PrivatePkcs8KeyDer::from(impostor.private_key().to_vec()).into())
         .unwrap();
-    let result = shake(joining(ca.pin(), &at(NOW)).unwrap(), Arc::new(server));
+    let result = handshake(join_client_config(ca.pin(), &clock_at(NOW)).unwrap(), Arc::new(server));
     // Its issuer name is not that of the pinned CA.
-    assert_eq!(invalid(result), CertificateError::UnknownIssuer);
+    assert_eq!(expect_certificate_error(result), CertificateError::UnknownIssuer);
 }
 
 #[test]
-fn long_chains_are_refused_unread() {
+fn long_chains_are_rejected_without_being_parsed() {
     let ca = testing::ca(1);
     let identity = testing::node(&ca, 1, 2, NOW);
     let mut chain = identity.chain().to_vec();
     chain.resize(50, ca.certificate().clone());
-    let client = presenting(&member(&ca, 1, 9), 1, chain, identity.private_key());
-    assert_eq!(refused(shake(client, member(&ca, 1, 1).server().unwrap())), PeerRefused::LongChain);
+    let client = client_presenting(&member_tls(&ca, 1, 9), 1, chain, identity.private_key());
+    assert_eq!(expect_rejection(handshake(client, member_tls(&ca, 1, 1).server_config().unwrap())), PeerCertificateError::LongChain);
 }
 
 #[test]
-fn garbage_ends_the_connection() {
-    let server = member(&testing::ca(1), 1, 1).server().unwrap();
+fn garbage_closes_the_connection() {
+    let server = member_tls(&testing::ca(1), 1, 1).server_config().unwrap();
     for garbage in [b"GET / HTTP/1.1\r\n\r\n".as_slice(), &[0; 64], &[0xff; 64], &[22, 3, 1, 0xff, 0xff]] {
         let mut connection = ServerConnection::new(Arc::clone(&server)).unwrap();
         let mut wire = garbage;
@@ -323,27 +323,27 @@ fn garbage_ends_the_connection() {
 }
 
 #[test]
-fn while_authorities_rotate_both_are_trusted_and_afterwards_one() {
+fn both_cas_are_trusted_during_a_rotation_and_only_the_new_one_after() {
     // Both CAs have the same name: that of the cluster.
     let (old, new) = (testing::ca(1), ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap());
     let of = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
     let both = [new.certificate().clone(), old.certificate().clone()];
-    let (one, two) = (member(&old, 1, 1), member(&old, 1, 2));
-    let meet = |one: &PeerTls, two: &PeerTls| shake(two.client(NodeId(1)).unwrap(), one.server().unwrap());
-    let held = meet(&one, &two).unwrap();
-    let presented = held.server.peer_certificates().unwrap().to_vec();
+    let (one, two) = (member_tls(&old, 1, 1), member_tls(&old, 1, 2));
+    let meet = |one: &PeerTls, two: &PeerTls| handshake(two.client_config(NodeId(1)).unwrap(), one.server_config().unwrap());
+    let connected = meet(&one, &two).unwrap();
+    let presented = connected.server.peer_certificates().unwrap().to_vec();
 
-    one.trust(&both).unwrap();
-    assert!(meet(&one, &two).is_ok() && one.still_trusts(&presented), "only one of them has heard of it");
-    two.trust(&both).unwrap();
-    two.replace(&of(&new, 2)).unwrap();
-    assert_eq!(two.presented_by(), Some(new.pin()));
+    one.set_trusted_cas(&both).unwrap();
+    assert!(meet(&one, &two).is_ok() && one.is_still_trusted(&presented), "only one of them has heard of it");
+    two.set_trusted_cas(&both).unwrap();
+    two.replace_identity(&of(&new, 2)).unwrap();
+    assert_eq!(two.issuer_pin(), Some(new.pin()));
     assert!(meet(&one, &two).is_ok(), "one presents the new, one the old");
-    one.replace(&of(&new, 1)).unwrap();
-    let changes = one.changes();
-    one.trust(&both[..1]).unwrap();
+    one.replace_identity(&of(&new, 1)).unwrap();
+    let changes = one.trust_version();
+    one.set_trusted_cas(&both[..1]).unwrap();
     assert!(meet(&one, &two).is_ok());
-    assert!(one.changes() != changes && !one.still_trusts(&presented), "what the old one proved ends");
-    assert!(meet(&one, &member(&old, 1, 3)).is_err());
-    assert!(one.trusts(&both[..1]) && !one.trusts(&both));
+    assert!(one.trust_version() != changes && !one.is_still_trusted(&presented), "what the old one proved ends");
+    assert!(meet(&one, &member_tls(&old, 1, 3)).is_err());
+    assert!(one.trusts_exactly(&both[..1]) && !one.trusts_exactly(&both));
 }

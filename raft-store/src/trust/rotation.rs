@@ -9,13 +9,13 @@
 
 use data_encoding::HEXLOWER;
 use prost::Message;
-use raft_store_core::{Abort, Marker, MarkerId, Read, Sealed, Table, TableId, Tx};
+use raft_store_core::{AbortError, Marker, MarkerId, Read, SealedValue, Table, TableId, Tx};
 use rustls_pki_types::CertificateDer;
 
 use super::ca::{CaPin, ClusterCa};
 use super::cluster_key::{ClusterKey, ClusterKeyId};
 use super::cluster_record::{self, ClusterRecord};
-use super::keyring::{self, DataKeys, Wrapping};
+use super::keyring::{self, DataKeys, WrappedKey};
 use super::{earlier_keys, events};
 
 /// The table of rotations in progress, with one row per target.
@@ -38,13 +38,13 @@ pub struct RotationRow {
     pub ca_key_sealed: Vec<u8>,
     /// Whether the new CA already issues certificates.
     #[prost(bool, tag = "5")]
-    pub issues: bool,
+    pub is_issuing: bool,
     /// The nodes that the rotation does not wait for, because an operator chose to leave them behind.
     #[prost(uint64, repeated, tag = "6")]
-    pub excused: Vec<u64>,
+    pub skipped_nodes: Vec<u64>,
     /// The cluster time at which the rotation started, in ms.
     #[prost(uint64, tag = "7")]
-    pub since_ms: u64,
+    pub started_ms: u64,
 }
 
 impl Table for Rotations {
@@ -58,18 +58,18 @@ impl Table for Rotations {
 
 /// The target of a rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum RotationTarget {
     /// The cluster key.
     ClusterKey,
     /// The CA.
-    Authority,
+    Ca,
 }
 
-impl What {
+impl RotationTarget {
     const fn key(self) -> u32 {
         match self {
             Self::ClusterKey => 1,
-            Self::Authority => 2,
+            Self::Ca => 2,
         }
     }
 
@@ -78,7 +78,7 @@ impl What {
     pub const fn name(self) -> &'static str {
         match self {
             Self::ClusterKey => "cluster key",
-            Self::Authority => "authority",
+            Self::Ca => "authority",
         }
     }
 }
@@ -94,10 +94,10 @@ pub struct ConfirmationRow {
     pub cluster_key: Vec<u8>,
     /// The pins of the CAs that the node trusts.
     #[prost(bytes = "vec", repeated, tag = "2")]
-    pub trusts: Vec<Vec<u8>>,
+    pub trusted_pins: Vec<Vec<u8>>,
     /// The pin of the CA that issued the node's certificate.
     #[prost(bytes = "vec", tag = "3")]
-    pub presents: Vec<u8>,
+    pub issuer_pin: Vec<u8>,
 }
 
 impl Table for Confirmations {
@@ -120,32 +120,32 @@ impl Marker for JoinTokensNotBefore {
 /// A CA that is to replace the current one already issues certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a CA rotation is already in progress")]
-pub struct UnderWay;
+pub struct RotationInProgressError;
 
 /// Returns the rotation in progress for a target, if there is one.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn running(read: &impl Read, what: What) -> Result<Option<RotationRow>, Abort> {
-    Ok(read.get::<Rotations>(&what.key())?.map(|stored| stored.row))
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn find_in_progress(read: &impl Read, target: RotationTarget) -> Result<Option<RotationRow>, AbortError> {
+    Ok(read.get::<Rotations>(&target.key())?.map(|stored| stored.row))
 }
 
 /// Returns the rotation progress that a node has confirmed.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn load_confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow, AbortError> {
     Ok(read.get::<Confirmations>(&node)?.map(|stored| stored.row).unwrap_or_default())
 }
 
 /// Returns whether a node has confirmed the rotation's current phase.
-fn follows(row: &RotationRow, what: What, noted: &ConfirmationRow) -> bool {
-    match what {
-        What::ClusterKey => noted.cluster_key == row.cluster_key,
-        What::Authority => {
-            let pin = CaPin::of(&CertificateDer::from(row.ca_certificate.as_slice())).map(|pin| pin.0.to_vec());
+fn has_confirmed(row: &RotationRow, target: RotationTarget, confirmed: &ConfirmationRow) -> bool {
+    match target {
+        RotationTarget::ClusterKey => confirmed.cluster_key == row.cluster_key,
+        RotationTarget::Ca => {
+            let pin = CaPin::from_certificate(&CertificateDer::from(row.ca_certificate.as_slice())).map(|pin| pin.0.to_vec());
             let Some(pin) = pin else { return false };
-            if row.issues { noted.presents == pin } else { noted.trusts.contains(&pin) }
+            if row.is_issuing { confirmed.issuer_pin == pin } else { confirmed.trusted_pins.contains(&pin) }
         }
     }
 }
@@ -153,11 +153,11 @@ fn follows(row: &RotationRow, what: What, noted: &ConfirmationRow) -> bool {
 /// Returns the nodes among `nodes` that the rotation is still waiting for.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn awaited(read: &impl Read, what: What, row: &RotationRow, nodes: &[u64]) -> Result<Vec<u64>, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn pending_nodes(read: &impl Read, target: RotationTarget, row: &RotationRow, nodes: &[u64]) -> Result<Vec<u64>, AbortError> {
     let mut out = Vec::new();
-    for node in nodes.iter().filter(|node| !row.excused.contains(node)) {
-        if !follows(row, what, &confirmation(read, *node)?) {
+    for node in nodes.iter().filter(|node| !row.skipped_nodes.contains(node)) {
+        if !has_confirmed(row, target, &load_confirmation(read, *node)?) {
             out.push(*node);
         }
     }
@@ -167,12 +167,12 @@ pub fn awaited(read: &impl Read, what: What, row: &RotationRow, nodes: &[u64]) -
 /// Returns the CAs to trust, with the issuing CA first.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn trusted(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abort> {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn trusted_cas(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, AbortError> {
     let Some(record) = cluster_record::get(read)? else { return Ok(Vec::new()) };
     let mut out = vec![record.ca_certificate];
-    if let Some(row) = running(read, What::Authority)? {
-        let at = usize::from(!row.issues);
+    if let Some(row) = find_in_progress(read, RotationTarget::Ca)? {
+        let at = usize::from(!row.is_issuing);
         out.insert(at, CertificateDer::from(row.ca_certificate));
     }
     Ok(out)
@@ -181,92 +181,92 @@ pub fn trusted(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abort> 
 /// Loads the issuing CA, with its private key.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn issuing(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
-    match running(read, What::Authority)?.filter(|row| row.issues) {
-        Some(row) => next_authority(read, row).map(Some),
-        None => cluster_record::ca(read),
+/// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
+pub fn load_issuing_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
+    match find_in_progress(read, RotationTarget::Ca)?.filter(|row| row.is_issuing) {
+        Some(row) => load_next_ca(read, row).map(Some),
+        None => cluster_record::load_ca(read),
     }
 }
 
-fn next_authority(read: &impl Read, row: RotationRow) -> Result<ClusterCa, Abort> {
-    let key = read.open::<Rotations>(&What::Authority.key(), &Sealed(row.ca_key_sealed))?;
+fn load_next_ca(read: &impl Read, row: RotationRow) -> Result<ClusterCa, AbortError> {
+    let key = read.open::<Rotations>(&RotationTarget::Ca.key(), &SealedValue(row.ca_key_sealed))?;
     let certificate = CertificateDer::from(row.ca_certificate);
-    ClusterCa::from_parts(certificate, &key).map_err(|_| Abort::corrupt("next CA"))
+    ClusterCa::from_parts(certificate, &key).map_err(|_| AbortError::corrupt("next CA"))
 }
 
 /// Loads the CA that will remain: the new one during a rotation, and otherwise the current one.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
-pub fn lasting(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
-    match running(read, What::Authority)? {
-        Some(row) => next_authority(read, row).map(Some),
-        None => cluster_record::ca(read),
+/// An [`AbortError`] when the node is sealed or the record was tampered with. The caller must propagate it.
+pub fn load_final_ca(read: &impl Read) -> Result<Option<ClusterCa>, AbortError> {
+    match find_in_progress(read, RotationTarget::Ca)? {
+        Some(row) => load_next_ca(read, row).map(Some),
+        None => cluster_record::load_ca(read),
     }
 }
 
-fn put(tx: &mut Tx<'_>, what: What, row: RotationRow) -> Result<(), Abort> {
+fn put_rotation(tx: &mut Tx<'_>, target: RotationTarget, row: RotationRow) -> Result<(), AbortError> {
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Rotations>(what.key(), row)?;
+    let _ = tx.put::<Rotations>(target.key(), row)?;
     Ok(())
 }
 
 /// Starts a CA rotation. Join tokens pin a CA, so all outstanding tokens become invalid.
 ///
 /// # Errors
-/// Inner error: [`UnderWay`]; nothing is written then. Outer error: an [`Abort`] when the node is sealed, which the
+/// Inner error: [`RotationInProgressError`]; nothing is written then. Outer error: an [`AbortError`] when the node is sealed, which the
 /// caller must propagate.
-pub fn begin_authority(tx: &mut Tx<'_>, next: &ClusterCa) -> Result<Result<(), UnderWay>, Abort> {
+pub fn begin_ca_rotation(tx: &mut Tx<'_>, next_ca: &ClusterCa) -> Result<Result<(), RotationInProgressError>, AbortError> {
     // A new CA that does not issue certificates yet is abandoned in favour of this one.
-    if running(tx, What::Authority)?.is_some_and(|row| row.issues) {
-        return Ok(Err(UnderWay));
+    if find_in_progress(tx, RotationTarget::Ca)?.is_some_and(|row| row.is_issuing) {
+        return Ok(Err(RotationInProgressError));
     }
-    let Sealed(ca_key_sealed) = tx.seal::<Rotations>(&What::Authority.key(), next.private_key())?;
-    let since_ms = tx.now().0;
+    let SealedValue(ca_key_sealed) = tx.seal::<Rotations>(&RotationTarget::Ca.key(), next_ca.private_key())?;
+    let started_ms = tx.now().0;
     let row =
-        RotationRow { ca_certificate: next.certificate().to_vec(), ca_key_sealed, since_ms, ..RotationRow::default() };
-    put(tx, What::Authority, row)?;
+        RotationRow { ca_certificate: next_ca.certificate().to_vec(), ca_key_sealed, started_ms, ..RotationRow::default() };
+    put_rotation(tx, RotationTarget::Ca, row)?;
     tx.touch::<JoinTokensNotBefore>(&());
-    cluster_record::custody_wanted(tx)?;
-    events::record(tx, events::ROTATION_BEGUN, What::Authority.name().to_owned(), format!("ca_pin={}", next.pin()));
+    cluster_record::reset_custody(tx)?;
+    events::record(tx, events::ROTATION_STARTED, RotationTarget::Ca.name().to_owned(), format!("ca_pin={}", next_ca.pin()));
     Ok(Ok(()))
 }
 
-/// Starts rotating the cluster key from `held` to `key`, which `holder` generated. Each data key gets an additional
+/// Starts rotating the cluster key from `current` to `key`, which `holder` generated. Each data key gets an additional
 /// wrapping. An unfinished rotation's key is abandoned in favour of this one: the old key still opens everything, and
 /// so lets every node move to the new one.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn begin_key(
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn begin_key_rotation(
     tx: &mut Tx<'_>,
-    held: &ClusterKey,
+    current: &ClusterKey,
     key: ClusterKeyId,
     holder: u64,
-    wrappings: &[(u32, Wrapping)],
-) -> Result<(), Abort> {
-    earlier_keys::remember(tx, held)?;
-    let given_up = running(tx, What::ClusterKey)?.map(|row| row.cluster_key);
+    wrappings: &[(u32, WrappedKey)],
+) -> Result<(), AbortError> {
+    earlier_keys::archive(tx, current)?;
+    let abandoned_key = find_in_progress(tx, RotationTarget::ClusterKey)?.map(|row| row.cluster_key);
     for (id, wrapping) in wrappings {
-        keyring::rewrap(tx, *id, |held| {
-            held.retain(|held| Some(&held.cluster_key) != given_up.as_ref());
-            held.push(wrapping.clone());
+        keyring::rewrap(tx, *id, |current| {
+            current.retain(|current| Some(&current.cluster_key) != abandoned_key.as_ref());
+            current.push(wrapping.clone());
         })?;
     }
-    let since_ms = tx.now().0;
-    put(tx, What::ClusterKey, RotationRow { cluster_key: key.0.to_vec(), holder, since_ms, ..RotationRow::default() })?;
-    cluster_record::custody_wanted(tx)?;
-    events::record(tx, events::ROTATION_BEGUN, What::ClusterKey.name().to_owned(), format!("key={key}"));
+    let started_ms = tx.now().0;
+    put_rotation(tx, RotationTarget::ClusterKey, RotationRow { cluster_key: key.0.to_vec(), holder, started_ms, ..RotationRow::default() })?;
+    cluster_record::reset_custody(tx)?;
+    events::record(tx, events::ROTATION_STARTED, RotationTarget::ClusterKey.name().to_owned(), format!("key={key}"));
     Ok(())
 }
 
 /// Records a node's progress. Returns whether that changed anything; commit if it did.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool, Abort> {
-    if confirmation(tx, node)? == *row {
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool, AbortError> {
+    if load_confirmation(tx, node)? == *row {
         return Ok(false);
     }
     let _ = tx.put::<Confirmations>(node, row.clone())?;
@@ -276,23 +276,23 @@ pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool
 /// Advances the CA rotation to its next phase, if no node is pending. Returns whether it advanced; commit if it did.
 ///
 /// # Errors
-/// An [`Abort`] when the node is sealed. The caller must propagate it.
-pub fn advance_authority(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> {
-    let Some(row) = running(tx, What::Authority)? else { return Ok(false) };
-    if !awaited(tx, What::Authority, &row, nodes)?.is_empty() {
+/// An [`AbortError`] when the node is sealed. The caller must propagate it.
+pub fn advance_ca_rotation(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, AbortError> {
+    let Some(row) = find_in_progress(tx, RotationTarget::Ca)? else { return Ok(false) };
+    if !pending_nodes(tx, RotationTarget::Ca, &row, nodes)?.is_empty() {
         return Ok(false);
     }
-    if row.issues {
-        let next = next_authority(tx, row)?;
-        let Sealed(sealed) = tx.seal::<ClusterRecord>(&(), next.private_key())?;
-        cluster_record::replace_authority(tx, &next, sealed)?;
-        tx.delete::<Rotations>(&What::Authority.key())?;
-        let detail = format!("ca_pin={}", next.pin());
-        events::record(tx, events::ROTATION_ENDED, What::Authority.name().to_owned(), detail);
+    if row.is_issuing {
+        let next_ca = load_next_ca(tx, row)?;
+        let SealedValue(sealed) = tx.seal::<ClusterRecord>(&(), next_ca.private_key())?;
+        cluster_record::replace_ca(tx, &next_ca, sealed)?;
+        tx.delete::<Rotations>(&RotationTarget::Ca.key())?;
+        let detail = format!("ca_pin={}", next_ca.pin());
+        events::record(tx, events::ROTATION_ENDED, RotationTarget::Ca.name().to_owned(), detail);
     } else {
         // Tokens created in the meantime pin the CA that no longer issues certificates.
         tx.touch::<JoinTokensNotBefore>(&());
-        put(tx, What::Authority, RotationRow { issues: true, ..row })?;
+        put_rotation(tx, RotationTarget::Ca, RotationRow { is_issuing: true, ..row })?;
     }
     Ok(true)
 }
@@ -302,22 +302,22 @@ pub fn advance_authority(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> 
 /// whether it finished; commit if it did.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn end_key(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &Wrapping) -> Result<bool, Abort> {
-    let Some(row) = running(tx, What::ClusterKey)? else { return Ok(false) };
-    let changing = running(tx, What::Authority)?.is_some();
-    if changing
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn finish_key_rotation(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &WrappedKey) -> Result<bool, AbortError> {
+    let Some(row) = find_in_progress(tx, RotationTarget::ClusterKey)? else { return Ok(false) };
+    let is_rotating_ca = find_in_progress(tx, RotationTarget::Ca)?.is_some();
+    if is_rotating_ca
         || wrapping.cluster_key != row.cluster_key
-        || !awaited(tx, What::ClusterKey, &row, nodes)?.is_empty()
+        || !pending_nodes(tx, RotationTarget::ClusterKey, &row, nodes)?.is_empty()
         || tx.get::<DataKeys>(&data_key)?.is_some()
     {
         return Ok(false);
     }
-    keyring::only_under(tx, &row.cluster_key, data_key)?;
+    keyring::retain_wrappings(tx, &row.cluster_key, data_key)?;
     keyring::add(tx, data_key, wrapping)?;
-    tx.delete::<Rotations>(&What::ClusterKey.key())?;
+    tx.delete::<Rotations>(&RotationTarget::ClusterKey.key())?;
     let detail = format!("key={}", HEXLOWER.encode(&row.cluster_key));
-    events::record(tx, events::ROTATION_ENDED, What::ClusterKey.name().to_owned(), detail);
+    events::record(tx, events::ROTATION_ENDED, RotationTarget::ClusterKey.name().to_owned(), detail);
     Ok(true)
 }
 
@@ -325,30 +325,30 @@ pub fn end_key(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &Wrappin
 /// was in progress; commit if so.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn leave_behind(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> {
-    let mut any = false;
-    for what in [What::ClusterKey, What::Authority] {
-        if let Some(mut row) = running(tx, what)? {
-            row.excused.extend(nodes);
-            row.excused.sort_unstable();
-            row.excused.dedup();
-            put(tx, what, row)?;
-            let left = nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
-            events::record(tx, events::ROTATION_FORCED, what.name().to_owned(), format!("left_behind={left}"));
-            any = true;
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn skip_nodes(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, AbortError> {
+    let mut any_changed = false;
+    for target in [RotationTarget::ClusterKey, RotationTarget::Ca] {
+        if let Some(mut row) = find_in_progress(tx, target)? {
+            row.skipped_nodes.extend(nodes);
+            row.skipped_nodes.sort_unstable();
+            row.skipped_nodes.dedup();
+            put_rotation(tx, target, row)?;
+            let skipped = nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
+            events::record(tx, events::ROTATION_FORCED, target.name().to_owned(), format!("left_behind={skipped}"));
+            any_changed = true;
         }
     }
-    Ok(any)
+    Ok(any_changed)
 }
 
 /// Discards all rotations, because a new incarnation starts with the keys that its only node holds.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub(super) fn forget(tx: &mut Tx<'_>) -> Result<(), Abort> {
-    for what in [What::ClusterKey, What::Authority] {
-        tx.delete::<Rotations>(&what.key())?;
+/// Only an [`AbortError`], which the caller must propagate.
+pub(super) fn clear_all(tx: &mut Tx<'_>) -> Result<(), AbortError> {
+    for target in [RotationTarget::ClusterKey, RotationTarget::Ca] {
+        tx.delete::<Rotations>(&target.key())?;
     }
     tx.touch::<JoinTokensNotBefore>(&());
     Ok(())

@@ -10,47 +10,47 @@ use std::sync::Arc;
 use arc_swap::ArcSwapOption;
 use aws_lc_rs::aead::LessSafeKey;
 use raft_store_core::seal::SealError;
-use raft_store_core::{Abort, Read, Revision, Sealed, Sealer, View};
+use raft_store_core::{AbortError, Read, Revision, SealedValue, Sealer, View};
 use zeroize::Zeroizing;
 
 use super::cluster_key::{self, ClusterKey};
 use super::keyring::{self, DataKey, KeyringError};
 
-const VERSION: u8 = 1;
+const FORMAT_VERSION: u8 = 1;
 
 /// Fills buffers with random nonces. It may be called from any thread.
-type FillShared = dyn Fn(&mut [u8]) + Send + Sync;
+type SharedFillRandom = dyn Fn(&mut [u8]) + Send + Sync;
 
 /// The plaintext data keys.
-struct Ring {
+struct OpenKeyring {
     /// The revision of the view that the keys were read from. Keys from an earlier view never replace those from a
     /// later one.
-    at: Revision,
+    revision: Revision,
     /// The ID of the data key that is currently used for sealing.
-    sealing: u32,
+    sealing_key_id: u32,
     keys: BTreeMap<u32, LessSafeKey>,
 }
 
-impl Ring {
-    fn of<'a>(at: Revision, keys: impl Iterator<Item = (&'a DataKey, bool)>) -> Result<Self, KeyringError> {
-        let mut ring = Self { at, sealing: 0, keys: BTreeMap::new() };
-        for (key, seals) in keys {
-            let aead = cluster_key::aead(key.bytes()).map_err(|_| KeyringError::Damaged(key.id()))?;
+impl OpenKeyring {
+    fn from_keys<'a>(at: Revision, keys: impl Iterator<Item = (&'a DataKey, bool)>) -> Result<Self, KeyringError> {
+        let mut ring = Self { revision: at, sealing_key_id: 0, keys: BTreeMap::new() };
+        for (key, is_active) in keys {
+            let aead = cluster_key::aead_key(key.bytes()).map_err(|_| KeyringError::Damaged(key.id()))?;
             ring.keys.insert(key.id(), aead);
-            if seals {
-                ring.sealing = ring.sealing.max(key.id());
+            if is_active {
+                ring.sealing_key_id = ring.sealing_key_id.max(key.id());
             }
         }
-        if ring.keys.contains_key(&ring.sealing) { Ok(ring) } else { Err(KeyringError::Empty) }
+        if ring.keys.contains_key(&ring.sealing_key_id) { Ok(ring) } else { Err(KeyringError::Empty) }
     }
 }
 
 /// A [`Sealer`] that uses the replicated keyring. Without a cluster key, every call fails with
 /// [`SealError::NodeSealed`].
 pub struct KeyringSealer {
-    fill: Box<FillShared>,
+    fill: Box<SharedFillRandom>,
     cluster_key: ArcSwapOption<ClusterKey>,
-    ring: ArcSwapOption<Ring>,
+    ring: ArcSwapOption<OpenKeyring>,
 }
 
 impl KeyringSealer {
@@ -64,8 +64,8 @@ impl KeyringSealer {
     ///
     /// # Errors
     /// [`KeyringError::Damaged`] when the crypto provider fails.
-    pub fn begin(&self, cluster_key: ClusterKey, first: &DataKey) -> Result<(), KeyringError> {
-        let ring = Ring::of(Revision(0), std::iter::once((first, true)))?;
+    pub fn init_with_first_key(&self, cluster_key: ClusterKey, first: &DataKey) -> Result<(), KeyringError> {
+        let ring = OpenKeyring::from_keys(Revision(0), std::iter::once((first, true)))?;
         self.ring.store(Some(Arc::new(ring)));
         self.cluster_key.store(Some(Arc::new(cluster_key)));
         Ok(())
@@ -75,8 +75,8 @@ impl KeyringSealer {
     ///
     /// # Errors
     /// Inner error: a [`KeyringError`]. Outer error: when storage fails.
-    pub fn unseal(&self, cluster_key: ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, Abort> {
-        let opened = self.open_ring(&cluster_key, view)?;
+    pub fn unseal(&self, cluster_key: ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
+        let opened = self.load_keyring(&cluster_key, view)?;
         Ok(opened.map(|()| self.cluster_key.store(Some(Arc::new(cluster_key)))))
     }
 
@@ -84,20 +84,20 @@ impl KeyringSealer {
     ///
     /// # Errors
     /// Inner error: a [`KeyringError`]. Outer error: when storage fails.
-    pub fn reload(&self, view: &View<'_>) -> Result<Result<(), KeyringError>, Abort> {
+    pub fn reload(&self, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
         match self.cluster_key.load_full() {
-            Some(key) => self.open_ring(&key, view),
+            Some(key) => self.load_keyring(&key, view),
             None => Ok(Ok(())),
         }
     }
 
-    fn open_ring(&self, key: &ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, Abort> {
+    fn load_keyring(&self, key: &ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, AbortError> {
         let ring = keyring::open(view, key)?
-            .and_then(|keys| Ring::of(view.revision(), keys.iter().map(|opened| (&opened.key, opened.seals))));
+            .and_then(|keys| OpenKeyring::from_keys(view.revision(), keys.iter().map(|opened| (&opened.key, opened.is_active))));
         Ok(ring.map(|ring| {
             let ring = Arc::new(ring);
-            self.ring.rcu(|held| match held {
-                Some(held) if held.at > ring.at => Some(Arc::clone(held)),
+            self.ring.rcu(|current| match current {
+                Some(current) if current.revision > ring.revision => Some(Arc::clone(current)),
                 _ => Some(Arc::clone(&ring)),
             });
         }))
@@ -111,8 +111,8 @@ impl KeyringSealer {
 
     /// Returns the ID of the data key that is currently used for sealing.
     #[must_use]
-    pub fn sealing(&self) -> Option<u32> {
-        self.ring.load().as_ref().map(|ring| ring.sealing)
+    pub fn sealing_key_id(&self) -> Option<u32> {
+        self.ring.load().as_ref().map(|ring| ring.sealing_key_id)
     }
 
     /// Returns the cluster key, to be sent to a joining node.
@@ -123,30 +123,30 @@ impl KeyringSealer {
 }
 
 impl Sealer for KeyringSealer {
-    fn seal(&self, record: &[u8], plain: &[u8]) -> Result<Sealed, SealError> {
+    fn seal(&self, record: &[u8], plaintext: &[u8]) -> Result<SealedValue, SealError> {
         let ring = self.ring.load();
         let ring = ring.as_ref().ok_or(SealError::NodeSealed)?;
-        let key = ring.keys.get(&ring.sealing).ok_or(SealError::NodeSealed)?;
-        let body = cluster_key::seal(key, record, plain, &self.fill).map_err(|_| SealError::Forged)?;
-        Ok(Sealed([&[VERSION], ring.sealing.to_be_bytes().as_slice(), &body].concat()))
+        let key = ring.keys.get(&ring.sealing_key_id).ok_or(SealError::NodeSealed)?;
+        let body = cluster_key::seal(key, record, plaintext, &self.fill).map_err(|_| SealError::InvalidCiphertext)?;
+        Ok(SealedValue([&[FORMAT_VERSION], ring.sealing_key_id.to_be_bytes().as_slice(), &body].concat()))
     }
 
-    fn open(&self, record: &[u8], sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, SealError> {
+    fn open(&self, record: &[u8], sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, SealError> {
         let ring = self.ring.load();
         let ring = ring.as_ref().ok_or(SealError::NodeSealed)?;
-        let (version, rest) = sealed.0.split_first().ok_or(SealError::Forged)?;
-        let (id, body) = rest.split_first_chunk::<4>().ok_or(SealError::Forged)?;
-        if *version != VERSION {
-            return Err(SealError::Forged);
+        let (version, rest) = sealed.0.split_first().ok_or(SealError::InvalidCiphertext)?;
+        let (id, body) = rest.split_first_chunk::<4>().ok_or(SealError::InvalidCiphertext)?;
+        if *version != FORMAT_VERSION {
+            return Err(SealError::InvalidCiphertext);
         }
         // This node does not have that data key yet, so it counts as sealed for this record.
         let key = ring.keys.get(&u32::from_be_bytes(*id)).ok_or(SealError::NodeSealed)?;
-        cluster_key::open(key, record, body).map_err(|_| SealError::Forged)
+        cluster_key::open(key, record, body).map_err(|_| SealError::InvalidCiphertext)
     }
 }
 
 /// Returns the ID of the data key that a field is sealed with.
-pub(super) fn data_key_of(sealed: &[u8]) -> Option<u32> {
+pub(super) fn data_key_id(sealed: &[u8]) -> Option<u32> {
     let (_, rest) = sealed.split_first()?;
     rest.first_chunk::<4>().map(|id| u32::from_be_bytes(*id))
 }
@@ -160,18 +160,18 @@ mod tests {
     use raft_store_core::memory::{MemoryStore, PlainSealer};
 
     use super::*;
-    use crate::trust::keyring::FIRST;
+    use crate::trust::keyring::FIRST_KEY_ID;
     use crate::trust::testing::{NOW, fill};
 
-    fn fresh() -> (KeyringSealer, ClusterKey, DataKey) {
+    fn new_sealer() -> (KeyringSealer, ClusterKey, DataKey) {
         let (sealer, key, data) =
-            (KeyringSealer::new(fill), ClusterKey::generate(&fill), DataKey::generate(FIRST, &fill));
-        sealer.begin(key.clone(), &data).unwrap();
+            (KeyringSealer::new(fill), ClusterKey::generate(&fill), DataKey::generate(FIRST_KEY_ID, &fill));
+        sealer.init_with_first_key(key.clone(), &data).unwrap();
         (sealer, key, data)
     }
 
-    fn add(store: &MemoryStore, data: &DataKey, under: &ClusterKey) {
-        let wrapping = keyring::wrapped(data, under, &fill).unwrap();
+    fn add_data_key(store: &MemoryStore, data: &DataKey, under: &ClusterKey) {
+        let wrapping = keyring::wrap_key(data, under, &fill).unwrap();
         store.run(|tx| keyring::add(tx, data.id(), &wrapping).map(TxDecision::Commit)).unwrap();
     }
 
@@ -181,41 +181,41 @@ mod tests {
     }
 
     #[test]
-    fn what_was_sealed_for_a_record_opens_there_and_nowhere_else() {
-        let (sealer, ..) = fresh();
+    fn sealed_field_opens_only_in_its_own_record() {
+        let (sealer, ..) = new_sealer();
         let (one, two) = (sealer.seal(b"row 1", b"secret").unwrap(), sealer.seal(b"row 2", b"other").unwrap());
         assert_eq!(sealer.open(b"row 1", &one).unwrap().as_slice(), b"secret");
-        assert_eq!(sealer.open(b"row 1", &two), Err(SealError::Forged), "swapped");
-        assert_eq!(sealer.open(b"row 2", &one), Err(SealError::Forged), "swapped");
+        assert_eq!(sealer.open(b"row 1", &two), Err(SealError::InvalidCiphertext), "swapped");
+        assert_eq!(sealer.open(b"row 2", &one), Err(SealError::InvalidCiphertext), "swapped");
         let empty = sealer.seal(b"row 3", b"").unwrap();
         assert!(sealer.open(b"row 3", &empty).unwrap().is_empty());
     }
 
     #[test]
-    fn every_changed_byte_is_noticed() {
-        let (sealer, ..) = fresh();
+    fn every_modified_byte_is_detected() {
+        let (sealer, ..) = new_sealer();
         let field = sealer.seal(b"row", b"secret").unwrap();
         for at in 0..field.0.len() {
             let mut changed = field.clone();
             changed.0[at] ^= 0x80;
             assert!(sealer.open(b"row", &changed).is_err(), "byte {at}");
-            assert!(sealer.open(b"row", &Sealed(field.0[..at].to_vec())).is_err(), "cut at {at}");
+            assert!(sealer.open(b"row", &SealedValue(field.0[..at].to_vec())).is_err(), "cut at {at}");
         }
     }
 
     #[test]
-    fn ten_thousand_seals_draw_ten_thousand_nonces() {
-        let (sealer, ..) = fresh();
+    fn ten_thousand_seals_use_distinct_nonces() {
+        let (sealer, ..) = new_sealer();
         let nonces: HashSet<Vec<u8>> =
             (0..10_000).map(|_| sealer.seal(b"row", b"same").unwrap().0[5..17].to_vec()).collect();
         assert_eq!(nonces.len(), 10_000);
     }
 
     #[test]
-    fn layout_of_a_sealed_field() {
+    fn sealed_field_matches_the_golden_layout() {
         let sealer = KeyringSealer::new(|bytes| bytes.fill(0x11));
-        let first = DataKey::generate(FIRST, &|bytes| bytes.fill(0x22));
-        sealer.begin(ClusterKey::generate(&fill), &first).unwrap();
+        let first = DataKey::generate(FIRST_KEY_ID, &|bytes| bytes.fill(0x22));
+        sealer.init_with_first_key(ClusterKey::generate(&fill), &first).unwrap();
         let field = sealer.seal(b"row", b"secret").unwrap().0;
         assert_eq!(field[..5], [1, 0, 0, 0, 1]);
         assert_eq!(field[5..17], [0x11; 12]);
@@ -228,14 +228,14 @@ mod tests {
 
     #[test]
     fn a_node_without_cluster_key_is_sealed() {
-        let (open, key, data) = fresh();
+        let (open, key, data) = new_sealer();
         let field = open.seal(b"row", b"secret").unwrap();
         let sealer = KeyringSealer::new(fill);
         assert!(sealer.is_sealed());
         assert_eq!(sealer.seal(b"row", b"secret"), Err(SealError::NodeSealed));
         assert_eq!(sealer.open(b"row", &field), Err(SealError::NodeSealed));
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
-        add(&store, &data, &key);
+        add_data_key(&store, &data, &key);
         with_view(&store, |view| sealer.reload(view).unwrap().unwrap());
         assert!(sealer.is_sealed(), "reading the keyring again doesn't unseal");
         with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap().unwrap());
@@ -244,39 +244,39 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_cluster_key_is_named_and_leaves_the_node_sealed() {
-        let (_, key, data) = fresh();
+    fn wrong_cluster_key_is_reported_and_leaves_the_node_sealed() {
+        let (_, key, data) = new_sealer();
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
-        add(&store, &data, &key);
+        add_data_key(&store, &data, &key);
         let (sealer, wrong) = (KeyringSealer::new(fill), ClusterKey::generate(&fill));
-        let held = wrong.id();
-        let refused = with_view(&store, |view| sealer.unseal(wrong, view).unwrap());
-        assert_eq!(refused, Err(KeyringError::WrongClusterKey { held, needed: key.id().to_string() }));
+        let current = wrong.id();
+        let error = with_view(&store, |view| sealer.unseal(wrong, view).unwrap());
+        assert_eq!(error, Err(KeyringError::WrongClusterKey { held: current, needed: key.id().to_string() }));
         assert!(sealer.is_sealed() && sealer.cluster_key().is_none());
     }
 
     #[test]
-    fn a_damaged_or_missing_keyring_is_named() {
-        let (_, key, _) = fresh();
+    fn damaged_or_missing_keyring_is_reported() {
+        let (_, key, _) = new_sealer();
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
         let sealer = KeyringSealer::new(fill);
-        let refused = with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap());
-        assert_eq!(refused, Err(KeyringError::Empty));
-        let moved = keyring::wrapped(&DataKey::generate(8, &fill), &key, &fill).unwrap();
+        let error = with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap());
+        assert_eq!(error, Err(KeyringError::Empty));
+        let moved = keyring::wrap_key(&DataKey::generate(8, &fill), &key, &fill).unwrap();
         store.run(|tx| keyring::add(tx, 9, &moved).map(TxDecision::Commit)).unwrap();
-        let refused = with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap());
-        assert_eq!(refused, Err(KeyringError::Damaged(9)));
+        let error = with_view(&store, |view| sealer.unseal(key.clone(), view).unwrap());
+        assert_eq!(error, Err(KeyringError::Damaged(9)));
     }
 
     #[test]
     fn a_new_data_key_seals_after_reload_and_the_old_one_still_opens() {
-        let (sealer, key, first) = fresh();
+        let (sealer, key, first) = new_sealer();
         let store = MemoryStore::new(NOW, crate::trust::TABLES);
-        add(&store, &first, &key);
+        add_data_key(&store, &first, &key);
         let old = sealer.seal(b"row", b"old").unwrap();
         let second = DataKey::generate(2, &fill);
         let earlier = store.kv().snapshot();
-        add(&store, &second, &key);
+        add_data_key(&store, &second, &key);
         let ahead = KeyringSealer::new(fill);
         with_view(&store, |view| ahead.unseal(key.clone(), view).unwrap().unwrap());
         let new = ahead.seal(b"row", b"new").unwrap();

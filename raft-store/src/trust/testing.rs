@@ -17,19 +17,19 @@ pub(super) fn cluster(number: u8) -> ClusterId {
     ClusterId::generate(&|bytes| bytes.fill(number))
 }
 
-pub(super) fn ca(of: u8) -> ClusterCa {
-    ClusterCa::generate(cluster(of), NOW, [of; 16]).unwrap()
+pub(super) fn ca(cluster_number: u8) -> ClusterCa {
+    ClusterCa::generate(cluster(cluster_number), NOW, [cluster_number; 16]).unwrap()
 }
 
-/// Creates a node identity whose certificate was issued by `ca` at `now` for cluster `of`.
-pub(super) fn node(ca: &ClusterCa, of: u8, node: u64, now: Timestamp) -> NodeIdentity {
+/// Creates a node identity whose certificate was issued by `ca` at `now` for cluster `cluster_number`.
+pub(super) fn node(ca: &ClusterCa, cluster_number: u8, node: u64, now: Timestamp) -> NodeIdentity {
     let key = NodeKey::generate().unwrap();
     let mut serial = [0; 16];
     fill(&mut serial);
     let certificate = ca
         .issue(&CertificateRequest {
-            csr: &key.request().unwrap(),
-            node: PeerIdentity { cluster: cluster(of), node: NodeId(node) },
+            csr: &key.create_csr().unwrap(),
+            node: PeerIdentity { cluster: cluster(cluster_number), node: NodeId(node) },
             address: &"127.0.0.1:7000".parse().unwrap(),
             now,
             serial,

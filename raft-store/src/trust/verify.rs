@@ -17,13 +17,13 @@ use rustls_pki_types::{CertificateDer, ServerName, SignatureVerificationAlgorith
 
 use super::ca::CaPin;
 use super::cluster_id::ClusterId;
-use super::identity::MAX_CHAIN;
+use super::identity::MAX_CHAIN_LEN;
 use super::peer_identity::PeerIdentity;
 use super::x509;
 
 /// The reason a certificate, which may otherwise be valid, is not accepted for this peer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PeerRefused {
+pub enum PeerCertificateError {
     /// The certificate does not identify a node.
     #[error("the certificate does not identify a cluster node")]
     Nameless,
@@ -46,80 +46,80 @@ pub enum PeerRefused {
     PinMismatch,
 }
 
-impl From<PeerRefused> for Error {
-    fn from(refused: PeerRefused) -> Self {
-        Self::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(refused))))
+impl From<PeerCertificateError> for Error {
+    fn from(error: PeerCertificateError) -> Self {
+        Self::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(error))))
     }
 }
 
 /// Returns whether a handshake with a caller failed because the two nodes belong to different clusters.
 #[must_use]
-pub fn is_of_another_cluster(error: &io::Error) -> bool {
+pub fn is_foreign_cluster_error(error: &io::Error) -> bool {
     let Some(error) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else { return false };
     // A caller that rejects this node's certificate never presents its own. It sends only this alert, which nodes use
     // for a certificate that is valid but not the expected one.
     matches!(error, Error::AlertReceived(AlertDescription::CertificateUnknown))
-        || matches!(refusal(error), Some(PeerRefused::ForeignCluster(_)))
+        || matches!(peer_certificate_error(error), Some(PeerCertificateError::ForeignCluster(_)))
 }
 
 /// Extracts the reason from a TLS error, if one of these verifiers raised it.
 #[must_use]
-pub fn refusal(error: &Error) -> Option<&PeerRefused> {
+pub fn peer_certificate_error(error: &Error) -> Option<&PeerCertificateError> {
     match error {
         Error::InvalidCertificate(CertificateError::Other(OtherError(reason))) => reason.downcast_ref(),
         _ => None,
     }
 }
 
-fn bounded(intermediates: &[CertificateDer<'_>]) -> Result<(), Error> {
-    if intermediates.len() < MAX_CHAIN { Ok(()) } else { Err(PeerRefused::LongChain.into()) }
+fn check_chain_length(intermediates: &[CertificateDer<'_>]) -> Result<(), Error> {
+    if intermediates.len() < MAX_CHAIN_LEN { Ok(()) } else { Err(PeerCertificateError::LongChain.into()) }
 }
 
-fn name(end_entity: &CertificateDer<'_>) -> Result<PeerIdentity, Error> {
-    PeerIdentity::of_certificate(end_entity).map_err(|_| PeerRefused::Nameless.into())
+fn read_peer_identity(end_entity: &CertificateDer<'_>) -> Result<PeerIdentity, Error> {
+    PeerIdentity::from_certificate(end_entity).map_err(|_| PeerCertificateError::Nameless.into())
 }
 
 /// Returns whether a certificate was issued by one of these CAs, regardless of its validity period.
-pub(super) fn is_of_authority(
+pub(super) fn is_issued_by(
     leaf: &CertificateDer<'_>,
     intermediates: &[CertificateDer<'_>],
     roots: &RootCertStore,
     algorithms: &[&dyn SignatureVerificationAlgorithm],
 ) -> bool {
-    let (Ok(parsed), Some((from, _))) = (ParsedCertificate::try_from(leaf), x509::validity(leaf)) else { return false };
-    let at = UnixTime::since_unix_epoch(Duration::from_millis(from.0));
+    let (Ok(parsed), Some((not_before, _))) = (ParsedCertificate::try_from(leaf), x509::validity(leaf)) else { return false };
+    let at = UnixTime::since_unix_epoch(Duration::from_millis(not_before.0));
     verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, at, algorithms).is_ok()
 }
 
 /// Detects a node of another cluster before its chain is verified, because that is the error that an operator needs to
 /// see.
-fn not_foreign(end_entity: &CertificateDer<'_>, cluster: ClusterId) -> Result<(), Error> {
-    match PeerIdentity::of_certificate(end_entity) {
-        Ok(found) if found.cluster != cluster => Err(PeerRefused::ForeignCluster(found).into()),
+fn check_same_cluster(end_entity: &CertificateDer<'_>, cluster: ClusterId) -> Result<(), Error> {
+    match PeerIdentity::from_certificate(end_entity) {
+        Ok(found) if found.cluster != cluster => Err(PeerCertificateError::ForeignCluster(found).into()),
         _ => Ok(()),
     }
 }
 
 /// Rejects a TLS 1.2 signature, because only TLS 1.3 is supported.
-fn no_tls12() -> Result<HandshakeSignatureValid, Error> {
+fn reject_tls12() -> Result<HandshakeSignatureValid, Error> {
     Err(Error::PeerIncompatible(PeerIncompatible::Tls12NotOffered))
 }
 
 /// Verifies that a server is one specific member.
 #[derive(Debug)]
-pub(super) struct MemberServer {
+pub(super) struct MemberServerVerifier {
     roots: Arc<RootCertStore>,
     algorithms: WebPkiSupportedAlgorithms,
     expected: PeerIdentity,
 }
 
-impl MemberServer {
+impl MemberServerVerifier {
     pub(super) fn new(roots: &Arc<RootCertStore>, provider: &CryptoProvider, expected: PeerIdentity) -> Self {
         Self { roots: Arc::clone(roots), algorithms: provider.signature_verification_algorithms, expected }
     }
 }
 
-impl ServerCertVerifier for MemberServer {
+impl ServerCertVerifier for MemberServerVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -128,16 +128,16 @@ impl ServerCertVerifier for MemberServer {
         _: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        bounded(intermediates)?;
-        not_foreign(end_entity, self.expected.cluster)?;
+        check_chain_length(intermediates)?;
+        check_same_cluster(end_entity, self.expected.cluster)?;
         let parsed = ParsedCertificate::try_from(end_entity)?;
         let algorithms = self.algorithms.all;
         verify_server_cert_signed_by_trust_anchor(&parsed, &self.roots, intermediates, now, algorithms)?;
-        let found = name(end_entity)?;
+        let found = read_peer_identity(end_entity)?;
         if found == self.expected {
             Ok(ServerCertVerified::assertion())
         } else {
-            Err(PeerRefused::WrongNode { expected: self.expected, found }.into())
+            Err(PeerCertificateError::WrongNode { expected: self.expected, found }.into())
         }
     }
 
@@ -147,16 +147,16 @@ impl ServerCertVerifier for MemberServer {
         _: &CertificateDer<'_>,
         _: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        no_tls12()
+        reject_tls12()
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
         certificate: &CertificateDer<'_>,
-        signed: &DigitallySignedStruct,
+        signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signed, &self.algorithms)
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -166,18 +166,18 @@ impl ServerCertVerifier for MemberServer {
 
 /// Verifies that a server's CA has the key that a join token pins. Any member is accepted.
 #[derive(Debug)]
-pub(super) struct PinnedServer {
+pub(super) struct PinnedServerVerifier {
     algorithms: WebPkiSupportedAlgorithms,
     pin: CaPin,
 }
 
-impl PinnedServer {
+impl PinnedServerVerifier {
     pub(super) fn new(provider: &CryptoProvider, pin: CaPin) -> Self {
         Self { algorithms: provider.signature_verification_algorithms, pin }
     }
 }
 
-impl ServerCertVerifier for PinnedServer {
+impl ServerCertVerifier for PinnedServerVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -186,14 +186,14 @@ impl ServerCertVerifier for PinnedServer {
         _: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        bounded(intermediates)?;
-        let pinned = intermediates.iter().find(|certificate| CaPin::of(certificate) == Some(self.pin));
-        let authority = pinned.ok_or(PeerRefused::PinMismatch)?;
+        check_chain_length(intermediates)?;
+        let pinned = intermediates.iter().find(|certificate| CaPin::from_certificate(certificate) == Some(self.pin));
+        let ca_certificate = pinned.ok_or(PeerCertificateError::PinMismatch)?;
         let mut roots = RootCertStore::empty();
-        roots.add(authority.clone().into_owned())?;
+        roots.add(ca_certificate.clone().into_owned())?;
         let parsed = ParsedCertificate::try_from(end_entity)?;
         verify_server_cert_signed_by_trust_anchor(&parsed, &roots, &[], now, self.algorithms.all)?;
-        name(end_entity)?;
+        read_peer_identity(end_entity)?;
         Ok(ServerCertVerified::assertion())
     }
 
@@ -203,16 +203,16 @@ impl ServerCertVerifier for PinnedServer {
         _: &CertificateDer<'_>,
         _: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        no_tls12()
+        reject_tls12()
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
         certificate: &CertificateDer<'_>,
-        signed: &DigitallySignedStruct,
+        signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signed, &self.algorithms)
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
@@ -222,27 +222,27 @@ impl ServerCertVerifier for PinnedServer {
 
 /// Verifies that a client is a node of this cluster, or presents no certificate.
 #[derive(Debug)]
-pub(super) struct MemberClient {
-    chain: Arc<dyn ClientCertVerifier>,
+pub(super) struct MemberClientVerifier {
+    chain_verifier: Arc<dyn ClientCertVerifier>,
     cluster: ClusterId,
 }
 
-impl MemberClient {
+impl MemberClientVerifier {
     pub(super) fn new(
         roots: &Arc<RootCertStore>,
         provider: &Arc<CryptoProvider>,
         cluster: ClusterId,
     ) -> Result<Self, Error> {
-        let chain = WebPkiClientVerifier::builder_with_provider(Arc::clone(roots), Arc::clone(provider))
+        let chain_verifier = WebPkiClientVerifier::builder_with_provider(Arc::clone(roots), Arc::clone(provider))
             .allow_unauthenticated()
             .clear_root_hint_subjects()
             .build()
             .map_err(|error| Error::General(error.to_string()))?;
-        Ok(Self { chain, cluster })
+        Ok(Self { chain_verifier, cluster })
     }
 }
 
-impl ClientCertVerifier for MemberClient {
+impl ClientCertVerifier for MemberClientVerifier {
     fn client_auth_mandatory(&self) -> bool {
         false
     }
@@ -257,11 +257,11 @@ impl ClientCertVerifier for MemberClient {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        bounded(intermediates)?;
-        not_foreign(end_entity, self.cluster)?;
-        let verified = self.chain.verify_client_cert(end_entity, intermediates, now)?;
-        let found = name(end_entity)?;
-        if found.cluster == self.cluster { Ok(verified) } else { Err(PeerRefused::ForeignCluster(found).into()) }
+        check_chain_length(intermediates)?;
+        check_same_cluster(end_entity, self.cluster)?;
+        let verified = self.chain_verifier.verify_client_cert(end_entity, intermediates, now)?;
+        let found = read_peer_identity(end_entity)?;
+        if found.cluster == self.cluster { Ok(verified) } else { Err(PeerCertificateError::ForeignCluster(found).into()) }
     }
 
     fn verify_tls12_signature(
@@ -270,19 +270,19 @@ impl ClientCertVerifier for MemberClient {
         _: &CertificateDer<'_>,
         _: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        no_tls12()
+        reject_tls12()
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
         certificate: &CertificateDer<'_>,
-        signed: &DigitallySignedStruct,
+        signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.chain.verify_tls13_signature(message, certificate, signed)
+        self.chain_verifier.verify_tls13_signature(message, certificate, signature)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.chain.supported_verify_schemes()
+        self.chain_verifier.supported_verify_schemes()
     }
 }

@@ -22,7 +22,7 @@ pub(crate) fn split(mut der: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
 }
 
 /// Returns the URIs among the subject alternative names.
-pub(super) fn uris(certificate: &CertificateDer<'_>) -> Option<Vec<String>> {
+pub(super) fn san_uris(certificate: &CertificateDer<'_>) -> Option<Vec<String>> {
     let parsed = parse(certificate)?;
     let names = parsed.subject_alternative_name().ok()??;
     let uri = |name: &GeneralName<'_>| match name {

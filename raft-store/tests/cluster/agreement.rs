@@ -5,53 +5,53 @@ use std::fs;
 use std::io::{Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::Path;
 
-use raft_store_core::agreement::{Agreement, Standing, standing};
+use raft_store_core::agreement::{AgreementOutcome, ReplicaVerdict, evaluate_replica};
 use raft_store_core::cluster::ClusterControl;
-use raft_store_core::{Freshness, Key, NodeId, Request, Revision, Table, TxDecision, layout};
+use raft_store_core::{Freshness, Key, NodeId, StoreRequest, Revision, Table, TxDecision, layout};
 use rocksdb::{BottommostLevelCompaction, CompactOptions, DBWithThreadMode, MultiThreaded, Options};
 
-use crate::world::{Member, Things, get, insert, leader_of, thing, three, until};
+use crate::fixture::{TestMember, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
 
 type Db = DBWithThreadMode<MultiThreaded>;
-const STATE: &str = "data.1";
+const STATE_FAMILY: &str = "data.1";
 
 /// Opens the database of a stopped member.
-fn open(folder: &Path) -> Db {
-    let (options, path) = (Options::default(), folder.join("db"));
+fn open_db(dir: &Path) -> Db {
+    let (options, path) = (Options::default(), dir.join("db"));
     let names = Db::list_cf(&options, &path).unwrap();
     Db::open_cf(&options, &path, names).unwrap()
 }
 
 /// Changes one stored record of a stopped member.
-fn alter(member: &Member, id: u64, by: u8) {
-    let db = open(&member.options.data_dir);
-    let state = db.cf_handle(STATE).unwrap();
-    let key = layout::row_key(Things::ID, &id.to_bytes());
+fn alter_record(member: &TestMember, id: u64, mask: u8) {
+    let db = open_db(&member.options.data_dir);
+    let state = db.cf_handle(STATE_FAMILY).unwrap();
+    let key = layout::row_key(Items::ID, &id.to_bytes());
     let mut value = db.get_cf(&state, &key).unwrap().unwrap();
     // Changes a byte within the name, so that the record still decodes.
     let at = value.windows(6).position(|part| part == b"thing-").unwrap();
-    value[at] ^= by;
+    value[at] ^= mask;
     db.put_cf(&state, &key, &value).unwrap();
 }
 
 /// Overwrites a block in the middle of a stopped member's state. The state is first compacted into one file at the
 /// bottom level: RocksDB would compact any other file soon after startup, hit the corruption, and stop the node before
 /// the replicas are compared.
-fn damage(member: &Member) {
-    let folder = member.options.data_dir.join("db");
+fn corrupt_block(member: &TestMember) {
+    let dir = member.options.data_dir.join("db");
     let file = {
-        let db = open(&member.options.data_dir);
-        let state = db.cf_handle(STATE).unwrap();
+        let db = open_db(&member.options.data_dir);
+        let state = db.cf_handle(STATE_FAMILY).unwrap();
         db.flush_cf(&state).unwrap();
         let mut rewrite = CompactOptions::default();
         rewrite.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
         db.compact_range_cf_opt(&state, None::<&[u8]>, None::<&[u8]>, &rewrite);
         let mut files = db.live_files().unwrap();
-        files.retain(|file| file.column_family_name == STATE);
+        files.retain(|file| file.column_family_name == STATE_FAMILY);
         assert_eq!(files.len(), 1);
         files.remove(0)
     };
-    let path = folder.join(file.name.trim_start_matches('/'));
+    let path = dir.join(file.name.trim_start_matches('/'));
     let mut bytes = [0; 64];
     let mut opened = fs::OpenOptions::new().read(true).write(true).open(path).unwrap();
     let at = SeekFrom::Start(file.size as u64 / 3);
@@ -63,7 +63,7 @@ fn damage(member: &Member) {
 }
 
 /// Waits until every replica has the item locally, because Raft's metrics may lag behind the writes.
-async fn all_have(members: &[Member], id: u64) {
+async fn wait_until_all_have(members: &[TestMember], id: u64) {
     for member in members {
         while get(&member.store(), Freshness::Local, id).await.unwrap().is_none() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
@@ -71,201 +71,201 @@ async fn all_have(members: &[Member], id: u64) {
     }
 }
 
-async fn filled() -> Vec<Member> {
-    let members = three(|_| {}).await;
+async fn start_populated_cluster() -> Vec<TestMember> {
+    let members = start_cluster(|_| {}).await;
     for id in 1..=3 {
-        assert!(insert(&members[0].store(), id, thing(id)).await.unwrap());
+        assert!(insert(&members[0].store(), id, new_item(id)).await.unwrap());
     }
-    all_have(&members, 3).await;
+    wait_until_all_have(&members, 3).await;
     members
 }
 
-fn control(member: &Member) -> std::sync::Arc<dyn ClusterControl> {
+fn control(member: &TestMember) -> std::sync::Arc<dyn ClusterControl> {
     member.node().control()
 }
 
-async fn verify(members: &[Member]) -> Revision {
-    until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
+async fn start_verification(members: &[TestMember]) -> Revision {
+    wait_until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
     // If an earlier round is still pending, this joins it. Either way the result is the newest round.
-    control(&members[leader_of(members).await]).verify(&Request::new("test")).await.unwrap()
+    control(&members[wait_for_leader(members).await]).verify(&StoreRequest::new("test")).await.unwrap()
 }
 
-fn agreement(member: &Member, at: Revision) -> Option<Agreement> {
-    control(member).agreement().round.filter(|round| round.index == at.0).map(|round| round.agreement)
+fn agreement_at(member: &TestMember, at: Revision) -> Option<AgreementOutcome> {
+    control(member).agreement().round.filter(|round| round.index == at.0).map(|round| round.outcome)
 }
 
-async fn everybody_sees(members: &[Member], at: Revision, wanted: Agreement) {
-    until(wanted.name(), || members.iter().all(|member| agreement(member, at) == Some(wanted))).await;
+async fn wait_until_all_report(members: &[TestMember], at: Revision, expected: AgreementOutcome) {
+    wait_until(expected.name(), || members.iter().all(|member| agreement_at(member, at) == Some(expected))).await;
 }
 
-fn has_left(member: &Member) -> bool {
+fn is_quarantined(member: &TestMember) -> bool {
     member.node().health().quarantined.is_some()
 }
 
-async fn lead(members: &[Member], wanted: usize) {
-    let to = control(&members[wanted]).status().node;
-    until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
+async fn make_leader(members: &[TestMember], expected: usize) {
+    let to = control(&members[expected]).status().node;
+    wait_until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
     for _ in 0..20 {
-        if control(&members[leader_of(members).await]).transfer(&Request::new("test"), Some(to)).await.is_ok() {
+        if control(&members[wait_for_leader(members).await]).transfer_leadership(&StoreRequest::new("test"), Some(to)).await.is_ok() {
             break;
         }
         tokio::time::sleep(std::time::Duration::from_millis(200)).await;
     }
-    until("it leads", || control(&members[wanted]).status().state == "leader").await;
+    wait_until("it leads", || control(&members[expected]).status().state == "leader").await;
 }
 
-async fn stop(mut members: Vec<Member>) {
+async fn stop_all(mut members: Vec<TestMember>) {
     for member in &mut members {
         member.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn equal_replicas_agree_while_writes_go_on() {
-    let members = filled().await;
+async fn equal_replicas_agree_during_writes() {
+    let members = start_populated_cluster().await;
     let store = members[1].store();
     let writes = tokio::spawn(async move {
         for id in 100..400 {
-            insert(&store, id, thing(id)).await.unwrap();
+            insert(&store, id, new_item(id)).await.unwrap();
         }
     });
-    let at = verify(&members).await;
-    everybody_sees(&members, at, Agreement::Agreed).await;
+    let at = start_verification(&members).await;
+    wait_until_all_report(&members, at, AgreementOutcome::Agreed).await;
     writes.await.unwrap();
     let seen = control(&members[2]).agreement();
     assert_eq!(seen.verified.0, at.0);
-    assert!(members.iter().all(|member| !has_left(member)));
-    stop(members).await;
+    assert!(members.iter().all(|member| !is_quarantined(member)));
+    stop_all(members).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replica_that_was_altered_is_found_and_stays_out_after_a_restart() {
-    let mut members = filled().await;
-    let odd = (leader_of(&members).await + 1) % 3;
-    members[odd].stop().await;
-    alter(&members[odd], 2, 1);
-    members[odd].start().await;
-    let at = verify(&members).await;
-    everybody_sees(&members, at, Agreement::Minority).await;
-    let node = control(&members[odd]).status().node;
-    let round = control(&members[leader_of(&members).await]).agreement().round.unwrap();
-    for asked in &round.asked {
-        let expected = if asked.node == node { Standing::Differs } else { Standing::Agrees };
-        assert_eq!(standing(asked, &round.asked), expected, "{:?}", asked.node);
+async fn altered_replica_is_quarantined_even_after_a_restart() {
+    let mut members = start_populated_cluster().await;
+    let altered = (wait_for_leader(&members).await + 1) % 3;
+    members[altered].stop().await;
+    alter_record(&members[altered], 2, 1);
+    members[altered].start().await;
+    let at = start_verification(&members).await;
+    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
+    let node = control(&members[altered]).status().node;
+    let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
+    for asked in &round.participants {
+        let expected = if asked.node == node { ReplicaVerdict::Differs } else { ReplicaVerdict::Agrees };
+        assert_eq!(evaluate_replica(asked, &round.participants), expected, "{:?}", asked.node);
     }
-    until("it leaves", || has_left(&members[odd])).await;
-    assert!(get(&members[odd].store(), Freshness::Local, 2).await.is_err(), "what it has is wrong: it says nothing");
-    for (at, member) in members.iter().enumerate().filter(|(at, _)| *at != odd) {
-        assert!(!has_left(member));
-        assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(thing(2)), "{at}");
+    wait_until("it leaves", || is_quarantined(&members[altered])).await;
+    assert!(get(&members[altered].store(), Freshness::Local, 2).await.is_err(), "what it has is wrong: it says nothing");
+    for (at, member) in members.iter().enumerate().filter(|(at, _)| *at != altered) {
+        assert!(!is_quarantined(member));
+        assert_eq!(get(&member.store(), Freshness::Linearizable, 2).await.unwrap(), Some(new_item(2)), "{at}");
     }
-    members[odd].stop().await;
-    members[odd].start().await;
-    assert!(has_left(&members[odd]), "a restart changes nothing");
+    members[altered].stop().await;
+    members[altered].start().await;
+    assert!(is_quarantined(&members[altered]), "a restart changes nothing");
     // Its log is intact, so it still votes: with one other member it forms a quorum.
-    let leader = leader_of(&members).await;
-    let other = (0..3).find(|at| *at != odd && *at != leader).unwrap();
+    let leader = wait_for_leader(&members).await;
+    let other = (0..3).find(|at| *at != altered && *at != leader).unwrap();
     members[other].stop().await;
-    let leader = leader_of(&members).await;
-    assert!(insert(&members[leader].store(), 9, thing(9)).await.unwrap());
-    stop(members).await;
+    let leader = wait_for_leader(&members).await;
+    assert!(insert(&members[leader].store(), 9, new_item(9)).await.unwrap());
+    stop_all(members).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_was_altered_hands_over_before_it_leaves() {
-    let mut members = filled().await;
-    let odd = (leader_of(&members).await + 1) % 3;
-    members[odd].stop().await;
-    alter(&members[odd], 1, 1);
-    members[odd].start().await;
-    lead(&members, odd).await;
-    let at = verify(&members).await;
-    everybody_sees(&members, at, Agreement::Minority).await;
-    until("it leaves", || has_left(&members[odd])).await;
-    assert_ne!(control(&members[odd]).status().state, "leader", "somebody else leads by then");
-    until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
-    assert_ne!(leader_of(&members).await, odd);
-    assert!(insert(&members[(odd + 1) % 3].store(), 9, thing(9)).await.unwrap());
-    stop(members).await;
+async fn altered_leader_transfers_leadership_before_quarantine() {
+    let mut members = start_populated_cluster().await;
+    let altered = (wait_for_leader(&members).await + 1) % 3;
+    members[altered].stop().await;
+    alter_record(&members[altered], 1, 1);
+    members[altered].start().await;
+    make_leader(&members, altered).await;
+    let at = start_verification(&members).await;
+    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
+    wait_until("it leaves", || is_quarantined(&members[altered])).await;
+    assert_ne!(control(&members[altered]).status().state, "leader", "somebody else leads by then");
+    wait_until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
+    assert_ne!(wait_for_leader(&members).await, altered);
+    assert!(insert(&members[(altered + 1) % 3].store(), 9, new_item(9)).await.unwrap());
+    stop_all(members).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn when_all_differ_all_alarm_and_none_leaves() {
-    let mut members = filled().await;
-    let leader = leader_of(&members).await;
-    for (by, odd) in [(1, (leader + 1) % 3), (2, (leader + 2) % 3)] {
-        members[odd].stop().await;
-        alter(&members[odd], 3, by);
-        members[odd].start().await;
-        until("it is back", || control(&members[odd]).status().leader.is_some()).await;
+async fn when_all_replicas_differ_all_alarm_and_none_is_quarantined() {
+    let mut members = start_populated_cluster().await;
+    let leader = wait_for_leader(&members).await;
+    for (mask, altered) in [(1, (leader + 1) % 3), (2, (leader + 2) % 3)] {
+        members[altered].stop().await;
+        alter_record(&members[altered], 3, mask);
+        members[altered].start().await;
+        wait_until("it is back", || control(&members[altered]).status().leader.is_some()).await;
     }
-    let at = verify(&members).await;
-    everybody_sees(&members, at, Agreement::NoMajority).await;
-    until("all alarm", || members.iter().all(alarms)).await;
-    assert!(members.iter().all(|member| !has_left(member)));
+    let at = start_verification(&members).await;
+    wait_until_all_report(&members, at, AgreementOutcome::NoMajority).await;
+    wait_until("all alarm", || members.iter().all(has_mismatch_alarm)).await;
+    assert!(members.iter().all(|member| !is_quarantined(member)));
     for member in &members {
         assert!(get(&member.store(), Freshness::Linearizable, 1).await.unwrap().is_some(), "all serve on");
     }
-    stop(members).await;
+    stop_all(members).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_to_which_the_question_came_in_a_snapshot_is_compared_all_the_same() {
-    let mut members = three(|options| {
+async fn node_that_receives_the_round_in_a_snapshot_is_still_compared() {
+    let mut members = start_cluster(|options| {
         options.compaction.snapshot_bytes = 16 * 1024;
         options.compaction.keep_bytes = 1024;
     })
     .await;
-    let away = (leader_of(&members).await + 1) % 3;
-    members[away].stop().await;
-    let leader = leader_of(&members).await;
-    let at = control(&members[leader]).verify(&Request::new("test")).await.unwrap();
+    let offline = (wait_for_leader(&members).await + 1) % 3;
+    members[offline].stop().await;
+    let leader = wait_for_leader(&members).await;
+    let at = control(&members[leader]).verify(&StoreRequest::new("test")).await.unwrap();
     let mut id = 1;
     while control(&members[leader]).status().purged <= at.0 {
-        assert!(insert(&members[leader].store(), id, thing(id)).await.unwrap());
+        assert!(insert(&members[leader].store(), id, new_item(id)).await.unwrap());
         id += 1;
     }
-    members[away].start().await;
-    let all_agree = |member: &Member| {
+    members[offline].start().await;
+    let all_agree = |member: &TestMember| {
         let round = control(member).agreement().round;
-        round.is_some_and(|round| round.index > at.0 && round.agreement == Agreement::Agreed)
+        round.is_some_and(|round| round.index > at.0 && round.outcome == AgreementOutcome::Agreed)
     };
-    until("all are compared", || members.iter().all(all_agree)).await;
-    stop(members).await;
+    wait_until("all are compared", || members.iter().all(all_agree)).await;
+    stop_all(members).await;
 }
 
-fn alarms(member: &Member) -> bool {
+fn has_mismatch_alarm(member: &TestMember) -> bool {
     let families = member.node().collectors().iter().flat_map(|part| part.collect()).collect::<Vec<_>>();
     let found = families.iter().find(|family| family.name() == "woad_state_hash_mismatch").unwrap();
     found.get_metric()[0].get_gauge().get_value() > 0.5
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_damaged_block_is_found_by_reading_it_and_its_node_leaves() {
-    let mut members = filled().await;
+async fn corrupt_block_is_detected_and_its_node_leaves_service() {
+    let mut members = start_populated_cluster().await;
     for step in 0..20 {
-        let (store, request) = (members[0].store(), Request::new("test"));
+        let (store, request) = (members[0].store(), StoreRequest::new("test"));
         let stored = store.transact(&request, |tx| {
             for id in 0..100 {
                 let id = 1_000 + 100 * step + id;
-                let _ = tx.put::<Things>(id, thing(id))?;
+                let _ = tx.put::<Items>(id, new_item(id))?;
             }
             Ok(TxDecision::Commit(()))
         });
         stored.await.unwrap();
     }
-    let bad = (leader_of(&members).await + 1) % 3;
-    all_have(&members, 2_999).await;
+    let bad = (wait_for_leader(&members).await + 1) % 3;
+    wait_until_all_have(&members, 2_999).await;
     members[bad].stop().await;
-    damage(&members[bad]);
+    corrupt_block(&members[bad]);
     members[bad].start().await;
-    let at = verify(&members).await;
-    everybody_sees(&members, at, Agreement::Minority).await;
+    let at = start_verification(&members).await;
+    wait_until_all_report(&members, at, AgreementOutcome::Minority).await;
     let node: NodeId = control(&members[bad]).status().node;
-    let round = control(&members[leader_of(&members).await]).agreement().round.unwrap();
-    let asked = round.asked.iter().find(|asked| asked.node == node).unwrap();
-    assert_eq!(standing(asked, &round.asked), Standing::Damaged, "{asked:?}");
-    until("it leaves", || has_left(&members[bad])).await;
-    assert!(members.iter().enumerate().all(|(other, member)| other == bad || !has_left(member)));
-    stop(members).await;
+    let round = control(&members[wait_for_leader(&members).await]).agreement().round.unwrap();
+    let asked = round.participants.iter().find(|asked| asked.node == node).unwrap();
+    assert_eq!(evaluate_replica(asked, &round.participants), ReplicaVerdict::Damaged, "{asked:?}");
+    wait_until("it leaves", || is_quarantined(&members[bad])).await;
+    assert!(members.iter().enumerate().all(|(other, member)| other == bad || !is_quarantined(member)));
+    stop_all(members).await;
 }

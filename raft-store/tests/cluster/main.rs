@@ -11,12 +11,12 @@
 )]
 
 mod agreement;
-mod avalanche;
+mod mass_expiry;
 mod backup;
 mod certificates;
-mod distance;
+mod slow_links;
 mod members;
-mod moving;
+mod address_change;
 mod peers;
 #[path = "../../../tests/src/ports.rs"]
 mod ports;
@@ -26,6 +26,6 @@ mod removal;
 mod rotation;
 mod serialisable;
 mod snapshots;
-mod stopping;
+mod shutdown;
 mod upgrade;
-mod world;
+mod fixture;

@@ -2,18 +2,18 @@
 
 use std::time::{Duration, Instant};
 
-use crate::world::{Thing, Things, another, first, get, insert, leader_of, thing, three, until};
-use raft_store_core::{Freshness, Read, Request, StoreError, TxDecision};
+use crate::fixture::{Item, Items, join_member, init_member, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
+use raft_store_core::{Freshness, Read, StoreRequest, StoreError, TxDecision};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_at_any_member_is_read_at_every_other() {
-    let mut members = three(|_| {}).await;
+    let mut members = start_cluster(|_| {}).await;
     for (at, writer) in members.iter().enumerate() {
         let id = 100 + at as u64;
-        assert!(insert(&writer.store(), id, thing(id)).await.unwrap());
+        assert!(insert(&writer.store(), id, new_item(id)).await.unwrap());
         for reader in &members {
             let found = get(&reader.store(), Freshness::Linearizable, id).await.unwrap();
-            assert_eq!(found, Some(thing(id)));
+            assert_eq!(found, Some(new_item(id)));
         }
     }
     for member in &mut members {
@@ -23,26 +23,26 @@ async fn a_write_at_any_member_is_read_at_every_other() {
 
 /// A member's views show a write shortly before the member publishes it as applied.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_alone_reads_again_what_it_has_read() {
-    let mut member = first(|_| {}).await;
+async fn single_member_can_reread_a_revision_that_it_has_read() {
+    let mut member = init_member(|_| {}).await;
     let store = member.store();
     let writes = tokio::spawn(async move {
-        let request = Request::new("test");
+        let request = StoreRequest::new("test");
         for id in 0..120 {
             let write = store.transact(&request, |tx| {
                 for id in id * 100..id * 100 + 100 {
-                    tx.put::<Things>(id, thing(id))?.unwrap();
+                    tx.put::<Items>(id, new_item(id))?.unwrap();
                 }
                 Ok(TxDecision::Commit(()))
             });
             write.await.unwrap();
         }
     });
-    let (store, request) = (member.store(), Request::new("test"));
+    let (store, request) = (member.store(), StoreRequest::new("test"));
     while !writes.is_finished() {
-        let seen = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().answer;
+        let seen = store.view(&request, Freshness::Linearizable, |view| Ok(view.revision())).await.unwrap().value;
         let again = store.view(&request, Freshness::AtLeast(seen), |view| Ok(view.revision())).await;
-        assert!(again.unwrap().answer >= seen);
+        assert!(again.unwrap().value >= seen);
     }
     writes.await.unwrap();
     member.stop().await;
@@ -50,8 +50,8 @@ async fn a_member_alone_reads_again_what_it_has_read() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn concurrent_increments_at_three_members_are_all_counted() {
-    let mut members = three(|_| {}).await;
-    assert!(insert(&members[0].store(), 1, thing(1)).await.unwrap());
+    let mut members = start_cluster(|_| {}).await;
+    assert!(insert(&members[0].store(), 1, new_item(1)).await.unwrap());
     let tasks: Vec<_> = members
         .iter()
         .map(|member| {
@@ -60,20 +60,20 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
                 let mut done = 0;
                 while done < 20 {
                     let result = store
-                        .transact(&Request::new("test"), |tx| {
+                        .transact(&StoreRequest::new("test"), |tx| {
                             // The local view may not have the record yet. The store then runs this closure again before
                             // it responds.
-                            let Some(mut row) = tx.get::<Things>(&1)?.map(|stored| stored.row) else {
+                            let Some(mut row) = tx.get::<Items>(&1)?.map(|stored| stored.row) else {
                                 return Ok(TxDecision::NoWrite(false));
                             };
                             row.count += 1;
-                            let _ = tx.put::<Things>(1, row)?;
+                            let _ = tx.put::<Items>(1, row)?;
                             Ok(TxDecision::Commit(true))
                         })
                         .await;
                     match result {
                         Ok(committed) => {
-                            assert!(committed.answer, "a linearizable answer misses what was acknowledged");
+                            assert!(committed.value, "a linearizable answer misses what was acknowledged");
                             done += 1;
                         }
                         Err(StoreError::Contended) => {}
@@ -96,15 +96,15 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_name_created_at_three_members_at_once_is_held_once() {
-    let mut members = three(|_| {}).await;
+async fn name_created_concurrently_at_three_members_stays_unique() {
+    let mut members = start_cluster(|_| {}).await;
     for round in 0..10_u64 {
         let tasks: Vec<_> = members
             .iter()
             .enumerate()
             .map(|(at, member)| {
                 let store = member.store();
-                let mut row = thing(round);
+                let mut row = new_item(round);
                 row.name = format!("round-{round}");
                 tokio::spawn(async move { insert(&store, 1000 + round * 10 + at as u64, row).await.unwrap() })
             })
@@ -121,25 +121,25 @@ async fn a_name_created_at_three_members_at_once_is_held_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leadership_moves_fast_and_a_stopped_leader_is_replaced() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
+async fn leadership_transfer_is_fast_and_a_stopped_leader_is_replaced() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
     let control = members[leader].node.as_ref().unwrap().control();
     let start = Instant::now();
-    let to = control.transfer(&Request::new("test"), None).await.unwrap();
+    let to = control.transfer_leadership(&StoreRequest::new("test"), None).await.unwrap();
     eprintln!("transfer took {:?}", start.elapsed());
-    until("the new leader leads", || {
+    wait_until("the new leader leads", || {
         members.iter().all(|member| member.node.as_ref().unwrap().control().status().leader == Some(to))
     })
     .await;
-    assert!(insert(&members[leader].store(), 7, thing(7)).await.unwrap());
+    assert!(insert(&members[leader].store(), 7, new_item(7)).await.unwrap());
 
-    let leader = leader_of(&members).await;
+    let leader = wait_for_leader(&members).await;
     members[leader].stop().await;
     let survivor = (leader + 1) % 3;
     let start = Instant::now();
     let store = members[survivor].store();
-    while insert(&store, 8, thing(8)).await.is_err() {}
+    while insert(&store, 8, new_item(8)).await.is_err() {}
     eprintln!("writes resumed after {:?}", start.elapsed());
     members[leader].start().await;
     let store = members[leader].store();
@@ -151,35 +151,35 @@ async fn leadership_moves_fast_and_a_stopped_leader_is_replaced() {
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert_eq!(found, Some(thing(8)));
+    assert_eq!(found, Some(new_item(8)));
     for member in &mut members {
         member.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_does_not_know_a_table_hands_over_to_a_member_that_does() {
-    let without_the_table = |options: &mut raft_store::Options| {
+async fn leader_that_does_not_know_a_table_transfers_leadership_to_a_member_that_does() {
+    let without_the_table = |options: &mut raft_store::NodeOptions| {
         options.tables.clear();
         "older".clone_into(&mut options.version);
     };
-    let mut old = first(without_the_table).await;
-    let mut new = another(&old, |_| {}).await;
-    until("both vote", || new.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
+    let mut old = init_member(without_the_table).await;
+    let mut new = join_member(&old, |_| {}).await;
+    wait_until("both vote", || new.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
         .await;
     assert_eq!(old.node().control().status().state, "leader");
     // The write is rejected while the old version is the leader, and is retried until it reaches the new leader.
-    while insert(&new.store(), 1, thing(1)).await.is_err() {}
+    while insert(&new.store(), 1, new_item(1)).await.is_err() {}
     assert_eq!(new.node().control().status().state, "leader");
-    assert_eq!(get(&new.store(), Freshness::Linearizable, 1).await.unwrap(), Some(thing(1)));
+    assert_eq!(get(&new.store(), Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     new.stop().await;
     old.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_quorum_linearizable_reads_fail_soon_and_issuing_ones_live_on_the_grace() {
-    let mut members = three(|_| {}).await;
-    assert!(insert(&members[0].store(), 1, thing(1)).await.unwrap());
+async fn without_a_quorum_linearizable_reads_fail_fast_and_issuing_reads_use_the_grace_period() {
+    let mut members = start_cluster(|_| {}).await;
+    assert!(insert(&members[0].store(), 1, new_item(1)).await.unwrap());
     let store = members[0].store();
     assert!(get(&store, Freshness::Linearizable, 1).await.unwrap().is_some());
     members[1].stop().await;
@@ -187,68 +187,68 @@ async fn without_a_quorum_linearizable_reads_fail_soon_and_issuing_ones_live_on_
     tokio::time::sleep(Duration::from_secs(1)).await;
 
     let start = Instant::now();
-    let refused = get(&store, Freshness::Linearizable, 1).await;
-    assert!(matches!(refused, Err(StoreError::NotDone { .. })), "{refused:?}");
+    let error = get(&store, Freshness::Linearizable, 1).await;
+    assert!(matches!(error, Err(StoreError::Unavailable { .. })), "{error:?}");
     assert!(start.elapsed() < Duration::from_secs(2));
     let grace = |seconds| Freshness::Issuing { grace: Duration::from_secs(seconds) };
     assert!(get(&store, grace(600), 1).await.unwrap().is_some());
-    assert!(matches!(get(&store, grace(0), 1).await, Err(StoreError::NotDone { .. })));
+    assert!(matches!(get(&store, grace(0), 1).await, Err(StoreError::Unavailable { .. })));
     assert!(get(&store, Freshness::Local, 1).await.unwrap().is_some());
     members[0].stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_learner_that_joins_after_the_log_was_compacted_reads_the_same() {
-    let small = |options: &mut raft_store::Options| {
+async fn learner_that_joins_after_log_compaction_reads_the_same_data() {
+    let small = |options: &mut raft_store::NodeOptions| {
         options.compaction.snapshot_bytes = 16 * 1024;
         options.compaction.keep_bytes = 1024;
     };
-    let mut one = first(small).await;
-    let purged = |member: &crate::world::Member| member.node.as_ref().unwrap().control().status().purged;
+    let mut one = init_member(small).await;
+    let purged = |member: &crate::fixture::TestMember| member.node.as_ref().unwrap().control().status().purged;
     let mut written = 0;
     // The newest log entries are retained for followers, so it takes more writes until these are purged.
     while written < 400 || purged(&one) < 100 {
-        assert!(insert(&one.store(), written, thing(written)).await.unwrap());
+        assert!(insert(&one.store(), written, new_item(written)).await.unwrap());
         written += 1;
     }
-    let mut two = another(&one, small).await;
-    until("the second votes", || {
+    let mut two = join_member(&one, small).await;
+    wait_until("the second votes", || {
         let status = two.node.as_ref().unwrap().control().status();
         status.members.iter().filter(|member| member.voter).count() == 2
     })
     .await;
     for id in written..written + 20 {
-        assert!(insert(&two.store(), id, thing(id)).await.unwrap());
+        assert!(insert(&two.store(), id, new_item(id)).await.unwrap());
     }
     for id in 0..written + 20 {
         let at_one = get(&one.store(), Freshness::Linearizable, id).await.unwrap();
         let at_two = get(&two.store(), Freshness::Linearizable, id).await.unwrap();
-        assert_eq!(at_one, Some(thing(id)));
+        assert_eq!(at_one, Some(new_item(id)));
         assert_eq!(at_one, at_two);
     }
     // The installed generation survives a restart.
     two.stop().await;
     two.start().await;
-    until("it answers again", || two.node.as_ref().unwrap().control().status().leader.is_some()).await;
+    wait_until("it answers again", || two.node.as_ref().unwrap().control().status().leader.is_some()).await;
     let found = get(&two.store(), Freshness::Local, 3).await.unwrap();
-    assert_eq!(found, Some(thing(3)));
+    assert_eq!(found, Some(new_item(3)));
     two.stop().await;
     one.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_member_is_refused_by_the_others() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
+async fn removed_member_is_rejected_by_the_others() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
     let gone = (leader + 1) % 3;
     let id = members[gone].node.as_ref().unwrap().control().status().node;
     let control = members[leader].node.as_ref().unwrap().control();
-    control.remove(&Request::new("test"), id, true).await.unwrap();
+    control.remove(&StoreRequest::new("test"), id, true).await.unwrap();
     assert_eq!(control.status().members.len(), 2);
-    let refused = insert(&members[gone].store(), 5, thing(5)).await;
-    assert!(refused.is_err(), "{refused:?}");
+    let error = insert(&members[gone].store(), 5, new_item(5)).await;
+    assert!(error.is_err(), "{error:?}");
     let other = (leader + 2) % 3;
-    assert!(insert(&members[other].store(), 6, thing(6)).await.unwrap());
+    assert!(insert(&members[other].store(), 6, new_item(6)).await.unwrap());
     assert!(get(&members[other].store(), Freshness::Linearizable, 5).await.unwrap().is_none());
     // The removed member learns of its removal, and stops serving reads from its grace period, however long that is.
     let grace = Freshness::Issuing { grace: Duration::from_secs(600) };
@@ -268,22 +268,22 @@ async fn a_removed_member_is_refused_by_the_others() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_expired_record_is_absent_and_then_swept() {
-    let mut one = first(|_| {}).await;
+    let mut one = init_member(|_| {}).await;
     let store = one.store();
-    let request = Request::new("test");
+    let request = StoreRequest::new("test");
     // On a busy machine the record may expire before the first read; then it is written again.
     let mut was_present = false;
     while !was_present {
         let written = store.transact(&request, |tx| {
             let expires_ms = tx.now().0 + 700;
-            let _ = tx.put::<Things>(1, Thing { expires_ms, ..thing(1) })?;
+            let _ = tx.put::<Items>(1, Item { expires_ms, ..new_item(1) })?;
             Ok(TxDecision::Commit(expires_ms))
         });
-        let expires_ms = written.await.unwrap().answer;
+        let expires_ms = written.await.unwrap().value;
         loop {
             let read =
-                store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Things>(&1)?)));
-            let (now, found) = read.await.unwrap().answer;
+                store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Items>(&1)?)));
+            let (now, found) = read.await.unwrap().value;
             assert_eq!(found.is_some(), now < expires_ms, "at {now}, expiring at {expires_ms}");
             if found.is_none() {
                 break;
@@ -294,12 +294,12 @@ async fn an_expired_record_is_absent_and_then_swept() {
     }
     for _ in 0..100 {
         let left = store
-            .view(&Request::new("test"), Freshness::Linearizable, |view| {
-                view.count(<Things as raft_store_core::Table>::ID)
+            .view(&StoreRequest::new("test"), Freshness::Linearizable, |view| {
+                view.count(<Items as raft_store_core::Table>::ID)
             })
             .await
             .unwrap()
-            .answer;
+            .value;
         if left == 0 {
             one.stop().await;
             return;
@@ -310,28 +310,28 @@ async fn an_expired_record_is_absent_and_then_swept() {
 }
 
 /// Longer than the timeout of a read.
-const SLOW_FLUSH: Duration = Duration::from_secs(3);
+const SLOW_SYNC: Duration = Duration::from_secs(3);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_linearizable_read_does_not_wait_for_the_flush_of_a_write() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
+async fn linearizable_read_does_not_wait_for_the_flush_of_a_write() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
     for follower in [(leader + 1) % 3, (leader + 2) % 3] {
         members[follower].stop().await;
-        members[follower].options.debug_fsync_delay = Some(SLOW_FLUSH);
+        members[follower].options.debug_fsync_delay = Some(SLOW_SYNC);
         members[follower].start().await;
     }
     let follower = members[(leader + 1) % 3].store();
-    until("the followers are back", || members.iter().all(|member| member.node().control().status().leader.is_some()))
+    wait_until("the followers are back", || members.iter().all(|member| member.node().control().status().leader.is_some()))
         .await;
     while get(&follower, Freshness::Linearizable, 1).await.is_err() {}
 
     let store = members[leader].store();
     let write = tokio::spawn(async move {
         // Syncs of earlier writes may come first.
-        let request = Request { within: SLOW_FLUSH * 6, ..Request::new("test") };
+        let request = StoreRequest { timeout: SLOW_SYNC * 6, ..StoreRequest::new("test") };
         let done = store.transact(&request, |tx| {
-            let _ = tx.put::<Things>(1, thing(1))?;
+            let _ = tx.put::<Items>(1, new_item(1))?;
             Ok(TxDecision::Commit(()))
         });
         done.await.map(drop)
@@ -345,7 +345,7 @@ async fn a_linearizable_read_does_not_wait_for_the_flush_of_a_write() {
     }
     write.await.unwrap().unwrap();
     assert!(meanwhile > 0, "no read was answered before the write was durable");
-    assert_eq!(get(&follower, Freshness::Linearizable, 1).await.unwrap(), Some(thing(1)));
+    assert_eq!(get(&follower, Freshness::Linearizable, 1).await.unwrap(), Some(new_item(1)));
     for member in &mut members {
         member.stop().await;
     }

@@ -11,7 +11,7 @@ use raft_store::proto::{
     TransferRequest, Vote, VoteRequest, log_record, snapshot_chunk,
 };
 use raft_store::trust::{NodeIdentity, PeerTls, WallClock};
-use raft_store_core::{Freshness, NodeId, Read, Request, Table, layout, wire};
+use raft_store_core::{Freshness, NodeId, Read, StoreRequest, Table, layout, wire};
 use rustls_pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -20,28 +20,28 @@ use tokio_stream::StreamExt as _;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint, Uri};
 
-use crate::world::{Member, Things, get, insert, leader_of, thing, three, until};
+use crate::fixture::{TestMember, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
 
 /// Connects to `to` with the certificate in the data directory of `from`.
-async fn speak(from: &Member, to: &Member) -> PeerClient<Channel> {
-    let folder = &from.options.data_dir;
-    let identity = NodeIdentity::load(&folder.join("peer")).unwrap().unwrap();
-    let ca = CertificateDer::from(std::fs::read(folder.join("ca.der")).unwrap());
-    speak_as(&identity, &ca, to).await.unwrap()
+async fn connect_peer(from: &TestMember, to: &TestMember) -> PeerClient<Channel> {
+    let dir = &from.options.data_dir;
+    let identity = NodeIdentity::load(&dir.join("peer")).unwrap().unwrap();
+    let ca = CertificateDer::from(std::fs::read(dir.join("ca.der")).unwrap());
+    connect_peer_as(&identity, &ca, to).await.unwrap()
 }
 
 /// Connects to `to` with the given identity, trusting the given CA.
-pub(crate) async fn speak_as(
+pub(crate) async fn connect_peer_as(
     identity: &NodeIdentity,
     ca: &CertificateDer<'static>,
-    to: &Member,
+    to: &TestMember,
 ) -> Result<PeerClient<Channel>, tonic::transport::Error> {
     let clock = WallClock::new(|| {
         let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
         u64::try_from(since.as_millis()).unwrap()
     });
     let tls = PeerTls::new(identity.name().cluster, std::slice::from_ref(ca), identity, clock).unwrap();
-    let config = tls.client(to.node().control().status().node).unwrap();
+    let config = tls.client_config(to.node().control().status().node).unwrap();
     let address = to.options.peer_listen;
     let connector = tower::service_fn(move |_: Uri| {
         let config = config.clone();
@@ -55,73 +55,73 @@ pub(crate) async fn speak_as(
     Ok(PeerClient::new(channel).max_encoding_message_size(64 * 1024 * 1024))
 }
 
-fn number(member: &Member) -> u64 {
+fn node_id(member: &TestMember) -> u64 {
     member.node().control().status().node.0
 }
 
-fn vote_of(node: u64) -> Vote {
+fn vote_for(node: u64) -> Vote {
     Vote { leader: Some(LeaderId { term: 1_000, node }), committed: false }
 }
 
-fn code<T: std::fmt::Debug>(answer: Result<T, tonic::Status>) -> Code {
-    answer.unwrap_err().code()
+fn error_code<T: std::fmt::Debug>(response: Result<T, tonic::Status>) -> Code {
+    response.unwrap_err().code()
 }
 
 /// Asserts that every member still accepts writes.
-async fn all_well(members: &[Member], id: u64) {
+async fn assert_all_accept_writes(members: &[TestMember], id: u64) {
     for (at, member) in members.iter().enumerate() {
         let id = id + at as u64;
-        assert!(insert(&member.store(), id, thing(id)).await.unwrap());
+        assert!(insert(&member.store(), id, new_item(id)).await.unwrap());
     }
 }
 
 /// Builds a wire entry that inserts a record, without using a store.
-fn entry(member: &Member, attempt: u8, id: u64) -> wire::Entry {
-    let key = layout::row_key(Things::ID, &id.to_be_bytes());
-    let fields = thing(id).encode_to_vec();
+fn insert_entry(member: &TestMember, attempt: u8, id: u64) -> wire::TxEntry {
+    let key = layout::row_key(Items::ID, &id.to_be_bytes());
+    let fields = new_item(id).encode_to_vec();
     let put = wire::mutation::Kind::Put(wire::Put { key: key.clone(), fields, expires_ms: 0 });
     let status = member.node().control().status();
-    wire::Entry {
+    wire::TxEntry {
         attempt: vec![attempt; 16],
         deadline_ms: status.clock.0 + 20_000,
         level: status.level,
         guards: vec![wire::Guard { kind: Some(wire::guard::Kind::Absent(key)) }],
         mutations: vec![wire::Mutation { kind: Some(put) }],
-        ..wire::Entry::default()
+        ..wire::TxEntry::default()
     }
 }
 
 /// Sends the proposals in order, and returns the rejections. Waits for the given time for the first rejection, and
 /// briefly for each further one.
-async fn refusals(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
+async fn collect_rejections(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
     let batch = ProposeBatch { proposals };
     let stream = tokio_stream::iter([batch]).chain(tokio_stream::pending());
-    let answers = client.propose(stream).await.unwrap().into_inner();
+    let responses = client.propose(stream).await.unwrap().into_inner();
     // A response without rejections is a keep-alive.
-    let mut answers = answers.map(|answer| answer.unwrap().refusals).filter(|refusals| !refusals.is_empty());
-    let mut refused = Vec::new();
-    while let Ok(Some(refusals)) = tokio::time::timeout(wait, answers.next()).await {
-        refused.extend(refusals.iter().map(Refusal::kind));
-        wait = MOMENT;
+    let mut responses = responses.map(|response| response.unwrap().refusals).filter(|refusals| !refusals.is_empty());
+    let mut rejections = Vec::new();
+    while let Ok(Some(refusals)) = tokio::time::timeout(wait, responses.next()).await {
+        rejections.extend(refusals.iter().map(Refusal::kind));
+        wait = SHORT_WAIT;
     }
-    refused
+    rejections
 }
 
 /// How long to wait for a rejection that is not expected.
-const MOMENT: Duration = Duration::from_millis(700);
+const SHORT_WAIT: Duration = Duration::from_millis(700);
 
 /// Sends proposals that are not expected to be rejected.
 async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RefusalKind> {
-    refusals(client, proposals, MOMENT).await
+    collect_rejections(client, proposals, SHORT_WAIT).await
 }
 
 /// Sends a proposal, and waits for its rejection.
 async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -> Vec<RefusalKind> {
-    refusals(client, vec![proposal], Duration::from_secs(30)).await
+    collect_rejections(client, vec![proposal], Duration::from_secs(30)).await
 }
 
 /// How long a follower rejects votes after it has heard from its leader.
-const LEASE: Duration = Duration::from_millis(800);
+const LEADER_LEASE: Duration = Duration::from_millis(800);
 
 /// Returns whether a follower with a valid lease votes for the other follower, which claims a leadership transfer.
 /// `transfer_from` receives the leader's vote.
@@ -136,22 +136,22 @@ async fn grants_transfer(transfer_from: impl Fn(Vote) -> Option<Vote>) -> bool {
 
 /// Returns `None` if the lease may have expired or the leader has changed, because the response then proves nothing.
 async fn request_transfer_vote(transfer_from: impl Fn(Vote) -> Option<Vote>) -> Option<bool> {
-    let mut members = three(|_| {}).await;
-    all_well(&members, 1).await;
-    let leader = leader_of(&members).await;
+    let mut members = start_cluster(|_| {}).await;
+    assert_all_accept_writes(&members, 1).await;
+    let leader = wait_for_leader(&members).await;
     let (candidate, voter) = (&members[(leader + 1) % 3], &members[(leader + 2) % 3]);
-    let mut client = speak(candidate, voter).await;
-    let vote = vote_of(number(candidate));
+    let mut client = connect_peer(candidate, voter).await;
+    let vote = vote_for(node_id(candidate));
     let last = Some(LogId { leader: Some(LeaderId { term: 999, node: 1 }), index: 1_000_000 });
     let election = VoteRequest { vote: Some(vote), last, ..VoteRequest::default() };
     // A write renews the voter's lease.
     let renewed = Instant::now();
-    assert!(insert(&voter.store(), 10, thing(10)).await.unwrap());
+    assert!(insert(&voter.store(), 10, new_item(10)).await.unwrap());
     let leader_vote = client.pre_vote(election).await.unwrap().into_inner().vote.unwrap();
     let transfer = VoteRequest { leadership_transfer: true, transfer_from: transfer_from(leader_vote), ..election };
     let granted = client.vote(transfer).await.unwrap().into_inner().granted;
-    let has_same_leader = leader_vote.committed && leader_vote.leader.unwrap().node == number(&members[leader]);
-    let is_conclusive = has_same_leader && renewed.elapsed() < LEASE;
+    let has_same_leader = leader_vote.committed && leader_vote.leader.unwrap().node == node_id(&members[leader]);
+    let is_conclusive = has_same_leader && renewed.elapsed() < LEADER_LEASE;
     for member in &mut members {
         member.stop().await;
     }
@@ -171,22 +171,22 @@ async fn a_transfer_to_a_node_of_release_0_3_overrides_the_lease() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_speaks_for_itself_alone() {
-    let mut members = three(|_| {}).await;
-    let mut client = speak(&members[1], &members[0]).await;
-    let (own, other) = (number(&members[1]), number(&members[2]));
+async fn member_cannot_send_messages_in_the_name_of_another() {
+    let mut members = start_cluster(|_| {}).await;
+    let mut client = connect_peer(&members[1], &members[0]).await;
+    let (own, other) = (node_id(&members[1]), node_id(&members[2]));
 
-    let request = VoteRequest { vote: Some(vote_of(other)), leadership_transfer: true, ..VoteRequest::default() };
-    assert_eq!(code(client.vote(request).await), Code::PermissionDenied);
-    assert_eq!(code(client.pre_vote(request).await), Code::PermissionDenied);
-    let transfer = TransferRequest { from: Some(vote_of(other)), to: own, last: None };
-    assert_eq!(code(client.transfer(transfer).await), Code::PermissionDenied);
-    let append = AppendRequest { vote: Some(vote_of(other)), previous: None, entries: Vec::new(), committed: None };
-    let mut answers = client.append(tokio_stream::iter([append])).await.unwrap().into_inner();
-    assert_eq!(code(answers.message().await), Code::PermissionDenied);
-    let beat = HeartbeatRequest { vote: Some(vote_of(other)), previous: None, committed: None };
-    let mut answers = client.heartbeat(tokio_stream::iter([beat])).await.unwrap().into_inner();
-    assert_eq!(code(answers.message().await), Code::PermissionDenied);
+    let request = VoteRequest { vote: Some(vote_for(other)), leadership_transfer: true, ..VoteRequest::default() };
+    assert_eq!(error_code(client.vote(request).await), Code::PermissionDenied);
+    assert_eq!(error_code(client.pre_vote(request).await), Code::PermissionDenied);
+    let transfer = TransferRequest { from: Some(vote_for(other)), to: own, last: None };
+    assert_eq!(error_code(client.transfer(transfer).await), Code::PermissionDenied);
+    let append = AppendRequest { vote: Some(vote_for(other)), previous: None, entries: Vec::new(), committed: None };
+    let mut responses = client.append(tokio_stream::iter([append])).await.unwrap().into_inner();
+    assert_eq!(error_code(responses.message().await), Code::PermissionDenied);
+    let beat = HeartbeatRequest { vote: Some(vote_for(other)), previous: None, committed: None };
+    let mut responses = client.heartbeat(tokio_stream::iter([beat])).await.unwrap().into_inner();
+    assert_eq!(error_code(responses.message().await), Code::PermissionDenied);
     let cluster_id = members[0].node().control().status().cluster_id;
     let hello = |cluster_id: &str, node| HelloRequest {
         cluster_id: cluster_id.to_owned(),
@@ -199,51 +199,51 @@ async fn a_member_speaks_for_itself_alone() {
         address: String::new(),
         reports: Vec::new(),
     };
-    assert_eq!(code(client.hello(hello(&cluster_id, other)).await), Code::PermissionDenied);
-    assert_eq!(code(client.hello(hello("another", own)).await), Code::PermissionDenied);
+    assert_eq!(error_code(client.hello(hello(&cluster_id, other)).await), Code::PermissionDenied);
+    assert_eq!(error_code(client.hello(hello("another", own)).await), Code::PermissionDenied);
     assert!(client.hello(hello(&cluster_id, own)).await.is_ok());
     let header = |vote: u64, cluster_id: &str, level| SnapshotChunk {
         part: Some(snapshot_chunk::Part::Header(SnapshotHeader {
             format: 1,
-            vote: Some(vote_of(vote)),
+            vote: Some(vote_for(vote)),
             last: Some(LogId { leader: Some(LeaderId { term: 1, node: 1 }), index: 1 }),
             membership: Some(StoredMembership { log_id: None, membership: Some(Membership::default()) }),
             cluster_id: cluster_id.to_owned(),
             level,
         })),
     };
-    let mut snapshot = async |chunk| code(client.snapshot(tokio_stream::iter([chunk])).await);
+    let mut snapshot = async |chunk| error_code(client.snapshot(tokio_stream::iter([chunk])).await);
     assert_eq!(snapshot(header(other, &cluster_id, 1)).await, Code::PermissionDenied);
     assert_eq!(snapshot(header(own, "another", 1)).await, Code::PermissionDenied);
     assert_eq!(snapshot(header(own, &cluster_id, u32::MAX)).await, Code::FailedPrecondition);
     assert_eq!(snapshot(header(own, &cluster_id, 1)).await, Code::DataLoss);
     assert_eq!(snapshot(SnapshotChunk { part: None }).await, Code::InvalidArgument);
 
-    all_well(&members, 10).await;
+    assert_all_accept_writes(&members, 10).await;
     for member in &mut members {
         member.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
+async fn malformed_peer_messages_are_rejected_without_harm() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
     let member = (leader + 1) % 3;
-    let mut client = speak(&members[member], &members[leader]).await;
+    let mut client = connect_peer(&members[member], &members[leader]).await;
 
-    assert_eq!(code(client.vote(VoteRequest::default()).await), Code::InvalidArgument);
-    assert_eq!(code(client.transfer(TransferRequest::default()).await), Code::InvalidArgument);
-    let mut answers = client.append(tokio_stream::iter([AppendRequest::default()])).await.unwrap().into_inner();
-    assert_eq!(code(answers.message().await), Code::InvalidArgument);
-    let mut answers = client.heartbeat(tokio_stream::iter([HeartbeatRequest::default()])).await.unwrap().into_inner();
-    assert_eq!(code(answers.message().await), Code::InvalidArgument);
+    assert_eq!(error_code(client.vote(VoteRequest::default()).await), Code::InvalidArgument);
+    assert_eq!(error_code(client.transfer(TransferRequest::default()).await), Code::InvalidArgument);
+    let mut responses = client.append(tokio_stream::iter([AppendRequest::default()])).await.unwrap().into_inner();
+    assert_eq!(error_code(responses.message().await), Code::InvalidArgument);
+    let mut responses = client.heartbeat(tokio_stream::iter([HeartbeatRequest::default()])).await.unwrap().into_inner();
+    assert_eq!(error_code(responses.message().await), Code::InvalidArgument);
     let record = LogRecord {
         log_id: Some(LogId { leader: Some(LeaderId { term: 1, node: 1 }), index: 1 }),
         payload: Some(log_record::Payload::Transaction(vec![0; 9 * 1024 * 1024].into())),
     };
     let with_gap = AppendRequest {
-        vote: Some(vote_of(number(&members[member]))),
+        vote: Some(vote_for(node_id(&members[member]))),
         previous: None,
         entries: vec![LogRecord {
             log_id: record.log_id,
@@ -251,20 +251,20 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
         }],
         committed: None,
     };
-    let mut answers = client.append(tokio_stream::iter([with_gap])).await.unwrap().into_inner();
-    let status = answers.message().await.unwrap_err();
+    let mut responses = client.append(tokio_stream::iter([with_gap])).await.unwrap().into_inner();
+    let status = responses.message().await.unwrap_err();
     assert!(status.message().contains("entry 1 where entry 0 must be"), "{status}");
     let huge = AppendRequest {
-        vote: Some(vote_of(number(&members[member]))),
+        vote: Some(vote_for(node_id(&members[member]))),
         previous: None,
         entries: vec![record],
         committed: None,
     };
-    let mut answers = client.append(tokio_stream::iter([huge])).await.unwrap().into_inner();
-    assert_eq!(code(answers.message().await), Code::OutOfRange);
+    let mut responses = client.append(tokio_stream::iter([huge])).await.unwrap().into_inner();
+    assert_eq!(error_code(responses.message().await), Code::OutOfRange);
 
-    let sound = entry(&members[leader], 1, 500);
-    let proposal = |entry: &wire::Entry| Proposal { entry: entry.encode_to_vec(), again: false };
+    let sound = insert_entry(&members[leader], 1, 500);
+    let proposal = |entry: &wire::TxEntry| Proposal { entry: entry.encode_to_vec(), again: false };
     let mut unknown_guard = sound.clone();
     unknown_guard.guards.push(wire::Guard { kind: None });
     let mut foreign = sound.clone();
@@ -277,8 +277,8 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
     level.mutations = vec![wire::Mutation { kind: Some(wire::mutation::Kind::Level(u32::MAX)) }];
     assert_eq!(propose_invalid(&mut client, proposal(&foreign)).await, [RefusalKind::RefusalUnknownTable]);
     for malformed in [unknown_guard, position, level] {
-        let refused = propose_invalid(&mut client, proposal(&malformed)).await;
-        assert_eq!(refused, [RefusalKind::RefusalMalformed]);
+        let rejections = propose_invalid(&mut client, proposal(&malformed)).await;
+        assert_eq!(rejections, [RefusalKind::RefusalMalformed]);
     }
     let mut far = sound.clone();
     far.deadline_ms += 3_600_000;
@@ -291,29 +291,29 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
     assert_eq!(propose_invalid(&mut client, proposal(&newer)).await, [RefusalKind::RefusalLevel]);
     let garbage = Proposal { entry: vec![0xff; 40], again: false };
     assert_eq!(propose(&mut client, vec![garbage]).await, []);
-    let mut follower = speak(&members[leader], &members[member]).await;
+    let mut follower = connect_peer(&members[leader], &members[member]).await;
     assert_eq!(propose_invalid(&mut follower, proposal(&sound)).await, [RefusalKind::RefusalNotLeader]);
 
     let store = members[member].store();
     assert_eq!(get(&store, Freshness::Linearizable, 500).await.unwrap(), None, "a refused entry took effect");
-    all_well(&members, 10).await;
+    assert_all_accept_writes(&members, 10).await;
     for member in &mut members {
         member.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
-    let mut client = speak(&members[(leader + 1) % 3], &members[leader]).await;
-    let attempt = entry(&members[leader], 7, 700);
+async fn attempt_resent_through_two_leaders_takes_effect_once() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
+    let mut client = connect_peer(&members[(leader + 1) % 3], &members[leader]).await;
+    let attempt = insert_entry(&members[leader], 7, 700);
     let send = |again| Proposal { entry: attempt.encode_to_vec(), again };
     assert_eq!(propose(&mut client, vec![send(false), send(true), send(true)]).await, []);
     let read = async |store: raft_store_core::Store| {
-        let request = Request::new("test");
-        let found = store.view(&request, Freshness::Linearizable, |view| view.get::<Things>(&700)).await;
-        found.unwrap().answer.unwrap().revision
+        let request = StoreRequest::new("test");
+        let found = store.view(&request, Freshness::Linearizable, |view| view.get::<Items>(&700)).await;
+        found.unwrap().value.unwrap().revision
     };
     while get(&members[leader].store(), Freshness::Linearizable, 700).await.unwrap().is_none() {
         assert!(members[leader].node().control().status().clock.0 < attempt.deadline_ms, "never committed");
@@ -321,17 +321,17 @@ async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once()
     }
     let first = read(members[leader].store()).await;
 
-    members[leader].node().control().transfer(&Request::new("test"), None).await.unwrap();
-    until("the next one leads", || {
+    members[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await.unwrap();
+    wait_until("the next one leads", || {
         members.iter().any(|member| member.node().control().status().state == "leader")
             && members[leader].node().control().status().state != "leader"
     })
     .await;
-    let next = leader_of(&members).await;
-    let mut client = speak(&members[leader], &members[next]).await;
+    let next = wait_for_leader(&members).await;
+    let mut client = connect_peer(&members[leader], &members[next]).await;
     let applied = members[next].node().control().status().applied;
     assert_eq!(propose(&mut client, vec![send(true), send(true)]).await, []);
-    until("both are in the log", || members[next].node().control().status().applied >= applied + 2).await;
+    wait_until("both are in the log", || members[next].node().control().status().applied >= applied + 2).await;
     for member in &members {
         assert_eq!(read(member.store()).await, first, "written twice");
     }
@@ -341,42 +341,42 @@ async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_removed_member_s_certificate_opens_nothing() {
-    let mut members = three(|_| {}).await;
-    let leader = leader_of(&members).await;
+async fn certificate_of_a_removed_member_is_rejected() {
+    let mut members = start_cluster(|_| {}).await;
+    let leader = wait_for_leader(&members).await;
     let gone = (leader + 1) % 3;
-    let id = number(&members[gone]);
-    let mut before = speak(&members[gone], &members[leader]).await;
+    let id = node_id(&members[gone]);
+    let mut before = connect_peer(&members[gone], &members[leader]).await;
     let (asks, asked) = tokio::sync::mpsc::channel(1);
-    let mut answers = before.read_index(tokio_stream::wrappers::ReceiverStream::new(asked)).await.unwrap().into_inner();
+    let mut responses = before.read_index(tokio_stream::wrappers::ReceiverStream::new(asked)).await.unwrap().into_inner();
     for _ in 0..2 {
         asks.send(ReadIndexRequest {}).await.unwrap();
-        assert!(answers.message().await.unwrap().is_some());
+        assert!(responses.message().await.unwrap().is_some());
     }
-    members[leader].node().control().remove(&Request::new("test"), NodeId(id), true).await.unwrap();
+    members[leader].node().control().remove(&StoreRequest::new("test"), NodeId(id), true).await.unwrap();
     let other = (leader + 2) % 3;
-    until("the other knows", || members[other].node().control().status().members.len() == 2).await;
+    wait_until("the other knows", || members[other].node().control().status().members.len() == 2).await;
 
     for to in [leader, other] {
-        let mut client = speak(&members[gone], &members[to]).await;
-        let request = VoteRequest { vote: Some(vote_of(id)), leadership_transfer: true, ..VoteRequest::default() };
-        assert_eq!(code(client.vote(request).await), Code::PermissionDenied);
-        assert_eq!(code(client.propose(tokio_stream::pending()).await), Code::PermissionDenied);
-        assert_eq!(code(client.read_index(tokio_stream::pending()).await), Code::PermissionDenied);
-        assert_eq!(code(client.append(tokio_stream::pending()).await), Code::PermissionDenied);
+        let mut client = connect_peer(&members[gone], &members[to]).await;
+        let request = VoteRequest { vote: Some(vote_for(id)), leadership_transfer: true, ..VoteRequest::default() };
+        assert_eq!(error_code(client.vote(request).await), Code::PermissionDenied);
+        assert_eq!(error_code(client.propose(tokio_stream::pending()).await), Code::PermissionDenied);
+        assert_eq!(error_code(client.read_index(tokio_stream::pending()).await), Code::PermissionDenied);
+        assert_eq!(error_code(client.append(tokio_stream::pending()).await), Code::PermissionDenied);
     }
-    assert_eq!(code(before.read_index(tokio_stream::pending()).await), Code::PermissionDenied, "an open connection");
+    assert_eq!(error_code(before.read_index(tokio_stream::pending()).await), Code::PermissionDenied, "an open connection");
     asks.send(ReadIndexRequest {}).await.unwrap();
-    let refused = answers.message().await.map(|_| ());
-    assert!(matches!(code(refused), Code::PermissionDenied | Code::Unavailable), "an open stream");
+    let rejections = responses.message().await.map(|_| ());
+    assert!(matches!(error_code(rejections), Code::PermissionDenied | Code::Unavailable), "an open stream");
     for member in &mut members {
         member.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strangers_may_only_join_and_do_not_keep_members_out() {
-    let mut members = three(|_| {}).await;
+async fn anonymous_callers_may_only_join_and_cannot_lock_members_out() {
+    let mut members = start_cluster(|_| {}).await;
     let address = members[0].options.peer_listen;
     // Connections that send garbage or nothing at all.
     let mut idle = Vec::new();
@@ -385,18 +385,18 @@ async fn strangers_may_only_join_and_do_not_keep_members_out() {
         stream.write_all(noise).await.unwrap();
         idle.push(stream);
     }
-    let mut answer = Vec::new();
-    drop(idle[0].read_to_end(&mut answer).await);
-    assert!(!answer.starts_with(b"HTTP"));
+    let mut response = Vec::new();
+    drop(idle[0].read_to_end(&mut response).await);
+    assert!(!response.starts_with(b"HTTP"));
 
-    let folder = &members[1].options.data_dir;
-    let ca = CertificateDer::from(std::fs::read(folder.join("ca.der")).unwrap());
-    let pin = raft_store::trust::CaPin::of(&ca).unwrap();
+    let dir = &members[1].options.data_dir;
+    let ca = CertificateDer::from(std::fs::read(dir.join("ca.der")).unwrap());
+    let pin = raft_store::trust::CaPin::from_certificate(&ca).unwrap();
     let clock = WallClock::new(|| {
         let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap();
         u64::try_from(since.as_millis()).unwrap()
     });
-    let config = raft_store::trust::join_tls::joining(pin, &clock).unwrap();
+    let config = raft_store::trust::join_tls::join_client_config(pin, &clock).unwrap();
     let connect = || {
         let config = config.clone();
         let connector = tower::service_fn(move |_: Uri| {
@@ -410,12 +410,12 @@ async fn strangers_may_only_join_and_do_not_keep_members_out() {
         async move { Endpoint::from_static("http://peer.invalid").connect_with_connector(connector).await }
     };
     let mut client = PeerClient::new(connect().await.unwrap());
-    assert_eq!(code(client.read_index(tokio_stream::pending()).await), Code::Unauthenticated);
-    assert_eq!(code(client.vote(VoteRequest::default()).await), Code::Unauthenticated);
-    assert_eq!(code(client.append(tokio_stream::pending()).await), Code::Unauthenticated);
-    assert_eq!(code(client.propose(tokio_stream::pending()).await), Code::Unauthenticated);
-    assert_eq!(code(client.snapshot(tokio_stream::iter([SnapshotChunk::default()])).await), Code::Unauthenticated);
-    assert_eq!(code(client.join(JoinRequest::default()).await), Code::PermissionDenied);
+    assert_eq!(error_code(client.read_index(tokio_stream::pending()).await), Code::Unauthenticated);
+    assert_eq!(error_code(client.vote(VoteRequest::default()).await), Code::Unauthenticated);
+    assert_eq!(error_code(client.append(tokio_stream::pending()).await), Code::Unauthenticated);
+    assert_eq!(error_code(client.propose(tokio_stream::pending()).await), Code::Unauthenticated);
+    assert_eq!(error_code(client.snapshot(tokio_stream::iter([SnapshotChunk::default()])).await), Code::Unauthenticated);
+    assert_eq!(error_code(client.join(JoinRequest::default()).await), Code::PermissionDenied);
 
     // Older connections are evicted for newer ones: eighty can connect, but only a few stay open.
     let mut held = Vec::new();
@@ -441,9 +441,9 @@ async fn strangers_may_only_join_and_do_not_keep_members_out() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     assert!(held.len() <= 32, "{} strangers are held", held.len());
-    let mut member = speak(&members[1], &members[0]).await;
+    let mut member = connect_peer(&members[1], &members[0]).await;
     assert!(member.append(tokio_stream::pending()).await.is_ok());
-    all_well(&members, 10).await;
+    assert_all_accept_writes(&members, 10).await;
     for member in &mut members {
         member.stop().await;
     }

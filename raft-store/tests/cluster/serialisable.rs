@@ -10,13 +10,13 @@ use parking_lot::Mutex;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
-use raft_store_core::{Chain, Event, Freshness, Read, Request, Store, StoreError, TxDecision};
+use raft_store_core::{AuditChain, EncodedEvent, Freshness, Read, StoreRequest, Store, StoreError, TxDecision};
 
-use crate::world::{Member, OfOwner, Thing, Things, get, insert, leader_of, thing, three, until};
+use crate::fixture::{TestMember, ItemsOfOwner, Item, Items, get, insert, wait_for_leader, new_item, start_cluster, wait_until};
 
 /// The two accounts between which money is transferred.
 const ACCOUNTS: [u64; 2] = [1, 2];
-const MONEY: u64 = 1_000;
+const TOTAL_BALANCE: u64 = 1_000;
 const COUNTERS: [u64; 3] = [10, 11, 12];
 /// An owner may have at most this many items. A phantom read would break the limit.
 const QUOTA: usize = 3;
@@ -25,147 +25,147 @@ const QUOTA: usize = 3;
 #[derive(Clone, Debug)]
 enum Op {
     Increment(u64),
-    Move { from: usize, amount: u64 },
+    Transfer { from: usize, amount: u64 },
     CreateNamed(u8),
     AddWithinQuota(u8),
     PutExpiring(u64),
-    ReadMoney,
+    ReadTotal,
 }
 
-fn op() -> impl Strategy<Value = Op> {
+fn op_strategy() -> impl Strategy<Value = Op> {
     prop_oneof![
         4 => (0..COUNTERS.len()).prop_map(|at| Op::Increment(COUNTERS[at])),
-        4 => (0..2_usize, 1..50_u64).prop_map(|(from, amount)| Op::Move { from, amount }),
+        4 => (0..2_usize, 1..50_u64).prop_map(|(from, amount)| Op::Transfer { from, amount }),
         2 => (0..12_u8).prop_map(Op::CreateNamed),
         2 => (0..4_u8).prop_map(Op::AddWithinQuota),
         1 => (0..5_u64).prop_map(Op::PutExpiring),
-        2 => Just(Op::ReadMoney),
+        2 => Just(Op::ReadTotal),
     ]
 }
 
 /// The operations that were acknowledged, and those that may have taken effect.
 #[derive(Default)]
-struct Seen {
+struct Observations {
     increments: BTreeMap<u64, (u64, u64)>,
     named: BTreeMap<u8, u64>,
     unknown: u64,
-    done: u64,
+    succeeded: u64,
 }
 
-fn count(store_error: &StoreError, seen: &Mutex<Seen>) {
+fn record_error(store_error: &StoreError, observations: &Mutex<Observations>) {
     match store_error {
-        StoreError::Unknown { .. } => seen.lock().unknown += 1,
-        StoreError::NotDone { .. } | StoreError::Contended | StoreError::Stopped => {}
+        StoreError::OutcomeUnknown { .. } => observations.lock().unknown += 1,
+        StoreError::Unavailable { .. } | StoreError::Contended | StoreError::Stopped => {}
         other => panic!("{other}"),
     }
 }
 
-async fn perform(store: &Store, op: &Op, id: u64, seen: &Mutex<Seen>) {
-    let request = Request { id: format!("{id}"), within: Duration::from_secs(3) };
+async fn perform(store: &Store, op: &Op, id: u64, observations: &Mutex<Observations>) {
+    let request = StoreRequest { id: format!("{id}"), timeout: Duration::from_secs(3) };
     match op {
         Op::Increment(counter) => {
-            let done = store.transact(&request, |tx| {
-                let Some(mut row) = tx.get::<Things>(counter)?.map(|stored| stored.row) else {
+            let result = store.transact(&request, |tx| {
+                let Some(mut row) = tx.get::<Items>(counter)?.map(|stored| stored.row) else {
                     return Ok(TxDecision::NoWrite(false));
                 };
                 row.count += 1;
-                tx.audit(&Chain::Cluster, Event(id.to_be_bytes().to_vec()));
-                let _ = tx.put::<Things>(*counter, row)?;
+                tx.audit(&AuditChain::Cluster, EncodedEvent(id.to_be_bytes().to_vec()));
+                let _ = tx.put::<Items>(*counter, row)?;
                 Ok(TxDecision::Commit(true))
             });
-            let done = done.await;
-            let mut seen = seen.lock();
-            let (sure, perhaps) = seen.increments.entry(*counter).or_default();
-            match &done {
-                Ok(done) => {
-                    assert!(done.answer, "what was acknowledged is missing in a linearizable answer");
-                    *sure += 1;
+            let result = result.await;
+            let mut observations = observations.lock();
+            let (acknowledged, uncertain) = observations.increments.entry(*counter).or_default();
+            match &result {
+                Ok(result) => {
+                    assert!(result.value, "what was acknowledged is missing in a linearizable answer");
+                    *acknowledged += 1;
                 }
-                Err(StoreError::Unknown { .. }) => *perhaps += 1,
+                Err(StoreError::OutcomeUnknown { .. }) => *uncertain += 1,
                 Err(_) => {}
             }
-            seen.done += u64::from(done.is_ok());
-            drop(seen);
-            drop(done.map_err(|error| count(&error, &Mutex::default())));
+            observations.succeeded += u64::from(result.is_ok());
+            drop(observations);
+            drop(result.map_err(|error| record_error(&error, &Mutex::default())));
         }
-        Op::Move { from, amount } => {
-            let done = store.transact(&request, |tx| {
+        Op::Transfer { from, amount } => {
+            let result = store.transact(&request, |tx| {
                 let (from, to) = (ACCOUNTS[*from], ACCOUNTS[1 - *from]);
-                let (Some(mut giver), Some(mut taker)) = (tx.get::<Things>(&from)?, tx.get::<Things>(&to)?) else {
+                let (Some(mut source), Some(mut target)) = (tx.get::<Items>(&from)?, tx.get::<Items>(&to)?) else {
                     return Ok(TxDecision::NoWrite(()));
                 };
-                if giver.row.count < *amount {
+                if source.row.count < *amount {
                     return Ok(TxDecision::NoWrite(()));
                 }
-                giver.row.count -= amount;
-                taker.row.count += amount;
-                let _ = tx.put::<Things>(from, giver.row)?;
-                let _ = tx.put::<Things>(to, taker.row)?;
+                source.row.count -= amount;
+                target.row.count += amount;
+                let _ = tx.put::<Items>(from, source.row)?;
+                let _ = tx.put::<Items>(to, target.row)?;
                 Ok(TxDecision::Commit(()))
             });
-            let done = done.await;
-            seen.lock().done += u64::from(done.is_ok());
-            drop(done.map_err(|error| count(&error, seen)));
+            let result = result.await;
+            observations.lock().succeeded += u64::from(result.is_ok());
+            drop(result.map_err(|error| record_error(&error, observations)));
         }
         Op::CreateNamed(name) => {
-            let row = Thing { name: format!("unique-{name}"), ..thing(0) };
+            let row = Item { name: format!("unique-{name}"), ..new_item(0) };
             match insert(store, 100_000 + id, row).await {
                 Ok(true) => {
-                    let before = seen.lock().named.insert(*name, id);
+                    let before = observations.lock().named.insert(*name, id);
                     assert_eq!(before, None, "the name {name} was given twice");
                 }
                 Ok(false) => {}
-                Err(error) => count(&error, seen),
+                Err(error) => record_error(&error, observations),
             }
         }
         Op::AddWithinQuota(owner) => {
             let owner = format!("owner-{owner}");
-            let done = store.transact(&request, |tx| {
-                if tx.all::<OfOwner>(&owner)?.len() >= QUOTA {
+            let result = store.transact(&request, |tx| {
+                if tx.all::<ItemsOfOwner>(&owner)?.len() >= QUOTA {
                     return Ok(TxDecision::NoWrite(()));
                 }
-                let row = Thing { name: format!("of-{id}"), owner: owner.clone(), count: 0, expires_ms: 0 };
-                let _ = tx.put::<Things>(200_000 + id, row)?;
+                let row = Item { name: format!("of-{id}"), owner: owner.clone(), count: 0, expires_ms: 0 };
+                let _ = tx.put::<Items>(200_000 + id, row)?;
                 Ok(TxDecision::Commit(()))
             });
-            drop(done.await.map_err(|error| count(&error, seen)));
+            drop(result.await.map_err(|error| record_error(&error, observations)));
         }
         Op::PutExpiring(slot) => {
-            let done = store.transact(&request, |tx| {
+            let result = store.transact(&request, |tx| {
                 let expires_ms = tx.now().0 + 150 + 40 * slot;
-                let row = Thing { name: format!("soon-{slot}"), owner: String::new(), count: id, expires_ms };
-                let _ = tx.put::<Things>(300_000 + slot, row)?;
+                let row = Item { name: format!("soon-{slot}"), owner: String::new(), count: id, expires_ms };
+                let _ = tx.put::<Items>(300_000 + slot, row)?;
                 Ok(TxDecision::Commit(()))
             });
-            drop(done.await.map_err(|error| count(&error, seen)));
+            drop(result.await.map_err(|error| record_error(&error, observations)));
         }
-        Op::ReadMoney => {
+        Op::ReadTotal => {
             let sum = store.view(&request, Freshness::Linearizable, |view| {
                 let mut sum = 0;
                 for account in ACCOUNTS {
-                    sum += view.get::<Things>(&account)?.map_or(0, |stored| stored.row.count);
+                    sum += view.get::<Items>(&account)?.map_or(0, |stored| stored.row.count);
                 }
                 Ok(sum)
             });
             if let Ok(sum) = sum.await {
-                assert_eq!(sum.answer, MONEY, "a view between two halves of a transaction");
+                assert_eq!(sum.value, TOTAL_BALANCE, "a view between two halves of a transaction");
             }
         }
     }
 }
 
 /// Starts the clients of one member. They wait while the member is stopped.
-fn clients(
+fn spawn_clients(
     store: &Arc<Mutex<Option<Store>>>,
     stop: &Arc<AtomicBool>,
-    seen: &Arc<Mutex<Seen>>,
+    observations: &Arc<Mutex<Observations>>,
     member: u64,
 ) -> Vec<tokio::task::JoinHandle<()>> {
     let client = |number: u64| {
-        let (store, stop, seen) = (Arc::clone(store), Arc::clone(stop), Arc::clone(seen));
+        let (store, stop, observations) = (Arc::clone(store), Arc::clone(stop), Arc::clone(observations));
         tokio::spawn(async move {
-            let own: [u8; 32] = [u8::try_from(member * 16 + number).unwrap(); 32];
-            let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &own);
+            let seed: [u8; 32] = [u8::try_from(member * 16 + number).unwrap(); 32];
+            let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
             let mut runner = TestRunner::new_with_rng(Config::default(), rng);
             let mut id = (member * 16 + number) << 32;
             while !stop.load(Ordering::Relaxed) {
@@ -174,8 +174,8 @@ fn clients(
                     continue;
                 };
                 id += 1;
-                let op = op().new_tree(&mut runner).unwrap().current();
-                perform(&store, &op, id, &seen).await;
+                let op = op_strategy().new_tree(&mut runner).unwrap().current();
+                perform(&store, &op, id, &observations).await;
             }
         })
     };
@@ -183,7 +183,7 @@ fn clients(
 }
 
 /// Waits until all replicas are at the same index, and compares their digests.
-async fn all_equal(members: &[Member]) {
+async fn assert_replicas_equal(members: &[TestMember]) {
     for _ in 0..600 {
         let digests: Vec<_> = members.iter().map(|member| member.node().state_digest().unwrap()).collect();
         if digests.iter().all(|digest| digest.0 == digests[0].0) {
@@ -196,34 +196,34 @@ async fn all_equal(members: &[Member]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn any_interleaving_at_three_members_is_some_order_of_what_was_acknowledged() {
-    let mut members = three(|_| {}).await;
+async fn concurrent_transactions_at_three_members_are_serialisable() {
+    let mut members = start_cluster(|_| {}).await;
     let store = members[0].store();
     for id in ACCOUNTS.into_iter().chain(COUNTERS) {
-        let row = Thing { count: if id == ACCOUNTS[0] { MONEY } else { 0 }, ..thing(id) };
+        let row = Item { count: if id == ACCOUNTS[0] { TOTAL_BALANCE } else { 0 }, ..new_item(id) };
         assert!(insert(&store, id, row).await.unwrap());
     }
     drop(store);
-    let (stop, seen) = (Arc::new(AtomicBool::new(false)), Arc::new(Mutex::new(Seen::default())));
+    let (stop, observations) = (Arc::new(AtomicBool::new(false)), Arc::new(Mutex::new(Observations::default())));
     let stores: Vec<_> = members.iter().map(|member| Arc::new(Mutex::new(Some(member.store())))).collect();
     let mut running = Vec::new();
     for (member, store) in stores.iter().enumerate() {
-        running.extend(clients(store, &stop, &seen, member as u64));
+        running.extend(spawn_clients(store, &stop, &observations, member as u64));
     }
     let progress = |more: u64| {
-        let (seen, from) = (Arc::clone(&seen), seen.lock().done);
-        async move { until("writes go on", || seen.lock().done >= from + more).await }
+        let (observations, from) = (Arc::clone(&observations), observations.lock().succeeded);
+        async move { wait_until("writes go on", || observations.lock().succeeded >= from + more).await }
     };
 
     for round in 0..3_usize {
         progress(80).await;
-        let leader = leader_of(&members).await;
-        drop(members[leader].node().control().transfer(&Request::new("test"), None).await);
+        let leader = wait_for_leader(&members).await;
+        drop(members[leader].node().control().transfer_leadership(&StoreRequest::new("test"), None).await);
         progress(80).await;
         // The first round stops the leader, and the others stop a follower.
-        until("somebody leads", || members.iter().any(|member| member.node().control().status().state == "leader"))
+        wait_until("somebody leads", || members.iter().any(|member| member.node().control().status().state == "leader"))
             .await;
-        let gone = (leader_of(&members).await + round) % 3;
+        let gone = (wait_for_leader(&members).await + round) % 3;
         *stores[gone].lock() = None;
         members[gone].stop().await;
         progress(80).await;
@@ -247,39 +247,39 @@ async fn any_interleaving_at_three_members_is_some_order_of_what_was_acknowledge
     }
     drop(stores);
 
-    until("it answers", || members.iter().all(|member| member.node().control().status().leader.is_some())).await;
-    all_equal(&members).await;
+    wait_until("it answers", || members.iter().all(|member| member.node().control().status().leader.is_some())).await;
+    assert_replicas_equal(&members).await;
     let store = members[2].store();
-    let seen = std::mem::take(&mut *seen.lock());
-    eprintln!("{} acknowledged, {} unknown", seen.done, seen.unknown);
+    let observations = std::mem::take(&mut *observations.lock());
+    eprintln!("{} acknowledged, {} unknown", observations.succeeded, observations.unknown);
     let mut money = 0;
     for account in ACCOUNTS {
         money += get(&store, Freshness::Local, account).await.unwrap().unwrap().count;
     }
-    assert_eq!(money, MONEY);
+    assert_eq!(money, TOTAL_BALANCE);
     for counter in COUNTERS {
         let found = get(&store, Freshness::Local, counter).await.unwrap().unwrap().count;
-        let (sure, perhaps) = seen.increments[&counter];
-        assert!((sure..=sure + perhaps).contains(&found), "{found} of {sure} + {perhaps}");
+        let (acknowledged, uncertain) = observations.increments[&counter];
+        assert!((acknowledged..=acknowledged + uncertain).contains(&found), "{found} of {acknowledged} + {uncertain}");
     }
     let (named, owners) = store
-        .view(&Request::new("test"), Freshness::Local, |view| {
+        .view(&StoreRequest::new("test"), Freshness::Local, |view| {
             let mut owners = Vec::new();
             for owner in 0..4 {
-                owners.push(view.all::<OfOwner>(&format!("owner-{owner}"))?.len());
+                owners.push(view.all::<ItemsOfOwner>(&format!("owner-{owner}"))?.len());
             }
             let mut named = BTreeMap::new();
             for name in 0..12_u8 {
-                let found = view.find::<crate::world::ByName>(&format!("unique-{name}"))?;
+                let found = view.find::<crate::fixture::ByName>(&format!("unique-{name}"))?;
                 named.extend(found.map(|stored| (name, stored.key)));
             }
             Ok((named, owners))
         })
         .await
         .unwrap()
-        .answer;
+        .value;
     assert!(owners.iter().all(|count| *count <= QUOTA), "{owners:?}");
-    for (name, id) in &seen.named {
+    for (name, id) in &observations.named {
         assert_eq!(named[name], 100_000 + id, "the acknowledged holder of {name}");
     }
     drop(store);

@@ -4,20 +4,20 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use raft_store::Compaction;
+use raft_store::CompactionPolicy;
 use raft_store_core::Freshness;
 use tokio::time::Instant;
 
-use crate::world::{Member, another, first, get, insert, thing, until};
+use crate::fixture::{TestMember, join_member, init_member, get, insert, new_item, wait_until};
 
 /// Writes until the log is purged beyond every entry that it held before.
-pub(crate) async fn write_until_purged(member: &Member, next_id: &mut u64) {
+pub(crate) async fn write_until_purged(member: &TestMember, next_id: &mut u64) {
     let purged = || member.node().control().status().purged;
     let last = member.node().control().status().applied;
     let deadline = Instant::now() + Duration::from_secs(60);
     while purged() <= last {
         assert!(Instant::now() < deadline, "the log was not purged beyond entry {last:?}");
-        assert!(insert(&member.store(), *next_id, thing(*next_id)).await.unwrap());
+        assert!(insert(&member.store(), *next_id, new_item(*next_id)).await.unwrap());
         *next_id += 1;
     }
 }
@@ -29,7 +29,7 @@ fn copy_directory(from: &Path, to: &Path) {
 /// A crash between installing a snapshot and saving it leaves the node in this state.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follower() {
-    let mut one = first(|options| {
+    let mut one = init_member(|options| {
         options.compaction.snapshot_bytes = 4 * 1024;
         options.compaction.keep_bytes = 1024;
     })
@@ -40,20 +40,20 @@ async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follow
     one.stop().await;
     copy_directory(&snapshots, &old_snapshots);
     one.start().await;
-    until("it leads", || one.node().control().status().state == "leader").await;
+    wait_until("it leads", || one.node().control().status().state == "leader").await;
     write_until_purged(&one, &mut written).await;
     one.stop().await;
     std::fs::remove_dir_all(&snapshots).unwrap();
     copy_directory(&old_snapshots, &snapshots);
 
     // With the default settings, no snapshot is due during the test.
-    one.options.compaction = Compaction::default();
+    one.options.compaction = CompactionPolicy::default();
     one.start().await;
-    until("it leads", || one.node().control().status().state == "leader").await;
-    let mut two = another(&one, |_| {}).await;
+    wait_until("it leads", || one.node().control().status().state == "leader").await;
+    let mut two = join_member(&one, |_| {}).await;
     let last = one.node().control().status().applied;
-    until("the follower has caught up", || two.node().control().status().applied >= last).await;
-    assert_eq!(get(&two.store(), Freshness::Local, written - 1).await.unwrap(), Some(thing(written - 1)));
+    wait_until("the follower has caught up", || two.node().control().status().applied >= last).await;
+    assert_eq!(get(&two.store(), Freshness::Local, written - 1).await.unwrap(), Some(new_item(written - 1)));
     two.stop().await;
     one.stop().await;
 }

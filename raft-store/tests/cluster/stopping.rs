@@ -5,19 +5,19 @@ use std::io::Write as _;
 use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
-use raft_store::{Presence, StartError, presence};
+use raft_store::{DataDirState, StartError, inspect_data_dir};
 use raft_store_core::Freshness;
 use rustix::fs::{CWD, Mode, OFlags, mkfifoat};
 use tokio::sync::Notify;
 use tokio::task::block_in_place;
 use tokio::time::timeout;
 
-use crate::world::{Member, another, first, free_port, get, insert, options, thing, until};
+use crate::fixture::{TestMember, join_member, init_member, free_port, get, insert, test_options, new_item, wait_until};
 
 /// Turns a hang into a failure that names the step.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
-async fn refused(member: &Member) -> StartError {
+async fn expect_start_error(member: &TestMember) -> StartError {
     match raft_store::start(member.options.clone()).await {
         Ok(_) => panic!("it started"),
         Err(error) => error,
@@ -25,15 +25,15 @@ async fn refused(member: &Member) -> StartError {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_stopped_member_starts_again_with_all_it_had() {
-    let mut one = first(|_| {}).await;
+async fn stopped_member_restarts_with_all_its_data() {
+    let mut one = init_member(|_| {}).await;
     for round in 0..3 {
-        assert!(insert(&one.store(), round, thing(round)).await.unwrap());
+        assert!(insert(&one.store(), round, new_item(round)).await.unwrap());
         one.stop().await;
         one.start().await;
-        until("it leads", || one.node().control().status().leader.is_some()).await;
+        wait_until("it leads", || one.node().control().status().leader.is_some()).await;
         for id in 0..=round {
-            assert_eq!(get(&one.store(), Freshness::Linearizable, id).await.unwrap(), Some(thing(id)));
+            assert_eq!(get(&one.store(), Freshness::Linearizable, id).await.unwrap(), Some(new_item(id)));
         }
     }
     // A second shutdown has no effect, and later requests still get a response.
@@ -41,11 +41,11 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
     one.node().shutdown().await;
     one.node().shutdown().await;
     assert!(get(&store, Freshness::Linearizable, 1).await.is_err());
-    assert!(insert(&store, 9, thing(9)).await.is_err());
+    assert!(insert(&store, 9, new_item(9)).await.is_err());
 }
 
 /// Asserts that the shutdown lasts until `unblock` is called, and that the member can then start immediately.
-async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
+async fn assert_shutdown_waits(member: &mut TestMember, unblock: impl FnOnce()) {
     {
         // Not `Member::stop`, which waits for the lock itself.
         let node = member.node.take().unwrap();
@@ -61,7 +61,7 @@ async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
-    let mut one = first(|options| options.debug_certificate_life = Some(Duration::from_secs(3))).await;
+    let mut one = init_member(|options| options.debug_certificate_lifetime = Some(Duration::from_secs(3))).await;
     // Certificate renewal reads this file. A FIFO in its place blocks the read, as a slow disk would.
     let path = one.options.data_dir.join("ca.der");
     let (authorities, temporary) = (fs::read(&path).unwrap(), path.with_extension("test"));
@@ -69,7 +69,7 @@ async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
     fs::rename(&temporary, &path).unwrap();
     // A non-blocking open for writing fails until the reader has opened the FIFO.
     let mut fifo = None;
-    until("certificate renewal opens the file", || {
+    wait_until("certificate renewal opens the file", || {
         fifo = rustix::fs::open(&path, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
         fifo.is_some()
     })
@@ -83,19 +83,19 @@ async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn shutdown_waits_for_a_blocked_peer_request() {
-    let mut one = first(|_| {}).await;
-    let mut two = another(&one, |_| {}).await;
+    let mut one = init_member(|_| {}).await;
+    let mut two = join_member(&one, |_| {}).await;
     let (unblock, unblocked) = mpsc::channel::<()>();
     let (unblocked, blocked) = (Mutex::new(unblocked), Arc::new(Notify::new()));
     let notify_blocked = Arc::clone(&blocked);
-    two.node().control().answer_with(Arc::new(move |_| {
+    two.node().control().set_query_handler(Arc::new(move |_| {
         notify_blocked.notify_one();
         block_in_place(|| unblocked.lock().unwrap().recv().unwrap_err());
         None
     }));
     let request_until_blocked = async {
         while timeout(Duration::from_millis(10), blocked.notified()).await.is_err() {
-            one.node().control().ask("version").await;
+            one.node().control().query_members("version").await;
         }
     };
     assert!(timeout(TIME_LIMIT, request_until_blocked).await.is_ok(), "no request reached the other node");
@@ -105,9 +105,9 @@ async fn shutdown_waits_for_a_blocked_peer_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_dropped_without_a_stop_takes_nothing_down_with_it() {
-    let mut one = first(|_| {}).await;
-    assert!(insert(&one.store(), 1, thing(1)).await.unwrap());
+async fn member_dropped_without_a_shutdown_can_restart() {
+    let mut one = init_member(|_| {}).await;
+    assert!(insert(&one.store(), 1, new_item(1)).await.unwrap());
     drop(one.node.take());
     for _ in 0..100 {
         if let Ok(node) = raft_store::start(one.options.clone()).await {
@@ -121,71 +121,71 @@ async fn a_member_dropped_without_a_stop_takes_nothing_down_with_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_process_a_folder_and_one_member() {
-    let mut one = first(|_| {}).await;
-    let error = refused(&one).await;
+async fn data_directory_allows_one_process_and_one_member() {
+    let mut one = init_member(|_| {}).await;
+    let error = expect_start_error(&one).await;
     assert!(matches!(error, StartError::Locked(_)), "{error}");
     one.stop().await;
     let error = raft_store::init(one.options.clone()).await.err().unwrap();
-    assert!(matches!(error, StartError::Member { node: 1, .. }), "{error}");
+    assert!(matches!(error, StartError::AlreadyMember { node: 1, .. }), "{error}");
 
     let fresh = tempfile::tempdir().unwrap();
-    assert_eq!(presence(fresh.path()).unwrap(), Presence::Fresh);
-    let error = raft_store::start(options(fresh.path(), free_port())).await.err().unwrap();
+    assert_eq!(inspect_data_dir(fresh.path()).unwrap(), DataDirState::Fresh);
+    let error = raft_store::start(test_options(fresh.path(), free_port())).await.err().unwrap();
     assert!(matches!(error, StartError::NotMember), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn folders_that_mix_nodes_or_clusters_are_refused() {
-    let mut one = first(|_| {}).await;
-    let mut two = another(&one, |_| {}).await;
-    let mut foreign = first(|_| {}).await;
+async fn directories_that_mix_nodes_or_clusters_are_rejected() {
+    let mut one = init_member(|_| {}).await;
+    let mut two = join_member(&one, |_| {}).await;
+    let mut foreign = init_member(|_| {}).await;
     for member in [&mut one, &mut two, &mut foreign] {
         member.stop().await;
     }
-    let folder = |member: &Member| member.options.data_dir.clone();
+    let dir = |member: &TestMember| member.options.data_dir.clone();
 
     // The certificate of another node, then that of another cluster.
     for other in [&two, &foreign] {
-        fs::rename(folder(&one).join("peer"), folder(&one).join("own")).unwrap();
-        fs::rename(folder(other).join("peer"), folder(&one).join("peer")).unwrap();
-        let error = refused(&one).await;
-        assert!(matches!(error, StartError::Mixed(_)), "{error}");
-        fs::rename(folder(&one).join("peer"), folder(other).join("peer")).unwrap();
-        fs::rename(folder(&one).join("own"), folder(&one).join("peer")).unwrap();
+        fs::rename(dir(&one).join("peer"), dir(&one).join("own")).unwrap();
+        fs::rename(dir(other).join("peer"), dir(&one).join("peer")).unwrap();
+        let error = expect_start_error(&one).await;
+        assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
+        fs::rename(dir(&one).join("peer"), dir(other).join("peer")).unwrap();
+        fs::rename(dir(&one).join("own"), dir(&one).join("peer")).unwrap();
     }
     // The database of another node, then that of another cluster, then none at all.
-    fs::rename(folder(&one).join("db"), folder(&one).join("own")).unwrap();
+    fs::rename(dir(&one).join("db"), dir(&one).join("own")).unwrap();
     for other in [&two, &foreign] {
-        fs::rename(folder(other).join("db"), folder(&one).join("db")).unwrap();
-        let error = refused(&one).await;
-        assert!(matches!(error, StartError::Mixed(_)), "{error}");
-        fs::rename(folder(&one).join("db"), folder(other).join("db")).unwrap();
+        fs::rename(dir(other).join("db"), dir(&one).join("db")).unwrap();
+        let error = expect_start_error(&one).await;
+        assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
+        fs::rename(dir(&one).join("db"), dir(other).join("db")).unwrap();
     }
-    let error = refused(&one).await;
+    let error = expect_start_error(&one).await;
     assert!(matches!(error, StartError::Damaged { .. }), "a voter without its votes: {error}");
-    assert!(!folder(&one).join("db").exists(), "no empty one took its place");
-    fs::rename(folder(&one).join("own"), folder(&one).join("db")).unwrap();
+    assert!(!dir(&one).join("db").exists(), "no empty one took its place");
+    fs::rename(dir(&one).join("own"), dir(&one).join("db")).unwrap();
     // The member file no longer identifies the directory's owner.
-    let member = fs::read_to_string(folder(&one).join("member")).unwrap();
+    let member = fs::read_to_string(dir(&one).join("member")).unwrap();
     for nonsense in ["", "1", "x y", "2 nobody"] {
-        fs::write(folder(&one).join("member"), nonsense).unwrap();
-        let error = refused(&one).await;
-        assert!(matches!(error, StartError::Mixed(_)), "{error}");
+        fs::write(dir(&one).join("member"), nonsense).unwrap();
+        let error = expect_start_error(&one).await;
+        assert!(matches!(error, StartError::MismatchedFiles(_)), "{error}");
     }
-    fs::write(folder(&one).join("member"), member).unwrap();
+    fs::write(dir(&one).join("member"), member).unwrap();
     one.start().await;
     one.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_taken_port_is_said_and_a_second_try_succeeds() {
-    let mut one = first(|_| {}).await;
+async fn port_in_use_is_reported_and_a_retry_succeeds() {
+    let mut one = init_member(|_| {}).await;
     one.stop().await;
-    let taken = std::net::TcpListener::bind(one.options.peer_listen).unwrap();
-    let error = refused(&one).await;
+    let busy_port = std::net::TcpListener::bind(one.options.peer_listen).unwrap();
+    let error = expect_start_error(&one).await;
     assert!(matches!(error, StartError::Io(_)), "{error}");
-    drop(taken);
+    drop(busy_port);
     one.start().await;
     one.stop().await;
 }

@@ -4,9 +4,9 @@ use std::fs;
 
 use raft_store::StartError;
 
-use crate::lives::{Copy, flip};
+use crate::data_dir::{DataDirCopy, flip_bit};
 
-fn said(copy: &Copy) -> String {
+fn start_error_message(copy: &DataDirCopy) -> String {
     match copy.start() {
         Ok(_) => panic!("it starts"),
         Err(error) => error.to_string(),
@@ -14,34 +14,34 @@ fn said(copy: &Copy) -> String {
 }
 
 #[test]
-fn a_damaged_member_file_or_certificate_is_refused_and_named() {
-    let copy = Copy::new();
+fn damaged_member_file_or_certificate_is_rejected_and_named() {
+    let copy = DataDirCopy::new();
     fs::write(copy.path().join("member"), [0xff, 0xfe]).unwrap();
-    assert!(said(&copy).contains("member"));
+    assert!(start_error_message(&copy).contains("member"));
 
-    let copy = Copy::new();
-    flip(&copy.path().join("peer/peer.pem"), 1, 10);
-    let text = said(&copy);
+    let copy = DataDirCopy::new();
+    flip_bit(&copy.path().join("peer/peer.pem"), 1, 10);
+    let text = start_error_message(&copy);
     assert!(text.contains("peer.pem"), "{text}");
 
-    let copy = Copy::new();
+    let copy = DataDirCopy::new();
     fs::remove_file(copy.path().join("peer/peer.pem")).unwrap();
-    let text = said(&copy);
+    let text = start_error_message(&copy);
     assert!(text.contains("certificate is missing") || text.contains("peer.pem"), "{text}");
 
-    let copy = Copy::new();
+    let copy = DataDirCopy::new();
     fs::write(copy.path().join("ca.der"), "none").unwrap();
     assert!(copy.start().is_err(), "an authority that is none");
 }
 
 #[test]
 fn with_a_damaged_cluster_key_the_node_votes_and_serves_nothing() {
-    let copy = Copy::new();
-    flip(&copy.path().join("cluster.key"), 1, 2);
+    let copy = DataDirCopy::new();
+    flip_bit(&copy.path().join("cluster.key"), 1, 2);
     match copy.start() {
-        Ok(life) => {
-            assert!(life.node.health().sealed);
-            life.runtime.block_on(life.node.shutdown());
+        Ok(running) => {
+            assert!(running.node.health().sealed);
+            running.runtime.block_on(running.node.shutdown());
         }
         Err(StartError::File(error)) => assert!(error.to_string().contains("cluster.key"), "{error}"),
         Err(error) => panic!("{error:?}"),
@@ -49,10 +49,10 @@ fn with_a_damaged_cluster_key_the_node_votes_and_serves_nothing() {
 }
 
 #[test]
-fn a_damaged_snapshot_of_its_own_costs_a_node_nothing_but_the_snapshot() {
-    let copy = Copy::new();
-    let folder = copy.path().join("snapshots/77-1");
-    fs::create_dir_all(&folder).unwrap();
-    fs::write(folder.join("CURRENT"), "MANIFEST-000000\n").unwrap();
-    copy.is_whole();
+fn damaged_local_snapshot_is_discarded_without_data_loss() {
+    let copy = DataDirCopy::new();
+    let dir = copy.path().join("snapshots/77-1");
+    fs::create_dir_all(&dir).unwrap();
+    fs::write(dir.join("CURRENT"), "MANIFEST-000000\n").unwrap();
+    copy.assert_intact();
 }

@@ -12,14 +12,14 @@
     reason = "tests"
 )]
 
-#[path = "../cluster/world.rs"]
+#[path = "../cluster/fixture.rs"]
 #[allow(dead_code, reason = "the same tables and clusters, of which these tests use a part")]
-mod world;
+mod fixture;
 
 mod files;
-mod lives;
+mod data_dir;
 #[path = "../../../tests/src/ports.rs"]
 mod ports;
-mod power;
+mod power_failure;
 mod sentinel;
-mod tables;
+mod rocksdb_files;

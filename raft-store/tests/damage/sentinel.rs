@@ -4,63 +4,63 @@ use std::fs;
 
 use raft_store::StartError;
 
-use crate::lives::{Copy, flip};
-use crate::world::thing;
+use crate::data_dir::{DataDirCopy, flip_bit};
+use crate::fixture::new_item;
 
-fn put_back(copy: &Copy, older: &Copy) {
+fn replace_database(copy: &DataDirCopy, older: &DataDirCopy) {
     fs::remove_dir_all(copy.path().join("db")).unwrap();
     fs::rename(older.path().join("db"), copy.path().join("db")).unwrap();
 }
 
-fn live_on(copy: &Copy) {
-    let life = copy.start().unwrap();
-    life.runtime.block_on(async {
-        crate::world::until("it leads", || life.node.control().status().state == "leader").await;
-        assert!(crate::world::insert(&life.node.store(), 1_000_000, thing(1_000_000)).await.unwrap());
-        life.node.shutdown().await;
+fn run_and_write(copy: &DataDirCopy) {
+    let running = copy.start().unwrap();
+    running.runtime.block_on(async {
+        crate::fixture::wait_until("it leads", || running.node.control().status().state == "leader").await;
+        assert!(crate::fixture::insert(&running.node.store(), 1_000_000, new_item(1_000_000)).await.unwrap());
+        running.node.shutdown().await;
     });
 }
 
 /// Catches the mutant `sentinel-ignored`.
 #[test]
-fn an_older_database_under_a_newer_sentinel_is_refused() {
-    let (copy, older) = (Copy::new(), Copy::new());
-    live_on(&copy);
-    put_back(&copy, &older);
-    let said = copy.refused();
-    assert!(said.contains("behind the sentinel") && said.contains("woad rejoin"), "{said}");
+fn database_older_than_the_sentinel_is_rejected() {
+    let (copy, older) = (DataDirCopy::new(), DataDirCopy::new());
+    run_and_write(&copy);
+    replace_database(&copy, &older);
+    let message = copy.expect_rejection();
+    assert!(message.contains("behind the sentinel") && message.contains("woad rejoin"), "{message}");
 }
 
 #[test]
-fn a_newer_database_over_an_older_sentinel_is_served_from() {
+fn database_newer_than_the_sentinel_is_accepted() {
     // This is the state after a crash between the two writes.
-    let (copy, newer) = (Copy::new(), Copy::new());
-    live_on(&newer);
-    put_back(&copy, &newer);
-    copy.is_whole();
+    let (copy, newer) = (DataDirCopy::new(), DataDirCopy::new());
+    run_and_write(&newer);
+    replace_database(&copy, &newer);
+    copy.assert_intact();
 }
 
 #[test]
-fn one_damaged_slot_costs_nothing_and_two_are_refused() {
-    let copy = Copy::new();
+fn one_corrupt_slot_is_tolerated_and_two_are_rejected() {
+    let copy = DataDirCopy::new();
     let file = copy.path().join("sentinel");
-    flip(&file, 20, 8192);
-    copy.is_whole();
+    flip_bit(&file, 20, 8192);
+    copy.assert_intact();
     // The start has overwritten the corrupt slot, because the node voted.
     for slot in [0, 1] {
-        flip(&file, slot * 4096 + 20, 8192);
+        flip_bit(&file, slot * 4096 + 20, 8192);
     }
-    let said = copy.refused();
-    assert!(said.contains("both slots") && said.contains("sentinel") && said.contains("woad rejoin"), "{said}");
+    let message = copy.expect_rejection();
+    assert!(message.contains("both slots") && message.contains("sentinel") && message.contains("woad rejoin"), "{message}");
     fs::remove_file(file).unwrap();
-    assert!(copy.refused().contains("is missing"));
+    assert!(copy.expect_rejection().contains("is missing"));
 }
 
 #[test]
-fn the_folder_of_another_member_is_refused_whatever_else_fits() {
-    let (copy, other) = (Copy::new(), Copy::new());
+fn directory_of_another_member_is_rejected_even_if_all_else_matches() {
+    let (copy, other) = (DataDirCopy::new(), DataDirCopy::new());
     let text = fs::read_to_string(copy.path().join("member")).unwrap();
     let (_, cluster) = text.split_once(' ').unwrap();
     fs::write(other.path().join("member"), format!("2 {cluster}")).unwrap();
-    assert!(matches!(other.start(), Err(StartError::Mixed(_))));
+    assert!(matches!(other.start(), Err(StartError::MismatchedFiles(_))));
 }

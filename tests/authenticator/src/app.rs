@@ -7,9 +7,9 @@ use data_encoding::BASE32_NOPAD;
 
 /// An authenticator app with one account.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct App(Vec<u8>);
+pub struct AuthenticatorApp(Vec<u8>);
 
-impl App {
+impl AuthenticatorApp {
     /// Creates an app from a base32 key, as a user would type it.
     #[must_use]
     pub fn new(key: &str) -> Self {
@@ -18,7 +18,7 @@ impl App {
 
     /// Creates an app from the key shown on the page for a new factor. Returns `None` for any other page.
     #[must_use]
-    pub fn of_page(html: &str) -> Option<Self> {
+    pub fn from_page(html: &str) -> Option<Self> {
         let (_, rest) = html.split_once("id=\"seed\"")?.1.split_once('>')?;
         Some(Self::new(rest.split_once('<')?.0))
     }

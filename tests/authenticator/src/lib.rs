@@ -11,5 +11,5 @@
 mod app;
 mod passkey;
 
-pub use app::App;
-pub use passkey::{Algorithm, Passkey};
+pub use app::AuthenticatorApp;
+pub use passkey::{PasskeyAlgorithm, Passkey};

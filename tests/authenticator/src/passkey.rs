@@ -13,7 +13,7 @@ use serde_json::json;
 
 /// The signature algorithm of a passkey.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Algorithm {
+pub enum PasskeyAlgorithm {
     /// ES256.
     Es256,
     /// EdDSA.
@@ -23,7 +23,7 @@ pub enum Algorithm {
 }
 
 #[derive(Debug)]
-enum Key {
+enum PasskeyKeyPair {
     Es256(EcdsaKeyPair),
     EdDsa(Ed25519KeyPair),
     Rs256(RsaKeyPair),
@@ -43,11 +43,11 @@ pub struct Passkey {
     /// The credential ID.
     pub id: Vec<u8>,
     /// The user handle of the passkey's owner.
-    pub user: Vec<u8>,
-    key: Key,
+    pub user_handle: Vec<u8>,
+    key: PasskeyKeyPair,
 }
 
-fn cbor(value: &Value) -> Vec<u8> {
+fn to_cbor(value: &Value) -> Vec<u8> {
     let mut bytes = Vec::new();
     ser::into_writer(value, &mut bytes).unwrap();
     bytes
@@ -55,74 +55,74 @@ fn cbor(value: &Value) -> Vec<u8> {
 
 impl Passkey {
     /// The flag for user presence: the user touched the authenticator.
-    pub const PRESENT: u8 = 0x01;
+    pub const USER_PRESENT: u8 = 0x01;
     /// The flag for user verification: the authenticator verified the user.
-    pub const VERIFIED: u8 = 0x04;
+    pub const USER_VERIFIED: u8 = 0x04;
     /// The flag for backup eligibility: the passkey may be copied to other devices.
     pub const BACKUP_ELIGIBLE: u8 = 0x08;
 
     /// Creates a passkey that performs user verification, in a browser at the given origin.
     #[must_use]
-    pub fn new(origin: &str, algorithm: Algorithm) -> Self {
+    pub fn new(origin: &str, algorithm: PasskeyAlgorithm) -> Self {
         let key = match algorithm {
-            Algorithm::Es256 => Key::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap()),
-            Algorithm::EdDsa => Key::EdDsa(Ed25519KeyPair::generate().unwrap()),
-            Algorithm::Rs256 => Key::Rs256(RsaKeyPair::generate(KeySize::Rsa2048).unwrap()),
+            PasskeyAlgorithm::Es256 => PasskeyKeyPair::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap()),
+            PasskeyAlgorithm::EdDsa => PasskeyKeyPair::EdDsa(Ed25519KeyPair::generate().unwrap()),
+            PasskeyAlgorithm::Rs256 => PasskeyKeyPair::Rs256(RsaKeyPair::generate(KeySize::Rsa2048).unwrap()),
         };
         let mut id = vec![0; 20];
         fill(&mut id).unwrap();
         let origin = origin.trim_end_matches('/').to_owned();
         let rp_id = origin.split(':').nth(1).unwrap().trim_start_matches('/').to_owned();
-        Self { origin, rp_id, flags: Self::PRESENT | Self::VERIFIED, counter: 0, id, user: Vec::new(), key }
+        Self { origin, rp_id, flags: Self::USER_PRESENT | Self::USER_VERIFIED, counter: 0, id, user_handle: Vec::new(), key }
     }
 
     fn client_data(&self, kind: &str, challenge: &str) -> Vec<u8> {
         json!({ "type": kind, "challenge": challenge, "origin": self.origin }).to_string().into_bytes()
     }
 
-    fn data(&self, flags: u8) -> Vec<u8> {
+    fn authenticator_data(&self, flags: u8) -> Vec<u8> {
         [digest(&SHA256, self.rp_id.as_bytes()).as_ref(), &[flags], &self.counter.to_be_bytes()].concat()
     }
 
     /// Returns the public key in COSE format, with the labels of RFC 9053 and RFC 8230.
     #[must_use]
     pub fn cose_key(&self) -> Vec<u8> {
-        let bytes = |some: &[u8]| Value::Bytes(some.to_vec());
+        let bytes = |slice: &[u8]| Value::Bytes(slice.to_vec());
         let (kind, algorithm, rest) = match &self.key {
-            Key::Es256(key) => {
+            PasskeyKeyPair::Es256(key) => {
                 let point = key.public_key().as_ref();
                 (2, -7, vec![Value::from(1), bytes(&point[1..33]), bytes(&point[33..])])
             }
-            Key::EdDsa(key) => (1, -8, vec![Value::from(6), bytes(key.public_key().as_ref())]),
-            Key::Rs256(key) => {
+            PasskeyKeyPair::EdDsa(key) => (1, -8, vec![Value::from(6), bytes(key.public_key().as_ref())]),
+            PasskeyKeyPair::Rs256(key) => {
                 let (n, e) = (key.public_key().modulus(), key.public_key().exponent());
                 (3, -257, vec![bytes(n.big_endian_without_leading_zero()), bytes(e.big_endian_without_leading_zero())])
             }
         };
         let head = [(1, Value::from(kind)), (3, Value::from(algorithm))];
         let all = head.into_iter().chain([-1, -2, -3].into_iter().zip(rest));
-        cbor(&Value::Map(all.map(|(label, value)| (Value::from(label), value)).collect()))
+        to_cbor(&Value::Map(all.map(|(label, value)| (Value::from(label), value)).collect()))
     }
 
     /// Registers the passkey, and returns `clientDataJSON` and `attestationObject`.
     #[must_use]
     pub fn create(&self, challenge: &str) -> [Vec<u8>; 2] {
         let length = u16::try_from(self.id.len()).unwrap().to_be_bytes();
-        let data = [&self.data(self.flags | 0x40)[..], &[0; 16], &length, &self.id, &self.cose_key()].concat();
+        let data = [&self.authenticator_data(self.flags | 0x40)[..], &[0; 16], &length, &self.id, &self.cose_key()].concat();
         let object = [("fmt", Value::from("none")), ("attStmt", Value::Map(Vec::new())), ("authData", data.into())];
         let object = Value::Map(object.into_iter().map(|(name, value)| (Value::from(name), value)).collect());
-        [self.client_data("webauthn.create", challenge), cbor(&object)]
+        [self.client_data("webauthn.create", challenge), to_cbor(&object)]
     }
 
     /// Signs a challenge, and returns `clientDataJSON`, `authenticatorData` and the signature.
     pub fn get(&mut self, challenge: &str) -> [Vec<u8>; 3] {
         self.counter += 1;
-        let (client_data, data) = (self.client_data("webauthn.get", challenge), self.data(self.flags));
+        let (client_data, data) = (self.client_data("webauthn.get", challenge), self.authenticator_data(self.flags));
         let message = [&data[..], digest(&SHA256, &client_data).as_ref()].concat();
         let signature = match &self.key {
-            Key::Es256(key) => key.sign(&SystemRandom::new(), &message).unwrap().as_ref().to_vec(),
-            Key::EdDsa(key) => key.sign(&message).as_ref().to_vec(),
-            Key::Rs256(key) => {
+            PasskeyKeyPair::Es256(key) => key.sign(&SystemRandom::new(), &message).unwrap().as_ref().to_vec(),
+            PasskeyKeyPair::EdDsa(key) => key.sign(&message).as_ref().to_vec(),
+            PasskeyKeyPair::Rs256(key) => {
                 let mut signature = vec![0; key.public_modulus_len()];
                 key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), &message, &mut signature).unwrap();
                 signature
@@ -132,17 +132,17 @@ impl Passkey {
     }
 
     /// Returns the fields that the page's script would add to its form.
-    pub fn answer(&mut self, html: &str) -> Vec<(&'static str, String)> {
+    pub fn respond_to_page(&mut self, html: &str) -> Vec<(&'static str, String)> {
         let (_, rest) = html.split_once("data-passkey=\"").unwrap();
         let options = rest.split_once('"').unwrap().0.replace("&#34;", "\"");
         let options: serde_json::Value = serde_json::from_str(&options).unwrap();
         let challenge = options["challenge"].as_str().unwrap();
         let fields: Vec<_> = if let Some(user) = options["user"]["id"].as_str() {
-            self.user = BASE64_URL_SAFE_NO_PAD.decode(user).unwrap();
+            self.user_handle = BASE64_URL_SAFE_NO_PAD.decode(user).unwrap();
             ["client_data", "attestation"].into_iter().zip(self.create(challenge)).collect()
         } else {
-            let own = [("credential", self.id.clone()), ("user_handle", self.user.clone())];
-            ["client_data", "authenticator_data", "signature"].into_iter().zip(self.get(challenge)).chain(own).collect()
+            let credential_fields = [("credential", self.id.clone()), ("user_handle", self.user_handle.clone())];
+            ["client_data", "authenticator_data", "signature"].into_iter().zip(self.get(challenge)).chain(credential_fields).collect()
         };
         fields.into_iter().map(|(name, value)| (name, BASE64_URL_SAFE_NO_PAD.encode(value))).collect()
     }

@@ -7,30 +7,30 @@ use serde_json::Value;
 use woad_tests::{Node, eventually};
 
 /// The timeout for a comparison. A small state is read very quickly.
-const READS: Duration = Duration::from_secs(20);
+const COMPARISON_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Starts a comparison on a node, and waits until every member has responded or is unable to.
-pub(crate) async fn round(at: &Node) -> Result<Value> {
-    let begun = at.admin.order("/v1/cluster/verify").await?.expect(200)?.json()?;
-    let index = begun.get("index").and_then(Value::as_u64).context("the response has no index")?;
-    let look = async || {
-        let seen = at.admin.show("/v1/cluster/agreement").await.ok()?;
-        let round = seen.get("round")?.clone();
-        let ours = round.get("index").and_then(Value::as_u64)? >= index;
-        let silent = round.get("nodes")?.as_array()?.iter().any(|node| standing(node) == "silent");
-        (ours && !silent).then_some(round)
+pub(crate) async fn run_round(at: &Node) -> Result<Value> {
+    let started = at.admin.post_empty("/v1/cluster/verify").await?.expect_status(200)?.json()?;
+    let index = started.get("index").and_then(Value::as_u64).context("the response has no index")?;
+    let check = async || {
+        let status = at.admin.get_json("/v1/cluster/agreement").await.ok()?;
+        let round = status.get("round")?.clone();
+        let is_current = round.get("index").and_then(Value::as_u64)? >= index;
+        let has_silent_node = round.get("nodes")?.as_array()?.iter().any(|node| node_verdict(node) == "silent");
+        (is_current && !has_silent_node).then_some(round)
     };
-    Ok(eventually("every replica has reported its digest", READS, look).await?.0)
+    Ok(eventually("every replica has reported its digest", COMPARISON_TIMEOUT, check).await?.0)
 }
 
 /// Returns the comparison's verdict on a node.
-fn standing(node: &Value) -> &str {
+fn node_verdict(node: &Value) -> &str {
     node.get("standing").and_then(Value::as_str).unwrap_or_default()
 }
 
 /// Checks that all replicas are equal, byte for byte.
-pub(crate) async fn equal(at: &Node) -> Result<()> {
-    let round = round(at).await?;
+pub(crate) async fn check_replicas_equal(at: &Node) -> Result<()> {
+    let round = run_round(at).await?;
     let agreed = round.get("agreement").and_then(Value::as_str) == Some("agreed");
     ensure!(agreed, "the replicas differ: {round}");
     Ok(())

@@ -18,7 +18,7 @@ pub(crate) struct Cli {
     pub(crate) only: Vec<String>,
     /// Split the scenarios into PARTS equal parts and run only part number PART, so that several labs can share the
     /// work.
-    #[arg(long, value_name = "PART/PARTS", value_parser = part)]
+    #[arg(long, value_name = "PART/PARTS", value_parser = parse_part)]
     pub(crate) part: Option<(usize, usize)>,
     /// List the scenarios without running them.
     #[arg(long)]
@@ -34,7 +34,7 @@ pub(crate) struct Cli {
     pub(crate) times: usize,
 }
 
-fn part(text: &str) -> Result<(usize, usize), String> {
+fn parse_part(text: &str) -> Result<(usize, usize), String> {
     let parsed = text.split_once('/').and_then(|(part, parts)| Some((part.parse().ok()?, parts.parse().ok()?)));
     parsed.filter(|(part, parts)| (1..=*parts).contains(part)).ok_or_else(|| "expected PART/PARTS, such as 1/2".to_owned())
 }

@@ -1,21 +1,21 @@
 //! The fault lab: real node processes with their own network and disks, a workload, faults from the fault matrix, and
 //! oracles that check the results.
 
-mod act;
+mod scenario_run;
 mod agreement;
 mod cli;
-mod enclosure;
-mod field;
+mod sandbox;
+mod testbed;
 mod monitor;
 mod oracle;
 mod readback;
 mod report;
-mod retire;
+mod teardown;
 mod scenario;
 mod scenarios;
 mod traffic;
 mod verdict;
-mod world;
+mod fixture;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -25,8 +25,8 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Parser as _;
 
 use cli::{Cli, Profile};
-use field::Field;
-use scenario::{House, Row};
+use testbed::Testbed;
+use scenario::{ScenarioRunner, Scenario};
 
 fn main() -> ExitCode {
     match run(&Cli::parse()) {
@@ -39,63 +39,63 @@ fn main() -> ExitCode {
 }
 
 fn run(cli: &Cli) -> Result<ExitCode> {
-    let rows = chosen(cli)?;
+    let scenario_list = select_scenarios(cli)?;
     if cli.list {
-        for row in rows {
-            let profile = match row.profile {
+        for scenario in scenario_list {
+            let profile = match scenario.profile {
                 Profile::Gate => "gate",
                 Profile::Quick => "quick",
                 Profile::Full => "full",
             };
-            report::say(&format!("{:<8} {profile:<6} {}", row.ids.join(" "), row.name));
+            report::print_line(&format!("{:<8} {profile:<6} {}", scenario.fault_ids.join(" "), scenario.name));
         }
         return Ok(ExitCode::SUCCESS);
     }
-    if let Some(folder) = enclosure::inside()? {
+    if let Some(dir) = sandbox::dir_if_inside()? {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
-        return Ok(ExitCode::from(runtime.block_on(play(&folder, cli, &rows))?));
+        return Ok(ExitCode::from(runtime.block_on(run_scenarios(&dir, cli, &scenario_list))?));
     }
-    if let Some(lack) = enclosure::lacking() {
-        report::say(&format!("not exercised: {} scenarios: {lack}", rows.len()));
+    if let Some(missing) = sandbox::find_missing_requirement() {
+        report::print_line(&format!("not exercised: {} scenarios: {missing}", scenario_list.len()));
         let required = std::env::var_os("WOAD_REQUIRE_ALL").is_some_and(|value| value == "1");
         return Ok(ExitCode::from(u8::from(required)));
     }
-    enclosure::enter(cli.keep)
+    sandbox::enter(cli.keep)
 }
 
-fn chosen(cli: &Cli) -> Result<Vec<&'static Row>> {
-    let all = scenarios::rows();
+fn select_scenarios(cli: &Cli) -> Result<Vec<&'static Scenario>> {
+    let all = scenarios::all();
     for id in &cli.only {
-        ensure!(all.iter().any(|row| row.ids.contains(&id.as_str())), "unknown scenario {id}; see --list");
+        ensure!(all.iter().any(|scenario| scenario.fault_ids.contains(&id.as_str())), "unknown scenario {id}; see --list");
     }
-    let wanted = |row: &&Row| match cli.only.as_slice() {
-        [] => row.profile <= cli.profile,
-        only => only.iter().any(|id| row.ids.contains(&id.as_str())),
+    let is_selected = |scenario: &&Scenario| match cli.only.as_slice() {
+        [] => scenario.profile <= cli.profile,
+        only => only.iter().any(|id| scenario.fault_ids.contains(&id.as_str())),
     };
-    let mut rows: Vec<&'static Row> = all.into_iter().filter(wanted).collect();
+    let mut scenario_list: Vec<&'static Scenario> = all.into_iter().filter(is_selected).collect();
     if let Some((part, parts)) = cli.part {
-        let ends = |part: usize| rows.len() * part / parts;
-        rows = rows.iter().copied().take(ends(part)).skip(ends(part - 1)).collect();
+        let boundary = |part: usize| scenario_list.len() * part / parts;
+        scenario_list = scenario_list.iter().copied().take(boundary(part)).skip(boundary(part - 1)).collect();
     }
-    Ok(rows.iter().copied().cycle().take(rows.len() * cli.times).collect())
+    Ok(scenario_list.iter().copied().cycle().take(scenario_list.len() * cli.times).collect())
 }
 
-async fn play(folder: &Path, cli: &Cli, rows: &[&'static Row]) -> Result<u8> {
+async fn run_scenarios(dir: &Path, cli: &Cli, scenario_list: &[&'static Scenario]) -> Result<u8> {
     let start = Instant::now();
-    let pair = |pair: &String| {
-        let (name, value) = pair.split_once('=').with_context(|| format!("not NAME=VALUE: {pair}"))?;
+    let variable = |variable: &String| {
+        let (name, value) = variable.split_once('=').with_context(|| format!("not NAME=VALUE: {variable}"))?;
         anyhow::Ok((name.to_owned(), value.to_owned()))
     };
-    let environment = cli.environment.iter().map(pair).collect::<Result<Vec<_>>>()?;
-    let mut house = House::new(Field::make(folder)?, environment);
-    let (mut played, mut remaining, mut closed) = (Vec::new(), rows.iter(), Ok(()));
-    while let Some(row) = remaining.next() {
-        let row = house.play(row).await;
-        row.say();
-        played.push(row);
-        closed = closed.and(house.retire_unused(remaining.as_slice()).await);
+    let environment = cli.environment.iter().map(variable).collect::<Result<Vec<_>>>()?;
+    let mut runner = ScenarioRunner::new(Testbed::create(dir)?, environment);
+    let (mut results, mut remaining, mut closed) = (Vec::new(), scenario_list.iter(), Ok(()));
+    while let Some(scenario) = remaining.next() {
+        let scenario = runner.run(scenario).await;
+        scenario.print_progress();
+        results.push(scenario);
+        closed = closed.and(runner.stop_unused_clusters(remaining.as_slice()).await);
     }
-    let status = report::finish(&played, start.elapsed(), cli.part)?;
+    let status = report::print_summary(&results, start.elapsed(), cli.part)?;
     if let Err(error) = closed {
         report::print_failure(&format!("while shutting down a cluster: {error:#}"));
         return Ok(status.max(1));

@@ -11,35 +11,35 @@ use std::time::Duration;
 
 use serde_json::Value;
 use tokio::task::JoinSet;
-use woad_tests::{Admin, Node};
+use woad_tests::{AdminClient, Node};
 
 use crate::verdict::Violation;
 
-const EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Debug, Default)]
-struct Seen {
+struct RaftObservations {
     /// The highest term of each node, by node ID.
     terms: BTreeMap<u64, u64>,
     /// By term and node: the node's last log index when it was first seen as the leader. That entry is its own.
     elected: BTreeMap<(u64, u64), u64>,
     /// For each term, the leader that committed an entry of its own.
     leaders: BTreeMap<u64, u64>,
-    found: Vec<Violation>,
+    violations: Vec<Violation>,
 }
 
-impl Seen {
-    fn look(&mut self, status: &Value) -> Option<()> {
-        let figure = |name: &str| status.get(name).and_then(Value::as_u64);
-        let (node, term) = (figure("node")?, figure("term")?);
-        if term == 0 && figure("last_log")? == 0 {
+impl RaftObservations {
+    fn observe(&mut self, status: &Value) -> Option<()> {
+        let number = |name: &str| status.get(name).and_then(Value::as_u64);
+        let (node, term) = (number("node")?, number("term")?);
+        if term == 0 && number("last_log")? == 0 {
             // The node is starting, and Raft has not reported its stored state yet.
             return None;
         }
         let state = status.get("state").and_then(Value::as_str).unwrap_or_default();
         let highest = self.terms.entry(node).or_default();
         if term < *highest {
-            self.found
+            self.violations
                 .push(Violation::new("I13", format!("the term of node {node} went from {highest} back to {term}")));
         }
         // When Raft stops because it cannot save a vote, it reports the term of that vote, which it never acted on.
@@ -47,19 +47,19 @@ impl Seen {
             *highest = term.max(*highest);
         }
         // A leader reports itself as the leader.
-        if state == "leader" && figure("leader") == Some(node) {
-            let own_entry = *self.elected.entry((term, node)).or_insert(figure("last_log")?);
-            if figure("applied")? >= own_entry {
+        if state == "leader" && number("leader") == Some(node) {
+            let own_entry = *self.elected.entry((term, node)).or_insert(number("last_log")?);
+            if number("applied")? >= own_entry {
                 let leader = *self.leaders.entry(term).or_insert(node);
                 if leader != node {
-                    self.found
+                    self.violations
                         .push(Violation::new("I13", format!("nodes {leader} and {node} both commit in term {term}")));
                 }
             }
         }
-        let (purged, snapshot) = (figure("purged")?, figure("snapshot")?);
+        let (purged, snapshot) = (number("purged")?, number("snapshot")?);
         if purged > snapshot {
-            self.found
+            self.violations
                 .push(Violation::new("I13", format!("node {node} purged its log up to {purged}, but its snapshot is at {snapshot}")));
         }
         Some(())
@@ -67,44 +67,44 @@ impl Seen {
 }
 
 /// Monitors the nodes' Raft state until it is dropped.
-pub(crate) struct Monitor {
-    seen: Arc<Mutex<Seen>>,
+pub(crate) struct RaftMonitor {
+    observations: Arc<Mutex<RaftObservations>>,
     _tasks: JoinSet<()>,
 }
 
-impl Monitor {
+impl RaftMonitor {
     /// Starts monitoring the given nodes.
     pub(crate) fn start(nodes: &[Node]) -> Self {
-        let seen: Arc<Mutex<Seen>> = Arc::default();
+        let observations: Arc<Mutex<RaftObservations>> = Arc::default();
         let mut tasks = JoinSet::new();
         for node in nodes {
-            tasks.spawn(watch(node.admin.clone(), Arc::clone(&seen)));
+            tasks.spawn(poll_status(node.admin.clone(), Arc::clone(&observations)));
         }
-        Self { seen, _tasks: tasks }
+        Self { observations, _tasks: tasks }
     }
 
     /// Returns the violations found since the last call.
-    pub(crate) fn found(&self) -> Vec<Violation> {
-        std::mem::take(&mut self.seen.lock().unwrap_or_else(PoisonError::into_inner).found)
+    pub(crate) fn take_violations(&self) -> Vec<Violation> {
+        std::mem::take(&mut self.observations.lock().unwrap_or_else(PoisonError::into_inner).violations)
     }
 
     /// Resets the monitor for a new incarnation of the cluster, whose terms may start again.
-    pub(crate) fn forget(&self) {
-        *self.seen.lock().unwrap_or_else(PoisonError::into_inner) = Seen::default();
+    pub(crate) fn reset(&self) {
+        *self.observations.lock().unwrap_or_else(PoisonError::into_inner) = RaftObservations::default();
     }
 
     /// Returns the highest term observed.
-    pub(crate) fn term(&self) -> u64 {
-        self.seen.lock().unwrap_or_else(PoisonError::into_inner).terms.values().copied().max().unwrap_or_default()
+    pub(crate) fn highest_term(&self) -> u64 {
+        self.observations.lock().unwrap_or_else(PoisonError::into_inner).terms.values().copied().max().unwrap_or_default()
     }
 }
 
-async fn watch(admin: Admin, seen: Arc<Mutex<Seen>>) {
+async fn poll_status(admin: AdminClient, observations: Arc<Mutex<RaftObservations>>) {
     loop {
-        if let Ok(status) = admin.show("/v1/cluster").await {
-            seen.lock().unwrap_or_else(PoisonError::into_inner).look(&status);
+        if let Ok(status) = admin.get_json("/v1/cluster").await {
+            observations.lock().unwrap_or_else(PoisonError::into_inner).observe(&status);
         }
-        tokio::time::sleep(EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -116,33 +116,33 @@ mod tests {
 
     /// Counts the violations in a series of statuses. Each gives a node, its term, its state, and how many of its ten
     /// entries it has applied.
-    fn found(statuses: &[(u64, u64, &str, u64)]) -> usize {
-        let mut seen = Seen::default();
+    fn count_violations(statuses: &[(u64, u64, &str, u64)]) -> usize {
+        let mut observations = RaftObservations::default();
         for (node, term, state, applied) in statuses {
             let status = json!({"node": node, "term": term, "state": state, "leader": node,
                 "last_log": 10, "applied": applied, "purged": 1, "snapshot": 2});
-            seen.look(&status);
+            observations.observe(&status);
         }
-        seen.found.len()
+        observations.violations.len()
     }
 
     #[test]
-    fn terms_that_run_back_and_two_leaders_that_commit_in_a_term_are_seen() {
-        let sound = [(1, 1, "leader", 10), (2, 1, "follower", 10), (2, 2, "leader", 10), (1, 2, "follower", 10)];
-        assert_eq!(found(&sound), 0);
-        assert_eq!(found(&[(1, 2, "follower", 10), (1, 1, "follower", 10)]), 1);
-        assert_eq!(found(&[(1, 1, "leader", 10), (2, 1, "leader", 10)]), 1);
-        assert_eq!(found(&[(1, 1, "leader", 9), (2, 1, "leader", 10), (1, 1, "leader", 10)]), 1);
+    fn decreasing_terms_and_two_committing_leaders_in_a_term_are_detected() {
+        let valid = [(1, 1, "leader", 10), (2, 1, "follower", 10), (2, 2, "leader", 10), (1, 2, "follower", 10)];
+        assert_eq!(count_violations(&valid), 0);
+        assert_eq!(count_violations(&[(1, 2, "follower", 10), (1, 1, "follower", 10)]), 1);
+        assert_eq!(count_violations(&[(1, 1, "leader", 10), (2, 1, "leader", 10)]), 1);
+        assert_eq!(count_violations(&[(1, 1, "leader", 9), (2, 1, "leader", 10), (1, 1, "leader", 10)]), 1);
     }
 
     #[test]
     fn a_node_may_lose_a_term_that_it_reported_only_after_stopping() {
-        assert_eq!(found(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 2, "follower", 10)]), 0);
-        assert_eq!(found(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 1, "follower", 10)]), 1);
+        assert_eq!(count_violations(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 2, "follower", 10)]), 0);
+        assert_eq!(count_violations(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 1, "follower", 10)]), 1);
     }
 
     #[test]
-    fn a_leader_that_is_overtaken_in_its_term_before_it_commits_is_no_violation() {
-        assert_eq!(found(&[(2, 9, "leader", 9), (3, 9, "leader", 10), (2, 9, "leader", 9)]), 0);
+    fn leader_superseded_in_its_term_before_it_commits_is_not_a_violation() {
+        assert_eq!(count_violations(&[(2, 9, "leader", 9), (3, 9, "leader", 10), (2, 9, "leader", 9)]), 0);
     }
 }

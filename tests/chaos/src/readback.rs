@@ -7,53 +7,53 @@ use http::Method;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use crate::oracle::Known;
-use crate::traffic::{Parties, Place, Records};
+use crate::oracle::WriteOutcome;
+use crate::traffic::{Participants, NodeEndpoints, WorkloadRecords};
 use crate::verdict::Violation;
 
-const AT_ONCE: usize = 24;
+const MAX_CONCURRENT_REQUESTS: usize = 24;
 
 /// The writes that every node must show.
 #[derive(Debug, Default)]
-pub(crate) struct Owed {
+pub(crate) struct AcknowledgedWrites {
     /// IDs of the users that were created.
-    people: Vec<String>,
+    user_ids: Vec<String>,
     /// Tokens that must be inactive.
-    revoked: Vec<String>,
+    revoked_tokens: Vec<String>,
 }
 
-impl Owed {
+impl AcknowledgedWrites {
     /// Collects the user creations and revocations that the nodes acknowledged.
-    pub(crate) fn of(records: &mut Records) -> Self {
-        let creations = records.names.values().flatten().filter(|(_, known, _)| *known == Known::Done);
-        let people = creations.filter_map(|(_, _, id)| id.clone()).collect();
-        let revoked =
-            records.lives.iter().filter(|life| life.dead().is_some()).map(|life| life.token.clone()).collect();
-        Self { people, revoked }
+    pub(crate) fn from_records(records: &mut WorkloadRecords) -> Self {
+        let creations = records.creations_by_name.values().flatten().filter(|(_, outcome, _)| *outcome == WriteOutcome::Succeeded);
+        let user_ids = creations.filter_map(|(_, _, id)| id.clone()).collect();
+        let revoked_tokens =
+            records.token_histories.iter().filter(|history| history.first_revocation().is_some()).map(|history| history.token.clone()).collect();
+        Self { user_ids, revoked_tokens }
     }
 }
 
 /// Reads every acknowledged write back at every node. Returns the number of reads that found a write missing.
-pub(crate) async fn read(parties: &Arc<Parties>, owed: &Owed, found: &mut Vec<Violation>) -> Result<usize> {
-    let turns = Arc::new(Semaphore::new(AT_ONCE));
+pub(crate) async fn verify(participants: &Arc<Participants>, expected: &AcknowledgedWrites, violations: &mut Vec<Violation>) -> Result<usize> {
+    let semaphore = Arc::new(Semaphore::new(MAX_CONCURRENT_REQUESTS));
     let mut reads: JoinSet<Result<Option<Violation>>> = JoinSet::new();
-    for place in &parties.places {
-        for id in &owed.people {
-            let (place, id, turns) = (place.clone(), id.clone(), Arc::clone(&turns));
+    for node in &participants.nodes {
+        for id in &expected.user_ids {
+            let (node, id, semaphore) = (node.clone(), id.clone(), Arc::clone(&semaphore));
             reads.spawn(async move {
-                let _turn = turns.acquire().await?;
-                person(&place, &id).await
+                let _turn = semaphore.acquire().await?;
+                check_user_exists(&node, &id).await
             });
         }
-        for token in &owed.revoked {
-            let (place, token, turns) = (place.clone(), token.clone(), Arc::clone(&turns));
-            let client = parties.client.clone();
+        for token in &expected.revoked_tokens {
+            let (node, token, semaphore) = (node.clone(), token.clone(), Arc::clone(&semaphore));
+            let client = participants.client.clone();
             reads.spawn(async move {
-                let _turn = turns.acquire().await?;
-                let answer = place.https.introspect(&client, &token).await?.expect(200)?;
-                let alive = answer.active() == Some(true);
-                let seen = || format!("node {} reports a revoked token as active", place.number + 1);
-                Ok(alive.then(|| Violation::new("I1", seen())))
+                let _turn = semaphore.acquire().await?;
+                let response = node.https.introspect(&client, &token).await?.expect_status(200)?;
+                let is_active = response.active() == Some(true);
+                let message = || format!("node {} reports a revoked token as active", node.index + 1);
+                Ok(is_active.then(|| Violation::new("I1", message())))
             });
         }
     }
@@ -61,15 +61,15 @@ pub(crate) async fn read(parties: &Arc<Parties>, owed: &Owed, found: &mut Vec<Vi
     while let Some(read) = reads.join_next().await {
         if let Some(violation) = read?? {
             lost += 1;
-            found.push(violation);
+            violations.push(violation);
         }
     }
     Ok(lost)
 }
 
-async fn person(place: &Place, id: &str) -> Result<Option<Violation>> {
-    let status = place.scim.send(Method::GET, &format!("/Users/{id}"), None).await?.status;
-    ensure!(status == 200 || status == 404, "node {}: reading a user returned status {status}", place.number + 1);
-    let seen = || format!("node {} has lost a user whose creation was acknowledged", place.number + 1);
-    Ok((status == 404).then(|| Violation::new("I1", seen())))
+async fn check_user_exists(node: &NodeEndpoints, id: &str) -> Result<Option<Violation>> {
+    let status = node.scim.send(Method::GET, &format!("/Users/{id}"), None).await?.status;
+    ensure!(status == 200 || status == 404, "node {}: reading a user returned status {status}", node.index + 1);
+    let message = || format!("node {} has lost a user whose creation was acknowledged", node.index + 1);
+    Ok((status == 404).then(|| Violation::new("I1", message())))
 }

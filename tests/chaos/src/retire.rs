@@ -5,46 +5,46 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::state_of;
+use woad_tests::read_replicated_state;
 
 use crate::agreement;
-use crate::world::World;
+use crate::fixture::ClusterFixture;
 
 /// I18: the limit on the resident memory of a node in a small cluster, in a development build.
-const MEMORY: u64 = 1024 * 1024 * 1024;
+const MAX_RESIDENT_BYTES: u64 = 1024 * 1024 * 1024;
 /// I18: the limit on the open files of a node.
-const FILES: usize = 1024;
+const MAX_OPEN_FILES: usize = 1024;
 
 /// Checks I2, I12 and I18 on a cluster that is no longer needed, then stops it.
-pub(crate) async fn scan(mut world: World) -> Result<()> {
-    for place in world.running() {
-        let process = world.node(place)?.process()?;
-        let status = std::fs::read_to_string(format!("/proc/{process}/status"))?;
+pub(crate) async fn check_and_stop(mut fixture: ClusterFixture) -> Result<()> {
+    for index in fixture.running_nodes() {
+        let pid = fixture.node(index)?.process_id()?;
+        let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
         let resident = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.trim().strip_suffix(" kB"));
         let bytes = 1024 * resident.and_then(|text| text.trim().parse::<u64>().ok()).context("no VmRSS")?;
-        let files = std::fs::read_dir(format!("/proc/{process}/fd"))?.count();
-        ensure!(bytes < MEMORY, "I18: node {} uses {} MiB", place + 1, bytes >> 20);
-        ensure!(files < FILES, "I18: node {} has {files} files open", place + 1);
+        let files = std::fs::read_dir(format!("/proc/{pid}/fd"))?.count();
+        ensure!(bytes < MAX_RESIDENT_BYTES, "I18: node {} uses {} MiB", index + 1, bytes >> 20);
+        ensure!(files < MAX_OPEN_FILES, "I18: node {} has {files} files open", index + 1);
     }
-    if let Some(place) = world.running().first() {
-        agreement::equal(world.node(*place)?).await?;
+    if let Some(index) = fixture.running_nodes().first() {
+        agreement::check_replicas_equal(fixture.node(*index)?).await?;
     }
-    phantoms(&mut world).await?;
-    world.cluster.finish().await
+    check_no_phantom_users(&mut fixture).await?;
+    fixture.cluster.finish().await
 }
 
 /// I2: checks that the creation of every existing user was requested.
-async fn phantoms(world: &mut World) -> Result<()> {
-    let Some(place) = world.running().first().copied() else { return Ok(()) };
-    let mut there = BTreeSet::new();
-    for (path, page) in state_of(world.node(place)?).await? {
+async fn check_no_phantom_users(fixture: &mut ClusterFixture) -> Result<()> {
+    let Some(index) = fixture.running_nodes().first().copied() else { return Ok(()) };
+    let mut existing = BTreeSet::new();
+    for (path, page) in read_replicated_state(fixture.node(index)?).await? {
         if path.contains("/users") {
             let users = page.get("users").and_then(Value::as_array).into_iter().flatten();
-            there.extend(users.filter_map(|user| user.get("user_name")?.as_str().map(str::to_owned)));
+            existing.extend(users.filter_map(|user| user.get("user_name")?.as_str().map(str::to_owned)));
         }
     }
-    ensure!(!there.is_empty(), "the cluster has no users");
-    let unknown: Vec<&String> = there.difference(&world.names).take(5).collect();
+    ensure!(!existing.is_empty(), "the cluster has no users");
+    let unknown: Vec<&String> = existing.difference(&fixture.user_names).take(5).collect();
     ensure!(unknown.is_empty(), "I2: the users {unknown:?} exist but were never created");
     Ok(())
 }

@@ -7,120 +7,120 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-use crate::act::{Act, Figures};
+use crate::scenario_run::{ScenarioRun, ScenarioStats};
 use crate::cli::Profile;
-use crate::field::Field;
-use crate::report::Played;
-use crate::retire;
-use crate::verdict::{Must as _, Verdict};
-use crate::world::{Stage, World, released_program};
+use crate::testbed::Testbed;
+use crate::report::ScenarioReport;
+use crate::teardown;
+use crate::verdict::{OrViolation as _, Verdict};
+use crate::fixture::{ClusterSetup, ClusterFixture, released_program};
 
 /// No scenario takes this long unless something hangs: the longest, ten crashes in a row, takes two minutes on a busy
 /// machine.
-const LIMIT: Duration = Duration::from_secs(300);
+const SCENARIO_TIMEOUT: Duration = Duration::from_secs(300);
 
 const NO_RELEASED_PROGRAM: &str =
     "WOAD_RELEASED_PROGRAM is not the path of the last release's binary; make upgrade-check builds it";
 
 /// The body of a scenario: injects the fault, verifies that it took effect, and removes it.
-pub(crate) type Play = for<'a> fn(&'a mut Act) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
+pub(crate) type ScenarioFn = for<'a> fn(&'a mut ScenarioRun) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
 /// One row of the fault matrix.
-pub(crate) struct Row {
+pub(crate) struct Scenario {
     /// The IDs of the faults that the scenario injects.
-    pub(crate) ids: &'static [&'static str],
+    pub(crate) fault_ids: &'static [&'static str],
     /// A description of the fault, for reports.
     pub(crate) name: &'static str,
     /// The smallest profile that includes the scenario.
     pub(crate) profile: Profile,
     /// The kind of cluster that the scenario needs.
-    pub(crate) stage: Stage,
+    pub(crate) setup: ClusterSetup,
     /// The body of the scenario, or the reason why it cannot run in this environment.
-    pub(crate) play: Result<Play, &'static str>,
+    pub(crate) run: Result<ScenarioFn, &'static str>,
 }
 
 /// Runs scenarios. Holds the clusters that scenarios share, and the resources from which new clusters are created.
-pub(crate) struct House {
-    field: Arc<Field>,
+pub(crate) struct ScenarioRunner {
+    lab: Arc<Testbed>,
     environment: Vec<(String, String)>,
-    worlds: BTreeMap<Stage, World>,
+    fixtures: BTreeMap<ClusterSetup, ClusterFixture>,
 }
 
-impl House {
-    pub(crate) fn new(field: Field, environment: Vec<(String, String)>) -> Self {
-        Self { field: Arc::new(field), environment, worlds: BTreeMap::new() }
+impl ScenarioRunner {
+    pub(crate) fn new(lab: Testbed, environment: Vec<(String, String)>) -> Self {
+        Self { lab: Arc::new(lab), environment, fixtures: BTreeMap::new() }
     }
 
-    async fn world(&mut self, stage: Stage) -> Result<World> {
-        match self.worlds.remove(&stage) {
-            Some(world) => Ok(world),
-            None => World::make(&self.field, stage, &self.environment).await,
+    async fn take_or_create_fixture(&mut self, setup: ClusterSetup) -> Result<ClusterFixture> {
+        match self.fixtures.remove(&setup) {
+            Some(fixture) => Ok(fixture),
+            None => ClusterFixture::create(&self.lab, setup, &self.environment).await,
         }
     }
 
     /// Runs a scenario and returns its report.
-    pub(crate) async fn play(&mut self, row: &'static Row) -> Played {
+    pub(crate) async fn run(&mut self, scenario: &'static Scenario) -> ScenarioReport {
         let start = Instant::now();
-        let (figures, verdict) = match &row.play {
-            Ok(_) if row.stage == Stage::Released && released_program().is_none() => {
-                (Figures::default(), Verdict::NotPossible(NO_RELEASED_PROGRAM))
+        let (stats, verdict) = match &scenario.run {
+            Ok(_) if scenario.setup == ClusterSetup::LastRelease && released_program().is_none() => {
+                (ScenarioStats::default(), Verdict::NotPossible(NO_RELEASED_PROGRAM))
             }
-            Ok(play) => self.act(row, *play).await,
-            Err(why) => (Figures::default(), Verdict::NotPossible(why)),
+            Ok(scenario_fn) => self.run_and_check(scenario, *scenario_fn).await,
+            Err(reason) => (ScenarioStats::default(), Verdict::NotPossible(reason)),
         };
-        Played { row, figures, verdict, took: start.elapsed() }
+        ScenarioReport { scenario, stats, verdict, duration: start.elapsed() }
     }
 
-    async fn act(&mut self, row: &'static Row, play: Play) -> (Figures, Verdict) {
-        let world = match self.world(row.stage).await {
-            Ok(world) => world,
-            Err(error) => return (Figures::default(), Verdict::Broken(format!("{error:#}"))),
+    async fn run_and_check(&mut self, scenario: &'static Scenario, scenario_fn: ScenarioFn) -> (ScenarioStats, Verdict) {
+        let fixture = match self.take_or_create_fixture(scenario.setup).await {
+            Ok(fixture) => fixture,
+            Err(error) => return (ScenarioStats::default(), Verdict::Broken(format!("{error:#}"))),
         };
-        let mut act = match Act::begin(Arc::clone(&self.field), world).await {
-            Ok(act) => act,
-            Err(error) => return (Figures::default(), Verdict::Broken(format!("{error:#}"))),
+        let mut ctx = match ScenarioRun::begin(Arc::clone(&self.lab), fixture).await {
+            Ok(ctx) => ctx,
+            Err(error) => return (ScenarioStats::default(), Verdict::Broken(format!("{error:#}"))),
         };
-        let played = tokio::time::timeout(LIMIT, async {
-            play(&mut act).await?;
-            act.settle().await
+        let timed_run = tokio::time::timeout(SCENARIO_TIMEOUT, async {
+            scenario_fn(&mut ctx).await?;
+            ctx.finish_and_verify().await
         });
-        let ended = played.await.unwrap_or_else(|_| Err(anyhow::anyhow!("timed out after {LIMIT:?}")));
-        let mut verdict = match ended {
-            Err(error) => Verdict::of(&error),
-            Ok(()) if act.figures.activated == 0 => Verdict::NotExercised("the fault was never activated".to_owned()),
+        let result = timed_run.await.unwrap_or_else(|_| Err(anyhow::anyhow!("timed out after {SCENARIO_TIMEOUT:?}")));
+        let mut verdict = match result {
+            Err(error) => Verdict::from_error(&error),
+            Ok(()) if ctx.stats.activated == 0 => Verdict::NotExercised("the fault was never activated".to_owned()),
             Ok(()) => Verdict::Pass,
         };
-        if !act.found.is_empty() {
-            let mut found = std::mem::take(&mut act.found);
+        if !ctx.violations.is_empty() {
+            let mut violations = std::mem::take(&mut ctx.violations);
             if let Verdict::Fail(more) = verdict {
-                found.extend(more);
+                violations.extend(more);
             }
-            verdict = Verdict::Fail(found);
+            verdict = Verdict::Fail(violations);
         }
-        if let Err(error) = self.field.heal() {
+        if let Err(error) = self.lab.heal() {
             verdict = Verdict::Broken(format!("cannot heal the network: {error:#}"));
         }
-        let figures = act.figures.clone();
-        let (world, whole) = (act.into_world().await, verdict == Verdict::Pass);
-        if whole && row.stage.is_used_once() {
-            verdict = match retire::scan(world).await.must("I12", "at cluster teardown") {
+        let stats = ctx.stats.clone();
+        let (fixture, has_passed) = (ctx.into_fixture().await, verdict == Verdict::Pass);
+        if has_passed && scenario.setup.is_used_once() {
+            verdict = match teardown::check_and_stop(fixture).await.or_violation("I12", "at cluster teardown") {
                 Ok(()) => verdict,
-                Err(error) => Verdict::of(&error),
+                Err(error) => Verdict::from_error(&error),
             };
-        } else if whole {
-            self.worlds.insert(row.stage, world);
+        } else if has_passed {
+            self.fixtures.insert(scenario.setup, fixture);
         }
-        (figures, verdict)
+        (stats, verdict)
     }
 
     /// Checks and stops the clusters that none of the `remaining` scenarios uses: idle nodes take CPU time from later
     /// scenarios.
-    pub(crate) async fn retire_unused(&mut self, remaining: &[&Row]) -> Result<()> {
-        let is_used = |(stage, _): &(Stage, World)| remaining.iter().any(|row| row.stage == *stage);
-        let (used, unused) = std::mem::take(&mut self.worlds).into_iter().partition(is_used);
-        self.worlds = used;
-        for world in unused.into_values() {
-            retire::scan(world).await?;
+    pub(crate) async fn stop_unused_clusters(&mut self, remaining: &[&Scenario]) -> Result<()> {
+        let is_used = |(setup, _): &(ClusterSetup, ClusterFixture)| remaining.iter().any(|scenario| scenario.setup == *setup);
+        let (used, unused) = std::mem::take(&mut self.fixtures).into_iter().partition(is_used);
+        self.fixtures = used;
+        for fixture in unused.into_values() {
+            teardown::check_and_stop(fixture).await?;
         }
         Ok(())
     }

@@ -8,18 +8,18 @@ pub(crate) struct Violation {
     /// The ID of the invariant, such as `I4`.
     pub(crate) invariant: &'static str,
     /// A description of the observed behaviour.
-    pub(crate) seen: String,
+    pub(crate) message: String,
 }
 
 impl Violation {
-    pub(crate) fn new(invariant: &'static str, seen: impl Into<String>) -> Self {
-        Self { invariant, seen: seen.into() }
+    pub(crate) fn new(invariant: &'static str, message: impl Into<String>) -> Self {
+        Self { invariant, message: message.into() }
     }
 }
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.invariant, self.seen)
+        write!(f, "{}: {}", self.invariant, self.message)
     }
 }
 
@@ -42,7 +42,7 @@ pub(crate) enum Verdict {
 
 impl Verdict {
     /// Returns the text shown in the table of results.
-    pub(crate) const fn word(&self) -> &'static str {
+    pub(crate) const fn label(&self) -> &'static str {
         match self {
             Self::Pass => "pass",
             Self::Fail(_) => "FAIL",
@@ -54,7 +54,7 @@ impl Verdict {
 
     /// Classifies a scenario's error: a [`Violation`] fails the scenario, and any other error means that the fault lab
     /// failed.
-    pub(crate) fn of(error: &anyhow::Error) -> Self {
+    pub(crate) fn from_error(error: &anyhow::Error) -> Self {
         match error.downcast_ref::<Violation>() {
             Some(violation) => Self::Fail(vec![violation.clone()]),
             None => Self::Broken(format!("{error:#}")),
@@ -62,7 +62,7 @@ impl Verdict {
     }
 
     /// Returns the exit status that this verdict calls for.
-    pub(crate) const fn status(&self) -> u8 {
+    pub(crate) const fn exit_status(&self) -> u8 {
         match self {
             Self::Pass | Self::NotPossible(_) => 0,
             Self::Fail(_) | Self::NotExercised(_) => 1,
@@ -72,13 +72,13 @@ impl Verdict {
 }
 
 /// An extension for results whose failure violates an invariant.
-pub(crate) trait Must<T> {
+pub(crate) trait OrViolation<T> {
     /// Converts an error into a violation of the given invariant.
-    fn must(self, invariant: &'static str, what: &str) -> anyhow::Result<T>;
+    fn or_violation(self, invariant: &'static str, context: &str) -> anyhow::Result<T>;
 }
 
-impl<T> Must<T> for anyhow::Result<T> {
-    fn must(self, invariant: &'static str, what: &str) -> anyhow::Result<T> {
-        self.map_err(|error| Violation::new(invariant, format!("{what}: {error:#}")).into())
+impl<T> OrViolation<T> for anyhow::Result<T> {
+    fn or_violation(self, invariant: &'static str, context: &str) -> anyhow::Result<T> {
+        self.map_err(|error| Violation::new(invariant, format!("{context}: {error:#}")).into())
     }
 }

@@ -7,51 +7,51 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use serde_json::json;
-use woad_test_authenticator::App;
+use woad_test_authenticator::AuthenticatorApp;
 use woad_tests::{
-    Application, Browser, Client, Cluster, Endpoint, Kind, Middle, Node, PASSWORD, Person, Realm, Scim, Service, Site,
+    TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, PeerProxy, Node, PASSWORD, TestUser, Realm, ScimClient, PrivateKeyJwtClient, NodeSpec,
 };
 
-use crate::field::disk::Disk;
-use crate::field::{Field, LAB};
-use crate::monitor::Monitor;
-use crate::traffic::{Parties, Place, SCOPE};
+use crate::testbed::disk::LoopDisk;
+use crate::testbed::{Testbed, LAB_IP};
+use crate::monitor::RaftMonitor;
+use crate::traffic::{Participants, NodeEndpoints, SCOPE};
 
 /// A client gives up on a request after this time, and its outcome is then unknown.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// The number of signed-in users: one for each part of the workload that needs one.
-const PEOPLE: usize = 4;
+const SIGNED_IN_USERS: usize = 4;
 /// A snapshot is built after this many bytes of log, so that snapshots, purges and installs happen all the time.
 const SNAPSHOT_BYTES: u64 = 128 * 1024;
 
 /// The kind of cluster that a scenario needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Stage {
+pub(crate) enum ClusterSetup {
     /// Three nodes, shared with other scenarios.
-    Three,
+    ThreeNodes,
     /// Three nodes and a spare one.
-    Spare,
-    Five,
+    WithSpareNode,
+    FiveNodes,
     /// Three nodes whose peer traffic passes through proxies.
-    Between,
+    Proxied,
     /// Three nodes for one scenario only, whose changes to them are not undone.
-    Alone,
+    Dedicated,
     /// Three nodes for one scenario only, started with the last release's binary.
-    Released,
+    LastRelease,
 }
 
-impl Stage {
-    const fn nodes(self) -> (usize, usize) {
+impl ClusterSetup {
+    const fn node_counts(self) -> (usize, usize) {
         match self {
-            Self::Three | Self::Between | Self::Alone | Self::Released => (3, 3),
-            Self::Spare => (3, 4),
-            Self::Five => (5, 5),
+            Self::ThreeNodes | Self::Proxied | Self::Dedicated | Self::LastRelease => (3, 3),
+            Self::WithSpareNode => (3, 4),
+            Self::FiveNodes => (5, 5),
         }
     }
 
     /// Returns whether the cluster serves only one scenario.
     pub(crate) const fn is_used_once(self) -> bool {
-        matches!(self, Self::Alone | Self::Released)
+        matches!(self, Self::Dedicated | Self::LastRelease)
     }
 }
 
@@ -62,143 +62,143 @@ pub(crate) fn released_program() -> Option<PathBuf> {
 }
 
 /// Starts a proxy in front of each node's peer listener.
-async fn between(sites: &mut [Site]) -> Result<Vec<Middle>> {
-    let folders: Vec<PathBuf> = sites.iter().filter_map(|site| site.data.clone()).collect();
-    let mut middles = Vec::new();
-    for (site, own) in sites.iter_mut().zip(&folders) {
-        let address = SocketAddr::new(LAB.into(), site.peer.port() + 1000 + u16::try_from(middles.len())? * 100);
+async fn start_proxies(sites: &mut [NodeSpec]) -> Result<Vec<PeerProxy>> {
+    let data_dirs: Vec<PathBuf> = sites.iter().filter_map(|site| site.data_dir.clone()).collect();
+    let mut proxies = Vec::new();
+    for (site, own_dir) in sites.iter_mut().zip(&data_dirs) {
+        let address = SocketAddr::new(LAB_IP.into(), site.peer.port() + 1000 + u16::try_from(proxies.len())? * 100);
         site.advertise = Some(address);
-        middles.push(Middle::open(address, site.peer, own.clone(), folders.clone()).await?);
+        proxies.push(PeerProxy::start(address, site.peer, own_dir.clone(), data_dirs.clone()).await?);
     }
-    Ok(middles)
+    Ok(proxies)
 }
 
 /// A cluster with its realm, clients and users.
-pub(crate) struct World {
+pub(crate) struct ClusterFixture {
     pub(crate) cluster: Cluster,
-    pub(crate) disks: Vec<Disk>,
-    pub(crate) monitor: Monitor,
+    pub(crate) disks: Vec<LoopDisk>,
+    pub(crate) monitor: RaftMonitor,
     /// The peer proxies, indexed by the node that they are in front of.
-    pub(crate) middles: Vec<Middle>,
+    pub(crate) proxies: Vec<PeerProxy>,
     pub(crate) realm: Realm,
     pub(crate) client: Client,
-    scim: Scim,
-    public: Application,
-    confidential: Application,
-    service: Service,
-    people: Vec<(Person, Browser)>,
-    with_app: Option<(Person, App)>,
+    scim: ScimClient,
+    public_client: TestApplication,
+    confidential_client: TestApplication,
+    service: PrivateKeyJwtClient,
+    users: Vec<(TestUser, Browser)>,
+    mfa_user: Option<(TestUser, AuthenticatorApp)>,
     /// The user names that may exist, for the check of I2.
-    pub(crate) names: BTreeSet<String>,
+    pub(crate) user_names: BTreeSet<String>,
     runs: usize,
 }
 
-impl World {
+impl ClusterFixture {
     /// Starts the nodes, and creates the realm, clients and users that the workload needs.
-    pub(crate) async fn make(field: &Field, stage: Stage, environment: &[(String, String)]) -> Result<Self> {
-        let (running, all) = stage.nodes();
-        let (mut sites, disks) = field.sites(all, environment)?;
+    pub(crate) async fn create(lab: &Testbed, setup: ClusterSetup, environment: &[(String, String)]) -> Result<Self> {
+        let (running, total) = setup.node_counts();
+        let (mut sites, disks) = lab.create_sites(total, environment)?;
         for site in &mut sites {
-            site.node = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
-            site.program = (stage == Stage::Released).then(released_program).flatten();
+            site.node_settings = format!("debug_snapshot_bytes = {SNAPSHOT_BYTES}");
+            site.program = (setup == ClusterSetup::LastRelease).then(released_program).flatten();
         }
-        let middles = if stage == Stage::Between { between(&mut sites).await? } else { Vec::new() };
-        let mut cluster = Cluster::at(sites, running, field.folder()).await?;
-        cluster.show_complaints_only();
-        let realm = cluster.realm(0, json!({})).await?;
+        let proxies = if setup == ClusterSetup::Proxied { start_proxies(&mut sites).await? } else { Vec::new() };
+        let mut cluster = Cluster::start_from_specs(sites, running, lab.dir()).await?;
+        cluster.hide_info_logs();
+        let realm = cluster.create_realm(0, json!({})).await?;
         // Use the node that created the realm: a deliberate bug in reads must fail a scenario, not its set-up.
-        let client = cluster.client(0, &realm, "program").await?;
+        let client = cluster.create_client(0, &realm, "program").await?;
         let admin = &cluster.node(0)?.admin;
-        let provisioner = Scim::client(admin, &realm).await?;
-        let public = Application::register(admin, &realm, "terminal", Kind::Public).await?;
-        let confidential = Application::register(admin, &realm, "portal", Kind::Confidential).await?;
-        let service = Service::create(admin, &realm, "transfers").await?;
-        for secret in [&provisioner.secret, &confidential.client.secret, PASSWORD] {
-            cluster.secret(secret);
+        let provisioner = ScimClient::register_client(admin, &realm).await?;
+        let public_client = TestApplication::register(admin, &realm, "terminal", ClientType::Public).await?;
+        let confidential_client = TestApplication::register(admin, &realm, "portal", ClientType::Confidential).await?;
+        let service = PrivateKeyJwtClient::create(admin, &realm, "transfers").await?;
+        for secret in [&provisioner.secret, &confidential_client.client.secret, PASSWORD] {
+            cluster.register_secret(secret);
         }
-        let scim = Scim::connect(&cluster.node(0)?.https, &provisioner).await?;
-        let ends: Vec<Endpoint> = cluster.nodes.iter().take(running).map(|node| node.https.clone()).collect();
-        let mut people = Vec::new();
-        for number in 0..PEOPLE {
-            let person = Person::create(admin, &realm, &format!("person{number}")).await?;
-            let mut browser = Browser::new(&ends, &realm.issuer);
-            public.code(&mut browser, &person, SCOPE).await?;
-            confidential.code(&mut browser, &person, SCOPE).await?;
-            people.push((person, browser));
+        let scim = ScimClient::connect(&cluster.node(0)?.https, &provisioner).await?;
+        let endpoints: Vec<HttpsEndpoint> = cluster.nodes.iter().take(running).map(|node| node.https.clone()).collect();
+        let mut users = Vec::new();
+        for number in 0..SIGNED_IN_USERS {
+            let user = TestUser::create(admin, &realm, &format!("person{number}")).await?;
+            let mut browser = Browser::new(&endpoints, &realm.issuer);
+            public_client.obtain_code(&mut browser, &user, SCOPE).await?;
+            confidential_client.obtain_code(&mut browser, &user, SCOPE).await?;
+            users.push((user, browser));
         }
-        let careful = Person::create(admin, &realm, "careful").await?;
-        let mut browser = Browser::new(&ends, &realm.issuer);
-        public.code(&mut browser, &careful, SCOPE).await?;
-        let names = people.iter().map(|(person, _)| person).chain([&careful]).map(|it| it.user_name.clone()).collect();
-        let with_app = crate::traffic::add_app(&mut browser).await?.map(|app| (careful, app));
-        let monitor = Monitor::start(&cluster.nodes);
+        let mfa_account = TestUser::create(admin, &realm, "careful").await?;
+        let mut browser = Browser::new(&endpoints, &realm.issuer);
+        public_client.obtain_code(&mut browser, &mfa_account, SCOPE).await?;
+        let user_names = users.iter().map(|(user, _)| user).chain([&mfa_account]).map(|it| it.user_name.clone()).collect();
+        let mfa_user = crate::traffic::enrol_authenticator_app(&mut browser).await?.map(|app| (mfa_account, app));
+        let monitor = RaftMonitor::start(&cluster.nodes);
         Ok(Self {
             cluster,
             disks,
             monitor,
-            middles,
+            proxies,
             realm,
             client,
             scim,
-            public,
-            confidential,
+            public_client,
+            confidential_client,
             service,
-            people,
-            with_app,
-            names,
+            users,
+            mfa_user,
+            user_names,
             runs: 0,
         })
     }
 
     /// Returns the participants for a new run of the workload against the running nodes.
-    pub(crate) fn parties(&mut self) -> Result<Parties> {
+    pub(crate) fn participants(&mut self) -> Result<Participants> {
         self.runs += 1;
-        let authority = self.cluster.authority.pem().to_owned();
-        let serving = self.cluster.running();
-        let mut places = Vec::new();
-        for place in serving {
-            let node = self.cluster.node(place)?;
-            let https = Endpoint::with_patience(node.https_address, &authority, PATIENCE)?;
-            let scim = self.scim.at(&https);
-            places.push(Place { number: place, https, scim });
+        let ca_pem = self.cluster.ca.pem().to_owned();
+        let serving = self.cluster.running_nodes();
+        let mut nodes = Vec::new();
+        for node_index in serving {
+            let node = self.cluster.node(node_index)?;
+            let https = HttpsEndpoint::with_timeout(node.https_address, &ca_pem, REQUEST_TIMEOUT)?;
+            let scim = self.scim.with_endpoint(&https);
+            nodes.push(NodeEndpoints { index: node_index, https, scim });
         }
-        let ends: Vec<Endpoint> = places.iter().map(|place| place.https.clone()).collect();
-        let people = self.people.iter().map(|(person, browser)| (person.clone(), browser.among(&ends))).collect();
-        Ok(Parties {
-            places,
+        let endpoints: Vec<HttpsEndpoint> = nodes.iter().map(|node_index| node_index.https.clone()).collect();
+        let users = self.users.iter().map(|(user, browser)| (user.clone(), browser.with_nodes(&endpoints))).collect();
+        Ok(Participants {
+            nodes,
             realm: self.realm.clone(),
             client: self.client.clone(),
-            public: self.public.clone(),
-            confidential: self.confidential.clone(),
+            public_client: self.public_client.clone(),
+            confidential_client: self.confidential_client.clone(),
             service: self.service.clone(),
-            people,
-            with_app: self.with_app.clone(),
-            run: self.runs,
+            users,
+            mfa_user: self.mfa_user.clone(),
+            run_number: self.runs,
         })
     }
 
     /// Returns the indices of the running nodes.
-    pub(crate) fn running(&mut self) -> Vec<usize> {
-        self.cluster.running()
+    pub(crate) fn running_nodes(&mut self) -> Vec<usize> {
+        self.cluster.running_nodes()
     }
 
     /// Returns the index of the leader.
     pub(crate) async fn leader(&mut self) -> Result<usize> {
-        let running = self.running();
-        self.cluster.leader(&running).await
+        let running = self.running_nodes();
+        self.cluster.wait_for_leader(&running).await
     }
 
     /// Returns the index of a follower.
     pub(crate) async fn follower(&mut self) -> Result<usize> {
         let leader = self.leader().await?;
-        self.running().into_iter().find(|place| *place != leader).context("no follower")
+        self.running_nodes().into_iter().find(|node_index| *node_index != leader).context("no follower")
     }
 
-    pub(crate) fn node(&self, place: usize) -> Result<&Node> {
-        self.cluster.node(place)
+    pub(crate) fn node(&self, node_index: usize) -> Result<&Node> {
+        self.cluster.node(node_index)
     }
 
-    pub(crate) fn disk(&self, place: usize) -> Result<&Disk> {
-        self.disks.get(place).context("no such disk")
+    pub(crate) fn disk(&self, node_index: usize) -> Result<&LoopDisk> {
+        self.disks.get(node_index).context("no such disk")
     }
 }

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 /// output.
 fn run_part(part: &str) -> Result<()> {
     let mut lab = Command::new(env!("CARGO_BIN_EXE_woad-chaos"))
-        .args(["--profile", woad_tests::sized("gate", "quick"), "--part", part])
+        .args(["--profile", woad_tests::quick_or_full("gate", "quick"), "--part", part])
         .stdout(Stdio::piped())
         .spawn()?;
     let mut failures = Vec::new();
@@ -25,11 +25,11 @@ fn run_part(part: &str) -> Result<()> {
 }
 
 #[test]
-fn every_row_of_the_first_half_passes() -> Result<()> {
+fn first_half_of_the_scenarios_passes() -> Result<()> {
     run_part("1/2")
 }
 
 #[test]
-fn every_row_of_the_second_half_passes() -> Result<()> {
+fn second_half_of_the_scenarios_passes() -> Result<()> {
     run_part("2/2")
 }

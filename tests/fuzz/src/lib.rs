@@ -17,7 +17,7 @@ pub mod mutate;
 mod replica;
 mod script;
 pub mod targets;
-mod world;
+mod fixture;
 
 /// A fuzz target: a parser of untrusted input, and the invariant that it must keep.
 pub struct Target {
@@ -49,11 +49,11 @@ macro_rules! for_each_target {
     };
 }
 
-fn texts(of: &[&str]) -> Vec<Vec<u8>> {
-    of.iter().map(|text| text.as_bytes().to_vec()).collect()
+fn text_seeds(strings: &[&str]) -> Vec<Vec<u8>> {
+    strings.iter().map(|text| text.as_bytes().to_vec()).collect()
 }
 
 /// Returns the input as text, or `None` if it is not valid UTF-8.
-fn text(data: &[u8]) -> Option<&str> {
+fn as_utf8(data: &[u8]) -> Option<&str> {
     std::str::from_utf8(data).ok()
 }

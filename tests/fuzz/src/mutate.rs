@@ -11,7 +11,7 @@ impl Rng {
     }
 
     /// Returns the next number.
-    pub fn number(&mut self) -> u64 {
+    pub fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -21,21 +21,21 @@ impl Rng {
 
     /// Returns a number below `end`, or zero if `end` is zero.
     pub fn below(&mut self, end: usize) -> usize {
-        usize::try_from(self.number() >> 1).unwrap_or_default() % end.max(1)
+        usize::try_from(self.next_u64() >> 1).unwrap_or_default() % end.max(1)
     }
 
-    fn range(&mut self, length: usize) -> std::ops::Range<usize> {
+    fn random_range(&mut self, length: usize) -> std::ops::Range<usize> {
         let from = self.below(length + 1);
-        let most = (length - from).min(if self.below(4) == 0 { 64 } else { 8 });
-        from..from + self.below(most + 1)
+        let max_length = (length - from).min(if self.below(4) == 0 { 64 } else { 8 });
+        from..from + self.below(max_length + 1)
     }
 }
 
 /// The size limit for most inputs.
-const USUAL: usize = 4 * 1024;
+const USUAL_MAX_INPUT_BYTES: usize = 4 * 1024;
 /// The size limit for all inputs, in bytes.
-pub const LONGEST: usize = 64 * 1024;
-const EDGES: [u64; 14] = [
+pub const MAX_INPUT_BYTES: usize = 64 * 1024;
+const BOUNDARY_VALUES: [u64; 14] = [
     0,
     1,
     2,
@@ -67,92 +67,92 @@ impl<'a> Mutator<'a> {
     }
 
     /// Returns the next mutated input.
-    pub fn input(&mut self) -> Vec<u8> {
-        let mut input = self.one_of_pool();
+    pub fn next_input(&mut self) -> Vec<u8> {
+        let mut input = self.pick_from_pool();
         if self.rng.below(500) == 0 {
-            return self.grown(&input);
+            return self.grow_by_repetition(&input);
         }
         for _ in 0..=self.rng.below(4) {
-            self.change(&mut input);
+            self.mutate_once(&mut input);
         }
-        input.truncate(USUAL);
+        input.truncate(USUAL_MAX_INPUT_BYTES);
         input
     }
 
-    fn one_of_pool(&mut self) -> Vec<u8> {
-        let place = self.rng.below(self.pool.len());
-        self.pool.get(place).cloned().unwrap_or_default()
+    fn pick_from_pool(&mut self) -> Vec<u8> {
+        let index = self.rng.below(self.pool.len());
+        self.pool.get(index).cloned().unwrap_or_default()
     }
 
     /// Repeats one fragment up to the maximum input size, where costs that grow faster than the input become visible.
-    fn grown(&mut self, input: &[u8]) -> Vec<u8> {
+    fn grow_by_repetition(&mut self, input: &[u8]) -> Vec<u8> {
         let part = match self.rng.below(3) {
-            0 => self.word(),
-            1 => input[self.rng.range(input.len())].to_vec(),
+            0 => self.random_word(),
+            1 => input[self.rng.random_range(input.len())].to_vec(),
             _ => input.to_vec(),
         };
         let head = input[..self.rng.below(input.len() + 1)].to_vec();
-        let times = LONGEST / part.len().max(1);
+        let times = MAX_INPUT_BYTES / part.len().max(1);
         let mut out = [head, part.repeat(times)].concat();
-        out.truncate(LONGEST);
+        out.truncate(MAX_INPUT_BYTES);
         out
     }
 
-    fn word(&mut self) -> Vec<u8> {
-        let place = self.rng.below(self.words.len());
-        match self.words.get(place) {
+    fn random_word(&mut self) -> Vec<u8> {
+        let index = self.rng.below(self.words.len());
+        match self.words.get(index) {
             Some(word) => word.as_bytes().to_vec(),
-            None => (0..=self.rng.below(4)).map(|_| self.byte()).collect(),
+            None => (0..=self.rng.below(4)).map(|_| self.random_byte()).collect(),
         }
     }
 
-    fn byte(&mut self) -> u8 {
-        let number = self.rng.number();
+    fn random_byte(&mut self) -> u8 {
+        let number = self.rng.next_u64();
         if number & 0x100 == 0 { number.to_le_bytes()[0] } else { b' ' + number.to_le_bytes()[0] % 95 }
     }
 
-    fn change(&mut self, input: &mut Vec<u8>) {
+    fn mutate_once(&mut self, input: &mut Vec<u8>) {
         let at = self.rng.below(input.len() + 1);
         match self.rng.below(12) {
             0 if at < input.len() => input[at] ^= 1 << self.rng.below(8),
-            1 if at < input.len() => input[at] = self.byte(),
+            1 if at < input.len() => input[at] = self.random_byte(),
             2 if at < input.len() => input[at] = input[at].wrapping_add(if self.rng.below(2) == 0 { 1 } else { 255 }),
-            3 => drop(input.drain(self.rng.range(input.len()))),
+            3 => drop(input.drain(self.rng.random_range(input.len()))),
             4 => {
-                let copied = input[self.rng.range(input.len())].to_vec();
+                let copied = input[self.rng.random_range(input.len())].to_vec();
                 input.splice(at..at, copied);
             }
             5 => {
-                let copied = input[self.rng.range(input.len())].to_vec();
+                let copied = input[self.rng.random_range(input.len())].to_vec();
                 let end = (at + copied.len()).min(input.len());
                 input.splice(at..end, copied);
             }
             6 => {
-                let other = self.one_of_pool();
+                let other = self.pick_from_pool();
                 input.truncate(at);
                 input.extend_from_slice(&other[self.rng.below(other.len() + 1)..]);
             }
             7 => {
-                let other = self.one_of_pool();
-                let part = other[self.rng.range(other.len())].to_vec();
+                let other = self.pick_from_pool();
+                let part = other[self.rng.random_range(other.len())].to_vec();
                 input.splice(at..at, part);
             }
             8 => {
-                let edge = EDGES[self.rng.below(EDGES.len())];
-                let (large, small) = (edge.to_be_bytes(), edge.to_le_bytes());
+                let edge = BOUNDARY_VALUES[self.rng.below(BOUNDARY_VALUES.len())];
+                let (big_endian, little_endian) = (edge.to_be_bytes(), edge.to_le_bytes());
                 let width = 1 << self.rng.below(4);
-                let bytes = if self.rng.below(2) == 0 { &large[8 - width..] } else { &small[..width] };
+                let bytes = if self.rng.below(2) == 0 { &big_endian[8 - width..] } else { &little_endian[..width] };
                 let end = (at + width).min(input.len());
                 input.splice(at..end, bytes.iter().copied());
             }
             9 => {
-                let range = self.rng.range(input.len());
-                let word = self.word();
+                let range = self.rng.random_range(input.len());
+                let word = self.random_word();
                 input.splice(range, word);
             }
             10 => input.truncate(at),
             _ => {
-                let word = self.word();
+                let word = self.random_word();
                 input.splice(at..at, word);
             }
         }

@@ -1,6 +1,6 @@
 //! An in-memory replica.
 
-use raft_store_core::apply::{Applied, Fatal, Overlay, Position, apply};
+use raft_store_core::apply::{AppliedEntry, FatalApplyError, Overlay, ApplyPosition, apply};
 use raft_store_core::memory::MemoryKv;
 use raft_store_core::outcomes::Outcomes;
 use raft_store_core::{Keyspace, Kv, Revision, wire};
@@ -8,7 +8,7 @@ use raft_store_core::{Keyspace, Kv, Revision, wire};
 pub(crate) struct Replica {
     pub(crate) kv: MemoryKv,
     outcomes: Outcomes,
-    pub(crate) position: Position,
+    pub(crate) position: ApplyPosition,
 }
 
 impl Replica {
@@ -20,16 +20,16 @@ impl Replica {
     pub(crate) fn open(kv: MemoryKv) -> Self {
         let snapshot = kv.snapshot();
         let outcomes = Outcomes::load(&snapshot).expect("what was applied can be read");
-        let position = Position::read(&snapshot).expect("what was applied can be read");
+        let position = ApplyPosition::read(&snapshot).expect("what was applied can be read");
         Self { kv, outcomes, position }
     }
 
-    pub(crate) fn restarted(self) -> Self {
+    pub(crate) fn restart(self) -> Self {
         Self::open(self.kv)
     }
 
     /// Applies entries in one batch.
-    pub(crate) fn apply(&mut self, entries: &[wire::Entry]) -> Result<Vec<Applied>, Fatal> {
+    pub(crate) fn apply(&mut self, entries: &[wire::TxEntry]) -> Result<Vec<AppliedEntry>, FatalApplyError> {
         let snapshot = self.kv.snapshot();
         let mut overlay = Overlay::new(&snapshot);
         let mut out = Vec::new();
@@ -37,7 +37,7 @@ impl Replica {
             let index = Revision(self.position.applied.0 + 1);
             out.push(apply(&mut overlay, &mut self.outcomes, &mut self.position, index, entry)?);
         }
-        overlay.push(self.position.write());
+        overlay.push(self.position.to_write_op());
         let batch = overlay.into_batch();
         drop(snapshot);
         self.kv.write(batch)?;

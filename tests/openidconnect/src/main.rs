@@ -28,14 +28,14 @@ async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpRespon
 }
 
 /// Opens the URL in the user's browser, signs in if prompted, and gives consent.
-async fn visit(browser: &mut Browser, url: &str, asked: &Asked) -> Result<Page> {
+async fn sign_in_and_approve(browser: &mut Browser, url: &str, asked: &Asked) -> Result<Page> {
     let path = url.strip_prefix(asked.text("issuer")?).context("not the issuer's")?;
     let page = browser.open(path).await?;
     let page = browser.log_in(page, asked.text("user")?, asked.text("password")?).await?;
     browser.approve(page).await
 }
 
-struct Asked(Value);
+struct TestInput(Value);
 
 impl Asked {
     fn text(&self, name: &str) -> Result<&str> {

@@ -12,7 +12,7 @@ use url::Url;
 use crate::HOST_NAME;
 
 /// An HTTP response with its complete body.
-pub struct Answer {
+pub struct TestResponse {
     /// The status code.
     pub status: u16,
     /// The response headers.
@@ -21,7 +21,7 @@ pub struct Answer {
     pub text: String,
 }
 
-impl Answer {
+impl TestResponse {
     /// Parses the body as JSON.
     pub fn json(&self) -> Value {
         serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
@@ -41,16 +41,16 @@ impl Answer {
     }
 
     /// Returns a query parameter of the redirect target.
-    pub fn parameter(&self, name: &str) -> Option<String> {
+    pub fn redirect_parameter(&self, name: &str) -> Option<String> {
         assert!(!self.location().is_empty(), "sent nowhere: {} {}", self.status, self.text);
-        let here = Url::parse(&format!("https://{HOST_NAME}/")).unwrap();
-        let url = here.join(self.location()).unwrap();
-        url.query_pairs().find(|(known, _)| known == name).map(|(_, value)| value.into_owned())
+        let base = Url::parse(&format!("https://{HOST_NAME}/")).unwrap();
+        let url = base.join(self.location()).unwrap();
+        url.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
     }
 }
 
 /// Sends a request to [`HOST_NAME`], or to the `host` given in the headers.
-pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
+pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> TestResponse {
     let mut request = Request::builder().method(method).uri(path);
     if !headers.iter().any(|(name, _)| *name == "host") {
         request = request.header(HOST, HOST_NAME);
@@ -62,11 +62,11 @@ pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &
 }
 
 /// Sends a request exactly as given.
-pub async fn send(router: &Router, request: Request<Body>) -> Answer {
+pub async fn send(router: &Router, request: Request<Body>) -> TestResponse {
     let response = router.clone().oneshot(request).await.unwrap();
     let (parts, body) = response.into_parts();
     let text = String::from_utf8(body.collect().await.unwrap().to_bytes().to_vec());
-    let picture = parts.headers.get(CONTENT_TYPE).is_some_and(|media| media == "image/png");
-    let text = if picture { text.unwrap_or_default() } else { text.unwrap() };
-    Answer { status: parts.status.as_u16(), headers: parts.headers, text }
+    let is_png = parts.headers.get(CONTENT_TYPE).is_some_and(|media| media == "image/png");
+    let text = if is_png { text.unwrap_or_default() } else { text.unwrap() };
+    TestResponse { status: parts.status.as_u16(), headers: parts.headers, text }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{Done, Freshness, Request, Store, StoreError};
+use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
 
 use crate::TestRealm;
 
@@ -14,33 +14,33 @@ impl TestRealm {
     /// Returns the same state as seen by a replica that is cut off from the others. Local reads still succeed. If
     /// `grace` is true, so do the reads for issuing tokens, with an age of one second. Everything else fails with
     /// `error`.
-    pub fn cut_off(&self, grace: bool, error: StoreError) -> Store {
-        Store::new(Arc::new(CutOff { memory: self.memory.clone(), grace, error }))
+    pub fn isolated_store(&self, grace: bool, error: StoreError) -> Store {
+        Store::new(Arc::new(IsolatedBackend { memory: self.memory.clone(), is_within_grace: grace, error }))
     }
 }
 
-struct CutOff {
+struct IsolatedBackend {
     memory: Arc<MemoryStore>,
-    grace: bool,
+    is_within_grace: bool,
     error: StoreError,
 }
 
-impl Backend for CutOff {
-    fn transact<'a>(&'a self, _: &'a Request, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
+impl Backend for IsolatedBackend {
+    fn transact<'a>(&'a self, _: &'a StoreRequest, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(ready(Err(self.error.clone())))
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
+        cx: &'a StoreRequest,
         fresh: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         match fresh {
             Freshness::Local => self.memory.view(cx, fresh, f),
-            Freshness::Issuing { grace } if self.grace && grace == Duration::from_secs(10) => {
-                let seen = self.memory.view(cx, fresh, f);
-                Box::pin(async { Ok(Done { age: Duration::from_secs(1), ..seen.await? }) })
+            Freshness::Issuing { grace } if self.is_within_grace && grace == Duration::from_secs(10) => {
+                let result = self.memory.view(cx, fresh, f);
+                Box::pin(async { Ok(StoreResponse { age: Duration::from_secs(1), ..result.await? }) })
             }
             _ => Box::pin(ready(Err(self.error.clone()))),
         }

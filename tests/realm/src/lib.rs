@@ -14,10 +14,10 @@
 )]
 #![expect(clippy::must_use_candidate, reason = "a test may do without an answer")]
 
-mod answer;
+mod response;
 mod browser;
 pub mod controls;
-mod cut_off;
+mod isolated;
 pub mod markup;
 mod realm;
 mod token;
@@ -29,17 +29,17 @@ use woad_identity::keys::{GeneratedKey, read_keystore};
 use woad_identity::realm::{HostName, Issuer, NewRealm, Settings};
 use woad_identity::{RealmId, UserId};
 
-pub use answer::{Answer, call, send};
-pub use browser::{Browser, Page, encoded};
-pub use realm::{TestRealm, cheap_password};
+pub use response::{TestResponse, call, send};
+pub use browser::{Browser, PageExt, encode_form};
+pub use realm::{TestRealm, cheap_password_hash};
 
 /// The host name at which the realm `vo` is served.
 pub const HOST_NAME: &str = "iam.example.org";
 /// The cluster time at which every [`TestRealm`] starts, in milliseconds: 2027-01-15 08:00:00.
 pub const NOW_MS: u64 = 1_800_000_000_000;
 /// The media type of a URL-encoded form.
-pub const FORM: &str = "application/x-www-form-urlencoded";
-/// The ID of the user that [`TestRealm::anna`] creates.
+pub const FORM_CONTENT_TYPE: &str = "application/x-www-form-urlencoded";
+/// The ID of the user that [`TestRealm::insert_anna`] creates.
 pub const ANNA: UserId = UserId([1; 16]);
 
 /// Returns the ID of the realm that every [`TestRealm`] has.
@@ -58,15 +58,15 @@ pub fn new_realm(id: &str, host: &str) -> NewRealm {
     }
 }
 
-/// Returns the secret of a client created by [`TestRealm::client`]. Clients whose IDs start with the same character
+/// Returns the secret of a client created by [`TestRealm::insert_client`]. Clients whose IDs start with the same character
 /// share a secret.
-pub fn secret(client: &str) -> ClientSecret {
+pub fn client_secret(client: &str) -> ClientSecret {
     ClientSecret::from_random(&[client.bytes().next().unwrap(); 64])
 }
 
 /// Returns one signing key per algorithm, named after the algorithm. The keys are read from a file, because generating
 /// an RSA key takes longer than most tests, and each test is a separate process.
-fn keys() -> &'static [GeneratedKey] {
+fn signing_keys() -> &'static [GeneratedKey] {
     const KEYSTORE: &str = include_str!("../../../api/domain/identity/testdata/signing.jwks");
     static KEYS: OnceLock<Vec<GeneratedKey>> = OnceLock::new();
     KEYS.get_or_init(|| {

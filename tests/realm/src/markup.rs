@@ -4,23 +4,23 @@ use std::collections::BTreeSet;
 
 /// The start tag of an element, for tests to inspect.
 #[derive(Clone, Debug)]
-pub struct Element {
+pub struct HtmlElement {
     /// The tag name.
     pub name: String,
     /// The attributes, in document order.
     pub attributes: Vec<(String, String)>,
 }
 
-impl Element {
+impl HtmlElement {
     /// Returns the value of an attribute.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.attributes.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+        self.attributes.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 }
 
-const VOID: [&str; 6] = ["meta", "link", "img", "input", "br", "polyline"];
+const VOID_ELEMENTS: [&str; 6] = ["meta", "link", "img", "input", "br", "polyline"];
 /// All elements that the templates use.
-const KNOWN: [&str; 49] = [
+const ALLOWED_ELEMENTS: [&str; 49] = [
     "html", "head", "meta", "title", "link", "body", "header", "img", "span", "main", "h1", "h2", "p", "a", "div",
     "ul", "li", "form", "input", "label", "button", "select", "option", "dl", "dt", "dd", "code", "strong", "bdi",
     "br", "script", "table", "thead", "tbody", "tr", "th", "td", "svg", "polyline", "time", "section", "nav", "footer",
@@ -36,7 +36,7 @@ pub fn unescape(text: &str) -> String {
 ///
 /// # Panics
 /// If the page is not well-formed, or contains markup that Woad's pages do not use.
-pub fn parse(html: &str) -> Vec<Element> {
+pub fn parse(html: &str) -> Vec<HtmlElement> {
     let mut rest = html.strip_prefix("<!DOCTYPE html>").expect("a doctype");
     let (mut open, mut out) = (Vec::new(), Vec::new());
     while let Some(start) = rest.find('<') {
@@ -52,9 +52,9 @@ pub fn parse(html: &str) -> Vec<Element> {
             rest = after;
             continue;
         }
-        let (element, after) = element(rest);
-        assert!(KNOWN.contains(&element.name.as_str()), "<{}> is none of ours", element.name);
-        if !VOID.contains(&element.name.as_str()) {
+        let (element, after) = parse_start_tag(rest);
+        assert!(ALLOWED_ELEMENTS.contains(&element.name.as_str()), "<{}> is none of ours", element.name);
+        if !VOID_ELEMENTS.contains(&element.name.as_str()) {
             open.push(element.name.clone());
         }
         out.push(element);
@@ -65,20 +65,20 @@ pub fn parse(html: &str) -> Vec<Element> {
     out
 }
 
-fn element(text: &str) -> (Element, &str) {
+fn parse_start_tag(text: &str) -> (HtmlElement, &str) {
     let end = text.find(|c: char| c.is_ascii_whitespace() || c == '>').expect("a tag that ends");
     let name = text[..end].to_owned();
     let (mut attributes, mut rest) = (Vec::<(String, String)>::new(), &text[end..]);
     loop {
         rest = rest.trim_start();
         if let Some(after) = rest.strip_prefix('>') {
-            return (Element { name, attributes }, after);
+            return (HtmlElement { name, attributes }, after);
         }
         let end = rest.find(|c: char| c.is_ascii_whitespace() || matches!(c, '=' | '>')).expect("an attribute");
         let attribute = rest[..end].to_owned();
         let is_name = attribute == "viewBox" || attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-');
         assert!(!attribute.is_empty() && is_name, "{attribute}");
-        assert!(!attributes.iter().any(|(known, _)| *known == attribute), "{attribute} stands twice");
+        assert!(!attributes.iter().any(|(key, _)| *key == attribute), "{attribute} stands twice");
         assert!(!attribute.starts_with("on") && attribute != "style", "{attribute} acts");
         rest = &rest[end..];
         let value = rest.strip_prefix("=\"").map_or(String::new(), |after| {
@@ -92,7 +92,7 @@ fn element(text: &str) -> (Element, &str) {
 }
 
 /// Checks the rules that apply to every page, and returns its elements.
-pub fn check(html: &str) -> Vec<Element> {
+pub fn check(html: &str) -> Vec<HtmlElement> {
     let elements = parse(html);
     let named = |name: &'static str| elements.iter().filter(move |element| element.name == name);
     assert_eq!(named("h1").count(), 1, "one h1");
@@ -113,24 +113,24 @@ pub fn check(html: &str) -> Vec<Element> {
     }
     for input in named("input") {
         let kind = input.get("type").expect("an input has a type");
-        let shown = !matches!(kind, "hidden" | "radio") && input.get("hidden").is_none();
-        if shown {
+        let is_visible = !matches!(kind, "hidden" | "radio") && input.get("hidden").is_none();
+        if is_visible {
             let id = input.get("id").expect("a shown input has an id");
             assert!(labelled.contains(&id), "{id} has a label");
             assert!(input.get("autocomplete").is_some(), "{id} says what completes it");
         }
     }
     for element in &elements {
-        for refers in ["aria-describedby", "aria-labelledby"] {
-            for id in element.get(refers).unwrap_or_default().split_ascii_whitespace() {
-                assert!(ids.contains(&id), "{refers} names {id}");
+        for attribute in ["aria-describedby", "aria-labelledby"] {
+            for id in element.get(attribute).unwrap_or_default().split_ascii_whitespace() {
+                assert!(ids.contains(&id), "{attribute} names {id}");
             }
         }
         for url in ["src", "href", "action"].into_iter().filter_map(|name| element.get(name)) {
-            let ours = url.starts_with('/') && !url.starts_with("//") || url.starts_with('#');
-            let away = ["https://", "http://", "mailto:"];
-            let link = element.name == "a" && away.iter().any(|scheme| url.starts_with(scheme));
-            assert!(ours || link, "{url} is ours, or a link");
+            let is_local = url.starts_with('/') && !url.starts_with("//") || url.starts_with('#');
+            let external_schemes = ["https://", "http://", "mailto:"];
+            let link = element.name == "a" && external_schemes.iter().any(|scheme| url.starts_with(scheme));
+            assert!(is_local || link, "{url} is ours, or a link");
         }
         if let Some(fragment) = element.get("href").and_then(|href| href.strip_prefix('#')) {
             assert!(ids.contains(&fragment), "#{fragment} is there");
@@ -143,7 +143,7 @@ pub fn check(html: &str) -> Vec<Element> {
 }
 
 /// Returns the value of the input with this name, whether hidden or not.
-pub fn input(elements: &[Element], name: &str) -> Option<String> {
+pub fn input_value(elements: &[HtmlElement], name: &str) -> Option<String> {
     let found = elements.iter().find(|element| element.name == "input" && element.get("name") == Some(name))?;
     Some(found.get("value").unwrap_or_default().to_owned())
 }

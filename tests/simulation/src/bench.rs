@@ -9,27 +9,27 @@ use std::time::Duration;
 use raft_store::Node;
 use raft_store::simulation::{self, FakeDisk};
 use raft_store_core::NodeId;
-use raft_store_core::Request;
+use raft_store_core::StoreRequest;
 use tempfile::TempDir;
 use tokio::sync::mpsc;
 
-use crate::client::Clients;
-use crate::machine::Machine;
-use crate::op::{Call, Ended};
-use crate::oracle::{Broken, Oracle};
-use crate::perform::{perform, receipts};
+use crate::client::ClientPool;
+use crate::host_env::HostEnv;
+use crate::operation::{ClientCall, CallOutcome};
+use crate::oracle::{Violation, Oracle};
+use crate::execute::{execute, read_receipts};
 use crate::report::{Coverage, Trace};
-use crate::sync::Cell;
+use crate::sync::SyncCell;
 
 /// A handle to the shared state. It is never borrowed across an `await`.
-pub(crate) type Shared = Rc<RefCell<Bench>>;
+pub(crate) type SharedState = Rc<RefCell<SimulationState>>;
 
 /// How a host's member starts next time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Birth {
+pub(crate) enum StartMode {
     Init,
     Join,
-    Again,
+    Restart,
 }
 
 /// One simulated host, running or not.
@@ -38,28 +38,28 @@ pub(crate) struct Host {
     pub(crate) name: String,
     /// The member's ID, once it has one.
     pub(crate) id: u64,
-    pub(crate) birth: Birth,
+    pub(crate) start_mode: StartMode,
     pub(crate) disk: FakeDisk,
-    pub(crate) machine: Arc<Machine>,
+    pub(crate) machine: Arc<HostEnv>,
     /// The range of flush durations, in µs.
-    pub(crate) flush_us: Arc<Cell<(u64, u64)>>,
-    pub(crate) folder: TempDir,
+    pub(crate) flush_us: Arc<SyncCell<(u64, u64)>>,
+    pub(crate) dir: TempDir,
     /// Whether the host's software is running.
-    pub(crate) up: bool,
+    pub(crate) is_up: bool,
     /// Set while the member is open.
     pub(crate) node: Option<Arc<Node>>,
-    pub(crate) jobs: Option<mpsc::UnboundedSender<Job>>,
+    pub(crate) jobs: Option<mpsc::UnboundedSender<HostJob>>,
     /// Whether the host has been given a member ID in this cluster.
-    pub(crate) known: bool,
+    pub(crate) has_member_id: bool,
     /// Whether the host has been removed from the cluster.
-    pub(crate) retired: bool,
+    pub(crate) is_removed: bool,
     /// Whether the host's removal was requested, and may have succeeded.
-    pub(crate) leaving: bool,
+    pub(crate) is_leaving: bool,
 }
 
 /// A task that the simulator gives to a host.
-pub(crate) enum Job {
-    Call(Ticket),
+pub(crate) enum HostJob {
+    Call(CallGuard),
     Transfer,
     /// Admits a host to the cluster.
     Admit {
@@ -70,155 +70,155 @@ pub(crate) enum Job {
         host: usize,
     },
     /// Reads every receipt, at the end of the run.
-    Receipts,
+    ReadReceipts,
     /// Performs one write and one read, at the end of the run.
-    Prove,
+    CheckLiveness,
 }
 
 #[derive(Default)]
-pub(crate) struct Proof {
-    pub(crate) proven: BTreeMap<usize, bool>,
+pub(crate) struct FinalChecks {
+    pub(crate) is_live: BTreeMap<usize, bool>,
     pub(crate) receipts: Option<Vec<(u64, u64, u64, u64)>>,
 }
 
-pub(crate) struct Bench {
+pub(crate) struct SimulationState {
     pub(crate) hosts: Vec<Host>,
-    pub(crate) clients: Clients,
+    pub(crate) clients: ClientPool,
     pub(crate) oracle: Oracle,
     pub(crate) coverage: Coverage,
     pub(crate) trace: Trace,
     pub(crate) tick: u64,
-    pub(crate) broken: Option<Broken>,
-    pub(crate) proof: Proof,
+    pub(crate) violation: Option<Violation>,
+    pub(crate) final_checks: FinalChecks,
     /// Whether a membership change is in progress.
-    pub(crate) changing: bool,
+    pub(crate) is_changing_membership: bool,
     /// Hosts that were admitted but not started yet, with their new member IDs.
     pub(crate) admitted: Vec<(usize, u64)>,
 }
 
-impl Bench {
-    pub(crate) fn line(&mut self, line: &impl std::fmt::Display) {
-        self.trace.line(self.tick, line);
+impl SimulationState {
+    pub(crate) fn trace_line(&mut self, line: &impl std::fmt::Display) {
+        self.trace.record(self.tick, line);
     }
 
-    pub(crate) fn fault(&mut self, kind: &str, line: &impl std::fmt::Display) {
-        self.coverage.count(kind);
-        self.trace.line(self.tick, &format!("fault {kind} {line}"));
+    pub(crate) fn record_fault(&mut self, kind: &str, line: &impl std::fmt::Display) {
+        self.coverage.increment(kind);
+        self.trace.record(self.tick, &format!("fault {kind} {line}"));
     }
 
-    pub(crate) fn break_with(&mut self, broken: Broken) {
-        self.line(&format!("VIOLATION {broken}"));
-        self.broken.get_or_insert(broken);
+    pub(crate) fn record_violation(&mut self, violation: Violation) {
+        self.trace_line(&format!("VIOLATION {violation}"));
+        self.violation.get_or_insert(violation);
     }
 
-    fn end(&mut self, call: Call, ended: Ended) {
+    fn finish_call(&mut self, call: ClientCall, outcome: CallOutcome) {
         let at = turmoil::sim_elapsed().unwrap_or(Duration::from_millis(self.tick));
-        let true_ms = u64::try_from(crate::machine::EPOCH_MS).unwrap() + u64::try_from(at.as_millis()).unwrap();
-        self.line(&format!("call {} at n{} ended {ended:?}", call.id, call.node));
-        if let Err(broken) = self.oracle.end(call.id, ended, at, true_ms) {
-            self.break_with(broken);
+        let true_ms = u64::try_from(crate::host_env::EPOCH_MS).unwrap() + u64::try_from(at.as_millis()).unwrap();
+        self.trace_line(&format!("call {} at n{} ended {outcome:?}", call.id, call.node));
+        if let Err(violation) = self.oracle.record_outcome(call.id, outcome, at, true_ms) {
+            self.record_violation(violation);
         }
-        self.clients.ended(call, ended, self.tick);
+        self.clients.record_outcome(call, outcome, self.tick);
     }
 }
 
 /// A call in progress. If its host crashes, this is dropped, and the call ends with an unknown outcome.
-pub(crate) struct Ticket {
-    shared: Shared,
-    call: Option<Call>,
+pub(crate) struct CallGuard {
+    shared: SharedState,
+    call: Option<ClientCall>,
 }
 
-impl Ticket {
-    pub(crate) fn new(shared: &Shared, call: Call) -> Self {
+impl CallGuard {
+    pub(crate) fn new(shared: &SharedState, call: ClientCall) -> Self {
         Self { shared: Rc::clone(shared), call: Some(call) }
     }
 }
 
-impl Drop for Ticket {
+impl Drop for CallGuard {
     fn drop(&mut self) {
         if let Some(call) = self.call.take() {
-            self.shared.borrow_mut().end(call, Ended::Unknown);
+            self.shared.borrow_mut().finish_call(call, CallOutcome::Unknown);
         }
     }
 }
 
 /// Runs one job at a member.
-pub(crate) async fn work(shared: Shared, node: Arc<Node>, at: usize, job: Job) {
-    let cx = Request::new("");
+pub(crate) async fn run_job(shared: SharedState, node: Arc<Node>, at: usize, job: HostJob) {
+    let cx = StoreRequest::new("");
     match job {
-        Job::Call(mut ticket) => {
-            let Some(call) = ticket.call else { return };
+        HostJob::Call(mut guard) => {
+            let Some(call) = guard.call else { return };
             {
-                let mut bench = shared.borrow_mut();
-                bench.line(&format!("call {} at n{} by {}: {:?}", call.id, call.node, call.client, call.op));
-                bench.oracle.begin(call);
+                let mut state = shared.borrow_mut();
+                state.trace_line(&format!("call {} at n{} by {}: {:?}", call.id, call.node, call.client, call.operation));
+                state.oracle.record_start(call);
             }
-            let ended = perform(&node.store(), call).await;
-            ticket.call = None;
-            shared.borrow_mut().end(call, ended);
+            let outcome = execute(&node.store(), call).await;
+            guard.call = None;
+            shared.borrow_mut().finish_call(call, outcome);
         }
-        Job::Transfer => {
-            let moved = node.control().transfer(&cx, None).await;
-            let mut bench = shared.borrow_mut();
-            bench.line(&format!("transfer: {moved:?}"));
-            if moved.is_ok() {
-                bench.coverage.count("transfer");
-            }
-        }
-        Job::Admit { host } => {
-            let _done = Changing(Rc::clone(&shared));
-            let address = format!("n{}:{}", host + 1, crate::machine::PORT);
-            let given = simulation::admit(&node, &address).await;
-            let mut bench = shared.borrow_mut();
-            bench.line(&format!("admit n{}: {given:?}", host + 1));
-            if let Ok(id) = given {
-                bench.coverage.count("join");
-                bench.hosts[host].known = true;
-                bench.admitted.push((host, id));
+        HostJob::Transfer => {
+            let transferred = node.control().transfer_leadership(&cx, None).await;
+            let mut state = shared.borrow_mut();
+            state.trace_line(&format!("transfer: {transferred:?}"));
+            if transferred.is_ok() {
+                state.coverage.increment("transfer");
             }
         }
-        Job::Remove { host } => {
-            let _done = Changing(Rc::clone(&shared));
+        HostJob::Admit { host } => {
+            let _done = MembershipChangeGuard(Rc::clone(&shared));
+            let address = format!("n{}:{}", host + 1, crate::host_env::PORT);
+            let admitted = simulation::admit(&node, &address).await;
+            let mut state = shared.borrow_mut();
+            state.trace_line(&format!("admit n{}: {admitted:?}", host + 1));
+            if let Ok(id) = admitted {
+                state.coverage.increment("join");
+                state.hosts[host].has_member_id = true;
+                state.admitted.push((host, id));
+            }
+        }
+        HostJob::Remove { host } => {
+            let _done = MembershipChangeGuard(Rc::clone(&shared));
             let id = {
-                let mut bench = shared.borrow_mut();
-                bench.hosts[host].leaving = true;
-                bench.hosts[host].id
+                let mut state = shared.borrow_mut();
+                state.hosts[host].is_leaving = true;
+                state.hosts[host].id
             };
-            let gone = node.control().remove(&cx, NodeId(id), true).await.map(drop);
-            let mut bench = shared.borrow_mut();
-            bench.line(&format!("remove n{}: {gone:?}", host + 1));
-            if gone.is_ok() {
-                bench.coverage.count("remove");
-                bench.hosts[host].retired = true;
+            let removed = node.control().remove(&cx, NodeId(id), true).await.map(drop);
+            let mut state = shared.borrow_mut();
+            state.trace_line(&format!("remove n{}: {removed:?}", host + 1));
+            if removed.is_ok() {
+                state.coverage.increment("remove");
+                state.hosts[host].is_removed = true;
             }
         }
-        Job::Prove => {
-            let proven = prove(&node, at).await;
-            shared.borrow_mut().proof.proven.insert(at, proven);
+        HostJob::CheckLiveness => {
+            let is_live = check_liveness(&node, at).await;
+            shared.borrow_mut().final_checks.is_live.insert(at, is_live);
         }
-        Job::Receipts => {
-            if let Ok(found) = receipts(&node.store(), Duration::from_secs(2)).await {
-                let found = found.into_iter().map(|(id, at, answer, now)| (id, at.0, answer, now)).collect();
-                shared.borrow_mut().proof.receipts = Some(found);
+        HostJob::ReadReceipts => {
+            if let Ok(found) = read_receipts(&node.store(), Duration::from_secs(2)).await {
+                let found = found.into_iter().map(|(id, at, value, now)| (id, at.0, value, now)).collect();
+                shared.borrow_mut().final_checks.receipts = Some(found);
             }
         }
     }
 }
 
 /// Held during a membership change. No other change begins until it is dropped.
-struct Changing(Shared);
+struct MembershipChangeGuard(SharedState);
 
-impl Drop for Changing {
+impl Drop for MembershipChangeGuard {
     fn drop(&mut self) {
-        self.0.borrow_mut().changing = false;
+        self.0.borrow_mut().is_changing_membership = false;
     }
 }
 
 /// Performs a new write, and returns whether a linearizable read sees it.
-async fn prove(node: &Node, at: usize) -> bool {
+async fn check_liveness(node: &Node, at: usize) -> bool {
     use crate::tables::{Registers, row};
     use raft_store_core::{Freshness, Read as _, TxDecision};
-    let request = Request { id: String::new(), within: Duration::from_secs(3) };
+    let request = StoreRequest { id: String::new(), timeout: Duration::from_secs(3) };
     let key = 1_000_000 + at as u64;
     let store = node.store();
     let written = store.transact(&request, |tx| {
@@ -228,5 +228,5 @@ async fn prove(node: &Node, at: usize) -> bool {
     });
     let Ok(written) = written.await else { return false };
     let read = store.view(&request, Freshness::Linearizable, |view| view.get::<Registers>(&key));
-    matches!(read.await, Ok(done) if done.answer.as_ref().is_some_and(|found| found.row.a >= written.answer))
+    matches!(read.await, Ok(done) if done.value.as_ref().is_some_and(|found| found.row.a >= written.value))
 }

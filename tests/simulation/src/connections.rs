@@ -16,7 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep_until};
 use turmoil::net::TcpStream;
 
-use crate::sync::Cell;
+use crate::sync::SyncCell;
 
 /// The most bytes that are queued as one segment.
 const SEGMENT_BYTES: usize = 16 * 1024;
@@ -26,7 +26,7 @@ pub(crate) type SocketId = u64;
 
 /// How the segments that a socket receives are held back.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Shaping {
+pub(crate) struct TrafficShaping {
     /// Added to the latency of each segment.
     pub(crate) delay: Duration,
     /// The least time between two segments. A backlog builds up while they arrive faster.
@@ -45,7 +45,7 @@ pub(crate) struct SocketEnds {
 
 struct SocketState {
     ends: SocketEnds,
-    shaping: Shaping,
+    shaping: TrafficShaping,
     /// Segments that are held back, with their arrival times. An empty one is the end of the stream.
     backlog: VecDeque<(Instant, io::Result<Vec<u8>>)>,
     is_reset: bool,
@@ -60,14 +60,14 @@ struct Sockets {
 
 /// The open sockets of all hosts.
 #[derive(Clone, Default)]
-pub(crate) struct Connections(Arc<Cell<Sockets>>);
+pub(crate) struct Connections(Arc<SyncCell<Sockets>>);
 
 impl Connections {
     /// Registers a stream of `host` until the result is dropped.
     pub(crate) fn register(&self, stream: TcpStream, host: usize, is_client: bool) -> io::Result<ShapedStream> {
         let ends = SocketEnds { host, peer: stream.peer_addr()?.ip(), is_client };
         let state =
-            SocketState { ends, shaping: Shaping::default(), backlog: VecDeque::new(), is_reset: false, reader: None };
+            SocketState { ends, shaping: TrafficShaping::default(), backlog: VecDeque::new(), is_reset: false, reader: None };
         let id = self.0.with(|sockets| {
             sockets.next += 1;
             sockets.open.insert(sockets.next, state);
@@ -82,7 +82,7 @@ impl Connections {
     }
 
     /// Sets how these sockets receive, including what is already held back.
-    pub(crate) fn shape(&self, ids: &[SocketId], shaping: Shaping) {
+    pub(crate) fn shape(&self, ids: &[SocketId], shaping: TrafficShaping) {
         self.update(ids, |state| state.shaping = shaping);
     }
 
@@ -143,7 +143,7 @@ impl AsyncRead for ShapedStream {
                 return Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()));
             }
             state.reader = Some(cx.waker().clone());
-            if state.shaping == Shaping::default() && state.backlog.is_empty() {
+            if state.shaping == TrafficShaping::default() && state.backlog.is_empty() {
                 return Pin::new(stream).poll_read(cx, buffer);
             }
             state.receive(stream, cx);

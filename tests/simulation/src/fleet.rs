@@ -7,12 +7,12 @@ use std::time::Instant;
 
 use clap::Args;
 
-use crate::faults::KINDS;
+use crate::faults::FAULT_KINDS;
 use crate::report::Coverage;
 
 /// The seeds to run, and how many to run in parallel.
 #[derive(Args, Debug)]
-pub(crate) struct Run {
+pub(crate) struct BatchRunArgs {
     /// The seeds to run: a range `A..=B`, or a comma-separated list.
     #[arg(long, default_value = "1..=100")]
     seeds: String,
@@ -27,7 +27,7 @@ pub(crate) struct Run {
     fail_fast: bool,
 }
 
-fn seeds(text: &str) -> VecDeque<u64> {
+fn parse_seeds(text: &str) -> VecDeque<u64> {
     if let Some((from, to)) = text.split_once("..=") {
         return (from.parse().expect("a seed must be a number")..=to.parse().expect("a seed must be a number")).collect();
     }
@@ -35,46 +35,46 @@ fn seeds(text: &str) -> VecDeque<u64> {
 }
 
 #[derive(Default)]
-struct Sum {
+struct BatchSummary {
     passed: u64,
     failed: Vec<u64>,
     coverage: Coverage,
 }
 
 /// Runs the seeds. Fails if a seed fails, or if a kind of fault was never activated.
-pub(crate) fn run(run: &Run) -> ExitCode {
-    let began = Instant::now();
-    let queue = Arc::new(Mutex::new(seeds(&run.seeds)));
-    let sum = Arc::new(Mutex::new(Sum::default()));
+pub(crate) fn run(args: &BatchRunArgs) -> ExitCode {
+    let start = Instant::now();
+    let queue = Arc::new(Mutex::new(parse_seeds(&args.seeds)));
+    let summary = Arc::new(Mutex::new(BatchSummary::default()));
     let program = std::env::current_exe().expect("cannot find the path of this program");
-    let workers: Vec<_> = (0..run.jobs)
+    let workers: Vec<_> = (0..args.jobs)
         .map(|_| {
-            let (queue, sum, program) = (Arc::clone(&queue), Arc::clone(&sum), program.clone());
-            let (ticks, fail_fast) = (run.ticks, run.fail_fast);
+            let (queue, summary, program) = (Arc::clone(&queue), Arc::clone(&summary), program.clone());
+            let (ticks, fail_fast) = (args.ticks, args.fail_fast);
             std::thread::spawn(move || {
                 loop {
                     let next = queue.lock().unwrap().pop_front();
                     let Some(seed) = next else { return };
-                    let ended = Command::new(&program)
+                    let output = Command::new(&program)
                         .args(["--seed", &seed.to_string(), "--ticks", &ticks.to_string()])
                         .stdin(Stdio::null())
                         .output()
                         .expect("cannot start the simulation process");
-                    let out = String::from_utf8_lossy(&ended.stdout).into_owned();
-                    let mut sum = sum.lock().unwrap();
-                    for line in out.lines().filter_map(|line| line.strip_prefix("coverage ")) {
-                        for (what, times) in Coverage::parse(line).0 {
-                            sum.coverage.add(&what, times);
+                    let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+                    let mut summary = summary.lock().unwrap();
+                    for line in stdout.lines().filter_map(|line| line.strip_prefix("coverage ")) {
+                        for (name, count) in Coverage::parse(line).0 {
+                            summary.coverage.add(&name, count);
                         }
                     }
-                    if ended.status.success() {
-                        sum.passed += 1;
+                    if output.status.success() {
+                        summary.passed += 1;
                         continue;
                     }
-                    sum.failed.push(seed);
-                    let words = String::from_utf8_lossy(&ended.stderr);
-                    print!("{out}{words}");
-                    println!("seed {seed} FAILED ({})", ended.status);
+                    summary.failed.push(seed);
+                    let stderr = String::from_utf8_lossy(&output.stderr);
+                    print!("{stdout}{stderr}");
+                    println!("seed {seed} FAILED ({})", output.status);
                     if fail_fast {
                         queue.lock().unwrap().clear();
                     }
@@ -85,19 +85,19 @@ pub(crate) fn run(run: &Run) -> ExitCode {
     for worker in workers {
         worker.join().expect("a worker thread panicked");
     }
-    let sum = sum.lock().unwrap();
+    let summary = summary.lock().unwrap();
     let missing: Vec<&str> =
-        KINDS.into_iter().filter(|kind| sum.coverage.0.get(*kind).is_none_or(|times| *times == 0)).collect();
+        FAULT_KINDS.into_iter().filter(|kind| summary.coverage.0.get(*kind).is_none_or(|count| *count == 0)).collect();
     println!(
         "{} seeds passed, {} failed {:?}, in {:.1} s; {}",
-        sum.passed,
-        sum.failed.len(),
-        sum.failed,
-        began.elapsed().as_secs_f64(),
-        sum.coverage
+        summary.passed,
+        summary.failed.len(),
+        summary.failed,
+        start.elapsed().as_secs_f64(),
+        summary.coverage
     );
     if !missing.is_empty() {
         println!("never activated: {missing:?}");
     }
-    if sum.failed.is_empty() && missing.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if summary.failed.is_empty() && missing.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -3,7 +3,7 @@
 
 /// The kinds of faults injected in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Focus {
+pub(crate) enum FaultFocus {
     /// All kinds of faults.
     Mixed,
     /// Only leaders that are stranded with one follower, in a cluster of five.
@@ -12,8 +12,8 @@ pub(crate) enum Focus {
     SlowDrain,
 }
 
-impl Focus {
-    pub(crate) const fn of_seed(seed: u64) -> Self {
+impl FaultFocus {
+    pub(crate) const fn from_seed(seed: u64) -> Self {
         match seed % 8 {
             6 => Self::SlowDrain,
             7 => Self::Stranded,

@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store::dial::{BoxedIo, Incoming, Net};
+use raft_store::dial::{BoxedPeerIo, PeerAcceptor, PeerDialer};
 use raft_store::env::Env;
 use raft_store_core::store::BoxFuture;
 use rand::rngs::SmallRng;
@@ -13,7 +13,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use turmoil::net::{TcpListener, TcpStream};
 
 use crate::connections::Connections;
-use crate::sync::Cell;
+use crate::sync::SyncCell;
 
 /// The port of every member.
 pub(crate) const PORT: u16 = 7000;
@@ -23,32 +23,32 @@ pub(crate) const EPOCH_MS: i64 = 1_900_000_000_000;
 const UPTIME: Duration = Duration::from_secs(1000);
 
 /// The clocks and the randomness of one host.
-pub(crate) struct Machine {
-    rng: Cell<SmallRng>,
+pub(crate) struct HostEnv {
+    rng: SyncCell<SmallRng>,
     /// The offset of the wall clock from true time, in milliseconds.
-    pub(crate) skew_ms: Cell<i64>,
+    pub(crate) skew_ms: SyncCell<i64>,
     /// The last clock reading, used between two steps, when there is no current host to query.
-    last: Cell<Duration>,
+    last_elapsed: SyncCell<Duration>,
 }
 
-impl Machine {
+impl HostEnv {
     pub(crate) fn new(seed: u64) -> Arc<Self> {
         Arc::new(Self {
-            rng: Cell::new(SmallRng::seed_from_u64(seed)),
-            skew_ms: Cell::new(0),
-            last: Cell::new(Duration::ZERO),
+            rng: SyncCell::new(SmallRng::seed_from_u64(seed)),
+            skew_ms: SyncCell::new(0),
+            last_elapsed: SyncCell::new(Duration::ZERO),
         })
     }
 
     /// Returns the simulated time since the start.
     fn elapsed(&self) -> Duration {
-        let now = turmoil::sim_elapsed().unwrap_or_default().max(self.last.get());
-        self.last.set(now);
+        let now = turmoil::sim_elapsed().unwrap_or_default().max(self.last_elapsed.get());
+        self.last_elapsed.set(now);
         now
     }
 }
 
-impl Env for Machine {
+impl Env for HostEnv {
     fn has_threads(&self) -> bool {
         false
     }
@@ -58,7 +58,7 @@ impl Env for Machine {
         true_ms + self.skew_ms.get()
     }
 
-    fn boot(&self) -> Duration {
+    fn boot_time(&self) -> Duration {
         UPTIME + self.elapsed()
     }
 
@@ -72,33 +72,33 @@ impl Env for Machine {
 }
 
 /// Opens connections over turmoil's TCP. Instead of a certificate, the caller sends its node ID as a preamble.
-pub(crate) struct Wire {
+pub(crate) struct SimulatedDialer {
     pub(crate) node: u64,
     /// The index of the host.
     pub(crate) host: usize,
     pub(crate) connections: Connections,
 }
 
-impl Net for Wire {
-    fn dial<'a>(&'a self, _: u64, address: &'a str) -> BoxFuture<'a, io::Result<BoxedIo>> {
+impl PeerDialer for SimulatedDialer {
+    fn dial<'a>(&'a self, _: u64, address: &'a str) -> BoxFuture<'a, io::Result<BoxedPeerIo>> {
         Box::pin(async move {
             let mut stream = TcpStream::connect(address).await?;
             stream.write_all(&self.node.to_be_bytes()).await?;
-            Ok(Box::new(self.connections.register(stream, self.host, true)?) as BoxedIo)
+            Ok(Box::new(self.connections.register(stream, self.host, true)?) as BoxedPeerIo)
         })
     }
 }
 
 /// Accepts connections over turmoil's TCP.
-pub(crate) struct Door {
+pub(crate) struct SimulatedListener {
     pub(crate) listener: TcpListener,
     /// The index of the host.
     pub(crate) host: usize,
     pub(crate) connections: Connections,
 }
 
-impl Incoming for Door {
-    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedIo, u64)>> {
+impl PeerAcceptor for SimulatedListener {
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedPeerIo, u64)>> {
         Box::pin(async move {
             loop {
                 let (mut stream, _) = self.listener.accept().await?;
@@ -108,7 +108,7 @@ impl Incoming for Door {
                     tokio::time::timeout(Duration::from_millis(500), stream.read_exact(&mut preamble)).await
                 {
                     let stream = self.connections.register(stream, self.host, false)?;
-                    return Ok((Box::new(stream) as BoxedIo, u64::from_be_bytes(preamble)));
+                    return Ok((Box::new(stream) as BoxedPeerIo, u64::from_be_bytes(preamble)));
                 }
             }
         })

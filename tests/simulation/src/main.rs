@@ -15,23 +15,23 @@
     reason = "a test program may panic on the first unexpected condition"
 )]
 
-mod bench;
+mod state;
 mod client;
 mod connections;
 mod faults;
-mod fleet;
+mod batch;
 mod focus;
 mod frozen_clock;
-mod machine;
+mod host_env;
 mod model;
-mod op;
+mod operation;
 mod oracle;
-mod perform;
+mod execute;
 mod report;
-mod rules;
+mod raft_safety;
 mod sync;
 mod tables;
-mod world;
+mod simulated_cluster;
 
 use std::process::ExitCode;
 
@@ -43,12 +43,12 @@ struct Cli {
     #[command(subcommand)]
     command: Option<Command>,
     #[command(flatten)]
-    one: One,
+    one: SingleRunArgs,
 }
 
 /// Options for a single run in this process.
 #[derive(Args, Clone, Debug)]
-pub(crate) struct One {
+pub(crate) struct SingleRunArgs {
     /// The random seed, which determines the whole run.
     #[arg(long, default_value_t = 1)]
     pub(crate) seed: u64,
@@ -66,18 +66,18 @@ pub(crate) struct One {
 #[derive(Subcommand)]
 enum Command {
     /// Run many seeds, each in its own process.
-    Run(fleet::Run),
+    Run(batch::BatchRunArgs),
 }
 
 fn main() -> ExitCode {
     let cli = Cli::parse();
     match cli.command {
-        Some(Command::Run(run)) => fleet::run(&run),
-        None => one(&cli.one),
+        Some(Command::Run(run)) => batch::run(&run),
+        None => run_single(&cli.one),
     }
 }
 
-fn one(options: &One) -> ExitCode {
+fn run_single(options: &SingleRunArgs) -> ExitCode {
     if let Err(error) = frozen_clock::freeze() {
         eprintln!("warning: this run may not be reproducible: {error:#}");
     }
@@ -92,19 +92,19 @@ fn one(options: &One) -> ExitCode {
         println!("replay: woad-simulation --seed {seed} --ticks {ticks} --trace");
         std::process::exit(1);
     }));
-    let mut world = world::World::new(options.seed, options.trace);
-    let result = world.run(options.ticks);
-    world.count();
-    let bench = world.shared.borrow();
-    println!("coverage {}", bench.coverage);
-    println!("trace {}", bench.trace);
+    let mut simulation = simulated_cluster::SimulatedCluster::new(options.seed, options.trace);
+    let result = simulation.run(options.ticks);
+    simulation.record_coverage();
+    let state = simulation.shared.borrow();
+    println!("coverage {}", state.coverage);
+    println!("trace {}", state.trace);
     match result {
         Ok(()) => {
             println!("seed {} passed", options.seed);
             ExitCode::SUCCESS
         }
-        Err(broken) => {
-            println!("seed {} FAILED at tick {}: {broken}", options.seed, bench.tick);
+        Err(violation) => {
+            println!("seed {} FAILED at tick {}: {violation}", options.seed, state.tick);
             println!("replay: woad-simulation --seed {} --ticks {} --trace", options.seed, options.ticks);
             ExitCode::FAILURE
         }

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::op::{ENDED, NONE, Read, Write};
-use crate::tables::QUOTA;
+use crate::operation::{FAMILY_REVOKED, NO_VALUE, ReadOperation, WriteOperation};
+use crate::tables::MAX_GROUP_MEMBERS;
 
 /// The state of the tables after some revision.
 #[derive(Default)]
-pub(crate) struct Model {
+pub(crate) struct SequentialModel {
     codes: BTreeMap<u64, u64>,
     /// The valid secret of each family, and whether the family is revoked.
     families: BTreeMap<u64, (u64, bool)>,
@@ -24,28 +24,28 @@ pub(crate) struct Model {
     receipts: BTreeMap<u64, u64>,
 }
 
-impl Model {
-    fn lease(&self, lease: u64, now: u64) -> Option<u64> {
+impl SequentialModel {
+    fn lease_holder(&self, lease: u64, now: u64) -> Option<u64> {
         self.leases.get(&lease).filter(|(_, expires)| now < *expires).map(|(holder, _)| *holder)
     }
 
     /// Returns the transaction's result if it writes nothing, or `None` if it commits.
-    pub(crate) fn answer(&self, write: Write, now: u64) -> Option<u64> {
+    pub(crate) fn result_without_write(&self, write: WriteOperation, now: u64) -> Option<u64> {
         match write {
-            Write::Mint { code } => self.codes.contains_key(&code).then_some(NONE),
-            Write::Consume { code } => (!self.codes.contains_key(&code)).then_some(NONE),
-            Write::Rotate { family, .. } => self.families.get(&family).and_then(|(_, ended)| ended.then_some(NONE)),
-            Write::Take { slot } => self.slots.get(&slot).copied(),
-            Write::GiveBack { slot } => (!self.slots.contains_key(&slot)).then_some(NONE),
-            Write::Acquire { lease, .. } => self.lease(lease, now),
-            Write::Join { group } => {
+            WriteOperation::Mint { code } => self.codes.contains_key(&code).then_some(NO_VALUE),
+            WriteOperation::Consume { code } => (!self.codes.contains_key(&code)).then_some(NO_VALUE),
+            WriteOperation::Rotate { family, .. } => self.families.get(&family).and_then(|(_, is_revoked)| is_revoked.then_some(NO_VALUE)),
+            WriteOperation::Take { slot } => self.slots.get(&slot).copied(),
+            WriteOperation::GiveBack { slot } => (!self.slots.contains_key(&slot)).then_some(NO_VALUE),
+            WriteOperation::Acquire { lease, .. } => self.lease_holder(lease, now),
+            WriteOperation::Join { group } => {
                 let members = self.groups.get(&group).map_or(0, BTreeSet::len);
-                (members >= QUOTA).then_some(members as u64)
+                (members >= MAX_GROUP_MEMBERS).then_some(members as u64)
             }
-            Write::Leave { group } => self.groups.get(&group).is_none_or(BTreeSet::is_empty).then_some(NONE),
-            Write::Create { name } => self.names.contains_key(&name).then_some(NONE),
-            Write::Remove { name } => (!self.names.contains_key(&name)).then_some(NONE),
-            Write::Increment { .. } | Write::Set { .. } | Write::Revoke { .. } | Write::Suspend { .. } => None,
+            WriteOperation::Leave { group } => self.groups.get(&group).is_none_or(BTreeSet::is_empty).then_some(NO_VALUE),
+            WriteOperation::Create { name } => self.names.contains_key(&name).then_some(NO_VALUE),
+            WriteOperation::Remove { name } => (!self.names.contains_key(&name)).then_some(NO_VALUE),
+            WriteOperation::Increment { .. } | WriteOperation::Set { .. } | WriteOperation::Revoke { .. } | WriteOperation::Suspend { .. } => None,
         }
     }
 
@@ -54,26 +54,26 @@ impl Model {
     pub(crate) fn commit(
         &mut self,
         id: u64,
-        write: Write,
+        write: WriteOperation,
         (now, stamp): (u64, u64),
         revision: u64,
     ) -> Result<u64, u64> {
-        if let Some(answer) = self.answer(write, now.max(stamp)) {
-            return Err(answer);
+        if let Some(result) = self.result_without_write(write, now.max(stamp)) {
+            return Err(result);
         }
         self.receipts.insert(id, revision);
         Ok(match write {
-            Write::Mint { code } => {
+            WriteOperation::Mint { code } => {
                 self.codes.insert(code, id);
                 0
             }
-            Write::Consume { code } => self.codes.remove(&code).unwrap_or(NONE),
-            Write::Rotate { family, presented } => {
+            WriteOperation::Consume { code } => self.codes.remove(&code).unwrap_or(NO_VALUE),
+            WriteOperation::Rotate { family, presented } => {
                 let known = self.families.get(&family).copied();
                 match known {
-                    Some((good, _)) if good != presented => {
-                        self.families.insert(family, (good, true));
-                        ENDED
+                    Some((valid, _)) if valid != presented => {
+                        self.families.insert(family, (valid, true));
+                        FAMILY_REVOKED
                     }
                     _ => {
                         self.families.insert(family, (id, false));
@@ -81,40 +81,40 @@ impl Model {
                     }
                 }
             }
-            Write::Increment { counter } => {
+            WriteOperation::Increment { counter } => {
                 let count = self.counters.entry(counter).or_default();
                 *count += 1;
                 *count
             }
-            Write::Take { slot } => {
+            WriteOperation::Take { slot } => {
                 self.slots.insert(slot, id);
                 id
             }
-            Write::GiveBack { slot } => self.slots.remove(&slot).unwrap_or(NONE),
-            Write::Set { register } => {
+            WriteOperation::GiveBack { slot } => self.slots.remove(&slot).unwrap_or(NO_VALUE),
+            WriteOperation::Set { register } => {
                 self.registers.insert(register, id);
                 id
             }
-            Write::Acquire { lease, ms } => {
+            WriteOperation::Acquire { lease, ms } => {
                 self.leases.insert(lease, (id, now + ms));
                 id
             }
-            Write::Join { group } => {
+            WriteOperation::Join { group } => {
                 let members = self.groups.entry(group).or_default();
                 members.insert(id);
                 members.len() as u64
             }
-            Write::Leave { group } => self.groups.get_mut(&group).and_then(BTreeSet::pop_first).unwrap_or(NONE),
-            Write::Create { name } => {
+            WriteOperation::Leave { group } => self.groups.get_mut(&group).and_then(BTreeSet::pop_first).unwrap_or(NO_VALUE),
+            WriteOperation::Create { name } => {
                 self.names.insert(name, id);
                 id
             }
-            Write::Remove { name } => self.names.remove(&name).unwrap_or(NONE),
-            Write::Revoke { client } => {
+            WriteOperation::Remove { name } => self.names.remove(&name).unwrap_or(NO_VALUE),
+            WriteOperation::Revoke { client } => {
                 self.markers.insert(client, revision);
                 0
             }
-            Write::Suspend { client, active } => {
+            WriteOperation::Suspend { client, active } => {
                 self.clients.insert(client, active);
                 id
             }
@@ -122,18 +122,18 @@ impl Model {
     }
 
     /// Returns the result of a read at the given time.
-    pub(crate) fn question(&self, read: Read, now: u64) -> u64 {
+    pub(crate) fn read(&self, read: ReadOperation, now: u64) -> u64 {
         match read {
-            Read::Code { code } => self.codes.get(&code).copied().unwrap_or(NONE),
-            Read::Counter { counter } => self.counters.get(&counter).copied().unwrap_or(0),
-            Read::Slot { slot } => self.slots.get(&slot).copied().unwrap_or(NONE),
-            Read::Register { register } => self.registers.get(&register).copied().unwrap_or(NONE),
-            Read::Lease { lease } => self.lease(lease, now).unwrap_or(NONE),
-            Read::Group { group } => self.groups.get(&group).map_or(0, BTreeSet::len) as u64,
-            Read::Name { name } => self.names.get(&name).copied().unwrap_or(NONE),
-            Read::Issue { client } => u64::from(self.clients.get(&client).copied().unwrap_or(true)),
-            Read::Introspect { client, .. } => self.markers.get(&client).copied().unwrap_or(0),
-            Read::Receipt { of } => self.receipts.get(&of).copied().unwrap_or(NONE),
+            ReadOperation::Code { code } => self.codes.get(&code).copied().unwrap_or(NO_VALUE),
+            ReadOperation::Counter { counter } => self.counters.get(&counter).copied().unwrap_or(0),
+            ReadOperation::Slot { slot } => self.slots.get(&slot).copied().unwrap_or(NO_VALUE),
+            ReadOperation::Register { register } => self.registers.get(&register).copied().unwrap_or(NO_VALUE),
+            ReadOperation::Lease { lease } => self.lease_holder(lease, now).unwrap_or(NO_VALUE),
+            ReadOperation::Group { group } => self.groups.get(&group).map_or(0, BTreeSet::len) as u64,
+            ReadOperation::Name { name } => self.names.get(&name).copied().unwrap_or(NO_VALUE),
+            ReadOperation::Issue { client } => u64::from(self.clients.get(&client).copied().unwrap_or(true)),
+            ReadOperation::Introspect { client, .. } => self.markers.get(&client).copied().unwrap_or(0),
+            ReadOperation::Receipt { of } => self.receipts.get(&of).copied().unwrap_or(NO_VALUE),
         }
     }
 }

@@ -6,7 +6,7 @@ use raft_store_core::{Freshness, Revision};
 
 /// A transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Write {
+pub(crate) enum WriteOperation {
     /// Creates a single-use code.
     Mint {
         code: u64,
@@ -66,7 +66,7 @@ pub(crate) enum Write {
 
 /// A read-only query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Read {
+pub(crate) enum ReadOperation {
     Code {
         code: u64,
     },
@@ -107,29 +107,29 @@ pub(crate) enum Read {
 
 /// An operation that a client performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Op {
-    Write(Write),
-    Read(Read, Freshness),
+pub(crate) enum Operation {
+    Write(WriteOperation),
+    Read(ReadOperation, Freshness),
 }
 
 /// An operation sent to a node.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Call {
+pub(crate) struct ClientCall {
     /// A sequence number, which is also the key of a transaction's receipt.
     pub(crate) id: u64,
     pub(crate) client: usize,
     pub(crate) node: u64,
-    pub(crate) op: Op,
-    pub(crate) within: Duration,
+    pub(crate) operation: Operation,
+    pub(crate) timeout: Duration,
 }
 
 /// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Ended {
+pub(crate) enum CallOutcome {
     /// Committed at `revision` with this result, after being evaluated at the time `now`.
-    Committed { revision: Revision, answer: u64, now: u64 },
+    Committed { revision: Revision, result: u64, now: u64 },
     /// Answered without a write from a view at this revision.
-    Answered { revision: Revision, answer: u64, now: u64, age: Duration },
+    Answered { revision: Revision, result: u64, now: u64, age: Duration },
     /// The operation certainly had no effect.
     NotDone,
     /// The operation may or may not have taken effect.
@@ -137,6 +137,6 @@ pub(crate) enum Ended {
 }
 
 /// The result that stands for a rejection or a missing record.
-pub(crate) const NONE: u64 = u64::MAX;
+pub(crate) const NO_VALUE: u64 = u64::MAX;
 /// The result of the transaction that revoked a family.
-pub(crate) const ENDED: u64 = u64::MAX - 1;
+pub(crate) const FAMILY_REVOKED: u64 = u64::MAX - 1;

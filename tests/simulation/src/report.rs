@@ -16,7 +16,7 @@ impl Trace {
         Self { print, hash: 0xcbf2_9ce4_8422_2325, lines: 0 }
     }
 
-    pub(crate) fn line(&mut self, tick: u64, line: &impl Display) {
+    pub(crate) fn record(&mut self, tick: u64, line: &impl Display) {
         let text = format!("{tick:>6} {line}");
         for byte in text.bytes() {
             self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
@@ -39,24 +39,24 @@ impl Display for Trace {
 pub(crate) struct Coverage(pub(crate) BTreeMap<String, u64>);
 
 impl Coverage {
-    pub(crate) fn count(&mut self, what: &str) {
-        self.add(what, 1);
+    pub(crate) fn increment(&mut self, name: &str) {
+        self.add(name, 1);
     }
 
-    pub(crate) fn add(&mut self, what: &str, times: u64) {
-        *self.0.entry(what.to_owned()).or_default() += times;
+    pub(crate) fn add(&mut self, name: &str, count: u64) {
+        *self.0.entry(name.to_owned()).or_default() += count;
     }
 
     /// Parses the format that [`Display`] writes.
     pub(crate) fn parse(text: &str) -> Self {
         let pairs = text.split_whitespace().filter_map(|pair| pair.split_once('='));
-        Self(pairs.filter_map(|(what, times)| Some((what.to_owned(), times.parse().ok()?))).collect())
+        Self(pairs.filter_map(|(name, count)| Some((name.to_owned(), count.parse().ok()?))).collect())
     }
 }
 
 impl Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let pairs: Vec<String> = self.0.iter().map(|(what, times)| format!("{what}={times}")).collect();
+        let pairs: Vec<String> = self.0.iter().map(|(name, count)| format!("{name}={count}")).collect();
         f.write_str(&pairs.join(" "))
     }
 }

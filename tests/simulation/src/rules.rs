@@ -4,134 +4,134 @@ use std::collections::BTreeMap;
 use std::task::{Context, Poll, Waker};
 
 use raft_store::Node;
-use raft_store::simulation::{Look, Position};
+use raft_store::simulation::{RaftStatus, LogPosition};
 
-use crate::oracle::Broken;
+use crate::oracle::Violation;
 
 /// An entry's position and checksum.
-type Entry = (Position, u32);
+type EntryFingerprint = (LogPosition, u32);
 
 #[derive(Default)]
-struct Member {
-    look: Look,
+struct MemberHistory {
+    status: RaftStatus,
     /// Snapshots built and installed, conflicts and duplicates, counted before the member's last crash.
-    earlier: (u64, u64, u64, u64),
+    earlier_counts: (u64, u64, u64, u64),
     /// The member's log, as last read.
-    log: BTreeMap<u64, Entry>,
+    log: BTreeMap<u64, EntryFingerprint>,
     /// Whether the member has crashed since it was last checked.
-    fresh: bool,
+    has_restarted: bool,
 }
 
-impl Member {
+impl MemberHistory {
     const fn total(&self) -> (u64, u64, u64, u64) {
-        let (built, installed, conflicts, duplicates) = self.earlier;
-        let (snapshots, entries) = (self.look.snapshots, self.look.entries);
+        let (built, installed, conflicts, duplicates) = self.earlier_counts;
+        let (snapshots, entries) = (self.status.snapshots, self.status.entries);
         (built + snapshots.0, installed + snapshots.1, conflicts + entries.1, duplicates + entries.2)
     }
 }
 
 /// The checker, with everything that it has observed during the run.
 #[derive(Default)]
-pub(crate) struct Rules {
-    members: BTreeMap<u64, Member>,
+pub(crate) struct RaftSafetyChecker {
+    members: BTreeMap<u64, MemberHistory>,
     /// The node that held each leadership. A leadership is a term and the candidate's ID; these pairs are ordered as
     /// terms are in standard Raft. A voter may switch to a higher ID within a term.
     leaders: BTreeMap<(u64, u64), u64>,
     /// For log matching: the checksum of the entry at each position, and the position of the entry before it.
-    placed: BTreeMap<(u64, u64, u64), (u32, Option<Position>)>,
+    entries: BTreeMap<(u64, u64, u64), (u32, Option<LogPosition>)>,
     /// The committed entries, which must never change.
-    committed: BTreeMap<u64, Entry>,
+    committed: BTreeMap<u64, EntryFingerprint>,
     /// The state digest at each applied index, and the first node that had it.
     digests: BTreeMap<u64, ([u8; 32], u64)>,
     /// The highest vote that each node has answered.
-    answered: BTreeMap<u64, (u64, u64, bool)>,
+    answered_votes: BTreeMap<u64, (u64, u64, bool)>,
     pub(crate) elections: u64,
-    newest: Option<u64>,
-    pub(crate) compared: u64,
+    newest_leader: Option<u64>,
+    pub(crate) digests_compared: u64,
 }
 
 /// Returns the output of a future that never has to wait.
-fn now<T>(future: impl Future<Output = T>) -> T {
+fn poll_ready<T>(future: impl Future<Output = T>) -> T {
     match std::pin::pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,
         Poll::Pending => panic!("reading the log of a simulated disk never waits"),
     }
 }
 
-impl Rules {
+impl RaftSafetyChecker {
     /// Returns the most recently elected leader.
-    pub(crate) const fn newest(&self) -> Option<u64> {
-        self.newest
+    pub(crate) const fn newest_leader(&self) -> Option<u64> {
+        self.newest_leader
     }
 
     /// Records that a member has crashed. Its state after the restart must be consistent with what it reported before.
-    pub(crate) fn crashed(&mut self, id: u64) {
+    pub(crate) fn record_crash(&mut self, id: u64) {
         if let Some(member) = self.members.get_mut(&id) {
-            member.fresh = true;
-            member.earlier = member.total();
-            member.look.snapshots = (0, 0);
-            member.look.entries = (0, 0, 0);
+            member.has_restarted = true;
+            member.earlier_counts = member.total();
+            member.status.snapshots = (0, 0);
+            member.status.entries = (0, 0, 0);
         }
     }
 
     /// Returns, for every member, the numbers of snapshots built and installed, and of conflicts and duplicates
     /// applied.
     pub(crate) fn totals(&self) -> impl Iterator<Item = (u64, u64, u64, u64)> {
-        self.members.values().map(Member::total)
+        self.members.values().map(MemberHistory::total)
     }
 
     /// Checks a member's current state, and returns it if it has changed.
-    pub(crate) fn check(&mut self, id: u64, node: &Node) -> Result<Option<Look>, Broken> {
+    pub(crate) fn check(&mut self, id: u64, node: &Node) -> Result<Option<RaftStatus>, Violation> {
         // No simulated fault destroys flushed data, so no member has a reason to leave service.
-        let fault = node.why_stopped();
-        if !fault.is_empty() {
-            return Err(format!("node {id} has left service: {fault}"));
+        let reason = node.stop_reason();
+        if !reason.is_empty() {
+            return Err(format!("node {id} has left service: {reason}"));
         }
-        let look = node.look();
+        let status = node.raft_status();
         // A leader permanently rejects a member that announces too low a position, so this must also hold during a
         // snapshot installation.
-        let (announced, applied) = (node.announced_last(), look.applied);
+        let (announced, applied) = (node.announced_last(), status.applied);
         if announced < applied {
             return Err(format!("announcement: node {id} announces {announced:?} but has applied {applied:?}"));
         }
-        if node.installs() {
+        if node.is_installing_snapshot() {
             return Ok(None);
         }
         let member = self.members.entry(id).or_default();
-        let restarted = std::mem::take(&mut member.fresh);
-        let before = std::mem::replace(&mut member.look, look.clone());
-        if let Some(vote) = node.answered_vote() {
-            let highest = self.answered.entry(id).or_default();
+        let restarted = std::mem::take(&mut member.has_restarted);
+        let before = std::mem::replace(&mut member.status, status.clone());
+        if let Some(vote) = node.granted_vote() {
+            let highest = self.answered_votes.entry(id).or_default();
             *highest = (*highest).max(vote);
         }
-        if before == look && !restarted {
+        if before == status && !restarted {
             return Ok(None);
         }
-        Self::order(id, &look)?;
+        Self::check_index_order(id, &status)?;
         if restarted {
-            let answered = self.answered.get(&id).copied().unwrap_or_default();
-            let stored = now(node.stored_vote()).map_err(|error| format!("node {id}: vote: {error}"))?;
+            let answered = self.answered_votes.get(&id).copied().unwrap_or_default();
+            let stored = poll_ready(node.stored_vote()).map_err(|error| format!("node {id}: vote: {error}"))?;
             if stored.unwrap_or_default() < answered {
                 return Err(format!("vote: node {id} had answered {answered:?}, but its disk has {stored:?}"));
             }
-        } else if look.vote < before.vote {
-            return Err(format!("vote: node {id} went back from {:?} to {:?}", before.vote, look.vote));
+        } else if status.vote < before.vote {
+            return Err(format!("vote: node {id} went back from {:?} to {:?}", before.vote, status.vote));
         }
-        if restarted || before.last != look.last || before.purged != look.purged {
+        if restarted || before.last != status.last || before.purged != status.purged {
             let settled = before.committed.filter(|_| !restarted);
-            self.read(id, node, &look, settled.map_or(0, |at| at.index))?;
+            self.check_log_matching(id, node, &status, settled.map_or(0, |at| at.index))?;
         }
-        if look.leads && look.vote.2 {
-            self.lead(id, &look)?;
+        if status.is_leader && status.vote.2 {
+            self.check_leadership(id, &status)?;
         }
-        self.commit(id, &before, &look, restarted)?;
-        Ok(Some(look))
+        self.check_committed(id, &before, &status, restarted)?;
+        Ok(Some(status))
     }
 
-    fn order(id: u64, look: &Look) -> Result<(), Broken> {
-        let index = |at: Option<Position>| at.map_or(0, |at| at.index);
-        let [purged, snapshot, applied] = [index(look.purged), look.snapshot, index(look.applied)];
-        let last = index(look.last);
+    fn check_index_order(id: u64, status: &RaftStatus) -> Result<(), Violation> {
+        let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let [purged, snapshot, applied] = [index(status.purged), status.snapshot, index(status.applied)];
+        let last = index(status.last);
         if purged <= snapshot && snapshot <= applied && applied <= last {
             return Ok(());
         }
@@ -140,20 +140,20 @@ impl Rules {
 
     /// Reads the part of a member's log that may have changed, which is everything above the committed index, and
     /// checks log matching.
-    fn read(&mut self, id: u64, node: &Node, look: &Look, settled: u64) -> Result<(), Broken> {
-        let purged = look.purged.map_or(0, |at| at.index);
+    fn check_log_matching(&mut self, id: u64, node: &Node, status: &RaftStatus, settled: u64) -> Result<(), Violation> {
+        let purged = status.purged.map_or(0, |at| at.index);
         let from = settled.max(purged);
-        let entries = now(node.entries(from)).map_err(|error| format!("log of node {id}: {error}"))?;
+        let entries = poll_ready(node.log_checksums(from)).map_err(|error| format!("log of node {id}: {error}"))?;
         let Some(member) = self.members.get_mut(&id) else { return Ok(()) };
         member.log.split_off(&from);
         member.log = member.log.split_off(&(purged + 1).min(from));
-        let mut previous: Option<Position> = None;
+        let mut previous: Option<LogPosition> = None;
         for (at, crc) in entries {
             if let Some(previous) = previous {
-                let placed = (crc, Some(previous));
-                let known = self.placed.entry((at.index, at.term, at.leader)).or_insert(placed);
-                if *known != placed {
-                    return Err(format!("log matching: node {id} has {at:?} {placed:?}, elsewhere {known:?}"));
+                let observed = (crc, Some(previous));
+                let known = self.entries.entry((at.index, at.term, at.leader)).or_insert(observed);
+                if *known != observed {
+                    return Err(format!("log matching: node {id} has {at:?} {observed:?}, elsewhere {known:?}"));
                 }
             }
             previous = Some(at);
@@ -162,20 +162,20 @@ impl Rules {
         Ok(())
     }
 
-    fn lead(&mut self, id: u64, look: &Look) -> Result<(), Broken> {
-        let reign = (look.vote.0, look.vote.1);
-        if let Some(other) = self.leaders.get(&reign) {
-            return if *other == id { Ok(()) } else { Err(format!("election: {id} and {other} led in {reign:?}")) };
+    fn check_leadership(&mut self, id: u64, status: &RaftStatus) -> Result<(), Violation> {
+        let leadership = (status.vote.0, status.vote.1);
+        if let Some(other) = self.leaders.get(&leadership) {
+            return if *other == id { Ok(()) } else { Err(format!("election: {id} and {other} led in {leadership:?}")) };
         }
-        self.leaders.insert(reign, id);
+        self.leaders.insert(leadership, id);
         self.elections += 1;
-        self.newest = Some(id);
+        self.newest_leader = Some(id);
         let Some(member) = self.members.get(&id) else { return Ok(()) };
-        let purged = look.purged.map_or(0, |at| at.index);
-        for (index, entry) in self.committed.range(purged + 1..).filter(|(_, (at, _))| (at.term, at.leader) < reign) {
+        let purged = status.purged.map_or(0, |at| at.index);
+        for (index, entry) in self.committed.range(purged + 1..).filter(|(_, (at, _))| (at.term, at.leader) < leadership) {
             if member.log.get(index) != Some(entry) {
                 return Err(format!(
-                    "leader completeness: node {id} leads in {reign:?} with {:?} where {entry:?} is committed",
+                    "leader completeness: node {id} leads in {leadership:?} with {:?} where {entry:?} is committed",
                     member.log.get(index)
                 ));
             }
@@ -183,9 +183,9 @@ impl Rules {
         Ok(())
     }
 
-    fn commit(&mut self, id: u64, before: &Look, look: &Look, restarted: bool) -> Result<(), Broken> {
-        let index = |at: Option<Position>| at.map_or(0, |at| at.index);
-        let upto = index(look.committed).max(index(look.applied));
+    fn check_committed(&mut self, id: u64, before: &RaftStatus, status: &RaftStatus, restarted: bool) -> Result<(), Violation> {
+        let index = |at: Option<LogPosition>| at.map_or(0, |at| at.index);
+        let upto = index(status.committed).max(index(status.applied));
         let from = if restarted { 0 } else { index(before.committed).max(index(before.applied)) };
         let Some(member) = self.members.get(&id) else { return Ok(()) };
         for (at, entry) in member.log.range(from + 1..).take_while(|(at, _)| **at <= upto) {
@@ -194,7 +194,7 @@ impl Rules {
                 return Err(format!("committed: node {id} has {entry:?} where {known:?} was committed"));
             }
         }
-        for at in [look.applied, look.committed].into_iter().flatten() {
+        for at in [status.applied, status.committed].into_iter().flatten() {
             if self.committed.get(&at.index).is_some_and(|(known, _)| *known != at) {
                 return Err(format!("committed: node {id} is at {at:?}, which differs from the committed entry at that index"));
             }
@@ -203,11 +203,11 @@ impl Rules {
     }
 
     /// Compares the digest of a member's state with others' at the same index.
-    pub(crate) fn digest(&mut self, id: u64, node: &Node) -> Result<(u64, [u8; 32]), Broken> {
+    pub(crate) fn check_digest(&mut self, id: u64, node: &Node) -> Result<(u64, [u8; 32]), Violation> {
         let (at, digest) = node.state_digest().map_err(|error| format!("digest of node {id}: {error}"))?;
         match self.digests.get(&at.0) {
             None => drop(self.digests.insert(at.0, (digest, id))),
-            Some((known, _)) if *known == digest => self.compared += 1,
+            Some((known, _)) if *known == digest => self.digests_compared += 1,
             Some((_, other)) => return Err(format!("digest: nodes {id} and {other} differ at {at}")),
         }
         Ok((at.0, digest))

@@ -4,9 +4,9 @@ use std::sync::Mutex;
 
 /// A value behind a mutex that is never contended.
 #[derive(Debug, Default)]
-pub(crate) struct Cell<T>(Mutex<T>);
+pub(crate) struct SyncCell<T>(Mutex<T>);
 
-impl<T> Cell<T> {
+impl<T> SyncCell<T> {
     pub(crate) const fn new(value: T) -> Self {
         Self(Mutex::new(value))
     }
@@ -16,12 +16,12 @@ impl<T> Cell<T> {
     }
 
     pub(crate) fn set(&self, value: T) {
-        self.with(|held| *held = value);
+        self.with(|current| *current = value);
     }
 }
 
-impl<T: Copy> Cell<T> {
+impl<T: Copy> SyncCell<T> {
     pub(crate) fn get(&self) -> T {
-        self.with(|held| *held)
+        self.with(|current| *current)
     }
 }

@@ -2,7 +2,7 @@
 
 use prost::Message;
 use raft_store_core::{
-    Blind, Declared, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Timestamp, Unique,
+    BlindWriteTable, TableDescriptor, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
 };
 
 /// A row with two numbers, whose meaning depends on the table, and an expiry time.
@@ -20,7 +20,7 @@ pub(crate) fn row(a: u64, b: u64) -> Row {
     Row { a, b, expires_ms: 0 }
 }
 
-macro_rules! plain {
+macro_rules! simple_tables {
     ($($(#[$doc:meta])* $name:ident = $id:literal;)+) => {$(
         $(#[$doc])*
         pub(crate) struct $name;
@@ -35,7 +35,7 @@ macro_rules! plain {
     )+};
 }
 
-plain! {
+simple_tables! {
     /// Single-use codes: each is read and deleted in one transaction.
     Codes = 201;
     /// Families of secrets that are rotated like refresh tokens. `a`: the valid secret; `b`: 1 once the family is
@@ -53,8 +53,8 @@ plain! {
     Receipts = 207;
 }
 
-impl Blind for Registers {}
-impl Blind for Receipts {}
+impl BlindWriteTable for Registers {}
+impl BlindWriteTable for Receipts {}
 
 /// Leases, held until they expire. `a`: the operation that acquired it.
 pub(crate) struct Leases;
@@ -70,26 +70,26 @@ impl Table for Leases {
     }
 }
 
-/// Group members, keyed by group and member number. A group has at most [`QUOTA`] members.
+/// Group members, keyed by group and member number. A group has at most [`MAX_GROUP_MEMBERS`] members.
 pub(crate) struct Members;
 /// The maximum number of members in a group.
-pub(crate) const QUOTA: usize = 3;
+pub(crate) const MAX_GROUP_MEMBERS: usize = 3;
 impl Table for Members {
     type Key = (u64, u64);
     type Row = Row;
     type Indexes = ();
-    type Sets = (OfGroup,);
+    type Sets = (MembersByGroup,);
     const ID: TableId = TableId(209);
     const NAME: &'static str = "Members";
 }
 
 /// The set of a group's members.
-pub(crate) struct OfGroup;
-impl Set for OfGroup {
-    type Of = Members;
+pub(crate) struct MembersByGroup;
+impl RecordSet for MembersByGroup {
+    type Table = Members;
     type Prefix = u64;
     const ID: SetId = SetId(209);
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((group, _): &(u64, u64), _: &Row) -> Vec<u64> {
         vec![*group]
     }
@@ -100,16 +100,16 @@ pub(crate) struct Users;
 impl Table for Users {
     type Key = u64;
     type Row = Row;
-    type Indexes = (ByName,);
+    type Indexes = (UsersByName,);
     type Sets = ();
     const ID: TableId = TableId(210);
     const NAME: &'static str = "Users";
 }
 
 /// The unique index of users by name.
-pub(crate) struct ByName;
-impl Index for ByName {
-    type Of = Users;
+pub(crate) struct UsersByName;
+impl Index for UsersByName {
+    type Table = Users;
     type Key = u64;
     const ID: IndexId = IndexId(210);
     const NAME: &'static str = "name";
@@ -118,7 +118,7 @@ impl Index for ByName {
         vec![row.a]
     }
 }
-impl Unique for ByName {}
+impl UniqueIndex for UsersByName {}
 
 /// A per-client revocation marker: tokens issued to the client before it are revoked.
 pub(crate) struct NotBefore;
@@ -128,17 +128,17 @@ impl Marker for NotBefore {
 }
 
 /// Returns the declarations of all workload tables.
-pub(crate) fn tables() -> Vec<Declared> {
+pub(crate) fn tables() -> Vec<TableDescriptor> {
     vec![
-        Declared::of::<Codes>(),
-        Declared::of::<Families>(),
-        Declared::of::<Counters>(),
-        Declared::of::<Slots>(),
-        Declared::of::<Registers>(),
-        Declared::of::<Clients>(),
-        Declared::of::<Receipts>(),
-        Declared::of::<Leases>(),
-        Declared::of::<Members>(),
-        Declared::of::<Users>(),
+        TableDescriptor::for_table::<Codes>(),
+        TableDescriptor::for_table::<Families>(),
+        TableDescriptor::for_table::<Counters>(),
+        TableDescriptor::for_table::<Slots>(),
+        TableDescriptor::for_table::<Registers>(),
+        TableDescriptor::for_table::<Clients>(),
+        TableDescriptor::for_table::<Receipts>(),
+        TableDescriptor::for_table::<Leases>(),
+        TableDescriptor::for_table::<Members>(),
+        TableDescriptor::for_table::<Users>(),
     ]
 }

@@ -5,30 +5,30 @@
 use std::process::{Command, Output};
 
 /// Seeds that found a bug in the past, one per line: `seed ticks reason`.
-const FOUND: &str = include_str!("../seeds.txt");
+const REGRESSION_SEEDS: &str = include_str!("../seeds.txt");
 
 fn simulate(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_woad-simulation")).args(arguments).output().unwrap()
 }
 
-fn text(output: &Output) -> String {
+fn stdout_text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
 #[test]
-fn the_same_seed_gives_the_same_trace_byte_for_byte() {
+fn same_seed_produces_an_identical_trace() {
     for seed in ["3", "4"] {
         let run = || simulate(&["--seed", seed, "--ticks", "4000", "--trace"]);
-        let (once, twice) = std::thread::scope(|scope| {
+        let (first, second) = std::thread::scope(|scope| {
             let other = scope.spawn(run);
             (run(), other.join().unwrap())
         });
-        assert!(once.status.success(), "{}", text(&once).lines().last().unwrap_or_default());
+        assert!(first.status.success(), "{}", stdout_text(&first).lines().last().unwrap_or_default());
         if std::env::var_os("WOAD_REQUIRE_ALL").is_some_and(|value| value == "1") {
-            assert_eq!(String::from_utf8_lossy(&once.stderr), "", "the run warned that its clock is not frozen");
+            assert_eq!(String::from_utf8_lossy(&first.stderr), "", "the run warned that its clock is not frozen");
         }
-        assert!(text(&once).lines().count() > 100, "there is no trace to compare");
-        assert!(once.stdout == twice.stdout, "two runs of seed {seed} differ");
+        assert!(stdout_text(&first).lines().count() > 100, "there is no trace to compare");
+        assert!(first.stdout == second.stdout, "two runs of seed {seed} differ");
     }
 }
 
@@ -36,20 +36,20 @@ fn the_same_seed_gives_the_same_trace_byte_for_byte() {
 #[test]
 fn fourteen_seeds_pass_and_activate_every_kind_of_fault() {
     let run = simulate(&["run", "--seeds", "1..=14", "--jobs", "2", "--ticks", "10000"]);
-    println!("{}", text(&run));
-    assert!(run.status.success(), "{}", text(&run));
+    println!("{}", stdout_text(&run));
+    assert!(run.status.success(), "{}", stdout_text(&run));
 }
 
 #[test]
-fn seeds_that_once_failed_pass() {
-    let found = FOUND.lines().filter(|line| !line.starts_with('#') && !line.is_empty());
+fn regression_seeds_pass() {
+    let lines = REGRESSION_SEEDS.lines().filter(|line| !line.starts_with('#') && !line.is_empty());
     std::thread::scope(|scope| {
-        for line in found {
+        for line in lines {
             scope.spawn(move || {
-                let mut words = line.split_whitespace();
-                let (seed, ticks) = (words.next().unwrap(), words.next().unwrap());
+                let mut fields = line.split_whitespace();
+                let (seed, ticks) = (fields.next().unwrap(), fields.next().unwrap());
                 let run = simulate(&["--seed", seed, "--ticks", ticks]);
-                assert!(run.status.success(), "{line}\n{}", text(&run));
+                assert!(run.status.success(), "{line}\n{}", stdout_text(&run));
             });
         }
     });

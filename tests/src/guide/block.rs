@@ -6,11 +6,11 @@ use anyhow::{Context as _, Result, ensure};
 
 /// A block of shell commands to run.
 #[derive(Clone, Debug, Default)]
-pub struct Block {
+pub struct CommandBlock {
     /// The number of the block's first line in the page.
     pub line: usize,
     /// The names of the hosts to run it on, in order.
-    pub on: Vec<String>,
+    pub hosts: Vec<String>,
     /// The name under which its output is saved.
     pub save: Option<String>,
     /// The name of a saved output to use as standard input.
@@ -19,15 +19,15 @@ pub struct Block {
     pub text: String,
 }
 
-fn attributes(words: &str) -> BTreeMap<&str, &str> {
-    words.split_whitespace().filter_map(|word| word.split_once('=')).collect()
+fn parse_attributes(attribute_text: &str) -> BTreeMap<&str, &str> {
+    attribute_text.split_whitespace().filter_map(|word| word.split_once('=')).collect()
 }
 
-fn block(line: usize, words: &str) -> Block {
-    let named = attributes(words);
+fn new_block(line: usize, attribute_text: &str) -> CommandBlock {
+    let named = parse_attributes(attribute_text);
     let text = |name: &str| named.get(name).map(|value| (*value).to_owned());
     let on = named.get("on").map(|hosts| hosts.split(',').map(str::to_owned).collect());
-    Block { line, on: on.unwrap_or_default(), save: text("save"), stdin: text("stdin"), text: String::new() }
+    CommandBlock { line, hosts: on.unwrap_or_default(), save: text("save"), stdin: text("stdin"), text: String::new() }
 }
 
 /// Extracts a section, from its heading to the next heading of the same or a higher level. All other lines are left
@@ -35,14 +35,14 @@ fn block(line: usize, words: &str) -> Block {
 ///
 /// # Errors
 /// When the page has no such heading.
-pub fn section(page: &str, heading: &str) -> Result<String> {
-    let level = heading.chars().take_while(|letter| *letter == '#').count();
-    let same = |line: &str| line.starts_with('#') && line.chars().take_while(|letter| *letter == '#').count() <= level;
+pub fn extract_section(page: &str, heading: &str) -> Result<String> {
+    let level = heading.chars().take_while(|character| *character == '#').count();
+    let is_boundary = |line: &str| line.starts_with('#') && line.chars().take_while(|character| *character == '#').count() <= level;
     let (mut inside, mut found, mut fenced) = (false, false, false);
     let mut out = String::new();
     for line in page.lines() {
         fenced ^= line.starts_with("```") || line == "-->" || (line.starts_with("<!-- test ") && !line.contains("-->"));
-        if !fenced && same(line) {
+        if !fenced && is_boundary(line) {
             inside = line == heading;
             found |= inside;
         }
@@ -58,29 +58,29 @@ pub fn section(page: &str, heading: &str) -> Result<String> {
 ///
 /// # Errors
 /// When a comment refers to a block that does not exist.
-pub fn parse(page: &str) -> Result<Vec<Block>> {
-    let mut named: BTreeMap<String, Block> = BTreeMap::new();
+pub fn parse(page: &str) -> Result<Vec<CommandBlock>> {
+    let mut named: BTreeMap<String, CommandBlock> = BTreeMap::new();
     let mut blocks = Vec::new();
     let mut lines = page.lines().enumerate();
     while let Some((number, line)) = lines.next() {
-        if let Some(words) = line.strip_prefix("```sh test") {
-            let mut found = block(number + 1, words);
+        if let Some(attribute_text) = line.strip_prefix("```sh test") {
+            let mut found = new_block(number + 1, attribute_text);
             let text: Vec<&str> = lines.by_ref().map(|(_, line)| line).take_while(|line| *line != "```").collect();
             found.text = text.join("\n");
-            if let Some(name) = attributes(words).get("name") {
+            if let Some(name) = parse_attributes(attribute_text).get("name") {
                 named.insert((*name).to_owned(), found.clone());
             }
             blocks.push(found);
-        } else if let Some(words) = line.strip_prefix("<!-- test ").filter(|words| !words.contains("-->")) {
-            let mut found = block(number + 1, words);
+        } else if let Some(attribute_text) = line.strip_prefix("<!-- test ").filter(|attribute_text| !attribute_text.contains("-->")) {
+            let mut found = new_block(number + 1, attribute_text);
             let text: Vec<&str> = lines.by_ref().map(|(_, line)| line).take_while(|line| *line != "-->").collect();
             found.text = text.join("\n");
             blocks.push(found);
-        } else if let Some(words) = line.strip_prefix("<!-- test ") {
-            let words = words.trim_end_matches("-->");
-            let name = attributes(words).get("run").copied().context("a comment names no block")?;
-            let again = named.get(name).with_context(|| format!("no block is called {name}"))?;
-            blocks.push(Block { line: number + 1, on: block(0, words).on, ..again.clone() });
+        } else if let Some(attribute_text) = line.strip_prefix("<!-- test ") {
+            let attribute_text = attribute_text.trim_end_matches("-->");
+            let name = parse_attributes(attribute_text).get("run").copied().context("a comment names no block")?;
+            let referenced = named.get(name).with_context(|| format!("no block is called {name}"))?;
+            blocks.push(CommandBlock { line: number + 1, hosts: new_block(0, attribute_text).hosts, ..referenced.clone() });
         }
     }
     ensure!(!page.contains("```shell test"), "blocks to be run begin with sh");
@@ -91,7 +91,7 @@ pub fn parse(page: &str) -> Result<Vec<Block>> {
 ///
 /// # Errors
 /// When there is no such block.
-pub fn example(page: &str, language: &str) -> Result<String> {
+pub fn extract_example(page: &str, language: &str) -> Result<String> {
     let fence = format!("```{language}");
     let mut lines = page.lines().skip_while(|line| *line != fence);
     lines.next().with_context(|| format!("no example in {language}"))?;
@@ -100,7 +100,7 @@ pub fn example(page: &str, language: &str) -> Result<String> {
 
 /// Returns the targets of links to files in this repository, without their fragments.
 #[must_use]
-pub fn links(page: &str) -> Vec<String> {
+pub fn extract_links(page: &str) -> Vec<String> {
     page.split("](")
         .skip(1)
         .filter_map(|rest| rest.split_once(')').map(|(target, _)| target))
@@ -117,18 +117,18 @@ mod tests {
         "# P\n## A\n```sh test on=a\n# not a heading\none\n```\n## B\n<!-- test on=b,c\ntwo\nthree\n-->\n### C\nx\n";
 
     #[test]
-    fn hidden_blocks_run_in_their_place() {
+    fn hidden_blocks_are_parsed_in_page_order() {
         let blocks = parse(PAGE).unwrap();
         assert_eq!(blocks.len(), 2);
-        assert_eq!((blocks[1].line, blocks[1].text.as_str(), blocks[1].on.len()), (8, "two\nthree", 2));
+        assert_eq!((blocks[1].line, blocks[1].text.as_str(), blocks[1].hosts.len()), (8, "two\nthree", 2));
     }
 
     #[test]
     fn a_section_keeps_its_line_numbers() {
-        let blocks = parse(&section(PAGE, "## B").unwrap()).unwrap();
+        let blocks = parse(&extract_section(PAGE, "## B").unwrap()).unwrap();
         assert_eq!((blocks.len(), blocks[0].line), (1, 8));
-        assert!(section(PAGE, "## B").unwrap().contains("### C"));
-        assert_eq!(parse(&section(PAGE, "## A").unwrap()).unwrap()[0].text, "# not a heading\none");
-        assert!(section(PAGE, "## D").is_err());
+        assert!(extract_section(PAGE, "## B").unwrap().contains("### C"));
+        assert_eq!(parse(&extract_section(PAGE, "## A").unwrap()).unwrap()[0].text, "# not a heading\none");
+        assert!(extract_section(PAGE, "## D").is_err());
     }
 }

@@ -3,19 +3,19 @@
 
 pub mod block;
 pub mod script;
-pub mod stage;
+pub mod sandbox;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-pub use block::Block;
-pub use stage::Stage;
+pub use block::CommandBlock;
+pub use sandbox::GuideSandbox;
 
 /// Returns the root directory of the repository.
 #[must_use]
-pub fn repository() -> PathBuf {
+pub fn repository_root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
@@ -23,8 +23,8 @@ pub fn repository() -> PathBuf {
 ///
 /// # Errors
 /// When the page can't be read.
-pub fn page(path: &str) -> Result<String> {
-    let path = repository().join(path);
+pub fn read_page(path: &str) -> Result<String> {
+    let path = repository_root().join(path);
     fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
@@ -32,6 +32,6 @@ pub fn page(path: &str) -> Result<String> {
 ///
 /// # Errors
 /// When the page can't be read.
-pub fn a_cluster() -> Result<Vec<Block>> {
-    block::parse(&page("docs/by-hand.md")?)
+pub fn cluster_setup_blocks() -> Result<Vec<CommandBlock>> {
+    block::parse(&read_page("docs/by-hand.md")?)
 }

@@ -13,171 +13,171 @@ use std::process::{Child, Command, Output, Stdio};
 use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
 
-use crate::tools::{line, missing};
-use crate::{Admin, Authority, Endpoint, eventually, not_exercised};
+use crate::tools::{run_line, find_missing};
+use crate::{AdminClient, TestCa, HttpsEndpoint, eventually, skip_test};
 
-const BOOT: &str = include_str!("boot.sh");
+const BOOT_SCRIPT: &str = include_str!("boot.sh");
 /// The environment variable that passes the working directory to the re-executed test.
-const FOLDER: &str = "WOAD_HOSTS_FOLDER";
+const DIR_VARIABLE: &str = "WOAD_HOSTS_FOLDER";
 /// The programs needed to create hosts.
-const TOOLS: [&str; 8] = ["setpriv", "unshare", "nsenter", "ip", "mount", "chroot", "systemctl", "apt-get"];
+const REQUIRED_TOOLS: [&str; 8] = ["setpriv", "unshare", "nsenter", "ip", "mount", "chroot", "systemctl", "apt-get"];
 /// The public host name of the service.
-pub const SERVICE: &str = "iam.example.org";
+pub const SERVICE_HOST_NAME: &str = "iam.example.org";
 
 /// The network of hosts. The test runs in it too.
-pub struct Hosts {
-    folder: PathBuf,
-    authority: Authority,
-    running: Vec<Host>,
+pub struct HostNetwork {
+    dir: PathBuf,
+    ca: TestCa,
+    running: Vec<SystemdHost>,
 }
 
 /// A simulated host that runs systemd.
-pub struct Host {
+pub struct SystemdHost {
     /// The host name without the domain.
     pub name: String,
     /// The host's IP address.
     pub address: Ipv4Addr,
     /// The process ID of the host's init, as seen from outside the host.
-    init: u32,
+    init_pid: u32,
     child: Child,
 }
 
-fn lacking() -> Option<String> {
+fn find_missing_requirement() -> Option<String> {
     if !rustix::process::geteuid().is_root() {
         return Some("root is needed to make hosts".to_owned());
     }
-    let missing = missing(&TOOLS);
+    let missing = find_missing(&REQUIRED_TOOLS);
     (!missing.is_empty()).then(|| format!("hosts can't be made without {}", missing.join(", ")))
 }
 
-impl Hosts {
+impl HostNetwork {
     /// Returns the network when called inside the namespaces. Otherwise, re-executes the named test inside new
     /// namespaces and returns `None` once it has finished.
     ///
     /// # Errors
     /// When the re-executed test fails.
     pub fn enter(test: &str) -> Result<Option<Self>> {
-        if let Some(folder) = std::env::var_os(FOLDER) {
-            return Self::inside(PathBuf::from(folder)).map(Some);
+        if let Some(dir) = std::env::var_os(DIR_VARIABLE) {
+            return Self::create_in_namespace(PathBuf::from(dir)).map(Some);
         }
-        if let Some(why) = lacking() {
-            return not_exercised(&why).map(|()| None);
+        if let Some(reason) = find_missing_requirement() {
+            return skip_test(&reason).map(|()| None);
         }
-        let folder = TempDir::with_prefix("woad-hosts-")?;
-        let words: Vec<OsString> = ["--exact", test, "--nocapture", "--include-ignored"].map(Into::into).into();
+        let dir = TempDir::with_prefix("woad-hosts-")?;
+        let args: Vec<OsString> = ["--exact", test, "--nocapture", "--include-ignored"].map(Into::into).into();
         let status = Command::new("setpriv")
             .args(["--pdeathsig", "KILL", "unshare"])
             .args(["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"])
             .arg(std::env::current_exe()?)
-            .args(words)
-            .env(FOLDER, folder.path())
+            .args(args)
+            .env(DIR_VARIABLE, dir.path())
             .status()?;
         ensure!(status.success(), "it failed on its hosts: {status}");
         Ok(None)
     }
 
-    fn inside(folder: PathBuf) -> Result<Self> {
-        let links = line("ip -o link")?;
+    fn create_in_namespace(dir: PathBuf) -> Result<Self> {
+        let links = run_line("ip -o link")?;
         ensure!(links.lines().all(|link| link.contains(": lo:")), "this network is not a new one: {links}");
-        line("mount --make-rprivate /")?;
+        run_line("mount --make-rprivate /")?;
         fs::create_dir_all("/run/netns")?;
-        line("mount -t tmpfs tmpfs /run/netns")?;
-        line("ip link set lo up")?;
-        line("ip link add bridge type bridge")?;
-        line("ip addr add 10.77.1.254/24 dev bridge")?;
-        line("ip link set bridge up")?;
-        fs::create_dir(folder.join("share"))?;
-        let groups = folder.join("groups");
-        fs::create_dir(&groups)?;
-        line(&format!("mount -t cgroup2 cgroup2 {}", groups.display()))?;
+        run_line("mount -t tmpfs tmpfs /run/netns")?;
+        run_line("ip link set lo up")?;
+        run_line("ip link add bridge type bridge")?;
+        run_line("ip addr add 10.77.1.254/24 dev bridge")?;
+        run_line("ip link set bridge up")?;
+        fs::create_dir(dir.join("share"))?;
+        let cgroups = dir.join("groups");
+        fs::create_dir(&cgroups)?;
+        run_line(&format!("mount -t cgroup2 cgroup2 {}", cgroups.display()))?;
         let names = (1..=9).map(|number| format!("10.77.1.{number} iam{number}.example.org iam{number}\n"));
         let names: String = names.collect();
-        fs::write(folder.join("share/hosts"), format!("127.0.0.1 localhost\n{names}"))?;
-        fs::write(folder.join("boot.sh"), BOOT)?;
-        Ok(Self { folder, authority: Authority::new()?, running: Vec::new() })
+        fs::write(dir.join("share/hosts"), format!("127.0.0.1 localhost\n{names}"))?;
+        fs::write(dir.join("boot.sh"), BOOT_SCRIPT)?;
+        Ok(Self { dir, ca: TestCa::new()?, running: Vec::new() })
     }
 
     /// Returns the directory that every host mounts at `/srv`.
     #[must_use]
-    pub fn share(&self) -> PathBuf {
-        self.folder.join("share")
+    pub fn share_dir(&self) -> PathBuf {
+        self.dir.join("share")
     }
 
     /// Returns the certificate (PEM) of the CA that issues all server certificates.
     #[must_use]
-    pub fn authority(&self) -> &str {
-        self.authority.pem()
+    pub fn ca_pem(&self) -> &str {
+        self.ca.pem()
     }
 
     /// Returns the control group of a host. Two systemd instances in one group would stop each other's services.
-    fn group(&self, name: &str) -> PathBuf {
-        self.folder.join(format!("groups/woad-test-{}-{name}", self.folder.file_name().unwrap_or_default().display()))
+    fn cgroup_path(&self, name: &str) -> PathBuf {
+        self.dir.join(format!("groups/woad-test-{}-{name}", self.dir.file_name().unwrap_or_default().display()))
     }
 
     /// Boots the next host (iam1, iam2 and so on), with a certificate in `/root`.
     ///
     /// # Errors
     /// When the host does not come up.
-    pub async fn boot(&mut self) -> Result<&Host> {
+    pub async fn boot_host(&mut self) -> Result<&SystemdHost> {
         let number = self.running.len() + 1;
         let (name, address) = (format!("iam{number}"), Ipv4Addr::new(10, 77, 1, u8::try_from(number)?));
-        line(&format!("ip netns add {name}"))?;
-        line(&format!("ip link add port{number} type veth peer name eth0 netns {name}"))?;
-        line(&format!("ip link set port{number} master bridge up"))?;
+        run_line(&format!("ip netns add {name}"))?;
+        run_line(&format!("ip link add port{number} type veth peer name eth0 netns {name}"))?;
+        run_line(&format!("ip link set port{number} master bridge up"))?;
         // If udev is installed, it keeps an explicitly set MAC address, but replaces any other with one derived from
         // the host's machine ID.
-        line(&format!("ip -n {name} link set eth0 address 02:00:00:00:00:{number:02x}"))?;
-        line(&format!("ip -n {name} addr add {address}/24 dev eth0"))?;
-        line(&format!("ip -n {name} link set eth0 up"))?;
-        line(&format!("ip -n {name} link set lo up"))?;
+        run_line(&format!("ip -n {name} link set eth0 address 02:00:00:00:00:{number:02x}"))?;
+        run_line(&format!("ip -n {name} addr add {address}/24 dev eth0"))?;
+        run_line(&format!("ip -n {name} link set eth0 up"))?;
+        run_line(&format!("ip -n {name} link set lo up"))?;
 
-        let group = self.group(&name);
-        fs::create_dir(&group)?;
-        let enter = format!("echo $$ >{}/cgroup.procs && exec \"$@\"", group.display());
-        let log = fs::File::create(self.folder.join(format!("{name}.log")))?;
+        let cgroup = self.cgroup_path(&name);
+        fs::create_dir(&cgroup)?;
+        let enter = format!("echo $$ >{}/cgroup.procs && exec \"$@\"", cgroup.display());
+        let log = fs::File::create(self.dir.join(format!("{name}.log")))?;
         let child = Command::new("bash")
             .args(["-c", &enter, "bash", "nsenter", &format!("--net=/run/netns/{name}"), "unshare"])
             .args(["--mount", "--pid", "--uts", "--ipc", "--cgroup", "--fork", "--kill-child", "bash"])
-            .arg(self.folder.join("boot.sh"))
+            .arg(self.dir.join("boot.sh"))
             .arg(&name)
-            .arg(self.folder.join(&name))
-            .arg(self.share())
+            .arg(self.dir.join(&name))
+            .arg(self.share_dir())
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
             .process_group(0)
             .spawn()?;
         let parent = child.id();
-        let init = eventually("the host has an init", std::time::Duration::from_secs(20), async || {
+        let init_pid = eventually("the host has an init", std::time::Duration::from_secs(20), async || {
             let children = fs::read_to_string(format!("/proc/{parent}/task/{parent}/children")).ok()?;
-            let init: u32 = children.split_whitespace().next()?.parse().ok()?;
-            fs::read_to_string(format!("/proc/{init}/comm")).ok()?.starts_with("systemd").then_some(init)
+            let init_pid: u32 = children.split_whitespace().next()?.parse().ok()?;
+            fs::read_to_string(format!("/proc/{init_pid}/comm")).ok()?.starts_with("systemd").then_some(init_pid)
         });
-        let init = init.await.with_context(|| self.log(&name))?.0;
-        let host = Host { name, address, init, child };
+        let init_pid = init_pid.await.with_context(|| self.read_log(&name))?.0;
+        let host = SystemdHost { name, address, init_pid, child };
         let up = eventually("the host is up", std::time::Duration::from_secs(60), async || {
             let state = host.output("systemctl is-system-running").ok()?;
             ["running", "degraded"].contains(&String::from_utf8_lossy(&state.stdout).trim()).then_some(())
         });
-        up.await.with_context(|| self.log(&host.name))?;
-        let certificate = self.share().join(&host.name);
+        up.await.with_context(|| self.read_log(&host.name))?;
+        let certificate = self.share_dir().join(&host.name);
         fs::create_dir(&certificate)?;
-        let names = [SERVICE, crate::HOST, &format!("{}.example.org", host.name)];
-        self.authority.issue(&names, &certificate)?;
+        let names = [SERVICE_HOST_NAME, crate::HOST, &format!("{}.example.org", host.name)];
+        self.ca.issue(&names, &certificate)?;
         host.run(&format!("mv /srv/{}/server.* /root/ && rmdir /srv/{}", host.name, host.name))?;
         self.running.push(host);
         self.running.last().context("it was pushed")
     }
 
-    fn log(&self, name: &str) -> String {
-        fs::read_to_string(self.folder.join(format!("{name}.log"))).unwrap_or_default()
+    fn read_log(&self, name: &str) -> String {
+        fs::read_to_string(self.dir.join(format!("{name}.log"))).unwrap_or_default()
     }
 
     /// Returns a host by its number, starting at 1.
     ///
     /// # Errors
     /// When the host was not started.
-    pub fn host(&self, number: usize) -> Result<&Host> {
+    pub fn host(&self, number: usize) -> Result<&SystemdHost> {
         self.running.get(number - 1).context("no such host")
     }
 
@@ -185,13 +185,13 @@ impl Hosts {
     ///
     /// # Errors
     /// When the certificate is unusable.
-    pub fn endpoint(&self, number: usize) -> Result<Endpoint> {
+    pub fn endpoint(&self, number: usize) -> Result<HttpsEndpoint> {
         let address = SocketAddr::from((self.host(number)?.address, 443));
-        Endpoint::behind_proxy(address, self.authority(), &format!("https://{SERVICE}"))
+        HttpsEndpoint::behind_proxy(address, self.ca_pem(), &format!("https://{SERVICE_HOST_NAME}"))
     }
 }
 
-impl Drop for Hosts {
+impl Drop for HostNetwork {
     fn drop(&mut self) {
         for host in &mut self.running {
             // The kernel then kills all other processes of the host.
@@ -201,11 +201,11 @@ impl Drop for Hosts {
     }
 }
 
-impl Host {
+impl SystemdHost {
     /// Builds a command that runs a shell script inside the host.
     fn command(&self, script: &str) -> Command {
         let mut command = Command::new("nsenter");
-        command.args(["--target", &self.init.to_string(), "--all", "--root", "--wd", "/usr/bin/env", "-i"]);
+        command.args(["--target", &self.init_pid.to_string(), "--all", "--root", "--wd", "/usr/bin/env", "-i"]);
         command.args(["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]);
         command.args(["bash", "-euo", "pipefail", "-c", script]).stdin(Stdio::null());
         command
@@ -225,35 +225,35 @@ impl Host {
     /// When the script fails.
     pub fn run(&self, script: &str) -> Result<String> {
         let output = self.output(script)?;
-        let [said, complained] =
+        let [stdout, stderr] =
             [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text).into_owned());
-        ensure!(output.status.success(), "{}: {script}\n{}\n{said}{complained}", self.name, output.status);
-        Ok(said)
+        ensure!(output.status.success(), "{}: {script}\n{}\n{stdout}{stderr}", self.name, output.status);
+        Ok(stdout)
     }
 
     /// Starts a script on the host without waiting for it.
     ///
     /// # Errors
     /// When the process can't be started.
-    pub fn start(&self, script: &str) -> Result<Child> {
+    pub fn spawn(&self, script: &str) -> Result<Child> {
         Ok(self.command(script).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?)
     }
 
     /// Returns the process ID of the host's init, as seen by the test.
     #[must_use]
-    pub const fn init(&self) -> u32 {
-        self.init
+    pub const fn init_pid(&self) -> u32 {
+        self.init_pid
     }
 
     /// Returns the path under which the test can access a file of this host.
     #[must_use]
     pub fn path(&self, path: &str) -> PathBuf {
-        Path::new("/proc").join(self.init.to_string()).join("root").join(path.trim_start_matches('/'))
+        Path::new("/proc").join(self.init_pid.to_string()).join("root").join(path.trim_start_matches('/'))
     }
 
     /// Returns a client for the operations socket of the host's node.
     #[must_use]
-    pub fn admin(&self) -> Admin {
-        Admin::new(self.path("/var/lib/woad/woad.sock"))
+    pub fn admin(&self) -> AdminClient {
+        AdminClient::new(self.path("/var/lib/woad/woad.sock"))
     }
 }

@@ -6,10 +6,10 @@ use anyhow::Result;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
-use super::Due;
+use super::ScheduledFrame;
 
 /// The interval between checks of whether a backlog may drain.
-const POLL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// The faults applied to the connections of one caller.
 #[derive(Clone, Debug, Default)]
@@ -31,12 +31,12 @@ impl CallerFaults {
 /// Forwards the frames of a backlog in order, as soon as `gap` returns the delay between two frames.
 pub(super) async fn drain(
     mut frames: mpsc::Receiver<Vec<u8>>,
-    to: mpsc::Sender<Due>,
+    to: mpsc::Sender<ScheduledFrame>,
     gap: impl Fn() -> Option<Duration>,
 ) -> Result<()> {
     while let Some(frame) = frames.recv().await {
         while gap().is_none() {
-            sleep(POLL).await;
+            sleep(POLL_INTERVAL).await;
         }
         sleep(gap().unwrap_or_default()).await;
         to.send((Instant::now(), frame)).await?;

@@ -1,4 +1,4 @@
-//! SAML keys, and signing and encryption with `xmlsec1`.
+//! SAML keys, and signing and encryption with `run_xmlsec1`.
 
 use std::fs;
 
@@ -9,25 +9,25 @@ use tempfile::TempDir;
 use crate::tools;
 
 /// The elements whose `ID` attribute a signature may refer to.
-const WITH_ID: [&str; 5] = ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
+const SIGNABLE_ELEMENTS: [&str; 5] = ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
 
-/// Returns whether `xmlsec1` is installed.
+/// Returns whether `run_xmlsec1` is installed.
 #[must_use]
 pub fn is_installed() -> bool {
-    tools::missing(&["xmlsec1"]).is_empty()
+    tools::find_missing(&["xmlsec1"]).is_empty()
 }
 
-/// Runs `xmlsec1` on these files, and returns the output document without its XML declaration.
-fn xmlsec1(files: &[(&str, &str)], words: &str) -> Result<String> {
-    let folder = TempDir::with_prefix("woad-xmlsec-")?;
-    files.iter().try_for_each(|(name, content)| fs::write(folder.path().join(name), content))?;
-    let written = tools::line(&format!("xmlsec1 {}", words.replace('@', &format!("{}/", folder.path().display()))))?;
-    Ok(written.split_once("?>").map_or(written.as_str(), |(_, rest)| rest).trim().to_owned())
+/// Runs `run_xmlsec1` on these files, and returns the output document without its XML declaration.
+fn run_xmlsec1(files: &[(&str, &str)], args: &str) -> Result<String> {
+    let dir = TempDir::with_prefix("woad-xmlsec-")?;
+    files.iter().try_for_each(|(name, content)| fs::write(dir.path().join(name), content))?;
+    let output = tools::run_line(&format!("xmlsec1 {}", args.replace('@', &format!("{}/", dir.path().display()))))?;
+    Ok(output.split_once("?>").map_or(output.as_str(), |(_, rest)| rest).trim().to_owned())
 }
 
 /// Returns a Shibboleth-style signature template for the element with this ID, to be filled in by [`SamlKey::sign`].
 #[must_use]
-pub fn signature(id: &str) -> String {
+pub fn signature_template(id: &str) -> String {
     format!(
         r##"<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#">
 <ds:SignedInfo>
@@ -48,8 +48,8 @@ pub fn signature(id: &str) -> String {
 /// and the key transport a name like `rsa-oaep-mgf1p`.
 ///
 /// # Errors
-/// When `xmlsec1` fails.
-pub fn encrypted(element: &str, certificate: &str, (cipher, transport): (&str, &str)) -> Result<String> {
+/// When `run_xmlsec1` fails.
+pub fn encrypt_element(element: &str, certificate: &str, (cipher, transport): (&str, &str)) -> Result<String> {
     let family = if cipher.ends_with("gcm") { "2009/xmlenc11" } else { "2001/04/xmlenc" };
     let template = format!(
         r#"<EncryptedData xmlns="http://www.w3.org/2001/04/xmlenc#" Type="http://www.w3.org/2001/04/xmlenc#Element">
@@ -60,7 +60,7 @@ pub fn encrypted(element: &str, certificate: &str, (cipher, transport): (&str, &
     );
     let bits = cipher.get(3..6).unwrap_or_default();
     let files = [("plain", element), ("certificate", certificate), ("template", &template)];
-    xmlsec1(
+    run_xmlsec1(
         &files,
         &format!("--encrypt --pubkey-cert-pem @certificate --session-key aes-{bits} --binary-data @plain @template"),
     )
@@ -81,32 +81,32 @@ impl SamlKey {
     /// # Errors
     /// When the crypto provider fails.
     pub fn new() -> Result<Self> {
-        Self::of(&PKCS_RSA_SHA256, 2100)
+        Self::generate(&PKCS_RSA_SHA256, 2100)
     }
 
     /// Generates a key for any algorithm, with a certificate that expires on 1 January of the given year.
     ///
     /// # Errors
     /// When the crypto provider fails.
-    pub fn of(algorithm: &'static SignatureAlgorithm, year: i32) -> Result<Self> {
+    pub fn generate(algorithm: &'static SignatureAlgorithm, expiry_year: i32) -> Result<Self> {
         let (key, mut parameters) = (KeyPair::generate_for(algorithm)?, CertificateParams::default());
-        parameters.not_after = rcgen::date_time_ymd(year, 1, 1);
+        parameters.not_after = rcgen::date_time_ymd(expiry_year, 1, 1);
         Ok(Self { certificate: parameters.self_signed(&key)?.pem(), key: key.serialize_pem() })
     }
 
     /// Returns the key and the certificate as one PEM text.
     #[must_use]
-    pub fn pair(&self) -> String {
+    pub fn combined_pem(&self) -> String {
         format!("{}{}", self.key, self.certificate)
     }
 
-    /// Signs a document by filling in its first [`signature`].
+    /// Signs a document by filling in its first [`signature_template`].
     ///
     /// # Errors
-    /// When `xmlsec1` fails.
+    /// When `run_xmlsec1` fails.
     pub fn sign(&self, document: &str) -> Result<String> {
-        let ids = WITH_ID.map(|name| format!("--id-attr:ID {name}")).join(" ");
+        let ids = SIGNABLE_ELEMENTS.map(|name| format!("--id-attr:ID {name}")).join(" ");
         let files = [("key", self.key.as_str()), ("certificate", &self.certificate), ("document", document)];
-        xmlsec1(&files, &format!("--sign --privkey-pem @key,@certificate {ids} @document"))
+        run_xmlsec1(&files, &format!("--sign --privkey-pem @key,@certificate {ids} @document"))
     }
 }

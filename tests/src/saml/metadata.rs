@@ -2,12 +2,12 @@
 
 use anyhow::Result;
 
-use super::{SamlKey, instant, signature};
+use super::{SamlKey, format_instant, signature_template};
 
-const TOWNS: [&str; 10] = ["Aal", "Bor", "Cas", "Dun", "Elm", "Fal", "Gro", "Hel", "Ist", "Jör"];
-const ENDINGS: [&str; 10] = ["berg", "by", "ford", "grad", "holm", "mont", "pol", "stad", "ton", "ville"];
+const TOWN_PREFIXES: [&str; 10] = ["Aal", "Bor", "Cas", "Dun", "Elm", "Fal", "Gro", "Hel", "Ist", "Jör"];
+const TOWN_SUFFIXES: [&str; 10] = ["berg", "by", "ford", "grad", "holm", "mont", "pol", "stad", "ton", "ville"];
 /// The logo size, chosen to make an entity as large as the average one in eduGAIN.
-const LOGO: usize = 6500;
+const LOGO_BYTES: usize = 6500;
 
 /// Returns the entity ID of the identity provider with this number. Its domain is `u{number}.example`.
 #[must_use]
@@ -18,19 +18,19 @@ pub fn entity_id(number: usize) -> String {
 /// Builds the `EntityDescriptor` of an identity provider with these keys and entity categories. Number 0 is the
 /// University of Aalberg 0, and number 9 is the University of Jörberg 0.
 #[must_use]
-pub fn entity(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
-    let part = |parts: &[&'static str], place: usize| parts.get(place % 10).copied().unwrap_or_default();
-    let town = format!("{}{} {}", part(&TOWNS, number), part(&ENDINGS, number / 10), number / 100);
+pub fn entity_descriptor(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
+    let part = |parts: &[&'static str], index: usize| parts.get(index % 10).copied().unwrap_or_default();
+    let town = format!("{}{} {}", part(&TOWN_PREFIXES, number), part(&TOWN_SUFFIXES, number / 10), number / 100);
     let key = |key: &&SamlKey| {
-        let bare = key.certificate.lines().filter(|line| !line.starts_with('-')).collect::<Vec<_>>().join("\n");
+        let base64 = key.certificate.lines().filter(|line| !line.starts_with('-')).collect::<Vec<_>>().join("\n");
         format!(
-            "<KeyDescriptor><ds:KeyInfo><ds:X509Data><ds:X509Certificate>{bare}</ds:X509Certificate></ds:X509Data></ds:KeyInfo></KeyDescriptor>"
+            "<KeyDescriptor><ds:KeyInfo><ds:X509Data><ds:X509Certificate>{base64}</ds:X509Certificate></ds:X509Data></ds:KeyInfo></KeyDescriptor>"
         )
     };
     let values: Vec<String> =
-        categories.iter().map(|one| format!("<saml:AttributeValue>{one}</saml:AttributeValue>")).collect();
+        categories.iter().map(|category| format!("<saml:AttributeValue>{category}</saml:AttributeValue>")).collect();
     let (id, keys, values, logo) =
-        (entity_id(number), keys.iter().map(key).collect::<Vec<_>>().concat(), values.concat(), "A".repeat(LOGO));
+        (entity_id(number), keys.iter().map(key).collect::<Vec<_>>().concat(), values.concat(), "A".repeat(LOGO_BYTES));
     format!(
         r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" xmlns:ds="http://www.w3.org/2000/09/xmldsig#"
  xmlns:ui="urn:oasis:names:tc:SAML:metadata:ui" xmlns:saml="urn:oasis:names:tc:SAML:2.0:assertion" entityID="{id}">
@@ -51,15 +51,15 @@ pub fn entity(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
     )
 }
 
-/// Builds a federation's signed metadata, which expires in `ends_in` seconds.
+/// Builds a federation's signed metadata, which expires in `valid_seconds` seconds.
 ///
 /// # Errors
 /// When `xmlsec1` fails.
-pub fn federation(signer: &SamlKey, entities: impl IntoIterator<Item = String>, ends_in: i64) -> Result<String> {
-    let (signature, until, entities) = (signature("all"), instant(ends_in), entities.into_iter().collect::<String>());
+pub fn federation_metadata(signer: &SamlKey, entities: impl IntoIterator<Item = String>, valid_seconds: i64) -> Result<String> {
+    let (signature, valid_until, entities) = (signature_template("all"), format_instant(valid_seconds), entities.into_iter().collect::<String>());
     signer.sign(&format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
-<md:EntitiesDescriptor xmlns:md="urn:oasis:names:tc:SAML:2.0:metadata" ID="all" validUntil="{until}">
+<md:EntitiesDescriptor xmlns:md="urn:oasis:names:tc:SAML:2.0:metadata" ID="all" validUntil="{valid_until}">
 {signature}{entities}</md:EntitiesDescriptor>"#
     ))
 }

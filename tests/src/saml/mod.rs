@@ -10,18 +10,18 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-pub use key::{SamlKey, encrypted, is_installed, signature};
-pub use metadata::{entity, entity_id, federation};
-pub use response::Saying;
+pub use key::{SamlKey, encrypt_element, is_installed, signature_template};
+pub use metadata::{entity_descriptor, entity_id, federation_metadata};
+pub use response::SamlResponseBuilder;
 
 /// Returns the current Unix time in seconds.
 #[must_use]
-pub fn now() -> u64 {
+pub fn unix_now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
 
-/// Formats the time `from_now` seconds from now as a SAML timestamp.
+/// Formats the time `offset_seconds` seconds from now as a SAML timestamp.
 #[must_use]
-pub fn instant(from_now: i64) -> String {
-    (OffsetDateTime::now_utc() + time::Duration::seconds(from_now)).format(&Rfc3339).unwrap_or_default()
+pub fn format_instant(offset_seconds: i64) -> String {
+    (OffsetDateTime::now_utc() + time::Duration::seconds(offset_seconds)).format(&Rfc3339).unwrap_or_default()
 }

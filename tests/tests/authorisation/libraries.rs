@@ -9,69 +9,69 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStdout};
 use woad_tests::{
-    Application, Browser, Client, Foreign, Kind, Tokens, eventually, free_address, not_exercised, program, python,
-    sized, tools,
+    TestApplication, Browser, Client, ExternalProgram, ClientType, TokenSet, eventually, free_address, skip_test, program, find_python,
+    quick_or_full, tools,
 };
 use woad_verify::{Request, Settings, Verifier};
 
-use crate::world::{PATIENCE, World};
+use crate::fixture::{TIMEOUT, Fixture};
 
 const AUDIENCE: &str = "https://storage.example.org";
-const DAY: u64 = 86_400;
+const DAY_SECONDS: u64 = 86_400;
 
-fn checkout(path: &str) -> PathBuf {
+fn repository_path(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
 }
 
 /// Configures a program to use the Python wheel and to trust the nodes' CA.
-fn of_service(world: &World, program: Foreign) -> Result<Foreign> {
-    let folder = world.folder.path().join("wheel");
-    if !folder.exists() {
-        tools::run(&checkout("scripts/wheel.sh").to_string_lossy(), &[&folder])?;
+fn with_verifier_wheel(fixture: &Fixture, program: ExternalProgram) -> Result<ExternalProgram> {
+    let dir = fixture.dir.path().join("wheel");
+    if !dir.exists() {
+        tools::run(&repository_path("scripts/wheel.sh").to_string_lossy(), &[&dir])?;
     }
-    let wheel = folder.join(format!("woad_verify-{}-py3-none-any.whl", env!("CARGO_PKG_VERSION")));
-    Ok(program.env("PYTHONPATH", wheel).env("SSL_CERT_FILE", world.file("woad.pem", world.cluster.authority.pem())?))
+    let wheel = dir.join(format!("woad_verify-{}-py3-none-any.whl", env!("CARGO_PKG_VERSION")));
+    Ok(program.env("PYTHONPATH", wheel).env("SSL_CERT_FILE", fixture.write_file("woad.pem", fixture.cluster.ca.pem())?))
 }
 
-struct Both {
-    usual: Verifier,
-    patient: Verifier,
+struct VerifierPair {
+    default_verifier: Verifier,
+    long_cache_verifier: Verifier,
     python: Child,
-    answers: BufReader<ChildStdout>,
+    python_output: BufReader<ChildStdout>,
 }
 
-impl Both {
-    fn new(world: &World, python: &Path) -> Result<Self> {
-        let (issuer, Client { id, secret }) = (&world.realm.issuer, &world.todo);
-        let trusted = [reqwest::Certificate::from_pem(world.cluster.authority.pem().as_bytes())?];
-        let (http, usual) = (
+impl VerifierPair {
+    fn new(fixture: &Fixture, python: &Path) -> Result<Self> {
+        let (issuer, Client { id, secret }) = (&fixture.realm.issuer, &fixture.todo);
+        let trusted = [reqwest::Certificate::from_pem(fixture.cluster.ca.pem().as_bytes())?];
+        let (http, default_settings) = (
             reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?,
             Settings::new(issuer, AUDIENCE, id, secret),
         );
-        let mut patient = usual.clone();
-        [patient.max_list_age, patient.max_keys_age] = [Duration::from_secs(2 * DAY); 2];
-        let mut python = of_service(world, Foreign::python(python, "token_checker.py"))?
+        let mut long_cache_settings = default_settings.clone();
+        [long_cache_settings.max_list_age, long_cache_settings.max_keys_age] = [Duration::from_secs(2 * DAY_SECONDS); 2];
+        let mut python = with_verifier_wheel(fixture, ExternalProgram::python(python, "token_checker.py"))?
             .args([issuer, AUDIENCE, id, secret])
-            .piped()?;
-        let answers = BufReader::new(python.stdout.take().context("no output")?);
-        Ok(Self { usual: Verifier::new(usual, http.clone()), patient: Verifier::new(patient, http), python, answers })
+            .spawn_piped()?;
+        let python_output = BufReader::new(python.stdout.take().context("no output")?);
+        Ok(Self { default_verifier: Verifier::new(default_settings, http.clone()), long_cache_verifier: Verifier::new(long_cache_settings, http), python, python_output })
     }
 
-    async fn of_python(&mut self, asked: &Value) -> Result<Value> {
-        self.python.stdin.as_mut().context("no input")?.write_all(format!("{asked}\n").as_bytes()).await?;
+    async fn query_python(&mut self, request: &Value) -> Result<Value> {
+        self.python.stdin.as_mut().context("no input")?.write_all(format!("{request}\n").as_bytes()).await?;
         let mut line = String::new();
-        self.answers.read_line(&mut line).await?;
+        self.python_output.read_line(&mut line).await?;
         Ok(serde_json::from_str(&line)?)
     }
 
-    async fn refresh(&mut self, is_possible: bool) -> Result<()> {
-        let (read, of_python) =
-            (self.usual.refresh().await.and(self.patient.refresh().await), self.of_python(&Value::Null).await?);
-        ensure!(read.is_ok() == is_possible && of_python == is_possible, "Rust: {read:?}, Python: {of_python}");
+    async fn refresh(&mut self, should_succeed: bool) -> Result<()> {
+        let (rust_result, python_result) =
+            (self.default_verifier.refresh().await.and(self.long_cache_verifier.refresh().await), self.query_python(&Value::Null).await?);
+        ensure!(rust_result.is_ok() == should_succeed && python_result == should_succeed, "Rust: {rust_result:?}, Python: {python_result}");
         Ok(())
     }
 
-    async fn agree(&mut self, case: &Value) -> Result<()> {
+    async fn assert_case(&mut self, case: &Value) -> Result<()> {
         let text = |name| case.get(name).and_then(Value::as_str);
         let request = Request {
             authorization: text("authorization").unwrap_or_default(),
@@ -80,180 +80,180 @@ impl Both {
             url: text("url").unwrap_or_default(),
             certificate: text("certificate").map(str::as_bytes),
         };
-        let verifier = if case["patient"] == true { &self.patient } else { &self.usual };
+        let verifier = if case["patient"] == true { &self.long_cache_verifier } else { &self.default_verifier };
         let at = UNIX_EPOCH + Duration::from_secs(case["at"].as_u64().context("no time")?);
-        let of_rust = match (verifier.check_at(&request, at), text("path"), text("group")) {
-            (Err(refused), ..) => json!(refused.to_string()),
+        let rust_result = match (verifier.check_at(&request, at), text("path"), text("group")) {
+            (Err(error), ..) => json!(error.to_string()),
             (Ok(token), Some(path), _) => json!(token.allows("storage.read", path)),
             (Ok(token), _, Some(group)) => json!(token.is_in(group)),
             (Ok(_), ..) => json!("passed"),
         };
-        let of_python = self.of_python(case).await?;
-        ensure!(of_rust == case["expected"] && of_python == of_rust, "Rust: {of_rust}, Python: {of_python}, of {case}");
+        let python_result = self.query_python(case).await?;
+        ensure!(rust_result == case["expected"] && python_result == rust_result, "Rust: {rust_result}, Python: {python_result}, of {case}");
         Ok(())
     }
 
-    async fn say(&mut self, token: &str, expected: impl Into<Value>, more: Value) -> Result<()> {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs() + more["later"].as_u64().unwrap_or_default();
+    async fn assert_result(&mut self, token: &str, expected: impl Into<Value>, extra: Value) -> Result<()> {
+        let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs() + extra["later"].as_u64().unwrap_or_default();
         let mut case = json!({ "authorization": format!("Bearer {token}"), "expected": expected.into(), "at": now });
-        case.as_object_mut().context("no case")?.extend(more.as_object().cloned().unwrap_or_default());
-        self.agree(&case).await
+        case.as_object_mut().context("no case")?.extend(extra.as_object().cloned().unwrap_or_default());
+        self.assert_case(&case).await
     }
 
-    /// Checks that a token stays valid after `ending` until the revocation list is refreshed, and is rejected
+    /// Checks that a token stays valid after `revocation` until the revocation list is refreshed, and is rejected
     /// afterwards.
-    async fn see_end(&mut self, token: &str, what: &str, ending: impl Future<Output = Result<()>>) -> Result<()> {
+    async fn assert_revoked_after(&mut self, token: &str, name: &str, revocation: impl Future<Output = Result<()>>) -> Result<()> {
         self.refresh(true).await?;
-        ending.await.context(what.to_owned())?;
-        self.say(token, "passed", json!({ "name": what })).await?;
+        revocation.await.context(name.to_owned())?;
+        self.assert_result(token, "passed", json!({ "name": name })).await?;
         self.refresh(true).await?;
-        self.say(token, "revoked", json!({ "name": what })).await
+        self.assert_result(token, "revoked", json!({ "name": name })).await
     }
 }
 
-async fn token_of(world: &World, client: &Client) -> Result<String> {
+async fn obtain_client_token(fixture: &Fixture, client: &Client) -> Result<String> {
     let form = [("grant_type", "client_credentials"), ("scope", "storage.read:/data"), ("audience", AUDIENCE)];
-    Ok(Tokens::of(world.cluster.nodes[0].https.post("/token", client, &form).await?)?.access)
+    Ok(TokenSet::from_response(fixture.cluster.nodes[0].https.post_as_client("/token", client, &form).await?)?.access)
 }
 
-async fn signed_in(world: &World, portal: &Application, name: &str) -> Result<Tokens> {
-    let (person, mut browser) =
-        (world.person(name).await?, Browser::new(&world.cluster.endpoints(), &world.realm.issuer));
-    world.woadctl(&format!("member add main cms {name}"))?;
-    let page = browser.open(&portal.authorize("openid offline_access wlcg.groups", &[("audience", AUDIENCE)])).await?;
-    let page = browser.log_in(page, name, &person.password).await?;
-    Tokens::of(portal.redeem(&world.cluster.nodes[0].https, &portal.code_in(&browser.approve(page).await?)?).await?)
+async fn sign_in_new_user(fixture: &Fixture, portal: &TestApplication, name: &str) -> Result<TokenSet> {
+    let (user, mut browser) =
+        (fixture.create_user(name).await?, Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer));
+    fixture.woadctl(&format!("member add main cms {name}"))?;
+    let page = browser.open(&portal.authorization_url("openid offline_access wlcg.groups", &[("audience", AUDIENCE)])).await?;
+    let page = browser.log_in(page, name, &user.password).await?;
+    TokenSet::from_response(portal.redeem_code(&fixture.cluster.nodes[0].https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?)
 }
 
 /// Checks every way of revoking a token, each performed on the first node.
-async fn revocations_arrive(world: &World, both: &mut Both) -> Result<()> {
-    let (first, done) = (&world.cluster.nodes[0], async |words: &str| world.woadctl(words).map(drop));
-    let robot = world.cluster.client(0, &world.realm, "robot").await?;
-    let (one, other) = (token_of(world, &robot).await?, token_of(world, &robot).await?);
-    both.see_end(&one, "revoked", async { first.https.revoke(&robot, &one).await?.expect(200).map(drop) }).await?;
-    both.see_end(&other, "its client is disabled", done("client disable main robot")).await?;
-    done("client enable main robot").await?;
-    both.see_end(&token_of(world, &robot).await?, "its client is deleted", done("client delete main robot --yes"))
+async fn assert_revocations_propagate(fixture: &Fixture, verifiers: &mut VerifierPair) -> Result<()> {
+    let (first, run_woadctl) = (&fixture.cluster.nodes[0], async |words: &str| fixture.woadctl(words).map(drop));
+    let robot = fixture.cluster.create_client(0, &fixture.realm, "robot").await?;
+    let (one, other) = (obtain_client_token(fixture, &robot).await?, obtain_client_token(fixture, &robot).await?);
+    verifiers.assert_revoked_after(&one, "revoked", async { first.https.revoke(&robot, &one).await?.expect_status(200).map(drop) }).await?;
+    verifiers.assert_revoked_after(&other, "its client is disabled", run_woadctl("client disable main robot")).await?;
+    run_woadctl("client enable main robot").await?;
+    verifiers.assert_revoked_after(&obtain_client_token(fixture, &robot).await?, "its client is deleted", run_woadctl("client delete main robot --yes"))
         .await?;
 
-    world.woadctl("group create main cms")?;
-    let portal = Application::register(&first.admin, &world.realm, "portal", Kind::Confidential).await?;
-    let (mira, ben) = (signed_in(world, &portal, "mira").await?, signed_in(world, &portal, "ben").await?);
-    both.say(&mira.id, "invalid", json!({})).await?;
+    fixture.woadctl("group create main cms")?;
+    let portal = TestApplication::register(&first.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
+    let (mira, ben) = (sign_in_new_user(fixture, &portal, "mira").await?, sign_in_new_user(fixture, &portal, "ben").await?);
+    verifiers.assert_result(&mira.id, "invalid", json!({})).await?;
     for (group, expected) in [("/cms", true), ("cms", true), ("cm", false)] {
-        both.say(&mira.access, expected, json!({ "group": group })).await?;
+        verifiers.assert_result(&mira.access, expected, json!({ "group": group })).await?;
     }
-    let revoke = async { first.https.revoke(&portal.client, &mira.refresh).await?.expect(200).map(drop) };
-    both.see_end(&mira.access, "its grant is revoked", revoke).await?;
-    both.see_end(&ben.access, "its person is suspended", done("user suspend main ben")).await?;
-    let zoe = signed_in(world, &portal, "zoe").await?;
-    both.see_end(&zoe.access, "its person is erased", done("user erase main zoe --yes")).await?;
+    let revoke = async { first.https.revoke(&portal.client, &mira.refresh).await?.expect_status(200).map(drop) };
+    verifiers.assert_revoked_after(&mira.access, "its grant is revoked", revoke).await?;
+    verifiers.assert_revoked_after(&ben.access, "its person is suspended", run_woadctl("user suspend main ben")).await?;
+    let zoe = sign_in_new_user(fixture, &portal, "zoe").await?;
+    verifiers.assert_revoked_after(&zoe.access, "its person is erased", run_woadctl("user erase main zoe --yes")).await?;
 
     // Enough revocations that the list is paginated for a verifier that reads all of it.
-    let mut more = Vec::new();
-    for _ in 0..sized(1, 4100) {
-        more.push(token_of(world, &world.todo).await?);
-        first.https.revoke(&world.todo, &more[more.len() - 1]).await?.expect(200)?;
+    let mut extra = Vec::new();
+    for _ in 0..quick_or_full(1, 4100) {
+        extra.push(obtain_client_token(fixture, &fixture.todo).await?);
+        first.https.revoke(&fixture.todo, &extra[extra.len() - 1]).await?.expect_status(200)?;
     }
-    let mut newcomers = Both::new(world, &python().context("no Python")?)?;
-    newcomers.say(&one, "stale", json!({})).await?;
-    newcomers.refresh(true).await?;
-    for token in more.iter().chain([&one, &other, &mira.access, &ben.access, &zoe.access]) {
-        newcomers.say(token, "revoked", json!({})).await?;
+    let mut fresh_verifiers = VerifierPair::new(fixture, &find_python().context("no Python")?)?;
+    fresh_verifiers.assert_result(&one, "stale", json!({})).await?;
+    fresh_verifiers.refresh(true).await?;
+    for token in extra.iter().chain([&one, &other, &mira.access, &ben.access, &zoe.access]) {
+        fresh_verifiers.assert_result(token, "revoked", json!({})).await?;
     }
-    first.https.post("/revocations", &portal.client, &[]).await?.expect(403)?;
-    first.https.post("/revocations", &world.todo, &[("page", "BAD")]).await?.expect(400).map(drop)
+    first.https.post_as_client("/revocations", &portal.client, &[]).await?.expect_status(403)?;
+    first.https.post_as_client("/revocations", &fixture.todo, &[("page", "BAD")]).await?.expect_status(400).map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn both_libraries_refuse_what_is_forged_revoked_or_unproved_and_outlast_the_nodes_as_allowed() -> Result<()> {
-    let Some(python) = python() else { return not_exercised("no Python") };
-    let mut world = World::new(3).await?;
-    let keystore = Foreign::python(&python, "token_cases.py").arg("key").output(PATIENCE).await?;
-    world.call("POST", "/keys/import", &json!({ "keystore": keystore, "signs": "known" })).await?.expect(200)?;
-    let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY, "max_access_token_seconds": 2 * DAY } });
-    world.call("PATCH", "", &lifetimes).await?.expect(200)?;
-    let (good, mut both) = (token_of(&world, &world.todo).await?, Both::new(&world, &python)?);
-    both.refresh(true).await?;
-    let cases = Foreign::python(&python, "token_cases.py")
-        .arg(world.file("keystore", &keystore)?)
+async fn both_libraries_reject_forged_revoked_and_unproven_tokens_and_tolerate_outages_as_configured() -> Result<()> {
+    let Some(python) = find_python() else { return skip_test("no Python") };
+    let mut fixture = Fixture::new(3).await?;
+    let keystore = ExternalProgram::python(&python, "token_cases.py").arg("key").output(TIMEOUT).await?;
+    fixture.admin_request("POST", "/keys/import", &json!({ "keystore": keystore, "signs": "known" })).await?.expect_status(200)?;
+    let lifetimes = json!({ "settings": { "default_profile": "wlcg", "access_token_seconds": 2 * DAY_SECONDS, "max_access_token_seconds": 2 * DAY_SECONDS } });
+    fixture.admin_request("PATCH", "", &lifetimes).await?.expect_status(200)?;
+    let (good, mut verifiers) = (obtain_client_token(&fixture, &fixture.todo).await?, VerifierPair::new(&fixture, &python)?);
+    verifiers.refresh(true).await?;
+    let cases = ExternalProgram::python(&python, "token_cases.py")
+        .arg(fixture.write_file("keystore", &keystore)?)
         .arg(&good)
-        .output(PATIENCE)
+        .output(TIMEOUT)
         .await?;
     let cases: Vec<Value> = serde_json::from_str(&cases)?;
     ensure!(cases.len() > 40);
     for case in &cases {
-        both.agree(case).await?;
+        verifiers.assert_case(case).await?;
     }
-    let list = world.cluster.nodes[2].https.post("/revocations", &world.todo, &[]).await?.expect(200)?.body;
-    both.say(&list, "invalid", json!({})).await?;
+    let list = fixture.cluster.nodes[2].https.post_as_client("/revocations", &fixture.todo, &[]).await?.expect_status(200)?.body;
+    verifiers.assert_result(&list, "invalid", json!({})).await?;
     let allowed = ["/data", "/data/", "/data/run3/a.root"].map(|path| (path, true));
     let others =
         ["/", "/data2", "data", "/data/../etc", "/data/..;x/etc", "/data/%2E%2e/etc", "/data//x", "/data/a\\..", "//"];
     for (path, expected) in allowed.into_iter().chain(others.map(|path| (path, false))) {
-        both.say(&good, expected, json!({ "path": path })).await?;
+        verifiers.assert_result(&good, expected, json!({ "path": path })).await?;
     }
-    revocations_arrive(&world, &mut both).await?;
+    assert_revocations_propagate(&fixture, &mut verifiers).await?;
 
     // The verifiers refresh once while the next key is published but not yet in use, and never again.
-    world.call("POST", "/keys", &json!({ "alg": "ES256" })).await?.expect(200)?;
-    both.refresh(true).await?;
-    world.call("POST", "/keys", &json!({ "alg": "ES256", "at_once": true })).await?.expect(200)?;
-    let of_next_key = token_of(&world, &world.todo).await?;
-    ensure!(of_next_key.split('.').next() != good.split('.').next());
-    world.cluster.logs_are_clean()?;
-    for node in &mut world.cluster.nodes {
+    fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256" })).await?.expect_status(200)?;
+    verifiers.refresh(true).await?;
+    fixture.admin_request("POST", "/keys", &json!({ "alg": "ES256", "at_once": true })).await?.expect_status(200)?;
+    let next_key_token = obtain_client_token(&fixture, &fixture.todo).await?;
+    ensure!(next_key_token.split('.').next() != good.split('.').next());
+    fixture.cluster.assert_logs_clean()?;
+    for node in &mut fixture.cluster.nodes {
         node.kill().await?;
     }
-    both.refresh(false).await?;
-    for token in [&good, &of_next_key] {
-        both.say(token, "passed", json!({ "later": DAY, "patient": true })).await?;
-        both.say(token, "stale", json!({ "later": DAY })).await?;
-        both.say(token, "stale", json!({ "later": 3 * DAY, "patient": true })).await?;
+    verifiers.refresh(false).await?;
+    for token in [&good, &next_key_token] {
+        verifiers.assert_result(token, "passed", json!({ "later": DAY_SECONDS, "patient": true })).await?;
+        verifiers.assert_result(token, "stale", json!({ "later": DAY_SECONDS })).await?;
+        verifiers.assert_result(token, "stale", json!({ "later": 3 * DAY_SECONDS, "patient": true })).await?;
     }
-    world.cluster.stop().await
+    fixture.cluster.stop().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_examples_of_both_libraries_run() -> Result<()> {
-    let Some(python) = python() else { return not_exercised("no Python") };
-    let world = World::new(1).await?;
-    let (token, http) = (token_of(&world, &world.todo).await?, reqwest::Client::builder().no_proxy().build()?);
+    let Some(python) = find_python() else { return skip_test("no Python") };
+    let fixture = Fixture::new(1).await?;
+    let (token, http) = (obtain_client_token(&fixture, &fixture.todo).await?, reqwest::Client::builder().no_proxy().build()?);
     let example = |name: &str| {
-        let script = checkout(&format!("python/examples/{name}"));
+        let script = repository_path(&format!("python/examples/{name}"));
         let program = if script.exists() {
-            Foreign::new(&python).arg(script)
+            ExternalProgram::new(&python).arg(script)
         } else {
-            Foreign::new(&program(&format!("examples/{name}"))?)
+            ExternalProgram::new(&find_program(&format!("examples/{name}"))?)
         };
-        let program = of_service(&world, program)?
-            .env("ISSUER", &world.realm.issuer)
+        let program = with_verifier_wheel(&fixture, program)?
+            .env("ISSUER", &fixture.realm.issuer)
             .env("AUTHORIZATION", format!("Bearer {token}"));
-        anyhow::Ok(program.env("CLIENT_ID", &world.todo.id).env("CLIENT_SECRET", &world.todo.secret))
+        anyhow::Ok(program.env("CLIENT_ID", &fixture.todo.id).env("CLIENT_SECRET", &fixture.todo.secret))
     };
     for (check, service) in [("check", "axum"), ("check.py", "storage_fastapi.py")] {
         let address = free_address()?;
         let _service = example(service)?.env("PORT", address.port().to_string()).spawn()?;
-        ensure!(example(check)?.output(PATIENCE).await?.trim().eq_ignore_ascii_case("true"));
+        ensure!(example(check)?.output(TIMEOUT).await?.trim().eq_ignore_ascii_case("true"));
         let status = async |path: &str, token: &str| {
             Some(http.get(format!("http://{address}{path}")).bearer_auth(token).send().await.ok()?.status().as_u16())
         };
-        eventually(service, PATIENCE, async || status("/data/run3", &token).await.filter(|status| *status == 200))
+        eventually(service, TIMEOUT, async || status("/data/run3", &token).await.filter(|status| *status == 200))
             .await?;
         ensure!(
             status("/data2", &token).await == Some(403) && status("/data/run3", "none").await == Some(401),
             "{service}"
         );
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[test]
-fn packages_are_signed_where_there_is_a_key() -> Result<()> {
+fn packages_are_signed_if_a_key_is_available() -> Result<()> {
     if tools::run("gpg", &["--version"]).is_err() {
-        return not_exercised("no gpg");
+        return skip_test("no gpg");
     }
-    let folder = tempfile::TempDir::new()?;
+    let dir = tempfile::TempDir::new()?;
     let script = r#"cd "$1" && mkdir -m 700 home out && echo package > out/woad.deb && export GNUPGHOME=$PWD/home
         trap 'gpgconf --kill gpg-agent' EXIT
         WOAD_SIGNING_KEY= "$0" out && test ! -e out/woad.deb.asc
@@ -263,7 +263,7 @@ fn packages_are_signed_where_there_is_a_key() -> Result<()> {
         echo more >> out/woad.deb && ! gpg --verify out/woad.deb.asc out/woad.deb"#;
     tools::run(
         "bash",
-        &["-ec", script, &*checkout("scripts/sign.sh").to_string_lossy(), &*folder.path().to_string_lossy()],
+        &["-ec", script, &*repository_path("scripts/sign.sh").to_string_lossy(), &*dir.path().to_string_lossy()],
     )
     .map(drop)
 }

@@ -5,75 +5,75 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Application, Browser, Foreign, Kind, PASSWORD, Tokens, free_address, tools};
+use woad_tests::{TestApplication, Browser, ExternalProgram, ClientType, PASSWORD, TokenSet, free_address, tools};
 
-use crate::world::{PATIENCE, World};
+use crate::fixture::{TIMEOUT, Fixture};
 
 /// Runs a script that trusts the CAs of the nodes and of the other servers. Returns its last line of output as JSON.
-async fn run(world: &World, script: &str, mut asked: Value) -> Result<Value> {
+async fn run_script(fixture: &Fixture, script: &str, mut input: Value) -> Result<Value> {
     let install = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/python.sh");
     let python = PathBuf::from(tools::run(&install.to_string_lossy(), &["tests/sites-requirements.txt"])?.trim());
-    let trusted = world.file("authorities.pem", &[world.cluster.authority.pem(), world.authority.pem()].concat())?;
-    (asked["folder"], asked["issuer"]) = (json!(world.folder.path()), json!(world.realm.issuer));
-    let script = Foreign::python(&python, script).arg(asked.to_string()).env("REQUESTS_CA_BUNDLE", trusted);
-    Ok(serde_json::from_str(script.output(2 * PATIENCE).await?.lines().last().context("no output")?)?)
+    let trusted = fixture.write_file("authorities.pem", &[fixture.cluster.ca.pem(), fixture.external_ca.pem()].concat())?;
+    (input["folder"], input["issuer"]) = (json!(fixture.dir.path()), json!(fixture.realm.issuer));
+    let script = ExternalProgram::python(&python, script).arg(input.to_string()).env("REQUESTS_CA_BUNDLE", trusted);
+    Ok(serde_json::from_str(script.output(2 * TIMEOUT).await?.lines().last().context("no output")?)?)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "installs Rucio: make test-sites"]
-async fn rucio_takes_a_persons_token_and_gets_its_own() -> Result<()> {
-    let world = World::new(1).await?;
-    let (node, mira) = (&world.cluster.nodes[0], world.person("mira").await?);
-    let portal = Application::register(&node.admin, &world.realm, "portal", Kind::Confidential).await?;
+async fn rucio_accepts_a_user_token_and_obtains_its_own() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    let (node, mira) = (&fixture.cluster.nodes[0], fixture.create_user("mira").await?);
+    let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Confidential).await?;
     let mut tokens = Vec::new();
     for audience in ["rucio", "other"] {
-        let mut browser = Browser::new(&world.cluster.endpoints(), &world.realm.issuer);
-        let page = browser.open(&portal.authorize("openid profile", &[("audience", audience)])).await?;
+        let mut browser = Browser::new(&fixture.cluster.endpoints(), &fixture.realm.issuer);
+        let page = browser.open(&portal.authorization_url("openid profile", &[("audience", audience)])).await?;
         let page = browser.log_in(page, "mira", PASSWORD).await?;
         tokens.push(
-            Tokens::of(portal.redeem(&node.https, &portal.code_in(&browser.approve(page).await?)?).await?)?.access,
+            TokenSet::from_response(portal.redeem_code(&node.https, &portal.extract_code(&browser.approve_consent(page).await?)?).await?)?.access,
         );
     }
-    let asked =
-        json!({ "client_id": world.todo.id, "client_secret": world.todo.secret, "subject": mira.id, "tokens": tokens });
-    let seen = run(&world, "rucio_server.py", asked).await?;
-    ensure!(seen["answers"] == json!([200, 401]), "{}", seen["answers"]);
-    let own = node.https.introspect(&world.todo, seen["own"].as_str().context("no token of its own")?).await?.json()?;
+    let input =
+        json!({ "client_id": fixture.todo.id, "client_secret": fixture.todo.secret, "subject": mira.id, "tokens": tokens });
+    let result = run_script(&fixture, "rucio_server.py", input).await?;
+    ensure!(result["answers"] == json!([200, 401]), "{}", result["answers"]);
+    let own = node.https.introspect(&fixture.todo, result["own"].as_str().context("no token of its own")?).await?.json()?;
     ensure!(own["scope"] == "storage.read:/data", "{own}");
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "installs Keystone: make test-sites"]
-async fn keystone_lets_the_members_of_a_group_in() -> Result<()> {
-    let (world, port) = (World::new(1).await?, free_address()?.port());
+async fn keystone_admits_the_members_of_a_group() -> Result<()> {
+    let (fixture, port) = (Fixture::new(1).await?, free_address()?.port());
     for name in ["mira", "ben"] {
-        world.person(name).await?;
+        fixture.create_user(name).await?;
     }
-    for words in [
+    for args in [
         "group create main cms",
         "group create main atlas",
         "member add main atlas mira",
         "member add main cms mira",
         "member add main atlas ben",
     ] {
-        world.woadctl(words)?;
+        fixture.woadctl(args)?;
     }
-    let back =
+    let callback =
         format!("https://localhost:{port}/v3/OS-FEDERATION/identity_providers/woad/protocols/openid/auth/redirect_uri");
-    let client = world
+    let client = fixture
         .realm
-        .client_of(&world.cluster.nodes[0].admin, &Application::body("keystone", Kind::Confidential, &back))
+        .create_client_from(&fixture.cluster.nodes[0].admin, &TestApplication::registration_body("keystone", ClientType::Confidential, &callback))
         .await?;
-    world.authority.issue(&["localhost"], world.folder.path())?;
+    fixture.external_ca.issue(&["localhost"], fixture.dir.path())?;
     let guide = include_str!("../../../docs/integrations.md");
     let rules: Value = serde_json::from_str(
         guide.split("```json").nth(1).and_then(|rest| rest.split("```").next()).context("no rules")?,
     )?;
-    let asked = json!({
+    let input = json!({
         "port": port, "client_id": client.id, "client_secret": client.secret, "users": ["mira", "ben"], "password": PASSWORD, "rules": rules,
     });
-    let seen = run(&world, "keystone_server.py", asked).await?;
-    ensure!(seen == json!([201, 401]), "{seen}");
-    world.cluster.finish().await
+    let result = run_script(&fixture, "keystone_server.py", input).await?;
+    ensure!(result == json!([201, 401]), "{result}");
+    fixture.cluster.finish().await
 }

@@ -2,9 +2,9 @@ use anyhow::Result;
 use bytes::Bytes;
 use serde_json::json;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-fn realm(changes: &serde_json::Value) -> Vec<u8> {
+fn realm_body(changes: &serde_json::Value) -> Vec<u8> {
     let mut body = json!({"id": "new", "issuer": "https://new.test", "hosts": ["new.test"]});
     if let (Some(body), Some(changes)) = (body.as_object_mut(), changes.as_object()) {
         body.extend(changes.clone());
@@ -12,7 +12,7 @@ fn realm(changes: &serde_json::Value) -> Vec<u8> {
     body.to_string().into_bytes()
 }
 
-fn client(changes: &serde_json::Value) -> Vec<u8> {
+fn client_body(changes: &serde_json::Value) -> Vec<u8> {
     let mut client = json!({"client_name": "a client", "grant_types": ["client_credentials"], "scope": "wlcg"});
     if let (Some(client), Some(changes)) = (client.as_object_mut(), changes.as_object()) {
         client.extend(changes.clone());
@@ -20,11 +20,11 @@ fn client(changes: &serde_json::Value) -> Vec<u8> {
     json!({ "client": client }).to_string().into_bytes()
 }
 
-const REALMS: &str = "/v1/realms";
-const CLIENTS: &str = "/v1/realms/main/clients";
+const REALMS_PATH: &str = "/v1/realms";
+const CLIENTS_PATH: &str = "/v1/realms/main/clients";
 
 /// Returns bodies that are not JSON, exceed the JSON limits, or have the wrong shape. Each must get status 400.
-fn no_documents() -> Vec<(&'static str, Vec<u8>)> {
+fn malformed_bodies() -> Vec<(&'static str, Vec<u8>)> {
     let (deep, deeper) = (format!("{}{}", "[".repeat(129), "]".repeat(129)), "[".repeat(100_000));
     vec![
         ("nothing", Vec::new()),
@@ -33,11 +33,11 @@ fn no_documents() -> Vec<(&'static str, Vec<u8>)> {
         ("an array", b"[]".to_vec()),
         ("the fields as an array", br#"["new","https://new.test",["new.test"]]"#.to_vec()),
         ("half", br#"{"id":"new""#.to_vec()),
-        ("trailing data", [&realm(&json!({}))[..], b"{}"].concat()),
+        ("trailing data", [&realm_body(&json!({}))[..], b"{}"].concat()),
         ("a trailing comma", br#"{"id":"new",}"#.to_vec()),
-        ("a byte order mark", [b"\xef\xbb\xbf", &realm(&json!({}))[..]].concat()),
+        ("a byte order mark", [b"\xef\xbb\xbf", &realm_body(&json!({}))[..]].concat()),
         ("a repeated member", br#"{"id":"new","id":"other","issuer":"https://new.test"}"#.to_vec()),
-        ("an unknown member", realm(&json!({"admin": true}))),
+        ("an unknown member", realm_body(&json!({"admin": true}))),
         ("129 levels", deep.into_bytes()),
         ("100 000 levels", deeper.into_bytes()),
         ("300 000 empty arrays", format!(r#"{{"id":[{}[]]}}"#, "[],".repeat(300_000)).into_bytes()),
@@ -49,13 +49,13 @@ fn no_documents() -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &mut World) -> Result<()> {
-    let admin = world.target().admin.clone();
-    let many: Vec<String> = (0..40).map(|number| format!("h{number}.test")).collect();
+pub(crate) async fn malformed_bodies_and_invalid_values_return_400_and_change_nothing(fixture: &mut Fixture) -> Result<()> {
+    let admin = fixture.target().admin.clone();
+    let many_hosts: Vec<String> = (0..40).map(|number| format!("h{number}.test")).collect();
     let mut table: Vec<(String, &str, Vec<u8>, u16)> = Vec::new();
-    for (name, body) in no_documents() {
-        table.push((format!("realm: {name}"), REALMS, body.clone(), 400));
-        table.push((format!("client: {name}"), CLIENTS, body, 400));
+    for (name, body) in malformed_bodies() {
+        table.push((format!("realm: {name}"), REALMS_PATH, body.clone(), 400));
+        table.push((format!("client: {name}"), CLIENTS_PATH, body, 400));
     }
     for (name, changes) in [
         ("an empty id", json!({"id": ""})),
@@ -69,7 +69,7 @@ pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &
         ("an issuer with an empty part in its path", json!({"issuer": "https://new.test/a//b"})),
         ("an issuer with user info", json!({"issuer": "https://a@new.test"})),
         ("an issuer without its host", json!({"hosts": ["other-host.test"]})),
-        ("40 hosts", json!({"hosts": many})),
+        ("40 hosts", json!({"hosts": many_hosts})),
         ("a host twice", json!({"hosts": ["new.test", "NEW.test"]})),
         ("a host that is none", json!({"hosts": ["new.test", "a b"]})),
         ("an unknown algorithm", json!({"settings": {"access_token_alg": "none"}})),
@@ -79,7 +79,7 @@ pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &
         ("endless tokens", json!({"settings": {"max_access_token_seconds": u32::MAX}})),
         ("an unknown setting", json!({"settings": {"x": 1}})),
     ] {
-        table.push((format!("realm: {name}"), REALMS, realm(&changes), 400));
+        table.push((format!("realm: {name}"), REALMS_PATH, realm_body(&changes), 400));
     }
     for (name, changes) in [
         ("no name", json!({"client_name": ""})),
@@ -96,14 +96,14 @@ pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &
         ("a string as boolean", json!({"allow_introspection": "yes"})),
         ("a secret of its own", json!({"client_secret": "mine"})),
     ] {
-        table.push((format!("client: {name}"), CLIENTS, client(&changes), 400));
+        table.push((format!("client: {name}"), CLIENTS_PATH, client_body(&changes), 400));
     }
     for (name, id) in [("NUL", "a\0b"), ("a space", "a b"), ("empty", ""), ("not ASCII", "\u{e9}")] {
-        table.push((format!("client id: {name}"), CLIENTS, json!({"client_id": id}).to_string().into(), 400));
+        table.push((format!("client id: {name}"), CLIENTS_PATH, json!({"client_id": id}).to_string().into(), 400));
     }
-    table.push(("realm: 2 MiB".to_owned(), REALMS, realm(&json!({"display_name": "x".repeat(2 << 20)})), 413));
-    table.push(("an existing client".to_owned(), CLIENTS, json!({"client_id": "caller", "client": {"client_name": "again", "grant_types": ["client_credentials"], "scope": "wlcg"}}).to_string().into(), 409));
-    table.push(("a client of no realm".to_owned(), "/v1/realms/none/clients", client(&json!({})), 404));
+    table.push(("realm: 2 MiB".to_owned(), REALMS_PATH, realm_body(&json!({"display_name": "x".repeat(2 << 20)})), 413));
+    table.push(("an existing client".to_owned(), CLIENTS_PATH, json!({"client_id": "caller", "client": {"client_name": "again", "grant_types": ["client_credentials"], "scope": "wlcg"}}).to_string().into(), 409));
+    table.push(("a client of no realm".to_owned(), "/v1/realms/none/clients", client_body(&json!({})), 404));
     for seconds in ["0", "-1", "99999999999", "\"1\"", "1.5"] {
         let body = format!("{{\"valid_seconds\":{seconds}}}");
         table.push((format!("a join token for {seconds} s"), "/v1/cluster/join-tokens", body.into(), 400));
@@ -111,19 +111,19 @@ pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &
     table.push(("transfer to nobody".to_owned(), "/v1/cluster/transfer", br#"{"to":99}"#.to_vec(), 404));
     table.push(("transfer to a word".to_owned(), "/v1/cluster/transfer", br#"{"to":"x"}"#.to_vec(), 400));
 
-    let before = admin.show(REALMS).await?;
+    let before = admin.get_json(REALMS_PATH).await?;
     for (name, path, body, status) in table {
-        let answer = admin.send("POST", path, "application/json", Bytes::from(body)).await?;
-        world.answered(&name, &answer, status, "");
-        let problem = answer.header("content-type").starts_with("application/problem+json");
-        world.row(&name, problem, &format!("no problem document: {}", answer.header("content-type")));
+        let response = admin.send("POST", path, "application/json", Bytes::from(body)).await?;
+        fixture.check_response(&name, &response, status, "");
+        let is_problem_json = response.header("content-type").starts_with("application/problem+json");
+        fixture.check(&name, is_problem_json, &format!("no problem document: {}", response.header("content-type")));
     }
-    world.row("the realms are as before", admin.show(REALMS).await? == before, "another list");
+    fixture.check("the realms are as before", admin.get_json(REALMS_PATH).await? == before, "another list");
     Ok(())
 }
 
-pub(crate) async fn bad_paths_and_queries_of_the_administration_are_refused(world: &mut World) -> Result<()> {
-    let admin = world.target().admin.clone();
+pub(crate) async fn invalid_admin_api_paths_and_queries_are_rejected(fixture: &mut Fixture) -> Result<()> {
+    let admin = fixture.target().admin.clone();
     for (method, path, statuses) in [
         ("GET", "/v1/realms/none", &[404][..]),
         ("GET", "/v1/realms/%00", &[400, 404]),
@@ -153,18 +153,18 @@ pub(crate) async fn bad_paths_and_queries_of_the_administration_are_refused(worl
         ("GET", "/", &[404]),
         ("GET", "/token", &[404]),
     ] {
-        let answer = admin.send(method, path, "", Bytes::new()).await?;
-        let right = statuses.contains(&answer.status);
-        world.row(
+        let response = admin.send(method, path, "", Bytes::new()).await?;
+        let is_expected = statuses.contains(&response.status);
+        fixture.check(
             &format!("{method} {path}"),
-            right,
-            &format!("{statuses:?} expected: {} {}", answer.status, answer.body),
+            is_expected,
+            &format!("{statuses:?} expected: {} {}", response.status, response.body),
         );
     }
     // The admin API is not served on the HTTPS listener.
-    let answer = world.target().https.get("/v1/realms").await?;
-    world.answered("administration by https", &answer, 404, "");
-    let answer = world.target().https.get("/metrics").await?;
-    world.answered("metrics by https", &answer, 404, "");
+    let response = fixture.target().https.get("/v1/realms").await?;
+    fixture.check_response("administration by https", &response, 404, "");
+    let response = fixture.target().https.get("/metrics").await?;
+    fixture.check_response("metrics by https", &response, 404, "");
     Ok(())
 }

@@ -1,11 +1,11 @@
 use anyhow::Result;
 use serde_json::json;
-use woad_tests::{Application, Browser, Kind, Person};
+use woad_tests::{TestApplication, Browser, ClientType, TestUser};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// URIs that must not match the registered `https://rp.example/cb` (RFC 9700, section 2.1).
-const TRICKS: [&str; 46] = [
+const MISMATCHED_REDIRECT_URIS: [&str; 46] = [
     "https://rp.example/cb/",
     "https://rp.example/cb?x=1",
     "https://rp.example/cb#f",
@@ -55,7 +55,7 @@ const TRICKS: [&str; 46] = [
 ];
 
 /// URIs, and whether each matches the registered `http://127.0.0.1/cb`.
-const LOOPBACK: [(&str, bool); 10] = [
+const LOOPBACK_REDIRECT_URIS: [(&str, bool); 10] = [
     ("http://127.0.0.1/cb", true),
     ("http://127.0.0.1:49152/cb", true),
     ("http://127.0.0.1:1/cb", true),
@@ -69,72 +69,72 @@ const LOOPBACK: [(&str, bool); 10] = [
 ];
 
 /// The case name, the parameters that differ from a valid request, and the expected error.
-type Row<'a> = (&'a str, Vec<(&'a str, &'a str)>, &'a str);
+type TestCase<'a> = (&'a str, Vec<(&'a str, &'a str)>, &'a str);
 
-async fn registered(world: &World, id: &str, redirect_uris: &[&str]) -> Result<Application> {
-    let mut body = Application::body(id, Kind::Confidential, "");
+async fn register_application(fixture: &Fixture, id: &str, redirect_uris: &[&str]) -> Result<TestApplication> {
+    let mut body = TestApplication::registration_body(id, ClientType::Confidential, "");
     body["client"]["redirect_uris"] = json!(redirect_uris);
-    let client = world.realm.client_of(&world.cluster.nodes[0].admin, &body).await?;
-    world.cluster.secret(&client.secret);
-    Ok(Application::of(client, redirect_uris.first().unwrap_or(&""), Kind::Confidential))
+    let client = fixture.realm.create_client_from(&fixture.cluster.nodes[0].admin, &body).await?;
+    fixture.cluster.register_secret(&client.secret);
+    Ok(TestApplication::from_client(client, redirect_uris.first().unwrap_or(&""), ClientType::Confidential))
 }
 
-pub(crate) async fn nobody_is_sent_to_an_address_that_is_not_registered(world: &mut World) -> Result<()> {
-    let https = world.target().https.clone();
-    let application = registered(world, "rp", &["https://rp.example/cb"]).await?;
-    let two = registered(world, "two", &["https://rp.example/cb", "https://rp.example/other"]).await?;
-    let local = registered(world, "local", &["http://127.0.0.1/cb"]).await?;
+pub(crate) async fn unregistered_redirect_uris_are_never_redirected_to(fixture: &mut Fixture) -> Result<()> {
+    let https = fixture.target().https.clone();
+    let application = register_application(fixture, "rp", &["https://rp.example/cb"]).await?;
+    let two = register_application(fixture, "two", &["https://rp.example/cb", "https://rp.example/other"]).await?;
+    let local = register_application(fixture, "local", &["http://127.0.0.1/cb"]).await?;
     let long = format!("https://rp.example/{}", "a".repeat(4_096));
 
-    let mut asked: Vec<(String, String)> = Vec::new();
-    for trick in TRICKS.into_iter().chain([long.as_str()]) {
-        asked.push((format!("{trick:?}"), application.authorize("openid", &[("redirect_uri", trick)])));
+    let mut requests: Vec<(String, String)> = Vec::new();
+    for uri in MISMATCHED_REDIRECT_URIS.into_iter().chain([long.as_str()]) {
+        requests.push((format!("{uri:?}"), application.authorization_url("openid", &[("redirect_uri", uri)])));
     }
-    asked.push(("none of two".into(), two.authorize("openid", &[("redirect_uri", "")])));
-    asked.push(("an empty one".into(), format!("{}&redirect_uri=", two.authorize("openid", &[("redirect_uri", "")]))));
-    let good = application.authorize("openid", &[]);
-    asked.push(("two of them".into(), format!("{good}&redirect_uri=https%3A%2F%2Frp.example%2Fcb")));
-    asked.push(("no client".into(), application.authorize("openid", &[("client_id", "")])));
-    asked.push(("an unknown client".into(), application.authorize("openid", &[("client_id", "nobody")])));
-    asked.push(("two clients".into(), format!("{good}&client_id=rp")));
-    for (name, right) in LOOPBACK {
-        let path = local.authorize("openid", &[("redirect_uri", name)]);
-        if right {
-            let answer = https.get(&path).await?;
-            world.row(name, answer.status == 303 && answer.header("location").contains("/login"), &answer.body);
+    requests.push(("none of two".into(), two.authorization_url("openid", &[("redirect_uri", "")])));
+    requests.push(("an empty one".into(), format!("{}&redirect_uri=", two.authorization_url("openid", &[("redirect_uri", "")]))));
+    let valid_request = application.authorization_url("openid", &[]);
+    requests.push(("two of them".into(), format!("{valid_request}&redirect_uri=https%3A%2F%2Frp.example%2Fcb")));
+    requests.push(("no client".into(), application.authorization_url("openid", &[("client_id", "")])));
+    requests.push(("an unknown client".into(), application.authorization_url("openid", &[("client_id", "nobody")])));
+    requests.push(("two clients".into(), format!("{valid_request}&client_id=rp")));
+    for (name, is_expected) in LOOPBACK_REDIRECT_URIS {
+        let path = local.authorization_url("openid", &[("redirect_uri", name)]);
+        if is_expected {
+            let response = https.get(&path).await?;
+            fixture.check(name, response.status == 303 && response.header("location").contains("/login"), &response.body);
         } else {
-            asked.push((name.to_owned(), path));
+            requests.push((name.to_owned(), path));
         }
     }
-    for (name, path) in asked {
-        let answer = https.get(&path).await?;
-        world.answered(&name, &answer, 400, "");
-        world.row(&name, answer.header("location").is_empty(), answer.header("location"));
-        let page = answer.header("content-type").starts_with("text/html") && !answer.body.contains("evil.test");
-        world.row(&name, page, &answer.body);
+    for (name, path) in requests {
+        let response = https.get(&path).await?;
+        fixture.check_response(&name, &response, 400, "");
+        fixture.check(&name, response.header("location").is_empty(), response.header("location"));
+        let page = response.header("content-type").starts_with("text/html") && !response.body.contains("evil.test");
+        fixture.check(&name, page, &response.body);
     }
     Ok(())
 }
 
-async fn browser_signed_in(world: &World, application: &Application, person: &Person) -> Result<Browser> {
-    let mut browser = world.browser();
-    application.code(&mut browser, person, "openid").await?;
+async fn signed_in_browser(fixture: &Fixture, application: &TestApplication, user: &TestUser) -> Result<Browser> {
+    let mut browser = fixture.browser();
+    application.obtain_code(&mut browser, user, "openid").await?;
     Ok(browser)
 }
 
-pub(crate) async fn bad_requests_go_back_with_the_right_error_and_without_a_code(world: &mut World) -> Result<()> {
-    let https = world.target().https.clone();
-    let application = world.application("authorization").await?;
+pub(crate) async fn invalid_requests_redirect_back_with_an_error_and_no_code(fixture: &mut Fixture) -> Result<()> {
+    let https = fixture.target().https.clone();
+    let application = fixture.register_application("authorization").await?;
     let long = "x".repeat(3 * 1_024);
     let deep = "[".repeat(200);
-    let table: [Row<'_>; 20] = [
+    let table: [TestCase<'_>; 20] = [
         ("no response type", vec![("response_type", "")], "invalid_request"),
         ("implicit", vec![("response_type", "token")], "unsupported_response_type"),
         ("hybrid", vec![("response_type", "code id_token")], "unsupported_response_type"),
         ("plain", vec![("code_challenge_method", "plain")], "invalid_request"),
         ("no method", vec![("code_challenge_method", "")], "invalid_request"),
-        ("short challenge", vec![("code_challenge", &CHARACTERS[..42])], "invalid_request"),
-        ("long challenge", vec![("code_challenge", &CHARACTERS[..129])], "invalid_request"),
+        ("short challenge", vec![("code_challenge", &OVERLONG_CHALLENGE[..42])], "invalid_request"),
+        ("long challenge", vec![("code_challenge", &OVERLONG_CHALLENGE[..129])], "invalid_request"),
         (
             "padded challenge",
             vec![("code_challenge", "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM=")],
@@ -153,35 +153,35 @@ pub(crate) async fn bad_requests_go_back_with_the_right_error_and_without_a_code
         ("request", vec![("request", "eyJhbGciOiJub25lIn0.e30.")], "invalid_request_object"),
         ("request_uri", vec![("request_uri", "http://169.254.169.254/")], "request_uri_not_supported"),
     ];
-    for (name, further, error) in table {
-        let answer = https.get(&application.authorize("openid", &further)).await?;
-        let to = answer.header("location").to_owned();
-        let query = reqwest::Url::parse(&to).ok().map(|url| url.query_pairs().into_owned().collect::<Vec<_>>());
+    for (name, overrides, error) in table {
+        let response = https.get(&application.authorization_url("openid", &overrides)).await?;
+        let location = response.header("location").to_owned();
+        let query = reqwest::Url::parse(&location).ok().map(|url| url.query_pairs().into_owned().collect::<Vec<_>>());
         let value = |key: &str| {
-            let found = query.iter().flatten().find(|(name, _)| name == key);
-            found.map_or("", |(_, value)| value.as_str())
+            let pair = query.iter().flatten().find(|(name, _)| name == key);
+            pair.map_or("", |(_, value)| value.as_str())
         };
-        let right = answer.status == 303
-            && to.starts_with(&application.redirect_uri)
+        let is_expected = response.status == 303
+            && location.starts_with(&application.redirect_uri)
             && value("error") == error
-            && value("iss") == world.realm.issuer
+            && value("iss") == fixture.realm.issuer
             && value("state") == "s t&ate"
             && value("code").is_empty();
-        world.row(name, right, &format!("{} {to} {}", answer.status, answer.body));
+        fixture.check(name, is_expected, &format!("{} {location} {}", response.status, response.body));
     }
     // A scope that the client may not request is reported only once a user is signed in.
-    let person = world.person("arthur").await?;
-    let page = browser_signed_in(world, &application, &person)
+    let user = fixture.create_user("arthur").await?;
+    let page = signed_in_browser(fixture, &application, &user)
         .await?
-        .open(&application.authorize("openid storage.write:/", &[]))
+        .open(&application.authorization_url("openid storage.write:/", &[]))
         .await?;
-    world.row("unknown scope", page.parameter("error") == "invalid_scope", &format!("{page:?}"));
-    let huge = application.authorize("openid", &[("claims", &"x".repeat(40 * 1_024))]);
-    let answer = https.get(&huge).await?;
-    world.row("40 KiB of query", matches!(answer.status, 414 | 431), &format!("{} {}", answer.status, answer.body));
+    fixture.check("unknown scope", page.parameter("error") == "invalid_scope", &format!("{page:?}"));
+    let huge = application.authorization_url("openid", &[("claims", &"x".repeat(40 * 1_024))]);
+    let response = https.get(&huge).await?;
+    fixture.check("40 KiB of query", matches!(response.status, 414 | 431), &format!("{} {}", response.status, response.body));
     Ok(())
 }
 
 /// More characters than a code challenge may have.
-const CHARACTERS: &str = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\
+const OVERLONG_CHALLENGE: &str = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\
                           aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";

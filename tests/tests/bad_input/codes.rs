@@ -1,17 +1,17 @@
 use anyhow::Result;
-use woad_tests::{Browser, Tokens, VERIFIER};
+use woad_tests::{Browser, TokenSet, VERIFIER};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 const SCOPE: &str = "openid profile offline_access";
 
-pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_invalid_grant(
-    world: &mut World,
+pub(crate) async fn altered_codes_and_refresh_tokens_are_invalid_grants(
+    fixture: &mut Fixture,
 ) -> Result<()> {
-    let person = world.person("cora").await?;
-    let (application, other) = (world.application("codes").await?, world.application("codes-of-another").await?);
-    let https = world.target().https.clone();
-    let mut browser: Browser = world.browser();
+    let user = fixture.create_user("cora").await?;
+    let (application, other) = (fixture.register_application("codes").await?, fixture.register_application("codes-of-another").await?);
+    let https = fixture.target().https.clone();
+    let mut browser: Browser = fixture.browser();
     let redirect = application.redirect_uri.clone();
     let long = "x".repeat(64);
 
@@ -24,22 +24,22 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
         ("a short verifier", vec![("redirect_uri", &redirect), ("code_verifier", &VERIFIER[..42])]),
         ("the challenge", vec![("redirect_uri", &redirect), ("code_verifier", woad_tests::CHALLENGE)]),
     ];
-    for (name, further) in rows {
-        let code = application.code(&mut browser, &person, SCOPE).await?;
-        let form = [vec![("grant_type", "authorization_code"), ("code", &code)], further].concat();
-        let answer = application.token(&https, &form).await?;
-        world.answered(name, &answer, 400, "invalid_grant");
+    for (name, fields) in rows {
+        let code = application.obtain_code(&mut browser, &user, SCOPE).await?;
+        let form = [vec![("grant_type", "authorization_code"), ("code", &code)], fields].concat();
+        let response = application.request_token(&https, &form).await?;
+        fixture.check_response(name, &response, 400, "invalid_grant");
     }
 
     // A code verifier for an authorization request that had no challenge.
     let page =
-        browser.open(&application.authorize(SCOPE, &[("code_challenge", ""), ("code_challenge_method", "")])).await?;
-    let page = browser.approve(page).await?;
+        browser.open(&application.authorization_url(SCOPE, &[("code_challenge", ""), ("code_challenge_method", "")])).await?;
+    let page = browser.approve_consent(page).await?;
     let code = page.parameter("code");
-    world.row("a code without PKCE", !code.is_empty(), &format!("{page:?}"));
-    world.answered("a verifier for nothing", &application.redeem(&https, &code).await?, 400, "invalid_grant");
+    fixture.check("a code without PKCE", !code.is_empty(), &format!("{page:?}"));
+    fixture.check_response("a verifier for nothing", &application.redeem_code(&https, &code).await?, 400, "invalid_grant");
 
-    let code = application.code(&mut browser, &person, SCOPE).await?;
+    let code = application.obtain_code(&mut browser, &user, SCOPE).await?;
     for (name, code) in [
         ("cut", &code[..code.len() - 1]),
         ("longer", &format!("{code}A")),
@@ -47,12 +47,12 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
         ("of SQL", "' OR 1=1 --"),
         ("of nothing known", &"A".repeat(code.len())),
     ] {
-        world.answered(name, &application.redeem(&https, code).await?, 400, "invalid_grant");
+        fixture.check_response(name, &application.redeem_code(&https, code).await?, 400, "invalid_grant");
     }
-    let answer = application.redeem(&https, &"A".repeat(1 << 20)).await?;
-    world.row("of 1 MiB", matches!(answer.status, 400 | 413), &answer.status.to_string());
-    world.answered("of another client", &other.redeem(&https, &code).await?, 400, "invalid_grant");
-    let tokens = Tokens::of(application.redeem(&https, &code).await?)?;
+    let response = application.redeem_code(&https, &"A".repeat(1 << 20)).await?;
+    fixture.check("of 1 MiB", matches!(response.status, 400 | 413), &response.status.to_string());
+    fixture.check_response("of another client", &other.redeem_code(&https, &code).await?, 400, "invalid_grant");
+    let tokens = TokenSet::from_response(application.redeem_code(&https, &code).await?)?;
 
     let refresh = tokens.refresh.as_str();
     for (name, token) in [
@@ -62,16 +62,16 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
         ("refresh: an ID token", &tokens.id),
         ("refresh: an unsigned token", "eyJhbGciOiJub25lIn0.eyJqdGkiOiJ4In0."),
     ] {
-        world.answered(name, &application.refresh(&https, token).await?, 400, "invalid_grant");
+        fixture.check_response(name, &application.refresh(&https, token).await?, 400, "invalid_grant");
     }
-    world.answered("refresh: of another client", &other.refresh(&https, refresh).await?, 400, "invalid_grant");
+    fixture.check_response("refresh: of another client", &other.refresh(&https, refresh).await?, 400, "invalid_grant");
     for (scope, error) in [("openid email", "invalid_scope"), ("openid \u{1}", "invalid_request")] {
         let form = [("grant_type", "refresh_token"), ("refresh_token", refresh), ("scope", scope)];
-        world.answered(scope, &application.token(&https, &form).await?, 400, error);
+        fixture.check_response(scope, &application.request_token(&https, &form).await?, 400, error);
     }
     // None of these attempts has invalidated the refresh token.
     let form = [("grant_type", "refresh_token"), ("refresh_token", refresh), ("scope", "openid")];
-    let narrowed = application.token(&https, &form).await?.expect(200)?.json()?;
-    world.row("narrowed", narrowed["scope"] == "openid", &narrowed.to_string());
+    let narrowed = application.request_token(&https, &form).await?.expect_status(200)?.json()?;
+    fixture.check("narrowed", narrowed["scope"] == "openid", &narrowed.to_string());
     Ok(())
 }

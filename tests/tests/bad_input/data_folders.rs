@@ -2,10 +2,10 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{Cluster, Node, Setup};
+use woad_tests::{Cluster, Node, ClusterSetup};
 
 /// Replaces a file or directory with a copy of another.
-fn replace(from: &Path, to: &Path) -> Result<()> {
+fn replace_path(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         if to.exists() {
             fs::remove_dir_all(to)?;
@@ -13,7 +13,7 @@ fn replace(from: &Path, to: &Path) -> Result<()> {
         fs::create_dir_all(to)?;
         for entry in fs::read_dir(from)? {
             let entry = entry?;
-            replace(&entry.path(), &to.join(entry.file_name()))?;
+            replace_path(&entry.path(), &to.join(entry.file_name()))?;
         }
     } else {
         fs::copy(from, to)?;
@@ -22,46 +22,46 @@ fn replace(from: &Path, to: &Path) -> Result<()> {
 }
 
 /// Starts a node and checks that it exits with an error and logs the expected message.
-async fn refuses(node: &mut Node, what: &str, words: &str) -> Result<()> {
+async fn assert_start_fails(node: &mut Node, case: &str, expected_message: &str) -> Result<()> {
     node.start(None)?;
-    let status = node.exited().await.with_context(|| format!("it runs with {what}"))?;
-    ensure!(!status.success(), "{what}: {status}");
+    let status = node.wait_for_exit().await.with_context(|| format!("it runs with {case}"))?;
+    ensure!(!status.success(), "{case}: {status}");
     let log = node.log();
-    let said = log.rsplit("---- start").next().unwrap_or_default();
-    ensure!(said.contains(words), "{what}: it does not say {words:?}: {said}");
+    let last_run_log = log.rsplit("---- start").next().unwrap_or_default();
+    ensure!(last_run_log.contains(expected_message), "{case}: it does not say {expected_message:?}: {last_run_log}");
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_second_process_on_a_data_folder_ends_and_says_why() -> Result<()> {
-    let mut cluster = Cluster::start(Setup { nodes: 1, spare: 1, ..Setup::default() }).await?;
-    let first = cluster.node(0)?.data();
+async fn second_process_on_a_data_directory_exits_with_an_explanation() -> Result<()> {
+    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, spare: 1, ..ClusterSetup::default() }).await?;
+    let first = cluster.node(0)?.data_dir();
     // The spare node has its own ports and socket, but the first node's data directory.
-    let config = fs::read_to_string(cluster.node(1)?.config())?;
-    let own = cluster.node(1)?.data();
+    let config = fs::read_to_string(cluster.node(1)?.config_path())?;
+    let own = cluster.node(1)?.data_dir();
     let shared = config.replace(&own.display().to_string(), &first.display().to_string());
     let shared = format!("{shared}[operations]\nsocket = '{}'\n", own.with_extension("sock").display());
-    fs::write(cluster.node(1)?.config(), shared)?;
-    refuses(cluster.node_mut(1)?, "a folder in use", "another process uses the data folder").await?;
+    fs::write(cluster.node(1)?.config_path(), shared)?;
+    assert_start_fails(cluster.node_mut(1)?, "a folder in use", "another process uses the data folder").await?;
     // An identical configuration must fail too.
-    fs::copy(cluster.node(0)?.config(), cluster.node(1)?.config())?;
+    fs::copy(cluster.node(0)?.config_path(), cluster.node(1)?.config_path())?;
     cluster.node_mut(1)?.start(None)?;
-    ensure!(!cluster.node_mut(1)?.exited().await?.success(), "two processes with one configuration");
-    cluster.node(0)?.admin.get("/readyz").await?.expect(200)?;
+    ensure!(!cluster.node_mut(1)?.wait_for_exit().await?.success(), "two processes with one configuration");
+    cluster.node(0)?.admin.get("/readyz").await?.expect_status(200)?;
     cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_data_folder_of_another_node_or_cluster_does_not_start() -> Result<()> {
-    let mut cluster = Cluster::three().await?;
-    let mut stranger = Cluster::one_beside().await?;
+async fn node_does_not_start_with_data_of_another_node_or_cluster() -> Result<()> {
+    let mut cluster = Cluster::start_three_nodes().await?;
+    let mut other_cluster = Cluster::start_secondary().await?;
     cluster.node_mut(1)?.terminate().await?;
     cluster.node_mut(2)?.terminate().await?;
-    stranger.node_mut(0)?.terminate().await?;
-    let (own, neighbour, foreign) = (cluster.node(2)?.data(), cluster.node(1)?.data(), stranger.node(0)?.data());
+    other_cluster.node_mut(0)?.terminate().await?;
+    let (own, neighbour, foreign) = (cluster.node(2)?.data_dir(), cluster.node(1)?.data_dir(), other_cluster.node(0)?.data_dir());
     let kept = own.with_extension("kept");
-    replace(&own, &kept)?;
-    for (what, source, part) in [
+    replace_path(&own, &kept)?;
+    for (case, source, part) in [
         ("a neighbour's certificate", &neighbour, "peer"),
         ("another cluster's certificate", &foreign, "peer"),
         ("a neighbour's name", &neighbour, "member"),
@@ -69,20 +69,20 @@ async fn a_data_folder_of_another_node_or_cluster_does_not_start() -> Result<()>
         ("a neighbour's database", &neighbour, "db"),
         ("another cluster's database", &foreign, "db"),
     ] {
-        replace(&source.join(part), &own.join(part))?;
-        refuses(cluster.node_mut(2)?, what, "mixes nodes").await?;
-        replace(&kept.join(part), &own.join(part))?;
+        replace_path(&source.join(part), &own.join(part))?;
+        assert_start_fails(cluster.node_mut(2)?, case, "mixes nodes").await?;
+        replace_path(&kept.join(part), &own.join(part))?;
     }
     fs::remove_file(own.join("member"))?;
     fs::write(own.join("member"), "nonsense")?;
-    refuses(cluster.node_mut(2)?, "a name that is none", "malformed").await?;
-    replace(&kept.join("member"), &own.join("member"))?;
+    assert_start_fails(cluster.node_mut(2)?, "a name that is none", "malformed").await?;
+    replace_path(&kept.join("member"), &own.join("member"))?;
 
-    for place in [1, 2] {
-        cluster.node_mut(place)?.start(None)?;
-        cluster.node_mut(place)?.ready().await?;
+    for index in [1, 2] {
+        cluster.node_mut(index)?.start(None)?;
+        cluster.node_mut(index)?.wait_until_ready().await?;
     }
-    stranger.node_mut(0)?.start(None)?;
-    stranger.finish().await?;
+    other_cluster.node_mut(0)?.start(None)?;
+    other_cluster.finish().await?;
     cluster.finish().await
 }

@@ -1,12 +1,12 @@
 use anyhow::Result;
 use http::Method;
 use http::header::CONTENT_TYPE;
-use woad_tests::Answer;
+use woad_tests::HttpResponse;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-impl World {
-    pub(crate) async fn post_raw(&self, path: &str, body: Vec<u8>) -> Result<Answer> {
+impl Fixture {
+    pub(crate) async fn post_raw(&self, path: &str, body: Vec<u8>) -> Result<HttpResponse> {
         let https = &self.target().https;
         let request = https.request(Method::POST, path).basic_auth(&self.client.id, Some(&self.client.secret));
         https.send(request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body)).await
@@ -15,8 +15,8 @@ impl World {
 
 const GRANT: &str = "grant_type=client_credentials";
 
-pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_requests(world: &mut World) -> Result<()> {
-    let many = (0..70).map(|number| format!("&p{number}=x")).collect::<Vec<_>>().concat();
+pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_requests(fixture: &mut Fixture) -> Result<()> {
+    let many_parameters = (0..70).map(|number| format!("&p{number}=x")).collect::<Vec<_>>().concat();
     let table: Vec<(&str, &str, Vec<u8>, u16, &str)> = vec![
         ("no grant", "/token", Vec::new(), 400, "invalid_request"),
         ("empty grant", "/token", b"grant_type=".to_vec(), 400, "invalid_request"),
@@ -32,7 +32,7 @@ pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_req
         ("scope twice", "/token", format!("{GRANT}&scope=wlcg&scope=wlcg").into(), 400, "invalid_request"),
         ("client twice", "/token", format!("{GRANT}&client_id=caller&client_id=caller").into(), 400, "invalid_request"),
         ("unknown twice", "/token", format!("{GRANT}&x=1&x=2").into(), 400, "invalid_request"),
-        ("too many", "/token", format!("{GRANT}{many}").into(), 400, "invalid_request"),
+        ("too many", "/token", format!("{GRANT}{many_parameters}").into(), 400, "invalid_request"),
         ("long name", "/token", format!("{GRANT}&{}=x", "n".repeat(129)).into(), 400, "invalid_request"),
         ("half an encoding", "/token", format!("{GRANT}&x=%4").into(), 400, "invalid_request"),
         ("no encoding", "/token", format!("{GRANT}&x=%zz").into(), 400, "invalid_request"),
@@ -70,20 +70,20 @@ pub(crate) async fn malformed_duplicate_and_oversized_parameters_are_invalid_req
         ("secret in the query", "/token?client_secret=x", GRANT.into(), 400, "invalid_request"),
     ];
     for (name, path, body, status, error) in table {
-        let answer = world.post_raw(path, body).await?;
-        world.answered(name, &answer, status, error);
+        let response = fixture.post_raw(path, body).await?;
+        fixture.check_response(name, &response, status, error);
     }
     for (name, path, body) in [
         ("revoke what is unknown", "/revoke", "token=unknown"),
         ("revoke with a hint nobody knows", "/revoke", "token=unknown&token_type_hint=nonsense"),
     ] {
-        let answer = world.post_raw(path, body.into()).await?;
-        world.row(name, answer.status == 200 && answer.body.is_empty(), &format!("{} {}", answer.status, answer.body));
+        let response = fixture.post_raw(path, body.into()).await?;
+        fixture.check(name, response.status == 200 && response.body.is_empty(), &format!("{} {}", response.status, response.body));
     }
-    let token = world.target().https.token(&world.client).await?;
+    let token = fixture.target().https.obtain_token(&fixture.client).await?;
     for hint in ["nonsense", "refresh_token"] {
-        let answer = world.post_raw("/introspect", format!("token={token}&token_type_hint={hint}").into()).await?;
-        world.row(hint, answer.active() == Some(true), &answer.body);
+        let response = fixture.post_raw("/introspect", format!("token={token}&token_type_hint={hint}").into()).await?;
+        fixture.check(hint, response.active() == Some(true), &response.body);
     }
     Ok(())
 }

@@ -7,13 +7,13 @@ mod administration;
 mod authentication;
 mod authorization;
 mod codes;
-mod data_folders;
+mod data_dirs;
 mod forged_tokens;
 mod forms;
 mod framing;
 mod http2;
 mod joining;
-mod media;
+mod content_types;
 mod methods;
 mod paths;
 mod peer_port;
@@ -21,11 +21,11 @@ mod provisioning;
 mod scopes;
 mod sessions;
 mod userinfo;
-mod world;
+mod fixture;
 
 use anyhow::{Context as _, Result};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// Runs these tables in sequence. With `WOAD_TABLE=forms`, runs only those whose names contain `forms`.
 macro_rules! tables {
@@ -45,34 +45,34 @@ macro_rules! tables {
 
 /// All tables share one cluster, so no table may leave state behind that affects another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_table_has_its_right_answers_and_leaves_the_cluster_as_it_was() -> Result<()> {
-    let mut world = World::new().await?;
+async fn every_table_gets_the_expected_responses_and_leaves_the_cluster_healthy() -> Result<()> {
+    let mut world = Fixture::new().await?;
     tables! { world:
-        administration::bad_documents_and_values_are_400_and_change_nothing,
-        administration::bad_paths_and_queries_of_the_administration_are_refused,
-        authentication::clients_that_do_not_prove_who_they_are_get_nothing,
+        administration::malformed_bodies_and_invalid_values_return_400_and_change_nothing,
+        administration::invalid_admin_api_paths_and_queries_are_rejected,
+        authentication::unauthenticated_clients_are_rejected,
         authentication::unknown_disabled_and_foreign_clients_look_like_a_wrong_secret,
-        authorization::nobody_is_sent_to_an_address_that_is_not_registered,
-        authorization::bad_requests_go_back_with_the_right_error_and_without_a_code,
-        codes::a_code_or_refresh_token_that_is_not_exactly_right_is_an_invalid_grant,
+        authorization::unregistered_redirect_uris_are_never_redirected_to,
+        authorization::invalid_requests_redirect_back_with_an_error_and_no_code,
+        codes::altered_codes_and_refresh_tokens_are_invalid_grants,
         forged_tokens::forged_truncated_and_foreign_tokens_are_inactive,
-        forged_tokens::a_client_revokes_its_own_tokens_only_and_introspects_only_if_it_may,
+        forged_tokens::client_revokes_only_its_own_tokens_and_introspects_only_with_permission,
         forms::malformed_duplicate_and_oversized_parameters_are_invalid_requests,
-        framing::requests_that_can_be_read_in_two_ways_or_are_too_large_are_refused_and_the_connection_closed,
-        http2::floods_of_frames_end_their_connection_and_nothing_else,
-        media::bodies_of_another_type_or_compressed_are_refused_unread,
-        media::java_programs_get_a_token,
-        media::who_still_sends_reads_why_it_is_refused,
-        methods::wrong_methods_are_405_and_name_the_right_ones,
-        paths::other_spellings_of_a_path_or_host_lead_nowhere,
-        peer_port::only_members_are_heard_and_only_in_their_own_name,
+        framing::ambiguous_and_oversized_requests_are_rejected_and_the_connection_closed,
+        http2::frame_floods_close_only_their_own_connection,
+        content_types::compressed_bodies_and_wrong_content_types_are_rejected_unread,
+        content_types::java_clients_get_a_token,
+        content_types::client_that_is_still_sending_receives_the_error_response,
+        methods::wrong_methods_return_405_with_the_allowed_methods,
+        paths::non_canonical_paths_and_hosts_are_rejected,
+        peer_port::peer_calls_are_accepted_only_from_members_under_their_own_identity,
         provisioning::filters_are_bounded_and_never_exhaust_the_stack,
-        provisioning::bodies_that_are_no_people_are_refused_by_name,
-        provisioning::bytes_that_are_no_json_and_tokens_that_may_not_are_refused,
-        scopes::no_spelling_of_a_scope_is_wider_than_what_the_client_has,
-        sessions::a_session_that_somebody_planted_is_not_the_one_that_signs_in,
-        sessions::forms_of_others_and_huge_forms_are_refused,
-        userinfo::userinfo_takes_one_access_token_of_a_person_in_its_place,
+        provisioning::invalid_user_bodies_are_rejected_with_a_scim_error_type,
+        provisioning::malformed_json_and_unauthorized_tokens_are_rejected,
+        scopes::no_spelling_of_a_scope_exceeds_the_allowed_scopes,
+        sessions::sign_in_replaces_a_planted_session_id,
+        sessions::forged_and_oversized_login_forms_are_rejected,
+        userinfo::userinfo_requires_exactly_one_user_access_token_in_the_header_or_form,
     }
     world.finish().await
 }

@@ -1,9 +1,9 @@
 use anyhow::Result;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-pub(crate) async fn other_spellings_of_a_path_or_host_lead_nowhere(world: &mut World) -> Result<()> {
-    let host = world.host();
+pub(crate) async fn non_canonical_paths_and_hosts_are_rejected(fixture: &mut Fixture) -> Result<()> {
+    let host = fixture.host();
     let spellings = [
         "//userinfo",
         "///jwk",
@@ -25,8 +25,8 @@ pub(crate) async fn other_spellings_of_a_path_or_host_lead_nowhere(world: &mut W
         "jwk",
     ];
     for path in spellings {
-        let (answer, _) = world.raw(format!("GET {path} HTTP/1.1\r\nhost: {host}\r\n\r\n").as_bytes()).await?;
-        world.row(path, [400, 404].contains(&answer.status), &format!("{} {}", answer.status, answer.body));
+        let (response, _) = fixture.send_raw(format!("GET {path} HTTP/1.1\r\nhost: {host}\r\n\r\n").as_bytes()).await?;
+        fixture.check(path, [400, 404].contains(&response.status), &format!("{} {}", response.status, response.body));
     }
     for (name, headers) in [
         ("an unknown host", "host: evil.test"),
@@ -36,15 +36,15 @@ pub(crate) async fn other_spellings_of_a_path_or_host_lead_nowhere(world: &mut W
         ("the node's address", "host: 127.0.0.1"),
         ("an empty host", "host:"),
     ] {
-        let (answer, _) = world.raw(format!("GET /jwk HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).await?;
-        world.row(name, [400, 421].contains(&answer.status), &format!("{} {}", answer.status, answer.body));
+        let (response, _) = fixture.send_raw(format!("GET /jwk HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).await?;
+        fixture.check(name, [400, 421].contains(&response.status), &format!("{} {}", response.status, response.body));
     }
     // Unusual but valid requests are served.
     let cookies = format!("cookie: {}", "c".repeat(8 * 1024));
     for headers in [cookies.as_str(), "accept: a/b;q=0.0000001", "range: bytes=0-1", "x-forwarded-proto: http"] {
-        let (answer, _) =
-            world.raw(format!("GET /jwk HTTP/1.1\r\nhost: {host}\r\n{headers}\r\n\r\n").as_bytes()).await?;
-        world.row(&headers.chars().take(20).collect::<String>(), answer.status == 200, &answer.status.to_string());
+        let (response, _) =
+            fixture.send_raw(format!("GET /jwk HTTP/1.1\r\nhost: {host}\r\n{headers}\r\n\r\n").as_bytes()).await?;
+        fixture.check(&headers.chars().take(20).collect::<String>(), response.status == 200, &response.status.to_string());
     }
     Ok(())
 }

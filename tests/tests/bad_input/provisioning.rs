@@ -1,32 +1,32 @@
 use anyhow::Result;
 use http::Method;
 use serde_json::{Value, json};
-use woad_tests::{Answer, Scim};
+use woad_tests::{HttpResponse, ScimClient};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-const SEARCH: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
-const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
+const SEARCH_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
+const PATCH_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
-impl World {
+impl Fixture {
     /// Records a failure unless the response is a SCIM error with this status and, if one is given, this `scimType`.
-    fn refused(&mut self, name: &str, answer: &Answer, status: u16, kind: &str) {
-        let body: Value = serde_json::from_str(&answer.body).unwrap_or_default();
-        let right = answer.status == status
+    fn check_scim_error(&mut self, name: &str, response: &HttpResponse, status: u16, scim_type: &str) {
+        let body: Value = serde_json::from_str(&response.body).unwrap_or_default();
+        let is_expected = response.status == status
             && body["status"] == status.to_string().as_str()
-            && (kind.is_empty() || body["scimType"] == kind);
-        let got: String = answer.body.chars().take(200).collect();
-        self.row(name, right, &format!("{status} {kind} expected: {} {got}", answer.status));
+            && (scim_type.is_empty() || body["scimType"] == scim_type);
+        let excerpt: String = response.body.chars().take(200).collect();
+        self.check(name, is_expected, &format!("{status} {scim_type} expected: {} {excerpt}", response.status));
     }
 }
 
-async fn searched(scim: &Scim, filter: &str) -> Result<Answer> {
-    let body = json!({"schemas": [SEARCH], "filter": filter});
+async fn search_users(scim: &ScimClient, filter: &str) -> Result<HttpResponse> {
+    let body = json!({"schemas": [SEARCH_SCHEMA], "filter": filter});
     scim.send(Method::POST, "/Users/.search", Some(&body)).await
 }
 
-pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(world: &mut World) -> Result<()> {
-    let scim = world.scim().await?;
+pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(fixture: &mut Fixture) -> Result<()> {
+    let scim = fixture.scim_client().await?;
     let terms = |count: usize| vec!["title pr"; count].join(" or ");
     let deep = |depth: usize| format!("{}title pr{}", "(".repeat(depth), ")".repeat(depth));
     let not = |depth: usize| format!("{}title pr{}", "not (".repeat(depth), ")".repeat(depth));
@@ -45,12 +45,12 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(world: &mut 
         ("depth 33 of not", not(33), "invalidFilter"),
         ("65 terms", terms(65), "invalidFilter"),
     ];
-    for (name, filter, kind) in rows {
-        let answer = searched(&scim, &filter).await?;
+    for (name, filter, scim_type) in rows {
+        let response = search_users(&scim, &filter).await?;
         if name == "empty" {
-            world.row(name, matches!(answer.status, 200 | 400), &answer.body);
+            fixture.check(name, matches!(response.status, 200 | 400), &response.body);
         } else {
-            world.refused(name, &answer, 400, kind);
+            fixture.check_scim_error(name, &response, 400, scim_type);
         }
     }
     for (name, filter) in [
@@ -59,15 +59,15 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(world: &mut 
         ("100 000 not", not(100_000)),
         ("8 KiB and one", format!("title eq \"{}\"", "a".repeat(8_192))),
     ] {
-        let answer = searched(&scim, &filter).await?;
-        world.row(name, matches!(answer.status, 400 | 413), &format!("{} {}", answer.status, answer.body));
+        let response = search_users(&scim, &filter).await?;
+        fixture.check(name, matches!(response.status, 400 | 413), &format!("{} {}", response.status, response.body));
     }
-    let secret = searched(&scim, "password sw \"a\"").await?;
-    world.row("password", matches!(secret.status, 400 | 403), &secret.body);
+    let secret = search_users(&scim, "password sw \"a\"").await?;
+    fixture.check("password", matches!(secret.status, 400 | 403), &secret.body);
     for (name, filter) in
         [("depth 32", deep(31)), ("64 terms", terms(64)), ("by name", "userName eq \"nobody\"".into())]
     {
-        world.answered(name, &searched(&scim, &filter).await?, 200, "");
+        fixture.check_response(name, &search_users(&scim, &filter).await?, 200, "");
     }
     for (query, status) in [
         ("startIndex=0", 200),
@@ -82,21 +82,21 @@ pub(crate) async fn filters_are_bounded_and_never_exhaust_the_stack(world: &mut 
         ("sortOrder=upwards", 400),
         ("cursor=nonsense", 400),
     ] {
-        let answer = scim.send(Method::GET, &format!("/Users?{query}"), None).await?;
-        world.answered(query, &answer, status, "");
+        let response = scim.send(Method::GET, &format!("/Users?{query}"), None).await?;
+        fixture.check_response(query, &response, status, "");
     }
     Ok(())
 }
 
-pub(crate) async fn bodies_that_are_no_people_are_refused_by_name(world: &mut World) -> Result<()> {
-    let scim = world.scim().await?;
-    let taken = scim.person("alice").await?;
+pub(crate) async fn invalid_user_bodies_are_rejected_with_a_scim_error_type(fixture: &mut Fixture) -> Result<()> {
+    let scim = fixture.scim_client().await?;
+    let existing = scim.create_user("alice").await?;
     let with = |path: &str, value: Value| {
-        let mut body = Scim::person_body("newcomer");
+        let mut body = ScimClient::user_body("newcomer");
         body[path] = value;
         body
     };
-    let mail = |text: &str| with("emails", json!([{"value": text}]));
+    let with_email = |text: &str| with("emails", json!([{"value": text}]));
     let rows: Vec<(&str, Value, u16, &str)> = vec![
         ("no name", with("userName", Value::Null), 400, "invalidValue"),
         ("an empty name", with("userName", json!("")), 400, "invalidValue"),
@@ -108,9 +108,9 @@ pub(crate) async fn bodies_that_are_no_people_are_refused_by_name(world: &mut Wo
         ("a number as name", with("userName", json!(7)), 400, "invalidValue"),
         ("upper case", with("userName", json!("ALICE")), 409, "uniqueness"),
         ("full width", with("userName", json!("ａｌｉｃｅ")), 409, "uniqueness"),
-        ("two at signs", mail("a@b@c"), 400, "invalidValue"),
-        ("an injected header", mail("a@b.org\r\nBcc: x@y.org"), 400, "invalidValue"),
-        ("an address that is taken", mail("Alice@Example.org"), 409, "uniqueness"),
+        ("two at signs", with_email("a@b@c"), 400, "invalidValue"),
+        ("an injected header", with_email("a@b.org\r\nBcc: x@y.org"), 400, "invalidValue"),
+        ("an address that is taken", with_email("Alice@Example.org"), 409, "uniqueness"),
         ("a short password", with("password", json!("short")), 400, "invalidValue"),
         ("a common password", with("password", json!("password123")), 400, "invalidValue"),
         ("a password of 1 025 bytes", with("password", json!("p".repeat(1_025))), 400, "invalidValue"),
@@ -118,16 +118,16 @@ pub(crate) async fn bodies_that_are_no_people_are_refused_by_name(world: &mut Wo
         ("a foreign schema", with("schemas", json!(["urn:nobody"])), 400, "invalidSyntax"),
         ("active in words", with("active", json!("maybe")), 400, "invalidValue"),
     ];
-    for (name, body, status, kind) in rows {
-        let answer = scim.send(Method::POST, "/Users", Some(&body)).await?;
-        world.refused(name, &answer, status, kind);
+    for (name, body, status, scim_type) in rows {
+        let response = scim.send(Method::POST, "/Users", Some(&body)).await?;
+        fixture.check_scim_error(name, &response, status, scim_type);
     }
-    let mut cyrillic = Scim::person_body("аliсе");
+    let mut cyrillic = ScimClient::user_body("аliсе");
     cyrillic["emails"] = json!([]);
-    let answer = scim.send(Method::POST, "/Users", Some(&cyrillic)).await?;
-    world.row("a name that imitates another", matches!(answer.status, 400 | 409), &answer.body);
+    let response = scim.send(Method::POST, "/Users", Some(&cyrillic)).await?;
+    fixture.check("a name that imitates another", matches!(response.status, 400 | 409), &response.body);
 
-    let path = format!("/Users/{}", taken.id);
+    let path = format!("/Users/{}", existing.id);
     let operations: Vec<(&str, Value, &str)> = vec![
         ("an unknown operation", json!({"op": "move", "path": "title", "value": "x"}), "invalidSyntax"),
         ("half a path", json!({"op": "replace", "path": "emails[type eq", "value": "x"}), "invalidPath"),
@@ -141,56 +141,56 @@ pub(crate) async fn bodies_that_are_no_people_are_refused_by_name(world: &mut Wo
             "noTarget",
         ),
     ];
-    let before = scim.send(Method::GET, &path, None).await?.expect(200)?.body;
-    for (name, operation, kind) in operations {
-        let body = json!({"schemas": [PATCH], "Operations": [{"op": "replace", "path": "title", "value": "changed"}, operation]});
-        let answer = scim.send(Method::PATCH, &path, Some(&body)).await?;
-        world.refused(name, &answer, 400, kind);
+    let before = scim.send(Method::GET, &path, None).await?.expect_status(200)?.body;
+    for (name, operation, scim_type) in operations {
+        let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [{"op": "replace", "path": "title", "value": "changed"}, operation]});
+        let response = scim.send(Method::PATCH, &path, Some(&body)).await?;
+        fixture.check_scim_error(name, &response, 400, scim_type);
     }
-    let after = scim.send(Method::GET, &path, None).await?.expect(200)?.body;
-    world.row("all or nothing", before == after, &after);
+    let after = scim.send(Method::GET, &path, None).await?.expect_status(200)?.body;
+    fixture.check("all or nothing", before == after, &after);
 
     let many = vec![json!({"value": "a@b.org"}); 100_000];
-    let body = json!({"schemas": [PATCH], "Operations": [{"op": "add", "path": "emails", "value": many}]});
-    let answer = scim.send(Method::PATCH, &path, Some(&body)).await?;
-    world.row("100 000 values", matches!(answer.status, 400 | 413), &answer.status.to_string());
+    let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [{"op": "add", "path": "emails", "value": many}]});
+    let response = scim.send(Method::PATCH, &path, Some(&body)).await?;
+    fixture.check("100 000 values", matches!(response.status, 400 | 413), &response.status.to_string());
     Ok(())
 }
 
-pub(crate) async fn bytes_that_are_no_json_and_tokens_that_may_not_are_refused(world: &mut World) -> Result<()> {
-    let scim = world.scim().await?;
-    let https = world.target().https.clone();
+pub(crate) async fn malformed_json_and_unauthorized_tokens_are_rejected(fixture: &mut Fixture) -> Result<()> {
+    let scim = fixture.scim_client().await?;
+    let https = fixture.target().https.clone();
     let scim_json = "application/scim+json";
     let nested = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
-    let twice = Scim::person_body("twice").to_string().replacen('{', "{\"userName\":\"other\",", 1);
+    let twice = ScimClient::user_body("twice").to_string().replacen('{', "{\"userName\":\"other\",", 1);
     let bodies: Vec<(&str, &str, Vec<u8>, u16)> = vec![
         ("nothing", scim_json, Vec::new(), 400),
         ("half", scim_json, b"{\"schemas\":".to_vec(), 400),
         ("an array", scim_json, b"[]".to_vec(), 400),
         ("nested 100 000 deep", scim_json, nested.into(), 400),
         ("duplicate keys", scim_json, twice.into(), 400),
-        ("trailing data", scim_json, format!("{} {{}}", Scim::person_body("trailing")).into(), 400),
+        ("trailing data", scim_json, format!("{} {{}}", ScimClient::user_body("trailing")).into(), 400),
         ("no UTF-8", scim_json, b"{\"userName\":\"\xff\"}".to_vec(), 400),
         ("XML", "application/xml", b"<a/>".to_vec(), 415),
         ("a form", "application/x-www-form-urlencoded", b"a=b".to_vec(), 415),
         ("2 MiB", scim_json, vec![b' '; 2 << 20], 413),
     ];
-    for (name, media, body, status) in bodies {
+    for (name, content_type, body, status) in bodies {
         let request = https.request(Method::POST, "/scim/v2/Users").bearer_auth(scim.token());
-        let answer = https.send(request.header("content-type", media).body(body)).await?;
-        world.refused(name, &answer, status, "");
+        let response = https.send(request.header("content-type", content_type).body(body)).await?;
+        fixture.check_scim_error(name, &response, status, "");
     }
 
-    let person = scim.person("bruno").await?;
-    let application = world.application("provisioning").await?;
-    let tokens = application.sign_in(&mut world.browser(), &https, &person, "openid profile").await?;
-    let plain = https.token(&world.client).await?;
+    let person = scim.create_user("bruno").await?;
+    let application = fixture.register_application("provisioning").await?;
+    let tokens = application.sign_in(&mut fixture.browser(), &https, &person, "openid profile").await?;
+    let client_token = https.obtain_token(&fixture.client).await?;
     let user = format!("/scim/v2/Users/{}", person.id);
     for (name, token, status) in [
         ("nobody", "", 401),
         ("nonsense", "nonsense", 401),
         ("a person", &tokens.access, 403),
-        ("a client", &plain, 403),
+        ("a client", &client_token, 403),
     ] {
         for (method, path) in [
             (Method::GET, "/scim/v2/Users"),
@@ -203,8 +203,8 @@ pub(crate) async fn bytes_that_are_no_json_and_tokens_that_may_not_are_refused(w
             if !token.is_empty() {
                 request = request.bearer_auth(token);
             }
-            let answer = https.send(request.body("{}")).await?;
-            world.refused(&format!("{name}: {method} {path}"), &answer, status, "");
+            let response = https.send(request.body("{}")).await?;
+            fixture.check_scim_error(&format!("{name}: {method} {path}"), &response, status, "");
         }
     }
     Ok(())

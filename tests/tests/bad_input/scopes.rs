@@ -1,9 +1,9 @@
 use anyhow::Result;
 use serde_json::Value;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-pub(crate) async fn no_spelling_of_a_scope_is_wider_than_what_the_client_has(world: &mut World) -> Result<()> {
+pub(crate) async fn no_spelling_of_a_scope_exceeds_the_allowed_scopes(fixture: &mut Fixture) -> Result<()> {
     // The client may request `storage.modify:/data`, `storage.read:/` and `wlcg`.
     let many = vec!["storage.read:/a"; 10_000].join(" ");
     let (long, longest) = ("a".repeat(2_049), "a".repeat(60 * 1024));
@@ -37,18 +37,18 @@ pub(crate) async fn no_spelling_of_a_scope_is_wider_than_what_the_client_has(wor
         distinct.as_str(),
     ];
     for scope in table {
-        let answer = world.target().https.ask_token(&world.client, scope).await?;
+        let response = fixture.target().https.request_token(&fixture.client, scope).await?;
         let name: String = scope.chars().take(40).collect();
-        world.answered(&name, &answer, 400, "invalid_scope");
+        fixture.check_response(&name, &response, 400, "invalid_scope");
     }
-    let answer = world.target().https.ask_token(&world.client, "wlcg\tstorage.read:/").await?;
-    world.row("tab", answer.status == 400, &format!("{} {}", answer.status, answer.body));
-    let answer = world.target().https.ask_token(&world.client, &many).await?;
-    world.row("10 000 scopes", [400, 413].contains(&answer.status), &format!("{} {}", answer.status, answer.body));
+    let response = fixture.target().https.request_token(&fixture.client, "wlcg\tstorage.read:/").await?;
+    fixture.check("tab", response.status == 400, &format!("{} {}", response.status, response.body));
+    let response = fixture.target().https.request_token(&fixture.client, &many).await?;
+    fixture.check("10 000 scopes", [400, 413].contains(&response.status), &format!("{} {}", response.status, response.body));
     for scope in ["storage.modify:/data", "storage.modify:/data/x", "storage.read:/a/b", "wlcg storage.read:/x"] {
-        let answer = world.target().https.ask_token(&world.client, scope).await?;
-        let granted = answer.json()?.get("scope").and_then(Value::as_str) == Some(scope);
-        world.row(scope, answer.status == 200 && granted, &format!("{} scope", answer.status));
+        let response = fixture.target().https.request_token(&fixture.client, scope).await?;
+        let granted = response.json()?.get("scope").and_then(Value::as_str) == Some(scope);
+        fixture.check(scope, response.status == 200 && granted, &format!("{} scope", response.status));
     }
     Ok(())
 }

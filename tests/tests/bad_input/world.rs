@@ -2,29 +2,29 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::raw::{Raw, RawAnswer};
-use woad_tests::{Answer, Application, Browser, Client, Cluster, HOST, Kind, Node, PASSWORD, Person, Realm, Scim};
+use woad_tests::raw::{RawConnection, RawResponse};
+use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HOST, ClientType, Node, PASSWORD, TestUser, Realm, ScimClient};
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
     pub(crate) client: Client,
     /// A second realm, which shares no users or clients with the first.
-    pub(crate) other: Realm,
+    pub(crate) other_realm: Realm,
     provisioner: Client,
-    wrong: Vec<String>,
+    failures: Vec<String>,
 }
 
-impl World {
+impl Fixture {
     pub(crate) async fn new() -> Result<Self> {
-        let cluster = Cluster::three().await?;
-        let realm = cluster.realm(0, json!({})).await?;
-        let client = cluster.client(1, &realm, "caller").await?;
-        let other = cluster.other_realm(1).await?;
-        let provisioner = Scim::client(&cluster.nodes[0].admin, &realm).await?;
-        cluster.secret(&provisioner.secret);
-        cluster.secret(PASSWORD);
-        Ok(Self { cluster, realm, client, other, provisioner, wrong: Vec::new() })
+        let cluster = Cluster::start_three_nodes().await?;
+        let realm = cluster.create_realm(0, json!({})).await?;
+        let client = cluster.create_client(1, &realm, "caller").await?;
+        let other = cluster.create_other_realm(1).await?;
+        let provisioner = ScimClient::register_client(&cluster.nodes[0].admin, &realm).await?;
+        cluster.register_secret(&provisioner.secret);
+        cluster.register_secret(PASSWORD);
+        Ok(Self { cluster, realm, client, other_realm: other, provisioner, failures: Vec::new() })
     }
 
     /// Returns the node that receives the bad input.
@@ -38,25 +38,25 @@ impl World {
     }
 
     /// Opens a raw connection to the target's HTTPS listener.
-    pub(crate) async fn connect(&self) -> Result<Raw> {
-        Raw::connect(self.target().https_address, self.cluster.authority.pem(), b"http/1.1").await
+    pub(crate) async fn connect(&self) -> Result<RawConnection> {
+        RawConnection::connect(self.target().https_address, self.cluster.ca.pem(), b"http/1.1").await
     }
 
     /// Returns a SCIM client for the target node.
-    pub(crate) async fn scim(&self) -> Result<Scim> {
-        Scim::connect(&self.target().https, &self.provisioner).await
+    pub(crate) async fn scim_client(&self) -> Result<ScimClient> {
+        ScimClient::connect(&self.target().https, &self.provisioner).await
     }
 
     /// Creates a user who can sign in.
-    pub(crate) async fn person(&self, user_name: &str) -> Result<Person> {
-        Person::create(&self.cluster.nodes[0].admin, &self.realm, user_name).await
+    pub(crate) async fn create_user(&self, user_name: &str) -> Result<TestUser> {
+        TestUser::create(&self.cluster.nodes[0].admin, &self.realm, user_name).await
     }
 
     /// Registers a confidential application.
-    pub(crate) async fn application(&self, id: &str) -> Result<Application> {
+    pub(crate) async fn register_application(&self, id: &str) -> Result<TestApplication> {
         let application =
-            Application::register(&self.cluster.nodes[1].admin, &self.realm, id, Kind::Confidential).await?;
-        self.cluster.secret(&application.client.secret);
+            TestApplication::register(&self.cluster.nodes[1].admin, &self.realm, id, ClientType::Confidential).await?;
+        self.cluster.register_secret(&application.client.secret);
         Ok(application)
     }
 
@@ -66,33 +66,33 @@ impl World {
     }
 
     /// Sends raw bytes on a new connection, and returns the response and the connection.
-    pub(crate) async fn raw(&self, bytes: &[u8]) -> Result<(RawAnswer, Raw)> {
-        let mut raw = self.connect().await?;
-        raw.send(bytes).await?;
-        Ok((raw.answer().await?, raw))
+    pub(crate) async fn send_raw(&self, bytes: &[u8]) -> Result<(RawResponse, RawConnection)> {
+        let mut connection = self.connect().await?;
+        connection.send(bytes).await?;
+        Ok((connection.read_response().await?, connection))
     }
 
     /// Records a failure for the named row unless it passed.
-    pub(crate) fn row(&mut self, name: &str, right: bool, got: &str) {
-        if !right {
-            self.wrong.push(format!("{name}: {}", got.chars().take(200).collect::<String>()));
+    pub(crate) fn check(&mut self, name: &str, passed: bool, details: &str) {
+        if !passed {
+            self.failures.push(format!("{name}: {}", details.chars().take(200).collect::<String>()));
         }
     }
 
     /// Records a failure unless the response has this status and, if one is given, this OAuth error.
-    pub(crate) fn answered(&mut self, name: &str, answer: &Answer, status: u16, error: &str) {
-        let right = answer.status == status && (error.is_empty() || answer.error() == error);
-        self.row(name, right, &format!("{status} {error} expected: {} {}", answer.status, answer.body));
+    pub(crate) fn check_response(&mut self, name: &str, response: &HttpResponse, status: u16, error: &str) {
+        let passed = response.status == status && (error.is_empty() || response.error() == error);
+        self.check(name, passed, &format!("{status} {error} expected: {} {}", response.status, response.body));
     }
 
     /// Checks after a table that no row failed, and that every node issues tokens that all nodes accept.
-    pub(crate) async fn is_as_good_as_before(&mut self, table: &str) -> Result<()> {
-        ensure!(self.wrong.is_empty(), "{table}: wrong answers:\n{}", self.wrong.join("\n"));
+    pub(crate) async fn assert_table_passed(&mut self, table: &str) -> Result<()> {
+        ensure!(self.failures.is_empty(), "{table}: wrong answers:\n{}", self.failures.join("\n"));
         for node in &self.cluster.nodes {
-            let token = node.https.token(&self.client).await?;
+            let token = node.https.obtain_token(&self.client).await?;
             for other in &self.cluster.nodes {
-                let answer = other.https.introspect(&self.client, &token).await?;
-                ensure!(answer.active() == Some(true), "after the table: {}", answer.body);
+                let response = other.https.introspect(&self.client, &token).await?;
+                ensure!(response.active() == Some(true), "after the table: {}", response.body);
             }
         }
         Ok(())
@@ -100,7 +100,7 @@ impl World {
 
     /// Runs the same checks for a table with its own cluster, then calls [`Cluster::finish`].
     pub(crate) async fn finish(mut self) -> Result<()> {
-        self.is_as_good_as_before("at the end").await?;
+        self.assert_table_passed("at the end").await?;
         self.cluster.finish().await
     }
 }

@@ -6,16 +6,16 @@ use std::sync::{Arc, OnceLock};
 
 use anyhow::Result;
 use prometheus::core::Collector;
-use raft_store_core::cluster::{ClusterControl, Health};
-use raft_store_core::store::{Backend, BoxFuture, Done, Freshness, Request, StoreError, TxFn, ViewFn};
+use raft_store_core::cluster::{ClusterControl, NodeHealth};
+use raft_store_core::store::{Backend, BoxFuture, StoreResponse, Freshness, StoreRequest, StoreError, TxFn, ViewFn};
 use raft_store_core::{Store, TxDecision};
 use woad::config::{self, SecretText};
-use woad::runtime::{self, Controls};
-use woad::store::{Member, OpenError, Opener, Opening, Options, Presence};
+use woad::runtime::{self, NodeControls};
+use woad::store::{ClusterMember, StoreOpenError, StoreOpener, OpenFuture, StoreOptions, DataDirState};
 
 /// The node drops one in this many writes, but only after the first leader change, so that the demo gets as far as its
 /// stream of writes.
-const ONE_OF: u64 = 10;
+const DROP_INTERVAL: u64 = 10;
 
 /// Runs the node until a signal stops it.
 pub(crate) fn run(path: &Path) -> Result<()> {
@@ -23,44 +23,44 @@ pub(crate) fn run(path: &Path) -> Result<()> {
     let _rest = woad::log::init(&config.log)?;
     let runtime = tokio::runtime::Runtime::new()?;
     runtime.block_on(async {
-        let controls = Controls::default();
-        controls.on_signals()?;
-        runtime::run(config, Arc::new(ForgetfulOpener(woad::store::opener())), controls).await?;
+        let controls = NodeControls::default();
+        controls.install_signal_handlers()?;
+        runtime::run(config, Arc::new(LossyOpener(woad::store::default_opener())), controls).await?;
         Ok(())
     })
 }
 
-struct ForgetfulOpener(Box<dyn Opener>);
+struct LossyOpener(Box<dyn StoreOpener>);
 
-impl Opener for ForgetfulOpener {
-    fn presence(&self, options: &Options) -> Result<Presence, OpenError> {
-        self.0.presence(options)
+impl StoreOpener for LossyOpener {
+    fn data_dir_state(&self, options: &StoreOptions) -> Result<DataDirState, StoreOpenError> {
+        self.0.data_dir_state(options)
     }
 
-    fn init(&self, options: Options) -> Opening<(Arc<dyn Member>, woad::store::Bundle)> {
+    fn init(&self, options: StoreOptions) -> OpenFuture<(Arc<dyn ClusterMember>, woad::store::BundleText)> {
         let opening = self.0.init(options);
-        Box::pin(async move { opening.await.map(|(member, bundle)| (Forgetful::member(member), bundle)) })
+        Box::pin(async move { opening.await.map(|(member, bundle)| (LossyMember::wrap(member), bundle)) })
     }
 
-    fn join(&self, options: Options, token: SecretText) -> Opening<Arc<dyn Member>> {
+    fn join(&self, options: StoreOptions, token: SecretText) -> OpenFuture<Arc<dyn ClusterMember>> {
         let opening = self.0.join(options, token);
-        Box::pin(async move { opening.await.map(Forgetful::member) })
+        Box::pin(async move { opening.await.map(LossyMember::wrap) })
     }
 
-    fn start(&self, options: Options) -> Opening<Arc<dyn Member>> {
+    fn start(&self, options: StoreOptions) -> OpenFuture<Arc<dyn ClusterMember>> {
         let opening = self.0.start(options);
-        Box::pin(async move { opening.await.map(Forgetful::member) })
+        Box::pin(async move { opening.await.map(LossyMember::wrap) })
     }
 }
 
-struct Forgetful {
-    member: Arc<dyn Member>,
+struct LossyMember {
+    member: Arc<dyn ClusterMember>,
     store: Store,
 }
 
-impl Forgetful {
-    fn member(member: Arc<dyn Member>) -> Arc<dyn Member> {
-        let backend = ForgetfulBackend {
+impl LossyMember {
+    fn wrap(member: Arc<dyn ClusterMember>) -> Arc<dyn ClusterMember> {
+        let backend = LossyBackend {
             store: member.store(),
             member: Arc::clone(&member),
             first_leader: OnceLock::new(),
@@ -70,7 +70,7 @@ impl Forgetful {
     }
 }
 
-impl Member for Forgetful {
+impl ClusterMember for LossyMember {
     fn store(&self) -> Store {
         self.store.clone()
     }
@@ -79,7 +79,7 @@ impl Member for Forgetful {
         self.member.control()
     }
 
-    fn health(&self) -> Health {
+    fn health(&self) -> NodeHealth {
         self.member.health()
     }
 
@@ -92,36 +92,36 @@ impl Member for Forgetful {
     }
 }
 
-struct ForgetfulBackend {
+struct LossyBackend {
     store: Store,
-    member: Arc<dyn Member>,
+    member: Arc<dyn ClusterMember>,
     first_leader: OnceLock<u64>,
     writes: AtomicU64,
 }
 
-impl ForgetfulBackend {
-    fn forgets(&self) -> bool {
+impl LossyBackend {
+    fn should_drop_write(&self) -> bool {
         let Some(leader) = self.member.health().leader else { return false };
         let changed = *self.first_leader.get_or_init(|| leader) != leader;
-        changed && self.writes.fetch_add(1, Ordering::Relaxed).is_multiple_of(ONE_OF)
+        changed && self.writes.fetch_add(1, Ordering::Relaxed).is_multiple_of(DROP_INTERVAL)
     }
 }
 
-impl Backend for ForgetfulBackend {
-    fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        let forget = self.forgets();
+impl Backend for LossyBackend {
+    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        let drop_write = self.should_drop_write();
         Box::pin(self.store.transact(cx, move |tx| {
             let outcome = f(tx)?;
-            Ok(if forget { TxDecision::NoWrite(()) } else { outcome })
+            Ok(if drop_write { TxDecision::NoWrite(()) } else { outcome })
         }))
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
+        cx: &'a StoreRequest,
         fresh: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(self.store.view(cx, fresh, move |view| f(view)))
     }
 }

@@ -3,17 +3,17 @@ use std::path::Path;
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::Node;
 
-use crate::world::{World, woadctl};
+use crate::fixture::{Fixture, woadctl};
 
-async fn succeeds(node: &Node, arguments: &[&str]) -> Result<String> {
+async fn run_woadctl(node: &Node, arguments: &[&str]) -> Result<String> {
     let output = woadctl(node, arguments).await?;
-    let (said, complained) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    ensure!(output.status.success(), "woadctl {arguments:?}: {}\n{said}{complained}", output.status);
-    Ok(said.into_owned())
+    let (stdout, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    ensure!(output.status.success(), "woadctl {arguments:?}: {}\n{stdout}{stderr}", output.status);
+    Ok(stdout.into_owned())
 }
 
 /// Copies an exported audit chain with one line altered, and returns the index of that event.
-fn tampered(from: &Path, to: &Path) -> Result<u64> {
+fn tamper_with_chain(from: &Path, to: &Path) -> Result<u64> {
     let text = std::fs::read_to_string(from)?;
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let line = lines.get_mut(2).context("too few events")?;
@@ -24,49 +24,49 @@ fn tampered(from: &Path, to: &Path) -> Result<u64> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn replicas_are_equal_and_chains_unbroken_across_a_killed_leader() -> Result<()> {
-    let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let at = (leader + 1) % 3;
-    let said = succeeds(world.node(at), &["cluster", "verify"]).await?;
-    ensure!(said.contains("verdict  agreed") && said.matches("agrees").count() == 3, "{said}");
+async fn replicas_are_equal_and_audit_chains_intact_after_the_leader_is_killed() -> Result<()> {
+    let mut fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let follower = (leader + 1) % 3;
+    let stdout = run_woadctl(fixture.node(follower), &["cluster", "verify"]).await?;
+    ensure!(stdout.contains("verdict  agreed") && stdout.matches("agrees").count() == 3, "{stdout}");
 
     // A client with a wrong secret, whose rejected attempts are counted on one node.
-    let mut wrong = world.client.clone();
-    wrong.secret = "not its secret".to_owned();
-    ensure!(world.node(at).https.ask_token(&wrong, "").await?.status == 401, "a wrong secret was right");
-    world.cluster.nodes[leader].kill().await?;
-    world.cluster.leader(&[at, (leader + 2) % 3]).await?;
-    let missing = woadctl(world.node(at), &["cluster", "verify", "--within", "2"]).await?;
+    let mut wrong_client = fixture.client.clone();
+    wrong_client.secret = "not its secret".to_owned();
+    ensure!(fixture.node(follower).https.request_token(&wrong_client, "").await?.status == 401, "a wrong secret was right");
+    fixture.cluster.nodes[leader].kill().await?;
+    fixture.cluster.wait_for_leader(&[follower, (leader + 2) % 3]).await?;
+    let missing = woadctl(fixture.node(follower), &["cluster", "verify", "--within", "2"]).await?;
     ensure!(missing.status.code() == Some(1), "one was not compared: {}", missing.status);
-    world.cluster.nodes[leader].start(None)?;
-    world.cluster.nodes[leader].ready().await?;
+    fixture.cluster.nodes[leader].start(None)?;
+    fixture.cluster.nodes[leader].wait_until_ready().await?;
     // A graceful shutdown writes the pending counts.
-    world.cluster.nodes[at].terminate().await?;
-    world.cluster.nodes[at].start(None)?;
-    world.cluster.nodes[at].ready().await?;
+    fixture.cluster.nodes[follower].terminate().await?;
+    fixture.cluster.nodes[follower].start(None)?;
+    fixture.cluster.nodes[follower].wait_until_ready().await?;
 
-    let realm = world.realm.id.clone();
-    for of in [vec![], vec!["--realm", realm.as_str()]] {
-        for node in &world.cluster.nodes {
-            let said = succeeds(node, &[&["audit", "verify"], of.as_slice()].concat()).await?;
-            ensure!(said.starts_with("the chain holds"), "{said}");
+    let realm = fixture.realm.id.clone();
+    for realm_args in [vec![], vec!["--realm", realm.as_str()]] {
+        for node in &fixture.cluster.nodes {
+            let stdout = run_woadctl(node, &[&["audit", "verify"], realm_args.as_slice()].concat()).await?;
+            ensure!(stdout.starts_with("the chain holds"), "{stdout}");
         }
     }
     let events =
-        succeeds(world.node(at), &["audit", "list", "--realm", &realm, "--count", "100", "--output", "json"]).await?;
+        run_woadctl(fixture.node(follower), &["audit", "list", "--realm", &realm, "--count", "100", "--output", "json"]).await?;
     ensure!(events.contains("refused") && events.contains("\"kind\": \"client\""), "{events}");
 
-    let (export, altered) = (world.node(at).data().join("chain.jsonl"), world.node(at).data().join("altered.jsonl"));
+    let (export, altered) = (fixture.node(follower).data_dir().join("chain.jsonl"), fixture.node(follower).data_dir().join("altered.jsonl"));
     let path = |path: &Path| path.to_string_lossy().into_owned();
-    succeeds(world.node(at), &["audit", "export", "--realm", &realm, "--file", &path(&export)]).await?;
-    succeeds(world.node(at), &["audit", "verify", "--file", &path(&export)]).await?;
-    let index = tampered(&export, &altered)?;
-    let found = woadctl(world.node(at), &["audit", "verify", "--file", &path(&altered)]).await?;
-    let complained = String::from_utf8_lossy(&found.stderr).into_owned();
-    ensure!(found.status.code() == Some(1) && complained.contains(&format!("at index {index}:")), "{complained}");
+    run_woadctl(fixture.node(follower), &["audit", "export", "--realm", &realm, "--file", &path(&export)]).await?;
+    run_woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&export)]).await?;
+    let index = tamper_with_chain(&export, &altered)?;
+    let verification = woadctl(fixture.node(follower), &["audit", "verify", "--file", &path(&altered)]).await?;
+    let stderr = String::from_utf8_lossy(&verification.stderr).into_owned();
+    ensure!(verification.status.code() == Some(1) && stderr.contains(&format!("at index {index}:")), "{stderr}");
 
-    let said = succeeds(world.node(leader), &["cluster", "verify"]).await?;
-    ensure!(said.contains("verdict  agreed"), "{said}");
-    world.cluster.finish().await
+    let stdout = run_woadctl(fixture.node(leader), &["cluster", "verify"]).await?;
+    ensure!(stdout.contains("verdict  agreed"), "{stdout}");
+    fixture.cluster.finish().await
 }

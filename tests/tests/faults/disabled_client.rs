@@ -1,40 +1,40 @@
 use anyhow::{Result, ensure};
-use woad_tests::sized;
+use woad_tests::quick_or_full;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn after_disable_has_answered_no_replica_issues_or_calls_a_token_active() -> Result<()> {
-    let world = World::new().await?;
+async fn after_a_client_is_disabled_no_replica_issues_tokens_or_reports_them_active() -> Result<()> {
+    let fixture = Fixture::new().await?;
     // The clients are disabled in sequence, each through a different node.
-    for number in 0..sized(6, 12) {
-        let at = number % 3;
-        let client = world.cluster.client(at, &world.realm, &format!("doomed-{number}")).await?;
-        let token = world.node((at + 1) % 3).https.token(&client).await?;
-        let path = format!("{}/disable", world.realm.client_path(&client.id));
-        world.node(at).admin.order(&path).await?.expect(200)?;
+    for number in 0..quick_or_full(6, 12) {
+        let admin_node = number % 3;
+        let client = fixture.cluster.create_client(admin_node, &fixture.realm, &format!("doomed-{number}")).await?;
+        let token = fixture.node((admin_node + 1) % 3).https.obtain_token(&client).await?;
+        let path = format!("{}/disable", fixture.realm.client_path(&client.id));
+        fixture.node(admin_node).admin.post_empty(&path).await?.expect_status(200)?;
 
-        let [one, two, three] = [0, 1, 2].map(|place| world.node(place));
+        let [one, two, three] = [0, 1, 2].map(|index| fixture.node(index));
         let (one, two, three) = tokio::join!(
-            one.https.ask_token(&client, "storage.read:/"),
-            two.https.ask_token(&client, "storage.read:/"),
-            three.https.ask_token(&client, "storage.read:/"),
+            one.https.request_token(&client, "storage.read:/"),
+            two.https.request_token(&client, "storage.read:/"),
+            three.https.request_token(&client, "storage.read:/"),
         );
-        for (place, answer) in [one?, two?, three?].into_iter().enumerate() {
-            let (status, error) = (answer.status, answer.error());
-            ensure!(status == 400 && error == "invalid_grant", "node {}: {status} {}", place + 1, answer.body);
+        for (index, response) in [one?, two?, three?].into_iter().enumerate() {
+            let (status, error) = (response.status, response.error());
+            ensure!(status == 400 && error == "invalid_grant", "node {}: {status} {}", index + 1, response.body);
         }
-        for place in 0..3 {
-            let answer = world.node(place).https.introspect(&world.client, &token).await?;
-            ensure!(answer.active() == Some(false), "node {}: {}", place + 1, answer.body);
+        for index in 0..3 {
+            let response = fixture.node(index).https.introspect(&fixture.client, &token).await?;
+            ensure!(response.active() == Some(false), "node {}: {}", index + 1, response.body);
         }
-        let enable = format!("{}/enable", world.realm.client_path(&client.id));
-        world.node((at + 2) % 3).admin.order(&enable).await?.expect(200)?;
-        let again = world.node((at + 1) % 3).https.token(&client).await?;
-        let answer = world.node(at).https.introspect(&world.client, &again).await?;
-        ensure!(answer.active() == Some(true), "a token issued after enable: {}", answer.body);
-        let answer = world.node(at).https.introspect(&world.client, &token).await?;
-        ensure!(answer.active() == Some(false), "a token from before disable came back: {}", answer.body);
+        let enable = format!("{}/enable", fixture.realm.client_path(&client.id));
+        fixture.node((admin_node + 2) % 3).admin.post_empty(&enable).await?.expect_status(200)?;
+        let again = fixture.node((admin_node + 1) % 3).https.obtain_token(&client).await?;
+        let response = fixture.node(admin_node).https.introspect(&fixture.client, &again).await?;
+        ensure!(response.active() == Some(true), "a token issued after enable: {}", response.body);
+        let response = fixture.node(admin_node).https.introspect(&fixture.client, &token).await?;
+        ensure!(response.active() == Some(false), "a token from before disable came back: {}", response.body);
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }

@@ -1,16 +1,16 @@
 use anyhow::{Result, ensure};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_learner_that_joins_after_compaction_reads_the_same_in_every_table() -> Result<()> {
-    let mut world = World::with_small_snapshots(1).await?;
-    let acknowledged = world.write_beyond(&[0, 1, 2], world.node(0).figure("last_log").await?).await?;
-    world.cluster.join(3).await?;
-    world.cluster.agree().await?;
-    world.all_there(&acknowledged).await?;
-    let token = world.node(3).https.token(&world.client).await?;
-    let answer = world.node(0).https.introspect(&world.client, &token).await?;
-    ensure!(answer.active() == Some(true), "a token of the new node: {}", answer.body);
-    world.cluster.finish().await
+async fn learner_that_joins_after_compaction_has_the_same_data_in_every_table() -> Result<()> {
+    let mut fixture = Fixture::with_small_snapshots(1).await?;
+    let acknowledged = fixture.write_until_purged(&[0, 1, 2], fixture.node(0).status_number("last_log").await?).await?;
+    fixture.cluster.join(3).await?;
+    fixture.cluster.assert_replicas_equal().await?;
+    fixture.assert_writes_durable(&acknowledged).await?;
+    let token = fixture.node(3).https.obtain_token(&fixture.client).await?;
+    let response = fixture.node(0).https.introspect(&fixture.client, &token).await?;
+    ensure!(response.active() == Some(true), "a token of the new node: {}", response.body);
+    fixture.cluster.finish().await
 }

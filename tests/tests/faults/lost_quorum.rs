@@ -2,78 +2,78 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{Answer, Realm, Setup, eventually};
+use woad_tests::{HttpResponse, Realm, ClusterSetup, eventually};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// Short enough for the test to see the grace period expire, but longer than an election, as it must be.
 const GRACE_MS: u64 = 3_000;
 /// The guarantee is two seconds; the rest is a margin for busy machines.
-const REFUSED_WITHIN: Duration = Duration::from_millis(4_500);
+const REJECTION_DEADLINE: Duration = Duration::from_millis(4_500);
 
 /// Checks that the response is a prompt 503 with a `Retry-After` header.
-fn unavailable(what: &str, answer: &Answer, took: Duration) -> Result<()> {
-    ensure!(answer.status == 503, "{what}: {} {}", answer.status, answer.body);
-    ensure!(answer.header("retry-after").parse::<u64>().is_ok(), "{what}: no Retry-After");
-    ensure!(took < REFUSED_WITHIN, "{what} was refused after {took:?}");
-    println!("{what}: 503 after {took:?}");
+fn assert_unavailable(operation: &str, response: &HttpResponse, elapsed: Duration) -> Result<()> {
+    ensure!(response.status == 503, "{operation}: {} {}", response.status, response.body);
+    ensure!(response.header("retry-after").parse::<u64>().is_ok(), "{operation}: no Retry-After");
+    ensure!(elapsed < REJECTION_DEADLINE, "{operation} was refused after {elapsed:?}");
+    println!("{operation}: 503 after {elapsed:?}");
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_a_quorum_what_needs_one_is_refused_and_the_rest_goes_on() -> Result<()> {
-    let mut world = World::with(Setup::default(), json!({"grace_ms": GRACE_MS})).await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let left = (leader + 1) % 3;
-    let token = world.node(left).https.token(&world.client).await?;
+async fn without_a_quorum_only_requests_that_need_one_are_rejected() -> Result<()> {
+    let mut fixture = Fixture::with_setup(ClusterSetup::default(), json!({"grace_ms": GRACE_MS})).await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let survivor_index = (leader + 1) % 3;
+    let token = fixture.node(survivor_index).https.obtain_token(&fixture.client).await?;
     let lost = Instant::now();
-    for place in (0..3).filter(|place| *place != left) {
-        world.cluster.nodes[place].kill().await?;
+    for index in (0..3).filter(|index| *index != survivor_index) {
+        fixture.cluster.nodes[index].kill().await?;
     }
 
-    let survivor = world.node(left);
+    let survivor = fixture.node(survivor_index);
     let mut issued = 0;
     while lost.elapsed() < Duration::from_millis(GRACE_MS * 2 / 3) {
-        survivor.https.ask_token(&world.client, "storage.read:/").await?.expect(200)?;
+        survivor.https.request_token(&fixture.client, "storage.read:/").await?.expect_status(200)?;
         issued += 1;
     }
     println!("{issued} tokens within the grace");
     let start = Instant::now();
-    let answer = survivor.https.introspect(&world.client, &token).await?;
-    unavailable("introspection", &answer, start.elapsed())?;
+    let response = survivor.https.introspect(&fixture.client, &token).await?;
+    assert_unavailable("introspection", &response, start.elapsed())?;
     let start = Instant::now();
-    let answer = survivor.admin.get("/v1/realms").await?;
-    unavailable("a management read", &answer, start.elapsed())?;
-    let refused = async || {
-        let answer = survivor.https.ask_token(&world.client, "storage.read:/").await.ok()?;
-        (answer.status != 200).then_some(answer)
+    let response = survivor.admin.get("/v1/realms").await?;
+    assert_unavailable("a management read", &response, start.elapsed())?;
+    let is_rejected = async || {
+        let response = survivor.https.request_token(&fixture.client, "storage.read:/").await.ok()?;
+        (response.status != 200).then_some(response)
     };
-    let (answer, _) = eventually("tokens end with the grace", Duration::from_secs(15), refused).await?;
-    ensure!(answer.status == 503 && answer.error() == "temporarily_unavailable", "{} {}", answer.status, answer.body);
+    let (response, _) = eventually("tokens end with the grace", Duration::from_secs(15), is_rejected).await?;
+    ensure!(response.status == 503 && response.error() == "temporarily_unavailable", "{} {}", response.status, response.body);
     ensure!(lost.elapsed() >= Duration::from_millis(GRACE_MS * 9 / 10), "the grace ended after {:?}", lost.elapsed());
     let start = Instant::now();
-    let answer = survivor.https.ask_token(&world.client, "storage.read:/").await?;
-    unavailable("a token after the grace", &answer, start.elapsed())?;
+    let response = survivor.https.request_token(&fixture.client, "storage.read:/").await?;
+    assert_unavailable("a token after the grace", &response, start.elapsed())?;
     for path in ["/jwk", "/.well-known/openid-configuration", "/.well-known/oauth-authorization-server", "/livez"] {
-        survivor.https.get(path).await?.expect(200)?;
+        survivor.https.get(path).await?.expect_status(200)?;
     }
-    survivor.https.get("/readyz").await?.expect(503)?;
-    let path = format!("/v1/realms/{}/clients", world.realm.id);
+    survivor.https.get("/readyz").await?.expect_status(503)?;
+    let path = format!("/v1/realms/{}/clients", fixture.realm.id);
     let start = Instant::now();
-    let answer = survivor.admin.post(&path, &Realm::client_body("never")).await?;
-    ensure!(answer.status == 503, "a write: {} {}", answer.status, answer.body);
+    let response = survivor.admin.post(&path, &Realm::client_body("never")).await?;
+    ensure!(response.status == 503, "a write: {} {}", response.status, response.body);
     println!("a write: 503 after {:?}", start.elapsed());
 
-    world.cluster.nodes[left].kill().await?;
-    for node in &mut world.cluster.nodes {
+    fixture.cluster.nodes[survivor_index].kill().await?;
+    for node in &mut fixture.cluster.nodes {
         node.start(None)?;
     }
-    for node in &mut world.cluster.nodes {
-        node.ready().await?;
+    for node in &mut fixture.cluster.nodes {
+        node.wait_until_ready().await?;
     }
-    for node in &world.cluster.nodes {
-        let answer = node.https.introspect(&world.client, &token).await?;
-        ensure!(answer.active() == Some(true), "node {}: {}", node.place + 1, answer.body);
+    for node in &fixture.cluster.nodes {
+        let response = node.https.introspect(&fixture.client, &token).await?;
+        ensure!(response.active() == Some(true), "node {}: {}", node.index + 1, response.body);
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }

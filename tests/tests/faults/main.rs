@@ -7,8 +7,8 @@
     reason = "a test may stop at the first surprise and shows its figures"
 )]
 
-mod clocks_of_all;
-mod compared;
+mod cluster_time;
+mod verify;
 mod deleted_group;
 mod disabled_client;
 mod disk;
@@ -17,13 +17,13 @@ mod late_reader;
 mod lost_quorum;
 mod outbox;
 mod paused_leader;
-mod put_back;
-mod reader;
+mod rolled_back_data;
+mod read_replica;
 mod rebuilt_follower;
 mod removed_node;
 mod replaced_node;
 mod stalled_membership;
-mod stays_signed_in;
-mod survival;
+mod session_failover;
+mod durability;
 mod verdict;
-mod world;
+mod fixture;

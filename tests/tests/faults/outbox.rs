@@ -9,153 +9,153 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    Authority, Cluster, Exim, Hook, MailSink, ReceivedMail, Setup, eventually, free_address, not_exercised, sized,
+    TestCa, Cluster, Exim, WebhookServer, SmtpSink, ReceivedEmail, ClusterSetup, eventually, free_address, skip_test, quick_or_full,
 };
 
-const MESSAGES: &str = "/v1/cluster/messages";
+const MESSAGES_PATH: &str = "/v1/cluster/messages";
 /// The number of messages of each kind that are queued between two kills.
-const BATCH: usize = 6;
+const BATCH_SIZE: usize = 6;
 /// The time that a slow destination takes to respond.
-const SLOW: Duration = Duration::from_millis(100);
-const LIMIT: Duration = Duration::from_secs(60);
+const RESPONSE_DELAY: Duration = Duration::from_millis(100);
+const TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of webhooks that are sent to one server concurrently.
-const WEBHOOKS_AT_ONCE: usize = 2;
+const WEBHOOK_CONCURRENCY: usize = 2;
 
 /// Lists the messages of a kind that are in one of these states.
-async fn in_state(cluster: &Cluster, kind: &str, states: &[&str]) -> Result<Vec<Value>> {
-    let mut found = Vec::new();
+async fn list_messages(cluster: &Cluster, kind: &str, states: &[&str]) -> Result<Vec<Value>> {
+    let mut messages = Vec::new();
     for state in states {
-        let listed = cluster.node(0)?.admin.show(&format!("{MESSAGES}?kind={kind}&state={state}")).await?;
-        found.extend(listed["messages"].as_array().context("no messages")?.iter().cloned());
+        let listed = cluster.node(0)?.admin.get_json(&format!("{MESSAGES_PATH}?kind={kind}&state={state}")).await?;
+        messages.extend(listed["messages"].as_array().context("no messages")?.iter().cloned());
     }
-    Ok(found)
+    Ok(messages)
 }
 
-async fn write(cluster: &Cluster, place: usize, hook: &str) -> Result<()> {
-    for number in 0..BATCH {
-        let admin = &cluster.node(place)?.admin;
+async fn enqueue_batch(cluster: &Cluster, index: usize, hook: &str) -> Result<()> {
+    for number in 0..BATCH_SIZE {
+        let admin = &cluster.node(index)?.admin;
         for (kind, to) in [("mail", format!("ann{number}@woad.test")), ("webhook", hook.to_owned())] {
-            admin.post(MESSAGES, &json!({ "kind": kind, "to": to })).await?.expect(201)?;
+            admin.post(MESSAGES_PATH, &json!({ "kind": kind, "to": to })).await?.expect_status(201)?;
         }
     }
     Ok(())
 }
 
 /// Returns the configuration section with which a node reaches and trusts the test's webhook servers.
-fn outgoing_section(folder: &TempDir, authority: &Authority) -> Result<String> {
-    let file = folder.path().join("authority.pem");
-    fs::write(&file, authority.pem())?;
+fn outgoing_section(dir: &TempDir, ca: &TestCa) -> Result<String> {
+    let file = dir.path().join("authority.pem");
+    fs::write(&file, ca.pem())?;
     Ok(format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display()))
 }
 
-fn id(message: &Value) -> String {
+fn message_id(message: &Value) -> String {
     message["id"].as_str().unwrap_or_default().to_owned()
 }
 
-fn counted(ids: impl IntoIterator<Item = String>) -> BTreeMap<String, usize> {
-    ids.into_iter().fold(BTreeMap::new(), |mut counted, id| {
-        *counted.entry(id).or_default() += 1;
-        counted
+fn count_by_id(ids: impl IntoIterator<Item = String>) -> BTreeMap<String, usize> {
+    ids.into_iter().fold(BTreeMap::new(), |mut counts, id| {
+        *counts.entry(id).or_default() += 1;
+        counts
     })
 }
 
 /// Every message is delivered. An email is never delivered twice: if a kill leaves its outcome unknown, it is listed as
 /// in doubt. A webhook is delivered twice only in that case, and with the same ID.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn messages_outlive_their_senders() -> Result<()> {
-    let kills = sized(3, 10);
-    let (folder, authority) = (TempDir::with_prefix("woad-hook-")?, Authority::new()?);
-    let (mail_at, hook_at) = (free_address()?, free_address()?);
-    let sections = MailSink::section(mail_at) + &outgoing_section(&folder, &authority)?;
-    let mut cluster = Cluster::configured(Setup::default(), &sections).await?;
+async fn messages_are_delivered_although_the_sending_nodes_are_killed() -> Result<()> {
+    let kills = quick_or_full(3, 10);
+    let (dir, ca) = (TempDir::with_prefix("woad-hook-")?, TestCa::new()?);
+    let (smtp_address, hook_address) = (free_address()?, free_address()?);
+    let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
+    let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &sections).await?;
 
     // Both destinations are down.
-    let hook_url = format!("https://127.0.0.1:{}/hook/s3cret-path", hook_at.port());
-    cluster.secret("s3cret-path");
-    write(&cluster, 0, &hook_url).await?;
+    let hook_url = format!("https://127.0.0.1:{}/hook/s3cret-path", hook_address.port());
+    cluster.register_secret("s3cret-path");
+    enqueue_batch(&cluster, 0, &hook_url).await?;
     for kind in ["mail", "webhook"] {
         let tried = async || {
-            let waiting = in_state(&cluster, kind, &["waiting"]).await.ok()?;
+            let waiting = list_messages(&cluster, kind, &["waiting"]).await.ok()?;
             waiting.iter().any(|message| message["answer"] != "").then_some(())
         };
-        eventually("it is said that the receiver can't be reached", LIMIT, tried).await?;
+        eventually("it is said that the receiver can't be reached", TIMEOUT, tried).await?;
     }
     // Now they are up, but slow.
-    let sink = MailSink::start(mail_at, SLOW).await?;
-    let hook = Hook::start(hook_at, &authority, folder.path(), SLOW).await?;
+    let sink = SmtpSink::start(smtp_address, RESPONSE_DELAY).await?;
+    let hook = WebhookServer::start(hook_address, &ca, dir.path(), RESPONSE_DELAY).await?;
     for round in 0..kills {
-        let leader = cluster.leader(&[0, 1, 2]).await?;
-        eventually("the last round's emails are answered", LIMIT, async || (sink.unanswered() == 0).then_some(()))
+        let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
+        eventually("the last round's emails are answered", TIMEOUT, async || (sink.unacknowledged_count() == 0).then_some(()))
             .await?;
         sink.hold_responses(true);
-        write(&cluster, (leader + round) % 3, &hook_url).await?;
-        eventually("a mail is there whose sender does not know it", LIMIT, async || {
-            (sink.unanswered() > 0).then_some(())
+        enqueue_batch(&cluster, (leader + round) % 3, &hook_url).await?;
+        eventually("a mail is there whose sender does not know it", TIMEOUT, async || {
+            (sink.unacknowledged_count() > 0).then_some(())
         })
         .await?;
         let node = cluster.node_mut(leader)?;
         node.kill().await?;
         sink.hold_responses(false);
         node.start(None)?;
-        node.ready().await?;
+        node.wait_until_ready().await?;
     }
     for kind in ["mail", "webhook"] {
         let settled = async || {
-            let open = in_state(&cluster, kind, &["waiting", "under-way"]).await.ok()?;
+            let open = list_messages(&cluster, kind, &["waiting", "under-way"]).await.ok()?;
             open.is_empty().then_some(())
         };
-        eventually("nothing is left to be sent", LIMIT, settled).await?;
+        eventually("nothing is left to be sent", TIMEOUT, settled).await?;
     }
 
-    let written = BATCH * (kills + 1);
-    let doubtful = in_state(&cluster, "mail", &["in-doubt"]).await?;
-    ensure!(!doubtful.is_empty(), "no kill left anything unknown");
+    let written = BATCH_SIZE * (kills + 1);
+    let in_doubt = list_messages(&cluster, "mail", &["in-doubt"]).await?;
+    ensure!(!in_doubt.is_empty(), "no kill left anything unknown");
     // The operator resolves the messages in doubt: those that did not arrive are sent again.
-    let came = counted(sink.mails().iter().map(|mail| mail.id().to_owned()));
-    for message in &doubtful {
-        let (admin, path) = (&cluster.node(1)?.admin, format!("{MESSAGES}/{}", id(message)));
-        if came.contains_key(&id(message)) {
-            admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect(204)?;
+    let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
+    for message in &in_doubt {
+        let (admin, path) = (&cluster.node(1)?.admin, format!("{MESSAGES_PATH}/{}", message_id(message)));
+        if received.contains_key(&message_id(message)) {
+            admin.send("DELETE", &path, "", bytes::Bytes::new()).await?.expect_status(204)?;
         } else {
-            admin.order(&format!("{path}/retry")).await?.expect(200)?;
+            admin.post_empty(&format!("{path}/retry")).await?.expect_status(200)?;
         }
     }
-    let all_there = async || (sink.mails().len() >= written).then_some(());
-    eventually("each mail has arrived", LIMIT, all_there).await?;
-    let came = counted(sink.mails().iter().map(|mail| mail.id().to_owned()));
-    ensure!(came.len() == written && came.values().all(|times| *times == 1), "a mail came twice, or not: {came:?}");
+    let all_received = async || (sink.emails().len() >= written).then_some(());
+    eventually("each mail has arrived", TIMEOUT, all_received).await?;
+    let received = count_by_id(sink.emails().iter().map(|email| email.id().to_owned()));
+    ensure!(received.len() == written && received.values().all(|times| *times == 1), "a mail came twice, or not: {received:?}");
 
-    let hooks = counted(hook.values("webhook-id")?);
+    let hooks = count_by_id(hook.header_values("webhook-id")?);
     let again: usize = hooks.values().map(|times| times - 1).sum();
     ensure!(hooks.len() == written, "{} of {written} webhooks came", hooks.len());
-    ensure!(again <= kills * WEBHOOKS_AT_ONCE, "{again} webhooks came twice after {kills} kills");
-    println!("{kills} kills: {written} mails, {} in doubt; {written} webhooks, {again} again", doubtful.len());
+    ensure!(again <= kills * WEBHOOK_CONCURRENCY, "{again} webhooks came twice after {kills} kills");
+    println!("{kills} kills: {written} mails, {} in doubt; {written} webhooks, {again} again", in_doubt.len());
     cluster.finish().await
 }
 
 /// The healthy messages arrive before the first attempt of any other has timed out.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()> {
-    let (folder, authority) = (TempDir::with_prefix("woad-hook-")?, Authority::new()?);
-    let (mail_at, hook_at) = (free_address()?, free_address()?);
-    let sink = MailSink::start(mail_at, Duration::ZERO).await?;
-    let hook = Hook::start(hook_at, &authority, folder.path(), Duration::ZERO).await?;
-    let sections = MailSink::section(mail_at) + &outgoing_section(&folder, &authority)?;
-    let cluster = Cluster::configured(Setup { nodes: 1, ..Setup::default() }, &sections).await?;
+    let (dir, ca) = (TempDir::with_prefix("woad-hook-")?, TestCa::new()?);
+    let (smtp_address, hook_address) = (free_address()?, free_address()?);
+    let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
+    let hook = WebhookServer::start(hook_address, &ca, dir.path(), Duration::ZERO).await?;
+    let sections = SmtpSink::config_section(smtp_address) + &outgoing_section(&dir, &ca)?;
+    let cluster = Cluster::start_with_config(ClusterSetup { nodes: 1, ..ClusterSetup::default() }, &sections).await?;
     let send = async |kind: &str, to: String| {
-        cluster.node(0)?.admin.post(MESSAGES, &json!({ "kind": kind, "to": to })).await?.expect(201)
+        cluster.node(0)?.admin.post(MESSAGES_PATH, &json!({ "kind": kind, "to": to })).await?.expect_status(201)
     };
     let none_timed_out = async |kind: &str| {
-        let unsent = in_state(&cluster, kind, &["waiting", "under-way"]).await?;
+        let unsent = list_messages(&cluster, kind, &["waiting", "under-way"]).await?;
         ensure!(unsent.len() >= 5 && unsent.iter().all(|message| message["answer"] == ""), "{unsent:?}");
         Ok(())
     };
     // Deliveries from one email queue start oldest first.
     for number in 0..5 {
-        send("mail", format!("ann{number}@{}", MailSink::HANGING_DOMAIN)).await?;
+        send("mail", format!("ann{number}@{}", SmtpSink::HANGING_DOMAIN)).await?;
     }
     send("mail", "bob@woad.test".to_owned()).await?;
-    eventually("the healthy email has arrived", LIMIT, async || sink.mails().pop()).await?;
+    eventually("the healthy email has arrived", TIMEOUT, async || sink.emails().pop()).await?;
     none_timed_out("mail").await?;
 
     // The hanging servers share the healthy server's IP address, and are few enough for a node with the lowest
@@ -165,10 +165,10 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
         send("webhook", format!("https://{}/", server.local_addr()?)).await?;
     }
     let all_hang =
-        async || in_state(&cluster, "webhook", &["under-way"]).await.ok().filter(|all| all.len() == hanging.len());
-    eventually("each server has an attempt", LIMIT, all_hang).await?;
-    send("webhook", format!("https://127.0.0.1:{}/", hook_at.port())).await?;
-    eventually("the healthy webhook has arrived", LIMIT, async || hook.requests().pop()).await?;
+        async || list_messages(&cluster, "webhook", &["under-way"]).await.ok().filter(|all| all.len() == hanging.len());
+    eventually("each server has an attempt", TIMEOUT, all_hang).await?;
+    send("webhook", format!("https://127.0.0.1:{}/", hook_address.port())).await?;
+    eventually("the healthy webhook has arrived", TIMEOUT, async || hook.requests().pop()).await?;
     none_timed_out("webhook").await?;
     drop(hanging);
     cluster.finish().await
@@ -177,44 +177,44 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
 /// A real mail server receives each email once. Emails whose outcome is unknown after a kill are listed as in doubt and
 /// not sent again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn each_mail_reaches_debians_mail_server_once() -> Result<()> {
-    let (mails, kills) = (sized(30, 1_000), sized(1, 10));
-    let mail_at = free_address()?;
-    let Some(exim) = Exim::start(mail_at)? else {
-        return not_exercised("Debian's exim4 is not installed, or this is not root");
+async fn each_email_reaches_exim_once() -> Result<()> {
+    let (emails, kills) = (quick_or_full(30, 1_000), quick_or_full(1, 10));
+    let smtp_address = free_address()?;
+    let Some(exim) = Exim::start(smtp_address)? else {
+        return skip_test("Debian's exim4 is not installed, or this is not root");
     };
-    let mut cluster = Cluster::configured(Setup::default(), &MailSink::section(mail_at)).await?;
+    let mut cluster = Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
     for round in 0..kills {
-        for number in 0..mails / kills {
+        for number in 0..emails / kills {
             let to = json!({ "kind": "mail", "to": format!("ann{number}@woad.test") });
-            cluster.node(number % 3)?.admin.post(MESSAGES, &to).await?.expect(201)?;
+            cluster.node(number % 3)?.admin.post(MESSAGES_PATH, &to).await?.expect_status(201)?;
         }
-        let leader = cluster.leader(&[0, 1, 2]).await?;
-        let under_way = async || {
-            let sent = exim.delivered().ok()?.len();
-            (sent > round * (mails / kills)).then_some(())
+        let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
+        let in_flight = async || {
+            let sent = exim.delivered_emails().ok()?.len();
+            (sent > round * (emails / kills)).then_some(())
         };
-        eventually("some of them have arrived", LIMIT, under_way).await?;
+        eventually("some of them have arrived", TIMEOUT, in_flight).await?;
         let node = cluster.node_mut(leader)?;
         node.kill().await?;
         node.start(None)?;
-        node.ready().await?;
+        node.wait_until_ready().await?;
     }
-    let settled = async || in_state(&cluster, "mail", &["waiting", "under-way"]).await.ok()?.is_empty().then_some(());
-    eventually("nothing is left to be sent", LIMIT, settled).await?;
-    let doubtful: Vec<String> = in_state(&cluster, "mail", &["in-doubt"]).await?.iter().map(id).collect();
+    let settled = async || list_messages(&cluster, "mail", &["waiting", "under-way"]).await.ok()?.is_empty().then_some(());
+    eventually("nothing is left to be sent", TIMEOUT, settled).await?;
+    let in_doubt: Vec<String> = list_messages(&cluster, "mail", &["in-doubt"]).await?.iter().map(message_id).collect();
     let delivered = async || {
-        let came = ids_of(&exim).ok()?;
-        (came.len() + doubtful.iter().filter(|id| !came.contains_key(*id)).count() == mails).then_some(came)
+        let received = count_deliveries(&exim).ok()?;
+        (received.len() + in_doubt.iter().filter(|id| !received.contains_key(*id)).count() == emails).then_some(received)
     };
-    let (came, _) = eventually("each mail is there, or named", LIMIT, delivered).await?;
-    ensure!(came.values().all(|times| *times == 1), "a mail came twice: {came:?}");
-    println!("{kills} kills: {} of {mails} mails came, {} are named as in doubt", came.len(), doubtful.len());
+    let (received, _) = eventually("each mail is there, or named", TIMEOUT, delivered).await?;
+    ensure!(received.values().all(|times| *times == 1), "a mail came twice: {received:?}");
+    println!("{kills} kills: {} of {emails} mails came, {} are named as in doubt", received.len(), in_doubt.len());
     cluster.finish().await
 }
 
 /// Counts how often each email was delivered.
-fn ids_of(exim: &Exim) -> Result<BTreeMap<String, usize>> {
-    let mails = exim.delivered()?.into_iter().map(|text| ReceivedMail { text, ..ReceivedMail::default() });
-    Ok(counted(mails.map(|mail| mail.id().to_owned())))
+fn count_deliveries(exim: &Exim) -> Result<BTreeMap<String, usize>> {
+    let emails = exim.delivered_emails()?.into_iter().map(|text| ReceivedEmail { text, ..ReceivedEmail::default() });
+    Ok(count_by_id(emails.map(|email| email.id().to_owned())))
 }

@@ -2,80 +2,80 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use tokio::task::JoinSet;
-use woad_tests::{Client, Endpoint, eventually};
+use woad_tests::{Client, HttpsEndpoint, eventually};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// Longer than an election (400 to 800 ms) and the longest lease.
 const PAUSE: Duration = Duration::from_secs(3);
 const TOKENS: usize = 40;
 /// The number of readers on the resumed node. Each introspects all tokens repeatedly.
 const READERS: usize = 8;
-const HAMMERED: Duration = Duration::from_secs(2);
+const READ_DURATION: Duration = Duration::from_secs(2);
 /// How much longer a reader continues if it has received only errors.
-const RECOVERY: Duration = Duration::from_secs(20);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Introspects every token repeatedly until `until` has passed and the node has returned a result. All the tokens were
 /// revoked earlier through another node.
-async fn hammer(https: Endpoint, client: Client, tokens: Vec<String>, until: Instant) -> Result<(usize, usize)> {
-    let (mut inactive, mut refused) = (0, 0);
-    while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY) {
+async fn introspect_repeatedly(https: HttpsEndpoint, client: Client, tokens: Vec<String>, until: Instant) -> Result<(usize, usize)> {
+    let (mut inactive, mut failed) = (0, 0);
+    while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY_TIMEOUT) {
         for token in &tokens {
             match https.introspect(&client, token).await {
-                Ok(answer) => match answer.active() {
+                Ok(response) => match response.active() {
                     Some(true) => anyhow::bail!("the woken node calls a revoked token active"),
                     Some(false) => inactive += 1,
-                    None => refused += 1,
+                    None => failed += 1,
                 },
-                Err(_) => refused += 1,
+                Err(_) => failed += 1,
             }
         }
     }
-    Ok((inactive, refused))
+    Ok((inactive, failed))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn leader_stopped_for_longer_than_an_election_serves_nothing_stale_when_woken() -> Result<()> {
-    let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+async fn leader_paused_for_longer_than_an_election_serves_nothing_stale_after_resuming() -> Result<()> {
+    let mut fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let survivor = (leader + 1) % 3;
     let mut tokens = Vec::new();
     for _ in 0..TOKENS {
-        tokens.push(world.node(leader).https.token(&world.client).await?);
+        tokens.push(fixture.node(leader).https.obtain_token(&fixture.client).await?);
     }
     // These connections are open when the process is paused, so their requests are read as soon as it resumes.
-    let woken = world.node(leader).https.clone();
-    ensure!(woken.introspect(&world.client, &tokens[0]).await?.active() == Some(true), "the token is good at first");
+    let resumed = fixture.node(leader).https.clone();
+    ensure!(resumed.introspect(&fixture.client, &tokens[0]).await?.active() == Some(true), "the token is good at first");
 
     let stopped = Instant::now();
-    world.node(leader).pause()?;
-    let others: Vec<usize> = world.others(leader).map(|node| node.place).collect();
+    fixture.node(leader).pause()?;
+    let others: Vec<usize> = fixture.other_nodes(leader).map(|node| node.index).collect();
     let after = {
-        let (node, client) = (world.node(survivor), &world.client);
-        let look = async || node.https.revoke(client, &tokens[0]).await.ok().filter(|answer| answer.status == 200);
-        eventually("a revocation is acknowledged without the leader", Duration::from_secs(10), look).await?.1
+        let (node, client) = (fixture.node(survivor), &fixture.client);
+        let check = async || node.https.revoke(client, &tokens[0]).await.ok().filter(|response| response.status == 200);
+        eventually("a revocation is acknowledged without the leader", Duration::from_secs(10), check).await?.1
     };
     for (at, token) in tokens.iter().enumerate().skip(1) {
-        let node = world.node(others[at % 2]);
-        node.https.revoke(&world.client, token).await?.expect(200)?;
+        let node = fixture.node(others[at % 2]);
+        node.https.revoke(&fixture.client, token).await?.expect_status(200)?;
     }
     tokio::time::sleep(PAUSE.saturating_sub(stopped.elapsed())).await;
 
     let mut readers = JoinSet::new();
-    let until = Instant::now() + HAMMERED;
+    let until = Instant::now() + READ_DURATION;
     for _ in 0..READERS {
-        readers.spawn(hammer(woken.clone(), world.client.clone(), tokens.clone(), until));
+        readers.spawn(introspect_repeatedly(resumed.clone(), fixture.client.clone(), tokens.clone(), until));
     }
     tokio::time::sleep(Duration::from_millis(50)).await;
-    world.node(leader).wake()?;
-    let (mut inactive, mut refused) = (0, 0);
+    fixture.node(leader).resume()?;
+    let (mut inactive, mut failed) = (0, 0);
     while let Some(counts) = readers.join_next().await {
         let counts = counts??;
         inactive += counts.0;
-        refused += counts.1;
+        failed += counts.1;
     }
-    println!("first revocation {after:?} after the stop; at the woken node {inactive} inactive, {refused} refused");
+    println!("first revocation {after:?} after the stop; at the woken node {inactive} inactive, {failed} refused");
     ensure!(inactive > 0, "the woken node never answered");
-    world.cluster.nodes[leader].ready().await?;
-    world.cluster.finish().await
+    fixture.cluster.nodes[leader].wait_until_ready().await?;
+    fixture.cluster.finish().await
 }

@@ -2,110 +2,110 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Realm, Setup, eventually};
+use woad_tests::{Realm, ClusterSetup, eventually};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// An election or a membership change takes about a second, but a busy machine may be slow.
-const SOON: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
-impl World {
+impl Fixture {
     /// Returns a member's entry in the cluster status of the given node.
-    async fn member(&self, asked: usize, id: u64) -> Option<Value> {
-        let status = self.node(asked).status().await.ok()?;
+    async fn find_member(&self, node_index: usize, id: u64) -> Option<Value> {
+        let status = self.node(node_index).status().await.ok()?;
         let members = status.get("members")?.as_array()?;
         members.iter().find(|member| member["id"] == id).cloned()
     }
 
     /// Checks that a client created on one node is visible on another, and that a token revoked on the first is
     /// inactive on the second.
-    async fn works(&self, at: usize, seen_at: usize, id: &str) -> Result<()> {
-        let (writes, reads) = (self.node(at), self.node(seen_at));
+    async fn assert_writes_replicate(&self, write_index: usize, read_index: usize, id: &str) -> Result<()> {
+        let (write_node, read_node) = (self.node(write_index), self.node(read_index));
         let path = format!("/v1/realms/{}/clients", self.realm.id);
-        eventually("a write at the node", SOON, async || {
-            let answer = writes.admin.post(&path, &Realm::client_body(id)).await.ok()?;
+        eventually("a write at the node", TIMEOUT, async || {
+            let response = write_node.admin.post(&path, &Realm::client_body(id)).await.ok()?;
             // A retry after an unknown outcome may find that the client already exists.
-            [201, 409].contains(&answer.status).then_some(())
+            [201, 409].contains(&response.status).then_some(())
         })
         .await?;
-        reads.admin.get(&self.realm.client_path(id)).await?.expect(200)?;
-        let token = writes.https.token(&self.client).await?;
-        ensure!(reads.https.introspect(&self.client, &token).await?.active() == Some(true), "{id}: its token");
-        writes.https.revoke(&self.client, &token).await?.expect(200)?;
-        ensure!(reads.https.introspect(&self.client, &token).await?.active() == Some(false), "{id}: revoked");
+        read_node.admin.get(&self.realm.client_path(id)).await?.expect_status(200)?;
+        let token = write_node.https.obtain_token(&self.client).await?;
+        ensure!(read_node.https.introspect(&self.client, &token).await?.active() == Some(true), "{id}: its token");
+        write_node.https.revoke(&self.client, &token).await?.expect_status(200)?;
+        ensure!(read_node.https.introspect(&self.client, &token).await?.active() == Some(false), "{id}: revoked");
         Ok(())
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_reader_serves_everything_and_counts_for_no_quorum_until_it_is_promoted() -> Result<()> {
-    const READER: usize = 3;
-    let mut world = World::with(Setup { spare: 1, ..Setup::default() }, json!({})).await?;
-    let made = world.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect(201)?;
-    let token = made.json()?["token"].as_str().context("no token")?.to_owned();
-    world.cluster.secret(token.split('.').nth(2).context("no secret")?);
-    world.cluster.node_mut(READER)?.start(Some(&token))?;
-    world.cluster.node_mut(READER)?.ready().await?;
-    let id = world.node(READER).figure("node").await?;
-    world.works(READER, 0, "by-the-reader").await?;
-    world.works(0, READER, "read-by-the-reader").await?;
-    for asked in [0, READER] {
-        let member = world.member(asked, id).await.context("no such member")?;
+async fn read_replica_serves_all_requests_and_does_not_count_towards_quorum_until_promoted() -> Result<()> {
+    const READ_REPLICA: usize = 3;
+    let mut fixture = Fixture::with_setup(ClusterSetup { spare: 1, ..ClusterSetup::default() }, json!({})).await?;
+    let created = fixture.node(0).admin.post("/v1/cluster/join-tokens", &json!({ "reader": true })).await?.expect_status(201)?;
+    let token = created.json()?["token"].as_str().context("no token")?.to_owned();
+    fixture.cluster.register_secret(token.split('.').nth(2).context("no secret")?);
+    fixture.cluster.node_mut(READ_REPLICA)?.start(Some(&token))?;
+    fixture.cluster.node_mut(READ_REPLICA)?.wait_until_ready().await?;
+    let id = fixture.node(READ_REPLICA).status_number("node").await?;
+    fixture.assert_writes_replicate(READ_REPLICA, 0, "by-the-reader").await?;
+    fixture.assert_writes_replicate(0, READ_REPLICA, "read-by-the-reader").await?;
+    for node_index in [0, READ_REPLICA] {
+        let member = fixture.find_member(node_index, id).await.context("no such member")?;
         ensure!(member["reader"] == true && member["voter"] == false, "{member}");
-        eventually("nothing is said against a reader", SOON, async || {
-            let status = world.node(asked).status().await.ok()?;
+        eventually("nothing is said against a reader", TIMEOUT, async || {
+            let status = fixture.node(node_index).status().await.ok()?;
             (status["health"]["condition"] == "healthy").then_some(())
         })
         .await?;
     }
 
     // While two voters are unreachable, the read replica reports that it is not ready. It recovers when they return.
-    for place in [1, 2] {
-        world.node(place).pause()?;
+    for index in [1, 2] {
+        fixture.node(index).pause()?;
     }
-    let unready = async || world.node(READER).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
-    let cut_off = eventually("it is unready without a quorum", SOON, unready).await;
-    for place in [1, 2] {
-        world.node(place).wake()?;
+    let unready = async || fixture.node(READ_REPLICA).admin.get("/readyz").await.ok().filter(|response| response.status == 503);
+    let cut_off = eventually("it is unready without a quorum", TIMEOUT, unready).await;
+    for index in [1, 2] {
+        fixture.node(index).resume()?;
     }
     cut_off?;
-    world.cluster.node_mut(READER)?.ready().await?;
-    world.works(READER, 1, "after-the-cut").await?;
+    fixture.cluster.node_mut(READ_REPLICA)?.wait_until_ready().await?;
+    fixture.assert_writes_replicate(READ_REPLICA, 1, "after-the-cut").await?;
 
     // With the read replica and one voter down, the remaining two of three voters are a quorum.
-    world.cluster.node_mut(READER)?.kill().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    world.cluster.node_mut(leader)?.kill().await?;
+    fixture.cluster.node_mut(READ_REPLICA)?.kill().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    fixture.cluster.node_mut(leader)?.kill().await?;
     let (one, other) = ((leader + 1) % 3, (leader + 2) % 3);
-    world.works(one, other, "without-both").await?;
-    world.cluster.node_mut(leader)?.start(None)?;
-    world.cluster.node_mut(READER)?.start(None)?;
-    world.cluster.node_mut(leader)?.ready().await?;
-    world.cluster.node_mut(READER)?.ready().await?;
+    fixture.assert_writes_replicate(one, other, "without-both").await?;
+    fixture.cluster.node_mut(leader)?.start(None)?;
+    fixture.cluster.node_mut(READ_REPLICA)?.start(None)?;
+    fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
+    fixture.cluster.node_mut(READ_REPLICA)?.wait_until_ready().await?;
 
     // Once promoted, it can replace another voter.
     let promote = format!("/v1/cluster/members/{id}/promote");
-    world.node(one).admin.order(&promote).await?.expect(200)?;
-    let votes = async || world.member(one, id).await.filter(|member| member["voter"] == true);
-    let member = eventually("it votes", SOON, votes).await?.0;
+    fixture.node(one).admin.post_empty(&promote).await?.expect_status(200)?;
+    let is_voter = async || fixture.find_member(one, id).await.filter(|member| member["voter"] == true);
+    let member = eventually("it votes", TIMEOUT, is_voter).await?.0;
     ensure!(member["reader"] == false, "{member}");
-    let gone = world.node(one).figure("node").await?;
-    let removed = format!("/v1/cluster/members/{gone}?destroyed=true");
-    world.cluster.node_mut(one)?.kill().await?;
-    eventually("the dead voter is removed", SOON, async || {
-        let answer = world.node(other).admin.send("DELETE", &removed, "", bytes::Bytes::new()).await.ok()?;
-        [204, 404].contains(&answer.status).then_some(())
+    let removed_id = fixture.node(one).status_number("node").await?;
+    let removed = format!("/v1/cluster/members/{removed_id}?destroyed=true");
+    fixture.cluster.node_mut(one)?.kill().await?;
+    eventually("the dead voter is removed", TIMEOUT, async || {
+        let response = fixture.node(other).admin.send("DELETE", &removed, "", bytes::Bytes::new()).await.ok()?;
+        [204, 404].contains(&response.status).then_some(())
     })
     .await?;
-    world.works(READER, other, "as-a-voter").await?;
+    fixture.assert_writes_replicate(READ_REPLICA, other, "as-a-voter").await?;
 
     // Two voters tolerate no failure, so the operator must confirm the demotion explicitly.
     let demote = format!("/v1/cluster/members/{id}/demote");
-    let refused = world.node(other).admin.order(&demote).await?;
-    ensure!(refused.status == 409 && refused.body.contains("tolerates-less"), "{refused:?}");
-    world.node(other).admin.order(&format!("{demote}?anyway=true")).await?.expect(200)?;
-    let member = world.member(other, id).await.context("no such member")?;
+    let rejection = fixture.node(other).admin.post_empty(&demote).await?;
+    ensure!(rejection.status == 409 && rejection.body.contains("tolerates-less"), "{rejection:?}");
+    fixture.node(other).admin.post_empty(&format!("{demote}?anyway=true")).await?.expect_status(200)?;
+    let member = fixture.find_member(other, id).await.context("no such member")?;
     ensure!(member["reader"] == true && member["voter"] == false, "{member}");
-    world.works(READER, other, "a-reader-again").await?;
-    world.cluster.finish().await
+    fixture.assert_writes_replicate(READ_REPLICA, other, "a-reader-again").await?;
+    fixture.cluster.finish().await
 }

@@ -2,54 +2,54 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use woad_tests::{Setup, Writers, eventually};
+use woad_tests::{ClusterSetup, BackgroundWriters, eventually};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// The log size that triggers a snapshot. It is small enough that one minute of writes exceeds what the log retains.
 pub(crate) const SNAPSHOT_BYTES: u64 = 64 * 1024;
-const LIMIT: Duration = Duration::from_secs(45);
+const TIMEOUT: Duration = Duration::from_secs(45);
 
-impl World {
+impl Fixture {
     pub(crate) async fn with_small_snapshots(spare: usize) -> Result<Self> {
-        Self::with(Setup { nodes: 3, spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({})).await
+        Self::with_setup(ClusterSetup { nodes: 3, spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({})).await
     }
 
     /// Writes on the given nodes until each of them has purged its log beyond `index`.
-    pub(crate) async fn write_beyond(&self, places: &[usize], index: u64) -> Result<woad_tests::Acknowledged> {
-        let nodes = self.cluster.nodes.iter().filter(|node| places.contains(&node.place));
-        let writers = Writers::start(nodes.clone(), &self.realm, &self.client, 3);
+    pub(crate) async fn write_until_purged(&self, node_indices: &[usize], index: u64) -> Result<woad_tests::AcknowledgedWrites> {
+        let nodes = self.cluster.nodes.iter().filter(|node| node_indices.contains(&node.index));
+        let writers = BackgroundWriters::start(nodes.clone(), &self.realm, &self.client, 3);
         let purged = async || {
             for node in nodes.clone() {
-                node.figure("purged").await.ok().filter(|purged| *purged > index)?;
+                node.status_number("purged").await.ok().filter(|purged| *purged > index)?;
             }
             Some(())
         };
-        let ((), took) = eventually("the logs are purged", LIMIT, purged).await?;
+        let ((), elapsed) = eventually("the logs are purged", TIMEOUT, purged).await?;
         let acknowledged = writers.stop().await;
-        println!("{} writes, logs purged beyond {index} after {took:?}", acknowledged.at.len());
+        println!("{} writes, logs purged beyond {index} after {elapsed:?}", acknowledged.timestamps.len());
         Ok(acknowledged)
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_follower_rebuilt_by_snapshot_reads_the_same_in_every_table() -> Result<()> {
-    let mut world = World::with_small_snapshots(0).await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+async fn follower_rebuilt_from_a_snapshot_has_the_same_data_in_every_table() -> Result<()> {
+    let mut fixture = Fixture::with_small_snapshots(0).await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let follower = (leader + 1) % 3;
-    let others: Vec<usize> = world.others(follower).map(|node| node.place).collect();
-    let last = world.node(follower).figure("last_log").await?;
-    let (status, took) = world.cluster.nodes[follower].terminate().await?;
-    ensure!(status.success() && took < Duration::from_secs(3), "{status} after {took:?}");
+    let others: Vec<usize> = fixture.other_nodes(follower).map(|node| node.index).collect();
+    let last = fixture.node(follower).status_number("last_log").await?;
+    let (status, elapsed) = fixture.cluster.nodes[follower].terminate().await?;
+    ensure!(status.success() && elapsed < Duration::from_secs(3), "{status} after {elapsed:?}");
 
-    let acknowledged = world.write_beyond(&others, last).await?;
-    world.cluster.nodes[follower].start(None)?;
-    let ready = world.cluster.nodes[follower].ready().await?;
-    world.cluster.agree().await?;
-    let metrics = world.node(follower).admin.get("/metrics").await?.expect(200)?.body;
+    let acknowledged = fixture.write_until_purged(&others, last).await?;
+    fixture.cluster.nodes[follower].start(None)?;
+    let ready = fixture.cluster.nodes[follower].wait_until_ready().await?;
+    fixture.cluster.assert_replicas_equal().await?;
+    let metrics = fixture.node(follower).admin.get("/metrics").await?.expect_status(200)?.body;
     let installs = metrics.lines().find(|line| line.starts_with("woad_snapshot_installs"));
     ensure!(installs.is_some_and(|line| !line.ends_with(" 0")), "it caught up without a snapshot: {installs:?}");
     println!("ready {ready:?} after its start");
-    world.all_there(&acknowledged).await?;
-    world.cluster.finish().await
+    fixture.assert_writes_durable(&acknowledged).await?;
+    fixture.cluster.finish().await
 }

@@ -3,57 +3,57 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use bytes::Bytes;
 use serde_json::Value;
-use woad_tests::peer::{self, Called, Identity};
+use woad_tests::peer::{self, CallOutcome, PeerIdentity};
 use woad_tests::{Realm, eventually};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
-const LIMIT: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_removed_node_can_neither_talk_to_the_others_nor_serve() -> Result<()> {
-    let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let (gone, asked) = ((leader + 1) % 3, (leader + 2) % 3);
-    let id = world.node(gone).figure("node").await?;
-    let cluster = world.node(gone).status().await?;
+    let mut fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let (removed_index, admin_node) = ((leader + 1) % 3, (leader + 2) % 3);
+    let id = fixture.node(removed_index).status_number("node").await?;
+    let cluster = fixture.node(removed_index).status().await?;
     let cluster = cluster.get("cluster_id").and_then(Value::as_str).unwrap_or_default().to_owned();
-    let token = world.node(gone).https.token(&world.client).await?;
-    let hello = peer::hello(&cluster, u8::try_from(id)?);
-    let identity = Identity::of_member(&world.node(gone).data())?;
-    let before = peer::call(world.node(asked).peer_address, Some(&identity), "Hello", &hello).await?;
-    ensure!(before == Called::Status(0), "a member is heard: {before:?}");
+    let token = fixture.node(removed_index).https.obtain_token(&fixture.client).await?;
+    let hello = peer::encode_hello(&cluster, u8::try_from(id)?);
+    let identity = PeerIdentity::from_data_dir(&fixture.node(removed_index).data_dir())?;
+    let before = peer::call(fixture.node(admin_node).peer_address, Some(&identity), "Hello", &hello).await?;
+    ensure!(before == CallOutcome::GrpcStatus(0), "a member is heard: {before:?}");
 
     let path = format!("/v1/cluster/members/{id}");
-    let removed = world.node(asked).admin.send("DELETE", &path, "", Bytes::new()).await?.expect(200)?.json()?;
+    let removed = fixture.node(admin_node).admin.send("DELETE", &path, "", Bytes::new()).await?.expect_status(200)?.json()?;
     for secret in ["/recovery_bundle/cluster_key", "/recovery_bundle/ca_private_key"] {
-        world.cluster.secret(removed.pointer(secret).and_then(Value::as_str).unwrap_or_default());
+        fixture.cluster.register_secret(removed.pointer(secret).and_then(Value::as_str).unwrap_or_default());
     }
 
-    for place in [leader, asked] {
+    for index in [leader, admin_node] {
         let call = async || {
-            let called = peer::call(world.node(place).peer_address, Some(&identity), "Hello", &hello).await.ok()?;
-            matches!(called, Called::Status(peer::PERMISSION_DENIED) | Called::CutOff).then_some(())
+            let outcome = peer::call(fixture.node(index).peer_address, Some(&identity), "Hello", &hello).await.ok()?;
+            matches!(outcome, CallOutcome::GrpcStatus(peer::PERMISSION_DENIED) | CallOutcome::Disconnected).then_some(())
         };
-        eventually("its calls are refused", LIMIT, call).await?;
-        let status = world.node(place).status().await?;
+        eventually("its calls are refused", TIMEOUT, call).await?;
+        let status = fixture.node(index).status().await?;
         let members = status.get("members").and_then(Value::as_array).map_or(0, Vec::len);
-        ensure!(members == 2, "{members} members at node {}", place + 1);
+        ensure!(members == 2, "{members} members at node {}", index + 1);
     }
-    let unready = async || world.node(gone).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
-    eventually("the removed node is unready", LIMIT, unready).await?;
+    let unready = async || fixture.node(removed_index).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
+    eventually("the removed node is unready", TIMEOUT, unready).await?;
 
-    let path = format!("/v1/realms/{}/clients", world.realm.id);
-    let written = world.node(gone).admin.post(&path, &Realm::client_body("ghost")).await?;
+    let path = format!("/v1/realms/{}/clients", fixture.realm.id);
+    let written = fixture.node(removed_index).admin.post(&path, &Realm::client_body("ghost")).await?;
     ensure!(written.status == 503, "a write at the removed node: {} {}", written.status, written.body);
-    let read = world.node(gone).https.introspect(&world.client, &token).await?;
+    let read = fixture.node(removed_index).https.introspect(&fixture.client, &token).await?;
     ensure!(read.active().is_none(), "the removed node introspects: {}", read.body);
-    for place in [leader, asked] {
-        let seen = world.node(place).admin.get(&world.realm.client_path("ghost")).await?;
-        ensure!(seen.status == 404, "node {} sees its write: {}", place + 1, seen.body);
-        let token = world.node(place).https.token(&world.client).await?;
-        world.node(place).https.revoke(&world.client, &token).await?.expect(200)?;
+    for index in [leader, admin_node] {
+        let response = fixture.node(index).admin.get(&fixture.realm.client_path("ghost")).await?;
+        ensure!(response.status == 404, "node {} sees its write: {}", index + 1, response.body);
+        let token = fixture.node(index).https.obtain_token(&fixture.client).await?;
+        fixture.node(index).https.revoke(&fixture.client, &token).await?.expect_status(200)?;
     }
-    world.cluster.nodes[gone].terminate().await?;
-    world.cluster.finish().await
+    fixture.cluster.nodes[removed_index].terminate().await?;
+    fixture.cluster.finish().await
 }

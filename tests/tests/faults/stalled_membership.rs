@@ -8,10 +8,10 @@ use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Node, eventually};
 
-use crate::disk::{Injected, can_trace};
-use crate::world::{World, woadctl};
+use crate::disk::{FlushFault, can_trace};
+use crate::fixture::{Fixture, woadctl};
 
-const LIMIT: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// The exit code of `woadctl` for an unknown outcome.
 const OUTCOME_UNKNOWN: i32 = 4;
 /// Makes strace delay a flush for longer than any test runs.
@@ -21,47 +21,47 @@ const PROBE_FAILED: &str = "a promotion is postponed";
 
 /// Runs `woadctl cluster` on one follower's id while the other follower's flushes hang, then lets them complete and waits
 /// for the change to take effect. Returns the command's output and the index of the follower that it named.
-async fn change_during_stall(world: &World, arguments: &[&str]) -> Result<(Output, usize)> {
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+async fn change_during_stall(fixture: &Fixture, arguments: &[&str]) -> Result<(Output, usize)> {
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let (target, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
-    let id = world.node(target).figure("node").await?.to_string();
+    let id = fixture.node(target).status_number("node").await?.to_string();
     // The quorum check writes to another file and passes, as if the disk failed just after it.
-    let injected = Injected::into_log(world.node(stalled), HANG).await?;
-    let output = cluster(world.node(leader), arguments, &id).await?;
-    ensure!(voters(world.node(leader)).await? == 3, "the change did not stall: {}", stderr(&output));
-    drop(injected);
-    let is_settled = async || voters(world.node(stalled)).await.ok().filter(|voters| *voters == 2);
-    eventually("two voters remain", LIMIT, is_settled).await.with_context(|| stderr(&output))?;
+    let flush_fault = FlushFault::inject_into_log(fixture.node(stalled), HANG).await?;
+    let output = run_cluster_command(fixture.node(leader), arguments, &id).await?;
+    ensure!(count_voters(fixture.node(leader)).await? == 3, "the change did not stall: {}", stderr(&output));
+    drop(flush_fault);
+    let is_settled = async || count_voters(fixture.node(stalled)).await.ok().filter(|voters| *voters == 2);
+    eventually("two voters remain", TIMEOUT, is_settled).await.with_context(|| stderr(&output))?;
     Ok((output, target))
 }
 
 /// Runs and confirms a `woadctl cluster` command on the member `id`.
-async fn cluster(node: &Node, arguments: &[&str], id: &str) -> Result<Output> {
+async fn run_cluster_command(node: &Node, arguments: &[&str], id: &str) -> Result<Output> {
     woadctl(node, &[&["cluster"], arguments, &["--yes", id]].concat()).await
 }
 
-async fn voters(node: &Node) -> Result<usize> {
+async fn count_voters(node: &Node) -> Result<usize> {
     let status = node.status().await?;
     let members = status["members"].as_array().context("the status has no members")?;
     Ok(members.iter().filter(|member| member["voter"] == true).count())
 }
 
 async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
-    eventually(message, LIMIT, async || node.log().contains(message).then_some(())).await.map(drop)
+    eventually(message, TIMEOUT, async || node.log().contains(message).then_some(())).await.map(drop)
 }
 
 /// Runs `disrupt` with the index of a leader that is probing a hung learner, and requires that the leader logs `message`
 /// before a probe ends. A busy machine can miss the probe, so the scenario is then repeated. A leader that waits for the
 /// probe fails every time.
-async fn expect_log_during_probe(message: &str, disrupt: impl AsyncFn(&mut World, usize) -> Result<()>) -> Result<()> {
+async fn expect_log_during_probe(message: &str, disrupt: impl AsyncFn(&mut Fixture, usize) -> Result<()>) -> Result<()> {
     for _ in 0..3 {
-        let mut world = World::new().await?;
-        let leader = world.cluster.leader(&[0, 1, 2]).await?;
-        let (node, learner) = (world.node(leader), world.node((leader + 1) % 3));
-        let id = learner.figure("node").await?.to_string();
-        let demoted = cluster(node, &["demote"], &id).await?;
+        let mut fixture = Fixture::new().await?;
+        let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+        let (node, learner) = (fixture.node(leader), fixture.node((leader + 1) % 3));
+        let id = learner.status_number("node").await?.to_string();
+        let demoted = run_cluster_command(node, &["demote"], &id).await?;
         ensure!(demoted.status.success(), "{}", stderr(&demoted));
-        let injected = Injected::into_sentinel(learner, HANG).await?;
+        let flush_fault = FlushFault::inject_into_sentinel(learner, HANG).await?;
 
         // The log already has the probes of the cluster's formation.
         let start = node.log().len();
@@ -69,18 +69,18 @@ async fn expect_log_during_probe(message: &str, disrupt: impl AsyncFn(&mut World
         let path = format!("/v1/cluster/members/{id}/promote");
         let promote = async {
             // The request goes to the other voter, because a stopping leader first waits for its own requests.
-            world.node((leader + 2) % 3).admin.order(&path).await?.expect(200)?;
+            fixture.node((leader + 2) % 3).admin.post_empty(&path).await?.expect_status(200)?;
             std::future::pending::<Result<()>>().await
         };
         tokio::select! {
             result = promote => result?,
-            result = eventually("the probe starts", LIMIT, is_probing) => result.map(drop)?,
+            result = eventually("the probe starts", TIMEOUT, is_probing) => result.map(drop)?,
         }
-        disrupt(&mut world, leader).await?;
-        let log = world.node(leader).log().split_off(start);
-        ensure!(voters(world.node((leader + 2) % 3)).await? == 2, "the learner passed the probe: {log}");
-        drop(injected);
-        world.cluster.finish().await?;
+        disrupt(&mut fixture, leader).await?;
+        let log = fixture.node(leader).log().split_off(start);
+        ensure!(count_voters(fixture.node((leader + 2) % 3)).await? == 2, "the learner passed the probe: {log}");
+        drop(flush_fault);
+        fixture.cluster.finish().await?;
         if log.split_once(message).is_some_and(|(before, _)| before.rfind(PROBE_STARTED) > before.rfind(PROBE_FAILED)) {
             return Ok(());
         }
@@ -98,21 +98,21 @@ async fn a_removal_returns_the_new_recovery_bundle_although_a_voters_flush_hangs
     if !can_trace()? {
         return Ok(());
     }
-    let mut world = World::new().await?;
-    let folder = tempfile::tempdir()?;
-    let path = folder.path().join("bundle.json").display().to_string();
-    let (output, removed) = change_during_stall(&world, &["remove", "--bundle", &path]).await?;
+    let mut fixture = Fixture::new().await?;
+    let dir = tempfile::tempdir()?;
+    let path = dir.path().join("bundle.json").display().to_string();
+    let (output, removed) = change_during_stall(&fixture, &["remove", "--bundle", &path]).await?;
     ensure!(output.status.success(), "{}", stderr(&output));
 
     let bundle: Value = serde_json::from_slice(&fs::read(&path)?)?;
     let key = bundle["cluster_key"].as_str().context("the bundle has no cluster key")?.trim();
-    world.cluster.secret(key);
-    for node in world.others(removed) {
-        let uses_key = async || (fs::read_to_string(node.data().join("cluster.key")).ok()?.trim() == key).then_some(());
-        eventually("the bundle's key becomes the cluster key", LIMIT, uses_key).await?;
+    fixture.cluster.register_secret(key);
+    for node in fixture.other_nodes(removed) {
+        let uses_key = async || (fs::read_to_string(node.data_dir().join("cluster.key")).ok()?.trim() == key).then_some(());
+        eventually("the bundle's key becomes the cluster key", TIMEOUT, uses_key).await?;
     }
-    world.cluster.nodes[removed].terminate().await?;
-    world.cluster.finish().await
+    fixture.cluster.nodes[removed].terminate().await?;
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -120,12 +120,12 @@ async fn a_demotion_has_an_unknown_outcome_while_a_voters_flush_hangs() -> Resul
     if !can_trace()? {
         return Ok(());
     }
-    let world = World::new().await?;
-    let (output, _) = change_during_stall(&world, &["demote"]).await?;
+    let fixture = Fixture::new().await?;
+    let (output, _) = change_during_stall(&fixture, &["demote"]).await?;
     let message = stderr(&output);
     ensure!(output.status.code() == Some(OUTCOME_UNKNOWN), "{}: {message}", output.status);
     ensure!(message.matches("not known").count() == 1 && message.contains("may still take effect"), "{message}");
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -133,31 +133,31 @@ async fn a_change_that_depends_on_a_hung_disk_is_rejected() -> Result<()> {
     if !can_trace()? {
         return Ok(());
     }
-    let world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let (follower, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
-    let id = async |index| anyhow::Ok(world.node(index).figure("node").await?.to_string());
+    let id = async |index| anyhow::Ok(fixture.node(index).status_number("node").await?.to_string());
     let (leader_id, follower_id, stalled_id) = (id(leader).await?, id(follower).await?, id(stalled).await?);
-    let injected = Injected::into(world.node(stalled), HANG).await?;
+    let flush_fault = FlushFault::inject(fixture.node(stalled), HANG).await?;
     let outputs = tokio::try_join!(
-        cluster(world.node(follower), &["remove", "--destroyed"], &follower_id),
-        cluster(world.node(follower), &["remove", "--destroyed"], &leader_id),
-        cluster(world.node(leader), &["demote"], &follower_id),
-        cluster(world.node(stalled), &["demote"], &follower_id),
+        run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &follower_id),
+        run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &leader_id),
+        run_cluster_command(fixture.node(leader), &["demote"], &follower_id),
+        run_cluster_command(fixture.node(stalled), &["demote"], &follower_id),
     )?;
     for output in <[Output; 4]>::from(outputs) {
         let message = stderr(&output);
         let reason = format!("node {stalled_id} did not complete a test write");
         ensure!(!output.status.success() && message.contains(&reason), "{}: {message}", output.status);
     }
-    world.cluster.client(leader, &world.realm, "still-writable").await?;
-    ensure!(voters(world.node(leader)).await? == 3, "a rejected change took effect");
+    fixture.cluster.create_client(leader, &fixture.realm, "still-writable").await?;
+    ensure!(count_voters(fixture.node(leader)).await? == 3, "a rejected change took effect");
 
     // The other two voters are a quorum without the hung one.
-    let demoted = cluster(world.node(leader), &["demote"], &stalled_id).await?;
+    let demoted = run_cluster_command(fixture.node(leader), &["demote"], &stalled_id).await?;
     ensure!(demoted.status.success(), "{}", stderr(&demoted));
-    drop(injected);
-    world.cluster.finish().await
+    drop(flush_fault);
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -165,15 +165,15 @@ async fn leadership_is_not_transferred_to_a_voter_whose_disk_hangs() -> Result<(
     if !can_trace()? {
         return Ok(());
     }
-    let world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     // Of two followers that are caught up, the one with the higher id is preferred.
-    let followers: Vec<&Node> = world.others(leader).collect();
-    let injected = Injected::into(followers[1], HANG).await?;
-    let response = world.node(leader).admin.post("/v1/cluster/transfer", &json!({})).await?.expect(200)?.json()?;
-    ensure!(response["leader"] == followers[0].figure("node").await?, "{response}");
-    drop(injected);
-    world.cluster.finish().await
+    let followers: Vec<&Node> = fixture.other_nodes(leader).collect();
+    let flush_fault = FlushFault::inject(followers[1], HANG).await?;
+    let response = fixture.node(leader).admin.post("/v1/cluster/transfer", &json!({})).await?.expect_status(200)?.json()?;
+    ensure!(response["leader"] == followers[0].status_number("node").await?, "{response}");
+    drop(flush_fault);
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -181,34 +181,34 @@ async fn a_promotion_waits_for_a_hung_disk_without_blocking_other_promotions() -
     if !can_trace()? {
         return Ok(());
     }
-    let world = World::new().await?;
-    let leader = world.node(world.cluster.leader(&[0, 1, 2]).await?);
-    let readers: Vec<&Node> = world.others(leader.place).collect();
+    let fixture = Fixture::new().await?;
+    let leader = fixture.node(fixture.cluster.wait_for_leader(&[0, 1, 2]).await?);
+    let readers: Vec<&Node> = fixture.other_nodes(leader.index).collect();
     let mut ids = Vec::new();
     for reader in &readers {
-        let id = reader.figure("node").await?.to_string();
-        let demoted = cluster(leader, &["demote"], &id).await?;
+        let id = reader.status_number("node").await?.to_string();
+        let demoted = run_cluster_command(leader, &["demote"], &id).await?;
         ensure!(demoted.status.success(), "{}", stderr(&demoted));
         ids.push(id);
     }
     let wait_for_voters = async |count| {
-        let has_count = async || voters(leader).await.ok().filter(|voters| *voters == count);
-        eventually("a promotion completes", LIMIT, has_count).await
+        let has_count = async || count_voters(leader).await.ok().filter(|voters| *voters == count);
+        eventually("a promotion completes", TIMEOUT, has_count).await
     };
     // The leader promotes the node with the lower id first.
-    let injected = Injected::into_sentinel(readers[0], HANG).await?;
+    let flush_fault = FlushFault::inject_into_sentinel(readers[0], HANG).await?;
     let promote = async |id: &str| woadctl(leader, &["cluster", "promote", id]).await;
     let promote_other = async {
         wait_for_log(leader, PROBE_FAILED).await?;
         promote(&ids[1]).await?;
         wait_for_voters(2).await?;
-        world.cluster.client(leader.place, &world.realm, "still-writable").await?;
-        ensure!(voters(leader).await? == 2, "the node with the hung disk was promoted");
-        drop(injected);
+        fixture.cluster.create_client(leader.index, &fixture.realm, "still-writable").await?;
+        ensure!(count_voters(leader).await? == 2, "the node with the hung disk was promoted");
+        drop(flush_fault);
         wait_for_voters(3).await
     };
     tokio::try_join!(promote(&ids[0]), promote_other)?;
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -216,16 +216,16 @@ async fn a_leader_whose_disk_hangs_is_removed_at_the_first_attempt() -> Result<(
     if !can_trace()? {
         return Ok(());
     }
-    let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let (id, follower) = (world.node(leader).figure("node").await?.to_string(), (leader + 1) % 3);
-    let injected = Injected::into(world.node(leader), HANG).await?;
-    let removed = cluster(world.node(follower), &["remove", "--destroyed"], &id).await?;
+    let mut fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let (id, follower) = (fixture.node(leader).status_number("node").await?.to_string(), (leader + 1) % 3);
+    let flush_fault = FlushFault::inject(fixture.node(leader), HANG).await?;
+    let removed = run_cluster_command(fixture.node(follower), &["remove", "--destroyed"], &id).await?;
     ensure!(removed.status.success(), "{}", stderr(&removed));
-    world.cluster.client(follower, &world.realm, "still-writable").await?;
-    drop(injected);
-    world.cluster.nodes[leader].kill().await?;
-    world.cluster.finish().await
+    fixture.cluster.create_client(follower, &fixture.realm, "still-writable").await?;
+    drop(flush_fault);
+    fixture.cluster.nodes[leader].kill().await?;
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -233,9 +233,9 @@ async fn a_stopping_leader_hands_over_while_it_probes_a_hung_learner() -> Result
     if !can_trace()? {
         return Ok(());
     }
-    let restart = async |world: &mut World, leader: usize| {
-        world.cluster.nodes[leader].terminate().await?;
-        world.cluster.nodes[leader].start(None)
+    let restart = async |fixture: &mut Fixture, leader: usize| {
+        fixture.cluster.nodes[leader].terminate().await?;
+        fixture.cluster.nodes[leader].start(None)
     };
     expect_log_during_probe("leadership handed over", restart).await
 }
@@ -246,15 +246,15 @@ async fn a_leader_whose_disk_hangs_starts_its_handover_while_it_probes_a_hung_le
     if !can_trace()? {
         return Ok(());
     }
-    let hang = async |world: &mut World, leader: usize| {
-        let injected = Injected::into_log(world.node(leader), HANG).await?;
+    let hang = async |fixture: &mut Fixture, leader: usize| {
+        let flush_fault = FlushFault::inject_into_log(fixture.node(leader), HANG).await?;
         let release = async {
-            let result = wait_for_log(world.node(leader), HANDOVER_STARTED).await;
-            drop(injected);
+            let result = wait_for_log(fixture.node(leader), HANDOVER_STARTED).await;
+            drop(flush_fault);
             result
         };
         // The write only makes the leader flush its log; it may succeed or fail.
-        let (_, result) = tokio::join!(world.cluster.client(leader, &world.realm, "stalled"), release);
+        let (_, result) = tokio::join!(fixture.cluster.create_client(leader, &fixture.realm, "stalled"), release);
         result
     };
     expect_log_during_probe(HANDOVER_STARTED, hang).await

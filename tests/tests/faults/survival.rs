@@ -5,38 +5,38 @@ use std::sync::Arc;
 use anyhow::{Result, ensure};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-use woad_tests::Acknowledged;
+use woad_tests::AcknowledgedWrites;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// The number of concurrent requests while reading back. An operations listener accepts 64 connections.
-const AT_ONCE: usize = 16;
+const MAX_CONCURRENT_READS: usize = 16;
 
-impl World {
+impl Fixture {
     /// Checks that every acknowledged write is visible on every node.
-    pub(crate) async fn all_there(&self, acknowledged: &Acknowledged) -> Result<()> {
+    pub(crate) async fn assert_writes_durable(&self, acknowledged: &AcknowledgedWrites) -> Result<()> {
         ensure!(!acknowledged.clients.is_empty() && !acknowledged.revoked.is_empty(), "nothing was promised");
-        let turns = Arc::new(Semaphore::new(AT_ONCE));
+        let permits = Arc::new(Semaphore::new(MAX_CONCURRENT_READS));
         let mut reads: JoinSet<Result<()>> = JoinSet::new();
         for node in &self.cluster.nodes {
-            let name = node.place + 1;
+            let node_number = node.index + 1;
             for id in &acknowledged.clients {
                 let (admin, id, path) = (node.admin.clone(), id.clone(), self.realm.client_path(id));
-                let turns = Arc::clone(&turns);
+                let permits = Arc::clone(&permits);
                 reads.spawn(async move {
-                    let _turn = turns.acquire().await?;
+                    let _turn = permits.acquire().await?;
                     let status = admin.get(&path).await?.status;
-                    ensure!(status == 200, "node {name}: client {id} was acknowledged and reads {status}");
+                    ensure!(status == 200, "node {node_number}: client {id} was acknowledged and reads {status}");
                     Ok(())
                 });
             }
             for token in &acknowledged.revoked {
                 let (https, client, token) = (node.https.clone(), self.client.clone(), token.clone());
-                let turns = Arc::clone(&turns);
+                let permits = Arc::clone(&permits);
                 reads.spawn(async move {
-                    let _turn = turns.acquire().await?;
-                    let answer = https.introspect(&client, &token).await?;
-                    ensure!(answer.active() == Some(false), "node {name}: a revoked token: {}", answer.body);
+                    let _turn = permits.acquire().await?;
+                    let response = https.introspect(&client, &token).await?;
+                    ensure!(response.active() == Some(false), "node {node_number}: a revoked token: {}", response.body);
                     Ok(())
                 });
             }

@@ -6,32 +6,32 @@ use std::process::Stdio;
 use anyhow::{Context as _, Result, ensure};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use tokio::process::Command;
-use woad_tests::{Writers, eventually, program};
+use woad_tests::{BackgroundWriters, eventually, program};
 
-use crate::world::{PATIENCE, World, address, connect};
+use crate::fixture::{TIMEOUT, Fixture, source_ip, connect_from};
 
 /// A node needs at least 1,536 file descriptors.
-const FILES: u64 = 1_600;
-const TOO_FEW: u64 = 512;
+const FILE_LIMIT: u64 = 1_600;
+const INSUFFICIENT_FILE_LIMIT: u64 = 512;
 /// The number of HTTPS connections that this file limit allows.
-const PLACES: f64 = 192.0;
+const HTTPS_CONNECTION_SLOTS: f64 = 192.0;
 
 /// Sets the open file limit of this process and its children.
-fn limit(files: u64) -> Result<()> {
+fn set_file_limit(files: u64) -> Result<()> {
     Ok(setrlimit(Resource::Nofile, Rlimit { current: Some(files), maximum: Some(files) })?)
 }
 
 /// Returns the CPU time that a process has used, in seconds.
-fn processor(pid: &str) -> Result<u64> {
+fn cpu_seconds(pid: &str) -> Result<u64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
     let after = stat.rsplit(')').next().context("stat")?;
     let fields: Vec<&str> = after.split_whitespace().collect();
-    let ticks = |at: usize| fields.get(at).and_then(|field| field.parse::<u64>().ok()).context("no ticks");
+    let ticks = |index: usize| fields.get(index).and_then(|field| field.parse::<u64>().ok()).context("no ticks");
     Ok((ticks(11)? + ticks(12)?) / 100)
 }
 
 /// Finds the ID of the process that runs with this configuration file.
-fn process_of(config: &std::path::Path) -> Result<String> {
+fn find_pid_by_config(config: &std::path::Path) -> Result<String> {
     for entry in fs::read_dir("/proc")? {
         let name = entry?.file_name().to_string_lossy().into_owned();
         let line = fs::read(format!("/proc/{name}/cmdline")).unwrap_or_default();
@@ -45,41 +45,41 @@ fn process_of(config: &std::path::Path) -> Result<String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn connections_take_no_descriptor_from_raft_and_too_few_stop_the_start() -> Result<()> {
-    limit(FILES)?;
-    let world = World::new().await?;
-    let writers = Writers::start(&world.cluster.nodes, &world.realm, &world.client, 1);
-    let (to, pid) = (world.target().https_address, process_of(&world.target().config())?);
-    let worked = processor(&pid)?;
+async fn connections_do_not_starve_raft_of_descriptors_and_a_low_limit_fails_startup() -> Result<()> {
+    set_file_limit(FILE_LIMIT)?;
+    let fixture = Fixture::new().await?;
+    let writers = BackgroundWriters::start(&fixture.cluster.nodes, &fixture.realm, &fixture.client, 1);
+    let (target_address, pid) = (fixture.target().https_address, find_pid_by_config(&fixture.target().config_path())?);
+    let cpu_before = cpu_seconds(&pid)?;
 
     // Opens more connections than the node has descriptors for. This process keeps as many open as its own limit
     // allows.
     let mut held = std::collections::VecDeque::new();
     for number in 0..3_000u32 {
-        held.push_back(connect(address(u8::try_from(number % 200)?), to).await?);
+        held.push_back(connect_from(source_ip(u8::try_from(number % 200)?), target_address).await?);
         if held.len() > 1_200 {
             held.pop_front();
         }
     }
     let open = fs::read_dir(format!("/proc/{pid}/fd"))?.count();
     // A connection that is evicted for a new one takes a moment to close.
-    let counted = async || world.counted("woad_connections_open", &[("listener", "https")]).await.ok();
-    let within = async || counted().await.filter(|open| *open <= PLACES);
-    let connections = eventually("connections keep to their places", PATIENCE, within).await?.0;
-    println!("{open} of {FILES} files are open, {connections} of them connections at https");
-    ensure!(u64::try_from(open)? < FILES - 500, "Raft and the database have no descriptors left: {open}");
+    let open_connections = async || fixture.metric("woad_connections_open", &[("listener", "https")]).await.ok();
+    let within_limit = async || open_connections().await.filter(|open| *open <= HTTPS_CONNECTION_SLOTS);
+    let connections = eventually("connections keep to their places", TIMEOUT, within_limit).await?.0;
+    println!("{open} of {FILE_LIMIT} files are open, {connections} of them connections at https");
+    ensure!(u64::try_from(open)? < FILE_LIMIT - 500, "Raft and the database have no descriptors left: {open}");
     let before = writers.count();
-    world.target().https.token(&world.client).await?;
-    eventually("writes continue", PATIENCE, async || (writers.count() > before).then_some(())).await?;
-    println!("processor time of the node: {} s", processor(&pid)? - worked);
+    fixture.target().https.obtain_token(&fixture.client).await?;
+    eventually("writes continue", TIMEOUT, async || (writers.count() > before).then_some(())).await?;
+    println!("processor time of the node: {} s", cpu_seconds(&pid)? - cpu_before);
     drop(held);
     drop(writers.stop().await);
 
     let mut command = Command::new("prlimit");
-    command.arg(format!("--nofile={TOO_FEW}:{TOO_FEW}")).arg(program("woad")?).arg("--config");
-    command.arg(world.target().config()).env_clear().stdin(Stdio::null());
+    command.arg(format!("--nofile={INSUFFICIENT_FILE_LIMIT}:{INSUFFICIENT_FILE_LIMIT}")).arg(find_program("woad")?).arg("--config");
+    command.arg(fixture.target().config_path()).env_clear().stdin(Stdio::null());
     let started = command.output().await?;
-    let said = String::from_utf8_lossy(&started.stderr).into_owned() + &String::from_utf8_lossy(&started.stdout);
-    ensure!(!started.status.success() && said.contains("this process may open 512 files"), "{said}");
-    world.finish().await
+    let output = String::from_utf8_lossy(&started.stderr).into_owned() + &String::from_utf8_lossy(&started.stdout);
+    ensure!(!started.status.success() && output.contains("this process may open 512 files"), "{output}");
+    fixture.finish().await
 }

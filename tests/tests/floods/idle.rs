@@ -4,71 +4,71 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use anyhow::{Result, ensure};
-use woad_tests::{Writers, eventually};
+use woad_tests::{BackgroundWriters, eventually};
 
-use crate::world::{PATIENCE, TARGET, World, address, connect, counted, hold, many_files};
+use crate::fixture::{TIMEOUT, TARGET, Fixture, source_ip, connect_from, read_metric, open_idle_connections, raise_file_limit};
 
 /// The number that the fault matrix specifies.
 const CONNECTIONS: usize = 5_000;
 /// The defaults of `limits.connections_per_source` and `limits.connections`.
-const PER_SOURCE: f64 = 1024.0;
-const TOTAL: f64 = 4096.0;
+const MAX_PER_SOURCE: f64 = 1024.0;
+const MAX_TOTAL: f64 = 4096.0;
 /// The maximum number of connections open on a peer port at any instant: 64 handshakes, 16 evicted ones that are
 /// closing, and the members' own.
-const AT_PEER_PORT: f64 = 128.0;
+const MAX_AT_PEER_PORT: f64 = 128.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn five_thousand_idle_connections_keep_nobody_out_of_https() -> Result<()> {
-    many_files()?;
-    let world = World::new().await?;
+async fn five_thousand_idle_connections_do_not_block_https_clients() -> Result<()> {
+    raise_file_limit()?;
+    let fixture = Fixture::new().await?;
     let https = [("listener", "https")];
-    let to = world.target().https_address;
-    let ours = world.target().https.clone();
+    let target_address = fixture.target().https_address;
+    let endpoint = fixture.target().https.clone();
 
     // The flood uses the same IP address as our own client, whose new connections evict those of the flood.
-    let one = hold(CONNECTIONS, |_| [127, 0, 0, 1].into(), to).await?;
+    let one = open_idle_connections(CONNECTIONS, |_| [127, 0, 0, 1].into(), target_address).await?;
     let fresh = [("listener", "https"), ("reason", "fresh")];
-    world.counts("the flood replaces itself", "woad_connections_closed_total", &fresh, 3_900.0).await?;
-    let held = async |most: f64| world.counted("woad_connections_open", &https).await.ok().filter(|open| *open <= most);
+    fixture.wait_for_metric("the flood replaces itself", "woad_connections_closed_total", &fresh, 3_900.0).await?;
+    let held = async |max: f64| fixture.metric("woad_connections_open", &https).await.ok().filter(|open| *open <= max);
     // A connection that is evicted for a new one takes a moment to close.
-    let open = eventually("one address has its share", PATIENCE, async || held(PER_SOURCE).await).await?.0;
+    let open = eventually("one address has its share", TIMEOUT, async || held(MAX_PER_SOURCE).await).await?.0;
     println!("one address: {open} of {CONNECTIONS} connections are held");
-    ours.token(&world.client).await?;
+    endpoint.obtain_token(&fixture.client).await?;
 
-    let many = hold(CONNECTIONS, |number| address(u8::try_from(number % 200).unwrap_or_default()), to).await?;
-    let open = eventually("all have theirs", PATIENCE, async || held(TOTAL).await).await?.0;
+    let many = open_idle_connections(CONNECTIONS, |number| source_ip(u8::try_from(number % 200).unwrap_or_default()), target_address).await?;
+    let open = eventually("all have theirs", TIMEOUT, async || held(MAX_TOTAL).await).await?.0;
     println!("two hundred addresses: {open} of {} connections are held", 2 * CONNECTIONS);
     for _ in 0..20 {
-        ours.token(&world.client).await?;
+        endpoint.obtain_token(&fixture.client).await?;
     }
     drop((one, many));
-    world.finish().await
+    fixture.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() -> Result<()> {
-    many_files()?;
-    let mut world = World::new().await?;
-    let everyone: Vec<usize> = vec![0, 1, 2];
-    let leader = world.cluster.leader(&everyone).await?;
-    let term = counted(&world.cluster.nodes[leader], "woad_raft_term", &[]).await?;
-    let writers = Writers::start(&world.cluster.nodes, &world.realm, &world.client, 1);
+    raise_file_limit()?;
+    let mut fixture = Fixture::new().await?;
+    let all_nodes: Vec<usize> = vec![0, 1, 2];
+    let leader = fixture.cluster.wait_for_leader(&all_nodes).await?;
+    let term = read_metric(&fixture.cluster.nodes[leader], "woad_raft_term", &[]).await?;
+    let writers = BackgroundWriters::start(&fixture.cluster.nodes, &fixture.realm, &fixture.client, 1);
 
     let flood = async {
         let mut all = Vec::new();
-        for node in &world.cluster.nodes {
-            let to = node.peer_address;
+        for node in &fixture.cluster.nodes {
+            let target_address = node.peer_address;
             all.push(
-                hold(CONNECTIONS / 3, |number| address(u8::try_from(number % 100).unwrap_or_default()), to).await?,
+                open_idle_connections(CONNECTIONS / 3, |number| source_ip(u8::try_from(number % 100).unwrap_or_default()), target_address).await?,
             );
         }
         anyhow::Ok(all)
     };
     // The limit holds at every instant, so it is checked throughout the flood and once more after it.
     let within_limit = async || {
-        for node in &world.cluster.nodes {
-            let open = counted(node, "woad_connections_open", &[("listener", "peer")]).await?;
-            ensure!(open <= AT_PEER_PORT, "node {}: {open} connections at its peer port", node.place + 1);
+        for node in &fixture.cluster.nodes {
+            let open = read_metric(node, "woad_connections_open", &[("listener", "peer")]).await?;
+            ensure!(open <= MAX_AT_PEER_PORT, "node {}: {open} connections at its peer port", node.index + 1);
         }
         Ok(())
     };
@@ -86,24 +86,24 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     };
     within_limit().await?;
     let written = async || Some(writers.count()).filter(|count| *count > 0);
-    let before = eventually("a write succeeds under the flood", PATIENCE, written).await?.0;
+    let before = eventually("a write succeeds under the flood", TIMEOUT, written).await?.0;
 
     // A member restarts during the flood, and its connections must get through.
     let stop = Arc::new(AtomicBool::new(false));
-    let made = Arc::new(AtomicUsize::new(0));
+    let opened = Arc::new(AtomicUsize::new(0));
     let mut floods = Vec::new();
-    for node in &world.cluster.nodes {
-        let (to, stop, made) = (node.peer_address, Arc::clone(&stop), Arc::clone(&made));
+    for node in &fixture.cluster.nodes {
+        let (target_address, stop, opened) = (node.peer_address, Arc::clone(&stop), Arc::clone(&opened));
         floods.push(tokio::spawn(async move {
             let mut kept = std::collections::VecDeque::new();
             for number in 0..u64::MAX {
                 if stop.load(Ordering::Relaxed) {
                     return;
                 }
-                let from = address(u8::try_from(number % 100).unwrap_or_default());
-                if let Ok(stream) = connect(from, to).await {
+                let from = source_ip(u8::try_from(number % 100).unwrap_or_default());
+                if let Ok(stream) = connect_from(from, target_address).await {
                     kept.push_back(stream);
-                    made.fetch_add(1, Ordering::Relaxed);
+                    opened.fetch_add(1, Ordering::Relaxed);
                 }
                 if kept.len() > 500 {
                     kept.pop_front();
@@ -114,19 +114,19 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     }
     let others = (0..3).filter(|place| *place != leader).collect::<Vec<_>>();
     let back = if others.contains(&TARGET) { TARGET } else { others[0] };
-    world.cluster.node_mut(back)?.terminate().await?;
-    world.cluster.node_mut(back)?.start(None)?;
-    let took = world.cluster.node_mut(back)?.ready().await?;
-    println!("a member is back after {took:?} while {} connections were made", made.load(Ordering::Relaxed));
-    eventually("writes continue", PATIENCE, async || (writers.count() > before).then_some(())).await?;
+    fixture.cluster.node_mut(back)?.terminate().await?;
+    fixture.cluster.node_mut(back)?.start(None)?;
+    let elapsed = fixture.cluster.node_mut(back)?.wait_until_ready().await?;
+    println!("a member is back after {elapsed:?} while {} connections were made", opened.load(Ordering::Relaxed));
+    eventually("writes continue", TIMEOUT, async || (writers.count() > before).then_some(())).await?;
     stop.store(true, Ordering::Relaxed);
     for flood in floods {
         flood.await?;
     }
     drop(held);
-    let written = writers.stop().await.at.len();
+    let written = writers.stop().await.timestamps.len();
     println!("{written} writes, {before} of them before the member left");
-    let now = counted(&world.cluster.nodes[leader], "woad_raft_term", &[]).await?;
+    let now = read_metric(&fixture.cluster.nodes[leader], "woad_raft_term", &[]).await?;
     ensure!(now.total_cmp(&term).is_eq(), "the flood made an election: term {term} to {now}");
-    world.finish().await
+    fixture.finish().await
 }

@@ -6,9 +6,9 @@
 mod descriptors;
 mod frames;
 mod guesses;
-mod hashes;
+mod password_hashing;
 mod idle;
 mod memory;
 mod rates;
 mod slow;
-mod world;
+mod fixture;

@@ -6,42 +6,42 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 use woad_tests::eventually;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// The nodes exchange their counts twice a second.
-const HEARD: Duration = Duration::from_secs(20);
+const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_a_client_asked_for_at_one_node_counts_at_all() -> Result<()> {
-    let world = World::new().await?;
-    let (nodes, realm) = (&world.cluster.nodes, &world.realm);
+async fn client_requests_on_one_node_count_towards_the_limit_on_all_nodes() -> Result<()> {
+    let fixture = Fixture::new().await?;
+    let (nodes, realm) = (&fixture.cluster.nodes, &fixture.realm);
     let limited = json!({ "settings": { "client_requests_per_minute": 40 } }).to_string();
     nodes[0].admin.send("PATCH", &format!("/v1/realms/{}", realm.id), "application/json", limited.into()).await?;
-    let busy = world.cluster.client(0, realm, "busy").await?;
-    let calm = world.cluster.client(0, realm, "calm").await?;
+    let busy = fixture.cluster.create_client(0, realm, "busy").await?;
+    let calm = fixture.cluster.create_client(0, realm, "calm").await?;
     // The second node must have seen the client, or it does not request the client's count from its peers.
-    ensure!(nodes[1].https.ask_token(&busy, "storage.read:/").await?.status == 200);
-    let over = async || {
-        let answer = nodes[0].https.ask_token(&busy, "storage.read:/").await.ok()?;
-        (answer.status == 429).then_some(answer)
+    ensure!(nodes[1].https.request_token(&busy, "storage.read:/").await?.status == 200);
+    let is_limited = async || {
+        let response = nodes[0].https.request_token(&busy, "storage.read:/").await.ok()?;
+        (response.status == 429).then_some(response)
     };
-    let (refused, _) = eventually("the client has had its share", HEARD, over).await?;
-    let after: u64 = refused.header("retry-after").parse()?;
-    ensure!((1..=120).contains(&after), "Retry-After: {after}");
+    let (rejection, _) = eventually("the client has had its share", PROPAGATION_TIMEOUT, is_limited).await?;
+    let retry_after: u64 = rejection.header("retry-after").parse()?;
+    ensure!((1..=120).contains(&retry_after), "Retry-After: {retry_after}");
     // Slowly enough that these requests alone stay below the limit: only the first node's count can exceed it.
-    let elsewhere = async || {
+    let is_limited_on_other_node = async || {
         tokio::time::sleep(Duration::from_millis(600)).await;
-        (nodes[1].https.ask_token(&busy, "storage.read:/").await.ok()?.status == 429).then_some(())
+        (nodes[1].https.request_token(&busy, "storage.read:/").await.ok()?.status == 429).then_some(())
     };
-    eventually("the other node knows of it", HEARD, elsewhere).await?;
+    eventually("the other node knows of it", PROPAGATION_TIMEOUT, is_limited_on_other_node).await?;
     for node in &nodes[..2] {
         ensure!(
-            node.https.ask_token(&calm, "storage.read:/").await?.status == 200,
+            node.https.request_token(&calm, "storage.read:/").await?.status == 200,
             "another client is as free as before"
         );
     }
-    let own = json!({ "client": { "requests_per_minute": 100_000 } }).to_string();
+    let client_override = json!({ "client": { "requests_per_minute": 100_000 } }).to_string();
     let path = realm.client_path("busy");
-    nodes[0].admin.send("PATCH", &path, "application/json", own.into()).await?;
-    world.cluster.finish().await
+    nodes[0].admin.send("PATCH", &path, "application/json", client_override.into()).await?;
+    fixture.cluster.finish().await
 }

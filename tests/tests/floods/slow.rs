@@ -4,27 +4,27 @@ use std::time::Duration;
 
 use anyhow::Result;
 use tokio::io::AsyncWriteExt as _;
-use woad_tests::raw::Raw;
+use woad_tests::raw::RawConnection;
 
-use crate::world::{World, address, hold, many_files};
+use crate::fixture::{Fixture, source_ip, open_idle_connections, raise_file_limit};
 
 /// The number of slow clients of each kind.
-const SLOW: usize = 100;
+const SLOW_CLIENTS: usize = 100;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn slow_clients_are_cut_off_and_cost_others_nothing() -> Result<()> {
-    many_files()?;
-    let world = World::new().await?;
-    let (to, authority) = (world.target().https_address, world.cluster.authority.pem());
-    let quiet = world.p99().await?;
+async fn slow_clients_are_disconnected_without_delaying_others() -> Result<()> {
+    raise_file_limit()?;
+    let fixture = Fixture::new().await?;
+    let (target_address, ca_pem) = (fixture.target().https_address, fixture.cluster.ca.pem());
+    let baseline_p99 = fixture.measure_token_p99().await?;
 
-    let silent = hold(SLOW, |_| address(1), to).await?;
+    let silent = open_idle_connections(SLOW_CLIENTS, |_| source_ip(1), target_address).await?;
     let (mut heads, mut bodies) = (Vec::new(), Vec::new());
-    for _ in 0..SLOW {
-        let mut head = Raw::connect(to, authority, b"http/1.1").await?;
+    for _ in 0..SLOW_CLIENTS {
+        let mut head = RawConnection::connect(target_address, ca_pem, b"http/1.1").await?;
         head.send(b"GET /jwk HTTP/1.1\r\nhost: iam.test\r\n").await?;
         heads.push(head);
-        let mut body = Raw::connect(to, authority, b"http/1.1").await?;
+        let mut body = RawConnection::connect(target_address, ca_pem, b"http/1.1").await?;
         let form = "content-type: application/x-www-form-urlencoded\r\ncontent-length: 1000\r\n\r\n";
         body.send(format!("POST /token HTTP/1.1\r\nhost: iam.test\r\n{form}").as_bytes()).await?;
         bodies.push(body);
@@ -47,26 +47,26 @@ async fn slow_clients_are_cut_off_and_cost_others_nothing() -> Result<()> {
             println!("bodies: second {number}");
         }
         for slow in &mut bodies {
-            closed += usize::from(slow.answer().await.is_ok_and(|answer| matches!(answer.status, 0 | 408)));
+            closed += usize::from(slow.read_response().await.is_ok_and(|response| matches!(response.status, 0 | 408)));
         }
         closed
     });
-    let busy = world.p99().await?;
-    println!("p99 of a token: {quiet:?} alone, {busy:?} beside {} slow clients", 3 * SLOW);
+    let loaded_p99 = fixture.measure_token_p99().await?;
+    println!("p99 of a token: {baseline_p99:?} alone, {loaded_p99:?} beside {} slow clients", 3 * SLOW_CLIENTS);
 
-    anyhow::ensure!(drip_bodies.await? == SLOW, "a slow body was waited for");
+    anyhow::ensure!(drip_bodies.await? == SLOW_CLIENTS, "a slow body was waited for");
     let handshake = [("listener", "https"), ("reason", "handshake")];
     let closed = "woad_connections_closed_total";
     #[expect(clippy::cast_precision_loss, reason = "a hundred")]
-    let all = SLOW as f64;
-    world.counts("slow handshakes are cut off", closed, &handshake, all).await?;
+    let all = SLOW_CLIENTS as f64;
+    fixture.wait_for_metric("slow handshakes are cut off", closed, &handshake, all).await?;
     let slow = [("listener", "https"), ("reason", "slow")];
-    world.counts("slow heads are cut off", closed, &slow, all).await?;
+    fixture.wait_for_metric("slow heads are cut off", closed, &slow, all).await?;
     drip.abort();
-    let mut gone = 0;
+    let mut disconnected = 0;
     for mut stream in silent {
-        gone += usize::from(stream.write_all(b"x").await.is_err() || stream.write_all(b"x").await.is_err());
+        disconnected += usize::from(stream.write_all(b"x").await.is_err() || stream.write_all(b"x").await.is_err());
     }
-    println!("{gone} of {SLOW} silent connections see that they are closed");
-    world.finish().await
+    println!("{disconnected} of {SLOW_CLIENTS} silent connections see that they are closed");
+    fixture.finish().await
 }

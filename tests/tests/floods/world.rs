@@ -12,21 +12,21 @@ use tokio::net::{TcpSocket, TcpStream};
 use woad_tests::{Client, Cluster, Node, Realm, eventually};
 
 /// Longer than any of the timeouts that close connections.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(45);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(45);
 /// The index of the node that is flooded.
 pub(crate) const TARGET: usize = 2;
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
     pub(crate) client: Client,
 }
 
-impl World {
+impl Fixture {
     pub(crate) async fn new() -> Result<Self> {
-        let cluster = Cluster::three().await?;
-        let realm = cluster.realm(0, json!({})).await?;
-        let client = cluster.client(1, &realm, "caller").await?;
+        let cluster = Cluster::start_three_nodes().await?;
+        let realm = cluster.create_realm(0, json!({})).await?;
+        let client = cluster.create_client(1, &realm, "caller").await?;
         Ok(Self { cluster, realm, client })
     }
 
@@ -35,66 +35,66 @@ impl World {
     }
 
     /// Restarts the target node with these lines in its `[limits]` section.
-    pub(crate) async fn limit(&mut self, lines: &str) -> Result<()> {
+    pub(crate) async fn restart_with_limits(&mut self, lines: &str) -> Result<()> {
         let node = self.cluster.node_mut(TARGET)?;
-        let config = node.config();
+        let config = node.config_path();
         let text = fs::read_to_string(&config)?;
         fs::write(&config, format!("{text}\n[limits]\n{lines}\n"))?;
         node.terminate().await?;
         node.start(None)?;
-        node.ready().await.map(drop)
+        node.wait_until_ready().await.map(drop)
     }
 
     /// Returns the value of a metric of the target node with these labels, summed over all other labels.
-    pub(crate) async fn counted(&self, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
-        counted(self.target(), name, labels).await
+    pub(crate) async fn metric(&self, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
+        read_metric(self.target(), name, labels).await
     }
 
-    /// Waits until a metric of the target node reaches `least`.
-    pub(crate) async fn counts(&self, what: &str, name: &str, labels: &[(&str, &str)], least: f64) -> Result<()> {
-        let look = async || self.counted(name, labels).await.ok().filter(|count| *count >= least).map(drop);
-        eventually(what, PATIENCE, look).await.map(drop)
+    /// Waits until a metric of the target node reaches `minimum`.
+    pub(crate) async fn wait_for_metric(&self, description: &str, name: &str, labels: &[(&str, &str)], minimum: f64) -> Result<()> {
+        let check = async || self.metric(name, labels).await.ok().filter(|count| *count >= minimum).map(drop);
+        eventually(description, TIMEOUT, check).await.map(drop)
     }
 
     /// Returns the 99th percentile latency of 100 token requests to the target node. All of them must succeed.
-    pub(crate) async fn p99(&self) -> Result<Duration> {
-        let mut took = Vec::new();
+    pub(crate) async fn measure_token_p99(&self) -> Result<Duration> {
+        let mut latencies = Vec::new();
         for _ in 0..100 {
             let start = Instant::now();
-            self.target().https.token(&self.client).await?;
-            took.push(start.elapsed());
+            self.target().https.obtain_token(&self.client).await?;
+            latencies.push(start.elapsed());
         }
-        took.sort();
-        took.into_iter().nth(98).context("a hundred")
+        latencies.sort();
+        latencies.into_iter().nth(98).context("a hundred")
     }
 
     /// Checks that every node issues tokens that all nodes accept.
-    pub(crate) async fn serves(&self) -> Result<()> {
+    pub(crate) async fn assert_all_nodes_serve(&self) -> Result<()> {
         for node in &self.cluster.nodes {
-            let token = node.https.token(&self.client).await?;
+            let token = node.https.obtain_token(&self.client).await?;
             for other in &self.cluster.nodes {
-                let answer = other.https.introspect(&self.client, &token).await?;
-                ensure!(answer.active() == Some(true), "{}", answer.body);
+                let response = other.https.introspect(&self.client, &token).await?;
+                ensure!(response.active() == Some(true), "{}", response.body);
             }
         }
         Ok(())
     }
 
     pub(crate) async fn finish(self) -> Result<()> {
-        self.serves().await?;
+        self.assert_all_nodes_serve().await?;
         self.cluster.finish().await
     }
 }
 
 /// Returns the value of a node's metric with these labels, summed over all other labels.
-pub(crate) async fn counted(node: &Node, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
-    let text = node.admin.get("/metrics").await?.expect(200)?.body;
-    let wanted: Vec<String> = labels.iter().map(|(label, value)| format!("{label}=\"{value}\"")).collect();
+pub(crate) async fn read_metric(node: &Node, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
+    let text = node.admin.get("/metrics").await?.expect_status(200)?.body;
+    let label_filters: Vec<String> = labels.iter().map(|(label, value)| format!("{label}=\"{value}\"")).collect();
     let mut sum = 0.0;
     for line in text.lines().filter(|line| !line.starts_with('#')) {
         let (series, value) = line.rsplit_once(' ').context("a line without value")?;
-        let named = series.split('{').next() == Some(name);
-        if named && wanted.iter().all(|label| series.contains(label)) {
+        let is_match = series.split('{').next() == Some(name);
+        if is_match && label_filters.iter().all(|label| series.contains(label)) {
             sum += value.parse::<f64>()?;
         }
     }
@@ -102,29 +102,29 @@ pub(crate) async fn counted(node: &Node, name: &str, labels: &[(&str, &str)]) ->
 }
 
 /// Raises this process's open file limit to the maximum that the system allows.
-pub(crate) fn many_files() -> Result<()> {
+pub(crate) fn raise_file_limit() -> Result<()> {
     let limit = getrlimit(Resource::Nofile);
     Ok(setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum })?)
 }
 
 /// Returns a loopback IP address that nothing else uses.
-pub(crate) fn address(number: u8) -> IpAddr {
+pub(crate) fn source_ip(number: u8) -> IpAddr {
     Ipv4Addr::new(127, 7, 0, number).into()
 }
 
 /// Opens a TCP connection from the given source address.
-pub(crate) async fn connect(from: IpAddr, to: SocketAddr) -> Result<TcpStream> {
+pub(crate) async fn connect_from(from: IpAddr, to: SocketAddr) -> Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;
     socket.bind(SocketAddr::new(from, 0))?;
-    tokio::time::timeout(PATIENCE, socket.connect(to)).await.context("no connection")?.context("connect")
+    tokio::time::timeout(TIMEOUT, socket.connect(to)).await.context("no connection")?.context("connect")
 }
 
 /// Opens `count` connections that send nothing.
-pub(crate) async fn hold(count: usize, from: impl Fn(usize) -> IpAddr, to: SocketAddr) -> Result<Vec<TcpStream>> {
-    let mut held = Vec::with_capacity(count);
+pub(crate) async fn open_idle_connections(count: usize, from: impl Fn(usize) -> IpAddr, to: SocketAddr) -> Result<Vec<TcpStream>> {
+    let mut connections = Vec::with_capacity(count);
     for number in 0..count {
-        held.push(connect(from(number), to).await?);
+        connections.push(connect_from(from(number), to).await?);
     }
-    Ok(held)
+    Ok(connections)
 }

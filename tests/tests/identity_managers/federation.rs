@@ -4,244 +4,244 @@ use std::ops::Range;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::saml::{self, SamlKey, Saying, entity, entity_id};
-use woad_tests::{Documents, Page, eventually, not_exercised, sized, unescaped};
+use woad_tests::saml::{self, SamlKey, SamlResponseBuilder, entity_descriptor, entity_id};
+use woad_tests::{DocumentServer, BrowserPage, eventually, skip_test, quick_or_full, unescape_html};
 
-use crate::mock_institute::{EPPN, answering, between, depart, post, sign_in, signed};
-use crate::world::{PATIENCE, World, claims, says, text, with};
+use crate::mock_saml_idp::{EPPN, response_for, text_between, start_login, post_cross_site, sign_in, build_signed_form};
+use crate::fixture::{PATIENCE, Fixture, decode_claims, page_contains, as_text, merge};
 
 const SIRTFI: &str = "https://refeds.org/sirtfi";
 const DAY: i64 = 86_400;
 
 /// A cluster and a federation whose IdPs all share one key.
-struct Federation {
-    world: World,
-    server: Documents,
+struct FederationFixture {
+    fixture: Fixture,
+    server: DocumentServer,
     signer: SamlKey,
     key: SamlKey,
 }
 
-impl Federation {
+impl FederationFixture {
     async fn new(nodes: usize) -> Result<Self> {
-        let world = World::new(nodes).await?;
+        let fixture = Fixture::new(nodes).await?;
         Ok(Self {
-            server: Documents::start(&world.authority).await?,
-            world,
+            server: DocumentServer::start(&fixture.ca).await?,
+            fixture,
             signer: SamlKey::new()?,
             key: SamlKey::new()?,
         })
     }
 
     /// Builds the federation's signed metadata. IdP 1 is hidden from discovery, and IdP 2 declares Sirtfi.
-    fn document(&self, signer: &SamlKey, numbers: Range<usize>, ends_in: i64) -> Result<String> {
+    fn build_metadata(&self, signer: &SamlKey, numbers: Range<usize>, expires_in: i64) -> Result<String> {
         let categories = |number| match number {
             1 => &["http://refeds.org/category/hide-from-discovery"][..],
             2 => &[SIRTFI],
             _ => &[],
         };
-        saml::federation(signer, numbers.map(|number| entity(number, &[&self.key], categories(number))), ends_in)
+        saml::federation_metadata(signer, numbers.map(|number| entity_descriptor(number, &[&self.key], categories(number))), expires_in)
     }
 
-    fn settings(&self, more: &Value) -> Value {
+    fn build_settings(&self, extra: &Value) -> Value {
         let own = json!({
-            "certificate": self.world.authority.pem(), "metadata_certificates": self.signer.certificate, "sync_every": "0",
-            "saml_key": self.key.pair(), "newcomers": "create",
+            "certificate": self.fixture.ca.pem(), "metadata_certificates": self.signer.certificate, "sync_every": "0",
+            "saml_key": self.key.combined_pem(), "newcomers": "create",
         });
-        with(&own, more)
+        merge(&own, extra)
     }
 
     /// Creates the identity source `fed` and waits for its first metadata load, which starts automatically.
-    async fn connect(&self, more: &Value) -> Result<Value> {
-        self.world.connect("fed", "edugain", &self.settings(more)).await?;
-        self.world.report("fed", |sync| !sync["last"].is_null()).await
+    async fn create_source(&self, extra: &Value) -> Result<Value> {
+        self.fixture.create_source("fed", "edugain", &self.build_settings(extra)).await?;
+        self.fixture.wait_for_report("fed", |sync| !sync["last"].is_null()).await
     }
 
-    async fn can_choose(&self, institute: usize) -> Result<bool> {
-        let page = self.world.browser().open(&format!("/saml/login?idp={}", entity_id(institute))).await?;
-        Ok(page.left().is_ok_and(|url| url.starts_with(&format!("{}/sign-in?SAMLRequest=", entity_id(institute)))))
+    async fn can_select(&self, idp: usize) -> Result<bool> {
+        let page = self.fixture.browser().open(&format!("/saml/login?idp={}", entity_id(idp))).await?;
+        Ok(page.redirect_url().is_ok_and(|url| url.starts_with(&format!("{}/sign-in?SAMLRequest=", entity_id(idp)))))
     }
 
     /// Waits until the IdP can be selected or, if `expected` is false, no longer can.
-    async fn offers(&self, institute: usize, expected: bool) -> Result<()> {
+    async fn wait_until_selectable(&self, idp: usize, expected: bool) -> Result<()> {
         eventually("the institute is offered, or not", PATIENCE, async || {
-            (self.can_choose(institute).await.ok()? == expected).then_some(())
+            (self.can_select(idp).await.ok()? == expected).then_some(())
         })
         .await
         .map(drop)
     }
 
     /// Sums the samples in a node's metrics whose lines contain all the given substrings.
-    async fn metric(&self, place: usize, words: &[&str]) -> Result<u64> {
-        let all = self.world.cluster.node(place)?.admin.get("/metrics").await?.body;
-        let lines = all.lines().filter(|line| !line.starts_with('#') && words.iter().all(|word| line.contains(word)));
+    async fn sum_metric(&self, node_index: usize, needle: &[&str]) -> Result<u64> {
+        let all = self.fixture.cluster.node(node_index)?.admin.get("/metrics").await?.body;
+        let lines = all.lines().filter(|line| !line.starts_with('#') && needle.iter().all(|word| line.contains(word)));
         Ok(lines.filter_map(|line| line.rsplit(' ').next()?.parse::<u64>().ok()).sum())
     }
 }
 
 /// Reads a memory field of a process from `/proc`, in KiB.
-fn memory(process: u32, line: &str) -> Result<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{process}/status"))?;
-    Ok(between(&status, &format!("{line}:"), "kB")?.trim().parse()?)
+fn read_memory_kib(pid: u32, line: &str) -> Result<u64> {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+    Ok(text_between(&status, &format!("{line}:"), "kB")?.trim().parse()?)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_federation_is_loaded_in_little_memory_and_a_source_that_fails_keeps_its_last_state() -> Result<()> {
+async fn a_federation_is_loaded_in_little_memory_and_a_failing_source_keeps_its_last_state() -> Result<()> {
     if !saml::is_installed() {
-        return not_exercised("this needs xmlsec1");
+        return skip_test("this needs xmlsec1");
     }
-    let (it, half) = (Federation::new(1).await?, sized(250, 5000));
-    let (world, node, national) = (&it.world, it.world.cluster.node(0)?, SamlKey::new()?);
-    let first = it.document(&it.signer, 0..half, DAY)?;
+    let (federation, half) = (FederationFixture::new(1).await?, quick_or_full(250, 5000));
+    let (fixture, node, national) = (&federation.fixture, federation.fixture.cluster.node(0)?, SamlKey::new()?);
+    let first = federation.build_metadata(&federation.signer, 0..half, DAY)?;
     let urls =
-        [it.server.put("/all", first.clone()), it.server.put("/own", it.document(&national, half..2 * half, DAY)?)];
-    let certificates = format!("{}{}", it.signer.certificate, national.certificate);
+        [federation.server.put("/all", first.clone()), federation.server.put("/own", federation.build_metadata(&national, half..2 * half, DAY)?)];
+    let certificates = format!("{}{}", federation.signer.certificate, national.certificate);
     let sources = |numbers: [u8; 2]| json!({ "metadata_urls": format!("{} {}\n{} {}", urls[0], numbers[0], urls[1], numbers[1]), "metadata_certificates": certificates });
-    let wrong = json!({ "id": "fed", "preset": "edugain", "settings": it.settings(&sources([1, 1])) });
-    let refused = world.call("POST", "/identity-managers", &wrong).await?;
+    let bad_request = json!({ "id": "fed", "preset": "edugain", "settings": federation.build_settings(&sources([1, 1])) });
+    let response = fixture.call("POST", "/identity-managers", &bad_request).await?;
     ensure!(
-        refused.status == 409
-            && refused.body.contains("/own: the metadata are refused: it is not signed by a known key"),
+        response.status == 409
+            && response.body.contains("/own: the metadata are refused: it is not signed by a known key"),
         "{}",
-        refused.body
+        response.body
     );
 
-    std::fs::write(format!("/proc/{}/clear_refs", node.process()?), "5")?;
-    let before = memory(node.process()?, "VmRSS")?;
-    let report = it.connect(&sources([1, 2])).await?;
+    std::fs::write(format!("/proc/{}/clear_refs", node.process_id()?), "5")?;
+    let before = read_memory_kib(node.process_id()?, "VmRSS")?;
+    let report = federation.create_source(&sources([1, 2])).await?;
     ensure!(report["created"] == 2 * half && report["fault"] == "", "{report}");
-    ensure!(says(&world.browser().open("/login/with/fed").await?, "Type a few letters"));
-    let more = (memory(node.process()?, "VmHWM")? - before) / 1024;
-    println!("{} institutes in {} MiB of metadata: {more} MiB more memory", 2 * half, (2 * first.len()) >> 20);
-    ensure!(more <= 100);
+    ensure!(page_contains(&fixture.browser().open("/login/with/fed").await?, "Type a few letters"));
+    let extra = (read_memory_kib(node.process_id()?, "VmHWM")? - before) / 1024;
+    println!("{} institutes in {} MiB of metadata: {extra} MiB more memory", 2 * half, (2 * first.len()) >> 20);
+    ensure!(extra <= 100);
 
     // Scheduled loads, which find nothing new.
-    world.change("fed", &json!({ "sync_every": "1s" })).await?;
-    let loads = async || it.metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
+    fixture.update_source("fed", &json!({ "sync_every": "1s" })).await?;
+    let loads = async || federation.sum_metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
     let after = async |count: u64| {
         eventually("it is loaded", PATIENCE, async || (loads().await.ok()? >= count).then_some(())).await
     };
     after(5).await?;
     let state =
-        async || anyhow::Ok(world.call("GET", "/identity-managers/fed", &Value::Null).await?.json()?["sync"].clone());
+        async || anyhow::Ok(fixture.call("GET", "/identity-managers/fed", &Value::Null).await?.json()?["sync"].clone());
     let stored = state().await?;
     // The node also writes audit checkpoints and statistics by itself, but not with every load.
     let writes_nothing = async || {
-        let applied = node.figure("applied").await.ok()?;
+        let applied = node.status_number("applied").await.ok()?;
         after(loads().await.ok()? + 3).await.ok()?;
-        (node.figure("applied").await.ok()? == applied).then_some(())
+        (node.status_number("applied").await.ok()? == applied).then_some(())
     };
     eventually("three loads in a row write nothing", PATIENCE, writes_nothing).await?;
     ensure!(state().await? == stored, "an unchanged federation was written");
-    world.change("fed", &json!({ "sync_every": "0" })).await?;
+    fixture.update_source("fed", &json!({ "sync_every": "0" })).await?;
 
-    for (document, words) in [
+    for (document, needle) in [
         (first.replacen("u7.example<", "u8.example<", 1), "changed after it was signed"),
         ("<!DOCTYPE html>".to_owned(), "HTML page"),
     ] {
-        it.server.put("/all", document);
-        let report = world.sync("fed").await?;
-        ensure!(text(&report["fault"]).contains(words) && report["changed"] == 0 && report["removed"] == 0, "{report}");
-        ensure!(it.can_choose(7).await? && it.can_choose(2 * half - 1).await?);
+        federation.server.put("/all", document);
+        let report = fixture.sync("fed").await?;
+        ensure!(as_text(&report["fault"]).contains(needle) && report["changed"] == 0 && report["removed"] == 0, "{report}");
+        ensure!(federation.can_select(7).await? && federation.can_select(2 * half - 1).await?);
     }
-    ensure!(world.woadctl("idm list")?.contains("its metadata could not be loaded"));
+    ensure!(fixture.woadctl("idm list")?.contains("its metadata could not be loaded"));
     eventually("the alarm", PATIENCE, async || {
-        (it.metric(0, &["woad_identity_manager_warnings"]).await.ok()? == 1).then_some(())
+        (federation.sum_metric(0, &["woad_identity_manager_warnings"]).await.ok()? == 1).then_some(())
     })
     .await?;
 
-    let entities = [entity(0, &[&it.key], &[]), entity(7, &[&national], &[]), entity(8, &[], &[])];
-    it.server.put("/all", saml::federation(&it.signer, entities, DAY)?);
-    let report = world.sync("fed").await?;
+    let entities = [entity_descriptor(0, &[&federation.key], &[]), entity_descriptor(7, &[&national], &[]), entity_descriptor(8, &[], &[])];
+    federation.server.put("/all", saml::federation_metadata(&federation.signer, entities, DAY)?);
+    let report = fixture.sync("fed").await?;
     ensure!(report["changed"] == 1 && report["removed"] == half - 2 && report["left_out"] == 1, "{report}");
-    ensure!(!it.can_choose(3).await? && !world.woadctl("idm list")?.contains("could not"));
-    it.world.cluster.finish().await
+    ensure!(!federation.can_select(3).await? && !fixture.woadctl("idm list")?.contains("could not"));
+    federation.fixture.cluster.finish().await
 }
 
 /// Returns the URL of the link with the given text.
-fn link(page: &Page, words: &str) -> Result<String> {
-    let before = page.answer()?.body.split_once(words).with_context(|| format!("no {words}: {page:?}"))?.0;
-    Ok(unescaped(between(before.rsplit_once("href=").context("no link")?.1, "\"", "\"")?))
+fn find_link(page: &BrowserPage, needle: &str) -> Result<String> {
+    let before = page.response()?.body.split_once(needle).with_context(|| format!("no {needle}: {page:?}"))?.0;
+    Ok(unescape_html(text_between(before.rsplit_once("href=").context("no link")?.1, "\"", "\"")?))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn people_choose_their_institute_without_a_script_and_none_speaks_for_another() -> Result<()> {
+async fn users_select_their_idp_without_javascript_and_no_idp_can_impersonate_another() -> Result<()> {
     if !saml::is_installed() {
-        return not_exercised("this needs xmlsec1");
+        return skip_test("this needs xmlsec1");
     }
-    let it = Federation::new(1).await?;
-    let world = &it.world;
-    it.connect(&json!({ "metadata_urls": it.server.put("/all", it.document(&it.signer, 0..30, DAY)?) })).await?;
-    let mut browser = world.browser();
-    let page = browser.open(&world.portal.authorize("openid", &[])).await?;
-    let Page::Shown { path, .. } = browser.open(&link(&page, "Sign in with eduGAIN")?).await? else {
+    let federation = FederationFixture::new(1).await?;
+    let fixture = &federation.fixture;
+    federation.create_source(&json!({ "metadata_urls": federation.server.put("/all", federation.build_metadata(&federation.signer, 0..30, DAY)?) })).await?;
+    let mut browser = fixture.browser();
+    let page = browser.open(&fixture.portal.authorization_url("openid", &[])).await?;
+    let BrowserPage::Rendered { path, .. } = browser.open(&find_link(&page, "Sign in with eduGAIN")?).await? else {
         anyhow::bail!("no choice")
     };
     let page = browser.open(&format!("{path}&search=universitat+jorberg")).await?;
-    ensure!(says(&page, "Institutes found: 1") && !page.answer()?.body.contains("data:image"), "{page:?}");
-    let page = browser.open(&link(&page, "University of Jörberg 0")?).await?;
+    ensure!(page_contains(&page, "Institutes found: 1") && !page.response()?.body.contains("data:image"), "{page:?}");
+    let page = browser.open(&find_link(&page, "University of Jörberg 0")?).await?;
     let mira = [(EPPN, "mira@u9.example")];
-    let page = post(world, &mut browser, &signed(&it.key, &answering(9, &page)?.with(&mira))?).await?;
-    let own = claims(&world.tokens(&mut browser, page).await?.access)?["sub"].clone();
+    let page = post_cross_site(fixture, &mut browser, &build_signed_form(&federation.key, &response_for(9, &page)?.with_attributes(&mira))?).await?;
+    let own = decode_claims(&fixture.finish_sign_in(&mut browser, page).await?.access)?["sub"].clone();
     browser.set_cookie("__Host-woad-language", "de");
     let page = browser.open("/saml/discovery").await?;
     ensure!(
-        between(&page.answer()?.body, "id=\"last\"", "</a>")?.contains("Universität Jörberg 0 &#38; &#60;Land&#62;"),
+        text_between(&page.response()?.body, "id=\"last\"", "</a>")?.contains("Universität Jörberg 0 &#38; &#60;Land&#62;"),
         "{page:?}"
     );
 
     // The same identifier from another IdP is a different user, who does not get her user name either.
-    let other = claims(&sign_in(world, (3, &it.key), &mira).await?.access)?["sub"].clone();
-    ensure!(other != own && world.user("mira@u9.example").await?["id"] == own);
-    let (mut browser, saying) = depart(world, 3).await?;
-    let from_another = signed(&it.key, &Saying { issuer: entity_id(9), ..saying.with(&mira) })?;
-    ensure!(post(world, &mut browser, &from_another).await?.answer()?.status == 403);
+    let other = decode_claims(&sign_in(fixture, (3, &federation.key), &mira).await?.access)?["sub"].clone();
+    ensure!(other != own && fixture.get_user("mira@u9.example").await?["id"] == own);
+    let (mut browser, content) = start_login(fixture, 3).await?;
+    let from_another = build_signed_form(&federation.key, &SamlResponseBuilder { issuer: entity_id(9), ..content.with_attributes(&mira) })?;
+    ensure!(post_cross_site(fixture, &mut browser, &from_another).await?.response()?.status == 403);
 
     let listed =
-        async |question: &str| world.browser().open(&format!("/saml/idps?q={question}")).await?.answer()?.json();
+        async |query: &str| fixture.browser().open(&format!("/saml/idps?q={query}")).await?.response()?.json();
     ensure!(
         listed("casberg").await?[0]["entityId"] == entity_id(2)
             && listed("borberg").await? == json!([])
-            && it.can_choose(1).await?
+            && federation.can_select(1).await?
     );
-    world.change("fed", &json!({ "categories": "sirtfi" })).await?;
+    fixture.update_source("fed", &json!({ "categories": "sirtfi" })).await?;
     ensure!(
-        listed("").await?.as_array().map(Vec::len) == Some(1) && !it.can_choose(9).await? && it.can_choose(2).await?
+        listed("").await?.as_array().map(Vec::len) == Some(1) && !federation.can_select(9).await? && federation.can_select(2).await?
     );
-    it.world.cluster.finish().await
+    federation.fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn institutes_come_by_mdq_outlast_the_leader_and_end_with_their_metadata() -> Result<()> {
+async fn idps_load_by_mdq_survive_a_leader_restart_and_expire_with_their_metadata() -> Result<()> {
     if !saml::is_installed() {
-        return not_exercised("this needs xmlsec1");
+        return skip_test("this needs xmlsec1");
     }
-    let mut it = Federation::new(3).await?;
-    let publish = |it: &Federation, number: usize, ends_in| {
+    let mut federation = FederationFixture::new(3).await?;
+    let publish = |federation: &FederationFixture, number: usize, expires_in| {
         let head = format!("entityID=\"{}\"", entity_id(number));
-        let signed = format!("{head} ID=\"one\" validUntil=\"{}\">{}", saml::instant(ends_in), saml::signature("one"));
-        let document = it.signer.sign(&entity(number, &[&it.key], &[]).replace(&format!("{head}>"), &signed))?;
-        anyhow::Ok(it.server.put(&format!("/mdq/entities/https%3A%2F%2Fidp.u{number}.example%2Fidp"), document))
+        let signed = format!("{head} ID=\"one\" validUntil=\"{}\">{}", saml::format_instant(expires_in), saml::signature_template("one"));
+        let document = federation.signer.sign(&entity_descriptor(number, &[&federation.key], &[]).replace(&format!("{head}>"), &signed))?;
+        anyhow::Ok(federation.server.put(&format!("/mdq/entities/https%3A%2F%2Fidp.u{number}.example%2Fidp"), document))
     };
-    publish(&it, 4, DAY)?;
-    let base = between(&publish(&it, 5, DAY)?, "", "/entities")?.to_owned();
+    publish(&federation, 4, DAY)?;
+    let base = text_between(&publish(&federation, 5, DAY)?, "", "/entities")?.to_owned();
     let report =
-        it.connect(&json!({ "mdq_url": base, "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) })).await?;
+        federation.create_source(&json!({ "mdq_url": base, "institutes": format!("{}\n{}", entity_id(4), entity_id(5)) })).await?;
     ensure!(report["created"] == 2, "{report}");
 
-    let leader = it.world.cluster.leader(&[0, 1, 2]).await?;
-    it.world.cluster.node_mut(leader)?.kill().await?;
-    it.world.cluster.node_mut(leader)?.start(None)?;
-    it.world.cluster.node_mut(leader)?.ready().await?;
-    it.world.cluster.leader(&[0, 1, 2]).await?;
-    sign_in(&it.world, (5, &it.key), &[(EPPN, "mira@u5.example")]).await?;
-    let ends_soon = async || {
-        publish(&it, 5, 3).ok()?;
-        (it.world.sync("fed").await.ok()?["fault"] == "").then_some(())
+    let leader = federation.fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    federation.fixture.cluster.node_mut(leader)?.kill().await?;
+    federation.fixture.cluster.node_mut(leader)?.start(None)?;
+    federation.fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
+    federation.fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    sign_in(&federation.fixture, (5, &federation.key), &[(EPPN, "mira@u5.example")]).await?;
+    let expires_soon = async || {
+        publish(&federation, 5, 3).ok()?;
+        (federation.fixture.sync("fed").await.ok()?["fault"] == "").then_some(())
     };
-    eventually("metadata that end soon are loaded", PATIENCE, ends_soon).await?;
-    it.offers(5, false).await?;
-    it.offers(4, true).await?;
-    let warns = async || it.world.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(());
+    eventually("metadata that end soon are loaded", PATIENCE, expires_soon).await?;
+    federation.wait_until_selectable(5, false).await?;
+    federation.wait_until_selectable(4, true).await?;
+    let warns = async || federation.fixture.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(());
     eventually("the list reports the expired metadata", PATIENCE, warns).await?;
-    it.world.cluster.finish().await
+    federation.fixture.cluster.finish().await
 }

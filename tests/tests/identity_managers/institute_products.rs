@@ -11,75 +11,75 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey};
 use woad_tests::{
-    Application, Documents, Foreign, Kind, PASSWORD, Person, Tokens, artifacts, node_modules, not_exercised,
+    TestApplication, DocumentServer, ExternalProgram, ClientType, PASSWORD, TestUser, TokenSet, create_artifacts_dir, find_node_modules, skip_test,
 };
 
-use crate::saml_products::{self, Product, Provider};
-use crate::world::{SCOPE, World, groups, text, with};
+use crate::saml_idp_servers::{self, IdpProduct, IdpServer};
+use crate::fixture::{SCOPE, Fixture, token_groups, as_text, merge};
 
 const CHROMIUM: &str = "/usr/bin/chromium";
 const PATIENCE: Duration = Duration::from_secs(140);
 
 /// Publishes the IdP's current metadata in the federation, among thirty other entities.
-async fn publish(world: &World, server: &Documents, signer: &SamlKey, provider: &Provider) -> Result<String> {
-    let trusted = [reqwest::Certificate::from_pem(world.authority.pem().as_bytes())?];
+async fn publish_federation_metadata(fixture: &Fixture, server: &DocumentServer, signer: &SamlKey, provider: &IdpServer) -> Result<String> {
+    let trusted = [reqwest::Certificate::from_pem(fixture.ca.pem().as_bytes())?];
     let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
-    let own = client.get(provider.metadata_url()).send().await?.error_for_status()?.text().await?;
-    let own = own.split_once("?>").map_or(own.as_str(), |(_, rest)| rest).to_owned();
-    let others = (0..30).map(|number| saml::entity(number, &[signer], &[]));
-    Ok(server.put("/all", saml::federation(signer, others.chain([own]), 86_400)?))
+    let metadata = client.get(provider.metadata_url()).send().await?.error_for_status()?.text().await?;
+    let metadata = metadata.split_once("?>").map_or(metadata.as_str(), |(_, rest)| rest).to_owned();
+    let others = (0..30).map(|number| saml::entity_descriptor(number, &[signer], &[]));
+    Ok(server.put("/all", saml::federation_metadata(signer, others.chain([metadata]), 86_400)?))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn people_of_simplesamlphp_and_lemonldap_sign_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) = node_modules().filter(|_| Path::new(CHROMIUM).exists() && saml_products::are_installed())
+async fn simplesamlphp_and_lemonldap_users_sign_in_and_out_with_chromium() -> Result<()> {
+    let Some(modules) = find_node_modules().filter(|_| Path::new(CHROMIUM).exists() && saml_idp_servers::are_installed())
     else {
-        return not_exercised(
+        return skip_test(
             "this needs SimpleSAMLphp, LemonLDAP::NG, xmlsec1, Chromium and the packages of tests/web",
         );
     };
-    let world = World::new(3).await?;
-    let (server, signer) = (Documents::start(&world.authority).await?, SamlKey::new()?);
-    let mut simple = Provider::new(Product::SimpleSamlPhp, &world.authority).await?;
-    let mut lemon = Provider::new(Product::LemonLdap, &world.authority).await?;
+    let fixture = Fixture::new(3).await?;
+    let (server, signer) = (DocumentServer::start(&fixture.ca).await?, SamlKey::new()?);
+    let mut simple = IdpServer::new(IdpProduct::SimpleSamlPhp, &fixture.ca).await?;
+    let mut lemon = IdpServer::new(IdpProduct::LemonLdap, &fixture.ca).await?;
     let settings = json!({
-        "metadata_urls": server.put("/all", saml::federation(&signer, [saml::entity(0, &[&signer], &[])], 86_400)?),
-        "metadata_certificates": signer.certificate, "certificate": world.authority.pem(), "newcomers": "create",
+        "metadata_urls": server.put("/all", saml::federation_metadata(&signer, [saml::entity_descriptor(0, &[&signer], &[])], 86_400)?),
+        "metadata_certificates": signer.certificate, "certificate": fixture.ca.pem(), "newcomers": "create",
         "user_name_from": "uid", "groups_from": "isMemberOf",
     });
-    world.connect("fed", "edugain", &settings).await?;
+    fixture.create_source("fed", "edugain", &settings).await?;
     std::fs::write(
-        lemon.folder.path().join("sp.xml"),
-        &world.browser().open("/saml/metadata/fed").await?.answer()?.body,
+        lemon.dir.path().join("sp.xml"),
+        &fixture.browser().open("/saml/metadata/fed").await?.response()?.body,
     )?;
-    Person::create(world.admin(), &world.realm, "root").await?;
-    world.woadctl("user grant root administrator")?;
+    TestUser::create(fixture.admin(), &fixture.realm, "root").await?;
+    fixture.woadctl("user grant root administrator")?;
     // The browser ends up at one of Woad's own pages, with the authorization code in the URL.
-    let back = format!("{}/readyz", world.realm.issuer);
+    let redirect_uri = format!("{}/readyz", fixture.realm.issuer);
     let client =
-        world.realm.client_of(world.admin(), &Application::body("notebook", Kind::Confidential, &back)).await?;
-    let notebook = Application::of(client, &back, Kind::Confidential);
-    let asked = json!({
-        "chromium": CHROMIUM, "artifacts": artifacts("saml")?, "issuer": world.realm.issuer, "password": PASSWORD,
-        "authorize": notebook.authorize(SCOPE, &[]), "authority": world.authority.pem(), "lemonldap": lemon.origin,
-        "simplesamlphp": { "origin": simple.origin, "metadata": simple.metadata_url(), "folder": simple.folder.path() },
+        fixture.realm.create_client_from(fixture.admin(), &TestApplication::registration_body("notebook", ClientType::Confidential, &redirect_uri)).await?;
+    let notebook = TestApplication::from_client(client, &redirect_uri, ClientType::Confidential);
+    let input = json!({
+        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml")?, "issuer": fixture.realm.issuer, "password": PASSWORD,
+        "authorize": notebook.authorization_url(SCOPE, &[]), "authority": fixture.ca.pem(), "lemonldap": lemon.origin,
+        "simplesamlphp": { "origin": simple.origin, "metadata": simple.metadata_url(), "folder": simple.dir.path() },
     });
 
     // In the second round both IdPs have replaced their certificates.
     for is_first in [true, false] {
         tokio::try_join!(simple.start_with_new_key(), lemon.start_with_new_key())?;
-        publish(&world, &server, &signer, &lemon).await?;
+        publish_federation_metadata(&fixture, &server, &signer, &lemon).await?;
         for id in ["fed", "lab"].into_iter().take(if is_first { 1 } else { 2 }) {
-            let report = world.sync(id).await?;
+            let report = fixture.sync(id).await?;
             ensure!(report["fault"] == "" && (is_first || report["changed"] == 1), "{report}");
         }
-        let asked = with(&asked, &json!({ "is_first": is_first }));
-        let saw: Value = Foreign::node(&modules, "saml.mjs").converse(&asked, &world.gate, PATIENCE).await?;
+        let input = merge(&input, &json!({ "is_first": is_first }));
+        let output: Value = ExternalProgram::node(&modules, "saml.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
         for (name, expected) in [("mira", "/lab /lab/atlas /lab/cms"), ("dwho", "/fed /fed/lhcb")] {
-            let tokens = Tokens::of(notebook.redeem(world.at(), text(&saw["codes"][name])).await?)?;
-            ensure!(groups(&tokens)? == expected, "{name}: {:?}", groups(&tokens));
-            ensure!(world.user(name).await?["assurance"] == json!(["https://refeds.org/assurance/IAP/medium"]));
+            let tokens = TokenSet::from_response(notebook.redeem_code(fixture.endpoint(), as_text(&output["codes"][name])).await?)?;
+            ensure!(token_groups(&tokens)? == expected, "{name}: {:?}", token_groups(&tokens));
+            ensure!(fixture.get_user(name).await?["assurance"] == json!(["https://refeds.org/assurance/IAP/medium"]));
         }
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }

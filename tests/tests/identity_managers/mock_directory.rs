@@ -9,29 +9,29 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// A directory with a given number of users, all in the group `atlas`.
 pub(crate) struct MockDirectory {
     pub(crate) settings: Value,
-    garbles: Arc<AtomicBool>,
+    malformed: Arc<AtomicBool>,
 }
 
 /// Encodes one value in BER.
-fn ber(tag: u8, content: &[u8]) -> Vec<u8> {
+fn encode_ber(tag: u8, content: &[u8]) -> Vec<u8> {
     [&[tag, 0x84][..], &u32::try_from(content.len()).unwrap_or_default().to_be_bytes(), content].concat()
 }
 
-fn entry(dn: &str, attributes: &[(&str, Vec<String>)]) -> Vec<u8> {
+fn encode_entry(dn: &str, attributes: &[(&str, Vec<String>)]) -> Vec<u8> {
     let attribute = |(name, values): &(&str, Vec<String>)| {
-        let values: Vec<u8> = values.iter().flat_map(|value| ber(4, value.as_bytes())).collect();
-        ber(0x30, &[ber(4, name.as_bytes()), ber(0x31, &values)].concat())
+        let values: Vec<u8> = values.iter().flat_map(|value| encode_ber(4, value.as_bytes())).collect();
+        encode_ber(0x30, &[encode_ber(4, name.as_bytes()), encode_ber(0x31, &values)].concat())
     };
-    ber(0x64, &[ber(4, dn.as_bytes()), ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())].concat())
+    encode_ber(0x64, &[encode_ber(4, dn.as_bytes()), encode_ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())].concat())
 }
 
 /// Returns the entries for a search, selected by substrings of the request.
-fn found(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
+fn search_entries(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
     let dn = |number: usize| format!("uid=p{number},dc=lab");
     let from = request.split_once("member;range=").and_then(|(_, rest)| rest.split_once('-')?.0.parse().ok());
     if from.is_some() || request.contains("groupOfNames") {
@@ -39,17 +39,17 @@ fn found(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
         let name = format!("member;range={from}-{}", if to == count { "*".to_owned() } else { (to - 1).to_string() });
         let attributes =
             [("cn", vec!["atlas".to_owned()]), ("member", Vec::new()), (&name, (from..to).map(dn).collect())];
-        return vec![entry("cn=atlas,dc=lab", &attributes)];
+        return vec![encode_entry("cn=atlas,dc=lab", &attributes)];
     }
-    let person =
-        |number| entry(&dn(number), &[("uid", vec![format!("p{number}")]), ("entryUUID", vec![number.to_string()])]);
-    if request.contains("inetOrgPerson") { (0..count).map(person).collect() } else { Vec::new() }
+    let user =
+        |number| encode_entry(&dn(number), &[("uid", vec![format!("p{number}")]), ("entryUUID", vec![number.to_string()])]);
+    if request.contains("inetOrgPerson") { (0..count).map(user).collect() } else { Vec::new() }
 }
 
 async fn serve(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
     size: (usize, usize),
-    garbles: &AtomicBool,
+    malformed: &AtomicBool,
 ) -> Result<()> {
     let success = [0x0a, 1, 0, 4, 0, 4, 0];
     loop {
@@ -62,38 +62,38 @@ async fn serve(
         let mut message = vec![0; length];
         stream.read_exact(&mut message).await?;
         let (id, operation) = message.split_at(2 + usize::from(message[1]));
-        let answers = match operation[0] {
-            0x60 => vec![ber(0x61, &success)],
-            0x63 if garbles.load(Ordering::Relaxed) => vec![ber(0x65, &[4, 0])],
-            0x63 => [found(&String::from_utf8_lossy(operation), size.0, size.1), vec![ber(0x65, &success)]].concat(),
+        let responses = match operation[0] {
+            0x60 => vec![encode_ber(0x61, &success)],
+            0x63 if malformed.load(Ordering::Relaxed) => vec![encode_ber(0x65, &[4, 0])],
+            0x63 => [search_entries(&String::from_utf8_lossy(operation), size.0, size.1), vec![encode_ber(0x65, &success)]].concat(),
             _ => return Ok(()),
         };
         stream
-            .write_all(&answers.iter().flat_map(|answer| ber(0x30, &[id, answer].concat())).collect::<Vec<_>>())
+            .write_all(&responses.iter().flat_map(|response| encode_ber(0x30, &[id, response].concat())).collect::<Vec<_>>())
             .await?;
         stream.flush().await?;
     }
 }
 
 impl MockDirectory {
-    pub(crate) async fn start(world: &World, count: usize, range: usize) -> Result<Self> {
-        let (listener, tls, garbles) =
-            (TcpListener::bind("127.0.0.1:0").await?, world.authority.acceptor()?, Arc::<AtomicBool>::default());
+    pub(crate) async fn start(fixture: &Fixture, count: usize, range: usize) -> Result<Self> {
+        let (listener, tls, malformed) =
+            (TcpListener::bind("127.0.0.1:0").await?, fixture.ca.acceptor()?, Arc::<AtomicBool>::default());
         let servers = format!("ldaps://{}", listener.local_addr()?);
         let settings =
-            json!({ "servers": servers, "base": "dc=lab", "certificate": world.authority.pem(), "sync_every": "0" });
-        let mock = Self { settings, garbles: Arc::clone(&garbles) };
+            json!({ "servers": servers, "base": "dc=lab", "certificate": fixture.ca.pem(), "sync_every": "0" });
+        let mock = Self { settings, malformed: Arc::clone(&malformed) };
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (tls, garbles) = (tls.clone(), Arc::clone(&garbles));
-                tokio::spawn(async move { serve(tls.accept(stream).await?, (count, range), &garbles).await });
+                let (tls, malformed) = (tls.clone(), Arc::clone(&malformed));
+                tokio::spawn(async move { serve(tls.accept(stream).await?, (count, range), &malformed).await });
             }
         });
         Ok(mock)
     }
 
     /// Sets whether searches end with a malformed result.
-    pub(crate) fn garble(&self, from_now: bool) {
-        self.garbles.store(from_now, Ordering::Relaxed);
+    pub(crate) fn set_malformed(&self, enabled: bool) {
+        self.malformed.store(enabled, Ordering::Relaxed);
     }
 }

@@ -9,23 +9,23 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use reqwest::Url;
 use serde_json::{Value, json};
-use woad_tests::Documents;
-use woad_tests::saml::now;
+use woad_tests::DocumentServer;
+use woad_tests::saml::unix_now;
 
-use crate::world::with;
+use crate::fixture::merge;
 
-pub(crate) const STATEMENT: &str = "entity-statement+jwt";
+pub(crate) const STATEMENT_TYPE: &str = "entity-statement+jwt";
 
-pub(crate) struct Entity {
+pub(crate) struct MockEntity {
     pub(crate) id: String,
     name: &'static str,
     key: EcdsaKeyPair,
-    server: Arc<Documents>,
+    server: Arc<DocumentServer>,
 }
 
-impl Entity {
+impl MockEntity {
     /// Creates an entity with a new key. It has not published anything yet.
-    pub(crate) fn new(server: &Arc<Documents>, name: &'static str) -> Result<Self> {
+    pub(crate) fn new(server: &Arc<DocumentServer>, name: &'static str) -> Result<Self> {
         let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING)?;
         Ok(Self { id: server.put(&format!("/{name}"), String::new()), name, key, server: Arc::clone(server) })
     }
@@ -37,45 +37,45 @@ impl Entity {
     }
 
     /// Formats the entity as a trust anchor with pinned keys, as the settings expect it.
-    pub(crate) fn pinned(&self) -> String {
+    pub(crate) fn to_pinned_anchor(&self) -> String {
         format!("{} {:#}", self.id, self.jwks())
     }
 
     /// Signs a JWT as this entity. It is valid for ten minutes unless `claims` overrides that.
     pub(crate) fn sign(&self, typ: &str, claims: &Value) -> Result<String> {
-        let claims = with(&json!({ "iss": self.id, "iat": now(), "exp": now() + 600, "jti": rand_id()? }), claims);
+        let claims = merge(&json!({ "iss": self.id, "iat": unix_now(), "exp": unix_now() + 600, "jti": random_id()? }), claims);
         let header = json!({ "alg": "ES256", "kid": self.name, "typ": typ });
         let input = [header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
         Ok(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(self.key.sign(&SystemRandom::new(), input.as_bytes())?)))
     }
 
     /// Builds the entity's self-signed entity configuration.
-    pub(crate) fn configuration(&self, superiors: &[&Self], more: &Value) -> Result<String> {
+    pub(crate) fn build_configuration(&self, superiors: &[&Self], extra: &Value) -> Result<String> {
         let claims = json!({
-            "sub": self.id, "jwks": self.jwks(), "authority_hints": superiors.iter().map(|one| &one.id).collect::<Vec<_>>(),
+            "sub": self.id, "jwks": self.jwks(), "authority_hints": superiors.iter().map(|superior| &superior.id).collect::<Vec<_>>(),
             "metadata": { "federation_entity": { "federation_fetch_endpoint": format!("{}/fetch", self.id) } },
         });
-        self.sign(STATEMENT, &with(&claims, more))
+        self.sign(STATEMENT_TYPE, &merge(&claims, extra))
     }
 
-    pub(crate) fn publish(&self, superiors: &[&Self], more: &Value) -> Result<()> {
-        self.server.put(&format!("/{}/.well-known/openid-federation", self.name), self.configuration(superiors, more)?);
+    pub(crate) fn publish(&self, superiors: &[&Self], extra: &Value) -> Result<()> {
+        self.server.put(&format!("/{}/.well-known/openid-federation", self.name), self.build_configuration(superiors, extra)?);
         Ok(())
     }
 
     /// Publishes a subordinate statement that the entity `id` has the keys `jwks`.
-    pub(crate) fn vouch_for(&self, id: &str, jwks: &Value, more: &Value) -> Result<()> {
+    pub(crate) fn publish_statement(&self, id: &str, jwks: &Value, extra: &Value) -> Result<()> {
         let url = Url::parse_with_params(&self.id, [("sub", id)])?;
-        let statement = self.sign(STATEMENT, &with(&json!({ "sub": id, "jwks": jwks }), more))?;
+        let statement = self.sign(STATEMENT_TYPE, &merge(&json!({ "sub": id, "jwks": jwks }), extra))?;
         self.server.put(&format!("/{}/fetch?{}", self.name, url.query().unwrap_or_default()), statement);
         Ok(())
     }
 
-    pub(crate) fn vouch(&self, below: &Self, more: &Value) -> Result<()> {
-        self.vouch_for(&below.id, &below.jwks(), more)
+    pub(crate) fn publish_subordinate(&self, subordinate: &Self, extra: &Value) -> Result<()> {
+        self.publish_statement(&subordinate.id, &subordinate.jwks(), extra)
     }
 }
 
-fn rand_id() -> Result<String> {
+fn random_id() -> Result<String> {
     Ok(BASE64_URL_SAFE_NO_PAD.encode(aws_lc_rs::rand::generate::<[u8; 16]>(&SystemRandom::new())?.expose()))
 }

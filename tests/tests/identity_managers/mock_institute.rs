@@ -8,74 +8,74 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use flate2::read::DeflateDecoder;
 use http::Method;
-use woad_tests::saml::{SamlKey, Saying};
-use woad_tests::{Browser, Form, Page, Tokens};
+use woad_tests::saml::{SamlKey, SamlResponseBuilder};
+use woad_tests::{Browser, HtmlForm, BrowserPage, TokenSet};
 
-use crate::world::{SCOPE, World};
+use crate::fixture::{SCOPE, Fixture};
 
 pub(crate) const EPPN: &str = "urn:oid:1.3.6.1.4.1.5923.1.1.1.6";
 pub(crate) const SUBJECT_ID: &str = "urn:oasis:names:tc:SAML:attribute:subject-id";
 
 /// Decodes the SAML message in the URL to which the browser was redirected.
-pub(crate) fn message(page: &Page, parameter: &str) -> Result<String> {
-    page.left()?;
+pub(crate) fn decode_message(page: &BrowserPage, parameter: &str) -> Result<String> {
+    page.redirect_url()?;
     let mut xml = String::new();
     DeflateDecoder::new(&BASE64_STANDARD.decode(page.parameter(parameter))?[..]).read_to_string(&mut xml)?;
     Ok(xml)
 }
 
-pub(crate) fn between<'a>(text: &'a str, before: &str, after: &str) -> Result<&'a str> {
+pub(crate) fn text_between<'a>(text: &'a str, before: &str, after: &str) -> Result<&'a str> {
     let rest = text.split_once(before).with_context(|| format!("no {before} in {text}"))?.1;
     Ok(rest.split_once(after).map_or(rest, |(found, _)| found))
 }
 
 /// Builds the IdP's response to the request with which the browser was redirected to it.
-pub(crate) fn answering(institute: usize, page: &Page) -> Result<Saying> {
-    let request = message(page, "SAMLRequest")?;
-    let (us, consumer) = (between(&request, "<saml:Issuer>", "<")?, between(&request, "ServiceURL=\"", "\"")?);
-    Ok(Saying::new(institute, us, consumer, between(&request, " ID=\"", "\"")?))
+pub(crate) fn response_for(idp: usize, page: &BrowserPage) -> Result<SamlResponseBuilder> {
+    let request = decode_message(page, "SAMLRequest")?;
+    let (audience, acs_url) = (text_between(&request, "<saml:Issuer>", "<")?, text_between(&request, "ServiceURL=\"", "\"")?);
+    Ok(SamlResponseBuilder::new(idp, audience, acs_url, text_between(&request, " ID=\"", "\"")?))
 }
 
-pub(crate) fn form(action: &str, field: &str, xml: &str) -> Form {
-    Form { action: action.to_owned(), fields: vec![(field.to_owned(), BASE64_STANDARD.encode(xml))] }
+pub(crate) fn build_form(action: &str, field: &str, xml: &str) -> HtmlForm {
+    HtmlForm { action: action.to_owned(), fields: vec![(field.to_owned(), BASE64_STANDARD.encode(xml))] }
 }
 
 /// Builds the form that posts a response with a signed assertion.
-pub(crate) fn signed(key: &SamlKey, saying: &Saying) -> Result<Form> {
-    Ok(form("/saml/SSO", "SAMLResponse", &saying.response(&key.sign(&saying.assertion(true))?, false)))
+pub(crate) fn build_signed_form(key: &SamlKey, content: &SamlResponseBuilder) -> Result<HtmlForm> {
+    Ok(build_form("/saml/SSO", "SAMLResponse", &content.render_response(&key.sign(&content.render_assertion(true))?, false)))
 }
 
 /// Posts a form as if from another site: without cookies, which are sent only after the redirect.
-pub(crate) async fn post(world: &World, browser: &mut Browser, form: &Form) -> Result<Page> {
-    let answer = world.browser().fetch(Method::POST, &form.action, Some(&form.fields)).await?;
-    if answer.status == 303 {
-        return browser.open(answer.header("location")).await;
+pub(crate) async fn post_cross_site(fixture: &Fixture, browser: &mut Browser, form: &HtmlForm) -> Result<BrowserPage> {
+    let response = fixture.browser().fetch(Method::POST, &form.action, Some(&form.fields)).await?;
+    if response.status == 303 {
+        return browser.open(response.header("location")).await;
     }
-    Ok(Page::Shown { path: form.action.clone(), answer })
+    Ok(BrowserPage::Rendered { path: form.action.clone(), response })
 }
 
 /// Starts a sign-in to the portal in a new browser, up to the redirect to the IdP.
-pub(crate) async fn depart(world: &World, institute: usize) -> Result<(Browser, Saying)> {
-    let mut browser = world.browser();
+pub(crate) async fn start_login(fixture: &Fixture, idp: usize) -> Result<(Browser, SamlResponseBuilder)> {
+    let mut browser = fixture.browser();
     let page = browser
-        .open(&world.portal.authorize(SCOPE, &[("aarc_idp_hint", &woad_tests::saml::entity_id(institute))]))
+        .open(&fixture.portal.authorization_url(SCOPE, &[("aarc_idp_hint", &woad_tests::saml::entity_id(idp))]))
         .await?;
-    Ok((browser, answering(institute, &page)?))
+    Ok((browser, response_for(idp, &page)?))
 }
 
 /// Makes the round trip to the IdP and back; the IdP asserts the given attributes.
-pub(crate) async fn visit(
-    world: &World,
-    (institute, key): (usize, &SamlKey),
+pub(crate) async fn log_in_at_idp(
+    fixture: &Fixture,
+    (idp, key): (usize, &SamlKey),
     attributes: &[(&str, &str)],
-) -> Result<(Browser, Page)> {
-    let (mut browser, saying) = depart(world, institute).await?;
-    let page = post(world, &mut browser, &signed(key, &saying.with(attributes))?).await?;
+) -> Result<(Browser, BrowserPage)> {
+    let (mut browser, content) = start_login(fixture, idp).await?;
+    let page = post_cross_site(fixture, &mut browser, &build_signed_form(key, &content.with_attributes(attributes))?).await?;
     Ok((browser, page))
 }
 
 /// Makes the round trip to the IdP and returns the portal's tokens.
-pub(crate) async fn sign_in(world: &World, at: (usize, &SamlKey), attributes: &[(&str, &str)]) -> Result<Tokens> {
-    let (mut browser, page) = visit(world, at, attributes).await?;
-    world.tokens(&mut browser, page).await
+pub(crate) async fn sign_in(fixture: &Fixture, idp: (usize, &SamlKey), attributes: &[(&str, &str)]) -> Result<TokenSet> {
+    let (mut browser, page) = log_in_at_idp(fixture, idp, attributes).await?;
+    fixture.finish_sign_in(&mut browser, page).await
 }

@@ -8,306 +8,306 @@ use http::Method;
 use reqwest::Url;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
-use woad_tests::saml::now;
-use woad_tests::{Answer, Authority, Client, Documents, PASSWORD, Page, Person, Tokens, eventually};
+use woad_tests::saml::unix_now;
+use woad_tests::{HttpResponse, TestCa, Client, DocumentServer, PASSWORD, BrowserPage, TestUser, TokenSet, eventually};
 
-use crate::mock_entity::Entity;
-use crate::world::{PATIENCE, SCOPE, World, claims, text, with};
+use crate::mock_entity::MockEntity;
+use crate::fixture::{PATIENCE, SCOPE, Fixture, decode_claims, as_text, merge};
 
-const BACK: &str = "https://notebook.example/back";
+const REDIRECT_URI: &str = "https://notebook.example/back";
 const SIRTFI: &str = "https://refeds.org/sirtfi";
-const NOTHING: Value = Value::Null;
+const NULL: Value = Value::Null;
 
-struct Federation {
-    world: World,
-    server: Arc<Documents>,
-    strict: Entity,
-    open: Entity,
-    network: Entity,
-    notebook: Entity,
-    trusted: NamedTempFile,
+struct FederationFixture {
+    fixture: Fixture,
+    server: Arc<DocumentServer>,
+    strict: MockEntity,
+    open: MockEntity,
+    network: MockEntity,
+    notebook: MockEntity,
+    ca_file: NamedTempFile,
 }
 
-fn policy(of_client: &Value) -> Value {
-    json!({ "metadata_policy": { "openid_relying_party": of_client } })
+fn metadata_policy(client_policy: &Value) -> Value {
+    json!({ "metadata_policy": { "openid_relying_party": client_policy } })
 }
 
-impl Federation {
+impl FederationFixture {
     /// Starts a cluster whose realm trusts only the anchor `strict`. For HTTPS, the nodes trust the given CAs in
     /// addition to the CA of the statement server.
-    async fn new(nodes: usize, authorities: &str) -> Result<Self> {
-        let (authority, trusted) = (Authority::named("Federation")?, NamedTempFile::new()?);
-        std::fs::write(&trusted, [authority.pem(), authorities].concat())?;
-        let world = World::with_outgoing(nodes, &format!("authorities = '{}'\n", trusted.path().display())).await?;
-        let server = Arc::new(Documents::start(&authority).await?);
+    async fn new(nodes: usize, extra_cas: &str) -> Result<Self> {
+        let (ca, ca_file) = (TestCa::with_name("Federation")?, NamedTempFile::new()?);
+        std::fs::write(&ca_file, [ca.pem(), extra_cas].concat())?;
+        let fixture = Fixture::with_outgoing(nodes, &format!("authorities = '{}'\n", ca_file.path().display())).await?;
+        let server = Arc::new(DocumentServer::start(&ca).await?);
         let [strict, open, network, notebook] =
-            ["strict", "open", "network", "notebook"].map(|name| Entity::new(&server, name));
-        let it = Self { world, strict: strict?, open: open?, network: network?, notebook: notebook?, server, trusted };
-        it.world.set(&json!({ "federation_anchors": it.strict.pinned() })).await?;
-        Person::create(it.world.admin(), &it.world.realm, "alice").await?;
-        it.mend().map(|()| it)
+            ["strict", "open", "network", "notebook"].map(|name| MockEntity::new(&server, name));
+        let federation = Self { fixture, strict: strict?, open: open?, network: network?, notebook: notebook?, server, ca_file };
+        federation.fixture.update_realm_settings(&json!({ "federation_anchors": federation.strict.to_pinned_anchor() })).await?;
+        TestUser::create(federation.fixture.admin(), &federation.fixture.realm, "alice").await?;
+        federation.reset_statements().map(|()| federation)
     }
 
     /// Publishes every link of the trust chains, without policies.
-    fn mend(&self) -> Result<()> {
+    fn reset_statements(&self) -> Result<()> {
         for anchor in [&self.strict, &self.open] {
-            anchor.publish(&[], &NOTHING)?;
-            anchor.vouch(&self.network, &NOTHING)?;
+            anchor.publish(&[], &NULL)?;
+            anchor.publish_subordinate(&self.network, &NULL)?;
         }
-        self.network.publish(&[&self.strict, &self.open], &NOTHING)?;
-        self.network.vouch(&self.notebook, &NOTHING)
+        self.network.publish(&[&self.strict, &self.open], &NULL)?;
+        self.network.publish_subordinate(&self.notebook, &NULL)
     }
 
-    fn metadata(&self, more: &Value) -> Value {
-        let own = json!({
-            "client_name": "Notebook", "redirect_uris": [BACK], "scope": "openid profile email offline_access", "jwks": self.notebook.jwks(),
+    fn build_metadata(&self, extra: &Value) -> Value {
+        let base = json!({
+            "client_name": "Notebook", "redirect_uris": [REDIRECT_URI], "scope": "openid profile email offline_access", "jwks": self.notebook.jwks(),
             "grant_types": ["authorization_code", "refresh_token"], "contacts": ["own@example.org"],
         });
-        json!({ "metadata": { "openid_relying_party": with(&own, more) } })
+        json!({ "metadata": { "openid_relying_party": merge(&base, extra) } })
     }
 
-    fn request(&self, more: &Value) -> Result<String> {
-        let own = with(&self.metadata(&NOTHING), &json!({ "aud": self.world.realm.issuer }));
-        self.notebook.configuration(&[&self.network], &with(&own, more))
+    fn build_registration(&self, extra: &Value) -> Result<String> {
+        let base = merge(&self.build_metadata(&NULL), &json!({ "aud": self.fixture.realm.issuer }));
+        self.notebook.build_configuration(&[&self.network], &merge(&base, extra))
     }
 
-    async fn send(&self, request: &str) -> Result<Answer> {
-        let post = self.world.at().request(Method::POST, "/iam/api/oid-fed/client-registration");
-        self.world
-            .at()
+    async fn register(&self, request: &str) -> Result<HttpResponse> {
+        let post = self.fixture.endpoint().request(Method::POST, "/iam/api/oid-fed/client-registration");
+        self.fixture
+            .endpoint()
             .send(post.header("content-type", "application/entity-statement+jwt").body(request.to_owned()))
             .await
     }
 
     /// Asserts that registration is rejected with the given message, then publishes every link again.
-    async fn refuses(&self, more: &Value, words: &str) -> Result<()> {
-        let answer = self.send(&self.request(more)?).await?;
-        ensure!(answer.status == 400 && answer.body.contains(words), "not {words}: {} {}", answer.status, answer.body);
-        self.mend()
+    async fn assert_rejected(&self, extra: &Value, message: &str) -> Result<()> {
+        let response = self.register(&self.build_registration(extra)?).await?;
+        ensure!(response.status == 400 && response.body.contains(message), "not {message}: {} {}", response.status, response.body);
+        self.reset_statements()
     }
 
-    fn authorize(&self, parameters: &[(&str, &str)]) -> Result<String> {
-        let own = [("client_id", self.notebook.id.as_str()), ("response_type", "code")];
-        let url = Url::parse_with_params(BACK, own.iter().chain(parameters))?;
+    fn authorize_url(&self, parameters: &[(&str, &str)]) -> Result<String> {
+        let base = [("client_id", self.notebook.id.as_str()), ("response_type", "code")];
+        let url = Url::parse_with_params(REDIRECT_URI, base.iter().chain(parameters))?;
         Ok(format!("/authorize?{}", url.query().unwrap_or_default()))
     }
 
-    fn signed_request(&self) -> Result<String> {
-        let asked = json!({ "aud": self.world.realm.issuer, "response_type": "code", "redirect_uri": BACK, "scope": "openid offline_access" });
-        self.authorize(&[("request", &self.notebook.sign("oauth-authz-req+jwt", &asked)?)])
+    fn signed_authorize_url(&self) -> Result<String> {
+        let params = json!({ "aud": self.fixture.realm.issuer, "response_type": "code", "redirect_uri": REDIRECT_URI, "scope": "openid offline_access" });
+        self.authorize_url(&[("request", &self.notebook.sign("oauth-authz-req+jwt", &params)?)])
     }
 
     /// Posts a form, authenticated as the notebook client.
-    async fn post(&self, path: &str, form: &[(&str, &str)]) -> Result<Answer> {
+    async fn post(&self, path: &str, form: &[(&str, &str)]) -> Result<HttpResponse> {
         let assertion =
-            self.notebook.sign("JWT", &json!({ "sub": self.notebook.id, "aud": self.world.realm.issuer }))?;
+            self.notebook.sign("JWT", &json!({ "sub": self.notebook.id, "aud": self.fixture.realm.issuer }))?;
         let proof = [
             ("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"),
             ("client_assertion", &assertion),
         ];
-        self.world.at().post_form(path, &[form, &proof].concat()).await
+        self.fixture.endpoint().post_form(path, &[form, &proof].concat()).await
     }
 
-    async fn client(&self) -> Result<Value> {
-        let all = self.world.call("GET", "/clients", &NOTHING).await?.expect(200)?.json()?;
-        let mut all = all["clients"].as_array().into_iter().flatten();
-        all.find(|one| one["client_id"] == self.notebook.id).cloned().context("no such client")
+    async fn find_client(&self) -> Result<Value> {
+        let clients = self.fixture.call("GET", "/clients", &NULL).await?.expect_status(200)?.json()?;
+        let mut clients = clients["clients"].as_array().into_iter().flatten();
+        clients.find(|client| client["client_id"] == self.notebook.id).cloned().context("no such client")
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_member_is_a_client_from_its_first_request_until_its_chain_ends() -> Result<()> {
-    let mut it = Federation::new(3, "").await?;
+async fn member_is_a_client_from_its_first_request_until_its_trust_chain_expires() -> Result<()> {
+    let mut federation = FederationFixture::new(3, "").await?;
     let scopes = json!({ "subset_of": ["openid", "profile", "offline_access"] });
-    it.strict
-        .vouch(&it.network, &policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })))?;
+    federation.strict
+        .publish_subordinate(&federation.network, &metadata_policy(&json!({ "scope": scopes, "contacts": { "add": ["anchor@example.org"] } })))?;
     let named =
-        json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": now() + 12 });
-    let below = policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
-    it.network.vouch(&it.notebook, &with(&named, &below))?;
-    it.notebook.publish(&[&it.network], &it.metadata(&NOTHING))?;
+        json!({ "metadata": { "openid_relying_party": { "client_name": "Notebook of the lab" } }, "exp": unix_now() + 12 });
+    let below = metadata_policy(&json!({ "scope": { "subset_of": ["openid", "email", "offline_access"] } }));
+    federation.network.publish_subordinate(&federation.notebook, &merge(&named, &below))?;
+    federation.notebook.publish(&[&federation.network], &federation.build_metadata(&NULL))?;
 
-    let mut browser = it.world.browser();
-    let page = browser.open(&it.signed_request()?).await?;
-    let client = it.client().await?;
+    let mut browser = federation.fixture.browser();
+    let page = browser.open(&federation.signed_authorize_url()?).await?;
+    let client = federation.find_client().await?;
     ensure!(client["client_name"] == "Notebook of the lab" && client["scope"] == "openid offline_access", "{client}");
     ensure!(
         client["contacts"] == json!(["own@example.org", "anchor@example.org"])
-            && client["trust_anchor"] == it.strict.id
+            && client["trust_anchor"] == federation.strict.id
     );
-    let unsigned = it.world.browser().open(&it.authorize(&[("redirect_uri", BACK)])?).await?;
+    let unsigned = federation.fixture.browser().open(&federation.authorize_url(&[("redirect_uri", REDIRECT_URI)])?).await?;
     ensure!(unsigned.parameter("error") == "invalid_request", "{unsigned:?}");
 
     // The intermediate drops the client.
-    it.network.vouch(&it.notebook, &json!({ "exp": now() - 1 }))?;
-    let has_ended = async || {
-        it.world.browser().open(&it.signed_request().ok()?).await.ok().filter(|page| !page.asks_for("password"))
+    federation.network.publish_subordinate(&federation.notebook, &json!({ "exp": unix_now() - 1 }))?;
+    let has_expired = async || {
+        federation.fixture.browser().open(&federation.signed_authorize_url().ok()?).await.ok().filter(|page| !page.has_input("password"))
     };
-    let (ended, _) = eventually("the chain ends", PATIENCE, has_ended).await?;
-    ensure!(ended.answer()?.status == 400 || ended.answer()?.status == 403, "{ended:?}");
-    let pushed = [("response_type", "code"), ("redirect_uri", BACK)];
-    it.post("/par", &pushed).await?.expect(401)?;
+    let (expired, _) = eventually("the chain ends", PATIENCE, has_expired).await?;
+    ensure!(expired.response()?.status == 400 || expired.response()?.status == 403, "{expired:?}");
+    let pushed = [("response_type", "code"), ("redirect_uri", REDIRECT_URI)];
+    federation.post("/par", &pushed).await?.expect_status(401)?;
 
     // Once the intermediate lists it again, the client recovers automatically, even under another leader.
-    it.mend()?;
-    it.world.woadctl("cluster transfer")?;
-    it.post("/par", &pushed).await?.expect(201)?;
+    federation.reset_statements()?;
+    federation.fixture.woadctl("cluster transfer")?;
+    federation.post("/par", &pushed).await?.expect_status(201)?;
     let page = browser.log_in(page, "alice", PASSWORD).await?;
-    let code = browser.approve(page).await?.parameter("code");
-    it.world.place = 0;
+    let code = browser.approve_consent(page).await?.parameter("code");
+    federation.fixture.node_index = 0;
     let redeemed =
-        it.post("/token", &[("grant_type", "authorization_code"), ("code", &code), ("redirect_uri", BACK)]).await?;
-    ensure!(claims(&Tokens::of(redeemed)?.access)?["client_id"] == it.notebook.id);
-    it.world.cluster.finish().await
+        federation.post("/token", &[("grant_type", "authorization_code"), ("code", &code), ("redirect_uri", REDIRECT_URI)]).await?;
+    ensure!(decode_claims(&TokenSet::from_response(redeemed)?.access)?["client_id"] == federation.notebook.id);
+    federation.fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_one_anchor_forbids_another_may_allow_and_a_registration_counts_once() -> Result<()> {
-    let it = Federation::new(1, "").await?;
-    let forbid = policy(&json!({ "token_endpoint_auth_method": { "one_of": ["private_key_jwt"] } }));
-    let with_secret = it.metadata(&json!({ "token_endpoint_auth_method": "client_secret_basic" }));
-    it.strict.vouch(&it.network, &forbid)?;
-    it.refuses(&with_secret, "token_endpoint_auth_method: it is not in one_of").await?;
-    it.strict.vouch(&it.network, &forbid)?;
-    it.network.vouch(&it.notebook, &policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })))?;
-    it.refuses(&NOTHING, "can't be used: token_endpoint_auth_method: value is not in one_of").await?;
+async fn one_anchor_may_allow_what_another_forbids_and_registration_requests_are_single_use() -> Result<()> {
+    let federation = FederationFixture::new(1, "").await?;
+    let forbid = metadata_policy(&json!({ "token_endpoint_auth_method": { "one_of": ["private_key_jwt"] } }));
+    let with_secret = federation.build_metadata(&json!({ "token_endpoint_auth_method": "client_secret_basic" }));
+    federation.strict.publish_subordinate(&federation.network, &forbid)?;
+    federation.assert_rejected(&with_secret, "token_endpoint_auth_method: it is not in one_of").await?;
+    federation.strict.publish_subordinate(&federation.network, &forbid)?;
+    federation.network.publish_subordinate(&federation.notebook, &metadata_policy(&json!({ "token_endpoint_auth_method": { "value": "none" } })))?;
+    federation.assert_rejected(&NULL, "can't be used: token_endpoint_auth_method: value is not in one_of").await?;
 
-    it.strict.vouch(&it.network, &forbid)?;
-    it.world.set(&json!({ "federation_anchors": format!("{}\n{}", it.strict.pinned(), it.open.id) })).await?;
+    federation.strict.publish_subordinate(&federation.network, &forbid)?;
+    federation.fixture.update_realm_settings(&json!({ "federation_anchors": format!("{}\n{}", federation.strict.to_pinned_anchor(), federation.open.id) })).await?;
     let mut clients = Vec::new();
     for _ in 0..2 {
-        let request = it.request(&with_secret)?;
-        let answer = claims(&it.send(&request).await?.expect(200)?.body)?;
+        let request = federation.build_registration(&with_secret)?;
+        let response = decode_claims(&federation.register(&request).await?.expect_status(200)?.body)?;
         ensure!(
-            answer["trust_anchor"] == it.open.id && answer["authority_hints"] == json!([it.network.id]),
-            "{answer}"
+            response["trust_anchor"] == federation.open.id && response["authority_hints"] == json!([federation.network.id]),
+            "{response}"
         );
-        ensure!(answer["aud"] == it.notebook.id && answer["exp"].as_u64().is_some_and(|ends| ends <= now() + 600));
-        let made = &answer["metadata"]["openid_relying_party"];
+        ensure!(response["aud"] == federation.notebook.id && response["exp"].as_u64().is_some_and(|expiry| expiry <= unix_now() + 600));
+        let registered = &response["metadata"]["openid_relying_party"];
         clients
-            .push(Client { id: text(&made["client_id"]).to_owned(), secret: text(&made["client_secret"]).to_owned() });
-        ensure!(it.send(&request).await?.expect(400)?.body.contains("sent before"));
+            .push(Client { id: as_text(&registered["client_id"]).to_owned(), secret: as_text(&registered["client_secret"]).to_owned() });
+        ensure!(federation.register(&request).await?.expect_status(400)?.body.contains("sent before"));
     }
     for (client, status) in clients.iter().zip([401, 201]) {
         let form = [
             ("client_id", client.id.as_str()),
             ("client_secret", &client.secret),
             ("response_type", "code"),
-            ("redirect_uri", BACK),
+            ("redirect_uri", REDIRECT_URI),
         ];
-        it.world.at().post_form("/par", &form).await?.expect(status)?;
+        federation.fixture.endpoint().post_form("/par", &form).await?.expect_status(status)?;
     }
-    it.world.cluster.finish().await
+    federation.fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_chain_with_a_forged_ended_or_forbidden_link_makes_no_client() -> Result<()> {
-    let it = Federation::new(1, "").await?;
+async fn trust_chain_with_a_forged_expired_or_forbidden_link_registers_no_client() -> Result<()> {
+    let federation = FederationFixture::new(1, "").await?;
     let forged = "signed by a key that is vouched for";
-    it.refuses(&json!({ "aud": "https://other.example" }), "as its aud").await?;
-    it.refuses(&json!({ "crit": ["novelty"] }), "critical").await?;
-    it.refuses(&json!({ "authority_hints": [it.notebook.id] }), "404").await?;
-    for (name, superiors) in [("notebook", None), ("network", Some(&[&it.strict][..])), ("strict", Some(&[][..]))] {
+    federation.assert_rejected(&json!({ "aud": "https://other.example" }), "as its aud").await?;
+    federation.assert_rejected(&json!({ "crit": ["novelty"] }), "critical").await?;
+    federation.assert_rejected(&json!({ "authority_hints": [federation.notebook.id] }), "404").await?;
+    for (name, superiors) in [("notebook", None), ("network", Some(&[&federation.strict][..])), ("strict", Some(&[][..]))] {
         // An attacker has taken over the entity's server but does not have its key.
-        let impostor = Entity::new(&it.server, name)?;
+        let impostor = MockEntity::new(&federation.server, name)?;
         if let Some(superiors) = superiors {
-            impostor.publish(superiors, &NOTHING)?;
-            impostor.vouch(if name == "network" { &it.notebook } else { &it.network }, &NOTHING)?;
+            impostor.publish(superiors, &NULL)?;
+            impostor.publish_subordinate(if name == "network" { &federation.notebook } else { &federation.network }, &NULL)?;
         } else {
-            it.network.vouch(&impostor, &NOTHING)?;
+            federation.network.publish_subordinate(&impostor, &NULL)?;
         }
-        it.refuses(&NOTHING, forged).await?;
+        federation.assert_rejected(&NULL, forged).await?;
     }
-    for (said, words) in [
-        (json!({ "exp": now() - 1 }), "has ended"),
-        (json!({ "sub": it.open.id }), "not of"),
+    for (statement, message) in [
+        (json!({ "exp": unix_now() - 1 }), "has ended"),
+        (json!({ "sub": federation.open.id }), "not of"),
         (json!({ "constraints": { "max_path_length": 0 } }), "fewer intermediates"),
         (json!({ "constraints": { "naming_constraints": { "permitted": [".example.org"] } } }), "the name of"),
         (json!({ "constraints": { "naming_constraints": { "excluded": ["127.0.0.1"] } } }), "the name of"),
         (json!({ "constraints": { "allowed_entity_types": ["openid_provider"] } }), "is no openid_relying_party"),
         (json!({ "metadata_policy_crit": ["regexp"] }), "critical operator"),
     ] {
-        it.strict.vouch(&it.network, &said)?;
-        it.refuses(&NOTHING, words).await?;
+        federation.strict.publish_subordinate(&federation.network, &statement)?;
+        federation.assert_rejected(&NULL, message).await?;
     }
     // Two superiors that name each other form a cycle.
-    it.open.publish(&[&it.network], &NOTHING)?;
-    it.network.publish(&[&it.open], &NOTHING)?;
-    it.refuses(&NOTHING, "leads to a trust anchor").await?;
-    ensure!(it.client().await.is_err());
-    it.strict.vouch(&it.network, &json!({ "constraints": { "max_path_length": 1 } }))?;
-    it.send(&it.request(&NOTHING)?).await?.expect(200)?;
-    it.world.cluster.finish().await
+    federation.open.publish(&[&federation.network], &NULL)?;
+    federation.network.publish(&[&federation.open], &NULL)?;
+    federation.assert_rejected(&NULL, "leads to a trust anchor").await?;
+    ensure!(federation.find_client().await.is_err());
+    federation.strict.publish_subordinate(&federation.network, &json!({ "constraints": { "max_path_length": 1 } }))?;
+    federation.register(&federation.build_registration(&NULL)?).await?.expect_status(200)?;
+    federation.fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_trust_mark_counts_from_an_issuer_that_the_anchor_names_and_its_owner_allows() -> Result<()> {
-    let it = Federation::new(1, "").await?;
-    it.world.set(&json!({ "federation_required_marks": SIRTFI })).await?;
-    let about = |whom: &Entity| json!({ "sub": whom.id, "trust_mark_type": SIRTFI });
-    let marked = |issuer: &Entity, more: &Value| {
-        let mark = issuer.sign("trust-mark+jwt", &with(&about(&it.notebook), more))?;
+async fn trust_mark_is_valid_only_from_an_issuer_listed_by_the_anchor_and_allowed_by_its_owner() -> Result<()> {
+    let federation = FederationFixture::new(1, "").await?;
+    federation.fixture.update_realm_settings(&json!({ "federation_required_marks": SIRTFI })).await?;
+    let about = |subject: &MockEntity| json!({ "sub": subject.id, "trust_mark_type": SIRTFI });
+    let marked = |issuer: &MockEntity, extra: &Value| {
+        let mark = issuer.sign("trust-mark+jwt", &merge(&about(&federation.notebook), extra))?;
         anyhow::Ok(json!({ "trust_marks": [{ "trust_mark_type": SIRTFI, "trust_mark": mark }] }))
     };
-    let issuers = json!({ "trust_mark_issuers": { SIRTFI: [it.network.id] } });
+    let issuers = json!({ "trust_mark_issuers": { SIRTFI: [federation.network.id] } });
     let owned =
-        with(&issuers, &json!({ "trust_mark_owners": { SIRTFI: { "sub": it.open.id, "jwks": it.open.jwks() } } }));
+        merge(&issuers, &json!({ "trust_mark_owners": { SIRTFI: { "sub": federation.open.id, "jwks": federation.open.jwks() } } }));
     let delegated =
-        |by: &Entity| anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&it.network))? }));
+        |by: &MockEntity| anyhow::Ok(json!({ "delegation": by.sign("trust-mark-delegation+jwt", &about(&federation.network))? }));
     for (anchor, sent) in [
-        (&issuers, NOTHING),
-        (&NOTHING, marked(&it.network, &NOTHING)?),
-        (&issuers, marked(&it.notebook, &NOTHING)?),
-        (&issuers, marked(&Entity::new(&it.server, "network")?, &NOTHING)?),
-        (&issuers, marked(&it.network, &about(&it.open))?),
-        (&issuers, marked(&it.network, &json!({ "exp": now() - 1 }))?),
-        (&owned, marked(&it.network, &NOTHING)?),
-        (&owned, marked(&it.network, &delegated(&Entity::new(&it.server, "open")?)?)?),
+        (&issuers, NULL),
+        (&NULL, marked(&federation.network, &NULL)?),
+        (&issuers, marked(&federation.notebook, &NULL)?),
+        (&issuers, marked(&MockEntity::new(&federation.server, "network")?, &NULL)?),
+        (&issuers, marked(&federation.network, &about(&federation.open))?),
+        (&issuers, marked(&federation.network, &json!({ "exp": unix_now() - 1 }))?),
+        (&owned, marked(&federation.network, &NULL)?),
+        (&owned, marked(&federation.network, &delegated(&MockEntity::new(&federation.server, "open")?)?)?),
     ] {
-        it.strict.publish(&[], anchor)?;
-        it.refuses(&sent, "no trust mark").await?;
+        federation.strict.publish(&[], anchor)?;
+        federation.assert_rejected(&sent, "no trust mark").await?;
     }
-    let soon = json!({ "exp": now() + 300 });
+    let soon = json!({ "exp": unix_now() + 300 });
     for (anchor, sent) in [
-        (&NOTHING, marked(&it.strict, &soon)?),
-        (&issuers, marked(&it.network, &soon)?),
-        (&owned, marked(&it.network, &with(&soon, &delegated(&it.open)?))?),
+        (&NULL, marked(&federation.strict, &soon)?),
+        (&issuers, marked(&federation.network, &soon)?),
+        (&owned, marked(&federation.network, &merge(&soon, &delegated(&federation.open)?))?),
     ] {
-        it.strict.publish(&[], anchor)?;
-        ensure!(claims(&it.send(&it.request(&sent)?).await?.expect(200)?.body)?["exp"] == soon["exp"]);
+        federation.strict.publish(&[], anchor)?;
+        ensure!(decode_claims(&federation.register(&federation.build_registration(&sent)?).await?.expect_status(200)?.body)?["exp"] == soon["exp"]);
     }
-    it.world.cluster.finish().await
+    federation.fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn people_sign_in_at_a_provider_with_which_nobody_has_registered_us() -> Result<()> {
-    let world = World::beside().await?;
-    let it = Federation::new(1, world.cluster.authority.pem()).await?;
-    let theirs = &it.world.realm.issuer;
+async fn users_sign_in_at_a_provider_without_prior_registration() -> Result<()> {
+    let fixture = Fixture::new_secondary().await?;
+    let federation = FederationFixture::new(1, fixture.cluster.ca.pem()).await?;
+    let provider_issuer = &federation.fixture.realm.issuer;
     let settings = json!({
-        "issuer": theirs, "trust_anchors": it.open.pinned(), "newcomers": "create", "scopes": "openid profile email",
-        "certificate": std::fs::read_to_string(&it.trusted)? + it.world.cluster.authority.pem(),
+        "issuer": provider_issuer, "trust_anchors": federation.open.to_pinned_anchor(), "newcomers": "create", "scopes": "openid profile email",
+        "certificate": std::fs::read_to_string(&federation.ca_file)? + federation.fixture.cluster.ca.pem(),
     });
-    for side in [&world, &it.world] {
-        side.set(&json!({ "federation_authorities": it.network.id })).await?;
-        let refused = world.connect("lab", "openid-federation", &settings).await;
-        ensure!(refused.is_err(), "the provider has no chain yet");
-        let own = claims(&side.at().get("/.well-known/openid-federation").await?.expect(200)?.body)?;
-        it.network.vouch_for(&side.realm.issuer, &own["jwks"], &NOTHING)?;
+    for side in [&fixture, &federation.fixture] {
+        side.update_realm_settings(&json!({ "federation_authorities": federation.network.id })).await?;
+        let result = fixture.create_source("lab", "openid-federation", &settings).await;
+        ensure!(result.is_err(), "the provider has no chain yet");
+        let base = decode_claims(&side.endpoint().get("/.well-known/openid-federation").await?.expect_status(200)?.body)?;
+        federation.network.publish_statement(&side.realm.issuer, &base["jwks"], &NULL)?;
     }
-    world.connect("lab", "openid-federation", &settings).await?;
+    fixture.create_source("lab", "openid-federation", &settings).await?;
 
-    let (mut here, mut there) = (world.browser(), it.world.browser());
-    let login = here.open(&world.portal.authorize(SCOPE, &[])).await?;
-    let Page::Shown { path, .. } = login else { anyhow::bail!("no sign-in page") };
-    let left = here.open(&path.replace("/login?", "/login/with/lab?")).await?;
-    let page = there.open(left.left()?.strip_prefix(theirs.trim_end_matches('/')).context("another provider")?).await?;
-    let page = there.log_in(page, "alice", PASSWORD).await?;
-    let back = there.approve(page).await?;
+    let (mut rp_browser, mut op_browser) = (fixture.browser(), federation.fixture.browser());
+    let login = rp_browser.open(&fixture.portal.authorization_url(SCOPE, &[])).await?;
+    let BrowserPage::Rendered { path, .. } = login else { anyhow::bail!("no sign-in page") };
+    let redirect = rp_browser.open(&path.replace("/login?", "/login/with/lab?")).await?;
+    let page = op_browser.open(redirect.redirect_url()?.strip_prefix(provider_issuer.trim_end_matches('/')).context("another provider")?).await?;
+    let page = op_browser.log_in(page, "alice", PASSWORD).await?;
+    let callback = op_browser.approve_consent(page).await?;
     let page =
-        here.open(back.left()?.strip_prefix(world.realm.issuer.trim_end_matches('/')).context("not back")?).await?;
-    let tokens = world.tokens(&mut here, page).await?;
-    ensure!(claims(&tokens.access)?["sub"] == world.user("alice").await?["id"]);
-    it.world.cluster.finish().await?;
-    world.cluster.finish().await
+        rp_browser.open(callback.redirect_url()?.strip_prefix(fixture.realm.issuer.trim_end_matches('/')).context("not back")?).await?;
+    let tokens = fixture.finish_sign_in(&mut rp_browser, page).await?;
+    ensure!(decode_claims(&tokens.access)?["sub"] == fixture.get_user("alice").await?["id"]);
+    federation.fixture.cluster.finish().await?;
+    fixture.cluster.finish().await
 }

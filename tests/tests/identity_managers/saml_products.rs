@@ -11,38 +11,38 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, Command};
 use tokio_util::task::AbortOnDropHandle;
 use woad_tests::saml::SamlKey;
-use woad_tests::{Authority, PASSWORD, eventually, free_address, tools};
+use woad_tests::{TestCa, PASSWORD, eventually, free_address, tools};
 
-use crate::world::PATIENCE;
+use crate::fixture::PATIENCE;
 
 const SIMPLESAMLPHP: &str = "/usr/share/simplesamlphp/www";
 const CONFIGURATIONS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/saml");
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Product {
+pub(crate) enum IdpProduct {
     SimpleSamlPhp,
     LemonLdap,
 }
 
-pub(crate) struct Provider {
-    product: Product,
+pub(crate) struct IdpServer {
+    product: IdpProduct,
     pub(crate) origin: String,
     /// Holds the IdP's key and certificate, and Woad's metadata as `sp.xml`.
-    pub(crate) folder: TempDir,
-    plain: SocketAddr,
+    pub(crate) dir: TempDir,
+    backend_address: SocketAddr,
     child: Option<Child>,
     _tls: AbortOnDropHandle<()>,
 }
 
 pub(crate) fn are_installed() -> bool {
     let has_lemonldap = tools::run("perl", &["-MLasso", "-MLemonldap::NG::Portal", "-MPlack", "-e1"]).is_ok();
-    has_lemonldap && Path::new(SIMPLESAMLPHP).exists() && tools::missing(&["php", "xmlsec1"]).is_empty()
+    has_lemonldap && Path::new(SIMPLESAMLPHP).exists() && tools::find_missing(&["php", "xmlsec1"]).is_empty()
 }
 
-impl Provider {
+impl IdpServer {
     /// Prepares an IdP without starting it.
-    pub(crate) async fn new(product: Product, authority: &Authority) -> Result<Self> {
-        let (listener, tls, plain) = (TcpListener::bind("127.0.0.1:0").await?, authority.acceptor()?, free_address()?);
+    pub(crate) async fn new(product: IdpProduct, ca: &TestCa) -> Result<Self> {
+        let (listener, tls, backend_address) = (TcpListener::bind("127.0.0.1:0").await?, ca.acceptor()?, free_address()?);
         let origin = format!("https://{}", listener.local_addr()?);
         let relaying = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
@@ -52,18 +52,18 @@ impl Provider {
                     // Wait for data first: both products serve one connection at a time, and browsers open connections
                     // that they never use.
                     tokio::io::AsyncBufReadExt::fill_buf(&mut outer).await?;
-                    anyhow::Ok(tokio::io::copy_bidirectional(&mut outer, &mut TcpStream::connect(plain).await?).await?)
+                    anyhow::Ok(tokio::io::copy_bidirectional(&mut outer, &mut TcpStream::connect(backend_address).await?).await?)
                 });
             }
         });
-        let folder = TempDir::with_prefix("woad-institute-")?;
-        Ok(Self { product, origin, folder, plain, child: None, _tls: AbortOnDropHandle::new(relaying) })
+        let dir = TempDir::with_prefix("woad-institute-")?;
+        Ok(Self { product, origin, dir, backend_address, child: None, _tls: AbortOnDropHandle::new(relaying) })
     }
 
     pub(crate) fn metadata_url(&self) -> String {
         match self.product {
-            Product::SimpleSamlPhp => format!("{}/saml2/idp/metadata.php", self.origin),
-            Product::LemonLdap => format!("{}/saml/metadata", self.origin),
+            IdpProduct::SimpleSamlPhp => format!("{}/saml2/idp/metadata.php", self.origin),
+            IdpProduct::LemonLdap => format!("{}/saml/metadata", self.origin),
         }
     }
 
@@ -72,19 +72,19 @@ impl Provider {
         if let Some(mut child) = self.child.take() {
             child.kill().await?;
         }
-        let (key, folder) = (SamlKey::new()?, self.folder.path());
-        fs::write(folder.join("key.pem"), key.key)?;
-        fs::write(folder.join("certificate.pem"), key.certificate)?;
-        let (program, words) = match self.product {
-            Product::SimpleSamlPhp => {
-                ("php", format!("-q -d session.save_path={} -S {} -t {SIMPLESAMLPHP}", folder.display(), self.plain))
+        let (key, dir) = (SamlKey::new()?, self.dir.path());
+        fs::write(dir.join("key.pem"), key.key)?;
+        fs::write(dir.join("certificate.pem"), key.certificate)?;
+        let (program, args) = match self.product {
+            IdpProduct::SimpleSamlPhp => {
+                ("php", format!("-q -d session.save_path={} -S {} -t {SIMPLESAMLPHP}", dir.display(), self.backend_address))
             }
-            Product::LemonLdap => ("plackup", format!("-E deployment --listen {} lemonldap.psgi", self.plain)),
+            IdpProduct::LemonLdap => ("plackup", format!("-E deployment --listen {} lemonldap.psgi", self.backend_address)),
         };
         let mut command = Command::new(program);
-        command.args(words.split(' ')).current_dir(CONFIGURATIONS).stdin(Stdio::null()).kill_on_drop(true);
+        command.args(args.split(' ')).current_dir(CONFIGURATIONS).stdin(Stdio::null()).kill_on_drop(true);
         command.env("SIMPLESAMLPHP_CONFIG_DIR", format!("{CONFIGURATIONS}/simplesamlphp"));
-        self.child = Some(command.env("FOLDER", folder).env("ORIGIN", &self.origin).env("PASSWORD", PASSWORD).spawn()?);
-        eventually("the provider listens", PATIENCE, async || TcpStream::connect(self.plain).await.ok()).await.map(drop)
+        self.child = Some(command.env("FOLDER", dir).env("ORIGIN", &self.origin).env("PASSWORD", PASSWORD).spawn()?);
+        eventually("the provider listens", PATIENCE, async || TcpStream::connect(self.backend_address).await.ok()).await.map(drop)
     }
 }

@@ -4,73 +4,73 @@ use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
-use woad_tests::{Answer, Foreign, Person, Scim, not_exercised, python};
+use woad_tests::{HttpResponse, ExternalProgram, TestUser, ScimClient, skip_test, find_python};
 
-use crate::mock_provider::MockProvider;
-use crate::provider::has_session;
-use crate::world::{PATIENCE, World, claims, text};
+use crate::mock_oidc_provider::MockProvider;
+use crate::oidc_provider::has_session;
+use crate::fixture::{PATIENCE, Fixture, decode_claims, as_text};
 
 /// Creates a SCIM key for the identity source `hr`.
-fn key(world: &World) -> Result<Value> {
-    let made: Value = world.woadctl("idm key create hr -o json")?.parse()?;
-    world.cluster.secret(text(&made["key"]));
-    Ok(made)
+fn create_key(fixture: &Fixture) -> Result<Value> {
+    let created: Value = fixture.woadctl("idm key create hr -o json")?.parse()?;
+    fixture.cluster.register_secret(as_text(&created["key"]));
+    Ok(created)
 }
 
-async fn send(world: &World, key: &Value, (method, path): (Method, &str), body: &Value) -> Result<Answer> {
-    let request = world.at().request(method, &format!("/scim/v2/idm/hr{path}")).bearer_auth(text(&key["key"]));
-    world.at().send(request.header("content-type", "application/scim+json").body(body.to_string())).await
+async fn send(fixture: &Fixture, key: &Value, (method, path): (Method, &str), body: &Value) -> Result<HttpResponse> {
+    let request = fixture.endpoint().request(method, &format!("/scim/v2/idm/hr{path}")).bearer_auth(as_text(&key["key"]));
+    fixture.endpoint().send(request.header("content-type", "application/scim+json").body(body.to_string())).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn scim2_test_passes_at_a_managers_address_and_sees_nobody_else() -> Result<()> {
-    let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with scim2-cli") };
-    let world = World::new(1).await?;
-    Person::create(world.admin(), &world.realm, "local-alice").await?;
-    world.woadctl("group create local-atlas")?;
-    world.woadctl("idm create hr --preset scim")?;
-    let (key, authority) = (key(&world)?, NamedTempFile::new()?);
-    std::fs::write(&authority, world.cluster.authority.pem())?;
-    let scim2 = Foreign::new(&python.with_file_name("scim2"))
-        .env("SSL_CERT_FILE", authority.path())
+async fn scim2_test_passes_at_a_source_endpoint_and_sees_no_other_users() -> Result<()> {
+    let Some(python) = find_python() else { return skip_test("WOAD_PYTHON names no Python with scim2-cli") };
+    let fixture = Fixture::new(1).await?;
+    TestUser::create(fixture.admin(), &fixture.realm, "local-alice").await?;
+    fixture.woadctl("group create local-atlas")?;
+    fixture.woadctl("idm create hr --preset scim")?;
+    let (key, ca_file) = (create_key(&fixture)?, NamedTempFile::new()?);
+    std::fs::write(&ca_file, fixture.cluster.ca.pem())?;
+    let scim2 = ExternalProgram::new(&python.with_file_name("scim2"))
+        .env("SSL_CERT_FILE", ca_file.path())
         .env("NO_COLOR", "1")
-        .env("SCIM_CLI_HEADERS", format!("Authorization: Bearer {}", text(&key["key"])))
-        .args(["--url", text(&key["scim_url"]), "test", "--verbose"]);
+        .env("SCIM_CLI_HEADERS", format!("Authorization: Bearer {}", as_text(&key["key"])))
+        .args(["--url", as_text(&key["scim_url"]), "test", "--verbose"]);
     // Its exit status says that every check passed and none was skipped.
-    let said = scim2.output(PATIENCE).await?;
-    let passed = said.lines().filter(|line| line.starts_with("SUCCESS")).count();
-    ensure!(passed >= 80 && !said.contains("local-alice") && !said.contains("local-atlas"), "{said}");
+    let output = scim2.output(PATIENCE).await?;
+    let passed = output.lines().filter(|line| line.starts_with("SUCCESS")).count();
+    ensure!(passed >= 80 && !output.contains("local-alice") && !output.contains("local-atlas"), "{output}");
     println!("scim2 test: {passed} checks passed");
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn whom_scim_deactivates_in_any_spelling_has_no_token_at_any_node() -> Result<()> {
-    let world = World::new(3).await?;
-    let provider = MockProvider::connected(&world, "hr", "okta", &json!({ "scim": "true" })).await?;
-    let (key, grace) = (key(&world)?, json!({ "sub": "00u1", "preferred_username": "chosen" }));
-    ensure!(!has_session(&provider.visit(&world, "hr", &grace).await?.0), "somebody whom SCIM has not sent came in");
-    let mut body = Scim::person_body("grace");
+async fn user_deactivated_by_scim_in_any_syntax_has_no_active_token_on_any_node() -> Result<()> {
+    let fixture = Fixture::new(3).await?;
+    let provider = MockProvider::start_as_source(&fixture, "hr", "okta", &json!({ "scim": "true" })).await?;
+    let (key, grace) = (create_key(&fixture)?, json!({ "sub": "00u1", "preferred_username": "chosen" }));
+    ensure!(!has_session(&provider.log_in(&fixture, "hr", &grace).await?.0), "somebody whom SCIM has not sent came in");
+    let mut body = ScimClient::user_body("grace");
     body["externalId"] = "00u1".into();
-    let id = send(&world, &key, (Method::POST, "/Users"), &body).await?.expect(201)?.json()?["id"].clone();
+    let id = send(&fixture, &key, (Method::POST, "/Users"), &body).await?.expect_status(201)?.json()?["id"].clone();
     let patch = async |operation: Value| {
         let body = json!({ "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"], "Operations": [operation] });
-        send(&world, &key, (Method::PATCH, &format!("/Users/{}", text(&id))), &body).await
+        send(&fixture, &key, (Method::PATCH, &format!("/Users/{}", as_text(&id))), &body).await
     };
     for operation in [
         json!({ "op": "Replace", "path": "active", "value": "False" }),
         json!({ "op": "replace", "value": { "active": false } }),
     ] {
-        let tokens = provider.sign_in(&world, "hr", &grace).await?;
-        ensure!(claims(&tokens.access)?["sub"] == id && world.is_active_anywhere(&tokens).await?);
-        patch(operation).await?.expect(200)?;
-        ensure!(!world.is_active_anywhere(&tokens).await?);
-        patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect(200)?;
+        let tokens = provider.sign_in(&fixture, "hr", &grace).await?;
+        ensure!(decode_claims(&tokens.access)?["sub"] == id && fixture.is_active_anywhere(&tokens).await?);
+        patch(operation).await?.expect_status(200)?;
+        ensure!(!fixture.is_active_anywhere(&tokens).await?);
+        patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(200)?;
     }
-    patch(json!({ "op": "replace", "path": "active", "value": "perhaps" })).await?.expect(400)?;
-    ensure!(world.refusal("grace", woad_tests::PASSWORD).await? == 403, "a password that the provider made up counts");
+    patch(json!({ "op": "replace", "path": "active", "value": "perhaps" })).await?.expect_status(400)?;
+    ensure!(fixture.failed_login_status("grace", woad_tests::PASSWORD).await? == 403, "a password that the provider made up counts");
 
-    world.woadctl(&format!("idm key delete hr {} --yes", text(&key["id"])))?;
-    patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect(401)?;
-    world.cluster.finish().await
+    fixture.woadctl(&format!("idm key delete hr {} --yes", as_text(&key["id"])))?;
+    patch(json!({ "op": "replace", "path": "active", "value": true })).await?.expect_status(401)?;
+    fixture.cluster.finish().await
 }

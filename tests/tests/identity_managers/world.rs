@@ -7,159 +7,159 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{
-    Admin, Answer, Application, Authority, Browser, Client, Cluster, Endpoint, Gate, Kind, PASSWORD, Page, Realm,
-    Setup, Slapd, Tokens, eventually, program, tools,
+    AdminClient, HttpResponse, TestApplication, TestCa, Browser, Client, Cluster, HttpsEndpoint, LoadBalancer, ClientType, PASSWORD, BrowserPage, Realm,
+    ClusterSetup, Slapd, TokenSet, eventually, program, tools,
 };
 
 pub(crate) const SCOPE: &str = "openid profile email offline_access wlcg.groups";
 const OUTGOING: &str = "[outgoing]\nallow = ['127.0.0.0/8']\n";
 pub(crate) const PATIENCE: Duration = Duration::from_secs(80);
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
-    pub(crate) gate: Gate,
+    pub(crate) gate: LoadBalancer,
     pub(crate) realm: Realm,
-    pub(crate) portal: Application,
+    pub(crate) portal: TestApplication,
     /// A client that may introspect tokens.
     pub(crate) storage: Client,
     /// The CA of the external servers. Nodes trust it only where an identity source's settings specify it.
-    pub(crate) authority: Authority,
+    pub(crate) ca: TestCa,
     /// The index of the node that receives the test's requests.
-    pub(crate) place: usize,
+    pub(crate) node_index: usize,
 }
 
 /// Merges two JSON objects. Members of the second override those of the first.
-pub(crate) fn with(one: &Value, more: &Value) -> Value {
-    one.as_object()
+pub(crate) fn merge(base: &Value, overrides: &Value) -> Value {
+    base.as_object()
         .into_iter()
-        .chain(more.as_object())
+        .chain(overrides.as_object())
         .flatten()
         .map(|(name, value)| (name.clone(), value.clone()))
         .collect()
 }
 
-pub(crate) fn text(value: &Value) -> &str {
+pub(crate) fn as_text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-pub(crate) fn claims(token: &str) -> Result<Value> {
+pub(crate) fn decode_claims(token: &str) -> Result<Value> {
     Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
 }
 
 /// Returns the groups in the access token, sorted and separated by spaces.
-pub(crate) fn groups(tokens: &Tokens) -> Result<String> {
+pub(crate) fn token_groups(tokens: &TokenSet) -> Result<String> {
     let mut all: Vec<String> =
-        serde_json::from_value(claims(&tokens.access)?["wlcg.groups"].clone()).unwrap_or_default();
+        serde_json::from_value(decode_claims(&tokens.access)?["wlcg.groups"].clone()).unwrap_or_default();
     all.sort();
     Ok(all.join(" "))
 }
 
 /// Returns whether a page is displayed and contains the given text.
-pub(crate) fn says(page: &Page, words: &str) -> bool {
-    page.answer().is_ok_and(|answer| woad_tests::unescaped(&answer.body).contains(words))
+pub(crate) fn page_contains(page: &BrowserPage, input: &str) -> bool {
+    page.response().is_ok_and(|response| woad_tests::unescape_html(&response.body).contains(input))
 }
 
-impl World {
+impl Fixture {
     pub(crate) async fn new(nodes: usize) -> Result<Self> {
         Self::with_outgoing(nodes, "").await
     }
 
     /// Starts a cluster with `lines` added to the `outgoing` section of each node's configuration.
     pub(crate) async fn with_outgoing(nodes: usize, lines: &str) -> Result<Self> {
-        Self::of(Cluster::configured(Setup { nodes, ..Setup::default() }, &format!("{OUTGOING}{lines}")).await?).await
+        Self::from_cluster(Cluster::start_with_config(ClusterSetup { nodes, ..ClusterSetup::default() }, &format!("{OUTGOING}{lines}")).await?).await
     }
 
     /// Starts a single-node cluster that can run alongside another cluster.
-    pub(crate) async fn beside() -> Result<Self> {
-        Self::of(Cluster::configured_beside(OUTGOING).await?).await
+    pub(crate) async fn new_secondary() -> Result<Self> {
+        Self::from_cluster(Cluster::start_secondary_with_config(OUTGOING).await?).await
     }
 
-    async fn of(cluster: Cluster) -> Result<Self> {
+    async fn from_cluster(cluster: Cluster) -> Result<Self> {
         let nodes = cluster.nodes.len();
-        let gate = cluster.gate().await?;
-        let realm = cluster.realm_behind(&gate, 0, json!({ "default_profile": "wlcg" })).await?;
-        let portal = Application::register(&cluster.node(0)?.admin, &realm, "portal", Kind::Confidential).await?;
-        let storage = cluster.client(0, &realm, "storage").await?;
-        cluster.secret(PASSWORD);
-        cluster.secret(Slapd::SECRET);
+        let gate = cluster.start_load_balancer().await?;
+        let realm = cluster.create_realm_behind(&gate, 0, json!({ "default_profile": "wlcg" })).await?;
+        let portal = TestApplication::register(&cluster.node(0)?.admin, &realm, "portal", ClientType::Confidential).await?;
+        let storage = cluster.create_client(0, &realm, "storage").await?;
+        cluster.register_secret(PASSWORD);
+        cluster.register_secret(Slapd::BIND_PASSWORD);
         Ok(Self {
             cluster,
             gate,
             realm,
             portal,
             storage,
-            authority: Authority::named("Other servers")?,
-            place: nodes - 1,
+            ca: TestCa::with_name("Other servers")?,
+            node_index: nodes - 1,
         })
     }
 
     /// Starts a cluster with the LDAP source `lab`, which holds these entries and is synchronised only when the test
     /// requests it.
     pub(crate) async fn with_directory(nodes: usize, entries: &str, settings: &Value) -> Result<(Self, Slapd)> {
-        let world = Self::new(nodes).await?;
-        let slapd = Slapd::start(entries, &world.authority).await?;
-        world
-            .connect("lab", "openldap", &with(&with(&slapd.settings(), &json!({ "sync_every": "0" })), settings))
+        let fixture = Self::new(nodes).await?;
+        let slapd = Slapd::start(entries, &fixture.ca).await?;
+        fixture
+            .create_source("lab", "openldap", &merge(&merge(&slapd.source_settings(), &json!({ "sync_every": "0" })), settings))
             .await?;
-        Ok((world, slapd))
+        Ok((fixture, slapd))
     }
 
-    pub(crate) fn admin(&self) -> &Admin {
-        &self.cluster.nodes[self.place].admin
+    pub(crate) fn admin(&self) -> &AdminClient {
+        &self.cluster.nodes[self.node_index].admin
     }
 
-    pub(crate) fn at(&self) -> &Endpoint {
-        &self.cluster.nodes[self.place].https
+    pub(crate) fn endpoint(&self) -> &HttpsEndpoint {
+        &self.cluster.nodes[self.node_index].https
     }
 
     /// Sends an admin API request to a path relative to the realm.
-    pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Result<Answer> {
+    pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Result<HttpResponse> {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.admin().send(method, &format!("/v1/realms/main{path}"), "application/json", body.into()).await
     }
 
-    pub(crate) async fn connect(&self, id: &str, preset: &str, settings: &Value) -> Result<Value> {
+    pub(crate) async fn create_source(&self, id: &str, preset: &str, settings: &Value) -> Result<Value> {
         let body = json!({ "id": id, "preset": preset, "settings": settings });
-        self.call("POST", "/identity-managers", &body).await?.expect(201)?.json()
+        self.call("POST", "/identity-managers", &body).await?.expect_status(201)?.json()
     }
 
-    pub(crate) async fn change(&self, id: &str, settings: &Value) -> Result<()> {
+    pub(crate) async fn update_source(&self, id: &str, settings: &Value) -> Result<()> {
         let body = json!({ "settings": settings, "untested": true });
-        self.call("PATCH", &format!("/identity-managers/{id}"), &body).await?.expect(200).map(drop)
+        self.call("PATCH", &format!("/identity-managers/{id}"), &body).await?.expect_status(200).map(drop)
     }
 
-    pub(crate) async fn set(&self, settings: &Value) -> Result<()> {
-        self.call("PATCH", "", &json!({ "settings": settings })).await?.expect(200).map(drop)
+    pub(crate) async fn update_realm_settings(&self, settings: &Value) -> Result<()> {
+        self.call("PATCH", "", &json!({ "settings": settings })).await?.expect_status(200).map(drop)
     }
 
     /// Waits until a source's sync status satisfies the predicate, and returns its last report.
-    pub(crate) async fn report(&self, id: &str, is_it: impl Fn(&Value) -> bool) -> Result<Value> {
-        let look = async || {
+    pub(crate) async fn wait_for_report(&self, id: &str, predicate: impl Fn(&Value) -> bool) -> Result<Value> {
+        let poll = async || {
             let sync =
-                self.admin().show(&format!("/v1/realms/main/identity-managers/{id}")).await.ok()?["sync"].clone();
-            is_it(&sync).then(|| sync["last"].clone())
+                self.admin().get_json(&format!("/v1/realms/main/identity-managers/{id}")).await.ok()?["sync"].clone();
+            predicate(&sync).then(|| sync["last"].clone())
         };
-        Ok(eventually("the directory is read", PATIENCE, look).await?.0)
+        Ok(eventually("the directory is read", PATIENCE, poll).await?.0)
     }
 
     /// Synchronises a source and returns the report.
     pub(crate) async fn sync(&self, id: &str) -> Result<Value> {
         let run =
-            self.call("POST", &format!("/identity-managers/{id}/sync"), &Value::Null).await?.expect(200)?.json()?;
-        self.report(id, |sync| sync["answered"] == run["run"]).await
+            self.call("POST", &format!("/identity-managers/{id}/sync"), &Value::Null).await?.expect_status(200)?.json()?;
+        self.wait_for_report(id, |sync| sync["answered"] == run["run"]).await
     }
 
-    pub(crate) async fn user(&self, name: &str) -> Result<Value> {
-        self.admin().show(&format!("/v1/realms/main/users/name:{name}")).await
+    pub(crate) async fn get_user(&self, name: &str) -> Result<Value> {
+        self.admin().get_json(&format!("/v1/realms/main/users/name:{name}")).await
     }
 
     /// Runs `woadctl` with the given space-separated arguments.
-    pub(crate) fn woadctl(&self, words: &str) -> Result<String> {
-        let (program, socket) = (program("woadctl")?, self.cluster.nodes[self.place].data().join("woad.sock"));
+    pub(crate) fn woadctl(&self, input: &str) -> Result<String> {
+        let (program, socket) = (find_program("woadctl")?, self.cluster.nodes[self.node_index].data_dir().join("woad.sock"));
         let socket = socket.to_string_lossy();
         tools::run(
             &program.to_string_lossy(),
-            &["--socket", &socket].into_iter().chain(words.split(' ')).collect::<Vec<_>>(),
+            &["--socket", &socket].into_iter().chain(input.split(' ')).collect::<Vec<_>>(),
         )
     }
 
@@ -168,37 +168,37 @@ impl World {
     }
 
     /// Starts a sign-in to the portal and submits a user name and password.
-    pub(crate) async fn log_in(&self, browser: &mut Browser, name: &str, password: &str) -> Result<Page> {
-        let page = browser.open(&self.portal.authorize(SCOPE, &[])).await?;
+    pub(crate) async fn log_in(&self, browser: &mut Browser, name: &str, password: &str) -> Result<BrowserPage> {
+        let page = browser.open(&self.portal.authorization_url(SCOPE, &[])).await?;
         browser.log_in(page, name, password).await
     }
 
     /// Attempts a sign-in that must fail, and returns the status of the resulting page.
-    pub(crate) async fn refusal(&self, name: &str, password: &str) -> Result<u16> {
+    pub(crate) async fn failed_login_status(&self, name: &str, password: &str) -> Result<u16> {
         let page = self.log_in(&mut self.browser(), name, password).await?;
-        anyhow::ensure!(page.asks_for("password"), "{name} is signed in");
-        Ok(page.answer()?.status)
+        anyhow::ensure!(page.has_input("password"), "{name} is signed in");
+        Ok(page.response()?.status)
     }
 
     /// Completes the portal's authorization in a browser that has just signed in, and returns the tokens.
-    pub(crate) async fn tokens(&self, browser: &mut Browser, page: Page) -> Result<Tokens> {
-        let code = self.portal.code_in(&browser.approve(page).await?)?;
-        Tokens::of(self.portal.redeem(self.at(), &code).await?)
+    pub(crate) async fn finish_sign_in(&self, browser: &mut Browser, page: BrowserPage) -> Result<TokenSet> {
+        let code = self.portal.extract_code(&browser.approve_consent(page).await?)?;
+        TokenSet::from_response(self.portal.redeem_code(self.endpoint(), &code).await?)
     }
 
     /// Signs a user in with the default password and returns the portal's tokens.
-    pub(crate) async fn sign_in(&self, name: &str) -> Result<Tokens> {
+    pub(crate) async fn sign_in(&self, name: &str) -> Result<TokenSet> {
         let mut browser = self.browser();
         let page = self.log_in(&mut browser, name, PASSWORD).await?;
-        self.tokens(&mut browser, page).await
+        self.finish_sign_in(&mut browser, page).await
     }
 
-    pub(crate) async fn refresh(&self, tokens: &Tokens) -> Result<Tokens> {
-        Tokens::of(self.portal.refresh(self.at(), &tokens.refresh).await?)
+    pub(crate) async fn refresh(&self, tokens: &TokenSet) -> Result<TokenSet> {
+        TokenSet::from_response(self.portal.refresh(self.endpoint(), &tokens.refresh).await?)
     }
 
     /// Returns whether any node reports the access token as active.
-    pub(crate) async fn is_active_anywhere(&self, tokens: &Tokens) -> Result<bool> {
+    pub(crate) async fn is_active_anywhere(&self, tokens: &TokenSet) -> Result<bool> {
         for node in self.cluster.endpoints() {
             if node.introspect(&self.storage, &tokens.access).await?.active() != Some(false) {
                 return Ok(true);

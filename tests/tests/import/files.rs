@@ -2,12 +2,12 @@
 
 use anyhow::Result;
 use serde_json::{Value, json};
-use woad_tests::guide::repository;
-use woad_tests::{PASSWORD, not_exercised, python, tools};
+use woad_tests::guide::repository_root;
+use woad_tests::{PASSWORD, skip_test, find_python, tools};
 
-use crate::world::{World, text};
+use crate::fixture::{Fixture, as_text};
 
-const CLEAN: &str = "user_name,given,family,email,groups,ends\nzoe,Zoë,Müller,zoe@example.org,cms,2040-03-14\n";
+const CLEAN_CSV: &str = "user_name,given,family,email,groups,ends\nzoe,Zoë,Müller,zoe@example.org,cms,2040-03-14\n";
 const LDIF: &str = "version: 1
 
 dn: dc=lab
@@ -44,104 +44,104 @@ member: cn=inner,dc=lab
 ";
 
 /// Starts a cluster and imports the clean list into its realm.
-async fn with_zoe() -> Result<World> {
-    let world = World::new(1).await?;
-    world.call("POST", "/groups", &json!({ "full_name": "cms" })).await?;
-    world.write("clean.csv", CLEAN)?;
-    assert_eq!(world.import("file clean.csv").await?.count("", "carried"), 2);
-    let zoe = world.user("zoe").await?;
-    assert_eq!((text(&zoe["name"]["given"]), world.groups_of("zoe").await?.as_str()), ("Zoë", "cms"));
-    Ok(world)
+async fn start_with_zoe() -> Result<Fixture> {
+    let fixture = Fixture::new(1).await?;
+    fixture.call("POST", "/groups", &json!({ "full_name": "cms" })).await?;
+    fixture.write_file("clean.csv", CLEAN_CSV)?;
+    assert_eq!(fixture.import("file clean.csv").await?.count("", "carried"), 2);
+    let zoe = fixture.get_user("zoe").await?;
+    assert_eq!((as_text(&zoe["name"]["given"]), fixture.list_group_names("zoe").await?.as_str()), ("Zoë", "cms"));
+    Ok(fixture)
 }
 
 /// Imports a file and asserts that it holds exactly the same data as the clean list.
-async fn is_the_same(world: &World, words: &str) -> Result<()> {
-    let report = world.import(&format!("file {words}")).await?;
+async fn assert_matches_clean_list(fixture: &Fixture, args: &str) -> Result<()> {
+    let report = fixture.import(&format!("file {args}")).await?;
     anyhow::ensure!(
         report.succeeded && report.count("", "there") == 2 && report.json["lines"] == json!([]),
-        "{words}: {report:?}"
+        "{args}: {report:?}"
     );
     Ok(())
 }
 
 #[tokio::test]
-async fn encodings_separators_dates_and_line_ends_make_no_difference() -> Result<()> {
-    let world = with_zoe().await?;
-    let german = CLEAN.replace(',', ";").replace("2040-03-14", "14.03.2040").replace('\n', "\r\n");
-    let american = CLEAN.replace(',', "\t").replace("2040-03-14", "3/14/2040").replace("user_name", "User Name");
+async fn encodings_separators_dates_and_line_endings_make_no_difference() -> Result<()> {
+    let fixture = start_with_zoe().await?;
+    let german = CLEAN_CSV.replace(',', ";").replace("2040-03-14", "14.03.2040").replace('\n', "\r\n");
+    let american = CLEAN_CSV.replace(',', "\t").replace("2040-03-14", "3/14/2040").replace("user_name", "User Name");
     let saved: [Vec<u8>; 5] = [
-        format!("```csv\n{CLEAN}```\n").into(),
+        format!("```csv\n{CLEAN_CSV}```\n").into(),
         german.chars().map(u8::try_from).collect::<Result<_, _>>()?,
         format!("\u{feff}{american}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
         format!("\u{feff}sep=;\r\n{german}").into(),
-        CLEAN.replace('\n', "\r").into(),
+        CLEAN_CSV.replace('\n', "\r").into(),
     ];
     for (number, bytes) in saved.iter().enumerate() {
-        world.write(&format!("saved{number}"), bytes)?;
-        is_the_same(&world, &format!("saved{number}")).await?;
+        fixture.write_file(&format!("saved{number}"), bytes)?;
+        assert_matches_clean_list(&fixture, &format!("saved{number}")).await?;
     }
-    world.write("empty", "")?;
-    world.import("file empty").await?.stopped("nothing to import")?;
-    world.cluster.finish().await
+    fixture.write_file("empty", "")?;
+    fixture.import("file empty").await?.assert_aborted("nothing to import")?;
+    fixture.cluster.finish().await
 }
 
 #[tokio::test]
-async fn workbooks_say_what_a_list_says() -> Result<()> {
-    let Some(python) = python() else { return not_exercised("there is no Python with tests/requirements.txt") };
-    let world = with_zoe().await?;
-    let script = repository().join("tests/python/workbooks.py");
-    tools::run(&python.to_string_lossy(), &[script.as_os_str(), world.folder.path().as_os_str()])?;
-    is_the_same(&world, "people.ods").await?;
-    is_the_same(&world, "people.xlsx --sheet people").await?;
-    world.import("file people.xlsx").await?.stopped("People, Notes")?;
-    world.write("cut.xlsx", &std::fs::read(world.folder.path().join("people.xlsx"))?[..900])?;
-    world.import("file cut.xlsx").await?.stopped("damaged")?;
-    world.cluster.finish().await
+async fn workbooks_import_the_same_data_as_csv() -> Result<()> {
+    let Some(python) = find_python() else { return skip_test("there is no Python with tests/requirements.txt") };
+    let fixture = start_with_zoe().await?;
+    let script = repository_root().join("tests/python/workbooks.py");
+    tools::run(&python.to_string_lossy(), &[script.as_os_str(), fixture.dir.path().as_os_str()])?;
+    assert_matches_clean_list(&fixture, "people.ods").await?;
+    assert_matches_clean_list(&fixture, "people.xlsx --sheet people").await?;
+    fixture.import("file people.xlsx").await?.assert_aborted("People, Notes")?;
+    fixture.write_file("cut.xlsx", &std::fs::read(fixture.dir.path().join("people.xlsx"))?[..900])?;
+    fixture.import("file cut.xlsx").await?.assert_aborted("damaged")?;
+    fixture.cluster.finish().await
 }
 
 #[tokio::test]
-async fn a_wrong_line_is_named_and_a_second_run_undoes_nothing() -> Result<()> {
-    let world = with_zoe().await?;
-    world.call("DELETE", "/groups/name:cms/members/name:zoe", &Value::Null).await?;
-    world.call("PATCH", "/users/name:zoe", &json!({ "name": { "given": "Zoe" } })).await?;
-    world.write(
+async fn invalid_lines_are_reported_and_a_second_run_reverts_nothing() -> Result<()> {
+    let fixture = start_with_zoe().await?;
+    fixture.call("DELETE", "/groups/name:cms/members/name:zoe", &Value::Null).await?;
+    fixture.call("PATCH", "/users/name:zoe", &json!({ "name": { "given": "Zoe" } })).await?;
+    fixture.write_file(
         "more.csv",
-        format!("{CLEAN}ben,B,B,ben@example.org,,01/02/2040\nzoe,Z,Z,,,\nida,I,I,ida@example.org,nowhere,\n"),
+        format!("{CLEAN_CSV}ben,B,B,ben@example.org,,01/02/2040\nzoe,Z,Z,,,\nida,I,I,ida@example.org,nowhere,\n"),
     )?;
-    let report = world.import("file more.csv").await?;
-    report.has_only("not carried", &["line 3, ben", "line 4,", "line 5, ida: nowhere"])?;
-    report.has_only("kept", &["line 2, zoe: differs here in: name", "line 2, zoe: cms"])?;
-    assert_eq!(world.people().await?, "ida zoe");
-    assert_eq!((text(&world.user("zoe").await?["name"]["given"]), world.groups_of("zoe").await?.as_str()), ("Zoe", ""));
-    assert_eq!(world.import("file more.csv --dates dmy").await?.count("people", "carried"), 1);
-    world.cluster.finish().await
+    let report = fixture.import("file more.csv").await?;
+    report.assert_only_lines("not carried", &["line 3, ben", "line 4,", "line 5, ida: nowhere"])?;
+    report.assert_only_lines("kept", &["line 2, zoe: differs here in: name", "line 2, zoe: cms"])?;
+    assert_eq!(fixture.list_user_names().await?, "ida zoe");
+    assert_eq!((as_text(&fixture.get_user("zoe").await?["name"]["given"]), fixture.list_group_names("zoe").await?.as_str()), ("Zoe", ""));
+    assert_eq!(fixture.import("file more.csv --dates dmy").await?.count("people", "carried"), 1);
+    fixture.cluster.finish().await
 }
 
 #[tokio::test]
-async fn ldif_brings_ids_hashes_locks_and_nested_groups() -> Result<()> {
-    let world = World::new(1).await?;
-    world.write("all.ldif", LDIF.replace('\n', "\r\n"))?;
-    world.import("file all.ldif").await?.has_only("not carried", &["line 22, cn=Nameless"])?;
-    let zoe = world.user("zoe").await?;
-    assert_eq!((text(&zoe["id"]), text(&zoe["name"]["given"])), ("eeeeeeee-0000-4000-8000-000000000001", "Zoë"));
-    assert_eq!(world.groups_of("zoe").await?, "inner outer");
-    for (name, password, may) in [("zoe", PASSWORD, false), ("zoe", "pässword", true), ("locked", "pässword", false)]
+async fn ldif_imports_ids_hashes_locks_and_nested_groups() -> Result<()> {
+    let fixture = Fixture::new(1).await?;
+    fixture.write_file("all.ldif", LDIF.replace('\n', "\r\n"))?;
+    fixture.import("file all.ldif").await?.assert_only_lines("not carried", &["line 22, cn=Nameless"])?;
+    let zoe = fixture.get_user("zoe").await?;
+    assert_eq!((as_text(&zoe["id"]), as_text(&zoe["name"]["given"])), ("eeeeeeee-0000-4000-8000-000000000001", "Zoë"));
+    assert_eq!(fixture.list_group_names("zoe").await?, "inner outer");
+    for (name, password, expected) in [("zoe", PASSWORD, false), ("zoe", "pässword", true), ("locked", "pässword", false)]
     {
-        assert_eq!(world.signs_in(name, password).await?, may, "{name}");
+        assert_eq!(fixture.can_sign_in(name, password).await?, expected, "{name}");
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }
 
 #[tokio::test]
-async fn what_export_writes_is_read() -> Result<()> {
-    let world = with_zoe().await?;
-    world.cluster.other_realm(0).await?;
-    assert!(world.woadctl("export --realm main --out all.jsonl").await?.succeeded);
-    let report = world.woadctl("import file all.jsonl --realm other").await?;
+async fn exported_file_can_be_imported() -> Result<()> {
+    let fixture = start_with_zoe().await?;
+    fixture.cluster.create_other_realm(0).await?;
+    assert!(fixture.woadctl("export --realm main --out all.jsonl").await?.succeeded);
+    let report = fixture.woadctl("import file all.jsonl --realm other").await?;
     assert!(report.succeeded && report.count("", "carried") == 3, "{report:?}");
-    let (here, there) = (world.user("zoe").await?, world.admin().show("/v1/realms/other/users/name:zoe").await?);
+    let (original, imported) = (fixture.get_user("zoe").await?, fixture.admin().get_json("/v1/realms/other/users/name:zoe").await?);
     for field in ["id", "name", "end_time_ms"] {
-        assert_eq!(here[field], there[field], "{field}");
+        assert_eq!(original[field], imported[field], "{field}");
     }
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }

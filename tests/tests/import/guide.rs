@@ -3,24 +3,24 @@
 use std::fs;
 
 use anyhow::Result;
-use woad_tests::guide::{Stage, a_cluster, block, page, script};
+use woad_tests::guide::{GuideSandbox, cluster_setup_blocks, block, read_page, script};
 
-use crate::indigo::{FILES, SEEDS_PASSWORD, keystore};
-use crate::world::database;
+use crate::indigo::{SQL_FILES, TOTP_PASSWORD, read_keystore};
+use crate::fixture::start_database;
 
 #[tokio::test]
-async fn the_evening_works_as_written() -> Result<()> {
-    let Some(old) = database(&FILES).await? else { return Ok(()) };
-    if !script::tools_present(&["gzip"])? {
+async fn migration_guide_works_as_written() -> Result<()> {
+    let Some(old) = start_database(&SQL_FILES).await? else { return Ok(()) };
+    if !script::has_required_tools(&["gzip"])? {
         return Ok(());
     }
-    let stage = Stage::new()?;
+    let stage = GuideSandbox::new()?;
     // Set up what the guide assumes to exist: the old server's database and files.
     fs::create_dir_all(stage.path().join("root"))?;
-    fs::copy(old.settings(), stage.path().join("root/.my.cnf"))?;
-    fs::write(stage.path().join("keystore.jwks"), keystore()?)?;
-    fs::write(stage.path().join("totp.password"), SEEDS_PASSWORD)?;
-    let mut blocks = a_cluster()?;
-    blocks.extend(block::parse(&page("docs/from-indigo.md")?)?);
-    stage.run(&script::on_hosts(&stage, &blocks)?)
+    fs::copy(old.option_file(), stage.path().join("root/.my.cnf"))?;
+    fs::write(stage.path().join("keystore.jwks"), read_keystore()?)?;
+    fs::write(stage.path().join("totp.password"), TOTP_PASSWORD)?;
+    let mut blocks = cluster_setup_blocks()?;
+    blocks.extend(block::parse(&read_page("docs/from-indigo.md")?)?);
+    stage.run(&script::render_for_hosts(&stage, &blocks)?)
 }

@@ -5,11 +5,11 @@
 mod files;
 mod guide;
 mod indigo;
-mod indigo_cases;
+mod indigo_pitfalls;
 mod interrupted;
 mod keycloak;
 mod keycloak_export;
-mod rehearse;
+mod compare;
 mod scim;
 mod voms;
-mod world;
+mod fixture;

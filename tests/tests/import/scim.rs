@@ -2,14 +2,14 @@
 
 use anyhow::Result;
 use serde_json::{Value, json};
-use woad_tests::Scim;
+use woad_tests::ScimClient;
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 #[tokio::test]
-async fn a_running_server_is_read_page_by_page() -> Result<()> {
-    let (old, world) = tokio::try_join!(World::new(1), World::beside())?;
-    let scim = Scim::connect(old.at(), &Scim::client(old.admin(), &old.realm).await?).await?;
+async fn running_server_is_read_page_by_page() -> Result<()> {
+    let (old, fixture) = tokio::try_join!(Fixture::new(1), Fixture::new_secondary())?;
+    let scim = ScimClient::connect(old.endpoint(), &ScimClient::register_client(old.admin(), &old.realm).await?).await?;
     for name in ["a", "b", "c", "d", "e"] {
         old.call(
             "POST",
@@ -22,23 +22,23 @@ async fn a_running_server_is_read_page_by_page() -> Result<()> {
         old.call("POST", "/groups", &json!({ "full_name": name })).await?;
     }
     old.call("PUT", "/groups/name:cms%2Fanalysis/members/name:a", &Value::Null).await?;
-    world.write("ca.pem", old.cluster.authority.pem())?;
+    fixture.write_file("ca.pem", old.cluster.ca.pem())?;
     let import = format!("scim --from {}/scim --bearer-file token --server-ca-file ca.pem --page-size 2", old.origin());
-    world.write("token", "none")?;
-    world.import(&import).await?.stopped("answers 401")?;
-    world.write("token", scim.token())?;
-    world.cluster.secret(scim.token());
-    let report = world.import(&import).await?;
+    fixture.write_file("token", "none")?;
+    fixture.import(&import).await?.assert_aborted("answers 401")?;
+    fixture.write_file("token", scim.token())?;
+    fixture.cluster.register_secret(scim.token());
+    let report = fixture.import(&import).await?;
     assert!(report.succeeded, "{report:?}");
     for name in ["a", "e"] {
-        let (there, here) = (old.user(name).await?, world.user(name).await?);
-        assert_eq!(["id", "active"].map(|field| &there[field]), ["id", "active"].map(|field| &here[field]));
+        let (original, imported) = (old.get_user(name).await?, fixture.get_user(name).await?);
+        assert_eq!(["id", "active"].map(|field| &original[field]), ["id", "active"].map(|field| &imported[field]));
     }
-    assert_eq!([world.people().await?, world.groups_of("a").await?], ["a b c d e", "cms cms/analysis"]);
+    assert_eq!([fixture.list_user_names().await?, fixture.list_group_names("a").await?], ["a b c d e", "cms cms/analysis"]);
 
-    world.call("DELETE", "/users/name:b", &Value::Null).await?;
+    fixture.call("DELETE", "/users/name:b", &Value::Null).await?;
     old.call("POST", "/users", &json!({ "user_name": "f" })).await?;
-    world.import(&import).await?.has_only("kept", &["Users, b: was deleted here"])?;
-    assert_eq!(world.people().await?, "a c d e f");
-    tokio::try_join!(old.cluster.finish(), world.cluster.finish()).map(drop)
+    fixture.import(&import).await?.assert_only_lines("kept", &["Users, b: was deleted here"])?;
+    assert_eq!(fixture.list_user_names().await?, "a c d e f");
+    tokio::try_join!(old.cluster.finish(), fixture.cluster.finish()).map(drop)
 }

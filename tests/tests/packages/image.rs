@@ -4,9 +4,9 @@
 use std::process::Command;
 
 use anyhow::{Result, ensure};
-use woad_tests::guide::repository;
-use woad_tests::hosts::Hosts;
-use woad_tests::not_exercised;
+use woad_tests::guide::repository_root;
+use woad_tests::hosts::HostNetwork;
+use woad_tests::skip_test;
 
 /// Unpacks the image and starts it twice: with a volume owned by another user, and with one that it owns.
 const SCRIPT: &str = r#"
@@ -49,21 +49,21 @@ kill $node
 wait $node
 "#;
 
-fn story(hosts: &Hosts) -> Result<()> {
-    let folder = hosts.share();
-    let made = Command::new(repository().join("scripts/image.sh")).arg(&folder).output()?;
-    ensure!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
-    let output = Command::new("timeout").args(["30", "bash", "-c", SCRIPT, "bash"]).arg(&folder).output()?;
-    let [said, complained] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
-    ensure!(output.status.success(), "{}: {said}\n{complained}", output.status);
+fn run_scenario(hosts: &HostNetwork) -> Result<()> {
+    let dir = hosts.share_dir();
+    let built = Command::new(repository_root().join("scripts/image.sh")).arg(&dir).output()?;
+    ensure!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
+    let output = Command::new("timeout").args(["30", "bash", "-c", SCRIPT, "bash"]).arg(&dir).output()?;
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text));
+    ensure!(output.status.success(), "{}: {stdout}\n{stderr}", output.status);
     Ok(())
 }
 
 #[test]
 fn the_container_image_needs_neither_root_nor_a_disk_of_its_own() -> Result<()> {
     if Command::new("buildah").arg("--version").output().is_err() {
-        return not_exercised("buildah is missing");
+        return skip_test("buildah is missing");
     }
-    let hosts = Hosts::enter("image::the_container_image_needs_neither_root_nor_a_disk_of_its_own")?;
-    hosts.map_or(Ok(()), |hosts| story(&hosts))
+    let hosts = HostNetwork::enter("image::the_container_image_needs_neither_root_nor_a_disk_of_its_own")?;
+    hosts.map_or(Ok(()), |hosts| run_scenario(&hosts))
 }

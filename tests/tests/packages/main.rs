@@ -6,7 +6,7 @@ mod ansible;
 mod guide;
 mod image;
 mod load;
-mod packages;
+mod package_files;
 mod rpm;
 mod story;
 mod unit;

@@ -6,16 +6,16 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Result, ensure};
-use woad_tests::hosts::{Hosts, SERVICE};
-use woad_tests::not_exercised;
+use woad_tests::hosts::{HostNetwork, SERVICE_HOST_NAME};
+use woad_tests::skip_test;
 
-use crate::packages::package;
+use crate::package_files::find_package;
 
 const RPM: &str = "rpm --nodeps --nosignature";
 
 /// Lists the files in a package, with each shell completion directory under its EL name.
-fn files(program: &str, words: &[&str], package: &Path) -> Result<BTreeSet<String>> {
-    let output = Command::new(program).args(words).arg(package).output()?;
+fn list_files(program: &str, args: &[&str], package: &Path) -> Result<BTreeSet<String>> {
+    let output = Command::new(program).args(args).arg(package).output()?;
     ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout)?;
     let paths = text.lines().filter_map(|line| line.split_whitespace().next_back());
@@ -25,17 +25,17 @@ fn files(program: &str, words: &[&str], package: &Path) -> Result<BTreeSet<Strin
     Ok(paths.filter(common).collect())
 }
 
-async fn story(mut hosts: Hosts) -> Result<()> {
-    std::fs::copy(package(".rpm")?, hosts.share().join("woad.rpm"))?;
-    let host = hosts.boot().await?;
+async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
+    std::fs::copy(find_package(".rpm")?, hosts.share_dir().join("woad.rpm"))?;
+    let host = hosts.boot_host().await?;
     host.run(&format!("{RPM} -i /srv/woad.rpm"))?;
     let state = host.output("systemctl is-enabled woad || true; systemctl is-active woad || true")?;
     ensure!(state.stdout == b"disabled\ninactive\n", "an installed package runs: {state:?}");
-    host.run(&format!("woadctl setup --first --name {SERVICE} --certificate /root/server.pem --key /root/server.key"))?;
-    let process = "systemctl show --property MainPID --value woad";
-    let before = host.run(process)?;
+    host.run(&format!("woadctl setup --first --name {SERVICE_HOST_NAME} --certificate /root/server.pem --key /root/server.key"))?;
+    let pid_command = "systemctl show --property MainPID --value woad";
+    let before = host.run(pid_command)?;
     host.run(&format!("{RPM} -U --replacepkgs --replacefiles /srv/woad.rpm"))?;
-    ensure!(before == host.run(process)?, "an upgrade restarted the node");
+    ensure!(before == host.run(pid_command)?, "an upgrade restarted the node");
     ensure!(host.run("systemctl is-enabled woad")? == "enabled\n");
     host.run(&format!("{RPM} -e woad"))?;
     ensure!(!host.output("pgrep -x woad")?.status.success(), "it runs on without its program");
@@ -47,12 +47,12 @@ async fn story(mut hosts: Hosts) -> Result<()> {
 fn the_rpm_holds_the_files_of_the_deb_and_its_scripts_know_an_upgrade_from_a_removal() -> Result<()> {
     const NAME: &str = "rpm::the_rpm_holds_the_files_of_the_deb_and_its_scripts_know_an_upgrade_from_a_removal";
     if Command::new("rpm").arg("--version").output().is_err() {
-        return not_exercised("rpm is missing");
+        return skip_test("rpm is missing");
     }
-    let of_deb = files("dpkg-deb", &["-c"], &package(".deb")?)?;
-    let of_rpm = files("rpm", &["-qpl", "--nosignature"], &package(".rpm")?)?;
-    let differ: Vec<&String> = of_deb.symmetric_difference(&of_rpm).collect();
-    ensure!(differ.is_empty(), "only one of the packages has {differ:?}");
-    let Some(hosts) = Hosts::enter(NAME)? else { return Ok(()) };
-    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(story(hosts))
+    let deb_files = list_files("dpkg-deb", &["-c"], &find_package(".deb")?)?;
+    let rpm_files = list_files("rpm", &["-qpl", "--nosignature"], &find_package(".rpm")?)?;
+    let differences: Vec<&String> = deb_files.symmetric_difference(&rpm_files).collect();
+    ensure!(differences.is_empty(), "only one of the packages has {differences:?}");
+    let Some(hosts) = HostNetwork::enter(NAME)? else { return Ok(()) };
+    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(run_scenario(hosts))
 }

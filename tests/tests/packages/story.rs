@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::hosts::{Host, Hosts, SERVICE};
-use woad_tests::{Admin, Application, Browser, Client, Kind, PASSWORD, Person, Realm, eventually};
+use woad_tests::hosts::{SystemdHost, HostNetwork, SERVICE_HOST_NAME};
+use woad_tests::{AdminClient, TestApplication, Browser, Client, ClientType, PASSWORD, TestUser, Realm, eventually};
 
-use crate::load::{Load, Node};
-use crate::packages::{newer, package};
+use crate::load::{LoadGenerator, NodeEndpoints};
+use crate::package_files::{build_newer_package, find_package};
 
 const INSTALL: &str = "apt-get install -y --no-install-recommends";
 const CERTIFICATE: &str = "--certificate /root/server.pem --key /root/server.key";
@@ -25,51 +25,51 @@ const IS_SUSPENDED: &str = "grep -q woad.installed /proc/$(systemctl show --prop
 const RESUME_RESTART: &str = "mv /usr/bin/woad.installed /usr/bin/woad";
 
 /// Returns the value at a JSON pointer, or null.
-fn at<'a>(answer: &'a Value, path: &str) -> &'a Value {
-    answer.pointer(path).unwrap_or(&Value::Null)
+fn json_at<'a>(response: &'a Value, path: &str) -> &'a Value {
+    response.pointer(path).unwrap_or(&Value::Null)
 }
 
 /// Returns the process ID of the node.
-fn process(host: &Host) -> Result<String> {
+fn node_pid(host: &SystemdHost) -> Result<String> {
     host.run("systemctl show --property MainPID --value woad")
 }
 
-fn json_of(host: &Host, command: &str) -> Result<Value> {
+fn run_json(host: &SystemdHost, command: &str) -> Result<Value> {
     Ok(serde_json::from_str(&host.run(command)?)?)
 }
 
 /// Opens the first administrator's link, sets the password and signs in.
-async fn sign_in(hosts: &Hosts, setup: &Value) -> Result<()> {
-    let url = at(setup, "/password_url").as_str().context("no link")?;
-    let issuer = format!("https://{SERVICE}");
-    let at = hosts.endpoint(1)?;
-    let mut browser = Browser::at(&at, &issuer);
+async fn sign_in(hosts: &HostNetwork, setup: &Value) -> Result<()> {
+    let url = json_at(setup, "/password_url").as_str().context("no link")?;
+    let issuer = format!("https://{SERVICE_HOST_NAME}");
+    let endpoint = hosts.endpoint(1)?;
+    let mut browser = Browser::for_node(&endpoint, &issuer);
     let page = browser.open(url.strip_prefix(&issuer).context("a page of the service")?).await?;
     let form = page.form("password")?.with("password", PASSWORD).with("again", PASSWORD);
     browser.submit(&form).await?;
     let (admin, realm) = (hosts.host(1)?.admin(), Realm { id: "example".to_owned(), issuer: issuer.clone() });
-    let application = Application::register(&admin, &realm, "webapp", Kind::Confidential).await?;
-    let person = Person { id: String::new(), user_name: "admin".to_owned(), password: PASSWORD.to_owned() };
-    application.sign_in(&mut Browser::at(&at, &issuer), &at, &person, "openid profile").await?;
+    let application = TestApplication::register(&admin, &realm, "webapp", ClientType::Confidential).await?;
+    let user = TestUser { id: String::new(), user_name: "admin".to_owned(), password: PASSWORD.to_owned() };
+    application.sign_in(&mut Browser::for_node(&endpoint, &issuer), &endpoint, &user, "openid profile").await?;
     Ok(())
 }
 
 /// Asserts that the hosts have different machine IDs and that udev leaves their MAC addresses unchanged (type 3 means
 /// explicitly set). Hosts with the same address cannot reach each other.
-fn are_distinct(hosts: &Hosts) -> Result<()> {
-    let of = |host| -> Result<String> {
+fn assert_hosts_distinct(hosts: &HostNetwork) -> Result<()> {
+    let read_ids = |host| -> Result<String> {
         hosts.host(host)?.run("cat /etc/machine-id /sys/class/net/eth0/{addr_assign_type,address}")
     };
-    let (first, second) = (of(1)?, of(2)?);
+    let (first, second) = (read_ids(1)?, read_ids(2)?);
     let differ = first.lines().zip(second.lines()).map(|(first, second)| first != second);
     ensure!(differ.eq([true, false, true]) && first.lines().nth(1) == Some("3"), "{first}{second}");
     Ok(())
 }
 
 /// Installs a package on all hosts at the same time.
-fn install(hosts: &Hosts, package: &str) -> Result<()> {
+fn install(hosts: &HostNetwork, package: &str) -> Result<()> {
     let started: Result<Vec<_>> =
-        (1..=3).map(|host| hosts.host(host)?.start(&format!("{INSTALL} {package}"))).collect();
+        (1..=3).map(|host| hosts.host(host)?.spawn(&format!("{INSTALL} {package}"))).collect();
     for child in started? {
         let output = child.wait_with_output()?;
         ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -78,21 +78,21 @@ fn install(hosts: &Hosts, package: &str) -> Result<()> {
 }
 
 /// Joins a host to the cluster, passing the token on standard input.
-fn join(hosts: &Hosts, number: usize) -> Result<()> {
-    let token = json_of(hosts.host(1)?, "woadctl token create join -o json")?;
-    std::fs::write(hosts.share().join("token"), at(&token, "/token").as_str().context("no token")?)?;
+fn join(hosts: &HostNetwork, number: usize) -> Result<()> {
+    let token = run_json(hosts.host(1)?, "woadctl token create join -o json")?;
+    std::fs::write(hosts.share_dir().join("token"), json_at(&token, "/token").as_str().context("no token")?)?;
     let host = hosts.host(number)?;
     host.run(&format!("woadctl setup --join-token-file - {CERTIFICATE} </srv/token"))?;
-    std::fs::remove_file(hosts.share().join("token"))?;
+    std::fs::remove_file(hosts.share_dir().join("token"))?;
     ensure!(host.run("ls /etc/woad")?.split_whitespace().eq(["tls", "woad.toml"]), "the token was left behind");
     Ok(())
 }
 
 /// Replaces the third host with a fourth.
-async fn replace(hosts: &mut Hosts) -> Result<()> {
-    hosts.boot().await?.run(&format!("{INSTALL} /srv/newer.deb"))?;
-    let replacing = hosts.host(1)?.start("woadctl cluster replace 3 --yes --destroyed --token-file /srv/token")?;
-    let token = hosts.share().join("token");
+async fn replace_host(hosts: &mut HostNetwork) -> Result<()> {
+    hosts.boot_host().await?.run(&format!("{INSTALL} /srv/newer.deb"))?;
+    let replacing = hosts.host(1)?.spawn("woadctl cluster replace 3 --yes --destroyed --token-file /srv/token")?;
+    let token = hosts.share_dir().join("token");
     let written = async || std::fs::read_to_string(&token).ok().filter(|token| token.ends_with('\n'));
     eventually("there is a token", Duration::from_secs(20), written).await?;
     hosts.host(4)?.run(&format!("woadctl setup --join-token-file /srv/token {CERTIFICATE}"))?;
@@ -100,37 +100,37 @@ async fn replace(hosts: &mut Hosts) -> Result<()> {
     ensure!(replaced.status.success(), "{}", String::from_utf8_lossy(&replaced.stderr));
     hosts.host(3)?.run("systemctl disable --now woad")?;
     let (host, mut status) = (hosts.host(4)?, String::new());
-    let well = eventually("three voters are healthy", Duration::from_secs(60), async || {
+    let waiting = eventually("three voters are healthy", Duration::from_secs(60), async || {
         status = host.run("woadctl cluster status").ok()?;
         status.starts_with("healthy: 3 voters").then_some(())
     });
-    well.await.map(drop).context(status)
+    waiting.await.map(drop).context(status)
 }
 
 /// Waits until all members are healthy again.
-async fn healthy(admin: &Admin) -> Result<()> {
-    let well = eventually("the cluster is healthy", Duration::from_secs(60), async || {
-        let status = admin.show("/v1/cluster").await.ok()?;
-        (at(&status, "/health/condition") == "healthy" && at(&status, "/members").as_array()?.len() == 3).then_some(())
+async fn wait_until_healthy(admin: &AdminClient) -> Result<()> {
+    let waiting = eventually("the cluster is healthy", Duration::from_secs(60), async || {
+        let status = admin.get_json("/v1/cluster").await.ok()?;
+        (json_at(&status, "/health/condition") == "healthy" && json_at(&status, "/members").as_array()?.len() == 3).then_some(())
     });
-    well.await.map(drop)
+    waiting.await.map(drop)
 }
 
 /// Checks that an upgrade stops if one node becomes unresponsive while another restarts, and continues only once that
 /// node is back.
-async fn upgrade(hosts: &Hosts) -> Result<()> {
-    let programs = async |host: usize| hosts.host(host)?.admin().show("/v1/cluster/programs").await;
+async fn upgrade(hosts: &HostNetwork) -> Result<()> {
+    let programs = async |host: usize| hosts.host(host)?.admin().get_json("/v1/cluster/programs").await;
     let restarted = |programs: &Value| -> Option<Vec<u64>> {
-        let nodes = at(programs, "/nodes").as_array()?.iter();
+        let nodes = json_at(programs, "/nodes").as_array()?.iter();
         Some(
             nodes
-                .filter(|node| at(node, "/program/replaced") == false)
-                .filter_map(|node| at(node, "/node").as_u64())
+                .filter(|node| json_at(node, "/program/replaced") == false)
+                .filter_map(|node| json_at(node, "/node").as_u64())
                 .collect(),
         )
     };
-    let status = hosts.host(1)?.admin().show("/v1/cluster").await?;
-    let leader = at(&status, "/leader").as_u64().context("no leader")?;
+    let status = hosts.host(1)?.admin().get_json("/v1/cluster").await?;
+    let leader = json_at(&status, "/leader").as_u64().context("no leader")?;
     // The leader is upgraded last. Each node has the number of its host.
     let (first, second) = match leader {
         1 => (2, 3),
@@ -139,76 +139,76 @@ async fn upgrade(hosts: &Hosts) -> Result<()> {
     };
     let watch = hosts.host(second)?.admin();
     hosts.host(first)?.run(SUSPEND_RESTART)?;
-    let running = hosts.host(second)?.start("woadctl upgrade run --yes --patience 6s")?;
+    let running = hosts.host(second)?.spawn("woadctl upgrade run --yes --patience 6s")?;
     let is_suspended = async || hosts.host(first).ok()?.run(IS_SUSPENDED).ok();
     eventually("the first node restarts", Duration::from_secs(30), is_suspended).await?;
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal STOP woad")?;
     hosts.host(first)?.run(RESUME_RESTART)?;
     let output = running.wait_with_output()?;
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
+    let message = String::from_utf8_lossy(&output.stderr).into_owned();
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal CONT woad")?;
-    ensure!(output.status.code() == Some(1) && said.contains("run the same command again"), "{said}");
-    healthy(&watch).await?;
-    let seen = programs(second).await?;
-    ensure!(restarted(&seen) == Some(vec![u64::try_from(first)?]), "{seen}");
+    ensure!(output.status.code() == Some(1) && message.contains("run the same command again"), "{message}");
+    wait_until_healthy(&watch).await?;
+    let versions = programs(second).await?;
+    ensure!(restarted(&versions) == Some(vec![u64::try_from(first)?]), "{versions}");
 
-    let upgraded = json_of(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
-    ensure!(at(&upgraded, "/restarted").as_array().is_some_and(|nodes| nodes.len() == 2), "{upgraded}");
-    let again = json_of(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
-    ensure!(*at(&again, "/restarted") == json!([]), "{again}");
+    let upgraded = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
+    ensure!(json_at(&upgraded, "/restarted").as_array().is_some_and(|nodes| nodes.len() == 2), "{upgraded}");
+    let again = run_json(hosts.host(2)?, "woadctl upgrade run --yes -o json")?;
+    ensure!(*json_at(&again, "/restarted") == json!([]), "{again}");
     Ok(())
 }
 
-async fn story(mut hosts: Hosts) -> Result<()> {
-    std::fs::copy(package(".deb")?, hosts.share().join("woad.deb"))?;
-    newer(&package(".deb")?, &hosts.share().join("newer.deb"))?;
+async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
+    std::fs::copy(find_package(".deb")?, hosts.share_dir().join("woad.deb"))?;
+    build_newer_package(&find_package(".deb")?, &hosts.share_dir().join("newer.deb"))?;
     for _ in 1..=3 {
-        hosts.boot().await?;
+        hosts.boot_host().await?;
     }
-    are_distinct(&hosts)?;
+    assert_hosts_distinct(&hosts)?;
     install(&hosts, "/srv/woad.deb")?;
     let first = hosts.host(1)?;
     let state = first.output("systemctl is-enabled woad || true; systemctl is-active woad || true")?;
     ensure!(state.stdout == b"disabled\ninactive\n", "an installed package runs: {state:?}");
-    let setup = json_of(first, &format!("woadctl setup --first --name {SERVICE} {CERTIFICATE} -o json"))?;
-    ensure!(*at(&setup, "/address") == format!("https://{SERVICE}/account"), "{setup}");
+    let setup = run_json(first, &format!("woadctl setup --first --name {SERVICE_HOST_NAME} {CERTIFICATE} -o json"))?;
+    ensure!(*json_at(&setup, "/address") == format!("https://{SERVICE_HOST_NAME}/account"), "{setup}");
     sign_in(&hosts, &setup).await?;
     join(&hosts, 2)?;
     join(&hosts, 3)?;
 
-    let realm = Realm { id: "example".to_owned(), issuer: format!("https://{SERVICE}") };
+    let realm = Realm { id: "example".to_owned(), issuer: format!("https://{SERVICE_HOST_NAME}") };
     let admin = hosts.host(1)?.admin();
-    let made = admin.post("/v1/realms/example/clients", &Realm::client_body("job")).await?.expect(201)?.json()?;
-    let secret = at(&made, "/client_secret").as_str().context("no secret")?.to_owned();
+    let created = admin.post("/v1/realms/example/clients", &Realm::client_body("job")).await?.expect_status(201)?.json()?;
+    let secret = json_at(&created, "/client_secret").as_str().context("no secret")?.to_owned();
     let client = Client { id: "job".to_owned(), secret };
-    let nodes: Result<Vec<Node>> = (1..=3).map(|host| Ok((hosts.endpoint(host)?, hosts.host(host)?.admin()))).collect();
-    let load = Load::start(&nodes?, &realm, &client, 2);
+    let nodes: Result<Vec<NodeEndpoints>> = (1..=3).map(|host| Ok((hosts.endpoint(host)?, hosts.host(host)?.admin()))).collect();
+    let load = LoadGenerator::start(&nodes?, &realm, &client, 2);
 
     // Unattended upgrades reach all hosts at the same time.
-    let processes = || -> Result<Vec<String>> { (1..=3).map(|host| process(hosts.host(host)?)).collect() };
-    let before = processes()?;
+    let pids = || -> Result<Vec<String>> { (1..=3).map(|host| node_pid(hosts.host(host)?)).collect() };
+    let before = pids()?;
     hosts.host(1)?.run("echo '# mine' >>/etc/woad/woad.toml")?;
     install(&hosts, "/srv/newer.deb")?;
-    ensure!(before == processes()?, "an installation restarted a node");
+    ensure!(before == pids()?, "an installation restarted a node");
     ensure!(hosts.host(1)?.run("tail -n 1 /etc/woad/woad.toml")? == "# mine\n");
     let status = hosts.host(2)?.run("woadctl cluster status")?;
     ensure!(status.contains("INSTALLED, BUT NOT RUNNING YET"), "{status}");
     upgrade(&hosts).await?;
-    for (host, process_before) in (1..).zip(&before) {
+    for (host, pid_before) in (1..).zip(&before) {
         let host = hosts.host(host)?;
         ensure!(
-            *process_before == process(host)?,
+            *pid_before == node_pid(host)?,
             "a node did not restart by itself, but was started again:\n{}",
             host.run("journalctl --no-pager -o cat --unit woad | grep -v '\"INFO\"' | tail -n 30")?
         );
     }
-    replace(&mut hosts).await?;
+    replace_host(&mut hosts).await?;
 
-    let record = load.stop().await;
-    ensure!(record.failed.is_empty(), "{} requests failed twice: {:#?}", record.failed.len(), record.failed.first());
-    ensure!(record.made.len() > 20 && record.tokens > 20, "hardly any load: {record:?}");
-    for id in &record.made {
-        admin.show(&realm.client_path(id)).await.with_context(|| format!("{id} was acknowledged"))?;
+    let results = load.stop().await;
+    ensure!(results.failed.is_empty(), "{} requests failed twice: {:#?}", results.failed.len(), results.failed.first());
+    ensure!(results.created.len() > 20 && results.tokens > 20, "hardly any load: {results:?}");
+    for id in &results.created {
+        admin.get_json(&realm.client_path(id)).await.with_context(|| format!("{id} was acknowledged"))?;
     }
 
     // After a power cut, starting the first host does not block on the others.
@@ -221,16 +221,16 @@ async fn story(mut hosts: Hosts) -> Result<()> {
 
     // A node keeps its data when its package is purged, and rejoins as the same member.
     let last = hosts.host(4)?;
-    let said = last.run("apt-get purge -y woad")?;
-    ensure!(said.contains("rm -r /var/lib/woad"), "{said}");
+    let message = last.run("apt-get purge -y woad")?;
+    ensure!(message.contains("rm -r /var/lib/woad"), "{message}");
     last.run(&format!("test -e /var/lib/woad/sentinel && {INSTALL} /srv/newer.deb && systemctl enable --now woad"))?;
-    healthy(&admin).await
+    wait_until_healthy(&admin).await
 }
 
 #[test]
 fn hosts_are_installed_joined_upgraded_replaced_and_purged() -> Result<()> {
-    let Some(hosts) = Hosts::enter("story::hosts_are_installed_joined_upgraded_replaced_and_purged")? else {
+    let Some(hosts) = HostNetwork::enter("story::hosts_are_installed_joined_upgraded_replaced_and_purged")? else {
         return Ok(());
     };
-    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(story(hosts))
+    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(run_scenario(hosts))
 }

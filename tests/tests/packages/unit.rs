@@ -1,36 +1,36 @@
 //! Tests what the systemd unit allows the node to do, on a host with systemd.
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::hosts::{Hosts, SERVICE};
+use woad_tests::hosts::{HostNetwork, SERVICE_HOST_NAME};
 
-use crate::packages::package;
+use crate::package_files::find_package;
 
-async fn story(mut hosts: Hosts) -> Result<()> {
-    std::fs::copy(package(".deb")?, hosts.share().join("woad.deb"))?;
-    let host = hosts.boot().await?;
+async fn run_scenario(mut hosts: HostNetwork) -> Result<()> {
+    std::fs::copy(find_package(".deb")?, hosts.share_dir().join("woad.deb"))?;
+    let host = hosts.boot_host().await?;
     host.run("apt-get install -y --no-install-recommends /srv/woad.deb")?;
     // An operator tries the example configuration first, then answers the command's prompts at a terminal.
     host.run(
         "cp /usr/share/doc/woad/woad.toml /etc/woad/ && cp /root/server.* /etc/woad/tls/ && chgrp woad /etc/woad/tls/*",
     )?;
     host.run("chmod 0640 /etc/woad/tls/server.key && systemctl start woad")?;
-    let answers = format!("y\\n{SERVICE}\\n/root/server.pem\\n/root/server.key\\n");
-    let said =
-        host.run(&format!("printf '{answers}' | script --quiet --return --command 'woadctl setup' /dev/null"))?;
-    ensure!(said.contains(&format!("The service is at https://{SERVICE}/account")), "{said}");
+    let input = format!("y\\n{SERVICE_HOST_NAME}\\n/root/server.pem\\n/root/server.key\\n");
+    let message =
+        host.run(&format!("printf '{input}' | script --quiet --return --command 'woadctl setup' /dev/null"))?;
+    ensure!(message.contains(&format!("The service is at https://{SERVICE_HOST_NAME}/account")), "{message}");
     ensure!(host.run("cat /etc/woad/woad.toml")?.contains("Written by `woadctl setup`"));
-    for folder in ["/srv/backup", "/mnt/backup", "/home/backup", "/tmp/backup", "/var/tmp/backup"] {
-        host.run(&format!("install -d -o woad {folder}/schedule"))?;
+    for dir in ["/srv/backup", "/mnt/backup", "/home/backup", "/tmp/backup", "/var/tmp/backup"] {
+        host.run(&format!("install -d -o woad {dir}/schedule"))?;
         // A backup that an operator requests is written to the requested directory.
-        host.run(&format!("woadctl backup create --to {folder}/now --new && ls {folder}/now/*"))?;
+        host.run(&format!("woadctl backup create --to {dir}/now --new && ls {dir}/now/*"))?;
         // So is a scheduled backup, which the node writes itself; otherwise the error explains the remedy.
-        let output = host.output(&format!("woadctl settings set backup.to={folder}/schedule"))?;
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        if folder.starts_with("/srv") {
-            ensure!(output.status.success(), "{folder}: {said}");
+        let output = host.output(&format!("woadctl settings set backup.to={dir}/schedule"))?;
+        let message = String::from_utf8_lossy(&output.stderr).into_owned();
+        if dir.starts_with("/srv") {
+            ensure!(output.status.success(), "{dir}: {message}");
         } else {
-            let remedy = said.contains("systemctl edit woad") || said.contains("name another folder");
-            ensure!(!output.status.success() && remedy, "{folder}: {said}");
+            let remedy = message.contains("systemctl edit woad") || message.contains("name another folder");
+            ensure!(!output.status.success() && remedy, "{dir}: {message}");
         }
     }
     // The remedy works.
@@ -42,18 +42,18 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     // A node that hangs is restarted.
     host.run("sed -i s/WatchdogSec=30/WatchdogSec=2/ /usr/lib/systemd/system/woad.service")?;
     host.run("systemctl daemon-reload && systemctl restart woad")?;
-    let process = "systemctl show --property MainPID --value woad";
-    let before = host.run(process)?;
+    let pid_command = "systemctl show --property MainPID --value woad";
+    let before = host.run(pid_command)?;
     host.run("systemctl kill --signal STOP woad")?;
-    let again = woad_tests::eventually("it is started again", std::time::Duration::from_secs(30), async || {
-        let now = host.run(process).ok()?;
-        (now != before && now != "0\n" && host.admin().show("/v1/cluster").await.is_ok()).then_some(())
+    let restarted = woad_tests::eventually("it is started again", std::time::Duration::from_secs(30), async || {
+        let now = host.run(pid_command).ok()?;
+        (now != before && now != "0\n" && host.admin().get_json("/v1/cluster").await.is_ok()).then_some(())
     });
-    again.await.map(drop).context("the watchdog")
+    restarted.await.map(drop).context("the watchdog")
 }
 
 #[test]
 fn the_hardened_unit_lets_the_node_do_its_work() -> Result<()> {
-    let Some(hosts) = Hosts::enter("unit::the_hardened_unit_lets_the_node_do_its_work")? else { return Ok(()) };
-    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(story(hosts))
+    let Some(hosts) = HostNetwork::enter("unit::the_hardened_unit_lets_the_node_do_its_work")? else { return Ok(()) };
+    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(run_scenario(hosts))
 }

@@ -3,12 +3,12 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod devices;
-mod ended_at_once;
-mod guessing;
-mod rights;
+mod device_flow;
+mod immediate_revocation;
+mod password_guessing;
+mod permissions;
 mod roles;
 mod single_use;
 mod suspension;
 mod uniqueness;
-mod world;
+mod fixture;

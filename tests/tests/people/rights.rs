@@ -11,12 +11,12 @@ use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::{
-    Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Site, free_address, program,
+    HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, NodeSpec, free_address, program,
 };
 
 /// The expected responses to requests with an access token: `+` the caller has the permission, `-` the caller lacks it,
 /// `?` the caller is asked to authenticate. The columns are the callers in `tokens` in the test below.
-const TOKENS: &str = "
+const TOKEN_MATRIX: &str = "
                                   nobody stranger client reads provisions administers person self manager reader people administrator
     GET    /userinfo              ?      ?        -      -     -          -           +      +    +       +      +      +
     GET    /scim/v2/Me            ?      ?        -      -     -          -           +      +    +       +      +      +
@@ -37,7 +37,7 @@ const TOKENS: &str = "
 ";
 
 /// The expected responses for browsers, by the owner of their session. They post a form taken from another user's page.
-const PAGES: &str = "
+const PAGE_MATRIX: &str = "
                                      nobody stranger person reader administrator
     GET    /account                  ?      ?        +      +      +
     POST   /account/sessions/end     -      -        -      -      -
@@ -47,7 +47,7 @@ const PAGES: &str = "
 ";
 
 /// The expected results of `woadctl` commands, by the token that they are given.
-const COMMANDS: &str = "
+const COMMAND_MATRIX: &str = "
                                nobody provisions administrator operator
     realm list                 ?      ?          ?             +
     user list main             ?      ?          ?             +
@@ -57,173 +57,173 @@ const COMMANDS: &str = "
     cluster status             ?      ?          ?             +
 ";
 
-const OPERATOR: &str = "operator-token-that-only-this-test-knows";
+const OPERATOR_TOKEN: &str = "operator-token-that-only-this-test-knows";
 
 /// Sends every request in a table as every caller, and compares the responses with the table.
-async fn check<F>(table: &str, callers: &[(&str, F)], ask: impl AsyncFn(&F, &str) -> Result<char>) -> Result<()> {
+async fn check_matrix<F>(table: &str, callers: &[(&str, F)], send: impl AsyncFn(&F, &str) -> Result<char>) -> Result<()> {
     let mut lines = table.lines().filter(|line| !line.trim().is_empty());
-    let head: Vec<&str> = lines.next().context("no head")?.split_whitespace().collect();
-    ensure!(head.iter().copied().eq(callers.iter().map(|(name, _)| *name)), "other callers: {head:?}");
-    let mut wrong = Vec::new();
+    let header: Vec<&str> = lines.next().context("no head")?.split_whitespace().collect();
+    ensure!(header.iter().copied().eq(callers.iter().map(|(name, _)| *name)), "other callers: {header:?}");
+    let mut mismatches = Vec::new();
     for line in lines {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let (operation, cells) = words.split_at(words.len() - head.len());
+        let columns: Vec<&str> = line.split_whitespace().collect();
+        let (operation, cells) = columns.split_at(columns.len() - header.len());
         let operation = operation.join(" ");
         for ((name, caller), expected) in callers.iter().zip(cells) {
-            let found = ask(caller, &operation).await.with_context(|| format!("{operation} by {name}"))?;
-            if *expected != found.to_string() {
-                wrong.push(format!("{operation} by {name}: {found} in place of {expected}"));
+            let actual = send(caller, &operation).await.with_context(|| format!("{operation} by {name}"))?;
+            if *expected != actual.to_string() {
+                mismatches.push(format!("{operation} by {name}: {actual} in place of {expected}"));
             }
         }
     }
-    ensure!(wrong.is_empty(), "{}", wrong.join("\n"));
+    ensure!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     Ok(())
 }
 
 /// Maps a response to its table symbol. If only the request or the state prevents the operation (400, 404, 409), the
 /// caller has the permission.
-fn verdict(answer: &Answer) -> Result<char> {
-    Ok(match answer.status {
+fn classify_response(response: &HttpResponse) -> Result<char> {
+    Ok(match response.status {
         401 => '?',
-        303 if answer.header("location").contains("/login") => '?',
+        303 if response.header("location").contains("/login") => '?',
         403 => '-',
         200..=299 | 303 | 400 | 404 | 409 => '+',
-        other => anyhow::bail!("{other} {}", answer.body),
+        other => anyhow::bail!("{other} {}", response.body),
     })
 }
 
-struct World {
+struct Fixture {
     cluster: Cluster,
     realm: Realm,
-    other: Realm,
-    application: Application,
-    scim: Scim,
-    operations: String,
-    _folder: TempDir,
+    other_realm: Realm,
+    application: TestApplication,
+    scim: ScimClient,
+    admin_url: String,
+    _dir: TempDir,
 }
 
-impl World {
+impl Fixture {
     async fn new() -> Result<Self> {
-        let folder = TempDir::with_prefix("woad-rights-")?;
-        let token = folder.path().join("operator");
-        fs::write(&token, OPERATOR)?;
+        let dir = TempDir::with_prefix("woad-rights-")?;
+        let token = dir.path().join("operator");
+        fs::write(&token, OPERATOR_TOKEN)?;
         fs::set_permissions(&token, fs::Permissions::from_mode(0o600))?;
         let operations = free_address()?;
         let sections = format!("[operations]\nlisten = '{operations}'\ntoken_file = '{}'\n", token.display());
-        let site = Site { sections, ..Site::loopback()? };
-        let cluster = Cluster::at(vec![site], 1, folder.path()).await?;
-        let (realm, other) = (cluster.realm(0, json!({})).await?, cluster.other_realm(0).await?);
+        let site = NodeSpec { sections, ..NodeSpec::loopback()? };
+        let cluster = Cluster::start_from_specs(vec![site], 1, dir.path()).await?;
+        let (realm, other) = (cluster.create_realm(0, json!({})).await?, cluster.create_other_realm(0).await?);
         let admin = &cluster.node(0)?.admin;
-        let mut body = Application::body("portal", Kind::Confidential, "https://portal.test/callback");
+        let mut body = TestApplication::registration_body("portal", ClientType::Confidential, "https://portal.test/callback");
         body["client"]["scope"] = "openid profile scim:read scim:write iam:self.write".into();
         let application =
-            Application::of(realm.client_of(admin, &body).await?, "https://portal.test/callback", Kind::Confidential);
-        let provisioner = Scim::client(admin, &realm).await?;
-        let scim = Scim::connect(&cluster.node(0)?.https, &provisioner).await?;
+            TestApplication::from_client(realm.create_client_from(admin, &body).await?, "https://portal.test/callback", ClientType::Confidential);
+        let provisioner = ScimClient::register_client(admin, &realm).await?;
+        let scim = ScimClient::connect(&cluster.node(0)?.https, &provisioner).await?;
         let operations = format!("http://{operations}");
-        Ok(Self { cluster, realm, other, application, scim, operations, _folder: folder })
+        Ok(Self { cluster, realm, other_realm: other, application, scim, admin_url: operations, _dir: dir })
     }
 
-    fn https(&self) -> &Endpoint {
+    fn https(&self) -> &HttpsEndpoint {
         &self.cluster.nodes[0].https
     }
 
-    async fn order(&self, method: &str, path: &str) -> Result<()> {
+    async fn call_admin(&self, method: &str, path: &str) -> Result<()> {
         let path = format!("/v1/realms/{}{path}", self.realm.id);
-        let answer = self.cluster.node(0)?.admin.send(method, &path, "", bytes::Bytes::new()).await?;
-        ensure!(matches!(answer.status, 200 | 204), "{method} {path}: {} {}", answer.status, answer.body);
+        let response = self.cluster.node(0)?.admin.send(method, &path, "", bytes::Bytes::new()).await?;
+        ensure!(matches!(response.status, 200 | 204), "{method} {path}: {} {}", response.status, response.body);
         Ok(())
     }
 
-    async fn person(&self, name: &str) -> Result<Person> {
-        Person::create(&self.cluster.node(0)?.admin, &self.realm, name).await
+    async fn create_user(&self, name: &str) -> Result<TestUser> {
+        TestUser::create(&self.cluster.node(0)?.admin, &self.realm, name).await
     }
 
     /// Creates a subgroup and returns its ID.
-    async fn subgroup(&self, full_name: &str) -> Result<String> {
+    async fn create_subgroup(&self, full_name: &str) -> Result<String> {
         let admin = &self.cluster.node(0)?.admin;
-        let made = admin.post("/v1/realms/main/groups", &json!({"full_name": full_name})).await?.expect(201)?.json()?;
-        Ok(made["id"].as_str().context("no id")?.to_owned())
+        let created = admin.post("/v1/realms/main/groups", &json!({"full_name": full_name})).await?.expect_status(201)?.json()?;
+        Ok(created["id"].as_str().context("no id")?.to_owned())
     }
 
     /// Creates a user with the role `people-administrator`, and a group of auditors. The group is not empty, so a
     /// caller who may delete it gets a conflict instead.
-    async fn with_roles(&self) -> Result<(Person, String)> {
-        let (people, staff) = (self.person("people").await?, self.scim.group("staff").await?);
-        self.subgroup("staff/trainees").await?;
+    async fn create_role_holders(&self) -> Result<(TestUser, String)> {
+        let (user_admin, staff) = (self.create_user("people").await?, self.scim.create_group("staff").await?);
+        self.create_subgroup("staff/trainees").await?;
         for role in
             [json!({"role": "people-administrator", "user": "people"}), json!({"role": "auditor", "group": "staff"})]
         {
-            self.cluster.node(0)?.admin.post("/v1/realms/main/roles", &role).await?.expect(200)?;
+            self.cluster.node(0)?.admin.post("/v1/realms/main/roles", &role).await?.expect_status(200)?;
         }
-        Ok((people, staff))
+        Ok((user_admin, staff))
     }
 
-    /// Creates a client in the realm and returns its access token for this scope. `at` is an endpoint of the realm.
-    async fn program(&self, at: &Endpoint, realm: &Realm, name: &str, scope: &str) -> Result<Option<String>> {
+    /// Creates a client in the realm and returns its access token for this scope. `endpoint` is an endpoint of the realm.
+    async fn issue_client_token(&self, endpoint: &HttpsEndpoint, realm: &Realm, name: &str, scope: &str) -> Result<Option<String>> {
         let body = json!({"client_id": name, "client": {
             "client_name": name, "grant_types": ["client_credentials"], "scope": scope,
         }});
-        let client: Client = realm.client_of(&self.cluster.node(0)?.admin, &body).await?;
-        let answer = at.ask_token(&client, scope).await?.expect(200)?.json()?;
-        Ok(Some(answer["access_token"].as_str().context("no token")?.to_owned()))
+        let client: Client = realm.create_client_from(&self.cluster.node(0)?.admin, &body).await?;
+        let response = endpoint.request_token(&client, scope).await?.expect_status(200)?.json()?;
+        Ok(Some(response["access_token"].as_str().context("no token")?.to_owned()))
     }
 
     /// Returns the access token that the client gets when this user signs in.
-    async fn token(&self, person: &Person, scope: &str) -> Result<Option<String>> {
-        let mut browser = Browser::at(self.https(), &self.realm.issuer);
-        let tokens = self.application.sign_in(&mut browser, self.https(), person, scope).await?;
+    async fn issue_user_token(&self, user: &TestUser, scope: &str) -> Result<Option<String>> {
+        let mut browser = Browser::for_node(self.https(), &self.realm.issuer);
+        let tokens = self.application.sign_in(&mut browser, self.https(), user, scope).await?;
         Ok(Some(tokens.access))
     }
 
-    async fn session(&self, person: &Person) -> Result<Browser> {
-        let mut browser = Browser::at(self.https(), &self.realm.issuer);
+    async fn start_session(&self, user: &TestUser) -> Result<Browser> {
+        let mut browser = Browser::for_node(self.https(), &self.realm.issuer);
         let page = browser.open("/login").await?;
-        browser.log_in(page, &person.user_name, &person.password).await?;
+        browser.log_in(page, &user.user_name, &user.password).await?;
         Ok(browser)
     }
 }
 
-fn patch(field: &str) -> Value {
+fn patch_body(field: &str) -> Value {
     let operation = json!({"op": "replace", "path": field, "value": "x"});
     json!({"schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"], "Operations": [operation]})
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_caller_may_do_what_the_tables_say_and_no_more() -> Result<()> {
-    let world = World::new().await?;
-    let (person, somebody) = (world.person("person").await?, world.person("somebody").await?);
-    let (manager, reader) = (world.person("manager").await?, world.person("reader").await?);
-    let administrator = world.person("administrator").await?;
-    for (of, authority) in [(&reader, "reader"), (&administrator, "administrator")] {
-        world.order("PUT", &format!("/users/{}/authorities/{authority}", of.id)).await?;
+async fn every_caller_has_exactly_the_permissions_in_the_matrix() -> Result<()> {
+    let fixture = Fixture::new().await?;
+    let (user, other_user) = (fixture.create_user("person").await?, fixture.create_user("somebody").await?);
+    let (manager, reader) = (fixture.create_user("manager").await?, fixture.create_user("reader").await?);
+    let administrator = fixture.create_user("administrator").await?;
+    for (holder, authority) in [(&reader, "reader"), (&administrator, "administrator")] {
+        fixture.call_admin("PUT", &format!("/users/{}/authorities/{authority}", holder.id)).await?;
     }
-    let (ours, theirs) = (world.scim.group("ours").await?, world.scim.group("theirs").await?);
-    let below = world.subgroup("ours/below").await?;
-    world.order("PUT", &format!("/groups/{ours}/managers/{}", manager.id)).await?;
-    let (people, staff) = world.with_roles().await?;
+    let (ours, theirs) = (fixture.scim.create_group("ours").await?, fixture.scim.create_group("theirs").await?);
+    let below = fixture.create_subgroup("ours/below").await?;
+    fixture.call_admin("PUT", &format!("/groups/{ours}/managers/{}", manager.id)).await?;
+    let (user_admin, staff) = fixture.create_role_holders().await?;
 
-    let (here, elsewhere) = (world.https().clone(), world.https().elsewhere());
+    let (own_realm, foreign_realm) = (fixture.https().clone(), fixture.https().with_other_host());
     let everything = "scim:read scim:write iam:admin.read iam:admin.write";
-    let provisions = world.program(&here, &world.realm, "provisions", "scim:write").await?;
-    let by_administrator = world.token(&administrator, "openid scim:read scim:write").await?;
+    let provisioner_token = fixture.issue_client_token(&own_realm, &fixture.realm, "provisions", "scim:write").await?;
+    let admin_token = fixture.issue_user_token(&administrator, "openid scim:read scim:write").await?;
     let tokens = [
         ("nobody", None),
-        ("stranger", world.program(&elsewhere, &world.other, "stranger", everything).await?),
-        ("client", world.program(&here, &world.realm, "client", "storage.read:/").await?),
-        ("reads", world.program(&here, &world.realm, "reads", "scim:read").await?),
-        ("provisions", provisions.clone()),
-        ("administers", world.program(&here, &world.realm, "administers", "iam:admin.write").await?),
-        ("person", world.token(&person, "openid").await?),
-        ("self", world.token(&person, "openid iam:self.write").await?),
-        ("manager", world.token(&manager, "openid iam:self.write").await?),
-        ("reader", world.token(&reader, "openid scim:read").await?),
-        ("people", world.token(&people, "openid scim:read scim:write").await?),
-        ("administrator", by_administrator.clone()),
+        ("stranger", fixture.issue_client_token(&foreign_realm, &fixture.other_realm, "stranger", everything).await?),
+        ("client", fixture.issue_client_token(&own_realm, &fixture.realm, "client", "storage.read:/").await?),
+        ("reads", fixture.issue_client_token(&own_realm, &fixture.realm, "reads", "scim:read").await?),
+        ("provisions", provisioner_token.clone()),
+        ("administers", fixture.issue_client_token(&own_realm, &fixture.realm, "administers", "iam:admin.write").await?),
+        ("person", fixture.issue_user_token(&user, "openid").await?),
+        ("self", fixture.issue_user_token(&user, "openid iam:self.write").await?),
+        ("manager", fixture.issue_user_token(&manager, "openid iam:self.write").await?),
+        ("reader", fixture.issue_user_token(&reader, "openid scim:read").await?),
+        ("people", fixture.issue_user_token(&user_admin, "openid scim:read scim:write").await?),
+        ("administrator", admin_token.clone()),
     ];
-    let named = |operation: &str| {
+    let substitute_ids = |operation: &str| {
         let ids = [
-            ("OTHER", &somebody.id),
+            ("OTHER", &other_user.id),
             ("ADMIN", &administrator.id),
             ("OURS", &ours),
             ("BELOW", &below),
@@ -233,97 +233,97 @@ async fn every_caller_may_do_what_the_tables_say_and_no_more() -> Result<()> {
         let none = operation.replace("NONE", "00000000-0000-4000-8000-000000000000");
         ids.iter().fold(none, |text, (name, id)| text.replace(name, id))
     };
-    check(TOKENS, &tokens, async |token: &Option<String>, operation| {
-        let operation = named(operation);
+    check_matrix(TOKEN_MATRIX, &tokens, async |token: &Option<String>, operation| {
+        let operation = substitute_ids(operation);
         let (method, path) = operation.split_once(' ').context("no path")?;
-        let mut request = here.request(method.parse::<Method>()?, path);
+        let mut request = own_realm.request(method.parse::<Method>()?, path);
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }
         let body = match (method, path.contains("/Groups")) {
             // The name is taken, so a caller who may create users gets 409 and nothing is created.
-            ("POST", false) => Scim::person_body(&somebody.user_name),
+            ("POST", false) => ScimClient::user_body(&other_user.user_name),
             ("POST", true) => {
                 json!({"schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"], "displayName": "ours"})
             }
-            (_, false) => patch("nickName"),
-            (_, true) => patch("urn:indigo-dc:scim:schemas:IndigoGroup:description"),
+            (_, false) => patch_body("nickName"),
+            (_, true) => patch_body("urn:indigo-dc:scim:schemas:IndigoGroup:description"),
         };
         if matches!(method, "POST" | "PATCH") {
             request = request.header(CONTENT_TYPE, "application/scim+json").body(body.to_string());
         }
-        verdict(&here.send(request).await?)
+        classify_response(&own_realm.send(request).await?)
     })
     .await?;
 
-    let stranger = Person::create(&world.cluster.node(0)?.admin, &world.other, "stranger").await?;
-    let mut there = Browser::at(&elsewhere, &world.other.issuer);
-    let page = there.open("/login").await?;
-    there.log_in(page, &stranger.user_name, &stranger.password).await?;
+    let stranger = TestUser::create(&fixture.cluster.node(0)?.admin, &fixture.other_realm, "stranger").await?;
+    let mut foreign_browser = Browser::for_node(&foreign_realm, &fixture.other_realm.issuer);
+    let page = foreign_browser.open("/login").await?;
+    foreign_browser.log_in(page, &stranger.user_name, &stranger.password).await?;
     let sessions = [
-        ("nobody", Browser::at(&here, &world.realm.issuer)),
-        ("stranger", there.among(std::slice::from_ref(&here))),
-        ("person", world.session(&person).await?),
-        ("reader", world.session(&reader).await?),
-        ("administrator", world.session(&administrator).await?),
+        ("nobody", Browser::for_node(&own_realm, &fixture.realm.issuer)),
+        ("stranger", foreign_browser.with_nodes(std::slice::from_ref(&own_realm))),
+        ("person", fixture.start_session(&user).await?),
+        ("reader", fixture.start_session(&reader).await?),
+        ("administrator", fixture.start_session(&administrator).await?),
     ];
-    let theirs = world.session(&somebody).await?.open("/account").await?.form("current")?.fields;
-    check(PAGES, &sessions, async |browser: &Browser, operation| {
+    let theirs = fixture.start_session(&other_user).await?.open("/account").await?.form("current")?.fields;
+    check_matrix(PAGE_MATRIX, &sessions, async |browser: &Browser, operation| {
         let (method, path) = operation.split_once(' ').context("no path")?;
         let form = (method == "POST").then_some(&theirs[..]);
-        verdict(&browser.clone().fetch(method.parse()?, path, form).await?)
+        classify_response(&browser.clone().fetch(method.parse()?, path, form).await?)
     })
     .await?;
 
-    operators_alone_operate(&world, provisions, by_administrator).await?;
-    world.cluster.finish().await
+    assert_only_operators_administer(&fixture, provisioner_token, admin_token).await?;
+    fixture.cluster.finish().await
 }
 
 /// Checks that the CLI and the admin API accept only the operator's token.
-async fn operators_alone_operate(
-    world: &World,
-    provisions: Option<String>,
-    by_administrator: Option<String>,
+async fn assert_only_operators_administer(
+    fixture: &Fixture,
+    provisioner_token: Option<String>,
+    admin_token: Option<String>,
 ) -> Result<()> {
     let callers = [
         ("nobody", None),
-        ("provisions", provisions),
-        ("administrator", by_administrator),
-        ("operator", Some(OPERATOR.to_owned())),
+        ("provisions", provisioner_token),
+        ("administrator", admin_token),
+        ("operator", Some(OPERATOR_TOKEN.to_owned())),
     ];
-    let woadctl = program("woadctl")?;
-    check(COMMANDS, &callers, async |token: &Option<String>, operation| {
+    let woadctl = find_program("woadctl")?;
+    check_matrix(COMMAND_MATRIX, &callers, async |token: &Option<String>, operation| {
         let mut command = Command::new(&woadctl);
-        command.args(["--url", &world.operations]).args(operation.split(' ')).env_remove("WOAD_OPERATOR_TOKEN");
+        command.args(["--url", &fixture.admin_url]).args(operation.split(' ')).env_remove("WOAD_OPERATOR_TOKEN");
         if let Some(token) = token {
             command.env("WOAD_OPERATOR_TOKEN", token);
         }
-        let done = command.output()?;
-        let said = String::from_utf8_lossy(&done.stderr).into_owned();
-        ensure!(done.status.success() || said.contains("operator token"), "{said}");
-        Ok(if done.status.success() { '+' } else { '?' })
+        let output = command.output()?;
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        ensure!(output.status.success() || stderr.contains("operator token"), "{stderr}");
+        Ok(if output.status.success() { '+' } else { '?' })
     })
     .await?;
-    no_operation_forgets_to_ask(world, &callers[1..3]).await
+    assert_every_operation_authenticates(fixture, &callers[1..3]).await
 }
 
 /// Calls every operation in the admin API's OpenAPI document as callers who are not operators. All calls must be
 /// rejected.
-async fn no_operation_forgets_to_ask(world: &World, callers: &[(&str, Option<String>)]) -> Result<()> {
-    let document = world.cluster.node(0)?.admin.show("/v1/openapi.json").await?;
+async fn assert_every_operation_authenticates(fixture: &Fixture, callers: &[(&str, Option<String>)]) -> Result<()> {
+    let document = fixture.cluster.node(0)?.admin.get_json("/v1/openapi.json").await?;
     let client = reqwest::Client::builder().no_proxy().build()?;
-    let mut asked = 0;
+    let mut request_count = 0;
     for (path, operations) in document["paths"].as_object().context("no paths")? {
         for method in operations.as_object().context("no operations")?.keys() {
             for (name, token) in callers {
-                let url = format!("{}{}", world.operations, path.replace(['{', '}'], ""));
+                let url = format!("{}{}", fixture.admin_url, path.replace(['{', '}'], ""));
                 let request = client.request(method.to_ascii_uppercase().parse()?, url);
-                let answer = request.bearer_auth(token.as_deref().unwrap_or_default()).body("{}").send().await?;
-                ensure!(answer.status() == 401, "{method} {path} by {name}: {}", answer.status());
-                asked += 1;
+                let response = request.bearer_auth(token.as_deref().unwrap_or_default()).body("{}").send().await?;
+                ensure!(response.status() == 401, "{method} {path} by {name}: {}", response.status());
+                request_count += 1;
             }
         }
     }
-    ensure!(asked > 100, "only {asked}");
+    ensure!(request_count > 100, "only {request_count}");
     Ok(())
 }

@@ -3,49 +3,49 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::task::JoinSet;
-use woad_tests::{Tokens, sized};
+use woad_tests::{TokenSet, quick_or_full};
 
-use crate::world::{SCOPE, World};
+use crate::fixture::{SCOPE, Fixture};
 
 /// The number of users that are suspended concurrently.
-const PEOPLE: usize = 4;
+const USER_COUNT: usize = 4;
 
-async fn suspended_again_and_again(world: Arc<World>, number: usize, left: Arc<AtomicUsize>) -> Result<()> {
-    let person = world.person(number, &format!("person-{number}")).await?;
-    let mut browser = world.browser();
-    let mut before: Option<Tokens> = None;
-    while let Ok(round) = left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1)) {
-        let application = if round % 2 == 0 { &world.confidential } else { &world.public };
-        let tokens = application.sign_in(&mut browser, world.https(round), &person, SCOPE).await?;
+async fn suspend_repeatedly(fixture: Arc<Fixture>, number: usize, remaining: Arc<AtomicUsize>) -> Result<()> {
+    let user = fixture.create_user(number, &format!("person-{number}")).await?;
+    let mut browser = fixture.browser();
+    let mut previous: Option<TokenSet> = None;
+    while let Ok(round) = remaining.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |remaining| remaining.checked_sub(1)) {
+        let application = if round % 2 == 0 { &fixture.confidential } else { &fixture.public };
+        let tokens = application.sign_in(&mut browser, fixture.https(round), &user, SCOPE).await?;
         if round % 20 == 0 {
-            world.alive(round + 1, &person, &tokens).await?;
+            fixture.assert_active(round + 1, &user, &tokens).await?;
         }
-        world.scim_at(round).set_active(&person, false).await?;
-        world.dead_everywhere(application, &tokens).await.with_context(|| format!("round {round}"))?;
-        if let Some(before) = &before {
-            let seen = world.introspected(round, &before.access).await?;
-            ensure!(seen["active"] == false, "a token of before an earlier restoration came back: {seen}");
+        fixture.scim_at(round).set_active(&user, false).await?;
+        fixture.assert_revoked_everywhere(application, &tokens).await.with_context(|| format!("round {round}"))?;
+        if let Some(previous) = &previous {
+            let introspection = fixture.introspect(round, &previous.access).await?;
+            ensure!(introspection["active"] == false, "a token of before an earlier restoration came back: {introspection}");
         }
-        world.scim_at(round + 1).set_active(&person, true).await?;
-        before = Some(tokens);
+        fixture.scim_at(round + 1).set_active(&user, true).await?;
+        previous = Some(tokens);
     }
-    let last = before.context("no round")?;
+    let last = previous.context("no round")?;
     // Tokens revoked by a suspension stay revoked after the user is resumed.
-    world.dead_everywhere(&world.confidential, &last).await
+    fixture.assert_revoked_everywhere(&fixture.confidential, &last).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn suspensions_are_final_at_every_node_when_they_have_answered() -> Result<()> {
-    let world = Arc::new(World::new().await?);
-    crate::roles::ends_everywhere_at_once(&world).await.context("roles")?;
-    let left = Arc::new(AtomicUsize::new(sized(40, 1_000)));
-    let mut people = JoinSet::new();
-    for number in 0..PEOPLE {
-        people.spawn(suspended_again_and_again(Arc::clone(&world), number, Arc::clone(&left)));
+async fn acknowledged_suspension_is_in_effect_on_every_node() -> Result<()> {
+    let fixture = Arc::new(Fixture::new().await?);
+    crate::roles::assert_role_revocation_is_immediate(&fixture).await.context("roles")?;
+    let remaining = Arc::new(AtomicUsize::new(quick_or_full(40, 1_000)));
+    let mut tasks = JoinSet::new();
+    for number in 0..USER_COUNT {
+        tasks.spawn(suspend_repeatedly(Arc::clone(&fixture), number, Arc::clone(&remaining)));
     }
-    while let Some(person) = people.join_next().await {
-        person??;
+    while let Some(user) = tasks.join_next().await {
+        user??;
     }
-    ensure!(left.load(Ordering::Relaxed) == 0, "rounds are left");
-    Arc::into_inner(world).context("somebody still uses the world")?.cluster.finish().await
+    ensure!(remaining.load(Ordering::Relaxed) == 0, "rounds are left");
+    Arc::into_inner(fixture).context("somebody still uses the world")?.cluster.finish().await
 }

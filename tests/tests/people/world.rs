@@ -3,52 +3,52 @@
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
-use woad_tests::{Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Tokens};
+use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, TokenSet};
 
 /// The scope that the tests request at sign-in.
 pub(crate) const SCOPE: &str = "openid profile offline_access";
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
     /// The SCIM client, connected to the first node; see [`Self::scim_at`].
-    scim: Scim,
+    scim: ScimClient,
     /// A client with a secret. Its refresh tokens have a grace period.
-    pub(crate) confidential: Application,
+    pub(crate) confidential: TestApplication,
     /// A client without a secret. Its refresh tokens are strictly single-use.
-    pub(crate) public: Application,
+    pub(crate) public: TestApplication,
     /// A client that may introspect tokens.
     pub(crate) inspector: Client,
 }
 
-impl World {
+impl Fixture {
     pub(crate) async fn new() -> Result<Self> {
-        let cluster = Cluster::three().await?;
-        let realm = cluster.realm(0, json!({})).await?;
-        let inspector = cluster.client(1, &realm, "inspector").await?;
-        let provisioner = Scim::client(&cluster.nodes[2].admin, &realm).await?;
-        let scim = Scim::connect(&cluster.nodes[0].https, &provisioner).await?;
-        let confidential = Application::register(&cluster.nodes[0].admin, &realm, "portal", Kind::Confidential).await?;
-        let public = Application::register(&cluster.nodes[1].admin, &realm, "terminal", Kind::Public).await?;
+        let cluster = Cluster::start_three_nodes().await?;
+        let realm = cluster.create_realm(0, json!({})).await?;
+        let inspector = cluster.create_client(1, &realm, "inspector").await?;
+        let provisioner = ScimClient::register_client(&cluster.nodes[2].admin, &realm).await?;
+        let scim = ScimClient::connect(&cluster.nodes[0].https, &provisioner).await?;
+        let confidential = TestApplication::register(&cluster.nodes[0].admin, &realm, "portal", ClientType::Confidential).await?;
+        let public = TestApplication::register(&cluster.nodes[1].admin, &realm, "terminal", ClientType::Public).await?;
         for secret in [&provisioner.secret, &confidential.client.secret, woad_tests::PASSWORD] {
-            cluster.secret(secret);
+            cluster.register_secret(secret);
         }
         Ok(Self { cluster, realm, scim, confidential, public, inspector })
     }
 
     /// Returns the SCIM client, connected to the node with this index.
-    pub(crate) fn scim_at(&self, place: usize) -> Scim {
-        self.scim.at(self.https(place))
+    pub(crate) fn scim_at(&self, index: usize) -> ScimClient {
+        self.scim.with_endpoint(self.https(index))
     }
 
     /// Creates a user through the node with this index.
-    pub(crate) async fn person(&self, place: usize, user_name: &str) -> Result<Person> {
-        Person::create(&self.cluster.nodes[place % 3].admin, &self.realm, user_name).await
+    pub(crate) async fn create_user(&self, index: usize, user_name: &str) -> Result<TestUser> {
+        TestUser::create(&self.cluster.nodes[index % 3].admin, &self.realm, user_name).await
     }
 
     /// Returns the HTTPS endpoint of a node. The index wraps around.
-    pub(crate) fn https(&self, place: usize) -> &Endpoint {
-        &self.cluster.nodes[place % 3].https
+    pub(crate) fn https(&self, index: usize) -> &HttpsEndpoint {
+        &self.cluster.nodes[index % 3].https
     }
 
     /// Returns a browser that sends each request to a different node.
@@ -57,59 +57,59 @@ impl World {
     }
 
     /// Sends the same request `times` times concurrently, to the nodes in turn.
-    pub(crate) async fn at_once<F>(&self, times: usize, send: impl Fn(Endpoint) -> F) -> Result<Vec<Answer>>
+    pub(crate) async fn send_concurrently<F>(&self, times: usize, send: impl Fn(HttpsEndpoint) -> F) -> Result<Vec<HttpResponse>>
     where
-        F: Future<Output = Result<Answer>> + Send + 'static,
+        F: Future<Output = Result<HttpResponse>> + Send + 'static,
     {
         let mut requests = JoinSet::new();
         for number in 0..times {
             requests.spawn(send(self.https(number).clone()));
         }
-        let mut answers = Vec::new();
-        while let Some(answer) = requests.join_next().await {
-            answers.push(answer??);
+        let mut responses = Vec::new();
+        while let Some(response) = requests.join_next().await {
+            responses.push(response??);
         }
-        Ok(answers)
+        Ok(responses)
     }
 
     /// Introspects a token on a node.
-    pub(crate) async fn introspected(&self, place: usize, token: &str) -> Result<Value> {
-        self.https(place).introspect(&self.inspector, token).await?.expect(200)?.json()
+    pub(crate) async fn introspect(&self, index: usize, token: &str) -> Result<Value> {
+        self.https(index).introspect(&self.inspector, token).await?.expect_status(200)?.json()
     }
 
     /// Asserts that these tokens are no longer valid on any node. The nodes are queried concurrently.
-    pub(crate) async fn dead_everywhere(&self, application: &Application, tokens: &Tokens) -> Result<()> {
-        let each = (0..3).map(|place| self.dead_at(place, application, tokens));
-        let [one, two, three] = each.collect::<Vec<_>>().try_into().ok().context("three nodes")?;
+    pub(crate) async fn assert_revoked_everywhere(&self, application: &TestApplication, tokens: &TokenSet) -> Result<()> {
+        let checks = (0..3).map(|index| self.assert_revoked_on(index, application, tokens));
+        let [one, two, three] = checks.collect::<Vec<_>>().try_into().ok().context("three nodes")?;
         let (one, two, three) = tokio::join!(one, two, three);
         one.and(two).and(three)
     }
 
-    async fn dead_at(&self, place: usize, application: &Application, tokens: &Tokens) -> Result<()> {
-        let at = self.https(place);
+    async fn assert_revoked_on(&self, index: usize, application: &TestApplication, tokens: &TokenSet) -> Result<()> {
+        let endpoint = self.https(index);
         let (refresh, access, userinfo, family) = tokio::join!(
-            application.refresh(at, &tokens.refresh),
-            self.introspected(place, &tokens.access),
-            at.get_as("/userinfo", &tokens.access),
-            self.introspected(place, &tokens.refresh),
+            application.refresh(endpoint, &tokens.refresh),
+            self.introspect(index, &tokens.access),
+            endpoint.get_with_bearer("/userinfo", &tokens.access),
+            self.introspect(index, &tokens.refresh),
         );
-        let (refresh, userinfo, node) = (refresh?, userinfo?, place + 1);
-        let refused = refresh.status == 400 && refresh.error() == "invalid_grant";
-        ensure!(refused, "refresh at node {node}: {} {}", refresh.status, refresh.body);
-        for (kind, seen) in [("access", access?), ("refresh", family?)] {
-            ensure!(seen == json!({"active": false}), "introspection of the {kind} token at node {node}: {seen}");
+        let (refresh, userinfo, node) = (refresh?, userinfo?, index + 1);
+        let is_rejected = refresh.status == 400 && refresh.error() == "invalid_grant";
+        ensure!(is_rejected, "refresh at node {node}: {} {}", refresh.status, refresh.body);
+        for (kind, introspection) in [("access", access?), ("refresh", family?)] {
+            ensure!(introspection == json!({"active": false}), "introspection of the {kind} token at node {node}: {introspection}");
         }
-        let refused = userinfo.status == 401 && userinfo.header("www-authenticate").contains("invalid_token");
-        ensure!(refused, "userinfo at node {node}: {} {}", userinfo.status, userinfo.body);
+        let is_rejected = userinfo.status == 401 && userinfo.header("www-authenticate").contains("invalid_token");
+        ensure!(is_rejected, "userinfo at node {node}: {} {}", userinfo.status, userinfo.body);
         Ok(())
     }
 
     /// Asserts that the access token is valid on a node.
-    pub(crate) async fn alive(&self, place: usize, person: &Person, tokens: &Tokens) -> Result<()> {
-        let seen = self.introspected(place, &tokens.access).await?;
-        ensure!(seen["active"] == true && seen["sub"] == person.id.as_str(), "node {}: {seen}", place % 3 + 1);
-        let userinfo = self.https(place).get_as("/userinfo", &tokens.access).await?.expect(200)?.json()?;
-        ensure!(userinfo["sub"] == person.id.as_str(), "node {}: {userinfo}", place % 3 + 1);
+    pub(crate) async fn assert_active(&self, index: usize, user: &TestUser, tokens: &TokenSet) -> Result<()> {
+        let introspection = self.introspect(index, &tokens.access).await?;
+        ensure!(introspection["active"] == true && introspection["sub"] == user.id.as_str(), "node {}: {introspection}", index % 3 + 1);
+        let userinfo = self.https(index).get_with_bearer("/userinfo", &tokens.access).await?.expect_status(200)?.json()?;
+        ensure!(userinfo["sub"] == user.id.as_str(), "node {}: {userinfo}", index % 3 + 1);
         Ok(())
     }
 }

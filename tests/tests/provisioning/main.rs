@@ -5,4 +5,4 @@
 mod indigo;
 mod schemathesis;
 mod scim2;
-mod world;
+mod fixture;

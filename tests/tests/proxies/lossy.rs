@@ -11,77 +11,77 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{JoinHandle, JoinSet};
 
 #[derive(Default)]
-struct Will {
-    loses: AtomicBool,
-    lost: AtomicUsize,
+struct LinkState {
+    is_dropping: AtomicBool,
+    dropped: AtomicUsize,
 }
 
 /// Forwards connections to a node. It does not parse TLS: everything that the node sends after the handshake is treated
 /// as the response.
-pub(crate) struct Lossy {
+pub(crate) struct LossyLink {
     pub(crate) address: SocketAddr,
-    will: Arc<Will>,
+    state: Arc<LinkState>,
     task: JoinHandle<()>,
 }
 
-impl Lossy {
+impl LossyLink {
     pub(crate) async fn open(node: SocketAddr) -> Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let (address, will) = (listener.local_addr()?, Arc::<Will>::default());
-        let shared = Arc::clone(&will);
+        let (address, state) = (listener.local_addr()?, Arc::<LinkState>::default());
+        let shared = Arc::clone(&state);
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             while let Ok((proxy, _)) = listener.accept().await {
-                let will = Arc::clone(&shared);
-                connections.spawn(async move { carry(proxy, node, &will).await });
+                let state = Arc::clone(&shared);
+                connections.spawn(async move { forward(proxy, node, &state).await });
                 while connections.try_join_next().is_some() {}
             }
         });
-        Ok(Self { address, will, task })
+        Ok(Self { address, state, task })
     }
 
     /// Sets whether all responses on new connections are dropped.
-    pub(crate) fn lose(&self, on: bool) {
-        self.will.loses.store(on, Ordering::Relaxed);
+    pub(crate) fn set_dropping(&self, enabled: bool) {
+        self.state.is_dropping.store(enabled, Ordering::Relaxed);
     }
 
     /// Returns the number of dropped responses.
-    pub(crate) fn lost(&self) -> usize {
-        self.will.lost.load(Ordering::Relaxed)
+    pub(crate) fn dropped_count(&self) -> usize {
+        self.state.dropped.load(Ordering::Relaxed)
     }
 }
 
-impl Drop for Lossy {
+impl Drop for LossyLink {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-async fn carry(mut proxy: TcpStream, node: SocketAddr, will: &Will) -> io::Result<()> {
+async fn forward(mut proxy: TcpStream, node: SocketAddr, state: &LinkState) -> io::Result<()> {
     let mut node = TcpStream::connect(node).await?;
-    if !will.loses.load(Ordering::Relaxed) {
+    if !state.is_dropping.load(Ordering::Relaxed) {
         return copy_bidirectional(&mut proxy, &mut node).await.map(drop);
     }
-    let (mut asked, mut answered) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
+    let (mut request_buf, mut response_buf) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
     // The handshake is complete once the proxy has sent, then the node, then the proxy again.
     let mut turns = 0;
     loop {
         tokio::select! {
-            read = proxy.read(&mut asked) => match read? {
+            read = proxy.read(&mut request_buf) => match read? {
                 0 => return Ok(()),
                 length => {
                     turns += 1;
-                    node.write_all(&asked[..length]).await?;
+                    node.write_all(&request_buf[..length]).await?;
                 }
             },
-            read = node.read(&mut answered) => match read? {
+            read = node.read(&mut response_buf) => match read? {
                 // The node has responded and closed the connection.
                 0 => break,
-                length if turns < 2 => proxy.write_all(&answered[..length]).await?,
+                length if turns < 2 => proxy.write_all(&response_buf[..length]).await?,
                 _ => {}
             },
         }
     }
-    will.lost.fetch_add(1, Ordering::Relaxed);
+    state.dropped.fetch_add(1, Ordering::Relaxed);
     Ok(())
 }

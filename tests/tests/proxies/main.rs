@@ -4,51 +4,51 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod example;
-mod lossy;
+mod lossy_link;
 mod restart;
-mod world;
+mod fixture;
 
 use std::net::{IpAddr, Ipv4Addr};
 
 use anyhow::Result;
-use woad_tests::not_exercised;
+use woad_tests::skip_test;
 
-use example::{Example, HAPROXY, HAPROXY_PASSTHROUGH, NGINX, NGINX_PASSTHROUGH};
-use world::World;
+use example::{ProxyExample, HAPROXY, HAPROXY_PASSTHROUGH, NGINX, NGINX_PASSTHROUGH};
+use fixture::Fixture;
 
 /// The user's IP address. The proxies are at 127.0.0.1.
-const USER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
+const USER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
 
 /// Checks that users sign in through the proxy, by password and by certificate, and do not notice a rolling restart.
-async fn serves(example: &'static Example) -> Result<()> {
-    if let Some(missing) = example.missing() {
-        return not_exercised(&format!("{missing} is not installed"));
+async fn run_scenario(example: &'static ProxyExample) -> Result<()> {
+    if let Some(missing) = example.find_missing_file() {
+        return skip_test(&format!("{missing} is not installed"));
     }
-    let mut world = World::new(example).await?;
-    world.a_person_signs_in().await?;
-    world.a_certificate_signs_in().await?;
-    world.a_refresh_that_is_sent_twice_gives_a_good_token().await?;
-    restart::nobody_notices(&mut world).await?;
-    restart::a_lost_answer_signs_nobody_out(&mut world).await?;
-    world.cluster.finish().await
+    let mut fixture = Fixture::new(example).await?;
+    fixture.assert_password_sign_in().await?;
+    fixture.assert_certificate_sign_in().await?;
+    fixture.assert_retried_refresh_succeeds().await?;
+    restart::assert_rolling_restart_is_transparent(&mut fixture).await?;
+    restart::assert_lost_response_signs_no_client_out(&mut fixture).await?;
+    fixture.cluster.finish().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nginx_that_ends_tls() -> Result<()> {
-    serves(&NGINX).await
+async fn nginx_works_with_tls_termination() -> Result<()> {
+    run_scenario(&NGINX).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nginx_that_passes_bytes_on() -> Result<()> {
-    serves(&NGINX_PASSTHROUGH).await
+async fn nginx_works_with_tls_passthrough() -> Result<()> {
+    run_scenario(&NGINX_PASSTHROUGH).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn haproxy_that_ends_tls() -> Result<()> {
-    serves(&HAPROXY).await
+async fn haproxy_works_with_tls_termination() -> Result<()> {
+    run_scenario(&HAPROXY).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn haproxy_that_passes_bytes_on() -> Result<()> {
-    serves(&HAPROXY_PASSTHROUGH).await
+async fn haproxy_works_with_tls_passthrough() -> Result<()> {
+    run_scenario(&HAPROXY_PASSTHROUGH).await
 }

@@ -8,38 +8,38 @@ use anyhow::{Context as _, Result, bail, ensure};
 use futures::future::try_join_all;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{Application, Endpoint, Kind, Tokens, eventually, sized};
+use woad_tests::{TestApplication, HttpsEndpoint, ClientType, TokenSet, eventually, quick_or_full};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// The pause between two refreshes of a client.
 const PAUSE: Duration = Duration::from_millis(30);
 /// The maximum number of consecutive connection attempts. Like any HTTP client, these reconnect when a connection is
 /// closed.
-const CONNECTIONS: usize = 3;
+const MAX_ATTEMPTS: usize = 3;
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Returns the number of clients of each type.
-fn count() -> usize {
-    sized(4, 10)
+fn client_count() -> usize {
+    quick_or_full(4, 10)
 }
 
 /// A client that fails at the first response that is not a new token.
-struct Refreshing {
-    application: Application,
-    at: Endpoint,
+struct RefreshingClient {
+    application: TestApplication,
+    endpoint: HttpsEndpoint,
     token: String,
-    done: AtomicU64,
+    refreshes: AtomicU64,
 }
 
-impl Refreshing {
+impl RefreshingClient {
     async fn refresh(&self, token: &str) -> Result<String> {
-        for _ in 1..CONNECTIONS {
-            if let Ok(answer) = self.application.refresh(&self.at, token).await {
-                return Ok(Tokens::of(answer)?.refresh);
+        for _ in 1..MAX_ATTEMPTS {
+            if let Ok(response) = self.application.refresh(&self.endpoint, token).await {
+                return Ok(TokenSet::from_response(response)?.refresh);
             }
         }
-        Ok(Tokens::of(self.application.refresh(&self.at, token).await?)?.refresh)
+        Ok(TokenSet::from_response(self.application.refresh(&self.endpoint, token).await?)?.refresh)
     }
 
     async fn run(self: Arc<Self>, stop: CancellationToken) -> Result<()> {
@@ -47,7 +47,7 @@ impl Refreshing {
         while !stop.is_cancelled() {
             let name = &self.application.client.id;
             token = self.refresh(&token).await.with_context(|| format!("a client of {name} gave up"))?;
-            self.done.fetch_add(1, Ordering::Relaxed);
+            self.refreshes.fetch_add(1, Ordering::Relaxed);
             tokio::time::sleep(PAUSE).await;
         }
         Ok(())
@@ -55,51 +55,51 @@ impl Refreshing {
 }
 
 /// Restarts the nodes one after the other, and checks that all clients are still signed in at the end.
-pub(crate) async fn nobody_notices(world: &mut World) -> Result<()> {
-    let mut all = clients(world, "service", Kind::Confidential, count()).await?;
-    all.extend(clients(world, "phone", Kind::Public, count()).await?);
-    let (stop, mut tasks) = start(&all);
-    for place in 0..3 {
-        all_refresh(&all, &mut tasks).await.with_context(|| world.proxy.said())?;
-        world.cluster.node_mut(place)?.terminate().await?;
-        all_refresh(&all, &mut tasks).await.with_context(|| world.proxy.said())?;
-        world.cluster.node_mut(place)?.start(None)?;
-        world.cluster.node_mut(place)?.ready().await?;
+pub(crate) async fn assert_rolling_restart_is_transparent(fixture: &mut Fixture) -> Result<()> {
+    let mut all = create_clients(fixture, "service", ClientType::Confidential, client_count()).await?;
+    all.extend(create_clients(fixture, "phone", ClientType::Public, client_count()).await?);
+    let (stop, mut tasks) = spawn_clients(&all);
+    for index in 0..3 {
+        wait_for_refreshes(&all, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        fixture.cluster.node_mut(index)?.terminate().await?;
+        wait_for_refreshes(&all, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        fixture.cluster.node_mut(index)?.start(None)?;
+        fixture.cluster.node_mut(index)?.wait_until_ready().await?;
     }
-    all_refresh(&all, &mut tasks).await?;
+    wait_for_refreshes(&all, &mut tasks).await?;
     stop.cancel();
-    ended(tasks).await.with_context(|| world.proxy.said())
+    join_clients(tasks).await.with_context(|| fixture.proxy.log_tail())
 }
 
 /// Kills nodes while confidential clients refresh. A response may be lost with the node; its request is then retried by
 /// the proxy, or by the client if the proxy cannot.
-pub(crate) async fn a_lost_answer_signs_nobody_out(world: &mut World) -> Result<()> {
-    let clients = clients(world, "server", Kind::Confidential, 2 * count()).await?;
-    let (stop, mut tasks) = start(&clients);
-    for place in 0..2 {
-        all_refresh(&clients, &mut tasks).await.with_context(|| world.proxy.said())?;
-        world.cluster.node_mut(place)?.kill().await?;
-        all_refresh(&clients, &mut tasks).await.with_context(|| world.proxy.said())?;
-        world.cluster.node_mut(place)?.start(None)?;
-        world.cluster.node_mut(place)?.ready().await?;
+pub(crate) async fn assert_lost_response_signs_no_client_out(fixture: &mut Fixture) -> Result<()> {
+    let clients = create_clients(fixture, "server", ClientType::Confidential, 2 * client_count()).await?;
+    let (stop, mut tasks) = spawn_clients(&clients);
+    for index in 0..2 {
+        wait_for_refreshes(&clients, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        fixture.cluster.node_mut(index)?.kill().await?;
+        wait_for_refreshes(&clients, &mut tasks).await.with_context(|| fixture.proxy.log_tail())?;
+        fixture.cluster.node_mut(index)?.start(None)?;
+        fixture.cluster.node_mut(index)?.wait_until_ready().await?;
     }
     stop.cancel();
-    ended(tasks).await.with_context(|| world.proxy.said())
+    join_clients(tasks).await.with_context(|| fixture.proxy.log_tail())
 }
 
 /// Registers an application and returns `count` clients of it, each with its own sign-in by the user.
-async fn clients(world: &World, id: &str, kind: Kind, count: usize) -> Result<Vec<Arc<Refreshing>>> {
-    let application = world.application(id, kind).await?;
-    let tokens = world.sign_ins(&application, count).await?;
+async fn create_clients(fixture: &Fixture, id: &str, kind: ClientType, count: usize) -> Result<Vec<Arc<RefreshingClient>>> {
+    let application = fixture.register_application(id, kind).await?;
+    let tokens = fixture.collect_refresh_tokens(&application, count).await?;
     let client = |token| {
-        let (application, at, done) = (application.clone(), world.https.clone(), AtomicU64::new(0));
-        Arc::new(Refreshing { application, at, token, done })
+        let (application, endpoint, refreshes) = (application.clone(), fixture.https.clone(), AtomicU64::new(0));
+        Arc::new(RefreshingClient { application, endpoint, token, refreshes })
     };
     Ok(tokens.into_iter().map(client).collect())
 }
 
 /// Starts the refresh loop of each client.
-fn start(clients: &[Arc<Refreshing>]) -> (CancellationToken, JoinSet<Result<()>>) {
+fn spawn_clients(clients: &[Arc<RefreshingClient>]) -> (CancellationToken, JoinSet<Result<()>>) {
     let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
     for client in clients {
         tasks.spawn(Arc::clone(client).run(stop.clone()));
@@ -107,27 +107,27 @@ fn start(clients: &[Arc<Refreshing>]) -> (CancellationToken, JoinSet<Result<()>>
     (stop, tasks)
 }
 
-async fn ended(mut tasks: JoinSet<Result<()>>) -> Result<()> {
-    while let Some(ended) = tasks.join_next().await {
-        ended??;
+async fn join_clients(mut tasks: JoinSet<Result<()>>) -> Result<()> {
+    while let Some(result) = tasks.join_next().await {
+        result??;
     }
     Ok(())
 }
 
 /// Waits until each client has refreshed twice more.
-async fn all_refresh(clients: &[Arc<Refreshing>], tasks: &mut JoinSet<Result<()>>) -> Result<()> {
-    let each = clients.iter().map(|client| async {
-        let before = client.done.load(Ordering::Relaxed);
-        let more = async || (client.done.load(Ordering::Relaxed) >= before + 2).then_some(());
-        eventually("a client refreshes its token", PATIENCE, more).await.map(drop)
+async fn wait_for_refreshes(clients: &[Arc<RefreshingClient>], tasks: &mut JoinSet<Result<()>>) -> Result<()> {
+    let waits = clients.iter().map(|client| async {
+        let before = client.refreshes.load(Ordering::Relaxed);
+        let has_progressed = async || (client.refreshes.load(Ordering::Relaxed) >= before + 2).then_some(());
+        eventually("a client refreshes its token", PATIENCE, has_progressed).await.map(drop)
     });
     tokio::select! {
         biased;
-        Some(ended) = tasks.join_next() => {
-            ended??;
+        Some(result) = tasks.join_next() => {
+            result??;
             bail!("a client stopped by itself")
         }
-        all = try_join_all(each) => ensure!(all?.len() == clients.len()),
+        all = try_join_all(waits) => ensure!(all?.len() == clients.len()),
     }
     Ok(())
 }

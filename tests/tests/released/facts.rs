@@ -5,13 +5,13 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Application, Browser, Client, Endpoint, Kind, Node, Person};
+use woad_tests::{TestApplication, Browser, Client, HttpsEndpoint, ClientType, Node, TestUser};
 
-use crate::holds::holds;
-use crate::{json, text, woadctl};
+use crate::compatibility::check_compatible;
+use crate::{read_json, read_text, woadctl};
 
 /// The files with a release's recorded responses, each with its request path relative to the realm.
-const ANSWERS: [(&str, &str); 6] = [
+const RECORDED_RESPONSES: [(&str, &str); 6] = [
     ("realm.json", ""),
     ("clients.json", "/clients"),
     ("policies.json", "/scope-policies"),
@@ -20,95 +20,95 @@ const ANSWERS: [(&str, &str); 6] = [
     ("vos.json", "/vos"),
 ];
 
-pub(crate) struct Facts {
+pub(crate) struct ReleaseFacts {
     pub(crate) release: &'static str,
-    pub(crate) facts: Value,
+    pub(crate) values: Value,
 }
 
-impl Facts {
-    pub(crate) fn of(release: &'static str) -> Result<Self> {
-        Ok(Self { release, facts: json(release, "facts.json")? })
+impl ReleaseFacts {
+    pub(crate) fn load(release: &'static str) -> Result<Self> {
+        Ok(Self { release, values: read_json(release, "facts.json")? })
     }
 
-    pub(crate) fn text(&self, at: &str) -> Result<String> {
-        self.facts.pointer(at).and_then(Value::as_str).map(str::to_owned).with_context(|| format!("no {at}"))
+    pub(crate) fn get_string(&self, target: &str) -> Result<String> {
+        self.values.pointer(target).and_then(Value::as_str).map(str::to_owned).with_context(|| format!("no {target}"))
     }
 
     pub(crate) fn client(&self, id: &str) -> Result<Client> {
-        Ok(Client { id: id.to_owned(), secret: self.text(&format!("/clients/{id}"))? })
+        Ok(Client { id: id.to_owned(), secret: self.get_string(&format!("/clients/{id}"))? })
     }
 
-    pub(crate) fn application(&self) -> Result<Application> {
-        Ok(Application::of(self.client("webapp")?, &self.text("/redirect_uri")?, Kind::Confidential))
+    pub(crate) fn application(&self) -> Result<TestApplication> {
+        Ok(TestApplication::from_client(self.client("webapp")?, &self.get_string("/redirect_uri")?, ClientType::Confidential))
     }
 
-    pub(crate) fn person(&self, user_name: &str) -> Result<Person> {
-        Ok(Person { id: String::new(), user_name: user_name.to_owned(), password: self.text("/password")? })
+    pub(crate) fn user(&self, user_name: &str) -> Result<TestUser> {
+        Ok(TestUser { id: String::new(), user_name: user_name.to_owned(), password: self.get_string("/password")? })
     }
 
     /// Returns the clock offset, in seconds, to the last minute of the day on which the data was recorded, or zero if
     /// that is still today. Refresh tokens expire after a year, and unused clients after a day.
-    pub(crate) fn its_day(&self) -> Result<i64> {
-        let last_minute = format!("{} 23:59 UTC", self.text("/made")?);
+    pub(crate) fn recording_day_offset(&self) -> Result<i64> {
+        let last_minute = format!("{} 23:59 UTC", self.get_string("/made")?);
         let date = Command::new("date").args(["+%s", "-d", &last_minute]).output()?;
-        let then: i64 = String::from_utf8(date.stdout)?.trim().parse().context(last_minute)?;
+        let recorded: i64 = String::from_utf8(date.stdout)?.trim().parse().context(last_minute)?;
         let now = i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())?;
-        Ok((then - now).min(0))
+        Ok((recorded - now).min(0))
     }
 
     /// Checks token issuance, sign-in and revocation.
-    pub(crate) async fn serves(&self, at: &Endpoint) -> Result<()> {
+    pub(crate) async fn check_authentication(&self, target: &HttpsEndpoint) -> Result<()> {
         let service = self.client("service")?;
-        let token = at.token(&service).await?;
-        ensure!(at.introspect(&service, &token).await?.active() == Some(true), "its own token is active");
+        let token = target.obtain_token(&service).await?;
+        ensure!(target.introspect(&service, &token).await?.active() == Some(true), "its own token is active");
         let application = self.application()?;
-        let issuer = self.text("/issuer")?;
-        let mut browser = Browser::at(at, issuer.trim_end_matches('/'));
-        application.sign_in(&mut browser, at, &self.person("alice")?, "openid profile offline_access").await?;
-        for suspended in self.facts.get("suspended").and_then(Value::as_array).context("no suspended")? {
-            let carol = self.person(suspended.as_str().context("a name")?)?;
-            let mut browser = Browser::at(at, issuer.trim_end_matches('/'));
-            let page = application.visit(&mut browser, &carol, "openid").await?;
-            ensure!(page.asks_for("password"), "a suspended person signed in");
+        let issuer = self.get_string("/issuer")?;
+        let mut browser = Browser::for_node(target, issuer.trim_end_matches('/'));
+        application.sign_in(&mut browser, target, &self.user("alice")?, "openid profile offline_access").await?;
+        for suspended in self.values.get("suspended").and_then(Value::as_array).context("no suspended")? {
+            let carol = self.user(suspended.as_str().context("a name")?)?;
+            let mut browser = Browser::for_node(target, issuer.trim_end_matches('/'));
+            let page = application.run_authorization_flow(&mut browser, &carol, "openid").await?;
+            ensure!(page.has_input("password"), "a suspended person signed in");
         }
-        let revoked = application.refresh(at, &self.text("/revoked_refresh_token_of_bob")?).await?;
+        let revoked = application.refresh(target, &self.get_string("/revoked_refresh_token_of_bob")?).await?;
         ensure!(revoked.error() == "invalid_grant", "a revoked refresh token works again: {revoked:?}");
         Ok(())
     }
 
-    /// Checks the credentials that are valid only on [the day of the recording](Self::its_day).
-    pub(crate) async fn serves_what_ends(&self, at: &Endpoint) -> Result<()> {
-        self.application()?.refresh(at, &self.text("/refresh_token_of_alice")?).await?.expect(200)?;
-        if let Ok(exchanged) = self.text("/exchanged_refresh_token_of_alice") {
-            let broker = Application::of(self.client("broker")?, "", Kind::Confidential);
-            broker.refresh(at, &exchanged).await?.expect(200).context("a token from an exchange")?;
+    /// Checks the credentials that are valid only on [the day of the recording](Self::recording_day_offset).
+    pub(crate) async fn check_expiring_credentials(&self, target: &HttpsEndpoint) -> Result<()> {
+        self.application()?.refresh(target, &self.get_string("/refresh_token_of_alice")?).await?.expect_status(200)?;
+        if let Ok(exchanged) = self.get_string("/exchanged_refresh_token_of_alice") {
+            let broker = TestApplication::from_client(self.client("broker")?, "", ClientType::Confidential);
+            broker.refresh(target, &exchanged).await?.expect_status(200).context("a token from an exchange")?;
         }
-        if let Ok(registered) = self.text("/registered_client/client_id") {
-            let token = self.text("/registered_client/registration_access_token")?;
-            at.get_as(&format!("/iam/api/client-registration/{registered}"), &token).await?.expect(200)?;
+        if let Ok(registered) = self.get_string("/registered_client/client_id") {
+            let token = self.get_string("/registered_client/registration_access_token")?;
+            target.get_with_bearer(&format!("/iam/api/client-registration/{registered}"), &token).await?.expect_status(200)?;
         }
         Ok(())
     }
 
     /// Checks that all records match the release's own responses. Dynamically registered clients exist only on [the day
-    /// of the recording](Self::its_day).
-    pub(crate) async fn has_everything(&self, node: &Node, at: &Endpoint, is_its_day: bool) -> Result<()> {
-        let (release, realm) = (self.release, self.text("/realm")?);
+    /// of the recording](Self::recording_day_offset).
+    pub(crate) async fn check_records(&self, node: &Node, target: &HttpsEndpoint, is_recording_day: bool) -> Result<()> {
+        let (release, realm) = (self.release, self.get_string("/realm")?);
         let lines =
             |text: &str| -> Result<Vec<Value>> { text.lines().map(|line| Ok(serde_json::from_str(line)?)).collect() };
         let exported = lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;
-        holds(&Value::Array(exported), &Value::Array(lines(&text(release, "export.jsonl")?)?), "export")?;
-        for (file, path) in ANSWERS {
+        check_compatible(&Value::Array(exported), &Value::Array(lines(&read_text(release, "export.jsonl")?)?), "export")?;
+        for (file, path) in RECORDED_RESPONSES {
             // Release 0.1 recorded fewer responses.
-            let Ok(mut then) = json(release, file) else { continue };
-            if let Some(clients) = then.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_its_day) {
+            let Ok(mut recorded) = read_json(release, file) else { continue };
+            if let Some(clients) = recorded.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_recording_day) {
                 clients.retain(|client| client.get("dynamically_registered") != Some(&Value::Bool(true)));
             }
-            holds(&node.admin.show(&format!("/v1/realms/{realm}{path}")).await?, &then, file)?;
+            check_compatible(&node.admin.get_json(&format!("/v1/realms/{realm}{path}")).await?, &recorded, file)?;
         }
         let discovery = ("surface/openid-configuration.json", "/.well-known/openid-configuration");
         for (file, path) in [("jwks.json", "/jwk"), discovery] {
-            holds(&at.get(path).await?.expect(200)?.json()?, &json(release, file)?, path)?;
+            check_compatible(&target.get(path).await?.expect_status(200)?.json()?, &read_json(release, file)?, path)?;
         }
         Ok(())
     }

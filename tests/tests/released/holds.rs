@@ -4,59 +4,59 @@ use anyhow::{Result, bail};
 use serde_json::Value;
 
 /// Schema keywords that constrain a value. Removing one from a request schema only makes it accept more.
-const LIMITS: [&str; 5] = ["additionalProperties", "enum", "maxItems", "maxLength", "required"];
+const CONSTRAINTS: [&str; 5] = ["additionalProperties", "enum", "maxItems", "maxLength", "required"];
 /// The parts of an OpenAPI document that describe requests.
-const SENT: [&str; 2] = ["/requestBody/", "/parameters/"];
+const REQUEST_PARTS: [&str; 2] = ["/requestBody/", "/parameters/"];
 /// Members whose values advance while a cluster runs.
-const MOVE_ON: [&str; 2] = ["/last_used", "/revision"];
+const ADVANCING_MEMBERS: [&str; 2] = ["/last_used", "/revision"];
 
-/// Checks that `now` contains everything in `then`. Objects may have gained members, and arrays may have gained items,
+/// Checks that `current` contains everything in `previous`. Objects may have gained members, and arrays may have gained items,
 /// in any order.
 ///
 /// # Errors
 /// When something is missing or has changed; the error names the first such value.
-pub(crate) fn holds(now: &Value, then: &Value, at: &str) -> Result<()> {
-    let is_sent = || SENT.iter().any(|sent| at.contains(sent));
-    match (now, then) {
-        (Value::Object(now), Value::Object(then)) => {
-            for (name, then) in then {
-                let Some(now) = now.get(name) else {
-                    if is_sent() && LIMITS.contains(&name.as_str()) {
+pub(crate) fn check_compatible(current: &Value, previous: &Value, path: &str) -> Result<()> {
+    let is_request = || REQUEST_PARTS.iter().any(|request_path| path.contains(request_path));
+    match (current, previous) {
+        (Value::Object(current), Value::Object(previous)) => {
+            for (name, previous) in previous {
+                let Some(current) = current.get(name) else {
+                    if is_request() && CONSTRAINTS.contains(&name.as_str()) {
                         continue;
                     }
-                    bail!("{at}/{name} is gone")
+                    bail!("{path}/{name} is gone")
                 };
-                holds(now, then, &format!("{at}/{name}"))?;
+                check_compatible(current, previous, &format!("{path}/{name}"))?;
             }
             let is_required = |schema: &Value| schema.is_array() || *schema == Value::Bool(true);
-            if is_sent() && !then.contains_key("required") && now.get("required").is_some_and(is_required) {
-                bail!("{at} was optional")
+            if is_request() && !previous.contains_key("required") && current.get("required").is_some_and(is_required) {
+                bail!("{path} was optional")
             }
         }
         // A request that used to be complete must not be rejected now.
-        (Value::Array(now), Value::Array(then)) if is_sent() && at.ends_with("/required") => {
-            if let Some(new) = now.iter().find(|name| !then.contains(name)) {
-                bail!("{at} has {new}, which was optional");
+        (Value::Array(current), Value::Array(previous)) if is_request() && path.ends_with("/required") => {
+            if let Some(new) = current.iter().find(|name| !previous.contains(name)) {
+                bail!("{path} has {new}, which was optional");
             }
         }
-        (Value::Array(now), Value::Array(then)) => {
-            for (place, then) in then.iter().enumerate() {
-                let kept = now.iter().any(|now| holds(now, then, at).is_ok());
+        (Value::Array(current), Value::Array(previous)) => {
+            for (index, previous) in previous.iter().enumerate() {
+                let kept = current.iter().any(|current| check_compatible(current, previous, path).is_ok());
                 if !kept {
                     // Comparing with the item at the same position gives the most useful error.
-                    let at = format!("{at}/{place}");
-                    let Some(now) = now.get(place) else { bail!("{at} is gone: {then}") };
-                    holds(now, then, &at)?;
+                    let path = format!("{path}/{index}");
+                    let Some(current) = current.get(index) else { bail!("{path} is gone: {previous}") };
+                    check_compatible(current, previous, &path)?;
                 }
             }
         }
         // The provider has gained a capability.
-        (Value::Bool(true), Value::Bool(false)) if at.ends_with("_supported") => {}
-        (Value::String(now), Value::String(then)) if MOVE_ON.iter().any(|name| at.ends_with(name)) && now >= then => {}
-        (Value::Number(now), Value::Number(then))
-            if MOVE_ON.iter().any(|name| at.ends_with(name)) && now.as_u64() >= then.as_u64() => {}
-        _ if now == then => {}
-        _ => bail!("{at} was {then} and is {now}"),
+        (Value::Bool(true), Value::Bool(false)) if path.ends_with("_supported") => {}
+        (Value::String(current), Value::String(previous)) if ADVANCING_MEMBERS.iter().any(|name| path.ends_with(name)) && current >= previous => {}
+        (Value::Number(current), Value::Number(previous))
+            if ADVANCING_MEMBERS.iter().any(|name| path.ends_with(name)) && current.as_u64() >= previous.as_u64() => {}
+        _ if current == previous => {}
+        _ => bail!("{path} was {previous} and is {current}"),
     }
     Ok(())
 }
@@ -68,33 +68,33 @@ mod tests {
     use super::*;
 
     #[test]
-    fn additions_pass_and_losses_are_named() {
-        let then = json!({"a": [{"id": 1, "x": "y"}, {"id": 2}], "b": 1});
-        holds(&json!({"a": [{"id": 2}, {"id": 1, "x": "y", "more": 1}], "b": 1, "c": 2}), &then, "").unwrap();
-        let lost = |now| holds(&now, &then, "").unwrap_err().to_string();
-        assert_eq!(lost(json!({"a": [{"id": 1, "x": "z"}, {"id": 2}], "b": 1})), r#"/a/0/x was "y" and is "z""#);
-        assert_eq!(lost(json!({"a": [{"id": 1, "x": "y"}], "b": 1})), r#"/a/1 is gone: {"id":2}"#);
-        assert_eq!(lost(json!({"a": [{"id": 1, "x": "y"}, {"id": 2}]})), "/b is gone");
+    fn additions_pass_and_removals_are_reported() {
+        let previous = json!({"a": [{"id": 1, "x": "y"}, {"id": 2}], "b": 1});
+        check_compatible(&json!({"a": [{"id": 2}, {"id": 1, "x": "y", "more": 1}], "b": 1, "c": 2}), &previous, "").unwrap();
+        let error_for = |current| check_compatible(&current, &previous, "").unwrap_err().to_string();
+        assert_eq!(error_for(json!({"a": [{"id": 1, "x": "z"}, {"id": 2}], "b": 1})), r#"/a/0/x was "y" and is "z""#);
+        assert_eq!(error_for(json!({"a": [{"id": 1, "x": "y"}], "b": 1})), r#"/a/1 is gone: {"id":2}"#);
+        assert_eq!(error_for(json!({"a": [{"id": 1, "x": "y"}, {"id": 2}]})), "/b is gone");
         let (no, yes) = (json!({"claims_parameter_supported": false}), json!({"claims_parameter_supported": true}));
-        assert!(holds(&yes, &no, "").is_ok() && holds(&no, &yes, "").is_err());
+        assert!(check_compatible(&yes, &no, "").is_ok() && check_compatible(&no, &yes, "").is_err());
     }
 
     #[test]
-    fn dates_of_use_move_on_and_never_back() {
-        let (then, now) = (json!({"last_used": "2026-12-22"}), json!({"last_used": "2027-01-03"}));
-        assert!(holds(&now, &then, "").is_ok() && holds(&then, &now, "").is_err());
+    fn last_used_dates_may_advance_but_not_go_back() {
+        let (previous, current) = (json!({"last_used": "2026-12-22"}), json!({"last_used": "2027-01-03"}));
+        assert!(check_compatible(&current, &previous, "").is_ok() && check_compatible(&previous, &current, "").is_err());
     }
 
     #[test]
-    fn what_is_sent_in_may_be_limited_less_and_not_more() {
-        let then = json!({"items": {"type": "string", "enum": ["a"]}, "required": ["items"]});
-        let now = json!({"items": {"type": "string"}});
-        let (sent, answered) = ("/paths/~/post/requestBody/schema", "/paths/~/post/responses/schema");
-        holds(&now, &then, sent).unwrap();
-        let refused = |now, then, at| holds(now, then, at).unwrap_err().to_string();
-        assert_eq!(refused(&now, &then, answered), format!("{answered}/items/enum is gone"));
-        let more = json!({"items": then["items"], "required": ["items", "name"]});
-        assert_eq!(refused(&more, &then, sent), format!("{sent}/required has \"name\", which was optional"));
-        holds(&more, &then, answered).unwrap();
+    fn request_schemas_may_be_relaxed_but_not_tightened() {
+        let previous = json!({"items": {"type": "string", "enum": ["a"]}, "required": ["items"]});
+        let current = json!({"items": {"type": "string"}});
+        let (request_path, response_path) = ("/paths/~/post/requestBody/schema", "/paths/~/post/responses/schema");
+        check_compatible(&current, &previous, request_path).unwrap();
+        let error_for = |current, previous, path| check_compatible(current, previous, path).unwrap_err().to_string();
+        assert_eq!(error_for(&current, &previous, response_path), format!("{response_path}/items/enum is gone"));
+        let stricter = json!({"items": previous["items"], "required": ["items", "name"]});
+        assert_eq!(error_for(&stricter, &previous, request_path), format!("{request_path}/required has \"name\", which was optional"));
+        check_compatible(&stricter, &previous, response_path).unwrap();
     }
 }

@@ -9,7 +9,7 @@ use http::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Tokens};
+use woad_tests::{HttpResponse, TestApplication, Browser, Client, Cluster, HttpsEndpoint, ClientType, TestUser, Realm, ScimClient, TokenSet};
 
 /// The pause between two requests of a caller.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -19,9 +19,9 @@ const CALLERS: usize = 6;
 
 /// The acknowledged operations and the failures of all callers.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
+pub(crate) struct LoadResults {
     /// The IDs of the users that were created.
-    pub(crate) people: Vec<String>,
+    pub(crate) users: Vec<String>,
     /// The tokens that were revoked.
     pub(crate) revoked: Vec<String>,
     /// The number of successful refreshes.
@@ -31,158 +31,158 @@ pub(crate) struct Told {
 }
 
 #[derive(Clone)]
-struct Caller {
-    places: Arc<[Endpoint]>,
-    scim: Scim,
+struct LoadCaller {
+    endpoints: Arc<[HttpsEndpoint]>,
+    scim: ScimClient,
     client: Client,
-    told: Arc<Mutex<Told>>,
+    results: Arc<Mutex<LoadResults>>,
     stop: CancellationToken,
 }
 
 /// All running callers.
-pub(crate) struct Load {
+pub(crate) struct LoadGenerator {
     tasks: JoinSet<()>,
-    caller: Caller,
+    caller: LoadCaller,
 }
 
-fn person(name: &str) -> Value {
-    let mut body = Scim::person_body(name);
+fn user_body(name: &str) -> Value {
+    let mut body = ScimClient::user_body(name);
     // Leave out the password; hashing load is covered by another test.
     body.as_object_mut().map(|body| body.remove("password"));
     body
 }
 
-impl Caller {
-    fn told(&self) -> MutexGuard<'_, Told> {
-        self.told.lock().unwrap_or_else(PoisonError::into_inner)
+impl LoadCaller {
+    fn lock_results(&self) -> MutexGuard<'_, LoadResults> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn place(&self, number: usize) -> Result<&Endpoint> {
-        self.places.get(number % self.places.len()).context("no node")
+    fn endpoint(&self, number: usize) -> Result<&HttpsEndpoint> {
+        self.endpoints.get(number % self.endpoints.len()).context("no node")
     }
 
     /// Sends a request to a node, and retries on the next one if there is no response or a server error.
-    async fn ask<F>(&self, number: usize, ask: impl Fn(Endpoint) -> F) -> Result<Answer>
+    async fn send_with_retry<F>(&self, number: usize, send: impl Fn(HttpsEndpoint) -> F) -> Result<HttpResponse>
     where
-        F: Future<Output = Result<Answer>>,
+        F: Future<Output = Result<HttpResponse>>,
     {
-        let first = match ask(self.place(number)?.clone()).await {
-            Ok(answer) if answer.status < 500 => return Ok(answer),
-            Ok(answer) => format!("{} {}", answer.status, answer.body),
+        let first = match send(self.endpoint(number)?.clone()).await {
+            Ok(response) if response.status < 500 => return Ok(response),
+            Ok(response) => format!("{} {}", response.status, response.body),
             Err(error) => format!("{error:#}"),
         };
-        match ask(self.place(number + 1)?.clone()).await {
-            Ok(answer) if answer.status < 500 => Ok(answer),
-            Ok(answer) => bail!("first {first}, then {} {}", answer.status, answer.body),
+        match send(self.endpoint(number + 1)?.clone()).await {
+            Ok(response) if response.status < 500 => Ok(response),
+            Ok(response) => bail!("first {first}, then {} {}", response.status, response.body),
             Err(error) => Err(error.context(format!("first {first}"))),
         }
     }
 
-    async fn makes_person(&self, number: usize, name: &str) -> Result<()> {
-        let body = person(name);
-        let send = |at: Endpoint| {
-            let (scim, body) = (self.scim.at(&at), &body);
+    async fn create_user(&self, number: usize, name: &str) -> Result<()> {
+        let body = user_body(name);
+        let send = |endpoint: HttpsEndpoint| {
+            let (scim, body) = (self.scim.with_endpoint(&endpoint), &body);
             async move { scim.send(Method::POST, "/Users", Some(body)).await }
         };
-        let made = self.ask(number, send).await?;
-        let id = if made.status == 409 {
+        let created = self.send_with_retry(number, send).await?;
+        let id = if created.status == 409 {
             // The first attempt created the user, but its response was lost.
             let path = format!("/Users?filter=userName%20eq%20%22{name}%22");
-            let find = |at: Endpoint| {
-                let (scim, path) = (self.scim.at(&at), &path);
+            let find = |endpoint: HttpsEndpoint| {
+                let (scim, path) = (self.scim.with_endpoint(&endpoint), &path);
                 async move { scim.send(Method::GET, path, None).await }
             };
-            self.ask(number, find).await?.expect(200)?.json()?.pointer("/Resources/0/id").cloned()
+            self.send_with_retry(number, find).await?.expect_status(200)?.json()?.pointer("/Resources/0/id").cloned()
         } else {
-            made.expect(201)?.json()?.get("id").cloned()
+            created.expect_status(201)?.json()?.get("id").cloned()
         };
-        self.told().people.push(id.as_ref().and_then(Value::as_str).context("no id")?.to_owned());
+        self.lock_results().users.push(id.as_ref().and_then(Value::as_str).context("no id")?.to_owned());
         Ok(())
     }
 
-    async fn uses_token(&self, number: usize) -> Result<()> {
+    async fn exercise_token(&self, number: usize) -> Result<()> {
         let client = &self.client;
-        let issue = |at: Endpoint| async move { at.ask_token(client, "storage.read:/").await };
-        let token = Tokens::of(self.ask(number, issue).await?)?.access;
+        let issue = |endpoint: HttpsEndpoint| async move { endpoint.request_token(client, "storage.read:/").await };
+        let token = TokenSet::from_response(self.send_with_retry(number, issue).await?)?.access;
         let text = token.as_str();
-        let introspect = |at: Endpoint| async move { at.introspect(client, text).await };
-        ensure!(self.ask(number + 1, introspect).await?.active() == Some(true), "a new token is not active");
-        self.ask(number, |at: Endpoint| async move { at.revoke(client, text).await }).await?.expect(200)?;
-        ensure!(self.ask(number + 2, introspect).await?.active() == Some(false), "a revoked token is active");
-        self.told().revoked.push(token);
+        let introspect = |endpoint: HttpsEndpoint| async move { endpoint.introspect(client, text).await };
+        ensure!(self.send_with_retry(number + 1, introspect).await?.active() == Some(true), "a new token is not active");
+        self.send_with_retry(number, |endpoint: HttpsEndpoint| async move { endpoint.revoke(client, text).await }).await?.expect_status(200)?;
+        ensure!(self.send_with_retry(number + 2, introspect).await?.active() == Some(false), "a revoked token is active");
+        self.lock_results().revoked.push(token);
         Ok(())
     }
 
-    async fn goes_on(&self) -> bool {
+    async fn wait_for_next_turn(&self) -> bool {
         tokio::select! {
             () = self.stop.cancelled() => false,
             () = tokio::time::sleep(PAUSE) => true,
         }
     }
 
-    async fn calls(self, caller: usize) {
+    async fn run_calls(self, caller: usize) {
         for number in 0.. {
-            if !self.goes_on().await {
+            if !self.wait_for_next_turn().await {
                 return;
             }
-            let done = if number % 2 == 0 {
-                self.makes_person(caller, &format!("p{caller}-{number}")).await.context("a new person")
+            let result = if number % 2 == 0 {
+                self.create_user(caller, &format!("p{caller}-{number}")).await.context("a new person")
             } else {
-                self.uses_token(caller).await.context("a token")
+                self.exercise_token(caller).await.context("a token")
             };
-            if let Err(error) = done {
-                self.told().failed.push(format!("{error:#}"));
+            if let Err(error) = result {
+                self.lock_results().failed.push(format!("{error:#}"));
             }
         }
     }
 
     /// Keeps a user signed in to an application by refreshing the token.
-    async fn refreshes(self, portal: Application, mut token: String) {
+    async fn run_refreshes(self, portal: TestApplication, mut token: String) {
         for number in 0.. {
-            if !self.goes_on().await {
+            if !self.wait_for_next_turn().await {
                 return;
             }
             let (application, presented) = (&portal, token.as_str());
-            let refresh = |at: Endpoint| async move { application.refresh(&at, presented).await };
-            let answer = self.ask(number, refresh).await;
-            match answer.and_then(Tokens::of).context("a refresh token") {
+            let refresh = |endpoint: HttpsEndpoint| async move { application.refresh(&endpoint, presented).await };
+            let response = self.send_with_retry(number, refresh).await;
+            match response.and_then(TokenSet::from_response).context("a refresh token") {
                 Ok(tokens) => {
                     token = tokens.refresh;
-                    self.told().refreshed += 1;
+                    self.lock_results().refreshed += 1;
                 }
-                Err(error) => return self.told().failed.push(format!("{error:#}")),
+                Err(error) => return self.lock_results().failed.push(format!("{error:#}")),
             }
         }
     }
 }
 
-impl Load {
+impl LoadGenerator {
     /// Starts all callers, on all nodes.
     pub(crate) async fn start(cluster: &Cluster, realm: &Realm, client: &Client) -> Result<Self> {
         let admin = &cluster.node(0)?.admin;
-        let provisioner = Scim::client(admin, realm).await?;
-        let places = cluster.endpoints();
-        let scim = Scim::connect(places.first().context("no node")?, &provisioner).await?;
-        let portal = Application::register(admin, realm, "portal", Kind::Confidential).await?;
-        let alice = Person::create(admin, realm, "alice").await?;
-        let mut browser = Browser::new(&places, &realm.issuer);
-        let at = places.first().context("no node")?.clone();
-        let tokens = portal.sign_in(&mut browser, &at, &alice, "openid offline_access").await?;
-        let (told, stop) = (Arc::default(), CancellationToken::new());
-        let caller = Caller { places: places.into(), scim, client: client.clone(), told, stop };
+        let provisioner = ScimClient::register_client(admin, realm).await?;
+        let endpoints = cluster.endpoints();
+        let scim = ScimClient::connect(endpoints.first().context("no node")?, &provisioner).await?;
+        let portal = TestApplication::register(admin, realm, "portal", ClientType::Confidential).await?;
+        let alice = TestUser::create(admin, realm, "alice").await?;
+        let mut browser = Browser::new(&endpoints, &realm.issuer);
+        let endpoint = endpoints.first().context("no node")?.clone();
+        let tokens = portal.sign_in(&mut browser, &endpoint, &alice, "openid offline_access").await?;
+        let (results, stop) = (Arc::default(), CancellationToken::new());
+        let caller = LoadCaller { endpoints: endpoints.into(), scim, client: client.clone(), results, stop };
         let mut tasks = JoinSet::new();
         for number in 0..CALLERS {
-            tasks.spawn(caller.clone().calls(number));
+            tasks.spawn(caller.clone().run_calls(number));
         }
-        tasks.spawn(caller.clone().refreshes(portal, tokens.refresh));
+        tasks.spawn(caller.clone().run_refreshes(portal, tokens.refresh));
         Ok(Self { tasks, caller })
     }
 
     /// Fails if any request so far has failed on two nodes.
-    pub(crate) fn unharmed(&self, when: &str) -> Result<()> {
-        let told = self.caller.told();
-        let failed = told.failed.first();
-        ensure!(failed.is_none(), "{when}, {} requests failed twice, such as: {failed:?}", told.failed.len());
+    pub(crate) fn assert_no_failures(&self, phase: &str) -> Result<()> {
+        let results = self.caller.lock_results();
+        let failed = results.failed.first();
+        ensure!(failed.is_none(), "{phase}, {} requests failed twice, such as: {failed:?}", results.failed.len());
         Ok(())
     }
 
@@ -190,18 +190,18 @@ impl Load {
     pub(crate) async fn stop(mut self) -> Result<Value> {
         self.caller.stop.cancel();
         while self.tasks.join_next().await.is_some() {}
-        self.unharmed("in the end")?;
-        let told = std::mem::take(&mut *self.caller.told());
-        for (number, id) in told.people.iter().enumerate() {
-            let scim = self.caller.scim.at(self.caller.place(number)?);
-            scim.send(Method::GET, &format!("/Users/{id}"), None).await?.expect(200).context("a person is lost")?;
+        self.assert_no_failures("in the end")?;
+        let results = std::mem::take(&mut *self.caller.lock_results());
+        for (number, id) in results.users.iter().enumerate() {
+            let scim = self.caller.scim.with_endpoint(self.caller.endpoint(number)?);
+            scim.send(Method::GET, &format!("/Users/{id}"), None).await?.expect_status(200).context("a person is lost")?;
         }
-        for (number, token) in told.revoked.iter().enumerate() {
-            let answer = self.caller.place(number)?.introspect(&self.caller.client, token).await?;
-            ensure!(answer.active() == Some(false), "a revocation is lost: {answer:?}");
+        for (number, token) in results.revoked.iter().enumerate() {
+            let response = self.caller.endpoint(number)?.introspect(&self.caller.client, token).await?;
+            ensure!(response.active() == Some(false), "a revocation is lost: {response:?}");
         }
-        let (people, revoked) = (told.people.len(), told.revoked.len());
-        ensure!(people > 50 && revoked > 50 && told.refreshed > 20, "there was no load: {people}, {revoked}");
-        Ok(json!({ "people": people, "revoked": revoked, "refreshed": told.refreshed }))
+        let (users, revoked) = (results.users.len(), results.revoked.len());
+        ensure!(users > 50 && revoked > 50 && results.refreshed > 20, "there was no load: {users}, {revoked}");
+        Ok(json!({ "people": users, "revoked": revoked, "refreshed": results.refreshed }))
     }
 }

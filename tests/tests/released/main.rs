@@ -3,14 +3,14 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod document;
+mod openapi;
 mod facts;
-mod facts_of_0_3;
-mod holds;
+mod facts_since_0_3;
+mod compatibility;
 mod load;
-mod mixed;
-mod rolling;
-mod stored;
+mod mixed_versions;
+mod rolling_upgrade;
+mod stored_data;
 mod surface;
 
 use std::path::PathBuf;
@@ -25,36 +25,36 @@ const RELEASES: [&str; 3] = ["bcc1b0a", "154930f", "53611cb1"];
 /// The releases from 0.3 on. Their directories hold more data, and the names of their OpenAPI schemas must not change.
 const SINCE_0_3: &[&str] = RELEASES.split_at(2).1;
 
-fn folder(release: &str) -> PathBuf {
+fn release_dir(release: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released").join(release)
 }
 
 /// Returns the path of the last release's node binary, for tests that run it alongside the current one.
-fn last_release() -> Result<PathBuf> {
+fn last_release_binary() -> Result<PathBuf> {
     let program = std::env::var_os("WOAD_RELEASED_PROGRAM");
     program.map(PathBuf::from).context("WOAD_RELEASED_PROGRAM names no program: make upgrade-check builds it")
 }
 
-fn text(release: &str, file: &str) -> Result<String> {
-    let path = folder(release).join(file);
+fn read_text(release: &str, file: &str) -> Result<String> {
+    let path = release_dir(release).join(file);
     std::fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
-fn json(release: &str, file: &str) -> Result<Value> {
-    Ok(serde_json::from_str(&text(release, file)?)?)
+fn read_json(release: &str, file: &str) -> Result<Value> {
+    Ok(serde_json::from_str(&read_text(release, file)?)?)
 }
 
 /// Runs a program, which must succeed, and returns its standard output.
-fn printed(name: &str, words: &[&str]) -> Result<String> {
-    let output = Command::new(program(name)?).args(words).output()?;
-    let complained = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{name} {words:?}: {}\n{complained}", output.status);
+fn run_program(name: &str, args: &[&str]) -> Result<String> {
+    let output = Command::new(find_program(name)?).args(args).output()?;
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{name} {args:?}: {}\n{stderr}", output.status);
     Ok(String::from_utf8(output.stdout)?)
 }
 
 /// Runs `woadctl` against a node and returns its standard output.
-fn woadctl(node: &Node, words: &[&str]) -> Result<String> {
-    let socket = node.data().join("woad.sock");
+fn woadctl(node: &Node, args: &[&str]) -> Result<String> {
+    let socket = node.data_dir().join("woad.sock");
     let socket = socket.to_str().context("a path of UTF-8")?;
-    printed("woadctl", &[&["--socket", socket], words].concat())
+    run_program("woadctl", &[&["--socket", socket], args].concat())
 }

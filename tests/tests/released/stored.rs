@@ -7,40 +7,40 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_tests::{Cluster, Endpoint, FalseClock, Node, Site, not_exercised};
+use woad_tests::{Cluster, HttpsEndpoint, FakeClock, Node, NodeSpec, skip_test};
 
-use crate::facts::Facts;
-use crate::{RELEASES, folder, woadctl};
+use crate::facts::ReleaseFacts;
+use crate::{RELEASES, release_dir, woadctl};
 
 fn unpack(release: &str, archive: &str, to: &Path) -> Result<()> {
-    let archive = folder(release).join(archive);
+    let archive = release_dir(release).join(archive);
     let unpacked = Command::new("tar").arg("xzf").arg(&archive).arg("-C").arg(to).status()?;
     ensure!(unpacked.success(), "{} can't be unpacked", archive.display());
     Ok(())
 }
 
-fn applies_its_export(node: &Node, realm: &str, file: &Path) -> Result<()> {
+fn assert_export_applies_cleanly(node: &Node, realm: &str, file: &Path) -> Result<()> {
     std::fs::write(file, woadctl(node, &["config", "export", realm])?)?;
-    let done = woadctl(node, &["config", "apply", realm, "--file", &file.to_string_lossy()])?;
-    ensure!(done == "nothing to change\n", "{done}");
+    let output = woadctl(node, &["config", "apply", realm, "--file", &file.to_string_lossy()])?;
+    ensure!(output == "nothing to change\n", "{output}");
     Ok(())
 }
 
 /// Returns an endpoint for the release's realm on the first node.
-fn endpoint(cluster: &Cluster, facts: &Facts) -> Result<Endpoint> {
-    Endpoint::behind_proxy(cluster.node(0)?.https_address, cluster.authority.pem(), &facts.text("/issuer")?)
+fn realm_endpoint(cluster: &Cluster, facts: &ReleaseFacts) -> Result<HttpsEndpoint> {
+    HttpsEndpoint::behind_proxy(cluster.node(0)?.https_address, cluster.ca.pem(), &facts.get_string("/issuer")?)
 }
 
 /// Raises the cluster level, and checks that a feature which needs the second level works afterwards.
-async fn rises(node: &Node, backups: &Path) -> Result<()> {
+async fn raise_level(node: &Node, backups: &Path) -> Result<()> {
     std::fs::create_dir(backups)?;
-    let plan = node.admin.show("/v1/cluster/upgrade").await?;
+    let plan = node.admin.get_json("/v1/cluster/upgrade").await?;
     ensure!(plan["possible"] == plan["newest"], "{plan}");
     let schedule = ["settings", "set", &format!("backup.to={}", backups.display())];
     if plan["level"] == 1 {
         ensure!(woadctl(node, &["upgrade", "plan"])?.contains("woadctl upgrade finalise"));
-        let refused = woadctl(node, &schedule).err().context("settings of a newer level were written")?.to_string();
-        ensure!(refused.contains("run `woadctl upgrade finalise`"), "{refused}");
+        let message = woadctl(node, &schedule).err().context("settings of a newer level were written")?.to_string();
+        ensure!(message.contains("run `woadctl upgrade finalise`"), "{message}");
     }
     let raised = format!("the cluster is at level {}\n", plan["newest"]);
     ensure!(woadctl(node, &["upgrade", "finalise", "--yes"])? == raised);
@@ -50,69 +50,69 @@ async fn rises(node: &Node, backups: &Path) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> {
+async fn released_data_directory_opens_intact_and_its_level_can_be_raised() -> Result<()> {
     for release in RELEASES {
         let copy = TempDir::with_prefix("woad-released-")?;
         unpack(release, "data.tar.gz", copy.path())?;
-        let facts = Facts::of(release)?;
-        let mut site = Site { data: Some(copy.path().join("data")), ..Site::loopback()? };
-        let clock_offset = facts.its_day()?;
-        if !site.behind_false_clock(&FalseClock::By(clock_offset)) {
-            return not_exercised("libfaketime is missing");
+        let facts = ReleaseFacts::load(release)?;
+        let mut site = NodeSpec { data_dir: Some(copy.path().join("data")), ..NodeSpec::loopback()? };
+        let clock_offset = facts.recording_day_offset()?;
+        if !site.use_fake_clock(&FakeClock::OffsetSeconds(clock_offset)) {
+            return skip_test("libfaketime is missing");
         }
-        let mut cluster = Cluster::asleep(site).await?;
-        let at = endpoint(&cluster, &facts)?;
+        let mut cluster = Cluster::prepare_single_node(site).await?;
+        let endpoint = realm_endpoint(&cluster, &facts)?;
         cluster.node_mut(0)?.start(None)?;
-        cluster.node_mut(0)?.ready().await?;
-        facts.has_everything(cluster.node(0)?, &at, true).await.context(release)?;
-        facts.serves(&at).await.context(release)?;
-        facts.serves_what_ends(&at).await.context(release)?;
-        facts.has_what_0_3_added(cluster.node(0)?, &at, clock_offset).await.context(release)?;
-        rises(cluster.node(0)?, &copy.path().join("backups")).await.context(release)?;
-        applies_its_export(cluster.node(0)?, &facts.text("/realm")?, &copy.path().join("realm.yaml"))
+        cluster.node_mut(0)?.wait_until_ready().await?;
+        facts.check_records(cluster.node(0)?, &endpoint, true).await.context(release)?;
+        facts.check_authentication(&endpoint).await.context(release)?;
+        facts.check_expiring_credentials(&endpoint).await.context(release)?;
+        facts.check_0_3_features(cluster.node(0)?, &endpoint, clock_offset).await.context(release)?;
+        raise_level(cluster.node(0)?, &copy.path().join("backups")).await.context(release)?;
+        assert_export_applies_cleanly(cluster.node(0)?, &facts.get_string("/realm")?, &copy.path().join("realm.yaml"))
             .context(release)?;
 
         // Restart with the real clock: years may have passed since the recording.
         cluster.node_mut(0)?.terminate().await?;
-        cluster.node_mut(0)?.site.behind_true_clock();
+        cluster.node_mut(0)?.spec.use_real_clock();
         cluster.node_mut(0)?.start(None)?;
-        cluster.node_mut(0)?.ready().await?;
-        facts.has_everything(cluster.node(0)?, &at, false).await.context(release)?;
-        facts.serves(&at).await.context(release)?;
+        cluster.node_mut(0)?.wait_until_ready().await?;
+        facts.check_records(cluster.node(0)?, &endpoint, false).await.context(release)?;
+        facts.check_authentication(&endpoint).await.context(release)?;
         cluster.finish().await?;
     }
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_backup_comes_back_whole() -> Result<()> {
-    for release in RELEASES.into_iter().filter(|release| folder(release).join("backup.tar.gz").exists()) {
+async fn released_backup_restores_intact() -> Result<()> {
+    for release in RELEASES.into_iter().filter(|release| release_dir(release).join("backup.tar.gz").exists()) {
         let copy = TempDir::with_prefix("woad-released-")?;
         unpack(release, "backup.tar.gz", copy.path())?;
-        let facts = Facts::of(release)?;
-        let mut site = Site { data: Some(copy.path().join("data")), ..Site::loopback()? };
-        let clock_offset = facts.its_day()?;
-        if !site.behind_false_clock(&FalseClock::By(clock_offset)) {
-            return not_exercised("libfaketime is missing");
+        let facts = ReleaseFacts::load(release)?;
+        let mut site = NodeSpec { data_dir: Some(copy.path().join("data")), ..NodeSpec::loopback()? };
+        let clock_offset = facts.recording_day_offset()?;
+        if !site.use_fake_clock(&FakeClock::OffsetSeconds(clock_offset)) {
+            return skip_test("libfaketime is missing");
         }
-        let mut cluster = Cluster::asleep(site).await?;
-        let of = |name: &str| copy.path().join(name).display().to_string();
-        let (from, bundle, new) = (of("backups"), of("bundle"), of("new-bundle"));
-        let words = ["restore", "--yes", "--from", &from, "--bundle", &bundle, "--new-bundle", &new];
-        let restored = cluster.node(0)?.run(&words)?;
+        let mut cluster = Cluster::prepare_single_node(site).await?;
+        let path_to = |name: &str| copy.path().join(name).display().to_string();
+        let (from, bundle, new) = (path_to("backups"), path_to("bundle"), path_to("new-bundle"));
+        let args = ["restore", "--yes", "--from", &from, "--bundle", &bundle, "--new-bundle", &new];
+        let restored = cluster.node(0)?.run_command(&args)?;
         ensure!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
-        let at = endpoint(&cluster, &facts)?;
+        let endpoint = realm_endpoint(&cluster, &facts)?;
         cluster.node_mut(0)?.start(None)?;
-        cluster.node_mut(0)?.ready().await?;
+        cluster.node_mut(0)?.wait_until_ready().await?;
 
-        let (node, realm) = (cluster.node(0)?, facts.text("/realm")?);
+        let (node, realm) = (cluster.node(0)?, facts.get_string("/realm")?);
         // Only bob has end dates. He also has a role, so they stay in force and must be in the export.
         let held: Value = serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?;
         ensure!(held["held"].as_array().is_some_and(Vec::is_empty), "end dates of a user with a role are held: {held}");
-        facts.has_everything(node, &at, true).await.context(release)?;
-        facts.serves(&at).await.context(release)?;
-        facts.serves_what_ends(&at).await.context(release)?;
-        facts.has_what_0_3_added(node, &at, clock_offset).await.context(release)?;
+        facts.check_records(node, &endpoint, true).await.context(release)?;
+        facts.check_authentication(&endpoint).await.context(release)?;
+        facts.check_expiring_credentials(&endpoint).await.context(release)?;
+        facts.check_0_3_features(node, &endpoint, clock_offset).await.context(release)?;
         cluster.finish().await?;
     }
     Ok(())

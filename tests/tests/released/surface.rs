@@ -7,13 +7,13 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::Cluster;
 
-use crate::document::{paths, schemas};
-use crate::holds::holds;
-use crate::{RELEASES, SINCE_0_3, folder, printed, text};
+use crate::openapi::{inlined_paths, schema_properties};
+use crate::compatibility::check_compatible;
+use crate::{RELEASES, SINCE_0_3, release_dir, run_program, read_text};
 
 /// Deliberate changes that correct a release's mistakes. Each entry has the release's file (such as
 /// `154930f/surface/operators-openapi.json`), the text in it, and the text that it should have had.
-const CORRECTED: [(&str, &str, &str); 2] = [
+const CORRECTIONS: [(&str, &str, &str); 2] = [
     (
         "154930f/surface/indigo-openapi.json",
         // Organisations decide which fields users may edit.
@@ -30,40 +30,40 @@ const CORRECTED: [(&str, &str, &str); 2] = [
 
 /// The recorded file lists `woadctl` commands, each followed by its options.
 #[test]
-fn commands_and_options_are_there() -> Result<()> {
+fn released_commands_and_options_still_exist() -> Result<()> {
     // Cache the help texts, because most commands are in every release.
     let mut helps: BTreeMap<String, String> = BTreeMap::new();
     for release in RELEASES {
-        let listed = text(release, "surface/woadctl.txt")?;
+        let listed = read_text(release, "surface/woadctl.txt")?;
         let (mut help, mut words) = (String::new(), Vec::new());
         for line in listed.lines().filter(|line| !line.trim().is_empty()) {
             if let Some(command) = line.strip_prefix("woadctl") {
                 words =
                     command.split_whitespace().take_while(|word| !word.starts_with(['[', '<'])).collect::<Vec<&str>>();
                 help = match helps.entry(words.join(" ")) {
-                    Entry::Occupied(known) => known.get().clone(),
-                    Entry::Vacant(place) => {
-                        place.insert(printed("woadctl", &[words.as_slice(), &["--help"]].concat())?).clone()
+                    Entry::Occupied(cached) => cached.get().clone(),
+                    Entry::Vacant(vacant) => {
+                        vacant.insert(run_program("woadctl", &[words.as_slice(), &["--help"]].concat())?).clone()
                     }
                 };
                 continue;
             }
             let option = line.split_whitespace().next().unwrap_or_default();
-            let there = help.split(|at: char| at.is_whitespace() || at == ',' || at == '=').any(|word| word == option);
+            let is_listed = help.split(|character: char| character.is_whitespace() || character == ',' || character == '=').any(|word| word == option);
             // An option that the help no longer lists must still be accepted. The dummy value may be invalid.
             let value = line.contains('<').then_some("x");
             let hidden = [words.as_slice(), &[option], value.as_slice(), &["--help"]].concat();
-            let is_known = |told: Result<String>| {
-                told.map_or_else(|why| !why.to_string().contains("unexpected argument"), |_| true)
+            let is_known = |result: Result<String>| {
+                result.map_or_else(|reason| !reason.to_string().contains("unexpected argument"), |_| true)
             };
-            ensure!(there || is_known(printed("woadctl", &hidden)), "{release}: {option} is gone from\n{help}");
+            ensure!(is_listed || is_known(run_program("woadctl", &hidden)), "{release}: {option} is gone from\n{help}");
         }
     }
     Ok(())
 }
 
 /// Returns the rows of a page's tables, with trimmed cells. The first cell of each row is the section's title.
-fn rows(page: &str) -> Vec<Vec<String>> {
+fn parse_rows(page: &str) -> Vec<Vec<String>> {
     let (mut section, mut rows) = (String::new(), Vec::new());
     for line in page.lines() {
         if let Some(title) = line.strip_prefix("## ") {
@@ -78,26 +78,26 @@ fn rows(page: &str) -> Vec<Vec<String>> {
 }
 
 /// Asserts that every old row is still present, comparing only the given cells.
-fn rows_stay(now: &str, then: &str, cells: &[usize]) -> Result<()> {
-    let of = |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
-    let now: Vec<Vec<String>> = rows(now).iter().map(|row| of(row)).collect();
-    let then = rows(then);
-    ensure!(then.len() > 10, "the old page was not understood");
-    for row in then {
-        ensure!(now.contains(&of(&row)), "gone, or another: {:?}", of(&row));
+fn assert_rows_kept(current: &str, previous: &str, cells: &[usize]) -> Result<()> {
+    let key = |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
+    let current: Vec<Vec<String>> = parse_rows(current).iter().map(|row| key(row)).collect();
+    let previous = parse_rows(previous);
+    ensure!(previous.len() > 10, "the old page was not understood");
+    for row in previous {
+        ensure!(current.contains(&key(&row)), "gone, or another: {:?}", key(&row));
     }
     Ok(())
 }
 
 #[test]
-fn configuration_keys_and_metrics_are_there() -> Result<()> {
+fn released_configuration_keys_and_metrics_still_exist() -> Result<()> {
     for release in RELEASES {
         // Compare the section, key, default and environment variable.
-        let now = printed("woad", &["config-reference"])?;
-        rows_stay(&now, &text(release, "surface/configuration.md")?, &[0, 1, 3, 4])?;
+        let current = run_program("woad", &["config-reference"])?;
+        assert_rows_kept(&current, &read_text(release, "surface/configuration.md")?, &[0, 1, 3, 4])?;
         // Compare the name, type and labels.
-        let now = printed("woad", &["metrics-reference"])?;
-        rows_stay(&now, &text(release, "surface/metrics.md")?, &[1, 2, 3])?;
+        let current = run_program("woad", &["metrics-reference"])?;
+        assert_rows_kept(&current, &read_text(release, "surface/metrics.md")?, &[1, 2, 3])?;
     }
     Ok(())
 }
@@ -111,34 +111,34 @@ const DOCUMENTS: [(&str, &str); 4] = [
 ];
 
 /// Reads a release's document and applies the corrections to it.
-fn corrected(release: &str, file: &str) -> Result<Value> {
-    let mut then = text(release, file)?;
-    for (_, was, is) in CORRECTED.iter().filter(|(of, ..)| *of == format!("{release}/{file}")) {
-        ensure!(then.contains(was), "{release}/{file}: {was} was never there");
-        then = then.replace(was, is);
+fn read_corrected(release: &str, file: &str) -> Result<Value> {
+    let mut previous = read_text(release, file)?;
+    for (_, original, replacement) in CORRECTIONS.iter().filter(|(key, ..)| *key == format!("{release}/{file}")) {
+        ensure!(previous.contains(original), "{release}/{file}: {original} was never there");
+        previous = previous.replace(original, replacement);
     }
-    Ok(serde_json::from_str(&then)?)
+    Ok(serde_json::from_str(&previous)?)
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn openapi_documents_hold_what_they_held() -> Result<()> {
-    let cluster = Cluster::start(woad_tests::Setup { nodes: 1, ..Default::default() }).await?;
-    cluster.realm(0, serde_json::json!({})).await?;
+async fn openapi_documents_are_backward_compatible() -> Result<()> {
+    let cluster = Cluster::start(woad_tests::ClusterSetup { nodes: 1, ..Default::default() }).await?;
+    cluster.create_realm(0, serde_json::json!({})).await?;
     let node = cluster.node(0)?;
     for release in RELEASES {
         for (file, path) in DOCUMENTS {
-            if !folder(release).join(file).exists() {
+            if !release_dir(release).join(file).exists() {
                 println!("{release} did not have {path} yet");
                 continue;
             }
-            let now = match path {
-                "/v1/openapi.json" => node.admin.show(path).await?,
-                _ => node.https.get(path).await?.expect(200)?.json()?,
+            let current = match path {
+                "/v1/openapi.json" => node.admin.get_json(path).await?,
+                _ => node.https.get(path).await?.expect_status(200)?.json()?,
             };
-            let then = corrected(release, file)?;
-            holds(&paths(&now)?, &paths(&then)?, path).context(release)?;
+            let previous = read_corrected(release, file)?;
+            check_compatible(&inlined_paths(&current)?, &inlined_paths(&previous)?, path).context(release)?;
             if SINCE_0_3.contains(&release) {
-                holds(&schemas(&now)?, &schemas(&then)?, &format!("{path}/components/schemas")).context(release)?;
+                check_compatible(&schema_properties(&current)?, &schema_properties(&previous)?, &format!("{path}/components/schemas")).context(release)?;
             }
         }
     }

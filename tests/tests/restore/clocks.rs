@@ -1,41 +1,41 @@
 //! Tests backups with a wall clock that ran ahead for a while and was then corrected.
 
 use anyhow::{Result, ensure};
-use woad_tests::{Cluster, FalseClock, Setup, not_exercised};
+use woad_tests::{Cluster, FakeClock, ClusterSetup, skip_test};
 
-use crate::operator::{self, another_backup, done};
+use crate::operator::{self, wait_for_new_backup, woadctl_ok};
 
 const YEAR: i64 = 365 * 24 * 3600;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let path = folder.path().join("backups");
-    let place = [operator::place(&path)?];
-    let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
-    cluster.show_complaints_only();
+async fn clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let path = dir.path().join("backups");
+    let target = [operator::create_target(&path)?];
+    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
+    cluster.hide_info_logs();
     // 10 s is the shortest allowed interval.
-    let schedule = [&format!("backup.to={}", place[0]), "backup.every=10s", "backup.keep=1", "backup.keep_for=30d"];
-    done(cluster.node(0)?, &[&["settings", "set"], schedule.as_slice()].concat()).await?;
-    let mut before = another_backup(cluster.node(0)?, &place, 0).await?;
+    let schedule = [&format!("backup.to={}", target[0]), "backup.every=10s", "backup.keep=1", "backup.keep_for=30d"];
+    woadctl_ok(cluster.node(0)?, &[&["settings", "set"], schedule.as_slice()].concat()).await?;
+    let mut before = wait_for_new_backup(cluster.node(0)?, &target, 0).await?;
 
     for ahead in [true, false] {
         let node = cluster.node_mut(0)?;
         if !ahead {
-            node.site.behind_true_clock();
-        } else if !node.site.behind_false_clock(&FalseClock::By(YEAR)) {
-            not_exercised("no libfaketime")?;
+            node.spec.use_real_clock();
+        } else if !node.spec.use_fake_clock(&FakeClock::OffsetSeconds(YEAR)) {
+            skip_test("no libfaketime")?;
             return cluster.finish().await;
         }
         node.terminate().await?;
         node.start(None)?;
-        node.ready().await?;
-        let all = another_backup(cluster.node(0)?, &place, before.len()).await?;
+        node.wait_until_ready().await?;
+        let all = wait_for_new_backup(cluster.node(0)?, &target, before.len()).await?;
         ensure!(before.iter().all(|name| all.contains(name)), "{before:?} were there, and now {all:?}");
         before = all;
     }
-    let words = ["backup", "prune", "--yes", "--keep", "1", "--keep-for", "30d", "--from", place[0]];
-    let pruned = done(cluster.node(0)?, &words).await?;
+    let args = ["backup", "prune", "--yes", "--keep", "1", "--keep-for", "30d", "--from", target[0]];
+    let pruned = woadctl_ok(cluster.node(0)?, &args).await?;
     ensure!(pruned["removed"].as_array().is_some_and(Vec::is_empty), "{pruned}");
     cluster.finish().await
 }

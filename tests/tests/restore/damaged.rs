@@ -9,39 +9,39 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
-use woad_tests::{Application, Browser, Cluster, Kind, Node, Person, Realm, Setup, content_of, eventually};
+use woad_tests::{TestApplication, Browser, Cluster, ClientType, Node, TestUser, Realm, ClusterSetup, read_dir_contents, eventually};
 
-use crate::operator::{self, all_saved, another_backup, done, restore, said, woadctl};
+use crate::operator::{self, wait_until_saved, wait_for_new_backup, woadctl_ok, restore, combined_output, woadctl};
 
-const ROTATES: Duration = Duration::from_secs(40);
-const SAVED: Duration = Duration::from_secs(30);
+const ROTATION_TIMEOUT: Duration = Duration::from_secs(40);
+const SAVE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A non-root user ID that stands in for the service user.
-const SERVICE: u32 = 12_345;
+const SERVICE_UID: u32 = 12_345;
 
 /// A way to damage a backup file.
 #[derive(Clone, Copy, Debug)]
 enum Damage {
-    Cut,
+    Truncated,
     Flipped,
     Missing,
     /// Replaced with the corresponding file of another backup.
     Swapped,
     /// Marked as being in a future format.
-    Newer,
+    NewerFormat,
 }
 
 impl Damage {
-    fn of(self, good: &[u8], other: &[u8]) -> Option<Vec<u8>> {
+    fn apply(self, good: &[u8], other: &[u8]) -> Option<Vec<u8>> {
         let mut bytes = good.to_vec();
         match self {
-            Self::Cut => drop(bytes.pop()),
+            Self::Truncated => drop(bytes.pop()),
             Self::Flipped => bytes[good.len() / 2] ^= 1,
             Self::Missing => return None,
             Self::Swapped => other.clone_into(&mut bytes),
-            Self::Newer => {
+            Self::NewerFormat => {
                 let format = b"\"format\":";
-                let at = good.windows(format.len()).position(|window| window == format);
-                bytes[at.unwrap_or_default() + format.len()] = b'7';
+                let position = good.windows(format.len()).position(|window| window == format);
+                bytes[position.unwrap_or_default() + format.len()] = b'7';
             }
         }
         Some(bytes)
@@ -49,168 +49,168 @@ impl Damage {
 }
 
 /// A stopped node and the contents of its data directory.
-struct Stopped<'a> {
+struct StoppedNode<'a> {
     node: &'a Node,
     before: BTreeMap<PathBuf, Vec<u8>>,
 }
 
-impl Stopped<'_> {
+impl StoppedNode<'_> {
     /// Asserts that a restore fails with the expected message and leaves the data directory unchanged.
-    fn refuses(&self, row: &str, from: &Path, bundle: &Path, further: &[&str], words: &[&str]) -> Result<()> {
-        let output = restore(self.node, from.to_str().context("a path in UTF-8")?, bundle, further)?;
-        let text = said(&output);
-        ensure!(!output.status.success(), "{row}: restored all the same: {text}");
-        ensure!(words.iter().all(|word| text.contains(word)), "{row}: {words:?} expected: {text}");
-        ensure!(!text.contains("panicked"), "{row}: {text}");
-        ensure!(content_of(&self.node.data())? == self.before, "{row}: the data folder was changed");
+    fn assert_restore_rejected(&self, case: &str, from: &Path, bundle: &Path, extra_args: &[&str], fragments: &[&str]) -> Result<()> {
+        let output = restore(self.node, from.to_str().context("a path in UTF-8")?, bundle, extra_args)?;
+        let text = combined_output(&output);
+        ensure!(!output.status.success(), "{case}: restored all the same: {text}");
+        ensure!(fragments.iter().all(|word| text.contains(word)), "{case}: {fragments:?} expected: {text}");
+        ensure!(!text.contains("panicked"), "{case}: {text}");
+        ensure!(read_dir_contents(&self.node.data_dir())? == self.before, "{case}: the data folder was changed");
         Ok(())
     }
 }
 
 /// Returns whether the path is a log segment.
-fn is_piece(path: &Path) -> bool {
-    path.parent().is_some_and(|folder| folder.ends_with("log"))
+fn is_segment(path: &Path) -> bool {
+    path.parent().is_some_and(|dir| dir.ends_with("log"))
 }
 
 /// Returns content that could be swapped in for this file: the same part of another backup, or another log segment.
-fn counterpart<'a>(all: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
-    let is_like = |other: &Path| if is_piece(path) { is_piece(other) } else { other.file_name() == path.file_name() };
+fn find_counterpart<'a>(all: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
+    let is_like = |other: &Path| if is_segment(path) { is_segment(other) } else { other.file_name() == path.file_name() };
     let found = all.iter().find(|(other, _)| *other != path && is_like(other));
     Ok(found.with_context(|| format!("nothing like {}", path.display()))?.1)
 }
 
 /// Changes the owner of a directory and all its contents. Only root can do so; for other users, ownership stays as it
 /// is.
-fn give(folder: &Path, user: u32) -> Result<()> {
-    for path in content_of(folder)?.into_keys().chain([folder.to_owned()]) {
-        let _ = chown(path, Some(user), Some(user));
+fn change_owner(dir: &Path, uid: u32) -> Result<()> {
+    for path in read_dir_contents(dir)?.into_keys().chain([dir.to_owned()]) {
+        let _ = chown(path, Some(uid), Some(uid));
     }
     Ok(())
 }
 
 /// Damages every file of a target that holds one backup, in every way, and asserts that each restore is rejected.
 /// `others` holds the files of other backups.
-fn every_damage_is_refused(
-    stopped: &Stopped<'_>,
-    place: &Path,
+fn assert_every_damage_is_rejected(
+    stopped: &StoppedNode<'_>,
+    target: &Path,
     bundle: &Path,
     name: &str,
     others: &BTreeMap<PathBuf, Vec<u8>>,
 ) -> Result<()> {
-    let good = content_of(place)?;
+    let good = read_dir_contents(target)?;
     let all: BTreeMap<PathBuf, Vec<u8>> = others.clone().into_iter().chain(good.clone()).collect();
-    let last_piece = good.keys().rfind(|path| is_piece(path));
-    let objects = good.iter().filter(|(path, content)| !path.ends_with(operator::MARK.0) && !content.is_empty());
-    let mut rows = 0;
+    let last_segment = good.keys().rfind(|path| is_segment(path));
+    let objects = good.iter().filter(|(path, content)| !path.ends_with(operator::MARKER_FILE.0) && !content.is_empty());
+    let mut cases = 0;
     for (path, content) in objects {
         let part = path.file_name().and_then(|name| name.to_str()).context("a name")?;
-        for damage in [Damage::Cut, Damage::Flipped, Damage::Missing, Damage::Swapped, Damage::Newer] {
-            let words: &[&str] = match damage {
+        for damage in [Damage::Truncated, Damage::Flipped, Damage::Missing, Damage::Swapped, Damage::NewerFormat] {
+            let fragments: &[&str] = match damage {
                 // A missing last segment cannot be distinguished from one that was never written.
-                Damage::Missing if Some(path) == last_piece => continue,
-                Damage::Missing if is_piece(path) => &["the log after entry", "is missing"],
+                Damage::Missing if Some(path) == last_segment => continue,
+                Damage::Missing if is_segment(path) => &["the log after entry", "is missing"],
                 // Parts carry no format version; only the manifest does.
-                Damage::Newer if !is_piece(path) && part != "manifest" => continue,
-                Damage::Newer => &["was made by a newer version", "format 7"],
-                _ if is_piece(path) => &[part],
+                Damage::NewerFormat if !is_segment(path) && part != "manifest" => continue,
+                Damage::NewerFormat => &["was made by a newer version", "format 7"],
+                _ if is_segment(path) => &[part],
                 // With one character changed, the manifest may name a part that does not exist.
                 Damage::Flipped if part == "manifest" => &[name],
                 _ => &[name, part],
             };
-            match damage.of(content, counterpart(&all, path)?) {
+            match damage.apply(content, find_counterpart(&all, path)?) {
                 Some(bytes) => fs::write(path, bytes)?,
                 None => fs::remove_file(path)?,
             }
-            stopped.refuses(&format!("{part}: {damage:?}"), place, bundle, &[], words)?;
+            stopped.assert_restore_rejected(&format!("{part}: {damage:?}"), target, bundle, &[], fragments)?;
             fs::write(path, content)?;
-            rows += 1;
+            cases += 1;
         }
     }
-    ensure!(rows > 15, "only {rows} kinds of damage");
+    ensure!(cases > 15, "only {cases} kinds of damage");
     Ok(())
 }
 
-async fn client(node: &Node, realm: &Realm, id: &str) -> Result<()> {
-    realm.client(&node.admin, id).await.map(drop)
+async fn create_client(node: &Node, realm: &Realm, id: &str) -> Result<()> {
+    realm.create_client(&node.admin, id).await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_damaged_backup_is_refused_by_name_and_one_of_an_earlier_key_opens() -> Result<()> {
-    let folder = tempfile::TempDir::with_prefix("woad-damaged-")?;
-    let [earlier, place, old_bundle, bundle] =
-        ["earlier", "backups", "old.json", "new.json"].map(|name| folder.path().join(name));
+async fn damaged_backup_is_rejected_by_name_and_backup_under_an_earlier_key_opens() -> Result<()> {
+    let dir = tempfile::TempDir::with_prefix("woad-damaged-")?;
+    let [earlier, target, old_bundle, bundle] =
+        ["earlier", "backups", "old.json", "new.json"].map(|name| dir.path().join(name));
     let text = |path: &Path| path.to_str().map(str::to_owned).context("a path in UTF-8");
-    let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
-    cluster.show_complaints_only();
-    fs::write(&old_bundle, &cluster.bundle)?;
+    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
+    cluster.hide_info_logs();
+    fs::write(&old_bundle, &cluster.recovery_bundle)?;
     let node = cluster.node(0)?;
-    let realm = cluster.realm(0, json!({})).await?;
-    let person = Person::create(&node.admin, &realm, "anna").await?;
-    let application = Application::register(&node.admin, &realm, "portal", Kind::Public).await?;
-    done(node, &["backup", "create", "--new", "--to", &text(&earlier)?]).await?;
+    let realm = cluster.create_realm(0, json!({})).await?;
+    let user = TestUser::create(&node.admin, &realm, "anna").await?;
+    let application = TestApplication::register(&node.admin, &realm, "portal", ClientType::Public).await?;
+    woadctl_ok(node, &["backup", "create", "--new", "--to", &text(&earlier)?]).await?;
 
     // Rotate the key, then create a backup with two log segments under the new key.
-    done(node, &["cluster", "rotate-key", "--bundle", &text(&bundle)?]).await?;
-    let look = async || node.status().await.ok()?.get("rotations")?.as_array()?.is_empty().then_some(());
-    eventually("the cluster key is rotated", ROTATES, look).await?;
-    let from = operator::place(&place)?;
-    done(node, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
-    let name = another_backup(node, &[from], 0).await?.remove(0);
-    let pieces = || content_of(&place).ok().map(|all| all.keys().filter(|path| is_piece(path)).count());
+    woadctl_ok(node, &["cluster", "rotate-key", "--bundle", &text(&bundle)?]).await?;
+    let poll = async || node.status().await.ok()?.get("rotations")?.as_array()?.is_empty().then_some(());
+    eventually("the cluster key is rotated", ROTATION_TIMEOUT, poll).await?;
+    let from = operator::create_target(&target)?;
+    woadctl_ok(node, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
+    let name = wait_for_new_backup(node, &[from], 0).await?.remove(0);
+    let segments = || read_dir_contents(&target).ok().map(|all| all.keys().filter(|path| is_segment(path)).count());
     for id in ["one", "two"] {
-        let before = pieces();
-        client(node, &realm, id).await?;
-        eventually("the log has another piece", SAVED, async || pieces().filter(|now| Some(*now) > before)).await?;
-        all_saved(node, &[from]).await?;
+        let before = segments();
+        create_client(node, &realm, id).await?;
+        eventually("the log has another piece", SAVE_TIMEOUT, async || segments().filter(|now| Some(*now) > before)).await?;
+        wait_until_saved(node, &[from]).await?;
     }
     // Add a second backup next to the one from before the rotation.
-    done(node, &["backup", "create", "--to", &text(&earlier)?]).await?;
-    let both = another_backup(node, &[&text(&earlier)?], 1).await?;
+    woadctl_ok(node, &["backup", "create", "--to", &text(&earlier)?]).await?;
+    let both = wait_for_new_backup(node, &[&text(&earlier)?], 1).await?;
     for (name, bundle, opens) in
         [(&both[0], &old_bundle, true), (&both[0], &bundle, true), (&both[1], &old_bundle, false)]
     {
         let verify = ["backup", "verify", name, "--from", &text(&earlier)?, "--bundle", &text(bundle)?];
         let output = woadctl(node, &verify).await?;
-        ensure!(output.status.success() == opens, "{}: {}", verify.join(" "), said(&output));
+        ensure!(output.status.success() == opens, "{}: {}", verify.join(" "), combined_output(&output));
     }
     let running = restore(node, from, &bundle, &[])?;
-    ensure!(said(&running).contains("another process uses the data folder"), "{}", said(&running));
+    ensure!(combined_output(&running).contains("another process uses the data folder"), "{}", combined_output(&running));
     cluster.node_mut(0)?.terminate().await?;
 
     let node = cluster.node(0)?;
-    let stopped = Stopped { node, before: content_of(&node.data())? };
-    every_damage_is_refused(&stopped, &place, &bundle, &name, &content_of(&earlier)?)?;
-    let words = [name.as_str(), "was sealed with key"];
-    stopped.refuses("the bundle from before the rotation", &place, &old_bundle, &[], &words)?;
+    let stopped = StoppedNode { node, before: read_dir_contents(&node.data_dir())? };
+    assert_every_damage_is_rejected(&stopped, &target, &bundle, &name, &read_dir_contents(&earlier)?)?;
+    let fragments = [name.as_str(), "was sealed with key"];
+    stopped.assert_restore_rejected("the bundle from before the rotation", &target, &old_bundle, &[], &fragments)?;
     for (until, word) in
         [("2999-01-01T00:00:00Z", "the last moment that can be restored"), ("2026-12-18 10:00:04", "time zone")]
     {
-        stopped.refuses(until, &place, &bundle, &["--until", until], &[word])?;
+        stopped.assert_restore_rejected(until, &target, &bundle, &["--until", until], &[word])?;
     }
 
     // If the newest backup is damaged, it is the operator who decides to fall back to the previous one.
-    let newest = content_of(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
+    let newest = read_dir_contents(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
     fs::remove_file(newest.context("the newest backup's state")?)?;
-    let words = ["state-0001 is missing", "--without", &both[1]];
-    stopped.refuses("the newest is damaged", &earlier, &bundle, &[], &words)?;
+    let fragments = ["state-0001 is missing", "--without", &both[1]];
+    stopped.assert_restore_rejected("the newest is damaged", &earlier, &bundle, &[], &fragments)?;
 
     // That backup was created before the rotation. It opens with the new bundle, and the service user owns the restored
     // files.
-    let data = node.data();
-    let us = fs::metadata(&data)?.uid();
-    give(&data, SERVICE)?;
+    let data = node.data_dir();
+    let own_uid = fs::metadata(&data)?.uid();
+    change_owner(&data, SERVICE_UID)?;
     let owner = fs::metadata(&data)?.uid();
     let restored = restore(node, &text(&earlier)?, &bundle, &["--without", &both[1]])?;
-    ensure!(restored.status.success(), "{}", said(&restored));
-    for path in content_of(&data)?.keys() {
+    ensure!(restored.status.success(), "{}", combined_output(&restored));
+    for path in read_dir_contents(&data)?.keys() {
         ensure!(fs::metadata(path)?.uid() == owner, "{} belongs to another user", path.display());
     }
-    give(&data, us)?;
+    change_owner(&data, own_uid)?;
     cluster.node_mut(0)?.start(None)?;
-    cluster.node_mut(0)?.ready().await?;
+    cluster.node_mut(0)?.wait_until_ready().await?;
     let node = cluster.node(0)?;
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
-    application.sign_in(&mut browser, &node.https, &person, "openid").await?;
-    node.admin.get(&realm.client_path("one")).await?.expect(404)?;
+    application.sign_in(&mut browser, &node.https, &user, "openid").await?;
+    node.admin.get(&realm.client_path("one")).await?.expect_status(404)?;
     cluster.finish().await
 }

@@ -10,105 +10,105 @@ use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{
-    Application, Browser, Client, Cluster, Kind, Node, PASSWORD, Person, Realm, Scim, Setup, Site, Tokens, content_of,
-    eventually, sized,
+    TestApplication, Browser, Client, Cluster, ClientType, Node, PASSWORD, TestUser, Realm, ScimClient, ClusterSetup, NodeSpec, TokenSet, read_dir_contents,
+    eventually, quick_or_full,
 };
 
-use crate::operator::{self, all_saved, another_backup, done, import_people, restore, said};
-use crate::stream::{Made, Stream};
+use crate::operator::{self, wait_until_saved, wait_for_new_backup, woadctl_ok, import_users, restore, combined_output};
+use crate::load::{CreatedUser, LoadGenerator};
 
 const NEW_PASSWORD: &str = "quiet summer 82 lantern";
 /// The number of users that a broken synchronisation suspends.
-const SUSPENDED: usize = 20;
+const SUSPENDED_USERS: usize = 20;
 /// The tolerance when comparing the leader's time with that of the requests, which are read one after the other.
-const CLOSE: Duration = Duration::from_millis(100);
-const LIMIT: Duration = Duration::from_secs(30);
+const TOLERANCE: Duration = Duration::from_millis(100);
+const TIMEOUT: Duration = Duration::from_secs(30);
 /// The end date of a guest's account and membership: 1 January 2046.
 const GUEST_END_MS: u64 = 2_398_377_600_000;
 
 /// The state of the realm before anything goes wrong.
-struct Before {
+struct InitialState {
     realm: Realm,
-    scim: Scim,
+    scim: ScimClient,
     /// A client that introspects tokens.
     client: Client,
-    application: Application,
-    person: Person,
+    application: TestApplication,
+    user: TestUser,
     group: String,
     /// One token that stays valid, and one that is revoked later.
     tokens: [String; 2],
-    refresh: String,
+    refresh_token: String,
 }
 
 /// Creates many users, and the few users, clients and tokens that the test acts on.
-async fn populate(cluster: &Cluster, folder: &Path) -> Result<Before> {
-    let realm = cluster.realm(0, json!({})).await?;
+async fn populate(cluster: &Cluster, dir: &Path) -> Result<InitialState> {
+    let realm = cluster.create_realm(0, json!({})).await?;
     let node = cluster.node(0)?;
-    import_people(node, &realm, folder, sized(1_000, 100_000)).await?;
-    import_guest(node, &realm, folder).await?;
-    let client = cluster.client(1, &realm, "job").await?;
-    let provisioner = Scim::client(&node.admin, &realm).await?;
-    let application = Application::register(&node.admin, &realm, "portal", Kind::Confidential).await?;
+    import_users(node, &realm, dir, quick_or_full(1_000, 100_000)).await?;
+    import_guest(node, &realm, dir).await?;
+    let client = cluster.create_client(1, &realm, "job").await?;
+    let provisioner = ScimClient::register_client(&node.admin, &realm).await?;
+    let application = TestApplication::register(&node.admin, &realm, "portal", ClientType::Confidential).await?;
     for secret in [&provisioner.secret, &application.client.secret, PASSWORD, NEW_PASSWORD] {
-        cluster.secret(secret);
+        cluster.register_secret(secret);
     }
-    let scim = Scim::connect(&node.https, &provisioner).await?;
-    let person = Person::create(&node.admin, &realm, "anna").await?;
-    let group = scim.group("physics").await?;
-    scim.set_member(&group, &person, true).await?;
-    let tokens = [node.https.token(&client).await?, node.https.token(&client).await?];
+    let scim = ScimClient::connect(&node.https, &provisioner).await?;
+    let user = TestUser::create(&node.admin, &realm, "anna").await?;
+    let group = scim.create_group("physics").await?;
+    scim.set_member(&group, &user, true).await?;
+    let tokens = [node.https.obtain_token(&client).await?, node.https.obtain_token(&client).await?];
     let mut browser = Browser::new(&cluster.endpoints()[..3], &realm.issuer);
-    let signed_in = application.sign_in(&mut browser, &node.https, &person, "openid offline_access").await?;
-    Ok(Before { realm, scim, client, application, person, group, tokens, refresh: signed_in.refresh })
+    let signed_in = application.sign_in(&mut browser, &node.https, &user, "openid offline_access").await?;
+    Ok(InitialState { realm, scim, client, application, user, group, tokens, refresh_token: signed_in.refresh })
 }
 
 /// Imports a user without a role whose account and membership have an end date.
-async fn import_guest(node: &Node, realm: &Realm, folder: &Path) -> Result<()> {
+async fn import_guest(node: &Node, realm: &Realm, dir: &Path) -> Result<()> {
     let records = [
         json!({ "kind": "group", "full_name": "visitors" }),
         json!({ "kind": "user", "user_name": "guest", "end_time_ms": GUEST_END_MS }),
         json!({ "kind": "membership", "user": "guest", "group": "visitors", "ends_ms": GUEST_END_MS }),
     ];
-    let file = folder.join("guest.jsonl");
+    let file = dir.join("guest.jsonl");
     fs::write(&file, records.map(|record| record.to_string() + "\n").concat())?;
-    done(node, &["import", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await.map(drop)
+    woadctl_ok(node, &["import", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await.map(drop)
 }
 
 /// Checks that the guest's two end dates apply again only after an operator reapplies them.
 async fn check_held_end_dates(node: &Node, realm: &Realm) -> Result<()> {
     let dates_in_force = async || {
         let export = operator::woadctl(node, &["export", "--realm", &realm.id, "--file", "-"]).await?;
-        ensure!(export.status.success(), "{}", said(&export));
-        Ok(said(&export).matches(&GUEST_END_MS.to_string()).count())
+        ensure!(export.status.success(), "{}", combined_output(&export));
+        Ok(combined_output(&export).matches(&GUEST_END_MS.to_string()).count())
     };
     ensure!(dates_in_force().await? == 0, "an end date was not held");
-    let settled = done(node, &["user", "held-end-dates", &realm.id, "--apply", "--yes"]).await?;
+    let settled = woadctl_ok(node, &["user", "held-end-dates", &realm.id, "--apply", "--yes"]).await?;
     ensure!(dates_in_force().await? == 2, "an end date was not put back: {settled}");
     Ok(())
 }
 
-fn seconds() -> Result<u64> {
+fn now_seconds() -> Result<u64> {
     Ok(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())
 }
 
 /// Formats a Unix time as an operator would type it.
-fn written(seconds: u64) -> Result<String> {
+fn format_timestamp(seconds: u64) -> Result<String> {
     let output = Command::new("date").args(["-u", "-d", &format!("@{seconds}"), "+%Y-%m-%d %H:%M:%SZ"]).output()?;
     Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
 /// Asserts that users created before the end of the second `until` exist and that users created after it do not.
 /// Returns both counts.
-fn compare(made: &[Made], there: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
+fn check_restore_point(created: &[CreatedUser], existing: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
     let (mut kept, mut gone) = (0, 0);
-    for one in made {
-        let found = there.contains(&one.user_name);
-        if one.answered + CLOSE < end {
-            ensure!(found, "{} was acknowledged before the point, and is lost", one.user_name);
+    for user in created {
+        let found = existing.contains(&user.user_name);
+        if user.acknowledged_at + TOLERANCE < end {
+            ensure!(found, "{} was acknowledged before the point, and is lost", user.user_name);
             kept += 1;
-        } else if one.asked > end + CLOSE {
-            ensure!(!found, "{} was made after the point, and is there", one.user_name);
+        } else if user.requested_at > end + TOLERANCE {
+            ensure!(!found, "{} was made after the point, and is there", user.user_name);
             gone += 1;
         }
     }
@@ -116,143 +116,143 @@ fn compare(made: &[Made], there: &BTreeSet<String>, until: u64) -> Result<(usize
 }
 
 /// Returns the names of all users in the realm.
-async fn people(cluster: &Cluster, realm: &Realm, file: &Path) -> Result<BTreeSet<String>> {
-    done(cluster.node(4)?, &["export", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await?;
+async fn list_user_names(cluster: &Cluster, realm: &Realm, file: &Path) -> Result<BTreeSet<String>> {
+    woadctl_ok(cluster.node(4)?, &["export", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await?;
     let text = fs::read_to_string(file)?;
     let name = |line: &str| Some(serde_json::from_str::<Value>(line).ok()?.get("user_name")?.as_str()?.to_owned());
     Ok(text.lines().filter_map(name).collect())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_deletion() -> Result<()> {
-    let folder = tempfile::TempDir::with_prefix("woad-restore-")?;
-    let place = folder.path().join("backups");
-    let from = operator::place(&place)?;
-    let bundle = folder.path().join("bundle.json");
-    let mut cluster = Cluster::start(Setup { spare: 2, ..Setup::default() }).await?;
-    cluster.show_complaints_only();
-    fs::write(&bundle, &cluster.bundle)?;
-    let before = populate(&cluster, folder.path()).await?;
-    let Before { realm, scim, client, application, .. } = &before;
+async fn cluster_that_lost_every_machine_is_restored_to_the_second_before_a_deletion() -> Result<()> {
+    let dir = tempfile::TempDir::with_prefix("woad-restore-")?;
+    let target = dir.path().join("backups");
+    let from = operator::create_target(&target)?;
+    let bundle = dir.path().join("bundle.json");
+    let mut cluster = Cluster::start(ClusterSetup { spare: 2, ..ClusterSetup::default() }).await?;
+    cluster.hide_info_logs();
+    fs::write(&bundle, &cluster.recovery_bundle)?;
+    let before = populate(&cluster, dir.path()).await?;
+    let InitialState { realm, scim, client, application, .. } = &before;
 
     // Writes continue during the first backup and after it.
-    let stream = Stream::start(scim, &cluster.endpoints()[..3], sized(40, 200));
-    let began = Instant::now();
-    done(cluster.node(1)?, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
-    another_backup(cluster.node(2)?, &[from], 0).await?;
-    println!("a backup under load after {:?}", began.elapsed());
-    stream.goes_on(40).await?;
-    let until = seconds()? + 1;
-    eventually("the second is over, and one more", LIMIT, async || (seconds().ok()? > until + 1).then_some(())).await?;
+    let stream = LoadGenerator::start(scim, &cluster.endpoints()[..3], quick_or_full(40, 200));
+    let started = Instant::now();
+    woadctl_ok(cluster.node(1)?, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
+    wait_for_new_backup(cluster.node(2)?, &[from], 0).await?;
+    println!("a backup under load after {:?}", started.elapsed());
+    stream.wait_for_progress(40).await?;
+    let until = now_seconds()? + 1;
+    eventually("the second is over, and one more", TIMEOUT, async || (now_seconds().ok()? > until + 1).then_some(())).await?;
 
     // The mistakes, mixed with changes that were intended.
     let node = cluster.node(0)?;
-    scim.send(Method::DELETE, &format!("/Groups/{}", before.group), None).await?.expect(204)?;
-    node.https.revoke(client, &before.tokens[1]).await?.expect(200)?;
-    let path = format!("/v1/realms/{}/users/{}/password", realm.id, before.person.id);
+    scim.send(Method::DELETE, &format!("/Groups/{}", before.group), None).await?.expect_status(204)?;
+    node.https.revoke(client, &before.tokens[1]).await?.expect_status(200)?;
+    let path = format!("/v1/realms/{}/users/{}/password", realm.id, before.user.id);
     let body = json!({ "password": NEW_PASSWORD }).to_string();
     ensure!(node.admin.send("PUT", &path, "application/json", body.into()).await?.status < 300, "a new password");
     let path = format!("{}/rotate-secret", realm.client_path(&application.client.id));
-    let rotated = node.admin.order(&path).await?.expect(200)?.json()?;
+    let rotated = node.admin.post_empty(&path).await?.expect_status(200)?.json()?;
     let secret = rotated.get("client_secret").and_then(Value::as_str).context("no secret")?.to_owned();
-    cluster.secret(&secret);
-    for number in 0..SUSPENDED {
-        let found = node.admin.show(&format!("/v1/realms/{}/users?name=p{number}", realm.id)).await?;
+    cluster.register_secret(&secret);
+    for number in 0..SUSPENDED_USERS {
+        let found = node.admin.get_json(&format!("/v1/realms/{}/users?name=p{number}", realm.id)).await?;
         let id = found.pointer("/users/0/id").and_then(Value::as_str).context("no such person")?.to_owned();
-        scim.set_active(&Person { id, ..before.person.clone() }, false).await?;
+        scim.set_active(&TestUser { id, ..before.user.clone() }, false).await?;
     }
-    let late = node.https.token(client).await?;
-    stream.goes_on(20).await?;
-    let made = stream.stop().await;
-    all_saved(cluster.node(1)?, &[from]).await?;
+    let late_token = node.https.obtain_token(client).await?;
+    stream.wait_for_progress(20).await?;
+    let created = stream.stop().await;
+    wait_until_saved(cluster.node(1)?, &[from]).await?;
 
     // Every machine is lost. One old disk reappears later.
     for node in &mut cluster.nodes[..3] {
         node.kill().await?;
     }
-    let old = folder.path().join("old");
-    fs::rename(cluster.node(2)?.data(), &old)?;
+    let old = dir.path().join("old");
+    fs::rename(cluster.node(2)?.data_dir(), &old)?;
     for node in &cluster.nodes[..2] {
-        fs::remove_dir_all(node.data())?;
+        fs::remove_dir_all(node.data_dir())?;
     }
-    let saved = content_of(&place)?;
+    let saved = read_dir_contents(&target)?;
 
-    let began = Instant::now();
-    let new_bundle = folder.path().join("new-bundle.json");
-    let words =
-        ["--until", &written(until)?, "--new-bundle", &new_bundle.to_string_lossy(), "--leave-out", "provisioner"];
-    let restored = restore(cluster.node(0)?, from, &bundle, &words)?;
-    ensure!(restored.status.success(), "{}", said(&restored));
-    println!("{}\nrestored in {:?}", said(&restored), began.elapsed());
+    let started = Instant::now();
+    let new_bundle = dir.path().join("new-bundle.json");
+    let args =
+        ["--until", &format_timestamp(until)?, "--new-bundle", &new_bundle.to_string_lossy(), "--leave-out", "provisioner"];
+    let restored = restore(cluster.node(0)?, from, &bundle, &args)?;
+    ensure!(restored.status.success(), "{}", combined_output(&restored));
+    println!("{}\nrestored in {:?}", combined_output(&restored), started.elapsed());
     cluster.node_mut(0)?.start(None)?;
-    cluster.node_mut(0)?.ready().await?;
-    for place in 1..5 {
-        cluster.join(place).await?;
+    cluster.node_mut(0)?.wait_until_ready().await?;
+    for target in 1..5 {
+        cluster.join(target).await?;
     }
-    println!("five nodes {:?} after the restore began", began.elapsed());
+    println!("five nodes {:?} after the restore began", started.elapsed());
 
     // Everything acknowledged before that second is there, and nothing after it.
-    let there = people(&cluster, realm, &folder.path().join("people.jsonl")).await?;
-    let (kept, gone) = compare(&made, &there, until)?;
+    let existing = list_user_names(&cluster, realm, &dir.path().join("people.jsonl")).await?;
+    let (kept, gone) = check_restore_point(&created, &existing, until)?;
     ensure!(kept >= 40 && gone > 0, "{kept} before and {gone} after the point show too little");
     println!("{kept} writes before the point are there, {gone} after it are not");
 
     for node in &cluster.nodes {
-        let scim = scim.at(&node.https);
-        let group = scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect(200)?.json()?;
-        ensure!(group.pointer("/members/0/value") == Some(&json!(before.person.id)), "the group: {group}");
+        let scim = scim.with_endpoint(&node.https);
+        let group = scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect_status(200)?.json()?;
+        ensure!(group.pointer("/members/0/value") == Some(&json!(before.user.id)), "the group: {group}");
         // Changes that revoked access still apply, whenever they were made.
-        for (token, active) in [(&before.tokens[0], true), (&before.tokens[1], false), (&late, false)] {
-            let answer = node.https.introspect(client, token).await?;
-            ensure!(answer.active() == Some(active), "node {}: {active} expected: {}", node.place + 1, answer.body);
+        for (token, active) in [(&before.tokens[0], true), (&before.tokens[1], false), (&late_token, false)] {
+            let response = node.https.introspect(client, token).await?;
+            ensure!(response.active() == Some(active), "node {}: {active} expected: {}", node.index + 1, response.body);
         }
     }
-    signs_in(&cluster, &before, &secret).await?;
+    assert_new_credentials_work(&cluster, &before, &secret).await?;
     check_held_end_dates(cluster.node(1)?, realm).await?;
-    let suspended = cluster.node(3)?.admin.show(&format!("/v1/realms/{}/users?status=suspended", realm.id)).await?;
+    let suspended = cluster.node(3)?.admin.get_json(&format!("/v1/realms/{}/users?status=suspended", realm.id)).await?;
     ensure!(suspended.get("users").and_then(Value::as_array).is_some_and(Vec::is_empty), "{suspended}");
 
     // The schedule continues. Neither it nor an operator's prune touches the old cluster's files.
-    another_backup(cluster.node(4)?, &[from], 0).await?;
-    done(cluster.node(3)?, &["backup", "create", "--to", from]).await?;
-    let own = cluster.node(3)?.status().await?["cluster_id"].as_str().context("a cluster id")?.to_owned();
-    let prune = ["backup", "prune", "--yes", "--keep", "1", "--cluster", &own, "--from", from];
-    let pruned = done(cluster.node(3)?, &prune).await?;
+    wait_for_new_backup(cluster.node(4)?, &[from], 0).await?;
+    woadctl_ok(cluster.node(3)?, &["backup", "create", "--to", from]).await?;
+    let cluster_id = cluster.node(3)?.status().await?["cluster_id"].as_str().context("a cluster id")?.to_owned();
+    let prune = ["backup", "prune", "--yes", "--keep", "1", "--cluster", &cluster_id, "--from", from];
+    let pruned = woadctl_ok(cluster.node(3)?, &prune).await?;
     ensure!(pruned["removed"].as_array().is_some_and(|removed| removed.len() == 1), "{pruned}");
-    let now = content_of(&place)?;
+    let now = read_dir_contents(&target)?;
     ensure!(saved.iter().all(|(path, content)| now.get(path) == Some(content)), "a file of the old cluster changed");
-    stays_out(&mut cluster, old).await?;
-    done(cluster.node(0)?, &["cluster", "verify"]).await?;
-    cluster.logs_are_clean()?;
+    assert_old_member_rejected(&mut cluster, old).await?;
+    woadctl_ok(cluster.node(0)?, &["cluster", "verify"]).await?;
+    cluster.assert_logs_clean()?;
     cluster.stop().await
 }
 
 /// Asserts that the new password and client secret work and that the old ones do not.
-async fn signs_in(cluster: &Cluster, before: &Before, secret: &str) -> Result<()> {
-    let Before { application, person, realm, .. } = before;
-    let at = &cluster.node(3)?.https;
-    ensure!(application.refresh(at, &before.refresh).await?.status == 401, "the old client secret counts");
+async fn assert_new_credentials_work(cluster: &Cluster, before: &InitialState, secret: &str) -> Result<()> {
+    let InitialState { application, user, realm, .. } = before;
+    let endpoint = &cluster.node(3)?.https;
+    ensure!(application.refresh(endpoint, &before.refresh_token).await?.status == 401, "the old client secret counts");
     let renewed = Client { secret: secret.to_owned(), ..application.client.clone() };
-    let application = Application::of(renewed, &application.redirect_uri, Kind::Confidential);
+    let application = TestApplication::from_client(renewed, &application.redirect_uri, ClientType::Confidential);
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
-    let refused = application.code(&mut browser, person, "openid").await;
-    ensure!(refused.is_err(), "the old password counts");
-    let person = Person { password: NEW_PASSWORD.to_owned(), ..person.clone() };
+    let rejected = application.obtain_code(&mut browser, user, "openid").await;
+    ensure!(rejected.is_err(), "the old password counts");
+    let user = TestUser { password: NEW_PASSWORD.to_owned(), ..user.clone() };
     let mut browser = Browser::new(&cluster.endpoints(), &realm.issuer);
-    let Tokens { id, .. } = application.sign_in(&mut browser, at, &person, "openid").await?;
+    let TokenSet { id, .. } = application.sign_in(&mut browser, endpoint, &user, "openid").await?;
     ensure!(!id.is_empty(), "no ID token");
     Ok(())
 }
 
 /// Asserts that the restored cluster rejects a member of the old one.
-async fn stays_out(cluster: &mut Cluster, data: std::path::PathBuf) -> Result<()> {
-    let place = cluster.add(Site { data: Some(data), ..Site::loopback()? })?;
-    cluster.node_mut(place)?.start(None)?;
-    let old = cluster.node(place)?;
-    let refused = async || old.log().contains("is of another cluster now").then_some(());
-    eventually("the old node meets the new cluster", LIMIT, refused).await?;
+async fn assert_old_member_rejected(cluster: &mut Cluster, data: std::path::PathBuf) -> Result<()> {
+    let target = cluster.add_node(NodeSpec { data_dir: Some(data), ..NodeSpec::loopback()? })?;
+    cluster.node_mut(target)?.start(None)?;
+    let old = cluster.node(target)?;
+    let rejected = async || old.log().contains("is of another cluster now").then_some(());
+    eventually("the old node meets the new cluster", TIMEOUT, rejected).await?;
     ensure!(old.admin.get("/readyz").await?.status == 503, "a node of the old life is ready");
     let members = cluster.node(0)?.status().await?;
     ensure!(members.get("members").and_then(Value::as_array).is_some_and(|all| all.len() == 5), "{members}");
-    cluster.node_mut(place)?.kill().await
+    cluster.node_mut(target)?.kill().await
 }

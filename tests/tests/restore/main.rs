@@ -2,15 +2,15 @@
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
-mod bucket;
+mod object_store;
 mod clocks;
 mod damaged;
-mod destroyed;
+mod point_in_time;
 mod lost_quorum;
 mod operator;
-mod places;
+mod targets;
 #[expect(clippy::unwrap_used, reason = "as in the tests that it was written for")]
-#[path = "../../../crates/backup/tests/targets/store.rs"]
-mod store;
-mod stream;
-mod twice;
+#[path = "../../../crates/backup/tests/targets/fake_s3.rs"]
+mod fake_s3;
+mod load;
+mod repeated;

@@ -5,58 +5,58 @@ use std::fs;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{Cluster, Setup, SmallDisk, content_of, eventually};
+use woad_tests::{Cluster, ClusterSetup, SmallDisk, read_dir_contents, eventually};
 
-use crate::operator::{all_saved, backups, done, said, woadctl};
+use crate::operator::{wait_until_saved, list_backups, woadctl_ok, combined_output, woadctl};
 
 /// The free space to leave, in KiB: less than a backup needs.
-const LEFT_KIB: u64 = 4;
+const FREE_KIB: u64 = 4;
 const KEEP: usize = 2;
-const PRUNED: Duration = Duration::from_secs(30);
+const PRUNE_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn runs_that_fail_on_a_full_disk_cost_no_good_backup() -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let Some(disk) = SmallDisk::over(folder.path(), "16M")? else { return Ok(()) };
-    let place = folder.path().join("backups");
-    fs::create_dir(&place)?;
-    let place = place.to_str().context("a path in UTF-8")?;
-    let cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
+async fn failures_on_a_full_disk_do_not_affect_existing_backups() -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let Some(disk) = SmallDisk::mount(dir.path(), "16M")? else { return Ok(()) };
+    let target = dir.path().join("backups");
+    fs::create_dir(&target)?;
+    let target = target.to_str().context("a path in UTF-8")?;
+    let cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
     let node = cluster.node(0)?;
 
     // Two concurrent operators get two backups.
-    let create = ["backup", "create", "--to", place];
-    tokio::try_join!(done(node, &create), done(node, &create))?;
-    let good = backups(node, &[place]).await.context("a list")?;
-    let before = content_of(place.as_ref())?;
+    let create = ["backup", "create", "--to", target];
+    tokio::try_join!(woadctl_ok(node, &create), woadctl_ok(node, &create))?;
+    let good = list_backups(node, &[target]).await.context("a list")?;
+    let before = read_dir_contents(target.as_ref())?;
     ensure!(good.len() == KEEP, "{good:?}");
 
-    disk.fill(LEFT_KIB)?;
+    disk.fill(FREE_KIB)?;
     for _ in 0..3 {
         let failed = woadctl(node, &create).await?;
-        ensure!(!failed.status.success() && said(&failed).contains("no space is left"), "{}", said(&failed));
+        ensure!(!failed.status.success() && combined_output(&failed).contains("no space is left"), "{}", combined_output(&failed));
     }
-    ensure!(content_of(place.as_ref())? == before, "a good backup was changed, or a failed run left something");
-    ensure!(backups(node, &[place]).await.as_ref() == Some(&good), "a failed run counts");
+    ensure!(read_dir_contents(target.as_ref())? == before, "a good backup was changed, or a failed run left something");
+    ensure!(list_backups(node, &[target]).await.as_ref() == Some(&good), "a failed run counts");
 
     disk.free();
     // Change the state first: of two backups of the same state, neither is newer.
-    done(node, &["realm", "create", "later", "--issuer", "https://later.example.org"]).await?;
-    done(node, &create).await?;
-    done(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", place]).await?;
-    let left = backups(node, &[place]).await.context("a list")?;
-    let (left_set, good): (BTreeSet<_>, BTreeSet<_>) = (left.iter().collect(), good.iter().collect());
-    ensure!(left.len() == KEEP && left_set.intersection(&good).count() == KEEP - 1, "{left:?}, before {good:?}");
-    for name in &left {
-        done(node, &["backup", "verify", name, "--from", place]).await?;
+    woadctl_ok(node, &["realm", "create", "later", "--issuer", "https://later.example.org"]).await?;
+    woadctl_ok(node, &create).await?;
+    woadctl_ok(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", target]).await?;
+    let remaining = list_backups(node, &[target]).await.context("a list")?;
+    let (remaining_set, good): (BTreeSet<_>, BTreeSet<_>) = (remaining.iter().collect(), good.iter().collect());
+    ensure!(remaining.len() == KEEP && remaining_set.intersection(&good).count() == KEEP - 1, "{remaining:?}, before {good:?}");
+    for name in &remaining {
+        woadctl_ok(node, &["backup", "verify", name, "--from", target]).await?;
     }
 
     // A schedule that keeps fewer backups frees space before it needs any, so that the log can be saved.
     disk.fill(0)?;
-    let to = format!("backup.to={place}");
-    done(node, &["settings", "set", &to, "backup.keep=1", "backup.ship_log=1s"]).await?;
-    let look = async || backups(node, &[place]).await.filter(|left| left.len() == 1);
-    eventually("the older backup is removed", PRUNED, look).await?;
-    all_saved(node, &[place]).await?;
+    let to = format!("backup.to={target}");
+    woadctl_ok(node, &["settings", "set", &to, "backup.keep=1", "backup.ship_log=1s"]).await?;
+    let poll = async || list_backups(node, &[target]).await.filter(|remaining| remaining.len() == 1);
+    eventually("the older backup is removed", PRUNE_TIMEOUT, poll).await?;
+    wait_until_saved(node, &[target]).await?;
     cluster.finish().await
 }

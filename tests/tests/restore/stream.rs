@@ -8,44 +8,44 @@ use http::Method;
 use tokio::task::JoinSet;
 use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{Endpoint, Scim, eventually};
+use woad_tests::{HttpsEndpoint, ScimClient, eventually};
 
 /// The number of concurrent requests on each node.
-const TASKS: u32 = 4;
-const GOES_ON: Duration = Duration::from_secs(30);
+const TASKS_PER_NODE: u32 = 4;
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A user whose creation was acknowledged.
 #[derive(Clone, Debug)]
-pub(crate) struct Made {
+pub(crate) struct CreatedUser {
     pub(crate) user_name: String,
-    pub(crate) asked: SystemTime,
-    pub(crate) answered: SystemTime,
+    pub(crate) requested_at: SystemTime,
+    pub(crate) acknowledged_at: SystemTime,
 }
 
 /// A stream of requests that runs until it is stopped.
-pub(crate) struct Stream {
+pub(crate) struct LoadGenerator {
     tasks: JoinSet<()>,
     stop: CancellationToken,
-    made: Arc<Mutex<Vec<Made>>>,
+    created: Arc<Mutex<Vec<CreatedUser>>>,
 }
 
-async fn make(at: &Scim, user_name: String) -> Result<Made> {
-    let mut body = Scim::person_body(&user_name);
+async fn create_user(scim: &ScimClient, user_name: String) -> Result<CreatedUser> {
+    let mut body = ScimClient::user_body(&user_name);
     // Leave out the password, because hashing would dominate the work.
     body.as_object_mut().map(|body| body.remove("password"));
-    let asked = SystemTime::now();
-    at.send(Method::POST, "/Users", Some(&body)).await?.expect(201)?;
-    Ok(Made { user_name, asked, answered: SystemTime::now() })
+    let requested_at = SystemTime::now();
+    scim.send(Method::POST, "/Users", Some(&body)).await?.expect_status(201)?;
+    Ok(CreatedUser { user_name, requested_at, acknowledged_at: SystemTime::now() })
 }
 
-impl Stream {
+impl LoadGenerator {
     /// Starts creating `rate` users per second, spread over these nodes.
-    pub(crate) fn start(scim: &Scim, nodes: &[Endpoint], rate: u32) -> Self {
-        let (mut tasks, stop, made) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<Made>>>::default());
-        let count = TASKS * u32::try_from(nodes.len()).unwrap_or(1);
-        for (place, node) in nodes.iter().enumerate() {
-            for task in 0..TASKS {
-                let (scim, stop, made) = (scim.at(node), stop.clone(), Arc::clone(&made));
+    pub(crate) fn start(scim: &ScimClient, nodes: &[HttpsEndpoint], rate: u32) -> Self {
+        let (mut tasks, stop, created) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<CreatedUser>>>::default());
+        let count = TASKS_PER_NODE * u32::try_from(nodes.len()).unwrap_or(1);
+        for (index, node) in nodes.iter().enumerate() {
+            for task in 0..TASKS_PER_NODE {
+                let (scim, stop, created) = (scim.with_endpoint(node), stop.clone(), Arc::clone(&created));
                 let mut ticks = tokio::time::interval(Duration::from_secs(1) * count / rate);
                 ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
                 tasks.spawn(async move {
@@ -54,31 +54,31 @@ impl Stream {
                         if stop.is_cancelled() {
                             return;
                         }
-                        if let Ok(one) = make(&scim, format!("s{place}-{task}-{number}")).await {
-                            made.lock().unwrap_or_else(PoisonError::into_inner).push(one);
+                        if let Ok(user) = create_user(&scim, format!("s{index}-{task}-{number}")).await {
+                            created.lock().unwrap_or_else(PoisonError::into_inner).push(user);
                         }
                     }
                 });
             }
         }
-        Self { tasks, stop, made }
+        Self { tasks, stop, created }
     }
 
     fn count(&self) -> usize {
-        self.made.lock().unwrap_or_else(PoisonError::into_inner).len()
+        self.created.lock().unwrap_or_else(PoisonError::into_inner).len()
     }
 
     /// Waits until `more` additional users have been created.
-    pub(crate) async fn goes_on(&self, more: usize) -> Result<()> {
+    pub(crate) async fn wait_for_progress(&self, more: usize) -> Result<()> {
         let goal = self.count() + more;
-        let look = async || (self.count() >= goal).then_some(());
-        eventually("the stream goes on", GOES_ON, look).await.map(drop)
+        let poll = async || (self.count() >= goal).then_some(());
+        eventually("the stream goes on", PROGRESS_TIMEOUT, poll).await.map(drop)
     }
 
     /// Stops the load and returns the users that were created.
-    pub(crate) async fn stop(mut self) -> Vec<Made> {
+    pub(crate) async fn stop(mut self) -> Vec<CreatedUser> {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}
-        std::mem::take(&mut *self.made.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *self.created.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }

@@ -1,6 +1,6 @@
 use anyhow::Result;
 
 #[test]
-fn a_support_bundle_is_made_on_any_host() -> Result<()> {
-    super::run("## Ask for help")
+fn support_bundle_can_be_created_on_any_host() -> Result<()> {
+    super::run_section("## Ask for help")
 }

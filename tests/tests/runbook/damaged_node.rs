@@ -1,6 +1,6 @@
 use anyhow::Result;
 
 #[test]
-fn a_damaged_node_joins_again_as_the_runbook_says() -> Result<()> {
-    super::run("## A damaged node")
+fn damaged_node_rejoins_as_documented() -> Result<()> {
+    super::run_section("## A damaged node")
 }

@@ -1,6 +1,6 @@
 use anyhow::Result;
 
 #[test]
-fn expired_certificates_are_renewed_as_the_runbook_says() -> Result<()> {
-    super::run("## Expired certificates")
+fn expired_certificates_are_renewed_as_documented() -> Result<()> {
+    super::run_section("## Expired certificates")
 }

@@ -1,6 +1,6 @@
 use anyhow::Result;
 
 #[test]
-fn a_full_disk_is_seen_and_left_as_the_runbook_says() -> Result<()> {
-    super::run("## A full disk")
+fn full_disk_is_detected_and_resolved_as_documented() -> Result<()> {
+    super::run_section("## A full disk")
 }

@@ -1,6 +1,6 @@
 use anyhow::Result;
 
 #[test]
-fn a_lost_node_is_replaced_as_the_runbook_says() -> Result<()> {
-    super::run("## A lost node")
+fn lost_node_is_replaced_as_documented() -> Result<()> {
+    super::run_section("## A lost node")
 }

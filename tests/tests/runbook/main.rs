@@ -10,18 +10,18 @@ mod lost_node;
 mod lost_quorum;
 
 use anyhow::{Result, ensure};
-use woad_tests::guide::block::{Block, parse, section};
-use woad_tests::guide::script::{on_hosts, tools_present};
-use woad_tests::guide::{Stage, a_cluster, page};
+use woad_tests::guide::block::{CommandBlock, parse, extract_section};
+use woad_tests::guide::script::{render_for_hosts, has_required_tools};
+use woad_tests::guide::{GuideSandbox, cluster_setup_blocks, read_page};
 
 /// Runs a section of the runbook on a three-node cluster.
-fn run(heading: &str) -> Result<()> {
-    if !tools_present(&[])? {
+fn run_section(heading: &str) -> Result<()> {
+    if !has_required_tools(&[])? {
         return Ok(());
     }
-    let blocks = parse(&section(&page("docs/runbook.md")?, heading)?)?;
+    let blocks = parse(&extract_section(&read_page("docs/runbook.md")?, heading)?)?;
     ensure!(!blocks.is_empty(), "{heading} has no block to run");
-    let stage = Stage::new()?;
-    let all: Vec<Block> = a_cluster()?.into_iter().chain(blocks).collect();
-    stage.run(&on_hosts(&stage, &all)?)
+    let stage = GuideSandbox::new()?;
+    let all: Vec<CommandBlock> = cluster_setup_blocks()?.into_iter().chain(blocks).collect();
+    stage.run(&render_for_hosts(&stage, &all)?)
 }

@@ -8,84 +8,84 @@ mod wrapping;
 use anyhow::{Result, bail, ensure};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{Assertion, Fault, Institute, KeyPairs, Received, ServiceProvider};
-use woad_tests::saml::{self, SamlKey, Saying};
+use woad_saml::{VerifiedAssertion, SamlError, SamlIdp, SamlKeyPairs, ReceivedMessage, LocalSp};
+use woad_tests::saml::{self, SamlKey, SamlResponseBuilder};
 
-const US: &str = "https://iam.example/sp";
-const CONSUMER: &str = "https://iam.example/saml/SSO";
+const SP_ENTITY_ID: &str = "https://iam.example/sp";
+const ACS_URL: &str = "https://iam.example/saml/SSO";
 /// The limits, in bytes, on peak and total allocation while verifying a message. The total also bounds the work done.
-const MEMORY: (u64, u64) = (8 << 20, 32 << 20);
+const MEMORY_LIMITS: (u64, u64) = (8 << 20, 32 << 20);
 
 /// A SAML IdP and Woad as the service provider, with their keys.
-struct Parties {
-    key: SamlKey,
-    institute: Institute,
-    own: SamlKey,
-    keys: KeyPairs,
+struct Fixture {
+    idp_key: SamlKey,
+    idp: SamlIdp,
+    sp_key: SamlKey,
+    decryption_keys: SamlKeyPairs,
 }
 
 /// Runs a test if `xmlsec1` is installed.
-fn with_parties(test: impl FnOnce(&mut Parties) -> Result<()>) -> Result<()> {
+fn with_fixture(test: impl FnOnce(&mut Fixture) -> Result<()>) -> Result<()> {
     if !saml::is_installed() {
-        return woad_tests::not_exercised("this needs xmlsec1");
+        return woad_tests::skip_test("this needs xmlsec1");
     }
-    let (key, own) = (SamlKey::new()?, SamlKey::new()?);
-    test(&mut Parties { institute: institute(&[&key])?, key, keys: KeyPairs::parse(&own.pair())?, own })
+    let (idp_key, sp_key) = (SamlKey::new()?, SamlKey::new()?);
+    test(&mut Fixture { idp: build_idp(&[&idp_key])?, idp_key, decryption_keys: SamlKeyPairs::parse(&sp_key.combined_pem())?, sp_key })
 }
 
-fn institute(keys: &[&SamlKey]) -> Result<Institute> {
-    woad_saml::metadata::single(saml::entity(0, keys, &[]).as_bytes(), saml::now()).map_err(anyhow::Error::msg)
+fn build_idp(keys: &[&SamlKey]) -> Result<SamlIdp> {
+    woad_saml::metadata::parse_single_idp(saml::entity_descriptor(0, keys, &[]).as_bytes(), saml::unix_now()).map_err(anyhow::Error::msg)
 }
 
 /// Builds the content of a response about the user with this persistent name ID.
-fn about(name: &str) -> Saying {
-    Saying { name: ("persistent", name.to_owned()), ..Saying::new(0, US, CONSUMER, "_request") }
+fn response_about(name: &str) -> SamlResponseBuilder {
+    SamlResponseBuilder { name_id: ("persistent", name.to_owned()), ..SamlResponseBuilder::new(0, SP_ENTITY_ID, ACS_URL, "_request") }
 }
 
 /// Replaces the first occurrence of `old`, which must be present.
-fn edited(text: &str, old: &str, new: &str) -> Result<String> {
+fn replace_once(text: &str, old: &str, new: &str) -> Result<String> {
     ensure!(text.contains(old), "no {old} in {text}");
     Ok(text.replacen(old, new, 1))
 }
 
-impl Parties {
+impl Fixture {
     /// Builds a response with a signed assertion.
-    fn response(&self, saying: &Saying) -> Result<String> {
-        Ok(saying.response(&self.key.sign(&saying.assertion(true))?, false))
+    fn signed_response(&self, content: &SamlResponseBuilder) -> Result<String> {
+        Ok(content.render_response(&self.idp_key.sign(&content.render_assertion(true))?, false))
     }
 
     /// Builds a response whose assertion was edited before the IdP signed it.
-    fn written_with(&self, old: &str, new: &str) -> Result<String> {
-        let saying = about("mira");
-        Ok(saying.response(&self.key.sign(&edited(&saying.assertion(true), old, new)?)?, false))
+    fn signed_response_with(&self, old: &str, new: &str) -> Result<String> {
+        let content = response_about("mira");
+        Ok(content.render_response(&self.idp_key.sign(&replace_once(&content.render_assertion(true), old, new)?)?, false))
     }
 
-    fn judge(&self, response: impl AsRef<[u8]>) -> Result<Result<Assertion, Fault>> {
-        let us = ServiceProvider {
-            entity_id: US.into(),
-            consumer_url: CONSUMER.into(),
+    fn verify(&self, response: impl AsRef<[u8]>) -> Result<Result<VerifiedAssertion, SamlError>> {
+        let sp = LocalSp {
+            entity_id: SP_ENTITY_ID.into(),
+            consumer_url: ACS_URL.into(),
             logout_url: String::new(),
-            keys: &self.keys,
+            keys: &self.decryption_keys,
         };
-        let (posted, mut judged) = (BASE64_STANDARD.encode(response), Err(Fault::Unsigned));
+        let (posted, mut result) = (BASE64_STANDARD.encode(response), Err(SamlError::Unsigned));
         let used = allocation_counter::measure(|| {
-            judged = Received::posted(&posted, "")
-                .and_then(|received| us.assertion(&received, &self.institute, saml::now()));
+            result = ReceivedMessage::from_post(&posted, "")
+                .and_then(|received| sp.verify_response(&received, &self.idp, saml::unix_now()));
         });
-        ensure!(used.bytes_max < MEMORY.0 && used.bytes_total < MEMORY.1, "{used:?}");
-        Ok(judged)
+        ensure!(used.bytes_max < MEMORY_LIMITS.0 && used.bytes_total < MEMORY_LIMITS.1, "{used:?}");
+        Ok(result)
     }
 
     /// Asserts that a response is accepted and returns its subject's name ID.
-    fn accepts(&self, response: &str) -> Result<String> {
-        Ok(self.judge(response)??.name_id.unwrap_or_default().value)
+    fn assert_accepted(&self, response: &str) -> Result<String> {
+        Ok(self.verify(response)??.name_id.unwrap_or_default().value)
     }
 
     /// Asserts that a response is rejected with an error that contains the given text.
-    fn refuses(&self, response: impl AsRef<[u8]>, words: &str) -> Result<()> {
-        match self.judge(response)? {
-            Err(fault) if fault.to_string().contains(words) => Ok(()),
-            other => bail!("not refused with \"{words}\": {other:?}"),
+    fn assert_rejected(&self, response: impl AsRef<[u8]>, message: &str) -> Result<()> {
+        match self.verify(response)? {
+            Err(error) if error.to_string().contains(message) => Ok(()),
+            other => bail!("not refused with \"{message}\": {other:?}"),
         }
     }
 }

@@ -1,76 +1,76 @@
 //! Tests SAML metadata as federations sign it.
 
 use anyhow::{Result, ensure};
-use woad_saml::{Fault, certificate, metadata};
-use woad_tests::saml::{self, entity, federation, signature};
+use woad_saml::{SamlError, certificate, metadata};
+use woad_tests::saml::{self, entity_descriptor, federation_metadata, signature_template};
 
-use crate::{edited, with_parties};
+use crate::{replace_once, with_fixture};
 
 /// Returns the entity ID of each usable entity, and the reason for each one that is skipped.
-fn read(document: &str) -> Result<Vec<String>> {
+fn read_entities(document: &str) -> Result<Vec<String>> {
     let mut all = Vec::new();
-    metadata::read(document.as_bytes(), saml::now(), |found| {
-        all.push(found.map_or_else(|unusable| unusable.why, |one| one.entity_id));
+    metadata::read_idps(document.as_bytes(), saml::unix_now(), |result| {
+        all.push(result.map_or_else(|unusable| unusable.reason, |idp| idp.entity_id));
         true
     })?;
     Ok(all)
 }
 
 #[test]
-fn metadata_count_only_whole_signed_and_in_time() -> Result<()> {
-    with_parties(|it| {
+fn metadata_is_valid_only_if_complete_signed_and_unexpired() -> Result<()> {
+    with_fixture(|fixture| {
         let verify = |document: &str| {
-            metadata::verify(document.as_bytes(), &certificate::in_pem(&it.key.certificate), saml::now())
+            metadata::verify(document.as_bytes(), &certificate::parse_pem(&fixture.idp_key.certificate), saml::unix_now())
         };
-        let entities = || (0..3).map(|number| entity(number, &[&it.own], &[]));
-        let good = federation(&it.key, entities(), 600)?;
-        ensure!(verify(&good)?.is_some_and(|end| end > saml::now()) && verify(&good.replace('\n', "\r\n")).is_ok());
-        ensure!(verify(&edited(&good, "u2.example", "u3.example")?) == Err(Fault::Digest));
-        ensure!(verify(&federation(&it.own, entities(), 600)?) == Err(Fault::Signature));
-        ensure!(verify(&federation(&it.key, entities(), -1)?) == Err(Fault::Expired));
-        ensure!(verify(&entity(0, &[&it.key], &[])) == Err(Fault::Unsigned));
-        ensure!(verify("<!DOCTYPE html><html></html>") == Err(Fault::Doctype));
+        let entities = || (0..3).map(|number| entity_descriptor(number, &[&fixture.sp_key], &[]));
+        let good = federation_metadata(&fixture.idp_key, entities(), 600)?;
+        ensure!(verify(&good)?.is_some_and(|end| end > saml::unix_now()) && verify(&good.replace('\n', "\r\n")).is_ok());
+        ensure!(verify(&replace_once(&good, "u2.example", "u3.example")?) == Err(SamlError::DigestMismatch));
+        ensure!(verify(&federation_metadata(&fixture.sp_key, entities(), 600)?) == Err(SamlError::InvalidSignature));
+        ensure!(verify(&federation_metadata(&fixture.idp_key, entities(), -1)?) == Err(SamlError::Expired));
+        ensure!(verify(&entity_descriptor(0, &[&fixture.idp_key], &[])) == Err(SamlError::Unsigned));
+        ensure!(verify("<!DOCTYPE html><html></html>") == Err(SamlError::Doctype));
         ensure!(verify(&good[..good.len() - 30]).is_err() && verify(&format!("{good}{good}")).is_err());
         // Content that the signature does not cover is not read.
-        let smuggled = edited(
+        let smuggled = replace_once(
             &good,
             "</ds:Signature>",
-            &format!("<ds:Object>{}</ds:Object></ds:Signature>", entity(9, &[&it.own], &[])),
+            &format!("<ds:Object>{}</ds:Object></ds:Signature>", entity_descriptor(9, &[&fixture.sp_key], &[])),
         )?;
-        ensure!(verify(&smuggled).is_ok() && read(&smuggled)? == [0, 1, 2].map(saml::entity_id));
+        ensure!(verify(&smuggled).is_ok() && read_entities(&smuggled)? == [0, 1, 2].map(saml::entity_id));
         Ok(())
     })
 }
 
 #[test]
-fn metadata_are_read_as_other_tools_sign_and_nest_them() -> Result<()> {
-    with_parties(|it| {
-        let signature = edited(&signature(""), "URI=\"#\"", "URI=\"\"")?;
-        let signature = edited(&signature, "2001/10/xml-exc-c14n#", "TR/2001/REC-xml-c14n-20010315")?;
-        let signature = edited(
+fn metadata_is_read_as_other_tools_sign_and_nest_it() -> Result<()> {
+    with_fixture(|fixture| {
+        let signature = replace_once(&signature_template(""), "URI=\"#\"", "URI=\"\"")?;
+        let signature = replace_once(&signature, "2001/10/xml-exc-c14n#", "TR/2001/REC-xml-c14n-20010315")?;
+        let signature = replace_once(
             &signature,
             "Algorithm=\"http://www.w3.org/2001/10/xml-exc-c14n#",
             "Algorithm=\"http://www.w3.org/2001/10/xml-exc-c14n#WithComments",
         )?;
-        let one = |number| entity(number, &[&it.own], &[]);
+        let idp = |number| entity_descriptor(number, &[&fixture.sp_key], &[]);
         let content = [
-            format!("<EntitiesDescriptor>{}</EntitiesDescriptor>", one(0)),
-            format!(r#"<EntitiesDescriptor validUntil="2001-01-01T00:00:00">{}</EntitiesDescriptor>"#, one(1)),
-            one(2).replace("IDPSSODescriptor", "SPSSODescriptor"),
-            one(3).replace("Location=\"https:", "Location=\"javascript:"),
-            entity(4, &[], &[]),
+            format!("<EntitiesDescriptor>{}</EntitiesDescriptor>", idp(0)),
+            format!(r#"<EntitiesDescriptor validUntil="2001-01-01T00:00:00">{}</EntitiesDescriptor>"#, idp(1)),
+            idp(2).replace("IDPSSODescriptor", "SPSSODescriptor"),
+            idp(3).replace("Location=\"https:", "Location=\"javascript:"),
+            entity_descriptor(4, &[], &[]),
         ];
         let root = r#"<EntitiesDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" xmlns:xsd="urn:x" xmlns:unused="urn:y">"#;
         let signed =
-            it.key.sign(&format!("{root}\n<!-- by -->{signature}{}</EntitiesDescriptor>", content.concat()))?;
-        metadata::verify(signed.as_bytes(), &certificate::in_pem(&it.key.certificate), saml::now())?;
+            fixture.idp_key.sign(&format!("{root}\n<!-- by -->{signature}{}</EntitiesDescriptor>", content.concat()))?;
+        metadata::verify(signed.as_bytes(), &certificate::parse_pem(&fixture.idp_key.certificate), saml::unix_now())?;
         let expected = [
             &saml::entity_id(0),
             "its validUntil has passed",
             "it has no https address for sign-in by HTTP-Redirect",
             "it has no signing certificate",
         ];
-        ensure!(read(&signed)? == expected, "{:?}", read(&signed));
+        ensure!(read_entities(&signed)? == expected, "{:?}", read_entities(&signed));
         Ok(())
     })
 }

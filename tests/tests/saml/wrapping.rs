@@ -2,32 +2,32 @@
 //! is meant to be read.
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::saml::Saying;
+use woad_tests::saml::SamlResponseBuilder;
 
-use crate::{about, edited, with_parties};
+use crate::{response_about, replace_once, with_fixture};
 
-const END: &str = "</ds:Signature>";
+const SIGNATURE_END: &str = "</ds:Signature>";
 
 /// Returns the first signature of a document, and the document without it.
-fn apart(signed: &str) -> Result<(String, String)> {
+fn split_signature(signed: &str) -> Result<(String, String)> {
     let (start, end) =
-        (signed.find("<ds:Signature").context("no signature")?, signed.find(END).context("no end")? + END.len());
+        (signed.find("<ds:Signature").context("no signature")?, signed.find(SIGNATURE_END).context("no end")? + SIGNATURE_END.len());
     Ok((signed[start..end].to_owned(), format!("{}{}", &signed[..start], &signed[end..])))
 }
 
 /// Inserts content after the first `Issuer`, where a signature belongs.
-fn holding(element: &str, content: &str) -> Result<String> {
-    edited(element, "</a:Issuer>", &format!("</a:Issuer>{content}"))
+fn insert_after_issuer(element: &str, content: &str) -> Result<String> {
+    replace_once(element, "</a:Issuer>", &format!("</a:Issuer>{content}"))
 }
 
 /// Returns variants of a forged element that carry the signature of a genuine one, with the genuine element in each
 /// position where a verifier might find it.
-fn wrapped(forged: &str, genuine: &str) -> Result<Vec<String>> {
-    let (signature, bare) = apart(genuine)?;
-    let in_object = |content: &str| signature.replace(END, &format!("<ds:Object>{content}</ds:Object>{END}"));
+fn wrapping_variants(forged: &str, genuine: &str) -> Result<Vec<String>> {
+    let (signature, bare) = split_signature(genuine)?;
+    let in_object = |content: &str| signature.replace(SIGNATURE_END, &format!("<ds:Object>{content}</ds:Object>{SIGNATURE_END}"));
     let contents = [
         signature.clone(),
-        signature.replace(END, &format!("{bare}{END}")),
+        signature.replace(SIGNATURE_END, &format!("{bare}{SIGNATURE_END}")),
         in_object(&bare),
         in_object(genuine),
         format!("{bare}{signature}"),
@@ -35,45 +35,45 @@ fn wrapped(forged: &str, genuine: &str) -> Result<Vec<String>> {
         format!("<a:Advice>{genuine}</a:Advice>"),
         genuine.to_owned(),
     ];
-    contents.iter().map(|content| holding(forged, content)).collect()
+    contents.iter().map(|content| insert_after_issuer(forged, content)).collect()
 }
 
 #[test]
-fn wrapped_assertions_and_responses_are_refused() -> Result<()> {
-    with_parties(|it| {
-        let mira = about("mira");
+fn wrapped_assertions_and_responses_are_rejected() -> Result<()> {
+    with_fixture(|fixture| {
+        let mira = response_about("mira");
         let (assertion, response) =
-            (it.key.sign(&mira.assertion(true))?, it.key.sign(&mira.response(&mira.assertion(false), true))?);
-        ensure!(it.accepts(&mira.response(&assertion, false))? == "mira" && it.accepts(&response)? == "mira");
+            (fixture.idp_key.sign(&mira.render_assertion(true))?, fixture.idp_key.sign(&mira.render_response(&mira.render_assertion(false), true))?);
+        ensure!(fixture.assert_accepted(&mira.render_response(&assertion, false))? == "mira" && fixture.assert_accepted(&response)? == "mira");
         for (own_id, response_id) in [(mira.id.as_str(), "_response"), ("_forged", "_other")] {
-            let forged = Saying { id: own_id.to_owned(), ..about("root") }.assertion(false);
-            let beside = [
+            let forged = SamlResponseBuilder { id: own_id.to_owned(), ..response_about("root") }.render_assertion(false);
+            let siblings = [
                 format!("{forged}{assertion}"),
                 format!("{assertion}{forged}"),
                 format!("<p:Extensions>{assertion}</p:Extensions>{forged}"),
             ];
             let mut all: Vec<String> =
-                wrapped(&forged, &assertion)?.iter().chain(&beside).map(|one| mira.response(one, false)).collect();
-            all.extend(wrapped(&mira.response(&forged, false).replace("_response", response_id), &response)?);
-            all.push(edited(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
-            all.push(edited(&response, END, &format!("<ds:Object>{forged}</ds:Object>{END}"))?);
-            all.iter().try_for_each(|one| it.refuses(one, "").with_context(|| one.clone()))?;
+                wrapping_variants(&forged, &assertion)?.iter().chain(&siblings).map(|variant| mira.render_response(variant, false)).collect();
+            all.extend(wrapping_variants(&mira.render_response(&forged, false).replace("_response", response_id), &response)?);
+            all.push(replace_once(&response, "</p:Response>", &format!("{forged}</p:Response>"))?);
+            all.push(replace_once(&response, SIGNATURE_END, &format!("<ds:Object>{forged}</ds:Object>{SIGNATURE_END}"))?);
+            all.iter().try_for_each(|variant| fixture.assert_rejected(variant, "").with_context(|| variant.clone()))?;
         }
         Ok(())
     })
 }
 
 #[test]
-fn a_signature_counts_only_for_the_element_that_holds_it() -> Result<()> {
-    with_parties(|it| {
-        let mira = about("mira");
-        let (signature, bare) = apart(&it.key.sign(&mira.assertion(true))?)?;
-        it.refuses(holding(&mira.response(&bare, false), &signature)?, "does not refer")?;
+fn signature_is_valid_only_for_its_enclosing_element() -> Result<()> {
+    with_fixture(|fixture| {
+        let mira = response_about("mira");
+        let (signature, bare) = split_signature(&fixture.idp_key.sign(&mira.render_assertion(true))?)?;
+        fixture.assert_rejected(insert_after_issuer(&mira.render_response(&bare, false), &signature)?, "does not refer")?;
         // A signed response without an assertion, with an assertion inserted into the part that the signature does not
         // cover.
-        let refusal = it.key.sign(&mira.response("", true))?;
-        it.refuses(edited(&refusal, END, &format!("<ds:Object>{bare}</ds:Object>{END}"))?, "one Assertion")?;
-        let rebound = edited(&it.response(&mira)?, "<a:NameID", r#"<a:NameID xmlns:a="urn:other""#)?;
-        it.refuses(rebound, "changed after")
+        let empty_response = fixture.idp_key.sign(&mira.render_response("", true))?;
+        fixture.assert_rejected(replace_once(&empty_response, SIGNATURE_END, &format!("<ds:Object>{bare}</ds:Object>{SIGNATURE_END}"))?, "one Assertion")?;
+        let rebound = replace_once(&fixture.signed_response(&mira)?, "<a:NameID", r#"<a:NameID xmlns:a="urn:other""#)?;
+        fixture.assert_rejected(rebound, "changed after")
     })
 }

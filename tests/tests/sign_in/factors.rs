@@ -7,64 +7,64 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_tests::{
-    Application, Browser, Endpoint, Foreign, Kind, Node, Tokens, artifacts, node_modules, not_exercised, program, tools,
+    TestApplication, Browser, HttpsEndpoint, ExternalProgram, ClientType, Node, TokenSet, create_artifacts_dir, find_node_modules, skip_test, program, tools,
 };
 
 use crate::chromium;
-use crate::world::World;
+use crate::fixture::Fixture;
 
 const PATIENCE: Duration = Duration::from_secs(110);
 
-fn claims(token: &str) -> Result<Value> {
+fn decode_claims(token: &str) -> Result<Value> {
     Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
 }
 
-pub(crate) fn woadctl(node: &Node, words: &[&str]) -> Result<String> {
-    let (program, socket) = (program("woadctl")?, node.data().join("woad.sock"));
-    tools::run(&program.to_string_lossy(), &[&["--socket", &socket.to_string_lossy()], words].concat())
+pub(crate) fn woadctl(node: &Node, args: &[&str]) -> Result<String> {
+    let (program, socket) = (find_program("woadctl")?, node.data_dir().join("woad.sock"));
+    tools::run(&program.to_string_lossy(), &[&["--socket", &socket.to_string_lossy()], args].concat())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_app_and_a_passkey_are_added_used_and_lost_with_chromium() -> Result<()> {
-    let (Some(modules), Some(chromium)) = (node_modules(), chromium::program()) else {
-        return not_exercised("Chromium or the packages of tests/web are not installed");
+async fn totp_app_and_passkey_are_added_used_and_lost_with_chromium() -> Result<()> {
+    let (Some(modules), Some(chromium)) = (find_node_modules(), chromium::find_chromium()) else {
+        return skip_test("Chromium or the packages of tests/web are not installed");
     };
-    let mut world = World::new().await?;
-    let person = world.person.clone();
-    let asked = json!({
+    let mut fixture = Fixture::new().await?;
+    let user = fixture.user.clone();
+    let input = json!({
         "chromium": chromium,
-        "issuer": world.realm.issuer,
-        "user": person.user_name,
-        "password": person.password,
-        "artifacts": artifacts("factors")?,
+        "issuer": fixture.realm.issuer,
+        "user": user.user_name,
+        "password": user.password,
+        "artifacts": create_artifacts_dir("factors")?,
     });
-    let saw = Foreign::node(&modules, "factors.mjs").converse(&asked, &world.gate, PATIENCE).await?;
-    let secrets: Vec<String> = serde_json::from_value(saw["secrets"].clone())?;
+    let output = ExternalProgram::node(&modules, "factors.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
+    let secrets: Vec<String> = serde_json::from_value(output["secrets"].clone())?;
     for secret in &secrets {
-        world.cluster.secret(secret);
+        fixture.cluster.register_secret(secret);
     }
 
     // A used recovery code stays used after a leader change.
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    world.cluster.node_mut(leader)?.kill().await?;
-    let others: Vec<usize> = (0..3).filter(|place| *place != leader).collect();
-    let node = &world.cluster.nodes[world.cluster.leader(&others).await?];
-    let at = Endpoint::behind_proxy(node.https_address, world.cluster.authority.pem(), &world.realm.issuer)?;
-    let portal = Application::register(&node.admin, &world.realm, "portal", Kind::Public).await?;
-    let mut browser = Browser::at(&at, &world.realm.issuer);
-    let page = portal.visit(&mut browser, &person, "openid").await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    fixture.cluster.node_mut(leader)?.kill().await?;
+    let others: Vec<usize> = (0..3).filter(|index| *index != leader).collect();
+    let node = &fixture.cluster.nodes[fixture.cluster.wait_for_leader(&others).await?];
+    let endpoint = HttpsEndpoint::behind_proxy(node.https_address, fixture.cluster.ca.pem(), &fixture.realm.issuer)?;
+    let portal = TestApplication::register(&node.admin, &fixture.realm, "portal", ClientType::Public).await?;
+    let mut browser = Browser::for_node(&endpoint, &fixture.realm.issuer);
+    let page = portal.run_authorization_flow(&mut browser, &user, "openid").await?;
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[5])).await?;
-    ensure!(page.answer()?.status == 403, "a recovery code counts twice");
+    ensure!(page.response()?.status == 403, "a recovery code counts twice");
     let page = browser.submit(&page.form("recovery")?.with("recovery", &secrets[1])).await?;
-    let code = portal.code_in(&browser.approve(page).await?)?;
-    let id = claims(&Tokens::of(portal.redeem(&at, &code).await?)?.id)?;
+    let code = portal.extract_code(&browser.approve_consent(page).await?)?;
+    let id = decode_claims(&TokenSet::from_response(portal.redeem_code(&endpoint, &code).await?)?.id)?;
     ensure!(id["acr"] == "https://refeds.org/profile/mfa" && id["amr"] == json!(["pwd", "otp"]), "{id}");
 
-    let listed = woadctl(node, &["user", "factors", &world.realm.id, &person.user_name])?;
+    let listed = woadctl(node, &["user", "factors", &fixture.realm.id, &user.user_name])?;
     ensure!(listed.contains("Laptop") && listed.contains("8 recovery codes left"), "{listed}");
-    woadctl(node, &["user", "factors", &world.realm.id, &person.user_name, "--reset", "--yes"])?;
-    portal.code(&mut Browser::at(&at, &world.realm.issuer), &person, "openid").await?;
-    world.cluster.node_mut(leader)?.start(None)?;
-    world.cluster.node_mut(leader)?.ready().await?;
-    world.finish().await
+    woadctl(node, &["user", "factors", &fixture.realm.id, &user.user_name, "--reset", "--yes"])?;
+    portal.obtain_code(&mut Browser::for_node(&endpoint, &fixture.realm.issuer), &user, "openid").await?;
+    fixture.cluster.node_mut(leader)?.start(None)?;
+    fixture.cluster.node_mut(leader)?.wait_until_ready().await?;
+    fixture.finish().await
 }

@@ -10,58 +10,58 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Cluster, Foreign, PASSWORD, Person, Setup, node_modules, not_exercised};
+use woad_tests::{Cluster, ExternalProgram, PASSWORD, TestUser, ClusterSetup, find_node_modules, skip_test};
 
 use crate::chromium;
-use crate::factors::woadctl;
+use crate::mfa::woadctl;
 
 const PATIENCE: Duration = Duration::from_secs(110);
 const NEW_PASSWORD: &str = "eleven otters cross the weir";
 
 /// Backs up the only node, deletes its data, and restores it.
-async fn restore(cluster: &mut Cluster, folder: &Path) -> Result<()> {
+async fn restore(cluster: &mut Cluster, dir: &Path) -> Result<()> {
     let [backups, bundle, new_bundle] =
-        ["backups", "bundle", "new-bundle"].map(|name| folder.join(name).display().to_string());
+        ["backups", "bundle", "new-bundle"].map(|name| dir.join(name).display().to_string());
     woadctl(cluster.node(0)?, &["backup", "create", "--to", &backups, "--new"])?;
-    fs::File::options().create_new(true).write(true).mode(0o600).open(&bundle)?.write_all(cluster.bundle.as_bytes())?;
+    fs::File::options().create_new(true).write(true).mode(0o600).open(&bundle)?.write_all(cluster.recovery_bundle.as_bytes())?;
     let node = cluster.node_mut(0)?;
     node.terminate().await?;
-    fs::remove_dir_all(node.data())?;
+    fs::remove_dir_all(node.data_dir())?;
     let restored =
-        node.run(&["restore", "--yes", "--from", &backups, "--bundle", &bundle, "--new-bundle", &new_bundle])?;
+        node.run_command(&["restore", "--yes", "--from", &backups, "--bundle", &bundle, "--new-bundle", &new_bundle])?;
     ensure!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
     node.start(None)?;
-    node.ready().await.map(drop)
+    node.wait_until_ready().await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn users_with_a_history_add_an_app_and_a_passkey_with_chromium() -> Result<()> {
-    let (Some(modules), Some(chromium)) = (node_modules(), chromium::program()) else {
-        return not_exercised("Chromium or the packages of tests/web are not installed");
+async fn users_with_a_history_add_a_totp_app_and_a_passkey_with_chromium() -> Result<()> {
+    let (Some(modules), Some(chromium)) = (find_node_modules(), chromium::find_chromium()) else {
+        return skip_test("Chromium or the packages of tests/web are not installed");
     };
-    let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
-    let gate = cluster.gate().await?;
-    let realm = cluster.realm_behind(&gate, 0, json!({})).await?;
+    let mut cluster = Cluster::start(ClusterSetup { nodes: 1, ..ClusterSetup::default() }).await?;
+    let gate = cluster.start_load_balancer().await?;
+    let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
     let add_factors = async |password: &str, users: Value| {
-        let asked = json!({ "chromium": chromium, "issuer": realm.issuer, "password": password, "users": users });
-        Foreign::node(&modules, "factors_with_history.mjs").converse(&asked, &gate, PATIENCE).await
+        let input = json!({ "chromium": chromium, "issuer": realm.issuer, "password": password, "users": users });
+        ExternalProgram::node(&modules, "factors_with_history.mjs").run_interactive(&input, &gate, PATIENCE).await
     };
 
     let node = cluster.node(0)?;
     let created = woadctl(node, &["admin", "create", "--realm", &realm.id, "--user-name", "first"])?;
     let link = created.split_whitespace().find(|word| word.contains("/link/")).context("no link")?;
     for name in ["changed", "suspended", "restored"] {
-        Person::create(&node.admin, &realm, name).await?;
+        TestUser::create(&node.admin, &realm, name).await?;
     }
     let users = json!([{ "name": "first", "link": link, "administrator": true }, { "name": "changed", "old_password": PASSWORD }]);
     add_factors(NEW_PASSWORD, users).await?;
-    for order in ["suspend", "restore"] {
-        node.admin.order(&format!("/v1/realms/{}/users/name:suspended/{order}", realm.id)).await?.expect(200)?;
+    for action in ["suspend", "restore"] {
+        node.admin.post_empty(&format!("/v1/realms/{}/users/name:suspended/{action}", realm.id)).await?.expect_status(200)?;
     }
     add_factors(PASSWORD, json!([{ "name": "suspended" }])).await?;
 
-    let folder = TempDir::with_prefix("woad-history-")?;
-    restore(&mut cluster, folder.path()).await?;
+    let dir = TempDir::with_prefix("woad-history-")?;
+    restore(&mut cluster, dir.path()).await?;
     add_factors(PASSWORD, json!([{ "name": "restored" }])).await?;
 
     let node = cluster.node(0)?;
@@ -69,7 +69,7 @@ async fn users_with_a_history_add_an_app_and_a_passkey_with_chromium() -> Result
         let listed = woadctl(node, &["user", "factors", &realm.id, name])?;
         ensure!(listed.contains("Laptop") && listed.contains("10 recovery codes left"), "{name}: {listed}");
     }
-    let shown = node.admin.show(&format!("/v1/realms/{}", realm.id)).await?;
-    ensure!(shown["settings"]["second_factor_for"] == "administrators", "{shown}");
+    let realm_view = node.admin.get_json(&format!("/v1/realms/{}", realm.id)).await?;
+    ensure!(realm_view["settings"]["second_factor_for"] == "administrators", "{realm_view}");
     cluster.finish().await
 }

@@ -6,75 +6,75 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{
-    Application, Cluster, FalseClock, Foreign, Gate, Kind, MailSink, Person, Realm, ReceivedMail, Setup, Tokens,
-    artifacts, eventually, free_address, node_modules, not_exercised,
+    TestApplication, Cluster, FakeClock, ExternalProgram, LoadBalancer, ClientType, SmtpSink, TestUser, Realm, ReceivedEmail, ClusterSetup, TokenSet,
+    create_artifacts_dir, eventually, free_address, find_node_modules, skip_test,
 };
 
 use crate::chromium;
-use crate::organisation::mailed;
+use crate::organisation::wait_for_emailed_link;
 
 /// The time limit for Chromium to visit a dozen pages.
 const PATIENCE: Duration = Duration::from_secs(110);
 /// The time limit for an email. Expired accounts are checked only once a minute.
-const LIMIT: Duration = Duration::from_secs(90);
+const EMAIL_TIMEOUT: Duration = Duration::from_secs(90);
 const PASSWORD: &str = "first light over the river 9";
-const ADDRESS: &str = "mira@example.org";
+const EMAIL: &str = "mira@example.org";
 const DAY: i64 = 86_400;
 
-struct World {
+struct Fixture {
     cluster: Cluster,
-    gate: Gate,
+    gate: LoadBalancer,
     realm: Realm,
-    sink: MailSink,
+    sink: SmtpSink,
 }
 
-impl World {
+impl Fixture {
     async fn new() -> Result<Self> {
-        let mail_at = free_address()?;
-        let cluster = Cluster::configured(Setup::default(), &MailSink::section(mail_at)).await?;
-        let sink = MailSink::start(mail_at, Duration::ZERO).await?;
-        let gate = cluster.gate().await?;
-        let realm = cluster.realm_behind(&gate, 0, json!({})).await?;
+        let smtp_address = free_address()?;
+        let cluster = Cluster::start_with_config(ClusterSetup::default(), &SmtpSink::config_section(smtp_address)).await?;
+        let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
+        let gate = cluster.start_load_balancer().await?;
+        let realm = cluster.create_realm_behind(&gate, 0, json!({})).await?;
         Ok(Self { cluster, gate, realm, sink })
     }
 
     /// Sends an admin API request to the node with this index. The path is relative to the realm.
-    async fn order(&self, place: usize, method: &str, path: &str, body: &Value) -> Result<Value> {
-        let (admin, path) = (&self.cluster.node(place)?.admin, format!("/v1/realms/{}{path}", self.realm.id));
+    async fn call_admin(&self, index: usize, method: &str, path: &str, body: &Value) -> Result<Value> {
+        let (admin, path) = (&self.cluster.node(index)?.admin, format!("/v1/realms/{}{path}", self.realm.id));
         let body = if body.is_null() { String::new() } else { body.to_string() };
-        let answer = admin.send(method, &path, "application/json", body.into()).await?;
-        ensure!((200..300).contains(&answer.status), "{method} {path}: {answer:?}");
-        Ok(serde_json::from_str(&answer.body).unwrap_or_default())
+        let response = admin.send(method, &path, "application/json", body.into()).await?;
+        ensure!((200..300).contains(&response.status), "{method} {path}: {response:?}");
+        Ok(serde_json::from_str(&response.body).unwrap_or_default())
     }
 
     /// Waits for an email to this recipient whose subject contains the given text, and returns the newest.
-    async fn mail(&self, to: &str, subject: &str) -> Result<ReceivedMail> {
+    async fn wait_for_email(&self, to: &str, subject: &str) -> Result<ReceivedEmail> {
         let newest = async || {
-            let mut mails = self.sink.mails().into_iter().rev();
-            mails.find(|mail| mail.to == to && mail.subject().contains(subject))
+            let mut emails = self.sink.emails().into_iter().rev();
+            emails.find(|email| email.to == to && email.subject().contains(subject))
         };
-        Ok(eventually(&format!("a mail to {to}: {subject}"), LIMIT, newest).await?.0)
+        Ok(eventually(&format!("a mail to {to}: {subject}"), EMAIL_TIMEOUT, newest).await?.0)
     }
 
     /// Runs one step of the scenario in Chromium.
-    async fn act(&self, modules: &Path, act: &str, more: Value) -> Result<Value> {
-        let mut asked = json!({
-            "act": act,
-            "chromium": chromium::program(),
+    async fn run_step(&self, modules: &Path, step: &str, extra: Value) -> Result<Value> {
+        let mut input = json!({
+            "act": step,
+            "chromium": chromium::find_chromium(),
             "issuer": self.realm.issuer,
-            "email": ADDRESS,
+            "email": EMAIL,
             "password": PASSWORD,
-            "artifacts": artifacts("joining")?,
+            "artifacts": create_artifacts_dir("joining")?,
         });
-        let (Some(all), Value::Object(more)) = (asked.as_object_mut(), more) else { anyhow::bail!("no object") };
-        all.extend(more);
-        Foreign::node(modules, "joining.mjs").converse(&asked, &self.gate, PATIENCE).await
+        let (Some(all), Value::Object(extra)) = (input.as_object_mut(), extra) else { anyhow::bail!("no object") };
+        all.extend(extra);
+        ExternalProgram::node(modules, "joining.mjs").run_interactive(&input, &self.gate, PATIENCE).await
     }
 
     /// Stops all nodes and restarts them with their clocks `days` days ahead. Returns false if libfaketime is missing.
-    async fn later(&mut self, days: i64) -> Result<bool> {
+    async fn advance_days(&mut self, days: i64) -> Result<bool> {
         for node in &mut self.cluster.nodes {
-            if !node.site.behind_false_clock(&FalseClock::By(days * DAY)) {
+            if !node.spec.use_fake_clock(&FakeClock::OffsetSeconds(days * DAY)) {
                 return Ok(false);
             }
             node.terminate().await?;
@@ -83,88 +83,88 @@ impl World {
             node.start(None)?;
         }
         for node in &mut self.cluster.nodes {
-            node.ready().await?;
+            node.wait_until_ready().await?;
         }
         Ok(true)
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn somebody_applies_is_approved_signs_the_rules_works_and_leaves() -> Result<()> {
-    let Some(modules) = node_modules() else {
-        return not_exercised("WOAD_NODE_MODULES names no packages of tests/web");
+async fn user_registers_is_approved_signs_the_aup_works_and_expires() -> Result<()> {
+    let Some(modules) = find_node_modules() else {
+        return skip_test("WOAD_NODE_MODULES names no packages of tests/web");
     };
-    if chromium::program().is_none() {
-        return not_exercised("Chromium is not installed");
+    if chromium::find_chromium().is_none() {
+        return skip_test("Chromium is not installed");
     }
-    let mut world = World::new().await?;
-    world.cluster.secret(PASSWORD);
-    let manager = Person::create(&world.cluster.node(1)?.admin, &world.realm, "ben").await?;
-    let group = world.order(0, "POST", "/groups", &json!({"full_name": "reactor"})).await?;
+    let mut fixture = Fixture::new().await?;
+    fixture.cluster.register_secret(PASSWORD);
+    let manager = TestUser::create(&fixture.cluster.node(1)?.admin, &fixture.realm, "ben").await?;
+    let group = fixture.call_admin(0, "POST", "/groups", &json!({"full_name": "reactor"})).await?;
     let group = group["id"].as_str().context("no group")?.to_owned();
-    world.order(1, "PUT", &format!("/groups/{group}/managers/{}", manager.id), &Value::Null).await?;
+    fixture.call_admin(1, "PUT", &format!("/groups/{group}/managers/{}", manager.id), &Value::Null).await?;
     let settings = json!({"registration": "approval", "registration_groups": "reactor", "end_grace_days": 7});
-    world.order(2, "PATCH", "", &json!({"display_name": "Blue River Collaboration", "settings": settings})).await?;
-    let rules = json!({"text": "Use the machines for research alone.", "validity_days": 0, "sign_by_ms": 0});
-    world.order(0, "PATCH", "/rules", &rules).await?;
+    fixture.call_admin(2, "PATCH", "", &json!({"display_name": "Blue River Collaboration", "settings": settings})).await?;
+    let aup = json!({"text": "Use the machines for research alone.", "validity_days": 0, "sign_by_ms": 0});
+    fixture.call_admin(0, "PATCH", "/rules", &aup).await?;
 
-    world.act(&modules, "apply", json!({})).await?;
-    let confirm = mailed(&world.sink, ADDRESS, "/register/confirm/").await?;
+    fixture.run_step(&modules, "apply", json!({})).await?;
+    let confirm_link = wait_for_emailed_link(&fixture.sink, EMAIL, "/register/confirm/").await?;
 
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let node = world.cluster.node_mut(leader)?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let node = fixture.cluster.node_mut(leader)?;
     node.kill().await?;
     node.start(None)?;
-    node.ready().await?;
+    node.wait_until_ready().await?;
 
     let redirect_uri = "https://portal.example/callback";
-    let client = world
+    let client = fixture
         .realm
-        .client_of(&world.cluster.node(2)?.admin, &Application::body("portal", Kind::Confidential, redirect_uri))
+        .create_client_from(&fixture.cluster.node(2)?.admin, &TestApplication::registration_body("portal", ClientType::Confidential, redirect_uri))
         .await?;
-    world.cluster.secret(&client.secret);
-    world
-        .act(
+    fixture.cluster.register_secret(&client.secret);
+    fixture
+        .run_step(
             &modules,
             "approve",
-            json!({"confirm": confirm, "manager": manager.user_name, "of_manager": manager.password}),
+            json!({"confirm": confirm_link, "manager": manager.user_name, "of_manager": manager.password}),
         )
         .await?;
-    let choose = mailed(&world.sink, ADDRESS, "/link/").await?;
+    let password_link = wait_for_emailed_link(&fixture.sink, EMAIL, "/link/").await?;
 
     // The group manager had not signed the AUP either and was redirected to it. The new member signed it with her
     // registration request.
-    let application = Application::of(client, redirect_uri, Kind::Confidential);
-    let start = application.authorize("openid offline_access", &[]);
-    let back =
-        world.act(&modules, "work", json!({"choose": choose, "start": start, "redirect_uri": redirect_uri})).await?;
-    let code = back["code"].as_str().context("no code")?;
-    let tokens = Tokens::of(application.redeem(&world.cluster.node(2)?.https, code).await?)?;
+    let application = TestApplication::from_client(client, redirect_uri, ClientType::Confidential);
+    let start = application.authorization_url("openid offline_access", &[]);
+    let callback =
+        fixture.run_step(&modules, "work", json!({"choose": password_link, "start": start, "redirect_uri": redirect_uri})).await?;
+    let code = callback["code"].as_str().context("no code")?;
+    let tokens = TokenSet::from_response(application.redeem_code(&fixture.cluster.node(2)?.https, code).await?)?;
 
-    let found = world.order(0, "GET", "/users?email=mira%40example.org", &Value::Null).await?;
-    let mira = found.pointer("/users/0/id").and_then(Value::as_str).context("no account")?.to_owned();
-    let groups = world.order(1, "GET", &format!("/users/{mira}"), &Value::Null).await?;
+    let results = fixture.call_admin(0, "GET", "/users?email=mira%40example.org", &Value::Null).await?;
+    let mira = results.pointer("/users/0/id").and_then(Value::as_str).context("no account")?.to_owned();
+    let groups = fixture.call_admin(1, "GET", &format!("/users/{mira}"), &Value::Null).await?;
     ensure!(groups.to_string().contains("reactor"), "not in the group that she applied to: {groups}");
 
-    leaves(&mut world, &application, &tokens, &mira).await?;
-    world.cluster.finish().await
+    check_expiry(&mut fixture, &application, &tokens, &mira).await?;
+    fixture.cluster.finish().await
 }
 
 /// Her end date passes: an email warns her, and she keeps working during the grace period. After that, her tokens stop
 /// working.
-async fn leaves(world: &mut World, application: &Application, tokens: &Tokens, mira: &str) -> Result<()> {
+async fn check_expiry(fixture: &mut Fixture, application: &TestApplication, tokens: &TokenSet, mira: &str) -> Result<()> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
     let end = u64::try_from(now.as_millis())? + 2 * 86_400_000;
-    world.order(1, "PUT", &format!("/users/{mira}/end-time"), &json!({ "end_time_ms": end })).await?;
-    if !world.later(3).await? {
-        return not_exercised("no libfaketime");
+    fixture.call_admin(1, "PUT", &format!("/users/{mira}/end-time"), &json!({ "end_time_ms": end })).await?;
+    if !fixture.advance_days(3).await? {
+        return skip_test("no libfaketime");
     }
-    world.mail(ADDRESS, "works until").await?;
-    let refreshed = application.refresh(&world.cluster.node(0)?.https, &tokens.refresh).await?;
-    let tokens = Tokens::of(refreshed)?;
-    world.later(11).await?;
-    world.mail(ADDRESS, "has ended").await?;
-    let refused = application.refresh(&world.cluster.node(1)?.https, &tokens.refresh).await?;
-    ensure!(refused.status == 400 && refused.body.contains("invalid_grant"), "{refused:?}");
+    fixture.wait_for_email(EMAIL, "works until").await?;
+    let refreshed = application.refresh(&fixture.cluster.node(0)?.https, &tokens.refresh).await?;
+    let tokens = TokenSet::from_response(refreshed)?;
+    fixture.advance_days(11).await?;
+    fixture.wait_for_email(EMAIL, "has ended").await?;
+    let response = application.refresh(&fixture.cluster.node(1)?.https, &tokens.refresh).await?;
+    ensure!(response.status == 400 && response.body.contains("invalid_grant"), "{response:?}");
     Ok(())
 }

@@ -6,48 +6,48 @@ use anyhow::{Context as _, Result};
 use serde_json::json;
 use tokio::net::TcpStream;
 use tokio::process::Command;
-use woad_tests::{Foreign, eventually, free_address, not_exercised, python};
+use woad_tests::{ExternalProgram, eventually, free_address, skip_test, find_python};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// Startup takes five seconds, or many more on a busy machine. A visit takes two or three.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn jupyterhub_lets_a_person_in_with_a_second_factor_until_they_sign_out_everywhere() -> Result<()> {
-    let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with JupyterHub") };
-    let world = World::new().await?;
+async fn jupyterhub_admits_a_user_with_mfa_until_they_sign_out_everywhere() -> Result<()> {
+    let Some(python) = find_python() else { return skip_test("WOAD_PYTHON names no Python with JupyterHub") };
+    let fixture = Fixture::new().await?;
     let (address, unused) = (free_address()?, free_address()?);
     let hub = format!("http://{address}");
     let redirect_uri = format!("{hub}/hub/oauth_callback");
-    let client = world.application("jupyterhub", &redirect_uri, &hub).await?;
-    world.change(&client, &json!({ "require_second_factor": true })).await?;
-    let asked = json!({
-        "authority": world.authority(),
-        "issuer": world.realm.issuer,
+    let client = fixture.register_client("jupyterhub", &redirect_uri, &hub).await?;
+    fixture.update_client(&client, &json!({ "require_second_factor": true })).await?;
+    let input = json!({
+        "authority": fixture.ca_file(),
+        "issuer": fixture.realm.issuer,
         "client_id": client.id,
         "client_secret": client.secret,
         "redirect_uri": redirect_uri,
         "hub": hub,
         "unused": format!("http://{unused}"),
-        "user": world.person.user_name,
-        "password": world.person.password,
+        "user": fixture.user.user_name,
+        "password": fixture.user.password,
     });
 
-    let log = world.folder.path().join("jupyterhub.log");
+    let log = fixture.dir.path().join("jupyterhub.log");
     let output = File::create(&log)?;
     let config = concat!(env!("CARGO_MANIFEST_DIR"), "/python/jupyterhub_config.py");
     let mut command = Command::new(&python);
-    command.args(["-m", "jupyterhub", "--config", config]).current_dir(world.folder.path());
-    command.env("WOAD_ASKED", asked.to_string()).env("SSL_CERT_FILE", world.authority());
+    command.args(["-m", "jupyterhub", "--config", config]).current_dir(fixture.dir.path());
+    command.env("WOAD_ASKED", input.to_string()).env("SSL_CERT_FILE", fixture.ca_file());
     command.env("PYTHONDONTWRITEBYTECODE", "1").env("NO_PROXY", "localhost,127.0.0.1");
     command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).kill_on_drop(true);
     let _hub = command.spawn()?;
-    let said = || format!("JupyterHub said: {}", fs::read_to_string(&log).unwrap_or_default());
-    let look = async || TcpStream::connect(address).await.ok().map(drop);
-    eventually("JupyterHub listens", PATIENCE, look).await.with_context(said)?;
+    let read_log = || format!("JupyterHub said: {}", fs::read_to_string(&log).unwrap_or_default());
+    let probe = async || TcpStream::connect(address).await.ok().map(drop);
+    eventually("JupyterHub listens", PATIENCE, probe).await.with_context(read_log)?;
 
-    let visit = Foreign::python(&python, "jupyterhub_visit.py");
-    visit.converse(&asked, &world.gate, PATIENCE).await.with_context(said)?;
-    world.finish().await
+    let visit = ExternalProgram::python(&python, "jupyterhub_visit.py");
+    visit.run_interactive(&input, &fixture.gate, PATIENCE).await.with_context(read_log)?;
+    fixture.finish().await
 }

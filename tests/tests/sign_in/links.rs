@@ -10,47 +10,47 @@ use anyhow::{Result, ensure};
 use regex::Regex;
 use reqwest::Url;
 use serde_json::json;
-use woad_test_realm::controls::unclear;
-use woad_tests::{Answer, Browser, Cluster, MailSink, Page, Person, Realm, Setup, free_address, unescaped};
+use woad_test_realm::controls::find_ambiguous_names;
+use woad_tests::{HttpResponse, Browser, Cluster, SmtpSink, BrowserPage, TestUser, Realm, ClusterSetup, free_address, unescape_html};
 
 use crate::organisation::Organisation;
 
 /// The maximum size of a page, in bytes.
-const HEAVIEST: usize = 100 * 1024;
+const MAX_PAGE_BYTES: usize = 100 * 1024;
 
 /// Pages that a user with this role must be able to reach by links. The lists are not exhaustive.
-const ADMINISTRATOR: &str = "
+const ADMINISTRATOR_PAGES: &str = "
     /people/* /people/*/profile /people/new /groups/* /groups/*/add /groups/*/move /applications/* /applications/*/change
     /applications/new /access/rules/* /access/scopes/* /access/exchange/* /access/why /history /overview /requests/*
     /requests/groups /requests/invitations /settings/rules /settings/mails/*/*";
-const READER: &str = "/people/* /groups/* /applications/* /access/rules/* /settings";
-const AUDITOR: &str = "/people/* /groups/* /applications/* /history";
-const OF_PEOPLE: &str = "/overview /people/* /people/new /groups/*/add /requests/* /requests/groups";
-const OF_CLIENTS: &str = "/overview /applications/* /applications/*/change /applications/new";
-const MANAGER: &str = "/groups/* /groups/*/add /groups/*/change /requests/groups";
-const MEMBER: &str = "/account /account/data /account/groups /account/applications/own/* /rules";
+const READER_PAGES: &str = "/people/* /groups/* /applications/* /access/rules/* /settings";
+const AUDITOR_PAGES: &str = "/people/* /groups/* /applications/* /history";
+const USER_ADMIN_PAGES: &str = "/overview /people/* /people/new /groups/*/add /requests/* /requests/groups";
+const CLIENT_ADMIN_PAGES: &str = "/overview /applications/* /applications/*/change /applications/new";
+const MANAGER_PAGES: &str = "/groups/* /groups/*/add /groups/*/change /requests/groups";
+const MEMBER_PAGES: &str = "/account /account/data /account/groups /account/applications/own/* /rules";
 
 #[expect(clippy::unwrap_used, reason = "the patterns are constants")]
-fn pattern(text: &str) -> Regex {
+fn compile_regex(text: &str) -> Regex {
     Regex::new(text).unwrap()
 }
 
-static LINKS: LazyLock<Regex> = LazyLock::new(|| pattern(r#"<a\b[^>]*\bhref="([^"]*)"[^>]*>"#));
-static SEARCHES: LazyLock<Regex> = LazyLock::new(|| pattern(r#"<form method="get" action="([^"]*)""#));
-static BUTTONS: LazyLock<Regex> = LazyLock::new(|| pattern(r"<button\b[^>]*>"));
-static IDS: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([0-9a-f]{8}-[0-9a-f-]{27}|\d+)$"));
+static LINKS: LazyLock<Regex> = LazyLock::new(|| compile_regex(r#"<a\b[^>]*\bhref="([^"]*)"[^>]*>"#));
+static SEARCHES: LazyLock<Regex> = LazyLock::new(|| compile_regex(r#"<form method="get" action="([^"]*)""#));
+static BUTTONS: LazyLock<Regex> = LazyLock::new(|| compile_regex(r"<button\b[^>]*>"));
+static IDS: LazyLock<Regex> = LazyLock::new(|| compile_regex(r"^([0-9a-f]{8}-[0-9a-f-]{27}|\d+)$"));
 
 /// Returns the URLs that a page links to, and whether each is a download.
-fn links(page: &str) -> Vec<(String, bool)> {
-    let each = |pattern: &'static Regex| pattern.captures_iter(page).map(|found| found.extract::<1>());
-    let followed = each(&LINKS).map(|(tag, [href])| (unescaped(href), tag.contains(" download")));
+fn extract_links(page: &str) -> Vec<(String, bool)> {
+    let matches_of = |pattern: &'static Regex| pattern.captures_iter(page).map(|captures| captures.extract::<1>());
+    let followed = matches_of(&LINKS).map(|(tag, [href])| (unescape_html(href), tag.contains(" download")));
     // The request that a search form sends without JavaScript.
-    let searched = each(&SEARCHES).map(|(_, [action])| (format!("{}?search=a", unescaped(action)), false));
+    let searched = matches_of(&SEARCHES).map(|(_, [action])| (format!("{}?search=a", unescape_html(action)), false));
     followed.chain(searched).collect()
 }
 
 /// Replaces the IDs and names in a URL with wildcards. URLs with the same pattern show the same kind of page.
-fn shape(url: &Url) -> String {
+fn url_pattern(url: &Url) -> String {
     let mut path: Vec<&str> = Vec::new();
     for part in url.path().split('/') {
         let is_name =
@@ -67,81 +67,81 @@ fn shape(url: &Url) -> String {
 }
 
 /// Returns the problem with the response to a followed link, if there is one.
-fn fault(answer: &Answer) -> Option<String> {
-    let Answer { status, body, .. } = answer;
+fn find_problem(response: &HttpResponse) -> Option<String> {
+    let HttpResponse { status, body, .. } = response;
     let needs_script =
         |tag: &str| tag.contains("type=\"button\"") && !tag.contains(" hidden") && !tag.contains("popovertarget=");
     if *status != 200 {
         Some(format!("{status}"))
-    } else if body.len() > HEAVIEST {
+    } else if body.len() > MAX_PAGE_BYTES {
         Some(format!("{} bytes", body.len()))
     } else {
         let button = BUTTONS.find_iter(body).find(|tag| needs_script(tag.as_str()));
-        let alike = || Some(unclear(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"));
-        button.map(|tag| format!("does nothing without a script: {}", tag.as_str())).or_else(alike)
+        let duplicate_names = || Some(find_ambiguous_names(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"));
+        button.map(|tag| format!("does nothing without a script: {}", tag.as_str())).or_else(duplicate_names)
     }
 }
 
 /// Follows all links from the start page, one for each URL pattern. Returns the followed URL for each pattern.
-pub(crate) async fn walk(mut browser: Browser, realm: &Realm, person: &Person) -> Result<BTreeMap<String, String>> {
+pub(crate) async fn crawl(mut browser: Browser, realm: &Realm, user: &TestUser) -> Result<BTreeMap<String, String>> {
     let page = browser.open("/login").await?;
-    browser.log_in(page, &person.user_name, &person.password).await?;
+    browser.log_in(page, &user.user_name, &user.password).await?;
     let start = Url::parse(&realm.issuer)?.join("/home")?;
-    let mut seen = BTreeMap::from([(shape(&start), "/home".to_owned())]);
-    let mut waiting = VecDeque::from([("/home".to_owned(), false, String::new())]);
-    let mut wrong = Vec::new();
-    while let Some((address, is_file, from)) = waiting.pop_front() {
-        let (path, answer) = match browser.open(&address).await? {
-            Page::Shown { path, answer } => (path, answer),
-            Page::Left(elsewhere) => {
-                wrong.push(format!("{from} leads by {address} to {elsewhere}"));
+    let mut seen = BTreeMap::from([(url_pattern(&start), "/home".to_owned())]);
+    let mut queue = VecDeque::from([("/home".to_owned(), false, String::new())]);
+    let mut problems = Vec::new();
+    while let Some((address, is_download, from)) = queue.pop_front() {
+        let (path, response) = match browser.open(&address).await? {
+            BrowserPage::Rendered { path, response } => (path, response),
+            BrowserPage::ExternalRedirect(external_url) => {
+                problems.push(format!("{from} leads by {address} to {external_url}"));
                 continue;
             }
         };
-        let is_page = !is_file && answer.header("content-type").starts_with("text/html");
-        let fault = if is_page || answer.status != 200 { fault(&answer) } else { None };
-        wrong.extend(fault.map(|fault| format!("{from} leads to {address}: {fault}")));
-        for (href, is_file) in links(if is_page { &answer.body } else { "" }) {
+        let is_page = !is_download && response.header("content-type").starts_with("text/html");
+        let problem = if is_page || response.status != 200 { find_problem(&response) } else { None };
+        problems.extend(problem.map(|problem| format!("{from} leads to {address}: {problem}")));
+        for (href, is_download) in extract_links(if is_page { &response.body } else { "" }) {
             let url = start.join(&path)?.join(&href)?;
             if url.origin() != start.origin() || url.query_pairs().any(|(name, _)| name == "lang") {
                 continue;
             }
-            let there = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
-            if let Entry::Vacant(new) = seen.entry(shape(&url)) {
-                new.insert(there.clone());
-                waiting.push_back((there, is_file, path.clone()));
+            let target = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
+            if let Entry::Vacant(new) = seen.entry(url_pattern(&url)) {
+                new.insert(target.clone());
+                queue.push_back((target, is_download, path.clone()));
             }
         }
     }
-    ensure!(wrong.is_empty(), "as {}:\n{}", person.user_name, wrong.join("\n"));
+    ensure!(problems.is_empty(), "as {}:\n{}", user.user_name, problems.join("\n"));
     Ok(seen)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_link_of_the_console_works_for_whoever_sees_it_and_has_a_name_of_its_own() -> Result<()> {
-    let mail_at = free_address()?;
-    let setup = Setup { nodes: 1, ..Setup::default() };
-    let cluster = Cluster::configured(setup, &MailSink::section(mail_at)).await?;
-    let sink = MailSink::start(mail_at, Duration::ZERO).await?;
-    let realm = cluster.realm(0, json!({})).await?;
-    let people = Organisation::new(&cluster, &realm, &sink).await?;
-    let walk = |person| walk(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, person);
-    let (administrator, member) = (walk(&people.administrator).await?, walk(&people.member).await?);
+async fn every_console_link_works_for_the_user_who_sees_it_and_has_a_distinct_name() -> Result<()> {
+    let smtp_address = free_address()?;
+    let setup = ClusterSetup { nodes: 1, ..ClusterSetup::default() };
+    let cluster = Cluster::start_with_config(setup, &SmtpSink::config_section(smtp_address)).await?;
+    let sink = SmtpSink::start(smtp_address, Duration::ZERO).await?;
+    let realm = cluster.create_realm(0, json!({})).await?;
+    let organisation = Organisation::new(&cluster, &realm, &sink).await?;
+    let crawl_as = |user| crawl(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, user);
+    let (administrator, member) = (crawl_as(&organisation.administrator).await?, crawl_as(&organisation.member).await?);
     for (seen, pages) in [
-        (&administrator, ADMINISTRATOR),
-        (&walk(&people.reader).await?, READER),
-        (&walk(&people.auditor).await?, AUDITOR),
-        (&walk(&people.of_people).await?, OF_PEOPLE),
-        (&walk(&people.of_clients).await?, OF_CLIENTS),
-        (&walk(&people.manager).await?, MANAGER),
-        (&member, MEMBER),
+        (&administrator, ADMINISTRATOR_PAGES),
+        (&crawl_as(&organisation.reader).await?, READER_PAGES),
+        (&crawl_as(&organisation.auditor).await?, AUDITOR_PAGES),
+        (&crawl_as(&organisation.user_admin).await?, USER_ADMIN_PAGES),
+        (&crawl_as(&organisation.client_admin).await?, CLIENT_ADMIN_PAGES),
+        (&crawl_as(&organisation.manager).await?, MANAGER_PAGES),
+        (&member, MEMBER_PAGES),
     ] {
         let missing: Vec<&str> = pages.split_whitespace().filter(|page| !seen.contains_key(*page)).collect();
         ensure!(missing.is_empty(), "no link leads to {missing:?}, only to {:?}", seen.keys());
     }
-    let of_others = |page: &&String| ["/people", "/settings", "/history"].iter().any(|other| page.starts_with(other));
-    let others: Vec<&String> = member.keys().filter(of_others).collect();
-    ensure!(others.is_empty(), "a member sees links to {others:?}");
+    let is_privileged = |page: &&String| ["/people", "/settings", "/history"].iter().any(|other| page.starts_with(other));
+    let privileged: Vec<&String> = member.keys().filter(is_privileged).collect();
+    ensure!(privileged.is_empty(), "a member sees links to {privileged:?}");
     println!("{} pages", administrator.len());
     cluster.finish().await
 }

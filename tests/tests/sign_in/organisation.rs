@@ -5,93 +5,93 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use regex::Regex;
 use serde_json::{Value, json};
-use woad_tests::{Admin, Application, Browser, Cluster, Kind, MailSink, Person, Realm, eventually};
+use woad_tests::{AdminClient, TestApplication, Browser, Cluster, ClientType, SmtpSink, TestUser, Realm, eventually};
 
-const MAIL: Duration = Duration::from_secs(20);
+const EMAIL_TIMEOUT: Duration = Duration::from_secs(20);
 /// A form that is submitted faster than this is treated as coming from a bot.
-const TYPING: Duration = Duration::from_millis(3_200);
+const TYPING_DELAY: Duration = Duration::from_millis(3_200);
 const CALLBACK: &str = "https://portal.example/callback";
 pub(crate) const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
 /// One user for each role, all of whom can sign in.
 pub(crate) struct Organisation {
-    pub(crate) administrator: Person,
-    pub(crate) reader: Person,
-    pub(crate) auditor: Person,
+    pub(crate) administrator: TestUser,
+    pub(crate) reader: TestUser,
+    pub(crate) auditor: TestUser,
     /// Has the role `people-administrator`.
-    pub(crate) of_people: Person,
+    pub(crate) user_admin: TestUser,
     /// Has the role `client-administrator`.
-    pub(crate) of_clients: Person,
+    pub(crate) client_admin: TestUser,
     /// The manager of the group `river`.
-    pub(crate) manager: Person,
+    pub(crate) manager: TestUser,
     /// Has no role.
-    pub(crate) member: Person,
+    pub(crate) member: TestUser,
 }
 
 /// Sends a request to the admin API and asserts that it succeeds.
-pub(crate) async fn order(admin: &Admin, method: &str, path: &str, body: &Value) -> Result<Value> {
-    let sent = if body.is_null() { String::new() } else { body.to_string() };
-    let answer = admin.send(method, path, "application/json", sent.into()).await?;
-    ensure!(answer.status < 300, "{method} {path}: {} {}", answer.status, answer.body);
-    Ok(answer.json().unwrap_or_default())
+pub(crate) async fn call_admin(admin: &AdminClient, method: &str, path: &str, body: &Value) -> Result<Value> {
+    let payload = if body.is_null() { String::new() } else { body.to_string() };
+    let response = admin.send(method, path, "application/json", payload.into()).await?;
+    ensure!(response.status < 300, "{method} {path}: {} {}", response.status, response.body);
+    Ok(response.json().unwrap_or_default())
 }
 
 /// Waits for an email to `to` with a link to this path, and returns the newest such link without the issuer.
-pub(crate) async fn mailed(sink: &MailSink, to: &str, path: &str) -> Result<String> {
+pub(crate) async fn wait_for_emailed_link(sink: &SmtpSink, to: &str, path: &str) -> Result<String> {
     let link = Regex::new(&format!("https://[^/]+({path}[A-Za-z0-9_-]+)"))?;
     let newest = async || {
-        let mails = sink.mails();
-        let mut links = mails.iter().rev().filter(|mail| mail.to == to).map(|mail| {
-            let text = mail.body();
+        let emails = sink.emails();
+        let mut links = emails.iter().rev().filter(|email| email.to == to).map(|email| {
+            let text = email.body();
             Some(link.captures(&text)?.get(1)?.as_str().to_owned())
         });
         links.find_map(|link| link)
     };
-    Ok(eventually(&format!("a mail to {to} with a link to {path}"), MAIL, newest).await?.0)
+    Ok(eventually(&format!("a mail to {to} with a link to {path}"), EMAIL_TIMEOUT, newest).await?.0)
 }
 
 /// Submits a registration request and confirms the email address.
-async fn applies(mut browser: Browser, given: &str, sink: &MailSink) -> Result<()> {
+async fn submit_registration(mut browser: Browser, given: &str, sink: &SmtpSink) -> Result<()> {
     let user_name = given.to_lowercase();
     let email = &format!("{user_name}@example.org");
     let mut form = browser.open("/start-registration").await?.form("given_name")?;
-    let answers = [("given_name", given), ("family_name", "Lind"), ("email", email), ("username", &user_name)];
-    for (name, value) in answers.into_iter().chain([("notes", "I count fish with Ben.")]) {
+    let fields = [("given_name", given), ("family_name", "Lind"), ("email", email), ("username", &user_name)];
+    for (name, value) in fields.into_iter().chain([("notes", "I count fish with Ben.")]) {
         form = form.with(name, value);
     }
-    tokio::time::sleep(TYPING).await;
-    browser.submit(&form).await?.answer()?.clone().expect(200)?;
-    let page = browser.open(&mailed(sink, email, "/register/confirm/").await?).await?;
-    browser.submit(&page.form("csrf")?).await?.answer()?.clone().expect(200)?;
+    tokio::time::sleep(TYPING_DELAY).await;
+    browser.submit(&form).await?.response()?.clone().expect_status(200)?;
+    let page = browser.open(&wait_for_emailed_link(sink, email, "/register/confirm/").await?).await?;
+    browser.submit(&page.form("csrf")?).await?.response()?.clone().expect_status(200)?;
     Ok(())
 }
 
 impl Organisation {
     /// Populates a realm of a cluster whose emails go to this sink.
-    pub(crate) async fn new(cluster: &Cluster, realm: &Realm, sink: &MailSink) -> Result<Self> {
-        let (admin, at) = (&cluster.node(0)?.admin, format!("/v1/realms/{}", realm.id));
-        let make = async |path: &str, body: Value| order(admin, "POST", &format!("{at}/{path}"), &body).await;
+    pub(crate) async fn new(cluster: &Cluster, realm: &Realm, sink: &SmtpSink) -> Result<Self> {
+        let (admin, realm_path) = (&cluster.node(0)?.admin, format!("/v1/realms/{}", realm.id));
+        let create = async |path: &str, body: Value| call_admin(admin, "POST", &format!("{realm_path}/{path}"), &body).await;
         let settings = json!({"registration": "approval", "client_registration": "people"});
-        order(admin, "PATCH", &at, &json!({ "settings": settings })).await?;
+        call_admin(admin, "PATCH", &realm_path, &json!({ "settings": settings })).await?;
         let browser = || Browser::new(&cluster.endpoints(), &realm.issuer);
         let ((), (), organisation) =
-            tokio::try_join!(applies(browser(), "Noa", sink), applies(browser(), "Ole", sink), async {
-                for (name, about) in
+            tokio::try_join!(submit_registration(browser(), "Noa", sink), submit_registration(browser(), "Ole", sink), async {
+                for (name, description) in
                     [("river", "Who measures the river"), ("river/fish", ""), ("river/water", ""), ("staff", "")]
                 {
-                    make("groups", json!({"full_name": name, "description": about})).await?;
+                    create("groups", json!({"full_name": name, "description": description})).await?;
                 }
                 let person = async |name: &str, group: &str| {
-                    let person = Person::create(admin, realm, name).await?;
-                    order(admin, "PUT", &format!("{at}/groups/name:{group}/members/{}", person.id), &json!({})).await?;
+                    let person = TestUser::create(admin, realm, name).await?;
+                    call_admin(admin, "PUT", &format!("{realm_path}/groups/name:{group}/members/{}", person.id), &json!({})).await?;
                     anyhow::Ok(person)
                 };
                 let all = Self {
                     administrator: person("rut", "staff").await?,
                     reader: person("lea", "staff").await?,
                     auditor: person("aud", "staff").await?,
-                    of_people: person("pia", "staff").await?,
-                    of_clients: person("cleo", "staff").await?,
+                    user_admin: person("pia", "staff").await?,
+                    client_admin: person("cleo", "staff").await?,
                     manager: person("ben", "river").await?,
                     member: person("mira", "river%2Ffish").await?,
                 };
@@ -99,42 +99,42 @@ impl Organisation {
                     ("administrator", &all.administrator),
                     ("reader", &all.reader),
                     ("auditor", &all.auditor),
-                    ("people-administrator", &all.of_people),
-                    ("client-administrator", &all.of_clients),
+                    ("people-administrator", &all.user_admin),
+                    ("client-administrator", &all.client_admin),
                 ] {
-                    make("roles", json!({"role": role, "user": user.id})).await?;
+                    create("roles", json!({"role": role, "user": user.id})).await?;
                 }
-                make("roles", json!({"role": "manager", "of": "river", "user": all.manager.id})).await?;
+                create("roles", json!({"role": "manager", "of": "river", "user": all.manager.id})).await?;
                 anyhow::Ok(all)
             })?;
 
-        let mut body = Application::body("portal", Kind::Confidential, CALLBACK);
+        let mut body = TestApplication::registration_body("portal", ClientType::Confidential, CALLBACK);
         body["client"]["client_name"] = "Data portal".into();
         body["client"]["client_uri"] = "https://portal.example/".into();
-        let portal = Application::of(realm.client_of(admin, &body).await?, CALLBACK, Kind::Confidential);
-        cluster.secret(&portal.client.secret);
-        make("scopes", json!({"scope": "river.read", "description": "Read what the river did"})).await?;
+        let portal = TestApplication::from_client(realm.create_client_from(admin, &body).await?, CALLBACK, ClientType::Confidential);
+        cluster.register_secret(&portal.client.secret);
+        create("scopes", json!({"scope": "river.read", "description": "Read what the river did"})).await?;
         let policy = json!({"rule": "DENY", "group": "river", "scopes": ["river.read"], "description": "Not yet"});
-        make("scope-policies", policy).await?;
-        make("exchange-policies", json!({"from": "portal", "description": "Jobs for the portal"})).await?;
-        make("invitations", json!({"email": "ivo@example.org", "name": "Ivo Brandt", "groups": ["river"]})).await?;
+        create("scope-policies", policy).await?;
+        create("exchange-policies", json!({"from": "portal", "description": "Jobs for the portal"})).await?;
+        create("invitations", json!({"email": "ivo@example.org", "name": "Ivo Brandt", "groups": ["river"]})).await?;
 
-        organisation.member_works(&portal, browser()).await?;
-        order(admin, "PATCH", &format!("{at}/rules"), &json!({"text": "Leave the fish where they are."})).await?;
+        organisation.add_member_activity(&portal, browser()).await?;
+        call_admin(admin, "PATCH", &format!("{realm_path}/rules"), &json!({"text": "Leave the fish where they are."})).await?;
         Ok(organisation)
     }
 
     /// Has the member use an application, register one, and request to join two groups.
-    async fn member_works(&self, portal: &Application, mut browser: Browser) -> Result<()> {
-        portal.code(&mut browser, &self.member, "openid profile").await?;
+    async fn add_member_activity(&self, portal: &TestApplication, mut browser: Browser) -> Result<()> {
+        portal.obtain_code(&mut browser, &self.member, "openid profile").await?;
         let form = browser.open("/account/applications/new").await?.form("lines-back")?;
         let form = form.with("name", "Fish counter").with("kind", "desktop");
-        let made = browser.submit(&form).await?;
-        ensure!(made.answer()?.body.contains("client-id"), "no application: {made:?}");
-        for (group, why) in [("river/water", "Fish live in it."), ("staff", "I am here every day.")] {
+        let created = browser.submit(&form).await?;
+        ensure!(created.response()?.body.contains("client-id"), "no application: {created:?}");
+        for (group, reason) in [("river/water", "Fish live in it."), ("staff", "I am here every day.")] {
             let form = browser.open("/account/groups").await?.form("notes")?;
-            let asked = browser.submit(&form.with("group", group).with("notes", why)).await?;
-            ensure!(asked.answer()?.body.contains("withdraw"), "no request: {asked:?}");
+            let submitted = browser.submit(&form.with("group", group).with("notes", reason)).await?;
+            ensure!(submitted.response()?.body.contains("withdraw"), "no request: {submitted:?}");
         }
         Ok(())
     }

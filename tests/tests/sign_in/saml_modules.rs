@@ -12,13 +12,13 @@ use tempfile::NamedTempFile;
 use tokio::process::{Child, Command};
 use woad_tests::saml::SamlKey;
 use woad_tests::{
-    Authority, Foreign, artifacts, eventually, free_address, node_modules, not_exercised, program, tools,
+    TestCa, ExternalProgram, create_artifacts_dir, eventually, free_address, find_node_modules, skip_test, program, tools,
 };
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 const CHROMIUM: &str = "/usr/bin/chromium";
-const NEEDED: [&str; 5] = [
+const REQUIRED_FILES: [&str; 5] = [
     CHROMIUM,
     "/usr/sbin/apache2",
     "/usr/sbin/shibd",
@@ -29,111 +29,111 @@ const CONFIGURATIONS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/saml/applicat
 const PATIENCE: Duration = Duration::from_secs(140);
 
 /// Starts a program that writes to `applications.log` and is killed when the test ends.
-fn start(folder: &Path, program: &str, words: &str) -> Result<Child> {
-    let output = File::options().create(true).append(true).open(folder.join("applications.log"))?;
+fn spawn_logged(dir: &Path, program: &str, args: &str) -> Result<Child> {
+    let output = File::options().create(true).append(true).open(dir.join("applications.log"))?;
     let mut command = Command::new(program);
-    command.args(words.split(' ')).env("SHIBSP_LOGGING", "/etc/shibboleth/console.logger").stdin(Stdio::null());
+    command.args(args.split(' ')).env("SHIBSP_LOGGING", "/etc/shibboleth/console.logger").stdin(Stdio::null());
     Ok(command.stdout(output.try_clone()?).stderr(output).kill_on_drop(true).spawn()?)
 }
 
 /// Starts Apache with one of the modules. Returns the process, its origin and its metadata.
-async fn apache(
-    world: &World,
-    authority: &Authority,
+async fn start_apache(
+    fixture: &Fixture,
+    ca: &TestCa,
     (module, metadata): (&str, &str),
 ) -> Result<(Child, String, String)> {
-    let (folder, address) = (world.folder.path(), free_address()?);
-    let path = folder.display();
-    let words = format!("-X -f {CONFIGURATIONS}/apache.conf -D {module} -d {path} -C Include\t{path}/{module}.conf");
+    let (dir, address) = (fixture.dir.path(), free_address()?);
+    let path = dir.display();
+    let args = format!("-X -f {CONFIGURATIONS}/apache.conf -D {module} -d {path} -C Include\t{path}/{module}.conf");
     fs::write(
-        folder.join(format!("{module}.conf")),
+        dir.join(format!("{module}.conf")),
         format!("Define FOLDER {path}\nDefine ADDRESS {address}\nDefine MODULE {module}\n"),
     )?;
-    let (child, origin) = (start(folder, "/usr/sbin/apache2", &words)?, format!("https://{address}"));
-    let trusted = [reqwest::Certificate::from_pem(authority.pem().as_bytes())?];
+    let (child, origin) = (spawn_logged(dir, "/usr/sbin/apache2", &args)?, format!("https://{address}"));
+    let trusted = [reqwest::Certificate::from_pem(ca.pem().as_bytes())?];
     let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
-    let look = async || {
+    let fetch_metadata = async || {
         client.get(format!("{origin}{metadata}")).send().await.ok()?.error_for_status().ok()?.text().await.ok()
     };
-    let (metadata, _) = eventually("the module tells its metadata", Duration::from_secs(40), look).await?;
+    let (metadata, _) = eventually("the module tells its metadata", Duration::from_secs(40), fetch_metadata).await?;
     Ok((child, origin, metadata))
 }
 
-fn woadctl(world: &World, words: &[&str]) -> Result<String> {
-    let socket = world.cluster.nodes[0].data().join("woad.sock");
-    tools::run(&program("woadctl")?.to_string_lossy(), &[&["--socket", &*socket.to_string_lossy()], words].concat())
+fn woadctl(fixture: &Fixture, args: &[&str]) -> Result<String> {
+    let socket = fixture.cluster.nodes[0].data_dir().join("woad.sock");
+    tools::run(&find_program("woadctl")?.to_string_lossy(), &[&["--socket", &*socket.to_string_lossy()], args].concat())
 }
 
 /// Writes the files that both modules read: keys, Woad's metadata, and the page that shows the signed-in user.
-async fn prepare(world: &World, authority: &Authority) -> Result<()> {
-    let (folder, key) = (world.folder.path(), SamlKey::new()?);
-    authority.issue(&["127.0.0.1"], folder)?;
-    fs::write(folder.join("saml.key"), key.key)?;
-    fs::write(folder.join("saml.pem"), key.certificate)?;
+async fn write_files(fixture: &Fixture, ca: &TestCa) -> Result<()> {
+    let (dir, key) = (fixture.dir.path(), SamlKey::new()?);
+    ca.issue(&["127.0.0.1"], dir)?;
+    fs::write(dir.join("saml.key"), key.key)?;
+    fs::write(dir.join("saml.pem"), key.certificate)?;
     fs::write(
-        folder.join("woad.xml"),
-        world.cluster.nodes[2].https.get("/saml/idp/metadata").await?.expect(200)?.body,
+        dir.join("woad.xml"),
+        fixture.cluster.nodes[2].https.get("/saml/idp/metadata").await?.expect_status(200)?.body,
     )?;
     let shibboleth = fs::read_to_string(format!("{CONFIGURATIONS}/shibboleth2.xml"))?;
-    let shibboleth = shibboleth.replace("FOLDER", &folder.to_string_lossy()).replace("ISSUER", &world.realm.issuer);
-    fs::write(folder.join("shibboleth2.xml"), shibboleth)?;
-    fs::create_dir_all(folder.join("pages/protected"))?;
-    fs::write(folder.join("pages/protected/page.shtml"), "<title>Inside</title><pre><!--#printenv --></pre>")?;
-    Ok(fs::write(folder.join("pages/goodbye.shtml"), "<title>Goodbye</title>")?)
+    let shibboleth = shibboleth.replace("FOLDER", &dir.to_string_lossy()).replace("ISSUER", &fixture.realm.issuer);
+    fs::write(dir.join("shibboleth2.xml"), shibboleth)?;
+    fs::create_dir_all(dir.join("pages/protected"))?;
+    fs::write(dir.join("pages/protected/page.shtml"), "<title>Inside</title><pre><!--#printenv --></pre>")?;
+    Ok(fs::write(dir.join("pages/goodbye.shtml"), "<title>Goodbye</title>")?)
 }
 
-async fn visit(world: &World, authority: &Authority, modules: &Path) -> Result<()> {
-    let folder = world.folder.path();
-    prepare(world, authority).await?;
-    for words in [
+async fn run_scenario(fixture: &Fixture, ca: &TestCa, modules: &Path) -> Result<()> {
+    let dir = fixture.dir.path();
+    write_files(fixture, ca).await?;
+    for args in [
         "user grant alice administrator",
         "group create cms",
         "group create cms/analysis",
         "member add cms/analysis alice",
     ] {
-        woadctl(world, &words.split(' ').collect::<Vec<_>>())?;
+        woadctl(fixture, &args.split(' ').collect::<Vec<_>>())?;
     }
     let _shibd =
-        start(folder, "/usr/sbin/shibd", &format!("-F -f -c {0}/shibboleth2.xml -p {0}/shibd.pid", folder.display()))?;
-    let (_mellon, mellon, pasted) = apache(world, authority, ("mellon", "/mellon/metadata")).await?;
+        spawn_logged(dir, "/usr/sbin/shibd", &format!("-F -f -c {0}/shibboleth2.xml -p {0}/shibd.pid", dir.display()))?;
+    let (_mellon, mellon, mellon_metadata) = start_apache(fixture, ca, ("mellon", "/mellon/metadata")).await?;
     let (_shibboleth, shibboleth, metadata) =
-        apache(world, authority, ("shibboleth", "/Shibboleth.sso/Metadata")).await?;
-    let file = folder.join("sp.xml");
+        start_apache(fixture, ca, ("shibboleth", "/Shibboleth.sso/Metadata")).await?;
+    let file = dir.join("sp.xml");
     fs::write(&file, metadata)?;
-    let words = "client create main --id archive --name Archive --approved-for-everybody --saml-encrypt --saml-name-id persistent";
-    let more = ["--scope", "openid profile email", "--saml-metadata", &file.to_string_lossy()];
-    let made = woadctl(world, &words.split(' ').chain(more).collect::<Vec<_>>())?;
-    ensure!(made.contains("https://archive.example/shibboleth") && !made.contains("secret:"), "{made}");
-    let mut asked = json!({
-        "chromium": CHROMIUM, "artifacts": artifacts("saml-applications")?, "issuer": world.realm.issuer, "metadata": pasted,
-        "password": world.person.password, "id": world.person.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
+    let args = "client create main --id archive --name Archive --approved-for-everybody --saml-encrypt --saml-name-id persistent";
+    let extra = ["--scope", "openid profile email", "--saml-metadata", &file.to_string_lossy()];
+    let created = woadctl(fixture, &args.split(' ').chain(extra).collect::<Vec<_>>())?;
+    ensure!(created.contains("https://archive.example/shibboleth") && !created.contains("secret:"), "{created}");
+    let mut input = json!({
+        "chromium": CHROMIUM, "artifacts": create_artifacts_dir("saml-applications")?, "issuer": fixture.realm.issuer, "metadata": mellon_metadata,
+        "password": fixture.user.password, "id": fixture.user.id, "mellon": mellon, "shibboleth": shibboleth, "by_soap": true,
     });
-    let saw: Value = Foreign::node(modules, "saml_applications.mjs").converse(&asked, &world.gate, PATIENCE).await?;
+    let output: Value = ExternalProgram::node(modules, "saml_applications.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await?;
 
     // Without SOAP endpoints, each logout goes through the browser.
-    for client in ["archive", saw["wiki"].as_str().context("no id")?] {
-        woadctl(world, &["client", "update", "main", client, "--backchannel-logout-uri", ""])?;
+    for client in ["archive", output["wiki"].as_str().context("no id")?] {
+        woadctl(fixture, &["client", "update", "main", client, "--backchannel-logout-uri", ""])?;
     }
-    woadctl(world, &["cluster", "transfer"])?;
-    asked["by_soap"] = false.into();
-    Foreign::node(modules, "saml_applications.mjs").converse(&asked, &world.gate, PATIENCE).await.map(drop)
+    woadctl(fixture, &["cluster", "transfer"])?;
+    input["by_soap"] = false.into();
+    ExternalProgram::node(modules, "saml_applications.mjs").run_interactive(&input, &fixture.gate, PATIENCE).await.map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn mod_auth_mellon_and_shibboleth_sign_people_in_and_out_with_chromium() -> Result<()> {
-    let Some(modules) = node_modules().filter(|_| NEEDED.iter().all(|path| Path::new(path).exists())) else {
-        return not_exercised(
+async fn mod_auth_mellon_and_shibboleth_sign_users_in_and_out_with_chromium() -> Result<()> {
+    let Some(modules) = find_node_modules().filter(|_| REQUIRED_FILES.iter().all(|path| Path::new(path).exists())) else {
+        return skip_test(
             "this needs Apache with mod_auth_mellon and mod_shib, Chromium and the packages of tests/web",
         );
     };
-    let (authority, trusted) = (Authority::named("Authority of Apache")?, NamedTempFile::new()?);
-    fs::write(&trusted, authority.pem())?;
+    let (ca, trusted) = (TestCa::with_name("Authority of Apache")?, NamedTempFile::new()?);
+    fs::write(&trusted, ca.pem())?;
     let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());
-    let world = World::configured(&outgoing).await?;
-    let said = || {
-        let log = fs::read_to_string(world.folder.path().join("applications.log")).unwrap_or_default();
-        log + &woadctl(&world, &["webhook", "list"]).unwrap_or_else(|error| error.to_string())
+    let fixture = Fixture::with_config(&outgoing).await?;
+    let read_logs = || {
+        let log = fs::read_to_string(fixture.dir.path().join("applications.log")).unwrap_or_default();
+        log + &woadctl(&fixture, &["webhook", "list"]).unwrap_or_else(|error| error.to_string())
     };
-    visit(&world, &authority, &modules).await.with_context(said)?;
-    world.finish().await
+    run_scenario(&fixture, &ca, &modules).await.with_context(read_logs)?;
+    fixture.finish().await
 }

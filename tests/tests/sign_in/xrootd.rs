@@ -8,127 +8,127 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
-use woad_tests::{Client, Foreign, eventually, free_address, not_exercised};
+use woad_tests::{Client, ExternalProgram, eventually, free_address, skip_test};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 const PROGRAM: &str = "/usr/bin/xrootd";
 /// The CA bundle that libcurl trusts. The token plugin cannot be configured with another.
-const TRUSTED: &str = "/etc/ssl/certs/ca-certificates.crt";
+const SYSTEM_CA_BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 /// The user ID of Debian's `nobody`, because XRootD does not run as root.
-const SOMEBODY: u32 = 65534;
+const UNPRIVILEGED_UID: u32 = 65534;
 /// Startup takes a second.
 const PATIENCE: Duration = Duration::from_secs(40);
 
 /// A storage server as grid sites run it: files under `/grid`, accessible with the realm's tokens.
-struct Storage {
+struct StorageServer {
     address: SocketAddr,
-    authority: PathBuf,
+    ca_file: PathBuf,
     log: PathBuf,
     _process: Child,
 }
 
-impl Storage {
+impl StorageServer {
     /// Returns whether XRootD is installed and can run in a mount namespace in which only it trusts the test's CA.
-    async fn available() -> bool {
-        let own_mounts = Command::new("unshare").args(["--mount", "true"]).stderr(Stdio::null()).status();
-        Path::new(PROGRAM).exists() && own_mounts.await.is_ok_and(|status| status.success())
+    async fn is_available() -> bool {
+        let can_unshare = Command::new("unshare").args(["--mount", "true"]).stderr(Stdio::null()).status();
+        Path::new(PROGRAM).exists() && can_unshare.await.is_ok_and(|status| status.success())
     }
 
-    fn configure(folder: &Path, issuer: &str, port: u16, https: SocketAddr) -> Result<PathBuf> {
-        let shown = folder.display();
+    fn write_config(dir: &Path, issuer: &str, port: u16, https: SocketAddr) -> Result<PathBuf> {
+        let root = dir.display();
         let plugin = format!(
             "[Global]\naudience = https://wlcg.cern.ch/jwt/v1/any\n\
              [Issuer woad]\nissuer = {issuer}\nbase_path = /grid\nmap_subject = False\ndefault_user = nobody\n"
         );
-        fs::write(folder.join("tokens.conf"), plugin)?;
+        fs::write(dir.join("tokens.conf"), plugin)?;
         // An empty authorization database denies every request without a token.
-        fs::write(folder.join("rights"), "")?;
+        fs::write(dir.join("rights"), "")?;
         let server = format!(
-            "all.role server\nxrd.port {port}\nall.adminpath {shown}/admin\nall.pidpath {shown}/admin\n\
-             oss.localroot {shown}/files\nall.export /grid\n\
-             xrd.protocol http:{} libXrdHttp.so\nhttp.cert {shown}/server.pem\nhttp.key {shown}/server.key\n\
-             http.cafile {shown}/authority.pem\nhttp.header2cgi Authorization authz\n\
+            "all.role server\nxrd.port {port}\nall.adminpath {root}/admin\nall.pidpath {root}/admin\n\
+             oss.localroot {root}/files\nall.export /grid\n\
+             xrd.protocol http:{} libXrdHttp.so\nhttp.cert {root}/server.pem\nhttp.key {root}/server.key\n\
+             http.cafile {root}/authority.pem\nhttp.header2cgi Authorization authz\n\
              xrootd.seclib libXrdSec.so\nofs.authorize 1\n\
-             ofs.authlib ++ libXrdAccSciTokens.so config={shown}/tokens.conf\nacc.authdb {shown}/rights\nscitokens.trace all\n",
+             ofs.authlib ++ libXrdAccSciTokens.so config={root}/tokens.conf\nacc.authdb {root}/rights\nscitokens.trace all\n",
             https.port(),
         );
-        let path = folder.join("xrootd.conf");
+        let path = dir.join("xrootd.conf");
         fs::write(&path, server)?;
         Ok(path)
     }
 
-    async fn start(world: &World, files: &[&str]) -> Result<Self> {
-        let folder = world.folder.path().join("storage");
-        let (own, https) = (free_address()?, free_address()?);
+    async fn start(fixture: &Fixture, files: &[&str]) -> Result<Self> {
+        let dir = fixture.dir.path().join("storage");
+        let (xroot_address, https) = (free_address()?, free_address()?);
         for name in files {
-            let path = folder.join("files/grid").join(name);
+            let path = dir.join("files/grid").join(name);
             fs::create_dir_all(path.parent().context("no folder")?)?;
             fs::write(path, name)?;
         }
-        fs::create_dir(folder.join("admin"))?;
-        fs::copy(world.authority(), folder.join("authority.pem"))?;
-        world.cluster.authority.issue(&["localhost"], &folder)?;
-        let configuration = Self::configure(&folder, &world.realm.issuer, own.port(), https)?;
+        fs::create_dir(dir.join("admin"))?;
+        fs::copy(fixture.ca_file(), dir.join("authority.pem"))?;
+        fixture.cluster.ca.issue(&["localhost"], &dir)?;
+        let configuration = Self::write_config(&dir, &fixture.realm.issuer, xroot_address.port(), https)?;
         for name in ["", "admin", "server.pem", "server.key"] {
-            chown(folder.join(name), Some(SOMEBODY), Some(SOMEBODY))?;
+            chown(dir.join(name), Some(UNPRIVILEGED_UID), Some(UNPRIVILEGED_UID))?;
         }
-        let (log, output) = (folder.join("log"), File::create(folder.join("said"))?);
+        let (log, output) = (dir.join("log"), File::create(dir.join("said"))?);
         let mut command = Command::new("unshare");
         command.args(["--mount", "sh", "-c", "mount --bind \"$0\" \"$(readlink -f \"$1\")\" && shift && exec \"$@\""]);
-        command.arg(world.authority()).arg(TRUSTED);
-        command.args(["setpriv", "--reuid", &SOMEBODY.to_string(), "--regid", &SOMEBODY.to_string(), "--clear-groups"]);
+        command.arg(fixture.ca_file()).arg(SYSTEM_CA_BUNDLE);
+        command.args(["setpriv", "--reuid", &UNPRIVILEGED_UID.to_string(), "--regid", &UNPRIVILEGED_UID.to_string(), "--clear-groups"]);
         command.arg(PROGRAM).arg("-c").arg(configuration).arg("-l").arg(&log);
-        command.current_dir(&folder).env("HOME", &folder).env("XDG_CACHE_HOME", &folder);
+        command.current_dir(&dir).env("HOME", &dir).env("XDG_CACHE_HOME", &dir);
         command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output).kill_on_drop(true);
         let process = command.spawn()?;
-        let storage = Self { address: https, authority: world.authority(), log, _process: process };
-        let listens = async || TcpStream::connect(https).await.ok().map(drop);
-        eventually("XRootD listens", PATIENCE, listens).await.with_context(|| storage.said())?;
+        let storage = Self { address: https, ca_file: fixture.ca_file(), log, _process: process };
+        let probe = async || TcpStream::connect(https).await.ok().map(drop);
+        eventually("XRootD listens", PATIENCE, probe).await.with_context(|| storage.read_log())?;
         Ok(storage)
     }
 
-    fn said(&self) -> String {
+    fn read_log(&self) -> String {
         format!("XRootD said: {}", fs::read_to_string(&self.log).unwrap_or_default())
     }
 
     /// Sends a request with this token and returns the status. XRootD needs header names in the case that curl uses.
-    async fn answers(&self, method: &str, path: &str, token: &str) -> Result<String> {
-        let curl = Foreign::new(Path::new("curl")).args(["--silent", "--path-as-is", "--output", "/dev/null"]);
-        let curl = curl.args(["--write-out", "%{http_code}", "--request", method, "--cacert"]).arg(&self.authority);
+    async fn request_status(&self, method: &str, path: &str, token: &str) -> Result<String> {
+        let curl = ExternalProgram::new(Path::new("curl")).args(["--silent", "--path-as-is", "--output", "/dev/null"]);
+        let curl = curl.args(["--write-out", "%{http_code}", "--request", method, "--cacert"]).arg(&self.ca_file);
         let curl = curl.arg("--header").arg(format!("Authorization: Bearer {token}"));
         curl.arg(format!("https://localhost:{}/grid/{path}", self.address.port())).output(PATIENCE).await
     }
 }
 
-async fn token(world: &World, client: &Client, scope: &str) -> Result<String> {
+async fn issue_token(fixture: &Fixture, client: &Client, scope: &str) -> Result<String> {
     let form = [("grant_type", "client_credentials"), ("scope", scope)];
-    let answer = world.cluster.nodes[2].https.post("/token", client, &form).await?.expect(200)?.json()?;
-    answer["access_token"].as_str().map(str::to_owned).context("no token")
+    let response = fixture.cluster.nodes[2].https.post_as_client("/token", client, &form).await?.expect_status(200)?.json()?;
+    response["access_token"].as_str().map(str::to_owned).context("no token")
 }
 
 /// XRootD's token plugin fetches the issuer's metadata and keys by itself.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn xrootd_lets_a_token_read_within_its_path_alone() -> Result<()> {
-    if !Storage::available().await {
-        return not_exercised("XRootD is not installed, or may not run in a mount namespace");
+async fn xrootd_lets_a_token_read_only_within_its_path() -> Result<()> {
+    if !StorageServer::is_available().await {
+        return skip_test("XRootD is not installed, or may not run in a mount namespace");
     }
-    let world = World::new().await?;
-    let client = world.cluster.client(0, &world.realm, "transfers").await?;
-    let storage = Storage::start(&world, &["run3/events", "run3/raw/events", "secret"]).await?;
-    let reads = token(&world, &client, "storage.read:/run3").await?;
+    let fixture = Fixture::new().await?;
+    let client = fixture.cluster.create_client(0, &fixture.realm, "transfers").await?;
+    let storage = StorageServer::start(&fixture, &["run3/events", "run3/raw/events", "secret"]).await?;
+    let read_token = issue_token(&fixture, &client, "storage.read:/run3").await?;
     for (method, path, token, status) in [
-        ("GET", "run3/events", reads.as_str(), "200"),
-        ("GET", "run3/raw/events", &reads, "200"),
-        ("GET", "secret", &reads, "403"),
-        ("GET", "run3/../secret", &reads, "403"),
-        ("DELETE", "run3/events", &reads, "403"),
+        ("GET", "run3/events", read_token.as_str(), "200"),
+        ("GET", "run3/raw/events", &read_token, "200"),
+        ("GET", "secret", &read_token, "403"),
+        ("GET", "run3/../secret", &read_token, "403"),
+        ("DELETE", "run3/events", &read_token, "403"),
         ("GET", "run3/events", "nonsense", "403"),
-        ("GET", "run3/events", &token(&world, &client, "wlcg").await?, "403"),
+        ("GET", "run3/events", &issue_token(&fixture, &client, "wlcg").await?, "403"),
     ] {
-        let answered = storage.answers(method, path, token).await?;
-        ensure!(answered == status, "{method} {path} with {token}: {answered}, not {status}. {}", storage.said());
+        let actual = storage.request_status(method, path, token).await?;
+        ensure!(actual == status, "{method} {path} with {token}: {actual}, not {status}. {}", storage.read_log());
     }
     drop(storage);
-    world.cluster.finish().await
+    fixture.cluster.finish().await
 }

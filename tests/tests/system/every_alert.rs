@@ -8,17 +8,17 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::raw::Raw;
+use woad_tests::raw::RawConnection;
 use woad_tests::{
-    Browser, Client, Cluster, FalseClock, HOST, Realm, Site, SmallDisk, Writers, eventually, free_address,
-    not_exercised, sized,
+    Browser, Client, Cluster, FakeClock, HOST, Realm, NodeSpec, SmallDisk, BackgroundWriters, eventually, free_address,
+    skip_test, quick_or_full,
 };
 
-use crate::monitoring::save_in;
-use crate::prometheus::{PATIENCE, Prometheus, Waits};
+use crate::monitoring::schedule_backups;
+use crate::prometheus::{PATIENCE, Prometheus, RuleTiming};
 
 /// The alerts that this test triggers.
-pub(crate) const CAUSED: [&str; 18] = [
+pub(crate) const TRIGGERED_ALERTS: [&str; 18] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
@@ -41,107 +41,107 @@ pub(crate) const CAUSED: [&str; 18] = [
 const DAY: i64 = 24 * 3600;
 /// How far all clocks are set back at first. As soon as they are corrected, the backups and any certificate that was
 /// not renewed are old.
-const BACK: i64 = 70 * DAY;
+const CLOCK_SETBACK: i64 = 70 * DAY;
 /// The number of requests that a node handles concurrently.
-const REQUESTS: usize = 32;
+const MAX_REQUESTS: usize = 32;
 /// A member has to be unresponsive for a minute, and 10,000 writes take as long.
-const LONG: Duration = Duration::from_secs(150);
+const LONG_TIMEOUT: Duration = Duration::from_secs(150);
 
-struct World {
+struct Fixture {
     cluster: Cluster,
     prometheus: Prometheus,
     disk: SmallDisk,
     clocks: Vec<PathBuf>,
     realm: Realm,
     client: Client,
-    folder: TempDir,
+    dir: TempDir,
 }
 
-impl World {
+impl Fixture {
     /// Starts three nodes with their clocks set back; the last one has a small disk. Returns `None` if this machine
     /// cannot run the test.
     async fn new() -> Result<Option<Self>> {
-        let folder = TempDir::with_prefix("woad-alerts-")?;
-        let Some(disk) = SmallDisk::over(&folder.path().join("disk"), "512M")? else { return Ok(None) };
+        let dir = TempDir::with_prefix("woad-alerts-")?;
+        let Some(disk) = SmallDisk::mount(&dir.path().join("disk"), "512M")? else { return Ok(None) };
         let (mut sites, mut targets, mut clocks) = (Vec::new(), Vec::new(), Vec::new());
-        for place in 0..3 {
+        for target in 0..3 {
             let listen = free_address()?.to_string();
-            let sections = format!("[operations]\nlisten = \"{listen}\"\n[limits]\nrequests = {REQUESTS}\n");
-            let data = (place == 2).then(|| folder.path().join("disk"));
-            let mut site = Site { sections, data, ..Site::loopback()? };
-            let clock = folder.path().join(format!("clock-{place}"));
-            fs::write(&clock, format!("{:+}\n", -BACK))?;
-            if !site.behind_false_clock(&FalseClock::OfFile(clock.clone())) {
-                not_exercised("no libfaketime")?;
+            let sections = format!("[operations]\nlisten = \"{listen}\"\n[limits]\nrequests = {MAX_REQUESTS}\n");
+            let data = (target == 2).then(|| dir.path().join("disk"));
+            let mut site = NodeSpec { sections, data_dir: data, ..NodeSpec::loopback()? };
+            let clock = dir.path().join(format!("clock-{target}"));
+            fs::write(&clock, format!("{:+}\n", -CLOCK_SETBACK))?;
+            if !site.use_fake_clock(&FakeClock::FromFile(clock.clone())) {
+                skip_test("no libfaketime")?;
                 return Ok(None);
             }
             sites.push(site);
             targets.push(listen);
             clocks.push(clock);
         }
-        let mut cluster = Cluster::at(sites, 3, folder.path()).await?;
-        cluster.show_complaints_only();
-        let Some(prometheus) = Prometheus::start(&targets, Waits::Seconds).await? else {
-            not_exercised("Prometheus is not installed")?;
+        let mut cluster = Cluster::start_from_specs(sites, 3, dir.path()).await?;
+        cluster.hide_info_logs();
+        let Some(prometheus) = Prometheus::start(&targets, RuleTiming::Shortened).await? else {
+            skip_test("Prometheus is not installed")?;
             cluster.finish().await?;
             return Ok(None);
         };
-        let realm = cluster.realm(1, json!({ "end_grace_days": 1 })).await?;
-        let client = cluster.client(1, &realm, "caller").await?;
-        Ok(Some(Self { cluster, prometheus, disk, clocks, realm, client, folder }))
+        let realm = cluster.create_realm(1, json!({ "end_grace_days": 1 })).await?;
+        let client = cluster.create_client(1, &realm, "caller").await?;
+        Ok(Some(Self { cluster, prometheus, disk, clocks, realm, client, dir }))
     }
 
-    async fn restart(&mut self, place: usize) -> Result<()> {
-        self.cluster.node_mut(place)?.terminate().await?;
-        self.cluster.node_mut(place)?.start(None)
+    async fn restart(&mut self, target: usize) -> Result<()> {
+        self.cluster.node_mut(target)?.terminate().await?;
+        self.cluster.node_mut(target)?.start(None)
     }
 
     /// Creates more users than may be suspended without confirmation, each with one day left.
-    async fn end_many(&self) -> Result<()> {
+    async fn expire_many_users(&self) -> Result<()> {
         let (admin, realm) = (&self.cluster.node(0)?.admin, &self.realm.id);
         let roles = format!("/v1/realms/{realm}/application-roles");
-        admin.send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into()).await?.expect(204)?;
+        admin.send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into()).await?.expect_status(204)?;
         for number in 0..11 {
-            let person = json!({ "user_name": format!("leaver-{number}"), "end_time_ms": 1 });
-            admin.post(&format!("/v1/realms/{realm}/users"), &person).await?.expect(201)?;
+            let user = json!({ "user_name": format!("leaver-{number}"), "end_time_ms": 1 });
+            admin.post(&format!("/v1/realms/{realm}/users"), &user).await?.expect_status(201)?;
             let grant = json!({ "role": "leaver", "user": format!("leaver-{number}") });
-            admin.post(&format!("{roles}/assignments"), &grant).await?.expect(200)?;
+            admin.post(&format!("{roles}/assignments"), &grant).await?.expect_status(200)?;
         }
         // This access review of their role stays unanswered, and has expired once the clocks are corrected.
-        let now_ms = self.cluster.node(0)?.figure("clock_ms").await?;
+        let now_ms = self.cluster.node(0)?.status_number("clock_ms").await?;
         let review = json!({ "name": "leavers", "ends_ms": now_ms + 86_400_000, "withdraw_unanswered": true });
-        admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect(201)?;
+        admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect_status(201)?;
         let warned = async || {
-            let answer = admin.get(&format!("/v1/realms/{realm}/lifecycle")).await.ok()?.json().ok()?;
-            let ends = answer.get("ends")?.as_array()?;
-            (ends.len() == 11 && ends.iter().all(|one| one.get("until_ms").is_some())).then_some(())
+            let response = admin.get(&format!("/v1/realms/{realm}/lifecycle")).await.ok()?.json().ok()?;
+            let ends = response.get("ends")?.as_array()?;
+            (ends.len() == 11 && ends.iter().all(|entry| entry.get("until_ms").is_some())).then_some(())
         };
         eventually("all are warned", 2 * PATIENCE, warned).await.map(drop)
     }
 
     /// Requires more users to sign a new AUP than the outbox accepts reminders for, while there is no mail server.
-    async fn remind_many(&self) -> Result<()> {
+    async fn overflow_reminders(&self) -> Result<()> {
         let admin = &self.cluster.node(0)?.admin;
-        let at = format!("/v1/realms/{}", self.cluster.other_realm(0).await?.id);
+        let realm_path = format!("/v1/realms/{}", self.cluster.create_other_realm(0).await?.id);
         let user = |number: usize| json!({ "user_name": format!("u{number}"), "emails": [{ "value": format!("u{number}@woad.test"), "primary": true }] });
         for first in (0..2_700).step_by(10) {
             let users: Vec<_> = (first..first + 10).map(user).collect();
-            let status = admin.post(&format!("{at}/users/batch"), &json!({ "users": users })).await?.status;
+            let status = admin.post(&format!("{realm_path}/users/batch"), &json!({ "users": users })).await?.status;
             ensure!(status < 300, "{status}");
         }
         let send = async |method, path: &str, body: Value| {
             admin.send(method, path, "application/json", body.to_string().into()).await
         };
-        send("PATCH", &at, json!({ "settings": { "mail_language": "en" } })).await?.expect(200)?;
-        let status = send("PATCH", &format!("{at}/rules"), json!({ "text": "Be kind." })).await?.status;
+        send("PATCH", &realm_path, json!({ "settings": { "mail_language": "en" } })).await?.expect_status(200)?;
+        let status = send("PATCH", &format!("{realm_path}/rules"), json!({ "text": "Be kind." })).await?.status;
         ensure!(status < 300, "{status}");
-        self.prometheus.fires(&["WoadJobHeld"], LONG).await
+        self.prometheus.wait_for_alerts(&["WoadJobHeld"], LONG_TIMEOUT).await
     }
 
     /// Guesses passwords until the alert fires.
-    async fn guess(&self) -> Result<()> {
+    async fn guess_passwords(&self) -> Result<()> {
         let guesses = async {
-            let mut browser = Browser::at(&self.cluster.node(0)?.https, &self.realm.issuer);
+            let mut browser = Browser::for_node(&self.cluster.node(0)?.https, &self.realm.issuer);
             let mut page = browser.open("/login").await?;
             loop {
                 page = browser.log_in(page, "alice", "a guess").await?;
@@ -150,16 +150,16 @@ impl World {
         };
         tokio::select! {
             failed = guesses => failed,
-            fired = self.prometheus.fires(&["WoadSignInsRefused"], PATIENCE) => fired,
+            fired = self.prometheus.wait_for_alerts(&["WoadSignInsRefused"], PATIENCE) => fired,
         }
     }
 
     /// Sends more requests than a node handles concurrently, each without its last byte.
     async fn flood(&self) -> Result<()> {
-        let (to, authority) = (self.cluster.node(0)?.https_address, self.cluster.authority.pem());
+        let (to, ca) = (self.cluster.node(0)?.https_address, self.cluster.ca.pem());
         let mut held = Vec::new();
-        for _ in 0..2 * REQUESTS {
-            let mut raw = Raw::connect(to, authority, b"http/1.1").await?;
+        for _ in 0..2 * MAX_REQUESTS {
+            let mut raw = RawConnection::connect(to, ca, b"http/1.1").await?;
             let form = "content-type: application/x-www-form-urlencoded\r\ncontent-length: 9\r\n\r\n12345678";
             raw.send(format!("POST /token HTTP/1.1\r\nhost: {HOST}\r\n{form}").as_bytes()).await?;
             held.push(raw);
@@ -169,25 +169,25 @@ impl World {
 
     /// Causes the problems of a neglected cluster: a node without its key, whose peer certificate cannot be renewed; a
     /// server certificate valid for two weeks; wrong clocks; old backups; too many requests; and a disk that fills up.
-    async fn neglect(&mut self) -> Result<()> {
-        self.end_many().await?;
-        let (managers, keyless) =
+    async fn simulate_neglect(&mut self) -> Result<()> {
+        self.expire_many_users().await?;
+        let (sources_path, keyless) =
             (format!("/v1/realms/{}/identity-managers", self.realm.id), json!({ "id": "hr", "preset": "scim" }));
-        self.cluster.node(0)?.admin.post(&managers, &keyless).await?.expect(201)?;
-        let (place, away) = (self.folder.path().join("backups"), self.folder.path().join("away"));
-        save_in(&self.cluster, &place).await?;
+        self.cluster.node(0)?.admin.post(&sources_path, &keyless).await?.expect_status(201)?;
+        let (target, unmounted) = (self.dir.path().join("backups"), self.dir.path().join("away"));
+        schedule_backups(&self.cluster, &target).await?;
         let saved = async || {
             let saved = self.prometheus.query("woad_backup_verified_timestamp_seconds > 0").await.ok()?;
             (saved.len() == 3).then_some(())
         };
         eventually("there is a backup", PATIENCE, saved).await?;
-        fs::rename(&place, &away)?;
+        fs::rename(&target, &unmounted)?;
 
-        let key = self.cluster.node(1)?.data().join("cluster.key");
+        let key = self.cluster.node(1)?.data_dir().join("cluster.key");
         fs::rename(&key, key.with_extension("away"))?;
         self.restart(1).await?;
-        self.cluster.node(1)?.listens().await?;
-        self.prometheus.fires(&["WoadNodeSealed", "WoadDegraded"], PATIENCE).await?;
+        self.cluster.node(1)?.wait_until_listening().await?;
+        self.prometheus.wait_for_alerts(&["WoadNodeSealed", "WoadDegraded"], PATIENCE).await?;
 
         for (clock, seconds) in self.clocks.iter().zip([0, 0, 100]) {
             fs::write(clock, format!("{seconds:+}\n"))?;
@@ -195,36 +195,36 @@ impl World {
         // An email that is stamped before cluster time has followed the clocks is too old to be sent, and does not wait.
         let has_followed = async || {
             let cluster_time =
-                UNIX_EPOCH + Duration::from_millis(self.cluster.node(0).ok()?.figure("clock_ms").await.ok()?);
+                UNIX_EPOCH + Duration::from_millis(self.cluster.node(0).ok()?.status_number("clock_ms").await.ok()?);
             (cluster_time + Duration::from_secs(60) > SystemTime::now()).then_some(())
         };
         eventually("cluster time follows the clocks", PATIENCE, has_followed).await?;
         // There is no mail server.
-        let mail = json!({ "kind": "mail", "to": "ann@woad.test" });
-        self.cluster.node(0)?.admin.post("/v1/cluster/messages", &mail).await?.expect(201)?;
-        let folder = self.cluster.node(0)?.config();
-        let folder = folder.parent().context("a folder")?;
-        self.cluster.authority.issue_for(&[HOST, "localhost"], folder, Duration::from_secs(13 * 86_400))?;
+        let email = json!({ "kind": "mail", "to": "ann@woad.test" });
+        self.cluster.node(0)?.admin.post("/v1/cluster/messages", &email).await?.expect_status(201)?;
+        let dir = self.cluster.node(0)?.config_path();
+        let dir = dir.parent().context("a folder")?;
+        self.cluster.ca.issue_for(&[HOST, "localhost"], dir, Duration::from_secs(13 * 86_400))?;
         let old = ["WoadBackupOld", "WoadCertificateEnds", "WoadClockWrong", "WoadPeerCertificateEnds"];
-        self.prometheus.fires(&old, PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&old, PATIENCE).await?;
         self.flood().await?;
         self.disk.fill(40 * 1024)?;
-        self.prometheus.fires(&["WoadDiskShort", "WoadOverloaded"], PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&["WoadDiskShort", "WoadOverloaded"], PATIENCE).await?;
         self.disk.fill(16 * 1024)?;
-        self.prometheus.fires(&["WoadDiskFull"], PATIENCE).await?;
+        self.prometheus.wait_for_alerts(&["WoadDiskFull"], PATIENCE).await?;
 
         self.disk.free();
         for clock in &self.clocks {
             fs::write(clock, "+400\n")?;
         }
         fs::rename(key.with_extension("away"), &key)?;
-        fs::rename(&away, &place)?;
+        fs::rename(&unmounted, &target)?;
         self.restart(1).await?;
         for node in &mut self.cluster.nodes {
-            node.ready().await?;
+            node.wait_until_ready().await?;
         }
         self.prometheus
-            .fires(
+            .wait_for_alerts(
                 &["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention", "WoadReviewHeld"],
                 2 * PATIENCE,
             )
@@ -232,52 +232,52 @@ impl World {
     }
 
     /// Kills the leader under a heavy write load.
-    async fn lose_the_leader(&mut self, leader: usize) -> Result<()> {
+    async fn kill_leader_under_load(&mut self, leader: usize) -> Result<()> {
         self.cluster.node_mut(leader)?.kill().await?;
-        let others: Vec<usize> = (0..3).filter(|place| *place != leader).collect();
-        self.cluster.leader(&others).await?;
-        let nodes = self.cluster.nodes.iter().filter(|node| node.place != leader);
-        let writers = Writers::start(nodes, &self.realm, &self.client, 12);
-        let fired = self.prometheus.fires(&["WoadMemberSilent", "WoadMemberBehind"], LONG).await;
-        let written = writers.stop().await.at.len();
+        let others: Vec<usize> = (0..3).filter(|target| *target != leader).collect();
+        self.cluster.wait_for_leader(&others).await?;
+        let nodes = self.cluster.nodes.iter().filter(|node| node.index != leader);
+        let writers = BackgroundWriters::start(nodes, &self.realm, &self.client, 12);
+        let fired = self.prometheus.wait_for_alerts(&["WoadMemberSilent", "WoadMemberBehind"], LONG_TIMEOUT).await;
+        let written = writers.stop().await.timestamps.len();
         fired.with_context(|| format!("{written} writes"))?;
         self.cluster.node_mut(leader)?.start(None)?;
-        self.cluster.node_mut(leader)?.ready().await.map(drop)
+        self.cluster.node_mut(leader)?.wait_until_ready().await.map(drop)
     }
 }
 
-fn copy(from: &std::path::Path, to: &std::path::Path) -> Result<()> {
-    let done = Command::new("cp").arg("-a").arg(from).arg(to).status()?;
-    ensure!(done.success(), "{} can't be copied", from.display());
+fn copy_dir(from: &std::path::Path, to: &std::path::Path) -> Result<()> {
+    let status = Command::new("cp").arg("-a").arg(from).arg(to).status()?;
+    ensure!(status.success(), "{} can't be copied", from.display());
     Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_other_alert_fires_for_what_it_is_named_after() -> Result<()> {
-    if !sized(false, true) {
+async fn every_remaining_alert_fires_for_its_condition() -> Result<()> {
+    if !quick_or_full(false, true) {
         return Ok(());
     }
-    let Some(mut world) = World::new().await? else { return Ok(()) };
-    world.guess().await?;
-    world.neglect().await?;
-    world.remind_many().await?;
+    let Some(mut fixture) = Fixture::new().await? else { return Ok(()) };
+    fixture.guess_passwords().await?;
+    fixture.simulate_neglect().await?;
+    fixture.overflow_reminders().await?;
 
     // Roll a data directory back to its state from before the other nodes moved on.
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
     let damaged = usize::from(leader == 0);
-    let data = world.cluster.node(damaged)?.data();
+    let data = fixture.cluster.node(damaged)?.data_dir();
     let older = data.with_extension("older");
-    world.cluster.node_mut(damaged)?.terminate().await?;
-    copy(&data, &older)?;
-    world.cluster.node_mut(damaged)?.start(None)?;
-    world.cluster.node_mut(damaged)?.ready().await?;
-    world.lose_the_leader(leader).await?;
-    world.cluster.agree().await?;
-    world.cluster.node_mut(damaged)?.terminate().await?;
+    fixture.cluster.node_mut(damaged)?.terminate().await?;
+    copy_dir(&data, &older)?;
+    fixture.cluster.node_mut(damaged)?.start(None)?;
+    fixture.cluster.node_mut(damaged)?.wait_until_ready().await?;
+    fixture.kill_leader_under_load(leader).await?;
+    fixture.cluster.assert_replicas_equal().await?;
+    fixture.cluster.node_mut(damaged)?.terminate().await?;
     fs::remove_dir_all(&data)?;
     fs::rename(&older, &data)?;
-    world.cluster.node_mut(damaged)?.start(None)?;
-    world.prometheus.fires(&["WoadNodeDamaged"], PATIENCE).await?;
-    world.cluster.logs_are_clean()?;
-    world.cluster.stop().await
+    fixture.cluster.node_mut(damaged)?.start(None)?;
+    fixture.prometheus.wait_for_alerts(&["WoadNodeDamaged"], PATIENCE).await?;
+    fixture.cluster.assert_logs_clean()?;
+    fixture.cluster.stop().await
 }

@@ -3,14 +3,14 @@
 
 mod audit;
 mod backups;
-mod erased;
-mod every_alert;
-mod foreign_verifier;
+mod erasure;
+mod slow_alerts;
+mod independent_verifier;
 mod from_indigo;
 mod log_level;
 mod monitoring;
 mod prometheus;
-mod rotating_keys;
+mod key_rotation;
 mod scraped_metrics;
 mod secrets_at_rest;
 mod settings;

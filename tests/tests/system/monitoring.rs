@@ -9,76 +9,76 @@ use regex::Regex;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{Browser, Cluster, Person, Site, eventually, free_address, not_exercised, program};
+use woad_tests::{Browser, Cluster, TestUser, NodeSpec, eventually, free_address, skip_test, program};
 
-use crate::every_alert;
-use crate::prometheus::{PATIENCE, Prometheus, Waits, deployed};
+use crate::slow_alerts;
+use crate::prometheus::{PATIENCE, Prometheus, RuleTiming, deploy_file};
 
 /// The title of the panel whose series exists only after its event has occurred.
-const RARE: &str = "Refused";
-/// The alerts that this test triggers. The others need more time or more resources ([`every_alert`]).
-const CAUSED: [&str; 6] =
+const RARE_PANEL: &str = "Refused";
+/// The alerts that this test triggers. The others need more time or more resources ([`slow_alerts`]).
+const TRIGGERED_ALERTS: [&str; 6] =
     ["WoadBackupFails", "WoadBackupNotProven", "WoadErrors", "WoadNoBackup", "WoadNoQuorum", "WoadSilent"];
 
 /// Starts three nodes that Prometheus can scrape, and returns their scrape targets.
-async fn watched(folder: &Path) -> Result<(Cluster, Vec<String>)> {
+async fn start_monitored_cluster(dir: &Path) -> Result<(Cluster, Vec<String>)> {
     let (mut sites, mut targets) = (Vec::new(), Vec::new());
     for _ in 0..3 {
         let listen = free_address()?.to_string();
         let sections = format!("[operations]\nlisten = \"{listen}\"\n");
-        sites.push(Site { sections, ..Site::loopback()? });
+        sites.push(NodeSpec { sections, ..NodeSpec::loopback()? });
         targets.push(listen);
     }
-    let mut cluster = Cluster::at(sites, 3, folder).await?;
-    cluster.show_complaints_only();
+    let mut cluster = Cluster::start_from_specs(sites, 3, dir).await?;
+    cluster.hide_info_logs();
     Ok((cluster, targets))
 }
 
 /// Schedules backups and log shipping to a directory.
-pub(crate) async fn save_in(cluster: &Cluster, place: &Path) -> Result<()> {
-    fs::create_dir(place)?;
-    let schedule = json!({"backup": {"to": place, "every_seconds": 3600, "ship_log_seconds": 1}});
+pub(crate) async fn schedule_backups(cluster: &Cluster, backup_dir: &Path) -> Result<()> {
+    fs::create_dir(backup_dir)?;
+    let schedule = json!({"backup": {"to": backup_dir, "every_seconds": 3600, "ship_log_seconds": 1}});
     let admin = &cluster.node(0)?.admin;
-    let set = admin.send("PATCH", "/v1/cluster/settings", "application/json", schedule.to_string().into());
-    set.await?.expect(200).map(drop)
+    let request = admin.send("PATCH", "/v1/cluster/settings", "application/json", schedule.to_string().into());
+    request.await?.expect_status(200).map(drop)
 }
 
 /// Schedules restore drills at this interval.
-async fn drill_every(cluster: &Cluster, seconds: u64) -> Result<()> {
+async fn schedule_drills(cluster: &Cluster, seconds: u64) -> Result<()> {
     let schedule = json!({"backup": {"drill_every_seconds": seconds}});
     let admin = &cluster.node(0)?.admin;
-    let set = admin.send("PATCH", "/v1/cluster/settings", "application/json", schedule.to_string().into());
-    set.await?.expect(200).map(drop)
+    let request = admin.send("PATCH", "/v1/cluster/settings", "application/json", schedule.to_string().into());
+    request.await?.expect_status(200).map(drop)
 }
 
 /// Asserts that every alert is in the runbook, is triggered by a test, and uses only metrics that exist.
-async fn are_explained(prometheus: &Prometheus) -> Result<()> {
+async fn assert_alerts_documented(prometheus: &Prometheus) -> Result<()> {
     let runbook = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("docs").join("runbook.md");
-    let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deployed("alerts.yml"))?);
+    let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deploy_file("alerts.yml"))?);
     for alert in rules.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")) {
         ensure!(runbook.contains(&format!("| `{alert}` |")), "{alert} is not in the runbook");
-        ensure!(CAUSED.contains(&alert) != every_alert::CAUSED.contains(&alert), "{alert} is not caused by one test");
+        ensure!(TRIGGERED_ALERTS.contains(&alert) != slow_alerts::TRIGGERED_ALERTS.contains(&alert), "{alert} is not caused by one test");
     }
     for metric in Regex::new(r"\bwoad_[a-z_]+")?.find_iter(&rules) {
-        let shown = async || prometheus.query(metric.as_str()).await.ok().filter(|series| !series.is_empty());
-        eventually(metric.as_str(), PATIENCE, shown).await?;
+        let has_series = async || prometheus.query(metric.as_str()).await.ok().filter(|series| !series.is_empty());
+        eventually(metric.as_str(), PATIENCE, has_series).await?;
     }
     Ok(())
 }
 
 /// Asserts that every panel of the dashboard has data.
-async fn are_drawn(prometheus: &Prometheus) -> Result<()> {
-    let dashboard: Value = serde_json::from_str(&fs::read_to_string(deployed("dashboard.json"))?)?;
+async fn assert_panels_have_data(prometheus: &Prometheus) -> Result<()> {
+    let dashboard: Value = serde_json::from_str(&fs::read_to_string(deploy_file("dashboard.json"))?)?;
     for panel in dashboard.get("panels").and_then(Value::as_array).context("no panels")? {
         let title = panel.get("title").and_then(Value::as_str).context("no title")?;
         for target in panel.get("targets").and_then(Value::as_array).into_iter().flatten() {
             let expression = target.get("expr").and_then(Value::as_str).context("no expression")?;
             let expression = expression.replace("$job", "woad").replace("$__rate_interval", "10s");
-            let drawn = async || prometheus.query(&expression).await.ok().filter(|series| !series.is_empty());
-            if title == RARE {
+            let has_data = async || prometheus.query(&expression).await.ok().filter(|series| !series.is_empty());
+            if title == RARE_PANEL {
                 prometheus.query(&expression).await?;
             } else {
-                eventually(&format!("{title}: {expression}"), PATIENCE, drawn).await?;
+                eventually(&format!("{title}: {expression}"), PATIENCE, has_data).await?;
             }
         }
     }
@@ -86,16 +86,16 @@ async fn are_drawn(prometheus: &Prometheus) -> Result<()> {
 }
 
 /// Asserts that an alert keeps firing while the node that detected the problem restarts and another one takes over.
-async fn outlives_a_restart(cluster: &mut Cluster, prometheus: &Prometheus) -> Result<()> {
+async fn assert_alert_survives_restart(cluster: &mut Cluster, prometheus: &Prometheus) -> Result<()> {
     let since = "ALERTS_FOR_STATE{alertname='WoadBackupFails', what='log'}";
     let before = prometheus.query(since).await?;
-    let leader = cluster.leader(&[0, 1, 2]).await?;
+    let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
     cluster.node_mut(leader)?.terminate().await?;
     cluster.node_mut(leader)?.start(None)?;
-    cluster.node_mut(leader)?.ready().await?;
+    cluster.node_mut(leader)?.wait_until_ready().await?;
     let all = async || {
-        let told = prometheus.query("woad_backup_failing{what='log'} == 1").await.ok()?;
-        (told.len() == 3).then_some(())
+        let failing = prometheus.query("woad_backup_failing{what='log'} == 1").await.ok()?;
+        (failing.len() == 3).then_some(())
     };
     eventually("all nodes know that the log is not saved", PATIENCE, all).await?;
     let after = prometheus.query(since).await?;
@@ -104,101 +104,101 @@ async fn outlives_a_restart(cluster: &mut Cluster, prometheus: &Prometheus) -> R
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn alerts_are_silent_while_all_is_well_and_fire_for_lost_backups_and_nodes() -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let (mut cluster, targets) = watched(folder.path()).await?;
-    let Some(prometheus) = Prometheus::start(&targets, Waits::Seconds).await? else {
-        not_exercised("Prometheus is not installed")?;
+async fn alerts_are_silent_while_healthy_and_fire_for_lost_backups_and_nodes() -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let (mut cluster, targets) = start_monitored_cluster(dir.path()).await?;
+    let Some(prometheus) = Prometheus::start(&targets, RuleTiming::Shortened).await? else {
+        skip_test("Prometheus is not installed")?;
         return cluster.finish().await;
     };
-    prometheus.fires(&["WoadNoBackup"], PATIENCE).await?;
-    let (place, away) = (folder.path().join("backups"), folder.path().join("away"));
-    save_in(&cluster, &place).await?;
+    prometheus.wait_for_alerts(&["WoadNoBackup"], PATIENCE).await?;
+    let (backup_dir, unmounted) = (dir.path().join("backups"), dir.path().join("away"));
+    schedule_backups(&cluster, &backup_dir).await?;
     // The first drill runs immediately, so its panel has data.
-    drill_every(&cluster, 3600).await?;
-    let realm = cluster.realm(1, json!({})).await?;
-    let person = Person::create(&cluster.node(0)?.admin, &realm, "alice").await?;
-    let client = cluster.client(1, &realm, "caller").await?;
+    schedule_drills(&cluster, 3600).await?;
+    let realm = cluster.create_realm(1, json!({})).await?;
+    let user = TestUser::create(&cluster.node(0)?.admin, &realm, "alice").await?;
+    let client = cluster.create_client(1, &realm, "caller").await?;
     let https = cluster.node(2)?.https.clone();
-    let mut browser = Browser::at(&https, &realm.issuer);
+    let mut browser = Browser::for_node(&https, &realm.issuer);
     let busy = async {
         loop {
-            https.token(&client).await?;
+            https.obtain_token(&client).await?;
             let page = browser.open("/login").await?;
-            browser.log_in(page, &person.user_name, &person.password).await?;
+            browser.log_in(page, &user.user_name, &user.password).await?;
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
     };
-    let looked = async {
-        are_explained(&prometheus).await?;
-        are_drawn(&prometheus).await?;
-        prometheus.is_silent().await
+    let checks = async {
+        assert_alerts_documented(&prometheus).await?;
+        assert_panels_have_data(&prometheus).await?;
+        prometheus.wait_until_silent().await
     };
     tokio::select! {
-        ended = busy => { let never: Result<()> = ended; never? }
-        done = looked => done.context("a healthy cluster")?,
+        load_result = busy => { let never: Result<()> = load_result; never? }
+        result = checks => result.context("a healthy cluster")?,
     }
 
-    fs::rename(&place, &away)?;
-    drill_every(&cluster, 10).await?;
-    prometheus.fires(&["WoadBackupFails", "WoadBackupNotProven"], PATIENCE).await?;
-    outlives_a_restart(&mut cluster, &prometheus).await?;
-    fs::rename(&away, &place)?;
+    fs::rename(&backup_dir, &unmounted)?;
+    schedule_drills(&cluster, 10).await?;
+    prometheus.wait_for_alerts(&["WoadBackupFails", "WoadBackupNotProven"], PATIENCE).await?;
+    assert_alert_survives_restart(&mut cluster, &prometheus).await?;
+    fs::rename(&unmounted, &backup_dir)?;
 
     for node in [0, 1] {
         cluster.node_mut(node)?.terminate().await?;
     }
-    let refused = async {
+    let failing_requests = async {
         loop {
-            drop(https.ask_token(&client, "").await);
+            drop(https.request_token(&client, "").await);
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
     tokio::select! {
-        () = refused => {}
-        fired = prometheus.fires(&["WoadNoQuorum", "WoadErrors"], PATIENCE) => fired?,
+        () = failing_requests => {}
+        fired = prometheus.wait_for_alerts(&["WoadNoQuorum", "WoadErrors"], PATIENCE) => fired?,
     }
     cluster.node_mut(2)?.terminate().await?;
-    prometheus.fires(&["WoadSilent"], PATIENCE).await?;
+    prometheus.wait_for_alerts(&["WoadSilent"], PATIENCE).await?;
     for node in [0, 1, 2] {
         cluster.node_mut(node)?.start(None)?;
     }
-    prometheus.is_silent().await.context("all is well again")?;
+    prometheus.wait_until_silent().await.context("all is well again")?;
     cluster.finish().await
 }
 
 /// Waits until the rules have been evaluated with samples of all three nodes taken after this call, each with a backup.
 /// Prometheus scrapes nothing in its first five seconds, and until then no alert can refer to a node.
-async fn all_are_evaluated(prometheus: &Prometheus) -> Result<()> {
+async fn wait_for_fresh_evaluation(prometheus: &Prometheus) -> Result<()> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs_f64();
     let metric = "woad_backup_verified_timestamp_seconds";
     let fresh = format!("timestamp({metric}) > {now} and {metric} > 0");
     let scraped = async || prometheus.query(&fresh).await.ok().filter(|series| series.len() == 3);
     eventually("all nodes are scraped, and know of a backup", PATIENCE, scraped).await?;
-    prometheus.evaluates().await
+    prometheus.wait_for_evaluation().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
-    let folder = TempDir::with_prefix("woad-upgrade-")?;
-    let (cluster, targets) = watched(folder.path()).await?;
-    let Some(prometheus) = Prometheus::start(&targets, Waits::Shipped).await? else {
-        not_exercised("Prometheus is not installed")?;
+async fn rolling_upgrade_raises_no_alert() -> Result<()> {
+    let dir = TempDir::with_prefix("woad-upgrade-")?;
+    let (cluster, targets) = start_monitored_cluster(dir.path()).await?;
+    let Some(prometheus) = Prometheus::start(&targets, RuleTiming::Shipped).await? else {
+        skip_test("Prometheus is not installed")?;
         return cluster.finish().await;
     };
-    save_in(&cluster, &folder.path().join("backups")).await?;
-    all_are_evaluated(&prometheus).await?;
-    prometheus.is_silent().await?;
+    schedule_backups(&cluster, &dir.path().join("backups")).await?;
+    wait_for_fresh_evaluation(&prometheus).await?;
+    prometheus.wait_until_silent().await?;
 
-    let mut upgrade = Command::new(program("woadctl")?);
-    upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data().join("woad.sock"));
+    let mut upgrade = Command::new(find_program("woadctl")?);
+    upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data_dir().join("woad.sock"));
     // With the default of five minutes, the test would be terminated before the command reports why it is waiting.
-    let done = upgrade.args(["upgrade", "run", "--all", "--yes", "--patience", "60s"]).output().await?;
-    let said = String::from_utf8_lossy(&done.stderr);
-    ensure!(done.status.success() && said.matches("is back").count() == 3, "{}: {said}", done.status);
+    let result = upgrade.args(["upgrade", "run", "--all", "--yes", "--patience", "60s"]).output().await?;
+    let stderr = String::from_utf8_lossy(&result.stderr);
+    ensure!(result.status.success() && stderr.matches("is back").count() == 3, "{}: {stderr}", result.status);
 
-    all_are_evaluated(&prometheus).await?;
-    prometheus.is_silent().await?;
+    wait_for_fresh_evaluation(&prometheus).await?;
+    prometheus.wait_until_silent().await?;
     let fired = prometheus.query("count_over_time(ALERTS{alertstate='firing'}[1h])").await?;
     ensure!(fired.is_empty(), "an alert fired meanwhile: {fired:?}");
     cluster.finish().await
@@ -207,12 +207,12 @@ async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
 /// These rule tests cover conditions that take minutes, hours or days to appear.
 #[tokio::test]
 async fn promtool_accepts_the_alerts_and_their_tests() -> Result<()> {
-    for words in [["check", "alerts.yml"], ["test", "alerts_test.yml"], ["test", "alerts_days_test.yml"]] {
-        let [verb, file] = words;
-        let Ok(done) = Command::new("promtool").args([verb, "rules"]).arg(deployed(file)).output().await else {
-            return not_exercised("promtool is not installed");
+    for args in [["check", "alerts.yml"], ["test", "alerts_test.yml"], ["test", "alerts_days_test.yml"]] {
+        let [verb, file] = args;
+        let Ok(result) = Command::new("promtool").args([verb, "rules"]).arg(deploy_file(file)).output().await else {
+            return skip_test("promtool is not installed");
         };
-        ensure!(done.status.success(), "{}", String::from_utf8_lossy(&done.stdout));
+        ensure!(result.status.success(), "{}", String::from_utf8_lossy(&result.stdout));
     }
     Ok(())
 }

@@ -16,22 +16,22 @@ use woad_tests::{eventually, free_address};
 /// A healthy or broken cluster shows its state within seconds; the rest is margin for a busy machine.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
-pub(crate) fn deployed(name: &str) -> PathBuf {
+pub(crate) fn deploy_file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("deploy").join(name)
 }
 
 /// The durations that the alert rules use.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Waits {
+pub(crate) enum RuleTiming {
     /// The durations as shipped.
     Shipped,
     /// Durations of seconds: each `for: 10m` becomes `for: 2s`, and each window `[5m]` becomes `[10s]`. Conditions and
     /// thresholds stay as shipped.
-    Seconds,
+    Shortened,
 }
 
-impl Waits {
-    fn of(self, rules: &str) -> Result<String> {
+impl RuleTiming {
+    fn apply(self, rules: &str) -> Result<String> {
         if self == Self::Shipped {
             return Ok(rules.to_owned());
         }
@@ -44,41 +44,41 @@ pub(crate) struct Prometheus {
     base: String,
     client: reqwest::Client,
     _process: Child,
-    _folder: TempDir,
+    _dir: TempDir,
 }
 
 impl Prometheus {
     /// Starts Prometheus, scraping the targets every second. Returns `None` if it is not installed.
-    pub(crate) async fn start(targets: &[String], waits: Waits) -> Result<Option<Self>> {
-        let (folder, address) = (tempfile::tempdir()?, free_address()?);
-        let rules = folder.path().join("alerts.yml");
-        fs::write(&rules, waits.of(&fs::read_to_string(deployed("alerts.yml"))?)?)?;
+    pub(crate) async fn start(targets: &[String], timing: RuleTiming) -> Result<Option<Self>> {
+        let (dir, address) = (tempfile::tempdir()?, free_address()?);
+        let rules = dir.path().join("alerts.yml");
+        fs::write(&rules, timing.apply(&fs::read_to_string(deploy_file("alerts.yml"))?)?)?;
         let configuration = json!({
             "global": {"scrape_interval": "1s", "evaluation_interval": "1s"},
             "rule_files": [rules],
             "scrape_configs": [{"job_name": "woad", "static_configs": [{"targets": targets}]}],
         });
         // JSON is valid YAML.
-        let path = folder.path().join("prometheus.yml");
+        let path = dir.path().join("prometheus.yml");
         fs::write(&path, configuration.to_string())?;
         let mut command = Command::new("prometheus");
-        command.arg("--config.file").arg(path).arg("--storage.tsdb.path").arg(folder.path().join("data"));
+        command.arg("--config.file").arg(path).arg("--storage.tsdb.path").arg(dir.path().join("data"));
         command.arg(format!("--web.listen-address={address}"));
         let Ok(process) = command.stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true).spawn() else {
             return Ok(None);
         };
         let client = reqwest::Client::builder().no_proxy().build()?;
-        let started = Self { base: format!("http://{address}/api/v1"), client, _process: process, _folder: folder };
+        let started = Self { base: format!("http://{address}/api/v1"), client, _process: process, _dir: dir };
         eventually("Prometheus answers", PATIENCE, async || started.query("up").await.ok()).await?;
         Ok(Some(started))
     }
 
     async fn get(&self, path: &str, parameters: &[(&str, &str)]) -> Result<Value> {
         let url = reqwest::Url::parse_with_params(&format!("{}/{path}", self.base), parameters)?;
-        let answer = self.client.get(url).send().await?.text().await?;
-        let mut answer: Value = serde_json::from_str(&answer)?;
-        ensure!(answer.get("status").is_some_and(|status| status == "success"), "{parameters:?}: {answer}");
-        answer.get_mut("data").map(Value::take).context("no data")
+        let response = self.client.get(url).send().await?.text().await?;
+        let mut response: Value = serde_json::from_str(&response)?;
+        ensure!(response.get("status").is_some_and(|status| status == "success"), "{parameters:?}: {response}");
+        response.get_mut("data").map(Value::take).context("no data")
     }
 
     /// Returns the current values of an expression, one for each series.
@@ -90,19 +90,19 @@ impl Prometheus {
     }
 
     /// Returns the alerts that are in none of these states.
-    async fn beyond(&self, states: &[&str]) -> Result<BTreeSet<String>> {
+    async fn list_alerts_not_in(&self, states: &[&str]) -> Result<BTreeSet<String>> {
         let data = self.get("rules", &[]).await?;
         let rules = data.pointer("/groups/0/rules").and_then(Value::as_array).context("no rules")?;
         let text = |rule: &Value, name: &str| rule.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-        let sick = rules.iter().find(|rule| text(rule, "health") == "err");
-        ensure!(sick.is_none(), "{sick:?}");
-        let found = rules.iter().filter(|rule| !states.contains(&text(rule, "state").as_str()));
-        Ok(found.map(|rule| text(rule, "name")).collect())
+        let broken = rules.iter().find(|rule| text(rule, "health") == "err");
+        ensure!(broken.is_none(), "{broken:?}");
+        let matching = rules.iter().filter(|rule| !states.contains(&text(rule, "state").as_str()));
+        Ok(matching.map(|rule| text(rule, "name")).collect())
     }
 
     /// Waits for an evaluation of all rules that starts after this call. The first one to finish may have started
     /// earlier.
-    pub(crate) async fn evaluates(&self) -> Result<()> {
+    pub(crate) async fn wait_for_evaluation(&self) -> Result<()> {
         let mut seen = BTreeSet::new();
         let twice = eventually("the rules are evaluated", PATIENCE, async || {
             let data = self.get("rules", &[]).await.ok()?;
@@ -113,23 +113,23 @@ impl Prometheus {
     }
 
     /// Waits until no alert's condition holds.
-    pub(crate) async fn is_silent(&self) -> Result<()> {
+    pub(crate) async fn wait_until_silent(&self) -> Result<()> {
         let mut raised = BTreeSet::new();
         let silent = eventually("silence", PATIENCE, async || {
-            raised = self.beyond(&["inactive"]).await.ok()?;
+            raised = self.list_alerts_not_in(&["inactive"]).await.ok()?;
             raised.is_empty().then_some(())
         });
         silent.await.map(drop).with_context(|| format!("raised: {raised:?}"))
     }
 
     /// Waits until each of these alerts has fired, in any order.
-    pub(crate) async fn fires(&self, alerts: &[&str], limit: Duration) -> Result<()> {
-        let mut left: BTreeSet<&str> = alerts.iter().copied().collect();
-        let fired = eventually("these alerts fire", limit, async || {
-            let firing = self.beyond(&["inactive", "pending"]).await.ok()?;
-            left.retain(|alert| !firing.contains(*alert));
-            left.is_empty().then_some(())
+    pub(crate) async fn wait_for_alerts(&self, alerts: &[&str], timeout: Duration) -> Result<()> {
+        let mut remaining: BTreeSet<&str> = alerts.iter().copied().collect();
+        let fired = eventually("these alerts fire", timeout, async || {
+            let firing = self.list_alerts_not_in(&["inactive", "pending"]).await.ok()?;
+            remaining.retain(|alert| !firing.contains(*alert));
+            remaining.is_empty().then_some(())
         });
-        fired.await.map(drop).with_context(|| format!("did not fire: {left:?}"))
+        fired.await.map(drop).with_context(|| format!("did not fire: {remaining:?}"))
     }
 }

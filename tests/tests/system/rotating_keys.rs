@@ -13,140 +13,140 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use tokio::sync::Mutex;
-use woad_tests::{Admin, Client, Cluster, Endpoint, FalseClock, Realm, Setup, eventually, not_exercised};
+use woad_tests::{AdminClient, Client, Cluster, HttpsEndpoint, FakeClock, Realm, ClusterSetup, eventually, skip_test};
 
 /// How long services cache the key set, in hours.
-const READ_EVERY: u64 = 24;
+const CACHE_HOURS: u64 = 24;
 /// The hours that the clocks step through, most closely spaced around the time at which the next key starts signing.
 /// That key is published 48 hours earlier, and the previous key stays published for 31 more days.
 const HOURS: [u64; 15] = [0, 6, 12, 24, 36, 47, 50, 51, 60, 72, 96, 120, 144, 168, 192];
 const LAST_HOUR: u64 = 35 * 24;
 /// The hour at which the next key starts signing.
-const SIGNS_AT: u64 = 48;
+const ACTIVATION_HOUR: u64 = 48;
 /// The number of tokens that each node issues in every step.
-const TOKENS: usize = 100;
+const TOKENS_PER_STEP: usize = 100;
 /// The maximum token lifetime, in hours. A token must verify until it expires.
-const MONTH: u64 = 30 * 24;
+const MONTH_HOURS: u64 = 30 * 24;
 /// A step takes a second, and the leader checks for due work every two seconds.
 const PATIENCE: Duration = Duration::from_secs(40);
 
-fn decoded(part: Option<&str>) -> Result<Vec<u8>> {
+fn decode_part(part: Option<&str>) -> Result<Vec<u8>> {
     Ok(BASE64_URL_SAFE_NO_PAD.decode(part.context("a part is missing")?)?)
 }
 
-fn kid(token: &str) -> Result<String> {
-    let header: Value = serde_json::from_slice(&decoded(token.split('.').next())?)?;
+fn parse_kid(token: &str) -> Result<String> {
+    let header: Value = serde_json::from_slice(&decode_part(token.split('.').next())?)?;
     Ok(header.get("kid").and_then(Value::as_str).context("no kid")?.to_owned())
 }
 
 /// The keys that a node publishes, by key ID.
-type Keys = BTreeMap<String, Vec<u8>>;
+type KeySet = BTreeMap<String, Vec<u8>>;
 
-async fn published(node: &Endpoint) -> Result<Keys> {
-    let set = node.get("/jwk").await?.expect(200)?.json()?;
+async fn fetch_keys(node: &HttpsEndpoint) -> Result<KeySet> {
+    let set = node.get("/jwk").await?.expect_status(200)?.json()?;
     let keys = set.get("keys").and_then(Value::as_array).context("no keys")?.iter().filter(|key| key["crv"] == "P-256");
-    let point = |key: &Value| anyhow::Ok([vec![4], decoded(key["x"].as_str())?, decoded(key["y"].as_str())?].concat());
+    let point = |key: &Value| anyhow::Ok([vec![4], decode_part(key["x"].as_str())?, decode_part(key["y"].as_str())?].concat());
     keys.map(|key| Ok((key["kid"].as_str().context("no kid")?.to_owned(), point(key)?))).collect()
 }
 
 /// A service that verifies tokens with the keys that it fetched last.
-struct Service {
-    read_at: u64,
-    keys: Keys,
+struct ResourceServer {
+    fetched_at: u64,
+    keys: KeySet,
 }
 
-impl Service {
-    fn check(&self, token: &str) -> Result<()> {
-        let kid = kid(token)?;
+impl ResourceServer {
+    fn verify(&self, token: &str) -> Result<()> {
+        let kid = parse_kid(token)?;
         let key = self.keys.get(&kid).with_context(|| format!("{kid} is not among {:?}", self.keys.keys()))?;
         let (signed, signature) = token.rsplit_once('.').context("no signature")?;
         let checked =
-            UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, key).verify(signed.as_bytes(), &decoded(Some(signature))?);
+            UnparsedPublicKey::new(&ECDSA_P256_SHA256_FIXED, key).verify(signed.as_bytes(), &decode_part(Some(signature))?);
         ensure!(checked.is_ok(), "{kid} did not sign it");
         Ok(())
     }
 }
 
 /// A node, the service that fetches its keys, and the number of tokens that it has issued.
-struct Place {
-    node: Endpoint,
-    service: Mutex<Service>,
+struct NodeState {
+    node: HttpsEndpoint,
+    service: Mutex<ResourceServer>,
     issued: AtomicUsize,
 }
 
-impl Place {
-    async fn new(node: &Endpoint) -> Result<Self> {
-        let service = Mutex::new(Service { read_at: 0, keys: published(node).await? });
+impl NodeState {
+    async fn new(node: &HttpsEndpoint) -> Result<Self> {
+        let service = Mutex::new(ResourceServer { fetched_at: 0, keys: fetch_keys(node).await? });
         Ok(Self { node: node.clone(), service, issued: AtomicUsize::new(0) })
     }
 }
 
 /// One client on each node that requests tokens without pause. Every service verifies every token.
-struct Load {
-    places: [Place; 3],
+struct LoadGenerator {
+    nodes: [NodeState; 3],
     client: Client,
-    over: AtomicBool,
+    stopped: AtomicBool,
 }
 
-impl Load {
-    async fn check(&self, token: &str) -> Result<()> {
-        for place in &self.places {
-            place.service.lock().await.check(token)?;
+impl LoadGenerator {
+    async fn verify_everywhere(&self, token: &str) -> Result<()> {
+        for state in &self.nodes {
+            state.service.lock().await.verify(token)?;
         }
         Ok(())
     }
 
-    async fn run(&self, place: &Place) -> Result<()> {
-        while !self.over.load(Ordering::Relaxed) {
-            self.check(&place.node.token(&self.client).await?).await?;
-            place.issued.fetch_add(1, Ordering::Relaxed);
+    async fn run(&self, state: &NodeState) -> Result<()> {
+        while !self.stopped.load(Ordering::Relaxed) {
+            self.verify_everywhere(&state.node.obtain_token(&self.client).await?).await?;
+            state.issued.fetch_add(1, Ordering::Relaxed);
         }
         Ok(())
     }
 
     /// Waits until each node has issued its tokens for one step.
-    async fn goes_on(&self) -> Result<()> {
-        let before = self.places.each_ref().map(|place| place.issued.load(Ordering::Relaxed));
-        let enough = |(place, before): (&Place, usize)| place.issued.load(Ordering::Relaxed) >= before + TOKENS;
-        let look = async || self.places.iter().zip(before).all(enough).then_some(());
-        eventually("tokens are issued", PATIENCE, look).await.map(drop)
+    async fn wait_for_step(&self) -> Result<()> {
+        let before = self.nodes.each_ref().map(|state| state.issued.load(Ordering::Relaxed));
+        let enough = |(state, before): (&NodeState, usize)| state.issued.load(Ordering::Relaxed) >= before + TOKENS_PER_STEP;
+        let poll = async || self.nodes.iter().zip(before).all(enough).then_some(());
+        eventually("tokens are issued", PATIENCE, poll).await.map(drop)
     }
 
     /// Refetches the keys of each service whose cache has expired.
-    async fn read_keys(&self, hour: u64) -> Result<()> {
-        for Place { node, service, .. } in &self.places {
-            if service.lock().await.read_at + READ_EVERY <= hour {
-                let keys = published(node).await?;
-                *service.lock().await = Service { read_at: hour, keys };
+    async fn refresh_keys(&self, hour: u64) -> Result<()> {
+        for NodeState { node, service, .. } in &self.nodes {
+            if service.lock().await.fetched_at + CACHE_HOURS <= hour {
+                let keys = fetch_keys(node).await?;
+                *service.lock().await = ResourceServer { fetched_at: hour, keys };
             }
         }
         Ok(())
     }
 
     /// Starts a rotation and steps the clocks through five weeks.
-    async fn weeks(&self, clock: &Path, admin: &Admin, realm: &Realm) -> Result<()> {
-        let [one, two, three] = &self.places;
+    async fn simulate_weeks(&self, clock: &Path, admin: &AdminClient, realm: &Realm) -> Result<()> {
+        let [one, two, three] = &self.nodes;
         let rotate = format!("/v1/realms/{}/keys", realm.id);
-        admin.post(&rotate, &json!({"alg": "ES256"})).await?.expect(200)?;
-        let first = kid(&one.node.token(&self.client).await?)?;
+        admin.post(&rotate, &json!({"alg": "ES256"})).await?.expect_status(200)?;
+        let first = parse_kid(&one.node.obtain_token(&self.client).await?)?;
         let mut kept = Vec::new();
         for hour in HOURS.into_iter().chain((216..=LAST_HOUR).step_by(24)) {
             set_clock(clock, hour)?;
-            self.read_keys(hour).await?;
-            self.goes_on().await?;
-            let replaced = async || Some(kid(&two.node.token(&self.client).await.ok()?).ok()? != first);
-            if hour < SIGNS_AT {
+            self.refresh_keys(hour).await?;
+            self.wait_for_step().await?;
+            let replaced = async || Some(parse_kid(&two.node.obtain_token(&self.client).await.ok()?).ok()? != first);
+            if hour < ACTIVATION_HOUR {
                 ensure!(replaced().await == Some(false), "the next key signs in hour {hour} already");
             } else {
-                eventually("the next key signs", PATIENCE, async || replaced().await.filter(|it| *it)).await?;
+                eventually("the next key signs", PATIENCE, async || replaced().await.filter(|is_replaced| *is_replaced)).await?;
             }
-            kept.push((hour + MONTH, three.node.token(&self.client).await?));
-            kept.retain(|(ends, _)| *ends > hour);
+            kept.push((hour + MONTH_HOURS, three.node.obtain_token(&self.client).await?));
+            kept.retain(|(expiry, _)| *expiry > hour);
             for (_, token) in &kept {
-                self.check(token).await.with_context(|| format!("in hour {hour}"))?;
+                self.verify_everywhere(token).await.with_context(|| format!("in hour {hour}"))?;
             }
         }
-        let gone = async || published(&one.node).await.ok().filter(|keys| !keys.contains_key(&first));
+        let gone = async || fetch_keys(&one.node).await.ok().filter(|keys| !keys.contains_key(&first));
         eventually("the first key is published no more", PATIENCE, gone).await.map(drop)
     }
 }
@@ -160,34 +160,34 @@ fn set_clock(file: &Path, hour: u64) -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "five weeks take half a minute; the same is tested without processes for a year and a half"]
-async fn no_service_that_reads_the_keys_once_a_day_refuses_a_token() -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let clock = folder.path().join("clock");
+async fn services_that_fetch_the_keys_once_a_day_reject_no_token() -> Result<()> {
+    let dir = tempfile::tempdir()?;
+    let clock = dir.path().join("clock");
     set_clock(&clock, 0)?;
-    let mut cluster = Cluster::start(Setup::default()).await?;
+    let mut cluster = Cluster::start(ClusterSetup::default()).await?;
     for node in &mut cluster.nodes {
-        if !node.site.behind_false_clock(&FalseClock::OfFile(clock.clone())) {
-            not_exercised("no libfaketime")?;
+        if !node.spec.use_fake_clock(&FakeClock::FromFile(clock.clone())) {
+            skip_test("no libfaketime")?;
             return cluster.finish().await;
         }
         node.terminate().await?;
         node.start(None)?;
-        node.ready().await?;
+        node.wait_until_ready().await?;
     }
     let realm =
-        cluster.realm(0, json!({"access_token_alg": "ES256", "max_access_token_seconds": MONTH * 3600})).await?;
+        cluster.create_realm(0, json!({"access_token_alg": "ES256", "max_access_token_seconds": MONTH_HOURS * 3600})).await?;
     let mut body = Realm::client_body("transfers");
-    body["client"]["access_token_validity_seconds"] = json!(MONTH * 3600);
-    let client = realm.client_of(&cluster.nodes[0].admin, &body).await?;
-    cluster.secret(&client.secret);
+    body["client"]["access_token_validity_seconds"] = json!(MONTH_HOURS * 3600);
+    let client = realm.create_client_from(&cluster.nodes[0].admin, &body).await?;
+    cluster.register_secret(&client.secret);
     let [one, two, three] = &cluster.nodes[..] else { return Err(anyhow!("not three nodes")) };
-    let places = [Place::new(&one.https).await?, Place::new(&two.https).await?, Place::new(&three.https).await?];
-    let load = Load { places, client, over: AtomicBool::new(false) };
-    let [one, two, three] = &load.places;
+    let nodes = [NodeState::new(&one.https).await?, NodeState::new(&two.https).await?, NodeState::new(&three.https).await?];
+    let load = LoadGenerator { nodes, client, stopped: AtomicBool::new(false) };
+    let [one, two, three] = &load.nodes;
     let weeks = async {
-        let done = load.weeks(&clock, &cluster.nodes[0].admin, &realm).await;
-        load.over.store(true, Ordering::Relaxed);
-        done
+        let result = load.simulate_weeks(&clock, &cluster.nodes[0].admin, &realm).await;
+        load.stopped.store(true, Ordering::Relaxed);
+        result
     };
     tokio::try_join!(weeks, load.run(one), load.run(two), load.run(three))?;
     cluster.finish().await

@@ -9,27 +9,27 @@ use woad_tests::{Cluster, eventually, program};
 
 const PATIENCE: Duration = Duration::from_secs(30);
 /// The escape sequences that switch a terminal to the alternate screen and back.
-const OWN_SCREEN: &str = "\u{1b}[?1049h";
-const SHELL_SCREEN: &str = "\u{1b}[?1049l";
+const ENTER_ALT_SCREEN: &str = "\u{1b}[?1049h";
+const LEAVE_ALT_SCREEN: &str = "\u{1b}[?1049l";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn top_shows_what_all_nodes_do_and_leaves_the_terminal_as_it_was() -> Result<()> {
-    let cluster = Cluster::three().await?;
-    let realm = cluster.realm(0, json!({})).await?;
-    let client = cluster.client(0, &realm, "caller").await?;
+async fn top_shows_the_activity_of_all_nodes_and_restores_the_terminal() -> Result<()> {
+    let cluster = Cluster::start_three_nodes().await?;
+    let realm = cluster.create_realm(0, json!({})).await?;
+    let client = cluster.create_client(0, &realm, "caller").await?;
     let [one, two, three] = &cluster.nodes[..] else { panic!("three nodes") };
     let healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
     eventually("the cluster is healthy", PATIENCE, healthy).await?;
-    let woadctl = program("woadctl")?.display().to_string();
-    let socket = two.data().join("woad.sock").display().to_string();
+    let woadctl = find_program("woadctl")?.display().to_string();
+    let socket = two.data_dir().join("woad.sock").display().to_string();
     let busy = async {
         loop {
             for node in [one, three] {
-                node.https.token(&client).await?;
+                node.https.obtain_token(&client).await?;
             }
         }
     };
-    let looked = async {
+    let checks = async {
         let once =
             Command::new(&woadctl).args(["--socket", &socket, "top", "--once", "--every", "1s"]).output().await?;
         let text = String::from_utf8(once.stdout)?;
@@ -52,23 +52,23 @@ async fn top_shows_what_all_nodes_do_and_leaves_the_terminal_as_it_was() -> Resu
             .spawn()?;
         let (mut keys, mut screen) =
             (terminal.stdin.take().context("no keys")?, terminal.stdout.take().context("no screen")?);
-        let (mut seen, mut part) = (String::new(), [0; 4096]);
-        while !seen.contains("client_credentials") {
-            let read = screen.read(&mut part).await?;
-            ensure!(read > 0, "it ended: {seen:?}");
-            seen.push_str(&String::from_utf8_lossy(part.get(..read).unwrap_or_default()));
+        let (mut output, mut buffer) = (String::new(), [0; 4096]);
+        while !output.contains("client_credentials") {
+            let read = screen.read(&mut buffer).await?;
+            ensure!(read > 0, "it ended: {output:?}");
+            output.push_str(&String::from_utf8_lossy(buffer.get(..read).unwrap_or_default()));
         }
         keys.write_all(b"q").await?;
-        screen.read_to_string(&mut seen).await?;
+        screen.read_to_string(&mut output).await?;
         ensure!(
-            terminal.wait().await?.success() && seen.contains(OWN_SCREEN) && seen.contains(SHELL_SCREEN),
-            "{seen:?}"
+            terminal.wait().await?.success() && output.contains(ENTER_ALT_SCREEN) && output.contains(LEAVE_ALT_SCREEN),
+            "{output:?}"
         );
         anyhow::Ok(())
     };
     tokio::select! {
-        ended = busy => { let never: Result<()> = ended; never? }
-        done = tokio::time::timeout(PATIENCE, looked) => done.context("it takes too long")??,
+        load_result = busy => { let never: Result<()> = load_result; never? }
+        result = tokio::time::timeout(PATIENCE, checks) => result.context("it takes too long")??,
     }
     cluster.finish().await
 }

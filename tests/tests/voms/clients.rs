@@ -8,103 +8,103 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use tempfile::TempDir;
 use tokio::process::Command;
-use woad_tests::{TestVo, eventually, not_exercised, sized};
+use woad_tests::{TestVo, eventually, skip_test, quick_or_full};
 
-use crate::world::World;
+use crate::fixture::Fixture;
 
 /// An OpenSSL configuration that limits the clients to TLS 1.2.
-const TLS_12: &str =
+const TLS_12_CONFIG: &str =
     "openssl_conf = all\n[all]\nssl_conf = ssl\n[ssl]\nsystem_default = tls\n[tls]\nMaxProtocol = TLSv1.2\n";
 /// The CA directory is checked every five seconds.
-const REFRESHED: Duration = Duration::from_secs(20);
+const CA_RELOAD_TIMEOUT: Duration = Duration::from_secs(20);
 
-fn installed() -> bool {
-    let found = |name: &str| std::process::Command::new(name).arg("--version").output().is_ok();
-    ["voms-proxy-init2", "voms-proxy-init3", "arcproxy"].into_iter().all(found)
+fn are_clients_installed() -> bool {
+    let is_found = |name: &str| std::process::Command::new(name).arg("--version").output().is_ok();
+    ["voms-proxy-init2", "voms-proxy-init3", "arcproxy"].into_iter().all(is_found)
 }
 
-fn printed(output: &std::process::Output) -> String {
+fn combined_output(output: &std::process::Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 
 /// The set of checks that the acceptance script runs.
 #[derive(Clone, Copy)]
-enum Checks {
+enum CheckSet {
     /// All checks with the C++ clients, and with the Java clients only those that no other client covers.
-    Few,
+    Reduced,
     All,
 }
 
 /// Runs the acceptance script against a node.
-async fn accept(port: u16, checks: Checks, variables: &[(&str, &str)], how: &str) -> Result<()> {
+async fn run_acceptance_script(port: u16, checks: CheckSet, variables: &[(&str, &str)], label: &str) -> Result<()> {
     let mut command = Command::new("bash");
-    command.arg(TestVo::vectors().join("accept.sh")).arg("localhost").arg(port.to_string());
+    command.arg(TestVo::test_data_dir().join("accept.sh")).arg("localhost").arg(port.to_string());
     command.envs(variables.iter().copied()).stdin(Stdio::null()).kill_on_drop(true);
     let passed = match checks {
-        Checks::Few => {
+        CheckSet::Reduced => {
             command.env("FEW", "1");
             "17 passed, 0 failed"
         }
-        Checks::All => "28 passed, 0 failed",
+        CheckSet::All => "28 passed, 0 failed",
     };
-    let printed = printed(&command.output().await?);
-    ensure!(printed.lines().any(|line| line == passed), "{how}:\n{printed}");
+    let output = combined_output(&command.output().await?);
+    ensure!(output.lines().any(|line| line == passed), "{label}:\n{output}");
     Ok(())
 }
 
 /// Runs `voms-proxy-init2` with this user's certificate and returns its output.
-async fn proxy(port: u16, who: &str) -> Result<String> {
-    let (folder, vectors) = (TempDir::with_prefix("woad-proxy-")?, TestVo::vectors());
-    let (pki, key) = (vectors.join("pki"), folder.path().join("key"));
-    fs::copy(pki.join(format!("{who}.key.pem")), &key)?;
+async fn run_proxy_init(port: u16, user: &str) -> Result<String> {
+    let (dir, vectors) = (TempDir::with_prefix("woad-proxy-")?, TestVo::test_data_dir());
+    let (pki, key) = (vectors.join("pki"), dir.path().join("key"));
+    fs::copy(pki.join(format!("{user}.key.pem")), &key)?;
     fs::set_permissions(&key, fs::Permissions::from_mode(0o400))?;
     let line = format!("\"test.vo\" \"localhost\" \"{port}\" \"/C=IT/O=Test Grid/CN=voms.test.example\" \"test.vo\"\n");
-    fs::write(folder.path().join("vomses"), line)?;
+    fs::write(dir.path().join("vomses"), line)?;
     let mut command = Command::new("voms-proxy-init2");
-    command.args(["-voms", "test.vo", "-vomses"]).arg(folder.path().join("vomses"));
-    command.arg("-out").arg(folder.path().join("proxy")).env("HOME", folder.path());
-    command.env("X509_USER_CERT", pki.join(format!("{who}.cert.pem"))).env("X509_USER_KEY", key);
+    command.args(["-voms", "test.vo", "-vomses"]).arg(dir.path().join("vomses"));
+    command.arg("-out").arg(dir.path().join("proxy")).env("HOME", dir.path());
+    command.env("X509_USER_CERT", pki.join(format!("{user}.cert.pem"))).env("X509_USER_KEY", key);
     command.env("X509_CERT_DIR", pki.join("certificates")).env("X509_VOMS_DIR", vectors.join("vomsdir"));
-    Ok(printed(&command.output().await?))
+    Ok(combined_output(&command.output().await?))
 }
 
 #[tokio::test]
 async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
-    if !installed() {
-        return not_exercised("voms-clients, voms-clients-java or nordugrid-arc-client is not installed");
+    if !are_clients_installed() {
+        return skip_test("voms-clients, voms-clients-java or nordugrid-arc-client is not installed");
     }
-    let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let followers: Vec<u16> = (0..3).filter(|place| *place != leader).map(|place| world.ports[place]).collect();
+    let mut fixture = Fixture::new().await?;
+    let leader = fixture.cluster.wait_for_leader(&[0, 1, 2]).await?;
+    let followers: Vec<u16> = (0..3).filter(|index| *index != leader).map(|index| fixture.ports[index]).collect();
     // Each Java client process exits before the optimising compiler pays off.
     let short_lived = [("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")];
-    accept(followers[0], sized(Checks::Few, Checks::All), &short_lived, "at a follower").await?;
-    if sized(false, true) {
-        accept(followers[1], Checks::All, &[], "at the other follower").await?;
+    run_acceptance_script(followers[0], quick_or_full(CheckSet::Reduced, CheckSet::All), &short_lived, "at a follower").await?;
+    if quick_or_full(false, true) {
+        run_acceptance_script(followers[1], CheckSet::All, &[], "at the other follower").await?;
         let settings = tempfile::NamedTempFile::new()?;
-        fs::write(&settings, TLS_12)?;
+        fs::write(&settings, TLS_12_CONFIG)?;
         let variables = [
             ("OPENSSL_CONF", settings.path().to_str().unwrap_or_default()),
             ("JAVA_TOOL_OPTIONS", "-Djdk.tls.client.protocols=TLSv1.2"),
         ];
-        accept(world.ports[leader], Checks::All, &variables, "by TLS 1.2 at the leader").await?;
+        run_acceptance_script(fixture.ports[leader], CheckSet::All, &variables, "by TLS 1.2 at the leader").await?;
         let port = followers[0];
-        let while_it_dies =
-            tokio::spawn(async move { accept(port, Checks::All, &[], "while the leader is killed").await });
+        let during_failover =
+            tokio::spawn(async move { run_acceptance_script(port, CheckSet::All, &[], "while the leader is killed").await });
         tokio::time::sleep(Duration::from_secs(5)).await;
-        world.cluster.nodes[leader].kill().await?;
-        while_it_dies.await??;
-        world.cluster.nodes[leader].start(None)?;
-        world.cluster.nodes[leader].ready().await?;
+        fixture.cluster.nodes[leader].kill().await?;
+        during_failover.await??;
+        fixture.cluster.nodes[leader].start(None)?;
+        fixture.cluster.nodes[leader].wait_until_ready().await?;
     }
 
     // The script has checked that Bob is unknown. Now his CA revokes his certificate while the nodes keep running.
-    fs::copy(TestVo::vectors().join("pki/crl-revokes-user2.pem"), world.vo.authorities().join("4cfec168.r0"))?;
-    eventually("Bob reads that his certificate is revoked", REFRESHED, async || {
-        proxy(followers[1], "user2").await.ok().filter(|said| said.contains("revoked")).map(drop)
+    fs::copy(TestVo::test_data_dir().join("pki/crl-revokes-user2.pem"), fixture.vo.ca_dir().join("4cfec168.r0"))?;
+    eventually("Bob reads that his certificate is revoked", CA_RELOAD_TIMEOUT, async || {
+        run_proxy_init(followers[1], "user2").await.ok().filter(|output| output.contains("revoked")).map(drop)
     })
     .await?;
-    let said = proxy(followers[1], "user").await?;
-    ensure!(said.contains("Your proxy is valid until"), "Alice: {said}");
-    world.cluster.finish().await
+    let output = run_proxy_init(followers[1], "user").await?;
+    ensure!(output.contains("Your proxy is valid until"), "Alice: {output}");
+    fixture.cluster.finish().await
 }

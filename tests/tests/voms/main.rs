@@ -4,5 +4,5 @@
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod clients;
-mod ways;
-mod world;
+mod access_methods;
+mod fixture;

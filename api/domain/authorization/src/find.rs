@@ -1,87 +1,87 @@
 //! Resolves the users, groups and clients that a request refers to, and checks the caller's permissions.
 
-use raft_store_core::{Abort, Level, Read, Stored};
-use woad_identity::access::{self, Allowed, Right};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
+use woad_identity::access::{self, WriteAccess, Permission};
 use woad_identity::client::Clients;
-use woad_identity::role::Holder;
-use woad_identity::text::{one_line, trimmed};
+use woad_identity::role::RoleHolder;
+use woad_identity::text::{to_single_line, trim};
 use woad_identity::user::Users;
 use woad_identity::{Caller, ClientId, GroupId, RealmId, UserId, domain};
 
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// Maximum number of characters of request input that an error repeats.
-const QUOTED: usize = 100;
+const MAX_QUOTED_CHARS: usize = 100;
 
 /// Shortens caller-supplied text to one line, for use in an error message.
 #[must_use]
-pub fn quoted(text: &str) -> String {
-    one_line(text, QUOTED)
+pub fn truncate_for_error(text: &str) -> String {
+    to_single_line(text, MAX_QUOTED_CHARS)
 }
 
 /// Checks that the caller has a permission, and that the cluster level supports this crate's tables.
-pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Done<Allowed<'a>> {
-    let allowed = access::may(read, realm, caller, right)?;
-    if read.level() < Level::PEOPLE { Refused::TooEarly.stop() } else { Ok(allowed) }
+pub fn authorize<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, permission: Permission) -> AuthorizationResult<WriteAccess<'a>> {
+    let write_access = access::authorize(read, realm, caller, permission)?;
+    if read.level() < ClusterLevel::RELEASE_0_3 { AuthorizationError::UpgradeNotFinalised.into_result() } else { Ok(write_access) }
 }
 
 /// Returns whether the caller has a permission. Not for permissions over a specific user.
-pub fn has(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<bool, Abort> {
-    Ok(access::which(read, realm, caller, &[right])? == [true])
+pub fn has_permission(read: &impl Read, realm: &RealmId, caller: &Caller, permission: Permission) -> Result<bool, AbortError> {
+    Ok(access::check_permissions(read, realm, caller, &[permission])? == [true])
 }
 
 /// Finds a user by ID or user name.
-pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Users>> {
-    let found = match UserId::parse(trimmed(text)) {
+pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Users>> {
+    let found = match UserId::parse(trim(text)) {
         Ok(id) => domain::user::get(read, realm, id)?,
-        Err(_) => domain::user::by_name(read, realm, trimmed(text))?,
+        Err(_) => domain::user::find_by_name(read, realm, trim(text))?,
     };
-    Ok(found.ok_or_else(|| Refused::NoUser(quoted(text)))?)
+    Ok(found.ok_or_else(|| AuthorizationError::UserNotFound(truncate_for_error(text)))?)
 }
 
 /// Finds a group by ID or full name.
-pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> Done<GroupId> {
-    let found = match GroupId::parse(trimmed(text)) {
+pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<GroupId> {
+    let found = match GroupId::parse(trim(text)) {
         Ok(id) => domain::group::get(read, realm, id)?,
-        Err(_) => domain::group::by_full_name(read, realm, trimmed(text).trim_matches('/'))?,
+        Err(_) => domain::group::find_by_full_name(read, realm, trim(text).trim_matches('/'))?,
     };
-    Ok(found.ok_or_else(|| Refused::NoGroup(quoted(text)))?.key.1)
+    Ok(found.ok_or_else(|| AuthorizationError::GroupNotFound(truncate_for_error(text)))?.key.1)
 }
 
 /// Finds a client by its ID.
-pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Clients>> {
-    let found = ClientId::parse(trimmed(text)).ok().map(|id| domain::client::get(read, realm, &id)).transpose()?;
-    Ok(found.flatten().ok_or_else(|| Refused::NoClient(quoted(text)))?)
+pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> AuthorizationResult<StoredRecord<Clients>> {
+    let found = ClientId::parse(trim(text)).ok().map(|id| domain::client::get(read, realm, &id)).transpose()?;
+    Ok(found.flatten().ok_or_else(|| AuthorizationError::ClientNotFound(truncate_for_error(text)))?)
 }
 
 /// Resolves the user or group that a request specifies by ID or name. Requires permission to read the realm.
-pub fn holder(read: &impl Read, realm: &RealmId, named: (Option<&str>, Option<&str>), caller: &Caller) -> Done<Holder> {
-    access::may(read, realm, caller, Right::ReadRealm)?;
-    match named {
-        (Some(text), None) => Ok(Holder::Person(user(read, realm, text)?.key.1)),
-        (None, Some(text)) => Ok(Holder::Group(group(read, realm, text)?)),
-        _ => Refused::field("user", "specify either a user or a group").stop(),
+pub fn resolve_holder(read: &impl Read, realm: &RealmId, holder_ref: (Option<&str>, Option<&str>), caller: &Caller) -> AuthorizationResult<RoleHolder> {
+    access::authorize(read, realm, caller, Permission::ReadRealm)?;
+    match holder_ref {
+        (Some(text), None) => Ok(RoleHolder::User(user(read, realm, text)?.key.1)),
+        (None, Some(text)) => Ok(RoleHolder::Group(group(read, realm, text)?)),
+        _ => AuthorizationError::invalid_field("user", "specify either a user or a group").into_result(),
     }
 }
 
 /// Returns a user's user name or a group's full name, or `None` if the holder no longer exists.
-pub(crate) fn name_of(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<Option<String>, Abort> {
+pub(crate) fn holder_name(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<Option<String>, AbortError> {
     match holder {
-        Holder::Person(id) => Ok(domain::user::get(read, realm, id)?.map(|person| person.row.user_name)),
-        Holder::Group(id) => domain::group::full_name(read, realm, id),
+        RoleHolder::User(id) => Ok(domain::user::get(read, realm, id)?.map(|user| user.row.user_name)),
+        RoleHolder::Group(id) => domain::group::full_name(read, realm, id),
     }
 }
 
 /// Returns `user` or `group`.
-pub(crate) const fn kind_of(holder: Holder) -> &'static str {
+pub(crate) const fn holder_kind(holder: RoleHolder) -> &'static str {
     match holder {
-        Holder::Person(_) => "user",
-        Holder::Group(_) => "group",
+        RoleHolder::User(_) => "user",
+        RoleHolder::Group(_) => "group",
     }
 }
 
 /// Converts the bytes of an ID in a stored record to an array.
 #[must_use]
-pub fn id(bytes: &[u8]) -> Option<[u8; 16]> {
+pub fn id_from_bytes(bytes: &[u8]) -> Option<[u8; 16]> {
     bytes.try_into().ok()
 }

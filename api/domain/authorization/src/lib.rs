@@ -4,7 +4,7 @@
 //! This crate extends the domain on top of `woad-identity`, which owns the records. It consists of synchronous
 //! functions over a transaction or a view. Each takes the caller and checks their permission. A function fails with an
 //! [`Abort`](raft_store_core::Abort) if the caller lacks the permission or storage fails, and otherwise with
-//! [`Refused`], before it has written anything.
+//! [`AuthorizationError`], before it has written anything.
 
 #![expect(clippy::missing_errors_doc, reason = "errors are documented once, in the crate documentation")]
 
@@ -15,7 +15,7 @@ extern crate self as woad_authorization;
 pub mod find;
 pub mod organisation;
 pub mod policy;
-mod refused;
+mod error;
 pub mod report;
 pub mod review;
 pub mod role;
@@ -25,5 +25,5 @@ pub mod time;
 #[cfg(test)]
 mod testing;
 
-pub use find::holder;
-pub use refused::{Done, Refused};
+pub use find::resolve_holder;
+pub use error::{AuthorizationResult, AuthorizationError};

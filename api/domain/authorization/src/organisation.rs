@@ -7,14 +7,14 @@ use raft_store_core::{Read, Tx};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::organisation::{self, Organisation, Organisations, OrganisationsOfRealm};
-use woad_identity::step::Step as _;
-use woad_identity::{Caller, ManagerId, RealmId, domain, idm, realm, text};
-use woad_identity_sources::Change;
+use woad_identity::step::TransactionStep as _;
+use woad_identity::{Caller, SourceId, RealmId, domain, identity_source, realm, text};
+use woad_identity_sources::SourceChange;
 
 use crate::find;
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 const MAX_ORGANISATIONS: usize = 1_000;
 const MAX_DOMAINS: usize = 50;
@@ -23,7 +23,8 @@ const MAX_NAME: usize = 100;
 /// The settings of an organisation.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct OrganisationFields {
+#[schemars(rename = "OrganisationFields")]
+pub struct SetOrganisationRequest {
     /// The name shown on the sign-in page.
     pub name: String,
     /// The organisation's email domains. A user who enters an email address in one of them gets the organisation's
@@ -36,63 +37,63 @@ pub struct OrganisationFields {
 }
 
 /// Turns a group into an organisation, or replaces the organisation's settings.
-pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &OrganisationFields, caller: &Caller) -> Done<()> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
+pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &SetOrganisationRequest, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     let group = find::group(tx, realm, group)?;
     let old = organisation::get(tx, realm, group)?.map(|stored| stored.row);
     if old.is_none() && tx.count_bound::<OrganisationsOfRealm>(realm)? >= MAX_ORGANISATIONS {
-        return Refused::Limit(MAX_ORGANISATIONS, "organisations").stop();
+        return AuthorizationError::LimitExceeded(MAX_ORGANISATIONS, "organisations").into_result();
     }
     if fields.domains.len() > MAX_DOMAINS {
-        return Refused::Limit(MAX_DOMAINS, "domains in an organisation").stop();
+        return AuthorizationError::LimitExceeded(MAX_DOMAINS, "domains in an organisation").into_result();
     }
-    let mut row = Organisation { name: text::trimmed(&fields.name).to_owned(), ..Organisation::default() };
-    text::check(&row.name, 1, MAX_NAME).map_err(|fault| Refused::field("name", fault))?;
+    let mut row = Organisation { name: text::trim(&fields.name).to_owned(), ..Organisation::default() };
+    text::validate(&row.name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
     for given in &fields.domains {
-        let wrong = || Refused::field("domains", format!("{:?} is not a domain name such as example.org", find::quoted(given)));
-        let domain = organisation::domain(given).ok_or_else(wrong)?;
-        if organisation::by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
-            return Refused::Taken(domain).stop();
+        let invalid_domain = || AuthorizationError::invalid_field("domains", format!("{:?} is not a domain name such as example.org", find::truncate_for_error(given)));
+        let domain = organisation::parse_domain(given).ok_or_else(invalid_domain)?;
+        if organisation::find_by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
+            return AuthorizationError::TakenByOtherOrganisation(domain).into_result();
         }
         row.domains.push(domain);
     }
     row.domains.sort();
     row.domains.dedup();
-    if let Some(named) = &fields.identity_manager {
-        let found = ManagerId::parse(text::trimmed(named)).ok().map(|id| idm::get(tx, realm, &id)).transpose()?;
-        row.manager = found.flatten().ok_or_else(|| Refused::NoManager(find::quoted(named)))?.key.1.to_string();
+    if let Some(source_id) = &fields.identity_manager {
+        let found = SourceId::parse(text::trim(source_id)).ok().map(|id| identity_source::get(tx, realm, &id)).transpose()?;
+        row.source = found.flatten().ok_or_else(|| AuthorizationError::SourceNotFound(find::truncate_for_error(source_id)))?.key.1.to_string();
     }
     row.logo = match &fields.logo {
-        Some(text) => BASE64_STANDARD.decode(text).map_err(|_| Refused::field("logo", "must be in Base64"))?,
+        Some(text) => BASE64_STANDARD.decode(text).map_err(|_| AuthorizationError::invalid_field("logo", "must be in Base64"))?,
         None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
     };
     if !row.logo.is_empty() {
-        realm::check_logo(&row.logo).map_err(|fault| Refused::field("logo", fault))?;
+        realm::check_logo(&row.logo).map_err(|error| AuthorizationError::invalid_field("logo", error))?;
     }
     if old.as_ref() == Some(&row) {
         return Ok(());
     }
-    let (changes, manager) = (json!({ "domains": row.domains, "identity_manager": row.manager }), row.manager.clone());
+    let (changes, source) = (json!({ "domains": row.domains, "identity_manager": row.source }), row.source.clone());
     // The domains were checked above, so only the identity source can conflict.
     tx.put::<Organisations>((realm.clone(), group), row)?
-        .map_err(|_| Refused::Taken(format!("the identity source {manager}")))?;
-    Ok(domain::record(tx, &allowed, "organisation.set", &group.to_string(), changes)?)
+        .map_err(|_| AuthorizationError::TakenByOtherOrganisation(format!("the identity source {source}")))?;
+    Ok(domain::record_event(tx, &write_access, "organisation.set", &group.to_string(), changes)?)
 }
 
-/// Deletes an organisation, and disables its identity source unless `keep_manager` is set. The group and all accounts
+/// Deletes an organisation, and disables its identity source unless `keep_source` is set. The group and all accounts
 /// are kept. The `stranded` report shows in advance which users could no longer sign in.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, group: &str, keep_manager: bool, caller: &Caller) -> Done<()> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let old = organisation::get(tx, realm, find::group(tx, realm, group)?)?.ok_or(Refused::NoOrganisation)?;
-    if let (Ok(id), false) = (ManagerId::parse(&old.row.manager), keep_manager)
-        && idm::get(tx, realm, &id)?.is_some()
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, group: &str, keep_source: bool, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let old = organisation::get(tx, realm, find::group(tx, realm, group)?)?.ok_or(AuthorizationError::NotAnOrganisation)?;
+    if let (Ok(id), false) = (SourceId::parse(&old.row.source), keep_source)
+        && identity_source::get(tx, realm, &id)?.is_some()
     {
         let change =
-            Change { values: [("enabled".to_owned(), Some("false".to_owned().into()))].into(), ..Change::default() };
-        woad_identity_sources::save(tx, (realm, &id), &change, caller).step()?;
+            SourceChange { values: [("enabled".to_owned(), Some("false".to_owned().into()))].into(), ..SourceChange::default() };
+        woad_identity_sources::save(tx, (realm, &id), &change, caller).into_result()?;
     }
     tx.delete::<Organisations>(&old.key)?;
-    Ok(domain::record(tx, &allowed, "organisation.delete", &old.key.1.to_string(), Value::Null)?)
+    Ok(domain::record_event(tx, &write_access, "organisation.delete", &old.key.1.to_string(), Value::Null)?)
 }
 
 /// An organisation.
@@ -113,14 +114,14 @@ pub struct OrganisationView {
 }
 
 /// Lists a realm's organisations, ordered by name.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Done<Vec<OrganisationView>> {
-    find::may(read, realm, caller, Right::ReadRealm)?;
+pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<OrganisationView>> {
+    find::authorize(read, realm, caller, Permission::ReadRealm)?;
     let mut all = Vec::new();
     for stored in read.all::<OrganisationsOfRealm>(realm)? {
-        let Organisation { name, domains, manager, logo } = stored.row;
+        let Organisation { name, domains, source, logo } = stored.row;
         let (id, group) =
             (stored.key.1.to_string(), domain::group::full_name(read, realm, stored.key.1)?.unwrap_or_default());
-        let identity_manager = Some(manager).filter(|manager| !manager.is_empty());
+        let identity_manager = Some(source).filter(|source| !source.is_empty());
         all.push(OrganisationView { id, group, name, domains, identity_manager, has_logo: !logo.is_empty() });
     }
     all.sort_by(|one, other| one.name.cmp(&other.name));

@@ -1,88 +1,88 @@
 //! The error and result types of this crate.
 
-use woad_identity::app_role::InvalidRoleName;
+use woad_identity::app_role::InvalidRoleNameError;
 use woad_identity::policy_set::KEPT_VERSIONS;
 use woad_identity::references::Referrers;
-use woad_identity::step::NoStep;
-use woad_identity::{Class, Refusal};
+use woad_identity::step::OperationError;
+use woad_identity::{ErrorClass, ClassifiedError};
 
 /// The result of an operation of this crate.
-pub type Done<T> = Result<T, NoStep>;
+pub type AuthorizationResult<T> = Result<T, OperationError>;
 
 /// The reason why an operation on roles, policies, subscriptions, reports, access reviews or organisations is rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum AuthorizationError {
     /// The text is not a valid role name.
     #[error(transparent)]
-    RoleName(#[from] InvalidRoleName),
+    InvalidRoleName(#[from] InvalidRoleNameError),
     /// The user does not exist.
     #[error("there is no user {0:?}")]
-    NoUser(String),
+    UserNotFound(String),
     /// The group does not exist.
     #[error("there is no group {0:?}")]
-    NoGroup(String),
+    GroupNotFound(String),
     /// The client does not exist.
     #[error("there is no client {0:?}")]
-    NoClient(String),
+    ClientNotFound(String),
     /// The identity source does not exist.
     #[error("there is no identity source {0:?}")]
-    NoManager(String),
+    SourceNotFound(String),
     /// The role does not exist.
     #[error("there is no role {0:?}; woadctl app-role list shows all")]
-    NoRole(String),
+    RoleNotFound(String),
     /// The event subscription does not exist.
     #[error("there is no subscription {0:?}")]
-    NoReceiver(String),
+    SubscriptionNotFound(String),
     /// The access review does not exist, or does not contain the item.
     #[error("there is no such access review, or it does not include this access")]
-    NoReview,
+    ReviewNotFound,
     /// The group is not an organisation.
     #[error("the group is not an organisation")]
-    NoOrganisation,
+    NotAnOrganisation,
     /// The policy version is not stored.
     #[error("there is no version {0} of these policies; the last {KEPT_VERSIONS} are kept")]
-    NoVersion(u64),
+    VersionNotFound(u64),
     /// The report does not exist.
     #[error("there is no report {0:?}")]
-    NoReport(String),
+    ReportNotFound(String),
     /// The role is not assigned directly to the holder.
     #[error("the role is not assigned directly; it may be held through a group or another role")]
     NotAssigned,
     /// No such proposal awaits approval.
     #[error("there is no such pending proposal; it may have expired")]
-    NoProposal,
+    ProposalNotFound,
     /// Policies refer to the role.
     #[error("the role is used by {0}: remove it there first")]
     RoleInUse(Referrers),
     /// A field is invalid. Holds the field's name and the reason.
     #[error("{0}: {1}")]
-    Field(&'static str, String),
+    InvalidField(&'static str, String),
     /// A limit is exceeded. Holds the limit and a description of what it limits.
     #[error("there can be at most {0} {1}")]
-    Limit(usize, &'static str),
+    LimitExceeded(usize, &'static str),
     /// A role would include itself.
     #[error("{0} is this role or includes it, which would create a cycle")]
-    Cycle(String),
+    RoleCycle(String),
     /// A role that needs approval could be obtained by joining a group.
     #[error("a role that needs approval can be granted only to individual users, never to a group")]
-    ApprovalByGroup,
+    ApprovalBypassedByGroup,
     /// A role that needs approval could be obtained through a role that needs none.
     #[error("{0} needs approval, so {1}, which includes it, has to need approval too")]
-    ApprovalByRole(String, String),
+    ApprovalBypassedByRole(String, String),
     /// A single administrator would undo what requires two.
     #[error("only an operator may delete a role that needs approval, remove that requirement, or include the role in \
         an existing role")]
-    ApprovalByOperator,
+    OperatorRequired,
     /// The proposal and the approval do not come from two different users.
     #[error("this role must be proposed by one administrator and approved by another, each signed in as a user; \
         administrators cannot approve their own role")]
-    TwoPeople,
+    SecondAdministratorRequired,
     /// A file of a policy set is invalid. Holds the file's name and the reason.
     #[error("{0}: {1}")]
-    Policies(String, String),
+    InvalidPolicyFile(String, String),
     /// The policies were saved concurrently. Holds the current version.
     #[error("the policies are now at version {0}: read them again")]
-    Changed(u64),
+    VersionConflict(u64),
     /// The access review does not accept answers.
     #[error(
         "the access review does not accept answers: its list is not complete yet, it is closed, or its end has \
@@ -99,69 +99,69 @@ pub enum Refused {
     #[error(
         "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
     )]
-    OwnRole,
+    ExtendsOwnRole,
     /// The caller would confirm their own access.
     #[error("you cannot confirm your own access")]
-    OwnAccess,
+    ConfirmsOwnAccess,
     /// Another organisation has this domain or identity source.
     #[error("another organisation has {0}")]
-    Taken(String),
+    TakenByOtherOrganisation(String),
     /// The cluster's upgrade is not finalised, and nodes of the previous release do not support the feature.
     #[error("this is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
-    TooEarly,
+    UpgradeNotFinalised,
 }
 
-impl Refused {
+impl AuthorizationError {
     /// Creates the error for an invalid field.
-    pub fn field(name: &'static str, why: impl std::fmt::Display) -> Self {
-        Self::Field(name, why.to_string())
+    pub fn invalid_field(name: &'static str, reason: impl std::fmt::Display) -> Self {
+        Self::InvalidField(name, reason.to_string())
     }
 
     /// Returns this error as a failed result.
-    pub fn stop<T>(self) -> Done<T> {
+    pub fn into_result<T>(self) -> AuthorizationResult<T> {
         Err(self.into())
     }
 }
 
-impl Refusal for Refused {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for AuthorizationError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::RoleName(invalid) => invalid.kind(),
-            Self::NoUser(..) => (Class::NotFound, "no-such-user"),
-            Self::NoGroup(..) => (Class::NotFound, "no-such-group"),
-            Self::NoClient(..) => (Class::NotFound, "no-such-client"),
-            Self::NoManager(..) => (Class::NotFound, "no-such-identity-manager"),
-            Self::NoRole(..) => (Class::NotFound, "no-such-role"),
-            Self::NoReceiver(..) => (Class::NotFound, "no-such-receiver"),
-            Self::NoReview => (Class::NotFound, "no-such-review"),
-            Self::NoOrganisation => (Class::NotFound, "no-such-organisation"),
-            Self::NoVersion(..) => (Class::NotFound, "no-such-version"),
-            Self::NoReport(..) => (Class::NotFound, "no-such-report"),
-            Self::NotAssigned => (Class::NotFound, "not-assigned"),
-            Self::NoProposal => (Class::NotFound, "no-such-proposal"),
-            Self::RoleInUse(_) => (Class::Conflict, "in-use"),
-            Self::Field(..) => (Class::Invalid, "invalid-request"),
-            Self::Limit(..) => (Class::Unfit, "too-many"),
-            Self::Cycle(..) => (Class::Unfit, "cycle"),
-            Self::ApprovalByGroup | Self::ApprovalByRole(..) | Self::ApprovalByOperator => {
-                (Class::Conflict, "needs-approval")
+            Self::InvalidRoleName(invalid) => invalid.kind(),
+            Self::UserNotFound(..) => (ErrorClass::NotFound, "no-such-user"),
+            Self::GroupNotFound(..) => (ErrorClass::NotFound, "no-such-group"),
+            Self::ClientNotFound(..) => (ErrorClass::NotFound, "no-such-client"),
+            Self::SourceNotFound(..) => (ErrorClass::NotFound, "no-such-identity-manager"),
+            Self::RoleNotFound(..) => (ErrorClass::NotFound, "no-such-role"),
+            Self::SubscriptionNotFound(..) => (ErrorClass::NotFound, "no-such-receiver"),
+            Self::ReviewNotFound => (ErrorClass::NotFound, "no-such-review"),
+            Self::NotAnOrganisation => (ErrorClass::NotFound, "no-such-organisation"),
+            Self::VersionNotFound(..) => (ErrorClass::NotFound, "no-such-version"),
+            Self::ReportNotFound(..) => (ErrorClass::NotFound, "no-such-report"),
+            Self::NotAssigned => (ErrorClass::NotFound, "not-assigned"),
+            Self::ProposalNotFound => (ErrorClass::NotFound, "no-such-proposal"),
+            Self::RoleInUse(_) => (ErrorClass::Conflict, "in-use"),
+            Self::InvalidField(..) => (ErrorClass::Invalid, "invalid-request"),
+            Self::LimitExceeded(..) => (ErrorClass::Unprocessable, "too-many"),
+            Self::RoleCycle(..) => (ErrorClass::Unprocessable, "cycle"),
+            Self::ApprovalBypassedByGroup | Self::ApprovalBypassedByRole(..) | Self::OperatorRequired => {
+                (ErrorClass::Conflict, "needs-approval")
             }
-            Self::TwoPeople => (Class::Conflict, "needs-second-person"),
-            Self::Policies(..) => (Class::Invalid, "invalid-policies"),
-            Self::Changed(..) => (Class::Changed, "changed"),
-            Self::ReviewNotOpen => (Class::Conflict, "review-not-open"),
-            Self::ReviewClosed => (Class::Conflict, "review-closed"),
-            Self::ReviewNotHeld => (Class::Conflict, "review-not-held"),
-            Self::OwnRole => (Class::Conflict, "own-role"),
-            Self::OwnAccess => (Class::Conflict, "own-access"),
-            Self::Taken(..) => (Class::Taken, "exists"),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
+            Self::SecondAdministratorRequired => (ErrorClass::Conflict, "needs-second-person"),
+            Self::InvalidPolicyFile(..) => (ErrorClass::Invalid, "invalid-policies"),
+            Self::VersionConflict(..) => (ErrorClass::Stale, "changed"),
+            Self::ReviewNotOpen => (ErrorClass::Conflict, "review-not-open"),
+            Self::ReviewClosed => (ErrorClass::Conflict, "review-closed"),
+            Self::ReviewNotHeld => (ErrorClass::Conflict, "review-not-held"),
+            Self::ExtendsOwnRole => (ErrorClass::Conflict, "own-role"),
+            Self::ConfirmsOwnAccess => (ErrorClass::Conflict, "own-access"),
+            Self::TakenByOtherOrganisation(..) => (ErrorClass::AlreadyExists, "exists"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }
 }
 
-impl From<Refused> for NoStep {
-    fn from(refused: Refused) -> Self {
-        Self::Refused(refused.into())
+impl From<AuthorizationError> for OperationError {
+    fn from(error: AuthorizationError) -> Self {
+        Self::Rejected(error.into())
     }
 }

@@ -3,65 +3,65 @@
 //!
 //! There can be 10⁵ of them, too many for the transaction that makes them obsolete.
 
-use raft_store_core::{Abort, Evaluated, Key as _, Level, Read as _, Stored, Table, Tx, TxDecision};
+use raft_store_core::{AbortError, EvaluatedTx, Key as _, ClusterLevel, Read as _, StoredRecord, Table, Tx, TxDecision};
 use woad_identity::RealmId;
-use woad_identity::app_role::{Assignments, Catalogues};
+use woad_identity::app_role::{RoleAssignments, CatalogueCache};
 use woad_identity::policy_set::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
-use woad_identity::receiver::{ReceiversOfRealm, SentPeople};
+use woad_identity::subscription::{SubscriptionsOfRealm, ProvisionedUsers};
 
-use woad_identity::receiver::ledger;
+use woad_identity::subscription::ledger_key;
 
 /// The position of a sweep through a realm's records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sweep {
+pub struct SweepCursor {
     table: u8,
     after: Option<Vec<u8>>,
 }
 
 /// Examines the next `limit` records and removes the obsolete ones. Returns the last key, unless the table is finished.
-fn page<T: Table>(
+fn sweep_page<T: Table>(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     (after, limit): (Option<&[u8]>, usize),
-    counts: impl Fn(&Tx<'_>, &Stored<T>) -> Result<bool, Abort>,
-) -> Result<Option<Vec<u8>>, Abort> {
+    is_live: impl Fn(&Tx<'_>, &StoredRecord<T>) -> Result<bool, AbortError>,
+) -> Result<Option<Vec<u8>>, AbortError> {
     let after = after.map(T::Key::from_bytes).transpose()?;
-    let records = Evaluated::of(tx).before().scan::<T>(realm, after.as_ref(), limit)?;
+    let records = EvaluatedTx::new(tx).before().scan::<T>(realm, after.as_ref(), limit)?;
     for record in &records {
-        if !counts(tx, record)? {
+        if !is_live(tx, record)? {
             tx.delete::<T>(&record.key)?;
         }
     }
     Ok(records.last().filter(|_| records.len() == limit).map(|last| last.key.to_bytes()))
 }
 
-fn is_named(
+fn is_referenced(
     tx: &Tx<'_>,
-    Stored { key: (realm, client, name, written), .. }: &Stored<PolicyFiles>,
-) -> Result<bool, Abort> {
+    StoredRecord { key: (realm, client, name, written), .. }: &StoredRecord<PolicyFiles>,
+) -> Result<bool, AbortError> {
     let Some(set) = tx.get::<PolicySets>(&(realm.clone(), client.clone()))? else { return Ok(false) };
     for version in (1..=set.row.version).rev().take_while(|version| version + KEPT_VERSIONS > set.row.version) {
-        let kept = tx.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))?;
-        if kept.is_some_and(|kept| kept.row.files.get(name) == Some(written)) {
+        let stored_version = tx.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))?;
+        if stored_version.is_some_and(|stored_version| stored_version.row.files.get(name) == Some(written)) {
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-impl Sweep {
+impl SweepCursor {
     /// Runs the next step. Returns `None` when the sweep is finished.
-    pub fn step(&self, tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<Option<Self>>, Abort> {
+    pub fn step(&self, tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<Option<Self>>, AbortError> {
         let after = self.after.as_deref();
         let last = match self.table {
-            _ if tx.level() < Level::PEOPLE => return Ok(TxDecision::NoWrite(None)),
-            0 => page::<Assignments>(tx, realm, (after, 100), |tx, given| {
-                Ok(Catalogues::new(tx, realm).live(&given.key.2, given.row.born)?.is_some())
+            _ if tx.level() < ClusterLevel::RELEASE_0_3 => return Ok(TxDecision::NoWrite(None)),
+            0 => sweep_page::<RoleAssignments>(tx, realm, (after, 100), |tx, assignment| {
+                Ok(CatalogueCache::new(tx, realm).find_live_role(&assignment.key.2, assignment.row.born)?.is_some())
             })?,
-            1 => page::<PolicyFiles>(tx, realm, (after, 10), is_named)?,
+            1 => sweep_page::<PolicyFiles>(tx, realm, (after, 10), is_referenced)?,
             2 => {
-                let ledgers: Vec<String> = tx.all::<ReceiversOfRealm>(realm)?.iter().map(ledger).collect();
-                page::<SentPeople>(tx, realm, (after, 200), |_, sent| Ok(ledgers.contains(&sent.key.1)))?
+                let ledgers: Vec<String> = tx.all::<SubscriptionsOfRealm>(realm)?.iter().map(ledger_key).collect();
+                sweep_page::<ProvisionedUsers>(tx, realm, (after, 200), |_, sent| Ok(ledgers.contains(&sent.key.1)))?
             }
             _ => return Ok(TxDecision::NoWrite(None)),
         };

@@ -8,7 +8,7 @@ pub(crate) const DAY_MS: u64 = 86_400_000;
 
 /// Formats a timestamp as RFC 3339 in UTC, to the second. Returns null for zero.
 #[must_use]
-pub fn moment(ms: u64) -> Value {
+pub fn format_timestamp(ms: u64) -> Value {
     let at = i64::try_from(ms / 1000)
         .ok()
         .filter(|_| ms != 0)
@@ -17,6 +17,6 @@ pub fn moment(ms: u64) -> Value {
 }
 
 /// Formats a day number as a date such as `2027-01-31`.
-pub(crate) fn day(number: u32) -> Value {
-    moment(u64::from(number) * DAY_MS).as_str().and_then(|at| at.split('T').next()).into()
+pub(crate) fn format_day(number: u32) -> Value {
+    format_timestamp(u64::from(number) * DAY_MS).as_str().and_then(|at| at.split('T').next()).into()
 }

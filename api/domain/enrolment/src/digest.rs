@@ -4,46 +4,46 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read as _, Revision, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::access;
 use woad_identity::domain::user;
-use woad_identity::mail_mark::Mark;
+use woad_identity::email_cursor::EmailCursor;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RequestStatus};
-use woad_identity::restore::life_of;
+use woad_identity::restore::incarnation_of;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::user::Users;
-use woad_identity::{RealmId, domain, group_request as requests, mail_mark, realm};
+use woad_identity::{RealmId, domain, group_request as requests, email_cursor, realm};
 
-use crate::forgotten_password::is_offered;
-use crate::group_request::{called, deciders, in_charge};
-use crate::letter::{Letter, Mailing, To, address, send};
-use crate::offered_groups;
-use crate::receivers::receivers;
+use crate::forgotten_password::is_available;
+use crate::group_request::{display_name, list_approvers, list_responsible_users};
+use crate::email::{EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
+use crate::list_offered_groups;
+use crate::recipients::approver_recipients;
 
 /// The minimum interval between two digests to the same address.
-pub const PAUSE: Duration = Duration::from_secs(3600);
+pub const MIN_INTERVAL: Duration = Duration::from_secs(3600);
 /// After this time, requests that are still pending are reported again.
-const AGAIN: Duration = Duration::from_secs(30 * 86_400);
+const REPEAT_AFTER: Duration = Duration::from_secs(30 * 86_400);
 /// The maximum number of users that one email lists.
-const NAMED: usize = 10;
+const MAX_LISTED_USERS: usize = 10;
 
 /// A digest email to an approver.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Digest {
-    to: To,
+pub struct ApproverDigest {
+    recipient: EmailRecipient,
     registrations: usize,
     group_requests: usize,
     /// For each pending request, the time since which it has been pending (cluster time in ms) and its requester.
-    waiting: Vec<(u64, String)>,
+    pending: Vec<(u64, String)>,
     /// The time of the newest pending request that was not in the backup from which the cluster was restored. A trial
     /// restore therefore notifies no one of the older requests.
-    newest: u64,
+    newest_ms: u64,
 }
 
-fn mark(address: &str) -> String {
+fn cursor_name(address: &str) -> String {
     format!("requests/{}", fold::email(address))
 }
 
@@ -51,42 +51,42 @@ fn mark(address: &str) -> String {
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Digest>, Abort> {
-    let mut all: BTreeMap<String, Digest> = BTreeMap::new();
-    let life = life_of(view.revision());
-    let mut add = |to: To, (since, written): (u64, Revision), who: String, is_registration: bool| {
-        let digest = all.entry(mailbox::key(&to.address)).or_insert_with(|| Digest { to, ..Digest::default() });
+pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ApproverDigest>, AbortError> {
+    let mut digests: BTreeMap<String, ApproverDigest> = BTreeMap::new();
+    let incarnation = incarnation_of(view.revision());
+    let mut add = |recipient: EmailRecipient, (since, revision): (u64, Revision), label: String, is_registration: bool| {
+        let digest = digests.entry(mailbox::key(&recipient.address)).or_insert_with(|| ApproverDigest { recipient, ..ApproverDigest::default() });
         digest.registrations += usize::from(is_registration);
         digest.group_requests += usize::from(!is_registration);
-        digest.waiting.push((since, who));
-        if life_of(written) == life {
-            digest.newest = digest.newest.max(since);
+        digest.pending.push((since, label));
+        if incarnation_of(revision) == incarnation {
+            digest.newest_ms = digest.newest_ms.max(since);
         }
     };
     for request in registration::list(view, &realm.key, RequestStatus::Confirmed)? {
-        for to in receivers(realm, &of_registration(view, realm, &request.row)?) {
-            add(to, (request.row.changed_ms, request.revision), request.row.full_name(), true);
+        for recipient in approver_recipients(realm, &list_registration_approvers(view, realm, &request.row)?) {
+            add(recipient, (request.row.changed_ms, request.revision), request.row.full_name(), true);
         }
     }
     // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
     // registrations needs one anyway.
-    let asked = if is_offered(&realm.row) { requests::pending(view, &realm.key)? } else { Vec::new() };
-    for request in asked {
-        let person = user::get(view, &realm.key, request.row.person()?)?;
+    let group_requests = if is_available(&realm.row) { requests::list_pending(view, &realm.key)? } else { Vec::new() };
+    for request in group_requests {
+        let user = user::get(view, &realm.key, request.row.user()?)?;
         let group = domain::group::full_name(view, &realm.key, request.row.group()?)?;
-        let (Some(person), Some(group)) = (person, group) else { continue };
-        let people = deciders(view, &realm.key, &request.row)?;
+        let (Some(user), Some(group)) = (user, group) else { continue };
+        let approvers = list_approvers(view, &realm.key, &request.row)?;
         // No approvers means that there is nothing left to decide.
-        for to in if people.is_empty() { Vec::new() } else { receivers(realm, &people) } {
-            add(to, (request.row.created_ms, request.revision), format!("{}: {group}", called(&person.row)), false);
+        for recipient in if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) } {
+            add(recipient, (request.row.created_ms, request.revision), format!("{}: {group}", display_name(&user.row)), false);
         }
     }
     let mut due = Vec::new();
-    for digest in all.into_values() {
-        let told = mail_mark::get(view, &realm.key, &mark(&digest.to.address))?;
-        let pause = u64::try_from(PAUSE.as_millis()).unwrap_or(u64::MAX);
-        let is_told = |told: Mark| digest.newest <= told.through || told.at_ms.saturating_add(pause) > view.now().0;
-        if digest.newest != 0 && !told.is_some_and(is_told) {
+    for digest in digests.into_values() {
+        let cursor = email_cursor::get(view, &realm.key, &cursor_name(&digest.recipient.address))?;
+        let interval_ms = u64::try_from(MIN_INTERVAL.as_millis()).unwrap_or(u64::MAX);
+        let is_notified = |cursor: EmailCursor| digest.newest_ms <= cursor.through || cursor.at_ms.saturating_add(interval_ms) > view.now().0;
+        if digest.newest_ms != 0 && !cursor.is_some_and(is_notified) {
             due.push(digest);
         }
     }
@@ -95,16 +95,16 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Digest>, Abort
 
 /// Returns the approvers of a registration request: the managers of the requested group if they are allowed to decide,
 /// and otherwise the administrators.
-fn of_registration(
+fn list_registration_approvers(
     view: &View<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     request: &RegistrationRequest,
-) -> Result<Vec<Stored<Users>>, Abort> {
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     if let [group] = request.groups()?.as_slice()
-        && offered_groups(view, realm)?.iter().any(|offered| offered.id == *group)
+        && list_offered_groups(view, realm)?.iter().any(|offered| offered.id == *group)
         && !access::joining_grants_roles(view, &realm.key, &[*group])?
     {
-        return in_charge(view, &realm.key, *group);
+        return list_responsible_users(view, &realm.key, *group);
     }
     user::active_administrators(view, &realm.key)
 }
@@ -114,39 +114,39 @@ fn of_registration(
 ///
 /// # Errors
 /// When storage fails.
-pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, digest: &Digest, random: [u8; 10]) -> Result<TxDecision<bool>, Abort> {
+pub fn send_digest(tx: &mut Tx<'_>, realm: &RealmId, digest: &ApproverDigest, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
-    let (mark, newest) = (mark(&digest.to.address), digest.newest);
-    if mail_mark::get(tx, &realm.key, &mark)?.is_some_and(|told| told.through >= newest) {
+    let (cursor_key, newest_ms) = (cursor_name(&digest.recipient.address), digest.newest_ms);
+    if email_cursor::get(tx, &realm.key, &cursor_key)?.is_some_and(|cursor| cursor.through >= newest_ms) {
         return Ok(TxDecision::NoWrite(true));
     }
-    let mut waiting = digest.waiting.clone();
-    waiting.sort_by_key(|(since, _)| std::cmp::Reverse(*since));
-    let named: Vec<&str> = waiting.iter().take(NAMED).map(|(_, who)| who.as_str()).collect();
+    let mut pending = digest.pending.clone();
+    pending.sort_by_key(|(since, _)| std::cmp::Reverse(*since));
+    let listed: Vec<&str> = pending.iter().take(MAX_LISTED_USERS).map(|(_, label)| label.as_str()).collect();
     let page = if digest.registrations == 0 { "/requests/groups" } else { "/requests" };
-    let mailing = Mailing {
-        letter: Letter::RequestsWaiting,
-        to: &digest.to,
+    let email_request = EmailRequest {
+        kind: EmailKind::RequestsWaiting,
+        recipient: &digest.recipient,
         values: json!({
             "registrations": digest.registrations,
             "group_requests": digest.group_requests,
-            "people": named,
-            "more": waiting.len().saturating_sub(NAMED),
-            "link": address(&realm.row, page),
+            "people": listed,
+            "more": pending.len().saturating_sub(MAX_LISTED_USERS),
+            "link": absolute_url(&realm.row, page),
         }),
-        topic: &mark,
+        topic: &cursor_key,
         valid_until: None,
     };
-    if send(tx, &realm, &mailing, random)? == Err(OutboxError::Full) {
+    if send(tx, &realm, &email_request, random)? == Err(OutboxError::Full) {
         return Ok(TxDecision::NoWrite(false));
     }
-    mail_mark::set(tx, &realm.key, &mark, newest, Some(AGAIN))?;
+    email_cursor::set(tx, &realm.key, &cursor_key, newest_ms, Some(REPEAT_AFTER))?;
     Ok(TxDecision::Commit(true))
 }
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::outbox::{self, Kind, Message, State};
+    use woad_identity::outbox::{self, MessageKind, OutboxMessage, MessageState};
     use woad_identity::realm::{RealmPatch, SettingsPatch};
     use woad_identity::registration::RegistrationRequests;
     use woad_identity::user::{Authority, set_authority};
@@ -158,18 +158,18 @@ mod tests {
     const ADA: UserId = UserId([1; 16]);
     const BEA: UserId = UserId([2; 16]);
 
-    fn world() -> TestRealm {
-        let world = TestRealm::new(woad_identity::tables());
+    fn new_fixture() -> TestRealm {
+        let fixture = TestRealm::new(woad_identity::tables());
         for (id, name) in [(ADA, "ada"), (BEA, "bea")] {
-            world.person(id, name, name, None);
-            world.decided(|tx| set_authority(tx, &vo(), id, Authority::Administrator, true, &Caller::system()));
+            fixture.insert_user(id, name, name, None);
+            fixture.run_operation(|tx| set_authority(tx, &vo(), id, Authority::Administrator, true, &Caller::system()));
         }
-        world
+        fixture
     }
 
     /// Adds the registration request of an applicant who has confirmed their email address.
-    fn applies(world: &TestRealm, number: u8) {
-        world.commit(|tx| {
+    fn add_confirmed_registration(fixture: &TestRealm, number: u8) {
+        fixture.commit(|tx| {
             let row = RegistrationRequest {
                 given_name: format!("Applicant {number}"),
                 email: format!("a{number}@example.org"),
@@ -180,78 +180,78 @@ mod tests {
             };
             tx.put::<RegistrationRequests>((vo(), RequestId([number; 16])), row).unwrap().unwrap();
         });
-        world.pass(Duration::from_millis(1));
+        fixture.advance_time(Duration::from_millis(1));
     }
 
-    fn round(world: &TestRealm) -> usize {
-        let due = world.memory.look(|view| due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+    fn run_job(fixture: &TestRealm) -> usize {
+        let due = fixture.memory.with_view(|view| list_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
         for (number, digest) in (0..).zip(&due) {
             let mut random = [number; 10];
-            random[..8].copy_from_slice(&world.revision().0.to_be_bytes());
-            assert!(world.memory.run(|tx| tell(tx, &vo(), digest, random)).unwrap());
-            let revision = world.revision();
-            assert!(world.memory.run(|tx| tell(tx, &vo(), digest, random)).unwrap());
-            assert_eq!(world.revision(), revision, "another node that leads at the same time does nothing");
+            random[..8].copy_from_slice(&fixture.revision().0.to_be_bytes());
+            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            let revision = fixture.revision();
+            assert!(fixture.memory.run(|tx| send_digest(tx, &vo(), digest, random)).unwrap());
+            assert_eq!(fixture.revision(), revision, "another node that leads at the same time does nothing");
         }
         due.len()
     }
 
     /// Returns the queued emails with their text.
-    fn waiting(world: &TestRealm) -> Vec<(Message, String)> {
-        let read = world.memory.look(|view| {
-            let found = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
-            found.iter().map(|mail| outbox::show(view, &mail.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+    fn queued_emails(fixture: &TestRealm) -> Vec<(OutboxMessage, String)> {
+        let read = fixture.memory.with_view(|view| {
+            let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
         });
-        let shown = read.unwrap().into_iter().flatten();
-        shown.map(|shown| (shown.message.row, format!("{:?}", shown.content.map(text)))).collect()
+        let entry = read.unwrap().into_iter().flatten();
+        entry.map(|entry| (entry.message.row, format!("{:?}", entry.content.map(email_text)))).collect()
     }
 
-    fn text(content: outbox::Content) -> String {
-        if let outbox::Content::Mail(mail) = content { mail.text } else { String::new() }
+    fn email_text(content: outbox::MessageContent) -> String {
+        if let outbox::MessageContent::Email(email) = content { email.text } else { String::new() }
     }
 
     #[test]
-    fn the_first_is_told_at_once_and_a_flood_makes_one_mail_an_hour() {
-        let world = world();
-        assert_eq!(round(&world), 0);
-        applies(&world, 1);
-        assert_eq!((round(&world), round(&world)), (2, 0), "each administrator, once");
+    fn first_request_is_reported_immediately_and_a_flood_sends_one_email_per_hour() {
+        let fixture = new_fixture();
+        assert_eq!(run_job(&fixture), 0);
+        add_confirmed_registration(&fixture, 1);
+        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0), "each administrator, once");
         for number in 2..30 {
-            applies(&world, number);
-            assert_eq!(round(&world), 0);
+            add_confirmed_registration(&fixture, number);
+            assert_eq!(run_job(&fixture), 0);
         }
-        world.pass(PAUSE);
-        assert_eq!((round(&world), round(&world)), (2, 0));
-        let mails = waiting(&world);
-        assert_eq!(mails.len(), 2, "the newer one takes the place of the first, if that was not sent");
-        let (mail, text) = &mails[0];
-        assert!(mail.to.ends_with("@example.org"));
+        fixture.advance_time(MIN_INTERVAL);
+        assert_eq!((run_job(&fixture), run_job(&fixture)), (2, 0));
+        let emails = queued_emails(&fixture);
+        assert_eq!(emails.len(), 2, "the newer one takes the place of the first, if that was not sent");
+        let (email, text) = &emails[0];
+        assert!(email.to.ends_with("@example.org"));
         assert!(text.contains("account: 29") && text.contains("- Applicant 29") && text.contains("19 more"), "{text}");
-        world.pass(PAUSE);
-        assert_eq!(round(&world), 0, "nobody new has come");
+        fixture.advance_time(MIN_INTERVAL);
+        assert_eq!(run_job(&fixture), 0, "nobody new has come");
     }
 
     #[test]
-    fn a_realm_may_have_an_office_for_requests() {
-        let world = world();
+    fn realm_can_send_digests_to_a_shared_mailbox() {
+        let fixture = new_fixture();
         let settings = SettingsPatch { requests_mail: Some("join@example.org".into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        applies(&world, 1);
-        assert_eq!(round(&world), 1);
-        assert_eq!(waiting(&world)[0].0.to, "join@example.org");
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        add_confirmed_registration(&fixture, 1);
+        assert_eq!(run_job(&fixture), 1);
+        assert_eq!(queued_emails(&fixture)[0].0.to, "join@example.org");
     }
 
     #[test]
-    fn three_days_of_reminders_without_a_mail_server_end_in_one_mail() {
-        let world = world();
+    fn three_days_of_reminders_without_a_mail_server_result_in_one_email() {
+        let fixture = new_fixture();
         for day in 1..=3 {
-            applies(&world, day);
-            round(&world);
-            world.pass(Duration::from_secs(86_400));
+            add_confirmed_registration(&fixture, day);
+            run_job(&fixture);
+            fixture.advance_time(Duration::from_secs(86_400));
         }
-        let due = world.memory.look(outbox::turns).unwrap().due;
+        let due = fixture.memory.with_view(outbox::list_due).unwrap().due;
         assert_eq!(due.len(), 2, "one for each administrator");
-        assert!(waiting(&world).iter().all(|(_, text)| text.contains("account: 3")));
+        assert!(queued_emails(&fixture).iter().all(|(_, text)| text.contains("account: 3")));
     }
 }

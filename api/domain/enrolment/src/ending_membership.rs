@@ -1,52 +1,52 @@
 //! Notifies members and group managers of group memberships that expire soon.
 //!
 //! This applies only to realms that send email. Each user is notified exactly once, even if the node that writes the
-//! emails fails, because progress is stored in the group's [notice](EndNotice) in the same transaction as the emails.
+//! emails fails, because progress is stored in the group's [notice](ExpiryNotice) in the same transaction as the emails.
 
 mod extend;
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Level, Read as _, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::domain::{group, user};
 use woad_identity::group::Memberships;
-use woad_identity::group_request::{EndNotice, EndNotices, end_notice};
+use woad_identity::group_request::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 use woad_identity::realm::Realms;
 use woad_identity::{GroupId, RealmId, UserId, outbox};
 
-use crate::day::last_day;
-use crate::forgotten_password::is_offered;
-use crate::group_request::{called, in_charge};
-use crate::letter::{self, Letter, Mailing, To};
-use crate::receivers::receivers;
-use crate::several::nth;
+use crate::dates::format_last_day;
+use crate::forgotten_password::is_available;
+use crate::group_request::{display_name, list_responsible_users};
+use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
+use crate::recipients::approver_recipients;
+use crate::message_id::derive_randomness;
 
-pub use extend::{Endings, ExtendError, endings, extend};
+pub use extend::{ExpiringMemberships, ExtendMembershipError, list_expiring, extend};
 
 /// The minimum time between the notice and the expiry.
-pub const NOTICE: Duration = Duration::from_secs(14 * 86_400);
+pub const NOTICE_PERIOD: Duration = Duration::from_secs(14 * 86_400);
 /// Expiries are processed one week at a time, so that a group's managers get at most one email per week.
 const WEEK_MS: u64 = 7 * 86_400_000;
 /// The number of records that are read at a time.
-const PIECE: usize = 500;
+const PAGE_SIZE: usize = 500;
 /// The maximum number of members that one batch scans, and the maximum that it notifies. Each email takes about ten of
 /// the 1024 mutations that a transaction may hold.
-const LOOKED_AT: usize = 5_000;
-const TOLD: usize = 50;
+const MAX_SCANNED: usize = 5_000;
+const MAX_NOTIFIED: usize = 50;
 /// The maximum number of users listed in the email to the group's managers.
-const NAMED: usize = 10;
+const MAX_LISTED_USERS: usize = 10;
 /// The maximum number of managers who are notified.
-const MANAGERS: usize = 20;
+const MAX_MANAGERS: usize = 20;
 
 /// The next batch of expiry notices for a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Step {
+pub struct ExpiryNoticeBatch {
     group: GroupId,
     /// The stored notice that this batch is based on. Another node may have advanced it in the meantime.
-    before: EndNotice,
+    previous_notice: ExpiryNotice,
     /// The members to notify, with the expiry times of their memberships.
-    people: Vec<(UserId, u64)>,
+    members: Vec<(UserId, u64)>,
     /// The last member scanned, or `None` if there are no more.
     after: Option<UserId>,
     /// The latest expiry time that the current round of notices covers.
@@ -57,13 +57,13 @@ pub struct Step {
 ///
 /// # Errors
 /// When storage fails.
-pub fn groups(
+pub fn list_groups(
     view: &View<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     after: Option<GroupId>,
     limit: usize,
-) -> Result<Vec<GroupId>, Abort> {
-    if view.level() < Level::PEOPLE || !is_offered(&realm.row) {
+) -> Result<Vec<GroupId>, AbortError> {
+    if view.level() < ClusterLevel::RELEASE_0_3 || !is_available(&realm.row) {
         return Ok(Vec::new());
     }
     Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.key.1).collect())
@@ -73,50 +73,50 @@ pub fn groups(
 ///
 /// # Errors
 /// When storage fails.
-pub fn next(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Option<Step>, Abort> {
-    let Some(above) = group::get(view, realm, group)?.map(|group| group.row.parent()) else { return Ok(None) };
-    let before = end_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
+pub fn next_batch(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Option<ExpiryNoticeBatch>, AbortError> {
+    let Some(parent) = group::get(view, realm, group)?.map(|group| group.row.parent()) else { return Ok(None) };
+    let previous_notice = load_expiry_notice(view, realm, group)?.map(|notice| notice.row).unwrap_or_default();
     let now = view.now().0;
-    let next_ms = if before.next_ms == 0 { now + NOTICE.as_secs() * 1000 + WEEK_MS } else { before.next_ms };
-    if before.next_ms == 0 && next_ms < before.until_ms + WEEK_MS {
+    let next_ms = if previous_notice.next_ms == 0 { now + NOTICE_PERIOD.as_secs() * 1000 + WEEK_MS } else { previous_notice.next_ms };
+    if previous_notice.next_ms == 0 && next_ms < previous_notice.until_ms + WEEK_MS {
         return Ok(None);
     }
-    let mut after = <[u8; 16]>::try_from(before.after.as_slice()).ok().map(UserId);
-    let (mut people, mut looked_at) = (Vec::new(), 0);
-    while looked_at < LOOKED_AT && people.len() < TOLD {
-        let some = group::members(view, realm, group, after, PIECE)?;
-        if some.is_empty() {
+    let mut after = <[u8; 16]>::try_from(previous_notice.after.as_slice()).ok().map(UserId);
+    let (mut members, mut scanned) = (Vec::new(), 0);
+    while scanned < MAX_SCANNED && members.len() < MAX_NOTIFIED {
+        let page = group::list_members(view, realm, group, after, PAGE_SIZE)?;
+        if page.is_empty() {
             after = None;
             break;
         }
-        for member in some {
-            let (person, ends_ms) = (member.key.1, member.row.ends_ms);
-            after = Some(person);
-            looked_at += 1;
-            let is_due = ends_ms > before.until_ms.max(now) && ends_ms <= next_ms;
-            if is_due && !ends_with(view, realm, (person, above), ends_ms)? {
-                people.push((person, ends_ms));
+        for member in page {
+            let (user, ends_ms) = (member.key.1, member.row.ends_ms);
+            after = Some(user);
+            scanned += 1;
+            let is_due = ends_ms > previous_notice.until_ms.max(now) && ends_ms <= next_ms;
+            if is_due && !has_same_expiry_as_parent(view, realm, (user, parent), ends_ms)? {
+                members.push((user, ends_ms));
             }
-            if people.len() == TOLD {
+            if members.len() == MAX_NOTIFIED {
                 break;
             }
         }
     }
-    let is_idle = people.is_empty() && after.is_none() && before.next_ms == 0;
-    Ok((!is_idle).then_some(Step { group, before, people, after, next_ms }))
+    let is_idle = members.is_empty() && after.is_none() && previous_notice.next_ms == 0;
+    Ok((!is_idle).then_some(ExpiryNoticeBatch { group, previous_notice, members, after, next_ms }))
 }
 
 /// Returns whether the membership in the parent group has the same expiry time. In that case the user is notified only
 /// about the parent.
-fn ends_with(
+fn has_same_expiry_as_parent(
     view: &View<'_>,
     realm: &RealmId,
-    (person, above): (UserId, Option<GroupId>),
+    (user, parent): (UserId, Option<GroupId>),
     ends_ms: u64,
-) -> Result<bool, Abort> {
-    let Some(above) = above else { return Ok(false) };
-    let above = view.get::<Memberships>(&(realm.clone(), person, above))?;
-    Ok(above.is_some_and(|above| above.row.ends_ms == ends_ms))
+) -> Result<bool, AbortError> {
+    let Some(parent) = parent else { return Ok(false) };
+    let parent = view.get::<Memberships>(&(realm.clone(), user, parent))?;
+    Ok(parent.is_some_and(|parent| parent.row.ends_ms == ends_ms))
 }
 
 /// Notifies the members in a batch and, after the group's last member, its managers, unless another node has already
@@ -124,74 +124,74 @@ fn ends_with(
 ///
 /// # Errors
 /// When storage fails.
-pub fn tell(tx: &mut Tx<'_>, realm: &Stored<Realms>, step: &Step, random: [u8; 10]) -> Result<TxDecision<bool>, Abort> {
-    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::MembershipEnds.priority())? {
+pub fn send_notices(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, batch: &ExpiryNoticeBatch, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
+    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::MembershipEnds.priority())? {
         return Ok(TxDecision::NoWrite(false));
     }
-    let at = (realm.key.clone(), step.group);
-    let now = end_notice(tx, &realm.key, step.group)?.map(|notice| notice.row).unwrap_or_default();
-    let name = group::full_name(tx, &realm.key, step.group)?;
-    let Some(name) = name.filter(|_| now == step.before) else { return Ok(TxDecision::NoWrite(true)) };
-    let mut notice = EndNotice { next_ms: step.next_ms, ..now };
-    for (place, (person, ends_ms)) in step.people.iter().enumerate() {
-        let member = tx.get::<Memberships>(&(realm.key.clone(), *person, step.group))?;
+    let key = (realm.key.clone(), batch.group);
+    let now = load_expiry_notice(tx, &realm.key, batch.group)?.map(|notice| notice.row).unwrap_or_default();
+    let name = group::full_name(tx, &realm.key, batch.group)?;
+    let Some(name) = name.filter(|_| now == batch.previous_notice) else { return Ok(TxDecision::NoWrite(true)) };
+    let mut notice = ExpiryNotice { next_ms: batch.next_ms, ..now };
+    for (position, (user, ends_ms)) in batch.members.iter().enumerate() {
+        let member = tx.get::<Memberships>(&(realm.key.clone(), *user, batch.group))?;
         if member.is_none_or(|member| member.row.ends_ms != *ends_ms) {
             continue;
         }
-        notice.told += 1;
-        if notice.people.len() < NAMED {
-            notice.people.push(person.0.to_vec());
+        notice.notified_count += 1;
+        if notice.first_notified.len() < MAX_LISTED_USERS {
+            notice.first_notified.push(user.0.to_vec());
         }
-        let member = user::get(tx, &realm.key, *person)?.filter(|person| user::is_active(&person.row, tx.now()));
-        let Some(to) = member.and_then(|person| To::person(&person.row)) else { continue };
-        let link = letter::address(&realm.row, "/account");
-        let values = json!({ "group": name, "until": last_day(*ends_ms), "link": link });
-        let mailing = Mailing { letter: Letter::MembershipEnds, to: &to, values, topic: "", valid_until: None };
-        let _goes_on_without = letter::send(tx, realm, &mailing, nth(random, place))?;
+        let member = user::get(tx, &realm.key, *user)?.filter(|user| user::is_active(&user.row, tx.now()));
+        let Some(recipient) = member.and_then(|user| EmailRecipient::from_user(&user.row)) else { continue };
+        let link = email::absolute_url(&realm.row, "/account");
+        let values = json!({ "group": name, "until": format_last_day(*ends_ms), "link": link });
+        let email_request = EmailRequest { kind: EmailKind::MembershipEnds, recipient: &recipient, values, topic: "", valid_until: None };
+        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
-    if let Some(after) = step.after {
+    if let Some(after) = batch.after {
         notice.after = after.0.to_vec();
     } else {
-        tell_managers(tx, realm, (step.group, &name), &notice, random)?;
-        notice = EndNotice { until_ms: step.next_ms, ..EndNotice::default() };
+        notify_managers(tx, realm, (batch.group, &name), &notice, random)?;
+        notice = ExpiryNotice { until_ms: batch.next_ms, ..ExpiryNotice::default() };
     }
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<EndNotices>(at, notice)?;
+    let _ = tx.put::<ExpiryNotices>(key, notice)?;
     Ok(TxDecision::Commit(true))
 }
 
-fn tell_managers(
+fn notify_managers(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (group, name): (GroupId, &str),
-    notice: &EndNotice,
+    notice: &ExpiryNotice,
     random: [u8; 10],
-) -> Result<(), Abort> {
-    if notice.told == 0 {
+) -> Result<(), AbortError> {
+    if notice.notified_count == 0 {
         return Ok(());
     }
-    let mut people = Vec::new();
-    for id in &notice.people {
+    let mut members = Vec::new();
+    for id in &notice.first_notified {
         let Ok(id) = <[u8; 16]>::try_from(id.as_slice()) else { continue };
-        people.extend(user::get(tx, &realm.key, UserId(id))?.map(|person| called(&person.row)));
+        members.extend(user::get(tx, &realm.key, UserId(id))?.map(|user| display_name(&user.row)));
     }
-    let managers = receivers(realm, &in_charge(tx, &realm.key, group)?);
-    for (place, to) in managers.into_iter().take(MANAGERS).enumerate() {
-        let mailing = Mailing {
-            letter: Letter::MembershipsEnd,
-            to: &to,
+    let managers = approver_recipients(realm, &list_responsible_users(tx, &realm.key, group)?);
+    for (position, recipient) in managers.into_iter().take(MAX_MANAGERS).enumerate() {
+        let email_request = EmailRequest {
+            kind: EmailKind::MembershipsEnd,
+            recipient: &recipient,
             values: json!({
                 "group": name,
-                "count": notice.told,
-                "people": people,
-                "more": usize::try_from(notice.told).unwrap_or(usize::MAX).saturating_sub(people.len()),
-                "until": last_day(notice.next_ms),
-                "link": letter::address(&realm.row, &format!("/requests/groups/{group}")),
+                "count": notice.notified_count,
+                "people": members,
+                "more": usize::try_from(notice.notified_count).unwrap_or(usize::MAX).saturating_sub(members.len()),
+                "until": format_last_day(notice.next_ms),
+                "link": email::absolute_url(&realm.row, &format!("/requests/groups/{group}")),
             }),
-            topic: &format!("memberships {group} {}", to.address),
+            topic: &format!("memberships {group} {}", recipient.address),
             valid_until: None,
         };
-        let _goes_on_without = letter::send(tx, realm, &mailing, nth(random, TOLD + place))?;
+        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, MAX_NOTIFIED + position))?;
     }
     Ok(())
 }

@@ -6,108 +6,108 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::link::{self, LinkKind};
 use woad_identity::outbox;
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::user::Users;
-use woad_identity::{Caller, Decided, RealmId, domain, text};
+use woad_identity::{Caller, TxResult, RealmId, domain, text};
 
-use crate::letter::{Fresh, Letter, Mailing, To, address, may_cause_mail, send};
+use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, may_cause_mail, send};
 
 /// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
-pub const LIFE: Duration = link::MAX_LIFETIME;
+pub const LINK_LIFETIME: Duration = link::MAX_LIFETIME;
 /// The maximum number of accounts that get an email when several share one address.
 pub const MAX_ACCOUNTS: usize = 3;
 
 /// No email can be sent at the moment, to any user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("too many emails are waiting to be sent: try again later")]
-pub struct TryLater;
+pub struct OutboxBusyError;
 
 /// Returns whether users of this realm can reset their password by email. The realm must have an email language; realms
 /// from earlier releases have none, and may have no mail server.
 #[must_use]
-pub const fn is_offered(realm: &Realm) -> bool {
+pub const fn is_available(realm: &Realm) -> bool {
     !realm.mail_language.is_empty()
 }
 
-/// Emails a reset link to the users with this user name or email address. `from` is the requester's IP address. `fresh`
+/// Emails a reset link to the users with this user name or email address. `client_ip` is the requester's IP address. `randomness`
 /// holds randomness for each account that may get an email, so it should have [`MAX_ACCOUNTS`] entries.
 ///
 /// # Errors
-/// Inner: [`TryLater`], regardless of which account was requested.
-pub fn ask(
+/// Inner: [`OutboxBusyError`], regardless of which account was requested.
+pub fn request_reset(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     login: &str,
-    from: Option<IpAddr>,
-    fresh: &[Fresh],
+    client_ip: Option<IpAddr>,
+    randomness: &[LinkRandomness],
     caller: &Caller,
-) -> Decided<(), TryLater> {
-    if !is_offered(&realm.row) {
+) -> TxResult<(), OutboxBusyError> {
+    if !is_available(&realm.row) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::ForgottenPassword.priority())? {
-        return Ok(TxDecision::NoWrite(Err(TryLater)));
+    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::ForgottenPassword.priority())? {
+        return Ok(TxDecision::NoWrite(Err(OutboxBusyError)));
     }
-    let login = text::trimmed(login);
+    let login = text::trim(login);
     // Rate-limit by the typed text, not by the mailbox that it resolves to. Once an address has reached its limit the
     // response is faster, which would reveal whose address it is.
-    if !may_cause_mail(tx, &realm.key, login, from)? {
+    if !may_cause_mail(tx, &realm.key, login, client_ip)? {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    let people = whose(tx, &realm.key, login)?;
+    let users = find_users(tx, &realm.key, login)?;
     let mut sent = false;
-    for (person, fresh) in people.iter().zip(fresh) {
-        sent |= mail(tx, realm, person, fresh, caller)?;
+    for (user, randomness) in users.iter().zip(randomness) {
+        sent |= send_reset_link(tx, realm, user, randomness, caller)?;
     }
-    if let (false, Some(Fresh { token, .. })) = (sent, fresh.first()) {
-        link::pretend(tx, &realm.key, LinkKind::ForgottenPassword, (token.hash(), LIFE), caller)?;
+    if let (false, Some(LinkRandomness { token, .. })) = (sent, randomness.first()) {
+        link::create_decoy(tx, &realm.key, LinkKind::ForgottenPassword, (token.hash(), LINK_LIFETIME), caller)?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Finds the user with this user name, or else the users with this email address.
-fn whose(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<Stored<Users>>, Abort> {
-    match domain::user::by_name(read, realm, login)? {
-        Some(person) => Ok(vec![person]),
-        None => domain::user::by_email(read, realm, login),
+fn find_users(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    match domain::user::find_by_name(read, realm, login)? {
+        Some(user) => Ok(vec![user]),
+        None => domain::user::find_by_email(read, realm, login),
     }
 }
 
 /// Emails a reset link to one user. Returns `false` if no link would work for them or they have no email address.
-fn mail(
+fn send_reset_link(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    person: &Stored<Users>,
-    fresh: &Fresh,
+    realm: &StoredRecord<Realms>,
+    user: &StoredRecord<Users>,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Result<bool, Abort> {
-    let Some(to) = To::person(&person.row) else { return Ok(false) };
-    if woad_identity::idm::checker_of(tx, person)?.is_some() {
+) -> Result<bool, AbortError> {
+    let Some(recipient) = EmailRecipient::from_user(&user.row) else { return Ok(false) };
+    if woad_identity::identity_source::password_source(tx, user)?.is_some() {
         return Ok(false);
     }
-    let topic = format!("forgotten-password/{}", person.key.1);
-    if let Some(source) = woad_identity::password::forbidden_by(tx, person)? {
+    let topic = format!("forgotten-password/{}", user.key.1);
+    if let Some(source) = woad_identity::password::find_forbidding_source(tx, user)? {
         let provider = source.row.display_name().unwrap_or(source.key.1.as_str());
         let values =
-            json!({ "user": person.row.user_name, "provider": provider, "link": address(&realm.row, "/login") });
-        let mailing = Mailing { letter: Letter::ExternalSignIn, to: &to, values, topic: &topic, valid_until: None };
-        let _ = send(tx, realm, &mailing, fresh.message)?;
+            json!({ "user": user.row.user_name, "provider": provider, "link": absolute_url(&realm.row, "/login") });
+        let email_request = EmailRequest { kind: EmailKind::ExternalSignIn, recipient: &recipient, values, topic: &topic, valid_until: None };
+        let _ = send(tx, realm, &email_request, randomness.message)?;
         return Ok(false);
     }
-    let (kind, how) = (LinkKind::ForgottenPassword, (fresh.token.hash(), LIFE));
+    let (kind, token_and_lifetime) = (LinkKind::ForgottenPassword, (randomness.token.hash(), LINK_LIFETIME));
     // Only the owner of the mailbox sees the link, so the requester needs no permission.
-    let made = link::create(tx, &realm.key, person.key.1, kind, how, &domain::entrusted(caller))?.into_inner();
-    let Ok(made) = made else { return Ok(false) };
-    let url = address(&realm.row, &format!("/link/{}", fresh.token.reveal()));
-    let values = json!({ "user": person.row.user_name, "link": url, "minutes": LIFE.as_secs() / 60 });
-    let letter = Letter::ForgottenPassword;
-    let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: Some(made.expires) };
+    let created = link::create(tx, &realm.key, user.key.1, kind, token_and_lifetime, &domain::elevated_caller(caller))?.into_inner();
+    let Ok(created) = created else { return Ok(false) };
+    let url = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
+    let values = json!({ "user": user.row.user_name, "link": url, "minutes": LINK_LIFETIME.as_secs() / 60 });
+    let email_kind = EmailKind::ForgottenPassword;
+    let email_request = EmailRequest { kind: email_kind, recipient: &recipient, values, topic: &topic, valid_until: Some(created.expires) };
     // An imported address may be undeliverable. The requester must not learn that.
-    let _ = send(tx, realm, &mailing, fresh.message)?;
+    let _ = send(tx, realm, &email_request, randomness.message)?;
     Ok(true)
 }
 
@@ -115,80 +115,80 @@ fn mail(
 mod tests {
     use woad_identity::UserId;
     use woad_identity::opaque::TokenHash;
-    use woad_identity::outbox::{Content, Kind, Mail, State};
+    use woad_identity::outbox::{MessageContent, MessageKind, EmailContent, MessageState};
     use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-    use woad_test_realm::{ANNA, TestRealm, cheap_password, vo};
+    use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
 
     use super::*;
 
-    fn world(language: &str) -> TestRealm {
-        let world = TestRealm::new(woad_identity::tables());
+    fn new_fixture(language: &str) -> TestRealm {
+        let fixture = TestRealm::new(woad_identity::tables());
         let settings = SettingsPatch { mail_language: Some(language.into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        world.anna();
-        world
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        fixture.insert_anna();
+        fixture
     }
 
-    fn asked(world: &TestRealm, login: &str) {
-        let fresh = [0, 1, 2].map(|number| {
+    fn request_reset_for(fixture: &TestRealm, login: &str) {
+        let randomness = [0, 1, 2].map(|number| {
             let mut token = [number; 32];
-            token[..8].copy_from_slice(&world.revision().0.to_be_bytes());
-            Fresh::new(token, token[..10].try_into().unwrap())
+            token[..8].copy_from_slice(&fixture.revision().0.to_be_bytes());
+            LinkRandomness::new(token, token[..10].try_into().unwrap())
         });
-        let nobody = Caller::anonymous(None, "r1");
-        world.decided(|tx| {
+        let anonymous = Caller::anonymous(None, "r1");
+        fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            ask(tx, &realm, login, None, &fresh, &nobody)
+            request_reset(tx, &realm, login, None, &randomness, &anonymous)
         });
     }
 
     /// Returns the queued emails, newest first.
-    fn mails(world: &TestRealm) -> Vec<Mail> {
-        let read = world.memory.look(|view| {
-            let waiting = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
-            waiting.iter().map(|mail| outbox::show(view, &mail.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+    fn queued_emails(fixture: &TestRealm) -> Vec<EmailContent> {
+        let read = fixture.memory.with_view(|view| {
+            let queued = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            queued.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
         });
-        let content = read.unwrap().into_iter().flatten().filter_map(|shown| shown.content);
-        content.map(|content| if let Content::Mail(mail) = content { mail } else { panic!("a webhook") }).collect()
+        let content = read.unwrap().into_iter().flatten().filter_map(|entry| entry.content);
+        content.map(|content| if let MessageContent::Email(email) = content { email } else { panic!("a webhook") }).collect()
     }
 
-    fn events(world: &TestRealm) -> u64 {
-        world.memory.look(|view| Ok(view.audit_head(vo().as_str())?.count)).unwrap()
+    fn count_audit_events(fixture: &TestRealm) -> u64 {
+        fixture.memory.with_view(|view| Ok(view.audit_head(vo().as_str())?.count)).unwrap()
     }
 
-    fn link_in(mail: &Mail) -> TokenHash {
-        let link = mail.text.lines().find(|line| line.starts_with("https://")).unwrap();
-        TokenHash::of_presented(link.strip_prefix("https://iam.example.org/link/").unwrap()).unwrap()
+    fn extract_link_token(email: &EmailContent) -> TokenHash {
+        let link = email.text.lines().find(|line| line.starts_with("https://")).unwrap();
+        TokenHash::from_presented(link.strip_prefix("https://iam.example.org/link/").unwrap()).unwrap()
     }
 
     #[test]
-    fn a_link_is_mailed_that_sets_the_password_once() {
-        let world = world("en");
-        asked(&world, " ANNA\u{200b}");
-        let [mail] = mails(&world).try_into().unwrap();
-        assert_eq!((mail.to.as_str(), mail.subject.as_str()), ("anna@example.org", "A new password at vo"));
-        let (hash, nobody) = (link_in(&mail), Caller::anonymous(None, "r2"));
-        let redeem = || world.memory.run(|tx| link::redeem(tx, &vo(), &hash, &cheap_password(), &nobody)).unwrap();
-        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(link::NoLink)));
+    fn emailed_link_sets_the_password_once() {
+        let fixture = new_fixture("en");
+        request_reset_for(&fixture, " ANNA\u{200b}");
+        let [email] = queued_emails(&fixture).try_into().unwrap();
+        assert_eq!((email.to.as_str(), email.subject.as_str()), ("anna@example.org", "A new password at vo"));
+        let (hash, anonymous) = (extract_link_token(&email), Caller::anonymous(None, "r2"));
+        let redeem = || fixture.memory.run(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &anonymous)).unwrap();
+        assert_eq!((redeem(), redeem()), (Ok(ANNA), Err(link::InvalidLinkError)));
         let verified =
-            world.memory.look(|view| Ok(domain::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
+            fixture.memory.with_view(|view| Ok(domain::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
         assert!(verified.unwrap(), "the link has shown that the address is theirs");
     }
 
     #[test]
     fn a_providers_user_gets_a_first_password_only_where_it_is_allowed() {
         const UNA: UserId = UserId([2; 16]);
-        let (world, system) = (world("en"), Caller::system());
-        world.person(UNA, "una", "", None);
-        let allow = |value| world.provide(UNA, &[("name", "The University"), ("local_passwords", value)]);
+        let (fixture, system) = (new_fixture("en"), Caller::system());
+        fixture.insert_user(UNA, "una", "", None);
+        let allow = |value| fixture.assign_to_oidc_source(UNA, &[("name", "The University"), ("local_passwords", value)]);
         let set =
-            || world.memory.run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password(), &system)).unwrap();
-        let is_valid = |mail: &Mail| world.memory.look(|view| link::look(view, &vo(), &link_in(mail))).unwrap().is_ok();
+            || fixture.memory.run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password_hash(), &system)).unwrap();
+        let is_valid = |email: &EmailContent| fixture.memory.with_view(|view| link::validate(view, &vo(), &extract_link_token(email))).unwrap().is_ok();
         let request = || {
-            world.pass(Duration::from_secs(1800));
-            asked(&world, "una");
-            mails(&world).remove(0)
+            fixture.advance_time(Duration::from_secs(1800));
+            request_reset_for(&fixture, "una");
+            queued_emails(&fixture).remove(0)
         };
 
         allow("false");
@@ -197,10 +197,10 @@ mod tests {
         assert!(set().is_err());
 
         allow("true");
-        let mail = request();
-        assert!(is_valid(&mail));
+        let email = request();
+        assert!(is_valid(&email));
         allow("false");
-        assert!(!is_valid(&mail), "the link is checked again when it is used");
+        assert!(!is_valid(&email), "the link is checked again when it is used");
 
         allow("true");
         set().unwrap();
@@ -210,73 +210,73 @@ mod tests {
     }
 
     #[test]
-    fn a_link_ends_after_an_hour() {
-        let world = world("en");
-        asked(&world, "anna@example.org");
-        let hash = link_in(&mails(&world)[0]);
-        let is_live = || world.memory.look(|view| link::look(view, &vo(), &hash)).unwrap().is_ok();
+    fn link_expires_after_an_hour() {
+        let fixture = new_fixture("en");
+        request_reset_for(&fixture, "anna@example.org");
+        let hash = extract_link_token(&queued_emails(&fixture)[0]);
+        let is_live = || fixture.memory.with_view(|view| link::validate(view, &vo(), &hash)).unwrap().is_ok();
         assert!(is_live());
-        world.pass(LIFE);
+        fixture.advance_time(LINK_LIFETIME);
         assert!(!is_live());
     }
 
     #[test]
-    fn unknown_names_get_the_same_answer_and_as_much_is_written() {
-        let world = world("en");
-        world.person(UserId([7; 16]), "ben", "Ben", None);
-        world.set_person_active(UserId([7; 16]), false);
+    fn unknown_names_get_the_same_response_and_cause_as_many_writes() {
+        let fixture = new_fixture("en");
+        fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
+        fixture.set_user_active(UserId([7; 16]), false);
         let written = |login: &str| {
-            let (revision, before) = (world.revision(), events(&world));
-            asked(&world, login);
-            (world.revision() > revision, events(&world) - before)
+            let (revision, before) = (fixture.revision(), count_audit_events(&fixture));
+            request_reset_for(&fixture, login);
+            (fixture.revision() > revision, count_audit_events(&fixture) - before)
         };
         for login in ["anna", "nobody@example.org", "anna@example.com", "ben", "", "%"] {
             assert_eq!(written(login), (true, 1), "{login:?}");
         }
-        assert_eq!(mails(&world).len(), 1);
+        assert_eq!(queued_emails(&fixture).len(), 1);
     }
 
     #[test]
-    fn nobody_is_flooded() {
-        let world = world("en");
+    fn repeated_requests_do_not_flood_a_mailbox() {
+        let fixture = new_fixture("en");
         for login in ["anna", "anna@example.org", "Anna"].into_iter().cycle().take(30) {
-            asked(&world, login);
+            request_reset_for(&fixture, login);
         }
-        assert_eq!(mails(&world).len(), 1, "only the newest is sent");
-        let counted = world.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system()));
+        assert_eq!(queued_emails(&fixture).len(), 1, "only the newest is sent");
+        let counted = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system()));
         assert_eq!(counted.unwrap().len(), 10, "five by name, and five by address");
     }
 
     /// A request that writes nothing would get a faster response.
     #[test]
-    fn a_stranger_does_not_learn_which_address_belongs_to_a_name() {
-        let world = world("en");
+    fn anonymous_caller_cannot_learn_which_email_belongs_to_a_name() {
+        let fixture = new_fixture("en");
         for _ in 0..9 {
-            asked(&world, "anna@example.org");
+            request_reset_for(&fixture, "anna@example.org");
         }
         for login in ["anna", "nobody"] {
-            let revision = world.revision();
-            asked(&world, login);
-            assert!(world.revision() > revision, "{login}");
+            let revision = fixture.revision();
+            request_reset_for(&fixture, login);
+            assert!(fixture.revision() > revision, "{login}");
         }
     }
 
     #[test]
-    fn a_realm_of_before_sends_nothing() {
-        let world = world("");
-        let revision = world.revision();
-        asked(&world, "anna");
-        assert_eq!((world.revision(), mails(&world).len()), (revision, 0));
+    fn realm_without_an_email_language_sends_nothing() {
+        let fixture = new_fixture("");
+        let revision = fixture.revision();
+        request_reset_for(&fixture, "anna");
+        assert_eq!((fixture.revision(), queued_emails(&fixture).len()), (revision, 0));
     }
 
     /// Covers a user who has no password yet or has lost their first link.
     #[test]
-    fn people_without_a_password_get_one_in_the_same_way() {
-        let world = world("de");
-        world.person(UserId([7; 16]), "ben", "Ben", None);
-        asked(&world, "ben");
-        let hash = link_in(&mails(&world)[0]);
-        world.decided(|tx| link::redeem(tx, &vo(), &hash, &cheap_password(), &Caller::anonymous(None, "r2")));
-        assert!(world.seen(|seen| seen.has_password(UserId([7; 16]))));
+    fn users_without_a_password_can_set_one_the_same_way() {
+        let fixture = new_fixture("de");
+        fixture.insert_user(UserId([7; 16]), "ben", "Ben", None);
+        request_reset_for(&fixture, "ben");
+        let hash = extract_link_token(&queued_emails(&fixture)[0]);
+        fixture.run_operation(|tx| link::redeem(tx, &vo(), &hash, &cheap_password_hash(), &Caller::anonymous(None, "r2")));
+        assert!(fixture.read_as_system(|seen| seen.has_password(UserId([7; 16]))));
     }
 }

@@ -6,26 +6,26 @@
 //! workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the transaction that
 //! causes them.
 
-mod day;
+mod dates;
 pub mod digest;
-pub mod ending_membership;
+pub mod membership_expiry;
 pub mod first_factor;
 pub mod forgotten_password;
 pub mod group_request;
 pub mod invitation;
-pub mod letter;
+pub mod email;
 pub mod lifecycle;
-pub mod new_address;
+pub mod email_change;
 pub mod notice;
-mod offered;
+mod registration_groups;
 pub mod password_link;
-mod receivers;
+mod recipients;
 pub mod registration;
-pub mod rules;
-mod several;
-mod waiting;
+pub mod aup;
+mod message_id;
+mod pending_counts;
 
-pub use offered::{OfferedGroup, offered_groups};
-pub use waiting::Waiting;
+pub use registration_groups::{OfferedGroup, list_offered_groups};
+pub use pending_counts::PendingCounts;
 
-pub use receivers::receivers;
+pub use recipients::approver_recipients;

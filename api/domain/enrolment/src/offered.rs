@@ -1,6 +1,6 @@
 //! The groups that applicants can request when they register.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::GroupId;
 use woad_identity::domain::group;
 use woad_identity::realm::Realms;
@@ -18,9 +18,9 @@ pub struct OfferedGroup {
 ///
 /// # Errors
 /// When storage fails.
-pub fn offered_groups(read: &impl Read, realm: &Stored<Realms>) -> Result<Vec<OfferedGroup>, Abort> {
-    let (groups, _) = realm.row.registration_groups().find(read, &realm.key)?;
+pub fn list_offered_groups(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<OfferedGroup>, AbortError> {
+    let (groups, _) = realm.row.registration_groups().resolve(read, &realm.key)?;
     let offered = |id| Ok(group::full_name(read, &realm.key, id)?.map(|full_name| OfferedGroup { id, full_name }));
-    let all: Result<Vec<_>, Abort> = groups.into_iter().map(|group| offered(group.key.1)).collect();
+    let all: Result<Vec<_>, AbortError> = groups.into_iter().map(|group| offered(group.key.1)).collect();
     Ok(all?.into_iter().flatten().collect())
 }

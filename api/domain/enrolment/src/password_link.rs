@@ -1,41 +1,41 @@
 //! Links with which users choose their password, emailed to them by an administrator of their account.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::domain::user;
 use woad_identity::link::{self, CreateLinkError, LinkKind};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::{Caller, Class, Decided, Refusal, UserId};
+use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, UserId};
 
-use crate::forgotten_password::is_offered;
-use crate::letter::{Fresh, Letter, Mailing, To, address, send};
+use crate::forgotten_password::is_available;
+use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
 
 /// An error from emailing a password link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MailLinkError {
+pub enum SendPasswordLinkError {
     /// The user does not exist, or no link would work for them.
     #[error(transparent)]
     Link(#[from] CreateLinkError),
     /// The user has no email address.
     #[error("the user has no email address")]
-    NoAddress,
+    NoEmailAddress,
     /// The realm sends no email to its users.
     #[error("the realm has no email language, so it sends no email to its users")]
-    NoMails,
+    EmailDisabled,
     /// No email can be queued at the moment.
     #[error(transparent)]
-    Mail(#[from] OutboxError),
+    Outbox(#[from] OutboxError),
 }
 
-impl Refusal for MailLinkError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SendPasswordLinkError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
             Self::Link(error) => error.kind(),
-            Self::NoAddress => (Class::Conflict, "no-address"),
-            Self::NoMails => (Class::Conflict, "no-mails"),
-            Self::Mail(error) => error.kind(),
+            Self::NoEmailAddress => (ErrorClass::Conflict, "no-address"),
+            Self::EmailDisabled => (ErrorClass::Conflict, "no-mails"),
+            Self::Outbox(error) => error.kind(),
         }
     }
 }
@@ -44,38 +44,38 @@ impl Refusal for MailLinkError {
 /// valid for an hour, or for a week if it is for the first password.
 ///
 /// # Errors
-/// Inner: see [`MailLinkError`]; nothing is written in that case.
-pub fn mail(
+/// Inner: see [`SendPasswordLinkError`]; nothing is written in that case.
+pub fn send_link(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<String, MailLinkError> {
-    access::may(tx, &realm.key, caller, Right::ChangePerson(id))?;
-    let refuse = |error| Ok(TxDecision::NoWrite(Err(error)));
-    if !is_offered(&realm.row) {
-        return refuse(MailLinkError::NoMails);
+) -> TxResult<String, SendPasswordLinkError> {
+    access::authorize(tx, &realm.key, caller, Permission::UpdateUser(id))?;
+    let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
+    if !is_available(&realm.row) {
+        return reject(SendPasswordLinkError::EmailDisabled);
     }
-    let Some(person) = user::get(tx, &realm.key, id)? else { return refuse(CreateLinkError::NoSuchUser.into()) };
-    let Some(to) = To::person(&person.row) else { return refuse(MailLinkError::NoAddress) };
+    let Some(user) = user::get(tx, &realm.key, id)? else { return reject(CreateLinkError::UserNotFound.into()) };
+    let Some(recipient) = EmailRecipient::from_user(&user.row) else { return reject(SendPasswordLinkError::NoEmailAddress) };
     let is_first = !user::has_password(tx, &realm.key, id)?;
     let kind = if is_first { LinkKind::NewAccount } else { LinkKind::ForgottenPassword };
-    let life = kind.longest();
-    let made = match link::create(tx, &realm.key, id, kind, (fresh.token.hash(), life), caller)?.into_inner() {
-        Ok(made) => made,
-        Err(error) => return refuse(error.into()),
+    let lifetime = kind.max_lifetime();
+    let created = match link::create(tx, &realm.key, id, kind, (randomness.token.hash(), lifetime), caller)?.into_inner() {
+        Ok(created) => created,
+        Err(error) => return reject(error.into()),
     };
-    let (name, url) = (&person.row.user_name, address(&realm.row, &format!("/link/{}", fresh.token.reveal())));
-    let (letter, values) = if is_first {
-        (Letter::AccountCreated, json!({ "user": name, "link": url, "days": life.as_secs() / 86_400 }))
+    let (name, url) = (&user.row.user_name, absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal())));
+    let (email_kind, values) = if is_first {
+        (EmailKind::AccountCreated, json!({ "user": name, "link": url, "days": lifetime.as_secs() / 86_400 }))
     } else {
-        (Letter::ForgottenPassword, json!({ "user": name, "link": url, "minutes": life.as_secs() / 60 }))
+        (EmailKind::ForgottenPassword, json!({ "user": name, "link": url, "minutes": lifetime.as_secs() / 60 }))
     };
     let topic = format!("forgotten-password/{id}");
-    let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: Some(made.expires) };
-    match send(tx, realm, &mailing, fresh.message)? {
-        Ok(_) => Ok(TxDecision::Commit(Ok(to.address))),
-        Err(error) => refuse(error.into()),
+    let email_request = EmailRequest { kind: email_kind, recipient: &recipient, values, topic: &topic, valid_until: Some(created.expires) };
+    match send(tx, realm, &email_request, randomness.message)? {
+        Ok(_) => Ok(TxDecision::Commit(Ok(recipient.address))),
+        Err(error) => reject(error.into()),
     }
 }

@@ -1,18 +1,18 @@
 //! Determines the recipients of emails to approvers.
 
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
-use crate::letter::To;
+use crate::email::EmailRecipient;
 
 /// Returns the recipients for these approvers. If all of them are administrators and the realm has a shared mailbox for
 /// requests, the email goes there instead.
 #[must_use]
-pub fn receivers(realm: &Stored<Realms>, people: &[Stored<Users>]) -> Vec<To> {
-    let office = &realm.row.requests_mail;
-    if !office.is_empty() && people.iter().all(|person| person.row.administrator) {
-        return vec![To { address: office.clone(), ..To::default() }];
+pub fn approver_recipients(realm: &StoredRecord<Realms>, approvers: &[StoredRecord<Users>]) -> Vec<EmailRecipient> {
+    let shared_mailbox = &realm.row.requests_mail;
+    if !shared_mailbox.is_empty() && approvers.iter().all(|user| user.row.administrator) {
+        return vec![EmailRecipient { address: shared_mailbox.clone(), ..EmailRecipient::default() }];
     }
-    people.iter().filter_map(|person| To::person(&person.row)).collect()
+    approvers.iter().filter_map(|user| EmailRecipient::from_user(&user.row)).collect()
 }

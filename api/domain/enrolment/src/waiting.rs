@@ -1,6 +1,6 @@
 //! Counts the requests that await a decision.
 
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_identity::access::Caller;
 use woad_identity::realm::Realms;
 use woad_identity::registration::RequestStatus;
@@ -9,7 +9,7 @@ use crate::{group_request, invitation, registration};
 
 /// The numbers of requests that await one caller's decision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Waiting {
+pub struct PendingCounts {
     /// Registration requests with a confirmed email address.
     pub registrations: usize,
     /// Group membership requests.
@@ -22,16 +22,16 @@ pub struct Waiting {
     pub first_group_request_ms: Option<u64>,
 }
 
-impl Waiting {
+impl PendingCounts {
     /// Counts the requests that this caller may decide.
     ///
     /// # Errors
     /// When storage fails, or the caller's credentials are no longer valid.
-    pub fn of(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Self, Abort> {
+    pub fn count(view: &View<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Self, AbortError> {
         let confirmed = u32::from(RequestStatus::Confirmed.stored());
-        let mut registrations = registration::waiting(view, realm, caller)?;
+        let mut registrations = registration::list_pending(view, realm, caller)?;
         registrations.retain(|request| request.row.status == confirmed);
-        let group_requests = group_request::waiting(view, realm, caller)?;
+        let group_requests = group_request::list_pending(view, realm, caller)?;
         Ok(Self {
             registrations: registrations.len(),
             group_requests: group_requests.len(),

@@ -7,11 +7,11 @@
 #![expect(clippy::missing_errors_doc, reason = "functions fail as those of woad-authorization do")]
 
 mod message;
-mod progress;
-mod receiver;
+mod delivery;
+mod subscription;
 pub mod scim;
-mod signal;
-mod told;
+mod shared_signals;
+mod published_event;
 
 #[cfg(test)]
 #[path = "../../authorization/src/testing.rs"]
@@ -20,7 +20,7 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use message::EVENTS_AT_ONCE;
-pub use progress::{Attempt, Key, Target, advance, due};
-pub use receiver::{Kind, ReceiverFields, ReceiverView, Resume, delete, list, set, switch_off, switch_on};
-pub use told::{Message, Told};
+pub use message::EVENT_BATCH_SIZE;
+pub use delivery::{DeliveryAttempt, SubscriptionKey, DeliveryTarget, record_attempt, list_due};
+pub use subscription::{SubscriptionKind, SetSubscriptionRequest, SubscriptionView, EnableSubscriptionRequest, delete, list, set, disable, enable};
+pub use published_event::{DeliveryMessage, PublishedEvent};

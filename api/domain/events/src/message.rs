@@ -1,43 +1,43 @@
 //! Reads the next events from the audit chain and builds the requests that deliver them.
 
-use raft_store_core::{Abort, Chain, Read as _, View};
+use raft_store_core::{AbortError, AuditChain, Read as _, View};
 use serde_json::{Map, Value, json};
 use woad_identity::keys::KeyCache;
 use woad_identity::{UserId, audit, erasure};
 
-use super::progress::Target;
-use super::receiver::Kind;
-use super::signal;
-use super::told::{LOST, Message, RESTORED, Told};
-use woad_authorization::time::moment;
+use super::delivery::DeliveryTarget;
+use super::subscription::SubscriptionKind;
+use super::shared_signals;
+use super::published_event::{LOST_EVENT, DeliveryMessage, RESTORE_EVENT, PublishedEvent};
+use woad_authorization::time::format_timestamp;
 
 /// The number of events to read at a time.
-pub const EVENTS_AT_ONCE: usize = 100;
+pub const EVENT_BATCH_SIZE: usize = 100;
 
-impl Target {
+impl DeliveryTarget {
     /// Reads the next events after the subscription's cursor.
-    pub fn events(&self, view: &View<'_>) -> Result<Vec<Told>, Abort> {
-        let (chain, position) = (self.realm.key.as_str(), self.bookmark.position);
+    pub fn read_events(&self, view: &View<'_>) -> Result<Vec<PublishedEvent>, AbortError> {
+        let (chain, position) = (self.realm.key.as_str(), self.cursor.position);
         let pruned = view.audit_base(chain)?.head.count;
         if position < pruned {
             let details = Map::from_iter([("from".to_owned(), json!(position + 1))]);
-            let (id, what) = (format!("evt_lost_{position}_{pruned}"), LOST.to_owned());
-            return Ok(vec![Told {
+            let (id, name) = (format!("evt_lost_{position}_{pruned}"), LOST_EVENT.to_owned());
+            return Ok(vec![PublishedEvent {
                 position: pruned,
                 resume_after: pruned,
                 id,
-                at: view.now(),
-                what,
+                timestamp: view.now(),
+                name,
                 object: String::new(),
                 actor: Value::Null,
                 details,
             }]);
         }
-        let mut events = view.audit_events(chain, position + 1, EVENTS_AT_ONCE)?;
-        audit::complete(view, &Chain::Realm(chain.to_owned()), &mut events)?;
+        let mut events = view.audit_events(chain, position + 1, EVENT_BATCH_SIZE)?;
+        audit::fill_redacted_bodies(view, &AuditChain::Realm(chain.to_owned()), &mut events)?;
         let mut all = Vec::new();
-        for event in events.iter().map(Told::of) {
-            all.extend(self.deletion_before(view, &event)?);
+        for event in events.iter().map(PublishedEvent::from_stored) {
+            all.extend(self.deletion_before_erasure(view, &event)?);
             all.push(event);
         }
         Ok(all)
@@ -45,14 +45,14 @@ impl Target {
 
     /// Returns the `user.delete` event that precedes an erasure, with the user ID that subscribers know. The audit log
     /// contains only the pseudonym.
-    fn deletion_before(&self, view: &View<'_>, event: &Told) -> Result<Option<Told>, Abort> {
-        let ("user.erase", Ok(pseudonym)) = (event.what.as_str(), UserId::parse(&event.object)) else {
+    fn deletion_before_erasure(&self, view: &View<'_>, event: &PublishedEvent) -> Result<Option<PublishedEvent>, AbortError> {
+        let ("user.erase", Ok(pseudonym)) = (event.name.as_str(), UserId::parse(&event.object)) else {
             return Ok(None);
         };
-        Ok(erasure::former_id(view, &self.realm.key, pseudonym)?.map(|user| Told {
+        Ok(erasure::load_original_id(view, &self.realm.key, pseudonym)?.map(|user| PublishedEvent {
             resume_after: event.position - 1,
             id: format!("{}_delete", event.id),
-            what: "user.delete".to_owned(),
+            name: "user.delete".to_owned(),
             object: user.to_string(),
             ..event.clone()
         }))
@@ -60,19 +60,19 @@ impl Target {
 
     /// Builds the message that a webhook or Shared Signals stream receives for an event, or `None` if it receives
     /// nothing. The inner error explains why no message can be built.
-    pub fn message(
+    pub fn build_message(
         &self,
         view: &View<'_>,
         keys: &KeyCache,
-        event: &Told,
-    ) -> Result<Result<Option<Message>, &'static str>, Abort> {
-        if self.kind == Kind::Ssf {
-            return signal::message(view, keys, self, event);
+        event: &PublishedEvent,
+    ) -> Result<Result<Option<DeliveryMessage>, &'static str>, AbortError> {
+        if self.kind == SubscriptionKind::Ssf {
+            return shared_signals::build_message(view, keys, self, event);
         }
-        let wanted = &self.receiver.row.events;
-        let fits = |name: &String| if name.ends_with('.') { event.what.starts_with(name) } else { event.what == *name };
-        if event.what.is_empty()
-            || !(wanted.is_empty() || [LOST, RESTORED].contains(&&*event.what) || wanted.iter().any(fits))
+        let filters = &self.subscription.row.events;
+        let matches_filter = |name: &String| if name.ends_with('.') { event.name.starts_with(name) } else { event.name == *name };
+        if event.name.is_empty()
+            || !(filters.is_empty() || [LOST_EVENT, RESTORE_EVENT].contains(&&*event.name) || filters.iter().any(matches_filter))
         {
             return Ok(Ok(None));
         }
@@ -82,7 +82,7 @@ impl Target {
         data.insert("object".to_owned(), event.object.as_str().into());
         data.insert("actor".to_owned(), event.actor.clone());
         data.extend(event.details.clone());
-        let body = json!({ "type": event.what, "timestamp": moment(event.at.0), "data": data }).to_string();
-        Ok(Ok(Some(Message { id: event.id.clone(), media: "application/json", body })))
+        let body = json!({ "type": event.name, "timestamp": format_timestamp(event.timestamp.0), "data": data }).to_string();
+        Ok(Ok(Some(DeliveryMessage { id: event.id.clone(), media_type: "application/json", body })))
     }
 }

@@ -1,33 +1,33 @@
 //! Determines which subscriptions are due, and records the result of each delivery attempt.
 
-use raft_store_core::{Abort, Level, Read, Revision, Stored, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
-use woad_enrolment::letter::{self, Letter, Mailing};
+use woad_enrolment::email::{self, EmailKind, EmailRequest};
 use woad_identity::realm::{self, Realms};
-use woad_identity::receiver::{Bookmark, Bookmarks, Receivers, ReceiversOfRealm};
+use woad_identity::subscription::{DeliveryCursor, DeliveryCursors, Subscriptions, SubscriptionsOfRealm};
 use woad_identity::{Caller, RealmId, domain, text};
 use zeroize::Zeroizing;
 
-use super::receiver::{Kind, open};
+use super::subscription::{SubscriptionKind, unseal_secret};
 
 /// A subscription is disabled after failing for this long, which is more than a long weekend.
-const GIVE_UP_MS: u64 = 4 * 86_400_000;
+const DISABLE_AFTER_MS: u64 = 4 * 86_400_000;
 /// The maximum delay between two attempts. The first delay is one second, and each later one doubles.
-const LONGEST_PAUSE_MS: u64 = 3_600_000;
+const MAX_BACKOFF_MS: u64 = 3_600_000;
 /// Maximum number of characters to store from an endpoint's response.
-const MAX_ANSWER: usize = 200;
+const MAX_RESPONSE_CHARS: usize = 200;
 
 /// A realm ID and a subscription ID.
-pub type Key = (RealmId, String);
+pub type SubscriptionKey = (RealmId, String);
 
 /// A subscription that is ready for delivery.
-pub struct Target {
+pub struct DeliveryTarget {
     /// The delivery protocol.
-    pub kind: Kind,
+    pub kind: SubscriptionKind,
     /// The subscription's position and delivery state.
-    pub bookmark: Bookmark,
-    pub(super) realm: Stored<Realms>,
-    pub(super) receiver: Stored<Receivers>,
+    pub cursor: DeliveryCursor,
+    pub(super) realm: StoredRecord<Realms>,
+    pub(super) subscription: StoredRecord<Subscriptions>,
     /// A webhook's signing keys, or a bearer token.
     pub(super) secrets: Vec<Zeroizing<Vec<u8>>>,
     /// The revision of the cursor record.
@@ -36,60 +36,60 @@ pub struct Target {
 
 /// Returns a subscription's cursor, unless the subscription is disabled or backing off. A restored cluster may be a
 /// test copy, so it delivers nothing until an administrator enables the subscription again.
-fn ready(read: &impl Read, key: &Key) -> Result<Option<Stored<Bookmarks>>, Abort> {
-    let Some(mark) = read.get::<Bookmarks>(key)? else { return Ok(None) };
-    Ok((!mark.row.off && mark.row.next_ms <= read.now().0 && !domain::is_of_past_life(read, mark.revision)?)
-        .then_some(mark))
+fn find_ready_cursor(read: &impl Read, key: &SubscriptionKey) -> Result<Option<StoredRecord<DeliveryCursors>>, AbortError> {
+    let Some(cursor) = read.get::<DeliveryCursors>(key)? else { return Ok(None) };
+    Ok((!cursor.row.disabled && cursor.row.next_ms <= read.now().0 && !domain::is_pre_restore(read, cursor.revision)?)
+        .then_some(cursor))
 }
 
 /// Lists the subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation. The
 /// kind is `None` for a subscription that is disabled or backing off after a failure.
-pub fn due(view: &View<'_>) -> Result<Vec<(Key, Option<Kind>, bool)>, Abort> {
+pub fn list_due(view: &View<'_>) -> Result<Vec<(SubscriptionKey, Option<SubscriptionKind>, bool)>, AbortError> {
     let mut all = Vec::new();
-    for realm in realm::list(view)?.iter().filter(|_| view.level() >= Level::PEOPLE) {
-        for receiver in view.all::<ReceiversOfRealm>(&realm.key)? {
-            let (kind, last) = (Kind::of(&receiver.row)?, view.audit_head(realm.key.as_str())?.count);
-            let mark = ready(view, &receiver.key)?;
-            let waits = mark
+    for realm in realm::list(view)?.iter().filter(|_| view.level() >= ClusterLevel::RELEASE_0_3) {
+        for subscription in view.all::<SubscriptionsOfRealm>(&realm.key)? {
+            let (kind, last) = (SubscriptionKind::from_row(&subscription.row)?, view.audit_head(realm.key.as_str())?.count);
+            let cursor = find_ready_cursor(view, &subscription.key)?;
+            let has_pending = cursor
                 .as_ref()
-                .is_some_and(|mark| mark.row.position < last || (kind == Kind::Scim && mark.row.reconciled_ms == 0));
-            all.push((receiver.key, mark.map(|_| kind), waits));
+                .is_some_and(|cursor| cursor.row.position < last || (kind == SubscriptionKind::Scim && cursor.row.reconciled_ms == 0));
+            all.push((subscription.key, cursor.map(|_| kind), has_pending));
         }
     }
     Ok(all)
 }
 
-impl Target {
+impl DeliveryTarget {
     /// Loads a subscription for delivery. Returns `None` if it is deleted, disabled or backing off.
-    pub fn open(read: &impl Read, key: &Key) -> Result<Option<Self>, Abort> {
-        let (Some(mark), Some(receiver), Some(realm)) =
-            (ready(read, key)?, read.get::<Receivers>(key)?, realm::get(read, &key.0)?)
+    pub fn load(read: &impl Read, key: &SubscriptionKey) -> Result<Option<Self>, AbortError> {
+        let (Some(cursor), Some(subscription), Some(realm)) =
+            (find_ready_cursor(read, key)?, read.get::<Subscriptions>(key)?, realm::get(read, &key.0)?)
         else {
             return Ok(None);
         };
-        let former = (receiver.row.former_until_ms > read.now().0).then_some(&receiver.row.former_secret);
-        let mut secrets = [&receiver.row.secret]
+        let previous_secret = (subscription.row.previous_secret_until_ms > read.now().0).then_some(&subscription.row.previous_secret);
+        let mut secrets = [&subscription.row.secret]
             .into_iter()
-            .chain(former)
-            .map(|sealed| open(read, key, sealed))
+            .chain(previous_secret)
+            .map(|sealed| unseal_secret(read, key, sealed))
             .collect::<Result<Vec<_>, _>>()?;
         secrets.retain(|secret| !secret.is_empty());
         Ok(Some(Self {
-            kind: Kind::of(&receiver.row)?,
-            bookmark: mark.row,
+            kind: SubscriptionKind::from_row(&subscription.row)?,
+            cursor: cursor.row,
             realm,
-            receiver,
+            subscription,
             secrets,
-            revision: mark.revision,
+            revision: cursor.revision,
         }))
     }
 
     /// Returns whether the subscription and its cursor are unchanged since they were loaded: it has not been edited or
     /// deleted, and no other leader has delivered to it.
-    pub fn is_current(&self, read: &impl Read) -> Result<bool, Abort> {
-        let key = &self.receiver.key;
-        Ok(read.get::<Bookmarks>(key)?.is_some_and(|mark| mark.revision == self.revision)
-            && read.get::<Receivers>(key)?.is_some_and(|receiver| receiver.revision == self.receiver.revision))
+    pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
+        let key = &self.subscription.key;
+        Ok(read.get::<DeliveryCursors>(key)?.is_some_and(|cursor| cursor.revision == self.revision)
+            && read.get::<Subscriptions>(key)?.is_some_and(|subscription| subscription.revision == self.subscription.revision))
     }
 
     /// Returns the ID of the subscription's realm.
@@ -101,25 +101,25 @@ impl Target {
     /// Returns the endpoint URL.
     #[must_use]
     pub fn url(&self) -> &str {
-        &self.receiver.row.url
+        &self.subscription.row.url
     }
 
     /// Returns the `Authorization` header value, if the subscription has a bearer token.
     #[must_use]
-    pub fn authorization(&self) -> Option<Zeroizing<String>> {
-        let token = self.secrets.first().filter(|_| self.kind != Kind::Webhook)?;
+    pub fn authorization_header(&self) -> Option<Zeroizing<String>> {
+        let token = self.secrets.first().filter(|_| self.kind != SubscriptionKind::Webhook)?;
         Some(Zeroizing::new(format!("Bearer {}", String::from_utf8_lossy(token))))
     }
 
     /// Returns the keys that sign a webhook.
-    pub fn keys(&self) -> impl Iterator<Item = &[u8]> {
-        self.secrets.iter().filter(|_| self.kind == Kind::Webhook).map(|key| key.as_slice())
+    pub fn signing_keys(&self) -> impl Iterator<Item = &[u8]> {
+        self.secrets.iter().filter(|_| self.kind == SubscriptionKind::Webhook).map(|key| key.as_slice())
     }
 }
 
 /// The result of one round of delivery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Attempt {
+pub struct DeliveryAttempt {
     /// The position of the last event that was fully processed.
     pub position: u64,
     /// The number of requests that the endpoint accepted.
@@ -130,75 +130,75 @@ pub struct Attempt {
     pub reconciled: Option<Timestamp>,
 }
 
-impl Attempt {
+impl DeliveryAttempt {
     /// Starts an attempt at the target's current position.
     #[must_use]
-    pub fn at(target: &Target) -> Self {
-        Self { position: target.bookmark.position, ..Self::default() }
+    pub fn start(target: &DeliveryTarget) -> Self {
+        Self { position: target.cursor.position, ..Self::default() }
     }
 
     /// Returns whether the attempt has nothing to record.
     #[must_use]
-    pub fn is_idle(&self, target: &Target) -> bool {
-        *self == Self::at(target)
+    pub fn is_idle(&self, target: &DeliveryTarget) -> bool {
+        *self == Self::start(target)
     }
 }
 
 /// Advances the cursor, and sets the backoff after a failure. Returns `false` if the cursor was changed concurrently,
 /// in which case that change is kept.
-pub fn advance(
+pub fn record_attempt(
     tx: &mut Tx<'_>,
-    target: &Target,
-    attempt: &Attempt,
+    target: &DeliveryTarget,
+    attempt: &DeliveryAttempt,
     random: [u8; 10],
     caller: &Caller,
-) -> Result<TxDecision<bool>, Abort> {
-    let (key, now) = (&target.receiver.key, tx.now().0);
-    if tx.get::<Bookmarks>(key)?.map(|mark| mark.revision) != Some(target.revision) {
+) -> Result<TxDecision<bool>, AbortError> {
+    let (key, now) = (&target.subscription.key, tx.now().0);
+    if tx.get::<DeliveryCursors>(key)?.map(|cursor| cursor.revision) != Some(target.revision) {
         return Ok(TxDecision::NoWrite(false));
     }
-    let mut mark = Bookmark {
+    let mut cursor = DeliveryCursor {
         position: attempt.position,
-        delivered: target.bookmark.delivered + attempt.delivered,
-        ..target.bookmark.clone()
+        delivered: target.cursor.delivered + attempt.delivered,
+        ..target.cursor.clone()
     };
     if attempt.delivered != 0 || attempt.failure.is_none() {
-        let delivered_ms = if attempt.delivered == 0 { mark.delivered_ms } else { now };
-        mark = Bookmark { delivered_ms, failures: 0, failing_since_ms: 0, next_ms: 0, answer: String::new(), ..mark };
+        let delivered_ms = if attempt.delivered == 0 { cursor.delivered_ms } else { now };
+        cursor = DeliveryCursor { delivered_ms, failures: 0, failing_since_ms: 0, next_ms: 0, last_error: String::new(), ..cursor };
     }
-    mark.reconciled_ms = attempt.reconciled.map_or(mark.reconciled_ms, |began| began.0);
-    if let Some(why) = &attempt.failure {
-        mark.answer = text::one_line(why, MAX_ANSWER);
-        mark.next_ms = now + (1000_u64 << mark.failures.min(20)).min(LONGEST_PAUSE_MS);
-        mark.failing_since_ms = if mark.failures == 0 { now } else { mark.failing_since_ms };
-        mark.failures += 1;
+    cursor.reconciled_ms = attempt.reconciled.map_or(cursor.reconciled_ms, |began| began.0);
+    if let Some(reason) = &attempt.failure {
+        cursor.last_error = text::to_single_line(reason, MAX_RESPONSE_CHARS);
+        cursor.next_ms = now + (1000_u64 << cursor.failures.min(20)).min(MAX_BACKOFF_MS);
+        cursor.failing_since_ms = if cursor.failures == 0 { now } else { cursor.failing_since_ms };
+        cursor.failures += 1;
         // Status 410 means that the endpoint wants no more events (Standard Webhooks).
-        mark.off =
-            now - mark.failing_since_ms >= GIVE_UP_MS || (target.kind == Kind::Webhook && why.starts_with("410"));
+        cursor.disabled =
+            now - cursor.failing_since_ms >= DISABLE_AFTER_MS || (target.kind == SubscriptionKind::Webhook && reason.starts_with("410"));
     }
-    if mark == target.bookmark {
+    if cursor == target.cursor {
         return Ok(TxDecision::NoWrite(true));
     }
-    if mark.off {
-        domain::record(tx, &domain::proven(&key.0, caller), "receiver.switch_off", &key.1, serde_json::Value::Null)?;
-        tell_administrators(tx, target, &mark.answer, random)?;
+    if cursor.disabled {
+        domain::record_event(tx, &domain::access_from_verified_secret(&key.0, caller), "receiver.switch_off", &key.1, serde_json::Value::Null)?;
+        notify_administrators(tx, target, &cursor.last_error, random)?;
     }
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Bookmarks>(key.clone(), mark)?;
+    let _ = tx.put::<DeliveryCursors>(key.clone(), cursor)?;
     Ok(TxDecision::Commit(true))
 }
 
-fn tell_administrators(tx: &mut Tx<'_>, target: &Target, answer: &str, mut random: [u8; 10]) -> Result<(), Abort> {
-    let (realm, id) = (&target.realm, &target.receiver.key.1);
-    let values = json!({ "receiver": id, "answer": answer, "link": letter::address(&realm.row, "/access/receivers") });
-    for (place, to) in
-        (0..=u8::MAX).zip(woad_enrolment::receivers(realm, &domain::user::active_administrators(tx, &realm.key)?))
+fn notify_administrators(tx: &mut Tx<'_>, target: &DeliveryTarget, response: &str, mut random: [u8; 10]) -> Result<(), AbortError> {
+    let (realm, id) = (&target.realm, &target.subscription.key.1);
+    let values = json!({ "receiver": id, "answer": response, "link": email::absolute_url(&realm.row, "/access/receivers") });
+    for (index, recipient) in
+        (0..=u8::MAX).zip(woad_enrolment::approver_recipients(realm, &domain::user::active_administrators(tx, &realm.key)?))
     {
-        random[0] = place;
+        random[0] = index;
         let mailing =
-            Mailing { letter: Letter::ReceiverOff, to: &to, values: values.clone(), topic: "", valid_until: None };
+            EmailRequest { kind: EmailKind::ReceiverOff, recipient: &recipient, values: values.clone(), topic: "", valid_until: None };
         // If the outbox is full, the subscription is still disabled, and its page shows that.
-        let _ = letter::send(tx, realm, &mailing, random)?;
+        let _ = email::send(tx, realm, &mailing, random)?;
     }
     Ok(())
 }

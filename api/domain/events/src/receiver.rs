@@ -2,27 +2,27 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{Abort, Evaluated, Read, Sealed, Stored, Tx, View};
+use raft_store_core::{AbortError, EvaluatedTx, Read, SealedValue, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use url::Url;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::audit::EventName;
-use woad_identity::receiver::{Bookmark, Bookmarks, Receiver, Receivers, ReceiversOfRealm};
+use woad_identity::subscription::{DeliveryCursor, DeliveryCursors, Subscription, Subscriptions, SubscriptionsOfRealm};
 use woad_identity::{Caller, GroupId, RealmId, domain};
 use zeroize::Zeroizing;
 
 use woad_authorization::find;
-use woad_authorization::{Done, Refused};
+use woad_authorization::{AuthorizationResult, AuthorizationError};
 
-const MAX_RECEIVERS: usize = 50;
+const MAX_SUBSCRIPTIONS: usize = 50;
 /// Maximum number of event names, and of groups, in one subscription.
 const MAX_LISTED: usize = 100;
 const MAX_URL: usize = 2_048;
 const MAX_TOKEN: usize = 4_096;
 /// How long a webhook's previous key keeps signing alongside the new one.
-const FORMER_KEY_MS: u64 = 86_400_000;
+const KEY_OVERLAP_MS: u64 = 86_400_000;
 /// The prefix of a webhook key (Standard Webhooks).
 const KEY_PREFIX: &str = "whsec_";
 
@@ -30,7 +30,7 @@ const KEY_PREFIX: &str = "whsec_";
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ReceiverKind")]
-pub enum Kind {
+pub enum SubscriptionKind {
     /// A webhook: each event is sent with a signature according to Standard Webhooks.
     #[default]
     Webhook,
@@ -41,7 +41,7 @@ pub enum Kind {
     Scim,
 }
 
-impl Kind {
+impl SubscriptionKind {
     /// Returns the name used in APIs and stored records.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -54,21 +54,22 @@ impl Kind {
 
     /// Returns the kind with this name.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         [Self::Webhook, Self::Ssf, Self::Scim].into_iter().find(|kind| kind.name() == name)
     }
 
-    pub(super) fn of(row: &Receiver) -> Result<Self, Abort> {
-        Self::by_name(&row.kind).ok_or_else(|| Abort::corrupt("kind of a subscription"))
+    pub(super) fn from_row(row: &Subscription) -> Result<Self, AbortError> {
+        Self::from_name(&row.kind).ok_or_else(|| AbortError::corrupt("kind of a subscription"))
     }
 }
 
 /// The settings of an event subscription.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct ReceiverFields {
+#[schemars(rename = "ReceiverFields")]
+pub struct SetSubscriptionRequest {
     /// The delivery protocol.
-    pub kind: Kind,
+    pub kind: SubscriptionKind,
     /// The HTTPS URL of the endpoint. For a SCIM target, the base URL under which `/Users` is found.
     pub url: String,
     /// For a webhook: the names of the audit events to send, or name prefixes that end with a dot. If empty, all events
@@ -86,51 +87,51 @@ pub struct ReceiverFields {
     pub new_key: bool,
 }
 
-impl std::fmt::Debug for ReceiverFields {
+impl std::fmt::Debug for SetSubscriptionRequest {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("ReceiverFields").field("kind", &self.kind).finish_non_exhaustive()
     }
 }
 
-fn origin(url: &str) -> String {
+fn url_origin(url: &str) -> String {
     Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default()
 }
 
-impl ReceiverFields {
+impl SetSubscriptionRequest {
     /// Validates the settings and builds the record, without secrets and timestamps.
-    fn checked(&self, read: &impl Read, realm: &RealmId) -> Done<Receiver> {
+    fn validate(&self, read: &impl Read, realm: &RealmId) -> AuthorizationResult<Subscription> {
         let is_bare = |url: &Url| url.username().is_empty() && url.password().is_none() && url.fragment().is_none();
         let url = Url::parse(self.url.trim())
             .ok()
             .filter(|url| url.scheme() == "https" && is_bare(url) && self.url.len() <= MAX_URL);
-        let url = url.ok_or_else(|| Refused::field("url", "must be an https URL without user name, password or fragment"))?;
-        let faults = [
-            (self.kind != Kind::Webhook && !self.events.is_empty(), "events", "only a webhook can filter events"),
-            (self.kind != Kind::Webhook && self.new_key, "new_key", "only a webhook has a key"),
+        let url = url.ok_or_else(|| AuthorizationError::invalid_field("url", "must be an https URL without user name, password or fragment"))?;
+        let checks = [
+            (self.kind != SubscriptionKind::Webhook && !self.events.is_empty(), "events", "only a webhook can filter events"),
+            (self.kind != SubscriptionKind::Webhook && self.new_key, "new_key", "only a webhook has a key"),
             (
-                self.kind != Kind::Scim && !self.groups.is_empty(),
+                self.kind != SubscriptionKind::Scim && !self.groups.is_empty(),
                 "groups",
                 "only a SCIM target receives the members of groups",
             ),
-            (self.kind == Kind::Webhook && self.application.is_some(), "application", "a webhook does not belong to an application"),
+            (self.kind == SubscriptionKind::Webhook && self.application.is_some(), "application", "a webhook does not belong to an application"),
             (
-                self.kind == Kind::Ssf && self.application.is_none(),
+                self.kind == SubscriptionKind::Ssf && self.application.is_none(),
                 "application",
                 "a Shared Signals stream needs a client as its audience",
             ),
-            (self.kind == Kind::Scim && url.query().is_some(), "url", "the URL of a SCIM target must not have a query"),
+            (self.kind == SubscriptionKind::Scim && url.query().is_some(), "url", "the URL of a SCIM target must not have a query"),
         ];
-        if let Some((_, field, why)) = faults.into_iter().find(|(is_so, ..)| *is_so) {
-            return Refused::field(field, why).stop();
+        if let Some((_, field, reason)) = checks.into_iter().find(|(is_violated, ..)| *is_violated) {
+            return AuthorizationError::invalid_field(field, reason).into_result();
         }
         if self.events.len().max(self.groups.len()) > MAX_LISTED {
-            return Refused::Limit(MAX_LISTED, "events or groups in a subscription").stop();
+            return AuthorizationError::LimitExceeded(MAX_LISTED, "events or groups in a subscription").into_result();
         }
         for name in &self.events {
-            EventName::parse(name).map_err(|unknown| Refused::field("events", unknown))?;
+            EventName::parse(name).map_err(|unknown| AuthorizationError::invalid_field("events", unknown))?;
         }
         let application = self.application.as_ref().map(|id| find::client(read, realm, id)).transpose()?;
-        Ok(Receiver {
+        Ok(Subscription {
             kind: self.kind.name().to_owned(),
             url: url.into(),
             events: self.events.clone(),
@@ -139,32 +140,32 @@ impl ReceiverFields {
                 .groups
                 .iter()
                 .map(|name| Ok(find::group(read, realm, name)?.0.to_vec()))
-                .collect::<Done<_>>()?,
-            ..Receiver::default()
+                .collect::<AuthorizationResult<_>>()?,
+            ..Subscription::default()
         })
     }
 
     /// Parses the supplied secret into the bytes that are used for delivery.
-    fn secret(&self) -> Result<Option<Zeroizing<Vec<u8>>>, Refused> {
+    fn parse_secret(&self) -> Result<Option<Zeroizing<Vec<u8>>>, AuthorizationError> {
         let Some(text) = self.secret.as_deref().map(str::trim) else { return Ok(None) };
-        let (bytes, why) = if self.kind == Kind::Webhook {
+        let (bytes, reason) = if self.kind == SubscriptionKind::Webhook {
             let key = BASE64_STANDARD.decode(text.strip_prefix(KEY_PREFIX).unwrap_or(text)).ok();
             (key.filter(|key| (24..=64).contains(&key.len())), "a webhook's key must be whsec_ followed by 24 to 64 bytes in Base64")
         } else {
             let is_token = text.len() <= MAX_TOKEN && text.bytes().all(|byte| byte.is_ascii_graphic());
             (is_token.then(|| text.as_bytes().to_vec()), "a bearer token must be at most 4096 visible ASCII characters")
         };
-        bytes.map(|bytes| Some(Zeroizing::new(bytes))).ok_or_else(|| Refused::field("secret", why))
+        bytes.map(|bytes| Some(Zeroizing::new(bytes))).ok_or_else(|| AuthorizationError::invalid_field("secret", reason))
     }
 }
 
 /// Decrypts a subscription's secret. The result is empty if the subscription has none.
-pub(super) fn open(read: &impl Read, at: &(RealmId, String), sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, Abort> {
-    if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.open::<Receivers>(at, &Sealed(sealed.to_vec())) }
+pub(super) fn unseal_secret(read: &impl Read, subscription_key: &(RealmId, String), sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, AbortError> {
+    if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.open::<Subscriptions>(subscription_key, &SealedValue(sealed.to_vec())) }
 }
 
-fn head(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, Abort> {
-    Ok(Evaluated::of(tx).before().audit_head(realm.as_str())?.count)
+fn head_position(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, AbortError> {
+    Ok(EvaluatedTx::new(tx).before().audit_head(realm.as_str())?.count)
 }
 
 /// Creates a subscription, which receives events from now on, or replaces its settings. Returns a webhook's key if it
@@ -172,100 +173,100 @@ fn head(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, Abort> {
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (id, fields): (&str, &ReceiverFields),
+    (id, fields): (&str, &SetSubscriptionRequest),
     random: &[u8; 32],
     caller: &Caller,
-) -> Done<Option<Zeroizing<String>>> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
+) -> AuthorizationResult<Option<Zeroizing<String>>> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
     if RealmId::parse(id).is_err() || id == "new" {
-        return Refused::field(
+        return AuthorizationError::invalid_field(
             "id",
             "must consist of lower-case letters, digits and inner hyphens, and must not be new",
         )
-        .stop();
+        .into_result();
     }
-    let (at, mut row, given) = ((realm.clone(), id.to_owned()), fields.checked(tx, realm)?, fields.secret()?);
-    let old = tx.get::<Receivers>(&at)?.map(|stored| stored.row);
+    let (subscription_key, mut row, given) = ((realm.clone(), id.to_owned()), fields.validate(tx, realm)?, fields.parse_secret()?);
+    let old = tx.get::<Subscriptions>(&subscription_key)?.map(|stored| stored.row);
     match &old {
-        None if tx.all::<ReceiversOfRealm>(realm)?.len() >= MAX_RECEIVERS => {
-            return Refused::Limit(MAX_RECEIVERS, "receivers").stop();
+        None if tx.all::<SubscriptionsOfRealm>(realm)?.len() >= MAX_SUBSCRIPTIONS => {
+            return AuthorizationError::LimitExceeded(MAX_SUBSCRIPTIONS, "receivers").into_result();
         }
         // The IDs that one SCIM service assigned would identify different users at another.
-        Some(old) if old.kind != row.kind || (fields.kind == Kind::Scim && old.url != row.url) => {
-            return Refused::field(
+        Some(old) if old.kind != row.kind || (fields.kind == SubscriptionKind::Scim && old.url != row.url) => {
+            return AuthorizationError::invalid_field(
                 "url",
                 "the kind of a subscription and the URL of a SCIM target cannot be changed: create another \
                  subscription",
             )
-            .stop();
+            .into_result();
         }
         Some(old)
-            if fields.kind == Kind::Ssf
+            if fields.kind == SubscriptionKind::Ssf
                 && !old.secret.is_empty()
                 && given.is_none()
-                && origin(&old.url) != origin(&row.url) =>
+                && url_origin(&old.url) != url_origin(&row.url) =>
         {
-            return Refused::field("secret", "the stored token is not sent to a different server: give it again").stop();
+            return AuthorizationError::invalid_field("secret", "the stored token is not sent to a different server: give it again").into_result();
         }
         _ => {}
     }
-    let before = old.clone().unwrap_or_else(|| Receiver { created_ms: tx.now().0, ..Receiver::default() });
-    let is_made = fields.kind == Kind::Webhook && given.is_none() && (old.is_none() || fields.new_key);
-    let secret = given.or_else(|| is_made.then(|| Zeroizing::new(random.to_vec())));
-    let stored = open(tx, &at, &before.secret)?;
-    (row.secret, row.former_secret, row.former_until_ms) = match secret.filter(|secret| *secret != stored) {
-        None => (before.secret, before.former_secret, before.former_until_ms),
-        Some(new) if fields.kind == Kind::Webhook => {
-            (tx.seal::<Receivers>(&at, &new)?.0, before.secret, tx.now().plus_ms(FORMER_KEY_MS).0)
+    let before = old.clone().unwrap_or_else(|| Subscription { created_ms: tx.now().0, ..Subscription::default() });
+    let is_generated = fields.kind == SubscriptionKind::Webhook && given.is_none() && (old.is_none() || fields.new_key);
+    let secret = given.or_else(|| is_generated.then(|| Zeroizing::new(random.to_vec())));
+    let stored = unseal_secret(tx, &subscription_key, &before.secret)?;
+    (row.secret, row.previous_secret, row.previous_secret_until_ms) = match secret.filter(|secret| *secret != stored) {
+        None => (before.secret, before.previous_secret, before.previous_secret_until_ms),
+        Some(new) if fields.kind == SubscriptionKind::Webhook => {
+            (tx.seal::<Subscriptions>(&subscription_key, &new)?.0, before.secret, tx.now().plus_ms(KEY_OVERLAP_MS).0)
         }
-        Some(new) => (tx.seal::<Receivers>(&at, &new)?.0, Vec::new(), 0),
+        Some(new) => (tx.seal::<Subscriptions>(&subscription_key, &new)?.0, Vec::new(), 0),
     };
     row.created_ms = before.created_ms;
     if old.as_ref() == Some(&row) {
         return Ok(None);
     }
-    let first = Bookmark { position: head(tx, realm)?, ..Bookmark::default() };
+    let first = DeliveryCursor { position: head_position(tx, realm)?, ..DeliveryCursor::default() };
     // Retry immediately, because the change may have fixed the failure.
-    let bookmark = tx.get::<Bookmarks>(&at)?.map_or(Ok(first), |stored| {
-        let off = stored.row.off || domain::is_of_past_life(tx, stored.revision)?;
-        Ok::<_, Abort>(Bookmark { next_ms: 0, off, ..stored.row })
+    let cursor = tx.get::<DeliveryCursors>(&subscription_key)?.map_or(Ok(first), |stored| {
+        let off = stored.row.disabled || domain::is_pre_restore(tx, stored.revision)?;
+        Ok::<_, AbortError>(DeliveryCursor { next_ms: 0, disabled: off, ..stored.row })
     })?;
     // Neither can fail with `Taken`: the tables have no unique index.
-    let _ = tx.put::<Bookmarks>(at.clone(), bookmark)?;
-    let _ = tx.put::<Receivers>(at, row)?;
-    domain::record(tx, &allowed, "receiver.set", id, json!({ "kind": fields.kind.name() }))?;
-    Ok(is_made.then(|| Zeroizing::new(format!("{KEY_PREFIX}{}", BASE64_STANDARD.encode(random)))))
+    let _ = tx.put::<DeliveryCursors>(subscription_key.clone(), cursor)?;
+    let _ = tx.put::<Subscriptions>(subscription_key, row)?;
+    domain::record_event(tx, &write_access, "receiver.set", id, json!({ "kind": fields.kind.name() }))?;
+    Ok(is_generated.then(|| Zeroizing::new(format!("{KEY_PREFIX}{}", BASE64_STANDARD.encode(random)))))
 }
 
 /// Deletes a subscription. A SCIM target keeps the users that it already has.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Done<()> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let at = (realm.clone(), id.to_owned());
-    if !tx.delete::<Receivers>(&at)? {
-        return Refused::NoReceiver(find::quoted(id)).stop();
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let subscription_key = (realm.clone(), id.to_owned());
+    if !tx.delete::<Subscriptions>(&subscription_key)? {
+        return AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)).into_result();
     }
-    tx.delete::<Bookmarks>(&at)?;
-    Ok(domain::record(tx, &allowed, "receiver.delete", id, Value::Null)?)
+    tx.delete::<DeliveryCursors>(&subscription_key)?;
+    Ok(domain::record_event(tx, &write_access, "receiver.delete", id, Value::Null)?)
 }
 
-fn bookmark(tx: &Tx<'_>, realm: &RealmId, id: &str) -> Done<Stored<Bookmarks>> {
-    Ok(tx.get::<Bookmarks>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| Refused::NoReceiver(find::quoted(id)))?)
+fn load_cursor(tx: &Tx<'_>, realm: &RealmId, id: &str) -> AuthorizationResult<StoredRecord<DeliveryCursors>> {
+    Ok(tx.get::<DeliveryCursors>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| AuthorizationError::SubscriptionNotFound(find::truncate_for_error(id)))?)
 }
 
 /// Stops delivery to a subscription. Its cursor is kept.
-pub fn switch_off(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Done<()> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let Stored { key, row, .. } = bookmark(tx, realm, id)?;
+pub fn disable(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let StoredRecord { key, row, .. } = load_cursor(tx, realm, id)?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Bookmarks>(key, Bookmark { off: true, ..row })?;
-    Ok(domain::record(tx, &allowed, "receiver.switch_off", id, Value::Null)?)
+    let _ = tx.put::<DeliveryCursors>(key, DeliveryCursor { disabled: true, ..row })?;
+    Ok(domain::record_event(tx, &write_access, "receiver.switch_off", id, Value::Null)?)
 }
 
 /// Options for resuming delivery to a subscription.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "ResumeReceiver")]
-pub struct Resume {
+pub struct EnableSubscriptionRequest {
     /// Resume with the event after this position, to replay or skip events. If omitted, delivery resumes where it
     /// stopped.
     pub after: Option<u64>,
@@ -274,28 +275,29 @@ pub struct Resume {
 }
 
 /// Resumes delivery immediately.
-pub fn switch_on(tx: &mut Tx<'_>, realm: &RealmId, id: &str, how: Resume, caller: &Caller) -> Done<()> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (Stored { key, row, revision, .. }, last) = (bookmark(tx, realm, id)?, head(tx, realm)?);
-    let position = how.after.unwrap_or(row.position);
+pub fn enable(tx: &mut Tx<'_>, realm: &RealmId, id: &str, options: EnableSubscriptionRequest, caller: &Caller) -> AuthorizationResult<()> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let (StoredRecord { key, row, revision, .. }, last) = (load_cursor(tx, realm, id)?, head_position(tx, realm)?);
+    let position = options.after.unwrap_or(row.position);
     if position > last {
-        return Refused::field("after", format!("the last event is at position {last}")).stop();
+        return AuthorizationError::invalid_field("after", format!("the last event is at position {last}")).into_result();
     }
     // After a restore, the SCIM service has a later state of the users than the cluster.
-    let reconciled_ms = if how.reconcile || domain::is_of_past_life(tx, revision)? { 0 } else { row.reconciled_ms };
-    let row = Bookmark { position, off: false, failures: 0, failing_since_ms: 0, next_ms: 0, reconciled_ms, ..row };
+    let reconciled_ms = if options.reconcile || domain::is_pre_restore(tx, revision)? { 0 } else { row.reconciled_ms };
+    let row = DeliveryCursor { position, disabled: false, failures: 0, failing_since_ms: 0, next_ms: 0, reconciled_ms, ..row };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Bookmarks>(key, row)?;
-    Ok(domain::record(tx, &allowed, "receiver.switch_on", id, json!({ "position": position }))?)
+    let _ = tx.put::<DeliveryCursors>(key, row)?;
+    Ok(domain::record_event(tx, &write_access, "receiver.switch_on", id, json!({ "position": position }))?)
 }
 
 /// An event subscription and its delivery status. Times are in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct ReceiverView {
+#[schemars(rename = "ReceiverView")]
+pub struct SubscriptionView {
     /// The subscription's ID.
     pub id: String,
     /// The delivery protocol.
-    pub kind: Kind,
+    pub kind: SubscriptionKind,
     /// The endpoint URL. Only administrators see the path, because it may contain a secret.
     pub url: String,
     /// The events that a webhook receives; empty for all events.
@@ -323,41 +325,41 @@ pub struct ReceiverView {
 }
 
 /// Lists a realm's subscriptions, ordered by ID.
-pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ReceiverView>> {
-    find::may(view, realm, caller, Right::ReadRealm)?;
-    let (administers, last) =
-        (find::has(view, realm, caller, Right::Administer)?, view.audit_head(realm.as_str())?.count);
+pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<SubscriptionView>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
+    let (is_administrator, last) =
+        (find::has_permission(view, realm, caller, Permission::Administer)?, view.audit_head(realm.as_str())?.count);
     let mut all = Vec::new();
-    for Stored { key, row, .. } in view.all::<ReceiversOfRealm>(realm)? {
-        let Stored { row: mark, revision, .. } =
-            view.get::<Bookmarks>(&key)?.ok_or_else(|| Abort::corrupt("bookmark"))?;
-        let state = match mark.failures {
-            _ if mark.off => "off",
-            _ if domain::is_of_past_life(view, revision)? => "restored",
+    for StoredRecord { key, row, .. } in view.all::<SubscriptionsOfRealm>(realm)? {
+        let StoredRecord { row: cursor, revision, .. } =
+            view.get::<DeliveryCursors>(&key)?.ok_or_else(|| AbortError::corrupt("bookmark"))?;
+        let state = match cursor.failures {
+            _ if cursor.disabled => "off",
+            _ if domain::is_pre_restore(view, revision)? => "restored",
             0 => "on",
             _ => "failing",
         };
         let names = row
             .groups
             .iter()
-            .filter_map(|id| find::id(id))
+            .filter_map(|id| find::id_from_bytes(id))
             .map(|id| domain::group::full_name(view, realm, GroupId(id)));
-        let time = |at: u64| (at != 0).then_some(at);
-        all.push(ReceiverView {
+        let non_zero = |subscription_key: u64| (subscription_key != 0).then_some(subscription_key);
+        all.push(SubscriptionView {
             id: key.1,
-            kind: Kind::of(&row)?,
+            kind: SubscriptionKind::from_row(&row)?,
             groups: names.filter_map(Result::transpose).collect::<Result<_, _>>()?,
-            url: if administers { row.url } else { origin(&row.url) },
+            url: if is_administrator { row.url } else { url_origin(&row.url) },
             events: row.events,
             application: Some(row.application).filter(|id| !id.is_empty()),
             state,
-            position: mark.position,
-            behind: last.saturating_sub(mark.position),
-            delivered: mark.delivered,
-            delivered_ms: time(mark.delivered_ms),
-            answer: Some(mark.answer).filter(|answer| !answer.is_empty()),
-            next_ms: time(mark.next_ms).filter(|_| state == "failing"),
-            reconciled_ms: time(mark.reconciled_ms),
+            position: cursor.position,
+            behind: last.saturating_sub(cursor.position),
+            delivered: cursor.delivered,
+            delivered_ms: non_zero(cursor.delivered_ms),
+            answer: Some(cursor.last_error).filter(|response| !response.is_empty()),
+            next_ms: non_zero(cursor.next_ms).filter(|_| state == "failing"),
+            reconciled_ms: non_zero(cursor.reconciled_ms),
         });
     }
     Ok(all)

@@ -5,21 +5,21 @@
 //! therefore deactivated there, and a target to which no user was ever assigned receives no request.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_identity::app_role::Catalogues;
-use woad_identity::receiver::{SentPeople, SentPerson, ledger};
+use woad_identity::app_role::CatalogueCache;
+use woad_identity::subscription::{ProvisionedUsers, ProvisionedUser, ledger_key};
 use woad_identity::user::Users;
 use woad_identity::{ClientId, UserId, domain, text};
 
-use super::progress::Target;
-use super::told::{LOST, Told};
+use super::delivery::DeliveryTarget;
+use super::published_event::{LOST_EVENT, PublishedEvent};
 
 /// The number of users that one step of a reconciliation examines.
-const STEP: usize = 50;
+const USERS_PER_STEP: usize = 50;
 /// Events after which any user may have entered or left the selection.
-const WIDE: [&str; 12] = [
-    LOST,
+const FULL_SCAN_EVENTS: [&str; 12] = [
+    LOST_EVENT,
     "app_role.define",
     "app_role.delete",
     "client.delete",
@@ -35,102 +35,102 @@ const WIDE: [&str; 12] = [
 
 /// The desired state of a user at a SCIM target.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wanted {
+pub enum DesiredScimUser {
     /// The user is active, with this SCIM resource.
     Active(Value),
     /// The user's existing resource is kept but deactivated.
-    Off,
+    Inactive,
     /// The user was deleted, so the resource is removed.
-    Gone,
+    Deleted,
 }
 
 /// A change to make to one user at a SCIM target.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Task {
+pub struct ProvisioningTask {
     /// The user's `externalId` at the target.
     pub external_id: String,
     /// The desired state.
-    pub wanted: Wanted,
+    pub desired: DesiredScimUser,
     /// The user's ID at the target: empty if it is unknown, and `None` if the user was never sent.
     pub remote_id: Option<String>,
-    person: UserId,
+    user: UserId,
 }
 
 /// The outcome of a provisioning task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum ProvisioningOutcome {
     /// A request is about to be sent. Until its outcome is recorded, the target may have the user in either state.
-    Begun,
+    Started,
     /// The target has the user in the desired state, under this ID.
-    Taken(String),
+    Accepted(String),
     /// The target does not have the user.
     Absent,
     /// The target rejected this user for the given reason. Provisioning continues with the other users.
-    Refused(String),
+    Rejected(String),
 }
 
 /// The position of a full reconciliation, which scans first the realm's users and then the users that the target has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Pass {
-    among_sent: bool,
+pub struct ReconcileCursor {
+    in_provisioned_users: bool,
     after: Option<UserId>,
 }
 
-impl Pass {
+impl ReconcileCursor {
     /// Returns the cursor that follows this user of the current step.
     #[must_use]
-    pub const fn after(self, person: UserId) -> Self {
-        Self { after: Some(person), ..self }
+    pub const fn advance_past(self, user: UserId) -> Self {
+        Self { after: Some(user), ..self }
     }
 }
 
-impl Told {
+impl PublishedEvent {
     /// Returns the user that the event may have changed.
     #[must_use]
-    pub fn person(&self) -> Option<UserId> {
-        match self.what.as_str() {
+    pub fn affected_user(&self) -> Option<UserId> {
+        match self.name.as_str() {
             "group.add_member" | "group.remove_member" | "group.start_member" | "group.expire_member" => {
                 UserId::parse(self.detail("user")).ok()
             }
-            what if what.starts_with("user.") => UserId::parse(&self.object).ok(),
+            name if name.starts_with("user.") => UserId::parse(&self.object).ok(),
             _ => None,
         }
     }
 
     /// Returns whether all users must be scanned to find those that the event affects.
     #[must_use]
-    pub fn is_wide(&self) -> bool {
-        WIDE.contains(&self.what.as_str())
+    pub fn needs_full_scan(&self) -> bool {
+        FULL_SCAN_EVENTS.contains(&self.name.as_str())
     }
 }
 
-fn hash(resource: &Value) -> Vec<u8> {
+fn hash_resource(resource: &Value) -> Vec<u8> {
     digest(&SHA256, resource.to_string().as_bytes()).as_ref().to_vec()
 }
 
-impl Target {
-    fn sent_key(&self, person: UserId) -> (woad_identity::RealmId, String, UserId) {
-        (self.realm.key.clone(), ledger(&self.receiver), person)
+impl DeliveryTarget {
+    fn provisioned_user_key(&self, user: UserId) -> (woad_identity::RealmId, String, UserId) {
+        (self.realm.key.clone(), ledger_key(&self.subscription), user)
     }
 
     /// Builds a user's SCIM resource. Returns `None` if the user is not selected or is blocked.
-    fn resource(&self, read: &impl Read, person: &Stored<Users>, external_id: &str) -> Result<Option<Value>, Abort> {
-        let ((realm, id), row, wants) = (&person.key, &person.row, &self.receiver.row);
-        let is_own = |application: &str| !application.is_empty() && application == wants.application;
-        let mut roles: Vec<String> = Catalogues::new(read, realm)
-            .held_by(*id, &is_own)?
+    fn build_resource(&self, read: &impl Read, user: &StoredRecord<Users>, external_id: &str) -> Result<Option<Value>, AbortError> {
+        let ((realm, id), row, subscription) = (&user.key, &user.row, &self.subscription.row);
+        let is_own = |application: &str| !application.is_empty() && application == subscription.application;
+        let mut roles: Vec<String> = CatalogueCache::new(read, realm)
+            .effective_roles(*id, &is_own)?
             .iter()
             .map(|held| held.role.name().to_owned())
             .collect();
         roles.dedup();
         let is_member = || {
-            Ok::<_, Abort>(
-                domain::group::groups_of(read, realm, *id)?
+            Ok::<_, AbortError>(
+                domain::group::effective_groups(read, realm, *id)?
                     .iter()
-                    .any(|group| wants.groups.iter().any(|one| *one == group.id.0)),
+                    .any(|group| subscription.groups.iter().any(|group_id| *group_id == group.id.0)),
             )
         };
-        if (roles.is_empty() && !is_member()?) || !domain::user::may_act(read, person)? {
+        if (roles.is_empty() && !is_member()?) || !domain::user::can_act(read, user)? {
             return Ok(None);
         }
         let name = row.name.clone().unwrap_or_default();
@@ -150,78 +150,78 @@ impl Target {
         Ok(Some(resource))
     }
 
-    /// Returns the change needed for a user, or `None` if the target is up to date. With `anew`, the user is sent
+    /// Returns the change needed for a user, or `None` if the target is up to date. With `force`, the user is sent
     /// regardless of what the target last accepted.
-    pub fn task(&self, read: &impl Read, person: UserId, anew: bool) -> Result<Option<Task>, Abort> {
+    pub fn plan_task(&self, read: &impl Read, person: UserId, force: bool) -> Result<Option<ProvisioningTask>, AbortError> {
         let realm = &self.realm.key;
-        let client = ClientId::parse(&self.receiver.row.application)
+        let client = ClientId::parse(&self.subscription.row.application)
             .ok()
             .map(|id| domain::client::get(read, realm, &id))
             .transpose()?;
         let external_id =
-            client.flatten().map_or(Ok(person), |client| domain::client::subject(read, &client, person))?.to_string();
-        let sent = read.get::<SentPeople>(&self.sent_key(person))?.map(|stored| stored.row);
-        let wanted = match domain::user::get(read, realm, person)? {
-            Some(user) => self.resource(read, &user, &external_id)?.map_or(Wanted::Off, Wanted::Active),
+            client.flatten().map_or(Ok(person), |client| domain::client::pairwise_subject(read, &client, person))?.to_string();
+        let sent = read.get::<ProvisionedUsers>(&self.provisioned_user_key(person))?.map(|stored| stored.row);
+        let desired = match domain::user::get(read, realm, person)? {
+            Some(user) => self.build_resource(read, &user, &external_id)?.map_or(DesiredScimUser::Inactive, DesiredScimUser::Active),
             // This user was lost in a restore, not deleted, so their data at the target is kept.
-            None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => Wanted::Off,
-            None => Wanted::Gone,
+            None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => DesiredScimUser::Inactive,
+            None => DesiredScimUser::Deleted,
         };
-        let is_due = match (&wanted, &sent) {
-            (Wanted::Active(_), None) | (Wanted::Gone, Some(_)) => true,
-            (Wanted::Off | Wanted::Gone, None) => false,
-            (Wanted::Active(resource), Some(sent)) => anew || sent.digest != hash(resource),
-            (Wanted::Off, Some(sent)) => anew || sent.active,
+        let is_due = match (&desired, &sent) {
+            (DesiredScimUser::Active(_), None) | (DesiredScimUser::Deleted, Some(_)) => true,
+            (DesiredScimUser::Inactive | DesiredScimUser::Deleted, None) => false,
+            (DesiredScimUser::Active(resource), Some(sent)) => force || sent.digest != hash_resource(resource),
+            (DesiredScimUser::Inactive, Some(sent)) => force || sent.active,
         };
-        Ok(is_due.then(|| Task { external_id, wanted, remote_id: sent.map(|sent| sent.remote_id), person }))
+        Ok(is_due.then(|| ProvisioningTask { external_id, desired, remote_id: sent.map(|sent| sent.remote_id), user: person }))
     }
 
     /// Returns the users for the next step of a reconciliation, and the next cursor unless the scan is complete.
-    pub fn next_of(&self, view: &View<'_>, pass: Pass) -> Result<(Vec<UserId>, Option<Pass>), Abort> {
+    pub fn next_users(&self, view: &View<'_>, cursor: ReconcileCursor) -> Result<(Vec<UserId>, Option<ReconcileCursor>), AbortError> {
         let realm = &self.realm.key;
-        let mut people: Vec<UserId> = if pass.among_sent {
-            let (of, after) = ((realm.clone(), ledger(&self.receiver)), pass.after.map(|person| self.sent_key(person)));
-            view.scan::<SentPeople>(&of, after.as_ref(), STEP)?.into_iter().map(|sent| sent.key.2).collect()
+        let mut users: Vec<UserId> = if cursor.in_provisioned_users {
+            let (prefix, after) = ((realm.clone(), ledger_key(&self.subscription)), cursor.after.map(|user| self.provisioned_user_key(user)));
+            view.scan::<ProvisionedUsers>(&prefix, after.as_ref(), USERS_PER_STEP)?.into_iter().map(|sent| sent.key.2).collect()
         } else {
-            domain::user::list(view, realm, pass.after, STEP)?.into_iter().map(|person| person.key.1).collect()
+            domain::user::list(view, realm, cursor.after, USERS_PER_STEP)?.into_iter().map(|user| user.key.1).collect()
         };
-        let next = match people.last() {
-            Some(last) if people.len() == STEP => Some(Pass { after: Some(*last), ..pass }),
-            _ => (!pass.among_sent).then_some(Pass { among_sent: true, after: None }),
+        let next = match users.last() {
+            Some(last) if users.len() == USERS_PER_STEP => Some(ReconcileCursor { after: Some(*last), ..cursor }),
+            _ => (!cursor.in_provisioned_users).then_some(ReconcileCursor { in_provisioned_users: true, after: None }),
         };
-        if pass.among_sent {
+        if cursor.in_provisioned_users {
             // Users that still exist were handled in the first phase.
-            let gone =
-                |person: UserId| domain::user::get(view, realm, person).map(|found| found.is_none().then_some(person));
-            people = people.into_iter().filter_map(|person| gone(person).transpose()).collect::<Result<_, _>>()?;
+            let if_deleted =
+                |user: UserId| domain::user::get(view, realm, user).map(|found| found.is_none().then_some(user));
+            users = users.into_iter().filter_map(|user| if_deleted(user).transpose()).collect::<Result<_, _>>()?;
         }
-        Ok((people, next))
+        Ok((users, next))
     }
 
     /// Records the state of a user at the target.
-    pub fn note(&self, tx: &mut Tx<'_>, task: &Task, outcome: &Outcome) -> Result<TxDecision<()>, Abort> {
-        let at = self.sent_key(task.person);
-        let old = tx.get::<SentPeople>(&at)?.map(|stored| stored.row);
-        let digest = if let Wanted::Active(resource) = &task.wanted { hash(resource) } else { Vec::new() };
-        let kept = old.clone().unwrap_or_default();
+    pub fn record_outcome(&self, tx: &mut Tx<'_>, task: &ProvisioningTask, outcome: &ProvisioningOutcome) -> Result<TxDecision<()>, AbortError> {
+        let key = self.provisioned_user_key(task.user);
+        let old = tx.get::<ProvisionedUsers>(&key)?.map(|stored| stored.row);
+        let digest = if let DesiredScimUser::Active(resource) = &task.desired { hash_resource(resource) } else { Vec::new() };
+        let previous = old.clone().unwrap_or_default();
         let new = match outcome {
             // Without a digest, the user is sent again as soon as their desired state is active.
-            Outcome::Begun => {
-                Some(SentPerson { active: kept.active || !digest.is_empty(), digest: Vec::new(), ..kept })
+            ProvisioningOutcome::Started => {
+                Some(ProvisionedUser { active: previous.active || !digest.is_empty(), digest: Vec::new(), ..previous })
             }
-            Outcome::Taken(id) => {
-                let (active, refusal) = (!digest.is_empty(), String::new());
-                let lost_in_restore = kept.lost_in_restore && !active;
-                Some(SentPerson { remote_id: id.clone(), active, digest, refusal, lost_in_restore })
+            ProvisioningOutcome::Accepted(id) => {
+                let (active, rejection) = (!digest.is_empty(), String::new());
+                let lost_in_restore = previous.lost_in_restore && !active;
+                Some(ProvisionedUser { remote_id: id.clone(), active, digest, rejection, lost_in_restore })
             }
-            Outcome::Refused(why) => Some(SentPerson { digest, refusal: text::one_line(why, 200), ..kept }),
-            Outcome::Absent => None,
+            ProvisioningOutcome::Rejected(reason) => Some(ProvisionedUser { digest, rejection: text::to_single_line(reason, 200), ..previous }),
+            ProvisioningOutcome::Absent => None,
         };
         match new {
             new if new == old => return Ok(TxDecision::NoWrite(())),
-            // Cannot fail with `Taken`: the table has no unique index.
-            Some(row) => drop(tx.put::<SentPeople>(at, row)?),
-            None => drop(tx.delete::<SentPeople>(&at)?),
+            // Cannot fail with `Accepted`: the table has no unique index.
+            Some(row) => drop(tx.put::<ProvisionedUsers>(key, row)?),
+            None => drop(tx.delete::<ProvisionedUsers>(&key)?),
         }
         Ok(TxDecision::Commit(()))
     }

@@ -1,19 +1,19 @@
 //! Shared Signals: CAEP 1.0 events for revoked sessions and changed credentials, sent as Security Event Tokens (RFC
 //! 8417).
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use serde_json::{Value, json};
 use woad_identity::keys::KeyCache;
-use woad_identity::{ClientId, UserId, backchannel, domain, receiver};
+use woad_identity::{ClientId, UserId, backchannel, domain, subscription};
 
-use super::progress::Target;
-use super::told::{Message, Told};
+use super::delivery::DeliveryTarget;
+use super::published_event::{DeliveryMessage, PublishedEvent};
 
 const SESSION_REVOKED: &str = "https://schemas.openid.net/secevent/caep/event-type/session-revoked";
 const CREDENTIAL_CHANGE: &str = "https://schemas.openid.net/secevent/caep/event-type/credential-change";
 
 /// Returns the CAEP event type for an audit event, with the claims specific to that type.
-fn signal(event: &Told) -> Option<(&'static str, Value)> {
+fn to_caep_event(event: &PublishedEvent) -> Option<(&'static str, Value)> {
     let factor = match event.detail("kind") {
         "passkey" => "fido2-roaming",
         "recovery_codes" => "pin",
@@ -22,7 +22,7 @@ fn signal(event: &Told) -> Option<(&'static str, Value)> {
     let change = |credential: &str, change: &str| {
         (CREDENTIAL_CHANGE, json!({ "credential_type": credential, "change_type": change }))
     };
-    Some(match event.what.as_str() {
+    Some(match event.name.as_str() {
         "session.end" | "session.sign_out" | "user.end_access" | "user.suspend" | "user.expire" | "user.delete" => {
             (SESSION_REVOKED, json!({}))
         }
@@ -34,16 +34,16 @@ fn signal(event: &Told) -> Option<(&'static str, Value)> {
     })
 }
 
-pub(super) fn message(
+pub(super) fn build_message(
     read: &impl Read,
     keys: &KeyCache,
-    target: &Target,
-    event: &Told,
-) -> Result<Result<Option<Message>, &'static str>, Abort> {
-    let (Some((kind, mut claims)), Ok(person)) = (signal(event), UserId::parse(&event.object)) else {
+    target: &DeliveryTarget,
+    event: &PublishedEvent,
+) -> Result<Result<Option<DeliveryMessage>, &'static str>, AbortError> {
+    let (Some((kind, mut claims)), Ok(user_id)) = (to_caep_event(event), UserId::parse(&event.object)) else {
         return Ok(Ok(None));
     };
-    let (realm, application) = (&target.realm, &target.receiver.row.application);
+    let (realm, application) = (&target.realm, &target.subscription.row.application);
     let client = ClientId::parse(application).ok().map(|id| domain::client::get(read, &realm.key, &id)).transpose()?;
     let Some(client) = client.flatten() else { return Ok(Err("the subscription's application has been deleted")) };
     let initiator = match (event.actor.get("kind").and_then(Value::as_str), event.actor.get("id")) {
@@ -53,13 +53,13 @@ pub(super) fn message(
         _ => "admin",
     };
     if let Some(claims) = claims.as_object_mut() {
-        claims.insert("event_timestamp".to_owned(), event.at.seconds().into());
+        claims.insert("event_timestamp".to_owned(), event.timestamp.seconds().into());
         claims.insert("initiating_entity".to_owned(), initiator.into());
     }
-    let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": domain::client::subject(read, &client, person)?.to_string() });
+    let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": domain::client::pairwise_subject(read, &client, user_id)?.to_string() });
     let subject = match event.detail(if event.details.contains_key("sid") { "sid" } else { "session" }) {
         session if kind == SESSION_REVOKED && !session.is_empty() => {
-            let session = backchannel::client_sid(read, &client, person, session)?;
+            let session = backchannel::client_sid(read, &client, user_id, session)?;
             json!({ "format": "complex", "user": user, "session": { "format": "opaque", "id": session } })
         }
         _ => user,
@@ -69,7 +69,7 @@ pub(super) fn message(
         "iss": realm.row.issuer, "aud": application, "iat": read.now().seconds(), "jti": event.id, "txn": event.id,
         "sub_id": subject, "events": { kind: claims },
     });
-    let token = receiver::security_event_token(read, &realm.row, keys, &client, &claims)?;
-    let message = token.map(|body| Message { id: event.id.clone(), media: "application/secevent+jwt", body });
+    let token = subscription::sign_security_event_token(read, &realm.row, keys, &client, &claims)?;
+    let message = token.map(|body| DeliveryMessage { id: event.id.clone(), media_type: "application/secevent+jwt", body });
     Ok(message.map(Some).ok_or("there is no signing key for the subscription's application"))
 }

@@ -6,13 +6,13 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_identity::keys::KeyCache;
-use woad_identity::role::Holder::{Group, Person};
+use woad_identity::role::RoleHolder::{Group, User};
 use woad_identity::role::Role;
 use woad_identity::schedule::ScheduleCursor;
 use woad_identity::{UserId, erasure, group, outbox, password, user};
-use woad_test_realm::cheap_password;
+use woad_test_realm::cheap_password_hash;
 
-use super::scim::{Outcome, Pass, Wanted};
+use super::scim::{ProvisioningOutcome, ReconcileCursor, DesiredScimUser};
 use super::*;
 use crate::testing::{BEN, DENIED, MIRA, World, hour, named, refused, root, vo};
 use woad_authorization::role;
@@ -27,29 +27,29 @@ impl World {
         cursor
     }
 
-    fn receiver(&self, fields: &Value) -> Result<bool, String> {
+    fn set_subscription(&self, fields: &Value) -> Result<bool, String> {
         let fields = serde_json::from_value(fields.clone()).unwrap();
         self.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &root())).map(|key| key.is_some())
     }
 
-    fn target(&self) -> Option<Target> {
-        self.memory.look(|view| Target::open(view, &(vo(), "crm".to_owned()))).unwrap()
+    fn target(&self) -> Option<DeliveryTarget> {
+        self.memory.look(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))).unwrap()
     }
 
-    fn shown(&self) -> ReceiverView {
+    fn subscription_view(&self) -> SubscriptionView {
         self.look(|view| list(view, &vo(), &root())).unwrap().remove(0)
     }
 
-    fn attempted(&self, target: &Target, attempt: &Attempt) -> bool {
-        self.memory.run(|tx| advance(tx, target, attempt, [1; 10], &root())).unwrap()
+    fn record_attempt(&self, target: &DeliveryTarget, attempt: &DeliveryAttempt) -> bool {
+        self.memory.run(|tx| record_attempt(tx, target, attempt, [1; 10], &root())).unwrap()
     }
 
     /// Delivers all pending events and returns their bodies.
     fn deliver(&self) -> Vec<String> {
         let target = self.target().unwrap();
-        let (mut attempt, mut bodies) = (Attempt::at(&target), Vec::new());
-        for event in self.memory.look(|view| target.events(view)).unwrap() {
-            let message = self.memory.look(|view| target.message(view, &KeyCache::new(), &event)).unwrap().unwrap();
+        let (mut attempt, mut bodies) = (DeliveryAttempt::start(&target), Vec::new());
+        for event in self.memory.look(|view| target.read_events(view)).unwrap() {
+            let message = self.memory.look(|view| target.build_message(view, &KeyCache::new(), &event)).unwrap().unwrap();
             bodies.extend(message.map(|message| message.body));
             attempt.position = event.resume_after;
         }
@@ -59,75 +59,75 @@ impl World {
 
     /// Runs a full reconciliation and returns what it sends to the SCIM target.
     fn provision(&self) -> Vec<(UserId, &'static str)> {
-        let (target, mut pass, mut sent) = (self.target().unwrap(), Some(Pass::default()), Vec::new());
-        while let Some(at) = pass {
-            let (people, next) = self.memory.look(|view| target.next_of(view, at)).unwrap();
-            for person in people {
-                let Some(task) = self.memory.look(|view| target.task(view, person, false)).unwrap() else { continue };
-                let (what, outcome) = match task.wanted {
-                    Wanted::Active(_) => ("active", Outcome::Taken("1".into())),
-                    Wanted::Off => ("off", Outcome::Taken("1".into())),
-                    Wanted::Gone => ("gone", Outcome::Absent),
+        let (target, mut cursor, mut sent) = (self.target().unwrap(), Some(ReconcileCursor::default()), Vec::new());
+        while let Some(at) = cursor {
+            let (users, next) = self.memory.look(|view| target.next_of(view, at)).unwrap();
+            for user in users {
+                let Some(task) = self.memory.look(|view| target.task(view, user, false)).unwrap() else { continue };
+                let (state, outcome) = match task.wanted {
+                    DesiredScimUser::Active(_) => ("active", ProvisioningOutcome::Accepted("1".into())),
+                    DesiredScimUser::Inactive => ("off", ProvisioningOutcome::Accepted("1".into())),
+                    DesiredScimUser::Deleted => ("gone", ProvisioningOutcome::Absent),
                 };
                 self.memory.run(|tx| target.note(tx, &task, &outcome)).unwrap();
-                sent.push((person, what));
+                sent.push((user, state));
             }
-            pass = next;
+            cursor = next;
         }
         sent
     }
 }
 
-fn types(bodies: &[String]) -> Vec<Value> {
+fn event_types(bodies: &[String]) -> Vec<Value> {
     bodies.iter().map(|body| serde_json::from_str::<Value>(body).unwrap()["type"].take()).collect()
 }
 
 #[test]
-fn a_receiver_that_is_down_for_four_days_is_switched_off_and_then_gets_everything() {
-    let world = World::new();
-    assert_eq!(world.receiver(&json!({ "url": URL, "events": ["user."] })), Ok(true));
-    let start = world.shown().position;
-    world.set_person_active(MIRA, false);
+fn subscription_failing_for_four_days_is_disabled_and_later_receives_all_events() {
+    let fixture = World::new();
+    assert_eq!(fixture.receiver(&json!({ "url": URL, "events": ["user."] })), Ok(true));
+    let start = fixture.shown().position;
+    fixture.set_person_active(MIRA, false);
     let (mut attempts, mut waited) = (0, 0);
-    while let Some(target) = world.target() {
-        world.attempted(&target, &Attempt { failure: Some("503: down".into()), ..Attempt::at(&target) });
-        assert!(world.target().is_none(), "no pause");
-        let pause = world.shown().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
-        world.pass(Duration::from_millis(pause));
+    while let Some(target) = fixture.target() {
+        fixture.attempted(&target, &DeliveryAttempt { failure: Some("503: down".into()), ..DeliveryAttempt::start(&target) });
+        assert!(fixture.target().is_none(), "no pause");
+        let pause = fixture.shown().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
+        fixture.pass(Duration::from_millis(pause));
         (attempts, waited) = (attempts + 1, waited + pause);
     }
     assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
-    assert_eq!((world.shown().state, world.shown().answer.unwrap().as_str()), ("off", "503: down"));
-    let mails = world.memory.look(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
-    assert_eq!(mails.len(), 2, "one for each administrator");
+    assert_eq!((fixture.shown().state, fixture.shown().answer.unwrap().as_str()), ("off", "503: down"));
+    let emails = fixture.memory.look(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
+    assert_eq!(emails.len(), 2, "one for each administrator");
 
-    world.set_person_active(MIRA, true);
+    fixture.set_person_active(MIRA, true);
     for after in [None, Some(start)] {
-        world.run(|tx| switch_on(tx, &vo(), "crm", Resume { after, reconcile: false }, &root())).unwrap();
-        assert_eq!(types(&world.deliver()), ["user.suspend", "user.restore"]);
+        fixture.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest { after, reconcile: false }, &root())).unwrap();
+        assert_eq!(event_types(&fixture.deliver()), ["user.suspend", "user.restore"]);
     }
 }
 
 #[test]
 fn a_late_attempt_does_not_undo_what_an_administrator_did() {
-    let world = World::new();
-    world.receiver(&json!({ "url": URL })).unwrap();
-    let target = world.target().unwrap();
-    world.run(|tx| switch_off(tx, &vo(), "crm", &root())).unwrap();
-    assert!(!world.attempted(&target, &Attempt { delivered: 1, ..Attempt::at(&target) }));
-    assert_eq!(world.shown().state, "off");
+    let fixture = World::new();
+    fixture.receiver(&json!({ "url": URL })).unwrap();
+    let target = fixture.target().unwrap();
+    fixture.run(|tx| disable(tx, &vo(), "crm", &root())).unwrap();
+    assert!(!fixture.attempted(&target, &DeliveryAttempt { delivered: 1, ..DeliveryAttempt::start(&target) }));
+    assert_eq!(fixture.shown().state, "off");
 }
 
 #[test]
-fn events_have_ids_and_neither_names_nor_secrets() {
-    let world = World::new();
-    world.receiver(&json!({ "url": URL })).unwrap();
+fn events_contain_ids_but_no_names_or_secrets() {
+    let fixture = World::new();
+    fixture.receiver(&json!({ "url": URL })).unwrap();
     let zoe = UserId([9; 16]);
-    world.person(zoe, "zoe", "Zoë", Some(&cheap_password()));
-    world.join(zoe, world.group(1, "secret-project", None));
-    world.session_of("zoe");
-    world.decided(|tx| user::delete(tx, &vo(), zoe, &root()));
-    let all = world.deliver().concat();
+    fixture.person(zoe, "zoe", "Zoë", Some(&cheap_password_hash()));
+    fixture.join(zoe, fixture.group(1, "secret-project", None));
+    fixture.session_of("zoe");
+    fixture.decided(|tx| user::delete(tx, &vo(), zoe, &root()));
+    let all = fixture.deliver().concat();
     assert!(all.matches(&zoe.to_string()).count() >= 4, "{all}");
     assert!(
         ["zoe", "Zo", "secret-project", "argon", "root", "crm.example"].iter().all(|word| !all.contains(word)),
@@ -136,21 +136,21 @@ fn events_have_ids_and_neither_names_nor_secrets() {
 }
 
 #[test]
-fn shared_signals_tell_of_credentials_and_sessions() {
-    let world = World::new();
-    refused(world.receiver(&json!({ "kind": "ssf", "url": URL })), "audience");
-    world.receiver(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
+fn shared_signals_report_credential_and_session_events() {
+    let fixture = World::new();
+    refused(fixture.receiver(&json!({ "kind": "ssf", "url": URL })), "audience");
+    fixture.receiver(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
     refused(
-        world.receiver(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
+        fixture.receiver(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
         "give it again",
     );
-    world.group(1, "cms", None);
-    world.decided(|tx| password::remove(tx, &vo(), MIRA, &root()));
-    world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    fixture.group(1, "cms", None);
+    fixture.decided(|tx| password::remove(tx, &vo(), MIRA, &root()));
+    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
     let part = |token: &str, place| -> Value {
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(place).unwrap()).unwrap()).unwrap()
     };
-    let tokens = world.deliver();
+    let tokens = fixture.deliver();
     assert_eq!(tokens.len(), 2);
     for (token, kind) in tokens.iter().zip(["credential-change", "session-revoked"]) {
         let claims = part(token, 1);
@@ -164,61 +164,61 @@ fn shared_signals_tell_of_credentials_and_sessions() {
 }
 
 #[test]
-fn nobody_assigned_is_nobody_sent_and_who_leaves_is_switched_off() {
-    let world = World::new();
-    let group = world.group(1, "cms", None);
-    world.receiver(&json!({ "kind": "scim", "url": URL })).unwrap();
-    assert_eq!(world.provision(), []);
-    world.receiver(&json!({ "kind": "scim", "url": URL, "application": "wiki", "groups": ["cms"] })).unwrap();
-    assert_eq!(world.provision(), []);
-    world.define("wiki/editor", &[]);
-    world.give("wiki/editor", Person(BEN));
-    world.join(MIRA, group);
-    assert_eq!(world.provision(), [(MIRA, "active"), (BEN, "active")]);
-    assert_eq!(world.provision(), []);
-    world.decided(|tx| group::remove_member(tx, &vo(), MIRA, group, &root()));
-    world.decided(|tx| user::delete(tx, &vo(), BEN, &root()));
-    assert_eq!(world.provision(), [(MIRA, "off"), (BEN, "gone")]);
+fn only_assigned_users_are_provisioned_and_leavers_are_deactivated() {
+    let fixture = World::new();
+    let group = fixture.group(1, "cms", None);
+    fixture.receiver(&json!({ "kind": "scim", "url": URL })).unwrap();
+    assert_eq!(fixture.provision(), []);
+    fixture.receiver(&json!({ "kind": "scim", "url": URL, "application": "wiki", "groups": ["cms"] })).unwrap();
+    assert_eq!(fixture.provision(), []);
+    fixture.define("wiki/editor", &[]);
+    fixture.give("wiki/editor", User(BEN));
+    fixture.join(MIRA, group);
+    assert_eq!(fixture.provision(), [(MIRA, "active"), (BEN, "active")]);
+    assert_eq!(fixture.provision(), []);
+    fixture.decided(|tx| group::remove_member(tx, &vo(), MIRA, group, &root()));
+    fixture.decided(|tx| user::delete(tx, &vo(), BEN, &root()));
+    assert_eq!(fixture.provision(), [(MIRA, "off"), (BEN, "gone")]);
 }
 
 #[test]
 fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
-    let world = World::new();
-    world.join(MIRA, world.group(1, "cms", None));
-    world.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
-    assert_eq!(world.provision(), [(MIRA, "active")]);
-    world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
-    let target = world.target().unwrap();
-    let task = world.memory.look(|view| target.task(view, MIRA, false)).unwrap().unwrap();
+    let fixture = World::new();
+    fixture.join(MIRA, fixture.group(1, "cms", None));
+    fixture.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
+    assert_eq!(fixture.provision(), [(MIRA, "active")]);
+    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    let target = fixture.target().unwrap();
+    let task = fixture.memory.look(|view| target.task(view, MIRA, false)).unwrap().unwrap();
     // The leader exits before it can record the outcome.
-    world.memory.run(|tx| target.note(tx, &task, &Outcome::Begun)).unwrap();
-    world.decided(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
-    assert_eq!(world.provision(), [(MIRA, "active")]);
+    fixture.memory.run(|tx| target.note(tx, &task, &ProvisioningOutcome::Started)).unwrap();
+    fixture.decided(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
+    assert_eq!(fixture.provision(), [(MIRA, "active")]);
 }
 
 #[test]
-fn a_target_is_no_longer_current_once_its_position_or_its_receiver_has_changed() {
-    let world = World::new();
-    let is_current = |target: &Target| world.memory.look(|view| target.is_current(view)).unwrap();
-    world.receiver(&json!({ "url": URL })).unwrap();
-    world.group(1, "cms", None);
-    let target = world.target().unwrap();
+fn target_is_stale_once_its_position_or_subscription_has_changed() {
+    let fixture = World::new();
+    let is_current = |target: &DeliveryTarget| fixture.memory.look(|view| target.is_current(view)).unwrap();
+    fixture.receiver(&json!({ "url": URL })).unwrap();
+    fixture.group(1, "cms", None);
+    let target = fixture.target().unwrap();
     assert!(is_current(&target));
-    world.deliver();
+    fixture.deliver();
     assert!(!is_current(&target));
-    let target = world.target().unwrap();
-    world.receiver(&json!({ "url": "https://elsewhere.example/hook" })).unwrap();
+    let target = fixture.target().unwrap();
+    fixture.receiver(&json!({ "url": "https://elsewhere.example/hook" })).unwrap();
     assert!(!is_current(&target));
 }
 
 #[test]
-fn only_administrators_set_up_receivers_and_only_with_https() {
-    let world = World::new();
-    let (fields, helen) = (ReceiverFields { url: URL.into(), ..ReceiverFields::default() }, world.caller("helen"));
-    refused(world.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
-    refused(world.receiver(&json!({ "url": "http://crm.example/" })), "https");
-    refused(world.receiver(&json!({ "url": URL, "events": ["user.craete"] })), "events");
-    refused(world.receiver(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
+fn subscriptions_require_an_administrator_and_https() {
+    let fixture = World::new();
+    let (fields, helen) = (SetSubscriptionRequest { url: URL.into(), ..SetSubscriptionRequest::default() }, fixture.caller("helen"));
+    refused(fixture.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
+    refused(fixture.receiver(&json!({ "url": "http://crm.example/" })), "https");
+    refused(fixture.receiver(&json!({ "url": URL, "events": ["user.craete"] })), "events");
+    refused(fixture.receiver(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
 }
 
 #[test]
@@ -234,77 +234,77 @@ fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
     assert_eq!(last.provision().len(), 2);
 
     let new = past.restore(&last);
-    new.run(|tx| switch_on(tx, &vo(), "crm", Resume::default(), &root())).unwrap();
+    new.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest::default(), &root())).unwrap();
     assert_eq!(new.provision(), [(MIRA, "off"), (eve, "off")]);
     assert_eq!(new.provision(), [], "the account is not deleted later either");
 }
 
 #[test]
-fn every_webhook_is_told_of_a_restore() {
+fn every_webhook_is_notified_of_a_restore() {
     let last = World::new();
     last.receiver(&json!({ "url": URL, "events": ["user."] })).unwrap();
     let new = last.restore_point().restore(&last);
-    new.run(|tx| switch_on(tx, &vo(), "crm", Resume::default(), &root())).unwrap();
+    new.run(|tx| enable(tx, &vo(), "crm", EnableSubscriptionRequest::default(), &root())).unwrap();
     let bodies = new.deliver();
-    assert_eq!(types(&bodies), ["realm.restore"]);
+    assert_eq!(event_types(&bodies), ["realm.restore"]);
     assert!(bodies[0].contains("\"point_ms\":"), "{bodies:?}");
 }
 
 #[test]
-fn an_erasure_is_delivered_as_a_deletion_with_the_id_that_the_receiver_knows() {
+fn erasure_is_delivered_as_a_deletion_with_the_id_that_the_subscriber_knows() {
     for fields in
         [json!({ "url": URL, "events": ["user."] }), json!({ "kind": "ssf", "url": URL, "application": "wiki" })]
     {
-        let (world, pseudonym) = (World::new(), UserId([77; 16]));
-        world.receiver(&fields).unwrap();
-        world.decided(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
+        let (fixture, pseudonym) = (World::new(), UserId([77; 16]));
+        fixture.receiver(&fields).unwrap();
+        fixture.decided(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
         let events =
-            world.memory.look(|view| Target::open(view, &(vo(), "crm".to_owned()))?.unwrap().events(view)).unwrap();
+            fixture.memory.look(|view| DeliveryTarget::load(view, &(vo(), "crm".to_owned()))?.unwrap().read_events(view)).unwrap();
         let [.., deletion, erasure] = &events[..] else { panic!("{events:?}") };
         assert!(deletion.resume_after < erasure.position, "a failure between the two must not skip the second");
-        let mut bodies = world.deliver();
+        let mut bodies = fixture.deliver();
         if fields["kind"] == "ssf" {
             bodies[0] = String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(bodies[0].split('.').nth(1).unwrap()).unwrap())
                 .unwrap();
         } else {
-            assert_eq!(types(&bodies), ["user.delete", "user.erase"]);
+            assert_eq!(event_types(&bodies), ["user.delete", "user.erase"]);
         }
         assert!(bodies[0].contains(&MIRA.to_string()), "{bodies:?}");
-        world.pass(Duration::from_hours(14 * 24));
-        assert_eq!(world.memory.look(|view| erasure::former_id(view, &vo(), pseudonym)).unwrap(), None);
+        fixture.pass(Duration::from_hours(14 * 24));
+        assert_eq!(fixture.memory.look(|view| erasure::load_original_id(view, &vo(), pseudonym)).unwrap(), None);
     }
 }
 
 #[test]
 fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
-    let world = World::new();
+    let fixture = World::new();
     let (lab, sub, ends_ms) =
-        (world.group(1, "lab", None), world.group(2, "sub", Some(1)), woad_test_realm::NOW_MS + 60_000);
+        (fixture.group(1, "lab", None), fixture.group(2, "sub", Some(1)), woad_test_realm::NOW_MS + 60_000);
     let join = |user, group, ends_ms| {
-        let (span, by) = (Some(group::Span { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
-        world.decided(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
+        let (span, by) = (Some(group::MembershipPeriod { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
+        fixture.decided(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
     };
-    world.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
-    world.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-    let cursor = world.run_schedule(ScheduleCursor::default());
+    fixture.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
+    fixture.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+    let cursor = fixture.run_schedule(ScheduleCursor::default());
     join(MIRA, sub, ends_ms);
-    let joined: Value = serde_json::from_str(&world.deliver()[0]).unwrap();
+    let joined: Value = serde_json::from_str(&fixture.deliver()[0]).unwrap();
     assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
     // More end times than fit in one transaction. One is extended, and one is removed.
-    let crowd = world.crowd(60);
-    for user in &crowd {
+    let members = fixture.crowd(60);
+    for user in &members {
         join(*user, sub, ends_ms);
     }
-    let cursor = world.run_schedule(cursor);
-    join(crowd[0], lab, 0);
-    world.decided(|tx| group::remove_member(tx, &vo(), crowd[1], lab, &root()));
-    world.run_schedule(cursor);
-    let deliver_all = || types(&(0..4).flat_map(|_| world.deliver()).collect::<Vec<_>>());
+    let cursor = fixture.run_schedule(cursor);
+    join(members[0], lab, 0);
+    fixture.decided(|tx| group::remove_member(tx, &vo(), members[1], lab, &root()));
+    fixture.run_schedule(cursor);
+    let deliver_all = || event_types(&(0..4).flat_map(|_| fixture.deliver()).collect::<Vec<_>>());
     assert!(!deliver_all().iter().any(|kind| kind.as_str().unwrap().contains("expire")));
-    world.pass(Duration::from_mins(1));
+    fixture.pass(Duration::from_mins(1));
     // Each new leader starts without a cursor.
     for expected in [[1, 2 * 61 - 3], [0, 0]] {
-        world.run_schedule(ScheduleCursor::default());
+        fixture.run_schedule(ScheduleCursor::default());
         let sent = deliver_all();
         assert_eq!(
             ["user.expire", "group.expire_member"].map(|name| sent.iter().filter(|kind| *kind == name).count()),
@@ -316,32 +316,32 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
 #[test]
 fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
     for is_new_leader in [false, true] {
-        let world = World::new();
-        world.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-        let (lab, span) = (world.group(1, "lab", None), group::Span { starts_ms: hour(1), ends_ms: hour(2) });
-        let cursor = world.run_schedule(ScheduleCursor::default());
-        world.decided(|tx| {
+        let fixture = World::new();
+        fixture.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+        let (lab, span) = (fixture.group(1, "lab", None), group::MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) });
+        let cursor = fixture.run_schedule(ScheduleCursor::default());
+        fixture.decided(|tx| {
             group::add_member(tx, &vo(), MIRA, lab, Some(span), user::Provenance::Administrator, &root())
         });
-        for holder in [Person(BEN), Group(lab)] {
-            world.decided(|tx| woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root()));
+        for holder in [User(BEN), Group(lab)] {
+            fixture.decided(|tx| woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root()));
             for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
-                world.define(name, &[]);
-                world.run(|tx| role::grant(tx, &vo(), (&named(name), holder), span, &root())).unwrap();
+                fixture.define(name, &[]);
+                fixture.run(|tx| role::grant(tx, &vo(), (&named(name), holder), span, &root())).unwrap();
             }
         }
-        let cursor = world.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });
-        for holder in [Person(BEN), Group(lab)] {
-            world.run(|tx| role::withdraw(tx, &vo(), (&named("wiki/revoked"), holder), &root())).unwrap();
+        let cursor = fixture.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });
+        for holder in [User(BEN), Group(lab)] {
+            fixture.run(|tx| role::revoke(tx, &vo(), (&named("wiki/revoked"), holder), &root())).unwrap();
         }
-        world.run(|tx| role::delete(tx, &vo(), &named("wiki/deleted"), &root())).unwrap();
-        world.define("wiki/deleted", &[]);
-        let cursor = world.run_schedule(cursor);
-        world.deliver();
+        fixture.run(|tx| role::delete(tx, &vo(), &named("wiki/deleted"), &root())).unwrap();
+        fixture.define("wiki/deleted", &[]);
+        let cursor = fixture.run_schedule(cursor);
+        fixture.deliver();
         let events_after_an_hour = || {
-            world.pass(Duration::from_hours(1));
-            world.run_schedule(cursor);
-            let bodies = world.deliver().into_iter().map(|body| serde_json::from_str::<Value>(&body).unwrap());
+            fixture.pass(Duration::from_hours(1));
+            fixture.run_schedule(cursor);
+            let bodies = fixture.deliver().into_iter().map(|body| serde_json::from_str::<Value>(&body).unwrap());
             bodies.map(|body| json!([body["type"], body["data"]["role"]])).collect::<Value>()
         };
         assert_eq!(
@@ -368,16 +368,16 @@ fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
 
 #[test]
 fn a_role_that_was_made_permanent_has_no_expiry_event() {
-    let world = World::new();
-    world.receiver(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
-    for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(world.group(1, "lab", None))] {
+    let fixture = World::new();
+    fixture.receiver(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
+    for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(fixture.group(1, "lab", None))] {
         for (user, ends_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
-            world.decided(|tx| woad_identity::role::grant(tx, &vo(), role, Person(user), ends_ms, &root()));
-            world.run_schedule(ScheduleCursor::default());
+            fixture.decided(|tx| woad_identity::role::grant(tx, &vo(), role, User(user), ends_ms, &root()));
+            fixture.run_schedule(ScheduleCursor::default());
         }
     }
-    world.pass(Duration::from_hours(1));
-    world.run_schedule(ScheduleCursor::default());
-    let bodies = world.deliver();
+    fixture.pass(Duration::from_hours(1));
+    fixture.run_schedule(ScheduleCursor::default());
+    let bodies = fixture.deliver();
     assert!(bodies.len() == 4 && bodies.iter().all(|body| body.contains(&MIRA.to_string())), "{bodies:?}");
 }

@@ -3,10 +3,10 @@
 use raft_store_core::Timestamp;
 use raft_store_core::audit::StoredEvent;
 use serde_json::{Map, Value, json};
-use woad_identity::audit::Said;
+use woad_identity::audit::AuditEventBody;
 
 /// The event details that are published.
-const DETAILS: [&str; 12] = [
+const PUBLISHED_DETAILS: [&str; 12] = [
     "user",
     "client",
     "role",
@@ -21,14 +21,14 @@ const DETAILS: [&str; 12] = [
     "point_ms",
 ];
 /// The name of the event that replaces events that were pruned before they could be delivered.
-pub(super) const LOST: &str = "events.lost";
+pub(super) const LOST_EVENT: &str = "events.lost";
 /// The name of the event that reports that a restore has undone the events after `point_ms`. Every webhook receives it,
 /// regardless of its event filter.
-pub(super) const RESTORED: &str = "realm.restore";
+pub(super) const RESTORE_EVENT: &str = "realm.restore";
 
 /// An event of a realm's audit chain, as it is published to subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Told {
+pub struct PublishedEvent {
     /// The event's number in the chain.
     pub position: u64,
     /// The position of a subscription after this event is delivered. It is lower if another event follows for the same position.
@@ -36,9 +36,9 @@ pub struct Told {
     /// The event ID. It is the same for every attempt and unique to the event, even after a restore has reused
     /// positions.
     pub(super) id: String,
-    pub(super) at: Timestamp,
+    pub(super) timestamp: Timestamp,
     /// The event name; empty if the event was erased.
-    pub(super) what: String,
+    pub(super) name: String,
     pub(super) object: String,
     pub(super) actor: Value,
     pub(super) details: Map<String, Value>,
@@ -46,34 +46,34 @@ pub struct Told {
 
 /// The content of a POST request that delivers an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Message {
+pub struct DeliveryMessage {
     /// The value of the `webhook-id` header.
     pub id: String,
     /// The media type of the body.
-    pub media: &'static str,
+    pub media_type: &'static str,
     /// The request body.
     pub body: String,
 }
 
-impl Told {
-    pub(super) fn of(event: &StoredEvent) -> Self {
-        let (position, at, id) = (event.number, event.stamp, format!("evt_{}_{}", event.index.0, event.number));
-        let bare = Self {
+impl PublishedEvent {
+    pub(super) fn from_stored(event: &StoredEvent) -> Self {
+        let (position, timestamp, id) = (event.number, event.stamp, format!("evt_{}_{}", event.index.0, event.number));
+        let empty = Self {
             position,
             resume_after: position,
             id,
-            at,
-            what: String::new(),
+            timestamp,
+            name: String::new(),
             object: String::new(),
             actor: Value::Null,
             details: Map::new(),
         };
-        let Ok(Said { what, actor, object, changes, .. }) = serde_json::from_slice(&event.body) else { return bare };
+        let Ok(AuditEventBody { what: event_name, actor, object, changes, .. }) = serde_json::from_slice(&event.body) else { return empty };
         // An operator's ID is a name, so it is not published.
         let id = matches!(&*actor.kind, "user" | "client").then_some(&actor.id);
-        let details = DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
+        let details = PUBLISHED_DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
         let actor = json!({ "kind": actor.kind, "id": id });
-        Self { what: what.into_owned(), object: object.into_owned(), actor, details: details.collect(), ..bare }
+        Self { name: event_name.into_owned(), object: object.into_owned(), actor, details: details.collect(), ..empty }
     }
 
     pub(super) fn detail(&self, name: &str) -> &str {

@@ -1,23 +1,24 @@
 //! Warnings about an identity source that an administrator must resolve before users are locked out.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::idm::Feed;
-use woad_settings::idm::{self, Kind};
+use woad_identity::identity_source::MetadataFeed;
+use woad_settings::identity_source::{self, SourceKind};
 
-use crate::check::{certificate_ends, day_ends};
-use crate::saml::institutes;
-use crate::source::Source;
-use crate::{keys, runs};
+use crate::validate::{latest_certificate_expiry, parse_end_of_day};
+use crate::saml_sp::idps;
+use crate::source::SourceConfig;
+use crate::{scim_keys, sync_runs};
 
 /// How long before an expiry the warning appears.
-const WARNING_MS: u64 = 30 * 86_400_000;
+const EXPIRY_WARNING_MS: u64 = 30 * 86_400_000;
 
 /// A condition of an identity source that needs an administrator's attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "what", rename_all = "snake_case")]
-pub enum Attention {
+#[schemars(rename = "Attention")]
+pub enum SourceWarning {
     /// Woad's secret at the source expires soon or has expired.
     SecretEnds {
         /// The expiry time, in ms.
@@ -50,30 +51,30 @@ pub enum Attention {
 ///
 /// # Errors
 /// When storage fails.
-pub fn attention(read: &impl Read, source: &Source) -> Result<Vec<Attention>, Abort> {
-    if !source.is_on(idm::ENABLED) {
+pub fn list_warnings(read: &impl Read, source: &SourceConfig) -> Result<Vec<SourceWarning>, AbortError> {
+    if !source.is_on(identity_source::ENABLED) {
         return Ok(Vec::new());
     }
-    let (state, keys) = (runs::state(read, source)?, keys::list(read, source)?);
-    let soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + WARNING_MS;
-    let pinned = institutes::pinned(source).and_then(|one| woad_saml::certificate::last_end(&one.certificates));
+    let (state, keys) = (sync_runs::load_state(read, source)?, scim_keys::list(read, source)?);
+    let expires_soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + EXPIRY_WARNING_MS;
+    let pinned = idps::parse_pinned(source).and_then(|idp| woad_saml::certificate::latest_expiry(&idp.certificates));
     let certificates = [
-        certificate_ends(source.text(idm::CERTIFICATE)),
-        pinned.map(|end| end * 1000),
+        latest_certificate_expiry(source.text(identity_source::CERTIFICATE)),
+        pinned.map(|expiry| expiry * 1000),
         Some(state.certificate_ends_ms),
     ];
     let certificates = certificates.into_iter().flatten();
-    let has_failed = |feed: &Feed| !feed.fault.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
+    let has_failed = |feed: &MetadataFeed| !feed.fault.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
-    let all = [
-        day_ends(source.text(idm::SECRET_ENDS)).filter(soon).map(|ends_ms| Attention::SecretEnds { ends_ms }),
-        certificates.filter(soon).min().map(|ends_ms| Attention::CertificateEnds { ends_ms }),
-        last_key.filter(soon).filter(|_| source.is_on(idm::SCIM)).map(|ends_ms| Attention::KeyEnds { ends_ms }),
-        (source.is_on(idm::SCIM) && keys.is_empty()).then_some(Attention::NoKey),
-        (state.waiting != 0).then_some(Attention::Waiting { people: state.waiting }),
-        (source.kind == Kind::Ldap && state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run))
-            .then_some(Attention::SyncFailed),
-        (source.is_loaded() && state.feeds.iter().any(has_failed)).then_some(Attention::MetadataFailed),
+    let warnings = [
+        parse_end_of_day(source.text(identity_source::SECRET_ENDS)).filter(expires_soon).map(|ends_ms| SourceWarning::SecretEnds { ends_ms }),
+        certificates.filter(expires_soon).min().map(|ends_ms| SourceWarning::CertificateEnds { ends_ms }),
+        last_key.filter(expires_soon).filter(|_| source.is_on(identity_source::SCIM)).map(|ends_ms| SourceWarning::KeyEnds { ends_ms }),
+        (source.is_on(identity_source::SCIM) && keys.is_empty()).then_some(SourceWarning::NoKey),
+        (state.waiting != 0).then_some(SourceWarning::Waiting { people: state.waiting }),
+        (source.kind == SourceKind::Ldap && state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run))
+            .then_some(SourceWarning::SyncFailed),
+        (source.is_synchronised() && state.feeds.iter().any(has_failed)).then_some(SourceWarning::MetadataFailed),
     ];
-    Ok(all.into_iter().flatten().collect())
+    Ok(warnings.into_iter().flatten().collect())
 }

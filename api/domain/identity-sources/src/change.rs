@@ -2,33 +2,33 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Evaluated, Read, Revision, Sealed, Tx, TxDecision, View};
+use raft_store_core::{AbortError, EvaluatedTx, Read, Revision, SealedValue, Tx, TxDecision, View};
 use serde_json::{Map, Value, json};
-use woad_identity::access::{self, Right};
-use woad_identity::idm::{IdentityManager, IdentityManagers, KeysOfManager, ScimKeys, Synchronisations};
-use woad_identity::references::Target;
-use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, domain};
-use woad_settings::idm::{self, PRESETS, SETTINGS, Setting, Type};
+use woad_identity::access::{self, Permission};
+use woad_identity::identity_source::{IdentitySource, IdentitySources, ScimKeysOfSource, ScimKeys, SyncStates};
+use woad_identity::references::ReferenceTarget;
+use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain};
+use woad_settings::identity_source::{self, PRESETS, SETTINGS, SourceSetting, SettingType};
 use zeroize::Zeroizing;
 
-use crate::check::{self, InvalidSetting};
-use crate::source::Source;
+use crate::validate::{self, InvalidSettingError};
+use crate::source::SourceConfig;
 
 /// The maximum number of identity sources per realm. Every sign-in page and every token refresh reads all of them.
-const MAX_MANAGERS: usize = 50;
+const MAX_SOURCES: usize = 50;
 
 /// The settings that determine where each secret is sent. Changing one requires the secret to be entered again;
 /// otherwise the caller could have it sent to their own server.
-const SENT_TO: [(&Setting, &[&Setting]); 4] = [
-    (idm::BIND_PASSWORD, &[idm::SERVERS]),
-    (idm::CLIENT_SECRET, &[idm::ISSUER, idm::AUTHORIZATION_URL, idm::TOKEN_URL]),
-    (idm::PRIVATE_KEY, &[idm::ISSUER, idm::AUTHORIZATION_URL, idm::TOKEN_URL]),
-    (idm::ENDPOINT_PASSWORD, &[idm::ENDPOINT]),
+const SECRET_DESTINATIONS: [(&SourceSetting, &[&SourceSetting]); 4] = [
+    (identity_source::BIND_PASSWORD, &[identity_source::SERVERS]),
+    (identity_source::CLIENT_SECRET, &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL]),
+    (identity_source::PRIVATE_KEY, &[identity_source::ISSUER, identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL]),
+    (identity_source::ENDPOINT_PASSWORD, &[identity_source::ENDPOINT]),
 ];
 
 /// A request to create or update an identity source.
 #[derive(Clone, Default)]
-pub struct Change {
+pub struct SourceChange {
     /// The preset for a new identity source, or `None` to update an existing one.
     pub preset: Option<String>,
     /// New values by setting name. `None` resets a setting to its default.
@@ -37,136 +37,136 @@ pub struct Change {
     pub if_revision: Option<Revision>,
 }
 
-impl Change {
+impl SourceChange {
     /// Returns whether this change creates a SAML source without a key, so that one must be generated first.
     #[must_use]
-    pub fn lacks_key(&self) -> bool {
+    pub fn needs_saml_key(&self) -> bool {
         let is_saml =
-            |name: &String| PRESETS.iter().any(|one| one.id.eq_ignore_ascii_case(name) && one.kind == idm::Kind::Saml);
-        self.preset.as_ref().is_some_and(is_saml) && self.values.get(idm::SAML_KEY.name).is_none_or(Option::is_none)
+            |name: &String| PRESETS.iter().any(|preset| preset.id.eq_ignore_ascii_case(name) && preset.kind == identity_source::SourceKind::Saml);
+        self.preset.as_ref().is_some_and(is_saml) && self.values.get(identity_source::SAML_KEY.name).is_none_or(Option::is_none)
     }
 
     /// Returns whether this change creates a source for a provider in an OpenID Federation.
     #[must_use]
-    pub fn joins_federation(&self) -> bool {
+    pub fn is_joining_federation(&self) -> bool {
         self.preset.as_ref().is_some_and(|name| name.eq_ignore_ascii_case("openid-federation"))
     }
 }
 
 /// An error from creating, updating or deleting an identity source.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotChanged {
+pub enum SourceChangeError {
     /// No identity source has this ID.
     #[error("no such identity source")]
     NotFound,
     /// An identity source with this ID already exists.
     #[error("an identity source with this id already exists")]
-    Exists,
+    AlreadyExists,
     /// The source was modified after the given revision.
     #[error("the identity source was changed in the meantime")]
-    Changed,
+    RevisionMismatch,
     /// Nodes running the previous release do not support identity sources.
     #[error("identity sources can be added once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
-    TooEarly,
+    UpgradeNotFinalised,
     /// The realm has reached the maximum number of identity sources.
-    #[error("a realm can have at most {MAX_MANAGERS} identity sources")]
-    TooMany,
+    #[error("a realm can have at most {MAX_SOURCES} identity sources")]
+    TooManySources,
     /// The preset does not exist.
     #[error("the preset must be one of {}", PRESETS.iter().map(|preset| preset.id).collect::<Vec<_>>().join(", "))]
-    Preset,
+    UnknownPreset,
     /// The setting does not exist, or does not apply to this kind of source.
     #[error("this kind of identity source has no setting {0}")]
-    Unknown(String),
+    UnknownSetting(String),
     /// A setting has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidSetting),
+    InvalidSetting(#[from] InvalidSettingError),
     /// Users still belong to the source.
     #[error("users still belong to this identity source: move them (woadctl idm move) or delete them first")]
-    HasPeople,
+    HasUsers,
 }
 
-impl Refusal for NotChanged {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SourceChangeError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-identity-manager"),
-            Self::Exists => (Class::Taken, "exists"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
-            Self::TooMany => (Class::Unfit, "too-many"),
-            Self::Preset | Self::Unknown(_) | Self::Invalid(_) => (Class::Invalid, "invalid-identity-manager"),
-            Self::HasPeople => (Class::Conflict, "not-empty"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-identity-manager"),
+            Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
+            Self::TooManySources => (ErrorClass::Unprocessable, "too-many"),
+            Self::UnknownPreset | Self::UnknownSetting(_) | Self::InvalidSetting(_) => (ErrorClass::Invalid, "invalid-identity-manager"),
+            Self::HasUsers => (ErrorClass::Conflict, "not-empty"),
         }
     }
 
     fn field(&self) -> Option<&'static str> {
-        if let Self::Invalid(invalid) = self { Some(invalid.setting) } else { None }
+        if let Self::InvalidSetting(invalid) = self { Some(invalid.setting) } else { None }
     }
 }
 
 /// Returns the identity source as it would be after a change, so that it can be tested before saving. Writes nothing.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]. Outer: when the caller lacks permission, or storage fails.
-pub fn draft(
+/// Inner: see [`SourceChangeError`]. Outer: when the caller lacks permission, or storage fails.
+pub fn build_draft(
     view: &View<'_>,
-    (realm, id): (&RealmId, &ManagerId),
-    change: &Change,
+    (realm, id): (&RealmId, &SourceId),
+    change: &SourceChange,
     caller: &Caller,
-) -> Result<Result<Source, NotChanged>, Abort> {
-    access::may(view, realm, caller, Right::Administer)?;
-    drafted(view, view, (realm, id), change)
+) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {
+    access::authorize(view, realm, caller, Permission::Administer)?;
+    validate_change(view, view, (realm, id), change)
 }
 
 /// Applies a change in memory and validates the result. `view` is the same state as `read`, and is used for reads that
 /// cannot be guarded.
-fn drafted(
+fn validate_change(
     read: &impl Read,
     view: &View<'_>,
-    (realm, id): (&RealmId, &ManagerId),
-    change: &Change,
-) -> Result<Result<Source, NotChanged>, Abort> {
-    if read.level() < woad_identity::idm::SINCE {
-        return Ok(Err(NotChanged::TooEarly));
+    (realm, id): (&RealmId, &SourceId),
+    change: &SourceChange,
+) -> Result<Result<SourceConfig, SourceChangeError>, AbortError> {
+    if read.level() < woad_identity::identity_source::SINCE {
+        return Ok(Err(SourceChangeError::UpgradeNotFinalised));
     }
-    let (old, all) = (Source::get(read, realm, id)?, Source::all(read, realm)?);
+    let (old, all) = (SourceConfig::load(read, realm, id)?, SourceConfig::list(read, realm)?);
     let old = old.map(|old| old.with_group_names(read)).transpose()?;
-    let begun = match (&old, &change.preset) {
-        (None, None) => Err(NotChanged::NotFound),
-        (Some(_), Some(_)) => Err(NotChanged::Exists),
-        (None, Some(_)) if all.len() >= MAX_MANAGERS => Err(NotChanged::TooMany),
-        (None, Some(preset)) => of_preset(realm, id, preset),
-        (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => Err(NotChanged::Changed),
-        (Some(old), None) => Ok(Source { revision: Revision::UNCOMMITTED, ..old.clone() }),
+    let base = match (&old, &change.preset) {
+        (None, None) => Err(SourceChangeError::NotFound),
+        (Some(_), Some(_)) => Err(SourceChangeError::AlreadyExists),
+        (None, Some(_)) if all.len() >= MAX_SOURCES => Err(SourceChangeError::TooManySources),
+        (None, Some(preset)) => from_preset(realm, id, preset),
+        (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => Err(SourceChangeError::RevisionMismatch),
+        (Some(old), None) => Ok(SourceConfig { revision: Revision::UNCOMMITTED, ..old.clone() }),
     };
-    let new = match begun.and_then(|source| changed(source, change)) {
+    let new = match base.and_then(|source| apply_change(source, change)) {
         Ok(new) => new,
-        Err(refused) => return Ok(Err(refused)),
+        Err(rejection) => return Ok(Err(rejection)),
     };
-    let fault = match &old {
-        Some(old) => against_old(view, old, &new, change)?,
+    let error = match &old {
+        Some(old) => validate_against_stored(view, old, &new, change)?,
         // Otherwise the source's users would join an existing group that was created for another purpose.
-        None if !change.values.contains_key(idm::GROUP_PARENT.name) => {
-            domain::group::by_full_name(read, realm, id.as_str())?.map(|_| {
-                InvalidSetting::new(
-                    idm::GROUP_PARENT,
+        None if !change.values.contains_key(identity_source::GROUP_PARENT.name) => {
+            domain::group::find_by_full_name(read, realm, id.as_str())?.map(|_| {
+                InvalidSettingError::new(
+                    identity_source::GROUP_PARENT,
                     format!("a group named {id} already exists: specify it here to use it, or specify another group"),
                 )
             })
         }
         None => None,
     };
-    let document = Some(new.text(idm::METADATA))
-        .filter(|given| !given.is_empty() && change.values.contains_key(idm::METADATA.name));
-    let fault = fault.or_else(|| crate::saml::document(document?, read.now().0 / 1000).err());
-    let fault = fault.or_else(|| check::whole(&new, &all).err()).or(check::groups_exist(read, &new, old.as_ref())?);
-    Ok(fault.map_or(Ok(new), |fault| Err(fault.into())))
+    let document = Some(new.text(identity_source::METADATA))
+        .filter(|given| !given.is_empty() && change.values.contains_key(identity_source::METADATA.name));
+    let error = error.or_else(|| crate::saml_sp::validate_metadata(document?, read.now().0 / 1000).err());
+    let error = error.or_else(|| validate::validate_source(&new, &all).err()).or(validate::find_missing_group(read, &new, old.as_ref())?);
+    Ok(error.map_or(Ok(new), |error| Err(error.into())))
 }
 
-fn of_preset(realm: &RealmId, id: &ManagerId, preset: &str) -> Result<Source, NotChanged> {
-    let preset = PRESETS.iter().find(|known| known.id.eq_ignore_ascii_case(preset)).ok_or(NotChanged::Preset)?;
-    let named = preset.name().map(|name| (idm::NAME, name));
-    let values = preset.values.iter().copied().chain(named).chain([(idm::GROUP_PARENT, id.as_str())]);
-    Ok(Source {
+fn from_preset(realm: &RealmId, id: &SourceId, preset: &str) -> Result<SourceConfig, SourceChangeError> {
+    let preset = PRESETS.iter().find(|known| known.id.eq_ignore_ascii_case(preset)).ok_or(SourceChangeError::UnknownPreset)?;
+    let named = preset.display_name().map(|name| (identity_source::NAME, name));
+    let values = preset.values.iter().copied().chain(named).chain([(identity_source::GROUP_PARENT, id.as_str())]);
+    Ok(SourceConfig {
         realm: realm.clone(),
         id: id.clone(),
         kind: preset.kind,
@@ -176,15 +176,15 @@ fn of_preset(realm: &RealmId, id: &ManagerId, preset: &str) -> Result<Source, No
     })
 }
 
-fn changed(mut source: Source, change: &Change) -> Result<Source, NotChanged> {
+fn apply_change(mut source: SourceConfig, change: &SourceChange) -> Result<SourceConfig, SourceChangeError> {
     for (name, value) in &change.values {
-        let setting = SETTINGS.iter().find(|setting| setting.name == name && source.has(setting));
-        let setting = setting.ok_or_else(|| NotChanged::Unknown(woad_identity::text::one_line(name, 64)))?;
-        let value = value.as_ref().map(|value| check::value(setting, value)).transpose()?;
+        let setting = SETTINGS.iter().find(|setting| setting.name == name && source.has_setting(setting));
+        let setting = setting.ok_or_else(|| SourceChangeError::UnknownSetting(woad_identity::text::to_single_line(name, 64)))?;
+        let value = value.as_ref().map(|value| validate::normalise_value(setting, value)).transpose()?;
         let value = value.filter(|value| value.as_str() != setting.default);
-        match (value, setting.value) {
-            (Some(secret), Type::Secret) => drop(source.secrets.insert(name.clone(), secret)),
-            (None, Type::Secret) => drop(source.secrets.remove(name)),
+        match (value, setting.value_type) {
+            (Some(secret), SettingType::Secret) => drop(source.secrets.insert(name.clone(), secret)),
+            (None, SettingType::Secret) => drop(source.secrets.remove(name)),
             (Some(value), _) => drop(source.values.insert(name.clone(), value.to_string())),
             (None, _) => drop(source.values.remove(name)),
         }
@@ -192,84 +192,84 @@ fn changed(mut source: Source, change: &Change) -> Result<Source, NotChanged> {
     Ok(source)
 }
 
-fn against_old(view: &View<'_>, old: &Source, new: &Source, change: &Change) -> Result<Option<InvalidSetting>, Abort> {
-    let differs = |setting: &Setting| old.text(setting) != new.text(setting);
-    for (secret, addresses) in SENT_TO {
+fn validate_against_stored(view: &View<'_>, old: &SourceConfig, new: &SourceConfig, change: &SourceChange) -> Result<Option<InvalidSettingError>, AbortError> {
+    let differs = |setting: &SourceSetting| old.text(setting) != new.text(setting);
+    for (secret, destinations) in SECRET_DESTINATIONS {
         let is_kept = !new.secret(secret).is_empty() && !change.values.contains_key(secret.name);
-        if let Some(address) =
-            addresses.iter().find(|address| is_kept && differs(address) && !new.text(address).is_empty())
+        if let Some(destination) =
+            destinations.iter().find(|destination| is_kept && differs(destination) && !new.text(destination).is_empty())
         {
-            return Ok(Some(InvalidSetting::new(secret, format!("must be entered again because {} changes", address.name))));
+            return Ok(Some(InvalidSettingError::new(secret, format!("must be entered again because {} changes", destination.name))));
         }
     }
-    if differs(idm::FEDERATION) {
-        return Ok(Some(InvalidSetting::new(idm::FEDERATION, "cannot be changed: create another identity source")));
+    if differs(identity_source::FEDERATION) {
+        return Ok(Some(InvalidSettingError::new(identity_source::FEDERATION, "cannot be changed: create another identity source")));
     }
-    let loses_people = !old.kind.is_provider() && differs(idm::ID_FROM) && !old.people(view, None, 1)?.is_empty();
-    Ok(loses_people.then(|| InvalidSetting::new(idm::ID_FROM, "cannot be changed because the source's users are identified by it")))
+    let would_orphan_users = !old.kind.is_provider() && differs(identity_source::ID_FROM) && !old.list_users(view, None, 1)?.is_empty();
+    Ok(would_orphan_users.then(|| InvalidSettingError::new(identity_source::ID_FROM, "cannot be changed because the source's users are identified by it")))
 }
 
 /// Creates or updates an identity source.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]; nothing is written in that case.
+/// Inner: see [`SourceChangeError`]; nothing is written in that case.
 pub fn save(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &ManagerId),
-    change: &Change,
+    (realm, id): (&RealmId, &SourceId),
+    change: &SourceChange,
     caller: &Caller,
-) -> Decided<(), NotChanged> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let new = match drafted(tx, Evaluated::of(tx).before(), (realm, id), change)? {
+) -> TxResult<(), SourceChangeError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let new = match validate_change(tx, EvaluatedTx::new(tx).before(), (realm, id), change)? {
         Ok(new) => new,
-        Err(refused) => return Ok(TxDecision::NoWrite(Err(refused))),
+        Err(rejection) => return Ok(TxDecision::NoWrite(Err(rejection))),
     };
     let (key, now) = ((realm.clone(), id.clone()), tx.now().0);
-    let old = Source::get(tx, realm, id)?.map(|old| old.with_group_names(tx)).transpose()?;
+    let old = SourceConfig::load(tx, realm, id)?.map(|old| old.with_group_names(tx)).transpose()?;
     let mut new = new.with_group_names(tx)?;
-    let changes = difference(old.as_ref(), &new);
+    let changes = diff_settings(old.as_ref(), &new);
     if old.is_some() && changes.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     if old.is_none() {
-        domain::references::cascade(tx, realm, &Target::IdentitySource(id.to_string()), caller)?;
+        domain::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
     }
     domain::references::bind_source(tx, realm, &mut new.values)?;
     let mut secrets = BTreeMap::new();
     for (name, secret) in &new.secrets {
-        let Sealed(sealed) = tx.seal::<IdentityManagers>(&key, secret.as_bytes())?;
+        let SealedValue(sealed) = tx.seal::<IdentitySources>(&key, secret.as_bytes())?;
         secrets.insert(name.clone(), sealed);
     }
-    let row = IdentityManager {
+    let row = IdentitySource {
         kind: new.kind.name().to_owned(),
         settings: new.values.clone(),
         secrets,
-        created_ms: tx.get::<IdentityManagers>(&key)?.map_or(now, |old| old.row.created_ms),
+        created_ms: tx.get::<IdentitySources>(&key)?.map_or(now, |old| old.row.created_ms),
         modified_ms: now,
         checks_passwords: new.kind.checks_passwords(),
-        vouches_for_ms: if new.is_on(idm::SCIM) { 0 } else { new.millis(idm::VOUCHES_FOR) },
-        takes_scim: new.is_on(idm::SCIM) && new.is_on(idm::ENABLED),
+        login_validity_ms: if new.is_on(identity_source::SCIM) { 0 } else { new.duration_ms(identity_source::VOUCHES_FOR) },
+        accepts_scim: new.is_on(identity_source::SCIM) && new.is_on(identity_source::ENABLED),
     };
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<IdentityManagers>(key, row)?;
-    let what = if old.is_some() { "idm.update" } else { "idm.create" };
-    domain::record(tx, &allowed, what, id.as_str(), json!({ "kind": new.kind.name(), "values": changes }))?;
+    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    let _ = tx.put::<IdentitySources>(key, row)?;
+    let event = if old.is_some() { "idm.update" } else { "idm.create" };
+    domain::record_event(tx, &write_access, event, id.as_str(), json!({ "kind": new.kind.name(), "values": changes }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Returns the changed settings with their new values. For secrets, certificates and metadata it reports only whether a
 /// value is set.
-fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
-    let of = |source: &Source, setting: &Setting| {
+fn diff_settings(old: Option<&SourceConfig>, new: &SourceConfig) -> Map<String, Value> {
+    let value_of = |source: &SourceConfig, setting: &SourceSetting| {
         Zeroizing::new(
-            if setting.value == Type::Secret { source.secret(setting) } else { source.text(setting) }.to_owned(),
+            if setting.value_type == SettingType::Secret { source.secret(setting) } else { source.text(setting) }.to_owned(),
         )
     };
     let mut changes = Map::new();
-    for setting in SETTINGS.iter().filter(|setting| new.has(setting)) {
-        let value = of(new, setting);
-        if old.map_or(value.as_str() != setting.default, |old| of(old, setting) != value) {
-            let is_hidden = matches!(setting.value, Type::Secret | Type::Pem | Type::Xml);
+    for setting in SETTINGS.iter().filter(|setting| new.has_setting(setting)) {
+        let value = value_of(new, setting);
+        if old.map_or(value.as_str() != setting.default, |old| value_of(old, setting) != value) {
+            let is_hidden = matches!(setting.value_type, SettingType::Secret | SettingType::Pem | SettingType::Xml);
             changes.insert(
                 setting.name.to_owned(),
                 if is_hidden { (!value.is_empty()).into() } else { value.as_str().into() },
@@ -282,23 +282,23 @@ fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
 /// Deletes an identity source that has no users. Its groups are kept.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]; nothing is written in that case.
-pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), caller: &Caller) -> Decided<(), NotChanged> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    if woad_identity::idm::get(tx, realm, id)?.is_none() {
-        return Ok(TxDecision::NoWrite(Err(NotChanged::NotFound)));
+/// Inner: see [`SourceChangeError`]; nothing is written in that case.
+pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), caller: &Caller) -> TxResult<(), SourceChangeError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    if woad_identity::identity_source::get(tx, realm, id)?.is_none() {
+        return Ok(TxDecision::NoWrite(Err(SourceChangeError::NotFound)));
     }
     // This read is not guarded. A user who is created concurrently gets no session until an administrator moves them.
-    if !domain::user::of_manager(Evaluated::of(tx).before(), realm, id, None, 1)?.is_empty() {
-        return Ok(TxDecision::NoWrite(Err(NotChanged::HasPeople)));
+    if !domain::user::list_by_source(EvaluatedTx::new(tx).before(), realm, id, None, 1)?.is_empty() {
+        return Ok(TxDecision::NoWrite(Err(SourceChangeError::HasUsers)));
     }
     let key = (realm.clone(), id.clone());
-    for scim_key in tx.all::<KeysOfManager>(&key)? {
+    for scim_key in tx.all::<ScimKeysOfSource>(&key)? {
         tx.delete::<ScimKeys>(&scim_key.key)?;
     }
-    tx.delete::<Synchronisations>(&key)?;
-    tx.delete::<IdentityManagers>(&key)?;
-    domain::references::cascade(tx, realm, &Target::IdentitySource(id.to_string()), caller)?;
-    domain::record(tx, &allowed, "idm.delete", id.as_str(), Value::Null)?;
+    tx.delete::<SyncStates>(&key)?;
+    tx.delete::<IdentitySources>(&key)?;
+    domain::references::remove_references(tx, realm, &ReferenceTarget::IdentitySource(id.to_string()), caller)?;
+    domain::record_event(tx, &write_access, "idm.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -4,76 +4,76 @@ use std::time::Duration;
 
 use serde_json::json;
 use woad_identity::{Caller, realm};
-use woad_settings::idm::{self, PRESETS, SETTINGS, Type};
+use woad_settings::identity_source::{self, PRESETS, SETTINGS, SettingType};
 
-use crate::testing::{CLIENT, DIRECTORY, World, id, vo};
-use crate::{Attention, NotChanged, attention, check, delete, status};
+use crate::testing::{OIDC_SETTINGS, LDAP_SETTINGS, Fixture, source_id, vo};
+use crate::{SourceWarning, SourceChangeError, warnings, validate, delete, source_view};
 
 #[test]
-fn defaults_and_presets_are_in_the_form_that_is_kept() {
+fn defaults_and_presets_are_normalised() {
     let defaults = SETTINGS.iter().map(|setting| (*setting, setting.default));
     for (setting, value) in defaults.chain(PRESETS.iter().flat_map(|preset| preset.values.iter().copied())) {
-        assert_eq!(check::value(setting, value).unwrap().as_str(), value, "{}", setting.name);
+        assert_eq!(validate::normalise_value(setting, value).unwrap().as_str(), value, "{}", setting.name);
     }
     for preset in PRESETS {
-        let named = preset.asks.iter().copied().chain(preset.values.iter().map(|(setting, _)| *setting));
+        let named = preset.prompts.iter().copied().chain(preset.values.iter().map(|(setting, _)| *setting));
         assert!(named.into_iter().all(|setting| setting.kinds.contains(&preset.kind)), "{}", preset.id);
     }
 }
 
 #[test]
-fn each_preset_names_what_is_missing_and_needs_no_more_than_it_asks_for() {
-    let world = World::new();
+fn each_preset_reports_missing_settings_and_requires_only_those_it_prompts_for() {
+    let fixture = Fixture::new();
     // For these presets a node generates a key first. The tests with real nodes cover them.
     let needs_key = |id: &str| {
-        let change = crate::Change { preset: Some(id.to_owned()), ..crate::Change::default() };
-        change.lacks_key() || change.joins_federation()
+        let change = crate::SourceChange { preset: Some(id.to_owned()), ..crate::SourceChange::default() };
+        change.needs_saml_key() || change.is_joining_federation()
     };
     for preset in PRESETS.iter().filter(|preset| !needs_key(preset.id)) {
-        let filled = |setting: &&'static idm::Setting| {
-            let value = match (setting.name, setting.value) {
+        let filled = |setting: &&'static identity_source::SourceSetting| {
+            let value = match (setting.name, setting.value_type) {
                 ("servers", _) => "ldaps://dc.example",
                 ("tenants", _) => "11111111-2222-3333-4444-555555555555",
-                (_, Type::Url) => "https://there.example",
-                (_, Type::Pem | Type::Day) => "",
+                (_, SettingType::Url) => "https://there.example",
+                (_, SettingType::Pem | SettingType::Date) => "",
                 _ => "x",
             };
             (setting.name, value)
         };
-        if let Some(first) = preset.asks.first() {
-            let missing = world.save(preset.id, Some(preset.id), &[]).unwrap_err().to_string();
+        if let Some(first) = preset.prompts.first() {
+            let missing = fixture.save(preset.id, Some(preset.id), &[]).unwrap_err().to_string();
             assert!(
-                preset.asks.iter().any(|one| missing == format!("{}: is needed", one.name)),
+                preset.prompts.iter().any(|one| missing == format!("{}: is needed", one.name)),
                 "{}: {missing}",
                 first.name
             );
         }
-        world.save(preset.id, Some(preset.id), &preset.asks.iter().map(filled).collect::<Vec<_>>()).unwrap();
+        fixture.save(preset.id, Some(preset.id), &preset.prompts.iter().map(filled).collect::<Vec<_>>()).unwrap();
     }
-    assert_eq!(world.save("staff", Some("openldap"), DIRECTORY), Err(NotChanged::Exists));
-    assert_eq!(world.save("other", Some("novell"), &[]), Err(NotChanged::Preset));
+    assert_eq!(fixture.save("staff", Some("openldap"), LDAP_SETTINGS), Err(SourceChangeError::AlreadyExists));
+    assert_eq!(fixture.save("other", Some("novell"), &[]), Err(SourceChangeError::UnknownPreset));
 }
 
 #[test]
-fn a_value_is_the_same_however_it_is_written() {
-    for (setting, given, kept) in [
-        (idm::SERVERS, " ldaps://a ,\r\nldaps://b\t", "ldaps://a ldaps://b"),
-        (idm::ENABLED, "YES", "true"),
-        (idm::MAX_AGE, "0", "0s"),
-        (idm::MAX_AGE, "", "5m"),
-        (idm::NEWCOMERS, "Create", "create"),
-        (idm::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
-        (idm::BIND_PASSWORD, " pass word \r\n", " pass word "),
+fn equivalent_values_are_normalised_to_one_form() {
+    for (setting, input, normalised) in [
+        (identity_source::SERVERS, " ldaps://a ,\r\nldaps://b\t", "ldaps://a ldaps://b"),
+        (identity_source::ENABLED, "YES", "true"),
+        (identity_source::MAX_AGE, "0", "0s"),
+        (identity_source::MAX_AGE, "", "5m"),
+        (identity_source::NEWCOMERS, "Create", "create"),
+        (identity_source::GROUP_MAP, "a=b\r\n\r\n c=d \r\n", "a=b\nc=d"),
+        (identity_source::BIND_PASSWORD, " pass word \r\n", " pass word "),
     ] {
-        assert_eq!(check::value(setting, given).unwrap().as_str(), kept);
+        assert_eq!(validate::normalise_value(setting, input).unwrap().as_str(), normalised);
     }
 }
 
 #[test]
-fn a_wrong_setting_is_named_with_what_would_be_right() {
-    let world = World::new();
-    world.save("op", Some("oidc"), CLIENT).unwrap();
-    for (manager, name, value, why) in [
+fn invalid_setting_error_names_the_setting_and_the_expected_value() {
+    let fixture = Fixture::new();
+    fixture.save("op", Some("oidc"), OIDC_SETTINGS).unwrap();
+    for (source_id, name, value, reason) in [
         ("staff", "servers", "https://ldap.example", "such as ldaps://"),
         ("staff", "filter", "(a=b))(|(c=d)", "one filter in brackets"),
         ("staff", "login_attributes", "uid)(x", "the name of an attribute"),
@@ -91,49 +91,49 @@ fn a_wrong_setting_is_named_with_what_would_be_right() {
         ("op", "algorithms", "none", "public keys"),
         ("op", "secret_ends", "31.12.2027", "such as 2027-12-31"),
     ] {
-        let refused = world.save(manager, None, &[(name, value)]).unwrap_err().to_string();
-        assert!(refused.contains(why), "{name}: {refused}");
+        let error = fixture.save(source_id, None, &[(name, value)]).unwrap_err().to_string();
+        assert!(error.contains(reason), "{name}: {error}");
     }
-    let both = world.save("op", None, &[("scim", "true"), ("endpoint", "https://groups.example")]).unwrap_err();
+    let both = fixture.save("op", None, &[("scim", "true"), ("endpoint", "https://groups.example")]).unwrap_err();
     assert!(both.to_string().contains("not together with scim"));
 }
 
 #[test]
-fn only_one_provider_answers_at_indigos_address_without_naming_itself() {
-    let world = World::new();
-    let nameless = [CLIENT, &[("callback", "indigo-without-iss")]].concat();
-    world.save("one", Some("oidc"), &nameless).unwrap();
+fn only_one_provider_can_use_the_indigo_callback_without_iss() {
+    let fixture = Fixture::new();
+    let without_iss = [OIDC_SETTINGS, &[("callback", "indigo-without-iss")]].concat();
+    fixture.save("one", Some("oidc"), &without_iss).unwrap();
     assert!(
-        world.save("two", Some("oidc"), &nameless).unwrap_err().to_string().contains("one answers there without iss")
+        fixture.save("two", Some("oidc"), &without_iss).unwrap_err().to_string().contains("one answers there without iss")
     );
-    world.save("two", Some("oidc"), &[CLIENT, &[("callback", "indigo")]].concat()).unwrap();
+    fixture.save("two", Some("oidc"), &[OIDC_SETTINGS, &[("callback", "indigo")]].concat()).unwrap();
 }
 
 #[test]
-fn a_secret_is_never_shown_and_its_end_is_warned_of() {
-    let world = World::new();
-    world.save("op", Some("oidc"), &[CLIENT, &[("secret_ends", "2027-03-01")]].concat()).unwrap();
-    let shown =
-        world.memory.look(|view| status(view, &realm::get(view, &vo())?.unwrap(), &id("op"), &Caller::system()));
-    let events = world.memory.look(|view| view.audit_events("vo", 0, 99)).unwrap();
-    let all = format!("{:?} {:?}", shown.unwrap(), world.source("op"));
+fn secret_is_never_shown_and_its_expiry_raises_a_warning() {
+    let fixture = Fixture::new();
+    fixture.save("op", Some("oidc"), &[OIDC_SETTINGS, &[("secret_ends", "2027-03-01")]].concat()).unwrap();
+    let source_view =
+        fixture.memory.with_view(|view| find_source_view(view, &realm::get(view, &vo())?.unwrap(), &source_id("op"), &Caller::system()));
+    let events = fixture.memory.with_view(|view| view.audit_events("vo", 0, 99)).unwrap();
+    let all = format!("{:?} {:?}", source_view.unwrap(), fixture.source("op"));
     assert!(
         all.contains("client_secret") && !all.contains("s3cret") && !format!("{events:?}").contains("115, 51, 99, 114")
     );
-    let source = world.source("op");
-    let warned = || world.memory.look(|view| attention(view, &source)).unwrap();
+    let source = fixture.source("op");
+    let warned = || fixture.memory.with_view(|view| list_warnings(view, &source)).unwrap();
     assert_eq!(warned(), []);
-    world.pass(Duration::from_secs(20 * 86_400));
-    assert!(matches!(warned()[..], [Attention::SecretEnds { .. }]));
+    fixture.advance_time(Duration::from_secs(20 * 86_400));
+    assert!(matches!(warned()[..], [SourceWarning::SecretEnds { .. }]));
 }
 
 #[test]
-fn a_manager_with_people_keeps_their_ids_and_is_not_deleted() {
-    let world = World::new();
-    let mira = world.take(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
-    assert!(world.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("known by it"));
-    let deleted = || world.memory.run(|tx| delete(tx, (&vo(), &id("staff")), &Caller::system())).unwrap();
-    assert_eq!(deleted(), Err(NotChanged::HasPeople));
-    world.decided(|tx| crate::move_person(tx, &vo(), mira, None, &Caller::system()));
+fn source_with_users_cannot_change_id_from_or_be_deleted() {
+    let fixture = Fixture::new();
+    let mira = fixture.upsert(&json!({"entryUUID": "1", "uid": "mira"})).user.unwrap();
+    assert!(fixture.save("staff", None, &[("id_from", "uid")]).unwrap_err().to_string().contains("known by it"));
+    let deleted = || fixture.memory.run(|tx| delete(tx, (&vo(), &source_id("staff")), &Caller::system())).unwrap();
+    assert_eq!(deleted(), Err(SourceChangeError::HasUsers));
+    fixture.run_operation(|tx| crate::move_user(tx, &vo(), mira, None, &Caller::system()));
     assert_eq!(deleted(), Ok(()));
 }

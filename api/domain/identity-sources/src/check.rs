@@ -1,99 +1,99 @@
 //! Validates an identity source's settings, individually and in combination.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use time::Date;
 use time::macros::format_description;
 use url::Url;
 use woad_identity::client::{AssertionAlg, AuthMethod};
-use woad_identity::federation::{ANCHORS_ARE, Anchor};
+use woad_identity::openid_federation::{TRUST_ANCHORS_FORMAT, TrustAnchor};
 use woad_identity::group::GroupName;
 use woad_identity::references::parse_group_mapping;
-use woad_identity::{ManagerId, domain, text};
-use woad_settings::idm::{self, Kind, Setting, Type};
+use woad_identity::{SourceId, domain, text};
+use woad_settings::identity_source::{self, SourceKind, SourceSetting, SettingType};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
-use crate::federation::own;
-use crate::mapping::Mapping;
-use crate::provider::TENANT;
-use crate::source::{LOCAL, Source};
+use crate::federation::entity_configuration;
+use crate::mapping::UserMapping;
+use crate::provider::TENANT_PLACEHOLDER;
+use crate::source::{LOCAL, SourceConfig};
 
 /// The maximum size of a value in bytes: enough for a certificate chain or a few hundred lines.
-const MAX_VALUE: usize = 32 * 1024;
+const MAX_VALUE_BYTES: usize = 32 * 1024;
 /// The maximum length of a line, in characters.
-const MAX_LINE: usize = 2048;
+const MAX_LINE_CHARS: usize = 2048;
 /// The maximum number of default groups. It is low because one transaction creates many accounts.
 const MAX_DEFAULT_GROUPS: usize = 10;
 /// The longest duration, in seconds: ten years.
-const MAX_SPAN: u64 = 3650 * 86_400;
+const MAX_DURATION_SECONDS: u64 = 3650 * 86_400;
 
 /// A setting has an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{setting}: {why}")]
-pub struct InvalidSetting {
+#[error("{setting}: {reason}")]
+pub struct InvalidSettingError {
     /// The name of the setting.
     pub setting: &'static str,
     /// A description of the problem or of the expected value.
-    pub why: String,
+    pub reason: String,
 }
 
-impl InvalidSetting {
-    pub(crate) fn new(setting: &Setting, why: impl Into<String>) -> Self {
-        Self { setting: setting.name, why: why.into() }
+impl InvalidSettingError {
+    pub(crate) fn new(setting: &SourceSetting, reason: impl Into<String>) -> Self {
+        Self { setting: setting.name, reason: reason.into() }
     }
 }
 
 /// Validates a value and returns it in its stored form.
-pub(crate) fn value(setting: &Setting, given: &str) -> Result<Zeroizing<String>, InvalidSetting> {
-    let wrong = |why: &str| InvalidSetting::new(setting, why);
-    if setting.value == Type::Xml {
+pub(crate) fn normalise_value(setting: &SourceSetting, input: &str) -> Result<Zeroizing<String>, InvalidSettingError> {
+    let invalid_setting = |reason: &str| InvalidSettingError::new(setting, reason);
+    if setting.value_type == SettingType::Xml {
         // Metadata is validated later, with the other settings, when the current time is known.
-        return Ok(Zeroizing::new(given.trim_start_matches('\u{feff}').trim().replace("\r\n", "\n")));
+        return Ok(Zeroizing::new(input.trim_start_matches('\u{feff}').trim().replace("\r\n", "\n")));
     }
-    if given.len() > MAX_VALUE {
-        return Err(wrong("must be at most 32 KiB"));
+    if input.len() > MAX_VALUE_BYTES {
+        return Err(invalid_setting("must be at most 32 KiB"));
     }
-    if setting.value == Type::Secret {
+    if setting.value_type == SettingType::Secret {
         // Strip only the line ending that files end with. Spaces may be part of a password.
-        return Ok(Zeroizing::new(given.trim_end_matches(['\r', '\n']).to_owned()));
+        return Ok(Zeroizing::new(input.trim_end_matches(['\r', '\n']).to_owned()));
     }
-    let lines: Vec<&str> = given.split(['\r', '\n']).map(text::trimmed).filter(|line| !line.is_empty()).collect();
-    if lines.iter().any(|line| text::check(&line.replace('\t', " "), 0, MAX_LINE).is_err()) {
-        return Err(wrong("must consist of lines of at most 2048 characters, without control characters"));
+    let lines: Vec<&str> = input.split(['\r', '\n']).map(text::trim).filter(|line| !line.is_empty()).collect();
+    if lines.iter().any(|line| text::validate(&line.replace('\t', " "), 0, MAX_LINE_CHARS).is_err()) {
+        return Err(invalid_setting("must consist of lines of at most 2048 characters, without control characters"));
     }
-    let whole = lines.join("\n");
-    let lower = whole.to_ascii_lowercase();
-    let kept = match setting.value {
-        Type::Switch | Type::Number(..) | Type::Span | Type::Choice(_) if whole.is_empty() => {
+    let joined = lines.join("\n");
+    let lower = joined.to_ascii_lowercase();
+    let normalised = match setting.value_type {
+        SettingType::Switch | SettingType::Number(..) | SettingType::Duration | SettingType::Choice(_) if joined.is_empty() => {
             setting.default.to_owned()
         }
-        _ if whole.is_empty() => whole,
-        Type::Lines | Type::Secret | Type::Xml => whole,
-        Type::Words => whole.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "),
-        Type::Pem if certificate_ends(&whole).is_some() => whole,
-        Type::Pem => return Err(wrong("must be certificates in PEM format, starting at -----BEGIN CERTIFICATE-----, without a key")),
-        _ if lines.len() > 1 => return Err(wrong("must be a single line")),
-        Type::Text => whole,
-        Type::Url if is_https(&whole) => whole,
-        Type::Url => return Err(wrong("must be an https URL without a user name or fragment (#)")),
-        Type::Switch if ["true", "yes", "on"].contains(&lower.as_str()) => "true".to_owned(),
-        Type::Switch if ["false", "no", "off"].contains(&lower.as_str()) => "false".to_owned(),
-        Type::Switch => return Err(wrong("must be true or false")),
-        Type::Number(least, most) => match whole.parse::<u32>() {
-            Ok(number) if (least..=most).contains(&number) => number.to_string(),
-            _ => return Err(wrong(&format!("must be a whole number from {least} to {most}"))),
+        _ if joined.is_empty() => joined,
+        SettingType::Lines | SettingType::Secret | SettingType::Xml => joined,
+        SettingType::Words => joined.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "),
+        SettingType::Pem if latest_certificate_expiry(&joined).is_some() => joined,
+        SettingType::Pem => return Err(invalid_setting("must be certificates in PEM format, starting at -----BEGIN CERTIFICATE-----, without a key")),
+        _ if lines.len() > 1 => return Err(invalid_setting("must be a single line")),
+        SettingType::Text => joined,
+        SettingType::Url if is_https(&joined) => joined,
+        SettingType::Url => return Err(invalid_setting("must be an https URL without a user name or fragment (#)")),
+        SettingType::Switch if ["true", "yes", "on"].contains(&lower.as_str()) => "true".to_owned(),
+        SettingType::Switch if ["false", "no", "off"].contains(&lower.as_str()) => "false".to_owned(),
+        SettingType::Switch => return Err(invalid_setting("must be true or false")),
+        SettingType::Number(min, max) => match joined.parse::<u32>() {
+            Ok(number) if (min..=max).contains(&number) => number.to_string(),
+            _ => return Err(invalid_setting(&format!("must be a whole number from {min} to {max}"))),
         },
-        Type::Span => {
-            let span = if lower.bytes().all(|byte| byte.is_ascii_digit()) { format!("{lower}s") } else { lower };
-            let fits = humantime::parse_duration(&span).is_ok_and(|span| span.as_secs() <= MAX_SPAN);
-            if fits { span } else { return Err(wrong("must be a duration such as 0, 90s, 5m, 1h or 30d, and at most ten years")) }
+        SettingType::Duration => {
+            let duration = if lower.bytes().all(|byte| byte.is_ascii_digit()) { format!("{lower}s") } else { lower };
+            let is_valid = humantime::parse_duration(&duration).is_ok_and(|duration| duration.as_secs() <= MAX_DURATION_SECONDS);
+            if is_valid { duration } else { return Err(invalid_setting("must be a duration such as 0, 90s, 5m, 1h or 30d, and at most ten years")) }
         }
-        Type::Day if day_ends(&whole).is_some() => whole,
-        Type::Day => return Err(wrong("must be a date such as 2027-12-31")),
-        Type::Choice(words) if words.contains(&lower.as_str()) => lower,
-        Type::Choice(words) => return Err(wrong(&format!("must be one of {}", words.join(", ")))),
+        SettingType::Date if parse_end_of_day(&joined).is_some() => joined,
+        SettingType::Date => return Err(invalid_setting("must be a date such as 2027-12-31")),
+        SettingType::Choice(choices) if choices.contains(&lower.as_str()) => lower,
+        SettingType::Choice(choices) => return Err(invalid_setting(&format!("must be one of {}", choices.join(", ")))),
     };
-    Ok(Zeroizing::new(kept))
+    Ok(Zeroizing::new(normalised))
 }
 
 pub(crate) fn is_https(text: &str) -> bool {
@@ -102,95 +102,95 @@ pub(crate) fn is_https(text: &str) -> bool {
 }
 
 /// Parses a date and returns the end of that day, in ms.
-pub(crate) fn day_ends(day: &str) -> Option<u64> {
+pub(crate) fn parse_end_of_day(day: &str) -> Option<u64> {
     let day = Date::parse(day, format_description!("[year]-[month]-[day]")).ok()?;
     u64::try_from(day.next_day()?.midnight().assume_utc().unix_timestamp()).ok()?.checked_mul(1000)
 }
 
 /// Returns the latest expiry of the certificates in `pem`, in ms, or `None` if it contains no certificates or anything
 /// else.
-pub(crate) fn certificate_ends(pem: &str) -> Option<u64> {
-    let end = |pem: Pem| u64::try_from(pem.parse_x509().ok()?.validity().not_after.timestamp()).ok();
-    let ends: Option<Vec<u64>> = Pem::iter_from_buffer(pem.as_bytes()).map(|pem| end(pem.ok()?)).collect();
-    ends?.into_iter().max()?.checked_mul(1000)
+pub(crate) fn latest_certificate_expiry(pem: &str) -> Option<u64> {
+    let expiry_of = |pem: Pem| u64::try_from(pem.parse_x509().ok()?.validity().not_after.timestamp()).ok();
+    let expiries: Option<Vec<u64>> = Pem::iter_from_buffer(pem.as_bytes()).map(|pem| expiry_of(pem.ok()?)).collect();
+    expiries?.into_iter().max()?.checked_mul(1000)
 }
 
 /// Validates that the settings are consistent with each other and with `all`, the realm's identity sources.
-pub(crate) fn whole(source: &Source, all: &[Source]) -> Result<(), InvalidSetting> {
+pub(crate) fn validate_source(source: &SourceConfig, all: &[SourceConfig]) -> Result<(), InvalidSettingError> {
     let others = || all.iter().filter(|other| other.id != source.id);
     match source.kind {
-        Kind::Ldap => directory(source)?,
-        Kind::Oidc | Kind::OAuth2 => provider(source, &others().collect::<Vec<_>>())?,
-        Kind::Saml => crate::saml::check(source)?,
-        Kind::Endpoint => needs(source, &[idm::ENDPOINT])?,
-        Kind::Scim => {}
+        SourceKind::Ldap => validate_ldap(source)?,
+        SourceKind::Oidc | SourceKind::OAuth2 => validate_provider(source, &others().collect::<Vec<_>>())?,
+        SourceKind::Saml => crate::saml_sp::validate_settings(source)?,
+        SourceKind::Endpoint => require_settings(source, &[identity_source::ENDPOINT])?,
+        SourceKind::Scim => {}
     }
-    if source.has(idm::ID_FROM) {
-        needs(source, &[idm::ID_FROM, idm::USER_NAME_FROM])?;
+    if source.has_setting(identity_source::ID_FROM) {
+        require_settings(source, &[identity_source::ID_FROM, identity_source::USER_NAME_FROM])?;
     }
-    if source.is_on(idm::SCIM) && source.has_endpoint() {
-        return Err(InvalidSetting::new(
-            idm::ENDPOINT,
+    if source.is_on(identity_source::SCIM) && source.has_endpoint() {
+        return Err(InvalidSettingError::new(
+            identity_source::ENDPOINT,
             "cannot be combined with scim: both would control groups and attributes",
         ));
     }
-    let parent = source.text(idm::GROUP_PARENT);
+    let parent = source.text(identity_source::GROUP_PARENT);
     if let Some(invalid) =
         parent.split('/').filter(|_| !parent.is_empty()).find_map(|leaf| GroupName::parse(leaf).err())
     {
-        return Err(InvalidSetting::new(
-            idm::GROUP_PARENT,
-            format!("must be a group's full name; one of its parts {}", invalid.why),
+        return Err(InvalidSettingError::new(
+            identity_source::GROUP_PARENT,
+            format!("must be a group's full name; one of its parts {}", invalid.reason),
         ));
     }
-    if source.text(idm::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
-        return Err(InvalidSetting::new(idm::DEFAULT_GROUPS, format!("must list at most {MAX_DEFAULT_GROUPS} groups")));
+    if source.text(identity_source::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
+        return Err(InvalidSettingError::new(identity_source::DEFAULT_GROUPS, format!("must list at most {MAX_DEFAULT_GROUPS} groups")));
     }
-    let from = source.text(idm::MOVE_FROM);
-    if !["", LOCAL].contains(&from) && (from == source.id.as_str() || ManagerId::parse(from).is_err()) {
-        return Err(InvalidSetting::new(idm::MOVE_FROM, "must be the id of another identity source, or local"));
+    let from = source.text(identity_source::MOVE_FROM);
+    if !["", LOCAL].contains(&from) && (from == source.id.as_str() || SourceId::parse(from).is_err()) {
+        return Err(InvalidSettingError::new(identity_source::MOVE_FROM, "must be the id of another identity source, or local"));
     }
-    if others().any(|other| other.id.as_str() == from && other.text(idm::MOVE_FROM) == source.id.as_str()) {
-        return Err(InvalidSetting::new(idm::MOVE_FROM, format!("{from} already moves users from this identity source")));
+    if others().any(|other| other.id.as_str() == from && other.text(identity_source::MOVE_FROM) == source.id.as_str()) {
+        return Err(InvalidSettingError::new(identity_source::MOVE_FROM, format!("{from} already moves users from this identity source")));
     }
-    Mapping::of(source).map(drop)
+    UserMapping::from_source(source).map(drop)
 }
 
-fn needs(source: &Source, settings: &[&Setting]) -> Result<(), InvalidSetting> {
+fn require_settings(source: &SourceConfig, settings: &[&SourceSetting]) -> Result<(), InvalidSettingError> {
     let missing = settings.iter().find(|setting| source.text(setting).is_empty() && source.secret(setting).is_empty());
-    missing.map_or(Ok(()), |setting| Err(InvalidSetting::new(setting, "is required")))
+    missing.map_or(Ok(()), |setting| Err(InvalidSettingError::new(setting, "is required")))
 }
 
-fn directory(source: &Source) -> Result<(), InvalidSetting> {
-    needs(source, &[idm::SERVERS, idm::BASE, idm::FILTER, idm::LOGIN_ATTRIBUTES, idm::GROUP_MEMBER, idm::GROUP_NAME])?;
+fn validate_ldap(source: &SourceConfig) -> Result<(), InvalidSettingError> {
+    require_settings(source, &[identity_source::SERVERS, identity_source::BASE, identity_source::FILTER, identity_source::LOGIN_ATTRIBUTES, identity_source::GROUP_MEMBER, identity_source::GROUP_NAME])?;
     let is_server = |url: Url| {
         let is_bare = url.username().is_empty() && url.path().len() <= 1 && url.query().is_none();
         matches!(url.scheme(), "ldap" | "ldaps") && url.has_host() && is_bare
     };
-    if !source.words(idm::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
-        return Err(InvalidSetting::new(idm::SERVERS, "must be URLs such as ldaps://dc1.example.org, without a path"));
+    if !source.items(identity_source::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
+        return Err(InvalidSettingError::new(identity_source::SERVERS, "must be URLs such as ldaps://dc1.example.org, without a path"));
     }
     // Servers treat a bind with a DN and no password as anonymous and accept it (RFC 4513 §5.1.2).
-    if !source.text(idm::BIND_DN).is_empty() {
-        needs(source, &[idm::BIND_PASSWORD])?;
+    if !source.text(identity_source::BIND_DN).is_empty() {
+        require_settings(source, &[identity_source::BIND_PASSWORD])?;
     }
-    for setting in [idm::FILTER, idm::GROUP_FILTER] {
-        if !source.text(setting).is_empty() && !is_one_filter(source.text(setting)) {
-            return Err(InvalidSetting::new(setting, "must be one filter in brackets, such as (objectClass=person)"));
+    for setting in [identity_source::FILTER, identity_source::GROUP_FILTER] {
+        if !source.text(setting).is_empty() && !is_single_filter(source.text(setting)) {
+            return Err(InvalidSettingError::new(setting, "must be one filter in brackets, such as (objectClass=person)"));
         }
     }
     let is_attribute = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
-    for setting in [idm::LOGIN_ATTRIBUTES, idm::ID_FROM, idm::GROUP_MEMBER, idm::GROUP_NAME, idm::CHANGED_ATTRIBUTE] {
-        let is_several = setting.value == Type::Text && source.words(setting).count() > 1;
-        if is_several || !source.words(setting).all(is_attribute) {
-            return Err(InvalidSetting::new(setting, "must be the name of an attribute: letters, digits and hyphens"));
+    for setting in [identity_source::LOGIN_ATTRIBUTES, identity_source::ID_FROM, identity_source::GROUP_MEMBER, identity_source::GROUP_NAME, identity_source::CHANGED_ATTRIBUTE] {
+        let has_multiple = setting.value_type == SettingType::Text && source.items(setting).count() > 1;
+        if has_multiple || !source.items(setting).all(is_attribute) {
+            return Err(InvalidSettingError::new(setting, "must be the name of an attribute: letters, digits and hyphens"));
         }
     }
     Ok(())
 }
 
 /// Returns whether the last character closes the first bracket, so that the filter can be embedded in another.
-fn is_one_filter(filter: &str) -> bool {
+fn is_single_filter(filter: &str) -> bool {
     let mut depth = 0_i32;
     let closed = filter.bytes().position(|byte| {
         depth += i32::from(byte == b'(') - i32::from(byte == b')');
@@ -199,77 +199,77 @@ fn is_one_filter(filter: &str) -> bool {
     filter.starts_with('(') && closed == Some(filter.len() - 1)
 }
 
-fn federated(source: &Source) -> Result<(), InvalidSetting> {
-    needs(source, &[idm::TRUST_ANCHORS])?;
-    if Anchor::parse_all(source.text(idm::TRUST_ANCHORS)).is_none() {
-        Err(InvalidSetting::new(idm::TRUST_ANCHORS, ANCHORS_ARE))
-    } else if own::client_key(source).is_none() {
-        Err(InvalidSetting::new(idm::PRIVATE_KEY, "must be a P-256 private key in PEM format (PKCS 8)"))
-    } else if source.text(idm::AUTHORIZATION_URL).is_empty() {
+fn validate_federation(source: &SourceConfig) -> Result<(), InvalidSettingError> {
+    require_settings(source, &[identity_source::TRUST_ANCHORS])?;
+    if TrustAnchor::parse_all(source.text(identity_source::TRUST_ANCHORS)).is_none() {
+        Err(InvalidSettingError::new(identity_source::TRUST_ANCHORS, TRUST_ANCHORS_FORMAT))
+    } else if entity_configuration::parse_client_key(source).is_none() {
+        Err(InvalidSettingError::new(identity_source::PRIVATE_KEY, "must be a P-256 private key in PEM format (PKCS 8)"))
+    } else if source.text(identity_source::AUTHORIZATION_URL).is_empty() {
         Ok(())
     } else {
-        Err(InvalidSetting::new(idm::AUTHORIZATION_URL, "must be empty: the endpoints come from the provider's trust chain"))
+        Err(InvalidSettingError::new(identity_source::AUTHORIZATION_URL, "must be empty: the endpoints come from the provider's trust chain"))
     }
 }
 
-fn provider(source: &Source, others: &[&Source]) -> Result<(), InvalidSetting> {
-    needs(source, &[idm::ISSUER, idm::CLIENT_ID])?;
-    match source.text(idm::CLIENT_AUTH) {
-        "basic" | "post" => needs(source, &[idm::CLIENT_SECRET])?,
-        _ if source.kind == Kind::OAuth2 => return Err(InvalidSetting::new(idm::CLIENT_AUTH, "must be basic or post")),
-        "apple" => needs(source, &[idm::TEAM_ID, idm::KEY_ID, idm::PRIVATE_KEY])?,
-        "federation" => federated(source)?,
-        _ => needs(source, &[idm::PRIVATE_KEY])?,
+fn validate_provider(source: &SourceConfig, others: &[&SourceConfig]) -> Result<(), InvalidSettingError> {
+    require_settings(source, &[identity_source::ISSUER, identity_source::CLIENT_ID])?;
+    match source.text(identity_source::CLIENT_AUTH) {
+        "basic" | "post" => require_settings(source, &[identity_source::CLIENT_SECRET])?,
+        _ if source.kind == SourceKind::OAuth2 => return Err(InvalidSettingError::new(identity_source::CLIENT_AUTH, "must be basic or post")),
+        "apple" => require_settings(source, &[identity_source::TEAM_ID, identity_source::KEY_ID, identity_source::PRIVATE_KEY])?,
+        "federation" => validate_federation(source)?,
+        _ => require_settings(source, &[identity_source::PRIVATE_KEY])?,
     }
-    if source.kind == Kind::OAuth2 {
-        needs(source, &[idm::AUTHORIZATION_URL, idm::TOKEN_URL, idm::USERINFO_URL])?;
+    if source.kind == SourceKind::OAuth2 {
+        require_settings(source, &[identity_source::AUTHORIZATION_URL, identity_source::TOKEN_URL, identity_source::USERINFO_URL])?;
     } else {
-        if !source.text(idm::AUTHORIZATION_URL).is_empty() {
-            needs(source, &[idm::TOKEN_URL, idm::KEYS_URL])?;
+        if !source.text(identity_source::AUTHORIZATION_URL).is_empty() {
+            require_settings(source, &[identity_source::TOKEN_URL, identity_source::KEYS_URL])?;
         }
-        if !source.words(idm::SCOPES).any(|scope| scope == "openid") {
-            return Err(InvalidSetting::new(idm::SCOPES, "must include openid"));
+        if !source.items(identity_source::SCOPES).any(|scope| scope == "openid") {
+            return Err(InvalidSettingError::new(identity_source::SCOPES, "must include openid"));
         }
-        needs(source, &[idm::ALGORITHMS])?;
+        require_settings(source, &[identity_source::ALGORITHMS])?;
         let is_public = |name| AssertionAlg::by_name(name).is_some_and(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
-        if !source.words(idm::ALGORITHMS).all(is_public) {
-            return Err(InvalidSetting::new(
-                idm::ALGORITHMS,
+        if !source.items(identity_source::ALGORITHMS).all(is_public) {
+            return Err(InvalidSettingError::new(
+                identity_source::ALGORITHMS,
                 "must be algorithms that use public keys, such as RS256, PS256, ES256 or EdDSA",
             ));
         }
     }
     let is_tenant =
         |tenant: &str| tenant.len() == 36 && tenant.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
-    if source.text(idm::ISSUER).contains(TENANT) {
-        needs(source, &[idm::TENANTS])?;
-        if !source.words(idm::TENANTS).all(is_tenant) {
-            return Err(InvalidSetting::new(idm::TENANTS, "must be tenant ids (GUIDs), not tenant names"));
+    if source.text(identity_source::ISSUER).contains(TENANT_PLACEHOLDER) {
+        require_settings(source, &[identity_source::TENANTS])?;
+        if !source.items(identity_source::TENANTS).all(is_tenant) {
+            return Err(InvalidSettingError::new(identity_source::TENANTS, "must be tenant ids (GUIDs), not tenant names"));
         }
-    } else if !source.text(idm::TENANTS).is_empty() {
-        return Err(InvalidSetting::new(idm::TENANTS, format!("requires an issuer that contains {TENANT}")));
+    } else if !source.text(identity_source::TENANTS).is_empty() {
+        return Err(InvalidSettingError::new(identity_source::TENANTS, format!("requires an issuer that contains {TENANT_PLACEHOLDER}")));
     }
     // Two providers that share a callback URL and omit `iss` could impersonate each other (RFC 9207).
-    let is_nameless = |one: &Source| one.text(idm::CALLBACK) == "indigo-without-iss";
-    if let Some(other) = others.iter().find(|other| is_nameless(other) && is_nameless(source)) {
-        let why = format!("{} already uses this callback without iss: register this source's own redirect URI instead", other.id);
-        return Err(InvalidSetting::new(idm::CALLBACK, why));
+    let omits_iss = |candidate: &SourceConfig| candidate.text(identity_source::CALLBACK) == "indigo-without-iss";
+    if let Some(other) = others.iter().find(|other| omits_iss(other) && omits_iss(source)) {
+        let reason = format!("{} already uses this callback without iss: register this source's own redirect URI instead", other.id);
+        return Err(InvalidSettingError::new(identity_source::CALLBACK, reason));
     }
     Ok(())
 }
 
 /// Returns an error for the first newly added setting line that refers to a group that does not exist.
-pub(crate) fn groups_exist(
+pub(crate) fn find_missing_group(
     read: &impl Read,
-    source: &Source,
-    old: Option<&Source>,
-) -> Result<Option<InvalidSetting>, Abort> {
-    for setting in [idm::DEFAULT_GROUPS, idm::GROUP_MAP] {
+    source: &SourceConfig,
+    old: Option<&SourceConfig>,
+) -> Result<Option<InvalidSettingError>, AbortError> {
+    for setting in [identity_source::DEFAULT_GROUPS, identity_source::GROUP_MAP] {
         let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|known| known == *line));
         for line in source.text(setting).lines().filter(is_new) {
-            let name = if setting == idm::GROUP_MAP { parse_group_mapping(line).map_or(line, |it| it.1) } else { line };
+            let name = if setting == identity_source::GROUP_MAP { parse_group_mapping(line).map_or(line, |mapping| mapping.1) } else { line };
             if domain::references::resolve_group(read, &source.realm, name)?.is_none() {
-                return Ok(Some(InvalidSetting::new(setting, format!("there is no group {name}"))));
+                return Ok(Some(InvalidSettingError::new(setting, format!("there is no group {name}"))));
             }
         }
     }

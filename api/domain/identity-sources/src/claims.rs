@@ -18,7 +18,7 @@ pub struct Claims {
 
 impl Claims {
     /// Creates claims from a directory's attributes.
-    pub fn of_attributes(attributes: impl IntoIterator<Item = (String, Vec<String>)>) -> Self {
+    pub fn from_attributes(attributes: impl IntoIterator<Item = (String, Vec<String>)>) -> Self {
         let values = attributes.into_iter().map(|(name, values)| (name.to_ascii_lowercase(), values)).collect();
         Self { values, ignores_case: true }
     }
@@ -26,35 +26,35 @@ impl Claims {
     /// Creates claims from a provider's JSON. Nested members get dotted names such as `address.country`, and numbers
     /// and booleans become strings.
     #[must_use]
-    pub fn of_json(object: &Map<String, Value>) -> Self {
+    pub fn from_json(object: &Map<String, Value>) -> Self {
         let mut claims = Self::default();
-        object.iter().for_each(|(name, value)| claims.add(name, value, 0));
+        object.iter().for_each(|(name, value)| claims.insert_value(name, value, 0));
         claims
     }
 
-    fn add(&mut self, name: &str, value: &Value, depth: usize) {
+    fn insert_value(&mut self, name: &str, value: &Value, depth: usize) {
         match value {
             Value::Null => {}
             Value::Array(_) | Value::Object(_) if depth == MAX_DEPTH => {}
             Value::Array(all) => {
                 self.values.entry(name.to_owned()).or_default();
-                for one in all {
-                    self.add(name, one, depth + 1);
+                for item in all {
+                    self.insert_value(name, item, depth + 1);
                 }
             }
             Value::Object(all) => {
-                for (part, one) in all {
-                    self.add(&format!("{name}.{part}"), one, depth + 1);
+                for (key, item) in all {
+                    self.insert_value(&format!("{name}.{key}"), item, depth + 1);
                 }
             }
             Value::String(text) => self.values.entry(name.to_owned()).or_default().push(text.clone()),
-            plain => self.values.entry(name.to_owned()).or_default().push(plain.to_string()),
+            scalar => self.values.entry(name.to_owned()).or_default().push(scalar.to_string()),
         }
     }
 
     /// Returns all values of a claim, or `None` if it is absent.
     #[must_use]
-    pub fn all(&self, name: &str) -> Option<&[String]> {
+    pub fn get_all(&self, name: &str) -> Option<&[String]> {
         let found = if self.ignores_case { self.values.get(&name.to_ascii_lowercase()) } else { self.values.get(name) };
         found.map(Vec::as_slice)
     }
@@ -62,12 +62,12 @@ impl Claims {
     /// Returns the first non-blank value of a claim, trimmed.
     #[must_use]
     pub fn first(&self, name: &str) -> Option<&str> {
-        self.all(name)?.iter().map(|value| value.trim()).find(|value| !value.is_empty())
+        self.get_all(name)?.iter().map(|value| value.trim()).find(|value| !value.is_empty())
     }
 
     /// Returns all claims, keyed by name.
     #[must_use]
-    pub const fn by_name(&self) -> &BTreeMap<String, Vec<String>> {
+    pub const fn as_map(&self) -> &BTreeMap<String, Vec<String>> {
         &self.values
     }
 }

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use serde::{Deserialize, Serialize};
 use woad_identity::client::{AuthMethod, AuthenticatedClient};
-use woad_identity::obstacle::{self, Way};
+use woad_identity::access_blocker::{self, AccessMethod};
 use woad_identity::{RealmId, UserId, domain};
 
 /// The scope that a client needs to query Woad's endpoint.
-const SCOPE: &str = "scim:read";
+const REQUIRED_SCOPE: &str = "scim:read";
 
 /// A group in an endpoint response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Named {
+pub struct EndpointGroup {
     /// The group's name. A name with `/` is a path in a group tree.
     pub name: String,
 }
@@ -21,50 +21,50 @@ pub struct Named {
 /// An endpoint's response for one user.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Told {
+pub struct EndpointResponse {
     /// The user's groups.
-    pub groups: Vec<Named>,
+    pub groups: Vec<EndpointGroup>,
     /// The user's attributes.
     pub authorizations: BTreeMap<String, Vec<String>>,
 }
 
 /// An error from querying Woad's endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotTold {
+pub enum EndpointError {
     /// The client is not allowed to query the endpoint.
-    #[error("The client needs a secret, the grant client_credentials and the scope {SCOPE}")]
+    #[error("The client needs a secret, the grant client_credentials and the scope {REQUIRED_SCOPE}")]
     NotAllowed,
     /// The user does not exist, or their access is blocked.
     #[error("There is no such active user")]
-    NoSuchUser,
+    UserNotFound,
 }
 
 /// Returns the groups and attributes of the user with this user name or ID, for an authenticated client.
 ///
 /// # Errors
-/// Inner: see [`NotTold`]. Outer: when storage fails.
-pub fn tell(
+/// Inner: see [`EndpointError`]. Outer: when storage fails.
+pub fn build_response(
     read: &impl Read,
     realm: &RealmId,
     client: &AuthenticatedClient,
     userid: &str,
-) -> Result<Result<Told, NotTold>, Abort> {
-    let may_read = client.record().may_use(woad_identity::client::GrantType::ClientCredentials)
-        && client.record().scopes()?.has(SCOPE);
-    if client.method() == AuthMethod::None || !may_read {
-        return Ok(Err(NotTold::NotAllowed));
+) -> Result<Result<EndpointResponse, EndpointError>, AbortError> {
+    let can_read = client.record().allows_grant(woad_identity::client::GrantType::ClientCredentials)
+        && client.record().scopes()?.has(REQUIRED_SCOPE);
+    if client.method() == AuthMethod::None || !can_read {
+        return Ok(Err(EndpointError::NotAllowed));
     }
     let found = match UserId::parse(userid) {
         Ok(id) => domain::user::get(read, realm, id)?,
-        Err(_) => domain::user::by_name(read, realm, userid)?,
+        Err(_) => domain::user::find_by_name(read, realm, userid)?,
     };
-    let Some(person) = found else { return Ok(Err(NotTold::NoSuchUser)) };
-    if obstacle::between(read, &person, Way::AccessToken)?.is_some() {
-        return Ok(Err(NotTold::NoSuchUser));
+    let Some(user) = found else { return Ok(Err(EndpointError::UserNotFound)) };
+    if access_blocker::find(read, &user, AccessMethod::AccessToken)?.is_some() {
+        return Ok(Err(EndpointError::UserNotFound));
     }
-    let groups = domain::group::groups_of(read, realm, person.key.1)?;
-    Ok(Ok(Told {
-        groups: groups.into_iter().map(|group| Named { name: group.full_name }).collect(),
-        authorizations: person.row.attributes.into_iter().map(|one| (one.name, vec![one.value])).collect(),
+    let groups = domain::group::effective_groups(read, realm, user.key.1)?;
+    Ok(Ok(EndpointResponse {
+        groups: groups.into_iter().map(|group| EndpointGroup { name: group.full_name }).collect(),
+        authorizations: user.row.attributes.into_iter().map(|attribute| (attribute.name, vec![attribute.value])).collect(),
     }))
 }

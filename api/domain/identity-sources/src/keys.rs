@@ -2,51 +2,51 @@
 
 use std::fmt::Write as _;
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
-use woad_identity::idm::{self, KeysOfManager, ScimKey, ScimKeys};
+use woad_identity::access::{self, Permission};
+use woad_identity::identity_source::{self, ScimKeysOfSource, ScimKey, ScimKeys};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, domain};
+use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain};
 
-use crate::source::Source;
+use crate::source::SourceConfig;
 
 /// The maximum number of keys per source: one in use, its successor, and a few forgotten ones.
 const MAX_KEYS: usize = 5;
 /// A key's use is recorded only if the last recorded use is older than this.
-const USE_NOTED_EVERY_MS: u64 = 3_600_000;
+const USE_RECORDING_INTERVAL_MS: u64 = 3_600_000;
 
 /// An error from adding or removing a SCIM key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoKey {
+pub enum ScimKeyError {
     /// The identity source does not exist.
     #[error("no such identity source")]
-    NoSuchManager,
+    SourceNotFound,
     /// The source does not have SCIM provisioning enabled.
     #[error("this identity source does not provision by SCIM: enable its scim setting first")]
-    ScimIsOff,
+    ScimDisabled,
     /// The source has reached the maximum number of keys.
     #[error("an identity source can have at most {MAX_KEYS} keys: remove one first")]
-    TooMany,
+    TooManyKeys,
     /// The source has no key with this ID.
     #[error("no such key")]
-    NotFound,
+    KeyNotFound,
 }
 
-impl Refusal for NoKey {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ScimKeyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchManager => (Class::NotFound, "no-such-identity-manager"),
-            Self::ScimIsOff => (Class::Conflict, "scim-is-off"),
-            Self::TooMany => (Class::Unfit, "too-many"),
-            Self::NotFound => (Class::NotFound, "no-such-key"),
+            Self::SourceNotFound => (ErrorClass::NotFound, "no-such-identity-manager"),
+            Self::ScimDisabled => (ErrorClass::Conflict, "scim-is-off"),
+            Self::TooManyKeys => (ErrorClass::Unprocessable, "too-many"),
+            Self::KeyNotFound => (ErrorClass::NotFound, "no-such-key"),
         }
     }
 }
 
 /// Returns the ID that is displayed for a key: the start of its hash.
 #[must_use]
-pub fn id_of(hash: &TokenHash) -> String {
+pub fn format_id(hash: &TokenHash) -> String {
     hash.as_bytes().iter().take(4).fold(String::new(), |mut id, byte| {
         let _ = write!(id, "{byte:02x}");
         id
@@ -54,10 +54,10 @@ pub fn id_of(hash: &TokenHash) -> String {
 }
 
 /// Lists a source's valid keys, oldest first.
-pub(crate) fn list(read: &impl Read, source: &Source) -> Result<Vec<Stored<ScimKeys>>, Abort> {
+pub(crate) fn list(read: &impl Read, source: &SourceConfig) -> Result<Vec<StoredRecord<ScimKeys>>, AbortError> {
     let mut keys = Vec::new();
-    for key in read.all::<KeysOfManager>(&(source.realm.clone(), source.id.clone()))? {
-        if idm::key_counts(read, &key)? {
+    for key in read.all::<ScimKeysOfSource>(&(source.realm.clone(), source.id.clone()))? {
+        if identity_source::is_key_valid(read, &key)? {
             keys.push(key);
         }
     }
@@ -65,69 +65,69 @@ pub(crate) fn list(read: &impl Read, source: &Source) -> Result<Vec<Stored<ScimK
     Ok(keys)
 }
 
-/// Adds a key that is valid for `lasts_ms` milliseconds, or indefinitely if that is zero. Existing keys stay valid.
+/// Adds a key that is valid for `lifetime_ms` milliseconds, or indefinitely if that is zero. Existing keys stay valid.
 ///
 /// # Errors
-/// Inner: see [`NoKey`]; nothing is written in that case.
+/// Inner: see [`ScimKeyError`]; nothing is written in that case.
 pub fn add(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &ManagerId),
-    (key, lasts_ms): (&OpaqueToken, u64),
+    (realm, id): (&RealmId, &SourceId),
+    (key, lifetime_ms): (&OpaqueToken, u64),
     caller: &Caller,
-) -> Decided<(), NoKey> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let refusal = match Source::get(tx, realm, id)? {
-        None => Some(NoKey::NoSuchManager),
-        Some(source) if !source.is_on(woad_settings::idm::SCIM) => Some(NoKey::ScimIsOff),
-        Some(source) => (list(tx, &source)?.len() >= MAX_KEYS).then_some(NoKey::TooMany),
+) -> TxResult<(), ScimKeyError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let error = match SourceConfig::load(tx, realm, id)? {
+        None => Some(ScimKeyError::SourceNotFound),
+        Some(source) if !source.is_on(woad_settings::identity_source::SCIM) => Some(ScimKeyError::ScimDisabled),
+        Some(source) => (list(tx, &source)?.len() >= MAX_KEYS).then_some(ScimKeyError::TooManyKeys),
     };
-    if let Some(refusal) = refusal {
-        return Ok(TxDecision::NoWrite(Err(refusal)));
+    if let Some(error) = error {
+        return Ok(TxDecision::NoWrite(Err(error)));
     }
     let now = tx.now();
     let row =
-        ScimKey { created_ms: now.0, ends_ms: if lasts_ms == 0 { 0 } else { now.plus_ms(lasts_ms).0 }, used_ms: 0 };
-    let changes = json!({ "key": id_of(&key.hash()), "ends_ms": row.ends_ms });
+        ScimKey { created_ms: now.0, ends_ms: if lifetime_ms == 0 { 0 } else { now.plus_ms(lifetime_ms).0 }, used_ms: 0 };
+    let changes = json!({ "key": format_id(&key.hash()), "ends_ms": row.ends_ms });
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ScimKeys>((realm.clone(), id.clone(), key.hash()), row)?;
-    domain::record(tx, &allowed, "idm.add_key", id.as_str(), changes)?;
+    domain::record_event(tx, &write_access, "idm.add_key", id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Removes a key. Once this is committed, no replica accepts the key.
 ///
 /// # Errors
-/// Inner: see [`NoKey`]; nothing is written in that case.
-pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), key: &str, caller: &Caller) -> Decided<(), NoKey> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(source) = Source::get(tx, realm, id)? else { return Ok(TxDecision::NoWrite(Err(NoKey::NoSuchManager))) };
-    let Some(found) = list(tx, &source)?.into_iter().find(|one| id_of(&one.key.2).eq_ignore_ascii_case(key)) else {
-        return Ok(TxDecision::NoWrite(Err(NoKey::NotFound)));
+/// Inner: see [`ScimKeyError`]; nothing is written in that case.
+pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &SourceId), key: &str, caller: &Caller) -> TxResult<(), ScimKeyError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(source) = SourceConfig::load(tx, realm, id)? else { return Ok(TxDecision::NoWrite(Err(ScimKeyError::SourceNotFound))) };
+    let Some(found) = list(tx, &source)?.into_iter().find(|stored| format_id(&stored.key.2).eq_ignore_ascii_case(key)) else {
+        return Ok(TxDecision::NoWrite(Err(ScimKeyError::KeyNotFound)));
     };
     tx.delete::<ScimKeys>(&found.key)?;
-    domain::record(tx, &allowed, "idm.remove_key", id.as_str(), json!({ "key": id_of(&found.key.2) }))?;
+    domain::record_event(tx, &write_access, "idm.remove_key", id.as_str(), json!({ "key": format_id(&found.key.2) }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Checks a key for the source's SCIM endpoint. Returns `None` if it is invalid, and otherwise whether its use should
-/// be [recorded](note_use).
+/// be [recorded](record_use).
 ///
 /// # Errors
 /// When storage fails.
-pub fn opens(read: &impl Read, (realm, id): (&RealmId, &ManagerId), key: &TokenHash) -> Result<Option<bool>, Abort> {
-    Ok(idm::valid_key(read, realm, id, key)?.map(|key| key.row.used_ms + USE_NOTED_EVERY_MS <= read.now().0))
+pub fn authenticate(read: &impl Read, (realm, id): (&RealmId, &SourceId), key: &TokenHash) -> Result<Option<bool>, AbortError> {
+    Ok(identity_source::find_valid_key(read, realm, id, key)?.map(|key| key.row.used_ms + USE_RECORDING_INTERVAL_MS <= read.now().0))
 }
 
 /// Records that a key was used.
 ///
 /// # Errors
 /// When storage fails.
-pub fn note_use(
+pub fn record_use(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &ManagerId),
+    (realm, id): (&RealmId, &SourceId),
     key: &TokenHash,
-) -> Result<TxDecision<()>, Abort> {
-    let Some(found) = idm::valid_key(tx, realm, id, key)? else { return Ok(TxDecision::NoWrite(())) };
+) -> Result<TxDecision<()>, AbortError> {
+    let Some(found) = identity_source::find_valid_key(tx, realm, id, key)? else { return Ok(TxDecision::NoWrite(())) };
     let used_ms = tx.now().0;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ScimKeys>(found.key, ScimKey { used_ms, ..found.row })?;

@@ -3,51 +3,51 @@
 //! This crate contains pure functions over a transaction or a view, like [`woad_identity`], which defines the records.
 //! Data flows one way, from the source to Woad. The network requests are made by `woad-connectors`.
 //!
-//! A source returns a user's attributes as [`Said`]. Its [`Mapping`] converts them to a [`Person`], [`groups::place`]
-//! finds or creates the groups, and [`take()`] writes the differences.
+//! A source returns a user's attributes as [`SourceAttributes`]. Its [`UserMapping`] converts them to a [`MappedUser`], [`groups::place`]
+//! finds or creates the groups, and [`upsert()`] writes the differences.
 
-mod attention;
-mod change;
-mod check;
+mod warnings;
+mod source_change;
+mod validate;
 mod claims;
 pub mod endpoint;
 pub mod federation;
 pub mod groups;
-pub mod keys;
+pub mod scim_keys;
 pub mod lint;
 mod mapping;
-mod moving;
-mod names;
+mod move_user;
+mod user_names;
 pub mod presence;
 mod preview;
 mod profile;
 pub mod provider;
 pub mod provision;
-mod recognise;
-mod rule;
-pub mod runs;
-pub mod saml;
+mod account_matching;
+mod admission_rule;
+pub mod sync_runs;
+pub mod saml_sp;
 mod source;
-mod status;
-mod take;
+mod source_view;
+mod upsert;
 
 #[cfg(test)]
-mod change_test;
+mod source_change_test;
 #[cfg(test)]
-mod take_test;
+mod upsert_test;
 #[cfg(test)]
 mod testing;
 
-pub use attention::{Attention, attention};
-pub use change::{Change, NotChanged, delete, draft, save};
-pub use check::InvalidSetting;
+pub use warnings::{SourceWarning, list_warnings};
+pub use source_change::{SourceChange, SourceChangeError, delete, build_draft, save};
+pub use validate::InvalidSettingError;
 pub use claims::Claims;
-pub use mapping::{Mapping, NotAdmitted, Person, Said};
-pub use moving::{NotMoved, move_person};
-pub use preview::{Preview, Snapshot, preview};
-pub use recognise::LeftOut;
-pub use source::{LOCAL, Source};
-pub use status::{Key, Status, status, statuses};
-pub use take::{Outcome, Taken, Update, suspend, take, vouch};
-pub use woad_settings::idm as setting;
-pub use woad_settings::idm::Kind;
+pub use mapping::{UserMapping, MappingError, MappedUser, SourceAttributes};
+pub use move_user::{MoveUserError, move_user};
+pub use preview::{MappingPreview, AccountSnapshot, preview_mapping};
+pub use account_matching::NoAccountReason;
+pub use source::{LOCAL, SourceConfig};
+pub use source_view::{ScimKeyView, SourceView, find_source_view, list_source_views};
+pub use upsert::{AccountChange, UpsertOutcome, UpsertRequest, suspend_user, upsert_user, record_sign_in};
+pub use woad_settings::identity_source as setting;
+pub use woad_settings::identity_source::SourceKind;

@@ -3,21 +3,21 @@
 
 use std::sync::LazyLock;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use regex::Regex;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::access::{self, Right};
-use woad_identity::user::Name;
+use woad_identity::access::{self, Permission};
+use woad_identity::user::NameParts;
 use woad_identity::{Caller, GroupId, RealmId, domain};
 
 /// The number of groups that one call checks.
-const PAGE: usize = 500;
+const PAGE_SIZE: usize = 500;
 /// A group with this label is exempt from the check.
-const ACCEPTED: &str = "lint.ignore";
+const IGNORE_LABEL: &str = "lint.ignore";
 
 static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
-    let all = [
+    let patterns = [
         (r"[^\s@:#]+@[^\s@]+\.[[:alpha:]]{2,}", "an e-mail address"),
         // The formats of the United States, Italy and the United Kingdom.
         (
@@ -27,22 +27,23 @@ static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         (r"(^|[^[:alnum:]])(\+|0)([ .()-]*\d){8,14}($|[^[:alnum:]-])", "a telephone number"),
         (r"(^|[^[:alnum:]-])\d{11,15}($|[^[:alnum:]])", "a personal number"),
     ];
-    all.into_iter().filter_map(|(pattern, like)| Some((Regex::new(pattern).ok()?, like))).collect()
+    patterns.into_iter().filter_map(|(pattern, description)| Some((Regex::new(pattern).ok()?, description))).collect()
 });
 
 /// Returns the kind of personal data that a name resembles, if any.
 #[must_use]
-pub fn looks_like(name: &str) -> Option<&'static str> {
+pub fn detect_personal_data(name: &str) -> Option<&'static str> {
     // Entra ID names groups by their IDs, which contain runs of digits.
     if GroupId::parse(name).is_ok() {
         return None;
     }
-    PATTERNS.iter().find(|(pattern, _)| pattern.is_match(name)).map(|(_, like)| *like)
+    PATTERNS.iter().find(|(pattern, _)| pattern.is_match(name)).map(|(_, description)| *description)
 }
 
 /// A group or attribute name that appears to contain personal data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Finding {
+#[schemars(rename = "Finding")]
+pub struct LintFinding {
     /// The group's full name.
     pub group: String,
     /// The name of the group's attribute; empty if the finding is about the group's own name.
@@ -55,36 +56,36 @@ pub struct Finding {
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn groups(
+pub fn check_groups(
     view: &View<'_>,
     realm: &RealmId,
     after: Option<GroupId>,
     caller: &Caller,
-) -> Result<(Vec<Finding>, Option<GroupId>), Abort> {
-    let seen = access::see(view, realm, caller, Right::ReadRealm)?;
-    let page = seen.groups(after, PAGE)?;
+) -> Result<(Vec<LintFinding>, Option<GroupId>), AbortError> {
+    let read_access = access::authorize_read(view, realm, caller, Permission::ReadRealm)?;
+    let page = read_access.groups(after, PAGE_SIZE)?;
     let mut findings = Vec::new();
-    for group in page.iter().filter(|group| group.row.labels.iter().all(|label| label.name != ACCEPTED)) {
-        let own = looks_like(&group.row.name).or(of_somebody(view, realm, &group.row.name)?).map(|like| ("", like));
+    for group in page.iter().filter(|group| group.row.labels.iter().all(|label| label.name != IGNORE_LABEL)) {
+        let name_finding = detect_personal_data(&group.row.name).or(detect_user_name(view, realm, &group.row.name)?).map(|description| ("", description));
         let attributes =
-            group.row.attributes.iter().filter_map(|one| Some((one.name.as_str(), looks_like(&one.name)?)));
-        for (attribute, looks_like) in own.into_iter().chain(attributes) {
-            let group = seen.full_name(group.key.1)?.unwrap_or_default();
-            findings.push(Finding { group, attribute: attribute.to_owned(), looks_like });
+            group.row.attributes.iter().filter_map(|one| Some((one.name.as_str(), detect_personal_data(&one.name)?)));
+        for (attribute, looks_like) in name_finding.into_iter().chain(attributes) {
+            let group = read_access.full_name(group.key.1)?.unwrap_or_default();
+            findings.push(LintFinding { group, attribute: attribute.to_owned(), looks_like });
         }
     }
-    Ok((findings, page.last().filter(|_| page.len() == PAGE).map(|last| last.key.1)))
+    Ok((findings, page.last().filter(|_| page.len() == PAGE_SIZE).map(|last| last.key.1)))
 }
 
-fn of_somebody(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, Abort> {
-    if domain::user::by_name(view, realm, name)?.is_some_and(|person| !person.row.service_account) {
+fn detect_user_name(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, AbortError> {
+    if domain::user::find_by_name(view, realm, name)?.is_some_and(|user| !user.row.service_account) {
         return Ok(Some("an existing user name"));
     }
     let words: Vec<&str> = name.split([' ', '.', '_', '-', ',']).filter(|word| !word.is_empty()).collect();
     for pair in words.windows(2) {
         let [given, family] = pair else { continue };
-        let name = Name { given: (*given).to_owned(), family: (*family).to_owned(), ..Name::default() };
-        if !domain::user::called_alike(view, realm, &name, 1)?.is_empty() {
+        let name = NameParts { given: (*given).to_owned(), family: (*family).to_owned(), ..NameParts::default() };
+        if !domain::user::find_by_similar_name(view, realm, &name, 1)?.is_empty() {
             return Ok(Some("a user's personal name"));
         }
     }
@@ -96,8 +97,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn personal_names_are_told_from_others() {
-        for (name, like) in [
+    fn detects_personal_data_in_names() {
+        for (name, description) in [
             ("team mira@lab.org", Some("an e-mail address")),
             ("on-call +41 22 767 6111", Some("a telephone number")),
             ("0227676111", Some("a telephone number")),
@@ -109,7 +110,7 @@ mod tests {
             ("01234567-0123-4012-8012-012345678901", None),
             ("urn:mace:egi.eu:group:vo:role=member#aai.egi.eu", None),
         ] {
-            assert_eq!(looks_like(name), like, "{name}");
+            assert_eq!(detect_personal_data(name), description, "{name}");
         }
     }
 }

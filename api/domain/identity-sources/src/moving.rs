@@ -1,38 +1,38 @@
 //! Moves users from one identity source to another. A user keeps their ID and everything attached to it.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::domain::{self, user as people};
-use woad_identity::user::{self, Managed, Provenance, Users, limits};
-use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, UserId, text};
+use woad_identity::user::{self, SourceLink, Provenance, Users, limits};
+use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, UserId, text};
 
-use crate::source::{LOCAL, Source};
+use crate::source::{LOCAL, SourceConfig};
 
 /// An error from moving a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotMoved {
+pub enum MoveUserError {
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The identity source does not exist.
     #[error("no such identity source")]
-    NoSuchManager,
+    SourceNotFound,
     /// The external ID is too long or contains control characters.
     #[error("the external id must have at most 256 characters and must not contain a control character")]
-    Invalid,
+    InvalidExternalId,
     /// Another user has this ID or name at the identity source.
     #[error("another user has this id or name at that identity source")]
-    Taken,
+    IdentityTaken,
 }
 
-impl Refusal for NotMoved {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for MoveUserError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::NoSuchManager => (Class::Unfit, "no-such-identity-manager"),
-            Self::Invalid => (Class::Invalid, "invalid-user"),
-            Self::Taken => (Class::Taken, "identity-taken"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::SourceNotFound => (ErrorClass::Unprocessable, "no-such-identity-manager"),
+            Self::InvalidExternalId => (ErrorClass::Invalid, "invalid-user"),
+            Self::IdentityTaken => (ErrorClass::AlreadyExists, "identity-taken"),
         }
     }
 }
@@ -41,72 +41,72 @@ impl Refusal for NotMoved {
 /// user name. If `to` is `None`, the user becomes a local user.
 ///
 /// # Errors
-/// Inner: see [`NotMoved`]; nothing is written in that case.
-pub fn move_person(
+/// Inner: see [`MoveUserError`]; nothing is written in that case.
+pub fn move_user(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
-    to: Option<(&ManagerId, &str)>,
+    to: Option<(&SourceId, &str)>,
     caller: &Caller,
-) -> Decided<(), NotMoved> {
-    let refuse = |why| Ok(TxDecision::NoWrite(Err(why)));
-    access::may(tx, realm, caller, Right::Administer)?;
-    let Some(person) = people::get(tx, realm, id)? else { return refuse(NotMoved::NoSuchUser) };
-    let source = to.map(|(manager, _)| Source::get(tx, realm, manager)).transpose()?.flatten();
+) -> TxResult<(), MoveUserError> {
+    let reject = |reason| Ok(TxDecision::NoWrite(Err(reason)));
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(user) = people::get(tx, realm, id)? else { return reject(MoveUserError::UserNotFound) };
+    let source = to.map(|(source_id, _)| SourceConfig::load(tx, realm, source_id)).transpose()?.flatten();
     let external_id = to.map_or("", |(_, id)| id.trim());
     if to.is_some() && source.is_none() {
-        return refuse(NotMoved::NoSuchManager);
+        return reject(MoveUserError::SourceNotFound);
     }
-    if text::check(external_id, 0, limits::TEXT).is_err() {
-        return refuse(NotMoved::Invalid);
+    if text::validate(external_id, 0, limits::TEXT).is_err() {
+        return reject(MoveUserError::InvalidExternalId);
     }
-    let is_there = match (&person.row.managed, &source) {
+    let is_unchanged = match (&user.row.managed, &source) {
         (Some(managed), Some(source)) => {
-            person.row.is_of(&source.id) && ["", &managed.external_id].contains(&external_id)
+            user.row.is_from_source(&source.id) && ["", &managed.external_id].contains(&external_id)
         }
         (managed, source) => managed.is_none() && source.is_none(),
     };
-    if is_there {
+    if is_unchanged {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    match hand_over(tx, &person, source.as_ref().map(|source| (source, external_id)), caller)? {
+    match reassign_user(tx, &user, source.as_ref().map(|source| (source, external_id)), caller)? {
         Some(_) => Ok(TxDecision::Commit(Ok(()))),
-        None => refuse(NotMoved::Taken),
+        None => reject(MoveUserError::IdentityTaken),
     }
 }
 
 /// Assigns a user to another source and returns the updated record. Returns `None`, and writes nothing, if another user
 /// has the external ID. The new source may replace whatever the old one provided. A user whom the old source suspended
 /// stays suspended until an administrator resumes them.
-pub(crate) fn hand_over(
+pub(crate) fn reassign_user(
     tx: &mut Tx<'_>,
-    person: &Stored<Users>,
-    to: Option<(&Source, &str)>,
-    by: &Caller,
-) -> Result<Option<Stored<Users>>, Abort> {
-    let ((realm, id), old) = (&person.key, person.row.managed.as_deref());
-    let managed = to.map(|(source, external_id)| Managed {
+    user: &StoredRecord<Users>,
+    to: Option<(&SourceConfig, &str)>,
+    actor: &Caller,
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    let ((realm, id), old) = (&user.key, user.row.managed.as_deref());
+    let managed = to.map(|(source, external_id)| SourceLink {
         manager: source.id.to_string(),
         external_id: external_id.to_owned(),
-        login: old.map_or(&person.row.user_name, |old| &old.login).clone(),
+        login: old.map_or(&user.row.user_name, |old| &old.login).clone(),
         groups: old.map(|old| old.groups.clone()).unwrap_or_default(),
         vouched_ms: tx.now().0,
-        ..Managed::default()
+        ..SourceLink::default()
     });
-    let Ok(mut moved) = people::set_managed(tx, person, managed)? else { return Ok(None) };
-    let entrusted = domain::entrusted(by);
+    let Ok(mut moved) = people::set_source_link(tx, user, managed)? else { return Ok(None) };
+    let entrusted = domain::elevated_caller(actor);
     for account in
-        person.row.linked.iter().filter(|one| one.provenance == Provenance::Upstream.stored() && to.is_some())
+        user.row.linked.iter().filter(|linked| linked.provenance == Provenance::IdentitySource.to_stored() && to.is_some())
     {
         moved = user::unlink_identity(tx, realm, *id, account, &entrusted)?.into_inner().unwrap_or(moved);
     }
     if to.is_some_and(|(source, _)| source.kind.checks_passwords()) {
-        people::forget_password(tx, person)?;
+        people::delete_password(tx, user)?;
     }
     let changes = json!({
         "from_manager": old.map_or(LOCAL, |old| &old.manager),
         "to_manager": to.map_or(LOCAL, |(source, _)| source.id.as_str()),
     });
-    domain::record(tx, &domain::proven(realm, by), "user.set_manager", &id.to_string(), changes)?;
+    domain::record_event(tx, &domain::access_from_verified_secret(realm, actor), "user.set_manager", &id.to_string(), changes)?;
     Ok(Some(moved))
 }

@@ -1,12 +1,12 @@
 //! Records that a lookup did not find a user at their identity source. This blocks the user on every node until a
 //! lookup finds them again.
 
-use raft_store_core::{Abort, Level, Read as _, Stored, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Tx};
 use serde_json::json;
-use woad_identity::user::{Managed, Users};
+use woad_identity::user::{SourceLink, Users};
 use woad_identity::{Caller, domain};
 
-use crate::source::Source;
+use crate::source::SourceConfig;
 
 /// Stores the result of a lookup that started at `read_ms`, unless a later result is stored. Returns the updated user.
 ///
@@ -14,20 +14,20 @@ use crate::source::Source;
 /// When storage fails.
 pub fn set_missing(
     tx: &mut Tx<'_>,
-    source: &Source,
-    user: Stored<Users>,
+    source: &SourceConfig,
+    user: StoredRecord<Users>,
     missing: bool,
     read_ms: u64,
     caller: &Caller,
-) -> Result<Stored<Users>, Abort> {
-    let is_news = |managed: &&Managed| managed.missing != missing && managed.read_ms <= read_ms;
+) -> Result<StoredRecord<Users>, AbortError> {
+    let is_change = |managed: &&SourceLink| managed.missing != missing && managed.read_ms <= read_ms;
     // Nodes running 0.3 would ignore the flag and drop it without an audit event.
-    let Some(managed) = user.row.managed.as_deref().filter(is_news).filter(|_| tx.level() >= Level::RELEASE_0_4) else {
+    let Some(managed) = user.row.managed.as_deref().filter(is_change).filter(|_| tx.level() >= ClusterLevel::RELEASE_0_4) else {
         return Ok(user);
     };
-    let managed = Managed { missing, read_ms, ..managed.clone() };
+    let managed = SourceLink { missing, read_ms, ..managed.clone() };
     let event = if missing { "idm.user_missing" } else { "idm.user_found" };
-    let (actor, changes) = (source.acting(caller), json!({ "user": user.key.1.to_string() }));
-    domain::record(tx, &domain::proven(&source.realm, &actor), event, source.id.as_str(), changes)?;
-    Ok(domain::user::set_managed(tx, &user, Some(managed))?.unwrap_or(user))
+    let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string() }));
+    domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), event, source.id.as_str(), changes)?;
+    Ok(domain::user::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

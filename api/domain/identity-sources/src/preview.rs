@@ -2,22 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Evaluated, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, EvaluatedTx, Read, StoredRecord, Tx, TxDecision};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::realm::Realms;
-use woad_identity::user::{LinkedIdentity, Status};
+use woad_identity::user::{LinkedIdentity, UserStatus};
 use woad_identity::{Caller, RealmId, UserId, domain};
 
 use crate::groups;
-use crate::mapping::{Person, Said};
-use crate::source::Source;
-use crate::take::{Outcome, Update, take};
+use crate::mapping::{MappedUser, SourceAttributes};
+use crate::source::SourceConfig;
+use crate::upsert::{AccountChange, UpsertRequest, upsert_user};
 
 /// The parts of an account that an identity source controls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Snapshot {
+#[schemars(rename = "Snapshot")]
+pub struct AccountSnapshot {
     /// The user name.
     pub user_name: String,
     /// The given name and family name.
@@ -34,33 +35,34 @@ pub struct Snapshot {
 
 /// The effect that an identity source's settings would have on a user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Preview {
+#[schemars(rename = "Preview")]
+pub struct MappingPreview {
     /// `same`, `changed`, `created`, `moved`, `suspended` or `left-out`.
     pub outcome: &'static str,
     /// The claims or attributes that the source returned.
     pub said: BTreeMap<String, Vec<String>>,
     /// The current account; null if the user has none.
-    pub before: Option<Snapshot>,
+    pub before: Option<AccountSnapshot>,
     /// The account as it would be afterwards.
-    pub after: Option<Snapshot>,
+    pub after: Option<AccountSnapshot>,
     /// Notes on values that would not be imported unchanged, or the reason why the user would get no account.
     pub notes: Vec<String>,
 }
 
-fn snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<Snapshot>, Abort> {
-    let Some(Stored { key, row, .. }) = id.map(|id| domain::user::get(read, realm, id)).transpose()?.flatten() else {
+fn load_snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Option<AccountSnapshot>, AbortError> {
+    let Some(StoredRecord { key, row, .. }) = id.map(|id| domain::user::get(read, realm, id)).transpose()?.flatten() else {
         return Ok(None);
     };
-    Ok(Some(Snapshot {
+    Ok(Some(AccountSnapshot {
         name: row
             .name
             .as_ref()
             .map(|name| format!("{} {}", name.given, name.family).trim().to_owned())
             .unwrap_or_default(),
         email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
-        active: row.status()? == Status::Active,
-        attributes: row.attributes.into_iter().map(|one| (one.name, one.value)).collect(),
-        groups: domain::group::groups_of(read, realm, key.1)?.into_iter().map(|group| group.full_name).collect(),
+        active: row.status()? == UserStatus::Active,
+        attributes: row.attributes.into_iter().map(|attribute| (attribute.name, attribute.value)).collect(),
+        groups: domain::group::effective_groups(read, realm, key.1)?.into_iter().map(|group| group.full_name).collect(),
         user_name: row.user_name,
     }))
 }
@@ -69,47 +71,47 @@ fn snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Opt
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn preview(
+pub fn preview_mapping(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    source: &Source,
-    (said, person, account): (&Said, &Person, Option<&LinkedIdentity>),
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
+    (attributes, mapped_user, account): (&SourceAttributes, &MappedUser, Option<&LinkedIdentity>),
     caller: &Caller,
-) -> Result<TxDecision<Preview>, Abort> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
+) -> Result<TxDecision<MappingPreview>, AbortError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     // The IDs derived from this seed are never stored.
-    let (seed, mut notes, mut placed) = ([0xff; 16], person.notes.clone(), Vec::new());
-    for path in person.groups.iter().flatten() {
-        match groups::place(tx, source, path, &seed, caller)? {
-            Ok(group) => placed.push(group),
-            Err(why) => notes.push(why),
+    let (seed, mut notes, mut resolved) = ([0xff; 16], mapped_user.notes.clone(), Vec::new());
+    for path in mapped_user.groups.iter().flatten() {
+        match groups::find_or_create(tx, source, path, &seed, caller)? {
+            Ok(group) => resolved.push(group),
+            Err(reason) => notes.push(reason),
         }
     }
-    let groups = person.groups.as_ref().map(|_| placed.as_slice());
-    let (fresh_id, read_ms) = (Some(UserId::from_random(seed)), tx.now().0);
-    let update = Update { person, groups, account, fresh_id, read_ms, suspends: true };
-    let taken = take(tx, realm, source, &update, caller)?;
-    let mut more = taken.more;
-    while more {
-        more = take(tx, realm, source, &update, caller)?.more;
+    let groups = mapped_user.groups.as_ref().map(|_| resolved.as_slice());
+    let (new_user_id, read_ms) = (Some(UserId::from_random(seed)), tx.now().0);
+    let update = UpsertRequest { user: mapped_user, groups, account, new_user_id, read_ms, allow_suspend: true };
+    let upserted = upsert_user(tx, realm, source, &update, caller)?;
+    let mut has_more = upserted.has_more;
+    while has_more {
+        has_more = upsert_user(tx, realm, source, &update, caller)?.has_more;
     }
-    notes.extend(taken.notes);
-    let outcome = match taken.outcome {
-        Outcome::Same => "same",
-        Outcome::Changed => "changed",
-        Outcome::Created => "created",
-        Outcome::Moved => "moved",
-        Outcome::Suspended | Outcome::Leaves => "suspended",
-        Outcome::LeftOut(why) => {
-            notes.push(why.to_string());
+    notes.extend(upserted.notes);
+    let outcome = match upserted.outcome {
+        AccountChange::Same => "same",
+        AccountChange::Changed => "changed",
+        AccountChange::Created => "created",
+        AccountChange::Moved => "moved",
+        AccountChange::Suspended | AccountChange::Leaves => "suspended",
+        AccountChange::LeftOut(reason) => {
+            notes.push(reason.to_string());
             "left-out"
         }
     };
-    Ok(TxDecision::NoWrite(Preview {
+    Ok(TxDecision::NoWrite(MappingPreview {
         outcome,
-        said: said.claims.by_name().clone(),
-        before: snapshot(Evaluated::of(tx).before(), &realm.key, taken.user)?,
-        after: snapshot(tx, &realm.key, taken.user)?,
+        said: attributes.claims.as_map().clone(),
+        before: load_snapshot(EvaluatedTx::new(tx).before(), &realm.key, upserted.user)?,
+        after: load_snapshot(tx, &realm.key, upserted.user)?,
         notes,
     }))
 }

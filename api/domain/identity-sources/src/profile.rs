@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use woad_identity::user::{Address, Email, Enterprise, Name, Phone, User, UserPatch};
+use woad_identity::user::{PostalAddress, Email, EnterpriseAttributes, NameParts, Phone, User, UserPatch};
 
 use crate::claims::Claims;
 
 /// A profile field that can be mapped from an identity source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Field {
+pub(crate) enum MappableField {
     GivenName,
     FamilyName,
     DisplayName,
@@ -21,7 +21,7 @@ pub(crate) enum Field {
     Location,
 }
 
-impl Field {
+impl MappableField {
     pub(crate) const ALL: [Self; 10] = [
         Self::GivenName,
         Self::FamilyName,
@@ -52,7 +52,7 @@ impl Field {
     }
 
     /// Returns the SCIM name of the user attribute that holds this field.
-    pub(crate) const fn part_of(self) -> &'static str {
+    pub(crate) const fn scim_attribute(self) -> &'static str {
         match self {
             Self::GivenName | Self::FamilyName => "name",
             Self::DisplayName => "displayName",
@@ -69,27 +69,27 @@ impl Field {
     /// Sets this field in a patch for `row`. An empty value clears the field.
     pub(crate) fn set(self, value: &str, row: &User, patch: &mut UserPatch) {
         let text = value.to_owned();
-        let one = (!value.is_empty()).then(|| value.to_owned()).into_iter();
+        let values = (!value.is_empty()).then(|| value.to_owned()).into_iter();
         let name = patch.name.clone().or_else(|| row.name.clone()).unwrap_or_default();
         match self {
-            Self::GivenName => patch.name = Some(Name { given: text, formatted: String::new(), ..name }),
-            Self::FamilyName => patch.name = Some(Name { family: text, formatted: String::new(), ..name }),
+            Self::GivenName => patch.name = Some(NameParts { given: text, formatted: String::new(), ..name }),
+            Self::FamilyName => patch.name = Some(NameParts { family: text, formatted: String::new(), ..name }),
             Self::DisplayName => patch.display_name = Some(text),
             Self::Email => {
                 patch.emails =
-                    Some(one.map(|value| Email { value, primary: true, verified: true, ..Email::default() }).collect());
+                    Some(values.map(|value| Email { value, primary: true, verified: true, ..Email::default() }).collect());
             }
             Self::Phone => {
-                patch.phones = Some(one.map(|value| Phone { value, primary: true, ..Phone::default() }).collect());
+                patch.phones = Some(values.map(|value| Phone { value, primary: true, ..Phone::default() }).collect());
             }
             Self::Title => patch.title = Some(text),
             Self::Affiliation => patch.affiliation = Some(text),
             Self::Language => patch.preferred_language = Some(text),
             Self::Department => {
-                patch.enterprise = Some(Enterprise { department: text, ..row.enterprise.clone().unwrap_or_default() });
+                patch.enterprise = Some(EnterpriseAttributes { department: text, ..row.enterprise.clone().unwrap_or_default() });
             }
             Self::Location => {
-                patch.addresses = Some(one.map(|locality| Address { locality, ..Address::default() }).collect());
+                patch.addresses = Some(values.map(|locality| PostalAddress { locality, ..PostalAddress::default() }).collect());
             }
         }
     }
@@ -97,35 +97,35 @@ impl Field {
 
 /// The source's value for each mapped field. The value is empty if the source returned nothing usable.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Profile {
-    pub(crate) values: BTreeMap<Field, String>,
-    pub(crate) address_is_proved: bool,
+pub(crate) struct MappedProfile {
+    pub(crate) values: BTreeMap<MappableField, String>,
+    pub(crate) is_email_verified: bool,
 }
 
-impl Profile {
+impl MappedProfile {
     /// Maps claims to profile fields. An invalid value is skipped with a note, so that a bad telephone number, for
     /// example, does not lock a user out.
-    pub(crate) fn of(
-        mapped: &[(Field, String)],
+    pub(crate) fn from_claims(
+        mappings: &[(MappableField, String)],
         claims: &Claims,
-        address_is_proved: bool,
+        is_email_verified: bool,
         notes: &mut Vec<String>,
     ) -> Self {
         let mut values = BTreeMap::new();
-        for (field, from) in mapped {
+        for (field, from) in mappings {
             let mut value = claims.first(from).unwrap_or_default();
             let mut patch = UserPatch::default();
             field.set(value, &User::default(), &mut patch);
-            if let Err(invalid) = patch.check() {
-                notes.push(format!("{from} was skipped: it {}", invalid.why));
+            if let Err(invalid) = patch.validate() {
+                notes.push(format!("{from} was skipped: it {}", invalid.reason));
                 value = "";
             }
             values.insert(*field, value.to_owned());
         }
-        Self { values, address_is_proved }
+        Self { values, is_email_verified }
     }
 
-    pub(crate) fn value(&self, field: Field) -> Option<&str> {
+    pub(crate) fn value(&self, field: MappableField) -> Option<&str> {
         self.values.get(&field).map(String::as_str).filter(|value| !value.is_empty())
     }
 }

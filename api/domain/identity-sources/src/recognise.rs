@@ -1,17 +1,17 @@
 //! Matches a user from an identity source to a local account. Email addresses are never used for matching.
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_identity::user::{LinkedIdentity, Managed, Provenance, User, Users};
-use woad_identity::{ManagerId, domain};
-use woad_settings::idm;
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::user::{LinkedIdentity, SourceLink, Provenance, User, Users};
+use woad_identity::{SourceId, domain};
+use woad_settings::identity_source;
 
-use crate::mapping::Person;
-use crate::names;
-use crate::source::{LOCAL, Source};
+use crate::mapping::MappedUser;
+use crate::user_names;
+use crate::source::{LOCAL, SourceConfig};
 
 /// The reason why a user from an identity source has no account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LeftOut {
+pub enum NoAccountReason {
     /// The user is unknown, and no account is created for them.
     #[error("has no account in this realm")]
     Stranger,
@@ -42,66 +42,66 @@ pub enum LeftOut {
 }
 
 /// The local account that matches a user from an identity source.
-pub(crate) enum Known {
+pub(crate) enum AccountMatch {
     /// A user who belongs to the source.
-    Own(Stored<Users>),
+    Managed(StoredRecord<Users>),
     /// A user who does not belong to the source but has linked this upstream account.
-    Linked(Stored<Users>),
+    Linked(StoredRecord<Users>),
     /// A user who is to be moved to the source.
-    Moving(Stored<Users>),
+    Movable(StoredRecord<Users>),
     /// No account matches.
-    New,
+    NotFound,
 }
 
 /// Returns whether the user's identity source has linked an account at its provider.
 fn has_signed_in(row: &User) -> bool {
-    row.linked.iter().any(|account| account.provenance == Provenance::Upstream.stored())
+    row.linked.iter().any(|account| account.provenance == Provenance::IdentitySource.to_stored())
 }
 
 /// Finds the local account of a user from an identity source. `account` is the upstream account with which they
 /// authenticated.
-pub(crate) fn recognise(
+pub(crate) fn match_account(
     read: &impl Read,
-    source: &Source,
-    person: &Person,
+    source: &SourceConfig,
+    mapped_user: &MappedUser,
     account: Option<&LinkedIdentity>,
-) -> Result<Result<Known, LeftOut>, Abort> {
-    let by_identity = |identity| domain::user::by_identity(read, &source.realm, identity);
-    if let Some(found) = account.map(|account| by_identity(account.identity())).transpose()?.flatten() {
-        return Ok(Ok(if found.row.is_of(&source.id) { Known::Own(found) } else { Known::Linked(found) }));
+) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
+    let by_identity = |identity| domain::user::find_by_identity(read, &source.realm, identity);
+    if let Some(found) = account.map(|account| by_identity(account.identity_key())).transpose()?.flatten() {
+        return Ok(Ok(if found.row.is_from_source(&source.id) { AccountMatch::Managed(found) } else { AccountMatch::Linked(found) }));
     }
-    if let Some(found) = by_identity(Managed::by_external_id(&source.id, &person.external_id))? {
+    if let Some(found) = by_identity(SourceLink::external_id_key(&source.id, &mapped_user.external_id))? {
         // After the issuer has changed, the same ID may belong to a different user.
-        let is_anothers = account.is_some() && has_signed_in(&found.row);
-        return Ok(if is_anothers { Err(LeftOut::IdTaken) } else { Ok(Known::Own(found)) });
+        let is_other_user = account.is_some() && has_signed_in(&found.row);
+        return Ok(if is_other_user { Err(NoAccountReason::IdTaken) } else { Ok(AccountMatch::Managed(found)) });
     }
     // Never match by name in a federation, where any IdP could send any name.
-    if source.is_on(idm::FEDERATION) { Ok(Ok(Known::New)) } else { by_name(read, source, person) }
+    if source.is_on(identity_source::FEDERATION) { Ok(Ok(AccountMatch::NotFound)) } else { match_by_name(read, source, mapped_user) }
 }
 
 /// Finds a user with the same name whom an administrator moved to this source without an external ID, or who belongs to
 /// the source in `move_from`.
-fn by_name(read: &impl Read, source: &Source, person: &Person) -> Result<Result<Known, LeftOut>, Abort> {
-    let from = source.text(idm::MOVE_FROM);
-    let plain = names::usable(&person.login, &source.id);
-    let there = ManagerId::parse(from).ok().map(|from| names::suffixed(&plain, &from));
-    for name in [plain].into_iter().chain(there) {
-        let Some(found) = domain::user::by_name(read, &source.realm, &name)? else { continue };
-        let (is_meant, login) = match &found.row.managed {
+fn match_by_name(read: &impl Read, source: &SourceConfig, mapped_user: &MappedUser) -> Result<Result<AccountMatch, NoAccountReason>, AbortError> {
+    let from = source.text(identity_source::MOVE_FROM);
+    let base_name = user_names::sanitise(&mapped_user.login, &source.id);
+    let suffixed_name = SourceId::parse(from).ok().map(|from| user_names::add_suffix(&base_name, &from));
+    for name in [base_name].into_iter().chain(suffixed_name) {
+        let Some(found) = domain::user::find_by_name(read, &source.realm, &name)? else { continue };
+        let (is_candidate, login) = match &found.row.managed {
             None => (from == LOCAL, &found.row.user_name),
-            Some(its) if its.manager == source.id.as_str() => {
-                (its.external_id.is_empty() && !its.provisioned, &its.login)
+            Some(managed) if managed.manager == source.id.as_str() => {
+                (managed.external_id.is_empty() && !managed.provisioned, &managed.login)
             }
-            Some(its) => (its.manager == from, &its.login),
+            Some(managed) => (managed.manager == from, &managed.login),
         };
-        if !is_meant {
+        if !is_candidate {
             continue;
         }
-        if *login != person.login {
-            return Ok(Err(LeftOut::Ambiguous));
+        if *login != mapped_user.login {
+            return Ok(Err(NoAccountReason::Ambiguous));
         }
         let is_privileged = woad_identity::access::is_privileged_user(read, &found)?;
-        return Ok(if is_privileged { Err(LeftOut::HasRole) } else { Ok(Known::Moving(found)) });
+        return Ok(if is_privileged { Err(NoAccountReason::HasRole) } else { Ok(AccountMatch::Movable(found)) });
     }
-    Ok(Ok(Known::New))
+    Ok(Ok(AccountMatch::NotFound))
 }

@@ -1,57 +1,57 @@
 //! Schedules directory synchronisation runs and stores their results.
 
-use raft_store_core::{Abort, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
-use woad_identity::idm::{Report, Synchronisation, Synchronisations};
-use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, domain, text};
-use woad_settings::idm::{self, Kind};
+use woad_identity::access::{self, Permission};
+use woad_identity::identity_source::{SyncReport, SyncState, SyncStates};
+use woad_identity::{Caller, ErrorClass, TxResult, SourceId, RealmId, ClassifiedError, domain, text};
+use woad_settings::identity_source::{self, SourceKind};
 
-use crate::source::Source;
+use crate::source::SourceConfig;
 
 /// The delay before the next run after a failed one.
-const AFTER_FAULT_MS: u64 = 60_000;
+const RETRY_DELAY_MS: u64 = 60_000;
 /// How far a server's clock may lag behind Woad's without a change being missed.
-const CLOCKS_MS: u64 = 300_000;
+const CLOCK_SKEW_MS: u64 = 300_000;
 /// The number of users that a run may suspend without approval: an absolute number or a percentage of all users,
 /// whichever is greater.
-const WITHOUT_ASKING: (u64, u64) = (10, 5);
+const UNAPPROVED_SUSPENSION_LIMIT: (u64, u64) = (10, 5);
 /// The maximum number of notes stored per run, and the maximum characters per note.
-const NOTES: (usize, usize) = (50, 300);
+const NOTE_LIMITS: (usize, usize) = (50, 300);
 
 /// A synchronisation run that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Plan {
+pub struct SyncPlan {
     /// For an incremental run, the time in ms since which changes are read, and the server that must respond for that
     /// time to apply. `None` for a full run.
-    pub changes: Option<(u64, String)>,
+    pub changed_since: Option<(u64, String)>,
     /// Whether the run only counts changes without applying them.
     pub dry_run: bool,
-    agreed: u64,
-    answers: u64,
+    approved_suspensions: u64,
+    request_number: u64,
 }
 
-impl Plan {
+impl SyncPlan {
     /// Returns a full run that was not requested by an administrator.
-    pub(crate) const fn unasked(state: &Synchronisation) -> Self {
-        Self { changes: None, dry_run: false, agreed: 0, answers: state.asked }
+    pub(crate) const fn scheduled(state: &SyncState) -> Self {
+        Self { changed_since: None, dry_run: false, approved_suspensions: 0, request_number: state.asked }
     }
 
     /// Returns the pending run that an administrator has requested, if any.
-    pub(crate) fn asked(source: &Source, state: &Synchronisation) -> Option<Self> {
-        let dry_run = state.dry_run_asked || !source.is_on(idm::ENABLED);
-        (state.asked > state.answered).then(|| Self { dry_run, agreed: state.agreed, ..Self::unasked(state) })
+    pub(crate) fn requested(source: &SourceConfig, state: &SyncState) -> Option<Self> {
+        let dry_run = state.dry_run_asked || !source.is_on(identity_source::ENABLED);
+        (state.asked > state.answered).then(|| Self { dry_run, approved_suspensions: state.agreed, ..Self::scheduled(state) })
     }
 
     /// Returns the number of requested runs that are complete once this run has finished.
-    pub(crate) const fn answers(&self) -> u64 {
-        self.answers
+    pub(crate) const fn request_number(&self) -> u64 {
+        self.request_number
     }
 
-    /// Returns whether the run may suspend `leaving` out of `all` users of the source who are not suspended yet.
+    /// Returns whether the run may suspend `to_suspend` out of `total` users of the source who are not suspended yet.
     #[must_use]
-    pub const fn may_suspend(&self, leaving: u64, all: u64) -> bool {
-        leaving <= WITHOUT_ASKING.0 || leaving * 100 <= all * WITHOUT_ASKING.1 || leaving <= self.agreed
+    pub const fn can_suspend(&self, to_suspend: u64, total: u64) -> bool {
+        to_suspend <= UNAPPROVED_SUSPENSION_LIMIT.0 || to_suspend * 100 <= total * UNAPPROVED_SUSPENSION_LIMIT.1 || to_suspend <= self.approved_suspensions
     }
 }
 
@@ -59,8 +59,8 @@ impl Plan {
 ///
 /// # Errors
 /// When storage fails.
-pub fn state(read: &impl Read, source: &Source) -> Result<Synchronisation, Abort> {
-    let stored = read.get::<Synchronisations>(&(source.realm.clone(), source.id.clone()))?;
+pub fn load_state(read: &impl Read, source: &SourceConfig) -> Result<SyncState, AbortError> {
+    let stored = read.get::<SyncStates>(&(source.realm.clone(), source.id.clone()))?;
     Ok(stored.map(|stored| stored.row).unwrap_or_default())
 }
 
@@ -69,98 +69,98 @@ pub fn state(read: &impl Read, source: &Source) -> Result<Synchronisation, Abort
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(read: &impl Read, source: &Source) -> Result<Option<Plan>, Abort> {
-    if source.kind != Kind::Ldap {
+pub fn find_due(read: &impl Read, source: &SourceConfig) -> Result<Option<SyncPlan>, AbortError> {
+    if source.kind != SourceKind::Ldap {
         return Ok(None);
     }
-    let (state, now) = (state(read, source)?, read.now().0);
-    if let Some(asked) = Plan::asked(source, &state) {
-        return Ok(Some(asked));
+    let (state, now) = (load_state(read, source)?, read.now().0);
+    if let Some(requested) = SyncPlan::requested(source, &state) {
+        return Ok(Some(requested));
     }
-    let plan = Plan::unasked(&state);
-    let (full, changes) = (source.millis(idm::SYNC_EVERY), source.millis(idm::CHANGES_EVERY));
-    if !source.is_on(idm::ENABLED) || full == 0 {
+    let plan = SyncPlan::scheduled(&state);
+    let (full, changes) = (source.duration_ms(identity_source::SYNC_EVERY), source.duration_ms(identity_source::CHANGES_EVERY));
+    if !source.is_on(identity_source::ENABLED) || full == 0 {
         return Ok(None);
     }
     let failed = state.last.as_ref().filter(|last| !last.fault.is_empty());
     Ok(if state.settings_revision != source.revision.0 {
         Some(plan)
     } else if let Some(failed) = failed {
-        (failed.ended_ms + AFTER_FAULT_MS <= now).then_some(plan)
+        (failed.ended_ms + RETRY_DELAY_MS <= now).then_some(plan)
     } else if state.full_ms + full <= now {
         Some(plan)
     } else {
         let is_due =
-            changes != 0 && !source.text(idm::CHANGED_ATTRIBUTE).is_empty() && state.succeeded_ms + changes <= now;
-        is_due.then(|| Plan { changes: Some((state.succeeded_ms.saturating_sub(CLOCKS_MS), state.server)), ..plan })
+            changes != 0 && !source.text(identity_source::CHANGED_ATTRIBUTE).is_empty() && state.succeeded_ms + changes <= now;
+        is_due.then(|| SyncPlan { changed_since: Some((state.succeeded_ms.saturating_sub(CLOCK_SKEW_MS), state.server)), ..plan })
     })
 }
 
 /// An error from requesting a synchronisation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotAsked {
+pub enum SyncRequestError {
     /// The identity source does not exist.
     #[error("no such identity source")]
-    NotFound,
+    SourceNotFound,
     /// The source has nothing to synchronise.
     #[error("only directories, and SAML metadata from a URL, can be synchronised")]
-    NoDirectory,
+    NothingToSync,
     /// The source is disabled.
     #[error("the identity source is not enabled: only a dry run is possible")]
     Disabled,
 }
 
-impl Refusal for NotAsked {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SyncRequestError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-identity-manager"),
-            Self::NoDirectory => (Class::Conflict, "no-directory"),
-            Self::Disabled => (Class::Conflict, "disabled"),
+            Self::SourceNotFound => (ErrorClass::NotFound, "no-such-identity-manager"),
+            Self::NothingToSync => (ErrorClass::Conflict, "no-directory"),
+            Self::Disabled => (ErrorClass::Conflict, "disabled"),
         }
     }
 }
 
-/// Requests a full run that may suspend `agreed` users, even if that exceeds the usual limit. Returns the value that
-/// [`Synchronisation::answered`] reaches when the run has finished.
+/// Requests a full run that may suspend `approved_suspensions` users, even if that exceeds the usual limit. Returns the value that
+/// [`SyncState::answered`] reaches when the run has finished.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]; nothing is written in that case.
-pub fn ask(
+/// Inner: see [`SyncRequestError`]; nothing is written in that case.
+pub fn request_sync(
     tx: &mut Tx<'_>,
-    (realm, id): (&RealmId, &ManagerId),
-    (dry_run, agreed): (bool, u64),
+    (realm, id): (&RealmId, &SourceId),
+    (dry_run, approved_suspensions): (bool, u64),
     caller: &Caller,
-) -> Decided<u64, NotAsked> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let source = match Source::get(tx, realm, id)? {
-        None => Err(NotAsked::NotFound),
-        Some(source) if !source.is_loaded() => Err(NotAsked::NoDirectory),
-        Some(source) if !dry_run && !source.is_on(idm::ENABLED) => Err(NotAsked::Disabled),
+) -> TxResult<u64, SyncRequestError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let source = match SourceConfig::load(tx, realm, id)? {
+        None => Err(SyncRequestError::SourceNotFound),
+        Some(source) if !source.is_synchronised() => Err(SyncRequestError::NothingToSync),
+        Some(source) if !dry_run && !source.is_on(identity_source::ENABLED) => Err(SyncRequestError::Disabled),
         Some(source) => Ok(source),
     };
     let state = match source {
-        Ok(source) => state(tx, &source)?,
-        Err(refused) => return Ok(TxDecision::NoWrite(Err(refused))),
+        Ok(source) => load_state(tx, &source)?,
+        Err(error) => return Ok(TxDecision::NoWrite(Err(error))),
     };
-    let asked = state.asked + 1;
+    let requested = state.asked + 1;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Synchronisations>(
+    let _ = tx.put::<SyncStates>(
         (realm.clone(), id.clone()),
-        Synchronisation { asked, dry_run_asked: dry_run, agreed, ..state },
+        SyncState { asked: requested, dry_run_asked: dry_run, agreed: approved_suspensions, ..state },
     )?;
-    if agreed != 0 && !dry_run {
-        domain::record(tx, &allowed, "idm.agree", id.as_str(), json!({ "people": agreed }))?;
+    if approved_suspensions != 0 && !dry_run {
+        domain::record_event(tx, &write_access, "idm.agree", id.as_str(), json!({ "people": approved_suspensions }))?;
     }
-    Ok(TxDecision::Commit(Ok(asked)))
+    Ok(TxDecision::Commit(Ok(requested)))
 }
 
 /// Adds a note to a report, unless the report already contains it.
-pub fn note(report: &mut Report, words: &str) {
-    let words = text::one_line(words, NOTES.1);
-    if report.notes.contains(&words) {
+pub fn add_note(report: &mut SyncReport, message: &str) {
+    let message = text::to_single_line(message, NOTE_LIMITS.1);
+    if report.notes.contains(&message) {
         return;
     }
-    if report.notes.len() < NOTES.0 { report.notes.push(words) } else { report.more_notes += 1 }
+    if report.notes.len() < NOTE_LIMITS.0 { report.notes.push(message) } else { report.more_notes += 1 }
 }
 
 /// Stores the result of a run, the server that it used, and the expiry time of that server's certificate.
@@ -169,19 +169,19 @@ pub fn note(report: &mut Report, words: &str) {
 /// When storage fails.
 pub fn finish(
     tx: &mut Tx<'_>,
-    source: &Source,
-    (plan, report): (&Plan, &Report),
+    source: &SourceConfig,
+    (plan, report): (&SyncPlan, &SyncReport),
     (server, certificate_ends_ms): (&str, u64),
     caller: &Caller,
-) -> Result<TxDecision<()>, Abort> {
+) -> Result<TxDecision<()>, AbortError> {
     // If the settings have changed, the run is due again.
     if !source.is_current(tx)? {
         return Ok(TxDecision::NoWrite(()));
     }
-    let old = state(tx, source)?;
-    let report = Report { ended_ms: tx.now().0, fault: text::one_line(&report.fault, NOTES.1), ..report.clone() };
-    let mut new = Synchronisation { answered: plan.answers.max(old.answered), ..old.clone() };
-    let has_failed = |report: &Report| !report.fault.is_empty();
+    let old = load_state(tx, source)?;
+    let report = SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, NOTE_LIMITS.1), ..report.clone() };
+    let mut new = SyncState { answered: plan.request_number.max(old.answered), ..old.clone() };
+    let has_failed = |report: &SyncReport| !report.fault.is_empty();
     if !report.dry_run {
         new.settings_revision = source.revision.0;
     }
@@ -192,22 +192,22 @@ pub fn finish(
         new.full_ms = if report.full { report.began_ms } else { old.full_ms };
     }
     let has_written = !report.dry_run && report.created + report.changed + report.moved + report.suspended > 0;
-    let is_news =
+    let is_noteworthy =
         has_written || new.waiting != old.waiting || old.last.as_ref().is_some_and(has_failed) != has_failed(&report);
-    if is_news {
-        let Report { created, changed, moved, suspended, waiting, .. } = report;
+    if is_noteworthy {
+        let SyncReport { created, changed, moved, suspended, waiting, .. } = report;
         let changes = json!({
             "created": created, "changed": changed, "moved": moved, "suspended": suspended, "waiting": waiting,
             "failed": has_failed(&report),
         });
-        let by = source.acting(caller);
-        domain::record(tx, &domain::proven(&source.realm, &by), "idm.sync", source.id.as_str(), changes)?;
+        let actor = source.as_caller(caller);
+        domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.sync", source.id.as_str(), changes)?;
     }
     // The notes of the last full run are more useful than those of an incremental run that found nothing.
-    if report.full || is_news || has_failed(&report) {
+    if report.full || is_noteworthy || has_failed(&report) {
         new.last = Some(report);
     }
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Synchronisations>((source.realm.clone(), source.id.clone()), new)?;
+    let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), new)?;
     Ok(TxDecision::Commit(()))
 }

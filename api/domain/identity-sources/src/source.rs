@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Revision, Sealed, Stored, View};
-use woad_identity::idm::IdentityManagers;
+use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, View};
+use woad_identity::identity_source::IdentitySources;
 use woad_identity::user::Users;
-use woad_identity::{Caller, ManagerId, RealmId, UserId, domain};
-use woad_settings::idm::{self, Kind, Setting};
+use woad_identity::{Caller, SourceId, RealmId, UserId, domain};
+use woad_settings::identity_source::{self, SourceKind, SourceSetting};
 use zeroize::Zeroizing;
 
 /// The value that stands for the realm itself where an identity source ID is expected.
@@ -16,39 +16,39 @@ pub const LOCAL: &str = "local";
 
 /// An identity source as described by its settings, which were validated when they were saved.
 #[derive(Clone)]
-pub struct Source {
+pub struct SourceConfig {
     /// The realm that the source belongs to.
     pub realm: RealmId,
     /// The source's ID.
-    pub id: ManagerId,
+    pub id: SourceId,
     /// The protocol that the source uses.
-    pub kind: Kind,
+    pub kind: SourceKind,
     /// The revision of the stored record; zero if these settings have not been saved.
     pub revision: Revision,
     pub(crate) values: BTreeMap<String, String>,
     pub(crate) secrets: BTreeMap<String, Zeroizing<String>>,
 }
 
-impl fmt::Debug for Source {
+impl fmt::Debug for SourceConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Source").field("realm", &self.realm).field("id", &self.id).finish_non_exhaustive()
     }
 }
 
-impl Source {
+impl SourceConfig {
     /// Returns this source with the current names of the groups in its settings, which are stored as IDs.
-    pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, Abort> {
+    pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, AbortError> {
         domain::references::render_source(read, &self.realm, &mut self.values)?;
         Ok(self)
     }
 
     /// Creates the source from its record, without its secrets.
-    pub(crate) fn of(stored: &Stored<IdentityManagers>) -> Result<Self, Abort> {
-        let kind = Kind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);
+    pub(crate) fn from_stored(stored: &StoredRecord<IdentitySources>) -> Result<Self, AbortError> {
+        let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);
         Ok(Self {
             realm: stored.key.0.clone(),
             id: stored.key.1.clone(),
-            kind: kind.ok_or_else(|| Abort::corrupt("kind of an identity source"))?,
+            kind: kind.ok_or_else(|| AbortError::corrupt("kind of an identity source"))?,
             revision: stored.revision,
             values: stored.row.settings.clone(),
             secrets: BTreeMap::new(),
@@ -59,11 +59,11 @@ impl Source {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn get(read: &impl Read, realm: &RealmId, id: &ManagerId) -> Result<Option<Self>, Abort> {
-        let Some(stored) = woad_identity::idm::get(read, realm, id)? else { return Ok(None) };
-        let mut source = Self::of(&stored)?;
+    pub fn load(read: &impl Read, realm: &RealmId, id: &SourceId) -> Result<Option<Self>, AbortError> {
+        let Some(stored) = woad_identity::identity_source::get(read, realm, id)? else { return Ok(None) };
+        let mut source = Self::from_stored(&stored)?;
         for (name, sealed) in &stored.row.secrets {
-            let plain = read.open::<IdentityManagers>(&stored.key, &Sealed(sealed.clone()))?;
+            let plain = read.open::<IdentitySources>(&stored.key, &SealedValue(sealed.clone()))?;
             source.secrets.insert(name.clone(), Zeroizing::new(String::from_utf8_lossy(&plain).into_owned()));
         }
         Ok(Some(source))
@@ -73,18 +73,18 @@ impl Source {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn all(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, Abort> {
-        woad_identity::idm::list(read, realm)?.iter().map(Self::of).collect()
+    pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
+        woad_identity::identity_source::list(read, realm)?.iter().map(Self::from_stored).collect()
     }
 
     /// Lists the enabled providers at which users can sign in, without their secrets.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn providers(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, Abort> {
-        Ok(Self::all(read, realm)?
+    pub fn list_providers(read: &impl Read, realm: &RealmId) -> Result<Vec<Self>, AbortError> {
+        Ok(Self::list(read, realm)?
             .into_iter()
-            .filter(|one| one.kind.is_provider() && one.is_on(idm::ENABLED))
+            .filter(|source| source.kind.is_provider() && source.is_on(identity_source::ENABLED))
             .collect())
     }
 
@@ -92,101 +92,101 @@ impl Source {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn is_current(&self, read: &impl Read) -> Result<bool, Abort> {
-        Ok(woad_identity::idm::get(read, &self.realm, &self.id)?.is_some_and(|now| now.revision == self.revision))
+    pub fn is_current(&self, read: &impl Read) -> Result<bool, AbortError> {
+        Ok(woad_identity::identity_source::get(read, &self.realm, &self.id)?.is_some_and(|stored| stored.revision == self.revision))
     }
 
     /// Lists at most `limit` of the source's users by ID, starting after `after`.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn people(&self, view: &View<'_>, after: Option<UserId>, limit: usize) -> Result<Vec<Stored<Users>>, Abort> {
-        domain::user::of_manager(view, &self.realm, &self.id, after, limit)
+    pub fn list_users(&self, view: &View<'_>, after: Option<UserId>, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+        domain::user::list_by_source(view, &self.realm, &self.id, after, limit)
     }
 
     /// Returns the user with this ID if they belong to the source.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn person(&self, read: &impl Read, id: UserId) -> Result<Option<Stored<Users>>, Abort> {
-        Ok(domain::user::get(read, &self.realm, id)?.filter(|person| person.row.is_of(&self.id)))
+    pub fn find_user(&self, read: &impl Read, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
+        Ok(domain::user::get(read, &self.realm, id)?.filter(|user| user.row.is_from_source(&self.id)))
     }
 
     /// Returns whether a setting applies to this kind of source.
     #[must_use]
-    pub fn has(&self, setting: &Setting) -> bool {
+    pub fn has_setting(&self, setting: &SourceSetting) -> bool {
         setting.kinds.contains(&self.kind)
     }
 
     /// Returns a setting's value as text. It is empty if the setting does not apply to this kind of source.
     #[must_use]
-    pub fn text<'a>(&'a self, setting: &Setting) -> &'a str {
-        let usual = if self.has(setting) { setting.default } else { "" };
-        self.values.get(setting.name).map_or(usual, String::as_str)
+    pub fn text<'a>(&'a self, setting: &SourceSetting) -> &'a str {
+        let default = if self.has_setting(setting) { setting.default } else { "" };
+        self.values.get(setting.name).map_or(default, String::as_str)
     }
 
     /// Returns a secret. It is empty if it is not set or was not loaded.
     #[must_use]
-    pub fn secret(&self, setting: &Setting) -> &str {
+    pub fn secret(&self, setting: &SourceSetting) -> &str {
         self.secrets.get(setting.name).map_or("", |secret| secret.as_str())
     }
 
     /// Returns the value of a boolean setting.
     #[must_use]
-    pub fn is_on(&self, setting: &Setting) -> bool {
+    pub fn is_on(&self, setting: &SourceSetting) -> bool {
         self.text(setting) == "true"
     }
 
     /// Returns the value of a numeric setting.
     #[must_use]
-    pub fn number(&self, setting: &Setting) -> u32 {
+    pub fn number(&self, setting: &SourceSetting) -> u32 {
         self.text(setting).parse().unwrap_or_default()
     }
 
     /// Returns the value of a duration setting.
     #[must_use]
-    pub fn span(&self, setting: &Setting) -> Duration {
+    pub fn duration(&self, setting: &SourceSetting) -> Duration {
         humantime::parse_duration(self.text(setting)).unwrap_or_default()
     }
 
     /// Returns the value of a duration setting, in ms.
     #[must_use]
-    pub fn millis(&self, setting: &Setting) -> u64 {
-        u64::try_from(self.span(setting).as_millis()).unwrap_or(u64::MAX)
+    pub fn duration_ms(&self, setting: &SourceSetting) -> u64 {
+        u64::try_from(self.duration(setting).as_millis()).unwrap_or(u64::MAX)
     }
 
     /// Returns the whitespace-separated items of a setting.
-    pub fn words<'a>(&'a self, setting: &Setting) -> impl Iterator<Item = &'a str> + use<'a> {
+    pub fn items<'a>(&'a self, setting: &SourceSetting) -> impl Iterator<Item = &'a str> + use<'a> {
         self.text(setting).split_whitespace()
     }
 
     /// Returns the display name, which defaults to the ID.
     #[must_use]
-    pub fn name(&self) -> &str {
-        Some(self.text(idm::NAME)).filter(|name| !name.is_empty()).unwrap_or(self.id.as_str())
+    pub fn display_name(&self) -> &str {
+        Some(self.text(identity_source::NAME)).filter(|name| !name.is_empty()).unwrap_or(self.id.as_str())
     }
 
     /// Returns whether an HTTP endpoint controls the groups and attributes of the source's users.
     #[must_use]
     pub fn has_endpoint(&self) -> bool {
-        !self.text(idm::ENDPOINT).is_empty()
+        !self.text(identity_source::ENDPOINT).is_empty()
     }
 
     /// Returns whether the leader periodically reads the source: a directory, or SAML metadata from a URL.
     #[must_use]
-    pub fn is_loaded(&self) -> bool {
-        self.kind == Kind::Ldap
-            || [idm::METADATA_URLS, idm::MDQ_URL].iter().any(|setting| !self.text(setting).is_empty())
+    pub fn is_synchronised(&self) -> bool {
+        self.kind == SourceKind::Ldap
+            || [identity_source::METADATA_URLS, identity_source::MDQ_URL].iter().any(|setting| !self.text(setting).is_empty())
     }
 
     /// Returns whether the source can be queried about a user who is not present.
     #[must_use]
-    pub fn can_be_asked(&self) -> bool {
-        self.kind == Kind::Ldap || self.has_endpoint()
+    pub fn can_look_up_users(&self) -> bool {
+        self.kind == SourceKind::Ldap || self.has_endpoint()
     }
 
     /// Returns a caller that acts as the identity source during this caller's request.
-    pub(crate) fn acting(&self, caller: &Caller) -> Caller {
-        domain::as_manager(caller, &self.id)
+    pub(crate) fn as_caller(&self, caller: &Caller) -> Caller {
+        domain::source_caller(caller, &self.id)
     }
 }

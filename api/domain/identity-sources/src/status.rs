@@ -2,22 +2,23 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::access::{self, Right};
-use woad_identity::idm::{IdentityManagers, Synchronisation};
+use woad_identity::access::{self, Permission};
+use woad_identity::identity_source::{IdentitySources, SyncState};
 use woad_identity::realm::Realms;
-use woad_identity::{Caller, ManagerId, discovery};
-use woad_settings::idm::{self, Kind, SETTINGS, Type};
+use woad_identity::{Caller, SourceId, discovery};
+use woad_settings::identity_source::{self, SourceKind, SETTINGS, SettingType};
 
-use crate::attention::{Attention, attention};
-use crate::source::Source;
-use crate::{keys, provider, runs, saml};
+use crate::warnings::{SourceWarning, list_warnings};
+use crate::source::SourceConfig;
+use crate::{scim_keys, provider, sync_runs, saml_sp};
 
 /// A key for the source's SCIM endpoint. Times are in ms; zero means never.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
-pub struct Key {
+#[schemars(rename = "Key")]
+pub struct ScimKeyView {
     /// The key's ID.
     pub id: String,
     /// When the key was created.
@@ -31,7 +32,7 @@ pub struct Key {
 /// An identity source, without its secrets.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(rename = "IdentityManager")]
-pub struct Status {
+pub struct SourceView {
     /// The source's ID.
     pub id: String,
     /// The display name.
@@ -51,40 +52,40 @@ pub struct Status {
     /// The SCIM base URL to which the source sends users and groups; null if SCIM is disabled.
     pub scim_url: Option<String>,
     /// The keys for the SCIM endpoint.
-    pub keys: Vec<Key>,
+    pub keys: Vec<ScimKeyView>,
     /// The synchronisation state of a directory or of SAML metadata; null if the source is not synchronised.
-    pub sync: Option<Synchronisation>,
+    pub sync: Option<SyncState>,
     /// Warnings that need an administrator's attention.
-    pub attention: Vec<Attention>,
+    pub attention: Vec<SourceWarning>,
     /// When the source was last changed, in ms.
     pub modified_ms: u64,
     /// The revision, for use in `If-Match`.
     pub revision: u64,
 }
 
-fn of(read: &impl Read, realm: &Stored<Realms>, stored: &Stored<IdentityManagers>) -> Result<Status, Abort> {
-    let source = Source::of(stored)?.with_group_names(read)?;
-    let settings = SETTINGS.iter().filter(|setting| source.has(setting) && setting.value != Type::Secret);
-    let keys = keys::list(read, &source)?.into_iter().map(|Stored { key, row, .. }| Key {
-        id: keys::id_of(&key.2),
+fn build_view(read: &impl Read, realm: &StoredRecord<Realms>, stored: &StoredRecord<IdentitySources>) -> Result<SourceView, AbortError> {
+    let source = SourceConfig::from_stored(stored)?.with_group_names(read)?;
+    let settings = SETTINGS.iter().filter(|setting| source.has_setting(setting) && setting.value_type != SettingType::Secret);
+    let keys = scim_keys::list(read, &source)?.into_iter().map(|StoredRecord { key, row, .. }| ScimKeyView {
+        id: scim_keys::format_id(&key.2),
         created_ms: row.created_ms,
         ends_ms: row.ends_ms,
         used_ms: row.used_ms,
     });
-    let scim_url = || discovery::endpoint(&realm.row.issuer, &format!("/scim/v2/idm/{}", source.id));
-    Ok(Status {
+    let scim_url = || discovery::endpoint_url(&realm.row.issuer, &format!("/scim/v2/idm/{}", source.id));
+    Ok(SourceView {
         id: source.id.to_string(),
-        name: source.name().to_owned(),
+        name: source.display_name().to_owned(),
         kind: source.kind.name(),
-        enabled: source.is_on(idm::ENABLED),
+        enabled: source.is_on(identity_source::ENABLED),
         settings: settings.map(|setting| (setting.name, source.text(setting).to_owned())).collect(),
         secrets: stored.row.secrets.keys().cloned().collect(),
         redirect_uri: source.kind.is_provider().then(|| provider::redirect_uri(&realm.row, &source)),
-        metadata_url: (source.kind == Kind::Saml).then(|| saml::metadata_url(&realm.row, &source)),
-        scim_url: source.is_on(idm::SCIM).then(scim_url),
+        metadata_url: (source.kind == SourceKind::Saml).then(|| saml_sp::metadata_url(&realm.row, &source)),
+        scim_url: source.is_on(identity_source::SCIM).then(scim_url),
         keys: keys.collect(),
-        sync: source.is_loaded().then(|| runs::state(read, &source)).transpose()?,
-        attention: attention(read, &source)?,
+        sync: source.is_synchronised().then(|| sync_runs::load_state(read, &source)).transpose()?,
+        attention: list_warnings(read, &source)?,
         modified_ms: stored.row.modified_ms,
         revision: stored.revision.0,
     })
@@ -94,21 +95,21 @@ fn of(read: &impl Read, realm: &Stored<Realms>, stored: &Stored<IdentityManagers
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn status(
+pub fn find_source_view(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    id: &ManagerId,
+    realm: &StoredRecord<Realms>,
+    id: &SourceId,
     caller: &Caller,
-) -> Result<Option<Status>, Abort> {
-    access::may(read, &realm.key, caller, Right::ReadRealm)?;
-    woad_identity::idm::get(read, &realm.key, id)?.map(|stored| of(read, realm, &stored)).transpose()
+) -> Result<Option<SourceView>, AbortError> {
+    access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
+    woad_identity::identity_source::get(read, &realm.key, id)?.map(|stored| build_view(read, realm, &stored)).transpose()
 }
 
 /// Lists the views of a realm's identity sources, by ID.
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn statuses(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Status>, Abort> {
-    access::may(read, &realm.key, caller, Right::ReadRealm)?;
-    woad_identity::idm::list(read, &realm.key)?.iter().map(|stored| of(read, realm, stored)).collect()
+pub fn list_source_views(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<SourceView>, AbortError> {
+    access::authorize(read, &realm.key, caller, Permission::ReadRealm)?;
+    woad_identity::identity_source::list(read, &realm.key)?.iter().map(|stored| build_view(read, realm, stored)).collect()
 }

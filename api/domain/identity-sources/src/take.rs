@@ -1,46 +1,46 @@
 //! Writes an identity source's data for a user to their account. Only differences are written.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use woad_identity::domain::user as people;
 use woad_identity::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::user::{
-    self, CreateUserError, Email, LinkedIdentity, Managed, NewUser, Provenance, Status, User, UserPatch, Users,
+    self, CreateUserError, Email, LinkedIdentity, SourceLink, NewUser, Provenance, UserStatus, User, UserPatch, Users,
 };
 use woad_identity::{Caller, UserId};
-use woad_settings::idm;
+use woad_settings::identity_source;
 
-use crate::groups::{self, Placed};
-use crate::mapping::Person;
-use crate::moving::hand_over;
-use crate::names;
+use crate::groups::{self, ResolvedGroup};
+use crate::mapping::MappedUser;
+use crate::move_user::reassign_user;
+use crate::user_names;
 use crate::presence::set_missing;
-use crate::profile::Field;
-use crate::recognise::{Known, LeftOut, recognise};
-use crate::source::Source;
+use crate::profile::MappableField;
+use crate::account_matching::{AccountMatch, NoAccountReason, match_account};
+use crate::source::SourceConfig;
 
-const THEIRS: Provenance = Provenance::Upstream;
+const UPSTREAM: Provenance = Provenance::IdentitySource;
 
 /// The input for creating or updating a user from an identity source.
 #[derive(Clone, Copy, Debug)]
-pub struct Update<'a> {
+pub struct UpsertRequest<'a> {
     /// The user as mapped from the source's data.
-    pub person: &'a Person,
+    pub user: &'a MappedUser,
     /// The user's groups, already [resolved](groups::place), or `None` to leave them unchanged.
-    pub groups: Option<&'a [Placed]>,
+    pub groups: Option<&'a [ResolvedGroup]>,
     /// The upstream account with which the user authenticated.
     pub account: Option<&'a LinkedIdentity>,
     /// The ID for a new account if the user has none, or `None` to create no account.
-    pub fresh_id: Option<UserId>,
+    pub new_user_id: Option<UserId>,
     /// When the source was queried, in cluster time in ms.
     pub read_ms: u64,
     /// Whether an inactive user is suspended immediately.
-    pub suspends: bool,
+    pub allow_suspend: bool,
 }
 
 /// The effect of an upsert on a user's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum AccountChange {
     /// Nothing changed.
     Same,
     /// The account was updated.
@@ -54,231 +54,231 @@ pub enum Outcome {
     /// The user is due to be suspended, but has not been yet.
     Leaves,
     /// The user has no account.
-    LeftOut(LeftOut),
+    LeftOut(NoAccountReason),
 }
 
-/// The result of [`take()`].
+/// The result of [`upsert_user()`].
 #[derive(Clone, Debug)]
-pub struct Taken {
+pub struct UpsertOutcome {
     /// The effect on the user's account.
-    pub outcome: Outcome,
+    pub outcome: AccountChange,
     /// The ID of the user's account.
     pub user: Option<UserId>,
     /// Notes on values that could not be imported unchanged.
     pub notes: Vec<String>,
     /// Whether more changes remain than fit into one transaction. If so, repeat the call with the same input.
-    pub more: bool,
+    pub has_more: bool,
 }
 
-impl Taken {
-    const fn new(outcome: Outcome, user: Option<UserId>) -> Self {
-        Self { outcome, user, notes: Vec::new(), more: false }
+impl UpsertOutcome {
+    const fn new(outcome: AccountChange, user: Option<UserId>) -> Self {
+        Self { outcome, user, notes: Vec::new(), has_more: false }
     }
 }
 
 /// Updates or creates a user's account. The caller must have checked that the source's settings [are
-/// current](Source::is_current), and commits if anything was written.
+/// current](SourceConfig::is_current), and commits if anything was written.
 ///
 /// # Errors
 /// When storage fails.
-pub fn take(
+pub fn upsert_user(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    source: &Source,
-    update: &Update<'_>,
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
+    update: &UpsertRequest<'_>,
     caller: &Caller,
-) -> Result<Taken, Abort> {
-    let by = source.acting(caller);
-    let left_out = |why| Ok(Taken::new(Outcome::LeftOut(why), None));
+) -> Result<UpsertOutcome, AbortError> {
+    let actor = source.as_caller(caller);
+    let skipped = |reason| Ok(UpsertOutcome::new(AccountChange::LeftOut(reason), None));
     let mut notes = Vec::new();
-    let (person, outcome) = match recognise(tx, source, update.person, update.account)? {
-        Err(why) => return left_out(why),
-        Ok(Known::Linked(person)) => return Ok(Taken::new(Outcome::Same, Some(person.key.1))),
-        Ok(Known::Own(person)) => (person, Outcome::Same),
-        Ok(Known::Moving(_) | Known::New) if !update.person.active => return left_out(LeftOut::Inactive),
-        Ok(Known::Moving(person)) => match hand_over(tx, &person, Some((source, &update.person.external_id)), &by)? {
-            Some(person) => (person, Outcome::Moved),
-            None => return left_out(LeftOut::IdTaken),
+    let (user, outcome) = match match_account(tx, source, update.user, update.account)? {
+        Err(reason) => return skipped(reason),
+        Ok(AccountMatch::Linked(user)) => return Ok(UpsertOutcome::new(AccountChange::Same, Some(user.key.1))),
+        Ok(AccountMatch::Managed(user)) => (user, AccountChange::Same),
+        Ok(AccountMatch::Movable(_) | AccountMatch::NotFound) if !update.user.active => return skipped(NoAccountReason::Inactive),
+        Ok(AccountMatch::Movable(user)) => match reassign_user(tx, &user, Some((source, &update.user.external_id)), &actor)? {
+            Some(user) => (user, AccountChange::Moved),
+            None => return skipped(NoAccountReason::IdTaken),
         },
-        Ok(Known::New) => match create(tx, realm, source, update, &by)? {
-            Ok(person) => (person, Outcome::Created),
-            Err(why) => return left_out(why),
+        Ok(AccountMatch::NotFound) => match create_user(tx, realm, source, update, &actor)? {
+            Ok(user) => (user, AccountChange::Created),
+            Err(reason) => return skipped(reason),
         },
     };
     // A synchronisation does not query the endpoint, and therefore brings no groups where there is one.
     let is_found = !source.has_endpoint() || update.groups.is_some();
-    let person = if is_found && update.person.active {
-        set_missing(tx, source, person, false, update.read_ms, caller)?
+    let user = if is_found && update.user.active {
+        set_missing(tx, source, user, false, update.read_ms, caller)?
     } else {
-        person
+        user
     };
-    let (id, managed) = (person.key.1, person.row.managed.as_deref().cloned().unwrap_or_default());
+    let (id, managed) = (user.key.1, user.row.managed.as_deref().cloned().unwrap_or_default());
     if update.read_ms < managed.read_ms {
-        return Ok(Taken::new(outcome, Some(id)));
+        return Ok(UpsertOutcome::new(outcome, Some(id)));
     }
-    if !update.person.active {
-        let outcome = match (managed.suspended, update.suspends) {
-            (true, _) => Outcome::Same,
-            (false, false) => Outcome::Leaves,
-            (false, true) => suspend(tx, source, (id, update.read_ms), &mut notes, caller)?,
+    if !update.user.active {
+        let outcome = match (managed.suspended, update.allow_suspend) {
+            (true, _) => AccountChange::Same,
+            (false, false) => AccountChange::Leaves,
+            (false, true) => suspend_user(tx, source, (id, update.read_ms), &mut notes, caller)?,
         };
-        return Ok(Taken { notes, ..Taken::new(outcome, Some(id)) });
+        return Ok(UpsertOutcome { notes, ..UpsertOutcome::new(outcome, Some(id)) });
     }
     if let Some(account) = update.account
-        && let Err(refused) = user::link_identity(tx, &realm.key, id, account, THEIRS, &by)?.into_inner()
+        && let Err(error) = user::link_identity(tx, &realm.key, id, account, UPSTREAM, &actor)?.into_inner()
     {
-        notes.push(refused.to_string());
+        notes.push(error.to_string());
     }
-    let (changed, more) = follow(tx, realm, source, (&person, managed), update, &mut notes, &by)?;
-    let outcome = if changed && outcome == Outcome::Same { Outcome::Changed } else { outcome };
-    Ok(Taken { outcome, user: Some(id), notes, more })
+    let (changed, has_more) = sync_user(tx, realm, source, (&user, managed), update, &mut notes, &actor)?;
+    let outcome = if changed && outcome == AccountChange::Same { AccountChange::Changed } else { outcome };
+    Ok(UpsertOutcome { outcome, user: Some(id), notes, has_more })
 }
 
 /// Creates the user record. Apart from the default groups, memberships are added afterwards.
-fn create(
+fn create_user(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    source: &Source,
-    update: &Update<'_>,
-    by: &Caller,
-) -> Result<Result<Stored<Users>, LeftOut>, Abort> {
-    let Some(id) = update.fresh_id else { return Ok(Err(LeftOut::Stranger)) };
-    if update.account.map(|account| people::was_of_erased(tx, &realm.key, account)).transpose()? == Some(true) {
-        return Ok(Err(LeftOut::Erased));
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
+    update: &UpsertRequest<'_>,
+    actor: &Caller,
+) -> Result<Result<StoredRecord<Users>, NoAccountReason>, AbortError> {
+    let Some(id) = update.new_user_id else { return Ok(Err(NoAccountReason::Stranger)) };
+    if update.account.map(|account| people::is_identity_of_erased_user(tx, &realm.key, account)).transpose()? == Some(true) {
+        return Ok(Err(NoAccountReason::Erased));
     }
-    let address = update.person.proved_address();
-    let is_taken = address.map(|address| is_taken(tx, realm, source, address, id)).transpose()? == Some(true);
-    if is_taken && source.text(idm::EQUAL_ADDRESSES) == "refuse" {
-        return Ok(Err(LeftOut::AddressTaken));
+    let email = update.user.verified_email();
+    let is_taken = email.map(|email| is_email_taken(tx, realm, source, email, id)).transpose()? == Some(true);
+    if is_taken && source.text(identity_source::EQUAL_ADDRESSES) == "refuse" {
+        return Ok(Err(NoAccountReason::AddressTaken));
     }
-    let Some(name) = names::free(tx, source, &update.person.login, None)? else { return Ok(Err(LeftOut::NameTaken)) };
-    let mut managed = Managed { vouched_ms: tx.now().0, login: update.person.login.clone(), ..Managed::default() };
-    let mut fields = patch(tx, realm, source, (id, &User::default()), update.person, &mut managed, &mut Vec::new())?;
+    let Some(name) = user_names::find_available(tx, source, &update.user.login, None)? else { return Ok(Err(NoAccountReason::NameTaken)) };
+    let mut managed = SourceLink { vouched_ms: tx.now().0, login: update.user.login.clone(), ..SourceLink::default() };
+    let mut fields = build_patch(tx, realm, source, (id, &User::default()), update.user, &mut managed, &mut Vec::new())?;
     fields.user_name = Some(name);
-    let made = match user::create(tx, realm, &NewUser { id, fields, provenance: THEIRS }, None, by)?.into_inner() {
-        Ok(made) => made,
-        Err(CreateUserError::Erased) => return Ok(Err(LeftOut::Erased)),
-        Err(CreateUserError::NameTaken) => return Ok(Err(LeftOut::NameTaken)),
-        Err(CreateUserError::EmailTaken) => return Ok(Err(LeftOut::AddressTaken)),
-        Err(_) => return Ok(Err(LeftOut::Invalid)),
+    let created = match user::create(tx, realm, &NewUser { id, fields, provenance: UPSTREAM }, None, actor)?.into_inner() {
+        Ok(created) => created,
+        Err(CreateUserError::Erased) => return Ok(Err(NoAccountReason::Erased)),
+        Err(CreateUserError::NameTaken) => return Ok(Err(NoAccountReason::NameTaken)),
+        Err(CreateUserError::EmailTaken) => return Ok(Err(NoAccountReason::AddressTaken)),
+        Err(_) => return Ok(Err(NoAccountReason::Invalid)),
     };
-    (managed.manager, managed.external_id) = (source.id.to_string(), update.person.external_id.clone());
+    (managed.manager, managed.external_id) = (source.id.to_string(), update.user.external_id.clone());
     // No user has this external ID; otherwise account matching would have found them.
-    let made =
-        people::set_managed(tx, &made, Some(managed))?.map_err(|_| Abort::corrupt("external id at an identity source"))?;
-    groups::join_defaults(tx, source, id, by)?;
-    Ok(Ok(made))
+    let created =
+        people::set_source_link(tx, &created, Some(managed))?.map_err(|_| AbortError::corrupt("external id at an identity source"))?;
+    groups::join_defaults(tx, source, id, actor)?;
+    Ok(Ok(created))
 }
 
 /// Returns whether another user has this email address and it cannot be shared.
-fn is_taken(tx: &Tx<'_>, realm: &Stored<Realms>, source: &Source, address: &str, own: UserId) -> Result<bool, Abort> {
-    let may_share = source.text(idm::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
-    let mut holders = if may_share { Vec::new() } else { people::by_email(tx, &realm.key, address)? };
-    holders.extend(people::by_name(tx, &realm.key, address)?);
+fn is_email_taken(tx: &Tx<'_>, realm: &StoredRecord<Realms>, source: &SourceConfig, email: &str, own: UserId) -> Result<bool, AbortError> {
+    let can_share = source.text(identity_source::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
+    let mut holders = if can_share { Vec::new() } else { people::find_by_email(tx, &realm.key, email)? };
+    holders.extend(people::find_by_name(tx, &realm.key, email)?);
     Ok(holders.iter().any(|holder| holder.key.1 != own))
 }
 
 /// Builds the patch that applies the source's values to a record, and records in `managed` which fields the source then
 /// manages. Users may fill in a field for which the source has no value; it is cleared only if its value came from the
 /// source.
-fn patch(
+fn build_patch(
     tx: &Tx<'_>,
-    realm: &Stored<Realms>,
-    source: &Source,
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
     (id, row): (UserId, &User),
-    person: &Person,
-    managed: &mut Managed,
+    user: &MappedUser,
+    managed: &mut SourceLink,
     notes: &mut Vec<String>,
-) -> Result<UserPatch, Abort> {
-    let mut patch = UserPatch { assurance: person.assurance.clone(), ..UserPatch::default() };
-    if let Some(theirs) = &person.attributes {
+) -> Result<UserPatch, AbortError> {
+    let mut patch = UserPatch { assurance: user.assurance.clone(), ..UserPatch::default() };
+    if let Some(upstream) = &user.attributes {
         let is_local =
-            |one: &&user::Attribute| one.provenance != THEIRS.stored() && theirs.iter().all(|it| it.name != one.name);
-        let all: Vec<_> = row.attributes.iter().filter(is_local).chain(theirs).cloned().collect();
+            |item: &&user::Attribute| item.provenance != UPSTREAM.to_stored() && upstream.iter().all(|other| other.name != item.name);
+        let all: Vec<_> = row.attributes.iter().filter(is_local).chain(upstream).cloned().collect();
         let is_same =
             |new: &user::Attribute| row.attributes.iter().any(|old| (&old.name, &old.value) == (&new.name, &new.value));
         patch.attributes = (all.len() != row.attributes.len() || !all.iter().all(is_same)).then_some(all);
     }
-    let Some(profile) = &person.profile else { return Ok(patch) };
+    let Some(profile) = &user.profile else { return Ok(patch) };
     let before = std::mem::replace(&mut managed.fields, vec!["userName".to_owned(), "externalId".to_owned()]);
-    patch.external_id = Some(person.external_id.clone());
+    patch.external_id = Some(user.external_id.clone());
     for (field, value) in &profile.values {
-        let (part, mut value) = (field.part_of().to_owned(), value.as_str());
-        if *field == Field::Email {
-            value = person.proved_address().unwrap_or_default();
-            let has_it = row.emails.iter().any(|email| fold::email(&email.value) == fold::email(value));
-            if !value.is_empty() && !has_it && is_taken(tx, realm, source, value, id)? {
+        let (attribute, mut value) = (field.scim_attribute().to_owned(), value.as_str());
+        if *field == MappableField::Email {
+            value = user.verified_email().unwrap_or_default();
+            let has_email = row.emails.iter().any(|email| fold::email(&email.value) == fold::email(value));
+            if !value.is_empty() && !has_email && is_email_taken(tx, realm, source, value, id)? {
                 notes.push("the email address was skipped: another user has it".to_owned());
                 value = "";
             }
         }
-        if !value.is_empty() || before.contains(&part) {
+        if !value.is_empty() || before.contains(&attribute) {
             field.set(value, row, &mut patch);
         }
-        if !value.is_empty() && !managed.fields.contains(&part) {
-            managed.fields.push(part);
+        if !value.is_empty() && !managed.fields.contains(&attribute) {
+            managed.fields.push(attribute);
         }
     }
     if let Some(emails) = &mut patch.emails {
-        let theirs = emails.first().map(|email| fold::email(&email.value));
-        let is_local = |one: &&Email| one.provenance != THEIRS.stored() && Some(fold::email(&one.value)) != theirs;
+        let upstream = emails.first().map(|email| fold::email(&email.value));
+        let is_local = |item: &&Email| item.provenance != UPSTREAM.to_stored() && Some(fold::email(&item.value)) != upstream;
         let local = row.emails.iter().filter(is_local);
-        emails.extend(local.map(|email| Email { primary: email.primary && theirs.is_none(), ..email.clone() }));
+        emails.extend(local.map(|email| Email { primary: email.primary && upstream.is_none(), ..email.clone() }));
     }
     Ok(patch)
 }
 
 /// Writes the values, status and groups of a user who is active at the source. Returns whether anything changed and
 /// whether more changes remain.
-fn follow(
+fn sync_user(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    source: &Source,
-    (person, mut managed): (&Stored<Users>, Managed),
-    update: &Update<'_>,
+    realm: &StoredRecord<Realms>,
+    source: &SourceConfig,
+    (user, mut managed): (&StoredRecord<Users>, SourceLink),
+    update: &UpsertRequest<'_>,
     notes: &mut Vec<String>,
-    by: &Caller,
-) -> Result<(bool, bool), Abort> {
-    let (id, said) = (person.key.1, update.person);
-    if source.is_on(idm::SCIM) {
+    actor: &Caller,
+) -> Result<(bool, bool), AbortError> {
+    let (id, mapped) = (user.key.1, update.user);
+    if source.is_on(identity_source::SCIM) {
         return Ok((false, false));
     }
-    let mut fields = patch(tx, realm, source, (id, &person.row), said, &mut managed, notes)?;
-    if said.profile.is_some() {
-        if managed.login != said.login {
-            fields.user_name = names::free(tx, source, &said.login, Some(id))?;
+    let mut fields = build_patch(tx, realm, source, (id, &user.row), mapped, &mut managed, notes)?;
+    if mapped.profile.is_some() {
+        if managed.login != mapped.login {
+            fields.user_name = user_names::find_available(tx, source, &mapped.login, Some(id))?;
             match fields.user_name {
-                Some(_) => managed.login.clone_from(&said.login),
+                Some(_) => managed.login.clone_from(&mapped.login),
                 None => notes.push("the new user name is taken".to_owned()),
             }
         }
         // The external ID can differ only if the user was matched by something else.
-        if people::by_identity(tx, &realm.key, Managed::by_external_id(&source.id, &said.external_id))?.is_none() {
-            managed.external_id.clone_from(&said.external_id);
+        if people::find_by_identity(tx, &realm.key, SourceLink::external_id_key(&source.id, &mapped.external_id))?.is_none() {
+            managed.external_id.clone_from(&mapped.external_id);
         }
         if managed.suspended {
-            let _ = user::set_status(tx, &realm.key, id, true, by)?;
+            let _ = user::set_status(tx, &realm.key, id, true, actor)?;
             (managed.suspended, managed.suspended_here) = (false, false);
         }
     }
-    if let Err(refused) = user::update(tx, realm, id, &fields, None, THEIRS, by)?.into_inner() {
-        notes.push(format!("the user record was not updated: {refused}"));
+    if let Err(error) = user::update(tx, realm, id, &fields, None, UPSTREAM, actor)?.into_inner() {
+        notes.push(format!("the user record was not updated: {error}"));
     }
-    let joined = match update.groups {
-        Some(placed) => {
-            let retained = groups::retained(tx, source, said.groups.as_deref().unwrap_or_default(), &managed.groups)?;
-            groups::follow(tx, (&realm.key, id), &[placed, &retained].concat(), &mut managed.groups, notes, by)?
+    let memberships = match update.groups {
+        Some(resolved) => {
+            let retained = groups::list_retained(tx, source, mapped.groups.as_deref().unwrap_or_default(), &managed.groups)?;
+            groups::sync_memberships(tx, (&realm.key, id), &[resolved, &retained].concat(), &mut managed.groups, notes, actor)?
         }
-        None => groups::Followed::default(),
+        None => groups::MembershipSyncResult::default(),
     };
-    let now = people::get(tx, &realm.key, id)?.ok_or_else(|| Abort::corrupt("person"))?;
-    let changed = joined.changed || now.row != person.row || now.row.managed.as_deref() != Some(&managed);
+    let now = people::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("person"))?;
+    let changed = memberships.changed || now.row != user.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
         managed.read_ms = update.read_ms;
-        // Cannot fail with `Taken`: the ID was looked up above.
-        let _ = people::set_managed(tx, &now, Some(managed))?;
+        // Cannot fail with `UpsertOutcome`: the ID was looked up above.
+        let _ = people::set_source_link(tx, &now, Some(managed))?;
     }
-    Ok((changed, joined.more))
+    Ok((changed, memberships.has_more))
 }
 
 /// Suspends one of the source's users on the source's behalf, unless data read after `read_ms` has been stored for
@@ -286,27 +286,27 @@ fn follow(
 ///
 /// # Errors
 /// When storage fails.
-pub fn suspend(
+pub fn suspend_user(
     tx: &mut Tx<'_>,
-    source: &Source,
+    source: &SourceConfig,
     (id, read_ms): (UserId, u64),
     notes: &mut Vec<String>,
     caller: &Caller,
-) -> Result<Outcome, Abort> {
-    let is_due = |managed: &Managed| !managed.suspended && managed.read_ms <= read_ms;
-    if !source.person(tx, id)?.is_some_and(|person| person.row.managed.as_deref().is_some_and(is_due)) {
-        return Ok(Outcome::Same);
+) -> Result<AccountChange, AbortError> {
+    let is_due = |managed: &SourceLink| !managed.suspended && managed.read_ms <= read_ms;
+    if !source.find_user(tx, id)?.is_some_and(|user| user.row.managed.as_deref().is_some_and(is_due)) {
+        return Ok(AccountChange::Same);
     }
-    match user::set_status(tx, &source.realm, id, false, &source.acting(caller))?.into_inner() {
-        Ok(person) if person.row.status()? == Status::Suspended => {
-            let managed = person.row.managed.as_deref().map(|managed| Managed { read_ms, ..managed.clone() });
-            let _ = people::set_managed(tx, &person, managed)?;
-            Ok(Outcome::Suspended)
+    match user::set_status(tx, &source.realm, id, false, &source.as_caller(caller))?.into_inner() {
+        Ok(user) if user.row.status()? == UserStatus::Suspended => {
+            let managed = user.row.managed.as_deref().map(|managed| SourceLink { read_ms, ..managed.clone() });
+            let _ = people::set_source_link(tx, &user, managed)?;
+            Ok(AccountChange::Suspended)
         }
-        Ok(_) => Ok(Outcome::Same),
-        Err(refused) => {
-            notes.push(format!("{id} was not suspended: {refused}"));
-            Ok(Outcome::Same)
+        Ok(_) => Ok(AccountChange::Same),
+        Err(error) => {
+            notes.push(format!("{id} was not suspended: {error}"));
+            Ok(AccountChange::Same)
         }
     }
 }
@@ -315,15 +315,15 @@ pub fn suspend(
 ///
 /// # Errors
 /// When storage fails.
-pub fn vouch(tx: &mut Tx<'_>, source: &Source, person: Stored<Users>) -> Result<Stored<Users>, Abort> {
+pub fn record_sign_in(tx: &mut Tx<'_>, source: &SourceConfig, user: StoredRecord<Users>) -> Result<StoredRecord<Users>, AbortError> {
     let now = tx.now().0;
     // Skip the write until a hundredth of the validity period has passed.
-    let counts = if source.kind.is_provider() { idm::VOUCHES_FOR } else { idm::KEEP_FOR };
+    let validity_setting = if source.kind.is_provider() { identity_source::VOUCHES_FOR } else { identity_source::KEEP_FOR };
     let is_due =
-        |managed: &&Managed| source.millis(counts) != 0 && managed.vouched_ms + source.millis(counts) / 100 <= now;
-    let Some(managed) = person.row.managed.as_deref().filter(|_| person.row.is_of(&source.id)).filter(is_due) else {
-        return Ok(person);
+        |managed: &&SourceLink| source.duration_ms(validity_setting) != 0 && managed.vouched_ms + source.duration_ms(validity_setting) / 100 <= now;
+    let Some(managed) = user.row.managed.as_deref().filter(|_| user.row.is_from_source(&source.id)).filter(is_due) else {
+        return Ok(user);
     };
-    let managed = Managed { vouched_ms: now, ..managed.clone() };
-    Ok(people::set_managed(tx, &person, Some(managed))?.unwrap_or(person))
+    let managed = SourceLink { vouched_ms: now, ..managed.clone() };
+    Ok(people::set_source_link(tx, &user, Some(managed))?.unwrap_or(user))
 }

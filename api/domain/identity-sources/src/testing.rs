@@ -5,20 +5,20 @@ use std::ops::Deref;
 use raft_store_core::{Read as _, TxDecision};
 use serde_json::Value;
 use woad_identity::user::User;
-use woad_identity::{Caller, ManagerId, UserId, realm};
+use woad_identity::{Caller, SourceId, UserId, realm};
 use woad_test_realm::TestRealm;
 pub(crate) use woad_test_realm::vo;
 use zeroize::Zeroizing;
 
-use crate::{Change, Claims, Mapping, NotChanged, Said, Source, Taken, Update, groups, save, take};
+use crate::{SourceChange, Claims, UserMapping, SourceChangeError, SourceAttributes, SourceConfig, UpsertOutcome, UpsertRequest, groups, save, upsert};
 
-pub(crate) const DIRECTORY: &[(&str, &str)] = &[("servers", "ldaps://ldap.example"), ("base", "dc=lab")];
-pub(crate) const CLIENT: &[(&str, &str)] =
+pub(crate) const LDAP_SETTINGS: &[(&str, &str)] = &[("servers", "ldaps://ldap.example"), ("base", "dc=lab")];
+pub(crate) const OIDC_SETTINGS: &[(&str, &str)] =
     &[("issuer", "https://op.example"), ("client_id", "woad"), ("client_secret", "s3cret")];
 
-pub(crate) struct World(TestRealm);
+pub(crate) struct Fixture(TestRealm);
 
-impl Deref for World {
+impl Deref for Fixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -26,76 +26,76 @@ impl Deref for World {
     }
 }
 
-pub(crate) fn id(text: &str) -> ManagerId {
-    ManagerId::parse(text).unwrap()
+pub(crate) fn source_id(text: &str) -> SourceId {
+    SourceId::parse(text).unwrap()
 }
 
-impl World {
+impl Fixture {
     /// Creates a realm with the directory `staff`, whose users list their groups in the `groups` attribute.
     pub(crate) fn new() -> Self {
-        let world = Self(TestRealm::new(woad_identity::tables()));
-        world.save("staff", Some("openldap"), DIRECTORY).unwrap();
-        world.set(&[("groups_from", "groups"), ("attributes", "dept=ou|lower|prefix:d-")]);
-        world
+        let fixture = Self(TestRealm::new(woad_identity::tables()));
+        fixture.save("staff", Some("openldap"), LDAP_SETTINGS).unwrap();
+        fixture.set(&[("groups_from", "groups"), ("attributes", "dept=ou|lower|prefix:d-")]);
+        fixture
     }
 
-    pub(crate) fn save(&self, manager: &str, preset: Option<&str>, values: &[(&str, &str)]) -> Result<(), NotChanged> {
+    pub(crate) fn save(&self, source_name: &str, preset: Option<&str>, values: &[(&str, &str)]) -> Result<(), SourceChangeError> {
         let values = values.iter().map(|(name, value)| ((*name).to_owned(), Some(Zeroizing::new((*value).to_owned()))));
-        let change = Change { preset: preset.map(str::to_owned), values: values.collect(), if_revision: None };
-        self.memory.run(|tx| save(tx, (&vo(), &id(manager)), &change, &Caller::system())).unwrap()
+        let change = SourceChange { preset: preset.map(str::to_owned), values: values.collect(), if_revision: None };
+        self.memory.run(|tx| save(tx, (&vo(), &source_id(source_name)), &change, &Caller::system())).unwrap()
     }
 
     pub(crate) fn set(&self, values: &[(&str, &str)]) {
         self.save("staff", None, values).unwrap();
     }
 
-    pub(crate) fn source(&self, manager: &str) -> Source {
-        self.memory.look(|view| Source::get(view, &vo(), &id(manager))).unwrap().unwrap()
+    pub(crate) fn source(&self, source_name: &str) -> SourceConfig {
+        self.memory.with_view(|view| SourceConfig::load(view, &vo(), &source_id(source_name))).unwrap().unwrap()
     }
 
     /// Upserts a user from `staff`.
-    pub(crate) fn take(&self, attributes: &Value) -> Taken {
-        self.take_at("staff", attributes, self.memory.look(|view| Ok(view.now().0)).unwrap())
+    pub(crate) fn upsert(&self, attributes: &Value) -> UpsertOutcome {
+        self.upsert_at("staff", attributes, self.memory.with_view(|view| Ok(view.now().0)).unwrap())
     }
 
     /// Upserts a user from the attributes that a source returned at `read_ms`.
-    pub(crate) fn take_at(&self, manager: &str, attributes: &Value, read_ms: u64) -> Taken {
-        let (source, caller) = (self.source(manager), Caller::system());
-        let claims = Claims::of_json(attributes.as_object().unwrap());
-        let said = Said { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
-        let person = Mapping::of(&source).unwrap().person(&said).unwrap();
+    pub(crate) fn upsert_at(&self, source_name: &str, attributes: &Value, read_ms: u64) -> UpsertOutcome {
+        let (source, caller) = (self.source(source_name), Caller::system());
+        let claims = Claims::from_json(attributes.as_object().unwrap());
+        let source_attributes = SourceAttributes { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
+        let user = UserMapping::from_source(&source).unwrap().map_user(&source_attributes).unwrap();
         let seed: [u8; 16] = [self.revision().0.to_be_bytes(); 2].concat().try_into().unwrap();
-        let (mut notes, mut placed) = (person.notes.clone(), Vec::new());
-        for path in person.groups.iter().flatten() {
-            match self.written(|tx| groups::place(tx, &source, path, &seed, &caller)) {
-                Ok(group) => placed.push(group),
-                Err(why) => notes.push(why),
+        let (mut notes, mut resolved) = (user.notes.clone(), Vec::new());
+        for path in user.groups.iter().flatten() {
+            match self.commit_if_written(|tx| groups::find_or_create(tx, &source, path, &seed, &caller)) {
+                Ok(group) => resolved.push(group),
+                Err(reason) => notes.push(reason),
             }
         }
-        let (groups, fresh_id) = (person.groups.as_ref().map(|_| placed.as_slice()), Some(UserId::from_random(seed)));
-        let update = Update { person: &person, groups, account: None, fresh_id, read_ms, suspends: true };
-        let step = || self.written(|tx| take(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller));
-        let mut taken = step();
-        while taken.more {
-            taken.more = step().more;
+        let (groups, new_user_id) = (user.groups.as_ref().map(|_| resolved.as_slice()), Some(UserId::from_random(seed)));
+        let update = UpsertRequest { user: &user, groups, account: None, new_user_id, read_ms, allow_suspend: true };
+        let step = || self.commit_if_written(|tx| upsert_user(tx, &realm::get(tx, &vo())?.unwrap(), &source, &update, &caller));
+        let mut upserted = step();
+        while upserted.has_more {
+            upserted.has_more = step().has_more;
         }
-        taken.notes.extend(notes);
-        taken
+        upserted.notes.extend(notes);
+        upserted
     }
 
-    fn written<T>(&self, mut f: impl FnMut(&mut raft_store_core::Tx<'_>) -> Result<T, raft_store_core::Abort>) -> T {
-        let done = self.memory.run(|tx| {
-            let answer = f(tx)?;
-            Ok(if tx.has_written() { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) })
+    fn commit_if_written<T>(&self, mut f: impl FnMut(&mut raft_store_core::Tx<'_>) -> Result<T, raft_store_core::AbortError>) -> T {
+        let outcome = self.memory.run(|tx| {
+            let result = f(tx)?;
+            Ok(if tx.has_written() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
         });
-        done.unwrap()
+        outcome.unwrap()
     }
 
     pub(crate) fn row(&self, id: UserId) -> User {
-        self.seen(|seen| seen.user(id)).unwrap().row
+        self.read_as_system(|seen| seen.user(id)).unwrap().row
     }
 
     pub(crate) fn groups(&self, id: UserId) -> Vec<String> {
-        self.seen(|seen| seen.groups_of(id)).into_iter().map(|group| group.full_name).collect()
+        self.read_as_system(|seen| seen.user_groups(id)).into_iter().map(|group| group.full_name).collect()
     }
 }

@@ -1,29 +1,29 @@
 //! Unchecked access for the domain crates that build on this one, such as `woad-enrolment`. They check permissions
-//! themselves with [`may`](crate::access::may), and therefore read without a check.
+//! themselves with [`authorize`](crate::access::authorize), and therefore read without a check.
 //!
-//! Protocols and pages read through [`see`](crate::access::see) instead; `scripts/arrows.py` verifies that they do not
+//! Protocols and pages read through [`see`](crate::access::authorize_read) instead; `scripts/arrows.py` verifies that they do not
 //! use this module.
 
-use raft_store_core::{Abort, Read, Revision, Timestamp, Tx};
+use raft_store_core::{AbortError, Read, Revision, Timestamp, Tx};
 use serde_json::Value;
 
-use crate::access::{Allowed, Caller};
-use crate::ids::{ManagerId, RealmId};
+use crate::access::{WriteAccess, Caller};
+use crate::ids::{SourceId, RealmId};
 
 /// User lookups.
 pub mod user {
-    use raft_store_core::{Abort, Read, Stored};
+    use raft_store_core::{AbortError, Read, StoredRecord};
 
     pub use crate::authentication::signin::last_login::last_login;
-    use crate::obstacle::{self, Way};
+    use crate::access_blocker::{self, AccessMethod};
     use crate::user::{CertificateIdentity, LinkedIdentity, Users};
-    pub use crate::users::user::administrators::active as active_administrators;
-    pub use crate::users::user::full_name::called_alike;
+    pub use crate::users::user::administrators::list_active as active_administrators;
+    pub use crate::users::user::similar_names::find_by_similar_name;
     pub use crate::users::user::lookup::{
-        by_certificate, by_email, by_identity, by_name, by_subject, get, has_ended, is_active, list,
+        find_by_certificate, find_by_email, find_by_identity, find_by_name, find_by_subject, get, has_expired, is_active, list,
     };
-    pub use crate::users::user::managed::{forget_password, of_manager, set_managed};
-    pub use crate::users::user::prove_address::prove_address;
+    pub use crate::users::user::managed::{delete_password, list_by_source, set_source_link};
+    pub use crate::users::user::verify_email::mark_email_verified;
     use crate::{RealmId, UserId};
 
     /// Whether a user's tokens would be valid now: the account is neither suspended nor expired, and their upstream
@@ -31,32 +31,32 @@ pub mod user {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn may_act(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort> {
-        Ok(obstacle::before_what_is_there(read, person, Way::AccessToken)?.is_none())
+    pub fn can_act(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+        Ok(access_blocker::find_for_existing_grant(read, user, AccessMethod::AccessToken)?.is_none())
     }
 
     /// Whether a user has a password.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_password(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
-        Ok(crate::password::stored(read, realm, id)?.is_some())
+    pub fn has_password(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+        Ok(crate::password::load_hash(read, realm, id)?.is_some())
     }
 
     /// Whether an external identity belonged to an erased user.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn was_of_erased(read: &impl Read, realm: &RealmId, account: &LinkedIdentity) -> Result<bool, Abort> {
-        crate::erasure::is_identity_of_erased(read, realm, &account.identity())
+    pub fn is_identity_of_erased_user(read: &impl Read, realm: &RealmId, account: &LinkedIdentity) -> Result<bool, AbortError> {
+        crate::erasure::is_identity_of_erased(read, realm, &account.identity_key())
     }
 
     /// Whether a certificate belonged to an erased user.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn had_erased(read: &impl Read, realm: &RealmId, certificate: &CertificateIdentity) -> Result<bool, Abort> {
-        crate::erasure::is_identity_of_erased(read, realm, &certificate.usual().identity())
+    pub fn is_certificate_of_erased_user(read: &impl Read, realm: &RealmId, certificate: &CertificateIdentity) -> Result<bool, AbortError> {
+        crate::erasure::is_identity_of_erased(read, realm, &certificate.normalised().identity_key())
     }
 }
 
@@ -64,26 +64,26 @@ pub mod user {
 pub mod group {
     pub use crate::group::member::memberships_within;
     pub use crate::users::group::lookup::{
-        by_full_name, chain, full_name, get, groups_of, list, managed_by, managers, members, memberships_of, subgroups,
+        find_by_full_name, load_ancestry, full_name, get, effective_groups, list, list_managed_by, list_managers, list_members, list_memberships, list_subgroups,
     };
-    pub use crate::users::group::manages::{manages, manages_any};
+    pub use crate::users::group::is_manager::{is_manager, is_manager_of_any};
 }
 
 /// References between the objects of a realm.
 pub mod references {
-    pub use crate::references::cascade::cascade;
-    pub use crate::references::find::{blockers, unresolved};
+    pub use crate::references::cascade::remove_references;
+    pub use crate::references::find::{list_blockers, list_unresolved};
     pub use crate::references::settings::{bind_source, render_source, resolve_group};
 }
 
 /// Application role lookups.
 pub mod app_role {
-    pub use crate::users::app_role::held::{given_to, of_groups};
+    pub use crate::users::app_role::effective::{list_assignments, assigned_to_groups};
 }
 
 /// Client lookups, and the subjects by which clients know users.
 pub mod client {
-    use raft_store_core::{Abort, Read, Stored, View};
+    use raft_store_core::{AbortError, Read, StoredRecord, View};
 
     use crate::client::{self, Clients};
     use crate::token::pairwise;
@@ -93,7 +93,7 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<Stored<Clients>>, Abort> {
+    pub fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
         client::get(read, realm, id)
     }
 
@@ -106,7 +106,7 @@ pub mod client {
         realm: &RealmId,
         after: Option<&ClientId>,
         limit: usize,
-    ) -> Result<Vec<Stored<Clients>>, Abort> {
+    ) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
         client::list(view, realm, after, limit)
     }
 
@@ -114,24 +114,24 @@ pub mod client {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_owners(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
-        Ok(!client::registration::owners(read, realm, id)?.is_empty())
+    pub fn has_owners(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
+        Ok(!client::registration::list_owners(read, realm, id)?.is_empty())
     }
 
     /// Returns the `sub` by which a client knows a user.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn subject(read: &impl Read, client: &Stored<Clients>, person: UserId) -> Result<UserId, Abort> {
-        pairwise::subject(read, &client.key.0, &client.row.pairwise_sector, person)
+    pub fn pairwise_subject(read: &impl Read, client: &StoredRecord<Clients>, user: UserId) -> Result<UserId, AbortError> {
+        pairwise::to_subject(read, &client.key.0, &client.row.pairwise_sector, user)
     }
 
     /// Returns the user whom a client knows by this `sub`.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn person(read: &impl Read, client: &Stored<Clients>, subject: UserId) -> Result<UserId, Abort> {
-        pairwise::person(read, &client.key.0, &client.row.pairwise_sector, subject)
+    pub fn resolve_subject(read: &impl Read, client: &StoredRecord<Clients>, subject: UserId) -> Result<UserId, AbortError> {
+        pairwise::to_user_id(read, &client.key.0, &client.row.pairwise_sector, subject)
     }
 }
 
@@ -139,41 +139,41 @@ pub mod client {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_of_past_life(read: &impl Read, written: Revision) -> Result<bool, Abort> {
-    crate::restore::is_of_past_life(read, written)
+pub fn is_pre_restore(read: &impl Read, written: Revision) -> Result<bool, AbortError> {
+    crate::restore::is_pre_restore(read, written)
 }
 
 /// Administrative role lookups.
 pub mod role {
-    pub use crate::users::role::held::{are_given_to, given, groups_managed_by, of_person};
+    pub use crate::users::role::effective::{is_any_granted_to, effective_grants, groups_managed_by, list_for_user};
 }
 
 /// Grants access without a permission check. The calling function has just verified a secret that authorizes the
 /// operation.
 #[must_use]
-pub const fn proven<'a>(realm: &'a RealmId, caller: &'a Caller) -> Allowed<'a> {
-    Allowed::proven(realm, caller)
+pub const fn access_from_verified_secret<'a>(realm: &'a RealmId, caller: &'a Caller) -> WriteAccess<'a> {
+    WriteAccess::from_verified_secret(realm, caller)
 }
 
 /// Returns the same caller with all permissions, for the consequences of an authorized action: a user who may approve a
 /// registration request need not be allowed to create accounts otherwise. The audit log still names the original
 /// caller.
 #[must_use]
-pub fn entrusted(caller: &Caller) -> Caller {
-    caller.entrusted()
+pub fn elevated_caller(caller: &Caller) -> Caller {
+    caller.elevated()
 }
 
 /// Returns a caller for the issuer of an invitation, to check whether they could still issue it.
 #[must_use]
-pub fn inviter(realm: &RealmId, id: crate::UserId) -> Caller {
+pub fn inviter_caller(realm: &RealmId, id: crate::UserId) -> Caller {
     Caller::inviter(realm, id)
 }
 
 /// Returns a caller that acts as an identity source, with all permissions, as part of this caller's request or job. The
 /// audit log names the source.
 #[must_use]
-pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {
-    caller.as_manager(manager)
+pub fn source_caller(caller: &Caller, source: &SourceId) -> Caller {
+    caller.as_source(source)
 }
 
 /// Writes an event into the realm's audit chain, as part of the transaction. `changes` must hold neither secrets nor
@@ -181,15 +181,15 @@ pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {
 ///
 /// # Errors
 /// When storage fails.
-pub fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, what: &str, object: &str, changes: Value) -> Result<(), Abort> {
-    allowed.record(tx, what, object, changes)
+pub fn record_event(tx: &mut Tx<'_>, access: &WriteAccess<'_>, action: &str, object: &str, changes: Value) -> Result<(), AbortError> {
+    access.record_event(tx, action, object, changes)
 }
 
-/// Records the use of a message that `signer` signed with this id, until `ends`. Returns `false` if it was already
+/// Records the use of a message that `signer` signed with this id, until `expires_at`. Returns `false` if it was already
 /// used, on any replica.
 ///
 /// # Errors
 /// When storage fails.
-pub fn use_once(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, id: &str, ends: Timestamp) -> Result<bool, Abort> {
-    crate::client::used_assertion::note(tx, realm, signer, id, ends)
+pub fn use_once(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, id: &str, expires_at: Timestamp) -> Result<bool, AbortError> {
+    crate::client::used_assertion::mark_used(tx, realm, signer, id, expires_at)
 }

@@ -2,17 +2,17 @@
 
 /// The category of a domain error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Class {
+pub enum ErrorClass {
     /// The object of the request does not exist.
     NotFound,
     /// A name, an email address or an id is already in use.
-    Taken,
+    AlreadyExists,
     /// The object was changed since the caller read it.
-    Changed,
+    Stale,
     /// The current state prevents the operation; something else must change first.
     Conflict,
     /// A value does not fit the current state: it refers to something that does not exist, or would exceed a limit.
-    Unfit,
+    Unprocessable,
     /// A value is invalid in any state.
     Invalid,
     /// A temporary failure that the request did not cause. The request may be retried.
@@ -20,9 +20,9 @@ pub enum Class {
 }
 
 /// A domain error that has a class and a code. Its message contains no secret.
-pub trait Refusal: std::error::Error {
+pub trait ClassifiedError: std::error::Error {
     /// Returns the error's class and its stable, machine-readable code.
-    fn kind(&self) -> (Class, &'static str);
+    fn kind(&self) -> (ErrorClass, &'static str);
 
     /// Returns the SCIM name of the invalid field, which the message also names.
     fn field(&self) -> Option<&'static str> {
@@ -32,15 +32,15 @@ pub trait Refusal: std::error::Error {
 
 /// A type-erased domain error, which a protocol maps to its own response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{text}")]
+#[error("{message}")]
 pub struct DomainError {
     /// The error's category.
-    pub class: Class,
+    pub class: ErrorClass,
     /// The machine-readable error code.
     pub code: &'static str,
     /// The SCIM name of the invalid field.
     pub field: Option<&'static str>,
-    text: String,
+    message: String,
 }
 
 impl DomainError {
@@ -53,15 +53,15 @@ impl DomainError {
 
     /// Appends the name of the holder of the conflicting value to the message. Only for callers who may see all users.
     #[must_use]
-    pub fn held_by(mut self, name: &str) -> Self {
-        self.text = format!("{}: it belongs to {name}", self.text);
+    pub fn with_holder(mut self, name: &str) -> Self {
+        self.message = format!("{}: it belongs to {name}", self.message);
         self
     }
 }
 
-impl<R: Refusal> From<R> for DomainError {
-    fn from(refusal: R) -> Self {
-        let (class, code) = refusal.kind();
-        Self { class, code, field: refusal.field(), text: refusal.to_string() }
+impl<R: ClassifiedError> From<R> for DomainError {
+    fn from(error: R) -> Self {
+        let (class, code) = error.kind();
+        Self { class, code, field: error.field(), message: error.to_string() }
     }
 }

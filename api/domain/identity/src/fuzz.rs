@@ -2,23 +2,23 @@
 
 use zeroize::Zeroizing;
 
-use crate::authorize::registered;
+use crate::authorize::find_registered_uri;
 use crate::ids::Kid;
 use crate::keys::{GeneratedKey, SigningAlg};
 use crate::policy::scope_matches;
 use crate::scope::{Scope, ScopePath};
 
-pub use crate::policy::{Matching, Rule};
+pub use crate::policy::{MatchingPolicy, PolicyRule};
 
 /// Returns the registered redirect URI that `sent` matches.
 #[must_use]
-pub fn registered_redirect<'a>(known: &'a [String], sent: &str) -> Option<&'a str> {
-    registered(false, known, sent)
+pub fn match_redirect_uri<'a>(registered_uris: &'a [String], sent: &str) -> Option<&'a str> {
+    find_registered_uri(false, registered_uris, sent)
 }
 
 /// Builds a signing key from externally generated material.
 #[must_use]
-pub fn key(kid: Kid, alg: SigningAlg, public_jwk: String, pkcs8: Vec<u8>) -> GeneratedKey {
+pub fn build_key(kid: Kid, alg: SigningAlg, public_jwk: String, pkcs8: Vec<u8>) -> GeneratedKey {
     GeneratedKey { kid, alg, public_jwk, private_key: Zeroizing::new(pkcs8) }
 }
 
@@ -28,8 +28,8 @@ pub fn scope_path(text: &str) -> Option<String> {
     ScopePath::parse(text).ok().map(|path| path.as_str().to_owned())
 }
 
-/// Whether a policy for this single scope matches `asked`. `None` if no such policy can exist.
+/// Whether a policy for this single scope matches `requested`. `None` if no such policy can exist.
 #[must_use]
-pub fn policy_matches(matching: Matching, rule: Rule, scope: &str, asked: &Scope) -> Option<bool> {
-    scope_matches(matching, rule, scope, asked)
+pub fn policy_matches(matching: MatchingPolicy, rule: PolicyRule, scope: &str, requested: &Scope) -> Option<bool> {
+    scope_matches(matching, rule, scope, requested)
 }

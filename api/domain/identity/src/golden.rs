@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use data_encoding::HEXLOWER;
 use prost::Message;
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use serde_json::json;
 
 use crate::client::{Client, ClientPatch};
@@ -17,10 +17,10 @@ use crate::policy::ScopePolicy;
 use crate::realm::secrets::RealmSecret;
 use crate::realm::{Issuer, Realm};
 use crate::realm_scope;
-use crate::testing::{START, World, new_realm, vo};
-use crate::token::Profile;
+use crate::testing::{START, TestRealm, new_realm, vo};
+use crate::token::JwtProfile;
 use crate::token::revoked::RevokedToken;
-use crate::token::scene::Scene;
+use crate::token::testing::TokenFixture;
 
 /// Compares `actual` with `golden/<name>`. `WOAD_GOLDEN=write` rewrites the file.
 pub(crate) fn compare(name: &str, actual: &str) {
@@ -38,9 +38,9 @@ fn discovery_documents() {
     for (name, issuer) in [("slash", "https://vo.example.org/"), ("bare", "https://vo.example.org")] {
         let mut realm = new_realm("vo");
         realm.issuer = Issuer::parse(issuer).unwrap();
-        let world = World::with(&realm);
-        let known = world.store.look(|view| realm_scope::known(view, &vo())).unwrap();
-        let document = discovery::document(&world.realm().row, Level::SUPPORTED, &known);
+        let fixture = TestRealm::from_realm(&realm);
+        let known = fixture.store.with_view(|view| realm_scope::list_known(view, &vo())).unwrap();
+        let document = discovery::build_document(&fixture.realm().row, ClusterLevel::SUPPORTED, &known);
         let json = serde_json::to_string_pretty(&document).unwrap();
         compare(&format!("discovery-{name}.json"), &format!("{json}\n"));
     }
@@ -49,21 +49,21 @@ fn discovery_documents() {
 #[test]
 fn claims_of_each_profile() {
     for (name, profile, include_nbf) in [
-        ("iam", Profile::Iam, false),
-        ("iam-nbf", Profile::Iam, true),
-        ("wlcg", Profile::Wlcg, false),
-        ("aarc", Profile::Aarc, false),
-        ("kc", Profile::Kc, false),
+        ("iam", JwtProfile::Iam, false),
+        ("iam-nbf", JwtProfile::Iam, true),
+        ("wlcg", JwtProfile::Wlcg, false),
+        ("aarc", JwtProfile::Aarc, false),
+        ("kc", JwtProfile::Kc, false),
     ] {
         let mut realm = new_realm("vo");
         realm.settings.default_profile = profile;
         realm.settings.include_nbf = include_nbf;
-        let world = World::with(&realm);
-        world.client("robot", "openid storage.read:/", ClientPatch::default());
-        let robot = world.login("robot").unwrap();
+        let fixture = TestRealm::from_realm(&realm);
+        fixture.add_client("robot", "openid storage.read:/", ClientPatch::default());
+        let robot = fixture.login("robot").unwrap();
         let mut lines = String::new();
         for (scopes, audience) in [(None, &[][..]), (Some("storage.read:/a"), &["one"]), (None, &["one two"])] {
-            let token = world.prepare(&robot, scopes, audience, None).unwrap();
+            let token = fixture.prepare_token(&robot, scopes, audience, None).unwrap();
             lines.push_str(std::str::from_utf8(token.claims()).unwrap());
             lines.push('\n');
         }
@@ -72,27 +72,27 @@ fn claims_of_each_profile() {
 }
 
 #[test]
-fn tokens_of_a_person() {
+fn tokens_of_a_user() {
     let plain = "openid profile email attr wlcg.groups:/cms/uscms storage.read:/";
     let aarc = "openid profile email eduperson_scoped_affiliation eduperson_entitlement eduperson_assurance";
     for (name, profile, include_authn_info, scopes) in [
-        ("iam", Profile::Iam, false, plain),
-        ("iam-telling", Profile::Iam, true, plain),
-        ("wlcg", Profile::Wlcg, false, plain),
-        ("aarc", Profile::Aarc, false, aarc),
-        ("kc", Profile::Kc, false, plain),
+        ("iam", JwtProfile::Iam, false, plain),
+        ("iam-telling", JwtProfile::Iam, true, plain),
+        ("wlcg", JwtProfile::Wlcg, false, plain),
+        ("aarc", JwtProfile::Aarc, false, aarc),
+        ("kc", JwtProfile::Kc, false, plain),
     ] {
         let mut realm = new_realm("vo");
         realm.settings.default_profile = profile;
         realm.settings.include_authn_info = include_authn_info;
-        let scene = Scene::new(&realm, &format!("{plain} wlcg.groups {aarc}"));
-        let permit = scene.permit(scopes);
-        let id_token = scene.id_token(&permit, Some("a nonce"), true);
+        let fixture = TokenFixture::new(&realm, &format!("{plain} wlcg.groups {aarc}"));
+        let permit = fixture.permit(scopes);
+        let id_token = fixture.issue_id_token(&permit, Some("a nonce"), true);
         let id_claims = BASE64_URL_SAFE_NO_PAD.decode(id_token.split('.').nth(1).unwrap()).unwrap();
         let lines = [
-            scene.text(&permit),
+            fixture.claims_text(&permit),
             String::from_utf8(id_claims).unwrap(),
-            scene.userinfo(&scene.access(scopes)).unwrap().to_string(),
+            fixture.userinfo(&fixture.issue_access_token(scopes)).unwrap().to_string(),
         ];
         compare(&format!("person-{name}.jsonl"), &(lines.join("\n") + "\n"));
     }
@@ -103,8 +103,8 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
 }
 
 /// Returns a client with every field set.
-fn whole_client() -> Client {
-    let world = World::new();
+fn full_client() -> Client {
+    let fixture = TestRealm::new();
     let fields: ClientPatch = serde_json::from_value(json!({
         "client_name": "Whole client", "client_description": "Every field is set",
         "redirect_uris": ["https://a.example/cb"], "client_uri": "https://a.example/",
@@ -120,7 +120,7 @@ fn whole_client() -> Client {
         "id_token_signed_response_alg": "ES256", "userinfo_signed_response_alg": "PS256",
     }))
     .unwrap();
-    let mut client = world.create("whole", fields).unwrap().client;
+    let mut client = fixture.create_client("whole", fields).unwrap().client;
     client.jwks_uri = "https://a.example/jwks".into();
     client.dynamically_registered = true;
     client.last_used_ms = START.0 + 1;
@@ -155,14 +155,14 @@ fn bytes_of_each_record() {
         ..ScopePolicy::default()
     };
     let revoked = RevokedToken { client_id: "robot".into(), expires_ms: 1, revoked_ms: 2 };
-    let realm: Realm = World::new().realm().row;
+    let realm: Realm = TestRealm::new().realm().row;
     let records = [
         ("realm", realm.encode_to_vec()),
         ("realm secrets", RealmSecret { client_secret_key: vec![1, 2, 3] }.encode_to_vec()),
         ("signing key", key.encode_to_vec()),
-        ("client", Client { has_role_audiences: false, ..whole_client() }.encode_to_vec()),
+        ("client", Client { has_role_audiences: false, ..full_client() }.encode_to_vec()),
         ("revoked token", revoked.encode_to_vec()),
-        ("ended grant", crate::token::EndedGrant { expires_ms: 1 }.encode_to_vec()),
+        ("ended grant", crate::token::RevokedGrant { expires_ms: 1 }.encode_to_vec()),
         ("scope policy", policy.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
@@ -171,6 +171,6 @@ fn bytes_of_each_record() {
 
 #[test]
 fn the_client_object_shows_every_field_but_secrets() {
-    let object = crate::client::object(&crate::testing::id("whole"), &whole_client()).unwrap();
+    let object = crate::client::to_object(&crate::testing::id("whole"), &full_client()).unwrap();
     compare("client-object.json", &format!("{}\n", serde_json::to_string_pretty(&object).unwrap()));
 }

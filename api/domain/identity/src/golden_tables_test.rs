@@ -4,16 +4,16 @@ use std::fmt::Write as _;
 
 use raft_store_core::{Key as _, Row as _, Table};
 
-use crate::app_role::{self, Definition, RoleName};
+use crate::app_role::{self, RoleDefinition, RoleName};
 use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
 use crate::opaque::TokenHash;
-use crate::role::{Holder, Role};
+use crate::role::{RoleHolder, Role};
 use crate::schedule::{ScheduledEvents, Transition};
 use crate::testing::{id, vo};
 use crate::{
-    applied, backchannel, client, factor, federation, figures, imported, invitation, organisation, outbox, policy_set,
-    receiver, restore, review, role, saml, session, token,
+    applied_config, backchannel, client, factor, openid_federation, stats, import_ledger, invitation, organisation, outbox, policy_set,
+    subscription, restore, review, role, saml_idp, session, token,
 };
 
 const USER: UserId = UserId([1; 16]);
@@ -34,16 +34,16 @@ fn text(text: &str) -> String {
 }
 
 #[test]
-fn tables_of_sign_in_and_joining() {
-    let (mut lines, hash) = (String::new(), TokenHash::of(b"token"));
-    record!(lines, role::GivenRoles, (vo(), Holder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
-    record!(lines, outbox::Contents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], kept_until_ms: 2 });
+fn tables_of_login_and_lifecycle() {
+    let (mut lines, hash) = (String::new(), TokenHash::digest(b"token"));
+    record!(lines, role::RoleGrants, (vo(), RoleHolder::Group(GROUP), Role::Auditor), { since_ms: 1, ends_ms: 2 });
+    record!(lines, outbox::MessageContents, (text("vo"), MessageId([3; 16])), { sealed: vec![1], kept_until_ms: 2 });
     record!(lines, invitation::Invitations, (vo(), InvitationId([3; 16])), {
         email: text("e"), name: text("n"), language: text("l"), groups: vec![vec![4]], inviter: vec![5], token: vec![6],
         born_revision: 7, message: vec![8], created_ms: 9, link_ends_ms: 10, ends_ms: 11, claimant: vec![12], claimed_ms: 13
     });
-    record!(lines, figures::DailyFigures, (vo(), 1, 2), { sign_ins: 1, people: vec![2], tokens: 3, kept_until_ms: 4 });
-    record!(lines, factor::NewApps, (vo(), USER, hash), { seed: vec![1], ends_ms: 2 });
+    record!(lines, stats::DailyStats, (vo(), 1, 2), { sign_ins: 1, users: vec![2], tokens: 3, kept_until_ms: 4 });
+    record!(lines, factor::PendingAuthenticatorApps, (vo(), USER, hash), { seed: vec![1], expires_ms: 2 });
     record!(lines, factor::UsedChallenges, (vo(), hash), { expires_ms: 1 });
     let name_id = woad_saml::NameId {
         value: text("v"),
@@ -51,7 +51,7 @@ fn tables_of_sign_in_and_joining() {
         name_qualifier: text("q"),
         sp_name_qualifier: text("s"),
     };
-    let participant = backchannel::Participant {
+    let participant = backchannel::SessionParticipant {
         pairwise_sid: String::new(),
         sid: text("s"),
         client: text("c"),
@@ -60,11 +60,11 @@ fn tables_of_sign_in_and_joining() {
         name_id: Some(name_id),
     };
     record!(lines, backchannel::SessionClients, (vo(), USER), { all: vec![participant] });
-    record!(lines, imported::Imports, (vo(), [3; 16]), { at_ms: 1, id: vec![2], closed: true });
-    record!(lines, session::InstituteNames, (vo(), [3; 32], USER), { ends_ms: 1 });
+    record!(lines, import_ledger::Imports, (vo(), [3; 16]), { at_ms: 1, id: vec![2], suspended: true });
+    record!(lines, session::SamlNameIds, (vo(), [3; 32], USER), { expires_ms: 1 });
     record!(lines, client::saml::SamlEntities, (vo(), [3; 32]), { client: text("c") });
-    record!(lines, saml::SamlKeys, vo(), { sealed: vec![1] });
-    record!(lines, federation::FederationKeys, vo(), { sealed: vec![1] });
+    record!(lines, saml_idp::SamlKeys, vo(), { sealed: vec![1] });
+    record!(lines, openid_federation::FederationKeys, vo(), { sealed: vec![1] });
     record!(lines, token::ErasedSubjects, (vo(), USER), { expires_ms: 1 });
     compare("tables-sign-in.txt", &lines);
 }
@@ -73,41 +73,41 @@ fn tables_of_sign_in_and_joining() {
 fn tables_of_authorization() {
     let (mut lines, editor) = (String::new(), RoleName::parse("wiki/editor").unwrap());
     let named = |number: u64| [(text("n"), number)].into();
-    let definition = Definition { born: 1, description: text("d"), includes: named(3), needs_approval: true };
+    let definition = RoleDefinition { created_revision: 1, description: text("d"), includes: named(3), needs_approval: true };
     record!(lines, app_role::RoleCatalogues, (vo(), text("wiki")), { roles: [(text("editor"), definition)].into() });
-    record!(lines, app_role::Assignments, (vo(), Holder::Person(USER), editor.clone()), {
+    record!(lines, app_role::RoleAssignments, (vo(), RoleHolder::User(USER), editor.clone()), {
         born: 1, since_ms: 2, starts_ms: 3, ends_ms: 4
     });
-    record!(lines, app_role::Proposals, (vo(), Holder::Group(GROUP), editor), {
-        born: 1, starts_ms: 2, ends_ms: 3, by: vec![4], expires_ms: 5
+    record!(lines, app_role::RoleProposals, (vo(), RoleHolder::Group(GROUP), editor), {
+        role_revision: 1, starts_ms: 2, ends_ms: 3, proposed_by: vec![4], expires_ms: 5
     });
     record!(lines, policy_set::PolicySets, (vo(), id("wiki")), { version: 1 });
     record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), at_ms: 2, policies: 3, tests: 4, ..Default::default() });
     record!(lines, policy_set::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
-    record!(lines, receiver::Receivers, (vo(), text("crm")), {
+    record!(lines, subscription::Subscriptions, (vo(), text("crm")), {
         kind: text("k"), url: text("u"), events: vec![text("e")], application: text("a"), groups: vec![vec![5]], secret: vec![6],
-        former_secret: vec![7], former_until_ms: 8, created_ms: 9
+        previous_secret: vec![7], previous_secret_until_ms: 8, created_ms: 9
     });
-    record!(lines, receiver::Bookmarks, (vo(), text("crm")), {
-        position: 1, off: true, failures: 3, failing_since_ms: 4, next_ms: 5, answer: text("a"), delivered: 7, delivered_ms: 8,
+    record!(lines, subscription::DeliveryCursors, (vo(), text("crm")), {
+        position: 1, disabled: true, failures: 3, failing_since_ms: 4, next_ms: 5, last_error: text("a"), delivered: 7, delivered_ms: 8,
         reconciled_ms: 9
     });
-    record!(lines, receiver::SentPeople, (vo(), text("crm"), USER), {
-        remote_id: text("i"), digest: vec![2], active: true, refusal: text("r"), ..Default::default()
+    record!(lines, subscription::ProvisionedUsers, (vo(), text("crm"), USER), {
+        remote_id: text("i"), digest: vec![2], active: true, rejection: text("r"), ..Default::default()
     });
-    record!(lines, review::Reviews, (vo(), 1), {
-        name: text("n"), application: text("a"), group: vec![3], withdraws_unanswered: true, created_ms: 5, opened_ms: 6,
+    record!(lines, review::AccessReviews, (vo(), 1), {
+        name: text("n"), application: text("a"), group: vec![3], revokes_unanswered: true, created_ms: 5, opened_ms: 6,
         ends_ms: 7, closed_ms: 8, kept_until_ms: 9, ..Default::default()
     });
-    record!(lines, review::ReviewItems, (vo(), 1, Holder::Person(USER), text("editor")), {
-        answer: text("a"), by: vec![2], at_ms: 3, kept_until_ms: 4
+    record!(lines, review::ReviewItems, (vo(), 1, RoleHolder::User(USER), text("editor")), {
+        decision: text("a"), decided_by: vec![2], at_ms: 3, kept_until_ms: 4
     });
     record!(lines, organisation::Organisations, (vo(), GROUP), {
-        name: text("n"), domains: vec![text("d")], manager: text("m"), logo: vec![4]
+        name: text("n"), domains: vec![text("d")], source: text("m"), logo: vec![4]
     });
-    record!(lines, figures::ClientFigures, (vo(), 1, text("wiki")), { tokens: 1, kept_until_ms: 2 });
-    record!(lines, applied::AppliedItems, (vo(), text("clients"), text("wiki")), {
-        fields: named(1), secrets_ms: 2, object: text("o")
+    record!(lines, stats::ClientStats, (vo(), 1, text("wiki")), { tokens: 1, kept_until_ms: 2 });
+    record!(lines, applied_config::AppliedItems, (vo(), text("clients"), text("wiki")), {
+        field_digests: named(1), secrets_ms: 2, object: text("o")
     });
     compare("tables-authorization.txt", &lines);
 }
@@ -146,7 +146,7 @@ fn bindings_and_pending_events() {
     let file = policy_set::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
     record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
     record!(lines, crate::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
-    let (group, role) = (crate::GroupId([2; 16]), RoleName::stored("wiki", "editor"));
+    let (group, role) = (crate::GroupId([2; 16]), RoleName::from_stored("wiki", "editor"));
     for transition in [
         Transition::AccountEnd,
         Transition::MembershipStart(group),
@@ -155,7 +155,7 @@ fn bindings_and_pending_events() {
         Transition::AppRoleStart(role.clone()),
         Transition::AppRoleEnd(role),
     ] {
-        record!(lines, ScheduledEvents, (vo(), Holder::Person(USER), transition), { due_ms: 1, born: 2 });
+        record!(lines, ScheduledEvents, (vo(), RoleHolder::User(USER), transition), { due_ms: 1, born: 2 });
     }
     compare("tables-bindings-and-events.txt", &lines);
 }

@@ -9,7 +9,7 @@ pub const MAX_CLIENT_ID: usize = 256;
 /// Maximum length of a realm id, which is the prefix of every key.
 pub const MAX_REALM_ID: usize = 63;
 /// Maximum length of an identity source's id, which appears in URLs and as a suffix of user names.
-pub const MAX_MANAGER_ID: usize = 32;
+pub const MAX_SOURCE_ID: usize = 32;
 /// Maximum length of a key id, which is included in every token's header.
 pub const MAX_KID: usize = 64;
 /// Maximum length of a VO name. It is the prefix of every FQAN, which has at most 255 characters.
@@ -18,7 +18,7 @@ pub const MAX_VO_NAME: usize = 100;
 /// The text is not a valid identifier of the given kind. The message does not echo the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a valid {0}")]
-pub struct InvalidId(&'static str);
+pub struct InvalidIdError(&'static str);
 
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident, $what:literal, $valid:expr) => {
@@ -31,9 +31,9 @@ macro_rules! id {
             ///
             /// # Errors
             /// When the text is not a valid identifier of this kind.
-            pub fn parse(text: &str) -> Result<Self, InvalidId> {
+            pub fn parse(text: &str) -> Result<Self, InvalidIdError> {
                 let valid: fn(&str) -> bool = $valid;
-                if valid(text) { Ok(Self(text.to_owned())) } else { Err(InvalidId($what)) }
+                if valid(text) { Ok(Self(text.to_owned())) } else { Err(InvalidIdError($what)) }
             }
 
             /// The identifier's text.
@@ -50,8 +50,8 @@ macro_rules! id {
         }
 
         impl std::str::FromStr for $name {
-            type Err = InvalidId;
-            fn from_str(text: &str) -> Result<Self, InvalidId> {
+            type Err = InvalidIdError;
+            fn from_str(text: &str) -> Result<Self, InvalidIdError> {
                 Self::parse(text)
             }
         }
@@ -103,17 +103,17 @@ id!(
 );
 
 id!(
-    /// An identity source id: lower-case letters, digits and inner hyphens, at most [`MAX_MANAGER_ID`] characters.
+    /// An identity source id: lower-case letters, digits and inner hyphens, at most [`MAX_SOURCE_ID`] characters.
     /// `local` is reserved for users without a source, and `new` for a page.
-    ManagerId,
+    SourceId,
     "identity source id",
-    |text| text.len() <= MAX_MANAGER_ID && RealmId::parse(text).is_ok() && !matches!(text, "local" | "new")
+    |text| text.len() <= MAX_SOURCE_ID && RealmId::parse(text).is_ok() && !matches!(text, "local" | "new")
 );
 
 impl Kid {
     /// Creates the id of a new key from its algorithm and fresh random bytes.
     #[must_use]
-    pub fn fresh(alg: &str, random: [u8; 8]) -> Self {
+    pub fn from_random(alg: &str, random: [u8; 8]) -> Self {
         Self(format!("{}-{:016x}", alg.to_ascii_lowercase(), u64::from_be_bytes(random)))
     }
 }
@@ -143,11 +143,11 @@ macro_rules! uuid_id {
             ///
             /// # Errors
             /// When the text is not in that form.
-            pub fn parse(text: &str) -> Result<Self, InvalidId> {
+            pub fn parse(text: &str) -> Result<Self, InvalidIdError> {
                 if text.len() != 36 {
-                    return Err(InvalidId($what));
+                    return Err(InvalidIdError($what));
                 }
-                uuid::Uuid::try_parse(text).map(|id| Self(id.into_bytes())).map_err(|_| InvalidId($what))
+                uuid::Uuid::try_parse(text).map(|id| Self(id.into_bytes())).map_err(|_| InvalidIdError($what))
             }
         }
 
@@ -158,8 +158,8 @@ macro_rules! uuid_id {
         }
 
         impl std::str::FromStr for $name {
-            type Err = InvalidId;
-            fn from_str(text: &str) -> Result<Self, InvalidId> {
+            type Err = InvalidIdError;
+            fn from_str(text: &str) -> Result<Self, InvalidIdError> {
                 Self::parse(text)
             }
         }
@@ -195,12 +195,12 @@ uuid_id!(
 impl MessageId {
     /// Creates the id of a message that is queued at this time: a version 7 UUID, so that ids are ordered by age.
     #[must_use]
-    pub fn at(now: Timestamp, random: [u8; 10]) -> Self {
+    pub fn from_timestamp(now: Timestamp, random: [u8; 10]) -> Self {
         Self(uuid::Builder::from_unix_timestamp_millis(now.0, &random).into_uuid().into_bytes())
     }
 }
 
-key_newtype!(RealmId, ManagerId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
+key_newtype!(RealmId, SourceId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
 
 #[cfg(test)]
 mod tests {
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn key_ids_cannot_leave_their_folder() {
+    fn key_ids_cannot_escape_their_directory() {
         for bad in ["", "../../dev/null", "a'b", "a b"] {
             assert!(Kid::parse(bad).is_err(), "{bad:?}");
         }

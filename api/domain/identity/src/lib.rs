@@ -5,7 +5,7 @@
 //!
 //! Nothing here does I/O, reads a clock or generates random numbers: the time comes from the cluster ([`Read::now`])
 //! and randomness is passed in as an argument. The two exceptions are [`keys::generate`], which generates a key, and
-//! the blinding inside a signature. A function that writes returns [`Decided`]: the inner result is the domain outcome,
+//! the blinding inside a signature. A function that writes returns [`TxResult`]: the inner result is the domain outcome,
 //! and the [`TxDecision`] around it says whether to commit.
 //!
 //! [`Read::now`]: raft_store_core::Read::now
@@ -39,33 +39,33 @@ mod golden_tables_test;
 #[cfg(test)]
 mod testing;
 
-use raft_store_core::{Abort, TxDecision};
+use raft_store_core::{AbortError, TxDecision};
 
-pub use access::{Caller, Who};
+pub use access::{Caller, Principal};
 pub use authentication::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use clients::{client, policy_set};
-pub use domain_error::{Class, DomainError, Refusal};
-pub use events::{audit, figures, outbox, receiver, refusal, schedule};
-pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
+pub use domain_error::{ErrorClass, DomainError, ClassifiedError};
+pub use events::{audit, stats, outbox, subscription, rejection, schedule};
+pub use ids::{ClientId, GroupId, InvalidIdError, InvitationId, Kid, SourceId, RealmId, RequestId, UserId, VoName};
 pub use lifecycle::{
-    ending, erasure, group_request, import, imported, invitation, last_use, letter_text, mail_count, mail_mark,
-    registration, rules, uses,
+    expiry, erasure, group_request, import, import_ledger, invitation, last_use, email_template, email_rate_limit, email_cursor,
+    registration, aup, activity,
 };
 pub use protocols::oauth::{authorize, code, device, direct, exchange, refresh};
-pub use protocols::{federation, saml, voms};
-pub use realms::{applied, realm, restore, settings};
+pub use protocols::{openid_federation, saml_idp, voms};
+pub use realms::{applied_config, realm, restore, settings};
 pub use tables::{late_indexes, tables};
-pub use tokens::{audience, binding, consent, discovery, grant, keys, policy, presented, realm_scope, scope, token};
-pub use users::{app_role, group, idm, obstacle, organisation, own_data, review, role, user};
+pub use tokens::{audience, binding, consent, discovery, grant, keys, policy, credential, realm_scope, scope, token};
+pub use users::{app_role, group, identity_source, access_blocker, organisation, data_export, review, role, user};
 
 use events::event;
 
 /// The result of a function that writes. The inner result is the domain outcome or error; the outer error is a store
 /// failure.
-pub type Decided<T, E> = Result<TxDecision<Result<T, E>>, Abort>;
+pub type TxResult<T, E> = Result<TxDecision<Result<T, E>>, AbortError>;
 
 /// Returns a domain error without writing anything.
 #[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn refuse<T, E>(error: E) -> Decided<T, E> {
+const fn reject<T, E>(error: E) -> TxResult<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }

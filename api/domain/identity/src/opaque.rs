@@ -35,7 +35,7 @@ impl OpaqueToken {
     /// Returns the hash under which the token is stored.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
-        TokenHash::of(self.reveal().as_bytes())
+        TokenHash::digest(self.reveal().as_bytes())
     }
 }
 
@@ -54,9 +54,9 @@ key_newtype!(TokenHash);
 impl TokenHash {
     /// Hashes a presented token. Returns `None` if the text is not a well-formed token.
     #[must_use]
-    pub fn of_presented(text: &str) -> Option<Self> {
+    pub fn from_presented(text: &str) -> Option<Self> {
         let alphabet = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
-        (text.len() == TEXT_LEN && text.bytes().all(alphabet)).then(|| Self::of(text.as_bytes()))
+        (text.len() == TEXT_LEN && text.bytes().all(alphabet)).then(|| Self::digest(text.as_bytes()))
     }
 
     /// Reads a hash from the bytes in a record. Returns `None` if they hold no hash.
@@ -64,7 +64,7 @@ impl TokenHash {
         bytes.try_into().map(Self).ok()
     }
 
-    pub(crate) fn of(bytes: &[u8]) -> Self {
+    pub(crate) fn digest(bytes: &[u8]) -> Self {
         let mut out = [0; 32];
         out.copy_from_slice(digest(&SHA256, bytes).as_ref());
         Self(out)
@@ -90,18 +90,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_is_found_by_its_text_and_prints_nothing() {
+    fn token_is_found_by_its_text_and_is_redacted_in_debug_output() {
         let token = OpaqueToken::from_random(&[7; OPAQUE_TOKEN_LEN]);
-        assert_eq!(TokenHash::of_presented(token.reveal()), Some(token.hash()));
+        assert_eq!(TokenHash::from_presented(token.reveal()), Some(token.hash()));
         assert_eq!(format!("{token:?} {:?}", token.hash()), "OpaqueToken TokenHash");
     }
 
     proptest! {
         #[test]
-        fn only_text_of_the_right_form_is_hashed(text in ".{0,60}") {
-            let form = text.len() == TEXT_LEN && BASE64_URL_SAFE_NO_PAD.decode(&text).is_ok();
-            prop_assert!(!form || TokenHash::of_presented(&text).is_some());
-            prop_assert!(TokenHash::of_presented(&text).is_none() || text.len() == TEXT_LEN);
+        fn only_well_formed_text_is_hashed(text in ".{0,60}") {
+            let is_well_formed = text.len() == TEXT_LEN && BASE64_URL_SAFE_NO_PAD.decode(&text).is_ok();
+            prop_assert!(!is_well_formed || TokenHash::from_presented(&text).is_some());
+            prop_assert!(TokenHash::from_presented(&text).is_none() || text.len() == TEXT_LEN);
         }
     }
 }

@@ -1,18 +1,18 @@
 //! All on-disk ids of this crate (100 to 999, never reused), and the lifecycle of each table.
 
-use raft_store_core::fill::Fillable;
-use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId, Tx};
+use raft_store_core::backfill::IndexBackfill;
+use raft_store_core::{AbortError, TableDescriptor, IndexId, MarkerId, SetId, Table, TableId, Tx};
 
-use crate::erasure::Search;
+use crate::erasure::TraceScanner;
 use crate::ids::{RealmId, UserId};
 use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::{hold, latest, rewrite};
 use crate::{
-    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor,
-    federation, figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link,
-    mail_count, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, receiver, refresh,
-    refusal, registration, restore, review, role, rules, saml, schedule, session, settings, signin, token, user, voms,
+    app_role, audit, authorize, backchannel, client, code, consent, device, expiry, erasure, exchange, factor,
+    openid_federation, stats, group, group_request, identity_source, import_ledger, invitation, keys, last_use, email_template, link,
+    email_rate_limit, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, subscription, refresh,
+    rejection, registration, restore, review, role, aup, saml_idp, schedule, session, settings, signin, token, user, voms,
 };
 
 /// The personal data that a table holds, and how it is handled when a user is deleted.
@@ -20,37 +20,37 @@ use crate::{
 /// The audit chains are not tables. They hold ids, never names, and are retained (`docs/audit.md`). So are the markers
 /// that revoke tokens: without them, revoked tokens could become valid again.
 #[derive(Clone, Copy)]
-pub(crate) enum OfPeople {
+pub(crate) enum PersonalData {
     /// The table holds no personal data.
-    Nobody,
+    NoUsers,
     /// The user's own record, which is removed last. An erasure also searches for the user in the records of other
     /// users.
-    Themselves,
+    UserRecord,
     /// Records that a [step of the deletion](crate::user::purge_step) removes with this function. The number is the
     /// weight of one record against the limit of a step.
-    Removed(usize, Remove),
+    Purged(usize, PurgeFn),
     /// Records of one user that expire within days, and grant no access once the user is deleted. An erasure removes
     /// them.
-    Ending,
-    /// Like [`Self::Ending`], but the records may also refer to other users. An erasure removes those with one of the
+    Expiring,
+    /// Like [`Self::Expiring`], but the records may also refer to other users. An erasure removes those with one of the
     /// user's addresses, and replaces the user's id in the others.
-    Passing,
+    ExpiringShared,
     /// The progress of a running job that iterates over all users, as the id of the last one processed. An erasure
     /// leaves it unchanged, because another id would cause users to be skipped.
     Cursor,
     /// Records that are retained, for a reason given with the table. An erasure replaces the user's id with another
     /// one.
-    Stays,
+    Retained,
 }
 
 /// A function that removes at most the given number of records of a user who is being deleted, and returns the number
 /// removed.
-pub(crate) type Remove = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usize, Abort>;
+pub(crate) type PurgeFn = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usize, AbortError>;
 
 /// Declares all tables. A table type can get its id only from here, so that no table is missing from `tables()`, with
 /// which every store is opened, or is overlooked by a deletion or a restore.
 ///
-/// The arrow is followed by, in this order: [`OfPeople`], the list of [`OnRestore`] actions, [`OnScrub`] and
+/// The arrow is followed by, in this order: [`PersonalData`], the list of [`OnRestore`] actions, [`OnScrub`] and
 /// [`OnExtract`].
 macro_rules! tables {
     ($($id:literal $name:ident: $table:ty => $of_people:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+) => {
@@ -61,15 +61,15 @@ macro_rules! tables {
 
         /// Returns every table of this crate.
         #[must_use]
-        pub fn tables() -> Vec<Declared> {
-            vec![$(Declared::of::<$table>()),+]
+        pub fn tables() -> Vec<TableDescriptor> {
+            vec![$(TableDescriptor::for_table::<$table>()),+]
         }
 
         /// The personal data that each table holds.
-        pub(crate) const OF_PEOPLE: &[(TableId, OfPeople)] = &[$(($name, $of_people)),+];
+        pub(crate) const PERSONAL_DATA: &[(TableId, PersonalData)] = &[$(($name, $of_people)),+];
 
         /// The search for references to a user in each table, in the same order.
-        pub(crate) const SEARCHES: &[(TableId, Search)] = &[$(($name, Search::of::<$table>())),+];
+        pub(crate) const SEARCHES: &[(TableId, TraceScanner)] = &[$(($name, TraceScanner::for_table::<$table>())),+];
 
         /// The actions of a restore, a scrubbed copy and an extract on each table.
         pub(crate) const LIFECYCLES: &[&dyn TableLifecycle] =
@@ -77,160 +77,160 @@ macro_rules! tables {
     };
 }
 
-use OfPeople::{Cursor, Ending, Nobody, Passing, Removed, Stays, Themselves};
+use PersonalData::{Cursor, Expiring, NoUsers, ExpiringShared, Purged, Retained, UserRecord};
 use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
 use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Repeat, RollBack};
 use OnScrub::{Keep, Omit, Renew, Rewrite};
 
 tables! {
-    100 REALMS: realm::Realms => Nobody, [List(realms::realm)], Rewrite(rewrite::realm), Unrelated;
-    101 REALM_SECRETS: realm::secrets::RealmSecrets => Nobody, [RollBack], Renew, Unrelated;
-    102 SIGNING_KEYS: keys::SigningKeys => Nobody, [KeepLatestBy(latest::signing_keys)], Renew, Unrelated;
+    100 REALMS: realm::Realms => NoUsers, [List(realms::compare_realm)], Rewrite(rewrite::scrub_realm), Unrelated;
+    101 REALM_SECRETS: realm::secrets::RealmSecrets => NoUsers, [RollBack], Renew, Unrelated;
+    102 SIGNING_KEYS: keys::SigningKeys => NoUsers, [KeepLatestBy(latest::plan_signing_keys)], Renew, Unrelated;
     // Retains the id of the user who last changed a client's status, which no longer resolves after the deletion.
     // Contacts and links belong to the client itself.
-    103 CLIENTS: client::Clients => Stays, [Repeat, List(clients::client)], Rewrite(rewrite::client), Unrelated;
-    104 REVOKED_TOKENS: token::revoked::RevokedTokens => Nobody, [Repeat], Omit, Unrelated;
-    105 USERS: user::Users => Themselves,
-        [Repeat, List(users::user), Hold(hold::ACCOUNTS)], Rewrite(rewrite::user), Written;
-    106 PASSWORDS: password::Passwords => Removed(1, |tx, realm, user, _| password::purge(tx, realm, user)),
-        [Repeat, List(users::password)], Omit, OmittedForUsers;
-    107 GROUPS: group::Groups => Nobody, [List(groups::group)], Rewrite(rewrite::group), Written;
-    108 MEMBERSHIPS: group::Memberships => Removed(1, group::purge_memberships),
-        [Repeat, List(groups::membership), Hold(hold::MEMBERSHIPS)], Keep, Written;
-    109 GROUP_MANAGERS: group::GroupManagers => Removed(1, group::purge_managements), [Repeat], Keep, Written;
-    110 SESSIONS: session::Sessions => Removed(1, session::purge), [End], Omit, OmittedForUsers;
-    111 LOGIN_FAILURES: signin::LoginAttempts => Passing, [KeepLatest], Omit, Unrelated;
+    103 CLIENTS: client::Clients => Retained, [Repeat, List(clients::compare_client)], Rewrite(rewrite::scrub_client), Unrelated;
+    104 REVOKED_TOKENS: token::revoked::RevokedTokens => NoUsers, [Repeat], Omit, Unrelated;
+    105 USERS: user::Users => UserRecord,
+        [Repeat, List(users::compare_user), Hold(hold::ACCOUNTS)], Rewrite(rewrite::scrub_user), Written;
+    106 PASSWORDS: password::Passwords => Purged(1, |tx, realm, user, _| password::purge(tx, realm, user)),
+        [Repeat, List(users::compare_password)], Omit, OmittedForUsers;
+    107 GROUPS: group::Groups => NoUsers, [List(groups::compare_group)], Rewrite(rewrite::scrub_group), Written;
+    108 MEMBERSHIPS: group::Memberships => Purged(1, group::purge_memberships),
+        [Repeat, List(groups::compare_membership), Hold(hold::MEMBERSHIPS)], Keep, Written;
+    109 GROUP_MANAGERS: group::GroupManagers => Purged(1, group::purge_manager_roles), [Repeat], Keep, Written;
+    110 SESSIONS: session::Sessions => Purged(1, session::purge), [End], Omit, OmittedForUsers;
+    111 LOGIN_FAILURES: signin::AttemptCounters => ExpiringShared, [KeepLatest], Omit, Unrelated;
     // Redeeming a link sets a password. A restore repeats that, which invalidates all of the user's links.
-    112 ONE_TIME_LINKS: link::OneTimeLinks => Ending, [Repeat], Omit, Unrelated;
-    113 CODES: code::Codes => Ending, [KeepLatest], Omit, Unrelated;
-    114 REFRESH_FAMILIES: refresh::RefreshFamilies => Removed(1, refresh::purge),
-        [Repeat, KeepLatestBy(latest::refresh_families)], Omit, OmittedForUsers;
-    115 CONSENTS: consent::Consents => Removed(1, consent::purge),
-        [Repeat, List(users::consent)], Omit, OmittedForUsers;
-    116 SCOPE_POLICIES: policy::ScopePolicies => Removed(1, policy::purge),
-        [List(policies::scope_policy)], Rewrite(rewrite::scope_policy), OmittedForUsers;
-    117 LAST_LOGINS: signin::LastLogins => Removed(1, |tx, realm, user, _| signin::forget(tx, realm, user).map(usize::from)),
+    112 ONE_TIME_LINKS: link::OneTimeLinks => Expiring, [Repeat], Omit, Unrelated;
+    113 CODES: code::Codes => Expiring, [KeepLatest], Omit, Unrelated;
+    114 REFRESH_FAMILIES: refresh::RefreshFamilies => Purged(1, refresh::purge),
+        [Repeat, KeepLatestBy(latest::plan_refresh_families)], Omit, OmittedForUsers;
+    115 CONSENTS: consent::Consents => Purged(1, consent::purge),
+        [Repeat, List(users::compare_consent)], Omit, OmittedForUsers;
+    116 SCOPE_POLICIES: policy::ScopePolicies => Purged(1, policy::purge),
+        [List(policies::compare_scope_policy)], Rewrite(rewrite::scrub_scope_policy), OmittedForUsers;
+    117 LAST_LOGINS: signin::LastLogins => Purged(1, |tx, realm, user, _| signin::purge(tx, realm, user).map(usize::from)),
         [RollBack], Omit, OmittedForUsers;
-    118 REALM_LOGOS: realm::Logos => Nobody, [RollBack], Keep, Unrelated;
-    119 ENDED_GRANTS: token::EndedGrants => Nobody, [Repeat], Omit, Unrelated;
-    120 REFUSAL_BATCHES: refusal::RefusalBatches => Nobody, [RollBack], Omit, Unrelated;
-    121 AUDIT_KEYS: audit::AuditKeys => Nobody, [RollBack], Omit, Unrelated;
-    122 AUDIT_CHECKPOINTS: audit::Checkpoints => Nobody, [RollBack], Omit, Unrelated;
-    123 AUDIT_RETENTIONS: audit::Retentions => Nobody, [KeepLatestBy(latest::retentions)], Keep, Unrelated;
-    124 GROUP_REMAINS: group::GroupRemains => Nobody, [RollBack], Keep, Unrelated;
-    125 CLUSTER_SETTINGS: settings::NewestSettings => Nobody, [List(realms::cluster_settings)], Omit, Unrelated;
-    126 PAST_LIVES: restore::PastLives => Nobody, [RollBack], Keep, Unrelated;
-    127 FORMER_CLUSTER_SETTINGS: settings::FormerSettings => Nobody, [RollBack], Omit, Unrelated;
-    128 HELD_END_DATES: restore::HeldEndDates => Removed(1, restore::purge_held), [RollBack], Keep, Written;
-    129 VOS: voms::Vos => Nobody, [List(realms::vo)], Keep, Unrelated;
-    130 VO_SIGNERS: voms::VoSigners => Nobody, [KeepLatestBy(latest::vo_signers)], Omit, Unrelated;
-    139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => Nobody,
-        [List(policies::exchange_policy)], Rewrite(rewrite::exchange_policy), Unrelated;
-    136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => Nobody, [KeepLatest], Omit, Unrelated;
-    131 DEVICE_CODES: device::DeviceCodes => Ending, [End], Omit, Unrelated;
+    118 REALM_LOGOS: realm::Logos => NoUsers, [RollBack], Keep, Unrelated;
+    119 REVOKED_GRANTS: token::RevokedGrants => NoUsers, [Repeat], Omit, Unrelated;
+    120 REJECTION_BATCHES: rejection::RejectionBatches => NoUsers, [RollBack], Omit, Unrelated;
+    121 AUDIT_KEYS: audit::AuditKeys => NoUsers, [RollBack], Omit, Unrelated;
+    122 AUDIT_CHECKPOINTS: audit::Checkpoints => NoUsers, [RollBack], Omit, Unrelated;
+    123 AUDIT_RETENTIONS: audit::Retentions => NoUsers, [KeepLatestBy(latest::plan_retentions)], Keep, Unrelated;
+    124 GROUP_REMAINS: group::DeletedGroups => NoUsers, [RollBack], Keep, Unrelated;
+    125 CLUSTER_SETTINGS: settings::LatestSettings => NoUsers, [List(realms::compare_cluster_settings)], Omit, Unrelated;
+    126 PAST_INCARNATIONS: restore::PastIncarnations => NoUsers, [RollBack], Keep, Unrelated;
+    127 PREVIOUS_CLUSTER_SETTINGS: settings::PreviousSettings => NoUsers, [RollBack], Omit, Unrelated;
+    128 HELD_END_DATES: restore::HeldEndDates => Purged(1, restore::purge_held), [RollBack], Keep, Written;
+    129 VOS: voms::Vos => NoUsers, [List(realms::compare_vo)], Keep, Unrelated;
+    130 VO_SIGNERS: voms::VoSigners => NoUsers, [KeepLatestBy(latest::plan_vo_signers)], Omit, Unrelated;
+    139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => NoUsers,
+        [List(policies::compare_exchange_policy)], Rewrite(rewrite::scrub_exchange_policy), Unrelated;
+    136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => NoUsers, [KeepLatest], Omit, Unrelated;
+    131 DEVICE_CODES: device::DeviceCodes => Expiring, [End], Omit, Unrelated;
     // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
-    132 CLIENT_OWNERS: client::registration::ClientOwners => Removed(25, client::registration::purge),
+    132 CLIENT_OWNERS: client::registration::ClientOwners => Purged(25, client::registration::purge_ownerships),
         [Repeat], Keep, OmittedForUsers;
     // Removed or transferred to another owner together with the row in `CLIENT_OWNERS`.
-    133 REGISTRATIONS: client::registration::Registrations => Stays, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;
-    134 REGISTRATION_RATES: client::registration::RegistrationRates => Passing, [RollBack], Omit, Unrelated;
-    140 REALM_SCOPES: realm_scope::RealmScopes => Nobody,
-        [List(policies::realm_scope)], Rewrite(rewrite::realm_scope), Unrelated;
+    133 REGISTRATIONS: client::registration::Registrations => Retained, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;
+    134 REGISTRATION_RATES: client::registration::RegistrationRates => ExpiringShared, [RollBack], Omit, Unrelated;
+    140 REALM_SCOPES: realm_scope::RealmScopes => NoUsers,
+        [List(policies::compare_realm_scope)], Rewrite(rewrite::scrub_realm_scope), Unrelated;
     // Holds addresses for at most eleven days. An email in doubt is kept until an operator has decided.
-    142 OUTBOX: outbox::Outbox => Passing, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
-    145 OUTBOX_CONTENTS: outbox::Contents => Passing, [RollBack], Omit, Unrelated;
-    144 USAGE_RULES: rules::UsageRules => Nobody,
-        [List(policies::acceptable_use_policy)], Rewrite(rewrite::acceptable_use_policy), Unrelated;
-    154 RULE_REMINDERS: rules::RuleReminders => Cursor, [RollBack], Omit, Unrelated;
-    141 PENDING_SIGN_INS: pending::PendingSignIns => Ending, [End], Omit, Unrelated;
-    147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Removed(1, registration::purge),
-        [List(users::registration_request)], Omit, OmittedForUsers;
+    142 OUTBOX: outbox::Outbox => ExpiringShared, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
+    145 OUTBOX_CONTENTS: outbox::MessageContents => ExpiringShared, [RollBack], Omit, Unrelated;
+    144 ACCEPTABLE_USE_POLICIES: aup::AupDocuments => NoUsers,
+        [List(policies::compare_aup)], Rewrite(rewrite::scrub_aup), Unrelated;
+    154 AUP_REMINDERS: aup::AupReminders => Cursor, [RollBack], Omit, Unrelated;
+    141 PENDING_SIGN_INS: pending::PendingSignIns => Expiring, [End], Omit, Unrelated;
+    147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Purged(1, registration::purge),
+        [List(users::compare_registration_request)], Omit, OmittedForUsers;
     // Holds the invited email address until the invitation is accepted or expires.
-    148 INVITATIONS: invitation::Invitations => Passing, [Repeat, List(users::invitation)], Omit, OmittedForGroups;
-    149 GROUP_REQUESTS: group_request::GroupRequests => Removed(1, group_request::purge),
-        [List(groups::request)], Omit, OmittedForUsers;
+    148 INVITATIONS: invitation::Invitations => ExpiringShared, [Repeat, List(users::compare_invitation)], Omit, OmittedForGroups;
+    149 GROUP_REQUESTS: group_request::GroupRequests => Purged(1, group_request::purge),
+        [List(groups::compare_request)], Omit, OmittedForUsers;
     // Also refers to some members, until all have been notified that their membership expires.
-    155 END_NOTICES: group_request::EndNotices => Cursor, [RollBack], Omit, Unrelated;
-    150 LETTER_TEXTS: letter_text::LetterTexts => Nobody, [RollBack], Omit, Unrelated;
-    151 ENDINGS: ending::Endings => Removed(1, ending::purge), [HoldOnRead(hold::ENDINGS)], Omit, OmittedForUsers;
-    153 LAST_USES: last_use::LastUses => Removed(1, last_use::purge),
+    155 EXPIRY_NOTICES: group_request::ExpiryNotices => Cursor, [RollBack], Omit, Unrelated;
+    150 EMAIL_TEMPLATES: email_template::EmailTemplates => NoUsers, [RollBack], Omit, Unrelated;
+    151 EXPIRIES: expiry::ExpiryStates => Purged(1, expiry::purge), [HoldOnRead(hold::EXPIRIES)], Omit, OmittedForUsers;
+    153 LAST_USES: last_use::LastUses => Purged(1, last_use::purge),
         [HoldOnRead(hold::LAST_USES)], Omit, OmittedForUsers;
     // Holds hashed email addresses for some hours.
-    152 MAIL_COUNTS: mail_count::MailCounts => Passing, [RollBack], Omit, Unrelated;
+    152 EMAIL_COUNTS: email_rate_limit::EmailCounts => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
-    146 ERASED_PEOPLE: erasure::ErasedPeople => Nobody, [KeepLatestBy(latest::erasures)], Omit, Unrelated;
-    156 EVENT_REMAINS: audit::EventRemains => Nobody, [Repeat], Omit, Unrelated;
-    157 DAILY_FIGURES: figures::DailyFigures => Nobody, [RollBack], Omit, Unrelated;
-    143 GIVEN_ROLES: role::GivenRoles => Removed(1, |tx, realm, user, _| role::purge(tx, realm, user)),
+    146 ERASED_USERS: erasure::ErasedUsers => NoUsers, [KeepLatestBy(latest::plan_erasures)], Omit, Unrelated;
+    156 EVENT_REMAINS: audit::RedactedEvents => NoUsers, [Repeat], Omit, Unrelated;
+    157 DAILY_STATS: stats::DailyStats => NoUsers, [RollBack], Omit, Unrelated;
+    143 GRANTED_ROLES: role::RoleGrants => Purged(1, |tx, realm, user, _| role::purge(tx, realm, user)),
         [Repeat, Hold(hold::ROLES)], Keep, OmittedForUsers;
-    158 SECOND_FACTORS: factor::SecondFactors => Removed(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
+    158 SECOND_FACTORS: factor::SecondFactors => Purged(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
         [Repeat], Omit, OmittedForUsers;
-    159 NEW_APPS: factor::NewApps => Ending, [End], Omit, Unrelated;
-    160 USED_CHALLENGES: factor::UsedChallenges => Nobody, [KeepLatest], Omit, Unrelated;
+    159 PENDING_AUTHENTICATOR_APPS: factor::PendingAuthenticatorApps => Expiring, [End], Omit, Unrelated;
+    160 USED_CHALLENGES: factor::UsedChallenges => NoUsers, [KeepLatest], Omit, Unrelated;
     // Kept for two weeks, so that clients are also notified of a deletion.
-    161 SESSION_CLIENTS: backchannel::SessionClients => Ending, [RollBack], Omit, Unrelated;
+    161 SESSION_CLIENTS: backchannel::SessionClients => Expiring, [RollBack], Omit, Unrelated;
     // Holds the user whom the client expects to sign in, for at most an hour.
-    162 PUSHED_REQUESTS: authorize::PushedRequests => Passing, [End], Omit, Unrelated;
-    163 IDENTITY_MANAGERS: idm::IdentityManagers => Nobody, [List(realms::identity_source)], Omit, Unrelated;
-    164 SCIM_KEYS: idm::ScimKeys => Nobody, [End], Omit, Unrelated;
+    162 PUSHED_REQUESTS: authorize::PushedRequests => ExpiringShared, [End], Omit, Unrelated;
+    163 IDENTITY_SOURCES: identity_source::IdentitySources => NoUsers, [List(realms::compare_identity_source)], Omit, Unrelated;
+    164 SCIM_KEYS: identity_source::ScimKeys => NoUsers, [End], Omit, Unrelated;
     // Holds the names of some users whom the last synchronisation skipped, until the next one.
-    165 SYNCHRONISATIONS: idm::Synchronisations => Passing, [RollBack], Omit, Unrelated;
+    165 SYNCHRONISATIONS: identity_source::SyncStates => ExpiringShared, [RollBack], Omit, Unrelated;
     // Holds keyed hashes and masked ids. They outlive a user, so that a later import does not create the user again.
-    166 IMPORTS: imported::Imports => Nobody, [RollBack], Omit, Unrelated;
-    167 INSTITUTES: idm::Institutes => Nobody, [List(realms::saml_idp)], Omit, Unrelated;
+    166 IMPORTS: import_ledger::Imports => NoUsers, [RollBack], Omit, Unrelated;
+    167 SAML_IDPS: identity_source::SamlIdps => NoUsers, [List(realms::compare_saml_idp)], Omit, Unrelated;
     // Sealed, and kept for at most five minutes.
-    168 POSTED_ANSWERS: idm::PostedAnswers => Passing, [RollBack], Omit, Unrelated;
-    169 INSTITUTE_NAMES: session::InstituteNames => Ending, [RollBack], Omit, Unrelated;
-    170 SAML_ENTITIES: client::saml::SamlEntities => Nobody, [RollBack], Omit, Unrelated;
-    171 SAML_KEYS: saml::SamlKeys => Nobody, [KeepLatest], Omit, Unrelated;
-    172 FEDERATION_KEYS: federation::FederationKeys => Nobody, [KeepLatest], Omit, Unrelated;
-    173 ROLE_CATALOGUES: app_role::RoleCatalogues => Nobody,
-        [Repeat, List(groups::catalogue)], Rewrite(rewrite::catalogue), Unrelated;
-    174 ROLE_ASSIGNMENTS: app_role::Assignments => Removed(1, app_role::purge),
-        [Repeat, List(groups::assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
+    168 POSTED_RESPONSES: identity_source::PostedSamlResponses => ExpiringShared, [RollBack], Omit, Unrelated;
+    169 SAML_NAME_IDS: session::SamlNameIds => Expiring, [RollBack], Omit, Unrelated;
+    170 SAML_ENTITIES: client::saml::SamlEntities => NoUsers, [RollBack], Omit, Unrelated;
+    171 SAML_KEYS: saml_idp::SamlKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    172 FEDERATION_KEYS: openid_federation::FederationKeys => NoUsers, [KeepLatest], Omit, Unrelated;
+    173 ROLE_CATALOGUES: app_role::RoleCatalogues => NoUsers,
+        [Repeat, List(groups::compare_catalogue)], Rewrite(rewrite::scrub_catalogue), Unrelated;
+    174 ROLE_ASSIGNMENTS: app_role::RoleAssignments => Purged(1, app_role::purge),
+        [Repeat, List(groups::compare_assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
     // Kept for a week, with the id of the proposer.
-    175 ROLE_PROPOSALS: app_role::Proposals => Passing, [List(groups::proposal)], Omit, OmittedForUsers;
-    176 POLICY_SETS: policy_set::PolicySets => Nobody, [List(policies::policy_set)], Omit, Unrelated;
-    177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody, [RollBack], Omit, Unrelated;
+    175 ROLE_PROPOSALS: app_role::RoleProposals => ExpiringShared, [List(groups::compare_proposal)], Omit, OmittedForUsers;
+    176 POLICY_SETS: policy_set::PolicySets => NoUsers, [List(policies::compare_policy_set)], Omit, Unrelated;
+    177 POLICY_VERSIONS: policy_set::PolicyVersions => NoUsers, [RollBack], Omit, Unrelated;
     // A policy may keep a deleted user's id, which no longer resolves. It is free text, so no scrubbed copy has it.
-    178 POLICY_FILES: policy_set::PolicyFiles => Stays, [RollBack], Omit, Unrelated;
-    179 RECEIVERS: receiver::Receivers => Nobody, [List(realms::subscription)], Omit, Unrelated;
-    180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
+    178 POLICY_FILES: policy_set::PolicyFiles => Retained, [RollBack], Omit, Unrelated;
+    179 SUBSCRIPTIONS: subscription::Subscriptions => NoUsers, [List(realms::compare_subscription)], Omit, Unrelated;
+    180 DELIVERY_CURSORS: subscription::DeliveryCursors => NoUsers, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
     // Holds the user's id, and the service's response if it rejected the user, until the service has deleted the user
     // too.
-    181 SENT_PEOPLE: receiver::SentPeople => Stays, [KeepLatestBy(latest::sent_people)], Omit, Unrelated;
-    182 REVIEWS: review::Reviews => Nobody, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
+    181 PROVISIONED_USERS: subscription::ProvisionedUsers => Retained, [KeepLatestBy(latest::copy_scim_accounts)], Omit, Unrelated;
+    182 REVIEWS: review::AccessReviews => NoUsers, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
     // Holds only ids, as proof that access was reviewed.
-    183 REVIEW_ITEMS: review::ReviewItems => Stays, [RollBack], Omit, Unrelated;
-    184 ORGANISATIONS: organisation::Organisations => Nobody,
-        [List(groups::organisation)], Rewrite(rewrite::organisation), OmittedForGroups;
-    185 CLIENT_FIGURES: figures::ClientFigures => Nobody, [RollBack], Omit, Unrelated;
-    186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody, [RollBack], Omit, Unrelated;
+    183 REVIEW_ITEMS: review::ReviewItems => Retained, [RollBack], Omit, Unrelated;
+    184 ORGANISATIONS: organisation::Organisations => NoUsers,
+        [List(groups::compare_organisation)], Rewrite(rewrite::scrub_organisation), OmittedForGroups;
+    185 CLIENT_STATS: stats::ClientStats => NoUsers, [RollBack], Omit, Unrelated;
+    186 APPLIED_ITEMS: crate::applied_config::AppliedItems => NoUsers, [RollBack], Omit, Unrelated;
     // Holds the user's id, encrypted, for as long as one of their tokens may be valid.
-    187 ERASED_SUBJECTS: token::ErasedSubjects => Stays, [RollBack], Omit, Unrelated;
+    187 ERASED_SUBJECTS: token::ErasedSubjects => Retained, [RollBack], Omit, Unrelated;
     // Holds the id of a role's holder until an operator applies or drops the date.
-    188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Stays, [RollBack], Keep, Unrelated;
+    188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Retained, [RollBack], Keep, Unrelated;
     // Holds user ids until an operator acknowledges the list.
-    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Stays, [RollBack], Omit, Unrelated;
+    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Retained, [RollBack], Omit, Unrelated;
     // The leader counts the queues again within seconds.
-    195 QUEUE_LIMITS: outbox::QueueLimits => Nobody, [RollBack], Omit, Unrelated;
-    196 INCARNATION_TAGS: restore::IncarnationTags => Nobody, [RollBack], Keep, Unrelated;
+    195 QUEUE_LIMITS: outbox::QueueLimits => NoUsers, [RollBack], Omit, Unrelated;
+    196 INCARNATION_TAGS: restore::IncarnationTags => NoUsers, [RollBack], Keep, Unrelated;
     // Holds an erased user's id, encrypted, for two weeks.
-    197 ERASURE_NOTICES: erasure::ErasureNotices => Stays, [RollBack], Omit, Unrelated;
+    197 ERASURE_NOTICES: erasure::ErasureNotices => Retained, [RollBack], Omit, Unrelated;
     // Derived from accounts and memberships by the leader.
-    198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Removed(1, schedule::purge), [RollBack], Omit, OmittedForUsers;
+    198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Purged(1, schedule::purge), [RollBack], Omit, OmittedForUsers;
 }
 
 /// Returns the indexes that were added to tables which already had records.
 #[must_use]
-pub fn late_indexes() -> Vec<Fillable> {
+pub fn late_indexes() -> Vec<IndexBackfill> {
     vec![
-        Fillable::of::<refresh::ExchangedByUser>(),
-        Fillable::of::<user::UsersByFullName>(),
-        Fillable::of::<consent::ConsentsByClient>(),
-        Fillable::of::<client::ClientsWithHomePage>(),
-        Fillable::of::<outbox::MessagesByQueue>(),
-        Fillable::of::<factor::FactorsByCredential>(),
+        IndexBackfill::for_index::<refresh::ExchangedByUser>(),
+        IndexBackfill::for_index::<user::UsersByFullName>(),
+        IndexBackfill::for_index::<consent::ConsentsByClient>(),
+        IndexBackfill::for_index::<client::ClientsWithHomePage>(),
+        IndexBackfill::for_index::<outbox::MessagesByQueue>(),
+        IndexBackfill::for_index::<factor::FactorsByCredential>(),
     ]
 }
 
@@ -253,7 +253,7 @@ pub(crate) const VO_BY_NAME: IndexId = IndexId(115);
 pub(crate) const VO_BY_PORT: IndexId = IndexId(116);
 pub(crate) const DEVICE_CODE_BY_USER_CODE: IndexId = IndexId(131);
 pub(crate) const CLIENTS_BY_OWNER: IndexId = IndexId(120);
-pub(crate) const REGISTRATIONS_BY_END: IndexId = IndexId(121);
+pub(crate) const REGISTRATIONS_BY_EXPIRY: IndexId = IndexId(121);
 pub(crate) const ROLES_BY_GROUP: IndexId = IndexId(138);
 pub(crate) const EXCHANGED_BY_USER: IndexId = IndexId(141);
 pub(crate) const MESSAGES_BY_TURN: IndexId = IndexId(135);
@@ -265,19 +265,19 @@ pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
-pub(crate) const REQUESTS_BY_ADDRESS: IndexId = IndexId(146);
+pub(crate) const REQUESTS_BY_EMAIL: IndexId = IndexId(146);
 pub(crate) const REQUESTS_BY_ACCOUNT: IndexId = IndexId(147);
 pub(crate) const USERS_BY_FULL_NAME: IndexId = IndexId(148);
-pub(crate) const GROUP_REQUESTS_BY_PERSON: IndexId = IndexId(155);
+pub(crate) const GROUP_REQUESTS_BY_USER: IndexId = IndexId(155);
 pub(crate) const PENDING_GROUP_REQUESTS: IndexId = IndexId(156);
 pub(crate) const INVITATION_BY_TOKEN: IndexId = IndexId(150);
 pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
 pub(crate) const ERASED_BY_MARK: IndexId = IndexId(164);
-pub(crate) const ERASURES_UNDER_WAY: IndexId = IndexId(165);
+pub(crate) const ERASURES_IN_PROGRESS: IndexId = IndexId(165);
 pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);
 pub(crate) const ORGANISATION_BY_DOMAIN: IndexId = IndexId(173);
-pub(crate) const ORGANISATION_BY_MANAGER: IndexId = IndexId(174);
+pub(crate) const ORGANISATION_BY_SOURCE: IndexId = IndexId(174);
 
 pub(crate) const ALL_REALMS: SetId = SetId(100);
 pub(crate) const REALM_SETTINGS: SetId = SetId(101);
@@ -305,18 +305,18 @@ pub(crate) const ROLES_OF_KIND: SetId = SetId(130);
 pub(crate) const ROLES_OVER_GROUP: SetId = SetId(131);
 pub(crate) const WAITING_MESSAGES: SetId = SetId(126);
 pub(crate) const UNSETTLED_MESSAGES: SetId = SetId(127);
-pub(crate) const REQUESTS_WITH_ADDRESS: SetId = SetId(136);
-pub(crate) const GROUP_REQUESTS_OF_PERSON: SetId = SetId(147);
+pub(crate) const REQUESTS_WITH_EMAIL: SetId = SetId(136);
+pub(crate) const GROUP_REQUESTS_OF_USER: SetId = SetId(147);
 pub(crate) const REQUESTS_OF_ACCOUNT: SetId = SetId(137);
 
-pub(crate) const TEXTS_OF_REALM: SetId = SetId(134);
+pub(crate) const EMAIL_TEMPLATES_OF_REALM: SetId = SetId(134);
 pub(crate) const ERASED_WITH_MARK: SetId = SetId(154);
 pub(crate) const ERASED_OF_REALM: SetId = SetId(155);
-pub(crate) const MANAGERS_OF_REALM: SetId = SetId(163);
-pub(crate) const KEYS_OF_MANAGER: SetId = SetId(164);
+pub(crate) const SOURCES_OF_REALM: SetId = SetId(163);
+pub(crate) const KEYS_OF_SOURCE: SetId = SetId(164);
 pub(crate) const ASSIGNMENTS_OF_HOLDER: SetId = SetId(165);
 pub(crate) const ASSIGNMENTS_OF_GROUPS: SetId = SetId(166);
-pub(crate) const RECEIVERS_OF_REALM: SetId = SetId(167);
+pub(crate) const SUBSCRIPTIONS_OF_REALM: SetId = SetId(167);
 pub(crate) const ORGANISATIONS_OF_REALM: SetId = SetId(168);
 pub(crate) const CLIENTS_WITH_ROLE_AUDIENCE: SetId = SetId(181);
 

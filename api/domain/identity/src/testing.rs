@@ -2,24 +2,24 @@
 
 use std::sync::{Arc, OnceLock};
 
-use raft_store_core::apply::{Overlay, Verdict, apply};
+use raft_store_core::apply::{Overlay, ApplyVerdict, apply};
 use raft_store_core::memory::{MemoryStore, PlainSealer};
 use raft_store_core::outcomes::Outcomes;
-use raft_store_core::{Abort, AttemptId, Keyspace, Revision, StoreError, Stored, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, AttemptId, Keyspace, Revision, StoreError, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::Value;
 
-use crate::Decided;
+use crate::TxResult;
 use crate::access::Caller;
 use crate::audience::Audience;
 use crate::client::{
-    self, AuthMethod, AuthenticatedClient, ClientAuthError, ClientPatch, ClientSecret, GrantType, NewClient, Presented,
-    Proof,
+    self, AuthMethod, AuthenticatedClient, ClientAuthError, ClientPatch, ClientSecret, GrantType, NewClient, PresentedCredentials,
+    ClientProof,
 };
 use crate::ids::{ClientId, RealmId};
 use crate::keys::{GeneratedKey, KeyCache, read_keystore};
 use crate::realm::{self, HostName, Issuer, NewRealm, Realms, Settings};
 use crate::scope::ScopeList;
-use crate::token::{self, Ask, IssueRefused, PreparedToken, Revocation, Subject};
+use crate::token::{self, IssueTokenRequest, IssueTokenError, PreparedToken, RevocationOutcome, TokenSubject};
 
 /// The cluster time at which every test realm starts: 2023-11-14 22:13:20.
 pub(crate) const START: Timestamp = Timestamp(1_700_000_000_000);
@@ -61,93 +61,93 @@ pub(crate) fn new_realm(realm: &str) -> NewRealm {
     }
 }
 
-pub(crate) struct World {
+pub(crate) struct TestRealm {
     pub(crate) store: Arc<MemoryStore>,
     pub(crate) keys: KeyCache,
 }
 
-impl World {
+impl TestRealm {
     /// Creates a store with the realm `vo`.
     pub(crate) fn new() -> Self {
-        Self::with(&new_realm("vo"))
+        Self::from_realm(&new_realm("vo"))
     }
 
-    pub(crate) fn with(realm: &NewRealm) -> Self {
-        let world = Self { store: MemoryStore::new(START, crate::tables()), keys: KeyCache::new() };
-        world.decided(|tx| realm::create(tx, realm, key_pair(), &[7; 32], &root())).unwrap();
-        world
+    pub(crate) fn from_realm(realm: &NewRealm) -> Self {
+        let fixture = Self { store: MemoryStore::new(START, crate::tables()), keys: KeyCache::new() };
+        fixture.transact(|tx| realm::create(tx, realm, key_pair(), &[7; 32], &root())).unwrap();
+        fixture
     }
 
-    pub(crate) fn decided<T, E>(&self, f: impl FnMut(&mut Tx<'_>) -> Decided<T, E>) -> Result<T, E> {
+    pub(crate) fn transact<T, E>(&self, f: impl FnMut(&mut Tx<'_>) -> TxResult<T, E>) -> Result<T, E> {
         self.store.run(f).unwrap()
     }
 
     pub(crate) fn revision(&self) -> Revision {
-        self.store.look(|view| Ok(raft_store_core::Read::revision(view))).unwrap()
+        self.store.with_view(|view| Ok(raft_store_core::Read::revision(view))).unwrap()
     }
 
-    pub(crate) fn pass(&self, seconds: u64) {
-        let now = self.store.look(|view| Ok(raft_store_core::Read::now(view))).unwrap();
+    pub(crate) fn advance_seconds(&self, seconds: u64) {
+        let now = self.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         self.store.set_now(now.plus_ms(seconds * 1000));
     }
 
-    pub(crate) fn realm(&self) -> Stored<Realms> {
-        self.store.look(|view| realm::get(view, &vo())).unwrap().unwrap()
+    pub(crate) fn realm(&self) -> StoredRecord<Realms> {
+        self.store.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
     }
 
     /// Creates a client with these scopes and the patch's fields; its grant type is client credentials if the patch has
     /// none.
-    pub(crate) fn client(&self, client: &str, scope: &str, patch: ClientPatch) -> client::Client {
+    pub(crate) fn add_client(&self, client: &str, scope: &str, patch: ClientPatch) -> client::Client {
         let fields = ClientPatch {
             client_name: Some(format!("Client {client}")),
             grant_types: patch.grant_types.clone().or_else(|| Some(vec!["client_credentials".into()])),
             scope: Some(scope.into()),
             ..patch
         };
-        self.create(client, fields).unwrap().client
+        self.create_client(client, fields).unwrap().client
     }
 
-    pub(crate) fn create(
+    pub(crate) fn create_client(
         &self,
         client: &str,
         fields: ClientPatch,
-    ) -> Result<client::Created, client::CreateClientError> {
+    ) -> Result<client::CreatedClient, client::CreateClientError> {
         let realm = self.realm();
         let new = NewClient { id: id(client), fields, dynamically_registered: false };
         let secret = ClientSecret::from_random(&[1; 64]);
-        self.decided(|tx| client::create(tx, &realm, &new, &secret, &root()))
+        self.transact(|tx| client::create(tx, &realm, &new, &secret, &root()))
     }
 
-    pub(crate) fn present(
+    pub(crate) fn authenticate_client(
         &self,
         client_id: &str,
         secret: Option<&str>,
         method: AuthMethod,
     ) -> Result<AuthenticatedClient, ClientAuthError> {
-        let proof = secret.map_or(Proof::None, |secret| Proof::Secret(secret, method));
-        let presented = Presented { client_id, proof };
-        self.store.look(|view| client::authenticate(view, &vo(), &presented)).unwrap()
+        let proof = secret.map_or(ClientProof::None, |secret| ClientProof::Secret(secret, method));
+        let presented = PresentedCredentials { client_id, proof };
+        self.store.with_view(|view| client::authenticate(view, &vo(), &presented)).unwrap()
     }
 
     pub(crate) fn login(&self, client: &str) -> Result<AuthenticatedClient, ClientAuthError> {
-        self.present(client, Some(SECRET), AuthMethod::ClientSecretBasic)
+        self.authenticate_client(client, Some(SECRET), AuthMethod::ClientSecretBasic)
     }
 
-    pub(crate) fn prepare(
+    pub(crate) fn prepare_token(
         &self,
         client: &AuthenticatedClient,
         scopes: Option<&str>,
         audience: &[&str],
         expires_in: Option<u32>,
-    ) -> Result<PreparedToken, IssueRefused> {
+    ) -> Result<PreparedToken, IssueTokenError> {
         let realm = self.realm();
         let scopes = scopes.map(|text| ScopeList::parse(text).unwrap());
-        let audience = Audience::choose(&[], audience, &[]).unwrap();
+        let audience = Audience::from_params(&[], audience, &[]).unwrap();
         self.store
-            .look(|view| {
-                let ask = Ask {
+            .with_view(|view| {
+                let request = IssueTokenRequest {
                     client,
-                    subject: Subject::Client,
+                    subject: TokenSubject::Client,
                     grant: GrantType::ClientCredentials,
                     scopes: scopes.as_ref(),
                     audience: &audience,
@@ -157,56 +157,56 @@ impl World {
                 let signer = self.keys.signer(view, &vo(), alg)?.unwrap();
                 // Deterministic for each client, because golden files hold the result.
                 let random = [client.id().as_str().as_bytes()[0]; 16];
-                Ok(token::decide(view, &realm, &ask)?.and_then(|permit| token::issue(&permit, &signer, random, None)))
+                Ok(token::decide(view, &realm, &request)?.and_then(|permit| token::issue(&permit, &signer, random, None)))
             })
             .unwrap()
     }
 
     pub(crate) fn sign(&self, token: &PreparedToken) -> String {
         let alg = self.realm().row.access_token_alg().unwrap();
-        let signer = self.store.look(|view| self.keys.signer(view, &vo(), alg)).unwrap().unwrap();
+        let signer = self.store.with_view(|view| self.keys.signer(view, &vo(), alg)).unwrap().unwrap();
         token.sign(&signer).unwrap()
     }
 
     /// Issues an access token for the client, with the scopes that it gets when it requests none.
-    pub(crate) fn token(&self, client: &str) -> String {
-        self.sign(&self.prepare(&self.login(client).unwrap(), None, &[], None).unwrap())
+    pub(crate) fn issue_token(&self, client: &str) -> String {
+        self.sign(&self.prepare_token(&self.login(client).unwrap(), None, &[], None).unwrap())
     }
 
     pub(crate) fn introspect(&self, caller: &str, token: &str) -> Value {
         let (realm, caller) = (self.realm(), self.login(caller).unwrap());
-        let answer = self.store.look(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
-        answer.unwrap().into_json()
+        let response = self.store.with_view(|view| token::introspect(view, &realm, &self.keys, &caller, token)).unwrap();
+        response.unwrap().into_json()
     }
 
-    pub(crate) fn active(&self, token: &str) -> bool {
+    pub(crate) fn is_active(&self, token: &str) -> bool {
         let realm = self.realm();
         let live = |view: &raft_store_core::View<'_>| match token::verify(view, &realm, &self.keys, token)? {
-            Ok(token) => Ok(token::live(view, &vo(), &token)?.is_ok()),
+            Ok(token) => Ok(token::check_active(view, &vo(), &token)?.is_ok()),
             Err(_) => Ok(false),
         };
-        self.store.look(live).unwrap()
+        self.store.with_view(live).unwrap()
     }
 
-    pub(crate) fn revoke(&self, caller: &str, token: &str) -> Revocation {
+    pub(crate) fn revoke(&self, caller: &str, token: &str) -> RevocationOutcome {
         let (realm, caller) = (self.realm(), self.login(caller).unwrap());
-        let done: Result<_, StoreError> =
+        let result: Result<_, StoreError> =
             self.store.run(|tx| token::revoke(tx, &realm, &self.keys, &caller, token, &root()));
-        done.unwrap()
+        result.unwrap()
     }
 
-    pub(crate) fn disable(&self, client: &str) {
-        self.decided(|tx| client::set_active(tx, &vo(), &id(client), false, &root())).unwrap();
+    pub(crate) fn disable_client(&self, client: &str) {
+        self.transact(|tx| client::set_active(tx, &vo(), &id(client), false, &root())).unwrap();
     }
 
     /// Returns the bodies of the realm's audit events.
     pub(crate) fn events(&self) -> Vec<Value> {
-        let events = self.store.look(|view| view.audit_events("vo", 1, 100)).unwrap();
+        let events = self.store.with_view(|view| view.audit_events("vo", 1, 100)).unwrap();
         events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect()
     }
 
     /// Returns whether these bytes appear anywhere in the state.
-    pub(crate) fn holds(&self, bytes: &[u8]) -> bool {
+    pub(crate) fn state_contains(&self, bytes: &[u8]) -> bool {
         let found = |value: &[u8]| value.windows(bytes.len()).any(|window| window == bytes);
         self.store.kv().dump().iter().any(|(_, key, value): &(Keyspace, _, _)| found(key) || found(value))
     }
@@ -223,12 +223,12 @@ impl World {
 
     /// Evaluates both transactions on the same state, as two replicas may, and applies one after the other. Returns
     /// whether the second conflicts, so that it would be evaluated again. Neither is kept.
-    pub(crate) fn race<A, B>(
+    pub(crate) fn has_conflict<A, B>(
         &self,
-        one: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, Abort>,
-        other: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<B>, Abort>,
+        one: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError>,
+        other: impl FnOnce(&mut Tx<'_>) -> Result<TxDecision<B>, AbortError>,
     ) -> bool {
-        let now = self.store.look(|view| Ok(raft_store_core::Read::now(view))).unwrap();
+        let now = self.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
         let kv = self.store.kv().snapshot();
         let view = || View::open(&kv, &PlainSealer, now).unwrap();
         let (mut first, mut second) = (Tx::new(view()), Tx::new(view()));
@@ -244,7 +244,7 @@ impl World {
             entry.stamp_ms = now.0;
             apply(&mut overlay, &mut outcomes, &mut position, index, &entry).unwrap().verdict
         });
-        assert!(matches!(verdicts[0], Verdict::Committed), "the first must be applied");
-        !matches!(verdicts[1], Verdict::Committed)
+        assert!(matches!(verdicts[0], ApplyVerdict::Committed), "the first must be applied");
+        !matches!(verdicts[1], ApplyVerdict::Committed)
     }
 }

@@ -4,12 +4,12 @@
 pub mod filter;
 pub mod limits;
 pub mod list;
-mod part;
+mod visibility;
 pub mod path;
 pub mod projection;
 mod purge;
 pub mod render;
 pub mod schema;
 
-pub use part::part;
+pub use visibility::record_part;
 pub use purge::purge;

@@ -19,7 +19,7 @@ pub const MAX_SCANNED: usize = 10_000;
 /// about 500 ms of CPU time.
 pub const MAX_COUNTED: usize = 100_000;
 /// The maximum number of members returned for a group when they were not explicitly requested.
-pub const MAX_MEMBERS_SHOWN: usize = 1000;
+pub const MAX_DEFAULT_MEMBERS: usize = 1000;
 /// The maximum number of members in one response: about 2 MiB.
 pub const MAX_MEMBERS: usize = 10_000;
 /// The maximum total number of memberships scanned for a filter or sort order: about 200 ms of CPU time.
@@ -59,7 +59,7 @@ pub const TABLE: &[(&str, &str, &str)] = &[
 #[cfg(test)]
 mod tests {
     #[test]
-    fn no_limit_is_missing_in_the_table() {
+    fn table_lists_every_limit() {
         let source = include_str!("limits.rs");
         let constants = source.lines().filter(|line| line.starts_with("pub const MAX_")).count();
         assert_eq!(super::TABLE.len(), constants);

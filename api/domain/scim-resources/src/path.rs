@@ -7,7 +7,7 @@ use crate::schema::{Attribute, ENTERPRISE_USER, ResourceType, Schema};
 
 /// The maximum number of characters of a name that is echoed in a response or the log. The longest URN in use is half
 /// as long.
-const NAME: usize = 128;
+const MAX_ECHOED_CHARS: usize = 128;
 
 /// The reason that a path does not resolve to an attribute of a resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -22,23 +22,23 @@ pub enum PathError {
 
 /// An attribute and its location in a resource.
 #[derive(Clone, Copy, Debug)]
-pub struct Place {
+pub struct AttributeSlot {
     /// The URN of the extension that contains the attribute; `None` for the top level.
     pub extension: Option<&'static str>,
     /// The attribute's definition.
     pub attribute: &'static Attribute,
 }
 
-impl PartialEq for Place {
+impl PartialEq for AttributeSlot {
     fn eq(&self, other: &Self) -> bool {
         self.extension == other.extension && self.attribute.name == other.attribute.name
     }
 }
 
-impl Place {
+impl AttributeSlot {
     /// Returns whether this is the core or common attribute with the given name.
     #[must_use]
-    pub fn is(&self, name: &str) -> bool {
+    pub fn is_core(&self, name: &str) -> bool {
         self.extension.is_none() && self.attribute.name == name
     }
 
@@ -46,7 +46,7 @@ impl Place {
     ///
     /// # Errors
     /// When `change` fails.
-    pub fn among<E>(
+    pub fn with_container<E>(
         &self,
         resource: &mut Map<String, Value>,
         change: impl FnOnce(&mut Map<String, Value>) -> Result<(), E>,
@@ -66,11 +66,11 @@ impl Place {
 
 /// The attribute or extension that a path refers to.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Named {
+pub enum ResolvedPath {
     /// An attribute, or a sub-attribute of it.
     Attribute {
         /// The attribute.
-        place: Place,
+        slot: AttributeSlot,
         /// The sub-attribute, if the path names one.
         sub: Option<&'static Attribute>,
     },
@@ -78,11 +78,11 @@ pub enum Named {
     Extension(&'static str),
 }
 
-impl Named {
+impl ResolvedPath {
     /// Returns the attribute, or `None` for a whole extension.
-    pub(crate) const fn place(&self) -> Option<&Place> {
+    pub(crate) const fn slot(&self) -> Option<&AttributeSlot> {
         match self {
-            Self::Attribute { place, .. } => Some(place),
+            Self::Attribute { slot, .. } => Some(slot),
             Self::Extension(_) => None,
         }
     }
@@ -91,17 +91,17 @@ impl Named {
 /// Finds the schema of a resource type by its URN. SCIM 1.1 URNs map to their 2.0 equivalents, because templates that
 /// are still in use contain them.
 #[must_use]
-pub fn schema(kind: &ResourceType, id: &str) -> Option<&'static Schema> {
-    let is = |name: &str| id.eq_ignore_ascii_case(name);
-    if is(kind.core.id) || is("urn:scim:schemas:core:1.0") {
+pub fn find_schema(kind: &ResourceType, id: &str) -> Option<&'static Schema> {
+    let equals = |name: &str| id.eq_ignore_ascii_case(name);
+    if equals(kind.core.id) || equals("urn:scim:schemas:core:1.0") {
         return Some(kind.core);
     }
-    let id = if is("urn:scim:schemas:extension:enterprise:1.0") { ENTERPRISE_USER.id } else { id };
+    let id = if equals("urn:scim:schemas:extension:enterprise:1.0") { ENTERPRISE_USER.id } else { id };
     kind.extension(id)
 }
 
 /// Returns whether `text` is an attribute name as defined by RFC 7643 §2.1, also allowing the `$` of `$ref`.
-pub(crate) fn is_name(text: &str) -> bool {
+pub(crate) fn is_attribute_name(text: &str) -> bool {
     let first = |c: char| c.is_ascii_alphabetic() || c == '$';
     let rest = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '$');
     text.starts_with(first) && text.chars().all(rest)
@@ -109,8 +109,8 @@ pub(crate) fn is_name(text: &str) -> bool {
 
 /// Truncates client input so that it is short enough to echo.
 #[must_use]
-pub fn cut(text: &str) -> String {
-    match text.char_indices().nth(NAME) {
+pub fn truncate(text: &str) -> String {
+    match text.char_indices().nth(MAX_ECHOED_CHARS) {
         Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
         None => text.to_owned(),
     }
@@ -120,19 +120,19 @@ pub fn cut(text: &str) -> String {
 ///
 /// # Errors
 /// See [`PathError`].
-pub fn resolve(kind: &ResourceType, text: &str) -> Result<Named, PathError> {
+pub fn resolve(kind: &ResourceType, text: &str) -> Result<ResolvedPath, PathError> {
     if text.is_empty() || text.len() > MAX_PATH_BYTES {
         return Err(PathError::Malformed);
     }
     let (extension, rest) = match split_urn(kind, text)? {
-        Urn::Bare(extension) => return Ok(Named::Extension(extension.id)),
-        Urn::Of(extension, rest) => (extension, rest),
+        UrnPrefix::Bare(extension) => return Ok(ResolvedPath::Extension(extension.id)),
+        UrnPrefix::Attribute(extension, rest) => (extension, rest),
     };
     let (name, sub) = match rest.split_once('.') {
         Some((name, sub)) => (name, Some(sub)),
         None => (rest, None),
     };
-    if !is_name(name) || sub.is_some_and(|sub| !is_name(sub)) {
+    if !is_attribute_name(name) || sub.is_some_and(|sub| !is_attribute_name(sub)) {
         return Err(PathError::Malformed);
     }
     let attribute = match extension {
@@ -140,34 +140,34 @@ pub fn resolve(kind: &ResourceType, text: &str) -> Result<Named, PathError> {
         None => kind.attribute(name),
     };
     let attribute = attribute.ok_or(PathError::Unknown)?;
-    let sub = sub.map(|sub| attribute.sub(sub).ok_or(PathError::Unknown)).transpose()?;
+    let sub = sub.map(|sub| attribute.sub_attribute(sub).ok_or(PathError::Unknown)).transpose()?;
     let extension = extension.map(|extension| extension.id);
-    Ok(Named::Attribute { place: Place { extension, attribute }, sub })
+    Ok(ResolvedPath::Attribute { slot: AttributeSlot { extension, attribute }, sub })
 }
 
-enum Urn<'a> {
+enum UrnPrefix<'a> {
     Bare(&'static Schema),
-    Of(Option<&'static Schema>, &'a str),
+    Attribute(Option<&'static Schema>, &'a str),
 }
 
 /// Splits off the schema's URN, which is required for extension attributes and optional for core attributes.
-fn split_urn<'a>(kind: &ResourceType, text: &'a str) -> Result<Urn<'a>, PathError> {
+fn split_urn<'a>(kind: &ResourceType, text: &'a str) -> Result<UrnPrefix<'a>, PathError> {
     if !text.get(..4).is_some_and(|start| start.eq_ignore_ascii_case("urn:")) {
-        return Ok(Urn::Of(None, text));
+        return Ok(UrnPrefix::Attribute(None, text));
     }
-    let below = |id: &str| {
+    let strip_urn = |id: &str| {
         let (start, rest) = text.split_at_checked(id.len())?;
         start.eq_ignore_ascii_case(id).then_some(rest)
     };
-    let found = kind.extensions.iter().copied().find_map(|extension| Some((extension, below(extension.id)?)));
-    let (extension, rest) = match (found, below(kind.core.id)) {
-        (Some((extension, "")), _) => return Ok(Urn::Bare(extension)),
+    let found = kind.extensions.iter().copied().find_map(|extension| Some((extension, strip_urn(extension.id)?)));
+    let (extension, rest) = match (found, strip_urn(kind.core.id)) {
+        (Some((extension, "")), _) => return Ok(UrnPrefix::Bare(extension)),
         (Some((extension, rest)), _) => (Some(extension), rest),
         (None, Some(rest)) => (None, rest),
         (None, None) => return Err(PathError::Unknown),
     };
     // Some clients use a dot as the separator.
-    rest.strip_prefix([':', '.']).map(|rest| Urn::Of(extension, rest)).ok_or(PathError::Unknown)
+    rest.strip_prefix([':', '.']).map(|rest| UrnPrefix::Attribute(extension, rest)).ok_or(PathError::Unknown)
 }
 
 #[cfg(test)]
@@ -179,22 +179,22 @@ mod tests {
 
     const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 
-    fn named(kind: &ResourceType, text: &str) -> Result<String, PathError> {
+    fn resolve_to_string(kind: &ResourceType, text: &str) -> Result<String, PathError> {
         Ok(match resolve(kind, text)? {
-            Named::Extension(id) => id.to_owned(),
-            Named::Attribute { place, sub } => {
+            ResolvedPath::Extension(id) => id.to_owned(),
+            ResolvedPath::Attribute { slot, sub } => {
                 let sub = sub.map(|sub| format!(".{}", sub.name)).unwrap_or_default();
                 format!(
                     "{}{}{sub}",
-                    place.extension.map(|id| format!("{id}:")).unwrap_or_default(),
-                    place.attribute.name
+                    slot.extension.map(|id| format!("{id}:")).unwrap_or_default(),
+                    slot.attribute.name
                 )
             }
         })
     }
 
     #[test]
-    fn names_are_found_in_any_case_with_and_without_urn() {
+    fn names_resolve_case_insensitively_with_and_without_urn() {
         for (text, expected) in [
             ("userName", "userName"),
             ("USERNAME", "userName"),
@@ -212,15 +212,15 @@ mod tests {
                 "urn:indigo-dc:scim:schemas:IndigoUser:sshKeys.value",
             ),
         ] {
-            assert_eq!(named(&USERS, text).unwrap(), expected, "{text}");
+            assert_eq!(resolve_to_string(&USERS, text).unwrap(), expected, "{text}");
         }
     }
 
     #[test]
-    fn other_names_are_told_apart() {
+    fn malformed_and_unknown_names_are_distinguished() {
         let long = "a".repeat(MAX_PATH_BYTES + 1);
         for text in ["", ".", "name.", ".givenName", "name.given.x", "na me", "name[0]", "1a", "ä", &long] {
-            assert_eq!(named(&USERS, text), Err(PathError::Malformed), "{text:.20}");
+            assert_eq!(resolve_to_string(&USERS, text), Err(PathError::Malformed), "{text:.20}");
         }
         for text in [
             "displayname2",
@@ -234,14 +234,14 @@ mod tests {
             "urn:ietf:params:scim:schemas:core:2.0:Userx:userName",
             "urn:indigo-dc:scim:schemas:IndigoUser:userName",
         ] {
-            assert_eq!(named(&USERS, text), Err(PathError::Unknown), "{text}");
+            assert_eq!(resolve_to_string(&USERS, text), Err(PathError::Unknown), "{text}");
         }
-        assert_eq!(named(&GROUPS, "members.value").unwrap(), "members.value");
+        assert_eq!(resolve_to_string(&GROUPS, "members.value").unwrap(), "members.value");
     }
 
     proptest! {
         #[test]
-        fn any_text_is_a_name_or_refused(text in ".{0,60}|(urn:ietf:params:scim:schemas:core:2.0:User)?[:.a-z$]{0,20}") {
+        fn arbitrary_input_does_not_panic(text in ".{0,60}|(urn:ietf:params:scim:schemas:core:2.0:User)?[:.a-z$]{0,20}") {
             let _ = resolve(&USERS, &text);
         }
     }

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value};
 
 use crate::limits::MAX_ATTRIBUTES;
-use crate::path::{self, Named, Place, cut};
+use crate::path::{self, ResolvedPath, AttributeSlot, truncate};
 use crate::schema::{Attribute, ResourceType, Returned};
 
 /// The reason that `attributes` or `excludedAttributes` was rejected.
@@ -11,33 +11,33 @@ use crate::schema::{Attribute, ResourceType, Returned};
 pub enum ProjectionError {
     /// Both `attributes` and `excludedAttributes` were given.
     #[error("attributes and excludedAttributes are mutually exclusive")]
-    Both,
+    ConflictingParameters,
     /// Too many attributes were named.
     #[error("more than 100 attributes are named")]
     TooMany,
     /// No attribute has this name.
     #[error("attributes or excludedAttributes refers to the unknown attribute {0}")]
-    Unknown(String),
+    UnknownAttribute(String),
 }
 
 /// The unresolved `attributes` and `excludedAttributes` parameters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Names {
+pub struct ProjectionParams {
     /// `attributes`.
-    pub only: Vec<String>,
+    pub included: Vec<String>,
     /// `excludedAttributes`.
-    pub without: Vec<String>,
+    pub excluded: Vec<String>,
 }
 
-impl Names {
+impl ProjectionParams {
     /// Parses the comma-separated lists of a query string.
     #[must_use]
-    pub fn of_query(only: Option<&str>, without: Option<&str>) -> Self {
+    pub fn from_query(included: Option<&str>, excluded: Option<&str>) -> Self {
         let split = |text: Option<&str>| {
             let names = text.unwrap_or_default().split(',').map(str::trim);
             names.filter(|name| !name.is_empty()).map(str::to_owned).collect()
         };
-        Self { only: split(only), without: split(without) }
+        Self { included: split(included), excluded: split(excluded) }
     }
 }
 
@@ -47,9 +47,9 @@ pub enum Projection {
     /// The attributes that are returned by default.
     Default,
     /// The named attributes, plus those that are always returned.
-    Only(Vec<Named>),
+    Include(Vec<ResolvedPath>),
     /// The attributes that are returned by default, except the named ones.
-    Without(Vec<Named>),
+    Exclude(Vec<ResolvedPath>),
 }
 
 impl Projection {
@@ -57,9 +57,9 @@ impl Projection {
     ///
     /// # Errors
     /// See [`ProjectionError`].
-    pub fn resolve(names: &Names, kind: &ResourceType, others: &[&ResourceType]) -> Result<Self, ProjectionError> {
-        if !names.only.is_empty() && !names.without.is_empty() {
-            return Err(ProjectionError::Both);
+    pub fn resolve(names: &ProjectionParams, kind: &ResourceType, others: &[&ResourceType]) -> Result<Self, ProjectionError> {
+        if !names.included.is_empty() && !names.excluded.is_empty() {
+            return Err(ProjectionError::ConflictingParameters);
         }
         let find = |all: &[String]| {
             if all.len() > MAX_ATTRIBUTES {
@@ -70,54 +70,54 @@ impl Projection {
                 match path::resolve(kind, name) {
                     Ok(one) => found.push(one),
                     Err(_) if others.iter().any(|other| path::resolve(other, name).is_ok()) => {}
-                    Err(_) => return Err(ProjectionError::Unknown(cut(name))),
+                    Err(_) => return Err(ProjectionError::UnknownAttribute(truncate(name))),
                 }
             }
             Ok(found)
         };
-        if !names.only.is_empty() {
-            return find(&names.only).map(Self::Only);
+        if !names.included.is_empty() {
+            return find(&names.included).map(Self::Include);
         }
-        if names.without.is_empty() { Ok(Self::Default) } else { find(&names.without).map(Self::Without) }
+        if names.excluded.is_empty() { Ok(Self::Default) } else { find(&names.excluded).map(Self::Exclude) }
     }
 
     /// Returns whether any part of an attribute is in the response.
-    pub(crate) fn wants(&self, place: &Place) -> bool {
-        match (place.attribute.returned, self) {
+    pub(crate) fn includes(&self, slot: &AttributeSlot) -> bool {
+        match (slot.attribute.returned, self) {
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
             (Returned::Never, _) => false,
-            (_, Self::Only(named)) => named.iter().any(|named| touches(named, place)),
+            (_, Self::Include(named)) => named.iter().any(|named| overlaps(named, slot)),
             (Returned::Request, _) => false,
-            (Returned::Default, Self::Without(named)) => !named.iter().any(|named| is_whole(named, place)),
+            (Returned::Default, Self::Exclude(named)) => !named.iter().any(|named| covers(named, slot)),
         }
     }
 
     /// Returns whether an attribute was requested by name.
-    pub(crate) fn names(&self, place: &Place) -> bool {
-        matches!(self, Self::Only(named) if named.iter().any(|named| named.place() == Some(place)))
+    pub(crate) fn is_explicitly_requested(&self, slot: &AttributeSlot) -> bool {
+        matches!(self, Self::Include(named) if named.iter().any(|named| named.slot() == Some(slot)))
     }
 
     /// Returns whether a sub-attribute is in the response, given that its attribute is.
-    pub(crate) fn wants_sub(&self, place: &Place, sub: &'static Attribute) -> bool {
-        let is_sub = |named: &Named| matches!(named, Named::Attribute { place: of, sub: Some(named) } if of == place && named.name == sub.name);
+    pub(crate) fn includes_sub(&self, place: &AttributeSlot, sub: &'static Attribute) -> bool {
+        let is_sub = |named: &ResolvedPath| matches!(named, ResolvedPath::Attribute { slot: other, sub: Some(named) } if other == place && named.name == sub.name);
         match (sub.returned, self) {
-            (Returned::Request, Self::Only(named)) => named.iter().any(is_sub),
+            (Returned::Request, Self::Include(named)) => named.iter().any(is_sub),
             (Returned::Never | Returned::Request, _) => false,
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
-            (Returned::Default, Self::Without(named)) => !named.iter().any(is_sub),
-            (Returned::Default, Self::Only(named)) => named.iter().any(|named| is_sub(named) || is_whole(named, place)),
+            (Returned::Default, Self::Exclude(named)) => !named.iter().any(is_sub),
+            (Returned::Default, Self::Include(named)) => named.iter().any(|named| is_sub(named) || covers(named, place)),
         }
     }
 
     /// Removes from a resource everything that the response does not contain.
     pub fn apply(&self, kind: &'static ResourceType, resource: &mut Map<String, Value>) {
         resource.retain(|name, value| match kind.attribute(name) {
-            Some(attribute) => self.keep(&Place { extension: None, attribute }, value),
+            Some(attribute) => self.prune_attribute(&AttributeSlot { extension: None, attribute }, value),
             None => match value {
                 Value::Object(fields) => {
                     let Some(extension) = kind.extension(name) else { return false };
                     fields.retain(|name, value| match extension.attribute(name) {
-                        Some(attribute) => self.keep(&Place { extension: Some(extension.id), attribute }, value),
+                        Some(attribute) => self.prune_attribute(&AttributeSlot { extension: Some(extension.id), attribute }, value),
                         None => false,
                     });
                     !fields.is_empty()
@@ -133,13 +133,13 @@ impl Projection {
         }
     }
 
-    fn keep(&self, place: &Place, value: &mut Value) -> bool {
-        if !self.wants(place) {
+    fn prune_attribute(&self, slot: &AttributeSlot, value: &mut Value) -> bool {
+        if !self.includes(slot) {
             return false;
         }
         let prune = |value: &mut Value| {
             if let Value::Object(fields) = value {
-                fields.retain(|name, _| place.attribute.sub(name).is_some_and(|sub| self.wants_sub(place, sub)));
+                fields.retain(|name, _| slot.attribute.sub_attribute(name).is_some_and(|sub| self.includes_sub(slot, sub)));
             }
         };
         match value {
@@ -151,19 +151,19 @@ impl Projection {
 }
 
 /// Returns whether a path refers to this attribute, one of its sub-attributes or its extension.
-fn touches(named: &Named, place: &Place) -> bool {
+fn overlaps(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
     match named {
-        Named::Attribute { place: of, .. } => of == place,
+        ResolvedPath::Attribute { slot: other, .. } => other == slot,
         // A whole extension stands for its attributes that are returned by default.
-        Named::Extension(id) => place.extension == Some(*id) && place.attribute.returned == Returned::Default,
+        ResolvedPath::Extension(id) => slot.extension == Some(*id) && slot.attribute.returned == Returned::Default,
     }
 }
 
 /// Returns whether a path refers to this whole attribute or to its extension.
-fn is_whole(named: &Named, place: &Place) -> bool {
+fn covers(named: &ResolvedPath, slot: &AttributeSlot) -> bool {
     match named {
-        Named::Attribute { place: of, sub } => sub.is_none() && of == place,
-        Named::Extension(id) => place.extension == Some(*id),
+        ResolvedPath::Attribute { slot: other, sub } => sub.is_none() && other == slot,
+        ResolvedPath::Extension(id) => slot.extension == Some(*id),
     }
 }
 
@@ -172,9 +172,9 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::schema::{GROUPS, TYPES};
+    use crate::schema::{GROUPS, RESOURCE_TYPES};
 
-    fn projected(only: &str, without: &str) -> Result<Value, ProjectionError> {
+    fn project_group(included: &str, excluded: &str) -> Result<Value, ProjectionError> {
         let mut group = json!({
             "schemas": ["s"], "id": "1", "externalId": "x", "displayName": "a",
             "members": [{ "value": "u", "$ref": "r", "type": "User", "display": "Alice" }],
@@ -183,16 +183,16 @@ mod tests {
                 "description": "d", "fullName": "b/a", "parentGroup": { "value": "p", "display": "b" },
             },
         });
-        let names = Names::of_query(Some(only), Some(without));
-        Projection::resolve(&names, &GROUPS, &TYPES)?.apply(&GROUPS, group.as_object_mut().unwrap());
+        let names = ProjectionParams::from_query(Some(included), Some(excluded));
+        Projection::resolve(&names, &GROUPS, &RESOURCE_TYPES)?.apply(&GROUPS, group.as_object_mut().unwrap());
         Ok(group)
     }
 
     #[test]
-    fn answers_hold_what_is_asked_for() {
+    fn responses_contain_the_requested_attributes() {
         const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
         let member = json!([{ "value": "u", "$ref": "r", "type": "User" }]);
-        for (only, without, expected) in [
+        for (included, excluded, expected) in [
             (
                 "",
                 "",
@@ -230,11 +230,11 @@ mod tests {
                 json!({ "schemas": ["s"], "id": "1", "displayName": "a", "meta": { "location": "l" } }),
             ),
         ] {
-            assert_eq!(projected(only, without), Ok(expected), "{only} {without}");
+            assert_eq!(project_group(included, excluded), Ok(expected), "{included} {excluded}");
         }
-        assert_eq!(projected("id", "meta"), Err(ProjectionError::Both));
-        assert_eq!(projected("shoeSize", ""), Err(ProjectionError::Unknown("shoeSize".into())));
-        assert_eq!(projected("", "a b"), Err(ProjectionError::Unknown("a b".into())));
-        assert_eq!(projected(&"id,".repeat(101), ""), Err(ProjectionError::TooMany));
+        assert_eq!(project_group("id", "meta"), Err(ProjectionError::ConflictingParameters));
+        assert_eq!(project_group("shoeSize", ""), Err(ProjectionError::UnknownAttribute("shoeSize".into())));
+        assert_eq!(project_group("", "a b"), Err(ProjectionError::UnknownAttribute("a b".into())));
+        assert_eq!(project_group(&"id,".repeat(101), ""), Err(ProjectionError::TooMany));
     }
 }

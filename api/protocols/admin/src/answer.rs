@@ -6,13 +6,13 @@ use http::header::{CONTENT_TYPE, HeaderName, LOCATION};
 use http::{HeaderValue, StatusCode};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Serialize;
-use woad_http::operation::Answer;
+use woad_http::operation::OperationResponse;
 use zeroize::Zeroizing;
 
-const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
+const IDEMPOTENCY_REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 
 /// A 201 response with the new object in the body and its path in `Location`.
-pub(crate) struct Created<T> {
+pub(crate) struct CreatedResponse<T> {
     /// The path of the new object, if it can be fetched.
     pub(crate) location: Option<String>,
     /// Whether an earlier request with the same `Idempotency-Key` created the object.
@@ -20,17 +20,17 @@ pub(crate) struct Created<T> {
     pub(crate) body: T,
 }
 
-impl<T: Serialize + JsonSchema + 'static> Answer for Created<T> {
+impl<T: Serialize + JsonSchema + 'static> OperationResponse for CreatedResponse<T> {
     const STATUS: StatusCode = StatusCode::CREATED;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         let mut response = (Self::STATUS, Json(self.body)).into_response();
         let headers = response.headers_mut();
         if let Some(Ok(location)) = self.location.map(HeaderValue::try_from) {
             headers.insert(LOCATION, location);
         }
         if self.replayed {
-            headers.insert(REPLAYED, HeaderValue::from_static("true"));
+            headers.insert(IDEMPOTENCY_REPLAYED, HeaderValue::from_static("true"));
         }
         response
     }
@@ -41,18 +41,18 @@ impl<T: Serialize + JsonSchema + 'static> Answer for Created<T> {
 }
 
 /// A response with a recovery bundle, which is already JSON text. The bundle is shown only in this response.
-pub(crate) struct Bundle<const STATUS: u16>(pub(crate) Zeroizing<String>);
+pub(crate) struct RecoveryBundleResponse<const STATUS: u16>(pub(crate) Zeroizing<String>);
 
-impl<const STATUS: u16> Answer for Bundle<STATUS> {
+impl<const STATUS: u16> OperationResponse for RecoveryBundleResponse<STATUS> {
     const STATUS: StatusCode = match StatusCode::from_u16(STATUS) {
         Ok(status) => status,
         Err(_) => StatusCode::OK,
     };
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         let body = format!("{{\"recovery_bundle\":{}}}", self.0.as_str());
         let json = (CONTENT_TYPE, HeaderValue::from_static("application/json"));
-        (<Self as Answer>::STATUS, [json], body).into_response()
+        (<Self as OperationResponse>::STATUS, [json], body).into_response()
     }
 
     fn schema(_: &mut SchemaGenerator) -> Option<Schema> {
@@ -61,14 +61,14 @@ impl<const STATUS: u16> Answer for Bundle<STATUS> {
 }
 
 /// The inner response, or 204 for `None`.
-pub(crate) struct Perhaps<T>(pub(crate) Option<T>);
+pub(crate) struct OptionalResponse<T>(pub(crate) Option<T>);
 
-impl<T: Answer> Answer for Perhaps<T> {
+impl<T: OperationResponse> OperationResponse for OptionalResponse<T> {
     const STATUS: StatusCode = T::STATUS;
     const CAN_BE_EMPTY: bool = true;
 
-    fn response(self) -> Response {
-        self.0.map_or_else(|| ().response(), T::response)
+    fn into_http_response(self) -> Response {
+        self.0.map_or_else(|| ().into_http_response(), T::into_http_response)
     }
 
     fn schema(generator: &mut SchemaGenerator) -> Option<Schema> {

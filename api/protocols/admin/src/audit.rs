@@ -2,23 +2,24 @@
 
 use axum::Json;
 use data_encoding::HEXLOWER;
-use raft_store_core::Chain;
+use raft_store_core::AuditChain;
 use raft_store_core::audit::StoredEvent;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
-use woad_admin_api::cluster::Retention;
+use woad_admin_api::cluster::SetRetentionRequest;
 use woad_http::Problem;
 use woad_identity::audit;
 
-use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 
 /// Maximum number of events per page. An event can take several KiB.
 pub(crate) const MAX_PAGE: usize = 100;
 
 /// An audit event.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct EventView {
+#[schemars(rename = "EventView")]
+pub(crate) struct AuditEventView {
     number: u64,
     index: u64,
     /// The timestamp of the log entry that recorded the event.
@@ -32,7 +33,7 @@ pub(crate) struct EventView {
     event: Value,
 }
 
-impl From<StoredEvent> for EventView {
+impl From<StoredEvent> for AuditEventView {
     fn from(event: StoredEvent) -> Self {
         Self {
             number: event.number,
@@ -48,7 +49,8 @@ impl From<StoredEvent> for EventView {
 
 /// One page of audit events, with the data needed to verify that the chain was not rewritten.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct EventPage {
+#[schemars(rename = "EventPage")]
+pub(crate) struct AuditEventPage {
     /// The chain's name: a realm ID, or empty for the cluster's chain.
     chain: String,
     /// The number of events in the chain, including pruned events.
@@ -66,30 +68,30 @@ pub(crate) struct EventPage {
     keys: Vec<Value>,
     /// The retention period in days; null if events are never pruned.
     keep_days: Option<u32>,
-    events: Vec<EventView>,
+    events: Vec<AuditEventView>,
 }
 
 /// Returns the audit chain of the realm in the request path.
-async fn of_realm(call: &ClusterCall) -> Result<Chain, Problem> {
-    let realm = call.read(|view| call.realm(view)).await?;
-    Ok(Chain::Realm(realm.key.to_string()))
+async fn load_realm_chain(call: &ClusterCall) -> Result<AuditChain, Problem> {
+    let realm = call.read(|view| call.load_realm(view)).await?;
+    Ok(AuditChain::Realm(realm.key.to_string()))
 }
 
-pub(crate) async fn realm_events(call: Call) -> Result<Json<EventPage>, Problem> {
-    page(&call, &of_realm(&call).await?).await
+pub(crate) async fn list_realm_events(call: AdminCall) -> Result<Json<AuditEventPage>, Problem> {
+    load_page(&call, &load_realm_chain(&call).await?).await
 }
 
-pub(crate) async fn events(call: Call) -> Result<Json<EventPage>, Problem> {
-    page(&call, &Chain::Cluster).await
+pub(crate) async fn list_cluster_events(call: AdminCall) -> Result<Json<AuditEventPage>, Problem> {
+    load_page(&call, &AuditChain::Cluster).await
 }
 
-async fn page(call: &ClusterCall, chain: &Chain) -> Result<Json<EventPage>, Problem> {
-    let (from, limit) = (call.number("from", 1)?, call.page_size(MAX_PAGE)?);
+async fn load_page(call: &ClusterCall, chain: &AuditChain) -> Result<Json<AuditEventPage>, Problem> {
+    let (from, limit) = (call.number_query_param("from", 1)?, call.page_size(MAX_PAGE)?);
     let page = call.read(|view| {
         let (head, base) = (view.audit_head(chain.name())?, view.audit_base(chain.name())?);
         let events = view.audit_events(chain.name(), from, limit)?;
-        let signed = audit::signed(view, chain)?;
-        Ok(EventPage {
+        let signed = audit::load_verification_info(view, chain)?;
+        Ok(AuditEventPage {
             chain: chain.name().to_owned(),
             count: head.count,
             head: HEXLOWER.encode(&head.digest),
@@ -99,51 +101,51 @@ async fn page(call: &ClusterCall, chain: &Chain) -> Result<Json<EventPage>, Prob
             checkpoint: signed.checkpoint,
             keys: signed.keys.iter().map(|key| serde_json::from_str(key).unwrap_or_default()).collect(),
             keep_days: signed.keep_days,
-            events: events.into_iter().map(EventView::from).collect(),
+            events: events.into_iter().map(AuditEventView::from).collect(),
         })
     });
     page.await.map(Json)
 }
 
-pub(crate) async fn retain_realm_events(call: Call<Retention>) -> Result<Json<Retention>, Problem> {
-    retain(&call, &of_realm(&call).await?).await
+pub(crate) async fn set_realm_retention(call: AdminCall<SetRetentionRequest>) -> Result<Json<SetRetentionRequest>, Problem> {
+    set_retention(&call, &load_realm_chain(&call).await?).await
 }
 
-pub(crate) async fn retain_events(call: Call<Retention>) -> Result<Json<Retention>, Problem> {
-    retain(&call, &Chain::Cluster).await
+pub(crate) async fn set_cluster_retention(call: AdminCall<SetRetentionRequest>) -> Result<Json<SetRetentionRequest>, Problem> {
+    set_retention(&call, &AuditChain::Cluster).await
 }
 
-async fn retain(call: &Call<Retention>, chain: &Chain) -> Result<Json<Retention>, Problem> {
+async fn set_retention(call: &AdminCall<SetRetentionRequest>, chain: &AuditChain) -> Result<Json<SetRetentionRequest>, Problem> {
     let keep_days = call.body.keep_days;
     if keep_days.is_some_and(|days| !(1..=audit::MAX_KEEP_DAYS).contains(&days)) {
-        return Err(bad(format!("keep_days must be null, or between 1 and {}", audit::MAX_KEEP_DAYS)));
+        return Err(bad_request(format!("keep_days must be null, or between 1 and {}", audit::MAX_KEEP_DAYS)));
     }
-    let done = call.transact(|tx| {
-        audit::retain(tx, chain, keep_days, &call.caller)?;
+    let result = call.transact(|tx| {
+        audit::set_retention(tx, chain, keep_days, &call.caller)?;
         Ok(())
     });
-    done.await?;
+    result.await?;
     Ok(Json(call.body))
 }
 
-pub(crate) async fn erase_realm_event(call: Call) -> Result<(), Problem> {
-    erase(&call, &of_realm(&call).await?, call.parameter(1)).await
+pub(crate) async fn erase_realm_event(call: AdminCall) -> Result<(), Problem> {
+    erase(&call, &load_realm_chain(&call).await?, call.path_param(1)).await
 }
 
-pub(crate) async fn erase_event(call: Call) -> Result<(), Problem> {
-    erase(&call, &Chain::Cluster, call.parameter(0)).await
+pub(crate) async fn erase_cluster_event(call: AdminCall) -> Result<(), Problem> {
+    erase(&call, &AuditChain::Cluster, call.path_param(0)).await
 }
 
-async fn erase(call: &ClusterCall, chain: &Chain, number: &str) -> Result<(), Problem> {
-    let no_event = || not_found("event", "no-such-event");
-    let number: u64 = number.parse().map_err(|_| no_event())?;
+async fn erase(call: &ClusterCall, chain: &AuditChain, number: &str) -> Result<(), Problem> {
+    let event_not_found = || not_found("event", "no-such-event");
+    let number: u64 = number.parse().map_err(|_| event_not_found())?;
     let events = call.read(|view| Ok(view.audit_events(chain.name(), number, 1)?)).await?;
     if events.first().is_none_or(|event| event.number != number) {
-        return Err(no_event());
+        return Err(event_not_found());
     }
-    let done = call.transact(|tx| {
-        audit::erase(tx, chain, number, &call.caller)?;
+    let result = call.transact(|tx| {
+        audit::erase_event(tx, chain, number, &call.caller)?;
         Ok(())
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

@@ -4,76 +4,77 @@ use axum::Json;
 use raft_store_core::{Timestamp, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_http::{Network, Problem};
+use woad_http::{IpNetwork, Problem};
 use woad_identity::UserId;
-use woad_identity::access::Seen;
-use woad_identity::audit::{EventName, Found, Search, in_cluster};
-use woad_identity::step::Stop;
+use woad_identity::access::ReadAccess;
+use woad_identity::audit::{EventName, AuditSearchPage, AuditFilter, search_cluster};
+use woad_identity::step::HandlerError;
 
-use crate::audit::{EventView, MAX_PAGE};
-use crate::call::{Call, ClusterCall, bad};
+use crate::audit::{AuditEventView, MAX_PAGE};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::users::UserRef;
 
 /// The audit events that match a search, newest first.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct FoundEvents {
+#[schemars(rename = "FoundEvents")]
+pub(crate) struct SearchAuditEventsResponse {
     /// May be empty even if more events match; check `next`.
-    events: Vec<EventView>,
+    events: Vec<AuditEventView>,
     /// The value of `before` for the next page; null on the last page.
     next: Option<u64>,
 }
 
-impl From<Found> for FoundEvents {
-    fn from(found: Found) -> Self {
-        Self { events: found.events.into_iter().map(EventView::from).collect(), next: found.next }
+impl From<AuditSearchPage> for SearchAuditEventsResponse {
+    fn from(found: AuditSearchPage) -> Self {
+        Self { events: found.events.into_iter().map(AuditEventView::from).collect(), next: found.next }
     }
 }
 
 /// Parses the search criteria in the query, except for the user and the IP address.
-fn asked(call: &ClusterCall) -> Result<Search<'static>, Problem> {
-    let number = |name| call.text(name).map(|_| call.number(name, 0)).transpose();
-    let event = call.text("event").map(EventName::parse).transpose().map_err(|unknown| bad(unknown.to_string()))?;
-    Ok(Search {
-        actor: call.text("actor").map(str::to_owned),
+fn parse_search(call: &ClusterCall) -> Result<AuditFilter<'static>, Problem> {
+    let number = |name| call.query_param(name).map(|_| call.number_query_param(name, 0)).transpose();
+    let event = call.query_param("event").map(EventName::parse).transpose().map_err(|unknown| bad_request(unknown.to_string()))?;
+    Ok(AuditFilter {
+        actor: call.query_param("actor").map(str::to_owned),
         event,
         since: number("since_ms")?.map(Timestamp),
         until: number("until_ms")?.map(Timestamp),
         before: number("before")?,
         limit: call.page_size(MAX_PAGE)?,
-        ..Search::default()
+        ..AuditFilter::default()
     })
 }
 
-fn network(call: &ClusterCall) -> Result<Option<Network>, Problem> {
-    call.text("address").map(str::parse).transpose().map_err(|wrong: String| bad(wrong))
+fn parse_network(call: &ClusterCall) -> Result<Option<IpNetwork>, Problem> {
+    call.query_param("address").map(str::parse).transpose().map_err(|message: String| bad_request(message))
 }
 
-pub(crate) async fn cluster(call: Call) -> Result<Json<FoundEvents>, Problem> {
-    let (asked, network) = (asked(&call)?, network(&call)?);
-    let fits = |address| network.is_some_and(|network| network.contains(address));
-    let search = Search { address: network.is_some().then_some(&fits), ..asked };
-    let found = call.read(|view| Ok(in_cluster(view, &search, &call.caller)?)).await?;
+pub(crate) async fn search_cluster(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
+    let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
+    let matches_address = |address| network.is_some_and(|network| network.contains(address));
+    let search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
+    let found = call.read(|view| Ok(search_cluster(view, &search, &call.caller)?)).await?;
     Ok(Json(found.into()))
 }
 
-pub(crate) async fn realm(call: Call) -> Result<Json<FoundEvents>, Problem> {
-    let (asked, network) = (asked(&call)?, network(&call)?);
-    let fits = |address| network.is_some_and(|network| network.contains(address));
-    let mut search = Search { address: network.is_some().then_some(&fits), ..asked };
+pub(crate) async fn search_realm(call: AdminCall) -> Result<Json<SearchAuditEventsResponse>, Problem> {
+    let (criteria, network) = (parse_search(&call)?, parse_network(&call)?);
+    let matches_address = |address| network.is_some_and(|network| network.contains(address));
+    let mut search = AuditFilter { ip_filter: network.is_some().then_some(&matches_address), ..criteria };
     let found = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        search.person = call.text("person").map(|text| person(seen, text)).transpose()?;
-        Ok(seen.events(&search)?)
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        search.user = call.query_param("person").map(|text| resolve_user_id(access, text)).transpose()?;
+        Ok(access.audit_events(&search)?)
     });
     Ok(Json(found.await?.into()))
 }
 
 /// Resolves a user name or ID to a user ID. A deleted user can be specified only by ID.
-fn person(seen: Seen<'_, View<'_>>, text: &str) -> Result<UserId, Stop<Problem>> {
-    match UserRef::lenient(text) {
+fn resolve_user_id(access: ReadAccess<'_, View<'_>>, text: &str) -> Result<UserId, HandlerError<Problem>> {
+    match UserRef::parse_lenient(text) {
         UserRef::Id(id) => Ok(id),
-        named @ UserRef::Name(_) => Ok(named.find(seen)?.key.1),
+        user_ref @ UserRef::Name(_) => Ok(user_ref.load(access)?.key.1),
     }
 }
 
@@ -81,38 +82,38 @@ fn person(seen: Seen<'_, View<'_>>, text: &str) -> Result<UserId, Stop<Problem>>
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::testing::World;
+    use crate::testing::TestNode;
 
     /// Returns the names of the events that match a query, and the cursor for the next page.
-    async fn found(world: &World, query: &str) -> (Vec<String>, Value) {
-        let answer = world.get(&format!("/v1/realms/vo/audit/search?{query}")).await;
-        assert_eq!(answer.status, 200, "{query}: {}", answer.text);
-        let answer = answer.json();
+    async fn search_event_names(node: &TestNode, query: &str) -> (Vec<String>, Value) {
+        let response = node.get(&format!("/v1/realms/vo/audit/search?{query}")).await;
+        assert_eq!(response.status, 200, "{query}: {}", response.text);
+        let response = response.json();
         let name = |event: &Value| event["event"]["what"].as_str().unwrap().to_owned();
-        (answer["events"].as_array().unwrap().iter().map(name).collect(), answer["next"].clone())
+        (response["events"].as_array().unwrap().iter().map(name).collect(), response["next"].clone())
     }
 
     #[tokio::test]
-    async fn people_are_named_as_operators_call_them_and_nonsense_is_refused() {
-        let world = World::with_realm().await;
-        let made = world.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.json();
-        let id = made["id"].as_str().unwrap();
-        assert_eq!(world.post("/v1/realms/vo/users/name:alice/suspend", "").await.status, 200);
+    async fn search_accepts_user_names_and_ids_and_rejects_invalid_queries() {
+        let node = TestNode::with_realm().await;
+        let created = node.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.json();
+        let id = created["id"].as_str().unwrap();
+        assert_eq!(node.post("/v1/realms/vo/users/name:alice/suspend", "").await.status, 200);
         let events = ["user.suspend", "user.create"].map(str::to_owned);
         for query in ["person=alice".to_owned(), format!("person={id}"), "actor=local:0&event=user.".to_owned()] {
-            assert_eq!(found(&world, &query).await, (events.to_vec(), Value::Null), "{query}");
+            assert_eq!(search_event_names(&node, &query).await, (events.to_vec(), Value::Null), "{query}");
         }
-        assert_eq!(found(&world, "person=alice&count=1").await, (events[..1].to_vec(), json!(3)));
-        assert_eq!(found(&world, "person=alice&count=1&before=3").await.0, events[1..]);
-        assert_eq!(found(&world, "until_ms=5").await, (vec![], Value::Null));
-        assert_eq!(found(&world, "address=10.0.0.0/8").await, (vec![], Value::Null), "all came by the socket");
-        for wrong in ["event=user.suspended", "address=here", "since_ms=today", "count=101", "who=alice", "event="] {
-            let answer = world.get(&format!("/v1/realms/vo/audit/search?{wrong}")).await;
-            assert_eq!(answer.status, 400, "{wrong}: {}", answer.text);
+        assert_eq!(search_event_names(&node, "person=alice&count=1").await, (events[..1].to_vec(), json!(3)));
+        assert_eq!(search_event_names(&node, "person=alice&count=1&before=3").await.0, events[1..]);
+        assert_eq!(search_event_names(&node, "until_ms=5").await, (vec![], Value::Null));
+        assert_eq!(search_event_names(&node, "address=10.0.0.0/8").await, (vec![], Value::Null), "all came by the socket");
+        for message in ["event=user.suspended", "address=here", "since_ms=today", "count=101", "who=alice", "event="] {
+            let response = node.get(&format!("/v1/realms/vo/audit/search?{message}")).await;
+            assert_eq!(response.status, 400, "{message}: {}", response.text);
         }
-        let nobody = world.get("/v1/realms/vo/audit/search?person=bob").await;
+        let nobody = node.get("/v1/realms/vo/audit/search?person=bob").await;
         assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
-        assert_eq!(world.get("/v1/cluster/audit/search?event=node.").await.json(), json!({"events": [], "next": null}));
-        assert_eq!(world.get("/v1/cluster/audit/search?person=alice").await.status, 400);
+        assert_eq!(node.get("/v1/cluster/audit/search?event=node.").await.json(), json!({"events": [], "next": null}));
+        assert_eq!(node.get("/v1/cluster/audit/search?person=alice").await.status, 400);
     }
 }

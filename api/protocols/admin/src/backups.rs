@@ -11,23 +11,23 @@ use http::header::CONTENT_TYPE;
 use http::{HeaderValue, StatusCode};
 use raft_store_core::cluster::ClusterControl;
 use raft_store_core::store::BoxFuture;
-use raft_store_core::{Request, StoreError};
+use raft_store_core::{StoreRequest, StoreError};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
-use woad_admin_api::backup::{BackupStatus, CreateBackup};
+use woad_admin_api::backup::{BackupStatus, CreateBackupRequest};
 use woad_http::Problem;
 use woad_identity::settings::BackupSchedule;
 use zeroize::Zeroizing;
 
-use crate::call::{Call, bad};
-use woad_http::operation::Answer;
+use crate::call::{AdminCall, bad_request};
+use woad_http::operation::OperationResponse;
 
 /// An error that prevents the node from creating a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
     /// A recipient is invalid.
     #[error("{0}")]
-    Recipient(String),
+    InvalidRecipient(String),
     /// The node does not have the cluster key.
     #[error("this node is sealed: it cannot encrypt a backup without the cluster key")]
     Sealed,
@@ -39,7 +39,7 @@ pub enum BackupError {
 impl From<BackupError> for Problem {
     fn from(error: BackupError) -> Self {
         match error {
-            BackupError::Recipient(why) => bad(why),
+            BackupError::InvalidRecipient(reason) => bad_request(reason),
             BackupError::Sealed => StoreError::Sealed.into(),
             BackupError::Store(error) => error.into(),
         }
@@ -50,17 +50,17 @@ impl From<BackupError> for Problem {
 pub type BackupStream = BoxStream<'static, io::Result<Bytes>>;
 
 /// Creates backups; implemented by the node.
-pub trait Backups: Send + Sync {
+pub trait BackupService: Send + Sync {
     /// Starts a backup of everything that was acknowledged before this call.
     fn create<'a>(
         &'a self,
-        request: &'a Request,
+        request: &'a StoreRequest,
         recipients: &'a [String],
     ) -> BoxFuture<'a, Result<BackupStream, BackupError>>;
     /// Returns the status of scheduled backups, or `None` if there is no schedule or its status is not known yet.
     fn status(&self) -> Option<BackupStatus>;
     /// Verifies, before a schedule is saved, that all responding nodes can use its backup target and see the same one.
-    fn agree_on_place<'a>(
+    fn verify_target<'a>(
         &'a self,
         control: &'a dyn ClusterControl,
         schedule: &'a BackupSchedule,
@@ -70,14 +70,14 @@ pub trait Backups: Send + Sync {
 }
 
 /// A streamed response body whose length is not known in advance.
-pub(crate) struct Streamed(BackupStream);
+pub(crate) struct BackupStreamResponse(BackupStream);
 
-impl Answer for Streamed {
+impl OperationResponse for BackupStreamResponse {
     const STATUS: StatusCode = StatusCode::OK;
 
-    fn response(self) -> Response {
-        let kind = (CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
-        (Self::STATUS, [kind], Body::from_stream(self.0)).into_response()
+    fn into_http_response(self) -> Response {
+        let content_type = (CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
+        (Self::STATUS, [content_type], Body::from_stream(self.0)).into_response()
     }
 
     fn schema(_: &mut SchemaGenerator) -> Option<Schema> {
@@ -85,36 +85,37 @@ impl Answer for Streamed {
     }
 }
 
-fn none() -> Problem {
-    Problem::new(StatusCode::CONFLICT, "This node has no store that can be backed up").of_kind("no-backups")
+fn backups_unavailable() -> Problem {
+    Problem::new(StatusCode::CONFLICT, "This node has no store that can be backed up").with_kind("no-backups")
 }
 
-pub(crate) async fn create(call: Call<CreateBackup>) -> Result<Streamed, Problem> {
-    let backups = call.running.backups.clone().ok_or_else(none)?;
-    let begun = backups.create(&call.request, &call.body.recipients).await?;
+pub(crate) async fn create(call: AdminCall<CreateBackupRequest>) -> Result<BackupStreamResponse, Problem> {
+    let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
+    let stream = backups.create(&call.request, &call.body.recipients).await?;
     tracing::info!(by = call.caller.name(), "backup started");
-    Ok(Streamed(begun))
+    Ok(BackupStreamResponse(stream))
 }
 
 /// The secret keys that decrypt this cluster's backups.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Keys {
+#[schemars(rename = "Keys")]
+pub(crate) struct BackupKeysResponse {
     /// The keys in hexadecimal: first the one for the current cluster key, then those for earlier cluster keys.
     #[schemars(with = "Vec<String>")]
-    secrets: Vec<Secret>,
+    secrets: Vec<BackupSecret>,
 }
 
-struct Secret(Zeroizing<String>);
+struct BackupSecret(Zeroizing<String>);
 
-impl Serialize for Secret {
+impl Serialize for BackupSecret {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&self.0)
     }
 }
 
-pub(crate) async fn keys(call: Call) -> Result<Json<Keys>, Problem> {
-    let backups = call.running.backups.clone().ok_or_else(none)?;
+pub(crate) async fn show_keys(call: AdminCall) -> Result<Json<BackupKeysResponse>, Problem> {
+    let backups = call.running.backups.clone().ok_or_else(backups_unavailable)?;
     let secrets = backups.keys().ok_or(BackupError::Sealed)?;
     tracing::warn!(by = call.caller.name(), "the cluster's backup keys were shown");
-    Ok(Json(Keys { secrets: secrets.into_iter().map(Secret).collect() }))
+    Ok(Json(BackupKeysResponse { secrets: secrets.into_iter().map(BackupSecret).collect() }))
 }

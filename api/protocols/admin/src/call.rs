@@ -5,25 +5,25 @@ use std::ops::Deref;
 use bytes::Bytes;
 use http::header::IF_MATCH;
 use http::{HeaderMap, StatusCode};
-use raft_store_core::{Done, Freshness, Read, Request, Revision, Stored, Tx, View};
+use raft_store_core::{StoreResponse, Freshness, Read, StoreRequest, Revision, StoredRecord, Tx, View};
 use serde::de::DeserializeOwned;
 use woad_admin_api::configuration::MAX_SIMULATION_BYTES;
-use woad_admin_api::{Body, Endpoint, Nothing};
-use woad_http::form::pairs;
-use woad_http::idempotency::Key;
+use woad_admin_api::{BodyRequirement, Endpoint, EmptyBody};
+use woad_http::form::parse_pairs;
+use woad_http::idempotency::IdempotencyKey;
 use woad_http::json::parse;
 use woad_http::limits::MAX_JSON_BYTES;
-use woad_http::media::Media;
-use woad_http::{BodyError, Incoming, Problem, Rejection, Requirement, Requires, Shape, Unavailable};
-use woad_identity::access::{self, Right, Seen};
+use woad_http::media_type::MediaType;
+use woad_http::{BodyError, IncomingRequest, Problem, Rejection, RouteRequirement, RequirementKind, ErrorFormat, UnavailableError};
+use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::realm::{self, Realms};
-use woad_identity::refusal::RefusalKind;
-use woad_identity::step::{self, NoStep, Stop};
+use woad_identity::rejection::RejectionKind;
+use woad_identity::step::{self, OperationError, HandlerError};
 use woad_identity::{Caller, ClientId, RealmId};
 
-use crate::lifecycle::Running;
-use crate::stale::{Age, STALE};
-use crate::{Admin, operator};
+use crate::lifecycle::RunningNode;
+use crate::stale::{ResponseAge, STALE};
+use crate::{AdminState, operator};
 
 /// Query parameters that may be empty. An empty `after` lists from the beginning, as if it were omitted.
 const MAY_BE_EMPTY: [&str; 1] = ["after"];
@@ -37,108 +37,108 @@ pub(crate) struct NodeCall {
 
 impl NodeCall {
     /// Rejects the request if it has a body.
-    pub(crate) fn without_body(self) -> Result<Self, Problem> {
-        if self.bytes.is_empty() { Ok(self) } else { Err(no_body_wanted()) }
+    pub(crate) fn require_no_body(self) -> Result<Self, Problem> {
+        if self.bytes.is_empty() { Ok(self) } else { Err(unexpected_body()) }
     }
 
-    pub(crate) fn understood<B: DeserializeOwned>(&self) -> Result<B, Problem> {
+    pub(crate) fn parse_body<B: DeserializeOwned>(&self) -> Result<B, Problem> {
         let bytes = if self.bytes.is_empty() { b"{}" } else { &self.bytes[..] };
-        parse(bytes).map_err(|error| bad(error.to_string()))
+        parse(bytes).map_err(|error| bad_request(error.to_string()))
     }
 }
 
 /// An operator's request to the cluster, before its query is validated and its body is parsed.
 pub(crate) struct ClusterCall {
-    pub(crate) running: Running,
+    pub(crate) running: RunningNode,
     pub(crate) caller: Caller,
-    pub(crate) request: Request,
+    pub(crate) request: StoreRequest,
     headers: HeaderMap,
     path: String,
-    parameters: Vec<String>,
+    path_params: Vec<String>,
     query: Vec<(String, String)>,
     /// The raw body; empty if none was sent.
     pub(crate) bytes: Bytes,
     /// The age of the state that the response is based on.
-    pub(crate) age: Age,
+    pub(crate) age: ResponseAge,
 }
 
 /// An operator's request to the cluster, with its query validated and its body parsed.
-pub(crate) struct Call<B = Nothing> {
-    asked: ClusterCall,
+pub(crate) struct AdminCall<B = EmptyBody> {
+    inner: ClusterCall,
     pub(crate) body: B,
 }
 
-impl<B> Deref for Call<B> {
+impl<B> Deref for AdminCall<B> {
     type Target = ClusterCall;
 
     fn deref(&self) -> &ClusterCall {
-        &self.asked
+        &self.inner
     }
 }
 
-fn caller(admin: &Admin, incoming: &Incoming) -> Result<Caller, Rejection> {
+fn authenticate(admin: &AdminState, incoming: &IncomingRequest) -> Result<Caller, Rejection> {
     let peer = incoming.context.peer;
     let name = operator::identify(peer, &incoming.parts.headers, admin.token.as_ref()).inspect_err(|_| {
         // Without a running cluster there is no audit chain to record the rejected attempt in.
         if let Some(running) = admin.lifecycle.running() {
-            running.services.refusals.note(None, RefusalKind::Operator, "", peer.ip());
+            running.services.rejections.record(None, RejectionKind::Operator, "", peer.ip());
         }
     })?;
     Ok(Caller::operator(name, peer.ip(), incoming.context.id.as_ref()))
 }
 
 /// Returns a 400 problem for a malformed request.
-pub(crate) fn bad(detail: impl Into<String>) -> Problem {
+pub(crate) fn bad_request(detail: impl Into<String>) -> Problem {
     Problem::new(StatusCode::BAD_REQUEST, detail)
 }
 
-fn refused(error: &BodyError) -> Rejection {
+fn to_rejection(error: &BodyError) -> Rejection {
     match error {
-        BodyError::Refused(refused) => refused.respond(Shape::Problem).into(),
-        other => bad(other.to_string()).into(),
+        BodyError::Rejected(rejection) => rejection.respond(ErrorFormat::Problem).into(),
+        other => bad_request(other.to_string()).into(),
     }
 }
 
-pub(crate) async fn body(incoming: &mut Incoming) -> Result<Bytes, Rejection> {
+pub(crate) async fn read_body(incoming: &mut IncomingRequest) -> Result<Bytes, Rejection> {
     if !incoming.has_body() {
         return Ok(Bytes::new());
     }
     let is_simulation = incoming.parts.uri.path().ends_with("/configuration/simulate");
     let limit = if is_simulation { MAX_SIMULATION_BYTES } else { MAX_JSON_BYTES };
-    incoming.bytes(Media::Json, limit).await.map_err(|error| refused(&error.into()))
+    incoming.read_bytes(MediaType::Json, limit).await.map_err(|error| to_rejection(&error.into()))
 }
 
-impl Requirement<Admin> for NodeCall {
-    const REQUIRES: Requires = Requires::Operator;
+impl RouteRequirement<AdminState> for NodeCall {
+    const KIND: RequirementKind = RequirementKind::Operator;
 
-    async fn admit(admin: &Admin, mut incoming: Incoming) -> Result<Self, Rejection> {
-        let caller = caller(admin, &incoming)?;
-        Ok(Self { caller, bytes: body(&mut incoming).await? })
+    async fn admit(admin: &AdminState, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let caller = authenticate(admin, &incoming)?;
+        Ok(Self { caller, bytes: read_body(&mut incoming).await? })
     }
 }
 
-fn no_body_wanted() -> Problem {
-    bad("This operation takes no body")
+fn unexpected_body() -> Problem {
+    bad_request("This operation takes no body")
 }
 
-impl Requirement<Admin> for ClusterCall {
-    const REQUIRES: Requires = Requires::Operator;
+impl RouteRequirement<AdminState> for ClusterCall {
+    const KIND: RequirementKind = RequirementKind::Operator;
 
-    async fn admit(admin: &Admin, mut incoming: Incoming) -> Result<Self, Rejection> {
-        let caller = caller(admin, &incoming)?;
+    async fn admit(admin: &AdminState, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let caller = authenticate(admin, &incoming)?;
         let running = admin.lifecycle.running().ok_or_else(|| {
             if admin.lifecycle.is_starting_or_stopping() {
                 let detail = "This node is starting or stopping: retry shortly, or use another node";
-                return Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).of_kind("starting-or-stopping");
+                return Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).with_kind("starting-or-stopping");
             }
             let detail = "This node belongs to no running cluster: create one (woadctl cluster init), or join one";
-            Problem::new(StatusCode::CONFLICT, detail).of_kind("uninitialised")
+            Problem::new(StatusCode::CONFLICT, detail).with_kind("uninitialised")
         })?;
-        let parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Problem))?;
-        let query = pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
-        let query = query.map_err(|error| refused(&error.into()))?;
-        let bytes = body(&mut incoming).await?;
-        let request = incoming.context.request();
+        let parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Problem))?;
+        let query = parse_pairs(incoming.parts.uri.query().unwrap_or_default().as_bytes());
+        let query = query.map_err(|error| to_rejection(&error.into()))?;
+        let bytes = read_body(&mut incoming).await?;
+        let request = incoming.context.store_request();
         let path = incoming.parts.uri.path().to_owned();
         Ok(Self {
             running,
@@ -146,10 +146,10 @@ impl Requirement<Admin> for ClusterCall {
             request,
             headers: incoming.parts.headers,
             path,
-            parameters,
+            path_params: parameters,
             query,
             bytes,
-            age: Age::default(),
+            age: ResponseAge::default(),
         })
     }
 }
@@ -157,70 +157,70 @@ impl Requirement<Admin> for ClusterCall {
 impl ClusterCall {
     /// Validates the query and parses the body. Unknown, empty and repeated query parameters are rejected, because
     /// ignoring a filter would give the caller an unfiltered list.
-    pub(crate) fn understood<W, B: DeserializeOwned>(self, endpoint: &Endpoint<W>) -> Result<Call<B>, Problem> {
-        for (place, (name, value)) in self.query.iter().enumerate() {
+    pub(crate) fn parse<W, B: DeserializeOwned>(self, endpoint: &Endpoint<W>) -> Result<AdminCall<B>, Problem> {
+        for (position, (name, value)) in self.query.iter().enumerate() {
             if !endpoint.query.contains(&name.as_str()) {
                 let known = endpoint.query.join(", ");
                 let known =
                     if known.is_empty() { "this operation has no parameters".to_owned() } else { format!("expected one of {known}") };
-                return Err(bad(format!("The parameter `{name}` is unknown: {known}")));
+                return Err(bad_request(format!("The parameter `{name}` is unknown: {known}")));
             }
             if value.is_empty() && !MAY_BE_EMPTY.contains(&name.as_str()) {
-                return Err(bad(format!("The parameter `{name}` is empty")));
+                return Err(bad_request(format!("The parameter `{name}` is empty")));
             }
-            if self.query.iter().take(place).any(|(before, _)| before == name) {
-                return Err(bad(format!("The parameter `{name}` is given more than once")));
+            if self.query.iter().take(position).any(|(before, _)| before == name) {
+                return Err(bad_request(format!("The parameter `{name}` is given more than once")));
             }
             if name == STALE && !["true", "false"].contains(&value.as_str()) {
-                return Err(bad("stale must be true or false"));
+                return Err(bad_request("stale must be true or false"));
             }
         }
         let bytes = match (endpoint.body, self.bytes.is_empty()) {
-            (Body::None, false) => return Err(no_body_wanted()),
-            (Body::Required, true) => return Err(bad("A JSON body is required")),
-            (Body::None | Body::Optional, true) => b"{}",
-            (Body::Optional | Body::Required, false) => &self.bytes[..],
+            (BodyRequirement::None, false) => return Err(unexpected_body()),
+            (BodyRequirement::Required, true) => return Err(bad_request("A JSON body is required")),
+            (BodyRequirement::None | BodyRequirement::Optional, true) => b"{}",
+            (BodyRequirement::Optional | BodyRequirement::Required, false) => &self.bytes[..],
         };
-        let body = parse(bytes).map_err(|error| bad(error.to_string()))?;
-        Ok(Call { asked: self, body })
+        let body = parse(bytes).map_err(|error| bad_request(error.to_string()))?;
+        Ok(AdminCall { inner: self, body })
     }
 
     /// Returns the path parameter at the given zero-based position.
-    pub(crate) fn parameter(&self, place: usize) -> &str {
-        self.parameters.get(place).map_or("", String::as_str)
+    pub(crate) fn path_param(&self, position: usize) -> &str {
+        self.path_params.get(position).map_or("", String::as_str)
     }
 
     /// Returns the value of a query parameter, or `None` if it is missing or empty.
-    pub(crate) fn text(&self, name: &str) -> Option<&str> {
+    pub(crate) fn query_param(&self, name: &str) -> Option<&str> {
         self.query.iter().find(|(known, value)| known == name && !value.is_empty()).map(|(_, value)| value.as_str())
     }
 
     /// Returns the value of a required query parameter.
-    pub(crate) fn required(&self, name: &str) -> Result<&str, Problem> {
-        self.text(name).ok_or_else(|| bad(format!("The parameter `{name}` is missing")))
+    pub(crate) fn required_query_param(&self, name: &str) -> Result<&str, Problem> {
+        self.query_param(name).ok_or_else(|| bad_request(format!("The parameter `{name}` is missing")))
     }
 
     /// Parses a query parameter as a number. Returns `default` if it is missing or empty.
-    pub(crate) fn number(&self, name: &str, default: u64) -> Result<u64, Problem> {
-        let wrong = || bad(format!("{name} must be a whole number"));
-        self.text(name).map_or(Ok(default), |text| text.parse().map_err(|_| wrong()))
+    pub(crate) fn number_query_param(&self, name: &str, default: u64) -> Result<u64, Problem> {
+        let invalid = || bad_request(format!("{name} must be a whole number"));
+        self.query_param(name).map_or(Ok(default), |text| text.parse().map_err(|_| invalid()))
     }
 
     /// Returns the page size from the `count` query parameter. `max` is both the maximum and the default.
     pub(crate) fn page_size(&self, max: usize) -> Result<usize, Problem> {
-        let count = usize::try_from(self.number("count", max as u64)?).unwrap_or(usize::MAX);
-        if (1..=max).contains(&count) { Ok(count) } else { Err(bad(format!("count must be between 1 and {max}"))) }
+        let count = usize::try_from(self.number_query_param("count", max as u64)?).unwrap_or(usize::MAX);
+        if (1..=max).contains(&count) { Ok(count) } else { Err(bad_request(format!("count must be between 1 and {max}"))) }
     }
 
     /// Parses the realm ID, which is the first path parameter. Realm IDs are lower case, so the parameter is
     /// case-insensitive.
     pub(crate) fn realm_id(&self) -> Result<RealmId, Problem> {
-        RealmId::parse(&self.parameter(0).to_ascii_lowercase()).map_err(|_| no_realm())
+        RealmId::parse(&self.path_param(0).to_ascii_lowercase()).map_err(|_| realm_not_found())
     }
 
     /// Parses the client ID, which is the second path parameter.
     pub(crate) fn client_id(&self) -> Result<ClientId, Problem> {
-        ClientId::parse(self.parameter(1)).map_err(|_| no_client())
+        ClientId::parse(self.path_param(1)).map_err(|_| client_not_found())
     }
 
     /// Parses the revision in `If-Match`: an object's `revision` in double quotes (RFC 9110 §13.1.1). Returns `None` if
@@ -231,103 +231,103 @@ impl ClusterCall {
             return Ok(None);
         }
         let revision = value.to_str().ok().and_then(|text| text.strip_prefix('"')?.strip_suffix('"')?.parse().ok());
-        let wrong = || bad("If-Match must be a revision in double quotes, or *");
-        revision.map(|revision| Some(Revision(revision))).ok_or_else(wrong)
+        let invalid = || bad_request("If-Match must be a revision in double quotes, or *");
+        revision.map(|revision| Some(Revision(revision))).ok_or_else(invalid)
     }
 
     /// Returns the request's `Idempotency-Key`, if it has one.
-    pub(crate) fn idempotency_key(&self, realm: &str) -> Result<Option<Key>, Problem> {
-        self.idempotency_key_over(realm, &self.bytes)
+    pub(crate) fn idempotency_key(&self, realm: &str) -> Result<Option<IdempotencyKey>, Problem> {
+        self.idempotency_key_for_body(realm, &self.bytes)
     }
 
     /// Returns the request's `Idempotency-Key`, bound to a body from which the caller has removed the secrets. A fast
     /// hash of the body is stored for a day, and a password could be guessed from that hash.
-    pub(crate) fn idempotency_key_over(&self, realm: &str, body: &[u8]) -> Result<Option<Key>, Problem> {
-        let key = Key::of(&self.headers, realm, self.caller.name(), &self.path, body);
-        key.map_err(|error| bad(error.to_string()))
+    pub(crate) fn idempotency_key_for_body(&self, realm: &str, body: &[u8]) -> Result<Option<IdempotencyKey>, Problem> {
+        let key = IdempotencyKey::from_request(&self.headers, realm, self.caller.name(), &self.path, body);
+        key.map_err(|error| bad_request(error.to_string()))
     }
 
     /// Generates random bytes.
-    pub(crate) fn random<const N: usize>(&self) -> Result<[u8; N], Problem> {
-        self.running.services.random().map_err(|none| Unavailable::from(none).into())
+    pub(crate) fn random_bytes<const N: usize>(&self) -> Result<[u8; N], Problem> {
+        self.running.services.random().map_err(|error| UnavailableError::from(error).into())
     }
 
     /// Loads the realm in the request path.
-    pub(crate) fn realm(&self, read: &impl Read) -> Result<Stored<Realms>, Stop<Problem>> {
-        Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(no_realm)?)
+    pub(crate) fn load_realm(&self, read: &impl Read) -> Result<StoredRecord<Realms>, HandlerError<Problem>> {
+        Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(realm_not_found)?)
     }
 
     /// Returns read access to a realm's records, if the operator may read the realm.
-    pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, realm: &'a RealmId) -> Result<Seen<'a, R>, Stop<Problem>> {
-        Ok(access::see(read, realm, &self.caller, Right::ReadRealm)?)
+    pub(crate) fn authorize_read<'a, R: Read>(&'a self, read: &'a R, realm: &'a RealmId) -> Result<ReadAccess<'a, R>, HandlerError<Problem>> {
+        Ok(access::authorize_read(read, realm, &self.caller, Permission::ReadRealm)?)
     }
 
     /// Returns the freshness of the state that a read-only request is served from.
     pub(crate) fn freshness(&self) -> Freshness {
-        if self.text(STALE) == Some("true") { Freshness::Local } else { Freshness::Linearizable }
+        if self.query_param(STALE) == Some("true") { Freshness::Local } else { Freshness::Linearizable }
     }
 
     /// Reads from a view of the given freshness.
-    pub(crate) async fn view<T: Send>(
+    pub(crate) async fn read_at<T: Send>(
         &self,
-        fresh: Freshness,
-        mut look: impl FnMut(&View<'_>) -> Result<T, Stop<Problem>> + Send,
+        freshness: Freshness,
+        mut read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<T, Problem> {
         let store = &self.running.services.store;
-        let done = store.view(&self.request, fresh, |view| step::answered(look(view))).await?;
-        if self.text(STALE) == Some("true") {
-            self.age.note(done.age);
+        let result = store.view(&self.request, freshness, |view| step::split_abort(read_fn(view))).await?;
+        if self.query_param(STALE) == Some("true") {
+            self.age.record(result.age);
         }
-        done.answer
+        result.value
     }
 
     /// Reads from a linearizable view, which includes every change that any replica has acknowledged, or from this
     /// node's local state if the caller passes `stale=true`.
     pub(crate) async fn read<T: Send>(
         &self,
-        look: impl FnMut(&View<'_>) -> Result<T, Stop<Problem>> + Send,
+        read_fn: impl FnMut(&View<'_>) -> Result<T, HandlerError<Problem>> + Send,
     ) -> Result<T, Problem> {
-        self.view(self.freshness(), look).await
+        self.read_at(self.freshness(), read_fn).await
     }
 
     /// Calls a read-only domain function with the realm in the request path.
-    pub(crate) async fn ask<T: Send>(
+    pub(crate) async fn read_in_realm<T: Send>(
         &self,
-        look: impl Fn(&View<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
+        read_fn: impl Fn(&View<'_>, &RealmId) -> Result<T, OperationError> + Send + Sync,
     ) -> Result<T, Problem> {
-        self.read(|view| Ok(look(view, &self.realm(view)?.key)?)).await
+        self.read(|view| Ok(read_fn(view, &self.load_realm(view)?.key)?)).await
     }
 
     /// Calls a domain function in a transaction, with the realm in the request path.
-    pub(crate) async fn change<T: Send>(
+    pub(crate) async fn write_in_realm<T: Send>(
         &self,
-        act: impl Fn(&mut Tx<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
+        write_fn: impl Fn(&mut Tx<'_>, &RealmId) -> Result<T, OperationError> + Send + Sync,
     ) -> Result<T, Problem> {
-        let done = self.transact(|tx| {
-            let realm = self.realm(tx)?.key;
-            Ok(act(tx, &realm)?)
+        let result = self.transact(|tx| {
+            let realm = self.load_realm(tx)?.key;
+            Ok(write_fn(tx, &realm)?)
         });
-        Ok(done.await?.answer)
+        Ok(result.await?.value)
     }
 
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.
     pub(crate) async fn transact<T: Send>(
         &self,
-        steps: impl FnMut(&mut Tx<'_>) -> Result<T, Stop<Problem>> + Send,
-    ) -> Result<Done<T>, Problem> {
+        steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<Problem>> + Send,
+    ) -> Result<StoreResponse<T>, Problem> {
         self.running.services.transact(&self.request, steps).await
     }
 }
 
 /// Returns a 404 problem: the path or the body refers to an object that does not exist.
-pub(crate) fn not_found(what: &str, kind: &'static str) -> Problem {
-    Problem::new(StatusCode::NOT_FOUND, format!("No such {what}")).of_kind(kind)
+pub(crate) fn not_found(object_name: &str, kind: &'static str) -> Problem {
+    Problem::new(StatusCode::NOT_FOUND, format!("No such {object_name}")).with_kind(kind)
 }
 
-pub(crate) fn no_realm() -> Problem {
+pub(crate) fn realm_not_found() -> Problem {
     not_found("realm", "no-such-realm")
 }
 
-pub(crate) fn no_client() -> Problem {
+pub(crate) fn client_not_found() -> Problem {
     not_found("client", "no-such-client")
 }

@@ -3,14 +3,14 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::lifecycle::Spare;
-use woad_enrolment::lifecycle::{self, Shown};
+use woad_admin_api::lifecycle::ExemptRequest;
+use woad_enrolment::lifecycle::{self, ExpiryListEntry};
 use woad_http::Problem;
-use woad_identity::ending::Whose;
-use woad_identity::step::Step;
+use woad_identity::expiry::LifecycleSubject;
+use woad_identity::step::TransactionStep;
 use woad_identity::{ClientId, UserId};
 
-use crate::call::{Call, ClusterCall, bad, no_client};
+use crate::call::{AdminCall, ClusterCall, bad_request, client_not_found};
 use crate::users::UserRef;
 
 /// Maximum number of entries per page. All approvals on a page share one transaction.
@@ -18,7 +18,8 @@ const MAX_PAGE: usize = 500;
 
 /// An expiring account or client, and its current lifecycle stage.
 #[derive(Serialize, JsonSchema)]
-struct EndingView {
+#[schemars(rename = "EndingView")]
+struct ExpiryView {
     /// `account` or `client`.
     kind: &'static str,
     id: String,
@@ -37,32 +38,33 @@ struct EndingView {
     waits: bool,
 }
 
-impl From<Shown> for EndingView {
-    fn from(shown: Shown) -> Self {
+impl From<ExpiryListEntry> for ExpiryView {
+    fn from(entry: ExpiryListEntry) -> Self {
         Self {
-            kind: kind(&shown.whose),
-            id: shown.whose.to_string(),
-            name: shown.name,
-            stage: shown.stage.name(),
-            cause: shown.cause.name(),
-            since_ms: shown.since_ms,
-            until_ms: Some(shown.until_ms).filter(|until| *until != 0),
-            waits: shown.waits,
+            kind: subject_kind(&entry.subject),
+            id: entry.subject.to_string(),
+            name: entry.name,
+            stage: entry.stage.name(),
+            cause: entry.cause.name(),
+            since_ms: entry.since_ms,
+            until_ms: Some(entry.until_ms).filter(|until| *until != 0),
+            waits: entry.awaits_approval,
         }
     }
 }
 
-const fn kind(whose: &Whose) -> &'static str {
-    match whose {
-        Whose::Person(_) => "account",
-        Whose::Client(_) => "client",
+const fn subject_kind(subject: &LifecycleSubject) -> &'static str {
+    match subject {
+        LifecycleSubject::User(_) => "account",
+        LifecycleSubject::Client(_) => "client",
     }
 }
 
 /// One page of expiring accounts and clients.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct EndingPage {
-    ends: Vec<EndingView>,
+#[schemars(rename = "EndingPage")]
+pub(crate) struct ExpiryPage {
+    ends: Vec<ExpiryView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
@@ -70,7 +72,8 @@ pub(crate) struct EndingPage {
 
 /// The result of approving pending suspensions and removals.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Agreed {
+#[schemars(rename = "Agreed")]
+pub(crate) struct ApproveExpiriesResponse {
     /// The number of suspensions and removals that were approved.
     approved: usize,
     /// The value of `after` for the next page; absent on the last page.
@@ -79,55 +82,55 @@ pub(crate) struct Agreed {
 }
 
 /// Parses the `after` cursor.
-fn place(text: &str) -> Result<Whose, Problem> {
+fn parse_cursor(text: &str) -> Result<LifecycleSubject, Problem> {
     let parsed = match text.split_once('/') {
-        Some(("account", id)) => UserId::parse(id).ok().map(Whose::Person),
-        Some(("client", id)) => ClientId::parse(id).ok().map(Whose::Client),
+        Some(("account", id)) => UserId::parse(id).ok().map(LifecycleSubject::User),
+        Some(("client", id)) => ClientId::parse(id).ok().map(LifecycleSubject::Client),
         _ => None,
     };
-    parsed.ok_or_else(|| bad("after must be the value of next in an earlier page"))
+    parsed.ok_or_else(|| bad_request("after must be the value of next in an earlier page"))
 }
 
 /// Loads the requested page of entries, and returns it with the cursor for the next page.
-async fn page(call: &ClusterCall) -> Result<(Vec<Shown>, Option<String>), Problem> {
+async fn load_page(call: &ClusterCall) -> Result<(Vec<ExpiryListEntry>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.text("after").map(place).transpose()?;
+    let after = call.query_param("after").map(parse_cursor).transpose()?;
     let found = call.read(|view| {
-        let realm = call.realm(view)?.key;
+        let realm = call.load_realm(view)?.key;
         Ok(lifecycle::list(view, &realm, after.as_ref(), count, &call.caller)?)
     });
     let found = found.await?;
     let last = found.last().filter(|_| found.len() == count);
-    let next = last.map(|last| format!("{}/{}", kind(&last.whose), last.whose));
+    let next = last.map(|last| format!("{}/{}", subject_kind(&last.subject), last.subject));
     Ok((found, next))
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<EndingPage>, Problem> {
-    let (ends, next) = page(&call).await?;
-    Ok(Json(EndingPage { ends: ends.into_iter().map(EndingView::from).collect(), next }))
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ExpiryPage>, Problem> {
+    let (expiries, next) = load_page(&call).await?;
+    Ok(Json(ExpiryPage { ends: expiries.into_iter().map(ExpiryView::from).collect(), next }))
 }
 
-pub(crate) async fn go_on(call: Call) -> Result<Json<Agreed>, Problem> {
-    let (ends, next) = page(&call).await?;
-    let waiting: Vec<_> = ends.into_iter().filter(|one| one.waits).map(|one| (one.whose, one.stage)).collect();
+pub(crate) async fn approve(call: AdminCall) -> Result<Json<ApproveExpiriesResponse>, Problem> {
+    let (expiries, next) = load_page(&call).await?;
+    let waiting: Vec<_> = expiries.into_iter().filter(|expiry| expiry.awaits_approval).map(|expiry| (expiry.subject, expiry.stage)).collect();
     let approved = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
+        let realm = call.load_realm(tx)?.key;
         Ok(lifecycle::approve(tx, &realm, &waiting, &call.caller)?.into_inner())
     });
-    Ok(Json(Agreed { approved: approved.await?.answer, next }))
+    Ok(Json(ApproveExpiriesResponse { approved: approved.await?.value, next }))
 }
 
-pub(crate) async fn spare(call: Call<Spare>) -> Result<(), Problem> {
-    let spared = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        let whose = match (&call.body.user, &call.body.client) {
-            (Some(user), None) => Whose::Person(UserRef::lenient(user).find(call.see(tx, &realm.key)?)?.key.1),
-            (None, Some(client)) => Whose::Client(ClientId::parse(client).map_err(|_| no_client())?),
-            _ => return Err(bad("specify either a user or a client").into()),
+pub(crate) async fn exempt(call: AdminCall<ExemptRequest>) -> Result<(), Problem> {
+    let exempted = call.transact(|tx| {
+        let realm = call.load_realm(tx)?;
+        let subject = match (&call.body.user, &call.body.client) {
+            (Some(user), None) => LifecycleSubject::User(UserRef::parse_lenient(user).load(call.authorize_read(tx, &realm.key)?)?.key.1),
+            (None, Some(client)) => LifecycleSubject::Client(ClientId::parse(client).map_err(|_| client_not_found())?),
+            _ => return Err(bad_request("specify either a user or a client").into()),
         };
-        Ok(lifecycle::spare(tx, &realm, &whose, &call.caller).step()?)
+        Ok(lifecycle::exempt(tx, &realm, &subject, &call.caller).into_result()?)
     });
-    spared.await?;
+    exempted.await?;
     Ok(())
 }
 
@@ -135,23 +138,23 @@ pub(crate) async fn spare(call: Call<Spare>) -> Result<(), Problem> {
 mod tests {
     use serde_json::json;
 
-    use crate::testing::World;
+    use crate::testing::TestNode;
 
-    const ENDS: &str = "/v1/realms/vo/lifecycle";
+    const LIFECYCLE_PATH: &str = "/v1/realms/vo/lifecycle";
 
     #[tokio::test]
-    async fn somebody_is_exempt_until_the_label_is_taken() {
-        let world = World::with_realm().await;
-        world.post("/v1/realms/vo/users", &json!({ "user_name": "mira" }).to_string()).await;
-        assert_eq!(world.get(ENDS).await.json(), json!({ "ends": [] }));
-        assert_eq!(world.post(&format!("{ENDS}/go-on"), "").await.json(), json!({ "approved": 0 }));
-        let spare = async |body: serde_json::Value| world.post(&format!("{ENDS}/spare"), &body.to_string()).await;
+    async fn user_is_exempt_until_the_label_is_removed() {
+        let node = TestNode::with_realm().await;
+        node.post("/v1/realms/vo/users", &json!({ "user_name": "mira" }).to_string()).await;
+        assert_eq!(node.get(LIFECYCLE_PATH).await.json(), json!({ "ends": [] }));
+        assert_eq!(node.post(&format!("{LIFECYCLE_PATH}/go-on"), "").await.json(), json!({ "approved": 0 }));
+        let spare = async |body: serde_json::Value| node.post(&format!("{LIFECYCLE_PATH}/spare"), &body.to_string()).await;
         assert_eq!(spare(json!({ "user": "mira" })).await.status, 204);
-        let labels = &world.get("/v1/realms/vo/users/name:mira").await.json()["labels"];
+        let labels = &node.get("/v1/realms/vo/users/name:mira").await.json()["labels"];
         assert_eq!(labels[0]["name"], "lifecycle.ignore", "{labels}");
         assert_eq!(spare(json!({ "user": "nobody" })).await.problem(), (404, "no-such-user".to_owned()));
         assert_eq!(spare(json!({ "client": "none" })).await.problem(), (404, "no-such-client".to_owned()));
         assert_eq!(spare(json!({})).await.status, 400);
-        assert_eq!(world.get(&format!("{ENDS}?after=x")).await.status, 400);
+        assert_eq!(node.get(&format!("{LIFECYCLE_PATH}?after=x")).await.status, 400);
     }
 }

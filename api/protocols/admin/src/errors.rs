@@ -6,12 +6,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::Problem;
 
-use crate::call::Call;
-use crate::question::Question;
+use crate::call::AdminCall;
+use crate::node_query::NodeQuery;
 
 /// A node's record of a failed request.
 #[derive(Deserialize)]
-struct Remembered {
+struct FailedRequestRecord {
     /// The full request ID. Nodes of release 0.2 do not report it.
     #[serde(default)]
     id: Option<String>,
@@ -24,7 +24,8 @@ struct Remembered {
 
 /// A failed request.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct FailedRequest {
+#[schemars(rename = "FailedRequest")]
+pub(crate) struct FailedRequestView {
     /// The full reference, even if only its suffix was requested.
     reference: String,
     /// The node that handled the request.
@@ -37,20 +38,20 @@ pub(crate) struct FailedRequest {
     reasons: Vec<String>,
 }
 
-pub(crate) async fn explain(call: Call) -> Result<Json<FailedRequest>, Problem> {
-    let reference = call.parameter(0).trim().to_ascii_lowercase();
-    let answers = Question::FailedRequest(&reference).ask(&*call.running.control).await;
-    let remembered = |(node, text): (raft_store_core::NodeId, String)| {
-        let Remembered { id, at_ms, method, route, status, reasons } = serde_json::from_str(&text).ok()?;
+pub(crate) async fn explain(call: AdminCall) -> Result<Json<FailedRequestView>, Problem> {
+    let reference = call.path_param(0).trim().to_ascii_lowercase();
+    let responses = NodeQuery::FailedRequest(&reference).broadcast(&*call.running.control).await;
+    let parse_record = |(node, text): (raft_store_core::NodeId, String)| {
+        let FailedRequestRecord { id, at_ms, method, route, status, reasons } = serde_json::from_str(&text).ok()?;
         let reference = id.unwrap_or_else(|| reference.clone());
-        Some(FailedRequest { reference, node: node.0, at_ms, method, route, status, reasons })
+        Some(FailedRequestView { reference, node: node.0, at_ms, method, route, status, reasons })
     };
-    let found = answers.into_iter().find_map(remembered);
+    let found = responses.into_iter().find_map(parse_record);
     found.map(Json).ok_or_else(|| {
-        let why = format!(
+        let detail = format!(
             "No node has a record of the failed request {reference}. Each node keeps the last 2000 since it \
              started; for older ones, search the nodes' logs for a request_id that ends with this reference"
         );
-        Problem::new(StatusCode::NOT_FOUND, why).of_kind("no-such-error")
+        Problem::new(StatusCode::NOT_FOUND, detail).with_kind("no-such-error")
     })
 }

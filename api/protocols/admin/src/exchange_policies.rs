@@ -1,22 +1,22 @@
 //! Handlers for the token exchange policies of a realm.
 
 use axum::Json;
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::exchange::{ExchangePolicy, ScopeRule as ScopeRuleWire};
+use woad_admin_api::exchange::{ExchangePolicy, ExchangeScopeRule as ScopeRuleWire};
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
+use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ClientId;
 use woad_identity::exchange::policy::{
-    self, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, Which,
+    self, ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector,
 };
-use woad_identity::policy::{Matching, Rule};
+use woad_identity::policy::{MatchingPolicy, PolicyRule};
 use woad_identity::scope::Scope;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use crate::answer::Created;
-use crate::call::{Call, bad, not_found};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, bad_request, not_found};
 
 /// A token exchange policy.
 #[derive(Serialize, JsonSchema)]
@@ -28,12 +28,12 @@ pub(crate) struct ExchangePolicyView {
 }
 
 impl ExchangePolicyView {
-    pub(crate) fn of(stored: &Stored<ExchangePolicies>) -> Result<Self, Abort> {
-        let fields = stored.row.fields()?;
-        let parts = |which: Which| match which {
-            Which::Any => (None, None),
-            Which::ById(client) => (Some(client.to_string()), None),
-            Which::ByScope(scope) => (None, Some(scope.as_str().to_owned())),
+    pub(crate) fn from_stored(stored: &StoredRecord<ExchangePolicies>) -> Result<Self, AbortError> {
+        let fields = stored.row.to_fields()?;
+        let parts = |selector: ClientSelector| match selector {
+            ClientSelector::Any => (None, None),
+            ClientSelector::ById(client) => (Some(client.to_string()), None),
+            ClientSelector::ByScope(scope) => (None, Some(scope.as_str().to_owned())),
         };
         let ((from, from_scope), (to, to_scope)) = (parts(fields.origin), parts(fields.destination));
         let rule = |rule: ScopeRule| ScopeRuleWire {
@@ -57,82 +57,83 @@ impl ExchangePolicyView {
     }
 }
 
-fn no_policy() -> Problem {
+fn policy_not_found() -> Problem {
     not_found("exchange policy", "no-such-policy")
 }
 
-fn wrong(detail: &str) -> Problem {
-    bad(detail).of_kind("invalid-policy")
+fn invalid_policy(detail: &str) -> Problem {
+    bad_request(detail).with_kind("invalid-policy")
 }
 
-fn which(client: Option<&str>, scope: Option<&str>) -> Result<Which, Problem> {
+fn parse_client_selector(client: Option<&str>, scope: Option<&str>) -> Result<ClientSelector, Problem> {
     match (client, scope) {
-        (None, None) => Ok(Which::Any),
-        (Some(client), None) => ClientId::parse(client).map(Which::ById).map_err(|_| wrong("no such client")),
-        (None, Some(scope)) => Scope::parse(scope).map(Which::ByScope).map_err(|fault| wrong(&fault.to_string())),
-        (Some(_), Some(_)) => Err(wrong("each side of the policy can specify a client or a scope, not both")),
+        (None, None) => Ok(ClientSelector::Any),
+        (Some(client), None) => ClientId::parse(client).map(ClientSelector::ById).map_err(|_| invalid_policy("no such client")),
+        (None, Some(scope)) => Scope::parse(scope).map(ClientSelector::ByScope).map_err(|error| invalid_policy(&error.to_string())),
+        (Some(_), Some(_)) => Err(invalid_policy("each side of the policy can specify a client or a scope, not both")),
     }
 }
 
-pub(crate) fn fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
-    let rule = |name: &str| Rule::by_name(name).ok_or_else(|| wrong("rule must be PERMIT or DENY"));
+pub(crate) fn parse_fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
+    let rule = |name: &str| PolicyRule::from_name(name).ok_or_else(|| invalid_policy("rule must be PERMIT or DENY"));
     let scope = |given: &ScopeRuleWire| {
-        let matching = Matching::by_name(&given.matching);
+        let matching = MatchingPolicy::from_name(&given.matching);
         Ok(ScopeRule {
             rule: rule(&given.rule)?,
-            matching: matching.ok_or_else(|| wrong("matching must be EQ, PATH or REGEXP"))?,
+            matching: matching.ok_or_else(|| invalid_policy("matching must be EQ, PATH or REGEXP"))?,
             scope: given.scope.clone(),
         })
     };
     Ok(ExchangePolicyFields {
         description: policy.description.clone(),
         rule: rule(&policy.rule)?,
-        origin: which(policy.from.as_deref(), policy.from_scope.as_deref())?,
-        destination: which(policy.to.as_deref(), policy.to_scope.as_deref())?,
+        origin: parse_client_selector(policy.from.as_deref(), policy.from_scope.as_deref())?,
+        destination: parse_client_selector(policy.to.as_deref(), policy.to_scope.as_deref())?,
         scopes: policy.scopes.iter().map(scope).collect::<Result<_, Problem>>()?,
     })
 }
 
-pub(crate) async fn create(call: Call<ExchangePolicy>) -> Result<Created<ExchangePolicyView>, Problem> {
-    let (realm, fields) = (call.realm_id()?, fields(&call.body)?);
+pub(crate) async fn create(call: AdminCall<ExchangePolicy>) -> Result<CreatedResponse<ExchangePolicyView>, Problem> {
+    let (realm, fields) = (call.realm_id()?, parse_fields(&call.body)?);
     let key = call.idempotency_key(realm.as_str())?;
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), ExchangePolicyId::to_string, |tx| {
-            call.realm(tx)?;
-            Ok(policy::create(tx, &realm, &fields, &call.caller).step()?.0)
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), ExchangePolicyId::to_string, |tx| {
+            call.load_realm(tx)?;
+            Ok(policy::create(tx, &realm, &fields, &call.caller).into_result()?.0)
         })
     });
-    let (id, replayed) = match done.await?.answer {
-        Creation::Made(id) => (id, false),
-        Creation::Replayed(id) => (id.parse().map(ExchangePolicyId).map_err(|_| no_policy())?, true),
+    let (id, replayed) = match result.await?.value {
+        CreateOutcome::Created(id) => (id, false),
+        CreateOutcome::Replayed(id) => (id.parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?, true),
     };
-    let made = call.read(|view| {
-        let all = call.see(view, &realm)?.exchange_policies()?;
-        Ok(ExchangePolicyView::of(all.iter().find(|policy| policy.key.1 == id).ok_or_else(no_policy)?)?)
+    let created = call.read(|view| {
+        let all = call.authorize_read(view, &realm)?.exchange_policies()?;
+        Ok(ExchangePolicyView::from_stored(all.iter().find(|policy| policy.key.1 == id).ok_or_else(policy_not_found)?)?)
     });
-    Ok(Created { location: None, replayed, body: made.await? })
+    Ok(CreatedResponse { location: None, replayed, body: created.await? })
 }
 
 /// The token exchange policies of a realm.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct ExchangePolicyList {
+#[schemars(rename = "ExchangePolicyList")]
+pub(crate) struct ListExchangePoliciesResponse {
     exchange_policies: Vec<ExchangePolicyView>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<ExchangePolicyList>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListExchangePoliciesResponse>, Problem> {
     let all = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let all = call.see(view, &realm)?.exchange_policies()?;
-        Ok(all.iter().map(ExchangePolicyView::of).collect::<Result<_, _>>()?)
+        let realm = call.load_realm(view)?.key;
+        let all = call.authorize_read(view, &realm)?.exchange_policies()?;
+        Ok(all.iter().map(ExchangePolicyView::from_stored).collect::<Result<_, _>>()?)
     });
-    Ok(Json(ExchangePolicyList { exchange_policies: all.await? }))
+    Ok(Json(ListExchangePoliciesResponse { exchange_policies: all.await? }))
 }
 
-pub(crate) async fn delete(call: Call) -> Result<(), Problem> {
-    let id = call.parameter(1).parse().map(ExchangePolicyId).map_err(|_| no_policy())?;
+pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    let id = call.path_param(1).parse().map(ExchangePolicyId).map_err(|_| policy_not_found())?;
     let deleted = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(policy::delete(tx, &realm, id, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(policy::delete(tx, &realm, id, &call.caller).into_result()?)
     });
     deleted.await?;
     Ok(())

@@ -4,24 +4,25 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::realm::ExplainToken;
+use woad_admin_api::realm::ExplainTokenRequest;
 use woad_http::Problem;
 use woad_identity::ClientId;
 use woad_identity::audience::Audience;
 use woad_identity::client::{Client, GrantType};
-use woad_identity::exchange::{self, ExchangeError, ScopeJudged};
-use woad_identity::policy::DecidedBy;
+use woad_identity::exchange::{self, ExchangeError, ScopeCheckOutcome};
+use woad_identity::policy::ScopePolicyDecision;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::{
-    self, DroppedBecause, Explanation, GivenBecause, Preview, ScopeExplained, Verdict, explain,
+    self, ScopeDropReason, TokenExplanation, ScopeGrantReason, PreviewRequest, ScopeExplanation, ScopeVerdict, explain,
 };
 
-use crate::call::{Call, bad, no_client};
+use crate::call::{AdminCall, bad_request, client_not_found};
 use crate::users::UserRef;
 
 /// The decision on one scope.
 #[derive(Serialize, JsonSchema)]
-struct ScopeView {
+#[schemars(rename = "ScopeView")]
+struct ScopeDecisionView {
     scope: String,
     outcome: &'static str,
     why: String,
@@ -35,7 +36,8 @@ struct ScopeView {
 
 /// A preview of a token.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct ExplanationView {
+#[schemars(rename = "ExplanationView")]
+pub(crate) struct TokenExplanationView {
     /// `issued` or `refused`.
     verdict: &'static str,
     /// The reason why the token request would be rejected.
@@ -55,55 +57,55 @@ pub(crate) struct ExplanationView {
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<String>,
     /// The decision on each requested scope, in order.
-    scopes: Vec<ScopeView>,
+    scopes: Vec<ScopeDecisionView>,
 }
 
-fn by_policy(outcome: &'static str, why: &'static str, by: DecidedBy) -> ScopeView {
-    ScopeView {
+fn to_policy_decision_view(outcome: &'static str, reason: &'static str, by: ScopePolicyDecision) -> ScopeDecisionView {
+    ScopeDecisionView {
         scope: String::new(),
         outcome,
-        why: why.to_owned(),
+        why: reason.to_owned(),
         level: Some(by.level.name()),
         policy: Some(by.policy.0),
         rule: Some(by.rule.name()),
     }
 }
 
-fn scope_view(explained: ScopeExplained) -> ScopeView {
-    let plain = |outcome, why: &str| ScopeView {
+fn to_scope_decision_view(explained: ScopeExplanation) -> ScopeDecisionView {
+    let plain = |outcome, reason: &str| ScopeDecisionView {
         scope: String::new(),
         outcome,
-        why: why.to_owned(),
+        why: reason.to_owned(),
         level: None,
         policy: None,
         rule: None,
     };
     let view = match explained.verdict {
-        Verdict::Given(GivenBecause::ClientHolds) => plain("granted", "the client holds it and acts on its own behalf"),
-        Verdict::Given(GivenBecause::OpenId) => plain("granted", "no policy can remove openid"),
-        Verdict::Given(GivenBecause::Policy(by)) => by_policy("granted", "a policy permits it", by),
-        Verdict::Dropped(DroppedBecause::NoRole) => {
+        ScopeVerdict::Granted(ScopeGrantReason::HeldByClient) => plain("granted", "the client holds it and acts on its own behalf"),
+        ScopeVerdict::Granted(ScopeGrantReason::OpenId) => plain("granted", "no policy can remove openid"),
+        ScopeVerdict::Granted(ScopeGrantReason::Policy(by)) => to_policy_decision_view("granted", "a policy permits it", by),
+        ScopeVerdict::Dropped(ScopeDropReason::MissingRole) => {
             plain("dropped", "it grants privileges over the realm, and the user has no role that includes all of them")
         }
-        Verdict::Dropped(DroppedBecause::Policy(by)) => by_policy("dropped", "a policy denies it", by),
-        Verdict::Dropped(DroppedBecause::NoPolicy) => plain("dropped", "no policy permits it"),
-        Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) => plain("dropped", "the client no longer holds it"),
-        Verdict::Dropped(DroppedBecause::OwnerInactive) => {
+        ScopeVerdict::Dropped(ScopeDropReason::Policy(by)) => to_policy_decision_view("dropped", "a policy denies it", by),
+        ScopeVerdict::Dropped(ScopeDropReason::NoPolicy) => plain("dropped", "no policy permits it"),
+        ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient) => plain("dropped", "the client no longer holds it"),
+        ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive) => {
             plain("dropped", "the client's owners chose it, and one of them is not active or none is left")
         }
-        Verdict::Refused(why) => plain("refused", &why.to_string()),
+        ScopeVerdict::Rejected(reason) => plain("refused", &reason.to_string()),
     };
-    ScopeView { scope: explained.scope.to_string(), ..view }
+    ScopeDecisionView { scope: explained.scope.to_string(), ..view }
 }
 
-fn view(explanation: Explanation, audience: &Audience) -> ExplanationView {
-    let (verdict, scope, why) = match explanation.outcome {
+fn to_explanation_view(explanation: TokenExplanation, audience: &Audience) -> TokenExplanationView {
+    let (verdict, scope, reason) = match explanation.outcome {
         Ok(scopes) => ("issued", Some(scopes.to_string()), None),
-        Err(refused) => ("refused", None, Some(refused.to_string())),
+        Err(error) => ("refused", None, Some(error.to_string())),
     };
-    ExplanationView {
+    TokenExplanationView {
         verdict,
-        why,
+        why: reason,
         scope,
         profile: explanation.profile.name(),
         lifetime_seconds: explanation.lifetime,
@@ -111,26 +113,26 @@ fn view(explanation: Explanation, audience: &Audience) -> ExplanationView {
         groups: explanation.groups,
         roles: Vec::new(),
         warning: None,
-        scopes: explanation.scopes.into_iter().map(scope_view).collect(),
+        scopes: explanation.scopes.into_iter().map(to_scope_decision_view).collect(),
     }
 }
 
-impl ExplanationView {
+impl TokenExplanationView {
     /// Adds the rejections that exchanging another client's token would cause.
-    fn exchanged(&mut self, exchanged: Result<Vec<ScopeJudged>, ExchangeError>) {
-        let refusals = match exchanged {
+    fn add_exchange_result(&mut self, exchanged: Result<Vec<ScopeCheckOutcome>, ExchangeError>) {
+        let rejections = match exchanged {
             Ok(scopes) => scopes.into_iter().filter_map(|(scope, error)| Some((scope, error?))).collect(),
             Err(error) => {
-                self.refuse(error.to_string());
+                self.reject(error.to_string());
                 Vec::new()
             }
         };
-        for (scope, error) in refusals {
-            self.refuse(error.to_string());
-            let shown = self.scopes.iter_mut().find(|shown| shown.scope == scope.as_str());
-            if let Some(shown) = shown {
-                let scope = std::mem::take(&mut shown.scope);
-                *shown = ScopeView {
+        for (scope, error) in rejections {
+            self.reject(error.to_string());
+            let decision = self.scopes.iter_mut().find(|decision| decision.scope == scope.as_str());
+            if let Some(decision) = decision {
+                let scope = std::mem::take(&mut decision.scope);
+                *decision = ScopeDecisionView {
                     scope,
                     outcome: "refused",
                     why: error.to_string(),
@@ -143,61 +145,61 @@ impl ExplanationView {
     }
 
     /// Marks the request as rejected. The first reason is kept.
-    fn refuse(&mut self, why: String) {
+    fn reject(&mut self, reason: String) {
         self.verdict = "refused";
         self.scope = None;
-        self.why.get_or_insert(why);
+        self.why.get_or_insert(reason);
     }
 }
 
 /// Returns the grant type that the client would normally use to get such a token.
-fn usual(client: &Client, about_person: bool) -> GrantType {
-    let devices_only = !client.may_use(GrantType::AuthorizationCode) && client.may_use(GrantType::DeviceCode);
-    match (about_person, devices_only) {
+fn default_grant_type(client: &Client, has_user: bool) -> GrantType {
+    let devices_only = !client.allows_grant(GrantType::AuthorizationCode) && client.allows_grant(GrantType::DeviceCode);
+    match (has_user, devices_only) {
         (false, _) => GrantType::ClientCredentials,
         (true, true) => GrantType::DeviceCode,
         (true, false) => GrantType::AuthorizationCode,
     }
 }
 
-pub(crate) async fn token(call: Call<ExplainToken>) -> Result<Json<ExplanationView>, Problem> {
-    let bad = |detail: String| bad(detail).of_kind("invalid-request");
+pub(crate) async fn explain_token(call: AdminCall<ExplainTokenRequest>) -> Result<Json<TokenExplanationView>, Problem> {
+    let bad = |detail: String| bad_request(detail).with_kind("invalid-request");
     let body = &call.body;
-    let client = ClientId::parse(&body.client).map_err(|_| no_client())?;
+    let client = ClientId::parse(&body.client).map_err(|_| client_not_found())?;
     let grant = match &body.grant {
         Some(name) => Some(GrantType::by_name(name).ok_or_else(|| bad("grant is not a known grant type".to_owned()))?),
         None => None,
     };
-    let scopes = body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|fault| bad(fault.to_string()))?;
+    let scopes = body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|error| bad(error.to_string()))?;
     let audience: Vec<&str> = body.audience.iter().map(String::as_str).collect();
-    let audience = Audience::choose(&[], &audience, &[]).map_err(|fault| bad(fault.to_string()))?;
-    let user = body.user.as_deref().map(UserRef::lenient);
-    let from = body.from.as_deref().map(ClientId::parse).transpose().map_err(|_| no_client())?;
+    let audience = Audience::from_params(&[], &audience, &[]).map_err(|error| bad(error.to_string()))?;
+    let user = body.user.as_deref().map(UserRef::parse_lenient);
+    let from = body.from.as_deref().map(ClientId::parse).transpose().map_err(|_| client_not_found())?;
     let explained = call.read(|view| {
-        let realm = call.realm(view)?;
-        let seen = call.see(view, &realm.key)?;
-        let client = seen.client(&client)?.ok_or_else(no_client)?;
-        let user = user.as_ref().map(|user| user.find(seen)).transpose()?.map(|user| user.key.1);
+        let realm = call.load_realm(view)?;
+        let access = call.authorize_read(view, &realm.key)?;
+        let client = access.client(&client)?.ok_or_else(client_not_found)?;
+        let user = user.as_ref().map(|user| user.load(access)).transpose()?.map(|user| user.key.1);
         let grant = match (grant, &from) {
             (_, Some(_)) => GrantType::TokenExchange,
             (Some(grant), None) => grant,
-            (None, None) => usual(&client.row, user.is_some()),
+            (None, None) => default_grant_type(&client.row, user.is_some()),
         };
-        let ask = Preview { client: &client, user, grant, scopes: scopes.as_ref(), expires_in: None };
-        let explained = explain(view, &realm, &ask)?;
-        let Some(from) = &from else { return Ok((explained, None, token::foresee(view, &realm, &ask, &audience)?)) };
-        let from = call.see(view, &realm.key)?.client(from)?.ok_or_else(no_client)?;
-        let asked = explained.scopes.iter().map(|one| one.scope.clone()).collect();
-        Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &asked)?), None))
+        let preview = PreviewRequest { client: &client, user, grant, scopes: scopes.as_ref(), expires_in: None };
+        let explained = explain(view, &realm, &preview)?;
+        let Some(from) = &from else { return Ok((explained, None, token::estimate_size(view, &realm, &preview, &audience)?)) };
+        let from = call.authorize_read(view, &realm.key)?.client(from)?.ok_or_else(client_not_found)?;
+        let requested = explained.scopes.iter().map(|entry| entry.scope.clone()).collect();
+        Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &requested)?), None))
     });
-    let (explained, exchanged, foreseen) = explained.await?;
-    let mut answer = view(explained, &audience);
-    if let Some(token::Foreseen { roles, bytes }) = foreseen {
+    let (explained, exchanged, estimate) = explained.await?;
+    let mut response = to_explanation_view(explained, &audience);
+    if let Some(token::TokenSizeEstimate { roles, bytes }) = estimate {
         let warning = format!("the access token has about {bytes} bytes, and many proxies reject a header of 8 KiB");
-        (answer.roles, answer.warning) = (roles, (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning));
+        (response.roles, response.warning) = (roles, (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning));
     }
     if let Some(exchanged) = exchanged {
-        answer.exchanged(exchanged);
+        response.add_exchange_result(exchanged);
     }
-    Ok(Json(answer))
+    Ok(Json(response))
 }

@@ -1,17 +1,17 @@
 //! Handlers for users' requests to join groups.
 
 use axum::Json;
-use raft_store_core::{Done, Freshness, Stored};
+use raft_store_core::{StoreResponse, Freshness, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::group_request::{ApproveGroupRequest, RefuseGroupRequest};
-use woad_enrolment::group_request::{Decision, Filter, NoRequest, Shown, decide, list as found, shown};
+use woad_admin_api::group_request::{ApproveGroupRequest, RejectGroupRequest};
+use woad_enrolment::group_request::{GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, decide, list as found, build_view};
 use woad_http::Problem;
 use woad_identity::group_request::{GroupRequestState, GroupRequests};
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 use woad_identity::{DomainError, RequestId};
 
-use crate::call::{Call, ClusterCall, bad, no_realm};
+use crate::call::{AdminCall, ClusterCall, bad_request, realm_not_found};
 use crate::groups::GroupRef;
 use crate::users::UserRef;
 
@@ -39,78 +39,79 @@ pub(crate) struct GroupRequestView {
     changed_ms: u64,
 }
 
-impl From<Shown> for GroupRequestView {
-    fn from(shown: Shown) -> Self {
+impl From<ResolvedGroupRequest> for GroupRequestView {
+    fn from(details: ResolvedGroupRequest) -> Self {
         Self {
-            id: shown.id.to_string(),
-            user: shown.person.key.1.to_string(),
-            name: shown.called(),
-            user_name: shown.person.row.user_name,
-            group: shown.group.to_string(),
-            group_name: shown.group_name,
-            state: shown.state.name(),
-            notes: shown.row.notes,
-            reason: shown.row.reason,
-            created_ms: shown.row.created_ms,
-            changed_ms: shown.row.changed_ms,
+            id: details.id.to_string(),
+            user: details.user.key.1.to_string(),
+            name: details.display_name(),
+            user_name: details.user.row.user_name,
+            group: details.group.to_string(),
+            group_name: details.group_name,
+            state: details.state.name(),
+            notes: details.row.notes,
+            reason: details.row.reason,
+            created_ms: details.row.created_ms,
+            changed_ms: details.row.changed_ms,
         }
     }
 }
 
 /// A list of group requests.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct GroupRequestList {
+#[schemars(rename = "GroupRequestList")]
+pub(crate) struct ListGroupRequestsResponse {
     requests: Vec<GroupRequestView>,
 }
 
 /// Lists group requests. Without a user, group or state filter, lists the pending requests.
-pub(crate) async fn list(call: Call) -> Result<Json<GroupRequestList>, Problem> {
-    let (user, group, state) = (call.text("user"), call.text("group"), call.text("state"));
-    let named = |state: &str| GroupRequestState::ALL.into_iter().find(|known| known.name() == state);
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListGroupRequestsResponse>, Problem> {
+    let (user, group, state) = (call.query_param("user"), call.query_param("group"), call.query_param("state"));
+    let parse_state = |state: &str| GroupRequestState::ALL.into_iter().find(|known| known.name() == state);
     let state = match state {
-        Some(state) => Some(named(state).ok_or_else(|| bad("state must be pending, approved or refused"))?),
+        Some(state) => Some(parse_state(state).ok_or_else(|| bad_request("state must be pending, approved or refused"))?),
         None if user.is_none() && group.is_none() => Some(GroupRequestState::Pending),
         None => None,
     };
     let requests = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
         // A user or group in the filter must exist.
-        let user_name = user.map(|user| UserRef::lenient(user).find(seen)).transpose()?.map(|user| user.row.user_name);
-        let group = group.map(|group| GroupRef::lenient(group).find(seen)).transpose()?;
-        let group_name = group.map(|group| seen.full_name(group.key.1)).transpose()?.flatten();
-        let filter = Filter { user_name, group_name, state };
+        let user_name = user.map(|user| UserRef::parse_lenient(user).load(access)).transpose()?.map(|user| user.row.user_name);
+        let group = group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?;
+        let group_name = group.map(|group| access.full_name(group.key.1)).transpose()?.flatten();
+        let filter = GroupRequestFilter { user_name, group_name, state };
         let found =
-            found(view, &realm, &filter, &call.caller)?.map_err(|many| Problem::from(DomainError::from(many)))?;
+            found(view, &realm, &filter, &call.caller)?.map_err(|error| Problem::from(DomainError::from(error)))?;
         Ok(found.into_iter().map(GroupRequestView::from).collect())
     });
-    Ok(Json(GroupRequestList { requests: requests.await? }))
+    Ok(Json(ListGroupRequestsResponse { requests: requests.await? }))
 }
 
-pub(crate) async fn approve(call: Call<ApproveGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
-    settle(&call, &Decision::Approve { ends_ms: call.body.ends_ms }).await
+pub(crate) async fn approve(call: AdminCall<ApproveGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
+    apply_decision(&call, &GroupRequestDecision::Approve { ends_ms: call.body.ends_ms }).await
 }
 
-pub(crate) async fn refuse(call: Call<RefuseGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
-    settle(&call, &Decision::Refuse { reason: call.body.reason.clone() }).await
+pub(crate) async fn reject(call: AdminCall<RejectGroupRequest>) -> Result<Json<GroupRequestView>, Problem> {
+    apply_decision(&call, &GroupRequestDecision::Reject { reason: call.body.reason.clone() }).await
 }
 
-fn no_request() -> Problem {
-    DomainError::from(NoRequest).into()
+fn request_not_found() -> Problem {
+    DomainError::from(GroupRequestNotFoundError).into()
 }
 
-async fn settle(call: &ClusterCall, decision: &Decision) -> Result<Json<GroupRequestView>, Problem> {
-    let id = RequestId::parse(call.parameter(1)).map_err(|_| no_request())?;
-    let random = call.random()?;
-    let done: Done<Stored<GroupRequests>> = call
+async fn apply_decision(call: &ClusterCall, decision: &GroupRequestDecision) -> Result<Json<GroupRequestView>, Problem> {
+    let id = RequestId::parse(call.path_param(1)).map_err(|_| request_not_found())?;
+    let random = call.random_bytes()?;
+    let result: StoreResponse<StoredRecord<GroupRequests>> = call
         .transact(|tx| {
-            let realm = call.realm(tx)?;
-            Ok(decide(tx, &realm, id, decision, random, &call.caller).step()?)
+            let realm = call.load_realm(tx)?;
+            Ok(decide(tx, &realm, id, decision, random, &call.caller).into_result()?)
         })
         .await?;
-    let found = call.view(Freshness::AtLeast(done.revision), |view| {
-        let realm = call.realm(view)?.key;
-        Ok(shown(view, &realm, done.answer.clone())?)
+    let found = call.read_at(Freshness::AtLeast(result.revision), |view| {
+        let realm = call.load_realm(view)?.key;
+        Ok(build_view(view, &realm, result.value.clone())?)
     });
-    Ok(Json(found.await?.ok_or_else(no_realm)?.into()))
+    Ok(Json(found.await?.ok_or_else(realm_not_found)?.into()))
 }

@@ -3,33 +3,33 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{Answer, World};
+use crate::testing::{TestResponse, TestNode};
 
 const USERS: &str = "/v1/realms/vo/users";
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 const PEM: &str = include_str!("../../../domain/identity/testdata/person.pem");
 
-async fn with(names: &[&str]) -> World {
-    let world = World::with_realm().await;
+async fn setup_with_users(names: &[&str]) -> TestNode {
+    let node = TestNode::with_realm().await;
     for name in names {
-        assert_eq!(world.post(USERS, &json!({ "user_name": name }).to_string()).await.status, 201);
+        assert_eq!(node.post(USERS, &json!({ "user_name": name }).to_string()).await.status, 201);
     }
-    world
+    node
 }
 
-fn at(user: &str, rest: &str) -> String {
+fn user_path(user: &str, rest: &str) -> String {
     format!("{USERS}/name:{user}/{rest}")
 }
 
-async fn post(world: &World, user: &str, rest: &str, body: Value) -> Answer {
-    world.post(&at(user, rest), &body.to_string()).await
+async fn post(node: &TestNode, user: &str, rest: &str, body: Value) -> TestResponse {
+    node.post(&user_path(user, rest), &body.to_string()).await
 }
 
 /// Returns the identity kinds in the audit events with this name.
-async fn audited(world: &World, what: &str) -> Vec<Value> {
-    let events = world.get("/v1/realms/vo/audit").await.json();
+async fn list_audited_kinds(node: &TestNode, event_name: &str) -> Vec<Value> {
+    let events = node.get("/v1/realms/vo/audit").await.json();
     let events = events["events"].as_array().unwrap().iter().map(|event| &event["event"]);
-    events.filter(|event| event["what"] == what).map(|event| event["changes"]["kind"].clone()).collect()
+    events.filter(|event| event["what"] == event_name).map(|event| event["changes"]["kind"].clone()).collect()
 }
 
 #[tokio::test]
@@ -42,56 +42,56 @@ async fn an_identity_is_added_once_and_removed_once() {
         ("ssh-keys", "ssh_keys", json!({ "value": KEY }), Value::Null),
         ("linked", "linked", account.clone(), account),
     ] {
-        let world = with(&["alice", "bob"]).await;
+        let node = setup_with_users(&["alice", "bob"]).await;
         for _ in 0..2 {
-            let shown = post(&world, "alice", list, added.clone()).await;
-            assert_eq!(shown.status, 200, "{list}: {}", shown.text);
-            assert_eq!(shown.json()[member].as_array().unwrap().len(), 1, "{list}: {}", shown.text);
+            let fetched = post(&node, "alice", list, added.clone()).await;
+            assert_eq!(fetched.status, 200, "{list}: {}", fetched.text);
+            assert_eq!(fetched.json()[member].as_array().unwrap().len(), 1, "{list}: {}", fetched.text);
         }
-        let taken = post(&world, "bob", list, added.clone()).await;
+        let taken = post(&node, "bob", list, added.clone()).await;
         assert_eq!(taken.problem(), (409, "identity-taken".to_owned()), "{list}");
         assert!(taken.text.contains("it belongs to alice"), "{}", taken.text);
 
         let known = match &removed {
             Value::Null => {
-                let shown = world.get(&format!("{USERS}/name:alice")).await.json();
-                let fingerprint = shown["ssh_keys"][0]["fingerprint"].as_str().unwrap();
+                let fetched = node.get(&format!("{USERS}/name:alice")).await.json();
+                let fingerprint = fetched["ssh_keys"][0]["fingerprint"].as_str().unwrap();
                 json!({ "fingerprint": format!("SHA256:{fingerprint}") })
             }
             known => known.clone(),
         };
-        let not_theirs = post(&world, "bob", &format!("{list}/remove"), known.clone()).await;
+        let not_theirs = post(&node, "bob", &format!("{list}/remove"), known.clone()).await;
         assert_eq!(not_theirs.problem(), (404, "no-such-identity".to_owned()), "{list}");
-        let shown = post(&world, "alice", &format!("{list}/remove"), known.clone()).await;
-        assert_eq!((shown.status.as_u16(), &shown.json()[member]), (200, &json!([])), "{list}: {}", shown.text);
-        let again = post(&world, "alice", &format!("{list}/remove"), known).await;
+        let fetched = post(&node, "alice", &format!("{list}/remove"), known.clone()).await;
+        assert_eq!((fetched.status.as_u16(), &fetched.json()[member]), (200, &json!([])), "{list}: {}", fetched.text);
+        let again = post(&node, "alice", &format!("{list}/remove"), known).await;
         assert_eq!(again.problem(), (404, "no-such-identity".to_owned()), "{list}");
-        assert_eq!(post(&world, "bob", list, added).await.status, 200, "{list}");
+        assert_eq!(post(&node, "bob", list, added).await.status, 200, "{list}");
 
-        assert_eq!(audited(&world, "user.link_identity").await.len(), 2, "{list}");
-        assert_eq!(audited(&world, "user.unlink_identity").await.len(), 1, "{list}");
+        assert_eq!(list_audited_kinds(&node, "user.link_identity").await.len(), 2, "{list}");
+        assert_eq!(list_audited_kinds(&node, "user.unlink_identity").await.len(), 1, "{list}");
     }
 }
 
 #[tokio::test]
-async fn the_one_that_counts_is_chosen() {
-    let world = with(&["alice"]).await;
+async fn primary_identity_can_be_chosen() {
+    let node = setup_with_users(&["alice"]).await;
     let named = |name: &str| json!({"subject": format!("CN={name}"), "issuer": "CN=CA", "label": name});
-    post(&world, "alice", "certificates", named("one")).await;
+    post(&node, "alice", "certificates", named("one")).await;
     let mut two = named("two");
     two["primary"] = json!(true);
-    let shown = post(&world, "alice", "certificates", two.clone()).await.json();
-    let primary = |shown: &Value| -> Vec<bool> {
-        shown["certificates"].as_array().unwrap().iter().map(|one| one["primary"].as_bool().unwrap()).collect()
+    let fetched = post(&node, "alice", "certificates", two.clone()).await.json();
+    let primary = |fetched: &Value| -> Vec<bool> {
+        fetched["certificates"].as_array().unwrap().iter().map(|one| one["primary"].as_bool().unwrap()).collect()
     };
-    assert_eq!(primary(&shown), [false, true]);
-    let shown = post(&world, "alice", "certificates/remove", two).await.json();
-    assert_eq!(primary(&shown), [true]);
+    assert_eq!(primary(&fetched), [false, true]);
+    let fetched = post(&node, "alice", "certificates/remove", two).await.json();
+    assert_eq!(primary(&fetched), [true]);
 }
 
 #[tokio::test]
-async fn an_identity_that_is_none_is_refused() {
-    let world = with(&["alice"]).await;
+async fn invalid_identity_is_rejected() {
+    let node = setup_with_users(&["alice"]).await;
     for (list, body, kind) in [
         ("certificates", json!({}), "invalid-user"),
         ("certificates", json!({"subject": "CN=a"}), "invalid-user"),
@@ -107,46 +107,46 @@ async fn an_identity_that_is_none_is_refused() {
         ("linked", json!({"kind": "ldap", "issuer": "i", "subject": "1"}), "about:blank"),
         ("linked", json!({"kind": "oidc", "issuer": "i"}), "about:blank"),
     ] {
-        let answer = post(&world, "alice", list, body.clone()).await;
-        assert_eq!(answer.problem(), (400, kind.to_owned()), "{list} {body}: {}", answer.text);
-        assert!(!answer.text.contains("s3cret"), "{}", answer.text);
+        let response = post(&node, "alice", list, body.clone()).await;
+        assert_eq!(response.problem(), (400, kind.to_owned()), "{list} {body}: {}", response.text);
+        assert!(!response.text.contains("s3cret"), "{}", response.text);
     }
-    let nobody = post(&world, "bob", "ssh-keys", json!({ "value": KEY })).await;
+    let nobody = post(&node, "bob", "ssh-keys", json!({ "value": KEY })).await;
     assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
     let full = (0..20).map(|n| json!({"kind": "oidc", "issuer": "i", "subject": n.to_string()}));
     for account in full {
-        assert_eq!(post(&world, "alice", "linked", account).await.status, 200);
+        assert_eq!(post(&node, "alice", "linked", account).await.status, 200);
     }
-    let one_more = post(&world, "alice", "linked", json!({"kind": "oidc", "issuer": "i", "subject": "x"})).await;
+    let one_more = post(&node, "alice", "linked", json!({"kind": "oidc", "issuer": "i", "subject": "x"})).await;
     assert_eq!(one_more.problem(), (400, "invalid-user".to_owned()));
 }
 
 #[tokio::test]
-async fn one_attribute_or_label_is_set_and_the_others_stay() {
-    let world = with(&["alice"]).await;
-    let put = async |rest: &str, body: &str| world.call("PUT", &at("alice", rest), &[], body).await;
+async fn setting_one_attribute_or_label_keeps_the_others() {
+    let node = setup_with_users(&["alice"]).await;
+    let put = async |rest: &str, body: &str| node.call("PUT", &user_path("alice", rest), &[], body).await;
     for (rest, value) in [("attributes/shell", "sh"), ("attributes/site", "x"), ("attributes/shell", "zsh")] {
-        let answer = put(rest, &json!({ "value": value }).to_string()).await;
-        assert_eq!(answer.status, 200, "{}", answer.text);
+        let response = put(rest, &json!({ "value": value }).to_string()).await;
+        assert_eq!(response.status, 200, "{}", response.text);
     }
     for (rest, value) in [("labels/hr.cern%2Fstatus", "ok"), ("labels/plain", ""), ("labels/hr.cern%2Fstatus", "left")]
     {
-        let answer = put(rest, &json!({ "value": value }).to_string()).await;
-        assert_eq!(answer.status, 200, "{}", answer.text);
+        let response = put(rest, &json!({ "value": value }).to_string()).await;
+        assert_eq!(response.status, 200, "{}", response.text);
     }
-    let shown = world.get(&format!("{USERS}/name:alice")).await.json();
-    assert_eq!(shown["attributes"], json!([{"name": "shell", "value": "zsh"}, {"name": "site", "value": "x"}]));
+    let fetched = node.get(&format!("{USERS}/name:alice")).await.json();
+    assert_eq!(fetched["attributes"], json!([{"name": "shell", "value": "zsh"}, {"name": "site", "value": "x"}]));
     let labels = json!([
         {"prefix": "hr.cern", "name": "status", "value": "left"}, {"prefix": "", "name": "plain", "value": ""}
     ]);
-    assert_eq!(shown["labels"], labels);
+    assert_eq!(fetched["labels"], labels);
 
     // Removing an entry that does not exist is not an error.
     for rest in ["attributes/shell", "attributes/shell", "labels/hr.cern%2Fstatus", "labels/hr.cern%2Fstatus"] {
-        assert_eq!(world.call("DELETE", &at("alice", rest), &[], "").await.status, 200, "{rest}");
+        assert_eq!(node.call("DELETE", &user_path("alice", rest), &[], "").await.status, 200, "{rest}");
     }
-    let shown = world.get(&format!("{USERS}/name:alice")).await.json();
-    assert_eq!((shown["attributes"].as_array().unwrap().len(), shown["labels"].as_array().unwrap().len()), (1, 1));
+    let fetched = node.get(&format!("{USERS}/name:alice")).await.json();
+    assert_eq!((fetched["attributes"].as_array().unwrap().len(), fetched["labels"].as_array().unwrap().len()), (1, 1));
 
     for (rest, body, kind) in [
         ("attributes/1", r#"{"value":"x"}"#, "invalid-user"),
@@ -156,30 +156,30 @@ async fn one_attribute_or_label_is_set_and_the_others_stay() {
         ("labels/-%2Fa", r#"{"value":"x"}"#, "invalid-user"),
         ("labels/a%2F", r#"{"value":"x"}"#, "invalid-user"),
     ] {
-        let answer = put(rest, body).await;
-        assert_eq!(answer.problem(), (400, kind.to_owned()), "{rest} {body}: {}", answer.text);
+        let response = put(rest, body).await;
+        assert_eq!(response.problem(), (400, kind.to_owned()), "{rest} {body}: {}", response.text);
     }
-    let nobody = world.call("DELETE", &at("bob", "attributes/a"), &[], "").await;
+    let nobody = node.call("DELETE", &user_path("bob", "attributes/a"), &[], "").await;
     assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
 }
 
 /// As in INDIGO IAM, an email address supplied by an administrator or an import is treated as already checked.
 #[tokio::test]
-async fn addresses_that_an_administrator_or_an_import_gives_are_verified() {
-    let world = World::with_realm().await;
-    let verified = |shown: &Value| -> Vec<bool> {
-        shown["emails"].as_array().unwrap().iter().map(|email| email["verified"].as_bool().unwrap()).collect()
+async fn email_addresses_from_an_administrator_or_an_import_are_verified() {
+    let node = TestNode::with_realm().await;
+    let verified = |fetched: &Value| -> Vec<bool> {
+        fetched["emails"].as_array().unwrap().iter().map(|email| email["verified"].as_bool().unwrap()).collect()
     };
     for (name, provenance) in [("alice", "administrator"), ("bob", "import")] {
         let email = json!([{"value": format!("{name}@example.org"), "primary": true}]);
         let body = json!({"user_name": name, "provenance": provenance, "emails": email});
-        assert_eq!(verified(&world.post(USERS, &body.to_string()).await.json()), [true], "{name}");
+        assert_eq!(verified(&node.post(USERS, &body.to_string()).await.json()), [true], "{name}");
     }
     // An address that is explicitly marked as unverified stays unverified.
     let emails = json!({"emails": [{"value": "new@example.org"}, {"value": "x@example.org", "verified": false}]});
-    let changed = world.call("PATCH", &format!("{USERS}/name:alice"), &[], &emails.to_string()).await;
+    let changed = node.call("PATCH", &format!("{USERS}/name:alice"), &[], &emails.to_string()).await;
     assert_eq!(verified(&changed.json()), [true, false], "{}", changed.text);
     let first = r#"{"user_name":"root","email":"root@example.org"}"#;
-    let made = world.post("/v1/realms/vo/administrators", first).await;
-    assert_eq!(verified(&made.json()["user"]), [true], "{}", made.text);
+    let created = node.post("/v1/realms/vo/administrators", first).await;
+    assert_eq!(verified(&created.json()["user"]), [true], "{}", created.text);
 }

@@ -1,19 +1,19 @@
 //! Handlers for invitations to a realm.
 
 use axum::Json;
-use raft_store_core::{Abort, Freshness};
+use raft_store_core::{AbortError, Freshness};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::invitation::Invite;
-use woad_enrolment::invitation::{self, NewInvitation, Open};
-use woad_enrolment::letter::Fresh;
+use woad_admin_api::invitation::CreateInvitationRequest;
+use woad_enrolment::invitation::{self, NewInvitation, ResolvedInvitation};
+use woad_enrolment::email::LinkRandomness;
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
-use woad_identity::step::{Step, Stop};
+use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::{InvitationId, outbox};
 
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, not_found};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, not_found};
 use crate::groups::GroupRef;
 
 /// An invitation that has not been accepted yet.
@@ -43,18 +43,18 @@ pub(crate) struct InvitationView {
 }
 
 impl InvitationView {
-    fn of(open: Open) -> Result<Self, Abort> {
-        let Open { invitation, groups, inviter, claimant, mail, .. } = open;
-        let state = mail.as_ref().map(outbox::Message::state).transpose()?;
+    fn from_open(open: ResolvedInvitation) -> Result<Self, AbortError> {
+        let ResolvedInvitation { invitation, groups, inviter, claimant, email_message: message, .. } = open;
+        let state = message.as_ref().map(outbox::OutboxMessage::state).transpose()?;
         Ok(Self {
             id: invitation.key.1.to_string(),
             groups,
-            inviter: inviter.map(|person| person.user_name),
+            inviter: inviter.map(|user| user.user_name),
             created_ms: invitation.row.created_ms,
             ends_ms: invitation.row.link_ends_ms,
-            mail: state.map(outbox::State::name),
-            mail_answer: mail.map(|mail| mail.answer).filter(|answer| !answer.is_empty()),
-            claimant: claimant.map(|person| person.user_name),
+            mail: state.map(outbox::MessageState::name),
+            mail_answer: message.map(|message| message.answer).filter(|response| !response.is_empty()),
+            claimant: claimant.map(|user| user.user_name),
             email: invitation.row.email,
             name: invitation.row.name,
         })
@@ -63,92 +63,93 @@ impl InvitationView {
 
 /// The open invitations: first those that await a decision, then the newest.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct InvitationList {
+#[schemars(rename = "InvitationList")]
+pub(crate) struct ListInvitationsResponse {
     invitations: Vec<InvitationView>,
 }
 
-fn none() -> Problem {
+fn invitation_not_found() -> Problem {
     not_found("invitation", "no-such-invitation")
 }
 
-fn id(call: &ClusterCall) -> Result<InvitationId, Problem> {
-    InvitationId::parse(call.parameter(1)).map_err(|_| none())
+fn parse_id(call: &ClusterCall) -> Result<InvitationId, Problem> {
+    InvitationId::parse(call.path_param(1)).map_err(|_| invitation_not_found())
 }
 
-async fn listed(call: &ClusterCall, fresh: Freshness) -> Result<Vec<InvitationView>, Problem> {
-    let found = call.view(fresh, |view| {
-        let realm = call.realm(view)?;
+async fn load_views(call: &ClusterCall, fresh: Freshness) -> Result<Vec<InvitationView>, Problem> {
+    let found = call.read_at(fresh, |view| {
+        let realm = call.load_realm(view)?;
         let all = invitation::list(view, &realm, &call.caller)?;
-        Ok(all.into_iter().map(InvitationView::of).collect::<Result<Vec<_>, _>>()?)
+        Ok(all.into_iter().map(InvitationView::from_open).collect::<Result<Vec<_>, _>>()?)
     });
     found.await
 }
 
-async fn shown(call: &ClusterCall, id: &str, fresh: Freshness) -> Result<InvitationView, Problem> {
-    listed(call, fresh).await?.into_iter().find(|one| one.id == id).ok_or_else(none)
+async fn load_view(call: &ClusterCall, id: &str, fresh: Freshness) -> Result<InvitationView, Problem> {
+    load_views(call, fresh).await?.into_iter().find(|entry| entry.id == id).ok_or_else(invitation_not_found)
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<InvitationList>, Problem> {
-    Ok(Json(InvitationList { invitations: listed(&call, call.freshness()).await? }))
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListInvitationsResponse>, Problem> {
+    Ok(Json(ListInvitationsResponse { invitations: load_views(&call, call.freshness()).await? }))
 }
 
-pub(crate) async fn invite(call: Call<Invite>) -> Result<Created<InvitationView>, Problem> {
-    let Invite { email, name, language, groups } = &call.body;
-    let (id, fresh) = (InvitationId::from_random(call.random()?), Fresh::new(call.random()?, call.random()?));
+pub(crate) async fn invite(call: AdminCall<CreateInvitationRequest>) -> Result<CreatedResponse<InvitationView>, Problem> {
+    let CreateInvitationRequest { email, name, language, groups } = &call.body;
+    let (id, fresh) = (InvitationId::from_random(call.random_bytes()?), LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
     let key = call.idempotency_key(call.realm_id()?.as_str())?;
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), InvitationId::to_string, |tx| {
-            let realm = call.realm(tx)?;
-            let seen = call.see(tx, &realm.key)?;
-            let groups = groups.iter().map(|group| Ok(GroupRef::lenient(group).find(seen)?.key.1));
-            let groups = groups.collect::<Result<Vec<_>, Stop<Problem>>>()?;
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), InvitationId::to_string, |tx| {
+            let realm = call.load_realm(tx)?;
+            let access = call.authorize_read(tx, &realm.key)?;
+            let groups = groups.iter().map(|group| Ok(GroupRef::parse_lenient(group).load(access)?.key.1));
+            let groups = groups.collect::<Result<Vec<_>, HandlerError<Problem>>>()?;
             let new = NewInvitation { email: email.clone(), name: name.clone(), language: language.clone(), groups };
-            invitation::create(tx, &realm, &new, id, &fresh, &call.caller).step()?;
+            invitation::create(tx, &realm, &new, id, &fresh, &call.caller).into_result()?;
             Ok(id)
         })
     });
-    let done = done.await?;
-    let (id, replayed) = match done.answer {
-        Creation::Made(id) => (id.to_string(), false),
-        Creation::Replayed(id) => (id, true),
+    let result = result.await?;
+    let (id, replayed) = match result.value {
+        CreateOutcome::Created(id) => (id.to_string(), false),
+        CreateOutcome::Replayed(id) => (id, true),
     };
-    let body = shown(&call, &id, Freshness::AtLeast(done.revision)).await?;
-    Ok(Created { location: None, replayed, body })
+    let body = load_view(&call, &id, Freshness::AtLeast(result.revision)).await?;
+    Ok(CreatedResponse { location: None, replayed, body })
 }
 
-pub(crate) async fn resend(call: Call) -> Result<Json<InvitationView>, Problem> {
-    let (id, fresh) = (id(&call)?, Fresh::new(call.random()?, call.random()?));
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(invitation::send_again(tx, &realm, id, &fresh, &call.caller).step()?)
+pub(crate) async fn resend(call: AdminCall) -> Result<Json<InvitationView>, Problem> {
+    let (id, fresh) = (parse_id(&call)?, LinkRandomness::new(call.random_bytes()?, call.random_bytes()?));
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?;
+        Ok(invitation::resend(tx, &realm, id, &fresh, &call.caller).into_result()?)
     });
-    let revision = done.await?.revision;
-    shown(&call, &id.to_string(), Freshness::AtLeast(revision)).await.map(Json)
+    let revision = result.await?.revision;
+    load_view(&call, &id.to_string(), Freshness::AtLeast(revision)).await.map(Json)
 }
 
-pub(crate) async fn approve(call: Call) -> Result<(), Problem> {
-    let (id, random) = (id(&call)?, call.random()?);
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(invitation::allow(tx, &realm, id, random, &call.caller).step()?)
+pub(crate) async fn approve(call: AdminCall) -> Result<(), Problem> {
+    let (id, random) = (parse_id(&call)?, call.random_bytes()?);
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?;
+        Ok(invitation::approve_claim(tx, &realm, id, random, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
-pub(crate) async fn refuse(call: Call) -> Result<(), Problem> {
-    let id = id(&call)?;
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(invitation::turn_down(tx, &realm, id, &call.caller).step()?)
+pub(crate) async fn reject(call: AdminCall) -> Result<(), Problem> {
+    let id = parse_id(&call)?;
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(invitation::reject_claim(tx, &realm, id, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
-pub(crate) async fn withdraw(call: Call) -> Result<(), Problem> {
-    let id = id(&call)?;
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(invitation::withdraw(tx, &realm, id, &call.caller).step()?)
+pub(crate) async fn revoke(call: AdminCall) -> Result<(), Problem> {
+    let id = parse_id(&call)?;
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(invitation::revoke(tx, &realm, id, &call.caller).into_result()?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

@@ -1,34 +1,35 @@
 //! Handlers for the signing keys of a realm.
 
 use axum::Json;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
-use woad_admin_api::realm::{ImportKeys, RotateKey};
-use woad_http::services::NoRandomness;
-use woad_http::{Problem, Unavailable};
+use woad_admin_api::realm::{ImportKeysRequest, RotateKeyRequest};
+use woad_http::services::RandomError;
+use woad_http::{Problem, UnavailableError};
 use woad_identity::Kid;
 use woad_identity::keys::{self, GeneratedKey, SigningAlg, generate};
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 
 /// Generates one key for each algorithm. An RSA key takes a few hundred milliseconds, so this runs on a blocking
 /// thread.
-pub(super) async fn new_keys(call: &ClusterCall, algs: &[SigningAlg]) -> Result<Vec<GeneratedKey>, Problem> {
+pub(super) async fn generate_keys(call: &ClusterCall, algs: &[SigningAlg]) -> Result<Vec<GeneratedKey>, Problem> {
     let mut kids = Vec::new();
     for alg in algs {
-        kids.push((*alg, Kid::fresh(alg.name(), call.random()?)));
+        kids.push((*alg, Kid::from_random(alg.name(), call.random_bytes()?)));
     }
-    let make = move || kids.into_iter().map(|(alg, kid)| generate(alg, kid)).collect::<Result<Vec<_>, _>>();
-    let made = tokio::task::spawn_blocking(make).await.ok().and_then(Result::ok);
-    made.ok_or_else(|| Unavailable::from(NoRandomness).into())
+    let generate_all = move || kids.into_iter().map(|(alg, kid)| generate(alg, kid)).collect::<Result<Vec<_>, _>>();
+    let new_keys = tokio::task::spawn_blocking(generate_all).await.ok().and_then(Result::ok);
+    new_keys.ok_or_else(|| UnavailableError::from(RandomError).into())
 }
 
 /// The public part of a signing key.
 #[derive(Serialize, JsonSchema)]
-struct KeyView {
+#[schemars(rename = "KeyView")]
+struct SigningKeyView {
     kid: String,
     alg: &'static str,
     state: &'static str,
@@ -44,19 +45,20 @@ struct KeyView {
 
 /// A realm's signing keys.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct KeyList {
-    keys: Vec<KeyView>,
+#[schemars(rename = "KeyList")]
+pub(crate) struct ListSigningKeysResponse {
+    keys: Vec<SigningKeyView>,
 }
 
-pub(crate) async fn keys(call: Call) -> Result<Json<KeyList>, Problem> {
-    list_keys(&call).await.map(Json)
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListSigningKeysResponse>, Problem> {
+    load_keys(&call).await.map(Json)
 }
 
-async fn list_keys(call: &ClusterCall) -> Result<KeyList, Problem> {
+async fn load_keys(call: &ClusterCall) -> Result<ListSigningKeysResponse, Problem> {
     let keys = call.read(|view| {
-        let realm = call.realm(view)?;
+        let realm = call.load_realm(view)?;
         let keys = keys::list(view, &realm.key)?.into_iter().map(|key| {
-            Ok(KeyView {
+            Ok(SigningKeyView {
                 kid: key.key.1.to_string(),
                 alg: key.row.alg()?.name(),
                 state: key.row.state()?.name(),
@@ -66,63 +68,63 @@ async fn list_keys(call: &ClusterCall) -> Result<KeyList, Problem> {
                 public_jwk: serde_json::from_str(&key.row.public_jwk).unwrap_or_default(),
             })
         });
-        Ok(keys.collect::<Result<_, Abort>>()?)
+        Ok(keys.collect::<Result<_, AbortError>>()?)
     });
-    Ok(KeyList { keys: keys.await? })
+    Ok(ListSigningKeysResponse { keys: keys.await? })
 }
 
 /// Publishes the next signing key for an algorithm, or starts signing with it immediately.
-pub(crate) async fn rotate_key(call: Call<RotateKey>) -> Result<Json<KeyList>, Problem> {
-    let alg = SigningAlg::by_name(&call.body.alg)
-        .ok_or_else(|| bad("alg must be ES256 or RS256").of_kind("invalid-realm"))?;
-    let (realm, made) = (call.realm_id()?, new_keys(&call, &[alg]).await?);
+pub(crate) async fn rotate_key(call: AdminCall<RotateKeyRequest>) -> Result<Json<ListSigningKeysResponse>, Problem> {
+    let alg = SigningAlg::from_name(&call.body.alg)
+        .ok_or_else(|| bad_request("alg must be ES256 or RS256").with_kind("invalid-realm"))?;
+    let (realm, new_keys) = (call.realm_id()?, generate_keys(&call, &[alg]).await?);
     let rotated = call.transact(|tx| {
-        call.realm(tx)?;
-        for key in &made {
-            keys::rotate(tx, &realm, key, call.body.at_once, &call.caller).step()?;
+        call.load_realm(tx)?;
+        for key in &new_keys {
+            keys::rotate(tx, &realm, key, call.body.at_once, &call.caller).into_result()?;
         }
         Ok(())
     });
     rotated.await?;
-    list_keys(&call).await.map(Json)
+    load_keys(&call).await.map(Json)
 }
 
 /// Imports the signing keys of a previous server.
-pub(crate) async fn import_keys(call: Call<ImportKeys>) -> Result<Json<KeyList>, Problem> {
-    let refused = |why: String| bad(why).of_kind("invalid-keystore");
-    let made = keys::read_keystore(&call.body.keystore.0).map_err(|fault| refused(fault.to_string()))?;
+pub(crate) async fn import_keys(call: AdminCall<ImportKeysRequest>) -> Result<Json<ListSigningKeysResponse>, Problem> {
+    let invalid_keystore = |reason: String| bad_request(reason).with_kind("invalid-keystore");
+    let new_keys = keys::read_keystore(&call.body.keystore.0).map_err(|error| invalid_keystore(error.to_string()))?;
     let signs = call.body.signs.as_deref().map(Kid::parse).transpose();
-    let (realm, signs) = (call.realm_id()?, signs.map_err(|_| refused("signs is not a valid key ID".to_owned()))?);
+    let (realm, signs) = (call.realm_id()?, signs.map_err(|_| invalid_keystore("signs is not a valid key ID".to_owned()))?);
     let imported = call.transact(|tx| {
-        call.realm(tx)?;
-        Ok(keys::import(tx, &realm, &made, signs.as_ref(), &call.caller).step()?)
+        call.load_realm(tx)?;
+        Ok(keys::import(tx, &realm, &new_keys, signs.as_ref(), &call.caller).into_result()?)
     });
     imported.await?;
-    list_keys(&call).await.map(Json)
+    load_keys(&call).await.map(Json)
 }
 
 /// Generates a signing key for EdDSA.
-pub(crate) async fn allow_eddsa(call: Call) -> Result<Json<KeyList>, Problem> {
-    let (realm, made) = (call.realm_id()?, new_keys(&call, &[SigningAlg::EdDsa]).await?);
+pub(crate) async fn allow_eddsa(call: AdminCall) -> Result<Json<ListSigningKeysResponse>, Problem> {
+    let (realm, new_keys) = (call.realm_id()?, generate_keys(&call, &[SigningAlg::EdDsa]).await?);
     let allowed = call.transact(|tx| {
-        call.realm(tx)?;
-        for key in &made {
-            keys::allow_eddsa(tx, &realm, key, &call.caller).step()?;
+        call.load_realm(tx)?;
+        for key in &new_keys {
+            keys::allow_eddsa(tx, &realm, key, &call.caller).into_result()?;
         }
         Ok(())
     });
     allowed.await?;
-    list_keys(&call).await.map(Json)
+    load_keys(&call).await.map(Json)
 }
 
 /// Removes a key from the key set, which invalidates every token that it signed.
-pub(crate) async fn withdraw_key(call: Call) -> Result<(), Problem> {
-    let unknown = || not_found("signing key", "no-such-key");
-    let (realm, kid) = (call.realm_id()?, Kid::parse(call.parameter(1)).map_err(|_| unknown())?);
-    let withdrawn = call.transact(|tx| {
-        call.realm(tx)?;
-        Ok(keys::withdraw(tx, &realm, &kid, &call.caller).step()?)
+pub(crate) async fn revoke_key(call: AdminCall) -> Result<(), Problem> {
+    let key_not_found = || not_found("signing key", "no-such-key");
+    let (realm, kid) = (call.realm_id()?, Kid::parse(call.path_param(1)).map_err(|_| key_not_found())?);
+    let revoked = call.transact(|tx| {
+        call.load_realm(tx)?;
+        Ok(keys::revoke(tx, &realm, &kid, &call.caller).into_result()?)
     });
-    withdrawn.await?;
+    revoked.await?;
     Ok(())
 }

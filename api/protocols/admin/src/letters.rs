@@ -3,18 +3,19 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::letter::LetterText;
-use woad_enrolment::letter::own::{self, Place, Text, TextError};
-use woad_enrolment::letter::{Letter, Written};
+use woad_admin_api::email_template::EmailTemplateRequest;
+use woad_enrolment::email::overrides::{self, EmailTemplateKey, EmailTemplate, EmailTemplateError};
+use woad_enrolment::email::{EmailKind, RenderedEmail};
 use woad_http::Problem;
 use woad_identity::DomainError;
-use woad_identity::step::Step as _;
+use woad_identity::step::TransactionStep as _;
 
-use crate::call::{Call, ClusterCall};
+use crate::call::{AdminCall, ClusterCall};
 
 /// An email template, without its content.
 #[derive(Serialize, JsonSchema)]
-struct TextView {
+#[schemars(rename = "TextView")]
+struct EmailTemplateView {
     letter: &'static str,
     language: String,
     /// Whether the realm has overridden the default template.
@@ -22,138 +23,142 @@ struct TextView {
     /// A description of when the email is sent.
     when: &'static str,
     /// The variables that the template can use.
-    values: Vec<ValueView>,
+    values: Vec<TemplateVariableView>,
 }
 
 /// A template variable.
 #[derive(Serialize, JsonSchema)]
-struct ValueView {
+#[schemars(rename = "ValueView")]
+struct TemplateVariableView {
     name: &'static str,
     /// Whether the variable may be missing, so that the template must test for it with `{% if … %}`.
     optional: bool,
 }
 
-fn values(letter: Letter) -> Vec<ValueView> {
-    let always = ["organisation", "name"].map(|name| ValueView { name, optional: name == "name" });
-    let own = letter.samples().into_iter().map(|one| ValueView { name: one.name, optional: one.optional });
-    always.into_iter().chain(own).collect()
+fn list_variables(kind: EmailKind) -> Vec<TemplateVariableView> {
+    let common = ["organisation", "name"].map(|name| TemplateVariableView { name, optional: name == "name" });
+    let specific = kind.samples().into_iter().map(|sample| TemplateVariableView { name: sample.name, optional: sample.optional });
+    common.into_iter().chain(specific).collect()
 }
 
-impl TextView {
-    fn of(text: Text) -> (Self, String) {
-        let Text { letter, language, replaced, source } = text;
-        let view = Self { letter: letter.name(), language, replaced, when: letter.when(), values: values(letter) };
+impl EmailTemplateView {
+    fn from_template(text: EmailTemplate) -> (Self, String) {
+        let EmailTemplate { kind, language, is_custom: replaced, source } = text;
+        let view = Self { letter: kind.name(), language, replaced, when: kind.when(), values: list_variables(kind) };
         (view, source)
     }
 }
 
 /// All email templates of a realm.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct TextList {
-    letters: Vec<TextView>,
+#[schemars(rename = "TextList")]
+pub(crate) struct ListEmailTemplatesResponse {
+    letters: Vec<EmailTemplateView>,
 }
 
 /// An email template with its content.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct WholeText {
+#[schemars(rename = "WholeText")]
+pub(crate) struct EmailTemplateDetailsView {
     #[serde(flatten)]
-    of: TextView,
+    of: EmailTemplateView,
     /// The template source for the subject and body.
     text: String,
 }
 
 /// An email as a user would receive it.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Preview {
+#[schemars(rename = "Preview")]
+pub(crate) struct EmailPreviewView {
     subject: String,
     text: String,
 }
 
-fn refused(error: TextError) -> Problem {
+fn to_problem(error: EmailTemplateError) -> Problem {
     DomainError::from(error).into()
 }
 
 /// Parses the email kind and the language in the request path.
-fn place(call: &ClusterCall) -> Result<Place, Problem> {
-    Place::parse(call.parameter(1), call.parameter(2)).map_err(refused)
+fn parse_template_key(call: &ClusterCall) -> Result<EmailTemplateKey, Problem> {
+    EmailTemplateKey::parse(call.path_param(1), call.path_param(2)).map_err(to_problem)
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<TextList>, Problem> {
-    let all = call.read(|view| Ok(own::list(view, &call.realm(view)?.key, &call.caller)?));
-    Ok(Json(TextList { letters: all.await?.into_iter().map(|text| TextView::of(text).0).collect() }))
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListEmailTemplatesResponse>, Problem> {
+    let all = call.read(|view| Ok(overrides::list(view, &call.load_realm(view)?.key, &call.caller)?));
+    Ok(Json(ListEmailTemplatesResponse { letters: all.await?.into_iter().map(|text| EmailTemplateView::from_template(text).0).collect() }))
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<WholeText>, Problem> {
-    let place = place(&call)?;
-    let found = call.read(|view| Ok(own::show(view, &call.realm(view)?.key, &place, &call.caller)?.map_err(refused)?));
-    let (of, text) = TextView::of(found.await?);
-    Ok(Json(WholeText { of, text }))
+pub(crate) async fn show(call: AdminCall) -> Result<Json<EmailTemplateDetailsView>, Problem> {
+    let template_key = parse_template_key(&call)?;
+    let found = call.read(|view| Ok(overrides::load(view, &call.load_realm(view)?.key, &template_key, &call.caller)?.map_err(to_problem)?));
+    let (summary, text) = EmailTemplateView::from_template(found.await?);
+    Ok(Json(EmailTemplateDetailsView { of: summary, text }))
 }
 
-pub(crate) async fn set(call: Call<LetterText>) -> Result<(), Problem> {
-    let place = place(&call)?;
+pub(crate) async fn set(call: AdminCall<EmailTemplateRequest>) -> Result<(), Problem> {
+    let template_key = parse_template_key(&call)?;
     let set = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(own::set(tx, &realm, &place, &call.body.text, &call.caller).step()?)
+        let realm = call.load_realm(tx)?;
+        Ok(overrides::set(tx, &realm, &template_key, &call.body.text, &call.caller).into_result()?)
     });
     set.await.map(drop)
 }
 
-pub(crate) async fn reset(call: Call) -> Result<(), Problem> {
-    let place = place(&call)?;
+pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
+    let template_key = parse_template_key(&call)?;
     let reset = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(own::reset(tx, &realm, &place, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(overrides::reset(tx, &realm, &template_key, &call.caller).into_result()?)
     });
     reset.await.map(drop)
 }
 
-async fn rendered(call: &ClusterCall, text: Option<&str>) -> Result<Json<Preview>, Problem> {
-    let place = place(call)?;
-    let written =
-        call.read(|view| Ok(own::preview(view, &call.realm(view)?, &place, text, &call.caller)?.map_err(refused)?));
-    let Written { subject, text } = written.await?;
-    Ok(Json(Preview { subject, text }))
+async fn render_preview(call: &ClusterCall, text: Option<&str>) -> Result<Json<EmailPreviewView>, Problem> {
+    let template_key = parse_template_key(call)?;
+    let rendered =
+        call.read(|view| Ok(overrides::preview(view, &call.load_realm(view)?, &template_key, text, &call.caller)?.map_err(to_problem)?));
+    let RenderedEmail { subject, text } = rendered.await?;
+    Ok(Json(EmailPreviewView { subject, text }))
 }
 
-pub(crate) async fn preview(call: Call) -> Result<Json<Preview>, Problem> {
-    rendered(&call, None).await
+pub(crate) async fn preview(call: AdminCall) -> Result<Json<EmailPreviewView>, Problem> {
+    render_preview(&call, None).await
 }
 
-pub(crate) async fn preview_of(call: Call<LetterText>) -> Result<Json<Preview>, Problem> {
-    rendered(&call, Some(&call.body.text)).await
+pub(crate) async fn preview_draft(call: AdminCall<EmailTemplateRequest>) -> Result<Json<EmailPreviewView>, Problem> {
+    render_preview(&call, Some(&call.body.text)).await
 }
 
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use crate::testing::World;
+    use crate::testing::TestNode;
 
     const PATH: &str = "/v1/realms/vo/letters";
 
     #[tokio::test]
-    async fn operators_replace_and_try_texts() {
-        let world = World::with_realm().await;
+    async fn operators_replace_and_preview_templates() {
+        let node = TestNode::with_realm().await;
         let at = format!("{PATH}/account-suspended/en");
-        let put = async |text: &str| world.call("PUT", &at, &[], &json!({ "text": text }).to_string()).await;
+        let put = async |text: &str| node.call("PUT", &at, &[], &json!({ "text": text }).to_string()).await;
         assert_eq!(put("Subject: Bye\n\nBye {{ name }}").await.status, 204);
-        let shown = world.get(&at).await.json();
+        let shown = node.get(&at).await.json();
         assert_eq!((&shown["replaced"], &shown["text"]), (&json!(true), &json!("Subject: Bye\n\nBye {{ name }}\n")));
-        let preview = world.get(&format!("{at}/preview")).await.json();
+        let preview = node.get(&format!("{at}/preview")).await.json();
         assert_eq!(preview, json!({ "subject": "Bye", "text": "Bye Mira Vogt\n" }));
-        let tried = world.post(&format!("{at}/preview"), r#"{"text":"Subject: A\n\n{{ user }}"}"#).await.json();
+        let tried = node.post(&format!("{at}/preview"), r#"{"text":"Subject: A\n\n{{ user }}"}"#).await.json();
         assert_eq!(tried["text"], "mira\n");
-        let refused = put("Subject: Bye\n\n{{ usr }}").await;
-        assert_eq!(refused.problem(), (400, "invalid-text".to_owned()));
-        assert!(refused.text.contains("Line 3") && refused.text.contains("usr"), "{}", refused.text);
-        let listed = world.get(PATH).await.json();
-        let own: Vec<_> = listed["letters"].as_array().unwrap().iter().filter(|one| one["replaced"] == true).collect();
-        assert_eq!(own.len(), 1);
-        let reset = async || world.call("DELETE", &at, &[], "").await;
+        let rejection = put("Subject: Bye\n\n{{ usr }}").await;
+        assert_eq!(rejection.problem(), (400, "invalid-text".to_owned()));
+        assert!(rejection.text.contains("Line 3") && rejection.text.contains("usr"), "{}", rejection.text);
+        let listed = node.get(PATH).await.json();
+        let specific: Vec<_> = listed["letters"].as_array().unwrap().iter().filter(|sample| sample["replaced"] == true).collect();
+        assert_eq!(specific.len(), 1);
+        let reset = async || node.call("DELETE", &at, &[], "").await;
         assert_eq!(reset().await.status, 204);
         assert_eq!(reset().await.problem(), (404, "no-such-text".to_owned()));
-        assert_eq!(world.get(&format!("{PATH}/welcome/en")).await.problem(), (404, "no-such-letter".to_owned()));
-        assert_eq!(world.get(&format!("{PATH}/invitation/pl")).await.problem(), (404, "no-such-text".to_owned()));
+        assert_eq!(node.get(&format!("{PATH}/welcome/en")).await.problem(), (404, "no-such-letter".to_owned()));
+        assert_eq!(node.get(&format!("{PATH}/invitation/pl")).await.problem(), (404, "no-such-text".to_owned()));
     }
 }

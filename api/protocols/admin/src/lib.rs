@@ -6,10 +6,10 @@
 //! object that the first request created. A client's secret and an administrator's link are omitted from such a
 //! response, because they are shown only once.
 
-mod answer;
+mod responses;
 mod audit;
 mod audit_search;
-mod authorisation;
+mod authorization;
 mod backups;
 #[cfg(test)]
 mod batch_test;
@@ -17,10 +17,10 @@ mod call;
 mod clients;
 mod cluster;
 mod configuration;
-mod endings;
-mod errors;
+mod expiry;
+mod failed_requests;
 mod exchange_policies;
-mod explain;
+mod explain_token;
 mod group_requests;
 #[cfg(test)]
 mod group_requests_test;
@@ -29,13 +29,13 @@ mod groups;
 mod groups_test;
 #[cfg(test)]
 mod identities_test;
-mod identity_managers;
+mod identity_sources;
 mod import;
 mod invitations;
 #[cfg(test)]
 mod invitations_test;
 mod keys;
-mod letters;
+mod email_templates;
 mod lifecycle;
 mod log_level;
 mod operations;
@@ -46,9 +46,9 @@ mod outbox;
 #[cfg(test)]
 mod outbox_test;
 #[cfg(test)]
-mod people_test;
-mod policies;
-mod question;
+mod users_test;
+mod scope_policies;
+mod node_query;
 mod realms;
 #[cfg(test)]
 mod references_test;
@@ -60,9 +60,9 @@ mod restore_test;
 mod roles;
 #[cfg(test)]
 mod roles_test;
-mod rules;
+mod aup;
 #[cfg(test)]
-mod rules_test;
+mod aup_test;
 mod scopes;
 mod settings;
 #[cfg(test)]
@@ -79,57 +79,57 @@ use std::sync::Arc;
 
 use axum::Router;
 use woad_admin_api::{
-    backup, client, cluster as of_cluster, erasure as of_erasure, exchange, group, group_request, idm, invitation,
-    letter, lifecycle as of_lifecycle, outbox as of_outbox, policy, realm, registration, role, rules as of_rules,
+    backup, client, cluster as of_cluster, erasure as of_erasure, exchange, group, group_request, identity_source, invitation,
+    email_template, lifecycle as of_lifecycle, outbox as of_outbox, scope_policy, realm, registration, role, aup as of_rules,
     scope, settings as of_settings, user, voms as of_voms,
 };
-use woad_http::{Metrics, Routes, Shape, edge};
+use woad_http::{Metrics, Routes, ErrorFormat, middleware};
 
-use operations::Operations;
+use operations::OperationRegistry;
 
-pub use backups::{BackupError, BackupStream, Backups};
-pub use cluster::support::{Machine, NodeReport};
+pub use backups::{BackupError, BackupStream, BackupService};
+pub use cluster::support::{HostInfo, NodeSupportReport};
 pub use configuration::realm_routes;
-pub use lifecycle::{InitError, Lifecycle, Running};
-pub use operator::{OperatorToken, TokenTooShort};
-pub use question::Question;
+pub use lifecycle::{ClusterInitError, NodeLifecycle, RunningNode};
+pub use operator::{OperatorToken, InvalidOperatorTokenError};
+pub use node_query::NodeQuery;
 pub use woad_admin_api::ShellVariable;
 pub use woad_admin_api::backup::BackupStatus;
 
 /// The state that all handlers share. Cheap to clone.
 #[derive(Clone)]
-pub struct Admin {
+pub struct AdminState {
     /// Reports whether this node is a running member of a cluster, and initialises a new cluster.
-    pub lifecycle: Arc<dyn Lifecycle>,
+    pub lifecycle: Arc<dyn NodeLifecycle>,
     /// The token for requests that do not arrive on the operations socket. If `None`, all such requests are rejected.
     pub token: Option<OperatorToken>,
 }
 
 /// Returns all admin API routes. Every route requires an operator.
 #[must_use]
-pub fn routes() -> Routes<Admin> {
+pub fn routes() -> Routes<AdminState> {
     let operations = [
-        with_cluster,
-        with_settings,
-        with_backups,
-        with_realms,
-        with_people,
-        with_groups,
-        with_managers,
-        with_vos,
-        authorisation::operations,
-        configuration::operations,
+        add_cluster_operations,
+        add_settings_operations,
+        add_backup_operations,
+        add_realm_operations,
+        add_user_operations,
+        add_group_operations,
+        add_identity_source_operations,
+        add_vo_operations,
+        authorization::add_operations,
+        configuration::add_operations,
     ];
-    operations.into_iter().fold(Operations::new(), |operations, more| more(operations)).into_routes()
+    operations.into_iter().fold(OperationRegistry::new(), |operations, add_operations| add_operations(operations)).into_routes()
 }
 
-fn with_cluster(operations: Operations) -> Operations {
+fn add_cluster_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .of_node(&of_cluster::INIT, cluster::init)
-        .of_node_with(&of_cluster::JOIN, cluster::join)
+        .with_node(&of_cluster::INIT, cluster::init)
+        .with_node_body(&of_cluster::JOIN, cluster::join)
         .with(of_cluster::STATUS, cluster::status::show)
         .with(of_cluster::CONFIRM_CUSTODY, cluster::confirm_custody)
-        .with(of_cluster::REVERTED, cluster::reverted::list)
+        .with(of_cluster::REVERTED_RESTRICTIONS, cluster::reverted::list)
         .with(of_cluster::ACKNOWLEDGE_REVERTED, cluster::reverted::acknowledge)
         .with(of_cluster::CREATE_JOIN_TOKEN, cluster::create_join_token)
         .with(of_cluster::REMOVE, cluster::remove)
@@ -138,70 +138,70 @@ fn with_cluster(operations: Operations) -> Operations {
         .with(of_cluster::ROTATE_KEY, cluster::rotate_key)
         .with(of_cluster::ROTATE_CA, cluster::rotate_ca)
         .with(of_cluster::FINISH_ROTATION, cluster::finish_rotation)
-        .with(of_cluster::TRANSFER, cluster::transfer)
+        .with(of_cluster::TRANSFER, cluster::transfer_leadership)
         .with(of_cluster::PLAN_UPGRADE, cluster::plan_upgrade)
         .with(of_cluster::FINALISE_UPGRADE, cluster::finalise_upgrade)
-        .with(of_cluster::AGREEMENT, cluster::agreement::show)
-        .with(of_cluster::VERIFY, cluster::agreement::verify)
-        .with(of_cluster::FIGURES, cluster::figures::show)
-        .with(of_cluster::PROGRAMS, cluster::programs::show)
-        .with(of_cluster::RESTART, cluster::programs::restart)
+        .with(of_cluster::CONSISTENCY, cluster::consistency::show)
+        .with(of_cluster::VERIFY, cluster::consistency::verify)
+        .with(of_cluster::STATS, cluster::stats::show)
+        .with(of_cluster::PROGRAMS, cluster::binaries::show)
+        .with(of_cluster::RESTART, cluster::binaries::restart)
         .with(of_cluster::SUPPORT, cluster::support::show)
         .with(of_cluster::LOG_LEVELS, log_level::show)
         .with(of_cluster::SET_LOG_LEVEL, log_level::set)
-        .with(of_cluster::EXPLAIN_ERROR, errors::explain)
-        .with(of_cluster::EVENTS, audit::events)
-        .with(of_cluster::SEARCH_EVENTS, audit_search::cluster)
-        .with(of_cluster::RETAIN_EVENTS, audit::retain_events)
-        .with(of_cluster::ERASE_EVENT, audit::erase_event)
-        .with(of_cluster::REALM_EVENTS, audit::realm_events)
-        .with(of_cluster::SEARCH_REALM_EVENTS, audit_search::realm)
-        .with(of_cluster::RETAIN_REALM_EVENTS, audit::retain_realm_events)
+        .with(of_cluster::EXPLAIN_ERROR, failed_requests::explain)
+        .with(of_cluster::EVENTS, audit::list_cluster_events)
+        .with(of_cluster::SEARCH_EVENTS, audit_search::search_cluster)
+        .with(of_cluster::SET_EVENT_RETENTION, audit::set_cluster_retention)
+        .with(of_cluster::ERASE_EVENT, audit::erase_cluster_event)
+        .with(of_cluster::REALM_EVENTS, audit::list_realm_events)
+        .with(of_cluster::SEARCH_REALM_EVENTS, audit_search::search_realm)
+        .with(of_cluster::SET_REALM_EVENT_RETENTION, audit::set_realm_retention)
         .with(of_cluster::ERASE_REALM_EVENT, audit::erase_realm_event)
-        .with(of_outbox::TEST, outbox::test)
+        .with(of_outbox::TEST, outbox::send_test)
         .with(of_outbox::LIST, outbox::list)
         .with(of_outbox::SHOW, outbox::show)
         .with(of_outbox::RETRY, outbox::retry)
         .with(of_outbox::DROP, outbox::discard)
 }
 
-fn with_backups(operations: Operations) -> Operations {
-    operations.with(backup::CREATE, backups::create).with(backup::KEYS, backups::keys)
+fn add_backup_operations(operations: OperationRegistry) -> OperationRegistry {
+    operations.with(backup::CREATE, backups::create).with(backup::KEYS, backups::show_keys)
 }
 
-fn with_settings(operations: Operations) -> Operations {
+fn add_settings_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(of_settings::SHOW, settings::show)
         .with(of_settings::UPDATE, settings::update)
-        .with(of_settings::HISTORY, settings::history)
+        .with(of_settings::HISTORY, settings::show_history)
         .with(of_settings::ROLL_BACK, settings::roll_back)
 }
 
-fn with_realms(operations: Operations) -> Operations {
+fn add_realm_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .reading(realm::CREATE, realms::create)
+        .with_domain_body(realm::CREATE, realms::create)
         .with(realm::LIST, realms::list)
         .with(realm::SHOW, realms::show)
-        .reading(realm::UPDATE, realms::update)
-        .with(realm::KEYS, keys::keys)
+        .with_domain_body(realm::UPDATE, realms::update)
+        .with(realm::KEYS, keys::list)
         .with(realm::ROTATE_KEY, keys::rotate_key)
         .with(realm::IMPORT_KEYS, keys::import_keys)
         .with(realm::ALLOW_EDDSA, keys::allow_eddsa)
-        .with(realm::WITHDRAW_KEY, keys::withdraw_key)
-        .with(realm::EXPLAIN_TOKEN, explain::token)
-        .reading(client::CREATE, clients::create)
+        .with(realm::REVOKE_KEY, keys::revoke_key)
+        .with(realm::EXPLAIN_TOKEN, explain_token::explain_token)
+        .with_domain_body(client::CREATE, clients::create)
         .with(client::LIST, clients::list)
         .with(client::SHOW, clients::show)
-        .reading(client::UPDATE, clients::update)
+        .with_domain_body(client::UPDATE, clients::update)
         .with(client::DELETE, clients::delete)
         .with(client::ENABLE, clients::enable)
         .with(client::DISABLE, clients::disable)
         .with(client::ROTATE_SECRET, clients::rotate_secret)
-        .with(policy::CREATE, policies::create)
-        .with(policy::LIST, policies::list)
-        .with(policy::SHOW, policies::show)
-        .with(policy::REPLACE, policies::replace)
-        .with(policy::DELETE, policies::delete)
+        .with(scope_policy::CREATE, scope_policies::create)
+        .with(scope_policy::LIST, scope_policies::list)
+        .with(scope_policy::SHOW, scope_policies::show)
+        .with(scope_policy::REPLACE, scope_policies::replace)
+        .with(scope_policy::DELETE, scope_policies::delete)
         .with(scope::CREATE, scopes::create)
         .with(scope::LIST, scopes::list)
         .with(scope::REPLACE, scopes::replace)
@@ -209,62 +209,62 @@ fn with_realms(operations: Operations) -> Operations {
         .with(exchange::CREATE, exchange_policies::create)
         .with(exchange::LIST, exchange_policies::list)
         .with(exchange::DELETE, exchange_policies::delete)
-        .with(letter::LIST, letters::list)
-        .with(letter::SHOW, letters::show)
-        .with(letter::SET, letters::set)
-        .with(letter::RESET, letters::reset)
-        .with(letter::PREVIEW, letters::preview)
-        .with(letter::TRY, letters::preview_of)
+        .with(email_template::LIST, email_templates::list)
+        .with(email_template::SHOW, email_templates::show)
+        .with(email_template::SET, email_templates::set)
+        .with(email_template::RESET, email_templates::reset)
+        .with(email_template::PREVIEW, email_templates::preview)
+        .with(email_template::PREVIEW_DRAFT, email_templates::preview_draft)
 }
 
-fn with_people(operations: Operations) -> Operations {
+fn add_user_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(user::CREATE_ADMINISTRATOR, users::create::create_administrator)
         .with(user::CREATE, users::create::create)
         .with(user::CREATE_BATCH, users::batch::create)
-        .with(woad_admin_api::import::IMPORT, import::records)
+        .with(woad_admin_api::import::IMPORT, import::import_records)
         .with(user::LIST, users::list)
         .with(user::SHOW, users::show)
         .with(user::UPDATE, users::update)
         .with(user::DELETE, users::delete)
-        .with(user::DATA, users::erasure::data)
+        .with(user::EXPORT_DATA, users::erasure::export_data)
         .with(of_erasure::LIST, users::erasure::list)
         .with(of_erasure::SHOW, users::erasure::show)
         .with(of_erasure::READMIT, users::erasure::readmit)
         .with(user::SUSPEND, users::suspend)
-        .with(user::RESTORE, users::restore)
+        .with(user::RESTORE, users::resume)
         .with(user::SET_END_TIME, users::set_end_time)
         .with(user::CLEAR_END_TIME, users::clear_end_time)
         .with(user::HELD_END_DATES, users::held_end_dates::list)
         .with(user::APPLY_HELD_END_DATES, users::held_end_dates::apply)
         .with(user::DROP_HELD_END_DATES, users::held_end_dates::drop_held)
-        .with(user::GRANT, users::grant)
-        .with(user::WITHDRAW, users::withdraw)
+        .with(user::GRANT, users::grant_authority)
+        .with(user::REVOKE, users::revoke_authority)
         .with(role::GRANT, roles::grant)
         .with(role::LIST, roles::list)
-        .with(role::WITHDRAW, roles::withdraw)
-        .with(of_lifecycle::LIST, endings::list)
-        .with(of_lifecycle::GO_ON, endings::go_on)
-        .with(of_lifecycle::SPARE, endings::spare)
+        .with(role::REVOKE, roles::revoke)
+        .with(of_lifecycle::LIST, expiry::list)
+        .with(of_lifecycle::APPROVE, expiry::approve)
+        .with(of_lifecycle::EXEMPT, expiry::exempt)
         .with(registration::LIST, registrations::list)
         .with(registration::SHOW, registrations::show)
         .with(registration::APPROVE, registrations::approve)
-        .with(registration::REFUSE, registrations::refuse)
+        .with(registration::REJECT, registrations::reject)
         .with(registration::RESEND, registrations::resend)
         .with(registration::OFFER, registrations::offer_account)
         .with(invitation::INVITE, invitations::invite)
         .with(invitation::LIST, invitations::list)
         .with(invitation::RESEND, invitations::resend)
         .with(invitation::APPROVE, invitations::approve)
-        .with(invitation::REFUSE, invitations::refuse)
-        .with(invitation::WITHDRAW, invitations::withdraw)
-        .with(of_rules::SHOW, rules::show)
-        .with(of_rules::SET, rules::set)
-        .with(of_rules::EFFECT, rules::effect)
-        .with(of_rules::REMOVE, rules::remove)
-        .with(of_rules::SIGNATURES, users::rules_signature::list)
-        .with(of_rules::SIGN, users::rules_signature::sign)
-        .with(of_rules::ASK, users::rules_signature::ask)
+        .with(invitation::REJECT, invitations::reject)
+        .with(invitation::REVOKE, invitations::revoke)
+        .with(of_rules::SHOW, aup::show)
+        .with(of_rules::SET, aup::set)
+        .with(of_rules::PREVIEW_EFFECT, aup::preview_effect)
+        .with(of_rules::REMOVE, aup::remove)
+        .with(of_rules::SIGNATURES, users::aup_signatures::list)
+        .with(of_rules::SIGN, users::aup_signatures::sign)
+        .with(of_rules::REQUEST_SIGNATURE, users::aup_signatures::request_signature)
         .with(user::SET_ATTRIBUTE, users::set_attribute)
         .with(user::REMOVE_ATTRIBUTE, users::remove_attribute)
         .with(user::SET_LABEL, users::set_label)
@@ -280,15 +280,15 @@ fn with_people(operations: Operations) -> Operations {
         .with(user::FACTORS, users::factors::list)
         .with(user::RESET_FACTORS, users::factors::reset)
         .with(user::SESSIONS, users::sessions::list)
-        .with(user::END_SESSIONS, users::sessions::end_all)
-        .with(user::END_SESSION, users::sessions::end)
+        .with(user::TERMINATE_SESSIONS, users::sessions::terminate_all)
+        .with(user::TERMINATE_SESSION, users::sessions::terminate)
 }
 
-fn with_groups(operations: Operations) -> Operations {
+fn add_group_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(group::CREATE, groups::create)
         .with(group::LIST, groups::list)
-        .with(group::TREE, groups::tree)
+        .with(group::TREE, groups::show_tree)
         .with(group::SHOW, groups::show)
         .with(group::UPDATE, groups::update)
         .with(group::DELETE, groups::delete)
@@ -296,48 +296,48 @@ fn with_groups(operations: Operations) -> Operations {
         .with(group::MOVE_TO_TOP, groups::move_to_top)
         .with(group_request::LIST, group_requests::list)
         .with(group_request::APPROVE, group_requests::approve)
-        .with(group_request::REFUSE, group_requests::refuse)
-        .with(group::MEMBERS, groups::people::members)
-        .with(group::ADD_MEMBER, groups::people::add_member)
-        .with(group::REMOVE_MEMBER, groups::people::remove_member)
-        .with(group::MANAGERS, groups::people::managers)
-        .with(group::ADD_MANAGER, groups::people::add_manager)
-        .with(group::REMOVE_MANAGER, groups::people::remove_manager)
+        .with(group_request::REJECT, group_requests::reject)
+        .with(group::MEMBERS, groups::members::list_members)
+        .with(group::ADD_MEMBER, groups::members::add_member)
+        .with(group::REMOVE_MEMBER, groups::members::remove_member)
+        .with(group::MANAGERS, groups::members::list_managers)
+        .with(group::ADD_MANAGER, groups::members::add_manager)
+        .with(group::REMOVE_MANAGER, groups::members::remove_manager)
 }
 
-fn with_managers(operations: Operations) -> Operations {
+fn add_identity_source_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
-        .with(idm::CREATE, identity_managers::create)
-        .with(idm::LIST, identity_managers::list)
-        .with(idm::SHOW, identity_managers::show)
-        .with(idm::UPDATE, identity_managers::update)
-        .with(idm::DELETE, identity_managers::delete)
-        .with(idm::TEST, identity_managers::test)
-        .with(idm::PREVIEW, identity_managers::preview)
-        .with(idm::SYNC, identity_managers::synchronise)
-        .with(idm::PEOPLE, identity_managers::people)
-        .with(idm::CREATE_KEY, identity_managers::create_key)
-        .with(idm::DELETE_KEY, identity_managers::delete_key)
-        .with(idm::MOVE, identity_managers::move_person)
-        .with(idm::LINT, identity_managers::lint)
+        .with(identity_source::CREATE, identity_sources::create)
+        .with(identity_source::LIST, identity_sources::list)
+        .with(identity_source::SHOW, identity_sources::show)
+        .with(identity_source::UPDATE, identity_sources::update)
+        .with(identity_source::DELETE, identity_sources::delete)
+        .with(identity_source::TEST, identity_sources::test)
+        .with(identity_source::PREVIEW, identity_sources::preview)
+        .with(identity_source::SYNC, identity_sources::synchronise)
+        .with(identity_source::USERS, identity_sources::list_users)
+        .with(identity_source::CREATE_KEY, identity_sources::create_key)
+        .with(identity_source::DELETE_KEY, identity_sources::delete_key)
+        .with(identity_source::MOVE, identity_sources::move_user)
+        .with(identity_source::LINT, identity_sources::lint)
 }
 
-fn with_vos(operations: Operations) -> Operations {
+fn add_vo_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(of_voms::CREATE, voms::create)
         .with(of_voms::LIST, voms::list)
         .with(of_voms::SHOW, voms::show)
         .with(of_voms::UPDATE, voms::update)
         .with(of_voms::DELETE, voms::delete)
-        .with(of_voms::REQUEST, voms::signer::request)
+        .with(of_voms::CREATE_CSR, voms::signer::request_certificate)
         .with(of_voms::IMPORT, voms::signer::import)
         .with(of_voms::SWITCH, voms::signer::switch)
-        .with(of_voms::MEMBERS, voms::people::members)
-        .with(of_voms::EXPLAIN, voms::people::explain)
-        .with(of_voms::MOVE_ISSUER, voms::people::move_issuer)
+        .with(of_voms::MEMBERS, voms::members::list_members)
+        .with(of_voms::EXPLAIN, voms::members::explain)
+        .with(of_voms::MOVE_ISSUER, voms::members::move_issuer)
 }
 
 /// Builds the admin API router, wrapped in limits, logging and metrics. Unknown paths get a 404 problem.
-pub fn router(admin: Admin, metrics: Metrics) -> Router {
-    edge::wrap(routes().into_router(admin), Shape::Problem, metrics)
+pub fn router(admin: AdminState, metrics: Metrics) -> Router {
+    middleware::wrap(routes().into_router(admin), ErrorFormat::Problem, metrics)
 }

@@ -3,12 +3,12 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_admin_api::cluster::LogLevel;
+use woad_admin_api::cluster::SetLogLevelRequest;
 use woad_http::Problem;
 
-use crate::call::{Call, bad};
-use crate::cluster::everybody::everybody;
-use crate::question::Question;
+use crate::call::{AdminCall, bad_request};
+use crate::cluster::broadcast::query_all_members;
+use crate::node_query::NodeQuery;
 
 /// Default duration of a log level change: long enough to reproduce a problem, too short to fill a disk.
 const DEFAULT_SECONDS: u64 = 900;
@@ -17,7 +17,7 @@ const MAX_SECONDS: u64 = 7 * 24 * 3600;
 /// A node's reply to a log level query.
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Told {
+enum LogLevelReply {
     Level {
         level: String,
         until_ms: Option<u64>,
@@ -28,7 +28,8 @@ enum Told {
 
 /// The log level of one node.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct NodeLevel {
+#[schemars(rename = "NodeLevel")]
+pub(crate) struct NodeLogLevelView {
     node: u64,
     /// Null if the node did not respond.
     level: Option<String>,
@@ -38,34 +39,35 @@ pub(crate) struct NodeLevel {
 
 /// The log level of every node.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct LogLevels {
-    nodes: Vec<NodeLevel>,
+#[schemars(rename = "LogLevels")]
+pub(crate) struct LogLevelsResponse {
+    nodes: Vec<NodeLogLevelView>,
 }
 
-async fn ask<B>(call: &Call<B>, question: Question<'_>) -> Result<Json<LogLevels>, Problem> {
+async fn query_log_levels<B>(call: &AdminCall<B>, query: NodeQuery<'_>) -> Result<Json<LogLevelsResponse>, Problem> {
     let mut nodes = Vec::new();
-    for (node, told) in everybody(&*call.running.control, question).await {
-        let (level, until_ms) = match told {
-            Some(Told::Refused(why)) => return Err(bad(why)),
-            Some(Told::Level { level, until_ms }) => (Some(level), until_ms),
+    for (node, reply) in query_all_members(&*call.running.control, query).await {
+        let (level, until_ms) = match reply {
+            Some(LogLevelReply::Refused(reason)) => return Err(bad_request(reason)),
+            Some(LogLevelReply::Level { level, until_ms }) => (Some(level), until_ms),
             None => (None, None),
         };
-        nodes.push(NodeLevel { node, level, until_ms });
+        nodes.push(NodeLogLevelView { node, level, until_ms });
     }
-    Ok(Json(LogLevels { nodes }))
+    Ok(Json(LogLevelsResponse { nodes }))
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<LogLevels>, Problem> {
-    ask(&call, Question::LogLevel).await
+pub(crate) async fn show(call: AdminCall) -> Result<Json<LogLevelsResponse>, Problem> {
+    query_log_levels(&call, NodeQuery::LogLevel).await
 }
 
-pub(crate) async fn set(call: Call<LogLevel>) -> Result<Json<LogLevels>, Problem> {
+pub(crate) async fn set(call: AdminCall<SetLogLevelRequest>) -> Result<Json<LogLevelsResponse>, Problem> {
     let seconds = call.body.seconds.unwrap_or(DEFAULT_SECONDS);
     if !(1..=MAX_SECONDS).contains(&seconds) {
-        return Err(bad(format!("seconds must be between 1 and {MAX_SECONDS}")));
+        return Err(bad_request(format!("seconds must be between 1 and {MAX_SECONDS}")));
     }
-    let wanted = LogLevel { seconds: Some(seconds), ..call.body.clone() };
-    let levels = ask(&call, Question::SetLogLevel(&serde_json::json!(wanted).to_string())).await?;
-    tracing::info!(log_level = wanted.level, seconds, by = call.caller.name(), "log level set");
+    let requested = SetLogLevelRequest { seconds: Some(seconds), ..call.body.clone() };
+    let levels = query_log_levels(&call, NodeQuery::SetLogLevel(&serde_json::json!(requested).to_string())).await?;
+    tracing::info!(log_level = requested.level, seconds, by = call.caller.name(), "log level set");
     Ok(levels)
 }

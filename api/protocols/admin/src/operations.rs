@@ -8,93 +8,93 @@ use http::{Method, StatusCode};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde_json::json;
-use woad_admin_api::{Body, Endpoint, Nothing};
-use woad_http::operation::{Answer, Described, Document};
-use woad_http::{Problem, Requirement, Route, Routes, Shape};
+use woad_admin_api::{BodyRequirement, Endpoint, EmptyBody};
+use woad_http::operation::{OperationResponse, OperationSpec, OpenApiDocument};
+use woad_http::{Problem, RouteRequirement, Route, Routes, ErrorFormat};
 
-use crate::Admin;
-use crate::call::{Call, ClusterCall, NodeCall};
+use crate::AdminState;
+use crate::call::{AdminCall, ClusterCall, NodeCall};
 
-const DOCUMENT: &str = "/v1/openapi.json";
+const OPENAPI_PATH: &str = "/v1/openapi.json";
 
 /// The registered operations, as routes and as entries in the OpenAPI document.
-pub(crate) struct Operations {
-    routes: Routes<Admin>,
-    document: Document,
+pub(crate) struct OperationRegistry {
+    routes: Routes<AdminState>,
+    document: OpenApiDocument,
 }
 
-impl Operations {
+impl OperationRegistry {
     pub(crate) fn new() -> Self {
-        Self { routes: Routes::new(Shape::Problem), document: Document::default() }
+        Self { routes: Routes::new(ErrorFormat::Problem), document: OpenApiDocument::default() }
     }
 
     /// Adds an operation on the cluster.
     pub(crate) fn with<B, A, F, Fut>(self, endpoint: Endpoint<B>, handler: F) -> Self
     where
         B: DeserializeOwned + JsonSchema + Send + 'static,
-        A: Answer,
-        F: Fn(Call<B>) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(AdminCall<B>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        self.reading(endpoint, handler)
+        self.with_domain_body(endpoint, handler)
     }
 
     /// Adds a cluster operation whose body the node parses as a domain type (`B`). API clients do not have that type
     /// and send `W` instead.
-    pub(crate) fn reading<W, B, A, F, Fut>(self, endpoint: Endpoint<W>, handler: F) -> Self
+    pub(crate) fn with_domain_body<W, B, A, F, Fut>(self, endpoint: Endpoint<W>, handler: F) -> Self
     where
         W: 'static,
         B: DeserializeOwned + JsonSchema + Send + 'static,
-        A: Answer,
-        F: Fn(Call<B>) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(AdminCall<B>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        let answer = move |_: Admin, call: ClusterCall| {
+        let route_handler = move |_: AdminState, call: ClusterCall| {
             let handler = handler.clone();
             async move {
                 let age = call.age.clone();
-                Ok::<_, Problem>(age.tell(handler(call.understood(&endpoint)?).await?.response()))
+                Ok::<_, Problem>(age.add_header(handler(call.parse(&endpoint)?).await?.into_http_response()))
             }
         };
-        self.described::<W, B, A>(&endpoint).routed(&endpoint, answer)
+        self.with_description::<W, B, A>(&endpoint).with_route(&endpoint, route_handler)
     }
 
     /// Adds an operation that also works on a node that belongs to no cluster.
-    pub(crate) fn of_node<A, F, Fut>(self, endpoint: &Endpoint, handler: F) -> Self
+    pub(crate) fn with_node<A, F, Fut>(self, endpoint: &Endpoint, handler: F) -> Self
     where
-        A: Answer,
-        F: Fn(Admin, NodeCall) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(AdminState, NodeCall) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        let answer = move |admin: Admin, call: NodeCall| {
+        let route_handler = move |admin: AdminState, call: NodeCall| {
             let handler = handler.clone();
-            async move { Ok::<_, Problem>(handler(admin, call.without_body()?).await?.response()) }
+            async move { Ok::<_, Problem>(handler(admin, call.require_no_body()?).await?.into_http_response()) }
         };
-        self.described::<Nothing, Nothing, A>(endpoint).routed(endpoint, answer)
+        self.with_description::<EmptyBody, EmptyBody, A>(endpoint).with_route(endpoint, route_handler)
     }
 
     /// Adds an operation that has a body and also works on a node that belongs to no cluster.
-    pub(crate) fn of_node_with<B, A, F, Fut>(self, endpoint: &Endpoint<B>, handler: F) -> Self
+    pub(crate) fn with_node_body<B, A, F, Fut>(self, endpoint: &Endpoint<B>, handler: F) -> Self
     where
         B: DeserializeOwned + JsonSchema + Send + 'static,
-        A: Answer,
-        F: Fn(Admin, NodeCall, B) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(AdminState, NodeCall, B) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, Problem>> + Send + 'static,
     {
-        let answer = move |admin: Admin, call: NodeCall| {
+        let route_handler = move |admin: AdminState, call: NodeCall| {
             let handler = handler.clone();
             async move {
-                let body = call.understood()?;
-                Ok::<_, Problem>(handler(admin, call, body).await?.response())
+                let body = call.parse_body()?;
+                Ok::<_, Problem>(handler(admin, call, body).await?.into_http_response())
             }
         };
-        self.described::<B, B, A>(endpoint).routed(endpoint, answer)
+        self.with_description::<B, B, A>(endpoint).with_route(endpoint, route_handler)
     }
 
-    fn routed<W, C, F, Fut, R>(mut self, endpoint: &Endpoint<W>, handler: F) -> Self
+    fn with_route<W, C, F, Fut, R>(mut self, endpoint: &Endpoint<W>, handler: F) -> Self
     where
-        C: Requirement<Admin> + 'static,
-        F: Fn(Admin, C) -> Fut + Clone + Send + Sync + 'static,
+        C: RouteRequirement<AdminState> + 'static,
+        F: Fn(AdminState, C) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = R> + Send + 'static,
         R: IntoResponse,
     {
@@ -103,19 +103,19 @@ impl Operations {
         self
     }
 
-    fn described<W, B: JsonSchema, A: Answer>(mut self, endpoint: &Endpoint<W>) -> Self {
+    fn with_description<W, B: JsonSchema, A: OperationResponse>(mut self, endpoint: &Endpoint<W>) -> Self {
         let body = match endpoint.body {
-            Body::Optional | Body::Required => Some(("application/json", endpoint.body == Body::Required)),
-            Body::None => None,
+            BodyRequirement::Optional | BodyRequirement::Required => Some(("application/json", endpoint.body == BodyRequirement::Required)),
+            BodyRequirement::None => None,
         };
         let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
         let (path, summary, query) = (endpoint.path, endpoint.summary, endpoint.query);
-        self.document.add::<B, A>(&Described { method: &method, path, summary, query, body });
+        self.document.add::<B, A>(&OperationSpec { method: &method, path, summary, query, body });
         self
     }
 
     /// Returns all routes, including the one that serves the OpenAPI document.
-    pub(crate) fn into_routes(self) -> Routes<Admin> {
+    pub(crate) fn into_routes(self) -> Routes<AdminState> {
         let error = json!({
             "description": "Problem details (RFC 9457)",
             "content": { "application/problem+json": { "schema": {
@@ -132,14 +132,14 @@ impl Operations {
         let operator = "The operator token; not required on the operations socket";
         let security = json!({ "operator": { "type": "http", "scheme": "bearer", "description": operator } });
         let document: Arc<str> = self.document.finish("Woad: administration", &error, &security).into();
-        let show = move |_: Admin, _: NodeCall| {
+        let show = move |_: AdminState, _: NodeCall| {
             let document = Arc::clone(&document);
-            async move { json_text(&document) }
+            async move { json_response(&document) }
         };
-        self.routes.with(Route::get(DOCUMENT, show))
+        self.routes.with(Route::get(OPENAPI_PATH, show))
     }
 }
 
-fn json_text(text: &str) -> Response {
+fn json_response(text: &str) -> Response {
     (StatusCode::OK, [(http::header::CONTENT_TYPE, "application/json")], text.to_owned()).into_response()
 }

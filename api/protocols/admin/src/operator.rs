@@ -7,7 +7,7 @@ use subtle::ConstantTimeEq;
 use woad_http::{Peer, Problem};
 
 /// Minimum length of an operator token, in characters: 192 bits in base64. The token gives access to the whole cluster.
-const MIN_TOKEN: usize = 32;
+const MIN_TOKEN_LEN: usize = 32;
 
 /// The token for operators who do not use the operations socket. Only its digest is stored.
 #[derive(Clone)]
@@ -15,22 +15,22 @@ pub struct OperatorToken([u8; 32]);
 
 /// The token is short enough to be guessed, or contains characters other than visible ASCII.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("an operator token needs at least {MIN_TOKEN} characters, none of them blank")]
-pub struct TokenTooShort;
+#[error("an operator token needs at least {MIN_TOKEN_LEN} characters, none of them blank")]
+pub struct InvalidOperatorTokenError;
 
 impl OperatorToken {
     /// Validates a configured token and stores its digest.
     ///
     /// # Errors
-    /// [`TokenTooShort`] if the token is too short or is not visible ASCII.
-    pub fn new(token: &str) -> Result<Self, TokenTooShort> {
-        if token.len() < MIN_TOKEN || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(TokenTooShort);
+    /// [`InvalidOperatorTokenError`] if the token is too short or is not visible ASCII.
+    pub fn new(token: &str) -> Result<Self, InvalidOperatorTokenError> {
+        if token.len() < MIN_TOKEN_LEN || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err(InvalidOperatorTokenError);
         }
         Ok(Self(sha256(token.as_bytes())))
     }
 
-    fn is(&self, presented: &[u8]) -> bool {
+    fn matches(&self, presented: &[u8]) -> bool {
         sha256(presented).ct_eq(&self.0).into()
     }
 }
@@ -50,7 +50,7 @@ pub(crate) fn identify(
     peer: Peer,
     headers: &HeaderMap,
     token: Option<&OperatorToken>,
-) -> Result<String, NotAnOperator> {
+) -> Result<String, NotAnOperatorError> {
     if let Peer::Unix { uid } = peer {
         return Ok(uid.map_or_else(|| "local".to_owned(), |uid| format!("local:{uid}")));
     }
@@ -59,18 +59,18 @@ pub(crate) fn identify(
         scheme.eq_ignore_ascii_case(b"bearer ").then_some(rest)
     });
     match (presented, token) {
-        (Some(presented), Some(token)) if token.is(presented) => Ok("operator-token".to_owned()),
-        _ => Err(NotAnOperator),
+        (Some(presented), Some(token)) if token.matches(presented) => Ok("operator-token".to_owned()),
+        _ => Err(NotAnOperatorError),
     }
 }
 
 /// The caller is not an operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct NotAnOperator;
+pub(crate) struct NotAnOperatorError;
 
-impl axum::response::IntoResponse for NotAnOperator {
+impl axum::response::IntoResponse for NotAnOperatorError {
     fn into_response(self) -> axum::response::Response {
-        let problem = Problem::new(StatusCode::UNAUTHORIZED, "An operator token is required").of_kind("unauthorized");
+        let problem = Problem::new(StatusCode::UNAUTHORIZED, "An operator token is required").with_kind("unauthorized");
         let mut response = problem.into_response();
         response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer realm=\"woad\""));
         response
@@ -83,26 +83,26 @@ mod tests {
 
     const TOKEN: &str = "0123456789abcdef0123456789abcdef";
 
-    fn called_with(authorization: &str, token: Option<&OperatorToken>) -> Result<String, NotAnOperator> {
+    fn identify_with_header(authorization: &str, token: Option<&OperatorToken>) -> Result<String, NotAnOperatorError> {
         let mut headers = HeaderMap::new();
         headers.insert(AUTHORIZATION, HeaderValue::from_str(authorization).unwrap());
         identify(Peer::Unknown, &headers, token)
     }
 
     #[test]
-    fn only_the_whole_token_counts() {
+    fn only_the_exact_token_is_accepted() {
         let token = OperatorToken::new(TOKEN).unwrap();
-        assert!(called_with(&format!("Bearer {TOKEN}"), Some(&token)).is_ok());
+        assert!(identify_with_header(&format!("Bearer {TOKEN}"), Some(&token)).is_ok());
         let wrong = ["Bearer", "Bearer ", &format!("Bearer {TOKEN}x"), &format!("Bearer {}", &TOKEN[1..]), TOKEN];
         for wrong in wrong {
-            assert_eq!(called_with(wrong, Some(&token)), Err(NotAnOperator), "{wrong}");
+            assert_eq!(identify_with_header(wrong, Some(&token)), Err(NotAnOperatorError), "{wrong}");
         }
-        assert_eq!(called_with(&format!("Bearer {TOKEN}"), None), Err(NotAnOperator));
-        assert_eq!(called_with("Bearer ", None), Err(NotAnOperator));
+        assert_eq!(identify_with_header(&format!("Bearer {TOKEN}"), None), Err(NotAnOperatorError));
+        assert_eq!(identify_with_header("Bearer ", None), Err(NotAnOperatorError));
     }
 
     #[test]
-    fn short_tokens_are_refused() {
+    fn short_tokens_are_rejected() {
         for bad in ["", "short", "with a blank 0123456789abcdef"] {
             assert!(OperatorToken::new(bad).is_err(), "{bad}");
         }
@@ -110,7 +110,7 @@ mod tests {
 
     #[test]
     fn the_local_socket_needs_no_token() {
-        let who = identify(Peer::Unix { uid: Some(0) }, &HeaderMap::new(), None);
-        assert_eq!(who, Ok("local:0".to_owned()));
+        let name = identify(Peer::Unix { uid: Some(0) }, &HeaderMap::new(), None);
+        assert_eq!(name, Ok("local:0".to_owned()));
     }
 }

@@ -3,28 +3,29 @@
 use axum::Json;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{Abort, Freshness, Read};
+use raft_store_core::{AbortError, Freshness, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::Secret;
-use woad_admin_api::outbox::TestMessage;
+use woad_admin_api::outbox::SendTestMessageRequest;
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
+use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, Content, Kind, Mail, MessageKey, Shown, State, Webhook};
-use woad_identity::step::{Step, Stop};
+use woad_identity::outbox::{self, MessageContent, MessageKind, EmailContent, MessageKey, OutboxEntryView, MessageState, WebhookContent};
+use woad_identity::step::{TransactionStep, HandlerError};
 
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 
 /// Maximum and default number of messages in a list.
-const PAGE: usize = 100;
+const MAX_PAGE: usize = 100;
 /// Allowed length of a webhook key in bytes, according to the Standard Webhooks specification.
-const KEY: std::ops::RangeInclusive<usize> = 24..=64;
+const WEBHOOK_KEY_LEN: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// An outbox message.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct MessageView {
+#[schemars(rename = "MessageView")]
+pub(crate) struct OutboxMessageView {
     /// The message ID. It is the same for every attempt, and is also sent to the recipient.
     id: String,
     /// Null for a message of the cluster itself.
@@ -51,12 +52,12 @@ pub(crate) struct MessageView {
     node: Option<u64>,
 }
 
-impl MessageView {
-    fn of(at: &MessageKey, row: &outbox::Message) -> Result<Self, Abort> {
+impl OutboxMessageView {
+    fn from_stored(message_key: &MessageKey, row: &outbox::OutboxMessage) -> Result<Self, AbortError> {
         let state = row.state()?;
         Ok(Self {
-            id: at.1.to_string(),
-            realm: Some(at.0.clone()).filter(|realm| !realm.is_empty()),
+            id: message_key.1.to_string(),
+            realm: Some(message_key.0.clone()).filter(|realm| !realm.is_empty()),
             kind: row.kind()?.name(),
             state: state.name(),
             since_ms: row.since_ms,
@@ -64,7 +65,7 @@ impl MessageView {
             about: row.about.clone(),
             priority: (row.priority != 0).then(|| row.priority().name()),
             created_ms: row.created_ms,
-            next_ms: (state == State::Waiting).then_some(row.next_ms),
+            next_ms: (state == MessageState::Waiting).then_some(row.next_ms),
             attempts: row.attempts,
             answer: row.answer.clone(),
             node: Some(row.node).filter(|node| *node != 0),
@@ -74,13 +75,15 @@ impl MessageView {
 
 /// The most recent messages, newest first.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct MessageList {
-    messages: Vec<MessageView>,
+#[schemars(rename = "MessageList")]
+pub(crate) struct ListMessagesResponse {
+    messages: Vec<OutboxMessageView>,
 }
 
 /// The content of an email.
 #[derive(Serialize, JsonSchema)]
-struct MailView {
+#[schemars(rename = "MailView")]
+struct EmailContentView {
     subject: String,
     text: String,
     /// Empty if the email has no HTML part.
@@ -89,7 +92,8 @@ struct MailView {
 
 /// The content of a webhook request.
 #[derive(Serialize, JsonSchema)]
-struct WebhookView {
+#[schemars(rename = "WebhookView")]
+struct WebhookContentView {
     url: String,
     body: String,
     signed: bool,
@@ -97,136 +101,137 @@ struct WebhookView {
 
 /// An outbox message with its content.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct WholeMessage {
+#[schemars(rename = "WholeMessage")]
+pub(crate) struct OutboxMessageDetailsView {
     #[serde(flatten)]
-    message: MessageView,
+    message: OutboxMessageView,
     /// Null if the message is not an email, or if its content was deleted when it reached a final state.
-    mail: Option<MailView>,
+    mail: Option<EmailContentView>,
     /// Null if the message is not a webhook, or if its content was deleted when it reached a final state.
-    webhook: Option<WebhookView>,
+    webhook: Option<WebhookContentView>,
 }
 
-impl WholeMessage {
-    fn of(Shown { message, content }: Shown) -> Result<Self, Abort> {
-        let (mail, webhook) = match content {
-            Some(Content::Mail(Mail { subject, text, html, .. })) => (Some(MailView { subject, text, html }), None),
-            Some(Content::Webhook(Webhook { url, body, key })) => {
-                (None, Some(WebhookView { url, body, signed: !key.is_empty() }))
+impl OutboxMessageDetailsView {
+    fn from_entry(OutboxEntryView { message, content }: OutboxEntryView) -> Result<Self, AbortError> {
+        let (email, webhook) = match content {
+            Some(MessageContent::Email(EmailContent { subject, text, html, .. })) => (Some(EmailContentView { subject, text, html }), None),
+            Some(MessageContent::Webhook(WebhookContent { url, body, key })) => {
+                (None, Some(WebhookContentView { url, body, signed: !key.is_empty() }))
             }
-            Some(Content::Logout(logout)) => {
+            Some(MessageContent::Logout(logout)) => {
                 let body = serde_json::json!({ "aud": logout.client, "sub": logout.user, "sid": logout.sid });
-                (None, Some(WebhookView { url: logout.url, body: body.to_string(), signed: true }))
+                (None, Some(WebhookContentView { url: logout.url, body: body.to_string(), signed: true }))
             }
             None => (None, None),
         };
-        Ok(Self { message: MessageView::of(&message.key, &message.row)?, mail, webhook })
+        Ok(Self { message: OutboxMessageView::from_stored(&message.key, &message.row)?, mail: email, webhook })
     }
 }
 
-fn no_message() -> Problem {
+fn message_not_found() -> Problem {
     not_found("message", "no-such-message")
 }
 
-fn kind(name: &str) -> Result<Kind, Problem> {
-    Kind::by_name(name).ok_or_else(|| bad("kind must be mail or webhook"))
+fn parse_kind(name: &str) -> Result<MessageKind, Problem> {
+    MessageKind::by_name(name).ok_or_else(|| bad_request("kind must be mail or webhook"))
 }
 
-fn id(call: &ClusterCall) -> Result<MessageId, Problem> {
-    MessageId::parse(call.parameter(0)).map_err(|_| no_message())
+fn parse_id(call: &ClusterCall) -> Result<MessageId, Problem> {
+    MessageId::parse(call.path_param(0)).map_err(|_| message_not_found())
 }
 
-fn found(read: &impl Read, id: MessageId) -> Result<MessageKey, Stop<Problem>> {
-    Ok(outbox::find(read, id)?.ok_or_else(no_message)?)
+fn find_message_key(read: &impl Read, id: MessageId) -> Result<MessageKey, HandlerError<Problem>> {
+    Ok(outbox::find_key(read, id)?.ok_or_else(message_not_found)?)
 }
 
 /// Extracts the key from a secret in the format of the Standard Webhooks specification.
-fn key(secret: Option<&Secret>) -> Result<Vec<u8>, Problem> {
+fn parse_webhook_key(secret: Option<&Secret>) -> Result<Vec<u8>, Problem> {
     let Some(Secret(text)) = secret else { return Ok(Vec::new()) };
     let key = text.trim().strip_prefix("whsec_").and_then(|text| BASE64_STANDARD.decode(text).ok());
-    let wrong = || bad("secret must be whsec_ followed by 24 to 64 bytes in base64").of_kind("invalid-message");
-    key.filter(|key| KEY.contains(&key.len())).ok_or_else(wrong)
+    let invalid_secret = || bad_request("secret must be whsec_ followed by 24 to 64 bytes in base64").with_kind("invalid-message");
+    key.filter(|key| WEBHOOK_KEY_LEN.contains(&key.len())).ok_or_else(invalid_secret)
 }
 
-fn test_content(test: &TestMessage) -> Result<Content, Problem> {
+fn build_test_content(test: &SendTestMessageRequest) -> Result<MessageContent, Problem> {
     const TEXT: &str =
         "An operator of Woad sent this message to see whether messages arrive. Nothing else has to be done.";
     let to = test.to.trim().to_owned();
-    match kind(&test.kind)? {
-        Kind::Mail if test.secret.is_some() => Err(bad("secret applies only to webhooks")),
-        Kind::Mail => Ok(Content::Mail(Mail {
+    match parse_kind(&test.kind)? {
+        MessageKind::Mail if test.secret.is_some() => Err(bad_request("secret applies only to webhooks")),
+        MessageKind::Mail => Ok(MessageContent::Email(EmailContent {
             to,
             subject: "Test of Woad's mail".to_owned(),
             text: format!("{TEXT}\n"),
             html: format!("<p>{TEXT}</p>\n"),
         })),
-        Kind::Webhook => {
+        MessageKind::Webhook => {
             let body = serde_json::json!({ "type": "woad.test", "data": { "text": TEXT } }).to_string();
-            Ok(Content::Webhook(Webhook { url: to, body, key: key(test.secret.as_ref())? }))
+            Ok(MessageContent::Webhook(WebhookContent { url: to, body, key: parse_webhook_key(test.secret.as_ref())? }))
         }
     }
 }
 
-pub(crate) async fn test(call: Call<TestMessage>) -> Result<Created<MessageView>, Problem> {
-    let (content, random) = (test_content(&call.body)?, call.random()?);
+pub(crate) async fn send_test(call: AdminCall<SendTestMessageRequest>) -> Result<CreatedResponse<OutboxMessageView>, Problem> {
+    let (content, random) = (build_test_content(&call.body)?, call.random_bytes()?);
     let key = call.idempotency_key("")?;
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), MessageId::to_string, |tx| {
-            Ok(outbox::test(tx, &content, random, &call.caller).step()?)
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), MessageId::to_string, |tx| {
+            Ok(outbox::enqueue_test_message(tx, &content, random, &call.caller).into_result()?)
         })
     });
-    let done = done.await?;
-    let (id, replayed) = match done.answer {
-        Creation::Made(id) => (id, false),
-        Creation::Replayed(id) => (MessageId::parse(&id).map_err(|_| no_message())?, true),
+    let result = result.await?;
+    let (id, replayed) = match result.value {
+        CreateOutcome::Created(id) => (id, false),
+        CreateOutcome::Replayed(id) => (MessageId::parse(&id).map_err(|_| message_not_found())?, true),
     };
-    let body = call.view(Freshness::AtLeast(done.revision), |view| {
-        let shown = outbox::show(view, &found(view, id)?, &call.caller)?.ok_or_else(no_message)?;
-        Ok(MessageView::of(&shown.message.key, &shown.message.row)?)
+    let body = call.read_at(Freshness::AtLeast(result.revision), |view| {
+        let entry = outbox::load_entry(view, &find_message_key(view, id)?, &call.caller)?.ok_or_else(message_not_found)?;
+        Ok(OutboxMessageView::from_stored(&entry.message.key, &entry.message.row)?)
     });
-    Ok(Created { location: Some(format!("/v1/cluster/messages/{id}")), replayed, body: body.await? })
+    Ok(CreatedResponse { location: Some(format!("/v1/cluster/messages/{id}")), replayed, body: body.await? })
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<MessageList>, Problem> {
-    let kind = kind(call.text("kind").unwrap_or(Kind::Mail.name()))?;
-    let known = || State::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
-    let of_name = |name| State::by_name(name).ok_or_else(|| bad(format!("state must be one of {}", known())));
-    let states = call.text("state").map(of_name).transpose()?.map_or_else(|| State::ALL.to_vec(), |state| vec![state]);
-    let count = call.page_size(PAGE)?;
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListMessagesResponse>, Problem> {
+    let kind = parse_kind(call.query_param("kind").unwrap_or(MessageKind::Mail.name()))?;
+    let known = || MessageState::ALL.iter().map(|state| state.name()).collect::<Vec<_>>().join(", ");
+    let parse_state = |name| MessageState::by_name(name).ok_or_else(|| bad_request(format!("state must be one of {}", known())));
+    let states = call.query_param("state").map(parse_state).transpose()?.map_or_else(|| MessageState::ALL.to_vec(), |state| vec![state]);
+    let count = call.page_size(MAX_PAGE)?;
     let listed = call.read(|view| {
         let found = outbox::list(view, kind, &states, count, &call.caller)?;
-        Ok(found.iter().map(|stored| MessageView::of(&stored.key, &stored.row)).collect::<Result<_, _>>()?)
+        Ok(found.iter().map(|stored| OutboxMessageView::from_stored(&stored.key, &stored.row)).collect::<Result<_, _>>()?)
     });
-    Ok(Json(MessageList { messages: listed.await? }))
+    Ok(Json(ListMessagesResponse { messages: listed.await? }))
 }
 
-async fn shown(call: &ClusterCall, fresh: Freshness) -> Result<Json<WholeMessage>, Problem> {
-    let id = id(call)?;
-    let shown = call.view(fresh, |view| {
-        let shown = outbox::show(view, &found(view, id)?, &call.caller)?;
-        Ok(WholeMessage::of(shown.ok_or_else(no_message)?)?)
+async fn load_details(call: &ClusterCall, freshness: Freshness) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    let id = parse_id(call)?;
+    let entry = call.read_at(freshness, |view| {
+        let entry = outbox::load_entry(view, &find_message_key(view, id)?, &call.caller)?;
+        Ok(OutboxMessageDetailsView::from_entry(entry.ok_or_else(message_not_found)?)?)
     });
-    shown.await.map(Json)
+    entry.await.map(Json)
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<WholeMessage>, Problem> {
-    shown(&call, call.freshness()).await
+pub(crate) async fn show(call: AdminCall) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    load_details(&call, call.freshness()).await
 }
 
-pub(crate) async fn retry(call: Call) -> Result<Json<WholeMessage>, Problem> {
-    let id = id(&call)?;
-    let done = call.transact(|tx| {
-        let at = found(tx, id)?;
-        Ok(outbox::retry(tx, &at, &call.caller).step()?)
+pub(crate) async fn retry(call: AdminCall) -> Result<Json<OutboxMessageDetailsView>, Problem> {
+    let id = parse_id(&call)?;
+    let result = call.transact(|tx| {
+        let message_key = find_message_key(tx, id)?;
+        Ok(outbox::retry(tx, &message_key, &call.caller).into_result()?)
     });
-    shown(&call, Freshness::AtLeast(done.await?.revision)).await
+    load_details(&call, Freshness::AtLeast(result.await?.revision)).await
 }
 
-pub(crate) async fn discard(call: Call) -> Result<(), Problem> {
-    let id = id(&call)?;
-    let done = call.transact(|tx| {
-        let at = found(tx, id)?;
-        Ok(outbox::discard(tx, &at, &call.caller).step()?)
+pub(crate) async fn discard(call: AdminCall) -> Result<(), Problem> {
+    let id = parse_id(&call)?;
+    let result = call.transact(|tx| {
+        let message_key = find_message_key(tx, id)?;
+        Ok(outbox::discard(tx, &message_key, &call.caller).into_result()?)
     });
-    done.await?;
+    result.await?;
     Ok(())
 }

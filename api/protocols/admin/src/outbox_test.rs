@@ -2,36 +2,36 @@
 
 use serde_json::json;
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 const PATH: &str = "/v1/cluster/messages";
 
 #[tokio::test]
 async fn operators_test_read_and_drop_messages() {
-    let world = World::with_realm().await;
-    let made = world.post(PATH, r#"{"kind":"mail","to":"ann@example.org"}"#).await;
-    assert_eq!(made.status, 201, "{}", made.text);
-    let made = made.json();
-    let id = made["id"].as_str().unwrap();
-    assert_eq!((&made["state"], &made["realm"], &made["attempts"]), (&json!("waiting"), &json!(null), &json!(0)));
-    let shown = world.get(&format!("{PATH}/{id}")).await.json();
-    assert!(shown["mail"]["text"].as_str().unwrap().starts_with("An operator of Woad"), "{shown}");
-    assert_eq!(world.get(PATH).await.json()["messages"], json!([made]));
+    let node = TestNode::with_realm().await;
+    let created = node.post(PATH, r#"{"kind":"mail","to":"ann@example.org"}"#).await;
+    assert_eq!(created.status, 201, "{}", created.text);
+    let created = created.json();
+    let id = created["id"].as_str().unwrap();
+    assert_eq!((&created["state"], &created["realm"], &created["attempts"]), (&json!("waiting"), &json!(null), &json!(0)));
+    let fetched = node.get(&format!("{PATH}/{id}")).await.json();
+    assert!(fetched["mail"]["text"].as_str().unwrap().starts_with("An operator of Woad"), "{fetched}");
+    assert_eq!(node.get(PATH).await.json()["messages"], json!([created]));
     for none in ["?kind=webhook", "?state=sent"] {
-        assert_eq!(world.get(&format!("{PATH}{none}")).await.json()["messages"], json!([]), "{none}");
+        assert_eq!(node.get(&format!("{PATH}{none}")).await.json()["messages"], json!([]), "{none}");
     }
-    assert_eq!(world.post(&format!("{PATH}/{id}/retry"), "").await.json()["state"], "waiting");
-    let drop = async || world.call("DELETE", &format!("{PATH}/{id}"), &[], "").await;
+    assert_eq!(node.post(&format!("{PATH}/{id}/retry"), "").await.json()["state"], "waiting");
+    let drop = async || node.call("DELETE", &format!("{PATH}/{id}"), &[], "").await;
     assert_eq!(drop().await.status, 204);
     assert_eq!(drop().await.problem(), (409, "settled".to_owned()));
-    assert_eq!(world.get(&format!("{PATH}/{id}")).await.json()["mail"], json!(null));
-    let events = world.get("/v1/cluster/audit").await.json().to_string();
+    assert_eq!(node.get(&format!("{PATH}/{id}")).await.json()["mail"], json!(null));
+    let events = node.get("/v1/cluster/audit").await.json().to_string();
     assert!(events.contains("message.test") && !events.contains("ann@"), "{events}");
 }
 
 #[tokio::test]
-async fn what_is_no_message_is_refused() {
-    let world = World::new().await;
+async fn invalid_message_is_rejected() {
+    let node = TestNode::new().await;
     let secret = format!("whsec_{}", "QUJD".repeat(8));
     let hook = |to: &str, secret: &str| json!({ "kind": "webhook", "to": to, "secret": secret }).to_string();
     for (body, kind) in [
@@ -40,15 +40,15 @@ async fn what_is_no_message_is_refused() {
         (hook("http://127.0.0.1/", &secret), "invalid-message"),
         (hook("https://127.0.0.1/", "s3cret"), "invalid-message"),
     ] {
-        let answer = world.post(PATH, &body).await;
-        assert_eq!(answer.problem(), (400, kind.to_owned()), "{body}");
-        assert!(!answer.text.contains("s3cret"));
+        let response = node.post(PATH, &body).await;
+        assert_eq!(response.problem(), (400, kind.to_owned()), "{body}");
+        assert!(!response.text.contains("s3cret"));
     }
-    assert_eq!(world.post(PATH, &hook("https://127.0.0.1/", &secret)).await.status, 201);
+    assert_eq!(node.post(PATH, &hook("https://127.0.0.1/", &secret)).await.status, 201);
     for path in [format!("{PATH}/x"), format!("{PATH}/00000000-0000-0000-0000-000000000000")] {
-        assert_eq!(world.get(&path).await.problem(), (404, "no-such-message".to_owned()));
+        assert_eq!(node.get(&path).await.problem(), (404, "no-such-message".to_owned()));
     }
     for query in ["?state=lost", "?kind=fax", "?count=0"] {
-        assert_eq!(world.get(&format!("{PATH}{query}")).await.status, 400, "{query}");
+        assert_eq!(node.get(&format!("{PATH}{query}")).await.status, 400, "{query}");
     }
 }

@@ -1,30 +1,31 @@
 //! Handlers for the scope policies of a realm.
 
 use axum::Json;
-use raft_store_core::{Abort, Freshness, Read, Stored};
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::policy::{Policy, SHOW};
+use woad_admin_api::scope_policy::{ScopePolicyRequest, SHOW};
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
-use woad_identity::access::Seen;
-use woad_identity::policy::{self, Matching, PolicyFields, PolicyId, Rule, ScopePolicies, Selector};
-use woad_identity::step::{Step, Stop};
+use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::access::ReadAccess;
+use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
+use woad_identity::step::{TransactionStep, HandlerError};
 
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::groups::GroupRef;
 use crate::users::UserRef;
 
-const PARENTS_OPEN: &str = "a token for a parent directory still opens the denied path; set block_parents \
+const PARENTS_OPEN_WARNING: &str = "a token for a parent directory still opens the denied path; set block_parents \
     (woadctl policy update --block-parents true) to deny those scopes too";
 
 /// A scope policy.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct PolicyView {
+#[schemars(rename = "PolicyView")]
+pub(crate) struct ScopePolicyView {
     id: u64,
     #[serde(flatten)]
-    pub(crate) policy: Policy,
+    pub(crate) policy: ScopePolicyRequest,
     created_ms: u64,
     modified_ms: u64,
     /// The policy's revision, for `If-Match`.
@@ -34,18 +35,18 @@ pub(crate) struct PolicyView {
     warning: Option<&'static str>,
 }
 
-impl PolicyView {
-    pub(crate) fn of(stored: &Stored<ScopePolicies>) -> Result<Self, Abort> {
-        let fields = stored.row.fields()?;
+impl ScopePolicyView {
+    pub(crate) fn from_stored(stored: &StoredRecord<ScopePolicies>) -> Result<Self, AbortError> {
+        let fields = stored.row.to_fields()?;
         let (user, group) = match fields.selector {
-            Selector::Account(user) => (Some(user.to_string()), None),
-            Selector::Group(group) => (None, Some(group.to_string())),
-            Selector::Everybody => (None, None),
+            UserSelector::Account(user) => (Some(user.to_string()), None),
+            UserSelector::Group(group) => (None, Some(group.to_string())),
+            UserSelector::AllUsers => (None, None),
         };
         Ok(Self {
             id: stored.key.1.0,
-            warning: fields.leaves_parents_open().then_some(PARENTS_OPEN),
-            policy: Policy {
+            warning: fields.leaves_parents_open().then_some(PARENTS_OPEN_WARNING),
+            policy: ScopePolicyRequest {
                 description: fields.description,
                 rule: fields.rule.name().to_owned(),
                 matching: fields.matching.name().to_owned(),
@@ -62,95 +63,96 @@ impl PolicyView {
     }
 }
 
-fn no_policy() -> Problem {
+fn policy_not_found() -> Problem {
     not_found("scope policy", "no-such-policy")
 }
 
 /// Parses the policy ID, which is the second path parameter.
-fn policy_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
-    call.parameter(1).parse().map(PolicyId).map_err(|_| no_policy())
+fn parse_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
+    call.path_param(1).parse().map(PolicyId).map_err(|_| policy_not_found())
 }
 
 /// Parses a policy's rule and matching mode, and resolves the user or group that it refers to.
-pub(crate) fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<PolicyFields, Stop<Problem>> {
-    let bad = |detail: &str| bad(detail).of_kind("invalid-policy");
+pub(crate) fn parse_fields(policy: &ScopePolicyRequest, access: ReadAccess<'_, impl Read>) -> Result<PolicyFields, HandlerError<Problem>> {
+    let bad = |detail: &str| bad_request(detail).with_kind("invalid-policy");
     let selector = match (&policy.user, &policy.group) {
-        (None, None) => Selector::Everybody,
-        (Some(user), None) => Selector::Account(UserRef::lenient(user).find(seen)?.key.1),
-        (None, Some(group)) => Selector::Group(GroupRef::lenient(group).find(seen)?.key.1),
+        (None, None) => UserSelector::AllUsers,
+        (Some(user), None) => UserSelector::Account(UserRef::parse_lenient(user).load(access)?.key.1),
+        (None, Some(group)) => UserSelector::Group(GroupRef::parse_lenient(group).load(access)?.key.1),
         (Some(_), Some(_)) => return Err(bad("a policy is for a user or for a group, not for both").into()),
     };
     Ok(PolicyFields {
         description: policy.description.clone(),
-        rule: Rule::by_name(&policy.rule).ok_or_else(|| bad("rule must be PERMIT or DENY"))?,
-        matching: Matching::by_name(&policy.matching).ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
+        rule: PolicyRule::from_name(&policy.rule).ok_or_else(|| bad("rule must be PERMIT or DENY"))?,
+        matching: MatchingPolicy::from_name(&policy.matching).ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
         selector,
-        attribute: policy.attribute.as_deref().map(PolicyFields::condition),
+        attribute: policy.attribute.as_deref().map(PolicyFields::parse_attribute_condition),
         scopes: policy.scopes.clone(),
         block_parents: policy.block_parents,
     })
 }
 
-async fn shown(call: &ClusterCall, id: PolicyId, fresh: Freshness) -> Result<PolicyView, Problem> {
-    call.view(fresh, |view| {
-        let realm = call.realm(view)?.key;
-        Ok(PolicyView::of(&call.see(view, &realm)?.policy(id)?.ok_or_else(no_policy)?)?)
+async fn load_view(call: &ClusterCall, id: PolicyId, freshness: Freshness) -> Result<ScopePolicyView, Problem> {
+    call.read_at(freshness, |view| {
+        let realm = call.load_realm(view)?.key;
+        Ok(ScopePolicyView::from_stored(&call.authorize_read(view, &realm)?.policy(id)?.ok_or_else(policy_not_found)?)?)
     })
     .await
 }
 
-pub(crate) async fn create(call: Call<Policy>) -> Result<Created<PolicyView>, Problem> {
+pub(crate) async fn create(call: AdminCall<ScopePolicyRequest>) -> Result<CreatedResponse<ScopePolicyView>, Problem> {
     let realm = call.realm_id()?;
     let key = call.idempotency_key(realm.as_str())?;
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), PolicyId::to_string, |tx| {
-            call.realm(tx)?;
-            let fields = fields(&call.body, call.see(tx, &realm)?)?;
-            Ok(policy::create(tx, &realm, &fields, &call.caller).step()?.0)
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), PolicyId::to_string, |tx| {
+            call.load_realm(tx)?;
+            let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
+            Ok(policy::create(tx, &realm, &fields, &call.caller).into_result()?.0)
         })
     });
-    let done = done.await?;
-    let (id, replayed) = match done.answer {
-        Creation::Made(id) => (id, false),
-        Creation::Replayed(id) => (id.parse().map(PolicyId).map_err(|_| no_policy())?, true),
+    let result = result.await?;
+    let (id, replayed) = match result.value {
+        CreateOutcome::Created(id) => (id, false),
+        CreateOutcome::Replayed(id) => (id.parse().map(PolicyId).map_err(|_| policy_not_found())?, true),
     };
-    let body = shown(&call, id, Freshness::AtLeast(done.revision)).await?;
-    Ok(Created { location: Some(SHOW.at(&[realm.as_str(), &id.to_string()])), replayed, body })
+    let body = load_view(&call, id, Freshness::AtLeast(result.revision)).await?;
+    Ok(CreatedResponse { location: Some(SHOW.build_path(&[realm.as_str(), &id.to_string()])), replayed, body })
 }
 
 /// The scope policies of a realm.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct PolicyList {
-    scope_policies: Vec<PolicyView>,
+#[schemars(rename = "PolicyList")]
+pub(crate) struct ListScopePoliciesResponse {
+    scope_policies: Vec<ScopePolicyView>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<PolicyList>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListScopePoliciesResponse>, Problem> {
     let all = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        Ok(call.see(view, &realm)?.policies()?.iter().map(PolicyView::of).collect::<Result<_, _>>()?)
+        let realm = call.load_realm(view)?.key;
+        Ok(call.authorize_read(view, &realm)?.policies()?.iter().map(ScopePolicyView::from_stored).collect::<Result<_, _>>()?)
     });
-    Ok(Json(PolicyList { scope_policies: all.await? }))
+    Ok(Json(ListScopePoliciesResponse { scope_policies: all.await? }))
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<PolicyView>, Problem> {
-    shown(&call, policy_id(&call)?, call.freshness()).await.map(Json)
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ScopePolicyView>, Problem> {
+    load_view(&call, parse_id(&call)?, call.freshness()).await.map(Json)
 }
 
-pub(crate) async fn replace(call: Call<Policy>) -> Result<Json<PolicyView>, Problem> {
-    let (id, if_revision) = (policy_id(&call)?, call.if_match()?);
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        let fields = fields(&call.body, call.see(tx, &realm)?)?;
-        Ok(policy::update(tx, &realm, id, &fields, if_revision, &call.caller).step()?)
+pub(crate) async fn replace(call: AdminCall<ScopePolicyRequest>) -> Result<Json<ScopePolicyView>, Problem> {
+    let (id, if_revision) = (parse_id(&call)?, call.if_match()?);
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        let fields = parse_fields(&call.body, call.authorize_read(tx, &realm)?)?;
+        Ok(policy::update(tx, &realm, id, &fields, if_revision, &call.caller).into_result()?)
     });
-    shown(&call, id, Freshness::AtLeast(done.await?.revision)).await.map(Json)
+    load_view(&call, id, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }
 
-pub(crate) async fn delete(call: Call) -> Result<(), Problem> {
-    let (id, if_revision) = (policy_id(&call)?, call.if_match()?);
+pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    let (id, if_revision) = (parse_id(&call)?, call.if_match()?);
     let deleted = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(policy::delete(tx, &realm, id, if_revision, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(policy::delete(tx, &realm, id, if_revision, &call.caller).into_result()?)
     });
     deleted.await?;
     Ok(())

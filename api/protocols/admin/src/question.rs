@@ -9,23 +9,23 @@ use raft_store_core::cluster::ClusterControl;
 /// A query that one node sends to all members. [`parse`](Self::parse) reads what [`to_string`](ToString::to_string)
 /// writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Question<'a> {
+pub enum NodeQuery<'a> {
     /// Requests the record of a failed request, by its reference.
     FailedRequest(&'a str),
     /// Requests selected metrics for the cluster-wide overview.
-    Figures,
+    Stats,
     /// Requests the node's log level.
     LogLevel,
     /// Sets the node's log level. The argument is JSON.
     SetLogLevel(&'a str),
     /// Requests the running and the installed binary.
-    Program,
+    Binary,
     /// Tells the node with this ID to restart with the installed binary.
-    RestartProgram(u64),
+    Restart(u64),
     /// Requests the node's part of a support bundle.
-    Report,
+    SupportReport,
     /// Requests a chunk of the node's metrics for a support bundle, by zero-based index.
-    ReportedMetrics(usize),
+    SupportMetrics(usize),
     /// Requests the node's request counts for realms that have rate limits.
     Rates,
     /// Requests the nodes of other clusters that call this node.
@@ -33,55 +33,55 @@ pub enum Question<'a> {
     /// Requests the status of scheduled backups, if the node runs them.
     BackupStatus,
     /// Requests what the node sees at a backup target. The argument is JSON.
-    BackupPlace(&'a str),
+    BackupTarget(&'a str),
 }
 
-impl<'a> Question<'a> {
+impl<'a> NodeQuery<'a> {
     /// Sends the query to every member, including this node, and returns the replies of those that have one. Waits at
     /// most one second.
-    pub async fn ask(self, control: &dyn ClusterControl) -> Vec<(NodeId, String)> {
-        control.ask(&self.to_string()).await
+    pub async fn broadcast(self, control: &dyn ClusterControl) -> Vec<(NodeId, String)> {
+        control.query_members(&self.to_string()).await
     }
 
     /// Parses a query. Returns `None` for an unknown query, which comes from a newer version.
     #[must_use]
     pub fn parse(text: &'a str) -> Option<Self> {
         Some(match text {
-            "figures" => Self::Figures,
+            "figures" => Self::Stats,
             "log level" => Self::LogLevel,
-            "program" => Self::Program,
-            "support report" => Self::Report,
+            "program" => Self::Binary,
+            "support report" => Self::SupportReport,
             "rates" => Self::Rates,
             "foreign-callers" => Self::ForeignCallers,
             "backup-status" => Self::BackupStatus,
             _ => {
-                let about = |words: &str| text.strip_prefix(words);
-                let request = || about("failed request ").map(Self::FailedRequest);
-                let level = || about("set log level ").map(Self::SetLogLevel);
-                let restart = || about("restart program ")?.parse().ok().map(Self::RestartProgram);
-                let metrics = || about("support metrics ")?.parse().ok().map(Self::ReportedMetrics);
-                let place = || about("backup-place ").map(Self::BackupPlace);
-                return request().or_else(level).or_else(restart).or_else(metrics).or_else(place);
+                let argument = |prefix: &str| text.strip_prefix(prefix);
+                let request = || argument("failed request ").map(Self::FailedRequest);
+                let level = || argument("set log level ").map(Self::SetLogLevel);
+                let restart = || argument("restart program ")?.parse().ok().map(Self::Restart);
+                let metrics = || argument("support metrics ")?.parse().ok().map(Self::SupportMetrics);
+                let target = || argument("backup-place ").map(Self::BackupTarget);
+                return request().or_else(level).or_else(restart).or_else(metrics).or_else(target);
             }
         })
     }
 }
 
-impl fmt::Display for Question<'_> {
+impl fmt::Display for NodeQuery<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::FailedRequest(reference) => write!(f, "failed request {reference}"),
-            Self::Figures => f.write_str("figures"),
+            Self::Stats => f.write_str("figures"),
             Self::LogLevel => f.write_str("log level"),
-            Self::SetLogLevel(wanted) => write!(f, "set log level {wanted}"),
-            Self::Program => f.write_str("program"),
-            Self::RestartProgram(node) => write!(f, "restart program {node}"),
-            Self::Report => f.write_str("support report"),
-            Self::ReportedMetrics(piece) => write!(f, "support metrics {piece}"),
+            Self::SetLogLevel(level) => write!(f, "set log level {level}"),
+            Self::Binary => f.write_str("program"),
+            Self::Restart(node) => write!(f, "restart program {node}"),
+            Self::SupportReport => f.write_str("support report"),
+            Self::SupportMetrics(chunk) => write!(f, "support metrics {chunk}"),
             Self::Rates => f.write_str("rates"),
             Self::ForeignCallers => f.write_str("foreign-callers"),
             Self::BackupStatus => f.write_str("backup-status"),
-            Self::BackupPlace(place) => write!(f, "backup-place {place}"),
+            Self::BackupTarget(target) => write!(f, "backup-place {target}"),
         }
     }
 }
@@ -92,26 +92,26 @@ mod tests {
 
     /// Released versions send exactly these strings.
     #[test]
-    fn questions_are_the_text_that_every_release_knows() {
-        for (question, text) in [
-            (Question::FailedRequest("0a1b"), "failed request 0a1b"),
-            (Question::Figures, "figures"),
-            (Question::LogLevel, "log level"),
-            (Question::SetLogLevel(r#"{"level":"debug"}"#), r#"set log level {"level":"debug"}"#),
-            (Question::Program, "program"),
-            (Question::RestartProgram(3), "restart program 3"),
-            (Question::Report, "support report"),
-            (Question::ReportedMetrics(0), "support metrics 0"),
-            (Question::Rates, "rates"),
-            (Question::ForeignCallers, "foreign-callers"),
-            (Question::BackupStatus, "backup-status"),
-            (Question::BackupPlace("{}"), "backup-place {}"),
+    fn queries_use_the_same_text_in_every_release() {
+        for (query, text) in [
+            (NodeQuery::FailedRequest("0a1b"), "failed request 0a1b"),
+            (NodeQuery::Stats, "figures"),
+            (NodeQuery::LogLevel, "log level"),
+            (NodeQuery::SetLogLevel(r#"{"level":"debug"}"#), r#"set log level {"level":"debug"}"#),
+            (NodeQuery::Binary, "program"),
+            (NodeQuery::Restart(3), "restart program 3"),
+            (NodeQuery::SupportReport, "support report"),
+            (NodeQuery::SupportMetrics(0), "support metrics 0"),
+            (NodeQuery::Rates, "rates"),
+            (NodeQuery::ForeignCallers, "foreign-callers"),
+            (NodeQuery::BackupStatus, "backup-status"),
+            (NodeQuery::BackupTarget("{}"), "backup-place {}"),
         ] {
-            assert_eq!(question.to_string(), text);
-            assert_eq!(Question::parse(text), Some(question));
+            assert_eq!(query.to_string(), text);
+            assert_eq!(NodeQuery::parse(text), Some(query));
         }
         for unknown in ["", "restart program", "restart program all", "support metrics -1", "of a newer version"] {
-            assert_eq!(Question::parse(unknown), None, "{unknown}");
+            assert_eq!(NodeQuery::parse(unknown), None, "{unknown}");
         }
     }
 }

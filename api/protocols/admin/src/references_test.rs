@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Keyspace, Level, Table as _, TableId, layout};
+use raft_store_core::{Keyspace, ClusterLevel, Table as _, TableId, layout};
 use woad_identity::references::{TargetKind, migrate_step, on_delete};
 use woad_identity::{GroupId, RealmId, group, policy_set, voms};
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 /// The target is called `zebra`, and `okapi` after a rename.
 const SETUP: &str = r#"
@@ -88,99 +88,99 @@ struct TargetRequests {
     create: &'static str,
     path: &'static str,
     /// The field that holds the target's name, if it can be renamed.
-    rename: Option<&'static str>,
+    name_field: Option<&'static str>,
 }
 
 const GROUP: TargetRequests = TargetRequests {
     kind: TargetKind::Group,
     create: r#"POST /groups {"full_name":"zebra"}"#,
     path: "/groups/name:zebra",
-    rename: Some("leaf"),
+    name_field: Some("leaf"),
 };
 
-type Rows = BTreeSet<(Vec<u8>, Vec<u8>)>;
+type RowSet = BTreeSet<(Vec<u8>, Vec<u8>)>;
 
-impl World {
+impl TestNode {
     async fn with_target(target: &TargetRequests) -> Self {
-        let world = Self::with_realm().await;
-        world.run(SETUP).await;
-        world.run(target.create).await;
-        world
+        let node = Self::with_realm().await;
+        node.run(SETUP).await;
+        node.run(target.create).await;
+        node
     }
 
-    fn rows(&self) -> Rows {
+    fn rows(&self) -> RowSet {
         let all = self.store.kv().dump().into_iter();
         let rows =
-            all.filter(|(space, key, _)| *space == Keyspace::State && layout::Kind::of(key) == Some(layout::Kind::Row));
+            all.filter(|(space, key, _)| *space == Keyspace::State && layout::KeyKind::from_key(key) == Some(layout::KeyKind::Row));
         rows.map(|(_, key, value)| (key, value)).collect()
     }
 
     /// Returns the tables with a row that is not in `before` and contains one of the byte strings.
-    fn tables_with(&self, before: &Rows, needles: &[&[u8]]) -> BTreeSet<TableId> {
+    fn find_tables_containing(&self, before: &RowSet, needles: &[&[u8]]) -> BTreeSet<TableId> {
         let contains = |bytes: &[u8]| {
             needles.iter().any(|needle| bytes.windows(needle.len()).any(|part| part.eq_ignore_ascii_case(needle)))
         };
         let rows = self.rows();
         let matching = rows.difference(before).filter(|(key, value)| contains(key) || contains(value));
-        matching.map(|(key, _)| TableId(layout::id_of(key).unwrap())).collect()
+        matching.map(|(key, _)| TableId(layout::parse_id(key).unwrap())).collect()
     }
 
     /// Returns the target's ID, which is random for a user or group.
     async fn target_id(&self, target: &TargetRequests) -> String {
-        if target.rename.is_none() {
+        if target.name_field.is_none() {
             return "zebra".to_owned();
         }
         self.request(&format!("GET {}", target.path)).await.json()["id"].as_str().unwrap().to_owned()
     }
 
-    async fn shows(&self, probe: &str) -> bool {
+    async fn probe_matches(&self, probe: &str) -> bool {
         let (path, text) = probe.split_once(' ').unwrap();
-        let answer = self.request(&format!("GET {path}")).await;
-        assert!(answer.status.is_success(), "{path}: {}", answer.text);
-        answer.text.contains(text)
+        let response = self.request(&format!("GET {path}")).await;
+        assert!(response.status.is_success(), "{path}: {}", response.text);
+        response.text.contains(text)
     }
 
     async fn assert_conflict(&self, request: &str, text: &str) {
-        let (before, answer) = (self.rows(), self.request(request).await);
-        assert!(answer.status == 409 && answer.text.contains(text), "{request}: {} lacks {text}", answer.text);
+        let (before, response) = (self.rows(), self.request(request).await);
+        assert!(response.status == 409 && response.text.contains(text), "{request}: {} lacks {text}", response.text);
         assert!(self.rows() == before, "{request}");
     }
 
     /// Checks that the reference follows the target to its new name, and does not pass to a new object with the old
     /// name.
     async fn check_rename(&self, target: &TargetRequests, probe: &str, effect: &str) {
-        let Some(field) = target.rename else { return };
-        let (world, rename) = (self.fork(None).await, format!(r#"PATCH {} {{"{field}":"okapi"}}"#, target.path));
+        let Some(field) = target.name_field else { return };
+        let (node, rename) = (self.fork(None).await, format!(r#"PATCH {} {{"{field}":"okapi"}}"#, target.path));
         if effect.starts_with("VO") {
-            return world.assert_conflict(&rename, effect).await;
+            return node.assert_conflict(&rename, effect).await;
         }
-        world.run(&rename).await;
-        world.run(target.create).await;
-        assert!(world.shows(&probe.replace("zebra", "okapi")).await, "{probe}");
-        assert!(!probe.contains("zebra") || !world.shows(probe).await, "{probe}");
-        world.run(&format!("DELETE {}", target.path)).await;
+        node.run(&rename).await;
+        node.run(target.create).await;
+        assert!(node.probe_matches(&probe.replace("zebra", "okapi")).await, "{probe}");
+        assert!(!probe.contains("zebra") || !node.probe_matches(probe).await, "{probe}");
+        node.run(&format!("DELETE {}", target.path)).await;
         if target.kind == TargetKind::Group && !probe.contains("name:zebra") {
-            world.run("POST /groups {\"full_name\":\"zoo\"}\nPUT /groups/name:okapi/parent {\"parent\":\"zoo\"}").await;
-            world.run(r#"PATCH /groups/name:zoo {"leaf":"park"}"#).await;
-            assert!(world.shows(&probe.replace("zebra", "park/okapi")).await, "{probe}");
+            node.run("POST /groups {\"full_name\":\"zoo\"}\nPUT /groups/name:okapi/parent {\"parent\":\"zoo\"}").await;
+            node.run(r#"PATCH /groups/name:zoo {"leaf":"park"}"#).await;
+            assert!(node.probe_matches(&probe.replace("zebra", "park/okapi")).await, "{probe}");
         }
     }
 }
 
-fn cases(table: &str) -> impl Iterator<Item = [&str; 3]> {
+fn parse_cases(table: &str) -> impl Iterator<Item = [&str; 3]> {
     table.trim().lines().map(|line| line.split(" | ").collect::<Vec<_>>().try_into().unwrap())
 }
 
-async fn check(target: &TargetRequests, table: &str) {
-    let base = World::with_target(target).await;
+async fn check_references(target: &TargetRequests, table: &str) {
+    let base = TestNode::with_target(target).await;
     let (before, id) = (base.rows(), base.target_id(target).await);
     let binary_id = GroupId::parse(&id).map_or_else(|_| id.clone().into_bytes(), |id| id.0.to_vec());
-    let soon = base.store.look(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
-    for [requests, probe, effect] in cases(table) {
-        let world = base.fork(None).await;
-        world.run(&requests.replace(" && ", "\n").replace("$ID", &id).replace("$SOON", &soon)).await;
-        assert!(world.shows(&probe.replace("$ID", &id)).await, "{requests}");
-        let tables = world.tables_with(&before, &[b"zebra", id.as_bytes(), &binary_id]);
+    let soon = base.store.with_view(|view| Ok(view.position().clock.0 + 10 * 86_400_000)).unwrap().to_string();
+    for [requests, probe, effect] in parse_cases(table) {
+        let node = base.fork(None).await;
+        node.run(&requests.replace(" && ", "\n").replace("$ID", &id).replace("$SOON", &soon)).await;
+        assert!(node.probe_matches(&probe.replace("$ID", &id)).await, "{requests}");
+        let tables = node.find_tables_containing(&before, &[b"zebra", id.as_bytes(), &binary_id]);
         assert!(!tables.is_empty(), "{requests} stores no reference");
         for table in tables {
             assert!(on_delete(table, target.kind).is_some(), "{requests}: the reference in {table:?} is not declared");
@@ -193,21 +193,21 @@ async fn check(target: &TargetRequests, table: &str) {
             policy_set::PolicyVersions::ID,
         ];
         assert!(
-            target.rename.is_none() || world.tables_with(&before, &[b"zebra"]).is_subset(&with_names.into()),
+            target.name_field.is_none() || node.find_tables_containing(&before, &[b"zebra"]).is_subset(&with_names.into()),
             "{requests} stores a name"
         );
-        world.check_rename(target, &probe.replace("$ID", &id), effect).await;
+        node.check_rename(target, &probe.replace("$ID", &id), effect).await;
 
         let delete = format!("DELETE {}", target.path);
         if !["removed", "kept"].contains(&effect) {
-            world.assert_conflict(&delete, effect).await;
+            node.assert_conflict(&delete, effect).await;
             continue;
         }
-        world.run(&delete).await;
-        assert!(!world.shows("/reports/weak unresolved-reference").await, "{requests}");
-        world.run(target.create).await;
+        node.run(&delete).await;
+        assert!(!node.probe_matches("/reports/weak unresolved-reference").await, "{requests}");
+        node.run(target.create).await;
         assert_eq!(
-            world.shows(&probe.replace("$ID", &world.target_id(target).await)).await,
+            node.probe_matches(&probe.replace("$ID", &node.target_id(target).await)).await,
             effect == "kept",
             "{requests}"
         );
@@ -216,14 +216,14 @@ async fn check(target: &TargetRequests, table: &str) {
 
 #[tokio::test]
 async fn references_to_groups() {
-    check(&GROUP, TO_GROUPS).await;
+    check_references(&GROUP, TO_GROUPS).await;
 }
 
 #[tokio::test]
 async fn references_to_users() {
     let create = r#"POST /users {"user_name":"zebra"}"#;
-    check(
-        &TargetRequests { kind: TargetKind::User, create, path: "/users/name:zebra", rename: Some("user_name") },
+    check_references(
+        &TargetRequests { kind: TargetKind::User, create, path: "/users/name:zebra", name_field: Some("user_name") },
         TO_USERS,
     )
     .await;
@@ -233,44 +233,44 @@ async fn references_to_users() {
 async fn references_to_clients() {
     let create = r#"POST /clients {"client_id":"zebra","client":{"client_name":"Z","grant_types":["client_credentials"],"scope":"openid"}}
 PUT /application-roles?role=zebra/admin {}"#;
-    check(&TargetRequests { kind: TargetKind::Client, create, path: "/clients/zebra", rename: None }, TO_CLIENTS).await;
+    check_references(&TargetRequests { kind: TargetKind::Client, create, path: "/clients/zebra", name_field: None }, TO_CLIENTS).await;
 }
 
 #[tokio::test]
 async fn references_to_roles() {
     let (create, path) = ("PUT /application-roles?role=wiki/zebra {}", "/application-roles?role=wiki/zebra");
-    check(&TargetRequests { kind: TargetKind::Role, create, path, rename: None }, TO_ROLES).await;
+    check_references(&TargetRequests { kind: TargetKind::Role, create, path, name_field: None }, TO_ROLES).await;
 }
 
 #[tokio::test]
 async fn references_to_scopes() {
     let create = r#"POST /scopes {"scope":"zebra"}"#;
-    check(&TargetRequests { kind: TargetKind::Scope, create, path: "/scopes/~zebra", rename: None }, TO_SCOPES).await;
+    check_references(&TargetRequests { kind: TargetKind::Scope, create, path: "/scopes/~zebra", name_field: None }, TO_SCOPES).await;
 }
 
 #[tokio::test]
 async fn references_to_identity_sources() {
     let (create, path) = (r#"POST /identity-managers {"id":"zebra","preset":"scim"}"#, "/identity-managers/zebra");
-    check(&TargetRequests { kind: TargetKind::IdentitySource, create, path, rename: None }, TO_SOURCES).await;
+    check_references(&TargetRequests { kind: TargetKind::IdentitySource, create, path, name_field: None }, TO_SOURCES).await;
 }
 
 #[tokio::test]
 async fn names_from_before_the_upgrade_are_bound_by_the_migration_or_by_the_first_rename() {
-    let (base, realm) = (World::with_target(&GROUP).await, RealmId::parse("vo").unwrap());
+    let (base, realm) = (TestNode::with_target(&GROUP).await, RealmId::parse("vo").unwrap());
     let (before, id) = (base.rows(), base.target_id(&GROUP).await);
     let has_id =
-        |world: &World| !world.tables_with(&before, &[id.as_bytes(), &GroupId::parse(&id).unwrap().0]).is_empty();
-    for [request, probe, effect] in cases(TO_GROUPS).filter(|case| case[2].ends_with(')')) {
-        let world = base.fork(None).await;
-        world.store.set_level(Level::PEOPLE);
-        world.run(request).await;
-        assert!(!world.store.run(|tx| migrate_step(tx, &realm)).unwrap() && !has_id(&world), "{request}");
-        world.assert_conflict(r#"PATCH /groups/name:zebra {"leaf":"okapi"}"#, "upgrade finalise").await;
-        world.assert_conflict("DELETE /groups/name:zebra", effect).await;
-        world.store.set_level(Level::RELEASE_0_4);
-        world.check_rename(&GROUP, probe, effect).await;
-        assert!((0..5).any(|_| !world.store.run(|tx| migrate_step(tx, &realm)).unwrap()), "{request}");
-        assert_eq!(has_id(&world), !effect.contains("group_parent"), "{request}");
-        world.check_rename(&GROUP, probe, effect).await;
+        |node: &TestNode| !node.find_tables_containing(&before, &[id.as_bytes(), &GroupId::parse(&id).unwrap().0]).is_empty();
+    for [request, probe, effect] in parse_cases(TO_GROUPS).filter(|case| case[2].ends_with(')')) {
+        let node = base.fork(None).await;
+        node.store.set_level(ClusterLevel::RELEASE_0_3);
+        node.run(request).await;
+        assert!(!node.store.run(|tx| migrate_step(tx, &realm)).unwrap() && !has_id(&node), "{request}");
+        node.assert_conflict(r#"PATCH /groups/name:zebra {"leaf":"okapi"}"#, "upgrade finalise").await;
+        node.assert_conflict("DELETE /groups/name:zebra", effect).await;
+        node.store.set_level(ClusterLevel::RELEASE_0_4);
+        node.check_rename(&GROUP, probe, effect).await;
+        assert!((0..5).any(|_| !node.store.run(|tx| migrate_step(tx, &realm)).unwrap()), "{request}");
+        assert_eq!(has_id(&node), !effect.contains("group_parent"), "{request}");
+        node.check_rename(&GROUP, probe, effect).await;
     }
 }

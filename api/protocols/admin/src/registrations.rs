@@ -3,26 +3,27 @@
 use std::collections::BTreeMap;
 
 use axum::Json;
-use raft_store_core::{Freshness, Stored, Tx, View};
+use raft_store_core::{Freshness, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::registration::{ApproveRegistration, OfferRegistration, RefuseRegistration, ResendRegistration};
-use woad_enrolment::letter::Fresh;
-use woad_enrolment::registration::{self, Decision, NoSuchRequest, decide, offer, send_again, similar};
+use woad_admin_api::registration::{ApproveRegistrationRequest, OfferAccountRequest, RejectRegistrationRequest, ResendRegistrationRequest};
+use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::registration::{self, RegistrationDecision, RegistrationNotFoundError, decide, offer_merge, resend, find_duplicates};
 use woad_http::Problem;
-use woad_identity::outbox::{Message, State};
+use woad_identity::outbox::{OutboxMessage, MessageState};
 use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequests, RequestStatus, get};
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::text::fold;
 use woad_identity::{DomainError, RequestId};
 
-use crate::call::{Call, ClusterCall, bad};
-use crate::users::{UserRef, parts};
+use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::users::{UserRef, to_record_parts};
 
 /// A registration request.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct RegistrationView {
+#[schemars(rename = "RegistrationView")]
+pub(crate) struct RegistrationRequestView {
     id: String,
     /// `new` (the email address is not verified yet), `confirmed` (awaiting a decision), `approved` or `refused`.
     status: &'static str,
@@ -61,12 +62,13 @@ pub(crate) struct RegistrationView {
     reason: String,
     /// Existing users who may be the applicant. Included only when a single request is shown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    similar: Vec<SimilarView>,
+    similar: Vec<PossibleDuplicateView>,
 }
 
 /// An existing user who may be the applicant.
 #[derive(Serialize, JsonSchema)]
-struct SimilarView {
+#[schemars(rename = "SimilarView")]
+struct PossibleDuplicateView {
     user: String,
     user_name: String,
     /// The matching property: `certificate`, `certificate-name` (the same name from another certificate authority),
@@ -76,26 +78,27 @@ struct SimilarView {
 
 /// A list of registration requests, oldest first.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct RegistrationList {
-    registrations: Vec<RegistrationView>,
+#[schemars(rename = "RegistrationList")]
+pub(crate) struct ListRegistrationsResponse {
+    registrations: Vec<RegistrationRequestView>,
 }
 
-fn view_of(view: &View<'_>, request: Stored<RegistrationRequests>) -> Result<RegistrationView, Stop<Problem>> {
-    let shown = registration::show(view, request)?;
-    let (id, row) = (shown.request.key.1, shown.request.row);
-    let mail = shown.mail.as_ref().map(Message::state).transpose()?;
-    Ok(RegistrationView {
+fn build_view(view: &View<'_>, request: StoredRecord<RegistrationRequests>) -> Result<RegistrationRequestView, HandlerError<Problem>> {
+    let details = registration::build_view(view, request)?;
+    let (id, row) = (details.request.key.1, details.request.row);
+    let message = details.last_email.as_ref().map(OutboxMessage::state).transpose()?;
+    Ok(RegistrationRequestView {
         id: id.to_string(),
         status: row.status()?.name(),
         user: row.account()?.to_string(),
         email_verified: row.proved,
         values: row.values.into_iter().map(|given| (given.field, given.value)).collect(),
         certificate: row.certificate.map(|certificate| certificate.subject),
-        groups: shown.groups,
+        groups: details.groups,
         created_ms: row.created_ms,
         changed_ms: row.changed_ms,
-        mail: mail.map(State::name),
-        mail_answer: shown.mail.map(|mail| mail.answer).filter(|answer| !answer.is_empty()),
+        mail: message.map(MessageState::name),
+        mail_answer: details.last_email.map(|message| message.answer).filter(|response| !response.is_empty()),
         user_name: row.user_name,
         given_name: row.given_name,
         family_name: row.family_name,
@@ -106,102 +109,102 @@ fn view_of(view: &View<'_>, request: Stored<RegistrationRequests>) -> Result<Reg
     })
 }
 
-fn none() -> Problem {
-    DomainError::from(NoSuchRequest).into()
+fn registration_not_found() -> Problem {
+    DomainError::from(RegistrationNotFoundError).into()
 }
 
 /// Finds the registration request that the path specifies by ID, user name or email address. If several match, the
 /// pending one is chosen.
-fn named(
+fn find_request(
     call: &ClusterCall,
     view: &View<'_>,
-    realm: &Stored<Realms>,
-) -> Result<Stored<RegistrationRequests>, Stop<Problem>> {
-    let name = call.parameter(1);
+    realm: &StoredRecord<Realms>,
+) -> Result<StoredRecord<RegistrationRequests>, HandlerError<Problem>> {
+    let name = call.path_param(1);
     if let Ok(id) = RequestId::parse(name) {
-        return Ok(get(view, &realm.key, id)?.ok_or_else(none)?);
+        return Ok(get(view, &realm.key, id)?.ok_or_else(registration_not_found)?);
     }
     let name = fold::word(name);
     let mut found = registration::list(view, realm, &RequestStatus::ALL, &call.caller)?;
-    found.retain(|one| fold::user_name(&one.row.user_name) == name || fold::email(&one.row.email) == name);
-    if found.iter().any(|one| one.row.status().is_ok_and(RequestStatus::is_open)) {
-        found.retain(|one| one.row.status().is_ok_and(RequestStatus::is_open));
+    found.retain(|candidate| fold::user_name(&candidate.row.user_name) == name || fold::email(&candidate.row.email) == name);
+    if found.iter().any(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open)) {
+        found.retain(|candidate| candidate.row.status().is_ok_and(RequestStatus::is_open));
     }
     match <[_; 1]>::try_from(found) {
-        Ok([one]) => Ok(one),
-        Err(others) if others.is_empty() => Err(none().into()),
-        Err(_) => Err(bad("several registrations have this user name or email address: specify one by its ID").into()),
+        Ok([candidate]) => Ok(candidate),
+        Err(others) if others.is_empty() => Err(registration_not_found().into()),
+        Err(_) => Err(bad_request("several registrations have this user name or email address: specify one by its ID").into()),
     }
 }
 
 /// Lists registration requests. Without a status filter, lists the pending requests.
-pub(crate) async fn list(call: Call) -> Result<Json<RegistrationList>, Problem> {
-    let wanted = match call.text("status") {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRegistrationsResponse>, Problem> {
+    let statuses = match call.query_param("status") {
         None => vec![RequestStatus::New, RequestStatus::Confirmed],
         Some(name) => {
             let known = RequestStatus::ALL.into_iter().find(|status| status.name() == name);
-            vec![known.ok_or_else(|| bad("status must be new, confirmed, approved or refused"))?]
+            vec![known.ok_or_else(|| bad_request("status must be new, confirmed, approved or refused"))?]
         }
     };
-    let found = call.view(call.freshness(), |view| {
-        let found = registration::list(view, &call.realm(view)?, &wanted, &call.caller)?;
-        found.into_iter().map(|request| view_of(view, request)).collect::<Result<Vec<_>, _>>()
+    let found = call.read_at(call.freshness(), |view| {
+        let found = registration::list(view, &call.load_realm(view)?, &statuses, &call.caller)?;
+        found.into_iter().map(|request| build_view(view, request)).collect::<Result<Vec<_>, _>>()
     });
-    Ok(Json(RegistrationList { registrations: found.await? }))
+    Ok(Json(ListRegistrationsResponse { registrations: found.await? }))
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<RegistrationView>, Problem> {
-    let shown = call.view(call.freshness(), |view| {
-        let realm = call.realm(view)?;
-        let (request, seen) = (named(&call, view, &realm)?, call.see(view, &realm.key)?);
-        let mut alike = Vec::new();
-        for (member, likeness) in similar(view, &realm.key, &request.row)? {
-            let user_name = seen.user(member)?.map(|user| user.row.user_name).unwrap_or_default();
-            alike.push(SimilarView { user: member.to_string(), user_name, by: likeness.name() });
+pub(crate) async fn show(call: AdminCall) -> Result<Json<RegistrationRequestView>, Problem> {
+    let details = call.read_at(call.freshness(), |view| {
+        let realm = call.load_realm(view)?;
+        let (request, access) = (find_request(&call, view, &realm)?, call.authorize_read(view, &realm.key)?);
+        let mut duplicates = Vec::new();
+        for (member, matched_by) in find_duplicates(view, &realm.key, &request.row)? {
+            let user_name = access.user(member)?.map(|user| user.row.user_name).unwrap_or_default();
+            duplicates.push(PossibleDuplicateView { user: member.to_string(), user_name, by: matched_by.name() });
         }
-        Ok(RegistrationView { similar: alike, ..view_of(view, request)? })
+        Ok(RegistrationRequestView { similar: duplicates, ..build_view(view, request)? })
     });
-    shown.await.map(Json)
+    details.await.map(Json)
 }
 
 /// Changes the registration request in the path, and returns the updated request.
-async fn change(
+async fn change_and_show(
     call: &ClusterCall,
     mut step: impl FnMut(
         &mut Tx<'_>,
-        &Stored<Realms>,
+        &StoredRecord<Realms>,
         RequestId,
-        &Fresh,
-    ) -> Result<Stored<RegistrationRequests>, Stop<Problem>>
+        &LinkRandomness,
+    ) -> Result<StoredRecord<RegistrationRequests>, HandlerError<Problem>>
     + Send,
-) -> Result<Json<RegistrationView>, Problem> {
-    let id = call.read(|view| Ok(named(call, view, &call.realm(view)?)?.key.1)).await?;
-    let fresh = Fresh::new(call.random()?, call.random()?);
-    let done = call.transact(|tx| step(tx, &call.realm(tx)?, id, &fresh)).await?;
-    let shown = call.view(Freshness::AtLeast(done.revision), |view| view_of(view, done.answer.clone()));
-    shown.await.map(Json)
+) -> Result<Json<RegistrationRequestView>, Problem> {
+    let id = call.read(|view| Ok(find_request(call, view, &call.load_realm(view)?)?.key.1)).await?;
+    let fresh = LinkRandomness::new(call.random_bytes()?, call.random_bytes()?);
+    let result = call.transact(|tx| step(tx, &call.load_realm(tx)?, id, &fresh)).await?;
+    let details = call.read_at(Freshness::AtLeast(result.revision), |view| build_view(view, result.value.clone()));
+    details.await.map(Json)
 }
 
-pub(crate) async fn approve(call: Call<ApproveRegistration>) -> Result<Json<RegistrationView>, Problem> {
-    let decision = Decision::Approve { labels: parts(&call.body.labels) };
-    change(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).step()?)).await
+pub(crate) async fn approve(call: AdminCall<ApproveRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+    let decision = RegistrationDecision::Approve { labels: to_record_parts(&call.body.labels) };
+    change_and_show(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)).await
 }
 
-pub(crate) async fn refuse(call: Call<RefuseRegistration>) -> Result<Json<RegistrationView>, Problem> {
-    let decision = Decision::Refuse { reason: call.body.reason.clone(), tell: !call.body.silent };
-    change(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).step()?)).await
+pub(crate) async fn reject(call: AdminCall<RejectRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+    let decision = RegistrationDecision::Reject { reason: call.body.reason.clone(), notify: !call.body.silent };
+    change_and_show(&call, |tx, realm, id, fresh| Ok(decide(tx, realm, id, &decision, fresh, &call.caller).into_result()?)).await
 }
 
-pub(crate) async fn resend(call: Call<ResendRegistration>) -> Result<Json<RegistrationView>, Problem> {
+pub(crate) async fn resend(call: AdminCall<ResendRegistrationRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
     let corrected = call.body.email.as_deref();
-    change(&call, |tx, realm, id, fresh| Ok(send_again(tx, realm, id, corrected, fresh, &call.caller).step()?)).await
+    change_and_show(&call, |tx, realm, id, fresh| Ok(resend(tx, realm, id, corrected, fresh, &call.caller).into_result()?)).await
 }
 
-pub(crate) async fn offer_account(call: Call<OfferRegistration>) -> Result<Json<RegistrationView>, Problem> {
-    let member = UserRef::lenient(&call.body.user);
-    change(&call, |tx, realm, id, fresh| {
-        let member = member.find(call.see(tx, &realm.key)?)?.key.1;
-        Ok(offer(tx, realm, id, member, fresh, &call.caller).step()?)
+pub(crate) async fn offer_account(call: AdminCall<OfferAccountRequest>) -> Result<Json<RegistrationRequestView>, Problem> {
+    let member = UserRef::parse_lenient(&call.body.user);
+    change_and_show(&call, |tx, realm, id, fresh| {
+        let member = member.load(call.authorize_read(tx, &realm.key)?)?.key.1;
+        Ok(offer_merge(tx, realm, id, member, fresh, &call.caller).into_result()?)
     })
     .await
 }

@@ -1,30 +1,31 @@
 //! Handlers for the administrative roles of a realm.
 
 use axum::Json;
-use raft_store_core::{Abort, Freshness, Read, View};
+use raft_store_core::{AbortError, Freshness, Read, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::role::GrantRole;
-use woad_http::{Problem, Unavailable};
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::OfRealm;
-use woad_identity::role::{self, Held, Holder, Role};
-use woad_identity::step::{Step, Stop};
+use woad_admin_api::role::GrantRoleRequest;
+use woad_http::{Problem, UnavailableError};
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::RealmLists;
+use woad_identity::role::{self, EffectiveRole, RoleHolder, Role};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::user::Authority;
 use woad_identity::{GroupId, UserId};
 
-use crate::call::{Call, ClusterCall, bad};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::groups::GroupRef;
 use crate::users::UserRef;
 
 /// Maximum number of role assignments in one response.
 const MAX_LISTED: usize = 10_000;
 /// The number of records to read at a time.
-const PIECE: usize = 500;
+const BATCH_SIZE: usize = 500;
 
 /// A role and its holder: a user, all members of a group, or a user through a group.
 #[derive(Serialize, JsonSchema)]
-struct RoleView {
+#[schemars(rename = "RoleView")]
+struct RoleAssignmentView {
     role: &'static str,
     /// The managed group, for the manager role.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -45,143 +46,144 @@ struct RoleView {
     ends_ms: Option<u64>,
 }
 
-impl RoleView {
-    fn new(seen: Seen<'_, impl Read>, held: Held, user: Option<UserId>) -> Result<Self, Abort> {
-        let name = |group: Option<GroupId>| group.map_or(Ok(None), |group| seen.full_name(group));
-        let of = held.role.group();
+impl RoleAssignmentView {
+    fn new(access: ReadAccess<'_, impl Read>, assignment: EffectiveRole, user: Option<UserId>) -> Result<Self, AbortError> {
+        let name = |group: Option<GroupId>| group.map_or(Ok(None), |group| access.full_name(group));
+        let managed_group = assignment.role.group();
         Ok(Self {
-            role: held.role.name(),
-            of: of.map(|id| id.to_string()),
-            of_name: name(of)?,
+            role: assignment.role.name(),
+            of: managed_group.map(|id| id.to_string()),
+            of_name: name(managed_group)?,
             user: user.map(|id| id.to_string()),
-            user_name: user.map_or(Ok(None), |id| seen.user(id))?.map(|user| user.row.user_name),
-            group: held.by.map(|id| id.to_string()),
-            group_name: name(held.by)?,
-            ends_ms: Some(held.ends_ms).filter(|end| *end != 0),
+            user_name: user.map_or(Ok(None), |id| access.user(id))?.map(|user| user.row.user_name),
+            group: assignment.via_group.map(|id| id.to_string()),
+            group_name: name(assignment.via_group)?,
+            ends_ms: Some(assignment.ends_ms).filter(|end| *end != 0),
         })
     }
 }
 
 /// A list of role assignments.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct RoleList {
-    roles: Vec<RoleView>,
+#[schemars(rename = "RoleList")]
+pub(crate) struct ListRoleAssignmentsResponse {
+    roles: Vec<RoleAssignmentView>,
 }
 
 /// Lists the roles of a group, or those of a user including roles held through a group.
-fn of_holder(seen: Seen<'_, impl Read>, holder: Holder) -> Result<RoleList, Abort> {
-    let (held, user) = match holder {
-        Holder::Person(id) => (seen.user(id)?.map_or_else(|| Ok(Vec::new()), |user| seen.roles_of(&user))?, Some(id)),
-        Holder::Group(id) => {
-            let of_group = |held: Held| Held { by: Some(id), ..held };
-            (seen.roles_of_group(id)?.into_iter().map(of_group).collect(), None)
+fn list_holder_roles(access: ReadAccess<'_, impl Read>, holder: RoleHolder) -> Result<ListRoleAssignmentsResponse, AbortError> {
+    let (assignment, user) = match holder {
+        RoleHolder::User(id) => (access.user(id)?.map_or_else(|| Ok(Vec::new()), |user| access.user_roles(&user))?, Some(id)),
+        RoleHolder::Group(id) => {
+            let via_group = |assignment: EffectiveRole| EffectiveRole { via_group: Some(id), ..assignment };
+            (access.group_roles(id)?.into_iter().map(via_group).collect(), None)
         }
     };
-    Ok(RoleList { roles: held.into_iter().map(|held| RoleView::new(seen, held, user)).collect::<Result<_, _>>()? })
+    Ok(ListRoleAssignmentsResponse { roles: assignment.into_iter().map(|assignment| RoleAssignmentView::new(access, assignment, user)).collect::<Result<_, _>>()? })
 }
 
 /// Lists every role granted to a user or a group. Returns `None` if there are more than [`MAX_LISTED`].
-fn of_realm(seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<Option<RoleList>, Abort> {
-    let for_ever = |role| Held { role, ends_ms: 0, by: None };
-    let mut all: Vec<(Held, Option<UserId>)> = Vec::new();
+fn list_realm_roles(access: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Result<Option<ListRoleAssignmentsResponse>, AbortError> {
+    let permanent = |role| EffectiveRole { role, ends_ms: 0, via_group: None };
+    let mut all: Vec<(EffectiveRole, Option<UserId>)> = Vec::new();
     for (authority, role) in [(Authority::Administrator, Role::Administrator), (Authority::Reader, Role::Reader)] {
-        let found = lists.people_with(authority, 0..MAX_LISTED + 1).ids;
-        all.extend(found.into_iter().map(|id| (for_ever(role), Some(UserId(id)))));
+        let found = lists.users_with_authority(authority, 0..MAX_LISTED + 1).ids;
+        all.extend(found.into_iter().map(|id| (permanent(role), Some(UserId(id)))));
     }
     let mut after = None;
     while all.len() <= MAX_LISTED {
-        let some = seen.given_roles(after, PIECE)?;
-        let Some(last) = some.last() else { break };
+        let batch = access.role_assignments(after, BATCH_SIZE)?;
+        let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
-        all.extend(some.into_iter().map(|one| {
-            let held = Held { ends_ms: one.row.ends_ms, ..for_ever(one.key.2) };
-            match one.key.1 {
-                Holder::Person(id) => (held, Some(id)),
-                Holder::Group(id) => (Held { by: Some(id), ..held }, None),
+        all.extend(batch.into_iter().map(|stored| {
+            let assignment = EffectiveRole { ends_ms: stored.row.ends_ms, ..permanent(stored.key.2) };
+            match stored.key.1 {
+                RoleHolder::User(id) => (assignment, Some(id)),
+                RoleHolder::Group(id) => (EffectiveRole { via_group: Some(id), ..assignment }, None),
             }
         }));
     }
     let mut after = None;
     while all.len() <= MAX_LISTED {
-        let some = seen.all_managers(after, PIECE)?;
-        let Some(last) = some.last() else { break };
+        let batch = access.all_managers(after, BATCH_SIZE)?;
+        let Some(last) = batch.last() else { break };
         after = Some((last.key.1, last.key.2));
-        all.extend(some.into_iter().map(|one| (for_ever(Role::Manager(one.key.1)), Some(one.key.2))));
+        all.extend(batch.into_iter().map(|stored| (permanent(Role::Manager(stored.key.1)), Some(stored.key.2))));
     }
     if all.len() > MAX_LISTED {
         return Ok(None);
     }
-    let roles = all.into_iter().map(|(held, user)| RoleView::new(seen, held, user)).collect::<Result<_, _>>()?;
-    Ok(Some(RoleList { roles }))
+    let roles = all.into_iter().map(|(assignment, user)| RoleAssignmentView::new(access, assignment, user)).collect::<Result<_, _>>()?;
+    Ok(Some(ListRoleAssignmentsResponse { roles }))
 }
 
-fn invalid(detail: impl Into<String>) -> Problem {
-    bad(detail).of_kind("invalid-role")
+fn invalid_role(detail: impl Into<String>) -> Problem {
+    bad_request(detail).with_kind("invalid-role")
 }
 
 /// Resolves the user or group that a request specifies.
-fn holder(seen: Seen<'_, impl Read>, user: Option<&str>, group: Option<&str>) -> Result<Holder, Stop<Problem>> {
+fn resolve_holder(access: ReadAccess<'_, impl Read>, user: Option<&str>, group: Option<&str>) -> Result<RoleHolder, HandlerError<Problem>> {
     Ok(match (user, group) {
-        (Some(user), None) => Holder::Person(UserRef::lenient(user).find(seen)?.key.1),
-        (None, Some(group)) => Holder::Group(GroupRef::lenient(group).find(seen)?.key.1),
-        _ => return Err(invalid("a role is granted to a user or to a group: specify exactly one").into()),
+        (Some(user), None) => RoleHolder::User(UserRef::parse_lenient(user).load(access)?.key.1),
+        (None, Some(group)) => RoleHolder::Group(GroupRef::parse_lenient(group).load(access)?.key.1),
+        _ => return Err(invalid_role("a role is granted to a user or to a group: specify exactly one").into()),
     })
 }
 
-/// Resolves the role that a request specifies. `of` is the managed group, for the manager role.
-fn named(seen: Seen<'_, impl Read>, role: &str, of: Option<&str>) -> Result<Role, Stop<Problem>> {
-    let of = of.map(|group| GroupRef::lenient(group).find(seen)).transpose()?.map(|group| group.key.1);
-    Ok(Role::by_name(role, of).map_err(|unknown| invalid(unknown.to_string()))?)
+/// Resolves the role that a request specifies. `managed_group` is the managed group, for the manager role.
+fn resolve_role(access: ReadAccess<'_, impl Read>, role: &str, managed_group: Option<&str>) -> Result<Role, HandlerError<Problem>> {
+    let managed_group = managed_group.map(|group| GroupRef::parse_lenient(group).load(access)).transpose()?.map(|group| group.key.1);
+    Ok(Role::from_name(role, managed_group).map_err(|unknown| invalid_role(unknown.to_string()))?)
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<RoleList>, Problem> {
-    let (user, group) = (call.text("user"), call.text("group"));
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
+    let (user, group) = (call.query_param("user"), call.query_param("group"));
     if user.is_none() && group.is_none() {
-        return everybody(&call).await.map(Json);
+        return list_all(&call).await.map(Json);
     }
     let found = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        Ok(of_holder(seen, holder(seen, user, group)?)?)
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        Ok(list_holder_roles(access, resolve_holder(access, user, group)?)?)
     });
     found.await.map(Json)
 }
 
-async fn everybody(call: &ClusterCall) -> Result<RoleList, Problem> {
-    let realm = call.read(|view| call.realm(view)).await?.key;
-    let (services, who) = (&call.running.services, (&realm, &call.caller, Right::ReadRealm));
-    let all = services.listings.whole_at(&services.store, &call.request, who, call.freshness(), of_realm);
-    let all = all.await.map_err(Problem::from)?.ok_or(Unavailable::STARTING)?.answer;
-    all.ok_or_else(|| bad(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
+async fn list_all(call: &ClusterCall) -> Result<ListRoleAssignmentsResponse, Problem> {
+    let realm = call.read(|view| call.load_realm(view)).await?.key;
+    let (services, authorization) = (&call.running.services, (&realm, &call.caller, Permission::ReadRealm));
+    let all = services.listings.view_complete_at(&services.store, &call.request, authorization, call.freshness(), list_realm_roles);
+    let all = all.await.map_err(Problem::from)?.ok_or(UnavailableError::STARTING)?.value;
+    all.ok_or_else(|| bad_request(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }
 
-pub(crate) async fn grant(call: Call<GrantRole>) -> Result<Json<RoleList>, Problem> {
-    let GrantRole { role, of, user, group, ends_ms } = &call.body;
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        let seen = call.see(tx, &realm)?;
-        let holder = holder(seen, user.as_deref(), group.as_deref())?;
-        let role = named(seen, role, of.as_deref())?;
-        role::grant(tx, &realm, role, holder, *ends_ms, &call.caller).step()?;
+pub(crate) async fn grant(call: AdminCall<GrantRoleRequest>) -> Result<Json<ListRoleAssignmentsResponse>, Problem> {
+    let GrantRoleRequest { role, of: managed_group, user, group, ends_ms } = &call.body;
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        let access = call.authorize_read(tx, &realm)?;
+        let holder = resolve_holder(access, user.as_deref(), group.as_deref())?;
+        let role = resolve_role(access, role, managed_group.as_deref())?;
+        role::grant(tx, &realm, role, holder, *ends_ms, &call.caller).into_result()?;
         Ok(holder)
     });
-    let done = done.await?;
-    let shown = call.view(Freshness::AtLeast(done.revision), |view| {
-        let realm = call.realm(view)?.key;
-        Ok(of_holder(call.see(view, &realm)?, done.answer)?)
+    let result = result.await?;
+    let assignments = call.read_at(Freshness::AtLeast(result.revision), |view| {
+        let realm = call.load_realm(view)?.key;
+        Ok(list_holder_roles(call.authorize_read(view, &realm)?, result.value)?)
     });
-    shown.await.map(Json)
+    assignments.await.map(Json)
 }
 
-pub(crate) async fn withdraw(call: Call) -> Result<(), Problem> {
-    let role = call.text("role").ok_or_else(|| invalid("the role is missing"))?;
-    let withdrawn = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        let seen = call.see(tx, &realm)?;
-        let holder = holder(seen, call.text("user"), call.text("group"))?;
-        let role = named(seen, role, call.text("of"))?;
-        Ok(role::withdraw(tx, &realm, role, holder, &call.caller).step()?)
+pub(crate) async fn revoke(call: AdminCall) -> Result<(), Problem> {
+    let role = call.query_param("role").ok_or_else(|| invalid_role("the role is missing"))?;
+    let revoked = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        let access = call.authorize_read(tx, &realm)?;
+        let holder = resolve_holder(access, call.query_param("user"), call.query_param("group"))?;
+        let role = resolve_role(access, role, call.query_param("of"))?;
+        Ok(role::revoke(tx, &realm, role, holder, &call.caller).into_result()?)
     });
-    withdrawn.await?;
+    revoked.await?;
     Ok(())
 }

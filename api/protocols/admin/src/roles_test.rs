@@ -2,37 +2,37 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 const ROLES: &str = "/v1/realms/vo/roles";
 
-async fn with_people() -> World {
-    let world = World::with_realm().await;
+async fn setup_with_users() -> TestNode {
+    let node = TestNode::with_realm().await;
     for name in ["alice", "bob"] {
-        world.post("/v1/realms/vo/users", &json!({ "user_name": name }).to_string()).await;
+        node.post("/v1/realms/vo/users", &json!({ "user_name": name }).to_string()).await;
     }
     for name in ["team", "team/leads"] {
-        world.post("/v1/realms/vo/groups", &json!({ "full_name": name }).to_string()).await;
+        node.post("/v1/realms/vo/groups", &json!({ "full_name": name }).to_string()).await;
     }
-    world
+    node
 }
 
 /// Returns a summary of each role assignment: the role, the managed group, the user and the group.
-async fn listed(world: &World, query: &str) -> Vec<String> {
-    let answer = world.get(&format!("{ROLES}{query}")).await.json();
-    let told = |role: &Value| {
+async fn list_roles(node: &TestNode, query: &str) -> Vec<String> {
+    let response = node.get(&format!("{ROLES}{query}")).await.json();
+    let summarise = |role: &Value| {
         let names = ["role", "of_name", "user_name", "group_name"].map(|name| role[name].as_str().unwrap_or("-"));
         names.join(" ")
     };
-    let mut all: Vec<String> = answer["roles"].as_array().unwrap().iter().map(told).collect();
+    let mut all: Vec<String> = response["roles"].as_array().unwrap().iter().map(summarise).collect();
     all.sort();
     all
 }
 
 #[tokio::test]
-async fn roles_are_given_listed_and_taken_back() {
-    let world = with_people().await;
-    for (role, answer) in [
+async fn roles_are_granted_listed_and_revoked() {
+    let node = setup_with_users().await;
+    for (role, response) in [
         (json!({"role": "administrator", "user": "alice"}), "administrator - alice -"),
         (
             json!({"role": "people-administrator", "user": "bob", "ends_ms": 1_900_000_000_000_u64}),
@@ -41,26 +41,26 @@ async fn roles_are_given_listed_and_taken_back() {
         (json!({"role": "auditor", "group": "team"}), "auditor - - team"),
         (json!({"role": "manager", "of": "team", "group": "team/leads"}), "manager team - team/leads"),
     ] {
-        let given = world.post(ROLES, &role.to_string()).await;
+        let given = node.post(ROLES, &role.to_string()).await;
         assert_eq!(given.status, 200, "{}", given.text);
-        assert!(listed(&world, "").await.contains(&answer.to_owned()), "{answer}");
+        assert!(list_roles(&node, "").await.contains(&response.to_owned()), "{response}");
     }
     let member = "/v1/realms/vo/groups/name:team%2Fleads/members/name:bob";
-    assert_eq!(world.call("PUT", member, &[], "").await.status, 200);
+    assert_eq!(node.call("PUT", member, &[], "").await.status, 200);
     let of_bob = ["auditor - bob team", "manager team bob team/leads", "people-administrator - bob -"];
-    assert_eq!(listed(&world, "?user=bob").await, of_bob);
-    assert_eq!(listed(&world, "?group=team").await, ["auditor - - team"]);
-    let withdraw = async |query: &str| world.call("DELETE", &format!("{ROLES}{query}"), &[], "").await;
+    assert_eq!(list_roles(&node, "?user=bob").await, of_bob);
+    assert_eq!(list_roles(&node, "?group=team").await, ["auditor - - team"]);
+    let withdraw = async |query: &str| node.call("DELETE", &format!("{ROLES}{query}"), &[], "").await;
     assert_eq!(withdraw("?role=auditor&user=bob").await.problem(), (409, "held-by-group".to_owned()));
     assert_eq!(withdraw("?role=auditor&group=team").await.status, 204);
     assert_eq!(withdraw("?role=auditor&group=team").await.problem(), (404, "no-such-role".to_owned()));
     assert_eq!(withdraw("?role=administrator&user=alice").await.problem(), (409, "last-administrator".to_owned()));
-    assert_eq!(listed(&world, "?user=bob").await, of_bob[1..]);
+    assert_eq!(list_roles(&node, "?user=bob").await, of_bob[1..]);
 }
 
 #[tokio::test]
-async fn a_role_that_can_not_be_is_refused() {
-    let world = with_people().await;
+async fn invalid_role_is_rejected() {
+    let node = setup_with_users().await;
     for (role, status, kind) in [
         (json!({"role": "root", "user": "alice"}), 400, "invalid-role"),
         (json!({"role": "manager", "user": "alice"}), 400, "invalid-role"),
@@ -72,7 +72,7 @@ async fn a_role_that_can_not_be_is_refused() {
         (json!({"role": "reader", "user": "alice", "ends_ms": 1}), 400, "invalid-role"),
         (json!({"role": "reader", "user": "alice", "until": 1}), 400, "about:blank"),
     ] {
-        assert_eq!(world.post(ROLES, &role.to_string()).await.problem(), (status, kind.to_owned()), "{role}");
+        assert_eq!(node.post(ROLES, &role.to_string()).await.problem(), (status, kind.to_owned()), "{role}");
     }
-    assert_eq!(world.get(&format!("{ROLES}?user=alice&group=team")).await.status, 400);
+    assert_eq!(node.get(&format!("{ROLES}?user=alice&group=team")).await.status, 400);
 }

@@ -5,24 +5,25 @@ use http::StatusCode;
 use raft_store_core::Read as _;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::rules::SetRules;
-use woad_http::{Problem, walk};
+use woad_admin_api::aup::SetAupRequest;
+use woad_http::{Problem, table_scan};
 use woad_identity::DomainError;
-use woad_identity::access::Right;
-use woad_identity::rules::{self, Renewal, Rules, RulesPatch};
-use woad_identity::step::Step as _;
+use woad_identity::access::Permission;
+use woad_identity::aup::{self, SignatureRenewal, AcceptableUsePolicy, AupPatch};
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Users};
 
-use crate::call::{Call, ClusterCall, bad};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 
 /// Maximum number of users to count. More would exceed the request's time limit.
 const MAX_COUNTED: usize = 250_000;
 /// The number of users to read at a time.
-const PIECE: usize = 500;
+const BATCH_SIZE: usize = 500;
 
 /// An acceptable use policy.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct RulesView {
+#[schemars(rename = "RulesView")]
+pub(crate) struct AupView {
     #[serde(skip_serializing_if = "String::is_empty")]
     url: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -38,8 +39,8 @@ pub(crate) struct RulesView {
     sign_by_ms: u64,
 }
 
-impl From<Rules> for RulesView {
-    fn from(Rules { row, terms }: Rules) -> Self {
+impl From<AcceptableUsePolicy> for AupView {
+    fn from(AcceptableUsePolicy { row, terms }: AcceptableUsePolicy) -> Self {
         Self {
             url: row.url,
             text: row.text,
@@ -48,14 +49,15 @@ impl From<Rules> for RulesView {
             reminder_days: row.reminder_days,
             created_ms: row.created_ms,
             since_ms: terms.since_ms,
-            sign_by_ms: terms.until_ms,
+            sign_by_ms: terms.grace_until_ms,
         }
     }
 }
 
 /// The effect that a change to the acceptable use policy would have.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Effect {
+#[schemars(rename = "Effect")]
+pub(crate) struct AupChangeEffectView {
     /// The number of users to whom the policy applies: all active users except service accounts. Absent, like `stopped`
     /// and `to_sign`, if there are too many users to count.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -69,19 +71,19 @@ pub(crate) struct Effect {
     sign_by_ms: u64,
 }
 
-pub(crate) fn no_rules() -> Problem {
-    Problem::new(StatusCode::NOT_FOUND, "This realm has no acceptable use policy").of_kind("no-rules")
+pub(crate) fn aup_not_found() -> Problem {
+    Problem::new(StatusCode::NOT_FOUND, "This realm has no acceptable use policy").with_kind("no-rules")
 }
 
-pub(crate) fn patch(body: &SetRules) -> Result<RulesPatch, Problem> {
+pub(crate) fn build_patch(body: &SetAupRequest) -> Result<AupPatch, Problem> {
     let renewal = match (body.keep_signatures.unwrap_or_default(), body.sign_by_ms) {
-        (true, Some(_)) => return Err(bad("Specify only one of keep_signatures and sign_by_ms")),
-        (true, None) => Renewal::Stay,
-        (false, Some(0)) => Renewal::AtOnce,
-        (false, Some(at)) => Renewal::By(at),
-        (false, None) => Renewal::Usual,
+        (true, Some(_)) => return Err(bad_request("Specify only one of keep_signatures and sign_by_ms")),
+        (true, None) => SignatureRenewal::Keep,
+        (false, Some(0)) => SignatureRenewal::Immediately,
+        (false, Some(at)) => SignatureRenewal::By(at),
+        (false, None) => SignatureRenewal::IfChanged,
     };
-    Ok(RulesPatch {
+    Ok(AupPatch {
         url: body.url.clone(),
         text: body.text.clone(),
         description: body.description.clone(),
@@ -91,58 +93,58 @@ pub(crate) fn patch(body: &SetRules) -> Result<RulesPatch, Problem> {
     })
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<RulesView>, Problem> {
-    call.read(|view| Ok(rules::get(view, &call.realm(view)?.key)?.ok_or_else(no_rules)?))
+pub(crate) async fn show(call: AdminCall) -> Result<Json<AupView>, Problem> {
+    call.read(|view| Ok(aup::get(view, &call.load_realm(view)?.key)?.ok_or_else(aup_not_found)?))
         .await
-        .map(|rules| Json(rules.into()))
+        .map(|aup| Json(aup.into()))
 }
 
-pub(crate) async fn set(call: Call<SetRules>) -> Result<Json<RulesView>, Problem> {
-    let patch = patch(&call.body)?;
-    let done = call.transact(|tx| Ok(rules::set(tx, &call.realm(tx)?.key, &patch, &call.caller).step()?));
-    Ok(Json(done.await?.answer.into()))
+pub(crate) async fn set(call: AdminCall<SetAupRequest>) -> Result<Json<AupView>, Problem> {
+    let patch = build_patch(&call.body)?;
+    let result = call.transact(|tx| Ok(aup::set(tx, &call.load_realm(tx)?.key, &patch, &call.caller).into_result()?));
+    Ok(Json(result.await?.value.into()))
 }
 
-pub(crate) async fn remove(call: Call) -> Result<(), Problem> {
-    call.transact(|tx| Ok(rules::remove(tx, &call.realm(tx)?.key, &call.caller).step()?)).await?;
+pub(crate) async fn remove(call: AdminCall) -> Result<(), Problem> {
+    call.transact(|tx| Ok(aup::remove(tx, &call.load_realm(tx)?.key, &call.caller).into_result()?)).await?;
     Ok(())
 }
 
-pub(crate) async fn effect(call: Call<SetRules>) -> Result<Json<Effect>, Problem> {
-    let patch = patch(&call.body)?;
+pub(crate) async fn preview_effect(call: AdminCall<SetAupRequest>) -> Result<Json<AupChangeEffectView>, Problem> {
+    let patch = build_patch(&call.body)?;
     let planned = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        call.see(view, &realm)?;
-        let planned = rules::plan(view, &realm, &patch)?.map_err(|error| Problem::from(DomainError::from(error)))?;
-        let before = rules::get(view, &realm)?.map(|rules| rules.terms);
+        let realm = call.load_realm(view)?.key;
+        call.authorize_read(view, &realm)?;
+        let planned = aup::plan(view, &realm, &patch)?.map_err(|error| Problem::from(DomainError::from(error)))?;
+        let before = aup::get(view, &realm)?.map(|aup| aup.terms);
         Ok((realm, before, planned.terms, view.now()))
     });
     let (realm, before, after, now) = planned.await?;
     let ClusterCall { running, caller, request, .. } = &*call;
-    let who = (&realm, caller, Right::ReadPeople);
+    let authorization = (&realm, caller, Permission::ReadUsers);
     // For each user: whether they are blocked immediately, and whether they must sign soon.
-    let counted = walk::<Users, _>(
+    let counted = scan_table::<Users, _>(
         &running.services.store,
         request,
-        who,
+        authorization,
         MAX_COUNTED,
-        |seen, last| seen.users(last.map(|key| key.1), PIECE),
-        |_, person| {
-            if person.row.service_account || !user::is_active(&person.row, now) {
+        |access, last| access.users(last.map(|key| key.1), BATCH_SIZE),
+        |_, user| {
+            if user.row.service_account || !user::is_active(&user.row, now) {
                 return Ok(None);
             }
-            let goes_on = !before.is_some_and(|terms| terms.stop(&person.row, now));
-            let signs_soon = after.stop_ms(&person.row).is_some_and(|at| at <= after.until_ms);
-            Ok(Some((goes_on && after.stop(&person.row, now), goes_on && signs_soon)))
+            let is_unblocked = !before.is_some_and(|terms| terms.is_blocked(&user.row, now));
+            let must_sign_soon = after.blocked_from_ms(&user.row).is_some_and(|at| at <= after.grace_until_ms);
+            Ok(Some((is_unblocked && after.is_blocked(&user.row, now), is_unblocked && must_sign_soon)))
         },
     );
     let counted = counted.await.map_err(Problem::from)?;
     let count =
-        |which: fn(&(bool, bool)) -> bool| counted.as_ref().map(|all| all.iter().filter(|one| which(one)).count());
-    Ok(Json(Effect {
+        |predicate: fn(&(bool, bool)) -> bool| counted.as_ref().map(|all| all.iter().filter(|flags| predicate(flags)).count());
+    Ok(Json(AupChangeEffectView {
         people: count(|_| true),
-        stopped: count(|(stopped, _)| *stopped),
+        stopped: count(|(blocked, _)| *blocked),
         to_sign: count(|(_, to_sign)| *to_sign),
-        sign_by_ms: after.until_ms,
+        sign_by_ms: after.grace_until_ms,
     }))
 }

@@ -1,17 +1,17 @@
 //! Handlers for the custom scopes of a realm.
 
 use axum::Json;
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::scope::RealmScope;
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
+use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId, RealmScopes};
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, not_found};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, not_found};
 
 /// A custom scope.
 #[derive(Serialize, JsonSchema)]
@@ -23,7 +23,7 @@ pub(crate) struct RealmScopeView {
 }
 
 impl RealmScopeView {
-    fn of(stored: Stored<RealmScopes>) -> Self {
+    fn from_stored(stored: StoredRecord<RealmScopes>) -> Self {
         let row = stored.row;
         let scope = RealmScope {
             scope: row.value,
@@ -36,69 +36,70 @@ impl RealmScopeView {
     }
 }
 
-fn fields(scope: &RealmScope) -> NewRealmScope {
+fn to_new_scope(scope: &RealmScope) -> NewRealmScope {
     let RealmScope { scope: value, description, restricted, default, path } = scope.clone();
     NewRealmScope { value, description, restricted, default, path }
 }
 
-fn no_scope() -> Problem {
+fn scope_not_found() -> Problem {
     not_found("scope", "no-such-scope")
 }
 
-fn id(call: &ClusterCall) -> Result<RealmScopeId, Problem> {
-    call.parameter(1).parse().map(RealmScopeId).map_err(|_| no_scope())
+fn parse_id(call: &ClusterCall) -> Result<RealmScopeId, Problem> {
+    call.path_param(1).parse().map(RealmScopeId).map_err(|_| scope_not_found())
 }
 
-async fn shown(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeView, Problem> {
-    let made = call.read(|view| {
-        let all = realm_scope::list(view, &call.realm(view)?.key)?;
-        Ok(RealmScopeView::of(all.into_iter().find(|scope| scope.key.1 == id).ok_or_else(no_scope)?))
+async fn load_view(call: &ClusterCall, id: RealmScopeId) -> Result<RealmScopeView, Problem> {
+    let found = call.read(|view| {
+        let all = realm_scope::list(view, &call.load_realm(view)?.key)?;
+        Ok(RealmScopeView::from_stored(all.into_iter().find(|scope| scope.key.1 == id).ok_or_else(scope_not_found)?))
     });
-    made.await
+    found.await
 }
 
-pub(crate) async fn create(call: Call<RealmScope>) -> Result<Created<RealmScopeView>, Problem> {
-    let (realm, fields) = (call.realm_id()?, fields(&call.body));
+pub(crate) async fn create(call: AdminCall<RealmScope>) -> Result<CreatedResponse<RealmScopeView>, Problem> {
+    let (realm, fields) = (call.realm_id()?, to_new_scope(&call.body));
     let key = call.idempotency_key(realm.as_str())?;
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), RealmScopeId::to_string, |tx| {
-            call.realm(tx)?;
-            Ok(realm_scope::create(tx, &realm, &fields, &call.caller).step()?)
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), RealmScopeId::to_string, |tx| {
+            call.load_realm(tx)?;
+            Ok(realm_scope::create(tx, &realm, &fields, &call.caller).into_result()?)
         })
     });
-    let (id, replayed) = match done.await?.answer {
-        Creation::Made(id) => (id, false),
-        Creation::Replayed(id) => (id.parse().map(RealmScopeId).map_err(|_| no_scope())?, true),
+    let (id, replayed) = match result.await?.value {
+        CreateOutcome::Created(id) => (id, false),
+        CreateOutcome::Replayed(id) => (id.parse().map(RealmScopeId).map_err(|_| scope_not_found())?, true),
     };
-    Ok(Created { location: None, replayed, body: shown(&call, id).await? })
+    Ok(CreatedResponse { location: None, replayed, body: load_view(&call, id).await? })
 }
 
 /// The custom scopes of a realm.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct RealmScopeList {
+#[schemars(rename = "RealmScopeList")]
+pub(crate) struct ListRealmScopesResponse {
     scopes: Vec<RealmScopeView>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<RealmScopeList>, Problem> {
-    let all = call.read(|view| Ok(realm_scope::list(view, &call.realm(view)?.key)?));
-    Ok(Json(RealmScopeList { scopes: all.await?.into_iter().map(RealmScopeView::of).collect() }))
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRealmScopesResponse>, Problem> {
+    let all = call.read(|view| Ok(realm_scope::list(view, &call.load_realm(view)?.key)?));
+    Ok(Json(ListRealmScopesResponse { scopes: all.await?.into_iter().map(RealmScopeView::from_stored).collect() }))
 }
 
-pub(crate) async fn replace(call: Call<RealmScope>) -> Result<Json<RealmScopeView>, Problem> {
-    let (id, fields) = (id(&call)?, fields(&call.body));
+pub(crate) async fn replace(call: AdminCall<RealmScope>) -> Result<Json<RealmScopeView>, Problem> {
+    let (id, fields) = (parse_id(&call)?, to_new_scope(&call.body));
     let replaced = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(realm_scope::replace(tx, &realm, id, &fields, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(realm_scope::replace(tx, &realm, id, &fields, &call.caller).into_result()?)
     });
     replaced.await?;
-    shown(&call, id).await.map(Json)
+    load_view(&call, id).await.map(Json)
 }
 
-pub(crate) async fn delete(call: Call) -> Result<(), Problem> {
-    let id = id(&call)?;
+pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    let id = parse_id(&call)?;
     let deleted = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(realm_scope::delete(tx, &realm, id, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(realm_scope::delete(tx, &realm, id, &call.caller).into_result()?)
     });
     deleted.await?;
     Ok(())

@@ -2,53 +2,53 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{Answer, World};
+use crate::testing::{TestResponse, TestNode};
 
 const PATH: &str = "/v1/cluster/settings";
 
-async fn patch(world: &World, body: &Value) -> Answer {
-    world.call("PATCH", PATH, &[], &body.to_string()).await
+async fn patch(node: &TestNode, body: &Value) -> TestResponse {
+    node.call("PATCH", PATH, &[], &body.to_string()).await
 }
 
 #[tokio::test]
 async fn settings_change_field_by_field() {
-    let world = World::new().await;
+    let node = TestNode::new().await;
     let none = json!({
         "version": 0, "changed_ms": null, "changed_by": "", "settings": { "backup": null }, "revision": 0,
     });
-    assert_eq!(world.get(PATH).await.json(), none);
+    assert_eq!(node.get(PATH).await.json(), none);
 
-    let made = patch(&world, &json!({ "backup": { "to": "s3://bucket/woad/", "keep": 3 } })).await;
-    assert_eq!(made.status, 200, "{}", made.text);
-    let made = made.json();
+    let created = patch(&node, &json!({ "backup": { "to": "s3://bucket/woad/", "keep": 3 } })).await;
+    assert_eq!(created.status, 200, "{}", created.text);
+    let created = created.json();
     let backup = json!({
         "to": "s3://bucket/woad", "every_seconds": 86_400, "keep": 3, "keep_for_seconds": null, "ship_log_seconds": 60,
         "log_cap_bytes": 4_u64 << 30, "drill_every_seconds": null,
         "recipients": [], "credentials_file": "", "mark": "",
     });
-    assert_eq!((&made["version"], &made["changed_by"]), (&json!(1), &json!("local:0")));
-    assert_eq!((&made["settings"]["backup"], &world.get(PATH).await.json()), (&backup, &made));
+    assert_eq!((&created["version"], &created["changed_by"]), (&json!(1), &json!("local:0")));
+    assert_eq!((&created["settings"]["backup"], &node.get(PATH).await.json()), (&backup, &created));
 
     // Null resets a field to its default, and omitted fields stay unchanged.
     let file = "/etc/woad/backup.credentials";
     let more = json!({ "backup": { "keep": null, "keep_for_seconds": 2_592_000, "credentials_file": file } });
-    let more = patch(&world, &more).await.json();
+    let more = patch(&node, &more).await.json();
     let now = &more["settings"]["backup"];
     assert_eq!((&now["to"], &now["keep"], &now["credentials_file"]), (&backup["to"], &json!(7), &json!(file)));
-    let less = patch(&world, &json!({ "backup": { "keep_for_seconds": null, "credentials_file": null } })).await.json();
+    let less = patch(&node, &json!({ "backup": { "keep_for_seconds": null, "credentials_file": null } })).await.json();
     assert_eq!(less["settings"]["backup"]["keep_for_seconds"], Value::Null);
     assert_eq!(less["settings"]["backup"]["credentials_file"], "");
-    assert_eq!(patch(&world, &json!({})).await.json(), less, "nothing is changed");
-    assert_eq!(patch(&world, &json!({ "backup": null })).await.json()["settings"], none["settings"]);
+    assert_eq!(patch(&node, &json!({})).await.json(), less, "nothing is changed");
+    assert_eq!(patch(&node, &json!({ "backup": null })).await.json()["settings"], none["settings"]);
 }
 
 #[tokio::test]
-async fn the_history_tells_what_changed_and_leads_back() {
-    let world = World::new().await;
-    patch(&world, &json!({ "backup": { "to": "/srv/backup" } })).await;
-    patch(&world, &json!({ "backup": { "keep": 14, "every_seconds": 3600 } })).await;
-    let history = world.get("/v1/cluster/settings/history").await.json();
-    assert_eq!(history["revision"], world.get(PATH).await.json()["revision"]);
+async fn history_shows_changes_and_allows_rollback() {
+    let node = TestNode::new().await;
+    patch(&node, &json!({ "backup": { "to": "/srv/backup" } })).await;
+    patch(&node, &json!({ "backup": { "keep": 14, "every_seconds": 3600 } })).await;
+    let history = node.get("/v1/cluster/settings/history").await.json();
+    assert_eq!(history["revision"], node.get(PATH).await.json()["revision"]);
     let versions = history["versions"].as_array().unwrap();
     assert_eq!(versions.iter().map(|one| one["version"].as_u64().unwrap()).collect::<Vec<_>>(), [2, 1]);
     let changes = json!([
@@ -58,26 +58,26 @@ async fn the_history_tells_what_changed_and_leads_back() {
     assert_eq!((&versions[0]["changes"], &versions[0]["settings"]["backup"]["keep"]), (&changes, &json!(14)));
     assert_eq!(versions[1]["changes"][0], json!({ "name": "backup.to", "old": null, "new": "/srv/backup" }));
 
-    let back = world.post("/v1/cluster/settings/roll-back", r#"{"version":1}"#).await.json();
+    let back = node.post("/v1/cluster/settings/roll-back", r#"{"version":1}"#).await.json();
     assert_eq!((&back["version"], &back["settings"]), (&json!(3), &versions[1]["settings"]));
-    let none = world.post("/v1/cluster/settings/roll-back", r#"{"version":9}"#).await;
+    let none = node.post("/v1/cluster/settings/roll-back", r#"{"version":9}"#).await;
     assert_eq!(none.problem(), (404, "no-such-version".to_owned()));
 }
 
 #[tokio::test]
-async fn a_change_that_rests_on_an_older_state_is_refused() {
-    let world = World::new().await;
+async fn change_based_on_an_older_revision_is_rejected() {
+    let node = TestNode::new().await;
     let conditional = async |revision: &str| {
         let headers = [("if-match", revision)];
-        world.call("PATCH", PATH, &headers, r#"{"backup":{"to":"/srv/backup","keep":3}}"#).await
+        node.call("PATCH", PATH, &headers, r#"{"backup":{"to":"/srv/backup","keep":3}}"#).await
     };
     assert_eq!(conditional("\"0\"").await.status, 200);
     assert_eq!(conditional("\"0\"").await.problem(), (412, "changed".to_owned()));
 }
 
 #[tokio::test]
-async fn a_refusal_repeats_no_secret_and_stores_none() {
-    let world = World::new().await;
+async fn rejected_secret_is_neither_echoed_nor_stored() {
+    let node = TestNode::new().await;
     for (body, kind) in [
         (json!({ "backup": { "to": "s3://AKIA:s3cret@bucket/woad" } }), "invalid-settings"),
         (json!({ "backup": { "to": "/srv/backup", "credentials_file": "s3cret" } }), "invalid-settings"),
@@ -89,10 +89,10 @@ async fn a_refusal_repeats_no_secret_and_stores_none() {
         (json!({ "backup": ["s3cret"] }), "about:blank"),
         (json!({ "backups": {} }), "about:blank"),
     ] {
-        let answer = patch(&world, &body).await;
-        assert_eq!(answer.problem(), (400, kind.to_owned()), "{body}: {}", answer.text);
-        assert!(!answer.text.contains("s3cret"), "{}", answer.text);
+        let response = patch(&node, &body).await;
+        assert_eq!(response.problem(), (400, kind.to_owned()), "{body}: {}", response.text);
+        assert!(!response.text.contains("s3cret"), "{}", response.text);
     }
-    assert_eq!(world.get(PATH).await.json()["version"], 0);
-    assert_eq!(world.get("/v1/cluster/audit").await.json()["count"], 0);
+    assert_eq!(node.get(PATH).await.json()["version"], 0);
+    assert_eq!(node.get("/v1/cluster/audit").await.json()["count"], 0);
 }

@@ -6,38 +6,38 @@ use std::time::Duration;
 
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{Done, Freshness, Request, Store, StoreError};
+use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 /// A store backend whose state is 90 s old and that receives no further updates.
-struct CutOff(Arc<MemoryStore>);
+struct PartitionedBackend(Arc<MemoryStore>);
 
-impl Backend for CutOff {
-    fn transact<'a>(&'a self, _: &'a Request, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
+impl Backend for PartitionedBackend {
+    fn transact<'a>(&'a self, _: &'a StoreRequest, _: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
         Box::pin(ready(Err(StoreError::Stopped)))
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
-        fresh: Freshness,
+        cx: &'a StoreRequest,
+        freshness: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        if fresh != Freshness::Local {
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        if freshness != Freshness::Local {
             return Box::pin(ready(Err(StoreError::Stopped)));
         }
-        let seen = self.0.view(cx, fresh, f);
-        Box::pin(async { Ok(Done { age: Duration::from_secs(90), ..seen.await? }) })
+        let viewed = self.0.view(cx, freshness, f);
+        Box::pin(async { Ok(StoreResponse { age: Duration::from_secs(90), ..viewed.await? }) })
     }
 }
 
 #[tokio::test]
-async fn people_are_shown_with_their_age_and_nothing_of_sessions() {
-    let world = World::with_realm().await;
-    assert_eq!(world.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.status, 201);
-    assert_eq!(world.post("/v1/realms/vo/groups", r#"{"full_name":"atlas"}"#).await.status, 201);
-    let alone = World::over(&Store::new(Arc::new(CutOff(Arc::clone(&world.store)))), Arc::clone(&world.store));
+async fn stale_reads_show_users_with_an_age_header_but_no_sessions() {
+    let node = TestNode::with_realm().await;
+    assert_eq!(node.post("/v1/realms/vo/users", r#"{"user_name":"alice"}"#).await.status, 201);
+    assert_eq!(node.post("/v1/realms/vo/groups", r#"{"full_name":"atlas"}"#).await.status, 201);
+    let alone = TestNode::with_store(&Store::new(Arc::new(PartitionedBackend(Arc::clone(&node.store)))), Arc::clone(&node.store));
     assert_eq!(alone.post("/v1/cluster/init", "").await.status, 201);
 
     for path in ["users/name:alice", "users?sort=user-name", "groups", "groups/name:atlas", "clients", "scope-policies"]
@@ -56,6 +56,6 @@ async fn people_are_shown_with_their_age_and_nothing_of_sessions() {
     for path in ["users/name:alice/sessions", "held-end-dates"] {
         assert_eq!(alone.get(&format!("/v1/realms/vo/{path}?stale=true")).await.status, 400, "{path}");
     }
-    assert!(world.get("/v1/realms/vo").await.headers.get("age").is_none(), "it is current");
-    assert_eq!(world.get("/v1/realms/vo?stale=perhaps").await.status, 400);
+    assert!(node.get("/v1/realms/vo").await.headers.get("age").is_none(), "it is current");
+    assert_eq!(node.get("/v1/realms/vo?stale=perhaps").await.status, 400);
 }

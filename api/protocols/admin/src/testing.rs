@@ -10,20 +10,20 @@ use http::{HeaderMap, Request, StatusCode};
 use http_body_util::BodyExt;
 use parking_lot::Mutex;
 use prometheus::Registry;
-use raft_store_core::cluster::{ClusterControl, ClusterError, ClusterStatus, JoinToken, Member, Newcomer, TrustStatus};
+use raft_store_core::cluster::{ClusterControl, ClusterError, ClusterStatus, IssuedJoinToken, MemberStatus, JoinOptions, TrustStatus};
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::BoxFuture;
-use raft_store_core::{Level, NodeId, Store, Timestamp};
+use raft_store_core::{ClusterLevel, NodeId, Store, Timestamp};
 use serde_json::Value;
 use tower::ServiceExt;
 use woad_http::{Metrics, Peer, Services};
 use zeroize::Zeroizing;
 
-use crate::{Admin, InitError, Lifecycle, OperatorToken, Running};
+use crate::{AdminState, ClusterInitError, NodeLifecycle, OperatorToken, RunningNode};
 
 pub(crate) const TOKEN: &str = "operator-token-of-the-test-0123456789";
 
-fn bundle() -> Zeroizing<String> {
+fn fake_recovery_bundle() -> Zeroizing<String> {
     Zeroizing::new("{\"format\":\"test\"}".to_owned())
 }
 
@@ -32,7 +32,7 @@ struct FakeCluster;
 
 impl ClusterControl for FakeCluster {
     fn status(&self) -> ClusterStatus {
-        let member = |id, leader| Member {
+        let member = |id, leader| MemberStatus {
             id: NodeId(id),
             peer_address: format!("127.0.0.{id}:7000"),
             voter: true,
@@ -40,12 +40,12 @@ impl ClusterControl for FakeCluster {
             matched: None,
             last_ack_ms: None,
             missed_calls: 0,
-            reader: false,
+            read_replica: false,
             replaces: None,
             disk: None,
             supports: None,
             version: None,
-            behind: false,
+            lost_data: false,
         };
         ClusterStatus {
             cluster_id: "c".to_owned(),
@@ -57,7 +57,7 @@ impl ClusterControl for FakeCluster {
             applied: 5,
             purged: 0,
             snapshot: 0,
-            level: Level::FIRST.0,
+            level: ClusterLevel::FIRST.0,
             clock: Timestamp(7),
             sealed: false,
             custody_confirmed: false,
@@ -65,7 +65,7 @@ impl ClusterControl for FakeCluster {
             version: "0".to_owned(),
             disk: raft_store_core::cluster::DiskSpace::Ample,
             disk_free: 9,
-            fault: None,
+            fatal_error: None,
             members: vec![member(1, true), member(2, false)],
             health: raft_store_core::health::ClusterHealth::default(),
         }
@@ -73,57 +73,57 @@ impl ClusterControl for FakeCluster {
 
     fn create_join_token<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
-        valid: Duration,
-        _: Newcomer,
-    ) -> BoxFuture<'a, Result<JoinToken, ClusterError>> {
-        let expires = Timestamp(u64::try_from(valid.as_millis()).unwrap());
-        Box::pin(async move { Ok(JoinToken { token: "join".to_owned(), expires }) })
+        _: &'a raft_store_core::StoreRequest,
+        lifetime: Duration,
+        _: JoinOptions,
+    ) -> BoxFuture<'a, Result<IssuedJoinToken, ClusterError>> {
+        let expires = Timestamp(u64::try_from(lifetime.as_millis()).unwrap());
+        Box::pin(async move { Ok(IssuedJoinToken { token: "join".to_owned(), expires }) })
     }
 
     fn remove<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
+        _: &'a raft_store_core::StoreRequest,
         node: NodeId,
         destroyed: bool,
     ) -> BoxFuture<'a, Result<Option<Zeroizing<String>>, ClusterError>> {
         Box::pin(async move {
             match node {
-                NodeId(1) => Ok((!destroyed).then(bundle)),
+                NodeId(1) => Ok((!destroyed).then(fake_recovery_bundle)),
                 NodeId(2) => Err(ClusterError::Unsafe("no quorum would be left".to_owned())),
-                other => Err(ClusterError::NoSuchMember(other)),
+                other => Err(ClusterError::MemberNotFound(other)),
             }
         })
     }
 
     fn rotate_key<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
+        _: &'a raft_store_core::StoreRequest,
     ) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>> {
-        Box::pin(async { Ok(bundle()) })
+        Box::pin(async { Ok(fake_recovery_bundle()) })
     }
 
-    fn rotate_authority<'a>(
+    fn rotate_ca<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
+        _: &'a raft_store_core::StoreRequest,
     ) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("a rotation is under way".to_owned())) })
     }
 
     fn finish_rotation<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
+        _: &'a raft_store_core::StoreRequest,
     ) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {
         Box::pin(async { Ok(vec![NodeId(2)]) })
     }
 
-    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::Request) -> BoxFuture<'a, Result<bool, ClusterError>> {
+    fn confirm_custody<'a>(&'a self, _: &'a raft_store_core::StoreRequest) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async { Ok(true) })
     }
 
-    fn transfer<'a>(
+    fn transfer_leadership<'a>(
         &'a self,
-        _: &'a raft_store_core::Request,
+        _: &'a raft_store_core::StoreRequest,
         to: Option<NodeId>,
     ) -> BoxFuture<'a, Result<NodeId, ClusterError>> {
         Box::pin(async move { Ok(to.unwrap_or(NodeId(2))) })
@@ -135,9 +135,9 @@ struct FakeNode {
     running: Mutex<bool>,
 }
 
-impl Lifecycle for FakeNode {
-    fn running(&self) -> Option<Running> {
-        let running = Running {
+impl NodeLifecycle for FakeNode {
+    fn running(&self) -> Option<RunningNode> {
+        let running = RunningNode {
             services: self.services.clone(),
             control: Arc::new(FakeCluster),
             backups: None,
@@ -146,34 +146,34 @@ impl Lifecycle for FakeNode {
         self.running.lock().then_some(running)
     }
 
-    fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, InitError>> {
+    fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, ClusterInitError>> {
         Box::pin(async {
             if std::mem::replace(&mut *self.running.lock(), true) {
-                return Err(InitError::Initialised);
+                return Err(ClusterInitError::AlreadyInitialised);
             }
             Ok(Zeroizing::new(r#"{"format":"bundle"}"#.to_owned()))
         })
     }
 
-    fn join(&self, _: Zeroizing<String>) -> BoxFuture<'_, Result<(), InitError>> {
-        Box::pin(async { Err(InitError::Failed("no member answers".to_owned())) })
+    fn join(&self, _: Zeroizing<String>) -> BoxFuture<'_, Result<(), ClusterInitError>> {
+        Box::pin(async { Err(ClusterInitError::Failed("no member answers".to_owned())) })
     }
 }
 
-pub(crate) struct World {
+pub(crate) struct TestNode {
     router: Router,
     pub(crate) store: Arc<MemoryStore>,
     /// The Unix user who sends the requests.
     pub(crate) uid: u32,
 }
 
-pub(crate) struct Answer {
+pub(crate) struct TestResponse {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,
     pub(crate) text: String,
 }
 
-impl Answer {
+impl TestResponse {
     pub(crate) fn json(&self) -> Value {
         serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
     }
@@ -186,38 +186,38 @@ impl Answer {
     }
 }
 
-impl World {
+impl TestNode {
     /// Creates a node without a cluster.
-    pub(crate) fn fresh() -> Self {
+    pub(crate) fn uninitialised() -> Self {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_http::tables());
-        Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory)
+        Self::with_store(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory)
     }
 
     /// Creates a node without a cluster, which uses this store once it is initialised.
-    pub(crate) fn over(store: &Store, memory: Arc<MemoryStore>) -> Self {
+    pub(crate) fn with_store(store: &Store, memory: Arc<MemoryStore>) -> Self {
         let metrics = Metrics::register(&Registry::new()).unwrap();
         let services = Services::new(store.clone(), metrics.clone());
         let lifecycle = Arc::new(FakeNode { services, running: Mutex::new(false) });
         let token = Some(OperatorToken::new(TOKEN).unwrap());
-        Self { router: crate::router(Admin { lifecycle, token }, metrics), store: memory, uid: 0 }
+        Self { router: crate::router(AdminState { lifecycle, token }, metrics), store: memory, uid: 0 }
     }
 
     /// Creates a node with an initialised cluster.
     pub(crate) async fn new() -> Self {
-        let world = Self::fresh();
-        assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
-        world
+        let node = Self::uninitialised();
+        assert_eq!(node.post("/v1/cluster/init", "").await.status, 201);
+        node
     }
 
-    pub(crate) async fn send(&self, request: Request<Body>) -> Answer {
+    pub(crate) async fn send(&self, request: Request<Body>) -> TestResponse {
         let response = self.router.clone().oneshot(request).await.unwrap();
         let (parts, body) = response.into_parts();
         let text = String::from_utf8(body.collect().await.unwrap().to_bytes().to_vec()).unwrap();
-        Answer { status: parts.status, headers: parts.headers, text }
+        TestResponse { status: parts.status, headers: parts.headers, text }
     }
 
     /// Sends a request as an operator on the local socket.
-    pub(crate) async fn call(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
+    pub(crate) async fn call(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> TestResponse {
         let mut request = Request::builder().method(method).uri(path).extension(Peer::Unix { uid: Some(self.uid) });
         if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
             request = request.header("content-type", "application/json");
@@ -228,36 +228,36 @@ impl World {
         self.send(request.body(Body::from(body.to_owned())).unwrap()).await
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
         self.call("GET", path, &[], "").await
     }
 
-    pub(crate) async fn post(&self, path: &str, body: &str) -> Answer {
+    pub(crate) async fn post(&self, path: &str, body: &str) -> TestResponse {
         self.call("POST", path, &[], body).await
     }
 
     /// Creates a node with the realm `vo`.
     pub(crate) async fn with_realm() -> Self {
-        let world = Self::new().await;
-        let made = world.post("/v1/realms", r#"{"id":"vo","issuer":"https://iam.example.org/"}"#).await;
-        assert_eq!(made.status, 201, "{}", made.text);
-        world
+        let node = Self::new().await;
+        let created = node.post("/v1/realms", r#"{"id":"vo","issuer":"https://iam.example.org/"}"#).await;
+        assert_eq!(created.status, 201, "{}", created.text);
+        node
     }
 }
 
-impl World {
+impl TestNode {
     /// Returns the ID of the list entry that contains `text`.
     pub(crate) async fn find_id(&self, list: &str, text: &str) -> String {
-        let answer = self.get(list).await.json();
-        let mut entries = answer.as_object().unwrap().values().filter_map(Value::as_array).flatten();
+        let response = self.get(list).await.json();
+        let mut entries = response.as_object().unwrap().values().filter_map(Value::as_array).flatten();
         let id = &entries.find(|entry| entry.to_string().contains(text)).unwrap()["id"];
         id.to_string().replace('"', "")
     }
 
     /// Sends `METHOD PATH [BODY]`. A final path segment `~TEXT` is replaced by an ID: see [`Self::find_id`].
-    pub(crate) async fn request(&self, line: &str) -> Answer {
-        let mut words = line.splitn(3, ' ');
-        let (method, path, body) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap_or_default());
+    pub(crate) async fn request(&self, line: &str) -> TestResponse {
+        let mut tokens = line.splitn(3, ' ');
+        let (method, path, body) = (tokens.next().unwrap(), tokens.next().unwrap(), tokens.next().unwrap_or_default());
         let mut path = format!("/v1/realms/vo{}", path.trim_start_matches('.'));
         if let Some((list, text)) = path.split_once("/~") {
             path = format!("{list}/{}", self.find_id(list, text).await);
@@ -267,17 +267,17 @@ impl World {
 
     pub(crate) async fn run(&self, lines: &str) {
         for line in lines.trim().lines() {
-            let answer = self.request(line).await;
-            assert!(answer.status.is_success(), "{line}: {}", answer.text);
+            let response = self.request(line).await;
+            assert!(response.status.is_success(), "{line}: {}", response.text);
         }
     }
 
     /// Creates a node with a copy of this state, whose next transaction has the revision `next`.
     pub(crate) async fn fork(&self, next: Option<raft_store_core::Revision>) -> Self {
-        let revision = self.store.look(|view| Ok(view.position().applied)).unwrap();
+        let revision = self.store.with_view(|view| Ok(view.position().applied)).unwrap();
         let memory = self.store.fork(next.unwrap_or(raft_store_core::Revision(revision.0 + 1)));
-        let world = Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory);
-        assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
-        world
+        let node = Self::with_store(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory);
+        assert_eq!(node.post("/v1/cluster/init", "").await.status, 201);
+        node
     }
 }

@@ -3,7 +3,7 @@
 use axum::Json;
 use serde_json::{Value, json};
 use woad_http::{PublicCall, Services};
-use woad_identity::discovery::endpoint;
+use woad_identity::discovery::endpoint_url;
 
 pub(crate) const EVALUATION: &str = "/access/v1/evaluation";
 pub(crate) const EVALUATIONS: &str = "/access/v1/evaluations";
@@ -11,24 +11,24 @@ pub(crate) const SEARCH_SUBJECT: &str = "/access/v1/search/subject";
 pub(crate) const SEARCH_ACTION: &str = "/access/v1/search/action";
 
 /// Serves the AuthZEN metadata. There is no resource search endpoint, because clients store their own resources.
-pub(crate) async fn decisions(_: Services, call: PublicCall) -> Json<Value> {
+pub(crate) async fn authzen_configuration(_: Services, call: PublicCall) -> Json<Value> {
     let issuer = &call.realm.row.issuer;
     Json(json!({
         "policy_decision_point": issuer.trim_end_matches('/'),
-        "access_evaluation_endpoint": endpoint(issuer, EVALUATION),
-        "access_evaluations_endpoint": endpoint(issuer, EVALUATIONS),
-        "search_subject_endpoint": endpoint(issuer, SEARCH_SUBJECT),
-        "search_action_endpoint": endpoint(issuer, SEARCH_ACTION),
+        "access_evaluation_endpoint": endpoint_url(issuer, EVALUATION),
+        "access_evaluations_endpoint": endpoint_url(issuer, EVALUATIONS),
+        "search_subject_endpoint": endpoint_url(issuer, SEARCH_SUBJECT),
+        "search_action_endpoint": endpoint_url(issuer, SEARCH_ACTION),
     }))
 }
 
 /// Serves the Shared Signals metadata. Administrators configure the streams, so there is no stream management endpoint.
-pub(crate) async fn signals(_: Services, call: PublicCall) -> Json<Value> {
+pub(crate) async fn ssf_configuration(_: Services, call: PublicCall) -> Json<Value> {
     let issuer = &call.realm.row.issuer;
     Json(json!({
         "spec_version": "1_0",
         "issuer": issuer,
-        "jwks_uri": endpoint(issuer, "/jwk"),
+        "jwks_uri": endpoint_url(issuer, "/jwk"),
         "delivery_methods_supported": ["urn:ietf:rfc:8935"],
         "default_subjects": "ALL",
     }))

@@ -5,79 +5,79 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use raft_store_core::{Abort, Freshness, Request, Revision, View};
-use woad_authorization::policy::{Asker, Engine};
-use woad_http::{Problem, Services, Unavailable};
+use raft_store_core::{AbortError, Freshness, StoreRequest, Revision, View};
+use woad_authorization::policy::{DecisionClient, PolicyEngine};
+use woad_http::{Problem, Services, UnavailableError};
 use woad_identity::{ClientId, RealmId};
 
 /// The maximum number of clients whose policies are cached.
-const KEPT: usize = 1_000;
+const MAX_CACHED_CLIENTS: usize = 1_000;
 /// How many times a request retries when the policies are replaced again before it can use the compiled ones.
-const TRIES: usize = 4;
+const MAX_ATTEMPTS: usize = 4;
 
 /// Compiled policies, with the revision at which they took effect.
-type Compiled = (Revision, Arc<Engine>);
+type CacheEntry = (Revision, Arc<PolicyEngine>);
 
 #[derive(Default)]
-struct Engines {
-    kept: RwLock<BTreeMap<(RealmId, ClientId), Compiled>>,
+struct EngineCache {
+    entries: RwLock<BTreeMap<(RealmId, ClientId), CacheEntry>>,
     /// Ensures that only one policy set is compiled at a time, and only once however many requests wait for it.
     compiling: tokio::sync::Mutex<()>,
 }
 
-impl Engines {
-    fn get(&self, asker: &Asker, revision: Revision) -> Option<Arc<Engine>> {
-        self.kept.read().get(asker.key()).filter(|(of, _)| *of == revision).map(|(_, engine)| Arc::clone(engine))
+impl EngineCache {
+    fn get(&self, requester: &DecisionClient, revision: Revision) -> Option<Arc<PolicyEngine>> {
+        self.entries.read().get(requester.key()).filter(|(cached_revision, _)| *cached_revision == revision).map(|(_, engine)| Arc::clone(engine))
     }
 
-    async fn compile(self: Arc<Self>, services: Services, asker: Asker) -> Result<(), Problem> {
+    async fn compile(self: Arc<Self>, services: Services, requester: DecisionClient) -> Result<(), Problem> {
         let _turn = self.compiling.lock().await;
-        let look = |view: &View<'_>| match asker.revision(view)? {
-            Some(revision) if self.get(&asker, revision).is_none() => asker.files(view),
+        let read = |view: &View<'_>| match requester.policy_revision(view)? {
+            Some(revision) if self.get(&requester, revision).is_none() => requester.load_policy_files(view),
             _ => Ok(None),
         };
         let Some((revision, files)) =
-            services.store.view(&Request::new("policies"), Freshness::Local, look).await?.answer
+            services.store.view(&StoreRequest::new("policies"), Freshness::Local, read).await?.value
         else {
             return Ok(());
         };
-        let compiled = tokio::task::spawn_blocking(move || files.compile()).await.map_err(|_| Unavailable::NOT_NOW)?;
+        let compiled = tokio::task::spawn_blocking(move || files.compile()).await.map_err(|_| UnavailableError::TEMPORARY)?;
         // The policies were validated when they were saved, but possibly by another Cedar release.
-        let engine = compiled.map_err(|why| {
-            Problem::new(http::StatusCode::SERVICE_UNAVAILABLE, format!("The policies must be saved again. {why}"))
+        let engine = compiled.map_err(|error| {
+            Problem::new(http::StatusCode::SERVICE_UNAVAILABLE, format!("The policies must be saved again. {error}"))
         })?;
-        let mut kept = self.kept.write();
-        let evicted = (kept.len() >= KEPT).then(|| kept.pop_first());
-        let replaced = kept.insert(asker.key().clone(), (revision, Arc::new(engine)));
+        let mut entries = self.entries.write();
+        let evicted = (entries.len() >= MAX_CACHED_CLIENTS).then(|| entries.pop_first());
+        let replaced = entries.insert(requester.key().clone(), (revision, Arc::new(engine)));
         // Release the lock first: freeing thousands of policies is slow, and requests wait for the lock.
-        drop(kept);
+        drop(entries);
         drop((evicted, replaced));
         Ok(())
     }
 }
 
-/// Runs `look` with the policies in effect in the same view. Returns `None` if the client has no policies.
+/// Runs `read` with the policies in effect in the same view. Returns `None` if the client has no policies.
 pub(crate) async fn with_engine<T: Send>(
     services: &Services,
-    (asker, request): (&Asker, &Request),
-    mut look: impl FnMut(&View<'_>, &Engine) -> Result<T, Abort> + Send,
+    (requester, request): (&DecisionClient, &StoreRequest),
+    mut read: impl FnMut(&View<'_>, &PolicyEngine) -> Result<T, AbortError> + Send,
 ) -> Result<Option<T>, Problem> {
-    let engines = services.memory::<Engines>();
-    for attempt in 0..TRIES {
+    let engines = services.extension::<EngineCache>();
+    for attempt in 0..MAX_ATTEMPTS {
         // Compilation may have used up the original request's deadline.
-        let again = (attempt != 0).then(|| Request::new(&*request.id));
-        let seen = services.store.view(again.as_ref().unwrap_or(request), Freshness::Local, |view| {
-            match asker.revision(view)? {
+        let retry = (attempt != 0).then(|| StoreRequest::new(&*request.id));
+        let lookup = services.store.view(retry.as_ref().unwrap_or(request), Freshness::Local, |view| {
+            match requester.policy_revision(view)? {
                 None => Ok(Some(None)),
-                Some(revision) => engines.get(asker, revision).map(|engine| look(view, &engine).map(Some)).transpose(),
+                Some(revision) => engines.get(requester, revision).map(|engine| read(view, &engine).map(Some)).transpose(),
             }
         });
-        if let Some(answer) = seen.await?.answer {
-            return Ok(answer);
+        if let Some(result) = lookup.await?.value {
+            return Ok(result);
         }
         // Compile in a separate task, so that the work is not lost if the caller disconnects.
-        let compiled = tokio::spawn(Arc::clone(&engines).compile(services.clone(), asker.clone()));
-        compiled.await.map_err(|_| Unavailable::NOT_NOW)??;
+        let compiled = tokio::spawn(Arc::clone(&engines).compile(services.clone(), requester.clone()));
+        compiled.await.map_err(|_| UnavailableError::TEMPORARY)??;
     }
-    Err(Unavailable::NOT_NOW.into())
+    Err(UnavailableError::TEMPORARY.into())
 }

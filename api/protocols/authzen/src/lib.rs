@@ -5,21 +5,21 @@
 
 mod call;
 mod discovery;
-mod engines;
+mod engine_cache;
 mod evaluation;
 mod request;
 mod search;
 
-use woad_http::{Route, Routes, Services, Shape};
+use woad_http::{Route, Routes, Services, ErrorFormat};
 
 /// Returns all routes, each with its access requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    Routes::new(Shape::Problem)
-        .with(Route::get("/.well-known/authzen-configuration", discovery::decisions).with_cors())
-        .with(Route::get("/.well-known/ssf-configuration", discovery::signals).with_cors())
-        .with(Route::post(discovery::EVALUATION, evaluation::one))
-        .with(Route::post(discovery::EVALUATIONS, evaluation::several))
+    Routes::new(ErrorFormat::Problem)
+        .with(Route::get("/.well-known/authzen-configuration", discovery::authzen_configuration).with_cors())
+        .with(Route::get("/.well-known/ssf-configuration", discovery::ssf_configuration).with_cors())
+        .with(Route::post(discovery::EVALUATION, evaluation::evaluate))
+        .with(Route::post(discovery::EVALUATIONS, evaluation::evaluate_batch))
         .with(Route::post(discovery::SEARCH_SUBJECT, search::subjects))
         .with(Route::post(discovery::SEARCH_ACTION, search::actions))
 }

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use woad_authorization::policy::{Question, Resource};
+use woad_authorization::policy::{EvaluationRequest, PolicyResource};
 use woad_http::Problem;
 
-use crate::call::bad;
+use crate::call::bad_request;
 
 /// The only supported subject type.
 pub(crate) const USER: &str = "user";
@@ -25,27 +25,27 @@ pub(crate) struct Action {
 
 /// An evaluation request in which any member may be missing.
 #[derive(Clone, Deserialize)]
-pub(crate) struct Parts {
+pub(crate) struct PartialEvaluation {
     pub(crate) subject: Option<Subject>,
     pub(crate) action: Option<Action>,
-    pub(crate) resource: Option<Resource>,
+    pub(crate) resource: Option<PolicyResource>,
     pub(crate) context: Option<Map<String, Value>>,
 }
 
-pub(crate) fn required<T>(part: Option<T>, name: &str) -> Result<T, Problem> {
-    part.ok_or_else(|| bad(format!("missing field `{name}`")))
+pub(crate) fn require_field<T>(part: Option<T>, name: &str) -> Result<T, Problem> {
+    part.ok_or_else(|| bad_request(format!("missing field `{name}`")))
 }
 
 impl Subject {
     /// Returns the user ID, or `None` if the subject is not a user.
-    pub(crate) fn person(self) -> Result<Option<String>, Problem> {
-        Ok(Some(required(self.id, "subject.id")?).filter(|_| self.kind == USER))
+    pub(crate) fn into_user_id(self) -> Result<Option<String>, Problem> {
+        Ok(Some(require_field(self.id, "subject.id")?).filter(|_| self.kind == USER))
     }
 }
 
-impl Parts {
+impl PartialEvaluation {
     /// Fills in the missing members from `defaults`.
-    pub(crate) fn or(self, defaults: &Self) -> Self {
+    pub(crate) fn with_defaults(self, defaults: &Self) -> Self {
         Self {
             subject: self.subject.or_else(|| defaults.subject.clone()),
             action: self.action.or_else(|| defaults.action.clone()),
@@ -54,12 +54,12 @@ impl Parts {
         }
     }
 
-    pub(crate) fn whole(self) -> Result<(Subject, Question), Problem> {
+    pub(crate) fn into_complete(self) -> Result<(Subject, EvaluationRequest), Problem> {
         let (subject, action, resource) = (
-            required(self.subject, "subject")?,
-            required(self.action, "action")?,
-            required(self.resource, "resource")?,
+            require_field(self.subject, "subject")?,
+            require_field(self.action, "action")?,
+            require_field(self.resource, "resource")?,
         );
-        Ok((subject, Question { action: action.name, resource, context: self.context.unwrap_or_default() }))
+        Ok((subject, EvaluationRequest { action: action.name, resource, context: self.context.unwrap_or_default() }))
     }
 }

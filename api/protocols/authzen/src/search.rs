@@ -5,69 +5,69 @@ use std::time::{Duration, Instant};
 use axum::response::Response;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use woad_http::{Pace, Problem, Services};
+use woad_http::{WorkPacer, Problem, Services};
 use woad_identity::UserId;
 
-use crate::call::{AccessCall, bad};
-use crate::engines::with_engine;
-use crate::request::{Parts, USER, required};
+use crate::call::{AccessCall, bad_request};
+use crate::engine_cache::with_engine;
+use crate::request::{PartialEvaluation, USER, require_field};
 
 /// The maximum number of users in one page.
 const MAX_RESULTS: usize = 1_000;
 /// After this time a page is returned with the users found so far and a token for the next page.
-const LONGEST: Duration = Duration::from_secs(2);
+const MAX_PAGE_DURATION: Duration = Duration::from_secs(2);
 
 #[derive(Default, Deserialize)]
-struct Page {
+struct PageParameters {
     token: Option<String>,
     limit: Option<usize>,
 }
 
 /// An evaluation to run for every user.
 #[derive(Deserialize)]
-pub(crate) struct Search {
+pub(crate) struct SearchSubjectsRequest {
     #[serde(flatten)]
-    parts: Parts,
-    page: Option<Page>,
+    parts: PartialEvaluation,
+    page: Option<PageParameters>,
 }
 
-pub(crate) async fn subjects(services: Services, call: AccessCall<Search>) -> Response {
-    let AccessCall { asker, request, body, echo, .. } = call;
+pub(crate) async fn subjects(services: Services, call: AccessCall<SearchSubjectsRequest>) -> Response {
+    let AccessCall { requester, request, body, echo, .. } = call;
     let search = async {
-        let ((subject, question), page) = (body.parts.whole()?, body.page.unwrap_or_default());
+        let ((subject, evaluation), page) = (body.parts.into_complete()?, body.page.unwrap_or_default());
         let token = page.token.filter(|token| !token.is_empty()).map(|token| UserId::parse(&token));
-        let mut after = token.transpose().map_err(|_| bad("page.token is not the next_token of an earlier page"))?;
+        let mut after = token.transpose().map_err(|_| bad_request("page.token is not the next_token of an earlier page"))?;
         let limit = page.limit.filter(|limit| *limit != 0).unwrap_or(MAX_RESULTS).min(MAX_RESULTS);
-        let (began, mut pace, mut found) = (Instant::now(), Pace::default(), Vec::new());
+        let (started, mut pace, mut found) = (Instant::now(), WorkPacer::default(), Vec::new());
         let mut more = subject.kind == USER;
         while more {
-            let room = limit - found.len();
-            let step = with_engine(&services, (&asker, &request), |view, engine| {
-                asker.people(view, (engine, &question), after, room)
+            let remaining = limit - found.len();
+            let step = with_engine(&services, (&requester, &request), |view, engine| {
+                requester.search_subjects(view, (engine, &evaluation), after, remaining)
             });
-            let (people, next) = step.await?.unwrap_or_default();
-            found.extend(people);
+            let (users, next) = step.await?.unwrap_or_default();
+            found.extend(users);
             after = next;
-            more = after.is_some() && found.len() < limit && began.elapsed() < LONGEST;
-            pace.rest().await;
+            more = after.is_some() && found.len() < limit && started.elapsed() < MAX_PAGE_DURATION;
+            pace.pause().await;
         }
         let next = after.filter(|_| subject.kind == USER).map(|after| after.to_string()).unwrap_or_default();
         let results: Vec<Value> = found.iter().map(|id| json!({ "type": USER, "id": id })).collect();
         Ok::<_, Problem>(json!({ "page": { "next_token": next, "count": results.len() }, "results": results }))
     };
-    echo.answer(search.await)
+    echo.respond(search.await)
 }
 
-pub(crate) async fn actions(services: Services, call: AccessCall<Parts>) -> Response {
-    let AccessCall { asker, request, body, echo, .. } = call;
+pub(crate) async fn actions(services: Services, call: AccessCall<PartialEvaluation>) -> Response {
+    let AccessCall { requester, request, body, echo, .. } = call;
     let search = async {
-        let (person, resource) = (required(body.subject, "subject")?.person()?, required(body.resource, "resource")?);
+        let (user, resource) = (require_field(body.subject, "subject")?.into_user_id()?, require_field(body.resource, "resource")?);
         let context = body.context.unwrap_or_default();
-        let found = with_engine(&services, (&asker, &request), |view, engine| {
-            person.as_ref().map_or(Ok(Vec::new()), |person| asker.actions(view, engine, person, (&resource, &context)))
+        let found = with_engine(&services, (&requester, &request), |view, engine| {
+            user.as_ref().map_or(Ok(Vec::new()), |user| requester.search_actions(view, engine, user, (&resource, &context)))
         });
         let results: Vec<Value> = found.await?.unwrap_or_default().iter().map(|name| json!({ "name": name })).collect();
         Ok::<_, Problem>(json!({ "results": results }))
     };
-    echo.answer(search.await)
+    echo.respond(search.await)
 }

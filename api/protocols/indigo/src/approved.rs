@@ -4,28 +4,29 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::consent::{self, Access};
+use woad_identity::access::Permission;
+use woad_identity::consent::{self, ClientAccess};
 use woad_identity::{ClientId, UserId};
 
-use crate::objects::text_of;
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::objects::format_timestamp;
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    let (list, show) = ("List the clients that you have approved", "Get a client that you have approved");
-    let end = "Revoke your consent for a client, and its tokens";
-    all.with(&Operation::get("/iam/api/approved", list), all_of)
-        .with(&Operation::get("/iam/api/approved/{client}", show), one)
-        .with(&Operation::delete("/iam/api/approved/{client}", end), take_back)
-        .with(&Operation::get("/api/approved", list), all_of)
-        .with(&Operation::get("/api/approved/{client}", show), one)
-        .with(&Operation::delete("/api/approved/{client}", end), take_back_as_before)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    let (list_summary, show_summary) = ("List the clients that you have approved", "Get a client that you have approved");
+    let revoke_summary = "Revoke your consent for a client, and its tokens";
+    all.with(&Operation::get("/iam/api/approved", list_summary), list_sites)
+        .with(&Operation::get("/iam/api/approved/{client}", show_summary), show_site)
+        .with(&Operation::delete("/iam/api/approved/{client}", revoke_summary), revoke)
+        .with(&Operation::get("/api/approved", list_summary), list_sites)
+        .with(&Operation::get("/api/approved/{client}", show_summary), show_site)
+        .with(&Operation::delete("/api/approved/{client}", revoke_summary), revoke_legacy)
 }
 
 /// A client that a user has approved. The date fields have different names in different INDIGO IAM releases.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct ApprovedSite {
+#[schemars(rename = "ApprovedSite")]
+struct ApprovedSiteView {
     /// The same as `clientId`.
     id: String,
     /// The user name.
@@ -43,13 +44,13 @@ struct ApprovedSite {
 }
 
 /// Formats a timestamp with a precision of one second.
-fn second(ms: u64) -> String {
-    text_of(ms - ms % 1000).replace(".000Z", "Z")
+fn format_seconds(ms: u64) -> String {
+    format_timestamp(ms - ms % 1000).replace(".000Z", "Z")
 }
 
-impl ApprovedSite {
-    fn of(user_name: &str, access: Access) -> Self {
-        let (id, since) = (access.client.key.1.to_string(), second(access.since_ms));
+impl ApprovedSiteView {
+    fn from_access(user_name: &str, access: ClientAccess) -> Self {
+        let (id, since) = (access.client.key.1.to_string(), format_seconds(access.since_ms));
         let client = access.client.row;
         Self {
             id: id.clone(),
@@ -60,45 +61,45 @@ impl ApprovedSite {
             creation_date: since.clone(),
             authorization_date: since.clone(),
             access_date: since,
-            timeout_date: access.until_ms.map(second),
+            timeout_date: access.until_ms.map(format_seconds),
             allowed_scopes: access.scopes.iter().map(|scope| scope.as_str().to_owned()).collect(),
         }
     }
 }
 
-fn unknown(id: &str) -> IamError {
+fn site_not_found(id: &str) -> IamError {
     IamError::not_found(format!("The requested approved site with id: {id} could not be found."))
 }
 
-async fn sites(call: &Call, person: UserId) -> Result<Vec<ApprovedSite>, IamError> {
+async fn load_sites(call: &IamCall, user: UserId) -> Result<Vec<ApprovedSiteView>, IamError> {
     let sites = call.read(|view| {
-        let seen = call.see(view, Right::ReadOwned(person))?;
-        let name = seen.user(person)?.map(|person| person.row.user_name).unwrap_or_default();
-        Ok(seen.accesses(person)?.clients.into_iter().map(|access| ApprovedSite::of(&name, access)).collect())
+        let seen = call.authorize_read(view, Permission::ReadOwned(user))?;
+        let name = seen.user(user)?.map(|user| user.row.user_name).unwrap_or_default();
+        Ok(seen.client_access(user)?.clients.into_iter().map(|access| ApprovedSiteView::from_access(&name, access)).collect())
     });
     sites.await
 }
 
-async fn all_of(call: Call) -> Result<Json<Vec<ApprovedSite>>, IamError> {
-    sites(&call, call.person()?).await.map(Json)
+async fn list_sites(call: IamCall) -> Result<Json<Vec<ApprovedSiteView>>, IamError> {
+    load_sites(&call, call.require_user()?).await.map(Json)
 }
 
-async fn one(call: Call) -> Result<Json<ApprovedSite>, IamError> {
-    let (all, id) = (sites(&call, call.person()?).await?, call.parameter(0));
-    all.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| unknown(id))
+async fn show_site(call: IamCall) -> Result<Json<ApprovedSiteView>, IamError> {
+    let (all, id) = (load_sites(&call, call.require_user()?).await?, call.path_param(0));
+    all.into_iter().find(|site| site.id == id).map(Json).ok_or_else(|| site_not_found(id))
 }
 
-async fn take_back(call: Call) -> Result<(), IamError> {
-    let (person, text) = (call.person()?, call.parameter(0));
+async fn revoke(call: IamCall) -> Result<(), IamError> {
+    let (user, text) = (call.require_user()?, call.path_param(0));
     let done = call.transact(|tx| {
-        call.may(tx, Right::ActFor(person))?;
-        let client = ClientId::parse(text).map_err(|_| unknown(text))?;
-        Ok(consent::remove(tx, call.realm_id(), person, &client, &call.caller)?.into_inner())
+        call.authorize(tx, Permission::ManageSessions(user))?;
+        let client = ClientId::parse(text).map_err(|_| site_not_found(text))?;
+        Ok(consent::revoke(tx, call.realm_id(), user, &client, &call.caller)?.into_inner())
     });
     // Commit first, so that tokens with no record are revoked too. Only then report that there was nothing to revoke.
-    done.await?.answer.map_err(|_| unknown(text))
+    done.await?.value.map_err(|_| site_not_found(text))
 }
 
-async fn take_back_as_before(call: Call) -> Result<Empty<200>, IamError> {
-    take_back(call).await.map(|()| Empty)
+async fn revoke_legacy(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+    revoke(call).await.map(|()| EmptyResponse)
 }

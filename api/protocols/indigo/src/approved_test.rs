@@ -1,14 +1,14 @@
 use serde_json::json;
 
-use crate::testing::{By, MIRA, PERSON, World};
+use crate::testing::{TestCaller, MIRA, USER, Fixture};
 
 #[tokio::test]
-async fn people_see_and_take_back_the_access_that_they_gave() {
-    let world = World::new();
-    let agent = world.registers_itself("oidc-agent:laptop");
-    world.approves(MIRA, &agent);
-    let by = By::Session(MIRA);
-    let list = || world.send(by, "GET", "/iam/api/approved", &[], "");
+async fn users_list_and_revoke_their_approved_clients() {
+    let fixture = Fixture::new();
+    let agent = fixture.register_public_client("oidc-agent:laptop");
+    fixture.approve_device(MIRA, &agent);
+    let by = TestCaller::Session(MIRA);
+    let list = || fixture.send(by, "GET", "/iam/api/approved", &[], "");
     let sites = list().await.json();
     let since = &sites[0]["authorizationDate"];
     assert!(since.as_str().is_some_and(|text| text.len() == "2026-07-01T10:00:00Z".len()), "{since}");
@@ -21,10 +21,10 @@ async fn people_see_and_take_back_the_access_that_they_gave() {
         }])
     );
     let one = format!("/api/approved/{agent}");
-    assert_eq!(world.send(by, "GET", &one, &[], "").await.json(), sites[0]);
-    assert_eq!(world.send(By::Session(PERSON), "DELETE", &one, &[], "").await.status, 404);
-    assert_eq!(world.send(by, "DELETE", &one, &[], "").await.status, 200);
+    assert_eq!(fixture.send(by, "GET", &one, &[], "").await.json(), sites[0]);
+    assert_eq!(fixture.send(TestCaller::Session(USER), "DELETE", &one, &[], "").await.status, 404);
+    assert_eq!(fixture.send(by, "DELETE", &one, &[], "").await.status, 200);
     assert_eq!(list().await.json(), json!([]));
-    assert_eq!(world.get("/iam/api/refresh-tokens").await["totalResults"], 0);
-    assert_eq!(world.send(by, "DELETE", &format!("/iam{one}"), &[], "").await.status, 404);
+    assert_eq!(fixture.get("/iam/api/refresh-tokens").await["totalResults"], 0);
+    assert_eq!(fixture.send(by, "DELETE", &format!("/iam{one}"), &[], "").await.status, 404);
 }

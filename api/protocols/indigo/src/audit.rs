@@ -5,24 +5,25 @@ use raft_store_core::{Timestamp, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
-use woad_http::{IamError, Network};
+use woad_http::{IamError, IpNetwork};
 use woad_identity::UserId;
-use woad_identity::access::{Right, Seen};
-use woad_identity::audit::{EventName, Found, Search};
-use woad_identity::step::Stop;
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::audit::{EventName, AuditSearchPage, AuditFilter};
+use woad_identity::step::HandlerError;
 
-use crate::objects::{Moment, text_of};
-use crate::operation::{Call, MemberCall, Operation, Operations, Page};
+use crate::objects::{TimestampInput, format_timestamp};
+use crate::operation::{IamCall, MemberCall, Operation, OperationTable, PageRange};
 
-const QUERY: &[&str] = &["person", "actor", "event", "since", "until", "address", "before", "count"];
+const QUERY_PARAMS: &[&str] = &["person", "actor", "event", "since", "until", "address", "before", "count"];
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY), search)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY_PARAMS), search)
 }
 
 /// An audit event.
 #[derive(Debug, Serialize, JsonSchema)]
-struct AuditEvent {
+#[schemars(rename = "AuditEvent")]
+struct AuditEventView {
     number: u64,
     time: String,
     /// The action, its target and its actor. Null if the event's content was erased.
@@ -31,18 +32,19 @@ struct AuditEvent {
 
 /// The matching events, newest first.
 #[derive(Debug, Serialize, JsonSchema)]
-struct AuditEvents {
+#[schemars(rename = "AuditEvents")]
+struct SearchAuditEventsResponse {
     /// May be empty even though more events match: check `next`.
-    events: Vec<AuditEvent>,
+    events: Vec<AuditEventView>,
     /// The value to pass as `before` for the next page, or null if there are no more events.
     next: Option<u64>,
 }
 
-impl From<Found> for AuditEvents {
-    fn from(found: Found) -> Self {
-        let events = found.events.into_iter().map(|event| AuditEvent {
+impl From<AuditSearchPage> for SearchAuditEventsResponse {
+    fn from(found: AuditSearchPage) -> Self {
+        let events = found.events.into_iter().map(|event| AuditEventView {
             number: event.number,
-            time: text_of(event.stamp.0),
+            time: format_timestamp(event.stamp.0),
             event: serde_json::from_slice(&event.body).unwrap_or_default(),
         });
         Self { events: events.collect(), next: found.next }
@@ -50,41 +52,41 @@ impl From<Found> for AuditEvents {
 }
 
 /// Returns a parameter, if it is present and not empty.
-fn given<'a>(call: &'a MemberCall, name: &str) -> Option<&'a str> {
-    call.text(name).filter(|text| !text.is_empty())
+fn non_empty_param<'a>(call: &'a MemberCall, name: &str) -> Option<&'a str> {
+    call.param(name).filter(|text| !text.is_empty())
 }
 
-fn time(call: &MemberCall, name: &str) -> Result<Option<Timestamp>, IamError> {
-    let Some(text) = given(call, name) else { return Ok(None) };
-    let at = text.parse().ok().or_else(|| Moment::parse(text).and_then(|moment| moment.0));
-    let wrong = || IamError::bad(format!("{name} must be a time such as 2027-01-31T12:00:00Z"));
-    at.map(|at| Some(Timestamp(at))).ok_or_else(wrong)
+fn parse_time_param(call: &MemberCall, name: &str) -> Result<Option<Timestamp>, IamError> {
+    let Some(text) = non_empty_param(call, name) else { return Ok(None) };
+    let at = text.parse().ok().or_else(|| TimestampInput::parse(text).and_then(|timestamp| timestamp.0));
+    let invalid = || IamError::bad_request(format!("{name} must be a time such as 2027-01-31T12:00:00Z"));
+    at.map(|at| Some(Timestamp(at))).ok_or_else(invalid)
 }
 
 /// Resolves a user by ID or user name. A deleted user can be found only by ID.
-fn person(seen: Seen<'_, View<'_>>, text: &str) -> Result<UserId, Stop<IamError>> {
+fn resolve_user_id(access: ReadAccess<'_, View<'_>>, text: &str) -> Result<UserId, HandlerError<IamError>> {
     if let Ok(id) = UserId::parse(text) {
         return Ok(id);
     }
-    let named = seen.user_by_name(text)?.map(|person| person.key.1);
-    Ok(named.ok_or_else(|| crate::fields::no_account(text))?)
+    let user_id = access.user_by_name(text)?.map(|user| user.key.1);
+    Ok(user_id.ok_or_else(|| crate::fields::account_not_found(text))?)
 }
 
-async fn search(call: Call) -> Result<Json<AuditEvents>, IamError> {
+async fn search(call: IamCall) -> Result<Json<SearchAuditEventsResponse>, IamError> {
     let found = call.read(|view| {
-        let seen = call.see(view, Right::ReadHistory)?;
-        let event = given(&call, "event").map(EventName::parse).transpose();
-        let network = given(&call, "address").map(str::parse::<Network>).transpose().map_err(IamError::bad)?;
-        let fits = |address| network.is_some_and(|network| network.contains(address));
-        Ok(seen.events(&Search {
-            person: given(&call, "person").map(|text| person(seen, text)).transpose()?,
-            actor: given(&call, "actor").map(str::to_owned),
-            event: event.map_err(|unknown| IamError::bad(unknown.to_string()))?,
-            since: time(&call, "since")?,
-            until: time(&call, "until")?,
-            address: network.is_some().then_some(&fits),
-            before: call.number("before")?.map(|before| u64::try_from(before).unwrap_or_default()),
-            limit: Page::search(&call)?.count(),
+        let access = call.authorize_read(view, Permission::ReadAudit)?;
+        let event = non_empty_param(&call, "event").map(EventName::parse).transpose();
+        let network = non_empty_param(&call, "address").map(str::parse::<IpNetwork>).transpose().map_err(IamError::bad_request)?;
+        let in_network = |address| network.is_some_and(|network| network.contains(address));
+        Ok(access.audit_events(&AuditFilter {
+            user: non_empty_param(&call, "person").map(|text| resolve_user_id(access, text)).transpose()?,
+            actor: non_empty_param(&call, "actor").map(str::to_owned),
+            event: event.map_err(|unknown| IamError::bad_request(unknown.to_string()))?,
+            since: parse_time_param(&call, "since")?,
+            until: parse_time_param(&call, "until")?,
+            ip_filter: network.is_some().then_some(&in_network),
+            before: call.integer_param("before")?.map(|before| u64::try_from(before).unwrap_or_default()),
+            limit: PageRange::parse_for_search(&call)?.count(),
         })?)
     });
     Ok(Json(found.await?.into()))
@@ -94,15 +96,15 @@ async fn search(call: Call) -> Result<Json<AuditEvents>, IamError> {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::testing::{MIRA, World};
+    use crate::testing::{MIRA, Fixture};
 
     #[tokio::test]
-    async fn events_are_found_by_person_event_actor_and_time_page_by_page() {
-        let world = World::new();
+    async fn events_are_filtered_by_user_event_actor_and_time_and_paged() {
+        let fixture = Fixture::new();
         let labels = format!("/iam/account/{MIRA}/endTime");
-        assert_eq!(world.change("PUT", &labels, json!({ "endTime": "2099-01-31" })).await.0, 200);
+        assert_eq!(fixture.send_change("PUT", &labels, json!({ "endTime": "2099-01-31" })).await.0, 200);
         let found = async |query: &str| {
-            let page = world.get(&format!("/iam/audit/events?{query}")).await;
+            let page = fixture.get(&format!("/iam/audit/events?{query}")).await;
             let names = page["events"].as_array().unwrap().iter().map(|event| event["event"]["what"].clone());
             (names.collect::<Vec<_>>(), page["next"].clone())
         };
@@ -113,9 +115,9 @@ mod tests {
         let first = found("person=mira&count=1").await;
         assert_eq!(first.0, ended().0);
         assert_eq!(found(&format!("person=mira&count=1&before={}", first.1)).await.0, [json!("group.add_member")]);
-        for wrong in ["event=user.suspended", "since=yesterday", "address=here", "person=nobody"] {
-            let answer = world.call("GET", &format!("/iam/audit/events?{wrong}"), &Value::Null).await;
-            assert!([400, 404].contains(&answer.status), "{wrong}: {}", answer.text);
+        for invalid in ["event=user.suspended", "since=yesterday", "address=here", "person=nobody"] {
+            let response = fixture.call_as_admin("GET", &format!("/iam/audit/events?{invalid}"), &Value::Null).await;
+            assert!([400, 404].contains(&response.status), "{invalid}: {}", response.text);
         }
     }
 }

@@ -3,8 +3,8 @@
 use serde_json::json;
 use woad_identity::audience::Audience;
 use woad_identity::authorize::AuthorizationRequest;
-use woad_identity::client::registration::{self, Fresh, Metadata};
-use woad_identity::client::{ClientSecret, Presented, Proof, authenticate};
+use woad_identity::client::registration::{self, NewCredentials, ClientMetadata};
+use woad_identity::client::{ClientSecret, PresentedCredentials, ClientProof, authenticate};
 use woad_identity::device::{self, DeviceSeed, PresentedDeviceCode};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
@@ -12,32 +12,32 @@ use woad_identity::scope::ScopeList;
 use woad_identity::{Caller, ClientId, UserId, session};
 use woad_test_realm::vo;
 
-use crate::testing::{World, name_of};
+use crate::testing::{Fixture, lookup_user_name};
 
 pub(crate) const DEVICE_SCOPES: &str = "openid offline_access";
 
-impl World {
+impl Fixture {
     /// Returns bytes that are random enough for a test: they differ after every change to the store.
-    fn draw<const N: usize>(&self, salt: u8) -> [u8; N] {
+    fn pseudo_random<const N: usize>(&self, salt: u8) -> [u8; N] {
         let revision = self.revision().0.to_be_bytes();
-        std::array::from_fn(|place| revision[place % 8] ^ salt.wrapping_add(u8::try_from(place / 8).unwrap()))
+        std::array::from_fn(|index| revision[index % 8] ^ salt.wrapping_add(u8::try_from(index / 8).unwrap()))
     }
 
     /// Registers a public client dynamically, without a signed-in user.
-    pub(crate) fn registers_itself(&self, name: &str) -> ClientId {
+    pub(crate) fn register_public_client(&self, name: &str) -> ClientId {
         let settings = SettingsPatch { client_registration: Some("anyone".to_owned()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        self.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        let metadata: Metadata = serde_json::from_value(json!({
+        self.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        let metadata: ClientMetadata = serde_json::from_value(json!({
             "client_name": name,
             "grant_types": ["refresh_token", "urn:ietf:params:oauth:grant-type:device_code"],
             "token_endpoint_auth_method": "none",
             "scope": DEVICE_SCOPES,
         }))
         .unwrap();
-        let (id, token) = (ClientId::from_random(self.draw(1)), OpaqueToken::from_random(&self.draw(2)));
-        let fresh = Fresh { secret: ClientSecret::from_random(&self.draw(3)), token };
-        self.decided(|tx| {
+        let (id, token) = (ClientId::from_random(self.pseudo_random(1)), OpaqueToken::from_random(&self.pseudo_random(2)));
+        let fresh = NewCredentials { secret: ClientSecret::from_random(&self.pseudo_random(3)), token };
+        self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             registration::register(tx, &realm, &id, &metadata, &fresh, &Caller::anonymous(None, "r"))
         });
@@ -45,28 +45,28 @@ impl World {
     }
 
     /// Runs the device flow for such a client: requests a code, approves it as the user, and redeems it for tokens.
-    pub(crate) fn approves(&self, who: UserId, client: &ClientId) {
-        let request = AuthorizationRequest::of_device(client, &[("scope".into(), DEVICE_SCOPES.into())]).unwrap();
-        let seed = DeviceSeed { device_code: self.draw(4), user_codes: [5, 6, 7, 8].map(|salt| self.draw(salt)) };
+    pub(crate) fn approve_device(&self, user: UserId, client: &ClientId) {
+        let request = AuthorizationRequest::parse_device_request(client, &[("scope".into(), DEVICE_SCOPES.into())]).unwrap();
+        let seed = DeviceSeed { device_code: self.pseudo_random(4), user_codes: [5, 6, 7, 8].map(|salt| self.pseudo_random(salt)) };
         let caller = Caller::client(client, None, "r");
-        let presented = Presented { client_id: client.as_str(), proof: Proof::None };
-        let asked = self.decided(|tx| {
+        let presented = PresentedCredentials { client_id: client.as_str(), proof: ClientProof::None };
+        let started = self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let asking = device::client(tx, &realm, &presented)?.unwrap();
-            device::begin(tx, &realm, &asking, &request, &seed, &caller)
+            let device_client = device::identify_client(tx, &realm, &presented)?.unwrap();
+            device::create_authorization(tx, &realm, &device_client, &request, &seed, &caller)
         });
-        let hash = self.session_of(name_of(who)).hash();
-        let (shown, grant) = (ScopeList::parse(DEVICE_SCOPES).unwrap(), self.draw(9));
-        self.decided(|tx| {
+        let hash = self.sign_in_user(lookup_user_name(user)).hash();
+        let (scopes, grant) = (ScopeList::parse(DEVICE_SCOPES).unwrap(), self.pseudo_random(9));
+        self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let session = session::live(tx, &vo(), &hash)?.unwrap();
+            let session = session::validate(tx, &vo(), &hash)?.unwrap();
             let caller = Caller::session(&session, None, "r");
-            device::approve(tx, &realm, &session, (asked.user_code, &shown), &grant, &caller)
+            device::approve(tx, &realm, &session, (started.user_code, &scopes), &grant, &caller)
         });
-        let (audience, seed) = (Audience::default(), self.draw(10));
-        let code = asked.device_code.reveal();
+        let (audience, seed) = (Audience::default(), self.pseudo_random(10));
+        let code = started.device_code.reveal();
         let polled = PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
-        self.decided(|tx| {
+        self.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
             let client = authenticate(tx, &vo(), &presented)?.unwrap();
             device::redeem(tx, &realm, &client, &polled, &caller)

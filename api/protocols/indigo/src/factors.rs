@@ -8,31 +8,32 @@ use http::header::RETRY_AFTER;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 use woad_http::IamError;
-use woad_http::operation::Answer;
+use woad_http::operation::OperationResponse;
 use woad_http::qr_code::QrCode;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::factor::{self, NotAdded, NotChanged, NotProved, Seed};
-use woad_identity::refusal::RefusalKind;
+use woad_identity::access::Permission;
+use woad_identity::factor::{self, AddFactorError, ChangeFactorError, VerifyFactorError, TotpSecret};
+use woad_identity::rejection::RejectionKind;
 
-use crate::fields::{account, no_account};
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::fields::{parse_account_id, account_not_found};
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
-const CODE: &[&str] = &["code"];
+const CODE_PARAMS: &[&str] = &["code"];
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), own)
-        .with(&Operation::get("/iam/multi-factor-settings/{id}", "Get a user's MFA settings"), of_account)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), show_own_settings)
+        .with(&Operation::get("/iam/multi-factor-settings/{id}", "Get a user's MFA settings"), show_account_settings)
         .with(&Operation::put("/iam/authenticator-app/add-secret", "Generate an authenticator app secret for your first factor"), add_secret)
-        .with(&Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret").query(CODE), enable)
-        .with(&Operation::post("/iam/authenticator-app/disable", "Disable your authenticator app").query(CODE), disable)
+        .with(&Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret").query(CODE_PARAMS), enable)
+        .with(&Operation::post("/iam/authenticator-app/disable", "Disable your authenticator app").query(CODE_PARAMS), disable)
         .with(&Operation::delete("/iam/authenticator-app/reset/{id}", "Remove all second factors of a user"), reset)
 }
 
 /// The second factors that a user has.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct MultiFactorSettings {
+#[schemars(rename = "MultiFactorSettings")]
+struct MfaSettingsView {
     authenticator_app_active: bool,
     passkey_active: bool,
 }
@@ -40,7 +41,8 @@ struct MultiFactorSettings {
 /// The secret to enter into an authenticator app.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct SecretAndDataUri {
+#[schemars(rename = "SecretAndDataUri")]
+struct AddSecretResponse {
     /// The secret in base32.
     secret: String,
     /// The secret's QR code, as a data URI for an image.
@@ -48,32 +50,32 @@ struct SecretAndDataUri {
 }
 
 /// The successful response, or an error in plain text.
-struct OrText<A>(Result<A, NotChanged>);
+struct FactorResponse<A>(Result<A, ChangeFactorError>);
 
-impl<A: Answer> Answer for OrText<A> {
+impl<A: OperationResponse> OperationResponse for FactorResponse<A> {
     const STATUS: StatusCode = A::STATUS;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         let reason = match self.0 {
-            Ok(answer) => return answer.response(),
+            Ok(response) => return response.into_http_response(),
             Err(reason) => reason,
         };
         match reason {
-            NotChanged::NotProved(NotProved::Throttled(throttled)) => {
+            ChangeFactorError::VerificationFailed(VerifyFactorError::Throttled(throttled)) => {
                 let wait = throttled.retry_after.as_secs().saturating_add(1).to_string();
                 (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try later").into_response()
             }
-            NotChanged::NotProved(NotProved::Blocked) | NotChanged::SignInAgain | NotChanged::OnlyInBrowser => {
+            ChangeFactorError::VerificationFailed(VerifyFactorError::AppBlocked) | ChangeFactorError::ReauthenticationRequired | ChangeFactorError::BrowserRequired => {
                 (StatusCode::FORBIDDEN, reason.to_string()).into_response()
             }
-            NotChanged::NotProved(_) | NotChanged::NotAdded(NotAdded::WrongCode) => {
+            ChangeFactorError::VerificationFailed(_) | ChangeFactorError::AddFailed(AddFactorError::WrongCode) => {
                 (StatusCode::BAD_REQUEST, "Bad TOTP").into_response()
             }
-            NotChanged::TooEarly
-            | NotChanged::HasApp
-            | NotChanged::NoSuchFactor
-            | NotChanged::Required
-            | NotChanged::NotAdded(_) => (StatusCode::CONFLICT, reason.to_string()).into_response(),
+            ChangeFactorError::UpgradeNotFinalised
+            | ChangeFactorError::AppAlreadyExists
+            | ChangeFactorError::FactorNotFound
+            | ChangeFactorError::LastRequiredFactor
+            | ChangeFactorError::AddFailed(_) => (StatusCode::CONFLICT, reason.to_string()).into_response(),
         }
     }
 
@@ -82,112 +84,112 @@ impl<A: Answer> Answer for OrText<A> {
     }
 }
 
-async fn settings(call: &Call, id: UserId, right: Right) -> Result<Json<MultiFactorSettings>, IamError> {
+async fn load_settings(call: &IamCall, id: UserId, permission: Permission) -> Result<Json<MfaSettingsView>, IamError> {
     let factors = call.read(|view| {
-        let seen = call.see(view, right)?;
-        seen.user(id)?.ok_or_else(|| no_account(&id.to_string()))?;
-        Ok(seen.factors(id)?)
+        let access = call.authorize_read(view, permission)?;
+        access.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
+        Ok(access.factors(id)?)
     });
     let factors = factors.await?;
-    Ok(Json(MultiFactorSettings {
+    Ok(Json(MfaSettingsView {
         authenticator_app_active: factors.app.is_some(),
         passkey_active: !factors.passkeys.is_empty(),
     }))
 }
 
-async fn own(call: Call) -> Result<Json<MultiFactorSettings>, IamError> {
-    let id = call.person()?;
-    settings(&call, id, Right::ReadPerson(id)).await
+async fn show_own_settings(call: IamCall) -> Result<Json<MfaSettingsView>, IamError> {
+    let id = call.require_user()?;
+    load_settings(&call, id, Permission::ReadUser(id)).await
 }
 
-async fn of_account(call: Call) -> Result<Json<MultiFactorSettings>, IamError> {
-    let id = account(&call, 0)?;
-    settings(&call, id, Right::ReadAccount(id)).await
+async fn show_account_settings(call: IamCall) -> Result<Json<MfaSettingsView>, IamError> {
+    let id = parse_account_id(&call, 0)?;
+    load_settings(&call, id, Permission::ReadAccount(id)).await
 }
 
-async fn add_secret(call: Call) -> Result<OrText<Json<SecretAndDataUri>>, IamError> {
-    call.person()?;
-    let seed = Seed::from_random(&call.services.random()?);
+async fn add_secret(call: IamCall) -> Result<FactorResponse<Json<AddSecretResponse>>, IamError> {
+    call.require_user()?;
+    let seed = TotpSecret::from_random(&call.services.random()?);
     let offered = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(factor::offer_app(tx, &realm, &seed, &call.caller)?.into_inner())
+        let realm = call.load_realm(tx)?;
+        Ok(factor::begin_app_setup(tx, &realm, &seed, &call.caller)?.into_inner())
     });
     let organisation = match call.realm.row.display_name.as_str() {
         "" => call.realm_id().as_str(),
         name => name,
     };
-    Ok(OrText(offered.await?.answer.map(|user_name| {
-        let data_uri = QrCode::of(&seed.uri(organisation, &user_name)).map(|qr| qr.data_uri()).unwrap_or_default();
-        Json(SecretAndDataUri { secret: seed.reveal(), data_uri })
+    Ok(FactorResponse(offered.await?.value.map(|user_name| {
+        let data_uri = QrCode::encode(&seed.provisioning_uri(organisation, &user_name)).map(|qr| qr.data_uri()).unwrap_or_default();
+        Json(AddSecretResponse { secret: seed.reveal(), data_uri })
     })))
 }
 
-async fn enable(call: Call) -> Result<OrText<Empty<200>>, IamError> {
-    call.person()?;
+async fn enable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, IamError> {
+    call.require_user()?;
     let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(factor::enable_app(tx, &realm, call.text("code").unwrap_or_default(), &call.caller)?.into_inner())
+        let realm = call.load_realm(tx)?;
+        Ok(factor::enable_app(tx, &realm, call.param("code").unwrap_or_default(), &call.caller)?.into_inner())
     });
-    Ok(OrText(done.await?.answer.map(|()| Empty)))
+    Ok(FactorResponse(done.await?.value.map(|()| EmptyResponse)))
 }
 
-async fn disable(call: Call) -> Result<OrText<Empty<200>>, IamError> {
-    let id = call.person()?;
+async fn disable(call: IamCall) -> Result<FactorResponse<EmptyResponse<200>>, IamError> {
+    let id = call.require_user()?;
     let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(factor::disable_app(tx, &realm, call.text("code").unwrap_or_default(), &call.caller)?.into_inner())
+        let realm = call.load_realm(tx)?;
+        Ok(factor::disable_app(tx, &realm, call.param("code").unwrap_or_default(), &call.caller)?.into_inner())
     });
-    let done = done.await?.answer;
-    if matches!(done, Err(NotChanged::NotProved(_))) {
-        call.services.refusals.note(Some(call.realm_id()), RefusalKind::SignIn, &id.to_string(), call.address());
+    let done = done.await?.value;
+    if matches!(done, Err(ChangeFactorError::VerificationFailed(_))) {
+        call.services.rejections.record(Some(call.realm_id()), RejectionKind::SignIn, &id.to_string(), call.client_ip());
     }
-    Ok(OrText(done.map(|()| Empty)))
+    Ok(FactorResponse(done.map(|()| EmptyResponse)))
 }
 
 /// Removes a user's second factors. A user who has none is left unchanged.
-async fn reset(call: Call) -> Result<Empty<200>, IamError> {
-    let id = account(&call, 0)?;
+async fn reset(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
+    let id = parse_account_id(&call, 0)?;
     let done = call.transact(|tx| {
-        call.see(tx, Right::ResetFactors(id))?.user(id)?.ok_or_else(|| no_account(&id.to_string()))?;
+        call.authorize_read(tx, Permission::ResetFactors(id))?.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
         let _had_none = factor::reset(tx, call.realm_id(), id, &call.caller)?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
 
-    use woad_test_authenticator::App;
+    use woad_test_authenticator::AuthenticatorApp;
     use woad_test_realm::NOW_MS;
 
-    use crate::testing::{By, MIRA, World};
+    use crate::testing::{TestCaller, MIRA, Fixture};
 
-    async fn send(world: &World, method: &str, path: &str) -> (u16, String) {
-        let answer = world.send(By::Person(MIRA, "iam:self.write"), method, &format!("/iam/{path}"), &[], "").await;
-        (answer.status, answer.text)
+    async fn send(fixture: &Fixture, method: &str, path: &str) -> (u16, String) {
+        let response = fixture.send(TestCaller::UserToken(MIRA, "iam:self.write"), method, &format!("/iam/{path}"), &[], "").await;
+        (response.status, response.text)
     }
 
     #[tokio::test]
-    async fn an_app_is_enabled_once_and_disabled_by_a_code() {
-        let world = World::new();
-        let (_, offered) = send(&world, "PUT", "authenticator-app/add-secret").await;
+    async fn app_is_enabled_once_and_disabled_with_a_code() {
+        let fixture = Fixture::new();
+        let (_, offered) = send(&fixture, "PUT", "authenticator-app/add-secret").await;
         let offered: serde_json::Value = serde_json::from_str(&offered).unwrap();
         assert!(offered["dataUri"].as_str().unwrap().starts_with("data:image/svg+xml;base64,"));
-        let app = App::new(offered["secret"].as_str().unwrap());
+        let app = AuthenticatorApp::new(offered["secret"].as_str().unwrap());
         let with = async |step: &str, seconds: u64| {
             let code = app.code_at(NOW_MS / 1000 + seconds);
-            send(&world, "POST", &format!("authenticator-app/{step}?code={code}")).await
+            send(&fixture, "POST", &format!("authenticator-app/{step}?code={code}")).await
         };
         let bad = (400, "Bad TOTP".to_owned());
         assert_eq!(with("enable", 300).await, bad);
         assert_eq!([with("enable", 0).await.0, with("enable", 0).await.0], [200, 409]);
-        assert_eq!(send(&world, "PUT", "authenticator-app/add-secret").await.0, 409);
-        assert!(send(&world, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":true"#));
+        assert_eq!(send(&fixture, "PUT", "authenticator-app/add-secret").await.0, 409);
+        assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":true"#));
         assert_eq!(with("disable", 0).await, bad, "it was used");
-        world.pass(Duration::from_secs(30));
+        fixture.advance_time(Duration::from_secs(30));
         assert_eq!(with("disable", 30).await.0, 200);
-        assert!(send(&world, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":false"#));
+        assert!(send(&fixture, "GET", "multi-factor-settings").await.1.contains(r#""authenticatorAppActive":false"#));
     }
 }

@@ -1,42 +1,43 @@
 //! `/iam/group_requests`: members request to join groups, and group managers or administrators decide.
 
 use axum::Json;
-use raft_store_core::{Abort, Done, Read, Stored};
+use raft_store_core::{AbortError, StoreResponse, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_enrolment::group_request::{
-    AskError, DecideError, Decision, Filter, NoRequest, Shown, ask, decide, list, look, shown, withdraw,
+    CreateGroupRequestError, DecideGroupRequestError, GroupRequestDecision, GroupRequestFilter, GroupRequestNotFoundError, ResolvedGroupRequest, create_request, decide, list, find_request, build_view, withdraw,
 };
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group_request::{GroupRequestState, GroupRequests};
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 use woad_identity::{DomainError, RequestId};
 
-use crate::operation::{Call, Empty, ListOf, MemberCall, Operation, Operations, Page};
+use crate::operation::{IamCall, EmptyResponse, ListResponse, MemberCall, Operation, OperationTable, PageRange};
 
-const ALL: &str = "/iam/group_requests";
-const ONE: &str = "/iam/group_requests/{id}";
+const PATH: &str = "/iam/group_requests";
+const ITEM_PATH: &str = "/iam/group_requests/{id}";
 /// Default page size. INDIGO IAM's is ten, and its dashboard never requests further pages.
-const USUAL: i64 = 100;
+const DEFAULT_PAGE_SIZE: i64 = 100;
 
-pub(crate) fn operations(all: Operations) -> Operations {
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     let query = &["username", "groupName", "status", "count", "startIndex"];
-    all.with(&Operation::get(ALL, "List the group requests that you may see").query(query), every)
-        .with(&Operation::post(ALL, "Request to join a group"), create)
-        .with(&Operation::get(ONE, "Get a group request"), show)
-        .with(&Operation::delete(ONE, "Delete a group request"), remove)
-        .with(&Operation::post("/iam/group_requests/{id}/approve", "Approve a group request"), approve)
+    all.with(&Operation::get(PATH, "List the group requests that you may see").query(query), handle_list)
+        .with(&Operation::post(PATH, "Request to join a group"), handle_create)
+        .with(&Operation::get(ITEM_PATH, "Get a group request"), handle_show)
+        .with(&Operation::delete(ITEM_PATH, "Delete a group request"), handle_delete)
+        .with(&Operation::post("/iam/group_requests/{id}/approve", "Approve a group request"), handle_approve)
         .with(
             &Operation::post("/iam/group_requests/{id}/reject", "Reject a group request").query(&["motivation"]),
-            reject,
+            handle_reject,
         )
 }
 
 /// A request to join a group.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct RequestView {
+#[schemars(rename = "RequestView")]
+struct GroupRequestResponse {
     uuid: String,
     /// The ID of the user who wants to join.
     user_uuid: String,
@@ -62,7 +63,7 @@ struct RequestView {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "NewGroupRequest")]
-struct NewRequest {
+struct JoinGroupRequest {
     /// The group's full name, `a/b/c`.
     #[serde(default)]
     group_name: String,
@@ -71,144 +72,144 @@ struct NewRequest {
     notes: String,
 }
 
-const fn status(state: GroupRequestState) -> &'static str {
+const fn status_name(state: GroupRequestState) -> &'static str {
     match state {
         GroupRequestState::Pending => "PENDING",
         GroupRequestState::Approved => "APPROVED",
-        GroupRequestState::Refused => "REJECTED",
+        GroupRequestState::Rejected => "REJECTED",
     }
 }
 
-impl From<Shown> for RequestView {
-    fn from(shown: Shown) -> Self {
+impl From<ResolvedGroupRequest> for GroupRequestResponse {
+    fn from(details: ResolvedGroupRequest) -> Self {
         Self {
-            uuid: shown.id.to_string(),
-            user_uuid: shown.person.key.1.to_string(),
-            user_full_name: shown.called(),
-            username: shown.person.row.user_name,
-            group_name: shown.group_name,
-            group_uuid: shown.group.to_string(),
-            status: status(shown.state),
-            notes: shown.row.notes,
-            motivation: shown.row.reason,
-            creation_time: shown.row.created_ms,
-            last_update_time: shown.row.changed_ms,
+            uuid: details.id.to_string(),
+            user_uuid: details.user.key.1.to_string(),
+            user_full_name: details.display_name(),
+            username: details.user.row.user_name,
+            group_name: details.group_name,
+            group_uuid: details.group.to_string(),
+            status: status_name(details.state),
+            notes: details.row.notes,
+            motivation: details.row.reason,
+            creation_time: details.row.created_ms,
+            last_update_time: details.row.changed_ms,
         }
     }
 }
 
 /// Returns the error for an unknown request: 400, as in INDIGO IAM.
-fn unknown(call: &MemberCall) -> IamError {
-    IamError::bad(format!("Group request with UUID [{}] does not exist", call.parameter(0)))
+fn request_not_found(call: &MemberCall) -> IamError {
+    IamError::bad_request(format!("Group request with UUID [{}] does not exist", call.path_param(0)))
 }
 
 /// Parses the ID in the path. A malformed ID becomes one that cannot exist.
-fn id(call: &MemberCall) -> RequestId {
-    RequestId::parse(call.parameter(0)).unwrap_or(RequestId([0; 16]))
+fn parse_request_id(call: &MemberCall) -> RequestId {
+    RequestId::parse(call.path_param(0)).unwrap_or(RequestId([0; 16]))
 }
 
-async fn every(call: Call) -> Result<Json<ListOf<RequestView>>, IamError> {
-    let page = Page::lenient(&call, USUAL)?;
-    let named = |name| call.text(name).map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
-    let state = named("status").map(|wanted| {
-        let state = GroupRequestState::ALL.into_iter().find(|state| status(*state).eq_ignore_ascii_case(&wanted));
-        state.ok_or_else(|| IamError::bad("status must be PENDING, APPROVED or REJECTED"))
+async fn handle_list(call: IamCall) -> Result<Json<ListResponse<GroupRequestResponse>>, IamError> {
+    let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
+    let parameter = |name| call.param(name).map(str::trim).filter(|text| !text.is_empty()).map(str::to_owned);
+    let state = parameter("status").map(|requested| {
+        let state = GroupRequestState::ALL.into_iter().find(|state| status_name(*state).eq_ignore_ascii_case(&requested));
+        state.ok_or_else(|| IamError::bad_request("status must be PENDING, APPROVED or REJECTED"))
     });
-    let filter = Filter { user_name: named("username"), group_name: named("groupName"), state: state.transpose()? };
+    let filter = GroupRequestFilter { user_name: parameter("username"), group_name: parameter("groupName"), state: state.transpose()? };
     call.read(|view| {
-        if call.caller.person().is_none() {
-            call.may(view, Right::ReadRegistrations)?;
+        if call.caller.user_id().is_none() {
+            call.authorize(view, Permission::ReadRegistrations)?;
         }
         let found =
-            list(view, call.realm_id(), &filter, &call.caller)?.map_err(|many| IamError::bad(many.to_string()))?;
-        let (total, some) = page.of_all(found);
-        Ok(Json(page.list(total, some.into_iter().map(RequestView::from).collect()).numbered()))
+            list(view, call.realm_id(), &filter, &call.caller)?.map_err(|error| IamError::bad_request(error.to_string()))?;
+        let (total, entries) = page.slice(found);
+        Ok(Json(page.to_response(total, entries.into_iter().map(GroupRequestResponse::from).collect()).with_page_numbers()))
     })
     .await
 }
 
-async fn show(call: Call) -> Result<Json<RequestView>, IamError> {
+async fn handle_show(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read(|view| {
-        let found = look(view, call.realm_id(), id(&call), &call.caller)?;
-        Ok(Json(found.ok_or_else(|| unknown(&call))?.into()))
+        let found = find_request(view, call.realm_id(), parse_request_id(&call), &call.caller)?;
+        Ok(Json(found.ok_or_else(|| request_not_found(&call))?.into()))
     })
     .await
 }
 
-async fn create(call: Call<NewRequest>) -> Result<Json<RequestView>, IamError> {
-    let person = call.person()?;
-    let new = call.body(Right::ActFor(person)).await?;
+async fn handle_create(call: IamCall<JoinGroupRequest>) -> Result<Json<GroupRequestResponse>, IamError> {
+    let person = call.require_user()?;
+    let new = call.body(Permission::ManageSessions(person)).await?;
     let name = new.group_name.trim().trim_start_matches('/');
     let id = RequestId::from_random(call.services.random()?);
     let done = call.transact(|tx| {
-        call.may(tx, Right::ActFor(person))?;
-        let no_group = || IamError::bad("Invalid membership request: group does not exist");
-        let group = call.see(tx, Right::ReadGroups)?.group_by_full_name(name)?.ok_or_else(no_group)?;
-        let realm = call.realm(tx)?;
-        let refused = match ask(tx, &realm, group.key.1, &new.notes, id, &call.caller)?.into_inner() {
-            Ok(made) => return Ok(made),
-            Err(refused) => refused,
+        call.authorize(tx, Permission::ManageSessions(person))?;
+        let no_group = || IamError::bad_request("Invalid membership request: group does not exist");
+        let group = call.authorize_read(tx, Permission::ReadGroups)?.group_by_full_name(name)?.ok_or_else(no_group)?;
+        let realm = call.load_realm(tx)?;
+        let error = match create_request(tx, &realm, group.key.1, &new.notes, id, &call.caller)?.into_inner() {
+            Ok(created) => return Ok(created),
+            Err(error) => error,
         };
-        let user = user_name(&call, tx)?;
-        Err(match refused {
-            AskError::Asked => IamError::bad(format!("Group request already exists for [{user}, {name}]")),
-            AskError::Member => IamError::bad(format!("User [{user}] is already member of the group [{name}]")),
-            AskError::NoSuchGroup => no_group(),
-            AskError::NoNotes => IamError::bad("Invalid membership request: notes cannot be empty"),
+        let user = load_caller_user_name(&call, tx)?;
+        Err(match error {
+            CreateGroupRequestError::AlreadyRequested => IamError::bad_request(format!("Group request already exists for [{user}, {name}]")),
+            CreateGroupRequestError::AlreadyMember => IamError::bad_request(format!("User [{user}] is already member of the group [{name}]")),
+            CreateGroupRequestError::GroupNotFound => no_group(),
+            CreateGroupRequestError::MissingNotes => IamError::bad_request("Invalid membership request: notes cannot be empty"),
             other => DomainError::from(other).into(),
         }
         .into())
     });
-    written(&call, done.await?).await
+    load_written_request(&call, done.await?).await
 }
 
 /// Returns a request as a transaction left it, for the caller who created or changed it.
-async fn written(call: &MemberCall, done: Done<Stored<GroupRequests>>) -> Result<Json<RequestView>, IamError> {
+async fn load_written_request(call: &MemberCall, done: StoreResponse<StoredRecord<GroupRequests>>) -> Result<Json<GroupRequestResponse>, IamError> {
     call.read_at(done.revision, |view| {
-        let found = shown(view, call.realm_id(), done.answer.clone())?;
-        Ok(Json(found.ok_or_else(|| unknown(call))?.into()))
+        let found = build_view(view, call.realm_id(), done.value.clone())?;
+        Ok(Json(found.ok_or_else(|| request_not_found(call))?.into()))
     })
     .await
 }
 
-fn user_name(call: &MemberCall, read: &impl Read) -> Result<String, Abort> {
-    let Some(person) = call.caller.person() else { return Ok(String::new()) };
-    let found = call.see(read, Right::ReadPerson(person))?.user(person)?;
-    Ok(found.map(|person| person.row.user_name).unwrap_or_default())
+fn load_caller_user_name(call: &MemberCall, read: &impl Read) -> Result<String, AbortError> {
+    let Some(user) = call.caller.user_id() else { return Ok(String::new()) };
+    let found = call.authorize_read(read, Permission::ReadUser(user))?.user(user)?;
+    Ok(found.map(|user| user.row.user_name).unwrap_or_default())
 }
 
-async fn remove(call: Call) -> Result<Empty<204>, IamError> {
+async fn handle_delete(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
     let done = call.transact(|tx| {
-        let gone = withdraw(tx, call.realm_id(), id(&call), &call.caller)?.into_inner();
-        gone.map_err(|NoRequest| unknown(&call).into())
+        let removed = withdraw(tx, call.realm_id(), parse_request_id(&call), &call.caller)?.into_inner();
+        removed.map_err(|GroupRequestNotFoundError| request_not_found(&call).into())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn approve(call: Call) -> Result<Json<RequestView>, IamError> {
-    settle(&call, &Decision::Approve { ends_ms: None }).await
+async fn handle_approve(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
+    apply_decision(&call, &GroupRequestDecision::Approve { ends_ms: None }).await
 }
 
-async fn reject(call: Call) -> Result<Json<RequestView>, IamError> {
-    let reason = call.text("motivation").unwrap_or_default().to_owned();
-    settle(&call, &Decision::Refuse { reason }).await
+async fn handle_reject(call: IamCall) -> Result<Json<GroupRequestResponse>, IamError> {
+    let reason = call.param("motivation").unwrap_or_default().to_owned();
+    apply_decision(&call, &GroupRequestDecision::Reject { reason }).await
 }
 
-async fn settle(call: &MemberCall, decision: &Decision) -> Result<Json<RequestView>, IamError> {
-    let (id, random) = (id(call), call.services.random()?);
+async fn apply_decision(call: &MemberCall, decision: &GroupRequestDecision) -> Result<Json<GroupRequestResponse>, IamError> {
+    let (id, random) = (parse_request_id(call), call.services.random()?);
     let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
+        let realm = call.load_realm(tx)?;
         let decided = decide(tx, &realm, id, decision, random, &call.caller)?.into_inner();
-        decided.map_err(|refused| {
-            Stop::Answer(match refused {
-                DecideError::NoRequest(_) => unknown(call),
-                DecideError::Decided { from, to } => {
-                    IamError::bad(format!("Invalid group request transition: {} -> {}", status(from), status(to)))
+        decided.map_err(|error| {
+            HandlerError::Response(match error {
+                DecideGroupRequestError::NotFound(_) => request_not_found(call),
+                DecideGroupRequestError::AlreadyDecided { from, to } => {
+                    IamError::bad_request(format!("Invalid group request transition: {} -> {}", status_name(from), status_name(to)))
                 }
-                DecideError::NoReason => IamError::bad("Reject motivation cannot be empty"),
+                DecideGroupRequestError::MissingReason => IamError::bad_request("Reject motivation cannot be empty"),
                 other => DomainError::from(other).into(),
             })
         })
     });
-    written(call, done.await?).await
+    load_written_request(call, done.await?).await
 }

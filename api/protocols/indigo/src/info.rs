@@ -5,25 +5,27 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::{IamError, VERSION};
 
-use crate::operation::{Call, Operation, Operations};
+use crate::operation::{IamCall, Operation, OperationTable};
 
-pub(crate) fn operations(all: Operations) -> Operations {
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get("/actuator/info", "Get the server's version"), show)
 }
 
 /// Information about the server software.
 #[derive(Debug, Serialize, JsonSchema)]
-struct Info {
-    build: Build,
+#[schemars(rename = "Info")]
+struct ServerInfo {
+    build: BuildInfo,
 }
 
 #[derive(Debug, Serialize, JsonSchema)]
-struct Build {
+#[schemars(rename = "Build")]
+struct BuildInfo {
     name: &'static str,
     version: &'static str,
 }
 
-async fn show(call: Call) -> Result<Json<Info>, IamError> {
-    call.person()?;
-    Ok(Json(Info { build: Build { name: "woad", version: VERSION } }))
+async fn show(call: IamCall) -> Result<Json<ServerInfo>, IamError> {
+    call.require_user()?;
+    Ok(Json(ServerInfo { build: BuildInfo { name: "woad", version: VERSION } }))
 }

@@ -8,18 +8,18 @@
 //! `iam:admin.write`, "oneself", "manager of the group" and "reader" map to permissions there.
 
 mod account;
-mod approved;
+mod approved_sites;
 mod audit;
 mod aup;
 mod client;
 mod config;
-mod factors;
+mod mfa;
 mod fields;
 mod group;
 mod group_requests;
 mod info;
 pub mod limits;
-mod mail_health;
+mod email_health;
 mod objects;
 mod operation;
 mod password;
@@ -32,7 +32,7 @@ mod statistics;
 mod token;
 
 #[cfg(test)]
-mod approved_test;
+mod approved_sites_test;
 #[cfg(test)]
 mod dashboard_test;
 #[cfg(test)]
@@ -40,43 +40,43 @@ mod device_testing;
 #[cfg(test)]
 mod group_requests_test;
 #[cfg(test)]
-mod own_test;
+mod self_service_test;
 #[cfg(test)]
-mod rights_test;
+mod permissions_test;
 #[cfg(test)]
 mod scopes_test;
 #[cfg(test)]
-mod shapes_test;
+mod format_test;
 #[cfg(test)]
 mod testing;
 
 use woad_http::{Routes, Services};
 
-use crate::operation::{Operation, Operations};
+use crate::operation::{Operation, OperationTable};
 
 /// Returns all routes, each with its requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let operations = [
-        account::operations,
-        group::operations,
-        group_requests::operations,
-        config::operations,
-        client::operations,
+        account::add_operations,
+        group::add_operations,
+        group_requests::add_operations,
+        config::add_operations,
+        client::add_operations,
         token::operations,
-        approved::operations,
-        scopes::operations,
-        policy::operations,
-        factors::operations,
-        password::operations,
-        password_reset::operations,
-        audit::operations,
-        aup::operations,
-        registration::operations,
-        info::operations,
-        mail_health::operations,
+        approved_sites::add_operations,
+        scopes::add_operations,
+        policy::add_operations,
+        mfa::add_operations,
+        password::add_operations,
+        password_reset::add_operations,
+        audit::add_operations,
+        aup::add_operations,
+        registration::add_operations,
+        info::add_operations,
+        email_health::add_operations,
     ];
-    let all = operations.into_iter().fold(Operations::default(), |all, more| more(all));
+    let all = operations.into_iter().fold(OperationTable::default(), |all, add| add(all));
     let statistics = Operation::get("/stats", "Get the number of users");
-    all.public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM API")
+    all.with_public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM API")
 }

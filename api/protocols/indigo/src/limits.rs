@@ -1,9 +1,9 @@
 //! The limits of this API that INDIGO IAM does not have, with their rationale.
 
 /// Maximum number of clients or refresh tokens scanned for one list. Every record is read.
-pub(crate) const MAX_LISTED: usize = 50_000;
+pub(crate) const MAX_SCANNED_RECORDS: usize = 50_000;
 /// Maximum number of users that one bulk request creates or updates. Each is a transaction, and may include a password.
-pub(crate) const MAX_BULK: usize = 500;
+pub(crate) const MAX_BULK_OPERATIONS: usize = 500;
 
 /// The limits above as rows of the configuration reference: name, value and rationale.
 pub const TABLE: &[(&str, &str, &str)] = &[

@@ -8,26 +8,27 @@ use http::header::CACHE_CONTROL;
 use raft_store_core::Freshness;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
-use woad_http::operation::Answer;
+use woad_http::operation::OperationResponse;
 use woad_http::{IamError, PublicCall, Services};
 use woad_identity::outbox;
 
-use crate::operation::{Operation, Operations};
+use crate::operation::{Operation, OperationTable};
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    all.public(&Operation::get("/actuator/health/mail", "Check whether emails are being delivered"), show)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with_public(&Operation::get("/actuator/health/mail", "Check whether emails are being delivered"), show)
 }
 
 /// The health of email delivery: `UP`, or `DOWN` with status 503.
 #[derive(Debug, Serialize, JsonSchema)]
-struct Health {
+#[schemars(rename = "Health")]
+struct EmailHealthResponse {
     status: &'static str,
 }
 
-impl Answer for Health {
+impl OperationResponse for EmailHealthResponse {
     const STATUS: StatusCode = StatusCode::OK;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         let code = if self.status == "UP" { Self::STATUS } else { StatusCode::SERVICE_UNAVAILABLE };
         (code, [(CACHE_CONTROL, "no-store")], Json(self)).into_response()
     }
@@ -37,9 +38,9 @@ impl Answer for Health {
     }
 }
 
-async fn show(services: Services, call: PublicCall) -> Result<Health, IamError> {
-    let stuck = services.store.view(&call.context.request(), Freshness::Local, outbox::is_mail_stuck).await;
-    Ok(Health { status: if stuck?.answer { "DOWN" } else { "UP" } })
+async fn show(services: Services, call: PublicCall) -> Result<EmailHealthResponse, IamError> {
+    let stuck = services.store.view(&call.context.store_request(), Freshness::Local, outbox::is_email_stuck).await;
+    Ok(EmailHealthResponse { status: if stuck?.value { "DOWN" } else { "UP" } })
 }
 
 #[cfg(test)]
@@ -47,24 +48,24 @@ mod tests {
     use std::time::Duration;
 
     use woad_identity::Caller;
-    use woad_identity::outbox::{Content, Mail};
+    use woad_identity::outbox::{MessageContent, EmailContent};
 
     use super::*;
-    use crate::testing::{By, World};
+    use crate::testing::{TestCaller, Fixture};
 
     #[tokio::test]
-    async fn mails_that_do_not_get_out_are_noticed() {
-        let world = World::new();
+    async fn stuck_email_is_reported_as_down() {
+        let fixture = Fixture::new();
         let health = async || {
-            let answer = world.send(By::Nobody, "GET", "/actuator/health/mail", &[], "").await;
-            (answer.status, answer.text)
+            let response = fixture.send(TestCaller::Anonymous, "GET", "/actuator/health/mail", &[], "").await;
+            (response.status, response.text)
         };
         assert_eq!(health().await, (200, r#"{"status":"UP"}"#.to_owned()));
         let (to, subject, text) = ("ann@example.org".into(), "Hello".into(), "Hello".into());
-        let mail = Content::Mail(Mail { to, subject, text, html: String::new() });
-        world.decided(|tx| outbox::test(tx, &mail, [1; 10], &Caller::system()));
+        let email = MessageContent::Email(EmailContent { to, subject, text, html: String::new() });
+        fixture.run_operation(|tx| outbox::enqueue_test_message(tx, &email, [1; 10], &Caller::system()));
         assert_eq!(health().await.0, 200);
-        world.pass(Duration::from_secs(300));
+        fixture.advance_time(Duration::from_secs(300));
         assert_eq!(health().await, (503, r#"{"status":"DOWN"}"#.to_owned()));
     }
 }

@@ -6,13 +6,13 @@ use woad_identity::client::ClientPatch;
 use woad_identity::user::{self, CertificateIdentity, NewCertificate, Provenance};
 use woad_test_realm::vo;
 
-use crate::testing::{By, MIRA, World};
+use crate::testing::{TestCaller, MIRA, Fixture};
 
 #[tokio::test]
-async fn an_application_sees_of_its_person_what_its_scopes_cover() {
-    let world = World::new();
+async fn client_sees_only_user_data_covered_by_its_scopes() {
+    let fixture = Fixture::new();
     let scope = Some("openid profile scim:read iam:self.write".into());
-    world.patch_client("robot", &ClientPatch { scope, ..ClientPatch::default() });
+    fixture.patch_client("robot", &ClientPatch { scope, ..ClientPatch::default() });
     let account = format!("/iam/account/{MIRA}");
     let rest = ["labels", "attributes", "authorities", "managed-groups", "clients"];
     let mut rest: Vec<String> = rest.iter().map(|what| format!("{account}/{what}")).collect();
@@ -23,40 +23,40 @@ async fn an_application_sees_of_its_person_what_its_scopes_cover() {
     {
         for (paths, sees) in [(&groups[..], sees_groups), (&rest, sees_rest)] {
             for path in paths {
-                let answer = world.send(By::Person(MIRA, scopes), "GET", path, &[], "").await;
-                assert_eq!(answer.status, if sees { 200 } else { 403 }, "{path} with {scopes}: {}", answer.text);
+                let response = fixture.send(TestCaller::UserToken(MIRA, scopes), "GET", path, &[], "").await;
+                assert_eq!(response.status, if sees { 200 } else { 403 }, "{path} with {scopes}: {}", response.text);
             }
         }
     }
 }
 
 #[tokio::test]
-async fn lists_without_requests_are_empty() {
-    let world = World::new();
-    let none = json!({ "totalResults": 0, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
-    let by = By::Person(MIRA, "openid");
-    let asked = world.send(by, "GET", "/iam/group_requests?status=PENDING&username=mira", &[], "").await;
-    assert_eq!((asked.status, asked.json()), (200, none));
-    assert_eq!(world.get("/registration/list/pending").await, json!([]));
-    let info = world.send(by, "GET", "/actuator/info", &[], "").await.json();
+async fn group_request_list_is_empty_without_requests() {
+    let fixture = Fixture::new();
+    let empty = json!({ "totalResults": 0, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
+    let by = TestCaller::UserToken(MIRA, "openid");
+    let listed = fixture.send(by, "GET", "/iam/group_requests?status=PENDING&username=mira", &[], "").await;
+    assert_eq!((listed.status, listed.json()), (200, empty));
+    assert_eq!(fixture.get("/registration/list/pending").await, json!([]));
+    let info = fixture.send(by, "GET", "/actuator/info", &[], "").await.json();
     assert_eq!(info["build"]["version"], woad_http::VERSION);
 }
 
 #[tokio::test]
-async fn people_unlink_their_certificates() {
-    let world = World::new();
+async fn users_unlink_their_own_certificates() {
+    let fixture = Fixture::new();
     for subject in ["CN=Mira,C=IT", "CN=Other,C=IT"] {
         let identity = CertificateIdentity::from_names(subject, "CN=CA,C=IT").unwrap();
         let new = NewCertificate { identity, label: String::new(), primary: false };
         let by = Provenance::Administrator;
-        world.decided(|tx| user::add_certificate(tx, &vo(), MIRA, &new, by, &Caller::system()));
+        fixture.run_operation(|tx| user::add_certificate(tx, &vo(), MIRA, &new, by, &Caller::system()));
     }
-    let by = By::Person(MIRA, "openid iam:self.write");
+    let by = TestCaller::UserToken(MIRA, "openid iam:self.write");
     let unlink = async |query: &str| {
         let path = format!("/iam/account-linking/X509?{query}");
-        world.send(by, "DELETE", &path, &[], "").await.status
+        fixture.send(by, "DELETE", &path, &[], "").await.status
     };
-    let left = || world.seen(|seen| Ok(seen.user(MIRA)?.unwrap().row.certificates.len()));
+    let left = || fixture.read_as_system(|seen| Ok(seen.user(MIRA)?.unwrap().row.certificates.len()));
     assert_eq!(unlink("").await, 400);
     for (query, then) in [
         ("certificateSubject=CN%3DMira,C%3DIT&certificateIssuer=CN%3DElse,C%3DIT", 2),

@@ -5,36 +5,36 @@ use http::StatusCode;
 use http::header::RETRY_AFTER;
 use schemars::{Schema, SchemaGenerator};
 use woad_http::IamError;
-use woad_http::operation::Answer;
-use woad_http::passwords::PoolError;
-use woad_identity::access::Right;
+use woad_http::operation::OperationResponse;
+use woad_http::password_pool::PasswordPoolError;
+use woad_identity::access::Permission;
 use woad_identity::password::{self, PasswordHash};
-use woad_identity::refusal::RefusalKind;
-use woad_identity::signin::{self, Attempt, PasswordNotChanged, SignInRefused, Throttled};
+use woad_identity::rejection::RejectionKind;
+use woad_identity::signin::{self, SignInAttempt, ChangePasswordError, PasswordSignInError, ThrottledError};
 use zeroize::Zeroizing;
 
-use crate::operation::{Call, Operation, Operations};
+use crate::operation::{IamCall, Operation, OperationTable};
 
 const FIELDS: &[&str] = &["currentPassword", "updatedPassword"];
 
-pub(crate) fn operations(all: Operations) -> Operations {
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::post("/iam/password-update", "Change your own password").query(FIELDS), update)
 }
 
 /// 200 without a body, or an error in plain text.
-enum Outcome {
-    Done,
-    Refused(StatusCode, String),
-    Throttled(Throttled),
+enum UpdatePasswordResponse {
+    Updated,
+    Rejected(StatusCode, String),
+    Throttled(ThrottledError),
 }
 
-impl Answer for Outcome {
+impl OperationResponse for UpdatePasswordResponse {
     const STATUS: StatusCode = StatusCode::OK;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         match self {
-            Self::Done => <Self as Answer>::STATUS.into_response(),
-            Self::Refused(status, text) => (status, text).into_response(),
+            Self::Updated => <Self as OperationResponse>::STATUS.into_response(),
+            Self::Rejected(status, text) => (status, text).into_response(),
             Self::Throttled(throttled) => {
                 let wait = throttled.retry_after.as_secs().saturating_add(1).to_string();
                 (StatusCode::TOO_MANY_REQUESTS, [(RETRY_AFTER, wait)], "Too many attempts: try later").into_response()
@@ -47,127 +47,127 @@ impl Answer for Outcome {
     }
 }
 
-fn bad(text: impl Into<String>) -> Outcome {
-    Outcome::Refused(StatusCode::BAD_REQUEST, text.into())
+fn bad_request(text: impl Into<String>) -> UpdatePasswordResponse {
+    UpdatePasswordResponse::Rejected(StatusCode::BAD_REQUEST, text.into())
 }
 
-async fn update(call: Call) -> Result<Outcome, IamError> {
-    let Ok(id) = call.person() else {
-        return Ok(Outcome::Refused(StatusCode::FORBIDDEN, "Access is denied".into()));
+async fn update(call: IamCall) -> Result<UpdatePasswordResponse, IamError> {
+    let Ok(id) = call.require_user() else {
+        return Ok(UpdatePasswordResponse::Rejected(StatusCode::FORBIDDEN, "Access is denied".into()));
     };
-    let field = |name: &str| Zeroizing::new(call.text(name).unwrap_or_default().to_owned());
+    let field = |name: &str| Zeroizing::new(call.param(name).unwrap_or_default().to_owned());
     let (current, new) = (field("currentPassword"), field("updatedPassword"));
-    let person = call.read(|view| Ok(call.see(view, Right::ReadPerson(id))?.user(id)?.map(|person| person.row)));
-    let person = person.await?.ok_or_else(|| crate::fields::no_account(&id.to_string()))?;
-    let invalid = |field: &str, fault: &str| bad(format!("Invalid password: [passwordDTO.{field} : {fault}]"));
+    let user = call.read(|view| Ok(call.authorize_read(view, Permission::ReadUser(id))?.user(id)?.map(|user| user.row)));
+    let user = user.await?.ok_or_else(|| crate::fields::account_not_found(&id.to_string()))?;
+    let invalid = |field: &str, error: &str| bad_request(format!("Invalid password: [passwordDTO.{field} : {error}]"));
     if current.is_empty() {
         return Ok(invalid("currentPassword", "must not be empty"));
     }
     if new.is_empty() {
         return Ok(invalid("updatedPassword", "The password cannot be empty"));
     }
-    if let Err(fault) = password::check_policy(&call.realm.row, &person, &new) {
-        return Ok(invalid("updatedPassword", &fault.to_string()));
+    if let Err(error) = password::check_policy(&call.realm.row, &user, &new) {
+        return Ok(invalid("updatedPassword", &error.to_string()));
     }
-    let refused = |kind| call.services.refusals.note(Some(call.realm_id()), kind, &id.to_string(), call.address());
-    let attempt = match begin(&call, &person.user_name).await? {
+    let record_rejection = |kind| call.services.rejections.record(Some(call.realm_id()), kind, &id.to_string(), call.client_ip());
+    let attempt = match begin_attempt(&call, &user.user_name).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
-            refused(RefusalKind::SignInDelayed);
-            return Ok(Outcome::Throttled(throttled));
+            record_rejection(RejectionKind::SignInDelayed);
+            return Ok(UpdatePasswordResponse::Throttled(throttled));
         }
     };
-    let present = current.clone();
-    let proof = call.services.prove::<IamError>(&call.request(), &attempt, current).await?;
+    let old_password = current.clone();
+    let proof = call.services.verify_password::<IamError>(&call.store_request(), &attempt, current).await?;
     if !proof.verified {
-        refused(RefusalKind::SignIn);
-        return Ok(bad("Wrong password provided"));
+        record_rejection(RejectionKind::SignIn);
+        return Ok(bad_request("Wrong password provided"));
     }
-    if !attempt.may_become(&present, &new) {
+    if !attempt.can_replace_password(&old_password, &new) {
         return Ok(invalid("updatedPassword", "it must differ from the temporary one"));
     }
-    let new = hash(&call, new).await?;
+    let new = hash_password(&call, new).await?;
     let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
+        let realm = call.load_realm(tx)?;
         Ok(signin::change_password(tx, &realm, &attempt, &proof, &new, &call.caller)?.into_inner())
     });
-    Ok(match done.await?.answer {
-        Ok(()) => Outcome::Done,
-        Err(PasswordNotChanged::Refused(SignInRefused::Stopped(_))) => {
-            Outcome::Refused(StatusCode::CONFLICT, "Account is not active or email is not verified".into())
+    Ok(match done.await?.value {
+        Ok(()) => UpdatePasswordResponse::Updated,
+        Err(ChangePasswordError::AuthenticationFailed(PasswordSignInError::UserBlocked(_))) => {
+            UpdatePasswordResponse::Rejected(StatusCode::CONFLICT, "Account is not active or email is not verified".into())
         }
-        Err(_) => bad("Wrong password provided"),
+        Err(_) => bad_request("Wrong password provided"),
     })
 }
 
 /// Counts the attempt before the password is verified, so that a token or an open session cannot bypass the sign-in
 /// delays.
-async fn begin(call: &Call, login: &str) -> Result<Result<Attempt, Throttled>, IamError> {
-    let begun = call.transact(|tx| Ok(signin::begin(tx, call.realm_id(), login, None, &call.caller)?.into_inner()));
-    Ok(begun.await?.answer)
+async fn begin_attempt(call: &IamCall, login: &str) -> Result<Result<SignInAttempt, ThrottledError>, IamError> {
+    let started = call.transact(|tx| Ok(signin::begin(tx, call.realm_id(), login, None, &call.caller)?.into_inner()));
+    Ok(started.await?.value)
 }
 
-async fn hash(call: &Call, new: Zeroizing<String>) -> Result<PasswordHash, IamError> {
+async fn hash_password(call: &IamCall, new: Zeroizing<String>) -> Result<PasswordHash, IamError> {
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
-    hashed.map_err(|_| PoolError::Broken.into())
+    hashed.map_err(|_| PasswordPoolError::Failed.into())
 }
 
 #[cfg(test)]
 mod tests {
     use woad_identity::{Caller, UserId, password};
-    use woad_test_realm::{cheap_password, vo};
+    use woad_test_realm::{cheap_password_hash, vo};
 
-    use crate::testing::{ADMIN, By, MIRA, World};
+    use crate::testing::{ADMIN, TestCaller, MIRA, Fixture};
 
     /// The password of every user in the test realm.
     const PASSWORD: &str = "correct horse";
     const NEW: &str = "A longer one, 2 words";
 
-    async fn update(world: &World, by: By, current: &str, new: &str) -> (u16, String) {
+    async fn update(fixture: &Fixture, by: TestCaller, current: &str, new: &str) -> (u16, String) {
         let body = format!("currentPassword={current}&updatedPassword={new}");
         let form = [("content-type", "application/x-www-form-urlencoded")];
-        let answer = world.send(by, "POST", "/iam/password-update", &form, &body).await;
-        (answer.status, answer.text)
+        let response = fixture.send(by, "POST", "/iam/password-update", &form, &body).await;
+        (response.status, response.text)
     }
 
-    const fn token(id: UserId) -> By {
-        By::Person(id, "openid")
+    const fn token(id: UserId) -> TestCaller {
+        TestCaller::UserToken(id, "openid")
     }
 
     #[tokio::test]
-    async fn whoever_knows_the_present_password_changes_it() {
-        let world = World::new();
+    async fn password_change_requires_the_current_password() {
+        let fixture = Fixture::new();
         let wrong = (400, "Wrong password provided".to_owned());
-        assert_eq!(update(&world, token(MIRA), "not+hers", NEW).await, wrong);
-        let short = update(&world, token(MIRA), PASSWORD, "short").await;
+        assert_eq!(update(&fixture, token(MIRA), "not+hers", NEW).await, wrong);
+        let short = update(&fixture, token(MIRA), PASSWORD, "short").await;
         assert_eq!(short.0, 400);
         assert!(short.1.starts_with("Invalid password: [passwordDTO.updatedPassword : "), "{}", short.1);
-        assert_eq!(update(&world, token(MIRA), PASSWORD, NEW).await, (200, String::new()));
-        assert_eq!(update(&world, token(MIRA), PASSWORD, NEW).await, wrong);
-        assert_eq!(update(&world, By::Session(MIRA), NEW, PASSWORD).await.0, 200);
-        assert_eq!(update(&world, By::Client("iam:admin.write"), PASSWORD, NEW).await.0, 403);
+        assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await, (200, String::new()));
+        assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await, wrong);
+        assert_eq!(update(&fixture, TestCaller::Session(MIRA), NEW, PASSWORD).await.0, 200);
+        assert_eq!(update(&fixture, TestCaller::ClientToken("iam:admin.write"), PASSWORD, NEW).await.0, 403);
     }
 
     #[tokio::test]
-    async fn a_temporary_password_is_replaced_by_another_one() {
-        let world = World::new();
-        let hash = cheap_password();
-        world.decided(|tx| password::set_temporary(tx, &vo(), MIRA, &hash, &Caller::system()));
-        let same = update(&world, token(MIRA), PASSWORD, PASSWORD).await;
+    async fn temporary_password_must_be_replaced_by_a_different_one() {
+        let fixture = Fixture::new();
+        let hash = cheap_password_hash();
+        fixture.run_operation(|tx| password::set_temporary(tx, &vo(), MIRA, &hash, &Caller::system()));
+        let same = update(&fixture, token(MIRA), PASSWORD, PASSWORD).await;
         assert!(same.0 == 400 && same.1.contains("must differ"), "{same:?}");
-        assert_eq!(update(&world, token(MIRA), PASSWORD, NEW).await.0, 200);
+        assert_eq!(update(&fixture, token(MIRA), PASSWORD, NEW).await.0, 200);
     }
 
     #[tokio::test]
-    async fn the_form_may_come_in_parts() {
-        let world = World::new();
+    async fn multipart_form_is_accepted() {
+        let fixture = Fixture::new();
         let part = |name: &str, value: &str| {
             format!("--b\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n")
         };
         let body = format!("{}{}--b--\r\n", part("currentPassword", PASSWORD), part("updatedPassword", NEW));
         let form = [("content-type", "multipart/form-data; boundary=b")];
-        let answer = world.send(token(ADMIN), "POST", "/iam/password-update", &form, &body).await;
-        assert_eq!((answer.status, answer.text.as_str()), (200, ""));
+        let response = fixture.send(token(ADMIN), "POST", "/iam/password-update", &form, &body).await;
+        assert_eq!((response.status, response.text.as_str()), (200, ""));
     }
 }

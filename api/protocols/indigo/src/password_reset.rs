@@ -10,37 +10,37 @@ use raft_store_core::Freshness;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
-use woad_enrolment::letter::Fresh;
+use woad_enrolment::email::LinkRandomness;
 use woad_http::IamError;
-use woad_http::operation::Answer;
-use woad_http::passwords::PoolError;
+use woad_http::operation::OperationResponse;
+use woad_http::password_pool::PasswordPoolError;
 use woad_identity::link;
 use woad_identity::opaque::TokenHash;
 use woad_identity::password;
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 use woad_identity::user::is_email;
 use zeroize::Zeroizing;
 
-use crate::operation::{Call, Operation, Operations, SeeOther};
+use crate::operation::{IamCall, Operation, OperationTable, RedirectResponse};
 
-const TOKEN: &str = "/iam/password-reset/token/{token}";
+const TOKEN_PATH: &str = "/iam/password-reset/token/{token}";
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    let ask = Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
-    all.anybody(&ask, self::ask)
-        .anybody(&Operation::head(TOKEN, "Check whether a password reset link is valid"), look)
-        .anybody(&Operation::get(TOKEN, "Redirect to the page of a password reset link"), show)
-        .anybody(&Operation::post("/iam/password-reset", "Set a password with a reset link's token"), reset)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    let request_operation = Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
+    all.with_optional_auth(&request_operation, self::request_link)
+        .with_optional_auth(&Operation::head(TOKEN_PATH, "Check whether a password reset link is valid"), check_link)
+        .with_optional_auth(&Operation::get(TOKEN_PATH, "Redirect to the page of a password reset link"), redirect_to_page)
+        .with_optional_auth(&Operation::post("/iam/password-reset", "Set a password with a reset link's token"), reset_password)
 }
 
 /// A plain-text response.
-struct Told(StatusCode, String);
+struct TextResponse(StatusCode, String);
 
-impl Answer for Told {
+impl OperationResponse for TextResponse {
     const STATUS: StatusCode = StatusCode::OK;
     const MEDIA: &'static str = "text/plain";
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         (self.0, self.1).into_response()
     }
 
@@ -49,79 +49,80 @@ impl Answer for Told {
     }
 }
 
-fn told(status: StatusCode, text: impl Into<String>) -> Told {
-    Told(status, text.into())
+fn text_response(status: StatusCode, text: impl Into<String>) -> TextResponse {
+    TextResponse(status, text.into())
 }
 
 /// Emails a reset link. The response is the same whether or not an account has the email address.
-async fn ask(call: Call) -> Result<Told, IamError> {
-    let email = trimmed(call.text("email").unwrap_or_default());
+async fn request_link(call: IamCall) -> Result<TextResponse, IamError> {
+    let email = trim(call.param("email").unwrap_or_default());
     if !is_email(email) {
-        return Ok(told(StatusCode::BAD_REQUEST, "validation error: please specify a valid email address"));
+        return Ok(text_response(StatusCode::BAD_REQUEST, "validation error: please specify a valid email address"));
     }
     let mut fresh = Vec::with_capacity(MAX_ACCOUNTS);
     while fresh.len() < MAX_ACCOUNTS {
-        fresh.push(Fresh::new(call.services.random()?, call.services.random()?));
+        fresh.push(LinkRandomness::new(call.services.random()?, call.services.random()?));
     }
-    let asked = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        Ok(forgotten_password::ask(tx, &realm, email, call.address(), &fresh, &call.caller)?.into_inner())
+    let requested = call.transact(|tx| {
+        let realm = call.load_realm(tx)?;
+        Ok(forgotten_password::request_reset(tx, &realm, email, call.client_ip(), &fresh, &call.caller)?.into_inner())
     });
-    Ok(match asked.await?.answer {
-        Ok(()) => told(StatusCode::OK, ""),
-        Err(later) => told(StatusCode::SERVICE_UNAVAILABLE, later.to_string()),
+    Ok(match requested.await?.value {
+        Ok(()) => text_response(StatusCode::OK, ""),
+        Err(error) => text_response(StatusCode::SERVICE_UNAVAILABLE, error.to_string()),
     })
 }
 
 /// Returns the link that a token belongs to, if it is still valid.
-async fn live(call: &Call<impl Sized>, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
-    call.guard("link", token)?;
-    let Some(hash) = TokenHash::of_presented(token) else { return Ok(None) };
-    let look = call.view(Freshness::Linearizable, |view| Ok(link::look(view, call.realm_id(), &hash)?));
-    Ok(look.await?.ok().map(|link| (hash, link)))
+async fn find_valid_link(call: &IamCall<impl Sized>, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
+    call.check_throttle("link", token)?;
+    let Some(hash) = TokenHash::from_presented(token) else { return Ok(None) };
+    let lookup = call.view(Freshness::Linearizable, |view| Ok(link::validate(view, call.realm_id(), &hash)?));
+    Ok(lookup.await?.ok().map(|link| (hash, link)))
 }
 
-fn gone() -> Told {
-    told(StatusCode::NOT_FOUND, "No account found for this reset key")
+fn link_not_found() -> TextResponse {
+    text_response(StatusCode::NOT_FOUND, "No account found for this reset key")
 }
 
-async fn look(call: Call) -> Result<Told, IamError> {
-    let found = live(&call, call.parameter(0)).await?;
-    Ok(found.map_or_else(gone, |_| told(StatusCode::OK, "ok")))
+async fn check_link(call: IamCall) -> Result<TextResponse, IamError> {
+    let found = find_valid_link(&call, call.path_param(0)).await?;
+    Ok(found.map_or_else(link_not_found, |_| text_response(StatusCode::OK, "ok")))
 }
 
 /// Redirects to our own page, which has the form and explains what to do if the link is no longer valid.
-async fn show(call: Call) -> Result<SeeOther, IamError> {
-    let token = call.parameter(0);
-    let is_one = TokenHash::of_presented(token).is_some();
-    Ok(SeeOther(format!("/link/{}", if is_one { token } else { "-" })))
+async fn redirect_to_page(call: IamCall) -> Result<RedirectResponse, IamError> {
+    let token = call.path_param(0);
+    let is_well_formed = TokenHash::from_presented(token).is_some();
+    Ok(RedirectResponse(format!("/link/{}", if is_well_formed { token } else { "-" })))
 }
 
 /// A new password, and the token from the emailed link.
 #[derive(Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct Reset {
+#[schemars(rename = "Reset")]
+struct ResetPasswordRequest {
     #[serde(default)]
     updated_password: String,
     #[serde(default)]
     token: String,
 }
 
-async fn reset(call: Call<Reset>) -> Result<Told, IamError> {
-    let Reset { updated_password, token } = call.sent()?;
+async fn reset_password(call: IamCall<ResetPasswordRequest>) -> Result<TextResponse, IamError> {
+    let ResetPasswordRequest { updated_password, token } = call.public_body()?;
     let new = Zeroizing::new(updated_password);
-    let bad = |text: String| Ok(told(StatusCode::BAD_REQUEST, text));
-    let invalid = |fault: &str| bad(format!("Invalid reset password: [resetPasswordDTO.updatedPassword : {fault}]"));
-    let no_link = || bad("The reset key is unknown, used or too old: ask for a new link".to_owned());
-    let Some((hash, link)) = live(&call, &token).await? else { return no_link() };
+    let bad_request = |text: String| Ok(text_response(StatusCode::BAD_REQUEST, text));
+    let invalid = |error: &str| bad_request(format!("Invalid reset password: [resetPasswordDTO.updatedPassword : {error}]"));
+    let invalid_link = || bad_request("The reset key is unknown, used or too old: ask for a new link".to_owned());
+    let Some((hash, link)) = find_valid_link(&call, &token).await? else { return invalid_link() };
     if new.is_empty() {
         return invalid("The password cannot be empty");
     }
-    if let Err(fault) = password::check_policy(&call.realm.row, &link.user.row, &new) {
-        return invalid(&fault.to_string());
+    if let Err(error) = password::check_policy(&call.realm.row, &link.user.row, &new) {
+        return invalid(&error.to_string());
     }
     let user = link.user.key.1;
-    let temporary = call.read(|view| Ok(password::temporary(view, call.realm_id(), user)?)).await?;
+    let temporary = call.read(|view| Ok(password::load_temporary_hash(view, call.realm_id(), user)?)).await?;
     if let Some(temporary) = temporary
         && call.services.passwords.verify(temporary, new.clone()).await?.ok
     {
@@ -129,104 +130,104 @@ async fn reset(call: Call<Reset>) -> Result<Told, IamError> {
     }
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
     // The password was already validated, so the only remaining failure is a lack of memory.
-    let new = hashed.map_err(|_| IamError::from(PoolError::Broken))?;
+    let new = hashed.map_err(|_| IamError::from(PasswordPoolError::Failed))?;
     let done = call.transact(|tx| Ok(link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
-    if done.await?.answer.is_err() { no_link() } else { Ok(told(StatusCode::CREATED, "")) }
+    if done.await?.value.is_err() { invalid_link() } else { Ok(text_response(StatusCode::CREATED, "")) }
 }
 
 #[cfg(test)]
 mod tests {
-    use woad_identity::outbox::{self, Content, Kind, State};
+    use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
     use woad_identity::realm::{self, RealmPatch, SettingsPatch};
     use woad_identity::{Caller, password, signin};
-    use woad_test_realm::{FORM, vo};
+    use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
-    use crate::testing::{By, MIRA, World};
+    use crate::testing::{TestCaller, MIRA, Fixture};
 
     /// The password of every user in the test realm.
     const OLD: &str = "correct horse";
     const NEW: &str = "A longer one, 2 words";
 
-    fn world() -> World {
-        let world = World::new();
+    fn new_fixture() -> Fixture {
+        let fixture = Fixture::new();
         let settings = SettingsPatch { mail_language: Some("en".into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        world
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        fixture
     }
 
-    async fn ask(world: &World, email: &str) -> (u16, String) {
+    async fn request_link(fixture: &Fixture, email: &str) -> (u16, String) {
         let path = "/iam/password-reset/token";
-        let answer = world.send(By::Nobody, "POST", path, &[("content-type", FORM)], &format!("email={email}")).await;
-        (answer.status, answer.text)
+        let response = fixture.send(TestCaller::Anonymous, "POST", path, &[("content-type", FORM_CONTENT_TYPE)], &format!("email={email}")).await;
+        (response.status, response.text)
     }
 
     /// Returns the tokens in the queued emails.
-    fn mailed(world: &World) -> Vec<String> {
-        let read = world.memory.look(|view| {
-            let found = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
-            found.iter().map(|mail| outbox::show(view, &mail.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
+    fn emailed_tokens(fixture: &Fixture) -> Vec<String> {
+        let read = fixture.memory.with_view(|view| {
+            let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            found.iter().map(|email| outbox::load_entry(view, &email.key, &Caller::system())).collect::<Result<Vec<_>, _>>()
         });
         let secret = |content| {
-            let Content::Mail(mail) = content else { return None };
-            Some(mail.text.lines().find_map(|line| line.split_once("/link/"))?.1.to_owned())
+            let MessageContent::Email(email) = content else { return None };
+            Some(email.text.lines().find_map(|line| line.split_once("/link/"))?.1.to_owned())
         };
-        read.unwrap().into_iter().flatten().filter_map(|shown| shown.content).filter_map(secret).collect()
+        read.unwrap().into_iter().flatten().filter_map(|entry| entry.content).filter_map(secret).collect()
     }
 
-    async fn reset(world: &World, by: By, body: &str) -> u16 {
-        world.send(by, "POST", "/iam/password-reset", &[], body).await.status
+    async fn reset_password(fixture: &Fixture, by: TestCaller, body: &str) -> u16 {
+        fixture.send(by, "POST", "/iam/password-reset", &[], body).await.status
     }
 
-    fn is_password_of_mira(world: &World, text: &str) -> bool {
-        let nobody = Caller::anonymous(None, "r1");
-        let attempt = world.decided(|tx| signin::begin(tx, &vo(), "mira", None, &nobody));
+    fn is_miras_password(fixture: &Fixture, text: &str) -> bool {
+        let anonymous = Caller::anonymous(None, "r1");
+        let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), "mira", None, &anonymous));
         password::verify(&attempt.hash(), text).ok
     }
 
     #[tokio::test]
-    async fn nobody_sets_a_new_password_without_the_secret_from_the_mail() {
-        let world = world();
-        assert_eq!(ask(&world, "mira@example.org").await, (200, String::new()));
-        let [token] = mailed(&world).try_into().unwrap();
+    async fn reset_requires_the_token_from_the_email() {
+        let fixture = new_fixture();
+        assert_eq!(request_link(&fixture, "mira@example.org").await, (200, String::new()));
+        let [token] = emailed_tokens(&fixture).try_into().unwrap();
         let body = |token: &str| format!(r#"{{"updatedPassword":"{NEW}","token":"{token}"}}"#);
         let made_up = "x".repeat(token.len());
         // Even the session of the password's owner grants nothing.
-        for by in [By::Nobody, By::Session(MIRA)] {
+        for by in [TestCaller::Anonymous, TestCaller::Session(MIRA)] {
             for wrong in [format!(r#"{{"updatedPassword":"{NEW}"}}"#), body(""), body(&made_up), body("x")] {
-                assert_eq!(reset(&world, by, &wrong).await, 400, "{wrong}");
+                assert_eq!(reset_password(&fixture, by, &wrong).await, 400, "{wrong}");
             }
         }
         let short = format!(r#"{{"updatedPassword":"short","token":"{token}"}}"#);
-        assert_eq!(reset(&world, By::Nobody, &short).await, 400);
-        assert!(is_password_of_mira(&world, OLD));
-        assert_eq!(reset(&world, By::Nobody, &body(&token)).await, 201);
-        assert_eq!(reset(&world, By::Nobody, &body(&token).replace(NEW, "Another one, 3 words")).await, 400, "used");
-        assert!(is_password_of_mira(&world, NEW));
+        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &short).await, 400);
+        assert!(is_miras_password(&fixture, OLD));
+        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &body(&token)).await, 201);
+        assert_eq!(reset_password(&fixture, TestCaller::Anonymous, &body(&token).replace(NEW, "Another one, 3 words")).await, 400, "used");
+        assert!(is_miras_password(&fixture, NEW));
     }
 
     #[tokio::test]
-    async fn strangers_do_not_learn_who_is_a_member() {
-        let world = world();
-        let known = ask(&world, "mira@example.org").await;
-        assert_eq!(known, ask(&world, "nobody@example.org").await);
-        assert_eq!(mailed(&world).len(), 1);
-        let malformed = ask(&world, "mira").await;
+    async fn reset_request_does_not_reveal_whether_an_account_exists() {
+        let fixture = new_fixture();
+        let known = request_link(&fixture, "mira@example.org").await;
+        assert_eq!(known, request_link(&fixture, "nobody@example.org").await);
+        assert_eq!(emailed_tokens(&fixture).len(), 1);
+        let malformed = request_link(&fixture, "mira").await;
         assert!(malformed.0 == 400 && malformed.1.starts_with("validation error: "), "{malformed:?}");
     }
 
     #[tokio::test]
-    async fn a_link_can_be_looked_at_and_leads_to_its_page() {
-        let world = world();
-        ask(&world, "mira@example.org").await;
-        let token = mailed(&world).remove(0);
+    async fn link_can_be_checked_and_redirects_to_its_page() {
+        let fixture = new_fixture();
+        request_link(&fixture, "mira@example.org").await;
+        let token = emailed_tokens(&fixture).remove(0);
         let path = format!("/iam/password-reset/token/{token}");
         for _ in 0..2 {
-            assert_eq!(world.send(By::Nobody, "HEAD", &path, &[], "").await.status, 200);
+            assert_eq!(fixture.send(TestCaller::Anonymous, "HEAD", &path, &[], "").await.status, 200);
         }
-        let shown = world.send(By::Nobody, "GET", &path, &[], "").await;
-        assert_eq!((shown.status, shown.location()), (303, format!("/link/{token}").as_str()));
+        let entry = fixture.send(TestCaller::Anonymous, "GET", &path, &[], "").await;
+        assert_eq!((entry.status, entry.location()), (303, format!("/link/{token}").as_str()));
         let unknown = format!("/iam/password-reset/token/{}", "x".repeat(token.len()));
-        assert_eq!(world.send(By::Nobody, "HEAD", &unknown, &[], "").await.status, 404);
+        assert_eq!(fixture.send(TestCaller::Anonymous, "HEAD", &unknown, &[], "").await.status, 404);
     }
 }

@@ -4,16 +4,16 @@
 
 use serde_json::{Value, json};
 
-use crate::testing::{ADMIN, AUDITOR, By, CLIENT_ADMIN, CMS, MANAGER, MIRA, PEOPLE_ADMIN, PERSON, READER, World};
+use crate::testing::{ADMIN, AUDITOR, TestCaller, CLIENT_ADMIN, CMS, MANAGER, MIRA, USER_ADMIN, USER, READER, Fixture};
 
 /// An operation and the callers that it admits. The columns are: user, group manager, reader, auditor, user
 /// administrator, client administrator and realm administrator. `scope` is the scope that a program needs, which is
 /// empty or [`SELF`] for the user's own data. Anonymous callers are always denied. An operation that would leave
 /// nothing for the next caller targets a resource that does not exist.
-struct Row {
+struct PermissionRow {
     method: &'static str,
     path: &'static str,
-    people: [bool; 7],
+    allowed_roles: [bool; 7],
     scope: &'static str,
     status: u16,
     body: Value,
@@ -26,8 +26,8 @@ const X: bool = true;
 const O: bool = false;
 
 #[expect(clippy::too_many_lines, reason = "a line for each operation")]
-fn rows() -> Vec<Row> {
-    let row = |method, path, people, scope, status, body| Row { method, path, people, scope, status, body };
+fn rows() -> Vec<PermissionRow> {
+    let row = |method, path, allowed, scope, status, body| PermissionRow { method, path, allowed_roles: allowed, scope, status, body };
     let none = || Value::Null;
     let label = || json!({ "name": "test" });
     let client = || json!({ "client_name": "A client", "grant_types": ["client_credentials"] });
@@ -195,73 +195,73 @@ fn rows() -> Vec<Row> {
 
 /// Returns the expected status and error code of a denial: without credentials, in a browser, or with insufficient
 /// scope.
-fn refusal(by: By) -> (u16, &'static str) {
+fn expected_denial(by: TestCaller) -> (u16, &'static str) {
     match by {
-        By::Nobody => (401, "unauthorized"),
-        By::Session(_) => (403, "access_denied"),
-        By::Client(_) | By::Person(..) => (403, "insufficient_scope"),
+        TestCaller::Anonymous => (401, "unauthorized"),
+        TestCaller::Session(_) => (403, "access_denied"),
+        TestCaller::ClientToken(_) | TestCaller::UserToken(..) => (403, "insufficient_scope"),
     }
 }
 
 #[tokio::test]
-async fn each_operation_is_open_to_those_whom_indigo_iam_lets_in() {
-    let world = World::with_roles();
-    world.other_client("other");
-    let mut made = 0;
+async fn each_operation_admits_the_same_callers_as_indigo_iam() {
+    let fixture = Fixture::with_roles();
+    fixture.create_other_client("other");
+    let mut counter = 0;
     for row in rows() {
         let path = row.path.replace("{mira}", &MIRA.to_string()).replace("{cms}", &CMS.to_string());
         let path = path.replace(['{', '}'], "");
-        let [person, manager, reader, auditor, people, clients, administrator] = row.people;
-        let own = row.scope.is_empty() || row.scope == SELF;
+        let [user, manager, reader, auditor, allowed, clients, administrator] = row.allowed_roles;
+        let is_self_service = row.scope.is_empty() || row.scope == SELF;
         // A token is authorized only by its scopes, regardless of its user. An administrator's token without the scope
         // is denied.
-        for (by, may) in [
-            (By::Nobody, false),
-            (By::Session(PERSON), person),
-            (By::Session(MANAGER), manager),
-            (By::Session(READER), reader),
-            (By::Session(AUDITOR), auditor),
-            (By::Session(PEOPLE_ADMIN), people),
-            (By::Session(CLIENT_ADMIN), clients),
-            (By::Session(ADMIN), administrator),
-            (By::Client("openid"), false),
-            (By::Client(if row.scope.is_empty() { "openid" } else { row.scope }), !own),
-            (By::Person(ADMIN, "openid"), person && row.scope != SELF),
-            (By::Person(ADMIN, if row.scope.is_empty() { "openid" } else { row.scope }), true),
+        for (by, is_allowed) in [
+            (TestCaller::Anonymous, false),
+            (TestCaller::Session(USER), user),
+            (TestCaller::Session(MANAGER), manager),
+            (TestCaller::Session(READER), reader),
+            (TestCaller::Session(AUDITOR), auditor),
+            (TestCaller::Session(USER_ADMIN), allowed),
+            (TestCaller::Session(CLIENT_ADMIN), clients),
+            (TestCaller::Session(ADMIN), administrator),
+            (TestCaller::ClientToken("openid"), false),
+            (TestCaller::ClientToken(if row.scope.is_empty() { "openid" } else { row.scope }), !is_self_service),
+            (TestCaller::UserToken(ADMIN, "openid"), user && row.scope != SELF),
+            (TestCaller::UserToken(ADMIN, if row.scope.is_empty() { "openid" } else { row.scope }), true),
         ] {
-            made += 1;
+            counter += 1;
             let body = if row.body.is_null() { String::new() } else { row.body.to_string() };
-            let answer = world.send(by, row.method, &path, &[], &body.replace("NEW", &format!("g{made}"))).await;
-            let told = format!("{} {path} by {by:?}: {} {}", row.method, answer.status, answer.text);
-            if may {
-                assert_eq!(answer.status, row.status, "{told}");
+            let response = fixture.send(by, row.method, &path, &[], &body.replace("NEW", &format!("g{counter}"))).await;
+            let described = format!("{} {path} by {by:?}: {} {}", row.method, response.status, response.text);
+            if is_allowed {
+                assert_eq!(response.status, row.status, "{described}");
                 // Undo the change, which the next caller would otherwise find already applied.
                 if row.path.contains("authority=ROLE_READER") || row.path.contains("managed-groups/") {
                     let undo = if row.method == "POST" { "DELETE" } else { "POST" };
-                    world.call(undo, &path, &Value::Null).await;
+                    fixture.call_as_admin(undo, &path, &Value::Null).await;
                 }
             } else {
-                let (status, error) = refusal(by);
-                assert_eq!((answer.status, answer.json()["error"].as_str()), (status, Some(error)), "{told}");
-                assert_eq!(answer.headers.contains_key("www-authenticate"), !matches!(by, By::Session(_)), "{told}");
+                let (status, error) = expected_denial(by);
+                assert_eq!((response.status, response.json()["error"].as_str()), (status, Some(error)), "{described}");
+                assert_eq!(response.headers.contains_key("www-authenticate"), !matches!(by, TestCaller::Session(_)), "{described}");
             }
         }
     }
 }
 
 #[tokio::test]
-async fn the_table_has_every_operation() {
+async fn permission_table_covers_every_operation() {
     let rows = rows();
     let template = |path: &str| -> Vec<String> {
         let parts = path.split('?').next().unwrap_or_default().split('/');
         parts.map(|part| if part.starts_with('{') { "{}".to_owned() } else { part.to_owned() }).collect()
     };
-    let told =
+    let described =
         |method: &str, path: &str| rows.iter().any(|row| row.method == method && template(row.path) == template(path));
     for (method, path, requires) in crate::routes().declared() {
-        use woad_http::Requires::{Anyone, Public};
+        use woad_http::RequirementKind::{OptionalAuth, Public};
         // Only the user can change their own password, regardless of other permissions.
-        let is_other = matches!(requires, Public | Anyone) || path == "/iam/password-update";
-        assert_eq!(told(method.as_str(), path), !is_other, "{method} {path}");
+        let is_exempt = matches!(requires, Public | OptionalAuth) || path == "/iam/password-update";
+        assert_eq!(described(method.as_str(), path), !is_exempt, "{method} {path}");
     }
 }

@@ -1,31 +1,31 @@
 //! `/iam/api/scopes`: a realm's scopes. The system scopes come first, and their IDs never change.
 
 use axum::Json;
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeId};
 use woad_identity::scope::system::SYSTEM_SCOPES;
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 
-use crate::operation::{Call, Empty, MemberCall, Operation, Operations};
+use crate::operation::{IamCall, EmptyResponse, MemberCall, Operation, OperationTable};
 
 /// The offset added to the ID of a realm's custom scope. It leaves room for the system scopes of later releases.
-const OWN: u64 = 1_000;
+const CUSTOM_ID_OFFSET: u64 = 1_000;
 /// The suffix of a scope that takes paths.
-const ANY_PATH: &str = ":/";
+const PATH_SUFFIX: &str = ":/";
 
-pub(crate) fn operations(all: Operations) -> Operations {
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
     [("/iam/api/scopes", "/iam/api/scopes/{id}"), ("/api/scopes", "/api/scopes/{id}")].into_iter().fold(
         all,
-        |all, (path, one)| {
+        |all, (path, item_path)| {
             all.with(&Operation::get(path, "List the realm's scopes"), list)
                 .with(&Operation::post(path, "Create a scope"), create)
-                .with(&Operation::get(one, "Get a scope"), show)
-                .with(&Operation::put(one, "Update a scope"), replace)
-                .with(&Operation::delete(one, "Delete a custom scope"), delete)
+                .with(&Operation::get(item_path, "Get a scope"), show)
+                .with(&Operation::put(item_path, "Update a scope"), replace)
+                .with(&Operation::delete(item_path, "Delete a custom scope"), delete)
         },
     )
 }
@@ -51,7 +51,8 @@ struct ScopeView {
 /// The settings of a scope.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-struct ScopeBody {
+#[schemars(rename = "ScopeBody")]
+struct SaveScopeRequest {
     /// The scope's name, which cannot be changed. If it ends with `:/`, the scope takes a path, and a path includes all
     /// paths below it.
     value: Option<String>,
@@ -60,9 +61,9 @@ struct ScopeBody {
     restricted: Option<bool>,
 }
 
-impl ScopeBody {
-    fn scope(&self, value: &str) -> NewRealmScope {
-        let name = value.strip_suffix(ANY_PATH);
+impl SaveScopeRequest {
+    fn to_new_scope(&self, value: &str) -> NewRealmScope {
+        let name = value.strip_suffix(PATH_SUFFIX);
         NewRealmScope {
             value: name.unwrap_or(value).to_owned(),
             description: self.description.clone().unwrap_or_default(),
@@ -74,18 +75,18 @@ impl ScopeBody {
 }
 
 /// Returns every scope with its API ID, and the ID of the realm's own record for it, if there is one.
-fn known(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, Abort> {
+fn load_scopes(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, AbortError> {
     let realm = call.realm_id();
-    let own = realm_scope::list(read, realm)?.into_iter().map(|own| {
-        let end = if own.row.path { ANY_PATH } else { "" };
-        (format!("{}{end}", own.row.value), own.key.1)
+    let custom = realm_scope::list(read, realm)?.into_iter().map(|custom| {
+        let suffix = if custom.row.path { PATH_SUFFIX } else { "" };
+        (format!("{}{suffix}", custom.row.value), custom.key.1)
     });
-    let own: Vec<(String, RealmScopeId)> = own.collect();
-    let all = realm_scope::known(read, realm)?.into_iter().zip(1..).map(|(scope, place)| {
-        let kept = own.iter().find(|(value, _)| *value == scope.value).map(|(_, id)| *id);
+    let custom: Vec<(String, RealmScopeId)> = custom.collect();
+    let all = realm_scope::list_known(read, realm)?.into_iter().zip(1..).map(|(scope, position)| {
+        let stored_id = custom.iter().find(|(value, _)| *value == scope.value).map(|(_, id)| *id);
         let is_system = SYSTEM_SCOPES.iter().any(|system| system.value == scope.value);
         let view = ScopeView {
-            id: kept.filter(|_| !is_system).map_or(place, |id| id.0.saturating_add(OWN)),
+            id: stored_id.filter(|_| !is_system).map_or(position, |id| id.0.saturating_add(CUSTOM_ID_OFFSET)),
             value: scope.value,
             description: Some(scope.description).filter(|text| !text.is_empty()),
             icon: None,
@@ -93,82 +94,82 @@ fn known(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<R
             restricted: scope.restricted,
             structured: false,
         };
-        (view, kept)
+        (view, stored_id)
     });
     Ok(all.collect())
 }
 
 /// Loads the scope whose ID is in the path.
-fn named(call: &MemberCall, read: &impl Read) -> Result<(ScopeView, Option<RealmScopeId>), Stop<IamError>> {
-    let id = call.parameter(0).parse::<u64>().ok();
-    let found = known(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);
+fn load_scope(call: &MemberCall, read: &impl Read) -> Result<(ScopeView, Option<RealmScopeId>), HandlerError<IamError>> {
+    let id = call.path_param(0).parse::<u64>().ok();
+    let found = load_scopes(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);
     Ok(found.ok_or_else(|| IamError::not_found("Scope id not found"))?)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<ScopeView>>, IamError> {
+async fn list(call: IamCall) -> Result<Json<Vec<ScopeView>>, IamError> {
     let scopes = call.read(|view| {
-        call.may(view, Right::ReadScopes)?;
-        Ok(known(&call, view)?.into_iter().map(|(scope, _)| scope).collect())
+        call.authorize(view, Permission::ReadScopes)?;
+        Ok(load_scopes(&call, view)?.into_iter().map(|(scope, _)| scope).collect())
     });
     scopes.await.map(Json)
 }
 
-async fn show(call: Call) -> Result<Json<ScopeView>, IamError> {
+async fn show(call: IamCall) -> Result<Json<ScopeView>, IamError> {
     let scope = call.read(|view| {
-        call.may(view, Right::ReadScopes)?;
-        Ok(named(&call, view)?.0)
+        call.authorize(view, Permission::ReadScopes)?;
+        Ok(load_scope(&call, view)?.0)
     });
     scope.await.map(Json)
 }
 
-async fn create(call: Call<ScopeBody>) -> Result<Json<ScopeView>, IamError> {
-    let body = call.body(Right::Administer).await?;
+async fn create(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, IamError> {
+    let body = call.body(Permission::Administer).await?;
     let value = body.value.as_deref().unwrap_or_default();
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        if let Some((known, _)) = known(&call, tx)?.into_iter().find(|(known, _)| known.value == value) {
+        call.authorize(tx, Permission::Administer)?;
+        if let Some((existing, _)) = load_scopes(&call, tx)?.into_iter().find(|(existing, _)| existing.value == value) {
             return Err(
-                IamError::conflict(format!("The scope {value} exists already, with the id {}", known.id)).into()
+                IamError::conflict(format!("The scope {value} exists already, with the id {}", existing.id)).into()
             );
         }
-        realm_scope::create(tx, call.realm_id(), &body.scope(value), &call.caller).step()?;
-        made(&call, tx, value)
+        realm_scope::create(tx, call.realm_id(), &body.to_new_scope(value), &call.caller).into_result()?;
+        load_saved_scope(&call, tx, value)
     });
-    done.await.map(|done| Json(done.answer))
+    done.await.map(|done| Json(done.value))
 }
 
-fn made(call: &MemberCall, tx: &Tx<'_>, value: &str) -> Result<ScopeView, Stop<IamError>> {
-    let found = known(call, tx)?.into_iter().find(|(scope, _)| scope.value == value);
-    Ok(found.ok_or_else(|| Abort::corrupt("a scope that was just written"))?.0)
+fn load_saved_scope(call: &MemberCall, tx: &Tx<'_>, value: &str) -> Result<ScopeView, HandlerError<IamError>> {
+    let found = load_scopes(call, tx)?.into_iter().find(|(scope, _)| scope.value == value);
+    Ok(found.ok_or_else(|| AbortError::corrupt("a scope that was just written"))?.0)
 }
 
-async fn replace(call: Call<ScopeBody>) -> Result<Json<ScopeView>, IamError> {
-    let body = call.body(Right::Administer).await?;
+async fn replace(call: IamCall<SaveScopeRequest>) -> Result<Json<ScopeView>, IamError> {
+    let body = call.body(Permission::Administer).await?;
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        let (old, _) = named(&call, tx)?;
+        call.authorize(tx, Permission::Administer)?;
+        let (old, _) = load_scope(&call, tx)?;
         if body.value.as_ref().is_some_and(|value| !value.is_empty() && *value != old.value) {
             let text = format!("The value of a scope never changes: remove {} and add another one", old.value);
-            return Err(IamError::bad(text).into());
+            return Err(IamError::bad_request(text).into());
         }
-        realm_scope::describe(tx, call.realm_id(), &body.scope(&old.value), &call.caller).step()?;
-        made(&call, tx, &old.value)
+        realm_scope::upsert(tx, call.realm_id(), &body.to_new_scope(&old.value), &call.caller).into_result()?;
+        load_saved_scope(&call, tx, &old.value)
     });
-    done.await.map(|done| Json(done.answer))
+    done.await.map(|done| Json(done.value))
 }
 
-async fn delete(call: Call) -> Result<Empty<200>, IamError> {
+async fn delete(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        match named(&call, tx)? {
-            (scope, Some(id)) if scope.id > OWN => {
-                Ok(realm_scope::delete(tx, call.realm_id(), id, &call.caller).step()?)
+        call.authorize(tx, Permission::Administer)?;
+        match load_scope(&call, tx)? {
+            (scope, Some(id)) if scope.id > CUSTOM_ID_OFFSET => {
+                Ok(realm_scope::delete(tx, call.realm_id(), id, &call.caller).into_result()?)
             }
             (scope, _) => {
-                Err(IamError::bad(format!("Every installation has the scope {}: it can't be removed", scope.value))
+                Err(IamError::bad_request(format!("Every installation has the scope {}: it can't be removed", scope.value))
                     .into())
             }
         }
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }

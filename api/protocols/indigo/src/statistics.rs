@@ -3,15 +3,16 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_http::{IamError, PublicCall, RequestRejected, Services, Unavailable};
+use woad_http::{IamError, PublicCall, HttpRequestError, Services, UnavailableError};
 use woad_identity::Caller;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 
 /// The number of users. The field names differ between INDIGO IAM releases.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
-pub(crate) struct Statistics {
+#[schemars(rename = "Statistics")]
+pub(crate) struct UserStatistics {
     /// The number of users, including suspended ones.
     number_of_users: usize,
     /// The same as `numberOfUsers`.
@@ -20,16 +21,16 @@ pub(crate) struct Statistics {
     active_users: usize,
 }
 
-pub(crate) async fn show(services: Services, call: PublicCall) -> Result<Json<Statistics>, IamError> {
-    if !access::shows_statistics(&call.realm.row) {
-        return Err(RequestRejected::NotFound.into());
+pub(crate) async fn show(services: Services, call: PublicCall) -> Result<Json<UserStatistics>, IamError> {
+    if !access::has_public_statistics(&call.realm.row) {
+        return Err(HttpRequestError::NotFound.into());
     }
-    let (request, system) = (call.context.request(), Caller::system());
-    let who = (&call.realm.key, &system, Right::ReadPeople);
-    let counted = services.listings.whole(&services.store, &request, who, |_, lists| {
-        Ok(lists.users.suspended().map(|suspended| (lists.users.len(), lists.users.len() - suspended)))
+    let (request, system) = (call.context.store_request(), Caller::system());
+    let access = (&call.realm.key, &system, Permission::ReadUsers);
+    let counts = services.listings.view_complete(&services.store, &request, access, |_, lists| {
+        Ok(lists.users.count_suspended().map(|suspended| (lists.users.len(), lists.users.len() - suspended)))
     });
     // A realm without users has no listings.
-    let (total, active) = counted.await?.ok_or(Unavailable::STARTING)?.unwrap_or_default();
-    Ok(Json(Statistics { number_of_users: total, total_users: total, active_users: active }))
+    let (total, active) = counts.await?.ok_or(UnavailableError::STARTING)?.unwrap_or_default();
+    Ok(Json(UserStatistics { number_of_users: total, total_users: total, active_users: active }))
 }

@@ -4,29 +4,29 @@
 use axum::Json;
 use http::StatusCode;
 use raft_store_core::{Freshness, View};
-use woad_http::{Code, OAuthError, QueryCall, Services};
-use woad_identity_sources::endpoint::{NotTold, Told, tell};
+use woad_http::{OAuthErrorCode, OAuthError, QueryCall, Services};
+use woad_identity_sources::endpoint::{EndpointError, EndpointResponse, build_response};
 
-use crate::client::prove;
+use crate::client_auth::authenticate_client;
 
-pub(crate) async fn handle(services: Services, QueryCall(call): QueryCall) -> Result<Json<Told>, OAuthError> {
+pub(crate) async fn handle(services: Services, QueryCall(call): QueryCall) -> Result<Json<EndpointResponse>, OAuthError> {
     let userid =
-        call.form.get("userid").ok_or_else(|| OAuthError::new(Code::InvalidRequest, "Missing parameter: userid"))?;
-    let look = |view: &View<'_>| match prove(view, &call)? {
-        Ok((realm, client)) => tell(view, &realm.key, &client, userid).map(Ok),
-        Err(no_client) => Ok(Err(no_client)),
+        call.form.get("userid").ok_or_else(|| OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: userid"))?;
+    let query = |view: &View<'_>| match authenticate_client(view, &call)? {
+        Ok((realm, client)) => build_response(view, &realm.key, &client, userid).map(Ok),
+        Err(auth_error) => Ok(Err(auth_error)),
     };
-    let told = services.store.view(&call.context.request(), Freshness::Linearizable, look).await?.answer;
+    let result = services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?.value;
     services.count_call(&call);
-    match told {
-        Ok(Ok(told)) => Ok(Json(told)),
-        Ok(Err(why @ NotTold::NotAllowed)) => Err(OAuthError::new(Code::AccessDenied, why.to_string())),
-        Ok(Err(why @ NotTold::NoSuchUser)) => {
-            Err(OAuthError::new(Code::InvalidRequest, why.to_string()).with_status(StatusCode::NOT_FOUND))
+    match result {
+        Ok(Ok(result)) => Ok(Json(result)),
+        Ok(Err(denial @ EndpointError::NotAllowed)) => Err(OAuthError::new(OAuthErrorCode::AccessDenied, denial.to_string())),
+        Ok(Err(denial @ EndpointError::UserNotFound)) => {
+            Err(OAuthError::new(OAuthErrorCode::InvalidRequest, denial.to_string()).with_status(StatusCode::NOT_FOUND))
         }
-        Err(no_client) => {
-            no_client.note(&services, &call);
-            Err(no_client.into_error(&call.credentials.client_id))
+        Err(auth_error) => {
+            auth_error.record_failure(&services, &call);
+            Err(auth_error.into_oauth_error(&call.credentials.client_id))
         }
     }
 }

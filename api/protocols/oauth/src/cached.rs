@@ -16,7 +16,7 @@ pub(crate) fn respond(request: &HeaderMap, json: String, max_age_seconds: u32) -
     let tag = BASE64_URL_SAFE_NO_PAD.encode(digest.as_ref().get(..TAG_BYTES).unwrap_or_default());
     let tag = format!("\"{tag}\"");
     let mut response =
-        if known(request, &tag) { StatusCode::NOT_MODIFIED.into_response() } else { json.into_response() };
+        if has_matching_etag(request, &tag) { StatusCode::NOT_MODIFIED.into_response() } else { json.into_response() };
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
     let cache = format!("max-age={max_age_seconds}, no-transform, must-revalidate");
@@ -29,10 +29,10 @@ pub(crate) fn respond(request: &HeaderMap, json: String, max_age_seconds: u32) -
 }
 
 /// Checks `If-None-Match` against the tag, using weak comparison (RFC 9110 §13.1.2).
-fn known(request: &HeaderMap, tag: &str) -> bool {
+fn has_matching_etag(request: &HeaderMap, tag: &str) -> bool {
     let lists = request.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
     let mut tags = lists.flat_map(|list| list.split(',')).map(str::trim);
-    tags.any(|known| known == "*" || known.strip_prefix("W/").unwrap_or(known) == tag)
+    tags.any(|candidate| candidate == "*" || candidate.strip_prefix("W/").unwrap_or(candidate) == tag)
 }
 
 #[cfg(test)]
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn known_tags_are_not_sent_again() {
+    fn matching_etag_gets_not_modified() {
         let first = respond(&HeaderMap::new(), "{}".to_owned(), 60);
         assert_eq!(first.status(), StatusCode::OK);
         assert_eq!(first.headers()[CACHE_CONTROL], "max-age=60, no-transform, must-revalidate");

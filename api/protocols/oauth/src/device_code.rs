@@ -3,57 +3,57 @@
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
-use raft_store_core::{Abort, StoreError, Tx, TxDecision};
+use raft_store_core::{AbortError, StoreError, Tx, TxDecision};
 use serde::Serialize;
-use woad_http::services::NoRandomness;
-use woad_http::{ClientCall, Code, DeviceCodeStep, OAuthError, Services, Unavailable};
+use woad_http::services::RandomError;
+use woad_http::{ClientCall, OAuthErrorCode, DeviceCodeStep, OAuthError, Services, UnavailableError};
 use woad_identity::authorize::{AuthorizationRequest, AuthorizeError};
 use woad_identity::client::{AuthMethod, ClientAuthError};
-use woad_identity::device::{self, BeginError, Begun, DeviceSeed, INTERVAL_SECONDS};
-use woad_identity::discovery::{DEVICE_PATH, endpoint};
-use woad_identity::token::IssueRefused;
+use woad_identity::device::{self, DeviceAuthorizationError, DeviceAuthorization, DeviceSeed, INTERVAL_SECONDS};
+use woad_identity::discovery::{DEVICE_PATH, endpoint_url};
+use woad_identity::token::IssueTokenError;
 use woad_identity::{Caller, ClientId, realm};
 
-use crate::client::NoClient;
-use crate::token::of_decision;
+use crate::client_auth::ClientCheckError;
+use crate::token::map_issue_denial;
 
 /// The reason why a device authorization request failed.
 #[derive(Debug, thiserror::Error)]
 enum DeviceCodeError {
     #[error(transparent)]
-    Client(#[from] NoClient),
+    Client(#[from] ClientCheckError),
     #[error(transparent)]
     Request(#[from] AuthorizeError),
     #[error(transparent)]
-    Refused(#[from] BeginError),
+    Rejected(#[from] DeviceAuthorizationError),
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
 impl DeviceCodeError {
-    fn into_error(self, client_id: &str) -> OAuthError {
-        let text = self.to_string();
+    fn into_oauth_error(self, client_id: &str) -> OAuthError {
+        let description = self.to_string();
         match self {
-            Self::Client(NoClient::Auth(ClientAuthError::Suspended)) => {
-                of_decision(&IssueRefused::Suspended, client_id)
+            Self::Client(ClientCheckError::Auth(ClientAuthError::Suspended)) => {
+                map_issue_denial(&IssueTokenError::ClientSuspended, client_id)
             }
-            Self::Client(no_client) => no_client.into_error(client_id),
-            Self::Request(AuthorizeError::Scope(_)) => OAuthError::new(Code::InvalidScope, text),
-            Self::Request(AuthorizeError::Target(_)) => OAuthError::new(Code::InvalidTarget, text),
-            Self::Request(_) => OAuthError::new(Code::InvalidRequest, text),
-            Self::Refused(BeginError::Refused(refused)) => of_decision(&refused, client_id),
-            Self::Refused(BeginError::NoneFree) => Unavailable::BUSY.into(),
+            Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
+            Self::Request(AuthorizeError::InvalidScope(_)) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
+            Self::Request(AuthorizeError::InvalidTarget(_)) => OAuthError::new(OAuthErrorCode::InvalidTarget, description),
+            Self::Request(_) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
+            Self::Rejected(DeviceAuthorizationError::Denied(denial)) => map_issue_denial(&denial, client_id),
+            Self::Rejected(DeviceAuthorizationError::UserCodesExhausted) => UnavailableError::BUSY.into(),
             Self::Store(error) => error.into(),
-            Self::Random(none) => Unavailable::from(none).into(),
+            Self::Random(none) => UnavailableError::from(none).into(),
         }
     }
 }
 
 /// The device authorization response (RFC 8628 §3.2).
 #[derive(Serialize)]
-struct Codes<'a> {
+struct DeviceAuthorizationResponse<'a> {
     device_code: &'a str,
     user_code: String,
     verification_uri: &'a str,
@@ -62,52 +62,52 @@ struct Codes<'a> {
     interval: u32,
 }
 
-impl Codes<'_> {
-    fn respond(issuer: &str, begun: &Begun) -> Response {
-        let (page, user_code) = (endpoint(issuer, DEVICE_PATH), begun.user_code.to_string());
-        let codes = Codes {
-            device_code: begun.device_code.reveal(),
-            verification_uri: &page,
+impl DeviceAuthorizationResponse<'_> {
+    fn respond(issuer: &str, authorization: &DeviceAuthorization) -> Response {
+        let (verification_url, user_code) = (endpoint_url(issuer, DEVICE_PATH), authorization.user_code.to_string());
+        let codes = DeviceAuthorizationResponse {
+            device_code: authorization.device_code.reveal(),
+            verification_uri: &verification_url,
             // Letters and a hyphen need no encoding.
-            verification_uri_complete: format!("{page}?user_code={user_code}"),
+            verification_uri_complete: format!("{verification_url}?user_code={user_code}"),
             user_code,
-            expires_in: begun.expires_in,
+            expires_in: authorization.expires_in,
             interval: INTERVAL_SECONDS,
         };
         Json(codes).into_response()
     }
 }
 
-fn begin(
+fn begin_authorization(
     tx: &mut Tx<'_>,
     call: &ClientCall,
     seed: &DeviceSeed,
-) -> Result<TxDecision<Result<Begun, DeviceCodeError>>, Abort> {
-    let refuse = |error| Ok(TxDecision::NoWrite(Err(error)));
-    let Some(realm) = realm::get(tx, &call.realm.key)? else { return refuse(NoClient::RealmGone.into()) };
-    let client = match device::client(tx, &realm, &call.credentials.presented())? {
+) -> Result<TxDecision<Result<DeviceAuthorization, DeviceCodeError>>, AbortError> {
+    let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
+    let Some(realm) = realm::get(tx, &call.realm.key)? else { return reject(ClientCheckError::RealmNotFound.into()) };
+    let client = match device::identify_client(tx, &realm, &call.credentials.to_presented())? {
         Ok(client) => client,
-        Err(error) => return refuse(NoClient::from(error).into()),
+        Err(error) => return reject(ClientCheckError::from(error).into()),
     };
     let id: &ClientId = &client.key.1;
-    let request = match AuthorizationRequest::of_device(id, call.form.parameters()) {
+    let request = match AuthorizationRequest::parse_device_request(id, call.form.parameters()) {
         Ok(request) => request,
-        Err(error) => return refuse(error.into()),
+        Err(error) => return reject(error.into()),
     };
-    let caller = Caller::client(id, call.context.client(), call.context.id.as_ref());
-    Ok(match device::begin(tx, &realm, &client, &request, seed, &caller)? {
-        TxDecision::Commit(begun) => TxDecision::Commit(begun.map_err(DeviceCodeError::from)),
-        TxDecision::NoWrite(begun) => TxDecision::NoWrite(begun.map_err(DeviceCodeError::from)),
+    let caller = Caller::client(id, call.context.client_ip(), call.context.id.as_ref());
+    Ok(match device::create_authorization(tx, &realm, &client, &request, seed, &caller)? {
+        TxDecision::Commit(authorization) => TxDecision::Commit(authorization.map_err(DeviceCodeError::from)),
+        TxDecision::NoWrite(authorization) => TxDecision::NoWrite(authorization.map_err(DeviceCodeError::from)),
     })
 }
 
-async fn ask(services: &Services, call: &ClientCall) -> Result<Response, DeviceCodeError> {
+async fn issue_codes(services: &Services, call: &ClientCall) -> Result<Response, DeviceCodeError> {
     let user_codes = [services.random()?, services.random()?, services.random()?, services.random()?];
     let seed = DeviceSeed { device_code: services.random()?, user_codes };
-    let done = services.store.transact(&call.context.request(), |tx| begin(tx, call, &seed)).await?;
-    let begun = done.answer?;
-    services.metrics.device_code(DeviceCodeStep::Asked);
-    Ok(Codes::respond(&call.realm.row.issuer, &begun))
+    let outcome = services.store.transact(&call.context.store_request(), |tx| begin_authorization(tx, call, &seed)).await?;
+    let authorization = outcome.value?;
+    services.metrics.record_device_code(DeviceCodeStep::Requested);
+    Ok(DeviceAuthorizationResponse::respond(&call.realm.row.issuer, &authorization))
 }
 
 /// Handles the request, responding once the codes are on a quorum's disks, so that every node knows them. A client
@@ -116,9 +116,9 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "device codes")?;
     }
-    let answer = ask(&services, &call).await;
-    if let Err(DeviceCodeError::Client(no_client)) = &answer {
-        no_client.note(&services, &call);
+    let result = issue_codes(&services, &call).await;
+    if let Err(DeviceCodeError::Client(auth_error)) = &result {
+        auth_error.record_failure(&services, &call);
     }
-    answer.map_err(|error| error.into_error(&call.credentials.client_id))
+    result.map_err(|error| error.into_oauth_error(&call.credentials.client_id))
 }

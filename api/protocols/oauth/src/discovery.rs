@@ -3,7 +3,7 @@
 use axum::response::Response;
 use raft_store_core::{Freshness, Read};
 use woad_http::{OAuthError, PublicCall, Services};
-use woad_identity::discovery::document;
+use woad_identity::discovery::build_document;
 use woad_identity::realm_scope;
 
 use crate::cached;
@@ -13,10 +13,10 @@ const MAX_AGE_SECONDS: u32 = 300;
 
 /// Serves the document from this replica's local state, so it works without a quorum.
 pub(crate) async fn handle(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
-    let request = call.context.request();
+    let request = call.context.store_request();
     let realm = &call.realm;
-    let made = services.store.view(&request, Freshness::Local, |view| {
-        Ok(document(&realm.row, view.level(), &realm_scope::known(view, &realm.key)?))
+    let metadata = services.store.view(&request, Freshness::Local, |view| {
+        Ok(build_document(&realm.row, view.level(), &realm_scope::list_known(view, &realm.key)?))
     });
-    Ok(cached::respond(&call.parts.headers, made.await?.answer.to_string(), MAX_AGE_SECONDS))
+    Ok(cached::respond(&call.parts.headers, metadata.await?.value.to_string(), MAX_AGE_SECONDS))
 }

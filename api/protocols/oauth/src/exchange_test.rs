@@ -4,31 +4,31 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::exchange::policy::{ExchangePolicyFields, Which, create};
-use woad_identity::policy::Rule;
+use woad_identity::exchange::policy::{ExchangePolicyFields, ClientSelector, create};
+use woad_identity::policy::PolicyRule;
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::vo;
 
-use crate::testing::{ANNA, OAuthError, World};
+use crate::testing::{ANNA, OAuthErrorExt, Fixture};
 
 pub(crate) const EXCHANGE: &str = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Atoken-exchange";
 const TYPE: &str = "urn%3Aietf%3Aparams%3Aoauth%3Atoken-type%3A";
 
-pub(crate) fn claims(token: &Value) -> Value {
+pub(crate) fn decode_claims(token: &Value) -> Value {
     let body = token.as_str().unwrap().split('.').nth(1).unwrap();
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(body).unwrap()).unwrap()
 }
 
-impl World {
-    /// Like [`World::with_people`], plus the client `fts`, which may exchange any token.
+impl Fixture {
+    /// Like [`Fixture::with_user`], plus the client `create_fts_client`, which may exchange any token.
     pub(crate) fn with_fts() -> Self {
-        let world = Self::with_people();
-        world.fts("openid offline_access storage.read:/");
-        world
+        let fixture = Self::with_user();
+        fixture.create_fts_client("openid offline_access storage.read:/");
+        fixture
     }
 
-    /// Creates the client `fts` and its exchange policy.
-    pub(crate) fn fts(&self, scopes: &str) {
+    /// Creates the client `create_fts_client` and its exchange policy.
+    pub(crate) fn create_fts_client(&self, scopes: &str) {
         let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"];
         let fields = ClientPatch {
             client_name: Some("File transfers".into()),
@@ -37,57 +37,57 @@ impl World {
             ..ClientPatch::default()
         };
         let new = NewClient { id: ClientId::parse("fts").unwrap(), fields, dynamically_registered: false };
-        self.realm.client("vo", &new);
+        self.realm.insert_client("vo", &new);
         let policy = ExchangePolicyFields {
             description: String::new(),
-            rule: Rule::Permit,
-            origin: Which::Any,
-            destination: Which::ById(ClientId::parse("fts").unwrap()),
+            rule: PolicyRule::Permit,
+            origin: ClientSelector::Any,
+            destination: ClientSelector::ById(ClientId::parse("fts").unwrap()),
             scopes: Vec::new(),
         };
-        self.decided(|tx| create(tx, &vo(), &policy, &Caller::system()));
+        self.run_operation(|tx| create(tx, &vo(), &policy, &Caller::system()));
     }
 }
 
 #[tokio::test]
-async fn fts_gets_an_access_token_and_a_refresh_token_each_in_its_own_member() {
-    let world = World::with_fts();
-    let subject = world.token("reader", "").await;
-    let asked = format!(
+async fn fts_gets_access_and_refresh_token_in_separate_fields() {
+    let fixture = Fixture::with_fts();
+    let subject = fixture.obtain_client_token("reader", "").await;
+    let form = format!(
         "{EXCHANGE}&subject_token={subject}&subject_token_type={TYPE}access_token\
          &requested_token_type={TYPE}refresh_token&scope=storage.read:/data%20offline_access\
          &audience=https%3A%2F%2Fse.example.org"
     );
-    let answer = world.form("/token", "fts", &asked).await;
-    assert_eq!(answer.status, 200, "{}", answer.text);
-    let body = answer.json();
-    let access = claims(&body["access_token"]);
+    let response = fixture.post_form("/token", "fts", &form).await;
+    assert_eq!(response.status, 200, "{}", response.text);
+    let body = response.json();
+    let access = decode_claims(&body["access_token"]);
     assert_eq!((&access["aud"], &access["sub"]), (&json!("https://se.example.org"), &json!("reader")));
     assert_eq!((&access["client_id"], &access["act"]), (&json!("fts"), &json!({"sub": "fts"})));
     assert_eq!(body["issued_token_type"], "urn:ietf:params:oauth:token-type:jwt");
-    let refreshed = world.refresh("fts", body["refresh_token"].as_str().unwrap(), "").await;
+    let refreshed = fixture.refresh("fts", body["refresh_token"].as_str().unwrap(), "").await;
     assert_eq!(refreshed.status, 200, "{}", refreshed.text);
     let refreshed = refreshed.json();
     assert!(refreshed["refresh_token"].is_string());
-    let next = claims(&refreshed["access_token"]);
+    let next = decode_claims(&refreshed["access_token"]);
     assert_eq!((&next["aud"], &next["sub"]), (&access["aud"], &access["sub"]));
 }
 
 #[tokio::test]
-async fn a_persons_token_keeps_its_person() {
-    let world = World::with_fts();
-    let subject = world.tokens().await;
-    let asked = format!("{EXCHANGE}&subject_token={}&scope=openid", subject["access_token"].as_str().unwrap());
-    let body = world.form("/token", "fts", &asked).await.json();
-    assert_eq!(claims(&body["access_token"])["sub"], ANNA.to_string());
+async fn exchanged_user_token_keeps_its_subject() {
+    let fixture = Fixture::with_fts();
+    let subject = fixture.obtain_user_tokens().await;
+    let form = format!("{EXCHANGE}&subject_token={}&scope=openid", subject["access_token"].as_str().unwrap());
+    let body = fixture.post_form("/token", "fts", &form).await.json();
+    assert_eq!(decode_claims(&body["access_token"])["sub"], ANNA.to_string());
     assert!(body.get("refresh_token").is_none(), "none was asked for");
 }
 
 #[tokio::test]
-async fn what_is_not_exchanged_and_why() {
-    let world = World::with_fts();
-    let subject = world.token("reader", "").await;
-    let id_token = world.tokens().await["id_token"].as_str().unwrap().to_owned();
+async fn invalid_exchanges_are_rejected_with_a_reason() {
+    let fixture = Fixture::with_fts();
+    let subject = fixture.obtain_client_token("reader", "").await;
+    let id_token = fixture.obtain_user_tokens().await["id_token"].as_str().unwrap().to_owned();
     let one = format!("&subject_token={subject}");
     let with = |more: &str| format!("{one}{more}");
     for (client, more, status, error) in [
@@ -102,12 +102,12 @@ async fn what_is_not_exchanged_and_why() {
         ("fts", with("&scope=storage.read:/other"), 400, "invalid_scope"),
         ("web", one.clone(), 400, "unauthorized_client"),
     ] {
-        let answer = world.form("/token", client, &format!("{EXCHANGE}{more}")).await;
-        assert_eq!(answer.error(), (status, error.to_owned()), "{client} {more:.80}: {}", answer.text);
-        assert!(!answer.text.contains(&subject), "no token comes back in an error");
+        let response = fixture.post_form("/token", client, &format!("{EXCHANGE}{more}")).await;
+        assert_eq!(response.error(), (status, error.to_owned()), "{client} {more:.80}: {}", response.text);
+        assert!(!response.text.contains(&subject), "no token comes back in an error");
     }
-    let revoked = world.form("/revoke", "reader", &format!("token={subject}")).await;
+    let revoked = fixture.post_form("/revoke", "reader", &format!("token={subject}")).await;
     assert_eq!(revoked.status, 200);
-    let answer = world.form("/token", "fts", &format!("{EXCHANGE}{one}")).await;
-    assert_eq!(answer.json()["error_description"], "Invalid subject token");
+    let response = fixture.post_form("/token", "fts", &format!("{EXCHANGE}{one}")).await;
+    assert_eq!(response.json()["error_description"], "Invalid subject token");
 }

@@ -3,88 +3,88 @@
 use axum::response::{IntoResponse as _, Response};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
-use raft_store_core::{Freshness, Stored};
+use raft_store_core::{Freshness, StoredRecord};
 use serde_json::Value;
-use woad_connectors::federation::{self as members, NoMember};
-use woad_http::media::Media;
-use woad_http::services::NoRandomness;
+use woad_connectors::federation::{self as members, FederationRegistrationError};
+use woad_http::media_type::MediaType;
+use woad_http::services::RandomError;
 use woad_http::{
-    AnyoneCall, Code, OAuthError, PublicCall, RegistrationOutcome, RequestContext, Services, Shape, Unavailable,
+    OptionalAuthCall, OAuthErrorCode, OAuthError, PublicCall, RegistrationOutcome, RequestContext, Services, ErrorFormat, UnavailableError,
 };
-use woad_identity::federation::{self, EntityKey};
+use woad_identity::openid_federation::{self, EntityKey};
 use woad_identity::realm::Realms;
-use woad_identity_sources::federation::{STATEMENT_TYPE, own};
+use woad_identity_sources::federation::{STATEMENT_TYPE, entity_configuration};
 
-use crate::register::error::Refused;
+use crate::register::error::RegistrationEndpointError;
 
 /// The maximum size in bytes of a request, which may be a whole trust chain.
-const MAX_REQUEST: usize = 64 * 1024;
+const MAX_REQUEST_BYTES: usize = 64 * 1024;
 
-fn no_member() -> OAuthError {
-    OAuthError::new(Code::InvalidRequest, "This realm is not part of an OpenID Federation").with_status(StatusCode::NOT_FOUND)
+fn not_federated_error() -> OAuthError {
+    OAuthError::new(OAuthErrorCode::InvalidRequest, "This realm is not part of an OpenID Federation").with_status(StatusCode::NOT_FOUND)
 }
 
 /// Returns the realm's federation key, generating it on first use.
-async fn key(services: &Services, context: &RequestContext, realm: &Stored<Realms>) -> Result<EntityKey, OAuthError> {
-    let request = context.request();
+async fn load_or_create_key(services: &Services, context: &RequestContext, realm: &StoredRecord<Realms>) -> Result<EntityKey, OAuthError> {
+    let request = context.store_request();
     if let Some(key) =
-        services.store.view(&request, Freshness::Local, |view| federation::key(view, &realm.key)).await?.answer
+        services.store.view(&request, Freshness::Local, |view| openid_federation::load_key(view, &realm.key)).await?.value
     {
         return Ok(key);
     }
-    let new = EntityKey::generate().ok_or_else(|| Unavailable::from(NoRandomness))?;
-    let kept = services.store.transact(&request, |tx| federation::keep_key(tx, &realm.key, &new)).await?.answer;
-    Ok(kept.ok_or_else(|| Unavailable::from(NoRandomness))?)
+    let new_key = EntityKey::generate().ok_or_else(|| UnavailableError::from(RandomError))?;
+    let stored = services.store.transact(&request, |tx| openid_federation::store_key_if_absent(tx, &realm.key, &new_key)).await?.value;
+    Ok(stored.ok_or_else(|| UnavailableError::from(RandomError))?)
 }
 
-fn signed(key: &EntityKey, typ: &str, claims: &Value) -> Result<Response, OAuthError> {
-    let jwt = key.sign(typ, claims).ok_or_else(|| Unavailable::from(NoRandomness))?;
+fn signed_response(key: &EntityKey, typ: &str, claims: &Value) -> Result<Response, OAuthError> {
+    let jwt = key.sign(typ, claims).ok_or_else(|| UnavailableError::from(RandomError))?;
     Ok(([(CONTENT_TYPE, format!("application/{typ}"))], jwt).into_response())
 }
 
 /// Handles `GET /.well-known/openid-federation`.
-pub(crate) async fn configuration(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
+pub(crate) async fn entity_configuration(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
     let realm = &call.realm;
     if realm.row.federation_anchors.is_empty() && realm.row.federation_authorities.is_empty() {
-        return Err(no_member());
+        return Err(not_federated_error());
     }
-    let (key, request) = (key(&services, &call.context, realm).await?, call.context.request());
-    let claims = services.store.view(&request, Freshness::Local, |view| own::configuration(view, realm, &key));
-    signed(&key, STATEMENT_TYPE, &claims.await?.answer)
+    let (key, request) = (load_or_create_key(&services, &call.context, realm).await?, call.context.store_request());
+    let claims = services.store.view(&request, Freshness::Local, |view| entity_configuration::build_claims(view, realm, &key));
+    signed_response(&key, STATEMENT_TYPE, &claims.await?.value)
 }
 
-fn refusal(why: NoMember) -> Response {
-    let (code, words) = match why {
-        NoMember::Request(words) => (Code::InvalidRequest, words),
-        NoMember::Chain(words) => (Code::InvalidTrustChain, words),
-        NoMember::Registration(error) => return Refused::from(error).into_response(),
-        NoMember::Store(error) => return Refused::from(error).into_response(),
-        NoMember::Random(error) => return Refused::from(error).into_response(),
+fn error_response(failure: FederationRegistrationError) -> Response {
+    let (code, message) = match failure {
+        FederationRegistrationError::InvalidRequest(message) => (OAuthErrorCode::InvalidRequest, message),
+        FederationRegistrationError::InvalidTrustChain(message) => (OAuthErrorCode::InvalidTrustChain, message),
+        FederationRegistrationError::Registration(error) => return RegistrationEndpointError::from(error).into_response(),
+        FederationRegistrationError::Store(error) => return RegistrationEndpointError::from(error).into_response(),
+        FederationRegistrationError::Random(error) => return RegistrationEndpointError::from(error).into_response(),
     };
-    tracing::info!(reason = words, "client registration rejected");
-    OAuthError::new(code, words).into_response()
+    tracing::info!(reason = message, "client registration rejected");
+    OAuthError::new(code, message).into_response()
 }
 
 /// Handles `POST /iam/api/oid-fed/client-registration`. Only the first statement of a trust chain is read; the others
 /// are fetched again.
-pub(crate) async fn register(services: Services, mut call: AnyoneCall) -> Result<Response, OAuthError> {
+pub(crate) async fn register(services: Services, mut call: OptionalAuthCall) -> Result<Response, OAuthError> {
     if call.realm.row.federation_anchors.is_empty() {
-        return Err(no_member());
+        return Err(not_federated_error());
     }
     services.device_flow.admit(&call.incoming.context, "trust chains")?;
-    let body = match call.incoming.bytes(Media::Statement, MAX_REQUEST).await {
+    let body = match call.incoming.read_bytes(MediaType::EntityStatement, MAX_REQUEST_BYTES).await {
         Ok(body) => body,
-        Err(refused) => return Ok(refused.respond(Shape::OAuth)),
+        Err(rejection) => return Ok(rejection.respond(ErrorFormat::OAuth)),
     };
     let first = serde_json::from_slice::<Vec<String>>(&body).ok().and_then(|chain| chain.into_iter().next());
-    let (sent, context) =
+    let (statement, context) =
         (first.unwrap_or_else(|| String::from_utf8_lossy(&body).into_owned()), &call.incoming.context);
-    let key = key(&services, context, &call.realm).await?;
-    let done = members::register(&services, (context, &call.realm), &sent).await;
-    services.metrics.registration(match &done {
+    let key = load_or_create_key(&services, context, &call.realm).await?;
+    let result = members::register_explicitly(&services, (context, &call.realm), &statement).await;
+    services.metrics.record_registration(match &result {
         Ok(_) => RegistrationOutcome::Registered,
-        Err(NoMember::Store(_) | NoMember::Random(_)) => RegistrationOutcome::Unavailable,
-        Err(_) => RegistrationOutcome::Refused,
+        Err(FederationRegistrationError::Store(_) | FederationRegistrationError::Random(_)) => RegistrationOutcome::Unavailable,
+        Err(_) => RegistrationOutcome::Rejected,
     });
-    done.map_or_else(|why| Ok(refusal(why)), |claims| signed(&key, "explicit-registration-response+jwt", &claims))
+    result.map_or_else(|failure| Ok(error_response(failure)), |claims| signed_response(&key, "explicit-registration-response+jwt", &claims))
 }

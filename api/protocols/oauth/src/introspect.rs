@@ -3,102 +3,102 @@
 use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
-use raft_store_core::{Abort, Freshness, Read, View};
+use raft_store_core::{AbortError, Freshness, Read, View};
 use serde_json::{Value, json};
-use woad_connectors::provider::{self, Trusted};
-use woad_http::{ClientCall, Code, OAuthError, Services, Unavailable};
+use woad_connectors::provider::{self, TrustedProvider};
+use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services, UnavailableError};
 use woad_identity::client::AuthMethod;
-use woad_identity::client::registration::use_is_due;
-use woad_identity::ending::Whose;
-use woad_identity::token::{InactiveBecause, IntrospectRefused, Introspection, introspect};
+use woad_identity::client::registration::should_record_use;
+use woad_identity::expiry::LifecycleSubject;
+use woad_identity::token::{IntrospectionInactiveReason, IntrospectionDenial, Introspection, introspect};
 
-use crate::client::{NoClient, Proved, look_once, prove};
+use crate::client_auth::{ClientCheckError, RealmClient, read_with_single_use_credentials, authenticate_client};
 
 /// The reason why an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 enum IntrospectError {
     #[error(transparent)]
-    Client(#[from] NoClient),
+    Client(#[from] ClientCheckError),
     #[error("Client authentication is required")]
     PublicClient,
     #[error(transparent)]
-    Refused(#[from] IntrospectRefused),
+    Denied(#[from] IntrospectionDenial),
 }
 
 impl IntrospectError {
-    fn into_error(self, client_id: &str) -> OAuthError {
+    fn into_oauth_error(self, client_id: &str) -> OAuthError {
         match self {
-            Self::Client(no_client) => no_client.into_error(client_id),
-            Self::PublicClient => OAuthError::new(Code::InvalidClient, self.to_string()),
-            Self::Refused(IntrospectRefused::NotAllowed) => OAuthError::new(Code::AccessDenied, self.to_string()),
+            Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
+            Self::PublicClient => OAuthError::new(OAuthErrorCode::InvalidClient, self.to_string()),
+            Self::Denied(IntrospectionDenial::NotAllowed) => OAuthError::new(OAuthErrorCode::AccessDenied, self.to_string()),
         }
     }
 }
 
 /// The result of looking up a token on this node.
-enum Said {
-    Own(Introspection),
+enum TokenLookup {
+    Local(Introspection),
     /// The token's issuer must be queried. If the second field holds the calling client's ID, that client sees only
     /// tokens with itself as audience; otherwise it sees all.
-    Foreign(Box<Trusted>, Option<String>),
+    Foreign(Box<TrustedProvider>, Option<String>),
 }
 
-fn answer(
+fn look_up_token(
     services: &Services,
     read: &impl Read,
-    (realm, client): &Proved,
+    (realm, client): &RealmClient,
     token: &str,
-) -> Result<Result<Said, IntrospectError>, Abort> {
+) -> Result<Result<TokenLookup, IntrospectError>, AbortError> {
     if client.method() == AuthMethod::None {
         return Ok(Err(IntrospectError::PublicClient));
     }
     // A service that only introspects tokens also counts as in use.
-    if use_is_due(client.record(), read.now()) {
-        services.uses.note(&realm.key, Whose::Client(client.id().clone()));
+    if should_record_use(client.record(), read.now()) {
+        services.activity.record(&realm.key, LifecycleSubject::Client(client.id().clone()));
     }
-    let said = introspect(read, realm, &services.keys, client, token)?;
-    if matches!(said, Ok(Introspection::Inactive(InactiveBecause::Fault(_))))
-        && let Some(trusted) = provider::trusted_for(services, read, realm, token)?
+    let introspection = introspect(read, realm, &services.keys, client, token)?;
+    if matches!(introspection, Ok(Introspection::Inactive(IntrospectionInactiveReason::Invalid(_))))
+        && let Some(trusted) = provider::find_trusted_provider(services, read, realm, token)?
     {
         let audience = client.record().introspect_own_audience_only.then(|| client.id().to_string());
-        return Ok(Ok(Said::Foreign(Box::new(trusted), audience)));
+        return Ok(Ok(TokenLookup::Foreign(Box::new(trusted), audience)));
     }
-    Ok(said.map(Said::Own).map_err(IntrospectError::from))
+    Ok(introspection.map(TokenLookup::Local).map_err(IntrospectError::from))
 }
 
 /// Handles the request with a linearizable read, so that no replica reports a token as active that another has revoked.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
-    let missing = || OAuthError::new(Code::InvalidRequest, "Missing parameter: token");
+    let missing = || OAuthError::new(OAuthErrorCode::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing)?;
-    let answered = if call.credentials.work_once() {
-        Box::pin(look_once(&services, &call, |tx, proved| answer(&services, tx, proved, token))).await?
+    let outcome = if call.credentials.is_single_use() {
+        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| look_up_token(&services, tx, authenticated, token))).await?
     } else {
-        let request = call.context.request();
-        let look = |view: &View<'_>| match prove(view, &call)? {
-            Ok(proved) => answer(&services, view, &proved, token),
+        let request = call.context.store_request();
+        let query = |view: &View<'_>| match authenticate_client(view, &call)? {
+            Ok(authenticated) => look_up_token(&services, view, &authenticated, token),
             Err(error) => Ok(Err(error.into())),
         };
-        services.store.view(&request, Freshness::Linearizable, look).await?
+        services.store.view(&request, Freshness::Linearizable, query).await?
     };
     services.count_call(&call);
-    match answered.answer {
-        Ok(Said::Foreign(trusted, audience)) => {
-            let said = Box::pin(provider::introspect(*trusted, token, audience.as_deref()))
+    match outcome.value {
+        Ok(TokenLookup::Foreign(trusted, audience)) => {
+            let introspection = Box::pin(provider::introspect(*trusted, token, audience.as_deref()))
                 .await
-                .map_err(Unavailable::from)?;
-            Ok(Json(said.map_or_else(|| json!({ "active": false }), Value::Object)).into_response())
+                .map_err(UnavailableError::from)?;
+            Ok(Json(introspection.map_or_else(|| json!({ "active": false }), Value::Object)).into_response())
         }
-        Ok(Said::Own(said)) => {
-            if let Introspection::Inactive(because) = &said {
+        Ok(TokenLookup::Local(introspection)) => {
+            if let Introspection::Inactive(because) = &introspection {
                 tracing::debug!(%because, "token inactive");
             }
-            Ok((StatusCode::OK, Json(said.into_json())).into_response())
+            Ok((StatusCode::OK, Json(introspection.into_json())).into_response())
         }
         Err(error) => {
-            if let IntrospectError::Client(no_client) = error {
-                no_client.note(&services, &call);
+            if let IntrospectError::Client(auth_error) = error {
+                auth_error.record_failure(&services, &call);
             }
-            Err(error.into_error(&call.credentials.client_id))
+            Err(error.into_oauth_error(&call.credentials.client_id))
         }
     }
 }

@@ -2,77 +2,77 @@
 
 use serde_json::Value;
 
-use crate::testing::{Answer, FORM, HOST_NAME, OAuthError, World, basic, secret};
+use crate::testing::{TestResponse, FORM_CONTENT_TYPE, HOST_NAME, OAuthErrorExt, Fixture, basic, secret};
 
 const GRANT: &str = "grant_type=client_credentials";
-const OTHER: &str = "other.example";
+const OTHER_HOST: &str = "other.example";
 
 /// Creates two realms with identical signing keys. `reader` and `watcher` exist in both, `local` only in the home
 /// realm.
-fn world() -> World {
-    let world = World::new();
-    world.realm("other", OTHER);
+fn two_realm_fixture() -> Fixture {
+    let fixture = Fixture::new();
+    fixture.insert_realm("other", OTHER_HOST);
     for client in ["reader", "watcher"] {
-        world.client("other", client);
+        fixture.create_client("other", client);
     }
-    world.client("vo", "local");
-    world
+    fixture.create_client("vo", "local");
+    fixture
 }
 
-async fn at(world: &World, host: &str, path: &str, client: &str, form: &str) -> Answer {
-    let headers = [("host", host), ("authorization", &*basic(client, &secret(client))), ("content-type", FORM)];
-    world.call("POST", path, &headers, form).await
+async fn post_to_host(fixture: &Fixture, host: &str, path: &str, client: &str, form: &str) -> TestResponse {
+    let headers = [("host", host), ("authorization", &*basic(client, &secret(client))), ("content-type", FORM_CONTENT_TYPE)];
+    fixture.call("POST", path, &headers, form).await
 }
 
 #[tokio::test]
-async fn a_client_is_known_in_its_own_realm_alone() {
-    let world = world();
-    assert_eq!(at(&world, HOST_NAME, "/token", "local", GRANT).await.status, 200);
+async fn client_is_known_only_in_its_own_realm() {
+    let fixture = two_realm_fixture();
+    assert_eq!(post_to_host(&fixture, HOST_NAME, "/token", "local", GRANT).await.status, 200);
     for path in ["/token", "/introspect", "/revoke"] {
-        let answer = at(&world, OTHER, path, "local", &format!("{GRANT}&token=x")).await;
-        assert_eq!(answer.error(), (401, "invalid_client".to_owned()), "{path}");
-        assert_eq!(answer.json()["error_description"], "Bad client credentials");
+        let response = post_to_host(&fixture, OTHER_HOST, path, "local", &format!("{GRANT}&token=x")).await;
+        assert_eq!(response.error(), (401, "invalid_client".to_owned()), "{path}");
+        assert_eq!(response.json()["error_description"], "Bad client credentials");
     }
 }
 
 /// The keys are identical, but the issuers differ.
 #[tokio::test]
-async fn a_token_counts_in_its_own_realm_alone() {
-    let world = world();
-    let answer = at(&world, HOST_NAME, "/token", "reader", GRANT).await.json();
-    let token = answer["access_token"].as_str().unwrap();
-    let active = async |host| at(&world, host, "/introspect", "watcher", &format!("token={token}")).await.text;
+async fn token_is_valid_only_in_its_own_realm() {
+    let fixture = two_realm_fixture();
+    let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", GRANT).await.json();
+    let token = response["access_token"].as_str().unwrap();
+    let active = async |host| post_to_host(&fixture, host, "/introspect", "watcher", &format!("token={token}")).await.text;
     assert!(active(HOST_NAME).await.contains("\"active\":true"));
-    assert_eq!(active(OTHER).await, r#"{"active":false}"#);
+    assert_eq!(active(OTHER_HOST).await, r#"{"active":false}"#);
     // The client of the same name in the other realm cannot revoke it either.
-    assert_eq!(at(&world, OTHER, "/revoke", "reader", &format!("token={token}")).await.status, 200);
+    assert_eq!(post_to_host(&fixture, OTHER_HOST, "/revoke", "reader", &format!("token={token}")).await.status, 200);
     assert!(active(HOST_NAME).await.contains("\"active\":true"));
-    assert_eq!(at(&world, HOST_NAME, "/revoke", "reader", &format!("token={token}")).await.status, 200);
+    assert_eq!(post_to_host(&fixture, HOST_NAME, "/revoke", "reader", &format!("token={token}")).await.status, 200);
     assert_eq!(active(HOST_NAME).await, r#"{"active":false}"#);
 }
 
 #[tokio::test]
-async fn a_realms_documents_name_that_realm_alone() {
-    let world = world();
-    for (host, not) in [(HOST_NAME, OTHER), (OTHER, HOST_NAME)] {
-        let spoof = [("host", host), ("x-forwarded-host", not), ("forwarded", "host=evil"), ("x-original-url", "/x")];
-        let answer = world.call("GET", "/.well-known/openid-configuration", &spoof, "").await;
-        assert!(answer.text.contains(host) && !answer.text.contains(not) && !answer.text.contains("evil"));
+async fn realm_documents_mention_only_that_realm() {
+    let fixture = two_realm_fixture();
+    for (host, other_host) in [(HOST_NAME, OTHER_HOST), (OTHER_HOST, HOST_NAME)] {
+        let spoof = [("host", host), ("x-forwarded-host", other_host), ("forwarded", "host=evil"), ("x-original-url", "/x")];
+        let response = fixture.call("GET", "/.well-known/openid-configuration", &spoof, "").await;
+        assert!(response.text.contains(host) && !response.text.contains(other_host) && !response.text.contains("evil"));
     }
     for host in ["iam.example.org.", "iam.example.org:80", "IAM.EXAMPLE.ORG.evil", "iam.example.org@other.example"] {
-        assert_eq!(world.call("GET", "/jwk", &[("host", host)], "").await.status, 421, "{host}");
+        assert_eq!(fixture.call("GET", "/jwk", &[("host", host)], "").await.status, 421, "{host}");
     }
     for host in ["IAM.Example.ORG", "iam.example.org:443"] {
-        assert_eq!(world.call("GET", "/jwk", &[("host", host)], "").await.status, 200, "{host}");
+        assert_eq!(fixture.call("GET", "/jwk", &[("host", host)], "").await.status, 200, "{host}");
     }
 }
 
 /// An empty scope list is treated like no `scope` parameter. No form of request yields more scopes than the client has.
 #[tokio::test]
-async fn no_way_of_asking_widens_the_scope() {
-    let world = world();
+async fn no_request_can_widen_the_scope() {
+    let fixture = two_realm_fixture();
     let all = "storage.read:/data wlcg.groups openid";
-    for (asked, granted) in [
+    for (requested, granted) in [
         ("", Some(all)),
         ("&scope=", Some(all)),
         ("&scope=+", Some(all)),
@@ -97,22 +97,22 @@ async fn no_way_of_asking_widens_the_scope() {
         ("&scope=wlcg.groups:/a/../b", None),
         ("&scope=wlcg.groups%0A", None),
     ] {
-        let answer = at(&world, HOST_NAME, "/token", "reader", &format!("{GRANT}{asked}")).await;
+        let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}{requested}")).await;
         match granted {
             Some(scopes) => {
-                assert_eq!(answer.json()["scope"], scopes, "{asked}");
-                assert_eq!(claims(&answer)["scope"], scopes, "{asked}");
+                assert_eq!(response.json()["scope"], scopes, "{requested}");
+                assert_eq!(decode_claims(&response)["scope"], scopes, "{requested}");
             }
-            None => assert!(answer.status == 400 && !answer.text.contains("access_token"), "{asked}: {}", answer.text),
+            None => assert!(response.status == 400 && !response.text.contains("access_token"), "{requested}: {}", response.text),
         }
     }
 }
 
 /// The response, the claims and the actual lifetime agree, whatever was requested.
 #[tokio::test]
-async fn no_way_of_asking_lengthens_a_token() {
-    let world = world();
-    for (asked, lives) in [
+async fn no_request_can_extend_token_lifetime() {
+    let fixture = two_realm_fixture();
+    for (requested, lifetime) in [
         ("", 3600),
         ("&expires_in=", 3600),
         ("&expires_in=1", 1),
@@ -120,40 +120,40 @@ async fn no_way_of_asking_lengthens_a_token() {
         ("&expires_in=4294967296", 3600),
         ("&expires_in=9999999999", 3600),
     ] {
-        let answer = at(&world, HOST_NAME, "/token", "reader", &format!("{GRANT}{asked}")).await;
-        let claims = claims(&answer);
-        assert_eq!(answer.json()["expires_in"], lives, "{asked}");
-        assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), lives, "{asked}");
+        let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}{requested}")).await;
+        let claims = decode_claims(&response);
+        assert_eq!(response.json()["expires_in"], lifetime, "{requested}");
+        assert_eq!(claims["exp"].as_u64().unwrap() - claims["iat"].as_u64().unwrap(), lifetime, "{requested}");
     }
     for bad in ["0", "-1", "%2B1", "1.5", "1e3", "0x10", "99999999999999999999", "NaN", "1+", "+1", "%D9%A1"] {
-        let answer = at(&world, HOST_NAME, "/token", "reader", &format!("{GRANT}&expires_in={bad}")).await;
-        assert_eq!(answer.error(), (400, "invalid_request".to_owned()), "{bad}");
+        let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}&expires_in={bad}")).await;
+        assert_eq!(response.error(), (400, "invalid_request".to_owned()), "{bad}");
     }
 }
 
-fn claims(answer: &Answer) -> Value {
+fn decode_claims(response: &TestResponse) -> Value {
     use base64::Engine;
-    let body = answer.json();
+    let body = response.json();
     let part = body["access_token"].as_str().unwrap().split('.').nth(1).unwrap().to_owned();
     serde_json::from_slice(&base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(part).unwrap()).unwrap()
 }
 
 /// Error descriptions are printable ASCII without quotes, inside JSON, whatever was sent.
 #[tokio::test]
-async fn no_error_repeats_input_that_could_be_markup() {
-    let world = world();
-    for asked in [
+async fn errors_never_echo_markup() {
+    let fixture = two_realm_fixture();
+    for requested in [
         "scope=%3Cscript%3Ealert(1)%3C/script%3E",
         "resource=%3Cscript%3E",
         "grant_type2=%3Cscript%3E",
         "audience=%3Cscript%3E%09",
         "expires_in=%3Cscript%3E",
     ] {
-        let answer = at(&world, HOST_NAME, "/token", "reader", &format!("{GRANT}&{asked}")).await;
-        if (400..500).contains(&answer.status) {
-            assert_eq!(answer.headers["content-type"], "application/json", "{asked}");
-            assert_eq!(answer.headers["x-content-type-options"], "nosniff", "{asked}");
-            let text = answer.json()["error_description"].as_str().unwrap().to_owned();
+        let response = post_to_host(&fixture, HOST_NAME, "/token", "reader", &format!("{GRANT}&{requested}")).await;
+        if (400..500).contains(&response.status) {
+            assert_eq!(response.headers["content-type"], "application/json", "{requested}");
+            assert_eq!(response.headers["x-content-type-options"], "nosniff", "{requested}");
+            let text = response.json()["error_description"].as_str().unwrap().to_owned();
             assert!(text.bytes().all(|byte| matches!(byte, b' '..=b'~') && byte != b'"' && byte != b'\\'), "{text}");
         }
     }

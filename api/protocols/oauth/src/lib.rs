@@ -4,13 +4,13 @@
 mod authorizations;
 mod authorize;
 mod cached;
-mod client;
+mod client_auth;
 mod device_code;
 mod discovery;
 mod federation;
 mod introspect;
 mod jwk;
-mod push;
+mod par;
 mod register;
 mod revocations;
 mod revoke;
@@ -44,15 +44,15 @@ mod isolation_test;
 #[cfg(test)]
 mod password_test;
 #[cfg(test)]
-mod people_test;
+mod user_token_test;
 #[cfg(test)]
-mod people_testing;
+mod user_testing;
 #[cfg(test)]
-mod push_test;
+mod par_test;
 #[cfg(test)]
-mod rates_test;
+mod rate_limit_test;
 #[cfg(test)]
-mod rules_test;
+mod aup_test;
 #[cfg(test)]
 mod signing_testing;
 #[cfg(test)]
@@ -61,51 +61,51 @@ mod testing;
 mod unavailable_test;
 
 use axum::Router;
-pub use register::MAX_METADATA;
-use woad_http::{Route, Routes, Services, Shape, edge};
-use woad_identity::federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
+pub use register::MAX_METADATA_BYTES;
+use woad_http::{Route, Routes, Services, ErrorFormat, middleware};
+use woad_identity::openid_federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
 /// Returns all routes of the provider, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    Routes::new(Shape::OAuth)
+    Routes::new(ErrorFormat::OAuth)
         .with(Route::get("/.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("/.well-known/oauth-authorization-server", discovery::handle).with_cors())
         .with(Route::get("/jwk", jwk::handle).with_cors())
-        .with(Route::get(CONFIGURATION_PATH, federation::configuration).with_cors())
+        .with(Route::get(CONFIGURATION_PATH, federation::entity_configuration).with_cors())
         .with(Route::post(REGISTRATION_PATH, federation::register))
-        // Aliases with a doubled leading slash: see `edge::DOUBLED`.
+        // Aliases with a doubled leading slash: see `middleware::DOUBLE_SLASH_PATHS`.
         .with(Route::get("//.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("//.well-known/oauth-authorization-server", discovery::handle).with_cors())
         .with(Route::get("//jwk", jwk::handle).with_cors())
         // `/authorize` must never allow CORS, because it authenticates the user by cookie.
-        .with(Route::get("/authorize", authorize::show))
-        .with(Route::post("/authorize", authorize::submit))
+        .with(Route::get("/authorize", authorize::handle_get))
+        .with(Route::post("/authorize", authorize::handle_post))
         .with(Route::get("/userinfo", userinfo::handle).with_cors())
         .with(Route::post("/userinfo", userinfo::handle).with_cors())
         .with(Route::post("/token", token::handle).with_cors())
         .with(Route::post("//token", token::handle).with_cors())
-        .with(Route::post("/par", push::handle).with_cors())
+        .with(Route::post("/par", par::handle).with_cors())
         .with(Route::post("/devicecode", device_code::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
         .with(Route::get("/authorizations", authorizations::handle))
         .with(Route::post("/revocations", revocations::handle))
         .with(Route::post("/revoke", revoke::handle).with_cors())
         .with(Route::post("/iam/api/client-registration", register::create).with_cors())
-        .with(Route::get("/iam/api/client-registration/{client}", register::show).with_cors())
+        .with(Route::get("/iam/api/client-registration/{client}", register::get).with_cors())
         .with(Route::put("/iam/api/client-registration/{client}", register::replace).with_cors())
-        .with(Route::delete("/iam/api/client-registration/{client}", register::remove).with_cors())
+        .with(Route::delete("/iam/api/client-registration/{client}", register::delete).with_cors())
         .with(Route::post("/iam/api/client-registration/{client}/redeem", register::redeem).with_cors())
         // The path used by old versions of `oidc-agent` and INDIGO IAM.
         .with(Route::post("/register", register::create).with_cors())
-        .with(Route::get("/register/{client}", register::show).with_cors())
+        .with(Route::get("/register/{client}", register::get).with_cors())
         .with(Route::put("/register/{client}", register::replace).with_cors())
-        .with(Route::delete("/register/{client}", register::remove).with_cors())
+        .with(Route::delete("/register/{client}", register::delete).with_cors())
 }
 
 /// Builds the provider's router, wrapped in the limit, logging and metrics middleware. It also responds to unknown
 /// paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
-    edge::wrap(routes().into_router(services), Shape::OAuth, metrics)
+    middleware::wrap(routes().into_router(services), ErrorFormat::OAuth, metrics)
 }

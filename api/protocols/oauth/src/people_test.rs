@@ -9,74 +9,74 @@ use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use woad_identity::client::ClientPatch;
-use woad_identity::ending::Whose;
+use woad_identity::expiry::LifecycleSubject;
 use woad_test_realm::vo;
 
-use crate::people_testing::{APP, CHALLENGE, VERIFIER, WEB, WEB_SCOPES, web_basic};
-use crate::testing::{ANNA, Answer, FORM, OAuthError, World};
+use crate::user_testing::{APP, CHALLENGE, VERIFIER, WEB, WEB_SCOPES, web_basic};
+use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, OAuthErrorExt, Fixture};
 
 /// The number of concurrent requests that present the same code or token.
-const AT_ONCE: usize = 50;
+const CONCURRENT_REQUESTS: usize = 50;
 
-fn text<'a>(body: &'a Value, name: &str) -> &'a str {
+fn string_field<'a>(body: &'a Value, name: &str) -> &'a str {
     body[name].as_str().unwrap_or_else(|| panic!("no {name} in {body}"))
 }
 
-fn claims(token: &str) -> Value {
+fn decode_claims(token: &str) -> Value {
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).unwrap()).unwrap()).unwrap()
 }
 
 #[tokio::test]
-async fn a_sign_in_gives_tokens_about_its_person() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
+async fn sign_in_yields_tokens_for_the_user() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
     let query = format!("{WEB}&max_age=60&resource=https%3A%2F%2Fiam.example.org%2F");
-    let answer = world.redeem(&world.code(&cookie, &query, WEB_SCOPES).await, "").await;
-    assert_eq!(answer.headers["cache-control"], "no-store");
-    let body = answer.json();
+    let response = fixture.redeem(&fixture.obtain_code(&cookie, &query, WEB_SCOPES).await, "").await;
+    assert_eq!(response.headers["cache-control"], "no-store");
+    let body = response.json();
     let names: Vec<&str> = body.as_object().unwrap().keys().map(String::as_str).collect();
     assert_eq!(names, ["access_token", "token_type", "refresh_token", "expires_in", "scope", "id_token"]);
-    assert_eq!((text(&body, "token_type"), text(&body, "scope")), ("Bearer", WEB_SCOPES));
+    assert_eq!((string_field(&body, "token_type"), string_field(&body, "scope")), ("Bearer", WEB_SCOPES));
     assert_eq!(body["expires_in"], 3600);
 
-    let access = claims(text(&body, "access_token"));
-    assert_eq!((text(&access, "sub"), text(&access, "client_id")), (ANNA.to_string().as_str(), "web"));
-    assert_eq!((text(&access, "scope"), text(&access, "aud")), (WEB_SCOPES, "https://iam.example.org/"));
-    let id = claims(text(&body, "id_token"));
-    assert_eq!((text(&id, "sub"), text(&id, "aud"), text(&id, "nonce")), (text(&access, "sub"), "web", "n1"));
+    let access = decode_claims(string_field(&body, "access_token"));
+    assert_eq!((string_field(&access, "sub"), string_field(&access, "client_id")), (ANNA.to_string().as_str(), "web"));
+    assert_eq!((string_field(&access, "scope"), string_field(&access, "aud")), (WEB_SCOPES, "https://iam.example.org/"));
+    let id = decode_claims(string_field(&body, "id_token"));
+    assert_eq!((string_field(&id, "sub"), string_field(&id, "aud"), string_field(&id, "nonce")), (string_field(&access, "sub"), "web", "n1"));
     assert_eq!(id["amr"], json!(["pwd"]));
     assert!(id["auth_time"].is_u64() && id["at_hash"].is_string());
 
-    let told = world.userinfo(text(&body, "access_token")).await;
-    assert_eq!(told.status, 200, "{}", told.text);
-    let told = told.json();
-    assert_eq!((text(&told, "sub"), text(&told, "preferred_username")), (text(&access, "sub"), "anna"));
-    assert_eq!((text(&told, "name"), text(&told, "email")), ("Anna Müller", "anna@example.org"));
-    let seen = world.introspect(text(&body, "access_token")).await;
-    assert_eq!((&seen["active"], text(&seen, "username")), (&json!(true), "anna"));
+    let introspection = fixture.userinfo(string_field(&body, "access_token")).await;
+    assert_eq!(introspection.status, 200, "{}", introspection.text);
+    let introspection = introspection.json();
+    assert_eq!((string_field(&introspection, "sub"), string_field(&introspection, "preferred_username")), (string_field(&access, "sub"), "anna"));
+    assert_eq!((string_field(&introspection, "name"), string_field(&introspection, "email")), ("Anna Müller", "anna@example.org"));
+    let seen = fixture.introspect(string_field(&body, "access_token")).await;
+    assert_eq!((&seen["active"], string_field(&seen, "username")), (&json!(true), "anna"));
 }
 
 #[tokio::test]
-async fn tokens_are_given_for_what_was_granted() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
+async fn tokens_match_the_granted_scopes() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
     let plain = WEB.replace("openid+profile+email+offline_access", "storage.read:/a");
-    let body = world.redeem(&world.code(&cookie, &plain, "storage.read:/a").await, "").await.json();
+    let body = fixture.redeem(&fixture.obtain_code(&cookie, &plain, "storage.read:/a").await, "").await.json();
     assert!(body.get("id_token").is_none() && body.get("refresh_token").is_none());
-    assert_eq!(world.userinfo(text(&body, "access_token")).await.status, 403, "no openid, no userinfo");
+    assert_eq!(fixture.userinfo(string_field(&body, "access_token")).await.status, 403, "no openid, no userinfo");
 
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
-    let body = world.redeem(&code, "&expires_in=60").await.json();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    let body = fixture.redeem(&code, "&expires_in=60").await.json();
     assert_eq!(body["expires_in"], 60);
 }
 
 /// Authorization codes.
 #[tokio::test]
-async fn a_code_is_good_for_its_client_redirect_and_verifier() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
-    let public = world.code(&cookie, APP, "openid offline_access").await;
+async fn code_is_bound_to_client_redirect_uri_and_verifier() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    let public = fixture.obtain_code(&cookie, APP, "openid offline_access").await;
     let at = |code: &str, more: &str| format!("grant_type=authorization_code&code={code}{more}");
     let cb = "&redirect_uri=https%3A%2F%2Frp.example%2Fcb";
     let app = "&client_id=app&redirect_uri=https%3A%2F%2Fapp.example%2Fcb";
@@ -95,162 +95,162 @@ async fn a_code_is_good_for_its_client_redirect_and_verifier() {
         ("app", at(&public, &format!("{app}&code_verifier=short"))),
         ("app", at(&code, &format!("{cb}&client_id=app"))),
     ] {
-        let answer = match client {
-            "app" => world.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM)], &form).await,
-            _ => world.form("/token", client, &form).await,
+        let response = match client {
+            "app" => fixture.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &form).await,
+            _ => fixture.post_form("/token", client, &form).await,
         };
-        assert_eq!(answer.error(), (400, "invalid_grant".to_owned()), "{client} {form:.90}: {}", answer.text);
-        assert_eq!(answer.json()["error_description"], "Invalid authorization code");
+        assert_eq!(response.error(), (400, "invalid_grant".to_owned()), "{client} {form:.90}: {}", response.text);
+        assert_eq!(response.json()["error_description"], "Invalid authorization code");
     }
-    let none = world.form("/token", "web", "grant_type=authorization_code").await;
+    let none = fixture.post_form("/token", "web", "grant_type=authorization_code").await;
     assert_eq!(none.error(), (400, "invalid_request".to_owned()));
-    assert_eq!(world.redeem(&code, "").await.status, 200, "none of this used the code up");
-    assert_eq!(world.redeem_public(&public).await.status, 200);
-    let more = world.redeem(&world.code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
+    assert_eq!(fixture.redeem(&code, "").await.status, 200, "none of this used the code up");
+    assert_eq!(fixture.redeem_public(&public).await.status, 200);
+    let more = fixture.redeem(&fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await, "&resource=https%3A%2F%2Fa%23f").await;
     assert_eq!(more.error(), (400, "invalid_target".to_owned()));
-    let late = world.code(&cookie, WEB, WEB_SCOPES).await;
-    world.pass(Duration::from_secs(60));
-    assert_eq!(world.redeem(&late, "").await.error(), (400, "invalid_grant".to_owned()));
+    let late = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    fixture.advance_time(Duration::from_secs(60));
+    assert_eq!(fixture.redeem(&late, "").await.error(), (400, "invalid_grant".to_owned()));
 }
 
 /// A public client identifies itself in the form; a client that has a secret must use it.
 #[tokio::test]
-async fn each_client_authenticates_in_its_own_way() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let public = world.code(&cookie, APP, "openid offline_access").await;
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
+async fn each_client_authenticates_with_its_own_method() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let public = fixture.obtain_code(&cookie, APP, "openid offline_access").await;
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let form = format!("grant_type=authorization_code&code={code}&redirect_uri=https%3A%2F%2Frp.example%2Fcb");
     let post = |form: String| {
-        let world = &world;
-        async move { world.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM)], &form).await }
+        let fixture = &fixture;
+        async move { fixture.call("POST", "/token", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &form).await }
     };
     let unproved = post(format!("{form}&client_id=web")).await;
     assert_eq!(unproved.error(), (401, "invalid_client".to_owned()));
     let with_secret = post("grant_type=refresh_token&refresh_token=x&client_id=app&client_secret=x".to_owned()).await;
     assert_eq!(with_secret.error(), (401, "invalid_client".to_owned()));
-    assert_eq!(world.redeem(&code, "").await.status, 200);
-    assert_eq!(world.redeem_public(&public).await.status, 200);
-    let headers = [(CONTENT_TYPE.as_str(), FORM)];
-    let asked = world.call("POST", "/introspect", &headers, "token=x&client_id=app").await;
-    assert_eq!(asked.error(), (401, "invalid_client".to_owned()), "a public client is told nothing");
+    assert_eq!(fixture.redeem(&code, "").await.status, 200);
+    assert_eq!(fixture.redeem_public(&public).await.status, 200);
+    let headers = [(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
+    let requested = fixture.call("POST", "/introspect", &headers, "token=x&client_id=app").await;
+    assert_eq!(requested.error(), (401, "invalid_client".to_owned()), "a public client is told nothing");
     let own = post("grant_type=client_credentials&client_id=app".to_owned()).await;
     assert_eq!(own.error(), (400, "unauthorized_client".to_owned()));
 }
 
 #[tokio::test]
-async fn a_second_use_of_a_code_ends_what_the_first_gave() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
-    let body = world.redeem(&code, "").await.json();
-    assert_eq!(world.introspect(text(&body, "access_token")).await["active"], true);
-    assert_eq!(world.redeem(&code, "").await.error(), (400, "invalid_grant".to_owned()));
-    assert_eq!(world.introspect(text(&body, "access_token")).await, json!({"active": false}));
-    assert_eq!(world.introspect(text(&body, "refresh_token")).await, json!({"active": false}));
-    assert_eq!(world.userinfo(text(&body, "access_token")).await.status, 401);
-    let refreshed = world.refresh("web", text(&body, "refresh_token"), "").await;
+async fn code_reuse_revokes_tokens_from_first_use() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    let body = fixture.redeem(&code, "").await.json();
+    assert_eq!(fixture.introspect(string_field(&body, "access_token")).await["active"], true);
+    assert_eq!(fixture.redeem(&code, "").await.error(), (400, "invalid_grant".to_owned()));
+    assert_eq!(fixture.introspect(string_field(&body, "access_token")).await, json!({"active": false}));
+    assert_eq!(fixture.introspect(string_field(&body, "refresh_token")).await, json!({"active": false}));
+    assert_eq!(fixture.userinfo(string_field(&body, "access_token")).await.status, 401);
+    let refreshed = fixture.refresh("web", string_field(&body, "refresh_token"), "").await;
     assert_eq!(refreshed.error(), (400, "invalid_grant".to_owned()));
 }
 
-async fn at_once(world: &Arc<World>, form: String) -> Vec<Answer> {
+async fn post_concurrently(fixture: &Arc<Fixture>, form: String) -> Vec<TestResponse> {
     let mut all = JoinSet::new();
-    for _ in 0..AT_ONCE {
-        let (world, form) = (Arc::clone(world), form.clone());
+    for _ in 0..CONCURRENT_REQUESTS {
+        let (fixture, form) = (Arc::clone(fixture), form.clone());
         all.spawn(async move {
             let authorization = web_basic();
-            let headers = [("authorization", authorization.as_str()), (CONTENT_TYPE.as_str(), FORM)];
-            world.call("POST", "/token", &headers, &form).await
+            let headers = [("authorization", authorization.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
+            fixture.call("POST", "/token", &headers, &form).await
         });
     }
     all.join_all().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn of_many_uses_of_a_code_at_once_one_succeeds_and_nothing_of_it_lives_on() {
-    let world = Arc::new(World::with_people());
-    let cookie = world.sign_in();
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
+async fn concurrent_code_use_succeeds_once_and_its_tokens_are_revoked() {
+    let fixture = Arc::new(Fixture::with_user());
+    let cookie = fixture.sign_in();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let form = format!("grant_type=authorization_code&code={code}&redirect_uri=https%3A%2F%2Frp.example%2Fcb");
-    let answers = at_once(&world, form).await;
-    let (given, refused): (Vec<_>, Vec<_>) = answers.iter().partition(|answer| answer.status == 200);
-    assert_eq!((given.len(), refused.len()), (1, AT_ONCE - 1));
-    assert!(refused.iter().all(|answer| answer.error() == (400, "invalid_grant".to_owned())));
+    let responses = post_concurrently(&fixture, form).await;
+    let (given, rejected): (Vec<_>, Vec<_>) = responses.iter().partition(|response| response.status == 200);
+    assert_eq!((given.len(), rejected.len()), (1, CONCURRENT_REQUESTS - 1));
+    assert!(rejected.iter().all(|response| response.error() == (400, "invalid_grant".to_owned())));
     let body = given[0].json();
-    assert_eq!(world.introspect(text(&body, "access_token")).await, json!({"active": false}));
+    assert_eq!(fixture.introspect(string_field(&body, "access_token")).await, json!({"active": false}));
 }
 
 /// Many concurrent refreshes with one token leave the family in a single state.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_uses_of_a_refresh_token_at_once_leave_one_successor() {
-    let world = Arc::new(World::with_people());
-    let first = world.tokens().await;
-    let form = format!("grant_type=refresh_token&refresh_token={}", text(&first, "refresh_token"));
-    let answers = at_once(&world, form).await;
-    assert!(answers.iter().all(|answer| answer.status == 200), "within the grace all get the answer");
+async fn concurrent_refreshes_leave_one_successor() {
+    let fixture = Arc::new(Fixture::with_user());
+    let first = fixture.obtain_user_tokens().await;
+    let form = format!("grant_type=refresh_token&refresh_token={}", string_field(&first, "refresh_token"));
+    let responses = post_concurrently(&fixture, form).await;
+    assert!(responses.iter().all(|response| response.status == 200), "within the grace all get the answer");
     let mut successors: Vec<_> =
-        answers.iter().map(|answer| text(&answer.json(), "refresh_token").to_owned()).collect();
+        responses.iter().map(|response| string_field(&response.json(), "refresh_token").to_owned()).collect();
     successors.sort();
     successors.dedup();
     assert_eq!(successors.len(), 1);
-    assert_eq!(world.refresh("web", &successors[0], "").await.status, 200);
+    assert_eq!(fixture.refresh("web", &successors[0], "").await.status, 200);
 }
 
 #[tokio::test]
-async fn a_public_clients_token_is_good_once() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let body = world.redeem_public(&world.code(&cookie, APP, "openid offline_access").await).await.json();
-    let first = text(&body, "refresh_token");
-    let second = world.refresh("app", first, "").await.json();
-    assert_eq!(world.refresh("app", first, "").await.error(), (400, "invalid_grant".to_owned()));
-    let again = world.refresh("app", text(&second, "refresh_token"), "").await;
+async fn public_client_refresh_token_is_single_use() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let body = fixture.redeem_public(&fixture.obtain_code(&cookie, APP, "openid offline_access").await).await.json();
+    let first = string_field(&body, "refresh_token");
+    let second = fixture.refresh("app", first, "").await.json();
+    assert_eq!(fixture.refresh("app", first, "").await.error(), (400, "invalid_grant".to_owned()));
+    let again = fixture.refresh("app", string_field(&second, "refresh_token"), "").await;
     assert_eq!(again.error(), (400, "invalid_grant".to_owned()), "the family has ended");
-    assert_eq!(world.introspect(text(&second, "access_token")).await, json!({"active": false}));
+    assert_eq!(fixture.introspect(string_field(&second, "access_token")).await, json!({"active": false}));
 }
 
 /// A request that cannot be satisfied consumes nothing; otherwise the retry would be treated as token theft.
 #[tokio::test]
-async fn a_token_that_would_be_too_large_costs_neither_code_nor_refresh_token() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
+async fn oversized_token_request_consumes_neither_code_nor_refresh_token() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let many = (0..12).map(|n| format!("&audience={n}{}", "a".repeat(1_000))).collect::<Vec<_>>().concat();
-    let before = world.revision();
-    assert_eq!(world.redeem(&code, &many).await.error(), (400, "invalid_request".to_owned()));
-    assert_eq!(world.revision(), before);
-    let body = world.redeem(&code, "").await.json();
-    let token = text(&body, "refresh_token");
-    let before = world.revision();
-    assert_eq!(world.refresh("web", token, &many).await.error(), (400, "invalid_request".to_owned()));
-    assert_eq!(world.revision(), before);
-    assert_eq!(world.refresh("web", token, "").await.status, 200);
+    let before = fixture.revision();
+    assert_eq!(fixture.redeem(&code, &many).await.error(), (400, "invalid_request".to_owned()));
+    assert_eq!(fixture.revision(), before);
+    let body = fixture.redeem(&code, "").await.json();
+    let token = string_field(&body, "refresh_token");
+    let before = fixture.revision();
+    assert_eq!(fixture.refresh("web", token, &many).await.error(), (400, "invalid_request".to_owned()));
+    assert_eq!(fixture.revision(), before);
+    assert_eq!(fixture.refresh("web", token, "").await.status, 200);
 }
 
 /// Refresh tokens.
 #[tokio::test]
-async fn a_refresh_is_a_use_of_the_account() {
-    let world = World::with_people();
-    let tokens = world.tokens().await;
-    let anna = [(vo(), Whose::Person(ANNA))];
-    assert_eq!(world.uses.take(), anna);
-    let refreshed = world.refresh("web", tokens["refresh_token"].as_str().unwrap(), "").await;
+async fn refresh_counts_as_account_activity() {
+    let fixture = Fixture::with_user();
+    let tokens = fixture.obtain_user_tokens().await;
+    let anna = [(vo(), LifecycleSubject::User(ANNA))];
+    assert_eq!(fixture.uses.drain(), anna);
+    let refreshed = fixture.refresh("web", tokens["refresh_token"].as_str().unwrap(), "").await;
     assert_eq!(refreshed.status, 200, "{}", refreshed.text);
-    assert_eq!(world.uses.take(), anna);
+    assert_eq!(fixture.uses.drain(), anna);
 }
 
 #[tokio::test]
-async fn a_refresh_token_is_good_for_its_client_and_for_no_more() {
-    let world = World::with_people();
-    let keep = ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() };
-    world.patch_client("web", &keep);
-    let body = world.tokens().await;
-    let token = text(&body, "refresh_token");
-    let before = world.revision();
+async fn refresh_token_is_limited_to_its_client_and_grant() {
+    let fixture = Fixture::with_user();
+    let reuse = ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() };
+    fixture.patch_client("web", &reuse);
+    let body = fixture.obtain_user_tokens().await;
+    let token = string_field(&body, "refresh_token");
+    let before = fixture.revision();
     for (client, token, more, error) in [
         ("other", token, "", "invalid_grant"),
         ("web", &token[..token.len() - 1], "", "invalid_grant"),
-        ("web", text(&body, "access_token"), "", "invalid_grant"),
+        ("web", string_field(&body, "access_token"), "", "invalid_grant"),
         ("web", "nonsense", "", "invalid_grant"),
         ("web", token, "&scope=openid+storage.read:/", "invalid_scope"),
         ("web", token, "&scope=%22", "invalid_scope"),
@@ -258,76 +258,76 @@ async fn a_refresh_token_is_good_for_its_client_and_for_no_more() {
         ("web", token, "&resource=x", "invalid_target"),
         ("web", "", "", "invalid_request"),
     ] {
-        let answer = world.refresh(client, token, more).await;
-        assert_eq!(answer.error(), (400, error.to_owned()), "{client} {more}: {}", answer.text);
-        assert!(token.is_empty() || !answer.text.contains(token), "no error repeats a token");
+        let response = fixture.refresh(client, token, more).await;
+        assert_eq!(response.error(), (400, error.to_owned()), "{client} {more}: {}", response.text);
+        assert!(token.is_empty() || !response.text.contains(token), "no error repeats a token");
     }
     let narrow =
-        world.refresh("web", token, "&scope=openid&resource=https%3A%2F%2Fse.example&expires_in=30").await.json();
-    assert_eq!((text(&narrow, "scope"), &narrow["expires_in"]), ("openid", &json!(30)));
-    assert_eq!(claims(text(&narrow, "access_token"))["aud"], "https://se.example");
-    assert_eq!(text(&narrow, "refresh_token"), token, "the client keeps its token");
-    assert!(narrow["id_token"].is_string() && claims(text(&narrow, "id_token")).get("nonce").is_none());
-    assert_eq!(world.revision(), before, "and nothing is written");
-    let whole = world.refresh("web", token, "").await.json();
-    assert_eq!(text(&whole, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
+        fixture.refresh("web", token, "&scope=openid&resource=https%3A%2F%2Fse.example&expires_in=30").await.json();
+    assert_eq!((string_field(&narrow, "scope"), &narrow["expires_in"]), ("openid", &json!(30)));
+    assert_eq!(decode_claims(string_field(&narrow, "access_token"))["aud"], "https://se.example");
+    assert_eq!(string_field(&narrow, "refresh_token"), token, "the client keeps its token");
+    assert!(narrow["id_token"].is_string() && decode_claims(string_field(&narrow, "id_token")).get("nonce").is_none());
+    assert_eq!(fixture.revision(), before, "and nothing is written");
+    let whole = fixture.refresh("web", token, "").await.json();
+    assert_eq!(string_field(&whole, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
 }
 
 /// Applies from the time that the suspension is acknowledged.
 #[tokio::test]
-async fn nothing_of_a_suspended_person_counts() {
-    let world = World::with_people();
-    let body = world.tokens().await;
-    let (access, refresh) = (text(&body, "access_token"), text(&body, "refresh_token"));
-    let cookie = world.sign_in();
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
-    world.set_person_active(ANNA, false);
-    let answer = world.refresh("web", refresh, "").await;
-    assert_eq!(answer.error(), (400, "invalid_grant".to_owned()));
-    assert_eq!(answer.json()["error_description"], "User anna is not active.");
-    assert_eq!(world.redeem(&code, "").await.json()["error_description"], "User anna is not active.");
-    assert_eq!(world.userinfo(access).await.status, 401);
-    assert_eq!(world.introspect(access).await, json!({"active": false}));
-    assert_eq!(world.introspect(refresh).await, json!({"active": false}));
-    assert!(world.authorize(WEB, Some(&cookie)).await.location().starts_with("/login?"));
-    world.set_person_active(ANNA, true);
-    assert_eq!(world.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()), "nor is it revived");
-    assert_eq!(world.userinfo(access).await.status, 401);
-    assert_eq!(world.userinfo(text(&world.tokens().await, "access_token")).await.status, 200);
+async fn suspended_users_tokens_and_codes_are_invalid() {
+    let fixture = Fixture::with_user();
+    let body = fixture.obtain_user_tokens().await;
+    let (access, refresh) = (string_field(&body, "access_token"), string_field(&body, "refresh_token"));
+    let cookie = fixture.sign_in();
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
+    fixture.set_user_active(ANNA, false);
+    let response = fixture.refresh("web", refresh, "").await;
+    assert_eq!(response.error(), (400, "invalid_grant".to_owned()));
+    assert_eq!(response.json()["error_description"], "User anna is not active.");
+    assert_eq!(fixture.redeem(&code, "").await.json()["error_description"], "User anna is not active.");
+    assert_eq!(fixture.userinfo(access).await.status, 401);
+    assert_eq!(fixture.introspect(access).await, json!({"active": false}));
+    assert_eq!(fixture.introspect(refresh).await, json!({"active": false}));
+    assert!(fixture.authorize(WEB, Some(&cookie)).await.location().starts_with("/login?"));
+    fixture.set_user_active(ANNA, true);
+    assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()), "nor is it revived");
+    assert_eq!(fixture.userinfo(access).await.status, 401);
+    assert_eq!(fixture.userinfo(string_field(&fixture.obtain_user_tokens().await, "access_token")).await.status, 200);
 }
 
 #[tokio::test]
-async fn revoking_a_refresh_token_ends_its_access_tokens() {
-    let world = World::with_people();
-    let body = world.tokens().await;
-    let (access, refresh) = (text(&body, "access_token"), text(&body, "refresh_token"));
-    assert_eq!(world.introspect(refresh).await["active"], true);
-    let others = world.form("/revoke", "other", &format!("token={refresh}")).await;
-    assert_eq!((others.status, &world.introspect(refresh).await["active"]), (200, &json!(true)), "by another client");
-    let own = world.form("/revoke", "web", &format!("token={refresh}&token_type_hint=nonsense")).await;
+async fn revoking_refresh_token_revokes_its_access_tokens() {
+    let fixture = Fixture::with_user();
+    let body = fixture.obtain_user_tokens().await;
+    let (access, refresh) = (string_field(&body, "access_token"), string_field(&body, "refresh_token"));
+    assert_eq!(fixture.introspect(refresh).await["active"], true);
+    let others = fixture.post_form("/revoke", "other", &format!("token={refresh}")).await;
+    assert_eq!((others.status, &fixture.introspect(refresh).await["active"]), (200, &json!(true)), "by another client");
+    let own = fixture.post_form("/revoke", "web", &format!("token={refresh}&token_type_hint=nonsense")).await;
     assert_eq!(own.status, 200);
-    assert_eq!(world.introspect(access).await, json!({"active": false}));
-    assert_eq!(world.introspect(refresh).await, json!({"active": false}));
-    assert_eq!(world.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
+    assert_eq!(fixture.introspect(access).await, json!({"active": false}));
+    assert_eq!(fixture.introspect(refresh).await, json!({"active": false}));
+    assert_eq!(fixture.refresh("web", refresh, "").await.error(), (400, "invalid_grant".to_owned()));
 }
 
 /// Userinfo.
 #[tokio::test]
-async fn userinfo_is_for_an_access_token_about_a_person() {
-    let world = World::with_people();
-    let body = world.tokens().await;
-    let access = text(&body, "access_token");
+async fn userinfo_requires_a_user_access_token() {
+    let fixture = Fixture::with_user();
+    let body = fixture.obtain_user_tokens().await;
+    let access = string_field(&body, "access_token");
     let bearer = format!("Bearer {access}");
     let form = format!("access_token={access}");
-    let posted = world.call("POST", "/userinfo", &[(CONTENT_TYPE.as_str(), FORM)], &form).await;
+    let posted = fixture.call("POST", "/userinfo", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &form).await;
     assert_eq!((posted.status, &posted.json()["sub"]), (200, &json!(ANNA.to_string())));
     assert_eq!(posted.headers["access-control-allow-origin"], "*");
-    let header = world.call("POST", "/userinfo", &[("authorization", &bearer)], "").await;
+    let header = fixture.call("POST", "/userinfo", &[("authorization", &bearer)], "").await;
     assert_eq!(header.status, 200);
 
-    let robot = format!("Bearer {}", world.token("reader", "").await);
-    let id_token = format!("Bearer {}", text(&body, "id_token"));
-    let refresh = format!("Bearer {}", text(&body, "refresh_token"));
+    let robot = format!("Bearer {}", fixture.obtain_client_token("reader", "").await);
+    let id_token = format!("Bearer {}", string_field(&body, "id_token"));
+    let refresh = format!("Bearer {}", string_field(&body, "refresh_token"));
     for (authorization, status, error) in [
         (None, 401, ""),
         (Some(robot.as_str()), 403, "insufficient_scope"),
@@ -336,23 +336,23 @@ async fn userinfo_is_for_an_access_token_about_a_person() {
         (Some("Bearer nonsense"), 401, "invalid_token"),
     ] {
         let headers: Vec<_> = authorization.map(|value| ("authorization", value)).into_iter().collect();
-        let answer = world.call("GET", "/userinfo", &headers, "").await;
-        assert_eq!(answer.status, status, "{error}: {}", answer.text);
-        let challenge = answer.headers["www-authenticate"].to_str().unwrap();
+        let response = fixture.call("GET", "/userinfo", &headers, "").await;
+        assert_eq!(response.status, status, "{error}: {}", response.text);
+        let challenge = response.headers["www-authenticate"].to_str().unwrap();
         assert!(challenge.starts_with("Bearer ") && challenge.contains(error), "{challenge}");
     }
-    let both = [("authorization", bearer.as_str()), (CONTENT_TYPE.as_str(), FORM)];
-    assert_eq!(world.call("POST", "/userinfo", &both, &form).await.status, 400);
-    assert_eq!(world.get(&format!("/userinfo?{form}")).await.status, 400);
+    let both = [("authorization", bearer.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
+    assert_eq!(fixture.call("POST", "/userinfo", &both, &form).await.status, 400);
+    assert_eq!(fixture.get(&format!("/userinfo?{form}")).await.status, 400);
 }
 
 #[tokio::test]
-async fn tokens_are_counted_by_their_grant() {
-    let world = World::with_people();
-    let body = world.tokens().await;
-    world.refresh("web", text(&body, "refresh_token"), "").await;
-    world.refresh("web", "x", "").await;
-    let text = prometheus::TextEncoder::new().encode_to_string(&world.registry.gather()).unwrap();
+async fn tokens_are_counted_by_grant_type() {
+    let fixture = Fixture::with_user();
+    let body = fixture.obtain_user_tokens().await;
+    fixture.refresh("web", string_field(&body, "refresh_token"), "").await;
+    fixture.refresh("web", "x", "").await;
+    let text = prometheus::TextEncoder::new().encode_to_string(&fixture.registry.gather()).unwrap();
     for line in [
         r#"woad_tokens_total{grant="authorization_code",outcome="issued"} 1"#,
         r#"woad_tokens_total{grant="refresh_token",outcome="issued"} 1"#,

@@ -4,73 +4,73 @@
 use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
-use raft_store_core::{Abort, Read as _, StoreError, Table as _, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoreError, Table as _, Tx, TxDecision};
 use serde_json::json;
-use woad_connectors::federation::meet;
-use woad_http::services::NoRandomness;
-use woad_http::{ClientCall, Code, OAuthError, Services, Unavailable};
-use woad_identity::authorize::{self, AuthorizeError, PUSHED_SECONDS, PushedRequests, RequestFault, Sent};
+use woad_connectors::federation::register_automatically;
+use woad_http::services::RandomError;
+use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services, UnavailableError};
+use woad_identity::authorize::{self, AuthorizeError, PUSHED_REQUEST_LIFETIME_SECONDS, PushedRequests, AuthorizeRequestError, IncomingRequest};
 use woad_identity::client::{AuthMethod, FetchedKeys};
 
-use crate::client::{NoClient, Proved, act};
+use crate::client_auth::{ClientCheckError, RealmClient, transact_as_client};
 
 /// The reason why a pushed request is not stored.
 #[derive(Debug, thiserror::Error)]
 enum PushError {
     #[error(transparent)]
-    Client(#[from] NoClient),
+    Client(#[from] ClientCheckError),
     #[error(transparent)]
-    Request(#[from] RequestFault),
+    Request(#[from] AuthorizeRequestError),
     #[error("request_uri must not be part of a pushed request")]
-    RequestUri,
+    RequestUriNotAllowed,
     #[error("pushed authorization requests are unavailable until the cluster's upgrade is finalised")]
-    NotYet,
+    UpgradeNotFinalised,
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
 impl PushError {
-    fn into_error(self, client_id: &str) -> OAuthError {
-        let text = self.to_string();
+    fn into_oauth_error(self, client_id: &str) -> OAuthError {
+        let description = self.to_string();
         let code = match self {
-            Self::Client(no_client) => return no_client.into_error(client_id),
+            Self::Client(auth_error) => return auth_error.into_oauth_error(client_id),
             Self::Store(error) => return error.into(),
-            Self::Random(none) => return Unavailable::from(none).into(),
-            Self::Request(RequestFault::Redirect(fault)) => match fault.error {
-                AuthorizeError::Scope(_) => Code::InvalidScope,
-                AuthorizeError::Target(_) => Code::InvalidTarget,
-                AuthorizeError::Unauthorized => Code::UnauthorizedClient,
-                AuthorizeError::ResponseType => Code::UnsupportedResponseType,
-                AuthorizeError::RequestObject(_) => Code::InvalidRequestObject,
-                _ => Code::InvalidRequest,
+            Self::Random(none) => return UnavailableError::from(none).into(),
+            Self::Request(AuthorizeRequestError::Redirect(fault)) => match fault.error {
+                AuthorizeError::InvalidScope(_) => OAuthErrorCode::InvalidScope,
+                AuthorizeError::InvalidTarget(_) => OAuthErrorCode::InvalidTarget,
+                AuthorizeError::UnauthorizedClient => OAuthErrorCode::UnauthorizedClient,
+                AuthorizeError::UnsupportedResponseType => OAuthErrorCode::UnsupportedResponseType,
+                AuthorizeError::InvalidRequestObject(_) => OAuthErrorCode::InvalidRequestObject,
+                _ => OAuthErrorCode::InvalidRequest,
             },
-            Self::Request(RequestFault::Page(_)) | Self::RequestUri | Self::NotYet => Code::InvalidRequest,
+            Self::Request(AuthorizeRequestError::Page(_)) | Self::RequestUriNotAllowed | Self::UpgradeNotFinalised => OAuthErrorCode::InvalidRequest,
         };
-        OAuthError::new(code, text)
+        OAuthError::new(code, description)
     }
 }
 
 /// Parses the form as an authorization request. The form need not contain the ID of the authenticated client.
-fn sent(call: &ClientCall) -> Result<Sent, RequestFault> {
+fn parse_request(call: &ClientCall) -> Result<IncomingRequest, AuthorizeRequestError> {
     let others = call.form.parameters().iter().filter(|(name, _)| name != "client_id").cloned();
-    let own = ("client_id".to_owned(), call.credentials.client_id.clone());
-    Sent::parse(&others.chain([own]).collect::<Vec<_>>())
+    let client_id_param = ("client_id".to_owned(), call.credentials.client_id.clone());
+    IncomingRequest::parse(&others.chain([client_id_param]).collect::<Vec<_>>())
 }
 
-fn keep(
+fn store_request(
     services: &Services,
     tx: &mut Tx<'_>,
-    (realm, client): &Proved,
-    (sent, fetched): (&Result<Sent, RequestFault>, Option<&FetchedKeys>),
+    (realm, client): &RealmClient,
+    (incoming, fetched): (&Result<IncomingRequest, AuthorizeRequestError>, Option<&FetchedKeys>),
     random: &[u8; 32],
-) -> Result<TxDecision<Result<String, PushError>>, Abort> {
-    let parsed = match sent {
-        _ if tx.level() < PushedRequests::SINCE => Err(PushError::NotYet),
-        Ok(Sent::Open(parsed)) => Ok(parsed.as_ref().clone()),
-        Ok(Sent::Signed(signed)) => signed.verify(tx, realm, fetched)?.map_err(PushError::from),
-        Ok(Sent::Pushed(_)) => Err(PushError::RequestUri),
+) -> Result<TxDecision<Result<String, PushError>>, AbortError> {
+    let parsed = match incoming {
+        _ if tx.level() < PushedRequests::SINCE => Err(PushError::UpgradeNotFinalised),
+        Ok(IncomingRequest::Plain(parsed)) => Ok(parsed.as_ref().clone()),
+        Ok(IncomingRequest::Signed(signed)) => signed.verify(tx, realm, fetched)?.map_err(PushError::from),
+        Ok(IncomingRequest::Pushed(_)) => Err(PushError::RequestUriNotAllowed),
         Err(fault) => Err(fault.clone().into()),
     };
     let request = match parsed {
@@ -80,13 +80,13 @@ fn keep(
     Ok(authorize::push(tx, realm, client, request, random)?.map(|pushed| pushed.map_err(PushError::from)))
 }
 
-async fn push(services: &Services, call: &ClientCall) -> Result<String, PushError> {
-    let (sent, random) = (sent(call), services.random()?);
-    let fetched = match &sent {
-        Ok(Sent::Signed(signed)) => services.keys_for_request(&call.context, &call.realm, &signed.object).await,
+async fn push_request(services: &Services, call: &ClientCall) -> Result<String, PushError> {
+    let (incoming, random) = (parse_request(call), services.random()?);
+    let fetched = match &incoming {
+        Ok(IncomingRequest::Signed(signed)) => services.fetch_request_object_keys(&call.context, &call.realm, &signed.object).await,
         _ => None,
     };
-    act(services, call, |tx, proved| keep(services, tx, proved, (&sent, fetched.as_ref()), &random)).await?.answer
+    transact_as_client(services, call, |tx, authenticated| store_request(services, tx, authenticated, (&incoming, fetched.as_ref()), &random)).await?.value
 }
 
 /// Handles the request, responding once it is on a quorum's disks, so that the browser may arrive at any node.
@@ -94,14 +94,14 @@ pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<R
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "pushed requests")?;
     }
-    if meet(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
+    if register_automatically(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
         services.complete_proof(&call.context, &call.realm, &mut call.credentials).await;
     }
-    let pushed = push(&services, &call).await;
+    let pushed = push_request(&services, &call).await;
     services.count_call(&call);
-    if let Err(PushError::Client(no_client)) = &pushed {
-        no_client.note(&services, &call);
+    if let Err(PushError::Client(auth_error)) = &pushed {
+        auth_error.record_failure(&services, &call);
     }
-    let uri = pushed.map_err(|error| error.into_error(&call.credentials.client_id))?;
-    Ok((StatusCode::CREATED, Json(json!({ "request_uri": uri, "expires_in": PUSHED_SECONDS }))).into_response())
+    let uri = pushed.map_err(|error| error.into_oauth_error(&call.credentials.client_id))?;
+    Ok((StatusCode::CREATED, Json(json!({ "request_uri": uri, "expires_in": PUSHED_REQUEST_LIFETIME_SECONDS }))).into_response())
 }

@@ -2,39 +2,39 @@
 
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
-use raft_store_core::{Abort, Evaluated, Freshness, View};
-use woad_http::{ClientCall, Code, OAuthError, Services};
+use raft_store_core::{AbortError, EvaluatedTx, Freshness, View};
+use woad_http::{ClientCall, OAuthErrorCode, OAuthError, Services};
 use woad_identity::client::AuthMethod;
-use woad_identity::client::registration::use_is_due;
-use woad_identity::ending::Whose;
-use woad_identity::token::{NoRevocations, revocations};
+use woad_identity::client::registration::should_record_use;
+use woad_identity::expiry::LifecycleSubject;
+use woad_identity::token::{RevocationListError, build_revocation_page};
 
-use crate::client::{NoClient, Proved, look_once, prove};
+use crate::client_auth::{ClientCheckError, RealmClient, read_with_single_use_credentials, authenticate_client};
 
 /// The reason why the revocation list is not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-enum Refused {
+enum RevocationsRequestError {
     #[error(transparent)]
-    Client(#[from] NoClient),
+    Client(#[from] ClientCheckError),
     #[error("Client authentication is required")]
     PublicClient,
     #[error(transparent)]
-    List(#[from] NoRevocations),
+    List(#[from] RevocationListError),
 }
 
-fn page(
+fn load_page(
     services: &Services,
     view: &View<'_>,
-    (realm, client): &Proved,
+    (realm, client): &RealmClient,
     from: (u64, &str),
-) -> Result<Result<String, Refused>, Abort> {
+) -> Result<Result<String, RevocationsRequestError>, AbortError> {
     if client.method() == AuthMethod::None {
-        return Ok(Err(Refused::PublicClient));
+        return Ok(Err(RevocationsRequestError::PublicClient));
     }
-    if use_is_due(client.record(), raft_store_core::Read::now(view)) {
-        services.uses.note(&realm.key, Whose::Client(client.id().clone()));
+    if should_record_use(client.record(), raft_store_core::Read::now(view)) {
+        services.activity.record(&realm.key, LifecycleSubject::Client(client.id().clone()));
     }
-    Ok(revocations(view, realm, &services.keys, client, from)?.map_err(Refused::from))
+    Ok(build_revocation_page(view, realm, &services.keys, client, from)?.map_err(RevocationsRequestError::from))
 }
 
 /// Handles the request with a linearizable read, so that the list has every revocation that any replica has
@@ -42,32 +42,32 @@ fn page(
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let since = call.form.get("since").map_or(Ok(0), str::parse);
     let since =
-        since.map_err(|_| OAuthError::new(Code::InvalidRequest, "since must be the position of an earlier list"))?;
+        since.map_err(|_| OAuthError::new(OAuthErrorCode::InvalidRequest, "since must be the position of an earlier list"))?;
     let from = (since, call.form.get("page").unwrap_or_default());
-    let answered = if call.credentials.work_once() {
-        Box::pin(look_once(&services, &call, |tx, proved| page(&services, Evaluated::of(tx).before(), proved, from)))
+    let outcome = if call.credentials.is_single_use() {
+        Box::pin(read_with_single_use_credentials(&services, &call, |tx, authenticated| load_page(&services, EvaluatedTx::new(tx).before(), authenticated, from)))
             .await?
     } else {
-        let look = |view: &View<'_>| match prove(view, &call)? {
-            Ok(proved) => page(&services, view, &proved, from),
+        let query = |view: &View<'_>| match authenticate_client(view, &call)? {
+            Ok(authenticated) => load_page(&services, view, &authenticated, from),
             Err(error) => Ok(Err(error.into())),
         };
-        services.store.view(&call.context.request(), Freshness::Linearizable, look).await?
+        services.store.view(&call.context.store_request(), Freshness::Linearizable, query).await?
     };
     services.count_call(&call);
-    let refused = match answered.answer {
+    let failure = match outcome.value {
         Ok(list) => return Ok(([(CONTENT_TYPE, "application/revocations+jwt")], list).into_response()),
-        Err(refused) => refused,
+        Err(failure) => failure,
     };
-    let code = match refused {
-        Refused::Client(no_client) => {
-            no_client.note(&services, &call);
-            return Err(no_client.into_error(&call.credentials.client_id));
+    let code = match failure {
+        RevocationsRequestError::Client(auth_error) => {
+            auth_error.record_failure(&services, &call);
+            return Err(auth_error.into_oauth_error(&call.credentials.client_id));
         }
-        Refused::PublicClient => Code::InvalidClient,
-        Refused::List(NoRevocations::NotAllowed) => Code::AccessDenied,
-        Refused::List(NoRevocations::Page) => Code::InvalidRequest,
-        Refused::List(NoRevocations::Unsigned) => return Err(woad_http::Unavailable::NOT_NOW.into()),
+        RevocationsRequestError::PublicClient => OAuthErrorCode::InvalidClient,
+        RevocationsRequestError::List(RevocationListError::NotAllowed) => OAuthErrorCode::AccessDenied,
+        RevocationsRequestError::List(RevocationListError::InvalidCursor) => OAuthErrorCode::InvalidRequest,
+        RevocationsRequestError::List(RevocationListError::SigningUnavailable) => return Err(woad_http::UnavailableError::TEMPORARY.into()),
     };
-    Err(OAuthError::new(code, refused.to_string()))
+    Err(OAuthError::new(code, failure.to_string()))
 }

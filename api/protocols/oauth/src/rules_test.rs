@@ -1,39 +1,39 @@
 //! Tests of what clients receive for users who must sign the acceptable use policy.
 
 use serde_json::json;
-use woad_identity::rules::{self, Renewal, RulesPatch};
+use woad_identity::aup::{self, SignatureRenewal, AupPatch};
 use woad_identity::{Caller, RealmId};
 
-use crate::people_testing::{WEB, WEB_SCOPES};
-use crate::testing::{ANNA, World};
+use crate::user_testing::{WEB, WEB_SCOPES};
+use crate::testing::{ANNA, Fixture};
 
 #[tokio::test]
-async fn nothing_new_is_issued_about_somebody_who_has_to_sign_the_rules() {
-    let world = World::with_people();
-    let (cookie, vo) = (world.sign_in(), RealmId::parse("vo").unwrap());
-    let tokens = world.tokens().await;
+async fn no_tokens_are_issued_for_user_who_must_sign_the_aup() {
+    let fixture = Fixture::with_user();
+    let (cookie, vo) = (fixture.sign_in(), RealmId::parse("vo").unwrap());
+    let tokens = fixture.obtain_user_tokens().await;
     let (access, refresh) = (tokens["access_token"].as_str().unwrap(), tokens["refresh_token"].as_str().unwrap());
-    let code = world.code(&cookie, WEB, WEB_SCOPES).await;
+    let code = fixture.obtain_code(&cookie, WEB, WEB_SCOPES).await;
     let text = Some("Be kind.".to_owned());
-    let patch = RulesPatch { text, renewal: Renewal::AtOnce, ..RulesPatch::default() };
-    world.decided(|tx| rules::set(tx, &vo, &patch, &Caller::system()));
+    let patch = AupPatch { text, renewal: SignatureRenewal::Immediately, ..AupPatch::default() };
+    fixture.run_operation(|tx| aup::set(tx, &vo, &patch, &Caller::system()));
 
-    let refused = json!({
+    let rejected = json!({
         "error": "invalid_grant",
         "error_description": "User anna needs to sign AUP for this organization in order to proceed.",
     });
-    assert_eq!(world.refresh("web", refresh, "").await.json(), refused);
-    assert_eq!(world.redeem(&code, "").await.json(), refused);
-    assert_eq!(world.userinfo(access).await.status, 200, "what there is goes on until it ends");
-    assert_eq!(world.introspect(refresh).await["active"], true, "nobody ended it");
-    let waiting = world.authorize(WEB, Some(&cookie)).await;
+    assert_eq!(fixture.refresh("web", refresh, "").await.json(), rejected);
+    assert_eq!(fixture.redeem(&code, "").await.json(), rejected);
+    assert_eq!(fixture.userinfo(access).await.status, 200, "what there is goes on until it ends");
+    assert_eq!(fixture.introspect(refresh).await["active"], true, "nobody ended it");
+    let waiting = fixture.authorize(WEB, Some(&cookie)).await;
     assert!(waiting.location().starts_with("/rules?continue="), "{}", waiting.location());
-    let silent = world.authorize(&format!("{WEB}&prompt=none"), Some(&cookie)).await;
-    assert_eq!(silent.parameter("error").as_deref(), Some("interaction_required"));
+    let silent = fixture.authorize(&format!("{WEB}&prompt=none"), Some(&cookie)).await;
+    assert_eq!(silent.redirect_parameter("error").as_deref(), Some("interaction_required"));
 
-    world.decided(|tx| rules::sign(tx, &vo, ANNA, None, &Caller::system()));
-    assert_eq!(world.refresh("web", refresh, "").await.status, 200, "the same token goes on");
-    assert_eq!(world.redeem(&code, "").await.status, 200);
-    let onwards = format!("continue={}", waiting.parameter("continue").unwrap());
-    assert!(!world.authorize(&onwards, Some(&cookie)).await.location().starts_with("/rules"));
+    fixture.run_operation(|tx| aup::sign(tx, &vo, ANNA, None, &Caller::system()));
+    assert_eq!(fixture.refresh("web", refresh, "").await.status, 200, "the same token goes on");
+    assert_eq!(fixture.redeem(&code, "").await.status, 200);
+    let onwards = format!("continue={}", waiting.redirect_parameter("continue").unwrap());
+    assert!(!fixture.authorize(&onwards, Some(&cookie)).await.location().starts_with("/rules"));
 }

@@ -6,12 +6,12 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 
-pub(crate) struct Key {
+pub(crate) struct ClientKey {
     pair: EcdsaKeyPair,
     pub(crate) jwk: Value,
 }
 
-impl Key {
+impl ClientKey {
     pub(crate) fn new() -> Self {
         let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
         let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
@@ -28,10 +28,10 @@ impl Key {
     }
 }
 
-/// Merges `others` into a JSON object; a `null` value removes the field.
-pub(crate) fn with(mut object: Value, others: &Value) -> Value {
-    let members = object.as_object_mut().unwrap();
-    members.extend(others.as_object().unwrap().clone());
-    members.retain(|_, value| !value.is_null());
+/// Merges `overrides` into a JSON object; a `null` value removes the field.
+pub(crate) fn merge_json(mut object: Value, overrides: &Value) -> Value {
+    let fields = object.as_object_mut().unwrap();
+    fields.extend(overrides.as_object().unwrap().clone());
+    fields.retain(|_, value| !value.is_null());
     object
 }

@@ -11,19 +11,19 @@ use prometheus::Registry;
 use woad_http::{Metrics, Services};
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::uses::Uses;
+use woad_identity::activity::ActivityTracker;
 use woad_test_realm::TestRealm;
-pub(crate) use woad_test_realm::{ANNA, Answer, FORM, HOST_NAME, NOW_MS, send};
+pub(crate) use woad_test_realm::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, NOW_MS, send};
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) realm: TestRealm,
     pub(crate) registry: Registry,
     pub(crate) router: Router,
     /// The user and client activity recorded by the router.
-    pub(crate) uses: Arc<Uses>,
+    pub(crate) uses: Arc<ActivityTracker>,
 }
 
-impl Deref for World {
+impl Deref for Fixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -32,12 +32,12 @@ impl Deref for World {
 }
 
 /// Access to the error responses of RFC 6749 §5.2.
-pub(crate) trait OAuthError {
+pub(crate) trait OAuthErrorExt {
     /// Returns the status and the `error` field.
     fn error(&self) -> (u16, String);
 }
 
-impl OAuthError for Answer {
+impl OAuthErrorExt for TestResponse {
     fn error(&self) -> (u16, String) {
         (self.status, self.json()["error"].as_str().unwrap_or_default().to_owned())
     }
@@ -45,29 +45,29 @@ impl OAuthError for Answer {
 
 /// Returns a client's secret.
 pub(crate) fn secret(client: &str) -> String {
-    woad_test_realm::secret(client).reveal().to_owned()
+    woad_test_realm::client_secret(client).reveal().to_owned()
 }
 
 pub(crate) fn basic(client: &str, secret: &str) -> String {
     format!("Basic {}", BASE64_STANDARD.encode(format!("{client}:{secret}")))
 }
 
-impl World {
+impl Fixture {
     /// Creates the realm `vo` with these clients: `reader` (Basic), `poster` (secret in the form), `watcher` (may
     /// introspect), `idle` (may not use client credentials).
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let uses = Arc::clone(&services.uses);
-        let world = Self { realm, registry, router: crate::router(services), uses };
+        let uses = Arc::clone(&services.activity);
+        let fixture = Self { realm, registry, router: crate::router(services), uses };
         for client in ["reader", "poster", "watcher", "idle"] {
-            world.client("vo", client);
+            fixture.create_client("vo", client);
         }
-        world
+        fixture
     }
 
-    pub(crate) fn client(&self, realm: &str, id: &str) {
+    pub(crate) fn create_client(&self, realm: &str, id: &str) {
         let method = if id == "poster" { "client_secret_post" } else { "client_secret_basic" };
         let grant = if id == "idle" { "authorization_code" } else { "client_credentials" };
         let fields = ClientPatch {
@@ -80,27 +80,27 @@ impl World {
             ..ClientPatch::default()
         };
         let new = NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false };
-        self.realm.client(realm, &new);
+        self.realm.insert_client(realm, &new);
     }
 
-    pub(crate) async fn call(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
+    pub(crate) async fn call(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> TestResponse {
         woad_test_realm::call(&self.router, method, path, headers, body).await
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
         self.call("GET", path, &[], "").await
     }
 
     /// Posts a form as `client`, with Basic authentication.
-    pub(crate) async fn form(&self, path: &str, client: &str, form: &str) -> Answer {
+    pub(crate) async fn post_form(&self, path: &str, client: &str, form: &str) -> TestResponse {
         let authorization = basic(client, &secret(client));
-        let headers = [(AUTHORIZATION.as_str(), authorization.as_str()), (CONTENT_TYPE.as_str(), FORM)];
+        let headers = [(AUTHORIZATION.as_str(), authorization.as_str()), (CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)];
         self.call("POST", path, &headers, form).await
     }
 
-    pub(crate) async fn token(&self, client: &str, more: &str) -> String {
-        let answer = self.form("/token", client, &format!("grant_type=client_credentials{more}")).await;
-        assert_eq!(answer.status, 200, "{}", answer.text);
-        answer.json()["access_token"].as_str().unwrap().to_owned()
+    pub(crate) async fn obtain_client_token(&self, client: &str, extra: &str) -> String {
+        let response = self.post_form("/token", client, &format!("grant_type=client_credentials{extra}")).await;
+        assert_eq!(response.status, 200, "{}", response.text);
+        response.json()["access_token"].as_str().unwrap().to_owned()
     }
 }

@@ -4,15 +4,15 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
 use raft_store_core::{Freshness, StoreError};
-use woad_http::{BearerError, Code, OAuthError, Services, Shape, UserinfoCall};
+use woad_http::{BearerError, OAuthErrorCode, OAuthError, Services, ErrorFormat, UserinfoCall};
 use woad_identity::keys::SignError;
-use woad_identity::token::{UserinfoRefused, userinfo};
+use woad_identity::token::{UserinfoDenial, build_userinfo};
 
 /// The reason why no claims are returned.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum UserinfoError {
     #[error(transparent)]
-    Refused(#[from] UserinfoRefused),
+    Denied(#[from] UserinfoDenial),
     #[error(transparent)]
     Sign(#[from] SignError),
     #[error(transparent)]
@@ -23,27 +23,27 @@ impl IntoResponse for UserinfoError {
     fn into_response(self) -> Response {
         let error = match self {
             Self::Store(error) => return OAuthError::from(error).into_response(),
-            Self::Refused(UserinfoRefused::NoKey(_)) | Self::Sign(_) => {
+            Self::Denied(UserinfoDenial::KeyUnavailable(_)) | Self::Sign(_) => {
                 tracing::error!(reason = %self, "failed to sign the userinfo response");
-                return OAuthError::new(Code::TemporarilyUnavailable, "Userinfo can't be signed now").into_response();
+                return OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Userinfo can't be signed now").into_response();
             }
-            Self::Refused(UserinfoRefused::Inactive(_)) => BearerError::Invalid,
-            Self::Refused(UserinfoRefused::NoUser) => BearerError::NoUser,
-            Self::Refused(UserinfoRefused::NoOpenId) => BearerError::Scope { needed: "openid" },
+            Self::Denied(UserinfoDenial::Inactive(_)) => BearerError::Invalid,
+            Self::Denied(UserinfoDenial::NotAUserToken) => BearerError::UserRequired,
+            Self::Denied(UserinfoDenial::MissingOpenIdScope) => BearerError::InsufficientScope { required: "openid" },
         };
-        error.respond(Shape::OAuth)
+        error.respond(ErrorFormat::OAuth)
     }
 }
 
 /// Returns the claims from this replica's local state, which includes everything acknowledged before the request
 /// arrived: the token has just been verified in a linearizable view.
 pub(crate) async fn handle(services: Services, UserinfoCall(call): UserinfoCall) -> Result<Response, UserinfoError> {
-    let request = call.incoming.context.request();
+    let request = call.incoming.context.store_request();
     let (realm, token, keys) = (&call.realm, &call.bearer.token, &services.keys);
-    let told = services.store.view(&request, Freshness::Local, |view| userinfo(view, realm, keys, token)).await?;
-    let told = told.answer?;
-    Ok(match told.signed()? {
+    let info = services.store.view(&request, Freshness::Local, |view| build_userinfo(view, realm, keys, token)).await?;
+    let info = info.value?;
+    Ok(match info.to_signed_jwt()? {
         Some(signed) => ([(CONTENT_TYPE, "application/jwt")], signed).into_response(),
-        None => Json(told.claims).into_response(),
+        None => Json(info.claims).into_response(),
     })
 }

@@ -3,44 +3,44 @@
 
 use bytes::Bytes;
 use http::Method;
-use raft_store_core::{Abort, Done, Freshness, Read, Stored, Tx, View};
+use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
 use serde_json::{Map, Value};
-use woad_http::idempotency::{Creation, Key, idempotent};
+use woad_http::idempotency::{CreateOutcome, IdempotencyKey, create_once};
 use woad_http::limits::MAX_JSON_BYTES;
-use woad_http::media::Media;
+use woad_http::media_type::MediaType;
 use woad_http::{
-    Accepts, Bearer, BearerCall, BearerError, Form, Incoming, Rejection, Requirement, Requires, Services, Shape,
+    TokenLocation, VerifiedBearer, BearerCall, BearerError, Form, IncomingRequest, Rejection, RouteRequirement, RequirementKind, Services, ErrorFormat,
 };
-use woad_identity::access::{self, Allowed, Right, Seen};
+use woad_identity::access::{self, WriteAccess, Permission, ReadAccess};
 use woad_identity::realm::{self, Realms};
-use woad_identity::step::Stop;
-use woad_identity::{Caller, ManagerId, RealmId, discovery};
-use woad_identity_sources::provision::Supplier;
-use woad_scim_resources::projection::Names;
+use woad_identity::step::HandlerError;
+use woad_identity::{Caller, SourceId, RealmId, discovery};
+use woad_identity_sources::provision::ScimSource;
+use woad_scim_resources::projection::ProjectionParams;
 use woad_scim_resources::schema::ResourceType;
 
-use crate::etag::Conditions;
-use crate::fault::Fault;
-use crate::ignored::Ignored;
-use crate::manager::{self, Manager};
-use crate::patch::{self, Operation};
+use crate::etag::Preconditions;
+use crate::error::ScimApiError;
+use crate::ignored::IgnoredAttributes;
+use crate::identity_source::{self, AuthenticatedSource};
+use crate::patch::{self, PatchOperation};
 use crate::{input, json};
 
 /// The credential that a request presented.
-enum Presented {
-    Token(Box<Bearer>),
-    Key(Manager),
+enum ScimCredential {
+    Token(Box<VerifiedBearer>),
+    Key(AuthenticatedSource),
 }
 
 /// An authenticated SCIM request and its caller.
-pub(crate) struct Call {
-    presented: Presented,
+pub(crate) struct ScimCall {
+    credential: ScimCredential,
     /// The caller whose permissions are checked, derived from the credential.
     pub(crate) caller: Caller,
     /// The realm's ID.
     pub(crate) realm: RealmId,
     /// The SCIM base URL.
-    pub(crate) base: String,
+    pub(crate) base_url: String,
     /// The method, URI and headers.
     pub(crate) parts: http::request::Parts,
     /// The query parameters.
@@ -50,116 +50,116 @@ pub(crate) struct Call {
     body: Bytes,
 }
 
-impl Call {
-    async fn take(services: &Services, mut incoming: Incoming) -> Result<Self, Rejection> {
-        let mut parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
-        let manager = manager::named(&incoming, &mut parameters)?;
-        let (presented, caller, realm, mut incoming) = if let Some(id) = manager.clone() {
-            let (manager, caller, realm) = Box::pin(Manager::admit(services, &mut incoming, id)).await?;
-            (Presented::Key(manager), caller, realm, incoming)
+impl ScimCall {
+    async fn authenticate(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let mut parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
+        let source = identity_source::take_source_id(&incoming, &mut parameters)?;
+        let (credential, caller, realm, mut incoming) = if let Some(id) = source.clone() {
+            let (source, caller, realm) = Box::pin(AuthenticatedSource::authenticate(services, &mut incoming, id)).await?;
+            (ScimCredential::Key(source), caller, realm, incoming)
         } else {
-            let call = BearerCall::take(services, incoming, Accepts::Header, Shape::Scim).await?;
+            let call = BearerCall::authenticate(services, incoming, TokenLocation::Header, ErrorFormat::Scim).await?;
             let caller = call.caller();
-            (Presented::Token(Box::new(call.bearer)), caller, call.realm, call.incoming)
+            (ScimCredential::Token(Box::new(call.bearer)), caller, call.realm, call.incoming)
         };
-        let query = incoming.query().map_err(Fault::from)?;
+        let query = incoming.query().map_err(ScimApiError::from)?;
         let body = if matches!(incoming.parts.method, Method::POST | Method::PUT | Method::PATCH) {
-            incoming.bytes(Media::Scim, MAX_JSON_BYTES).await.map_err(Fault::from)?
+            incoming.read_bytes(MediaType::Scim, MAX_JSON_BYTES).await.map_err(ScimApiError::from)?
         } else {
             Bytes::new()
         };
-        let base = base_of(&realm, manager.as_ref());
-        let Incoming { context, parts, .. } = incoming;
-        Ok(Self { presented, caller, realm: realm.key, base, parts, query, context, parameters, body })
+        let base = build_base_url(&realm, source.as_ref());
+        let IncomingRequest { context, parts, .. } = incoming;
+        Ok(Self { credential, caller, realm: realm.key, base_url: base, parts, query, context, parameters, body })
     }
 
     /// Returns the access token with its client and user; `None` on an identity source's endpoint.
-    pub(crate) fn bearer(&self) -> Option<&Bearer> {
-        if let Presented::Token(bearer) = &self.presented { Some(bearer) } else { None }
+    pub(crate) fn bearer(&self) -> Option<&VerifiedBearer> {
+        if let ScimCredential::Token(bearer) = &self.credential { Some(bearer) } else { None }
     }
 
     /// Returns the identity source whose endpoint received the request.
-    pub(crate) const fn manager(&self) -> Option<&Manager> {
-        if let Presented::Key(manager) = &self.presented { Some(manager) } else { None }
+    pub(crate) const fn source(&self) -> Option<&AuthenticatedSource> {
+        if let ScimCredential::Key(source) = &self.credential { Some(source) } else { None }
     }
 
     /// Returns that identity source as a writer, for making changes on its behalf.
-    pub(crate) fn supplier(&self, read: &impl Read) -> Result<Option<Supplier>, Abort> {
-        self.manager().map(|_| Supplier::of(read, &self.realm, &self.caller)).transpose()
+    pub(crate) fn scim_source(&self, read: &impl Read) -> Result<Option<ScimSource>, AbortError> {
+        self.source().map(|_| ScimSource::from_caller(read, &self.realm, &self.caller)).transpose()
     }
 
     /// Returns the ID of the client or the identity source, for the log.
     fn sender(&self) -> &str {
-        match &self.presented {
-            Presented::Token(bearer) => bearer.token.client.as_str(),
-            Presented::Key(manager) => manager.id.as_str(),
+        match &self.credential {
+            ScimCredential::Token(bearer) => bearer.token.client.as_str(),
+            ScimCredential::Key(source) => source.id.as_str(),
         }
     }
 
     /// Returns the permission to check: an identity source has a single permission for everything that it does.
-    const fn right(&self, usual: Right) -> Right {
-        if self.manager().is_some() { Right::Supply } else { usual }
+    const fn effective_permission(&self, default: Permission) -> Permission {
+        if self.source().is_some() { Permission::ProvisionFromSource } else { default }
     }
 
     /// Returns the request context for the store.
-    pub(crate) fn request(&self) -> raft_store_core::Request {
-        self.context.request()
+    pub(crate) fn request(&self) -> raft_store_core::StoreRequest {
+        self.context.store_request()
     }
 
     /// Returns the path parameter; empty if the route has none.
-    pub(crate) fn parameter(&self) -> &str {
+    pub(crate) fn path_parameter(&self) -> &str {
         self.parameters.first().map_or("", String::as_str)
     }
 
     /// Parses the body as a resource of this type. Errors in it are reported only to callers who have the permission;
     /// others are denied access.
-    pub(crate) async fn resource(
+    pub(crate) async fn parse_resource(
         &self,
         services: &Services,
         kind: &'static ResourceType,
-        right: Right,
-    ) -> Result<Map<String, Value>, Fault> {
-        let mut ignored = Ignored::default();
-        let read = self.json().and_then(|body| Ok(input::resource(kind, body, &mut ignored)?));
-        let resource = self.told(services, right, read).await?;
+        permission: Permission,
+    ) -> Result<Map<String, Value>, ScimApiError> {
+        let mut ignored = IgnoredAttributes::default();
+        let read = self.parse_json().and_then(|body| Ok(input::parse_resource(kind, body, &mut ignored)?));
+        let resource = self.authorize_before_reporting(services, permission, read).await?;
         ignored.report(kind, self.sender(), &services.metrics);
         Ok(resource)
     }
 
-    async fn told<T: Send>(&self, services: &Services, right: Right, read: Result<T, Fault>) -> Result<T, Fault> {
+    async fn authorize_before_reporting<T: Send>(&self, services: &Services, permission: Permission, read: Result<T, ScimApiError>) -> Result<T, ScimApiError> {
         if read.is_err() {
-            self.view(services, Freshness::Local, |view| self.may(view, right).map(drop)).await?;
+            self.view(services, Freshness::Local, |view| self.authorize(view, permission).map(drop)).await?;
         }
         read
     }
 
-    /// Parses the body as PATCH operations on a resource of this type. Errors are reported as in `resource`.
-    pub(crate) async fn operations(
+    /// Parses the body as PATCH operations on a resource of this type. Errors are reported as in `parse_resource`.
+    pub(crate) async fn parse_operations(
         &self,
         services: &Services,
         kind: &'static ResourceType,
-        right: Right,
-    ) -> Result<Vec<Operation>, Fault> {
-        let mut ignored = Ignored::default();
-        let read = self.json().and_then(|body| Ok(patch::parse(kind, body, &mut ignored)?));
-        let operations = self.told(services, right, read).await?;
+        permission: Permission,
+    ) -> Result<Vec<PatchOperation>, ScimApiError> {
+        let mut ignored = IgnoredAttributes::default();
+        let read = self.parse_json().and_then(|body| Ok(patch::parse(kind, body, &mut ignored)?));
+        let operations = self.authorize_before_reporting(services, permission, read).await?;
         ignored.report(kind, self.sender(), &services.metrics);
         Ok(operations)
     }
 
     /// Parses the body strictly as a JSON object.
-    pub(crate) fn json(&self) -> Result<Map<String, Value>, Fault> {
+    pub(crate) fn parse_json(&self) -> Result<Map<String, Value>, ScimApiError> {
         Ok(json::parse(&self.body)?)
     }
 
     /// Parses `If-Match` and `If-None-Match`.
-    pub(crate) fn conditions(&self) -> Result<Conditions, Fault> {
-        Ok(Conditions::of(&self.parts.headers)?)
+    pub(crate) fn conditions(&self) -> Result<Preconditions, ScimApiError> {
+        Ok(Preconditions::from_headers(&self.parts.headers)?)
     }
 
     /// Returns the query's `attributes` and `excludedAttributes`.
-    pub(crate) fn names(&self) -> Names {
-        Names::of_query(self.query.get("attributes"), self.query.get("excludedAttributes"))
+    pub(crate) fn attribute_names(&self) -> ProjectionParams {
+        ProjectionParams::from_query(self.query.get("attributes"), self.query.get("excludedAttributes"))
     }
 
     /// Returns whether the query has this parameter, even if it is empty.
@@ -169,42 +169,42 @@ impl Call {
     }
 
     /// Returns the request's `Idempotency-Key`, if it has one. `content` must be the same when the request is retried.
-    pub(crate) fn idempotency_key(&self, content: Map<String, Value>) -> Result<Option<Key>, Fault> {
-        let (who, content) = (self.caller.name(), Value::Object(content).to_string());
-        Ok(Key::of(&self.parts.headers, self.realm.as_str(), who, self.parts.uri.path(), content.as_bytes())?)
+    pub(crate) fn idempotency_key(&self, content: Map<String, Value>) -> Result<Option<IdempotencyKey>, ScimApiError> {
+        let (caller_name, content) = (self.caller.name(), Value::Object(content).to_string());
+        Ok(IdempotencyKey::from_request(&self.parts.headers, self.realm.as_str(), caller_name, self.parts.uri.path(), content.as_bytes())?)
     }
 
     /// Checks that the caller has a permission.
-    pub(crate) fn may(&self, read: &impl Read, right: Right) -> Result<Allowed<'_>, Abort> {
-        access::may(read, &self.realm, &self.caller, self.right(right))
+    pub(crate) fn authorize(&self, read: &impl Read, permission: Permission) -> Result<WriteAccess<'_>, AbortError> {
+        access::authorize(read, &self.realm, &self.caller, self.effective_permission(permission))
     }
 
     /// Checks a permission and returns read access to what the caller may see.
-    pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, right: Right) -> Result<Seen<'a, R>, Abort> {
-        access::see(read, &self.realm, &self.caller, self.right(right))
+    pub(crate) fn authorize_read<'a, R: Read>(&'a self, read: &'a R, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+        access::authorize_read(read, &self.realm, &self.caller, self.effective_permission(permission))
     }
 
     /// Loads the realm in the transaction that depends on its settings.
-    pub(crate) fn realm(&self, tx: &Tx<'_>) -> Result<Stored<Realms>, Stop<Fault>> {
-        Ok(realm::get(tx, &self.realm)?.ok_or(Fault::Bearer(BearerError::Invalid))?)
+    pub(crate) fn load_realm(&self, tx: &Tx<'_>) -> Result<StoredRecord<Realms>, HandlerError<ScimApiError>> {
+        Ok(realm::get(tx, &self.realm)?.ok_or(ScimApiError::Bearer(BearerError::Invalid))?)
     }
 
     /// Runs a read at this freshness.
     pub(crate) async fn view<A: Send>(
         &self,
         services: &Services,
-        fresh: Freshness,
-        f: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
-    ) -> Result<A, Fault> {
-        Ok(services.store.view(&self.request(), fresh, f).await?.answer)
+        freshness: Freshness,
+        f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, ScimApiError> {
+        Ok(services.store.view(&self.request(), freshness, f).await?.value)
     }
 
     /// Runs several steps in one transaction: all take effect, or none.
     pub(crate) async fn transact<T: Send>(
         &self,
         services: &Services,
-        steps: impl FnMut(&mut Tx<'_>) -> Result<T, Stop<Fault>> + Send,
-    ) -> Result<Done<T>, Fault> {
+        steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<ScimApiError>> + Send,
+    ) -> Result<StoreResponse<T>, ScimApiError> {
         services.transact(&self.request(), steps).await
     }
 
@@ -213,33 +213,33 @@ impl Call {
     pub(crate) async fn create<'c>(
         &'c self,
         services: &Services,
-        right: Right,
-        key: Option<&Key>,
+        permission: Permission,
+        key: Option<&IdempotencyKey>,
         id: [u8; 16],
-        mut make: impl FnMut(&mut Tx<'_>, Allowed<'c>) -> Result<(), Stop<Fault>> + Send,
-    ) -> Result<Done<(Allowed<'c>, Creation<[u8; 16]>)>, Fault> {
+        mut create: impl FnMut(&mut Tx<'_>, WriteAccess<'c>) -> Result<(), HandlerError<ScimApiError>> + Send,
+    ) -> Result<StoreResponse<(WriteAccess<'c>, CreateOutcome<[u8; 16]>)>, ScimApiError> {
         let text = |id: &[u8; 16]| uuid::Uuid::from_bytes(*id).to_string();
-        let made = self.transact(services, |tx| {
-            let allowed = self.may(tx, right)?;
-            Ok((allowed, idempotent(tx, key, text, |tx| make(tx, allowed).map(|()| id))?))
+        let created = self.transact(services, |tx| {
+            let write_access = self.authorize(tx, permission)?;
+            Ok((write_access, create_once(tx, key, text, |tx| create(tx, write_access).map(|()| id))?))
         });
-        made.await
+        created.await
     }
 }
 
 /// Returns the SCIM base URL of a realm, or of one of its identity sources.
-pub(crate) fn base_of(realm: &Stored<Realms>, manager: Option<&ManagerId>) -> String {
-    let base = discovery::endpoint(&realm.row.issuer, "/scim/v2");
-    match manager {
+pub(crate) fn build_base_url(realm: &StoredRecord<Realms>, source: Option<&SourceId>) -> String {
+    let base = discovery::endpoint_url(&realm.row.issuer, "/scim/v2");
+    match source {
         Some(id) => format!("{base}/idm/{id}"),
         None => base,
     }
 }
 
-impl Requirement<Services> for Call {
-    const REQUIRES: Requires = Requires::AccessToken;
+impl RouteRequirement<Services> for ScimCall {
+    const KIND: RequirementKind = RequirementKind::AccessToken;
 
-    async fn admit(services: &Services, incoming: Incoming) -> Result<Self, Rejection> {
-        Self::take(services, incoming).await
+    async fn admit(services: &Services, incoming: IncomingRequest) -> Result<Self, Rejection> {
+        Self::authenticate(services, incoming).await
     }
 }

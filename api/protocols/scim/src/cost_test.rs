@@ -1,25 +1,25 @@
 //! Tests of the cost of creating a user: the state reads and the size of the transaction. The numbers are exact, and
 //! the same on every machine.
 
-use raft_store_core::memory::{Reads, Written};
+use raft_store_core::memory::{ReadCounts, EntrySize};
 use serde_json::json;
 
-use crate::testing::World;
+use crate::testing::Fixture;
 
 #[tokio::test]
-async fn a_user_is_made_with_this_many_reads_guards_mutations_and_bytes() {
-    let world = World::new();
+async fn creating_a_user_has_expected_reads_guards_mutations_and_bytes() {
+    let fixture = Fixture::new();
     let fields = |name: &str| {
         let email = json!({ "value": format!("{name}@example.org"), "primary": true });
         json!({ "name": { "givenName": "Anna", "familyName": "Example" }, "emails": [email], "active": true })
     };
-    assert_eq!(world.user("ann0", fields("ann0")).await.status, 201);
-    let (reads, before) = (world.memory.reads(), world.revision());
-    assert_eq!(world.user("ann1", fields("ann1")).await.status, 201);
-    let after = world.memory.reads();
+    assert_eq!(fixture.create_user("ann0", fields("ann0")).await.status, 201);
+    let (reads, before) = (fixture.memory.read_counts(), fixture.revision());
+    assert_eq!(fixture.create_user("ann1", fields("ann1")).await.status, 201);
+    let after = fixture.memory.read_counts();
     // `revision` itself counts as a read, so the reads were counted before it.
-    assert_eq!(world.revision().0, before.0 + 1, "one transaction");
-    let read = Reads { keys: after.keys - reads.keys, ranges: after.ranges - reads.ranges };
-    assert_eq!(read, Reads { keys: 37, ranges: 0 });
-    assert_eq!(world.memory.written(), Written { guards: 11, mutations: 5, events: 1, bytes: 919 });
+    assert_eq!(fixture.revision().0, before.0 + 1, "one transaction");
+    let read = ReadCounts { keys: after.keys - reads.keys, ranges: after.ranges - reads.ranges };
+    assert_eq!(read, ReadCounts { keys: 37, ranges: 0 });
+    assert_eq!(fixture.memory.last_entry_size(), EntrySize { guards: 11, mutations: 5, events: 1, bytes: 919 });
 }

@@ -4,66 +4,66 @@
 use axum::response::Response;
 use http::StatusCode;
 use serde_json::{Value, json};
-use woad_http::{Incoming, Rejection, Requirement, Requires, Services, Shape};
-use woad_scim_resources::schema::{SCHEMAS, Schema, TYPES, schema_json, service_provider_config};
+use woad_http::{IncomingRequest, Rejection, RouteRequirement, RequirementKind, Services, ErrorFormat};
+use woad_scim_resources::schema::{SCHEMAS, Schema, RESOURCE_TYPES, render_schema, service_provider_config};
 
-use crate::call::base_of;
-use crate::fault::Fault;
-use crate::{answer, manager};
+use crate::call::build_base_url;
+use crate::error::ScimApiError;
+use crate::{response, identity_source};
 
 /// An unauthenticated request for a discovery document.
-pub(crate) struct DocumentCall {
+pub(crate) struct DiscoveryCall {
     base: String,
     parameter: String,
 }
 
-impl Requirement<Services> for DocumentCall {
-    const REQUIRES: Requires = Requires::Public;
+impl RouteRequirement<Services> for DiscoveryCall {
+    const KIND: RequirementKind = RequirementKind::Public;
 
-    async fn admit(services: &Services, mut incoming: Incoming) -> Result<Self, Rejection> {
-        let realm = manager::realm_of(services, (&incoming.context, &incoming.parts)).await?;
-        let mut parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
-        let manager = manager::named(&incoming, &mut parameters)?;
-        let query = incoming.query().map_err(Fault::from)?;
+    async fn admit(services: &Services, mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let realm = identity_source::load_realm(services, (&incoming.context, &incoming.parts)).await?;
+        let mut parameters = incoming.path_parameters().await.map_err(|rejection| rejection.respond(ErrorFormat::Scim))?;
+        let source = identity_source::take_source_id(&incoming, &mut parameters)?;
+        let query = incoming.query().map_err(ScimApiError::from)?;
         if query.has("filter") {
-            return Err(Fault::status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into());
+            return Err(ScimApiError::from_status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into());
         }
         Ok(Self {
-            base: base_of(&realm, manager.as_ref()),
+            base: build_base_url(&realm, source.as_ref()),
             parameter: parameters.into_iter().next().unwrap_or_default(),
         })
     }
 }
 
 /// Handles `GET /ServiceProviderConfig`.
-pub(crate) async fn config(_: Services, call: DocumentCall) -> Response {
-    answer::json(StatusCode::OK, &service_provider_config(&call.base))
+pub(crate) async fn get_config(_: Services, call: DiscoveryCall) -> Response {
+    response::json(StatusCode::OK, &service_provider_config(&call.base))
 }
 
 /// Handles `GET /Schemas`.
-pub(crate) async fn schemas(_: Services, call: DocumentCall) -> Response {
-    list(&SCHEMAS.map(|schema| schema_json(schema, &call.base)))
+pub(crate) async fn list_schemas(_: Services, call: DiscoveryCall) -> Response {
+    list_response(&SCHEMAS.map(|schema| render_schema(schema, &call.base)))
 }
 
 /// Handles `GET /Schemas/{id}`.
-pub(crate) async fn schema(_: Services, call: DocumentCall) -> Result<Response, Fault> {
-    let named = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&call.parameter);
-    let schema = SCHEMAS.iter().find(named).ok_or_else(Fault::not_found)?;
-    Ok(answer::json(StatusCode::OK, &schema_json(schema, &call.base)))
+pub(crate) async fn get_schema(_: Services, call: DiscoveryCall) -> Result<Response, ScimApiError> {
+    let is_requested = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&call.parameter);
+    let schema = SCHEMAS.iter().find(is_requested).ok_or_else(ScimApiError::not_found)?;
+    Ok(response::json(StatusCode::OK, &render_schema(schema, &call.base)))
 }
 
 /// Handles `GET /ResourceTypes`.
-pub(crate) async fn resource_types(_: Services, call: DocumentCall) -> Response {
-    list(&TYPES.map(|kind| kind.json(&call.base)))
+pub(crate) async fn list_resource_types(_: Services, call: DiscoveryCall) -> Response {
+    list_response(&RESOURCE_TYPES.map(|kind| kind.to_json(&call.base)))
 }
 
 /// Handles `GET /ResourceTypes/{id}`.
-pub(crate) async fn resource_type(_: Services, call: DocumentCall) -> Result<Response, Fault> {
-    let kind = TYPES.iter().find(|kind| kind.name == call.parameter).ok_or_else(Fault::not_found)?;
-    Ok(answer::json(StatusCode::OK, &kind.json(&call.base)))
+pub(crate) async fn get_resource_type(_: Services, call: DiscoveryCall) -> Result<Response, ScimApiError> {
+    let kind = RESOURCE_TYPES.iter().find(|kind| kind.name == call.parameter).ok_or_else(ScimApiError::not_found)?;
+    Ok(response::json(StatusCode::OK, &kind.to_json(&call.base)))
 }
 
-fn list(resources: &[Value]) -> Response {
+fn list_response(resources: &[Value]) -> Response {
     let body = json!({
         "schemas": ["urn:ietf:params:scim:api:messages:2.0:ListResponse"],
         "totalResults": resources.len(),
@@ -71,5 +71,5 @@ fn list(resources: &[Value]) -> Response {
         "itemsPerPage": resources.len(),
         "Resources": resources,
     });
-    answer::json(StatusCode::OK, &body)
+    response::json(StatusCode::OK, &body)
 }

@@ -2,19 +2,19 @@
 
 use http::HeaderMap;
 use http::header::{HeaderName, IF_MATCH, IF_NONE_MATCH};
-use raft_store_core::{Abort, Revision};
-use woad_identity::step::Stop;
+use raft_store_core::{AbortError, Revision};
+use woad_identity::step::HandlerError;
 
-use crate::fault::Fault;
+use crate::error::ScimApiError;
 
 /// A conditional header cannot be parsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0} must be * or a list of entity tags")]
-pub(crate) struct MalformedCondition(&'static str);
+pub(crate) struct MalformedConditionError(&'static str);
 
 /// The tags in a conditional header.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Condition {
+enum EtagCondition {
     /// `*`, which matches any version.
     Any,
     /// A list of tags, one of which must match.
@@ -23,67 +23,67 @@ enum Condition {
 
 /// The preconditions of a request (RFC 9110 §13.1).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Conditions {
-    if_match: Option<Condition>,
-    if_none_match: Option<Condition>,
+pub(crate) struct Preconditions {
+    if_match: Option<EtagCondition>,
+    if_none_match: Option<EtagCondition>,
 }
 
-impl Conditions {
+impl Preconditions {
     /// Parses `If-Match` and `If-None-Match`.
     ///
     /// # Errors
     /// When a header is neither `*` nor a list of entity tags.
-    pub(crate) fn of(headers: &HeaderMap) -> Result<Self, MalformedCondition> {
+    pub(crate) fn from_headers(headers: &HeaderMap) -> Result<Self, MalformedConditionError> {
         Ok(Self {
-            if_match: Condition::of(headers, &IF_MATCH, "If-Match")?,
-            if_none_match: Condition::of(headers, &IF_NONE_MATCH, "If-None-Match")?,
+            if_match: EtagCondition::from_header(headers, &IF_MATCH, "If-Match")?,
+            if_none_match: EtagCondition::from_header(headers, &IF_NONE_MATCH, "If-None-Match")?,
         })
     }
 
     /// Rejects a change to a resource that does not meet the preconditions. Its revision is read only if there are any.
-    pub(crate) fn check(&self, revision: impl FnOnce() -> Result<Revision, Abort>) -> Result<(), Stop<Fault>> {
-        let is_free = self.if_match.is_none() && self.if_none_match.is_none();
-        if is_free || self.allow_change(revision()?) { Ok(()) } else { Err(Fault::precondition().into()) }
+    pub(crate) fn check(&self, revision: impl FnOnce() -> Result<Revision, AbortError>) -> Result<(), HandlerError<ScimApiError>> {
+        let is_unconditional = self.if_match.is_none() && self.if_none_match.is_none();
+        if is_unconditional || self.allows_change(revision()?) { Ok(()) } else { Err(ScimApiError::precondition_failed().into()) }
     }
 
     /// Returns whether `If-Match` allows the request to proceed.
     pub(crate) fn matches(&self, revision: Revision) -> bool {
-        self.if_match.as_ref().is_none_or(|condition| condition.holds(revision))
+        self.if_match.as_ref().is_none_or(|condition| condition.matches(revision))
     }
 
     /// Returns whether `If-None-Match` shows that the caller already has this revision.
-    pub(crate) fn is_known(&self, revision: Revision) -> bool {
-        self.if_none_match.as_ref().is_some_and(|condition| condition.holds(revision))
+    pub(crate) fn is_not_modified(&self, revision: Revision) -> bool {
+        self.if_none_match.as_ref().is_some_and(|condition| condition.matches(revision))
     }
 
     /// Returns whether the preconditions allow a change.
-    pub(crate) fn allow_change(&self, revision: Revision) -> bool {
-        self.matches(revision) && !self.is_known(revision)
+    pub(crate) fn allows_change(&self, revision: Revision) -> bool {
+        self.matches(revision) && !self.is_not_modified(revision)
     }
 }
 
-impl Condition {
-    fn of(headers: &HeaderMap, header: &HeaderName, name: &'static str) -> Result<Option<Self>, MalformedCondition> {
+impl EtagCondition {
+    fn from_header(headers: &HeaderMap, header: &HeaderName, name: &'static str) -> Result<Option<Self>, MalformedConditionError> {
         let mut tags = Vec::new();
         let lines: Vec<_> = headers.get_all(header).iter().collect();
         if lines.is_empty() {
             return Ok(None);
         }
         for line in &lines {
-            let text = line.to_str().map_err(|_| MalformedCondition(name))?;
+            let text = line.to_str().map_err(|_| MalformedConditionError(name))?;
             if text.trim() == "*" && lines.len() == 1 {
                 return Ok(Some(Self::Any));
             }
             // A list may have empty elements (RFC 9110 §5.6.1.2).
             for tag in text.split(',').map(str::trim).filter(|tag| !tag.is_empty()) {
-                tags.push(opaque(tag).ok_or(MalformedCondition(name))?.to_owned());
+                tags.push(opaque_tag(tag).ok_or(MalformedConditionError(name))?.to_owned());
             }
         }
-        if tags.is_empty() { Err(MalformedCondition(name)) } else { Ok(Some(Self::OneOf(tags))) }
+        if tags.is_empty() { Err(MalformedConditionError(name)) } else { Ok(Some(Self::OneOf(tags))) }
     }
 
     /// Returns whether the condition matches this revision. The comparison is weak, since all our tags are weak.
-    fn holds(&self, revision: Revision) -> bool {
+    fn matches(&self, revision: Revision) -> bool {
         match self {
             Self::Any => true,
             Self::OneOf(tags) => tags.iter().any(|tag| *tag == revision.0.to_string()),
@@ -92,7 +92,7 @@ impl Condition {
 }
 
 /// Returns the text between the quotes of an entity tag.
-fn opaque(tag: &str) -> Option<&str> {
+fn opaque_tag(tag: &str) -> Option<&str> {
     let quoted = tag.strip_prefix("W/").unwrap_or(tag);
     let inner = quoted.strip_prefix('"')?.strip_suffix('"')?;
     (!inner.contains('"') && inner.bytes().all(|byte| byte.is_ascii_graphic())).then_some(inner)
@@ -104,19 +104,19 @@ mod tests {
 
     use super::*;
 
-    fn condition(lines: &[&'static str]) -> Result<Option<Condition>, MalformedCondition> {
+    fn parse_if_match(lines: &[&'static str]) -> Result<Option<EtagCondition>, MalformedConditionError> {
         let mut headers = HeaderMap::new();
         for line in lines {
             headers.append(IF_MATCH, HeaderValue::from_static(line));
         }
-        Ok(Conditions::of(&headers)?.if_match)
+        Ok(Preconditions::from_headers(&headers)?.if_match)
     }
 
     #[test]
-    fn conditions_name_any_or_some() {
-        assert_eq!(condition(&[]), Ok(None));
-        assert_eq!(condition(&["*"]), Ok(Some(Condition::Any)));
-        for (lines, holds) in [
+    fn conditions_match_any_or_listed_tags() {
+        assert_eq!(parse_if_match(&[]), Ok(None));
+        assert_eq!(parse_if_match(&["*"]), Ok(Some(EtagCondition::Any)));
+        for (lines, expected) in [
             (&["W/\"7\""][..], true),
             (&["\"7\""], true),
             (&["\"6\", W/\"7\""], true),
@@ -126,10 +126,10 @@ mod tests {
             (&["\"\""], false),
             (&[", \"7\","], true),
         ] {
-            assert_eq!(condition(lines).unwrap().unwrap().holds(Revision(7)), holds, "{lines:?}");
+            assert_eq!(parse_if_match(lines).unwrap().unwrap().matches(Revision(7)), expected, "{lines:?}");
         }
         for bad in [&["7"][..], &[""], &["W/7"], &["\"7"], &[","], &["*", "\"7\""], &["w/\"7\""], &["\"7\" \"8\""]] {
-            assert!(condition(bad).is_err(), "{bad:?}");
+            assert!(parse_if_match(bad).is_err(), "{bad:?}");
         }
     }
 }

@@ -4,216 +4,216 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::StoreError;
 use woad_http::form::FormError;
-use woad_http::idempotency::{InvalidKey, Reused};
-use woad_http::services::NoRandomness;
-use woad_http::{BearerError, PoolError, RequestRejected, ScimError, ScimType, Shape, Unavailable};
-use woad_identity::step::Stop;
+use woad_http::idempotency::{InvalidKeyError, KeyReusedError};
+use woad_http::services::RandomError;
+use woad_http::{BearerError, PasswordPoolError, HttpRequestError, ScimError, ScimType, ErrorFormat, UnavailableError};
+use woad_identity::step::HandlerError;
 use woad_scim_resources::filter::FilterError;
 use woad_scim_resources::list::{ListError, QueryError, SortError};
 use woad_scim_resources::projection::ProjectionError;
 
-use crate::etag::MalformedCondition;
+use crate::etag::MalformedConditionError;
 use crate::input::InputError;
 use crate::json::JsonError;
 use crate::patch::PatchError;
 
 /// An error of a SCIM request, which converts into a response.
 #[derive(Debug)]
-pub(crate) enum Fault {
+pub(crate) enum ScimApiError {
     /// A SCIM protocol error.
     Scim(ScimError),
     /// The access token is missing, invalid, or does not allow the request.
     Bearer(BearerError),
     /// The HTTP request was rejected because of its path, method, size, media type or the like.
-    Refused(RequestRejected),
+    Rejected(HttpRequestError),
 }
 
-impl IntoResponse for Fault {
+impl IntoResponse for ScimApiError {
     fn into_response(self) -> Response {
         match self {
             Self::Scim(error) => error.into_response(),
-            Self::Bearer(error) => error.respond(Shape::Scim),
-            Self::Refused(refused) => refused.respond(Shape::Scim),
+            Self::Bearer(error) => error.respond(ErrorFormat::Scim),
+            Self::Rejected(rejection) => rejection.respond(ErrorFormat::Scim),
         }
     }
 }
 
-impl Fault {
+impl ScimApiError {
     /// Creates an error without a `scimType`.
-    pub(crate) fn status(status: StatusCode, detail: impl Into<String>) -> Self {
+    pub(crate) fn from_status(status: StatusCode, detail: impl Into<String>) -> Self {
         Self::Scim(ScimError::new(status, detail))
     }
 
     /// Creates a 400 error with a `scimType`.
-    pub(crate) fn bad(kind: ScimType, detail: impl Into<String>) -> Self {
-        Self::Scim(ScimError::new(StatusCode::BAD_REQUEST, detail).of_type(kind))
+    pub(crate) fn bad_request(kind: ScimType, detail: impl Into<String>) -> Self {
+        Self::Scim(ScimError::new(StatusCode::BAD_REQUEST, detail).with_type(kind))
     }
 
     /// Creates the error for a resource that does not exist.
     pub(crate) fn not_found() -> Self {
-        Self::status(StatusCode::NOT_FOUND, "There is no such resource")
+        Self::from_status(StatusCode::NOT_FOUND, "There is no such resource")
     }
 
     /// Creates the error for a resource whose version does not meet the condition in `If-Match` or `If-None-Match`.
-    pub(crate) fn precondition() -> Self {
-        Self::status(StatusCode::PRECONDITION_FAILED, "The resource was changed meanwhile")
+    pub(crate) fn precondition_failed() -> Self {
+        Self::from_status(StatusCode::PRECONDITION_FAILED, "The resource was changed meanwhile")
     }
 }
 
-impl From<ScimError> for Fault {
+impl From<ScimError> for ScimApiError {
     fn from(error: ScimError) -> Self {
         Self::Scim(error)
     }
 }
 
-impl From<BearerError> for Fault {
+impl From<BearerError> for ScimApiError {
     fn from(error: BearerError) -> Self {
         Self::Bearer(error)
     }
 }
 
-impl From<RequestRejected> for Fault {
-    fn from(refused: RequestRejected) -> Self {
-        Self::Refused(refused)
+impl From<HttpRequestError> for ScimApiError {
+    fn from(rejection: HttpRequestError) -> Self {
+        Self::Rejected(rejection)
     }
 }
 
-impl From<StoreError> for Fault {
+impl From<StoreError> for ScimApiError {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::Denied(why) => Self::Bearer(why.into()),
+            StoreError::Denied(denial) => Self::Bearer(denial.into()),
             error => Self::Scim(error.into()),
         }
     }
 }
 
-impl From<woad_identity::DomainError> for Fault {
-    fn from(refused: woad_identity::DomainError) -> Self {
-        Self::Scim(refused.into())
+impl From<woad_identity::DomainError> for ScimApiError {
+    fn from(rejection: woad_identity::DomainError) -> Self {
+        Self::Scim(rejection.into())
     }
 }
 
-impl From<Fault> for Stop<Fault> {
-    fn from(fault: Fault) -> Self {
-        Self::Answer(fault)
+impl From<ScimApiError> for HandlerError<ScimApiError> {
+    fn from(error: ScimApiError) -> Self {
+        Self::Response(error)
     }
 }
 
-impl From<PoolError> for Fault {
-    fn from(error: PoolError) -> Self {
-        Self::Scim(Unavailable::from(error).into())
+impl From<PasswordPoolError> for ScimApiError {
+    fn from(error: PasswordPoolError) -> Self {
+        Self::Scim(UnavailableError::from(error).into())
     }
 }
 
-impl From<NoRandomness> for Fault {
-    fn from(none: NoRandomness) -> Self {
-        Self::Scim(Unavailable::from(none).into())
+impl From<RandomError> for ScimApiError {
+    fn from(error: RandomError) -> Self {
+        Self::Scim(UnavailableError::from(error).into())
     }
 }
 
-impl From<FormError> for Fault {
+impl From<FormError> for ScimApiError {
     fn from(error: FormError) -> Self {
-        Self::bad(ScimType::InvalidValue, error.to_string())
+        Self::bad_request(ScimType::InvalidValue, error.to_string())
     }
 }
 
-impl From<JsonError> for Fault {
+impl From<JsonError> for ScimApiError {
     fn from(error: JsonError) -> Self {
-        Self::bad(ScimType::InvalidSyntax, error.to_string())
+        Self::bad_request(ScimType::InvalidSyntax, error.to_string())
     }
 }
 
-impl From<MalformedCondition> for Fault {
-    fn from(error: MalformedCondition) -> Self {
-        Self::bad(ScimType::InvalidValue, error.to_string())
+impl From<MalformedConditionError> for ScimApiError {
+    fn from(error: MalformedConditionError) -> Self {
+        Self::bad_request(ScimType::InvalidValue, error.to_string())
     }
 }
 
-impl From<InvalidKey> for Fault {
-    fn from(error: InvalidKey) -> Self {
-        Self::bad(ScimType::InvalidValue, error.to_string())
+impl From<InvalidKeyError> for ScimApiError {
+    fn from(error: InvalidKeyError) -> Self {
+        Self::bad_request(ScimType::InvalidValue, error.to_string())
     }
 }
 
-impl From<Reused> for Fault {
-    fn from(error: Reused) -> Self {
-        Self::status(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
+impl From<KeyReusedError> for ScimApiError {
+    fn from(error: KeyReusedError) -> Self {
+        Self::from_status(StatusCode::UNPROCESSABLE_ENTITY, error.to_string())
     }
 }
 
-impl From<FilterError> for Fault {
+impl From<FilterError> for ScimApiError {
     fn from(error: FilterError) -> Self {
         match error {
-            FilterError::TooLong => Self::bad(ScimType::TooMany, error.to_string()),
+            FilterError::TooLong => Self::bad_request(ScimType::TooMany, error.to_string()),
             FilterError::Sensitive => {
-                Self::Scim(ScimError::new(StatusCode::FORBIDDEN, error.to_string()).of_type(ScimType::Sensitive))
+                Self::Scim(ScimError::new(StatusCode::FORBIDDEN, error.to_string()).with_type(ScimType::Sensitive))
             }
             FilterError::TooDeep
             | FilterError::TooManyTerms
             | FilterError::Syntax(_)
             | FilterError::UnknownAttribute(_)
-            | FilterError::WrongType(_) => Self::bad(ScimType::InvalidFilter, error.to_string()),
+            | FilterError::WrongType(_) => Self::bad_request(ScimType::InvalidFilter, error.to_string()),
         }
     }
 }
 
-impl From<InputError> for Fault {
+impl From<InputError> for ScimApiError {
     fn from(error: InputError) -> Self {
         let kind = match error {
-            InputError::Schemas(_) | InputError::Path(_) | InputError::Twice(_) => ScimType::InvalidSyntax,
-            InputError::Type(..) | InputError::Missing(_) | InputError::TooMany(_) => ScimType::InvalidValue,
+            InputError::InvalidSchemas(_) | InputError::UnexpectedPath(_) | InputError::Duplicate(_) => ScimType::InvalidSyntax,
+            InputError::WrongType(..) | InputError::Missing(_) | InputError::TooManyValues(_) => ScimType::InvalidValue,
         };
-        Self::bad(kind, error.to_string())
+        Self::bad_request(kind, error.to_string())
     }
 }
 
-impl From<ProjectionError> for Fault {
+impl From<ProjectionError> for ScimApiError {
     fn from(error: ProjectionError) -> Self {
-        Self::bad(ScimType::InvalidValue, error.to_string())
+        Self::bad_request(ScimType::InvalidValue, error.to_string())
     }
 }
 
-impl From<PatchError> for Fault {
+impl From<PatchError> for ScimApiError {
     fn from(error: PatchError) -> Self {
         let kind = match error {
-            PatchError::Schemas | PatchError::Operations | PatchError::Member(_) | PatchError::Operation => {
+            PatchError::InvalidSchemas | PatchError::InvalidOperations | PatchError::UnknownMember(_) | PatchError::UnknownOp => {
                 ScimType::InvalidSyntax
             }
-            PatchError::Path(_) => ScimType::InvalidPath,
-            PatchError::Filter(error) => return error.into(),
-            PatchError::NoPath | PatchError::NoTarget(_) => ScimType::NoTarget,
+            PatchError::InvalidPath(_) => ScimType::InvalidPath,
+            PatchError::InvalidFilter(error) => return error.into(),
+            PatchError::MissingPath | PatchError::NoTarget(_) => ScimType::NoTarget,
             PatchError::Mutability(_) => ScimType::Mutability,
-            PatchError::NoValue(_) | PatchError::Value(_) => ScimType::InvalidValue,
+            PatchError::MissingValue(_) | PatchError::InvalidValue(_) => ScimType::InvalidValue,
         };
-        Self::bad(kind, error.to_string())
+        Self::bad_request(kind, error.to_string())
     }
 }
 
-impl From<QueryError> for Fault {
+impl From<QueryError> for ScimApiError {
     fn from(error: QueryError) -> Self {
         let kind = match error {
             QueryError::Filter(error) => return error.into(),
-            QueryError::Value(_) | QueryError::Pages => ScimType::InvalidValue,
-            QueryError::Member | QueryError::Schemas => ScimType::InvalidSyntax,
-            QueryError::Count => ScimType::InvalidCount,
-            QueryError::Cursor => ScimType::InvalidCursor,
+            QueryError::InvalidValue(_) | QueryError::ConflictingPagination => ScimType::InvalidValue,
+            QueryError::UnknownMember | QueryError::InvalidSchemas => ScimType::InvalidSyntax,
+            QueryError::InvalidCount => ScimType::InvalidCount,
+            QueryError::InvalidCursor => ScimType::InvalidCursor,
         };
-        Self::bad(kind, error.to_string())
+        Self::bad_request(kind, error.to_string())
     }
 }
 
-impl From<ListError> for Fault {
+impl From<ListError> for ScimApiError {
     fn from(error: ListError) -> Self {
         match error {
             ListError::Filter(error) => error.into(),
             ListError::Projection(error) => error.into(),
             ListError::Sort(SortError::Sensitive) => {
                 let error = ScimError::new(StatusCode::FORBIDDEN, error.to_string());
-                error.of_type(ScimType::Sensitive).into()
+                error.with_type(ScimType::Sensitive).into()
             }
-            ListError::Sort(SortError::Unknown) => Self::bad(ScimType::InvalidValue, error.to_string()),
-            ListError::TooManyToScan | ListError::Members(_) => Self::bad(ScimType::TooMany, error.to_string()),
-            ListError::NotYet => ScimError::from(Unavailable::STARTING).into(),
+            ListError::Sort(SortError::UnknownAttribute) => Self::bad_request(ScimType::InvalidValue, error.to_string()),
+            ListError::TooManyToScan | ListError::Members(_) => Self::bad_request(ScimType::TooMany, error.to_string()),
+            ListError::ListsNotReady => ScimError::from(UnavailableError::STARTING).into(),
         }
     }
 }

@@ -3,12 +3,12 @@
 use http::HeaderMap;
 use serde_json::{Map, Value};
 use woad_scim_resources::filter::{self, Filter};
-use woad_scim_resources::list::Query;
+use woad_scim_resources::list::ListQuery;
 use woad_scim_resources::path;
 use woad_scim_resources::schema::{GROUPS, ResourceType, USERS};
 
-use crate::etag::Conditions;
-use crate::ignored::Ignored;
+use crate::etag::Preconditions;
+use crate::ignored::IgnoredAttributes;
 use crate::{input, json, patch};
 
 /// The maximum size of a filter in bytes.
@@ -16,14 +16,14 @@ pub const MAX_FILTER_BYTES: usize = woad_scim_resources::limits::MAX_FILTER_BYTE
 
 /// A SCIM resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Resource {
+pub enum FuzzResourceType {
     /// A user.
     User,
     /// A group.
     Group,
 }
 
-impl Resource {
+impl FuzzResourceType {
     fn kind(self) -> &'static ResourceType {
         match self {
             Self::User => &USERS,
@@ -34,14 +34,14 @@ impl Resource {
 
 /// Parses a filter and formats it again.
 #[must_use]
-pub fn filter(text: &str) -> Option<String> {
+pub fn reformat_filter(text: &str) -> Option<String> {
     filter::parse(text).ok().map(|syntax| syntax.to_string())
 }
 
 /// Returns whether the filter matches a resource; `None` if it is not a valid filter for this type.
 #[must_use]
-pub fn filter_matches(of: Resource, text: &str, resource: &Map<String, Value>) -> Option<bool> {
-    let filter = Filter::resolve(&filter::parse(text).ok()?, of.kind()).ok()?;
+pub fn filter_matches(resource_type: FuzzResourceType, text: &str, resource: &Map<String, Value>) -> Option<bool> {
+    let filter = Filter::resolve(&filter::parse(text).ok()?, resource_type.kind()).ok()?;
     Some(filter.matches(resource))
 }
 
@@ -49,42 +49,42 @@ pub fn filter_matches(of: Resource, text: &str, resource: &Map<String, Value>) -
 ///
 /// # Errors
 /// The reason why the body was rejected.
-pub fn resource(of: Resource, body: &[u8]) -> Result<Map<String, Value>, String> {
+pub fn parse_resource(resource_type: FuzzResourceType, body: &[u8]) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
-    input::resource(of.kind(), body, &mut Ignored::default()).map_err(|error| error.to_string())
+    input::parse_resource(resource_type.kind(), body, &mut IgnoredAttributes::default()).map_err(|error| error.to_string())
 }
 
 /// Applies a PATCH body to a resource, and returns the result.
 ///
 /// # Errors
 /// The reason why the PATCH was rejected.
-pub fn patched(of: Resource, body: &[u8], mut resource: Map<String, Value>) -> Result<Map<String, Value>, String> {
+pub fn apply_patch(resource_type: FuzzResourceType, body: &[u8], mut resource: Map<String, Value>) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
-    let operations = patch::parse(of.kind(), body, &mut Ignored::default()).map_err(|error| error.to_string())?;
+    let operations = patch::parse(resource_type.kind(), body, &mut IgnoredAttributes::default()).map_err(|error| error.to_string())?;
     patch::apply(operations, &mut resource).map_err(|error| error.to_string())?;
     Ok(resource)
 }
 
 /// Lists the names of the attributes that no client may write.
 #[must_use]
-pub fn read_only(of: Resource) -> Vec<&'static str> {
-    of.kind().attributes().filter(|attribute| attribute.is_read_only()).map(|attribute| attribute.name).collect()
+pub fn read_only_attributes(resource_type: FuzzResourceType) -> Vec<&'static str> {
+    resource_type.kind().attributes().filter(|attribute| attribute.is_read_only()).map(|attribute| attribute.name).collect()
 }
 
 /// Returns whether a path resolves to an attribute.
 #[must_use]
-pub fn names_attribute(of: Resource, text: &str) -> bool {
-    path::resolve(of.kind(), text).is_ok()
+pub fn is_attribute_path(resource_type: FuzzResourceType, text: &str) -> bool {
+    path::resolve(resource_type.kind(), text).is_ok()
 }
 
 /// Returns whether a `.search` body is valid.
 #[must_use]
-pub fn search(body: &[u8]) -> bool {
-    json::parse(body).is_ok_and(|body| Query::of_body(body).is_ok())
+pub fn is_valid_search(body: &[u8]) -> bool {
+    json::parse(body).is_ok_and(|body| ListQuery::from_body(body).is_ok())
 }
 
 /// Returns whether a request's preconditions allow changing this revision; `None` if they are malformed.
 #[must_use]
-pub fn conditions(headers: &HeaderMap, revision: u64) -> Option<bool> {
-    Conditions::of(headers).ok().map(|conditions| conditions.allow_change(raft_store_core::Revision(revision)))
+pub fn check_preconditions(headers: &HeaderMap, revision: u64) -> Option<bool> {
+    Preconditions::from_headers(headers).ok().map(|conditions| conditions.allows_change(raft_store_core::Revision(revision)))
 }

@@ -2,32 +2,32 @@
 //! silently: the log names them and a metric counts them.
 
 use woad_http::Metrics;
-use woad_scim_resources::path::cut;
+use woad_scim_resources::path::truncate;
 use woad_scim_resources::schema::ResourceType;
 
 /// The maximum number of names in one log line.
-const NAMES: usize = 20;
+const MAX_LOGGED_NAMES: usize = 20;
 
 /// The undeclared attributes of one request.
 #[derive(Debug, Default)]
-pub(crate) struct Ignored {
+pub(crate) struct IgnoredAttributes {
     names: Vec<String>,
     count: u64,
 }
 
-impl Ignored {
+impl IgnoredAttributes {
     /// Records an attribute or a schema by its name or path.
     pub(crate) fn add(&mut self, name: &str) {
         self.count += 1;
-        if self.names.len() < NAMES {
-            self.names.push(cut(name));
+        if self.names.len() < MAX_LOGGED_NAMES {
+            self.names.push(truncate(name));
         }
     }
 
     /// Logs and counts the ignored attributes, if there are any.
     pub(crate) fn report(self, kind: &ResourceType, client: &str, metrics: &Metrics) {
         if self.count > 0 {
-            metrics.scim_ignored(kind.name, self.count);
+            metrics.record_scim_ignored(kind.name, self.count);
             let (resource, count) = (kind.name, self.count);
             tracing::info!(client_id = client, resource, count, names = ?self.names, "attributes that no schema declares ignored");
         }
@@ -35,7 +35,7 @@ impl Ignored {
 }
 
 #[cfg(test)]
-impl Ignored {
+impl IgnoredAttributes {
     pub(crate) fn names(&self) -> Vec<&str> {
         self.names.iter().map(String::as_str).collect()
     }
@@ -46,8 +46,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_cut_and_counted_whole() {
-        let mut ignored = Ignored::default();
+    fn names_are_truncated_but_all_are_counted() {
+        let mut ignored = IgnoredAttributes::default();
         ignored.add(&"ä".repeat(129));
         (0..100).for_each(|n| ignored.add(&n.to_string()));
         assert_eq!(ignored.names[0], format!("{}…", "ä".repeat(128)));

@@ -2,57 +2,57 @@
 //! lists, read-only attributes and undeclared attributes are removed.
 
 use serde_json::{Map, Value};
-use woad_scim_resources::path::{self, Named, Place, cut};
-use woad_scim_resources::schema::{Attribute, Kind, ResourceType};
+use woad_scim_resources::path::{self, ResolvedPath, AttributeSlot, truncate};
+use woad_scim_resources::schema::{Attribute, AttributeType, ResourceType};
 
-use crate::form;
-use crate::ignored::Ignored;
+use crate::normalize;
+use crate::ignored::IgnoredAttributes;
 
 /// The reason that a resource or one of its values was rejected. Messages name attributes, never values.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum InputError {
     /// `schemas` is missing, or does not list the resource's own schema exactly once.
     #[error("schemas must be a list that contains {0} exactly once")]
-    Schemas(&'static str),
+    InvalidSchemas(&'static str),
     /// A path appears where an attribute name is expected.
     #[error("{0} is a path, but a resource takes attribute names: send the attribute with all its values")]
-    Path(String),
+    UnexpectedPath(String),
     /// The value has the wrong type.
     #[error("{0} has a value of the wrong type: expected {1}")]
-    Type(String, &'static str),
+    WrongType(String, &'static str),
     /// A required value is missing.
     #[error("{0} is required")]
     Missing(String),
     /// The attribute appears twice: with and without the schema's URN.
     #[error("{0} is given twice")]
-    Twice(String),
+    Duplicate(String),
     /// The attribute has more values than any record can hold.
     #[error("{0} has too many values")]
-    TooMany(&'static str),
+    TooManyValues(&'static str),
 }
 
 impl InputError {
     /// Returns the error for a value that does not have this attribute's type.
-    fn mistyped(attribute: &Attribute) -> Self {
-        let wanted = match attribute.kind {
-            _ if attribute.multi => "a list",
-            Kind::String => "text",
-            Kind::Boolean => "true or false",
-            Kind::Integer => "an integer",
-            Kind::DateTime => "a timestamp",
-            Kind::Reference(_) => "a URI",
-            Kind::Complex(_) => "an object",
+    fn wrong_type(attribute: &Attribute) -> Self {
+        let expected = match attribute.kind {
+            _ if attribute.multi_valued => "a list",
+            AttributeType::String => "text",
+            AttributeType::Boolean => "true or false",
+            AttributeType::Integer => "an integer",
+            AttributeType::DateTime => "a timestamp",
+            AttributeType::Reference(_) => "a URI",
+            AttributeType::Complex(_) => "an object",
         };
-        Self::Type(attribute.name.to_owned(), wanted)
+        Self::WrongType(attribute.name.to_owned(), expected)
     }
 
     /// Prefixes the sub-attribute name in the error with the name of its parent attribute.
-    fn within(self, attribute: &Attribute) -> Self {
+    fn with_parent(self, attribute: &Attribute) -> Self {
         let path = |name: String| format!("{}.{name}", attribute.name);
         match self {
-            Self::Type(name, wanted) => Self::Type(path(name), wanted),
+            Self::WrongType(name, expected) => Self::WrongType(path(name), expected),
             Self::Missing(name) => Self::Missing(path(name)),
-            Self::Twice(name) => Self::Twice(path(name)),
+            Self::Duplicate(name) => Self::Duplicate(path(name)),
             other => other,
         }
     }
@@ -62,10 +62,10 @@ impl InputError {
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn resource(
+pub(crate) fn parse_resource(
     kind: &'static ResourceType,
     body: Map<String, Value>,
-    ignored: &mut Ignored,
+    ignored: &mut IgnoredAttributes,
 ) -> Result<Map<String, Value>, InputError> {
     let mut out = Map::new();
     let mut schemas = None;
@@ -73,7 +73,7 @@ pub(crate) fn resource(
         if name.eq_ignore_ascii_case("schemas") {
             schemas = Some(value);
         } else {
-            put(kind, &mut out, &name, value, ignored)?;
+            insert_by_name(kind, &mut out, &name, value, ignored)?;
         }
     }
     check_schemas(kind, schemas.as_ref(), ignored)?;
@@ -85,41 +85,41 @@ pub(crate) fn resource(
 }
 
 /// Inserts a top-level member of a request body at the position that the schemas define for it.
-fn put(
+fn insert_by_name(
     kind: &'static ResourceType,
     out: &mut Map<String, Value>,
     name: &str,
     value: Value,
-    ignored: &mut Ignored,
+    ignored: &mut IgnoredAttributes,
 ) -> Result<(), InputError> {
-    if let Some(schema) = path::schema(kind, name) {
+    if let Some(schema) = path::find_schema(kind, name) {
         let fields = match value {
             Value::Null => return Ok(()),
             Value::Object(fields) => fields,
-            _ => return Err(InputError::Type(schema.id.to_owned(), "an object")),
+            _ => return Err(InputError::WrongType(schema.id.to_owned(), "an object")),
         };
         for (name, value) in fields {
             // Some clients treat an extension as a resource of its own and give it `schemas`.
             if !name.eq_ignore_ascii_case("schemas") {
-                put(kind, out, &format!("{}:{name}", schema.id), value, ignored)?;
+                insert_by_name(kind, out, &format!("{}:{name}", schema.id), value, ignored)?;
             }
         }
         return Ok(());
     }
     match path::resolve(kind, name) {
-        Ok(Named::Attribute { place: Place { attribute, .. }, .. }) if attribute.is_read_only() => Ok(()),
-        Ok(Named::Attribute { place, sub: None }) => {
-            place.among(out, |fields| insert(fields, place.attribute, value, ignored))
+        Ok(ResolvedPath::Attribute { slot: AttributeSlot { attribute, .. }, .. }) if attribute.is_read_only() => Ok(()),
+        Ok(ResolvedPath::Attribute { slot, sub: None }) => {
+            slot.with_container(out, |fields| insert_attribute(fields, slot.attribute, value, ignored))
         }
         // Some clients use dotted names for the parts of an object: `name.givenName`.
-        Ok(Named::Attribute { place, sub: Some(sub) }) if place.attribute.is_loose() => place.among(out, |fields| {
-            let mut parts = match fields.remove(place.attribute.name) {
+        Ok(ResolvedPath::Attribute { slot, sub: Some(sub) }) if slot.attribute.is_optional_object() => slot.with_container(out, |fields| {
+            let mut parts = match fields.remove(slot.attribute.name) {
                 Some(Value::Object(parts)) => parts,
                 _ => Map::new(),
             };
-            insert(&mut parts, sub, value, ignored).map_err(|error| error.within(place.attribute))?;
+            insert_attribute(&mut parts, sub, value, ignored).map_err(|error| error.with_parent(slot.attribute))?;
             if !parts.is_empty() {
-                fields.insert(place.attribute.name.to_owned(), parts.into());
+                fields.insert(slot.attribute.name.to_owned(), parts.into());
             }
             Ok(())
         }),
@@ -127,72 +127,72 @@ fn put(
             ignored.add(name);
             Ok(())
         }
-        _ => Err(InputError::Path(cut(name))),
+        _ => Err(InputError::UnexpectedPath(truncate(name))),
     }
 }
 
-fn insert(
+fn insert_attribute(
     out: &mut Map<String, Value>,
     attribute: &'static Attribute,
     value: Value,
-    ignored: &mut Ignored,
+    ignored: &mut IgnoredAttributes,
 ) -> Result<(), InputError> {
     if attribute.is_read_only() {
         return Ok(());
     }
     if out.contains_key(attribute.name) {
-        return Err(InputError::Twice(attribute.name.to_owned()));
+        return Err(InputError::Duplicate(attribute.name.to_owned()));
     }
-    let value = form::all(attribute, value, ignored);
-    if form::is_no_address(attribute, &value) {
+    let value = normalize::all_values(attribute, value, ignored);
+    if normalize::is_invalid_url(attribute, &value) {
         ignored.add(attribute.name);
         return Ok(());
     }
-    if let Some(value) = assigned(attribute, value)? {
+    if let Some(value) = parse_attribute(attribute, value)? {
         out.insert(attribute.name.to_owned(), value);
     }
     Ok(())
 }
 
 /// Checks that the resource's own schema is listed. Extensions need not be listed, and unknown schemas are ignored.
-fn check_schemas(kind: &ResourceType, schemas: Option<&Value>, ignored: &mut Ignored) -> Result<(), InputError> {
-    let all = schemas.and_then(Value::as_array).ok_or(InputError::Schemas(kind.core.id))?;
-    let mut core = 0;
-    for id in all {
-        let id = id.as_str().ok_or(InputError::Schemas(kind.core.id))?;
-        match path::schema(kind, id) {
-            Some(schema) if schema.id == kind.core.id => core += 1,
+fn check_schemas(kind: &ResourceType, schemas: Option<&Value>, ignored: &mut IgnoredAttributes) -> Result<(), InputError> {
+    let ids = schemas.and_then(Value::as_array).ok_or(InputError::InvalidSchemas(kind.core.id))?;
+    let mut core_count = 0;
+    for id in ids {
+        let id = id.as_str().ok_or(InputError::InvalidSchemas(kind.core.id))?;
+        match path::find_schema(kind, id) {
+            Some(schema) if schema.id == kind.core.id => core_count += 1,
             Some(_) => {}
             None => ignored.add(id),
         }
     }
-    if core == 1 { Ok(()) } else { Err(InputError::Schemas(kind.core.id)) }
+    if core_count == 1 { Ok(()) } else { Err(InputError::InvalidSchemas(kind.core.id)) }
 }
 
 /// Validates the complete value of an attribute. Returns `None` if the attribute is unassigned (RFC 7643 §2.5).
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn assigned(attribute: &'static Attribute, value: Value) -> Result<Option<Value>, InputError> {
-    if attribute.multi {
+pub(crate) fn parse_attribute(attribute: &'static Attribute, value: Value) -> Result<Option<Value>, InputError> {
+    if attribute.multi_valued {
         return match value {
             Value::Null => Ok(None),
             Value::Array(values) => {
-                let values = values.into_iter().map(|value| one(attribute, value)).collect::<Result<Vec<_>, _>>()?;
+                let values = values.into_iter().map(|value| parse_value(attribute, value)).collect::<Result<Vec<_>, _>>()?;
                 Ok((!values.is_empty()).then_some(Value::Array(values)))
             }
-            _ => Err(InputError::mistyped(attribute)),
+            _ => Err(InputError::wrong_type(attribute)),
         };
     }
     match (attribute.kind, value) {
         (_, Value::Null) => Ok(None),
-        (Kind::Complex(_), value) => {
-            let value = one(attribute, value)?;
+        (AttributeType::Complex(_), value) => {
+            let value = parse_value(attribute, value)?;
             Ok(value.as_object().is_some_and(|fields| !fields.is_empty()).then_some(value))
         }
         // An empty string is equivalent to no value.
         (_, Value::String(text)) if text.is_empty() && !attribute.required && !attribute.is_secret() => Ok(None),
-        (_, value) => one(attribute, value).map(Some),
+        (_, value) => parse_value(attribute, value).map(Some),
     }
 }
 
@@ -200,10 +200,10 @@ pub(crate) fn assigned(attribute: &'static Attribute, value: Value) -> Result<Op
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn values(attribute: &'static Attribute, value: Value) -> Result<Vec<Value>, InputError> {
+pub(crate) fn parse_values(attribute: &'static Attribute, value: Value) -> Result<Vec<Value>, InputError> {
     match value {
-        Value::Array(values) => values.into_iter().map(|value| one(attribute, value)).collect(),
-        value => Ok(vec![one(attribute, value)?]),
+        Value::Array(values) => values.into_iter().map(|value| parse_value(attribute, value)).collect(),
+        value => Ok(vec![parse_value(attribute, value)?]),
     }
 }
 
@@ -211,37 +211,37 @@ pub(crate) fn values(attribute: &'static Attribute, value: Value) -> Result<Vec<
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn one(attribute: &'static Attribute, value: Value) -> Result<Value, InputError> {
-    let fits = match attribute.kind {
-        Kind::Complex(_) => {
-            let fields = fields(attribute, value)?;
-            let missing = attribute.subs().iter().find(|sub| sub.required && !fields.contains_key(sub.name));
+pub(crate) fn parse_value(attribute: &'static Attribute, value: Value) -> Result<Value, InputError> {
+    let is_valid = match attribute.kind {
+        AttributeType::Complex(_) => {
+            let fields = parse_sub_attributes(attribute, value)?;
+            let missing = attribute.sub_attributes().iter().find(|sub| sub.required && !fields.contains_key(sub.name));
             return match missing {
-                Some(_) if fields.is_empty() && !attribute.multi => Ok(Value::Object(fields)),
-                Some(sub) => Err(InputError::Missing(sub.name.to_owned()).within(attribute)),
+                Some(_) if fields.is_empty() && !attribute.multi_valued => Ok(Value::Object(fields)),
+                Some(sub) => Err(InputError::Missing(sub.name.to_owned()).with_parent(attribute)),
                 None => Ok(Value::Object(fields)),
             };
         }
-        Kind::Boolean => value.is_boolean(),
-        Kind::Integer => value.is_i64() || value.is_u64(),
-        Kind::String | Kind::DateTime | Kind::Reference(_) => value.is_string(),
+        AttributeType::Boolean => value.is_boolean(),
+        AttributeType::Integer => value.is_i64() || value.is_u64(),
+        AttributeType::String | AttributeType::DateTime | AttributeType::Reference(_) => value.is_string(),
     };
-    if fits { Ok(value) } else { Err(InputError::mistyped(attribute)) }
+    if is_valid { Ok(value) } else { Err(InputError::wrong_type(attribute)) }
 }
 
 /// Validates the sub-attributes of a complex value. Required sub-attributes may be missing.
 ///
 /// # Errors
 /// See [`InputError`].
-pub(crate) fn fields(attribute: &'static Attribute, value: Value) -> Result<Map<String, Value>, InputError> {
+pub(crate) fn parse_sub_attributes(attribute: &'static Attribute, value: Value) -> Result<Map<String, Value>, InputError> {
     let Value::Object(fields) = value else {
-        return Err(InputError::Type(attribute.name.to_owned(), "an object"));
+        return Err(InputError::WrongType(attribute.name.to_owned(), "an object"));
     };
     let mut out = Map::new();
     for (name, value) in fields {
         // Unknown sub-attributes were already recorded when the request was parsed.
-        let Some(sub) = attribute.sub(&name).filter(|sub| !sub.is_read_only()) else { continue };
-        if let Some(value) = assigned(sub, value).map_err(|error| error.within(attribute))? {
+        let Some(sub) = attribute.sub_attribute(&name).filter(|sub| !sub.is_read_only()) else { continue };
+        if let Some(value) = parse_attribute(sub, value).map_err(|error| error.with_parent(attribute))? {
             out.insert(sub.name.to_owned(), value);
         }
     }

@@ -24,8 +24,8 @@ pub(crate) struct JsonError {
 /// See [`JsonError`].
 pub(crate) fn parse(bytes: &[u8]) -> Result<Map<String, Value>, JsonError> {
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-    let mut from = serde_json::Deserializer::from_slice(bytes);
-    let value = Strict { depth: 0 }.deserialize(&mut from).and_then(|value| from.end().map(|()| value));
+    let mut deserializer = serde_json::Deserializer::from_slice(bytes);
+    let value = StrictVisitor { depth: 0 }.deserialize(&mut deserializer).and_then(|value| deserializer.end().map(|()| value));
     match value {
         Ok(Value::Object(object)) => Ok(object),
         Ok(_) => Err(JsonError { line: 1, column: 1 }),
@@ -34,25 +34,25 @@ pub(crate) fn parse(bytes: &[u8]) -> Result<Map<String, Value>, JsonError> {
 }
 
 #[derive(Clone, Copy)]
-struct Strict {
+struct StrictVisitor {
     depth: usize,
 }
 
-impl Strict {
-    fn deeper<E: Error>(self) -> Result<Self, E> {
+impl StrictVisitor {
+    fn descend<E: Error>(self) -> Result<Self, E> {
         if self.depth == MAX_JSON_DEPTH { Err(E::custom("nested too deeply")) } else { Ok(Self { depth: self.depth + 1 }) }
     }
 }
 
-impl<'de> DeserializeSeed<'de> for Strict {
+impl<'de> DeserializeSeed<'de> for StrictVisitor {
     type Value = Value;
 
-    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<Value, D::Error> {
-        from.deserialize_any(self)
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
+        deserializer.deserialize_any(self)
     }
 }
 
-impl<'de> Visitor<'de> for Strict {
+impl<'de> Visitor<'de> for StrictVisitor {
     type Value = Value;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -84,7 +84,7 @@ impl<'de> Visitor<'de> for Strict {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Value, A::Error> {
-        let inner = self.deeper()?;
+        let inner = self.descend()?;
         let mut out = Vec::new();
         while let Some(value) = seq.next_element_seed(inner)? {
             out.push(value);
@@ -93,7 +93,7 @@ impl<'de> Visitor<'de> for Strict {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Value, A::Error> {
-        let inner = self.deeper()?;
+        let inner = self.descend()?;
         let mut names = std::collections::BTreeSet::new();
         let mut out = Map::new();
         while let Some(name) = map.next_key::<String>()? {
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_plain_objects_are_taken() {
+    fn only_well_formed_objects_are_accepted() {
         assert_eq!(parse(br#"{"a":[1,-2,0.5,true,null,"x"],"b":{"a":1}}"#).unwrap().len(), 2);
         assert_eq!(parse("\u{feff}{}".as_bytes()), Ok(Map::new()));
         let deep = |n: usize| format!("{{\"a\":{}1{}}}", "[".repeat(n), "]".repeat(n));

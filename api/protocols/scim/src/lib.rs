@@ -11,12 +11,12 @@
 //! Schemas, filters, lists and the resources themselves are in [`woad_scim_resources`]. INDIGO IAM's SCIM dialect, at
 //! `/scim`, is in the crate `woad-indigo`.
 
-mod answer;
+mod response;
 mod call;
 mod discovery;
 mod etag;
-mod fault;
-mod form;
+mod error;
+mod normalize;
 #[doc(hidden)]
 pub mod fuzz;
 mod groups;
@@ -24,9 +24,9 @@ mod ignored;
 mod input;
 mod json;
 pub mod limits;
-mod manager;
+mod identity_source;
 mod me;
-mod one;
+mod resource;
 mod openapi;
 mod patch;
 mod search;
@@ -39,35 +39,35 @@ mod http_test;
 #[cfg(test)]
 mod lists_test;
 #[cfg(test)]
-mod manager_test;
+mod identity_source_test;
 #[cfg(test)]
-mod rights_test;
+mod permissions_test;
 #[cfg(test)]
 mod testing;
 
 use axum::Router;
-use woad_http::{Route, Routes, Services, Shape, edge};
+use woad_http::{Route, Routes, Services, ErrorFormat, middleware};
 
 /// Returns all routes, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    Routes::new(Shape::Scim)
-        .or_with_slash()
-        .with(Route::get("/scim/v2/ServiceProviderConfig", discovery::config))
-        .with(Route::get("/scim/v2/Schemas", discovery::schemas))
-        .with(Route::get("/scim/v2/Schemas/{id}", discovery::schema))
-        .with(Route::get("/scim/v2/ResourceTypes", discovery::resource_types))
-        .with(Route::get("/scim/v2/ResourceTypes/{id}", discovery::resource_type))
+    Routes::new(ErrorFormat::Scim)
+        .allow_trailing_slash()
+        .with(Route::get("/scim/v2/ServiceProviderConfig", discovery::get_config))
+        .with(Route::get("/scim/v2/Schemas", discovery::list_schemas))
+        .with(Route::get("/scim/v2/Schemas/{id}", discovery::get_schema))
+        .with(Route::get("/scim/v2/ResourceTypes", discovery::list_resource_types))
+        .with(Route::get("/scim/v2/ResourceTypes/{id}", discovery::get_resource_type))
         .with(Route::get("/scim/v2/openapi.json", openapi::handle))
         .with(Route::post("/scim/v2/.search", search::search_all))
-        .with(Route::get("/scim/v2/Users", search::users))
+        .with(Route::get("/scim/v2/Users", search::list_users))
         .with(Route::post("/scim/v2/Users", users::create))
         .with(Route::post("/scim/v2/Users/.search", search::search_users))
         .with(Route::get("/scim/v2/Users/{id}", users::read_one))
         .with(Route::put("/scim/v2/Users/{id}", users::replace_one))
         .with(Route::patch("/scim/v2/Users/{id}", users::patch_one))
         .with(Route::delete("/scim/v2/Users/{id}", users::delete_one))
-        .with(Route::get("/scim/v2/Groups", search::groups))
+        .with(Route::get("/scim/v2/Groups", search::list_groups))
         .with(Route::post("/scim/v2/Groups", groups::create))
         .with(Route::post("/scim/v2/Groups/.search", search::search_groups))
         .with(Route::get("/scim/v2/Groups/{id}", groups::read_one))
@@ -83,23 +83,23 @@ pub fn routes() -> Routes<Services> {
 /// Returns the same routes under the base URL of each identity source. There, the source authenticates with its keys
 /// and sees only its own users and groups.
 #[must_use]
-pub fn routes_of_managers() -> Routes<Services> {
-    Routes::new(Shape::Scim)
-        .or_with_slash()
-        .with(Route::get("/scim/v2/idm/{manager}/ServiceProviderConfig", discovery::config))
-        .with(Route::get("/scim/v2/idm/{manager}/Schemas", discovery::schemas))
-        .with(Route::get("/scim/v2/idm/{manager}/Schemas/{id}", discovery::schema))
-        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes", discovery::resource_types))
-        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes/{id}", discovery::resource_type))
+pub fn source_routes() -> Routes<Services> {
+    Routes::new(ErrorFormat::Scim)
+        .allow_trailing_slash()
+        .with(Route::get("/scim/v2/idm/{manager}/ServiceProviderConfig", discovery::get_config))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas", discovery::list_schemas))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas/{id}", discovery::get_schema))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes", discovery::list_resource_types))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes/{id}", discovery::get_resource_type))
         .with(Route::post("/scim/v2/idm/{manager}/.search", search::search_all))
-        .with(Route::get("/scim/v2/idm/{manager}/Users", search::users))
+        .with(Route::get("/scim/v2/idm/{manager}/Users", search::list_users))
         .with(Route::post("/scim/v2/idm/{manager}/Users", users::create))
         .with(Route::post("/scim/v2/idm/{manager}/Users/.search", search::search_users))
         .with(Route::get("/scim/v2/idm/{manager}/Users/{id}", users::read_one))
         .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::replace_one))
         .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::patch_one))
         .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::delete_one))
-        .with(Route::get("/scim/v2/idm/{manager}/Groups", search::groups))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups", search::list_groups))
         .with(Route::post("/scim/v2/idm/{manager}/Groups", groups::create))
         .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", search::search_groups))
         .with(Route::get("/scim/v2/idm/{manager}/Groups/{id}", groups::read_one))
@@ -112,6 +112,6 @@ pub fn routes_of_managers() -> Routes<Services> {
 /// unknown paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
-    let router = routes().into_router(services.clone()).merge(routes_of_managers().into_router(services));
-    edge::wrap(router, Shape::Scim, metrics)
+    let router = routes().into_router(services.clone()).merge(source_routes().into_router(services));
+    middleware::wrap(router, ErrorFormat::Scim, metrics)
 }

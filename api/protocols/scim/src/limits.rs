@@ -19,7 +19,7 @@ pub const TABLE: &[(&str, &str, &str)] = &[
 #[cfg(test)]
 mod tests {
     #[test]
-    fn no_limit_is_missing_in_the_table() {
+    fn table_lists_every_limit() {
         let source = include_str!("limits.rs");
         let constants = source.lines().filter(|line| line.starts_with("pub(crate) const MAX_")).count();
         assert_eq!(super::TABLE.len(), constants);

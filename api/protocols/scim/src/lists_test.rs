@@ -2,91 +2,91 @@
 
 use serde_json::{Value, json};
 use woad_identity::UserId;
-use woad_identity::listing::{Lists, OfRealm};
-use woad_scim_resources::list::{ListError, Query, Source, answer_within};
-use woad_scim_resources::schema::{TYPES, USERS};
+use woad_identity::listing::{ListCache, RealmLists};
+use woad_scim_resources::list::{ListError, ListQuery, ListContext, execute_query_with_limit};
+use woad_scim_resources::schema::{RESOURCE_TYPES, USERS};
 
-use crate::testing::{SEARCH, ScimAnswer, World};
+use crate::testing::{SEARCH, ScimResponse, Fixture};
 
 /// Builds the realm's in-memory lists.
-fn lists(world: &World) -> OfRealm {
-    let mut lists = Lists::default();
-    while !world.memory.look(|view| lists.follow(view, 100)).unwrap() {}
-    world.seen(|seen| Ok(lists.of(seen)))
+fn build_lists(fixture: &Fixture) -> RealmLists {
+    let mut lists = ListCache::default();
+    while !fixture.memory.with_view(|view| lists.sync(view, 100)).unwrap() {}
+    fixture.read_as_system(|read_access| Ok(lists.for_realm(read_access)))
 }
 
 /// Lists users (if `users` is set) or all resource types, with or without the in-memory lists. At most `limit` records
 /// may be scanned.
-fn list(world: &World, lists: Option<&OfRealm>, limit: usize, users: bool, more: &Value) -> Result<Value, ListError> {
+fn run_query(fixture: &Fixture, lists: Option<&RealmLists>, limit: usize, users: bool, extra: &Value) -> Result<Value, ListError> {
     let mut body = json!({ "schemas": [SEARCH] });
-    body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
-    let query = Query::of_body(body.as_object().cloned().unwrap()).unwrap();
-    let kinds = if users { &[&USERS][..] } else { &TYPES };
-    world.seen(|seen| answer_within(limit, Source { seen, lists, base: "https://x.example" }, kinds, &query))
+    body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
+    let query = ListQuery::from_body(body.as_object().cloned().unwrap()).unwrap();
+    let kinds = if users { &[&USERS][..] } else { &RESOURCE_TYPES };
+    fixture.read_as_system(|read_access| execute_query_with_limit(limit, ListContext { access: read_access, lists, base: "https://x.example" }, kinds, &query))
 }
 
 /// Follows the cursors from the first page to the last, three resources at a time, and returns their ids.
-fn walked(world: &World, lists: Option<&OfRealm>, users: bool, more: &Value) -> Vec<String> {
+fn collect_ids_by_cursor(fixture: &Fixture, lists: Option<&RealmLists>, users: bool, extra: &Value) -> Vec<String> {
     let (mut cursor, mut ids, mut pages) = (Value::from(""), Vec::new(), 0);
-    while let Some(place) = cursor.as_str() {
-        let mut query = json!({ "cursor": place, "count": 3 });
-        query.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
-        let page = list(world, lists, 5, users, &query).unwrap();
-        let shown = page["Resources"].as_array().unwrap().clone();
-        assert!(shown.len() <= 3 && page["itemsPerPage"] == shown.len(), "{page}");
-        ids.extend(shown.into_iter().map(|resource| resource["id"].to_string()));
+    while let Some(position) = cursor.as_str() {
+        let mut query = json!({ "cursor": position, "count": 3 });
+        query.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
+        let page = run_query(fixture, lists, 5, users, &query).unwrap();
+        let returned = page["Resources"].as_array().unwrap().clone();
+        assert!(returned.len() <= 3 && page["itemsPerPage"] == returned.len(), "{page}");
+        ids.extend(returned.into_iter().map(|resource| resource["id"].to_string()));
         cursor = page["nextCursor"].clone();
         pages += 1;
-        assert!(pages < 20, "{more}");
+        assert!(pages < 20, "{extra}");
     }
     ids
 }
 
 #[tokio::test]
-async fn a_cursor_leads_through_more_than_may_be_looked_at_at_once() {
-    let world = World::new();
+async fn cursor_pages_through_more_records_than_the_scan_limit() {
+    let fixture = Fixture::new();
     for n in 10..30 {
-        world.person(UserId([n; 16]), &format!("user{n}"));
+        fixture.insert_user(UserId([n; 16]), &format!("user{n}"));
     }
     let member = |n: u8| json!({ "value": UserId([n; 16]).to_string() });
-    let group = world.group("g", json!({ "members": (10..22).map(member).collect::<Vec<_>>() })).await.id();
+    let group = fixture.create_group("g", json!({ "members": (10..22).map(member).collect::<Vec<_>>() })).await.id();
     let in_group = format!("groups.value eq \"{group}\"");
-    let known = lists(&world);
+    let in_memory = build_lists(&fixture);
     for (users, filter, found, without_lists) in [
-        (true, "userName ew \"9\"", 2, ListError::NotYet),
-        (true, "userName sw \"user\"", 20, ListError::NotYet),
+        (true, "userName ew \"9\"", 2, ListError::ListsNotReady),
+        (true, "userName sw \"user\"", 20, ListError::ListsNotReady),
         (true, "title pr", 0, ListError::TooManyToScan),
         (true, in_group.as_str(), 12, ListError::TooManyToScan),
-        (true, "groups pr and active eq true", 12, ListError::NotYet),
-        (false, "displayName eq \"g\" or userName ew \"9\"", 3, ListError::NotYet),
+        (true, "groups pr and active eq true", 12, ListError::ListsNotReady),
+        (false, "displayName eq \"g\" or userName ew \"9\"", 3, ListError::ListsNotReady),
     ] {
         let filter = json!({ "filter": filter });
-        assert_eq!(list(&world, None, 5, users, &filter), Err(without_lists), "{filter}");
-        for lists in [None, Some(&known)] {
-            let mut ids = walked(&world, lists, users, &filter);
+        assert_eq!(run_query(&fixture, None, 5, users, &filter), Err(without_lists), "{filter}");
+        for lists in [None, Some(&in_memory)] {
+            let mut ids = collect_ids_by_cursor(&fixture, lists, users, &filter);
             let all = ids.len();
             ids.sort();
             ids.dedup();
             assert_eq!((ids.len(), all), (found, found), "{filter}");
         }
     }
-    let ordered = |by: &str| list(&world, Some(&known), 5, true, &json!({ "cursor": "", "sortBy": by }));
+    let ordered = |by: &str| run_query(&fixture, Some(&in_memory), 5, true, &json!({ "cursor": "", "sortBy": by }));
     assert_eq!(ordered("title"), Err(ListError::TooManyToScan));
     assert_eq!(ordered("userName").unwrap()["totalResults"], 21);
-    let one = list(&world, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
+    let one = run_query(&fixture, None, 5, true, &json!({ "filter": "userName eq \"user10\"" }));
     assert_eq!(one.unwrap()["totalResults"], 1);
 }
 
 /// With the in-memory lists, filtering and sorting by names, email addresses, `active` and timestamps work for any
 /// number of records.
 #[tokio::test]
-async fn lists_in_memory_have_totals_beyond_what_may_be_looked_at() {
-    let world = World::new();
+async fn in_memory_lists_report_totals_beyond_the_scan_limit() {
+    let fixture = Fixture::new();
     for n in 10..30 {
-        world.person(UserId([n; 16]), &format!("user{n}"));
+        fixture.insert_user(UserId([n; 16]), &format!("user{n}"));
     }
-    let known = lists(&world);
-    for (query, total, shown) in [
+    let in_memory = build_lists(&fixture);
+    for (query, total, returned) in [
         (json!({}), 21, 21),
         (json!({ "startIndex": 20 }), 21, 2),
         (json!({ "sortBy": "userName", "startIndex": 20 }), 21, 2),
@@ -95,28 +95,28 @@ async fn lists_in_memory_have_totals_beyond_what_may_be_looked_at() {
         (json!({ "filter": "meta.lastModified gt \"2020-01-01T00:00:00Z\"", "count": 0 }), 21, 0),
         (json!({ "filter": "userName co \"19\" and not (title pr)" }), 1, 1),
     ] {
-        let answer = list(&world, Some(&known), 5, true, &query).unwrap();
-        assert_eq!((&answer["totalResults"], &answer["itemsPerPage"]), (&json!(total), &json!(shown)), "{query}");
+        let response = run_query(&fixture, Some(&in_memory), 5, true, &query).unwrap();
+        assert_eq!((&response["totalResults"], &response["itemsPerPage"]), (&json!(total), &json!(returned)), "{query}");
     }
 }
 
 /// A request gets the same page whether or not its node has built the in-memory lists yet.
 #[tokio::test]
-async fn lists_in_memory_answer_what_records_answer() {
-    let world = World::new();
-    for (name, more) in [
+async fn in_memory_lists_return_the_same_pages_as_records() {
+    let fixture = Fixture::new();
+    for (name, extra) in [
         ("anna", json!({ "displayName": "Anna Weiß", "active": true, "emails": [{ "value": "a@x.example" }] })),
         ("Annabel", json!({ "name": { "familyName": "Weiss", "givenName": "Annabel" } })),
         ("ＢＯＢ", json!({ "emails": [{ "value": "z@x.example" }, { "value": "Bob@y.example", "primary": true }] })),
         ("zoë", json!({ "displayName": "zoe", "name": { "formatted": "Zoë" }, "active": false })),
         ("straße", json!({ "title": "Dr" })),
     ] {
-        assert_eq!(world.user(name, more).await.status, 201, "{name}");
+        assert_eq!(fixture.create_user(name, extra).await.status, 201, "{name}");
     }
     for group in ["staff", "Anna's friends"] {
-        assert_eq!(world.group(group, json!({})).await.status, 201);
+        assert_eq!(fixture.create_group(group, json!({})).await.status, 201);
     }
-    let made = world.get("/Users?sortBy=userName").await.json()["Resources"][1]["meta"]["created"].clone();
+    let made = fixture.get("/Users?sortBy=userName").await.json()["Resources"][1]["meta"]["created"].clone();
     let at_once = |op: &str| format!("meta.created {op} {made}");
     let filters = [
         "",
@@ -163,9 +163,9 @@ async fn lists_in_memory_answer_what_records_answer() {
         .into_iter()
         .chain(["userName", "displayName", "name.familyName", "meta.created", "active", "title"].map(turned));
     let orders: Vec<Value> = orders.collect();
-    let known = lists(&world);
+    let in_memory = build_lists(&fixture);
     let same = |users: bool, query: &Value| {
-        let [records, lists] = [None, Some(&known)].map(|lists| list(&world, lists, 100, users, query));
+        let [records, lists] = [None, Some(&in_memory)].map(|lists| run_query(&fixture, lists, 100, users, query));
         assert_eq!(records, lists, "{query}");
         lists.unwrap()
     };

@@ -5,44 +5,44 @@
 
 use axum::response::Response;
 use woad_http::{BearerError, Services};
-use woad_identity::access::Right;
-use woad_scim_resources::part;
+use woad_identity::access::Permission;
+use woad_scim_resources::visibility;
 use woad_scim_resources::schema::USERS;
 
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one;
-use crate::users::{self, Access};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource;
+use crate::users::{self, UserAccess};
 
 /// `GET /Me`.
-pub(crate) async fn read(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = own(&call)?.id();
-    one::read(&services, &call, (&USERS, id.0), Right::ReadPerson(id), |name| is_told(&call, name)).await
+pub(crate) async fn read(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = self_service_access(&call)?.id();
+    resource::read(&services, &call, (&USERS, id.0), Permission::ReadUser(id), |name| is_visible(&call, name)).await
 }
 
 /// Returns whether the token's scopes release an attribute.
-pub(crate) fn is_told(call: &Call, name: &str) -> bool {
-    part(name).is_none_or(|part| call.bearer().is_some_and(|bearer| part.is_shown_by(&bearer.scopes)))
+pub(crate) fn is_visible(call: &ScimCall, name: &str) -> bool {
+    record_part(name).is_none_or(|part| call.bearer().is_some_and(|bearer| part.is_visible_with(&bearer.scopes)))
 }
 
 /// `PUT /Me`.
-pub(crate) async fn replace(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = own(&call)?;
+pub(crate) async fn replace(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = self_service_access(&call)?;
     users::replace(&services, &call, access).await
 }
 
 /// `PATCH /Me`.
-pub(crate) async fn patch(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = own(&call)?;
+pub(crate) async fn patch(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = self_service_access(&call)?;
     users::patch(&services, &call, access).await
 }
 
 /// `DELETE /Me`.
-pub(crate) async fn delete(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = own(&call)?;
+pub(crate) async fn delete(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = self_service_access(&call)?;
     users::delete(&services, &call, access).await
 }
 
-fn own(call: &Call) -> Result<Access, BearerError> {
-    Ok(Access::SelfService(call.bearer().ok_or(BearerError::NoUser)?.person()?.key.1))
+fn self_service_access(call: &ScimCall) -> Result<UserAccess, BearerError> {
+    Ok(UserAccess::SelfService(call.bearer().ok_or(BearerError::UserRequired)?.require_user()?.key.1))
 }

@@ -2,117 +2,117 @@
 
 use axum::response::Response;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{Done, Freshness, View};
-use woad_http::idempotency::Creation;
+use raft_store_core::{StoreResponse, Freshness, View};
+use woad_http::idempotency::CreateOutcome;
 use woad_http::{ScimType, Services};
-use woad_identity::access::{Allowed, Right};
-use woad_scim_resources::list::Records;
+use woad_identity::access::{WriteAccess, Permission};
+use woad_scim_resources::list::RecordReader;
 use woad_scim_resources::projection::Projection;
-use woad_scim_resources::render::{Needs, Renderer, Shown, location};
+use woad_scim_resources::render::{RelatedData, Renderer, RenderedResource, location};
 use woad_scim_resources::schema::ResourceType;
 
-use crate::answer;
-use crate::call::Call;
-use crate::fault::Fault;
+use crate::response;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
 
 /// A resource's type and ID.
-pub(crate) type Named = (&'static ResourceType, [u8; 16]);
+pub(crate) type ResourceKey = (&'static ResourceType, [u8; 16]);
 
 /// The grounds on which the caller may read the resource.
 #[derive(Clone, Copy)]
-enum By<'a> {
+enum ReadAuthorization<'a> {
     /// The caller must hold this permission. The resource is read linearizably.
-    Right(Right),
+    Permission(Permission),
     /// The caller has just changed the resource, and may see the result.
-    Change(&'a Done<Allowed<'a>>),
+    AfterWrite(&'a StoreResponse<WriteAccess<'a>>),
 }
 
 /// Resolves the attributes that the request asks to have returned.
-pub(crate) fn projection(call: &Call, kind: &'static ResourceType) -> Result<Projection, Fault> {
-    Ok(Projection::resolve(&call.names(), kind, &[])?)
+pub(crate) fn resolve_projection(call: &ScimCall, kind: &'static ResourceType) -> Result<Projection, ScimApiError> {
+    Ok(Projection::resolve(&call.attribute_names(), kind, &[])?)
 }
 
-async fn show(
+async fn render_resource(
     services: &Services,
-    call: &Call,
-    (kind, id): Named,
+    call: &ScimCall,
+    (kind, id): ResourceKey,
     projection: &Projection,
-    by: By<'_>,
-) -> Result<Shown, Fault> {
-    let fresh = match by {
-        By::Right(_) => Freshness::Linearizable,
-        By::Change(done) => Freshness::AtLeast(done.revision),
+    authorization: ReadAuthorization<'_>,
+) -> Result<RenderedResource, ScimApiError> {
+    let freshness = match authorization {
+        ReadAuthorization::Permission(_) => Freshness::Linearizable,
+        ReadAuthorization::AfterWrite(committed) => Freshness::AtLeast(committed.revision),
     };
     let render = |view: &View<'_>| {
-        let seen = match by {
-            By::Right(right) => call.see(view, right)?,
-            By::Change(done) => done.answer.see(view),
+        let read_access = match authorization {
+            ReadAuthorization::Permission(permission) => call.authorize_read(view, permission)?,
+            ReadAuthorization::AfterWrite(committed) => committed.value.read_access(view),
         };
-        let Some(record) = Records { seen, kind }.get(id)? else { return Ok(Ok(None)) };
-        Ok(record.show(&Renderer::new(seen, &call.base, Needs::of(projection)))?.map(Some))
+        let Some(record) = RecordReader { access: read_access, kind }.get(id)? else { return Ok(Ok(None)) };
+        Ok(record.render(&Renderer::new(read_access, &call.base_url, RelatedData::from_projection(projection)))?.map(Some))
     };
-    let shown = call.view(services, fresh, render).await?;
-    shown.map_err(|error| Fault::bad(ScimType::TooMany, error.to_string()))?.ok_or_else(Fault::not_found)
+    let rendered = call.view(services, freshness, render).await?;
+    rendered.map_err(|error| ScimApiError::bad_request(ScimType::TooMany, error.to_string()))?.ok_or_else(ScimApiError::not_found)
 }
 
-/// Handles `GET`: returns the attributes and extensions that `is_told` allows, or 304 if the caller already has this
+/// Handles `GET`: returns the attributes and extensions that `is_visible` allows, or 304 if the caller already has this
 /// version.
 pub(crate) async fn read(
     services: &Services,
-    call: &Call,
-    named: Named,
-    right: Right,
-    is_told: impl Fn(&str) -> bool,
-) -> Result<Response, Fault> {
+    call: &ScimCall,
+    key: ResourceKey,
+    permission: Permission,
+    is_visible: impl Fn(&str) -> bool,
+) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
-    let projection = projection(call, named.0)?;
-    let mut shown = show(services, call, named, &projection, By::Right(right)).await?;
-    if !conditions.matches(shown.revision) {
-        return Err(Fault::precondition());
+    let projection = resolve_projection(call, key.0)?;
+    let mut rendered = render_resource(services, call, key, &projection, ReadAuthorization::Permission(permission)).await?;
+    if !conditions.matches(rendered.revision) {
+        return Err(ScimApiError::precondition_failed());
     }
-    if conditions.is_known(shown.revision) {
-        return Ok(answer::not_modified(shown.revision));
+    if conditions.is_not_modified(rendered.revision) {
+        return Ok(response::not_modified(rendered.revision));
     }
-    shown.body.retain(|name, _| is_told(name));
-    projection.apply(named.0, &mut shown.body);
-    Ok(answer::resource(StatusCode::OK, shown.body, shown.revision))
+    rendered.body.retain(|name, _| is_visible(name));
+    projection.apply(key.0, &mut rendered.body);
+    Ok(response::resource(StatusCode::OK, rendered.body, rendered.revision))
 }
 
-/// Responds 200 with the updated resource, limited to the attributes that `is_told` allows.
-pub(crate) async fn changed(
+/// Responds 200 with the updated resource, limited to the attributes that `is_visible` allows.
+pub(crate) async fn respond_updated(
     services: &Services,
-    call: &Call,
-    named: Named,
+    call: &ScimCall,
+    key: ResourceKey,
     projection: &Projection,
-    done: Done<Allowed<'_>>,
-    is_told: impl Fn(&str) -> bool,
-) -> Result<Response, Fault> {
-    let mut shown = show(services, call, named, projection, By::Change(&done)).await?;
-    shown.body.retain(|name, _| is_told(name));
-    projection.apply(named.0, &mut shown.body);
-    Ok(answer::resource(StatusCode::OK, shown.body, shown.revision))
+    committed: StoreResponse<WriteAccess<'_>>,
+    is_visible: impl Fn(&str) -> bool,
+) -> Result<Response, ScimApiError> {
+    let mut rendered = render_resource(services, call, key, projection, ReadAuthorization::AfterWrite(&committed)).await?;
+    rendered.body.retain(|name, _| is_visible(name));
+    projection.apply(key.0, &mut rendered.body);
+    Ok(response::resource(StatusCode::OK, rendered.body, rendered.revision))
 }
 
 /// Responds 201 with the resource created by this request, or by an earlier one with the same `Idempotency-Key`.
-pub(crate) async fn created(
+pub(crate) async fn respond_created(
     services: &Services,
-    call: &Call,
+    call: &ScimCall,
     kind: &'static ResourceType,
     projection: &Projection,
-    done: Done<(Allowed<'_>, Creation<[u8; 16]>)>,
-) -> Result<Response, Fault> {
-    let Done { answer: (allowed, creation), revision, age } = done;
+    committed: StoreResponse<(WriteAccess<'_>, CreateOutcome<[u8; 16]>)>,
+) -> Result<Response, ScimApiError> {
+    let StoreResponse { value: (write_access, creation), revision, age } = committed;
     let (id, replayed) = match creation {
-        Creation::Made(id) => (id, false),
-        Creation::Replayed(id) => (uuid::Uuid::parse_str(&id).map_err(|_| Fault::not_found())?.into_bytes(), true),
+        CreateOutcome::Created(id) => (id, false),
+        CreateOutcome::Replayed(id) => (uuid::Uuid::parse_str(&id).map_err(|_| ScimApiError::not_found())?.into_bytes(), true),
     };
-    let by = Done { answer: allowed, revision, age };
-    let mut shown = show(services, call, (kind, id), projection, By::Change(&by)).await?;
-    projection.apply(kind, &mut shown.body);
-    let at = location(&call.base, kind, &uuid::Uuid::from_bytes(id).to_string());
-    let mut response = answer::created(shown.body, shown.revision, &at);
+    let authorization = StoreResponse { value: write_access, revision, age };
+    let mut rendered = render_resource(services, call, (kind, id), projection, ReadAuthorization::AfterWrite(&authorization)).await?;
+    projection.apply(kind, &mut rendered.body);
+    let uri = location(&call.base_url, kind, &uuid::Uuid::from_bytes(id).to_string());
+    let mut response = response::created(rendered.body, rendered.revision, &uri);
     if replayed {
-        response.headers_mut().insert(answer::REPLAYED, HeaderValue::from_static("true"));
+        response.headers_mut().insert(response::IDEMPOTENCY_REPLAYED, HeaderValue::from_static("true"));
     }
     Ok(response)
 }

@@ -6,87 +6,87 @@ use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, View};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
-use woad_http::{ScimError, Services, Unavailable, aside};
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::OfRealm;
-use woad_scim_resources::list::{self, Cost, ListError, Query, Source};
-use woad_scim_resources::schema::{GROUPS, ResourceType, TYPES, USERS};
+use woad_http::{ScimError, Services, UnavailableError, run_blocking};
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::RealmLists;
+use woad_scim_resources::list::{self, QueryCost, ListError, ListQuery, ListContext};
+use woad_scim_resources::schema::{GROUPS, ResourceType, RESOURCE_TYPES, USERS};
 
-use crate::answer;
-use crate::call::Call;
-use crate::fault::Fault;
+use crate::response;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
 use crate::limits::MAX_LISTS;
 
 /// A request that may scan many resources holds one of these permits while it runs.
-static TURNS: Semaphore = Semaphore::const_new(MAX_LISTS);
+static SCAN_PERMITS: Semaphore = Semaphore::const_new(MAX_LISTS);
 
 /// Parses the query parameters of a GET request.
-fn query(call: &Call) -> Result<Query, Fault> {
+fn parse_query(call: &ScimCall) -> Result<ListQuery, ScimApiError> {
     let cursor = call.has_parameter("cursor").then(|| call.query.get("cursor").unwrap_or_default());
-    Ok(Query::of_parameters(|name| call.query.get(name), cursor)?)
+    Ok(ListQuery::from_parameters(|name| call.query.get(name), cursor)?)
 }
 
 /// `GET /Users`.
-pub(crate) async fn users(services: Services, call: Call) -> Result<Response, Fault> {
-    let query = query(&call)?;
+pub(crate) async fn list_users(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let query = parse_query(&call)?;
     respond(&services, &call, &[&USERS], &query).await
 }
 
 /// `GET /Groups`.
-pub(crate) async fn groups(services: Services, call: Call) -> Result<Response, Fault> {
-    let query = query(&call)?;
+pub(crate) async fn list_groups(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let query = parse_query(&call)?;
     respond(&services, &call, &[&GROUPS], &query).await
 }
 
 /// `POST /Users/.search`.
-pub(crate) async fn search_users(services: Services, call: Call) -> Result<Response, Fault> {
-    let query = Query::of_body(call.json()?)?;
+pub(crate) async fn search_users(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let query = ListQuery::from_body(call.parse_json()?)?;
     respond(&services, &call, &[&USERS], &query).await
 }
 
 /// `POST /Groups/.search`.
-pub(crate) async fn search_groups(services: Services, call: Call) -> Result<Response, Fault> {
-    let query = Query::of_body(call.json()?)?;
+pub(crate) async fn search_groups(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let query = ListQuery::from_body(call.parse_json()?)?;
     respond(&services, &call, &[&GROUPS], &query).await
 }
 
 /// `POST /.search`: users and groups.
-pub(crate) async fn search_all(services: Services, call: Call) -> Result<Response, Fault> {
-    let query = Query::of_body(call.json()?)?;
-    respond(&services, &call, &TYPES, &query).await
+pub(crate) async fn search_all(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let query = ListQuery::from_body(call.parse_json()?)?;
+    respond(&services, &call, &RESOURCE_TYPES, &query).await
 }
 
 async fn respond(
     services: &Services,
-    call: &Call,
+    call: &ScimCall,
     kinds: &[&'static ResourceType],
-    query: &Query,
-) -> Result<Response, Fault> {
-    let mut cost = list::cost(kinds, query, services.listings.are_whole());
-    if call.manager().is_some() {
+    query: &ListQuery,
+) -> Result<Response, ScimApiError> {
+    let mut cost = list::estimate_cost(kinds, query, services.listings.is_complete());
+    if call.source().is_some() {
         // The in-memory lists cover the whole realm, so they cannot serve an identity source.
-        cost = Cost { by_lists: false, is_long: cost.by_lists };
+        cost = QueryCost { uses_lists: false, is_expensive: cost.uses_lists };
     }
-    let _turn = if cost.is_long { Some(turn().await?) } else { None };
-    let make = |seen: Seen<'_, View<'_>>, lists: Option<&OfRealm>| {
-        list::answer(Source { seen, lists, base: &call.base }, kinds, query)
+    let _turn = if cost.is_expensive { Some(acquire_permit().await?) } else { None };
+    let build = |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| {
+        list::execute_query(ListContext { access: read_access, lists, base: &call.base_url }, kinds, query)
     };
-    let listed = if cost.by_lists {
-        let who = (&call.realm, &call.caller, Right::ReadPeople);
-        services.listings.view(&services.store, &call.request(), who, make).await?
+    let result = if cost.uses_lists {
+        let access = (&call.realm, &call.caller, Permission::ReadUsers);
+        services.listings.view(&services.store, &call.request(), access, build).await?
     } else {
-        let fresh = Freshness::Linearizable;
-        call.view(services, fresh, |view| aside(|| make(call.see(view, Right::ReadPeople)?, None))).await?
+        let freshness = Freshness::Linearizable;
+        call.view(services, freshness, |view| run_blocking(|| build(call.authorize_read(view, Permission::ReadUsers)?, None))).await?
     };
-    let never =
-        |error| if error == ListError::NotYet && call.manager().is_some() { ListError::TooManyToScan } else { error };
-    Ok(answer::json(StatusCode::OK, &listed.map_err(never)?))
+    let map_error =
+        |error| if error == ListError::ListsNotReady && call.source().is_some() { ListError::TooManyToScan } else { error };
+    Ok(response::json(StatusCode::OK, &result.map_err(map_error)?))
 }
 
 /// Waits for a scan permit, at most until the request deadline.
-async fn turn() -> Result<SemaphorePermit<'static>, Fault> {
-    match timeout(DEFAULT_DEADLINE, TURNS.acquire()).await {
-        Ok(Ok(turn)) => Ok(turn),
-        Ok(Err(_)) | Err(_) => Err(ScimError::from(Unavailable::BUSY).into()),
+async fn acquire_permit() -> Result<SemaphorePermit<'static>, ScimApiError> {
+    match timeout(DEFAULT_DEADLINE, SCAN_PERMITS.acquire()).await {
+        Ok(Ok(permit)) => Ok(permit),
+        Ok(Err(_)) | Err(_) => Err(ScimError::from(UnavailableError::BUSY).into()),
     }
 }

@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 use woad_http::{Metrics, Services};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::user::{self, Authority};
-use woad_identity::{Caller, ManagerId, UserId};
-use woad_identity_sources::{Change, keys};
-pub(crate) use woad_test_realm::{Answer, vo};
+use woad_identity::{Caller, SourceId, UserId};
+use woad_identity_sources::{SourceChange, scim_keys};
+pub(crate) use woad_test_realm::{TestResponse, vo};
 use woad_test_realm::{TestRealm, call};
 
 pub(crate) const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
@@ -23,7 +23,7 @@ pub(crate) const SEARCH: &str = "urn:ietf:params:scim:api:messages:2.0:SearchReq
 /// The administrator's user ID.
 pub(crate) const ADMIN: UserId = UserId([1; 16]);
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     realm: TestRealm,
     router: Router,
     /// The provisioning client's access token, with both scopes.
@@ -33,7 +33,7 @@ pub(crate) struct World {
     registry: Registry,
 }
 
-impl Deref for World {
+impl Deref for Fixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -42,14 +42,14 @@ impl Deref for World {
 }
 
 /// Accessors for the SCIM-defined parts of a response.
-pub(crate) trait ScimAnswer {
+pub(crate) trait ScimResponse {
     /// Returns the `id` of a resource.
     fn id(&self) -> String;
     /// Returns the status and `scimType` of an error.
     fn error(&self) -> (u16, String);
 }
 
-impl ScimAnswer for Answer {
+impl ScimResponse for TestResponse {
     fn id(&self) -> String {
         self.json()["id"].as_str().unwrap_or_else(|| panic!("no id: {}", self.text)).to_owned()
     }
@@ -63,30 +63,30 @@ impl ScimAnswer for Answer {
     }
 }
 
-impl World {
+impl Fixture {
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
-        realm.robot();
-        let token = realm.token(None, "scim:read scim:write", &[]);
+        realm.insert_robot_client();
+        let token = realm.issue_robot_token(None, "scim:read scim:write", &[]);
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let world = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
-        world.person(ADMIN, "admin");
-        world.decided(|tx| user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system()));
-        world
+        let fixture = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
+        fixture.insert_user(ADMIN, "admin");
+        fixture.run_operation(|tx| user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system()));
+        fixture
     }
 
     /// Creates an identity source with this ID and sends subsequent requests as that source, to its own endpoint.
-    pub(crate) fn become_manager(&mut self, id: &str) {
-        let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), ManagerId::parse(id).unwrap());
-        let change = Change { preset: Some("scim".to_owned()), ..Change::default() };
-        self.decided(|tx| woad_identity_sources::save(tx, (&vo(), &id), &change, &Caller::system()));
-        self.decided(|tx| keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
+    pub(crate) fn act_as_source(&mut self, id: &str) {
+        let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), SourceId::parse(id).unwrap());
+        let change = SourceChange { preset: Some("scim".to_owned()), ..SourceChange::default() };
+        self.run_operation(|tx| woad_identity_sources::save(tx, (&vo(), &id), &change, &Caller::system()));
+        self.run_operation(|tx| scim_keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
         (self.token, self.base) = (key.reveal().to_owned(), format!("/scim/v2/idm/{id}"));
     }
 
     /// Returns the current token and base path.
-    pub(crate) fn sender(&self) -> (String, String) {
+    pub(crate) fn credentials(&self) -> (String, String) {
         (self.token.clone(), self.base.clone())
     }
 
@@ -96,19 +96,19 @@ impl World {
     }
 
     /// Reads from the metrics how many attributes were ignored for this resource type.
-    pub(crate) fn ignored(&self, resource: &str) -> u64 {
+    pub(crate) fn ignored_count(&self, resource: &str) -> u64 {
         let text = prometheus::TextEncoder::new().encode_to_string(&self.registry.gather()).unwrap();
         let name = format!("woad_scim_ignored_attributes_total{{resource=\"{resource}\"}} ");
         text.lines().find_map(|line| line.strip_prefix(&name)).map_or(0, |count| count.parse().unwrap())
     }
 
-    pub(crate) fn person(&self, id: UserId, name: &str) {
-        self.realm.person(id, name, "", None);
+    pub(crate) fn insert_user(&self, id: UserId, name: &str) {
+        self.realm.insert_user(id, name, "", None);
     }
 
     /// Issues an access token to the client, for itself or on behalf of a user.
-    pub(crate) fn token(&self, about: Option<UserId>, scopes: &str) -> String {
-        self.realm.token(about, scopes, &[])
+    pub(crate) fn issue_token(&self, subject: Option<UserId>, scopes: &str) -> String {
+        self.realm.issue_robot_token(subject, scopes, &[])
     }
 
     pub(crate) async fn send(
@@ -118,55 +118,55 @@ impl World {
         token: Option<&str>,
         headers: &[(&str, &str)],
         body: &str,
-    ) -> Answer {
+    ) -> TestResponse {
         let bearer = token.map(|token| format!("Bearer {token}"));
-        let mut all = headers.to_vec();
-        all.extend(bearer.as_deref().map(|bearer| ("authorization", bearer)));
+        let mut all_headers = headers.to_vec();
+        all_headers.extend(bearer.as_deref().map(|bearer| ("authorization", bearer)));
         if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
-            all.push(("content-type", "application/scim+json"));
+            all_headers.push(("content-type", "application/scim+json"));
         }
-        let answer = call(&self.router, method, &format!("{}{path}", self.base), &all, body).await;
-        assert!(answer.status < 500, "{method} {path}: {} {}", answer.status, answer.text);
-        answer
+        let response = call(&self.router, method, &format!("{}{path}", self.base), &all_headers, body).await;
+        assert!(response.status < 500, "{method} {path}: {} {}", response.status, response.text);
+        response
     }
 
     /// Sends a request as the provisioning client.
-    pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Answer {
-        self.with(method, path, &[], body).await
+    pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> TestResponse {
+        self.call_with_headers(method, path, &[], body).await
     }
 
     /// Sends a request with extra headers as the provisioning client.
-    pub(crate) async fn with(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> Answer {
+    pub(crate) async fn call_with_headers(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> TestResponse {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.send(method, path, Some(&self.token), headers, &body).await
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
         self.call("GET", path, &Value::Null).await
     }
 
     /// Lists the resources that match a filter.
-    pub(crate) async fn find(&self, path: &str, filter: &str) -> Answer {
+    pub(crate) async fn find(&self, path: &str, filter: &str) -> TestResponse {
         let filter = percent_encoding::utf8_percent_encode(filter, percent_encoding::NON_ALPHANUMERIC);
         self.get(&format!("{path}?filter={filter}")).await
     }
 
     /// Sends a PATCH with a single operation.
-    pub(crate) async fn patch(&self, path: &str, operation: Value) -> Answer {
+    pub(crate) async fn patch(&self, path: &str, operation: Value) -> TestResponse {
         self.call("PATCH", path, &json!({ "schemas": [PATCH], "Operations": [operation] })).await
     }
 
     /// Creates a user with these attributes.
-    pub(crate) async fn user(&self, name: &str, more: Value) -> Answer {
+    pub(crate) async fn create_user(&self, name: &str, extra: Value) -> TestResponse {
         let mut body = json!({ "schemas": [USER], "userName": name });
-        body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
+        body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap_or_default());
         self.call("POST", "/Users", &body).await
     }
 
     /// Creates a group with these attributes.
-    pub(crate) async fn group(&self, name: &str, more: Value) -> Answer {
+    pub(crate) async fn create_group(&self, name: &str, extra: Value) -> TestResponse {
         let mut body = json!({ "schemas": [GROUP], "displayName": name });
-        body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
+        body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap_or_default());
         self.call("POST", "/Groups", &body).await
     }
 }

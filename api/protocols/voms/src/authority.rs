@@ -3,36 +3,36 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Freshness, Read as _, StoreError, Timestamp, View};
+use raft_store_core::{AbortError, Freshness, Read as _, StoreError, Timestamp, View};
 use rustls_pki_types::CertificateDer;
-use woad_attribute_certificates::{Content, GenericAttribute, IssueFault, SerialNumber, Signer};
-use woad_connectors::{Asker, has_queryable_source};
-use woad_grid_certificates::{Presented, Trust};
-use woad_http::{CertificateFault, Judge, RequestContext, Services};
-use woad_identity::ending::Whose;
-use woad_identity::presented::Presented as Credential;
+use woad_attribute_certificates::{AttributeCertificateContent, GenericAttribute, IssuanceError, SerialNumber, AttributeCertificateSigner};
+use woad_connectors::{SourceRequestContext, has_queryable_source};
+use woad_grid_certificates::{ValidatedChain, CaTrustStore};
+use woad_http::{ClientCertError, ClientCertValidator, RequestContext, Services};
+use woad_identity::expiry::LifecycleSubject;
+use woad_identity::credential::PresentedCredential as Credential;
 use woad_identity::user::CertificateIdentity;
-use woad_identity::voms::{self, Asked, Attributes, Fqan, NoMembers, Refused, SignerCache, Vo};
+use woad_identity::voms::{self, FqanRequest, VomsAttributes, Fqan, MemberListError, VomsDenial, SignerCache, Vo};
 use woad_identity::{RealmId, VoName, realm};
 
-use crate::reply::{self, Warning};
-use crate::{Ask, Dialect, Fault, MembersAsk, Metrics, Reason, Refusal, Request, members};
+use crate::reply::{self, VomsWarning};
+use crate::{AttributeRequest, Dialect, VomsError, ListMembersRequest, VomsMetrics, VomsErrorCode, RequestParseError, VomsRequest, members};
 
 /// The number of users scanned in one view for a member list.
-const PAGE: usize = 1000;
+const PAGE_SIZE: usize = 1000;
 /// The maximum number of members in a list, because the response is built in memory.
 const MAX_MEMBERS: usize = 200_000;
 
 /// The request handler shared by all VO listeners.
-pub struct Authority {
+pub struct AttributeAuthority {
     services: Services,
-    certificates: Judge,
+    validator: ClientCertValidator,
     signers: SignerCache,
-    metrics: Metrics,
+    metrics: VomsMetrics,
 }
 
 /// The client that makes a request.
-pub struct Client<'a> {
+pub struct ClientInfo<'a> {
     /// The presented certificate chain, leaf first. The client has proved possession of the key.
     pub chain: &'a [CertificateDer<'a>],
     /// The origin of the request.
@@ -40,126 +40,126 @@ pub struct Client<'a> {
 }
 
 /// Everything needed to issue and log an attribute certificate.
-struct Issue {
-    attributes: Attributes,
+struct IssuancePlan {
+    attributes: VomsAttributes,
     realm: String,
-    signer: Arc<Signer>,
-    authority: String,
-    longest: Duration,
+    signer: Arc<AttributeCertificateSigner>,
+    authority_uri: String,
+    max_lifetime: Duration,
     now: Timestamp,
 }
 
-impl Authority {
+impl AttributeAuthority {
     /// Creates an authority over this node's state. `trust` returns the current set of trusted CAs.
     #[must_use]
-    pub fn new(services: Services, trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>, metrics: Metrics) -> Self {
-        let counts = metrics.clone();
-        let certificates = Judge::new(trust, Arc::new(move |reason| counts.certificate_refused(reason)));
-        Self { services, certificates, signers: SignerCache::default(), metrics }
+    pub fn new(services: Services, trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>, metrics: VomsMetrics) -> Self {
+        let counters = metrics.clone();
+        let certificates = ClientCertValidator::new(trust, Arc::new(move |reason| counters.record_certificate_rejected(reason)));
+        Self { services, validator: certificates, signers: SignerCache::default(), metrics }
     }
 
     /// Returns the authority's metrics.
     #[must_use]
-    pub const fn metrics(&self) -> &Metrics {
+    pub const fn metrics(&self) -> &VomsMetrics {
         &self.metrics
     }
 
     /// Returns the bytes to send back, after which the connection is closed.
-    pub async fn answer(&self, vo: &VoName, client: &Client<'_>, asked: Result<Request, Refusal>) -> Vec<u8> {
-        let (dialect, answer) = match &asked {
-            Err(refusal) => (refusal.dialect, Err(refusal.fault.clone())),
+    pub async fn respond(&self, vo: &VoName, client: &ClientInfo<'_>, requested: Result<VomsRequest, RequestParseError>) -> Vec<u8> {
+        let (dialect, response) = match &requested {
+            Err(rejection) => (rejection.dialect, Err(rejection.error.clone())),
             Ok(request) => {
                 let dialect = request.dialect();
-                let answer = match request {
-                    Request::Attributes(ask) => self.attributes(vo, client, ask).await,
-                    Request::Members(ask) => self.members(vo, client, ask).await,
+                let response = match request {
+                    VomsRequest::Attributes(params) => self.handle_attributes(vo, client, params).await,
+                    VomsRequest::Members(params) => self.handle_members(vo, client, params).await,
                 };
-                (dialect, answer)
+                (dialect, response)
             }
         };
-        answer.unwrap_or_else(|fault| {
-            self.metrics.refused(vo.as_str(), dialect, fault.reason);
+        response.unwrap_or_else(|error| {
+            self.metrics.record_rejected(vo.as_str(), dialect, error.reason);
             tracing::info!(
                 target: "woad::refused",
-                vo = %vo, reason = fault.reason.name(), request_id = %client.context.id,
-                peer = client.context.client().map(tracing::field::display),
-                "VOMS request rejected: {fault}"
+                vo = %vo, reason = error.reason.name(), request_id = %client.context.id,
+                peer = client.context.client_ip().map(tracing::field::display),
+                "VOMS request rejected: {error}"
             );
-            reply::refusal(dialect, &fault)
+            reply::render_error(dialect, &error)
         })
     }
 
-    /// Validates the client's certificate and returns its identity. If `host` is set, a server-only certificate is
+    /// Validates the client's certificate and returns its identity. If `allow_host` is set, a server-only certificate is
     /// accepted too.
-    fn certificate_of(&self, client: &Client<'_>, host: bool) -> Result<Presented, Fault> {
-        let judged = if host { self.certificates.host(client.chain) } else { self.certificates.client(client.chain) };
-        judged.map_err(|fault| match fault {
-            CertificateFault::Missing => Fault::new(Reason::UnauthenticatedClient, "a client certificate is needed"),
-            CertificateFault::NoAuthorities => Fault::new(Reason::Unavailable, fault.to_string()),
-            fault => Fault::new(Reason::UnauthenticatedClient, format!("your certificate was refused: {fault}")),
+    fn validate_client_certificate(&self, client: &ClientInfo<'_>, allow_host: bool) -> Result<ValidatedChain, VomsError> {
+        let validated = if allow_host { self.validator.validate_host(client.chain) } else { self.validator.validate_client(client.chain) };
+        validated.map_err(|error| match error {
+            ClientCertError::Missing => VomsError::new(VomsErrorCode::UnauthenticatedClient, "a client certificate is needed"),
+            ClientCertError::NoTrustedCas => VomsError::new(VomsErrorCode::Unavailable, error.to_string()),
+            error => VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate was refused: {error}")),
         })
     }
 
-    async fn attributes(&self, vo: &VoName, client: &Client<'_>, ask: &Ask) -> Result<Vec<u8>, Fault> {
-        let presented = self.certificate_of(client, false)?;
+    async fn handle_attributes(&self, vo: &VoName, client: &ClientInfo<'_>, params: &AttributeRequest) -> Result<Vec<u8>, VomsError> {
+        let presented = self.validate_client_certificate(client, false)?;
         let identity = CertificateIdentity::from_der(&presented.certificate)
-            .map_err(|fault| Fault::new(Reason::UnauthenticatedClient, format!("your certificate: {fault}")))?;
-        let held = voms::held(&presented.attribute_certificates, Some(vo));
-        let issue = self.decide(vo, client, &identity, &Asked { held, ..ask.asked.clone() }).await??;
-        if let Dialect::Xml { base64, .. } = ask.dialect
-            && ask.list
+            .map_err(|error| VomsError::new(VomsErrorCode::UnauthenticatedClient, format!("your certificate: {error}")))?;
+        let held = voms::proxy_fqans(&presented.attribute_certificates, Some(vo));
+        let plan = self.authorize(vo, client, &identity, &FqanRequest { proxy_fqans: held, ..params.requested.clone() }).await??;
+        if let Dialect::Xml { base64, .. } = params.dialect
+            && params.list_only
         {
-            self.metrics.listed(vo.as_str(), ask.dialect);
-            return Ok(reply::list(base64, &issue.attributes.fqans));
+            self.metrics.record_listed(vo.as_str(), params.dialect);
+            return Ok(reply::render_fqan_list(base64, &plan.attributes.fqans));
         }
-        self.issue(vo, client, &presented, &issue, ask)
+        self.issue(vo, client, &presented, &plan, params)
     }
 
     /// Determines what may be certified, using the freshest state available. As for tokens, a denial is never based on
     /// a state that no quorum has confirmed.
-    async fn decide(
+    async fn authorize(
         &self,
         vo: &VoName,
-        client: &Client<'_>,
+        client: &ClientInfo<'_>,
         identity: &CertificateIdentity,
-        asked: &Asked,
-    ) -> Result<Result<Issue, Fault>, Fault> {
-        let (store, request) = (&self.services.store, client.context.request());
+        requested: &FqanRequest,
+    ) -> Result<Result<IssuancePlan, VomsError>, VomsError> {
+        let (store, request) = (&self.services.store, client.context.store_request());
         let settings = |view: &View<'_>| {
-            let realm = voms::by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
+            let realm = voms::find_by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
             let Some(realm) = realm else { return Ok((Duration::ZERO, None)) };
             Ok((realm.row.grace(), has_queryable_source(view, &realm.key)?.then_some(realm.key)))
         };
         let (grace, realm_with_source) =
-            store.view(&request, Freshness::Local, settings).await.map_err(unavailable)?.answer;
-        let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, asked);
-        let decided = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
+            store.view(&request, Freshness::Local, settings).await.map_err(unavailable)?.value;
+        let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, requested);
+        let decision = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
         // Without a quorum a source's response could not be stored, so the realm's grace covers the source too.
-        let is_within_grace = decided.answer.is_ok() && !decided.age.is_zero();
+        let is_within_grace = decision.value.is_ok() && !decision.age.is_zero();
         match realm_with_source {
-            _ if is_within_grace => return Ok(decided.answer),
+            _ if is_within_grace => return Ok(decision.value),
             Some(realm) => self.confirm_holder(&realm, client, identity).await?,
-            None if decided.age.is_zero() => return Ok(decided.answer),
+            None if decision.age.is_zero() => return Ok(decision.value),
             None => {}
         }
-        Ok(store.view(&request, Freshness::Linearizable, evaluate).await.map_err(unavailable)?.answer)
+        Ok(store.view(&request, Freshness::Linearizable, evaluate).await.map_err(unavailable)?.value)
     }
 
     /// Updates the holder's account from their directory or endpoint.
     async fn confirm_holder(
         &self,
         realm: &RealmId,
-        client: &Client<'_>,
+        client: &ClientInfo<'_>,
         identity: &CertificateIdentity,
-    ) -> Result<(), Fault> {
-        match Asker::of(&self.services, &client.context).confirm_user(realm, Credential::Certificate(identity)).await {
+    ) -> Result<(), VomsError> {
+        match SourceRequestContext::anonymous(&self.services, &client.context).confirm_user(realm, Credential::Certificate(identity)).await {
             Ok(true) => Ok(()),
             Ok(false) => {
                 let (subject, issuer) = (identity.subject.as_str().to_owned(), identity.issuer.as_str().to_owned());
-                Err(Refused::Suspended { subject, issuer }.into())
+                Err(VomsDenial::Suspended { subject, issuer }.into())
             }
-            Err(woad_connectors::Fault::Store(error)) => Err(unavailable(error)),
-            Err(_) => Err(Fault::new(Reason::Unavailable, "your identity source is unavailable, try again")),
+            Err(woad_connectors::ConnectorError::Store(error)) => Err(unavailable(error)),
+            Err(_) => Err(VomsError::new(VomsErrorCode::Unavailable, "your identity source is unavailable, try again")),
         }
     }
 
@@ -168,29 +168,29 @@ impl Authority {
         view: &View<'_>,
         name: &VoName,
         identity: &CertificateIdentity,
-        asked: &Asked,
-    ) -> Result<Result<Issue, Fault>, Abort> {
-        let Some(vo) = voms::by_name(view, name)? else {
-            return Ok(Err(Fault::new(Reason::InternalError, format!("the VO {name} is not served any more"))));
+        requested: &FqanRequest,
+    ) -> Result<Result<IssuancePlan, VomsError>, AbortError> {
+        let Some(vo) = voms::find_by_name(view, name)? else {
+            return Ok(Err(VomsError::new(VomsErrorCode::InternalError, format!("the VO {name} is not served any more"))));
         };
-        let attributes = match voms::attributes(view, &vo, identity, asked)? {
+        let attributes = match voms::resolve_attributes(view, &vo, identity, requested)? {
             Ok(attributes) => attributes,
-            Err(refused) => return Ok(Err(refused.into())),
+            Err(denial) => return Ok(Err(denial.into())),
         };
-        self.services.uses.note(&vo.key.0, Whose::Person(attributes.person));
+        self.services.activity.record(&vo.key.0, LifecycleSubject::User(attributes.user_id));
         let signer = self.signers.current(view, &vo)?;
         let Some(signer) = signer else {
-            return Ok(Err(Fault::new(
-                Reason::InternalError,
+            return Ok(Err(VomsError::new(
+                VomsErrorCode::InternalError,
                 format!("the VO {name} has no certificate to sign with yet"),
             )));
         };
-        Ok(Ok(Issue {
+        Ok(Ok(IssuancePlan {
             attributes,
             realm: vo.key.0.to_string(),
             signer,
-            authority: authority(name, &vo.row),
-            longest: Duration::from_secs(vo.row.longest_seconds.into()),
+            authority_uri: authority_uri(name, &vo.row),
+            max_lifetime: Duration::from_secs(vo.row.max_lifetime_seconds.into()),
             now: view.now(),
         }))
     }
@@ -198,17 +198,17 @@ impl Authority {
     fn issue(
         &self,
         vo: &VoName,
-        client: &Client<'_>,
-        presented: &Presented,
-        issue: &Issue,
-        ask: &Ask,
-    ) -> Result<Vec<u8>, Fault> {
+        client: &ClientInfo<'_>,
+        presented: &ValidatedChain,
+        plan: &IssuancePlan,
+        params: &AttributeRequest,
+    ) -> Result<Vec<u8>, VomsError> {
         let seconds = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
-        let now = seconds(issue.now.seconds());
-        let asked = ask.lifetime.map(seconds);
-        let lifetime = asked.unwrap_or(i64::MAX).min(seconds(issue.longest.as_secs()));
-        let Attributes { fqans, generic, ends_ms, .. } = &issue.attributes;
-        let ends = if *ends_ms == 0 { i64::MAX } else { seconds(Timestamp(*ends_ms).seconds()) };
+        let now = seconds(plan.now.seconds());
+        let requested = params.lifetime.map(seconds);
+        let lifetime = requested.unwrap_or(i64::MAX).min(seconds(plan.max_lifetime.as_secs()));
+        let VomsAttributes { fqans, generic, ends_ms, .. } = &plan.attributes;
+        let expires_at = if *ends_ms == 0 { i64::MAX } else { seconds(Timestamp(*ends_ms).seconds()) };
         let generic: Vec<_> = generic
             .iter()
             .map(|(name, value)| GenericAttribute {
@@ -217,38 +217,38 @@ impl Authority {
                 qualifier: vo.to_string(),
             })
             .collect();
-        let random = self.services.random().map_err(|_| Fault::new(Reason::Unavailable, "try again"))?;
+        let random = self.services.random().map_err(|_| VomsError::new(VomsErrorCode::Unavailable, "try again"))?;
         let serial = SerialNumber::from_random(random);
-        let issued = issue.signer.issue(&Content {
+        let issued = plan.signer.issue(&AttributeCertificateContent {
             holder: presented.subject.der(),
             holder_serial: &presented.serial,
-            authority: &issue.authority,
+            policy_authority: &plan.authority_uri,
             fqans,
             attributes: &generic,
-            targets: &ask.targets,
+            targets: &params.targets,
             serial,
             not_before: now,
-            not_after: now.saturating_add(lifetime).min(ends),
+            not_after: now.saturating_add(lifetime).min(expires_at),
         })?;
         let mut warnings = Vec::new();
-        if !issue.attributes.in_order {
-            warnings.push(Warning::Order);
+        if !plan.attributes.is_order_satisfied {
+            warnings.push(VomsWarning::OrderNotSatisfied);
         }
-        let left = issued.not_after - now;
-        if asked.is_some_and(|asked| asked > left) {
-            warnings.push(Warning::Shortened(left));
+        let remaining = issued.not_after - now;
+        if requested.is_some_and(|requested| requested > remaining) {
+            warnings.push(VomsWarning::LifetimeShortened(remaining));
         }
-        if issue.attributes.left_out > 0 {
-            warnings.push(Warning::Subset);
+        if plan.attributes.omitted > 0 {
+            warnings.push(VomsWarning::AttributesOmitted);
         }
         tracing::info!(
             target: "woad::issued",
             category = "TOKEN",
             "@type" = "AttributeCertificateIssuedEvent",
-            realm = issue.realm,
+            realm = plan.realm,
             vo = %vo,
-            sub = %issue.attributes.person,
-            username = issue.attributes.user_name,
+            sub = %plan.attributes.user_id,
+            username = plan.attributes.user_name,
             holder = %presented.subject,
             holder_issuer = %presented.issuer,
             proxies = presented.proxies,
@@ -256,79 +256,79 @@ impl Authority {
             serial = %serial,
             exp = issued.not_after,
             request_id = %client.context.id,
-            peer = client.context.client().map(tracing::field::display),
+            peer = client.context.client_ip().map(tracing::field::display),
             "attribute certificate issued"
         );
-        self.metrics.issued(vo.as_str(), ask.dialect);
-        Ok(reply::certificate(ask.dialect, vo.as_str(), &issued.der, &warnings))
+        self.metrics.record_issued(vo.as_str(), params.dialect);
+        Ok(reply::render_certificate(params.dialect, vo.as_str(), &issued.der, &warnings))
     }
 
-    async fn members(&self, vo: &VoName, client: &Client<'_>, ask: &MembersAsk) -> Result<Vec<u8>, Fault> {
-        self.certificate_of(client, true)?;
-        if ask.vo != vo.as_str() {
-            return Err(Fault::new(Reason::UnknownPath, format!("only the VO {vo} is served here")));
+    async fn handle_members(&self, vo: &VoName, client: &ClientInfo<'_>, params: &ListMembersRequest) -> Result<Vec<u8>, VomsError> {
+        self.validate_client_certificate(client, true)?;
+        if params.vo != vo.as_str() {
+            return Err(VomsError::new(VomsErrorCode::UnknownPath, format!("only the VO {vo} is served here")));
         }
-        let of = ask.group.as_deref().map(Fqan::parse).transpose();
-        let of = of.map_err(|error| Fault::new(Reason::BadRequest, error.to_string()))?;
-        let (store, request) = (&self.services.store, client.context.request());
+        let fqan = params.group.as_deref().map(Fqan::parse).transpose();
+        let fqan = fqan.map_err(|error| VomsError::new(VomsErrorCode::BadRequest, error.to_string()))?;
+        let (store, request) = (&self.services.store, client.context.store_request());
         let (mut subjects, mut after) = (Vec::new(), None);
         loop {
             let page = |view: &View<'_>| {
-                let Some(vo) = voms::by_name(view, vo)? else { return Ok(Err(NoMembers::Closed)) };
-                voms::member_list(view, &vo, of.as_ref(), after, PAGE)
+                let Some(vo) = voms::find_by_name(view, vo)? else { return Ok(Err(MemberListError::NotPublished)) };
+                voms::list_published_members(view, &vo, fqan.as_ref(), after, PAGE_SIZE)
             };
-            let page = store.view(&request, Freshness::Linearizable, page).await.map_err(unavailable)?.answer?;
+            let page = store.view(&request, Freshness::Linearizable, page).await.map_err(unavailable)?.value?;
             subjects.extend(page.members.into_iter().flat_map(|member| member.subjects));
             if subjects.len() > MAX_MEMBERS {
                 let fault = format!("more than {MAX_MEMBERS} members: ask for a group");
-                return Err(Fault::new(Reason::BadRequest, fault));
+                return Err(VomsError::new(VomsErrorCode::BadRequest, fault));
             }
             after = page.next;
             if after.is_none() {
-                self.metrics.listed(vo.as_str(), Dialect::Soap);
-                return Ok(members::answer(&subjects));
+                self.metrics.record_listed(vo.as_str(), Dialect::Soap);
+                return Ok(members::render_list(&subjects));
             }
         }
     }
 }
 
 /// Returns the URI by which sites identify the issuing authority.
-fn authority(name: &VoName, vo: &Vo) -> String {
+fn authority_uri(name: &VoName, vo: &Vo) -> String {
     format!("{name}://{}:{}", vo.host, vo.port)
 }
 
 /// Converts a store error into one that makes clients try the next replica.
 #[expect(clippy::needless_pass_by_value, reason = "for map_err")]
-fn unavailable(error: StoreError) -> Fault {
+fn unavailable(error: StoreError) -> VomsError {
     tracing::debug!(%error, "a VOMS request could not be served");
-    Fault::new(Reason::Unavailable, "the cluster can't answer now, try again")
+    VomsError::new(VomsErrorCode::Unavailable, "the cluster can't answer now, try again")
 }
 
-impl From<Refused> for Fault {
-    fn from(refused: Refused) -> Self {
-        let reason = match &refused {
-            Refused::Suspended { .. } => Reason::SuspendedUser,
-            Refused::RulesUnsigned(_) => Reason::FailedToSignAup,
-            Refused::NotTheirs(_) | Refused::NotInProxy => Reason::NoSuchAttribute,
-            _ => Reason::NoSuchUser,
+impl From<VomsDenial> for VomsError {
+    fn from(denial: VomsDenial) -> Self {
+        let reason = match &denial {
+            VomsDenial::Suspended { .. } => VomsErrorCode::SuspendedUser,
+            VomsDenial::AupUnsigned(_) => VomsErrorCode::FailedToSignAup,
+            VomsDenial::FqanNotHeld(_) | VomsDenial::NotInProxy => VomsErrorCode::NoSuchAttribute,
+            _ => VomsErrorCode::NoSuchUser,
         };
-        Self::new(reason, refused.to_string())
+        Self::new(reason, denial.to_string())
     }
 }
 
-impl From<IssueFault> for Fault {
-    fn from(fault: IssueFault) -> Self {
+impl From<IssuanceError> for VomsError {
+    fn from(fault: IssuanceError) -> Self {
         tracing::error!(%fault, "an attribute certificate could not be issued");
-        Self::new(Reason::InternalError, fault.to_string())
+        Self::new(VomsErrorCode::InternalError, fault.to_string())
     }
 }
 
-impl From<NoMembers> for Fault {
-    fn from(refused: NoMembers) -> Self {
-        let reason = match refused {
-            NoMembers::Closed => Reason::UnauthenticatedClient,
-            NoMembers::NoSuchFqan => Reason::NoSuchAttribute,
+impl From<MemberListError> for VomsError {
+    fn from(denial: MemberListError) -> Self {
+        let reason = match denial {
+            MemberListError::NotPublished => VomsErrorCode::UnauthenticatedClient,
+            MemberListError::FqanNotFound => VomsErrorCode::NoSuchAttribute,
         };
-        Self::new(reason, refused.to_string())
+        Self::new(reason, denial.to_string())
     }
 }

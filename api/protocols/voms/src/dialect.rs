@@ -7,11 +7,11 @@ pub enum Dialect {
     Rest,
     /// HTTP for the C++ client (`User-Agent: voms APIs 2.0`). It reads the same certificates, but expects errors in the
     /// legacy protocol's format, and only with status 200.
-    RestOfCpp,
+    RestForCpp,
     /// The legacy protocol: XML without HTTP.
     Xml {
         /// The base64 alphabet that the client requested.
-        base64: Alphabet,
+        base64: Base64Alphabet,
         /// Whether a warning may accompany a certificate. ARC mistakes a warning for an error.
         warnings: bool,
     },
@@ -21,7 +21,7 @@ pub enum Dialect {
 
 /// The base64 variant used by the legacy protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Alphabet {
+pub enum Base64Alphabet {
     /// RFC 4648 base64, wrapped into lines.
     Standard,
     /// The VOMS variant: letter case swapped, `[` and `]` for `+` and `/`, no padding, and a single line.
@@ -32,7 +32,7 @@ impl Dialect {
     /// Returns the value of the `protocol` metric label.
     pub(crate) const fn protocol(self) -> &'static str {
         match self {
-            Self::Rest | Self::RestOfCpp => "rest",
+            Self::Rest | Self::RestForCpp => "rest",
             Self::Xml { .. } => "legacy",
             Self::Soap => "soap",
         }

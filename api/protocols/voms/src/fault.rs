@@ -3,16 +3,16 @@
 /// An error that is returned to a VOMS client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
-pub struct Fault {
+pub struct VomsError {
     /// The machine-readable error code.
-    pub reason: Reason,
+    pub reason: VomsErrorCode,
     /// The human-readable message. Clients search it for certain phrases, such as `User unknown to this VO`.
     pub message: String,
 }
 
 /// The kind of a VOMS error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Reason {
+pub enum VomsErrorCode {
     /// No member of the VO has this certificate.
     NoSuchUser,
     /// The user is suspended.
@@ -33,18 +33,18 @@ pub enum Reason {
     InternalError,
 }
 
-impl Fault {
+impl VomsError {
     /// Creates an error with a human-readable message.
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
+    pub fn new(reason: VomsErrorCode, message: impl Into<String>) -> Self {
         Self { reason, message: message.into() }
     }
 
     pub(crate) fn bad_request(message: impl Into<String>) -> Self {
-        Self::new(Reason::BadRequest, message)
+        Self::new(VomsErrorCode::BadRequest, message)
     }
 }
 
-impl Reason {
+impl VomsErrorCode {
     /// Returns the code's name, as used in responses to Java clients and ARC, and in logs.
     #[must_use]
     pub const fn name(self) -> &'static str {

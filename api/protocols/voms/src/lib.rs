@@ -1,13 +1,13 @@
 //! The VOMS protocols: requests for attribute certificates and member lists, and their responses.
 //!
 //! A client connects over TLS with its certificate, sends one request and reads until the server closes the connection.
-//! [`Incoming`] parses the bytes as they arrive; [`reply`] and [`members`] build the response bytes. There are three
+//! [`RequestParser`] parses the bytes as they arrive; [`reply`] and [`members`] build the response bytes. There are three
 //! kinds of clients, whose [`Dialect`]s differ. [`routes`] serves the same information to programs that do not speak
 //! VOMS.
 
 mod authority;
 mod dialect;
-mod fault;
+mod error;
 mod json;
 pub mod members;
 mod metrics;
@@ -20,9 +20,9 @@ mod authority_test;
 #[cfg(test)]
 mod testing;
 
-pub use authority::{Authority, Client};
-pub use dialect::{Alphabet, Dialect};
-pub use fault::{Fault, Reason};
+pub use authority::{AttributeAuthority, ClientInfo};
+pub use dialect::{Base64Alphabet, Dialect};
+pub use error::{VomsError, VomsErrorCode};
 pub use json::routes;
-pub use metrics::Metrics;
-pub use request::{Ask, Incoming, MembersAsk, Refusal, Request, limits};
+pub use metrics::VomsMetrics;
+pub use request::{AttributeRequest, RequestParser, ListMembersRequest, RequestParseError, VomsRequest, limits};

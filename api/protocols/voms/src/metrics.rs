@@ -3,56 +3,56 @@
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, Opts};
 
-use crate::{Dialect, Reason};
+use crate::{Dialect, VomsErrorCode};
 
 /// The counters for all VOs. Cheap to clone.
 #[derive(Clone, Debug)]
-pub struct Metrics {
-    answers: IntCounterVec,
-    certificates: IntCounterVec,
+pub struct VomsMetrics {
+    requests: IntCounterVec,
+    rejected_certificates: IntCounterVec,
 }
 
-impl Metrics {
+impl VomsMetrics {
     /// Creates the counters.
     ///
     /// # Errors
     /// Never in practice, since the names are constants; the `Result` comes from the library.
     pub fn new() -> prometheus::Result<Self> {
-        let answers =
+        let requests =
             "Requests to VOMS listeners, by VO, protocol and outcome: issued, members, or the reason for the \
              rejection.";
-        let answers =
-            IntCounterVec::new(Opts::new("woad_voms_requests_total", answers), &["vo", "protocol", "outcome"])?;
-        let refused = "Client certificates that were rejected, by reason.";
-        let refused = Opts::new("woad_client_certificates_refused_total", refused);
-        Ok(Self { answers, certificates: IntCounterVec::new(refused, &["reason"])? })
+        let requests =
+            IntCounterVec::new(Opts::new("woad_voms_requests_total", requests), &["vo", "protocol", "outcome"])?;
+        let rejected = "Client certificates that were rejected, by reason.";
+        let rejected = Opts::new("woad_client_certificates_refused_total", rejected);
+        Ok(Self { requests, rejected_certificates: IntCounterVec::new(rejected, &["reason"])? })
     }
 
     /// Returns the collectors to add to a registry.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        vec![Box::new(self.answers.clone()), Box::new(self.certificates.clone())]
+        vec![Box::new(self.requests.clone()), Box::new(self.rejected_certificates.clone())]
     }
 
-    pub(crate) fn issued(&self, vo: &str, dialect: Dialect) {
-        self.answer(vo, dialect, "issued");
+    pub(crate) fn record_issued(&self, vo: &str, dialect: Dialect) {
+        self.record_request(vo, dialect, "issued");
     }
 
-    pub(crate) fn listed(&self, vo: &str, dialect: Dialect) {
-        self.answer(vo, dialect, "members");
+    pub(crate) fn record_listed(&self, vo: &str, dialect: Dialect) {
+        self.record_request(vo, dialect, "members");
     }
 
-    pub(crate) fn refused(&self, vo: &str, dialect: Dialect, reason: Reason) {
-        self.answer(vo, dialect, reason.outcome());
+    pub(crate) fn record_rejected(&self, vo: &str, dialect: Dialect, reason: VomsErrorCode) {
+        self.record_request(vo, dialect, reason.outcome());
     }
 
     /// Counts a rejected client certificate. `reason` is one of the few values that
-    /// [`reason`](woad_grid_certificates::Refused::reason) returns.
-    pub fn certificate_refused(&self, reason: &'static str) {
-        self.certificates.with_label_values(&[reason]).inc();
+    /// [`reason`](woad_grid_certificates::Rejected::reason) returns.
+    pub fn record_certificate_rejected(&self, reason: &'static str) {
+        self.rejected_certificates.with_label_values(&[reason]).inc();
     }
 
-    fn answer(&self, vo: &str, dialect: Dialect, outcome: &str) {
-        self.answers.with_label_values(&[vo, dialect.protocol(), outcome]).inc();
+    fn record_request(&self, vo: &str, dialect: Dialect, outcome: &str) {
+        self.requests.with_label_values(&[vo, dialect.protocol(), outcome]).inc();
     }
 }

@@ -13,8 +13,8 @@ use woad_test_realm::{TestRealm, vo as realm};
 
 pub(crate) const ALICE: UserId = UserId([1; 16]);
 pub(crate) const BEN: UserId = UserId([2; 16]);
-pub(crate) const AUTHORITY: &str = "/C=IT/O=Test Grid/CN=Test Grid CA";
-pub(crate) const ALICES_NAME: &str = "/C=IT/O=Test Grid/CN=Alice Example";
+pub(crate) const CA_NAME: &str = "/C=IT/O=Test Grid/CN=Test Grid CA";
+pub(crate) const ALICE_SUBJECT: &str = "/C=IT/O=Test Grid/CN=Alice Example";
 
 const GROUPS: [(u8, &str, Option<u8>, &[&str]); 5] = [
     (1, "test.vo", None, &[]),
@@ -25,9 +25,9 @@ const GROUPS: [(u8, &str, Option<u8>, &[&str]); 5] = [
 ];
 
 /// A realm in which Alice is in all groups except the `production` role, and Ben is in none.
-pub(crate) struct World(TestRealm);
+pub(crate) struct Fixture(TestRealm);
 
-impl Deref for World {
+impl Deref for Fixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -39,44 +39,44 @@ pub(crate) fn vo() -> VoName {
     VoName::parse("test.vo").unwrap()
 }
 
-impl World {
+impl Fixture {
     pub(crate) fn new() -> Self {
-        let world = Self(TestRealm::new(woad_http::tables()));
-        let settings = VoSettings::at("voms.test.example", 15000);
-        world.decided(|tx| voms::create(tx, &realm(), &vo(), &settings, &Caller::system()));
-        let pem = |file: &str| std::fs::read_to_string(data(file)).unwrap();
-        let files = SignerFiles::read(&pem("pki/host.cert.pem"), Some(&pem("pki/host.key.pem"))).unwrap();
-        world.decided(|tx| voms::import(tx, &realm(), &vo(), &files, &Caller::system()));
+        let fixture = Self(TestRealm::new(woad_http::tables()));
+        let settings = VoSettings::new("voms.test.example", 15000);
+        fixture.run_operation(|tx| voms::create(tx, &realm(), &vo(), &settings, &Caller::system()));
+        let pem = |file: &str| std::fs::read_to_string(test_data_path(file)).unwrap();
+        let files = SignerFiles::from_pem(&pem("pki/host.cert.pem"), Some(&pem("pki/host.key.pem"))).unwrap();
+        fixture.run_operation(|tx| voms::import(tx, &realm(), &vo(), &files, &Caller::system()));
         for (id, name, parent, labels) in GROUPS {
             let labels = labels.iter().map(|name| Label { name: (*name).to_owned(), ..Label::default() }).collect();
             let (id, parent) = (GroupId([id; 16]), parent.map(|parent| GroupId([parent; 16])));
             let new = NewGroup { id, name: name.to_owned(), parent, labels, ..NewGroup::default() };
-            world.decided(|tx| group::create(tx, &realm(), &new, &Caller::system()));
+            fixture.run_operation(|tx| group::create(tx, &realm(), &new, &Caller::system()));
         }
         for (id, name) in [(ALICE, "alice"), (BEN, "ben")] {
-            world.person(id, name, "", None);
+            fixture.insert_user(id, name, "", None);
         }
-        world.certificate(ALICE, ALICES_NAME, AUTHORITY);
+        fixture.add_certificate(ALICE, ALICE_SUBJECT, CA_NAME);
         for group in [2, 4, 5] {
-            world.join(ALICE, group);
+            fixture.add_member(ALICE, group);
         }
-        world
+        fixture
     }
 
-    pub(crate) fn join(&self, user: UserId, group: u8) {
-        let (group, by) = (GroupId([group; 16]), Provenance::Administrator);
-        self.decided(|tx| group::add_member(tx, &realm(), user, group, None, by, &Caller::system()));
+    pub(crate) fn add_member(&self, user: UserId, group: u8) {
+        let (group, provenance) = (GroupId([group; 16]), Provenance::Administrator);
+        self.run_operation(|tx| group::add_member(tx, &realm(), user, group, None, provenance, &Caller::system()));
     }
 
-    pub(crate) fn certificate(&self, user: UserId, subject: &str, issuer: &str) {
+    pub(crate) fn add_certificate(&self, user: UserId, subject: &str, issuer: &str) {
         let identity = CertificateIdentity::from_names(subject, issuer).unwrap();
         let new = NewCertificate { identity, label: String::new(), primary: false };
-        let by = Provenance::Administrator;
-        self.decided(|tx| user::add_certificate(tx, &realm(), user, &new, by, &Caller::system()));
+        let provenance = Provenance::Administrator;
+        self.run_operation(|tx| user::add_certificate(tx, &realm(), user, &new, provenance, &Caller::system()));
     }
 
-    pub(crate) fn set(&self, change: impl Fn(&mut VoSettings)) {
-        self.decided(|tx| voms::update(tx, &realm(), &vo(), &change, None, &Caller::system()));
+    pub(crate) fn update_vo(&self, change: impl Fn(&mut VoSettings)) {
+        self.run_operation(|tx| voms::update(tx, &realm(), &vo(), &change, None, &Caller::system()));
     }
 
     pub(crate) fn services(&self) -> Services {
@@ -85,6 +85,6 @@ impl World {
 }
 
 /// Returns the path of a file of the test CA.
-pub(crate) fn data(file: &str) -> String {
+pub(crate) fn test_data_path(file: &str) -> String {
     format!("{}/../../../tests/voms/{file}", env!("CARGO_MANIFEST_DIR"))
 }

@@ -11,7 +11,7 @@ const ENCODINGS: [&str; 5] = ["us-ascii", "ascii", "utf-8", "iso-8859-1", "iso-8
 
 /// An element of a document. It precedes its children in the parsed list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Element {
+pub(crate) struct XmlElement {
     /// The nesting depth; zero for the root.
     pub(crate) depth: usize,
     /// The local name, without the namespace prefix.
@@ -21,26 +21,26 @@ pub(crate) struct Element {
 }
 
 /// Returns all elements in document order, or a description of the error.
-pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Element>, String> {
+pub(crate) fn parse(bytes: &[u8]) -> Result<Vec<XmlElement>, String> {
     let text = std::str::from_utf8(bytes).map_err(|_| "the XML is not in US-ASCII or UTF-8".to_owned())?;
     let mut reader = Reader::from_str(text);
     reader.config_mut().expand_empty_elements = true;
-    let mut all: Vec<Element> = Vec::new();
+    let mut elements: Vec<XmlElement> = Vec::new();
     // The indexes of the currently open elements.
     let mut open: Vec<usize> = Vec::new();
     loop {
         let text = match reader.read_event().map_err(|error| format!("the XML is damaged: {error}"))? {
             Event::Start(element) => {
-                if (open.is_empty() && !all.is_empty()) || open.len() == MAX_DEPTH {
+                if (open.is_empty() && !elements.is_empty()) || open.len() == MAX_DEPTH {
                     return Err("the XML is not one document of a few levels".to_owned());
                 }
                 let name = String::from_utf8_lossy(element.local_name().as_ref()).into_owned();
-                open.push(all.len());
-                all.push(Element { depth: open.len() - 1, name, text: String::new() });
+                open.push(elements.len());
+                elements.push(XmlElement { depth: open.len() - 1, name, text: String::new() });
                 continue;
             }
             Event::End(_) => {
-                if let Some(closed) = open.pop().and_then(|place| all.get_mut(place)) {
+                if let Some(closed) = open.pop().and_then(|index| elements.get_mut(index)) {
                     closed.text = closed.text.trim().to_owned();
                 }
                 continue;
@@ -58,20 +58,20 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Element>, String> {
             Event::Comment(_) | Event::PI(_) | Event::Empty(_) => continue,
             Event::Text(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
             Event::CData(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
-            Event::GeneralRef(reference) => character(&reference)?.to_string(),
+            Event::GeneralRef(reference) => resolve_reference(&reference)?.to_string(),
             Event::Eof => break,
         };
-        match open.last().and_then(|place| all.get_mut(*place)) {
+        match open.last().and_then(|index| elements.get_mut(*index)) {
             Some(element) => element.text.push_str(&text),
             None if text.trim().is_empty() => {}
             None => return Err("the XML has text outside of its element".to_owned()),
         }
     }
-    if open.is_empty() && !all.is_empty() { Ok(all) } else { Err("the XML is cut off".to_owned()) }
+    if open.is_empty() && !elements.is_empty() { Ok(elements) } else { Err("the XML is cut off".to_owned()) }
 }
 
 /// Resolves a reference such as `&lt;` or `&#60;` to its character.
-fn character(reference: &BytesRef<'_>) -> Result<char, String> {
+fn resolve_reference(reference: &BytesRef<'_>) -> Result<char, String> {
     let unknown = || format!("the XML has the entity &{};, which is not accepted", String::from_utf8_lossy(reference));
     if let Some(c) = reference.resolve_char_ref().map_err(|_| unknown())? {
         return Ok(c);
@@ -93,19 +93,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn elements_are_read_with_their_own_text() {
+    fn elements_are_parsed_with_their_own_text() {
         let document = "<?xml version=\"1.0\" encoding = \"US-ASCII\"?>\n<a:x y='1'> 1 <!-- - --><b>&lt;&#65;<![CDATA[&]]></b>2<c/></a:x>\n";
-        let element = |depth, name: &str, text: &str| Element { depth, name: name.to_owned(), text: text.to_owned() };
+        let element = |depth, name: &str, text: &str| XmlElement { depth, name: name.to_owned(), text: text.to_owned() };
         assert_eq!(
-            read(document.as_bytes()).unwrap(),
+            parse(document.as_bytes()).unwrap(),
             [element(0, "x", "1 2"), element(1, "b", "<A&"), element(1, "c", "")]
         );
     }
 
     #[test]
-    fn documents_that_hide_something_are_refused() {
+    fn unsafe_or_malformed_documents_are_rejected() {
         let deep = "<a>".repeat(17) + &"</a>".repeat(17);
-        for (document, why) in [
+        for (document, reason) in [
             ("<!DOCTYPE a [<!ENTITY b SYSTEM \"file:///etc/passwd\">]><a>&b;</a>", "document type"),
             ("<a>&b;</a>", "the entity &b;"),
             ("<a>&#0;</a>", "the entity &#0;"),
@@ -117,16 +117,16 @@ mod tests {
             ("<a/>x", "outside"),
             (&deep, "levels"),
         ] {
-            let fault = read(document.as_bytes()).unwrap_err();
-            assert!(fault.contains(why), "{document}: {fault}");
+            let error = parse(document.as_bytes()).unwrap_err();
+            assert!(error.contains(reason), "{document}: {error}");
         }
-        assert!(read(b"<a>\xff</a>").unwrap_err().contains("UTF-8"));
+        assert!(parse(b"<a>\xff</a>").unwrap_err().contains("UTF-8"));
     }
 
     proptest! {
         #[test]
-        fn no_document_breaks_the_reader(text in r#"(<[/!?]?[ab:]{0,2}( a="1")?/?>|&[a-z#0-9]{0,3};?|[ a\]-]|<!\[CDATA\[){0,12}"#) {
-            let _ = read(text.as_bytes());
+        fn arbitrary_input_does_not_panic(text in r#"(<[/!?]?[ab:]{0,2}( a="1")?/?>|&[a-z#0-9]{0,3};?|[ a\]-]|<!\[CDATA\[){0,12}"#) {
+            let _ = parse(text.as_bytes());
         }
     }
 }

@@ -1,18 +1,18 @@
 //! Errors from querying an identity source.
 
 use raft_store_core::StoreError;
-use woad_http::services::NoRandomness;
-use woad_http::{PoolError, Unavailable};
-use woad_identity_sources::InvalidSetting;
+use woad_http::services::RandomError;
+use woad_http::{PasswordPoolError, UnavailableError};
+use woad_identity_sources::InvalidSettingError;
 use woad_outgoing::FetchError;
 
 /// The reason that an identity source gave no usable response. It is meant for logs and administrators, and reveals
 /// nothing about the user who was looked up.
 #[derive(Debug, thiserror::Error)]
-pub enum Fault {
+pub enum ConnectorError {
     /// Outgoing requests are disabled on this node.
     #[error("outgoing requests are disabled on this node")]
-    Off,
+    OutgoingDisabled,
     /// The source could not be reached.
     #[error(transparent)]
     Fetch(#[from] FetchError),
@@ -21,40 +21,40 @@ pub enum Fault {
     Timeout,
     /// The source failed recently and was not queried again.
     #[error("the identity source failed recently and was not queried again")]
-    Resting,
+    BackingOff,
     /// The source rejected the request, or its response is unusable.
     #[error("{0}")]
-    Answer(String),
+    BadResponse(String),
     /// The source's SAML metadata is invalid.
     #[error("the metadata was rejected: {0}")]
-    Metadata(#[from] woad_saml::Fault),
+    InvalidMetadata(#[from] woad_saml::SamlError),
     /// The metadata could not be written to or read from a temporary file.
     #[error("the metadata cannot be stored in the data directory: {0}")]
-    File(#[from] std::io::Error),
+    MetadataFile(#[from] std::io::Error),
     /// One of the source's servers failed.
     #[error("{0}: {1}")]
     Server(String, Box<Self>),
     /// A setting is invalid.
     #[error(transparent)]
-    Setting(#[from] InvalidSetting),
+    Setting(#[from] InvalidSettingError),
     /// The source's settings changed, or its realm was deleted, while it was being queried.
     #[error("the identity source's settings changed while it was being queried")]
-    Changed,
+    SettingsChanged,
     /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
     /// The password could not be hashed.
     #[error(transparent)]
-    Busy(#[from] PoolError),
+    Busy(#[from] PasswordPoolError),
     /// The random number generator failed.
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
-impl Fault {
+impl ConnectorError {
     /// Returns whether this node or the cluster failed, rather than the identity source.
     #[must_use]
-    pub const fn is_ours(&self) -> bool {
+    pub const fn is_internal(&self) -> bool {
         matches!(self, Self::Store(_) | Self::Busy(_) | Self::Random(_))
     }
 
@@ -64,13 +64,13 @@ impl Fault {
     }
 }
 
-impl From<Fault> for Unavailable {
-    fn from(fault: Fault) -> Self {
+impl From<ConnectorError> for UnavailableError {
+    fn from(fault: ConnectorError) -> Self {
         match fault {
-            Fault::Store(error) => error.into(),
-            Fault::Busy(error) => error.into(),
-            Fault::Random(error) => error.into(),
-            _ => Self::MANAGER,
+            ConnectorError::Store(error) => error.into(),
+            ConnectorError::Busy(error) => error.into(),
+            ConnectorError::Random(error) => error.into(),
+            _ => Self::IDENTITY_SOURCE,
         }
     }
 }

@@ -2,25 +2,25 @@
 //! services that supply groups.
 //!
 //! No transaction waits for another server: the source is queried first, and [`woad_identity_sources`] writes the
-//! result afterwards. A [`Remote`] holds the state that a node keeps for a source between requests.
+//! result afterwards. A [`SourceConnector`] holds the state that a node keeps for a source between requests.
 
 mod endpoint;
-mod fault;
+mod error;
 pub mod federation;
-mod fresh;
+mod user_refresh;
 mod ldap;
-mod own_key;
+mod key_generation;
 mod password;
 pub mod provider;
-mod remote;
-pub mod saml;
+mod connector;
+pub mod saml_sp;
 pub mod sync;
-pub mod trial;
-mod write;
+pub mod connection_test;
+mod context;
 
-pub use fault::Fault;
-pub use fresh::{NotFresh, confirm_session, freshen, has_queryable_source};
-pub use own_key::with_key;
-pub use password::prove;
-pub use remote::Remote;
-pub use write::Asker;
+pub use error::ConnectorError;
+pub use user_refresh::{UserRefreshError, confirm_session, refresh_user, has_queryable_source};
+pub use key_generation::with_generated_key;
+pub use password::verify_password;
+pub use connector::SourceConnector;
+pub use context::SourceRequestContext;

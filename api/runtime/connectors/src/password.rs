@@ -2,139 +2,139 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{Abort, Freshness, Read as _, TxDecision, View};
-use woad_http::Turn;
+use raft_store_core::{AbortError, Freshness, Read as _, TxDecision, View};
+use woad_http::SignInPermit;
 use woad_identity::RealmId;
-use woad_identity::presented::Presented;
-use woad_identity::signin::{self, Attempt, Checker, Proof};
-use woad_identity_sources::{Kind, Person, Source, setting, vouch};
+use woad_identity::credential::PresentedCredential;
+use woad_identity::signin::{self, SignInAttempt, PasswordChecker, PasswordProof};
+use woad_identity_sources::{SourceKind, MappedUser, SourceConfig, setting, record_sign_in};
 use zeroize::Zeroizing;
 
-use crate::fault::Fault;
-use crate::ldap::{self, Looked, Wanted};
-use crate::remote::Remote;
-use crate::write::{Asker, Mode};
+use crate::error::ConnectorError;
+use crate::ldap::{self, LookupOutcome, LookupKey};
+use crate::connector::SourceConnector;
+use crate::context::{SourceRequestContext, WriteMode};
 
 /// Returns the identity sources that may know the user of an attempt, each with the key to look up.
-fn candidates(
-    asker: &Asker<'_>,
+fn candidate_sources(
+    source_context: &SourceRequestContext<'_>,
     view: &View<'_>,
     (realm, login): (&RealmId, &str),
-    checker: Checker<'_>,
-) -> Result<Vec<(Arc<Remote>, Wanted)>, Abort> {
-    let all = Remote::enabled(asker.services, view, realm, |source| source.kind.checks_passwords())?;
-    if let Checker::Manager(id, user) = checker {
-        let Some(remote) = all.into_iter().find(|remote| remote.source().id == *id) else { return Ok(Vec::new()) };
-        let managed = remote.source().person(view, user)?.and_then(|person| person.row.managed);
-        let wanted = managed.map(|managed| Wanted::known(remote.source(), &managed));
-        return Ok(wanted.map(|wanted| (remote, wanted)).into_iter().collect());
+    checker: PasswordChecker<'_>,
+) -> Result<Vec<(Arc<SourceConnector>, LookupKey)>, AbortError> {
+    let connectors = SourceConnector::list_enabled(source_context.services, view, realm, |source| source.kind.checks_passwords())?;
+    if let PasswordChecker::Source(id, user) = checker {
+        let Some(connector) = connectors.into_iter().find(|connector| connector.source().id == *id) else { return Ok(Vec::new()) };
+        let managed = connector.source().find_user(view, user)?.and_then(|person| person.row.managed);
+        let key = managed.map(|managed| LookupKey::for_existing_user(connector.source(), &managed));
+        return Ok(key.map(|key| (connector, key)).into_iter().collect());
     }
     // A user whose name is already taken here signs in with the source's ID as a suffix.
     let suffixed =
-        |source: &Source| login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'));
-    let named =
-        all.iter().find_map(|remote| Some((Arc::clone(remote), Wanted::Login(suffixed(remote.source())?.to_owned()))));
-    Ok(match named {
-        Some(named) => vec![named],
-        None => all.into_iter().map(|remote| (remote, Wanted::Login(login.to_owned()))).collect(),
+        |source: &SourceConfig| login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'));
+    let selected =
+        connectors.iter().find_map(|connector| Some((Arc::clone(connector), LookupKey::Login(suffixed(connector.source())?.to_owned()))));
+    Ok(match selected {
+        Some(selected) => vec![selected],
+        None => connectors.into_iter().map(|connector| (connector, LookupKey::Login(login.to_owned()))).collect(),
     })
 }
 
 /// An identity source's verdict on a user name and password.
-enum Verdict {
-    Unknown,
-    Wrong,
-    Right(Box<Person>),
+enum PasswordVerdict {
+    UnknownUser,
+    Rejected,
+    Accepted(Box<MappedUser>),
 }
 
-async fn ask(
-    remote: &Arc<Remote>,
-    wanted: Wanted,
+async fn query_source(
+    connector: &Arc<SourceConnector>,
+    key: LookupKey,
     password: &Zeroizing<String>,
     now_ms: u64,
-) -> Result<Verdict, Fault> {
-    if let (Kind::Endpoint, Wanted::Login(login)) = (remote.source().kind, &wanted) {
-        return Ok(remote
-            .by_password(login, password)
+) -> Result<PasswordVerdict, ConnectorError> {
+    if let (SourceKind::Endpoint, LookupKey::Login(login)) = (connector.source().kind, &key) {
+        return Ok(connector
+            .authenticate_at_endpoint(login, password)
             .await?
-            .map_or(Verdict::Unknown, |person| Verdict::Right(Box::new(person))));
+            .map_or(PasswordVerdict::UnknownUser, |user| PasswordVerdict::Accepted(Box::new(user))));
     }
-    Ok(match ldap::look_up(remote, wanted, Some(password.clone()), now_ms).await? {
-        Looked::Nobody => Verdict::Unknown,
-        Looked::WrongPassword => Verdict::Wrong,
-        Looked::Found(said) => {
-            let mut person = remote.mapping.person(&said).map_err(|why| Fault::Answer(why.to_string()))?;
-            if remote.complete(&mut person).await? { Verdict::Right(Box::new(person)) } else { Verdict::Wrong }
+    Ok(match ldap::look_up_user(connector, key, Some(password.clone()), now_ms).await? {
+        LookupOutcome::NotFound => PasswordVerdict::UnknownUser,
+        LookupOutcome::WrongPassword => PasswordVerdict::Rejected,
+        LookupOutcome::Found(attributes) => {
+            let mut user = connector.mapping.map_user(&attributes).map_err(|error| ConnectorError::BadResponse(error.to_string()))?;
+            if connector.enrich_from_endpoint(&mut user).await? { PasswordVerdict::Accepted(Box::new(user)) } else { PasswordVerdict::Rejected }
         }
     })
 }
 
 /// Queries the identity sources in turn until one knows the user name. Returns whether the password is correct.
-async fn elsewhere(
-    asker: &Asker<'_>,
+async fn verify_at_sources(
+    source_context: &SourceRequestContext<'_>,
     (realm, login): (&RealmId, &str),
-    attempt: &mut Attempt,
+    attempt: &mut SignInAttempt,
     password: &Zeroizing<String>,
-) -> Result<bool, Fault> {
+) -> Result<bool, ConnectorError> {
     let checker = attempt.checker();
-    let look = |view: &View<'_>| Ok((candidates(asker, view, (realm, login), checker)?, view.now().0));
+    let read = |view: &View<'_>| Ok((candidate_sources(source_context, view, (realm, login), checker)?, view.now().0));
     // A transaction has counted the attempt, so this node has applied everything that came before it.
-    let (candidates, now_ms) = asker.view(Freshness::Local, look).await?;
+    let (candidates, now_ms) = source_context.view(Freshness::Local, read).await?;
     let mut failure = None;
-    for (remote, wanted) in candidates {
+    for (connector, key) in candidates {
         let verdict =
-            ask(&remote, wanted, password, now_ms).await.inspect_err(|fault| remote.failed("password", fault));
+            query_source(&connector, key, password, now_ms).await.inspect_err(|error| connector.record_failure("password", error));
         let person = match verdict {
-            Ok(Verdict::Right(person)) => person,
-            Ok(Verdict::Wrong) => {
-                remote.count("password", "refused");
+            Ok(PasswordVerdict::Accepted(person)) => person,
+            Ok(PasswordVerdict::Rejected) => {
+                connector.record_outcome("password", "refused");
                 return Ok(false);
             }
-            Ok(Verdict::Unknown) => {
-                remote.count("password", "refused");
-                if let Checker::Manager(_, user) = attempt.checker() {
+            Ok(PasswordVerdict::UnknownUser) => {
+                connector.record_outcome("password", "refused");
+                if let PasswordChecker::Source(_, user) = attempt.checker() {
                     // Stops the user's sessions if they have left the source. The sign-in fails whatever the result.
-                    let _ = asker.confirm_user(realm, Presented::Password(user)).await;
+                    let _ = source_context.confirm_user(realm, PresentedCredential::Password(user)).await;
                 }
                 // The endpoint has checked the password, so the attempt is counted even if other sources are down.
-                if remote.source().kind == Kind::Endpoint {
+                if connector.source().kind == SourceKind::Endpoint {
                     failure = Some(None);
                 }
                 continue;
             }
-            Err(fault) => {
-                failure.get_or_insert(Some(fault));
+            Err(error) => {
+                failure.get_or_insert(Some(error));
                 continue;
             }
         };
-        remote.count("password", "done");
-        return admit(asker, &remote, (&person, now_ms), attempt).await;
+        connector.record_outcome("password", "done");
+        return upsert_verified_user(source_context, &connector, (&person, now_ms), attempt).await;
     }
     failure.flatten().map_or(Ok(false), Err)
 }
 
 /// Stores the attributes of a user whose password the source has accepted, and returns whether the user has an account.
-async fn admit(
-    asker: &Asker<'_>,
-    remote: &Remote,
-    (person, read_ms): (&Person, u64),
-    attempt: &mut Attempt,
-) -> Result<bool, Fault> {
-    let source = remote.source();
-    let taken = asker.write(source, (person, None), true, read_ms).await?;
-    let Some(user) = taken.user.filter(|_| person.active) else {
-        let (manager, detail) = (&source.id, format!("{:?}", taken.outcome));
+async fn upsert_verified_user(
+    source_context: &SourceRequestContext<'_>,
+    connector: &SourceConnector,
+    (person, read_ms): (&MappedUser, u64),
+    attempt: &mut SignInAttempt,
+) -> Result<bool, ConnectorError> {
+    let source = connector.source();
+    let upserted = source_context.upsert_user(source, (person, None), true, read_ms).await?;
+    let Some(user) = upserted.user.filter(|_| person.active) else {
+        let (manager, detail) = (&source.id, format!("{:?}", upserted.outcome));
         tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };
-    if source.millis(setting::KEEP_FOR) != 0 {
-        let note = asker.transact(source, Mode::Write, |tx, _| {
-            source.person(tx, user)?.map(|it| vouch(tx, source, it)).transpose()
+    if source.duration_ms(setting::KEEP_FOR) != 0 {
+        let write = source_context.transact(source, WriteMode::Commit, |tx, _| {
+            source.find_user(tx, user)?.map(|it| record_sign_in(tx, source, it)).transpose()
         });
-        note.await?;
+        write.await?;
     }
-    remote.answers.note(user, read_ms);
-    attempt.is_of(&source.id, user);
+    connector.lookups.record_sign_in(user, read_ms);
+    attempt.set_source_user(&source.id, user);
     Ok(true)
 }
 
@@ -143,33 +143,33 @@ async fn admit(
 ///
 /// # Errors
 /// When the password could not be verified. The attempt is then no longer counted, so that an outage locks no user out.
-pub async fn prove(
-    asker: &Asker<'_>,
+pub async fn verify_password(
+    source_context: &SourceRequestContext<'_>,
     (realm, login): (&RealmId, &str),
-    (attempt, turn): (&mut Attempt, Turn),
+    (attempt, turn): (&mut SignInAttempt, SignInPermit),
     password: Zeroizing<String>,
-) -> Result<Proof, Fault> {
+) -> Result<PasswordProof, ConnectorError> {
     // Always compute a hash, so that directories cannot be queried faster than local passwords are checked.
-    let proof = asker.services.prove::<Fault>(&asker.request, attempt, password.clone()).await?;
+    let proof = source_context.services.verify_password::<ConnectorError>(&source_context.request, attempt, password.clone()).await?;
     drop(turn);
-    let checked = if attempt.checker() == Checker::Hash {
+    let checked = if attempt.checker() == PasswordChecker::LocalHash {
         // Users of a provider with an endpoint may have a local password.
         let Some(user) = attempt.user().filter(|_| proof.verified) else { return Ok(proof) };
-        let is_listed = asker.confirm_user(realm, Presented::Password(user)).await;
-        is_listed.map(|verified| if verified { proof } else { Proof { verified, rehash: None } })
+        let is_listed = source_context.confirm_user(realm, PresentedCredential::Password(user)).await;
+        is_listed.map(|verified| if verified { proof } else { PasswordProof { verified, rehash: None } })
     } else if password.is_empty() || password.contains('\0') {
         // A directory treats an empty password as an anonymous bind (RFC 4513 §5.1.2). Some read a password only up to
         // a NUL byte.
-        Ok(Proof { verified: false, rehash: None })
+        Ok(PasswordProof { verified: false, rehash: None })
     } else {
-        let verified = Box::pin(elsewhere(asker, (realm, login), attempt, &password)).await;
-        verified.map(|verified| Proof { verified, rehash: None })
+        let verified = Box::pin(verify_at_sources(source_context, (realm, login), attempt, &password)).await;
+        verified.map(|verified| PasswordProof { verified, rehash: None })
     };
     if checked.is_err() {
-        asker
+        source_context
             .services
             .store
-            .transact(&asker.request, |tx| signin::withdraw(tx, attempt).map(TxDecision::Commit))
+            .transact(&source_context.request, |tx| signin::cancel_attempt(tx, attempt).map(TxDecision::Commit))
             .await?;
     }
     checked

@@ -7,26 +7,26 @@ use bytes::Bytes;
 use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use http::{HeaderMap, HeaderValue, Method};
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use woad_http::{Metrics, Services};
-use woad_identity::{ManagerId, RealmId, idm};
-use woad_identity_sources::{Mapping, Source, setting};
-use woad_outgoing::{Answer, Call, Outgoing, Purpose, Trust};
+use woad_identity::{SourceId, RealmId, identity_source};
+use woad_identity_sources::{UserMapping, SourceConfig, setting};
+use woad_outgoing::{OutgoingResponse, OutgoingRequest, OutgoingClient, RequestPurpose, TlsOverrides};
 
-use crate::fault::Fault;
-use crate::{fresh, ldap, provider, saml};
+use crate::error::ConnectorError;
+use crate::{user_refresh, ldap, provider, saml_sp};
 
 /// The maximum size of an HTTPS response.
-const LONGEST_ANSWER: usize = 1024 * 1024;
+const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 
 /// The connectors that this node has used.
 #[derive(Default)]
-struct Remotes(Mutex<BTreeMap<(RealmId, ManagerId), Arc<Remote>>>);
+struct ConnectorCache(Mutex<BTreeMap<(RealmId, SourceId), Arc<SourceConnector>>>);
 
-impl Remotes {
+impl ConnectorCache {
     /// Caches `created` and returns it, or returns the connector that a concurrent request has cached for the same
     /// settings. A request that has read older settings leaves the cache unchanged.
-    fn share(&self, key: (RealmId, ManagerId), created: Arc<Remote>) -> Arc<Remote> {
+    fn insert_or_reuse(&self, key: (RealmId, SourceId), created: Arc<SourceConnector>) -> Arc<SourceConnector> {
         let revision = created.source().revision;
         let mut cache = self.0.lock();
         match cache.get(&key) {
@@ -42,19 +42,19 @@ impl Remotes {
 
 /// An identity source with this node's connections and caches for it. All of this state is discarded when the source's
 /// settings change.
-pub struct Remote {
-    pub(crate) mapping: Mapping,
-    outgoing: Option<Arc<Outgoing>>,
+pub struct SourceConnector {
+    pub(crate) mapping: UserMapping,
+    outgoing: Option<Arc<OutgoingClient>>,
     metrics: Metrics,
-    pub(crate) pool: ldap::Pool,
-    pub(crate) discovered: provider::Discovered,
-    pub(crate) answers: fresh::Answers,
-    pub(crate) saml: saml::Kept,
+    pub(crate) pool: ldap::ConnectionPool,
+    pub(crate) discovery: provider::DiscoveryCache,
+    pub(crate) lookups: user_refresh::LookupCache,
+    pub(crate) saml: saml_sp::SamlCache,
 }
 
 /// An HTTPS request to an identity source.
 #[derive(Default)]
-pub(crate) struct Https<'a> {
+pub(crate) struct HttpsRequest<'a> {
     pub(crate) url: &'a str,
     /// The value of the `Authorization` header; empty for none.
     pub(crate) authorization: &'a str,
@@ -64,17 +64,17 @@ pub(crate) struct Https<'a> {
     pub(crate) identity: &'a str,
 }
 
-impl Remote {
+impl SourceConnector {
     /// Creates an uncached connector, so the settings need not have been saved.
-    pub(crate) fn new(services: &Services, source: &Source) -> Result<Arc<Self>, Fault> {
+    pub(crate) fn new(services: &Services, source: &SourceConfig) -> Result<Arc<Self>, ConnectorError> {
         Ok(Arc::new(Self {
-            mapping: Mapping::of(source)?,
+            mapping: UserMapping::from_source(source)?,
             outgoing: services.outgoing.clone(),
             metrics: services.metrics.clone(),
-            pool: ldap::Pool::default(),
-            discovered: provider::Discovered::default(),
-            answers: fresh::Answers::default(),
-            saml: saml::Kept::default(),
+            pool: ldap::ConnectionPool::default(),
+            discovery: provider::DiscoveryCache::default(),
+            lookups: user_refresh::LookupCache::default(),
+            saml: saml_sp::SamlCache::default(),
         }))
     }
 
@@ -86,76 +86,76 @@ impl Remote {
         services: &Services,
         read: &impl Read,
         realm: &RealmId,
-        id: &ManagerId,
-    ) -> Result<Option<Arc<Self>>, Abort> {
-        let (all, key) = (services.memory::<Remotes>(), (realm.clone(), id.clone()));
-        let revision = idm::get(read, realm, id)?.map(|stored| stored.revision);
-        let kept = all.0.lock().get(&key).cloned();
-        if let Some(kept) = kept.filter(|kept| Some(kept.source().revision) == revision) {
-            return Ok(Some(kept));
+        id: &SourceId,
+    ) -> Result<Option<Arc<Self>>, AbortError> {
+        let (all, key) = (services.extension::<ConnectorCache>(), (realm.clone(), id.clone()));
+        let revision = identity_source::get(read, realm, id)?.map(|stored| stored.revision);
+        let cached = all.0.lock().get(&key).cloned();
+        if let Some(cached) = cached.filter(|cached| Some(cached.source().revision) == revision) {
+            return Ok(Some(cached));
         }
-        let Some(source) = Source::get(read, realm, id)? else {
+        let Some(source) = SourceConfig::load(read, realm, id)? else {
             all.0.lock().remove(&key);
             return Ok(None);
         };
-        let remote = Self::new(services, &source).map_err(|_| Abort::corrupt("settings of an identity source"))?;
-        Ok(Some(if source.revision.is_committed() { all.share(key, remote) } else { remote }))
+        let connector = Self::new(services, &source).map_err(|_| AbortError::corrupt("settings of an identity source"))?;
+        Ok(Some(if source.revision.is_committed() { all.insert_or_reuse(key, connector) } else { connector }))
     }
 
-    /// Returns the connectors of a realm's enabled sources that `wanted` accepts, sorted by ID.
+    /// Returns the connectors of a realm's enabled sources that `predicate` accepts, sorted by ID.
     ///
     /// # Errors
     /// As [`get`](Self::get).
-    pub fn enabled(
+    pub fn list_enabled(
         services: &Services,
         read: &impl Read,
         realm: &RealmId,
-        wanted: impl Fn(&Source) -> bool,
-    ) -> Result<Vec<Arc<Self>>, Abort> {
-        let all = Source::all(read, realm)?.into_iter().filter(|one| one.is_on(setting::ENABLED) && wanted(one));
-        all.filter_map(|one| Self::get(services, read, realm, &one.id).transpose()).collect()
+        predicate: impl Fn(&SourceConfig) -> bool,
+    ) -> Result<Vec<Arc<Self>>, AbortError> {
+        let all = SourceConfig::list(read, realm)?.into_iter().filter(|source| source.is_on(setting::ENABLED) && predicate(source));
+        all.filter_map(|source| Self::get(services, read, realm, &source.id).transpose()).collect()
     }
 
     /// Returns the source's settings.
     #[must_use]
-    pub const fn source(&self) -> &Source {
+    pub const fn source(&self) -> &SourceConfig {
         self.mapping.source()
     }
 
-    pub(crate) fn outgoing(&self) -> Result<&Outgoing, Fault> {
-        self.outgoing.as_deref().ok_or(Fault::Off)
+    pub(crate) fn outgoing(&self) -> Result<&OutgoingClient, ConnectorError> {
+        self.outgoing.as_deref().ok_or(ConnectorError::OutgoingDisabled)
     }
 
     /// Sends a request and returns the response, whatever its status.
-    pub(crate) async fn https(&self, request: Https<'_>) -> Result<Answer, Fault> {
+    pub(crate) async fn send_https(&self, request: HttpsRequest<'_>) -> Result<OutgoingResponse, ConnectorError> {
         let mut headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json"))]);
         if !request.authorization.is_empty() {
-            let unusable = |_| Fault::Answer("the credentials cannot be sent in a header".to_owned());
+            let unusable = |_| ConnectorError::BadResponse("the credentials cannot be sent in a header".to_owned());
             headers.insert(AUTHORIZATION, HeaderValue::from_str(request.authorization).map_err(unusable)?);
         }
         let method = if request.form.is_empty() { Method::GET } else { Method::POST };
         if method == Method::POST {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
         }
-        let trust = Trust { certificates: self.source().text(setting::CERTIFICATE), identity: request.identity };
+        let trust = TlsOverrides { certificates: self.source().text(setting::CERTIFICATE), identity: request.identity };
         let body = Bytes::copy_from_slice(request.form.as_bytes());
-        let call = Call { method, url: request.url, headers, body, longest: LONGEST_ANSWER, trust };
-        Ok(self.outgoing()?.call(Purpose::IdentityManagers, call).await?)
+        let call = OutgoingRequest { method, url: request.url, headers, body, max_response_bytes: MAX_RESPONSE_BYTES, trust };
+        Ok(self.outgoing()?.request(RequestPurpose::IdentitySources, call).await?)
     }
 
     /// Counts an operation and its outcome in the metrics.
-    pub(crate) fn count(&self, what: &'static str, outcome: &'static str) {
+    pub(crate) fn record_outcome(&self, operation: &'static str, outcome: &'static str) {
         let source = self.source();
-        self.metrics.identity_manager((source.realm.as_str(), source.id.as_str()), what, outcome);
+        self.metrics.record_source_request((source.realm.as_str(), source.id.as_str()), operation, outcome);
     }
 
     /// Counts and logs that the source gave no usable response.
-    pub(crate) fn failed(&self, what: &'static str, fault: &Fault) {
-        if fault.is_ours() || matches!(fault, Fault::Resting) {
+    pub(crate) fn record_failure(&self, operation: &'static str, fault: &ConnectorError) {
+        if fault.is_internal() || matches!(fault, ConnectorError::BackingOff) {
             return;
         }
         let source = self.source();
-        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = what, error = %fault, "a request to an identity source failed");
-        self.count(what, "failed");
+        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = operation, error = %fault, "a request to an identity source failed");
+        self.record_outcome(operation, "failed");
     }
 }

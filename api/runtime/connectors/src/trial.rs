@@ -8,23 +8,23 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use tokio::time::timeout;
-use woad_identity::{Class, ManagerId, RealmId, Refusal, realm};
-use woad_identity_sources::provider::Vouched;
-use woad_identity_sources::{Change, Claims, Kind, NotChanged, Preview, Said, draft, setting};
+use woad_identity::{ErrorClass, SourceId, RealmId, ClassifiedError, realm};
+use woad_identity_sources::provider::UpstreamIdentity;
+use woad_identity_sources::{SourceChange, Claims, SourceKind, SourceChangeError, MappingPreview, SourceAttributes, build_draft, setting};
 
-use crate::fault::Fault;
-use crate::ldap::{self, Connection, Looked, Pages, Wanted};
-use crate::remote::Remote;
-use crate::saml;
-use crate::write::Asker;
+use crate::error::ConnectorError;
+use crate::ldap::{self, LdapConnection, LookupOutcome, PagedSearch, LookupKey};
+use crate::connector::SourceConnector;
+use crate::saml_sp;
+use crate::context::SourceRequestContext;
 
 /// The total timeout for all servers of a directory, or for all metadata feeds.
-const LONGEST: Duration = Duration::from_secs(8);
+const TEST_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The result of a connection test. The counts are null if no directory was searched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "ConnectionTest")]
-pub struct Findings {
+pub struct ConnectionTestResponse {
     /// The number of users on the first page of a search.
     pub people: Option<usize>,
     /// The number of groups on the first page of a search.
@@ -35,173 +35,173 @@ pub struct Findings {
 
 /// The reason that a connection test or preview failed, or that settings were not saved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Failure {
+pub enum ConnectionTestError {
     /// The settings are invalid.
     #[error(transparent)]
-    Settings(#[from] NotChanged),
+    InvalidSettings(#[from] SourceChangeError),
     /// The settings are valid, but the source does not work with them.
     #[error("the test failed: {0}")]
-    Test(String),
+    Failed(String),
     /// There is no user to preview.
     #[error("{0}")]
-    Nobody(String),
+    NoUserToPreview(String),
 }
 
-impl Refusal for Failure {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ConnectionTestError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Settings(refused) => refused.kind(),
-            Self::Test(_) => (Class::Unfit, "test-failed"),
-            Self::Nobody(_) => (Class::Unfit, "nobody-to-preview"),
+            Self::InvalidSettings(error) => error.kind(),
+            Self::Failed(_) => (ErrorClass::Unprocessable, "test-failed"),
+            Self::NoUserToPreview(_) => (ErrorClass::Unprocessable, "nobody-to-preview"),
         }
     }
 
     fn field(&self) -> Option<&'static str> {
-        if let Self::Settings(refused) = self { refused.field() } else { None }
+        if let Self::InvalidSettings(error) = self { error.field() } else { None }
     }
 }
 
-/// The result of a test. Inner error: see [`Failure`]. Outer error: the caller lacks permission, or the store failed.
-pub type Tried<T> = Result<Result<T, Failure>, StoreError>;
+/// The result of a test. Inner error: see [`ConnectionTestError`]. Outer error: the caller lacks permission, or the store failed.
+pub type ConnectionTestResult<T> = Result<Result<T, ConnectionTestError>, StoreError>;
 
-fn tried<T>(result: Result<Result<T, Failure>, Fault>) -> Tried<T> {
+fn flatten_result<T>(result: Result<Result<T, ConnectionTestError>, ConnectorError>) -> ConnectionTestResult<T> {
     match result {
-        Ok(answer) => Ok(answer),
-        Err(Fault::Store(error)) => Err(error),
-        Err(Fault::Setting(invalid)) => Ok(Err(NotChanged::from(invalid).into())),
-        Err(fault) => Ok(Err(Failure::Test(fault.to_string()))),
+        Ok(response) => Ok(response),
+        Err(ConnectorError::Store(error)) => Err(error),
+        Err(ConnectorError::Setting(invalid)) => Ok(Err(SourceChangeError::from(invalid).into())),
+        Err(fault) => Ok(Err(ConnectionTestError::Failed(fault.to_string()))),
     }
 }
 
 /// Returns a connector with the settings that a change would produce, and the current time.
-async fn drafted(
-    asker: &Asker<'_>,
-    at: (&RealmId, &ManagerId),
-    change: &Change,
-) -> Result<Result<(Arc<Remote>, u64), Failure>, Fault> {
-    let change = &crate::with_key(asker, at.0, change.clone()).await?;
-    let look = |view: &View<'_>| Ok((draft(view, at, change, &asker.caller)?, view.now().0));
-    Ok(match asker.view(Freshness::Linearizable, look).await? {
-        (Ok(source), now_ms) => Ok((Remote::new(asker.services, &source)?, now_ms)),
-        (Err(refused), _) => Err(refused.into()),
+async fn draft_connector(
+    context: &SourceRequestContext<'_>,
+    source_key: (&RealmId, &SourceId),
+    change: &SourceChange,
+) -> Result<Result<(Arc<SourceConnector>, u64), ConnectionTestError>, ConnectorError> {
+    let change = &crate::with_generated_key(context, source_key.0, change.clone()).await?;
+    let read = |view: &View<'_>| Ok((build_draft(view, source_key, change, &context.caller)?, view.now().0));
+    Ok(match context.view(Freshness::Linearizable, read).await? {
+        (Ok(source), now_ms) => Ok((SourceConnector::new(context.services, &source)?, now_ms)),
+        (Err(error), _) => Err(error.into()),
     })
 }
 
 /// Runs a search on each of the directory's servers.
-async fn directory(remote: Arc<Remote>) -> Result<Findings, Fault> {
-    let (source, none) = (remote.source(), ["1.1".to_owned()]);
-    let mut findings = Findings::default();
-    for server in source.words(setting::SERVERS) {
+async fn test_directory(connector: Arc<SourceConnector>) -> Result<ConnectionTestResponse, ConnectorError> {
+    let (source, no_attributes) = (connector.source(), ["1.1".to_owned()]);
+    let mut findings = ConnectionTestResponse::default();
+    for server in source.items(setting::SERVERS) {
         let at_server = async {
-            let mut connection = Connection::open(&remote, server).await?;
-            let people = Pages::new(&remote, (source.text(setting::BASE), source.text(setting::FILTER)), &none);
-            let (people, more) = people.up_to(&mut connection, 1).await?;
-            let (filter, mut found) =
-                (source.text(setting::GROUP_FILTER), Findings { people: Some(people.len()), groups: None, more });
+            let mut connection = LdapConnection::open(&connector, server).await?;
+            let users = PagedSearch::new(&connector, (source.text(setting::BASE), source.text(setting::FILTER)), &no_attributes);
+            let (users, more) = users.collect_at_least(&mut connection, 1).await?;
+            let (filter, mut result) =
+                (source.text(setting::GROUP_FILTER), ConnectionTestResponse { people: Some(users.len()), groups: None, more });
             if !filter.is_empty() {
                 let (groups, more) =
-                    Pages::new(&remote, (ldap::group_base(source), filter), &none).up_to(&mut connection, 1).await?;
-                (found.groups, found.more) = (Some(groups.len()), found.more || more);
+                    PagedSearch::new(&connector, (ldap::group_base(source), filter), &no_attributes).collect_at_least(&mut connection, 1).await?;
+                (result.groups, result.more) = (Some(groups.len()), result.more || more);
             }
-            Ok(found)
+            Ok(result)
         };
-        findings = at_server.await.map_err(|fault| Fault::Server(server.to_owned(), Box::new(fault)))?;
+        findings = at_server.await.map_err(|error| ConnectorError::Server(server.to_owned(), Box::new(error)))?;
     }
     Ok(findings)
 }
 
-async fn connection(remote: &Arc<Remote>, now_ms: u64) -> Result<Findings, Fault> {
-    let source = remote.source();
+async fn test_connection(connector: &Arc<SourceConnector>, now_ms: u64) -> Result<ConnectionTestResponse, ConnectorError> {
+    let source = connector.source();
     if source.has_endpoint() {
-        remote.try_endpoint().await?;
+        connector.test_endpoint().await?;
     }
-    if source.kind == Kind::Oidc {
-        remote.try_credentials()?;
-        remote.keys(&remote.discover().await?).await?;
+    if source.kind == SourceKind::Oidc {
+        connector.test_credentials()?;
+        connector.fetch_keys(&connector.discover().await?).await?;
     }
-    if source.kind == Kind::Saml {
-        timeout(LONGEST, saml::test(remote, now_ms / 1000)).await.unwrap_or(Err(Fault::Timeout))?;
+    if source.kind == SourceKind::Saml {
+        timeout(TEST_TIMEOUT, saml_sp::test_feeds(connector, now_ms / 1000)).await.unwrap_or(Err(ConnectorError::Timeout))?;
     }
-    if source.kind != Kind::Ldap {
-        return Ok(Findings::default());
+    if source.kind != SourceKind::Ldap {
+        return Ok(ConnectionTestResponse::default());
     }
-    timeout(LONGEST, ldap::apart(directory(Arc::clone(remote)))).await.unwrap_or(Err(Fault::Timeout))
+    timeout(TEST_TIMEOUT, ldap::run_isolated(test_directory(Arc::clone(connector)))).await.unwrap_or(Err(ConnectorError::Timeout))
 }
 
 /// Connects with the settings that a change would produce. Writes nothing.
 ///
 /// # Errors
-/// See [`Tried`].
-pub async fn test(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change) -> Tried<Findings> {
-    let found = async {
-        match drafted(asker, at, change).await? {
-            Ok((remote, now_ms)) => connection(&remote, now_ms).await.map(Ok),
-            Err(refused) => Ok(Err(refused)),
+/// See [`ConnectionTestResult`].
+pub async fn run(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange) -> ConnectionTestResult<ConnectionTestResponse> {
+    let result = async {
+        match draft_connector(context, source_key, change).await? {
+            Ok((connector, now_ms)) => test_connection(&connector, now_ms).await.map(Ok),
+            Err(error) => Ok(Err(error)),
         }
     };
-    tried(Box::pin(found).await)
+    flatten_result(Box::pin(result).await)
 }
 
 /// Runs the test that precedes saving a change. A disabled source is not contacted.
 ///
 /// # Errors
-/// See [`Tried`].
-pub async fn before_saving(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change) -> Tried<()> {
-    let found = async {
-        match drafted(asker, at, change).await? {
-            Ok((remote, now_ms)) if remote.source().is_on(setting::ENABLED) => {
-                connection(&remote, now_ms).await.map(|_| Ok(()))
+/// See [`ConnectionTestResult`].
+pub async fn run_before_saving(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange) -> ConnectionTestResult<()> {
+    let result = async {
+        match draft_connector(context, source_key, change).await? {
+            Ok((connector, now_ms)) if connector.source().is_on(setting::ENABLED) => {
+                test_connection(&connector, now_ms).await.map(|_| Ok(()))
             }
-            drafted => Ok(drafted.map(drop)),
+            draft => Ok(draft.map(drop)),
         }
     };
-    tried(Box::pin(found).await)
+    flatten_result(Box::pin(result).await)
 }
 
-async fn previewed(
-    asker: &Asker<'_>,
-    (remote, now_ms): (Arc<Remote>, u64),
+async fn preview_user(
+    context: &SourceRequestContext<'_>,
+    (connector, now_ms): (Arc<SourceConnector>, u64),
     subject: &str,
-) -> Result<Result<Preview, Failure>, Fault> {
-    let (source, nobody) = (remote.source(), |why: &str| Ok(Err(Failure::Nobody(why.to_owned()))));
-    let (said, account) = if source.kind == Kind::Ldap {
-        match ldap::look_up(&remote, Wanted::Login(subject.trim().to_owned()), None, now_ms).await? {
-            Looked::Found(said) => (said, None),
-            _ => return nobody("the directory has no user with this name under base that matches filter"),
+) -> Result<Result<MappingPreview, ConnectionTestError>, ConnectorError> {
+    let (source, no_user) = (connector.source(), |reason: &str| Ok(Err(ConnectionTestError::NoUserToPreview(reason.to_owned()))));
+    let (attributes, account) = if source.kind == SourceKind::Ldap {
+        match ldap::look_up_user(&connector, LookupKey::Login(subject.trim().to_owned()), None, now_ms).await? {
+            LookupOutcome::Found(attributes) => (attributes, None),
+            _ => return no_user("the directory has no user with this name under base that matches filter"),
         }
     } else {
         let Ok(claims) = serde_json::from_str::<Map<String, Value>>(subject) else {
-            return nobody("this identity source cannot be queried without the user: pass their claims as a JSON object");
+            return no_user("this identity source cannot be queried without the user: pass their claims as a JSON object");
         };
-        let said = Said { claims: Claims::of_json(&claims), ..Said::default() };
-        (said, Vouched::of_claims(source, claims).filter(|_| source.kind.is_oauth()).map(|vouched| vouched.account))
+        let attributes = SourceAttributes { claims: Claims::from_json(&claims), ..SourceAttributes::default() };
+        (attributes, UpstreamIdentity::from_claims(source, claims).filter(|_| source.kind.is_oauth()).map(|identity| identity.account))
     };
-    let mut person = match remote.mapping.person(&said) {
-        Ok(person) => person,
-        Err(why) => return nobody(&why.to_string()),
+    let mut user = match connector.mapping.map_user(&attributes) {
+        Ok(user) => user,
+        Err(reason) => return no_user(&reason.to_string()),
     };
-    if !remote.complete(&mut person).await? {
-        return Err(Fault::Answer("the endpoint does not know this user (404)".to_owned()));
+    if !connector.enrich_from_endpoint(&mut user).await? {
+        return Err(ConnectorError::BadResponse("the endpoint does not know this user (404)".to_owned()));
     }
-    let shown = asker.services.store.transact(&asker.request, |tx| {
+    let previewed = context.services.store.transact(&context.request, |tx| {
         let Some(realm) = realm::get(tx, &source.realm)? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(woad_identity_sources::preview(tx, &realm, source, (&said, &person, account.as_ref()), &asker.caller)?
+        Ok(woad_identity_sources::preview_mapping(tx, &realm, source, (&attributes, &user, account.as_ref()), &context.caller)?
             .map(Some))
     });
-    shown.await?.answer.map(Ok).ok_or(Fault::Changed)
+    previewed.await?.value.map(Ok).ok_or(ConnectorError::SettingsChanged)
 }
 
 /// Shows how the source would map a user after a change. For a directory, `subject` is a user name; otherwise it is a
 /// JSON object of claims. Writes nothing.
 ///
 /// # Errors
-/// See [`Tried`].
-pub async fn preview(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change, subject: &str) -> Tried<Preview> {
-    let found = async {
-        match drafted(asker, at, change).await? {
-            Ok(drafted) => previewed(asker, drafted, subject).await,
-            Err(refused) => Ok(Err(refused)),
+/// See [`ConnectionTestResult`].
+pub async fn preview(context: &SourceRequestContext<'_>, source_key: (&RealmId, &SourceId), change: &SourceChange, subject: &str) -> ConnectionTestResult<MappingPreview> {
+    let result = async {
+        match draft_connector(context, source_key, change).await? {
+            Ok(draft) => preview_user(context, draft, subject).await,
+            Err(error) => Ok(Err(error)),
         }
     };
-    tried(Box::pin(found).await)
+    flatten_result(Box::pin(result).await)
 }

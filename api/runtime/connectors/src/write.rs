@@ -1,128 +1,128 @@
 //! The context in which identity sources are queried, and the transactions that store what they return about a user.
 
-use raft_store_core::{Abort, Freshness, Request, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Freshness, StoreRequest, StoredRecord, Tx, TxDecision, View};
 use woad_http::{RequestContext, Services};
 use woad_identity::realm::{self, Realms};
 use woad_identity::user::LinkedIdentity;
 use woad_identity::{Caller, UserId};
-use woad_identity_sources::groups::{self, GroupPath, Placed};
-use woad_identity_sources::{Person, Source, Taken, Update, take};
+use woad_identity_sources::groups::{self, GroupPath, ResolvedGroup};
+use woad_identity_sources::{MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, upsert};
 
-use crate::fault::Fault;
+use crate::error::ConnectorError;
 
 /// The number of groups that are found or created in one transaction.
-const GROUPS_AT_ONCE: usize = 24;
+const GROUPS_PER_TRANSACTION: usize = 24;
 
 /// The request or job on whose behalf identity sources are queried.
-pub struct Asker<'a> {
+pub struct SourceRequestContext<'a> {
     /// The shared services.
     pub services: &'a Services,
     /// The request context for store operations.
-    pub request: Request,
+    pub request: StoreRequest,
     /// The caller who triggered the query. Data from a source is written in the source's name.
     pub caller: Caller,
 }
 
 /// Whether a transaction that has written something is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Mode {
-    Write,
+pub(crate) enum WriteMode {
+    Commit,
     DryRun,
 }
 
-impl<'a> Asker<'a> {
+impl<'a> SourceRequestContext<'a> {
     /// Creates the context for an unauthenticated request.
     #[must_use]
-    pub fn of(services: &'a Services, context: &RequestContext) -> Self {
-        Self { services, request: context.request(), caller: Caller::anonymous(context.client(), context.id.as_ref()) }
+    pub fn anonymous(services: &'a Services, context: &RequestContext) -> Self {
+        Self { services, request: context.store_request(), caller: Caller::anonymous(context.client_ip(), context.id.as_ref()) }
     }
 
     pub(crate) async fn view<A: Send>(
         &self,
-        fresh: Freshness,
-        look: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
-    ) -> Result<A, Fault> {
-        Ok(self.services.store.view(&self.request, fresh, look).await?.answer)
+        freshness: Freshness,
+        read: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, ConnectorError> {
+        Ok(self.services.store.view(&self.request, freshness, read).await?.value)
     }
 
     /// Runs a transaction, provided that the source's settings are still those that it was queried with.
     pub(crate) async fn transact<A: Send>(
         &self,
-        source: &Source,
-        mode: Mode,
-        mut steps: impl FnMut(&mut Tx<'_>, &Stored<Realms>) -> Result<A, Abort> + Send,
-    ) -> Result<A, Fault> {
-        let done = self.services.store.transact(&self.request, |tx| {
+        source: &SourceConfig,
+        mode: WriteMode,
+        mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<A, AbortError> + Send,
+    ) -> Result<A, ConnectorError> {
+        let committed = self.services.store.transact(&self.request, |tx| {
             let realm = match realm::get(tx, &source.realm)? {
                 Some(realm) if source.is_current(tx)? => realm,
                 _ => return Ok(TxDecision::NoWrite(None)),
             };
-            let answer = Some(steps(tx, &realm)?);
-            Ok(if mode == Mode::Write && tx.has_written() {
-                TxDecision::Commit(answer)
+            let result = Some(steps(tx, &realm)?);
+            Ok(if mode == WriteMode::Commit && tx.has_written() {
+                TxDecision::Commit(result)
             } else {
-                TxDecision::NoWrite(answer)
+                TxDecision::NoWrite(result)
             })
         });
-        done.await?.answer.ok_or(Fault::Changed)
+        committed.await?.value.ok_or(ConnectorError::SettingsChanged)
     }
 
     /// Finds or creates groups. Returns, for each path, the group or the reason that it is unavailable.
-    pub(crate) async fn place(
+    pub(crate) async fn resolve_groups(
         &self,
-        source: &Source,
-        mode: Mode,
+        source: &SourceConfig,
+        mode: WriteMode,
         paths: &[GroupPath],
-    ) -> Result<Vec<Result<Placed, String>>, Fault> {
-        let mut placed = Vec::new();
-        for some in paths.chunks(GROUPS_AT_ONCE) {
+    ) -> Result<Vec<Result<ResolvedGroup, String>>, ConnectorError> {
+        let mut resolved = Vec::new();
+        for chunk in paths.chunks(GROUPS_PER_TRANSACTION) {
             let seed = self.services.random()?;
-            let place = |tx: &mut Tx<'_>, _: &Stored<Realms>| {
-                some.iter()
-                    .map(|path| groups::place(tx, source, path, &seed, &self.caller))
+            let resolve = |tx: &mut Tx<'_>, _: &StoredRecord<Realms>| {
+                chunk.iter()
+                    .map(|path| groups::find_or_create(tx, source, path, &seed, &self.caller))
                     .collect::<Result<Vec<_>, _>>()
             };
-            placed.extend(self.transact(source, mode, place).await?);
+            resolved.extend(self.transact(source, mode, resolve).await?);
         }
-        Ok(placed)
+        Ok(resolved)
     }
 
-    /// Updates a user's account with the attributes read at `read_ms`. If `creates` is set, creates the account if
+    /// Updates a user's account with the attributes read at `read_ms`. If `can_create` is set, creates the account if
     /// there is none.
-    pub(crate) async fn write(
+    pub(crate) async fn upsert_user(
         &self,
-        source: &Source,
-        (person, account): (&Person, Option<&LinkedIdentity>),
-        creates: bool,
+        source: &SourceConfig,
+        (user, account): (&MappedUser, Option<&LinkedIdentity>),
+        can_create: bool,
         read_ms: u64,
-    ) -> Result<Taken, Fault> {
-        let paths = person.groups.as_deref().filter(|_| person.active);
-        let (mut notes, mut placed) = (person.notes.clone(), Vec::new());
-        for group in self.place(source, Mode::Write, paths.unwrap_or_default()).await? {
+    ) -> Result<UpsertOutcome, ConnectorError> {
+        let paths = user.groups.as_deref().filter(|_| user.active);
+        let (mut notes, mut resolved) = (user.notes.clone(), Vec::new());
+        for group in self.resolve_groups(source, WriteMode::Commit, paths.unwrap_or_default()).await? {
             match group {
-                Ok(group) => placed.push(group),
-                Err(why) => notes.push(why),
+                Ok(group) => resolved.push(group),
+                Err(reason) => notes.push(reason),
             }
         }
-        let fresh_id = creates.then_some(UserId::from_random(self.services.random()?));
+        let fresh_id = can_create.then_some(UserId::from_random(self.services.random()?));
         let update =
-            Update { person, groups: paths.map(|_| placed.as_slice()), account, fresh_id, read_ms, suspends: true };
-        let taken = self.take_whole(source, &update).await?;
-        notes.extend(taken.notes.iter().cloned());
+            UpsertRequest { user, groups: paths.map(|_| resolved.as_slice()), account, new_user_id: fresh_id, read_ms, allow_suspend: true };
+        let upserted = self.upsert_fully(source, &update).await?;
+        notes.extend(upserted.notes.iter().cloned());
         if !notes.is_empty() {
             let (realm, manager, detail) = (&source.realm, &source.id, notes.join("; "));
             tracing::info!(%realm, %manager, detail, "some of the data that an identity source returned for a user was not applied");
         }
-        Ok(taken)
+        Ok(upserted)
     }
 
     /// Applies an update in as many transactions as it needs. Returns the outcome of the first.
-    pub(crate) async fn take_whole(&self, source: &Source, update: &Update<'_>) -> Result<Taken, Fault> {
-        let step = || self.transact(source, Mode::Write, |tx, realm| take(tx, realm, source, update, &self.caller));
+    pub(crate) async fn upsert_fully(&self, source: &SourceConfig, update: &UpsertRequest<'_>) -> Result<UpsertOutcome, ConnectorError> {
+        let step = || self.transact(source, WriteMode::Commit, |tx, realm| upsert_user(tx, realm, source, update, &self.caller));
         let first = step().await?;
-        let mut more = first.more;
+        let mut more = first.has_more;
         while more {
-            more = step().await?.more;
+            more = step().await?.has_more;
         }
         Ok(first)
     }

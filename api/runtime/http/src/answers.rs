@@ -5,31 +5,31 @@ use http::header::ACCEPT;
 use http::{HeaderMap, Uri};
 
 use crate::context::RequestContext;
-use crate::error::{RequestRejected, Shape};
-use crate::host::known_realm;
-use crate::page::{ErrorPage, PageFault, error_page};
+use crate::error::{HttpRequestError, ErrorFormat};
+use crate::host::find_local_realm;
+use crate::page::{ErrorPage, PageErrorKind, render_error_page};
 use crate::services::Services;
 
 /// Chooses how a rejection is rendered: in the error format of the path's protocol for API clients, or as an HTML page
 /// for browsers.
 #[derive(Clone)]
-pub struct Answers {
-    shape: Shape,
-    under: Vec<(&'static str, Shape)>,
+pub struct RejectionResponder {
+    default_format: ErrorFormat,
+    path_formats: Vec<(&'static str, ErrorFormat)>,
     pages: Option<Services>,
 }
 
-impl From<Shape> for Answers {
-    fn from(shape: Shape) -> Self {
-        Self { shape, under: Vec::new(), pages: None }
+impl From<ErrorFormat> for RejectionResponder {
+    fn from(format: ErrorFormat) -> Self {
+        Self { default_format: format, path_formats: Vec::new(), pages: None }
     }
 }
 
-impl Answers {
+impl RejectionResponder {
     /// Uses another error format for this path and all paths below it.
     #[must_use]
-    pub fn under(mut self, path: &'static str, shape: Shape) -> Self {
-        self.under.push((path, shape));
+    pub fn with_path_format(mut self, path: &'static str, format: ErrorFormat) -> Self {
+        self.path_formats.push((path, format));
         self
     }
 
@@ -42,36 +42,36 @@ impl Answers {
 
     /// Returns the error format for a path.
     #[must_use]
-    pub fn shape(&self, path: &str) -> Shape {
-        let below =
+    pub fn format_for(&self, path: &str) -> ErrorFormat {
+        let is_under =
             |prefix: &str| path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        self.under.iter().find(|(prefix, _)| below(prefix)).map_or(self.shape, |(_, shape)| *shape)
+        self.path_formats.iter().find(|(prefix, _)| is_under(prefix)).map_or(self.default_format, |(_, format)| *format)
     }
 
     /// Returns whether errors are rendered as HTML pages for this client.
     #[must_use]
-    pub fn shows_pages(&self, headers: &HeaderMap) -> bool {
+    pub fn should_render_page(&self, headers: &HeaderMap) -> bool {
         let html = |value: &http::HeaderValue| value.to_str().is_ok_and(|value| value.contains("text/html"));
         self.pages.is_some() && headers.get_all(ACCEPT).iter().any(html)
     }
 
     /// Builds the response to a rejected request.
-    pub async fn refuse(
+    pub async fn reject(
         &self,
-        refused: RequestRejected,
+        rejection: HttpRequestError,
         context: &RequestContext,
         uri: &Uri,
         headers: &HeaderMap,
     ) -> Response {
         match &self.pages {
-            Some(services) if self.shows_pages(headers) => {
-                let realm = known_realm(services, context, uri, headers).await;
-                let page = ErrorPage::new(PageFault::Refused(refused), context, headers, realm.as_ref());
-                let mut response = error_page(services.pages.as_ref(), &page);
-                refused.close(&mut response);
+            Some(services) if self.should_render_page(headers) => {
+                let realm = find_local_realm(services, context, uri, headers).await;
+                let page = ErrorPage::new(PageErrorKind::Rejected(rejection), context, headers, realm.as_ref());
+                let mut response = render_error_page(services.pages.as_ref(), &page);
+                rejection.add_headers(&mut response);
                 response
             }
-            _ => refused.respond(self.shape(uri.path())),
+            _ => rejection.respond(self.format_for(uri.path())),
         }
     }
 }
@@ -81,13 +81,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shape_belongs_to_a_path_and_what_is_below_it() {
-        let answers = Answers::from(Shape::OAuth).under("/scim", Shape::Scim);
+    fn error_format_applies_to_path_and_subpaths() {
+        let responder = RejectionResponder::from(ErrorFormat::OAuth).with_path_format("/scim", ErrorFormat::Scim);
         for path in ["/scim", "/scim/v2/Users"] {
-            assert_eq!(answers.shape(path), Shape::Scim, "{path}");
+            assert_eq!(responder.format_for(path), ErrorFormat::Scim, "{path}");
         }
         for path in ["/", "/scimitar", "/token", "/x/scim"] {
-            assert_eq!(answers.shape(path), Shape::OAuth, "{path}");
+            assert_eq!(responder.format_for(path), ErrorFormat::OAuth, "{path}");
         }
     }
 }

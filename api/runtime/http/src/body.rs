@@ -9,48 +9,48 @@ use http::header::CONTENT_LENGTH;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use tokio::time::{Instant, timeout_at};
 
-use crate::error::RequestRejected;
-use crate::limits::{BODY_GRACE, BODY_RATE, BODY_TIMEOUT};
-use crate::load::Admitted;
+use crate::error::HttpRequestError;
+use crate::limits::{BODY_GRACE, MIN_BODY_RATE, BODY_TIMEOUT};
+use crate::load::RequestPermit;
 
 /// Reads the whole body. If `Content-Length` exceeds the limit, the request is rejected before any of the body is read,
 /// so that a client waiting for `100 Continue` never sends it.
 ///
-/// The bytes read are charged to `admitted`.
+/// The bytes read are charged to `permit`.
 ///
 /// # Errors
-/// [`RequestRejected::BodyTooLarge`], [`RequestRejected::BodyMissing`], [`RequestRejected::Busy`].
+/// [`HttpRequestError::BodyTooLarge`], [`HttpRequestError::BodyIncomplete`], [`HttpRequestError::Busy`].
 pub async fn read(
     headers: &HeaderMap,
     body: Body,
     limit: usize,
-    admitted: Option<&Admitted>,
-) -> Result<Bytes, RequestRejected> {
-    let announced = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
-    if announced.and_then(|text| text.parse::<u64>().ok()).is_some_and(|length| length > limit as u64) {
-        return Err(RequestRejected::BodyTooLarge);
+    permit: Option<&RequestPermit>,
+) -> Result<Bytes, HttpRequestError> {
+    let content_length = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
+    if content_length.and_then(|text| text.parse::<u64>().ok()).is_some_and(|length| length > limit as u64) {
+        return Err(HttpRequestError::BodyTooLarge);
     }
     let start = Instant::now();
     let mut body = Limited::new(body, limit);
     let mut read = BytesMut::new();
     loop {
-        match timeout_at(start + allowed(read.len()), body.frame()).await {
+        match timeout_at(start + time_budget(read.len()), body.frame()).await {
             Ok(None) => return Ok(read.freeze()),
             Ok(Some(Ok(frame))) => {
                 if let Some(data) = frame.data_ref() {
-                    admitted.map_or(Ok(()), |admitted| admitted.take(data.len())).map_err(|_| RequestRejected::Busy)?;
+                    permit.map_or(Ok(()), |permit| permit.reserve(data.len())).map_err(|_| HttpRequestError::Busy)?;
                     read.extend_from_slice(data);
                 }
             }
-            Ok(Some(Err(error))) if error.is::<LengthLimitError>() => return Err(RequestRejected::BodyTooLarge),
-            Ok(Some(Err(_))) | Err(_) => return Err(RequestRejected::BodyMissing),
+            Ok(Some(Err(error))) if error.is::<LengthLimitError>() => return Err(HttpRequestError::BodyTooLarge),
+            Ok(Some(Err(_))) | Err(_) => return Err(HttpRequestError::BodyIncomplete),
         }
     }
 }
 
 /// Returns how long a body may take in total, given the number of bytes received so far.
-fn allowed(arrived: usize) -> Duration {
-    let earned = u64::try_from(arrived).unwrap_or(u64::MAX).saturating_mul(1000) / BODY_RATE;
+fn time_budget(received: usize) -> Duration {
+    let earned = u64::try_from(received).unwrap_or(u64::MAX).saturating_mul(1000) / MIN_BODY_RATE;
     BODY_GRACE.saturating_add(Duration::from_millis(earned)).min(BODY_TIMEOUT)
 }
 
@@ -60,27 +60,27 @@ mod tests {
     use http::HeaderValue;
 
     #[tokio::test]
-    async fn limit_holds_with_and_without_an_announced_length() {
+    async fn limit_applies_with_and_without_content_length() {
         let mut headers = HeaderMap::new();
         assert_eq!(read(&headers, Body::from("12345"), 5, None).await, Ok(Bytes::from_static(b"12345")));
-        assert_eq!(read(&headers, Body::from("123456"), 5, None).await, Err(RequestRejected::BodyTooLarge));
+        assert_eq!(read(&headers, Body::from("123456"), 5, None).await, Err(HttpRequestError::BodyTooLarge));
         headers.insert(CONTENT_LENGTH, HeaderValue::from_static("6"));
-        assert_eq!(read(&headers, Body::empty(), 5, None).await, Err(RequestRejected::BodyTooLarge));
+        assert_eq!(read(&headers, Body::empty(), 5, None).await, Err(HttpRequestError::BodyTooLarge));
     }
 
     #[test]
-    fn a_body_that_drips_is_not_waited_for() {
-        let rate = usize::try_from(BODY_RATE).unwrap();
-        assert_eq!(allowed(0), BODY_GRACE);
-        assert_eq!(allowed(1), BODY_GRACE);
-        assert_eq!(allowed(10 * rate), BODY_GRACE + Duration::from_secs(10));
-        assert_eq!(allowed(usize::MAX), BODY_TIMEOUT);
+    fn slow_body_gets_a_limited_time_budget() {
+        let rate = usize::try_from(MIN_BODY_RATE).unwrap();
+        assert_eq!(time_budget(0), BODY_GRACE);
+        assert_eq!(time_budget(1), BODY_GRACE);
+        assert_eq!(time_budget(10 * rate), BODY_GRACE + Duration::from_secs(10));
+        assert_eq!(time_budget(usize::MAX), BODY_TIMEOUT);
     }
 
     #[tokio::test]
-    async fn body_that_breaks_off_is_refused() {
-        struct Broken;
-        impl hyper::body::Body for Broken {
+    async fn truncated_body_is_rejected() {
+        struct BrokenBody;
+        impl hyper::body::Body for BrokenBody {
             type Data = Bytes;
             type Error = std::io::Error;
             fn poll_frame(
@@ -90,6 +90,6 @@ mod tests {
                 std::task::Poll::Ready(Some(Err(std::io::ErrorKind::ConnectionReset.into())))
             }
         }
-        assert_eq!(read(&HeaderMap::new(), Body::new(Broken), 5, None).await, Err(RequestRejected::BodyMissing));
+        assert_eq!(read(&HeaderMap::new(), Body::new(BrokenBody), 5, None).await, Err(HttpRequestError::BodyIncomplete));
     }
 }

@@ -1,7 +1,7 @@
 //! Short browser names derived from the `User-Agent` header.
 
 /// Maximum number of characters shown of an unrecognised `User-Agent`.
-const MAX_OWN_WORDS: usize = 60;
+const MAX_RAW_CHARS: usize = 60;
 
 /// The order matters: most browsers also include the product tokens of others.
 const BROWSERS: [(&str, &str); 7] = [
@@ -26,14 +26,14 @@ const SYSTEMS: [(&str, &str); 7] = [
 /// Returns a name such as "Firefox, Linux". For an unrecognised user agent, returns the start of the header value; for
 /// an empty one, `None`.
 #[must_use]
-pub fn name(user_agent: &str) -> Option<String> {
-    let among = |table: &[(&str, &'static str)]| {
-        table.iter().find(|(mark, _)| user_agent.contains(mark)).map(|(_, name)| *name)
+pub fn display_name(user_agent: &str) -> Option<String> {
+    let find_in = |table: &[(&str, &'static str)]| {
+        table.iter().find(|(marker, _)| user_agent.contains(marker)).map(|(_, name)| *name)
     };
-    match (among(&BROWSERS), among(&SYSTEMS)) {
+    match (find_in(&BROWSERS), find_in(&SYSTEMS)) {
         (Some(browser), Some(system)) => Some(format!("{browser}, {system}")),
         _ if user_agent.trim().is_empty() => None,
-        _ => Some(user_agent.trim().chars().take(MAX_OWN_WORDS).collect()),
+        _ => Some(user_agent.trim().chars().take(MAX_RAW_CHARS).collect()),
     }
 }
 
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn browsers_are_named() {
+    fn common_browsers_are_recognised() {
         let table = [
             ("Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0", "Firefox, Linux"),
             (
@@ -56,9 +56,9 @@ mod tests {
             ("python-requests/2.32.3", "python-requests/2.32.3"),
         ];
         for (agent, expected) in table {
-            assert_eq!(name(agent).as_deref(), Some(expected), "{agent}");
+            assert_eq!(display_name(agent).as_deref(), Some(expected), "{agent}");
         }
-        assert_eq!(name(" "), None);
-        assert_eq!(name(&"é".repeat(500)).unwrap().chars().count(), MAX_OWN_WORDS);
+        assert_eq!(display_name(" "), None);
+        assert_eq!(display_name(&"é".repeat(500)).unwrap().chars().count(), MAX_RAW_CHARS);
     }
 }

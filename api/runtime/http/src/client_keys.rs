@@ -7,183 +7,183 @@ use std::time::{Duration, Instant};
 use http::HeaderMap;
 use http::header::CACHE_CONTROL;
 use parking_lot::Mutex;
-use woad_identity::client::{FetchedKeys, KeySet, KeySetFault};
+use woad_identity::client::{FetchedKeys, KeySet, KeySetError};
 use woad_identity::{ClientId, RealmId};
-use woad_outgoing::{FetchError, Outgoing, Purpose};
+use woad_outgoing::{FetchError, OutgoingClient, RequestPurpose};
 
 use crate::metrics::Metrics;
 
 /// Maximum size of a key set in bytes.
 pub const MAX_KEY_SET_BYTES: usize = 64 * 1024;
 /// How long a key set is cached if the response has no `max-age`.
-const USUAL_AGE: Duration = Duration::from_secs(300);
+const DEFAULT_TTL: Duration = Duration::from_secs(300);
 /// Minimum cache time, whatever the response says: a client may request a token every second.
-const LEAST_AGE: Duration = Duration::from_secs(60);
+const MIN_TTL: Duration = Duration::from_secs(60);
 /// Maximum cache time: a key that a client has revoked must eventually be forgotten.
-const MOST_AGE: Duration = Duration::from_secs(86_400);
+const MAX_TTL: Duration = Duration::from_secs(86_400);
 /// Minimum interval between fetches for one client that are triggered because no key matched. Anyone can send
 /// assertions that match no key.
-pub const PAUSE: Duration = Duration::from_secs(60);
+pub const REFETCH_INTERVAL: Duration = Duration::from_secs(60);
 /// How long to wait before retrying a server that returned no keys.
-const REST: Duration = Duration::from_secs(10);
+const FAILURE_BACKOFF: Duration = Duration::from_secs(10);
 /// How long a client's cached keys remain valid when they cannot be refreshed: its server may be down, or an attacker
 /// may prevent this node from reaching it.
-pub const LAST_KEYS: Duration = Duration::from_secs(6 * 3600);
+pub const STALE_KEYS_GRACE: Duration = Duration::from_secs(6 * 3600);
 /// Maximum number of clients whose keys are cached.
-const MAX_KEPT: usize = 1024;
+const MAX_CACHED_CLIENTS: usize = 1024;
 
 /// The failure to obtain a client's keys.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NoKeys {
+pub(crate) enum KeyFetchError {
     #[error("fetching keys is disabled on this node")]
-    Off,
+    Disabled,
     #[error(transparent)]
     Fetch(#[from] FetchError),
     #[error("the response is not a valid key set: it {0}")]
-    Set(#[from] KeySetFault),
+    InvalidKeySet(#[from] KeySetError),
     #[error("a recent attempt to fetch the keys failed")]
-    Pause,
+    BackingOff,
 }
 
 #[derive(Clone)]
-struct Kept {
+struct CachedKeys {
     keys: FetchedKeys,
     /// The time at which the keys should be fetched again.
-    until: Instant,
+    refresh_at: Instant,
     /// The time at which the keys become invalid if they cannot be refreshed.
-    ends: Instant,
+    expires_at: Instant,
 }
 
 /// The times until which fetching is suspended.
 #[derive(Default)]
-struct Pause {
+struct FetchBackoff {
     /// Applies after a fetch in which no key matched.
-    misfit: Option<Instant>,
+    after_mismatch: Option<Instant>,
     /// Applies after a failed fetch, even if no keys are cached.
-    failed: Option<Instant>,
+    after_failure: Option<Instant>,
 }
 
 /// The cache entry of one client.
 #[derive(Default)]
-struct Slot {
-    kept: Mutex<Option<Kept>>,
+struct ClientSlot {
+    cached: Mutex<Option<CachedKeys>>,
     /// Held during a fetch, so that concurrent requests wait for the same response.
-    fetching: tokio::sync::Mutex<Pause>,
+    fetching: tokio::sync::Mutex<FetchBackoff>,
 }
 
-impl Slot {
-    fn now(&self, uri: &str) -> Option<FetchedKeys> {
-        self.before(uri, |kept| kept.until)
+impl ClientSlot {
+    fn fresh_keys(&self, uri: &str) -> Option<FetchedKeys> {
+        self.keys_before(uri, |cached| cached.refresh_at)
     }
 
     /// Returns the keys that remain valid if no newer ones can be fetched.
-    fn last(&self, uri: &str) -> Option<FetchedKeys> {
-        self.before(uri, |kept| kept.ends)
+    fn stale_keys(&self, uri: &str) -> Option<FetchedKeys> {
+        self.keys_before(uri, |cached| cached.expires_at)
     }
 
-    fn before(&self, uri: &str, end: impl Fn(&Kept) -> Instant) -> Option<FetchedKeys> {
-        let kept = self.kept.lock().clone()?;
-        (kept.keys.uri == uri && Instant::now() < end(&kept)).then_some(kept.keys)
+    fn keys_before(&self, uri: &str, deadline: impl Fn(&CachedKeys) -> Instant) -> Option<FetchedKeys> {
+        let cached = self.cached.lock().clone()?;
+        (cached.keys.uri == uri && Instant::now() < deadline(&cached)).then_some(cached.keys)
     }
 }
 
 /// This node's cache of the keys that clients publish at their `jwks_uri`.
-pub struct ClientKeys {
-    outgoing: Option<Arc<Outgoing>>,
+pub struct ClientKeyCache {
+    outgoing: Option<Arc<OutgoingClient>>,
     metrics: Metrics,
-    slots: Mutex<BTreeMap<(RealmId, ClientId), Arc<Slot>>>,
+    slots: Mutex<BTreeMap<(RealmId, ClientId), Arc<ClientSlot>>>,
 }
 
-impl ClientKeys {
+impl ClientKeyCache {
     /// Creates an empty cache. Without `outgoing`, no keys are fetched.
     #[must_use]
-    pub fn new(outgoing: Option<Arc<Outgoing>>, metrics: Metrics) -> Self {
+    pub fn new(outgoing: Option<Arc<OutgoingClient>>, metrics: Metrics) -> Self {
         Self { outgoing, metrics, slots: Mutex::default() }
     }
 
-    fn slot(&self, client: (RealmId, ClientId)) -> Arc<Slot> {
+    fn slot(&self, client: (RealmId, ClientId)) -> Arc<ClientSlot> {
         let mut slots = self.slots.lock();
-        if slots.len() >= MAX_KEPT && !slots.contains_key(&client) {
+        if slots.len() >= MAX_CACHED_CLIENTS && !slots.contains_key(&client) {
             // Evict empty entries first: anyone can create clients whose servers return no keys.
-            slots.retain(|_, slot| slot.kept.lock().is_some());
-            if slots.len() >= MAX_KEPT {
+            slots.retain(|_, slot| slot.cached.lock().is_some());
+            if slots.len() >= MAX_CACHED_CLIENTS {
                 slots.clear();
             }
         }
         Arc::clone(slots.entry(client).or_default())
     }
 
-    /// Returns a client's keys, preferably a set that satisfies `fits`. If the cached keys do not match, they are
+    /// Returns a client's keys, preferably a set that satisfies `is_match`. If the cached keys do not match, they are
     /// fetched again, since the client may have new ones. The returned keys may still not match. If the fetch fails,
     /// the stale keys are used.
-    pub(crate) async fn fitting(
+    pub(crate) async fn find_matching(
         &self,
         client: (RealmId, ClientId),
         uri: &str,
-        fits: impl Fn(&KeySet) -> bool,
-    ) -> Result<FetchedKeys, NoKeys> {
+        is_match: impl Fn(&KeySet) -> bool,
+    ) -> Result<FetchedKeys, KeyFetchError> {
         let slot = self.slot(client.clone());
-        if let Some(kept) = slot.now(uri).filter(|kept| fits(&kept.keys)) {
-            return Ok(kept);
+        if let Some(cached) = slot.fresh_keys(uri).filter(|cached| is_match(&cached.keys)) {
+            return Ok(cached);
         }
-        let mut pause = match (slot.fetching.try_lock(), slot.last(uri).filter(|last| fits(&last.keys))) {
-            (Ok(pause), _) => pause,
-            (Err(_), Some(last)) => return Ok(last),
+        let mut backoff = match (slot.fetching.try_lock(), slot.stale_keys(uri).filter(|stale| is_match(&stale.keys))) {
+            (Ok(backoff), _) => backoff,
+            (Err(_), Some(stale)) => return Ok(stale),
             (Err(_), None) => slot.fetching.lock().await,
         };
-        let kept = slot.now(uri);
+        let cached = slot.fresh_keys(uri);
         // Another request may have fetched them in the meantime.
-        if let Some(kept) = kept.clone().filter(|kept| fits(&kept.keys)) {
-            return Ok(kept);
+        if let Some(cached) = cached.clone().filter(|cached| is_match(&cached.keys)) {
+            return Ok(cached);
         }
-        let ahead = |until: Option<Instant>| until.is_some_and(|until| Instant::now() < until);
-        if ahead(pause.failed) || (kept.is_some() && ahead(pause.misfit)) {
-            return kept.or_else(|| slot.last(uri)).ok_or(NoKeys::Pause);
+        let is_pending = |until: Option<Instant>| until.is_some_and(|until| Instant::now() < until);
+        if is_pending(backoff.after_failure) || (cached.is_some() && is_pending(backoff.after_mismatch)) {
+            return cached.or_else(|| slot.stale_keys(uri)).ok_or(KeyFetchError::BackingOff);
         }
         let fetched = self.fetch(uri).await;
-        self.metrics.client_keys_fetched(if fetched.is_ok() { "fetched" } else { "failed" });
-        match (fetched, slot.last(uri)) {
-            (Ok(kept), _) => {
-                if !fits(&kept.keys.keys) {
-                    pause.misfit = Some(Instant::now() + PAUSE);
+        self.metrics.record_client_key_fetch(if fetched.is_ok() { "fetched" } else { "failed" });
+        match (fetched, slot.stale_keys(uri)) {
+            (Ok(cached), _) => {
+                if !is_match(&cached.keys.keys) {
+                    backoff.after_mismatch = Some(Instant::now() + REFETCH_INTERVAL);
                 }
-                *slot.kept.lock() = Some(kept.clone());
-                Ok(kept.keys)
+                *slot.cached.lock() = Some(cached.clone());
+                Ok(cached.keys)
             }
-            (Err(error), Some(last)) => {
+            (Err(error), Some(stale)) => {
                 // Back off for longer: new keys are not urgently needed, and each attempt delays a request.
-                pause.failed = Some(Instant::now() + PAUSE);
+                backoff.after_failure = Some(Instant::now() + REFETCH_INTERVAL);
                 tracing::warn!(client_id = %client.1, uri, %error, "cannot fetch a client's keys; using the cached ones");
-                Ok(last)
+                Ok(stale)
             }
             (Err(error), None) => {
-                pause.failed = Some(Instant::now() + REST);
+                backoff.after_failure = Some(Instant::now() + FAILURE_BACKOFF);
                 Err(error)
             }
         }
     }
 
-    async fn fetch(&self, uri: &str) -> Result<Kept, NoKeys> {
-        let outgoing = self.outgoing.as_ref().ok_or(NoKeys::Off)?;
-        let answer = outgoing.get(Purpose::ClientKeys, uri, MAX_KEY_SET_BYTES).await?;
-        let keys = KeySet::parse(std::str::from_utf8(&answer.body).map_err(|_| KeySetFault::Malformed)?)?;
+    async fn fetch(&self, uri: &str) -> Result<CachedKeys, KeyFetchError> {
+        let outgoing = self.outgoing.as_ref().ok_or(KeyFetchError::Disabled)?;
+        let response = outgoing.get(RequestPurpose::ClientKeys, uri, MAX_KEY_SET_BYTES).await?;
+        let keys = KeySet::parse(std::str::from_utf8(&response.body).map_err(|_| KeySetError::Malformed)?)?;
         let keys = FetchedKeys { uri: uri.to_owned(), keys: Arc::new(keys) };
-        let until = Instant::now() + age(&answer.headers);
-        Ok(Kept { keys, until, ends: until + LAST_KEYS })
+        let until = Instant::now() + cache_ttl(&response.headers);
+        Ok(CachedKeys { keys, refresh_at: until, expires_at: until + STALE_KEYS_GRACE })
     }
 }
 
 /// Returns how long a response may be cached (RFC 9111 §5.2.2), clamped to our bounds.
-fn age(headers: &HeaderMap) -> Duration {
+fn cache_ttl(headers: &HeaderMap) -> Duration {
     let lines = headers.get_all(CACHE_CONTROL).iter().filter_map(|line| line.to_str().ok());
     let directives: Vec<String> =
         lines.flat_map(|line| line.split(',')).map(|directive| directive.trim().to_ascii_lowercase()).collect();
     if directives.iter().any(|directive| matches!(directive.as_str(), "no-store" | "no-cache")) {
-        return LEAST_AGE;
+        return MIN_TTL;
     }
     let seconds = |directive: &String| directive.strip_prefix("max-age=")?.trim_matches('"').parse().ok();
-    let told = directives.iter().find_map(seconds).map(Duration::from_secs);
-    told.unwrap_or(USUAL_AGE).clamp(LEAST_AGE, MOST_AGE)
+    let max_age = directives.iter().find_map(seconds).map(Duration::from_secs);
+    max_age.unwrap_or(DEFAULT_TTL).clamp(MIN_TTL, MAX_TTL)
 }
 
 #[cfg(test)]
@@ -195,10 +195,10 @@ mod tests {
     use crate::test_server::Server;
 
     #[tokio::test]
-    async fn the_last_keys_count_while_no_newer_ones_come() {
+    async fn stale_keys_are_used_while_fetching_fails() {
         let server = Server::start().await;
-        let outgoing = Outgoing::new(["127.0.0.0/8".parse().unwrap()], Some(server.certificate()));
-        let keys = ClientKeys::new(Some(Arc::new(outgoing)), Metrics::register(&Registry::new()).unwrap());
+        let outgoing = OutgoingClient::new(["127.0.0.0/8".parse().unwrap()], Some(server.certificate()));
+        let keys = ClientKeyCache::new(Some(Arc::new(outgoing)), Metrics::register(&Registry::new()).unwrap());
         let client = || (RealmId::parse("vo").unwrap(), ClientId::parse("robot").unwrap());
         let uri = server.url("localhost");
         server.answers(
@@ -206,20 +206,20 @@ mod tests {
             "",
             r#"{"keys": [{"kty": "OKP", "crv": "Ed25519", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}"#,
         );
-        let first = keys.fitting(client(), &uri, |_| true).await.unwrap();
+        let first = keys.find_matching(client(), &uri, |_| true).await.unwrap();
         let slot = keys.slot(client());
-        slot.kept.lock().as_mut().unwrap().until = Instant::now();
+        slot.cached.lock().as_mut().unwrap().refresh_at = Instant::now();
         server.answers("503 Service Unavailable", "", "");
         for _ in 0..3 {
-            assert_eq!(keys.fitting(client(), &uri, |_| true).await.unwrap().keys, first.keys);
+            assert_eq!(keys.find_matching(client(), &uri, |_| true).await.unwrap().keys, first.keys);
         }
         assert_eq!(server.connections(), 2, "and the server is left alone for a while");
-        slot.kept.lock().as_mut().unwrap().ends = Instant::now();
-        assert!(matches!(keys.fitting(client(), &uri, |_| true).await, Err(NoKeys::Pause)));
+        slot.cached.lock().as_mut().unwrap().expires_at = Instant::now();
+        assert!(matches!(keys.find_matching(client(), &uri, |_| true).await, Err(KeyFetchError::BackingOff)));
     }
 
     #[test]
-    fn keys_are_kept_as_long_as_their_server_says_within_bounds() {
+    fn cache_ttl_follows_cache_control_within_bounds() {
         for (lines, seconds) in [
             (&[][..], 300),
             (&["max-age=600"], 600),
@@ -236,7 +236,7 @@ mod tests {
             for line in lines {
                 headers.append(CACHE_CONTROL, HeaderValue::from_static(line));
             }
-            assert_eq!(age(&headers), Duration::from_secs(seconds), "{lines:?}");
+            assert_eq!(cache_ttl(&headers), Duration::from_secs(seconds), "{lines:?}");
         }
     }
 }

@@ -3,15 +3,15 @@
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use raft_store_core::Request;
+use raft_store_core::StoreRequest;
 use uuid::Uuid;
 
-use crate::certificates::ClientChain;
-use crate::presentation::Presentation;
+use crate::certificates::ClientCertChain;
+use crate::auth_attempt::AuthAttempt;
 
 /// The client's IP address, as reported by a trusted proxy.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Behind(pub(crate) IpAddr);
+pub(crate) struct ForwardedClientIp(pub(crate) IpAddr);
 
 /// The other end of the connection, regardless of forwarding headers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,10 +47,10 @@ pub struct RequestContext {
     /// The other end of the connection.
     pub peer: Peer,
     /// The client's IP address, if a trusted proxy reports one.
-    pub(crate) behind: Option<IpAddr>,
+    pub(crate) forwarded_ip: Option<IpAddr>,
     /// The certificate chain that the client presented.
-    pub(crate) chain: ClientChain,
-    pub(crate) presented: Presentation,
+    pub(crate) cert_chain: ClientCertChain,
+    pub(crate) auth_attempt: AuthAttempt,
 }
 
 impl RequestContext {
@@ -60,27 +60,27 @@ impl RequestContext {
         Self {
             id: Uuid::now_v7().to_string().into(),
             peer,
-            behind: None,
-            chain: ClientChain::default(),
-            presented: Presentation::default(),
+            forwarded_ip: None,
+            cert_chain: ClientCertChain::default(),
+            auth_attempt: AuthAttempt::default(),
         }
     }
 
     /// Records that the request's credential is for an existing user or client. A failure then counts against that
     /// subject, not against everyone at the same IP address.
-    pub fn names_somebody(&self) {
-        self.presented.is_known();
+    pub fn mark_subject_known(&self) {
+        self.auth_attempt.mark_subject_known();
     }
 
     /// Returns the client's IP address: the one that a trusted proxy reports, or else the peer's.
     #[must_use]
-    pub fn client(&self) -> Option<IpAddr> {
-        self.behind.or_else(|| self.peer.ip())
+    pub fn client_ip(&self) -> Option<IpAddr> {
+        self.forwarded_ip.or_else(|| self.peer.ip())
     }
 
     /// Returns the request's ID and deadline, for calls to the store.
     #[must_use]
-    pub fn request(&self) -> Request {
-        Request::new(self.id.as_ref())
+    pub fn store_request(&self) -> StoreRequest {
+        StoreRequest::new(self.id.as_ref())
     }
 }

@@ -12,13 +12,13 @@ pub const PRE_LOGIN: Cookie = Cookie("__Host-woad-csrf");
 /// The token of a sign-in that is not complete yet.
 pub const SIGN_IN: Cookie = Cookie("__Host-woad-sign-in");
 /// Identifies the browser that opened a pushed authorization request.
-pub const REQUEST: Cookie = Cookie("__Host-woad-request");
+pub const PUSHED_REQUEST: Cookie = Cookie("__Host-woad-request");
 /// The state that the browser keeps while the user signs in at an upstream provider.
-pub const DEPARTURE: Cookie = Cookie("__Host-woad-departure");
+pub const UPSTREAM_LOGIN: Cookie = Cookie("__Host-woad-departure");
 /// The identity that the user authenticated with upstream, while it is not linked to an account.
-pub const ARRIVAL: Cookie = Cookie("__Host-woad-arrival");
+pub const UNLINKED_IDENTITY: Cookie = Cookie("__Host-woad-arrival");
 /// The SAML IdP that the user last signed in with.
-pub const INSTITUTE: Cookie = Cookie("__Host-woad-institute");
+pub const LAST_SAML_IDP: Cookie = Cookie("__Host-woad-institute");
 /// Identifies a browser that has signed in before.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 /// The language that the user chose on our pages, as a BCP 47 tag.
@@ -31,14 +31,14 @@ pub struct Cookie(&'static str);
 
 impl Cookie {
     /// Creates a cookie with a name that other software expects.
-    pub(crate) const fn named(name: &'static str) -> Self {
+    pub(crate) const fn new(name: &'static str) -> Self {
         Self(name)
     }
 
     /// Returns the cookie's value in a request. If the cookie is sent twice, both values are ignored, because one may
     /// be an attacker's.
     #[must_use]
-    pub fn of(self, headers: &HeaderMap) -> Option<&str> {
+    pub fn get(self, headers: &HeaderMap) -> Option<&str> {
         let pairs =
             headers.get_all(COOKIE).iter().filter_map(|line| line.to_str().ok()).flat_map(|line| line.split(';'));
         let mut values = pairs.filter_map(|pair| {
@@ -87,8 +87,8 @@ mod tests {
     }
 
     #[test]
-    fn a_cookie_is_found_by_its_whole_name_and_only_once() {
-        let value = |lines: &[&str]| SESSION.of(&headers(lines)).map(str::to_owned);
+    fn cookie_needs_an_exact_name_and_a_single_occurrence() {
+        let value = |lines: &[&str]| SESSION.get(&headers(lines)).map(str::to_owned);
         assert_eq!(value(&["a=b; __Host-woad=x; c=d"]), Some("x".into()));
         assert_eq!(value(&["a=b", "__Host-woad=x=y"]), Some("x=y".into()));
         for none in [
@@ -123,7 +123,7 @@ mod tests {
             if let Ok(value) = HeaderValue::from_bytes(&line) {
                 let mut headers = HeaderMap::new();
                 headers.insert(COOKIE, value);
-                let _ = SESSION.of(&headers);
+                let _ = SESSION.get(&headers);
             }
         }
     }

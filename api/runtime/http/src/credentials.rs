@@ -8,10 +8,10 @@ use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use woad_identity::client::{
-    ASSERTION_TYPE, Assertion, AssertionFault, AuthMethod, ClientCertificate, FetchedKeys, Presented, Proof,
+    ASSERTION_TYPE, Assertion, AssertionError, AuthMethod, ClientCertificate, FetchedKeys, PresentedCredentials, ClientProof,
 };
 
-use crate::error::{Code, OAuthError};
+use crate::error::{OAuthErrorCode, OAuthError};
 use crate::form::{Form, decode};
 use crate::limits::MAX_BASIC_BYTES;
 
@@ -27,7 +27,7 @@ pub struct Credentials {
     /// The proof of key possession, presented instead of a secret.
     pub(crate) proof: Option<Box<KeyProof>>,
     /// The literal reading of the Basic header, if it differs from the decoded one.
-    pub(crate) as_it_stands: Option<Box<Self>>,
+    pub(crate) literal: Option<Box<Self>>,
 }
 
 /// A proof that a client holds a private key.
@@ -50,23 +50,23 @@ pub enum CredentialsError {
     Malformed,
     /// More than one authentication method was used.
     #[error("More than one client authentication method in the request")]
-    Several,
+    MultipleMethods,
     /// The form specifies a different client. The message is INDIGO's.
     #[error("Given client ID does not match authenticated client")]
-    OtherClient,
-    /// See [`AssertionFault`].
+    ClientIdMismatch,
+    /// See [`AssertionError`].
     #[error(transparent)]
-    Assertion(#[from] AssertionFault),
+    InvalidAssertion(#[from] AssertionError),
 }
 
 impl From<CredentialsError> for OAuthError {
     fn from(error: CredentialsError) -> Self {
         let code = match error {
-            CredentialsError::Several => Code::InvalidRequest,
+            CredentialsError::MultipleMethods => OAuthErrorCode::InvalidRequest,
             CredentialsError::Missing
             | CredentialsError::Malformed
-            | CredentialsError::OtherClient
-            | CredentialsError::Assertion(_) => Code::InvalidClient,
+            | CredentialsError::ClientIdMismatch
+            | CredentialsError::InvalidAssertion(_) => OAuthErrorCode::InvalidClient,
         };
         Self::new(code, error.to_string())
     }
@@ -79,13 +79,13 @@ impl Credentials {
     ///
     /// # Errors
     /// See [`CredentialsError`].
-    pub fn of(headers: &HeaderMap, form: &Form) -> Result<Self, CredentialsError> {
+    pub fn from_request(headers: &HeaderMap, form: &Form) -> Result<Self, CredentialsError> {
         let assertion = form.has("client_assertion") || form.has("client_assertion_type");
         let (id, secret) = (form.get("client_id"), form.get("client_secret"));
         let Some(header) = headers.get(AUTHORIZATION) else {
             return match (id, secret) {
-                (_, Some(_)) if assertion => Err(CredentialsError::Several),
-                (id, None) if assertion => Self::asserted(id, form),
+                (_, Some(_)) if assertion => Err(CredentialsError::MultipleMethods),
+                (id, None) if assertion => Self::from_assertion(id, form),
                 (Some(id), secret) => {
                     let secret = secret.map(str::to_owned);
                     Ok(Self::new(id.to_owned(), secret, AuthMethod::ClientSecretPost))
@@ -94,47 +94,47 @@ impl Credentials {
             };
         };
         if assertion {
-            return Err(CredentialsError::Several);
+            return Err(CredentialsError::MultipleMethods);
         }
-        let readings = basic(header.as_bytes())?.into_iter().flatten();
-        let mut of_client = readings.filter(|reading| id.is_none_or(|id| id == reading.client_id)).peekable();
-        if of_client.peek().is_none() {
-            return Err(CredentialsError::OtherClient);
+        let readings = parse_basic(header.as_bytes())?.into_iter().flatten();
+        let mut matching_id = readings.filter(|reading| id.is_none_or(|id| id == reading.client_id)).peekable();
+        if matching_id.peek().is_none() {
+            return Err(CredentialsError::ClientIdMismatch);
         }
-        let mut same =
-            of_client.filter(|reading| secret.is_none_or(|secret| reading.secret.as_deref() == Some(secret)));
-        let first = same.next().ok_or(CredentialsError::Several)?;
-        Ok(Self { as_it_stands: same.next().map(Box::new), ..first })
+        let mut matching =
+            matching_id.filter(|reading| secret.is_none_or(|secret| reading.secret.as_deref() == Some(secret)));
+        let first = matching.next().ok_or(CredentialsError::MultipleMethods)?;
+        Ok(Self { literal: matching.next().map(Box::new), ..first })
     }
 
     /// Creates credentials. Without a secret, they are those of a public client.
     fn new(client_id: String, secret: Option<String>, method: AuthMethod) -> Self {
         let method = if secret.is_some() { method } else { AuthMethod::None };
-        Self { client_id, secret, method, proof: None, as_it_stands: None }
+        Self { client_id, secret, method, proof: None, literal: None }
     }
 
     /// Extracts a client assertion from the form (RFC 7521 §4.2).
-    fn asserted(id: Option<&str>, form: &Form) -> Result<Self, CredentialsError> {
+    fn from_assertion(id: Option<&str>, form: &Form) -> Result<Self, CredentialsError> {
         if form.get("client_assertion_type") != Some(ASSERTION_TYPE) {
-            return Err(AssertionFault::Type.into());
+            return Err(AssertionError::WrongType.into());
         }
         let assertion = Assertion::parse(form.get("client_assertion").ok_or(CredentialsError::Missing)?)?;
         if id.is_some_and(|id| id != assertion.client_id()) {
-            return Err(CredentialsError::OtherClient);
+            return Err(CredentialsError::ClientIdMismatch);
         }
         let (client_id, method) = (assertion.client_id().to_owned(), assertion.alg().method());
         let proof = Some(Box::new(KeyProof::Assertion(assertion, None)));
-        Ok(Self { client_id, secret: None, method, proof, as_it_stands: None })
+        Ok(Self { client_id, secret: None, method, proof, literal: None })
     }
 
     /// Returns whether the credentials are single-use, so that the operation must record their use.
     #[must_use]
-    pub fn work_once(&self) -> bool {
+    pub fn is_single_use(&self) -> bool {
         matches!(self.proof.as_deref(), Some(KeyProof::Assertion(..)))
     }
 
     /// Returns whether the credentials consist only of a client ID.
-    pub(crate) const fn prove_nothing(&self) -> bool {
+    pub(crate) const fn is_id_only(&self) -> bool {
         self.secret.is_none() && self.proof.is_none()
     }
 
@@ -145,20 +145,20 @@ impl Credentials {
 
     /// Converts the credentials to the form that the domain expects.
     #[must_use]
-    pub fn presented(&self) -> Presented<'_> {
+    pub fn to_presented(&self) -> PresentedCredentials<'_> {
         let proof = match (self.proof.as_deref(), &self.secret) {
-            (Some(KeyProof::Assertion(assertion, fetched)), _) => Proof::Assertion(assertion, fetched.as_ref()),
-            (Some(KeyProof::Certificate(certificate, fetched)), _) => Proof::Certificate(certificate, fetched.as_ref()),
-            (None, Some(secret)) => Proof::Secret(secret, self.method),
-            (None, None) => Proof::None,
+            (Some(KeyProof::Assertion(assertion, fetched)), _) => ClientProof::Assertion(assertion, fetched.as_ref()),
+            (Some(KeyProof::Certificate(certificate, fetched)), _) => ClientProof::Certificate(certificate, fetched.as_ref()),
+            (None, Some(secret)) => ClientProof::Secret(secret, self.method),
+            (None, None) => ClientProof::None,
         };
-        Presented { client_id: &self.client_id, proof }
+        PresentedCredentials { client_id: &self.client_id, proof }
     }
 }
 
 /// Parses a Basic header in two ways: form-decoded, as RFC 6749 §2.3.1 requires, and literally, as most clients intend.
 /// The decoded reading is returned only if it differs. At least one reading is returned.
-fn basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
+fn parse_basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
     let malformed = CredentialsError::Malformed;
     if value.len() > MAX_BASIC_BYTES {
         return Err(malformed);
@@ -173,25 +173,25 @@ fn basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
     let decoded = if pair.iter().any(|byte| matches!(byte, b'+' | b'%')) {
         // Client IDs never contain spaces, so the sender left the `+` unencoded, as many do.
         let plus = id.contains(&b'+');
-        let id = decode(id).ok().map(|id| if plus { id.into_iter().map(unspaced).collect() } else { id });
-        id.zip(decode(secret).ok()).and_then(|(id, secret)| reading(id, secret))
+        let id = decode(id).ok().map(|id| if plus { id.into_iter().map(restore_plus).collect() } else { id });
+        id.zip(decode(secret).ok()).and_then(|(id, secret)| build_basic_credentials(id, secret))
     } else {
         None
     };
-    let as_it_stands = reading(id.to_vec(), secret.to_vec()).filter(|reading| decoded.as_ref() != Some(reading));
-    let readings = [decoded, as_it_stands];
+    let literal = build_basic_credentials(id.to_vec(), secret.to_vec()).filter(|reading| decoded.as_ref() != Some(reading));
+    let readings = [decoded, literal];
     if readings.iter().all(Option::is_none) { Err(malformed) } else { Ok(readings) }
 }
 
-const fn unspaced(byte: u8) -> u8 {
+const fn restore_plus(byte: u8) -> u8 {
     if byte == b' ' { b'+' } else { byte }
 }
 
-fn reading(id: Vec<u8>, secret: Vec<u8>) -> Option<Credentials> {
+fn build_basic_credentials(id: Vec<u8>, secret: Vec<u8>) -> Option<Credentials> {
     let (id, secret) = (String::from_utf8(id).ok()?, String::from_utf8(secret).ok()?);
-    let possible = !id.is_empty() && !id.chars().chain(secret.chars()).any(char::is_control);
+    let is_valid = !id.is_empty() && !id.chars().chain(secret.chars()).any(char::is_control);
     let secret = Some(secret).filter(|secret| !secret.is_empty());
-    possible.then(|| Credentials::new(id, secret, AuthMethod::ClientSecretBasic))
+    is_valid.then(|| Credentials::new(id, secret, AuthMethod::ClientSecretBasic))
 }
 
 #[cfg(test)]
@@ -200,12 +200,12 @@ mod tests {
     use http::HeaderValue;
     use proptest::prelude::*;
 
-    fn of(authorization: Option<&[u8]>, form: &str) -> Result<(String, String, AuthMethod), CredentialsError> {
+    fn parse(authorization: Option<&[u8]>, form: &str) -> Result<(String, String, AuthMethod), CredentialsError> {
         let mut headers = HeaderMap::new();
         if let Some(value) = authorization {
             headers.insert(AUTHORIZATION, HeaderValue::from_bytes(value).unwrap());
         }
-        let credentials = Credentials::of(&headers, &Form::parse(form.as_bytes()).unwrap())?;
+        let credentials = Credentials::from_request(&headers, &Form::parse(form.as_bytes()).unwrap())?;
         Ok((credentials.client_id, credentials.secret.unwrap_or_default(), credentials.method))
     }
 
@@ -214,31 +214,31 @@ mod tests {
     }
 
     #[test]
-    fn basic_and_form_are_understood() {
+    fn basic_and_form_credentials_are_parsed() {
         let basic = |id: &str, secret: &str| Ok((id.to_owned(), secret.to_owned(), AuthMethod::ClientSecretBasic));
-        assert_eq!(of(Some(&header(b"a:b")), ""), basic("a", "b"));
-        assert_eq!(of(Some(&header(b"a:b:c")), ""), basic("a", "b:c"));
-        assert_eq!(of(Some(&header(b"host%3Ase.org:x%2By+z")), ""), basic("host:se.org", "x+y z"));
+        assert_eq!(parse(Some(&header(b"a:b")), ""), basic("a", "b"));
+        assert_eq!(parse(Some(&header(b"a:b:c")), ""), basic("a", "b:c"));
+        assert_eq!(parse(Some(&header(b"host%3Ase.org:x%2By+z")), ""), basic("host:se.org", "x+y z"));
         for id in [&b"a+b:c"[..], b"a%2Bb:c"] {
-            assert_eq!(of(Some(&header(id)), "client_id=a%2Bb"), basic("a+b", "c"));
+            assert_eq!(parse(Some(&header(id)), "client_id=a%2Bb"), basic("a+b", "c"));
         }
-        assert_eq!(of(Some(&header(b"a:b")), "client_id=a"), basic("a", "b"));
-        assert_eq!(of(Some(&[b"basic  ".as_slice(), b"YTpi"].concat()), ""), basic("a", "b"));
-        assert_eq!(of(Some(&header(b"a:b")), "client_id=a&client_secret=b"), basic("a", "b"));
-        assert_eq!(of(Some(&header(b"a%zz:b%00")), ""), basic("a%zz", "b%00"), "as it stands");
+        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a"), basic("a", "b"));
+        assert_eq!(parse(Some(&[b"basic  ".as_slice(), b"YTpi"].concat()), ""), basic("a", "b"));
+        assert_eq!(parse(Some(&header(b"a:b")), "client_id=a&client_secret=b"), basic("a", "b"));
+        assert_eq!(parse(Some(&header(b"a%zz:b%00")), ""), basic("a%zz", "b%00"), "as it stands");
         let post = Ok(("a".to_owned(), "b".to_owned(), AuthMethod::ClientSecretPost));
-        assert_eq!(of(None, "client_id=a&client_secret=b"), post);
+        assert_eq!(parse(None, "client_id=a&client_secret=b"), post);
         let public = || Ok(("a".to_owned(), String::new(), AuthMethod::None));
-        assert_eq!(of(None, "client_id=a"), public());
-        assert_eq!(of(None, "client_id=a&client_secret="), public());
-        assert_eq!(of(Some(&header(b"a:")), ""), public());
-        assert_eq!(of(Some(&header(b"a:")), "client_id=a"), public());
+        assert_eq!(parse(None, "client_id=a"), public());
+        assert_eq!(parse(None, "client_id=a&client_secret="), public());
+        assert_eq!(parse(Some(&header(b"a:")), ""), public());
+        assert_eq!(parse(Some(&header(b"a:")), "client_id=a"), public());
     }
 
     #[test]
-    fn where_two_readings_are_possible_both_are_kept() {
+    fn ambiguous_basic_header_yields_both_readings() {
         let readings = |pair: &[u8]| {
-            let found = basic(&header(pair)).unwrap();
+            let found = parse_basic(&header(pair)).unwrap();
             found.into_iter().flatten().map(|one| (one.client_id, one.secret.unwrap_or_default())).collect::<Vec<_>>()
         };
         let pair = |id: &str, secret: &str| (id.to_owned(), secret.to_owned());
@@ -249,22 +249,22 @@ mod tests {
     }
 
     #[test]
-    fn everything_else_is_refused() {
-        use CredentialsError::{Assertion, Malformed, Missing, OtherClient, Several};
+    fn invalid_credentials_are_rejected() {
+        use CredentialsError::{InvalidAssertion, Malformed, Missing, ClientIdMismatch, MultipleMethods};
         let good = header(b"a:b");
         let long = header(&[b'x'; MAX_BASIC_BYTES]);
         let table: [(Option<&[u8]>, &str, CredentialsError); 16] = [
             (None, "", Missing),
             (None, "client_secret=b", Missing),
-            (None, "client_id=a&client_assertion=x", Assertion(AssertionFault::Type)),
+            (None, "client_id=a&client_assertion=x", InvalidAssertion(AssertionError::WrongType)),
             (None, "client_assertion_type=urn:ietf:params:oauth:client-assertion-type:jwt-bearer", Missing),
-            (None, "client_id=a&client_secret=b&client_assertion=x", Several),
+            (None, "client_id=a&client_secret=b&client_assertion=x", MultipleMethods),
             (Some(b"Bearer abc"), "", Missing),
             (Some(b""), "", Missing),
-            (Some(&good), "client_secret=c", Several),
-            (Some(&header(b"a:")), "client_id=a&client_secret=b", Several),
-            (Some(&good), "client_assertion=x", Several),
-            (Some(&good), "client_id=c", OtherClient),
+            (Some(&good), "client_secret=c", MultipleMethods),
+            (Some(&header(b"a:")), "client_id=a&client_secret=b", MultipleMethods),
+            (Some(&good), "client_assertion=x", MultipleMethods),
+            (Some(&good), "client_id=c", ClientIdMismatch),
             (Some(b"Basic %%%"), "", Malformed),
             (Some(&header(b"nocolon")), "", Malformed),
             (Some(&header(b":secret")), "", Malformed),
@@ -273,9 +273,9 @@ mod tests {
         ];
         for (authorization, form, error) in table {
             let shown = authorization.map(String::from_utf8_lossy);
-            assert_eq!(of(authorization, form), Err(error), "{shown:?} {form}");
+            assert_eq!(parse(authorization, form), Err(error), "{shown:?} {form}");
         }
-        assert_eq!(of(Some(&header(b"a:b\0")), ""), Err(Malformed));
+        assert_eq!(parse(Some(&header(b"a:b\0")), ""), Err(Malformed));
     }
 
     proptest! {
@@ -283,7 +283,7 @@ mod tests {
         #[test]
         fn any_basic_value_is_a_pair_or_refused(pair: Vec<u8>, raw: Vec<u8>) {
             for value in [header(&pair), [b"Basic ", raw.as_slice()].concat(), raw] {
-                for found in basic(&value).into_iter().flatten().flatten() {
+                for found in parse_basic(&value).into_iter().flatten().flatten() {
                     prop_assert!(!found.client_id.is_empty());
                     prop_assert!(!found.client_id.chars().chain(found.secret.unwrap_or_default().chars()).any(char::is_control));
                 }
@@ -293,7 +293,7 @@ mod tests {
         #[test]
         fn an_encoded_pair_comes_back(id in "[^\\p{Cc}]{1,40}", secret in "[^\\p{Cc}]{0,40}") {
             let encode = |text: &str| text.bytes().map(|byte| format!("%{byte:02x}")).collect::<Vec<_>>().concat();
-            let found = basic(&header(format!("{}:{}", encode(&id), encode(&secret)).as_bytes()));
+            let found = parse_basic(&header(format!("{}:{}", encode(&id), encode(&secret)).as_bytes()));
             let found = found.map(|[decoded, plain]| decoded.or(plain).unwrap()).map(|found| (found.client_id, found.secret));
             prop_assert_eq!(found, Ok((id, Some(secret).filter(|secret| !secret.is_empty()))));
         }

@@ -2,20 +2,20 @@
 
 use http::HeaderName;
 use http::request::Parts;
-use woad_identity::binding::{DpopFault, DpopProof};
+use woad_identity::binding::{DpopError, DpopProof};
 use woad_identity::realm::Realm;
 
 const DPOP: HeaderName = HeaderName::from_static("dpop");
 
 /// Returns whether the request has a `DPoP` header.
-pub(crate) fn is_sent(parts: &Parts) -> bool {
+pub(crate) fn has_header(parts: &Parts) -> bool {
     parts.headers.contains_key(DPOP)
 }
 
 /// Parses the request's only proof. `access_token` is the token presented with it, if any.
-pub(crate) fn proof(parts: &Parts, realm: &Realm, access_token: Option<&str>) -> Result<DpopProof, DpopFault> {
+pub(crate) fn parse_proof(parts: &Parts, realm: &Realm, access_token: Option<&str>) -> Result<DpopProof, DpopError> {
     let mut all = parts.headers.get_all(DPOP).iter();
-    let (Some(only), None) = (all.next(), all.next()) else { return Err(DpopFault::Count) };
-    let text = only.to_str().map_err(|_| DpopFault::Malformed)?;
+    let (Some(only), None) = (all.next(), all.next()) else { return Err(DpopError::MissingOrRepeated) };
+    let text = only.to_str().map_err(|_| DpopError::Malformed)?;
     DpopProof::parse(text, realm, (parts.method.as_str(), parts.uri.path()), access_token)
 }

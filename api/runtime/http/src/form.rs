@@ -4,32 +4,32 @@ use crate::limits::{MAX_PARAMETER_NAME, MAX_PARAMETERS};
 
 /// Parameters that may occur more than once (RFC 8707 §2, RFC 8693 §2.1).
 const REPEATABLE: [&str; 2] = ["resource", "audience"];
-/// The multi-line fields of our own pages, in addition to all fields whose name starts with [`LINES`].
-const OF_LINES: [&str; 3] = ["notes", "reason", "address"];
+/// The multi-line fields of our own pages, in addition to all fields whose name starts with [`MULTILINE_PREFIX`].
+const MULTILINE_FIELDS: [&str; 3] = ["notes", "reason", "address"];
 /// The name prefix of all other multi-line fields. It may be preceded by `was-`.
-const LINES: &str = "lines-";
+const MULTILINE_PREFIX: &str = "lines-";
 
 /// An error from parsing a form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FormError {
     /// A `%` without two hexadecimal digits.
     #[error("malformed percent-encoding")]
-    Encoding,
+    InvalidEncoding,
     /// A name or value that is not UTF-8.
     #[error("a parameter is not UTF-8")]
     NotUtf8,
     /// A name or value with a control character.
     #[error("a parameter contains a control character")]
-    Control,
+    ControlCharacter,
     /// A parameter that occurs twice.
     #[error("a parameter is repeated")]
-    Repeated,
+    RepeatedParameter,
     /// There are too many parameters, or a name is too long.
     #[error("too many parameters, or a parameter name is too long")]
-    TooMany,
+    LimitExceeded,
     /// A malformed `multipart/form-data` body.
     #[error("malformed multipart/form-data")]
-    Multipart,
+    InvalidMultipart,
 }
 
 /// The parameters of a form, in order. A parameter without a value is treated as omitted (RFC 6749 §3.2).
@@ -44,26 +44,26 @@ impl Form {
     /// # Errors
     /// See [`FormError`].
     pub fn parse(body: &[u8]) -> Result<Self, FormError> {
-        Self::checked(pairs(body)?)
+        Self::from_pairs(parse_pairs(body)?)
     }
 
     /// Validates parameters as they were sent, and builds a form from them.
-    pub(crate) fn checked(mut all: Vec<(String, String)>) -> Result<Self, FormError> {
-        let of_lines = |name: &str| {
+    pub(crate) fn from_pairs(mut all: Vec<(String, String)>) -> Result<Self, FormError> {
+        let is_multiline = |name: &str| {
             let name = name.strip_prefix("was-").unwrap_or(name);
-            OF_LINES.contains(&name) || name.starts_with(LINES)
+            MULTILINE_FIELDS.contains(&name) || name.starts_with(MULTILINE_PREFIX)
         };
-        let is_line_end = |name: &str, c: char| matches!(c, '\r' | '\n') && of_lines(name);
-        let controls = |(name, value): &(String, String)| {
+        let is_line_end = |name: &str, c: char| matches!(c, '\r' | '\n') && is_multiline(name);
+        let has_control = |(name, value): &(String, String)| {
             name.chars().any(char::is_control) || value.chars().any(|c| c.is_control() && !is_line_end(name, c))
         };
-        if all.iter().any(controls) {
-            return Err(FormError::Control);
+        if all.iter().any(has_control) {
+            return Err(FormError::ControlCharacter);
         }
-        let repeats = |place: usize, name: &str| all.iter().take(place).any(|(before, _)| before == name);
+        let is_repeated = |index: usize, name: &str| all.iter().take(index).any(|(earlier, _)| earlier == name);
         let mut names = all.iter().enumerate();
-        if names.any(|(place, (name, _))| !REPEATABLE.contains(&name.as_str()) && repeats(place, name)) {
-            return Err(FormError::Repeated);
+        if names.any(|(index, (name, _))| !REPEATABLE.contains(&name.as_str()) && is_repeated(index, name)) {
+            return Err(FormError::RepeatedParameter);
         }
         all.retain(|(_, value)| !value.is_empty());
         Ok(Self(all))
@@ -71,20 +71,20 @@ impl Form {
 
     /// Builds a form from these parameters without validating them.
     #[must_use]
-    pub const fn of(parameters: Vec<(String, String)>) -> Self {
+    pub const fn from_pairs_unchecked(parameters: Vec<(String, String)>) -> Self {
         Self(parameters)
     }
 
     /// Returns the value of a parameter, or the first value if it is repeated.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.0.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
     /// Returns every value of a parameter.
     #[must_use]
-    pub fn all(&self, name: &str) -> Vec<&str> {
-        self.0.iter().filter(|(known, _)| known == name).map(|(_, value)| value.as_str()).collect()
+    pub fn get_all(&self, name: &str) -> Vec<&str> {
+        self.0.iter().filter(|(key, _)| key == name).map(|(_, value)| value.as_str()).collect()
     }
 
     /// Returns all parameters that were sent with a value, in order.
@@ -104,22 +104,22 @@ impl Form {
 /// endpoints that handle such parameters themselves.
 ///
 /// # Errors
-/// See [`FormError`]; never [`FormError::Repeated`] nor [`FormError::Control`].
-pub fn pairs(body: &[u8]) -> Result<Vec<(String, String)>, FormError> {
+/// See [`FormError`]; never [`FormError::RepeatedParameter`] nor [`FormError::ControlCharacter`].
+pub fn parse_pairs(body: &[u8]) -> Result<Vec<(String, String)>, FormError> {
     let mut all: Vec<(String, String)> = Vec::new();
     for pair in body.split(|byte| *byte == b'&').filter(|pair| !pair.is_empty()) {
         let mut halves = pair.splitn(2, |byte| *byte == b'=');
-        let name = text(halves.next().unwrap_or_default())?;
-        let value = text(halves.next().unwrap_or_default())?;
+        let name = decode_utf8(halves.next().unwrap_or_default())?;
+        let value = decode_utf8(halves.next().unwrap_or_default())?;
         if all.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
-            return Err(FormError::TooMany);
+            return Err(FormError::LimitExceeded);
         }
         all.push((name, value));
     }
     Ok(all)
 }
 
-fn text(encoded: &[u8]) -> Result<String, FormError> {
+fn decode_utf8(encoded: &[u8]) -> Result<String, FormError> {
     String::from_utf8(decode(encoded)?).map_err(|_| FormError::NotUtf8)
 }
 
@@ -127,7 +127,7 @@ fn text(encoded: &[u8]) -> Result<String, FormError> {
 /// credentials.
 ///
 /// # Errors
-/// [`FormError::Encoding`].
+/// [`FormError::InvalidEncoding`].
 pub(crate) fn decode(encoded: &[u8]) -> Result<Vec<u8>, FormError> {
     let mut out = Vec::with_capacity(encoded.len());
     let mut rest = encoded;
@@ -139,11 +139,11 @@ pub(crate) fn decode(encoded: &[u8]) -> Result<Vec<u8>, FormError> {
             }
             (b'%', [high, low, tail @ ..]) => {
                 let digits = [*high, *low].map(|digit| char::from(digit).to_digit(16));
-                let [Some(high), Some(low)] = digits else { return Err(FormError::Encoding) };
-                out.push(u8::try_from(high * 16 + low).map_err(|_| FormError::Encoding)?);
+                let [Some(high), Some(low)] = digits else { return Err(FormError::InvalidEncoding) };
+                out.push(u8::try_from(high * 16 + low).map_err(|_| FormError::InvalidEncoding)?);
                 tail
             }
-            (b'%', _) => return Err(FormError::Encoding),
+            (b'%', _) => return Err(FormError::InvalidEncoding),
             (byte, _) => {
                 out.push(*byte);
                 tail
@@ -164,34 +164,34 @@ mod tests {
         assert_eq!(form.get("a"), Some("1 2+3"));
         assert_eq!(form.get("b"), Some("\u{e9}"));
         assert!(!form.has("empty") && !form.has("flag"));
-        assert_eq!(form.all("resource"), ["x", "y"]);
+        assert_eq!(form.get_all("resource"), ["x", "y"]);
         assert_eq!(Form::parse(b"notes=a%0D%0Ab").unwrap().get("notes"), Some("a\r\nb"));
         assert!(Form::parse(b"was-address=a%0D%0Ab&was-lines-uris=a%0Ab").is_ok());
     }
 
     #[test]
-    fn malformed_forms_are_refused() {
+    fn malformed_forms_are_rejected() {
         let many = "a=1&".repeat(2);
-        let crowd: String = (0..=MAX_PARAMETERS).map(|n| format!("p{n}=1")).collect::<Vec<_>>().join("&");
+        let too_many: String = (0..=MAX_PARAMETERS).map(|n| format!("p{n}=1")).collect::<Vec<_>>().join("&");
         let long = format!("{}=1", "n".repeat(MAX_PARAMETER_NAME + 1));
         let table: [(&[u8], FormError); 17] = [
-            (b"a=%", FormError::Encoding),
-            (b"a=%4", FormError::Encoding),
-            (b"a=%zz", FormError::Encoding),
-            (b"a=%+1", FormError::Encoding),
+            (b"a=%", FormError::InvalidEncoding),
+            (b"a=%4", FormError::InvalidEncoding),
+            (b"a=%zz", FormError::InvalidEncoding),
+            (b"a=%+1", FormError::InvalidEncoding),
             (b"a=%FF", FormError::NotUtf8),
             (b"a=%C0%AF", FormError::NotUtf8),
             (b"a=%ED%A0%80", FormError::NotUtf8),
             (b"a=\xff", FormError::NotUtf8),
-            (b"a=%00", FormError::Control),
-            (b"a%0A=1", FormError::Control),
-            (b"a=1%0A", FormError::Control),
-            (b"notes=%1B", FormError::Control),
-            (b"a=%7F", FormError::Control),
-            (many.as_bytes(), FormError::Repeated),
-            (b"scope=&scope=x", FormError::Repeated),
-            (crowd.as_bytes(), FormError::TooMany),
-            (long.as_bytes(), FormError::TooMany),
+            (b"a=%00", FormError::ControlCharacter),
+            (b"a%0A=1", FormError::ControlCharacter),
+            (b"a=1%0A", FormError::ControlCharacter),
+            (b"notes=%1B", FormError::ControlCharacter),
+            (b"a=%7F", FormError::ControlCharacter),
+            (many.as_bytes(), FormError::RepeatedParameter),
+            (b"scope=&scope=x", FormError::RepeatedParameter),
+            (too_many.as_bytes(), FormError::LimitExceeded),
+            (long.as_bytes(), FormError::LimitExceeded),
         ];
         for (body, error) in table {
             assert_eq!(Form::parse(body).err(), Some(error), "{}", String::from_utf8_lossy(body));

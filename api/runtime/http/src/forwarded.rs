@@ -9,9 +9,9 @@ use std::net::{IpAddr, SocketAddr};
 
 use http::header::FORWARDED;
 use http::{HeaderMap, HeaderName};
-use woad_admission::Network;
+use woad_admission::IpNetwork;
 
-use crate::certificates::{self, ClientChain};
+use crate::certificates::{self, ClientCertChain};
 
 const X_FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 /// Maximum number of chained proxies. More indicate a loop.
@@ -28,39 +28,39 @@ pub enum ForwardedHeader {
 
 /// The reverse proxies whose forwarding headers are trusted.
 #[derive(Clone, Debug)]
-pub struct Proxies {
-    networks: Box<[Network]>,
+pub struct TrustedProxies {
+    networks: Box<[IpNetwork]>,
     header: ForwardedHeader,
-    certificates: bool,
+    trust_certificates: bool,
 }
 
-impl Proxies {
+impl TrustedProxies {
     /// Trusts this header when it comes from these networks.
     #[must_use]
-    pub fn new(networks: impl Into<Box<[Network]>>, header: ForwardedHeader) -> Self {
-        Self { networks: networks.into(), header, certificates: false }
+    pub fn new(networks: impl Into<Box<[IpNetwork]>>, header: ForwardedHeader) -> Self {
+        Self { networks: networks.into(), header, trust_certificates: false }
     }
 
-    /// Also trusts the proxies to forward client certificates, if `believed` is true.
+    /// Also trusts the proxies to forward client certificates, if `trusted` is true.
     #[must_use]
-    pub fn with_certificates(self, believed: bool) -> Self {
-        Self { certificates: believed, ..self }
+    pub fn with_certificates(self, trusted: bool) -> Self {
+        Self { trust_certificates: trusted, ..self }
     }
 
     /// Returns the forwarded client certificate, if `peer` is a proxy that is trusted to forward certificates.
-    pub(crate) fn certificate(&self, peer: IpAddr, headers: &HeaderMap) -> Option<ClientChain> {
-        (self.certificates && self.trusts(peer)).then(|| certificates::forwarded(headers))
+    pub(crate) fn client_certificate(&self, peer: IpAddr, headers: &HeaderMap) -> Option<ClientCertChain> {
+        (self.trust_certificates && self.is_trusted(peer)).then(|| certificates::forwarded(headers))
     }
 
-    fn trusts(&self, address: IpAddr) -> bool {
-        self.networks.iter().any(|network| network.contains(address))
+    fn is_trusted(&self, ip: IpAddr) -> bool {
+        self.networks.iter().any(|network| network.contains(ip))
     }
 
     /// Returns the client's IP address for a request from `peer`: the last address in the list that is not a trusted
     /// proxy.
     #[must_use]
-    pub fn client(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
-        if !self.trusts(peer) {
+    pub fn client_ip(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
+        if !self.is_trusted(peer) {
             return peer;
         }
         let name = match self.header {
@@ -72,13 +72,13 @@ impl Proxies {
         let entries = lines.flat_map(|line| line.rsplit(','));
         let mut client = peer;
         for entry in entries.take(MAX_HOPS) {
-            let address = match self.header {
-                ForwardedHeader::XForwardedFor => address(entry),
-                ForwardedHeader::Forwarded => forwarded_for(entry),
+            let ip = match self.header {
+                ForwardedHeader::XForwardedFor => parse_ip(entry),
+                ForwardedHeader::Forwarded => parse_forwarded_for(entry),
             };
-            let Some(address) = address else { return client };
-            client = address.to_canonical();
-            if !self.trusts(client) {
+            let Some(ip) = ip else { return client };
+            client = ip.to_canonical();
+            if !self.is_trusted(client) {
                 return client;
             }
         }
@@ -88,22 +88,22 @@ impl Proxies {
 
 /// Parses the `for` parameter of one element. A comma within quotes splits the element into unparsable pieces, which is
 /// safe.
-fn forwarded_for(element: &str) -> Option<IpAddr> {
-    let mut found = element.split(';').filter_map(|pair| {
+fn parse_forwarded_for(element: &str) -> Option<IpAddr> {
+    let mut values = element.split(';').filter_map(|pair| {
         let (name, value) = pair.split_once('=')?;
         name.trim().eq_ignore_ascii_case("for").then(|| value.trim())
     });
-    let value = found.next().filter(|_| found.next().is_none())?;
-    address(value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(value))
+    let value = values.next().filter(|_| values.next().is_none())?;
+    parse_ip(value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(value))
 }
 
 /// Parses an IP address with an optional port. Brackets around an IPv6 address are optional.
-fn address(text: &str) -> Option<IpAddr> {
+fn parse_ip(text: &str) -> Option<IpAddr> {
     let text = text.trim();
-    let within = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+    let bracketed = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
     let plain = || text.parse().ok();
-    let port = || text.parse::<SocketAddr>().ok().map(|address| address.ip());
-    within.map_or_else(|| plain().or_else(port), |within| within.parse().ok().filter(IpAddr::is_ipv6))
+    let port = || text.parse::<SocketAddr>().ok().map(|ip| ip.ip());
+    bracketed.map_or_else(|| plain().or_else(port), |bracketed| bracketed.parse().ok().filter(IpAddr::is_ipv6))
 }
 
 #[cfg(test)]
@@ -113,17 +113,17 @@ mod tests {
 
     use super::*;
 
-    fn client(header: ForwardedHeader, peer: &str, lines: &[(&'static str, &str)]) -> String {
-        let networks: [Network; 2] = ["10.0.0.0/8".parse().unwrap(), "2001:db8:f::/48".parse().unwrap()];
+    fn resolve_client_ip(header: ForwardedHeader, peer: &str, lines: &[(&'static str, &str)]) -> String {
+        let networks: [IpNetwork; 2] = ["10.0.0.0/8".parse().unwrap(), "2001:db8:f::/48".parse().unwrap()];
         let mut headers = HeaderMap::new();
         for (name, value) in lines {
             headers.append(*name, HeaderValue::from_str(value).unwrap());
         }
-        Proxies::new(networks, header).client(peer.parse().unwrap(), &headers).to_string()
+        TrustedProxies::new(networks, header).client_ip(peer.parse().unwrap(), &headers).to_string()
     }
 
     #[test]
-    fn an_entry_counts_only_because_a_trusted_proxy_wrote_it() {
+    fn entry_is_used_only_if_a_trusted_proxy_wrote_it() {
         for (peer, lines, expected) in [
             ("192.0.2.1", &["203.0.113.9"][..], "192.0.2.1"),
             ("10.0.0.1", &[], "10.0.0.1"),
@@ -145,12 +145,12 @@ mod tests {
             ("10.0.0.1", &["10.0.0.3, 10.0.0.2"], "10.0.0.3"),
         ] {
             let lines: Vec<_> = lines.iter().map(|line| ("x-forwarded-for", *line)).collect();
-            assert_eq!(client(ForwardedHeader::XForwardedFor, peer, &lines), expected, "{peer} {lines:?}");
+            assert_eq!(resolve_client_ip(ForwardedHeader::XForwardedFor, peer, &lines), expected, "{peer} {lines:?}");
         }
     }
 
     #[test]
-    fn forwarded_is_read_where_it_is_what_proxies_write() {
+    fn forwarded_header_is_parsed_when_configured() {
         for (line, expected) in [
             ("for=203.0.113.9;proto=https", "203.0.113.9"),
             ("For=\"[2001:db8::9]:4711\"", "2001:db8::9"),
@@ -162,10 +162,10 @@ mod tests {
             ("proto=https", "10.0.0.1"),
         ] {
             let both = [("forwarded", line), ("x-forwarded-for", "192.0.2.77")];
-            assert_eq!(client(ForwardedHeader::Forwarded, "10.0.0.1", &both), expected, "{line}");
+            assert_eq!(resolve_client_ip(ForwardedHeader::Forwarded, "10.0.0.1", &both), expected, "{line}");
         }
         let both = [("forwarded", "for=203.0.113.9"), ("x-forwarded-for", "192.0.2.77")];
-        assert_eq!(client(ForwardedHeader::XForwardedFor, "10.0.0.1", &both), "192.0.2.77");
+        assert_eq!(resolve_client_ip(ForwardedHeader::XForwardedFor, "10.0.0.1", &both), "192.0.2.77");
     }
 
     proptest! {
@@ -173,7 +173,7 @@ mod tests {
         #[test]
         fn no_prefix_changes_the_client(prefix in "[ -~]{0,40}") {
             let line = format!("{prefix},203.0.113.9");
-            prop_assert_eq!(client(ForwardedHeader::XForwardedFor, "10.0.0.1", &[("x-forwarded-for", &line)]), "203.0.113.9");
+            prop_assert_eq!(resolve_client_ip(ForwardedHeader::XForwardedFor, "10.0.0.1", &[("x-forwarded-for", &line)]), "203.0.113.9");
         }
     }
 }

@@ -8,43 +8,43 @@ use parking_lot::RwLock;
 use raft_store_core::Revision;
 
 /// Maximum number of cached results. Further ones are read from the store each time.
-const MOST: usize = 1024;
+const MAX_ENTRIES: usize = 1024;
 
-struct Kept<K, A> {
+struct CacheState<K, A> {
     /// The revision at which the entries were read.
-    at: Revision,
-    answers: HashMap<K, A>,
+    revision: Revision,
+    entries: HashMap<K, A>,
 }
 
 /// The results read from this replica's state since it last changed.
-pub(crate) struct Glances<K, A>(RwLock<Kept<K, A>>);
+pub(crate) struct ViewCache<K, A>(RwLock<CacheState<K, A>>);
 
-impl<K, A> Default for Glances<K, A> {
+impl<K, A> Default for ViewCache<K, A> {
     fn default() -> Self {
-        Self(RwLock::new(Kept { at: Revision(0), answers: HashMap::new() }))
+        Self(RwLock::new(CacheState { revision: Revision(0), entries: HashMap::new() }))
     }
 }
 
-impl<K: Eq + Hash, A: Clone> Glances<K, A> {
+impl<K: Eq + Hash, A: Clone> ViewCache<K, A> {
     /// Returns the cached result, unless the state has changed since it was read. `applied` is the current value of
     /// [`Store::applied`].
     ///
     /// [`Store::applied`]: raft_store_core::Store::applied
     pub(crate) fn get(&self, key: &K, applied: Option<Revision>) -> Option<A> {
-        let kept = self.0.read();
+        let state = self.0.read();
         // A batch becomes visible to views slightly before it is reported as applied.
-        applied.filter(|applied| *applied <= kept.at).and_then(|_| kept.answers.get(key).cloned())
+        applied.filter(|applied| *applied <= state.revision).and_then(|_| state.entries.get(key).cloned())
     }
 
     /// Caches the result of a view at this revision.
-    pub(crate) fn keep(&self, key: K, answer: A, at: Revision) {
-        let mut kept = self.0.write();
-        if at > kept.at {
-            kept.at = at;
-            kept.answers.clear();
+    pub(crate) fn insert(&self, key: K, value: A, revision: Revision) {
+        let mut state = self.0.write();
+        if revision > state.revision {
+            state.revision = revision;
+            state.entries.clear();
         }
-        if at == kept.at && kept.answers.len() < MOST {
-            kept.answers.insert(key, answer);
+        if revision == state.revision && state.entries.len() < MAX_ENTRIES {
+            state.entries.insert(key, value);
         }
     }
 }
@@ -54,22 +54,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_counts_until_something_is_written() {
-        let glances = Glances::default();
-        let now = |at| Some(Revision(at));
-        glances.keep("a", 1, Revision(5));
-        glances.keep("b", 2, Revision(5));
-        assert_eq!([now(5), now(4), now(6), None].map(|now| glances.get(&"a", now)), [Some(1), Some(1), None, None]);
-        glances.keep("c", 3, Revision(4));
-        assert_eq!(glances.get(&"c", now(4)), None, "an older state's");
-        glances.keep("a", 4, Revision(7));
-        assert_eq!((glances.get(&"a", now(7)), glances.get(&"b", now(7))), (Some(4), None));
+    fn entry_is_valid_until_the_next_write() {
+        let cache = ViewCache::default();
+        let now = |revision| Some(Revision(revision));
+        cache.insert("a", 1, Revision(5));
+        cache.insert("b", 2, Revision(5));
+        assert_eq!([now(5), now(4), now(6), None].map(|now| cache.get(&"a", now)), [Some(1), Some(1), None, None]);
+        cache.insert("c", 3, Revision(4));
+        assert_eq!(cache.get(&"c", now(4)), None, "an older state's");
+        cache.insert("a", 4, Revision(7));
+        assert_eq!((cache.get(&"a", now(7)), cache.get(&"b", now(7))), (Some(4), None));
     }
 
     #[test]
-    fn so_many_are_kept_at_most() {
-        let glances = Glances::default();
-        (0..=MOST).for_each(|key| glances.keep(key, (), Revision(1)));
-        assert_eq!((glances.get(&0, Some(Revision(1))), glances.get(&MOST, Some(Revision(1)))), (Some(()), None));
+    fn cache_size_is_bounded() {
+        let cache = ViewCache::default();
+        (0..=MAX_ENTRIES).for_each(|key| cache.insert(key, (), Revision(1)));
+        assert_eq!((cache.get(&0, Some(Revision(1))), cache.get(&MAX_ENTRIES, Some(Revision(1)))), (Some(()), None));
     }
 }

@@ -4,14 +4,14 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Stored};
-use woad_admission::{Credential, Source, Throttle, Throttled};
+use raft_store_core::{Freshness, StoredRecord};
+use woad_admission::{CredentialHash, SourceAddress, Throttle, ThrottledError};
 
 use woad_identity::client;
 use woad_identity::realm::Realms;
 
 use crate::context::RequestContext;
-use crate::error::RequestRejected;
+use crate::error::HttpRequestError;
 use crate::services::Services;
 
 impl Services {
@@ -19,71 +19,71 @@ impl Services {
     /// against the client's IP address. A client on a Unix socket has none, and is not throttled.
     ///
     /// # Errors
-    /// [`RequestRejected::Throttled`].
-    pub fn guard(&self, context: &RequestContext, who: &str, secret: &str) -> Result<(), RequestRejected> {
-        self.guard_credential(context, who.as_bytes(), |throttle| {
-            throttle.credential(who.as_bytes(), secret.as_bytes())
+    /// [`HttpRequestError::Throttled`].
+    pub fn check_throttle(&self, context: &RequestContext, subject: &str, secret: &str) -> Result<(), HttpRequestError> {
+        self.check_credential_throttle(context, subject.as_bytes(), |throttle| {
+            throttle.hash_credential(subject.as_bytes(), secret.as_bytes())
         })
     }
 
     /// Checks the throttle for a client secret. A client that exists in this realm is not rejected because of other
     /// callers' failures at its IP address.
-    pub(crate) async fn guard_client(
+    pub(crate) async fn check_client_throttle(
         &self,
         context: &RequestContext,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         id: &str,
         secret: &str,
-    ) -> Result<(), RequestRejected> {
-        let credential = |throttle: &Throttle| throttle.credential(id.as_bytes(), secret.as_bytes());
-        match self.admitted(context, id.as_bytes(), credential) {
-            Err(throttled) if throttled.unless_known => {
+    ) -> Result<(), HttpRequestError> {
+        let credential = |throttle: &Throttle| throttle.hash_credential(id.as_bytes(), secret.as_bytes());
+        match self.admit_attempt(context, id.as_bytes(), credential) {
+            Err(throttled) if throttled.unknown_principals_only => {
                 // Boxed, so that this future does not enlarge the futures of all other requests.
-                let request = context.request();
+                let request = context.store_request();
                 let known =
                     Box::pin(self.store.view(&request, Freshness::Local, |view| {
-                        Ok(client::registered(view, &realm.key, id)?.is_some())
+                        Ok(client::load_auth_method(view, &realm.key, id)?.is_some())
                     }));
-                if known.await.is_ok_and(|known| known.answer) { Ok(()) } else { Err(self.refuse(throttled)) }
+                if known.await.is_ok_and(|known| known.value) { Ok(()) } else { Err(self.reject_throttled(throttled)) }
             }
-            admitted => admitted.map_err(|throttled| self.refuse(throttled)),
+            admitted => admitted.map_err(|throttled| self.reject_throttled(throttled)),
         }
     }
 
     /// Checks the throttle for a binary credential.
-    pub(crate) fn guard_credential(
+    pub(crate) fn check_credential_throttle(
         &self,
         context: &RequestContext,
-        who: &[u8],
-        credential: impl FnOnce(&Throttle) -> Credential,
-    ) -> Result<(), RequestRejected> {
-        self.admitted(context, who, credential).map_err(|throttled| self.refuse(throttled))
+        subject: &[u8],
+        credential: impl FnOnce(&Throttle) -> CredentialHash,
+    ) -> Result<(), HttpRequestError> {
+        self.admit_attempt(context, subject, credential).map_err(|throttled| self.reject_throttled(throttled))
     }
 
-    fn refuse(&self, throttled: Throttled) -> RequestRejected {
-        self.metrics.throttled();
-        RequestRejected::Throttled { seconds: seconds(throttled.wait) }
+    fn reject_throttled(&self, throttled: ThrottledError) -> HttpRequestError {
+        self.metrics.record_throttled();
+        HttpRequestError::Throttled { seconds: to_retry_seconds(throttled.retry_after) }
     }
 
-    fn admitted(
+    fn admit_attempt(
         &self,
         context: &RequestContext,
-        who: &[u8],
-        credential: impl FnOnce(&Throttle) -> Credential,
-    ) -> Result<(), Throttled> {
-        let Some(address) = context.client() else { return Ok(()) };
-        let source = Source::of(address);
-        let (named, credential) = (self.throttle.named(who), credential(&self.throttle));
-        let admitted = self.throttle.admit(source, named, credential);
-        if admitted.is_err_and(|throttled| !throttled.unless_known) {
+        subject: &[u8],
+        credential: impl FnOnce(&Throttle) -> CredentialHash,
+    ) -> Result<(), ThrottledError> {
+        let Some(ip) = context.client_ip() else { return Ok(()) };
+        let source = SourceAddress::from_ip(ip);
+        let (subject_key, credential) = (self.throttle.hash_principal(subject), credential(&self.throttle));
+        let admitted = self.throttle.admit(source, subject_key, credential);
+        if admitted.is_err_and(|throttled| !throttled.unknown_principals_only) {
             return admitted;
         }
-        context.presented.begin(&self.throttle, source, named, credential);
+        context.auth_attempt.begin(&self.throttle, source, subject_key, credential);
         admitted
     }
 }
 
 /// Returns the value of `Retry-After`: whole seconds, rounded up.
-pub(crate) fn seconds(wait: Duration) -> u64 {
+pub(crate) fn to_retry_seconds(wait: Duration) -> u64 {
     wait.as_secs().saturating_add(u64::from(wait.subsec_nanos() > 0)).max(1)
 }

@@ -6,24 +6,24 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::HeaderMap;
-use raft_store_core::{Abort, Read, Table, TableId, Timestamp, Tx};
-use woad_identity::step::Stop;
+use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
+use woad_identity::step::HandlerError;
 
 /// How long a key is retained: longer than any client retries.
-const REMEMBERED_MS: u64 = 24 * 3600 * 1000;
+const RETENTION_MS: u64 = 24 * 3600 * 1000;
 /// Maximum key length. A UUID has 36 characters.
-const MAX_KEY: usize = 255;
+const MAX_KEY_LEN: usize = 255;
 const HEADER: &str = "idempotency-key";
 
 /// The object that was created under a key, and the request that created it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Record {
+pub struct IdempotencyRecord {
     /// The SHA-256 hash of the request's path and body.
     #[prost(bytes = "vec", tag = "1")]
-    pub request: Vec<u8>,
+    pub request_hash: Vec<u8>,
     /// The ID of the created object.
     #[prost(string, tag = "2")]
-    pub made: String,
+    pub created_id: String,
     /// The record's expiry, as cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
@@ -31,35 +31,35 @@ pub struct Record {
 
 /// Idempotency records, keyed by realm (empty for objects outside any realm) and the hash of caller and key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Records;
+pub struct IdempotencyRecords;
 
-impl Table for Records {
+impl Table for IdempotencyRecords {
     type Key = (String, [u8; 32]);
-    type Row = Record;
+    type Row = IdempotencyRecord;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = TableId(1000);
     const NAME: &'static str = "idempotency keys";
-    fn expires(row: &Record) -> Option<Timestamp> {
+    fn expires(row: &IdempotencyRecord) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
 }
 
 /// The request's `Idempotency-Key` is malformed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("Idempotency-Key must be one value of 1 to {MAX_KEY} visible ASCII characters")]
-pub struct InvalidKey;
+#[error("Idempotency-Key must be one value of 1 to {MAX_KEY_LEN} visible ASCII characters")]
+pub struct InvalidKeyError;
 
 /// The key was already used for a different request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this Idempotency-Key was used for another request")]
-pub struct Reused;
+pub struct KeyReusedError;
 
 /// An idempotency key, with the hash of its request.
 #[derive(Clone, Debug)]
-pub struct Key {
-    at: (String, [u8; 32]),
-    request: [u8; 32],
+pub struct IdempotencyKey {
+    record_key: (String, [u8; 32]),
+    request_hash: [u8; 32],
 }
 
 fn hash(parts: &[&[u8]]) -> [u8; 32] {
@@ -74,75 +74,75 @@ fn hash(parts: &[&[u8]]) -> [u8; 32] {
     out
 }
 
-impl Key {
-    /// Extracts the key from a request, if it has one. `who` keeps different callers' keys apart; `path` and `body`
+impl IdempotencyKey {
+    /// Extracts the key from a request, if it has one. `caller` keeps different callers' keys apart; `path` and `body`
     /// identify the request.
     ///
     /// # Errors
-    /// [`InvalidKey`].
-    pub fn of(
+    /// [`InvalidKeyError`].
+    pub fn from_request(
         headers: &HeaderMap,
         realm: &str,
-        who: &str,
+        caller: &str,
         path: &str,
         body: &[u8],
-    ) -> Result<Option<Self>, InvalidKey> {
+    ) -> Result<Option<Self>, InvalidKeyError> {
         let mut all = headers.get_all(HEADER).iter();
         let Some(value) = all.next() else { return Ok(None) };
         let value = value.as_bytes();
-        let plain = value.iter().all(u8::is_ascii_graphic);
-        if all.next().is_some() || !plain || !(1..=MAX_KEY).contains(&value.len()) {
-            return Err(InvalidKey);
+        let is_visible_ascii = value.iter().all(u8::is_ascii_graphic);
+        if all.next().is_some() || !is_visible_ascii || !(1..=MAX_KEY_LEN).contains(&value.len()) {
+            return Err(InvalidKeyError);
         }
-        let at = (realm.to_owned(), hash(&[who.as_bytes(), value]));
-        Ok(Some(Self { at, request: hash(&[path.as_bytes(), body]) }))
+        let record_key = (realm.to_owned(), hash(&[caller.as_bytes(), value]));
+        Ok(Some(Self { record_key, request_hash: hash(&[path.as_bytes(), body]) }))
     }
 
-    fn made(&self, read: &impl Read) -> Result<Result<Option<String>, Reused>, Abort> {
-        Ok(match read.get::<Records>(&self.at)? {
+    fn find_created(&self, read: &impl Read) -> Result<Result<Option<String>, KeyReusedError>, AbortError> {
+        Ok(match read.get::<IdempotencyRecords>(&self.record_key)? {
             None => Ok(None),
-            Some(record) if record.row.request == self.request => Ok(Some(record.row.made)),
-            Some(_) => Err(Reused),
+            Some(record) if record.row.request_hash == self.request_hash => Ok(Some(record.row.created_id)),
+            Some(_) => Err(KeyReusedError),
         })
     }
 
-    fn remember(&self, tx: &mut Tx<'_>, made: &str) -> Result<(), Abort> {
-        let expires_ms = tx.now().plus_ms(REMEMBERED_MS).0;
-        let row = Record { request: self.request.to_vec(), made: made.to_owned(), expires_ms };
+    fn save(&self, tx: &mut Tx<'_>, created: &str) -> Result<(), AbortError> {
+        let expires_ms = tx.now().plus_ms(RETENTION_MS).0;
+        let row = IdempotencyRecord { request_hash: self.request_hash.to_vec(), created_id: created.to_owned(), expires_ms };
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Records>(self.at.clone(), row)?;
+        let _ = tx.put::<IdempotencyRecords>(self.record_key.clone(), row)?;
         Ok(())
     }
 }
 
 /// The outcome of a request that creates an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Creation<T> {
+pub enum CreateOutcome<T> {
     /// This request created the object.
-    Made(T),
+    Created(T),
     /// An identical earlier request created the object with this ID.
     Replayed(String),
 }
 
-/// Runs `make`, unless an identical earlier request has already created the object. `id` returns the new object's ID.
+/// Runs `create`, unless an identical earlier request has already created the object. `id` returns the new object's ID.
 ///
 /// # Errors
-/// As `make`; [`Reused`].
-pub fn idempotent<T, E: From<Reused>>(
+/// As `create`; [`KeyReusedError`].
+pub fn create_once<T, E: From<KeyReusedError>>(
     tx: &mut Tx<'_>,
-    key: Option<&Key>,
+    key: Option<&IdempotencyKey>,
     id: impl FnOnce(&T) -> String,
-    make: impl FnOnce(&mut Tx<'_>) -> Result<T, Stop<E>>,
-) -> Result<Creation<T>, Stop<E>> {
-    let Some(key) = key else { return make(tx).map(Creation::Made) };
-    match key.made(tx)? {
-        Ok(Some(id)) => Ok(Creation::Replayed(id)),
+    create: impl FnOnce(&mut Tx<'_>) -> Result<T, HandlerError<E>>,
+) -> Result<CreateOutcome<T>, HandlerError<E>> {
+    let Some(key) = key else { return create(tx).map(CreateOutcome::Created) };
+    match key.find_created(tx)? {
+        Ok(Some(id)) => Ok(CreateOutcome::Replayed(id)),
         Ok(None) => {
-            let made = make(tx)?;
-            key.remember(tx, &id(&made))?;
-            Ok(Creation::Made(made))
+            let created = create(tx)?;
+            key.save(tx, &id(&created))?;
+            Ok(CreateOutcome::Created(created))
         }
-        Err(reused) => Err(Stop::Answer(reused.into())),
+        Err(reused) => Err(HandlerError::Response(reused.into())),
     }
 }
 
@@ -151,32 +151,32 @@ mod tests {
     use super::*;
     use http::HeaderValue;
     use raft_store_core::memory::MemoryStore;
-    use raft_store_core::{Declared, TxDecision};
+    use raft_store_core::{TableDescriptor, TxDecision};
 
-    fn key(value: &str, who: &str, body: &[u8]) -> Result<Option<Key>, InvalidKey> {
+    fn key(value: &str, caller: &str, body: &[u8]) -> Result<Option<IdempotencyKey>, InvalidKeyError> {
         let mut headers = HeaderMap::new();
         headers.insert(HEADER, HeaderValue::from_str(value).unwrap());
-        Key::of(&headers, "a", who, "/v1/realms/a/clients", body)
+        IdempotencyKey::from_request(&headers, "a", caller, "/v1/realms/a/clients", body)
     }
 
     #[test]
-    fn a_request_is_known_by_key_caller_and_content_for_a_day() {
-        let store = MemoryStore::new(Timestamp(1), [Declared::of::<Records>()]);
+    fn request_is_matched_by_key_caller_and_content_for_a_day() {
+        let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<IdempotencyRecords>()]);
         let known = key("k", "me", b"{}").unwrap().unwrap();
-        store.run(|tx| known.remember(tx, "c").map(TxDecision::Commit)).unwrap();
-        let made = |key: &Key| store.look(|view| key.made(view)).unwrap();
-        assert_eq!(made(&known), Ok(Some("c".to_owned())));
-        assert_eq!(made(&key("k", "me", b"{ }").unwrap().unwrap()), Err(Reused));
-        assert_eq!(made(&key("k", "you", b"{}").unwrap().unwrap()), Ok(None));
-        store.set_now(Timestamp(1 + REMEMBERED_MS));
-        assert_eq!(made(&known), Ok(None));
+        store.run(|tx| known.save(tx, "c").map(TxDecision::Commit)).unwrap();
+        let created = |key: &IdempotencyKey| store.with_view(|view| key.find_created(view)).unwrap();
+        assert_eq!(created(&known), Ok(Some("c".to_owned())));
+        assert_eq!(created(&key("k", "me", b"{ }").unwrap().unwrap()), Err(KeyReusedError));
+        assert_eq!(created(&key("k", "you", b"{}").unwrap().unwrap()), Ok(None));
+        store.set_now(Timestamp(1 + RETENTION_MS));
+        assert_eq!(created(&known), Ok(None));
     }
 
     #[test]
     fn keys_are_visible_ascii() {
-        for bad in ["", "a b", &"k".repeat(MAX_KEY + 1)] {
-            assert_eq!(key(bad, "me", b"").err(), Some(InvalidKey), "{bad:?}");
+        for bad in ["", "a b", &"k".repeat(MAX_KEY_LEN + 1)] {
+            assert_eq!(key(bad, "me", b"").err(), Some(InvalidKeyError), "{bad:?}");
         }
-        assert!(Key::of(&HeaderMap::new(), "", "me", "/", b"").unwrap().is_none());
+        assert!(IdempotencyKey::from_request(&HeaderMap::new(), "", "me", "/", b"").unwrap().is_none());
     }
 }

@@ -9,12 +9,12 @@ use http::request::Parts;
 
 use crate::body;
 use crate::context::{Peer, RequestContext};
-use crate::error::RequestRejected;
+use crate::error::HttpRequestError;
 use crate::form::{Form, FormError};
 use crate::json::JsonError;
 use crate::limits::{MAX_FORM_BYTES, MAX_JSON_BYTES, MAX_UPLOAD_BYTES};
-use crate::load::Admitted;
-use crate::media::Media;
+use crate::load::RequestPermit;
+use crate::media_type::MediaType;
 use crate::multipart;
 
 /// The response to a request that is not passed to its handler.
@@ -40,7 +40,7 @@ impl Rejection {
 pub enum BodyError {
     /// The body was rejected for its type, encoding or size, or could not be received.
     #[error(transparent)]
-    Refused(#[from] RequestRejected),
+    Rejected(#[from] HttpRequestError),
     /// The body is not a valid form.
     #[error(transparent)]
     Form(#[from] FormError),
@@ -50,22 +50,22 @@ pub enum BodyError {
 }
 
 /// A request and its context.
-pub struct Incoming {
+pub struct IncomingRequest {
     /// The request context.
     pub context: RequestContext,
     /// The method, URI and headers.
     pub parts: Parts,
     body: Body,
-    admitted: Option<Arc<Admitted>>,
+    permit: Option<Arc<RequestPermit>>,
 }
 
-impl Incoming {
+impl IncomingRequest {
     pub(crate) fn new(request: Request) -> Self {
         let (mut parts, body) = request.into_parts();
         let context = parts.extensions.remove::<RequestContext>();
         let context = context.unwrap_or_else(|| RequestContext::new(Peer::Unknown));
-        let admitted = parts.extensions.remove::<Arc<Admitted>>();
-        Self { context, parts, body, admitted }
+        let permit = parts.extensions.remove::<Arc<RequestPermit>>();
+        Self { context, parts, body, permit }
     }
 
     /// Returns whether the request has a body. If the handler needs none, it stays unread.
@@ -77,13 +77,13 @@ impl Incoming {
     /// Returns the decoded path parameters, in order.
     ///
     /// # Errors
-    /// [`RequestRejected::Path`] when a parameter is empty, is not UTF-8 or contains a control character.
-    pub async fn path_parameters(&mut self) -> Result<Vec<String>, RequestRejected> {
+    /// [`HttpRequestError::InvalidPath`] when a parameter is empty, is not UTF-8 or contains a control character.
+    pub async fn path_parameters(&mut self) -> Result<Vec<String>, HttpRequestError> {
         let params =
-            RawPathParams::from_request_parts(&mut self.parts, &()).await.map_err(|_| RequestRejected::Path)?;
+            RawPathParams::from_request_parts(&mut self.parts, &()).await.map_err(|_| HttpRequestError::InvalidPath)?;
         let values: Vec<String> = params.iter().map(|(_, value)| value.to_owned()).collect();
-        let clean = values.iter().all(|value| !value.is_empty() && !value.chars().any(char::is_control));
-        if clean { Ok(values) } else { Err(RequestRejected::Path) }
+        let is_valid = values.iter().all(|value| !value.is_empty() && !value.chars().any(char::is_control));
+        if is_valid { Ok(values) } else { Err(HttpRequestError::InvalidPath) }
     }
 
     /// Parses the query parameters.
@@ -98,36 +98,36 @@ impl Incoming {
     ///
     /// # Errors
     /// See [`BodyError`].
-    pub async fn form(&mut self) -> Result<Form, BodyError> {
-        Ok(Form::parse(&self.bytes(Media::Form, MAX_FORM_BYTES).await?)?)
+    pub async fn read_form(&mut self) -> Result<Form, BodyError> {
+        Ok(Form::parse(&self.read_bytes(MediaType::Form, MAX_FORM_BYTES).await?)?)
     }
 
     /// Reads the body as a form that may contain long text and files. Each file is returned with its field name.
     ///
     /// # Errors
     /// See [`BodyError`].
-    pub async fn upload(&mut self) -> Result<(Form, Vec<(String, bytes::Bytes)>), BodyError> {
-        if Media::Multipart.check(&self.parts.headers).is_err() {
-            return Ok((Form::parse(&self.bytes(Media::Form, MAX_UPLOAD_BYTES).await?)?, Vec::new()));
+    pub async fn read_upload(&mut self) -> Result<(Form, Vec<(String, bytes::Bytes)>), BodyError> {
+        if MediaType::Multipart.check(&self.parts.headers).is_err() {
+            return Ok((Form::parse(&self.read_bytes(MediaType::Form, MAX_UPLOAD_BYTES).await?)?, Vec::new()));
         }
-        let body = self.bytes(Media::Multipart, MAX_UPLOAD_BYTES).await?;
-        Ok(multipart::with_files(&self.parts.headers, body).await?)
+        let body = self.read_bytes(MediaType::Multipart, MAX_UPLOAD_BYTES).await?;
+        Ok(multipart::parse_with_files(&self.parts.headers, body).await?)
     }
 
     /// Reads the raw body. `Content-Type` must match this media type.
     ///
     /// # Errors
-    /// See [`RequestRejected`].
-    pub async fn bytes(&mut self, media: Media, limit: usize) -> Result<bytes::Bytes, RequestRejected> {
+    /// See [`HttpRequestError`].
+    pub async fn read_bytes(&mut self, media: MediaType, limit: usize) -> Result<bytes::Bytes, HttpRequestError> {
         media.check(&self.parts.headers)?;
-        body::read(&self.parts.headers, std::mem::take(&mut self.body), limit, self.admitted.as_deref()).await
+        body::read(&self.parts.headers, std::mem::take(&mut self.body), limit, self.permit.as_deref()).await
     }
 
     /// Reads the raw bytes of a JSON body, for hashing and for parsing with [`json::parse`](crate::json::parse).
     ///
     /// # Errors
     /// See [`BodyError`].
-    pub async fn json_bytes(&mut self) -> Result<bytes::Bytes, BodyError> {
-        Ok(self.bytes(Media::Json, MAX_JSON_BYTES).await?)
+    pub async fn read_json_bytes(&mut self) -> Result<bytes::Bytes, BodyError> {
+        Ok(self.read_bytes(MediaType::Json, MAX_JSON_BYTES).await?)
     }
 }

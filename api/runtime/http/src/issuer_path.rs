@@ -6,7 +6,7 @@ use axum::response::Response;
 use http::Uri;
 use http::request::Parts;
 use tower::ServiceExt as _;
-use woad_identity::discovery::below_issuer;
+use woad_identity::discovery::resolve_issuer_relative;
 
 use crate::context::RequestContext;
 use crate::host;
@@ -14,22 +14,22 @@ use crate::services::Services;
 
 /// The route that actually handled a request under an issuer's path, for logs and metrics.
 #[derive(Clone, Copy)]
-pub(crate) struct Routed(pub(crate) &'static str);
+pub(crate) struct ResolvedRoute(pub(crate) &'static str);
 
 /// Returns the route that a request maps to, and the rewritten URI.
-pub(crate) async fn find(services: &Services, context: &RequestContext, parts: &Parts) -> Option<(Routed, Uri)> {
-    let realm = host::known_realm(services, context, &parts.uri, &parts.headers).await?;
-    let path = below_issuer(&realm.row.issuer, parts.uri.path())?;
+pub(crate) async fn resolve(services: &Services, context: &RequestContext, parts: &Parts) -> Option<(ResolvedRoute, Uri)> {
+    let realm = host::find_local_realm(services, context, &parts.uri, &parts.headers).await?;
+    let path = resolve_issuer_relative(&realm.row.issuer, parts.uri.path())?;
     let query = parts.uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     let mut uri = parts.uri.clone().into_parts();
     uri.path_and_query = Some(format!("{path}{query}").parse().ok()?);
-    Some((Routed(path), Uri::from_parts(uri).ok()?))
+    Some((ResolvedRoute(path), Uri::from_parts(uri).ok()?))
 }
 
 /// Passes the request to the resolved route.
-pub(crate) async fn answer(routes: Router, mut request: Request, (routed, uri): (Routed, Uri)) -> Response {
+pub(crate) async fn dispatch(routes: Router, mut request: Request, (route, uri): (ResolvedRoute, Uri)) -> Response {
     *request.uri_mut() = uri;
     let Ok(mut response) = routes.oneshot(request).await;
-    response.extensions_mut().insert(routed);
+    response.extensions_mut().insert(route);
     response
 }

@@ -17,50 +17,50 @@ use http::header::{CONTENT_LENGTH, EXPECT};
 use http_body_util::{BodyExt as _, Limited};
 use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
-use crate::limits::{LEFTOVER_TIMEOUT, MAX_LEFTOVER_BYTES};
+use crate::limits::{DRAIN_TIMEOUT, MAX_DRAIN_BYTES};
 
 /// The slot that receives the rest of a request body when the handler drops it.
-pub(crate) struct Leftover(Arc<Mutex<Option<Body>>>);
+pub(crate) struct BodyDrain(Arc<Mutex<Option<Body>>>);
 
-impl Leftover {
+impl BodyDrain {
     /// Wraps a request's body to capture any unread rest. Returns `None` if there is nothing to drain: there is no
     /// body, its declared length exceeds the drain limit, or the client is waiting for `100 Continue`.
     pub(crate) fn watch(request: Request) -> (Request, Option<Self>) {
         let headers = request.headers();
-        let announced = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
-        let too_large = announced.is_some_and(|text| text.parse().is_ok_and(|length: u64| length > MAX_LEFTOVER_BYTES));
-        let held_back = headers.contains_key(EXPECT);
-        if request.body().is_end_stream() || too_large || held_back {
+        let content_length = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
+        let too_large = content_length.is_some_and(|text| text.parse().is_ok_and(|length: u64| length > MAX_DRAIN_BYTES));
+        let expects_continue = headers.contains_key(EXPECT);
+        if request.body().is_end_stream() || too_large || expects_continue {
             return (request, None);
         }
         let slot = Arc::new(Mutex::new(None));
         let rest = Arc::clone(&slot);
-        (request.map(|body| Body::new(Watched { body, ended: false, slot })), Some(Self(rest)))
+        (request.map(|body| Body::new(WatchedBody { body, ended: false, slot })), Some(Self(rest)))
     }
 
     /// Drains the rest of the body in the background. A body that was rejected as too large is not drained.
-    pub(crate) fn discard(self, answered: StatusCode) {
+    pub(crate) fn drain(self, status: StatusCode) {
         let rest = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
-        if let Some(body) = rest.filter(|_| answered != StatusCode::PAYLOAD_TOO_LARGE) {
-            tokio::spawn(tokio::time::timeout(LEFTOVER_TIMEOUT, throw_away(body)));
+        if let Some(body) = rest.filter(|_| status != StatusCode::PAYLOAD_TOO_LARGE) {
+            tokio::spawn(tokio::time::timeout(DRAIN_TIMEOUT, discard_body(body)));
         }
     }
 }
 
-async fn throw_away(body: Body) {
-    let limit = usize::try_from(MAX_LEFTOVER_BYTES).unwrap_or(usize::MAX);
+async fn discard_body(body: Body) {
+    let limit = usize::try_from(MAX_DRAIN_BYTES).unwrap_or(usize::MAX);
     let mut body = Limited::new(body, limit);
     while let Some(Ok(_)) = body.frame().await {}
 }
 
 /// A body that puts its unread rest into the slot when it is dropped.
-struct Watched {
+struct WatchedBody {
     body: Body,
     ended: bool,
     slot: Arc<Mutex<Option<Body>>>,
 }
 
-impl HttpBody for Watched {
+impl HttpBody for WatchedBody {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -82,7 +82,7 @@ impl HttpBody for Watched {
     }
 }
 
-impl Drop for Watched {
+impl Drop for WatchedBody {
     fn drop(&mut self) {
         if !self.ended && !self.body.is_end_stream() {
             let body = std::mem::take(&mut self.body);
@@ -114,16 +114,16 @@ mod tests {
     }
 
     /// Drops a request unread, responds with this status, and returns how many chunks were drained.
-    async fn read_after(count: usize, answered: StatusCode, header: Option<(&str, &str)>) -> usize {
+    async fn count_drained_chunks(count: usize, status: StatusCode, header: Option<(&str, &str)>) -> usize {
         let (body, read) = chunks(count);
         let mut request = http::Request::builder().method(Method::POST);
         if let Some((name, value)) = header {
             request = request.header(name, value);
         }
-        let (request, leftover) = Leftover::watch(request.body(body).unwrap());
+        let (request, drain) = BodyDrain::watch(request.body(body).unwrap());
         drop(request);
-        if let Some(leftover) = leftover {
-            leftover.discard(answered);
+        if let Some(drain) = drain {
+            drain.drain(status);
         }
         // The drain task waits for nothing, so it finishes once it has been scheduled often enough.
         for _ in 0..100 {
@@ -133,22 +133,22 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_was_not_read_is_read_up_to_a_limit_and_not_for_who_sent_too_much() {
-        let beyond = usize::try_from(MAX_LEFTOVER_BYTES).unwrap() / CHUNK + 100;
-        assert_eq!(read_after(20, StatusCode::UNAUTHORIZED, None).await, 20);
-        let read = read_after(beyond, StatusCode::UNAUTHORIZED, None).await;
+    async fn unread_body_is_drained_up_to_a_limit_except_after_413() {
+        let beyond = usize::try_from(MAX_DRAIN_BYTES).unwrap() / CHUNK + 100;
+        assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, None).await, 20);
+        let read = count_drained_chunks(beyond, StatusCode::UNAUTHORIZED, None).await;
         assert!(read < beyond, "{read} of {beyond} chunks");
-        assert_eq!(read_after(20, StatusCode::PAYLOAD_TOO_LARGE, None).await, 0);
-        assert_eq!(read_after(20, StatusCode::UNAUTHORIZED, Some(("expect", "100-continue"))).await, 0);
-        assert_eq!(read_after(20, StatusCode::UNAUTHORIZED, Some(("content-length", "2000000"))).await, 0);
+        assert_eq!(count_drained_chunks(20, StatusCode::PAYLOAD_TOO_LARGE, None).await, 0);
+        assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, Some(("expect", "100-continue"))).await, 0);
+        assert_eq!(count_drained_chunks(20, StatusCode::UNAUTHORIZED, Some(("content-length", "2000000"))).await, 0);
     }
 
     #[tokio::test]
-    async fn a_body_passes_unchanged_to_who_reads_it() {
+    async fn watched_body_reaches_its_reader_unchanged() {
         let (body, read) = chunks(7);
-        let (request, leftover) = Leftover::watch(Request::new(body));
+        let (request, drain) = BodyDrain::watch(Request::new(body));
         assert_eq!(request.into_body().collect().await.unwrap().to_bytes().len(), 7 * CHUNK);
-        leftover.unwrap().discard(StatusCode::OK);
+        drain.unwrap().drain(StatusCode::OK);
         assert_eq!(read.load(Ordering::Relaxed), 7);
     }
 }

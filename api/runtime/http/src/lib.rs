@@ -1,55 +1,55 @@
 //! The HTTP runtime shared by all endpoints: request context, authentication, errors, limits and the server.
 //!
-//! A protocol declares [`Routes`], each with a [`Requirement`] that turns a request into its handler's input.
-//! [`edge::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the connections.
+//! A protocol declares [`Routes`], each with a [`RouteRequirement`] that turns a request into its handler's input.
+//! [`middleware::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the connections.
 
-pub mod answers;
-mod anyone;
+pub mod rejection_responder;
+mod optional_auth;
 pub mod bearer;
 pub mod body;
-pub mod browser;
+pub mod user_agent;
 pub mod call;
 pub mod certificates;
 pub mod client_keys;
-mod cluster_news;
+mod cluster_health;
 pub mod context;
 pub mod cookie;
-mod counted;
+mod rate_limit_error;
 pub mod credentials;
 pub mod device_flow;
 mod dpop;
-pub mod edge;
+pub mod middleware;
 pub mod error;
 pub mod form;
 pub mod forwarded;
-mod glances;
-mod guarded;
+mod view_cache;
+mod auth_throttle;
 pub mod host;
 pub mod idempotency;
 pub mod incoming;
 mod issuer_path;
 pub mod json;
-mod leftover;
+mod drain_body;
 pub mod limits;
 pub mod listings;
 pub mod load;
-pub mod media;
+pub mod media_type;
 pub mod metrics;
 pub mod multipart;
 pub mod operation;
-pub mod own_data;
+pub mod data_export;
 pub mod page;
-pub mod passwords;
-mod presentation;
-mod proof;
+pub mod password_pool;
+mod auth_attempt;
+mod client_proof;
 pub mod qr_code;
-pub mod rates;
+pub mod rate_limit;
 mod route;
 pub mod server;
 pub mod services;
 pub mod session_cookie;
-mod steps;
-mod walk;
+mod pacing;
+mod table_scan;
 
 #[cfg(test)]
 mod client_keys_test;
@@ -59,31 +59,31 @@ mod test_server;
 #[cfg(test)]
 mod testing;
 
-pub use answers::Answers;
-pub use anyone::{AnyoneCall, session_caller};
-pub use bearer::{Accepts, Bearer, BearerCall, BearerError, ScimCall, UserinfoCall};
+pub use rejection_responder::RejectionResponder;
+pub use optional_auth::{OptionalAuthCall, find_session_caller};
+pub use bearer::{TokenLocation, VerifiedBearer, BearerCall, BearerError, ScimCall, UserinfoCall};
 pub use call::{ClientCall, PublicCall, QueryCall, TokenCall};
-pub use certificates::{CertificateFault, ClientCertificates, ClientChain, Judge, NoCertificate};
-pub use client_keys::ClientKeys;
-pub use cluster_news::{ClusterNews, Fares};
+pub use certificates::{ClientCertError, ClientCertificates, ClientCertChain, ClientCertValidator, CertificateAuthError};
+pub use client_keys::ClientKeyCache;
+pub use cluster_health::{ClusterHealthProvider, ClusterHealthSummary};
 pub use context::{Peer, RequestContext};
-pub use counted::TooMany;
+pub use rate_limit_error::RateLimitError;
 pub use credentials::Credentials;
-pub use device_flow::DeviceFlow;
-pub use error::{Code, IamError, OAuthError, Problem, RequestRejected, ScimError, ScimType, Shape, Unavailable};
+pub use device_flow::DeviceFlowLimiter;
+pub use error::{OAuthErrorCode, IamError, OAuthError, Problem, HttpRequestError, ScimError, ScimType, ErrorFormat, UnavailableError};
 pub use form::Form;
-pub use forwarded::{ForwardedHeader, Proxies};
-pub use incoming::{BodyError, Incoming, Rejection};
-pub use listings::{Listings, aside};
-pub use load::{Load, LoadLimits, LoadMetrics};
+pub use forwarded::{ForwardedHeader, TrustedProxies};
+pub use incoming::{BodyError, IncomingRequest, Rejection};
+pub use listings::{ListingCache, run_blocking};
+pub use load::{LoadShedder, LoadLimits, LoadMetrics};
 pub use metrics::{DeviceCodeStep, HashOutcome, Metrics, RegistrationOutcome, SignInOutcome, TokenOutcome};
-pub use page::{ErrorPage, OwnFormCall, PageCall, PageFault, PageRenderer, ParametersCall, error_page};
-pub use passwords::{PasswordPool, PoolError, Turn};
-pub use route::{Requirement, Requires, Route, Routes};
-pub use services::{Random, Services, SessionCheck, SystemRandom};
-pub use steps::{Pace, in_steps};
-pub use walk::walk;
-pub use woad_admission::Network;
+pub use page::{ErrorPage, CsrfCheckedCall, PageCall, PageErrorKind, PageRenderer, RawParametersCall, render_error_page};
+pub use password_pool::{PasswordPool, PasswordPoolError, SignInPermit};
+pub use route::{RouteRequirement, RequirementKind, Route, Routes};
+pub use services::{RandomSource, Services, SessionCheck, SystemRandom};
+pub use pacing::{WorkPacer, run_in_steps};
+pub use table_scan::scan_table;
+pub use woad_admission::IpNetwork;
 
 /// The server's version. Packagers can override it by setting `WOAD_VERSION` at build time.
 pub const VERSION: &str = match option_env!("WOAD_VERSION") {
@@ -93,11 +93,11 @@ pub const VERSION: &str = match option_env!("WOAD_VERSION") {
 
 /// The `@type` of a log line that reports a failed user sign-in or client authentication. This is INDIGO IAM's event
 /// name.
-pub const REFUSED_SIGN_IN: &str = "IamAuthenticationFailureEvent";
+pub const AUTH_FAILURE_EVENT: &str = "IamAuthenticationFailureEvent";
 
 /// Returns every table that requests write to: the domain's tables and the idempotency key table.
 #[must_use]
-pub fn tables() -> Vec<raft_store_core::Declared> {
-    let own = raft_store_core::Declared::of::<idempotency::Records>();
+pub fn tables() -> Vec<raft_store_core::TableDescriptor> {
+    let own = raft_store_core::TableDescriptor::for_table::<idempotency::IdempotencyRecords>();
     woad_identity::tables().into_iter().chain([own]).collect()
 }

@@ -31,12 +31,12 @@ pub const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// The part of [`BODY_TIMEOUT`] that is granted unconditionally. Further time depends on how much has arrived.
 pub const BODY_GRACE: Duration = Duration::from_secs(5);
 /// Minimum body transfer rate after [`BODY_GRACE`], in bytes per second. Any real network is faster.
-pub const BODY_RATE: u64 = 4 * 1024;
+pub const MIN_BODY_RATE: u64 = 4 * 1024;
 /// Maximum number of body bytes drained after a request was rejected unread. It matches the largest body that any
 /// endpoint accepts, so that a client within the limits can read the error.
-pub const MAX_LEFTOVER_BYTES: u64 = 1024 * 1024;
+pub const MAX_DRAIN_BYTES: u64 = 1024 * 1024;
 /// Maximum time for draining a body.
-pub const LEFTOVER_TIMEOUT: Duration = Duration::from_secs(2);
+pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Maximum time for a TLS handshake.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -44,28 +44,28 @@ pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 pub const PROXY_HEADER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum size of the PROXY protocol header in bytes: the addresses, and the client TLS details that some proxies add.
 pub const MAX_PROXY_HEADER_BYTES: usize = 4 * 1024;
-/// How long a connection younger than [`YOUNG`] may still take to send a request when the node shuts down. The request
+/// How long a connection younger than [`NEW_CONNECTION_AGE`] may still take to send a request when the node shuts down. The request
 /// may already be on its way.
-pub const LAST_CALL: Duration = Duration::from_millis(250);
-/// The age below which a connection is granted [`LAST_CALL`].
-pub const YOUNG: Duration = Duration::from_secs(1);
+pub const SHUTDOWN_GRACE: Duration = Duration::from_millis(250);
+/// The age below which a connection is granted [`SHUTDOWN_GRACE`].
+pub const NEW_CONNECTION_AGE: Duration = Duration::from_secs(1);
 /// How long connections in the kernel's accept queue are still accepted when the node shuts down. Dropping them would
 /// lose their requests.
-pub const LAST_ACCEPTS: Duration = Duration::from_millis(50);
+pub const SHUTDOWN_ACCEPT_WINDOW: Duration = Duration::from_millis(50);
 /// Maximum time for an HTTP/1 request head, measured from the end of the previous request, so it is also the keep-alive
 /// timeout. A connection of any HTTP version that has sent no request is closed after this time plus the handshake
 /// timeout.
 pub const HEAD_TIMEOUT: Duration = Duration::from_secs(20);
-/// Minimum number of response bytes that a peer must read in each [`ANSWER_WINDOW`] while data is pending.
-pub const ANSWER_BYTES: usize = 16 * 1024;
-/// The period over which [`ANSWER_BYTES`] is measured.
-pub const ANSWER_WINDOW: Duration = Duration::from_secs(10);
+/// Minimum number of response bytes that a peer must read in each [`RESPONSE_WINDOW`] while data is pending.
+pub const MIN_RESPONSE_BYTES: usize = 16 * 1024;
+/// The period over which [`MIN_RESPONSE_BYTES`] is measured.
+pub const RESPONSE_WINDOW: Duration = Duration::from_secs(10);
 /// Maximum time from a request's head to the last byte of its response: far more than the store's deadline plus the
 /// largest response over a slow link. It catches HTTP/2 peers that never open their window. For a streamed file, it
 /// applies to each chunk.
-pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
+pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often a connection is checked against these timeouts.
-pub(crate) const PATROL: Duration = Duration::from_secs(2);
+pub(crate) const TIMEOUT_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Size of a connection's kernel send buffer in bytes: the response data that we have written and the peer has not read
 /// yet.
 pub const SEND_BUFFER_BYTES: usize = 128 * 1024;
@@ -97,7 +97,7 @@ pub const PING_INTERVAL: Duration = Duration::from_secs(20);
 pub const PING_TIMEOUT: Duration = Duration::from_secs(10);
 /// Number of concurrent requests admitted even under the worst memory pressure. Memory that is never released must not
 /// block the node permanently.
-pub const LEAST_REQUESTS: usize = 32;
+pub const MIN_CONCURRENT_REQUESTS: usize = 32;
 /// Maximum number of unread bytes that an HTTP/2 peer may send on a connection.
 pub const MAX_CONNECTION_WINDOW: u32 = 256 * 1024;
 /// Maximum number of unread bytes that an HTTP/2 peer may send on a stream.
@@ -106,10 +106,10 @@ pub const MAX_STREAM_WINDOW: u32 = 64 * 1024;
 pub const CORS_MAX_AGE_SECONDS: u32 = 3600;
 /// Default limit on failed authentications per source. It tolerates a client that retries an outdated secret every
 /// second, but is too low to help with guessing.
-pub const FAILURES: ThrottleLimits = ThrottleLimits { burst: 300, per_minute: 60 };
+pub const AUTH_FAILURE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 300, per_minute: 60 };
 /// Limit on device codes and pushed requests per IP address, for clients without credentials. It lets a large class
 /// sign in at the same time, but stops anyone from filling the replicas' disks.
-pub const DEVICE_CODES: ThrottleLimits = ThrottleLimits { burst: 1_000, per_minute: 300 };
+pub const DEVICE_CODE_LIMITS: ThrottleLimits = ThrottleLimits { burst: 1_000, per_minute: 300 };
 /// Maximum length of an error description in bytes. The rest is truncated.
 pub const MAX_DESCRIPTION: usize = 256;
 

@@ -4,31 +4,31 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use raft_store_core::limits::DEFAULT_DEADLINE;
-use raft_store_core::{Abort, Done, Freshness, Read, Request, Store, StoreError, View};
+use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoreRequest, Store, StoreError, View};
 use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep};
-use woad_identity::access::{Right, Seen, see};
-use woad_identity::listing::{Lists, OfRealm};
+use woad_identity::access::{Permission, ReadAccess, authorize_read};
+use woad_identity::listing::{ListCache, RealmLists};
 use woad_identity::{Caller, RealmId};
 
 /// The pause between two attempts to read listings that are still being built.
-const PAUSE: Duration = Duration::from_millis(5);
+const RETRY_INTERVAL: Duration = Duration::from_millis(5);
 /// Number of records read from a table per batch while the listings are built. A batch takes about 5 ms.
-const STEP: usize = 1000;
+const BATCH_SIZE: usize = 1000;
 
 /// The listings, shared by all requests on a node.
 #[derive(Default)]
-pub struct Listings {
-    lists: Mutex<Lists>,
-    whole: AtomicBool,
+pub struct ListingCache {
+    lists: Mutex<ListCache>,
+    complete: AtomicBool,
 }
 
-impl Listings {
+impl ListingCache {
     /// Returns whether the listings were complete at their last update. They are rebuilt after a start, and after a
     /// snapshot is installed.
-    pub fn are_whole(&self) -> bool {
-        self.whole.load(Ordering::Relaxed)
+    pub fn is_complete(&self) -> bool {
+        self.complete.load(Ordering::Relaxed)
     }
 
     /// Reads from a linearizable view, if the caller has this permission. The closure receives the realm's listings
@@ -39,41 +39,41 @@ impl Listings {
     pub async fn view<A: Send>(
         &self,
         store: &Store,
-        request: &Request,
-        who: (&RealmId, &Caller, Right),
-        f: impl FnMut(Seen<'_, View<'_>>, Option<&OfRealm>) -> Result<A, Abort> + Send,
+        request: &StoreRequest,
+        access: (&RealmId, &Caller, Permission),
+        f: impl FnMut(ReadAccess<'_, View<'_>>, Option<&RealmLists>) -> Result<A, AbortError> + Send,
     ) -> Result<A, StoreError> {
-        Ok(self.look(store, request, who, Freshness::Linearizable, f).await?.answer)
+        Ok(self.view_at(store, request, access, Freshness::Linearizable, f).await?.value)
     }
 
-    async fn look<A: Send>(
+    async fn view_at<A: Send>(
         &self,
         store: &Store,
-        request: &Request,
-        (realm, caller, right): (&RealmId, &Caller, Right),
-        fresh: Freshness,
-        mut f: impl FnMut(Seen<'_, View<'_>>, Option<&OfRealm>) -> Result<A, Abort> + Send,
-    ) -> Result<Done<A>, StoreError> {
-        let fresh = match fresh {
+        request: &StoreRequest,
+        (realm, caller, permission): (&RealmId, &Caller, Permission),
+        freshness: Freshness,
+        mut f: impl FnMut(ReadAccess<'_, View<'_>>, Option<&RealmLists>) -> Result<A, AbortError> + Send,
+    ) -> Result<StoreResponse<A>, StoreError> {
+        let freshness = match freshness {
             // Obtain the current revision first, so that the lock is not held while waiting for other nodes.
             Freshness::Linearizable => {
-                Freshness::AtLeast(store.view(request, fresh, |view| Ok(view.revision())).await?.answer)
+                Freshness::AtLeast(store.view(request, freshness, |view| Ok(view.revision())).await?.value)
             }
-            known => known,
+            other => other,
         };
         // The listings are locked before the view is opened, so that they are never newer than the view.
-        let mut held = Some(self.lists.lock().await);
-        let answer = store.view(request, fresh, |view| {
-            aside(|| {
-                let seen = see(view, realm, caller, right)?;
-                let lists = match held.take() {
-                    Some(mut lists) => self.follow(&mut lists, view)?.then(|| lists.of(seen)),
+        let mut guard = Some(self.lists.lock().await);
+        let result = store.view(request, freshness, |view| {
+            run_blocking(|| {
+                let read_access = authorize_read(view, realm, caller, permission)?;
+                let lists = match guard.take() {
+                    Some(mut lists) => self.catch_up(&mut lists, view)?.then(|| lists.for_realm(read_access)),
                     None => None,
                 };
-                f(seen, lists.as_ref())
+                f(read_access, lists.as_ref())
             })
         });
-        answer.await
+        result.await
     }
 
     /// Like [`Self::view`], but waits for complete listings. While this node is still building them, each attempt
@@ -81,37 +81,37 @@ impl Listings {
     ///
     /// # Errors
     /// As [`Store::view`].
-    pub async fn whole<A: Send>(
+    pub async fn view_complete<A: Send>(
         &self,
         store: &Store,
-        request: &Request,
-        who: (&RealmId, &Caller, Right),
-        f: impl FnMut(Seen<'_, View<'_>>, &OfRealm) -> Result<A, Abort> + Send,
+        request: &StoreRequest,
+        access: (&RealmId, &Caller, Permission),
+        f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
     ) -> Result<Option<A>, StoreError> {
-        Ok(self.whole_at(store, request, who, Freshness::Linearizable, f).await?.map(|done| done.answer))
+        Ok(self.view_complete_at(store, request, access, Freshness::Linearizable, f).await?.map(|done| done.value))
     }
 
-    /// Like [`Self::whole`], but reads from a view of this freshness, and also returns the view's age.
+    /// Like [`Self::view_complete`], but reads from a view of this freshness, and also returns the view's age.
     ///
     /// # Errors
     /// As [`Store::view`].
-    pub async fn whole_at<A: Send>(
+    pub async fn view_complete_at<A: Send>(
         &self,
         store: &Store,
-        request: &Request,
-        who: (&RealmId, &Caller, Right),
-        fresh: Freshness,
-        mut f: impl FnMut(Seen<'_, View<'_>>, &OfRealm) -> Result<A, Abort> + Send,
-    ) -> Result<Option<Done<A>>, StoreError> {
+        request: &StoreRequest,
+        access: (&RealmId, &Caller, Permission),
+        freshness: Freshness,
+        mut f: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<A, AbortError> + Send,
+    ) -> Result<Option<StoreResponse<A>>, StoreError> {
         let deadline = Instant::now() + DEFAULT_DEADLINE;
         loop {
-            let look =
-                |seen: Seen<'_, View<'_>>, lists: Option<&OfRealm>| lists.map(|lists| f(seen, lists)).transpose();
-            let Done { answer, revision, age } = self.look(store, request, who, fresh, look).await?;
-            if answer.is_some() || Instant::now() > deadline {
-                return Ok(answer.map(|answer| Done { answer, revision, age }));
+            let read =
+                |read_access: ReadAccess<'_, View<'_>>, lists: Option<&RealmLists>| lists.map(|lists| f(read_access, lists)).transpose();
+            let StoreResponse { value: result, revision, age } = self.view_at(store, request, access, freshness, read).await?;
+            if result.is_some() || Instant::now() > deadline {
+                return Ok(result.map(|result| StoreResponse { value: result, revision, age }));
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_INTERVAL).await;
         }
     }
 
@@ -120,21 +120,21 @@ impl Listings {
     ///
     /// # Errors
     /// As [`Store::view`].
-    pub async fn keep(&self, store: &Store) -> Result<bool, StoreError> {
+    pub async fn refresh(&self, store: &Store) -> Result<bool, StoreError> {
         let mut lists = self.lists.lock().await;
-        let follow = |view: &View<'_>| aside(|| self.follow(&mut lists, view));
-        Ok(store.view(&Request::new("listings"), Freshness::Local, follow).await?.answer)
+        let update = |view: &View<'_>| run_blocking(|| self.catch_up(&mut lists, view));
+        Ok(store.view(&StoreRequest::new("listings"), Freshness::Local, update).await?.value)
     }
 
-    fn follow(&self, lists: &mut Lists, view: &View<'_>) -> Result<bool, Abort> {
-        let whole = lists.follow(view, STEP)?;
-        self.whole.store(whole, Ordering::Relaxed);
-        Ok(whole)
+    fn catch_up(&self, lists: &mut ListCache, view: &View<'_>) -> Result<bool, AbortError> {
+        let complete = lists.sync(view, BATCH_SIZE)?;
+        self.complete.store(complete, Ordering::Relaxed);
+        Ok(complete)
     }
 }
 
 /// Runs slow synchronous work without blocking the other tasks of this thread.
-pub fn aside<A>(work: impl FnOnce() -> A) -> A {
+pub fn run_blocking<A>(work: impl FnOnce() -> A) -> A {
     match Handle::try_current().map(|handle| handle.runtime_flavor()) {
         Ok(RuntimeFlavor::MultiThread) => tokio::task::block_in_place(work),
         _ => work(),

@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, Opts};
 
-use crate::limits::LEAST_REQUESTS;
+use crate::limits::MIN_CONCURRENT_REQUESTS;
 
 /// Full capacity, in thousandths.
-const WHOLE: usize = 1000;
+const FULL_PERMILLE: usize = 1000;
 
 /// The limits on requests and bytes in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,24 +22,24 @@ pub struct LoadLimits {
 
 /// Tracks the requests and bytes in flight. Excess requests are rejected immediately, because a queued request also
 /// uses memory.
-pub struct Load {
+pub struct LoadShedder {
     limits: LoadLimits,
     requests: AtomicUsize,
     bytes: AtomicUsize,
     /// The share of the request limit that currently applies, in thousandths.
-    given: AtomicUsize,
+    capacity_permille: AtomicUsize,
     metrics: LoadMetrics,
 }
 
 /// The resource whose shortage caused a request to be rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Shed {
+enum ShedReason {
     Requests,
     Bytes,
     Memory,
 }
 
-impl Shed {
+impl ShedReason {
     const ALL: [Self; 3] = [Self::Requests, Self::Bytes, Self::Memory];
 
     const fn name(self) -> &'static str {
@@ -51,12 +51,12 @@ impl Shed {
     }
 }
 
-/// Metrics of [`Load`].
+/// Metrics of [`LoadShedder`].
 #[derive(Clone, Debug)]
 pub struct LoadMetrics {
     requests: IntGauge,
     bytes: IntGauge,
-    given: IntGauge,
+    allowed: IntGauge,
     shed: IntCounterVec,
 }
 
@@ -69,13 +69,13 @@ impl LoadMetrics {
         let requests = IntGauge::new("woad_requests_under_way", "Requests in flight, whose response has not been fully sent.")?;
         let bytes = IntGauge::new("woad_bytes_under_way", "Bytes of the bodies and responses of requests in flight.")?;
         let help = "Current limit on requests in flight; lower than configured under memory pressure.";
-        let given = IntGauge::new("woad_requests_allowed", help)?;
+        let allowed = IntGauge::new("woad_requests_allowed", help)?;
         let help = "Requests rejected with 503, by the limit exceeded: `requests` or `bytes` in flight, or `memory` in use.";
         let shed = IntCounterVec::new(Opts::new("woad_requests_shed_total", help), &["reason"])?;
-        for reason in Shed::ALL {
+        for reason in ShedReason::ALL {
             shed.with_label_values(&[reason.name()]);
         }
-        Ok(Self { requests, bytes, given, shed })
+        Ok(Self { requests, bytes, allowed, shed })
     }
 
     /// Returns the collectors to register.
@@ -84,7 +84,7 @@ impl LoadMetrics {
         vec![
             Box::new(self.requests.clone()),
             Box::new(self.bytes.clone()),
-            Box::new(self.given.clone()),
+            Box::new(self.allowed.clone()),
             Box::new(self.shed.clone()),
         ]
     }
@@ -92,67 +92,67 @@ impl LoadMetrics {
 
 /// Too many requests or bytes are in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TooMuch;
+pub struct OverloadError;
 
-impl Load {
+impl LoadShedder {
     /// Creates a load shedder with nothing in flight.
     #[must_use]
     pub fn new(limits: LoadLimits, metrics: LoadMetrics) -> Arc<Self> {
-        let requests = limits.requests.max(LEAST_REQUESTS);
-        metrics.given.set(i64::try_from(requests).unwrap_or(i64::MAX));
+        let requests = limits.requests.max(MIN_CONCURRENT_REQUESTS);
+        metrics.allowed.set(i64::try_from(requests).unwrap_or(i64::MAX));
         Arc::new(Self {
             limits: LoadLimits { requests, ..limits },
             requests: AtomicUsize::new(0),
             bytes: AtomicUsize::new(0),
-            given: AtomicUsize::new(WHOLE),
+            capacity_permille: AtomicUsize::new(FULL_PERMILLE),
             metrics,
         })
     }
 
-    /// Scales the request limit to this many thousandths, but never below [`LEAST_REQUESTS`]: memory that is never
+    /// Scales the request limit to this many thousandths, but never below [`MIN_CONCURRENT_REQUESTS`]: memory that is never
     /// released must not block the node permanently.
-    pub fn give(&self, thousandths: usize) {
-        self.given.store(thousandths.min(WHOLE), Ordering::Relaxed);
-        self.metrics.given.set(i64::try_from(self.allowed()).unwrap_or(i64::MAX));
+    pub fn set_capacity(&self, permille: usize) {
+        self.capacity_permille.store(permille.min(FULL_PERMILLE), Ordering::Relaxed);
+        self.metrics.allowed.set(i64::try_from(self.allowed_requests()).unwrap_or(i64::MAX));
     }
 
-    fn allowed(&self) -> usize {
-        let given = self.limits.requests.saturating_mul(self.given.load(Ordering::Relaxed)) / WHOLE;
-        given.max(LEAST_REQUESTS)
+    fn allowed_requests(&self) -> usize {
+        let allowed = self.limits.requests.saturating_mul(self.capacity_permille.load(Ordering::Relaxed)) / FULL_PERMILLE;
+        allowed.max(MIN_CONCURRENT_REQUESTS)
     }
 
-    fn shed(&self, why: Shed) -> TooMuch {
-        self.metrics.shed.with_label_values(&[why.name()]).inc();
-        TooMuch
+    fn shed(&self, reason: ShedReason) -> OverloadError {
+        self.metrics.shed.with_label_values(&[reason.name()]).inc();
+        OverloadError
     }
 
     /// Admits a request.
     ///
     /// # Errors
     /// When the limit on requests or bytes in flight is reached.
-    pub fn admit(self: &Arc<Self>) -> Result<Arc<Admitted>, TooMuch> {
-        let now = self.requests.fetch_add(1, Ordering::Relaxed);
+    pub fn admit(self: &Arc<Self>) -> Result<Arc<RequestPermit>, OverloadError> {
+        let in_flight = self.requests.fetch_add(1, Ordering::Relaxed);
         self.metrics.requests.inc();
         // The request is now counted, and is released when the permit is dropped.
-        let admitted = Admitted { load: Arc::clone(self), bytes: AtomicUsize::new(0) };
-        if now >= self.allowed() {
-            let short = self.given.load(Ordering::Relaxed) < WHOLE && now < self.limits.requests;
-            return Err(self.shed(if short { Shed::Memory } else { Shed::Requests }));
+        let permit = RequestPermit { load: Arc::clone(self), bytes: AtomicUsize::new(0) };
+        if in_flight >= self.allowed_requests() {
+            let is_memory_low = self.capacity_permille.load(Ordering::Relaxed) < FULL_PERMILLE && in_flight < self.limits.requests;
+            return Err(self.shed(if is_memory_low { ShedReason::Memory } else { ShedReason::Requests }));
         }
         if self.bytes.load(Ordering::Relaxed) >= self.limits.bytes {
-            return Err(self.shed(Shed::Bytes));
+            return Err(self.shed(ShedReason::Bytes));
         }
-        Ok(Arc::new(admitted))
+        Ok(Arc::new(permit))
     }
 }
 
 /// A permit for an admitted request, which counts as in flight until the permit is dropped.
-pub struct Admitted {
-    load: Arc<Load>,
+pub struct RequestPermit {
+    load: Arc<LoadShedder>,
     bytes: AtomicUsize,
 }
 
-impl Admitted {
+impl RequestPermit {
     fn add(&self, bytes: usize) -> usize {
         self.bytes.fetch_add(bytes, Ordering::Relaxed);
         self.load.metrics.bytes.add(i64::try_from(bytes).unwrap_or(i64::MAX));
@@ -163,17 +163,17 @@ impl Admitted {
     ///
     /// # Errors
     /// When the byte limit is exceeded.
-    pub fn take(&self, bytes: usize) -> Result<(), TooMuch> {
-        if self.add(bytes) > self.load.limits.bytes { Err(self.load.shed(Shed::Bytes)) } else { Ok(()) }
+    pub fn reserve(&self, bytes: usize) -> Result<(), OverloadError> {
+        if self.add(bytes) > self.load.limits.bytes { Err(self.load.shed(ShedReason::Bytes)) } else { Ok(()) }
     }
 
     /// Counts bytes of the response, which are already allocated.
-    pub fn hold(&self, bytes: usize) {
+    pub fn charge(&self, bytes: usize) {
         self.add(bytes);
     }
 }
 
-impl Drop for Admitted {
+impl Drop for RequestPermit {
     fn drop(&mut self) {
         let bytes = self.bytes.load(Ordering::Relaxed);
         self.load.requests.fetch_sub(1, Ordering::Relaxed);
@@ -187,46 +187,46 @@ impl Drop for Admitted {
 mod tests {
     use super::*;
 
-    fn load(requests: usize, bytes: usize) -> Arc<Load> {
-        Load::new(LoadLimits { requests, bytes }, LoadMetrics::new().unwrap())
+    fn load(requests: usize, bytes: usize) -> Arc<LoadShedder> {
+        LoadShedder::new(LoadLimits { requests, bytes }, LoadMetrics::new().unwrap())
     }
 
-    fn shed(load: &Load) -> [u64; 3] {
-        Shed::ALL.map(|reason| load.metrics.shed.with_label_values(&[reason.name()]).get())
+    fn shed(load: &LoadShedder) -> [u64; 3] {
+        ShedReason::ALL.map(|reason| load.metrics.shed.with_label_values(&[reason.name()]).get())
     }
 
     #[test]
-    fn so_many_requests_and_bytes_and_no_more() {
+    fn request_and_byte_limits_are_enforced() {
         let load = load(40, 100);
-        let mut under_way: Vec<_> = (0..40).map(|_| load.admit().unwrap()).collect();
+        let mut in_flight: Vec<_> = (0..40).map(|_| load.admit().unwrap()).collect();
         assert!(load.admit().is_err());
-        let first = under_way.pop().unwrap();
-        first.hold(60);
-        assert_eq!((first.take(40), first.take(1)), (Ok(()), Err(TooMuch)));
-        drop(under_way.pop());
+        let first = in_flight.pop().unwrap();
+        first.charge(60);
+        assert_eq!((first.reserve(40), first.reserve(1)), (Ok(()), Err(OverloadError)));
+        drop(in_flight.pop());
         assert!(load.admit().is_err(), "answers that nobody takes count");
         drop(first);
         let next = load.admit().unwrap();
-        assert_eq!(next.take(100), Ok(()));
+        assert_eq!(next.reserve(100), Ok(()));
         assert_eq!(shed(&load), [1, 2, 0]);
-        drop((next, under_way));
+        drop((next, in_flight));
         assert_eq!((load.metrics.requests.get(), load.metrics.bytes.get()), (0, 0));
         assert_eq!((load.requests.load(Ordering::Relaxed), load.bytes.load(Ordering::Relaxed)), (0, 0));
     }
 
     #[test]
-    fn while_memory_is_short_fewer_are_let_in_and_never_none() {
+    fn memory_pressure_lowers_the_limit_but_never_to_zero() {
         let load = load(100, 100);
-        load.give(500);
+        load.set_capacity(500);
         let half: Vec<_> = (0..50).map(|_| load.admit().unwrap()).collect();
         assert!(load.admit().is_err());
         assert_eq!(shed(&load), [0, 0, 1]);
         drop(half);
-        load.give(0);
-        let some: Vec<_> = (0..LEAST_REQUESTS).map(|_| load.admit().unwrap()).collect();
+        load.set_capacity(0);
+        let some: Vec<_> = (0..MIN_CONCURRENT_REQUESTS).map(|_| load.admit().unwrap()).collect();
         assert!(load.admit().is_err());
         drop(some);
-        load.give(WHOLE);
+        load.set_capacity(FULL_PERMILLE);
         assert!(load.admit().is_ok());
     }
 }

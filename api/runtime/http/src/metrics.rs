@@ -14,7 +14,7 @@ pub enum TokenOutcome {
     /// A token was issued.
     Issued,
     /// The request was rejected.
-    Refused,
+    Rejected,
     /// A device polled before its user had responded.
     Pending,
     /// The store was unavailable.
@@ -25,7 +25,7 @@ impl TokenOutcome {
     const fn name(self) -> &'static str {
         match self {
             Self::Issued => "issued",
-            Self::Refused => "refused",
+            Self::Rejected => "refused",
             Self::Pending => "pending",
             Self::Unavailable => "unavailable",
         }
@@ -36,7 +36,7 @@ impl TokenOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeviceCodeStep {
     /// A device requested its codes.
-    Asked,
+    Requested,
     /// The user approved the request.
     Approved,
     /// The user denied the request.
@@ -50,7 +50,7 @@ pub enum DeviceCodeStep {
 impl DeviceCodeStep {
     const fn name(self) -> &'static str {
         match self {
-            Self::Asked => "asked",
+            Self::Requested => "asked",
             Self::Approved => "approved",
             Self::Denied => "denied",
             Self::Unknown => "unknown",
@@ -65,7 +65,7 @@ pub enum HashOutcome {
     /// The hash was computed.
     Computed,
     /// Too many requests were waiting.
-    Refused,
+    Rejected,
     /// The computation failed.
     Failed,
 }
@@ -74,7 +74,7 @@ impl HashOutcome {
     const fn name(self) -> &'static str {
         match self {
             Self::Computed => "computed",
-            Self::Refused => "refused",
+            Self::Rejected => "refused",
             Self::Failed => "failed",
         }
     }
@@ -88,7 +88,7 @@ pub enum SignInOutcome {
     /// The password was correct, but the user must complete another step first.
     Incomplete,
     /// The password was wrong, or the user was not accepted.
-    Refused,
+    Rejected,
     /// There were too many previous attempts.
     Throttled,
     /// The store or the password pool was unavailable.
@@ -100,7 +100,7 @@ impl SignInOutcome {
         match self {
             Self::SignedIn => "signed_in",
             Self::Incomplete => "incomplete",
-            Self::Refused => "refused",
+            Self::Rejected => "refused",
             Self::Throttled => "throttled",
             Self::Unavailable => "unavailable",
         }
@@ -113,9 +113,9 @@ pub enum RegistrationOutcome {
     /// A client was registered.
     Registered,
     /// The request was rejected.
-    Refused,
+    Rejected,
     /// Too many requests came from the same IP address.
-    Limited,
+    RateLimited,
     /// The store was unavailable.
     Unavailable,
 }
@@ -124,17 +124,17 @@ impl RegistrationOutcome {
     const fn name(self) -> &'static str {
         match self {
             Self::Registered => "registered",
-            Self::Refused => "refused",
-            Self::Limited => "limited",
+            Self::Rejected => "refused",
+            Self::RateLimited => "limited",
             Self::Unavailable => "unavailable",
         }
     }
 }
 
 /// Counts a request as waiting for a password hash, until dropped.
-pub(crate) struct Waiting(IntGauge);
+pub(crate) struct HashQueueGuard(IntGauge);
 
-impl Drop for Waiting {
+impl Drop for HashQueueGuard {
     fn drop(&mut self) {
         self.0.dec();
     }
@@ -151,12 +151,12 @@ pub struct Metrics {
     sign_ins: IntCounterVec,
     certificate_sign_ins: IntCounterVec,
     throttled: IntCounter,
-    too_many: IntCounterVec,
+    rate_limited: IntCounterVec,
     registrations: IntCounterVec,
     scim_ignored: IntCounterVec,
     client_keys: IntCounterVec,
     device_codes: IntCounterVec,
-    managers: IntCounterVec,
+    identity_sources: IntCounterVec,
 }
 
 impl Metrics {
@@ -182,11 +182,11 @@ impl Metrics {
         let help = "Requests rejected with 429 after too many invalid credentials";
         let throttled = IntCounter::new("woad_authentications_throttled_total", help)?;
         let help = "Requests rejected with 429 because a client or a user reached the realm's per-minute limit";
-        let too_many = IntCounterVec::new(Opts::new("woad_rate_limited_total", help), &["of"])?;
-        for of in ["client", "person"] {
-            too_many.with_label_values(&[of]);
+        let rate_limited = IntCounterVec::new(Opts::new("woad_rate_limited_total", help), &["of"])?;
+        for kind in ["client", "person"] {
+            rate_limited.with_label_values(&[kind]);
         }
-        registry.register(Box::new(too_many.clone()))?;
+        registry.register(Box::new(rate_limited.clone()))?;
         let help = "Attributes in SCIM requests that were ignored because no schema declares them; the log lists them";
         let scim_ignored = IntCounterVec::new(Opts::new("woad_scim_ignored_attributes_total", help), &["resource"])?;
         let help = "Fetches of the key sets that clients publish, by outcome; the log explains failures";
@@ -202,9 +202,9 @@ impl Metrics {
         let help = "Client registration attempts, by outcome";
         let registrations = IntCounterVec::new(Opts::new("woad_client_registrations_total", help), &["outcome"])?;
         let help = "Requests to and from identity sources, by outcome: done, refused or failed; the log explains failures";
-        let managers = Opts::new("woad_identity_manager_requests_total", help);
-        let managers = IntCounterVec::new(managers, &["realm", "manager", "what", "outcome"])?;
-        registry.register(Box::new(managers.clone()))?;
+        let identity_sources = Opts::new("woad_identity_manager_requests_total", help);
+        let identity_sources = IntCounterVec::new(identity_sources, &["realm", "manager", "what", "outcome"])?;
+        registry.register(Box::new(identity_sources.clone()))?;
         registry.register(Box::new(registrations.clone()))?;
         registry.register(Box::new(scim_ignored.clone()))?;
         registry.register(Box::new(throttled.clone()))?;
@@ -224,80 +224,80 @@ impl Metrics {
             sign_ins,
             certificate_sign_ins,
             throttled,
-            too_many,
+            rate_limited,
             registrations,
             scim_ignored,
             client_keys,
             device_codes,
-            managers,
+            identity_sources,
         })
     }
 
     /// Counts a request to or from an identity source. The source must exist.
-    pub fn identity_manager(&self, (realm, manager): (&str, &str), what: &'static str, outcome: &'static str) {
-        self.managers.with_label_values(&[realm, manager, what, outcome]).inc();
+    pub fn record_source_request(&self, (realm, source): (&str, &str), operation: &'static str, outcome: &'static str) {
+        self.identity_sources.with_label_values(&[realm, source, operation, outcome]).inc();
     }
 
     /// Counts a response. `route` is a route template, never a concrete path.
-    pub fn answered(&self, route: &str, method: &Method, status: StatusCode, took: Duration) {
+    pub fn record_response(&self, route: &str, method: &Method, status: StatusCode, elapsed: Duration) {
         self.requests.with_label_values(&[route, method_label(method), status.as_str()]).inc();
-        self.seconds.with_label_values(&[route]).observe(took.as_secs_f64());
+        self.seconds.with_label_values(&[route]).observe(elapsed.as_secs_f64());
     }
 
     /// Counts a token request. `grant` is one of the names the endpoint knows, or `unknown`.
-    pub fn token(&self, grant: &'static str, outcome: TokenOutcome) {
+    pub fn record_token(&self, grant: &'static str, outcome: TokenOutcome) {
         self.tokens.with_label_values(&[grant, outcome.name()]).inc();
     }
 
     /// Counts a step of a device flow.
-    pub fn device_code(&self, step: DeviceCodeStep) {
+    pub fn record_device_code(&self, step: DeviceCodeStep) {
         self.device_codes.with_label_values(&[step.name()]).inc();
     }
 
     /// Counts a sign-in attempt.
-    pub fn sign_in(&self, outcome: SignInOutcome) {
+    pub fn record_sign_in(&self, outcome: SignInOutcome) {
         self.sign_ins.with_label_values(&[outcome.name()]).inc();
     }
 
     /// Counts a client registration attempt.
-    pub fn registration(&self, outcome: RegistrationOutcome) {
+    pub fn record_registration(&self, outcome: RegistrationOutcome) {
         self.registrations.with_label_values(&[outcome.name()]).inc();
     }
 
     /// Counts a certificate sign-in attempt. `outcome` comes from a small fixed set, whatever the client sent.
-    pub fn certificate_sign_in(&self, outcome: &'static str) {
+    pub fn record_certificate_sign_in(&self, outcome: &'static str) {
         self.certificate_sign_ins.with_label_values(&[outcome]).inc();
     }
 
     /// Counts a request that was rejected because of earlier failures from its IP address.
-    pub(crate) fn throttled(&self) {
+    pub(crate) fn record_throttled(&self) {
         self.throttled.inc();
     }
 
-    /// Counts a request that was rejected by a rate limit. `of` is the label value: `client` or `person`.
-    pub(crate) fn too_many(&self, of: &'static str) {
-        self.too_many.with_label_values(&[of]).inc();
+    /// Counts a request that was rejected by a rate limit. `kind` is the label value: `client` or `person`.
+    pub(crate) fn record_rate_limited(&self, kind: &'static str) {
+        self.rate_limited.with_label_values(&[kind]).inc();
     }
 
     /// Counts attributes that SCIM ignored. `resource` is the name of a resource type.
-    pub fn scim_ignored(&self, resource: &'static str, count: u64) {
+    pub fn record_scim_ignored(&self, resource: &'static str, count: u64) {
         self.scim_ignored.with_label_values(&[resource]).inc_by(count);
     }
 
     /// Counts a fetch of the keys that a client publishes.
-    pub(crate) fn client_keys_fetched(&self, outcome: &'static str) {
+    pub(crate) fn record_client_key_fetch(&self, outcome: &'static str) {
         self.client_keys.with_label_values(&[outcome]).inc();
     }
 
     /// Counts a password hash.
-    pub fn hashed(&self, outcome: HashOutcome) {
+    pub fn record_hash(&self, outcome: HashOutcome) {
         self.hashes.with_label_values(&[outcome.name()]).inc();
     }
 
     /// Counts a request as waiting for a hash, until the returned guard is dropped.
-    pub(crate) fn hash_waits(&self) -> Waiting {
+    pub(crate) fn enter_hash_queue(&self) -> HashQueueGuard {
         self.hash_queue.inc();
-        Waiting(self.hash_queue.clone())
+        HashQueueGuard(self.hash_queue.clone())
     }
 }
 

@@ -11,14 +11,14 @@ use crate::form::{Form, FormError};
 use crate::limits::{MAX_PARAMETER_NAME, MAX_PARAMETERS};
 
 /// A field of a multipart form.
-struct Part {
+struct FormPart {
     name: String,
     is_file: bool,
     value: Bytes,
 }
 
-impl Part {
-    fn text(self) -> Result<(String, String), FormError> {
+impl FormPart {
+    fn into_text(self) -> Result<(String, String), FormError> {
         Ok((self.name, String::from_utf8(self.value.into()).map_err(|_| FormError::NotUtf8)?))
     }
 }
@@ -27,30 +27,30 @@ impl Part {
 ///
 /// # Errors
 /// See [`FormError`].
-pub async fn pairs(headers: &HeaderMap, body: Bytes) -> Result<Vec<(String, String)>, FormError> {
-    parts(headers, body).await?.into_iter().map(Part::text).collect()
+pub async fn parse_pairs(headers: &HeaderMap, body: Bytes) -> Result<Vec<(String, String)>, FormError> {
+    parse_parts(headers, body).await?.into_iter().map(FormPart::into_text).collect()
 }
 
 /// Parses a multipart form into its text fields and its files, each file with its field name.
-pub(crate) async fn with_files(headers: &HeaderMap, body: Bytes) -> Result<(Form, Vec<(String, Bytes)>), FormError> {
-    let (files, texts): (Vec<Part>, Vec<Part>) = parts(headers, body).await?.into_iter().partition(|part| part.is_file);
-    let texts = texts.into_iter().map(Part::text).collect::<Result<_, _>>()?;
-    Ok((Form::checked(texts)?, files.into_iter().map(|file| (file.name, file.value)).collect()))
+pub(crate) async fn parse_with_files(headers: &HeaderMap, body: Bytes) -> Result<(Form, Vec<(String, Bytes)>), FormError> {
+    let (files, texts): (Vec<FormPart>, Vec<FormPart>) = parse_parts(headers, body).await?.into_iter().partition(|part| part.is_file);
+    let texts = texts.into_iter().map(FormPart::into_text).collect::<Result<_, _>>()?;
+    Ok((Form::from_pairs(texts)?, files.into_iter().map(|file| (file.name, file.value)).collect()))
 }
 
-async fn parts(headers: &HeaderMap, body: Bytes) -> Result<Vec<Part>, FormError> {
+async fn parse_parts(headers: &HeaderMap, body: Bytes) -> Result<Vec<FormPart>, FormError> {
     let media = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let boundary = multer::parse_boundary(media).map_err(|_| FormError::Multipart)?;
-    let whole = futures::stream::iter([Ok::<_, Infallible>(body)]);
-    let (mut parts, mut all) = (Multipart::new(whole, boundary), Vec::new());
-    while let Some(part) = parts.next_field().await.map_err(|_| FormError::Multipart)? {
-        let name = part.name().ok_or(FormError::Multipart)?.to_owned();
+    let boundary = multer::parse_boundary(media).map_err(|_| FormError::InvalidMultipart)?;
+    let stream = futures::stream::iter([Ok::<_, Infallible>(body)]);
+    let (mut parts, mut all) = (Multipart::new(stream, boundary), Vec::new());
+    while let Some(part) = parts.next_field().await.map_err(|_| FormError::InvalidMultipart)? {
+        let name = part.name().ok_or(FormError::InvalidMultipart)?.to_owned();
         if all.len() == MAX_PARAMETERS || name.len() > MAX_PARAMETER_NAME {
-            return Err(FormError::TooMany);
+            return Err(FormError::LimitExceeded);
         }
         let is_file = part.file_name().is_some();
-        let value = part.bytes().await.map_err(|_| FormError::Multipart)?;
-        all.push(Part { name, is_file, value });
+        let value = part.bytes().await.map_err(|_| FormError::InvalidMultipart)?;
+        all.push(FormPart { name, is_file, value });
     }
     Ok(all)
 }
@@ -61,9 +61,9 @@ mod tests {
 
     use super::*;
 
-    async fn parsed(media: &'static str, body: &str) -> Result<Vec<(String, String)>, FormError> {
+    async fn parse(media: &'static str, body: &str) -> Result<Vec<(String, String)>, FormError> {
         let headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(media))]);
-        pairs(&headers, Bytes::from(body.to_owned())).await
+        parse_pairs(&headers, Bytes::from(body.to_owned())).await
     }
 
     const MEDIA: &str = "multipart/form-data; boundary=\"x y\"";
@@ -75,15 +75,15 @@ mod tests {
         };
         let body = format!("{}{}--x y--\r\n", part("a", "1 & 2\r\n\u{e9}"), part("b", ""));
         let expected = [("a", "1 & 2\r\n\u{e9}"), ("b", "")].map(|(name, value)| (name.to_owned(), value.to_owned()));
-        assert_eq!(parsed(MEDIA, &body).await, Ok(expected.to_vec()));
+        assert_eq!(parse(MEDIA, &body).await, Ok(expected.to_vec()));
         let crowd: String = (0..=MAX_PARAMETERS).map(|n| part(&n.to_string(), "")).collect();
-        assert_eq!(parsed(MEDIA, &format!("{crowd}--x y--\r\n")).await, Err(FormError::TooMany));
+        assert_eq!(parse(MEDIA, &format!("{crowd}--x y--\r\n")).await, Err(FormError::LimitExceeded));
     }
 
     #[tokio::test]
-    async fn files_are_apart_from_texts_which_are_checked_as_in_other_forms() {
+    async fn files_are_separated_and_text_fields_are_validated() {
         let headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(MEDIA))]);
-        let sent = |text: &str| {
+        let body_with = |text: &str| {
             let file = "Content-Disposition: form-data; name=\"logo\"; filename=\"a.png\"\r\nContent-Type: image/png";
             let body =
                 format!("--x y\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n{text}\r\n--x y\r\n{file}\r\n\r\n");
@@ -91,13 +91,13 @@ mod tests {
             body.extend_from_slice(b"\x89PNG\r\n--x y--\r\n");
             Bytes::from(body)
         };
-        let (form, files) = with_files(&headers, sent("1")).await.unwrap();
+        let (form, files) = parse_with_files(&headers, body_with("1")).await.unwrap();
         assert_eq!((form.get("a"), files), (Some("1"), vec![("logo".to_owned(), Bytes::from_static(b"\x89PNG"))]));
-        assert_eq!(with_files(&headers, sent("\u{1b}")).await.err(), Some(FormError::Control));
+        assert_eq!(parse_with_files(&headers, body_with("\u{1b}")).await.err(), Some(FormError::ControlCharacter));
     }
 
     #[tokio::test]
-    async fn what_is_cut_off_or_has_no_boundary_is_refused() {
+    async fn truncated_body_or_missing_boundary_is_rejected() {
         for (media, body) in [
             (MEDIA, ""),
             (MEDIA, "a=b"),
@@ -105,7 +105,7 @@ mod tests {
             (MEDIA, "--x y\r\nContent-Disposition: form-data\r\n\r\n1\r\n--x y--\r\n"),
             ("multipart/form-data", "--x y--"),
         ] {
-            assert_eq!(parsed(media, body).await, Err(FormError::Multipart), "{media} {body}");
+            assert_eq!(parse(media, body).await, Err(FormError::InvalidMultipart), "{media} {body}");
         }
     }
 }

@@ -1,38 +1,38 @@
 //! Exports a user's data as one document for that user: all their records and audit events.
 
-use raft_store_core::{Freshness, Request, Store, StoreError};
+use raft_store_core::{Freshness, StoreRequest, Store, StoreError};
 use serde_json::{Value, json};
-use woad_identity::own_data::{History, history, records};
+use woad_identity::data_export::{AuditExportPage, export_audit_events, export_records};
 use woad_identity::{Caller, RealmId, UserId};
 
 /// Maximum number of audit log reads. Each covers a few thousand events, so that a long log does not keep a node busy
 /// with one user.
-const MOST_LOOKS: usize = 100;
+const MAX_AUDIT_PAGES: usize = 100;
 
 /// Builds the export document, or returns `None` if the user does not exist.
 ///
 /// # Errors
 /// When the caller lacks the permission, or the store is unavailable.
-pub async fn own_data(
+pub async fn export_user_data(
     store: &Store,
-    request: &Request,
+    request: &StoreRequest,
     (realm, id): (&RealmId, UserId),
     caller: &Caller,
 ) -> Result<Option<Value>, StoreError> {
-    let found = store.view(request, Freshness::Linearizable, |view| records(view, realm, id, caller)).await?;
-    let Some(mut all) = found.answer else { return Ok(None) };
+    let found = store.view(request, Freshness::Linearizable, |view| export_records(view, realm, id, caller)).await?;
+    let Some(mut document) = found.value else { return Ok(None) };
     let (mut events, mut before) = (Vec::new(), None);
-    for _ in 0..MOST_LOOKS {
-        let look = store.view(request, Freshness::Local, |view| history(view, realm, id, before, caller));
-        let History { events: some, next } = look.await?.answer;
-        events.extend(some);
+    for _ in 0..MAX_AUDIT_PAGES {
+        let page = store.view(request, Freshness::Local, |view| export_audit_events(view, realm, id, before, caller));
+        let AuditExportPage { events: batch, next } = page.await?.value;
+        events.extend(batch);
         before = next;
         if before.is_none() {
             break;
         }
     }
-    if let Some(all) = all.as_object_mut() {
-        all.insert("history".to_owned(), json!({ "events": events, "complete": before.is_none() }));
+    if let Some(document) = document.as_object_mut() {
+        document.insert("history".to_owned(), json!({ "events": events, "complete": before.is_none() }));
     }
-    Ok(Some(all))
+    Ok(Some(document))
 }

@@ -1,7 +1,7 @@
 //! Password hashing on a bounded pool, with limits on concurrent hashes and on waiting requests.
 //!
 //! A hash takes tens of milliseconds of CPU time and 19 MiB. Without a bound, a burst of sign-ins would exhaust the
-//! node's memory and take its other requests down too. Sign-ins wait for a [`Turn`] before their first transaction, so
+//! node's memory and take its other requests down too. Sign-ins wait for a [`SignInPermit`] before their first transaction, so
 //! that a burst's transactions run at the pace of the hashes, and a rejected sign-in costs nothing.
 
 use std::num::NonZeroUsize;
@@ -10,10 +10,10 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, TryAcquireError};
-use woad_identity::password::{self, HashMemory, HashParams, PasswordFault, PasswordHash, Verified};
+use woad_identity::password::{self, HashMemory, HashParams, PasswordError, PasswordHash, PasswordVerification};
 use zeroize::Zeroizing;
 
-use crate::error::Unavailable;
+use crate::error::UnavailableError;
 use crate::metrics::{HashOutcome, Metrics};
 
 /// Default number of concurrent hashes: at most two cores and 38 MiB.
@@ -22,34 +22,34 @@ const DEFAULT_THREADS: NonZeroUsize = NonZeroUsize::MIN.saturating_add(1);
 pub const DEFAULT_QUEUE: usize = 64;
 /// Maximum time that a sign-in waits for its permit. Without a quorum, each sign-in ahead of it uses its whole
 /// deadline.
-const LONGEST_WAIT: Duration = Duration::from_secs(15);
+const MAX_WAIT: Duration = Duration::from_secs(15);
 /// The `nice` value of a hashing thread. It gets about a tenth of the CPU time that each competing thread of normal priority gets.
 const NICENESS: i32 = 10;
 
 /// The pool's failure to hash a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PoolError {
+pub enum PasswordPoolError {
     /// The queue is full.
     #[error("too many passwords are being hashed")]
     Full,
     /// The pool is closed, or the computation failed.
     #[error("the password could not be hashed")]
-    Broken,
+    Failed,
 }
 
-impl From<PoolError> for Unavailable {
-    fn from(error: PoolError) -> Self {
+impl From<PasswordPoolError> for UnavailableError {
+    fn from(error: PasswordPoolError) -> Self {
         match error {
-            PoolError::Full => Self::BUSY,
-            PoolError::Broken => Self::NOT_NOW,
+            PasswordPoolError::Full => Self::BUSY,
+            PasswordPoolError::Failed => Self::TEMPORARY,
         }
     }
 }
 
 /// A permit for a sign-in to be counted and hashed. It is released when dropped.
 #[derive(Debug)]
-pub struct Turn {
-    _in_line: OwnedSemaphorePermit,
+pub struct SignInPermit {
+    _queued: OwnedSemaphorePermit,
     _admitted: OwnedSemaphorePermit,
 }
 
@@ -59,14 +59,14 @@ pub struct PasswordPool {
     /// One permit per running hash.
     threads: Arc<Semaphore>,
     /// One permit per waiting or running hash.
-    places: Arc<Semaphore>,
+    slots: Arc<Semaphore>,
     /// One permit per active sign-in. There are two per thread, so that one sign-in is counted while the other is
     /// hashed.
-    turns: Arc<Semaphore>,
+    active_sign_ins: Arc<Semaphore>,
     /// One permit per waiting or active sign-in.
-    line: Arc<Semaphore>,
+    queued_sign_ins: Arc<Semaphore>,
     /// Hash memory that is not in use. The number of buffers is the peak number of concurrent hashes.
-    idle: Arc<Mutex<Vec<HashMemory>>>,
+    idle_memory: Arc<Mutex<Vec<HashMemory>>>,
     metrics: Metrics,
 }
 
@@ -75,21 +75,21 @@ impl PasswordPool {
     /// MiB of memory.
     #[must_use]
     pub fn new(threads: NonZeroUsize, queue: usize, metrics: Metrics) -> Self {
-        let places = threads.get().saturating_add(queue).min(Semaphore::MAX_PERMITS);
+        let slots = threads.get().saturating_add(queue).min(Semaphore::MAX_PERMITS);
         let threads = threads.get().min(Semaphore::MAX_PERMITS);
         Self {
             threads: Arc::new(Semaphore::new(threads)),
-            places: Arc::new(Semaphore::new(places)),
-            turns: Arc::new(Semaphore::new(threads.saturating_mul(2).min(places))),
-            line: Arc::new(Semaphore::new(places)),
-            idle: Arc::default(),
+            slots: Arc::new(Semaphore::new(slots)),
+            active_sign_ins: Arc::new(Semaphore::new(threads.saturating_mul(2).min(slots))),
+            queued_sign_ins: Arc::new(Semaphore::new(slots)),
+            idle_memory: Arc::default(),
             metrics,
         }
     }
 
     /// Creates a pool with the default limits, and no more threads than this machine has cores.
     #[must_use]
-    pub fn for_this_machine(metrics: Metrics) -> Self {
+    pub fn with_defaults(metrics: Metrics) -> Self {
         let cores = std::thread::available_parallelism().unwrap_or(DEFAULT_THREADS);
         Self::new(cores.min(DEFAULT_THREADS), DEFAULT_QUEUE, metrics)
     }
@@ -97,36 +97,36 @@ impl PasswordPool {
     /// Waits until a sign-in may begin.
     ///
     /// # Errors
-    /// [`PoolError::Full`] when the queue is full, or the wait times out.
-    pub async fn turn(&self) -> Result<Turn, PoolError> {
-        let Ok(in_line) = Arc::clone(&self.line).try_acquire_owned() else {
-            return self.failed(HashOutcome::Refused, PoolError::Full);
+    /// [`PasswordPoolError::Full`] when the queue is full, or the wait times out.
+    pub async fn acquire_sign_in_permit(&self) -> Result<SignInPermit, PasswordPoolError> {
+        let Ok(queued) = Arc::clone(&self.queued_sign_ins).try_acquire_owned() else {
+            return self.record_failure(HashOutcome::Rejected, PasswordPoolError::Full);
         };
-        let _waiting = self.metrics.hash_waits();
-        match tokio::time::timeout(LONGEST_WAIT, Arc::clone(&self.turns).acquire_owned()).await {
-            Ok(Ok(admitted)) => Ok(Turn { _in_line: in_line, _admitted: admitted }),
-            Ok(Err(_)) => self.failed(HashOutcome::Failed, PoolError::Broken),
-            Err(_) => self.failed(HashOutcome::Refused, PoolError::Full),
+        let _waiting = self.metrics.enter_hash_queue();
+        match tokio::time::timeout(MAX_WAIT, Arc::clone(&self.active_sign_ins).acquire_owned()).await {
+            Ok(Ok(admitted)) => Ok(SignInPermit { _queued: queued, _admitted: admitted }),
+            Ok(Err(_)) => self.record_failure(HashOutcome::Failed, PasswordPoolError::Failed),
+            Err(_) => self.record_failure(HashOutcome::Rejected, PasswordPoolError::Full),
         }
     }
 
     /// Hashes a new password with a fresh salt.
     ///
     /// # Errors
-    /// Inner: the password is not acceptable. Outer: see [`PoolError`].
+    /// Inner: the password is not acceptable. Outer: see [`PasswordPoolError`].
     pub async fn hash(
         &self,
         password: Zeroizing<String>,
         salt: [u8; 16],
-    ) -> Result<Result<PasswordHash, PasswordFault>, PoolError> {
+    ) -> Result<Result<PasswordHash, PasswordError>, PasswordPoolError> {
         self.run(move |memory| password::hash_in(memory, HashParams::default(), salt, &password)).await
     }
 
     /// Verifies a password against a hash.
     ///
     /// # Errors
-    /// See [`PoolError`].
-    pub async fn verify(&self, hash: PasswordHash, password: Zeroizing<String>) -> Result<Verified, PoolError> {
+    /// See [`PasswordPoolError`].
+    pub async fn verify(&self, hash: PasswordHash, password: Zeroizing<String>) -> Result<PasswordVerification, PasswordPoolError> {
         self.run(move |memory| password::verify_in(memory, &hash, &password)).await
     }
 
@@ -134,45 +134,45 @@ impl PasswordPool {
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut HashMemory) -> T + Send + 'static,
-    ) -> Result<T, PoolError> {
-        let place = match Arc::clone(&self.places).try_acquire_owned() {
-            Ok(place) => place,
-            Err(TryAcquireError::NoPermits) => return self.failed(HashOutcome::Refused, PoolError::Full),
-            Err(TryAcquireError::Closed) => return self.failed(HashOutcome::Failed, PoolError::Broken),
+    ) -> Result<T, PasswordPoolError> {
+        let slot = match Arc::clone(&self.slots).try_acquire_owned() {
+            Ok(slot) => slot,
+            Err(TryAcquireError::NoPermits) => return self.record_failure(HashOutcome::Rejected, PasswordPoolError::Full),
+            Err(TryAcquireError::Closed) => return self.record_failure(HashOutcome::Failed, PasswordPoolError::Failed),
         };
-        let waiting = self.metrics.hash_waits();
+        let waiting = self.metrics.enter_hash_queue();
         let Ok(thread) = Arc::clone(&self.threads).acquire_owned().await else {
-            return self.failed(HashOutcome::Failed, PoolError::Broken);
+            return self.record_failure(HashOutcome::Failed, PasswordPoolError::Failed);
         };
         drop(waiting);
-        let held: (OwnedSemaphorePermit, OwnedSemaphorePermit) = (place, thread);
-        let idle = Arc::clone(&self.idle);
+        let permits: (OwnedSemaphorePermit, OwnedSemaphorePermit) = (slot, thread);
+        let idle = Arc::clone(&self.idle_memory);
         let done = tokio::task::spawn_blocking(move || {
             // A panic loses the job's memory buffer. A new one is allocated later.
             let mut memory = idle.lock().pop().unwrap_or_default();
-            let out = in_background(|| work(&mut memory))?;
+            let out = run_at_low_priority(|| work(&mut memory))?;
             idle.lock().push(memory);
-            drop(held);
+            drop(permits);
             Some(out)
         });
         match done.await {
             Ok(Some(out)) => {
-                self.metrics.hashed(HashOutcome::Computed);
+                self.metrics.record_hash(HashOutcome::Computed);
                 Ok(out)
             }
-            Ok(None) | Err(_) => self.failed(HashOutcome::Failed, PoolError::Broken),
+            Ok(None) | Err(_) => self.record_failure(HashOutcome::Failed, PasswordPoolError::Failed),
         }
     }
 
-    fn failed<T>(&self, outcome: HashOutcome, error: PoolError) -> Result<T, PoolError> {
-        self.metrics.hashed(outcome);
+    fn record_failure<T>(&self, outcome: HashOutcome, error: PasswordPoolError) -> Result<T, PasswordPoolError> {
+        self.metrics.record_hash(outcome);
         Err(error)
     }
 }
 
 /// Runs work on a low-priority thread, and returns `None` if that fails. It uses a dedicated thread, because the
 /// priority cannot be raised again without privileges.
-fn in_background<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
+fn run_at_low_priority<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().name("password".to_owned()).spawn_scoped(scope, || {
             // On Linux this affects only the calling thread. If it fails, the hash just runs at normal priority.
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-    async fn a_hundred_at_once_are_never_more_than_the_threads() {
+    async fn concurrent_hashes_never_exceed_the_thread_count() {
         let registry = Registry::new();
         let pool = pool(3, 97, &registry);
         let (now, most) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn who_finds_the_queue_full_is_told_at_once() {
+    async fn full_queue_rejects_immediately() {
         let registry = Registry::new();
         let pool = pool(1, 2, &registry);
         let (go, wait) = std::sync::mpsc::channel::<()>();
@@ -253,11 +253,11 @@ mod tests {
                 })
             })
             .collect();
-        while pool.places.available_permits() > 0 {
+        while pool.slots.available_permits() > 0 {
             tokio::task::yield_now().await;
         }
-        assert_eq!(pool.run(|_| ()).await, Err(PoolError::Full));
-        let unavailable = Unavailable::from(PoolError::Full);
+        assert_eq!(pool.run(|_| ()).await, Err(PasswordPoolError::Full));
+        let unavailable = UnavailableError::from(PasswordPoolError::Full);
         assert_eq!((unavailable.status().as_u16(), unavailable.retry_after()), (503, Some(1)));
         go.send(()).unwrap();
         assert_eq!(first.await.unwrap(), Ok(true));
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn whoever_goes_away_leaves_their_place_and_work_goes_on_counted() {
+    async fn cancelled_waiter_frees_its_slot_but_running_work_keeps_it() {
         let pool = pool(1, 1, &Registry::new());
         let (go, wait) = std::sync::mpsc::channel::<()>();
         let computing = tokio::spawn({
@@ -283,33 +283,33 @@ mod tests {
             let pool = pool.clone();
             async move { pool.run(|_| ()).await }
         });
-        while pool.places.available_permits() > 0 {
+        while pool.slots.available_permits() > 0 {
             tokio::task::yield_now().await;
         }
         for gone in [waiting.abort_handle(), computing.abort_handle()] {
             gone.abort();
         }
         assert!(waiting.await.is_err() && computing.await.is_err());
-        assert_eq!((pool.places.available_permits(), pool.threads.available_permits()), (1, 0), "still computing");
+        assert_eq!((pool.slots.available_permits(), pool.threads.available_permits()), (1, 0), "still computing");
         go.send(()).unwrap();
         while pool.threads.available_permits() == 0 {
             tokio::task::yield_now().await;
         }
-        assert_eq!(pool.places.available_permits(), 2);
+        assert_eq!(pool.slots.available_permits(), 2);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn sign_ins_take_turns_and_do_not_wait_for_ever() {
+    async fn sign_ins_are_queued_with_a_timeout() {
         let pool = pool(1, 2, &Registry::new());
-        let (first, _second) = (pool.turn().await.unwrap(), pool.turn().await.unwrap());
-        let (third, fourth) = tokio::join!(biased; pool.turn(), pool.turn());
-        assert_eq!((third.err(), fourth.err()), (Some(PoolError::Full), Some(PoolError::Full)));
-        let (third, ()) = tokio::join!(biased; pool.turn(), async { drop(first) });
+        let (first, _second) = (pool.acquire_sign_in_permit().await.unwrap(), pool.acquire_sign_in_permit().await.unwrap());
+        let (third, fourth) = tokio::join!(biased; pool.acquire_sign_in_permit(), pool.acquire_sign_in_permit());
+        assert_eq!((third.err(), fourth.err()), (Some(PasswordPoolError::Full), Some(PasswordPoolError::Full)));
+        let (third, ()) = tokio::join!(biased; pool.acquire_sign_in_permit(), async { drop(first) });
         assert!(third.is_ok());
     }
 
     #[tokio::test]
-    async fn a_hash_gives_way_to_other_work() {
+    async fn hash_runs_at_low_priority() {
         let own = || rustix::process::getpriority_process(None).unwrap();
         let before = own();
         assert_eq!(pool(1, 0, &Registry::new()).run(move |_| own()).await, Ok((before + NICENESS).min(19)));
@@ -317,10 +317,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn work_that_panics_gives_its_place_back() {
+    async fn panicking_work_releases_its_slot() {
         let pool = pool(1, 0, &Registry::new());
         let broken: Result<(), _> = pool.run(|_| panic!("broken")).await;
-        assert_eq!(broken, Err(PoolError::Broken));
+        assert_eq!(broken, Err(PasswordPoolError::Failed));
         assert_eq!(pool.run(|_| ()).await, Ok(()));
     }
 }

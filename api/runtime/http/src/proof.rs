@@ -4,23 +4,23 @@
 //! This happens before the operation starts. The operation then authenticates the client within its own view or
 //! transaction.
 
-use raft_store_core::{Freshness, Read as _, Stored, View};
+use raft_store_core::{Freshness, Read as _, StoredRecord, View};
 use woad_identity::ClientId;
 use woad_identity::client::{
-    self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, Registered, RequestObject,
+    self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, RegisteredAuthMethod, RequestObject,
 };
 use woad_identity::realm::Realms;
 
-use crate::certificates::NoCertificate;
+use crate::certificates::CertificateAuthError;
 use crate::context::RequestContext;
 use crate::credentials::{Credentials, KeyProof};
 use crate::services::Services;
 
 /// Completes a client's proof with its published keys or its validated certificate.
-pub(crate) struct Completing<'a> {
+pub(crate) struct ProofResolver<'a> {
     pub(crate) services: &'a Services,
     pub(crate) context: &'a RequestContext,
-    pub(crate) realm: &'a Stored<Realms>,
+    pub(crate) realm: &'a StoredRecord<Realms>,
 }
 
 impl Services {
@@ -28,52 +28,52 @@ impl Services {
     pub async fn complete_proof(
         &self,
         context: &RequestContext,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         credentials: &mut Credentials,
     ) {
-        Completing { services: self, context, realm }.complete(credentials).await;
+        ProofResolver { services: self, context, realm }.complete(credentials).await;
     }
 
     /// Returns the keys at the `jwks_uri` of a request object's client, or `None` if it has none or they cannot be
     /// fetched.
-    pub async fn keys_for_request(
+    pub async fn fetch_request_object_keys(
         &self,
         context: &RequestContext,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         object: &RequestObject,
     ) -> Option<FetchedKeys> {
-        let completing = Completing { services: self, context, realm };
-        let uri = completing.registered(object.client_id(), |_| true).await?.jwks_uri?;
-        completing.fetched(object.client_id(), &uri, |keys| object.is_signed_by(keys)).await
+        let resolver = ProofResolver { services: self, context, realm };
+        let uri = resolver.find_registered(object.client_id(), |_| true).await?.jwks_uri?;
+        resolver.fetch_keys(object.client_id(), &uri, |keys| object.is_signed_by(keys)).await
     }
 }
 
-impl Completing<'_> {
+impl ProofResolver<'_> {
     /// Adds the keys or certificate that the client's authentication method needs. If they are unavailable, the proof
     /// is left incomplete and authentication will fail.
     pub(crate) async fn complete(&self, credentials: &mut Credentials) {
-        let certificate = credentials.secret.is_none() && self.context.chain.is_some();
-        if credentials.work_once() || certificate {
+        let certificate = credentials.secret.is_none() && self.context.cert_chain.is_present();
+        if credentials.is_single_use() || certificate {
             // Boxed, so that this future does not enlarge the futures of all other requests.
-            Box::pin(self.look_up(credentials)).await;
+            Box::pin(self.resolve(credentials)).await;
         }
     }
 
-    async fn look_up(&self, credentials: &mut Credentials) {
+    async fn resolve(&self, credentials: &mut Credentials) {
         let id = credentials.client_id.clone();
         match credentials.proof.as_deref_mut() {
-            Some(KeyProof::Assertion(assertion, fetched)) => *fetched = self.keys_for(&id, assertion).await,
-            _ => credentials.proof = self.certificate(&id).await.map(Box::new),
+            Some(KeyProof::Assertion(assertion, fetched)) => *fetched = self.fetch_assertion_keys(&id, assertion).await,
+            _ => credentials.proof = self.resolve_certificate(&id).await.map(Box::new),
         }
     }
 
     /// Looks up the client's authentication settings. A quorum is consulted only if this replica has no such client
     /// with an `expected` method, so that a client created or changed through another replica is found immediately.
-    async fn registered(&self, id: &str, expected: impl Fn(AuthMethod) -> bool) -> Option<Registered> {
-        let request = self.context.request();
-        for fresh in [Freshness::Local, Freshness::Linearizable] {
-            let look = |view: &View<'_>| client::registered(view, &self.realm.key, id);
-            let found = self.services.store.view(&request, fresh, look).await.ok().and_then(|found| found.answer);
+    async fn find_registered(&self, id: &str, expected: impl Fn(AuthMethod) -> bool) -> Option<RegisteredAuthMethod> {
+        let request = self.context.store_request();
+        for freshness in [Freshness::Local, Freshness::Linearizable] {
+            let lookup = |view: &View<'_>| client::load_auth_method(view, &self.realm.key, id);
+            let found = self.services.store.view(&request, freshness, lookup).await.ok().and_then(|found| found.value);
             if let Some(found) = found.filter(|found| expected(found.method)) {
                 return Some(found);
             }
@@ -81,23 +81,23 @@ impl Completing<'_> {
         None
     }
 
-    async fn keys_for(&self, id: &str, assertion: &Assertion) -> Option<FetchedKeys> {
+    async fn fetch_assertion_keys(&self, id: &str, assertion: &Assertion) -> Option<FetchedKeys> {
         let method = assertion.alg().method();
         if method != AuthMethod::PrivateKeyJwt {
             return None;
         }
-        let registered = self.registered(id, |registered| registered == method).await?;
+        let registered = self.find_registered(id, |registered| registered == method).await?;
         let uri = registered.jwks_uri?;
-        let request = self.context.request();
-        let now = self.services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await.ok()?.answer;
+        let request = self.context.store_request();
+        let now = self.services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await.ok()?.value;
         // An assertion that is invalid anyway must not trigger an outgoing request.
-        assertion.check(&self.realm.row.issuer, now).ok()?;
-        self.fetched(id, &uri, |keys| assertion.is_signed_by(keys)).await
+        assertion.validate(&self.realm.row.issuer, now).ok()?;
+        self.fetch_keys(id, &uri, |keys| assertion.is_signed_by(keys)).await
     }
 
-    async fn fetched(&self, id: &str, uri: &str, fits: impl Fn(&KeySet) -> bool) -> Option<FetchedKeys> {
+    async fn fetch_keys(&self, id: &str, uri: &str, is_match: impl Fn(&KeySet) -> bool) -> Option<FetchedKeys> {
         let client = (self.realm.key.clone(), ClientId::parse(id).ok()?);
-        match self.services.client_keys.fitting(client, uri, fits).await {
+        match self.services.client_keys.find_matching(client, uri, is_match).await {
             Ok(keys) => Some(keys),
             Err(error) => {
                 tracing::warn!(client_id = id, uri, %error, "cannot fetch a client's keys");
@@ -107,26 +107,26 @@ impl Completing<'_> {
     }
 
     /// Returns the connection's certificate as a proof, if the client authenticates with a certificate.
-    async fn certificate(&self, id: &str) -> Option<KeyProof> {
-        let registered = self.registered(id, AuthMethod::needs_certificate).await?;
+    async fn resolve_certificate(&self, id: &str) -> Option<KeyProof> {
+        let registered = self.find_registered(id, AuthMethod::needs_certificate).await?;
         if registered.method == AuthMethod::SelfSignedTlsClientAuth {
-            let own = ClientCertificate::own(self.context.chain.own()?)?;
+            let leaf = ClientCertificate::from_self_signed(self.context.cert_chain.leaf()?)?;
             let fetched = match &registered.jwks_uri {
-                Some(uri) => self.fetched(id, uri, |keys| own.is_among(keys)).await,
+                Some(uri) => self.fetch_keys(id, uri, |keys| leaf.has_key_in(keys)).await,
                 None => None,
             };
-            return Some(KeyProof::Certificate(own, fetched));
+            return Some(KeyProof::Certificate(leaf, fetched));
         }
-        let refused = |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate rejected");
-        match self.services.host_certificate_of(self.context) {
+        let log_rejection = |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate rejected");
+        match self.services.verify_host_certificate(self.context) {
             // The holder of a delegated proxy certificate is not the service itself.
-            Ok(presented) if presented.proxies > 0 => refused(&"proxy certificates are not accepted"),
+            Ok(presented) if presented.proxies > 0 => log_rejection(&"proxy certificates are not accepted"),
             Ok(presented) => {
-                return ClientCertificate::vouched(&presented.certificate)
+                return ClientCertificate::from_ca_issued(&presented.certificate)
                     .map(|certificate| KeyProof::Certificate(certificate, None));
             }
-            Err(NoCertificate::Refused(fault)) => refused(&fault),
-            Err(throttled @ NoCertificate::Throttled { .. }) => refused(&throttled),
+            Err(CertificateAuthError::Rejected(error)) => log_rejection(&error),
+            Err(throttled @ CertificateAuthError::Throttled { .. }) => log_rejection(&throttled),
         }
         None
     }

@@ -5,9 +5,9 @@ use base64::prelude::BASE64_STANDARD;
 use qrcode::{Color, EcLevel};
 
 /// Width of the light border around the code, in modules (ISO/IEC 18004 §9.1).
-const QUIET: usize = 4;
+const QUIET_ZONE: usize = 4;
 /// Size of a module in pixels, unless the image is scaled.
-const PIXELS: usize = 4;
+const PIXELS_PER_MODULE: usize = 4;
 
 /// A QR code.
 #[derive(Clone, PartialEq, Eq)]
@@ -21,11 +21,11 @@ pub struct QrCode {
 impl QrCode {
     /// Encodes a text, or returns `None` if it is too long for a QR code.
     #[must_use]
-    pub fn of(text: &str) -> Option<Self> {
+    pub fn encode(text: &str) -> Option<Self> {
         let code = qrcode::QrCode::with_error_correction_level(text, EcLevel::L).ok()?;
         let (width, mut runs) = (code.width(), Vec::new());
-        for (y, row) in (QUIET..).zip(code.to_colors().chunks(width)) {
-            let mut x = QUIET;
+        for (y, row) in (QUIET_ZONE..).zip(code.to_colors().chunks(width)) {
+            let mut x = QUIET_ZONE;
             for run in row.chunk_by(|left, right| left == right) {
                 if run.contains(&Color::Dark) {
                     runs.push(format!("M{x} {y}h{0}v1h-{0}z", run.len()));
@@ -33,13 +33,13 @@ impl QrCode {
                 x += run.len();
             }
         }
-        Some(Self { size: width + 2 * QUIET, path: runs.concat() })
+        Some(Self { size: width + 2 * QUIET_ZONE, path: runs.concat() })
     }
 
     /// Returns the code as a data URI, for the `src` of an `img`.
     #[must_use]
     pub fn data_uri(&self) -> String {
-        let (Self { size, path }, pixels) = (self, self.size * PIXELS);
+        let (Self { size, path }, pixels) = (self, self.size * PIXELS_PER_MODULE);
         let svg = format!(
             "<svg xmlns='http://www.w3.org/2000/svg' width='{pixels}' height='{pixels}' viewBox='0 0 {size} {size}' \
              shape-rendering='crispEdges'><path fill='#fff' d='M0 0h{size}v{size}H0z'/><path d='{path}'/></svg>"

@@ -2,21 +2,21 @@
 //! there is no limit.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use woad_admission::{RateKey, Source};
+use woad_admission::{RateKey, SourceAddress};
 use woad_identity::client::Client;
 use woad_identity::realm::Realm;
 use woad_identity::{RealmId, UserId};
 
 use crate::call::ClientCall;
 use crate::context::RequestContext;
-use crate::counted::{Counted, TooMany};
+use crate::rate_limit_error::{RateLimitKind, RateLimitError};
 use crate::credentials::Credentials;
-use crate::guarded::seconds;
+use crate::auth_throttle::to_retry_seconds;
 use crate::services::Services;
 
 /// Derives the counter key, which is the same on every node.
-fn key(of: Counted, realm: &RealmId, id: &str) -> RateKey {
-    let hash = digest(&SHA256, format!("{} {realm} {id}", of.name()).as_bytes());
+fn build_rate_key(kind: RateLimitKind, realm: &RealmId, id: &str) -> RateKey {
+    let hash = digest(&SHA256, format!("{} {realm} {id}", kind.name()).as_bytes());
     let mut first = [0; 16];
     first.copy_from_slice(hash.as_ref().split_at(16).0);
     RateKey(u128::from_be_bytes(first))
@@ -24,10 +24,10 @@ fn key(of: Counted, realm: &RealmId, id: &str) -> RateKey {
 
 impl ClientCall {
     /// Records the authenticated client. Only then does the call count towards a rate limit.
-    pub fn is_of(&self, realm: &Realm, client: &Client) {
+    pub fn set_authenticated_client(&self, realm: &Realm, client: &Client) {
         let limit = match client.requests_per_minute {
             0 => realm.client_requests_per_minute,
-            own => own,
+            client_limit => client_limit,
         };
         // Setting it again changes nothing: it is always the same client.
         let _ = self.rate.0.set(limit);
@@ -36,57 +36,57 @@ impl ClientCall {
 
 /// Returns the key under which requests are counted: the client ID, plus the IP address for clients without
 /// credentials. Anyone can send such an ID, and could otherwise exhaust the limit for the client's other users.
-fn caller(context: &RequestContext, credentials: &Credentials) -> String {
+fn caller_key(context: &RequestContext, credentials: &Credentials) -> String {
     let id = &credentials.client_id;
-    match context.client().filter(|_| credentials.prove_nothing()) {
-        Some(address) => format!("{id} {}", Source::of(address)),
+    match context.client_ip().filter(|_| credentials.is_id_only()) {
+        Some(ip) => format!("{id} {}", SourceAddress::from_ip(ip)),
         None => id.clone(),
     }
 }
 
 impl Services {
     /// Checks that the client may make another request.
-    pub(crate) fn client_may_call(
+    pub(crate) fn check_client_rate(
         &self,
         context: &RequestContext,
         realm: &RealmId,
         credentials: &Credentials,
-    ) -> Result<(), TooMany> {
-        self.within(Counted::Client, realm, || caller(context, credentials))
+    ) -> Result<(), RateLimitError> {
+        self.check_rate(RateLimitKind::Client, realm, || caller_key(context, credentials))
     }
 
     /// Checks that another token may be issued for a user.
     ///
     /// # Errors
-    /// See [`TooMany`].
-    pub fn person_may_have_token(&self, realm: &RealmId, id: UserId) -> Result<(), TooMany> {
-        self.within(Counted::Person, realm, || id.to_string())
+    /// See [`RateLimitError`].
+    pub fn check_user_token_rate(&self, realm: &RealmId, id: UserId) -> Result<(), RateLimitError> {
+        self.check_rate(RateLimitKind::User, realm, || id.to_string())
     }
 
-    fn within(&self, of: Counted, realm: &RealmId, id: impl FnOnce() -> String) -> Result<(), TooMany> {
-        if self.rates.is_idle() {
+    fn check_rate(&self, kind: RateLimitKind, realm: &RealmId, id: impl FnOnce() -> String) -> Result<(), RateLimitError> {
+        if self.rates.is_empty() {
             return Ok(());
         }
-        let Some(wait) = self.rates.wait(key(of, realm, &id())) else { return Ok(()) };
-        self.metrics.too_many(of.name());
-        Err(TooMany { of, seconds: seconds(wait) })
+        let Some(wait) = self.rates.retry_after(build_rate_key(kind, realm, &id())) else { return Ok(()) };
+        self.metrics.record_rate_limited(kind.name());
+        Err(RateLimitError { kind, seconds: to_retry_seconds(wait) })
     }
 
-    fn count(&self, of: Counted, realm: &RealmId, id: impl FnOnce() -> String, limit: u32) {
-        if limit != 0 || !self.rates.is_idle() {
-            self.rates.count(key(of, realm, &id()), limit);
+    fn count_towards_rate(&self, kind: RateLimitKind, realm: &RealmId, id: impl FnOnce() -> String, limit: u32) {
+        if limit != 0 || !self.rates.is_empty() {
+            self.rates.record(build_rate_key(kind, realm, &id()), limit);
         }
     }
 
     /// Counts a call, if its client has authenticated.
     pub fn count_call(&self, call: &ClientCall) {
         if let Some(limit) = call.rate.0.get() {
-            self.count(Counted::Client, &call.realm.key, || caller(&call.context, &call.credentials), *limit);
+            self.count_towards_rate(RateLimitKind::Client, &call.realm.key, || caller_key(&call.context, &call.credentials), *limit);
         }
     }
 
     /// Counts a token issued for a user.
     pub fn count_token(&self, call: &ClientCall, id: UserId) {
-        self.count(Counted::Person, &call.realm.key, || id.to_string(), call.realm.row.person_tokens_per_minute);
+        self.count_towards_rate(RateLimitKind::User, &call.realm.key, || id.to_string(), call.realm.row.person_tokens_per_minute);
     }
 }

@@ -7,50 +7,50 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
-use raft_store_core::{Done, Freshness, Request, Store, StoreError, Stored, Tx, TxDecision, View};
-use woad_admission::{Rates, Throttle};
+use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError, StoredRecord, Tx, TxDecision, View};
+use woad_admission::{RateLimiter, Throttle};
 use woad_identity::RealmId;
-use woad_identity::figures::{ByClient, Figures};
+use woad_identity::stats::{ClientTokenCounter, UsageCounter};
 use woad_identity::keys::KeyCache;
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::{HostName, Realms};
-use woad_identity::refusal::Refusals;
-use woad_identity::signin::{self, Attempt, Proof};
-use woad_identity::step::{self, Stop};
-use woad_identity::uses::Uses;
-use woad_outgoing::Outgoing;
+use woad_identity::rejection::RejectionCounter;
+use woad_identity::signin::{self, SignInAttempt, PasswordProof};
+use woad_identity::step::{self, HandlerError};
+use woad_identity::activity::ActivityTracker;
+use woad_outgoing::OutgoingClient;
 use zeroize::Zeroizing;
 
 use crate::certificates::ClientCertificates;
-use crate::client_keys::ClientKeys;
-use crate::cluster_news::ClusterNews;
+use crate::client_keys::ClientKeyCache;
+use crate::cluster_health::ClusterHealthProvider;
 use crate::context::RequestContext;
-use crate::device_flow::DeviceFlow;
-use crate::error::Unavailable;
-use crate::glances::Glances;
-use crate::limits::FAILURES;
-use crate::listings::Listings;
+use crate::device_flow::DeviceFlowLimiter;
+use crate::error::UnavailableError;
+use crate::view_cache::ViewCache;
+use crate::limits::AUTH_FAILURE_LIMITS;
+use crate::listings::ListingCache;
 use crate::metrics::Metrics;
-use crate::page::{PageRenderer, PlainPages};
-use crate::passwords::{PasswordPool, PoolError};
+use crate::page::{PageRenderer, PlainTextRenderer};
+use crate::password_pool::{PasswordPool, PasswordPoolError};
 
 /// A source of cryptographically random bytes. Tests can supply their own.
-pub trait Random: Send + Sync {
+pub trait RandomSource: Send + Sync {
     /// Fills `out` with random bytes.
     ///
     /// # Errors
     /// When the system's random source fails.
-    fn fill(&self, out: &mut [u8]) -> Result<(), NoRandomness>;
+    fn fill(&self, out: &mut [u8]) -> Result<(), RandomError>;
 }
 
 /// The system's random source failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the random number generator failed")]
-pub struct NoRandomness;
+pub struct RandomError;
 
-impl From<NoRandomness> for Unavailable {
-    fn from(_: NoRandomness) -> Self {
-        Self::NOT_NOW
+impl From<RandomError> for UnavailableError {
+    fn from(_: RandomError) -> Self {
+        Self::TEMPORARY
     }
 }
 
@@ -58,9 +58,9 @@ impl From<NoRandomness> for Unavailable {
 #[derive(Clone, Copy, Debug)]
 pub struct SystemRandom;
 
-impl Random for SystemRandom {
-    fn fill(&self, out: &mut [u8]) -> Result<(), NoRandomness> {
-        aws_lc_rs::rand::fill(out).map_err(|_| NoRandomness)
+impl RandomSource for SystemRandom {
+    fn fill(&self, out: &mut [u8]) -> Result<(), RandomError> {
+        aws_lc_rs::rand::fill(out).map_err(|_| RandomError)
     }
 }
 
@@ -71,17 +71,17 @@ pub type SessionCheck =
 
 /// The services shared by all protocols. Cheap to clone, since a request passes it on about ten times.
 #[derive(Clone)]
-pub struct Services(Arc<Parts>);
+pub struct Services(Arc<ServicesInner>);
 
 /// The contents of [`Services`].
 #[derive(Clone)]
-pub struct Parts {
+pub struct ServicesInner {
     /// The replicated state.
     pub store: Store,
     /// A cache of parsed keys.
     pub keys: Arc<KeyCache>,
     /// The source of random bytes.
-    pub random: Arc<dyn Random>,
+    pub random: Arc<dyn RandomSource>,
     /// The HTTP metrics.
     pub metrics: Metrics,
     /// The password hashing pool.
@@ -89,50 +89,50 @@ pub struct Parts {
     /// Throttles failed authentications by client IP address.
     pub throttle: Arc<Throttle>,
     /// The per-minute rate limit counters of clients and users.
-    pub rates: Arc<Rates>,
+    pub rates: Arc<RateLimiter>,
     /// Renders the pages that any protocol may have to show.
     pub pages: Arc<dyn PageRenderer>,
     /// Counts rejected operations for the audit chains.
-    pub refusals: Arc<Refusals>,
+    pub rejections: Arc<RejectionCounter>,
     /// Recent activity, buffered until it is stored.
-    pub uses: Arc<Uses>,
+    pub activity: Arc<ActivityTracker>,
     /// Sign-in and token counts, buffered until they are stored.
-    pub figures: Arc<Figures>,
+    pub stats: Arc<UsageCounter>,
     /// Token counts per client, buffered until they are stored.
-    pub tokens_by_client: Arc<ByClient>,
+    pub tokens_by_client: Arc<ClientTokenCounter>,
     /// The source of cluster health, or `None` if this store is not part of a cluster.
-    pub cluster: Option<Arc<dyn ClusterNews>>,
+    pub cluster: Option<Arc<dyn ClusterHealthProvider>>,
     /// A cache of the realms of recently requested hosts.
-    pub(crate) hosts: Arc<Glances<HostName, Stored<Realms>>>,
+    pub(crate) realms_by_host: Arc<ViewCache<HostName, StoredRecord<Realms>>>,
     /// Caches, for each client ID from an ambiguous Basic header, whether the literal reading is the right one.
-    pub(crate) readings: Arc<Glances<(RealmId, String), bool>>,
+    pub(crate) basic_auth_readings: Arc<ViewCache<(RealmId, String), bool>>,
     /// The in-memory listings of users and groups.
-    pub listings: Arc<Listings>,
+    pub listings: Arc<ListingCache>,
     /// The rate limits of the device flow.
-    pub device_flow: Arc<DeviceFlow>,
+    pub device_flow: Arc<DeviceFlowLimiter>,
     /// The client certificate configuration. With `None`, no certificates are accepted.
     pub certificates: Option<Arc<ClientCertificates>>,
     /// A cache of the keys that clients publish.
-    pub client_keys: Arc<ClientKeys>,
+    pub client_keys: Arc<ClientKeyCache>,
     /// Sends requests to other servers. With `None`, no requests are sent.
-    pub outgoing: Option<Arc<Outgoing>>,
+    pub outgoing: Option<Arc<OutgoingClient>>,
     /// With `None`, sessions are not confirmed with identity sources.
     pub(crate) session_check: Option<SessionCheck>,
-    /// See [`Services::memory`].
-    memories: Arc<Mutex<BTreeMap<TypeId, Arc<dyn Any + Send + Sync>>>>,
+    /// See [`Services::extension`].
+    extensions: Arc<Mutex<BTreeMap<TypeId, Arc<dyn Any + Send + Sync>>>>,
 }
 
 impl Deref for Services {
-    type Target = Parts;
+    type Target = ServicesInner;
 
-    fn deref(&self) -> &Parts {
+    fn deref(&self) -> &ServicesInner {
         &self.0
     }
 }
 
 /// A change applies to this copy and to clones made from it later.
 impl DerefMut for Services {
-    fn deref_mut(&mut self) -> &mut Parts {
+    fn deref_mut(&mut self) -> &mut ServicesInner {
         Arc::make_mut(&mut self.0)
     }
 }
@@ -142,28 +142,28 @@ impl Services {
     /// They send no outgoing requests.
     #[must_use]
     pub fn new(store: Store, metrics: Metrics) -> Self {
-        Self(Arc::new(Parts {
+        Self(Arc::new(ServicesInner {
             store,
             keys: Arc::new(KeyCache::default()),
             random: Arc::new(SystemRandom),
-            passwords: PasswordPool::for_this_machine(metrics.clone()),
-            throttle: Arc::new(Throttle::new(FAILURES)),
+            passwords: PasswordPool::with_defaults(metrics.clone()),
+            throttle: Arc::new(Throttle::new(AUTH_FAILURE_LIMITS)),
             rates: Arc::default(),
-            pages: Arc::new(PlainPages),
-            refusals: Arc::default(),
-            uses: Arc::default(),
-            figures: Arc::default(),
+            pages: Arc::new(PlainTextRenderer),
+            rejections: Arc::default(),
+            activity: Arc::default(),
+            stats: Arc::default(),
             tokens_by_client: Arc::default(),
             cluster: None,
-            hosts: Arc::default(),
-            readings: Arc::default(),
+            realms_by_host: Arc::default(),
+            basic_auth_readings: Arc::default(),
             listings: Arc::default(),
             device_flow: Arc::default(),
             certificates: None,
-            client_keys: Arc::new(ClientKeys::new(None, metrics.clone())),
+            client_keys: Arc::new(ClientKeyCache::new(None, metrics.clone())),
             outgoing: None,
             session_check: None,
-            memories: Arc::default(),
+            extensions: Arc::default(),
             metrics,
         }))
     }
@@ -184,8 +184,8 @@ impl Services {
 
     /// Enables outgoing requests, for fetching clients' published keys and querying identity sources.
     #[must_use]
-    pub fn with_outgoing(mut self, outgoing: Arc<Outgoing>) -> Self {
-        self.client_keys = Arc::new(ClientKeys::new(Some(Arc::clone(&outgoing)), self.metrics.clone()));
+    pub fn with_outgoing(mut self, outgoing: Arc<OutgoingClient>) -> Self {
+        self.client_keys = Arc::new(ClientKeyCache::new(Some(Arc::clone(&outgoing)), self.metrics.clone()));
         self.outgoing = Some(outgoing);
         self
     }
@@ -211,15 +211,15 @@ impl Services {
     /// Returns this node's single value of type `T`, creating it on first use. For dependent crates that keep state
     /// between requests.
     #[must_use]
-    pub fn memory<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
-        let mut all = self.memories.lock();
-        let kept = all.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
-        Arc::clone(kept).downcast().unwrap_or_default()
+    pub fn extension<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
+        let mut extensions = self.extensions.lock();
+        let extension = extensions.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
+        Arc::clone(extension).downcast().unwrap_or_default()
     }
 
     /// Makes the cluster's health available to pages.
     #[must_use]
-    pub fn with_cluster(mut self, cluster: Arc<dyn ClusterNews>) -> Self {
+    pub fn with_cluster(mut self, cluster: Arc<dyn ClusterHealthProvider>) -> Self {
         self.cluster = Some(cluster);
         self
     }
@@ -234,14 +234,14 @@ impl Services {
     /// Reads from a view of the given freshness.
     ///
     /// # Errors
-    /// The error returned by `look`, or the store's failure converted to the protocol's error.
+    /// The error returned by `read`, or the store's failure converted to the protocol's error.
     pub async fn view<T: Send, E: From<StoreError> + Send>(
         &self,
-        request: &Request,
-        fresh: Freshness,
-        mut look: impl FnMut(&View<'_>) -> Result<T, Stop<E>> + Send,
+        request: &StoreRequest,
+        freshness: Freshness,
+        mut read: impl FnMut(&View<'_>) -> Result<T, HandlerError<E>> + Send,
     ) -> Result<T, E> {
-        self.store.view(request, fresh, |view| step::answered(look(view))).await?.answer
+        self.store.view(request, freshness, |view| step::split_abort(read(view))).await?.value
     }
 
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.
@@ -250,11 +250,11 @@ impl Services {
     /// The error returned by a step, or the store's failure converted to the protocol's error.
     pub async fn transact<T: Send, E: From<StoreError> + Send>(
         &self,
-        request: &Request,
-        mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, Stop<E>> + Send,
-    ) -> Result<Done<T>, E> {
-        let done = self.store.transact(request, |tx| step::all(tx, &mut steps)).await?;
-        Ok(Done { answer: done.answer?, revision: done.revision, age: done.age })
+        request: &StoreRequest,
+        mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, HandlerError<E>> + Send,
+    ) -> Result<StoreResponse<T>, E> {
+        let done = self.store.transact(request, |tx| step::run_all(tx, &mut steps)).await?;
+        Ok(StoreResponse { value: done.value?, revision: done.revision, age: done.age })
     }
 
     /// Verifies the password of a sign-in attempt that has already been counted. If that is impossible, for example
@@ -263,16 +263,16 @@ impl Services {
     ///
     /// # Errors
     /// When the password could not be checked.
-    pub async fn prove<E: From<StoreError> + From<PoolError>>(
+    pub async fn verify_password<E: From<StoreError> + From<PasswordPoolError>>(
         &self,
-        request: &Request,
-        attempt: &Attempt,
+        request: &StoreRequest,
+        attempt: &SignInAttempt,
         password: Zeroizing<String>,
-    ) -> Result<Proof, E> {
+    ) -> Result<PasswordProof, E> {
         let verified = match self.passwords.verify(attempt.hash(), password.clone()).await {
             Ok(verified) => verified,
             Err(error) => {
-                self.store.transact(request, |tx| signin::withdraw(tx, attempt).map(TxDecision::Commit)).await?;
+                self.store.transact(request, |tx| signin::cancel_attempt(tx, attempt).map(TxDecision::Commit)).await?;
                 return Err(error.into());
             }
         };
@@ -281,14 +281,14 @@ impl Services {
             Some(Ok(salt)) => self.passwords.hash(password, salt).await.ok().and_then(Result::ok),
             _ => None,
         };
-        Ok(Proof { verified: verified.ok, rehash })
+        Ok(PasswordProof { verified: verified.ok, rehash })
     }
 
     /// Returns `N` cryptographically random bytes.
     ///
     /// # Errors
     /// When the system's random source fails.
-    pub fn random<const N: usize>(&self) -> Result<[u8; N], NoRandomness> {
+    pub fn random<const N: usize>(&self) -> Result<[u8; N], RandomError> {
         let mut out = [0; N];
         self.random.fill(&mut out)?;
         Ok(out)

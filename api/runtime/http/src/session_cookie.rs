@@ -11,26 +11,26 @@ use woad_identity::realm::Realm;
 use crate::cookie::{Cookie, SESSION};
 
 /// INDIGO IAM's session cookie.
-const INDIGO: Cookie = Cookie::named("SESSION");
+const INDIGO_SESSION: Cookie = Cookie::new("SESSION");
 /// Length of the first half of a token, in characters. Each half has over 120 random bits.
-const HALF: usize = 22;
+const FIRST_HALF_LEN: usize = 22;
 
 /// Returns the hash of the session token in a request.
 #[must_use]
-pub fn presented(headers: &HeaderMap) -> Option<TokenHash> {
-    let first = SESSION.of(headers)?;
-    if first.len() != HALF {
-        return TokenHash::of_presented(first);
+pub fn read_token_hash(headers: &HeaderMap) -> Option<TokenHash> {
+    let first = SESSION.get(headers)?;
+    if first.len() != FIRST_HALF_LEN {
+        return TokenHash::from_presented(first);
     }
-    TokenHash::of_presented(&format!("{first}{}", INDIGO.of(headers)?))
+    TokenHash::from_presented(&format!("{first}{}", INDIGO_SESSION.get(headers)?))
 }
 
 /// Builds the `Set-Cookie` headers for a new session.
 pub fn set(token: &OpaqueToken, realm: &Realm) -> impl Iterator<Item = HeaderValue> {
-    let whole = token.reveal();
-    let halves = whole.split_at_checked(HALF).filter(|_| realm.has_indigo_dashboard());
-    let (first, second) = halves.map_or((whole, None), |(first, second)| (first, Some(second)));
-    [SESSION.set(first, None), second.and_then(|second| INDIGO.set(second, None))].into_iter().flatten()
+    let full_token = token.reveal();
+    let halves = full_token.split_at_checked(FIRST_HALF_LEN).filter(|_| realm.has_indigo_dashboard());
+    let (first, second) = halves.map_or((full_token, None), |(first, second)| (first, Some(second)));
+    [SESSION.set(first, None), second.and_then(|second| INDIGO_SESSION.set(second, None))].into_iter().flatten()
 }
 
 #[cfg(test)]
@@ -40,27 +40,27 @@ mod tests {
     use super::*;
 
     /// Returns the headers that a browser sends after these cookies were set.
-    fn cookies(set: &[HeaderValue]) -> HeaderMap {
+    fn to_request_headers(set: &[HeaderValue]) -> HeaderMap {
         let pairs = set.iter().map(|one| one.to_str().unwrap().split(';').next().unwrap());
         let line = pairs.collect::<Vec<_>>().join("; ");
         HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(&line).unwrap())])
     }
 
     #[test]
-    fn where_the_dashboard_is_a_session_needs_the_cookie_that_the_dashboard_removes() {
+    fn session_needs_indigo_cookie_when_dashboard_is_enabled() {
         let token = OpaqueToken::from_random(&[7; 32]);
         let realm = |include: &str| Realm { scim_include: include.into(), ..Realm::default() };
-        let usual: Vec<_> = set(&token, &realm("managed-groups")).collect();
-        assert_eq!((usual.len(), presented(&cookies(&usual))), (1, Some(token.hash())));
+        let default_cookies: Vec<_> = set(&token, &realm("managed-groups")).collect();
+        assert_eq!((default_cookies.len(), read_token_hash(&to_request_headers(&default_cookies))), (1, Some(token.hash())));
         let both: Vec<_> = set(&token, &realm("authorities")).collect();
         assert!(both[1].to_str().unwrap().starts_with("SESSION="));
-        assert_eq!((both.len(), presented(&cookies(&both))), (2, Some(token.hash())));
+        assert_eq!((both.len(), read_token_hash(&to_request_headers(&both))), (2, Some(token.hash())));
         for one in &both {
-            assert_eq!(presented(&cookies(std::slice::from_ref(one))), None);
+            assert_eq!(read_token_hash(&to_request_headers(std::slice::from_ref(one))), None);
         }
         // A user who signed in before the realm had the dashboard stays signed in, whatever other cookies are on the
         // host.
         let foreign = HeaderValue::from_static("SESSION=YWJj");
-        assert_eq!(presented(&cookies(&[usual[0].clone(), foreign])), Some(token.hash()));
+        assert_eq!(read_token_hash(&to_request_headers(&[default_cookies[0].clone(), foreign])), Some(token.hash()));
     }
 }

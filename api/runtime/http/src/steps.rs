@@ -3,54 +3,54 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Freshness, Request, Store, StoreError, View};
+use raft_store_core::{Freshness, StoreRequest, Store, StoreError, View};
 use tokio::time::{Instant, sleep};
-use woad_identity::step::{self, Stop};
+use woad_identity::step::{self, HandlerError};
 
 /// The resolution of the timers.
-const SHORTEST_PAUSE: Duration = Duration::from_millis(1);
+const MIN_PAUSE: Duration = Duration::from_millis(1);
 
 /// Limits work to half of one CPU.
 #[derive(Debug)]
-pub struct Pace(Instant);
+pub struct WorkPacer(Instant);
 
-impl Default for Pace {
+impl Default for WorkPacer {
     fn default() -> Self {
         Self(Instant::now())
     }
 }
 
-impl Pace {
+impl WorkPacer {
     /// Sleeps for as long as the work since the last pause took, up to 50 ms. Anything longer was spent waiting, not
     /// working.
-    pub async fn rest(&mut self) {
+    pub async fn pause(&mut self) {
         let worked = self.0.elapsed();
-        if worked >= SHORTEST_PAUSE {
-            sleep(worked.min(SHORTEST_PAUSE * 50)).await;
+        if worked >= MIN_PAUSE {
+            sleep(worked.min(MIN_PAUSE * 50)).await;
             self.0 = Instant::now();
         }
     }
 }
 
-/// Runs `step` repeatedly while it reports more work, for at most `longest`. Each step sees this node's newest state,
+/// Runs `step` repeatedly while it reports more work, for at most `max_duration`. Each step sees this node's newest state,
 /// which is never older than what the request has already read.
 ///
 /// # Errors
 /// The error returned by a step, or the store's failure converted to the protocol's error.
-pub async fn in_steps<E: From<StoreError> + Send>(
+pub async fn run_in_steps<E: From<StoreError> + Send>(
     store: &Store,
-    request: &Request,
-    longest: Duration,
-    mut step: impl FnMut(&View<'_>) -> Result<bool, Stop<E>> + Send,
+    request: &StoreRequest,
+    max_duration: Duration,
+    mut step: impl FnMut(&View<'_>) -> Result<bool, HandlerError<E>> + Send,
 ) -> Result<(), E> {
-    let (began, mut pace) = (Instant::now(), Pace::default());
+    let (started, mut pacer) = (Instant::now(), WorkPacer::default());
     loop {
         // Each step gets its own deadline.
-        let request = Request::new(&*request.id);
-        let more = store.view(&request, Freshness::Local, |view| step::answered(step(view))).await?.answer?;
-        if !more || began.elapsed() >= longest {
+        let request = StoreRequest::new(&*request.id);
+        let more = store.view(&request, Freshness::Local, |view| step::split_abort(step(view))).await?.value?;
+        if !more || started.elapsed() >= max_duration {
             return Ok(());
         }
-        pace.rest().await;
+        pacer.pause().await;
     }
 }

@@ -6,20 +6,20 @@ use axum::Router;
 use prometheus::Registry;
 use woad_identity::opaque::TokenHash;
 use woad_test_realm::TestRealm;
-pub(crate) use woad_test_realm::{ANNA, Answer, FORM, HOST_NAME, call, vo};
+pub(crate) use woad_test_realm::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, call, vo};
 
-use crate::edge;
-use crate::error::Shape;
+use crate::middleware;
+use crate::error::ErrorFormat;
 use crate::metrics::Metrics;
 use crate::route::Routes;
 use crate::services::Services;
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     realm: TestRealm,
     services: Services,
 }
 
-impl Deref for World {
+impl Deref for Fixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -27,22 +27,22 @@ impl Deref for World {
     }
 }
 
-impl World {
+impl Fixture {
     /// Creates the realm `vo` with the client `robot` and the user Anna.
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(crate::tables());
-        realm.robot();
-        realm.anna();
+        realm.insert_robot_client();
+        realm.insert_anna();
         let metrics = Metrics::register(&Registry::new()).unwrap();
         Self { services: Services::new(realm.store(), metrics), realm }
     }
 
     /// Returns the CSRF proof for a form that is shown to a browser with this cookie.
-    pub(crate) fn proof(&self, browser: &TokenHash) -> String {
-        self.memory.look(|view| woad_identity::csrf::token(view, &vo(), browser)).unwrap()
+    pub(crate) fn csrf_proof(&self, browser: &TokenHash) -> String {
+        self.memory.with_view(|view| woad_identity::csrf::issue_token(view, &vo(), browser)).unwrap()
     }
 
     pub(crate) fn router(&self, routes: Routes<Services>) -> Router {
-        edge::wrap(routes.into_router(self.services.clone()), Shape::OAuth, self.services.metrics.clone())
+        middleware::wrap(routes.into_router(self.services.clone()), ErrorFormat::OAuth, self.services.metrics.clone())
     }
 }

@@ -4,46 +4,46 @@
 //! domain. Code shared by all pages is in `woad-ui`. Everything works without JavaScript.
 
 mod access;
-mod applications;
+mod clients;
 mod client_form;
 mod groups;
-mod history;
+mod audit;
 mod home;
-mod identity_managers;
-mod overview;
-mod own_applications;
+mod identity_sources;
+mod dashboard;
+mod own_clients;
 mod panel;
-mod people;
+mod users;
 mod referrers;
 mod reports;
 mod requests;
 mod search;
 mod settings;
-mod try_it;
+mod token_preview;
 
 #[cfg(test)]
 mod testing;
 
-use woad_http::{Routes, Services, Shape};
+use woad_http::{Routes, Services, ErrorFormat};
 
 /// Returns all routes, each with its access requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let all = [
         home::routes(),
-        own_applications::routes(),
-        overview::routes(),
+        own_clients::routes(),
+        dashboard::routes(),
         search::routes(),
         requests::routes(),
-        people::routes(),
+        users::routes(),
         groups::routes(),
-        applications::routes(),
+        clients::routes(),
         access::routes(),
-        identity_managers::routes(),
+        identity_sources::routes(),
         reports::routes(),
-        history::routes(),
+        audit::routes(),
         settings::routes(),
-        try_it::routes(),
+        token_preview::routes(),
     ];
-    all.into_iter().flatten().fold(Routes::new(Shape::OAuth), Routes::with)
+    all.into_iter().flatten().fold(Routes::new(ErrorFormat::OAuth), Routes::with)
 }

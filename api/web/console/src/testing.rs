@@ -5,20 +5,20 @@ use std::sync::Arc;
 
 use axum::Router;
 use prometheus::Registry;
-use woad_http::{Answers, Metrics, Services, Shape, edge};
+use woad_http::{RejectionResponder, Metrics, Services, ErrorFormat, middleware};
 use woad_identity::user::{self, Authority};
 use woad_identity::{Caller, UserId};
-pub(crate) use woad_test_realm::{Answer, Browser, Page, vo};
-use woad_test_realm::{TestRealm, cheap_password};
-use woad_ui::error::Pages;
+pub(crate) use woad_test_realm::{TestResponse, Browser, PageExt, vo};
+use woad_test_realm::{TestRealm, cheap_password_hash};
+use woad_ui::error::DefaultPageRenderer;
 
 /// An in-memory realm and the console's router.
-pub(crate) struct World {
+pub(crate) struct ConsoleFixture {
     realm: TestRealm,
     pub(crate) router: Router,
 }
 
-impl Deref for World {
+impl Deref for ConsoleFixture {
     type Target = TestRealm;
 
     fn deref(&self) -> &TestRealm {
@@ -33,31 +33,31 @@ pub(crate) const MIRA: UserId = UserId([0x31; 16]);
 /// `ben`, who has no role.
 pub(crate) const BEN: UserId = UserId([0xbe; 16]);
 
-impl World {
+impl ConsoleFixture {
     /// Creates the realm `vo` with [`ADA`], [`MIRA`] and [`BEN`].
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let services = Services::new(realm.store(), Metrics::register(&Registry::new()).unwrap());
-        let services = services.with_pages(Arc::new(Pages));
-        let answers = Answers::from(Shape::OAuth).with_pages(services.clone());
+        let services = services.with_pages(Arc::new(DefaultPageRenderer));
+        let responses = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
         let metrics = services.metrics.clone();
-        let router = edge::wrap(crate::routes().into_router(services), answers, metrics);
-        let world = Self { realm, router };
-        world.somebody("ada", ADA);
-        world.somebody("mira", MIRA);
-        world.somebody("ben", BEN);
-        world.decided(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &Caller::system()));
-        world
+        let router = middleware::wrap(crate::routes().into_router(services), responses, metrics);
+        let fixture = Self { realm, router };
+        fixture.create_user("ada", ADA);
+        fixture.create_user("mira", MIRA);
+        fixture.create_user("ben", BEN);
+        fixture.run_operation(|tx| user::set_authority(tx, &vo(), ADA, Authority::Administrator, true, &Caller::system()));
+        fixture
     }
 
     /// Creates another user who can sign in.
-    pub(crate) fn somebody(&self, name: &str, id: UserId) {
+    pub(crate) fn create_user(&self, name: &str, id: UserId) {
         let display_name = format!("{}{}", name[..1].to_uppercase(), &name[1..]);
-        self.realm.person(id, name, &display_name, Some(&cheap_password()));
+        self.realm.insert_user(id, name, &display_name, Some(&cheap_password_hash()));
     }
 
     /// Returns a browser in which the named user is signed in.
     pub(crate) fn browser(&self, name: &str) -> Browser<'_> {
-        Browser::signed_in(&self.router, &self.realm.session_of(name))
+        Browser::signed_in(&self.router, &self.realm.sign_in_user(name))
     }
 }

@@ -2,97 +2,97 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, NewGroup, Span};
-use woad_identity::policy::{self, Matching, PolicyFields, Rule, Selector};
+use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{
-    self, Authority, CertificateIdentity, LinkedIdentity, NewCertificate, NewSshKey, Provenance, PublicKey,
+    self, Authority, CertificateIdentity, LinkedIdentity, NewCertificate, NewSshKey, Provenance, SshPublicKey,
 };
 use woad_identity::{Caller, GroupId, UserId};
 use woad_test_realm::NOW_MS;
 
-use crate::testing::{Page, World, vo};
+use crate::testing::{PageExt, Fixture, vo};
 
 const ALICE: UserId = UserId([1; 16]);
-const BY: Provenance = Provenance::Administrator;
+const PROVENANCE: Provenance = Provenance::Administrator;
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
-fn join(world: &World, id: u8, name: &str, parent: Option<GroupId>, ends_ms: u64) -> GroupId {
-    let (id, span) = (GroupId([id; 16]), Span { starts_ms: 0, ends_ms });
+fn create_and_join_group(fixture: &Fixture, id: u8, name: &str, parent: Option<GroupId>, ends_ms: u64) -> GroupId {
+    let (id, span) = (GroupId([id; 16]), MembershipPeriod { starts_ms: 0, ends_ms });
     let new = NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    world.decided(|tx| group::add_member(tx, &vo(), ALICE, id, Some(span), BY, &Caller::system()));
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), ALICE, id, Some(span), PROVENANCE, &Caller::system()));
     id
 }
 
 #[tokio::test]
-async fn people_see_their_own_groups_with_their_ends() {
-    let world = World::new();
+async fn user_sees_own_groups_with_expiry_dates() {
+    let fixture = Fixture::new();
     let day = 24 * 3600 * 1000;
-    let top = join(&world, 1, "river", None, 0);
-    join(&world, 2, "<b>production", Some(top), NOW_MS + 30 * day);
-    world.decided(|tx| group::add_manager(tx, &vo(), top, ALICE, &Caller::system()));
-    world.decided(|tx| user::set_authority(tx, &vo(), ALICE, Authority::Reader, true, &Caller::system()));
-    let browser = world.signed_in("alice").await;
+    let top = create_and_join_group(&fixture, 1, "river", None, 0);
+    create_and_join_group(&fixture, 2, "<b>production", Some(top), NOW_MS + 30 * day);
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), top, ALICE, &Caller::system()));
+    fixture.run_operation(|tx| user::set_authority(tx, &vo(), ALICE, Authority::Reader, true, &Caller::system()));
+    let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account/groups").await;
     let managed = format!("<a href=\"/groups/{top}\" dir=\"auto\">river</a> <span class=\"tag\">You manage it</span>");
     assert!(page.text.contains(&managed), "{}", page.text);
     let ending = "river/&#60;b&#62;production</bdi></td>\n<td><time datetime=\"2027-02-1";
     assert!(page.text.contains(ending), "{}", page.text);
-    assert!(browser.get("/account").await.says("Reader: may see everything here"));
-    let other = world.signed_in("bob").await.get("/account/groups").await;
-    assert!(other.says("You are in no group yet.") && !other.says("river"));
+    assert!(browser.get("/account").await.contains_text("Reader: may see everything here"));
+    let other = fixture.signed_in("bob").await.get("/account/groups").await;
+    assert!(other.contains_text("You are in no group yet.") && !other.contains_text("river"));
 }
 
 /// The user manages one group, and belongs to many others that sort before it by name.
 #[tokio::test]
-async fn what_people_look_after_comes_first_and_no_page_is_heavy() {
-    let world = World::new();
+async fn managed_groups_come_first_and_pages_stay_small() {
+    let fixture = Fixture::new();
     let system = Caller::system();
     for id in 1..=60 {
-        join(&world, id, &format!("{}{id}", "a".repeat(200)), None, 0);
+        create_and_join_group(&fixture, id, &format!("{}{id}", "a".repeat(200)), None, 0);
     }
     let new = NewGroup { id: GroupId([99; 16]), name: "zeta".to_owned(), ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &new, &system));
-    world.decided(|tx| group::add_manager(tx, &vo(), new.id, ALICE, &system));
-    let browser = world.signed_in("alice").await;
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), new.id, ALICE, &system));
+    let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account/groups").await;
-    assert!(page.says("zeta") && page.says("1–50 of 61") && page.text.len() < 100 * 1024, "{}", page.text.len());
+    assert!(page.contains_text("zeta") && page.contains_text("1–50 of 61") && page.text.len() < 100 * 1024, "{}", page.text.len());
     let next = browser.get("/account/groups?from=50").await;
-    assert!(next.says("51–61 of 61") && !next.says("zeta"));
+    assert!(next.contains_text("51–61 of 61") && !next.contains_text("zeta"));
 }
 
 #[tokio::test]
-async fn people_leave_a_group_after_they_were_told_what_it_means() {
-    let world = World::new();
-    let top = join(&world, 1, "river", None, 0);
-    join(&world, 2, "production", Some(top), 0);
-    let browser = world.signed_in("alice").await;
+async fn user_leaves_group_after_confirming_the_consequences() {
+    let fixture = Fixture::new();
+    let top = create_and_join_group(&fixture, 1, "river", None, 0);
+    create_and_join_group(&fixture, 2, "production", Some(top), 0);
+    let browser = fixture.signed_in("alice").await;
     let id = top.to_string();
-    let asked = browser.fill("/account/groups", &[("leave", &id)]).await;
-    assert!(asked.says("Leave river?") && asked.says("You also leave the group below it"), "{}", asked.text);
-    assert_eq!(world.seen(|seen| seen.groups_of(ALICE)).len(), 2);
-    let left = browser.answer("/account/groups", &asked, &[]).await;
+    let confirmation = browser.open_and_submit("/account/groups", &[("leave", &id)]).await;
+    assert!(confirmation.contains_text("Leave river?") && confirmation.contains_text("You also leave the group below it"), "{}", confirmation.text);
+    assert_eq!(fixture.read_as_system(|access| access.user_groups(ALICE)).len(), 2);
+    let left = browser.submit_form("/account/groups", &confirmation, &[]).await;
     let page = browser.get(left.location()).await;
-    assert!(page.says("You are no longer in river.") && page.says("You are in no group yet."), "{}", page.text);
-    assert_eq!(browser.answer("/account/groups", &asked, &[]).await.location(), "/account/groups", "once is enough");
-    let other = world.signed_in("bob").await.fill("/account/groups", &[("leave", "river")]).await;
+    assert!(page.contains_text("You are no longer in river.") && page.contains_text("You are in no group yet."), "{}", page.text);
+    assert_eq!(browser.submit_form("/account/groups", &confirmation, &[]).await.location(), "/account/groups", "once is enough");
+    let other = fixture.signed_in("bob").await.open_and_submit("/account/groups", &[("leave", "river")]).await;
     assert_eq!(other.status, 400);
 }
 
 #[tokio::test]
-async fn people_see_by_what_else_they_are_known() {
-    let world = World::new();
+async fn user_sees_own_linked_identities() {
+    let fixture = Fixture::new();
     let caller = Caller::system();
     let identity = CertificateIdentity::from_names(r"CN=Alice \<b\>,O=Example", "CN=Example CA,O=Example").unwrap();
     let certificate = NewCertificate { identity, label: "Grid <i>".to_owned(), primary: false };
-    world.decided(|tx| user::add_certificate(tx, &vo(), ALICE, &certificate, BY, &caller));
-    let key = NewSshKey { key: PublicKey::parse(KEY).unwrap(), label: "Laptop".to_owned(), primary: false };
-    world.decided(|tx| user::add_ssh_key(tx, &vo(), ALICE, &key, BY, &caller));
+    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), ALICE, &certificate, PROVENANCE, &caller));
+    let key = NewSshKey { key: SshPublicKey::parse(KEY).unwrap(), label: "Laptop".to_owned(), primary: false };
+    fixture.run_operation(|tx| user::add_ssh_key(tx, &vo(), ALICE, &key, PROVENANCE, &caller));
     let (issuer, subject) = ("https://login.example.edu".to_owned(), "alice@example.edu".to_owned());
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
-    world.decided(|tx| user::link_identity(tx, &vo(), ALICE, &linked, BY, &caller));
-    let page = world.signed_in("alice").await.get("/account").await;
+    fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &caller));
+    let page = fixture.signed_in("alice").await.get("/account").await;
     for words in [
         "/O=Example/CN=Alice <b>",
         "/O=Example/CN=Example CA",
@@ -101,100 +101,100 @@ async fn people_see_by_what_else_they_are_known() {
         "https://login.example.edu",
         "alice@example.edu",
     ] {
-        assert!(page.says(words), "{words}: {}", page.text);
+        assert!(page.contains_text(words), "{words}: {}", page.text);
     }
-    assert!(page.says(&format!("ssh-ed25519 SHA256:{}", key.key.fingerprint())));
-    let other = world.signed_in("bob").await.get("/account").await;
-    assert!(other.says("No other login, certificate or SSH key belongs to your account.") && !other.says("SHA256"));
+    assert!(page.contains_text(&format!("ssh-ed25519 SHA256:{}", key.key.fingerprint())));
+    let other = fixture.signed_in("bob").await.get("/account").await;
+    assert!(other.contains_text("No other login, certificate or SSH key belongs to your account.") && !other.contains_text("SHA256"));
 }
 
 #[tokio::test]
-async fn a_login_elsewhere_is_unlinked_after_a_question() {
-    let world = World::new();
+async fn external_account_is_unlinked_after_confirmation() {
+    let fixture = Fixture::new();
     let (issuer, subject) = ("https://login.example.edu".to_owned(), "alice@example.edu".to_owned());
     let linked = LinkedIdentity { kind: 1, issuer, subject, ..LinkedIdentity::default() };
-    world.decided(|tx| user::link_identity(tx, &vo(), ALICE, &linked, BY, &Caller::system()));
-    let browser = world.signed_in("alice").await;
+    fixture.run_operation(|tx| user::link_identity(tx, &vo(), ALICE, &linked, PROVENANCE, &Caller::system()));
+    let browser = fixture.signed_in("alice").await;
     let page = browser.get("/account").await;
-    let asked = browser.answer_to("/account", &page, "/account/logins", &[]).await;
-    assert!(asked.says("Remove this linked login?") && asked.says("https://login.example.edu"), "{}", asked.text);
-    let gone = browser.answer("/account/logins/remove", &asked, &[]).await;
-    assert!(browser.get(gone.location()).await.says("The linked login is removed."));
-    assert!(world.seen(|seen| seen.user(ALICE)).unwrap().row.linked.is_empty());
+    let confirmation = browser.submit_form_to("/account", &page, "/account/logins", &[]).await;
+    assert!(confirmation.contains_text("Remove this linked login?") && confirmation.contains_text("https://login.example.edu"), "{}", confirmation.text);
+    let gone = browser.submit_form("/account/logins/remove", &confirmation, &[]).await;
+    assert!(browser.get(gone.location()).await.contains_text("The linked login is removed."));
+    assert!(fixture.read_as_system(|access| access.user(ALICE)).unwrap().row.linked.is_empty());
 }
 
 #[tokio::test]
-async fn a_session_is_told_by_its_browser_its_place_and_its_age() {
-    let world = World::new();
-    let (here, there) = (world.signed_in("alice").await, world.browser());
+async fn session_is_shown_with_browser_ip_address_and_age() {
+    let fixture = Fixture::new();
+    let (first, second) = (fixture.signed_in("alice").await, fixture.browser());
     let agent = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
-    let page = there.get("/login").await;
+    let page = second.get("/login").await;
     let fields =
-        [("csrf", page.field("csrf")), ("username", "alice".into()), ("password", crate::testing::PASSWORD.into())];
+        [("csrf", page.field_value("csrf")), ("username", "alice".into()), ("password", crate::testing::PASSWORD.into())];
     let fields: Vec<(&str, &str)> =
         fields.iter().map(|(name, value): &(&str, String)| (*name, value.as_str())).collect();
-    let headers = [("content-type", crate::testing::FORM), ("user-agent", agent)];
-    assert_eq!(there.send("POST", "/login", &headers, &crate::testing::encoded(&fields)).await.status, 303);
-    world.pass(Duration::from_secs(180));
-    let page = here.get("/account").await;
+    let headers = [("content-type", crate::testing::FORM_CONTENT_TYPE), ("user-agent", agent)];
+    assert_eq!(second.send("POST", "/login", &headers, &crate::testing::encode_form(&fields)).await.status, 303);
+    fixture.advance_time(Duration::from_secs(180));
+    let page = first.get("/account").await;
     assert!(
-        page.says("Firefox, Linux") && page.says("active 3 minutes ago") && page.says("active now"),
+        page.contains_text("Firefox, Linux") && page.contains_text("active 3 minutes ago") && page.contains_text("active now"),
         "{}",
         page.text
     );
 }
 
 #[tokio::test]
-async fn only_a_manager_leaves_a_group_that_a_policy_restricts() {
-    let world = World::new();
-    let top = join(&world, 1, "atlas", None, 0);
-    let pilots = join(&world, 2, "pilots", Some(top), 0);
-    let browser = world.signed_in("alice").await;
-    let asked_before = browser.fill("/account/groups", &[("leave", &pilots.to_string())]).await;
+async fn only_manager_can_leave_group_restricted_by_policy() {
+    let fixture = Fixture::new();
+    let top = create_and_join_group(&fixture, 1, "atlas", None, 0);
+    let pilots = create_and_join_group(&fixture, 2, "pilots", Some(top), 0);
+    let browser = fixture.signed_in("alice").await;
+    let earlier_confirmation = browser.open_and_submit("/account/groups", &[("leave", &pilots.to_string())]).await;
     let ban = PolicyFields {
         description: String::new(),
-        rule: Rule::Deny,
-        matching: Matching::Equal,
-        selector: Selector::Group(pilots),
+        rule: PolicyRule::Deny,
+        matching: MatchingPolicy::Equal,
+        selector: UserSelector::Group(pilots),
         attribute: None,
         scopes: None,
         block_parents: false,
     };
-    world.decided(|tx| policy::create(tx, &vo(), &ban, &Caller::system()));
-    let by_parent = browser.fill("/account/groups", &[("leave", &top.to_string())]).await;
-    for response in [by_parent, browser.answer("/account/groups", &asked_before, &[]).await] {
-        assert!(browser.get(response.location()).await.says("You cannot leave atlas/pilots yourself"));
+    fixture.run_operation(|tx| policy::create(tx, &vo(), &ban, &Caller::system()));
+    let by_parent = browser.open_and_submit("/account/groups", &[("leave", &top.to_string())]).await;
+    for response in [by_parent, browser.submit_form("/account/groups", &earlier_confirmation, &[]).await] {
+        assert!(browser.get(response.location()).await.contains_text("You cannot leave atlas/pilots yourself"));
     }
-    assert_eq!(world.seen(|seen| seen.groups_of(ALICE)).len(), 2);
-    world.decided(|tx| group::add_manager(tx, &vo(), pilots, ALICE, &Caller::system()));
-    browser.answer("/account/groups", &asked_before, &[]).await;
-    assert_eq!(world.seen(|seen| seen.groups_of(ALICE)).len(), 1);
+    assert_eq!(fixture.read_as_system(|access| access.user_groups(ALICE)).len(), 2);
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), pilots, ALICE, &Caller::system()));
+    browser.submit_form("/account/groups", &earlier_confirmation, &[]).await;
+    assert_eq!(fixture.read_as_system(|access| access.user_groups(ALICE)).len(), 1);
 }
 
 #[tokio::test]
 async fn a_group_with_an_mfa_rule_cannot_be_left_and_a_new_role_leads_to_step_up() {
-    let world = World::new();
-    let shifters = join(&world, 1, "shifters", None, 0);
-    let browser = world.signed_in("alice").await;
+    let fixture = Fixture::new();
+    let shifters = create_and_join_group(&fixture, 1, "shifters", None, 0);
+    let browser = fixture.signed_in("alice").await;
     let settings = SettingsPatch { second_factor_groups: Some("shifters".into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    let response = browser.fill("/account/groups", &[("leave", &shifters.to_string())]).await;
-    assert!(browser.get(response.location()).await.says("You cannot leave shifters yourself"));
-    world.decided(|tx| group::add_manager(tx, &vo(), shifters, ALICE, &Caller::system()));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let response = browser.open_and_submit("/account/groups", &[("leave", &shifters.to_string())]).await;
+    assert!(browser.get(response.location()).await.contains_text("You cannot leave shifters yourself"));
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), shifters, ALICE, &Caller::system()));
     let step_up = browser.get("/requests/groups").await;
     assert_eq!(browser.get(step_up.location()).await.location(), "/login/factor/new");
 }
 
 #[tokio::test]
 async fn adding_an_ssh_key_needs_a_recent_sign_in() {
-    let world = World::new();
-    let browser = world.signed_in("alice").await;
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
     for _ in 0..2 {
-        world.pass(Duration::from_secs(16 * 60));
+        fixture.advance_time(Duration::from_secs(16 * 60));
         assert!(browser.get("/account/ssh-keys").await.location().starts_with("/login?done=again"));
     }
-    let csrf = browser.get("/account").await.field("csrf");
+    let csrf = browser.get("/account").await.field_value("csrf");
     let response = browser.post("/account/ssh-keys", &[("csrf", &csrf), ("lines-key", KEY)]).await;
     assert!(response.location().starts_with("/login?done=again"));
 }

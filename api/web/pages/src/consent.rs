@@ -4,146 +4,146 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Freshness, Read, TxDecision};
+use raft_store_core::{AbortError, Freshness, Read, TxDecision};
 use url::Url;
 use woad_http::Services;
-use woad_http::page::{OwnFormCall, PageCall, PageFault, to_client};
-use woad_identity::authorize::{self, Approval, CodeSeed, ConsentAsk, Consented, Evaluation, RedirectUrl};
-use woad_identity::consent::Remember;
+use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind, redirect_to_client};
+use woad_identity::authorize::{self, ConsentApproval, CodeSeed, ConsentPrompt, ConsentSource, AuthorizeDecision, RedirectUrl};
+use woad_identity::consent::ConsentDuration;
 use woad_identity::scope::ScopeList;
 use woad_identity::session::LiveSession;
 use woad_identity::{csrf, realm};
 
-use crate::client_words::{self, ClientWords};
-use crate::error::{PageError, Pages};
-use crate::html::{around, escaped};
-use crate::pending::Pending;
-use crate::scopes::OwnWords;
-use crate::shell::Shell;
-use crate::somebody_else::SomebodyElse;
-use crate::text::Lang;
-use crate::visit::Visit;
-use crate::{factor, language, page, rules, scopes};
+use crate::client_summary::{self, ClientSummary};
+use crate::error::{PageError, DefaultPageRenderer};
+use crate::html::{message_with_text, escape_text};
+use crate::return_target::PendingAuthorization;
+use crate::scopes::CustomScopeDescriptions;
+use crate::layout::PageLayout;
+use crate::switch_user::SwitchUserForm;
+use crate::i18n::Lang;
+use crate::page_request::PageRequest;
+use crate::{factor, language, page, aup, scopes};
 
 #[derive(Template)]
 #[template(path = "consent.html")]
-struct ConsentTemplate {
-    shell: Shell,
+struct ConsentPage {
+    shell: PageLayout,
     title: Safe<String>,
     csrf: String,
-    other: SomebodyElse,
+    other: SwitchUserForm,
     shown: String,
-    client: ClientWords,
+    client: ClientSummary,
     audiences: Option<Safe<String>>,
     warnings: Vec<Safe<String>>,
     may_remember: bool,
-    remember: Vec<Choice>,
+    remember: Vec<RememberOption>,
     returns: Safe<String>,
 }
 
 /// An option for how long the consent is remembered.
-struct Choice {
+struct RememberOption {
     value: &'static str,
     words: String,
     chosen: bool,
 }
 
 /// The response to give, based on the request, the client and the session.
-enum Next {
-    Show(Box<ConsentTemplate>),
+enum ConsentStep {
+    Show(Box<ConsentPage>),
     Login,
     SecondFactor,
-    Rules,
+    Aup,
     Authorize,
-    Client(RedirectUrl),
-    Refused(PageFault),
+    RedirectToClient(RedirectUrl),
+    ErrorPage(PageErrorKind),
 }
 
 /// Handles `GET /consent`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let text = visit.call.query.get("continue").unwrap_or_default().to_owned();
-    let pending = waiting(&visit, &text).await?;
-    visit.speak(pending.request.ui_locales());
-    let next = visit.view(Freshness::Linearizable, |view| next(&visit, view, &pending)).await?;
+    let mut visit = PageRequest::new(services, call);
+    let continuation = visit.call.query.get("continue").unwrap_or_default().to_owned();
+    let pending = load_pending(&visit, &continuation).await?;
+    visit.set_language(pending.request.ui_locales());
+    let next = visit.view(Freshness::Linearizable, |view| next_step(&visit, view, &pending)).await?;
     Ok(match next {
-        Next::Show(template) => page::show_leading(StatusCode::OK, template.as_ref(), true),
-        Next::Login => page::see_other(&pending.login()),
-        Next::SecondFactor => page::see_other(&factor::step_up_address(&pending.text)),
-        Next::Rules => page::see_other(&rules::address(Some(&pending.text))),
-        Next::Authorize => page::see_other(&pending.authorize()),
-        Next::Client(url) => to_client(&Pages, &visit.call, &url),
-        Next::Refused(fault) => return Err(visit.fail(fault)),
+        ConsentStep::Show(template) => page::render_redirecting(StatusCode::OK, template.as_ref(), true),
+        ConsentStep::Login => page::see_other(&pending.login_url()),
+        ConsentStep::SecondFactor => page::see_other(&factor::step_up_address(&pending.text)),
+        ConsentStep::Aup => page::see_other(&aup::page_url(Some(&pending.text))),
+        ConsentStep::Authorize => page::see_other(&pending.authorize_url()),
+        ConsentStep::RedirectToClient(url) => redirect_to_client(&DefaultPageRenderer, &visit.call, &url),
+        ConsentStep::ErrorPage(error) => return Err(visit.fail(error)),
     })
 }
 
 /// Loads the request from a continuation. A quorum is consulted before it is reported as stale, because it may have
 /// been pushed just now.
-async fn waiting(visit: &Visit, text: &str) -> Result<Pending, PageError> {
-    let opener = visit.call.opener();
-    for fresh in [Freshness::Local, Freshness::Linearizable] {
-        let found = visit.view(fresh, |view| Pending::resume(view, &visit.call.realm, text, opener.as_ref())).await?;
+async fn load_pending(visit: &PageRequest, continuation: &str) -> Result<PendingAuthorization, PageError> {
+    let browser_token = visit.call.pushed_request_binding();
+    for freshness in [Freshness::Local, Freshness::Linearizable] {
+        let found = visit.view(freshness, |view| PendingAuthorization::resume(view, &visit.call.realm, continuation, browser_token.as_ref())).await?;
         if let Some(pending) = found {
             return Ok(pending);
         }
     }
-    Err(visit.fail(PageFault::Stale))
+    Err(visit.fail(PageErrorKind::Stale))
 }
 
-fn next(visit: &Visit, read: &impl Read, pending: &Pending) -> Result<Next, Abort> {
+fn next_step(visit: &PageRequest, read: &impl Read, pending: &PendingAuthorization) -> Result<ConsentStep, AbortError> {
     let realm = &visit.call.realm;
     let session = visit.session(read)?;
-    let evaluation = authorize::evaluate(read, realm, &pending.with(session.as_ref()))?;
+    let evaluation = authorize::evaluate(read, realm, &pending.with_session(session.as_ref()))?;
     Ok(match (evaluation, session) {
-        (Evaluation::Consent(ask), Some(session)) => {
-            Next::Show(Box::new(template(visit, read, pending, &ask, &session)?))
+        (AuthorizeDecision::Consent(prompt), Some(session)) => {
+            ConsentStep::Show(Box::new(build_page(visit, read, pending, &prompt, &session)?))
         }
-        (Evaluation::Consent(_) | Evaluation::Login(_), _) => Next::Login,
-        (Evaluation::SecondFactor, _) => Next::SecondFactor,
-        (Evaluation::Rules, _) => Next::Rules,
-        (Evaluation::Grant(_), _) => Next::Authorize,
-        (Evaluation::RedirectError { url, error }, _) => {
+        (AuthorizeDecision::Consent(_) | AuthorizeDecision::Login(_), _) => ConsentStep::Login,
+        (AuthorizeDecision::SecondFactor, _) => ConsentStep::SecondFactor,
+        (AuthorizeDecision::SignAup, _) => ConsentStep::Aup,
+        (AuthorizeDecision::Grant(_), _) => ConsentStep::Authorize,
+        (AuthorizeDecision::RedirectError { url, error }, _) => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
-            Next::Client(url)
+            ConsentStep::RedirectToClient(url)
         }
-        (Evaluation::Refused(fault), _) => Next::Refused(fault.into()),
+        (AuthorizeDecision::ErrorPage(fault), _) => ConsentStep::ErrorPage(fault.into()),
     })
 }
 
-fn template(
-    visit: &Visit,
+fn build_page(
+    visit: &PageRequest,
     read: &impl Read,
-    pending: &Pending,
-    ask: &ConsentAsk,
+    pending: &PendingAuthorization,
+    prompt: &ConsentPrompt,
     session: &LiveSession,
-) -> Result<ConsentTemplate, Abort> {
+) -> Result<ConsentPage, AbortError> {
     let lang = visit.lang;
     let shell = visit.shell(read)?;
-    let own = OwnWords::of(read, &visit.call.realm.key)?;
-    let client = ClientWords::new(lang, &own, &visit.call.realm.row, &ask.client, &ask.scopes)?;
-    let mut warnings: Vec<_> = client_words::warning(lang, &ask.client, &shell.organisation).into_iter().collect();
-    if !ask.may_be_remembered {
-        warnings.push(Safe(escaped(&lang.text("consent-warn-public"))));
+    let descriptions = CustomScopeDescriptions::load(read, &visit.call.realm.key)?;
+    let client = ClientSummary::new(lang, &descriptions, &visit.call.realm.row, &prompt.client, &prompt.scopes)?;
+    let mut warnings: Vec<_> = client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect();
+    if !prompt.can_be_remembered {
+        warnings.push(Safe(escape_text(&lang.text("consent-warn-public"))));
     }
-    Ok(ConsentTemplate {
-        title: around(lang, "consent-allow-client", "client", client_words::name(&ask.client)),
-        csrf: csrf::token(read, &visit.call.realm.key, session.hash())?,
-        other: SomebodyElse::new(lang, session, pending.text.clone()),
-        shown: ask.scopes.to_string(),
+    Ok(ConsentPage {
+        title: message_with_text(lang, "consent-allow-client", "client", client_summary::display_name(&prompt.client)),
+        csrf: csrf::issue_token(read, &visit.call.realm.key, session.hash())?,
+        other: SwitchUserForm::new(lang, session, pending.text.clone()),
+        shown: prompt.scopes.to_string(),
         client,
-        audiences: client_words::audiences(
+        audiences: client_summary::render_audiences(
             read,
             &visit.call.realm.key,
             lang,
-            (&ask.audience, &ask.client.row.role_audiences),
+            (&prompt.audience, &prompt.client.row.role_audiences),
         )?,
         warnings,
-        may_remember: ask.may_be_remembered,
-        remember: choices(lang, &ask.scopes),
-        returns: around(lang, "consent-returns", "place", &place(&ask.redirect_uri)),
+        may_remember: prompt.can_be_remembered,
+        remember: remember_options(lang, &prompt.scopes),
+        returns: message_with_text(lang, "consent-returns", "place", &describe_redirect_target(&prompt.redirect_uri)),
         shell,
     })
 }
@@ -154,85 +154,85 @@ fn template(
 /// saves a prompt at each sign-in. If it can start jobs or change files, the prompt is what stops a compromised client,
 /// so it is shown again after an hour: long enough for one task, during which a client may send the user here several
 /// times. "Only this time" would make users confirm every time, and they would stop reading.
-fn choices(lang: Lang, scopes: &ScopeList) -> Vec<Choice> {
-    let reads = scopes.iter().all(|scope| scopes::only_reads(scope.as_str()));
-    let first = if reads { Remember::UntilRevoked } else { Remember::OneHour };
+fn remember_options(lang: Lang, scopes: &ScopeList) -> Vec<RememberOption> {
+    let is_read_only = scopes.iter().all(|scope| scopes::is_read_only(scope.as_str()));
+    let preselected = if is_read_only { ConsentDuration::UntilRevoked } else { ConsentDuration::OneHour };
     let all = [
-        (Remember::No, "consent-remember-none"),
-        (Remember::OneHour, "consent-remember-one-hour"),
-        (Remember::UntilRevoked, "consent-remember-until-revoked"),
+        (ConsentDuration::Once, "consent-remember-none"),
+        (ConsentDuration::OneHour, "consent-remember-one-hour"),
+        (ConsentDuration::UntilRevoked, "consent-remember-until-revoked"),
     ];
-    all.map(|(choice, key)| Choice { value: choice.name(), words: lang.text(key), chosen: choice == first }).into()
+    all.map(|(choice, key)| RememberOption { value: choice.name(), words: lang.text(key), chosen: choice == preselected }).into()
 }
 
 /// Describes for the user where the code is sent: the redirect URI's host or, if it has none, its scheme.
-fn place(redirect_uri: &str) -> String {
+fn describe_redirect_target(redirect_uri: &str) -> String {
     let url = Url::parse(redirect_uri).ok();
     let host = url.as_ref().and_then(|url| url.host_str().map(str::to_owned));
     host.or_else(|| url.map(|url| format!("{}:", url.scheme()))).unwrap_or_default()
 }
 
 /// Handles `POST /consent`. Everything is evaluated again, in the transaction that issues the code.
-pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
     let form = &visit.call.form;
-    let text = form.get("continue").unwrap_or_default();
-    let pending = waiting(&visit, text).await?;
+    let continuation = form.get("continue").unwrap_or_default();
+    let pending = load_pending(&visit, continuation).await?;
     if form.has("abort") {
         return deny(&visit, &pending).await;
     }
-    let shown = ScopeList::parse(form.get("scope").unwrap_or_default());
-    let shown = shown.map_err(|_| visit.fail(PageFault::BadRequest))?;
+    let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
+    let displayed_scopes = displayed_scopes.map_err(|_| visit.fail(PageErrorKind::BadRequest))?;
     let remember = match form.get("remember") {
-        None => Remember::No,
-        Some(name) => Remember::by_name(name).ok_or_else(|| visit.fail(PageFault::BadRequest))?,
+        None => ConsentDuration::Once,
+        Some(name) => ConsentDuration::from_name(name).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?,
     };
-    let approval = Approval { shown, remember };
+    let approval = ConsentApproval { shown_scopes: displayed_scopes, remember };
     let seed = CodeSeed { code: visit.random()?, grant: visit.random()? };
     let approved = visit.transact(|tx| approve(&visit, tx, &pending, &approval, &seed)).await?;
     match approved {
-        Ok(url) => Ok(to_client(&Pages, &visit.call, &url)),
-        Err(evaluation) => otherwise(&visit, &pending, *evaluation),
+        Ok(url) => Ok(redirect_to_client(&DefaultPageRenderer, &visit.call, &url)),
+        Err(evaluation) => respond_without_code(&visit, &pending, *evaluation),
     }
 }
 
 fn approve(
-    visit: &Visit,
+    visit: &PageRequest,
     tx: &mut raft_store_core::Tx<'_>,
-    pending: &Pending,
-    approval: &Approval,
+    pending: &PendingAuthorization,
+    approval: &ConsentApproval,
     seed: &CodeSeed,
-) -> Result<TxDecision<Result<RedirectUrl, Box<Evaluation>>>, Abort> {
+) -> Result<TxDecision<Result<RedirectUrl, Box<AuthorizeDecision>>>, AbortError> {
     let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
-        return Ok(TxDecision::NoWrite(Err(Box::new(Evaluation::Refused(authorize::PageFault::ClientUnknown)))));
+        return Ok(TxDecision::NoWrite(Err(Box::new(AuthorizeDecision::ErrorPage(authorize::AuthorizePageError::ClientUnknown)))));
     };
     let session = visit.session(tx)?;
     let caller = visit.call.caller(session.as_ref());
-    authorize::approve(tx, &realm, &pending.with(session.as_ref()), Consented::Now(approval), seed, &caller)
+    authorize::approve(tx, &realm, &pending.with_session(session.as_ref()), ConsentSource::JustGiven(approval), seed, &caller)
 }
 
 /// Builds the response when no code was issued. If the user would have to be asked again, the scopes to be granted now
 /// differ from those that the page showed, so the page has expired.
-fn otherwise(visit: &Visit, pending: &Pending, evaluation: Evaluation) -> Result<Response, PageError> {
+fn respond_without_code(visit: &PageRequest, pending: &PendingAuthorization, evaluation: AuthorizeDecision) -> Result<Response, PageError> {
     match evaluation {
-        Evaluation::Login(_) => Ok(page::see_other(&pending.login())),
-        Evaluation::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
-        Evaluation::Rules => Ok(page::see_other(&rules::address(Some(&pending.text)))),
-        Evaluation::RedirectError { url, error } => {
+        AuthorizeDecision::Login(_) => Ok(page::see_other(&pending.login_url())),
+        AuthorizeDecision::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
+        AuthorizeDecision::SignAup => Ok(page::see_other(&aup::page_url(Some(&pending.text)))),
+        AuthorizeDecision::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
-            Ok(to_client(&Pages, &visit.call, &url))
+            Ok(redirect_to_client(&DefaultPageRenderer, &visit.call, &url))
         }
-        Evaluation::Refused(fault) => Err(visit.fail(fault.into())),
-        Evaluation::Consent(_) | Evaluation::Grant(_) => Err(visit.fail(PageFault::Stale)),
+        AuthorizeDecision::ErrorPage(fault) => Err(visit.fail(fault.into())),
+        AuthorizeDecision::Consent(_) | AuthorizeDecision::Grant(_) => Err(visit.fail(PageErrorKind::Stale)),
     }
 }
 
-async fn deny(visit: &Visit, pending: &Pending) -> Result<Response, PageError> {
+async fn deny(visit: &PageRequest, pending: &PendingAuthorization) -> Result<Response, PageError> {
     let denied = visit
         .view(Freshness::Linearizable, |view| {
             let Some(realm) = realm::get(view, &visit.call.realm.key)? else { return Ok(None) };
             authorize::deny(view, &realm, &pending.request).map(Some)
         })
         .await?;
-    denied.map_or_else(|| Err(visit.fail(PageFault::Stale)), |evaluation| otherwise(visit, pending, evaluation))
+    denied.map_or_else(|| Err(visit.fail(PageErrorKind::Stale)), |evaluation| respond_without_code(visit, pending, evaluation))
 }

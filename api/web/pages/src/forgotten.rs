@@ -9,61 +9,61 @@ use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
 use url::form_urlencoded::Serializer;
 use woad_enrolment::forgotten_password::{self, MAX_ACCOUNTS};
-use woad_enrolment::letter::Fresh;
+use woad_enrolment::email::LinkRandomness;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm::{self, Realm};
 use woad_identity::text;
 
 use crate::error::PageError;
-use crate::faults::Faults;
+use crate::form_errors::FormErrors;
 use crate::html::plain;
-use crate::input::Input;
-use crate::message::{self, Message};
-use crate::shell::Shell;
-use crate::visit::Visit;
-use crate::{language, page, shell, support};
+use crate::input::FormInput;
+use crate::message::{self, PageMessage};
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::{language, page, layout, support};
 
 /// The form field, and the query parameter that prefills it.
 const LOGIN: &str = "username";
 
 #[derive(Template)]
 #[template(path = "forgotten.html")]
-struct ForgottenTemplate {
-    shell: Shell,
+struct ForgotPasswordPage {
+    shell: PageLayout,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
-    login: Input,
+    login: FormInput,
 }
 
 /// Returns the page's URL with this username prefilled, or `None` if the realm sends no email.
-pub(crate) fn offered(realm: &Realm, username: &str) -> Option<String> {
+pub(crate) fn page_url(realm: &Realm, username: &str) -> Option<String> {
     let query = || Serializer::new(String::new()).append_pair(LOGIN, username).finish();
-    let address = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", query()) };
-    forgotten_password::is_offered(realm).then_some(address)
+    let url = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", query()) };
+    forgotten_password::is_available(realm).then_some(url)
 }
 
-async fn draw(
-    visit: &Visit,
+async fn render(
+    visit: &PageRequest,
     username: &str,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let binding = visit.bind().await?;
+    let binding = visit.bind_csrf().await?;
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = ForgottenTemplate {
-        refusal,
-        faults,
+    let template = ForgotPasswordPage {
+        refusal: error,
+        faults: errors,
         csrf: binding.proof,
-        login: Input {
+        login: FormInput {
             value: username.to_owned(),
             max: 320,
-            ..Input::line(LOGIN, visit.lang.text("login-username"), "username")
+            ..FormInput::single_line(LOGIN, visit.lang.text("login-username"), "username")
         },
-        shell: Shell { failed: !status.is_success(), ..shell },
+        shell: PageLayout { failed: !status.is_success(), ..shell },
     };
-    let mut response = page::show(status, &template);
+    let mut response = page::render(status, &template);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -72,53 +72,53 @@ async fn draw(
 
 /// Handles `GET /forgotten`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     let (lang, realm) = (visit.lang, &visit.call.realm);
-    if !forgotten_password::is_offered(&realm.row) {
-        return Err(visit.fail(PageFault::NotFound));
+    if !forgotten_password::is_available(&realm.row) {
+        return Err(visit.fail(PageErrorKind::NotFound));
     }
     if !visit.call.query.has("done") {
-        let username = text::trimmed(visit.call.query.get(LOGIN).unwrap_or_default());
-        return draw(&visit, username, (StatusCode::OK, None), Faults::none()).await;
+        let username = text::trim(visit.call.query.get(LOGIN).unwrap_or_default());
+        return render(&visit, username, (StatusCode::OK, None), FormErrors::empty()).await;
     }
-    let organisation = shell::organisation(realm);
-    let none_came = support::ask(lang, &realm.row, &organisation, "forgotten-none", "forgotten-none-general");
-    let message = Message {
+    let organisation = layout::organisation_name(realm);
+    let no_email_hint = support::contact_message(lang, &realm.row, &organisation, "forgotten-none", "forgotten-none-general");
+    let message = PageMessage {
         title: lang.text("forgotten-sent-title"),
-        words: vec![plain(&lang.text("forgotten-sent")), none_came],
+        words: vec![plain(&lang.text("forgotten-sent")), no_email_hint],
         onwards: None,
     };
-    message::show(&visit, StatusCode::OK, message).await
+    message::render(&visit, StatusCode::OK, message).await
 }
 
 /// Handles `POST /forgotten`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     let lang = visit.lang;
-    let username = text::trimmed(visit.call.form.get(LOGIN).unwrap_or_default());
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form(view)).await? {
-        let refusal = Some(lang.text("forgotten-expired"));
-        return draw(&visit, username, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let username = text::trim(visit.call.form.get(LOGIN).unwrap_or_default());
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
+        let error = Some(lang.text("forgotten-expired"));
+        return render(&visit, username, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
     if username.is_empty() {
-        let faults = Faults::one(LOGIN, lang.text("login-need-username"));
-        return draw(&visit, username, (StatusCode::BAD_REQUEST, None), faults).await;
+        let errors = FormErrors::single(LOGIN, lang.text("login-need-username"));
+        return render(&visit, username, (StatusCode::BAD_REQUEST, None), errors).await;
     }
-    let mut fresh = Vec::with_capacity(MAX_ACCOUNTS);
-    while fresh.len() < MAX_ACCOUNTS {
-        fresh.push(Fresh::new(visit.random()?, visit.random()?));
+    let mut randomness = Vec::with_capacity(MAX_ACCOUNTS);
+    while randomness.len() < MAX_ACCOUNTS {
+        randomness.push(LinkRandomness::new(visit.random()?, visit.random()?));
     }
-    let (from, caller) = (visit.call.context.client(), visit.call.caller(None));
-    let asked = visit.transact(|tx| {
+    let (ip, caller) = (visit.call.context.client_ip(), visit.call.caller(None));
+    let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(()))) };
-        forgotten_password::ask(tx, &realm, username, from, &fresh, &caller)
+        forgotten_password::request_reset(tx, &realm, username, ip, &randomness, &caller)
     });
-    if asked.await?.is_err() {
-        let refusal = Some(lang.text("shell-busy"));
-        return draw(&visit, username, (StatusCode::SERVICE_UNAVAILABLE, refusal), Faults::none()).await;
+    if result.await?.is_err() {
+        let error = Some(lang.text("shell-busy"));
+        return render(&visit, username, (StatusCode::SERVICE_UNAVAILABLE, error), FormErrors::empty()).await;
     }
     Ok(page::see_other("/forgotten?done=sent"))
 }

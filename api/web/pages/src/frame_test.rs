@@ -3,109 +3,109 @@
 use woad_identity::Caller;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
-use crate::testing::{Page, World, vo};
+use crate::testing::{PageExt, Fixture, vo};
 
 /// Returns the URL of the footer's link to a language.
-fn link(answer: &crate::testing::Answer, tag: &str) -> String {
-    let page = answer.page();
+fn language_link(response: &crate::testing::TestResponse, tag: &str) -> String {
+    let page = response.elements();
     let link = page.iter().find(|element| element.get("hreflang") == Some(tag));
-    link.unwrap_or_else(|| panic!("no link to {tag}: {}", answer.text)).get("href").unwrap().to_owned()
+    link.unwrap_or_else(|| panic!("no link to {tag}: {}", response.text)).get("href").unwrap().to_owned()
 }
 
 #[tokio::test]
-async fn a_chosen_language_is_kept_and_comes_before_the_applications() {
-    let world = World::new();
-    let browser = world.browser();
-    let path = format!("/login?continue={}", world.continuation("rp", &[("ui_locales", "en")]));
-    let switched = browser.get(&link(&browser.get(&path).await, "de")).await;
+async fn chosen_language_is_remembered_and_overrides_ui_locales() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    let path = format!("/login?continue={}", fixture.continuation("rp", &[("ui_locales", "en")]));
+    let switched = browser.get(&language_link(&browser.get(&path).await, "de")).await;
     assert_eq!((switched.status, switched.location()), (303, path.as_str()));
     let cookie = switched.cookie("__Host-woad-language").unwrap();
     assert!(cookie.starts_with("de; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age="), "{cookie}");
     assert!(browser.get(&path).await.text.contains("<html lang=\"de\""));
-    assert!(browser.get("/link/x").await.says("Dieser Link funktioniert nicht mehr"), "error pages too");
+    assert!(browser.get("/link/x").await.contains_text("Dieser Link funktioniert nicht mehr"), "error pages too");
     // On the response to a form, the language links point to the form's own URL.
-    let refused = browser.sign_in(&path, "alice", "wrong horse").await;
-    let back = browser.get(&link(&refused, "en")).await;
+    let rejected = browser.sign_in(&path, "alice", "wrong horse").await;
+    let back = browser.get(&language_link(&rejected, "en")).await;
     assert_eq!(back.location(), path);
     assert!(browser.get(&path).await.text.contains("<html lang=\"en\""));
 }
 
 #[tokio::test]
-async fn every_page_can_be_had_in_another_language() {
-    let world = World::new();
-    let browser = world.signed_in("alice").await;
-    let consent = format!("/consent?continue={}", world.continuation("rp", &[]));
-    let reset = world.link(2, woad_identity::link::LinkKind::SetPassword);
+async fn every_page_is_available_in_another_language() {
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
+    let consent = format!("/consent?continue={}", fixture.continuation("rp", &[]));
+    let reset = fixture.create_link(2, woad_identity::link::LinkKind::SetPassword);
     for path in ["/login?done=logout", "/account", "/logout?state=a%26b", &consent, &reset] {
         for tag in ["de", "fr", "it", "en"] {
-            let switched = browser.get(&link(&browser.get(path).await, tag)).await;
+            let switched = browser.get(&language_link(&browser.get(path).await, tag)).await;
             assert_eq!(switched.location(), path);
             assert!(browser.get(path).await.text.contains(&format!("<html lang=\"{tag}\"")), "{path}");
         }
     }
-    let csrf = browser.get("/account").await.field("csrf");
-    let refused = browser.post("/account/password", &[("csrf", &csrf)]).await;
-    assert_eq!(browser.get(&link(&refused, "de")).await.location(), "/account");
+    let csrf = browser.get("/account").await.field_value("csrf");
+    let rejected = browser.post("/account/password", &[("csrf", &csrf)]).await;
+    assert_eq!(browser.get(&language_link(&rejected, "de")).await.location(), "/account");
     let other = browser.get("/login?done=logout&lang=pl").await;
     assert_eq!((other.status, other.cookie("__Host-woad-language")), (200, None), "none of ours changes nothing");
 }
 
 #[tokio::test]
-async fn who_forgot_their_password_is_told_whom_to_ask() {
+async fn forgot_password_hint_shows_support_contact() {
     let url = "https://help.example/?a=1&b=2";
-    for (support_url, support_mail, asked, help) in [
+    for (support_url, support_mail, expected, help) in [
         ("", "", "Ask an administrator of <bdi dir=\"auto\">The &#60;Virtual", None),
         (url, "", "Ask <a href=\"https://help.example/?a=1&#38;b=2\" target=\"_blank\"", Some(url)),
         ("", "a?b@river.example", "Ask <a href=\"mailto:a%3Fb@river.example\">", Some("mailto:a%3Fb@river.example")),
         (url, "ops@river.example", "Ask <a href=\"mailto:ops@river.example\">", Some(url)),
     ] {
-        let world = World::new();
+        let fixture = Fixture::new();
         let settings = SettingsPatch {
             support_url: Some(support_url.to_owned()),
             support_mail: Some(support_mail.to_owned()),
             ..SettingsPatch::default()
         };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-        let page = world.browser().get("/login").await;
-        assert!(page.text.contains(&format!("Forgot your password? {asked}")), "{}", page.text);
-        let elements = page.page();
+        fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        let page = fixture.browser().get("/login").await;
+        assert!(page.text.contains(&format!("Forgot your password? {expected}")), "{}", page.text);
+        let elements = page.elements();
         let away: Vec<_> =
             elements.iter().filter_map(|element| element.get("href")).filter(|href| !href.starts_with('/')).collect();
         assert_eq!(away.len(), away.iter().collect::<std::collections::BTreeSet<_>>().len(), "twice: {away:?}");
-        let error = world.browser().get("/link/x").await;
-        let links = error.page().into_iter().filter(|element| element.name == "a");
+        let error = fixture.browser().get("/link/x").await;
+        let links = error.elements().into_iter().filter(|element| element.name == "a");
         let links: Vec<_> = links.filter_map(|link| link.get("href").map(str::to_owned)).collect();
         assert_eq!(links.iter().find(|href| !href.starts_with('/')).map(String::as_str), help, "an error page");
     }
 }
 
 #[tokio::test]
-async fn every_page_leads_to_the_privacy_policy() {
-    let world = World::new();
+async fn every_page_links_to_the_privacy_policy() {
+    let fixture = Fixture::new();
     let policy = "https://privacy.example/";
-    assert!(!world.browser().get("/login").await.text.contains("Privacy"));
+    assert!(!fixture.browser().get("/login").await.text.contains("Privacy"));
     let settings = SettingsPatch { privacy_url: Some(policy.to_owned()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     for path in ["/login", "/link/x"] {
-        let page = world.browser().get(path).await;
-        assert!(page.page().iter().any(|element| element.get("href") == Some(policy)), "{}", page.text);
+        let page = fixture.browser().get(path).await;
+        assert!(page.elements().iter().any(|element| element.get("href") == Some(policy)), "{}", page.text);
     }
 }
 
 #[tokio::test]
-async fn typing_begins_where_something_is_missing() {
-    let world = World::new();
-    let browser = world.browser();
-    let focus = |answer: &crate::testing::Answer| {
-        let page = answer.page();
+async fn autofocus_is_on_the_first_missing_field() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    let focus = |response: &crate::testing::TestResponse| {
+        let page = response.elements();
         let focused: Vec<_> = page.iter().filter(|element| element.get("autofocus").is_some()).collect();
         assert_eq!(focused.len(), 1);
         focused[0].get("id").unwrap().to_owned()
     };
     assert_eq!(focus(&browser.get("/login").await), "username");
-    let hint = world.continuation("rp", &[("login_hint", "alice")]);
+    let hint = fixture.continuation("rp", &[("login_hint", "alice")]);
     assert_eq!(focus(&browser.get(&format!("/login?continue={hint}")).await), "password");
     assert_eq!(focus(&browser.sign_in("/login", "alice", "wrong horse").await), "password");
     assert_eq!(focus(&browser.sign_in("/login", "", "").await), "username");

@@ -1,13 +1,13 @@
 //! Queries a user's identity source from a page.
 
-use woad_connectors::Asker;
-use woad_identity::presented::Presented;
+use woad_connectors::SourceRequestContext;
+use woad_identity::credential::PresentedCredential;
 
 use crate::error::PageError;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
-/// Calls [`Asker::confirm_user`], and returns an error page if the source is unavailable.
-pub(crate) async fn confirm_user(visit: &Visit, presented: Presented<'_>) -> Result<bool, PageError> {
-    let asker = Asker::of(&visit.services, &visit.call.context);
-    asker.confirm_user(&visit.call.realm.key, presented).await.map_err(|error| visit.unavailable(error))
+/// Calls [`SourceRequestContext::confirm_user`], and returns an error page if the source is unavailable.
+pub(crate) async fn confirm_user(visit: &PageRequest, presented: PresentedCredential<'_>) -> Result<bool, PageError> {
+    let context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
+    context.confirm_user(&visit.call.realm.key, presented).await.map_err(|error| visit.unavailable(error))
 }

@@ -10,28 +10,28 @@ mod certificate;
 mod consent;
 mod device;
 mod factor;
-mod forgotten;
+mod forgot_password;
 mod home;
 mod identity_source;
 mod invitation;
-mod link;
+mod password_link;
 mod login;
 mod logout;
-mod mailed_link;
+mod emailed_link;
 mod new_password;
-mod pending;
+mod return_target;
 mod profile_page;
 mod register;
-mod rules;
+mod aup;
 mod saml;
-mod somebody_else;
+mod switch_user;
 
 #[cfg(test)]
 mod account_test;
 #[cfg(test)]
-mod address_test;
+mod email_change_test;
 #[cfg(test)]
-mod belongings_test;
+mod account_details_test;
 #[cfg(test)]
 mod certificate_test;
 #[cfg(test)]
@@ -41,11 +41,11 @@ mod device_test;
 #[cfg(test)]
 mod factor_test;
 #[cfg(test)]
-mod forgotten_test;
+mod forgot_password_test;
 #[cfg(test)]
-mod frame_test;
+mod layout_test;
 #[cfg(test)]
-mod groups_test;
+mod group_requests_test;
 #[cfg(test)]
 mod invitation_test;
 #[cfg(test)]
@@ -57,7 +57,7 @@ mod register_test;
 #[cfg(test)]
 mod requests_test;
 #[cfg(test)]
-mod rules_test;
+mod aup_test;
 #[cfg(test)]
 mod ssh_key_test;
 #[cfg(test)]
@@ -70,40 +70,40 @@ mod testing;
 mod unavailable_test;
 
 use axum::Router;
-use woad_http::{Answers, Route, Routes, Services, Shape, edge};
+use woad_http::{RejectionResponder, Route, Routes, Services, ErrorFormat, middleware};
 use woad_ui::{
-    client_words, come_back, error, faults, html, input, language, message, moment, page, profile_inputs, scopes,
-    shell, support, text, ui, visit,
+    client_summary, login_redirect, error, form_errors, html, input, language, message, time_format, page, profile_inputs, scopes,
+    layout, support, i18n, serve_file, page_request,
 };
 
 /// Returns the routes for signing in at external identity providers, and those for SAML applications.
-fn of_providers() -> Routes<Services> {
+fn provider_routes() -> Routes<Services> {
     saml::idp::routes()
         .into_iter()
-        .fold(Routes::new(Shape::OAuth), Routes::with)
-        .with(Route::get("/login/with/{id}", login::provider::depart))
-        .with(Route::get("/login/with/{id}/back", login::provider::back))
-        .with(Route::post("/login/with/{id}/back", login::provider::posted))
-        .with(Route::get("/openid_connect_login", login::provider::common))
-        .with(Route::post("/openid_connect_login", login::provider::posted))
-        .with(Route::get("/login/with/{id}/institutes", saml::sp::choose))
+        .fold(Routes::new(ErrorFormat::OAuth), Routes::with)
+        .with(Route::get("/login/with/{id}", login::provider::start_sign_in))
+        .with(Route::get("/login/with/{id}/back", login::provider::callback_get))
+        .with(Route::post("/login/with/{id}/back", login::provider::callback_post))
+        .with(Route::get("/openid_connect_login", login::provider::indigo_callback))
+        .with(Route::post("/openid_connect_login", login::provider::callback_post))
+        .with(Route::get("/login/with/{id}/institutes", saml::sp::show_discovery))
         .with(Route::get("/saml/login", saml::sp::indigo_login))
         .with(Route::get("/saml/discovery", saml::sp::indigo_login))
-        .with(Route::get("/saml/idps", saml::sp::list))
-        .with(Route::get("/saml/SSO", saml::sp::back))
-        .with(Route::post("/saml/SSO", saml::sp::posted))
+        .with(Route::get("/saml/idps", saml::sp::list_idps))
+        .with(Route::get("/saml/SSO", saml::sp::acs_get))
+        .with(Route::post("/saml/SSO", saml::sp::acs_post))
         .with(Route::get("/saml/logout", logout::show))
-        .with(Route::get("/saml/SingleLogout", saml::sp::logout_redirected))
-        .with(Route::post("/saml/SingleLogout", saml::sp::logout_posted))
+        .with(Route::get("/saml/SingleLogout", saml::sp::single_logout_get))
+        .with(Route::post("/saml/SingleLogout", saml::sp::single_logout_post))
         .with(Route::get("/saml/metadata", saml::sp::metadata))
         .with(Route::get("/saml/metadata/{id}", saml::sp::metadata))
-        .with(Route::get("/login/welcome", login::provider::welcome))
+        .with(Route::get("/login/welcome", login::provider::show_welcome))
 }
 
 /// Returns all page routes, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    of_providers()
+    provider_routes()
         .with(Route::get("/", home::handle))
         .with(Route::get("/login", login::show))
         .with(Route::post("/login", login::submit))
@@ -122,11 +122,11 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/login/factor/mail/{secret}", factor::open_mail))
         .with(Route::get("/login/passkey", factor::show_passkey))
         .with(Route::post("/login/passkey", factor::sign_in_with_passkey))
-        .with(Route::get("/rules", rules::show))
-        .with(Route::post("/rules", rules::submit))
+        .with(Route::get("/rules", aup::show))
+        .with(Route::post("/rules", aup::submit))
         // INDIGO IAM's path for the same page.
-        .with(Route::get("/iam/aup/sign", rules::show))
-        .with(Route::post("/iam/aup/sign", rules::submit))
+        .with(Route::get("/iam/aup/sign", aup::show))
+        .with(Route::post("/iam/aup/sign", aup::submit))
         .with(Route::get("/login/certificate", certificate::show_sign_in))
         .with(Route::post("/login/certificate", certificate::sign_in))
         .with(Route::get("/consent", consent::show))
@@ -162,33 +162,33 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/account/logins/remove", account::unlink_login))
         .with(Route::get("/account/groups", account::show_groups))
         .with(Route::post("/account/groups", account::change_groups))
-        .with(Route::get("/forgotten", forgotten::show))
-        .with(Route::post("/forgotten", forgotten::submit))
-        .with(Route::get("/register", register::show).sharing_its_path())
+        .with(Route::get("/forgotten", forgot_password::show))
+        .with(Route::post("/forgotten", forgot_password::submit))
+        .with(Route::get("/register", register::show).with_shared_path())
         .with(Route::get("/start-registration", register::show))
         .with(Route::post("/start-registration", register::submit))
         .with(Route::get("/register/confirm/{token}", register::show_confirmation))
         .with(Route::post("/register/confirm/{token}", register::confirm))
         .with(Route::get("/invitation/{token}", invitation::show))
         .with(Route::post("/invitation/{token}", invitation::submit))
-        .with(Route::get("/link/{token}", link::show))
-        .with(Route::post("/link/{token}", link::submit))
-        .with(Route::get("/woad/style.css", ui::style))
-        .with(Route::get("/woad/console.js", ui::script))
-        .with(Route::get("/woad/form-post.js", ui::form_post_script))
-        .with(Route::get("/woad/passkey.js", ui::passkey_script))
-        .with(Route::get("/woad/icon.svg", ui::icon))
-        .with(Route::get("/woad/logo", ui::logo))
+        .with(Route::get("/link/{token}", password_link::show))
+        .with(Route::post("/link/{token}", password_link::submit))
+        .with(Route::get("/woad/style.css", serve_file::serve_style))
+        .with(Route::get("/woad/console.js", serve_file::serve_script))
+        .with(Route::get("/woad/form-post.js", serve_file::serve_form_post_script))
+        .with(Route::get("/woad/passkey.js", serve_file::serve_passkey_script))
+        .with(Route::get("/woad/icon.svg", serve_file::serve_icon))
+        .with(Route::get("/woad/logo", serve_file::serve_logo))
         // The asset paths of release 0.2: its pages may still be open, and its nodes may be running beside this one.
-        .with(Route::get("/ui/style.css", ui::style))
-        .with(Route::get("/ui/icon.svg", ui::icon))
-        .with(Route::get("/ui/logo", ui::logo))
+        .with(Route::get("/ui/style.css", serve_file::serve_style))
+        .with(Route::get("/ui/icon.svg", serve_file::serve_icon))
+        .with(Route::get("/ui/logo", serve_file::serve_logo))
 }
 
 /// Builds a router with only the pages, wrapped in the limit, logging and metrics middleware. It also responds to
 /// unknown paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
-    let answers = Answers::from(Shape::OAuth).with_pages(services.clone());
-    edge::wrap(routes().into_router(services), answers, metrics)
+    let responder = RejectionResponder::from(ErrorFormat::OAuth).with_pages(services.clone());
+    middleware::wrap(routes().into_router(services), responder, metrics)
 }

@@ -6,78 +6,78 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Freshness;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::link::{self, LinkKind, LiveLink};
 use woad_identity::opaque::TokenHash;
 use woad_identity::password;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::around_two;
-use crate::new_password::Chooser;
-use crate::visit::Visit;
-use crate::{language, login, mailed_link, new_password, page, shell};
+use crate::form_errors::FormErrors;
+use crate::html::message_with_two_texts;
+use crate::new_password::PasswordPrompt;
+use crate::page_request::PageRequest;
+use crate::{language, login, emailed_link, new_password, page, layout};
 
-async fn draw(
-    visit: &Visit,
+async fn render(
+    visit: &PageRequest,
     link: &LiveLink,
-    said: (StatusCode, Option<String>),
-    faults: Faults,
+    status_and_error: (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (user_name, organisation) = (&link.user.row.user_name, shell::organisation(&visit.call.realm));
-    let chooser = Chooser {
+    let (user_name, organisation) = (&link.user.row.user_name, layout::organisation_name(&visit.call.realm));
+    let prompt = PasswordPrompt {
         title: match link.kind {
             LinkKind::FirstAdministrator => "link-title-administrator",
             LinkKind::SetPassword | LinkKind::NewAccount | LinkKind::ForgottenPassword => "link-title-password",
         },
-        words: around_two(visit.lang, "link-words", ("user", user_name), ("organisation", &organisation)),
+        words: message_with_two_texts(visit.lang, "link-words", ("user", user_name), ("organisation", &organisation)),
         user_name,
-        leads_on: false,
+        redirects_to_client: false,
         sign_in: None,
     };
-    new_password::draw(visit, chooser, said, faults).await
+    new_password::render(visit, prompt, status_and_error, errors).await
 }
 
 /// Loads the link in the path, if it is still valid.
-async fn look(visit: &Visit) -> Result<(TokenHash, LiveLink), PageError> {
-    let hash = mailed_link::token(visit)?;
-    let look = visit.view(Freshness::Linearizable, |view| link::look(view, &visit.call.realm.key, &hash)).await?;
-    look.map(|link| (hash, link)).map_err(|_| visit.fail(PageFault::LinkGone))
+async fn load_link(visit: &PageRequest) -> Result<(TokenHash, LiveLink), PageError> {
+    let hash = emailed_link::token_hash(visit)?;
+    let lookup = visit.view(Freshness::Linearizable, |view| link::validate(view, &visit.call.realm.key, &hash)).await?;
+    lookup.map(|link| (hash, link)).map_err(|_| visit.fail(PageErrorKind::InvalidLink))
 }
 
 /// Handles `GET /link/{token}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
-    let (_, link) = look(&visit).await?;
-    draw(&visit, &link, (StatusCode::OK, None), Faults::none()).await
+    let visit = PageRequest::new(services, call);
+    let (_, link) = load_link(&visit).await?;
+    render(&visit, &link, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /link/{token}`. The link is consumed only when the password is set.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (hash, link) = look(&visit).await?;
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form(view)).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return draw(&visit, &link, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let visit = PageRequest::new(services, call);
+    let (hash, link) = load_link(&visit).await?;
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render(&visit, &link, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
-    let new = match new_password::of_form(&visit, &link.user.row, Faults::none()) {
+    let new = match new_password::validate_form(&visit, &link.user.row, FormErrors::empty()) {
         Ok(new) => new,
-        Err(faults) => return draw(&visit, &link, (StatusCode::BAD_REQUEST, None), faults).await,
+        Err(errors) => return render(&visit, &link, (StatusCode::BAD_REQUEST, None), errors).await,
     };
     let (realm, user) = (&visit.call.realm.key, link.user.key.1);
     // Setting a temporary password in the meantime invalidates the link.
-    let temporary = visit.view(Freshness::Linearizable, |view| password::temporary(view, realm, user)).await?;
+    let temporary = visit.view(Freshness::Linearizable, |view| password::load_temporary_hash(view, realm, user)).await?;
     if let Some(temporary) = temporary
-        && let Some(faults) = new_password::stays(&visit, temporary, &new).await?
+        && let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await?
     {
-        return draw(&visit, &link, (StatusCode::BAD_REQUEST, None), faults).await;
+        return render(&visit, &link, (StatusCode::BAD_REQUEST, None), errors).await;
     }
     let new = new_password::hash(&visit, new).await?;
     let caller = visit.call.caller(None);
     let redeemed = visit.transact(|tx| link::redeem(tx, realm, &hash, &new, &caller)).await?;
-    redeemed.map_err(|_| visit.fail(PageFault::LinkGone))?;
-    Ok(page::see_other(&login::with_new_password(&link.user.row.user_name)))
+    redeemed.map_err(|_| visit.fail(PageErrorKind::InvalidLink))?;
+    Ok(page::see_other(&login::url_after_password_change(&link.user.row.user_name)))
 }

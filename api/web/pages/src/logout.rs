@@ -8,34 +8,34 @@ use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
-use raft_store_core::{Abort, Freshness, Read};
+use raft_store_core::{AbortError, Freshness, Read};
 use url::form_urlencoded::Serializer;
-use woad_http::page::{CSRF_FIELD, PageFault, SessionlessCall};
+use woad_http::page::{CSRF_FIELD, PageErrorKind, SessionlessCall};
 use woad_http::{Form, Services, cookie};
-use woad_identity::logout::{self, Logout, LogoutAsk};
+use woad_identity::logout::{self, ValidatedLogout, LogoutParams};
 use woad_identity::session::{self, LiveSession};
 use woad_identity::{client, csrf};
 
 use crate::error::PageError;
-use crate::html::around;
-use crate::pending::Onwards;
+use crate::html::message_with_text;
+use crate::return_target::ReturnTarget;
 use crate::saml;
-use crate::saml::idp::by_way_of_applications;
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::saml::idp::front_channel_logout_url;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// The parameter with the ID token that identifies the user whose session is meant.
-const HINT: &str = "id_token_hint";
+const ID_TOKEN_HINT: &str = "id_token_hint";
 /// The maximum size in bytes of an ID token in a URL: half of the limit for a URL.
-const MAX_HINT_IN_ADDRESS: usize = 4 * 1024;
+const MAX_HINT_BYTES_IN_URL: usize = 4 * 1024;
 /// The parameters that a client may send; the confirmation page passes them on.
-const PARAMETERS: [&str; 4] = [HINT, "client_id", "post_logout_redirect_uri", "state"];
+const PARAMETERS: [&str; 4] = [ID_TOKEN_HINT, "client_id", "post_logout_redirect_uri", "state"];
 
 #[derive(Template)]
 #[template(path = "logout.html")]
-struct LogoutTemplate {
-    shell: Shell,
+struct LogoutPage {
+    shell: PageLayout,
     csrf: String,
     carried: Vec<(&'static str, String)>,
     from: Option<Safe<String>>,
@@ -43,8 +43,8 @@ struct LogoutTemplate {
     signed_in: Safe<String>,
 }
 
-fn ask(form: &Form) -> LogoutAsk<'_> {
-    LogoutAsk {
+fn parse_logout_request(form: &Form) -> LogoutParams<'_> {
+    LogoutParams {
         id_token_hint: form.get("id_token_hint"),
         post_logout_redirect_uri: form.get("post_logout_redirect_uri"),
         client_id: form.get("client_id"),
@@ -53,46 +53,46 @@ fn ask(form: &Form) -> LogoutAsk<'_> {
 }
 
 /// The request and the browser's session, read from one view.
-struct Seen {
-    logout: Logout,
+struct LogoutContext {
+    logout: ValidatedLogout,
     session: Option<LiveSession>,
 }
 
-fn seen(visit: &Visit, read: &impl Read, form: &Form) -> Result<Seen, Abort> {
-    let logout = logout::evaluate(read, &visit.call.realm, &visit.services.keys, &ask(form))?;
-    Ok(Seen { logout, session: visit.session_to_terminate(read)? })
+fn load_context(visit: &PageRequest, read: &impl Read, form: &Form) -> Result<LogoutContext, AbortError> {
+    let logout = logout::evaluate(read, &visit.call.realm, &visit.services.keys, &parse_logout_request(form))?;
+    Ok(LogoutContext { logout, session: visit.session_to_terminate(read)? })
 }
 
 /// Handles `GET /logout`.
 pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
-    let Seen { logout, session } =
-        visit.view(Freshness::Linearizable, |view| seen(&visit, view, &visit.call.query)).await?;
-    let Some(session) = session else { return Ok(cleared(page::see_other(next(&logout)))) };
+    let visit = PageRequest::new(services, call);
+    let LogoutContext { logout, session } =
+        visit.view(Freshness::Linearizable, |view| load_context(&visit, view, &visit.call.query)).await?;
+    let Some(session) = session else { return Ok(clear_session_cookie(page::see_other(post_logout_url(&logout)))) };
     if logout.user == Some(session.user().key.1) {
-        return end(&visit, &session, next(&logout)).await;
+        return terminate_session(&visit, &session, post_logout_url(&logout)).await;
     }
-    let template = visit.view(Freshness::Local, |view| template(&visit, view, &logout, &session)).await?;
-    Ok(page::show_leading(StatusCode::OK, &template, logout.redirect.is_some()))
+    let template = visit.view(Freshness::Local, |view| build_page(&visit, view, &logout, &session)).await?;
+    Ok(page::render_redirecting(StatusCode::OK, &template, logout.redirect.is_some()))
 }
 
-fn template(visit: &Visit, read: &impl Read, logout: &Logout, session: &LiveSession) -> Result<LogoutTemplate, Abort> {
+fn build_page(visit: &PageRequest, read: &impl Read, logout: &ValidatedLogout, session: &LiveSession) -> Result<LogoutPage, AbortError> {
     let (lang, realm, query) = (visit.lang, &visit.call.realm.key, &visit.call.query);
     let shell = visit.shell(read)?;
     let from = match &logout.client {
-        Some(id) => client::name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
+        Some(id) => client::load_name(read, realm, id)?.map(|name| if name.is_empty() { id.to_string() } else { name }),
         None => None,
     };
     let carried = PARAMETERS.into_iter().filter_map(|name| query.get(name).map(|value| (name, value.to_owned())));
-    Ok(LogoutTemplate {
-        csrf: csrf::token(read, realm, session.hash())?,
+    Ok(LogoutPage {
+        csrf: csrf::issue_token(read, realm, session.hash())?,
         carried: carried.collect(),
-        from: from.map(|name| around(lang, "logout-from", "client", &name)),
-        ask: around(lang, "logout-ask", "organisation", &shell.organisation),
-        signed_in: around(lang, "consent-signed-in", "user", &session.user().row.user_name),
+        from: from.map(|name| message_with_text(lang, "logout-from", "client", &name)),
+        ask: message_with_text(lang, "logout-ask", "organisation", &shell.organisation),
+        signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name),
         shell,
     })
 }
@@ -100,65 +100,65 @@ fn template(visit: &Visit, read: &impl Read, logout: &Logout, session: &LiveSess
 /// Handles `POST /logout`, from one of our own forms or from a client. A client's request is redirected to `GET`,
 /// because a browser does not send the session cookie with a cross-site form post.
 pub(crate) async fn submit(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     let form = &visit.call.form;
     if !form.has(CSRF_FIELD) && PARAMETERS.into_iter().any(|name| form.has(name)) {
-        return by_get(&visit).await;
+        return redirect_to_get(&visit).await;
     }
     let continuation = form.get("continue");
-    let (own, Seen { logout, session }, onwards) = visit
+    let (has_valid_csrf, LogoutContext { logout, session }, return_target) = visit
         .view(Freshness::Linearizable, |view| {
-            let onwards = continuation.map(|text| Onwards::open(view, &visit.call.realm, text)).transpose()?;
-            Ok((visit.call.is_own_form(view)?, seen(&visit, view, form)?, onwards.flatten()))
+            let return_target = continuation.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?;
+            Ok((visit.call.has_valid_csrf(view)?, load_context(&visit, view, form)?, return_target.flatten()))
         })
         .await?;
-    if !own {
-        return Err(visit.fail(PageFault::Forged));
+    if !has_valid_csrf {
+        return Err(visit.fail(PageErrorKind::CsrfFailure));
     }
-    let next = onwards.map_or_else(|| next(&logout).to_owned(), |onwards| onwards.there());
+    let next = return_target.map_or_else(|| post_logout_url(&logout).to_owned(), |return_target| return_target.url());
     match &session {
-        Some(session) => end(&visit, session, &next).await,
-        None => Ok(cleared(page::see_other(&next))),
+        Some(session) => terminate_session(&visit, session, &next).await,
+        None => Ok(clear_session_cookie(page::see_other(&next))),
     }
 }
 
 /// Redirects to `GET /logout` with the same parameters. An ID token that is too long for a URL is replaced by a short
 /// reference to it.
-async fn by_get(visit: &Visit) -> Result<Response, PageError> {
+async fn redirect_to_get(visit: &PageRequest) -> Result<Response, PageError> {
     let form = &visit.call.form;
-    let long = form.get(HINT).filter(|hint| hint.len() > MAX_HINT_IN_ADDRESS);
+    let long = form.get(ID_TOKEN_HINT).filter(|hint| hint.len() > MAX_HINT_BYTES_IN_URL);
     let short = match long {
         Some(hint) => {
             let (realm, keys) = (&visit.call.realm, &visit.services.keys);
-            Some(visit.view(Freshness::Local, |view| logout::short_hint(view, realm, keys, hint)).await?)
+            Some(visit.view(Freshness::Local, |view| logout::create_short_hint(view, realm, keys, hint)).await?)
         }
         None => None,
     };
-    let said = PARAMETERS.into_iter().filter_map(|name| match &short {
-        Some(short) if name == HINT => Some((name, short.as_deref()?)),
+    let parameters = PARAMETERS.into_iter().filter_map(|name| match &short {
+        Some(short) if name == ID_TOKEN_HINT => Some((name, short.as_deref()?)),
         _ => Some((name, form.get(name)?)),
     });
-    let query = Serializer::new(String::new()).extend_pairs(said).finish();
+    let query = Serializer::new(String::new()).extend_pairs(parameters).finish();
     Ok(page::see_other(&format!("/logout?{query}")))
 }
 
 /// Terminates the session, unless that has already happened, and redirects to `next`: by way of its SAML IdP, if it
 /// began at one, and of its SAML applications.
-async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Response, PageError> {
+async fn terminate_session(visit: &PageRequest, session: &LiveSession, next: &str) -> Result<Response, PageError> {
     let caller = visit.call.caller(Some(session));
     let realm = &visit.call.realm.key;
-    let next = &visit.view(Freshness::Local, |view| by_way_of_applications(view, session, next)).await?;
+    let next = &visit.view(Freshness::Local, |view| front_channel_logout_url(view, session, next)).await?;
     let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
-    Ok(cleared(saml::sp::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
+    Ok(clear_session_cookie(saml::sp::redirect_to_idp_logout(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
 }
 
 /// Returns the client's post-logout redirect URI, or else the sign-in page.
-fn next(logout: &Logout) -> &str {
+fn post_logout_url(logout: &ValidatedLogout) -> &str {
     logout.redirect.as_ref().map_or("/login?done=logout", |url| url.as_str())
 }
 
 /// Makes the response also clear the session cookie.
-pub(crate) fn cleared(mut response: Response) -> Response {
+pub(crate) fn clear_session_cookie(mut response: Response) -> Response {
     if let Some(cookie) = cookie::SESSION.clear() {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

@@ -6,19 +6,19 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_http::page::PageFault;
+use woad_http::page::PageErrorKind;
 use woad_identity::opaque::TokenHash;
-use woad_identity::password::{self, PasswordFault, PasswordHash};
+use woad_identity::password::{self, PasswordError, PasswordHash};
 use woad_identity::realm::Realm;
 use woad_identity::user::User;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::shell::Shell;
-use crate::text::Lang;
-use crate::visit::Visit;
-use crate::{page, shell};
+use crate::form_errors::FormErrors;
+use crate::layout::PageLayout;
+use crate::i18n::Lang;
+use crate::page_request::PageRequest;
+use crate::{page, layout};
 
 /// The form fields, in display order.
 const NEW: &str = "password";
@@ -26,53 +26,53 @@ const AGAIN: &str = "again";
 
 #[derive(Template)]
 #[template(path = "new_password.html")]
-struct NewPasswordTemplate {
-    shell: Shell,
+struct NewPasswordPage {
+    shell: PageLayout,
     title: String,
     words: Safe<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
     user_name: String,
     hint: String,
 }
 
 /// The content of a page whose only purpose is choosing a password.
-pub(crate) struct Chooser<'a> {
+pub(crate) struct PasswordPrompt<'a> {
     pub(crate) title: &'a str,
     /// The text that says for which account the password is, and why it is needed.
     pub(crate) words: Safe<String>,
     pub(crate) user_name: &'a str,
     /// Whether the response to the form may redirect to a client.
-    pub(crate) leads_on: bool,
+    pub(crate) redirects_to_client: bool,
     /// The pending sign-in that the form is bound to. Another user's sign-in in the same browser does not accept the
     /// form.
     pub(crate) sign_in: Option<&'a TokenHash>,
 }
 
 /// Renders the page, with the errors of the previous submission.
-pub(crate) async fn draw(
-    visit: &Visit,
-    chooser: Chooser<'_>,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+pub(crate) async fn render(
+    visit: &PageRequest,
+    prompt: PasswordPrompt<'_>,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let binding = match chooser.sign_in {
-        Some(token) => visit.bind_to(token).await?,
-        None => visit.bind().await?,
+    let binding = match prompt.sign_in {
+        Some(token) => visit.bind_csrf_to(token).await?,
+        None => visit.bind_csrf().await?,
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = NewPasswordTemplate {
-        title: visit.lang.text(chooser.title),
-        words: chooser.words,
-        refusal,
-        faults,
+    let template = NewPasswordPage {
+        title: visit.lang.text(prompt.title),
+        words: prompt.words,
+        refusal: error,
+        faults: errors,
         csrf: binding.proof,
-        user_name: chooser.user_name.to_owned(),
+        user_name: prompt.user_name.to_owned(),
         hint: hint(visit.lang, &visit.call.realm.row),
-        shell: Shell { failed: status.is_client_error(), ..shell },
+        shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
-    let mut response = page::show_leading(status, &template, chooser.leads_on);
+    let mut response = page::render_redirecting(status, &template, prompt.redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -85,51 +85,51 @@ pub(crate) fn hint(lang: Lang, realm: &Realm) -> String {
 }
 
 /// Reads the new password from the form and validates it for this user.
-pub(crate) fn of_form(visit: &Visit, person: &User, mut faults: Faults) -> Result<Zeroizing<String>, Faults> {
+pub(crate) fn validate_form(visit: &PageRequest, user: &User, mut errors: FormErrors) -> Result<Zeroizing<String>, FormErrors> {
     let lang = visit.lang;
     let form = &visit.call.form;
     let (new, again) = (form.get(NEW).unwrap_or_default(), form.get(AGAIN).unwrap_or_default());
     if new.is_empty() {
-        faults.add(NEW, lang.text("password-need-new"));
-    } else if let Err(fault) = password::check_policy(&visit.call.realm.row, person, new) {
-        faults.add(NEW, words(visit, fault));
+        errors.push(NEW, lang.text("password-need-new"));
+    } else if let Err(error) = password::check_policy(&visit.call.realm.row, user, new) {
+        errors.push(NEW, policy_error_message(visit, error));
     }
     if again.is_empty() {
-        faults.add(AGAIN, lang.text("password-need-again"));
+        errors.push(AGAIN, lang.text("password-need-again"));
     } else if !new.is_empty() && new != again {
-        faults.add(AGAIN, lang.text("password-differ"));
+        errors.push(AGAIN, lang.text("password-differ"));
     }
-    if faults.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(faults) }
+    if errors.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(errors) }
 }
 
 /// Returns an error if the new password equals the temporary one, which someone else knows; `None` if it differs.
-pub(crate) async fn stays(
-    visit: &Visit,
+pub(crate) async fn check_differs_from_temporary(
+    visit: &PageRequest,
     temporary: PasswordHash,
     new: &Zeroizing<String>,
-) -> Result<Option<Faults>, PageError> {
-    let same =
+) -> Result<Option<FormErrors>, PageError> {
+    let verification =
         visit.services.passwords.verify(temporary, new.clone()).await.map_err(|error| visit.unavailable(error))?;
-    Ok(same.ok.then(|| Faults::one(NEW, visit.lang.text("password-temporary"))))
+    Ok(verification.ok.then(|| FormErrors::single(NEW, visit.lang.text("password-temporary"))))
 }
 
 /// Hashes the password on the hashing pool.
-pub(crate) async fn hash(visit: &Visit, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
+pub(crate) async fn hash(visit: &PageRequest, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
     let salt = visit.random()?;
     let hashed = visit.services.passwords.hash(new, salt).await.map_err(|error| visit.unavailable(error))?;
     // The password has already been validated, so hashing can only fail for lack of memory.
-    hashed.map_err(|_| visit.fail(PageFault::Unavailable))
+    hashed.map_err(|_| visit.fail(PageErrorKind::Unavailable))
 }
 
-fn words(visit: &Visit, fault: PasswordFault) -> String {
+fn policy_error_message(visit: &PageRequest, error: PasswordError) -> String {
     let lang = visit.lang;
-    match fault {
-        PasswordFault::TooShort(minimum) => lang.with("password-short", "minimum", minimum),
-        PasswordFault::TooLong => lang.text("password-long"),
-        PasswordFault::Character => lang.text("password-character"),
-        PasswordFault::Common => lang.text("password-common"),
-        PasswordFault::Personal => lang.text("password-personal"),
-        PasswordFault::Pattern => lang.with("password-pattern", "organisation", shell::organisation(&visit.call.realm)),
-        PasswordFault::NotHashed => lang.text("shell-busy"),
+    match error {
+        PasswordError::TooShort(minimum) => lang.with("password-short", "minimum", minimum),
+        PasswordError::TooLong => lang.text("password-long"),
+        PasswordError::InvalidCharacter => lang.text("password-character"),
+        PasswordError::TooCommon => lang.text("password-common"),
+        PasswordError::BasedOnPersonalData => lang.text("password-personal"),
+        PasswordError::PatternMismatch => lang.with("password-pattern", "organisation", layout::organisation_name(&visit.call.realm)),
+        PasswordError::HashingFailed => lang.text("shell-busy"),
     }
 }

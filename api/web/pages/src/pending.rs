@@ -1,8 +1,8 @@
 //! The destination that waits while a user signs in: an authorization request, a device's code, or one of our pages.
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_identity::authorize::{self, Arrival, AuthorizationRequest, MAX_WAIT};
-use woad_identity::continuation::{self, Kind};
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::authorize::{self, AuthorizeContext, AuthorizationRequest, MAX_WAIT};
+use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::session::LiveSession;
@@ -11,7 +11,7 @@ use woad_identity::{ClientId, RealmId, client};
 use crate::device;
 
 /// An authorization request that waits while the user signs in or is asked for consent.
-pub(crate) struct Pending {
+pub(crate) struct PendingAuthorization {
     /// The encoded continuation.
     pub(crate) text: String,
     /// The request in the continuation.
@@ -22,70 +22,70 @@ pub(crate) struct Pending {
     pub(crate) client_name: Option<String>,
     /// Whether the response can be sent to the client: it exists and is active, and the redirect URI is registered for
     /// it.
-    pub(crate) leads_on: bool,
+    pub(crate) redirects_to_client: bool,
 }
 
-impl Pending {
+impl PendingAuthorization {
     /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
-    pub(crate) fn open(read: &impl Read, realm: &Stored<Realms>, text: &str) -> Result<Option<Self>, Abort> {
-        Self::read(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
+    pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
+        Self::open_with(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
     }
 
     /// Opens a continuation and loads the whole of a pushed request, of which the continuation holds only a part;
     /// `None` in any browser but the one that opened the request.
     pub(crate) fn resume(
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         text: &str,
-        opener: Option<&TokenHash>,
-    ) -> Result<Option<Self>, Abort> {
-        Self::read(read, realm, text, |payload| authorize::resume(read, &realm.key, payload, opener))
+        browser_token: Option<&TokenHash>,
+    ) -> Result<Option<Self>, AbortError> {
+        Self::open_with(read, realm, text, |payload| authorize::resume(read, &realm.key, payload, browser_token))
     }
 
-    fn read(
+    fn open_with(
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         text: &str,
-        request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, Abort>,
-    ) -> Result<Option<Self>, Abort> {
-        let opened = continuation::open(read, &realm.key, Kind::Authorization, text, MAX_WAIT)?;
+        request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, AbortError>,
+    ) -> Result<Option<Self>, AbortError> {
+        let opened = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)?;
         let Some(opened) = opened else { return Ok(None) };
         let Some(request) = request(&opened.payload)? else { return Ok(None) };
         let client_name = match ClientId::parse(request.client_id()) {
-            Ok(id) => client::name(read, &realm.key, &id)?,
+            Ok(id) => client::load_name(read, &realm.key, &id)?,
             Err(_) => None,
         };
         Ok(Some(Self {
             text: text.to_owned(),
             issued_ms: opened.issued_ms,
             client_name: client_name.filter(|name| !name.is_empty()),
-            leads_on: authorize::destination(read, realm, &request)?.is_ok(),
+            redirects_to_client: authorize::resolve_redirect_uri(read, realm, &request)?.is_ok(),
             request,
         }))
     }
 
     /// Combines the request with the browser's current session. A sign-in after the request was made counts as a
     /// sign-in for this request.
-    pub(crate) const fn with<'a>(&'a self, session: Option<&'a LiveSession>) -> Arrival<'a> {
-        Arrival { request: &self.request, session, login_after_ms: Some(self.issued_ms) }
+    pub(crate) const fn with_session<'a>(&'a self, session: Option<&'a LiveSession>) -> AuthorizeContext<'a> {
+        AuthorizeContext { request: &self.request, session, login_after_ms: Some(self.issued_ms) }
     }
 
     /// Returns the URL at which the request continues. The continuation needs no encoding: if it were not URL-safe, it
     /// would not have opened.
-    pub(crate) fn authorize(&self) -> String {
+    pub(crate) fn authorize_url(&self) -> String {
         format!("/authorize?continue={}", self.text)
     }
 
     /// Returns the URL at which the user signs in for this request.
-    pub(crate) fn login(&self) -> String {
+    pub(crate) fn login_url(&self) -> String {
         format!("/login?continue={}", self.text)
     }
 }
 
 /// The destination of a user after signing in or out.
-pub(crate) enum Onwards {
+pub(crate) enum ReturnTarget {
     /// An authorization request.
-    Request(Box<Pending>),
+    Authorization(Box<PendingAuthorization>),
     /// The consent page for a device.
     Device {
         /// The encoded continuation.
@@ -102,31 +102,31 @@ pub(crate) enum Onwards {
     },
 }
 
-impl Onwards {
+impl ReturnTarget {
     /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
-    pub(crate) fn open(read: &impl Read, realm: &Stored<Realms>, text: &str) -> Result<Option<Self>, Abort> {
-        if let Some(pending) = Pending::open(read, realm, text)? {
-            return Ok(Some(Self::Request(Box::new(pending))));
+    pub(crate) fn open(read: &impl Read, realm: &StoredRecord<Realms>, text: &str) -> Result<Option<Self>, AbortError> {
+        if let Some(pending) = PendingAuthorization::open(read, realm, text)? {
+            return Ok(Some(Self::Authorization(Box::new(pending))));
         }
-        let read_as = |kind| -> Result<Option<String>, Abort> {
-            let opened = continuation::open(read, &realm.key, kind, text, MAX_WAIT)?;
+        let read_as = |kind| -> Result<Option<String>, AbortError> {
+            let opened = continuation::verify(read, &realm.key, kind, text, MAX_WAIT)?;
             Ok(opened.and_then(|opened| String::from_utf8(opened.payload).ok()))
         };
-        if let Some(typed) = read_as(Kind::UserCode)? {
-            return Ok(Some(Self::Device { text: text.to_owned(), typed }));
+        if let Some(user_code) = read_as(ContinuationKind::UserCode)? {
+            return Ok(Some(Self::Device { text: text.to_owned(), typed: user_code }));
         }
-        Ok(read_as(Kind::Page)?.map(|address| Self::Page { text: text.to_owned(), address }))
+        Ok(read_as(ContinuationKind::ReturnPage)?.map(|address| Self::Page { text: text.to_owned(), address }))
     }
 
     /// Creates a continuation that returns to one of our pages after the sign-in page.
-    pub(crate) fn to_page(read: &impl Read, realm: &RealmId, address: &str) -> Result<String, Abort> {
-        continuation::write(read, realm, Kind::Page, address.as_bytes())
+    pub(crate) fn create_page_continuation(read: &impl Read, realm: &RealmId, address: &str) -> Result<String, AbortError> {
+        continuation::sign(read, realm, ContinuationKind::ReturnPage, address.as_bytes())
     }
 
     /// Returns the authorization request, if the target is one.
-    pub(crate) fn request(&self) -> Option<&Pending> {
+    pub(crate) fn request(&self) -> Option<&PendingAuthorization> {
         match self {
-            Self::Request(pending) => Some(pending),
+            Self::Authorization(pending) => Some(pending),
             Self::Device { .. } | Self::Page { .. } => None,
         }
     }
@@ -137,24 +137,24 @@ impl Onwards {
     }
 
     /// Returns the encoded continuation, which is URL-safe.
-    pub(crate) fn text(&self) -> &str {
+    pub(crate) fn continuation(&self) -> &str {
         match self {
-            Self::Request(pending) => &pending.text,
+            Self::Authorization(pending) => &pending.text,
             Self::Device { text, .. } | Self::Page { text, .. } => text,
         }
     }
 
     /// Returns the URL at which the user continues.
-    pub(crate) fn there(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         match self {
-            Self::Request(pending) => pending.authorize(),
-            Self::Device { typed, .. } => device::address(typed),
+            Self::Authorization(pending) => pending.authorize_url(),
+            Self::Device { typed: user_code, .. } => device::address(user_code),
             Self::Page { address, .. } => address.clone(),
         }
     }
 
     /// Returns the URL at which the user signs in first.
-    pub(crate) fn login(&self) -> String {
-        format!("/login?continue={}", self.text())
+    pub(crate) fn login_url(&self) -> String {
+        format!("/login?continue={}", self.continuation())
     }
 }

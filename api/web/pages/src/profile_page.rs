@@ -7,50 +7,50 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_ui::menu::Place;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::input::Input;
+use crate::form_errors::FormErrors;
+use crate::input::FormInput;
 use crate::page;
-use crate::shell::Shell;
-use crate::text::Lang;
-use crate::visit::{Binding, Visit};
+use crate::layout::PageLayout;
+use crate::i18n::Lang;
+use crate::page_request::{CsrfBinding, PageRequest};
 
 #[derive(Template)]
 #[template(path = "profile.html")]
-struct ProfileTemplate {
-    shell: Shell,
+struct ProfileFormPage {
+    shell: PageLayout,
     title: String,
     words: Safe<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
     /// The ID of the user who fills it in, if they are signed in.
     by: Option<String>,
-    inputs: Vec<Input>,
+    inputs: Vec<FormInput>,
     submit: String,
 }
 
 /// The texts and inputs of the profile page.
-pub(crate) struct ProfilePage {
+pub(crate) struct ProfilePageContent {
     /// The message keys of the title and of the submit button.
     pub(crate) title: &'static str,
     pub(crate) submit: &'static str,
     /// The introductory text.
     pub(crate) words: Safe<String>,
-    pub(crate) inputs: Vec<Input>,
+    pub(crate) inputs: Vec<FormInput>,
 }
 
-impl ProfilePage {
-    fn template(self, lang: Lang, shell: Shell, csrf: String) -> ProfileTemplate {
-        ProfileTemplate {
+impl ProfilePageContent {
+    fn into_page(self, lang: Lang, shell: PageLayout, csrf: String) -> ProfileFormPage {
+        ProfileFormPage {
             title: lang.text(self.title),
             submit: lang.text(self.submit),
             words: self.words,
             refusal: None,
-            faults: Faults::none(),
+            faults: FormErrors::empty(),
             csrf,
             by: None,
             inputs: self.inputs,
@@ -59,19 +59,19 @@ impl ProfilePage {
     }
 }
 
-/// Renders the page during a sign-in, with the errors of the previous submission. `leads_on` is set if the response to
+/// Renders the page during a sign-in, with the errors of the previous submission. `redirects_to_client` is set if the response to
 /// its form may redirect to a client.
-pub(crate) async fn draw(
-    visit: &Visit,
-    page: ProfilePage,
-    (binding, leads_on): (Binding, bool),
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+pub(crate) async fn render(
+    visit: &PageRequest,
+    page: ProfilePageContent,
+    (binding, redirects_to_client): (CsrfBinding, bool),
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let shell = Shell { failed: status.is_client_error(), ..shell };
-    let template = ProfileTemplate { refusal, faults, ..page.template(visit.lang, shell, binding.proof) };
-    let mut response = page::show_leading(status, &template, leads_on);
+    let shell = PageLayout { failed: status.is_client_error(), ..shell };
+    let template = ProfileFormPage { refusal: error, faults: errors, ..page.into_page(visit.lang, shell, binding.proof) };
+    let mut response = page::render_redirecting(status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -79,16 +79,16 @@ pub(crate) async fn draw(
 }
 
 /// Renders the page for a signed-in user's account, with the errors of the previous submission.
-pub(crate) async fn draw_own(
-    visitor: &Visitor,
-    page: ProfilePage,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+pub(crate) async fn render_for_account(
+    visitor: &AuthenticatedRequest,
+    page: ProfilePageContent,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.shell(view, Place::Account)).await?;
-    let shell = Shell { failed: status.is_client_error(), ..shell };
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Account)).await?;
+    let shell = PageLayout { failed: status.is_client_error(), ..shell };
     let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-    let by = Some(visitor.id().to_string());
-    let template = ProfileTemplate { refusal, faults, by, ..page.template(visitor.lang(), shell, csrf) };
-    Ok(page::show_console(status, &template))
+    let user_id = Some(visitor.user_id().to_string());
+    let template = ProfileFormPage { refusal: error, faults: errors, by: user_id, ..page.into_page(visitor.lang(), shell, csrf) };
+    Ok(page::render_console(status, &template))
 }

@@ -3,18 +3,18 @@
 use askama::filters::Safe;
 use woad_identity::session::LiveSession;
 
-use crate::html::around;
-use crate::text::Lang;
+use crate::html::message_with_text;
+use crate::i18n::Lang;
 
 /// The data for `templates/who.html` and `templates/somebody_else.html`.
-pub(crate) struct SomebodyElse {
+pub(crate) struct SwitchUserForm {
     pub(crate) signed_in: Safe<String>,
     /// The continuation to resume once another user has signed in.
     pub(crate) continuation: String,
 }
 
-impl SomebodyElse {
+impl SwitchUserForm {
     pub(crate) fn new(lang: Lang, session: &LiveSession, continuation: String) -> Self {
-        Self { signed_in: around(lang, "consent-signed-in", "user", &session.user().row.user_name), continuation }
+        Self { signed_in: message_with_text(lang, "consent-signed-in", "user", &session.user().row.user_name), continuation }
     }
 }

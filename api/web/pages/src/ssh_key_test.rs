@@ -5,60 +5,60 @@ use std::time::Duration;
 use woad_identity::UserId;
 use woad_identity::user::SshKey;
 
-use crate::testing::{Browser, Page, World};
+use crate::testing::{Browser, PageExt, Fixture};
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 const PAGE: &str = "/account/ssh-keys";
 
-fn keys(world: &World) -> Vec<SshKey> {
-    world.seen(|seen| seen.user(UserId([1; 16]))).unwrap().row.ssh_keys
+fn stored_keys(fixture: &Fixture) -> Vec<SshKey> {
+    fixture.read_as_system(|access| access.user(UserId([1; 16]))).unwrap().row.ssh_keys
 }
 
-async fn add(browser: &Browser<'_>, key: &str) -> crate::testing::Answer {
-    browser.fill(PAGE, &[("lines-key", key)]).await
+async fn add_key(browser: &Browser<'_>, key: &str) -> crate::testing::TestResponse {
+    browser.open_and_submit(PAGE, &[("lines-key", key)]).await
 }
 
 /// The success message and its undo button remain until the user navigates away.
 #[tokio::test]
-async fn a_removed_key_can_be_had_back_minutes_later() {
-    let world = World::new();
-    let alice = world.signed_in("alice").await;
-    let added = add(&alice, &format!("{KEY} alice@laptop\r\n")).await;
+async fn key_removal_can_be_undone_minutes_later() {
+    let fixture = Fixture::new();
+    let alice = fixture.signed_in("alice").await;
+    let added = add_key(&alice, &format!("{KEY} alice@laptop\r\n")).await;
     let page = alice.get(added.location()).await;
-    let [key] = keys(&world).try_into().unwrap();
+    let [key] = stored_keys(&fixture).try_into().unwrap();
     let fingerprint = format!("SHA256:{}", key.fingerprint);
-    assert!(page.says(&format!("The SSH key {fingerprint} is added.")) && page.says("alice@laptop"), "{}", page.text);
+    assert!(page.contains_text(&format!("The SSH key {fingerprint} is added.")) && page.contains_text("alice@laptop"), "{}", page.text);
 
-    let removed = alice.answer_to("/account", &page, "/account/ssh-keys/remove", &[]).await;
-    assert!(keys(&world).is_empty());
-    world.pass(Duration::from_secs(5 * 60));
+    let removed = alice.submit_form_to("/account", &page, "/account/ssh-keys/remove", &[]).await;
+    assert!(stored_keys(&fixture).is_empty());
+    fixture.advance_time(Duration::from_secs(5 * 60));
     let page = alice.get(removed.location()).await;
-    assert!(page.says(&format!("The SSH key {fingerprint} is removed.")) && page.says("Undo"), "{}", page.text);
-    assert_eq!(alice.answer("/account", &page, &[]).await.status, 303);
-    let [back] = keys(&world).try_into().unwrap();
+    assert!(page.contains_text(&format!("The SSH key {fingerprint} is removed.")) && page.contains_text("Undo"), "{}", page.text);
+    assert_eq!(alice.submit_form("/account", &page, &[]).await.status, 303);
+    let [back] = stored_keys(&fixture).try_into().unwrap();
     assert_eq!((back.value, back.label, back.primary), (key.value, key.label, true));
 }
 
 #[tokio::test]
-async fn a_private_key_is_refused_and_comes_back_in_no_page() {
-    let world = World::new();
-    let alice = world.signed_in("alice").await;
+async fn private_key_is_rejected_and_never_echoed() {
+    let fixture = Fixture::new();
+    let alice = fixture.signed_in("alice").await;
     let private =
         "-----BEGIN OPENSSH PRIVATE KEY-----\r\nb3BlbnNzaC1rZXktdjEAAAAA\r\n-----END OPENSSH PRIVATE KEY-----";
-    let refused = add(&alice, private).await;
-    assert!(refused.status == 400 && refused.says("This is your private key"), "{}", refused.text);
-    assert!(!refused.text.contains("b3BlbnNzaC1rZXk"));
+    let rejected = add_key(&alice, private).await;
+    assert!(rejected.status == 400 && rejected.contains_text("This is your private key"), "{}", rejected.text);
+    assert!(!rejected.text.contains("b3BlbnNzaC1rZXk"));
     for (key, words) in [("", "This is no public key."), ("ssh-dss AAAA", "Keys of this kind are not safe any more.")] {
-        let refused = add(&alice, key).await;
-        assert!(refused.status == 400 && refused.says(words), "{key}: {}", refused.text);
+        let rejected = add_key(&alice, key).await;
+        assert!(rejected.status == 400 && rejected.contains_text(words), "{key}: {}", rejected.text);
     }
-    assert!(keys(&world).is_empty());
+    assert!(stored_keys(&fixture).is_empty());
 }
 
 #[tokio::test]
-async fn a_key_belongs_to_one_person_and_nobody_learns_to_whom() {
-    let world = World::new();
-    add(&world.signed_in("alice").await, KEY).await;
-    let refused = add(&world.signed_in("bob").await, KEY).await;
-    assert!(refused.status == 400 && refused.says("This key cannot be added") && !refused.says("alice"));
+async fn key_belongs_to_one_user_and_its_owner_is_not_revealed() {
+    let fixture = Fixture::new();
+    add_key(&fixture.signed_in("alice").await, KEY).await;
+    let rejected = add_key(&fixture.signed_in("bob").await, KEY).await;
+    assert!(rejected.status == 400 && rejected.contains_text("This key cannot be added") && !rejected.contains_text("alice"));
 }

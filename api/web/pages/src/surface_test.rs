@@ -5,7 +5,7 @@ use woad_identity::client::ClientPatch;
 use woad_identity::link::LinkKind;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
-use crate::testing::{FORM, PASSWORD, Page, World, vo};
+use crate::testing::{FORM_CONTENT_TYPE, PASSWORD, PageExt, Fixture, vo};
 
 const PAYLOADS: [&str; 12] = [
     "<script>alert(1)</script>",
@@ -24,25 +24,25 @@ const PAYLOADS: [&str; 12] = [
 
 /// Asserts that a response's markup is well-formed and has only known elements without event handlers, whatever the
 /// input, and that the payload itself appears nowhere.
-fn harmless(answer: &crate::testing::Answer, payload: &str) {
-    if answer.headers.get("content-type").is_some_and(|media| media == "text/html; charset=utf-8") {
-        answer.page();
-        assert!(!payload.contains('<') || !answer.text.contains(payload), "{payload} in {}", answer.text);
+fn assert_harmless(response: &crate::testing::TestResponse, payload: &str) {
+    if response.headers.get("content-type").is_some_and(|media| media == "text/html; charset=utf-8") {
+        response.elements();
+        assert!(!payload.contains('<') || !response.text.contains(payload), "{payload} in {}", response.text);
     }
-    assert!(!answer.location().contains(['<', '"', '\'']), "{}", answer.location());
+    assert!(!response.location().contains(['<', '"', '\'']), "{}", response.location());
 }
 
 #[tokio::test]
-async fn nothing_that_is_sent_comes_back_as_markup() {
-    let world = World::new();
-    let signed_in = world.signed_in("alice").await;
-    let link = world.link(1, LinkKind::SetPassword);
-    let csrf = signed_in.get("/account").await.field("csrf");
+async fn input_is_never_reflected_as_markup() {
+    let fixture = Fixture::new();
+    let signed_in = fixture.signed_in("alice").await;
+    let link = fixture.create_link(1, LinkKind::SetPassword);
+    let csrf = signed_in.get("/account").await.field_value("csrf");
     for payload in PAYLOADS {
-        let hint = world.continuation("rp", &[("login_hint", payload), ("ui_locales", payload), ("state", payload)]);
-        let query = crate::testing::encoded(&[("p", payload)]);
+        let hint = fixture.continuation("rp", &[("login_hint", payload), ("ui_locales", payload), ("state", payload)]);
+        let query = crate::testing::encode_form(&[("p", payload)]);
         let value = query.trim_start_matches("p=");
-        for browser in [&world.browser(), &signed_in] {
+        for browser in [&fixture.browser(), &signed_in] {
             for path in [
                 format!("/login?continue={hint}"),
                 format!("/login?continue={value}"),
@@ -56,54 +56,54 @@ async fn nothing_that_is_sent_comes_back_as_markup() {
                 format!("/account?done={value}"),
                 format!("/link/{}", value.replace("%2F", "_").replace('+', "_")),
             ] {
-                harmless(&browser.get(&path).await, payload);
+                assert_harmless(&browser.get(&path).await, payload);
             }
             for header in ["accept-language", "user-agent", "origin"] {
                 if payload.is_ascii() {
-                    harmless(&browser.send("GET", "/login?done=logout", &[(header, payload)], "").await, payload);
+                    assert_harmless(&browser.send("GET", "/login?done=logout", &[(header, payload)], "").await, payload);
                 }
             }
             let login = [("username", payload), ("password", payload), ("continue", payload), ("csrf", payload)];
-            harmless(&browser.post("/login", &login).await, payload);
-            harmless(
+            assert_harmless(&browser.post("/login", &login).await, payload);
+            assert_harmless(
                 &browser.post(&link, &[("password", payload), ("again", payload), ("csrf", payload)]).await,
                 payload,
             );
         }
-        let browser = world.browser();
-        harmless(&browser.fill("/login", &[("username", payload), ("password", payload)]).await, payload);
+        let browser = fixture.browser();
+        assert_harmless(&browser.open_and_submit("/login", &[("username", payload), ("password", payload)]).await, payload);
         let names = ["session", "client", "current", "password", "again", "scope", "remember", "continue", "username"];
         let fields: Vec<_> = names.iter().map(|name| (*name, payload)).chain([("csrf", csrf.as_str())]).collect();
         for path in ["/account/sessions/end", "/account/approvals/remove", "/account/password", "/consent"] {
-            harmless(&signed_in.post(path, &fields).await, payload);
+            assert_harmless(&signed_in.post(path, &fields).await, payload);
         }
     }
 }
 
 #[tokio::test]
-async fn names_of_clients_are_text() {
-    let world = World::new();
-    let browser = world.signed_in("alice").await;
+async fn client_names_are_escaped() {
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
     for (n, payload) in PAYLOADS.into_iter().filter(|payload| payload.is_ascii()).enumerate() {
         let id = format!("c{n}");
-        world.client(&id, ClientPatch { client_name: Some(payload.to_owned()), ..ClientPatch::default() });
-        let page = browser.get(&format!("/consent?continue={}", world.continuation(&id, &[]))).await;
+        fixture.create_client(&id, ClientPatch { client_name: Some(payload.to_owned()), ..ClientPatch::default() });
+        let page = browser.get(&format!("/consent?continue={}", fixture.continuation(&id, &[]))).await;
         assert_eq!(page.status, 200);
-        harmless(&page, payload);
-        assert!(page.says(payload));
+        assert_harmless(&page, payload);
+        assert!(page.contains_text(payload));
     }
 }
 
 #[tokio::test]
-async fn every_page_forbids_others_scripts_frames_and_referrers() {
-    let world = World::new();
-    let browser = world.signed_in("alice").await;
-    let link = world.link(2, LinkKind::SetPassword);
-    let consent = format!("/consent?continue={}", world.continuation("rp", &[]));
+async fn every_page_forbids_foreign_scripts_framing_and_referrers() {
+    let fixture = Fixture::new();
+    let browser = fixture.signed_in("alice").await;
+    let link = fixture.create_link(2, LinkKind::SetPassword);
+    let consent = format!("/consent?continue={}", fixture.continuation("rp", &[]));
     for path in ["/login?done=logout", "/account", "/logout", "/link/x", "/consent", &link, &consent] {
-        let answer = browser.get(path).await;
-        answer.page();
-        let policy = answer.headers["content-security-policy"].to_str().unwrap();
+        let response = browser.get(path).await;
+        response.elements();
+        let policy = response.headers["content-security-policy"].to_str().unwrap();
         for directive in
             ["default-src 'none'", "style-src 'self'", "img-src 'self'", "frame-ancestors 'none'", "base-uri 'none'"]
         {
@@ -111,7 +111,7 @@ async fn every_page_forbids_others_scripts_frames_and_referrers() {
         }
         // Only pages with the navigation menu have a script, which is our own.
         assert_eq!(policy.contains("script-src 'self'"), path == "/account", "{path}: {policy}");
-        assert_eq!(answer.text.contains("<script"), path == "/account", "{path}");
+        assert_eq!(response.text.contains("<script"), path == "/account", "{path}");
         assert!(!policy.contains("unsafe"));
         // The consent page redirects to the client.
         assert_eq!(policy.contains("form-action 'self'"), path != consent, "{path}: {policy}");
@@ -122,38 +122,38 @@ async fn every_page_forbids_others_scripts_frames_and_referrers() {
             ("x-content-type-options", "nosniff"),
             ("cross-origin-opener-policy", "same-origin"),
         ] {
-            assert_eq!(answer.headers[name], value, "{path} {name}");
+            assert_eq!(response.headers[name], value, "{path} {name}");
         }
-        assert!(answer.headers.contains_key("permissions-policy"));
+        assert!(response.headers.contains_key("permissions-policy"));
     }
 }
 
 #[tokio::test]
-async fn what_does_not_fit_is_refused_in_html() {
-    let world = World::new();
-    let browser = world.browser();
+async fn invalid_requests_get_html_error_pages() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
     let large = format!("username={}", "x".repeat(70_000));
-    let answer = browser.send("POST", "/login", &[("content-type", FORM)], &large).await;
-    assert_eq!(answer.status, 413);
-    assert!(answer.says("the body is too large"));
+    let response = browser.send("POST", "/login", &[("content-type", FORM_CONTENT_TYPE)], &large).await;
+    assert_eq!(response.status, 413);
+    assert!(response.contains_text("the body is too large"));
     for media in ["application/json", "multipart/form-data; boundary=x", "text/plain"] {
-        let answer = browser.send("POST", "/login", &[("content-type", media)], "{}").await;
-        assert_eq!(answer.status, 415, "{media}");
-        answer.page();
+        let response = browser.send("POST", "/login", &[("content-type", media)], "{}").await;
+        assert_eq!(response.status, 415, "{media}");
+        response.elements();
     }
     for body in ["username=%", "username=%ff", "username=a&username=b", "username=%00"] {
-        let answer = browser.send("POST", "/login", &[("content-type", FORM)], body).await;
-        assert_eq!(answer.status, 400, "{body}");
-        answer.page();
+        let response = browser.send("POST", "/login", &[("content-type", FORM_CONTENT_TYPE)], body).await;
+        assert_eq!(response.status, 400, "{body}");
+        response.elements();
     }
     for (method, path) in
         [("PUT", "/login"), ("DELETE", "/account"), ("POST", "/account"), ("GET", "/account/password")]
     {
         assert_eq!(browser.send(method, path, &[], "").await.status, 405, "{method} {path}");
     }
-    let answer = browser.send("GET", "/login", &[("host", "evil.example")], "").await;
-    assert_eq!(answer.status, 421);
-    assert!(answer.says("Nobody answers here"));
+    let response = browser.send("GET", "/login", &[("host", "evil.example")], "").await;
+    assert_eq!(response.status, 421);
+    assert!(response.contains_text("Nobody answers here"));
     for file in ["/woad/style.css", "/woad/icon.svg"] {
         assert_eq!(
             browser.send("GET", file, &[("host", "evil.example")], "").await.status,
@@ -167,27 +167,27 @@ async fn what_does_not_fit_is_refused_in_html() {
 }
 
 #[tokio::test]
-async fn errors_speak_the_persons_language_and_name_a_reference() {
-    let world = World::new();
-    let answer = world.browser().send("GET", "/link/x", &[("accept-language", "de-DE,de;q=0.9")], "").await;
-    assert!(answer.says("Dieser Link funktioniert nicht mehr") && answer.text.contains("<html lang=\"de\""));
-    let reference = answer.headers["x-request-id"].to_str().unwrap();
+async fn error_pages_use_the_users_language_and_show_a_reference() {
+    let fixture = Fixture::new();
+    let response = fixture.browser().send("GET", "/link/x", &[("accept-language", "de-DE,de;q=0.9")], "").await;
+    assert!(response.contains_text("Dieser Link funktioniert nicht mehr") && response.text.contains("<html lang=\"de\""));
+    let reference = response.headers["x-request-id"].to_str().unwrap();
     let end = &reference[reference.len() - 8..];
-    assert!(answer.text.contains(&format!("Kennung: <code>{end}</code>")), "{reference} in {}", answer.text);
+    assert!(response.text.contains(&format!("Kennung: <code>{end}</code>")), "{reference} in {}", response.text);
 }
 
 /// This includes unknown paths, which no handler sees.
 #[tokio::test]
-async fn every_error_names_the_organisation_and_one_way_on() {
-    let world = World::new();
+async fn every_error_page_shows_the_organisation_and_one_next_step() {
+    let fixture = Fixture::new();
     let settings = SettingsPatch { support_mail: Some("help@river.example".to_owned()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    let browser = world.browser();
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let browser = fixture.browser();
     for (path, title) in [("/nothing", "There is nothing here"), ("/link/x", "This link works no more")] {
         let page = browser.send("GET", path, &[("accept", "text/html")], "").await;
-        assert!(page.says(title) && page.says("The <Virtual> Organisation"), "{path}: {}", page.text);
-        let links: Vec<_> = page.page().into_iter().filter(|element| element.name == "a").collect();
+        assert!(page.contains_text(title) && page.contains_text("The <Virtual> Organisation"), "{path}: {}", page.text);
+        let links: Vec<_> = page.elements().into_iter().filter(|element| element.name == "a").collect();
         let links: Vec<_> = links.iter().filter_map(|link| link.get("href")).collect();
         assert_eq!(links, ["/account", "mailto:help@river.example"], "{path}");
     }
@@ -195,10 +195,10 @@ async fn every_error_names_the_organisation_and_one_way_on() {
 }
 
 #[tokio::test]
-async fn style_and_icon_are_kept_for_ever_under_their_own_name() {
-    let world = World::new();
-    let browser = world.browser();
-    let page = browser.get("/login").await.page();
+async fn stylesheet_and_icon_are_cached_forever_under_versioned_urls() {
+    let fixture = Fixture::new();
+    let browser = fixture.browser();
+    let page = browser.get("/login").await.elements();
     let style = page.iter().find(|element| element.get("rel") == Some("stylesheet")).unwrap();
     let named = browser.get(style.get("href").unwrap()).await;
     assert_eq!(named.headers["content-type"], "text/css; charset=utf-8");

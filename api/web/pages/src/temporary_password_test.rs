@@ -8,154 +8,154 @@ use std::time::Duration;
 use prometheus::Registry;
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::store::{Backend, BoxFuture, TxFn, ViewFn};
-use raft_store_core::{Done, Freshness, Request, Store, StoreError};
+use raft_store_core::{StoreResponse, Freshness, StoreRequest, Store, StoreError};
 use woad_http::{Metrics, Services};
 use woad_identity::link::LinkKind;
 use woad_identity::{Caller, UserId, password};
 
-use crate::testing::{Browser, PASSWORD, Page, World, asks_to_sign_in, hash, vo};
+use crate::testing::{Browser, PASSWORD, PageExt, Fixture, is_login_redirect, password_hash, vo};
 
 const PAGE: &str = "/login/password";
-const PENDING: &str = "__Host-woad-sign-in";
-const OWN: &str = "nine slow herons";
+const SIGN_IN_COOKIE: &str = "__Host-woad-sign-in";
+const NEW_PASSWORD: &str = "nine slow herons";
 
 /// Returns a fixture in which Alice has a temporary password.
-fn world() -> World {
-    let world = World::new();
-    world.decided(|tx| password::set_temporary(tx, &vo(), UserId([1; 16]), hash(), &Caller::system()));
-    world
+fn fixture_with_temporary_password() -> Fixture {
+    let fixture = Fixture::new();
+    fixture.run_operation(|tx| password::set_temporary(tx, &vo(), UserId([1; 16]), password_hash(), &Caller::system()));
+    fixture
 }
 
-async fn choose(browser: &Browser<'_>, new: &str) -> crate::testing::Answer {
-    browser.fill(PAGE, &[("password", new), ("again", new)]).await
+async fn choose_password(browser: &Browser<'_>, new: &str) -> crate::testing::TestResponse {
+    browser.open_and_submit(PAGE, &[("password", new), ("again", new)]).await
 }
 
 #[tokio::test]
-async fn somebody_replaces_a_temporary_password_and_goes_on_to_the_application() {
-    let world = world();
-    let browser = world.browser();
-    let request = world.continuation("rp", &[("prompt", "login")]);
-    let answer = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
-    assert_eq!((answer.status, answer.location()), (303, PAGE));
-    assert!(answer.cookie("__Host-woad").is_none() && answer.cookie(PENDING).is_some());
-    assert!(asks_to_sign_in(&browser.get("/account").await), "she is not signed in");
+async fn user_replaces_temporary_password_and_continues_to_client() {
+    let fixture = fixture_with_temporary_password();
+    let browser = fixture.browser();
+    let request = fixture.continuation("rp", &[("prompt", "login")]);
+    let response = browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
+    assert_eq!((response.status, response.location()), (303, PAGE));
+    assert!(response.cookie("__Host-woad").is_none() && response.cookie(SIGN_IN_COOKIE).is_some());
+    assert!(is_login_redirect(&browser.get("/account").await), "she is not signed in");
     let page = browser.get(PAGE).await;
-    assert!(page.says("Choose your own password") && page.says("alice"), "{}", page.text);
+    assert!(page.contains_text("Choose your own password") && page.contains_text("alice"), "{}", page.text);
     let policy = page.headers["content-security-policy"].to_str().unwrap();
     assert!(!policy.contains("form-action") && policy.contains("default-src 'none'"), "{policy}");
 
-    for (new, why) in [(PASSWORD, "Choose another password than the temporary one."), ("short", "too short")] {
-        let answer = choose(&browser, new).await;
-        assert_eq!(answer.status, 400, "{new}");
-        assert!(answer.says(why), "{new}: {}", answer.text);
+    for (new, reason) in [(PASSWORD, "Choose another password than the temporary one."), ("short", "too short")] {
+        let response = choose_password(&browser, new).await;
+        assert_eq!(response.status, 400, "{new}");
+        assert!(response.contains_text(reason), "{new}: {}", response.text);
     }
-    let before = browser.jar.borrow()[PENDING].clone();
-    let answer = choose(&browser, OWN).await;
-    assert_eq!((answer.status, answer.location()), (303, format!("/authorize?continue={request}").as_str()));
-    assert!(answer.cookie(PENDING).unwrap().contains("Max-Age=0"));
-    assert!(browser.get("/account").await.says("alice"));
+    let before = browser.jar.borrow()[SIGN_IN_COOKIE].clone();
+    let response = choose_password(&browser, NEW_PASSWORD).await;
+    assert_eq!((response.status, response.location()), (303, format!("/authorize?continue={request}").as_str()));
+    assert!(response.cookie(SIGN_IN_COOKIE).unwrap().contains("Max-Age=0"));
+    assert!(browser.get("/account").await.contains_text("alice"));
 
-    let again = world.browser();
-    again.jar.borrow_mut().insert(PENDING.to_owned(), before);
+    let again = fixture.browser();
+    again.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), before);
     assert_eq!(again.get(PAGE).await.location(), "/login", "a step is done once");
     assert_eq!(again.sign_in("/login", "alice", PASSWORD).await.status, 403, "the temporary password is gone");
-    assert_eq!(again.sign_in("/login", "alice", OWN).await.location(), "/home");
-    let text = prometheus::TextEncoder::new().encode_to_string(&world.registry.gather()).unwrap();
+    assert_eq!(again.sign_in("/login", "alice", NEW_PASSWORD).await.location(), "/home");
+    let text = prometheus::TextEncoder::new().encode_to_string(&fixture.registry.gather()).unwrap();
     for (outcome, count) in [("incomplete", 1), ("signed_in", 2)] {
         assert!(text.contains(&format!("woad_sign_ins_total{{outcome=\"{outcome}\"}} {count}")), "{text}");
     }
 }
 
 #[tokio::test]
-async fn nobody_chooses_a_password_without_the_sign_in_or_by_another_sites_form() {
-    let world = world();
-    assert_eq!(world.browser().get(PAGE).await.location(), "/login");
-    let stranger = world.browser();
-    let csrf = stranger.get("/login").await.field("csrf");
+async fn choosing_a_password_requires_pending_sign_in_and_csrf_token() {
+    let fixture = fixture_with_temporary_password();
+    assert_eq!(fixture.browser().get(PAGE).await.location(), "/login");
+    let stranger = fixture.browser();
+    let csrf = stranger.get("/login").await.field_value("csrf");
     for token in ["", "x", "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"] {
-        stranger.jar.borrow_mut().insert(PENDING.to_owned(), token.to_owned());
-        let answer = stranger.post(PAGE, &[("password", OWN), ("again", OWN), ("csrf", &csrf)]).await;
-        assert_eq!(answer.status, 400, "{token}");
+        stranger.jar.borrow_mut().insert(SIGN_IN_COOKIE.to_owned(), token.to_owned());
+        let response = stranger.post(PAGE, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD), ("csrf", &csrf)]).await;
+        assert_eq!(response.status, 400, "{token}");
     }
-    let browser = world.browser();
+    let browser = fixture.browser();
     browser.sign_in("/login", "alice", PASSWORD).await;
-    let answer = browser.post(PAGE, &[("password", OWN), ("again", OWN), ("csrf", &csrf)]).await;
-    assert_eq!(answer.status, 403, "not the form of this browser");
+    let response = browser.post(PAGE, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD), ("csrf", &csrf)]).await;
+    assert_eq!(response.status, 403, "not the form of this browser");
     let page = browser.get(PAGE).await;
-    world.pass(Duration::from_secs(600));
-    let answer = browser.answer(PAGE, &page, &[("password", OWN), ("again", OWN)]).await;
-    assert_eq!(answer.status, 400, "too late");
+    fixture.advance_time(Duration::from_secs(600));
+    let response = browser.submit_form(PAGE, &page, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
+    assert_eq!(response.status, 400, "too late");
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), PAGE);
 }
 
 /// A password entered for one user must never become the password of another user who has since signed in with the same
 /// browser.
 #[tokio::test]
-async fn a_form_for_one_person_sets_nobody_elses_password() {
-    let world = world();
-    world.decided(|tx| password::set_temporary(tx, &vo(), UserId([2; 16]), hash(), &Caller::system()));
-    let browser = world.browser();
+async fn form_for_one_user_cannot_set_another_users_password() {
+    let fixture = fixture_with_temporary_password();
+    fixture.run_operation(|tx| password::set_temporary(tx, &vo(), UserId([2; 16]), password_hash(), &Caller::system()));
+    let browser = fixture.browser();
     browser.sign_in("/login", "alice", PASSWORD).await;
     let for_alice = browser.get(PAGE).await;
     browser.sign_in("/login", "bob", PASSWORD).await;
-    let answer = browser.answer(PAGE, &for_alice, &[("password", OWN), ("again", OWN)]).await;
-    assert_eq!(answer.status, 403);
-    assert!(answer.says("This form had expired") && answer.says("bob"), "{}", answer.text);
-    let answer = browser.answer(PAGE, &answer, &[("password", OWN), ("again", OWN)]).await;
-    assert_eq!(answer.location(), "/home");
-    assert_eq!(world.browser().sign_in("/login", "alice", PASSWORD).await.location(), PAGE, "hers is as it was");
+    let response = browser.submit_form(PAGE, &for_alice, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
+    assert_eq!(response.status, 403);
+    assert!(response.contains_text("This form had expired") && response.contains_text("bob"), "{}", response.text);
+    let response = browser.submit_form(PAGE, &response, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
+    assert_eq!(response.location(), "/home");
+    assert_eq!(fixture.browser().sign_in("/login", "alice", PASSWORD).await.location(), PAGE, "hers is as it was");
 }
 
 #[tokio::test]
-async fn a_temporary_password_does_not_stay_by_a_one_time_link() {
-    let world = world();
-    let (link, browser) = (world.link(1, LinkKind::SetPassword), world.browser());
-    let answer = browser.fill(&link, &[("password", PASSWORD), ("again", PASSWORD)]).await;
-    assert_eq!(answer.status, 400);
-    assert!(answer.says("Choose another password than the temporary one."), "{}", answer.text);
-    let answer = browser.answer(&link, &answer, &[("password", OWN), ("again", OWN)]).await;
-    assert_eq!(answer.status, 303, "{}", answer.text);
+async fn one_time_link_cannot_keep_the_temporary_password() {
+    let fixture = fixture_with_temporary_password();
+    let (link, browser) = (fixture.create_link(1, LinkKind::SetPassword), fixture.browser());
+    let response = browser.open_and_submit(&link, &[("password", PASSWORD), ("again", PASSWORD)]).await;
+    assert_eq!(response.status, 400);
+    assert!(response.contains_text("Choose another password than the temporary one."), "{}", response.text);
+    let response = browser.submit_form(&link, &response, &[("password", NEW_PASSWORD), ("again", NEW_PASSWORD)]).await;
+    assert_eq!(response.status, 303, "{}", response.text);
 }
 
 /// A store that fails one transaction, as when the leader is lost and a new one is elected a moment later.
-struct LosesLeader {
+struct LeaderLossBackend {
     memory: Arc<MemoryStore>,
     /// The number of transactions that succeed before the failing one.
-    before: AtomicU32,
+    remaining_successes: AtomicU32,
 }
 
-impl Backend for LosesLeader {
-    fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        if self.before.fetch_sub(1, Ordering::Relaxed) == 0 {
-            return Box::pin(ready(Err(StoreError::NotDone { retry: Duration::from_secs(1) })));
+impl Backend for LeaderLossBackend {
+    fn transact<'a>(&'a self, cx: &'a StoreRequest, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        if self.remaining_successes.fetch_sub(1, Ordering::Relaxed) == 0 {
+            return Box::pin(ready(Err(StoreError::Unavailable { retry_after: Duration::from_secs(1) })));
         }
         self.memory.transact(cx, f)
     }
 
     fn view<'a>(
         &'a self,
-        cx: &'a Request,
-        fresh: Freshness,
+        cx: &'a StoreRequest,
+        freshness: Freshness,
         f: &'a mut ViewFn<'_>,
-    ) -> BoxFuture<'a, Result<Done<()>, StoreError>> {
-        self.memory.view(cx, fresh, f)
+    ) -> BoxFuture<'a, Result<StoreResponse<()>, StoreError>> {
+        self.memory.view(cx, freshness, f)
     }
 }
 
 #[tokio::test]
-async fn whoever_gets_no_session_after_choosing_signs_in_with_the_new_password_and_goes_on() {
-    let mut world = world();
-    let request = world.continuation("rp", &[]);
+async fn if_session_creation_fails_user_signs_in_with_new_password_and_continues() {
+    let mut fixture = fixture_with_temporary_password();
+    let request = fixture.continuation("rp", &[]);
     // Three transactions precede the session's: the attempt, the pending sign-in and the new password.
-    let store = Store::new(Arc::new(LosesLeader { memory: world.memory.clone(), before: AtomicU32::new(3) }));
+    let store = Store::new(Arc::new(LeaderLossBackend { memory: fixture.memory.clone(), remaining_successes: AtomicU32::new(3) }));
     let services = Services::new(store, Metrics::register(&Registry::new()).unwrap());
-    world.router = crate::router(services.with_pages(Arc::new(woad_ui::error::Pages)));
-    let browser = world.browser();
+    fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+    let browser = fixture.browser();
     browser.sign_in(&format!("/login?continue={request}"), "alice", PASSWORD).await;
-    let answer = choose(&browser, OWN).await;
-    assert_eq!(answer.status, 303, "{}", answer.text);
-    let login = browser.get(answer.location()).await;
-    assert!(login.says("Your password is set. You can sign in with it now."), "{}", login.text);
-    let answer = browser.answer("/login", &login, &[("username", "alice"), ("password", OWN)]).await;
-    assert_eq!(answer.location(), format!("/authorize?continue={request}"));
+    let response = choose_password(&browser, NEW_PASSWORD).await;
+    assert_eq!(response.status, 303, "{}", response.text);
+    let login = browser.get(response.location()).await;
+    assert!(login.contains_text("Your password is set. You can sign in with it now."), "{}", login.text);
+    let response = browser.submit_form("/login", &login, &[("username", "alice"), ("password", NEW_PASSWORD)]).await;
+    assert_eq!(response.location(), format!("/authorize?continue={request}"));
 }

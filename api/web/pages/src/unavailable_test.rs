@@ -8,24 +8,24 @@ use prometheus::Registry;
 use raft_store_core::{AttemptId, StoreError};
 use woad_http::{Metrics, PasswordPool, Services};
 
-use crate::testing::{PASSWORD, Page, World};
+use crate::testing::{PASSWORD, PageExt, Fixture};
 
 #[tokio::test]
-async fn without_a_quorum_nobody_signs_in_and_is_told_so() {
-    let mut world = World::new();
-    let consent = world.continuation("rp", &[]);
+async fn without_quorum_sign_in_fails_with_an_explanation() {
+    let mut fixture = Fixture::new();
+    let consent = fixture.continuation("rp", &[]);
     let retry = Duration::from_millis(300);
-    for (error, words) in [
-        (StoreError::NotDone { retry }, "Not possible right now"),
-        (StoreError::Unknown { attempt: AttemptId([0; 16]) }, "The outcome is not known"),
+    for (error, expected) in [
+        (StoreError::Unavailable { retry_after: retry }, "Not possible right now"),
+        (StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, "The outcome is not known"),
     ] {
-        let services = Services::new(world.cut_off(false, error), Metrics::register(&Registry::new()).unwrap());
-        world.router = crate::router(services.with_pages(Arc::new(woad_ui::error::Pages)));
-        let browser = world.browser();
-        let answer = browser.sign_in("/login", "alice", PASSWORD).await;
-        assert_eq!(answer.status, 503);
-        assert!(answer.says(words));
-        assert_eq!(answer.headers["retry-after"], "1");
+        let services = Services::new(fixture.isolated_store(false, error), Metrics::register(&Registry::new()).unwrap());
+        fixture.router = crate::router(services.with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
+        let browser = fixture.browser();
+        let response = browser.sign_in("/login", "alice", PASSWORD).await;
+        assert_eq!(response.status, 503);
+        assert!(response.contains_text(expected));
+        assert_eq!(response.headers["retry-after"], "1");
         // A user who came from a client can get back to it through the page that they were on.
         let login = format!("/login?continue={consent}");
         let failed = browser.sign_in(&login, "alice", PASSWORD).await;
@@ -36,31 +36,31 @@ async fn without_a_quorum_nobody_signs_in_and_is_told_so() {
         );
         for path in [format!("/consent?continue={consent}"), "/logout".to_owned(), format!("/link/{}", "a".repeat(43))]
         {
-            let answer = browser.get(&path).await;
-            assert_eq!(answer.status, 503, "{path}");
-            assert!(answer.page().iter().any(|element| element.get("href") == Some(&path)), "{path}: {}", answer.text);
+            let response = browser.get(&path).await;
+            assert_eq!(response.status, 503, "{path}");
+            assert!(response.elements().iter().any(|element| element.get("href") == Some(&path)), "{path}: {}", response.text);
         }
     }
 }
 
 #[tokio::test]
-async fn more_passwords_than_fit_the_pool_are_sent_away() {
-    let mut world = World::new();
+async fn sign_ins_beyond_the_hashing_pool_capacity_are_rejected() {
+    let mut fixture = Fixture::new();
     let metrics = Metrics::register(&Registry::new()).unwrap();
     let pool = PasswordPool::new(NonZeroUsize::MIN, 0, metrics.clone());
-    let services = Services::new(world.store(), metrics);
-    world.router = crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::Pages)));
+    let services = Services::new(fixture.store(), metrics);
+    fixture.router = crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::DefaultPageRenderer)));
     // More tries than a username is allowed without throttling: a password that was never checked is not a failed
     // attempt.
     for _ in 0..8 {
-        let (one, other) = (world.browser(), world.browser());
+        let (one, other) = (fixture.browser(), fixture.browser());
         let (one, other) =
             tokio::join!(one.sign_in("/login", "alice", PASSWORD), other.sign_in("/login", "bob", PASSWORD));
         let mut statuses = [one.status, other.status];
         statuses.sort_unstable();
         assert_eq!(statuses, [303, 503]);
-        let refused = if one.status == 503 { one } else { other };
-        assert!(refused.says("Not possible right now"));
-        assert!(refused.headers.contains_key("retry-after"));
+        let error = if one.status == 503 { one } else { other };
+        assert!(error.contains_text("Not possible right now"));
+        assert!(error.headers.contains_key("retry-after"));
     }
 }

@@ -3,26 +3,26 @@
 use std::collections::BTreeSet;
 
 use askama::filters::Safe;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_identity::client::Client;
 use woad_identity::realm::Realm;
-use woad_identity::scope::{Scope, ScopeList, single_claim};
-use woad_identity::token::Profile;
+use woad_identity::scope::{Scope, ScopeList, parse_single_claim};
+use woad_identity::token::JwtProfile;
 
-use crate::html::{escaped, fill};
-use crate::scopes::{self, OwnWords};
-use crate::text::Lang;
+use crate::html::{escape_text, message_with_html};
+use crate::scopes::{self, CustomScopeDescriptions};
+use crate::i18n::Lang;
 
 /// The summary of a client's access, for `templates/access.html`.
-pub struct AccessWords {
+pub struct AccessSummary {
     /// Sentences such as "It learns your name and groups."
     pub learns: Vec<String>,
     /// The remaining permissions, one sentence each.
-    pub rights: Vec<RightLine>,
+    pub rights: Vec<PermissionLine>,
 }
 
 /// One permission that a client gets.
-pub struct RightLine {
+pub struct PermissionLine {
     /// The sentence that describes the permission.
     pub words: Safe<String>,
     /// Whether the permission lets the client change or start something.
@@ -31,24 +31,24 @@ pub struct RightLine {
 
 /// The scopes that disclose user data to a client, with the messages that name the data, in display order. A scope may
 /// be followed by a path.
-const KNOWLEDGE: [(&str, &str); 11] = [
+const DISCLOSING_SCOPES: [(&str, &str); 11] = [
     ("profile", "learns-name"),
     ("profile", "learns-profile"),
     ("email", "learns-email"),
     ("phone", "learns-phone"),
     ("address", "learns-address"),
-    ("wlcg.groups", GROUPS),
-    ("entitlements", GROUPS),
-    ("eduperson_entitlement", GROUPS),
+    ("wlcg.groups", GROUPS_MESSAGE),
+    ("entitlements", GROUPS_MESSAGE),
+    ("eduperson_entitlement", GROUPS_MESSAGE),
     ("eduperson_scoped_affiliation", "learns-affiliation"),
     ("eduperson_assurance", "learns-assurance"),
     ("ssh-keys", "learns-ssh-keys"),
 ];
-const GROUPS: &str = "learns-groups";
+const GROUPS_MESSAGE: &str = "learns-groups";
 
 /// Scopes that apply to the same resource, so that one sentence describes several of them. Each entry has the scope,
 /// the resource's message and the verb's message, in display order.
-const TOGETHER: [(&str, &str, &str); 8] = [
+const GROUPED_SCOPES: [(&str, &str, &str); 8] = [
     ("storage.read", "can-data", "can-data-read"),
     ("storage.create", "can-data", "can-data-create"),
     ("storage.modify", "can-data", "can-data-change"),
@@ -60,93 +60,93 @@ const TOGETHER: [(&str, &str, &str); 8] = [
 ];
 
 /// Scopes that one sentence describes.
-struct Right<'a> {
-    /// The resource: a message from [`TOGETHER`] and a path. `None` for a single scope with its own description.
-    things: Option<(&'static str, &'a str)>,
+struct ScopeGroup<'a> {
+    /// The resource: a message from [`GROUPED_SCOPES`] and a path. `None` for a single scope with its own description.
+    resource: Option<(&'static str, &'a str)>,
     scopes: Vec<&'a str>,
 }
 
-impl AccessWords {
+impl AccessSummary {
     /// Summarises what these scopes allow a client.
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn of(lang: Lang, own: &OwnWords, realm: &Realm, client: &Client, scopes: &ScopeList) -> Result<Self, Abort> {
-        let profile = Profile::choose(&client.scopes()?, realm.default_profile()?);
-        Ok(Self::new(lang, own, scopes, profile))
+    pub fn for_client(lang: Lang, custom: &CustomScopeDescriptions, realm: &Realm, client: &Client, scopes: &ScopeList) -> Result<Self, AbortError> {
+        let profile = JwtProfile::choose(&client.scopes()?, realm.default_profile()?);
+        Ok(Self::new(lang, custom, scopes, profile))
     }
 
-    fn new(lang: Lang, own: &OwnWords, scopes: &ScopeList, profile: Profile) -> Self {
-        let stays = scopes.has("offline_access").then(|| lang.text("stays"));
+    fn new(lang: Lang, custom: &CustomScopeDescriptions, scopes: &ScopeList, profile: JwtProfile) -> Self {
+        let offline_sentence = scopes.has("offline_access").then(|| lang.text("stays"));
         Self {
-            learns: learns(lang, own, scopes, profile).into_iter().chain(stays).collect(),
-            rights: rights(own, scopes).iter().map(|right| right.line(lang, own)).collect(),
+            learns: describe_disclosures(lang, custom, scopes, profile).into_iter().chain(offline_sentence).collect(),
+            rights: group_scopes(custom, scopes).iter().map(|group| group.describe(lang, custom)).collect(),
         }
     }
 }
 
 /// Splits a scope into its name and its path.
-fn parts(scope: &str) -> (&str, &str) {
+fn split_scope(scope: &str) -> (&str, &str) {
     let (name, path) = scope.find(":/").map_or((scope, ""), |colon| scope.split_at(colon));
     (name, path.trim_start_matches(':'))
 }
 
-fn learns(lang: Lang, own: &OwnWords, scopes: &ScopeList, profile: Profile) -> Option<String> {
-    let asked = |name: &str| {
+fn describe_disclosures(lang: Lang, custom: &CustomScopeDescriptions, scopes: &ScopeList, profile: JwtProfile) -> Option<String> {
+    let requested = |name: &str| {
         let mut all = scopes.iter().map(Scope::as_str);
-        all.any(|scope| parts(scope).0 == name && !own.describes(scope))
+        all.any(|scope| split_scope(scope).0 == name && !custom.has_description(scope))
     };
     // Tokens of these profiles include groups even if they were not requested.
-    let groups = profile == Profile::Kc || profile == Profile::Iam && scopes.has("profile");
-    let things = KNOWLEDGE.iter().filter(|(name, message)| asked(name) || groups && *message == GROUPS);
-    let mut things: Vec<&str> = things.map(|(_, message)| *message).collect();
-    let single = scopes.iter().filter(|scope| !own.describes(scope.as_str()));
-    things.extend(single.filter_map(|scope| single_claim(scope.as_str())).map(|(claim, _)| scopes::thing(claim)));
+    let groups = profile == JwtProfile::Kc || profile == JwtProfile::Iam && scopes.has("profile");
+    let items = DISCLOSING_SCOPES.iter().filter(|(name, message)| requested(name) || groups && *message == GROUPS_MESSAGE);
+    let mut items: Vec<&str> = items.map(|(_, message)| *message).collect();
+    let single = scopes.iter().filter(|scope| !custom.has_description(scope.as_str()));
+    items.extend(single.filter_map(|scope| parse_single_claim(scope.as_str())).map(|(claim, _)| scopes::claim_message_key(claim)));
     let mut seen = BTreeSet::new();
-    things.retain(|thing| seen.insert(*thing));
-    if things.is_empty() {
+    items.retain(|item| seen.insert(*item));
+    if items.is_empty() {
         return scopes.has("openid").then(|| lang.text("learns-who"));
     }
-    let things: Vec<String> = things.into_iter().map(|message| lang.text(message)).collect();
-    Some(lang.with("learns", "things", lang.list(&things)))
+    let items: Vec<String> = items.into_iter().map(|message| lang.text(message)).collect();
+    Some(lang.with("learns", "things", lang.format_list(&items)))
 }
 
-fn rights<'a>(own: &OwnWords, scopes: &'a ScopeList) -> Vec<Right<'a>> {
-    let mut rights = Vec::<Right<'_>>::new();
+fn group_scopes<'a>(custom: &CustomScopeDescriptions, scopes: &'a ScopeList) -> Vec<ScopeGroup<'a>> {
+    let mut scope_groups = Vec::<ScopeGroup<'_>>::new();
     for scope in scopes.iter().map(Scope::as_str) {
-        let (name, path) = parts(scope);
-        let described = own.describes(scope);
-        let said = matches!(scope, "openid" | "offline_access")
-            || KNOWLEDGE.iter().any(|(known, _)| *known == name)
-            || single_claim(scope).is_some();
-        if !described && (said || Profile::by_name(scope).is_some()) {
+        let (name, path) = split_scope(scope);
+        let described = custom.has_description(scope);
+        let is_disclosure = matches!(scope, "openid" | "offline_access")
+            || DISCLOSING_SCOPES.iter().any(|(known, _)| *known == name)
+            || parse_single_claim(scope).is_some();
+        if !described && (is_disclosure || JwtProfile::from_name(scope).is_some()) {
             continue;
         }
-        let together = TOGETHER.iter().find(|(known, ..)| *known == name && !described);
+        let grouping = GROUPED_SCOPES.iter().find(|(known, ..)| *known == name && !described);
         // Storage scopes refer to a directory. One without a path is described on its own.
-        let things = together.map(|(_, things, _)| (*things, path)).filter(|things| *things != ("can-data", ""));
-        match rights.iter_mut().find(|right| things.is_some() && right.things == things) {
-            Some(right) => right.scopes.push(scope),
-            None => rights.push(Right { things, scopes: vec![scope] }),
+        let items = grouping.map(|(_, items, _)| (*items, path)).filter(|items| *items != ("can-data", ""));
+        match scope_groups.iter_mut().find(|group| items.is_some() && group.resource == items) {
+            Some(group) => group.scopes.push(scope),
+            None => scope_groups.push(ScopeGroup { resource: items, scopes: vec![scope] }),
         }
     }
-    rights
+    scope_groups
 }
 
-impl Right<'_> {
-    fn line(&self, lang: Lang, own: &OwnWords) -> RightLine {
-        let what = match (self.scopes.as_slice(), self.things) {
+impl ScopeGroup<'_> {
+    fn describe(&self, lang: Lang, custom: &CustomScopeDescriptions) -> PermissionLine {
+        let action = match (self.scopes.as_slice(), self.resource) {
             ([_, _, ..], Some((message, path))) => {
-                let has = |name: &str| self.scopes.iter().any(|scope| parts(scope).0 == name);
-                let verbs = TOGETHER.iter().filter(|(name, ..)| has(name)).map(|(.., verb)| lang.text(verb));
-                let verbs = escaped(&lang.list(&verbs.collect::<Vec<_>>()));
-                fill(lang, message, &[("verbs", verbs), ("path", scopes::folder(lang, path))])
+                let has = |name: &str| self.scopes.iter().any(|scope| split_scope(scope).0 == name);
+                let verbs = GROUPED_SCOPES.iter().filter(|(name, ..)| has(name)).map(|(.., verb)| lang.text(verb));
+                let verbs = escape_text(&lang.format_list(&verbs.collect::<Vec<_>>()));
+                message_with_html(lang, message, &[("verbs", verbs), ("path", scopes::render_path(lang, path))])
             }
-            (scopes, _) => scopes::line(lang, own, scopes.first().copied().unwrap_or_default()).words,
+            (scopes, _) => scopes::describe(lang, custom, scopes.first().copied().unwrap_or_default()).words,
         };
-        RightLine {
-            words: fill(lang, "can", &[("what", what.0)]),
-            acts: self.scopes.iter().any(|scope| !scopes::only_reads(scope)),
+        PermissionLine {
+            words: message_with_html(lang, "can", &[("what", action.0)]),
+            acts: self.scopes.iter().any(|scope| !scopes::is_read_only(scope)),
         }
     }
 }
@@ -155,18 +155,18 @@ impl Right<'_> {
 mod tests {
     use super::*;
 
-    fn said(lang: Lang, scopes: &str, profile: Profile) -> Vec<String> {
-        let words = AccessWords::new(lang, &OwnWords::default(), &ScopeList::parse(scopes).unwrap(), profile);
-        let rights = words.rights.into_iter().map(|right| if right.acts { right.words.0 + "!" } else { right.words.0 });
-        words.learns.into_iter().chain(rights).collect()
+    fn summarise(lang: Lang, scopes: &str, profile: JwtProfile) -> Vec<String> {
+        let summary = AccessSummary::new(lang, &CustomScopeDescriptions::default(), &ScopeList::parse(scopes).unwrap(), profile);
+        let scope_groups = summary.rights.into_iter().map(|group| if group.acts { group.words.0 + "!" } else { group.words.0 });
+        summary.learns.into_iter().chain(scope_groups).collect()
     }
 
     #[test]
-    fn what_is_harmless_is_one_sentence_and_what_has_weight_one_each() {
-        let asked = "openid email profile offline_access wlcg.groups storage.modify:/ compute.create storage.read:/ \
+    fn harmless_scopes_share_one_sentence_and_significant_ones_get_one_each() {
+        let requested = "openid email profile offline_access wlcg.groups storage.modify:/ compute.create storage.read:/ \
                      storage.read:/data wlcg";
         assert_eq!(
-            said(Lang::En, asked, Profile::Wlcg),
+            summarise(Lang::En, requested, JwtProfile::Wlcg),
             [
                 "It learns your name, profile, e-mail address and groups.",
                 "It keeps this access while you are away.",
@@ -176,7 +176,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            said(Lang::De, "profile email storage.modify:/ compute.create compute.cancel x", Profile::Wlcg),
+            summarise(Lang::De, "profile email storage.modify:/ compute.create compute.cancel x", JwtProfile::Wlcg),
             [
                 "Die Anwendung erfährt Ihren Namen, Ihr Profil und Ihre E-Mail-Adresse.",
                 "Die Anwendung kann Daten in jedem Ordner ändern und löschen.!",
@@ -184,9 +184,9 @@ mod tests {
                 "Die Anwendung kann die Berechtigung <bdi dir=\"auto\">x</bdi> nutzen.!",
             ]
         );
-        let asked = "email storage.modify:/ compute.create compute.cancel";
+        let requested = "email storage.modify:/ compute.create compute.cancel";
         assert_eq!(
-            said(Lang::Fr, asked, Profile::Wlcg),
+            summarise(Lang::Fr, requested, JwtProfile::Wlcg),
             [
                 "L’application voit votre adresse e-mail.",
                 "L’application peut modifier et supprimer des données dans n’importe quel dossier.!",
@@ -194,7 +194,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            said(Lang::It, asked, Profile::Wlcg),
+            summarise(Lang::It, requested, JwtProfile::Wlcg),
             [
                 "L’applicazione vede il Suo indirizzo e-mail.",
                 "L’applicazione può modificare e cancellare dati in qualsiasi cartella.!",
@@ -204,26 +204,26 @@ mod tests {
     }
 
     #[test]
-    fn a_client_learns_what_its_tokens_tell() {
-        for (scopes, profile, learns) in [
-            ("openid", Profile::Iam, "It learns who you are here."),
-            ("openid profile", Profile::Iam, "It learns your name, profile and groups."),
-            ("openid profile", Profile::Wlcg, "It learns your name and profile."),
-            ("openid claim:name claim:picture claim:nickname", Profile::Wlcg, "It learns your name and picture."),
-            ("openid", Profile::Kc, "It learns your groups."),
-            ("entitlements wlcg.groups:/a", Profile::Aarc, "It learns your groups."),
+    fn summary_lists_the_claims_that_tokens_disclose() {
+        for (scopes, profile, expected) in [
+            ("openid", JwtProfile::Iam, "It learns who you are here."),
+            ("openid profile", JwtProfile::Iam, "It learns your name, profile and groups."),
+            ("openid profile", JwtProfile::Wlcg, "It learns your name and profile."),
+            ("openid claim:name claim:picture claim:nickname", JwtProfile::Wlcg, "It learns your name and picture."),
+            ("openid", JwtProfile::Kc, "It learns your groups."),
+            ("entitlements wlcg.groups:/a", JwtProfile::Aarc, "It learns your groups."),
         ] {
-            assert_eq!(said(Lang::En, scopes, profile), [learns], "{scopes} {profile:?}");
+            assert_eq!(summarise(Lang::En, scopes, profile), [expected], "{scopes} {profile:?}");
         }
-        assert!(said(Lang::En, "wlcg", Profile::Wlcg).is_empty());
-        assert_eq!(said(Lang::En, "storage.read storage.modify", Profile::Wlcg).len(), 2, "no folder, no data");
+        assert!(summarise(Lang::En, "wlcg", JwtProfile::Wlcg).is_empty());
+        assert_eq!(summarise(Lang::En, "storage.read storage.modify", JwtProfile::Wlcg).len(), 2, "no folder, no data");
     }
 
     #[test]
-    fn a_realms_own_scopes_keep_their_words() {
-        let own = OwnWords(vec![("profile".into(), false, "know your badge".into())]);
-        let words = AccessWords::new(Lang::En, &own, &ScopeList::parse("profile").unwrap(), Profile::Wlcg);
-        assert!(words.learns.is_empty());
-        assert_eq!(words.rights[0].words.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
+    fn custom_scopes_keep_their_descriptions() {
+        let custom = CustomScopeDescriptions(vec![("profile".into(), false, "know your badge".into())]);
+        let summary = AccessSummary::new(Lang::En, &custom, &ScopeList::parse("profile").unwrap(), JwtProfile::Wlcg);
+        assert!(summary.learns.is_empty());
+        assert_eq!(summary.rights[0].words.0, "It can <bdi dir=\"auto\">know your badge</bdi>.");
     }
 }

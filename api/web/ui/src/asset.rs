@@ -1,7 +1,7 @@
 //! Requests for static files, which are the same in every realm.
 
 use http::{HeaderMap, Uri};
-use woad_http::{Incoming, Rejection, Requirement, Requires};
+use woad_http::{IncomingRequest, Rejection, RouteRequirement, RequirementKind};
 
 /// An unauthenticated request for a stylesheet or an icon. The host does not have to belong to a realm, so that the
 /// error page for an unknown host is styled like the others.
@@ -12,10 +12,10 @@ pub struct AssetCall {
     pub headers: HeaderMap,
 }
 
-impl<S: Sync> Requirement<S> for AssetCall {
-    const REQUIRES: Requires = Requires::Public;
+impl<S: Sync> RouteRequirement<S> for AssetCall {
+    const KIND: RequirementKind = RequirementKind::Public;
 
-    async fn admit(_: &S, incoming: Incoming) -> Result<Self, Rejection> {
+    async fn admit(_: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
         Ok(Self { uri: incoming.parts.uri, headers: incoming.parts.headers })
     }
 }

@@ -1,7 +1,7 @@
 //! Describes a client that requests access: what it will be able to do, and who runs it.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use url::Url;
 use woad_identity::client::{self, Client, Clients};
 use woad_identity::realm::Realm;
@@ -9,64 +9,64 @@ use woad_identity::scope::ScopeList;
 use woad_identity::token::WLCG_ANY_AUDIENCE;
 use woad_identity::{ClientId, RealmId};
 
-use crate::access_words::AccessWords;
-use crate::html::around;
-use crate::scopes::{self, OwnWords, ScopeLine};
-use crate::text::Lang;
+use crate::access_summary::AccessSummary;
+use crate::html::message_with_text;
+use crate::scopes::{self, CustomScopeDescriptions, ScopeLine};
+use crate::i18n::Lang;
 
 /// The description of a client, for `templates/access.html`.
-pub struct ClientWords {
+pub struct ClientSummary {
     /// A summary of what the client learns and may do.
-    pub access: AccessWords,
+    pub access: AccessSummary,
     /// The individual scopes behind the summary.
     pub scopes: Vec<ScopeLine>,
     /// Links to the client's own pages.
-    pub links: Vec<Link>,
+    pub links: Vec<ClientInfoLink>,
     /// The sentence that lists the client's contacts.
     pub contacts: Option<Safe<String>>,
 }
 
 /// A link to one of the client's own pages.
-pub struct Link {
+pub struct ClientInfoLink {
     /// The link's URL.
     pub href: String,
     /// The link's text.
     pub words: String,
 }
 
-impl ClientWords {
+impl ClientSummary {
     /// Builds the description of a client and its requested scopes.
     ///
     /// # Errors
     /// When the store is unavailable.
     pub fn new(
         lang: Lang,
-        own: &OwnWords,
+        custom: &CustomScopeDescriptions,
         realm: &Realm,
-        client: &Stored<Clients>,
+        client: &StoredRecord<Clients>,
         scopes: &ScopeList,
-    ) -> Result<Self, Abort> {
+    ) -> Result<Self, AbortError> {
         let contacts = client.row.contacts.join(", ");
         Ok(Self {
-            access: AccessWords::of(lang, own, realm, &client.row, scopes)?,
-            scopes: scopes.iter().map(|scope| scopes::line(lang, own, scope.as_str())).collect(),
-            links: links(lang, &client.row),
-            contacts: (!contacts.is_empty()).then(|| around(lang, "consent-contacts", "contacts", &contacts)),
+            access: AccessSummary::for_client(lang, custom, realm, &client.row, scopes)?,
+            scopes: scopes.iter().map(|scope| scopes::describe(lang, custom, scope.as_str())).collect(),
+            links: list_links(lang, &client.row),
+            contacts: (!contacts.is_empty()).then(|| message_with_text(lang, "consent-contacts", "contacts", &contacts)),
         })
     }
 }
 
 /// Returns the client's name, or its ID if it has none.
 #[must_use]
-pub fn name(client: &Stored<Clients>) -> &str {
+pub fn display_name(client: &StoredRecord<Clients>) -> &str {
     if client.row.client_name.is_empty() { client.key.1.as_str() } else { &client.row.client_name }
 }
 
 /// Returns the warning for a dynamically registered client, which the organisation has not reviewed.
 #[must_use]
-pub fn warning(lang: Lang, client: &Stored<Clients>, organisation: &str) -> Option<Safe<String>> {
+pub fn render_warning(lang: Lang, client: &StoredRecord<Clients>, organisation: &str) -> Option<Safe<String>> {
     let registered = client.row.dynamically_registered;
-    registered.then(|| around(lang, "consent-warn-registered", "organisation", organisation))
+    registered.then(|| message_with_text(lang, "consent-warn-registered", "organisation", organisation))
 }
 
 /// Renders the sentence that lists the audiences of a request, if it has any. A client is shown with its name and ID.
@@ -74,15 +74,15 @@ pub fn warning(lang: Lang, client: &Stored<Clients>, organisation: &str) -> Opti
 ///
 /// # Errors
 /// When storage fails.
-pub fn audiences(
+pub fn render_audiences(
     read: &impl Read,
     realm: &RealmId,
     lang: Lang,
     (values, role_audiences): (&[String], &[String]),
-) -> Result<Option<Safe<String>>, Abort> {
+) -> Result<Option<Safe<String>>, AbortError> {
     let mut labels = Vec::new();
     for value in values.iter().chain(role_audiences.iter().filter(|audience| !values.contains(audience))) {
-        let name = ClientId::parse(value).map_or(Ok(None), |id| client::name(read, realm, &id))?;
+        let name = ClientId::parse(value).map_or(Ok(None), |id| client::load_name(read, realm, &id))?;
         labels.push(match name {
             _ if value == WLCG_ANY_AUDIENCE => lang.text("consent-any-audience"),
             _ if value == "*" => lang.text("consent-any-application"),
@@ -90,17 +90,17 @@ pub fn audiences(
             _ => value.clone(),
         });
     }
-    Ok((!labels.is_empty()).then(|| around(lang, "consent-audiences", "services", &labels.join(", "))))
+    Ok((!labels.is_empty()).then(|| message_with_text(lang, "consent-audiences", "services", &labels.join(", "))))
 }
 
 /// Returns the client's links to its home page, policy and terms, if they are HTTP or HTTPS URLs.
-fn links(lang: Lang, client: &Client) -> Vec<Link> {
+fn list_links(lang: Lang, client: &Client) -> Vec<ClientInfoLink> {
     let all = [
         ("consent-home", &client.client_uri),
         ("consent-policy", &client.policy_uri),
         ("consent-terms", &client.tos_uri),
     ];
-    let web = |href: &str| Url::parse(href).is_ok_and(|url| matches!(url.scheme(), "https" | "http"));
-    let links = all.into_iter().filter(|(_, href)| web(href));
-    links.map(|(key, href)| Link { href: href.clone(), words: lang.text(key) }).collect()
+    let is_web_url = |href: &str| Url::parse(href).is_ok_and(|url| matches!(url.scheme(), "https" | "http"));
+    let links = all.into_iter().filter(|(_, href)| is_web_url(href));
+    links.map(|(key, href)| ClientInfoLink { href: href.clone(), words: lang.text(key) }).collect()
 }

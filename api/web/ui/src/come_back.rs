@@ -3,20 +3,20 @@
 use axum::response::Response;
 use raft_store_core::Freshness;
 use woad_identity::access;
-use woad_identity::continuation::{self, Kind};
+use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::session::LiveSession;
 
 use crate::error::PageError;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// Creates a continuation that leads to this URL, which must be one of Woad's own.
 ///
 /// # Errors
 /// When the store is unavailable.
-pub async fn continuation(visit: &Visit, address: &str) -> Result<String, PageError> {
-    let realm = &visit.call.realm.key;
-    visit.view(Freshness::Local, |view| continuation::write(view, realm, Kind::Page, address.as_bytes())).await
+pub async fn create_continuation(request: &PageRequest, url: &str) -> Result<String, PageError> {
+    let realm = &request.call.realm.key;
+    request.view(Freshness::Local, |view| continuation::sign(view, realm, ContinuationKind::ReturnPage, url.as_bytes())).await
 }
 
 /// Returns the browser's session. A user who has none, or whose privileges need a second factor, is redirected and
@@ -24,10 +24,10 @@ pub async fn continuation(visit: &Visit, address: &str) -> Result<String, PageEr
 ///
 /// # Errors
 /// When the store is unavailable.
-pub async fn signed_in(visit: &Visit) -> Result<Result<LiveSession, Response>, PageError> {
-    let (session, needs_step_up) = visit
+pub async fn require_session(request: &PageRequest) -> Result<Result<LiveSession, Response>, PageError> {
+    let (session, needs_step_up) = request
         .view(Freshness::Linearizable, |view| {
-            let session = visit.session(view)?;
+            let session = request.session(view)?;
             let needs_step_up = session.as_ref().map_or(Ok(false), |session| access::needs_step_up(view, session))?;
             Ok((session, needs_step_up))
         })
@@ -37,15 +37,15 @@ pub async fn signed_in(visit: &Visit) -> Result<Result<LiveSession, Response>, P
         Some(session) => return Ok(Ok(session)),
         None => "/login",
     };
-    let text = continuation(visit, &language::address(&visit.call)).await?;
-    Ok(Err(page::see_other(&format!("{path}?continue={text}"))))
+    let token = create_continuation(request, &language::reopen_url(&request.call)).await?;
+    Ok(Err(page::see_other(&format!("{path}?continue={token}"))))
 }
 
 /// Redirects the user to sign in again, and then back to this page.
 ///
 /// # Errors
 /// When the store is unavailable.
-pub async fn reauthenticate(visit: &Visit) -> Result<Response, PageError> {
-    let text = continuation(visit, &language::address(&visit.call)).await?;
-    Ok(page::see_other(&format!("/login?done=again&continue={text}")))
+pub async fn reauthenticate(request: &PageRequest) -> Result<Response, PageError> {
+    let token = create_continuation(request, &language::reopen_url(&request.call)).await?;
+    Ok(page::see_other(&format!("/login?done=again&continue={token}")))
 }

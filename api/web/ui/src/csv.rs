@@ -4,9 +4,9 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use http::HeaderValue;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
-pub use woad_admin_api::csv::{heads, row};
+pub use woad_admin_api::csv::{format_header, format_row};
 
-/// Builds a response that makes the browser save a CSV file with this name. The body starts with its [`heads`].
+/// Builds a response that makes the browser save a CSV file with this name. The body starts with its [`format_header`].
 #[must_use]
 pub fn download(name: &str, body: Body) -> Response {
     let mut response = body.into_response();

@@ -5,26 +5,26 @@ use axum::response::{IntoResponse, Response};
 use http::header::ACCEPT_LANGUAGE;
 use http::{HeaderMap, HeaderValue};
 use woad_enrolment::forgotten_password;
-use woad_http::RequestRejected;
-use woad_http::page::{ErrorPage, PageCall, PageFault, PageRenderer, error_page};
-use woad_identity::authorize::PostedAnswer;
+use woad_http::HttpRequestError;
+use woad_http::page::{ErrorPage, PageCall, PageErrorKind, PageRenderer, render_error_page};
+use woad_identity::authorize::FormPostResponse;
 
-use crate::moment::span;
-use crate::shell::Shell;
-use crate::text::Lang;
+use crate::time_format::format_duration;
+use crate::layout::PageLayout;
+use crate::i18n::Lang;
 use crate::{form_post, locale, page};
 
 /// The number of characters of a reference that users see.
-const SHOWN: usize = 8;
+const SHORT_REFERENCE_LEN: usize = 8;
 
 /// Renders the pages that any protocol may need to show.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Pages;
+pub struct DefaultPageRenderer;
 
 #[derive(Template)]
 #[template(path = "error.html")]
-struct ErrorTemplate {
-    shell: Shell,
+struct ErrorMessagePage {
+    shell: PageLayout,
     title: String,
     words: String,
     detail: Option<String>,
@@ -33,97 +33,97 @@ struct ErrorTemplate {
     reference: String,
 }
 
-impl PageRenderer for Pages {
-    fn error(&self, page: &ErrorPage) -> Response {
-        let lang = language(page);
-        let key = format!("error-{}", page.fault.name());
-        let detail = match page.fault {
-            PageFault::Refused(RequestRejected::NotFound | RequestRejected::Broken | RequestRejected::Misdirected) => {
+impl PageRenderer for DefaultPageRenderer {
+    fn render_error(&self, page: &ErrorPage) -> Response {
+        let lang = choose_language(page);
+        let key = format!("error-{}", page.kind.name());
+        let detail = match page.kind {
+            PageErrorKind::Rejected(HttpRequestError::NotFound | HttpRequestError::Internal | HttpRequestError::Misdirected) => {
                 None
             }
-            PageFault::Refused(refused) => Some(refused.to_string()),
+            PageErrorKind::Rejected(rejection) => Some(rejection.to_string()),
             _ => None,
         };
-        let template = ErrorTemplate {
+        let template = ErrorMessagePage {
             title: lang.text(&format!("{key}-title")),
-            words: words(lang, page),
+            words: error_message(lang, page),
             detail,
-            onwards: onwards(lang, page),
-            reference: shown(&page.reference).to_owned(),
-            shell: Shell::bare(lang, page.realm.as_ref()),
+            onwards: build_next_link(lang, page),
+            reference: shorten_reference(&page.reference).to_owned(),
+            shell: PageLayout::minimal(lang, page.realm.as_ref()),
         };
-        page::show(page.fault.status(), &template)
+        page::render(page.kind.status(), &template)
     }
 
-    fn form_post(&self, call: &PageCall, answer: &PostedAnswer) -> Response {
-        form_post::show(call, answer)
+    fn render_form_post(&self, call: &PageCall, response: &FormPostResponse) -> Response {
+        form_post::render(call, response)
     }
 }
 
 /// Returns the end of a reference, which is random and short enough to be read aloud. Nodes also accept it when
 /// explaining a failed request.
-fn shown(reference: &str) -> &str {
-    reference.len().checked_sub(SHOWN).and_then(|start| reference.get(start..)).unwrap_or(reference)
+fn shorten_reference(reference: &str) -> &str {
+    reference.len().checked_sub(SHORT_REFERENCE_LEN).and_then(|start| reference.get(start..)).unwrap_or(reference)
 }
 
 /// Chooses the page's link: the same URL if a retry may succeed shortly, the password reset page if the user's link no
 /// longer works, and otherwise their account.
-fn onwards(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
-    let is_password =
-        page.fault == PageFault::LinkGone && page.address.as_ref().is_some_and(|at| at.starts_with("/link/"));
-    if is_password && page.realm.as_ref().is_some_and(|realm| forgotten_password::is_offered(&realm.row)) {
+fn build_next_link(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
+    let is_password_link =
+        page.kind == PageErrorKind::InvalidLink && page.retry_url.as_ref().is_some_and(|path| path.starts_with("/link/"));
+    if is_password_link && page.realm.as_ref().is_some_and(|realm| forgotten_password::is_available(&realm.row)) {
         return Some(("/forgotten".to_owned(), lang.text("forgotten-again")));
     }
-    let passes = matches!(page.fault, PageFault::Unavailable | PageFault::Unknown | PageFault::Throttled);
-    let again = page.address.clone().filter(|_| passes).map(|address| (address, lang.text("error-again")));
-    again.or_else(|| page.realm.as_ref().map(|_| ("/account".to_owned(), lang.text("error-home"))))
+    let is_transient = matches!(page.kind, PageErrorKind::Unavailable | PageErrorKind::UnknownOutcome | PageErrorKind::Throttled);
+    let retry_link = page.retry_url.clone().filter(|_| is_transient).map(|url| (url, lang.text("error-again")));
+    retry_link.or_else(|| page.realm.as_ref().map(|_| ("/account".to_owned(), lang.text("error-home"))))
 }
 
-fn words(lang: Lang, page: &ErrorPage) -> String {
-    match (page.fault, page.retry_after) {
-        (PageFault::Throttled, Some(seconds)) => lang.with("error-throttled-wait", "span", span(lang, seconds)),
-        (fault, _) => lang.text(&format!("error-{}", fault.name())),
+fn error_message(lang: Lang, page: &ErrorPage) -> String {
+    match (page.kind, page.retry_after) {
+        (PageErrorKind::Throttled, Some(seconds)) => lang.with("error-throttled-wait", "span", format_duration(lang, seconds)),
+        (error, _) => lang.text(&format!("error-{}", error.name())),
     }
 }
 
-fn language(page: &ErrorPage) -> Lang {
+fn choose_language(page: &ErrorPage) -> Lang {
     let mut headers = HeaderMap::new();
     if let Ok(languages) = HeaderValue::from_str(&page.languages) {
         headers.insert(ACCEPT_LANGUAGE, languages);
     }
-    locale::choose(&headers, None)
+    locale::negotiate(&headers, None)
 }
 
 /// A response that replaces the requested page: an error page or a redirect.
 #[derive(Debug)]
-pub struct PageError(Box<Instead>);
+pub struct PageError(Box<ReplacementResponse>);
 
 #[derive(Debug)]
 #[expect(clippy::large_enum_variant, reason = "it is always boxed")]
-enum Instead {
+enum ReplacementResponse {
     Error(ErrorPage),
-    Answer(Response),
+    Other(Response),
 }
 
 impl PageError {
     /// Wraps a response that is not an error, such as a redirect to the sign-in page.
     #[must_use]
-    pub fn instead(response: Response) -> Self {
-        Self(Box::new(Instead::Answer(response)))
+    pub fn from_response(response: Response) -> Self {
+        Self(Box::new(ReplacementResponse::Other(response)))
     }
 }
 
 impl From<ErrorPage> for PageError {
     fn from(page: ErrorPage) -> Self {
-        Self(Box::new(Instead::Error(page)))
+        Self(Box::new(ReplacementResponse::Error(page)))
     }
 }
 
 impl IntoResponse for PageError {
     fn into_response(self) -> Response {
         match *self.0 {
-            Instead::Error(page) => error_page(&Pages, &page),
-            Instead::Answer(response) => response,
+            ReplacementResponse::Error(page) => render_error_page(&DefaultPageRenderer, &page),
+            ReplacementResponse::Other(response) => response,
         }
     }
 }
@@ -135,16 +135,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_has_to_wait_is_told_how_long() {
+    fn throttled_page_states_how_long_to_wait() {
         let page = ErrorPage {
-            fault: PageFault::Throttled,
+            kind: PageErrorKind::Throttled,
             realm: None,
             reference: Arc::from("x"),
             languages: String::new(),
             retry_after: None,
-            address: None,
+            retry_url: None,
         };
-        assert_eq!(words(Lang::En, &page), "Please wait a little and try again.");
-        assert_eq!(words(Lang::De, &page.with_retry_after(8)), "Bitte versuchen Sie es in 8 Sekunden noch einmal.");
+        assert_eq!(error_message(Lang::En, &page), "Please wait a little and try again.");
+        assert_eq!(error_message(Lang::De, &page.with_retry_after(8)), "Bitte versuchen Sie es in 8 Sekunden noch einmal.");
     }
 }

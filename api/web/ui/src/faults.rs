@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use crate::input::Input;
+use crate::input::FormInput;
 
 /// A validation error for one field.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fault {
+pub struct FieldError {
     /// The field's name, which is also its ID in the page.
     pub field: Cow<'static, str>,
     /// The localised message.
@@ -15,34 +15,34 @@ pub struct Fault {
 
 /// A form's validation errors, at most one per field, in field order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Faults(Vec<Fault>);
+pub struct FormErrors(Vec<FieldError>);
 
-impl<'a> IntoIterator for &'a Faults {
-    type Item = &'a Fault;
-    type IntoIter = std::slice::Iter<'a, Fault>;
+impl<'a> IntoIterator for &'a FormErrors {
+    type Item = &'a FieldError;
+    type IntoIter = std::slice::Iter<'a, FieldError>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
     }
 }
 
-impl Faults {
+impl FormErrors {
     /// Returns an empty set of errors.
     #[must_use]
-    pub const fn none() -> Self {
+    pub const fn empty() -> Self {
         Self(Vec::new())
     }
 
     /// Returns a set with a single error.
-    pub fn one(field: impl Into<Cow<'static, str>>, words: String) -> Self {
-        Self(vec![Fault { field: field.into(), words }])
+    pub fn single(field: impl Into<Cow<'static, str>>, message: String) -> Self {
+        Self(vec![FieldError { field: field.into(), words: message }])
     }
 
     /// Adds an error, unless the field already has one.
-    pub fn add(&mut self, field: impl Into<Cow<'static, str>>, words: String) {
+    pub fn push(&mut self, field: impl Into<Cow<'static, str>>, message: String) {
         let field = field.into();
         if !self.has(&field) {
-            self.0.push(Fault { field, words });
+            self.0.push(FieldError { field, words: message });
         }
     }
 
@@ -53,32 +53,32 @@ impl Faults {
     }
 
     /// Iterates over the errors in field order.
-    pub fn iter(&self) -> std::slice::Iter<'_, Fault> {
+    pub fn iter(&self) -> std::slice::Iter<'_, FieldError> {
         self.0.iter()
     }
 
     /// Returns whether a field has an error.
     #[must_use]
     pub fn has(&self, field: &str) -> bool {
-        self.of(field).is_some()
+        self.message_for(field).is_some()
     }
 
     /// Returns whether any of these fields has an error.
     #[must_use]
-    pub fn are_in(&self, inputs: &[Input]) -> bool {
+    pub fn has_any(&self, inputs: &[FormInput]) -> bool {
         inputs.iter().any(|input| self.has(&input.id))
     }
 
     /// Returns the error message for a field.
     #[must_use]
-    pub fn of(&self, field: &str) -> Option<&str> {
-        self.0.iter().find(|fault| fault.field == field).map(|fault| fault.words.as_str())
+    pub fn message_for(&self, field: &str) -> Option<&str> {
+        self.0.iter().find(|error| error.field == field).map(|error| error.words.as_str())
     }
 
     /// Returns the IDs of the elements that describe a field: its hint and its error.
     #[must_use]
-    pub fn describing(&self, field: &str, hinted: bool) -> Option<String> {
-        match (hinted, self.has(field)) {
+    pub fn described_by(&self, field: &str, has_hint: bool) -> Option<String> {
+        match (has_hint, self.has(field)) {
             (false, false) => None,
             (true, false) => Some(format!("{field}-hint")),
             (false, true) => Some(format!("{field}-fault")),

@@ -4,19 +4,19 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use woad_http::page::PageCall;
-use woad_identity::authorize::PostedAnswer;
+use woad_identity::authorize::FormPostResponse;
 
-use crate::shell::Shell;
+use crate::layout::PageLayout;
 use crate::{locale, page};
 
 #[derive(Template)]
 #[template(path = "form_post.html")]
-struct FormPostTemplate<'a> {
-    shell: Shell,
-    form: &'a PostedAnswer,
+struct FormPostPage<'a> {
+    shell: PageLayout,
+    form: &'a FormPostResponse,
 }
 
-pub(crate) fn show(call: &PageCall, form: &PostedAnswer) -> Response {
-    let shell = Shell::bare(locale::choose(&call.parts.headers, None), Some(&call.realm));
-    page::show_with_script(StatusCode::OK, &FormPostTemplate { shell, form }, true)
+pub(crate) fn render(call: &PageCall, form: &FormPostResponse) -> Response {
+    let shell = PageLayout::minimal(locale::negotiate(&call.parts.headers, None), Some(&call.realm));
+    page::render_with_script(StatusCode::OK, &FormPostPage { shell, form }, true)
 }

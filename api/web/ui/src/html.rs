@@ -4,82 +4,82 @@ use askama::filters::{Html, Safe, escape};
 
 use fluent_bundle::FluentArgs;
 
-use crate::text::Lang;
+use crate::i18n::Lang;
 
 /// Placeholders for arguments while a message is formatted. None of Woad's messages contains them.
-const PLACES: [char; 2] = ['\u{e000}', '\u{e001}'];
+const PLACEHOLDERS: [char; 2] = ['\u{e000}', '\u{e001}'];
 
 /// Escapes text for use in an element's content or a quoted attribute.
 #[must_use]
-pub fn escaped(text: &str) -> String {
+pub fn escape_text(text: &str) -> String {
     escape(text, Html).map_or_else(|_| String::new(), |safe| safe.to_string())
 }
 
 /// Converts plain text to safe HTML.
 #[must_use]
 pub fn plain(text: &str) -> Safe<String> {
-    Safe(escaped(text))
+    Safe(escape_text(text))
 }
 
 /// Wraps user-supplied text in its own element, so that its writing direction does not affect the surrounding text.
 #[must_use]
-pub fn isolated(text: &str) -> String {
-    format!("<bdi dir=\"auto\">{}</bdi>", escaped(text))
+pub fn isolate(text: &str) -> String {
+    format!("<bdi dir=\"auto\">{}</bdi>", escape_text(text))
 }
 
 /// Renders a message with one user-supplied text argument.
 #[must_use]
-pub fn around(lang: Lang, key: &str, name: &'static str, value: &str) -> Safe<String> {
-    fill(lang, key, &[(name, isolated(value))])
+pub fn message_with_text(lang: Lang, key: &str, name: &'static str, value: &str) -> Safe<String> {
+    message_with_html(lang, key, &[(name, isolate(value))])
 }
 
 /// Renders a link to another page of Woad.
 #[must_use]
-pub fn inner_link(href: &str, words: &str) -> Safe<String> {
-    Safe(format!("<a href=\"{}\">{}</a>", escaped(href), escaped(words)))
+pub fn internal_link(href: &str, label: &str) -> Safe<String> {
+    Safe(format!("<a href=\"{}\">{}</a>", escape_text(href), escape_text(label)))
 }
 
 /// Renders a link to another site or an email address. A site opens in a new tab, so that form input is not lost.
 #[must_use]
-pub fn link(href: &str, words: &str) -> Safe<String> {
-    let beside = if href.starts_with("mailto:") { "" } else { " target=\"_blank\" rel=\"noopener noreferrer\"" };
-    Safe(format!("<a href=\"{}\"{beside}>{}</a>", escaped(href), isolated(words)))
+pub fn external_link(href: &str, label: &str) -> Safe<String> {
+    let target_attributes = if href.starts_with("mailto:") { "" } else { " target=\"_blank\" rel=\"noopener noreferrer\"" };
+    Safe(format!("<a href=\"{}\"{target_attributes}>{}</a>", escape_text(href), isolate(label)))
 }
 
 /// Renders the statement that submitting the form accepts the acceptable use policy. The policy opens in a new tab, so
 /// that form input is not lost.
 #[must_use]
-pub fn rules_link(lang: Lang) -> Safe<String> {
-    let words = escaped(&lang.text("register-rules-link"));
-    let link = format!("<a href=\"/rules\" target=\"_blank\" rel=\"noopener\">{words}</a>");
-    fill(lang, "register-rules", &[("rules", link)])
+pub fn aup_acceptance(lang: Lang) -> Safe<String> {
+    let label = escape_text(&lang.text("register-rules-link"));
+    let link = format!("<a href=\"/rules\" target=\"_blank\" rel=\"noopener\">{label}</a>");
+    message_with_html(lang, "register-rules", &[("rules", link)])
 }
 
-/// Renders a message whose argument is a link rendered by [`link`].
+/// Renders a message whose argument is a link rendered by [`external_link`].
 #[must_use]
-pub fn around_link(lang: Lang, key: &str, name: &'static str, href: &str, words: &str) -> Safe<String> {
-    fill(lang, key, &[(name, link(href, words).0)])
+pub fn message_with_link(lang: Lang, key: &str, name: &'static str, href: &str, label: &str) -> Safe<String> {
+    message_with_html(lang, key, &[(name, external_link(href, label).0)])
 }
 
 /// Renders a message with two user-supplied text arguments.
 #[must_use]
-pub fn around_two(lang: Lang, key: &str, one: (&'static str, &str), other: (&'static str, &str)) -> Safe<String> {
-    fill(lang, key, &[one, other].map(|(name, value)| (name, isolated(value))))
+pub fn message_with_two_texts(lang: Lang, key: &str, first: (&'static str, &str), second: (&'static str, &str)) -> Safe<String> {
+    message_with_html(lang, key, &[first, second].map(|(name, value)| (name, isolate(value))))
 }
 
 /// Renders a message with at most two arguments, which are already HTML.
 #[must_use]
-pub fn fill(lang: Lang, key: &str, values: &[(&'static str, String)]) -> Safe<String> {
+pub fn message_with_html(lang: Lang, key: &str, values: &[(&'static str, String)]) -> Safe<String> {
     let mut args = FluentArgs::new();
-    for ((name, _), place) in values.iter().zip(PLACES) {
-        args.set(*name, place.to_string());
+    for ((name, _), placeholder) in values.iter().zip(PLACEHOLDERS) {
+        args.set(*name, placeholder.to_string());
     }
-    let mut out = escaped(&lang.format(key, &args));
+    let mut out = escape_text(&lang.format(key, &args));
     // Find all placeholders before inserting any value, so that a value that contains a placeholder character stays
     // unchanged.
     let mut parts = vec![(String::new(), None)];
     for c in out.drain(..) {
-        match PLACES.iter().zip(values).find(|(place, _)| **place == c) {
+        match PLACEHOLDERS.iter().zip(values).find(|(placeholder, _)| **placeholder == c) {
             Some((_, (_, value))) => parts.push((String::new(), Some(value.as_str()))),
             None => parts.last_mut().into_iter().for_each(|(text, _)| text.push(c)),
         }
@@ -93,9 +93,9 @@ mod tests {
 
     #[test]
     fn a_name_in_a_message_is_escaped_and_isolated() {
-        let said = around(Lang::En, "login-for", "client", "<b>\u{202e}x");
-        assert_eq!(said.0, "to continue to <bdi dir=\"auto\">&#60;b&#62;\u{202e}x</bdi>");
-        let both = around_two(Lang::En, "link-words", ("user", "\u{e001}<"), ("organisation", "b"));
+        let rendered = message_with_text(Lang::En, "login-for", "client", "<b>\u{202e}x");
+        assert_eq!(rendered.0, "to continue to <bdi dir=\"auto\">&#60;b&#62;\u{202e}x</bdi>");
+        let both = message_with_two_texts(Lang::En, "link-words", ("user", "\u{e001}<"), ("organisation", "b"));
         let start = "The account <bdi dir=\"auto\">\u{e001}&#60;</bdi> at <bdi dir=\"auto\">b</bdi> gets";
         assert!(both.0.starts_with(start), "{}", both.0);
     }

@@ -4,23 +4,23 @@ use woad_http::Form;
 
 /// The kind of control that a field uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Typed {
+pub enum InputKind {
     /// A single line, with the input mode that selects a phone's keyboard: `text`, `email`, `tel` or `url`. Browser
     /// validation is not used, because it rejects some addresses that users really have.
-    Line(&'static str),
+    SingleLine(&'static str),
     /// Several lines. The field's name must start with `lines-`, or forms with line breaks are rejected.
-    Lines,
+    TextArea,
     /// Radio buttons, for a few choices that are all visible.
-    Radio(Vec<Choice>),
+    Radio(Vec<InputChoice>),
     /// A drop-down list, for many choices.
-    Select(Vec<Choice>),
+    Select(Vec<InputChoice>),
     /// A checkbox. Its value is `true` or empty.
-    Tick,
+    Checkbox,
 }
 
 /// One option of a radio group or drop-down list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Choice {
+pub struct InputChoice {
     /// The value that the form submits.
     pub value: String,
     /// The option's label.
@@ -29,23 +29,23 @@ pub struct Choice {
     pub hint: String,
 }
 
-impl Choice {
+impl InputChoice {
     /// Creates an option without a hint.
     #[must_use]
-    pub fn new(value: impl Into<String>, words: impl Into<String>) -> Self {
-        Self { value: value.into(), words: words.into(), hint: String::new() }
+    pub fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
+        Self { value: value.into(), words: label.into(), hint: String::new() }
     }
 }
 
 /// A form field.
 #[derive(Clone, Debug)]
-pub struct Input {
+pub struct FormInput {
     /// The field's name in the form, which is also its ID in the page.
     pub id: String,
     /// The field's label.
     pub label: String,
     /// The kind of control.
-    pub typed: Typed,
+    pub typed: InputKind,
     /// The value of the HTML `autocomplete` attribute.
     pub complete: &'static str,
     /// The current value.
@@ -61,15 +61,15 @@ pub struct Input {
     pub was: Option<String>,
 }
 
-impl Input {
+impl FormInput {
     /// Creates an empty, required single-line text field.
     #[must_use]
-    pub fn line(id: &str, label: String, complete: &'static str) -> Self {
+    pub fn single_line(id: &str, label: String, autocomplete: &'static str) -> Self {
         Self {
             id: id.to_owned(),
             label,
-            typed: Typed::Line("text"),
-            complete,
+            typed: InputKind::SingleLine("text"),
+            complete: autocomplete,
             value: String::new(),
             hint: String::new(),
             max: 256,
@@ -80,17 +80,17 @@ impl Input {
 
     /// Creates an optional field that shows a stored value.
     #[must_use]
-    pub fn stored(id: &str, label: String, value: &str) -> Self {
-        Self { value: value.to_owned(), was: Some(value.to_owned()), required: false, ..Self::line(id, label, "off") }
+    pub fn from_stored(id: &str, label: String, value: &str) -> Self {
+        Self { value: value.to_owned(), was: Some(value.to_owned()), required: false, ..Self::single_line(id, label, "off") }
     }
 
     /// Replaces the value with the user's input, if the form was submitted.
     #[must_use]
-    pub fn typed_in(mut self, form: &Form) -> Self {
+    pub fn with_submitted(mut self, form: &Form) -> Self {
         if !form.parameters().is_empty() {
             form.get(&self.id).unwrap_or_default().clone_into(&mut self.value);
-            if let Some(was) = &mut self.was {
-                form.get(&format!("was-{}", self.id)).unwrap_or_default().clone_into(was);
+            if let Some(original) = &mut self.was {
+                form.get(&format!("was-{}", self.id)).unwrap_or_default().clone_into(original);
             }
         }
         self
@@ -100,14 +100,14 @@ impl Input {
     /// autocorrected.
     #[must_use]
     pub fn is_code(&self) -> bool {
-        self.complete == "username" || !matches!(self.typed, Typed::Line("text") | Typed::Lines)
+        self.complete == "username" || !matches!(self.typed, InputKind::SingleLine("text") | InputKind::TextArea)
     }
 
     /// Returns the input mode of a single-line field, or `None` for other kinds.
     #[must_use]
-    pub const fn mode(&self) -> Option<&'static str> {
+    pub const fn input_mode(&self) -> Option<&'static str> {
         match self.typed {
-            Typed::Line(mode) => Some(mode),
+            InputKind::SingleLine(mode) => Some(mode),
             _ => None,
         }
     }
@@ -120,17 +120,17 @@ impl Input {
 
     /// Returns the field's options, if it has any, and whether they are shown as radio buttons.
     #[must_use]
-    pub fn choices(&self) -> Option<(&[Choice], bool)> {
+    pub fn choices(&self) -> Option<(&[InputChoice], bool)> {
         match &self.typed {
-            Typed::Radio(choices) => Some((choices, true)),
-            Typed::Select(choices) => Some((choices, false)),
+            InputKind::Radio(choices) => Some((choices, true)),
+            InputKind::Select(choices) => Some((choices, false)),
             _ => None,
         }
     }
 
     /// Returns whether the field is a checkbox.
     #[must_use]
-    pub fn is_tick(&self) -> bool {
-        self.typed == Typed::Tick
+    pub fn is_checkbox(&self) -> bool {
+        self.typed == InputKind::Checkbox
     }
 }

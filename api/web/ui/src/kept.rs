@@ -7,19 +7,19 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 
 use crate::error::PageError;
-use crate::shell::Shell;
-use crate::visit::Visit;
-use crate::{come_back, page};
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::{login_redirect, page};
 
 /// The field that causes a form to be shown again with the submitted values.
-pub(crate) const KEPT: &str = "kept";
+pub(crate) const PRESERVED_FIELD: &str = "kept";
 /// The field that identifies the user who filled in the form. A different user gets an empty form.
-pub(crate) const BY: &str = "by";
+pub(crate) const SUBMITTER_FIELD: &str = "by";
 
 #[derive(Template)]
 #[template(path = "kept.html")]
-struct KeptTemplate {
-    shell: Shell,
+struct PreservedFormPage {
+    shell: PageLayout,
     /// The URL of the sign-in page.
     login: String,
     action: String,
@@ -27,20 +27,20 @@ struct KeptTemplate {
 }
 
 /// Returns whether a field must not be preserved: tokens, confirmations and secrets.
-fn goes(name: &str) -> bool {
-    [KEPT, "csrf", "sure", "current", "again"].contains(&name) || name.contains("password") || name.contains("secret")
+fn is_excluded(name: &str) -> bool {
+    [PRESERVED_FIELD, "csrf", "sure", "current", "again"].contains(&name) || name.contains("password") || name.contains("secret")
 }
 
 /// Renders the page that says that nothing was saved and preserves the other fields.
-pub(crate) async fn show(visit: &Visit) -> Result<Response, PageError> {
-    let continuation = come_back::continuation(visit, "/home?done=tab").await?;
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let fields = visit.call.form.parameters().iter().filter(|(name, _)| !goes(name)).cloned();
-    let template = KeptTemplate {
-        shell: Shell { languages: Vec::new(), ..shell },
+pub(crate) async fn render(request: &PageRequest) -> Result<Response, PageError> {
+    let continuation = login_redirect::create_continuation(request, "/home?done=tab").await?;
+    let shell = request.view(Freshness::Local, |view| request.shell(view)).await?;
+    let fields = request.call.form.parameters().iter().filter(|(name, _)| !is_excluded(name)).cloned();
+    let template = PreservedFormPage {
+        shell: PageLayout { languages: Vec::new(), ..shell },
         login: format!("/login?continue={continuation}"),
-        action: visit.call.parts.uri.path().to_owned(),
-        fields: fields.chain([(KEPT.to_owned(), "true".to_owned())]).collect(),
+        action: request.call.parts.uri.path().to_owned(),
+        fields: fields.chain([(PRESERVED_FIELD.to_owned(), "true".to_owned())]).collect(),
     };
-    Ok(page::show(StatusCode::FORBIDDEN, &template))
+    Ok(page::render(StatusCode::FORBIDDEN, &template))
 }

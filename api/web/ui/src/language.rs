@@ -10,13 +10,13 @@ use url::form_urlencoded::Serializer;
 use woad_http::cookie;
 use woad_http::page::PageCall;
 
-use crate::text::Lang;
+use crate::i18n::Lang;
 use crate::{locale, page};
 
 /// The query parameter that a language link adds to the URL.
-const PARAMETER: &str = "lang";
+const LANGUAGE_PARAMETER: &str = "lang";
 /// How long the chosen language is remembered.
-const REMEMBERED: Duration = Duration::from_secs(365 * 24 * 3600);
+const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * 24 * 3600);
 
 /// A language link in the footer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,21 +29,21 @@ pub struct LanguageLink {
 
 /// Handles a language link by storing the choice in a cookie and redirecting to the same URL without the parameter. The
 /// language then persists across pages, and the URL can be shared without it.
-pub fn switched(call: &PageCall) -> Option<Response> {
-    let lang = locale::by_range(call.query.get(PARAMETER)?)?;
-    let mut response = page::see_other(&without_choice(&call.parts.uri));
-    if let Some(cookie) = cookie::LANGUAGE.set(lang.tag(), Some(REMEMBERED)) {
+pub fn handle_switch(call: &PageCall) -> Option<Response> {
+    let lang = locale::parse_language_range(call.query.get(LANGUAGE_PARAMETER)?)?;
+    let mut response = page::see_other(&strip_language_parameter(&call.parts.uri));
+    if let Some(cookie) = cookie::LANGUAGE.set(lang.tag(), Some(COOKIE_LIFETIME)) {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Some(response)
 }
 
 /// Returns the language links for the page that responds to this request.
-pub fn links(call: &PageCall, spoken: Lang) -> Vec<LanguageLink> {
-    let address = address(call);
-    let separator = if address.contains('?') { '&' } else { '?' };
+pub fn list_links(call: &PageCall, current: Lang) -> Vec<LanguageLink> {
+    let url = reopen_url(call);
+    let separator = if url.contains('?') { '&' } else { '?' };
     let link = |lang: Lang| {
-        let href = (lang != spoken).then(|| format!("{address}{separator}{PARAMETER}={}", lang.tag()));
+        let href = (lang != current).then(|| format!("{url}{separator}{LANGUAGE_PARAMETER}={}", lang.tag()));
         LanguageLink { lang, href }
     };
     Lang::ALL.into_iter().map(link).collect()
@@ -51,26 +51,26 @@ pub fn links(call: &PageCall, spoken: Lang) -> Vec<LanguageLink> {
 
 /// Returns the URL at which the page can be opened again. For a response to a form, this is based on the URL that the
 /// form was submitted to.
-pub fn address(call: &PageCall) -> String {
+pub fn reopen_url(call: &PageCall) -> String {
     let uri = &call.parts.uri;
     if call.parts.method != Method::POST {
-        return without_choice(uri);
+        return strip_language_parameter(uri);
     }
     let path = uri.path();
     let has_page = matches!(
         path,
         "/account/certificate" | "/account/email" | "/account/groups" | "/account/profile" | "/account/ssh-keys"
     );
-    if let Some(below) = path.strip_prefix("/account/applications") {
+    if let Some(rest) = path.strip_prefix("/account/applications") {
         // Confirmation pages cannot be opened directly.
-        let page = ["/withdraw", "/secret", "/delete"].iter().find_map(|step| below.strip_suffix(step));
-        return format!("/account/applications{}", page.unwrap_or(below));
+        let page = ["/withdraw", "/secret", "/delete"].iter().find_map(|step| rest.strip_suffix(step));
+        return format!("/account/applications{}", page.unwrap_or(rest));
     }
     if path.starts_with("/account/") && !has_page {
         return "/account".to_owned();
     }
     if path.starts_with("/device/") {
-        return device_page(call.form.get("user_code").unwrap_or_default());
+        return device_page_url(call.form.get("user_code").unwrap_or_default());
     }
     let kept = ["from", "continue"].into_iter().filter_map(|name| Some((name, call.form.get(name)?)));
     match Serializer::new(String::new()).extend_pairs(kept).finish().as_str() {
@@ -81,16 +81,16 @@ pub fn address(call: &PageCall) -> String {
 
 /// Returns the URL of the page that checks a device's user code.
 #[must_use]
-pub fn device_page(typed: &str) -> String {
-    if typed.is_empty() {
+pub fn device_page_url(user_code: &str) -> String {
+    if user_code.is_empty() {
         return "/device".to_owned();
     }
-    format!("/device?{}", Serializer::new(String::new()).append_pair("user_code", typed).finish())
+    format!("/device?{}", Serializer::new(String::new()).append_pair("user_code", user_code).finish())
 }
 
-fn without_choice(uri: &Uri) -> String {
-    let chosen = |pair: &&str| pair.split('=').next() != Some(PARAMETER);
-    let kept: Vec<&str> = uri.query().unwrap_or_default().split('&').filter(chosen).collect();
+fn strip_language_parameter(uri: &Uri) -> String {
+    let is_other_parameter = |pair: &&str| pair.split('=').next() != Some(LANGUAGE_PARAMETER);
+    let kept: Vec<&str> = uri.query().unwrap_or_default().split('&').filter(is_other_parameter).collect();
     match kept.join("&").as_str() {
         "" => uri.path().to_owned(),
         query => format!("{}?{query}", uri.path()),
@@ -102,14 +102,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_loses_the_choice_alone() {
+    fn only_the_language_parameter_is_stripped() {
         for (uri, expected) in [
             ("/login", "/login"),
             ("/login?lang=de", "/login"),
             ("/login?continue=a%26b&lang=de&done=x", "/login?continue=a%26b&done=x"),
             ("/login?language=x", "/login?language=x"),
         ] {
-            assert_eq!(without_choice(&uri.parse().unwrap()), expected);
+            assert_eq!(strip_language_parameter(&uri.parse().unwrap()), expected);
         }
     }
 }

@@ -7,39 +7,39 @@
 // Templates refer to this crate by name, including the crate's own templates.
 extern crate self as woad_ui;
 
-pub mod access_words;
-pub mod address;
+pub mod access_summary;
+pub mod urls;
 pub mod asset;
-pub mod client_words;
-pub mod come_back;
+pub mod client_summary;
+pub mod login_redirect;
 mod csp;
 pub mod csv;
 pub mod error;
-pub mod faults;
+pub mod form_errors;
 mod form_post;
 pub mod html;
 pub mod input;
-mod kept;
+mod preserved_form;
 pub mod language;
-pub mod last_day;
+pub mod expiry_date;
 pub mod locale;
-pub mod mail_words;
+pub mod email_status;
 pub mod menu;
 pub mod message;
-pub mod moment;
-pub mod outcome;
+pub mod time_format;
+pub mod flash;
 pub mod page;
-pub mod paging;
+pub mod pagination;
 pub mod profile_inputs;
-pub mod question;
+pub mod confirmation;
 pub mod scopes;
-pub mod shell;
+pub mod layout;
 pub mod support;
-pub mod text;
-pub mod ui;
-pub mod visit;
-pub mod visitor;
-pub mod written;
+pub mod i18n;
+pub mod serve_file;
+pub mod page_request;
+pub mod authenticated_request;
+pub mod field_change;
 
 #[cfg(test)]
 mod messages_test;

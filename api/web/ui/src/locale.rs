@@ -5,30 +5,30 @@ use http::HeaderMap;
 use http::header::ACCEPT_LANGUAGE;
 use woad_http::cookie;
 
-use crate::text::Lang;
+use crate::i18n::Lang;
 
 /// The maximum number of language ranges that are considered. No user speaks more languages.
 const MAX_RANGES: usize = 16;
 
 /// Returns the language for a request.
-pub fn choose(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
-    let chosen = cookie::LANGUAGE.of(headers).and_then(by_range);
-    let asked = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(by_range);
-    let accepted = || headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).and_then(preferred);
-    chosen.or_else(asked).or_else(accepted).unwrap_or(Lang::En)
+pub fn negotiate(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
+    let chosen = cookie::LANGUAGE.get(headers).and_then(parse_language_range);
+    let requested = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(parse_language_range);
+    let accepted = || headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok()).and_then(parse_accept_language);
+    chosen.or_else(requested).or_else(accepted).unwrap_or(Lang::En)
 }
 
 /// Returns the best supported language in an `Accept-Language` header (RFC 9110 §12.5.4). Among ranges of equal weight,
 /// the first wins.
-fn preferred(header: &str) -> Option<Lang> {
+fn parse_accept_language(header: &str) -> Option<Lang> {
     let mut best: Option<(Lang, u16)> = None;
     for item in header.split(',').take(MAX_RANGES) {
         let mut parts = item.split(';').map(str::trim);
         let range = parts.next().unwrap_or_default();
-        let lang = if range == "*" { Some(Lang::En) } else { by_range(range) };
-        let weight = parts.next().map_or(Some(1000), weight).filter(|weight| *weight > 0);
+        let lang = if range == "*" { Some(Lang::En) } else { parse_language_range(range) };
+        let weight = parts.next().map_or(Some(1000), parse_quality).filter(|weight| *weight > 0);
         if let (Some(lang), Some(weight)) = (lang, weight)
-            && best.is_none_or(|(_, known)| weight > known)
+            && best.is_none_or(|(_, best_weight)| weight > best_weight)
         {
             best = Some((lang, weight));
         }
@@ -37,7 +37,7 @@ fn preferred(header: &str) -> Option<Lang> {
 }
 
 /// Parses a quality value such as `q=0.8` into thousandths.
-fn weight(parameter: &str) -> Option<u16> {
+fn parse_quality(parameter: &str) -> Option<u16> {
     let value = parameter.strip_prefix("q=")?;
     let (whole, fraction) = value.split_once('.').unwrap_or((value, ""));
     let thousandths = format!("{fraction:0<3}").parse::<u16>().ok().filter(|_| fraction.len() <= 3)?;
@@ -50,7 +50,7 @@ fn weight(parameter: &str) -> Option<u16> {
 
 /// Returns the language of a tag such as `de-AT`, if Woad supports it.
 #[must_use]
-pub fn by_range(range: &str) -> Option<Lang> {
+pub fn parse_language_range(range: &str) -> Option<Lang> {
     let primary = range.split('-').next().unwrap_or_default();
     Lang::ALL.into_iter().find(|lang| primary.eq_ignore_ascii_case(lang.tag()))
 }
@@ -62,12 +62,12 @@ mod tests {
 
     use super::*;
 
-    fn chosen(accept: Option<&str>, ui_locales: Option<&str>) -> Lang {
+    fn negotiate_for(accept: Option<&str>, ui_locales: Option<&str>) -> Lang {
         let mut headers = HeaderMap::new();
         if let Some(accept) = accept {
             headers.insert(ACCEPT_LANGUAGE, HeaderValue::from_str(accept).unwrap());
         }
-        choose(&headers, ui_locales)
+        negotiate(&headers, ui_locales)
     }
 
     #[test]
@@ -89,14 +89,14 @@ mod tests {
             (Some("de"), Some("en"), Lang::En),
         ];
         for (accept, ui_locales, lang) in table {
-            assert_eq!(chosen(accept, ui_locales), lang, "{accept:?} {ui_locales:?}");
+            assert_eq!(negotiate_for(accept, ui_locales), lang, "{accept:?} {ui_locales:?}");
         }
     }
 
     proptest! {
         #[test]
         fn no_header_panics(accept in "[ -~]{0,60}", ui_locales in "[ -~]{0,60}") {
-            let _ = chosen(Some(&accept), Some(&ui_locales));
+            let _ = negotiate_for(Some(&accept), Some(&ui_locales));
         }
     }
 }

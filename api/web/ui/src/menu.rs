@@ -1,15 +1,15 @@
 //! The navigation beside every page of a signed-in user, with an entry for each page that they may open.
 
-use raft_store_core::{Abort, Read};
-use woad_identity::access::{self, Right};
+use raft_store_core::{AbortError, Read};
+use woad_identity::access::{self, Permission};
 use woad_identity::session::LiveSession;
 use woad_identity::{Caller, RealmId, csrf};
 
-use crate::text::Lang;
+use crate::i18n::Lang;
 
 /// A section of the navigation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum MenuSection {
     /// The start page, with the user's applications and pending tasks.
     Home,
     /// The user's account.
@@ -23,7 +23,7 @@ pub enum Place {
     /// Registration requests, group membership requests and invitations.
     Requests,
     /// All users.
-    People,
+    Users,
     /// All groups.
     Groups,
     /// All clients.
@@ -31,27 +31,27 @@ pub enum Place {
     /// Scopes and policies.
     Access,
     /// Identity sources: directories and providers.
-    IdentityManagers,
+    IdentitySources,
     /// Access reports, access reviews and usage over time.
     Reports,
     /// The audit log.
-    History,
+    Audit,
     /// The organisation's settings and appearance.
     Settings,
 }
 
-impl Place {
-    const OWN: [Self; 4] = [Self::Home, Self::Account, Self::OwnGroups, Self::OwnApplications];
-    const OF_ALL: [Self; 10] = [
+impl MenuSection {
+    const PERSONAL: [Self; 4] = [Self::Home, Self::Account, Self::OwnGroups, Self::OwnApplications];
+    const ADMIN: [Self; 10] = [
         Self::Overview,
         Self::Requests,
-        Self::People,
+        Self::Users,
         Self::Groups,
         Self::Applications,
         Self::Access,
-        Self::IdentityManagers,
+        Self::IdentitySources,
         Self::Reports,
-        Self::History,
+        Self::Audit,
         Self::Settings,
     ];
 
@@ -65,18 +65,18 @@ impl Place {
             Self::OwnApplications => "/account/applications",
             Self::Overview => "/overview",
             Self::Requests => "/requests",
-            Self::People => "/people",
+            Self::Users => "/people",
             Self::Groups => "/groups",
             Self::Applications => "/applications",
             Self::Access => "/access",
-            Self::IdentityManagers => "/identity-managers",
+            Self::IdentitySources => "/identity-managers",
             Self::Reports => "/reports",
-            Self::History => "/history",
+            Self::Audit => "/history",
             Self::Settings => "/settings",
         }
     }
 
-    const fn message(self) -> &'static str {
+    const fn message_key(self) -> &'static str {
         match self {
             Self::Home => "menu-home",
             Self::Account => "menu-account",
@@ -84,37 +84,37 @@ impl Place {
             Self::OwnApplications => "menu-own-applications",
             Self::Overview => "menu-overview",
             Self::Requests => "menu-requests",
-            Self::People => "menu-people",
+            Self::Users => "menu-people",
             Self::Groups => "menu-groups",
             Self::Applications => "menu-applications",
             Self::Access => "menu-access",
-            Self::IdentityManagers => "idm-title",
+            Self::IdentitySources => "idm-title",
             Self::Reports => "report-title",
-            Self::History => "menu-history",
+            Self::Audit => "menu-history",
             Self::Settings => "menu-settings",
         }
     }
 
     /// Returns the permissions of which any one opens the page. If the list is empty, every user may open it.
     #[must_use]
-    pub const fn rights(self) -> &'static [Right] {
+    pub const fn permissions(self) -> &'static [Permission] {
         match self {
             Self::Home | Self::Account | Self::OwnGroups | Self::OwnApplications => &[],
-            Self::Overview => &[Right::ReadRegistrations, Right::ReadClients, Right::ReadHistory],
+            Self::Overview => &[Permission::ReadRegistrations, Permission::ReadClients, Permission::ReadAudit],
             // Group managers decide requests to join their groups.
-            Self::Requests => &[Right::DecideRegistration(None), Right::MakeSubgroups],
-            Self::People => &[Right::FindPeople],
-            Self::Groups => &[Right::ReadPeople],
-            Self::Applications => &[Right::ReadClients],
-            Self::Access | Self::IdentityManagers | Self::Reports | Self::Settings => &[Right::ReadRealm],
-            Self::History => &[Right::ReadHistory],
+            Self::Requests => &[Permission::DecideRegistration(None), Permission::CreateSubgroups],
+            Self::Users => &[Permission::SearchUsers],
+            Self::Groups => &[Permission::ReadUsers],
+            Self::Applications => &[Permission::ReadClients],
+            Self::Access | Self::IdentitySources | Self::Reports | Self::Settings => &[Permission::ReadRealm],
+            Self::Audit => &[Permission::ReadAudit],
         }
     }
 }
 
 /// An entry in the navigation.
 #[derive(Clone, Debug)]
-pub struct Entry {
+pub struct MenuEntry {
     /// The link's target.
     pub href: &'static str,
     /// The link's text.
@@ -131,9 +131,9 @@ pub struct Menu {
     /// The CSRF token for the sign-out form.
     pub csrf: String,
     /// The user's personal pages.
-    pub own: Vec<Entry>,
+    pub own: Vec<MenuEntry>,
     /// The administration pages; empty for most users.
-    pub of_all: Vec<Entry>,
+    pub of_all: Vec<MenuEntry>,
     /// Whether the user can search for users, groups and clients.
     pub searches: bool,
 }
@@ -143,24 +143,24 @@ impl Menu {
     ///
     /// # Errors
     /// When the session is no longer valid, or storage fails.
-    pub fn of(
+    pub fn for_session(
         read: &impl Read,
         (realm, lang): (&RealmId, Lang),
         (session, caller): (&LiveSession, &Caller),
-        here: Option<Place>,
-    ) -> Result<Self, Abort> {
-        let rights: Vec<Right> = Place::OF_ALL.iter().flat_map(|place| place.rights()).copied().collect();
-        let held = access::which(read, realm, caller, &rights)?;
-        let has = |right: &Right| rights.iter().zip(&held).any(|(known, held)| known == right && *held);
+        current: Option<MenuSection>,
+    ) -> Result<Self, AbortError> {
+        let permissions: Vec<Permission> = MenuSection::ADMIN.iter().flat_map(|section| section.permissions()).copied().collect();
+        let granted = access::check_permissions(read, realm, caller, &permissions)?;
+        let is_granted = |permission: &Permission| permissions.iter().zip(&granted).any(|(known, granted)| known == permission && *granted);
         let entry =
-            |place: Place| Entry { href: place.href(), words: lang.text(place.message()), here: here == Some(place) };
-        let of_all: Vec<Place> = Place::OF_ALL.into_iter().filter(|place| place.rights().iter().any(has)).collect();
+            |section: MenuSection| MenuEntry { href: section.href(), words: lang.text(section.message_key()), here: current == Some(section) };
+        let admin: Vec<MenuSection> = MenuSection::ADMIN.into_iter().filter(|section| section.permissions().iter().any(is_granted)).collect();
         Ok(Self {
             user_name: session.user().row.user_name.clone(),
-            csrf: csrf::token(read, realm, session.hash())?,
-            own: Place::OWN.map(entry).into(),
-            searches: [Place::People, Place::Applications].iter().any(|place| of_all.contains(place)),
-            of_all: of_all.into_iter().map(entry).collect(),
+            csrf: csrf::issue_token(read, realm, session.hash())?,
+            own: MenuSection::PERSONAL.map(entry).into(),
+            searches: [MenuSection::Users, MenuSection::Applications].iter().any(|section| admin.contains(section)),
+            of_all: admin.into_iter().map(entry).collect(),
         })
     }
 }

@@ -8,11 +8,11 @@ use raft_store_core::Freshness;
 
 use crate::error::PageError;
 use crate::page;
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 
 /// The content of a message page.
-pub struct Message {
+pub struct PageMessage {
     /// The page's heading.
     pub title: String,
     /// The paragraphs of the message.
@@ -23,16 +23,16 @@ pub struct Message {
 
 #[derive(Template)]
 #[template(path = "message.html")]
-struct MessageTemplate {
-    shell: Shell,
-    message: Message,
+struct MessagePage {
+    shell: PageLayout,
+    message: PageMessage,
 }
 
 /// Renders the message page.
 ///
 /// # Errors
 /// When the store is unavailable.
-pub async fn show(visit: &Visit, status: StatusCode, message: Message) -> Result<Response, PageError> {
-    let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    Ok(page::show(status, &MessageTemplate { shell, message }))
+pub async fn render(request: &PageRequest, status: StatusCode, message: PageMessage) -> Result<Response, PageError> {
+    let shell = request.view(Freshness::Local, |view| request.shell(view)).await?;
+    Ok(page::render(status, &MessagePage { shell, message }))
 }

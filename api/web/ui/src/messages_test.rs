@@ -4,36 +4,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use fluent_bundle::FluentResource;
-use woad_http::RequestRejected;
-use woad_http::page::PageFault;
+use woad_http::HttpRequestError;
+use woad_http::page::PageErrorKind;
 
-use crate::text::Lang;
+use crate::i18n::Lang;
 
-const FAULTS: [PageFault; 17] = [
-    PageFault::UnknownClient,
-    PageFault::SuspendedClient,
-    PageFault::RedirectUri,
-    PageFault::RedirectMissing,
-    PageFault::BadRequest,
-    PageFault::Stale,
-    PageFault::Forged,
-    PageFault::StepUpRequired,
-    PageFault::LinkGone,
-    PageFault::Forbidden,
-    PageFault::NotFound,
-    PageFault::Throttled,
-    PageFault::Unavailable,
-    PageFault::Unknown,
-    PageFault::Refused(RequestRejected::Broken),
-    PageFault::Refused(RequestRejected::Misdirected),
-    PageFault::Refused(RequestRejected::BodyTooLarge),
+const PAGE_ERRORS: [PageErrorKind; 17] = [
+    PageErrorKind::UnknownClient,
+    PageErrorKind::SuspendedClient,
+    PageErrorKind::UnknownRedirectUri,
+    PageErrorKind::MissingRedirectUri,
+    PageErrorKind::BadRequest,
+    PageErrorKind::Stale,
+    PageErrorKind::CsrfFailure,
+    PageErrorKind::StepUpRequired,
+    PageErrorKind::InvalidLink,
+    PageErrorKind::Forbidden,
+    PageErrorKind::NotFound,
+    PageErrorKind::Throttled,
+    PageErrorKind::Unavailable,
+    PageErrorKind::UnknownOutcome,
+    PageErrorKind::Rejected(HttpRequestError::Internal),
+    PageErrorKind::Rejected(HttpRequestError::Misdirected),
+    PageErrorKind::Rejected(HttpRequestError::BodyTooLarge),
 ];
 
-type Messages = BTreeMap<String, BTreeSet<String>>;
+type MessageArguments = BTreeMap<String, BTreeSet<String>>;
 
 /// Returns a language's message keys, each with its arguments.
-fn messages(lang: Lang) -> Messages {
-    let mut out = Messages::new();
+fn parse_messages(lang: Lang) -> MessageArguments {
+    let mut out = MessageArguments::new();
     for file in lang.files() {
         assert!(FluentResource::try_new((*file).to_owned()).is_ok(), "malformed: {file}");
         let mut key = "";
@@ -53,12 +53,12 @@ fn messages(lang: Lang) -> Messages {
 }
 
 /// Returns the text of all files in a directory that may refer to a message.
-fn sources(folder: &Path) -> String {
+fn read_sources(dir: &Path) -> String {
     let mut out = String::new();
-    for entry in std::fs::read_dir(folder).unwrap() {
+    for entry in std::fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
-            out.push_str(&sources(&path));
+            out.push_str(&read_sources(&path));
         } else if !path.to_str().unwrap().ends_with("_test.rs") {
             out.push_str(&std::fs::read_to_string(path).unwrap());
         }
@@ -68,26 +68,26 @@ fn sources(folder: &Path) -> String {
 
 #[test]
 fn every_language_has_every_message_with_the_same_arguments() {
-    let english = messages(Lang::En);
+    let english = parse_messages(Lang::En);
     for lang in Lang::ALL {
-        assert_eq!(messages(lang), english, "{lang:?}");
+        assert_eq!(parse_messages(lang), english, "{lang:?}");
     }
 }
 
 #[test]
-fn every_message_is_used_and_every_used_message_is_there() {
+fn every_message_is_used_and_every_used_message_exists() {
     let api = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let crates = ["ui", "pages", "console"].map(|name| api.join(name));
     let sources: String =
-        crates.iter().flat_map(|folder| ["src", "templates"].map(|part| sources(&folder.join(part)))).collect();
-    let known = messages(Lang::En);
-    let faults: Vec<String> = FAULTS.iter().map(|fault| format!("error-{}", fault.name())).collect();
-    for fault in &faults {
-        assert!(known.contains_key(fault) && known.contains_key(&format!("{fault}-title")), "{fault} is not there");
+        crates.iter().flat_map(|dir| ["src", "templates"].map(|part| read_sources(&dir.join(part)))).collect();
+    let known = parse_messages(Lang::En);
+    let errors: Vec<String> = PAGE_ERRORS.iter().map(|error| format!("error-{}", error.name())).collect();
+    for error in &errors {
+        assert!(known.contains_key(error) && known.contains_key(&format!("{error}-title")), "{error} is not there");
     }
     let quoted: BTreeSet<&str> = sources.split('"').collect();
     for key in known.keys() {
-        let of_fault = faults.iter().any(|fault| key.strip_suffix("-title").unwrap_or(key) == fault);
+        let of_fault = errors.iter().any(|error| key.strip_suffix("-title").unwrap_or(key) == error);
         assert!(of_fault || quoted.contains(key.as_str()), "{key} is not used");
     }
     for called in [".text(\"", ".counted(\"", ".with(\"", ".format(\"", "around(lang, \"", "around(shell.lang, \""] {
@@ -99,21 +99,21 @@ fn every_message_is_used_and_every_used_message_is_there() {
 }
 
 #[test]
-fn numbers_have_their_forms() {
+fn numbers_select_the_right_plural_form() {
     assert_eq!(Lang::En.with("account-session-count", "count", 1), "You are signed in at one place.");
     assert_eq!(Lang::De.with("account-session-count", "count", 3), "Sie sind an 3 Stellen angemeldet.");
     // In French, zero takes the singular form.
     assert_eq!(Lang::Fr.with("span-days", "count", 0), "0 jour");
     assert_eq!(Lang::It.with("span-days", "count", 0), "0 giorni");
-    let thousands = Lang::ALL.map(|lang| lang.number(12_345));
+    let thousands = Lang::ALL.map(|lang| lang.format_number(12_345));
     assert_eq!(thousands, ["12,345", "12.345", "12\u{202f}345", "12.345"]);
 }
 
 #[test]
-fn french_keeps_its_marks_together_with_their_words() {
+fn french_punctuation_uses_non_breaking_spaces() {
     let files = Lang::Fr.files().iter().flat_map(|file| file.lines()).filter(|line| !line.starts_with('#'));
     for line in files {
-        let torn = [" :", " ;", " !", " ?", " »", "« "].into_iter().find(|mark| line.contains(mark));
-        assert_eq!(torn, None, "a narrow no-break space belongs here, U+202F: {line}");
+        let breakable = [" :", " ;", " !", " ?", " »", "« "].into_iter().find(|mark| line.contains(mark));
+        assert_eq!(breakable, None, "a narrow no-break space belongs here, U+202F: {line}");
     }
 }

@@ -6,74 +6,74 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use serde::{Deserialize, Serialize};
-use woad_identity::continuation::{self, Kind};
+use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::{RealmId, UserId};
 
 /// How long the message can be shown and the action undone.
-const KEPT: Duration = Duration::from_secs(3600);
+const LIFETIME: Duration = Duration::from_secs(3600);
 /// The maximum number of lines that fit into a URL.
-const LINES: usize = 20;
+const MAX_LINES: usize = 20;
 
 /// The result of an action, shown at the top of the next page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outcome {
+pub struct FlashMessage {
     /// The lines of the message.
     pub words: Vec<String>,
     /// Whether everything that was requested succeeded.
     pub good: bool,
     /// The form that undoes the action, if there is one.
-    pub undo: Option<Undo>,
+    pub undo: Option<UndoForm>,
 }
 
 /// A form that undoes an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Undo {
+pub struct UndoForm {
     /// The URL that the form is submitted to.
     pub action: String,
     /// The form's fields, except the CSRF token.
     pub fields: Vec<(String, String)>,
 }
 
-impl Outcome {
+impl FlashMessage {
     /// Creates a success message.
     #[must_use]
-    pub fn good(words: impl Into<String>) -> Self {
-        Self { words: vec![words.into()], good: true, undo: None }
+    pub fn success(message: impl Into<String>) -> Self {
+        Self { words: vec![message.into()], good: true, undo: None }
     }
 
     /// Creates a failure message.
     #[must_use]
-    pub fn bad(words: impl Into<String>) -> Self {
-        Self { words: vec![words.into()], good: false, undo: None }
+    pub fn failure(message: impl Into<String>) -> Self {
+        Self { words: vec![message.into()], good: false, undo: None }
     }
 
     /// Adds an undo button that submits these fields.
     #[must_use]
     pub fn with_undo(mut self, action: impl Into<String>, fields: &[(&str, &str)]) -> Self {
         let fields = fields.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        self.undo = Some(Undo { action: action.into(), fields });
+        self.undo = Some(UndoForm { action: action.into(), fields });
         self
     }
 
     /// Encodes the message as a URL parameter that is valid only for this user.
-    pub(crate) fn write(&self, read: &impl Read, realm: &RealmId, person: UserId) -> Result<String, Abort> {
-        let mut all = self.clone();
-        let more = all.words.len().saturating_sub(LINES);
-        if more > 0 {
-            all.words.truncate(LINES);
-            all.words.push(format!("… +{more}"));
+    pub(crate) fn encode(&self, read: &impl Read, realm: &RealmId, user_id: UserId) -> Result<String, AbortError> {
+        let mut truncated = self.clone();
+        let omitted = truncated.words.len().saturating_sub(MAX_LINES);
+        if omitted > 0 {
+            truncated.words.truncate(MAX_LINES);
+            truncated.words.push(format!("… +{omitted}"));
         }
-        let told = serde_json::to_vec(&(person.to_string(), all)).unwrap_or_default();
-        continuation::write(read, realm, Kind::Outcome, &told)
+        let payload = serde_json::to_vec(&(user_id.to_string(), truncated)).unwrap_or_default();
+        continuation::sign(read, realm, ContinuationKind::ActionOutcome, &payload)
     }
 
-    /// Decodes what [`write`](Self::write) produced for this user. Returns `None` if it is invalid, has expired, or is
+    /// Decodes what [`encode`](Self::encode) produced for this user. Returns `None` if it is invalid, has expired, or is
     /// for another user.
-    pub(crate) fn open(read: &impl Read, realm: &RealmId, person: UserId, text: &str) -> Result<Option<Self>, Abort> {
-        let opened = continuation::open(read, realm, Kind::Outcome, text, KEPT)?;
-        let told = opened.and_then(|opened| serde_json::from_slice::<(String, Self)>(&opened.payload).ok());
-        Ok(told.filter(|(to, _)| *to == person.to_string()).map(|(_, outcome)| outcome))
+    pub(crate) fn decode(read: &impl Read, realm: &RealmId, user_id: UserId, text: &str) -> Result<Option<Self>, AbortError> {
+        let opened = continuation::verify(read, realm, ContinuationKind::ActionOutcome, text, LIFETIME)?;
+        let payload = opened.and_then(|opened| serde_json::from_slice::<(String, Self)>(&opened.payload).ok());
+        Ok(payload.filter(|(recipient, _)| *recipient == user_id.to_string()).map(|(_, flash_message)| flash_message))
     }
 }

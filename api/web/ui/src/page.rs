@@ -17,26 +17,26 @@ const NO_PERMISSIONS: &str = "accelerometer=(), camera=(), geolocation=(), gyros
     midi=(), payment=(), usb=()";
 
 /// Renders a page whose forms submit only to Woad.
-pub fn show(status: StatusCode, template: &impl Template) -> Response {
-    show_under(status, template, csp::OWN)
+pub fn render(status: StatusCode, template: &impl Template) -> Response {
+    render_with_policy(status, template, csp::SAME_ORIGIN_FORMS)
 }
 
-/// Renders a page whose form redirects to a client if `on` is set.
-pub fn show_leading(status: StatusCode, template: &impl Template, on: bool) -> Response {
-    show_under(status, template, if on { csp::LEADING_ON } else { csp::OWN })
+/// Renders a page whose form redirects to a client if `redirects_to_client` is set.
+pub fn render_redirecting(status: StatusCode, template: &impl Template, redirects_to_client: bool) -> Response {
+    render_with_policy(status, template, if redirects_to_client { csp::REDIRECTING_FORMS } else { csp::SAME_ORIGIN_FORMS })
 }
 
-/// Like [`show_leading`], for a page that runs a script: to register or use passkeys, or to post a response.
-pub fn show_with_script(status: StatusCode, template: &impl Template, on: bool) -> Response {
-    show_under(status, template, if on { csp::SCRIPTED_LEADING_ON } else { csp::SCRIPTED })
+/// Like [`render_redirecting`], for a page that runs a script: to register or use passkeys, or to post a response.
+pub fn render_with_script(status: StatusCode, template: &impl Template, redirects_to_client: bool) -> Response {
+    render_with_policy(status, template, if redirects_to_client { csp::REDIRECTING_FORMS_WITH_SCRIPT } else { csp::SAME_ORIGIN_FORMS_WITH_SCRIPT })
 }
 
 /// Renders a page with the navigation, which runs Woad's script. Everything also works without the script.
-pub fn show_console(status: StatusCode, template: &impl Template) -> Response {
-    show_under(status, template, csp::CONSOLE)
+pub fn render_console(status: StatusCode, template: &impl Template) -> Response {
+    render_with_policy(status, template, csp::CONSOLE)
 }
 
-fn show_under(status: StatusCode, template: &impl Template, policy: &'static str) -> Response {
+fn render_with_policy(status: StatusCode, template: &impl Template, policy: &'static str) -> Response {
     let mut response = match template.render() {
         Ok(html) => (status, html).into_response(),
         Err(error) => {
@@ -71,11 +71,11 @@ pub fn see_other(location: &str) -> Response {
 
 /// Returns the time to wait in whole seconds, as used in `Retry-After` and in the page's text.
 #[must_use]
-pub fn seconds(after: Duration) -> u64 {
-    (after.as_secs() + u64::from(after.subsec_nanos() > 0)).max(1)
+pub fn retry_after_seconds(delay: Duration) -> u64 {
+    (delay.as_secs() + u64::from(delay.subsec_nanos() > 0)).max(1)
 }
 
 /// Sets the `Retry-After` header.
-pub fn retry_after(response: &mut Response, after: Duration) {
-    response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(seconds(after)));
+pub fn set_retry_after(response: &mut Response, delay: Duration) {
+    response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(retry_after_seconds(delay)));
 }

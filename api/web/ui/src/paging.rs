@@ -5,20 +5,20 @@ use std::ops::Range;
 use fluent_bundle::FluentArgs;
 use woad_http::page::PageCall;
 
-use crate::address;
-use crate::text::Lang;
+use crate::urls;
+use crate::i18n::Lang;
 
 /// The default number of rows per page.
-const USUAL: usize = 50;
+const DEFAULT_PAGE_SIZE: usize = 50;
 /// The number of rows on a page where each row has a checkbox. A form has room for only a few more parameters
 /// ([`woad_http::limits::MAX_PARAMETERS`]).
-pub const MOST_BOXES: usize = 50;
+pub const MAX_SELECTABLE_ROWS: usize = 50;
 /// The page sizes that users can choose. Larger ones would produce pages of over 100 KiB.
-const CHOICES: [usize; 3] = [10, USUAL, 100];
+const PAGE_SIZES: [usize; 3] = [10, DEFAULT_PAGE_SIZE, 100];
 
 /// The position of a page in a long list, with links to the neighbouring pages.
 #[derive(Clone, Debug)]
-pub struct Paging {
+pub struct Pagination {
     /// The position as text, such as "51–100 of 2,140".
     pub words: String,
     /// The URL of the previous page.
@@ -33,33 +33,33 @@ pub struct Paging {
 
 /// Returns the page size, from the `rows` query parameter.
 #[must_use]
-pub fn rows(call: &PageCall) -> usize {
-    let asked = call.query.get("rows").and_then(|rows| rows.parse().ok());
-    asked.filter(|rows| CHOICES.contains(rows)).unwrap_or(USUAL)
+pub fn page_size(call: &PageCall) -> usize {
+    let requested = call.query.get("rows").and_then(|rows| rows.parse().ok());
+    requested.filter(|rows| PAGE_SIZES.contains(rows)).unwrap_or(DEFAULT_PAGE_SIZE)
 }
 
 /// Returns the range of list positions that the page shows, starting at the `from` query parameter.
 #[must_use]
-pub fn places(call: &PageCall) -> Range<usize> {
+pub fn row_range(call: &PageCall) -> Range<usize> {
     let from = call.query.get("from").and_then(|from| from.parse().ok()).unwrap_or(0);
-    from..from.saturating_add(rows(call))
+    from..from.saturating_add(page_size(call))
 }
 
-impl Paging {
-    /// Creates the pagination for the page that [`places`] selects from a list with `total` rows.
+impl Pagination {
+    /// Creates the pagination for the page that [`row_range`] selects from a list with `total` rows.
     #[must_use]
     pub fn new(lang: Lang, call: &PageCall, total: usize) -> Self {
-        let places = places(call);
-        let at = |from: usize| address::with(call, &[("from", &from.to_string())]);
+        let range = row_range(call);
+        let url_at = |from: usize| urls::with_parameters(call, &[("from", &from.to_string())]);
         let mut args = FluentArgs::new();
-        args.set("first", lang.number(places.start.saturating_add(1).min(total)));
-        args.set("last", lang.number(places.end.min(total)));
-        args.set("total", lang.number(total));
-        let all = places.start == 0 && places.end >= total;
+        args.set("first", lang.format_number(range.start.saturating_add(1).min(total)));
+        args.set("last", lang.format_number(range.end.min(total)));
+        args.set("total", lang.format_number(total));
+        let is_complete = range.start == 0 && range.end >= total;
         Self {
-            words: if all { String::new() } else { lang.format("paging-places", &args) },
-            before: (places.start > 0).then(|| at(places.start.saturating_sub(rows(call)))),
-            next: (places.end < total).then(|| at(places.end)),
+            words: if is_complete { String::new() } else { lang.format("paging-places", &args) },
+            before: (range.start > 0).then(|| url_at(range.start.saturating_sub(page_size(call)))),
+            next: (range.end < total).then(|| url_at(range.end)),
             sizes: Vec::new(),
             csv: None,
         }
@@ -68,24 +68,24 @@ impl Paging {
     /// Creates the pagination for a list without a total count. The next page starts after the row that `next`
     /// identifies.
     #[must_use]
-    pub fn after(call: &PageCall, next: Option<&str>) -> Self {
-        let at = |after: &str| address::with(call, &[("after", after)]);
-        let first = call.query.has("after").then(|| address::with(call, &[]));
-        Self { words: String::new(), before: first, next: next.map(at), sizes: Vec::new(), csv: None }
+    pub fn from_cursor(call: &PageCall, next: Option<&str>) -> Self {
+        let url_at = |after: &str| urls::with_parameters(call, &[("after", after)]);
+        let first = call.query.has("after").then(|| urls::with_parameters(call, &[]));
+        Self { words: String::new(), before: first, next: next.map(url_at), sizes: Vec::new(), csv: None }
     }
 
-    /// Adds a choice of page size ([`rows`]), if the list is long enough for it to matter.
+    /// Adds a choice of page size ([`page_size`]), if the list is long enough for it to matter.
     #[must_use]
-    pub fn with_sizes(self, call: &PageCall, shown: usize) -> Self {
-        let is_long = self.before.is_some() || self.next.is_some() || CHOICES.iter().any(|size| shown > *size);
-        let other = |size: usize| (size != rows(call)).then(|| address::with(call, &[("rows", &size.to_string())]));
-        Self { sizes: CHOICES.into_iter().filter(|_| is_long).map(|size| (size, other(size))).collect(), ..self }
+    pub fn with_sizes(self, call: &PageCall, row_count: usize) -> Self {
+        let is_long = self.before.is_some() || self.next.is_some() || PAGE_SIZES.iter().any(|size| row_count > *size);
+        let url_for_size = |size: usize| (size != page_size(call)).then(|| urls::with_parameters(call, &[("rows", &size.to_string())]));
+        Self { sizes: PAGE_SIZES.into_iter().filter(|_| is_long).map(|size| (size, url_for_size(size))).collect(), ..self }
     }
 
     /// Adds a link to the whole list as a CSV file: the same URL with `as=csv`.
     #[must_use]
     pub fn with_csv(self, call: &PageCall) -> Self {
-        Self { csv: Some(address::with(call, &[("as", "csv")])), ..self }
+        Self { csv: Some(urls::with_parameters(call, &[("as", "csv")])), ..self }
     }
 
     /// Returns whether there is nothing to show.

@@ -1,9 +1,9 @@
 //! Form inputs for the profile fields that a realm asks its users to fill in.
 
-use woad_identity::realm::{Need, ProfileField, ProfileFields};
+use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
 
-use crate::input::{Input, Typed};
-use crate::text::Lang;
+use crate::input::{FormInput, InputKind};
+use crate::i18n::Lang;
 
 /// Returns a field's label.
 #[must_use]
@@ -23,8 +23,8 @@ pub fn label(lang: Lang, field: &ProfileField) -> String {
 
 /// Builds the input for one field, with this value.
 #[must_use]
-pub fn input(lang: Lang, field: &ProfileField, need: Need, value: String) -> Input {
-    let (complete, mode) = match field {
+pub fn build_input(lang: Lang, field: &ProfileField, need: FieldRequirement, value: String) -> FormInput {
+    let (autocomplete, mode) = match field {
         ProfileField::Affiliation => ("organization", "text"),
         ProfileField::Phone => ("tel", "tel"),
         ProfileField::Address => ("street-address", "text"),
@@ -34,17 +34,17 @@ pub fn input(lang: Lang, field: &ProfileField, need: Need, value: String) -> Inp
         ProfileField::Birthdate => ("bday", "text"),
         ProfileField::Attribute(_) => ("off", "text"),
     };
-    Input {
-        typed: if *field == ProfileField::Address { Typed::Lines } else { Typed::Line(mode) },
+    FormInput {
+        typed: if *field == ProfileField::Address { InputKind::TextArea } else { InputKind::SingleLine(mode) },
         value,
         hint: if *field == ProfileField::Birthdate { lang.text("field-birthdate-hint") } else { String::new() },
-        required: need == Need::Mandatory,
-        ..Input::line(field.name(), label(lang, field), complete)
+        required: need == FieldRequirement::Mandatory,
+        ..FormInput::single_line(field.name(), label(lang, field), autocomplete)
     }
 }
 
 /// Builds the inputs for the requested fields, with these values.
 #[must_use]
-pub fn inputs(lang: Lang, asked: &ProfileFields, value: impl Fn(&ProfileField) -> String) -> Vec<Input> {
-    asked.iter().map(|(field, need)| input(lang, field, need, value(field))).collect()
+pub fn build_inputs(lang: Lang, fields: &ProfileFields, value: impl Fn(&ProfileField) -> String) -> Vec<FormInput> {
+    fields.iter().map(|(field, need)| build_input(lang, field, need, value(field))).collect()
 }

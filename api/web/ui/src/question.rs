@@ -7,27 +7,27 @@ use axum::response::Response;
 use http::StatusCode;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::input::Input;
-use crate::menu::Place;
+use crate::form_errors::FormErrors;
+use crate::input::FormInput;
+use crate::menu::MenuSection;
 use crate::page;
-use crate::shell::Shell;
-use crate::visitor::Visitor;
+use crate::layout::PageLayout;
+use crate::authenticated_request::AuthenticatedRequest;
 
 /// The form field that records what the user confirmed.
-const SURE: &str = "sure";
+const CONFIRMATION_FIELD: &str = "sure";
 
 /// The content of a confirmation page.
 #[derive(Default)]
-pub struct Question {
+pub struct ConfirmationPrompt {
     /// The heading, such as "Suspend 12 people?".
     pub title: String,
     /// The paragraphs that describe what will happen.
     pub words: Vec<Safe<String>>,
     /// Additional fields, such as a reason.
-    pub inputs: Vec<Input>,
+    pub inputs: Vec<FormInput>,
     /// The validation errors of the additional fields.
-    pub faults: Faults,
+    pub faults: FormErrors,
     /// The button's label. It names the action and is never "OK".
     pub submit: String,
     /// The URL that the form is submitted to.
@@ -43,30 +43,30 @@ pub struct Question {
 
 #[derive(Template)]
 #[template(path = "question.html")]
-struct QuestionTemplate {
-    shell: Shell,
+struct ConfirmationPage {
+    shell: PageLayout,
     csrf: String,
     /// The ID of the user who is asked.
     by: String,
-    question: Question,
+    question: ConfirmationPrompt,
 }
 
-impl Visitor {
+impl AuthenticatedRequest {
     /// Renders a confirmation page in response to a submitted form.
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub async fn ask(&self, here: Place, question: Question) -> Result<Response, PageError> {
-        let shell = self.read(|view| self.shell(view, here)).await?;
+    pub async fn render_confirmation(&self, section: MenuSection, question: ConfirmationPrompt) -> Result<Response, PageError> {
+        let shell = self.read(|view| self.shell(view, section)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (failed, by) = (!question.faults.is_empty(), self.id().to_string());
-        let template = QuestionTemplate { shell: Shell { failed, ..shell }, csrf, by, question };
-        Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
+        let (failed, by) = (!question.faults.is_empty(), self.user_id().to_string());
+        let template = ConfirmationPage { shell: PageLayout { failed, ..shell }, csrf, by, question };
+        Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    /// Returns whether the user confirmed exactly `of`, the value that they would be asked to confirm now.
+    /// Returns whether the user confirmed exactly `fingerprint`, the value that they would be asked to confirm now.
     #[must_use]
-    pub fn is_sure(&self, of: &str) -> bool {
-        self.visit.call.form.get(SURE) == Some(of)
+    pub fn has_confirmed(&self, fingerprint: &str) -> bool {
+        self.page.call.form.get(CONFIRMATION_FIELD) == Some(fingerprint)
     }
 }

@@ -1,12 +1,12 @@
 //! Describes scopes in plain language for the user who grants them.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, Read};
-use woad_identity::scope::single_claim;
+use raft_store_core::{AbortError, Read};
+use woad_identity::scope::parse_single_claim;
 use woad_identity::{RealmId, realm_scope};
 
-use crate::html::{around, escaped, fill, isolated};
-use crate::text::Lang;
+use crate::html::{message_with_text, escape_text, message_with_html, isolate};
+use crate::i18n::Lang;
 
 /// One line of the consent page.
 pub struct ScopeLine {
@@ -17,20 +17,20 @@ pub struct ScopeLine {
 }
 
 /// How a scope is described: the message key, and the part of the scope that the message mentions.
-enum Words<'a> {
+enum ScopeMessage<'a> {
     Plain(&'static str),
     Path(&'static str, &'a str),
     Name(&'static str, &'a str),
     /// A single claim that the client learns, with the key of the message that names it.
-    Thing(&'static str),
+    Claim(&'static str),
 }
 
 /// The message for a scope that discloses a single claim.
-const SEE_THING: &str = "scope-thing";
+const CLAIM_MESSAGE: &str = "scope-thing";
 
 /// Returns the key of the message that names a claim's content, as a continuation of "It learns your …".
 #[must_use]
-pub fn thing(claim: &str) -> &'static str {
+pub fn claim_message_key(claim: &str) -> &'static str {
     match claim {
         "preferred_username" => "learns-user-name",
         "profile" | "website" => "learns-web-page",
@@ -49,8 +49,8 @@ pub fn thing(claim: &str) -> &'static str {
 }
 
 /// The messages of scopes that only disclose information, and do not let a client change or start anything.
-const READING: [&str; 21] = [
-    SEE_THING,
+const READ_ONLY_MESSAGES: [&str; 21] = [
+    CLAIM_MESSAGE,
     "scope-openid",
     "scope-profile",
     "scope-email",
@@ -77,89 +77,89 @@ const READING: [&str; 21] = [
 /// The realm's custom scopes that have a description. Each entry has the name, whether a path follows, and the
 /// description.
 #[derive(Default)]
-pub struct OwnWords(pub Vec<(String, bool, String)>);
+pub struct CustomScopeDescriptions(pub Vec<(String, bool, String)>);
 
-impl OwnWords {
+impl CustomScopeDescriptions {
     /// Loads a realm's custom scope descriptions.
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn of(read: &impl Read, realm: &RealmId) -> Result<Self, Abort> {
-        let own = realm_scope::list(read, realm)?.into_iter().map(|scope| scope.row);
-        let described = own.filter(|scope| !scope.description.is_empty());
+    pub fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+        let custom = realm_scope::list(read, realm)?.into_iter().map(|scope| scope.row);
+        let described = custom.filter(|scope| !scope.description.is_empty());
         Ok(Self(described.map(|scope| (scope.value, scope.path, scope.description)).collect()))
     }
 
     /// Returns whether the scope has a custom description.
     #[must_use]
-    pub fn describes(&self, scope: &str) -> bool {
-        self.words(scope).is_some()
+    pub fn has_description(&self, scope: &str) -> bool {
+        self.render(scope).is_some()
     }
 
     /// Renders the scope's custom description, which exists in only one language.
-    fn words(&self, scope: &str) -> Option<Safe<String>> {
+    fn render(&self, scope: &str) -> Option<Safe<String>> {
         let (name, path) = scope.split_once(":/").map_or((scope, None), |(name, path)| (name, Some(path)));
-        let own = self.0.iter().find(
+        let custom = self.0.iter().find(
             |(value, has_path, _)| {
                 if *has_path { path.is_some() && value == name } else { value == scope }
             },
         );
-        let (_, has_path, description) = own?;
-        let below = path.filter(|path| *has_path && !path.is_empty()).map(|path| format!(" (/{path})"));
-        let text = escaped(&format!("{description}{}", below.unwrap_or_default()));
+        let (_, has_path, description) = custom?;
+        let path_suffix = path.filter(|path| *has_path && !path.is_empty()).map(|path| format!(" (/{path})"));
+        let text = escape_text(&format!("{description}{}", path_suffix.unwrap_or_default()));
         Some(Safe(format!("<bdi dir=\"auto\">{text}</bdi>")))
     }
 }
 
 /// Describes a scope. A scope without a description is shown by its name.
 #[must_use]
-pub fn line(lang: Lang, own: &OwnWords, scope: &str) -> ScopeLine {
-    if let Some(words) = own.words(scope) {
-        return ScopeLine { words, scope: scope.to_owned() };
+pub fn describe(lang: Lang, custom: &CustomScopeDescriptions, scope: &str) -> ScopeLine {
+    if let Some(html) = custom.render(scope) {
+        return ScopeLine { words: html, scope: scope.to_owned() };
     }
-    let words = match words(scope) {
-        Words::Plain(key) => Safe(escaped(&lang.text(key))),
-        Words::Path(key, path) => fill(lang, key, &[("path", folder(lang, path))]),
-        Words::Name(key, name) => around(lang, key, "name", name),
-        Words::Thing(thing) => Safe(escaped(&lang.with(SEE_THING, "thing", lang.text(thing)))),
+    let html = match find_message(scope) {
+        ScopeMessage::Plain(key) => Safe(escape_text(&lang.text(key))),
+        ScopeMessage::Path(key, path) => message_with_html(lang, key, &[("path", render_path(lang, path))]),
+        ScopeMessage::Name(key, name) => message_with_text(lang, key, "name", name),
+        ScopeMessage::Claim(claim_key) => Safe(escape_text(&lang.with(CLAIM_MESSAGE, "thing", lang.text(claim_key)))),
     };
-    ScopeLine { words, scope: scope.to_owned() }
+    ScopeLine { words: html, scope: scope.to_owned() }
 }
 
 /// Renders the path of a scope as HTML.
 #[must_use]
-pub fn folder(lang: Lang, path: &str) -> String {
-    if path == "/" { escaped(&lang.text("scope-storage-all")) } else { isolated(path) }
+pub fn render_path(lang: Lang, path: &str) -> String {
+    if path == "/" { escape_text(&lang.text("scope-storage-all")) } else { isolate(path) }
 }
 
 /// Returns whether a scope only discloses information. Unknown scopes are assumed to allow changes.
 #[must_use]
-pub fn only_reads(scope: &str) -> bool {
-    match words(scope) {
-        Words::Plain(key) | Words::Path(key, _) | Words::Name(key, _) => READING.contains(&key),
-        Words::Thing(_) => READING.contains(&SEE_THING),
+pub fn is_read_only(scope: &str) -> bool {
+    match find_message(scope) {
+        ScopeMessage::Plain(key) | ScopeMessage::Path(key, _) | ScopeMessage::Name(key, _) => READ_ONLY_MESSAGES.contains(&key),
+        ScopeMessage::Claim(_) => READ_ONLY_MESSAGES.contains(&CLAIM_MESSAGE),
     }
 }
 
-fn words(scope: &str) -> Words<'_> {
+fn find_message(scope: &str) -> ScopeMessage<'_> {
     if let Some((name, path)) = scope.split_once(":/") {
         let start = name.len() + 1;
         let path_with_slash = scope.get(start..).unwrap_or(path);
         return match name {
-            "storage.read" => Words::Path("scope-storage-read", path_with_slash),
-            "storage.create" => Words::Path("scope-storage-create", path_with_slash),
-            "storage.modify" => Words::Path("scope-storage-modify", path_with_slash),
-            "storage.stage" => Words::Path("scope-storage-stage", path_with_slash),
-            "storage.poll" => Words::Path("scope-storage-poll", path_with_slash),
-            "wlcg.groups" => Words::Path("scope-group", path_with_slash),
-            "wlcg.capabilityset" => Words::Path("scope-capability-set", path_with_slash),
-            _ => Words::Name("scope-unknown", scope),
+            "storage.read" => ScopeMessage::Path("scope-storage-read", path_with_slash),
+            "storage.create" => ScopeMessage::Path("scope-storage-create", path_with_slash),
+            "storage.modify" => ScopeMessage::Path("scope-storage-modify", path_with_slash),
+            "storage.stage" => ScopeMessage::Path("scope-storage-stage", path_with_slash),
+            "storage.poll" => ScopeMessage::Path("scope-storage-poll", path_with_slash),
+            "wlcg.groups" => ScopeMessage::Path("scope-group", path_with_slash),
+            "wlcg.capabilityset" => ScopeMessage::Path("scope-capability-set", path_with_slash),
+            _ => ScopeMessage::Name("scope-unknown", scope),
         };
     }
-    if let Some((claim, _)) = single_claim(scope) {
-        return Words::Thing(thing(claim));
+    if let Some((claim, _)) = parse_single_claim(scope) {
+        return ScopeMessage::Claim(claim_message_key(claim));
     }
-    Words::Plain(match scope {
+    ScopeMessage::Plain(match scope {
         "openid" => "scope-openid",
         "profile" => "scope-profile",
         "email" => "scope-email",
@@ -185,8 +185,8 @@ fn words(scope: &str) -> Words<'_> {
         "iam:admin.write" => "scope-admin-write",
         "iam:admin.clients" => "scope-admin-clients",
         "iam:self.write" => "scope-self-write",
-        "iam" | "wlcg" | "aarc" | "kc" => return Words::Name("scope-profile-choice", scope),
-        _ => return Words::Name("scope-unknown", scope),
+        "iam" | "wlcg" | "aarc" | "kc" => return ScopeMessage::Name("scope-profile-choice", scope),
+        _ => return ScopeMessage::Name("scope-unknown", scope),
     })
 }
 
@@ -196,12 +196,12 @@ mod tests {
 
     use super::*;
 
-    fn said(scope: &str) -> String {
-        line(Lang::En, &OwnWords::default(), scope).words.0
+    fn describe_in_english(scope: &str) -> String {
+        describe(Lang::En, &CustomScopeDescriptions::default(), scope).words.0
     }
 
     #[test]
-    fn scopes_are_said_in_words() {
+    fn scopes_are_described_in_plain_language() {
         let bdi = |text: &str| format!("<bdi dir=\"auto\">{text}</bdi>");
         let table = [
             ("openid", "know who you are here".to_owned()),
@@ -214,34 +214,34 @@ mod tests {
             ("x<y>", format!("use the permission {}", bdi("x&#60;y&#62;"))),
             ("fts:/x", format!("use the permission {}", bdi("fts:/x"))),
         ];
-        for (scope, words) in table {
-            assert_eq!(said(scope), words);
+        for (scope, html) in table {
+            assert_eq!(describe_in_english(scope), html);
         }
     }
 
     #[test]
-    fn a_realms_own_scopes_are_said_in_its_words() {
-        let own = OwnWords(vec![
+    fn custom_scopes_use_the_realms_descriptions() {
+        let custom = CustomScopeDescriptions(vec![
             ("beam".into(), false, "move the <beam>".into()),
             ("jobs".into(), true, "see jobs".into()),
             ("profile".into(), false, "know your badge".into()),
         ]);
-        for (scope, words) in [
+        for (scope, html) in [
             ("beam", "<bdi dir=\"auto\">move the &#60;beam&#62;</bdi>"),
             ("jobs:/", "<bdi dir=\"auto\">see jobs</bdi>"),
             ("jobs:/a/b", "<bdi dir=\"auto\">see jobs (/a/b)</bdi>"),
             ("profile", "<bdi dir=\"auto\">know your badge</bdi>"),
         ] {
-            assert_eq!(line(Lang::En, &own, scope).words.0, words);
+            assert_eq!(describe(Lang::En, &custom, scope).words.0, html);
         }
     }
 
     #[test]
-    fn scopes_that_let_an_application_act_are_told_apart() {
+    fn write_scopes_are_distinguished_from_read_only_scopes() {
         for reads in
             ["openid", "offline_access", "storage.read:/", "wlcg", "wlcg.groups:/cms", "compute.read", "scim:read"]
         {
-            assert!(only_reads(reads), "{reads}");
+            assert!(is_read_only(reads), "{reads}");
         }
         for acts in [
             "compute.create",
@@ -252,14 +252,14 @@ mod tests {
             "x",
             "fts:/x",
         ] {
-            assert!(!only_reads(acts), "{acts}");
+            assert!(!is_read_only(acts), "{acts}");
         }
     }
 
     #[test]
-    fn every_system_scope_has_words() {
+    fn every_system_scope_has_a_description() {
         for scope in SYSTEM_SCOPES {
-            assert!(!matches!(words(scope.value), Words::Name("scope-unknown", _)), "{}", scope.value);
+            assert!(!matches!(find_message(scope.value), ScopeMessage::Name("scope-unknown", _)), "{}", scope.value);
         }
     }
 }

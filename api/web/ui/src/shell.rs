@@ -1,19 +1,19 @@
 //! The layout around every page: the realm's name and logo, the help link and the language switcher.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_http::page::PageCall;
 use woad_identity::organisation::Organisations;
 use woad_identity::realm::{self, Realms};
 
 use crate::language::{self, LanguageLink};
 use crate::menu::Menu;
-use crate::outcome::Outcome;
+use crate::flash::FlashMessage;
 use crate::support;
-use crate::text::Lang;
+use crate::i18n::Lang;
 
 /// The layout data of a page.
 #[derive(Clone, Debug)]
-pub struct Shell {
+pub struct PageLayout {
     /// The page's language.
     pub lang: Lang,
     /// The realm's display name; if empty, none is shown.
@@ -33,15 +33,15 @@ pub struct Shell {
     /// The navigation, or `None` if no user is signed in or the page is a single step of a flow.
     pub menu: Option<Menu>,
     /// The result of the previous action.
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<FlashMessage>,
 }
 
-impl Shell {
+impl PageLayout {
     /// Creates a layout for error pages, which may be needed before the realm is known.
-    pub fn bare(lang: Lang, realm: Option<&Stored<Realms>>) -> Self {
+    pub fn minimal(lang: Lang, realm: Option<&StoredRecord<Realms>>) -> Self {
         Self {
             lang,
-            organisation: realm.map(organisation).unwrap_or_default(),
+            organisation: realm.map(organisation_name).unwrap_or_default(),
             logo: None,
             help: realm.and_then(|realm| support::href(&realm.row)),
             privacy: realm.map(|realm| realm.row.privacy_url.clone()).filter(|url| !url.is_empty()),
@@ -57,29 +57,29 @@ impl Shell {
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub fn of(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, Abort> {
-        let logo = realm::logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
-        Ok(Self { logo, languages: language::links(call, lang), ..Self::bare(lang, Some(&call.realm)) })
+    pub fn for_request(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, AbortError> {
+        let logo = realm::get_logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
+        Ok(Self { logo, languages: language::list_links(call, lang), ..Self::minimal(lang, Some(&call.realm)) })
     }
 
     /// Replaces the realm's name and logo with those of an organisation.
     #[must_use]
-    pub fn of_organisation(self, own: Option<Stored<Organisations>>) -> Self {
-        let Some(Stored { key, row, revision, .. }) = own else { return self };
+    pub fn with_organisation(self, stored: Option<StoredRecord<Organisations>>) -> Self {
+        let Some(StoredRecord { key, row, revision, .. }) = stored else { return self };
         let logo = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
         Self { organisation: row.name, logo, ..self }
     }
 
     /// Returns whether there is a name or logo to show above the page.
     #[must_use]
-    pub const fn has_head(&self) -> bool {
+    pub const fn has_header(&self) -> bool {
         self.logo.is_some() || !self.organisation.is_empty()
     }
 }
 
 /// Returns the realm's display name, or its ID if it has none.
 #[must_use]
-pub fn organisation(realm: &Stored<Realms>) -> String {
+pub fn organisation_name(realm: &StoredRecord<Realms>) -> String {
     let name = &realm.row.display_name;
     if name.is_empty() { realm.key.to_string() } else { name.clone() }
 }

@@ -4,26 +4,26 @@ use askama::filters::Safe;
 use url::form_urlencoded::byte_serialize;
 use woad_identity::realm::Realm;
 
-use crate::html::{around, around_link};
-use crate::text::Lang;
+use crate::html::{message_with_text, message_with_link};
+use crate::i18n::Lang;
 
 /// Returns the page's link to the realm's support: its help page or, if there is none, its email address.
 #[must_use]
 pub fn href(realm: &Realm) -> Option<String> {
-    page(realm).or_else(|| mail(realm))
+    help_page_url(realm).or_else(|| mailto_url(realm))
 }
 
-/// Returns the target of the link in [`ask`].
+/// Returns the target of the link in [`contact_message`].
 #[must_use]
-pub fn asked(realm: &Realm) -> Option<String> {
-    mail(realm).or_else(|| page(realm))
+pub fn contact_href(realm: &Realm) -> Option<String> {
+    mailto_url(realm).or_else(|| help_page_url(realm))
 }
 
-fn page(realm: &Realm) -> Option<String> {
+fn help_page_url(realm: &Realm) -> Option<String> {
     Some(realm.support_url.clone()).filter(|url| !url.is_empty())
 }
 
-fn mail(realm: &Realm) -> Option<String> {
+fn mailto_url(realm: &Realm) -> Option<String> {
     let (local, domain) = realm.support_mail.split_once('@')?;
     // RFC 6068 §2: a `?` or `&` in the address would start the email's headers.
     let encoded = |part: &str| byte_serialize(part.as_bytes()).collect::<String>();
@@ -31,12 +31,12 @@ fn mail(realm: &Realm) -> Option<String> {
 }
 
 /// Renders a message that tells users whom to contact. Its `$contact` is the support email address or help page. If the
-/// realm has neither, the message `general` is used, which mentions the `$organisation`.
+/// realm has neither, the message `fallback_key` is used, which mentions the `$organisation`.
 #[must_use]
-pub fn ask(lang: Lang, realm: &Realm, organisation: &str, key: &str, general: &str) -> Safe<String> {
-    match (mail(realm), realm.support_url.as_str()) {
-        (Some(href), _) => around_link(lang, key, "contact", &href, &realm.support_mail),
-        (None, "") => around(lang, general, "organisation", organisation),
-        (None, href) => around_link(lang, key, "contact", href, &lang.text("shell-support")),
+pub fn contact_message(lang: Lang, realm: &Realm, organisation: &str, key: &str, fallback_key: &str) -> Safe<String> {
+    match (mailto_url(realm), realm.support_url.as_str()) {
+        (Some(href), _) => message_with_link(lang, key, "contact", &href, &realm.support_mail),
+        (None, "") => message_with_text(lang, fallback_key, "organisation", organisation),
+        (None, href) => message_with_link(lang, key, "contact", href, &lang.text("shell-support")),
     }
 }

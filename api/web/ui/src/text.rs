@@ -19,7 +19,7 @@ pub enum Lang {
     It,
 }
 
-macro_rules! files {
+macro_rules! message_files {
     ($folder:literal) => {
         &[
             include_str!(concat!("../messages/", $folder, "/shell.ftl")),
@@ -60,16 +60,16 @@ macro_rules! files {
     };
 }
 
-type Bundle = FluentBundle<FluentResource>;
+type MessageBundle = FluentBundle<FluentResource>;
 
-static EN: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::En));
-static DE: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::De));
-static FR: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::Fr));
-static IT: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::It));
+static EN: LazyLock<MessageBundle> = LazyLock::new(|| build_bundle(Lang::En));
+static DE: LazyLock<MessageBundle> = LazyLock::new(|| build_bundle(Lang::De));
+static FR: LazyLock<MessageBundle> = LazyLock::new(|| build_bundle(Lang::Fr));
+static IT: LazyLock<MessageBundle> = LazyLock::new(|| build_bundle(Lang::It));
 
 /// Builds a language's bundle. Malformed messages are skipped; a test ensures that there are none.
-fn bundle(lang: Lang) -> Bundle {
-    let mut bundle = Bundle::new_concurrent(vec![lang.identifier()]);
+fn build_bundle(lang: Lang) -> MessageBundle {
+    let mut bundle = MessageBundle::new_concurrent(vec![lang.identifier()]);
     // Names are isolated in HTML instead, with `dir=auto`.
     bundle.set_use_isolating(false);
     for file in lang.files() {
@@ -96,7 +96,7 @@ impl Lang {
 
     /// Returns the language's name in that language.
     #[must_use]
-    pub const fn name(self) -> &'static str {
+    pub const fn native_name(self) -> &'static str {
         match self {
             Self::En => "English",
             Self::De => "Deutsch",
@@ -109,10 +109,10 @@ impl Lang {
     #[must_use]
     pub const fn files(self) -> &'static [&'static str] {
         match self {
-            Self::En => files!("en"),
-            Self::De => files!("de"),
-            Self::Fr => files!("fr"),
-            Self::It => files!("it"),
+            Self::En => message_files!("en"),
+            Self::De => message_files!("de"),
+            Self::Fr => message_files!("fr"),
+            Self::It => message_files!("it"),
         }
     }
 
@@ -120,7 +120,7 @@ impl Lang {
         self.tag().parse().unwrap_or_default()
     }
 
-    fn bundle(self) -> &'static Bundle {
+    fn bundle(self) -> &'static MessageBundle {
         match self {
             Self::En => &EN,
             Self::De => &DE,
@@ -145,21 +145,21 @@ impl Lang {
     /// Formats a message about a number of items. `$count` selects the plural form, and `$number` is the same number,
     /// formatted.
     #[must_use]
-    pub fn counted(self, key: &str, count: usize) -> String {
+    pub fn format_count(self, key: &str, count: usize) -> String {
         let mut args = FluentArgs::new();
         args.set("count", count);
-        args.set("number", self.number(count));
+        args.set("number", self.format_number(count));
         self.format(key, &args)
     }
 
     /// Formats a number with digit grouping: "2,140".
     #[must_use]
-    pub fn number(self, number: usize) -> String {
+    pub fn format_number(self, number: usize) -> String {
         let digits = number.to_string();
         let separator = self.text("number-separator");
         let mut out = String::new();
-        for (place, digit) in digits.chars().enumerate() {
-            if place > 0 && (digits.len() - place).is_multiple_of(3) {
+        for (position, digit) in digits.chars().enumerate() {
+            if position > 0 && (digits.len() - position).is_multiple_of(3) {
                 out.push_str(&separator);
             }
             out.push(digit);
@@ -169,7 +169,7 @@ impl Lang {
 
     /// Formats a list of items: "name, e-mail address and groups".
     #[must_use]
-    pub fn list(self, items: &[String]) -> String {
+    pub fn format_list(self, items: &[String]) -> String {
         let [first @ .., last] = items else { return String::new() };
         if first.is_empty() {
             return last.clone();

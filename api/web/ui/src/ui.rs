@@ -11,12 +11,12 @@ use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use raft_store_core::Freshness;
 use woad_http::Services;
-use woad_http::page::{PageFault, SessionlessCall};
+use woad_http::page::{PageErrorKind, SessionlessCall};
 use woad_identity::{GroupId, organisation, realm};
 
 use crate::asset::AssetCall;
 use crate::error::PageError;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 const STYLE: &str = include_str!("../assets/style.css");
 const SCRIPT: &str = include_str!("../assets/console.js");
@@ -30,17 +30,17 @@ const IMMUTABLE: HeaderValue = HeaderValue::from_static("public, max-age=3153600
 /// All other URLs must be revalidated, because replicas of two versions may run side by side.
 const REVALIDATE: HeaderValue = HeaderValue::from_static("public, no-cache");
 
-static STYLE_TAG: LazyLock<String> = LazyLock::new(|| tag(STYLE.as_bytes()));
-static SCRIPT_TAG: LazyLock<String> = LazyLock::new(|| tag(SCRIPT.as_bytes()));
+static STYLE_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(STYLE.as_bytes()));
+static SCRIPT_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(SCRIPT.as_bytes()));
 static SCRIPT_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/console.js?v={}", *SCRIPT_TAG));
-static PASSKEY_TAG: LazyLock<String> = LazyLock::new(|| tag(PASSKEY_SCRIPT.as_bytes()));
+static PASSKEY_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(PASSKEY_SCRIPT.as_bytes()));
 static PASSKEY_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/passkey.js?v={}", *PASSKEY_TAG));
-static FORM_POST_TAG: LazyLock<String> = LazyLock::new(|| tag(FORM_POST_SCRIPT.as_bytes()));
+static FORM_POST_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(FORM_POST_SCRIPT.as_bytes()));
 static FORM_POST_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/form-post.js?v={}", *FORM_POST_TAG));
-static ICON_TAG: LazyLock<String> = LazyLock::new(|| tag(ICON.as_bytes()));
+static ICON_TAG: LazyLock<String> = LazyLock::new(|| compute_etag(ICON.as_bytes()));
 static STYLE_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/style.css?v={}", *STYLE_TAG));
 
-fn tag(content: &[u8]) -> String {
+fn compute_etag(content: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, content).as_ref().get(..TAG_BYTES).unwrap_or_default())
 }
 
@@ -58,7 +58,7 @@ pub fn script_href() -> &'static str {
 
 /// `GET /woad/console.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
-pub async fn script(_: Services, call: AssetCall) -> Response {
+pub async fn serve_script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", SCRIPT.as_bytes(), &SCRIPT_TAG)
 }
 
@@ -70,7 +70,7 @@ pub fn passkey_script_href() -> &'static str {
 
 /// `GET /woad/passkey.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
-pub async fn passkey_script(_: Services, call: AssetCall) -> Response {
+pub async fn serve_passkey_script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
 }
 
@@ -82,19 +82,19 @@ pub fn form_post_script_href() -> &'static str {
 
 /// `GET /woad/form-post.js`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
-pub async fn form_post_script(_: Services, call: AssetCall) -> Response {
+pub async fn serve_form_post_script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", FORM_POST_SCRIPT.as_bytes(), &FORM_POST_TAG)
 }
 
 /// `GET /woad/style.css`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
-pub async fn style(_: Services, call: AssetCall) -> Response {
+pub async fn serve_style(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/css; charset=utf-8", STYLE.as_bytes(), &STYLE_TAG)
 }
 
 /// `GET /woad/icon.svg`.
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
-pub async fn icon(_: Services, call: AssetCall) -> Response {
+pub async fn serve_icon(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG)
 }
 
@@ -102,27 +102,27 @@ pub async fn icon(_: Services, call: AssetCall) -> Response {
 ///
 /// # Errors
 /// When the store is unavailable.
-pub async fn logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+pub async fn serve_logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
     let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);
     let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {
-        None => Ok(realm::logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
-        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?.map(|own| (own.row.logo, own.revision))),
+        None => Ok(realm::get_logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
+        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?.map(|organisation_record| (organisation_record.row.logo, organisation_record.revision))),
         Some(Err(_)) => Ok(None),
     });
     let (png, revision) =
-        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| visit.fail(PageFault::NotFound))?;
+        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
     Ok(file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 
 fn file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {
     let quoted = format!("\"{tag}\"");
-    let known = request.get(IF_NONE_MATCH).is_some_and(|known| known.as_bytes() == quoted.as_bytes());
-    let mut response = if known { StatusCode::NOT_MODIFIED.into_response() } else { content.to_vec().into_response() };
-    let named = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(tag);
+    let cached = request.get(IF_NONE_MATCH).is_some_and(|cached| cached.as_bytes() == quoted.as_bytes());
+    let mut response = if cached { StatusCode::NOT_MODIFIED.into_response() } else { content.to_vec().into_response() };
+    let is_versioned = uri.query().and_then(|query| query.strip_prefix("v=")) == Some(tag);
     let headers = response.headers_mut();
     headers.insert(CONTENT_TYPE, HeaderValue::from_static(media));
-    headers.insert(CACHE_CONTROL, if named { IMMUTABLE } else { REVALIDATE });
+    headers.insert(CACHE_CONTROL, if is_versioned { IMMUTABLE } else { REVALIDATE });
     if let Ok(quoted) = HeaderValue::from_str(&quoted) {
         headers.insert(ETAG, quoted);
     }

@@ -1,20 +1,20 @@
 //! A page request, with the helpers that every page handler needs.
 
 use http::HeaderValue;
-use raft_store_core::{Abort, Freshness, Read, StoreError, Tx, TxDecision, View};
-use woad_http::page::{ErrorPage, PageCall, PageFault};
-use woad_http::{Services, Unavailable, cookie};
+use raft_store_core::{AbortError, Freshness, Read, StoreError, Tx, TxDecision, View};
+use woad_http::page::{ErrorPage, PageCall, PageErrorKind};
+use woad_http::{Services, UnavailableError, cookie};
 use woad_identity::csrf;
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::session::{self, LiveSession};
 
 use crate::error::PageError;
-use crate::shell::Shell;
-use crate::text::Lang;
+use crate::layout::PageLayout;
+use crate::i18n::Lang;
 use crate::{language, locale};
 
 /// A browser's request for a page, with the shared services and the response language.
-pub struct Visit {
+pub struct PageRequest {
     /// The services shared by all handlers.
     pub services: Services,
     /// The request that the browser sent.
@@ -24,47 +24,47 @@ pub struct Visit {
 }
 
 /// Binds a form to this browser, so that no other site can post it (CSRF).
-pub struct Binding {
+pub struct CsrfBinding {
     /// The value for the form's hidden CSRF field.
     pub proof: String,
     /// The cookie to set with the page, if the browser has none yet.
     pub cookie: Option<HeaderValue>,
 }
 
-impl Visit {
+impl PageRequest {
     /// Wraps a request and selects the language that it asks for.
     pub fn new(services: Services, call: PageCall) -> Self {
-        let lang = locale::choose(&call.parts.headers, call.query.get("ui_locales"));
+        let lang = locale::negotiate(&call.parts.headers, call.query.get("ui_locales"));
         Self { services, call, lang }
     }
 
     /// Switches to the language that an authorization request asks for, if it is supported.
-    pub fn speak(&mut self, ui_locales: Option<&str>) {
+    pub fn set_language(&mut self, ui_locales: Option<&str>) {
         if ui_locales.is_some() {
-            self.lang = locale::choose(&self.call.parts.headers, ui_locales);
+            self.lang = locale::negotiate(&self.call.parts.headers, ui_locales);
         }
     }
 
     /// Returns the error that shows an error page of this kind.
-    pub fn fail(&self, fault: PageFault) -> PageError {
-        self.error(fault).into()
+    pub fn fail(&self, kind: PageErrorKind) -> PageError {
+        self.error_page(kind).into()
     }
 
     /// Returns an error page of this kind, for the caller to complete.
-    pub fn error(&self, fault: PageFault) -> ErrorPage {
-        ErrorPage { address: Some(language::address(&self.call)), ..self.call.error(fault) }
+    pub fn error_page(&self, kind: PageErrorKind) -> ErrorPage {
+        ErrorPage { retry_url: Some(language::reopen_url(&self.call)), ..self.call.error_page(kind) }
     }
 
     /// Returns the error page for a store failure.
-    pub fn store(&self, error: StoreError) -> PageError {
+    pub fn store_error(&self, error: StoreError) -> PageError {
         tracing::info!(%error, "page request failed");
-        self.error(PageFault::Unavailable).of_store(error).into()
+        self.error_page(PageErrorKind::Unavailable).with_store_error(error).into()
     }
 
     /// Returns the error page for another temporarily unavailable resource: randomness, or a slot in the password pool.
-    pub fn unavailable(&self, why: impl Into<Unavailable>) -> PageError {
-        let page = self.error(PageFault::Unavailable);
-        match why.into().retry_after() {
+    pub fn unavailable(&self, cause: impl Into<UnavailableError>) -> PageError {
+        let page = self.error_page(PageErrorKind::Unavailable);
+        match cause.into().retry_after() {
             Some(seconds) => page.with_retry_after(seconds).into(),
             None => page.into(),
         }
@@ -76,11 +76,11 @@ impl Visit {
     /// When the store is unavailable.
     pub async fn view<A: Send>(
         &self,
-        fresh: Freshness,
-        f: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
+        freshness: Freshness,
+        f: impl FnMut(&View<'_>) -> Result<A, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let done = self.services.store.view(&self.call.context.request(), fresh, f).await;
-        done.map(|done| done.answer).map_err(|error| self.store(error))
+        let done = self.services.store.view(&self.call.context.store_request(), freshness, f).await;
+        done.map(|done| done.value).map_err(|error| self.store_error(error))
     }
 
     /// Runs a transaction.
@@ -89,10 +89,10 @@ impl Visit {
     /// When the store is unavailable.
     pub async fn transact<A: Send>(
         &self,
-        f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, Abort> + Send,
+        f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, AbortError> + Send,
     ) -> Result<A, PageError> {
-        let done = self.services.store.transact(&self.call.context.request(), f).await;
-        done.map(|done| done.answer).map_err(|error| self.store(error))
+        let done = self.services.store.transact(&self.call.context.store_request(), f).await;
+        done.map(|done| done.value).map_err(|error| self.store_error(error))
     }
 
     /// Returns `N` cryptographically random bytes.
@@ -107,17 +107,17 @@ impl Visit {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn shell(&self, read: &impl Read) -> Result<Shell, Abort> {
-        Shell::of(read, &self.call, self.lang)
+    pub fn shell(&self, read: &impl Read) -> Result<PageLayout, AbortError> {
+        PageLayout::for_request(read, &self.call, self.lang)
     }
 
     /// Returns the session that the browser presents, if it is valid in this view.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn session(&self, read: &impl Read) -> Result<Option<LiveSession>, Abort> {
+    pub fn session(&self, read: &impl Read) -> Result<Option<LiveSession>, AbortError> {
         let Some(hash) = &self.call.session else { return Ok(None) };
-        Ok(session::live(read, &self.call.realm.key, hash)?.ok())
+        Ok(session::validate(read, &self.call.realm.key, hash)?.ok())
     }
 
     /// Returns the session that a logout terminates. Users can sign out even while they are blocked, or their identity
@@ -125,31 +125,31 @@ impl Visit {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn session_to_terminate(&self, read: &impl Read) -> Result<Option<LiveSession>, Abort> {
+    pub fn session_to_terminate(&self, read: &impl Read) -> Result<Option<LiveSession>, AbortError> {
         let Some(hash) = &self.call.presented_session else { return Ok(None) };
-        Ok(session::live_or_blocked(read, &self.call.realm.key, hash)?.ok())
+        Ok(session::validate_ignoring_blockers(read, &self.call.realm.key, hash)?.ok())
     }
 
     /// Binds a form to this browser: to its session or, before sign-in, to a dedicated cookie.
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub async fn bind(&self) -> Result<Binding, PageError> {
-        let (browser, cookie) = if let Some(browser) = self.call.browser() {
+    pub async fn bind_csrf(&self) -> Result<CsrfBinding, PageError> {
+        let (browser, cookie) = if let Some(browser) = self.call.csrf_binding() {
             (browser, None)
         } else {
             let token = OpaqueToken::from_random(&self.random()?);
             (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
         };
-        Ok(Binding { cookie, ..self.bind_to(&browser).await? })
+        Ok(CsrfBinding { cookie, ..self.bind_csrf_to(&browser).await? })
     }
 
     /// Binds a form to a token that only this browser has.
     ///
     /// # Errors
     /// When the store is unavailable.
-    pub async fn bind_to(&self, token: &TokenHash) -> Result<Binding, PageError> {
-        let proof = self.view(Freshness::Local, |view| csrf::token(view, &self.call.realm.key, token)).await?;
-        Ok(Binding { proof, cookie: None })
+    pub async fn bind_csrf_to(&self, token: &TokenHash) -> Result<CsrfBinding, PageError> {
+        let proof = self.view(Freshness::Local, |view| csrf::issue_token(view, &self.call.realm.key, token)).await?;
+        Ok(CsrfBinding { proof, cookie: None })
     }
 }

@@ -4,31 +4,31 @@
 //! the fields that were edited.
 
 use woad_http::Form;
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 
 /// The result of comparing a submitted field with the stored value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Written {
+pub enum FieldChange {
     /// The field was not edited, or already has the submitted value.
-    Same,
+    Unchanged,
     /// The new value to store.
-    New(String),
+    Updated(String),
     /// Another user has stored this value in the meantime.
-    Clash(String),
+    Conflict(String),
 }
 
-impl Written {
-    /// Compares a field of the form with its stored value `now`.
+impl FieldChange {
+    /// Compares a field of the form with its stored value `stored`.
     #[must_use]
-    pub fn of(form: &Form, field: &str, now: &str) -> Self {
-        let value = |name: &str| lines(form.get(name).unwrap_or_default());
-        let (sent, was, now) = (value(field), value(&format!("was-{field}")), lines(now));
-        if sent == was || sent == now {
-            Self::Same
-        } else if was == now {
-            Self::New(sent)
+    pub fn from_form(form: &Form, field: &str, stored: &str) -> Self {
+        let value = |name: &str| normalize(form.get(name).unwrap_or_default());
+        let (submitted, original, stored) = (value(field), value(&format!("was-{field}")), normalize(stored));
+        if submitted == original || submitted == stored {
+            Self::Unchanged
+        } else if original == stored {
+            Self::Updated(submitted)
         } else {
-            Self::Clash(now)
+            Self::Conflict(stored)
         }
     }
 
@@ -36,15 +36,15 @@ impl Written {
     #[must_use]
     pub fn new_value(self) -> Option<String> {
         match self {
-            Self::New(value) => Some(value),
-            Self::Same | Self::Clash(_) => None,
+            Self::Updated(value) => Some(value),
+            Self::Unchanged | Self::Conflict(_) => None,
         }
     }
 }
 
 /// Trims the text and normalizes line endings, which browsers submit as CRLF.
-fn lines(text: &str) -> String {
-    trimmed(text).replace("\r\n", "\n")
+fn normalize(text: &str) -> String {
+    trim(text).replace("\r\n", "\n")
 }
 
 #[cfg(test)]
@@ -52,12 +52,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_form_changes_what_was_changed_in_it() {
-        let of = |form: &str, now: &str| Written::of(&Form::parse(form.as_bytes()).unwrap(), "name", now);
-        assert_eq!(of("name=a&was-name=a", "b"), Written::Same);
-        assert_eq!(of("name=b&was-name=a", "a"), Written::New("b".to_owned()));
-        assert_eq!(of("name=&was-name=a", "a"), Written::New(String::new()));
-        assert_eq!(of("name=c&was-name=a", "b"), Written::Clash("b".to_owned()));
-        assert_eq!(of("name=b&was-name=a", "b"), Written::Same);
+    fn form_updates_only_edited_fields() {
+        let change = |form: &str, stored: &str| FieldChange::from_form(&Form::parse(form.as_bytes()).unwrap(), "name", stored);
+        assert_eq!(change("name=a&was-name=a", "b"), FieldChange::Unchanged);
+        assert_eq!(change("name=b&was-name=a", "a"), FieldChange::Updated("b".to_owned()));
+        assert_eq!(change("name=&was-name=a", "a"), FieldChange::Updated(String::new()));
+        assert_eq!(change("name=c&was-name=a", "b"), FieldChange::Conflict("b".to_owned()));
+        assert_eq!(change("name=b&was-name=a", "b"), FieldChange::Unchanged);
     }
 }

@@ -4,15 +4,15 @@ use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
 
-use super::{ChainArgs, Operator, PAGE, events};
-use crate::failure::Failure;
-use crate::moment::{Moment, since, until};
-use crate::output::note;
+use super::{AuditChainArgs, OperatorContext, MAX_PAGE_SIZE, view};
+use crate::error::CliError;
+use crate::timestamp::{EpochMillis, parse_since, parse_until};
+use crate::output::print_note;
 
 /// Event filters. An event must match all of them.
 #[derive(Args)]
 #[group(id = "search", multiple = true)]
-pub(super) struct SearchArgs {
+pub(super) struct SearchAuditArgs {
     /// Only events that concern or were caused by this user, by user name or ID. The ID of a deleted user also works.
     #[arg(long, alias = "person", value_name = "USER", requires = "realm")]
     user: Option<String>,
@@ -23,11 +23,11 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "EVENT")]
     event: Option<String>,
     /// Only events from this time on: "2027-01-31 12:00", a date, or a duration ago, such as 2h.
-    #[arg(long, value_name = "TIME", value_parser = since)]
-    since: Option<Moment>,
+    #[arg(long, value_name = "TIME", value_parser = parse_since)]
+    since: Option<EpochMillis>,
     /// Only events up to this time. A date includes that whole day.
-    #[arg(long, value_name = "TIME", value_parser = until)]
-    until: Option<Moment>,
+    #[arg(long, value_name = "TIME", value_parser = parse_until)]
+    until: Option<EpochMillis>,
     /// Only events requested from this IP address, or from a network such as 10.0.0.0/8.
     #[arg(long, value_name = "ADDRESS")]
     address: Option<String>,
@@ -36,16 +36,16 @@ pub(super) struct SearchArgs {
     before: Option<u64>,
 }
 
-impl SearchArgs {
+impl SearchAuditArgs {
     /// Returns the query parameters, without the cursor.
     fn parameters(&self) -> impl Iterator<Item = (&'static str, String)> {
-        let moment = |moment: Option<Moment>| moment.map(|moment| moment.0.to_string());
+        let timestamp = |timestamp: Option<EpochMillis>| timestamp.map(|timestamp| timestamp.0.to_string());
         let parameters = [
             ("person", self.user.clone()),
             ("actor", self.actor.clone()),
             ("event", self.event.clone()),
-            ("since_ms", moment(self.since)),
-            ("until_ms", moment(self.until)),
+            ("since_ms", timestamp(self.since)),
+            ("until_ms", timestamp(self.until)),
             ("address", self.address.clone()),
         ];
         parameters.into_iter().filter_map(|(name, value)| Some((name, value?)))
@@ -58,28 +58,28 @@ impl SearchArgs {
 }
 
 /// Prints the latest matching events, oldest first like every list of events.
-pub(crate) async fn run(operator: &Operator, chain: &ChainArgs, args: &SearchArgs, limit: u64) -> Result<(), Failure> {
-    let (mut found, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
+pub(crate) async fn run(operator: &OperatorContext, chain: &AuditChainArgs, args: &SearchAuditArgs, limit: u64) -> Result<(), CliError> {
+    let (mut matched, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
     // A node scans only a few thousand events per request, so an empty page does not mean that there are no matches.
     loop {
-        let call = chain.ask(&SEARCH_EVENTS, &SEARCH_REALM_EVENTS, &[]);
-        let call = args.parameters().fold(call, |call, (name, value)| call.with(name, &value));
-        let call = before.iter().fold(call, |call, before| call.with("before", &before.to_string()));
-        let left = limit - found.len() as u64;
-        let mut answer = operator.call(call.with("count", &left.min(PAGE).to_string())).await?;
-        let Some(Value::Array(events)) = answer.get_mut("events").map(Value::take) else { return Err(Failure::Answer) };
-        found.extend(events);
-        before = answer.get("next").and_then(Value::as_u64);
-        if before.is_none() || found.len() as u64 >= limit {
+        let call = chain.build_call(&SEARCH_EVENTS, &SEARCH_REALM_EVENTS, &[]);
+        let call = args.parameters().fold(call, |call, (name, value)| call.query(name, &value));
+        let call = before.iter().fold(call, |call, before| call.query("before", &before.to_string()));
+        let remaining = limit - matched.len() as u64;
+        let mut response = operator.call(call.query("count", &remaining.min(MAX_PAGE_SIZE).to_string())).await?;
+        let Some(Value::Array(events)) = response.get_mut("events").map(Value::take) else { return Err(CliError::InvalidResponse) };
+        matched.extend(events);
+        before = response.get("next").and_then(Value::as_u64);
+        if before.is_none() || matched.len() as u64 >= limit {
             break;
         }
     }
-    found.reverse();
-    let page = json!({ "events": found, "next": before });
-    let names = events::names(operator, chain.realm.as_deref(), &page).await;
-    operator.output.show(&page, |page| events::table(page, &names, operator.output.is_wide()))?;
+    matched.reverse();
+    let page = json!({ "events": matched, "next": before });
+    let names = view::resolve_names(operator, chain.realm.as_deref(), &page).await;
+    operator.output.print(&page, |page| view::render_table(page, &names, operator.output.is_wide()))?;
     if let Some(before) = before {
-        note(&format!("there may be older events; add --before {before}"));
+        print_note(&format!("there may be older events; add --before {before}"));
     }
     Ok(())
 }

@@ -7,15 +7,15 @@ use clap::Args;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::{ChainArgs, Operator, PAGE};
-use crate::chain::{Anchors, End, Record, Verifier};
-use crate::failure::Failure;
+use super::{AuditChainArgs, OperatorContext, MAX_PAGE_SIZE};
+use crate::audit_chain::{ChainAnchors, ChainEnd, ChainRecord, ChainVerifier};
+use crate::error::CliError;
 use crate::input;
 
 #[derive(Args)]
-pub(crate) struct VerifyArgs {
+pub(crate) struct VerifyAuditArgs {
     #[command(flatten)]
-    chain: ChainArgs,
+    chain: AuditChainArgs,
     /// Verify an exported file instead of the node's current chain.
     #[arg(long, value_name = "FILE", conflicts_with = "realm")]
     file: Option<PathBuf>,
@@ -24,43 +24,43 @@ pub(crate) struct VerifyArgs {
 /// A line of an exported chain: first the anchors, then the records, then the end.
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(untagged)]
-pub(super) enum Part {
-    Record(Record),
-    Anchors(Anchors),
-    End(End),
+pub(super) enum ExportLine {
+    Record(ChainRecord),
+    Anchors(ChainAnchors),
+    End(ChainEnd),
 }
 
 /// Reads a chain from a node, page by page.
-pub(super) struct Pages<'a> {
-    operator: &'a Operator,
-    chain: &'a ChainArgs,
+pub(super) struct ChainReader<'a> {
+    operator: &'a OperatorContext,
+    chain: &'a AuditChainArgs,
     next: Option<u64>,
-    begun: bool,
+    started: bool,
 }
 
-impl<'a> Pages<'a> {
-    pub(super) const fn new(operator: &'a Operator, chain: &'a ChainArgs) -> Self {
-        Self { operator, chain, next: Some(1), begun: false }
+impl<'a> ChainReader<'a> {
+    pub(super) const fn new(operator: &'a OperatorContext, chain: &'a AuditChainArgs) -> Self {
+        Self { operator, chain, next: Some(1), started: false }
     }
 
     /// Returns the next lines, or `None` after the end. If the chain grows meanwhile, it ends at the count in the last
     /// page.
-    pub(super) async fn next(&mut self) -> Result<Option<Vec<Part>>, Failure> {
+    pub(super) async fn next_page(&mut self) -> Result<Option<Vec<ExportLine>>, CliError> {
         let Some(from) = self.next else { return Ok(None) };
-        let page = self.chain.page(self.operator, from, PAGE).await?;
-        let records: Vec<Record> =
-            serde_json::from_value(page.get("events").cloned().unwrap_or_default()).map_err(|_| Failure::Answer)?;
-        let end: End = serde_json::from_value(page.clone()).map_err(|_| Failure::Answer)?;
+        let page = self.chain.fetch_page(self.operator, from, MAX_PAGE_SIZE).await?;
+        let records: Vec<ChainRecord> =
+            serde_json::from_value(page.get("events").cloned().unwrap_or_default()).map_err(|_| CliError::InvalidResponse)?;
+        let end: ChainEnd = serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?;
         let mut parts = Vec::new();
-        if !self.begun {
-            self.begun = true;
-            parts.push(Part::Anchors(serde_json::from_value(page.clone()).map_err(|_| Failure::Answer)?));
+        if !self.started {
+            self.started = true;
+            parts.push(ExportLine::Anchors(serde_json::from_value(page.clone()).map_err(|_| CliError::InvalidResponse)?));
         }
         let last = records.last().map(|record| record.number);
-        parts.extend(records.into_iter().map(Part::Record));
+        parts.extend(records.into_iter().map(ExportLine::Record));
         self.next = last.filter(|last| *last < end.count).map(|last| last + 1);
         if self.next.is_none() {
-            parts.push(Part::End(end));
+            parts.push(ExportLine::End(end));
         }
         Ok(Some(parts))
     }
@@ -68,60 +68,60 @@ impl<'a> Pages<'a> {
 
 /// A verification in progress. The verifier is created when the anchors are read.
 #[derive(Default)]
-struct Verifying(Option<Verifier>);
+struct ChainVerification(Option<ChainVerifier>);
 
-impl Verifying {
-    fn take(&mut self, part: Part) -> Result<(), Failure> {
-        let broken = |broken: crate::chain::Broken| Failure::Disagreement(format!("the chain is broken: {broken}"));
+impl ChainVerification {
+    fn verify_line(&mut self, part: ExportLine) -> Result<(), CliError> {
+        let broken = |broken: crate::audit_chain::ChainError| CliError::ReplicaMismatch(format!("the chain is broken: {broken}"));
         match (part, &mut self.0) {
-            (Part::Anchors(anchors), slot @ None) => *slot = Some(Verifier::begin(&anchors).map_err(broken)?),
-            (Part::Record(record), Some(verifier)) => verifier.take(&record).map_err(broken)?,
-            (Part::End(end), Some(verifier)) => verifier.end(&end).map_err(broken)?,
-            _ => return Err(Failure::Usage("the lines are not in the order of an exported chain".to_owned())),
+            (ExportLine::Anchors(anchors), slot @ None) => *slot = Some(ChainVerifier::start(&anchors).map_err(broken)?),
+            (ExportLine::Record(record), Some(verifier)) => verifier.verify_record(&record).map_err(broken)?,
+            (ExportLine::End(end), Some(verifier)) => verifier.verify_end(&end).map_err(broken)?,
+            _ => return Err(CliError::Usage("the lines are not in the order of an exported chain".to_owned())),
         }
         Ok(())
     }
 }
 
-fn of_file(path: &Path, verifying: &mut Verifying) -> Result<(), Failure> {
-    let failed = |source| Failure::File { path: path.to_owned(), source };
+fn verify_file(path: &Path, verification: &mut ChainVerification) -> Result<(), CliError> {
+    let file_error = |source| CliError::File { path: path.to_owned(), source };
     let mut ended = false;
     for line in BufReader::new(input::open(path)?).lines() {
-        let line = line.map_err(failed)?;
+        let line = line.map_err(file_error)?;
         if line.trim().is_empty() {
             continue;
         }
-        let part: Part = serde_json::from_str(&line)
-            .map_err(|_| Failure::Usage("a line is not in the format of an exported chain".to_owned()))?;
-        ended = matches!(part, Part::End(_));
-        verifying.take(part)?;
+        let part: ExportLine = serde_json::from_str(&line)
+            .map_err(|_| CliError::Usage("a line is not in the format of an exported chain".to_owned()))?;
+        ended = matches!(part, ExportLine::End(_));
+        verification.verify_line(part)?;
     }
-    if ended { Ok(()) } else { Err(Failure::Disagreement("the chain is broken: the file is truncated".to_owned())) }
+    if ended { Ok(()) } else { Err(CliError::ReplicaMismatch("the chain is broken: the file is truncated".to_owned())) }
 }
 
-pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
-    let mut verifying = Verifying::default();
+pub(crate) async fn run(operator: &OperatorContext, args: VerifyAuditArgs) -> Result<(), CliError> {
+    let mut verification = ChainVerification::default();
     if let Some(path) = &args.file {
-        of_file(path, &mut verifying)?;
+        verify_file(path, &mut verification)?;
     } else {
-        let mut pages = Pages::new(operator, &args.chain);
-        while let Some(parts) = pages.next().await? {
+        let mut pages = ChainReader::new(operator, &args.chain);
+        while let Some(parts) = pages.next_page().await? {
             for part in parts {
-                verifying.take(part)?;
+                verification.verify_line(part)?;
             }
         }
     }
-    let verifier = verifying.0.ok_or(Failure::Answer)?;
-    let shown = json!({
+    let verifier = verification.0.ok_or(CliError::InvalidResponse)?;
+    let summary = json!({
         "holds": true, "count": verifier.count(), "verified": verifier.records, "erased": verifier.erased,
-        "signed_through": verifier.vouched,
+        "signed_through": verifier.signed_through,
     });
-    operator.output.show(&shown, |_| {
+    operator.output.print(&summary, |_| {
         format!(
             "the chain is valid: {} records verified, {} of them erased; signed through record {} of {}\n",
             verifier.records,
             verifier.erased,
-            verifier.vouched,
+            verifier.signed_through,
             verifier.count()
         )
     })

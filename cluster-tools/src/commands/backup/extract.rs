@@ -9,30 +9,30 @@ use serde_json::{Value, json};
 use woad_admin_api::cluster::REALM_EVENTS;
 use woad_admin_api::realm::LIST;
 
-use super::Operator;
-use super::extract_warnings::warnings;
-use crate::admin::Call;
-use crate::commands::restore::{How, SourceArgs, with_copy};
-use crate::export::Broken;
-use crate::export::extract::{Deleted, ExtractSummary, Wanted, extract};
-use crate::failure::Failure;
-use crate::output::note;
+use super::OperatorContext;
+use super::extract_warnings::collect_warnings;
+use crate::admin::ApiCall;
+use crate::commands::restore::{CopyOptions, RestoreSourceArgs, with_restored_copy};
+use crate::export::ExportError;
+use crate::export::extract::{DeletedUsers, ExtractSummary, ExtractTarget, extract};
+use crate::error::CliError;
+use crate::output::print_note;
 use crate::private_file;
-use crate::table::{cell, list};
+use crate::table::{format_cell, array_field};
 use crate::units;
 
 /// The environment variable that holds the default realm.
 const REALM_VARIABLE: &str = "WOAD_REALM";
 /// The number of audit events per page.
-const PAGE: u64 = 100;
+const PAGE_SIZE: u64 = 100;
 /// The number of audit events to search for a deletion, newest first.
-const SEARCHED: u64 = 20_000;
+const MAX_SEARCHED_EVENTS: u64 = 20_000;
 
 #[derive(Args)]
 #[group(id = "wanted", required = true, multiple = false, args = ["group", "user"])]
-pub(crate) struct ExtractArgs {
+pub(crate) struct ExtractBackupArgs {
     #[command(flatten)]
-    source: SourceArgs,
+    source: RestoreSourceArgs,
     /// Group to extract, by full name, with its subgroups and all their members.
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
@@ -54,141 +54,141 @@ pub(crate) struct ExtractArgs {
     out: PathBuf,
 }
 
-impl ExtractArgs {
-    fn wanted(&self) -> Wanted<'_> {
+impl ExtractBackupArgs {
+    fn selection(&self) -> ExtractTarget<'_> {
         match (&self.group, &self.user) {
-            (Some(group), _) => Wanted::Group(group),
-            (None, person) => Wanted::Person(person.as_deref().unwrap_or_default()),
+            (Some(group), _) => ExtractTarget::Group(group),
+            (None, user) => ExtractTarget::User(user.as_deref().unwrap_or_default()),
         }
     }
 }
 
-pub(crate) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Failure> {
-    let broken = |broken: Broken| match broken {
-        Broken::Node(failure) => failure,
-        Broken::Writing(source) => Failure::File { path: args.out.clone(), source },
+pub(crate) async fn run(operator: &OperatorContext, args: ExtractBackupArgs) -> Result<(), CliError> {
+    let to_failure = |to_failure: ExportError| match to_failure {
+        ExportError::Node(failure) => failure,
+        ExportError::Write(source) => CliError::File { path: args.out.clone(), source },
     };
     let is_stdout = args.out == Path::new("-");
     // Create the file first: a restore can take a long time, and would be wasted if this failed afterwards.
     let file =
-        if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| broken(error.into()))?) };
-    let how = How { leave_out: &args.leave_out, ..How::default() };
-    let extracted = with_copy(&args.source, how, operator, async |copy| {
-        let realm = realm(&copy.operator, args.realm.as_deref()).await?;
-        let ids = list(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
-        let deleted = Deleted { ids: &ids, come_back: args.deleted_people };
+        if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| to_failure(error.into()))?) };
+    let options = CopyOptions { leave_out: &args.leave_out, ..CopyOptions::default() };
+    let extracted = with_restored_copy(&args.source, options, operator, async |copy| {
+        let realm = resolve_realm(&copy.operator, args.realm.as_deref()).await?;
+        let ids = array_field(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
+        let deleted = DeletedUsers { ids: &ids, include: args.deleted_people };
         let mut out: Box<dyn Write + '_> = match &file {
             Some(file) => Box::new(BufWriter::new(file)),
             None => Box::new(io::stdout()),
         };
-        let extracted = extract(&copy.operator.admin, &realm, args.wanted(), &deleted, &mut out).await;
-        let at = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
-        match extracted.map_err(broken) {
+        let extracted = extract(&copy.operator.admin, &realm, args.selection(), &deleted, &mut out).await;
+        let restore_point = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
+        match extracted.map_err(to_failure) {
             Ok(summary) => {
-                let warnings = warnings(&copy.operator.admin, &copy.report, &realm, args.wanted(), &summary).await?;
-                Ok((summary, warnings, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
+                let warnings = collect_warnings(&copy.operator.admin, &copy.report, &realm, args.selection(), &summary).await?;
+                Ok((summary, warnings, restore_point, is_deleted(&copy.operator, &realm, &args, &ids).await))
             }
             Err(failure) if failure.is_kind("no-such-group") || failure.is_kind("no-such-user") => {
-                Err(Failure::Backup(missing(&copy.operator, &realm, args.wanted(), at).await))
+                Err(CliError::Backup(not_found_message(&copy.operator, &realm, args.selection(), restore_point).await))
             }
             Err(failure) => Err(failure),
         }
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (ExtractSummary { exported, left_out, .. }, warnings, at, was_deleted) = extracted.inspect_err(|_| {
+    let (ExtractSummary { counts: exported, left_out, .. }, warnings, restore_point, was_deleted) = extracted.inspect_err(|_| {
         if !is_stdout {
             // The file was created above, and its content is incomplete.
             let _ = std::fs::remove_file(&args.out);
         }
     })?;
-    flushed.map_err(|error| broken(error.into()))?;
-    note(&format!(
+    flushed.map_err(|error| to_failure(error.into()))?;
+    print_note(&format!(
         "{} groups, {} users, {} memberships and {} managers written as of {}; passwords are never included",
         exported.groups,
         exported.users,
         exported.memberships,
         exported.managers,
-        units::moment(at).unwrap_or_default()
+        units::format_timestamp(restore_point).unwrap_or_default()
     ));
     for warning in &warnings {
-        note(warning);
+        print_note(warning);
     }
     if !left_out.is_empty() {
-        note(&format!(
+        print_note(&format!(
             "{} members were deleted later and are omitted; --deleted-people includes them as suspended",
             left_out.len()
         ));
     }
     if was_deleted {
-        note("the user will be imported as suspended; afterwards, woadctl user resume lets them sign in again");
+        print_note("the user will be imported as suspended; afterwards, woadctl user resume lets them sign in again");
     }
     if !is_stdout {
-        note(&format!("to import it: woadctl import --file {}", args.out.display()));
+        print_note(&format!("to import it: woadctl import --file {}", args.out.display()));
     }
     Ok(())
 }
 
 /// Returns whether the selected user was deleted after the restore point.
-async fn is_deleted(operator: &Operator, realm: &str, args: &ExtractArgs, deleted: &BTreeSet<String>) -> bool {
-    let Wanted::Person(name) = args.wanted() else { return false };
-    let call = Call::ask(&woad_admin_api::user::SHOW, &[realm, &crate::admin::reference(name)]);
-    operator.call(call).await.is_ok_and(|person| deleted.contains(&cell(&person, "id")))
+async fn is_deleted(operator: &OperatorContext, realm: &str, args: &ExtractBackupArgs, deleted: &BTreeSet<String>) -> bool {
+    let ExtractTarget::User(name) = args.selection() else { return false };
+    let call = ApiCall::new(&woad_admin_api::user::SHOW, &[realm, &crate::admin::format_reference(name)]);
+    operator.call(call).await.is_ok_and(|user| deleted.contains(&format_cell(&user, "id")))
 }
 
-async fn realm(operator: &Operator, named: Option<&str>) -> Result<String, Failure> {
-    let named = named.map(str::to_owned).or_else(|| std::env::var(REALM_VARIABLE).ok());
-    if let Some(named) = named.filter(|named| !named.is_empty()) {
-        return Ok(named);
+async fn resolve_realm(operator: &OperatorContext, given: Option<&str>) -> Result<String, CliError> {
+    let given = given.map(str::to_owned).or_else(|| std::env::var(REALM_VARIABLE).ok());
+    if let Some(given) = given.filter(|given| !given.is_empty()) {
+        return Ok(given);
     }
-    let answer = operator.call(Call::ask(&LIST, &[])).await?;
-    let realms: Vec<String> = list(&answer, "realms").iter().map(|realm| cell(realm, "id")).collect();
+    let response = operator.call(ApiCall::new(&LIST, &[])).await?;
+    let realms: Vec<String> = array_field(&response, "realms").iter().map(|realm| format_cell(realm, "id")).collect();
     match realms.as_slice() {
         [only] => Ok(only.clone()),
-        [] => Err(Failure::Backup("the backup has no realm".to_owned())),
-        several => Err(Failure::Usage(format!("specify the realm: --realm {}", several.join(" or --realm ")))),
+        [] => Err(CliError::Backup("the backup has no realm".to_owned())),
+        several => Err(CliError::Usage(format!("specify the realm: --realm {}", several.join(" or --realm ")))),
     }
 }
 
 /// Returns the message for an object that does not exist at the restore point, with its deletion time if known.
-async fn missing(operator: &Operator, realm: &str, wanted: Wanted<'_>, at: u64) -> String {
-    let at = units::moment(at).unwrap_or_default();
-    let (what, name) = match wanted {
-        Wanted::Group(name) => ("group", name),
-        Wanted::Person(name) => ("person", name),
+async fn not_found_message(operator: &OperatorContext, realm: &str, selection: ExtractTarget<'_>, restore_point: u64) -> String {
+    let restore_point = units::format_timestamp(restore_point).unwrap_or_default();
+    let (kind, name) = match selection {
+        ExtractTarget::Group(name) => ("group", name),
+        ExtractTarget::User(name) => ("person", name),
     };
-    let told = format!("there is no {what} {name} as of {at}; choose a time before the deletion: --until");
-    let Wanted::Group(name) = wanted else {
-        return format!("{told} TIME. An erased user cannot be recovered from any backup");
+    let message = format!("there is no {kind} {name} as of {restore_point}; choose a time before the deletion: --until");
+    let ExtractTarget::Group(name) = selection else {
+        return format!("{message} TIME. An erased user cannot be recovered from any backup");
     };
-    match deletion(operator, realm, name).await {
-        Ok(Some((index, when))) => {
-            let when = units::moment(when).unwrap_or_default();
+    match find_deletion(operator, realm, name).await {
+        Ok(Some((index, deleted_at))) => {
+            let deleted_at = units::format_timestamp(deleted_at).unwrap_or_default();
             format!(
-                "{told} {} is just before the deletion at {when}. If its members and subgroups were removed \
+                "{message} {} is just before the deletion at {deleted_at}. If its members and subgroups were removed \
                  before that, choose an earlier point",
                 index.saturating_sub(1)
             )
         }
-        _ => format!("{told} TIME"),
+        _ => format!("{message} TIME"),
     }
 }
 
 /// Returns the log index and time of the latest deletion of a group with this name.
-async fn deletion(operator: &Operator, realm: &str, name: &str) -> Result<Option<(u64, u64)>, Failure> {
+async fn find_deletion(operator: &OperatorContext, realm: &str, name: &str) -> Result<Option<(u64, u64)>, CliError> {
     let leaf = name.trim_matches('/').rsplit('/').next().unwrap_or_default().to_lowercase();
     let page = |from: u64| {
         operator
-            .call(Call::ask(&REALM_EVENTS, &[realm]).with("from", &from.to_string()).with("count", &PAGE.to_string()))
+            .call(ApiCall::new(&REALM_EVENTS, &[realm]).query("from", &from.to_string()).query("count", &PAGE_SIZE.to_string()))
     };
     let count = page(1).await?.get("count").and_then(Value::as_u64).unwrap_or_default();
     let mut end = count;
-    while end > 0 && count - end < SEARCHED {
-        let from = end.saturating_sub(PAGE - 1).max(1);
-        let answer = page(from).await?;
-        let deleted = list(&answer, "events").iter().rev().find(|event| {
-            let named = event.pointer("/event/changes/name").and_then(Value::as_str).map(str::to_lowercase);
-            event.pointer("/event/what") == Some(&json!("group.delete")) && named.as_deref() == Some(&leaf)
+    while end > 0 && count - end < MAX_SEARCHED_EVENTS {
+        let from = end.saturating_sub(PAGE_SIZE - 1).max(1);
+        let response = page(from).await?;
+        let deleted = array_field(&response, "events").iter().rev().find(|event| {
+            let given = event.pointer("/event/changes/name").and_then(Value::as_str).map(str::to_lowercase);
+            event.pointer("/event/what") == Some(&json!("group.delete")) && given.as_deref() == Some(&leaf)
         });
         if let Some(event) = deleted {
             let number = |name: &str| event.get(name).and_then(Value::as_u64).unwrap_or_default();

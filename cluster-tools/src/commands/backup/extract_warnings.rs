@@ -4,43 +4,43 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::admin::{Admin, Call};
-use crate::export::extract::{ExtractSummary, Wanted};
-use crate::failure::Failure;
-use crate::table::{cell, list};
+use crate::admin::{AdminClient, ApiCall};
+use crate::export::extract::{ExtractSummary, ExtractTarget};
+use crate::error::CliError;
+use crate::table::{format_cell, array_field};
 
 /// The maximum number of users listed on one line, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;
-const REPEATED: &str = "these later revocations are applied to the file, unless --leave-out names their author";
-const NOT_REPEATED: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
+const REAPPLIED_HEADING: &str = "these later revocations are applied to the file, unless --leave-out names their author";
+const NOT_REAPPLIED_HEADING: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
     and managers that are missing, and does not change existing ones";
 
 /// Collects the warnings about an extracted file, from the restored copy and its restore report.
-pub(super) async fn warnings(
-    copy: &Admin,
+pub(super) async fn collect_warnings(
+    copy: &AdminClient,
     report: &Value,
     realm: &str,
-    wanted: Wanted<'_>,
+    selection: ExtractTarget<'_>,
     file: &ExtractSummary,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<String>, CliError> {
     let realm = realm.to_ascii_lowercase();
-    let kind = if matches!(wanted, Wanted::Group(_)) { "group" } else { "user" };
+    let kind = if matches!(selection, ExtractTarget::Group(_)) { "group" } else { "user" };
     let omissions = report.get("extract_omissions").and_then(|all| all.get(&realm));
     let omitted: Vec<&str> =
-        omissions.iter().flat_map(|of_realm| list(of_realm, kind)).filter_map(Value::as_str).collect();
+        omissions.iter().flat_map(|realm_omissions| array_field(realm_omissions, kind)).filter_map(Value::as_str).collect();
     let mut warnings = Vec::new();
     if !omitted.is_empty() {
         warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
     }
-    for (repeated, heading) in [(true, REPEATED), (false, NOT_REPEATED)] {
+    for (repeated, heading) in [(true, REAPPLIED_HEADING), (false, NOT_REAPPLIED_HEADING)] {
         let mut users: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-        for entry in list(report, "later_restrictions") {
-            if cell(entry, "realm") == realm
+        for entry in array_field(report, "later_restrictions") {
+            if format_cell(entry, "realm") == realm
                 && is_repeated(entry) == repeated
-                && affects(entry, wanted, file)
-                && let Some(name) = user_name(copy, &realm, &cell(entry, "user"), file).await?
+                && affects_file(entry, selection, file)
+                && let Some(name) = find_user_name(copy, &realm, &format_cell(entry, "user"), file).await?
             {
-                users.entry(cell(entry, "change")).or_default().insert(name);
+                users.entry(format_cell(entry, "change")).or_default().insert(name);
             }
         }
         let lines: Vec<String> = users.iter().map(|(change, names)| format_line(change, names)).collect();
@@ -66,23 +66,23 @@ fn is_repeated(entry: &Value) -> bool {
 
 /// Returns whether a restriction concerns a record that is in the file, or would be if the restriction were not
 /// reapplied.
-fn affects(entry: &Value, wanted: Wanted<'_>, file: &ExtractSummary) -> bool {
-    let user = cell(entry, "user");
+fn affects_file(entry: &Value, selection: ExtractTarget<'_>, file: &ExtractSummary) -> bool {
+    let user = format_cell(entry, "user");
     let is_written = file.user_names.contains_key(&user);
-    match (wanted, entry.get("group").and_then(Value::as_str)) {
-        (Wanted::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_repeated(entry)),
+    match (selection, entry.get("group").and_then(Value::as_str)) {
+        (ExtractTarget::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_repeated(entry)),
         _ => is_written || (is_repeated(entry) && file.left_out.contains(&user)),
     }
 }
 
 /// Returns the name to list, marked if the user is not in the file. `None` for a user who was erased, or created after
 /// the restore point.
-async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, Failure> {
+async fn find_user_name(copy: &AdminClient, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, CliError> {
     if let Some(name) = file.user_names.get(id) {
         return Ok(Some(name.clone()));
     }
-    match copy.call(Call::ask(&woad_admin_api::user::SHOW, &[realm, id])).await {
-        Ok(user) => Ok(Some(format!("{} (not in the file)", cell(&user, "user_name")))),
+    match copy.call(ApiCall::new(&woad_admin_api::user::SHOW, &[realm, id])).await {
+        Ok(user) => Ok(Some(format!("{} (not in the file)", format_cell(&user, "user_name")))),
         Err(failure) if failure.is_kind("no-such-user") => Ok(None),
         Err(failure) => Err(failure),
     }

@@ -4,81 +4,81 @@ use clap::Args;
 use serde_json::json;
 use woad_backup::{Backup, open_segment};
 
-use super::Operator;
-use super::target::{FromArgs, KeyArgs, failed};
-use crate::failure::Failure;
+use super::OperatorContext;
+use super::target::{BackupTargetArgs, BackupKeyArgs, backup_error};
+use crate::error::CliError;
 use crate::import::records::Progress;
-use crate::output::note;
+use crate::output::print_note;
 use crate::units;
 
 #[derive(Args)]
-pub(crate) struct VerifyArgs {
+pub(crate) struct VerifyBackupArgs {
     /// Name of the backup, or a prefix of it. Default: the newest backup.
     name: Option<String>,
     #[command(flatten)]
-    from: FromArgs,
+    from: BackupTargetArgs,
     #[command(flatten)]
-    keys: KeyArgs,
+    keys: BackupKeyArgs,
 }
 
-fn choose<'a>(backups: &'a [Backup], name: Option<&str>) -> Result<&'a Backup, Failure> {
+fn select_backup<'a>(backups: &'a [Backup], name: Option<&str>) -> Result<&'a Backup, CliError> {
     let Some(name) = name else {
-        return backups.last().ok_or_else(|| failed("there is no complete backup here"));
+        return backups.last().ok_or_else(|| backup_error("there is no complete backup here"));
     };
-    let found: Vec<_> = backups.iter().filter(|backup| backup.manifest.name.starts_with(name)).collect();
-    match found.as_slice() {
+    let matching: Vec<_> = backups.iter().filter(|backup| backup.manifest.name.starts_with(name)).collect();
+    match matching.as_slice() {
         [backup] => Ok(backup),
-        [] => Err(failed(format!("there is no complete backup {name:?} here; woadctl backup list shows them"))),
+        [] => Err(backup_error(format!("there is no complete backup {name:?} here; woadctl backup list shows them"))),
         several => {
-            Err(Failure::Usage(format!("{} backups start with {name:?}; give more of the name", several.len())))
+            Err(CliError::Usage(format!("{} backups start with {name:?}; give more of the name", several.len())))
         }
     }
 }
 
-pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
-    let (target, life) = args.from.open(operator).await?;
-    let backup = choose(&life.backups, args.name.as_deref())?;
-    let keys = args.keys.keys(operator).await?;
-    let progress = Progress::new(note);
-    let mut before = 0;
-    let read = woad_backup::verify(&target, backup, &keys, |done, total| {
+pub(crate) async fn run(operator: &OperatorContext, args: VerifyBackupArgs) -> Result<(), CliError> {
+    let (target, incarnation) = args.from.open(operator).await?;
+    let backup = select_backup(&incarnation.backups, args.name.as_deref())?;
+    let keys = args.keys.load_keys(operator).await?;
+    let progress = Progress::new(print_note);
+    let mut reported = 0;
+    let verification = woad_backup::verify(&target, backup, &keys, |done, total| {
         if done == 0 {
             progress.begin("bytes", Some(total));
         }
-        progress.advance(done - before);
-        before = done;
+        progress.advance(done - reported);
+        reported = done;
     });
-    let verified = read.await.map_err(failed)?;
+    let verified = verification.await.map_err(backup_error)?;
     progress.end();
 
-    let chain = life.chain(verified.about.index);
+    let chain = incarnation.segments_after(verified.about.index);
     if !chain.segments.is_empty() {
         progress.begin("log segments", Some(chain.segments.len() as u64));
     }
     for segment in &chain.segments {
-        let bytes = target.segment(segment).await.map_err(failed)?;
-        open_segment(&keys, segment, &bytes).map_err(|error| failed(format!("{} {error}", segment.name)))?;
+        let bytes = target.read_segment(segment).await.map_err(backup_error)?;
+        open_segment(&keys, segment, &bytes).map_err(|error| backup_error(format!("{} {error}", segment.name)))?;
         progress.advance(1);
     }
     if !chain.segments.is_empty() {
         progress.end();
     }
     let until = chain.segments.last().map_or(verified.about.time_ms, |last| last.last_ms);
-    let answer = json!({
+    let response = json!({
         "backup": verified.name,
         "digest": verified.sha256,
         "sealed_bytes": backup.sealed_bytes,
         "segments": chain.segments.len(),
         "restorable_until_ms": until,
     });
-    operator.output.show(&answer, |_| {
+    operator.output.print(&response, |_| {
         format!(
             "backup {} is intact: {} read, state digest {}\nwith {} log segments it can be restored up to {}\n",
             verified.name,
-            units::bytes(backup.sealed_bytes),
+            units::format_bytes(backup.sealed_bytes),
             verified.sha256,
             chain.segments.len(),
-            units::moment(until).unwrap_or_default()
+            units::format_timestamp(until).unwrap_or_default()
         )
     })
 }

@@ -7,17 +7,17 @@ use clap::builder::{OsStringValueParser, TypedValueParser as _};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::commands::declared::{ClientFields, DeclaredArgs};
-use crate::commands::grant_type::grant_type;
-use crate::commands::scopes::scopes;
-use crate::failure::Failure;
-use crate::input::{self, repeated};
-use crate::table::cell;
+use crate::commands::declared_fields::{ClientFields, DeclaredArgs};
+use crate::commands::grant_type::parse_grant_type;
+use crate::commands::scope_list::parse_scopes;
+use crate::error::CliError;
+use crate::input::{self, serialize_repeated};
+use crate::table::format_cell;
 
 /// Client fields, named as in INDIGO IAM. An empty value unsets a field or clears a list. Lists are replaced as a
 /// whole.
 #[derive(Args, Serialize)]
-pub(super) struct FieldArgs {
+pub(super) struct ClientFieldArgs {
     /// JSON file with any fields of INDIGO IAM's client object; - for standard input. Options override the file.
     #[arg(long, alias = "from", value_name = "FILE")]
     #[serde(skip)]
@@ -26,11 +26,11 @@ pub(super) struct FieldArgs {
     #[arg(long = "name", value_name = "TEXT")]
     client_name: Option<String>,
     /// All scopes of the client, separated by spaces.
-    #[arg(long, value_name = "SCOPES", value_parser = scopes)]
+    #[arg(long, value_name = "SCOPES", value_parser = parse_scopes)]
     scope: Option<String>,
     /// Grant type, such as `authorization_code` or `device_code`; can be repeated.
-    #[arg(long = "grant-type", value_name = "TYPE", value_parser = grant_type)]
-    #[serde(serialize_with = "repeated")]
+    #[arg(long = "grant-type", value_name = "TYPE", value_parser = parse_grant_type)]
+    #[serde(serialize_with = "serialize_repeated")]
     grant_types: Vec<String>,
     /// Client authentication method: `client_secret_basic`, `client_secret_post`, `client_secret_jwt`,
     /// `private_key_jwt`, `tls_client_auth`, `self_signed_tls_client_auth` or none.
@@ -52,7 +52,7 @@ pub(super) struct FieldArgs {
     saml_name_id: Option<String>,
     /// SAML attribute to send instead of the default ones, such as `memberOf=groups`; can be repeated.
     #[arg(long = "saml-attribute", value_name = "ATTRIBUTE=CLAIM")]
-    #[serde(serialize_with = "repeated")]
+    #[serde(serialize_with = "serialize_repeated")]
     saml_attributes: Vec<String>,
     /// Whether to encrypt the SAML assertions for this client.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
@@ -80,7 +80,7 @@ pub(super) struct FieldArgs {
     tls_client_auth_san_email: Option<String>,
     /// Email address of a contact for the client; can be repeated.
     #[arg(long = "contact", value_name = "MAIL")]
-    #[serde(serialize_with = "repeated")]
+    #[serde(serialize_with = "serialize_repeated")]
     contacts: Vec<String>,
     /// Set to S256 to require PKCE. Public clients must always use it.
     #[arg(long = "pkce", value_name = "METHOD")]
@@ -98,21 +98,21 @@ pub(super) struct FieldArgs {
     declared: DeclaredArgs<ClientFields>,
 }
 
-impl FieldArgs {
-    pub(super) fn read(&self) -> Result<Map<String, Value>, Failure> {
-        let mut fields = input::fields(self.file.as_deref(), self)?;
-        fields.extend(self.declared.given.clone());
+impl ClientFieldArgs {
+    pub(super) fn read_fields(&self) -> Result<Map<String, Value>, CliError> {
+        let mut fields = input::merge_fields(self.file.as_deref(), self)?;
+        fields.extend(self.declared.values.clone());
         if let Some(path) = &self.saml_metadata {
-            fields.insert("saml_metadata".to_owned(), input::text(path)?.as_str().into());
+            fields.insert("saml_metadata".to_owned(), input::read_text(path)?.as_str().into());
         }
         if let Some(path) = &self.jwks {
-            fields.insert("jwk".to_owned(), public_keys(path)?.into());
+            fields.insert("jwk".to_owned(), read_public_keys(path)?.into());
         }
         Ok(fields)
     }
 
     /// Returns the authentication method that the key or certificate options imply for a new client.
-    pub(super) fn method(&self) -> Option<&'static str> {
+    pub(super) fn implied_auth_method(&self) -> Option<&'static str> {
         let certificate = [
             &self.tls_client_auth_subject_dn,
             &self.tls_client_auth_san_dns,
@@ -127,11 +127,11 @@ impl FieldArgs {
     }
 }
 
-impl FieldArgs {
+impl ClientFieldArgs {
     /// Returns a hint if an update may not have the effect that these options suggest.
-    pub(super) fn hint(&self, client: &Value) -> Option<String> {
-        let method = cell(client, "token_endpoint_auth_method");
-        match (self.token_endpoint_auth_method.as_deref(), self.method()) {
+    pub(super) fn update_hint(&self, client: &Value) -> Option<String> {
+        let method = format_cell(client, "token_endpoint_auth_method");
+        match (self.token_endpoint_auth_method.as_deref(), self.implied_auth_method()) {
             (Some("client_secret_jwt"), _) => {
                 Some("to sign with its secret, the client needs a new one: woadctl client rotate-secret".to_owned())
             }
@@ -145,15 +145,15 @@ impl FieldArgs {
 
 /// Reads a file of public keys. An empty path gives an empty string, which unsets the keys. A private key is rejected,
 /// so that it never leaves this machine.
-fn public_keys(path: &Path) -> Result<String, Failure> {
+fn read_public_keys(path: &Path) -> Result<String, CliError> {
     if path.as_os_str().is_empty() {
         return Ok(String::new());
     }
-    let text = input::text(path)?;
+    let text = input::read_text(path)?;
     if text.contains("PRIVATE KEY-----") {
-        let shown = path.display();
-        let why = format!("{shown} contains a private key; `openssl pkey -in {shown} -pubout` prints the public key");
-        return Err(Failure::Usage(why));
+        let display_path = path.display();
+        let reason = format!("{display_path} contains a private key; `openssl pkey -in {display_path} -pubout` prints the public key");
+        return Err(CliError::Usage(reason));
     }
     Ok(text.to_string())
 }
@@ -166,53 +166,53 @@ mod tests {
     use super::*;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
-        fields: FieldArgs,
+        fields: ClientFieldArgs,
     }
 
-    fn read(words: &[&str]) -> Result<Value, Failure> {
-        let line = Line::try_parse_from(["x"].iter().chain(words)).unwrap();
-        line.fields.read().map(Value::Object)
+    fn parse_fields(argv: &[&str]) -> Result<Value, CliError> {
+        let line = TestCli::try_parse_from(["x"].iter().chain(argv)).unwrap();
+        line.fields.read_fields().map(Value::Object)
     }
 
     #[test]
-    fn options_name_fields() {
-        let words = ["--name", "a", "--grant-type", "client_credentials", "--allow-introspection", "--scope", ""];
+    fn options_map_to_fields() {
+        let argv = ["--name", "a", "--grant-type", "client_credentials", "--allow-introspection", "--scope", ""];
         let expected = json!({
             "client_name": "a", "scope": "", "grant_types": ["client_credentials"], "allow_introspection": true
         });
-        assert_eq!(read(&words).unwrap(), expected);
+        assert_eq!(parse_fields(&argv).unwrap(), expected);
         let uri = "--post-logout-redirect-uri";
-        let words = ["--redirect-uri", "", uri, "https://a/1", uri, "https://a/2"];
+        let argv = ["--redirect-uri", "", uri, "https://a/1", uri, "https://a/2"];
         let expected = json!({"redirect_uris": [], "post_logout_redirect_uris": ["https://a/1", "https://a/2"]});
-        assert_eq!(read(&words).unwrap(), expected);
+        assert_eq!(parse_fields(&argv).unwrap(), expected);
     }
 
     #[test]
-    fn public_keys_are_read_and_private_ones_stay_here() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("key.pem");
+    fn public_keys_are_read_and_private_keys_are_rejected() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("key.pem");
         let path = path.to_str().unwrap();
         std::fs::write(path, "-----BEGIN PUBLIC KEY-----\nAQ==\n-----END PUBLIC KEY-----\n").unwrap();
-        assert!(read(&["--jwks", path]).unwrap()["jwk"].as_str().unwrap().contains("AQ=="));
-        assert_eq!(read(&["--jwks", ""]).unwrap(), json!({"jwk": ""}));
+        assert!(parse_fields(&["--jwks", path]).unwrap()["jwk"].as_str().unwrap().contains("AQ=="));
+        assert_eq!(parse_fields(&["--jwks", ""]).unwrap(), json!({"jwk": ""}));
         std::fs::write(path, "-----BEGIN EC PRIVATE KEY-----\ns3cret\n-----END EC PRIVATE KEY-----\n").unwrap();
-        let text = read(&["--jwks", path]).unwrap_err().to_string();
+        let text = parse_fields(&["--jwks", path]).unwrap_err().to_string();
         assert!(text.contains("-pubout") && !text.contains("s3cret"), "{text}");
     }
 
     #[test]
     fn options_override_the_file_and_a_bad_file_is_not_quoted() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("client.json");
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("client.json");
         std::fs::write(&path, r#"{"client_name":"a","default_max_age":5}"#).unwrap();
         let path = path.to_str().unwrap();
-        let fields = read(&["--file", path, "--name", "b"]).unwrap();
+        let fields = parse_fields(&["--file", path, "--name", "b"]).unwrap();
         assert_eq!(fields, json!({"client_name": "b", "default_max_age": 5}));
 
         std::fs::write(path, r#"{"client_secret": s3cret}"#).unwrap();
-        let text = read(&["--file", path]).unwrap_err().to_string();
+        let text = parse_fields(&["--file", path]).unwrap_err().to_string();
         assert!(text.contains("line 1") && !text.contains("s3cret"), "{text}");
     }
 }

@@ -1,39 +1,39 @@
 //! `woadctl client`: manages OAuth and SAML clients.
 
 mod fields;
-mod named;
+mod lookup;
 
 use std::fmt::Write as _;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::Object;
+use woad_admin_api::JsonObject;
 use woad_admin_api::client::{
-    CREATE, CreateClient, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecret, SHOW, Template, UPDATE,
+    CREATE, CreateClientRequest, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecretRequest, SHOW, ClientTemplate, UPDATE,
 };
 
-use super::declared::{ClientFields, labels};
+use super::declared_fields::{ClientFields, field_labels};
 use super::idempotency::IdempotencyArgs;
-use super::search::ListArgs;
-use super::{Operator, idle};
-use crate::admin::{Call, Pages};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::output::note;
-use crate::table::{self, cell, columns, rows};
-use fields::FieldArgs;
-pub(super) use named::find_client;
+use super::search::SearchListArgs;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, Paginator};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::output::print_note;
+use crate::table::{self, format_cell, render_columns, extract_rows};
+use fields::ClientFieldArgs;
+pub(super) use lookup::resolve_client_id;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ClientCommand {
     /// Create a client. Its secret is shown only once.
-    Create(CreateArgs),
+    Create(CreateClientArgs),
     /// List the clients of a realm.
-    List(ListArgs),
+    List(SearchListArgs),
     /// Show a client, without its secret.
     Show(ClientArgs),
     /// Update the given fields of a client.
-    Update(UpdateArgs),
+    Update(UpdateClientArgs),
     /// Suspend a client. Its access tokens become invalid on every node; its refresh tokens are kept until it is
     /// resumed.
     #[command(alias = "disable")]
@@ -42,7 +42,7 @@ pub(crate) enum Command {
     #[command(aliases = ["enable", "restore"])]
     Resume(ClientArgs),
     /// Delete a client. Its tokens become invalid on every node.
-    Delete(DeleteArgs),
+    Delete(DeleteClientArgs),
     /// Generate a new client secret, shown only once. The old secret stops working.
     RotateSecret(RotateSecretArgs),
 }
@@ -57,39 +57,39 @@ pub(crate) struct ClientArgs {
 
 impl ClientArgs {
     /// Sends a request for the client. If no client has this ID, sends it again for the client with this name.
-    async fn call(&self, operator: &Operator, about: impl Fn(&[&str]) -> Call) -> Result<Value, Failure> {
-        match operator.call(about(&[&self.realm, &self.client])).await {
+    async fn call(&self, operator: &OperatorContext, build_call: impl Fn(&[&str]) -> ApiCall) -> Result<Value, CliError> {
+        match operator.call(build_call(&[&self.realm, &self.client])).await {
             Err(failure) if failure.is_kind("no-such-client") => {
-                let id = named::by_name(operator, &self.realm, &self.client, failure).await?;
-                operator.call(about(&[&self.realm, &id])).await
+                let id = lookup::find_id_by_name(operator, &self.realm, &self.client, failure).await?;
+                operator.call(build_call(&[&self.realm, &id])).await
             }
-            answer => answer,
+            response => response,
         }
     }
 
     /// Sends a request for the client and prints the response.
-    async fn tell(&self, operator: &Operator, about: impl Fn(&[&str]) -> Call) -> Result<(), Failure> {
-        operator.output.show(&self.call(operator, about).await?, table)
+    async fn call_and_show(&self, operator: &OperatorContext, build_call: impl Fn(&[&str]) -> ApiCall) -> Result<(), CliError> {
+        operator.output.print(&self.call(operator, build_call).await?, render_client)
     }
 
     /// Checks that the client exists, then asks for confirmation. `question` receives the client's ID and name.
     async fn confirm(
         &self,
-        operator: &Operator,
-        confirmation: &Confirmation,
+        operator: &OperatorContext,
+        confirmation: &ConfirmationArgs,
         question: impl FnOnce(&str) -> String,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CliError> {
         if confirmation.yes {
             return Ok(());
         }
-        let client = self.call(operator, |parts| Call::ask(&SHOW, parts)).await?;
-        let (id, name) = (cell(&client, "client_id"), cell(&client, "client_name"));
-        confirmation.ask(&question(&if name == "-" { id } else { format!("{id} ({name})") }))
+        let client = self.call(operator, |parts| ApiCall::new(&SHOW, parts)).await?;
+        let (id, name) = (format_cell(&client, "client_id"), format_cell(&client, "client_name"));
+        confirmation.confirm(&question(&if name == "-" { id } else { format!("{id} ({name})") }))
     }
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateClientArgs {
     /// Realm ID.
     realm: String,
     /// Client ID. Default: a generated UUID.
@@ -97,27 +97,27 @@ pub(crate) struct CreateArgs {
     id: Option<String>,
     /// Application type, which sets defaults that other options override.
     #[arg(long, value_enum, value_name = "KIND")]
-    template: Option<Template>,
+    template: Option<ClientTemplate>,
     #[command(flatten)]
-    fields: FieldArgs,
+    fields: ClientFieldArgs,
     #[command(flatten)]
     idempotency: IdempotencyArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateClientArgs {
     #[command(flatten)]
     client: ClientArgs,
     #[command(flatten)]
-    fields: FieldArgs,
+    fields: ClientFieldArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteClientArgs {
     #[command(flatten)]
     client: ClientArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
@@ -128,11 +128,11 @@ pub(crate) struct RotateSecretArgs {
     #[arg(long)]
     end_tokens: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 /// The fields shown before those that `woad_settings` declares.
-const FIRST: [(&str, &str); 18] = [
+const LEADING_FIELDS: [(&str, &str); 18] = [
     ("id", "client_id"),
     ("name", "client_name"),
     ("active", "active"),
@@ -153,7 +153,7 @@ const FIRST: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// The fields shown after those that `woad_settings` declares.
-const LAST: [(&str, &str); 16] = [
+const TRAILING_FIELDS: [(&str, &str); 16] = [
     ("SAML entity ID", "saml_entity_id"),
     ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
@@ -172,58 +172,58 @@ const LAST: [(&str, &str); 16] = [
     ("status changed by", "status_changed_by"),
 ];
 
-fn table(client: &Value) -> String {
-    let all: Vec<_> = FIRST.into_iter().chain(labels::<ClientFields>()).chain(LAST).collect();
-    table::fields(client, &all)
+fn render_client(client: &Value) -> String {
+    let all: Vec<_> = LEADING_FIELDS.into_iter().chain(field_labels::<ClientFields>()).chain(TRAILING_FIELDS).collect();
+    table::render_key_values(client, &all)
 }
 
 /// Renders a new client, followed by its secret.
-fn created(answer: &Value) -> String {
-    let mut out = table(answer.get("client").unwrap_or(&Value::Null));
+fn render_created(response: &Value) -> String {
+    let mut out = render_client(response.get("client").unwrap_or(&Value::Null));
     for (label, name) in [("secret", "client_secret"), ("note", "note")] {
-        if answer.get(name).is_some() {
+        if response.get(name).is_some() {
             // Writing to a string cannot fail.
-            let _ = write!(out, "\n{label}: {}\n", cell(answer, name));
+            let _ = write!(out, "\n{label}: {}\n", format_cell(response, name));
         }
     }
     out
 }
 
-fn warn_of_secret() {
-    note("the secret is shown only once; the cluster stores only what is needed to verify it");
+fn warn_about_secret() {
+    print_note("the secret is shown only once; the cluster stores only what is needed to verify it");
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: ClientCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(args) => create(operator, args).await,
-        Command::List(args) => list(operator, &args).await,
-        Command::Show(client) => client.tell(operator, |parts| Call::ask(&SHOW, parts)).await,
-        Command::Update(args) => {
-            let fields = args.fields.read()?;
+        ClientCommand::Create(args) => create(operator, args).await,
+        ClientCommand::List(args) => list(operator, &args).await,
+        ClientCommand::Show(client) => client.call_and_show(operator, |parts| ApiCall::new(&SHOW, parts)).await,
+        ClientCommand::Update(args) => {
+            let fields = args.fields.read_fields()?;
             if fields.is_empty() {
-                return Err(idle("client update"));
+                return Err(empty_update_error("client update"));
             }
-            let answer = args.client.call(operator, |parts| Call::send_fields(&UPDATE, parts, fields.clone())).await?;
-            operator.output.show(&answer, table)?;
-            if let Some(hint) = args.fields.hint(&answer) {
-                note(&hint);
+            let response = args.client.call(operator, |parts| ApiCall::with_fields(&UPDATE, parts, fields.clone())).await?;
+            operator.output.print(&response, render_client)?;
+            if let Some(hint) = args.fields.update_hint(&response) {
+                print_note(&hint);
             }
             Ok(())
         }
-        Command::Suspend(client) => client.tell(operator, |parts| Call::ask(&DISABLE, parts)).await,
-        Command::Resume(client) => client.tell(operator, |parts| Call::ask(&ENABLE, parts)).await,
-        Command::Delete(args) => delete(operator, &args).await,
-        Command::RotateSecret(args) => rotate_secret(operator, &args).await,
+        ClientCommand::Suspend(client) => client.call_and_show(operator, |parts| ApiCall::new(&DISABLE, parts)).await,
+        ClientCommand::Resume(client) => client.call_and_show(operator, |parts| ApiCall::new(&ENABLE, parts)).await,
+        ClientCommand::Delete(args) => delete(operator, &args).await,
+        ClientCommand::RotateSecret(args) => rotate_secret(operator, &args).await,
     }
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let mut fields = args.fields.read()?;
-    if let Some(method) = args.fields.method() {
+async fn create(operator: &OperatorContext, args: CreateClientArgs) -> Result<(), CliError> {
+    let mut fields = args.fields.read_fields()?;
+    if let Some(method) = args.fields.implied_auth_method() {
         fields.entry("token_endpoint_auth_method").or_insert_with(|| json!(method));
     }
     if !fields.contains_key("client_name") {
-        return Err(Failure::Usage(
+        return Err(CliError::Usage(
             "a client needs a name: pass --name TEXT, or set client_name in the --file".to_owned(),
         ));
     }
@@ -231,46 +231,46 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
         // A client without grant types can do nothing, so the default is the one that needs no user.
         fields.entry("grant_types").or_insert_with(|| json!(["client_credentials"]));
     }
-    let body = CreateClient { client_id: args.id, template: args.template, client: Object(fields) };
-    let call = Call::send(&CREATE, &[&args.realm], &body).with_key(args.idempotency.key());
-    let answer = operator.call(call).await.map_err(|failure| args.idempotency.explain(failure))?;
-    operator.output.show(&answer, created)?;
-    if answer.get("client_secret").is_some() {
-        warn_of_secret();
+    let body = CreateClientRequest { client_id: args.id, template: args.template, client: JsonObject(fields) };
+    let call = ApiCall::with_body(&CREATE, &[&args.realm], &body).with_idempotency_key(args.idempotency.key());
+    let response = operator.call(call).await.map_err(|failure| args.idempotency.add_retry_hint(failure))?;
+    operator.output.print(&response, render_created)?;
+    if response.get("client_secret").is_some() {
+        warn_about_secret();
     }
     Ok(())
 }
 
-async fn list(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
-    let all = Pages::new(&operator.admin, "clients", || Call::ask(&LIST, &[&args.realm])).all().await?;
-    let found = args.search.apply(all, &["client_name", "client_id", "client_description"]);
-    operator.output.show(&found.answer("clients"), |answer| {
-        let mut members = vec!["client_id", "client_name", "active", "grant_types"];
+async fn list(operator: &OperatorContext, args: &SearchListArgs) -> Result<(), CliError> {
+    let all = Paginator::new(&operator.admin, "clients", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    let matched = args.search.apply(all, &["client_name", "client_id", "client_description"]);
+    operator.output.print(&matched.to_json("clients"), |response| {
+        let mut keys = vec!["client_id", "client_name", "active", "grant_types"];
         let mut headings = vec!["ID", "NAME", "ACTIVE", "GRANT TYPES"];
         if operator.output.is_wide() {
-            members.extend(["scope", "redirect_uris", "created_at", "last_used"]);
+            keys.extend(["scope", "redirect_uris", "created_at", "last_used"]);
             headings.extend(["SCOPE", "REDIRECT URIS", "CREATED", "LAST USED"]);
         }
-        columns(&headings, &rows(answer, "clients", &members))
+        render_columns(&headings, &extract_rows(response, "clients", &keys))
     })?;
-    found.tell_rest("clients");
+    matched.note_next_page("clients");
     Ok(())
 }
 
-async fn delete(operator: &Operator, args: &DeleteArgs) -> Result<(), Failure> {
+async fn delete(operator: &OperatorContext, args: &DeleteClientArgs) -> Result<(), CliError> {
     let client = &args.client;
     let question = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
     client.confirm(operator, &args.confirmation, question).await?;
-    client.call(operator, |parts| Call::ask(&DELETE, parts)).await?;
-    operator.deleted("client", client.client.as_str())
+    client.call(operator, |parts| ApiCall::new(&DELETE, parts)).await?;
+    operator.report_deleted("client", client.client.as_str())
 }
 
-async fn rotate_secret(operator: &Operator, args: &RotateSecretArgs) -> Result<(), Failure> {
+async fn rotate_secret(operator: &OperatorContext, args: &RotateSecretArgs) -> Result<(), CliError> {
     let question = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
     args.client.confirm(operator, &args.confirmation, question).await?;
-    let body = RotateSecret { end_tokens: Some(args.end_tokens) };
-    let answer = args.client.call(operator, |parts| Call::send(&ROTATE_SECRET, parts, &body)).await?;
-    operator.output.show(&answer, |answer| format!("{}\n", cell(answer, "client_secret")))?;
-    warn_of_secret();
+    let body = RotateSecretRequest { end_tokens: Some(args.end_tokens) };
+    let response = args.client.call(operator, |parts| ApiCall::with_body(&ROTATE_SECRET, parts, &body)).await?;
+    operator.output.print(&response, |response| format!("{}\n", format_cell(response, "client_secret")))?;
+    warn_about_secret();
     Ok(())
 }

@@ -5,42 +5,42 @@ use std::time::SystemTime;
 use serde_json::{Value, json};
 use woad_admin_api::cluster::STATUS;
 
-use super::verify::complaint;
-use super::{Operator, voters};
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::table::{cell, list};
+use super::verify::describe_disagreement;
+use super::{OperatorContext, count_voters};
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::table::{format_cell, array_field};
 
 /// A member that lags the leader's log by more entries than this is reported.
-const BEHIND: u64 = 10_000;
+const MAX_LAG_ENTRIES: u64 = 10_000;
 
 /// A larger difference between cluster time and this machine's clock is reported, because a node whose clock is further
 /// from the voters' median becomes unready.
-const CLOCK_OFF: u64 = 5;
+const MAX_CLOCK_SKEW_SECONDS: u64 = 5;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// A peer certificate with fewer days left than this should have been renewed. This is a third of its lifetime.
-const RENEWED_BY: u64 = 30;
+const RENEWAL_DAYS: u64 = 30;
 
 /// Returns a finding if the node's peer certificate was not renewed in time.
-fn certificate(status: &Value) -> Option<String> {
+fn check_peer_certificate(status: &Value) -> Option<String> {
     let number = |key: &str| status.get(key).and_then(Value::as_u64).filter(|ms| *ms > 0);
     let (expires, now) = (number("peer_certificate_expires_ms")?, number("clock_ms")?);
-    let left = expires.saturating_sub(now);
-    if left == 0 {
+    let remaining_ms = expires.saturating_sub(now);
+    if remaining_ms == 0 {
         return Some("this node's peer certificate has expired, so it cannot reach any other node; see its log".to_owned());
     }
-    let days = left / DAY_MS;
-    (days < RENEWED_BY)
+    let days = remaining_ms / DAY_MS;
+    (days < RENEWAL_DAYS)
         .then(|| format!("this node's peer certificate expires in {days} days and was not renewed; see its log"))
 }
 
-/// Returns a finding if cluster time differs from this machine's clock, which reads `wall_ms`.
-fn clock(status: &Value, wall_ms: u64) -> Option<String> {
+/// Returns a finding if cluster time differs from this machine's clock, which reads `now_ms`.
+fn check_clock(status: &Value, now_ms: u64) -> Option<String> {
     let cluster = status.get("clock_ms").and_then(Value::as_u64).filter(|ms| *ms > 0)?;
-    let seconds = cluster.abs_diff(wall_ms) / 1000;
-    (seconds > CLOCK_OFF).then(|| {
-        if cluster > wall_ms {
+    let seconds = cluster.abs_diff(now_ms) / 1000;
+    (seconds > MAX_CLOCK_SKEW_SECONDS).then(|| {
+        if cluster > now_ms {
             format!(
                 "cluster time is {seconds} s ahead of this machine's clock: if most voters' clocks are behind, \
                  it stands still until they catch up; check NTP on all nodes"
@@ -52,10 +52,10 @@ fn clock(status: &Value, wall_ms: u64) -> Option<String> {
 }
 
 /// Returns a message for each problem in the cluster status.
-pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String> {
-    let told = status.get("health").map(|health| list(health, "findings")).unwrap_or_default();
-    let told = told.iter().map(|finding| format!("{}: {}", cell(finding, "what"), cell(finding, "remedy")));
-    let mut out: Vec<String> = told.chain(clock(status, wall_ms)).collect();
+pub(in crate::commands) fn collect_findings(status: &Value, now_ms: u64) -> Vec<String> {
+    let reported = status.get("health").map(|health| array_field(health, "findings")).unwrap_or_default();
+    let reported = reported.iter().map(|finding| format!("{}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
+    let mut out: Vec<String> = reported.chain(check_clock(status, now_ms)).collect();
     if status.get("custody_confirmed") != Some(&Value::Bool(true)) {
         out.push(
             "safe custody of the recovery bundle is not confirmed: store it off these machines, then run \
@@ -63,15 +63,15 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
                 .to_owned(),
         );
     }
-    out.extend(certificate(status));
-    for rotation in list(status, "rotations") {
-        let waiting: Vec<String> = list(rotation, "waiting_for").iter().map(ToString::to_string).collect();
-        out.push(format!("the {} is being rotated; waiting for node {}", cell(rotation, "what"), waiting.join(", ")));
+    out.extend(check_peer_certificate(status));
+    for rotation in array_field(status, "rotations") {
+        let waiting: Vec<String> = array_field(rotation, "waiting_for").iter().map(ToString::to_string).collect();
+        out.push(format!("the {} is being rotated; waiting for node {}", format_cell(rotation, "what"), waiting.join(", ")));
     }
-    out.extend(held_end_dates(status));
-    out.extend(reverted_restrictions(status));
-    out.extend(list(status, "without_certificates").iter().map(|one| {
-        let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| cell(one, name));
+    out.extend(check_held_end_dates(status));
+    out.extend(check_reverted_restrictions(status));
+    out.extend(array_field(status, "without_certificates").iter().map(|entry| {
+        let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| format_cell(entry, name));
         format!("users cannot sign in to realm {realm} with a certificate, because it is not served on port {port}: \
             `{remedy}`")
     }));
@@ -83,14 +83,14 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
                 .to_owned(),
         );
     }
-    let voters = voters(status);
+    let voters = count_voters(status);
     if voters == 1 {
         out.push("there is one voter: any failure stops the cluster; add two".to_owned());
     } else if voters > 0 && voters.is_multiple_of(2) {
         out.push(format!("{voters} voters tolerate no more failures than {}", voters - 1));
     }
-    out.extend(disagreement(status));
-    let number = |of: &Value, key: &str| of.get(key).and_then(Value::as_u64);
+    out.extend(check_replica_agreement(status));
+    let number = |value: &Value, key: &str| value.get(key).and_then(Value::as_u64);
     let last = number(status, "last_log").unwrap_or_default();
     for member in status.get("members").and_then(Value::as_array).into_iter().flatten() {
         let id = number(member, "id").unwrap_or_default();
@@ -104,24 +104,24 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
                  then `woad rejoin` on that node"
             ));
         }
-        if number(member, "matched").is_some_and(|matched| matched + BEHIND < last) {
-            out.push(format!("node {id} is more than {BEHIND} entries behind"));
+        if number(member, "matched").is_some_and(|matched| matched + MAX_LAG_ENTRIES < last) {
+            out.push(format!("node {id} is more than {MAX_LAG_ENTRIES} entries behind"));
         }
     }
     out
 }
 
 /// Formats a count from the status; `None` if it is zero.
-fn counted(status: &Value, name: &str) -> Option<String> {
+fn format_count(status: &Value, name: &str) -> Option<String> {
     /// The node stops counting here.
-    const MOST: u64 = 1000;
+    const MAX_COUNT: u64 = 1000;
     let count = status.get(name).and_then(Value::as_u64).filter(|count| *count > 0)?;
-    Some(format!("{count}{}", if count >= MOST { " or more" } else { "" }))
+    Some(format!("{count}{}", if count >= MAX_COUNT { " or more" } else { "" }))
 }
 
 /// Returns a finding if a restore has reverted access restrictions that no operator has acknowledged.
-fn reverted_restrictions(status: &Value) -> Option<String> {
-    let count = counted(status, "reverted_restrictions")?;
+fn check_reverted_restrictions(status: &Value) -> Option<String> {
+    let count = format_count(status, "reverted_restrictions")?;
     Some(format!(
         "{count} changes that may have narrowed access were reverted by a restore: list them with `woadctl \
          cluster reverted`, reapply those that should stay, then clear the list with --acknowledge"
@@ -129,8 +129,8 @@ fn reverted_restrictions(status: &Value) -> Option<String> {
 }
 
 /// Returns a finding if end dates have been on hold since a restore.
-fn held_end_dates(status: &Value) -> Option<String> {
-    let held = counted(status, "held_end_dates")?;
+fn check_held_end_dates(status: &Value) -> Option<String> {
+    let held = format_count(status, "held_end_dates")?;
     Some(format!(
         "{held} end dates of accounts, memberships and roles are on hold since the cluster was restored: list \
          them with `woadctl user held-end-dates`, then restore them with --apply or discard them with --drop"
@@ -138,29 +138,29 @@ fn held_end_dates(status: &Value) -> Option<String> {
 }
 
 /// Returns a finding if the replicas differ.
-fn disagreement(status: &Value) -> Option<String> {
+fn check_replica_agreement(status: &Value) -> Option<String> {
     let agreement = status.get("agreement")?;
     let round = agreement.get("round").filter(|round| round.is_object());
     // A comparison that is still running is not a finding.
-    round.filter(|round| round.get("agreement") != Some(&json!("pending"))).and_then(complaint)
+    round.filter(|round| round.get("agreement") != Some(&json!("pending"))).and_then(describe_disagreement)
 }
 
-pub(in crate::commands) fn wall_ms() -> u64 {
+pub(in crate::commands) fn wall_clock_ms() -> u64 {
     let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-pub(crate) async fn run(operator: &Operator) -> Result<(), Failure> {
-    let status = operator.call(Call::ask(&STATUS, &[])).await?;
-    let found = findings(&status, wall_ms());
+pub(crate) async fn run(operator: &OperatorContext) -> Result<(), CliError> {
+    let status = operator.call(ApiCall::new(&STATUS, &[])).await?;
+    let problems = collect_findings(&status, wall_clock_ms());
     let health = |name: &str| status.pointer(&format!("/health/{name}")).cloned();
-    let shown = json!({ "condition": health("condition"), "summary": health("summary"), "findings": found });
-    operator.output.show(&shown, |shown| {
-        let findings: String = found.iter().map(|finding| ["- ", finding.as_str(), "\n"].concat()).collect();
-        let none = if found.is_empty() { "no problems found\n" } else { "" };
-        format!("{}\n{findings}{none}", cell(shown, "summary"))
+    let report = json!({ "condition": health("condition"), "summary": health("summary"), "findings": problems });
+    operator.output.print(&report, |report| {
+        let findings: String = problems.iter().map(|finding| ["- ", finding.as_str(), "\n"].concat()).collect();
+        let none = if problems.is_empty() { "no problems found\n" } else { "" };
+        format!("{}\n{findings}{none}", format_cell(report, "summary"))
     })?;
-    if found.is_empty() { Ok(()) } else { Err(Failure::Findings(found.len())) }
+    if problems.is_empty() { Ok(()) } else { Err(CliError::Findings(problems.len())) }
 }
 
 #[cfg(test)]
@@ -174,52 +174,52 @@ mod tests {
             "custody_confirmed": true, "leader": 1, "sealed": false, "last_log": 9,
             "members": [voter(1), voter(2), voter(3)],
         });
-        assert!(findings(&status, 0).is_empty());
+        assert!(collect_findings(&status, 0).is_empty());
         status["custody_confirmed"] = json!(false);
         status["members"] = json!([voter(1), voter(2)]);
-        assert_eq!(findings(&status, 0).len(), 2);
+        assert_eq!(collect_findings(&status, 0).len(), 2);
         status["agreement"] = json!({ "quarantined": "why", "round": { "agreement": "no majority" } });
-        assert_eq!(findings(&status, 0).len(), 3);
+        assert_eq!(collect_findings(&status, 0).len(), 3);
         status["agreement"] = json!({ "quarantined": null, "round": { "agreement": "pending" } });
-        assert_eq!(findings(&status, 0).len(), 2);
+        assert_eq!(collect_findings(&status, 0).len(), 2);
         let silent = json!({ "what": "node 2 is silent", "remedy": "start it" });
         status["health"] = json!({ "findings": [silent] });
         status["members"][1]["behind"] = json!(true);
-        let found = findings(&status, 0);
-        assert!(found.len() == 4 && found[0] == "node 2 is silent: start it", "{found:?}");
+        let problems = collect_findings(&status, 0);
+        assert!(problems.len() == 4 && problems[0] == "node 2 is silent: start it", "{problems:?}");
     }
 
     #[test]
-    fn a_cluster_time_that_is_not_this_machines_is_a_finding() {
-        let of = |cluster: u64, wall| clock(&json!({ "clock_ms": cluster }), wall);
-        assert_eq!(of(100_000, 105_999), None);
-        assert!(of(100_000, 90_000).unwrap().contains("10 s ahead"));
-        assert!(of(100_000, 3_700_000).unwrap().contains("3600 s behind"));
-        assert_eq!(clock(&json!({}), 7), None);
+    fn clock_skew_is_a_finding() {
+        let value = |cluster: u64, wall| check_clock(&json!({ "clock_ms": cluster }), wall);
+        assert_eq!(value(100_000, 105_999), None);
+        assert!(value(100_000, 90_000).unwrap().contains("10 s ahead"));
+        assert!(value(100_000, 3_700_000).unwrap().contains("3600 s behind"));
+        assert_eq!(check_clock(&json!({}), 7), None);
     }
 
     #[test]
-    fn end_dates_that_wait_since_a_restore_are_a_finding() {
-        let of = |held: u64| held_end_dates(&json!({ "held_end_dates": held }));
-        assert_eq!(of(0), None);
-        assert!(of(2).unwrap().starts_with("2 end dates"));
-        assert!(of(1000).unwrap().starts_with("1000 or more end dates"));
-        assert_eq!(held_end_dates(&json!({})), None);
+    fn end_dates_held_since_a_restore_are_a_finding() {
+        let value = |held: u64| check_held_end_dates(&json!({ "held_end_dates": held }));
+        assert_eq!(value(0), None);
+        assert!(value(2).unwrap().starts_with("2 end dates"));
+        assert!(value(1000).unwrap().starts_with("1000 or more end dates"));
+        assert_eq!(check_held_end_dates(&json!({})), None);
     }
 
     #[test]
     fn restrictions_that_a_restore_has_reverted_are_a_finding() {
-        let of = |count: u64| findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
-        assert!(of(0).is_empty());
-        assert!(of(2)[0].starts_with("2 changes") && of(2)[0].contains("woadctl cluster reverted"));
+        let value = |count: u64| collect_findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
+        assert!(value(0).is_empty());
+        assert!(value(2)[0].starts_with("2 changes") && value(2)[0].contains("woadctl cluster reverted"));
     }
 
     #[test]
     fn a_certificate_that_was_not_renewed_is_a_finding() {
-        let of = |left: u64| certificate(&json!({ "peer_certificate_expires_ms": 7 + left, "clock_ms": 7 }));
-        assert_eq!(of(60 * DAY_MS), None);
-        assert!(of(14 * DAY_MS).unwrap().contains("14 days"));
-        assert!(of(0).unwrap().contains("has expired"));
-        assert_eq!(certificate(&json!({})), None);
+        let value = |remaining_ms: u64| check_peer_certificate(&json!({ "peer_certificate_expires_ms": 7 + remaining_ms, "clock_ms": 7 }));
+        assert_eq!(value(60 * DAY_MS), None);
+        assert!(value(14 * DAY_MS).unwrap().contains("14 days"));
+        assert!(value(0).unwrap().contains("has expired"));
+        assert_eq!(check_peer_certificate(&json!({})), None);
     }
 }

@@ -8,12 +8,12 @@ use std::process::Command;
 use clap::Args;
 use woad_admin_api::cluster::STATUS;
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
 
 #[derive(Args)]
-pub(crate) struct RecoverArgs {
+pub(crate) struct RecoverClusterArgs {
     /// Configuration file of the node. Default: the one that the node uses by default.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
@@ -33,17 +33,17 @@ pub(crate) struct RecoverArgs {
 }
 
 /// Returns the path of the `woad` binary: the given one, the one next to this program, or the one on the search path.
-pub(in crate::commands) fn program(named: Option<PathBuf>) -> PathBuf {
-    let beside = || std::env::current_exe().ok().map(|own| own.with_file_name("woad")).filter(|path| path.is_file());
-    named.or_else(beside).unwrap_or_else(|| PathBuf::from("woad"))
+pub(in crate::commands) fn find_node_binary(given: Option<PathBuf>) -> PathBuf {
+    let sibling = || std::env::current_exe().ok().map(|own| own.with_file_name("woad")).filter(|path| path.is_file());
+    given.or_else(sibling).unwrap_or_else(|| PathBuf::from("woad"))
 }
 
-pub(crate) async fn run(operator: &Operator, args: RecoverArgs) -> Result<(), Failure> {
-    if operator.call(Call::ask(&STATUS, &[])).await.is_ok() {
-        let why = "the node is running: stop it first, but only if its quorum is permanently lost (woadctl cluster status)";
-        return Err(Failure::Usage(why.to_owned()));
+pub(crate) async fn run(operator: &OperatorContext, args: RecoverClusterArgs) -> Result<(), CliError> {
+    if operator.call(ApiCall::new(&STATUS, &[])).await.is_ok() {
+        let reason = "the node is running: stop it first, but only if its quorum is permanently lost (woadctl cluster status)";
+        return Err(CliError::Usage(reason.to_owned()));
     }
-    let woad = program(args.node_binary);
+    let woad = find_node_binary(args.node_binary);
     let mut command = Command::new(&woad);
     command.arg("recover");
     if let Some(config) = args.config {
@@ -59,5 +59,5 @@ pub(crate) async fn run(operator: &Operator, args: RecoverArgs) -> Result<(), Fa
         command.arg("--bundle").arg(bundle);
     }
     // `exec` returns only if the program can't be started.
-    Err(Failure::File { path: woad, source: command.exec() })
+    Err(CliError::File { path: woad, source: command.exec() })
 }

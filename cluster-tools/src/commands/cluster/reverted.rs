@@ -2,44 +2,44 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_admin_api::cluster::{ACKNOWLEDGE_REVERTED, REVERTED};
+use woad_admin_api::cluster::{ACKNOWLEDGE_REVERTED, REVERTED_RESTRICTIONS};
 
-use crate::admin::{Call, Pages};
-use crate::commands::Operator;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{columns, rows};
+use crate::admin::{ApiCall, Paginator};
+use crate::commands::OperatorContext;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{render_columns, extract_rows};
 
 #[derive(Args)]
-pub(crate) struct RevertedArgs {
+pub(crate) struct ListRevertedArgs {
     /// Clear the list, after you have reapplied the changes that should stay. This does not change any access.
     #[arg(long)]
     acknowledge: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, args: &RevertedArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: &ListRevertedArgs) -> Result<(), CliError> {
     if args.acknowledge {
         return acknowledge(operator, &args.confirmation).await;
     }
-    let all = Pages::new(&operator.admin, "restrictions", || Call::ask(&REVERTED, &[])).all().await?;
-    operator.output.show(&json!({ "restrictions": all }), |shown| {
-        let rows = rows(shown, "restrictions", &["realm", "user_name", "change"]);
-        columns(&["REALM", "USER NAME", "REVERTED CHANGE"], &rows)
+    let restrictions = Paginator::new(&operator.admin, "restrictions", || ApiCall::new(&REVERTED_RESTRICTIONS, &[])).fetch_all().await?;
+    operator.output.print(&json!({ "restrictions": restrictions }), |listing| {
+        let rows = extract_rows(listing, "restrictions", &["realm", "user_name", "change"]);
+        render_columns(&["REALM", "USER NAME", "REVERTED CHANGE"], &rows)
     })
 }
 
-async fn acknowledge(operator: &Operator, confirmation: &Confirmation) -> Result<(), Failure> {
+async fn acknowledge(operator: &OperatorContext, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
     let question = "Clear the list of reverted restrictions? The access that the restore reinstated will remain.";
-    operator.confirm(confirmation, Call::ask(&REVERTED, &[]), question).await?;
+    operator.confirm(confirmation, ApiCall::new(&REVERTED_RESTRICTIONS, &[]), question).await?;
     let mut total = 0;
     loop {
-        let answer = operator.call(Call::ask(&ACKNOWLEDGE_REVERTED, &[])).await?;
-        match answer.get("acknowledged").and_then(Value::as_u64).ok_or(Failure::Answer)? {
+        let response = operator.call(ApiCall::new(&ACKNOWLEDGE_REVERTED, &[])).await?;
+        match response.get("acknowledged").and_then(Value::as_u64).ok_or(CliError::InvalidResponse)? {
             0 => break,
             count => total += count,
         }
     }
-    operator.output.show(&json!({ "acknowledged": total }), |_| format!("{total} acknowledged\n"))
+    operator.output.print(&json!({ "acknowledged": total }), |_| format!("{total} acknowledged\n"))
 }

@@ -4,53 +4,53 @@ use clap::Args;
 use serde_json::Value;
 use woad_admin_api::cluster::{DEMOTE, PROMOTE, STATUS};
 
-use super::{Operator, warn_of_even};
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{OperatorContext, warn_about_even_voters};
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 
 #[derive(Args)]
-pub(crate) struct PromoteArgs {
+pub(crate) struct PromoteNodeArgs {
     /// Node ID of the read replica.
     node: u64,
 }
 
 #[derive(Args)]
-pub(crate) struct DemoteArgs {
+pub(crate) struct DemoteNodeArgs {
     /// Node ID of the voter.
     node: u64,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(super) async fn promote(operator: &Operator, args: &PromoteArgs) -> Result<(), Failure> {
+pub(super) async fn promote(operator: &OperatorContext, args: &PromoteNodeArgs) -> Result<(), CliError> {
     let node = args.node;
-    let said = |answer: &Value| match answer.get("voter") {
+    let render = |response: &Value| match response.get("voter") {
         Some(Value::Bool(true)) => format!("node {node} is now a voter\n"),
         _ => format!("node {node} becomes a voter as soon as it has caught up; see `woadctl cluster status`\n"),
     };
-    operator.tell(Call::ask(&PROMOTE, &[&node.to_string()]), said).await?;
-    advise(operator).await;
+    operator.call_and_show(ApiCall::new(&PROMOTE, &[&node.to_string()]), render).await?;
+    check_voter_count(operator).await;
     Ok(())
 }
 
-pub(super) async fn demote(operator: &Operator, args: &DemoteArgs) -> Result<(), Failure> {
+pub(super) async fn demote(operator: &OperatorContext, args: &DemoteNodeArgs) -> Result<(), CliError> {
     let node = args.node;
-    let call = || Call::ask(&DEMOTE, &[&node.to_string()]);
-    let answer = match operator.call(call()).await {
+    let call = || ApiCall::new(&DEMOTE, &[&node.to_string()]);
+    let response = match operator.call(call()).await {
         Err(failure) if failure.is_kind("tolerates-less") => {
-            args.confirmation.ask(&format!("{}. Demote node {node} anyway?", failure.reason()))?;
-            operator.call(call().with("anyway", "true")).await?
+            args.confirmation.confirm(&format!("{}. Demote node {node} anyway?", failure.reason()))?;
+            operator.call(call().query("anyway", "true")).await?
         }
-        answer => answer?,
+        response => response?,
     };
-    operator.output.show(&answer, |_| format!("node {node} is now a read replica\n"))?;
-    advise(operator).await;
+    operator.output.print(&response, |_| format!("node {node} is now a read replica\n"))?;
+    check_voter_count(operator).await;
     Ok(())
 }
 
-async fn advise(operator: &Operator) {
-    if let Ok(status) = operator.call(Call::ask(&STATUS, &[])).await {
-        warn_of_even(&status);
+async fn check_voter_count(operator: &OperatorContext) {
+    if let Ok(status) = operator.call(ApiCall::new(&STATUS, &[])).await {
+        warn_about_even_voters(&status);
     }
 }

@@ -2,9 +2,9 @@
 
 use http::Uri;
 
-use super::given::AllGiven;
-use super::notes::Notes;
-use crate::failure::Failure;
+use super::indigo_config::IndigoConfig;
+use super::notes::MigrationNotes;
+use crate::error::CliError;
 
 /// The issuer, and the host names derived from the configured URLs.
 #[derive(Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub(super) struct Issuer {
 }
 
 /// The scheme and host of a URL.
-struct Address {
+struct Origin {
     scheme: &'static str,
     host: String,
 }
@@ -28,36 +28,36 @@ fn is_loopback(host: &str) -> bool {
     name == "localhost" || name.starts_with("127.")
 }
 
-/// Parses a URL. Errors identify it by `what` and never quote it, because it may contain a password.
-fn address(text: &str, what: &str, notes: &mut Notes) -> Result<Address, Failure> {
-    let wrong = |why: &str| Failure::Usage(format!("{what} {why}"));
-    let uri: Uri = text.parse().map_err(|_| wrong("is not a URL such as https://iam.example.org"))?;
-    let authority = uri.authority().ok_or_else(|| wrong("has no host; expected a URL such as https://iam.example.org"))?;
+/// Parses a URL. Errors identify it by `label` and never quote it, because it may contain a password.
+fn parse_origin(text: &str, label: &str, notes: &mut MigrationNotes) -> Result<Origin, CliError> {
+    let invalid = |reason: &str| CliError::Usage(format!("{label} {reason}"));
+    let uri: Uri = text.parse().map_err(|_| invalid("is not a URL such as https://iam.example.org"))?;
+    let authority = uri.authority().ok_or_else(|| invalid("has no host; expected a URL such as https://iam.example.org"))?;
     if authority.as_str().contains('@') {
-        return Err(wrong("must not contain a user name or password"));
+        return Err(invalid("must not contain a user name or password"));
     }
     if !matches!(uri.path(), "" | "/") || uri.query().is_some() {
-        return Err(wrong("has a path, and this conversion does not support issuers with a path"));
+        return Err(invalid("has a path, and this conversion does not support issuers with a path"));
     }
     let host = authority.as_str().to_owned();
     let is_plain = uri.scheme_str() == Some("http");
     if is_plain && !is_loopback(&host) {
-        notes.see_to(format!(
-            "{what} uses http, which Woad does not serve: it was changed to https, so services that have the \
+        notes.add_action(format!(
+            "{label} uses http, which Woad does not serve: it was changed to https, so services that have the \
              old issuer in their configuration need the new one"
         ));
     }
-    Ok(Address { scheme: if is_plain && is_loopback(&host) { "http" } else { "https" }, host })
+    Ok(Origin { scheme: if is_plain && is_loopback(&host) { "http" } else { "https" }, host })
 }
 
 impl Issuer {
     /// # Errors
     /// When no file defines the issuer, or Woad cannot use its value.
-    pub(super) fn of(given: &AllGiven, notes: &mut Notes) -> Result<Self, Failure> {
+    pub(super) fn from_config(config: &IndigoConfig, notes: &mut MigrationNotes) -> Result<Self, CliError> {
         let mut read = |name: &str| {
-            given
+            config
                 .get(name)
-                .map(|(at, value)| address(&value, &format!("{} ({})", at.name, at.place), notes))
+                .map(|(entry, value)| parse_origin(&value, &format!("{} ({})", entry.name, entry.location), notes))
                 .transpose()
         };
         let (issuer, base) = (read("IAM_ISSUER")?, read("IAM_BASE_URL")?);
@@ -65,32 +65,32 @@ impl Issuer {
         let other_host = issuer.as_ref().and_then(|issuer| {
             base.as_ref().map(|base| base.host.clone()).filter(|host| *host != issuer.host && !is_loopback(host))
         });
-        let named = match issuer.or(base) {
-            Some(named) => Some(named),
+        let origin = match issuer.or(base) {
+            Some(origin) => Some(origin),
             None => read("IAM_HOST")?,
         };
-        let none = || {
-            Failure::Usage(given.unresolved().next().map_or_else(
+        let missing_error = || {
+            CliError::Usage(config.unresolved_entries().next().map_or_else(
                 || "these files define none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST: add the file that does".to_owned(),
-                |(at, name)| {
+                |(entry, name)| {
                     format!(
                         "{} ({}) refers to {name}, which none of these files defines: add the file that does",
-                        at.name, at.place
+                        entry.name, entry.location
                     )
                 },
             ))
         };
-        let issuer = named.ok_or_else(none)?;
+        let issuer = origin.ok_or_else(missing_error)?;
         Ok(Self { published: format!("{}://{}/", issuer.scheme, issuer.host), host: issuer.host, other_host })
     }
 
     /// Returns whether the issuer is a loopback URL without TLS.
-    pub(super) fn is_plain(&self) -> bool {
+    pub(super) fn is_plain_http(&self) -> bool {
         self.published.starts_with("http://")
     }
 
     /// Returns the host without the port.
-    pub(super) fn name(&self) -> &str {
+    pub(super) fn host_name(&self) -> &str {
         self.host.rsplit_once(':').map_or(&self.host, |(name, _)| name)
     }
 

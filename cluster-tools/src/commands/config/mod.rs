@@ -1,17 +1,17 @@
 //! `woadctl config`: manages a realm's configuration as code, and converts the configuration of another server.
 
 pub(crate) mod as_code;
-mod env;
-mod given;
+mod env_file;
+mod indigo_config;
 mod issuer;
-mod node;
+mod node_config;
 mod notes;
-mod providers;
-mod realm;
-mod reference;
+mod oidc_providers;
+mod realm_script;
+mod interpolation;
 mod registration;
 mod saml;
-mod setting;
+mod indigo_setting;
 mod yaml;
 
 use std::fs::File;
@@ -20,19 +20,19 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 
-use crate::failure::Failure;
-use crate::output::{note, write};
-use given::AllGiven;
+use crate::error::CliError;
+use crate::output::{print_note, write_stdout};
+use indigo_config::IndigoConfig;
 use issuer::Issuer;
-use notes::Notes;
+use notes::MigrationNotes;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum ConfigCommand {
     /// Convert INDIGO IAM's configuration into a node configuration, and into commands that create the realm.
-    #[command(after_help = FORMS)]
+    #[command(after_help = FILE_FORMATS_HELP)]
     FromIndigo(FromIndigoArgs),
     #[command(flatten)]
-    AsCode(as_code::Command),
+    AsCode(as_code::AsCodeCommand),
 }
 
 #[derive(Args)]
@@ -44,55 +44,55 @@ pub(crate) struct FromIndigoArgs {
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// ID of the new realm. Default: derived from the organisation's name.
-    #[arg(long, value_name = "ID", value_parser = realm::id_of)]
+    #[arg(long, value_name = "ID", value_parser = realm_script::parse_realm_id)]
     realm_id: Option<String>,
 }
 
-const FORMS: &str = "\
+const FILE_FORMATS_HELP: &str = "\
 Files:
   variables as systemd (EnvironmentFile), Docker (.env) and shells (export A=b) read them; INDIGO IAM's YAML files; Docker \
     Compose; ConfigMaps, Secrets and containers of Kubernetes
 Secrets in them are not shown. With --out, what is printed is a shell script that makes the realm.";
 
 /// A line of the shell script that creates the realm.
-enum Step {
+enum ScriptLine {
     Comment(String),
     Command(String),
 }
 
-fn script(steps: &[Step], is_comment: bool) -> String {
-    let before = if is_comment { "#   " } else { "" };
-    let line = |step: &Step| match step {
-        Step::Comment(text) if text.is_empty() => "#\n".to_owned(),
-        Step::Comment(text) => format!("# {text}\n"),
-        Step::Command(text) => format!("{before}{text}\n"),
+fn render_script(steps: &[ScriptLine], is_comment: bool) -> String {
+    let prefix = if is_comment { "#   " } else { "" };
+    let line = |step: &ScriptLine| match step {
+        ScriptLine::Comment(text) if text.is_empty() => "#\n".to_owned(),
+        ScriptLine::Comment(text) => format!("# {text}\n"),
+        ScriptLine::Command(text) => format!("{prefix}{text}\n"),
     };
     steps.iter().map(line).collect()
 }
 
 /// Writes a new file that others can read, because the node runs as another user. It contains no secrets.
-fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
+fn write_new(path: &Path, text: &str) -> Result<(), CliError> {
     let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
-    written.map_err(|source| Failure::File { path: path.to_owned(), source })
+    written.map_err(|source| CliError::File { path: path.to_owned(), source })
 }
 
 /// Returns the node's configuration and the script that creates the realm, including the notes for the operator.
-fn translated(files: &[PathBuf], realm_id: Option<String>) -> Result<(String, Vec<Step>), Failure> {
-    let given = AllGiven::read(files)?;
-    let mut notes = Notes::default();
-    let issuer = Issuer::of(&given, &mut notes)?;
-    let node = node::configuration(&given, &issuer);
-    let mut steps = realm::steps(&given, &issuer, realm_id, &mut notes);
-    steps.extend(notes.told(&given));
+fn translate(files: &[PathBuf], realm_id: Option<String>) -> Result<(String, Vec<ScriptLine>), CliError> {
+    let inputs = IndigoConfig::read(files)?;
+    let mut notes = MigrationNotes::default();
+    let issuer = Issuer::from_config(&inputs, &mut notes)?;
+    let node = node_config::render(&inputs, &issuer);
+    let mut steps = realm_script::build_script(&inputs, &issuer, realm_id, &mut notes);
+    steps.extend(notes.into_lines(&inputs));
     Ok((node, steps))
 }
 
-pub(crate) fn from_indigo(args: FromIndigoArgs) -> Result<(), Failure> {
-    let (node, steps) = translated(&args.files, args.realm_id)?;
-    let Some(path) = args.out else { return write(&format!("{node}\n{}", script(&steps, true))) };
+pub(crate) fn convert_indigo(args: FromIndigoArgs) -> Result<(), CliError> {
+    let (node, steps) = translate(&args.files, args.realm_id)?;
+    let Some(path) = args.out else { return write_stdout(&format!("{node}\n{}", render_script(&steps, true))) };
     write_new(&path, &node)?;
-    note(&format!("wrote the node configuration to {}; validate it with woad check-config {0}", path.display()));
-    write(&script(&steps, false))
+    print_note(&format!("wrote the node configuration to {}; validate it with woad check-config {0}", path.display()));
+    write_stdout(&render_script(&steps, false))
 }
 
 #[cfg(test)]

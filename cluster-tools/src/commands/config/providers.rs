@@ -2,24 +2,24 @@
 
 use std::collections::BTreeMap;
 
-use super::Step;
-use super::given::AllGiven;
-use super::notes::Notes;
-use super::realm::{command, id, is_yes, words};
+use super::ScriptLine;
+use super::indigo_config::IndigoConfig;
+use super::notes::MigrationNotes;
+use super::realm_script::{woadctl_line, slugify, is_truthy, to_args};
 
 /// The maximum length of an identity source's ID.
-const MAX_ID: usize = 32;
+const MAX_SOURCE_ID_LENGTH: usize = 32;
 
 /// Returns the settings of each provider, by their names under `oidc.providers[N]`.
-fn providers(given: &AllGiven) -> Vec<BTreeMap<String, String>> {
+fn read_providers(config: &IndigoConfig) -> Vec<BTreeMap<String, String>> {
     let mut all: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
-    for (name, value) in given.below("oidc") {
-        if let Some((place, rest)) = name.strip_prefix("providers[").and_then(|rest| rest.split_once("].")) {
-            all.entry(place.to_owned()).or_default().insert(rest.to_owned(), value);
+    for (name, value) in config.entries_under("oidc") {
+        if let Some((index, rest)) = name.strip_prefix("providers[").and_then(|rest| rest.split_once("].")) {
+            all.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
     // INDIGO IAM's built-in list contains only Google, and a site's own list replaces it.
-    let google = given.get("IAM_GOOGLE_CLIENT_ID").filter(|_| all.is_empty()).map(|(_, id)| {
+    let google = config.get("IAM_GOOGLE_CLIENT_ID").filter(|_| all.is_empty()).map(|(_, id)| {
         let settings = [
             ("name", "google"),
             ("issuer", "https://accounts.google.com"),
@@ -32,37 +32,37 @@ fn providers(given: &AllGiven) -> Vec<BTreeMap<String, String>> {
 }
 
 /// Returns the commands that create the identity sources.
-pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
-    let value = |name| given.get(name).map(|(_, value)| value).unwrap_or_default();
-    let (all, mut steps) = (providers(given), Vec::new());
-    for (place, provider) in all.iter().enumerate() {
-        let of = |name: &str| provider.get(name).map_or("", String::as_str);
-        let own: String = id(of("name")).chars().take(MAX_ID).collect();
-        if [own.as_str(), of("issuer"), of("client.clientid")].contains(&"") {
-            notes.see_to(format!(
+pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
+    let value = |name| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let (all, mut steps) = (read_providers(config), Vec::new());
+    for (index, provider) in all.iter().enumerate() {
+        let property = |name: &str| provider.get(name).map_or("", String::as_str);
+        let source_id: String = slugify(property("name")).chars().take(MAX_SOURCE_ID_LENGTH).collect();
+        if [source_id.as_str(), property("issuer"), property("client.clientid")].contains(&"") {
+            notes.add_action(format!(
                 "provider {} of oidc.providers has no name, issuer or client ID, and is skipped",
-                place + 1
+                index + 1
             ));
             continue;
         }
         let trusted = value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS");
         let is_trusted =
-            ["", "all"].contains(&trusted.as_str()) || trusted.split(',').any(|one| one.trim() == of("issuer"));
-        let creates = is_yes(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
+            ["", "all"].contains(&trusted.as_str()) || trusted.split(',').any(|entry| entry.trim() == property("issuer"));
+        let provisions_users = is_truthy(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
         // Only one provider may use that redirect URI without sending `iss`.
         let callback = if steps.is_empty() { "indigo-without-iss" } else { "indigo" };
-        let (file, scopes) = (format!("{own}.secret"), of("client.scope").replace(',', " "));
+        let (file, scopes) = (format!("{source_id}.secret"), property("client.scope").replace(',', " "));
         let mut line =
-            words(&["idm", "create", realm, &own, "--preset", "oidc", "--untested", "--client-secret-file", &file]);
+            to_args(&["idm", "create", realm, &source_id, "--preset", "oidc", "--untested", "--client-secret-file", &file]);
         let options = [
-            ("--issuer", of("issuer")),
-            ("--client-id", of("client.clientid")),
+            ("--issuer", property("issuer")),
+            ("--client-id", property("client.clientid")),
             ("--scopes", &scopes),
-            ("--name", of("loginbutton.text")),
+            ("--name", property("loginbutton.text")),
             ("--callback", callback),
-            ("--newcomers", if creates { "create" } else { "" }),
-            ("--button", if of("loginbutton.visible") == "false" { "false" } else { "" }),
-            ("--introspection", if is_yes(of("allowproxiedintrospection")) { "true" } else { "" }),
+            ("--newcomers", if provisions_users { "create" } else { "" }),
+            ("--button", if property("loginbutton.visible") == "false" { "false" } else { "" }),
+            ("--introspection", if is_truthy(property("allowproxiedintrospection")) { "true" } else { "" }),
             // INDIGO IAM never checks a user with the provider again.
             ("--vouches-for", "0"),
         ];
@@ -70,19 +70,19 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
             options
                 .into_iter()
                 .filter(|(_, value)| !value.is_empty())
-                .flat_map(|(option, value)| words(&[option, value])),
+                .flat_map(|(option, value)| to_args(&[option, value])),
         );
         steps
-            .extend([Step::Comment(format!("First write this provider's client secret to {file}:")), command(&line)]);
+            .extend([ScriptLine::Comment(format!("First write this provider's client secret to {file}:")), woadctl_line(&line)]);
     }
     if all.len() > 1 {
-        notes.see_to(
+        notes.add_action(
             "providers after the first must send `iss` in their response; use --callback own for those that do not"
                 .to_owned(),
         );
     }
-    if given.iter().any(|one| one.name.to_lowercase().contains("validator")) {
-        notes.see_to("validators are not translated: restrict who may sign in with woadctl idm update … --require".to_owned());
+    if config.iter().any(|entry| entry.name.to_lowercase().contains("validator")) {
+        notes.add_action("validators are not translated: restrict who may sign in with woadctl idm update … --require".to_owned());
     }
     steps
 }

@@ -4,83 +4,83 @@
 
 /// A part of a value: literal text or a reference.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Part<'a> {
+pub(super) enum ValuePart<'a> {
     Text(&'a str),
-    Reference(Reference<'a>),
+    Reference(VariableReference<'a>),
 }
 
 /// A reference to a variable.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Reference<'a> {
+pub(super) struct VariableReference<'a> {
     pub(super) name: &'a str,
     /// Whether an empty value is treated as unset.
-    pub(super) filled: bool,
-    pub(super) or: Or<'a>,
+    pub(super) empty_is_unset: bool,
+    pub(super) fallback: Fallback<'a>,
 }
 
 /// The text that a reference expands to instead of the variable's value. It may contain further references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Or<'a> {
-    Nothing,
+pub(super) enum Fallback<'a> {
+    None,
     /// Used if the variable is unset.
     Default(&'a str),
     /// Used if the variable is set. If it is unset, the reference expands to nothing.
-    Instead(&'a str),
+    Alternative(&'a str),
 }
 
 /// Splits a value into text and references, in order.
-pub(super) fn parts(value: &str) -> Vec<Part<'_>> {
+pub(super) fn split_value(value: &str) -> Vec<ValuePart<'_>> {
     let (mut parts, mut rest) = (Vec::new(), value);
-    while let Some((before, from)) = rest.split_once('$') {
-        parts.push(Part::Text(before));
-        let (part, after) = reference(from)
-            .map_or((Part::Text("$"), from.strip_prefix('$').unwrap_or(from)), |found| {
-                (Part::Reference(found.0), found.1)
+    while let Some((before, input)) = rest.split_once('$') {
+        parts.push(ValuePart::Text(before));
+        let (part, after) = parse_reference(input)
+            .map_or((ValuePart::Text("$"), input.strip_prefix('$').unwrap_or(input)), |parsed| {
+                (ValuePart::Reference(parsed.0), parsed.1)
             });
         parts.push(part);
         rest = after;
     }
-    parts.push(Part::Text(rest));
-    parts.retain(|part| *part != Part::Text(""));
+    parts.push(ValuePart::Text(rest));
+    parts.retain(|part| *part != ValuePart::Text(""));
     parts
 }
 
 /// Returns whether a value refers to this variable.
-pub(super) fn refers(value: &str, name: &str) -> bool {
-    parts(value).into_iter().any(|part| match part {
-        Part::Reference(reference) if reference.name == name => true,
-        Part::Reference(Reference { or: Or::Default(text) | Or::Instead(text), .. }) => refers(text, name),
-        Part::Text(_) | Part::Reference(_) => false,
+pub(super) fn refers_to(value: &str, name: &str) -> bool {
+    split_value(value).into_iter().any(|part| match part {
+        ValuePart::Reference(reference) if reference.name == name => true,
+        ValuePart::Reference(VariableReference { fallback: Fallback::Default(text) | Fallback::Alternative(text), .. }) => refers_to(text, name),
+        ValuePart::Text(_) | ValuePart::Reference(_) => false,
     })
 }
 
 /// Escapes a literal text. Only Spring's references stay active, because INDIGO IAM itself expands those.
-pub(super) fn literal(text: &str) -> String {
+pub(super) fn escape_literal(text: &str) -> String {
     text.replace('$', "$$").replace("$${", "${")
 }
 
 /// Parses the reference after a `$`, and returns it with the remaining text. Returns `None` if the `$` is literal.
-fn reference(from: &str) -> Option<(Reference<'_>, &str)> {
-    let plain = |name, after| (Reference { name, filled: false, or: Or::Nothing }, after);
-    if let Some(inside) = from.strip_prefix('{') {
-        let (inside, after) = inside.split_at(closing(inside)?);
-        return Some((braced(inside), after.strip_prefix('}')?));
+fn parse_reference(input: &str) -> Option<(VariableReference<'_>, &str)> {
+    let plain = |name, after| (VariableReference { name, empty_is_unset: false, fallback: Fallback::None }, after);
+    if let Some(inside) = input.strip_prefix('{') {
+        let (inside, after) = inside.split_at(find_closing_brace(inside)?);
+        return Some((parse_braced(inside), after.strip_prefix('}')?));
     }
-    if let Some(inside) = from.strip_prefix('(') {
+    if let Some(inside) = input.strip_prefix('(') {
         return inside.split_once(')').map(|(name, after)| plain(name, after));
     }
-    let (name, after) = from.split_at(word(from));
+    let (name, after) = input.split_at(name_length(input));
     (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain(name, after))
 }
 
 /// Returns the position of the brace that closes the one opened before this text.
-fn closing(text: &str) -> Option<usize> {
-    let mut open = 0_usize;
-    for (at, letter) in text.char_indices() {
-        match letter {
-            '{' => open += 1,
-            '}' if open == 0 => return Some(at),
-            '}' => open -= 1,
+fn find_closing_brace(text: &str) -> Option<usize> {
+    let mut depth = 0_usize;
+    for (offset, ch) in text.char_indices() {
+        match ch {
+            '{' => depth += 1,
+            '}' if depth == 0 => return Some(offset),
+            '}' => depth -= 1,
             _ => {}
         }
     }
@@ -88,28 +88,28 @@ fn closing(text: &str) -> Option<usize> {
 }
 
 /// Returns the length of the variable name at the start of a text.
-fn word(text: &str) -> usize {
-    text.find(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_')).unwrap_or(text.len())
+fn name_length(text: &str) -> usize {
+    text.find(|ch: char| !(ch.is_ascii_alphanumeric() || ch == '_')).unwrap_or(text.len())
 }
 
 /// Parses the text between the braces of a reference.
-fn braced(inside: &str) -> Reference<'_> {
+fn parse_braced(inside: &str) -> VariableReference<'_> {
     // YAML property names contain dots and hyphens, and start with a lower-case letter.
     let is_property = |name: &str| name.contains('.') && name.starts_with(|first: char| first.is_ascii_lowercase());
     let before = inside.split(':').next().unwrap_or_default();
-    let (name, operator) = inside.split_at(if is_property(before) { before.len() } else { word(inside) });
-    let (filled, text) = operator.strip_prefix(':').map_or((false, operator), |text| (true, text));
-    let (filled, or) = match (text.chars().next(), text.get(1..).unwrap_or_default()) {
-        (None, _) if !filled => (false, Or::Nothing),
-        (Some('-' | '='), default) => (filled, Or::Default(default)),
-        (Some('+'), instead) => (filled, Or::Instead(instead)),
-        (Some('?'), _) => (filled, Or::Nothing),
-        _ if filled => (false, Or::Default(text)),
+    let (name, operator) = inside.split_at(if is_property(before) { before.len() } else { name_length(inside) });
+    let (empty_is_unset, text) = operator.strip_prefix(':').map_or((false, operator), |text| (true, text));
+    let (empty_is_unset, fallback) = match (text.chars().next(), text.get(1..).unwrap_or_default()) {
+        (None, _) if !empty_is_unset => (false, Fallback::None),
+        (Some('-' | '='), default) => (empty_is_unset, Fallback::Default(default)),
+        (Some('+'), alternative) => (empty_is_unset, Fallback::Alternative(alternative)),
+        (Some('?'), _) => (empty_is_unset, Fallback::None),
+        _ if empty_is_unset => (false, Fallback::Default(text)),
         // A shell would trim or rewrite the value. Use the whole text as the name, which no variable has, so it stays
         // unresolved.
-        _ => return Reference { name: inside, filled, or: Or::Nothing },
+        _ => return VariableReference { name: inside, empty_is_unset, fallback: Fallback::None },
     };
-    Reference { name, filled, or }
+    VariableReference { name, empty_is_unset, fallback }
 }
 
 #[cfg(test)]
@@ -117,43 +117,43 @@ mod tests {
     use super::*;
 
     #[test]
-    fn references_are_found_as_they_are_written() {
-        let one = |text| match parts(text).as_slice() {
-            [Part::Reference(reference)] => (reference.name, reference.filled, reference.or),
+    fn every_reference_syntax_is_parsed() {
+        let one = |text| match split_value(text).as_slice() {
+            [ValuePart::Reference(reference)] => (reference.name, reference.empty_is_unset, reference.fallback),
             parts => panic!("{text}: {parts:?}"),
         };
-        for (text, found) in [
-            ("$IAM_HOST", ("IAM_HOST", false, Or::Nothing)),
-            ("$(IAM_HOST)", ("IAM_HOST", false, Or::Nothing)),
-            ("${IAM_HOST}", ("IAM_HOST", false, Or::Nothing)),
-            ("${iam.base-url}", ("iam.base-url", false, Or::Nothing)),
-            ("${iam.base-url:x-y}", ("iam.base-url", false, Or::Default("x-y"))),
-            ("${A:https://${B:-c}}", ("A", false, Or::Default("https://${B:-c}"))),
-            ("${A:}", ("A", false, Or::Default(""))),
-            ("${A:-a.b}", ("A", true, Or::Default("a.b"))),
-            ("${A-a.b}", ("A", false, Or::Default("a.b"))),
-            ("${A:=b}", ("A", true, Or::Default("b"))),
-            ("${A:?name it}", ("A", true, Or::Nothing)),
-            ("${A?}", ("A", false, Or::Nothing)),
-            ("${A:+b}", ("A", true, Or::Instead("b"))),
-            ("${A%/}", ("A%/", false, Or::Nothing)),
+        for (text, parsed) in [
+            ("$IAM_HOST", ("IAM_HOST", false, Fallback::None)),
+            ("$(IAM_HOST)", ("IAM_HOST", false, Fallback::None)),
+            ("${IAM_HOST}", ("IAM_HOST", false, Fallback::None)),
+            ("${iam.base-url}", ("iam.base-url", false, Fallback::None)),
+            ("${iam.base-url:x-y}", ("iam.base-url", false, Fallback::Default("x-y"))),
+            ("${A:https://${B:-c}}", ("A", false, Fallback::Default("https://${B:-c}"))),
+            ("${A:}", ("A", false, Fallback::Default(""))),
+            ("${A:-a.b}", ("A", true, Fallback::Default("a.b"))),
+            ("${A-a.b}", ("A", false, Fallback::Default("a.b"))),
+            ("${A:=b}", ("A", true, Fallback::Default("b"))),
+            ("${A:?name it}", ("A", true, Fallback::None)),
+            ("${A?}", ("A", false, Fallback::None)),
+            ("${A:+b}", ("A", true, Fallback::Alternative("b"))),
+            ("${A%/}", ("A%/", false, Fallback::None)),
         ] {
-            assert_eq!(one(text), found, "{text}");
+            assert_eq!(one(text), parsed, "{text}");
         }
     }
 
     #[test]
-    fn other_dollars_mean_themselves() {
+    fn other_dollar_signs_are_literal() {
         let text = |value| {
-            let parts = parts(value).into_iter();
-            parts.map(|part| if let Part::Text(text) = part { text } else { "?" }).collect::<String>()
+            let parts = split_value(value).into_iter();
+            parts.map(|part| if let ValuePart::Text(text) = part { text } else { "?" }).collect::<String>()
         };
-        for (value, meant) in
+        for (value, expected) in
             [("a$", "a$"), ("US$ 5", "US$ 5"), ("$$A", "$A"), ("$5", "$5"), ("${A", "${A"), ("$A-$B", "?-?")]
         {
-            assert_eq!(text(value), meant, "{value}");
+            assert_eq!(text(value), expected, "{value}");
         }
-        assert_eq!((text(&literal("US$A$$")), text(&literal("${A}"))), ("US$A$$".to_owned(), "?".to_owned()));
-        assert!(refers("x${A:-$B}", "B") && !refers("x$BB", "B"));
+        assert_eq!((text(&escape_literal("US$A$$")), text(&escape_literal("${A}"))), ("US$A$$".to_owned(), "?".to_owned()));
+        assert!(refers_to("x${A:-$B}", "B") && !refers_to("x$BB", "B"));
     }
 }

@@ -3,65 +3,65 @@
 
 use std::collections::BTreeMap;
 
-use super::Step;
-use super::given::AllGiven;
-use super::notes::Notes;
-use super::realm::{command, is_yes, words};
+use super::ScriptLine;
+use super::indigo_config::IndigoConfig;
+use super::notes::MigrationNotes;
+use super::realm_script::{woadctl_line, is_truthy, to_args};
 
 const KEY_FILE: &str = "saml-key.pem";
 const SIGNERS_FILE: &str = "metadata-signers.pem";
 const METADATA_FILE: &str = "institute.xml";
 /// INDIGO IAM's default attributes for identifying a user.
-const IDENTIFIERS: &str = "eduPersonUniqueId,eduPersonTargetedId,eduPersonPrincipalName";
+const DEFAULT_ID_ATTRIBUTES: &str = "eduPersonUniqueId,eduPersonTargetedId,eduPersonPrincipalName";
 
 /// A source of SAML metadata: a URL or a file.
-struct Feed {
-    address: String,
+struct MetadataFeed {
+    location: String,
     categories: Vec<&'static str>,
 }
 
-fn feeds(given: &AllGiven, value: impl Fn(&'static str) -> String) -> Vec<Feed> {
+fn read_feeds(config: &IndigoConfig, value: impl Fn(&'static str) -> String) -> Vec<MetadataFeed> {
     let mut all: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
-    for (name, value) in given.below("saml") {
-        if let Some((place, rest)) = name.strip_prefix("idpmetadata[").and_then(|rest| rest.split_once("].")) {
-            all.entry(place.to_owned()).or_default().insert(rest.to_owned(), value);
+    for (name, value) in config.entries_under("saml") {
+        if let Some((index, rest)) = name.strip_prefix("idpmetadata[").and_then(|rest| rest.split_once("].")) {
+            all.entry(index.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
-    let feed = |[address, sirtfi, research]: [String; 3]| {
+    let feed = |[location, sirtfi, research]: [String; 3]| {
         let categories = [("sirtfi", sirtfi), ("research-and-scholarship", research)];
-        Feed {
-            address,
-            categories: categories.into_iter().filter(|(_, is)| is_yes(is)).map(|(name, _)| name).collect(),
+        MetadataFeed {
+            location,
+            categories: categories.into_iter().filter(|(_, flag)| is_truthy(flag)).map(|(name, _)| name).collect(),
         }
     };
-    let listed = all.values().map(|one| {
-        ["metadataurl", "requiresirtfi", "requirers"].map(|name| one.get(name).cloned().unwrap_or_default())
+    let listed = all.values().map(|properties| {
+        ["metadataurl", "requiresirtfi", "requirers"].map(|name| properties.get(name).cloned().unwrap_or_default())
     });
     let single = all.is_empty().then(|| {
         ["IAM_SAML_IDP_METADATA", "IAM_SAML_METADATA_REQUIRE_SIRTFI", "IAM_SAML_METADATA_REQUIRE_RS"].map(value)
     });
-    listed.chain(single).map(feed).filter(|feed| !feed.address.is_empty()).collect()
+    listed.chain(single).map(feed).filter(|feed| !feed.location.is_empty()).collect()
 }
 
 /// Returns the options that specify the metadata, and the step that the operator must take first.
-fn sources(feeds: &[Feed], notes: &mut Notes) -> (Vec<String>, String) {
-    let (fetched, files): (Vec<&Feed>, Vec<&Feed>) = feeds.iter().partition(|feed| feed.address.starts_with("http"));
+fn metadata_options(feeds: &[MetadataFeed], notes: &mut MigrationNotes) -> (Vec<String>, String) {
+    let (fetched, files): (Vec<&MetadataFeed>, Vec<&MetadataFeed>) = feeds.iter().partition(|feed| feed.location.starts_with("http"));
     for file in files.iter().skip(usize::from(fetched.is_empty())) {
-        notes.see_to(format!(
+        notes.add_action(format!(
             "the SAML metadata in {} needs an identity source of its own: --preset saml --metadata-file",
-            file.address
+            file.location
         ));
     }
     if let (true, Some(file)) = (fetched.is_empty(), files.first()) {
-        let first = format!("Copy {} to {METADATA_FILE}; if it is a federation's metadata, see docs/saml.md.", file.address);
-        return (words(&["--preset", "saml", "--metadata-file", METADATA_FILE]), first);
+        let first = format!("Copy {} to {METADATA_FILE}; if it is a federation's metadata, see docs/saml.md.", file.location);
+        return (to_args(&["--preset", "saml", "--metadata-file", METADATA_FILE]), first);
     }
-    let mut options = words(&["--preset", "edugain", "--metadata-certificates-file", SIGNERS_FILE]);
+    let mut options = to_args(&["--preset", "edugain", "--metadata-certificates-file", SIGNERS_FILE]);
     for feed in fetched {
-        if feed.address.starts_with("http:") {
-            notes.see_to(format!("{} will be fetched over https: check that it is available there", feed.address));
+        if feed.location.starts_with("http:") {
+            notes.add_action(format!("{} will be fetched over https: check that it is available there", feed.location));
         }
-        options.extend(words(&["--metadata-urls", &feed.address.replacen("http:", "https:", 1)]));
+        options.extend(to_args(&["--metadata-urls", &feed.location.replacen("http:", "https:", 1)]));
     }
     (
         options,
@@ -73,15 +73,15 @@ fn sources(feeds: &[Feed], notes: &mut Notes) -> (Vec<String>, String) {
 }
 
 /// Returns the command that creates the identity source.
-pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
-    let value = |name: &'static str| given.get(name).map(|(_, value)| value).unwrap_or_default();
-    let or = |name: &'static str, default: &str| {
+pub(super) fn build_script(config: &IndigoConfig, realm: &str, notes: &mut MigrationNotes) -> Vec<ScriptLine> {
+    let value = |name: &'static str| config.get(name).map(|(_, value)| value).unwrap_or_default();
+    let value_or = |name: &'static str, default: &str| {
         Some(value(name)).filter(|value| !value.is_empty()).unwrap_or_else(|| default.to_owned())
     };
-    let feeds = feeds(given, value);
+    let feeds = read_feeds(config, value);
     let Some(first) = feeds.first() else {
         if !value("IAM_SAML_ENTITY_ID").is_empty() {
-            notes.see_to(
+            notes.add_action(
                 "SAML sign-in is skipped: no file specifies the identity providers' metadata (IAM_SAML_IDP_METADATA)"
                     .to_owned(),
             );
@@ -89,35 +89,35 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
         return Vec::new();
     };
     if feeds.iter().any(|feed| feed.categories != first.categories) {
-        notes.see_to(
+        notes.add_action(
             "the SAML metadata sources require different categories; in Woad, each must meet all of them".to_owned(),
         );
     }
     let mut categories: Vec<&str> = feeds.iter().flat_map(|feed| feed.categories.clone()).collect();
     categories.sort_unstable();
     categories.dedup();
-    let creates = is_yes(&value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
-    let trusts_all = or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
-    if creates && !trusts_all {
-        notes.see_to("users of all identity providers must request an account: give the trusted providers an \
+    let provisions_users = is_truthy(&value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
+    let trusts_all = value_or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
+    if provisions_users && !trusts_all {
+        notes.add_action("users of all identity providers must request an account: give the trusted providers an \
             identity source with --newcomers create".to_owned());
     }
-    let name_id = or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
-    let (mut line, (sources, before)) =
-        (words(&["idm", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]), sources(&feeds, notes));
+    let name_id = value_or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
+    let (mut line, (sources, preparation)) =
+        (to_args(&["idm", "create", realm, "saml", "--untested", "--saml-key-file", KEY_FILE]), metadata_options(&feeds, notes));
     line.extend(sources);
     let options = [
-        ("--entity-id", or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),
+        ("--entity-id", value_or("IAM_SAML_ENTITY_ID", "urn:iam:iam-devel")),
         ("--name", value("IAM_SAML_LOGIN_BUTTON_TEXT")),
         ("--button", value("IAM_SAML_WAYF_LOGIN_BUTTON_VISIBLE")),
-        ("--id-from", or("IAM_SAML_ID_RESOLVERS", IDENTIFIERS).replace(',', " ")),
+        ("--id-from", value_or("IAM_SAML_ID_RESOLVERS", DEFAULT_ID_ATTRIBUTES).replace(',', " ")),
         ("--name-id", if ["persistent", "transient"].contains(&name_id.as_str()) { name_id } else { String::new() }),
         ("--categories", categories.join(" ")),
         ("--sync-every", value("IAM_SAML_METADATA_REFRESH_PERIOD_SEC")),
-        ("--newcomers", if creates && trusts_all { "create".to_owned() } else { String::new() }),
+        ("--newcomers", if provisions_users && trusts_all { "create".to_owned() } else { String::new() }),
         // INDIGO IAM trusts the email addresses of the users that it provisions, and never checks a user with the
         // identity provider again.
-        ("--trust-addresses", if creates && trusts_all { "true".to_owned() } else { String::new() }),
+        ("--trust-addresses", if provisions_users && trusts_all { "true".to_owned() } else { String::new() }),
         ("--vouches-for", "0".to_owned()),
     ];
     let listed = value("IAM_SAML_IDP_ENTITY_ID_WHITELIST");
@@ -127,12 +127,12 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
             .into_iter()
             .chain(listed)
             .filter(|(_, value)| !value.is_empty())
-            .flat_map(|(option, value)| words(&[option, &value])),
+            .flat_map(|(option, value)| to_args(&[option, &value])),
     );
     let key = format!(
         "Export the key {} of {} to {KEY_FILE}, as docs/saml.md shows.",
-        or("IAM_SAML_KEY_ID", "iam"),
-        or("IAM_SAML_KEYSTORE", "the keystore")
+        value_or("IAM_SAML_KEY_ID", "iam"),
+        value_or("IAM_SAML_KEYSTORE", "the keystore")
     );
-    words(&[&key, &before]).into_iter().map(Step::Comment).chain([command(&line)]).collect()
+    to_args(&[&key, &preparation]).into_iter().map(ScriptLine::Comment).chain([woadctl_line(&line)]).collect()
 }

@@ -3,25 +3,25 @@ use std::fs;
 use super::*;
 
 /// Translates files with these names and contents, and checks that `woadctl` can parse every generated command.
-fn made(files: &[(&str, &str)]) -> Result<(String, String), String> {
-    let folder = tempfile::tempdir().unwrap();
+fn translate_files(files: &[(&str, &str)]) -> Result<(String, String), String> {
+    let dir = tempfile::tempdir().unwrap();
     let write = |(name, content): &(&str, &str)| {
-        let path = folder.path().join(name);
+        let path = dir.path().join(name);
         fs::write(&path, content).unwrap();
         path
     };
     let files: Vec<PathBuf> = files.iter().map(write).collect();
-    let (node, steps) = translated(&files, None).map_err(|failure| failure.to_string())?;
-    let place = format!("{}/", folder.path().display());
-    let script = script(&steps, false).replace(&place, "");
-    for line in commands(&script) {
+    let (node, steps) = translate(&files, None).map_err(|failure| failure.to_string())?;
+    let dir_prefix = format!("{}/", dir.path().display());
+    let script = render_script(&steps, false).replace(&dir_prefix, "");
+    for line in woadctl_lines(&script) {
         let words = shlex::split(line).unwrap().into_iter().map(Into::into).collect();
-        assert!(crate::cli::read(words, None).is_ok(), "{line}");
+        assert!(crate::cli::parse_args(words, None).is_ok(), "{line}");
     }
     Ok((node, script))
 }
 
-fn commands(script: &str) -> Vec<&str> {
+fn woadctl_lines(script: &str) -> Vec<&str> {
     script.lines().filter(|line| line.starts_with("woadctl ")).collect()
 }
 
@@ -44,26 +44,26 @@ IAM_MAIL_HOST=smtp.mail.example
 
 #[test]
 fn the_documented_environment_gives_a_node_and_a_realm() {
-    let (node, script) = made(&[("iam.env", MINIMAL)]).unwrap();
+    let (node, script) = translate_files(&[("iam.env", MINIMAL)]).unwrap();
     let expected = [
         "woadctl realm create iam-local-io --issuer https://iam.local.io/ --requests-mail \
          iam-administrators@mail.example --access-token-alg RS256 --mail-language en --registration approval \
          --end-grace-days 7 --removal-days 23",
         "woadctl key import iam-local-io --file /iam-keystore.jks --signs rsa1",
     ];
-    assert_eq!(commands(&script), expected, "{script}");
+    assert_eq!(woadctl_lines(&script), expected, "{script}");
     assert!(script.contains("--client-registration anyone") && !script.contains("s3cret"), "{script}");
     assert!(script.contains("\n#   woadctl exchange permit iam-local-io\n"), "{script}");
     let node: toml::Table = node.parse().unwrap();
     assert_eq!(node["https"]["listen"][0].as_str(), Some("0.0.0.0:443"));
     assert_eq!(node["peer"]["advertise"].as_str(), Some("iam.local.io:7443"));
-    let mail = ["host", "from", "security"].map(|key| node["mail"][key].as_str().unwrap_or_default());
-    assert_eq!(mail, ["smtp.mail.example", "iam@iam.local.io", "starttls"]);
+    let email = ["host", "from", "security"].map(|key| node["mail"][key].as_str().unwrap_or_default());
+    assert_eq!(email, ["smtp.mail.example", "iam@iam.local.io", "starttls"]);
 }
 
 #[test]
-fn every_setting_has_an_outcome_and_no_value_is_shown_that_need_not_be() {
-    let all = setting::all().iter().filter(|setting| setting.name.starts_with(['I', 'V', 'S']));
+fn every_setting_is_reported_and_no_value_is_printed_needlessly() {
+    let all = indigo_setting::all().iter().filter(|setting| setting.name.starts_with(['I', 'V', 'S']));
     let names: Vec<&str> = all.map(|setting| setting.name).collect();
     let lines = names.iter().map(|name| {
         let value = match *name {
@@ -73,7 +73,7 @@ fn every_setting_has_an_outcome_and_no_value_is_shown_that_need_not_be() {
         };
         format!("{name}={value}\n")
     });
-    let (_, script) = made(&[("iam.env", &lines.collect::<String>())]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", &lines.collect::<String>())]).unwrap();
     for name in names {
         let told = |line: &str| line.starts_with("# - ") && line.split([' ', ',', '(', ')']).any(|word| word == name);
         assert!(script.lines().any(told), "{name}: {script}");
@@ -90,19 +90,19 @@ fn settings_become_options_of_the_realm() {
                     IAM_CLIENT_REGISTRATION_ENABLE=false\nIAM_AARC_PROFILE_URN_DELEGATED_NAMESPACE=example.org\n\
                     IAM_KEY_STORE_LOCATION=file:///etc/iam/k.jwks\nIAM_JWK_DEFAULT_KEY_ID=k1\n\
                     IAM_SCIM_INCLUDE_AUTHORITIES=true\nIAM_SCIM_INCLUDE_MANAGED_GROUPS=true\n";
-    let (node, script) = made(&[("iam.env", settings)]).unwrap();
+    let (node, script) = translate_files(&[("iam.env", settings)]).unwrap();
     let expected = "woadctl realm create panda-s-doma --issuer https://iam.example.org/ --host iam.example.org \
                     --host login.example.org:8443 --display-name \"PanDA's DOMA\" --default-profile wlcg --include-nbf \
                     --access-token-seconds 43200 --max-access-token-seconds 43200 --client-registration nobody \
                     --access-token-alg RS256 --entitlement-namespace urn:geant:example.org \
                     --scim-include 'authorities managed-groups' --end-grace-days 7 --removal-days 23";
-    assert_eq!(commands(&script), [expected, "woadctl key import panda-s-doma --file /etc/iam/k.jwks --signs k1"]);
+    assert_eq!(woadctl_lines(&script), [expected, "woadctl key import panda-s-doma --file /etc/iam/k.jwks --signs k1"]);
     assert!(node.contains("\"0.0.0.0:443\""), "{node}");
 }
 
 /// INDIGO IAM's documentation puts these in a separate file, `application-registration.yml`.
 #[test]
-fn people_register_as_before() {
+fn registration_settings_are_translated() {
     const FORM: &str = "\
 iam:
   registration:
@@ -120,17 +120,17 @@ iam:
         enrollment: INSERT
 ";
     let variables = "IAM_HOST=iam.example.org\nSPRING_PROFILES_ACTIVE=registration\n";
-    let (_, script) = made(&[("iam.env", variables), ("application.yml", FORM)]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", variables), ("application.yml", FORM)]).unwrap();
     let wanted = "--registration approval --profile-fields 'notes=optional affiliation=mandatory' --default-groups 'cms, cms/users'";
-    assert!(commands(&script)[0].contains(wanted), "{script}");
+    assert!(woadctl_lines(&script)[0].contains(wanted), "{script}");
     let elsewhere = format!("{variables}IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION=true\n");
-    let (_, script) = made(&[("iam.env", &elsewhere)]).unwrap();
-    assert!(!commands(&script)[0].contains("--registration ") && script.contains("registration is off"), "{script}");
+    let (_, script) = translate_files(&[("iam.env", &elsewhere)]).unwrap();
+    assert!(!woadctl_lines(&script)[0].contains("--registration ") && script.contains("registration is off"), "{script}");
 }
 
 /// INDIGO IAM counts the days until removal from the end time; Woad counts them from the suspension.
 #[test]
-fn accounts_end_on_the_same_days_as_before() {
+fn accounts_expire_on_the_same_days_as_before() {
     for (settings, words) in [
         ("ACCOUNT_LIFETIME_DAYS=0", Some("--end-grace-days 7 --removal-days 23")),
         ("ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS=0", Some("--removal-days 30")),
@@ -140,8 +140,8 @@ fn accounts_end_on_the_same_days_as_before() {
         ("EXPIRED_ACCOUNT_TASK_ENABLED=false", None),
     ] {
         let given = format!("IAM_HOST=iam.example.org\nIAM_LIFECYCLE_{settings}\n");
-        let (_, script) = made(&[("iam.env", &given)]).unwrap();
-        let made = commands(&script)[0];
+        let (_, script) = translate_files(&[("iam.env", &given)]).unwrap();
+        let made = woadctl_lines(&script)[0];
         match words {
             Some(words) => assert!(made.ends_with(&format!(" RS256 {words}")), "{settings}: {made}"),
             None => assert!(!made.contains("days") && script.contains("an end date acts by itself"), "{script}"),
@@ -151,24 +151,24 @@ fn accounts_end_on_the_same_days_as_before() {
 }
 
 #[test]
-fn a_vo_is_made_with_its_certificate() {
+fn vo_is_created_with_its_certificate() {
     let settings = "IAM_HOST=iam.example.org\nVOMS_AA_VONAME=cms\nVOMS_AA_PORT=8080\n\
                     VOMS_AA_TLS_CERTIFICATE_PATH=/certs/hostcert.pem\nVOMS_AA_TLS_PRIVATE_KEY_PATH=/certs/hostkey.pem\n";
-    let (node, script) = made(&[("voms.env", settings)]).unwrap();
+    let (node, script) = translate_files(&[("voms.env", settings)]).unwrap();
     let expected = "woadctl voms create iam-example-org cms --host iam.example.org --port 15000 \
                     --certificate /certs/hostcert.pem --key /certs/hostkey.pem --short-fqans";
-    assert_eq!(commands(&script).last(), Some(&expected));
+    assert_eq!(woadctl_lines(&script).last(), Some(&expected));
     assert!(node.contains("[voms]\ncertificate = \"/certs/hostcert.pem\"\nkey = \"/certs/hostkey.pem\"\n"), "{node}");
 }
 
 #[test]
-fn yaml_files_say_more_and_may_name_variables() {
+fn yaml_files_add_settings_and_can_reference_variables() {
     let env = "IAM_HOST=iam.example.org\nIAM_CILOGON_SECRET=s3cret\n";
     let yaml = "iam:\n  baseUrl: https://${IAM_HOST}\n  organisation:\n    name: Example\noidc:\n  providers:\n  \
                 - name: cilogon\n    client:\n      clientSecret: ${IAM_CILOGON_SECRET}\n";
-    let (_, script) = made(&[("iam.env", env), ("application-oidc.yml", yaml)]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = "woadctl realm create example --issuer https://iam.example.org/ --display-name Example";
-    assert!(commands(&script)[0].starts_with(expected), "{script}");
+    assert!(woadctl_lines(&script)[0].starts_with(expected), "{script}");
     assert!(script.contains("provider 1 of oidc.providers lacks its name, issuer or client id"), "{script}");
     assert!(
         script.contains("where other settings name it (IAM_CILOGON_SECRET)\n") && !script.contains("s3cret"),
@@ -177,41 +177,41 @@ fn yaml_files_say_more_and_may_name_variables() {
 }
 
 #[test]
-fn providers_become_identity_managers_at_indigos_address() {
+fn providers_become_identity_sources_with_indigos_redirect_uri() {
     let yaml = "oidc:\n  providers:\n  - name: cilogon\n    issuer: https://cilogon.org\n    client:\n      clientId: ours\n      \
                 clientSecret: s3cret\n      scope: openid,email\n";
     let env = format!("{MINIMAL}IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED=true\n");
-    let (_, script) = made(&[("iam.env", &env), ("application-oidc.yml", yaml)]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", &env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = " cilogon --preset oidc --untested --client-secret-file cilogon.secret --issuer https://cilogon.org --client-id ours \
                     --scopes 'openid email' --callback indigo-without-iss --newcomers create --vouches-for 0";
-    assert!(commands(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"), "{script}");
+    assert!(woadctl_lines(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"), "{script}");
 }
 
 #[test]
-fn saml_becomes_one_identity_manager_with_indigos_entity_id_and_key() {
+fn saml_becomes_one_identity_source_with_indigos_entity_id_and_key() {
     let env = format!(
         "{MINIMAL}IAM_SAML_ENTITY_ID=urn:iam:vo\nIAM_SAML_KEYSTORE=file:///keys/saml.jks\nIAM_SAML_KEYSTORE_PASSWORD=s3cret\n\
          IAM_SAML_IDP_METADATA=http://mds.example.org/all.xml\nIAM_SAML_METADATA_REQUIRE_SIRTFI=true\n"
     );
-    let (_, script) = made(&[("iam.env", &env)]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", &env)]).unwrap();
     let expected = " saml --untested --saml-key-file saml-key.pem --preset edugain --metadata-certificates-file metadata-signers.pem \
                     --metadata-urls https://mds.example.org/all.xml --entity-id urn:iam:vo \
                     --id-from 'eduPersonUniqueId eduPersonTargetedId eduPersonPrincipalName' --name-id transient --categories sirtfi --vouches-for 0";
-    assert!(commands(&script).iter().any(|line| line.ends_with(expected)), "{script}");
+    assert!(woadctl_lines(&script).iter().any(|line| line.ends_with(expected)), "{script}");
     assert!(script.contains("/keys/saml.jks") && !script.contains("s3cret"), "{script}");
 }
 
 #[test]
-fn docker_compose_hands_variables_on() {
+fn docker_compose_passes_variables_through() {
     let compose = "services:\n  iam:\n    env_file: more.env\n    environment:\n      IAM_HOST: ${IAM_HOST}\n      \
                    IAM_ISSUER: https://${IAM_HOST}\n";
-    let (_, script) = made(&[(".env", "IAM_HOST=iam.example.org\n"), ("compose.yml", compose)]).unwrap();
-    assert!(commands(&script)[0].contains(" --issuer https://iam.example.org/ "), "{script}");
+    let (_, script) = translate_files(&[(".env", "IAM_HOST=iam.example.org\n"), ("compose.yml", compose)]).unwrap();
+    assert!(woadctl_lines(&script)[0].contains(" --issuer https://iam.example.org/ "), "{script}");
     assert!(script.contains("# - compose.yml names the file more.env"), "{script}");
 }
 
 #[test]
-fn references_are_followed_however_they_are_written() {
+fn references_are_resolved_in_every_syntax() {
     for (settings, created) in [
         ("IAM_BASE_URL=https://$IAM_HOST", "iam-example-org --issuer https://iam.example.org/"),
         ("IAM_BASE_URL=\"https://$(IAM_HOST)\"", "iam-example-org --issuer https://iam.example.org/"),
@@ -223,19 +223,19 @@ fn references_are_followed_however_they_are_written() {
         ("IAM_ORGANISATION_NAME=  # shown on the pages", "iam-example-org --issuer https://iam.example.org/ --access"),
         ("IAM_ORGANISATION_NAME=${ORG:?name the VO}", "iam-example-org --issuer https://iam.example.org/ --access"),
     ] {
-        let (_, script) = made(&[("iam.env", &format!("IAM_HOST=iam.example.org\n{settings}\n"))]).unwrap();
-        assert!(commands(&script)[0].starts_with(&format!("woadctl realm create {created}")), "{settings}: {script}");
-        let refused = "IAM_ORGANISATION_NAME (iam.env:2) refers to ORG, which no file here has, and was not read";
-        assert_eq!(script.contains(refused), settings.contains("ORG:"), "{script}");
+        let (_, script) = translate_files(&[("iam.env", &format!("IAM_HOST=iam.example.org\n{settings}\n"))]).unwrap();
+        assert!(woadctl_lines(&script)[0].starts_with(&format!("woadctl realm create {created}")), "{settings}: {script}");
+        let error = "IAM_ORGANISATION_NAME (iam.env:2) refers to ORG, which no file here has, and was not read";
+        assert_eq!(script.contains(error), settings.contains("ORG:"), "{script}");
     }
 }
 
 #[test]
-fn what_an_operator_should_see_to_is_told_with_its_line() {
+fn required_actions_are_reported_with_their_line() {
     let settings = "IAM_ISSUER=http://iam.example.org\nIAM_LOGO_HEIGTH=150\nIAM_DB_PASSWORD=pwd\nIAM_NEW_THING=1\nTZ=UTC\n\
                     IAM_KEY_STORE_LOCATION=classpath:keystore.jwks\nIAM_DEFAULT_REFRESH_TOKEN_VALIDITY_SECONDS=-1\n\
                     IAM_JWK_DEFAULT_JWS_ALGORITHM=PS512\nIAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT=define_me_please\n";
-    let (_, script) = made(&[("iam.env", settings)]).unwrap();
+    let (_, script) = translate_files(&[("iam.env", settings)]).unwrap();
     for told in [
         "IAM_ISSUER (iam.env:1) is http, which Woad does not serve",
         "IAM_LOGO_HEIGTH (iam.env:2) is no setting of INDIGO IAM; is IAM_LOGO_HEIGHT meant?",
@@ -249,20 +249,20 @@ fn what_an_operator_should_see_to_is_told_with_its_line() {
     ] {
         assert!(script.contains(&format!("# - {told}")), "{told}: {script}");
     }
-    assert_eq!(commands(&script).len(), 1, "{script}");
+    assert_eq!(woadctl_lines(&script).len(), 1, "{script}");
 }
 
 #[test]
-fn what_can_be_no_issuer_is_refused_by_name_and_not_repeated() {
-    for (settings, why) in [
+fn invalid_issuer_is_reported_by_name_and_not_quoted() {
+    for (settings, reason) in [
         ("TZ=UTC", "name none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST"),
         ("IAM_ISSUER=https://a.example/iam", "IAM_ISSUER (iam.env:1) has a path"),
         ("IAM_ISSUER=https://ann:s3cret@a.example/", "IAM_ISSUER (iam.env:1) must hold no name or password"),
         ("IAM_ISSUER=s3cret word", "IAM_ISSUER (iam.env:1) is not the address of a host"),
     ] {
-        let text = made(&[("iam.env", settings)]).unwrap_err();
+        let text = translate_files(&[("iam.env", settings)]).unwrap_err();
         assert!(
-            text.contains(why) || text.replace("/tmp/", "").contains(why.split_once(") ").map_or(why, |(_, why)| why)),
+            text.contains(reason) || text.replace("/tmp/", "").contains(reason.split_once(") ").map_or(reason, |(_, reason)| reason)),
             "{text}"
         );
         assert!(!text.contains("s3cret"), "{text}");

@@ -9,59 +9,59 @@ use std::time::Duration;
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_admin_api::idm::{
-    self as api, CreateManager, CreateScimKey, MovePerson, Synchronise, TryManager, UpdateManager,
+use woad_admin_api::identity_source::{
+    self as api, CreateSourceRequest, CreateScimKeyRequest, MoveUserRequest, SyncSourceRequest, TestSourceRequest, UpdateSourceRequest,
 };
-use woad_admin_api::span;
-use woad_settings::idm::PRESETS;
+use woad_admin_api::duration;
+use woad_settings::identity_source::PRESETS;
 
-use super::{Operator, idle};
-use crate::admin::{Call, Pages, reference};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, Paginator, format_reference};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::output::note;
-use crate::table::{cell, columns, fields, rows};
-use settings::SettingArgs;
+use crate::output::print_note;
+use crate::table::{format_cell, render_columns, render_key_values, extract_rows};
+use settings::SourceSettingArgs;
 
 /// The interval at which a running synchronisation is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum SourceCommand {
     /// Add an LDAP directory or an identity provider. The connection is tested first.
-    Create(CreateArgs),
+    Create(CreateSourceArgs),
     /// List the identity sources of a realm, with any warnings.
     List(RealmArgs),
     /// Show an identity source's settings, keys and last synchronisation.
-    Show(ManagerArgs),
+    Show(SourceArgs),
     /// Update the given settings, keeping the others. The connection is tested first.
-    Update(UpdateArgs),
+    Update(UpdateSourceArgs),
     /// Delete an identity source that has no users. Its groups are kept.
-    Delete(DeleteArgs),
+    Delete(DeleteSourceArgs),
     /// Test the connection with the stored or the given settings, without saving anything.
-    Test(TryArgs),
+    Test(TestSourceArgs),
     /// Preview how the stored or the given settings map a user, without saving anything.
-    Preview(PreviewArgs),
+    Preview(PreviewSourceArgs),
     /// Synchronise a directory or SAML metadata now, and wait for the report.
-    Sync(SyncArgs),
+    Sync(SyncSourceArgs),
     /// List the users of an identity source.
-    People(ManagerArgs),
+    People(SourceArgs),
     /// Manage the keys for an identity source's SCIM endpoint.
     #[command(subcommand)]
-    Key(KeyCommand),
+    Key(ScimKeyCommand),
     /// Move users to another identity source. They keep their IDs, roles and applications.
-    Move(MoveArgs),
+    Move(MoveUsersArgs),
     /// List group names that look like personal data, since group names appear in tokens.
     Lint(RealmArgs),
 }
 
 #[derive(Subcommand)]
-pub(crate) enum KeyCommand {
+pub(crate) enum ScimKeyCommand {
     /// Create a key, which is shown only once. Existing keys remain valid.
-    Create(CreateKeyArgs),
+    Create(CreateScimKeyArgs),
     /// Delete a key.
-    Delete(DeleteKeyArgs),
+    Delete(DeleteScimKeyArgs),
 }
 
 #[derive(Args)]
@@ -71,69 +71,69 @@ pub(crate) struct RealmArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ManagerArgs {
+pub(crate) struct SourceArgs {
     /// Realm ID.
     realm: String,
     /// Identity source ID, which cannot be changed.
     id: String,
 }
 
-impl ManagerArgs {
-    fn parts(&self) -> [&str; 2] {
+impl SourceArgs {
+    fn path_params(&self) -> [&str; 2] {
         [&self.realm, &self.id]
     }
 }
 
-fn presets() -> PossibleValuesParser {
+fn preset_parser() -> PossibleValuesParser {
     PossibleValuesParser::new(PRESETS.iter().map(|preset| preset.id))
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateSourceArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Type of identity source.
-    #[arg(long, value_parser = presets())]
+    #[arg(long, value_parser = preset_parser())]
     preset: String,
     /// Save without testing the connection.
     #[arg(long)]
     untested: bool,
     #[command(flatten)]
-    settings: SettingArgs,
+    settings: SourceSettingArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateSourceArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Save without testing the connection.
     #[arg(long)]
     untested: bool,
     #[command(flatten)]
-    settings: SettingArgs,
+    settings: SourceSettingArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteSourceArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct TryArgs {
+pub(crate) struct TestSourceArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Type of identity source, if it does not exist yet.
-    #[arg(long, value_parser = presets())]
+    #[arg(long, value_parser = preset_parser())]
     preset: Option<String>,
     #[command(flatten)]
-    settings: SettingArgs,
+    settings: SourceSettingArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct PreviewArgs {
+pub(crate) struct PreviewSourceArgs {
     /// Name of a user in the directory.
     #[arg(long, value_name = "NAME", required_unless_present = "claims_file")]
     person: Option<String>,
@@ -141,13 +141,13 @@ pub(crate) struct PreviewArgs {
     #[arg(long, value_name = "FILE", conflicts_with = "person")]
     claims_file: Option<PathBuf>,
     #[command(flatten)]
-    tried: TryArgs,
+    tried: TestSourceArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct SyncArgs {
+pub(crate) struct SyncSourceArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Only count the changes that would be made.
     #[arg(long)]
     dry_run: bool,
@@ -157,26 +157,26 @@ pub(crate) struct SyncArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct CreateKeyArgs {
+pub(crate) struct CreateScimKeyArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Lifetime of the key. Default: unlimited.
-    #[arg(long, value_name = "TIME", value_parser = span::seconds)]
+    #[arg(long, value_name = "TIME", value_parser = duration::parse_seconds)]
     ttl: Option<u32>,
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteKeyArgs {
+pub(crate) struct DeleteScimKeyArgs {
     #[command(flatten)]
-    manager: ManagerArgs,
+    manager: SourceArgs,
     /// Key ID, as listed by `woadctl idm show`.
     key: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct MoveArgs {
+pub(crate) struct MoveUsersArgs {
     /// Realm ID.
     realm: String,
     /// User to move, by user name or ID.
@@ -192,127 +192,127 @@ pub(crate) struct MoveArgs {
     #[arg(long, value_name = "TEXT", conflicts_with = "from")]
     external_id: Option<String>,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: SourceCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(CreateArgs { manager: ManagerArgs { realm, id }, preset, untested, settings }) => {
-            let body = CreateManager { id, preset, settings: settings.read()?, untested };
-            operator.tell(Call::send(&api::CREATE, &[&realm], &body), view::one).await
+        SourceCommand::Create(CreateSourceArgs { manager: SourceArgs { realm, id }, preset, untested, settings }) => {
+            let body = CreateSourceRequest { id, preset, settings: settings.into_settings()?, untested };
+            operator.call_and_show(ApiCall::with_body(&api::CREATE, &[&realm], &body), view::render_source).await
         }
-        Command::List(RealmArgs { realm }) => operator.tell(Call::ask(&api::LIST, &[&realm]), view::all).await,
-        Command::Show(manager) => operator.tell(Call::ask(&api::SHOW, &manager.parts()), view::one).await,
-        Command::Update(UpdateArgs { manager, untested, settings }) => {
+        SourceCommand::List(RealmArgs { realm }) => operator.call_and_show(ApiCall::new(&api::LIST, &[&realm]), view::render_list).await,
+        SourceCommand::Show(source) => operator.call_and_show(ApiCall::new(&api::SHOW, &source.path_params()), view::render_source).await,
+        SourceCommand::Update(UpdateSourceArgs { manager: source, untested, settings }) => {
             let settings =
-                Some(settings.read()?).filter(|given| !given.is_empty()).ok_or_else(|| idle("idm update"))?;
+                Some(settings.into_settings()?).filter(|given| !given.is_empty()).ok_or_else(|| empty_update_error("idm update"))?;
             operator
-                .tell(Call::send(&api::UPDATE, &manager.parts(), &UpdateManager { settings, untested }), view::one)
+                .call_and_show(ApiCall::with_body(&api::UPDATE, &source.path_params(), &UpdateSourceRequest { settings, untested }), view::render_source)
                 .await
         }
-        Command::Delete(DeleteArgs { manager, confirmation }) => {
-            let question = format!("Delete identity source {}? Users will no longer be able to sign in with it.", manager.id);
-            operator.confirm(&confirmation, Call::ask(&api::SHOW, &manager.parts()), &question).await?;
-            operator.delete(Call::ask(&api::DELETE, &manager.parts()), "identity source", manager.id.as_str()).await
+        SourceCommand::Delete(DeleteSourceArgs { manager: source, confirmation }) => {
+            let question = format!("Delete identity source {}? Users will no longer be able to sign in with it.", source.id);
+            operator.confirm(&confirmation, ApiCall::new(&api::SHOW, &source.path_params()), &question).await?;
+            operator.delete(ApiCall::new(&api::DELETE, &source.path_params()), "identity source", source.id.as_str()).await
         }
-        Command::Test(TryArgs { manager, preset, settings }) => {
-            let body = TryManager { preset, settings: settings.read()?, person: String::new() };
-            operator.tell(Call::send(&api::TEST, &manager.parts(), &body), view::findings).await
+        SourceCommand::Test(TestSourceArgs { manager: source, preset, settings }) => {
+            let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: String::new() };
+            operator.call_and_show(ApiCall::with_body(&api::TEST, &source.path_params(), &body), view::render_test_result).await
         }
-        Command::Preview(PreviewArgs { person, claims_file, tried: TryArgs { manager, preset, settings } }) => {
+        SourceCommand::Preview(PreviewSourceArgs { person: user_ref, claims_file, tried: TestSourceArgs { manager: source, preset, settings } }) => {
             let claims = claims_file
-                .map(|path| input::object(&path))
+                .map(|path| input::read_json_object(&path))
                 .transpose()?
                 .map(|claims| Value::Object(claims).to_string());
-            let body = TryManager { preset, settings: settings.read()?, person: person.or(claims).unwrap_or_default() };
-            operator.tell(Call::send(&api::PREVIEW, &manager.parts(), &body), view::preview).await
+            let body = TestSourceRequest { preset, settings: settings.into_settings()?, person: user_ref.or(claims).unwrap_or_default() };
+            operator.call_and_show(ApiCall::with_body(&api::PREVIEW, &source.path_params(), &body), view::render_preview).await
         }
-        Command::Sync(args) => synchronise(operator, args).await,
-        Command::People(manager) => {
+        SourceCommand::Sync(args) => synchronise(operator, args).await,
+        SourceCommand::People(source) => {
             let users =
-                Pages::new(&operator.admin, "users", || Call::ask(&api::PEOPLE, &manager.parts())).all().await?;
-            let table = |all: &Value| {
-                columns(
+                Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &source.path_params())).fetch_all().await?;
+            let table = |listing: &Value| {
+                render_columns(
                     &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
-                    &rows(all, "users", &["user_name", "status", "external_id", "id"]),
+                    &extract_rows(listing, "users", &["user_name", "status", "external_id", "id"]),
                 )
             };
-            operator.output.show(&json!({ "users": users }), table)
+            operator.output.print(&json!({ "users": users }), table)
         }
-        Command::Key(KeyCommand::Create(CreateKeyArgs { manager, ttl })) => {
-            let call = Call::send(
+        SourceCommand::Key(ScimKeyCommand::Create(CreateScimKeyArgs { manager: source, ttl })) => {
+            let call = ApiCall::with_body(
                 &api::CREATE_KEY,
-                &manager.parts(),
-                &CreateScimKey { valid_seconds: ttl.unwrap_or_default() },
+                &source.path_params(),
+                &CreateScimKeyRequest { valid_seconds: ttl.unwrap_or_default() },
             );
             operator
-                .tell(call, |made| fields(made, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")]))
+                .call_and_show(call, |created| render_key_values(created, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")]))
                 .await
         }
-        Command::Key(KeyCommand::Delete(DeleteKeyArgs { manager, key, confirmation })) => {
+        SourceCommand::Key(ScimKeyCommand::Delete(DeleteScimKeyArgs { manager: source, key, confirmation })) => {
             let question = format!("Delete SCIM key {key}? Requests that use it will be rejected.");
-            operator.confirm(&confirmation, Call::ask(&api::SHOW, &manager.parts()), &question).await?;
+            operator.confirm(&confirmation, ApiCall::new(&api::SHOW, &source.path_params()), &question).await?;
             operator
-                .delete(Call::ask(&api::DELETE_KEY, &[&manager.realm, &manager.id, &key]), "SCIM key", key.as_str())
+                .delete(ApiCall::new(&api::DELETE_KEY, &[&source.realm, &source.id, &key]), "SCIM key", key.as_str())
                 .await
         }
-        Command::Move(args) => move_people(operator, args).await,
-        Command::Lint(RealmArgs { realm }) => {
-            let findings = Pages::new(&operator.admin, "findings", || Call::ask(&api::LINT, &[&realm])).all().await?;
-            let table = |all: &Value| {
-                columns(
+        SourceCommand::Move(args) => move_users(operator, args).await,
+        SourceCommand::Lint(RealmArgs { realm }) => {
+            let findings = Paginator::new(&operator.admin, "findings", || ApiCall::new(&api::LINT, &[&realm])).fetch_all().await?;
+            let table = |listing: &Value| {
+                render_columns(
                     &["GROUP", "ATTRIBUTE", "LOOKS LIKE"],
-                    &rows(all, "findings", &["group", "attribute", "looks_like"]),
+                    &extract_rows(listing, "findings", &["group", "attribute", "looks_like"]),
                 )
             };
-            operator.output.show(&json!({ "findings": findings }), table)
+            operator.output.print(&json!({ "findings": findings }), table)
         }
     }
 }
 
 /// Starts a synchronisation and waits for its report. The leader runs it, whether or not this command keeps waiting.
 async fn synchronise(
-    operator: &Operator,
-    SyncArgs { manager, dry_run, suspend_up_to }: SyncArgs,
-) -> Result<(), Failure> {
-    let asked =
-        operator.call(Call::send(&api::SYNC, &manager.parts(), &Synchronise { dry_run, suspend_up_to })).await?;
+    operator: &OperatorContext,
+    SyncSourceArgs { manager: source, dry_run, suspend_up_to }: SyncSourceArgs,
+) -> Result<(), CliError> {
+    let requested =
+        operator.call(ApiCall::with_body(&api::SYNC, &source.path_params(), &SyncSourceRequest { dry_run, suspend_up_to })).await?;
     let (report, is_saml) = loop {
-        tokio::time::sleep(LOOK_EVERY).await;
-        let now = operator.admin.insist(|| Call::ask(&api::SHOW, &manager.parts())).await?;
-        if now.pointer("/sync/answered").and_then(Value::as_u64) >= asked.get("run").and_then(Value::as_u64) {
-            break (now.pointer("/sync/last").cloned().unwrap_or_default(), view::is_saml(&now));
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let current = operator.admin.call_with_retries(|| ApiCall::new(&api::SHOW, &source.path_params())).await?;
+        if current.pointer("/sync/answered").and_then(Value::as_u64) >= requested.get("run").and_then(Value::as_u64) {
+            break (current.pointer("/sync/last").cloned().unwrap_or_default(), view::is_saml(&current));
         }
     };
-    operator.output.show(&report, |report| view::report(report, is_saml))?;
+    operator.output.print(&report, |report| view::render_sync_report(report, is_saml))?;
     if let Some(waiting) = report.get("waiting").and_then(Value::as_u64).filter(|waiting| *waiting != 0) {
-        note(&format!(
+        print_note(&format!(
             "{waiting} users are missing or disabled at the source, too many to suspend without confirmation: \
              pass --suspend-up-to {waiting}"
         ));
     }
     match report.get("fault").and_then(Value::as_str) {
         None | Some("") => Ok(()),
-        Some(_) if is_saml => Err(Failure::Missing(format!("keeping the last valid metadata: {}", cell(&report, "fault")))),
-        Some(_) => Err(Failure::Missing(format!(
+        Some(_) if is_saml => Err(CliError::NotFound(format!("keeping the last valid metadata: {}", format_cell(&report, "fault")))),
+        Some(_) => Err(CliError::NotFound(format!(
             "the directory was not read completely, so no user was suspended: {}",
-            cell(&report, "fault")
+            format_cell(&report, "fault")
         ))),
     }
 }
 
-async fn move_people(operator: &Operator, args: MoveArgs) -> Result<(), Failure> {
-    let MoveArgs { realm, user, from, to, external_id, confirmation } = args;
-    let mut people: Vec<String> = user.iter().map(|user| reference(user)).collect();
+async fn move_users(operator: &OperatorContext, args: MoveUsersArgs) -> Result<(), CliError> {
+    let MoveUsersArgs { realm, user, from, to, external_id, confirmation } = args;
+    let mut users: Vec<String> = user.iter().map(|user| format_reference(user)).collect();
     if let Some(from) = &from {
-        let all = Pages::new(&operator.admin, "users", || Call::ask(&api::PEOPLE, &[&realm, from])).all().await?;
-        people.extend(all.iter().map(|person| cell(person, "id")));
+        let listing = Paginator::new(&operator.admin, "users", || ApiCall::new(&api::USERS, &[&realm, from])).fetch_all().await?;
+        users.extend(listing.iter().map(|user_ref| format_cell(user_ref, "id")));
     }
-    let whom = user.unwrap_or_else(|| format!("{} users", people.len()));
-    confirmation.ask(&format!("Move {whom} to {to}? They will then sign in through it."))?;
-    let body = MovePerson { to, external_id: external_id.unwrap_or_default() };
-    for person in &people {
-        operator.admin.insist(|| Call::send(&api::MOVE, &[&realm, person], &body)).await?;
+    let label = user.unwrap_or_else(|| format!("{} users", users.len()));
+    confirmation.confirm(&format!("Move {label} to {to}? They will then sign in through it."))?;
+    let body = MoveUserRequest { to, external_id: external_id.unwrap_or_default() };
+    for user_ref in &users {
+        operator.admin.call_with_retries(|| ApiCall::with_body(&api::MOVE, &[&realm, user_ref], &body)).await?;
     }
-    operator.output.show(&json!({ "moved": people.len() }), |_| format!("{whom} moved to {}\n", body.to))
+    operator.output.print(&json!({ "moved": users.len() }), |_| format!("{label} moved to {}\n", body.to))
 }

@@ -5,63 +5,63 @@ use std::path::PathBuf;
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use woad_admin_api::Secret;
-use woad_admin_api::idm::Settings;
-use woad_settings::idm::{Kind, SETTINGS, Setting, Type};
+use woad_admin_api::identity_source::SourceSettingValues;
+use woad_settings::identity_source::{SourceKind, SETTINGS, SourceSetting, SettingType};
 
-use crate::failure::Failure;
+use crate::error::CliError;
 use crate::input;
 
 const UNSET: &str = "unset";
 
-enum Given {
+enum SettingInput {
     Text(String),
     File(PathBuf),
     Default,
 }
 
 /// The settings given on the command line, by their names in the API.
-pub(crate) struct SettingArgs(Vec<(String, Given)>);
+pub(crate) struct SourceSettingArgs(Vec<(String, SettingInput)>);
 
 /// Returns whether a setting is read from a file. Secrets do not belong on a command line, and certificates and
 /// metadata come as files.
-const fn is_file(setting: &Setting) -> bool {
-    matches!(setting.value, Type::Secret | Type::Pem | Type::Xml)
+const fn is_file(setting: &SourceSetting) -> bool {
+    matches!(setting.value_type, SettingType::Secret | SettingType::Pem | SettingType::Xml)
 }
 
-fn heading(setting: &Setting) -> &'static str {
+fn help_heading(setting: &SourceSetting) -> &'static str {
     match setting.kinds {
-        [Kind::Ldap] => "Directories",
-        [Kind::Saml] => "SAML",
-        kinds if kinds.contains(&Kind::Ldap) => "Settings",
+        [SourceKind::Ldap] => "Directories",
+        [SourceKind::Saml] => "SAML",
+        kinds if kinds.contains(&SourceKind::Ldap) => "Settings",
         _ => "Providers",
     }
 }
 
-fn option(setting: &'static Setting) -> Arg {
+fn build_arg(setting: &'static SourceSetting) -> Arg {
     let long = format!("{}{}", setting.name.replace('_', "-"), if is_file(setting) { "-file" } else { "" });
     let help = setting.help.strip_suffix('.').unwrap_or(setting.help);
     // clap needs names that live as long as the program.
-    let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(heading(setting));
-    match setting.value {
-        Type::Secret | Type::Pem | Type::Xml => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
-        Type::Switch => option.value_name("BOOL").num_args(0..=1).default_missing_value("true"),
-        Type::Choice(words) => option.value_name("WORD").value_parser(PossibleValuesParser::new(words)),
-        Type::Words => option.value_name("WORD").action(ArgAction::Append),
-        Type::Lines => option.value_name("LINE").action(ArgAction::Append),
-        Type::Text => option.value_name("TEXT"),
-        Type::Url => option.value_name("URL"),
-        Type::Number(..) => option.value_name("NUMBER"),
-        Type::Span => option.value_name("TIME"),
-        Type::Day => option.value_name("DAY"),
+    let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(help_heading(setting));
+    match setting.value_type {
+        SettingType::Secret | SettingType::Pem | SettingType::Xml => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
+        SettingType::Switch => option.value_name("BOOL").num_args(0..=1).default_missing_value("true"),
+        SettingType::Choice(choices) => option.value_name("WORD").value_parser(PossibleValuesParser::new(choices)),
+        SettingType::Words => option.value_name("WORD").action(ArgAction::Append),
+        SettingType::Lines => option.value_name("LINE").action(ArgAction::Append),
+        SettingType::Text => option.value_name("TEXT"),
+        SettingType::Url => option.value_name("URL"),
+        SettingType::Number(..) => option.value_name("NUMBER"),
+        SettingType::Duration => option.value_name("TIME"),
+        SettingType::Date => option.value_name("DAY"),
     }
 }
 
-impl Args for SettingArgs {
+impl Args for SourceSettingArgs {
     fn augment_args(command: Command) -> Command {
         let unset = Arg::new(UNSET).long(UNSET).value_name("SETTING").action(ArgAction::Append);
         command
             .arg(unset.help("Reset a setting to its default, or remove a secret"))
-            .args(SETTINGS.iter().copied().map(option))
+            .args(SETTINGS.iter().copied().map(build_arg))
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -69,22 +69,22 @@ impl Args for SettingArgs {
     }
 }
 
-impl FromArgMatches for SettingArgs {
+impl FromArgMatches for SourceSettingArgs {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let given = |setting: &Setting| {
+        let provided = |setting: &SourceSetting| {
             if is_file(setting) {
-                return matches.get_one::<PathBuf>(setting.name).cloned().map(Given::File);
+                return matches.get_one::<PathBuf>(setting.name).cloned().map(SettingInput::File);
             }
-            Some(Given::Text(matches.get_many::<String>(setting.name)?.cloned().collect::<Vec<_>>().join("\n")))
+            Some(SettingInput::Text(matches.get_many::<String>(setting.name)?.cloned().collect::<Vec<_>>().join("\n")))
         };
         let unset = matches
             .get_many::<String>(UNSET)
             .into_iter()
             .flatten()
-            .map(|name| (name.replace('-', "_"), Given::Default));
+            .map(|name| (name.replace('-', "_"), SettingInput::Default));
         Ok(Self(
             unset
-                .chain(SETTINGS.iter().filter_map(|setting| Some((setting.name.to_owned(), given(setting)?))))
+                .chain(SETTINGS.iter().filter_map(|setting| Some((setting.name.to_owned(), provided(setting)?))))
                 .collect(),
         ))
     }
@@ -95,14 +95,14 @@ impl FromArgMatches for SettingArgs {
     }
 }
 
-impl SettingArgs {
+impl SourceSettingArgs {
     /// Returns the settings, reading those that were given as files.
-    pub(super) fn read(self) -> Result<Settings, Failure> {
-        let value = |given| match given {
-            Given::Text(text) => Ok(Some(Secret(text.into()))),
-            Given::File(path) => input::text(&path).map(|text| Some(Secret(text))),
-            Given::Default => Ok(None),
+    pub(super) fn into_settings(self) -> Result<SourceSettingValues, CliError> {
+        let value = |provided| match provided {
+            SettingInput::Text(text) => Ok(Some(Secret(text.into()))),
+            SettingInput::File(path) => input::read_text(&path).map(|text| Some(Secret(text))),
+            SettingInput::Default => Ok(None),
         };
-        self.0.into_iter().map(|(name, given)| Ok((name, value(given)?))).collect()
+        self.0.into_iter().map(|(name, provided)| Ok((name, value(provided)?))).collect()
     }
 }

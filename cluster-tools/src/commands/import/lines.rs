@@ -7,22 +7,22 @@ use clap::Args;
 use parking_lot::Mutex;
 use serde_json::Value;
 
-use crate::commands::Operator;
-use crate::failure::Failure;
-use crate::import::records::{AT_ONCE, Import, Kind, Progress, Tally, read, sheet};
+use crate::commands::OperatorContext;
+use crate::error::CliError;
+use crate::import::records::{DEFAULT_CONCURRENCY, RecordImporter, RecordKind, Progress, ImportTotals, read_json_lines, sheet};
 use crate::input;
-use crate::output::note;
-use crate::table::{cell, columns, list};
+use crate::output::print_note;
+use crate::table::{format_cell, render_columns, array_field};
 
 /// The maximum number of concurrent requests. More would only queue at the node.
-const MOST_AT_ONCE: i64 = 64;
+const PARALLEL_LIMIT: i64 = 64;
 /// The maximum number of bytes of a line that are read to detect the file format.
-const MAX_FIRST: u64 = 64 * 1024;
+const MAX_FIRST_LINE_BYTES: u64 = 64 * 1024;
 /// The maximum number of errors in the table. JSON output has all of them.
-const SHOWN: usize = 20;
+const MAX_SHOWN_ERRORS: usize = 20;
 
 #[derive(Args)]
-pub(super) struct LinesArgs {
+pub(super) struct ImportLinesArgs {
     /// Realm ID.
     #[arg(long)]
     realm: String,
@@ -31,64 +31,64 @@ pub(super) struct LinesArgs {
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
     /// Number of concurrent requests.
-    #[arg(long, value_name = "NUMBER", default_value_t = AT_ONCE, value_parser = at_once)]
+    #[arg(long, value_name = "NUMBER", default_value_t = DEFAULT_CONCURRENCY, value_parser = parse_parallelism)]
     parallel: usize,
 }
 
-pub(super) fn at_once(text: &str) -> Result<usize, String> {
-    let number = text.parse::<i64>().ok().filter(|number| (1..=MOST_AT_ONCE).contains(number));
-    number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("must be between 1 and {MOST_AT_ONCE}"))
+pub(super) fn parse_parallelism(text: &str) -> Result<usize, String> {
+    let number = text.parse::<i64>().ok().filter(|number| (1..=PARALLEL_LIMIT).contains(number));
+    number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("must be between 1 and {PARALLEL_LIMIT}"))
 }
 
-fn table(answer: &Value) -> String {
-    let kinds = Kind::ALL.map(|kind| {
-        let counts = answer.get(kind.name()).unwrap_or(&Value::Null);
-        vec![kind.name().to_owned(), cell(counts, "created"), cell(counts, "existed")]
+fn render_summary(response: &Value) -> String {
+    let kinds = RecordKind::ALL.map(|kind| {
+        let counts = response.get(kind.name()).unwrap_or(&Value::Null);
+        vec![kind.name().to_owned(), format_cell(counts, "created"), format_cell(counts, "existed")]
     });
-    let errors = list(answer, "errors");
-    let mut out = columns(&["KIND", "CREATED", "EXISTED"], &kinds);
+    let errors = array_field(response, "errors");
+    let mut out = render_columns(&["KIND", "CREATED", "EXISTED"], &kinds);
     if !errors.is_empty() {
         let shown: Vec<_> = errors
             .iter()
-            .take(SHOWN)
-            .map(|error| ["line", "kind", "why"].iter().map(|name| cell(error, name)).collect())
+            .take(MAX_SHOWN_ERRORS)
+            .map(|error| ["line", "kind", "why"].iter().map(|name| format_cell(error, name)).collect())
             .collect();
         out.push('\n');
-        out.push_str(&columns(&["LINE", "KIND", "ERROR"], &shown));
+        out.push_str(&render_columns(&["LINE", "KIND", "ERROR"], &shown));
     }
-    if errors.len() > SHOWN {
+    if errors.len() > MAX_SHOWN_ERRORS {
         out.push_str("and more; --output json shows all\n");
     }
     out
 }
 
-pub(crate) async fn run(operator: &Operator, args: LinesArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: ImportLinesArgs) -> Result<(), CliError> {
     let mut file = BufReader::new(input::open(&args.file)?);
-    let failed = |source| Failure::File { path: args.file.clone(), source };
+    let file_error = |source| CliError::File { path: args.file.clone(), source };
     let (mut start, mut is_sheet) = (Vec::new(), None);
     while is_sheet.is_none() {
         let read = start.len();
-        if file.by_ref().take(MAX_FIRST).read_until(b'\n', &mut start).map_err(failed)? == 0 {
+        if file.by_ref().take(MAX_FIRST_LINE_BYTES).read_until(b'\n', &mut start).map_err(file_error)? == 0 {
             break;
         }
         is_sheet = sheet::is_sheet(start.get(read..).unwrap_or_default());
     }
     let file = start.as_slice().chain(file);
-    let (lines, bad) = if is_sheet == Some(true) { sheet::read(file) } else { read(file) }.map_err(failed)?;
-    let mut tally = Tally::new(bad);
-    let progress = Progress::new(note);
-    let import = Import {
+    let (lines, invalid_lines) = if is_sheet == Some(true) { sheet::read(file) } else { read_json_lines(file) }.map_err(file_error)?;
+    let mut tally = ImportTotals::new(invalid_lines);
+    let progress = Progress::new(print_note);
+    let import = RecordImporter {
         admin: &operator.admin,
         realm: &args.realm,
-        at_once: args.parallel,
+        concurrency: args.parallel,
         progress: &progress,
         erased: Mutex::default(),
     };
     let outcome = import.run(lines, &mut tally).await;
-    tally.troubles.sort_by_key(|trouble| trouble.line);
-    operator.output.show(&tally.to_json(), table)?;
+    tally.errors.sort_by_key(|problem| problem.line);
+    operator.output.print(&tally.to_json(), render_summary)?;
     outcome.inspect_err(|_| {
-        note("interrupted; what was imported is kept, and the same command resumes from there");
+        print_note("interrupted; what was imported is kept, and the same command resumes from there");
     })?;
-    if tally.troubles.is_empty() { Ok(()) } else { Err(Failure::NotAll(tally.troubles.len())) }
+    if tally.errors.is_empty() { Ok(()) } else { Err(CliError::ImportIncomplete(tally.errors.len())) }
 }

@@ -8,48 +8,48 @@ use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::{realm, user};
 
-use super::Operator;
-use crate::admin::{Call, Pages};
-use crate::failure::Failure;
-use crate::import::records::{AT_ONCE, Progress};
-use crate::import::{Report, Sender, file, indigo, keycloak, scim, voms};
-use crate::output::note;
-use crate::table::{cell, is, list};
+use super::OperatorContext;
+use crate::admin::{ApiCall, Paginator};
+use crate::error::CliError;
+use crate::import::records::{DEFAULT_CONCURRENCY, Progress};
+use crate::import::{ImportReport, PlanSender, file, indigo, keycloak, scim, voms};
+use crate::output::print_note;
+use crate::table::{format_cell, is_true, array_field};
 
 #[derive(Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub(crate) struct ImportArgs {
     #[command(subcommand)]
-    source: Option<Source>,
+    source: Option<ImportCommand>,
     #[command(flatten)]
-    lines: Option<lines::LinesArgs>,
+    lines: Option<lines::ImportLinesArgs>,
 }
 
 #[derive(Subcommand)]
-enum Source {
+enum ImportCommand {
     /// Import an INDIGO IAM database, including IDs, secrets, keys and refresh tokens.
-    Indigo(With<indigo::IndigoArgs>),
+    Indigo(ImportSourceArgs<indigo::ImportIndigoArgs>),
     /// Import a VOMS Admin database.
-    Voms(With<voms::VomsArgs>),
+    Voms(ImportSourceArgs<voms::ImportVomsArgs>),
     /// Import a Keycloak realm export.
-    Keycloak(With<keycloak::KeycloakArgs>),
+    Keycloak(ImportSourceArgs<keycloak::ImportKeycloakArgs>),
     /// Import users and groups from CSV, a workbook, LDIF or JSON lines.
-    File(With<file::FileArgs>),
+    File(ImportSourceArgs<file::ImportFileArgs>),
     /// Import users and groups from a running SCIM server.
-    Scim(With<scim::ScimArgs>),
+    Scim(ImportSourceArgs<scim::ImportScimArgs>),
 }
 
 #[derive(Args)]
 #[group(skip)]
-struct With<A: Args> {
+struct ImportSourceArgs<A: Args> {
     #[command(flatten)]
     source: A,
     #[command(flatten)]
-    how: How,
+    how: ImportOptions,
 }
 
 #[derive(Args)]
-struct How {
+struct ImportOptions {
     /// Realm ID.
     #[arg(long)]
     realm: String,
@@ -57,66 +57,66 @@ struct How {
     #[arg(long)]
     dry_run: bool,
     /// Number of concurrent requests.
-    #[arg(long, value_name = "NUMBER", default_value_t = AT_ONCE, value_parser = lines::at_once)]
+    #[arg(long, value_name = "NUMBER", default_value_t = DEFAULT_CONCURRENCY, value_parser = lines::parse_parallelism)]
     parallel: usize,
 }
 
 /// Returns the IDs of the realm's users, by the labels that hold their VOMS Admin numbers. INDIGO IAM's importer sets
 /// the same labels.
-async fn labelled(operator: &Operator, realm: &str) -> Result<BTreeMap<(String, String), String>, Failure> {
+async fn load_voms_user_ids(operator: &OperatorContext, realm: &str) -> Result<BTreeMap<(String, String), String>, CliError> {
     let (mut pages, mut all) =
-        (Pages::new(&operator.admin, "users", || Call::ask(&user::LIST, &[realm])).patient(), BTreeMap::new());
-    while let Some(page) = pages.next().await? {
-        for person in &page {
-            let labels = list(person, "labels").iter().filter(|label| cell(label, "name").starts_with("voms."));
-            all.extend(labels.map(|label| ((cell(label, "name"), cell(label, "value")), cell(person, "id"))));
+        (Paginator::new(&operator.admin, "users", || ApiCall::new(&user::LIST, &[realm])).with_retries(), BTreeMap::new());
+    while let Some(page) = pages.next_page().await? {
+        for user in &page {
+            let labels = array_field(user, "labels").iter().filter(|label| format_cell(label, "name").starts_with("voms."));
+            all.extend(labels.map(|label| ((format_cell(label, "name"), format_cell(label, "value")), format_cell(user, "id"))));
         }
     }
     Ok(all)
 }
 
-pub(crate) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: ImportArgs) -> Result<(), CliError> {
     let Some(source) = args.source else {
         let lines =
-            args.lines.ok_or_else(|| Failure::Usage("no source specified; woadctl import --help lists what can be imported".to_owned()))?;
+            args.lines.ok_or_else(|| CliError::Usage("no source specified; woadctl import --help lists what can be imported".to_owned()))?;
         return lines::run(operator, lines).await;
     };
-    let (Source::Indigo(With { how, .. })
-    | Source::Voms(With { how, .. })
-    | Source::Keycloak(With { how, .. })
-    | Source::File(With { how, .. })
-    | Source::Scim(With { how, .. })) = &source;
-    let realm = operator.admin.insist(|| Call::ask(&realm::SHOW, &[&how.realm])).await?;
+    let (ImportCommand::Indigo(ImportSourceArgs { how: options, .. })
+    | ImportCommand::Voms(ImportSourceArgs { how: options, .. })
+    | ImportCommand::Keycloak(ImportSourceArgs { how: options, .. })
+    | ImportCommand::File(ImportSourceArgs { how: options, .. })
+    | ImportCommand::Scim(ImportSourceArgs { how: options, .. })) = &source;
+    let realm = operator.admin.call_with_retries(|| ApiCall::new(&realm::SHOW, &[&options.realm])).await?;
     let mut plan = match &source {
-        Source::Indigo(args) => indigo::plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?,
-        Source::Voms(args) => voms::plan(&args.source, &labelled(operator, &how.realm).await?)?,
-        Source::Keycloak(args) => keycloak::plan(&args.source, &cell(&realm, "issuer"))?,
-        Source::File(args) => file::plan(&args.source)?,
-        Source::Scim(args) => scim::plan(&args.source).await?,
+        ImportCommand::Indigo(args) => indigo::build_plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?,
+        ImportCommand::Voms(args) => voms::build_plan(&args.source, &load_voms_user_ids(operator, &options.realm).await?)?,
+        ImportCommand::Keycloak(args) => keycloak::build_plan(&args.source, &format_cell(&realm, "issuer"))?,
+        ImportCommand::File(args) => file::build_plan(&args.source)?,
+        ImportCommand::Scim(args) => scim::build_plan(&args.source).await?,
     };
-    if plan.is_empty() && plan.report.missing() == 0 {
-        return Err(Failure::Stopped("there is nothing to import in the source".to_owned()));
+    if plan.is_empty() && plan.report.not_imported_count() == 0 {
+        return Err(CliError::Aborted("there is nothing to import in the source".to_owned()));
     }
     let settings = realm.get("settings").unwrap_or(&Value::Null);
-    plan.settle_shared(is(settings, "email_unique"));
-    plan.check_algorithm(&cell(settings, "access_token_alg"));
-    note(&plan.found());
-    let progress = Progress::new(note);
-    let sender = Sender {
+    plan.resolve_duplicates(is_true(settings, "email_unique"));
+    plan.check_signing_algorithm(&format_cell(settings, "access_token_alg"));
+    print_note(&plan.summarise());
+    let progress = Progress::new(print_note);
+    let sender = PlanSender {
         admin: &operator.admin,
-        realm: &how.realm,
-        at_once: how.parallel,
-        dry_run: how.dry_run,
+        realm: &options.realm,
+        concurrency: options.parallel,
+        dry_run: options.dry_run,
         progress: &progress,
     };
-    let sent = sender.run(&mut plan).await;
-    operator.output.show(&plan.report.sorted(how.dry_run), Report::table)?;
-    sent.inspect_err(|_| note("interrupted; what was imported is kept, and the same command resumes from there"))?;
-    if plan.report.met_people() {
-        note("records from an earlier run are kept, even if they have since been deleted or revoked at the source");
+    let result = sender.run(&mut plan).await;
+    operator.output.print(&plan.report.sort_and_serialize(options.dry_run), ImportReport::render)?;
+    result.inspect_err(|_| print_note("interrupted; what was imported is kept, and the same command resumes from there"))?;
+    if plan.report.has_existing_users() {
+        print_note("records from an earlier run are kept, even if they have since been deleted or revoked at the source");
     }
-    match plan.report.missing() {
+    match plan.report.not_imported_count() {
         0 => Ok(()),
-        missing => Err(Failure::Stopped(format!("the report lists {missing} that cannot be imported"))),
+        missing => Err(CliError::Aborted(format!("the report lists {missing} that cannot be imported"))),
     }
 }

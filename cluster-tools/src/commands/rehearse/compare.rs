@@ -6,18 +6,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 /// The keys whose values always differ.
-const VOLATILE: [&str; 10] =
+const VOLATILE_KEYS: [&str; 10] =
     ["created", "creationTime", "lastModified", "lastUpdateTime", "version", "iat", "nbf", "exp", "jti", "last_used"];
 /// Substrings of the keys whose values are never shown.
-const SECRET: [&str; 3] = ["secret", "password", "access_token"];
+const SECRET_KEY_PARTS: [&str; 3] = ["secret", "password", "access_token"];
 /// The keys that identify an entry of a list.
-const IDS: [&str; 6] = ["id", "client_id", "uuid", "kid", "value", "name"];
+const ID_KEYS: [&str; 6] = ["id", "client_id", "uuid", "kid", "value", "name"];
 /// The maximum number of characters shown of a value.
-const SHOWN: usize = 120;
+const MAX_VALUE_CHARS: usize = 120;
 
 /// Returns a short hash in place of a body that is not JSON and could contain anything. It is enough to tell two bodies
 /// apart.
-pub(super) fn opaque(text: &str) -> Value {
+pub(super) fn fingerprint_body(text: &str) -> Value {
     let hash = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes());
     format!("text {}", data_encoding::HEXLOWER.encode(hash.as_ref().get(..4).unwrap_or_default())).into()
 }
@@ -27,78 +27,78 @@ fn is_token(text: &str) -> bool {
     text.starts_with("eyJ") || text.starts_with("wr1.")
 }
 
-fn shown(at: &str, value: Option<&Value>) -> String {
-    let name = at.rsplit('.').next().unwrap_or_default().to_lowercase();
+fn describe_value(path: &str, value: Option<&Value>) -> String {
+    let name = path.rsplit('.').next().unwrap_or_default().to_lowercase();
     match value {
         None => "nothing".to_owned(),
         Some(Value::Object(_)) => "an object".to_owned(),
-        Some(Value::Array(all)) => format!("a list of {}", all.len()),
-        Some(Value::String(text)) if is_token(text) || SECRET.iter().any(|part| name.contains(part)) => {
+        Some(Value::Array(items)) => format!("a list of {}", items.len()),
+        Some(Value::String(text)) if is_token(text) || SECRET_KEY_PARTS.iter().any(|part| name.contains(part)) => {
             "a secret".to_owned()
         }
-        Some(value) => value.to_string().chars().take(SHOWN).collect(),
+        Some(value) => value.to_string().chars().take(MAX_VALUE_CHARS).collect(),
     }
 }
 
 /// Indexes the entries of a list by their identifying value.
-fn keyed(all: &[Value]) -> BTreeMap<String, &Value> {
-    let mut keyed = BTreeMap::new();
-    for (place, one) in all.iter().enumerate() {
-        let id = if one.is_object() {
-            IDS.iter().find_map(|name| one.get(name))
+fn index_by_id(items: &[Value]) -> BTreeMap<String, &Value> {
+    let mut indexed = BTreeMap::new();
+    for (index, item) in items.iter().enumerate() {
+        let id = if item.is_object() {
+            ID_KEYS.iter().find_map(|name| item.get(name))
         } else {
-            Some(one).filter(|one| !one.is_array())
+            Some(item).filter(|item| !item.is_array())
         };
         let id = id.map(|id| id.as_str().map_or_else(|| id.to_string(), str::to_owned));
-        keyed.insert(
-            id.filter(|id| !is_token(id) && !keyed.contains_key(id)).unwrap_or_else(|| format!("#{place}")),
-            one,
+        indexed.insert(
+            id.filter(|id| !is_token(id) && !indexed.contains_key(id)).unwrap_or_else(|| format!("#{index}")),
+            item,
         );
     }
-    keyed
+    indexed
 }
 
-fn walk(at: &str, both: [Option<&Value>; 2], found: &mut Vec<[String; 3]>) {
+fn collect_differences(path: &str, both: [Option<&Value>; 2], differences: &mut Vec<[String; 3]>) {
     let is_empty = |value: &&Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
     match both.map(|value| value.filter(|value| !is_empty(value))) {
         [old, new] if old == new => {}
         [Some(Value::Object(old)), Some(Value::Object(new))] => {
             let names: BTreeSet<&String> =
-                old.keys().chain(new.keys()).filter(|name| !VOLATILE.contains(&name.as_str())).collect();
+                old.keys().chain(new.keys()).filter(|name| !VOLATILE_KEYS.contains(&name.as_str())).collect();
             for name in names {
-                walk(&format!("{at}.{name}"), [old.get(name), new.get(name)], found);
+                collect_differences(&format!("{path}.{name}"), [old.get(name), new.get(name)], differences);
             }
         }
         [Some(Value::Array(old)), Some(Value::Array(new))] => {
-            let (old, new) = (keyed(old), keyed(new));
+            let (old, new) = (index_by_id(old), index_by_id(new));
             let ids: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
             for id in ids {
-                walk(&format!("{at}[{id}]"), [old.get(id).copied(), new.get(id).copied()], found);
+                collect_differences(&format!("{path}[{id}]"), [old.get(id).copied(), new.get(id).copied()], differences);
             }
         }
-        [Some(Value::String(old)), Some(Value::String(new))] if at.rsplit('.').next() == Some("scope") => {
+        [Some(Value::String(old)), Some(Value::String(new))] if path.rsplit('.').next() == Some("scope") => {
             let [old, new] = [old, new].map(|scopes| scopes.split_whitespace().collect::<Value>());
-            walk(at, [Some(&old), Some(&new)], found);
+            collect_differences(path, [Some(&old), Some(&new)], differences);
         }
         // The same time in another time zone, or with milliseconds.
-        [Some(Value::String(old)), Some(Value::String(new))] if second(old).is_some() && second(old) == second(new) => {
+        [Some(Value::String(old)), Some(Value::String(new))] if parse_epoch_second(old).is_some() && parse_epoch_second(old) == parse_epoch_second(new) => {
         }
-        [old, new] => found.push([at.trim_start_matches('.').to_owned(), shown(at, old), shown(at, new)]),
+        [old, new] => differences.push([path.trim_start_matches('.').to_owned(), describe_value(path, old), describe_value(path, new)]),
     }
 }
 
-fn second(text: &str) -> Option<i64> {
+fn parse_epoch_second(text: &str) -> Option<i64> {
     text.parse().ok().map(jiff::Timestamp::as_second)
 }
 
 /// Returns all differences. If the status codes differ, that is the only one reported.
-pub(super) fn differences(request: &str, old: &Value, new: &Value) -> Vec<Value> {
-    let (mut found, statuses) = (Vec::new(), [old.get("status"), new.get("status")]);
-    walk("status", statuses, &mut found);
-    if found.is_empty() {
-        walk("", [Some(old), Some(new)], &mut found);
+pub(super) fn find_differences(request: &str, old: &Value, new: &Value) -> Vec<Value> {
+    let (mut differences, statuses) = (Vec::new(), [old.get("status"), new.get("status")]);
+    collect_differences("status", statuses, &mut differences);
+    if differences.is_empty() {
+        collect_differences("", [Some(old), Some(new)], &mut differences);
     }
-    found.into_iter().map(|[at, old, new]| json!({ "request": request, "at": at, "old": old, "new": new })).collect()
+    differences.into_iter().map(|[path, old, new]| json!({ "request": request, "at": path, "old": old, "new": new })).collect()
 }
 
 #[cfg(test)]
@@ -106,12 +106,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn order_and_zones_are_no_difference_and_no_secret_is_shown() {
+    fn order_and_time_zones_are_ignored_and_secrets_are_hidden() {
         let old = json!({ "scope": "a b", "all": [{ "id": 1, "at": "2027-01-01T01:00:00+01:00" }, { "id": 2 }], "client_secret": "x", "v": "eyJa" });
         let new = json!({ "scope": "b a", "all": [{ "id": 2 }, { "id": 1, "at": "2027-01-01T00:00:00.123Z" }], "client_secret": "y", "v": 1 });
-        let found = differences("/r", &old, &new);
+        let differences = find_differences("/r", &old, &new);
         let expected = [("client_secret", "a secret"), ("v", "1")]
-            .map(|(at, new)| json!({ "request": "/r", "at": at, "old": "a secret", "new": new }));
-        assert_eq!(found, expected);
+            .map(|(path, new)| json!({ "request": "/r", "at": path, "old": "a secret", "new": new }));
+        assert_eq!(differences, expected);
     }
 }

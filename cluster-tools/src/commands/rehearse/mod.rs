@@ -1,7 +1,7 @@
 //! `woadctl rehearse`: sends the same read requests to the old server and to this one, and compares the responses. Each
 //! server issues its own token for the same client.
 
-mod compare;
+mod diff;
 mod requests;
 
 use std::net::SocketAddr;
@@ -15,23 +15,23 @@ use serde_json::{Value, json};
 use woad_admin_api::realm;
 use zeroize::Zeroizing;
 
-use super::Operator;
-use crate::admin::Call;
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, list, printable};
-use crate::web;
+use crate::table::{format_cell, array_field, sanitise_text};
+use crate::external_http;
 
 #[derive(Args)]
-pub(crate) struct RehearseArgs {
+pub(crate) struct CompareArgs {
     /// Realm ID.
     #[arg(long)]
     realm: String,
     /// Issuer URL of the old server.
-    #[arg(long, value_name = "URL", value_parser = web::address)]
+    #[arg(long, value_name = "URL", value_parser = external_http::parse_url)]
     old: Url,
     /// Issuer URL of the new server. Default: the realm's issuer.
-    #[arg(long, value_name = "URL", value_parser = web::address)]
+    #[arg(long, value_name = "URL", value_parser = external_http::parse_url)]
     new: Option<Url>,
     /// Address of a node to connect to, while the host name still resolves to the old server.
     #[arg(long, value_name = "IP:PORT")]
@@ -54,109 +54,109 @@ pub(crate) struct RehearseArgs {
 }
 
 /// One of the two servers that are compared.
-struct Server {
+struct ComparedServer {
     client: Client,
     issuer: Url,
     token: Zeroizing<String>,
 }
 
-impl Server {
+impl ComparedServer {
     fn origin(&self) -> String {
         self.issuer.origin().ascii_serialization()
     }
 
     /// Returns the status and body of a response, without the server's own origin, which is expected to differ.
-    fn read(&self, (status, body): (u16, Vec<u8>)) -> Value {
+    fn normalise_response(&self, (status, body): (u16, Vec<u8>)) -> Value {
         let text = String::from_utf8_lossy(&body).replace("\\/", "/").replace(&self.origin(), "");
-        json!({ "status": status, "body": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| compare::opaque(&text)) })
+        json!({ "status": status, "body": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| diff::fingerprint_body(&text)) })
     }
 
     /// Fetches an access token, and returns its scope and claims.
-    async fn sign_in(&mut self, args: &RehearseArgs, secret: &str) -> Result<Value, Failure> {
+    async fn fetch_token(&mut self, args: &CompareArgs, secret: &str) -> Result<Value, CliError> {
         let discovery = format!("{}/.well-known/openid-configuration", self.issuer.as_str().trim_end_matches('/'));
-        let (_, document) = web::send(self.client.get(&discovery), &self.issuer).await?;
-        let named = serde_json::from_slice::<Value>(&document)
+        let (_, document) = external_http::send(self.client.get(&discovery), &self.issuer).await?;
+        let url = serde_json::from_slice::<Value>(&document)
             .ok()
             .and_then(|all| Url::parse(all.get("token_endpoint")?.as_str()?).ok());
-        let named = named.ok_or_else(|| Failure::Stopped(format!("{discovery} has no token endpoint")))?;
+        let url = url.ok_or_else(|| CliError::Aborted(format!("{discovery} has no token endpoint")))?;
         let form = [("grant_type", "client_credentials"), ("scope", &args.scope)];
         // Use only the endpoint's path, so that the secret is sent to no other host.
-        let request = self.client.post(self.origin() + named.path()).basic_auth(&args.client_id, Some(secret));
-        let (status, body) = web::send(request.form(&form), &self.issuer).await?;
-        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let Some(token) = answer.get("access_token").and_then(Value::as_str) else {
-            return Err(Failure::Stopped(format!(
+        let request = self.client.post(self.origin() + url.path()).basic_auth(&args.client_id, Some(secret));
+        let (status, body) = external_http::send(request.form(&form), &self.issuer).await?;
+        let response: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let Some(token) = response.get("access_token").and_then(Value::as_str) else {
+            return Err(CliError::Aborted(format!(
                 "{} did not issue a token to {}: {status} {}",
                 self.issuer,
                 args.client_id,
-                cell(&answer, "error")
+                format_cell(&response, "error")
             )));
         };
         self.token = token.to_owned().into();
         let claims =
             token.split('.').nth(1).and_then(|claims| BASE64_URL_SAFE_NO_PAD.decode(claims).ok()).unwrap_or_default();
-        Ok(json!({ "scope": answer.get("scope"), "claims": self.read((status, claims)).get("body") }))
+        Ok(json!({ "scope": response.get("scope"), "claims": self.normalise_response((status, claims)).get("body") }))
     }
 
-    async fn get(&self, path: &str) -> Result<Value, Failure> {
+    async fn get(&self, path: &str) -> Result<Value, CliError> {
         let request = self.client.get(self.origin() + path).bearer_auth(self.token.as_str());
-        Ok(self.read(web::send(request, &self.issuer).await?))
+        Ok(self.normalise_response(external_http::send(request, &self.issuer).await?))
     }
 }
 
-fn table(answer: &Value) -> String {
-    let text = |one: &Value, name| printable(one.get(name).and_then(Value::as_str).unwrap_or_default());
-    let line = |one: &Value| {
-        format!("{} {}: {} on the old server, {} on the new one\n", text(one, "request"), text(one, "at"), text(one, "old"), text(one, "new"))
+fn render_report(response: &Value) -> String {
+    let text = |difference: &Value, name| sanitise_text(difference.get(name).and_then(Value::as_str).unwrap_or_default());
+    let line = |difference: &Value| {
+        format!("{} {}: {} on the old server, {} on the new one\n", text(difference, "request"), text(difference, "at"), text(difference, "old"), text(difference, "new"))
     };
-    let (sent, differing, skipped) = (cell(answer, "sent"), cell(answer, "differing"), cell(answer, "skipped"));
-    let lines: String = list(answer, "differences").iter().map(line).collect();
-    let refused = cell(answer, "refused");
+    let (sent, differing, skipped) = (format_cell(response, "sent"), format_cell(response, "differing"), format_cell(response, "skipped"));
+    let lines: String = array_field(response, "differences").iter().map(line).collect();
+    let denied = format_cell(response, "refused");
     format!(
-        "{lines}{sent} requests sent, {differing} with different responses, {refused} denied by both \
+        "{lines}{sent} requests sent, {differing} with different responses, {denied} denied by both \
          servers\n{skipped} lines are not API reads, and were not sent\n"
     )
 }
 
-pub(crate) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), Failure> {
-    let (paths, skipped) = requests::read(&args.requests)?;
-    let secret = input::text(&args.client_secret_file)?;
+pub(crate) async fn run(operator: &OperatorContext, args: &CompareArgs) -> Result<(), CliError> {
+    let (paths, skipped) = requests::read_paths(&args.requests)?;
+    let secret = input::read_text(&args.client_secret_file)?;
     let issuer = match &args.new {
-        Some(named) => named.clone(),
-        None => web::address(&cell(&operator.call(Call::ask(&realm::SHOW, &[&args.realm])).await?, "issuer"))
-            .map_err(Failure::Usage)?,
+        Some(url) => url.clone(),
+        None => external_http::parse_url(&format_cell(&operator.call(ApiCall::new(&realm::SHOW, &[&args.realm])).await?, "issuer"))
+            .map_err(CliError::Usage)?,
     };
     if issuer.origin() == args.old.origin() && args.new_at.is_none() {
-        return Err(Failure::Usage("both servers have the same URL: pass the address of a node with --new-at".to_owned()));
+        return Err(CliError::Usage("both servers have the same URL: pass the address of a node with --new-at".to_owned()));
     }
-    let authorities = args.server_ca_file.as_deref();
-    let client = web::client(authorities, issuer.host_str().zip(args.new_at))?;
-    let mut new = Server { client, issuer, token: Zeroizing::default() };
+    let ca_file = args.server_ca_file.as_deref();
+    let client = external_http::build_client(ca_file, issuer.host_str().zip(args.new_at))?;
+    let mut new = ComparedServer { client, issuer, token: Zeroizing::default() };
     let mut old =
-        Server { client: web::client(authorities, None)?, issuer: args.old.clone(), token: Zeroizing::default() };
-    let mut differences = compare::differences(
+        ComparedServer { client: external_http::build_client(ca_file, None)?, issuer: args.old.clone(), token: Zeroizing::default() };
+    let mut differences = diff::find_differences(
         "token",
-        &old.sign_in(args, secret.trim()).await?,
-        &new.sign_in(args, secret.trim()).await?,
+        &old.fetch_token(args, secret.trim()).await?,
+        &new.fetch_token(args, secret.trim()).await?,
     );
-    let (mut differing, mut refused) = (usize::from(!differences.is_empty()), 0);
+    let (mut differing, mut denied) = (usize::from(!differences.is_empty()), 0);
     for path in &paths {
-        let (mut there, mut here) = tokio::try_join!(old.get(path), new.get(path))?;
+        let (mut old_response, mut new_response) = tokio::try_join!(old.get(path), new.get(path))?;
         // A token can expire while a long log is replayed.
-        if [&there, &here].iter().any(|answer| answer.get("status") == Some(&json!(401))) {
-            tokio::try_join!(old.sign_in(args, secret.trim()), new.sign_in(args, secret.trim()))?;
-            (there, here) = tokio::try_join!(old.get(path), new.get(path))?;
+        if [&old_response, &new_response].iter().any(|response| response.get("status") == Some(&json!(401))) {
+            tokio::try_join!(old.fetch_token(args, secret.trim()), new.fetch_token(args, secret.trim()))?;
+            (old_response, new_response) = tokio::try_join!(old.get(path), new.get(path))?;
         }
         // If both servers deny a request, the responses match but nothing was compared.
-        let is_refusal = |answer: &Value| matches!(answer.get("status").and_then(Value::as_u64), Some(401 | 403));
-        refused += usize::from(is_refusal(&there) && is_refusal(&here));
-        let found = compare::differences(path, &there, &here);
-        differing += usize::from(!found.is_empty());
-        differences.extend(found);
+        let is_denied = |response: &Value| matches!(response.get("status").and_then(Value::as_u64), Some(401 | 403));
+        denied += usize::from(is_denied(&old_response) && is_denied(&new_response));
+        let request_differences = diff::find_differences(path, &old_response, &new_response);
+        differing += usize::from(!request_differences.is_empty());
+        differences.extend(request_differences);
     }
-    operator.output.show(
-        &json!({ "sent": paths.len() + 1, "skipped": skipped, "refused": refused, "differing": differing, "differences": differences }),
-        table,
+    operator.output.print(
+        &json!({ "sent": paths.len() + 1, "skipped": skipped, "refused": denied, "differing": differing, "differences": differences }),
+        render_report,
     )?;
-    if differing == 0 { Ok(()) } else { Err(Failure::Disagreement("the servers' responses differ".to_owned())) }
+    if differing == 0 { Ok(()) } else { Err(CliError::ReplicaMismatch("the servers' responses differ".to_owned())) }
 }

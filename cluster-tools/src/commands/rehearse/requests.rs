@@ -4,43 +4,43 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 
-use crate::failure::Failure;
+use crate::error::CliError;
 use crate::input;
 
 /// The path prefixes where a GET only reads. Elsewhere it may sign a user out or confirm an email address.
-const READS: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
+const READ_ONLY_PREFIXES: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
 /// Substrings of the paths under those prefixes that have side effects or contain a secret.
-const NOT: [&str; 6] = ["password", "account-linking", "token=", "secret", "code=", ".."];
+const UNSAFE_PATH_PARTS: [&str; 6] = ["password", "account-linking", "token=", "secret", "code=", ".."];
 
 /// Returns the path of a GET request that is safe to replay. Accepts `/path`, `GET /path`, a full URL, or one of these
 /// in a log line.
-fn path(line: &str) -> Option<&str> {
-    let words: Vec<&str> = line.split([' ', '\t', '"']).filter(|word| !word.is_empty()).collect();
-    let target = match words.as_slice() {
+fn extract_path(line: &str) -> Option<&str> {
+    let tokens: Vec<&str> = line.split([' ', '\t', '"']).filter(|word| !word.is_empty()).collect();
+    let target = match tokens.as_slice() {
         [only] => only,
-        _ => words.iter().skip_while(|word| **word != "GET").nth(1)?,
+        _ => tokens.iter().skip_while(|word| **word != "GET").nth(1)?,
     };
     let path = target
         .split_once("://")
         .filter(|_| !target.starts_with('/'))
         .map_or(Some(*target), |(_, rest)| rest.get(rest.find('/')?..))?;
     let lower = path.to_lowercase().replace("%2e", ".");
-    (READS.iter().any(|start| path.starts_with(start)) && !NOT.iter().any(|part| lower.contains(part))).then_some(path)
+    (READ_ONLY_PREFIXES.iter().any(|start| path.starts_with(start)) && !UNSAFE_PATH_PARTS.iter().any(|part| lower.contains(part))).then_some(path)
 }
 
 /// Returns the distinct paths in order, and the number of skipped lines.
-pub(super) fn read(file: &Path) -> Result<(Vec<String>, usize), Failure> {
+pub(super) fn read_paths(file: &Path) -> Result<(Vec<String>, usize), CliError> {
     let (mut paths, mut seen, mut skipped) = (Vec::new(), BTreeSet::new(), 0);
     for line in BufReader::new(input::open(file)?).split(b'\n') {
-        let line = line.map_err(|source| Failure::File { path: file.to_owned(), source })?;
+        let line = line.map_err(|source| CliError::File { path: file.to_owned(), source })?;
         let line = String::from_utf8_lossy(line.trim_ascii());
-        match path(&line) {
+        match extract_path(&line) {
             Some(path) => paths.extend(seen.insert(path.to_owned()).then(|| path.to_owned())),
             None => skipped += usize::from(!line.is_empty() && !line.starts_with('#')),
         }
     }
     if paths.is_empty() {
-        return Err(Failure::Usage(format!("{} contains no GET request for {}", file.display(), READS.join(", "))));
+        return Err(CliError::Usage(format!("{} contains no GET request for {}", file.display(), READ_ONLY_PREFIXES.join(", "))));
     }
     Ok((paths, skipped))
 }
@@ -53,7 +53,7 @@ mod tests {
     fn only_reads_without_secrets_are_sent() {
         let logged = r#"10.0.0.1 - - [25/Dec/2026:10:00:00 +0100] "GET /scim/Users?count=1 HTTP/1.1" 200 5 "-" "curl""#;
         for line in ["/scim/Users?count=1", "GET /scim/Users?count=1", "https://a.example/scim/Users?count=1", logged] {
-            assert_eq!(path(line), Some("/scim/Users?count=1"), "{line}");
+            assert_eq!(extract_path(line), Some("/scim/Users?count=1"), "{line}");
         }
         for line in [
             "POST /scim/Users",
@@ -63,7 +63,7 @@ mod tests {
             "/iam/password-reset/token/x",
             "@b.example/scim/",
         ] {
-            assert_eq!(path(line), None, "{line}");
+            assert_eq!(extract_path(line), None, "{line}");
         }
     }
 }

@@ -9,22 +9,22 @@ mod tokens;
 
 use clap::Subcommand;
 
-pub(super) use copy::{How, with_copy};
+pub(super) use copy::{CopyOptions, with_restored_copy};
 pub(super) use drill::{DrillArgs, run as drill};
-pub(super) use source::SourceArgs;
+pub(super) use source::RestoreSourceArgs;
 
-use super::Operator;
-use crate::failure::Failure;
+use super::OperatorContext;
+use crate::error::CliError;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum RestoreCommand {
     /// Restore the newest backup into a scratch directory, start a node on it, and check that it is complete and works.
     /// Exits with code 1 if not. The copy listens only on loopback, writes no backups, and is removed afterwards.
     Drill(DrillArgs),
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: RestoreCommand) -> Result<(), CliError> {
     match command {
-        Command::Drill(args) => drill(operator, args).await,
+        RestoreCommand::Drill(args) => drill(operator, args).await,
     }
 }

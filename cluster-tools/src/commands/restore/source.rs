@@ -6,32 +6,32 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_backup::{Address, Life};
+use woad_backup::{TargetAddress, IncarnationBackups};
 
-use crate::commands::Operator;
-use crate::commands::backup::target::{Place, StoreArgs, address, failed};
-use crate::failure::Failure;
+use crate::commands::OperatorContext;
+use crate::commands::backup::target::{TargetLocation, ObjectStoreArgs, parse_address, backup_error};
+use crate::error::CliError;
 use crate::units;
 
 /// The space that RocksDB and the node's log need before they hold any data.
-const ROOM: u64 = 512 * 1024 * 1024;
+const OVERHEAD_BYTES: u64 = 512 * 1024 * 1024;
 /// The state exists twice during a restore: as of the restore point, and as last known.
-const COPIES: u64 = 2;
+const STATE_COPIES: u64 = 2;
 /// The directory to use if the temporary directory is too small.
-const LARGE: &str = "/var/tmp";
+const FALLBACK_TEMP_DIR: &str = "/var/tmp";
 
 /// The backup to restore, and the means to restore it on this machine.
 #[derive(Args)]
-pub(crate) struct SourceArgs {
+pub(crate) struct RestoreSourceArgs {
     /// Backup target: a directory, or `s3://BUCKET/PREFIX`. Nothing is written there. Default: the target of the
     /// cluster's backup schedule.
-    #[arg(long, value_name = "PLACE", value_parser = address)]
-    from: Option<Address>,
+    #[arg(long, value_name = "PLACE", value_parser = parse_address)]
+    from: Option<TargetAddress>,
     /// Recovery bundle that opens the backup.
     #[arg(long, value_name = "FILE")]
     pub(super) bundle: PathBuf,
     #[command(flatten)]
-    store: StoreArgs,
+    store: ObjectStoreArgs,
     /// ID of the cluster whose backup to use. Default: the cluster of the bundle.
     #[arg(long, value_name = "CLUSTER-ID")]
     pub(super) cluster: Option<String>,
@@ -48,72 +48,72 @@ pub(crate) struct SourceArgs {
     pub(super) node_binary: Option<PathBuf>,
 }
 
-impl SourceArgs {
+impl RestoreSourceArgs {
     /// Returns the backup target. Asks the node if the command line does not specify it.
-    pub(super) async fn place(&self, operator: &Operator) -> Result<Place, Failure> {
-        Place::find(operator, "--from", self.from.as_ref(), &self.store).await
+    pub(super) async fn resolve_target(&self, operator: &OperatorContext) -> Result<TargetLocation, CliError> {
+        TargetLocation::resolve(operator, "--from", self.from.as_ref(), &self.store).await
     }
 
-    pub(super) fn binary(&self) -> Result<PathBuf, Failure> {
-        let beside = || std::env::current_exe().map(|own| own.with_file_name("woad"));
+    pub(super) fn find_node_binary(&self) -> Result<PathBuf, CliError> {
+        let sibling = || std::env::current_exe().map(|own| own.with_file_name("woad"));
         let path = match &self.node_binary {
             // A name without a directory would be searched for in PATH.
             Some(path) => std::path::absolute(path),
-            None => beside(),
+            None => sibling(),
         };
-        let path = path.map_err(Failure::Machine)?;
+        let path = path.map_err(CliError::Io)?;
         if path.is_file() {
             return Ok(path);
         }
-        Err(Failure::Usage(format!("{} does not exist; pass the path of the node binary with --node-binary", path.display())))
+        Err(CliError::Usage(format!("{} does not exist; pass the path of the node binary with --node-binary", path.display())))
     }
 
     /// Creates a private directory on a disk with enough free space.
-    pub(super) async fn scratch(&self, place: &Place) -> Result<TempDir, Failure> {
-        let needed = self.needed(place).await?;
-        let places = match &self.scratch {
-            Some(named) => vec![named.clone()],
-            None => vec![std::env::temp_dir(), PathBuf::from(LARGE)],
+    pub(super) async fn create_scratch_dir(&self, location: &TargetLocation) -> Result<TempDir, CliError> {
+        let required = self.estimate_required_bytes(location).await?;
+        let candidates = match &self.scratch {
+            Some(given) => vec![given.clone()],
+            None => vec![std::env::temp_dir(), PathBuf::from(FALLBACK_TEMP_DIR)],
         };
-        let mut found = Vec::new();
-        for place in &places {
-            match free(place) {
-                Ok(free) if free >= needed => return folder(place),
-                Ok(free) => found.push(format!("{} has {} free", place.display(), units::bytes(free))),
-                Err(failure) => found.push(failure.to_string()),
+        let mut attempts = Vec::new();
+        for location in &candidates {
+            match free_bytes(location) {
+                Ok(free) if free >= required => return create_temp_dir(location),
+                Ok(free) => attempts.push(format!("{} has {} free", location.display(), units::format_bytes(free))),
+                Err(failure) => attempts.push(failure.to_string()),
             }
         }
-        Err(Failure::Usage(format!(
+        Err(CliError::Usage(format!(
             "the restored state may need {}, but {}; pass a directory with more space: --scratch FOLDER",
-            units::bytes(needed),
-            found.join(", ")
+            units::format_bytes(required),
+            attempts.join(", ")
         )))
     }
 
     /// Estimates the number of bytes that a restore needs.
-    async fn needed(&self, place: &Place) -> Result<u64, Failure> {
-        let catalogue = place.open()?.catalogue().await.map_err(failed)?;
-        let of_bundle = || {
+    async fn estimate_required_bytes(&self, location: &TargetLocation) -> Result<u64, CliError> {
+        let catalogue = location.open()?.load_catalogue().await.map_err(backup_error)?;
+        let from_bundle = || {
             let text = fs::read_to_string(&self.bundle).ok()?;
             let bundle: Value = serde_json::from_str(text.trim()).ok()?;
             Some(bundle.get("cluster_id")?.as_str()?.to_owned())
         };
-        let cluster = self.cluster.clone().or_else(of_bundle).unwrap_or_default().trim().to_ascii_lowercase();
-        let largest = |life: &Life| life.backups.iter().map(|backup| backup.manifest.plain_bytes).max();
+        let cluster = self.cluster.clone().or_else(from_bundle).unwrap_or_default().trim().to_ascii_lowercase();
+        let largest = |incarnation: &IncarnationBackups| incarnation.backups.iter().map(|backup| backup.manifest.plain_bytes).max();
         // If there is no such backup, the restore itself reports that.
-        let state = catalogue.life(&cluster).and_then(largest).unwrap_or_default();
-        Ok(state.saturating_mul(COPIES).saturating_add(ROOM))
+        let state = catalogue.find_incarnation(&cluster).and_then(largest).unwrap_or_default();
+        Ok(state.saturating_mul(STATE_COPIES).saturating_add(OVERHEAD_BYTES))
     }
 }
 
-fn free(place: &Path) -> Result<u64, Failure> {
-    let disk = rustix::fs::statvfs(place);
-    let disk = disk.map_err(|error| Failure::File { path: place.to_owned(), source: error.into() })?;
+fn free_bytes(location: &Path) -> Result<u64, CliError> {
+    let disk = rustix::fs::statvfs(location);
+    let disk = disk.map_err(|error| CliError::File { path: location.to_owned(), source: error.into() })?;
     Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
-fn folder(place: &Path) -> Result<TempDir, Failure> {
+fn create_temp_dir(location: &Path) -> Result<TempDir, CliError> {
     // The directory's mode is 0700 by default.
-    let made = tempfile::Builder::new().prefix("woad-copy-").tempdir_in(place);
-    made.map_err(|source| Failure::File { path: place.to_owned(), source })
+    let created = tempfile::Builder::new().prefix("woad-copy-").tempdir_in(location);
+    created.map_err(|source| CliError::File { path: location.to_owned(), source })
 }

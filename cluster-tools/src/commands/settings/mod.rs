@@ -1,36 +1,36 @@
 //! `woadctl settings`: manages the cluster-wide settings.
 
-mod name;
+mod definition;
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_admin_api::settings::{HISTORY, ROLL_BACK, RollBack, SHOW, UPDATE};
+use woad_admin_api::settings::{HISTORY, ROLL_BACK, RollBackSettingsRequest, SHOW, UPDATE};
 
-use super::Operator;
-use crate::admin::Call;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, fields, list};
-use name::{BACKUP, Named, SETTINGS, Setting};
+use super::OperatorContext;
+use crate::admin::ApiCall;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, render_key_values, array_field};
+use definition::{BACKUP, SettingTarget, SETTINGS, ClusterSetting};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum SettingsCommand {
     /// Show the settings.
     Show,
     /// Change settings. Either all changes are applied, or none.
-    #[command(after_help = name::help())]
-    Set(SetArgs),
+    #[command(after_help = definition::render_help())]
+    Set(SetSettingsArgs),
     /// Reset settings to their defaults. `unset backup` removes the backup schedule.
-    Unset(UnsetArgs),
+    Unset(UnsetSettingsArgs),
     /// Show the last hundred versions, with their time, author and changes.
     History,
     /// Create a new version with the content of an earlier one.
     #[command(alias = "roll-back")]
-    Rollback(RollbackArgs),
+    Rollback(RollbackSettingsArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct SetSettingsArgs {
     /// Settings with their new values.
     // Parsed by `name`, because clap's own errors would echo a secret that was passed here by mistake.
     #[arg(required = true, value_name = "NAME=VALUE")]
@@ -38,123 +38,123 @@ pub(crate) struct SetArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct UnsetArgs {
+pub(crate) struct UnsetSettingsArgs {
     /// Names of settings, or backup for the whole backup schedule.
     #[arg(required = true, value_name = "NAME")]
     names: Vec<String>,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct RollbackArgs {
+pub(crate) struct RollbackSettingsArgs {
     /// Version number, as shown by `history`.
     version: u64,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-const NO_SCHEDULE: &str = "backups are created only on request; woadctl settings set backup.to=… creates a schedule \
+const NO_SCHEDULE_NOTE: &str = "backups are created only on request; woadctl settings set backup.to=… creates a schedule \
     (--help lists all settings)\n";
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: SettingsCommand) -> Result<(), CliError> {
     match command {
-        Command::Show => operator.tell(Call::ask(&SHOW, &[]), table).await,
-        Command::Set(args) => {
-            let changes = name::changes(&args.changes)?;
-            operator.tell(Call::send_fields(&UPDATE, &[], changes), table).await
+        SettingsCommand::Show => operator.call_and_show(ApiCall::new(&SHOW, &[]), render_settings).await,
+        SettingsCommand::Set(args) => {
+            let changes = definition::parse_changes(&args.changes)?;
+            operator.call_and_show(ApiCall::with_fields(&UPDATE, &[], changes), render_settings).await
         }
-        Command::Unset(args) => unset(operator, args).await,
-        Command::History => operator.tell(Call::ask(&HISTORY, &[]), history).await,
-        Command::Rollback(args) => roll_back(operator, &args).await,
+        SettingsCommand::Unset(args) => unset(operator, args).await,
+        SettingsCommand::History => operator.call_and_show(ApiCall::new(&HISTORY, &[]), render_history).await,
+        SettingsCommand::Rollback(args) => roll_back(operator, &args).await,
     }
 }
 
 /// Returns the backup schedule of a settings version, if it has one.
-fn schedule(version: &Value) -> Option<&Value> {
+fn backup_schedule(version: &Value) -> Option<&Value> {
     version.get("settings")?.get(BACKUP).filter(|backup| !backup.is_null())
 }
 
-fn by(version: &Value) -> String {
-    let by = cell(version, "changed_by");
-    if by == "-" { "the cluster".to_owned() } else { by }
+fn format_author(version: &Value) -> String {
+    let author = format_cell(version, "changed_by");
+    if author == "-" { "the cluster".to_owned() } else { author }
 }
 
-fn table(answer: &Value) -> String {
-    let head = match answer.get("version").and_then(Value::as_u64) {
+fn render_settings(response: &Value) -> String {
+    let heading = match response.get("version").and_then(Value::as_u64) {
         None | Some(0) => String::new(),
-        Some(version) => format!("version {version}, created {} by {}\n", cell(answer, "changed_ms"), by(answer)),
+        Some(version) => format!("version {version}, created {} by {}\n", format_cell(response, "changed_ms"), format_author(response)),
     };
-    let Some(backup) = schedule(answer) else { return head + NO_SCHEDULE };
-    let value = |setting: &Setting| (setting.name.to_owned(), setting.written(backup.get(setting.field)).into());
-    let shown: Map<String, Value> = SETTINGS.iter().map(value).collect();
+    let Some(backup) = backup_schedule(response) else { return heading + NO_SCHEDULE_NOTE };
+    let value = |setting: &ClusterSetting| (setting.name.to_owned(), setting.format_value(backup.get(setting.field)).into());
+    let values: Map<String, Value> = SETTINGS.iter().map(value).collect();
     let names: Vec<(&str, &str)> = SETTINGS.iter().map(|setting| (setting.name, setting.name)).collect();
-    head + &fields(&shown.into(), &names)
+    heading + &render_key_values(&values.into(), &names)
 }
 
-fn history(answer: &Value) -> String {
-    let rows = list(answer, "versions").iter().flat_map(|version| {
+fn render_history(response: &Value) -> String {
+    let rows = array_field(response, "versions").iter().flat_map(|version| {
         let changes = match version.get("changes").and_then(Value::as_array) {
-            Some(changes) => changes.iter().map(change).collect(),
+            Some(changes) => changes.iter().map(format_change).collect(),
             None => vec!["the previous version is no longer stored".to_owned()],
         };
-        let row = |change| vec![cell(version, "version"), cell(version, "changed_ms"), by(version), change];
+        let row = |change| vec![format_cell(version, "version"), format_cell(version, "changed_ms"), format_author(version), change];
         changes.into_iter().map(row).collect::<Vec<_>>()
     });
-    columns(&["VERSION", "MADE", "BY", "CHANGE"], &rows.collect::<Vec<_>>())
+    render_columns(&["VERSION", "MADE", "BY", "CHANGE"], &rows.collect::<Vec<_>>())
 }
 
 /// Formats a change, such as `backup.keep: 7 → 14`.
-fn change(change: &Value) -> String {
-    let name = cell(change, "name");
-    let known = SETTINGS.iter().find(|setting| setting.is_field(&name));
+fn format_change(change: &Value) -> String {
+    let name = format_cell(change, "name");
+    let known = SETTINGS.iter().find(|setting| setting.matches_field(&name));
     let [old, new] = ["old", "new"].map(|side| match known {
-        Some(setting) => setting.written(change.get(side)),
-        None => cell(change, side),
+        Some(setting) => setting.format_value(change.get(side)),
+        None => format_cell(change, side),
     });
     format!("{}: {old} → {new}", known.map_or(&*name, |setting| setting.name))
 }
 
-async fn unset(operator: &Operator, args: UnsetArgs) -> Result<(), Failure> {
+async fn unset(operator: &OperatorContext, args: UnsetSettingsArgs) -> Result<(), CliError> {
     let mut defaults = Map::new();
     for name in &args.names {
-        match name::named(name)? {
-            Named::Schedule => return end_schedule(operator, &args.confirmation).await,
-            Named::Setting(setting) => drop(defaults.insert(setting.field.to_owned(), setting.default()?)),
+        match definition::find_by_name(name)? {
+            SettingTarget::Schedule => return remove_schedule(operator, &args.confirmation).await,
+            SettingTarget::Setting(setting) => drop(defaults.insert(setting.field.to_owned(), setting.reset_value()?)),
         }
     }
-    let now = operator.call(Call::ask(&SHOW, &[])).await?;
-    if schedule(&now).is_none() {
-        return operator.output.show(&now, table);
+    let current = operator.call(ApiCall::new(&SHOW, &[])).await?;
+    if backup_schedule(&current).is_none() {
+        return operator.output.print(&current, render_settings);
     }
     let body = Map::from_iter([(BACKUP.to_owned(), defaults.into())]);
-    operator.tell(Call::send_fields(&UPDATE, &[], body), table).await
+    operator.call_and_show(ApiCall::with_fields(&UPDATE, &[], body), render_settings).await
 }
 
-async fn end_schedule(operator: &Operator, confirmation: &Confirmation) -> Result<(), Failure> {
-    let now = operator.call(Call::ask(&SHOW, &[])).await?;
-    if let Some(backup) = schedule(&now) {
-        let to = cell(backup, "to");
-        confirmation.ask(&format!("Remove the schedule of backups to {to}? Existing backups are kept."))?;
+async fn remove_schedule(operator: &OperatorContext, confirmation: &ConfirmationArgs) -> Result<(), CliError> {
+    let current = operator.call(ApiCall::new(&SHOW, &[])).await?;
+    if let Some(backup) = backup_schedule(&current) {
+        let to = format_cell(backup, "to");
+        confirmation.confirm(&format!("Remove the schedule of backups to {to}? Existing backups are kept."))?;
     }
     let body = Map::from_iter([(BACKUP.to_owned(), Value::Null)]);
-    operator.tell(Call::send_fields(&UPDATE, &[], body).if_revision(revision(&now)?), table).await
+    operator.call_and_show(ApiCall::with_fields(&UPDATE, &[], body).if_revision(read_revision(&current)?), render_settings).await
 }
 
-async fn roll_back(operator: &Operator, args: &RollbackArgs) -> Result<(), Failure> {
-    let history = operator.call(Call::ask(&HISTORY, &[])).await?;
-    let versions = list(&history, "versions");
-    let wanted = versions.iter().find(|version| version.get("version") == Some(&json!(args.version)));
-    let ends = wanted.is_some_and(|wanted| schedule(wanted).is_none());
-    if ends && versions.first().and_then(schedule).is_some() {
+async fn roll_back(operator: &OperatorContext, args: &RollbackSettingsArgs) -> Result<(), CliError> {
+    let history = operator.call(ApiCall::new(&HISTORY, &[])).await?;
+    let versions = array_field(&history, "versions");
+    let target = versions.iter().find(|version| version.get("version") == Some(&json!(args.version)));
+    let removes_schedule = target.is_some_and(|target| backup_schedule(target).is_none());
+    if removes_schedule && versions.first().and_then(backup_schedule).is_some() {
         let question = format!("Version {} has no backup schedule. Remove the current one?", args.version);
-        args.confirmation.ask(&question)?;
+        args.confirmation.confirm(&question)?;
     }
-    let call = Call::send(&ROLL_BACK, &[], &RollBack { version: args.version });
-    operator.tell(call.if_revision(revision(&history)?), table).await
+    let call = ApiCall::with_body(&ROLL_BACK, &[], &RollBackSettingsRequest { version: args.version });
+    operator.call_and_show(call.if_revision(read_revision(&history)?), render_settings).await
 }
 
 /// Returns the revision that the operator has seen. The node rejects the request if the settings have changed since.
-fn revision(answer: &Value) -> Result<u64, Failure> {
-    answer.get("revision").and_then(Value::as_u64).ok_or(Failure::Answer)
+fn read_revision(response: &Value) -> Result<u64, CliError> {
+    response.get("revision").and_then(Value::as_u64).ok_or(CliError::InvalidResponse)
 }

@@ -7,17 +7,17 @@ use std::process::Command;
 use zeroize::Zeroizing;
 
 use super::SetupArgs;
-use super::files::is_written;
-use crate::failure::Failure;
+use super::files::is_configured;
+use crate::error::CliError;
 use crate::password;
 
 /// The default port for traffic between nodes.
 const PEER_PORT: u16 = 7443;
 /// Leading labels of host names that do not identify an organisation.
-const GENERIC: [&str; 8] = ["iam", "id", "login", "auth", "sso", "idp", "accounts", "www"];
+const GENERIC_LABELS: [&str; 8] = ["iam", "id", "login", "auth", "sso", "idp", "accounts", "www"];
 
 /// The values that setup needs.
-pub(super) struct Answers {
+pub(super) struct SetupValues {
     /// The public host name. Empty for a joining node, because the cluster already knows it.
     pub(super) name: String,
     pub(super) realm_id: String,
@@ -28,13 +28,13 @@ pub(super) struct Answers {
 }
 
 /// Prompts for missing values. Without a terminal, it collects the missing options so that one error can list them all.
-struct Questions {
+struct Prompter {
     has_terminal: bool,
     missing: Vec<&'static str>,
 }
 
-impl Questions {
-    fn ask(&mut self, given: Option<String>, option: &'static str, question: &str) -> Result<String, Failure> {
+impl Prompter {
+    fn ask(&mut self, given: Option<String>, option: &'static str, question: &str) -> Result<String, CliError> {
         if let Some(given) = given {
             return Ok(given);
         }
@@ -44,10 +44,10 @@ impl Questions {
         }
         loop {
             let mut err = io::stderr().lock();
-            write!(err, "{question}: ").and_then(|()| err.flush()).map_err(Failure::Machine)?;
+            write!(err, "{question}: ").and_then(|()| err.flush()).map_err(CliError::Io)?;
             let mut line = String::new();
-            if io::stdin().lock().read_line(&mut line).map_err(Failure::Machine)? == 0 {
-                return Err(Failure::NotConfirmed);
+            if io::stdin().lock().read_line(&mut line).map_err(CliError::Io)? == 0 {
+                return Err(CliError::NotConfirmed);
             }
             if !line.trim().is_empty() {
                 return Ok(line.trim().to_owned());
@@ -56,49 +56,49 @@ impl Questions {
     }
 }
 
-impl Answers {
-    pub(super) fn get(args: &SetupArgs) -> Result<Self, Failure> {
-        let mut questions = Questions { has_terminal: io::stdin().is_terminal(), missing: Vec::new() };
+impl SetupValues {
+    pub(super) fn collect(args: &SetupArgs) -> Result<Self, CliError> {
+        let mut prompter = Prompter { has_terminal: io::stdin().is_terminal(), missing: Vec::new() };
         let join_token = match &args.join_token_file {
             Some(file) => Some(password::from_file(file)?),
             None if args.first => None,
             None => {
                 let question = "Is this the first node of a new cluster? Enter y, or n to join an existing one";
-                let first = questions.ask(None, "--first or --join-token-file FILE", question)?;
-                let joins = questions.has_terminal && !first.to_lowercase().starts_with('y');
-                if joins { Some(password::ask("Join token (from woadctl token create join on a member)")?) } else { None }
+                let first = prompter.ask(None, "--first or --join-token-file FILE", question)?;
+                let joins = prompter.has_terminal && !first.to_lowercase().starts_with('y');
+                if joins { Some(password::prompt_secret("Join token (from woadctl token create join on a member)")?) } else { None }
             }
         };
         let name = if join_token.is_some() {
             String::new()
         } else {
             let question = "Public host name of the service, such as iam.example.org";
-            questions.ask(args.name.clone(), "--name NAME", question)?
+            prompter.ask(args.name.clone(), "--name NAME", question)?
         };
         let name = name.trim_start_matches("https://").trim_end_matches('/').to_ascii_lowercase();
-        let certificate = if is_written(&args.config) {
+        let certificate = if is_configured(&args.config) {
             None
         } else {
             let mut file = |given: &Option<PathBuf>, option, question| {
-                questions
+                prompter
                     .ask(given.as_ref().map(|path| path.display().to_string()), option, question)
                     .map(PathBuf::from)
             };
             let certificate = file(&args.certificate, "--certificate FILE", "PEM file with the server certificate")?;
             Some((certificate, file(&args.key, "--key FILE", "PEM file with its private key")?))
         };
-        if !questions.missing.is_empty() {
-            let missing = questions.missing.join(", ");
-            return Err(Failure::Usage(format!("cannot prompt without a terminal; pass {missing}")));
+        if !prompter.missing.is_empty() {
+            let missing = prompter.missing.join(", ");
+            return Err(CliError::Usage(format!("cannot prompt without a terminal; pass {missing}")));
         }
-        let peer = args.peer.clone().unwrap_or_else(|| format!("{}:{PEER_PORT}", own_name()));
-        let realm_id = args.realm_id.clone().unwrap_or_else(|| realm_id(&name));
+        let peer = args.peer.clone().unwrap_or_else(|| format!("{}:{PEER_PORT}", local_host_name()));
+        let realm_id = args.realm_id.clone().unwrap_or_else(|| derive_realm_id(&name));
         Ok(Self { name, realm_id, certificate, peer, join_token })
     }
 }
 
 /// Returns this host's fully qualified name, or its short name if that is unknown.
-fn own_name() -> String {
+fn local_host_name() -> String {
     let full = Command::new("hostname").arg("-f").output().ok().filter(|output| output.status.success());
     let full = full.and_then(|output| String::from_utf8(output.stdout).ok()).map(|name| name.trim().to_owned());
     let short = || std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
@@ -106,22 +106,22 @@ fn own_name() -> String {
 }
 
 /// Derives a realm ID from the first label of a host name that is not generic.
-fn realm_id(name: &str) -> String {
+fn derive_realm_id(name: &str) -> String {
     let host = name.split(':').next().unwrap_or_default();
-    let mut parts = host.split('.').filter(|part| !GENERIC.contains(part));
+    let mut parts = host.split('.').filter(|part| !GENERIC_LABELS.contains(part));
     parts.next().filter(|part| !part.is_empty()).unwrap_or("main").to_owned()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::realm_id;
+    use super::derive_realm_id;
 
     #[test]
-    fn a_realm_is_called_like_the_organisation() {
+    fn realm_id_is_derived_from_the_organisation() {
         for (name, id) in
             [("iam.example.org", "example"), ("cms-auth.cern.ch", "cms-auth"), ("login:8443", "main"), ("", "main")]
         {
-            assert_eq!(realm_id(name), id, "{name}");
+            assert_eq!(derive_realm_id(name), id, "{name}");
         }
     }
 }

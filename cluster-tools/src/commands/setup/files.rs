@@ -5,36 +5,36 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
-use super::answers::Answers;
-use crate::failure::Failure;
-use crate::output::note;
+use super::prompt::SetupValues;
+use crate::error::CliError;
+use crate::output::print_note;
 
 /// The example configuration in the packages. A host that has it unchanged is treated as not configured.
-const EXAMPLE: &str = include_str!("../../../../deploy/woad.toml");
+const EXAMPLE_CONFIG: &str = include_str!("../../../../deploy/woad.toml");
 
 /// Returns whether the configuration exists and differs from the packaged example.
-pub(super) fn is_written(config: &Path) -> bool {
+pub(super) fn is_configured(config: &Path) -> bool {
     match fs::read_to_string(config) {
-        Ok(text) => text != EXAMPLE,
+        Ok(text) => text != EXAMPLE_CONFIG,
         Err(error) => error.kind() != io::ErrorKind::NotFound,
     }
 }
 
 /// Writes the configuration, unless one exists. A certificate from another directory is copied next to it, where the
 /// node can read it.
-pub(super) fn configure(config: &Path, answers: &Answers) -> Result<(), Failure> {
-    let Some((certificate, key)) = &answers.certificate else {
-        note(&format!("{} is left unchanged: --certificate, --key and --peer apply only to a new configuration", config.display()));
+pub(super) fn configure(config: &Path, values: &SetupValues) -> Result<(), CliError> {
+    let Some((certificate, key)) = &values.certificate else {
+        print_note(&format!("{} is left unchanged: --certificate, --key and --peer apply only to a new configuration", config.display()));
         return Ok(());
     };
-    let folder = config.parent().unwrap_or(Path::new("/"));
-    let certificate = placed(certificate, &folder.join("tls/server.pem"), 0o644)?;
-    let key = placed(key, &folder.join("tls/server.key"), 0o640)?;
-    let text = text(&certificate, &key, &answers.peer);
-    write(config, text.as_bytes(), 0o640).map_err(|source| Failure::File { path: config.to_owned(), source })
+    let dir = config.parent().unwrap_or(Path::new("/"));
+    let certificate = install_file(certificate, &dir.join("tls/server.pem"), 0o644)?;
+    let key = install_file(key, &dir.join("tls/server.key"), 0o640)?;
+    let text = render_config(&certificate, &key, &values.peer);
+    write_for_node(config, text.as_bytes(), 0o640).map_err(|source| CliError::File { path: config.to_owned(), source })
 }
 
-fn text(certificate: &Path, key: &Path, peer: &str) -> String {
+fn render_config(certificate: &Path, key: &Path, peer: &str) -> String {
     let quoted = |text: String| toml::Value::String(text).to_string();
     let path = |path: &Path| quoted(path.display().to_string());
     let port = peer.rsplit_once(':').map_or("7443", |(_, port)| port);
@@ -51,29 +51,29 @@ fn text(certificate: &Path, key: &Path, peer: &str) -> String {
 
 /// Returns the path at which the node reads a file: the original if it is in the configuration directory, otherwise a
 /// copy.
-fn placed(from: &Path, to: &Path, mode: u32) -> Result<PathBuf, Failure> {
-    let failed = |path: &Path| {
+fn install_file(from: &Path, to: &Path, mode: u32) -> Result<PathBuf, CliError> {
+    let file_error = |path: &Path| {
         let path = path.to_owned();
-        move |source| Failure::File { path, source }
+        move |source| CliError::File { path, source }
     };
-    let from = fs::canonicalize(from).map_err(failed(from))?;
-    if to.parent().and_then(Path::parent).is_some_and(|folder| from.starts_with(folder)) {
+    let from = fs::canonicalize(from).map_err(file_error(from))?;
+    if to.parent().and_then(Path::parent).is_some_and(|dir| from.starts_with(dir)) {
         return Ok(from);
     }
-    let content = zeroize::Zeroizing::new(fs::read(&from).map_err(failed(&from))?);
-    write(to, &content, mode).map_err(failed(to))?;
-    let renewed = format!("install -m {mode:04o} -g woad {} {}", from.display(), to.display());
-    note(&format!("{} was copied. After renewing it, run: {renewed}", from.display()));
+    let content = zeroize::Zeroizing::new(fs::read(&from).map_err(file_error(&from))?);
+    write_for_node(to, &content, mode).map_err(file_error(to))?;
+    let install_command = format!("install -m {mode:04o} -g woad {} {}", from.display(), to.display());
+    print_note(&format!("{} was copied. After renewing it, run: {install_command}", from.display()));
     Ok(to.to_owned())
 }
 
 /// Writes a file that belongs to the node's group, which is the group of the directory.
-fn write(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
-    let folder = path.parent().unwrap_or(Path::new("/"));
-    if !folder.exists() {
-        fs::create_dir_all(folder)?;
-        let above = folder.parent().unwrap_or(folder);
-        chown(folder, None, Some(fs::metadata(above)?.gid()))?;
+fn write_for_node(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
+    let dir = path.parent().unwrap_or(Path::new("/"));
+    if !dir.exists() {
+        fs::create_dir_all(dir)?;
+        let parent = dir.parent().unwrap_or(dir);
+        chown(dir, None, Some(fs::metadata(parent)?.gid()))?;
     }
     // Remove any existing file first: the mode applies only to new files, and an existing one may be readable by more
     // users.
@@ -82,7 +82,7 @@ fn write(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
         _ => {}
     }
     let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
-    chown(path, None, Some(fs::metadata(folder)?.gid()))?;
+    chown(path, None, Some(fs::metadata(dir)?.gid()))?;
     file.write_all(content)?;
     file.sync_all()
 }
@@ -94,23 +94,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_example_is_no_configuration() {
-        let folder = tempfile::tempdir().unwrap();
-        let config = folder.path().join("woad.toml");
-        assert!(!is_written(&config));
-        fs::write(&config, EXAMPLE).unwrap();
-        assert!(!is_written(&config));
-        fs::write(&config, format!("{EXAMPLE}\n# mine\n")).unwrap();
-        assert!(is_written(&config));
+    fn unchanged_example_is_not_a_configuration() {
+        let dir = tempfile::tempdir().unwrap();
+        let config = dir.path().join("woad.toml");
+        assert!(!is_configured(&config));
+        fs::write(&config, EXAMPLE_CONFIG).unwrap();
+        assert!(!is_configured(&config));
+        fs::write(&config, format!("{EXAMPLE_CONFIG}\n# mine\n")).unwrap();
+        assert!(is_configured(&config));
     }
 
     #[test]
-    fn a_certificate_from_elsewhere_is_copied_for_the_node_alone() {
+    fn external_certificate_is_copied_for_the_node_only() {
         let (elsewhere, here) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let (certificate, key) = (elsewhere.path().join("a.pem"), elsewhere.path().join("a.key"));
         fs::write(&certificate, "c").unwrap();
         fs::write(&key, "k").unwrap();
-        let answers = Answers {
+        let values = SetupValues {
             name: "iam.example.org".to_owned(),
             realm_id: "example".to_owned(),
             certificate: Some((certificate, key)),
@@ -118,7 +118,7 @@ mod tests {
             join_token: None,
         };
         let config = here.path().join("woad.toml");
-        configure(&config, &answers).unwrap();
+        configure(&config, &values).unwrap();
         let written: toml::Table = fs::read_to_string(&config).unwrap().parse().unwrap();
         let at = |part: &str, name: &str| written[part][name].as_str().unwrap().to_owned();
         assert_eq!(fs::read_to_string(at("https", "certificate")).unwrap(), "c");

@@ -1,6 +1,6 @@
 //! `woadctl setup`: turns a host with Woad installed into a node of a new or existing cluster.
 
-mod answers;
+mod prompt;
 mod files;
 mod service;
 
@@ -10,20 +10,20 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::cluster::{INIT, STATUS};
-use woad_admin_api::realm::{CREATE, CreateRealm, LIST};
-use woad_admin_api::user::{CREATE_ADMINISTRATOR, CreateAdministrator};
+use woad_admin_api::realm::{CREATE, CreateRealmRequest, LIST};
+use woad_admin_api::user::{CREATE_ADMINISTRATOR, CreateAdministratorRequest};
 
-use super::{Operator, cluster};
-use crate::admin::Call;
-use crate::failure::Failure;
-use crate::output::note;
-use crate::table::{cell, is, list};
-use answers::Answers;
-use service::Service;
+use super::{OperatorContext, cluster};
+use crate::admin::ApiCall;
+use crate::error::CliError;
+use crate::output::print_note;
+use crate::table::{format_cell, is_true, array_field};
+use prompt::SetupValues;
+use service::NodeService;
 
 /// The time that a started node may take to respond, and a joined node to copy the data.
-const PATIENCE: Duration = Duration::from_secs(600);
-const LOOK: Duration = Duration::from_millis(200);
+const READY_TIMEOUT: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// On a terminal, missing options are prompted for.
 #[derive(Args)]
@@ -76,78 +76,78 @@ pub(crate) struct SetupArgs {
 }
 
 /// The state of this host.
-enum Host {
+enum HostState {
     /// No node responds.
-    Silent,
+    NotRunning,
     /// A node is running, and waits to create or join a cluster.
-    Waiting,
+    Uninitialised,
     /// The node is a member of a cluster, with this status.
     Member(Value),
 }
 
-async fn host(operator: &Operator) -> Result<Host, Failure> {
-    match operator.call(Call::ask(&STATUS, &[])).await {
-        Ok(status) => Ok(Host::Member(status)),
-        Err(Failure::Unreachable { .. } | Failure::Unavailable(_)) => Ok(Host::Silent),
-        Err(failure) if failure.is_kind("uninitialised") => Ok(Host::Waiting),
+async fn probe_host(operator: &OperatorContext) -> Result<HostState, CliError> {
+    match operator.call(ApiCall::new(&STATUS, &[])).await {
+        Ok(status) => Ok(HostState::Member(status)),
+        Err(CliError::Unreachable { .. } | CliError::Unavailable(_)) => Ok(HostState::NotRunning),
+        Err(failure) if failure.is_kind("uninitialised") => Ok(HostState::Uninitialised),
         Err(failure) => Err(failure),
     }
 }
 
-/// Polls the host until `wanted` accepts its state, or the timeout expires.
-async fn becomes(operator: &Operator, wanted: impl Fn(&Host) -> bool) -> Result<Host, Failure> {
-    let began = Instant::now();
+/// Polls the host until `is_reached` accepts its state, or the timeout expires.
+async fn wait_for_state(operator: &OperatorContext, is_reached: impl Fn(&HostState) -> bool) -> Result<HostState, CliError> {
+    let started = Instant::now();
     loop {
-        let host = host(operator).await?;
-        if wanted(&host) {
+        let host = probe_host(operator).await?;
+        if is_reached(&host) {
             return Ok(host);
         }
-        if began.elapsed() > PATIENCE {
-            return Err(Failure::Stopped(
+        if started.elapsed() > READY_TIMEOUT {
+            return Err(CliError::Aborted(
                 "the node did not become ready; see its log: journalctl -u woad".to_owned(),
             ));
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-pub(crate) async fn run(operator: &Operator, args: SetupArgs) -> Result<(), Failure> {
-    let host = host(operator).await?;
-    if let Host::Member(status) = &host {
-        return already(operator, &args, status).await;
+pub(crate) async fn run(operator: &OperatorContext, args: SetupArgs) -> Result<(), CliError> {
+    let host = probe_host(operator).await?;
+    if let HostState::Member(status) = &host {
+        return run_on_member(operator, &args, status).await;
     }
-    let answers = Answers::get(&args)?;
-    files::configure(&args.config, &answers)?;
-    let service = Service::of(&args.config);
-    service.check()?;
-    service.start(matches!(host, Host::Waiting))?;
-    becomes(operator, |host| !matches!(host, Host::Silent)).await?;
-    let Some(token) = answers.join_token else { return first(operator, &args, &answers).await };
+    let values = SetupValues::collect(&args)?;
+    files::configure(&args.config, &values)?;
+    let service = NodeService::new(&args.config);
+    service.check_config()?;
+    service.start(matches!(host, HostState::Uninitialised))?;
+    wait_for_state(operator, |host| !matches!(host, HostState::NotRunning)).await?;
+    let Some(token) = values.join_token else { return init_cluster(operator, &args, &values).await };
     cluster::join(operator, token).await?;
-    becomes(operator, |host| matches!(host, Host::Member(status) if takes_part(status))).await.map(drop)
+    wait_for_state(operator, |host| matches!(host, HostState::Member(status) if has_caught_up(status))).await.map(drop)
 }
 
 /// Returns whether the queried node takes part in the cluster, as a voter or a read replica.
-fn takes_part(status: &Value) -> bool {
-    let own = list(status, "members").iter().find(|member| member.get("id") == status.get("node"));
-    own.is_some_and(|own| is(own, "voter") || is(own, "reader"))
+fn has_caught_up(status: &Value) -> bool {
+    let this_node = array_field(status, "members").iter().find(|member| member.get("id") == status.get("node"));
+    this_node.is_some_and(|this_node| is_true(this_node, "voter") || is_true(this_node, "reader"))
 }
 
-fn show_member(operator: &Operator, status: &Value) -> Result<(), Failure> {
-    let shown = json!({ "node": status.get("node"), "cluster_id": status.get("cluster_id") });
-    operator.output.show(&shown, |shown| {
-        format!("this host is node {} of cluster {}\n", cell(shown, "node"), cell(shown, "cluster_id"))
+fn show_member(operator: &OperatorContext, status: &Value) -> Result<(), CliError> {
+    let summary = json!({ "node": status.get("node"), "cluster_id": status.get("cluster_id") });
+    operator.output.print(&summary, |summary| {
+        format!("this host is node {} of cluster {}\n", format_cell(summary, "node"), format_cell(summary, "cluster_id"))
     })
 }
 
 /// Handles a host that is already a member. Running the command again with the same values changes nothing, except that
 /// it creates the realm if an earlier run was interrupted before that.
-async fn already(operator: &Operator, args: &SetupArgs, status: &Value) -> Result<(), Failure> {
-    let alone = cluster::voters(status) == 1;
+async fn run_on_member(operator: &OperatorContext, args: &SetupArgs, status: &Value) -> Result<(), CliError> {
+    let is_single_voter = cluster::count_voters(status) == 1;
     if args.join_token_file.is_some() {
-        if alone {
-            let id = cell(status, "cluster_id");
-            return Err(Failure::Stopped(format!(
+        if is_single_voter {
+            let id = format_cell(status, "cluster_id");
+            return Err(CliError::Aborted(format!(
                 "this host is a cluster of its own ({id}), so it cannot join another one. If its data is not \
                  needed: stop the node, move the contents of its data directory (/var/lib/woad) away, and run \
                  this again"
@@ -155,52 +155,52 @@ async fn already(operator: &Operator, args: &SetupArgs, status: &Value) -> Resul
         }
         return show_member(operator, status);
     }
-    let realms = operator.call(Call::ask(&LIST, &[])).await?;
-    if !list(&realms, "realms").is_empty() || args.name.is_none() {
+    let realms = operator.call(ApiCall::new(&LIST, &[])).await?;
+    if !array_field(&realms, "realms").is_empty() || args.name.is_none() {
         return show_member(operator, status);
     }
-    begin(operator, args, &Answers::get(args)?, None).await
+    create_first_realm(operator, args, &SetupValues::collect(args)?, None).await
 }
 
 /// Creates the cluster, then its first realm.
-async fn first(operator: &Operator, args: &SetupArgs, answers: &Answers) -> Result<(), Failure> {
-    let bundle = cluster::keep_bundle(operator, args.bundle.clone(), Call::ask(&INIT, &[])).await?;
-    begin(operator, args, answers, bundle.as_deref()).await
+async fn init_cluster(operator: &OperatorContext, args: &SetupArgs, values: &SetupValues) -> Result<(), CliError> {
+    let bundle = cluster::call_and_save_bundle(operator, args.bundle.clone(), ApiCall::new(&INIT, &[])).await?;
+    create_first_realm(operator, args, values, bundle.as_deref()).await
 }
 
 /// Creates the first realm and its administrator.
-async fn begin(operator: &Operator, args: &SetupArgs, answers: &Answers, bundle: Option<&Path>) -> Result<(), Failure> {
-    let issuer = format!("https://{}", answers.name);
-    let (id, settings) = (answers.realm_id.clone(), woad_admin_api::Object::default());
-    let realm = CreateRealm { id, issuer, hosts: Vec::new(), display_name: String::new(), settings };
-    operator.call(Call::send(&CREATE, &[], &realm)).await?;
-    let administrator = CreateAdministrator {
+async fn create_first_realm(operator: &OperatorContext, args: &SetupArgs, values: &SetupValues, bundle: Option<&Path>) -> Result<(), CliError> {
+    let issuer = format!("https://{}", values.name);
+    let (id, settings) = (values.realm_id.clone(), woad_admin_api::JsonObject::default());
+    let realm = CreateRealmRequest { id, issuer, hosts: Vec::new(), display_name: String::new(), settings };
+    operator.call(ApiCall::with_body(&CREATE, &[], &realm)).await?;
+    let administrator = CreateAdministratorRequest {
         user_name: args.admin.clone(),
         email: args.admin_email.clone(),
         given: String::new(),
         family: String::new(),
         another: false,
     };
-    let made = operator.call(Call::send(&CREATE_ADMINISTRATOR, &[&realm.id], &administrator)).await?;
-    let shown = json!({
+    let created = operator.call(ApiCall::with_body(&CREATE_ADMINISTRATOR, &[&realm.id], &administrator)).await?;
+    let summary = json!({
         "address": format!("{}/account", realm.issuer),
         "administrator": args.admin,
-        "password_url": made.get("url"),
-        "password_url_expires_ms": made.get("expires_ms"),
+        "password_url": created.get("url"),
+        "password_url_expires_ms": created.get("expires_ms"),
         "realm": realm.id,
         "recovery_bundle_file": bundle.map(|path| path.display().to_string()),
     });
-    operator.output.show(&shown, |shown| {
+    operator.output.print(&summary, |summary| {
         format!(
             "The service is at {}. Its first administrator, {}, can set a password with this single-use link \
              until {}:\n\n  {}\n",
-            cell(shown, "address"),
-            cell(shown, "administrator"),
-            cell(shown, "password_url_expires_ms"),
-            cell(shown, "password_url"),
+            format_cell(summary, "address"),
+            format_cell(summary, "administrator"),
+            format_cell(summary, "password_url_expires_ms"),
+            format_cell(summary, "password_url"),
         )
     })?;
-    note(
+    print_note(
         "a single node tolerates no failure. To add nodes, run `woadctl token create join` here, then `woadctl \
          setup` on the new host",
     );

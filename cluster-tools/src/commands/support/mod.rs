@@ -2,7 +2,7 @@
 //! names of users.
 
 mod archive;
-mod ask;
+mod cluster;
 mod local;
 mod mask;
 
@@ -11,14 +11,14 @@ use std::path::PathBuf;
 use clap::Args;
 use serde_json::json;
 
-use super::Operator;
-use super::cluster::doctor::wall_ms;
-use crate::failure::Failure;
-use archive::Archive;
-use mask::Masks;
+use super::OperatorContext;
+use super::cluster::doctor::wall_clock_ms;
+use crate::error::CliError;
+use archive::BundleArchive;
+use mask::Masker;
 
 #[derive(Args)]
-pub(crate) struct SupportArgs {
+pub(crate) struct SupportBundleArgs {
     /// File to create, readable only by you. Default: woad-support-TIME.tar.gz in the current directory.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -32,22 +32,22 @@ pub(crate) struct SupportArgs {
 
 /// The files of the bundle, and those that could not be collected.
 #[derive(Default)]
-struct Gathered {
+struct BundleContents {
     files: Vec<(String, String)>,
     missing: Vec<(String, String)>,
 }
 
-impl Gathered {
+impl BundleContents {
     /// Adds a file, or records why it is missing.
     fn add(&mut self, name: &str, content: Result<String, String>) {
         match content {
             Ok(content) => self.files.push((name.to_owned(), content)),
-            Err(why) => self.missing.push((name.to_owned(), why)),
+            Err(reason) => self.missing.push((name.to_owned(), reason)),
         }
     }
 }
 
-const ABOUT: &str = "\
+const README_INTRO: &str = "\
 What a Woad cluster tells of itself, for whoever looks for a fault. Made by `woadctl support-bundle`.
 
 Left out: passwords, tokens, keys, and people. What could name a person (user names, e-mail addresses, certificates' names,
@@ -56,41 +56,41 @@ without meaning outside it. Names of realms, nodes, folders and of your own host
 ";
 
 /// Renders the README, which lists the included and the missing files.
-fn readme(gathered: &Gathered, masks: &mut Masks) -> String {
-    let files: String = gathered.files.iter().map(|(name, _)| ["- ", name, "\n"].concat()).collect();
+fn render_readme(contents: &BundleContents, masker: &mut Masker) -> String {
+    let files: String = contents.files.iter().map(|(name, _)| ["- ", name, "\n"].concat()).collect();
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
-    for (name, why) in &gathered.missing {
-        match reasons.iter_mut().find(|(known, _)| known == why) {
+    for (name, reason) in &contents.missing {
+        match reasons.iter_mut().find(|(existing, _)| existing == reason) {
             Some((_, names)) => names.push(name),
-            None => reasons.push((why, vec![name])),
+            None => reasons.push((reason, vec![name])),
         }
     }
-    let missing = reasons.iter().map(|(why, names)| format!("- {}: {}\n", names.join(", "), masks.text(why)));
+    let missing = reasons.iter().map(|(reason, names)| format!("- {}: {}\n", names.join(", "), masker.mask_text(reason)));
     let missing: String = missing.collect();
     let missing = if missing.is_empty() { "- nothing\n".to_owned() } else { missing };
-    format!("{ABOUT}\nwoadctl {}\n\nIncluded:\n{files}\nMissing:\n{missing}", env!("CARGO_PKG_VERSION"))
+    format!("{README_INTRO}\nwoadctl {}\n\nIncluded:\n{files}\nMissing:\n{missing}", env!("CARGO_PKG_VERSION"))
 }
 
-pub(crate) async fn run(operator: &Operator, args: SupportArgs) -> Result<(), Failure> {
-    let seconds = wall_ms() / 1000;
+pub(crate) async fn run(operator: &OperatorContext, args: SupportBundleArgs) -> Result<(), CliError> {
+    let seconds = wall_clock_ms() / 1000;
     let time = jiff::Timestamp::from_second(i64::try_from(seconds).unwrap_or_default()).unwrap_or_default();
     let name = format!("woad-support-{}", time.strftime("%Y%m%dT%H%M%SZ"));
     let path = args.out.unwrap_or_else(|| PathBuf::from(format!("{name}.tar.gz")));
     // Create the archive first, so that a failure is reported without delay.
-    let archive = Archive::create(&path, &name, seconds)?;
-    let (mut gathered, mut masks) = ask::cluster(operator).await;
+    let archive = BundleArchive::create(&path, &name, seconds)?;
+    let (mut contents, mut masker) = cluster::collect(operator).await;
     if operator.admin.is_local() {
-        local::machine(&mut gathered).await;
-        local::log(&mut gathered, &mut masks, args.log.as_deref(), &args.unit).await;
+        local::collect_machine_info(&mut contents).await;
+        local::collect_log(&mut contents, &mut masker, args.log.as_deref(), &args.unit).await;
     }
-    for (_, content) in &mut gathered.files {
-        *content = masks.everywhere(content);
+    for (_, content) in &mut contents.files {
+        *content = masker.mask_known_names(content);
     }
-    let readme = readme(&gathered, &mut masks);
-    archive.write(&readme, &gathered.files)?;
-    let missing: Vec<String> = gathered.missing.into_iter().map(|(name, _)| name).collect();
-    let made = json!({ "file": path, "missing": missing });
-    operator.output.show(&made, |_| {
+    let readme = render_readme(&contents, &mut masker);
+    archive.write(&readme, &contents.files)?;
+    let missing: Vec<String> = contents.missing.into_iter().map(|(name, _)| name).collect();
+    let summary = json!({ "file": path, "missing": missing });
+    operator.output.print(&summary, |_| {
         let missing = if missing.is_empty() { String::new() } else { format!("missing: {}\n", missing.join(", ")) };
         format!("{}\n{missing}Review it before you send it: its README lists the contents.\n", path.display())
     })

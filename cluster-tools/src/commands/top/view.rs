@@ -11,15 +11,15 @@ use ratatui::widgets::{Paragraph, Row, Table, Widget};
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::look::{Between, Look};
-use crate::commands::cluster::status::state;
-use crate::table::{cell, list};
+use super::sample::{SampleInterval, Sample};
+use crate::commands::cluster::status::format_member_state;
+use crate::table::{format_cell, array_field};
 
 /// Width of the output when there is no terminal.
-const WIDTH: u16 = 120;
+const TEXT_WIDTH: u16 = 120;
 /// Shown in place of a missing value.
-const NONE: &str = "-";
-const NODES: [(&str, u16); 11] = [
+const PLACEHOLDER: &str = "-";
+const NODE_COLUMNS: [(&str, u16); 11] = [
     ("NODE", 6),
     ("STATE", 16),
     ("REQUESTS/s", 10),
@@ -32,18 +32,18 @@ const NODES: [(&str, u16); 11] = [
     ("CLOCK", 8),
     ("CERTIFICATE", 11),
 ];
-const TOKENS: [(&str, u16); 3] = [("GRANT", 52), ("ISSUED/s", 10), ("REFUSED/s", 10)];
-const DAY: f64 = 86_400.0;
+const TOKEN_COLUMNS: [(&str, u16); 3] = [("GRANT", 52), ("ISSUED/s", 10), ("REFUSED/s", 10)];
+const SECONDS_PER_DAY: f64 = 86_400.0;
 
-pub(super) struct View {
-    verdict: Vec<String>,
+pub(super) struct TopView {
+    health: Vec<String>,
     nodes: Vec<Vec<String>>,
     tokens: Vec<Vec<String>>,
     backup: String,
 }
 
 /// Wraps text at word boundaries into lines of at most `width` columns.
-fn wrapped(text: &str, width: u16) -> Vec<String> {
+fn wrap_words(text: &str, width: u16) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut().filter(|line| line.width() + 1 + word.width() <= usize::from(width)) {
@@ -58,142 +58,142 @@ fn wrapped(text: &str, width: u16) -> Vec<String> {
 }
 
 /// Formats a value, or returns the placeholder if it is missing.
-fn shown(value: Option<f64>, show: impl Fn(f64) -> String) -> String {
-    value.map_or_else(|| NONE.to_owned(), show)
+fn format_optional(value: Option<f64>, formatter: impl Fn(f64) -> String) -> String {
+    value.map_or_else(|| PLACEHOLDER.to_owned(), formatter)
 }
 
-fn rate(value: f64) -> String {
+fn format_rate(value: f64) -> String {
     if value > 0.0 && value < 10.0 { format!("{value:.1}") } else { format!("{value:.0}") }
 }
 
-fn size(bytes: f64) -> String {
+fn format_size(bytes: f64) -> String {
     let mebibytes = bytes / 1_048_576.0;
     if mebibytes < 1024.0 { format!("{mebibytes:.0} MiB") } else { format!("{:.1} GiB", mebibytes / 1024.0) }
 }
 
-fn milliseconds(seconds: f64) -> String {
+fn format_milliseconds(seconds: f64) -> String {
     format!("{} ms", seconds * 1000.0)
 }
 
 /// Formats an age or a remaining time in minutes, hours or days.
-fn time(seconds: f64) -> String {
+fn format_time_span(seconds: f64) -> String {
     match seconds.abs() {
-        short if short < 7200.0 => format!("{:.0} min", seconds / 60.0),
-        short if short < 2.0 * DAY => format!("{:.0} h", seconds / 3600.0),
-        _ => format!("{:.0} days", seconds / DAY),
+        magnitude if magnitude < 7200.0 => format!("{:.0} min", seconds / 60.0),
+        magnitude if magnitude < 2.0 * SECONDS_PER_DAY => format!("{:.0} h", seconds / 3600.0),
+        _ => format!("{:.0} days", seconds / SECONDS_PER_DAY),
     }
 }
 
-fn node(now: &Look, between: Option<Between<'_>>, member: &Value, clock: f64) -> Vec<String> {
+fn build_node_row(current: &Sample, interval: Option<SampleInterval<'_>>, member: &Value, now_seconds: f64) -> Vec<String> {
     let id = member.get("id").and_then(Value::as_u64).unwrap_or_default();
-    let figure = |name: &str| now.figure(id, name);
-    let answers = now.figure(id, "woad_requests_under_way").is_some();
-    let between = between.filter(|_| answers);
-    let requests = |wanted: fn(&str) -> bool| {
-        let rates = between.as_ref()?.rates(id, "woad_http_requests_total").filter(|(code, _)| wanted(code));
-        Some(rates.fold(0.0, |all, (_, rate)| all + rate))
+    let metric_value = |name: &str| current.metric(id, name);
+    let is_responding = current.metric(id, "woad_requests_under_way").is_some();
+    let interval = interval.filter(|_| is_responding);
+    let requests = |matches_code: fn(&str) -> bool| {
+        let rates = interval.as_ref()?.rates(id, "woad_http_requests_total").filter(|(code, _)| matches_code(code));
+        Some(rates.fold(0.0, |total, (_, rate)| total + rate))
     };
-    let within = |metric: &str| shown(between.as_ref().and_then(|both| both.quantile(id, metric, 0.99)), milliseconds);
-    let ends = figure("woad_tls_certificate_not_after_timestamp_seconds").filter(|ends| *ends > 0.0);
+    let p99 = |metric: &str| format_optional(interval.as_ref().and_then(|samples| samples.quantile(id, metric, 0.99)), format_milliseconds);
+    let not_after = metric_value("woad_tls_certificate_not_after_timestamp_seconds").filter(|not_after| *not_after > 0.0);
     vec![
         id.to_string(),
-        state(&now.status, member),
-        shown(requests(|_| true), rate),
-        shown(requests(|code| code.starts_with('5')), rate),
-        within("woad_http_request_seconds"),
-        within("woad_commit_seconds"),
-        shown(figure("woad_requests_under_way"), |count| format!("{count:.0}")),
-        shown(figure("woad_memory_used_bytes"), size),
-        shown(figure("woad_disk_free_bytes"), size),
-        shown(figure("woad_clock_offset_seconds"), |offset| format!("{offset:+.1} s")),
-        shown(ends, |ends| time(ends - clock)),
+        format_member_state(&current.status, member),
+        format_optional(requests(|_| true), format_rate),
+        format_optional(requests(|code| code.starts_with('5')), format_rate),
+        p99("woad_http_request_seconds"),
+        p99("woad_commit_seconds"),
+        format_optional(metric_value("woad_requests_under_way"), |count| format!("{count:.0}")),
+        format_optional(metric_value("woad_memory_used_bytes"), format_size),
+        format_optional(metric_value("woad_disk_free_bytes"), format_size),
+        format_optional(metric_value("woad_clock_offset_seconds"), |offset| format!("{offset:+.1} s")),
+        format_optional(not_after, |not_after| format_time_span(not_after - now_seconds)),
     ]
 }
 
 /// Builds the rows of token rates by grant type, summed over all nodes.
-fn tokens(between: Between<'_>, members: &[Value]) -> Vec<Vec<String>> {
+fn build_token_rows(interval: SampleInterval<'_>, members: &[Value]) -> Vec<Vec<String>> {
     let mut grants: BTreeMap<&str, (f64, f64)> = BTreeMap::new();
     for id in members.iter().filter_map(|member| member.get("id").and_then(Value::as_u64)) {
-        for (labels, rate) in between.rates(id, "woad_tokens_total") {
+        for (labels, rate) in interval.rates(id, "woad_tokens_total") {
             let Some((grant, outcome)) = labels.rsplit_once(' ') else { continue };
-            let (issued, refused) = grants.entry(grant).or_default();
+            let (issued, rejected) = grants.entry(grant).or_default();
             match outcome {
                 "issued" => *issued += rate,
-                _ => *refused += rate,
+                _ => *rejected += rate,
             }
         }
     }
-    let row = |(grant, (issued, refused)): (&str, (f64, f64))| vec![grant.to_owned(), rate(issued), rate(refused)];
+    let row = |(grant, (issued, rejected)): (&str, (f64, f64))| vec![grant.to_owned(), format_rate(issued), format_rate(rejected)];
     grants.into_iter().map(row).collect()
 }
 
-impl View {
-    pub(super) fn new(now: &Look, before: Option<&Look>) -> Self {
-        let clock = SystemTime::now().duration_since(UNIX_EPOCH).map(|now| now.as_secs_f64()).unwrap_or_default();
-        let between = before.map(|before| Between { before, now });
-        let members = list(&now.status, "members");
-        let health = now.status.get("health");
-        let findings = health.map(|health| list(health, "findings")).unwrap_or_default();
+impl TopView {
+    pub(super) fn new(current: &Sample, previous: Option<&Sample>) -> Self {
+        let now_seconds = SystemTime::now().duration_since(UNIX_EPOCH).map(|current| current.as_secs_f64()).unwrap_or_default();
+        let interval = previous.map(|previous| SampleInterval { previous, current });
+        let members = array_field(&current.status, "members");
+        let health = current.status.get("health");
+        let findings = health.map(|health| array_field(health, "findings")).unwrap_or_default();
         let findings =
-            findings.iter().map(|finding| format!("- {}: {}", cell(finding, "what"), cell(finding, "remedy")));
+            findings.iter().map(|finding| format!("- {}: {}", format_cell(finding, "what"), format_cell(finding, "remedy")));
         let verified = members
             .iter()
-            .filter_map(|member| now.figure(member.get("id")?.as_u64()?, "woad_backup_verified_timestamp_seconds"));
+            .filter_map(|member| current.metric(member.get("id")?.as_u64()?, "woad_backup_verified_timestamp_seconds"));
         let verified = verified.fold(0.0, f64::max);
-        let backup = if verified > 0.0 { format!("{} old", time(clock - verified)) } else { "none".to_owned() };
+        let backup = if verified > 0.0 { format!("{} old", format_time_span(now_seconds - verified)) } else { "none".to_owned() };
         Self {
-            verdict: std::iter::once(health.map_or_else(String::new, |health| cell(health, "summary")))
+            health: std::iter::once(health.map_or_else(String::new, |health| format_cell(health, "summary")))
                 .chain(findings)
                 .collect(),
-            nodes: members.iter().map(|member| node(now, between, member, clock)).collect(),
-            tokens: between.map(|between| tokens(between, members)).unwrap_or_default(),
+            nodes: members.iter().map(|member| build_node_row(current, interval, member, now_seconds)).collect(),
+            tokens: interval.map(|interval| build_token_rows(interval, members)).unwrap_or_default(),
             backup: format!("Latest verified backup: {backup}"),
         }
     }
 
     /// Shows, above the last data, why it could not be refreshed.
-    pub(super) fn complain(&mut self, why: &str) {
-        self.verdict = vec![why.to_owned()];
+    pub(super) fn show_error(&mut self, reason: &str) {
+        self.health = vec![reason.to_owned()];
     }
 
-    fn verdict(&self, width: u16) -> Vec<String> {
-        self.verdict.iter().flat_map(|text| wrapped(text, width)).collect()
+    fn health_lines(&self, width: u16) -> Vec<String> {
+        self.health.iter().flat_map(|text| wrap_words(text, width)).collect()
     }
 
     fn height(&self) -> u16 {
         // Two table headings, the backup line, and a blank line between each of the four sections.
-        u16::try_from(self.verdict(WIDTH).len() + self.nodes.len() + self.tokens.len() + 6).unwrap_or(u16::MAX)
+        u16::try_from(self.health_lines(TEXT_WIDTH).len() + self.nodes.len() + self.tokens.len() + 6).unwrap_or(u16::MAX)
     }
 
     /// Renders the view as plain text for a file or a pipe.
-    pub(super) fn text(&self) -> String {
-        let area = Rect::new(0, 0, WIDTH, self.height());
+    pub(super) fn render_text(&self) -> String {
+        let area = Rect::new(0, 0, TEXT_WIDTH, self.height());
         let mut buffer = Buffer::empty(area);
         self.render(area, &mut buffer);
         let line = |row: &[ratatui::buffer::Cell]| {
             let text: String = row.iter().map(ratatui::buffer::Cell::symbol).collect();
             format!("{}\n", text.trim_end())
         };
-        buffer.content.chunks(usize::from(WIDTH)).map(line).collect()
+        buffer.content.chunks(usize::from(TEXT_WIDTH)).map(line).collect()
     }
 }
 
-fn table(columns: &[(&'static str, u16)], rows: &[Vec<String>]) -> Table<'static> {
+fn build_table(columns: &[(&'static str, u16)], rows: &[Vec<String>]) -> Table<'static> {
     let widths = columns.iter().map(|(_, width)| Constraint::Length(*width));
     let head = Row::new(columns.iter().map(|(name, _)| *name)).style(Style::new().bold());
     Table::new(rows.iter().map(|row| Row::new(row.clone())), widths).header(head).column_spacing(2)
 }
 
-impl Widget for &View {
+impl Widget for &TopView {
     fn render(self, area: Rect, buffer: &mut Buffer) {
-        let text = self.verdict(area.width);
+        let text = self.health_lines(area.width);
         let lines = |count: usize| Constraint::Length(u16::try_from(count).unwrap_or(u16::MAX));
         let parts = [lines(text.len()), lines(self.nodes.len() + 1), lines(self.tokens.len() + 1), lines(1)];
-        let [verdict, nodes, tokens, backup] = Layout::vertical(parts).spacing(1).areas(area);
+        let [health_area, nodes, tokens, backup] = Layout::vertical(parts).spacing(1).areas(area);
         let text: Vec<Line<'_>> = text.iter().map(|line| Line::raw(line.as_str())).collect();
-        Paragraph::new(text).render(verdict, buffer);
-        Widget::render(table(&NODES, &self.nodes), nodes, buffer);
-        Widget::render(table(&TOKENS, &self.tokens), tokens, buffer);
+        Paragraph::new(text).render(health_area, buffer);
+        Widget::render(build_table(&NODE_COLUMNS, &self.nodes), nodes, buffer);
+        Widget::render(build_table(&TOKEN_COLUMNS, &self.tokens), tokens, buffer);
         Line::raw(self.backup.as_str()).render(backup, buffer);
     }
 }
@@ -206,9 +206,9 @@ mod tests {
 
     use super::*;
 
-    fn look(at: Instant, issued: f64, fast: f64) -> Look {
+    fn build_sample(at: Instant, issued: f64, fast: f64) -> Sample {
         let member = |id: u64| json!({"id": id, "voter": true, "leader": id == 1});
-        let figures = json!({
+        let stats = json!({
             "woad_requests_under_way": 3,
             "woad_http_requests_total 200": issued,
             "woad_http_request_seconds 0.001": fast,
@@ -218,21 +218,21 @@ mod tests {
             "woad_tokens_total client_credentials issued": issued,
         });
         let status = json!({"health": {"summary": "healthy", "findings": []}, "members": [member(1), member(2)]});
-        let nodes = json!([{"node": 1, "figures": figures}, {"node": 2, "figures": null}]);
-        Look { at, status, figures: json!({ "nodes": nodes }) }
+        let nodes = json!([{"node": 1, "figures": stats}, {"node": 2, "figures": null}]);
+        Sample { taken_at: at, status, stats: json!({ "nodes": nodes }) }
     }
 
     #[test]
-    fn long_findings_are_broken_between_words() {
-        assert_eq!(wrapped("open the port, or correct it", 12), ["open the", "port, or", "correct it"]);
-        assert_eq!(wrapped("", 12), [""]);
+    fn long_findings_wrap_at_word_boundaries() {
+        assert_eq!(wrap_words("open the port, or correct it", 12), ["open the", "port, or", "correct it"]);
+        assert_eq!(wrap_words("", 12), [""]);
     }
 
     #[test]
-    fn what_has_grown_is_shown_a_second_and_a_silent_node_has_no_figures() {
+    fn counters_are_shown_as_rates_and_unresponsive_node_has_no_stats() {
         let start = Instant::now();
-        let (before, now) = (look(start, 100.0, 100.0), look(start + Duration::from_secs(2), 500.0, 200.0));
-        let text = View::new(&now, Some(&before)).text();
+        let (previous, current) = (build_sample(start, 100.0, 100.0), build_sample(start + Duration::from_secs(2), 500.0, 200.0));
+        let text = TopView::new(&current, Some(&previous)).render_text();
         let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
         assert_eq!(lines[0], ["healthy"]);
         assert_eq!(lines[3], ["1", "leads", "200", "0", "10", "ms", "-", "3", "100", "MiB", "-", "-", "-"], "{text}");

@@ -7,18 +7,18 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
 use woad_admin_api::user::{
-    CREATE_ADMINISTRATOR, CREATE_LINK, CreateAdministrator, CreateLink, END_SESSION, END_SESSIONS, SESSIONS,
-    SET_PASSWORD, SetPassword,
+    CREATE_ADMINISTRATOR, CREATE_LINK, CreateAdministratorRequest, CreatePasswordLinkRequest, TERMINATE_SESSION, TERMINATE_SESSIONS, SESSIONS,
+    SET_PASSWORD, SetPasswordRequest,
 };
 
-use super::{IdempotencyArgs, Operator, UserArgs};
-use crate::admin::Call;
-use crate::commands::token::up_to;
-use crate::failure::Failure;
-use crate::output::note;
+use super::{IdempotencyArgs, OperatorContext, UserArgs};
+use crate::admin::ApiCall;
+use crate::commands::token::parse_duration_up_to;
+use crate::error::CliError;
+use crate::output::print_note;
 use crate::password;
-use crate::table::{cell, columns, list};
-use crate::units::from_now;
+use crate::table::{format_cell, render_columns, array_field};
+use crate::units::format_relative_time;
 
 #[derive(Args)]
 pub(crate) struct SetPasswordArgs {
@@ -33,16 +33,16 @@ pub(crate) struct SetPasswordArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct LinkArgs {
+pub(crate) struct CreateLinkArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Link lifetime, such as 30m; at most 1h.
-    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = up_to_an_hour)]
+    #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration_up_to_hour)]
     ttl: Duration,
 }
 
 #[derive(Args)]
-pub(crate) struct SessionArgs {
+pub(crate) struct UserSessionsArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Terminate this session.
@@ -58,11 +58,11 @@ pub(crate) enum AdminCommand {
     /// Create the first administrator of a realm, and print a single-use link for setting the password.
     Create(CreateAdminArgs),
     /// List the administrators of a realm, including suspended ones.
-    List(AdminListArgs),
+    List(ListAdminsArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct AdminListArgs {
+pub(crate) struct ListAdminsArgs {
     /// Realm ID.
     realm: String,
 }
@@ -73,96 +73,96 @@ pub(crate) struct CreateAdminArgs {
     #[arg(long)]
     realm: String,
     #[command(flatten)]
-    administrator: CreateAdministrator,
+    administrator: CreateAdministratorRequest,
     #[command(flatten)]
     idempotency: IdempotencyArgs,
 }
 
-pub(super) async fn set_password(operator: &Operator, args: &SetPasswordArgs) -> Result<(), Failure> {
+pub(super) async fn set_password(operator: &OperatorContext, args: &SetPasswordArgs) -> Result<(), CliError> {
     let user = &args.user.user;
     let password = match &args.file {
         Some(path) => password::from_file(path)?,
         None => password::from_terminal(&format!("New password of {user}"))?,
     };
-    let body = SetPassword { password: Secret(password), temporary: args.temporary };
-    operator.call(args.user.send(&SET_PASSWORD, &[], &body)).await?;
-    let set = json!({ "password_set": user });
-    operator.output.show(&set, |set| format!("password of {} is set\n", cell(set, "password_set")))
+    let body = SetPasswordRequest { password: Secret(password), temporary: args.temporary };
+    operator.call(args.user.request_with_body(&SET_PASSWORD, &[], &body)).await?;
+    let result = json!({ "password_set": user });
+    operator.output.print(&result, |result| format!("password of {} is set\n", format_cell(result, "password_set")))
 }
 
-fn up_to_an_hour(text: &str) -> Result<Duration, String> {
-    up_to(Duration::from_secs(3600), text)
+fn parse_duration_up_to_hour(text: &str) -> Result<Duration, String> {
+    parse_duration_up_to(Duration::from_secs(3600), text)
 }
 
 /// Renders only the URL, so that the output can be piped to another program.
-fn url(answer: &Value) -> String {
-    if answer.get("url").is_some() { format!("{}\n", cell(answer, "url")) } else { String::new() }
+fn render_url(response: &Value) -> String {
+    if response.get("url").is_some() { format!("{}\n", format_cell(response, "url")) } else { String::new() }
 }
 
-pub(super) async fn link(operator: &Operator, args: &LinkArgs) -> Result<(), Failure> {
-    let body = CreateLink { valid_seconds: Some(args.ttl.as_secs()) };
-    let answer = operator.call(args.user.send(&CREATE_LINK, &[], &body)).await?;
-    operator.output.show(&answer, url)?;
-    note(&format!("the link is valid once, until {}; give it only to that user", cell(&answer, "expires_ms")));
+pub(super) async fn create_link(operator: &OperatorContext, args: &CreateLinkArgs) -> Result<(), CliError> {
+    let body = CreatePasswordLinkRequest { valid_seconds: Some(args.ttl.as_secs()) };
+    let response = operator.call(args.user.request_with_body(&CREATE_LINK, &[], &body)).await?;
+    operator.output.print(&response, render_url)?;
+    print_note(&format!("the link is valid once, until {}; give it only to that user", format_cell(&response, "expires_ms")));
     Ok(())
 }
 
-pub(super) async fn sessions(operator: &Operator, args: &SessionArgs) -> Result<(), Failure> {
-    let ended = |answer: &Value| format!("{} terminated\n", cell(answer, "ended"));
+pub(super) async fn run_sessions(operator: &OperatorContext, args: &UserSessionsArgs) -> Result<(), CliError> {
+    let render_count = |response: &Value| format!("{} terminated\n", format_cell(response, "ended"));
     if args.end_all {
-        return operator.tell(args.user.ask(&END_SESSIONS, &[]), ended).await;
+        return operator.call_and_show(args.user.request(&TERMINATE_SESSIONS, &[]), render_count).await;
     }
     if let Some(session) = &args.end {
-        return operator.tell(args.user.ask(&END_SESSION, &[session]), ended).await;
+        return operator.call_and_show(args.user.request(&TERMINATE_SESSION, &[session]), render_count).await;
     }
-    let table = |answer: &Value| {
-        let ago = |session: &Value, name: &str| {
-            session.get(name).and_then(Value::as_u64).and_then(from_now).unwrap_or_else(|| cell(session, name))
+    let table = |response: &Value| {
+        let relative_time = |session: &Value, name: &str| {
+            session.get(name).and_then(Value::as_u64).and_then(format_relative_time).unwrap_or_else(|| format_cell(session, name))
         };
         let row = |session: &Value| {
             let browser = if session.get("device").is_some() { "device" } else { "user_agent" };
-            let last_seen = ago(session, "last_seen_ms");
+            let last_seen = relative_time(session, "last_seen_ms");
             vec![
-                cell(session, "id"),
-                cell(session, browser),
-                cell(session, "address"),
+                format_cell(session, "id"),
+                format_cell(session, browser),
+                format_cell(session, "address"),
                 last_seen,
-                ago(session, "ends_ms"),
+                relative_time(session, "ends_ms"),
             ]
         };
         let wide = |session: &Value| {
-            let more = ["created_ms", "last_seen_ms", "ends_ms", "user_agent"].map(|name| cell(session, name));
-            [row(session).into_iter().take(3).collect(), more.to_vec()].concat()
+            let details = ["created_ms", "last_seen_ms", "ends_ms", "user_agent"].map(|name| format_cell(session, name));
+            [row(session).into_iter().take(3).collect(), details.to_vec()].concat()
         };
-        let sessions = list(answer, "sessions").iter();
+        let sessions = array_field(response, "sessions").iter();
         if operator.output.is_wide() {
             let headings = ["SESSION", "BROWSER", "ADDRESS", "SIGNED IN", "LAST SEEN", "ENDS", "USER AGENT"];
-            columns(&headings, &sessions.map(wide).collect::<Vec<_>>())
+            render_columns(&headings, &sessions.map(wide).collect::<Vec<_>>())
         } else {
             let headings = ["SESSION", "BROWSER", "ADDRESS", "LAST SEEN", "ENDS"];
-            columns(&headings, &sessions.map(row).collect::<Vec<_>>())
+            render_columns(&headings, &sessions.map(row).collect::<Vec<_>>())
         }
     };
-    operator.tell(args.user.ask(&SESSIONS, &[]), table).await
+    operator.call_and_show(args.user.request(&SESSIONS, &[]), table).await
 }
 
-pub(crate) async fn run_admin(operator: &Operator, command: AdminCommand) -> Result<(), Failure> {
+pub(crate) async fn run_admin(operator: &OperatorContext, command: AdminCommand) -> Result<(), CliError> {
     match command {
         AdminCommand::Create(args) => create_administrator(operator, &args).await,
-        AdminCommand::List(args) => super::list::administrators(operator, &args.realm).await,
+        AdminCommand::List(args) => super::list::list_administrators(operator, &args.realm).await,
     }
 }
 
-async fn create_administrator(operator: &Operator, args: &CreateAdminArgs) -> Result<(), Failure> {
-    let call = Call::send(&CREATE_ADMINISTRATOR, &[&args.realm], &args.administrator);
-    let answer = operator.call(call.with_key(args.idempotency.key())).await;
-    let answer = answer.map_err(|failure| args.idempotency.explain(failure))?;
-    operator.output.show(&answer, url)?;
-    if answer.get("url").is_some() {
-        let (name, until) = (&args.administrator.user_name, cell(&answer, "expires_ms"));
-        note(&format!("{name} can set a password at this link; it is valid once, until {until}"));
+async fn create_administrator(operator: &OperatorContext, args: &CreateAdminArgs) -> Result<(), CliError> {
+    let call = ApiCall::with_body(&CREATE_ADMINISTRATOR, &[&args.realm], &args.administrator);
+    let response = operator.call(call.with_idempotency_key(args.idempotency.key())).await;
+    let response = response.map_err(|failure| args.idempotency.add_retry_hint(failure))?;
+    operator.output.print(&response, render_url)?;
+    if response.get("url").is_some() {
+        let (name, expires) = (&args.administrator.user_name, format_cell(&response, "expires_ms"));
+        print_note(&format!("{name} can set a password at this link; it is valid once, until {expires}"));
     } else {
-        note(&cell(&answer, "note"));
+        print_note(&format_cell(&response, "note"));
     }
     Ok(())
 }

@@ -5,37 +5,37 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use woad_admin_api::erasure::{LIST, READMIT, Readmit, SHOW};
-use woad_admin_api::user::{self, DATA, DELETE};
+use woad_admin_api::erasure::{LIST, READMIT, ReadmitUserRequest, SHOW};
+use woad_admin_api::user::{self, EXPORT_DATA, DELETE};
 
-use super::{Operator, UserArgs};
-use crate::admin::{Call, Pages, is_id};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::output::note;
-use crate::table::{cell, columns, list as members};
+use super::{OperatorContext, UserArgs};
+use crate::admin::{ApiCall, Paginator, is_id};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::output::print_note;
+use crate::table::{format_cell, render_columns, array_field as members};
 
 /// How long the command waits for an erasure to complete. With a long audit log it takes several seconds.
-const PATIENCE: Duration = Duration::from_secs(60);
+const COMPLETION_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between checks of the erasure's progress.
-const PAUSE: Duration = Duration::from_millis(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 #[derive(Args)]
-pub(crate) struct EraseArgs {
+pub(crate) struct EraseUserArgs {
     #[command(flatten)]
     user: UserArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct ErasedArgs {
+pub(crate) struct ListErasuresArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct ReadmitArgs {
+pub(crate) struct ReadmitUserArgs {
     /// Realm ID.
     realm: String,
     /// The erased user's former user name, or one of their email addresses.
@@ -43,8 +43,8 @@ pub(crate) struct ReadmitArgs {
 }
 
 /// Formats the counts of removed records: "3 sessions, 12 audit events".
-fn went(erasure: &Value) -> String {
-    let removed = members(erasure, "removed").iter().map(|one| format!("{} {}", cell(one, "count"), cell(one, "what")));
+fn format_removed(erasure: &Value) -> String {
+    let removed = members(erasure, "removed").iter().map(|entry| format!("{} {}", format_cell(entry, "count"), format_cell(entry, "what")));
     removed.collect::<Vec<_>>().join(", ")
 }
 
@@ -52,50 +52,50 @@ fn is_done(erasure: &Value) -> bool {
     erasure.get("done_ms").is_some_and(Value::is_u64)
 }
 
-pub(super) async fn erase(operator: &Operator, args: &EraseArgs) -> Result<(), Failure> {
-    let UserArgs { realm, user: who } = &args.user;
-    let question =
-        format!("Erase {who} of realm {realm}? All data about this user is removed, and no restore brings it back.");
-    if is_id(who) {
+pub(super) async fn erase(operator: &OperatorContext, args: &EraseUserArgs) -> Result<(), CliError> {
+    let UserArgs { realm, user: user_ref } = &args.user;
+    let prompt =
+        format!("Erase {user_ref} of realm {realm}? All data about this user is removed, and no restore brings it back.");
+    if is_id(user_ref) {
         // A user who was already deleted cannot be looked up; only the audit log still refers to them.
-        args.confirmation.ask(&question)?;
+        args.confirmation.confirm(&prompt)?;
     } else {
-        operator.confirm(&args.confirmation, args.user.ask(&user::SHOW, &[]), &question).await?;
+        operator.confirm(&args.confirmation, args.user.request(&user::SHOW, &[]), &prompt).await?;
     }
-    let mut erasure = operator.call(args.user.ask(&DELETE, &[]).with("erase", "true")).await?;
-    let (id, begun) = (cell(&erasure, "id"), Instant::now());
-    while !is_done(&erasure) && begun.elapsed() < PATIENCE {
-        sleep(PAUSE).await;
-        erasure = operator.call(Call::ask(&SHOW, &[realm, &id])).await?;
+    let mut erasure = operator.call(args.user.request(&DELETE, &[]).query("erase", "true")).await?;
+    let (id, started) = (format_cell(&erasure, "id"), Instant::now());
+    while !is_done(&erasure) && started.elapsed() < COMPLETION_TIMEOUT {
+        sleep(POLL_INTERVAL).await;
+        erasure = operator.call(ApiCall::new(&SHOW, &[realm, &id])).await?;
     }
-    operator.output.show(&erasure, |erasure| format!("erased: {}\n", went(erasure)))?;
+    operator.output.print(&erasure, |erasure| format!("erased: {}\n", format_removed(erasure)))?;
     if is_done(&erasure) {
-        note(&format!("the audit log now refers to the user as {id}. Backups and logs outside Woad still contain the user's data"));
+        print_note(&format!("the audit log now refers to the user as {id}. Backups and logs outside Woad still contain the user's data"));
     } else {
-        note("the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
+        print_note("the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
             complete");
     }
     Ok(())
 }
 
-pub(super) async fn list(operator: &Operator, args: &ErasedArgs) -> Result<(), Failure> {
-    let found = Pages::new(&operator.admin, "erasures", || Call::ask(&LIST, &[&args.realm])).all().await?;
-    operator.output.show(&json!({ "erasures": found }), |answer| {
-        let row = |one: &Value| vec![cell(one, "id"), cell(one, "erased_ms"), cell(one, "done_ms"), went(one)];
-        let rows: Vec<_> = members(answer, "erasures").iter().map(row).collect();
-        columns(&["CALLED", "ERASED", "DONE", "REMOVED"], &rows)
+pub(super) async fn list(operator: &OperatorContext, args: &ListErasuresArgs) -> Result<(), CliError> {
+    let erasures = Paginator::new(&operator.admin, "erasures", || ApiCall::new(&LIST, &[&args.realm])).fetch_all().await?;
+    operator.output.print(&json!({ "erasures": erasures }), |response| {
+        let row = |entry: &Value| vec![format_cell(entry, "id"), format_cell(entry, "erased_ms"), format_cell(entry, "done_ms"), format_removed(entry)];
+        let rows: Vec<_> = members(response, "erasures").iter().map(row).collect();
+        render_columns(&["CALLED", "ERASED", "DONE", "REMOVED"], &rows)
     })
 }
 
-pub(super) async fn readmit(operator: &Operator, args: &ReadmitArgs) -> Result<(), Failure> {
-    let body = Readmit { login: args.login.clone() };
-    let call = Call::send(&READMIT, &[&args.realm], &body);
-    let told = |_: &Value| format!("{} is readmitted: an account with this name can be created again\n", args.login);
-    operator.tell(call, told).await
+pub(super) async fn readmit(operator: &OperatorContext, args: &ReadmitUserArgs) -> Result<(), CliError> {
+    let body = ReadmitUserRequest { login: args.login.clone() };
+    let call = ApiCall::with_body(&READMIT, &[&args.realm], &body);
+    let render = |_: &Value| format!("{} is readmitted: an account with this name can be created again\n", args.login);
+    operator.call_and_show(call, render).await
 }
 
 /// Prints a user's data, as JSON even in table mode, because it is meant to be given to the user.
-pub(super) async fn data(operator: &Operator, user: &UserArgs) -> Result<(), Failure> {
-    let held = operator.call(user.ask(&DATA, &[])).await?;
-    operator.output.show(&held, |held| format!("{held:#}\n"))
+pub(super) async fn export_data(operator: &OperatorContext, user: &UserArgs) -> Result<(), CliError> {
+    let data = operator.call(user.request(&EXPORT_DATA, &[])).await?;
+    operator.output.print(&data, |data| format!("{data:#}\n"))
 }

@@ -4,13 +4,13 @@ use clap::Args;
 use serde_json::Value;
 use woad_admin_api::user::{FACTORS, RESET_FACTORS};
 
-use super::{Operator, UserArgs};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, list, rows};
+use super::{OperatorContext, UserArgs};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, array_field, extract_rows};
 
 #[derive(Args)]
-pub(crate) struct FactorArgs {
+pub(crate) struct UserFactorsArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Remove all second factors and recovery codes, and terminate the user's sessions. The password alone is then
@@ -18,25 +18,25 @@ pub(crate) struct FactorArgs {
     #[arg(long)]
     reset: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, args: &FactorArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: &UserFactorsArgs) -> Result<(), CliError> {
     let UserArgs { realm, user } = &args.user;
     if !args.reset {
-        return operator.tell(args.user.ask(&FACTORS, &[]), table).await;
+        return operator.call_and_show(args.user.request(&FACTORS, &[]), render_factors).await;
     }
-    let question = format!("Remove all second factors of {user} of realm {realm}?");
-    operator.confirm(&args.confirmation, args.user.ask(&FACTORS, &[]), &question).await?;
-    operator.delete(args.user.ask(&RESET_FACTORS, &[]), "second factors of", user.as_str()).await
+    let prompt = format!("Remove all second factors of {user} of realm {realm}?");
+    operator.confirm(&args.confirmation, args.user.request(&FACTORS, &[]), &prompt).await?;
+    operator.delete(args.user.request(&RESET_FACTORS, &[]), "second factors of", user.as_str()).await
 }
 
-fn table(answer: &Value) -> String {
-    if list(answer, "factors").is_empty() {
+fn render_factors(response: &Value) -> String {
+    if array_field(response, "factors").is_empty() {
         return "no second factor\n".to_owned();
     }
-    let members = ["kind", "name", "signs_in_alone", "blocked", "created_ms", "used_ms"];
+    let keys = ["kind", "name", "signs_in_alone", "blocked", "created_ms", "used_ms"];
     let factors =
-        columns(&["KIND", "NAME", "ALONE", "BLOCKED", "ADDED", "LAST USED"], &rows(answer, "factors", &members));
-    format!("{factors}{} recovery codes left\n", cell(answer, "recovery_codes"))
+        render_columns(&["KIND", "NAME", "ALONE", "BLOCKED", "ADDED", "LAST USED"], &extract_rows(response, "factors", &keys));
+    format!("{factors}{} recovery codes left\n", format_cell(response, "recovery_codes"))
 }

@@ -7,13 +7,13 @@ use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 use woad_admin_api::user::{Attribute, Email, Label};
 
-use crate::commands::labels::{attribute, label};
-use crate::failure::Failure;
+use crate::commands::labels::{parse_attribute, parse_label};
+use crate::error::CliError;
 use crate::input;
 
 /// User fields, named as in the API. An empty string clears a field; a list is replaced as a whole.
 #[derive(Args, Serialize)]
-pub(super) struct FieldArgs {
+pub(super) struct UserFieldArgs {
     /// JSON file with fields named as in user show --output json; - for standard input. Options override the file.
     #[arg(long, alias = "from", value_name = "FILE")]
     #[serde(skip)]
@@ -25,7 +25,7 @@ pub(super) struct FieldArgs {
     display_name: Option<String>,
     /// Email address; can be repeated. The first is the primary address.
     #[arg(long = "email", value_name = "MAIL")]
-    #[serde(serialize_with = "addresses")]
+    #[serde(serialize_with = "serialize_emails")]
     emails: Vec<String>,
     /// The user's ID in the provisioning system.
     #[arg(long, value_name = "TEXT")]
@@ -34,12 +34,12 @@ pub(super) struct FieldArgs {
     #[arg(long, value_name = "TEXT")]
     affiliation: Option<String>,
     /// Attribute; can be repeated.
-    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = attribute)]
-    #[serde(serialize_with = "some")]
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = parse_attribute)]
+    #[serde(serialize_with = "serialize_non_empty")]
     attributes: Vec<Attribute>,
     /// Label; can be repeated.
-    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
-    #[serde(serialize_with = "some")]
+    #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = parse_label)]
+    #[serde(serialize_with = "serialize_non_empty")]
     labels: Vec<Label>,
     /// Mark the account as a service account, used by a program instead of a human.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
@@ -57,24 +57,24 @@ struct NameArgs {
 }
 
 /// Serializes an empty list as null, since the option was not given.
-fn some<T: Serialize, S: Serializer>(values: &[T], to: S) -> Result<S::Ok, S::Error> {
-    if values.is_empty() { to.serialize_none() } else { values.serialize(to) }
+fn serialize_non_empty<T: Serialize, S: Serializer>(values: &[T], serializer: S) -> Result<S::Ok, S::Error> {
+    if values.is_empty() { serializer.serialize_none() } else { values.serialize(serializer) }
 }
 
 /// Serializes email addresses, the first as the primary one; null if none is given. A single empty address becomes the
 /// empty list, which removes all existing addresses.
-fn addresses<S: Serializer>(values: &[String], to: S) -> Result<S::Ok, S::Error> {
-    if matches!(values, [none] if none.is_empty()) {
-        return Vec::<Email>::new().serialize(to);
+fn serialize_emails<S: Serializer>(values: &[String], serializer: S) -> Result<S::Ok, S::Error> {
+    if matches!(values, [only] if only.is_empty()) {
+        return Vec::<Email>::new().serialize(serializer);
     }
     let email =
-        |(place, value): (usize, &String)| Email { value: value.clone(), primary: place == 0, ..Email::default() };
-    some(&values.iter().enumerate().map(email).collect::<Vec<_>>(), to)
+        |(index, value): (usize, &String)| Email { value: value.clone(), primary: index == 0, ..Email::default() };
+    serialize_non_empty(&values.iter().enumerate().map(email).collect::<Vec<_>>(), serializer)
 }
 
-impl FieldArgs {
-    pub(super) fn read(&self) -> Result<Map<String, Value>, Failure> {
-        input::fields(self.file.as_deref(), self)
+impl UserFieldArgs {
+    pub(super) fn read(&self) -> Result<Map<String, Value>, CliError> {
+        input::merge_fields(self.file.as_deref(), self)
     }
 }
 
@@ -86,19 +86,19 @@ mod tests {
     use super::*;
 
     #[derive(Parser)]
-    struct Line {
+    struct TestCli {
         #[command(flatten)]
-        fields: FieldArgs,
+        fields: UserFieldArgs,
     }
 
-    fn read(words: &[&str]) -> Value {
-        let line = Line::try_parse_from(["x"].iter().chain(words)).unwrap();
-        Value::Object(line.fields.read().unwrap())
+    fn read(args: &[&str]) -> Value {
+        let cli = TestCli::try_parse_from(["x"].iter().chain(args)).unwrap();
+        Value::Object(cli.fields.read().unwrap())
     }
 
     #[test]
-    fn options_name_fields() {
-        let words =
+    fn options_set_fields() {
+        let args =
             ["--given", "Alice", "--email", "a@x", "--email", "b@x", "--attribute", "n=v=w", "--label", "p.q/n=v"];
         let email = |value: &str, primary: bool| json!({"value": value, "kind": "", "display": "", "primary": primary, "verified": true});
         let expected = json!({
@@ -107,14 +107,14 @@ mod tests {
             "attributes": [{"name": "n", "value": "v=w"}],
             "labels": [{"prefix": "p.q", "name": "n", "value": "v"}],
         });
-        assert_eq!(read(&words), expected);
+        assert_eq!(read(&args), expected);
         assert_eq!(read(&["--email", "", "--display-name", ""]), json!({"display_name": "", "emails": []}));
     }
 
     #[test]
-    fn options_join_the_files_name() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("user.json");
+    fn name_options_are_merged_with_the_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("user.json");
         std::fs::write(&path, r#"{"name":{"given":"A","family":"B"},"title":"Dr"}"#).unwrap();
         let fields = read(&["--file", path.to_str().unwrap(), "--family", "C"]);
         assert_eq!(fields, json!({"name": {"given": "A", "family": "C"}, "title": "Dr"}));

@@ -5,14 +5,14 @@ use serde_json::{Value, json};
 use woad_admin_api::Endpoint;
 use woad_admin_api::user::{APPLY_HELD_END_DATES, DROP_HELD_END_DATES, HELD_END_DATES};
 
-use crate::admin::{Call, Pages};
-use crate::commands::Operator;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, columns, list};
+use crate::admin::{ApiCall, Paginator};
+use crate::commands::OperatorContext;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, render_columns, array_field};
 
 #[derive(Args)]
-pub(crate) struct HeldArgs {
+pub(crate) struct HeldEndDatesArgs {
     /// Realm ID.
     realm: String,
     /// Include only this user's end dates, by ID or user name.
@@ -27,17 +27,17 @@ pub(crate) struct HeldArgs {
     #[arg(long)]
     drop: bool,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-impl HeldArgs {
-    fn call(&self, endpoint: &Endpoint) -> Call {
-        let call = Call::ask(endpoint, &[&self.realm]);
-        self.user.iter().fold(call, |call, user| call.with("user", user))
+impl HeldEndDatesArgs {
+    fn build_request(&self, endpoint: &Endpoint) -> ApiCall {
+        let call = ApiCall::new(endpoint, &[&self.realm]);
+        self.user.iter().fold(call, |call, user| call.query("user", user))
     }
 
     /// Describes the selected users for a confirmation prompt.
-    fn whose(&self) -> String {
+    fn describe_scope(&self) -> String {
         self.user.clone().unwrap_or_else(|| format!("all users in realm {}", self.realm))
     }
 }
@@ -45,22 +45,22 @@ impl HeldArgs {
 const COLUMNS: [&str; 3] = ["USER NAME", "APPLIES TO", "END"];
 
 /// Builds the cells of a held end date for [`COLUMNS`].
-fn cells(one: &Value) -> Vec<String> {
-    let user = if one.get("user_name").is_some() { "user_name" } else { "user" };
-    let what = match (one.get("role"), one.get("group")) {
-        (Some(_), Some(_)) => format!("role {} of group {}", cell(one, "role"), group(one)),
-        (Some(_), None) => format!("role {}", cell(one, "role")),
-        (None, Some(_)) => format!("member of {}", group(one)),
+fn build_row(entry: &Value) -> Vec<String> {
+    let user = if entry.get("user_name").is_some() { "user_name" } else { "user" };
+    let subject = match (entry.get("role"), entry.get("group")) {
+        (Some(_), Some(_)) => format!("role {} of group {}", format_cell(entry, "role"), group_name(entry)),
+        (Some(_), None) => format!("role {}", format_cell(entry, "role")),
+        (None, Some(_)) => format!("member of {}", group_name(entry)),
         (None, None) => "account".to_owned(),
     };
-    vec![cell(one, user), what, cell(one, "end_ms")]
+    vec![format_cell(entry, user), subject, format_cell(entry, "end_ms")]
 }
 
-fn table(held: &[Value]) -> String {
-    let row = |one: &Value| [cells(one), vec![cell(one, "extended_ms"), cell(one, "superseded")]].concat();
-    let titles = [COLUMNS.as_slice(), &["CURRENT END", "SUPERSEDED"]].concat();
-    let table = columns(&titles, &held.iter().map(row).collect::<Vec<_>>());
-    if held.iter().any(|one| one.get("superseded") == Some(&Value::Bool(true))) {
+fn render_held(held: &[Value]) -> String {
+    let row = |entry: &Value| [build_row(entry), vec![format_cell(entry, "extended_ms"), format_cell(entry, "superseded")]].concat();
+    let headings = [COLUMNS.as_slice(), &["CURRENT END", "SUPERSEDED"]].concat();
+    let table = render_columns(&headings, &held.iter().map(row).collect::<Vec<_>>());
+    if held.iter().any(|entry| entry.get("superseded") == Some(&Value::Bool(true))) {
         format!(
             "{table}\n--apply drops superseded dates: the account, membership or role was removed or has a new end date.\n"
         )
@@ -69,58 +69,58 @@ fn table(held: &[Value]) -> String {
     }
 }
 
-fn dropped_table(dropped: &[Value]) -> String {
+fn render_dropped(dropped: &[Value]) -> String {
     if dropped.is_empty() {
         return String::new();
     }
-    format!("\nDropped:\n{}", columns(&COLUMNS, &dropped.iter().map(cells).collect::<Vec<_>>()))
+    format!("\nDropped:\n{}", render_columns(&COLUMNS, &dropped.iter().map(build_row).collect::<Vec<_>>()))
 }
 
-fn group(one: &Value) -> String {
-    cell(one, if one.get("group_name").is_some() { "group_name" } else { "group" })
+fn group_name(entry: &Value) -> String {
+    format_cell(entry, if entry.get("group_name").is_some() { "group_name" } else { "group" })
 }
 
-pub(crate) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Failure> {
-    let whose = args.whose();
+pub(crate) async fn run(operator: &OperatorContext, args: &HeldEndDatesArgs) -> Result<(), CliError> {
+    let scope = args.describe_scope();
     if args.apply {
-        let question = format!("Apply the held end dates of {whose}? Anything already past its end date expires immediately.");
-        operator.confirm(&args.confirmation, args.call(&HELD_END_DATES), &question).await?;
-        return settle(operator, args, &APPLY_HELD_END_DATES).await;
+        let prompt = format!("Apply the held end dates of {scope}? Anything already past its end date expires immediately.");
+        operator.confirm(&args.confirmation, args.build_request(&HELD_END_DATES), &prompt).await?;
+        return apply_or_drop(operator, args, &APPLY_HELD_END_DATES).await;
     }
     if args.drop {
-        let question = format!("Drop the held end dates of {whose} permanently?");
-        operator.confirm(&args.confirmation, args.call(&HELD_END_DATES), &question).await?;
-        return settle(operator, args, &DROP_HELD_END_DATES).await;
+        let prompt = format!("Drop the held end dates of {scope} permanently?");
+        operator.confirm(&args.confirmation, args.build_request(&HELD_END_DATES), &prompt).await?;
+        return apply_or_drop(operator, args, &DROP_HELD_END_DATES).await;
     }
-    let held = Pages::new(&operator.admin, "held", || args.call(&HELD_END_DATES)).all().await?;
-    operator.output.show(&json!({ "held": held }), |shown| table(list(shown, "held")))
+    let held = Paginator::new(&operator.admin, "held", || args.build_request(&HELD_END_DATES)).fetch_all().await?;
+    operator.output.print(&json!({ "held": held }), |output| render_held(array_field(output, "held")))
 }
 
 /// Applies or drops all selected end dates, page by page.
-async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Result<(), Failure> {
+async fn apply_or_drop(operator: &OperatorContext, args: &HeldEndDatesArgs, endpoint: &Endpoint) -> Result<(), CliError> {
     let (mut applied, mut dropped, mut kept) = (0, 0, Vec::new());
     let mut dropped_dates = Vec::new();
     let mut after: Option<String> = None;
     loop {
-        let call = after.iter().fold(args.call(endpoint), |call, after| call.with("after", after));
-        let answer = operator.call(call).await?;
-        let number = |name: &str| answer.get(name).and_then(Value::as_u64).unwrap_or_default();
+        let call = after.iter().fold(args.build_request(endpoint), |call, after| call.query("after", after));
+        let response = operator.call(call).await?;
+        let number = |name: &str| response.get(name).and_then(Value::as_u64).unwrap_or_default();
         applied += number("applied");
         dropped += number("dropped");
-        dropped_dates.extend(list(&answer, "dropped_dates").iter().cloned());
-        kept.extend(list(&answer, "kept").iter().cloned());
-        let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
+        dropped_dates.extend(array_field(&response, "dropped_dates").iter().cloned());
+        kept.extend(array_field(&response, "kept").iter().cloned());
+        let next = response.get("next").and_then(Value::as_str).map(str::to_owned);
         // Stop on a repeated cursor, which would otherwise loop forever.
         if next.is_none() || next == after {
             break;
         }
         after = next;
     }
-    let settled = json!({ "applied": applied, "dropped": dropped, "dropped_dates": dropped_dates, "kept": kept });
-    operator.output.show(&settled, |_| {
-        let stay = |one: &Value| format!("{} remains on hold: {}\n", cell(one, "user_name"), cell(one, "why"));
-        let kept: String = kept.iter().map(stay).collect();
-        format!("{applied} applied, {dropped} dropped\n{kept}{}", dropped_table(&dropped_dates))
+    let summary = json!({ "applied": applied, "dropped": dropped, "dropped_dates": dropped_dates, "kept": kept });
+    operator.output.print(&summary, |_| {
+        let format_kept = |entry: &Value| format!("{} remains on hold: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"));
+        let kept: String = kept.iter().map(format_kept).collect();
+        format!("{applied} applied, {dropped} dropped\n{kept}{}", render_dropped(&dropped_dates))
     })
 }
 
@@ -132,11 +132,11 @@ mod tests {
     fn superseded_dates_are_marked_in_the_list_and_named_when_dropped() {
         let date =
             |name, superseded| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": superseded });
-        let listed = table(&[date("alice", false), date("bob", true)]);
+        let listed = render_held(&[date("alice", false), date("bob", true)]);
         let marks: Vec<_> = listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
         assert_eq!(marks, ["SUPERSEDED", "no", "yes"]);
-        assert!(listed.contains("--apply drops") && !table(&[date("alice", false)]).contains("--apply"));
-        let dropped = dropped_table(&[date("bob", true)]);
+        assert!(listed.contains("--apply drops") && !render_held(&[date("alice", false)]).contains("--apply"));
+        let dropped = render_dropped(&[date("bob", true)]);
         assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");
     }
 }

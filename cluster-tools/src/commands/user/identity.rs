@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use woad_admin_api::user::{
-    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, KnownSshKey, LINK_ACCOUNT, LinkedAccount, Provider, REMOVE_CERTIFICATE,
+    ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, RemoveSshKeyRequest, LINK_ACCOUNT, LinkedAccount, ProviderProtocol, REMOVE_CERTIFICATE,
     REMOVE_SSH_KEY, SshKey, UNLINK_ACCOUNT,
 };
 
 use super::UserArgs;
-use crate::admin::Call;
-use crate::failure::Failure;
+use crate::admin::ApiCall;
+use crate::error::CliError;
 use crate::input;
 
 #[derive(Subcommand)]
@@ -44,12 +44,12 @@ pub(crate) struct AddCertificateArgs {
     #[command(flatten)]
     certificate: CertificateArgs,
     #[command(flatten)]
-    rank: RankArgs,
+    rank: LabelAndPrimaryArgs,
 }
 
 /// Options for a certificate or key that is being added.
 #[derive(Args)]
-pub(crate) struct RankArgs {
+pub(crate) struct LabelAndPrimaryArgs {
     /// A descriptive label.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     label: String,
@@ -59,8 +59,8 @@ pub(crate) struct RankArgs {
 }
 
 impl CertificateArgs {
-    fn body(&self) -> Result<Certificate, Failure> {
-        let pem = self.file.as_deref().map(input::text).transpose()?;
+    fn build_body(&self) -> Result<Certificate, CliError> {
+        let pem = self.file.as_deref().map(input::read_text).transpose()?;
         let text = |value: &Option<String>| value.clone().unwrap_or_default();
         Ok(Certificate {
             subject: text(&self.subject),
@@ -72,16 +72,16 @@ impl CertificateArgs {
 }
 
 impl AddCertificateArgs {
-    pub(super) fn call(self) -> Result<Call, Failure> {
-        let Self { certificate, rank: RankArgs { label, primary } } = self;
-        let body = Certificate { label, primary, ..certificate.body()? };
-        Ok(certificate.user.send(&ADD_CERTIFICATE, &[], &body))
+    pub(super) fn into_request(self) -> Result<ApiCall, CliError> {
+        let Self { certificate, rank: LabelAndPrimaryArgs { label, primary } } = self;
+        let body = Certificate { label, primary, ..certificate.build_body()? };
+        Ok(certificate.user.request_with_body(&ADD_CERTIFICATE, &[], &body))
     }
 }
 
 impl CertificateArgs {
-    pub(super) fn call(self) -> Result<Call, Failure> {
-        Ok(self.user.send(&REMOVE_CERTIFICATE, &[], &self.body()?))
+    pub(super) fn into_remove_request(self) -> Result<ApiCall, CliError> {
+        Ok(self.user.request_with_body(&REMOVE_CERTIFICATE, &[], &self.build_body()?))
     }
 }
 
@@ -90,7 +90,7 @@ pub(crate) enum SshKeyCommand {
     /// Add a public key, or update the label and primary flag of one that the user already has.
     Add(AddSshKeyArgs),
     /// Remove a public key.
-    Remove(SshKeyArgs),
+    Remove(RemoveSshKeyArgs),
 }
 
 #[derive(Args)]
@@ -101,11 +101,11 @@ pub(crate) struct AddSshKeyArgs {
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
-    rank: RankArgs,
+    rank: LabelAndPrimaryArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct SshKeyArgs {
+pub(crate) struct RemoveSshKeyArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Key fingerprint, as printed by user show or `ssh-keygen -l`.
@@ -113,34 +113,34 @@ pub(crate) struct SshKeyArgs {
 }
 
 impl SshKeyCommand {
-    pub(super) fn call(self) -> Result<Call, Failure> {
+    pub(super) fn into_request(self) -> Result<ApiCall, CliError> {
         Ok(match self {
-            Self::Add(AddSshKeyArgs { user, file, rank: RankArgs { label, primary } }) => {
-                let value = input::text(&file)?.trim().to_owned();
-                user.send(&ADD_SSH_KEY, &[], &SshKey { value, label, primary })
+            Self::Add(AddSshKeyArgs { user, file, rank: LabelAndPrimaryArgs { label, primary } }) => {
+                let value = input::read_text(&file)?.trim().to_owned();
+                user.request_with_body(&ADD_SSH_KEY, &[], &SshKey { value, label, primary })
             }
-            Self::Remove(SshKeyArgs { user, fingerprint }) => {
-                user.send(&REMOVE_SSH_KEY, &[], &KnownSshKey { fingerprint })
+            Self::Remove(RemoveSshKeyArgs { user, fingerprint }) => {
+                user.request_with_body(&REMOVE_SSH_KEY, &[], &RemoveSshKeyRequest { fingerprint })
             }
         })
     }
 }
 
 #[derive(Subcommand)]
-pub(crate) enum AccountCommand {
+pub(crate) enum LinkedAccountCommand {
     /// Link a user's account at another identity provider.
-    Add(AccountArgs),
+    Add(LinkedAccountArgs),
     /// Unlink an account.
-    Remove(AccountArgs),
+    Remove(LinkedAccountArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct AccountArgs {
+pub(crate) struct LinkedAccountArgs {
     #[command(flatten)]
     user: UserArgs,
     /// Protocol of the identity provider.
     #[arg(long, value_enum)]
-    kind: Provider,
+    kind: ProviderProtocol,
     /// Issuer or entity ID of the identity provider.
     #[arg(long, value_name = "URI")]
     issuer: String,
@@ -149,12 +149,12 @@ pub(crate) struct AccountArgs {
     subject: String,
 }
 
-impl AccountCommand {
-    pub(super) fn call(self) -> Call {
-        let (endpoint, AccountArgs { user, kind, issuer, subject }) = match self {
+impl LinkedAccountCommand {
+    pub(super) fn into_request(self) -> ApiCall {
+        let (endpoint, LinkedAccountArgs { user, kind, issuer, subject }) = match self {
             Self::Add(account) => (LINK_ACCOUNT, account),
             Self::Remove(account) => (UNLINK_ACCOUNT, account),
         };
-        user.send(&endpoint, &[], &LinkedAccount { kind, issuer, subject })
+        user.request_with_body(&endpoint, &[], &LinkedAccount { kind, issuer, subject })
     }
 }

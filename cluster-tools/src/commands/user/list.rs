@@ -3,18 +3,18 @@
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use serde_json::{Value, json};
-use woad_admin_api::order::{UserAuthority, UserOrder, UserStatus};
+use woad_admin_api::user_list::{UserAuthority, UserOrder, UserStatus};
 use woad_admin_api::user::LIST;
 
 use super::view;
-use crate::admin::{Call, Pages};
-use crate::commands::Operator;
-use crate::failure::Failure;
-use crate::output::note;
-use crate::table::{columns, list};
+use crate::admin::{ApiCall, Paginator};
+use crate::commands::OperatorContext;
+use crate::error::CliError;
+use crate::output::print_note;
+use crate::table::{render_columns, array_field};
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListUsersArgs {
     /// Realm ID.
     realm: String,
     /// List only users whose names and email addresses contain all of these words.
@@ -48,56 +48,56 @@ pub(crate) struct ListArgs {
     email: Option<String>,
 }
 
-impl ListArgs {
+impl ListUsersArgs {
     /// Builds the request for the first page.
-    fn call(&self) -> Call {
-        let call = Call::ask(&LIST, &[&self.realm]);
+    fn build_request(&self) -> ApiCall {
+        let call = ApiCall::new(&LIST, &[&self.realm]);
         if let Some(email) = &self.email {
-            return call.with("email", email);
+            return call.query("email", email);
         }
-        let call = call.with("sort", &self.sort.name());
-        let call = if self.reverse { call.with("reverse", "true") } else { call };
-        let call = self.status.iter().fold(call, |call, status| call.with("status", &status.name()));
-        let call = self.authority.iter().fold(call, |call, authority| call.with("authority", &authority.name()));
+        let call = call.query("sort", &self.sort.name());
+        let call = if self.reverse { call.query("reverse", "true") } else { call };
+        let call = self.status.iter().fold(call, |call, status| call.query("status", &status.name()));
+        let call = self.authority.iter().fold(call, |call, authority| call.query("authority", &authority.name()));
         // Ignore a blank search string.
         let search = self.search.iter().filter(|text| !text.trim().is_empty());
-        search.fold(call, |call, search| call.with("search", search))
+        search.fold(call, |call, search| call.query("search", search))
     }
 }
 
 /// `woadctl admin list`
-pub(super) async fn administrators(operator: &Operator, realm: &str) -> Result<(), Failure> {
-    let first = || {
+pub(super) async fn list_administrators(operator: &OperatorContext, realm: &str) -> Result<(), CliError> {
+    let first_page = || {
         let administrator = UserAuthority::Administrator.name();
-        Call::ask(&LIST, &[realm]).with("sort", &UserOrder::UserName.name()).with("authority", &administrator)
+        ApiCall::new(&LIST, &[realm]).query("sort", &UserOrder::UserName.name()).query("authority", &administrator)
     };
-    let found = Pages::new(&operator.admin, "users", first).all().await?;
-    operator.output.show(&json!({ "users": found }), |answer| table(answer, operator.output.is_wide()))
+    let result = Paginator::new(&operator.admin, "users", first_page).fetch_all().await?;
+    operator.output.print(&json!({ "users": result }), |response| render_users(response, operator.output.is_wide()))
 }
 
-fn table(answer: &Value, is_wide: bool) -> String {
-    let rows = |row: fn(&Value) -> Vec<String>| list(answer, "users").iter().map(row).collect::<Vec<_>>();
+fn render_users(response: &Value, is_wide: bool) -> String {
+    let rows = |row: fn(&Value) -> Vec<String>| array_field(response, "users").iter().map(row).collect::<Vec<_>>();
     if is_wide {
         let headings = ["USER NAME", "NAME", "STATUS", "E-MAIL", "AUTHORITY", "AFFILIATION", "ENDS", "CREATED", "ID"];
-        columns(&headings, &rows(view::wide_row))
+        render_columns(&headings, &rows(view::build_wide_row))
     } else {
-        columns(&["USER NAME", "NAME", "STATUS", "E-MAIL"], &rows(view::row))
+        render_columns(&["USER NAME", "NAME", "STATUS", "E-MAIL"], &rows(view::build_row))
     }
 }
 
-pub(crate) async fn run(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
-    let pages = Pages::new(&operator.admin, "users", || args.call()).behind(args.after.clone());
-    let found = pages.at_most(args.limit).await?;
-    let count = found.entries.len();
-    let mut shown = json!({ "users": found.entries });
-    if let (Some(fields), Some(next)) = (shown.as_object_mut(), &found.next) {
+pub(crate) async fn run(operator: &OperatorContext, args: &ListUsersArgs) -> Result<(), CliError> {
+    let pages = Paginator::new(&operator.admin, "users", || args.build_request()).starting_after(args.after.clone());
+    let result = pages.fetch_up_to(args.limit).await?;
+    let count = result.entries.len();
+    let mut output = json!({ "users": result.entries });
+    if let (Some(fields), Some(next)) = (output.as_object_mut(), &result.next) {
         fields.insert("next".to_owned(), next.as_str().into());
-        fields.extend(found.total.map(|total| ("total".to_owned(), Value::from(total))));
+        fields.extend(result.total.map(|total| ("total".to_owned(), Value::from(total))));
     }
-    operator.output.show(&shown, |answer| table(answer, operator.output.is_wide()))?;
-    if let Some(next) = found.next {
-        let of = found.total.map(|total| format!(" of {total}")).unwrap_or_default();
-        note(&format!("{count}{of} users; for the next page, add --after {next}"));
+    operator.output.print(&output, |response| render_users(response, operator.output.is_wide()))?;
+    if let Some(next) = result.next {
+        let total_suffix = result.total.map(|total| format!(" of {total}")).unwrap_or_default();
+        print_note(&format!("{count}{total_suffix} users; for the next page, add --after {next}"));
     }
     Ok(())
 }

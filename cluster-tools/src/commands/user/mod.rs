@@ -1,6 +1,6 @@
 //! `woadctl user …` and `woadctl admin …`
 
-mod access;
+mod credentials;
 mod erasure;
 mod factors;
 mod fields;
@@ -8,7 +8,7 @@ mod held_end_dates;
 mod identity;
 mod list;
 mod move_issuer;
-mod taken;
+mod conflict;
 mod view;
 
 use std::path::PathBuf;
@@ -16,44 +16,44 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use serde_json::Value;
 use woad_admin_api::Endpoint;
-use woad_admin_api::order::UserAuthority;
+use woad_admin_api::user_list::UserAuthority;
 use woad_admin_api::user::{
     Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE, SET_ATTRIBUTE,
-    SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTime, SetValue, UPDATE, WITHDRAW,
+    SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTimeRequest, SetValueRequest, UPDATE, REVOKE,
 };
 
 use super::idempotency::IdempotencyArgs;
-use super::labels::{attribute, key, label};
-use super::{Operator, idle};
-use crate::admin::{Call, reference};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::moment::{End, Moment, end, end_or_never};
+use super::labels::{parse_attribute, qualified_name, parse_label};
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, format_reference};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::timestamp::{EndTime, EpochMillis, parse_end, parse_end_or_never};
 use crate::password;
-use taken::Names;
+use conflict::RequestedLogins;
 
-pub(crate) use access::{AdminCommand, run_admin};
+pub(crate) use credentials::{AdminCommand, run_admin};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum UserCommand {
     /// Create a user. The user can sign in once a password is set (user link, user set-password).
-    Create(CreateArgs),
+    Create(CreateUserArgs),
     /// List the users of a realm.
-    List(list::ListArgs),
+    List(list::ListUsersArgs),
     /// Show a user and their groups. The password is never shown.
     Show(UserArgs),
     /// Update the specified fields of a user.
-    Update(UpdateArgs),
+    Update(UpdateUserArgs),
     /// Delete a user. The user name is released and all tokens are revoked immediately; related data is removed in the
     /// background.
-    Delete(DeleteArgs),
+    Delete(DeleteUserArgs),
     /// Erase a user. All data about the user is removed, including from the audit log, and the user name cannot be
     /// reused.
-    Erase(erasure::EraseArgs),
+    Erase(erasure::EraseUserArgs),
     /// List erasures and what they removed. The list does not identify the users.
-    Erased(erasure::ErasedArgs),
+    Erased(erasure::ListErasuresArgs),
     /// Allow the user name of an erased user to be used again.
-    Readmit(erasure::ReadmitArgs),
+    Readmit(erasure::ReadmitUserArgs),
     /// Export all data held about a user as JSON, to be given to that user.
     Data(UserArgs),
     /// Suspend a user. This blocks sign-in and revokes the user's sessions and tokens on every node.
@@ -63,13 +63,13 @@ pub(crate) enum Command {
     #[command(aliases = ["restore", "enable"])]
     Resume(UserArgs),
     /// Set the end time of an account; `never` clears it.
-    SetEndTime(EndTimeArgs),
+    SetEndTime(SetEndTimeArgs),
     /// List the end dates that have been on hold since the cluster was restored, and apply or drop them.
-    HeldEndDates(held_end_dates::HeldArgs),
+    HeldEndDates(held_end_dates::HeldEndDatesArgs),
     /// Grant a user the administrator or reader role of the realm.
-    Grant(AuthorityArgs),
+    Grant(UserAuthorityArgs),
     /// Revoke a user's administrator or reader role.
-    Withdraw(AuthorityArgs),
+    Withdraw(UserAuthorityArgs),
     /// Manage a user's attributes.
     #[command(subcommand)]
     Attribute(AttributeCommand),
@@ -84,15 +84,15 @@ pub(crate) enum Command {
     SshKey(identity::SshKeyCommand),
     /// Manage a user's linked accounts at other identity providers.
     #[command(subcommand)]
-    LinkIdentity(identity::AccountCommand),
+    LinkIdentity(identity::LinkedAccountCommand),
     /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
-    SetPassword(access::SetPasswordArgs),
+    SetPassword(credentials::SetPasswordArgs),
     /// Print a single-use link at which the user can set a password.
-    Link(access::LinkArgs),
+    Link(credentials::CreateLinkArgs),
     /// List a user's second factors, or remove them all if the user has lost them.
-    Factors(factors::FactorArgs),
+    Factors(factors::UserFactorsArgs),
     /// List or terminate a user's sessions.
-    Sessions(access::SessionArgs),
+    Sessions(credentials::UserSessionsArgs),
 }
 
 #[derive(Subcommand)]
@@ -106,9 +106,9 @@ pub(crate) enum AttributeCommand {
 #[derive(Subcommand)]
 pub(crate) enum LabelCommand {
     /// Set one label and keep the others.
-    Set(LabelArgs),
+    Set(UserLabelArgs),
     /// Remove one label, regardless of its value.
-    Remove(LabelArgs),
+    Remove(UserLabelArgs),
 }
 
 #[derive(Args)]
@@ -120,19 +120,19 @@ pub(crate) struct UserArgs {
 }
 
 impl UserArgs {
-    /// Builds a request about this user. `rest` fills in the path parameters that follow the user.
-    fn ask<B>(&self, endpoint: &Endpoint<B>, rest: &[&str]) -> Call {
-        Call::ask(endpoint, &[&[&*self.realm, &reference(&self.user)], rest].concat())
+    /// Builds a request about this user. `segments` fills in the path parameters that follow the user.
+    fn request<B>(&self, endpoint: &Endpoint<B>, segments: &[&str]) -> ApiCall {
+        ApiCall::new(endpoint, &[&[&*self.realm, &format_reference(&self.user)], segments].concat())
     }
 
     /// Builds a request about this user, with a body.
-    fn send<B: serde::Serialize>(&self, endpoint: &Endpoint<B>, rest: &[&str], body: &B) -> Call {
-        Call::send(endpoint, &[&[&*self.realm, &reference(&self.user)], rest].concat(), body)
+    fn request_with_body<B: serde::Serialize>(&self, endpoint: &Endpoint<B>, segments: &[&str], body: &B) -> ApiCall {
+        ApiCall::with_body(endpoint, &[&[&*self.realm, &format_reference(&self.user)], segments].concat(), body)
     }
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateUserArgs {
     /// Realm ID.
     realm: String,
     /// User name.
@@ -141,13 +141,13 @@ pub(crate) struct CreateArgs {
     #[arg(long, value_name = "UUID")]
     id: Option<String>,
     #[command(flatten)]
-    fields: fields::FieldArgs,
+    fields: fields::UserFieldArgs,
     /// Create the user as suspended.
     #[arg(long)]
     suspended: bool,
     /// End time of the account. A date without a time means the end of that day.
-    #[arg(long, alias = "end-time", value_name = "MOMENT", value_parser = end)]
-    ends: Option<Moment>,
+    #[arg(long, alias = "end-time", value_name = "MOMENT", value_parser = parse_end)]
+    ends: Option<EpochMillis>,
     /// File with the password on its first line; - for standard input.
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
@@ -156,36 +156,36 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct UpdateArgs {
+pub(crate) struct UpdateUserArgs {
     #[command(flatten)]
     user: UserArgs,
     /// New user name.
     #[arg(long, value_name = "NAME")]
     user_name: Option<String>,
     #[command(flatten)]
-    fields: fields::FieldArgs,
+    fields: fields::UserFieldArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteUserArgs {
     #[command(flatten)]
     user: UserArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct EndTimeArgs {
+pub(crate) struct SetEndTimeArgs {
     #[command(flatten)]
     user: UserArgs,
     /// End time: a date such as 2027-01-31 (the end of that day), "2027-01-31 12:00", or `never`. The user's sessions
     /// and tokens are invalid from then on.
-    #[arg(value_name = "MOMENT", value_parser = end_or_never)]
-    end: End,
+    #[arg(value_name = "MOMENT", value_parser = parse_end_or_never)]
+    end: EndTime,
 }
 
 #[derive(Args)]
-pub(crate) struct AuthorityArgs {
+pub(crate) struct UserAuthorityArgs {
     #[command(flatten)]
     user: UserArgs,
     /// The role to grant or revoke.
@@ -198,7 +198,7 @@ pub(crate) struct SetAttributeArgs {
     #[command(flatten)]
     user: UserArgs,
     /// The attribute to set.
-    #[arg(value_name = "NAME=VALUE", value_parser = attribute)]
+    #[arg(value_name = "NAME=VALUE", value_parser = parse_attribute)]
     attribute: Attribute,
 }
 
@@ -211,58 +211,58 @@ pub(crate) struct RemoveAttributeArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct LabelArgs {
+pub(crate) struct UserLabelArgs {
     #[command(flatten)]
     user: UserArgs,
     /// The label to set or remove.
-    #[arg(value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
+    #[arg(value_name = "[PREFIX/]NAME[=VALUE]", value_parser = parse_label)]
     label: Label,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: UserCommand) -> Result<(), CliError> {
     let call = match command {
-        Command::Create(args) => return create(operator, args).await,
-        Command::List(args) => return list::run(operator, &args).await,
-        Command::Update(args) => return update(operator, &args).await,
-        Command::Delete(args) => return delete(operator, &args).await,
-        Command::Erase(args) => return erasure::erase(operator, &args).await,
-        Command::Erased(args) => return erasure::list(operator, &args).await,
-        Command::Readmit(args) => return erasure::readmit(operator, &args).await,
-        Command::Data(user) => return erasure::data(operator, &user).await,
-        Command::SetPassword(args) => return access::set_password(operator, &args).await,
-        Command::Link(args) => return access::link(operator, &args).await,
-        Command::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
-        Command::Factors(args) => return factors::run(operator, &args).await,
-        Command::Sessions(args) => return access::sessions(operator, &args).await,
-        Command::Show(user) => user.ask(&SHOW, &[]),
-        Command::Suspend(user) => user.ask(&SUSPEND, &[]),
-        Command::Resume(user) => user.ask(&RESTORE, &[]),
-        Command::SetEndTime(EndTimeArgs { user, end: End::At(Moment(end_time_ms)) }) => {
-            user.send(&SET_END_TIME, &[], &SetEndTime { end_time_ms })
+        UserCommand::Create(args) => return create(operator, args).await,
+        UserCommand::List(args) => return list::run(operator, &args).await,
+        UserCommand::Update(args) => return update(operator, &args).await,
+        UserCommand::Delete(args) => return delete(operator, &args).await,
+        UserCommand::Erase(args) => return erasure::erase(operator, &args).await,
+        UserCommand::Erased(args) => return erasure::list(operator, &args).await,
+        UserCommand::Readmit(args) => return erasure::readmit(operator, &args).await,
+        UserCommand::Data(user) => return erasure::export_data(operator, &user).await,
+        UserCommand::SetPassword(args) => return credentials::set_password(operator, &args).await,
+        UserCommand::Link(args) => return credentials::create_link(operator, &args).await,
+        UserCommand::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
+        UserCommand::Factors(args) => return factors::run(operator, &args).await,
+        UserCommand::Sessions(args) => return credentials::run_sessions(operator, &args).await,
+        UserCommand::Show(user) => user.request(&SHOW, &[]),
+        UserCommand::Suspend(user) => user.request(&SUSPEND, &[]),
+        UserCommand::Resume(user) => user.request(&RESTORE, &[]),
+        UserCommand::SetEndTime(SetEndTimeArgs { user, end: EndTime::At(EpochMillis(end_time_ms)) }) => {
+            user.request_with_body(&SET_END_TIME, &[], &SetEndTimeRequest { end_time_ms })
         }
-        Command::SetEndTime(args) => args.user.ask(&CLEAR_END_TIME, &[]),
-        Command::Grant(args) => args.user.ask(&GRANT, &[&args.authority.name()]),
-        Command::Withdraw(args) => args.user.ask(&WITHDRAW, &[&args.authority.name()]),
-        Command::Attribute(AttributeCommand::Set(SetAttributeArgs { user, attribute })) => {
-            user.send(&SET_ATTRIBUTE, &[&attribute.name], &SetValue { value: attribute.value })
+        UserCommand::SetEndTime(args) => args.user.request(&CLEAR_END_TIME, &[]),
+        UserCommand::Grant(args) => args.user.request(&GRANT, &[&args.authority.name()]),
+        UserCommand::Withdraw(args) => args.user.request(&REVOKE, &[&args.authority.name()]),
+        UserCommand::Attribute(AttributeCommand::Set(SetAttributeArgs { user, attribute })) => {
+            user.request_with_body(&SET_ATTRIBUTE, &[&attribute.name], &SetValueRequest { value: attribute.value })
         }
-        Command::Attribute(AttributeCommand::Remove(args)) => args.user.ask(&REMOVE_ATTRIBUTE, &[&args.name]),
-        Command::Label(LabelCommand::Set(LabelArgs { user, label })) => {
-            user.send(&SET_LABEL, &[&key(&label)], &SetValue { value: label.value })
+        UserCommand::Attribute(AttributeCommand::Remove(args)) => args.user.request(&REMOVE_ATTRIBUTE, &[&args.name]),
+        UserCommand::Label(LabelCommand::Set(UserLabelArgs { user, label })) => {
+            user.request_with_body(&SET_LABEL, &[&qualified_name(&label)], &SetValueRequest { value: label.value })
         }
-        Command::Label(LabelCommand::Remove(args)) => args.user.ask(&REMOVE_LABEL, &[&key(&args.label)]),
-        Command::Certificate(identity::CertificateCommand::MoveIssuer(args)) => {
+        UserCommand::Label(LabelCommand::Remove(args)) => args.user.request(&REMOVE_LABEL, &[&qualified_name(&args.label)]),
+        UserCommand::Certificate(identity::CertificateCommand::MoveIssuer(args)) => {
             return move_issuer::run(operator, args).await;
         }
-        Command::Certificate(identity::CertificateCommand::Add(certificate)) => certificate.call()?,
-        Command::Certificate(identity::CertificateCommand::Remove(certificate)) => certificate.call()?,
-        Command::SshKey(command) => command.call()?,
-        Command::LinkIdentity(command) => command.call(),
+        UserCommand::Certificate(identity::CertificateCommand::Add(certificate)) => certificate.into_request()?,
+        UserCommand::Certificate(identity::CertificateCommand::Remove(certificate)) => certificate.into_remove_request()?,
+        UserCommand::SshKey(command) => command.into_request()?,
+        UserCommand::LinkIdentity(command) => command.into_request(),
     };
-    operator.tell(call, view::table).await
+    operator.call_and_show(call, view::render_user).await
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
+async fn create(operator: &OperatorContext, args: CreateUserArgs) -> Result<(), CliError> {
     let mut fields = args.fields.read()?;
     let mut set = |name: &str, value: Value| drop(fields.insert(name.to_owned(), value));
     set("user_name", args.name.into());
@@ -272,39 +272,39 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
     if args.suspended {
         set("active", false.into());
     }
-    if let Some(Moment(millis)) = args.ends {
+    if let Some(EpochMillis(millis)) = args.ends {
         set("end_time_ms", millis.into());
     }
     if let Some(path) = &args.password_file {
         set("password", password::from_file(path)?.as_str().into());
     }
-    let names = Names::of(&fields);
-    let call = Call::send_fields(&CREATE, &[&args.realm], fields).with_key(args.idempotency.key());
-    match operator.tell(call, view::table).await {
-        Err(failure) => Err(names.explain(operator, &args.realm, args.idempotency.explain(failure)).await),
-        made => made,
+    let names = RequestedLogins::from_fields(&fields);
+    let call = ApiCall::with_fields(&CREATE, &[&args.realm], fields).with_idempotency_key(args.idempotency.key());
+    match operator.call_and_show(call, view::render_user).await {
+        Err(failure) => Err(names.explain_conflict(operator, &args.realm, args.idempotency.add_retry_hint(failure)).await),
+        result => result,
     }
 }
 
-async fn update(operator: &Operator, args: &UpdateArgs) -> Result<(), Failure> {
+async fn update(operator: &OperatorContext, args: &UpdateUserArgs) -> Result<(), CliError> {
     let mut fields = args.fields.read()?;
     if let Some(name) = &args.user_name {
         fields.insert("user_name".to_owned(), name.as_str().into());
     }
     if fields.is_empty() {
-        return Err(idle("user update"));
+        return Err(empty_update_error("user update"));
     }
     let UserArgs { realm, user } = &args.user;
-    let names = Names::of(&fields);
-    match operator.tell(Call::send_fields(&UPDATE, &[realm, &reference(user)], fields), view::table).await {
-        Err(failure) => Err(names.explain(operator, realm, failure).await),
-        changed => changed,
+    let names = RequestedLogins::from_fields(&fields);
+    match operator.call_and_show(ApiCall::with_fields(&UPDATE, &[realm, &format_reference(user)], fields), view::render_user).await {
+        Err(failure) => Err(names.explain_conflict(operator, realm, failure).await),
+        result => result,
     }
 }
 
-async fn delete(operator: &Operator, args: &DeleteArgs) -> Result<(), Failure> {
+async fn delete(operator: &OperatorContext, args: &DeleteUserArgs) -> Result<(), CliError> {
     let UserArgs { realm, user } = &args.user;
-    let question = format!("Delete {user} of realm {realm}, and everything that belongs to this user?");
-    operator.confirm(&args.confirmation, args.user.ask(&SHOW, &[]), &question).await?;
-    operator.delete(args.user.ask(&DELETE, &[]), "user", user.as_str()).await
+    let prompt = format!("Delete {user} of realm {realm}, and everything that belongs to this user?");
+    operator.confirm(&args.confirmation, args.user.request(&SHOW, &[]), &prompt).await?;
+    operator.delete(args.user.request(&DELETE, &[]), "user", user.as_str()).await
 }

@@ -3,13 +3,13 @@
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::realm::SHOW;
-use woad_admin_api::voms::{MOVE_ISSUER, MoveIssuer};
+use woad_admin_api::voms::{MOVE_ISSUER, MoveIssuerRequest};
 
-use crate::admin::Call;
-use crate::commands::Operator;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
-use crate::table::{cell, list};
+use crate::admin::ApiCall;
+use crate::commands::OperatorContext;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
+use crate::table::{format_cell, array_field};
 
 #[derive(Args)]
 pub(crate) struct MoveIssuerArgs {
@@ -22,31 +22,31 @@ pub(crate) struct MoveIssuerArgs {
     #[arg(long, value_name = "DN")]
     to: String,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
-pub(crate) async fn run(operator: &Operator, args: MoveIssuerArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: MoveIssuerArgs) -> Result<(), CliError> {
     let MoveIssuerArgs { realm, from, to, confirmation } = args;
-    let question = format!("Change the issuer of all users' certificates from {from} to {to}?");
-    operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
-    let body = MoveIssuer { from, to };
+    let prompt = format!("Change the issuer of all users' certificates from {from} to {to}?");
+    operator.confirm(&confirmation, ApiCall::new(&SHOW, &[&realm]), &prompt).await?;
+    let body = MoveIssuerRequest { from, to };
     let (mut moved, mut kept) = (0, Vec::new());
     let mut after: Option<String> = None;
     loop {
-        let call = Call::send(&MOVE_ISSUER, &[&realm], &body);
-        let answer = operator.call(after.iter().fold(call, |call, after| call.with("after", after))).await?;
-        moved += answer.get("moved").and_then(Value::as_u64).unwrap_or_default();
-        kept.extend(list(&answer, "kept").iter().cloned());
-        let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
+        let call = ApiCall::with_body(&MOVE_ISSUER, &[&realm], &body);
+        let response = operator.call(after.iter().fold(call, |call, after| call.query("after", after))).await?;
+        moved += response.get("moved").and_then(Value::as_u64).unwrap_or_default();
+        kept.extend(array_field(&response, "kept").iter().cloned());
+        let next = response.get("next").and_then(Value::as_str).map(str::to_owned);
         // Stop on a repeated cursor, which would otherwise loop forever.
         if next.is_none() || next == after {
             break;
         }
         after = next;
     }
-    operator.output.show(&json!({ "moved": moved, "kept": kept }), |_| {
-        let stay = |one: &Value| format!("{} is unchanged: {}\n", cell(one, "user_name"), cell(one, "why"));
-        let kept: String = kept.iter().map(stay).collect();
+    operator.output.print(&json!({ "moved": moved, "kept": kept }), |_| {
+        let format_kept = |entry: &Value| format!("{} is unchanged: {}\n", format_cell(entry, "user_name"), format_cell(entry, "why"));
+        let kept: String = kept.iter().map(format_kept).collect();
         format!("{moved} certificates have the new issuer\n{kept}")
     })
 }

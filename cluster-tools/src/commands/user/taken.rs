@@ -3,40 +3,40 @@
 use serde_json::{Map, Value};
 use woad_admin_api::user::{LIST, SHOW};
 
-use crate::admin::{Call, reference};
-use crate::commands::Operator;
-use crate::failure::Failure;
-use crate::table::{cell, list};
+use crate::admin::{ApiCall, format_reference};
+use crate::commands::OperatorContext;
+use crate::error::CliError;
+use crate::table::{format_cell, array_field};
 
 /// The user name and email addresses in a request to create or update a user.
-pub(super) struct Names {
+pub(super) struct RequestedLogins {
     user_name: Option<String>,
     emails: Vec<String>,
 }
 
-impl Names {
-    pub(super) fn of(fields: &Map<String, Value>) -> Self {
-        let text = |value: &Value| value.as_str().map(str::to_owned);
+impl RequestedLogins {
+    pub(super) fn from_fields(fields: &Map<String, Value>) -> Self {
+        let login = |value: &Value| value.as_str().map(str::to_owned);
         let emails = fields.get("emails").and_then(Value::as_array).into_iter().flatten();
         Self {
-            user_name: fields.get("user_name").and_then(text),
-            emails: emails.filter_map(|email| text(email.get("value")?)).collect(),
+            user_name: fields.get("user_name").and_then(login),
+            emails: emails.filter_map(|email| login(email.get("value")?)).collect(),
         }
     }
 
     /// Rewrites a conflict error to say which value is taken, and by which user. The existing name may look different:
     /// names are case-insensitive, and an email address also counts as a user name.
-    pub(super) async fn explain(self, operator: &Operator, realm: &str, failure: Failure) -> Failure {
-        let (what, wanted) = if failure.is_kind("name-taken") || failure.is_kind("exists") {
+    pub(super) async fn explain_conflict(self, operator: &OperatorContext, realm: &str, failure: CliError) -> CliError {
+        let (field, values) = if failure.is_kind("name-taken") || failure.is_kind("exists") {
             ("user name", self.user_name.into_iter().collect())
         } else if failure.is_kind("email-taken") {
             ("email address", self.emails)
         } else {
             return failure;
         };
-        for value in wanted {
-            if let Some(holder) = holder(operator, realm, &value).await {
-                return failure.saying(format!("the {what} {value} is taken by {holder}; woadctl user show {holder}"));
+        for value in values {
+            if let Some(owner) = find_owner(operator, realm, &value).await {
+                return failure.with_message(format!("the {field} {value} is taken by {owner}; woadctl user show {owner}"));
             }
         }
         failure
@@ -44,10 +44,10 @@ impl Names {
 }
 
 /// Returns the user name of the user who has this value as a user name or email address.
-async fn holder(operator: &Operator, realm: &str, text: &str) -> Option<String> {
-    if let Ok(user) = operator.call(Call::ask(&SHOW, &[realm, &reference(text)])).await {
-        return Some(cell(&user, "user_name"));
+async fn find_owner(operator: &OperatorContext, realm: &str, login: &str) -> Option<String> {
+    if let Ok(user) = operator.call(ApiCall::new(&SHOW, &[realm, &format_reference(login)])).await {
+        return Some(format_cell(&user, "user_name"));
     }
-    let found = operator.call(Call::ask(&LIST, &[realm]).with("email", text)).await.ok()?;
-    list(&found, "users").first().map(|user| cell(user, "user_name"))
+    let response = operator.call(ApiCall::new(&LIST, &[realm]).query("email", login)).await.ok()?;
+    array_field(&response, "users").first().map(|user| format_cell(user, "user_name"))
 }

@@ -1,12 +1,12 @@
 //! Table rendering of users.
 
 use serde_json::{Value, json};
-use woad_attribute_certificates::Name;
+use woad_attribute_certificates::X500Name;
 
-use crate::commands::labels::written;
-use crate::table::{self, cell, is, list};
+use crate::commands::labels::format_labels;
+use crate::table::{self, format_cell, is_true, array_field};
 
-const FIELDS: [(&str, &str); 23] = [
+const USER_FIELDS: [(&str, &str); 23] = [
     ("id", "id"),
     ("user name", "user_name"),
     ("name", "name"),
@@ -33,40 +33,40 @@ const FIELDS: [(&str, &str); 23] = [
 ];
 
 /// Returns the user's display name: the full name if one was given, otherwise the given and family names.
-pub(super) fn name(user: &Value) -> String {
+pub(super) fn format_name(user: &Value) -> String {
     let part = |pointer: &str| user.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let whole = [part("/display_name"), part("/name/formatted")].into_iter().find(|whole| !whole.is_empty());
-    whole.map_or_else(|| format!("{} {}", part("/name/given"), part("/name/family")).trim().to_owned(), str::to_owned)
+    let full_name = [part("/display_name"), part("/name/formatted")].into_iter().find(|full_name| !full_name.is_empty());
+    full_name.map_or_else(|| format!("{} {}", part("/name/given"), part("/name/family")).trim().to_owned(), str::to_owned)
 }
 
-fn members(user: &Value, member: &str, name: &str) -> Vec<String> {
-    list(user, member).iter().map(|object| cell(object, name)).collect()
+fn collect_values(user: &Value, key: &str, name: &str) -> Vec<String> {
+    array_field(user, key).iter().map(|object| format_cell(object, name)).collect()
 }
 
 /// Formats the subjects of a user's certificates in both common DN notations.
-fn certificates(user: &Value) -> Vec<String> {
-    let both = |subject: String| match Name::parse(&subject) {
+fn format_certificates(user: &Value) -> Vec<String> {
+    let both_forms = |subject: String| match X500Name::parse(&subject) {
         Ok(name) => format!("{subject} ({name})"),
         Err(_) => subject,
     };
-    members(user, "certificates", "subject").into_iter().map(both).collect()
+    collect_values(user, "certificates", "subject").into_iter().map(both_forms).collect()
 }
 
-fn linked(user: &Value) -> Vec<String> {
-    let account = |one: &Value| ["kind", "issuer", "subject"].map(|name| cell(one, name)).join(" ");
-    list(user, "linked").iter().map(account).collect()
+fn format_linked_accounts(user: &Value) -> Vec<String> {
+    let account = |entry: &Value| ["kind", "issuer", "subject"].map(|name| format_cell(entry, name)).join(" ");
+    array_field(user, "linked").iter().map(account).collect()
 }
 
 /// Formats the enterprise attributes that are set, each with its name.
-fn enterprise(user: &Value) -> String {
+fn format_enterprise(user: &Value) -> String {
     let fields = user.get("enterprise").and_then(Value::as_object).into_iter().flatten();
-    let set = fields.filter_map(|(name, value)| Some((name, value.as_str().filter(|text| !text.is_empty())?)));
-    set.map(|(name, text)| format!("{}: {text}", name.replace('_', " "))).collect::<Vec<_>>().join(" · ")
+    let non_empty = fields.filter_map(|(name, value)| Some((name, value.as_str().filter(|text| !text.is_empty())?)));
+    non_empty.map(|(name, text)| format!("{}: {text}", name.replace('_', " "))).collect::<Vec<_>>().join(" · ")
 }
 
-fn status(user: &Value) -> String {
-    let status = cell(user, "status");
-    if is(user, "missing_at_source") {
+fn format_status(user: &Value) -> String {
+    let status = format_cell(user, "status");
+    if is_true(user, "missing_at_source") {
         format!("{status}, but blocked: missing at the identity source")
     } else {
         status
@@ -74,47 +74,47 @@ fn status(user: &Value) -> String {
 }
 
 /// Builds a user's row in a list.
-pub(super) fn row(user: &Value) -> Vec<String> {
-    let first = members(user, "emails", "value").into_iter().next().unwrap_or_else(|| "-".to_owned());
-    vec![cell(user, "user_name"), cell(&json!({ "name": name(user) }), "name"), status(user), first]
+pub(super) fn build_row(user: &Value) -> Vec<String> {
+    let first = collect_values(user, "emails", "value").into_iter().next().unwrap_or_else(|| "-".to_owned());
+    vec![format_cell(user, "user_name"), format_cell(&json!({ "name": format_name(user) }), "name"), format_status(user), first]
 }
 
 /// Builds a user's row with the additional columns of wide output.
-pub(super) fn wide_row(user: &Value) -> Vec<String> {
-    let more = ["affiliation", "end_time_ms", "created_ms", "id"].map(|name| cell(user, name));
-    let authorities = authorities(user);
+pub(super) fn build_wide_row(user: &Value) -> Vec<String> {
+    let details = ["affiliation", "end_time_ms", "created_ms", "id"].map(|name| format_cell(user, name));
+    let authorities = format_authorities(user);
     let authorities = if authorities.is_empty() { "-".to_owned() } else { authorities };
-    [row(user), vec![authorities], more.to_vec()].concat()
+    [build_row(user), vec![authorities], details.to_vec()].concat()
 }
 
-fn authorities(user: &Value) -> String {
-    ["administrator", "reader"].into_iter().filter(|name| is(user, name)).collect::<Vec<_>>().join(" ")
+fn format_authorities(user: &Value) -> String {
+    ["administrator", "reader"].into_iter().filter(|name| is_true(user, name)).collect::<Vec<_>>().join(" ")
 }
 
 /// Renders all fields of a user, one per line.
-pub(super) fn table(user: &Value) -> String {
-    let mut shown = user.clone();
-    if let Some(fields) = shown.as_object_mut() {
-        for (member, value) in [
-            ("name", json!(name(user))),
-            ("status", json!(status(user))),
-            ("authorities", json!(authorities(user))),
-            ("service_account", if is(user, "service_account") { json!(true) } else { Value::Null }),
-            ("emails", json!(members(user, "emails", "value").join(" "))),
-            ("enterprise", json!(enterprise(user))),
-            ("roles", json!(members(user, "roles", "value").join(" · "))),
-            ("entitlements", json!(members(user, "entitlements", "value").join(" · "))),
-            ("attributes", json!(written(user, "attributes").join(" "))),
-            ("labels", json!(written(user, "labels").join(" "))),
-            ("certificates", json!(certificates(user).join(" · "))),
-            ("ssh_keys", json!(members(user, "ssh_keys", "fingerprint").join(" "))),
-            ("linked", json!(linked(user).join(" · "))),
-            ("groups", json!(members(user, "groups", "full_name").join(" "))),
+pub(super) fn render_user(user: &Value) -> String {
+    let mut display = user.clone();
+    if let Some(fields) = display.as_object_mut() {
+        for (key, value) in [
+            ("name", json!(format_name(user))),
+            ("status", json!(format_status(user))),
+            ("authorities", json!(format_authorities(user))),
+            ("service_account", if is_true(user, "service_account") { json!(true) } else { Value::Null }),
+            ("emails", json!(collect_values(user, "emails", "value").join(" "))),
+            ("enterprise", json!(format_enterprise(user))),
+            ("roles", json!(collect_values(user, "roles", "value").join(" · "))),
+            ("entitlements", json!(collect_values(user, "entitlements", "value").join(" · "))),
+            ("attributes", json!(format_labels(user, "attributes").join(" "))),
+            ("labels", json!(format_labels(user, "labels").join(" "))),
+            ("certificates", json!(format_certificates(user).join(" · "))),
+            ("ssh_keys", json!(collect_values(user, "ssh_keys", "fingerprint").join(" "))),
+            ("linked", json!(format_linked_accounts(user).join(" · "))),
+            ("groups", json!(collect_values(user, "groups", "full_name").join(" "))),
         ] {
-            fields.insert(member.to_owned(), value);
+            fields.insert(key.to_owned(), value);
         }
     }
-    table::fields(&shown, &FIELDS)
+    table::render_key_values(&display, &USER_FIELDS)
 }
 
 #[cfg(test)]
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_person_is_shown_a_line_a_field() {
+    fn user_is_shown_one_field_per_line() {
         let user = json!({
             "id": "1", "user_name": "alice", "status": "active", "administrator": true, "service_account": false,
             "name": {"given": "Alice", "family": "Doe"}, "emails": [{"value": "a@example.org"}],
@@ -137,6 +137,6 @@ mod tests {
             employment    employee number: 7 · department: IT\nroles         a b\nlabels        hr.cern/status=ok x\n\
             certificates  CN=Zo\u{eb},C=IT (/C=IT/CN=Zo\u{eb})\n\
             linked        oidc https://idp 1\ngroups        a a/b\n";
-        assert_eq!(table(&user), expected);
+        assert_eq!(render_user(&user), expected);
     }
 }

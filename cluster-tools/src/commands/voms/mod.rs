@@ -1,58 +1,58 @@
 //! `woadctl voms …`
 
 pub(crate) mod check;
-mod shown;
-mod signer;
+mod view;
+mod lsc_file_path;
 
-pub(super) use shown::explained;
+pub(super) use view::render_voms_explanation;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_admin_api::Object;
-use woad_admin_api::voms::{CREATE, CreateVo, DELETE, LIST, MEMBERS, SHOW, UPDATE, UpdateVo, VoSettings};
+use woad_admin_api::JsonObject;
+use woad_admin_api::voms::{CREATE, CreateVoRequest, DELETE, LIST, MEMBERS, SHOW, UPDATE, UpdateVoRequest, VoSettings};
 
 use super::idempotency::IdempotencyArgs;
-use super::{Operator, idle};
-use crate::admin::{Call, Pages};
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{OperatorContext, empty_update_error};
+use crate::admin::{ApiCall, Paginator};
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
-use crate::table::{cell, columns, list};
+use crate::table::{format_cell, render_columns, array_field};
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum VomsCommand {
     /// Create a VO. Prints a certificate signing request, unless the VO reuses the certificate and key of a previous
     /// server.
-    Create(CreateArgs),
+    Create(CreateVoArgs),
     /// List the VOs of a realm.
-    List(ListArgs),
+    List(ListVosArgs),
     /// Show a VO, its signing certificate, and anything that is still missing.
     Show(VoArgs),
     /// Update the specified settings of a VO.
     #[command(name = "update", alias = "set")]
-    Set(SetArgs),
+    Set(UpdateVoArgs),
     /// Delete a VO and its keys. Its groups are kept.
-    Delete(DeleteArgs),
+    Delete(DeleteVoArgs),
     /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
-    Members(MembersArgs),
+    Members(ListVoMembersArgs),
     /// Print a certificate signing request to send to a certificate authority (CA).
-    Request(signer::RequestArgs),
+    Request(lsc_file_path::RequestCertificateArgs),
     /// Import the certificate issued by the CA. If its subject or issuer differs from the current certificate's, it
     /// stays pending until you switch to it.
-    ImportCertificate(signer::ImportArgs),
+    ImportCertificate(lsc_file_path::ImportCertificateArgs),
     /// Start signing with the pending certificate. Run the command again to switch back.
-    Switch(signer::SwitchArgs),
+    Switch(lsc_file_path::SwitchSignerArgs),
     /// Print the line for the vomses file on users' machines.
     Vomses(VoArgs),
     /// Print the .lsc file for sites.
-    Lsc(signer::LscArgs),
+    Lsc(lsc_file_path::PrintLscArgs),
     /// Request an attribute certificate from a VOMS server, and verify it as sites do. Exits with code 1 if a problem
     /// is found.
-    Check(check::CheckArgs),
+    Check(check::CheckVomsArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ListArgs {
+pub(crate) struct ListVosArgs {
     /// Realm ID.
     realm: String,
 }
@@ -66,13 +66,13 @@ pub(crate) struct VoArgs {
 }
 
 impl VoArgs {
-    fn parts(&self) -> [&str; 2] {
+    fn path_params(&self) -> [&str; 2] {
         [&self.realm, &self.vo]
     }
 }
 
 #[derive(Args)]
-pub(crate) struct CreateArgs {
+pub(crate) struct CreateVoArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// Host name that clients and sites use for the VO.
@@ -82,7 +82,7 @@ pub(crate) struct CreateArgs {
     #[arg(long, value_name = "NUMBER")]
     port: u16,
     #[command(flatten)]
-    files: signer::FileArgs,
+    files: lsc_file_path::SignerFileArgs,
     /// Subject of the certificate signing request. Default: the host name.
     #[arg(long, value_name = "DN", default_value = "", hide_default_value = true, conflicts_with = "certificate")]
     subject: String,
@@ -93,7 +93,7 @@ pub(crate) struct CreateArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SetArgs {
+pub(crate) struct UpdateVoArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// Host name that clients and sites use for the VO. After a change, both need new configuration files.
@@ -107,15 +107,15 @@ pub(crate) struct SetArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct DeleteArgs {
+pub(crate) struct DeleteVoArgs {
     #[command(flatten)]
     vo: VoArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct MembersArgs {
+pub(crate) struct ListVoMembersArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// List only members of this group, or with this role.
@@ -123,59 +123,59 @@ pub(crate) struct MembersArgs {
     fqan: Option<String>,
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, command: VomsCommand) -> Result<(), CliError> {
     match command {
-        Command::Create(args) => create(operator, args).await,
-        Command::List(args) => operator.tell(Call::ask(&LIST, &[&args.realm]), shown::list).await,
-        Command::Show(vo) => operator.tell(Call::ask(&SHOW, &vo.parts()), shown::table).await,
-        Command::Set(args) => set(operator, args).await,
-        Command::Delete(args) => {
-            let question = format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
-            operator.confirm(&args.confirmation, Call::ask(&SHOW, &args.vo.parts()), &question).await?;
-            operator.delete(Call::ask(&DELETE, &args.vo.parts()), "VO", args.vo.vo.as_str()).await
+        VomsCommand::Create(args) => create(operator, args).await,
+        VomsCommand::List(args) => operator.call_and_show(ApiCall::new(&LIST, &[&args.realm]), view::render_vo_list).await,
+        VomsCommand::Show(vo) => operator.call_and_show(ApiCall::new(&SHOW, &vo.path_params()), view::render_vo).await,
+        VomsCommand::Set(args) => update(operator, args).await,
+        VomsCommand::Delete(args) => {
+            let prompt = format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
+            operator.confirm(&args.confirmation, ApiCall::new(&SHOW, &args.vo.path_params()), &prompt).await?;
+            operator.delete(ApiCall::new(&DELETE, &args.vo.path_params()), "VO", args.vo.vo.as_str()).await
         }
-        Command::Members(args) => members(operator, &args).await,
-        Command::Request(args) => signer::request(operator, args).await,
-        Command::ImportCertificate(args) => signer::import(operator, &args).await,
-        Command::Switch(args) => signer::switch(operator, &args).await,
-        Command::Vomses(vo) => signer::vomses(operator, &vo).await,
-        Command::Lsc(args) => signer::lsc(operator, &args).await,
-        Command::Check(args) => check::run(operator, args).await,
+        VomsCommand::Members(args) => list_members(operator, &args).await,
+        VomsCommand::Request(args) => lsc_file_path::request_certificate(operator, args).await,
+        VomsCommand::ImportCertificate(args) => lsc_file_path::import_certificate(operator, &args).await,
+        VomsCommand::Switch(args) => lsc_file_path::switch(operator, &args).await,
+        VomsCommand::Vomses(vo) => lsc_file_path::print_vomses(operator, &vo).await,
+        VomsCommand::Lsc(args) => lsc_file_path::print_lsc(operator, &args).await,
+        VomsCommand::Check(args) => check::run(operator, args).await,
     }
 }
 
-async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs { vo: VoArgs { realm, vo: name }, host, port, files, subject, settings, idempotency } = args;
+async fn create(operator: &OperatorContext, args: CreateVoArgs) -> Result<(), CliError> {
+    let CreateVoArgs { vo: VoArgs { realm, vo: name }, host, port, files, subject, settings, idempotency } = args;
     let (certificate, key) = files.read()?;
-    let body = CreateVo { name, host, port, settings: Object(settings), certificate, key, subject };
-    let call = Call::send(&CREATE, &[&realm], &body).with_key(idempotency.key());
-    operator.tell(call, shown::table).await.map_err(|failure| idempotency.explain(failure))
+    let body = CreateVoRequest { name, host, port, settings: JsonObject(settings), certificate, key, subject };
+    let call = ApiCall::with_body(&CREATE, &[&realm], &body).with_idempotency_key(idempotency.key());
+    operator.call_and_show(call, view::render_vo).await.map_err(|failure| idempotency.add_retry_hint(failure))
 }
 
-async fn set(operator: &Operator, args: SetArgs) -> Result<(), Failure> {
-    let settings = input::fields(None, &args.settings)?;
-    let settings = (!settings.is_empty()).then_some(Object(args.settings));
-    let body = UpdateVo { host: args.host, port: args.port, settings };
-    if input::fields(None, &body)?.is_empty() {
-        return Err(idle("voms set"));
+async fn update(operator: &OperatorContext, args: UpdateVoArgs) -> Result<(), CliError> {
+    let settings = input::merge_fields(None, &args.settings)?;
+    let settings = (!settings.is_empty()).then_some(JsonObject(args.settings));
+    let body = UpdateVoRequest { host: args.host, port: args.port, settings };
+    if input::merge_fields(None, &body)?.is_empty() {
+        return Err(empty_update_error("voms set"));
     }
-    operator.tell(Call::send(&UPDATE, &args.vo.parts(), &body), shown::table).await
+    operator.call_and_show(ApiCall::with_body(&UPDATE, &args.vo.path_params(), &body), view::render_vo).await
 }
 
-async fn members(operator: &Operator, args: &MembersArgs) -> Result<(), Failure> {
+async fn list_members(operator: &OperatorContext, args: &ListVoMembersArgs) -> Result<(), CliError> {
     let call = || {
-        let call = Call::ask(&MEMBERS, &args.vo.parts());
-        args.fqan.iter().fold(call, |call, fqan| call.with("fqan", fqan))
+        let call = ApiCall::new(&MEMBERS, &args.vo.path_params());
+        args.fqan.iter().fold(call, |call, fqan| call.query("fqan", fqan))
     };
-    let members = Pages::new(&operator.admin, "members", call).all().await?;
-    operator.output.show(&serde_json::json!({ "members": members }), |shown| {
+    let members = Paginator::new(&operator.admin, "members", call).fetch_all().await?;
+    operator.output.print(&serde_json::json!({ "members": members }), |output| {
         // One line per certificate, because subjects contain spaces.
-        let lines = |one: &Value| {
-            let names = list(one, "subjects").iter().filter_map(Value::as_str);
+        let lines = |member: &Value| {
+            let names = array_field(member, "subjects").iter().filter_map(Value::as_str);
             let names: Vec<&str> = names.collect();
             let names = if names.is_empty() { vec!["-"] } else { names };
-            names.into_iter().map(|name| vec![cell(one, "user_name"), name.to_owned()]).collect::<Vec<_>>()
+            names.into_iter().map(|name| vec![format_cell(member, "user_name"), name.to_owned()]).collect::<Vec<_>>()
         };
-        columns(&["USER NAME", "CERTIFICATE"], &list(shown, "members").iter().flat_map(lines).collect::<Vec<_>>())
+        render_columns(&["USER NAME", "CERTIFICATE"], &array_field(output, "members").iter().flat_map(lines).collect::<Vec<_>>())
     })
 }

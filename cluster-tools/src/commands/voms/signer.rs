@@ -1,22 +1,22 @@
-//! Commands for a VO's signing keys and certificates, and for the `vomses` and `.lsc` entries derived from them.
+//! Commands for a VO's signing keys and certificates, and for the `print_vomses` and `.lsc` entries derived from them.
 
 use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
-use woad_admin_api::voms::{IMPORT, ImportCertificate, REQUEST, RequestCertificate, SHOW, SWITCH};
+use woad_admin_api::voms::{IMPORT, ImportCertificateRequest, CREATE_CSR, CreateCsrRequest, SHOW, SWITCH};
 
-use super::{VoArgs, shown};
-use crate::admin::Call;
-use crate::commands::Operator;
-use crate::confirm::Confirmation;
-use crate::failure::Failure;
+use super::{VoArgs, view};
+use crate::admin::ApiCall;
+use crate::commands::OperatorContext;
+use crate::confirm::ConfirmationArgs;
+use crate::error::CliError;
 use crate::input;
 
 /// The signing certificate and key of a previous server.
 #[derive(Args)]
-pub(crate) struct FileArgs {
+pub(crate) struct SignerFileArgs {
     /// Signing certificate of the previous server, in PEM format; - for standard input. Sites then need no changes.
     #[arg(long, value_name = "FILE", requires = "key")]
     pub(super) certificate: Option<PathBuf>,
@@ -25,16 +25,16 @@ pub(crate) struct FileArgs {
     key: Option<PathBuf>,
 }
 
-impl FileArgs {
-    pub(super) fn read(&self) -> Result<(String, Option<Secret>), Failure> {
-        let certificate = self.certificate.as_deref().map(input::text).transpose()?;
-        let key = self.key.as_deref().map(input::text).transpose()?.map(Secret);
+impl SignerFileArgs {
+    pub(super) fn read(&self) -> Result<(String, Option<Secret>), CliError> {
+        let certificate = self.certificate.as_deref().map(input::read_text).transpose()?;
+        let key = self.key.as_deref().map(input::read_text).transpose()?.map(Secret);
         Ok((certificate.map_or_else(String::new, |text| text.to_string()), key))
     }
 }
 
 #[derive(Args)]
-pub(crate) struct RequestArgs {
+pub(crate) struct RequestCertificateArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// Generate a new key. Default: use the key that is waiting for a certificate, or else the current key.
@@ -46,7 +46,7 @@ pub(crate) struct RequestArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ImportArgs {
+pub(crate) struct ImportCertificateArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// Certificate and its CA chain, in PEM format; - for standard input.
@@ -58,15 +58,15 @@ pub(crate) struct ImportArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct SwitchArgs {
+pub(crate) struct SwitchSignerArgs {
     #[command(flatten)]
     vo: VoArgs,
     #[command(flatten)]
-    confirmation: Confirmation,
+    confirmation: ConfirmationArgs,
 }
 
 #[derive(Args)]
-pub(crate) struct LscArgs {
+pub(crate) struct PrintLscArgs {
     #[command(flatten)]
     vo: VoArgs,
     /// Print the file for the alternative signer, which the VO can be switched to.
@@ -74,54 +74,54 @@ pub(crate) struct LscArgs {
     other: bool,
 }
 
-pub(super) async fn request(operator: &Operator, args: RequestArgs) -> Result<(), Failure> {
-    let body = RequestCertificate { new_key: args.new_key, subject: args.subject };
-    let text = |answer: &Value| text(answer, "certificate_request");
-    operator.tell(Call::send(&REQUEST, &args.vo.parts(), &body), text).await
+pub(super) async fn request_certificate(operator: &OperatorContext, args: RequestCertificateArgs) -> Result<(), CliError> {
+    let body = CreateCsrRequest { new_key: args.new_key, subject: args.subject };
+    let text = |response: &Value| string_field(response, "certificate_request");
+    operator.call_and_show(ApiCall::with_body(&CREATE_CSR, &args.vo.path_params(), &body), text).await
 }
 
-fn text(object: &Value, name: &str) -> String {
+fn string_field(object: &Value, name: &str) -> String {
     object.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
 }
 
-pub(super) async fn import(operator: &Operator, args: &ImportArgs) -> Result<(), Failure> {
-    let certificate = input::text(&args.certificate)?.to_string();
-    let key = args.key.as_deref().map(input::text).transpose()?.map(Secret);
-    let call = Call::send(&IMPORT, &args.vo.parts(), &ImportCertificate { certificate, key });
+pub(super) async fn import_certificate(operator: &OperatorContext, args: &ImportCertificateArgs) -> Result<(), CliError> {
+    let certificate = input::read_text(&args.certificate)?.to_string();
+    let key = args.key.as_deref().map(input::read_text).transpose()?.map(Secret);
+    let call = ApiCall::with_body(&IMPORT, &args.vo.path_params(), &ImportCertificateRequest { certificate, key });
     operator
-        .tell(call, |vo| {
-            let waits = vo.get("other_signer").filter(|signer| signer.get("replaced_ms").is_none());
-            let lsc = waits.map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), text(signer, "lsc")));
-            shown::table(vo) + &lsc.unwrap_or_default()
+        .call_and_show(call, |vo| {
+            let pending = vo.get("other_signer").filter(|signer| signer.get("replaced_ms").is_none());
+            let lsc = pending.map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), string_field(signer, "lsc")));
+            view::render_vo(vo) + &lsc.unwrap_or_default()
         })
         .await
 }
 
 /// Returns the path at which sites keep the `.lsc` file.
 fn file(vo: &Value) -> String {
-    format!("/etc/grid-security/vomsdir/{}", text(vo, "lsc_path"))
+    format!("/etc/grid-security/vomsdir/{}", string_field(vo, "lsc_path"))
 }
 
-pub(super) async fn switch(operator: &Operator, args: &SwitchArgs) -> Result<(), Failure> {
-    let question = format!("Sign for {} with the other certificate? Sites must already have its .lsc file.", args.vo.vo);
-    operator.confirm(&args.confirmation, Call::ask(&SHOW, &args.vo.parts()), &question).await?;
-    operator.tell(Call::ask(&SWITCH, &args.vo.parts()), shown::table).await
+pub(super) async fn switch(operator: &OperatorContext, args: &SwitchSignerArgs) -> Result<(), CliError> {
+    let prompt = format!("Sign for {} with the other certificate? Sites must already have its .lsc file.", args.vo.vo);
+    operator.confirm(&args.confirmation, ApiCall::new(&SHOW, &args.vo.path_params()), &prompt).await?;
+    operator.call_and_show(ApiCall::new(&SWITCH, &args.vo.path_params()), view::render_vo).await
 }
 
 /// Builds the error for a VO that does not have the requested certificate yet.
-fn unsigned(vo: &VoArgs) -> Failure {
-    Failure::Usage(format!("{} has no such certificate yet; woadctl voms show {0} says what is missing", vo.vo))
+fn missing_certificate_error(vo: &VoArgs) -> CliError {
+    CliError::Usage(format!("{} has no such certificate yet; woadctl voms show {0} says what is missing", vo.vo))
 }
 
-pub(super) async fn vomses(operator: &Operator, args: &VoArgs) -> Result<(), Failure> {
-    let vo = operator.call(Call::ask(&SHOW, &args.parts())).await?;
-    let line = vo.get("vomses").and_then(Value::as_str).ok_or_else(|| unsigned(args))?;
-    operator.output.show(&json!({ "vomses": line }), |_| line.to_owned())
+pub(super) async fn print_vomses(operator: &OperatorContext, args: &VoArgs) -> Result<(), CliError> {
+    let vo = operator.call(ApiCall::new(&SHOW, &args.path_params())).await?;
+    let line = vo.get("vomses").and_then(Value::as_str).ok_or_else(|| missing_certificate_error(args))?;
+    operator.output.print(&json!({ "vomses": line }), |_| line.to_owned())
 }
 
-pub(super) async fn lsc(operator: &Operator, args: &LscArgs) -> Result<(), Failure> {
-    let vo = operator.call(Call::ask(&SHOW, &args.vo.parts())).await?;
-    let signer = vo.get(if args.other { "other_signer" } else { "signer" }).ok_or_else(|| unsigned(&args.vo))?;
-    let lsc = text(signer, "lsc");
-    operator.output.show(&json!({ "file": file(&vo), "lsc": lsc }), |_| lsc.clone())
+pub(super) async fn print_lsc(operator: &OperatorContext, args: &PrintLscArgs) -> Result<(), CliError> {
+    let vo = operator.call(ApiCall::new(&SHOW, &args.vo.path_params())).await?;
+    let signer = vo.get(if args.other { "other_signer" } else { "signer" }).ok_or_else(|| missing_certificate_error(&args.vo))?;
+    let lsc = string_field(signer, "lsc");
+    operator.output.print(&json!({ "file": file(&vo), "lsc": lsc }), |_| lsc.clone())
 }

@@ -3,9 +3,9 @@
 //! Requests are sent at a fixed rate, whether or not earlier ones have completed (up to a limit), so that a stalled
 //! cluster cannot slow down the measurement. The writes revoke tokens that the token stream has just obtained.
 
-mod pace;
-mod reasons;
-mod tally;
+mod pacer;
+mod failure_summary;
+mod stats;
 mod tokens;
 mod writes;
 
@@ -15,75 +15,75 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, JoinSet};
 
-use super::processes::Killed;
-use super::report::Report;
-use super::site::Site;
-use super::steps::Credentials;
-use super::verify::Verifier;
-pub(super) use reasons::reasons;
-pub(super) use tally::Tally;
-use tally::{Event, collect};
+use super::processes::KillTimes;
+use super::reporter::Reporter;
+use super::node::DemoNode;
+use super::steps::DemoCredentials;
+use super::verify::TokenVerifier;
+pub(super) use failure_summary::summarise_failures;
+pub(super) use stats::LoadStats;
+use stats::{LoadEvent, collect};
 
 /// Time from the start of the load to the kill.
-pub(super) const BEFORE: Duration = Duration::from_secs(2);
+pub(super) const BEFORE_KILL: Duration = Duration::from_secs(2);
 /// Time from the kill to the end of the load.
-pub(super) const AFTER: Duration = Duration::from_secs(10);
+pub(super) const AFTER_KILL: Duration = Duration::from_secs(10);
 /// The kill itself takes a few milliseconds, so the load runs this much longer.
-const SLACK: Duration = Duration::from_millis(250);
+const KILL_MARGIN: Duration = Duration::from_millis(250);
 /// Requests per second to each node. Together, the two nodes get a quarter more than the required minimum.
 const TOKENS_PER_SECOND: u32 = 125;
 const WRITES_PER_SECOND: u32 = 32;
 /// Capacity of the queue of tokens to revoke: one second's worth.
-const WAITING: usize = 128;
+const REVOCATION_QUEUE_SIZE: usize = 128;
 
 /// The state that every request stream needs.
 #[derive(Clone)]
-struct Stream {
-    site: Arc<Site>,
-    credentials: Arc<Credentials>,
-    until: Instant,
-    events: mpsc::UnboundedSender<Event>,
+struct StreamContext {
+    node: Arc<DemoNode>,
+    credentials: Arc<DemoCredentials>,
+    deadline: Instant,
+    events: mpsc::UnboundedSender<LoadEvent>,
 }
 
 /// The running request streams.
-pub(super) struct Load {
+pub(super) struct LoadGenerator {
     started: Instant,
-    until: Instant,
+    deadline: Instant,
     streams: JoinSet<()>,
-    collected: JoinHandle<Tally>,
+    collector: JoinHandle<LoadStats>,
 }
 
-impl Load {
+impl LoadGenerator {
     /// Starts a token stream and a write stream for each of these nodes.
-    pub(super) fn start(sites: &[Arc<Site>], credentials: &Credentials, verifier: &Verifier, report: &Report) -> Self {
+    pub(super) fn start(nodes: &[Arc<DemoNode>], credentials: &DemoCredentials, verifier: &TokenVerifier, reporter: &Reporter) -> Self {
         let started = Instant::now();
-        let until = started + BEFORE + AFTER + SLACK;
-        let (events, received) = mpsc::unbounded_channel();
+        let deadline = started + BEFORE_KILL + AFTER_KILL + KILL_MARGIN;
+        let (events, event_receiver) = mpsc::unbounded_channel();
         let credentials = Arc::new(credentials.clone());
         let verifier = Arc::new(verifier.clone());
         let mut streams = JoinSet::new();
         // Each token is revoked on a different node from the one that issued it.
-        let others = sites.iter().cycle().skip(1);
-        for (issues, revokes) in sites.iter().zip(others) {
-            let (give, take) = mpsc::channel(WAITING);
-            let stream = |site: &Arc<Site>| Stream {
-                site: Arc::clone(site),
+        let others = nodes.iter().cycle().skip(1);
+        for (issuer, revoker) in nodes.iter().zip(others) {
+            let (token_sender, token_receiver) = mpsc::channel(REVOCATION_QUEUE_SIZE);
+            let stream = |node: &Arc<DemoNode>| StreamContext {
+                node: Arc::clone(node),
                 credentials: Arc::clone(&credentials),
-                until,
+                deadline,
                 events: events.clone(),
             };
-            streams.spawn(tokens::run(stream(issues), Arc::clone(&verifier), give));
-            streams.spawn(writes::run(stream(revokes), take));
+            streams.spawn(tokens::run(stream(issuer), Arc::clone(&verifier), token_sender));
+            streams.spawn(writes::run(stream(revoker), token_receiver));
         }
-        let collected = tokio::spawn(collect(received, started, report.clone()));
-        Self { started, until, streams, collected }
+        let collector = tokio::spawn(collect(event_receiver, started, reporter.clone()));
+        Self { started, deadline, streams, collector }
     }
 
     /// Waits for the streams to end and returns their statistics. The recovery time is measured from the kill.
-    pub(super) async fn finished(mut self, killed: Killed) -> Tally {
+    pub(super) async fn finish(mut self, kill_times: KillTimes) -> LoadStats {
         while self.streams.join_next().await.is_some() {}
-        let mut tally = self.collected.await.unwrap_or_default();
-        tally.finish(self.until - self.started, killed);
-        tally
+        let mut stats = self.collector.await.unwrap_or_default();
+        stats.finish(self.deadline - self.started, kill_times);
+        stats
     }
 }

@@ -3,23 +3,23 @@
 use std::collections::BTreeMap;
 
 /// Maximum number of reasons to list. The rest are counted together.
-const TOLD: usize = 4;
+const MAX_LISTED: usize = 4;
 
 /// Lists each reason with its count, the most frequent first.
-pub(in crate::demo) fn reasons(failures: &[String]) -> String {
+pub(in crate::demo) fn summarise_failures(failures: &[String]) -> String {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for failure in failures {
         *counts.entry(failure).or_default() += 1;
     }
     let mut counts: Vec<(&str, usize)> = counts.into_iter().collect();
     counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
-    let rest: usize = counts.iter().skip(TOLD).map(|(_, count)| count).sum();
-    let told = counts
+    let rest: usize = counts.iter().skip(MAX_LISTED).map(|(_, count)| count).sum();
+    let listed = counts
         .iter()
-        .take(TOLD)
-        .map(|(why, count)| if *count == 1 { (*why).to_owned() } else { format!("{count} times {why}") });
+        .take(MAX_LISTED)
+        .map(|(reason, count)| if *count == 1 { (*reason).to_owned() } else { format!("{count} times {reason}") });
     let rest = (rest > 0).then(|| format!("{rest} times for other reasons"));
-    told.chain(rest).collect::<Vec<_>>().join("; ")
+    listed.chain(rest).collect::<Vec<_>>().join("; ")
 }
 
 #[cfg(test)]
@@ -27,9 +27,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_happened_often_comes_first() {
+    fn most_frequent_reason_comes_first() {
         let failures = ["a", "b", "b", "c", "d", "e", "f"].map(str::to_owned);
-        assert_eq!(reasons(&failures), "2 times b; a; c; d; 2 times something else");
-        assert_eq!(reasons(&failures[..1]), "a");
+        assert_eq!(summarise_failures(&failures), "2 times b; a; c; d; 2 times something else");
+        assert_eq!(summarise_failures(&failures[..1]), "a");
     }
 }

@@ -5,47 +5,47 @@ use std::time::Instant;
 
 use tokio::sync::mpsc;
 
-use super::pace::Pace;
-use super::tally::Event;
-use super::{Stream, TOKENS_PER_SECOND};
+use super::pacer::RequestPacer;
+use super::stats::LoadEvent;
+use super::{StreamContext, TOKENS_PER_SECOND};
 use crate::demo::oauth;
-use crate::demo::verify::Verifier;
+use crate::demo::verify::TokenVerifier;
 
 /// One in this many tokens is never revoked, and must stay active until the end.
-const KEPT_ONE_OF: u64 = 50;
+const KEEP_EVERY: u64 = 50;
 
 /// Requests tokens, verifies each one, and queues them for revocation.
-pub(super) async fn run(stream: Stream, verifier: Arc<Verifier>, revoke: mpsc::Sender<String>) {
-    let mut pace = Pace::new(TOKENS_PER_SECOND, stream.until);
+pub(super) async fn run(stream: StreamContext, verifier: Arc<TokenVerifier>, revocation_queue: mpsc::Sender<String>) {
+    let mut pacer = RequestPacer::new(TOKENS_PER_SECOND, stream.deadline);
     let mut count = 0u64;
-    while let Some(turn) = pace.next().await {
-        let (stream, verifier, revoke) = (stream.clone(), Arc::clone(&verifier), revoke.clone());
-        let (due, number) = (turn.due, count);
+    while let Some(slot) = pacer.next_slot().await {
+        let (stream, verifier, revocation_queue) = (stream.clone(), Arc::clone(&verifier), revocation_queue.clone());
+        let (due, number) = (slot.due, count);
         count += 1;
-        pace.start(turn, async move { one(&stream, &verifier, &revoke, due, number).await });
+        pacer.spawn(slot, async move { request_and_verify(&stream, &verifier, &revocation_queue, due, number).await });
     }
-    pace.finished().await;
+    pacer.join().await;
 }
 
-async fn one(stream: &Stream, verifier: &Verifier, revoke: &mpsc::Sender<String>, due: Instant, number: u64) {
-    let issued = oauth::token(&stream.site, &stream.credentials).await;
-    let took = due.elapsed();
+async fn request_and_verify(stream: &StreamContext, verifier: &TokenVerifier, revocation_queue: &mpsc::Sender<String>, due: Instant, number: u64) {
+    let issued = oauth::request_token(&stream.node, &stream.credentials).await;
+    let elapsed = due.elapsed();
     let outcome = issued.and_then(|issued| {
-        verifier.verify(stream.site.number, &issued.value)?;
+        verifier.verify(stream.node.number, &issued.value)?;
         Ok(issued.value)
     });
     // The collector outlives the streams.
-    let tell = |event| drop(stream.events.send(event));
+    let emit = |event| drop(stream.events.send(event));
     match outcome {
         Ok(token) => {
-            tell(Event::Token { took, failure: None });
-            if number.is_multiple_of(KEPT_ONE_OF) {
-                tell(Event::Kept(token));
+            emit(LoadEvent::TokenCompleted { elapsed, failure: None });
+            if number.is_multiple_of(KEEP_EVERY) {
+                emit(LoadEvent::TokenKept(token));
             } else {
                 // If the queue is full, this token is not needed.
-                let _ = revoke.try_send(token);
+                let _ = revocation_queue.try_send(token);
             }
         }
-        Err(fault) => tell(Event::Token { took, failure: Some(fault.to_string()) }),
+        Err(error) => emit(LoadEvent::TokenCompleted { elapsed, failure: Some(error.to_string()) }),
     }
 }

@@ -5,44 +5,44 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-use super::pace::Pace;
-use super::tally::Event;
-use super::{Stream, WRITES_PER_SECOND};
-use crate::demo::oauth::{self, Revoked};
+use super::pacer::RequestPacer;
+use super::stats::LoadEvent;
+use super::{StreamContext, WRITES_PER_SECOND};
+use crate::demo::oauth::{self, RevocationOutcome};
 
 /// Delay before a write is retried.
-const PAUSE: Duration = Duration::from_millis(20);
+const RETRY_DELAY: Duration = Duration::from_millis(20);
 /// How long after the end of the stream a write may still be retried.
-const PATIENCE: Duration = Duration::from_secs(5);
+const RETRY_GRACE: Duration = Duration::from_secs(5);
 
 /// Revokes tokens as they arrive.
-pub(super) async fn run(stream: Stream, mut tokens: mpsc::Receiver<String>) {
-    let mut pace = Pace::new(WRITES_PER_SECOND, stream.until);
-    while let Some(turn) = pace.next().await {
+pub(super) async fn run(stream: StreamContext, mut tokens: mpsc::Receiver<String>) {
+    let mut pacer = RequestPacer::new(WRITES_PER_SECOND, stream.deadline);
+    while let Some(slot) = pacer.next_slot().await {
         // The channel closes when the token stream ends.
         let Some(token) = tokens.recv().await else { break };
         let stream = stream.clone();
-        pace.start(turn, async move { one(&stream, token).await });
+        pacer.spawn(slot, async move { revoke_with_retries(&stream, token).await });
     }
-    pace.finished().await;
+    pacer.join().await;
 }
 
-async fn one(stream: &Stream, token: String) {
+async fn revoke_with_retries(stream: &StreamContext, token: String) {
     // The collector outlives the streams.
-    let tell = |event| drop(stream.events.send(event));
-    tell(Event::WriteSent);
+    let emit = |event| drop(stream.events.send(event));
+    emit(LoadEvent::WriteSent);
     loop {
-        let sent = Instant::now();
-        match oauth::revoke(&stream.site, &stream.credentials, &token).await {
-            Ok(answer) => match answer.value {
-                Revoked::Acknowledged => {
-                    return tell(Event::Acknowledged { token, sent, at: Instant::now() });
+        let sent_at = Instant::now();
+        match oauth::revoke(&stream.node, &stream.credentials, &token).await {
+            Ok(response) => match response.value {
+                RevocationOutcome::Acknowledged => {
+                    return emit(LoadEvent::Acknowledged { token, sent_at, acknowledged_at: Instant::now() });
                 }
-                Revoked::NotNow(_) if Instant::now() > stream.until + PATIENCE => return tell(Event::Unacknowledged),
-                Revoked::NotNow(_) => tell(Event::WriteAgain),
+                RevocationOutcome::Unknown(_) if Instant::now() > stream.deadline + RETRY_GRACE => return emit(LoadEvent::Unacknowledged),
+                RevocationOutcome::Unknown(_) => emit(LoadEvent::WriteRetried),
             },
-            Err(fault) => return tell(Event::WriteRefused(fault.to_string())),
+            Err(error) => return emit(LoadEvent::WriteRejected(error.to_string())),
         }
-        sleep(PAUSE).await;
+        sleep(RETRY_DELAY).await;
     }
 }

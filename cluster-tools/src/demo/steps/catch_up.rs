@@ -5,58 +5,58 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 use woad_admin_api::cluster::STATUS;
 
-use super::Credentials;
-use super::kill::Survived;
-use super::revoke::{self, DeadToken};
-use crate::admin::Call;
-use crate::demo::fault::Fault;
-use crate::demo::report::Report;
-use crate::demo::site::Site;
-use crate::demo::world::World;
+use super::DemoCredentials;
+use super::kill_leader::FailoverOutcome;
+use super::revoke::{self, RevokedToken};
+use crate::admin::ApiCall;
+use crate::demo::error::DemoError;
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
+use crate::demo::cluster::DemoCluster;
 
 /// Time limit for recovery and for replicating a few seconds' worth of log.
-const CATCHES_UP: Duration = Duration::from_secs(30);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(super) async fn run(
-    world: &mut World,
-    survived: &Survived,
-    dead: &DeadToken,
-    credentials: &Credentials,
-    report: &Report,
-) -> Result<(), Fault> {
-    let back = &survived.killed;
+    cluster: &mut DemoCluster,
+    failover: &FailoverOutcome,
+    revoked: &RevokedToken,
+    credentials: &DemoCredentials,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let restarted = &failover.killed;
     let started = Instant::now();
-    let pid = world.processes.start(back)?;
-    report.waiting(&format!("node {} is ready", back.number), world.ready(back, CATCHES_UP)).await?;
-    report.event(&format!("node {} restarted (pid {pid}) and is ready", back.number), started.elapsed());
+    let pid = cluster.processes.start(restarted)?;
+    reporter.wait_with_progress(&format!("node {} is ready", restarted.number), cluster.wait_until_ready(restarted, CATCH_UP_TIMEOUT)).await?;
+    reporter.print_event(&format!("node {} restarted (pid {pid}) and is ready", restarted.number), started.elapsed());
 
     let started = Instant::now();
-    let sites = world.sites.clone();
-    let applied = world.until("all three nodes have applied the same log index", CATCHES_UP, async || {
-        let mut seen = Vec::new();
-        for site in &sites {
-            seen.push(applied(site).await);
+    let nodes = cluster.nodes.clone();
+    let applied = cluster.wait_until("all three nodes have applied the same log index", CATCH_UP_TIMEOUT, async || {
+        let mut indexes = Vec::new();
+        for node in &nodes {
+            indexes.push(fetch_applied_index(node).await);
         }
-        match seen.as_slice() {
+        match indexes.as_slice() {
             [Some(first), rest @ ..] if rest.iter().all(|other| *other == Some(*first)) => Ok(*first),
-            _ => Err(format!("{seen:?}")),
+            _ => Err(format!("{indexes:?}")),
         }
     });
-    let index = report.waiting("the node catches up", applied).await?;
-    report.event(&format!("all three nodes have applied the log up to index {index}"), started.elapsed());
+    let index = reporter.wait_with_progress("the node catches up", applied).await?;
+    reporter.print_event(&format!("all three nodes have applied the log up to index {index}"), started.elapsed());
 
-    report.told(&format!("Node {} restarted with its existing data and has caught up.", back.number));
+    reporter.print_result(&format!("Node {} restarted with its existing data and has caught up.", restarted.number));
 
     // This token was revoked while the node was down.
-    revoke::inactive(back, credentials, &dead.0, report).await?;
-    let mut all = survived.survivors.clone();
-    all.push(std::sync::Arc::clone(back));
-    report.line("           and a token that the restarted node revokes itself:");
-    revoke::run(&all, credentials, report).await?;
+    revoke::expect_inactive(restarted, credentials, &revoked.0, reporter).await?;
+    let mut all = failover.survivors.clone();
+    all.push(std::sync::Arc::clone(restarted));
+    reporter.print_detail("           and a token that the restarted node revokes itself:");
+    revoke::run(&all, credentials, reporter).await?;
     Ok(())
 }
 
-async fn applied(site: &Site) -> Option<u64> {
-    let status = site.try_admin(Call::ask(&STATUS, &[])).await.ok()?;
+async fn fetch_applied_index(node: &DemoNode) -> Option<u64> {
+    let status = node.try_call_admin(ApiCall::new(&STATUS, &[])).await.ok()?;
     status.get("applied").and_then(Value::as_u64)
 }

@@ -4,29 +4,29 @@
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, INIT, JoinToken, STATUS};
+use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, INIT, CreateJoinTokenRequest, STATUS};
 
-use crate::admin::Call;
-use crate::demo::fault::Fault;
-use crate::demo::report::Report;
-use crate::demo::site::Site;
-use crate::demo::world::World;
-use crate::table::list;
+use crate::admin::ApiCall;
+use crate::demo::error::DemoError;
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
+use crate::demo::cluster::DemoCluster;
+use crate::table::array_field;
 
 /// A process starts in tens of milliseconds, but a cold start on a busy machine takes several seconds.
-const STARTS: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 /// Time limit for joining, catching up and being promoted to a voter.
-const JOINS: Duration = Duration::from_secs(60);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Lifetime of a join token in seconds. The token is used immediately.
-const TOKEN_SECONDS: u64 = 300;
+const JOIN_TOKEN_SECONDS: u64 = 300;
 
-pub(super) async fn run(world: &mut World, report: &Report) -> Result<(), Fault> {
-    report.line(&format!("           the node binary is {}", world.processes.binary().display()));
-    if let Some(site) = world.sites.first().cloned() {
-        first(world, &site, report).await?;
+pub(super) async fn run(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<(), DemoError> {
+    reporter.print_detail(&format!("           the node binary is {}", cluster.processes.binary().display()));
+    if let Some(node) = cluster.nodes.first().cloned() {
+        init_first_node(cluster, &node, reporter).await?;
     }
-    gather(world, report).await?;
-    report.told(
+    join_remaining_nodes(cluster, reporter).await?;
+    reporter.print_result(
         "Node 1 created the cluster; nodes 2 and 3 joined, each with a single-use token. Any two nodes keep it \
          available.",
     );
@@ -34,60 +34,60 @@ pub(super) async fn run(world: &mut World, report: &Report) -> Result<(), Fault>
 }
 
 /// Joins the nodes without data to the first node, and waits until all are ready.
-pub(super) async fn gather(world: &mut World, report: &Report) -> Result<(), Fault> {
-    let sites = world.sites.clone();
-    let Some((member, others)) = sites.split_first() else { return Ok(()) };
-    for (voters, site) in (2..).zip(others) {
-        join(world, member, site, voters, report).await?;
+pub(super) async fn join_remaining_nodes(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<(), DemoError> {
+    let nodes = cluster.nodes.clone();
+    let Some((member, others)) = nodes.split_first() else { return Ok(()) };
+    for (voters, node) in (2..).zip(others) {
+        join_node(cluster, member, node, voters, reporter).await?;
     }
-    for site in &sites {
+    for node in &nodes {
         let started = Instant::now();
-        report.waiting(&format!("node {} is ready", site.number), world.ready(site, STARTS)).await?;
-        report.event(&format!("node {} returns 200 at {}/readyz", site.number, site.url), started.elapsed());
+        reporter.wait_with_progress(&format!("node {} is ready", node.number), cluster.wait_until_ready(node, START_TIMEOUT)).await?;
+        reporter.print_event(&format!("node {} returns 200 at {}/readyz", node.number, node.url), started.elapsed());
     }
     Ok(())
 }
 
-async fn first(world: &mut World, site: &Site, report: &Report) -> Result<(), Fault> {
+async fn init_first_node(cluster: &mut DemoCluster, node: &DemoNode, reporter: &Reporter) -> Result<(), DemoError> {
     let started = Instant::now();
-    let pid = world.processes.start(site)?;
-    report.waiting("node 1 starts", world.answers(site, STARTS)).await?;
-    report.event(&format!("node 1 started without data (pid {pid})"), started.elapsed());
+    let pid = cluster.processes.start(node)?;
+    reporter.wait_with_progress("node 1 starts", cluster.wait_for_socket(node, START_TIMEOUT)).await?;
+    reporter.print_event(&format!("node 1 started without data (pid {pid})"), started.elapsed());
 
     let started = Instant::now();
-    let answer = site.admin(Call::ask(&INIT, &[])).await?;
-    let bundle = answer.get("recovery_bundle");
+    let response = node.call_admin(ApiCall::new(&INIT, &[])).await?;
+    let bundle = response.get("recovery_bundle");
     let id = bundle.and_then(|bundle| bundle.get("cluster_id")).and_then(Value::as_str);
     let (Some(bundle), Some(id)) = (bundle, id) else {
-        return Err(Fault::NotHeld("the response to cluster init has no recovery bundle".to_owned()));
+        return Err(DemoError::CheckFailed("the response to cluster init has no recovery bundle".to_owned()));
     };
-    world.keep_bundle(bundle)?;
-    report.exchange(site, "POST /v1/cluster/init", &format!("cluster {id}, recovery bundle"), started.elapsed());
+    cluster.save_bundle(bundle)?;
+    reporter.print_request(node, "POST /v1/cluster/init", &format!("cluster {id}, recovery bundle"), started.elapsed());
     Ok(())
 }
 
-async fn join(world: &mut World, member: &Site, site: &Site, voters: usize, report: &Report) -> Result<(), Fault> {
+async fn join_node(cluster: &mut DemoCluster, member: &DemoNode, node: &DemoNode, voters: usize, reporter: &Reporter) -> Result<(), DemoError> {
     let started = Instant::now();
     let call =
-        Call::send(&CREATE_JOIN_TOKEN, &[], &JoinToken { valid_seconds: Some(TOKEN_SECONDS), ..JoinToken::default() });
-    let answer = member.admin(call).await?;
-    let token = answer.get("token").and_then(Value::as_str);
-    site.put_join_token(token.ok_or_else(|| Fault::NotHeld("the response has no join token".to_owned()))?)?;
-    report.exchange(member, "POST /v1/cluster/join-tokens", "a join token", started.elapsed());
+        ApiCall::with_body(&CREATE_JOIN_TOKEN, &[], &CreateJoinTokenRequest { valid_seconds: Some(JOIN_TOKEN_SECONDS), ..CreateJoinTokenRequest::default() });
+    let response = member.call_admin(call).await?;
+    let token = response.get("token").and_then(Value::as_str);
+    node.write_join_token(token.ok_or_else(|| DemoError::CheckFailed("the response has no join token".to_owned()))?)?;
+    reporter.print_request(member, "POST /v1/cluster/join-tokens", "a join token", started.elapsed());
 
     let started = Instant::now();
-    let pid = world.processes.start(site)?;
-    let what = format!("node {} joins and becomes a voter", site.number);
-    let joined = world.until(&what, JOINS, async || {
-        let status = member.try_admin(Call::ask(&STATUS, &[])).await;
-        let seen = status.map(|status| voters_of(&status)).unwrap_or_default();
-        if seen == voters { Ok(()) } else { Err(format!("{seen} voters")) }
+    let pid = cluster.processes.start(node)?;
+    let condition = format!("node {} joins and becomes a voter", node.number);
+    let joined = cluster.wait_until(&condition, JOIN_TIMEOUT, async || {
+        let status = member.try_call_admin(ApiCall::new(&STATUS, &[])).await;
+        let count = status.map(|status| count_voters(&status)).unwrap_or_default();
+        if count == voters { Ok(()) } else { Err(format!("{count} voters")) }
     });
-    report.waiting(&what, joined).await?;
-    report.event(&format!("node {} joined with the token and is a voter (pid {pid})", site.number), started.elapsed());
+    reporter.wait_with_progress(&condition, joined).await?;
+    reporter.print_event(&format!("node {} joined with the token and is a voter (pid {pid})", node.number), started.elapsed());
     Ok(())
 }
 
-fn voters_of(status: &Value) -> usize {
-    list(status, "members").iter().filter(|member| member.get("voter") == Some(&Value::Bool(true))).count()
+fn count_voters(status: &Value) -> usize {
+    array_field(status, "members").iter().filter(|member| member.get("voter") == Some(&Value::Bool(true))).count()
 }

@@ -6,108 +6,108 @@ use std::time::Instant;
 
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::{Value, json};
-use woad_admin_api::Object;
+use woad_admin_api::JsonObject;
 use woad_admin_api::outbox;
-use woad_admin_api::realm::{self, UpdateRealm};
+use woad_admin_api::realm::{self, UpdateRealmRequest};
 
-use super::{Credentials, Loaded};
-use crate::admin::Call;
-use crate::demo::fault::Fault;
-use crate::demo::oauth::no_answer;
-use crate::demo::report::Report;
-use crate::demo::site::Site;
-use crate::demo::world::World;
-use crate::table::list;
+use super::{DemoCredentials, SeededRealm};
+use crate::admin::ApiCall;
+use crate::demo::error::DemoError;
+use crate::demo::oauth::no_response_error;
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
+use crate::demo::cluster::DemoCluster;
+use crate::table::array_field;
 
-const CREATE: &str = "POST /registration/create";
-const CONFIRM: &str = "POST /registration/verify";
-const APPROVE: &str = "POST /registration/approve";
-const ADDRESS: &str = "cleo@example.org";
+const CREATE_REQUEST: &str = "POST /registration/create";
+const CONFIRM_REQUEST: &str = "POST /registration/verify";
+const APPROVE_REQUEST: &str = "POST /registration/approve";
+const APPLICANT_EMAIL: &str = "cleo@example.org";
 
 pub(super) async fn run(
-    world: &World,
-    credentials: &Credentials,
-    loaded: &Loaded,
-    report: &Report,
-) -> Result<(), Fault> {
-    let roles = world.roles().await?;
-    let (form, mailbox, desk) = (&roles.first, &roles.second, &roles.leader);
-    let settings = json!({ "registration": "approval" }).as_object().cloned().map(Object);
-    let open = UpdateRealm { settings, ..UpdateRealm::default() };
-    desk.admin(Call::send(&realm::UPDATE, &[&credentials.realm], &open)).await?;
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    let (form_node, confirm_node, approve_node) = (&roles.first_follower, &roles.second_follower, &roles.leader);
+    let settings = json!({ "registration": "approval" }).as_object().cloned().map(JsonObject);
+    let update = UpdateRealmRequest { settings, ..UpdateRealmRequest::default() };
+    approve_node.call_admin(ApiCall::with_body(&realm::UPDATE, &[&credentials.realm], &update)).await?;
 
     let cleo = json!({
-        "username": "cleo", "givenname": "Cleo", "familyname": "Park", "email": ADDRESS,
+        "username": "cleo", "givenname": "Cleo", "familyname": "Park", "email": APPLICANT_EMAIL,
         "notes": "I join the shift crew.",
     });
-    let request = form.client.post(format!("{}/registration/create", form.url)).json(&cleo);
-    let applied = answered(form, CREATE, request, StatusCode::OK, "NEW", report).await?;
-    let id = applied.get("uuid").and_then(Value::as_str).unwrap_or_default().to_owned();
+    let request = form_node.client.post(format!("{}/registration/create", form_node.url)).json(&cleo);
+    let registration = send_and_check(form_node, CREATE_REQUEST, request, StatusCode::OK, "NEW", reporter).await?;
+    let id = registration.get("uuid").and_then(Value::as_str).unwrap_or_default().to_owned();
 
-    let question = mail(mailbox, report).await?;
-    let secret = question.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
-    let secret = secret.ok_or_else(|| Fault::NotHeld("the email has no confirmation link".to_owned()))?;
-    let request = mailbox.client.post(format!("{}/registration/verify", mailbox.url)).form(&[("token", secret)]);
-    answered(mailbox, CONFIRM, request, StatusCode::SEE_OTHER, "", report).await?;
+    let confirmation = fetch_latest_email(confirm_node, reporter).await?;
+    let secret = confirmation.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
+    let secret = secret.ok_or_else(|| DemoError::CheckFailed("the email has no confirmation link".to_owned()))?;
+    let request = confirm_node.client.post(format!("{}/registration/verify", confirm_node.url)).form(&[("token", secret)]);
+    send_and_check(confirm_node, CONFIRM_REQUEST, request, StatusCode::SEE_OTHER, "", reporter).await?;
 
-    let request = desk.client.post(format!("{}/registration/approve/{id}", desk.url)).bearer_auth(&loaded.admin_token);
-    answered(desk, APPROVE, request, StatusCode::OK, "APPROVED", report).await?;
-    report.told(&format!(
+    let request = approve_node.client.post(format!("{}/registration/approve/{id}", approve_node.url)).bearer_auth(&seeded.admin_token);
+    send_and_check(approve_node, APPROVE_REQUEST, request, StatusCode::OK, "APPROVED", reporter).await?;
+    reporter.print_result(&format!(
         "Cleo registered on node {}, confirmed her email address on node {}, and was approved on node {}.",
-        form.number, mailbox.number, desk.number
+        form_node.number, confirm_node.number, approve_node.number
     ));
-    let welcome = mail(desk, report).await?;
-    report.told(&format!(
-        "The demo has no mail server: woadctl mail list and mail show display her emails, {question} and {welcome}."
+    let welcome = fetch_latest_email(approve_node, reporter).await?;
+    reporter.print_result(&format!(
+        "The demo has no mail server: woadctl mail list and mail show display her emails, {confirmation} and {welcome}."
     ));
     Ok(())
 }
 
 /// Sends a request, and checks the response's HTTP status and registration status.
-async fn answered(
-    site: &Site,
-    what: &'static str,
+async fn send_and_check(
+    node: &DemoNode,
+    request_label: &'static str,
     request: RequestBuilder,
-    wanted: StatusCode,
-    state: &str,
-    report: &Report,
-) -> Result<Value, Fault> {
+    expected_status: StatusCode,
+    expected_state: &str,
+    reporter: &Reporter,
+) -> Result<Value, DemoError> {
     let started = Instant::now();
-    let response = request.send().await.map_err(|error| no_answer(site, what, &error))?;
+    let response = request.send().await.map_err(|error| no_response_error(node, request_label, &error))?;
     let status = response.status();
-    let body = response.bytes().await.map_err(|error| no_answer(site, what, &error))?;
-    let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
-    let told = answer.get("status").and_then(Value::as_str).unwrap_or_default();
-    if status != wanted || told != state {
-        let error = answer.get("error").and_then(Value::as_str).unwrap_or(told);
-        return Err(Fault::Answer { number: site.number, what, seen: format!("{} {error}", status.as_u16()) });
+    let body = response.bytes().await.map_err(|error| no_response_error(node, request_label, &error))?;
+    let json: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let actual_state = json.get("status").and_then(Value::as_str).unwrap_or_default();
+    if status != expected_status || actual_state != expected_state {
+        let error = json.get("error").and_then(Value::as_str).unwrap_or(actual_state);
+        return Err(DemoError::UnexpectedResponse { number: node.number, request: request_label, detail: format!("{} {error}", status.as_u16()) });
     }
-    report.exchange(site, what, &format!("{} {told}", status.as_u16()), started.elapsed());
-    Ok(answer)
+    reporter.print_request(node, request_label, &format!("{} {actual_state}", status.as_u16()), started.elapsed());
+    Ok(json)
 }
 
 /// The subject and text of an email in the outbox.
-struct Mail {
+struct QueuedEmail {
     subject: String,
     text: String,
 }
 
-impl fmt::Display for Mail {
+impl fmt::Display for QueuedEmail {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.subject)
     }
 }
 
 /// Fetches the latest email to Cleo from the outbox, where it stays because the demo has no mail server.
-async fn mail(site: &Site, report: &Report) -> Result<Mail, Fault> {
+async fn fetch_latest_email(node: &DemoNode, reporter: &Reporter) -> Result<QueuedEmail, DemoError> {
     let started = Instant::now();
-    let newest = site.admin(Call::ask(&outbox::LIST, &[]).with("kind", "mail")).await?;
-    let hers = list(&newest, "messages").iter().find(|mail| mail.get("to").is_some_and(|to| to == ADDRESS));
-    let id = hers.and_then(|mail| mail.get("id")?.as_str());
-    let id = id.ok_or_else(|| Fault::NotHeld(format!("there is no email to {ADDRESS}")))?;
-    let mail = site.admin(Call::ask(&outbox::SHOW, &[id])).await?;
-    let part = |name: &str| mail.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let mail = Mail { subject: part("/mail/subject"), text: part("/mail/text") };
-    report.exchange(site, "GET /v1/cluster/messages", &mail.to_string(), started.elapsed());
-    Ok(mail)
+    let messages = node.call_admin(ApiCall::new(&outbox::LIST, &[]).query("kind", "mail")).await?;
+    let latest = array_field(&messages, "messages").iter().find(|email| email.get("to").is_some_and(|to| to == APPLICANT_EMAIL));
+    let id = latest.and_then(|email| email.get("id")?.as_str());
+    let id = id.ok_or_else(|| DemoError::CheckFailed(format!("there is no email to {APPLICANT_EMAIL}")))?;
+    let email = node.call_admin(ApiCall::new(&outbox::SHOW, &[id])).await?;
+    let part = |name: &str| email.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let email = QueuedEmail { subject: part("/mail/subject"), text: part("/mail/text") };
+    reporter.print_request(node, "GET /v1/cluster/messages", &email.to_string(), started.elapsed());
+    Ok(email)
 }

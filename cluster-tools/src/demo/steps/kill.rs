@@ -5,141 +5,141 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 
-use super::Credentials;
-use crate::demo::fault::Fault;
-use crate::demo::load::{AFTER, BEFORE, Load, Tally, reasons};
-use crate::demo::processor::Share;
-use crate::demo::report::{Report, took};
-use crate::demo::site::Site;
-use crate::demo::turned_away;
-use crate::demo::verify::Verifier;
-use crate::demo::world::World;
+use super::DemoCredentials;
+use crate::demo::error::DemoError;
+use crate::demo::load::{AFTER_KILL, BEFORE_KILL, LoadGenerator, LoadStats, summarise_failures};
+use crate::demo::cpu_usage::CpuUsage;
+use crate::demo::reporter::{Reporter, format_elapsed};
+use crate::demo::node::DemoNode;
+use crate::demo::dropped_connections;
+use crate::demo::verify::TokenVerifier;
+use crate::demo::cluster::DemoCluster;
 
 /// The minimum load, in requests per second over both surviving nodes.
-const MIN_TOKENS: f64 = 200.0;
-const MIN_WRITES: f64 = 50.0;
+const MIN_TOKENS_PER_SECOND: f64 = 200.0;
+const MIN_WRITES_PER_SECOND: f64 = 50.0;
 /// Writes must be acknowledged again within this time after the kill.
-const RESUME: Duration = Duration::from_secs(2);
+const MAX_RECOVERY_TIME: Duration = Duration::from_secs(2);
 /// Maximum number of failures that are listed individually.
-const SHOWN: usize = 10;
+const MAX_LISTED_FAILURES: usize = 10;
 
 /// The nodes and statistics after the kill.
-pub(super) struct Survived {
-    pub(super) killed: Arc<Site>,
-    pub(super) survivors: Vec<Arc<Site>>,
-    pub(super) tally: Tally,
+pub(super) struct FailoverOutcome {
+    pub(super) killed: Arc<DemoNode>,
+    pub(super) survivors: Vec<Arc<DemoNode>>,
+    pub(super) stats: LoadStats,
     /// The targets that the cluster, or the machine, missed. Empty unless the demo runs with `--check`.
-    pub(super) shortfalls: Vec<String>,
+    pub(super) missed_targets: Vec<String>,
     /// The CPU usage during the step.
-    pub(super) share: Share,
+    pub(super) cpu_usage: CpuUsage,
 }
 
 pub(super) async fn run(
-    world: &mut World,
-    credentials: &Credentials,
-    verifier: Verifier,
-    report: &Report,
-) -> Result<Survived, Fault> {
-    let roles = world.roles().await?;
-    let (killed, survivors) = (roles.leader, vec![roles.first, roles.second]);
-    let names: Vec<String> = survivors.iter().map(|site| site.number.to_string()).collect();
-    report.line(&format!(
+    cluster: &mut DemoCluster,
+    credentials: &DemoCredentials,
+    verifier: TokenVerifier,
+    reporter: &Reporter,
+) -> Result<FailoverOutcome, DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    let (killed, survivors) = (roles.leader, vec![roles.first_follower, roles.second_follower]);
+    let names: Vec<String> = survivors.iter().map(|node| node.number.to_string()).collect();
+    reporter.print_detail(&format!(
         "           tokens and revocations to nodes {} from {} s before the kill to {} s after; no token \
          request is retried",
         names.join(" and "),
-        BEFORE.as_secs(),
-        AFTER.as_secs()
+        BEFORE_KILL.as_secs(),
+        AFTER_KILL.as_secs()
     ));
-    let seconds = (BEFORE + AFTER).as_secs();
-    report
-        .told(&format!("Clients request tokens from nodes {}, and revoke some, for {seconds} s.", names.join(" and ")));
-    let load = Load::start(&survivors, credentials, &verifier, report);
-    sleep(BEFORE).await;
-    let at = world.processes.kill(killed.number).await?;
-    report.line(&format!("           SIGKILL to node {}, the leader", killed.number));
-    let tally = load.finished(at).await;
-    tell(&tally, report);
-    report.told(&format!(
+    let seconds = (BEFORE_KILL + AFTER_KILL).as_secs();
+    reporter
+        .print_result(&format!("Clients request tokens from nodes {}, and revoke some, for {seconds} s.", names.join(" and ")));
+    let load = LoadGenerator::start(&survivors, credentials, &verifier, reporter);
+    sleep(BEFORE_KILL).await;
+    let kill_times = cluster.processes.kill(killed.number).await?;
+    reporter.print_detail(&format!("           SIGKILL to node {}, the leader", killed.number));
+    let stats = load.finish(kill_times).await;
+    print_stats(&stats, reporter);
+    reporter.print_result(&format!(
         "Node {} was killed. Of {} token requests, {} failed.{}",
         killed.number,
-        tally.tokens.sent,
-        if tally.tokens.failures.is_empty() { "none".to_owned() } else { tally.tokens.failures.len().to_string() },
-        tally
-            .resumed
+        stats.tokens.sent,
+        if stats.tokens.failures.is_empty() { "none".to_owned() } else { stats.tokens.failures.len().to_string() },
+        stats
+            .recovery_time
             .map(|time| format!(" Writes resumed after {:.1} s.", time.as_secs_f64()))
             .unwrap_or_default(),
     ));
-    let share = world.share();
-    let mut shortfalls = shortfalls(&tally);
-    if !tally.tokens.failures.is_empty() {
-        for site in &survivors {
-            shortfalls.extend(turned_away::told(site).await);
+    let cpu_usage = cluster.step_cpu_usage();
+    let mut missed_targets = find_missed_targets(&stats);
+    if !stats.tokens.failures.is_empty() {
+        for node in &survivors {
+            missed_targets.extend(dropped_connections::describe(node).await);
         }
     }
-    if !report.is_strict() {
-        shortfalls.drain(..).for_each(|short| report.slow(&short));
+    if !reporter.is_strict() {
+        missed_targets.drain(..).for_each(|missed| reporter.warn_slow(&missed));
     }
-    Ok(Survived { killed, survivors, tally, shortfalls, share })
+    Ok(FailoverOutcome { killed, survivors, stats, missed_targets, cpu_usage })
 }
 
-fn tell(tally: &Tally, report: &Report) {
-    let line = |text: String| report.line(&format!("           {text}"));
-    let tokens = &tally.tokens;
+fn print_stats(stats: &LoadStats, reporter: &Reporter) {
+    let line = |text: String| reporter.print_detail(&format!("           {text}"));
+    let tokens = &stats.tokens;
     line(format!(
         "tokens: {} requests, {:.0}/s, all issued tokens verified; p50 {}, p99 {}, slowest {}",
         tokens.sent,
-        tally.per_second(tokens.sent),
-        took(tokens.latency(0.5)),
-        took(tokens.latency(0.99)),
-        took(tokens.latency(1.0)),
+        stats.per_second(tokens.sent),
+        format_elapsed(tokens.latency(0.5)),
+        format_elapsed(tokens.latency(0.99)),
+        format_elapsed(tokens.latency(1.0)),
     ));
     line(format!("failed token requests: {}", tokens.failures.len()));
-    for failure in tokens.failures.iter().take(SHOWN) {
+    for failure in tokens.failures.iter().take(MAX_LISTED_FAILURES) {
         line(format!("  {failure}"));
     }
     line(format!(
         "writes: {} requests, {:.0}/s, {} acknowledged, {} retried with the same token, {} unacknowledged",
-        tally.writes_sent,
-        tally.per_second(tally.writes_sent),
-        tally.acknowledged.len(),
-        tally.writes_again,
-        tally.unacknowledged,
+        stats.writes_sent,
+        stats.per_second(stats.writes_sent),
+        stats.acknowledged.len(),
+        stats.writes_retried,
+        stats.unacknowledged,
     ));
-    for failure in tally.write_failures.iter().take(SHOWN) {
+    for failure in stats.write_failures.iter().take(MAX_LISTED_FAILURES) {
         line(format!("  {failure}"));
     }
-    match tally.resumed {
-        Some(time) => line(format!("next durable write: {} after the kill", took(time))),
+    match stats.recovery_time {
+        Some(time) => line(format!("next durable write: {} after the kill", format_elapsed(time))),
         None => line("no durable write after the kill".to_owned()),
     }
 }
 
 /// Lists the targets that the cluster, or the machine, missed.
-fn shortfalls(tally: &Tally) -> Vec<String> {
-    let mut short = Vec::new();
-    let (tokens, writes) = (&tally.tokens, &tally.write_failures);
+fn find_missed_targets(stats: &LoadStats) -> Vec<String> {
+    let mut missed = Vec::new();
+    let (tokens, writes) = (&stats.tokens, &stats.write_failures);
     if !tokens.failures.is_empty() {
-        let (failed, why) = (tokens.failures.len(), reasons(&tokens.failures));
-        short.push(format!("{failed} of {} token requests failed: {why}", tokens.sent));
+        let (failed, reason) = (tokens.failures.len(), summarise_failures(&tokens.failures));
+        missed.push(format!("{failed} of {} token requests failed: {reason}", tokens.sent));
     }
     if !writes.is_empty() {
-        short.push(format!("{} of {} writes were rejected: {}", writes.len(), tally.writes_sent, reasons(writes)));
+        missed.push(format!("{} of {} writes were rejected: {}", writes.len(), stats.writes_sent, summarise_failures(writes)));
     }
-    for (what, sent, least) in [("tokens", tally.tokens.sent, MIN_TOKENS), ("writes", tally.writes_sent, MIN_WRITES)] {
-        if tally.per_second(sent) < least {
-            short.push(format!("Fewer than {least} {what} per second were requested"));
+    for (kind, sent, minimum) in [("tokens", stats.tokens.sent, MIN_TOKENS_PER_SECOND), ("writes", stats.writes_sent, MIN_WRITES_PER_SECOND)] {
+        if stats.per_second(sent) < minimum {
+            missed.push(format!("Fewer than {minimum} {kind} per second were requested"));
         }
     }
-    let limit = RESUME.as_secs();
-    match tally.resumed {
-        None => short.push("No write was acknowledged after the kill".to_owned()),
-        Some(time) if time >= RESUME => {
+    let limit = MAX_RECOVERY_TIME.as_secs();
+    match stats.recovery_time {
+        None => missed.push("No write was acknowledged after the kill".to_owned()),
+        Some(time) if time >= MAX_RECOVERY_TIME => {
             let time = time.as_secs_f64();
-            short.push(format!("Writes resumed only after {time:.1} s; the limit is {limit} s"));
+            missed.push(format!("Writes resumed only after {time:.1} s; the limit is {limit} s"));
         }
         Some(_) => {}
     }
-    short
+    missed
 }
 
 #[cfg(test)]
@@ -147,16 +147,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_shortfall_is_told() {
-        let mut tally = Tally::default();
-        (tally.tokens.sent, tally.writes_sent, tally.resumed) = (1000, 100, Some(RESUME / 2));
-        assert_eq!(shortfalls(&tally), Vec::<String>::new());
-        tally.tokens.failures.push("no answer".to_owned());
-        tally.resumed = Some(Duration::from_millis(2769));
+    fn each_missed_target_is_reported() {
+        let mut stats = LoadStats::default();
+        (stats.tokens.sent, stats.writes_sent, stats.recovery_time) = (1000, 100, Some(MAX_RECOVERY_TIME / 2));
+        assert_eq!(find_missed_targets(&stats), Vec::<String>::new());
+        stats.tokens.failures.push("no answer".to_owned());
+        stats.recovery_time = Some(Duration::from_millis(2769));
         let expected = [
             "1 of 1000 token requests failed: no answer",
             "It took 2.8 s, more than 2 s, until a write was acknowledged again",
         ];
-        assert_eq!(shortfalls(&tally), expected);
+        assert_eq!(find_missed_targets(&stats), expected);
     }
 }

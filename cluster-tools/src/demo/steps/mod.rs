@@ -1,10 +1,10 @@
 //! The demo's steps, one per file.
 
 mod catch_up;
-mod form;
-mod join;
-mod kill;
-mod people;
+mod form_cluster;
+mod registration;
+mod kill_leader;
+mod import_users;
 mod provision;
 mod read_back;
 mod restore;
@@ -14,42 +14,42 @@ mod token;
 mod voms;
 
 use serde_json::{Map, Value};
-use woad_admin_api::Object;
-use woad_admin_api::client::{CREATE, CreateClient};
+use woad_admin_api::JsonObject;
+use woad_admin_api::client::{CREATE, CreateClientRequest};
 
-use super::fault::{Failed, Fault};
-use super::report::Report;
-use super::world::World;
-use crate::admin::Call;
+use super::error::{DemoStepError, DemoError};
+use super::reporter::Reporter;
+use super::cluster::DemoCluster;
+use crate::admin::ApiCall;
 
-pub(super) use people::Loaded;
-pub(super) use provision::Credentials;
+pub(super) use import_users::SeededRealm;
+pub(super) use provision::DemoCredentials;
 
 /// The objects that the steps created, which the user can try afterwards.
-pub(super) struct Story {
-    pub(super) credentials: Credentials,
-    pub(super) loaded: Loaded,
+pub(super) struct DemoOutcome {
+    pub(super) credentials: DemoCredentials,
+    pub(super) seeded: SeededRealm,
     /// The step that failed, if the cluster is still usable.
-    pub(super) unfinished: Option<Box<Failed>>,
+    pub(super) failed_step: Option<Box<DemoStepError>>,
 }
 
-const FORM: &str = "Three nodes form a cluster";
+const FORM_CLUSTER: &str = "Three nodes form a cluster";
 const PROVISION: &str = "An organisation gets its own realm";
-const PEOPLE: &str = "A thousand users are imported on one node and read back on another";
+const IMPORT_USERS: &str = "A thousand users are imported on one node and read back on another";
 const SUSPEND: &str = "A user signs in on one node and is suspended on another";
 const TOKEN: &str = "A token from one node is verified with the keys from another";
 const VOMS: &str = "A user gets a VOMS proxy for the sites of a research grid";
-const KILL: &str = "The leader is killed while the other nodes are under load";
+const KILL_LEADER: &str = "The leader is killed while the other nodes are under load";
 const REVOKE: &str = "A token is revoked on one node and rejected on the other";
 const CATCH_UP: &str = "The killed node rejoins the cluster";
 const READ_BACK: &str = "No acknowledged write is lost";
 const RESTORE: &str = "All three nodes lose their data, and it is restored from a backup";
-const JOIN: &str = "A user requests an account and is approved";
+const REGISTRATION: &str = "A user requests an account and is approved";
 
 /// Builds a request that creates a client with these fields.
-fn create_client(realm: &str, fields: Value) -> Call {
+fn build_create_client_request(realm: &str, fields: Value) -> ApiCall {
     let fields = if let Value::Object(fields) = fields { fields } else { Map::default() };
-    Call::send(&CREATE, &[realm], &CreateClient { client_id: None, template: None, client: Object(fields) })
+    ApiCall::with_body(&CREATE, &[realm], &CreateClientRequest { client_id: None, template: None, client: JsonObject(fields) })
 }
 
 macro_rules! step {
@@ -59,52 +59,52 @@ macro_rules! step {
         match $step.await {
             Ok(told) => match $world.processes.check() {
                 Ok(()) => told,
-                Err(why) => return Err(Failed::boxed($name, why)),
+                Err(why) => return Err(DemoStepError::boxed($name, why)),
             },
-            Err(why) => return Err(Failed::boxed($name, $world.explain(why))),
+            Err(why) => return Err(DemoStepError::boxed($name, $world.explain(why))),
         }
     }};
 }
 
 /// Runs all steps, then leaves the cluster to the user. Without `--check`, it does so even if a later step failed,
 /// provided that every node is running.
-pub(super) async fn tell(world: &mut World, report: &Report) -> Result<Story, Box<Failed>> {
-    step!(world, report, FORM, form::run(world, report));
-    let credentials = step!(world, report, PROVISION, provision::run(world, report));
-    let loaded = step!(world, report, PEOPLE, people::run(world, &credentials, report));
-    let unfinished = match use_it(world, &credentials, &loaded, report).await {
+pub(super) async fn run_all(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<DemoOutcome, Box<DemoStepError>> {
+    step!(cluster, reporter, FORM_CLUSTER, form_cluster::run(cluster, reporter));
+    let credentials = step!(cluster, reporter, PROVISION, provision::run(cluster, reporter));
+    let seeded = step!(cluster, reporter, IMPORT_USERS, import_users::run(cluster, &credentials, reporter));
+    let failed_step = match run_scenario_steps(cluster, &credentials, &seeded, reporter).await {
         Ok(()) => None,
         // After a failed restore there is no data left to try.
-        Err(failed) if report.is_strict() || failed.step == RESTORE || matches!(failed.why, Fault::Ended { .. }) => {
-            return Err(failed);
+        Err(error) if reporter.is_strict() || error.step == RESTORE || matches!(error.cause, DemoError::NodeExited { .. }) => {
+            return Err(error);
         }
-        Err(failed) => {
-            world.start_missing().map_err(|why| Failed::boxed(CATCH_UP, why))?;
-            Some(failed)
+        Err(error) => {
+            cluster.start_stopped_nodes().map_err(|cause| DemoStepError::boxed(CATCH_UP, cause))?;
+            Some(error)
         }
     };
-    Ok(Story { credentials, loaded, unfinished })
+    Ok(DemoOutcome { credentials, seeded, failed_step })
 }
 
-async fn use_it(
-    world: &mut World,
-    credentials: &Credentials,
-    loaded: &Loaded,
-    report: &Report,
-) -> Result<(), Box<Failed>> {
-    step!(world, report, SUSPEND, suspend::run(world, credentials, loaded, report));
-    let verifier = step!(world, report, TOKEN, token::run(world, credentials, report));
-    step!(world, report, VOMS, voms::run(world, credentials, loaded, report));
-    let survived = step!(world, report, KILL, kill::run(world, credentials, verifier, report));
-    let revoked = step!(world, report, REVOKE, revoke::run(&survived.survivors, credentials, report));
-    report.told("The token was rejected as soon as the revocation was acknowledged.");
-    step!(world, report, CATCH_UP, catch_up::run(world, &survived, &revoked, credentials, report));
-    step!(world, report, READ_BACK, read_back::run(world, &survived, credentials, report));
+async fn run_scenario_steps(
+    cluster: &mut DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    reporter: &Reporter,
+) -> Result<(), Box<DemoStepError>> {
+    step!(cluster, reporter, SUSPEND, suspend::run(cluster, credentials, seeded, reporter));
+    let verifier = step!(cluster, reporter, TOKEN, token::run(cluster, credentials, reporter));
+    step!(cluster, reporter, VOMS, voms::run(cluster, credentials, seeded, reporter));
+    let failover = step!(cluster, reporter, KILL_LEADER, kill_leader::run(cluster, credentials, verifier, reporter));
+    let revoked = step!(cluster, reporter, REVOKE, revoke::run(&failover.survivors, credentials, reporter));
+    reporter.print_result("The token was rejected as soon as the revocation was acknowledged.");
+    step!(cluster, reporter, CATCH_UP, catch_up::run(cluster, &failover, &revoked, credentials, reporter));
+    step!(cluster, reporter, READ_BACK, read_back::run(cluster, &failover, credentials, reporter));
     // Checked only now: a lost write is worse than a slow response, so it takes precedence if both occur.
-    if !survived.shortfalls.is_empty() {
-        return Err(Failed::boxed(KILL, Fault::Short(survived.shortfalls.join(". ")).with(survived.share)));
+    if !failover.missed_targets.is_empty() {
+        return Err(DemoStepError::boxed(KILL_LEADER, DemoError::TargetsMissed(failover.missed_targets.join(". ")).with_cpu_usage(failover.cpu_usage)));
     }
-    step!(world, report, RESTORE, restore::run(world, credentials, loaded, &revoked, report));
-    step!(world, report, JOIN, join::run(world, credentials, loaded, report));
+    step!(cluster, reporter, RESTORE, restore::run(cluster, credentials, seeded, &revoked, reporter));
+    step!(cluster, reporter, REGISTRATION, registration::run(cluster, credentials, seeded, reporter));
     Ok(())
 }

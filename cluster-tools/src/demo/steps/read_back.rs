@@ -6,73 +6,73 @@ use std::time::Instant;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-use super::Credentials;
-use super::kill::Survived;
-use crate::demo::fault::Fault;
+use super::DemoCredentials;
+use super::kill_leader::FailoverOutcome;
+use crate::demo::error::DemoError;
 use crate::demo::oauth;
-use crate::demo::report::Report;
-use crate::demo::site::Site;
-use crate::demo::world::World;
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
+use crate::demo::cluster::DemoCluster;
 
 /// Maximum number of concurrent introspection requests.
-const AT_ONCE: usize = 16;
+const CONCURRENCY: usize = 16;
 
 pub(super) async fn run(
-    world: &World,
-    survived: &Survived,
-    credentials: &Credentials,
-    report: &Report,
-) -> Result<(), Fault> {
-    let tally = &survived.tally;
+    cluster: &DemoCluster,
+    failover: &FailoverOutcome,
+    credentials: &DemoCredentials,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let stats = &failover.stats;
     let mut lost = 0;
-    for site in &world.sites {
+    for node in &cluster.nodes {
         let started = Instant::now();
-        let alive = count_active(site, credentials, &tally.acknowledged).await?;
-        report.event(
-            &format!("node {}: {} acknowledged writes read back, {alive} lost", site.number, tally.acknowledged.len()),
+        let still_active = count_active(node, credentials, &stats.acknowledged).await?;
+        reporter.print_event(
+            &format!("node {}: {} acknowledged writes read back, {still_active} lost", node.number, stats.acknowledged.len()),
             started.elapsed(),
         );
-        lost += alive;
+        lost += still_active;
         let started = Instant::now();
-        let kept = count_active(site, credentials, &tally.kept).await?;
-        report.event(
-            &format!("node {}: {kept} of {} unrevoked tokens are active", site.number, tally.kept.len()),
+        let kept = count_active(node, credentials, &stats.kept).await?;
+        reporter.print_event(
+            &format!("node {}: {kept} of {} unrevoked tokens are active", node.number, stats.kept.len()),
             started.elapsed(),
         );
-        if kept != tally.kept.len() {
-            return Err(Fault::NotHeld(format!("node {} reports unrevoked tokens as inactive", site.number)));
+        if kept != stats.kept.len() {
+            return Err(DemoError::CheckFailed(format!("node {} reports unrevoked tokens as inactive", node.number)));
         }
     }
     if lost > 0 {
-        return Err(Fault::NotHeld(format!("{lost} acknowledged writes are lost")));
+        return Err(DemoError::CheckFailed(format!("{lost} acknowledged writes are lost")));
     }
-    if tally.acknowledged.is_empty() || tally.kept.is_empty() {
-        return Err(Fault::NotHeld("there was nothing to read back".to_owned()));
+    if stats.acknowledged.is_empty() || stats.kept.is_empty() {
+        return Err(DemoError::CheckFailed("there was nothing to read back".to_owned()));
     }
-    report.line("           lost acknowledged writes: 0");
-    let writes = tally.acknowledged.len();
-    report
-        .told(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
+    reporter.print_detail("           lost acknowledged writes: 0");
+    let writes = stats.acknowledged.len();
+    reporter
+        .print_result(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
     Ok(())
 }
 
 /// Counts how many of these tokens a node reports as active.
-async fn count_active(site: &Arc<Site>, credentials: &Credentials, tokens: &[String]) -> Result<usize, Fault> {
-    let free = Arc::new(Semaphore::new(AT_ONCE));
-    let mut asked = JoinSet::new();
+async fn count_active(node: &Arc<DemoNode>, credentials: &DemoCredentials, tokens: &[String]) -> Result<usize, DemoError> {
+    let permits = Arc::new(Semaphore::new(CONCURRENCY));
+    let mut requests = JoinSet::new();
     for token in tokens {
-        let (site, credentials, token) = (Arc::clone(site), credentials.clone(), token.clone());
-        let free = Arc::clone(&free);
-        asked.spawn(async move {
+        let (node, credentials, token) = (Arc::clone(node), credentials.clone(), token.clone());
+        let permits = Arc::clone(&permits);
+        requests.spawn(async move {
             // The semaphore is never closed.
-            let _turn = free.acquire().await;
-            oauth::active(&site, &credentials, &token).await
+            let _turn = permits.acquire().await;
+            oauth::check_active(&node, &credentials, &token).await
         });
     }
     let mut active = 0;
-    while let Some(answer) = asked.join_next().await {
-        let answer = answer.map_err(|error| Fault::NotHeld(error.to_string()))??;
-        active += usize::from(answer.value);
+    while let Some(response) = requests.join_next().await {
+        let response = response.map_err(|error| DemoError::CheckFailed(error.to_string()))??;
+        active += usize::from(response.value);
     }
     Ok(active)
 }

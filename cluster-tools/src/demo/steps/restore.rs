@@ -9,99 +9,99 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_backup::{Address, Target};
+use woad_backup::{TargetAddress, BackupTarget};
 
-use super::revoke::{self, DeadToken};
-use super::{Credentials, Loaded, form, voms};
-use crate::commands::backup::{Made, make};
-use crate::demo::fault::Fault;
+use super::revoke::{self, RevokedToken};
+use super::{DemoCredentials, SeededRealm, form_cluster, voms};
+use crate::commands::backup::{CreatedBackup, create_backup};
+use crate::demo::error::DemoError;
 use crate::demo::oauth;
-use crate::demo::people::PEOPLE;
-use crate::demo::person;
-use crate::demo::report::Report;
+use crate::demo::users::USER_COUNT;
+use crate::demo::user_flows;
+use crate::demo::reporter::Reporter;
 use crate::demo::scim;
-use crate::demo::site::Site;
-use crate::demo::verify::Verifier;
-use crate::demo::world::World;
+use crate::demo::node::DemoNode;
+use crate::demo::verify::TokenVerifier;
+use crate::demo::cluster::DemoCluster;
 use crate::import::records::Progress;
 use crate::units;
 
 /// Time limit for a restored node to start. It already has all its data, so it need not catch up.
-const STARTS: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A token issued before the data loss.
-struct OldToken {
-    text: String,
-    issued: Instant,
+struct PreLossToken {
+    value: String,
+    issued_at: Instant,
 }
 
 pub(super) async fn run(
-    world: &mut World,
-    credentials: &Credentials,
-    loaded: &Loaded,
-    revoked: &DeadToken,
-    report: &Report,
-) -> Result<(), Fault> {
-    let roles = world.roles().await?;
-    let token = oauth::token(&roles.first, credentials).await?;
-    report.exchange(&roles.first, "POST /token", "a token", token.took);
-    let old = OldToken { text: token.value, issued: Instant::now() };
-    let backups = world.path().join("backups");
-    let made = back_up(&roles.second, &backups, report).await?;
-    let (size, took) = (units::bytes(made.backup.sealed_bytes), made.took.as_secs_f64());
-    report.told(&format!(
-        "Node {} created a backup: {size}, {took:.1} s. Now all nodes are killed, and their data is deleted.",
-        roles.second.number
+    cluster: &mut DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    revoked: &RevokedToken,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    let token = oauth::request_token(&roles.first_follower, credentials).await?;
+    reporter.print_request(&roles.first_follower, "POST /token", "a token", token.elapsed);
+    let old = PreLossToken { value: token.value, issued_at: Instant::now() };
+    let backups = cluster.path().join("backups");
+    let created = back_up(&roles.second_follower, &backups, reporter).await?;
+    let (size, elapsed) = (units::format_bytes(created.backup.sealed_bytes), created.elapsed.as_secs_f64());
+    reporter.print_result(&format!(
+        "Node {} created a backup: {size}, {elapsed:.1} s. Now all nodes are killed, and their data is deleted.",
+        roles.second_follower.number
     ));
 
-    destroy(world, report).await?;
-    let began = Instant::now();
-    restore(world, &backups, report).await?;
-    let serves = began.elapsed().as_secs_f64();
-    form::gather(world, report).await?;
-    let whole = began.elapsed().as_secs_f64();
-    world.learn_numbers().await;
-    let numbers: Vec<String> = world.sites.iter().map(|site| site.id().to_string()).collect();
-    report.told(&format!("One node is serving again after {serves:.1} s, all three after {whole:.1} s."));
-    report.told(&format!("They are nodes {} of the new cluster, because node IDs are never reused.", numbers.join(", ")));
+    destroy_data(cluster, reporter).await?;
+    let started = Instant::now();
+    restore_first_node(cluster, &backups, reporter).await?;
+    let first_ready = started.elapsed().as_secs_f64();
+    form_cluster::join_remaining_nodes(cluster, reporter).await?;
+    let all_ready = started.elapsed().as_secs_f64();
+    cluster.refresh_node_ids().await;
+    let ids: Vec<String> = cluster.nodes.iter().map(|node| node.id().to_string()).collect();
+    reporter.print_result(&format!("One node is serving again after {first_ready:.1} s, all three after {all_ready:.1} s."));
+    reporter.print_result(&format!("They are nodes {} of the new cluster, because node IDs are never reused.", ids.join(", ")));
 
-    old_tokens_go_on(world, credentials, &old, revoked, report).await?;
-    sign_in(world, loaded, report).await?;
-    let site = world.roles().await?.second;
-    voms::proxy(world, &site, report).await?;
-    report.told(&format!(
+    check_old_tokens(cluster, credentials, &old, revoked, reporter).await?;
+    check_sign_in(cluster, seeded, reporter).await?;
+    let node = cluster.fetch_roles().await?.second_follower;
+    voms::obtain_proxy(cluster, &node, reporter).await?;
+    reporter.print_result(&format!(
         "{} signs in and gets a proxy again, and a token from before the data loss is still valid on every node.",
-        loaded.alice.name
+        seeded.alice.name
     ));
     Ok(())
 }
 
-async fn back_up(site: &Site, folder: &Path, report: &Report) -> Result<Made, Fault> {
-    let file = |source| Fault::File { path: folder.to_owned(), source };
-    DirBuilder::new().mode(0o700).create(folder).map_err(file)?;
-    let target = Target::open(&Address::Folder(folder.to_owned()), None);
-    let target = target.map_err(|error| Fault::NotHeld(error.to_string()))?;
-    let made = make(site.administration(), &target, Vec::new(), &Progress::Hidden).await;
-    let made = made.map_err(|failure| Fault::Admin { number: site.number, failure: Box::new(failure) })?;
-    let answer = format!("{} records, in {} of {}", made.records, made.backup.manifest.name, folder.display());
-    report.exchange(site, "POST /v1/backups", &answer, made.took);
-    Ok(made)
+async fn back_up(node: &DemoNode, dir: &Path, reporter: &Reporter) -> Result<CreatedBackup, DemoError> {
+    let file_error = |source| DemoError::File { path: dir.to_owned(), source };
+    DirBuilder::new().mode(0o700).create(dir).map_err(file_error)?;
+    let target = BackupTarget::open(&TargetAddress::Folder(dir.to_owned()), None);
+    let target = target.map_err(|error| DemoError::CheckFailed(error.to_string()))?;
+    let created = create_backup(node.admin_client(), &target, Vec::new(), &Progress::Hidden).await;
+    let created = created.map_err(|failure| DemoError::AdminApi { number: node.number, failure: Box::new(failure) })?;
+    let summary = format!("{} records, in {} of {}", created.records, created.backup.manifest.name, dir.display());
+    reporter.print_request(node, "POST /v1/backups", &summary, created.elapsed);
+    Ok(created)
 }
 
-async fn destroy(world: &mut World, report: &Report) -> Result<(), Fault> {
+async fn destroy_data(cluster: &mut DemoCluster, reporter: &Reporter) -> Result<(), DemoError> {
     let started = Instant::now();
-    for site in world.sites.clone() {
-        world.processes.kill(site.number).await?;
-        fs::remove_dir_all(site.data()).map_err(|source| Fault::File { path: site.data(), source })?;
+    for node in cluster.nodes.clone() {
+        cluster.processes.kill(node.number).await?;
+        fs::remove_dir_all(node.data_dir()).map_err(|source| DemoError::File { path: node.data_dir(), source })?;
     }
-    report.event("SIGKILL to all nodes; their data directories are deleted", started.elapsed());
+    reporter.print_event("SIGKILL to all nodes; their data directories are deleted", started.elapsed());
     Ok(())
 }
 
 /// Restores the first node of a new cluster, and waits until it is ready.
-async fn restore(world: &mut World, backups: &Path, report: &Report) -> Result<(), Fault> {
-    let Some(site) = world.sites.first().cloned() else { return Ok(()) };
-    let (bundle, fresh) = (world.bundle(), PathBuf::from(format!("{}.new", world.bundle().display())));
+async fn restore_first_node(cluster: &mut DemoCluster, backups: &Path, reporter: &Reporter) -> Result<(), DemoError> {
+    let Some(node) = cluster.nodes.first().cloned() else { return Ok(()) };
+    let (bundle, new_bundle) = (cluster.bundle_path(), PathBuf::from(format!("{}.new", cluster.bundle_path().display())));
     let started = Instant::now();
     let options: [&OsStr; 7] = [
         "--from".as_ref(),
@@ -109,67 +109,67 @@ async fn restore(world: &mut World, backups: &Path, report: &Report) -> Result<(
         "--bundle".as_ref(),
         bundle.as_ref(),
         "--new-bundle".as_ref(),
-        fresh.as_ref(),
+        new_bundle.as_ref(),
         "--yes".as_ref(),
     ];
-    let told = world.processes.command(&site, "restore", &options).await?;
-    report.event("woad restore, for node 1:", started.elapsed());
-    told.lines().filter(|line| !line.is_empty()).for_each(|line| report.line(&format!("             {line}")));
+    let output = cluster.processes.run_command(&node, "restore", &options).await?;
+    reporter.print_event("woad restore, for node 1:", started.elapsed());
+    output.lines().filter(|line| !line.is_empty()).for_each(|line| reporter.print_detail(&format!("             {line}")));
     // The new bundle opens the backups of both clusters.
-    fs::rename(&fresh, &bundle).map_err(|source| Fault::File { path: bundle, source })?;
+    fs::rename(&new_bundle, &bundle).map_err(|source| DemoError::File { path: bundle, source })?;
 
     let started = Instant::now();
-    let pid = world.processes.start(&site)?;
-    report.waiting("node 1 is ready", world.ready(&site, STARTS)).await?;
-    report.event(&format!("node 1 started with the restored data (pid {pid}) and is ready"), started.elapsed());
+    let pid = cluster.processes.start(&node)?;
+    reporter.wait_with_progress("node 1 is ready", cluster.wait_until_ready(&node, START_TIMEOUT)).await?;
+    reporter.print_event(&format!("node 1 started with the restored data (pid {pid}) and is ready"), started.elapsed());
     Ok(())
 }
 
-async fn old_tokens_go_on(
-    world: &World,
-    credentials: &Credentials,
-    old: &OldToken,
-    revoked: &DeadToken,
-    report: &Report,
-) -> Result<(), Fault> {
-    for site in &world.sites {
-        let keys = oauth::document(site, "/jwk").await?;
-        let verifier = Verifier::new(keys.value, credentials)?;
-        verifier.verify_older(site.number, &old.text, old.issued.elapsed())?;
-        report.exchange(site, "GET /jwk", "the keys that verify the old token", keys.took);
-        let active = oauth::active(site, credentials, &old.text).await?;
+async fn check_old_tokens(
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    old: &PreLossToken,
+    revoked: &RevokedToken,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    for node in &cluster.nodes {
+        let keys = oauth::fetch_document(node, "/jwk").await?;
+        let verifier = TokenVerifier::new(keys.value, credentials)?;
+        verifier.verify_with_age(node.number, &old.value, old.issued_at.elapsed())?;
+        reporter.print_request(node, "GET /jwk", "the keys that verify the old token", keys.elapsed);
+        let active = oauth::check_active(node, credentials, &old.value).await?;
         if !active.value {
-            return Err(Fault::NotHeld(format!("node {} reports a token from before the data loss as inactive", site.number)));
+            return Err(DemoError::CheckFailed(format!("node {} reports a token from before the data loss as inactive", node.number)));
         }
-        report.exchange(site, "POST /introspect", "active", active.took);
-        revoke::inactive(site, credentials, &revoked.0, report).await?;
+        reporter.print_request(node, "POST /introspect", "active", active.elapsed);
+        revoke::expect_inactive(node, credentials, &revoked.0, reporter).await?;
     }
     Ok(())
 }
 
-async fn sign_in(world: &World, loaded: &Loaded, report: &Report) -> Result<(), Fault> {
-    let roles = world.roles().await?;
-    let (site, other): (&Arc<Site>, &Arc<Site>) = (&roles.first, &roles.second);
-    let (client, alice) = (&loaded.application, &loaded.alice);
-    let signed_in = person::sign_in(site, client, alice).await?;
-    let (code, verifier, seen) = signed_in.value;
-    report.exchange(site, &seen.join(", "), &format!("{} signs in and consents; an authorization code", alice.name), signed_in.took);
-    let tokens = person::exchange(other, client, (&code, &verifier)).await?;
-    report.exchange(other, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.took);
-    let who = person::userinfo(site, &tokens.value.access).await?;
-    let name = who.value.as_ref().and_then(|info| info.get("preferred_username")).and_then(Value::as_str);
+async fn check_sign_in(cluster: &DemoCluster, seeded: &SeededRealm, reporter: &Reporter) -> Result<(), DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    let (node, other): (&Arc<DemoNode>, &Arc<DemoNode>) = (&roles.first_follower, &roles.second_follower);
+    let (client, alice) = (&seeded.public_client_id, &seeded.alice);
+    let signed_in = user_flows::sign_in(node, client, alice).await?;
+    let (code, verifier, visited) = signed_in.value;
+    reporter.print_request(node, &visited.join(", "), &format!("{} signs in and consents; an authorization code", alice.name), signed_in.elapsed);
+    let tokens = user_flows::exchange_code(other, client, (&code, &verifier)).await?;
+    reporter.print_request(other, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.elapsed);
+    let userinfo = user_flows::fetch_userinfo(node, &tokens.value.access).await?;
+    let name = userinfo.value.as_ref().and_then(|info| info.get("preferred_username")).and_then(Value::as_str);
     if name != Some(&alice.name) {
-        return Err(Fault::NotHeld(format!("node {} identifies {} as a different user", site.number, alice.name)));
+        return Err(DemoError::CheckFailed(format!("node {} identifies {} as a different user", node.number, alice.name)));
     }
-    report.exchange(site, "GET /userinfo", &alice.name, who.took);
-    let console = person::console(other, &loaded.administrator).await?;
-    let opened = format!("{} opens the admin console", loaded.administrator.name);
-    report.exchange(other, &console.value.join(", "), &opened, console.took);
+    reporter.print_request(node, "GET /userinfo", &alice.name, userinfo.elapsed);
+    let console = user_flows::open_console(other, &seeded.administrator).await?;
+    let summary = format!("{} opens the admin console", seeded.administrator.name);
+    reporter.print_request(other, &console.value.join(", "), &summary, console.elapsed);
     // This token also predates the data loss.
-    let counted = scim::people(other, &loaded.admin_token).await?;
-    if counted.value != PEOPLE {
-        return Err(Fault::NotHeld(format!("there are {} users after the restore", counted.value)));
+    let user_count = scim::count_users(other, &seeded.admin_token).await?;
+    if user_count.value != USER_COUNT {
+        return Err(DemoError::CheckFailed(format!("there are {} users after the restore", user_count.value)));
     }
-    report.exchange(other, scim::WHAT, &format!("{PEOPLE} users"), counted.took);
+    reporter.print_request(other, scim::COUNT_REQUEST, &format!("{USER_COUNT} users"), user_count.elapsed);
     Ok(())
 }

@@ -2,51 +2,51 @@
 
 use std::sync::Arc;
 
-use super::Credentials;
-use crate::demo::fault::Fault;
-use crate::demo::oauth::{self, Revoked};
-use crate::demo::report::Report;
-use crate::demo::site::Site;
+use super::DemoCredentials;
+use crate::demo::error::DemoError;
+use crate::demo::oauth::{self, RevocationOutcome};
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
 
 /// A token that was active on every node and has since been revoked.
-pub(super) struct DeadToken(pub(super) String);
+pub(super) struct RevokedToken(pub(super) String);
 
 /// Issues a token on the first of these nodes and revokes it on the last.
-pub(super) async fn run(sites: &[Arc<Site>], credentials: &Credentials, report: &Report) -> Result<DeadToken, Fault> {
-    let (Some(begins), Some(ends)) = (sites.first(), sites.last()) else {
-        return Err(Fault::NotHeld("no node is left".to_owned()));
+pub(super) async fn run(nodes: &[Arc<DemoNode>], credentials: &DemoCredentials, reporter: &Reporter) -> Result<RevokedToken, DemoError> {
+    let (Some(issuer), Some(revoker)) = (nodes.first(), nodes.last()) else {
+        return Err(DemoError::CheckFailed("no node is left".to_owned()));
     };
-    let fresh = oauth::token(begins, credentials).await?;
-    report.exchange(begins, "POST /token", "a token", fresh.took);
-    for site in sites {
-        let active = oauth::active(site, credentials, &fresh.value).await?;
+    let issued = oauth::request_token(issuer, credentials).await?;
+    reporter.print_request(issuer, "POST /token", "a token", issued.elapsed);
+    for node in nodes {
+        let active = oauth::check_active(node, credentials, &issued.value).await?;
         if !active.value {
-            return Err(Fault::NotHeld(format!("node {} reports a new token as inactive", site.number)));
+            return Err(DemoError::CheckFailed(format!("node {} reports a new token as inactive", node.number)));
         }
-        report.exchange(site, "POST /introspect", "active", active.took);
+        reporter.print_request(node, "POST /introspect", "active", active.elapsed);
     }
-    let revoked = oauth::revoke(ends, credentials, &fresh.value).await?;
-    if let Revoked::NotNow(why) = revoked.value {
-        return Err(Fault::NotHeld(format!("node {} did not acknowledge the revocation: {why}", ends.number)));
+    let revoked = oauth::revoke(revoker, credentials, &issued.value).await?;
+    if let RevocationOutcome::Unknown(reason) = revoked.value {
+        return Err(DemoError::CheckFailed(format!("node {} did not acknowledge the revocation: {reason}", revoker.number)));
     }
-    report.exchange(ends, "POST /revoke", "200, stored durably by a quorum", revoked.took);
-    for site in sites {
-        inactive(site, credentials, &fresh.value, report).await?;
+    reporter.print_request(revoker, "POST /revoke", "200, stored durably by a quorum", revoked.elapsed);
+    for node in nodes {
+        expect_inactive(node, credentials, &issued.value, reporter).await?;
     }
-    Ok(DeadToken(fresh.value))
+    Ok(RevokedToken(issued.value))
 }
 
 /// Fails unless a node reports a token as inactive on the first request.
-pub(super) async fn inactive(
-    site: &Site,
-    credentials: &Credentials,
+pub(super) async fn expect_inactive(
+    node: &DemoNode,
+    credentials: &DemoCredentials,
     token: &str,
-    report: &Report,
-) -> Result<(), Fault> {
-    let active = oauth::active(site, credentials, token).await?;
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let active = oauth::check_active(node, credentials, token).await?;
     if active.value {
-        return Err(Fault::NotHeld(format!("node {} reports a revoked token as active", site.number)));
+        return Err(DemoError::CheckFailed(format!("node {} reports a revoked token as active", node.number)));
     }
-    report.exchange(site, "POST /introspect", "inactive", active.took);
+    reporter.print_request(node, "POST /introspect", "inactive", active.elapsed);
     Ok(())
 }

@@ -5,78 +5,78 @@ use std::time::Instant;
 use serde_json::Value;
 use woad_admin_api::user::SUSPEND;
 
-use super::{Credentials, Loaded};
-use crate::admin::{Call, reference};
-use crate::demo::fault::Fault;
-use crate::demo::person::{self, Says, Tokens};
-use crate::demo::report::Report;
-use crate::demo::world::World;
+use super::{DemoCredentials, SeededRealm};
+use crate::admin::{ApiCall, format_reference};
+use crate::demo::error::DemoError;
+use crate::demo::user_flows::{self, RefreshOutcome, UserTokens};
+use crate::demo::reporter::Reporter;
+use crate::demo::cluster::DemoCluster;
 
 pub(super) async fn run(
-    world: &World,
-    credentials: &Credentials,
-    loaded: &Loaded,
-    report: &Report,
-) -> Result<(), Fault> {
-    let roles = world.roles().await?;
-    let (browser, exchanger, suspender) = (&roles.first, &roles.second, &roles.leader);
-    let (client, bob) = (&loaded.application, &loaded.bob);
+    cluster: &DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    let (login_node, token_node, admin_node) = (&roles.first_follower, &roles.second_follower, &roles.leader);
+    let (client, bob) = (&seeded.public_client_id, &seeded.bob);
 
-    let signed_in = person::sign_in(browser, client, bob).await?;
-    let (code, verifier, seen) = signed_in.value;
-    let answer = format!("{} signs in and consents; an authorization code", bob.name);
-    report.exchange(browser, &seen.join(", "), &answer, signed_in.took);
-    let tokens = person::exchange(exchanger, client, (&code, &verifier)).await?;
-    report.exchange(exchanger, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.took);
-    let Tokens { access, refresh } = tokens.value;
+    let signed_in = user_flows::sign_in(login_node, client, bob).await?;
+    let (code, verifier, visited) = signed_in.value;
+    let result = format!("{} signs in and consents; an authorization code", bob.name);
+    reporter.print_request(login_node, &visited.join(", "), &result, signed_in.elapsed);
+    let tokens = user_flows::exchange_code(token_node, client, (&code, &verifier)).await?;
+    reporter.print_request(token_node, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.elapsed);
+    let UserTokens { access, refresh } = tokens.value;
 
-    for site in &world.sites {
-        let who = person::userinfo(site, &access).await?;
-        let info = who.value.ok_or_else(|| Fault::NotHeld(format!("node {} rejects a new token", site.number)))?;
+    for node in &cluster.nodes {
+        let userinfo = user_flows::fetch_userinfo(node, &access).await?;
+        let info = userinfo.value.ok_or_else(|| DemoError::CheckFailed(format!("node {} rejects a new token", node.number)))?;
         if info.get("preferred_username").and_then(Value::as_str) != Some(&bob.name) {
-            return Err(Fault::NotHeld(format!("node {} identifies {} as a different user", site.number, bob.name)));
+            return Err(DemoError::CheckFailed(format!("node {} identifies {} as a different user", node.number, bob.name)));
         }
         let groups = info.get("wlcg.groups").map(Value::to_string).unwrap_or_default();
-        report.exchange(site, "GET /userinfo", &format!("{}, groups {groups}", bob.name), who.took);
+        reporter.print_request(node, "GET /userinfo", &format!("{}, groups {groups}", bob.name), userinfo.elapsed);
     }
 
     let started = Instant::now();
-    let call = Call::ask(&SUSPEND, &[&credentials.realm, &reference(&bob.name)]);
-    let answer = suspender.admin(call).await?;
-    if answer.get("status").and_then(Value::as_str) != Some("suspended") {
-        return Err(Fault::NotHeld(format!("{} is not suspended", bob.name)));
+    let call = ApiCall::new(&SUSPEND, &[&credentials.realm, &format_reference(&bob.name)]);
+    let result = admin_node.call_admin(call).await?;
+    if result.get("status").and_then(Value::as_str) != Some("suspended") {
+        return Err(DemoError::CheckFailed(format!("{} is not suspended", bob.name)));
     }
     let request = format!("POST /v1/realms/{}/users/{}/suspend", credentials.realm, bob.name);
-    report.exchange(suspender, &request, "suspended", started.elapsed());
+    reporter.print_request(admin_node, &request, "suspended", started.elapsed());
 
-    for site in &world.sites {
-        let held = |what: &str| Fault::NotHeld(format!("node {}: {what}, although the user is suspended", site.number));
-        let active = person::active(site, credentials, &access).await?;
+    for node in &cluster.nodes {
+        let violation = |problem: &str| DemoError::CheckFailed(format!("node {}: {problem}, although the user is suspended", node.number));
+        let active = user_flows::check_active(node, credentials, &access).await?;
         if active.value {
-            return Err(held("a token is active"));
+            return Err(violation("a token is active"));
         }
-        report.exchange(site, "POST /introspect", "inactive", active.took);
-        let who = person::userinfo(site, &access).await?;
-        if who.value.is_some() {
-            return Err(held("userinfo accepts a token"));
+        reporter.print_request(node, "POST /introspect", "inactive", active.elapsed);
+        let userinfo = user_flows::fetch_userinfo(node, &access).await?;
+        if userinfo.value.is_some() {
+            return Err(violation("userinfo accepts a token"));
         }
-        report.exchange(site, "GET /userinfo", "401", who.took);
-        let again = person::refresh(site, client, &refresh).await?;
-        match again.value {
-            Says::Good => return Err(held("a token is refreshed")),
-            Says::Refused(words) => report.exchange(site, "POST /token (refresh)", &words, again.took),
+        reporter.print_request(node, "GET /userinfo", "401", userinfo.elapsed);
+        let refreshed = user_flows::refresh(node, client, &refresh).await?;
+        match refreshed.value {
+            RefreshOutcome::Accepted => return Err(violation("a token is refreshed")),
+            RefreshOutcome::Rejected(description) => reporter.print_request(node, "POST /token (refresh)", &description, refreshed.elapsed),
         }
     }
 
-    let (here, there) = (browser.number, suspender.number);
-    report.told(&format!(
-        "{} signed in on node {here} and was suspended on node {there}: all three nodes rejected his tokens \
+    let (login_number, admin_number) = (login_node.number, admin_node.number);
+    reporter.print_result(&format!(
+        "{} signed in on node {login_number} and was suspended on node {admin_number}: all three nodes rejected his tokens \
          immediately.",
         bob.name
     ));
 
-    let account = person::account(suspender, &loaded.alice).await?;
-    let answer = format!("{}, who is not suspended, is signed in", loaded.alice.name);
-    report.exchange(suspender, &account.value.join(", "), &answer, account.took);
+    let account = user_flows::open_account_page(admin_node, &seeded.alice).await?;
+    let result = format!("{}, who is not suspended, is signed in", seeded.alice.name);
+    reporter.print_request(admin_node, &account.value.join(", "), &result, account.elapsed);
     Ok(())
 }

@@ -3,44 +3,44 @@
 
 use serde_json::Value;
 
-use super::Credentials;
-use crate::demo::fault::Fault;
+use super::DemoCredentials;
+use crate::demo::error::DemoError;
 use crate::demo::oauth;
-use crate::demo::report::Report;
-use crate::demo::verify::Verifier;
-use crate::demo::world::World;
+use crate::demo::reporter::Reporter;
+use crate::demo::verify::TokenVerifier;
+use crate::demo::cluster::DemoCluster;
 
-const DISCOVERY: &str = "/.well-known/openid-configuration";
+const DISCOVERY_PATH: &str = "/.well-known/openid-configuration";
 
-pub(super) async fn run(world: &World, credentials: &Credentials, report: &Report) -> Result<Verifier, Fault> {
-    let roles = world.roles().await?;
+pub(super) async fn run(cluster: &DemoCluster, credentials: &DemoCredentials, reporter: &Reporter) -> Result<TokenVerifier, DemoError> {
+    let roles = cluster.fetch_roles().await?;
     // The realm was created through the first follower, so the second has it only through replication.
-    let issued = oauth::token(&roles.second, credentials).await?;
-    let answer = format!("a wlcg token, scope {}", oauth::SCOPE);
-    report.exchange(&roles.second, "POST /token (client_credentials)", &answer, issued.took);
+    let issued = oauth::request_token(&roles.second_follower, credentials).await?;
+    let summary = format!("a wlcg token, scope {}", oauth::SCOPE);
+    reporter.print_request(&roles.second_follower, "POST /token (client_credentials)", &summary, issued.elapsed);
 
-    let discovered = oauth::document(&roles.leader, DISCOVERY).await?;
-    let published = discovered.value.get("issuer").and_then(Value::as_str);
+    let discovery = oauth::fetch_document(&roles.leader, DISCOVERY_PATH).await?;
+    let published = discovery.value.get("issuer").and_then(Value::as_str);
     if published != Some(&credentials.issuer) {
-        return Err(Fault::NotHeld(format!("node {} publishes a different issuer", roles.leader.number)));
+        return Err(DemoError::CheckFailed(format!("node {} publishes a different issuer", roles.leader.number)));
     }
-    report.exchange(&roles.leader, &format!("GET {DISCOVERY}"), "the realm's issuer", discovered.took);
+    reporter.print_request(&roles.leader, &format!("GET {DISCOVERY_PATH}"), "the realm's issuer", discovery.elapsed);
 
-    let keys = oauth::document(&roles.leader, "/jwk").await?;
-    let verifier = Verifier::new(keys.value, credentials)?;
-    report.exchange(&roles.leader, "GET /jwk", &format!("{} public keys", verifier.keys()), keys.took);
-    let seen = verifier.verify(roles.second.number, &issued.value)?;
-    report.line(&format!(
+    let keys = oauth::fetch_document(&roles.leader, "/jwk").await?;
+    let verifier = TokenVerifier::new(keys.value, credentials)?;
+    reporter.print_request(&roles.leader, "GET /jwk", &format!("{} public keys", verifier.key_count()), keys.elapsed);
+    let verified = verifier.verify(roles.second_follower.number, &issued.value)?;
+    reporter.print_detail(&format!(
         "           verified locally: {} by key {}, iss, sub, aud, scope, nbf, iat, exp (in {} s), wlcg.ver 1.0",
-        seen.alg, seen.kid, seen.lifetime
+        verified.alg, verified.kid, verified.lifetime_seconds
     ));
 
-    let active = oauth::active(&roles.first, credentials, &issued.value).await?;
+    let active = oauth::check_active(&roles.first_follower, credentials, &issued.value).await?;
     if !active.value {
-        return Err(Fault::NotHeld(format!("node {} reports a new token as inactive", roles.first.number)));
+        return Err(DemoError::CheckFailed(format!("node {} reports a new token as inactive", roles.first_follower.number)));
     }
-    report.exchange(&roles.first, "POST /introspect", "active", active.took);
-    let (issuer, publisher) = (roles.second.number, roles.leader.number);
-    report.told(&format!("The token was issued by node {issuer} and verified with the keys that node {publisher} publishes."));
+    reporter.print_request(&roles.first_follower, "POST /introspect", "active", active.elapsed);
+    let (issuer, publisher) = (roles.second_follower.number, roles.leader.number);
+    reporter.print_result(&format!("The token was issued by node {issuer} and verified with the keys that node {publisher} publishes."));
     Ok(verifier)
 }

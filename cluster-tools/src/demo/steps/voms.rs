@@ -5,83 +5,83 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tokio::net::TcpStream;
-use woad_admin_api::Object;
+use woad_admin_api::JsonObject;
 use woad_admin_api::user::{ADD_CERTIFICATE, Certificate};
-use woad_admin_api::voms::{CREATE, CreateVo, IMPORT, ImportCertificate, VoSettings};
+use woad_admin_api::voms::{CREATE, CreateVoRequest, IMPORT, ImportCertificateRequest, VoSettings};
 
-use super::{Credentials, Loaded};
-use crate::admin::{Call, reference};
-use crate::demo::fault::Fault;
+use super::{DemoCredentials, SeededRealm};
+use crate::admin::{ApiCall, format_reference};
+use crate::demo::error::DemoError;
 use crate::demo::grid::{HOST, VO};
-use crate::demo::grid_client::{self, Proxy};
-use crate::demo::report::Report;
-use crate::demo::site::Site;
-use crate::demo::world::World;
+use crate::demo::grid_client::{self, IssuedProxy};
+use crate::demo::reporter::Reporter;
+use crate::demo::node::DemoNode;
+use crate::demo::cluster::DemoCluster;
 
 /// Time limit for the VO's listener to open. Nodes check for new VOs twice a second.
-const OPENS: Duration = Duration::from_secs(10);
+const LISTENER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The suffix of FQANs without a role, which is usually omitted.
-const NO_ROLE: &str = "/Role=NULL/Capability=NULL";
+const NO_ROLE_SUFFIX: &str = "/Role=NULL/Capability=NULL";
 
 pub(super) async fn run(
-    world: &mut World,
-    credentials: &Credentials,
-    loaded: &Loaded,
-    report: &Report,
-) -> Result<(), Fault> {
-    let roles = world.roles().await?;
-    make(world, &roles.leader, &credentials.realm, &loaded.alice.name, report).await?;
-    let proxy = proxy(world, &roles.first, report).await?;
-    let fqans: Vec<&str> = proxy.fqans.iter().map(|fqan| fqan.trim_end_matches(NO_ROLE)).collect();
-    let (name, number) = (&loaded.alice.name, roles.first.number);
-    report.told(&format!("{name} got a proxy from node {number}, using {}: {}.", proxy.by, fqans.join(", ")));
+    cluster: &mut DemoCluster,
+    credentials: &DemoCredentials,
+    seeded: &SeededRealm,
+    reporter: &Reporter,
+) -> Result<(), DemoError> {
+    let roles = cluster.fetch_roles().await?;
+    create_vo(cluster, &roles.leader, &credentials.realm, &seeded.alice.name, reporter).await?;
+    let proxy = obtain_proxy(cluster, &roles.first_follower, reporter).await?;
+    let fqans: Vec<&str> = proxy.fqans.iter().map(|fqan| fqan.trim_end_matches(NO_ROLE_SUFFIX)).collect();
+    let (name, number) = (&seeded.alice.name, roles.first_follower.number);
+    reporter.print_result(&format!("{name} got a proxy from node {number}, using {}: {}.", proxy.client, fqans.join(", ")));
     Ok(())
 }
 
 /// Creates the VO with a certificate from the demo's CA, and links the user's certificate to the account.
-async fn make(world: &World, site: &Site, realm: &str, person: &str, report: &Report) -> Result<(), Fault> {
-    let text = |answer: &Value, pointer: &str| {
-        let found = answer.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-        found.ok_or_else(|| Fault::NotHeld(format!("the VO response has no {pointer}")))
+async fn create_vo(cluster: &DemoCluster, node: &DemoNode, realm: &str, user_name: &str, reporter: &Reporter) -> Result<(), DemoError> {
+    let text = |response: &Value, pointer: &str| {
+        let value = response.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
+        value.ok_or_else(|| DemoError::CheckFailed(format!("the VO response has no {pointer}")))
     };
     let started = Instant::now();
-    let body = CreateVo {
+    let body = CreateVoRequest {
         name: VO.to_owned(),
         host: HOST.to_owned(),
-        port: world.grid.port,
-        settings: Object(VoSettings::default()),
+        port: cluster.grid.port,
+        settings: JsonObject(VoSettings::default()),
         certificate: String::new(),
         key: None,
         subject: String::new(),
     };
-    let made = site.admin(Call::send(&CREATE, &[realm], &body)).await?;
-    let request = text(&made, "/certificate_request")?;
-    report.exchange(site, &format!("POST /v1/realms/{realm}/vos"), "a certificate request", started.elapsed());
+    let created = node.call_admin(ApiCall::with_body(&CREATE, &[realm], &body)).await?;
+    let request = text(&created, "/certificate_request")?;
+    reporter.print_request(node, &format!("POST /v1/realms/{realm}/vos"), "a certificate request", started.elapsed());
 
     let started = Instant::now();
-    let body = ImportCertificate { certificate: world.authority.answer(&request)?, key: None };
-    let vo = site.admin(Call::send(&IMPORT, &[realm, VO], &body)).await?;
-    world.grid.put_lsc(&text(&vo, "/signer/lsc")?)?;
+    let body = ImportCertificateRequest { certificate: cluster.ca.sign_request(&request)?, key: None };
+    let vo = node.call_admin(ApiCall::with_body(&IMPORT, &[realm, VO], &body)).await?;
+    cluster.grid.write_lsc(&text(&vo, "/signer/lsc")?)?;
     let path = format!("POST /v1/realms/{realm}/vos/{VO}/certificate");
-    report.exchange(site, &path, "the VO can sign", started.elapsed());
+    reporter.print_request(node, &path, "the VO can sign", started.elapsed());
 
     let started = Instant::now();
-    let body = Certificate { pem: world.grid.certificate.clone(), ..Certificate::default() };
-    site.admin(Call::send(&ADD_CERTIFICATE, &[realm, &reference(person)], &body)).await?;
-    let path = format!("POST /v1/realms/{realm}/users/{person}/certificates");
-    report.exchange(site, &path, "linked", started.elapsed());
+    let body = Certificate { pem: cluster.grid.certificate.clone(), ..Certificate::default() };
+    node.call_admin(ApiCall::with_body(&ADD_CERTIFICATE, &[realm, &format_reference(user_name)], &body)).await?;
+    let path = format!("POST /v1/realms/{realm}/users/{user_name}/certificates");
+    reporter.print_request(node, &path, "linked", started.elapsed());
     Ok(())
 }
 
 /// Gets a proxy from this node. Afterwards, the `vomses` file lists all three nodes.
-pub(super) async fn proxy(world: &mut World, site: &Arc<Site>, report: &Report) -> Result<Proxy, Fault> {
-    let address = (site.https.ip(), world.grid.port);
-    let open = async || TcpStream::connect(address).await.map(drop).map_err(|error| error.to_string());
-    world.until(&format!("the VOMS listener of node {}", site.number), OPENS, open).await?;
+pub(super) async fn obtain_proxy(cluster: &mut DemoCluster, node: &Arc<DemoNode>, reporter: &Reporter) -> Result<IssuedProxy, DemoError> {
+    let address = (node.https_address.ip(), cluster.grid.port);
+    let connect = async || TcpStream::connect(address).await.map(drop).map_err(|error| error.to_string());
+    cluster.wait_until(&format!("the VOMS listener of node {}", node.number), LISTENER_TIMEOUT, connect).await?;
     let started = Instant::now();
-    world.grid.put_vomses([&**site])?;
-    let proxy = grid_client::proxy(&world.grid, site).await?;
-    world.grid.put_vomses(world.sites.iter().map(|site| &**site))?;
-    report.exchange(site, proxy.by, &proxy.fqans.join(" "), started.elapsed());
+    cluster.grid.write_vomses([&**node])?;
+    let proxy = grid_client::obtain_proxy(&cluster.grid, node).await?;
+    cluster.grid.write_vomses(cluster.nodes.iter().map(|node| &**node))?;
+    reporter.print_request(node, proxy.client, &proxy.fqans.join(" "), started.elapsed());
     Ok(proxy)
 }

@@ -16,13 +16,13 @@ use encoding_rs::WINDOWS_1252;
 use flate2::bufread::MultiGzDecoder;
 use jiff::tz::TimeZone;
 
-use crate::failure::Failure;
-use crate::output::note;
-use statement::{Statements, Token, Tokens};
-pub(super) use table::{Cells, Dump, Index, Row, Table};
+use crate::error::CliError;
+use crate::output::print_note;
+use statement::{StatementReader, SqlToken, SqlTokenizer};
+pub(super) use table::{RowCells, DatabaseDump, RowIndex, DumpRow, DumpTable};
 
 /// The leading bytes of unsupported formats, each with the program or option that produces it.
-const OTHERS: [(&[u8], &str); 5] = [
+const UNSUPPORTED_FORMATS: [(&[u8], &str); 5] = [
     (b"\xfd7zXZ", "xz"),
     (b"BZh", "bzip2"),
     (b"\x28\xb5\x2f\xfd", "zstd"),
@@ -39,31 +39,31 @@ pub(crate) struct DumpArgs {
     #[arg(long, value_name = "NAME")]
     database: Option<String>,
     /// Time zone of the old server, such as Europe/Rome or UTC. Default: this machine's time zone.
-    #[arg(long, value_name = "ZONE", value_parser = zone)]
+    #[arg(long, value_name = "ZONE", value_parser = parse_time_zone)]
     zone: Option<TimeZone>,
 }
 
-fn zone(name: &str) -> Result<TimeZone, String> {
+fn parse_time_zone(name: &str) -> Result<TimeZone, String> {
     TimeZone::get(name).map_err(|_| "unknown time zone; expected a name such as Europe/Rome or UTC".to_owned())
 }
 
 /// A description of a source product's database.
-pub(super) struct Schema {
+pub(super) struct SourceSchema {
     /// The product's name, for messages.
     pub(super) product: &'static str,
     /// The tables that every dump must have, each with its required columns. The first table identifies the database.
-    pub(super) needed: &'static [(&'static str, &'static [&'static str])],
+    pub(super) required_tables: &'static [(&'static str, &'static [&'static str])],
     /// Decides whether to keep a row. May also modify its cells.
-    pub(super) sieve: fn(&Table, &mut Cells) -> bool,
-    /// The value for [`Dump::has_timestamps`].
+    pub(super) filter_row: fn(&DumpTable, &mut RowCells) -> bool,
+    /// The value for [`DatabaseDump::has_timestamps`].
     pub(super) has_timestamps: fn(&str) -> bool,
 }
 
 /// The state of parsing a dump.
-struct Reading<'a> {
-    schema: &'a Schema,
+struct DumpParser<'a> {
+    schema: &'a SourceSchema,
     /// The tables, by database name and table name.
-    tables: BTreeMap<(String, String), Table>,
+    tables: BTreeMap<(String, String), DumpTable>,
     database: String,
     is_latin1: bool,
     /// Whether the dump sets up its session, which `--compact` omits, and whether that includes the time zone.
@@ -71,32 +71,32 @@ struct Reading<'a> {
     sets_zone: bool,
 }
 
-type Words<'a> = Peekable<Tokens<'a>>;
+type TokenStream<'a> = Peekable<SqlTokenizer<'a>>;
 
-fn takes(words: &mut Words<'_>, mark: u8) -> bool {
-    words.next_if_eq(&Token::Mark(mark)).is_some()
+fn consume_punctuation(tokens: &mut TokenStream<'_>, punctuation: u8) -> bool {
+    tokens.next_if_eq(&SqlToken::Punctuation(punctuation)).is_some()
 }
 
-fn skip(words: &mut Words<'_>, keywords: &[&str]) {
-    while words.next_if(|word| keywords.iter().any(|keyword| word.is(keyword))).is_some() {}
+fn skip_keywords(tokens: &mut TokenStream<'_>, keywords: &[&str]) {
+    while tokens.next_if(|word| keywords.iter().any(|keyword| word.is_keyword(keyword))).is_some() {}
 }
 
 /// Parses the columns that `CREATE TABLE` declares, starting after its opening parenthesis.
-fn declared(words: &mut Words<'_>) -> Vec<(String, Option<bool>)> {
-    let no_columns =
+fn parse_columns(tokens: &mut TokenStream<'_>) -> Vec<(String, Option<bool>)> {
+    let constraint_keywords =
         ["primary", "unique", "key", "index", "constraint", "foreign", "fulltext", "spatial", "check", "period"];
     let mut columns = Vec::new();
-    while let Some(first) = words.next() {
-        if let Some(name) = first.name().filter(|_| !no_columns.iter().any(|word| first.is(word))) {
-            columns.push((name, Some(words.peek().is_some_and(|kind| kind.is("timestamp")))));
+    while let Some(first) = tokens.next() {
+        if let Some(name) = first.to_identifier().filter(|_| !constraint_keywords.iter().any(|word| first.is_keyword(word))) {
+            columns.push((name, Some(tokens.peek().is_some_and(|kind| kind.is_keyword("timestamp")))));
         }
         let mut depth = 0_usize;
-        for word in words.by_ref() {
+        for word in tokens.by_ref() {
             match (word, depth) {
-                (Token::Mark(b','), 0) => break,
-                (Token::Mark(b')'), 0) => return columns,
-                (Token::Mark(b'('), _) => depth += 1,
-                (Token::Mark(b')'), _) => depth -= 1,
+                (SqlToken::Punctuation(b','), 0) => break,
+                (SqlToken::Punctuation(b')'), 0) => return columns,
+                (SqlToken::Punctuation(b'('), _) => depth += 1,
+                (SqlToken::Punctuation(b')'), _) => depth -= 1,
                 _ => {}
             }
         }
@@ -106,88 +106,88 @@ fn declared(words: &mut Words<'_>) -> Vec<(String, Option<bool>)> {
 
 /// Parses one value. Returns `None` if it is malformed. MySQL's latin1 is Windows-1252.
 #[expect(clippy::option_option, reason = "the inner None is SQL NULL")]
-fn value(words: &mut Words<'_>, is_latin1: bool) -> Option<Option<Box<str>>> {
+fn parse_value(tokens: &mut TokenStream<'_>, is_latin1: bool) -> Option<Option<Box<str>>> {
     let hex = |digits: &[u8]| data_encoding::HEXLOWER_PERMISSIVE.decode(digits).ok();
-    let first = words.next()?;
-    let second = words.next_if(|word| matches!(word, Token::Text(_)));
+    let first = tokens.next()?;
+    let second = tokens.next_if(|word| matches!(word, SqlToken::Text(_)));
     let bytes = match (first, second) {
-        (null, None) if null.is("null") => return Some(None),
-        (kind, Some(Token::Text(digits))) if kind.is("x") => hex(&digits)?,
+        (null, None) if null.is_keyword("null") => return Some(None),
+        (kind, Some(SqlToken::Text(digits))) if kind.is_keyword("x") => hex(&digits)?,
         // A string may be prefixed with `_binary`, a character set name, or the `b` of a bit literal.
-        (Token::Word(_), Some(Token::Text(text))) | (Token::Text(text), None) => text,
-        (Token::Word([b'_', ..]), None) => match words.next()? {
-            Token::Word(word) => hex(word.strip_prefix(b"0x")?)?,
+        (SqlToken::Word(_), Some(SqlToken::Text(text))) | (SqlToken::Text(text), None) => text,
+        (SqlToken::Word([b'_', ..]), None) => match tokens.next()? {
+            SqlToken::Word(word) => hex(word.strip_prefix(b"0x")?)?,
             _ => return None,
         },
-        (Token::Word([b'0', b'x', digits @ ..]), None) => hex(digits)?,
-        (Token::Word(number), None) if takes(words, b'.') => [number, b".", words.next()?.name()?.as_bytes()].concat(),
-        (Token::Word(number), None) => number.to_vec(),
+        (SqlToken::Word([b'0', b'x', digits @ ..]), None) => hex(digits)?,
+        (SqlToken::Word(number), None) if consume_punctuation(tokens, b'.') => [number, b".", tokens.next()?.to_identifier()?.as_bytes()].concat(),
+        (SqlToken::Word(number), None) => number.to_vec(),
         _ => return None,
     };
     let text = str::from_utf8(&bytes).ok().filter(|_| !is_latin1);
     Some(Some(text.map_or_else(|| WINDOWS_1252.decode_without_bom_handling(&bytes).0.into(), Box::from)))
 }
 
-impl Reading<'_> {
-    fn table(&mut self, words: &mut Words<'_>) -> Option<&mut Table> {
-        let (mut database, mut name) = (self.database.clone(), words.next()?.name()?);
-        if takes(words, b'.') {
-            database = std::mem::replace(&mut name, words.next()?.name()?);
+impl DumpParser<'_> {
+    fn parse_table_name(&mut self, tokens: &mut TokenStream<'_>) -> Option<&mut DumpTable> {
+        let (mut database, mut name) = (self.database.clone(), tokens.next()?.to_identifier()?);
+        if consume_punctuation(tokens, b'.') {
+            database = std::mem::replace(&mut name, tokens.next()?.to_identifier()?);
         }
-        Some(self.tables.entry((database, name.clone())).or_insert_with(|| Table { name, ..Table::default() }))
+        Some(self.tables.entry((database, name.clone())).or_insert_with(|| DumpTable { name, ..DumpTable::default() }))
     }
 
-    fn insert(&mut self, words: &mut Words<'_>) -> Result<(), String> {
-        let (sieve, is_latin1) = (self.schema.sieve, self.is_latin1);
-        skip(words, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
-        let table = self.table(words).ok_or("an INSERT has no table name")?;
-        let mut places: Vec<usize> = (0..table.columns.len()).collect();
-        if takes(words, b'(') {
-            places.clear();
-            for name in words.by_ref().take_while(|word| *word != Token::Mark(b')')).filter_map(|word| word.name()) {
-                places.push(table.column(&name).unwrap_or(table.columns.len()));
-                if table.column(&name).is_none() {
+    fn parse_insert(&mut self, tokens: &mut TokenStream<'_>) -> Result<(), String> {
+        let (filter_row, is_latin1) = (self.schema.filter_row, self.is_latin1);
+        skip_keywords(tokens, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
+        let table = self.parse_table_name(tokens).ok_or("an INSERT has no table name")?;
+        let mut positions: Vec<usize> = (0..table.columns.len()).collect();
+        if consume_punctuation(tokens, b'(') {
+            positions.clear();
+            for name in tokens.by_ref().take_while(|word| *word != SqlToken::Punctuation(b')')).filter_map(|word| word.to_identifier()) {
+                positions.push(table.column_index(&name).unwrap_or(table.columns.len()));
+                if table.column_index(&name).is_none() {
                     table.columns.push((name, None));
                 }
             }
         }
-        if places.is_empty() {
+        if positions.is_empty() {
             return Err(format!("the column names of {} are missing: create the dump without --no-create-info", table.name));
         }
-        skip(words, &["values", "value"]);
-        let damaged = format!("a row of {} can't be read", table.name);
-        while takes(words, b'(') {
-            let mut cells: Cells = vec![None; table.columns.len()].into();
-            for (nth, place) in places.iter().enumerate() {
-                let cell = cells.get_mut(*place).zip(value(words, is_latin1));
+        skip_keywords(tokens, &["values", "value"]);
+        let invalid_row = format!("a row of {} can't be read", table.name);
+        while consume_punctuation(tokens, b'(') {
+            let mut cells: RowCells = vec![None; table.columns.len()].into();
+            for (nth, position) in positions.iter().enumerate() {
+                let cell = cells.get_mut(*position).zip(parse_value(tokens, is_latin1));
                 let (cell, value) =
-                    cell.filter(|_| takes(words, if nth + 1 == places.len() { b')' } else { b',' })).ok_or(&damaged)?;
+                    cell.filter(|_| consume_punctuation(tokens, if nth + 1 == positions.len() { b')' } else { b',' })).ok_or(&invalid_row)?;
                 *cell = value;
             }
-            table.count += 1;
-            if sieve(table, &mut cells) {
+            table.total_rows += 1;
+            if filter_row(table, &mut cells) {
                 table.rows.push(cells);
             }
-            takes(words, b',');
+            consume_punctuation(tokens, b',');
         }
-        words.next().map_or(Ok(()), |_| Err(damaged))
+        tokens.next().map_or(Ok(()), |_| Err(invalid_row))
     }
 
-    fn statement(&mut self, statement: &[u8]) -> Result<(), String> {
-        let words = &mut Tokens(statement).peekable();
-        match words.next().and_then(|first| first.name()).unwrap_or_default().as_str() {
-            "insert" | "replace" => self.insert(words)?,
-            "create" if words.next_if(|word| word.is("table")).is_some() => {
-                skip(words, &["if", "not", "exists"]);
-                let table = self.table(words).ok_or("a CREATE TABLE has no table name")?;
-                if takes(words, b'(') {
+    fn parse_statement(&mut self, statement: &[u8]) -> Result<(), String> {
+        let tokens = &mut SqlTokenizer(statement).peekable();
+        match tokens.next().and_then(|first| first.to_identifier()).unwrap_or_default().as_str() {
+            "insert" | "replace" => self.parse_insert(tokens)?,
+            "create" if tokens.next_if(|word| word.is_keyword("table")).is_some() => {
+                skip_keywords(tokens, &["if", "not", "exists"]);
+                let table = self.parse_table_name(tokens).ok_or("a CREATE TABLE has no table name")?;
+                if consume_punctuation(tokens, b'(') {
                     *table =
-                        Table { name: std::mem::take(&mut table.name), columns: declared(words), ..Table::default() };
+                        DumpTable { name: std::mem::take(&mut table.name), columns: parse_columns(tokens), ..DumpTable::default() };
                 }
             }
-            "use" => self.database = words.next().and_then(|name| name.name()).unwrap_or_default(),
-            "set" => match words.next().and_then(|what| what.name()).unwrap_or_default().as_str() {
-                "names" => self.is_latin1 = words.next().is_some_and(|name| name.is("latin1")),
+            "use" => self.database = tokens.next().and_then(|name| name.to_identifier()).unwrap_or_default(),
+            "set" => match tokens.next().and_then(|variable| variable.to_identifier()).unwrap_or_default().as_str() {
+                "names" => self.is_latin1 = tokens.next().is_some_and(|name| name.is_keyword("latin1")),
                 "time_zone" => self.sets_zone = true,
                 "@old_sql_mode" => self.has_preamble = true,
                 _ => {}
@@ -198,25 +198,25 @@ impl Reading<'_> {
     }
 
     /// Selects the requested database, checks it against the schema, and returns its tables.
-    fn database(self, named: Option<&str>) -> Result<BTreeMap<String, Table>, String> {
-        let (product, first) = (self.schema.product, self.schema.needed.first().map_or("", |(name, _)| name));
-        let all: Vec<&str> =
+    fn select_database(self, requested: Option<&str>) -> Result<BTreeMap<String, DumpTable>, String> {
+        let (product, first) = (self.schema.product, self.schema.required_tables.first().map_or("", |(name, _)| name));
+        let candidates: Vec<&str> =
             self.tables.keys().filter(|(_, table)| table == first).map(|(database, _)| database.as_str()).collect();
-        let meant = match (all.as_slice(), named.map(str::to_lowercase)) {
+        let selected = match (candidates.as_slice(), requested.map(str::to_lowercase)) {
             ([], _) => return Err(format!("not a database dump of {product}: it has no table {first}")),
             ([only], None) | ([only @ ""], _) => (*only).to_owned(),
-            (_, Some(named)) if all.contains(&named.as_str()) => named,
-            _ => return Err(format!("contains the databases {}: choose one with --database", all.join(", "))),
+            (_, Some(requested)) if candidates.contains(&requested.as_str()) => requested,
+            _ => return Err(format!("contains the databases {}: choose one with --database", candidates.join(", "))),
         };
         let tables: BTreeMap<_, _> = self
             .tables
             .into_iter()
-            .filter(|((database, _), _)| *database == meant)
+            .filter(|((database, _), _)| *database == selected)
             .map(|((_, name), table)| (name, table))
             .collect();
-        for (name, columns) in self.schema.needed {
+        for (name, columns) in self.schema.required_tables {
             let table = tables.get(*name).ok_or_else(|| format!("the table {name} is missing: dump the whole database"))?;
-            if let Some(missing) = columns.iter().find(|column| table.column(column).is_none()) {
+            if let Some(missing) = columns.iter().find(|column| table.column_index(column).is_none()) {
                 return Err(format!(
                     "unsupported version of {product}: {name} has no column {missing}"
                 ));
@@ -228,51 +228,51 @@ impl Reading<'_> {
 
 /// Parses an uncompressed dump.
 pub(super) fn parse(
-    from: impl BufRead,
-    schema: &Schema,
+    reader: impl BufRead,
+    schema: &SourceSchema,
     database: Option<&str>,
     zone: TimeZone,
-) -> Result<Dump, String> {
-    let mut statements = Statements::new(from);
-    let (tables, database_now) = (BTreeMap::new(), String::new());
-    let mut reading =
-        Reading { schema, tables, database: database_now, is_latin1: false, has_preamble: false, sets_zone: false };
-    while let Some(statement) = statements.next()? {
-        reading.statement(&statement).map_err(|why| format!("line {}: {why}", statements.number))?;
+) -> Result<DatabaseDump, String> {
+    let mut statements = StatementReader::new(reader);
+    let (tables, current_database) = (BTreeMap::new(), String::new());
+    let mut parser =
+        DumpParser { schema, tables, database: current_database, is_latin1: false, has_preamble: false, sets_zone: false };
+    while let Some(statement) = statements.next_statement()? {
+        parser.parse_statement(&statement).map_err(|reason| format!("line {}: {reason}", statements.line_number))?;
     }
-    if statements.begun && !statements.completed {
+    if statements.has_header && !statements.has_footer {
         return Err("does not end with \"Dump completed\": it was cut off".to_owned());
     }
-    let timestamp_zone = if reading.has_preamble && !reading.sets_zone { zone.clone() } else { TimeZone::UTC };
-    Ok(Dump { tables: reading.database(database)?, zone, timestamp_zone, has_timestamps: schema.has_timestamps })
+    let timestamp_zone = if parser.has_preamble && !parser.sets_zone { zone.clone() } else { TimeZone::UTC };
+    Ok(DatabaseDump { tables: parser.select_database(database)?, zone, timestamp_zone, has_timestamps: schema.has_timestamps })
 }
 
 impl DumpArgs {
     /// Opens, decompresses and parses the dump.
-    pub(super) fn read(&self, schema: &Schema) -> Result<Dump, Failure> {
-        let failed = |source| Failure::File { path: self.dump.clone(), source };
+    pub(super) fn read(&self, schema: &SourceSchema) -> Result<DatabaseDump, CliError> {
+        let file_error = |source| CliError::File { path: self.dump.clone(), source };
         let raw: Box<dyn Read> = if self.dump.as_os_str() == "-" {
             Box::new(io::stdin())
         } else {
-            Box::new(File::open(&self.dump).map_err(failed)?)
+            Box::new(File::open(&self.dump).map_err(file_error)?)
         };
         let mut raw = BufReader::new(raw);
-        let start = raw.fill_buf().map_err(failed)?;
-        if let Some((_, kind)) = OTHERS.iter().find(|(magic, _)| start.starts_with(magic)) {
-            return Err(failed(io::Error::other(format!(
+        let start = raw.fill_buf().map_err(file_error)?;
+        if let Some((_, kind)) = UNSUPPORTED_FORMATS.iter().find(|(magic, _)| start.starts_with(magic)) {
+            return Err(file_error(io::Error::other(format!(
                 "was created with {kind}: only SQL is supported, plain or gzip-compressed"
             ))));
         }
-        let plain: Box<dyn Read> =
+        let decompressed: Box<dyn Read> =
             if start.starts_with(b"\x1f\x8b") { Box::new(MultiGzDecoder::new(raw)) } else { Box::new(raw) };
         let zone = self.zone.clone().unwrap_or_else(TimeZone::system);
-        note(&format!(
+        print_note(&format!(
             "times without a zone are interpreted as {}; use --zone to change this",
             zone.iana_name().unwrap_or("this machine's local time")
         ));
         // PowerShell saves a program's output as UTF-16.
-        let text = BufReader::with_capacity(1 << 16, woad_text_file::Utf8::new(plain));
-        parse(text, schema, self.database.as_deref(), zone).map_err(|why| failed(io::Error::other(why)))
+        let text = BufReader::with_capacity(1 << 16, woad_text_file::Utf8Reader::new(decompressed));
+        parse(text, schema, self.database.as_deref(), zone).map_err(|reason| file_error(io::Error::other(reason)))
     }
 }
 
@@ -280,32 +280,32 @@ impl DumpArgs {
 mod tests {
     use super::*;
 
-    const SCHEMA: Schema =
-        Schema { product: "X", needed: &[("t", &["a"])], sieve: |_, _| true, has_timestamps: |_| false };
+    const SCHEMA: SourceSchema =
+        SourceSchema { product: "X", required_tables: &[("t", &["a"])], filter_row: |_, _| true, has_timestamps: |_| false };
     const TABLE: &str =
         "CREATE TABLE `t` (`A` text DEFAULT 'x,)', b bit(1), `key` datetime, u timestamp, PRIMARY KEY (`A`(7), b));\n";
 
-    fn read(sql: &[u8]) -> Result<Dump, String> {
-        parse(sql, &SCHEMA, None, zone("Europe/Rome").unwrap())
+    fn parse_sql(sql: &[u8]) -> Result<DatabaseDump, String> {
+        parse(sql, &SCHEMA, None, parse_time_zone("Europe/Rome").unwrap())
     }
 
     #[test]
-    fn every_way_to_write_a_row_gives_the_same() {
+    fn all_insert_syntaxes_yield_the_same_row() {
         for insert in [
             &b"INSERT INTO `t` VALUES ('Zo\xc3\xab; \\'x\\'\\n','\x01','2030-07-01 12:00:00','2030-07-01 10:00:00');"[..],
             b"/*!40101 SET NAMES latin1 */;\r\nREPLACE INTO \"t\" VALUES\r\n('Zo\xeb; ''x''\n',0x01,'2030-07-01 12:00:00','2030-07-01 10:00:00');",
             b"DELIMITER ;;\nINSERT INTO t VALUES (NEW.a);;\nDELIMITER ;\n-- it's a remark\n\
               INSERT IGNORE INTO t (u, `key`, b, a) VALUES ('2030-07-01 10:00:00.000', '2030-07-01 12:00:00', b'1', _binary 'Zo\xc3\xab; \\'x\\'\\n');",
         ] {
-            let dump = read(&[TABLE.as_bytes(), insert].concat()).unwrap();
-            let rows: Vec<_> = dump.rows("t").map(|row| (row.text("a"), row.is("b"), row.time("key"), row.time("u"))).collect();
+            let dump = parse_sql(&[TABLE.as_bytes(), insert].concat()).unwrap();
+            let rows: Vec<_> = dump.rows("t").map(|row| (row.text("a"), row.is_true("b"), row.timestamp_ms("key"), row.timestamp_ms("u"))).collect();
             assert_eq!(rows, [("Zoë; 'x'\n", true, 1_909_130_400_000, 1_909_130_400_000)]);
         }
     }
 
     #[test]
-    fn a_damaged_dump_is_refused_with_the_cause() {
-        for (sql, why) in [
+    fn damaged_dump_is_rejected_with_the_cause() {
+        for (sql, reason) in [
             (format!("{TABLE}INSERT INTO t VALUES ('a',1,NULL,NULL),('b"), "cut off"),
             (format!("-- MariaDB dump 10.19\n{TABLE}"), "Dump completed"),
             (format!("{TABLE}\nINSERT INTO t VALUES ('a',1,NULL);"), "line 3: a row of t"),
@@ -314,8 +314,8 @@ mod tests {
             (format!("USE one;{TABLE}USE two;{TABLE}"), "one, two: choose"),
             (String::new(), "no table t"),
         ] {
-            let said = read(sql.as_bytes()).err().unwrap_or_default();
-            assert!(said.contains(why), "{sql}: {said}");
+            let message = parse_sql(sql.as_bytes()).err().unwrap_or_default();
+            assert!(message.contains(reason), "{sql}: {message}");
         }
     }
 }

@@ -6,24 +6,24 @@ use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
 /// The cells of a row. `None` is SQL NULL.
-pub(crate) type Cells = Box<[Option<Box<str>>]>;
+pub(crate) type RowCells = Box<[Option<Box<str>>]>;
 
 /// A table of a dump.
 #[derive(Default)]
-pub(crate) struct Table {
+pub(crate) struct DumpTable {
     pub(super) name: String,
     /// The column names, each with whether it is a `TIMESTAMP`, or `None` if the dump does not declare its type.
     pub(super) columns: Vec<(String, Option<bool>)>,
     /// The rows that passed the filter.
-    pub(super) rows: Vec<Cells>,
+    pub(super) rows: Vec<RowCells>,
     /// The number of rows in the dump, before filtering.
-    pub(crate) count: usize,
+    pub(crate) total_rows: usize,
 }
 
-impl Table {
+impl DumpTable {
     /// Returns the index of a column.
-    pub(crate) fn column(&self, name: &str) -> Option<usize> {
-        self.columns.iter().position(|(known, _)| known == name)
+    pub(crate) fn column_index(&self, name: &str) -> Option<usize> {
+        self.columns.iter().position(|(column_name, _)| column_name == name)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -32,8 +32,8 @@ impl Table {
 }
 
 /// The tables of one database in a dump.
-pub(crate) struct Dump {
-    pub(crate) tables: BTreeMap<String, Table>,
+pub(crate) struct DatabaseDump {
+    pub(crate) tables: BTreeMap<String, DumpTable>,
     /// The time zone of `DATETIME` columns, which is the old server's.
     pub(super) zone: TimeZone,
     /// The time zone of `TIMESTAMP` columns: UTC, unless the dump was created with `--skip-tz-utc`.
@@ -44,56 +44,56 @@ pub(crate) struct Dump {
 
 /// A reference to a row of a dump.
 #[derive(Clone, Copy)]
-pub(crate) struct Row<'a> {
-    dump: &'a Dump,
-    table: &'a Table,
-    cells: &'a Cells,
+pub(crate) struct DumpRow<'a> {
+    dump: &'a DatabaseDump,
+    table: &'a DumpTable,
+    cells: &'a RowCells,
 }
 
 /// Rows indexed by the value of one column.
-pub(crate) struct Index<'a>(HashMap<&'a str, Vec<Row<'a>>>);
+pub(crate) struct RowIndex<'a>(HashMap<&'a str, Vec<DumpRow<'a>>>);
 
-impl Dump {
+impl DatabaseDump {
     /// Returns the rows of a table, or no rows if the table does not exist.
-    pub(crate) fn rows(&self, table: &str) -> impl Iterator<Item = Row<'_>> + use<'_> {
+    pub(crate) fn rows(&self, table: &str) -> impl Iterator<Item = DumpRow<'_>> + use<'_> {
         self.tables
             .get(table)
             .into_iter()
-            .flat_map(|table| table.rows.iter().map(|cells| Row { dump: self, table, cells }))
+            .flat_map(|table| table.rows.iter().map(|cells| DumpRow { dump: self, table, cells }))
     }
 
-    pub(crate) fn by(&self, table: &str, column: &str) -> Index<'_> {
+    pub(crate) fn index_by(&self, table: &str, column: &str) -> RowIndex<'_> {
         let mut index: HashMap<_, Vec<_>> = HashMap::new();
         self.rows(table).for_each(|row| index.entry(row.text(column)).or_default().push(row));
         // NULL refers to nothing.
         index.remove("");
-        Index(index)
+        RowIndex(index)
     }
 
-    pub(crate) fn count(&self, table: &str) -> usize {
-        self.tables.get(table).map_or(0, |table| table.count)
+    pub(crate) fn count_rows(&self, table: &str) -> usize {
+        self.tables.get(table).map_or(0, |table| table.total_rows)
     }
 }
 
-impl<'a> Index<'a> {
-    pub(crate) fn all(&self, value: &str) -> &[Row<'a>] {
+impl<'a> RowIndex<'a> {
+    pub(crate) fn find_all(&self, value: &str) -> &[DumpRow<'a>] {
         self.0.get(value).map_or(&[], Vec::as_slice)
     }
 
-    pub(crate) fn one(&self, value: &str) -> Option<Row<'a>> {
-        self.all(value).first().copied()
+    pub(crate) fn find_first(&self, value: &str) -> Option<DumpRow<'a>> {
+        self.find_all(value).first().copied()
     }
 
     /// Returns the non-empty values of one column in the rows with this index value.
-    pub(crate) fn texts(&self, value: &str, column: &str) -> Vec<&'a str> {
-        self.all(value).iter().map(|row| row.text(column)).filter(|text| !text.is_empty()).collect()
+    pub(crate) fn column_values(&self, value: &str, column: &str) -> Vec<&'a str> {
+        self.find_all(value).iter().map(|row| row.text(column)).filter(|text| !text.is_empty()).collect()
     }
 }
 
-impl<'a> Row<'a> {
+impl<'a> DumpRow<'a> {
     /// Returns a cell's text. It is empty for NULL, and if the table has no such column.
     pub(crate) fn text(self, column: &str) -> &'a str {
-        self.table.column(column).and_then(|place| self.cells.get(place)?.as_deref()).unwrap_or_default()
+        self.table.column_index(column).and_then(|index| self.cells.get(index)?.as_deref()).unwrap_or_default()
     }
 
     /// Reads a `tinyint` or a `bit` as a boolean. Returns `None` for NULL.
@@ -101,7 +101,7 @@ impl<'a> Row<'a> {
         Some(self.text(column)).filter(|text| !text.is_empty()).map(|text| !["0", "\0", "false"].contains(&text))
     }
 
-    pub(crate) fn is(self, column: &str) -> bool {
+    pub(crate) fn is_true(self, column: &str) -> bool {
         self.flag(column) == Some(true)
     }
 
@@ -111,21 +111,21 @@ impl<'a> Row<'a> {
 
     /// Returns a time in ms since 1970, or zero for NULL. Times before 1970 and invalid times become 1, so that as an
     /// expiry they have passed.
-    pub(crate) fn time(self, column: &str) -> u64 {
+    pub(crate) fn timestamp_ms(self, column: &str) -> u64 {
         let text = self.text(column);
         if text.is_empty() || text.starts_with("0000-00-00") {
             return 0;
         }
-        let declared = self.table.column(column).and_then(|place| self.table.columns.get(place)?.1);
+        let declared = self.table.column_index(column).and_then(|index| self.table.columns.get(index)?.1);
         let is_timestamp = declared.unwrap_or_else(|| (self.dump.has_timestamps)(&self.table.name));
         let zone = if is_timestamp { &self.dump.timestamp_zone } else { &self.dump.zone };
         let civil = text.parse::<DateTime>().or_else(|_| text.parse::<Date>().map(DateTime::from));
-        let at = civil.and_then(|civil| zone.to_timestamp(civil));
-        at.ok().and_then(|at| u64::try_from(at.as_millisecond()).ok()).unwrap_or(1).max(1)
+        let timestamp = civil.and_then(|civil| zone.to_timestamp(civil));
+        timestamp.ok().and_then(|timestamp| u64::try_from(timestamp.as_millisecond()).ok()).unwrap_or(1).max(1)
     }
 
     /// Formats the row's location for the report: the table name, and the row's ID from this column.
-    pub(crate) fn place(self, id: &str) -> String {
-        format!("{} {}", self.table.name, self.text(id)).trim_end().to_owned()
+    pub(crate) fn location(self, id_column: &str) -> String {
+        format!("{} {}", self.table.name, self.text(id_column)).trim_end().to_owned()
     }
 }

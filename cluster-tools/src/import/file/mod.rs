@@ -1,7 +1,7 @@
 //! Imports user lists from CSV, workbooks, LDIF and JSON lines. The format is detected from the content, not from the
 //! file name.
 
-mod day;
+mod date;
 mod ldif;
 mod records;
 mod workbook;
@@ -13,18 +13,18 @@ use clap::Args;
 use encoding_rs::{Encoding, WINDOWS_1252};
 use zeroize::Zeroizing;
 
-use super::Plan;
-use crate::failure::Failure;
+use super::ImportPlan;
+use crate::error::CliError;
 use crate::import::records::sheet;
 use crate::input;
-use crate::output::note;
-use day::Order;
+use crate::output::print_note;
+use date::DateOrder;
 
 /// Maximum file size in bytes, enough for about ten million users.
-const MAX_FILE: u64 = 4 << 30;
+const MAX_FILE_BYTES: u64 = 4 << 30;
 
 #[derive(Args)]
-pub(crate) struct FileArgs {
+pub(crate) struct ImportFileArgs {
     /// File in CSV, XLSX, ODS or LDIF format, or JSON lines as written by export; - for standard input.
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -32,32 +32,32 @@ pub(crate) struct FileArgs {
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
     /// Encoding of a text file that is not Unicode, such as windows-1250. Default: windows-1252.
-    #[arg(long, value_name = "NAME", value_parser = encoding)]
+    #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     encoding: Option<&'static Encoding>,
     /// Order of day and month in dates such as 01/02/2027.
     #[arg(long, value_name = "ORDER", value_enum)]
-    dates: Option<Order>,
+    dates: Option<DateOrder>,
 }
 
-fn encoding(label: &str) -> Result<&'static Encoding, String> {
+fn parse_encoding(label: &str) -> Result<&'static Encoding, String> {
     Encoding::for_label(label.as_bytes())
         .ok_or_else(|| "unknown encoding; expected a name such as windows-1252 or iso-8859-2".to_owned())
 }
 
-fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> io::Result<Zeroizing<String>> {
+fn decode_text(bytes: &[u8], requested: Option<&'static Encoding>) -> io::Result<Zeroizing<String>> {
     let mut unicode = Zeroizing::new(Vec::new());
-    woad_text_file::Utf8::new(bytes).read_to_end(&mut unicode)?;
+    woad_text_file::Utf8Reader::new(bytes).read_to_end(&mut unicode)?;
     if let Ok(text) = str::from_utf8(&unicode) {
         return Ok(text.to_owned().into());
     }
     // Decoding with another encoding would corrupt every name that is valid UTF-8.
-    if named.is_none() && unicode.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
+    if requested.is_none() && unicode.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
         return Err(io::Error::other(
             "is only partly UTF-8: save it as UTF-8, or specify its encoding with --encoding",
         ));
     }
-    let encoding = named.unwrap_or(WINDOWS_1252);
-    note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
+    let encoding = requested.unwrap_or(WINDOWS_1252);
+    print_note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
     Ok(encoding.decode_without_bom_handling(&unicode).0.into_owned().into())
 }
 
@@ -65,24 +65,24 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> io::Result<Zeroizi
 ///
 /// # Errors
 /// When the file can't be read, or is in none of the supported formats.
-pub(crate) fn plan(args: &FileArgs) -> Result<Plan, Failure> {
-    let failed = |source| Failure::File { path: args.file.clone(), source };
-    let bytes = Zeroizing::new(input::bytes(&args.file, MAX_FILE)?);
-    let is_workbook = workbook::is_one(&bytes);
+pub(crate) fn build_plan(args: &ImportFileArgs) -> Result<ImportPlan, CliError> {
+    let file_error = |source| CliError::File { path: args.file.clone(), source };
+    let bytes = Zeroizing::new(input::read_bytes(&args.file, MAX_FILE_BYTES)?);
+    let is_workbook = workbook::is_workbook(&bytes);
     let text =
-        if is_workbook { workbook::as_csv(&bytes, args.sheet.as_deref()) } else { decoded(&bytes, args.encoding) };
-    let (text, mut plan) = (text.map_err(failed)?, Plan::default());
-    if !is_workbook && ldif::is_one(&text) {
-        ldif::add(&mut plan, &text);
+        if is_workbook { workbook::convert_to_csv(&bytes, args.sheet.as_deref()) } else { decode_text(&bytes, args.encoding) };
+    let (text, mut plan) = (text.map_err(file_error)?, ImportPlan::default());
+    if !is_workbook && ldif::is_ldif(&text) {
+        ldif::add_to_plan(&mut plan, &text);
         return Ok(plan);
     }
     let is_sheet = is_workbook || text.lines().find_map(|line| sheet::is_sheet(line.as_bytes())) == Some(true);
-    let (lines, bad) =
-        if is_sheet { sheet::read(text.as_bytes()) } else { crate::import::records::read(text.as_bytes()) }
-            .map_err(failed)?;
-    for line in bad {
-        plan.refuse((&format!("line {}", line.number), ""), line.why);
+    let (lines, invalid_lines) =
+        if is_sheet { sheet::read(text.as_bytes()) } else { crate::import::records::read_json_lines(text.as_bytes()) }
+            .map_err(file_error)?;
+    for line in invalid_lines {
+        plan.reject((&format!("line {}", line.number), ""), line.reason);
     }
-    records::add(&mut plan, &lines, args.dates);
+    records::add_to_plan(&mut plan, &lines, args.dates);
     Ok(plan)
 }

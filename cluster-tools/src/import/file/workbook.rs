@@ -10,33 +10,33 @@ use zeroize::Zeroizing;
 const MAX_COLUMNS: u32 = 256;
 
 /// The non-empty cells, by zero-based row and column.
-type Cells = BTreeMap<(u32, u32), Data>;
+type SheetCells = BTreeMap<(u32, u32), Data>;
 
 /// Returns whether the bytes look like a workbook: a ZIP file, or the older Excel format.
-pub(super) fn is_one(bytes: &[u8]) -> bool {
+pub(super) fn is_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
-fn cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<Cells, calamine::Error> {
-    let mut all = Cells::new();
+fn read_cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<SheetCells, calamine::Error> {
+    let mut sheet_cells = SheetCells::new();
     if let Sheets::Xlsx(book) = book {
         // Read cell by cell, because a range allocates every cell between its corners.
         let mut reader = book.worksheet_cells_reader(name)?;
         while let Some(cell) = reader.next_cell()? {
-            all.insert(cell.get_position(), cell.get_value().clone().into());
+            sheet_cells.insert(cell.get_position(), cell.get_value().clone().into());
         }
     } else {
         let range = book.worksheet_range(name)?;
         let (top, left) = range.start().unwrap_or_default();
-        let place =
+        let position =
             |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
-        all.extend(range.used_cells().filter_map(|(row, column, cell)| Some((place(row, column)?, cell.clone()))));
+        sheet_cells.extend(range.used_cells().filter_map(|(row, column, cell)| Some((position(row, column)?, cell.clone()))));
     }
-    all.retain(|_, cell| *cell != Data::Empty);
-    Ok(all)
+    sheet_cells.retain(|_, cell| *cell != Data::Empty);
+    Ok(sheet_cells)
 }
 
-fn text(cell: &Data) -> String {
+fn format_cell_value(cell: &Data) -> String {
     match cell {
         Data::DateTime(at) => match at.to_ymd_hms_milli() {
             (year, month, day, 0, 0, 0, _) => format!("{year:04}-{month:02}-{day:02}"),
@@ -50,18 +50,18 @@ fn text(cell: &Data) -> String {
 }
 
 /// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
-pub(super) fn as_csv(bytes: &[u8], named: Option<&str>) -> io::Result<Zeroizing<String>> {
-    let broken = |_| io::Error::other("can't be read as a workbook; is it damaged or password-protected?");
-    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(broken)?;
-    let mut filled = Vec::new();
+pub(super) fn convert_to_csv(bytes: &[u8], requested: Option<&str>) -> io::Result<Zeroizing<String>> {
+    let unreadable = |_| io::Error::other("can't be read as a workbook; is it damaged or password-protected?");
+    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(unreadable)?;
+    let mut non_empty = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
-        if named.map_or(sheet.visible == SheetVisible::Visible, |named| named.eq_ignore_ascii_case(&sheet.name)) {
-            filled.extend(Some(cells(&mut book, &sheet.name).map_err(broken)?).filter(|cells| !cells.is_empty()));
+        if requested.map_or(sheet.visible == SheetVisible::Visible, |requested| requested.eq_ignore_ascii_case(&sheet.name)) {
+            non_empty.extend(Some(read_cells(&mut book, &sheet.name).map_err(unreadable)?).filter(|cells| !cells.is_empty()));
         }
     }
-    let several =
+    let ambiguous =
         || io::Error::other(format!("has the sheets {}: choose one that has content with --sheet", book.sheet_names().join(", ")));
-    let cells = filled.pop().filter(|_| filled.is_empty()).ok_or_else(several)?;
+    let cells = non_empty.pop().filter(|_| non_empty.is_empty()).ok_or_else(ambiguous)?;
     // A table may begin in any column.
     let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
     let (mut csv, mut at) = (Zeroizing::new(String::new()), (0, left));
@@ -74,7 +74,7 @@ pub(super) fn as_csv(bytes: &[u8], named: Option<&str>) -> io::Result<Zeroizing<
         }
         csv.extend((at.0..*row).map(|_| '\n'));
         csv.extend((if at.0 == *row { at.1 } else { left }..*column).map(|_| ','));
-        csv.extend(["\"", &text(cell).replace('"', "\"\""), "\""]);
+        csv.extend(["\"", &format_cell_value(cell).replace('"', "\"\""), "\""]);
         at = (*row, *column);
     }
     csv.push('\n');

@@ -2,7 +2,7 @@
 
 mod clients;
 mod grants;
-mod people;
+mod users;
 mod realm;
 mod secrets;
 
@@ -10,13 +10,13 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::dump::{Cells, Dump, DumpArgs, Index, Row, Schema, Table};
-use super::plan::base64;
-use super::{Plan, Verdict};
-use crate::failure::Failure;
+use super::dump::{RowCells, DatabaseDump, DumpArgs, RowIndex, DumpRow, SourceSchema, DumpTable};
+use super::plan::encode_base64;
+use super::{ImportPlan, RowVerdict};
+use crate::error::CliError;
 
 #[derive(Args)]
-pub(crate) struct IndigoArgs {
+pub(crate) struct ImportIndigoArgs {
     #[command(flatten)]
     dump: DumpArgs,
     /// Keystore with the signing keys that services already trust: the file set in `IAM_KEY_STORE_LOCATION`.
@@ -32,7 +32,7 @@ pub(crate) struct IndigoArgs {
 }
 
 /// Tables that are imported, or that are needed to interpret others.
-const READ: &str = "access_token approved_site approved_site_scope authentication_holder authentication_holder_extension \
+const IMPORTED_TABLES: &str = "access_token approved_site approved_site_scope authentication_holder authentication_holder_extension \
     authentication_holder_request_parameter authentication_holder_scope client_contact client_details client_grant_type client_last_used \
     client_post_logout_redirect_uri client_redirect_uri client_relying_party client_response_type client_scope iam_account \
     iam_account_attrs iam_account_authority iam_account_client iam_account_group iam_account_labels iam_address iam_aup \
@@ -43,7 +43,7 @@ const READ: &str = "access_token approved_site approved_site_scope authenticatio
 
 /// Tables whose rows Woad has no use for, with the reason. Rows in any other table that is not imported are reported as
 /// lost.
-const LEFT: [(&str, &str); 6] = [
+const SKIPPED_TABLES: [(&str, &str); 6] = [
     (
         "sign-ins that were in progress",
         "authorization_code device_code device_code_scope device_code_request_parameter spring_session spring_session_attributes",
@@ -68,58 +68,58 @@ const LEFT: [(&str, &str); 6] = [
     ),
 ];
 
-fn is_among(names: &str, name: &str) -> bool {
-    names.split(' ').any(|known| known == name)
+fn is_listed(names: &str, name: &str) -> bool {
+    names.split(' ').any(|listed| listed == name)
 }
 
 /// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
-fn sieve(table: &Table, cells: &mut Cells) -> bool {
-    let text = |column: &str| table.column(column).and_then(|place| cells.get(place)?.as_deref()).unwrap_or_default();
+fn filter_row(table: &DumpTable, cells: &mut RowCells) -> bool {
+    let text = |column: &str| table.column_index(column).and_then(|index| cells.get(index)?.as_deref()).unwrap_or_default();
     match table.name() {
         "token_scope" => text("scope") == clients::REGISTRATION_SCOPE,
         "authentication_holder_request_parameter" => grants::PARAMETERS.contains(&text("param")),
         "access_token" => {
-            let cell = table.column("token_value").and_then(|place| cells.get_mut(place)?.as_mut());
+            let cell = table.column_index("token_value").and_then(|index| cells.get_mut(index)?.as_mut());
             if let Some(token) = cell {
-                *token = digest(token).into();
+                *token = sha256_base64(token).into();
             }
             true
         }
-        name => is_among(READ, name),
+        name => is_listed(IMPORTED_TABLES, name),
     }
 }
 
 /// Returns the SHA-256 of a text, in base64.
-fn digest(text: &str) -> String {
-    base64(aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes()))
+fn sha256_base64(text: &str) -> String {
+    encode_base64(aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes()))
 }
 
-const SCHEMA: Schema = Schema {
+const SCHEMA: SourceSchema = SourceSchema {
     product: "INDIGO IAM",
-    needed: &[
+    required_tables: &[
         ("iam_account", &["id", "uuid", "username", "password", "active", "user_info_id", "creationtime"]),
         ("iam_user_info", &["id", "email"]),
         ("client_details", &["id", "client_id", "client_secret", "token_endpoint_auth_method"]),
         ("iam_scope_policy", &["id", "rule"]),
     ],
-    sieve,
+    filter_row: sieve,
     has_timestamps: |table| !table.starts_with("iam_") || table.ends_with("_request"),
 };
 
 /// The dump, with indexes of the tables that others refer to.
-struct Site<'a> {
-    dump: &'a Dump,
-    accounts: Index<'a>,
-    groups: Index<'a>,
-    clients: Index<'a>,
+struct IndigoDatabase<'a> {
+    dump: &'a DatabaseDump,
+    accounts: RowIndex<'a>,
+    groups: RowIndex<'a>,
+    clients: RowIndex<'a>,
     now_ms: u64,
 }
 
-fn person_key(account: Row<'_>) -> String {
+fn user_key(account: DumpRow<'_>) -> String {
     format!("person:{}", account.text("uuid"))
 }
 
-fn group_key(group: Row<'_>) -> String {
+fn group_key(group: DumpRow<'_>) -> String {
     format!("group:{}", group.text("uuid"))
 }
 
@@ -127,27 +127,27 @@ fn group_key(group: Row<'_>) -> String {
 ///
 /// # Errors
 /// When a file can't be read, the dump is not from INDIGO IAM, or the password for second factors is missing or wrong.
-pub(crate) fn plan(args: &IndigoArgs, now_ms: u64) -> Result<Plan, Failure> {
-    let mut plan = Plan::default();
-    secrets::keys(&mut plan, args.keystore.as_deref(), &args.signs)?;
+pub(crate) fn build_plan(args: &ImportIndigoArgs, now_ms: u64) -> Result<ImportPlan, CliError> {
+    let mut plan = ImportPlan::default();
+    secrets::add_signing_keys(&mut plan, args.keystore.as_deref(), &args.signs)?;
     let dump = &args.dump.read(&SCHEMA)?;
-    if dump.count("iam_account") == 0 {
-        return Err(Failure::Stopped("the dump has no users: was it created with --no-data?".to_owned()));
+    if dump.count_rows("iam_account") == 0 {
+        return Err(CliError::Aborted("the dump has no users: was it created with --no-data?".to_owned()));
     }
     let (accounts, groups, clients) =
-        (dump.by("iam_account", "id"), dump.by("iam_group", "id"), dump.by("client_details", "id"));
-    let site = Site { dump, accounts, groups, clients, now_ms };
-    let seeds = secrets::seeds(dump, args.totp_password_file.as_deref())?;
-    realm::add(&mut plan, &site);
-    people::add(&mut plan, &site, &seeds);
-    clients::add(&mut plan, &site);
-    grants::add(&mut plan, &site);
-    for (name, table) in dump.tables.iter().filter(|(name, table)| table.count != 0 && !is_among(READ, name)) {
-        match LEFT.iter().find(|(_, names)| is_among(names, name)) {
-            Some((why, _)) => plan.leave(name, table.count, why),
-            None => plan.say(
-                Verdict::NotCarried,
-                (name, &format!("all {} of its rows", table.count)),
+        (dump.index_by("iam_account", "id"), dump.index_by("iam_group", "id"), dump.index_by("client_details", "id"));
+    let database = IndigoDatabase { dump, accounts, groups, clients, now_ms };
+    let seeds = secrets::decrypt_totp_seeds(dump, args.totp_password_file.as_deref())?;
+    realm::add_to_plan(&mut plan, &database);
+    users::add_to_plan(&mut plan, &database, &seeds);
+    clients::add_to_plan(&mut plan, &database);
+    grants::add_to_plan(&mut plan, &database);
+    for (name, table) in dump.tables.iter().filter(|(name, table)| table.total_rows != 0 && !is_listed(IMPORTED_TABLES, name)) {
+        match SKIPPED_TABLES.iter().find(|(_, names)| is_listed(names, name)) {
+            Some((reason, _)) => plan.skip_rows(name, table.total_rows, reason),
+            None => plan.report_row(
+                RowVerdict::NotCarried,
+                (name, &format!("all {} of its rows", table.total_rows)),
                 "unknown table",
             ),
         }

@@ -5,240 +5,240 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use woad_admin_api::Secret;
-use woad_admin_api::import::{FormerApplication, FormerPerson, Thing};
-use woad_admin_api::user::{Certificate, LinkedAccount, Provider, SshKey};
+use woad_admin_api::import::{ImportedRegistration, ImportedUser, ImportRecordKind};
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, SshKey};
 
-use super::super::dump::{Index, Row};
-use super::super::plan::{Named, secret, typed};
-use super::super::{Plan, Verdict};
-use super::realm::{attributes, labels};
-use super::{Site, group_key, person_key};
+use super::super::dump::{RowIndex, DumpRow};
+use super::super::plan::{RowRef, non_empty_secret, parse_typed};
+use super::super::{ImportPlan, RowVerdict};
+use super::realm::{map_attributes, map_labels};
+use super::{IndigoDatabase, group_key, user_key};
 
 /// The ID of the account that every installation starts with, and its password, which is published in INDIGO IAM's
 /// source code.
-pub(super) const FIRST_ADMINISTRATOR: &str = "73f16d93-2441-4a50-88ff-85360d78c6b5";
-const FIRST_PASSWORD: &str = "password";
+pub(super) const DEFAULT_ADMIN_ID: &str = "73f16d93-2441-4a50-88ff-85360d78c6b5";
+const DEFAULT_ADMIN_PASSWORD: &str = "password";
 
 /// The tables with account details, indexed by row ID.
-struct Parts<'a> {
-    infos: Index<'a>,
-    addresses: Index<'a>,
-    attributes: Index<'a>,
-    labels: Index<'a>,
-    signatures: Index<'a>,
-    applications: Index<'a>,
+struct AccountTables<'a> {
+    infos: RowIndex<'a>,
+    addresses: RowIndex<'a>,
+    attributes: RowIndex<'a>,
+    labels: RowIndex<'a>,
+    signatures: RowIndex<'a>,
+    registration_requests: RowIndex<'a>,
 }
 
-fn fields(account: Row<'_>, info: Row<'_>, parts: &Parts<'_>) -> Value {
-    let one = |column: &str, more: Value| {
-        let mut entry = more;
+fn map_fields(account: DumpRow<'_>, info: DumpRow<'_>, tables: &AccountTables<'_>) -> Value {
+    let item = |column: &str, extra: Value| {
+        let mut entry = extra;
         entry.as_object_mut()?.insert("value".to_owned(), info.text(column).into());
         (!info.text(column).is_empty()).then(|| json!([entry]))
     };
-    let address = parts.addresses.one(info.text("address_id")).map(|row| {
+    let address = tables.addresses.find_first(info.text("address_id")).map(|row| {
         json!([{
             "formatted": row.text("formatted"), "street": row.text("streetaddress"), "locality": row.text("locality"),
             "region": row.text("region"), "postal_code": row.text("postalcode"), "country": row.text("country"),
         }])
     });
     json!({
-        "id": account.text("uuid"), "user_name": account.text("username"), "active": account.is("active"),
-        "service_account": account.is("service_account"), "end_time_ms": Some(account.time("end_time")).filter(|end| *end != 0),
+        "id": account.text("uuid"), "user_name": account.text("username"), "active": account.is_true("active"),
+        "service_account": account.is_true("service_account"), "end_time_ms": Some(account.timestamp_ms("end_time")).filter(|end| *end != 0),
         "name": { "given": info.text("givenname"), "middle": info.text("middlename"), "family": info.text("familyname") },
-        "emails": one("email", json!({ "kind": "work", "primary": true, "verified": info.is("emailverified") })),
-        "phones": one("phonenumber", json!({})), "photos": one("picture", json!({ "kind": "photo" })), "addresses": address,
+        "emails": item("email", json!({ "kind": "work", "primary": true, "verified": info.is_true("emailverified") })),
+        "phones": item("phonenumber", json!({})), "photos": item("picture", json!({ "kind": "photo" })), "addresses": address,
         "nick_name": info.text("nickname"), "profile_url": info.text("profile"), "website": info.text("website"),
         "gender": info.text("gender"), "birthdate": info.text("birthdate"), "locale": info.text("locale"),
         "timezone": info.text("zoneinfo"), "affiliation": info.text("affiliation"),
-        "attributes": attributes(&parts.attributes, account.text("id")), "labels": labels(&parts.labels, account.text("id")),
+        "attributes": map_attributes(&tables.attributes, account.text("id")), "labels": map_labels(&tables.labels, account.text("id")),
     })
 }
 
 /// Returns an account's pending registration request, if any. Such an account is not a real account yet.
-fn open_application<'a>(parts: &Parts<'a>, account: Row<'_>) -> Option<Row<'a>> {
-    parts
-        .applications
-        .one(account.text("id"))
-        .filter(|row| ["NEW", "CONFIRMED"].contains(&row.text("status")) && !account.is("active"))
+fn find_pending_registration<'a>(tables: &AccountTables<'a>, account: DumpRow<'_>) -> Option<DumpRow<'a>> {
+    tables
+        .registration_requests
+        .find_first(account.text("id"))
+        .filter(|row| ["NEW", "CONFIRMED"].contains(&row.text("status")) && !account.is_true("active"))
 }
 
-fn certificate(row: Row<'_>) -> Certificate {
+fn map_certificate(row: DumpRow<'_>) -> Certificate {
     let text = |column| row.text(column).to_owned();
     Certificate {
         subject: text("subject_dn"),
         issuer: text("issuer_dn"),
         label: text("label"),
         pem: text("certificate"),
-        primary: row.is("is_primary"),
+        primary: row.is_true("is_primary"),
     }
 }
 
-fn linked(row: Row<'_>) -> LinkedAccount {
+fn map_linked_account(row: DumpRow<'_>) -> LinkedAccount {
     let text = |column| row.text(column).to_owned();
     if row.text("idpid").is_empty() {
-        return LinkedAccount { kind: Provider::Oidc, issuer: text("issuer"), subject: text("subject") };
+        return LinkedAccount { kind: ProviderProtocol::Oidc, issuer: text("issuer"), subject: text("subject") };
     }
     LinkedAccount {
-        kind: Provider::Saml,
+        kind: ProviderProtocol::Saml,
         issuer: text("idpid"),
         subject: format!("{}:{}", row.text("attribute_id"), row.text("userid")),
     }
 }
 
-fn application(plan: &mut Plan, site: &Site<'_>, (account, info, request): (Row<'_>, Row<'_>, Row<'_>)) {
-    let named = (&*request.place("id"), account.text("username"));
+fn add_registration_request(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, (account, info, request): (DumpRow<'_>, DumpRow<'_>, DumpRow<'_>)) {
+    let row_ref = (&*request.location("id"), account.text("username"));
     if request.text("status") == "NEW" {
-        return plan.refuse(named, "the applicant has not confirmed their email address, and must register again");
+        return plan.reject(row_ref, "the applicant has not confirmed their email address, and must register again");
     }
-    let theirs = |table| site.dump.rows(table).find(|row| row.text("account_id") == account.text("id"));
-    let application = json!({
+    let find_for_account = |table| database.dump.rows(table).find(|row| row.text("account_id") == account.text("id"));
+    let registration = json!({
         "account": account.text("uuid"), "user_name": account.text("username"), "given": info.text("givenname"),
         "family": info.text("familyname"), "email": info.text("email"), "affiliation": info.text("affiliation"),
-        "notes": request.text("notes"), "created_ms": request.time("creationtime"),
-        "labels": labels(&site.dump.by("iam_reg_request_labels", "request_id"), request.text("id")),
-        "certificate": theirs("iam_x509_cert").map(certificate), "linked": theirs("iam_oidc_id").or_else(|| theirs("iam_saml_id")).map(linked),
+        "notes": request.text("notes"), "created_ms": request.timestamp_ms("creationtime"),
+        "labels": map_labels(&database.dump.index_by("iam_reg_request_labels", "request_id"), request.text("id")),
+        "certificate": find_for_account("iam_x509_cert").map(map_certificate), "linked": find_for_account("iam_oidc_id").or_else(|| find_for_account("iam_saml_id")).map(map_linked_account),
     });
-    match typed::<FormerApplication>(application) {
-        Ok(application) => {
-            plan.add(named, format!("application:{}", request.text("uuid")), Thing::Application(Box::new(application)));
+    match parse_typed::<ImportedRegistration>(registration) {
+        Ok(registration) => {
+            plan.add_record(row_ref, format!("application:{}", request.text("uuid")), ImportRecordKind::Application(Box::new(registration)));
         }
-        Err(why) => plan.refuse(named, why),
+        Err(reason) => plan.reject(row_ref, reason),
     }
 }
 
-fn accounts(plan: &mut Plan, site: &Site<'_>, parts: &Parts<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
-    for account in site.dump.rows("iam_account") {
-        let (place, id) = (account.place("id"), account.text("id"));
-        let named = (place.as_str(), account.text("username"));
-        let Some(info) = parts.infos.one(account.text("user_info_id")) else {
-            plan.refuse(named, "iam_user_info has no row for it");
+fn add_accounts(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, tables: &AccountTables<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
+    for account in database.dump.rows("iam_account") {
+        let (location, id) = (account.location("id"), account.text("id"));
+        let row_ref = (location.as_str(), account.text("username"));
+        let Some(info) = tables.infos.find_first(account.text("user_info_id")) else {
+            plan.reject(row_ref, "iam_user_info has no row for it");
             continue;
         };
-        if let Some(request) = open_application(parts, account) {
-            application(plan, site, (account, info, request));
+        if let Some(request) = find_pending_registration(tables, account) {
+            add_registration_request(plan, database, (account, info, request));
             continue;
         }
         let email = info.text("email");
-        if [id, info.text("id")].iter().any(|number| email.starts_with(&format!("{number}_"))) {
-            plan.say(
-                Verdict::Altered,
-                named,
+        if [id, info.text("id")].iter().any(|row_id| email.starts_with(&format!("{row_id}_"))) {
+            plan.report_row(
+                RowVerdict::Altered,
+                row_ref,
                 format!("{email} was probably generated by an upgrade of INDIGO IAM: email to it is not delivered"),
             );
         }
-        let rest = FormerPerson {
-            created_ms: account.time("creationtime"),
-            last_login_ms: account.time("last_login_time"),
-            signed_ms: parts.signatures.all(id).iter().map(|row| row.time("signature_time")).max().unwrap_or_default(),
-            password_hash: secret(account.text("password")),
-            known_password: secret(FIRST_PASSWORD).filter(|_| account.text("uuid") == FIRST_ADMINISTRATOR),
+        let extra = ImportedUser {
+            created_ms: account.timestamp_ms("creationtime"),
+            last_login_ms: account.timestamp_ms("last_login_time"),
+            signed_ms: tables.signatures.find_all(id).iter().map(|row| row.timestamp_ms("signature_time")).max().unwrap_or_default(),
+            password_hash: non_empty_secret(account.text("password")),
+            known_password: non_empty_secret(DEFAULT_ADMIN_PASSWORD).filter(|_| account.text("uuid") == DEFAULT_ADMIN_ID),
             second_factor: seeds.contains_key(id),
             totp_seed: seeds.get(id).cloned().flatten(),
-            ..FormerPerson::default()
+            ..ImportedUser::default()
         };
-        plan.person(named, &person_key(account), fields(account, info, parts), rest);
+        plan.add_user(row_ref, &user_key(account), map_fields(account, info, tables), extra);
     }
 }
 
-/// Calls `add` for each row of a table, with the key of the row's account. `what` returns a label that distinguishes
+/// Calls `add` for each row of a table, with the key of the row's account. `label` returns a label that distinguishes
 /// the row from that account's other rows.
-fn each(
-    plan: &mut Plan,
-    (site, parts): (&Site<'_>, &Parts<'_>),
+fn for_each_account_row(
+    plan: &mut ImportPlan,
+    (database, tables): (&IndigoDatabase<'_>, &AccountTables<'_>),
     table: &str,
-    what: impl Fn(Row<'_>) -> String,
-    add: impl Fn(&mut Plan, Named<'_>, &str, Row<'_>),
+    label: impl Fn(DumpRow<'_>) -> String,
+    add: impl Fn(&mut ImportPlan, RowRef<'_>, &str, DumpRow<'_>),
 ) {
-    let mut rows: Vec<_> = site.dump.rows(table).collect();
+    let mut rows: Vec<_> = database.dump.rows(table).collect();
     // Sort so that one user's rows go into the same transaction, where they cannot conflict.
     rows.sort_by_key(|row| row.number("account_id"));
     for row in rows {
-        match site.accounts.one(row.text("account_id")) {
-            Some(account) if open_application(parts, account).is_some() => {}
+        match database.accounts.find_first(row.text("account_id")) {
+            Some(account) if find_pending_registration(tables, account).is_some() => {}
             Some(account) => add(
                 plan,
-                (&row.place("id"), &format!("{}: {}", account.text("username"), what(row))),
-                &person_key(account),
+                (&row.location("id"), &format!("{}: {}", account.text("username"), label(row))),
+                &user_key(account),
                 row,
             ),
-            None => plan.refuse((&row.place("id"), &what(row)), "its account is not in the dump"),
+            None => plan.reject((&row.location("id"), &label(row)), "its account is not in the dump"),
         }
     }
 }
 
-fn identities(plan: &mut Plan, of: (&Site<'_>, &Parts<'_>)) {
-    let column = |name: &'static str| move |row: Row<'_>| row.text(name).to_owned();
-    each(plan, of, "iam_x509_cert", column("subject_dn"), |plan, named, person, row| {
-        plan.certificate(named, person, certificate(row));
+fn add_identities(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountTables<'_>)) {
+    let column = |name: &'static str| move |row: DumpRow<'_>| row.text(name).to_owned();
+    for_each_account_row(plan, source, "iam_x509_cert", column("subject_dn"), |plan, row_ref, user, row| {
+        plan.add_certificate(row_ref, user, map_certificate(row));
     });
-    each(plan, of, "iam_ssh_key", column("label"), |plan, named, person, row| {
+    for_each_account_row(plan, source, "iam_ssh_key", column("label"), |plan, row_ref, user, row| {
         let key = SshKey {
             value: row.text("val").trim().to_owned(),
             label: row.text("label").to_owned(),
-            primary: row.is("is_primary"),
+            primary: row.is_true("is_primary"),
         };
-        plan.ssh_key(named, person, key);
+        plan.add_ssh_key(row_ref, user, key);
     });
-    each(plan, of, "iam_oidc_id", column("issuer"), |plan, named, person, row| plan.linked(named, person, linked(row)));
-    each(plan, of, "iam_saml_id", column("idpid"), |plan, named, person, row| plan.linked(named, person, linked(row)));
+    for_each_account_row(plan, source, "iam_oidc_id", column("issuer"), |plan, row_ref, user, row| plan.add_linked_account(row_ref, user, map_linked_account(row)));
+    for_each_account_row(plan, source, "iam_saml_id", column("idpid"), |plan, row_ref, user, row| plan.add_linked_account(row_ref, user, map_linked_account(row)));
 }
 
-fn groups_and_roles(plan: &mut Plan, of: (&Site<'_>, &Parts<'_>)) {
-    let site = of.0;
-    let group = |row: Row<'_>| site.groups.one(row.text("group_id"));
-    let name = |row: Row<'_>| group(row).map_or("", |group| group.text("name")).to_owned();
-    let key = |row: Row<'_>| group(row).map_or_else(|| "group:".to_owned(), group_key);
-    each(plan, of, "iam_account_group", name, |plan, named, person, row| {
-        plan.membership(named, person, &key(row));
-        if row.time("end_time") != 0 {
-            plan.say(
-                Verdict::Altered,
-                named,
+fn add_memberships_and_roles(plan: &mut ImportPlan, source: (&IndigoDatabase<'_>, &AccountTables<'_>)) {
+    let database = source.0;
+    let group = |row: DumpRow<'_>| database.groups.find_first(row.text("group_id"));
+    let name = |row: DumpRow<'_>| group(row).map_or("", |group| group.text("name")).to_owned();
+    let key = |row: DumpRow<'_>| group(row).map_or_else(|| "group:".to_owned(), group_key);
+    for_each_account_row(plan, source, "iam_account_group", name, |plan, row_ref, user, row| {
+        plan.add_membership(row_ref, user, &key(row));
+        if row.timestamp_ms("end_time") != 0 {
+            plan.report_row(
+                RowVerdict::Altered,
+                row_ref,
                 format!("without its end time {}, which INDIGO IAM never enforced", row.text("end_time")),
             );
         }
     });
-    each(plan, of, "iam_group_request", name, |plan, named, person, row| {
+    for_each_account_row(plan, source, "iam_group_request", name, |plan, row_ref, user, row| {
         if row.text("status") == "PENDING" {
-            let thing =
-                Thing::GroupRequest { person: person.to_owned(), group: key(row), notes: row.text("notes").to_owned() };
-            plan.add(named, format!("group-request:{}", row.text("uuid")), thing);
+            let kind =
+                ImportRecordKind::GroupRequest { person: user.to_owned(), group: key(row), notes: row.text("notes").to_owned() };
+            plan.add_record(row_ref, format!("group-request:{}", row.text("uuid")), kind);
         }
     });
-    let authorities = site.dump.by("iam_authority", "id");
+    let authorities = database.dump.index_by("iam_authority", "id");
     let authority =
-        |row: Row<'_>| authorities.one(row.text("authority_id")).map_or("", |one| one.text("auth")).to_owned();
-    each(plan, of, "iam_account_authority", authority, |plan, named, person, row| match authority(row).as_str() {
+        |row: DumpRow<'_>| authorities.find_first(row.text("authority_id")).map_or("", |item| item.text("auth")).to_owned();
+    for_each_account_row(plan, source, "iam_account_authority", authority, |plan, row_ref, user, row| match authority(row).as_str() {
         "ROLE_USER" | "ROLE_PRE_AUTHENTICATED" => {}
-        "ROLE_ADMIN" => plan.administrator(named, person),
-        "ROLE_READER" => plan.reader(named, person),
+        "ROLE_ADMIN" => plan.add_administrator(row_ref, user),
+        "ROLE_READER" => plan.add_reader(row_ref, user),
         other => match other.strip_prefix("ROLE_GM:") {
-            Some(group) => plan.manager(named, person, &format!("group:{group}")),
-            None => plan.refuse(named, "Woad has no such role: assign one of its roles with woadctl role grant"),
+            Some(group) => plan.add_manager(row_ref, user, &format!("group:{group}")),
+            None => plan.reject(row_ref, "Woad has no such role: assign one of its roles with woadctl role grant"),
         },
     });
 }
 
-pub(super) fn add(plan: &mut Plan, site: &Site<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
-    let by_account = |table| site.dump.by(table, "account_id");
-    let parts = Parts {
-        infos: site.dump.by("iam_user_info", "id"),
-        addresses: site.dump.by("iam_address", "id"),
+pub(super) fn add_to_plan(plan: &mut ImportPlan, database: &IndigoDatabase<'_>, seeds: &BTreeMap<&str, Option<Secret>>) {
+    let by_account = |table| database.dump.index_by(table, "account_id");
+    let tables = AccountTables {
+        infos: database.dump.index_by("iam_user_info", "id"),
+        addresses: database.dump.index_by("iam_address", "id"),
         attributes: by_account("iam_account_attrs"),
         labels: by_account("iam_account_labels"),
         signatures: by_account("iam_aup_signature"),
-        applications: by_account("iam_reg_request"),
+        registration_requests: by_account("iam_reg_request"),
     };
-    accounts(plan, site, &parts, seeds);
-    identities(plan, (site, &parts));
-    groups_and_roles(plan, (site, &parts));
+    add_accounts(plan, database, &tables, seeds);
+    add_identities(plan, (database, &tables));
+    add_memberships_and_roles(plan, (database, &tables));
     for table in ["iam_reg_request", "iam_group_request"] {
-        let decided = site.dump.rows(table).filter(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
-        plan.leave(table, decided.count(), "these requests have already been decided");
+        let decided = database.dump.rows(table).filter(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
+        plan.skip_rows(table, decided.count(), "these requests have already been decided");
     }
-    plan.leave(
+    plan.skip_rows(
         "iam_totp_mfa",
-        site.dump.count("iam_totp_mfa").saturating_sub(seeds.len()),
+        database.dump.count_rows("iam_totp_mfa").saturating_sub(seeds.len()),
         "these authenticator apps were never confirmed",
     );
 }

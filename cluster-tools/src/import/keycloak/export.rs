@@ -8,51 +8,51 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use super::{KeycloakArgs, list, text};
-use crate::failure::Failure;
+use super::{ImportKeycloakArgs, array_field, get_str};
+use crate::error::CliError;
 
 /// A realm with its users, from whichever files they are in.
-pub(super) struct Export {
+pub(super) struct RealmExport {
     pub(super) realm: Value,
     /// The users, grouped by the name of their file.
     pub(super) users: Vec<(String, Vec<Value>)>,
     /// The number of federated users: users who are stored in a directory, and for whom Keycloak keeps only additional
     /// data.
-    pub(super) federated: usize,
+    pub(super) federated_count: usize,
 }
 
-fn read(path: &Path) -> Result<Value, Failure> {
-    let failed = |source| Failure::File { path: path.to_owned(), source };
-    let file = BufReader::new(woad_text_file::Utf8::new(File::open(path).map_err(failed)?));
+fn read_json(path: &Path) -> Result<Value, CliError> {
+    let file_error = |source| CliError::File { path: path.to_owned(), source };
+    let file = BufReader::new(woad_text_file::Utf8Reader::new(File::open(path).map_err(file_error)?));
     // The parser's error would quote the file's content.
-    let broken = |error: serde_json::Error| {
-        failed(std::io::Error::other(format!("is not valid JSON (line {}, column {})", error.line(), error.column())))
+    let parse_error = |error: serde_json::Error| {
+        file_error(std::io::Error::other(format!("is not valid JSON (line {}, column {})", error.line(), error.column())))
     };
-    serde_json::from_reader(file).map_err(broken)
+    serde_json::from_reader(file).map_err(parse_error)
 }
 
-fn name(path: &Path) -> String {
+fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
 /// Selects the realm to import. Keycloak's `master` realm is selected only if it is requested or is the only realm.
-fn choose(mut all: Vec<Value>, named: Option<&str>) -> Result<Value, Failure> {
-    all.retain(|realm| !text(realm, "realm").is_empty());
-    let names = all.iter().map(|realm| text(realm, "realm")).collect::<Vec<_>>().join(", ");
-    let is_alone = all.len() == 1;
-    all.retain(|realm| {
-        named.map_or(is_alone || text(realm, "realm") != "master", |named| text(realm, "realm") == named)
+fn select_realm(mut items: Vec<Value>, requested: Option<&str>) -> Result<Value, CliError> {
+    items.retain(|realm| !get_str(realm, "realm").is_empty());
+    let names = items.iter().map(|realm| get_str(realm, "realm")).collect::<Vec<_>>().join(", ");
+    let is_only = items.len() == 1;
+    items.retain(|realm| {
+        requested.map_or(is_only || get_str(realm, "realm") != "master", |requested| get_str(realm, "realm") == requested)
     });
-    match all.pop().filter(|_| all.is_empty()) {
+    match items.pop().filter(|_| items.is_empty()) {
         Some(realm) => Ok(realm),
-        None if names.is_empty() => Err(Failure::Stopped("this export contains no Keycloak realm".to_owned())),
-        None => Err(Failure::Usage(format!("the export has the realms {names}: choose one with --keycloak-realm"))),
+        None if names.is_empty() => Err(CliError::Aborted("this export contains no Keycloak realm".to_owned())),
+        None => Err(CliError::Usage(format!("the export has the realms {names}: choose one with --keycloak-realm"))),
     }
 }
 
-fn take(from: &mut Value, name: &str) -> Vec<Value> {
-    match from.get_mut(name).map(Value::take) {
-        Some(Value::Array(all)) => all,
+fn take_array(object: &mut Value, name: &str) -> Vec<Value> {
+    match object.get_mut(name).map(Value::take) {
+        Some(Value::Array(items)) => items,
         _ => Vec::new(),
     }
 }
@@ -61,49 +61,49 @@ fn take(from: &mut Value, name: &str) -> Vec<Value> {
 ///
 /// # Errors
 /// When a file can't be read or is missing, or there are no users.
-pub(super) fn open(args: &KeycloakArgs) -> Result<Export, Failure> {
+pub(super) fn load(args: &ImportKeycloakArgs) -> Result<RealmExport, CliError> {
     let path = &args.export;
-    let folder = if path.is_dir() {
+    let dir = if path.is_dir() {
         path.as_path()
     } else {
-        path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+        path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
     };
     let listed =
-        folder.read_dir().and_then(|all| all.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>, _>>());
-    let files = listed.map_err(|source| Failure::File { path: folder.to_owned(), source })?;
+        dir.read_dir().and_then(|items| items.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>, _>>());
+    let files = listed.map_err(|source| CliError::File { path: dir.to_owned(), source })?;
     let mut realms = Vec::new();
     for file in if path.is_dir() {
-        files.iter().filter(|file| name(file).ends_with("-realm.json")).collect()
+        files.iter().filter(|file| file_name(file).ends_with("-realm.json")).collect()
     } else {
         vec![path]
     } {
-        match read(file)? {
-            Value::Array(several) => realms.extend(several),
-            one => realms.push(one),
+        match read_json(file)? {
+            Value::Array(array) => realms.extend(array),
+            single => realms.push(single),
         }
     }
-    let mut realm = choose(realms, args.keycloak_realm.as_deref())?;
-    let id = text(&realm, "realm").to_owned();
+    let mut realm = select_realm(realms, args.keycloak_realm.as_deref())?;
+    let id = get_str(&realm, "realm").to_owned();
     let numbered = |kind: &str| -> BTreeMap<usize, &PathBuf> {
         let number =
-            |file: &Path| name(file).strip_prefix(&format!("{id}-{kind}-"))?.strip_suffix(".json")?.parse().ok();
+            |file: &Path| file_name(file).strip_prefix(&format!("{id}-{kind}-"))?.strip_suffix(".json")?.parse().ok();
         files.iter().filter_map(|file| Some((number(file)?, file))).collect()
     };
-    let (parts, mut users) = (numbered("users"), vec![(format!("{id}-realm.json"), take(&mut realm, "users"))]);
-    for file in parts.values() {
-        users.push((name(file), take(&mut read(file)?, "users")));
+    let (user_files, mut users) = (numbered("users"), vec![(format!("{id}-realm.json"), take_array(&mut realm, "users"))]);
+    for file in user_files.values() {
+        users.push((file_name(file), take_array(&mut read_json(file)?, "users")));
     }
-    let has_people = users.iter().flat_map(|(_, all)| all).any(|user| text(user, "serviceAccountClientId").is_empty());
-    let missing = (0..parts.len()).find(|number| !parts.contains_key(number)).or((!has_people).then_some(parts.len()));
+    let has_users = users.iter().flat_map(|(_, items)| items).any(|user| get_str(user, "serviceAccountClientId").is_empty());
+    let missing = (0..user_files.len()).find(|number| !user_files.contains_key(number)).or((!has_users).then_some(user_files.len()));
     if let Some(number) = missing.filter(|_| !args.incomplete) {
-        return Err(Failure::Stopped(format!(
+        return Err(CliError::Aborted(format!(
             "users are missing: {id}-users-{number}.json does not exist. Nothing was written; pass \
              --incomplete to continue without them"
         )));
     }
-    let mut federated = list(&realm, "federatedUsers").len();
+    let mut federated = array_field(&realm, "federatedUsers").len();
     for file in numbered("federated-users").values() {
-        federated += list(&read(file)?, "federatedUsers").len();
+        federated += array_field(&read_json(file)?, "federatedUsers").len();
     }
-    Ok(Export { realm, users, federated })
+    Ok(RealmExport { realm, users, federated_count: federated })
 }

@@ -3,59 +3,59 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use woad_admin_api::idm::Settings;
-use woad_admin_api::import::Thing;
-use woad_settings::idm::{ISSUER, PRESETS};
+use woad_admin_api::identity_source::SourceSettingValues;
+use woad_admin_api::import::ImportRecordKind;
+use woad_settings::identity_source::{ISSUER, PRESETS};
 
-use super::super::plan::{Named, secret};
-use super::super::{Plan, Verdict};
-use super::{components, flag, is, list, part, text, unmasked};
+use super::super::plan::{RowRef, non_empty_secret};
+use super::super::{ImportPlan, RowVerdict};
+use super::{list_components, get_bool, is_set, array_field, get_field, get_str, unmasked_secret};
 
 /// Maximum length of an identity source ID, in characters.
-const MAX_ID: usize = 32;
+const MAX_ID_CHARS: usize = 32;
 
 /// The imported identity sources, which user records refer to.
 #[derive(Default)]
-pub(super) struct Managers {
+pub(super) struct ImportedSources {
     /// The issuers of identity providers, by Keycloak alias.
     pub(super) issuers: BTreeMap<String, String>,
     /// The identity source IDs of directories, by Keycloak's component ID.
     pub(super) directories: BTreeMap<String, String>,
 }
 
-fn id_of(name: &str) -> String {
+fn derive_source_id(name: &str) -> String {
     let lower = name.to_ascii_lowercase();
     let id =
         lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-");
-    id.chars().take(MAX_ID).collect::<String>().trim_end_matches('-').to_owned()
+    id.chars().take(MAX_ID_CHARS).collect::<String>().trim_end_matches('-').to_owned()
 }
 
 /// Adds an identity source with those of the settings that are not empty. Returns its ID.
-fn manager(plan: &mut Plan, named: Named<'_>, preset: &str, values: &[(&str, &str)]) -> String {
-    let settings: Settings =
-        values.iter().filter_map(|(name, value)| Some(((*name).to_owned(), Some(secret(value)?)))).collect();
-    let id = id_of(named.1);
-    plan.add(
-        named,
-        format!("identity-manager:{}", named.1),
-        Thing::IdentityManager { id: id.clone(), preset: preset.to_owned(), settings },
+fn add_source(plan: &mut ImportPlan, row_ref: RowRef<'_>, preset: &str, values: &[(&str, &str)]) -> String {
+    let settings: SourceSettingValues =
+        values.iter().filter_map(|(name, value)| Some(((*name).to_owned(), Some(non_empty_secret(value)?)))).collect();
+    let id = derive_source_id(row_ref.1);
+    plan.add_record(
+        row_ref,
+        format!("identity-manager:{}", row_ref.1),
+        ImportRecordKind::IdentityManager { id: id.clone(), preset: preset.to_owned(), settings },
     );
     id
 }
 
-fn switch(is_on: bool) -> &'static str {
+fn format_bool(is_on: bool) -> &'static str {
     if is_on { "true" } else { "false" }
 }
 
 /// Adds an identity provider. Returns its issuer.
-fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
-    let (named, config) = (("identity providers", text(provider, "alias")), part(provider, "config"));
-    let preset = match text(provider, "providerId") {
+fn add_provider(plan: &mut ImportPlan, provider: &Value) -> Option<String> {
+    let (row_ref, config) = (("identity providers", get_str(provider, "alias")), get_field(provider, "config"));
+    let preset = match get_str(provider, "providerId") {
         "oidc" | "keycloak-oidc" => "oidc",
-        known @ ("google" | "github" | "gitlab") => known,
+        supported @ ("google" | "github" | "gitlab") => supported,
         other => {
-            plan.refuse(
-                named,
+            plan.reject(
+                row_ref,
                 format!(
                     "providers of type {other} are not imported: create one of a supported type with woadctl \
                      idm create"
@@ -64,80 +64,80 @@ fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
             return None;
         }
     };
-    let usual = PRESETS
+    let preset_issuer = PRESETS
         .iter()
-        .find(|one| one.id == preset)
-        .and_then(|one| one.values.iter().find(|(setting, _)| *setting == ISSUER));
-    let issuer = usual.map_or_else(|| text(config, "issuer"), |(_, issuer)| issuer);
-    let hidden = unmasked(text(config, "clientSecret")).unwrap_or_default();
-    let domains: Vec<String> = text(config, "hostedDomain")
+        .find(|item| item.id == preset)
+        .and_then(|item| item.values.iter().find(|(setting, _)| *setting == ISSUER));
+    let issuer = preset_issuer.map_or_else(|| get_str(config, "issuer"), |(_, issuer)| issuer);
+    let client_secret = unmasked_secret(get_str(config, "clientSecret")).unwrap_or_default();
+    let domains: Vec<String> = get_str(config, "hostedDomain")
         .split(',')
-        .filter(|one| !["", "*"].contains(&one.trim()))
-        .map(|one| regex::escape(one.trim()))
+        .filter(|item| !["", "*"].contains(&item.trim()))
+        .map(|item| regex::escape(item.trim()))
         .collect();
     let require = if domains.is_empty() { String::new() } else { format!("matches(hd, \"{}\")", domains.join("|")) };
     // Any other Keycloak configuration that decides who gets an account cannot be reproduced.
-    let is_plain =
-        !is(provider, "linkOnly") && ["", "first broker login"].contains(&text(provider, "firstBrokerLoginFlowAlias"));
+    let has_default_flow =
+        !is_set(provider, "linkOnly") && ["", "first broker login"].contains(&get_str(provider, "firstBrokerLoginFlowAlias"));
     let values = [
-        ("name", text(provider, "displayName")),
-        ("enabled", switch(flag(provider, "enabled") != Some(false))),
+        ("name", get_str(provider, "displayName")),
+        ("enabled", format_bool(get_bool(provider, "enabled") != Some(false))),
         ("issuer", issuer),
-        ("client_id", text(config, "clientId")),
-        ("client_secret", hidden.0.as_str()),
-        ("client_auth", if text(config, "clientAuthMethod") == "client_secret_post" { "post" } else { "" }),
-        ("scopes", text(config, "defaultScope")),
-        ("trust_addresses", switch(is(provider, "trustEmail"))),
+        ("client_id", get_str(config, "clientId")),
+        ("client_secret", client_secret.0.as_str()),
+        ("client_auth", if get_str(config, "clientAuthMethod") == "client_secret_post" { "post" } else { "" }),
+        ("scopes", get_str(config, "defaultScope")),
+        ("trust_addresses", format_bool(is_set(provider, "trustEmail"))),
         ("require", &require),
-        ("newcomers", if is_plain && !is(config, "filteredByClaim") { "create" } else { "refuse" }),
+        ("newcomers", if has_default_flow && !is_set(config, "filteredByClaim") { "create" } else { "refuse" }),
     ];
-    let id = manager(plan, named, preset, &values);
-    plan.say(Verdict::Altered, named, format!("its redirect URI in Woad is /login/with/{id}/back: register it with the provider"));
+    let id = add_source(plan, row_ref, preset, &values);
+    plan.report_row(RowVerdict::Altered, row_ref, format!("its redirect URI in Woad is /login/with/{id}/back: register it with the provider"));
     Some(issuer.to_owned())
 }
 
-fn directory(plan: &mut Plan, component: &Value) -> String {
-    let (named, config) = (("user federation", text(component, "name")), part(component, "config"));
-    let classes = text(config, "userObjectClasses").split(',').map(str::trim).filter(|class| !class.is_empty());
+fn add_directory(plan: &mut ImportPlan, component: &Value) -> String {
+    let (row_ref, config) = (("user federation", get_str(component, "name")), get_field(component, "config"));
+    let classes = get_str(config, "userObjectClasses").split(',').map(str::trim).filter(|class| !class.is_empty());
     let classes: Vec<String> = classes.map(|class| format!("(objectClass={class})")).collect();
-    let filter = format!("(&{}{})", classes.concat(), text(config, "customUserSearchFilter"));
+    let filter = format!("(&{}{})", classes.concat(), get_str(config, "customUserSearchFilter"));
     let (password, name) =
-        (unmasked(text(config, "bindCredential")).unwrap_or_default(), text(config, "usernameLDAPAttribute"));
+        (unmasked_secret(get_str(config, "bindCredential")).unwrap_or_default(), get_str(config, "usernameLDAPAttribute"));
     let values = [
-        ("enabled", switch(flag(config, "enabled") != Some(false))),
-        ("servers", text(config, "connectionUrl")),
-        ("bind_dn", text(config, "bindDn")),
+        ("enabled", format_bool(get_bool(config, "enabled") != Some(false))),
+        ("servers", get_str(config, "connectionUrl")),
+        ("bind_dn", get_str(config, "bindDn")),
         ("bind_password", password.0.as_str()),
-        ("base", text(config, "usersDn")),
+        ("base", get_str(config, "usersDn")),
         ("filter", &filter),
         ("login_attributes", name),
         ("user_name_from", name),
-        ("id_from", text(config, "uuidLDAPAttribute")),
+        ("id_from", get_str(config, "uuidLDAPAttribute")),
         // Do not synchronise until the directory's users have been imported with their old IDs.
         ("sync_every", "0"),
         ("changes_every", "0"),
     ];
     let id =
-        manager(plan, named, if text(config, "vendor") == "ad" { "active-directory" } else { "openldap" }, &values);
-    plan.say(
-        Verdict::Altered,
-        named,
+        add_source(plan, row_ref, if get_str(config, "vendor") == "ad" { "active-directory" } else { "openldap" }, &values);
+    plan.report_row(
+        RowVerdict::Altered,
+        row_ref,
         format!("without its mappers, and not synchronised: run woadctl idm test {id}, then set --sync-every"),
     );
     id
 }
 
-pub(super) fn add(plan: &mut Plan, realm: &Value) -> Managers {
-    let mut all = Managers::default();
-    for one in list(realm, "identityProviders") {
-        all.issuers.extend(provider(plan, one).map(|issuer| (text(one, "alias").to_owned(), issuer)));
+pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) -> ImportedSources {
+    let mut sources = ImportedSources::default();
+    for item in array_field(realm, "identityProviders") {
+        sources.issuers.extend(add_provider(plan, item).map(|issuer| (get_str(item, "alias").to_owned(), issuer)));
     }
-    for one in components(realm, "org.keycloak.storage.UserStorageProvider") {
-        if text(one, "providerId") == "ldap" {
-            all.directories.insert(text(one, "id").to_owned(), directory(plan, one));
+    for item in list_components(realm, "org.keycloak.storage.UserStorageProvider") {
+        if get_str(item, "providerId") == "ldap" {
+            sources.directories.insert(get_str(item, "id").to_owned(), add_directory(plan, item));
         } else {
-            plan.refuse(("user federation", text(one, "name")), "only LDAP directories are imported");
+            plan.reject(("user federation", get_str(item, "name")), "only LDAP directories are imported");
         }
     }
-    all
+    sources
 }

@@ -2,8 +2,8 @@
 
 mod clients;
 mod export;
-mod managers;
-mod people;
+mod identity_sources;
+mod users;
 mod roles;
 
 use std::path::PathBuf;
@@ -16,15 +16,15 @@ use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use clap::Args;
 use serde_json::Value;
 use woad_admin_api::Secret;
-use woad_admin_api::import::Thing;
+use woad_admin_api::import::ImportRecordKind;
 use zeroize::Zeroizing;
 
-use super::{Plan, Verdict};
-use crate::failure::Failure;
-use crate::table::list;
+use super::{ImportPlan, RowVerdict};
+use crate::error::CliError;
+use crate::table::array_field;
 
 #[derive(Args)]
-pub(crate) struct KeycloakArgs {
+pub(crate) struct ImportKeycloakArgs {
     /// Directory written by `kc.sh export --dir`, or the file written with --file.
     #[arg(long, value_name = "PATH")]
     export: PathBuf,
@@ -38,72 +38,72 @@ pub(crate) struct KeycloakArgs {
 
 /// Returns a string field, or an empty string if it is missing. For a list, as component settings are, returns the
 /// first element.
-fn text<'a>(of: &'a Value, name: &str) -> &'a str {
-    let value = of.get(name).map(|value| value.get(0).unwrap_or(value));
+fn get_str<'a>(object: &'a Value, name: &str) -> &'a str {
+    let value = object.get(name).map(|value| value.get(0).unwrap_or(value));
     value.and_then(Value::as_str).unwrap_or_default()
 }
 
-fn texts<'a>(of: &'a Value, name: &str) -> Vec<&'a str> {
-    list(of, name).iter().filter_map(Value::as_str).collect()
+fn get_strs<'a>(object: &'a Value, name: &str) -> Vec<&'a str> {
+    array_field(object, name).iter().filter_map(Value::as_str).collect()
 }
 
 /// Reads a boolean field, which may also be written as a string.
-fn flag(of: &Value, name: &str) -> Option<bool> {
-    of.get(name).and_then(Value::as_bool).or_else(|| text(of, name).parse().ok())
+fn get_bool(object: &Value, name: &str) -> Option<bool> {
+    object.get(name).and_then(Value::as_bool).or_else(|| get_str(object, name).parse().ok())
 }
 
-fn is(of: &Value, name: &str) -> bool {
-    flag(of, name) == Some(true)
+fn is_set(object: &Value, name: &str) -> bool {
+    get_bool(object, name) == Some(true)
 }
 
-fn part<'a>(of: &'a Value, name: &str) -> &'a Value {
-    of.get(name).unwrap_or(&Value::Null)
+fn get_field<'a>(object: &'a Value, name: &str) -> &'a Value {
+    object.get(name).unwrap_or(&Value::Null)
 }
 
 /// Returns a secret unless it is masked. Keycloak's console exports asterisks instead of secrets, and a vault secret is
 /// only a reference.
-fn unmasked(secret: &str) -> Option<Secret> {
+fn unmasked_secret(secret: &str) -> Option<Secret> {
     let is_masked = secret.bytes().all(|byte| byte == b'*') || secret.starts_with("${vault.");
     (!is_masked).then(|| Secret(secret.to_owned().into()))
 }
 
-fn components<'a>(realm: &'a Value, kind: &str) -> &'a [Value] {
-    list(part(realm, "components"), kind)
+fn list_components<'a>(realm: &'a Value, kind: &str) -> &'a [Value] {
+    array_field(get_field(realm, "components"), kind)
 }
 
 /// Derives a key ID as Keycloak does: the SHA-256 of the public key.
-fn kid(private: &str) -> Option<String> {
-    let der = Zeroizing::new(BASE64_STANDARD.decode(private).ok()?);
+fn derive_kid(private_key: &str) -> Option<String> {
+    let der = Zeroizing::new(BASE64_STANDARD.decode(private_key).ok()?);
     let pair = RsaKeyPair::from_der(&der).or_else(|_| RsaKeyPair::from_pkcs8(&der)).ok()?;
     Some(BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, pair.public_key().as_der().ok()?.as_ref())))
 }
 
 /// Adds the RSA signing keys. The active key with the highest priority continues to sign.
-fn keys(plan: &mut Plan, realm: &Value) {
-    let providers = components(realm, "org.keycloak.keys.KeyProvider")
+fn add_signing_keys(plan: &mut ImportPlan, realm: &Value) {
+    let providers = list_components(realm, "org.keycloak.keys.KeyProvider")
         .iter()
-        .filter(|one| flag(part(one, "config"), "enabled") != Some(false));
-    let (mut all, mut others): (Vec<&Value>, Vec<&Value>) = providers.partition(|one| {
-        ["rsa", "rsa-generated"].contains(&text(one, "providerId")) && text(part(one, "config"), "keyUse") != "ENC"
+        .filter(|provider| get_bool(get_field(provider, "config"), "enabled") != Some(false));
+    let (mut rsa_keys, mut unsupported): (Vec<&Value>, Vec<&Value>) = providers.partition(|provider| {
+        ["rsa", "rsa-generated"].contains(&get_str(provider, "providerId")) && get_str(get_field(provider, "config"), "keyUse") != "ENC"
     });
-    others.retain(|one| ["ec", "ed", "java"].iter().any(|kind| text(one, "providerId").starts_with(kind)));
-    for other in others {
-        plan.refuse(("keys", text(other, "name")), "only RSA keys are imported: clients pick up the realm's own keys");
+    unsupported.retain(|provider| ["ec", "ed", "java"].iter().any(|kind| get_str(provider, "providerId").starts_with(kind)));
+    for other in unsupported {
+        plan.reject(("keys", get_str(other, "name")), "only RSA keys are imported: clients pick up the realm's own keys");
     }
-    all.sort_by_key(|one| std::cmp::Reverse(text(part(one, "config"), "priority").parse::<i64>().unwrap_or_default()));
+    rsa_keys.sort_by_key(|provider| std::cmp::Reverse(get_str(get_field(provider, "config"), "priority").parse::<i64>().unwrap_or_default()));
     let mut signs = true;
     // Very old exports have a single key at the top level.
-    let top = Some(("privateKey", realm)).filter(|_| !text(realm, "privateKey").is_empty());
-    for (name, config) in all.into_iter().map(|one| (text(one, "name"), part(one, "config"))).chain(top) {
-        let der: String = text(config, "privateKey").lines().filter(|line| !line.starts_with("-----")).collect();
-        let Some(derived) = kid(&der) else {
-            plan.refuse(("keys", name), "the export does not have its private key, or the key has fewer than 2048 bits");
+    let legacy_key = Some(("privateKey", realm)).filter(|_| !get_str(realm, "privateKey").is_empty());
+    for (name, config) in rsa_keys.into_iter().map(|provider| (get_str(provider, "name"), get_field(provider, "config"))).chain(legacy_key) {
+        let der: String = get_str(config, "privateKey").lines().filter(|line| !line.starts_with("-----")).collect();
+        let Some(derived) = derive_kid(&der) else {
+            plan.reject(("keys", name), "the export does not have its private key, or the key has fewer than 2048 bits");
             continue;
         };
-        let kid = Some(text(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();
-        let signs = flag(config, "active") != Some(false) && std::mem::take(&mut signs);
-        plan.signed_by = plan.signed_by.or(signs.then_some("RS256"));
-        plan.add(("keys", name), format!("key:{derived}"), Thing::PrivateKey { kid, der: Secret(der.into()), signs });
+        let kid = Some(get_str(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();
+        let signs = get_bool(config, "active") != Some(false) && std::mem::take(&mut signs);
+        plan.source_signing_alg = plan.source_signing_alg.or(signs.then_some("RS256"));
+        plan.add_record(("keys", name), format!("key:{derived}"), ImportRecordKind::PrivateKey { kid, der: Secret(der.into()), signs });
     }
 }
 
@@ -111,30 +111,30 @@ fn keys(plan: &mut Plan, realm: &Value) {
 ///
 /// # Errors
 /// When a file can't be read or is missing.
-pub(crate) fn plan(args: &KeycloakArgs, issuer: &str) -> Result<Plan, Failure> {
-    let export = export::open(args)?;
-    let (realm, mut plan) = (&export.realm, Plan::default());
-    let path = format!("/realms/{}", text(realm, "realm"));
+pub(crate) fn build_plan(args: &ImportKeycloakArgs, issuer: &str) -> Result<ImportPlan, CliError> {
+    let export = export::load(args)?;
+    let (realm, mut plan) = (&export.realm, ImportPlan::default());
+    let path = format!("/realms/{}", get_str(realm, "realm"));
     if !issuer.ends_with(&path) {
-        plan.say(
-            Verdict::Urgent,
+        plan.report_row(
+            RowVerdict::Urgent,
             ("issuer", issuer),
             format!("does not end with {path}: clients must be reconfigured"),
         );
     }
-    if flag(realm, "enabled") == Some(false) {
-        plan.say(Verdict::Urgent, ("realm", text(realm, "realm")), "is disabled in Keycloak, but realms can't be disabled in Woad");
+    if get_bool(realm, "enabled") == Some(false) {
+        plan.report_row(RowVerdict::Urgent, ("realm", get_str(realm, "realm")), "is disabled in Keycloak, but realms can't be disabled in Woad");
     }
-    keys(&mut plan, realm);
-    roles::add(&mut plan, realm);
-    let managers = managers::add(&mut plan, realm);
+    add_signing_keys(&mut plan, realm);
+    roles::add_to_plan(&mut plan, realm);
+    let sources = identity_sources::add_to_plan(&mut plan, realm);
     let host = reqwest::Url::parse(issuer).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default();
-    people::add(&mut plan, &export, &managers, &host);
-    clients::add(&mut plan, realm);
-    if export.federated != 0 {
-        let what = format!("{} users", export.federated);
-        plan.refuse(
-            ("federated users", &what),
+    users::add_to_plan(&mut plan, &export, &sources, &host);
+    clients::add_to_plan(&mut plan, realm);
+    if export.federated_count != 0 {
+        let label = format!("{} users", export.federated_count);
+        plan.reject(
+            ("federated users", &label),
             "Keycloak has no account for them: they get one from their directory, with a different id",
         );
     }

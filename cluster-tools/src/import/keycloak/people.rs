@@ -5,73 +5,73 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use serde_json::{Value, json};
-use woad_admin_api::import::{FormerPasskey, FormerPerson, Thing};
-use woad_admin_api::user::{LinkedAccount, Provider};
+use woad_admin_api::import::{ImportedPasskey, ImportedUser, ImportRecordKind};
+use woad_admin_api::user::{LinkedAccount, ProviderProtocol};
 
-use super::super::plan::{Named, base64, secret, typed};
-use super::super::{Plan, Verdict};
-use super::export::Export;
-use super::managers::Managers;
-use super::{flag, is, list, part, roles, text, texts};
+use super::super::plan::{RowRef, encode_base64, non_empty_secret, parse_typed};
+use super::super::{ImportPlan, RowVerdict};
+use super::export::RealmExport;
+use super::identity_sources::ImportedSources;
+use super::{get_bool, is_set, array_field, get_field, roles, get_str, get_strs};
 
 /// Attributes that Keycloak stores for users from a directory.
-const OF_DIRECTORY: [&str; 5] =
+const DIRECTORY_ATTRIBUTES: [&str; 5] =
     ["LDAP_ID", "LDAP_ENTRY_DN", "KERBEROS_PRINCIPAL", "createTimestamp", "modifyTimestamp"];
 
 /// Maps attributes. In Woad an attribute has one value, so multiple values are joined with commas.
-fn attributes(of: &Value) -> Vec<Value> {
-    let all = part(of, "attributes");
+fn map_attributes(object: &Value) -> Vec<Value> {
+    let items = get_field(object, "attributes");
     let names =
-        all.as_object().into_iter().flat_map(|all| all.keys()).filter(|name| !OF_DIRECTORY.contains(&name.as_str()));
-    names.map(|name| json!({ "name": name, "value": texts(all, name).join(",") })).collect()
+        items.as_object().into_iter().flat_map(|items| items.keys()).filter(|name| !DIRECTORY_ATTRIBUTES.contains(&name.as_str()));
+    names.map(|name| json!({ "name": name, "value": get_strs(items, name).join(",") })).collect()
 }
 
 /// Adds groups with all their subgroups, and records their plan keys by path.
-fn groups(plan: &mut Plan, all: &[Value], (above, parent): (&str, Option<&str>), keys: &mut BTreeMap<String, String>) {
-    for group in all {
-        let (path, id) = (format!("{above}/{}", text(group, "name")), text(group, "id"));
+fn add_groups(plan: &mut ImportPlan, items: &[Value], (parent_path, parent): (&str, Option<&str>), keys: &mut BTreeMap<String, String>) {
+    for group in items {
+        let (path, id) = (format!("{parent_path}/{}", get_str(group, "name")), get_str(group, "id"));
         let key = format!("group:{}", if id.is_empty() { &path } else { id });
-        let fields = json!({ "id": id, "parent": parent, "name": text(group, "name"), "description": text(group, "description"), "attributes": attributes(group) });
-        match typed(fields) {
+        let fields = json!({ "id": id, "parent": parent, "name": get_str(group, "name"), "description": get_str(group, "description"), "attributes": map_attributes(group) });
+        match parse_typed(fields) {
             Ok(fields) => {
-                plan.add_below(path.matches('/').count(), ("groups", &path), key.clone(), Thing::Group(fields));
+                plan.add_at_depth(path.matches('/').count(), ("groups", &path), key.clone(), ImportRecordKind::Group(fields));
             }
-            Err(why) => plan.refuse(("groups", &path), why),
+            Err(reason) => plan.reject(("groups", &path), reason),
         }
-        roles::give(plan, ("groups", &path), group, &key);
-        groups(plan, list(group, "subGroups"), (&path, Some(&key)), keys);
+        roles::add_assignments(plan, ("groups", &path), group, &key);
+        add_groups(plan, array_field(group, "subGroups"), (&path, Some(&key)), keys);
         keys.insert(path, key);
     }
 }
 
 /// Decodes base64 in either alphabet, with or without padding.
-fn normal(text: &str) -> Option<Vec<u8>> {
+fn decode_base64(text: &str) -> Option<Vec<u8>> {
     BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=').replace('-', "+").replace('_', "/")).ok()
 }
 
 /// Parses the two fields of a credential that hold JSON as a string. In old exports, the values are directly in the
 /// credential.
-fn data(credential: &Value) -> (Value, Value) {
-    let inner = |name| serde_json::from_str(text(credential, name)).unwrap_or_else(|_| credential.clone());
+fn split_credential(credential: &Value) -> (Value, Value) {
+    let inner = |name| serde_json::from_str(get_str(credential, name)).unwrap_or_else(|_| credential.clone());
     (inner("secretData"), inner("credentialData"))
 }
 
 /// Converts a password hash to the PHC string format.
-fn hash(credential: &Value) -> Option<String> {
-    let (secret, data) = data(credential);
-    let value = Some(text(&secret, "hashedSaltedValue"))
+fn map_password_hash(credential: &Value) -> Option<String> {
+    let (secret, data) = split_credential(credential);
+    let value = Some(get_str(&secret, "hashedSaltedValue"))
         .filter(|value| !value.is_empty())
-        .unwrap_or_else(|| text(&secret, "value"));
-    let (algorithm, iterations) = (text(&data, "algorithm"), data.get("hashIterations")?.as_i64()?);
+        .unwrap_or_else(|| get_str(&secret, "value"));
+    let (algorithm, iterations) = (get_str(&data, "algorithm"), data.get("hashIterations")?.as_i64()?);
     if algorithm == "bcrypt" {
         return Some(value.to_owned());
     }
     let [salt, value] =
-        [text(&secret, "salt"), value].map(|one| normal(one).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
-    let (salt, value, more) = (salt?, value?, part(&data, "additionalParameters"));
+        [get_str(&secret, "salt"), value].map(|item| decode_base64(item).map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
+    let (salt, value, parameters) = (salt?, value?, get_field(&data, "additionalParameters"));
     Some(if algorithm == "argon2" {
-        let version = if text(more, "version") == "1.0" { 16 } else { 19 };
-        let (kind, memory, lanes) = (text(more, "type"), text(more, "memory"), text(more, "parallelism"));
+        let version = if get_str(parameters, "version") == "1.0" { 16 } else { 19 };
+        let (kind, memory, lanes) = (get_str(parameters, "type"), get_str(parameters, "memory"), get_str(parameters, "parallelism"));
         format!("$argon2{kind}$v={version}$m={memory},t={iterations},p={lanes}${salt}${value}")
     } else {
         format!("${algorithm}$i={iterations}${salt}${value}")
@@ -79,138 +79,138 @@ fn hash(credential: &Value) -> Option<String> {
 }
 
 /// Returns the seed of an authenticator app, if its TOTP parameters are the ones that Woad supports.
-fn seed(credential: &Value) -> Option<Vec<u8>> {
-    let (secret, data) = data(credential);
+fn map_totp_seed(credential: &Value) -> Option<Vec<u8>> {
+    let (secret, data) = split_credential(credential);
     let number = |name| data.get(name).and_then(Value::as_u64);
-    let is_usual = (number("digits"), number("period"), text(&data, "algorithm")) == (Some(6), Some(30), "HmacSHA1");
-    let value = Some(text(&secret, "value"))
-        .filter(|value| is_usual && text(&data, "subType") != "hotp" && !value.is_empty())?;
-    if text(&data, "secretEncoding") == "BASE32" {
+    let is_supported = (number("digits"), number("period"), get_str(&data, "algorithm")) == (Some(6), Some(30), "HmacSHA1");
+    let value = Some(get_str(&secret, "value"))
+        .filter(|value| is_supported && get_str(&data, "subType") != "hotp" && !value.is_empty())?;
+    if get_str(&data, "secretEncoding") == "BASE32" {
         return data_encoding::BASE32_NOPAD.decode(value.trim_end_matches('=').to_uppercase().as_bytes()).ok();
     }
     Some(value.as_bytes().to_vec())
 }
 
-fn passkey(credential: &Value, rp_id: &str) -> Option<FormerPasskey> {
-    let (_, data) = data(credential);
-    Some(FormerPasskey {
-        id: BASE64_STANDARD.encode(normal(text(&data, "credentialId"))?),
-        key: BASE64_STANDARD.encode(normal(text(&data, "credentialPublicKey"))?),
+fn map_passkey(credential: &Value, rp_id: &str) -> Option<ImportedPasskey> {
+    let (_, data) = split_credential(credential);
+    Some(ImportedPasskey {
+        id: BASE64_STANDARD.encode(decode_base64(get_str(&data, "credentialId"))?),
+        key: BASE64_STANDARD.encode(decode_base64(get_str(&data, "credentialPublicKey"))?),
         rp_id: rp_id.to_owned(),
-        label: text(credential, "userLabel").to_owned(),
+        label: get_str(credential, "userLabel").to_owned(),
         counter: data
             .get("counter")
             .and_then(Value::as_u64)
             .and_then(|counter| counter.try_into().ok())
             .unwrap_or_default(),
-        signs_in_alone: text(credential, "type") == "webauthn-passwordless",
+        signs_in_alone: get_str(credential, "type") == "webauthn-passwordless",
     })
 }
 
 /// Fills in a user's credentials. Returns the password if the export has it in plaintext.
-fn credentials<'a>(
-    plan: &mut Plan,
-    named: Named<'_>,
+fn map_credentials<'a>(
+    plan: &mut ImportPlan,
+    row_ref: RowRef<'_>,
     (user, realm, host): (&'a Value, &Value, &str),
-    to: &mut FormerPerson,
+    target: &mut ImportedUser,
 ) -> &'a str {
-    let mut plain = "";
-    for credential in list(user, "credentials") {
-        let kind = text(credential, "type");
-        to.second_factor |= ["otp", "totp", "hotp", "webauthn"].contains(&kind);
-        let is_carried = match kind {
-            "password" if !text(credential, "value").is_empty() => {
-                (plain, to.temporary) = (text(credential, "value"), to.temporary || is(credential, "temporary"));
+    let mut plaintext = "";
+    for credential in array_field(user, "credentials") {
+        let kind = get_str(credential, "type");
+        target.second_factor |= ["otp", "totp", "hotp", "webauthn"].contains(&kind);
+        let is_imported = match kind {
+            "password" if !get_str(credential, "value").is_empty() => {
+                (plaintext, target.temporary) = (get_str(credential, "value"), target.temporary || is_set(credential, "temporary"));
                 true
             }
             "password" => {
-                to.password_hash = hash(credential).as_deref().and_then(secret);
-                to.password_hash.is_some()
+                target.password_hash = map_password_hash(credential).as_deref().and_then(non_empty_secret);
+                target.password_hash.is_some()
             }
-            "otp" if to.totp_seed.is_none() => {
-                to.totp_seed = seed(credential).map(base64).as_deref().and_then(secret);
-                to.totp_seed.is_some()
+            "otp" if target.totp_seed.is_none() => {
+                target.totp_seed = map_totp_seed(credential).map(encode_base64).as_deref().and_then(non_empty_secret);
+                target.totp_seed.is_some()
             }
             "webauthn" | "webauthn-passwordless" => {
                 let policy = if kind == "webauthn" { "webAuthnPolicyRpId" } else { "webAuthnPolicyPasswordlessRpId" };
-                let is_ours = ["", host].contains(&text(realm, policy));
-                passkey(credential, host).filter(|_| is_ours).map(|one| to.passkeys.push(one)).is_some()
+                let rp_id_matches = ["", host].contains(&get_str(realm, policy));
+                map_passkey(credential, host).filter(|_| rp_id_matches).map(|item| target.passkeys.push(item)).is_some()
             }
             "password-history" => true,
             _ => false,
         };
-        if !is_carried {
-            plan.say(
-                Verdict::Altered,
-                named,
+        if !is_imported {
+            plan.report_row(
+                RowVerdict::Altered,
+                row_ref,
                 format!("without its credential of type {kind}, which Woad can't use"),
             );
         }
     }
-    plain
+    plaintext
 }
 
-fn person(
-    plan: &mut Plan,
-    named: Named<'_>,
+fn add_user(
+    plan: &mut ImportPlan,
+    row_ref: RowRef<'_>,
     (user, realm, host): (&Value, &Value, &str),
-    managers: &Managers,
+    sources: &ImportedSources,
 ) -> String {
-    let (id, email) = (text(user, "id"), text(user, "email"));
-    let key = if id.is_empty() { format!("person:name:{}", named.1.to_lowercase()) } else { format!("person:{id}") };
-    let directory = managers.directories.get(text(user, "federationLink"));
-    let mut rest = FormerPerson {
+    let (id, email) = (get_str(user, "id"), get_str(user, "email"));
+    let key = if id.is_empty() { format!("person:name:{}", row_ref.1.to_lowercase()) } else { format!("person:{id}") };
+    let directory = sources.directories.get(get_str(user, "federationLink"));
+    let mut extra = ImportedUser {
         created_ms: user.get("createdTimestamp").and_then(Value::as_u64).unwrap_or_default(),
-        temporary: texts(user, "requiredActions").contains(&"UPDATE_PASSWORD"),
-        manager: directory.map(|manager| (manager.clone(), text(part(user, "attributes"), "LDAP_ID").to_owned())),
-        ..FormerPerson::default()
+        temporary: get_strs(user, "requiredActions").contains(&"UPDATE_PASSWORD"),
+        manager: directory.map(|source_id| (source_id.clone(), get_str(get_field(user, "attributes"), "LDAP_ID").to_owned())),
+        ..ImportedUser::default()
     };
-    let plain = credentials(plan, named, (user, realm, host), &mut rest);
+    let plaintext = map_credentials(plan, row_ref, (user, realm, host), &mut extra);
     let fields = json!({
-        "id": id, "user_name": named.1, "active": flag(user, "enabled") == Some(true), "password": plain,
-        "name": { "given": text(user, "firstName"), "family": text(user, "lastName") }, "attributes": attributes(user),
-        "emails": (!email.is_empty()).then(|| json!([{ "value": email, "primary": true, "verified": is(user, "emailVerified") }])),
+        "id": id, "user_name": row_ref.1, "active": get_bool(user, "enabled") == Some(true), "password": plaintext,
+        "name": { "given": get_str(user, "firstName"), "family": get_str(user, "lastName") }, "attributes": map_attributes(user),
+        "emails": (!email.is_empty()).then(|| json!([{ "value": email, "primary": true, "verified": is_set(user, "emailVerified") }])),
     });
-    plan.person(named, &key, fields, rest);
+    plan.add_user(row_ref, &key, fields, extra);
     key
 }
 
-pub(super) fn add(plan: &mut Plan, export: &Export, managers: &Managers, host: &str) {
+pub(super) fn add_to_plan(plan: &mut ImportPlan, export: &RealmExport, sources: &ImportedSources, host: &str) {
     let mut keys = BTreeMap::new();
-    groups(plan, list(&export.realm, "groups"), ("", None), &mut keys);
+    add_groups(plan, array_field(&export.realm, "groups"), ("", None), &mut keys);
     for (file, users) in &export.users {
-        let (services, people): (Vec<_>, Vec<_>) =
-            users.iter().partition(|user| !text(user, "serviceAccountClientId").is_empty());
-        plan.leave(
+        let (service_accounts, regular_users): (Vec<_>, Vec<_>) =
+            users.iter().partition(|user| !get_str(user, "serviceAccountClientId").is_empty());
+        plan.skip_rows(
             file,
-            services.len(),
+            service_accounts.len(),
             "service accounts of clients: in Woad, the subject of their tokens is the client ID",
         );
-        for account in services {
-            roles::leave(plan, (file, text(account, "username")), account);
+        for account in service_accounts {
+            roles::report_service_account_roles(plan, (file, get_str(account, "username")), account);
         }
-        for user in people {
-            let name = text(user, "username");
-            let key = person(plan, (file, name), (user, &export.realm, host), managers);
-            roles::give(plan, (file, name), user, &key);
-            for path in texts(user, "groups") {
+        for user in regular_users {
+            let name = get_str(user, "username");
+            let key = add_user(plan, (file, name), (user, &export.realm, host), sources);
+            roles::add_assignments(plan, (file, name), user, &key);
+            for path in get_strs(user, "groups") {
                 let group = keys.get(&format!("/{}", path.trim_start_matches('/'))).map_or("group:", String::as_str);
-                plan.membership((file, &format!("{name}: {path}")), &key, group);
+                plan.add_membership((file, &format!("{name}: {path}")), &key, group);
             }
-            for account in list(user, "federatedIdentities") {
-                let (alias, subject) = (text(account, "identityProvider"), text(account, "userId").to_owned());
-                let named = (file.as_str(), &*format!("{name}: {alias}"));
-                match managers.issuers.get(alias) {
-                    Some(issuer) => plan.linked(
-                        named,
+            for account in array_field(user, "federatedIdentities") {
+                let (alias, subject) = (get_str(account, "identityProvider"), get_str(account, "userId").to_owned());
+                let row_ref = (file.as_str(), &*format!("{name}: {alias}"));
+                match sources.issuers.get(alias) {
+                    Some(issuer) => plan.add_linked_account(
+                        row_ref,
                         &key,
-                        LinkedAccount { kind: Provider::Oidc, issuer: issuer.clone(), subject },
+                        LinkedAccount { kind: ProviderProtocol::Oidc, issuer: issuer.clone(), subject },
                     ),
-                    None => plan.refuse(named, "its identity provider was not imported"),
+                    None => plan.reject(row_ref, "its identity provider was not imported"),
                 }
             }
-            if !texts(part(user, "clientRoles"), "realm-management").is_empty() {
-                plan.refuse(
+            if !get_strs(get_field(user, "clientRoles"), "realm-management").is_empty() {
+                plan.reject(
                     (file, name),
                     "the user's realm management permissions: assign one of Woad's roles with woadctl role grant",
                 );

@@ -3,111 +3,111 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use woad_admin_api::import::Thing;
+use woad_admin_api::import::ImportRecordKind;
 
-use super::super::plan::Named;
-use super::super::{Plan, Verdict};
-use super::clients::OWN;
-use super::{list, part, text, texts};
+use super::super::plan::RowRef;
+use super::super::{ImportPlan, RowVerdict};
+use super::clients::BUILT_IN_CLIENTS;
+use super::{array_field, get_field, get_str, get_strs};
 
 /// Roles that Keycloak assigns to every user for its own purposes.
-const BUILT_IN: [&str; 3] = ["offline_access", "uma_authorization", "uma_protection"];
+const BUILT_IN_ROLES: [&str; 3] = ["offline_access", "uma_authorization", "uma_protection"];
 /// The name prefix of the default role, which every user has.
-const DEFAULT: &str = "default-roles-";
+const DEFAULT_ROLE_PREFIX: &str = "default-roles-";
 /// The maximum depth to which composite roles are followed.
 const MAX_DEPTH: usize = 32;
 
 /// Returns a role's name in Woad, or `None` for a built-in Keycloak role.
-fn name(client: &str, role: &str) -> Option<String> {
-    let is_own = BUILT_IN.contains(&role) || OWN.contains(&client);
-    (!is_own).then(|| if client.is_empty() { role.to_owned() } else { format!("{client}/{role}") })
+fn map_role_name(client: &str, role: &str) -> Option<String> {
+    let is_built_in = BUILT_IN_ROLES.contains(&role) || BUILT_IN_CLIENTS.contains(&client);
+    (!is_built_in).then(|| if client.is_empty() { role.to_owned() } else { format!("{client}/{role}") })
 }
 
 /// Collects the roles that an object references in its list of realm roles and its lists of client roles.
-fn named(of: &Value, realm: &str, clients: &str) -> Vec<String> {
-    let by_client = part(of, clients);
-    let ids = by_client.as_object().into_iter().flat_map(|all| all.keys());
-    let all = ids.flat_map(|client| texts(by_client, client).into_iter().map(move |role| (client.as_str(), role)));
+fn collect_role_names(owner: &Value, realm: &str, clients: &str) -> Vec<String> {
+    let by_client = get_field(owner, clients);
+    let ids = by_client.as_object().into_iter().flat_map(|entries| entries.keys());
+    let entries = ids.flat_map(|client| get_strs(by_client, client).into_iter().map(move |role| (client.as_str(), role)));
     // A slash in the name would make it look like another client's role.
-    let all = texts(of, realm).into_iter().map(|role| ("", role)).chain(all).filter(|(_, role)| !role.contains('/'));
-    all.filter_map(|(client, role)| name(client, role)).collect()
+    let entries = get_strs(owner, realm).into_iter().map(|role| ("", role)).chain(entries).filter(|(_, role)| !role.contains('/'));
+    entries.filter_map(|(client, role)| map_role_name(client, role)).collect()
 }
 
 /// Returns the maximum nesting depth of the roles that a role includes. Included roles must be imported first.
-fn depth(
+fn compute_depth(
     role: &str,
-    all: &BTreeMap<String, (&str, Vec<String>)>,
-    known: &mut BTreeMap<String, usize>,
-    left: usize,
+    entries: &BTreeMap<String, (&str, Vec<String>)>,
+    cache: &mut BTreeMap<String, usize>,
+    remaining: usize,
 ) -> usize {
-    if let Some(depth) = known.get(role) {
+    if let Some(depth) = cache.get(role) {
         return *depth;
     }
-    known.insert(role.to_owned(), 0);
-    let includes = all.get(role).into_iter().flat_map(|(_, includes)| includes).filter(|_| left != 0);
-    let found = includes.map(|other| depth(other, all, known, left - 1) + 1).max().unwrap_or_default();
-    known.insert(role.to_owned(), found);
-    found
+    cache.insert(role.to_owned(), 0);
+    let includes = entries.get(role).into_iter().flat_map(|(_, includes)| includes).filter(|_| remaining != 0);
+    let max_depth = includes.map(|other| compute_depth(other, entries, cache, remaining - 1) + 1).max().unwrap_or_default();
+    cache.insert(role.to_owned(), max_depth);
+    max_depth
 }
 
-pub(super) fn add(plan: &mut Plan, realm: &Value) {
-    let (roles, mut all) = (part(realm, "roles"), BTreeMap::new());
-    let of_clients = part(roles, "client").as_object().into_iter().flatten();
-    let of_clients = of_clients
-        .flat_map(|(client, all)| all.as_array().into_iter().flatten().map(move |role| (client.as_str(), role)));
-    for (client, role) in list(roles, "realm").iter().map(|role| ("", role)).chain(of_clients) {
-        let Some(name) = name(client, text(role, "name")) else { continue };
-        let mut includes = named(part(role, "composites"), "realm", "client");
-        if text(role, "name").contains('/') {
-            plan.refuse(("roles", &name), "role names can't contain a slash in Woad");
+pub(super) fn add_to_plan(plan: &mut ImportPlan, realm: &Value) {
+    let (roles, mut entries) = (get_field(realm, "roles"), BTreeMap::new());
+    let client_roles = get_field(roles, "client").as_object().into_iter().flatten();
+    let client_roles = client_roles
+        .flat_map(|(client, entries)| entries.as_array().into_iter().flatten().map(move |role| (client.as_str(), role)));
+    for (client, role) in array_field(roles, "realm").iter().map(|role| ("", role)).chain(client_roles) {
+        let Some(name) = map_role_name(client, get_str(role, "name")) else { continue };
+        let mut includes = collect_role_names(get_field(role, "composites"), "realm", "client");
+        if get_str(role, "name").contains('/') {
+            plan.reject(("roles", &name), "role names can't contain a slash in Woad");
             continue;
         }
         let is_foreign =
-            |other: &mut String| !client.is_empty() && other.rsplit_once('/').is_none_or(|(of, _)| of != client);
+            |other: &mut String| !client.is_empty() && other.rsplit_once('/').is_none_or(|(owner, _)| owner != client);
         for other in includes.extract_if(.., is_foreign) {
-            plan.say(
-                Verdict::Altered,
+            plan.report_row(
+                RowVerdict::Altered,
                 ("roles", &name),
                 format!("without {other}: only a realm role can include roles of the realm or of other clients"),
             );
         }
-        if name.starts_with(DEFAULT) && includes.is_empty() {
+        if name.starts_with(DEFAULT_ROLE_PREFIX) && includes.is_empty() {
             continue;
         }
-        if name.starts_with(DEFAULT) {
-            plan.say(
-                Verdict::Altered,
+        if name.starts_with(DEFAULT_ROLE_PREFIX) {
+            plan.report_row(
+                RowVerdict::Altered,
                 ("roles", &name),
                 "new users don't get it: assign it to one of the realm's default groups",
             );
         }
-        all.insert(name, (text(role, "description"), includes));
+        entries.insert(name, (get_str(role, "description"), includes));
     }
     let mut depths = BTreeMap::new();
-    for (role, (description, includes)) in &all {
-        let thing =
-            Thing::AppRole { role: role.clone(), description: (*description).to_owned(), includes: includes.clone() };
-        plan.add_below(depth(role, &all, &mut depths, MAX_DEPTH), ("roles", role), format!("role:{role}"), thing);
+    for (role, (description, includes)) in &entries {
+        let kind =
+            ImportRecordKind::AppRole { role: role.clone(), description: (*description).to_owned(), includes: includes.clone() };
+        plan.add_at_depth(compute_depth(role, &entries, &mut depths, MAX_DEPTH), ("roles", role), format!("role:{role}"), kind);
     }
 }
 
 /// Adds the role assignments of the user or group with this key.
-pub(super) fn give(plan: &mut Plan, (place, whom): Named<'_>, holder: &Value, key: &str) {
-    for role in named(holder, "realmRoles", "clientRoles") {
-        if !role.starts_with(DEFAULT) || plan.has(&format!("role:{role}")) {
-            let [person, group] = ["person:", "group:"].map(|kind| key.starts_with(kind).then(|| key.to_owned()));
-            plan.add(
-                (place, &format!("{whom}: {role}")),
+pub(super) fn add_assignments(plan: &mut ImportPlan, (location, holder_name): RowRef<'_>, holder: &Value, key: &str) {
+    for role in collect_role_names(holder, "realmRoles", "clientRoles") {
+        if !role.starts_with(DEFAULT_ROLE_PREFIX) || plan.contains(&format!("role:{role}")) {
+            let [user, group] = ["person:", "group:"].map(|kind| key.starts_with(kind).then(|| key.to_owned()));
+            plan.add_record(
+                (location, &format!("{holder_name}: {role}")),
                 format!("holder:{key}:{role}"),
-                Thing::AppRoleHolder { role, person, group },
+                ImportRecordKind::AppRoleHolder { role, person: user, group },
             );
         }
     }
 }
 
 /// Reports the roles of a client's service account as not imported.
-pub(super) fn leave(plan: &mut Plan, named_as: Named<'_>, account: &Value) {
-    for role in named(account, "realmRoles", "clientRoles").into_iter().filter(|role| !role.starts_with(DEFAULT)) {
-        plan.refuse(named_as, format!("the role {role}: in Woad, clients have scopes but no roles"));
+pub(super) fn report_service_account_roles(plan: &mut ImportPlan, row_ref: RowRef<'_>, account: &Value) {
+    for role in collect_role_names(account, "realmRoles", "clientRoles").into_iter().filter(|role| !role.starts_with(DEFAULT_ROLE_PREFIX)) {
+        plan.reject(row_ref, format!("the role {role}: in Woad, clients have scopes but no roles"));
     }
 }

@@ -4,17 +4,17 @@
 //! a `user`, and a `membership` or `manager` by the names of the user and the group. Passwords are never exported, but
 //! are imported if present.
 
-mod import;
-mod line;
-mod pair;
+mod importer;
+mod record_line;
+mod membership;
 mod progress;
-mod rows;
+mod csv_reader;
 pub(crate) mod sheet;
-mod tally;
+mod totals;
 
-use crate::strict;
+use crate::strict_json;
 
-pub(crate) use import::{AT_ONCE, Import};
-pub(crate) use line::{Kind, Line, read};
+pub(crate) use importer::{DEFAULT_CONCURRENCY, RecordImporter};
+pub(crate) use record_line::{RecordKind, RecordLine, read_json_lines};
 pub(crate) use progress::Progress;
-pub(crate) use tally::Tally;
+pub(crate) use totals::ImportTotals;

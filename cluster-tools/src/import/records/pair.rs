@@ -2,51 +2,51 @@
 
 use serde_json::{Map, Value};
 
-use super::line::Kind;
-use crate::moment::{Moment, moment};
+use super::record_line::RecordKind;
+use crate::timestamp::{EpochMillis, parse_timestamp};
 
 /// The maximum number of characters of a field name that an error quotes.
-const SHOWN: usize = 64;
+const MAX_QUOTED_CHARS: usize = 64;
 /// The two accepted names of each timestamp field. The second is the one that the node accepts.
-const SPAN: [(&str, &str); 2] = [("starts", "starts_ms"), ("ends", "ends_ms")];
+const PERIOD_FIELDS: [(&str, &str); 2] = [("starts", "starts_ms"), ("ends", "ends_ms")];
 
 /// The content of a membership or manager record.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Pair {
+pub(super) struct UserGroupRecord {
     pub(super) user: String,
     pub(super) group: String,
     /// The start and end of a membership, under the node's field names. Empty if the record has neither.
-    pub(super) span: Map<String, Value>,
+    pub(super) period: Map<String, Value>,
 }
 
-impl Pair {
+impl UserGroupRecord {
     /// Parses a record. Unknown fields are rejected, because they would otherwise be lost.
-    pub(super) fn read(kind: Kind, mut record: Map<String, Value>) -> Result<Self, String> {
+    pub(super) fn parse(kind: RecordKind, mut record: Map<String, Value>) -> Result<Self, String> {
         let mut name = |field: &str| match record.shift_remove(field) {
             Some(Value::String(text)) if !text.is_empty() => Ok(text),
             _ => Err("user and group are required, each as a name or id".to_owned()),
         };
         let (user, group) = (name("user")?, name("group")?);
-        let span = if kind == Kind::Membership { moments(&mut record, &SPAN)? } else { Map::new() };
-        let Some(unknown) = record.keys().next() else { return Ok(Self { user, group, span }) };
-        let unknown: String = unknown.chars().take(SHOWN).map(|c| if c.is_control() { '?' } else { c }).collect();
-        let fields = if kind == Kind::Membership { "user, group, starts and ends" } else { "user and group" };
+        let period = if kind == RecordKind::Membership { take_timestamps(&mut record, &PERIOD_FIELDS)? } else { Map::new() };
+        let Some(unknown) = record.keys().next() else { return Ok(Self { user, group, period }) };
+        let unknown: String = unknown.chars().take(MAX_QUOTED_CHARS).map(|c| if c.is_control() { '?' } else { c }).collect();
+        let fields = if kind == RecordKind::Membership { "user, group, starts and ends" } else { "user and group" };
         Err(format!("unknown field `{unknown}`: a {} has {fields}", kind.name()))
     }
 }
 
 /// Removes timestamps from a record, each under either of its two names. A value is an RFC 3339 string or, under the
 /// name that ends in `_ms`, a number of milliseconds.
-pub(super) fn moments(record: &mut Map<String, Value>, names: &[(&str, &str)]) -> Result<Map<String, Value>, String> {
-    let mut found = Map::new();
+pub(super) fn take_timestamps(record: &mut Map<String, Value>, names: &[(&str, &str)]) -> Result<Map<String, Value>, String> {
+    let mut timestamps = Map::new();
     for (plain, in_ms) in names {
-        let (one, other) = (record.shift_remove(*plain), record.shift_remove(*in_ms));
-        let value = match (one, other) {
+        let (plain_value, ms_value) = (record.shift_remove(*plain), record.shift_remove(*in_ms));
+        let value = match (plain_value, ms_value) {
             (None, None) => continue,
             (Some(_), Some(_)) => return Err(format!("{plain} and {in_ms} are the same field; give only one")),
             (None, Some(value @ Value::Number(_))) => value,
             (Some(Value::String(text)), None) | (None, Some(Value::String(text))) => {
-                let Moment(millis) = moment(&text).map_err(|why| format!("{plain}: {why}"))?;
+                let EpochMillis(millis) = parse_timestamp(&text).map_err(|reason| format!("{plain}: {reason}"))?;
                 millis.into()
             }
             _ => {
@@ -55,9 +55,9 @@ pub(super) fn moments(record: &mut Map<String, Value>, names: &[(&str, &str)]) -
                 ));
             }
         };
-        found.insert((*in_ms).to_owned(), value);
+        timestamps.insert((*in_ms).to_owned(), value);
     }
-    Ok(found)
+    Ok(timestamps)
 }
 
 #[cfg(test)]
@@ -66,45 +66,45 @@ mod tests {
 
     use super::*;
 
-    fn read(kind: Kind, record: &Value) -> Result<Value, String> {
-        Pair::read(kind, record.as_object().unwrap().clone()).map(|pair| Value::Object(pair.span))
+    fn parse_period(kind: RecordKind, record: &Value) -> Result<Value, String> {
+        UserGroupRecord::parse(kind, record.as_object().unwrap().clone()).map(|pair| Value::Object(pair.period))
     }
 
     #[test]
-    fn a_membership_ends_when_its_record_says() {
+    fn membership_end_is_read_from_the_record() {
         let at = 1_801_396_800_000_u64;
-        for (more, span) in [
+        for (extra, period) in [
             (json!({}), json!({})),
             (json!({"ends": "2027-01-31T12:00:00Z"}), json!({"ends_ms": at})),
             (json!({"ends_ms": "2027-01-31T13:00:00+01:00"}), json!({"ends_ms": at})),
             (json!({"ends_ms": at, "starts_ms": 5}), json!({"starts_ms": 5, "ends_ms": at})),
         ] {
             let mut record = json!({"user": "a", "group": "g"});
-            record.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-            assert_eq!(read(Kind::Membership, &record), Ok(span), "{record}");
+            record.as_object_mut().unwrap().extend(extra.as_object().unwrap().clone());
+            assert_eq!(parse_period(RecordKind::Membership, &record), Ok(period), "{record}");
         }
     }
 
     #[test]
-    fn what_a_record_says_beyond_that_is_refused_by_name() {
-        for (kind, more, why) in [
+    fn unknown_field_is_rejected_by_name() {
+        for (kind, extra, reason) in [
             (
-                Kind::Membership,
+                RecordKind::Membership,
                 json!({"end_ms": 5}),
                 "unknown field `end_ms`: a membership has user, group, starts and ends",
             ),
-            (Kind::Manager, json!({"ends_ms": 5}), "unknown field `ends_ms`: a manager has user and group"),
-            (Kind::Membership, json!({"ends": 5}), "ends: a moment such as"),
-            (Kind::Membership, json!({"ends": "31.1.2027"}), "ends: a day such as"),
-            (Kind::Membership, json!({"ends_ms": null}), "ends: a moment such as"),
-            (Kind::Membership, json!({"ends": "2027-01-31T12:00:00Z", "ends_ms": 5}), "ends and ends_ms are the same"),
-            (Kind::Membership, json!({"user": 7}), "user and group are needed"),
-            (Kind::Manager, json!({"group": ""}), "user and group are needed"),
+            (RecordKind::Manager, json!({"ends_ms": 5}), "unknown field `ends_ms`: a manager has user and group"),
+            (RecordKind::Membership, json!({"ends": 5}), "ends: a moment such as"),
+            (RecordKind::Membership, json!({"ends": "31.1.2027"}), "ends: a day such as"),
+            (RecordKind::Membership, json!({"ends_ms": null}), "ends: a moment such as"),
+            (RecordKind::Membership, json!({"ends": "2027-01-31T12:00:00Z", "ends_ms": 5}), "ends and ends_ms are the same"),
+            (RecordKind::Membership, json!({"user": 7}), "user and group are needed"),
+            (RecordKind::Manager, json!({"group": ""}), "user and group are needed"),
         ] {
             let mut record = json!({"user": "a", "group": "g"});
-            record.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-            let told = read(kind, &record).unwrap_err();
-            assert!(told.starts_with(why), "{record}: {told}");
+            record.as_object_mut().unwrap().extend(extra.as_object().unwrap().clone());
+            let message = parse_period(kind, &record).unwrap_err();
+            assert!(message.starts_with(reason), "{record}: {message}");
         }
     }
 }

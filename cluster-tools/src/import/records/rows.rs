@@ -3,10 +3,10 @@
 
 /// The line number at which a row starts, and its cells or the reason why it can't be read. The reason never quotes a
 /// cell.
-pub(super) type Row = (usize, Result<Vec<String>, String>);
+pub(super) type CsvRow = (usize, Result<Vec<String>, String>);
 
 /// Reads rows one by one.
-pub(super) struct Rows<'a> {
+pub(super) struct CsvRows<'a> {
     rest: &'a str,
     delimiter: char,
     /// The number of the next line.
@@ -15,26 +15,26 @@ pub(super) struct Rows<'a> {
 
 /// The separator that follows a cell.
 #[derive(PartialEq, Eq)]
-enum End {
-    Cell,
-    Row,
+enum CellTerminator {
+    Delimiter,
+    RowEnd,
 }
 
-impl<'a> Rows<'a> {
+impl<'a> CsvRows<'a> {
     pub(super) const fn new(text: &'a str, delimiter: char) -> Self {
         Self { rest: text, delimiter, line: 1 }
     }
 
     /// Reads a cell without its surrounding spaces. Returns `None` if it has a stray quotation mark.
-    fn cell(&mut self) -> Option<(String, End)> {
+    fn read_cell(&mut self) -> Option<(String, CellTerminator)> {
         let delimiter = self.delimiter;
-        let ends = |letter: char| letter == '\n' || letter == delimiter;
-        let start = self.rest.trim_start_matches(|letter: char| letter.is_whitespace() && !ends(letter));
+        let is_terminator = |character: char| character == '\n' || character == delimiter;
+        let start = self.rest.trim_start_matches(|character: char| character.is_whitespace() && !is_terminator(character));
         let mut text = String::new();
         let after = if let Some(mut quoted) = start.strip_prefix('"') {
             loop {
-                let (some, after) = quoted.split_once('"')?;
-                text.push_str(some);
+                let (chunk, after) = quoted.split_once('"')?;
+                text.push_str(chunk);
                 // Two quotation marks are an escaped quotation mark.
                 match after.strip_prefix('"') {
                     Some(more) => quoted = more,
@@ -45,16 +45,16 @@ impl<'a> Rows<'a> {
         } else {
             start
         };
-        let (plain, end, rest) = match after.find(ends) {
+        let (plain, end, rest) = match after.find(is_terminator) {
             Some(at) => {
                 let (plain, rest) = after.split_at(at);
-                let end = if rest.starts_with('\n') { End::Row } else { End::Cell };
+                let end = if rest.starts_with('\n') { CellTerminator::RowEnd } else { CellTerminator::Delimiter };
                 (plain.trim(), end, rest.get(1..).unwrap_or_default())
             }
-            None => (after.trim(), End::Row, ""),
+            None => (after.trim(), CellTerminator::RowEnd, ""),
         };
-        let is_whole = if start.starts_with('"') { plain.is_empty() } else { plain.matches('"').count() % 2 == 0 };
-        if !is_whole {
+        let is_well_formed = if start.starts_with('"') { plain.is_empty() } else { plain.matches('"').count() % 2 == 0 };
+        if !is_well_formed {
             return None;
         }
         text.push_str(plain);
@@ -63,19 +63,19 @@ impl<'a> Rows<'a> {
     }
 }
 
-impl Iterator for Rows<'_> {
-    type Item = Row;
+impl Iterator for CsvRows<'_> {
+    type Item = CsvRow;
 
-    fn next(&mut self) -> Option<Row> {
-        let (whole, number) = (self.rest, self.line);
-        if whole.is_empty() {
+    fn next(&mut self) -> Option<CsvRow> {
+        let (remaining, number) = (self.rest, self.line);
+        if remaining.is_empty() {
             return None;
         }
         let mut cells = Vec::new();
         let cells = loop {
-            let Some((cell, end)) = self.cell() else {
+            let Some((cell, end)) = self.read_cell() else {
                 // The end of the cell is unknown, so the next line starts a new row.
-                self.rest = whole.split_once('\n').map_or("", |(_, rest)| rest);
+                self.rest = remaining.split_once('\n').map_or("", |(_, rest)| rest);
                 break Err(format!(
                     "has a stray quotation mark in cell {}; put the whole cell in quotation marks, and double \
                      any that are part of the value",
@@ -83,12 +83,12 @@ impl Iterator for Rows<'_> {
                 ));
             };
             cells.push(cell);
-            if end == End::Row {
+            if end == CellTerminator::RowEnd {
                 break Ok(cells);
             }
         };
-        let read = whole.len().saturating_sub(self.rest.len());
-        self.line += whole.get(..read).unwrap_or_default().matches('\n').count();
+        let consumed = remaining.len().saturating_sub(self.rest.len());
+        self.line += remaining.get(..consumed).unwrap_or_default().matches('\n').count();
         Some((number, cells))
     }
 }
@@ -97,8 +97,8 @@ impl Iterator for Rows<'_> {
 mod tests {
     use super::*;
 
-    fn read(text: &str, delimiter: char) -> Vec<(usize, Option<Vec<String>>)> {
-        Rows::new(text, delimiter).map(|(line, cells)| (line, cells.ok())).collect()
+    fn parse_rows(text: &str, delimiter: char) -> Vec<(usize, Option<Vec<String>>)> {
+        CsvRows::new(text, delimiter).map(|(line, cells)| (line, cells.ok())).collect()
     }
 
     fn row(line: usize, cells: &[&str]) -> (usize, Option<Vec<String>>) {
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quoted_cell_is_one_whatever_blanks_stand_around_it() {
+    fn quoted_cell_stays_whole_despite_surrounding_spaces() {
         for (text, delimiter) in [
             ("a,\"Wood, Kai\",b\r\n", ','),
             ("a, \"Wood, Kai\" , b", ','),
@@ -115,7 +115,7 @@ mod tests {
             ("a;Wood, Kai;b\n", ';'),
             ("a\t \"Wood, Kai\"\tb\n", '\t'),
         ] {
-            assert_eq!(read(text, delimiter), [row(1, &["a", "Wood, Kai", "b"])], "{text:?}");
+            assert_eq!(parse_rows(text, delimiter), [row(1, &["a", "Wood, Kai", "b"])], "{text:?}");
         }
     }
 
@@ -128,16 +128,16 @@ mod tests {
             row(4, &["", ""]),
             row(5, &["Kai \"Kay\" Wood", "say \"hi\""]),
         ];
-        assert_eq!(read(text, ','), expected);
+        assert_eq!(parse_rows(text, ','), expected);
     }
 
     #[test]
-    fn a_mark_that_means_nothing_spoils_its_row_alone() {
+    fn stray_quotation_mark_invalidates_only_its_row() {
         for bad in ["Dr. \"Wood, Kai\"", "\"Wood\" Kai", "\"Wood, Kai", "5\"", "\"a\"b\""] {
-            let found = read(&format!("x,y\n1,{bad},s3cret\n2,z\n"), ',');
+            let found = parse_rows(&format!("x,y\n1,{bad},s3cret\n2,z\n"), ',');
             assert_eq!(found, [row(1, &["x", "y"]), (2, None), row(3, &["2", "z"])], "{bad}");
         }
-        let told = Rows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap();
-        assert!(told.starts_with("has a quotation mark inside its cell 2; put the whole cell"), "{told}");
+        let message = CsvRows::new("1,5\",s3cret", ',').find_map(|(_, cells)| cells.err()).unwrap();
+        assert!(message.starts_with("has a quotation mark inside its cell 2; put the whole cell"), "{message}");
     }
 }

@@ -2,83 +2,83 @@
 
 use serde_json::{Map, Value, json};
 
-use super::line::{BadLine, Kind};
+use super::record_line::{InvalidLine, RecordKind};
 
 /// The outcome of importing one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Made {
+pub(super) enum RecordOutcome {
     /// The object was created.
-    Now,
+    Created,
     /// The object already existed.
-    Before,
+    AlreadyExisted,
     /// The record belongs to an erased user and is skipped silently, because the user's own line is already reported.
-    Erased,
+    UserErased,
 }
 
 /// A record that was not imported, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Trouble {
+pub(crate) struct RecordError {
     /// The record's line number.
     pub(crate) line: usize,
     /// The record's kind, or `None` if the line is not a valid record.
-    pub(crate) kind: Option<Kind>,
+    pub(crate) kind: Option<RecordKind>,
     /// The error message, usually from the node.
-    pub(crate) why: String,
+    pub(crate) reason: String,
 }
 
-impl From<BadLine> for Trouble {
-    fn from(bad: BadLine) -> Self {
-        Self { line: bad.number, kind: None, why: bad.why }
+impl From<InvalidLine> for RecordError {
+    fn from(invalid: InvalidLine) -> Self {
+        Self { line: invalid.number, kind: None, reason: invalid.reason }
     }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Count {
+struct KindTotals {
     created: usize,
     existed: usize,
 }
 
 /// The counts and errors of an import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Tally {
-    counts: [Count; Kind::ALL.len()],
-    pub(crate) troubles: Vec<Trouble>,
+pub(crate) struct ImportTotals {
+    counts: [KindTotals; RecordKind::ALL.len()],
+    pub(crate) errors: Vec<RecordError>,
 }
 
-impl Tally {
+impl ImportTotals {
     /// Creates totals that contain only the errors of the invalid lines.
-    pub(crate) fn new(bad: Vec<BadLine>) -> Self {
-        Self { troubles: bad.into_iter().map(Trouble::from).collect(), ..Self::default() }
+    pub(crate) fn new(invalid: Vec<InvalidLine>) -> Self {
+        Self { errors: invalid.into_iter().map(RecordError::from).collect(), ..Self::default() }
     }
 
-    pub(super) fn add(&mut self, line: usize, kind: Kind, outcome: Result<Made, String>) {
+    pub(super) fn record(&mut self, line: usize, kind: RecordKind, outcome: Result<RecordOutcome, String>) {
         let count = self.counts.get_mut(kind as usize);
         match (outcome, count) {
-            (Ok(Made::Now), Some(count)) => count.created += 1,
-            (Ok(Made::Before), Some(count)) => count.existed += 1,
-            (Ok(Made::Erased), _) | (Ok(_), None) => {}
-            (Err(why), _) => self.troubles.push(Trouble { line, kind: Some(kind), why }),
+            (Ok(RecordOutcome::Created), Some(count)) => count.created += 1,
+            (Ok(RecordOutcome::AlreadyExisted), Some(count)) => count.existed += 1,
+            (Ok(RecordOutcome::UserErased), _) | (Ok(_), None) => {}
+            (Err(reason), _) => self.errors.push(RecordError { line, kind: Some(kind), reason }),
         }
     }
 
     /// Returns how many records of a kind were created, and how many already existed.
-    pub(crate) fn of(&self, kind: Kind) -> (usize, usize) {
+    pub(crate) fn counts_for(&self, kind: RecordKind) -> (usize, usize) {
         self.counts.get(kind as usize).map_or((0, 0), |count| (count.created, count.existed))
     }
 
     /// Converts the totals to JSON.
     pub(crate) fn to_json(&self) -> Value {
-        let kinds = Kind::ALL.into_iter().map(|kind| {
-            let (created, existed) = self.of(kind);
+        let kinds = RecordKind::ALL.into_iter().map(|kind| {
+            let (created, existed) = self.counts_for(kind);
             (kind.name().to_owned(), json!({ "created": created, "existed": existed }))
         });
-        let trouble = |trouble: &Trouble| {
-            let kind = trouble.kind.map(Kind::name);
-            json!({ "line": trouble.line, "kind": kind, "why": trouble.why })
+        let record_error = |record_error: &RecordError| {
+            let kind = record_error.kind.map(RecordKind::name);
+            json!({ "line": record_error.line, "kind": kind, "why": record_error.reason })
         };
-        let errors: Vec<Value> = self.troubles.iter().map(trouble).collect();
-        let mut all: Map<String, Value> = kinds.collect();
-        all.insert("errors".to_owned(), errors.into());
-        Value::Object(all)
+        let errors: Vec<Value> = self.errors.iter().map(record_error).collect();
+        let mut fields: Map<String, Value> = kinds.collect();
+        fields.insert("errors".to_owned(), errors.into());
+        Value::Object(fields)
     }
 }

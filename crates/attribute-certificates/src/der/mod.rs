@@ -1,13 +1,13 @@
 //! The subset of DER that attribute certificates need, and the OIDs they use.
 
 mod object_id;
-mod read;
-mod write;
+mod reader;
+mod writer;
 
-pub(crate) use object_id::{dotted, encoded};
-pub use read::Malformed;
-pub(crate) use read::Reader;
-pub(crate) use write::{bits, certificate_time, element, generalized_time, object_id, octets, sequence, sequence_of};
+pub(crate) use object_id::{decode_oid, encode_oid};
+pub use reader::DerError;
+pub(crate) use reader::DerReader;
+pub(crate) use writer::{bit_string, certificate_time, element, generalized_time, object_id, octet_string, sequence, sequence_of};
 
 pub(crate) const BOOLEAN: u8 = 0x01;
 pub(crate) const INTEGER: u8 = 0x02;

@@ -32,12 +32,12 @@ pub(crate) fn sequence_of(parts: impl IntoIterator<Item = Vec<u8>>) -> Vec<u8> {
 }
 
 /// Encodes an OCTET STRING.
-pub(crate) fn octets(bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn octet_string(bytes: &[u8]) -> Vec<u8> {
     element(super::OCTET_STRING, &[bytes])
 }
 
 /// Encodes a BIT STRING of whole bytes.
-pub(crate) fn bits(bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn bit_string(bytes: &[u8]) -> Vec<u8> {
     element(super::BIT_STRING, &[&[0], bytes])
 }
 
@@ -47,24 +47,24 @@ pub(crate) fn object_id(content: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes seconds since the Unix epoch as `YYYYMMDDHHMMSSZ`. Returns `None` outside the years 0 to 9999.
-pub(crate) fn generalized_time(at: i64) -> Option<Vec<u8>> {
-    Some(element(super::GENERALIZED_TIME, &[digits(at)?.as_bytes()]))
+pub(crate) fn generalized_time(timestamp: i64) -> Option<Vec<u8>> {
+    Some(element(super::GENERALIZED_TIME, &[format_time(timestamp)?.as_bytes()]))
 }
 
 /// Encodes a time for an X.509 certificate, with a two-digit year up to 2049 (RFC 5280 §4.1.2.5).
-pub(crate) fn certificate_time(at: i64) -> Option<Vec<u8>> {
-    let digits = digits(at)?;
+pub(crate) fn certificate_time(timestamp: i64) -> Option<Vec<u8>> {
+    let digits = format_time(timestamp)?;
     match digits.split_at_checked(2) {
         Some(("19", rest)) if rest >= "5" => Some(element(super::UTC_TIME, &[rest.as_bytes()])),
         Some(("20", rest)) if rest < "5" => Some(element(super::UTC_TIME, &[rest.as_bytes()])),
-        _ => generalized_time(at),
+        _ => generalized_time(timestamp),
     }
 }
 
-fn digits(at: i64) -> Option<String> {
-    let at = time::OffsetDateTime::from_unix_timestamp(at).ok().filter(|at| (0..=9999).contains(&at.year()))?;
-    let (year, month, day) = at.to_calendar_date();
-    let (hour, minute, second) = at.to_hms();
+fn format_time(timestamp: i64) -> Option<String> {
+    let timestamp = time::OffsetDateTime::from_unix_timestamp(timestamp).ok().filter(|timestamp| (0..=9999).contains(&timestamp.year()))?;
+    let (year, month, day) = timestamp.to_calendar_date();
+    let (hour, minute, second) = timestamp.to_hms();
     Some(format!("{year:04}{:02}{day:02}{hour:02}{minute:02}{second:02}Z", u8::from(month)))
 }
 
@@ -73,20 +73,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_have_the_digits_that_belong_there() {
-        for (at, written) in [
+    fn certificate_times_use_utc_time_from_1950_to_2049() {
+        for (timestamp, written) in [
             (-631_152_001, &b"\x18\x0f19491231235959Z"[..]),
             (-631_152_000, b"\x17\x0d500101000000Z"),
             (2_524_607_999, b"\x17\x0d491231235959Z"),
             (2_524_608_000, b"\x18\x0f20500101000000Z"),
         ] {
-            assert_eq!(certificate_time(at).as_deref(), Some(written));
+            assert_eq!(certificate_time(timestamp).as_deref(), Some(written));
         }
         assert_eq!((certificate_time(i64::MAX), generalized_time(253_402_300_800)), (None, None));
     }
 
     #[test]
-    fn lengths_take_as_few_bytes_as_they_can() {
+    fn lengths_use_the_shortest_encoding() {
         for (length, head) in [
             (0, &[4, 0][..]),
             (127, &[4, 127]),
@@ -95,7 +95,7 @@ mod tests {
             (256, &[4, 0x82, 1, 0]),
             (70_000, &[4, 0x83, 1, 0x11, 0x70]),
         ] {
-            let made = octets(&vec![7; length]);
+            let made = octet_string(&vec![7; length]);
             assert_eq!(&made[..head.len()], head);
             assert_eq!(made.len(), head.len() + length);
         }

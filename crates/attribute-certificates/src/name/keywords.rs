@@ -41,7 +41,7 @@ const KEYWORDS: [(&str, &str); 36] = [
 ];
 
 /// Alternative keywords that other software uses for the same attributes.
-const OTHERS: [(&str, &str); 8] = [
+const ALIASES: [(&str, &str); 8] = [
     ("E", "1.2.840.113549.1.9.1"),
     ("Email", "1.2.840.113549.1.9.1"),
     ("USERID", "0.9.2342.19200300.100.1.1"),
@@ -53,17 +53,17 @@ const OTHERS: [(&str, &str); 8] = [
 ];
 
 /// Returns the keyword for an OID.
-pub(super) fn of(id: &str) -> Option<&'static str> {
+pub(super) fn find_by_oid(id: &str) -> Option<&'static str> {
     KEYWORDS.iter().find(|(_, known)| *known == id).map(|(keyword, _)| *keyword)
 }
 
 /// Returns the OID for a keyword, ignoring case. A keyword that is itself an OID is returned in canonical form.
-pub(super) fn id(keyword: &str) -> Option<String> {
-    let known = || KEYWORDS.iter().chain(&OTHERS);
+pub(super) fn resolve_oid(keyword: &str) -> Option<String> {
+    let known = || KEYWORDS.iter().chain(&ALIASES);
     let exact = known().find(|(known, _)| *known == keyword);
     if let Some((_, id)) = exact.or_else(|| known().find(|(known, _)| known.eq_ignore_ascii_case(keyword))) {
         return Some((*id).to_owned());
     }
     let id = keyword.strip_prefix("OID.").or_else(|| keyword.strip_prefix("oid.")).unwrap_or(keyword);
-    crate::der::encoded(id).and_then(|content| crate::der::dotted(&content))
+    crate::der::encode_oid(id).and_then(|content| crate::der::decode_oid(&content))
 }

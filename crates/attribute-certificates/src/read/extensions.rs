@@ -1,100 +1,100 @@
 //! The extensions of an attribute certificate.
 
-use super::text;
+use super::decode_utf8;
 use crate::content::GenericAttribute;
-use crate::der::{BOOLEAN, CONTEXT_0, KEY_ID, Malformed, OBJECT_ID, OCTET_STRING, Reader, SEQUENCE, URI, dotted};
+use crate::der::{BOOLEAN, CONTEXT_0, KEY_ID, DerError, OBJECT_ID, OCTET_STRING, DerReader, SEQUENCE, URI, decode_oid};
 
 /// An extension with its value unparsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Extension<'a> {
+pub struct CertificateExtension<'a> {
     /// The encoded OID.
-    pub(crate) kind: &'a [u8],
+    pub(crate) encoded_oid: &'a [u8],
     /// Whether a verifier that does not recognise the extension must reject the certificate.
     pub critical: bool,
     /// The encoded value.
     pub(crate) value: &'a [u8],
 }
 
-impl<'a> Extension<'a> {
-    pub(super) fn all(mut list: Reader<'a>) -> Result<Vec<Self>, Malformed> {
-        let mut all: Vec<Self> = Vec::new();
+impl<'a> CertificateExtension<'a> {
+    pub(super) fn parse_list(mut list: DerReader<'a>) -> Result<Vec<Self>, DerError> {
+        let mut items: Vec<Self> = Vec::new();
         while list.next_tag().is_some() {
-            let mut one = list.enter(SEQUENCE)?;
-            let kind = one.take(OBJECT_ID)?;
-            let critical = one.optional(BOOLEAN)?.is_some_and(|value| value != [0]);
-            let value = one.take(OCTET_STRING)?;
-            one.end()?;
-            if all.iter().any(|other| other.kind == kind) {
-                return Err(Malformed);
+            let mut item = list.enter(SEQUENCE)?;
+            let encoded_oid = item.read_content(OBJECT_ID)?;
+            let critical = item.read_optional(BOOLEAN)?.is_some_and(|value| value != [0]);
+            let value = item.read_content(OCTET_STRING)?;
+            item.expect_end()?;
+            if items.iter().any(|other| other.encoded_oid == encoded_oid) {
+                return Err(DerError);
             }
-            all.push(Self { kind, critical, value });
+            items.push(Self { encoded_oid, critical, value });
         }
-        Ok(all)
+        Ok(items)
     }
 
     /// Returns the dotted-decimal OID, such as `2.5.29.55`.
     #[must_use]
-    pub fn id(&self) -> String {
-        dotted(self.kind).unwrap_or_default()
+    pub fn oid(&self) -> String {
+        decode_oid(self.encoded_oid).unwrap_or_default()
     }
 }
 
 /// Parses a SEQUENCE that wraps a SEQUENCE OF certificates.
-pub(super) fn signers(value: &[u8]) -> Result<Vec<&[u8]>, Malformed> {
-    let mut list = only(value)?;
-    let mut all = Vec::new();
+pub(super) fn parse_certificates(value: &[u8]) -> Result<Vec<&[u8]>, DerError> {
+    let mut list = enter_nested_sequence(value)?;
+    let mut items = Vec::new();
     while list.next_tag().is_some() {
-        all.push(list.whole(SEQUENCE)?);
+        items.push(list.read_element(SEQUENCE)?);
     }
-    Ok(all)
+    Ok(items)
 }
 
 /// Parses the target host names, which VOMS encodes as URIs.
-pub(super) fn targets(value: &[u8]) -> Result<Vec<&str>, Malformed> {
-    let mut list = only(value)?;
-    let mut all = Vec::new();
+pub(super) fn parse_targets(value: &[u8]) -> Result<Vec<&str>, DerError> {
+    let mut list = enter_nested_sequence(value)?;
+    let mut items = Vec::new();
     while list.next_tag().is_some() {
         let mut target = list.enter(SEQUENCE)?;
         let mut name = target.enter(CONTEXT_0)?;
-        all.push(text(name.take(URI)?)?);
-        name.end()?;
-        target.end()?;
+        items.push(decode_utf8(name.read_content(URI)?)?);
+        name.expect_end()?;
+        target.expect_end()?;
     }
-    Ok(all)
+    Ok(items)
 }
 
-pub(super) fn generic_attributes(value: &[u8]) -> Result<Vec<GenericAttribute>, Malformed> {
-    let mut authorities = only(value)?;
-    let mut all = Vec::new();
+pub(super) fn parse_generic_attributes(value: &[u8]) -> Result<Vec<GenericAttribute>, DerError> {
+    let mut authorities = enter_nested_sequence(value)?;
+    let mut items = Vec::new();
     while authorities.next_tag().is_some() {
-        let mut of_authority = authorities.enter(SEQUENCE)?;
-        of_authority.take(SEQUENCE)?;
-        let mut list = of_authority.enter(SEQUENCE)?;
-        of_authority.end()?;
+        let mut authority_entry = authorities.enter(SEQUENCE)?;
+        authority_entry.read_content(SEQUENCE)?;
+        let mut list = authority_entry.enter(SEQUENCE)?;
+        authority_entry.expect_end()?;
         while list.next_tag().is_some() {
-            let mut one = list.enter(SEQUENCE)?;
-            let mut next = || text(one.take(OCTET_STRING)?).map(str::to_owned);
-            all.push(GenericAttribute { name: next()?, value: next()?, qualifier: next()? });
-            one.end()?;
+            let mut item = list.enter(SEQUENCE)?;
+            let mut next = || decode_utf8(item.read_content(OCTET_STRING)?).map(str::to_owned);
+            items.push(GenericAttribute { name: next()?, value: next()?, qualifier: next()? });
+            item.expect_end()?;
         }
     }
-    Ok(all)
+    Ok(items)
 }
 
 /// Parses an authority key identifier and returns its key identifier.
-pub(super) fn key_id(value: &[u8]) -> Result<Option<&[u8]>, Malformed> {
-    let mut outer = Reader::new(value);
+pub(super) fn parse_key_id(value: &[u8]) -> Result<Option<&[u8]>, DerError> {
+    let mut outer = DerReader::new(value);
     let mut fields = outer.enter(SEQUENCE)?;
-    outer.end()?;
-    fields.optional(KEY_ID)
+    outer.expect_end()?;
+    fields.read_optional(KEY_ID)
 }
 
 /// Returns a reader for the inner list of a SEQUENCE that contains only that list.
-fn only(value: &[u8]) -> Result<Reader<'_>, Malformed> {
-    let mut outer = Reader::new(value);
+fn enter_nested_sequence(value: &[u8]) -> Result<DerReader<'_>, DerError> {
+    let mut outer = DerReader::new(value);
     let mut inner = outer.enter(SEQUENCE)?;
-    outer.end()?;
+    outer.expect_end()?;
     let list = inner.enter(SEQUENCE)?;
-    inner.end()?;
+    inner.expect_end()?;
     Ok(list)
 }

@@ -5,10 +5,10 @@ mod extensions;
 use x509_parser::der_parser::asn1_rs::GeneralizedTime;
 use x509_parser::prelude::FromDer as _;
 
-pub use self::extensions::Extension;
+pub use self::extensions::CertificateExtension;
 use crate::content::GenericAttribute;
 use crate::der::{
-    BIT_STRING, CONTEXT_0, DIRECTORY_NAME, GENERALIZED_TIME, INTEGER, Malformed, OBJECT_ID, OCTET_STRING, Reader,
+    BIT_STRING, CONTEXT_0, DIRECTORY_NAME, GENERALIZED_TIME, INTEGER, DerError, OBJECT_ID, OCTET_STRING, DerReader,
     SEQUENCE, SET, URI, id,
 };
 
@@ -28,7 +28,7 @@ pub struct AttributeCertificate<'a> {
     /// The end of the validity period, in seconds since the Unix epoch.
     pub not_after: i64,
     /// The policy authority, `VO://HOST:PORT`.
-    pub authority: &'a str,
+    pub policy_authority: &'a str,
     /// Groups and roles, the primary one first.
     pub fqans: Vec<&'a str>,
     /// Generic attributes.
@@ -38,11 +38,11 @@ pub struct AttributeCertificate<'a> {
     /// The signer's certificate, optionally followed by those of its CAs.
     pub signers: Vec<&'a [u8]>,
     /// The key identifier of the signer.
-    pub signer_key: Option<&'a [u8]>,
+    pub signer_key_id: Option<&'a [u8]>,
     /// All extensions, unparsed.
-    pub extensions: Vec<Extension<'a>>,
+    pub extensions: Vec<CertificateExtension<'a>>,
     /// The signed bytes.
-    pub signed: &'a [u8],
+    pub signed_bytes: &'a [u8],
     /// The signature algorithm, as an `AlgorithmIdentifier`.
     pub algorithm: &'a [u8],
     /// The signature.
@@ -54,43 +54,43 @@ impl<'a> AttributeCertificate<'a> {
     ///
     /// # Errors
     /// When the input is not a VOMS attribute certificate or has trailing data.
-    pub fn read(der: &'a [u8]) -> Result<Self, Malformed> {
-        let mut outer = Reader::new(der);
+    pub fn from_der(der: &'a [u8]) -> Result<Self, DerError> {
+        let mut outer = DerReader::new(der);
         let mut certificate = outer.enter(SEQUENCE)?;
-        outer.end()?;
-        let signed = certificate.whole(SEQUENCE)?;
-        let algorithm = certificate.whole(SEQUENCE)?;
+        outer.expect_end()?;
+        let signed = certificate.read_element(SEQUENCE)?;
+        let algorithm = certificate.read_element(SEQUENCE)?;
         let (0, signature) =
-            certificate.take(BIT_STRING)?.split_first().map(|(unused, bits)| (*unused, bits)).ok_or(Malformed)?
+            certificate.read_content(BIT_STRING)?.split_first().map(|(unused, bits)| (*unused, bits)).ok_or(DerError)?
         else {
-            return Err(Malformed);
+            return Err(DerError);
         };
-        certificate.end()?;
+        certificate.expect_end()?;
 
-        let mut info = Reader::new(signed).enter(SEQUENCE)?;
-        if info.take(INTEGER)? != [1] {
-            return Err(Malformed);
+        let mut info = DerReader::new(signed).enter(SEQUENCE)?;
+        if info.read_content(INTEGER)? != [1] {
+            return Err(DerError);
         }
         let (holder, holder_serial) = read_holder(info.enter(SEQUENCE)?)?;
         let mut form = info.enter(CONTEXT_0)?;
-        let issuer = directory_name(form.enter(SEQUENCE)?)?;
-        form.end()?;
-        if info.whole(SEQUENCE)? != algorithm {
-            return Err(Malformed);
+        let issuer = read_directory_name(form.enter(SEQUENCE)?)?;
+        form.expect_end()?;
+        if info.read_element(SEQUENCE)? != algorithm {
+            return Err(DerError);
         }
-        let serial = info.take(INTEGER)?;
+        let serial = info.read_content(INTEGER)?;
         let mut validity = info.enter(SEQUENCE)?;
-        let (not_before, not_after) = (time(&mut validity)?, time(&mut validity)?);
-        validity.end()?;
+        let (not_before, not_after) = (read_time(&mut validity)?, read_time(&mut validity)?);
+        validity.expect_end()?;
         let (authority, fqans) = read_attributes(info.enter(SEQUENCE)?)?;
         // Skip `issuerUniqueID`, which is not used in practice.
-        info.optional(BIT_STRING)?;
+        info.read_optional(BIT_STRING)?;
         let extensions = match info.next_tag() {
-            Some(_) => Extension::all(info.enter(SEQUENCE)?)?,
+            Some(_) => CertificateExtension::parse_list(info.enter(SEQUENCE)?)?,
             None => Vec::new(),
         };
-        info.end()?;
-        let value = |kind: &[u8]| extensions.iter().find(|one| one.kind == kind).map(|one| one.value);
+        info.expect_end()?;
+        let value = |oid: &[u8]| extensions.iter().find(|extension| extension.encoded_oid == oid).map(|extension| extension.value);
         Ok(Self {
             holder,
             holder_serial,
@@ -98,14 +98,14 @@ impl<'a> AttributeCertificate<'a> {
             serial,
             not_before,
             not_after,
-            authority,
+            policy_authority: authority,
             fqans,
-            attributes: value(id::GENERIC_ATTRIBUTES).map_or(Ok(Vec::new()), extensions::generic_attributes)?,
-            targets: value(id::TARGETS).map_or(Ok(Vec::new()), extensions::targets)?,
-            signers: value(id::SIGNERS).map_or(Ok(Vec::new()), extensions::signers)?,
-            signer_key: value(id::AUTHORITY_KEY).map_or(Ok(None), extensions::key_id)?,
+            attributes: value(id::GENERIC_ATTRIBUTES).map_or(Ok(Vec::new()), extensions::parse_generic_attributes)?,
+            targets: value(id::TARGETS).map_or(Ok(Vec::new()), extensions::parse_targets)?,
+            signers: value(id::SIGNERS).map_or(Ok(Vec::new()), extensions::parse_certificates)?,
+            signer_key_id: value(id::AUTHORITY_KEY).map_or(Ok(None), extensions::parse_key_id)?,
             extensions,
-            signed,
+            signed_bytes: signed,
             algorithm,
             signature,
         })
@@ -114,7 +114,7 @@ impl<'a> AttributeCertificate<'a> {
     /// Returns the VO and host from the policy authority URI. Sites look for the file `VO/HOST.lsc`.
     #[must_use]
     pub fn vo_and_host(&self) -> Option<(&'a str, &'a str)> {
-        let (vo, contact) = self.authority.split_once("://")?;
+        let (vo, contact) = self.policy_authority.split_once("://")?;
         let (host, _) = contact.rsplit_once(':')?;
         Some((vo, host))
     }
@@ -124,65 +124,65 @@ impl<'a> AttributeCertificate<'a> {
 ///
 /// # Errors
 /// When the value is malformed.
-pub fn in_proxy(extension: &[u8]) -> Result<Vec<&[u8]>, Malformed> {
-    extensions::signers(extension)
+pub fn parse_proxy_extension(extension: &[u8]) -> Result<Vec<&[u8]>, DerError> {
+    extensions::parse_certificates(extension)
 }
 
 /// Reads a `baseCertificateID`, the only form of holder that VOMS uses.
-fn read_holder(mut holder: Reader<'_>) -> Result<(&[u8], &[u8]), Malformed> {
+fn read_holder(mut holder: DerReader<'_>) -> Result<(&[u8], &[u8]), DerError> {
     let mut certificate = holder.enter(CONTEXT_0)?;
-    let name = directory_name(certificate.enter(SEQUENCE)?)?;
-    let serial = certificate.take(INTEGER)?;
-    certificate.optional(BIT_STRING)?;
-    certificate.end()?;
-    holder.end()?;
+    let name = read_directory_name(certificate.enter(SEQUENCE)?)?;
+    let serial = certificate.read_content(INTEGER)?;
+    certificate.read_optional(BIT_STRING)?;
+    certificate.expect_end()?;
+    holder.expect_end()?;
     Ok((name, serial))
 }
 
 /// Reads a `GeneralNames` that contains exactly one directory name.
-fn directory_name(mut names: Reader<'_>) -> Result<&[u8], Malformed> {
+fn read_directory_name(mut names: DerReader<'_>) -> Result<&[u8], DerError> {
     let mut name = names.enter(DIRECTORY_NAME)?;
-    names.end()?;
-    let found = name.whole(SEQUENCE)?;
-    name.end()?;
+    names.expect_end()?;
+    let found = name.read_element(SEQUENCE)?;
+    name.expect_end()?;
     Ok(found)
 }
 
-fn time(from: &mut Reader<'_>) -> Result<i64, Malformed> {
-    let (_, time) = GeneralizedTime::from_der(from.whole(GENERALIZED_TIME)?).map_err(|_| Malformed)?;
-    time.utc_datetime().map(time::OffsetDateTime::unix_timestamp).map_err(|_| Malformed)
+fn read_time(reader: &mut DerReader<'_>) -> Result<i64, DerError> {
+    let (_, time) = GeneralizedTime::from_der(reader.read_element(GENERALIZED_TIME)?).map_err(|_| DerError)?;
+    time.utc_datetime().map(time::OffsetDateTime::unix_timestamp).map_err(|_| DerError)
 }
 
 /// Reads the attribute that holds the FQANs and skips all others.
-fn read_attributes(mut attributes: Reader<'_>) -> Result<(&str, Vec<&str>), Malformed> {
+fn read_attributes(mut attributes: DerReader<'_>) -> Result<(&str, Vec<&str>), DerError> {
     let mut found = None;
     while attributes.next_tag().is_some() {
         let mut attribute = attributes.enter(SEQUENCE)?;
-        if attribute.take(OBJECT_ID)? != id::FQANS {
+        if attribute.read_content(OBJECT_ID)? != id::FQANS {
             continue;
         }
         let mut values = attribute.enter(SET)?;
         let mut syntax = values.enter(SEQUENCE)?;
-        values.end()?;
+        values.expect_end()?;
         let mut authority = syntax.enter(CONTEXT_0)?;
-        let uri = text(authority.take(URI)?)?;
-        authority.end()?;
+        let uri = decode_utf8(authority.read_content(URI)?)?;
+        authority.expect_end()?;
         let mut list = syntax.enter(SEQUENCE)?;
-        syntax.end()?;
+        syntax.expect_end()?;
         let mut fqans = Vec::new();
         while list.next_tag().is_some() {
-            fqans.push(text(list.take(OCTET_STRING)?)?);
+            fqans.push(decode_utf8(list.read_content(OCTET_STRING)?)?);
         }
         if found.replace((uri, fqans)).is_some() {
-            return Err(Malformed);
+            return Err(DerError);
         }
     }
-    found.ok_or(Malformed)
+    found.ok_or(DerError)
 }
 
-fn text(bytes: &[u8]) -> Result<&str, Malformed> {
-    std::str::from_utf8(bytes).map_err(|_| Malformed)
+fn decode_utf8(bytes: &[u8]) -> Result<&str, DerError> {
+    std::str::from_utf8(bytes).map_err(|_| DerError)
 }
 
 #[cfg(test)]
-mod read_test;
+mod parse_test;

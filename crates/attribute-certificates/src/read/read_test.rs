@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::{Content, Name, SerialNumber, Signer};
+use crate::{AttributeCertificateContent, X500Name, SerialNumber, AttributeCertificateSigner};
 
 const SHORT: &[u8] = include_bytes!("../../testdata/cserver_groups_short.der");
 const LONG: &[u8] = include_bytes!("../../testdata/cserver_role_long.der");
@@ -10,17 +10,17 @@ const GENERIC: &[u8] = include_bytes!("../../testdata/java_ga.der");
 const TARGETS: &[u8] = include_bytes!("../../testdata/java_ga_targets.der");
 
 #[test]
-fn certificates_of_other_servers_are_read() {
-    let read = AttributeCertificate::read(TARGETS).unwrap();
-    assert_eq!(Name::from_der(read.holder).unwrap().slash(), "/C=IT/O=Test Grid/CN=Alice Example");
+fn certificates_of_other_servers_are_parsed() {
+    let parsed = AttributeCertificate::from_der(TARGETS).unwrap();
+    assert_eq!(X500Name::from_der(parsed.holder).unwrap().to_openssl(), "/C=IT/O=Test Grid/CN=Alice Example");
     assert_eq!(
-        (read.holder_serial, read.not_before, read.not_after),
+        (parsed.holder_serial, parsed.not_before, parsed.not_after),
         (&[0x20, 0x01][..], 1_795_310_274, 2_268_350_274)
     );
-    assert_eq!(Name::from_der(read.issuer).unwrap().slash(), "/C=IT/O=Test Grid/CN=voms.test.example");
-    assert_eq!(read.vo_and_host(), Some(("test.vo", "voms.test.example")));
+    assert_eq!(X500Name::from_der(parsed.issuer).unwrap().to_openssl(), "/C=IT/O=Test Grid/CN=voms.test.example");
+    assert_eq!(parsed.vo_and_host(), Some(("test.vo", "voms.test.example")));
     assert_eq!(
-        read.fqans,
+        parsed.fqans,
         [
             "/test.vo/production/Role=production/Capability=NULL",
             "/test.vo/Role=NULL/Capability=NULL",
@@ -28,55 +28,55 @@ fn certificates_of_other_servers_are_read() {
         ]
     );
     let nickname = GenericAttribute { name: "nickname".into(), value: "alice".into(), qualifier: "test.vo".into() };
-    assert_eq!(read.attributes, [nickname]);
-    assert_eq!(read.targets, ["se01.test.example", "se02.test.example"]);
-    let critical: Vec<String> = read.extensions.iter().filter(|one| one.critical).map(Extension::id).collect();
+    assert_eq!(parsed.attributes, [nickname]);
+    assert_eq!(parsed.targets, ["se01.test.example", "se02.test.example"]);
+    let critical: Vec<String> = parsed.extensions.iter().filter(|one| one.critical).map(CertificateExtension::oid).collect();
     assert_eq!(critical, ["2.5.29.55"]);
-    let rfc = AttributeCertificate::read(NEW_FORMAT).unwrap();
-    assert_eq!(Name::from_der(rfc.holder).unwrap().slash(), "/C=IT/O=Test Grid/CN=Test Grid CA");
+    let rfc = AttributeCertificate::from_der(NEW_FORMAT).unwrap();
+    assert_eq!(X500Name::from_der(rfc.holder).unwrap().to_openssl(), "/C=IT/O=Test Grid/CN=Test Grid CA");
 }
 
 /// RSA PKCS #1 v1.5 signatures are deterministic, so even the signature must match.
 #[test]
-fn certificates_of_other_servers_are_written_again_byte_for_byte() {
+fn certificates_of_other_servers_are_reproduced_byte_for_byte() {
     let (chain, key) = (
         include_bytes!("../../../../tests/voms/pki/host.cert.pem"),
         include_bytes!("../../../../tests/voms/pki/host.key.pem"),
     );
-    let signer = Signer::new(chain, key).unwrap();
+    let signer = AttributeCertificateSigner::new(chain, key).unwrap();
     for der in [SHORT, LONG, GENERIC, TARGETS] {
-        let read = AttributeCertificate::read(der).unwrap();
+        let parsed = AttributeCertificate::from_der(der).unwrap();
         let own = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect::<Vec<_>>();
-        let issued = signer.issue(&Content {
-            holder: read.holder,
-            holder_serial: read.holder_serial,
-            authority: read.authority,
-            fqans: &own(&read.fqans),
-            attributes: &read.attributes,
-            targets: &own(&read.targets),
-            serial: SerialNumber(read.serial.try_into().unwrap()),
-            not_before: read.not_before,
-            not_after: read.not_after,
+        let issued = signer.issue(&AttributeCertificateContent {
+            holder: parsed.holder,
+            holder_serial: parsed.holder_serial,
+            policy_authority: parsed.policy_authority,
+            fqans: &own(&parsed.fqans),
+            attributes: &parsed.attributes,
+            targets: &own(&parsed.targets),
+            serial: SerialNumber(parsed.serial.try_into().unwrap()),
+            not_before: parsed.not_before,
+            not_after: parsed.not_after,
         });
         let issued = issued.unwrap();
-        assert!(issued.der == der, "{:?}", AttributeCertificate::read(&issued.der));
-        assert_eq!(issued.not_after, read.not_after);
+        assert!(issued.der == der, "{:?}", AttributeCertificate::from_der(&issued.der));
+        assert_eq!(issued.not_after, parsed.not_after);
     }
 }
 
 #[test]
-fn a_cut_or_longer_certificate_is_refused() {
+fn truncated_or_padded_certificate_is_rejected() {
     for end in 0..TARGETS.len() {
-        assert_eq!(AttributeCertificate::read(&TARGETS[..end]).err(), Some(Malformed), "{end}");
+        assert_eq!(AttributeCertificate::from_der(&TARGETS[..end]).err(), Some(DerError), "{end}");
     }
-    assert_eq!(AttributeCertificate::read(&[TARGETS, &[0]].concat()).err(), Some(Malformed));
+    assert_eq!(AttributeCertificate::from_der(&[TARGETS, &[0]].concat()).err(), Some(DerError));
 }
 
 proptest! {
     #[test]
-    fn no_bytes_break_the_reader(place in 0..TARGETS.len(), byte: u8) {
+    fn corrupted_input_never_panics_the_parser(index in 0..TARGETS.len(), byte: u8) {
         let mut changed = TARGETS.to_vec();
-        changed[place] = byte;
-        let _ = AttributeCertificate::read(&changed);
+        changed[index] = byte;
+        let _ = AttributeCertificate::from_der(&changed);
     }
 }

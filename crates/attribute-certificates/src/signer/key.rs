@@ -7,8 +7,8 @@ use aws_lc_rs::signature::{KeyPair as _, RSA_PKCS1_SHA256};
 use rustls_pki_types::PrivateKeyDer;
 use zeroize::Zeroizing;
 
-use super::{MIN_BITS, SignerFault, certificate, pem};
-use crate::der::{INTEGER, Malformed, OBJECT_ID, OCTET_STRING, Reader, SEQUENCE, id};
+use super::{MIN_KEY_BITS, SignerError, certificate, pem};
+use crate::der::{INTEGER, DerError, OBJECT_ID, OCTET_STRING, DerReader, SEQUENCE, id};
 
 /// A private RSA key of 2048 bits or more.
 pub struct SigningKey(KeyPair);
@@ -16,7 +16,7 @@ pub struct SigningKey(KeyPair);
 /// Key generation or a key operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("an operation with the signer's key failed")]
-pub struct KeyFault;
+pub struct SigningKeyError;
 
 impl std::fmt::Debug for SigningKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -30,33 +30,33 @@ impl SigningKey {
     ///
     /// # Errors
     /// When key generation fails.
-    pub fn generate() -> Result<Self, KeyFault> {
-        KeyPair::generate(KeySize::Rsa2048).map(Self).map_err(|_| KeyFault)
+    pub fn generate() -> Result<Self, SigningKeyError> {
+        KeyPair::generate(KeySize::Rsa2048).map(Self).map_err(|_| SigningKeyError)
     }
 
     /// Parses an unencrypted PEM key in PKCS #8 or PKCS #1 format.
     ///
     /// # Errors
-    /// See [`SignerFault`].
-    pub fn from_pem(text: &[u8]) -> Result<Self, SignerFault> {
-        match &pem::key(text)? {
+    /// See [`SignerError`].
+    pub fn from_pem(text: &[u8]) -> Result<Self, SignerError> {
+        match &pem::parse_private_key(text)? {
             PrivateKeyDer::Pkcs1(key) => {
-                KeyPair::from_der(key.secret_pkcs1_der()).map(Self).map_err(|_| rejected(key.secret_pkcs1_der()))
+                KeyPair::from_der(key.secret_pkcs1_der()).map(Self).map_err(|_| diagnose_rejected_key(key.secret_pkcs1_der()))
             }
             PrivateKeyDer::Pkcs8(key) => Self::from_pkcs8(key.secret_pkcs8_der()),
-            _ => Err(SignerFault::NotRsa),
+            _ => Err(SignerError::NotRsa),
         }
     }
 
     /// Parses an unencrypted PKCS #8 key.
     ///
     /// # Errors
-    /// See [`SignerFault`].
-    pub fn from_pkcs8(der: &[u8]) -> Result<Self, SignerFault> {
-        KeyPair::from_pkcs8(der).map(Self).map_err(|_| match pkcs1(der) {
-            Ok(Some(key)) => rejected(key),
-            Ok(None) => SignerFault::NotRsa,
-            Err(_) => SignerFault::BadKey,
+    /// See [`SignerError`].
+    pub fn from_pkcs8(der: &[u8]) -> Result<Self, SignerError> {
+        KeyPair::from_pkcs8(der).map(Self).map_err(|_| match extract_pkcs1(der) {
+            Ok(Some(key)) => diagnose_rejected_key(key),
+            Ok(None) => SignerError::NotRsa,
+            Err(_) => SignerError::InvalidKey,
         })
     }
 
@@ -64,41 +64,41 @@ impl SigningKey {
     ///
     /// # Errors
     /// When out of memory.
-    pub fn to_pkcs8(&self) -> Result<Zeroizing<Vec<u8>>, KeyFault> {
-        let der: Pkcs8V1Der<'_> = self.0.as_der().map_err(|_| KeyFault)?;
+    pub fn to_pkcs8(&self) -> Result<Zeroizing<Vec<u8>>, SigningKeyError> {
+        let der: Pkcs8V1Der<'_> = self.0.as_der().map_err(|_| SigningKeyError)?;
         Ok(Zeroizing::new(der.as_ref().to_vec()))
     }
 
     /// Returns the public key, as an `RSAPublicKey` in DER.
-    pub(crate) fn public(&self) -> &[u8] {
+    pub(crate) fn public_key(&self) -> &[u8] {
         self.0.public_key().as_ref()
     }
 
     /// Signs with RSA PKCS #1 v1.5 and SHA-256, the only algorithm that all sites can verify.
-    pub(crate) fn sign(&self, text: &[u8]) -> Result<Vec<u8>, KeyFault> {
+    pub(crate) fn sign(&self, text: &[u8]) -> Result<Vec<u8>, SigningKeyError> {
         let mut signature = vec![0; self.0.public_modulus_len()];
-        self.0.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), text, &mut signature).map_err(|_| KeyFault)?;
+        self.0.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), text, &mut signature).map_err(|_| SigningKeyError)?;
         Ok(signature)
     }
 }
 
 /// Extracts the RSA key from a PKCS #8 structure. Returns `None` for other key types.
-fn pkcs1(der: &[u8]) -> Result<Option<&[u8]>, Malformed> {
-    let mut key = Reader::new(der).enter(SEQUENCE)?;
-    key.take(INTEGER)?;
-    let is_rsa = key.enter(SEQUENCE)?.take(OBJECT_ID)? == id::RSA;
-    if is_rsa { key.take(OCTET_STRING).map(Some) } else { Ok(None) }
+fn extract_pkcs1(der: &[u8]) -> Result<Option<&[u8]>, DerError> {
+    let mut key = DerReader::new(der).enter(SEQUENCE)?;
+    key.read_content(INTEGER)?;
+    let is_rsa = key.enter(SEQUENCE)?.read_content(OBJECT_ID)? == id::RSA;
+    if is_rsa { key.read_content(OCTET_STRING).map(Some) } else { Ok(None) }
 }
 
 /// Determines why an RSA key was rejected.
-fn rejected(pkcs1: &[u8]) -> SignerFault {
+fn diagnose_rejected_key(pkcs1: &[u8]) -> SignerError {
     let modulus = || {
-        let mut key = Reader::new(pkcs1).enter(SEQUENCE)?;
-        key.take(INTEGER)?;
-        key.take(INTEGER)
+        let mut key = DerReader::new(pkcs1).enter(SEQUENCE)?;
+        key.read_content(INTEGER)?;
+        key.read_content(INTEGER)
     };
-    match modulus().map(certificate::bits) {
-        Ok(bits) if bits < MIN_BITS => SignerFault::SmallKey(bits),
-        _ => SignerFault::BadKey,
+    match modulus().map(certificate::bit_length) {
+        Ok(bits) if bits < MIN_KEY_BITS => SignerError::KeyTooSmall(bits),
+        _ => SignerError::InvalidKey,
     }
 }

@@ -2,29 +2,29 @@
 //! share.
 
 mod certificate;
-mod fault;
+mod error;
 mod issue;
 mod key;
 mod pem;
 
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-use self::certificate::Facts;
-pub use self::fault::{SignerFault, SignerWarning};
-pub use self::issue::{IssueFault, Issued};
-pub use self::key::{KeyFault, SigningKey};
-pub use self::pem::certificates;
-use crate::Name;
+use self::certificate::SignerCertificate;
+pub use self::error::{SignerError, SignerWarning};
+pub use self::issue::{IssuanceError, IssuedAttributeCertificate};
+pub use self::key::{SigningKeyError, SigningKey};
+pub use self::pem::parse_pem_certificates;
+use crate::X500Name;
 
 /// The smallest RSA key size that sites accept, in bits.
-const MIN_BITS: usize = 2048;
+const MIN_KEY_BITS: usize = 2048;
 /// The RSA key size above which signing is slow, in bits.
-const FAST_BITS: usize = 3072;
+const MAX_FAST_KEY_BITS: usize = 3072;
 
 /// Builds and signs attribute certificates.
-pub struct Signer {
+pub struct AttributeCertificateSigner {
     key: SigningKey,
-    facts: Facts,
+    certificate: SignerCertificate,
     chain: Vec<Vec<u8>>,
     /// The encoded issuer and signature algorithm, identical in every attribute certificate.
     issuer: Vec<u8>,
@@ -32,50 +32,50 @@ pub struct Signer {
     extensions: Vec<u8>,
 }
 
-impl std::fmt::Debug for Signer {
+impl std::fmt::Debug for AttributeCertificateSigner {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Signer").field("subject", &self.subject().slash()).finish_non_exhaustive()
+        f.debug_struct("Signer").field("subject", &self.subject().to_openssl()).finish_non_exhaustive()
     }
 }
 
-impl Signer {
+impl AttributeCertificateSigner {
     /// Loads a signer from a PEM certificate with its chain, in any order, and a PEM key. Anything that would make site
-    /// software reject its attribute certificates is an error. Expiry is not checked here: see [`Self::check`].
+    /// software reject its attribute certificates is an error. Expiry is not checked here: see [`Self::validate`].
     ///
     /// # Errors
-    /// See [`SignerFault`].
-    pub fn new(chain: &[u8], key: &[u8]) -> Result<Self, SignerFault> {
-        let certificates = pem::certificates(chain)?;
-        Self::of(certificates, SigningKey::from_pem(key)?)
+    /// See [`SignerError`].
+    pub fn new(chain: &[u8], key: &[u8]) -> Result<Self, SignerError> {
+        let certificates = pem::parse_pem_certificates(chain)?;
+        Self::from_der(certificates, SigningKey::from_pem(key)?)
     }
 
     /// Like [`Self::new`], for DER-encoded certificates.
     ///
     /// # Errors
-    /// See [`SignerFault`].
-    pub fn of(certificates: Vec<Vec<u8>>, key: SigningKey) -> Result<Self, SignerFault> {
-        let (mut own, mut wrong) = (None, None);
-        for (place, der) in certificates.iter().enumerate() {
-            match Facts::of(der, key.public()) {
-                Ok(facts) => {
-                    own = Some((place, facts));
+    /// See [`SignerError`].
+    pub fn from_der(certificates: Vec<Vec<u8>>, key: SigningKey) -> Result<Self, SignerError> {
+        let (mut own, mut first_error) = (None, None);
+        for (index, der) in certificates.iter().enumerate() {
+            match SignerCertificate::parse(der, key.public_key()) {
+                Ok(certificate) => {
+                    own = Some((index, certificate));
                     break;
                 }
                 // This may be a CA certificate, so keep looking.
-                Err(fault @ (SignerFault::OtherKey(_) | SignerFault::NotRsa)) => {
-                    wrong.get_or_insert(fault);
+                Err(error @ (SignerError::KeyMismatch(_) | SignerError::NotRsa)) => {
+                    first_error.get_or_insert(error);
                 }
-                Err(fault) => return Err(fault),
+                Err(error) => return Err(error),
             }
         }
-        let (place, facts) = own.ok_or(wrong.unwrap_or(SignerFault::NoCertificate))?;
-        let chain = ordered(certificates, place);
+        let (index, certificate) = own.ok_or(first_error.unwrap_or(SignerError::NoCertificate))?;
+        let chain = build_chain(certificates, index);
         let own = chain.first().map(Vec::as_slice).unwrap_or_default();
         Ok(Self {
-            issuer: issue::issuer(&facts.subject),
-            extensions: issue::extensions(own, &facts.key_id),
+            issuer: issue::encode_issuer(&certificate.subject),
+            extensions: issue::encode_common_extensions(own, &certificate.key_id),
             key,
-            facts,
+            certificate,
             chain,
         })
     }
@@ -83,42 +83,42 @@ impl Signer {
     /// Validates the signer for a VO that sites know under the given host name, and returns warnings for the operator.
     ///
     /// # Errors
-    /// [`SignerFault::OtherHost`], [`SignerFault::Expired`].
-    pub fn check(&self, host: &str, now: i64) -> Result<Vec<SignerWarning>, SignerFault> {
-        if self.facts.not_after <= now {
-            return Err(SignerFault::Expired(day(self.facts.not_after)));
+    /// [`SignerError::HostMismatch`], [`SignerError::Expired`].
+    pub fn validate(&self, host: &str, now: i64) -> Result<Vec<SignerWarning>, SignerError> {
+        if self.certificate.not_after <= now {
+            return Err(SignerError::Expired(format_date(self.certificate.not_after)));
         }
-        if !self.facts.covers(host) {
-            let names = if self.facts.hosts.is_empty() { "no host".to_owned() } else { self.facts.hosts.join(", ") };
-            return Err(SignerFault::OtherHost { host: host.to_owned(), names });
+        if !self.certificate.matches_host(host) {
+            let names = if self.certificate.hosts.is_empty() { "no host".to_owned() } else { self.certificate.hosts.join(", ") };
+            return Err(SignerError::HostMismatch { host: host.to_owned(), names });
         }
         let names = [self.subject(), self.issuer()];
-        let spellings = names.iter().map(|name| (name.slash(), name.slash_before_3())).filter(|(new, old)| new != old);
+        let spellings = names.iter().map(|name| (name.to_openssl(), name.to_legacy_openssl())).filter(|(new, old)| new != old);
         let mut warnings: Vec<_> =
-            spellings.map(|(openssl3, earlier)| SignerWarning::TwoSpellings { openssl3, earlier }).collect();
-        if self.facts.key_bits > FAST_BITS {
-            warnings.push(SignerWarning::SlowKey(self.facts.key_bits));
+            spellings.map(|(openssl3, earlier)| SignerWarning::AmbiguousName { openssl3, legacy: earlier }).collect();
+        if self.certificate.key_bits > MAX_FAST_KEY_BITS {
+            warnings.push(SignerWarning::SlowKey(self.certificate.key_bits));
         }
         Ok(warnings)
     }
 
     /// Returns the subject of the signer's certificate.
     #[must_use]
-    pub fn subject(&self) -> Name {
-        name(&self.facts.subject)
+    pub fn subject(&self) -> X500Name {
+        parse_name(&self.certificate.subject)
     }
 
     /// Returns the issuer of the signer's certificate.
     #[must_use]
-    pub fn issuer(&self) -> Name {
-        name(&self.facts.issuer)
+    pub fn issuer(&self) -> X500Name {
+        parse_name(&self.certificate.issuer)
     }
 
     /// Returns the expiry of the signer's certificate, in seconds since the Unix epoch. No attribute certificate is
     /// valid beyond it.
     #[must_use]
     pub const fn not_after(&self) -> i64 {
-        self.facts.not_after
+        self.certificate.not_after
     }
 
     /// Returns the signing key.
@@ -136,22 +136,22 @@ impl Signer {
 }
 
 /// Parses a name that was already validated when the signer was created.
-fn name(der: &[u8]) -> Name {
-    Name::from_der(der).unwrap_or_else(|_| Name::none())
+fn parse_name(der: &[u8]) -> X500Name {
+    X500Name::from_der(der).unwrap_or_else(|_| X500Name::empty())
 }
 
 /// Formats a Unix timestamp as a date, such as `2026-12-31`.
-fn day(at: i64) -> String {
-    time::OffsetDateTime::from_unix_timestamp(at).map_or_else(|_| at.to_string(), |at| at.date().to_string())
+fn format_date(timestamp: i64) -> String {
+    time::OffsetDateTime::from_unix_timestamp(timestamp).map_or_else(|_| timestamp.to_string(), |timestamp| timestamp.date().to_string())
 }
 
-/// Returns the certificate at index `place` followed by its CAs. Unrelated certificates are dropped.
-fn ordered(mut certificates: Vec<Vec<u8>>, place: usize) -> Vec<Vec<u8>> {
+/// Returns the certificate at index `index` followed by its CAs. Unrelated certificates are dropped.
+fn build_chain(mut certificates: Vec<Vec<u8>>, index: usize) -> Vec<Vec<u8>> {
     let names = |der: &[u8]| {
-        let (_, read) = X509Certificate::from_der(der).ok()?;
-        Some((read.subject().as_raw().to_vec(), read.issuer().as_raw().to_vec()))
+        let (_, parsed) = X509Certificate::from_der(der).ok()?;
+        Some((parsed.subject().as_raw().to_vec(), parsed.issuer().as_raw().to_vec()))
     };
-    let mut chain = vec![certificates.swap_remove(place)];
+    let mut chain = vec![certificates.swap_remove(index)];
     while let Some((subject, issuer)) = chain.last().and_then(|der| names(der)) {
         let next = certificates.iter().position(|der| names(der).is_some_and(|(next, _)| next == issuer));
         match next {

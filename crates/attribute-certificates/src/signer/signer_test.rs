@@ -2,17 +2,17 @@ use aws_lc_rs::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use rcgen::{CertificateParams, DnType, IsCa, KeyIdMethod, string::Ia5String};
 
 use super::*;
-use crate::{AttributeCertificate, Content, SerialNumber};
+use crate::{AttributeCertificate, AttributeCertificateContent, SerialNumber};
 
 const KEY: &str = include_str!("../../../../tests/voms/pki/host.key.pem");
 const CERTIFICATE: &str = include_str!("../../../../tests/voms/pki/host.cert.pem");
-const AUTHORITY: &str = include_str!("../../../../tests/voms/pki/ca.cert.pem");
+const CA_CERTIFICATE: &str = include_str!("../../../../tests/voms/pki/ca.cert.pem");
 const EC_KEY: &str = include_str!("../../../../tests/voms/pki/hostec.key.pem");
 const EC_CERTIFICATE: &str = include_str!("../../../../tests/voms/pki/hostec.cert.pem");
 const NOW: i64 = 1_800_000_000;
 
 /// Builds a valid certificate for the test key, with `change` applied to its parameters.
-fn made(change: impl FnOnce(&mut CertificateParams)) -> String {
+fn build_certificate(change: impl FnOnce(&mut CertificateParams)) -> String {
     let key = rcgen::KeyPair::from_pem(KEY).unwrap();
     let mut params = CertificateParams::new(vec!["voms.lab.example".to_owned()]).unwrap();
     params.distinguished_name = rcgen::DistinguishedName::new();
@@ -26,55 +26,55 @@ fn made(change: impl FnOnce(&mut CertificateParams)) -> String {
 }
 
 #[test]
-fn a_signer_is_read_as_people_have_it() {
+fn signer_is_loaded_from_common_pem_layouts() {
     let small = KEY.replace('\n', "\r\n  ");
     let pkcs1 = include_str!("../../testdata/host.pkcs1.pem");
     for (chain, key, certificates) in [
         (CERTIFICATE.to_owned(), KEY, 1),
-        (format!("{AUTHORITY}{CERTIFICATE}"), KEY, 2),
-        (format!("Subject: x\n{CERTIFICATE}{EC_CERTIFICATE}{AUTHORITY}"), pkcs1, 2),
+        (format!("{CA_CERTIFICATE}{CERTIFICATE}"), KEY, 2),
+        (format!("Subject: x\n{CERTIFICATE}{EC_CERTIFICATE}{CA_CERTIFICATE}"), pkcs1, 2),
         (CERTIFICATE.replace('\n', "\r\n\t"), small.as_str(), 1),
     ] {
-        let signer = Signer::new(chain.as_bytes(), key.as_bytes()).unwrap();
-        assert_eq!(signer.subject().slash(), "/C=IT/O=Test Grid/CN=voms.test.example");
-        assert_eq!(signer.issuer().slash(), "/C=IT/O=Test Grid/CN=Test Grid CA");
+        let signer = AttributeCertificateSigner::new(chain.as_bytes(), key.as_bytes()).unwrap();
+        assert_eq!(signer.subject().to_openssl(), "/C=IT/O=Test Grid/CN=voms.test.example");
+        assert_eq!(signer.issuer().to_openssl(), "/C=IT/O=Test Grid/CN=Test Grid CA");
         assert_eq!(signer.chain().len(), certificates);
-        assert_eq!(signer.check("VOMS.test.example", NOW), Ok(vec![]));
+        assert_eq!(signer.validate("VOMS.test.example", NOW), Ok(vec![]));
     }
 }
 
 #[test]
-fn what_clients_or_sites_refuse_is_refused_here() {
+fn certificates_that_clients_or_sites_reject_are_rejected() {
     let other_key = rcgen::KeyPair::generate_for(&rcgen::PKCS_RSA_SHA256).unwrap().serialize_pem();
-    let no_name = made(|params| params.distinguished_name = rcgen::DistinguishedName::new());
-    let no_key_id = made(|params| params.is_ca = IsCa::NoCa);
-    let other_key_id = made(|params| params.key_identifier_method = KeyIdMethod::Sha256);
+    let no_name = build_certificate(|params| params.distinguished_name = rcgen::DistinguishedName::new());
+    let no_key_id = build_certificate(|params| params.is_ca = IsCa::NoCa);
+    let other_key_id = build_certificate(|params| params.key_identifier_method = KeyIdMethod::Sha256);
     let encrypted = KEY.replace("PRIVATE", "ENCRYPTED PRIVATE");
     let cut = format!("{}\n-----END CERTIFICATE-----\n", &CERTIFICATE[..200]);
     let small = include_str!("../../testdata/small.key.pem");
-    for (chain, key, fault) in [
-        ("", KEY, SignerFault::NoCertificate),
-        (KEY, KEY, SignerFault::NoCertificate),
-        (cut.as_str(), KEY, SignerFault::BadCertificate),
-        (CERTIFICATE, "", SignerFault::NoKey),
-        (CERTIFICATE, CERTIFICATE, SignerFault::NoKey),
-        (CERTIFICATE, &encrypted, SignerFault::EncryptedKey),
-        (CERTIFICATE, &KEY.replace("MII", "MIJ"), SignerFault::BadKey),
-        (EC_CERTIFICATE, EC_KEY, SignerFault::NotRsa),
-        (EC_CERTIFICATE, KEY, SignerFault::NotRsa),
-        (CERTIFICATE, small, SignerFault::SmallKey(1024)),
-        (CERTIFICATE, &other_key, SignerFault::OtherKey("/C=IT/O=Test Grid/CN=voms.test.example".to_owned())),
-        (&no_name, KEY, SignerFault::NoSubject),
-        (&no_key_id, KEY, SignerFault::NoKeyIdentifier),
-        (&other_key_id, KEY, SignerFault::OtherKeyIdentifier),
+    for (chain, key, error) in [
+        ("", KEY, SignerError::NoCertificate),
+        (KEY, KEY, SignerError::NoCertificate),
+        (cut.as_str(), KEY, SignerError::InvalidCertificate),
+        (CERTIFICATE, "", SignerError::NoKey),
+        (CERTIFICATE, CERTIFICATE, SignerError::NoKey),
+        (CERTIFICATE, &encrypted, SignerError::EncryptedKey),
+        (CERTIFICATE, &KEY.replace("MII", "MIJ"), SignerError::InvalidKey),
+        (EC_CERTIFICATE, EC_KEY, SignerError::NotRsa),
+        (EC_CERTIFICATE, KEY, SignerError::NotRsa),
+        (CERTIFICATE, small, SignerError::KeyTooSmall(1024)),
+        (CERTIFICATE, &other_key, SignerError::KeyMismatch("/C=IT/O=Test Grid/CN=voms.test.example".to_owned())),
+        (&no_name, KEY, SignerError::NoSubject),
+        (&no_key_id, KEY, SignerError::NoKeyIdentifier),
+        (&other_key_id, KEY, SignerError::NonStandardKeyIdentifier),
     ] {
-        assert_eq!(Signer::new(chain.as_bytes(), key.as_bytes()).err(), Some(fault.clone()), "{fault}");
+        assert_eq!(AttributeCertificateSigner::new(chain.as_bytes(), key.as_bytes()).err(), Some(error.clone()), "{error}");
     }
 }
 
 #[test]
-fn a_signer_must_fit_its_host_and_time() {
-    let signer = |change: fn(&mut CertificateParams)| Signer::new(made(change).as_bytes(), KEY.as_bytes()).unwrap();
+fn signer_must_match_its_host_and_be_unexpired() {
+    let signer = |change: fn(&mut CertificateParams)| AttributeCertificateSigner::new(build_certificate(change).as_bytes(), KEY.as_bytes()).unwrap();
     let wildcard = signer(|params| {
         params.subject_alt_names = vec![rcgen::SanType::DnsName(Ia5String::try_from("*.lab.example").unwrap())];
     });
@@ -86,30 +86,30 @@ fn a_signer_must_fit_its_host_and_time() {
         (&common_name, "voms.lab.example", true),
         (&common_name, "other.example", false),
     ] {
-        assert_eq!(signer.check(host, NOW).is_ok(), fits, "{host}");
+        assert_eq!(signer.validate(host, NOW).is_ok(), fits, "{host}");
     }
-    let fault = common_name.check("other.example", NOW).unwrap_err().to_string();
-    assert!(fault.starts_with("the certificate is for voms.lab.example, not for other.example"), "{fault}");
-    assert_eq!(common_name.check("voms.lab.example", NOW + 7200), Err(SignerFault::Expired("2027-01-15".to_owned())));
+    let error = common_name.validate("other.example", NOW).unwrap_err().to_string();
+    assert!(error.starts_with("the certificate is for voms.lab.example, not for other.example"), "{error}");
+    assert_eq!(common_name.validate("voms.lab.example", NOW + 7200), Err(SignerError::Expired("2027-01-15".to_owned())));
 }
 
 #[test]
-fn a_slash_in_the_name_is_shown_in_both_spellings() {
-    let named = made(|params| params.distinguished_name.push(DnType::CommonName, "host/voms.lab.example"));
-    let warnings = Signer::new(named.as_bytes(), KEY.as_bytes()).unwrap().check("voms.lab.example", NOW).unwrap();
-    let twice = SignerWarning::TwoSpellings {
+fn slash_in_the_name_produces_a_warning_with_both_formats() {
+    let named = build_certificate(|params| params.distinguished_name.push(DnType::CommonName, "host/voms.lab.example"));
+    let warnings = AttributeCertificateSigner::new(named.as_bytes(), KEY.as_bytes()).unwrap().validate("voms.lab.example", NOW).unwrap();
+    let twice = SignerWarning::AmbiguousName {
         openssl3: r"/CN=host\/voms.lab.example".to_owned(),
-        earlier: "/CN=host/voms.lab.example".to_owned(),
+        legacy: "/CN=host/voms.lab.example".to_owned(),
     };
     // The certificate is self-signed, so both its subject and its issuer produce a warning.
     assert_eq!(warnings, [twice.clone(), twice]);
 }
 
-fn content<'a>(fqans: &'a [String], authority: &'a str) -> Content<'a> {
-    Content {
+fn content<'a>(fqans: &'a [String], authority: &'a str) -> AttributeCertificateContent<'a> {
+    AttributeCertificateContent {
         holder: b"\x30\x00",
         holder_serial: &[1],
-        authority,
+        policy_authority: authority,
         fqans,
         attributes: &[],
         targets: &[],
@@ -121,20 +121,20 @@ fn content<'a>(fqans: &'a [String], authority: &'a str) -> Content<'a> {
 
 #[test]
 fn no_certificate_outlives_its_signer() {
-    let signer = Signer::new(made(|_| {}).as_bytes(), KEY.as_bytes()).unwrap();
+    let signer = AttributeCertificateSigner::new(build_certificate(|_| {}).as_bytes(), KEY.as_bytes()).unwrap();
     let fqans = ["/lab".to_owned()];
     let content = content(&fqans, "lab://voms.lab.example:15000");
     let issued = signer.issue(&content).unwrap();
-    let read = AttributeCertificate::read(&issued.der).unwrap();
+    let read = AttributeCertificate::from_der(&issued.der).unwrap();
     assert_eq!((read.not_after, issued.not_after), (NOW + 7200, NOW + 7200));
     assert_eq!((read.serial[0], read.serial.len()), (0x7f, 16));
-    let later = Content { not_before: NOW + 7200, ..content };
-    assert_eq!(signer.issue(&later), Err(IssueFault::SignerExpired));
+    let later = AttributeCertificateContent { not_before: NOW + 7200, ..content };
+    assert_eq!(signer.issue(&later), Err(IssuanceError::SignerExpired));
 }
 
 #[test]
-fn what_sites_would_refuse_is_not_signed() {
-    let signer = Signer::new(CERTIFICATE.as_bytes(), KEY.as_bytes()).unwrap();
+fn content_that_sites_would_reject_is_not_signed() {
+    let signer = AttributeCertificateSigner::new(CERTIFICATE.as_bytes(), KEY.as_bytes()).unwrap();
     let issue = |fqans: &[&str], authority: &str| {
         let fqans: Vec<String> = fqans.iter().map(|fqan| (*fqan).to_owned()).collect();
         signer.issue(&content(&fqans, authority)).err()
@@ -151,6 +151,6 @@ fn what_sites_would_refuse_is_not_signed() {
         (&["/lab"], "lab://voms.lab.example:x"),
         (&["/"], "://voms.lab.example:1"),
     ] {
-        assert_eq!(issue(fqans, authority), Some(IssueFault::Content), "{fqans:?} {authority}");
+        assert_eq!(issue(fqans, authority), Some(IssuanceError::InvalidContent), "{fqans:?} {authority}");
     }
 }

@@ -5,22 +5,22 @@
 //! the signer's certificate was issued by a CA that the site trusts.
 
 mod certificate;
-mod fault;
+mod error;
 mod lsc;
 
-use self::certificate::Certificate;
-pub use self::fault::{Program, SiteFault};
+use self::certificate::ParsedCertificate;
+pub use self::error::{VomsLibrary, SiteVerificationError};
 use crate::der::id;
-use crate::{AttributeCertificate, Malformed, Name};
+use crate::{AttributeCertificate, DerError, X500Name};
 
 /// The tolerated clock skew between a site and the VO, in seconds.
-const SKEW: i64 = 300;
+const MAX_CLOCK_SKEW_SECS: i64 = 300;
 /// The maximum length of a serial number that C++ software accepts, in bytes.
-const MAX_SERIAL: usize = 20;
+const MAX_SERIAL_BYTES: usize = 20;
 
 /// The files and the current time against which a site verifies an attribute certificate.
 #[derive(Clone, Copy, Debug)]
-pub struct Site<'a> {
+pub struct SiteContext<'a> {
     /// The site's current time, in seconds since the Unix epoch.
     pub now: i64,
     /// The DER-encoded certificate that the user presents: their own, not a proxy.
@@ -36,84 +36,84 @@ impl AttributeCertificate<'_> {
     ///
     /// # Errors
     /// When the holder's or the signer's certificate cannot be parsed.
-    pub fn faults(&self, program: Program, site: &Site<'_>) -> Result<Vec<SiteFault>, Malformed> {
-        let mut faults = Vec::new();
-        let mut check = |holds: bool, fault: SiteFault| {
-            if !holds {
-                faults.push(fault);
+    pub fn list_site_errors(&self, library: VomsLibrary, site: &SiteContext<'_>) -> Result<Vec<SiteVerificationError>, DerError> {
+        let mut errors = Vec::new();
+        let mut check = |condition: bool, error: SiteVerificationError| {
+            if !condition {
+                errors.push(error);
             }
         };
-        check(self.not_before < site.now + SKEW, SiteFault::NotYetValid(self.not_before - site.now));
-        check(self.not_after > site.now - SKEW, SiteFault::Ended(site.now - self.not_after));
-        self.check_holder(program, &Certificate::read(site.holder)?, &mut check);
-        self.check_extensions(program, &mut check);
-        let named = site.host.is_none_or(|host| self.targets.is_empty() || self.targets.contains(&host));
-        check(named, SiteFault::OtherTarget(self.targets.join(", ")));
+        check(self.not_before < site.now + MAX_CLOCK_SKEW_SECS, SiteVerificationError::NotYetValid(self.not_before - site.now));
+        check(self.not_after > site.now - MAX_CLOCK_SKEW_SECS, SiteVerificationError::Expired(site.now - self.not_after));
+        self.check_holder(library, &ParsedCertificate::parse(site.holder)?, &mut check);
+        self.check_extensions(library, &mut check);
+        let is_target = site.host.is_none_or(|host| self.targets.is_empty() || self.targets.contains(&host));
+        check(is_target, SiteVerificationError::TargetMismatch(self.targets.join(", ")));
         match self.vo_and_host() {
-            None => check(false, SiteFault::Authority(self.authority.to_owned())),
+            None => check(false, SiteVerificationError::InvalidPolicyAuthority(self.policy_authority.to_owned())),
             Some((vo, host)) => {
-                let outside = self.fqans.iter().find(|fqan| !is_of(vo, fqan));
-                check(outside.is_none(), SiteFault::OtherVo(outside.copied().unwrap_or_default().to_owned()));
+                let foreign_fqan = self.fqans.iter().find(|fqan| !is_in_vo(vo, fqan));
+                check(foreign_fqan.is_none(), SiteVerificationError::ForeignFqan(foreign_fqan.copied().unwrap_or_default().to_owned()));
                 check(
                     site.lsc.is_some(),
-                    SiteFault::NoLsc { file: format!("{vo}/{host}.lsc"), lines: self.lsc_lines()? },
+                    SiteVerificationError::MissingLsc { file: format!("{vo}/{host}.lsc"), lines: self.format_lsc_lines()? },
                 );
             }
         }
-        if program == Program::Cpp {
-            check(self.serial.len() <= MAX_SERIAL, SiteFault::LongSerial);
+        if library == VomsLibrary::Cpp {
+            check(self.serial.len() <= MAX_SERIAL_BYTES, SiteVerificationError::SerialTooLong);
         }
         let Some(first) = self.signers.first() else {
-            check(false, SiteFault::NoSigner);
-            return Ok(faults);
+            check(false, SiteVerificationError::MissingSigner);
+            return Ok(errors);
         };
-        let signer = Certificate::read(first)?;
-        check(signer.subject == self.issuer, SiteFault::OtherIssuer);
-        check(signer.is_key(program, self.signer_key), SiteFault::OtherKey);
-        check(program == Program::Cpp || signer.is_rsa(), SiteFault::NotRsa);
-        check(signer.signed(self), SiteFault::Signature);
+        let signer = ParsedCertificate::parse(first)?;
+        check(signer.subject == self.issuer, SiteVerificationError::IssuerMismatch);
+        check(signer.matches_key_id(library, self.signer_key_id), SiteVerificationError::KeyIdentifierMismatch);
+        check(library == VomsLibrary::Cpp || signer.is_rsa(), SiteVerificationError::NotRsa);
+        check(signer.has_signed(self), SiteVerificationError::InvalidSignature);
         if let Some(text) = site.lsc {
-            check(lsc::matches(program, text, &self.signers)?, SiteFault::OtherLsc { lines: self.lsc_lines()? });
+            check(lsc::matches(library, text, &self.signers)?, SiteVerificationError::LscMismatch { lines: self.format_lsc_lines()? });
         }
-        Ok(faults)
+        Ok(errors)
     }
 
     /// Returns the contents of the `.lsc` file that matches the signers in the certificate.
     ///
     /// # Errors
     /// When a signer's certificate cannot be parsed.
-    pub fn lsc_lines(&self) -> Result<String, Malformed> {
+    pub fn format_lsc_lines(&self) -> Result<String, DerError> {
         let lines = |der: &&[u8]| {
-            let signer = Certificate::read(der)?;
-            Ok(crate::lsc(&Name::from_der(signer.subject)?, &Name::from_der(signer.issuer)?))
+            let signer = ParsedCertificate::parse(der)?;
+            Ok(crate::format_lsc(&X500Name::from_der(signer.subject)?, &X500Name::from_der(signer.issuer)?))
         };
         self.signers.iter().map(lines).collect()
     }
 
-    fn check_holder(&self, program: Program, person: &Certificate<'_>, check: &mut impl FnMut(bool, SiteFault)) {
-        let text = |der| Name::from_der(der).map(|name| name.slash()).unwrap_or_default();
-        let fault = SiteFault::OtherHolder { certificate: text(self.holder), person: text(person.subject) };
+    fn check_holder(&self, library: VomsLibrary, user: &ParsedCertificate<'_>, check: &mut impl FnMut(bool, SiteVerificationError)) {
+        let text = |der| X500Name::from_der(der).map(|name| name.to_openssl()).unwrap_or_default();
+        let error = SiteVerificationError::HolderMismatch { certificate: text(self.holder), user: text(user.subject) };
         // C++ software accepts both the subject, which VOMS servers write, and the issuer, which RFC 5755 requires.
-        check(self.holder == person.subject || (program == Program::Cpp && self.holder == person.issuer), fault);
-        check(program == Program::Java || self.holder_serial == person.serial, SiteFault::OtherSerial);
+        check(self.holder == user.subject || (library == VomsLibrary::Cpp && self.holder == user.issuer), error);
+        check(library == VomsLibrary::Java || self.holder_serial == user.serial, SiteVerificationError::HolderSerialMismatch);
     }
 
-    fn check_extensions(&self, program: Program, check: &mut impl FnMut(bool, SiteFault)) {
-        let find = |kind: &[u8]| self.extensions.iter().find(|one| one.kind == kind);
+    fn check_extensions(&self, library: VomsLibrary, check: &mut impl FnMut(bool, SiteVerificationError)) {
+        let find = |oid: &[u8]| self.extensions.iter().find(|extension| extension.encoded_oid == oid);
         // Java software does not need the first extension, but fails without the second.
         check(
-            program == Program::Java || find(id::NO_REVOCATION_AVAILABLE).is_some(),
-            SiteFault::Missing("noRevAvail"),
+            library == VomsLibrary::Java || find(id::NO_REVOCATION_AVAILABLE).is_some(),
+            SiteVerificationError::MissingExtension("noRevAvail"),
         );
-        check(find(id::AUTHORITY_KEY).is_some(), SiteFault::Missing("authorityKeyIdentifier"));
-        for one in self.extensions.iter().filter(|one| one.critical && one.kind != id::TARGETS) {
-            check(false, SiteFault::Critical(one.id()));
+        check(find(id::AUTHORITY_KEY).is_some(), SiteVerificationError::MissingExtension("authorityKeyIdentifier"));
+        for extension in self.extensions.iter().filter(|extension| extension.critical && extension.encoded_oid != id::TARGETS) {
+            check(false, SiteVerificationError::UnknownCriticalExtension(extension.oid()));
         }
     }
 }
 
 /// Returns whether a group or role belongs to the VO.
-fn is_of(vo: &str, fqan: &str) -> bool {
+fn is_in_vo(vo: &str, fqan: &str) -> bool {
     let rest = fqan.strip_prefix('/').and_then(|fqan| fqan.strip_prefix(vo));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }

@@ -2,20 +2,20 @@ use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
 use super::*;
-use crate::{Content, SerialNumber, Signer};
+use crate::{AttributeCertificateContent, SerialNumber, AttributeCertificateSigner};
 
 const SAMPLE: &[u8] = include_bytes!("../../testdata/java_ga_targets.der");
 const RFC_HOLDER: &[u8] = include_bytes!("../../testdata/cserver_newformat.der");
 const LSC: &str = "/C=IT/O=Test Grid/CN=voms.test.example\n/C=IT/O=Test Grid/CN=Test Grid CA\n";
-const BOTH: [Program; 2] = [Program::Cpp, Program::Java];
+const LIBRARIES: [VomsLibrary; 2] = [VomsLibrary::Cpp, VomsLibrary::Java];
 
 fn alice() -> CertificateDer<'static> {
     CertificateDer::from_pem_slice(include_bytes!("../../../../tests/voms/pki/user.cert.pem")).unwrap()
 }
 
 /// Returns a site that accepts the sample certificates.
-fn site<'a>(sample: &AttributeCertificate<'_>, alice: &'a [u8]) -> Site<'a> {
-    Site { now: sample.not_before, holder: alice, lsc: Some(LSC), host: Some("se01.test.example") }
+fn site<'a>(sample: &AttributeCertificate<'_>, alice: &'a [u8]) -> SiteContext<'a> {
+    SiteContext { now: sample.not_before, holder: alice, lsc: Some(LSC), host: Some("se01.test.example") }
 }
 
 #[test]
@@ -26,87 +26,87 @@ fn certificates_of_other_servers_are_accepted() {
         include_bytes!("../../testdata/cserver_groups_short.der"),
         include_bytes!("../../testdata/cserver_role_long.der"),
     ] {
-        let read = AttributeCertificate::read(der).unwrap();
-        for program in BOTH {
-            assert_eq!(read.faults(program, &site(&read, &alice())), Ok(vec![]), "{program:?}");
+        let parsed = AttributeCertificate::from_der(der).unwrap();
+        for library in LIBRARIES {
+            assert_eq!(parsed.list_site_errors(library, &site(&parsed, &alice())), Ok(vec![]), "{library:?}");
         }
-        assert_eq!(read.lsc_lines().unwrap(), LSC);
+        assert_eq!(parsed.format_lsc_lines().unwrap(), LSC);
     }
 }
 
 #[test]
-fn a_holder_by_issuer_is_refused_by_java_programs() {
-    let read = AttributeCertificate::read(RFC_HOLDER).unwrap();
-    let fault = SiteFault::OtherHolder {
+fn holder_identified_by_issuer_is_rejected_by_java() {
+    let parsed = AttributeCertificate::from_der(RFC_HOLDER).unwrap();
+    let error = SiteVerificationError::HolderMismatch {
         certificate: "/C=IT/O=Test Grid/CN=Test Grid CA".to_owned(),
-        person: "/C=IT/O=Test Grid/CN=Alice Example".to_owned(),
+        user: "/C=IT/O=Test Grid/CN=Alice Example".to_owned(),
     };
-    assert_eq!(read.faults(Program::Java, &site(&read, &alice())), Ok(vec![fault]));
-    assert_eq!(read.faults(Program::Cpp, &site(&read, &alice())), Ok(vec![]));
+    assert_eq!(parsed.list_site_errors(VomsLibrary::Java, &site(&parsed, &alice())), Ok(vec![error]));
+    assert_eq!(parsed.list_site_errors(VomsLibrary::Cpp, &site(&parsed, &alice())), Ok(vec![]));
 }
 
 #[test]
-fn a_certificate_of_somebody_else_is_refused() {
-    let read = AttributeCertificate::read(SAMPLE).unwrap();
+fn certificate_of_another_user_is_rejected() {
+    let parsed = AttributeCertificate::from_der(SAMPLE).unwrap();
     let other = CertificateDer::from_pem_slice(include_bytes!("../../../../tests/voms/pki/host.cert.pem")).unwrap();
-    for (program, faults) in [(Program::Cpp, 2), (Program::Java, 1)] {
-        assert_eq!(read.faults(program, &site(&read, &other)).unwrap().len(), faults);
+    for (library, errors) in [(VomsLibrary::Cpp, 2), (VomsLibrary::Java, 1)] {
+        assert_eq!(parsed.list_site_errors(library, &site(&parsed, &other)).unwrap().len(), errors);
     }
 }
 
 #[test]
-fn a_site_says_what_it_misses() {
-    let sample = AttributeCertificate::read(SAMPLE).unwrap();
+fn site_errors_are_reported_with_their_cause() {
+    let sample = AttributeCertificate::from_der(SAMPLE).unwrap();
     let alice = alice();
     let good = site(&sample, &alice);
-    let other_lsc = SiteFault::OtherLsc { lines: LSC.to_owned() };
-    let no_lsc = SiteFault::NoLsc { file: "test.vo/voms.test.example.lsc".to_owned(), lines: LSC.to_owned() };
-    let targets = SiteFault::OtherTarget("se01.test.example, se02.test.example".to_owned());
+    let other_lsc = SiteVerificationError::LscMismatch { lines: LSC.to_owned() };
+    let no_lsc = SiteVerificationError::MissingLsc { file: "test.vo/voms.test.example.lsc".to_owned(), lines: LSC.to_owned() };
+    let targets = SiteVerificationError::TargetMismatch("se01.test.example, se02.test.example".to_owned());
     let twice = format!("{LSC}{LSC}");
     let chains = format!("/CN=x\n/CN=y\n------ NEXT CHAIN ------\n{LSC}");
     let lower = LSC.to_lowercase();
     let quoted = "\"/C=IT/O=Test Grid/CN=voms.test.example\"\n\"/C=IT/O=Test Grid/CN=Test Grid CA\"\n";
     for (site, cpp, java) in [
-        (Site { now: good.now - 299, ..good }, None, None),
-        (Site { now: good.now - 300, ..good }, Some(SiteFault::NotYetValid(300)), Some(SiteFault::NotYetValid(300))),
-        (Site { now: sample.not_after + 299, ..good }, None, None),
-        (Site { now: sample.not_after + 300, ..good }, Some(SiteFault::Ended(300)), Some(SiteFault::Ended(300))),
-        (Site { host: Some("other.example"), ..good }, Some(targets.clone()), Some(targets)),
-        (Site { host: None, ..good }, None, None),
-        (Site { lsc: None, ..good }, Some(no_lsc.clone()), Some(no_lsc)),
-        (Site { lsc: Some("/CN=x\n/CN=y\n"), ..good }, Some(other_lsc.clone()), Some(other_lsc.clone())),
-        (Site { lsc: Some(&twice), ..good }, None, Some(other_lsc.clone())),
-        (Site { lsc: Some(&chains), ..good }, None, Some(other_lsc.clone())),
-        (Site { lsc: Some(&lower), ..good }, Some(other_lsc.clone()), None),
-        (Site { lsc: Some(quoted), ..good }, None, Some(other_lsc.clone())),
+        (SiteContext { now: good.now - 299, ..good }, None, None),
+        (SiteContext { now: good.now - 300, ..good }, Some(SiteVerificationError::NotYetValid(300)), Some(SiteVerificationError::NotYetValid(300))),
+        (SiteContext { now: sample.not_after + 299, ..good }, None, None),
+        (SiteContext { now: sample.not_after + 300, ..good }, Some(SiteVerificationError::Expired(300)), Some(SiteVerificationError::Expired(300))),
+        (SiteContext { host: Some("other.example"), ..good }, Some(targets.clone()), Some(targets)),
+        (SiteContext { host: None, ..good }, None, None),
+        (SiteContext { lsc: None, ..good }, Some(no_lsc.clone()), Some(no_lsc)),
+        (SiteContext { lsc: Some("/CN=x\n/CN=y\n"), ..good }, Some(other_lsc.clone()), Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&twice), ..good }, None, Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&chains), ..good }, None, Some(other_lsc.clone())),
+        (SiteContext { lsc: Some(&lower), ..good }, Some(other_lsc.clone()), None),
+        (SiteContext { lsc: Some(quoted), ..good }, None, Some(other_lsc.clone())),
     ] {
-        assert_eq!(sample.faults(Program::Cpp, &site), Ok(cpp.into_iter().collect()), "{site:?}");
-        assert_eq!(sample.faults(Program::Java, &site), Ok(java.into_iter().collect()), "{site:?}");
+        assert_eq!(sample.list_site_errors(VomsLibrary::Cpp, &site), Ok(cpp.into_iter().collect()), "{site:?}");
+        assert_eq!(sample.list_site_errors(VomsLibrary::Java, &site), Ok(java.into_iter().collect()), "{site:?}");
     }
 }
 
 #[test]
-fn a_changed_certificate_is_refused() {
-    let place = SAMPLE.windows(5).position(|part| part == b"alice").unwrap();
+fn modified_certificate_is_rejected() {
+    let index = SAMPLE.windows(5).position(|part| part == b"alice").unwrap();
     let mut changed = SAMPLE.to_vec();
-    changed[place] = b'A';
-    let read = AttributeCertificate::read(&changed).unwrap();
-    for program in BOTH {
-        assert_eq!(read.faults(program, &site(&read, &alice())), Ok(vec![SiteFault::Signature]));
+    changed[index] = b'A';
+    let parsed = AttributeCertificate::from_der(&changed).unwrap();
+    for library in LIBRARIES {
+        assert_eq!(parsed.list_site_errors(library, &site(&parsed, &alice())), Ok(vec![SiteVerificationError::InvalidSignature]));
     }
 }
 
 /// If the signer's name contains a slash, no `.lsc` file satisfies both libraries.
 #[test]
-fn a_slash_in_the_name_needs_two_files() {
+fn slash_in_the_name_needs_two_lsc_files() {
     let key = include_str!("../../../../tests/voms/pki/host.key.pem");
     let chain = include_str!("../../testdata/slash.cert.pem");
-    let signer = Signer::new(chain.as_bytes(), key.as_bytes()).unwrap();
-    let sample = AttributeCertificate::read(SAMPLE).unwrap();
-    let issued = signer.issue(&Content {
+    let signer = AttributeCertificateSigner::new(chain.as_bytes(), key.as_bytes()).unwrap();
+    let sample = AttributeCertificate::from_der(SAMPLE).unwrap();
+    let issued = signer.issue(&AttributeCertificateContent {
         holder: sample.holder,
         holder_serial: sample.holder_serial,
-        authority: sample.authority,
+        policy_authority: sample.policy_authority,
         fqans: &["/test.vo".to_owned()],
         attributes: &[],
         targets: &[],
@@ -115,14 +115,14 @@ fn a_slash_in_the_name_needs_two_files() {
         not_after: sample.not_after,
     });
     let der = issued.unwrap().der;
-    let read = AttributeCertificate::read(&der).unwrap();
-    let lsc = read.lsc_lines().unwrap();
+    let parsed = AttributeCertificate::from_der(&der).unwrap();
+    let lsc = parsed.format_lsc_lines().unwrap();
     assert_eq!(lsc, "/O=Lab/CN=host\\/voms.lab.example\n/O=Lab/CN=host\\/voms.lab.example\n");
     let earlier = lsc.replace('\\', "");
     let alice = alice();
     for (text, cpp, java) in [(&lsc, 0, 1), (&earlier, 1, 0)] {
-        let site = Site { lsc: Some(text), ..site(&read, &alice) };
-        let faults = BOTH.map(|program| read.faults(program, &site).unwrap().len());
-        assert_eq!(faults, [cpp, java], "{text}");
+        let site = SiteContext { lsc: Some(text), ..site(&parsed, &alice) };
+        let errors = LIBRARIES.map(|library| parsed.list_site_errors(library, &site).unwrap().len());
+        assert_eq!(errors, [cpp, java], "{text}");
     }
 }

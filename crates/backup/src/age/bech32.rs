@@ -4,25 +4,25 @@ use zeroize::Zeroizing;
 
 const SYMBOLS: &[u8; 32] = b"qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 const GENERATORS: [u32; 5] = [0x3b6a_57b2, 0x2650_8e6d, 0x1ea1_19fa, 0x3d42_33dd, 0x2a14_62b3];
-const CHECKSUM: usize = 6;
+const CHECKSUM_LEN: usize = 6;
 
 /// Encodes bytes as lower-case Bech32. The result may be secret.
 pub(super) fn encode(prefix: &str, bytes: &[u8]) -> Zeroizing<String> {
-    let mut values = Zeroizing::new(Vec::with_capacity(bytes.len() * 8 / 5 + 1 + CHECKSUM));
-    let (mut held, mut bits) = (0_u32, 0);
+    let mut values = Zeroizing::new(Vec::with_capacity(bytes.len() * 8 / 5 + 1 + CHECKSUM_LEN));
+    let (mut buffer, mut bits) = (0_u32, 0);
     for byte in bytes {
-        held = held << 8 | u32::from(*byte);
+        buffer = buffer << 8 | u32::from(*byte);
         bits += 8;
         while bits >= 5 {
             bits -= 5;
-            values.push(low(held >> bits));
+            values.push(low_five_bits(buffer >> bits));
         }
     }
     if bits > 0 {
-        values.push(low(held << (5 - bits)));
+        values.push(low_five_bits(buffer << (5 - bits)));
     }
-    let sum = checksum(prefix, values.iter().copied().chain([0; CHECKSUM])) ^ 1;
-    values.extend([25, 20, 15, 10, 5, 0].map(|shift| low(sum >> shift)));
+    let sum = checksum(prefix, values.iter().copied().chain([0; CHECKSUM_LEN])) ^ 1;
+    values.extend([25, 20, 15, 10, 5, 0].map(|shift| low_five_bits(sum >> shift)));
 
     // Allocate the final size up front, so that no reallocation leaves a copy in memory.
     let mut text = Zeroizing::new(String::with_capacity(prefix.len() + 1 + values.len()));
@@ -40,22 +40,22 @@ pub(super) fn decode(prefix: &str, text: &str) -> Option<Vec<u8>> {
     if checksum(prefix, values.iter().copied()) != 1 {
         return None;
     }
-    let values = values.get(..values.len().checked_sub(CHECKSUM)?)?;
+    let values = values.get(..values.len().checked_sub(CHECKSUM_LEN)?)?;
     let mut bytes = Vec::new();
-    let (mut held, mut bits) = (0_u32, 0);
+    let (mut buffer, mut bits) = (0_u32, 0);
     for value in values {
-        held = held << 5 | u32::from(*value);
+        buffer = buffer << 5 | u32::from(*value);
         bits += 5;
         if bits >= 8 {
             bits -= 8;
-            bytes.push((held >> bits).to_le_bytes()[0]);
+            bytes.push((buffer >> bits).to_le_bytes()[0]);
         }
     }
     // The padding must be shorter than one symbol and all zero.
-    (bits < 5 && held & ((1 << bits) - 1) == 0).then_some(bytes)
+    (bits < 5 && buffer & ((1 << bits) - 1) == 0).then_some(bytes)
 }
 
-fn low(value: u32) -> u8 {
+fn low_five_bits(value: u32) -> u8 {
     value.to_le_bytes()[0] & 31
 }
 

@@ -4,67 +4,67 @@ use std::io::{self, BufRead, Read};
 
 use aws_lc_rs::aead::{Aad, LessSafeKey};
 
-use super::{AgeError, CHUNK, Identity, TAG, chunk_nonce, header, payload_cipher};
+use super::{AgeError, CHUNK_BYTES, AgeIdentity, TAG_BYTES, chunk_nonce, header, payload_cipher};
 
 /// Reads the plaintext of an age file. It returns only authenticated bytes, and reports end of file only after the
 /// file's last chunk.
 pub(crate) struct Decryptor<R> {
-    from: R,
+    reader: R,
     key: LessSafeKey,
     /// The number of chunks read so far.
     counter: u64,
     sealed: Vec<u8>,
     plain: Vec<u8>,
     /// The number of bytes of `plain` already returned.
-    given: usize,
-    state: State,
+    consumed: usize,
+    state: DecryptorState,
 }
 
 #[derive(Clone, Copy)]
-enum State {
+enum DecryptorState {
     Reading,
-    Ended,
+    Finished,
     /// Further reads return the same error.
     Failed(AgeError),
 }
 
 impl<R: BufRead> Decryptor<R> {
     /// Reads the header. A format error is returned as an [`AgeError`] wrapped in the [`io::Error`].
-    pub(crate) fn new(mut from: R, identities: &[&Identity]) -> io::Result<Self> {
-        let file_key = header::read(&mut from, identities)?;
+    pub(crate) fn new(mut reader: R, identities: &[&AgeIdentity]) -> io::Result<Self> {
+        let file_key = header::read(&mut reader, identities)?;
         let mut nonce = [0; 16];
-        from.read_exact(&mut nonce).map_err(|error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => AgeError::Cut.into(),
+        reader.read_exact(&mut nonce).map_err(|error| match error.kind() {
+            io::ErrorKind::UnexpectedEof => AgeError::Truncated.into(),
             _ => error,
         })?;
         let key = payload_cipher(&file_key, &nonce).map_err(AgeError::from)?;
-        let (sealed, plain) = (Vec::with_capacity(CHUNK + TAG), Vec::with_capacity(CHUNK));
-        Ok(Self { from, key, counter: 0, sealed, plain, given: 0, state: State::Reading })
+        let (sealed, plain) = (Vec::with_capacity(CHUNK_BYTES + TAG_BYTES), Vec::with_capacity(CHUNK_BYTES));
+        Ok(Self { reader, key, counter: 0, sealed, plain, consumed: 0, state: DecryptorState::Reading })
     }
 
     fn next_chunk(&mut self) -> io::Result<()> {
         self.sealed.clear();
-        self.from.by_ref().take((CHUNK + TAG) as u64).read_to_end(&mut self.sealed)?;
-        let last = self.from.fill_buf()?.is_empty();
-        let opened = self.open(last);
-        self.given = 0;
-        self.state = match opened {
+        self.reader.by_ref().take((CHUNK_BYTES + TAG_BYTES) as u64).read_to_end(&mut self.sealed)?;
+        let last = self.reader.fill_buf()?.is_empty();
+        let result = self.decrypt_chunk(last);
+        self.consumed = 0;
+        self.state = match result {
             // Only an empty file ends with an empty chunk.
-            Ok(()) if last && self.plain.is_empty() && self.counter > 0 => State::Failed(AgeError::Chunk),
-            Ok(()) if last => State::Ended,
-            Ok(()) => State::Reading,
-            Err(error) => State::Failed(error),
+            Ok(()) if last && self.plain.is_empty() && self.counter > 0 => DecryptorState::Failed(AgeError::InvalidChunk),
+            Ok(()) if last => DecryptorState::Finished,
+            Ok(()) => DecryptorState::Reading,
+            Err(error) => DecryptorState::Failed(error),
         };
         self.counter += 1;
-        if let State::Failed(error) = self.state {
+        if let DecryptorState::Failed(error) = self.state {
             self.plain.clear();
             return Err(error.into());
         }
         Ok(())
     }
 
-    fn open(&mut self, last: bool) -> Result<(), AgeError> {
-        let length = self.sealed.len().checked_sub(TAG).ok_or(AgeError::Cut)?;
+    fn decrypt_chunk(&mut self, last: bool) -> Result<(), AgeError> {
+        let length = self.sealed.len().checked_sub(TAG_BYTES).ok_or(AgeError::Truncated)?;
         let (text, tag) = self.sealed.split_at(length);
         self.plain.resize(length, 0);
         let mut open = |last| {
@@ -74,26 +74,26 @@ impl<R: BufRead> Decryptor<R> {
         match (open(last), last) {
             (true, _) => Ok(()),
             // The chunk decrypts with the opposite last-chunk flag, so the file was truncated or extended.
-            (false, true) if open(false) => Err(AgeError::Cut),
-            (false, false) if open(true) => Err(AgeError::Trailing),
-            (false, _) => Err(AgeError::Chunk),
+            (false, true) if open(false) => Err(AgeError::Truncated),
+            (false, false) if open(true) => Err(AgeError::TrailingData),
+            (false, _) => Err(AgeError::InvalidChunk),
         }
     }
 }
 
 impl<R: BufRead> Read for Decryptor<R> {
-    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         loop {
-            let mut waiting = self.plain.get(self.given..).unwrap_or_default();
-            if !waiting.is_empty() || into.is_empty() {
-                let count = waiting.read(into)?;
-                self.given += count;
+            let mut pending = self.plain.get(self.consumed..).unwrap_or_default();
+            if !pending.is_empty() || buf.is_empty() {
+                let count = pending.read(buf)?;
+                self.consumed += count;
                 return Ok(count);
             }
             match self.state {
-                State::Reading => self.next_chunk()?,
-                State::Ended => return Ok(0),
-                State::Failed(error) => return Err(error.into()),
+                DecryptorState::Reading => self.next_chunk()?,
+                DecryptorState::Finished => return Ok(0),
+                DecryptorState::Failed(error) => return Err(error.into()),
             }
         }
     }

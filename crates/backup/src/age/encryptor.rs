@@ -6,12 +6,12 @@ use aws_lc_rs::aead::{Aad, LessSafeKey};
 use aws_lc_rs::rand;
 use zeroize::Zeroizing;
 
-use super::{AgeError, CHUNK, Recipient, TAG, chunk_nonce, header, payload_cipher};
+use super::{AgeError, CHUNK_BYTES, AgeRecipient, TAG_BYTES, chunk_nonce, header, payload_cipher};
 use crate::key::CryptoError;
 
 /// Encrypts the data written to it. Without a call to [`Encryptor::finish`], readers report the file as truncated.
 pub(crate) struct Encryptor<W> {
-    to: W,
+    writer: W,
     key: LessSafeKey,
     /// The number of chunks written so far.
     counter: u64,
@@ -20,34 +20,34 @@ pub(crate) struct Encryptor<W> {
 
 impl<W: Write> Encryptor<W> {
     /// Writes the header.
-    pub(crate) fn new(mut to: W, recipients: &[Recipient]) -> io::Result<Self> {
-        let failed = |_| AgeError::Crypto(CryptoError);
+    pub(crate) fn new(mut writer: W, recipients: &[AgeRecipient]) -> io::Result<Self> {
+        let to_crypto_error = |_| AgeError::Crypto(CryptoError);
         let mut file_key = Zeroizing::new([0; 16]);
         let mut nonce = [0; 16];
-        rand::fill(file_key.as_mut()).map_err(failed)?;
-        rand::fill(&mut nonce).map_err(failed)?;
+        rand::fill(file_key.as_mut()).map_err(to_crypto_error)?;
+        rand::fill(&mut nonce).map_err(to_crypto_error)?;
         let header = header::write(&file_key, recipients).map_err(AgeError::from)?;
         let key = payload_cipher(&file_key, &nonce).map_err(AgeError::from)?;
-        to.write_all(header.as_bytes())?;
-        to.write_all(&nonce)?;
-        Ok(Self { to, key, counter: 0, chunk: Vec::with_capacity(CHUNK + TAG) })
+        writer.write_all(header.as_bytes())?;
+        writer.write_all(&nonce)?;
+        Ok(Self { writer, key, counter: 0, chunk: Vec::with_capacity(CHUNK_BYTES + TAG_BYTES) })
     }
 
     pub(crate) fn get_ref(&self) -> &W {
-        &self.to
+        &self.writer
     }
 
     /// Writes the last chunk.
     pub(crate) fn finish(mut self) -> io::Result<W> {
-        self.seal(true)?;
-        Ok(self.to)
+        self.encrypt_chunk(true)?;
+        Ok(self.writer)
     }
 
-    fn seal(&mut self, last: bool) -> io::Result<()> {
+    fn encrypt_chunk(&mut self, last: bool) -> io::Result<()> {
         let nonce = chunk_nonce(self.counter, last);
         let sealed = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut self.chunk);
         sealed.map_err(|_| AgeError::Crypto(CryptoError))?;
-        self.to.write_all(&self.chunk)?;
+        self.writer.write_all(&self.chunk)?;
         self.chunk.clear();
         self.counter += 1;
         Ok(())
@@ -57,16 +57,16 @@ impl<W: Write> Encryptor<W> {
 impl<W: Write> Write for Encryptor<W> {
     fn write(&mut self, plain: &[u8]) -> io::Result<usize> {
         // Encrypt a full chunk only when more data follows: the last chunk may be full, but not empty.
-        if self.chunk.len() == CHUNK && !plain.is_empty() {
-            self.seal(false)?;
+        if self.chunk.len() == CHUNK_BYTES && !plain.is_empty() {
+            self.encrypt_chunk(false)?;
         }
-        let taken = plain.get(..CHUNK - self.chunk.len()).unwrap_or(plain);
-        self.chunk.extend_from_slice(taken);
-        Ok(taken.len())
+        let accepted = plain.get(..CHUNK_BYTES - self.chunk.len()).unwrap_or(plain);
+        self.chunk.extend_from_slice(accepted);
+        Ok(accepted.len())
     }
 
     /// Flushes only the inner writer. Chunks have a fixed size, so a partial chunk cannot be written yet.
     fn flush(&mut self) -> io::Result<()> {
-        self.to.flush()
+        self.writer.flush()
     }
 }

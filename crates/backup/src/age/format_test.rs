@@ -2,34 +2,34 @@ use std::io::{Read as _, Write as _};
 
 use super::*;
 
-fn identity(byte: u8) -> Identity {
-    Identity::new(Zeroizing::new([byte; 32])).unwrap()
+fn identity(byte: u8) -> AgeIdentity {
+    AgeIdentity::new(Zeroizing::new([byte; 32])).unwrap()
 }
 
-fn seal(plain: &[u8], recipients: &[Recipient]) -> Vec<u8> {
+fn seal(plain: &[u8], recipients: &[AgeRecipient]) -> Vec<u8> {
     let mut sealed = Encryptor::new(Vec::new(), recipients).unwrap();
     sealed.write_all(plain).unwrap();
     sealed.finish().unwrap()
 }
 
-fn open(sealed: &[u8], identity: &Identity) -> Result<Vec<u8>, AgeError> {
+fn open(sealed: &[u8], identity: &AgeIdentity) -> Result<Vec<u8>, AgeError> {
     let mut plain = Vec::new();
     let read = Decryptor::new(sealed, &[identity]).and_then(|mut from| from.read_to_end(&mut plain));
     read.map(|_| plain).map_err(|error| *error.get_ref().unwrap().downcast_ref().unwrap())
 }
 
 /// Returns the offset of the payload's first chunk.
-fn payload(sealed: &[u8]) -> usize {
+fn payload_offset(sealed: &[u8]) -> usize {
     let code = sealed.windows(4).position(|four| four == b"\n---").unwrap();
     code + 2 + sealed[code + 1..].iter().position(|byte| *byte == b'\n').unwrap() + 16
 }
 
 #[test]
-fn keys_are_written_as_age_writes_them() {
+fn keys_are_encoded_like_age() {
     // The example from the specification.
     let secret = "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX";
     let public = "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj";
-    assert_eq!(identity(0x42).text().as_str(), secret);
+    assert_eq!(identity(0x42).to_secret_string().as_str(), secret);
     assert_eq!(identity(0x42).recipient().to_string(), public);
     for text in [public, &public.to_uppercase(), &format!(" A{}\r\n {}\t", &public[1..30], &public[30..])] {
         assert_eq!(text.parse(), Ok(identity(0x42).recipient()), "{text}");
@@ -37,37 +37,37 @@ fn keys_are_written_as_age_writes_them() {
 }
 
 #[test]
-fn what_is_no_recipient_says_why() {
-    let secret = identity(7).text();
-    let error = secret.parse::<Recipient>().unwrap_err();
-    assert_eq!(error, RecipientError::Secret);
+fn invalid_recipient_is_rejected_with_a_reason() {
+    let secret = identity(7).to_secret_string();
+    let error = secret.parse::<AgeRecipient>().unwrap_err();
+    assert_eq!(error, AgeRecipientError::SecretKey);
     assert!(!error.to_string().to_uppercase().contains(&secret[20..]));
     let public = identity(7).recipient().to_string();
     for at in 4..public.len() {
         let other = if &public[at..=at] == "q" { "p" } else { "q" };
         let wrong = format!("{}{other}{}", &public[..at], &public[at + 1..]);
-        assert_eq!(wrong.parse::<Recipient>(), Err(RecipientError::Mistyped(wrong.clone())));
+        assert_eq!(wrong.parse::<AgeRecipient>(), Err(AgeRecipientError::ChecksumMismatch(wrong.clone())));
     }
     for wrong in ["", "age", "ssh-ed25519 AAAA", "age1yubikey1qqqq", "age1pq1qqqqq"] {
-        assert_eq!(wrong.parse::<Recipient>(), Err(RecipientError::Kind(wrong.to_owned())));
+        assert_eq!(wrong.parse::<AgeRecipient>(), Err(AgeRecipientError::UnsupportedType(wrong.to_owned())));
     }
-    assert!(matches!("age1é".parse::<Recipient>(), Err(RecipientError::Mistyped(_))));
+    assert!(matches!("age1é".parse::<AgeRecipient>(), Err(AgeRecipientError::ChecksumMismatch(_))));
 }
 
 #[test]
-fn every_recipient_opens_it_and_nobody_else() {
+fn only_recipients_can_decrypt() {
     let recipients = [identity(1).recipient(), identity(2).recipient()];
-    for length in [0, 1, CHUNK - 1, CHUNK, CHUNK + 1, 3 * CHUNK] {
+    for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 3 * CHUNK_BYTES] {
         let plain: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
         let sealed = seal(&plain, &recipients);
         assert_eq!(open(&sealed, &identity(1)).as_deref(), Ok(plain.as_slice()));
         assert_eq!(open(&sealed, &identity(2)).as_deref(), Ok(plain.as_slice()));
-        assert_eq!(open(&sealed, &identity(3)), Err(AgeError::OtherKeys));
+        assert_eq!(open(&sealed, &identity(3)), Err(AgeError::NoMatchingKey));
     }
 }
 
 #[test]
-fn every_changed_or_missing_byte_is_found() {
+fn every_modified_or_missing_byte_is_detected() {
     let sealed = seal(b"plain", &[identity(1).recipient()]);
     for at in 0..sealed.len() {
         let mut changed = sealed.clone();
@@ -78,30 +78,30 @@ fn every_changed_or_missing_byte_is_found() {
 }
 
 #[test]
-fn chunks_stand_where_they_were_written() {
-    let sealed = seal(&vec![7; 3 * CHUNK + 5], &[identity(1).recipient()]);
-    let (head, chunks) = sealed.split_at(payload(&sealed));
-    let chunks: Vec<&[u8]> = chunks.chunks(CHUNK + TAG).collect();
+fn reordered_chunks_are_detected() {
+    let sealed = seal(&vec![7; 3 * CHUNK_BYTES + 5], &[identity(1).recipient()]);
+    let (head, chunks) = sealed.split_at(payload_offset(&sealed));
+    let chunks: Vec<&[u8]> = chunks.chunks(CHUNK_BYTES + TAG_BYTES).collect();
     assert_eq!(chunks.len(), 4);
     let of = |order: &[usize]| {
         let picked = order.iter().flat_map(|at| chunks[*at]).copied();
         open(&head.iter().copied().chain(picked).collect::<Vec<_>>(), &identity(1))
     };
-    assert_eq!(of(&[0, 1, 2, 3]).map(|plain| plain.len()), Ok(3 * CHUNK + 5));
-    assert_eq!(of(&[0, 1, 2]), Err(AgeError::Cut));
-    assert_eq!(of(&[]), Err(AgeError::Cut));
+    assert_eq!(of(&[0, 1, 2, 3]).map(|plain| plain.len()), Ok(3 * CHUNK_BYTES + 5));
+    assert_eq!(of(&[0, 1, 2]), Err(AgeError::Truncated));
+    assert_eq!(of(&[]), Err(AgeError::Truncated));
     for order in [&[1, 0, 2, 3][..], &[0, 2, 3], &[0, 1, 1, 2, 3], &[0, 1, 2, 3, 3], &[3]] {
-        assert_eq!(of(order), Err(AgeError::Chunk), "{order:?}");
+        assert_eq!(of(order), Err(AgeError::InvalidChunk), "{order:?}");
     }
-    let full = seal(&vec![7; CHUNK], &[identity(1).recipient()]);
-    assert_eq!(open(&[full, b"more".to_vec()].concat(), &identity(1)), Err(AgeError::Trailing));
+    let full = seal(&vec![7; CHUNK_BYTES], &[identity(1).recipient()]);
+    assert_eq!(open(&[full, b"more".to_vec()].concat(), &identity(1)), Err(AgeError::TrailingData));
 }
 
 #[test]
-fn other_files_are_named_for_what_they_are() {
+fn other_formats_and_versions_get_specific_errors() {
     assert_eq!(open(b"", &identity(1)), Err(AgeError::NotAge));
     assert_eq!(open(b"PK\x03\x04", &identity(1)), Err(AgeError::NotAge));
-    assert_eq!(open(b"age-encryption.org/v2\n", &identity(1)), Err(AgeError::Version));
+    assert_eq!(open(b"age-encryption.org/v2\n", &identity(1)), Err(AgeError::UnsupportedVersion));
     let endless = [b"age-encryption.org/v1\n-> ".to_vec(), vec![b'a'; 200_000]].concat();
-    assert_eq!(open(&endless, &identity(1)), Err(AgeError::Header));
+    assert_eq!(open(&endless, &identity(1)), Err(AgeError::InvalidHeader));
 }

@@ -4,41 +4,41 @@ use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
 use zeroize::Zeroizing;
 
-use super::{FileKey, Recipient, bech32, chunk_nonce, cipher};
+use super::{FileKey, AgeRecipient, bech32, chunk_nonce, new_cipher};
 use crate::key::CryptoError;
 
 /// An X25519 private key that decrypts age files.
 #[derive(Clone)]
-pub(crate) struct Identity {
+pub(crate) struct AgeIdentity {
     secret: Zeroizing<[u8; 32]>,
-    recipient: Recipient,
+    recipient: AgeRecipient,
 }
 
-impl Identity {
+impl AgeIdentity {
     pub(crate) fn new(secret: Zeroizing<[u8; 32]>) -> Result<Self, CryptoError> {
         let mut public = [0; 32];
         public.copy_from_slice(PrivateKey::from_private_key(&X25519, secret.as_ref())?.compute_public_key()?.as_ref());
-        Ok(Self { secret, recipient: Recipient(public) })
+        Ok(Self { secret, recipient: AgeRecipient(public) })
     }
 
-    pub(crate) fn recipient(&self) -> Recipient {
+    pub(crate) fn recipient(&self) -> AgeRecipient {
         self.recipient
     }
 
     /// Returns the key as `AGE-SECRET-KEY-1…`, the format that the `age` tool reads.
-    pub(crate) fn text(&self) -> Zeroizing<String> {
+    pub(crate) fn to_secret_string(&self) -> Zeroizing<String> {
         let mut text = bech32::encode("age-secret-key-", self.secret.as_ref());
         text.make_ascii_uppercase();
         text
     }
 
     /// Unwraps the file key of a stanza. Returns `None` if the stanza is for another recipient.
-    pub(super) fn unwrap(&self, share: &[u8; 32], body: &[u8; 32]) -> Result<Option<FileKey>, CryptoError> {
-        let own = PrivateKey::from_private_key(&X25519, self.secret.as_ref())?;
+    pub(super) fn unwrap_file_key(&self, share: &[u8; 32], body: &[u8; 32]) -> Result<Option<FileKey>, CryptoError> {
+        let private_key = PrivateKey::from_private_key(&X25519, self.secret.as_ref())?;
         let peer = UnparsedPublicKey::new(&X25519, share);
-        let key = agree(&own, peer, CryptoError, |secret| self.recipient.wrap_key(secret, share))?;
+        let key = agree(&private_key, peer, CryptoError, |secret| self.recipient.derive_wrap_key(secret, share))?;
         let mut body = Zeroizing::new(*body);
-        let opened = cipher(&key)?.open_in_place(chunk_nonce(0, false), Aad::empty(), body.as_mut());
+        let opened = new_cipher(&key)?.open_in_place(chunk_nonce(0, false), Aad::empty(), body.as_mut());
         Ok(opened.ok().and_then(|key| <[u8; 16]>::try_from(&*key).ok()).map(Zeroizing::new))
     }
 }

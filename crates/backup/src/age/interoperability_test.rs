@@ -18,26 +18,26 @@ open('theirs', 'wb').write(pyrage.encrypt(plain, [pyrage.x25519.Identity.generat
 ";
 
 #[test]
-fn another_implementation_opens_ours_and_we_open_its_files() {
+fn files_are_interoperable_with_pyrage() {
     let Some(python) = std::env::var_os("WOAD_PYTHON") else {
         assert!(std::env::var_os("WOAD_REQUIRE_ALL").is_none_or(|value| value != "1"), "WOAD_PYTHON is not set");
         eprintln!("not exercised: WOAD_PYTHON names no Python with pyrage");
         return;
     };
-    let folder = tempfile::tempdir().unwrap();
-    let identity = Identity::new(Zeroizing::new([42; 32])).unwrap();
-    let other = Identity::new(Zeroizing::new([43; 32])).unwrap();
-    for length in [0, 5, CHUNK, 2 * CHUNK + 1] {
+    let dir = tempfile::tempdir().unwrap();
+    let identity = AgeIdentity::new(Zeroizing::new([42; 32])).unwrap();
+    let other = AgeIdentity::new(Zeroizing::new([43; 32])).unwrap();
+    for length in [0, 5, CHUNK_BYTES, 2 * CHUNK_BYTES + 1] {
         let plain: Vec<u8> = (0..length).map(|at| at.to_le_bytes()[0]).collect();
-        let ours = fs::File::create(folder.path().join("ours")).unwrap();
+        let ours = fs::File::create(dir.path().join("ours")).unwrap();
         let mut ours = Encryptor::new(ours, &[other.recipient(), identity.recipient()]).unwrap();
         ours.write_all(&plain).unwrap();
         ours.finish().unwrap();
-        let (secret, recipient) = (identity.text(), identity.recipient().to_string());
+        let (secret, recipient) = (identity.to_secret_string(), identity.recipient().to_string());
         let arguments = ["-c", SCRIPT, secret.as_str(), &recipient];
-        assert!(Command::new(&python).args(arguments).current_dir(folder.path()).status().unwrap().success());
+        assert!(Command::new(&python).args(arguments).current_dir(dir.path()).status().unwrap().success());
 
-        let theirs = fs::read(folder.path().join("theirs")).unwrap();
+        let theirs = fs::read(dir.path().join("theirs")).unwrap();
         let mut opened = Vec::new();
         Decryptor::new(theirs.as_slice(), &[&other, &identity]).unwrap().read_to_end(&mut opened).unwrap();
         assert_eq!(opened, plain);

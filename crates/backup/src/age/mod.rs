@@ -18,13 +18,13 @@ use crate::key::CryptoError;
 
 pub(crate) use decryptor::Decryptor;
 pub(crate) use encryptor::Encryptor;
-pub(crate) use identity::Identity;
-pub use recipient::{Recipient, RecipientError};
+pub(crate) use identity::AgeIdentity;
+pub use recipient::{AgeRecipient, AgeRecipientError};
 
 /// The plaintext size of a chunk. Only the last chunk may be smaller.
-const CHUNK: usize = 64 * 1024;
+const CHUNK_BYTES: usize = 64 * 1024;
 /// The size of the authentication tag that encryption adds to a chunk.
-const TAG: usize = 16;
+const TAG_BYTES: usize = 16;
 
 type FileKey = Zeroizing<[u8; 16]>;
 
@@ -36,22 +36,22 @@ pub enum AgeError {
     NotAge,
     /// The first line specifies a different version.
     #[error("is in a newer age format than v1")]
-    Version,
+    UnsupportedVersion,
     /// The header is malformed, or its MAC does not match.
     #[error("its age header was modified")]
-    Header,
+    InvalidHeader,
     /// None of the keys can decrypt the file.
     #[error("is encrypted for other keys")]
-    OtherKeys,
+    NoMatchingKey,
     /// A chunk was modified, removed or reordered.
     #[error("was modified, or parts of it are missing or out of order")]
-    Chunk,
+    InvalidChunk,
     /// The file is truncated.
     #[error("is truncated")]
-    Cut,
+    Truncated,
     /// Data follows the last chunk.
     #[error("has trailing data")]
-    Trailing,
+    TrailingData,
     /// See [`CryptoError`].
     #[error(transparent)]
     Crypto(#[from] CryptoError),
@@ -64,18 +64,18 @@ impl From<AgeError> for io::Error {
 }
 
 /// Derives a 32-byte key with HKDF-SHA-256.
-pub(crate) fn derive(secret: &[u8], salt: &[u8], info: &[u8]) -> Result<Zeroizing<[u8; 32]>, CryptoError> {
+pub(crate) fn derive_key(secret: &[u8], salt: &[u8], info: &[u8]) -> Result<Zeroizing<[u8; 32]>, CryptoError> {
     let mut key = Zeroizing::new([0; 32]);
     Salt::new(HKDF_SHA256, salt).extract(secret).expand(&[info], HKDF_SHA256)?.fill(key.as_mut())?;
     Ok(key)
 }
 
-fn cipher(key: &[u8; 32]) -> Result<LessSafeKey, CryptoError> {
+fn new_cipher(key: &[u8; 32]) -> Result<LessSafeKey, CryptoError> {
     Ok(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, key)?))
 }
 
 fn payload_cipher(file_key: &FileKey, nonce: &[u8; 16]) -> Result<LessSafeKey, CryptoError> {
-    cipher(&*derive(file_key.as_ref(), nonce, b"payload")?)
+    new_cipher(&*derive_key(file_key.as_ref(), nonce, b"payload")?)
 }
 
 /// Builds the nonce of a chunk: an 11-byte counter followed by the last-chunk flag.

@@ -7,75 +7,75 @@ use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral};
 use aws_lc_rs::rand::SystemRandom;
 
-use super::{FileKey, TAG, bech32, chunk_nonce, cipher, derive};
+use super::{FileKey, TAG_BYTES, bech32, chunk_nonce, new_cipher, derive_key};
 use crate::key::CryptoError;
 
 const PREFIX: &str = "age";
-const SECRET: &str = "age-secret-key-";
+const SECRET_KEY_PREFIX: &str = "age-secret-key-";
 
 /// An age public key, `age1…`. The holder of the matching secret key can decrypt data that is encrypted for it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Recipient(pub(super) [u8; 32]);
+pub struct AgeRecipient(pub(super) [u8; 32]);
 
 /// The text is not a valid recipient.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RecipientError {
+pub enum AgeRecipientError {
     /// The text is a secret key, which the error does not repeat.
     #[error("this is a secret key; specify its public key, age1…, which `age-keygen -y` prints")]
-    Secret,
+    SecretKey,
     /// The text is a key of an unsupported type.
     #[error("{0:?} is not a supported recipient for backups; generate one with `age-keygen` (it starts with age1)")]
-    Kind(String),
+    UnsupportedType(String),
     /// The checksum does not match.
     #[error("{0:?} is mistyped or incomplete: its checksum does not match")]
-    Mistyped(String),
+    ChecksumMismatch(String),
 }
 
-impl Recipient {
+impl AgeRecipient {
     /// Wraps the file key, and returns the ephemeral share and the wrapped key for a stanza.
-    pub(super) fn wrap(&self, file_key: &FileKey) -> Result<([u8; 32], Vec<u8>), CryptoError> {
+    pub(super) fn wrap_file_key(&self, file_key: &FileKey) -> Result<([u8; 32], Vec<u8>), CryptoError> {
         let ephemeral = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new())?;
         let mut share = [0; 32];
         share.copy_from_slice(ephemeral.compute_public_key()?.as_ref());
         let peer = UnparsedPublicKey::new(&X25519, self.0);
-        let key = agree_ephemeral(ephemeral, peer, CryptoError, |secret| self.wrap_key(secret, &share))?;
-        let mut body = Vec::with_capacity(file_key.len() + TAG);
+        let key = agree_ephemeral(ephemeral, peer, CryptoError, |secret| self.derive_wrap_key(secret, &share))?;
+        let mut body = Vec::with_capacity(file_key.len() + TAG_BYTES);
         body.extend_from_slice(file_key.as_ref());
-        cipher(&key)?.seal_in_place_append_tag(chunk_nonce(0, false), Aad::empty(), &mut body)?;
+        new_cipher(&key)?.seal_in_place_append_tag(chunk_nonce(0, false), Aad::empty(), &mut body)?;
         Ok((share, body))
     }
 
-    pub(super) fn wrap_key(&self, secret: &[u8], share: &[u8]) -> Result<zeroize::Zeroizing<[u8; 32]>, CryptoError> {
-        derive(secret, &[share, &self.0].concat(), b"age-encryption.org/v1/X25519")
+    pub(super) fn derive_wrap_key(&self, secret: &[u8], share: &[u8]) -> Result<zeroize::Zeroizing<[u8; 32]>, CryptoError> {
+        derive_key(secret, &[share, &self.0].concat(), b"age-encryption.org/v1/X25519")
     }
 }
 
-impl FromStr for Recipient {
-    type Err = RecipientError;
+impl FromStr for AgeRecipient {
+    type Err = AgeRecipientError;
 
-    fn from_str(text: &str) -> Result<Self, RecipientError> {
+    fn from_str(text: &str) -> Result<Self, AgeRecipientError> {
         // Email clients wrap long lines, and some keyboards capitalise the first letter.
-        let plain = text.chars().filter(|character| !character.is_whitespace()).collect::<String>().to_lowercase();
-        if plain.contains(SECRET) {
-            return Err(RecipientError::Secret);
+        let normalized = text.chars().filter(|character| !character.is_whitespace()).collect::<String>().to_lowercase();
+        if normalized.contains(SECRET_KEY_PREFIX) {
+            return Err(AgeRecipientError::SecretKey);
         }
         // Other recipient types have a longer prefix that also ends with a 1: age1yubikey1…, age1pq1….
-        let of_our_kind = plain.strip_prefix("age1").is_some_and(|data| !data.contains('1'));
-        if !of_our_kind {
-            return Err(RecipientError::Kind(text.trim().to_owned()));
+        let is_x25519 = normalized.strip_prefix("age1").is_some_and(|data| !data.contains('1'));
+        if !is_x25519 {
+            return Err(AgeRecipientError::UnsupportedType(text.trim().to_owned()));
         }
-        let bytes = bech32::decode(PREFIX, &plain).and_then(|bytes| bytes.try_into().ok());
-        bytes.map(Self).ok_or_else(|| RecipientError::Mistyped(text.trim().to_owned()))
+        let bytes = bech32::decode(PREFIX, &normalized).and_then(|bytes| bytes.try_into().ok());
+        bytes.map(Self).ok_or_else(|| AgeRecipientError::ChecksumMismatch(text.trim().to_owned()))
     }
 }
 
-impl fmt::Display for Recipient {
+impl fmt::Display for AgeRecipient {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&bech32::encode(PREFIX, &self.0))
     }
 }
 
-impl fmt::Debug for Recipient {
+impl fmt::Debug for AgeRecipient {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }

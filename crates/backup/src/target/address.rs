@@ -10,7 +10,7 @@ use url::Url;
 /// The location of a backup target: a directory, or a prefix in a bucket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-pub enum Address {
+pub enum TargetAddress {
     /// A local or mounted directory.
     Folder(PathBuf),
     /// An S3-compatible object store.
@@ -24,7 +24,7 @@ pub enum Address {
 
 /// The text is not a valid target address. Parts that may contain a secret are not repeated in the error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AddressError {
+pub enum TargetAddressError {
     /// The address is empty.
     #[error("the backup target is empty; specify a directory or s3://BUCKET/PREFIX")]
     Empty,
@@ -33,89 +33,89 @@ pub enum AddressError {
         "the address contains a user name, a password or a key, but addresses are displayed and logged; use \
          s3://BUCKET/PREFIX and put the keys in a credentials file"
     )]
-    Secret,
+    ContainsSecret,
     /// The scheme is not supported.
     #[error(
         "{0}: a backup target must be a directory or s3://BUCKET/PREFIX; to use another S3 server, set its URL \
          as `endpoint` in the credentials file"
     )]
-    Scheme(String),
+    UnsupportedScheme(String),
     /// The bucket name is invalid.
     #[error("{0:?} is not a valid bucket name: use 3 to 63 letters, digits, dots and hyphens")]
-    Bucket(String),
+    InvalidBucketName(String),
     /// The path is malformed or would resolve to a different location.
     #[error("{0:?}: the path must not contain empty segments, `.`, `..` or control characters")]
-    Path(String),
+    InvalidPath(String),
     /// The path starts with `~`, which only a shell expands.
     #[error("{0}: `~` is not expanded here; specify the full path")]
-    Home(String),
+    UnexpandedTilde(String),
 }
 
-impl FromStr for Address {
-    type Err = AddressError;
+impl FromStr for TargetAddress {
+    type Err = TargetAddressError;
 
-    fn from_str(text: &str) -> Result<Self, AddressError> {
+    fn from_str(text: &str) -> Result<Self, TargetAddressError> {
         let text = text.trim();
         if text.is_empty() {
-            return Err(AddressError::Empty);
+            return Err(TargetAddressError::Empty);
         }
-        let Some((scheme, rest)) = text.split_once("://") else { return folder(text) };
+        let Some((scheme, rest)) = text.split_once("://") else { return parse_directory(text) };
         // Check for secrets before any part of the address can end up in a message. A valid bucket address has neither
         // user information nor a query.
         let authority = rest.split('/').next().unwrap_or_default();
         if authority.contains('@') || rest.contains(['?', '#']) {
-            return Err(AddressError::Secret);
+            return Err(TargetAddressError::ContainsSecret);
         }
         match scheme.to_ascii_lowercase().as_str() {
             "file" => {
                 let path = Url::parse(text).ok().and_then(|url| url.to_file_path().ok());
-                path.map(Self::Folder).ok_or_else(|| AddressError::Path(text.to_owned()))
+                path.map(Self::Folder).ok_or_else(|| TargetAddressError::InvalidPath(text.to_owned()))
             }
-            "s3" => bucket(rest),
+            "s3" => parse_bucket(rest),
             _ if authority.contains(':')
                 && authority.rsplit(':').next().unwrap_or_default().parse::<u16>().is_err() =>
             {
-                Err(AddressError::Secret)
+                Err(TargetAddressError::ContainsSecret)
             }
-            other => Err(AddressError::Scheme(format!("{other}://{authority}"))),
+            other => Err(TargetAddressError::UnsupportedScheme(format!("{other}://{authority}"))),
         }
     }
 }
 
-fn folder(text: &str) -> Result<Address, AddressError> {
+fn parse_directory(text: &str) -> Result<TargetAddress, TargetAddressError> {
     if text.starts_with('~') {
-        return Err(AddressError::Home(text.to_owned()));
+        return Err(TargetAddressError::UnexpandedTilde(text.to_owned()));
     }
     // The user@host:path form of scp and rsync. A directory with such a name can be written as ./user@host:x.
     let before_slash = text.split('/').next().unwrap_or_default();
     if before_slash.contains('@') && before_slash.contains(':') {
-        return Err(AddressError::Secret);
+        return Err(TargetAddressError::ContainsSecret);
     }
     if text.contains(char::is_control) {
-        return Err(AddressError::Path(text.to_owned()));
+        return Err(TargetAddressError::InvalidPath(text.to_owned()));
     }
-    Ok(Address::Folder(PathBuf::from(text)))
+    Ok(TargetAddress::Folder(PathBuf::from(text)))
 }
 
-fn bucket(rest: &str) -> Result<Address, AddressError> {
+fn parse_bucket(rest: &str) -> Result<TargetAddress, TargetAddressError> {
     let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
     // s3://key:secret/…
     if bucket.contains(':') {
-        return Err(AddressError::Secret);
+        return Err(TargetAddressError::ContainsSecret);
     }
-    let plain = |character: char| character.is_ascii_alphanumeric() || "-._".contains(character);
-    if !(3..=63).contains(&bucket.len()) || !bucket.chars().all(plain) || !bucket.starts_with(char::is_alphanumeric) {
-        return Err(AddressError::Bucket(bucket.to_owned()));
+    let is_allowed = |character: char| character.is_ascii_alphanumeric() || "-._".contains(character);
+    if !(3..=63).contains(&bucket.len()) || !bucket.chars().all(is_allowed) || !bucket.starts_with(char::is_alphanumeric) {
+        return Err(TargetAddressError::InvalidBucketName(bucket.to_owned()));
     }
     let prefix = prefix.trim_end_matches('/');
-    let wrong = |step: &str| step.is_empty() || step == "." || step == ".." || step.contains(char::is_control);
-    if !prefix.is_empty() && prefix.split('/').any(wrong) {
-        return Err(AddressError::Path(prefix.to_owned()));
+    let is_invalid = |segment: &str| segment.is_empty() || segment == "." || segment == ".." || segment.contains(char::is_control);
+    if !prefix.is_empty() && prefix.split('/').any(is_invalid) {
+        return Err(TargetAddressError::InvalidPath(prefix.to_owned()));
     }
-    Ok(Address::Bucket { bucket: bucket.to_owned(), prefix: prefix.to_owned() })
+    Ok(TargetAddress::Bucket { bucket: bucket.to_owned(), prefix: prefix.to_owned() })
 }
 
-impl fmt::Display for Address {
+impl fmt::Display for TargetAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Folder(path) => path.display().fmt(f),
@@ -125,16 +125,16 @@ impl fmt::Display for Address {
     }
 }
 
-impl TryFrom<String> for Address {
-    type Error = AddressError;
+impl TryFrom<String> for TargetAddress {
+    type Error = TargetAddressError;
 
-    fn try_from(text: String) -> Result<Self, AddressError> {
+    fn try_from(text: String) -> Result<Self, TargetAddressError> {
         text.parse()
     }
 }
 
-impl From<Address> for String {
-    fn from(address: Address) -> Self {
+impl From<TargetAddress> for String {
+    fn from(address: TargetAddress) -> Self {
         address.to_string()
     }
 }
@@ -144,8 +144,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_read_as_people_write_it() {
-        for (text, shown) in [
+    fn common_spellings_of_addresses_are_parsed() {
+        for (text, displayed) in [
             ("/var/backups/woad", "/var/backups/woad"),
             (" ./x\n", "./x"),
             ("file:///var/my%20backups", "/var/my backups"),
@@ -154,14 +154,14 @@ mod tests {
             ("S3://woad/", "s3://woad"),
             ("s3://woad/a/b c//", "s3://woad/a/b c"),
         ] {
-            let address: Address = text.parse().unwrap();
-            assert_eq!(address.to_string(), shown);
+            let address: TargetAddress = text.parse().unwrap();
+            assert_eq!(address.to_string(), displayed);
             assert_eq!(address.to_string().parse(), Ok(address));
         }
     }
 
     #[test]
-    fn a_secret_in_an_address_is_refused_and_not_repeated() {
+    fn address_with_a_secret_is_rejected_without_echoing_it() {
         for text in [
             "s3://AKIA:s3cret@bucket/x",
             "s3://AKIA:s3cret/x",
@@ -171,14 +171,14 @@ mod tests {
             "me:s3cret@host:/x",
             "s3://bucket/#s3cret",
         ] {
-            let error = text.parse::<Address>().unwrap_err();
-            assert_eq!(error, AddressError::Secret, "{text}");
+            let error = text.parse::<TargetAddress>().unwrap_err();
+            assert_eq!(error, TargetAddressError::ContainsSecret, "{text}");
             assert!(!error.to_string().contains("s3cret"));
         }
     }
 
     #[test]
-    fn what_is_no_address_is_named() {
+    fn invalid_address_is_rejected_with_a_reason() {
         for (text, part) in [
             ("", "empty"),
             ("https://minio:9000/bucket", "https://minio:9000"),
@@ -190,7 +190,7 @@ mod tests {
             ("~/x", "~/x"),
             ("file://server/x", "file://server/x"),
         ] {
-            let error = text.parse::<Address>().unwrap_err().to_string();
+            let error = text.parse::<TargetAddress>().unwrap_err().to_string();
             assert!(error.contains(part), "{text}: {error}");
         }
     }

@@ -10,20 +10,20 @@ use object_store::client::{
 };
 use reqwest::{Certificate, Client, Method, StatusCode};
 
-use super::credentials::{CredentialsError, Settings};
+use super::credentials::{CredentialsError, S3Settings};
 
-const CONNECT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An HTTP client that also inspects successful responses, because S3 may return 200 with an error in the body.
 #[derive(Clone, Debug)]
-pub(super) struct Checked(Client);
+pub(super) struct S3HttpClient(Client);
 
-impl Checked {
-    pub(super) fn new(settings: &Settings) -> Result<Self, CredentialsError> {
+impl S3HttpClient {
+    pub(super) fn new(settings: &S3Settings) -> Result<Self, CredentialsError> {
         // This fails only if the process has already installed a provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let mut builder = Client::builder()
-            .connect_timeout(CONNECT)
+            .connect_timeout(CONNECT_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .retry(reqwest::retry::never());
         if let Some(endpoint) = &settings.endpoint {
@@ -45,36 +45,36 @@ impl Checked {
             }
             builder = builder.tls_certs_merge(roots);
         }
-        let failed =
-            |error| CredentialsError::Setting { place: "TLS".to_owned(), what: super::bucket::innermost(&error) };
-        builder.build().map(Self).map_err(failed)
+        let to_error =
+            |error| CredentialsError::InvalidSetting { location: "TLS".to_owned(), reason: super::bucket::describe_root_cause(&error) };
+        builder.build().map(Self).map_err(to_error)
     }
 
     async fn send(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let listing = *request.method() == Method::GET
+        let is_listing = *request.method() == Method::GET
             && request.uri().query().is_some_and(|query| query.contains("list-type=2"));
-        let reading = *request.method() == Method::GET || *request.method() == Method::HEAD;
+        let is_read = *request.method() == Method::GET || *request.method() == Method::HEAD;
         let response = self.0.call(request).await?;
-        if !response.status().is_success() || (reading && !listing) {
+        if !response.status().is_success() || (is_read && !is_listing) {
             return Ok(response);
         }
         let (mut parts, body) = response.into_parts();
         let body = body.bytes().await?;
-        if has(&body, b"<Error") || (listing && !has(&body, b"<ListBucketResult")) {
+        if contains_bytes(&body, b"<Error") || (is_listing && !contains_bytes(&body, b"<ListBucketResult")) {
             // Report a server error, so that the request is retried like other server errors.
             parts.status = StatusCode::INTERNAL_SERVER_ERROR;
-        } else if listing && has(&body, b"<IsTruncated>true") && !has(&body, b"<NextContinuationToken>") {
+        } else if is_listing && contains_bytes(&body, b"<IsTruncated>true") && !contains_bytes(&body, b"<NextContinuationToken>") {
             return Err(HttpError::new(HttpErrorKind::Decode, std::io::Error::other("an object listing is truncated but has no continuation token")));
         }
         Ok(HttpResponse::from_parts(parts, HttpResponseBody::from(body)))
     }
 }
 
-fn has(body: &Bytes, what: &[u8]) -> bool {
-    body.windows(what.len()).any(|window| window == what)
+fn contains_bytes(body: &Bytes, needle: &[u8]) -> bool {
+    body.windows(needle.len()).any(|window| window == needle)
 }
 
-impl HttpService for Checked {
+impl HttpService for S3HttpClient {
     fn call<'a, 'b>(
         &'a self,
         request: HttpRequest,
@@ -87,7 +87,7 @@ impl HttpService for Checked {
     }
 }
 
-impl HttpConnector for Checked {
+impl HttpConnector for S3HttpClient {
     fn connect(&self, _: &object_store::ClientOptions) -> object_store::Result<HttpClient> {
         Ok(HttpClient::new(self.clone()))
     }

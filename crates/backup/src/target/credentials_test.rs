@@ -2,38 +2,38 @@ use std::fs::{self, Permissions};
 
 use super::*;
 
-fn read(text: impl AsRef<[u8]>, mode: u32) -> Result<Settings, CredentialsError> {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("s3.keys");
+fn read_credentials(text: impl AsRef<[u8]>, mode: u32) -> Result<S3Settings, CredentialsError> {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("s3.keys");
     fs::write(&path, text).unwrap();
     fs::set_permissions(&path, Permissions::from_mode(mode)).unwrap();
-    Credentials::file(path).read()
+    CredentialsFile::new(path).read()
 }
 
-fn error(read: Result<Settings, CredentialsError>) -> String {
-    read.err().unwrap().to_string()
+fn error_message(result: Result<S3Settings, CredentialsError>) -> String {
+    result.err().unwrap().to_string()
 }
 
 #[test]
-fn a_file_is_read_as_people_save_it() {
+fn common_file_formats_are_parsed() {
     for text in [
         "access_key_id=AK\nsecret_access_key=s3cret",
         "\u{feff}[default]\r\naws_access_key_id = AK\r\naws_secret_access_key = s3cret\r\n",
         "# of the bucket\n\nexport AWS_ACCESS_KEY_ID=\"AK\"\nexport AWS_SECRET_ACCESS_KEY='s3cret'\nregion=\n",
         "[a]\nAccess-Key-Id=AK\nSECRET_KEY=s3cret\n[b]\naccess_key=AK\n",
     ] {
-        let settings = read(text, 0o600).unwrap_or_else(|error| panic!("{text}: {error}"));
+        let settings = read_credentials(text, 0o600).unwrap_or_else(|error| panic!("{text}: {error}"));
         assert_eq!((settings.access_key_id.as_str(), settings.secret_access_key.as_str()), ("AK", "s3cret"));
         assert!(settings.region.is_none());
     }
     let more = "access_key=a\nsecret_key=b\nendpoint_url=HTTPS://minio:9000/\npath_style=No\nca_file=/etc/my ca.pem\n";
-    let settings = read(more, 0o400).unwrap();
+    let settings = read_credentials(more, 0o400).unwrap();
     assert_eq!(settings.endpoint.unwrap().as_str(), "https://minio:9000/");
     assert_eq!((settings.path_style, settings.ca_file), (Some(false), Some("/etc/my ca.pem".into())));
 }
 
 #[test]
-fn what_is_wrong_is_named_without_its_value() {
+fn errors_describe_the_problem_without_the_value() {
     let keys = "access_key_id=a\nsecret_access_key=s3cret\n";
     for (text, part) in [
         ("", "access_key_id is missing"),
@@ -46,26 +46,26 @@ fn what_is_wrong_is_named_without_its_value() {
         (&format!("{keys}endpoint=https://a:s3cret@minio"), "has a user"),
         (&format!("{keys}path_style=s3cret"), "neither true nor false"),
     ] {
-        let error = error(read(text, 0o600));
+        let error = error_message(read_credentials(text, 0o600));
         assert!(error.contains(part) && error.contains("s3.keys") && !error.contains("s3cret"), "{error}");
     }
-    assert!(error(read([0xff, 0xfe, b'a', 0], 0o600)).contains("UTF-8"));
-    assert!(error(Credentials::file("/").read()).contains("not a regular file"));
+    assert!(error_message(read_credentials([0xff, 0xfe, b'a', 0], 0o600)).contains("UTF-8"));
+    assert!(error_message(CredentialsFile::new("/").read()).contains("not a regular file"));
 }
 
 #[test]
-fn a_file_that_others_can_read_is_refused() {
+fn file_accessible_to_others_is_rejected() {
     for mode in [0o644, 0o640, 0o604, 0o620] {
-        let error = error(read("access_key_id=a\nsecret_access_key=s3cret", mode));
+        let error = error_message(read_credentials("access_key_id=a\nsecret_access_key=s3cret", mode));
         assert!(error.contains(&format!("{mode:04o}")) && error.contains("chmod 600"), "{error}");
     }
 }
 
 #[test]
-fn the_environment_is_read_by_the_names_of_aws() {
-    let of = |pairs: &[(&str, &str)]| {
+fn aws_environment_variables_are_read() {
+    let settings_from = |pairs: &[(&str, &str)]| {
         let find = |name: &str| pairs.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned());
-        Settings::from_variables(find)
+        S3Settings::from_variables(find)
     };
     let keys = [
         ("AWS_ACCESS_KEY_ID", "a"),
@@ -73,8 +73,8 @@ fn the_environment_is_read_by_the_names_of_aws() {
         ("AWS_DEFAULT_REGION", "x"),
         ("AWS_REGION", "y"),
     ];
-    let settings = of(&keys).unwrap();
+    let settings = settings_from(&keys).unwrap();
     assert_eq!((settings.secret_access_key.as_str(), settings.region.as_deref()), ("b", Some("y")));
-    assert!(matches!(of(&[("AWS_REGION", "x")]), Err(CredentialsError::None)));
-    assert!(error(of(&keys[1..])).contains("access_key_id is missing"));
+    assert!(matches!(settings_from(&[("AWS_REGION", "x")]), Err(CredentialsError::Missing)));
+    assert!(error_message(settings_from(&keys[1..])).contains("access_key_id is missing"));
 }

@@ -6,10 +6,10 @@ use super::CredentialsError;
 
 /// An error at a backup target.
 #[derive(Debug, thiserror::Error)]
-#[error("{place}: {kind}")]
+#[error("{location}: {kind}")]
 pub struct TargetError {
     /// The address of the target or of one of its objects.
-    pub place: String,
+    pub location: String,
     /// The kind of error.
     pub kind: TargetErrorKind,
 }
@@ -20,13 +20,13 @@ pub struct TargetError {
 pub enum TargetErrorKind {
     /// The directory does not exist.
     #[error("the directory does not exist; create it, or mount the volume that belongs there")]
-    NoFolder,
+    DirectoryNotFound,
     /// The object does not exist.
     #[error("is missing")]
-    Missing,
+    ObjectNotFound,
     /// The disk is full or the quota is exhausted.
     #[error("no space is left")]
-    Full,
+    StorageFull,
     /// The object exceeds the size limit for its kind.
     #[error("has {bytes} bytes, but the limit for such an object is {limit}")]
     TooLarge {
@@ -37,13 +37,13 @@ pub enum TargetErrorKind {
     },
     /// The write succeeded, but reading the object back returned different data.
     #[error("was written, but reads back differently")]
-    Changed,
+    ReadBackMismatch,
     /// The target has no marker.
     #[error("does not contain {0}, which the first backup wrote there; is the right disk mounted?")]
-    NoMark(&'static str),
+    MarkerNotFound(&'static str),
     /// The target's marker differs from the one seen earlier.
     #[error("is not the target of the earlier backups: its marker is {found}, but theirs is {expected}")]
-    OtherMark {
+    MarkerMismatch {
         /// The marker that was found.
         found: String,
         /// The marker that was expected.
@@ -51,7 +51,7 @@ pub enum TargetErrorKind {
     },
     /// The marker cannot be parsed.
     #[error("is damaged; it should contain {{\"id\": \"…\"}}")]
-    BadMark,
+    InvalidMarker,
     /// The target has no marker and is not empty. The first backup requires an empty target.
     #[error("contains other data ({0}) and no backup marker; specify an empty target, or a new directory inside this one")]
     NotEmpty(String),
@@ -63,10 +63,10 @@ pub enum TargetErrorKind {
     Credentials(#[from] CredentialsError),
     /// The bucket does not exist.
     #[error("the bucket does not exist; create it first")]
-    NoBucket,
+    BucketNotFound,
     /// The object store rejected the request.
     #[error("the object store rejected the request: {0}")]
-    Refused(String),
+    Rejected(String),
     /// The object store is overloaded or had an internal error.
     #[error("the object store is temporarily unavailable: {0}")]
     Busy(String),
@@ -75,14 +75,14 @@ pub enum TargetErrorKind {
     Unreachable(String),
     /// The operation timed out after this many seconds.
     #[error("did not respond within {0} s")]
-    Silent(u64),
+    TimedOut(u64),
 }
 
 impl TargetErrorKind {
     /// Returns whether the target responded but denied the operation.
-    pub(crate) fn is_refused(&self) -> bool {
+    pub(crate) fn is_denied(&self) -> bool {
         match self {
-            Self::Refused(_) => true,
+            Self::Rejected(_) => true,
             Self::Io(error) => {
                 matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem)
             }
@@ -94,8 +94,8 @@ impl TargetErrorKind {
 impl From<io::Error> for TargetErrorKind {
     fn from(error: io::Error) -> Self {
         match error.kind() {
-            io::ErrorKind::NotFound => Self::Missing,
-            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Self::Full,
+            io::ErrorKind::NotFound => Self::ObjectNotFound,
+            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => Self::StorageFull,
             _ => Self::Io(error),
         }
     }

@@ -10,31 +10,31 @@ use aws_lc_rs::rand;
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 
-use super::{Stored, TargetErrorKind};
-use crate::name::is_word;
+use super::{StoredObject, TargetErrorKind};
+use crate::name::is_valid_component;
 
 /// The name prefix of unfinished files.
-const TEMPORARY: &str = ".unfinished-";
+const TEMPORARY_PREFIX: &str = ".unfinished-";
 /// The depth of the deepest path, `<cluster>/full/<name>/<part>`.
-const DEPTH: usize = 4;
+const MAX_DEPTH: usize = 4;
 /// The number of bytes that are compared at a time.
-const PIECE: u64 = 64 * 1024;
+const COMPARE_CHUNK_BYTES: u64 = 64 * 1024;
 
 /// A directory that stores objects. The directory itself is never created here, because its absence may mean that a
 /// disk is not mounted.
 #[derive(Clone, Debug)]
-pub(super) struct Folder(pub(super) PathBuf);
+pub(super) struct DirectoryStore(pub(super) PathBuf);
 
-impl Folder {
+impl DirectoryStore {
     /// Writes a file atomically. Returns once the file and its directory entry are on disk; a crash never leaves a
     /// partial file under this name.
     pub(super) fn put(&self, name: &str, bytes: &[u8]) -> Result<(), TargetErrorKind> {
-        self.write(name, bytes, |from, to| fs::rename(from, to))
+        self.write_atomically(name, bytes, |from, to| fs::rename(from, to))
     }
 
     /// Writes a file unless one with this name exists.
-    pub(super) fn create(&self, name: &str, bytes: &[u8]) -> Result<(), TargetErrorKind> {
-        self.write(name, bytes, |from, to| match fs::hard_link(from, to) {
+    pub(super) fn put_if_absent(&self, name: &str, bytes: &[u8]) -> Result<(), TargetErrorKind> {
+        self.write_atomically(name, bytes, |from, to| match fs::hard_link(from, to) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => fs::remove_file(from),
             // Some file systems do not support hard links.
             Err(_) => fs::rename(from, to),
@@ -42,40 +42,40 @@ impl Folder {
         })
     }
 
-    fn write(
+    fn write_atomically(
         &self,
         name: &str,
         bytes: &[u8],
         publish: impl FnOnce(&Path, &Path) -> io::Result<()>,
     ) -> Result<(), TargetErrorKind> {
         // New files get the directory's owner, so that the service can read a backup that was run as root.
-        let owner = self.must_exist()?;
+        let owner = self.require_dir()?;
         let path = self.0.join(name);
-        let folder = path.parent().unwrap_or(&self.0);
-        self.make_folders(folder, &owner)?;
+        let dir = path.parent().unwrap_or(&self.0);
+        self.create_dirs(dir, &owner)?;
         let mut random = [0; 8];
         rand::fill(&mut random).map_err(|_| io::Error::other("random number generation failed"))?;
-        let temporary = folder.join(format!("{TEMPORARY}{}", HEXLOWER.encode(&random)));
-        let written = write(&temporary, bytes, &owner).and_then(|()| publish(&temporary, &path));
+        let temporary = dir.join(format!("{TEMPORARY_PREFIX}{}", HEXLOWER.encode(&random)));
+        let written = write_new_file(&temporary, bytes, &owner).and_then(|()| publish(&temporary, &path));
         if written.is_err() {
             // If this fails, `prune` finds the leftover file.
             let _ = fs::remove_file(&temporary);
         }
         written?;
-        Ok(sync_folder(folder)?)
+        Ok(sync_dir(dir)?)
     }
 
-    fn make_folders(&self, folder: &Path, owner: &Metadata) -> io::Result<()> {
-        let mut made = self.0.clone();
-        for step in folder.strip_prefix(&self.0).unwrap_or(Path::new("")) {
-            let parent = made.clone();
-            made.push(step);
-            match DirBuilder::new().mode(0o700).create(&made) {
+    fn create_dirs(&self, dir: &Path, owner: &Metadata) -> io::Result<()> {
+        let mut current = self.0.clone();
+        for component in dir.strip_prefix(&self.0).unwrap_or(Path::new("")) {
+            let parent = current.clone();
+            current.push(component);
+            match DirBuilder::new().mode(0o700).create(&current) {
                 Ok(()) => {
-                    if fs::metadata(&made)?.uid() != owner.uid() {
-                        let _ = chown(&made, Some(owner.uid()), Some(owner.gid()));
+                    if fs::metadata(&current)?.uid() != owner.uid() {
+                        let _ = chown(&current, Some(owner.uid()), Some(owner.gid()));
                     }
-                    sync_folder(&parent)?;
+                    sync_dir(&parent)?;
                 }
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
                 Err(error) => return Err(error),
@@ -96,37 +96,37 @@ impl Folder {
     }
 
     /// Returns whether the file has exactly this content.
-    pub(super) fn holds(&self, name: &str, mut bytes: &[u8]) -> Result<bool, TargetErrorKind> {
+    pub(super) fn has_content(&self, name: &str, mut bytes: &[u8]) -> Result<bool, TargetErrorKind> {
         let file = File::open(self.0.join(name))?;
-        let mut piece = Vec::new();
+        let mut chunk = Vec::new();
         loop {
-            piece.clear();
-            if (&file).take(PIECE).read_to_end(&mut piece)? == 0 {
+            chunk.clear();
+            if (&file).take(COMPARE_CHUNK_BYTES).read_to_end(&mut chunk)? == 0 {
                 return Ok(bytes.is_empty());
             }
-            let Some(rest) = bytes.strip_prefix(piece.as_slice()) else { return Ok(false) };
+            let Some(rest) = bytes.strip_prefix(chunk.as_slice()) else { return Ok(false) };
             bytes = rest;
         }
     }
 
-    /// Lists all files below `under`. Symbolic links are not followed, because they may lead out of the directory or
+    /// Lists all files below `prefix`. Symbolic links are not followed, because they may lead out of the directory or
     /// form a loop.
-    pub(super) fn list(&self, under: &str) -> Result<Vec<Stored>, TargetErrorKind> {
-        self.must_exist()?;
+    pub(super) fn list(&self, prefix: &str) -> Result<Vec<StoredObject>, TargetErrorKind> {
+        self.require_dir()?;
         let mut found = Vec::new();
-        let mut folders = vec![under.to_owned()];
-        while let Some(folder) = folders.pop() {
-            let entries = match fs::read_dir(self.0.join(&folder)) {
+        let mut dirs = vec![prefix.to_owned()];
+        while let Some(dir) = dirs.pop() {
+            let entries = match fs::read_dir(self.0.join(&dir)) {
                 // Skip directories that cannot hold backups, such as lost+found.
-                Err(error) if error.kind() == io::ErrorKind::PermissionDenied && !is_word(step(&folder)) => continue,
+                Err(error) if error.kind() == io::ErrorKind::PermissionDenied && !is_valid_component(first_component(&dir)) => continue,
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
-                Err(error) => return Err(io::Error::new(error.kind(), format!("{folder}: {error}")).into()),
+                Err(error) => return Err(io::Error::new(error.kind(), format!("{dir}: {error}")).into()),
                 entries => entries?,
             };
             for entry in entries {
                 let entry = entry?;
                 let Ok(file) = entry.file_name().into_string() else { continue };
-                let name = if folder.is_empty() { file } else { format!("{folder}/{file}") };
+                let name = if dir.is_empty() { file } else { format!("{dir}/{file}") };
                 let metadata = match entry.metadata() {
                     // The entry was deleted in the meantime.
                     Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
@@ -135,9 +135,9 @@ impl Folder {
                 if metadata.is_file() {
                     let modified = metadata.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
                     let modified_ms = u64::try_from(modified.as_millis()).unwrap_or(u64::MAX);
-                    found.push(Stored { name, bytes: metadata.len(), modified_ms });
-                } else if metadata.is_dir() && name.split('/').count() < DEPTH {
-                    folders.push(name);
+                    found.push(StoredObject { name, bytes: metadata.len(), modified_ms });
+                } else if metadata.is_dir() && name.split('/').count() < MAX_DEPTH {
+                    dirs.push(name);
                 }
             }
         }
@@ -145,8 +145,8 @@ impl Folder {
     }
 
     /// Returns the name of any entry in the directory, ignoring hidden entries and `lost+found`.
-    pub(super) fn content(&self) -> Result<Option<String>, TargetErrorKind> {
-        self.must_exist()?;
+    pub(super) fn find_any_object(&self) -> Result<Option<String>, TargetErrorKind> {
+        self.require_dir()?;
         for entry in fs::read_dir(&self.0)? {
             let name = entry?.file_name().to_string_lossy().into_owned();
             if !name.starts_with('.') && name != "lost+found" {
@@ -159,29 +159,29 @@ impl Folder {
     pub(super) fn delete(&self, name: &str) -> Result<(), TargetErrorKind> {
         let path = self.0.join(name);
         let removed = fs::remove_file(&path);
-        if let Some(folder) = path.parent().filter(|_| name.split('/').count() == DEPTH) {
+        if let Some(dir) = path.parent().filter(|_| name.split('/').count() == MAX_DEPTH) {
             // Remove a backup's directory with its last part, even if that part was never written.
-            let _ = fs::remove_dir(folder);
+            let _ = fs::remove_dir(dir);
         }
         Ok(removed?)
     }
 
-    fn must_exist(&self) -> Result<Metadata, TargetErrorKind> {
+    fn require_dir(&self) -> Result<Metadata, TargetErrorKind> {
         match fs::metadata(&self.0) {
             Ok(found) if found.is_dir() => Ok(found),
             Ok(_) => Err(io::Error::from(io::ErrorKind::NotADirectory).into()),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Err(TargetErrorKind::NoFolder),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Err(TargetErrorKind::DirectoryNotFound),
             Err(error) => Err(error.into()),
         }
     }
 }
 
 /// Returns the first component of an object name.
-fn step(name: &str) -> &str {
+fn first_component(name: &str) -> &str {
     name.split('/').next().unwrap_or_default()
 }
 
-fn write(path: &Path, bytes: &[u8], owner: &Metadata) -> io::Result<()> {
+fn write_new_file(path: &Path, bytes: &[u8], owner: &Metadata) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
     if file.metadata()?.uid() != owner.uid() {
         // Only root may change the owner, and only for root is it necessary.
@@ -191,8 +191,8 @@ fn write(path: &Path, bytes: &[u8], owner: &Metadata) -> io::Result<()> {
     file.sync_all()
 }
 
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    match File::open(folder)?.sync_all() {
+fn sync_dir(dir: &Path) -> io::Result<()> {
+    match File::open(dir)?.sync_all() {
         // Some network file systems cannot sync a directory; they write directory entries immediately.
         Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
         synced => synced,

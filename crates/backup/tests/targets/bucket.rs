@@ -8,13 +8,13 @@ use std::process::{Command, Stdio};
 use axum::http::{HeaderMap, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 
-use crate::store::{Fault, Store, error};
-use crate::world::{CLUSTER, backup, keys};
-use woad_backup::{Credentials, Policy, Target, TargetErrorKind, prune, verify};
+use crate::fake_s3::{InjectedFault, FakeS3, error_response};
+use crate::fixtures::{CLUSTER, create_backup, keys};
+use woad_backup::{CredentialsFile, RetentionPolicy, BackupTarget, TargetErrorKind, prune, verify};
 
 /// A write returns 200 with an error in the body.
 fn write_fails_with_200(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
-    (method == Method::PUT).then(|| error(StatusCode::OK, "InternalError"))
+    (method == Method::PUT).then(|| error_response(StatusCode::OK, "InternalError"))
 }
 
 /// A write returns 200, but nothing is stored.
@@ -24,30 +24,30 @@ fn write_is_lost(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
 
 /// A listing returns 200 with an error in the body.
 fn list_fails_with_200(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
-    (method == Method::GET && name.is_empty()).then(|| error(StatusCode::OK, "InternalError"))
+    (method == Method::GET && name.is_empty()).then(|| error_response(StatusCode::OK, "InternalError"))
 }
 
 /// Objects are locked: deletions are denied, and uploads require a checksum.
-fn locked(method: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
+fn object_lock(method: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
     if method == Method::PUT && !headers.contains_key("x-amz-checksum-sha256") {
-        return Some(error(StatusCode::BAD_REQUEST, "InvalidRequest"));
+        return Some(error_response(StatusCode::BAD_REQUEST, "InvalidRequest"));
     }
-    (method == Method::DELETE).then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
+    (method == Method::DELETE).then(|| error_response(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
 /// The manifest, which is the last object of a backup, is rejected.
-fn refuses_manifests(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
-    (method == Method::PUT && name.ends_with("/manifest")).then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
+fn rejects_manifests(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
+    (method == Method::PUT && name.ends_with("/manifest")).then(|| error_response(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
 /// The oldest backup's manifest cannot be read because the store is overloaded.
-fn oldest_is_slow(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
+fn oldest_manifest_is_throttled(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_oldest = name.contains("-0000000000000010-") && name.ends_with("/manifest");
-    (method == Method::GET && is_oldest).then(|| error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown"))
+    (method == Method::GET && is_oldest).then(|| error_response(StatusCode::SERVICE_UNAVAILABLE, "SlowDown"))
 }
 
 /// The newest backup's manifest is on a bad disk, and the store returns 500 without an error code.
-fn newest_is_lost(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
+fn newest_manifest_fails_with_500(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_newest = name.contains("-0000000000000030-") && name.ends_with("/manifest");
     (method == Method::GET && is_newest).then(|| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
@@ -55,7 +55,7 @@ fn newest_is_lost(method: &Method, name: &str, _: &HeaderMap) -> Option<Response
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 /// Starts moto with TLS and creates its bucket. The script exits when its standard input is closed.
-const SERVER: &str = "
+const MOTO_SERVER_SCRIPT: &str = "
 import sys, threading, boto3
 from moto.server import DomainDispatcherApplication, create_backend_app
 from werkzeug.serving import make_server
@@ -69,131 +69,131 @@ print(url, flush=True)
 sys.stdin.read()
 ";
 
-fn open(address: &str, endpoint: &str) -> Target {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("keys");
+fn open_target(address: &str, endpoint: &str) -> BackupTarget {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("keys");
     fs::write(&path, format!("access_key_id=a\nsecret_access_key=s3cret\nendpoint={endpoint}\n")).unwrap();
     fs::set_permissions(&path, Permissions::from_mode(0o600)).unwrap();
-    Target::open(&address.parse().unwrap(), Some(&Credentials::file(path))).unwrap()
+    BackupTarget::open(&address.parse().unwrap(), Some(&CredentialsFile::new(path))).unwrap()
 }
 
 #[tokio::test]
-async fn a_real_s3_server_holds_backups() {
+async fn real_s3_server_stores_backups() {
     let Some(python) = std::env::var_os("WOAD_PYTHON") else {
         assert!(std::env::var_os("WOAD_REQUIRE_ALL").is_none_or(|value| value != "1"), "WOAD_PYTHON is not set");
         eprintln!("not exercised: WOAD_PYTHON names no Python with moto");
         return;
     };
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let certificate = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
-    let ca_file = folder.path().join("cert.pem");
+    let ca_file = dir.path().join("cert.pem");
     fs::write(&ca_file, certificate.cert.pem()).unwrap();
-    fs::write(folder.path().join("key.pem"), certificate.signing_key.serialize_pem()).unwrap();
+    fs::write(dir.path().join("key.pem"), certificate.signing_key.serialize_pem()).unwrap();
     let mut server = Command::new(python);
-    server.args(["-c", SERVER]).current_dir(folder.path()).env("NO_PROXY", "127.0.0.1");
+    server.args(["-c", MOTO_SERVER_SCRIPT]).current_dir(dir.path()).env("NO_PROXY", "127.0.0.1");
     server.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut server = server.spawn().unwrap();
     let mut url = String::new();
     BufReader::new(server.stdout.take().unwrap()).read_line(&mut url).unwrap();
-    let error = open("s3://woad/some/where", url.trim()).make_mark().await.unwrap_err().to_string();
+    let error = open_target("s3://woad/some/where", url.trim()).ensure_marker().await.unwrap_err().to_string();
     assert!(error.contains("name its authority as `ca_file`"), "{error}");
     let url = &format!("{}\nca_file={}", url.trim(), ca_file.display());
 
-    let target = open("s3://woad/some/where", url);
+    let target = open_target("s3://woad/some/where", url);
     for day in 1..=3 {
-        backup(&target, &keys(1), day, day * DAY_MS).await.unwrap();
+        create_backup(&target, &keys(1), day, day * DAY_MS).await.unwrap();
     }
-    let life = target.catalogue().await.unwrap().lives.remove(0);
+    let life = target.load_catalogue().await.unwrap().lives.remove(0);
     assert_eq!((life.cluster.as_str(), life.backups.len()), (CLUSTER, 3));
     verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
-    let policy = Policy { keep: Some(1), keep_for_ms: None };
+    let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     assert_eq!((pruned.removed.len(), pruned.refused.len()), (2, 0));
-    let life = target.catalogue().await.unwrap().lives.remove(0);
+    let life = target.load_catalogue().await.unwrap().lives.remove(0);
     assert_eq!((life.backups.len(), life.backups[0].manifest.about.index, life.incomplete.len()), (1, 3, 0));
 
     // Another prefix in the same bucket is empty; the bucket itself is not.
-    assert!(open("s3://woad/some", url).make_mark().await.unwrap_err().to_string().contains("where/"));
-    open("s3://woad/some/where-else", url).make_mark().await.unwrap();
-    let error = open("s3://none/x", url).make_mark().await.unwrap_err();
-    assert!(matches!(error.kind, TargetErrorKind::NoBucket), "{error}");
+    assert!(open_target("s3://woad/some", url).ensure_marker().await.unwrap_err().to_string().contains("where/"));
+    open_target("s3://woad/some/where-else", url).ensure_marker().await.unwrap();
+    let error = open_target("s3://none/x", url).ensure_marker().await.unwrap_err();
+    assert!(matches!(error.kind, TargetErrorKind::BucketNotFound), "{error}");
 
     drop(server.stdin.take());
     server.wait().unwrap();
 }
 
 #[tokio::test]
-async fn an_answer_that_only_looks_like_success_makes_no_backup() {
-    let store = Store::start().await;
-    let target = open("s3://woad", &format!("http://{}", store.address));
+async fn false_success_response_does_not_produce_a_backup() {
+    let store = FakeS3::start().await;
+    let target = open_target("s3://woad", &format!("http://{}", store.address));
     assert!(!format!("{target:?}").contains("s3cret"));
-    target.make_mark().await.unwrap();
-    for fault in [write_fails_with_200 as Fault, write_is_lost] {
-        store.fault(Some(fault));
-        let error = backup(&target, &keys(1), 1, DAY_MS).await.unwrap_err().to_string();
+    target.ensure_marker().await.unwrap();
+    for fault in [write_fails_with_200 as InjectedFault, write_is_lost] {
+        store.set_fault(Some(fault));
+        let error = create_backup(&target, &keys(1), 1, DAY_MS).await.unwrap_err().to_string();
         assert!(error.contains("InternalError") || error.contains("reads back differently"), "{error}");
         assert!(!error.contains("s3cret"));
-        store.fault(None);
-        assert!(target.catalogue().await.unwrap().lives.is_empty());
+        store.set_fault(None);
+        assert!(target.load_catalogue().await.unwrap().lives.is_empty());
     }
-    backup(&target, &keys(1), 1, DAY_MS).await.unwrap();
-    store.fault(Some(list_fails_with_200));
-    assert!(target.catalogue().await.unwrap_err().to_string().contains("InternalError"));
+    create_backup(&target, &keys(1), 1, DAY_MS).await.unwrap();
+    store.set_fault(Some(list_fails_with_200));
+    assert!(target.load_catalogue().await.unwrap_err().to_string().contains("InternalError"));
 }
 
 #[tokio::test]
-async fn a_backup_that_fails_leaves_nothing_where_it_may_delete() {
-    let store = Store::start().await;
-    let target = open("s3://woad", &format!("http://{}", store.address));
-    target.make_mark().await.unwrap();
-    store.fault(Some(refuses_manifests));
-    let error = backup(&target, &keys(1), 1, DAY_MS).await.unwrap_err().to_string();
+async fn failed_backup_is_cleaned_up_if_deletion_is_allowed() {
+    let store = FakeS3::start().await;
+    let target = open_target("s3://woad", &format!("http://{}", store.address));
+    target.ensure_marker().await.unwrap();
+    store.set_fault(Some(rejects_manifests));
+    let error = create_backup(&target, &keys(1), 1, DAY_MS).await.unwrap_err().to_string();
     assert!(error.contains("AccessDenied"), "{error}");
     let left: Vec<String> = store.objects.lock().unwrap().keys().cloned().collect();
     assert_eq!(left, ["woad-backups.json"]);
 }
 
 #[tokio::test]
-async fn a_manifest_that_can_t_be_read_costs_neither_the_other_backups_nor_its_own_log() {
-    let store = Store::start().await;
-    let target = open("s3://woad", &format!("http://{}", store.address));
+async fn unreadable_manifest_affects_neither_other_backups_nor_its_own_log() {
+    let store = FakeS3::start().await;
+    let target = open_target("s3://woad", &format!("http://{}", store.address));
     for index in [10, 20, 30] {
-        backup(&target, &keys(1), index, index * DAY_MS).await.unwrap();
+        create_backup(&target, &keys(1), index, index * DAY_MS).await.unwrap();
     }
     for (first, last) in [(1, 10), (11, 20), (21, 30)] {
         let key = format!("{CLUSTER}/log/1970-01-02T00-00-00Z-{first:016}-{last:016}-abcdefgh");
         store.objects.lock().unwrap().insert(key, "x".into());
     }
-    for (fault, unread, others) in [(newest_is_lost as Fault, 30, [10, 20]), (oldest_is_slow, 10, [20, 30])] {
-        store.fault(Some(fault));
-        let life = target.life(CLUSTER).await.unwrap().unwrap();
+    for (error, unread, others) in [(newest_manifest_fails_with_500 as InjectedFault, 30, [10, 20]), (oldest_manifest_is_throttled, 10, [20, 30])] {
+        store.set_fault(Some(error));
+        let life = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
         assert_eq!(life.damaged.iter().map(|damaged| damaged.index).collect::<Vec<_>>(), [unread]);
         assert!(life.damaged[0].why.contains("can't be read"), "{}", life.damaged[0].why);
         assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), others);
         verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
     }
     // The log from the temporarily unreadable backup up to the others must be kept.
-    let policy = Policy { keep: Some(1), keep_for_ms: None };
+    let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     assert_eq!((pruned.removed.len(), pruned.removed_segments), (1, 1));
-    store.fault(None);
-    let life = target.life(CLUSTER).await.unwrap().unwrap();
+    store.set_fault(None);
+    let life = target.load_incarnation(CLUSTER).await.unwrap().unwrap();
     assert_eq!(life.backups[0].manifest.about.index, 10);
-    let chain = life.chain(10);
-    assert_eq!((chain.segments.last().map(|last| last.last_index), chain.hole), (Some(30), None));
+    let chain = life.segments_after(10);
+    assert_eq!((chain.segments.last().map(|last| last.last_index), chain.gap), (Some(30), None));
 }
 
 #[tokio::test]
-async fn a_store_that_locks_its_objects_takes_backups_and_says_what_stays() {
-    let store = Store::start().await;
-    store.fault(Some(locked));
-    let target = open("s3://woad/a", &format!("http://{}", store.address));
+async fn store_with_object_lock_accepts_backups_and_reports_denied_deletions() {
+    let store = FakeS3::start().await;
+    store.set_fault(Some(object_lock));
+    let target = open_target("s3://woad/a", &format!("http://{}", store.address));
     for day in 1..=3 {
-        let made = backup(&target, &keys(1), day, day * DAY_MS).await.unwrap();
-        verify(&target, &made, &keys(1), |_, _| {}).await.unwrap();
+        let created = create_backup(&target, &keys(1), day, day * DAY_MS).await.unwrap();
+        verify(&target, &created, &keys(1), |_, _| {}).await.unwrap();
     }
     let before = store.objects.lock().unwrap().clone();
-    let policy = Policy { keep: Some(1), keep_for_ms: None };
+    let policy = RetentionPolicy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     assert_eq!((pruned.removed.len(), pruned.spared.len(), pruned.refused.len()), (0, 1, 2));
     assert!(pruned.refused[0].why.contains("AccessDenied"));
@@ -201,20 +201,20 @@ async fn a_store_that_locks_its_objects_takes_backups_and_says_what_stays() {
 }
 
 #[tokio::test]
-async fn long_listings_are_read_to_their_end() {
-    let store = Store::start().await;
-    let target = open("s3://woad", &format!("http://{}", store.address));
-    backup(&target, &keys(1), 2990, DAY_MS).await.unwrap();
+async fn paginated_listings_are_read_completely() {
+    let store = FakeS3::start().await;
+    let target = open_target("s3://woad", &format!("http://{}", store.address));
+    create_backup(&target, &keys(1), 2990, DAY_MS).await.unwrap();
     for index in 1..=3000 {
         let key = format!("{CLUSTER}/log/1970-01-02T00-00-00Z-{index:016}-{index:016}-abcdefgh");
         store.objects.lock().unwrap().insert(key, "x".into());
     }
     let other = "other/log/1970-01-02T00-00-00Z-0000000000000001-0000000000000001-abcdefgh";
     store.objects.lock().unwrap().insert(other.to_owned(), "x".into());
-    let life = target.catalogue().await.unwrap().lives.remove(0);
-    assert_eq!(life.chain(0).segments.len(), 3000);
-    let pruned = prune(&target, CLUSTER, Policy::default(), &keys(1), None).await.unwrap();
+    let life = target.load_catalogue().await.unwrap().lives.remove(0);
+    assert_eq!(life.segments_after(0).segments.len(), 3000);
+    let pruned = prune(&target, CLUSTER, RetentionPolicy::default(), &keys(1), None).await.unwrap();
     assert_eq!(pruned.removed_segments, 2990);
     assert!(store.objects.lock().unwrap().contains_key(other), "another cluster's");
-    assert_eq!(target.catalogue().await.unwrap().lives[0].chain(2990).segments.len(), 10);
+    assert_eq!(target.load_catalogue().await.unwrap().lives[0].segments_after(2990).segments.len(), 10);
 }

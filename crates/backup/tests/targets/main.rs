@@ -10,7 +10,7 @@
 )]
 
 mod bucket;
-mod damage;
-mod folder;
-mod store;
-mod world;
+mod tampering;
+mod directory;
+mod fake_s3;
+mod fixtures;

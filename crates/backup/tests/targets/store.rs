@@ -11,41 +11,41 @@ use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 
 /// The number of objects per listing page, as in S3.
-const PAGE: usize = 1000;
+const PAGE_SIZE: usize = 1000;
 
 /// An injected fault: returns the response to a request for an object, or for the listing if the name is empty. `None`
 /// means that the request is handled normally.
-pub(crate) type Fault = fn(&Method, &str, &HeaderMap) -> Option<Response>;
+pub(crate) type InjectedFault = fn(&Method, &str, &HeaderMap) -> Option<Response>;
 
 #[derive(Clone)]
-pub(crate) struct Store {
+pub(crate) struct FakeS3 {
     pub(crate) objects: Arc<Mutex<BTreeMap<String, Bytes>>>,
-    pub(crate) fault: Arc<Mutex<Option<Fault>>>,
+    pub(crate) fault: Arc<Mutex<Option<InjectedFault>>>,
     pub(crate) address: SocketAddr,
 }
 
-impl Store {
+impl FakeS3 {
     /// Serves the bucket `woad` on an ephemeral port until the runtime shuts down.
     pub(crate) async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let store = Self { objects: Arc::default(), fault: Arc::default(), address };
-        let router = Router::new().fallback(answer).layer(DefaultBodyLimit::disable()).with_state(store.clone());
+        let router = Router::new().fallback(handle_request).layer(DefaultBodyLimit::disable()).with_state(store.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
         store
     }
 
     /// Sets or clears the injected fault.
-    pub(crate) fn fault(&self, fault: Option<Fault>) {
+    pub(crate) fn set_fault(&self, fault: Option<InjectedFault>) {
         *self.fault.lock().unwrap() = fault;
     }
 
     fn list(&self, query: &BTreeMap<String, String>) -> String {
-        let of = |name| query.get(name).map(String::as_str).unwrap_or_default();
-        let (prefix, after) = (of("prefix"), of("continuation-token"));
+        let parameter = |name| query.get(name).map(String::as_str).unwrap_or_default();
+        let (prefix, after) = (parameter("prefix"), parameter("continuation-token"));
         let objects = self.objects.lock().unwrap();
         let mut found = objects.iter().filter(|(key, _)| key.starts_with(prefix) && key.as_str() > after);
-        let page: Vec<_> = found.by_ref().take(PAGE).collect();
+        let page: Vec<_> = found.by_ref().take(PAGE_SIZE).collect();
         let contents = page.iter().map(|(key, bytes)| {
             let (size, time) = (bytes.len(), "2026-12-18T10:00:04.000Z");
             format!("<Contents><Key>{key}</Key><Size>{size}</Size><LastModified>{time}</LastModified></Contents>")
@@ -59,23 +59,23 @@ impl Store {
 }
 
 /// Builds an S3 error response.
-pub(crate) fn error(status: StatusCode, code: &str) -> Response {
+pub(crate) fn error_response(status: StatusCode, code: &str) -> Response {
     (status, format!("<Error><Code>{code}</Code><Message>s3cret</Message></Error>")).into_response()
 }
 
-async fn answer(
-    State(store): State<Store>,
+async fn handle_request(
+    State(store): State<FakeS3>,
     method: Method,
     uri: Uri,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
     body: Bytes,
 ) -> Response {
-    let Some(key) = uri.path().strip_prefix("/woad") else { return error(StatusCode::NOT_FOUND, "NoSuchBucket") };
+    let Some(key) = uri.path().strip_prefix("/woad") else { return error_response(StatusCode::NOT_FOUND, "NoSuchBucket") };
     let key = key.trim_start_matches('/').to_owned();
     let fault = *store.fault.lock().unwrap();
-    if let Some(wrong) = fault.and_then(|fault| fault(&method, &key, &headers)) {
-        return wrong;
+    if let Some(response) = fault.and_then(|fault| fault(&method, &key, &headers)) {
+        return response;
     }
     match method {
         Method::GET if key.is_empty() => store.list(&query).into_response(),
@@ -84,7 +84,7 @@ async fn answer(
                 let headers = [("last-modified", "Fri, 18 Dec 2026 10:00:04 GMT"), ("etag", "\"x\"")];
                 (headers, bytes.clone()).into_response()
             }
-            None => error(StatusCode::NOT_FOUND, "NoSuchKey"),
+            None => error_response(StatusCode::NOT_FOUND, "NoSuchKey"),
         },
         Method::PUT => {
             store.objects.lock().unwrap().insert(key, body);
@@ -94,6 +94,6 @@ async fn answer(
             store.objects.lock().unwrap().remove(&key);
             StatusCode::NO_CONTENT.into_response()
         }
-        _ => error(StatusCode::METHOD_NOT_ALLOWED, "MethodNotAllowed"),
+        _ => error_response(StatusCode::METHOD_NOT_ALLOWED, "MethodNotAllowed"),
     }
 }

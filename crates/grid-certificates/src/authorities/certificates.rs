@@ -2,117 +2,117 @@
 
 use std::collections::HashMap;
 
-use super::folder::{Kind, blocks, stem};
-use super::load::{Loader, STILL};
-use super::{Authority, Revocation};
+use super::directory::{FileKind, der_blocks, file_stem};
+use super::load::{CaLoader, PREVIOUS_CONTENTS_KEPT};
+use super::{TrustedCa, RevocationState};
 use crate::certificate::Certificate;
 use crate::limits::MAX_FILE_BYTES;
-use crate::name::Name;
-use crate::refused::Day;
+use crate::name::CertificateName;
+use crate::error::DisplayTime;
 
-impl Loader<'_> {
+impl CaLoader<'_> {
     /// Loads the CAs, as yet without their revocation lists and policies.
-    pub(super) fn certificates(&mut self) -> Vec<Authority> {
-        let mut all: Vec<Authority> = Vec::new();
-        let mut known: HashMap<Name, Vec<usize>> = HashMap::new();
-        for (_, names) in self.folder.of_kind(Kind::Certificates) {
+    pub(super) fn load_cas(&mut self) -> Vec<TrustedCa> {
+        let mut cas: Vec<TrustedCa> = Vec::new();
+        let mut by_name: HashMap<CertificateName, Vec<usize>> = HashMap::new();
+        for (_, names) in self.dir.files_of_kind(FileKind::Certificates) {
             let file = names.first().copied().unwrap_or_default();
-            for certificate in self.certificates_in(file) {
-                if let Some(fault) = no_authority(&certificate) {
-                    self.find(file, format!("{} {fault}, so it is not used as a CA", certificate.subject));
+            for certificate in self.load_certificate_file(file) {
+                if let Some(error) = non_ca_reason(&certificate) {
+                    self.add_finding(file, format!("{} {error}, so it is not used as a CA", certificate.subject));
                     continue;
                 }
-                let stems = names.iter().map(|name| stem(name).to_owned());
-                let places = known.entry(certificate.subject.clone()).or_default();
-                let same = places
+                let stems = names.iter().map(|name| file_stem(name).to_owned());
+                let indexes = by_name.entry(certificate.subject.clone()).or_default();
+                let same = indexes
                     .iter()
                     .copied()
-                    .find(|place| all.get(*place).is_some_and(|other| other.certificate.key == certificate.key));
+                    .find(|index| cas.get(*index).is_some_and(|other| other.certificate.key == certificate.key));
                 // A renewed certificate replaces the old one, even if both are installed.
-                if let Some(other) = same.and_then(|place| all.get_mut(place)) {
+                if let Some(other) = same.and_then(|index| cas.get_mut(index)) {
                     other.stems.extend(stems);
                     if self.rank(&certificate) > self.rank(&other.certificate) {
                         other.certificate = certificate;
                     }
                 } else {
-                    places.push(all.len());
+                    indexes.push(cas.len());
                     let stems = stems.collect();
-                    let revocation = Revocation::Unknown;
-                    all.push(Authority { certificate, stems, rules: None, revocation, issuer: None });
+                    let revocation = RevocationState::Missing;
+                    cas.push(TrustedCa { certificate, stems, rules: None, revocation, issuer: None });
                 }
             }
         }
-        for authority in &all {
-            self.report(authority);
+        for ca in &cas {
+            self.report_problems(ca);
         }
-        all
+        cas
     }
 
     /// Ranks certificates for the same key: a currently valid one wins, then the one with the later start date.
     fn rank(&self, certificate: &Certificate) -> (bool, i64) {
-        let (from, until) = certificate.valid;
+        let (from, until) = certificate.validity;
         ((from..=until).contains(&self.now), from)
     }
 
-    fn report(&mut self, authority: &Authority) {
-        let Certificate { subject, valid: (from, until), key, .. } = &authority.certificate;
-        let file = authority.stems.first().map(String::as_str).unwrap_or_default();
-        self.changes_after(*from);
-        self.changes_after(*until);
+    fn report_problems(&mut self, ca: &TrustedCa) {
+        let Certificate { subject, validity: (from, until), key, .. } = &ca.certificate;
+        let file = ca.stems.first().map(String::as_str).unwrap_or_default();
+        self.schedule_reload_after(*from);
+        self.schedule_reload_after(*until);
         if *until < self.now {
-            self.find(file, format!("the certificate of {subject} expired on {}: its users are rejected", Day(*until)));
+            self.add_finding(file, format!("the certificate of {subject} expired on {}: its users are rejected", DisplayTime(*until)));
         }
-        if let Some(fault) = key.fault() {
-            self.find(file, format!("{subject} has a {fault}: its users are rejected"));
+        if let Some(error) = key.problem() {
+            self.add_finding(file, format!("{subject} has a {error}: its users are rejected"));
         }
     }
 
-    fn certificates_in(&mut self, file: &str) -> Vec<Certificate> {
-        let (mut found, faults) = self.read_certificates(file);
-        let before = self.before.certificates.get(file).filter(|_| !faults.is_empty());
-        if let Some(before) = before {
-            found.clone_from(before);
-            self.find(file, format!("{}; {STILL}", faults.join("; ")));
+    fn load_certificate_file(&mut self, file: &str) -> Vec<Certificate> {
+        let (mut found, errors) = self.read_certificates(file);
+        let previous = self.previous.certificates.get(file).filter(|_| !errors.is_empty());
+        if let Some(previous) = previous {
+            found.clone_from(previous);
+            self.add_finding(file, format!("{}; {PREVIOUS_CONTENTS_KEPT}", errors.join("; ")));
         } else {
-            for fault in &faults {
-                self.find(file, fault);
+            for error in &errors {
+                self.add_finding(file, error);
             }
         }
-        if faults.is_empty() || before.is_some() {
-            self.known.certificates.insert(file.to_owned(), found.clone());
+        if errors.is_empty() || previous.is_some() {
+            self.last_good.certificates.insert(file.to_owned(), found.clone());
         }
         found
     }
 
     /// Reads a file and returns its certificates and its errors.
     fn read_certificates(&self, file: &str) -> (Vec<Certificate>, Vec<String>) {
-        let bytes = match self.folder.read(file, MAX_FILE_BYTES) {
+        let bytes = match self.dir.read(file, MAX_FILE_BYTES) {
             Ok(bytes) => bytes,
             Err(error) => return (Vec::new(), vec![format!("cannot be read: {error}")]),
         };
-        let (mut found, mut faults) = (Vec::new(), Vec::new());
-        for block in blocks(&bytes, "CERTIFICATE") {
+        let (mut found, mut errors) = (Vec::new(), Vec::new());
+        for block in der_blocks(&bytes, "CERTIFICATE") {
             let certificate = block.map_err(str::to_owned).and_then(|der| {
                 // In a "trusted certificate", OpenSSL appends trust settings after the certificate.
-                Certificate::read(&der).map(|(_, certificate)| certificate).map_err(|fault| fault.to_string())
+                Certificate::parse_prefix(&der).map(|(_, certificate)| certificate).map_err(|fault| fault.to_string())
             });
             match certificate {
                 Ok(certificate) => found.push(certificate),
-                Err(fault) => faults.push(format!("a certificate is ignored: {fault}")),
+                Err(fault) => errors.push(format!("a certificate is ignored: {fault}")),
             }
         }
         if found.is_empty() {
-            faults.push("contains no usable certificate; the supported formats are PEM and DER".to_owned());
+            errors.push("contains no usable certificate; the supported formats are PEM and DER".to_owned());
         }
-        (found, faults)
+        (found, errors)
     }
 }
 
 /// Returns the reason why a certificate is not a CA certificate, if there is one. Version 1 roots have no extension to
 /// mark them as CAs.
-fn no_authority(certificate: &Certificate) -> Option<&'static str> {
-    let signs = certificate.usage.map(|usage| usage.certificates);
-    match (certificate.authority, signs) {
+fn non_ca_reason(certificate: &Certificate) -> Option<&'static str> {
+    let can_sign = certificate.key_usage.map(|usage| usage.key_cert_sign);
+    match (certificate.is_ca, can_sign) {
         (Some(false), _) => Some("is not a CA"),
         (_, Some(false)) => Some("may not sign certificates"),
         (Some(true), _) | (None, Some(true)) => None,

@@ -3,21 +3,21 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::folder::Stamp;
+use super::directory::FileStamp;
 use crate::certificate::Certificate;
-use crate::policy::Rule;
+use crate::policy::PolicyRule;
 use crate::revocation::RevocationList;
 
 /// File contents kept for the next reload. A file that is unusable then may be only half written, so its previous
 /// contents stay in effect until it is complete or removed.
 #[derive(Debug, Default)]
-pub(crate) struct Known {
+pub(crate) struct LastGoodFiles {
     /// Revocation lists by the stamp of their file. An unchanged file is not read again.
-    pub(crate) lists: BTreeMap<Stamp, Arc<RevocationList>>,
+    pub(crate) lists: BTreeMap<FileStamp, Arc<RevocationList>>,
     /// The stamp of each file in `lists`, by file name.
-    pub(super) list_files: BTreeMap<String, Stamp>,
+    pub(super) list_files: BTreeMap<String, FileStamp>,
     /// Certificates by file name.
     pub(super) certificates: BTreeMap<String, Vec<Certificate>>,
     /// Policy rules by file name.
-    pub(super) rules: BTreeMap<String, Vec<Rule>>,
+    pub(super) rules: BTreeMap<String, Vec<PolicyRule>>,
 }

@@ -1,9 +1,9 @@
 //! The CAs that an operator has installed, with their revocation lists and signing policies.
 
 mod certificates;
-mod folder;
-mod known;
-mod lists;
+mod directory;
+mod last_good;
+mod crls;
 mod load;
 mod policies;
 mod report;
@@ -12,121 +12,121 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::certificate::Certificate;
-use crate::key::SignatureFault;
-use crate::name::Name;
-use crate::policy::{self, Rule};
-use crate::refused::{ListFault, Refused, Whose};
+use crate::key::SignatureError;
+use crate::name::CertificateName;
+use crate::policy::{self, PolicyRule};
+use crate::error::{CrlError, CertificateValidationError, CertificateRole};
 use crate::revocation::RevocationList;
 
-pub(crate) use folder::Folder;
-pub(crate) use known::Known;
-pub use report::{AuthorityReport, Finding, ListReport};
+pub(crate) use directory::CaDirectory;
+pub(crate) use last_good::LastGoodFiles;
+pub use report::{CaReport, CaFinding, CrlStatus};
 
 /// The treatment of certificates whose CA's revocation list has expired without being replaced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum EndedLists {
+pub enum ExpiredCrlPolicy {
     /// Reject them, as grid sites do.
     #[default]
-    Refuse,
+    Reject,
     /// Keep using the expired list.
     Use,
 }
 
-/// An immutable snapshot of all installed CAs. [`crate::Trust`] replaces it when the files change.
+/// An immutable snapshot of all installed CAs. [`crate::CaTrustStore`] replaces it when the files change.
 #[derive(Debug)]
-pub struct Authorities {
-    all: Vec<Authority>,
+pub struct TrustedCas {
+    cas: Vec<TrustedCa>,
     /// The indexes of the CAs with each subject name.
-    by_name: HashMap<Name, Vec<usize>>,
-    ended_lists: EndedLists,
-    findings: Vec<Finding>,
+    by_name: HashMap<CertificateName, Vec<usize>>,
+    expired_crl_policy: ExpiredCrlPolicy,
+    findings: Vec<CaFinding>,
     /// The next time something expires or becomes valid, so that a reload is needed although no file has changed.
     pub(crate) next_change: Option<i64>,
-    pub(crate) known: Known,
+    pub(crate) last_good: LastGoodFiles,
 }
 
 /// An installed CA.
 #[derive(Debug)]
-pub(crate) struct Authority {
+pub(crate) struct TrustedCa {
     pub(crate) certificate: Certificate,
     /// The names of the CA's files, without their extensions.
     stems: Vec<String>,
     /// The rules for the subjects that the CA may certify, if it has a policy file.
-    rules: Option<Vec<Rule>>,
-    revocation: Revocation,
+    rules: Option<Vec<PolicyRule>>,
+    revocation: RevocationState,
     /// The index of the CA's issuer, if that is installed too.
     issuer: Option<usize>,
 }
 
 /// The revocation information available for a CA.
 #[derive(Clone, Debug)]
-enum Revocation {
+enum RevocationState {
     /// There is no revocation list. This alone does not cause a rejection.
-    Unknown,
+    Missing,
     List(Arc<RevocationList>),
     /// There is a revocation list, but it cannot be used.
     Unusable(String),
 }
 
-impl Authorities {
+impl TrustedCas {
     /// Returns the installed CA that signed `certificate`.
     ///
     /// `Err` holds the CA whose signature check failed and the reason, or `None` if no CA with the issuer's name is
     /// installed.
-    pub(crate) fn issuer_of(
+    pub(crate) fn find_issuer(
         &self,
         certificate: &Certificate,
-    ) -> Result<&Authority, Option<(&Authority, SignatureFault)>> {
-        let mut refused = None;
-        for place in self.by_name.get(&certificate.issuer).into_iter().flatten() {
-            let Some(authority) = self.all.get(*place) else { continue };
-            match certificate.is_signed_by(&authority.certificate) {
-                Ok(()) => return Ok(authority),
-                Err(fault) => refused = Some((authority, fault)),
+    ) -> Result<&TrustedCa, Option<(&TrustedCa, SignatureError)>> {
+        let mut last_error = None;
+        for index in self.by_name.get(&certificate.issuer).into_iter().flatten() {
+            let Some(ca) = self.cas.get(*index) else { continue };
+            match certificate.verify_signed_by(&ca.certificate) {
+                Ok(()) => return Ok(ca),
+                Err(error) => last_error = Some((ca, error)),
             }
         }
-        Err(refused)
+        Err(last_error)
     }
 
     /// Returns the installed CAs above this one, nearest first.
-    pub(crate) fn above<'a>(&'a self, authority: &'a Authority) -> impl Iterator<Item = &'a Authority> {
-        let next = |one: &&'a Authority| one.issuer.and_then(|place| self.all.get(place));
+    pub(crate) fn ancestors<'a>(&'a self, ca: &'a TrustedCa) -> impl Iterator<Item = &'a TrustedCa> {
+        let next = |child: &&'a TrustedCa| child.issuer.and_then(|index| self.cas.get(index));
         // Bound the walk, because two CAs that signed each other form a loop.
-        std::iter::successors(next(&authority), next).take(self.all.len())
+        std::iter::successors(next(&ca), next).take(self.cas.len())
     }
 
-    /// Rejects a certificate that `authority` has revoked, or whose revocation status cannot be determined.
+    /// Rejects a certificate that `ca` has revoked, or whose revocation status cannot be determined.
     pub(crate) fn check_revocation(
         &self,
-        authority: &Authority,
-        of: &Certificate,
-        whose: Whose,
+        ca: &TrustedCa,
+        certificate: &Certificate,
+        role: CertificateRole,
         now: i64,
-    ) -> Result<(), Refused> {
-        let name = || authority.certificate.subject.clone();
-        let list = match &authority.revocation {
-            Revocation::Unknown => return Ok(()),
-            Revocation::Unusable(fault) => {
-                let fault = ListFault::Unusable(fault.clone());
-                return Err(Refused::RevocationList { authority: name(), fault });
+    ) -> Result<(), CertificateValidationError> {
+        let name = || ca.certificate.subject.clone();
+        let list = match &ca.revocation {
+            RevocationState::Missing => return Ok(()),
+            RevocationState::Unusable(error) => {
+                let error = CrlError::Unusable(error.clone());
+                return Err(CertificateValidationError::UnusableCrl { ca: name(), cause: error });
             }
-            Revocation::List(list) => list,
+            RevocationState::List(list) => list,
         };
-        if list.has(&of.serial) {
-            return Err(Refused::Revoked { whose, authority: name() });
+        if list.contains(&certificate.serial) {
+            return Err(CertificateValidationError::Revoked { role, ca: name() });
         }
-        match list.next {
-            Some(next) if next < now && self.ended_lists == EndedLists::Refuse => {
-                Err(Refused::RevocationList { authority: name(), fault: ListFault::Expired(next) })
+        match list.next_update {
+            Some(next) if next < now && self.expired_crl_policy == ExpiredCrlPolicy::Reject => {
+                Err(CertificateValidationError::UnusableCrl { ca: name(), cause: CrlError::Expired(next) })
             }
             _ => Ok(()),
         }
     }
 }
 
-impl Authority {
+impl TrustedCa {
     /// Returns whether the CA's policy files allow it to certify `subject`.
-    pub(crate) fn may_name(&self, subject: &Name) -> bool {
-        self.rules.as_ref().is_none_or(|rules| policy::allow(rules, subject))
+    pub(crate) fn may_certify(&self, subject: &CertificateName) -> bool {
+        self.rules.as_ref().is_none_or(|rules| policy::is_allowed(rules, subject))
     }
 }

@@ -1,78 +1,78 @@
 //! Loads the policy files that restrict the subjects a CA may certify.
 
-use super::Authority;
-use super::folder::{Kind, stem, without_mark};
-use super::load::{Loader, STILL};
+use super::TrustedCa;
+use super::directory::{FileKind, file_stem, strip_bom};
+use super::load::{CaLoader, PREVIOUS_CONTENTS_KEPT};
 use crate::limits::MAX_FILE_BYTES;
-use crate::policy::{self, PolicyFault, Rule};
+use crate::policy::{self, PolicyParseError, PolicyRule};
 
 /// The rules in a policy file, or the reason it cannot be used.
 pub(super) struct PolicyFile<'f> {
     names: Vec<&'f str>,
-    rules: Result<Vec<Rule>, String>,
+    rules: Result<Vec<PolicyRule>, String>,
 }
 
-impl<'f> Loader<'f> {
+impl<'f> CaLoader<'f> {
     /// Loads all policy files of one kind.
-    pub(super) fn policies(
+    pub(super) fn load_policy_files(
         &mut self,
-        kind: Kind,
-        parse: fn(&str) -> Result<Vec<Rule>, PolicyFault>,
+        kind: FileKind,
+        parse: fn(&str) -> Result<Vec<PolicyRule>, PolicyParseError>,
     ) -> Vec<PolicyFile<'f>> {
         let read = |names: &[&str]| {
             let file = names.first().copied().unwrap_or_default();
-            let bytes = self.folder.read(file, MAX_FILE_BYTES).map_err(|error| error.to_string())?;
+            let bytes = self.dir.read(file, MAX_FILE_BYTES).map_err(|error| error.to_string())?;
             // Decode lossily, because Latin-1 in a comment is harmless.
-            parse(&String::from_utf8_lossy(without_mark(&bytes))).map_err(|fault| fault.to_string())
+            parse(&String::from_utf8_lossy(strip_bom(&bytes))).map_err(|fault| fault.to_string())
         };
-        let files = self.folder.of_kind(kind).into_iter();
+        let files = self.dir.files_of_kind(kind).into_iter();
         files.map(|(_, names)| PolicyFile { rules: read(&names), names }).collect()
     }
 
     /// Returns the CA's rules, if a policy file shares its stem. Namespaces files take precedence, as in other grid
     /// software.
-    pub(super) fn rules(
+    pub(super) fn select_rules(
         &mut self,
-        authority: &Authority,
+        ca: &TrustedCa,
         namespaces: &[PolicyFile<'_>],
         signing_policies: &[PolicyFile<'_>],
-    ) -> Option<Vec<Rule>> {
-        let subject = &authority.certificate.subject;
-        let name = policy::comparable(&subject.slashes());
-        let mut faults = Vec::new();
+    ) -> Option<Vec<PolicyRule>> {
+        let subject = &ca.certificate.subject;
+        let name = policy::normalize_name(&subject.to_slash_format());
+        let mut errors = Vec::new();
         for files in [namespaces, signing_policies] {
-            for file in files.iter().filter(|file| file.names.iter().any(|name| authority.has_stem(stem(name)))) {
+            for file in files.iter().filter(|file| file.names.iter().any(|name| ca.has_stem(file_stem(name)))) {
                 let first = file.names.first().copied().unwrap_or_default();
-                let fault = match file.rules.as_ref().map_err(Clone::clone).and_then(|rules| about(rules, &name)) {
+                let error = match file.rules.as_ref().map_err(Clone::clone).and_then(|rules| rules_for_ca(rules, &name)) {
                     Ok(rules) => {
-                        self.known.rules.insert(first.to_owned(), file.rules.clone().unwrap_or_default());
+                        self.last_good.rules.insert(first.to_owned(), file.rules.clone().unwrap_or_default());
                         return Some(rules);
                     }
-                    Err(fault) => fault,
+                    Err(error) => error,
                 };
-                let before = self.before.rules.get(first);
-                if let Some((all, rules)) = before.and_then(|all| Some((all, about(all, &name).ok()?))) {
-                    self.find(first, format!("cannot be used: {fault}; {STILL}"));
-                    self.known.rules.insert(first.to_owned(), all.clone());
+                let previous = self.previous.rules.get(first);
+                if let Some((all_rules, rules)) = previous.and_then(|all_rules| Some((all_rules, rules_for_ca(all_rules, &name).ok()?))) {
+                    self.add_finding(first, format!("cannot be used: {error}; {PREVIOUS_CONTENTS_KEPT}"));
+                    self.last_good.rules.insert(first.to_owned(), all_rules.clone());
                     return Some(rules);
                 }
-                faults.push((first, fault));
+                errors.push((first, error));
             }
         }
-        for (file, fault) in &faults {
-            self.find(file, format!("cannot be used, so users of {subject} are rejected: {fault}"));
+        for (file, error) in &errors {
+            self.add_finding(file, format!("cannot be used, so users of {subject} are rejected: {error}"));
         }
-        (!faults.is_empty()).then(Vec::new)
+        (!errors.is_empty()).then(Vec::new)
     }
 }
 
 /// Returns the rules in a file that apply to the CA the file is named after.
-fn about(rules: &[Rule], name: &str) -> Result<Vec<Rule>, String> {
-    let about: Vec<_> = rules.iter().filter(|rule| rule.is_about(name)).cloned().collect();
-    match about.is_empty() {
-        false => Ok(about),
+fn rules_for_ca(rules: &[PolicyRule], name: &str) -> Result<Vec<PolicyRule>, String> {
+    let matching: Vec<_> = rules.iter().filter(|rule| rule.applies_to(name)).cloned().collect();
+    match matching.is_empty() {
+        false => Ok(matching),
         // The file may spell the CA's name differently. If it covers only one CA, assume that it is this one.
-        true if policy::are_about_one(rules) => Ok(rules.to_vec()),
+        true if policy::has_single_issuer(rules) => Ok(rules.to_vec()),
         true => Err("it has no rule for this CA".to_owned()),
     }
 }

@@ -4,12 +4,12 @@ use std::fmt;
 
 use rustls_pki_types::UnixTime;
 
-use super::{Authorities, Authority, Revocation};
-use crate::time::unix_time;
+use super::{TrustedCas, TrustedCa, RevocationState};
+use crate::time::to_unix_time;
 
 /// A problem with a file in the CA directory.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Finding {
+pub struct CaFinding {
     /// The file name, without its extension if the finding concerns all files of a CA.
     pub file: String,
     /// The problem and its consequence.
@@ -18,18 +18,18 @@ pub struct Finding {
 
 /// The status of a CA, for metrics and listings.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AuthorityReport {
+pub struct CaReport {
     /// The CA's name in slash format, safe for logs.
     pub name: String,
     /// The last second in which the CA's certificate is valid.
-    pub ends: UnixTime,
+    pub not_after: UnixTime,
     /// The status of the CA's revocation list.
-    pub revocation: ListReport,
+    pub revocation: CrlStatus,
 }
 
 /// The status of a CA's revocation list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ListReport {
+pub enum CrlStatus {
     /// There is no list, so certificates that the CA has revoked are accepted.
     Missing,
     /// The list cannot be used, so the CA's certificates are rejected.
@@ -37,48 +37,48 @@ pub enum ListReport {
     /// The list is in use.
     Present {
         /// The time by which a newer list is due, if the list specifies one.
-        next: Option<UnixTime>,
+        next_update: Option<UnixTime>,
     },
 }
 
-impl Authorities {
+impl TrustedCas {
     /// Returns the number of usable CAs.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.all.len()
+        self.cas.len()
     }
 
     /// Returns whether there are no CAs, in which case all clients are rejected.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.all.is_empty()
+        self.cas.is_empty()
     }
 
     /// Returns the problems found when the directory was loaded, sorted by file.
     #[must_use]
-    pub fn findings(&self) -> &[Finding] {
+    pub fn findings(&self) -> &[CaFinding] {
         &self.findings
     }
 
     /// Returns the status of every CA, in file order.
-    pub fn reports(&self) -> impl Iterator<Item = AuthorityReport> {
-        self.all.iter().map(Authority::report)
+    pub fn reports(&self) -> impl Iterator<Item = CaReport> {
+        self.cas.iter().map(TrustedCa::to_report)
     }
 }
 
-impl Authority {
-    fn report(&self) -> AuthorityReport {
+impl TrustedCa {
+    fn to_report(&self) -> CaReport {
         let revocation = match &self.revocation {
-            Revocation::Unknown => ListReport::Missing,
-            Revocation::Unusable(_) => ListReport::Unusable,
-            Revocation::List(list) => ListReport::Present { next: list.next.map(unix_time) },
+            RevocationState::Missing => CrlStatus::Missing,
+            RevocationState::Unusable(_) => CrlStatus::Unusable,
+            RevocationState::List(list) => CrlStatus::Present { next_update: list.next_update.map(to_unix_time) },
         };
         let name = self.certificate.subject.to_string();
-        AuthorityReport { name, ends: unix_time(self.certificate.valid.1), revocation }
+        CaReport { name, not_after: to_unix_time(self.certificate.validity.1), revocation }
     }
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for CaFinding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.file, self.text)
     }

@@ -5,8 +5,8 @@
 //!   PERMIT Subject "/C=IT/O=Example/.*"
 //! ```
 
-use super::pattern::Pattern;
-use super::{MAX_RULES, PolicyFault, Rule, written};
+use super::pattern::SubjectPattern;
+use super::{MAX_RULES, PolicyParseError, PolicyRule, normalize_escaped_name};
 
 /// A token of the file.
 #[derive(Debug, PartialEq, Eq)]
@@ -14,45 +14,45 @@ enum Token {
     /// A bare word, in lower case.
     Word(String),
     /// A quoted string, without its quotation marks.
-    Text(String),
+    Quoted(String),
 }
 
 /// Parses a namespaces file. Line breaks are ignored, so a missing continuation backslash is harmless.
-pub(crate) fn namespaces(text: &str) -> Result<Vec<Rule>, PolicyFault> {
-    let tokens = tokens(text)?;
+pub(crate) fn parse_namespaces(text: &str) -> Result<Vec<PolicyRule>, PolicyParseError> {
+    let tokens = tokenize(text)?;
     let mut rules = Vec::new();
     for statement in tokens.chunks(6) {
         let line = statement.first().map_or(1, |(line, _)| *line);
-        let fault = |fault| PolicyFault { line, fault };
+        let error = |error| PolicyParseError { line, reason: error };
         let mut parts = statement.iter().map(|(_, token)| token);
         let mut is_word = |word: &str| matches!(parts.next(), Some(Token::Word(found)) if found == word);
-        let begins = is_word("to") && is_word("issuer");
+        let has_prefix = is_word("to") && is_word("issuer");
         let issuer = match parts.next() {
-            Some(Token::Text(issuer)) if begins => Some(issuer.as_str()),
-            Some(Token::Word(own)) if begins && own == "self" => None,
-            _ => return Err(fault("expected: TO Issuer \"NAME\" PERMIT Subject \"PATTERN\"")),
+            Some(Token::Quoted(issuer)) if has_prefix => Some(issuer.as_str()),
+            Some(Token::Word(word_after_issuer)) if has_prefix && word_after_issuer == "self" => None,
+            _ => return Err(error("expected: TO Issuer \"NAME\" PERMIT Subject \"PATTERN\"")),
         };
-        let (Some(Token::Word(verb)), Some(Token::Word(of)), Some(Token::Text(subject))) =
+        let (Some(Token::Word(verb)), Some(Token::Word(noun)), Some(Token::Quoted(subject))) =
             (parts.next(), parts.next(), parts.next())
         else {
-            return Err(fault("expected PERMIT Subject \"PATTERN\" after the issuer"));
+            return Err(error("expected PERMIT Subject \"PATTERN\" after the issuer"));
         };
-        let permits = match (verb.as_str(), of.as_str()) {
+        let permits = match (verb.as_str(), noun.as_str()) {
             ("permit", "subject") => true,
             ("deny", "subject") => false,
-            _ => return Err(fault("expected PERMIT or DENY after the issuer")),
+            _ => return Err(error("expected PERMIT or DENY after the issuer")),
         };
         if rules.len() == MAX_RULES {
-            return Err(fault("too many rules"));
+            return Err(error("too many rules"));
         }
-        let subjects = Pattern::with_dots(&written(subject));
-        rules.push(Rule { issuer: issuer.map(written), permits, subjects });
+        let subjects = SubjectPattern::from_namespaces_syntax(&normalize_escaped_name(subject));
+        rules.push(PolicyRule { issuer: issuer.map(normalize_escaped_name), permits, subjects });
     }
     Ok(rules)
 }
 
 /// Splits the text into tokens, each with its line number.
-fn tokens(text: &str) -> Result<Vec<(usize, Token)>, PolicyFault> {
+fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, PolicyParseError> {
     let mut found = Vec::new();
     let mut chars = text.chars().peekable();
     let mut line = 1;
@@ -67,12 +67,12 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, PolicyFault> {
                         Some('"') => break,
                         Some('\\') if chars.peek() == Some(&'"') => inner.extend(chars.next()),
                         None | Some('\n') => {
-                            return Err(PolicyFault { line, fault: "a string has no closing quotation mark" });
+                            return Err(PolicyParseError { line, reason: "a string has no closing quotation mark" });
                         }
                         Some(c) => inner.push(c),
                     }
                 }
-                found.push((line, Token::Text(inner)));
+                found.push((line, Token::Quoted(inner)));
             }
             c if c.is_whitespace() || c == '\\' => {}
             c => {

@@ -2,68 +2,68 @@
 
 /// A name with wildcards.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Pattern(Vec<Piece>);
+pub(crate) struct SubjectPattern(Vec<PatternToken>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Piece {
+enum PatternToken {
     /// Matches exactly this character.
-    This(char),
+    Literal(char),
     /// Matches any single character.
-    One,
+    AnyChar,
     /// Matches any sequence of characters, including an empty one.
-    Any,
+    AnySequence,
 }
 
-impl Pattern {
+impl SubjectPattern {
     /// Parses a pattern in which `*` matches any text and `?` matches any single character.
-    pub(super) fn with_stars(name: &str) -> Self {
-        let piece = |c| match c {
-            '*' => Piece::Any,
-            '?' => Piece::One,
-            c => Piece::This(c),
+    pub(super) fn from_glob(name: &str) -> Self {
+        let token = |c| match c {
+            '*' => PatternToken::AnySequence,
+            '?' => PatternToken::AnyChar,
+            c => PatternToken::Literal(c),
         };
-        Self(name.chars().map(piece).collect())
+        Self(name.chars().map(token).collect())
     }
 
     /// Parses a pattern in which only `.*` is a wildcard. The format specifies regular expressions, but CAs write names
     /// with dots, brackets and parentheses that are meant literally.
-    pub(super) fn with_dots(name: &str) -> Self {
-        let mut pieces = Vec::new();
-        for (place, part) in name.split(".*").enumerate() {
-            if place > 0 {
-                pieces.push(Piece::Any);
+    pub(super) fn from_namespaces_syntax(name: &str) -> Self {
+        let mut tokens = Vec::new();
+        for (position, part) in name.split(".*").enumerate() {
+            if position > 0 {
+                tokens.push(PatternToken::AnySequence);
             }
-            pieces.extend(part.chars().map(Piece::This));
+            tokens.extend(part.chars().map(PatternToken::Literal));
         }
-        Self(pieces)
+        Self(tokens)
     }
 
     /// Returns whether the pattern matches all of `name`.
-    pub(super) fn fits(&self, name: &str) -> bool {
+    pub(super) fn matches(&self, name: &str) -> bool {
         let name: Vec<char> = name.chars().collect();
-        let (mut piece, mut place) = (0, 0);
+        let (mut token, mut position) = (0, 0);
         // The backtracking point: the token after the last wildcard, and the end of the text that the wildcard covers.
         // The wildcard is extended when the rest does not match.
-        let mut open = None;
-        while place < name.len() {
-            match (self.0.get(piece), name.get(place)) {
-                (Some(Piece::Any), _) => {
-                    piece += 1;
-                    open = Some((piece, place));
+        let mut backtrack = None;
+        while position < name.len() {
+            match (self.0.get(token), name.get(position)) {
+                (Some(PatternToken::AnySequence), _) => {
+                    token += 1;
+                    backtrack = Some((token, position));
                     continue;
                 }
-                (Some(Piece::One), _) => {}
-                (Some(Piece::This(wanted)), Some(found)) if wanted == found => {}
+                (Some(PatternToken::AnyChar), _) => {}
+                (Some(PatternToken::Literal(expected)), Some(actual)) if expected == actual => {}
                 _ => {
-                    let Some((behind, reached)) = open else { return false };
-                    (piece, place) = (behind, reached + 1);
-                    open = Some((piece, place));
+                    let Some((next_token, matched_up_to)) = backtrack else { return false };
+                    (token, position) = (next_token, matched_up_to + 1);
+                    backtrack = Some((token, position));
                     continue;
                 }
             }
-            (piece, place) = (piece + 1, place + 1);
+            (token, position) = (token + 1, position + 1);
         }
-        self.0.iter().skip(piece).all(|rest| *rest == Piece::Any)
+        self.0.iter().skip(token).all(|rest| *rest == PatternToken::AnySequence)
     }
 }
 
@@ -74,8 +74,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn open_places_are_filled() {
-        for (pattern, name, fits) in [
+    fn wildcards_match() {
+        for (pattern, name, expected_match) in [
             ("", "", true),
             ("", "a", false),
             ("*", "", true),
@@ -90,19 +90,19 @@ mod tests {
             ("a**", "a", true),
             ("?", "", false),
         ] {
-            assert_eq!(Pattern::with_stars(pattern).fits(name), fits, "{pattern} {name}");
+            assert_eq!(SubjectPattern::from_glob(pattern).matches(name), expected_match, "{pattern} {name}");
         }
-        assert!(Pattern::with_dots("/cn=a.b [c]/.*").fits("/cn=a.b [c]/x"));
-        assert!(!Pattern::with_dots("/cn=a.b").fits("/cn=axb"));
-        assert!(!Pattern::with_dots("/cn=*").fits("/cn=x"));
+        assert!(SubjectPattern::from_namespaces_syntax("/cn=a.b [c]/.*").matches("/cn=a.b [c]/x"));
+        assert!(!SubjectPattern::from_namespaces_syntax("/cn=a.b").matches("/cn=axb"));
+        assert!(!SubjectPattern::from_namespaces_syntax("/cn=*").matches("/cn=x"));
     }
 
     proptest! {
         #[test]
-        fn it_agrees_with_regular_expressions(pattern in "[ab*?]{0,8}", name in "[ab]{0,8}") {
+        fn matching_agrees_with_regular_expressions(pattern in "[ab*?]{0,8}", name in "[ab]{0,8}") {
             let expression = format!("^{}$", pattern.replace('*', ".*").replace('?', "."));
             let expected = regex::Regex::new(&expression).unwrap().is_match(&name);
-            prop_assert_eq!(Pattern::with_stars(&pattern).fits(&name), expected);
+            prop_assert_eq!(SubjectPattern::from_glob(&pattern).matches(&name), expected);
         }
     }
 }

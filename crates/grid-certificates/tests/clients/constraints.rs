@@ -1,7 +1,7 @@
 //! Tests CAs whose name constraints restrict the names that they may certify.
 
-use crate::installed::Installed;
-use crate::pki::{Draft, Holder, element, extension, is_authority, name, person, sequence};
+use crate::ca_dir::TestCaDir;
+use crate::pki::{CertificateBuilder, CertificateHolder, element, extension, ca_extension, name, user_certificate, sequence};
 
 /// Encodes a `GeneralName` with the given tag.
 fn general_name(kind: u8, value: &str) -> Vec<u8> {
@@ -19,33 +19,33 @@ fn constraints(permitted: bool, kind: u8, value: &str) -> Vec<u8> {
 }
 
 const DIRECTORY: u8 = 0xa4;
-const MAIL: u8 = 0x81;
+const EMAIL: u8 = 0x81;
 const HOST: u8 = 0x82;
 const URI: u8 = 0x86;
 const ADDRESS: u8 = 0x87;
 
-fn bound(constraints: Vec<u8>) -> Holder {
-    Draft::new(name("/C=IT/CN=CA")).with(is_authority(None)).with(constraints).sign_itself()
+fn constrained_ca(constraints: Vec<u8>) -> CertificateHolder {
+    CertificateBuilder::new(name("/C=IT/CN=CA")).with(ca_extension(None)).with(constraints).self_sign()
 }
 
 #[test]
-fn an_authority_is_bound_to_a_directory_name() {
-    let top = bound(constraints(true, DIRECTORY, "/C=IT/O=Agency"));
-    let low = top.issue(Draft::new(name("/C=IT/O=Agency/CN=People CA")).with(is_authority(None)));
-    let alice = low.issue(person("/C=it/O=AGENCY/CN=Alice"));
-    let bob = low.issue(person("/C=IT/O=Other/CN=Bob"));
+fn ca_is_constrained_to_a_directory_name() {
+    let top = constrained_ca(constraints(true, DIRECTORY, "/C=IT/O=Agency"));
+    let low = top.issue(CertificateBuilder::new(name("/C=IT/O=Agency/CN=People CA")).with(ca_extension(None)));
+    let alice = low.issue(user_certificate("/C=it/O=AGENCY/CN=Alice"));
+    let bob = low.issue(user_certificate("/C=IT/O=Other/CN=Bob"));
     let told =
         "/C=IT/O=Other/CN=Bob is outside the names for which /C=IT/CN=CA may issue certificates (name constraints)";
     // The intermediate CA may be sent by the client, or installed together with the root.
-    for installed in [Installed::new(&[&top]), Installed::new(&[&low, &top])] {
-        assert!(installed.judge(&[&alice, &low]).is_ok());
-        assert_eq!(installed.refusal(&[&bob, &low]), told);
+    for ca_dir in [TestCaDir::new(&[&top]), TestCaDir::new(&[&low, &top])] {
+        assert!(ca_dir.validate(&[&alice, &low]).is_ok());
+        assert_eq!(ca_dir.rejection_message(&[&bob, &low]), told);
     }
 }
 
 #[test]
-fn each_kind_of_name_is_held_to_its_constraints() {
-    for (permitted, kind, part, of, value, gets_in) in [
+fn constraints_apply_to_each_name_type() {
+    for (permitted, kind, subtree, name_kind, value, is_accepted) in [
         (true, DIRECTORY, "/C=IT", DIRECTORY, "/C=IT/O=x", true),
         (true, DIRECTORY, "/C=IT", DIRECTORY, "/C=FR/O=x", false),
         (false, DIRECTORY, "/C=FR", DIRECTORY, "/C=IT/O=x", true),
@@ -55,30 +55,30 @@ fn each_kind_of_name_is_held_to_its_constraints() {
         (true, HOST, "example.org", HOST, "badexample.org", false),
         (false, HOST, "example.org", HOST, "a.example.org", false),
         (false, HOST, "example.org", HOST, "example.org.", false),
-        (true, MAIL, "example.org", MAIL, "a@example.org", true),
-        (true, MAIL, "example.org", MAIL, "a@b.example.org", false),
-        (true, MAIL, ".example.org", MAIL, "a@b.example.org", true),
-        (true, MAIL, "a@example.org", MAIL, "b@example.org", false),
-        (false, MAIL, "example.org", MAIL, "not an address", false),
+        (true, EMAIL, "example.org", EMAIL, "a@example.org", true),
+        (true, EMAIL, "example.org", EMAIL, "a@b.example.org", false),
+        (true, EMAIL, ".example.org", EMAIL, "a@b.example.org", true),
+        (true, EMAIL, "a@example.org", EMAIL, "b@example.org", false),
+        (false, EMAIL, "example.org", EMAIL, "not an address", false),
         (true, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "10.1.2.3", true),
         (true, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "11.1.2.3", false),
         (false, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "10.1.2.3", false),
         // Constraints do not apply to names of other types, and names that cannot be compared are rejected.
-        (true, MAIL, "example.org", HOST, "a.example.com", true),
+        (true, EMAIL, "example.org", HOST, "a.example.com", true),
         (true, URI, "example.org", URI, "https://example.org/", false),
         (false, URI, "example.org", URI, "https://example.com/", false),
     ] {
-        let ca = bound(constraints(permitted, kind, part));
-        let alternative = extension("2.5.29.17", false, &sequence(&[&general_name(of, value)]));
-        let alice = ca.issue(person("/C=IT/CN=Alice").with(alternative));
-        assert_eq!(Installed::new(&[&ca]).judge(&[&alice]).is_ok(), gets_in, "{permitted} {part} {value}");
+        let ca = constrained_ca(constraints(permitted, kind, subtree));
+        let alternative = extension("2.5.29.17", false, &sequence(&[&general_name(name_kind, value)]));
+        let alice = ca.issue(user_certificate("/C=IT/CN=Alice").with(alternative));
+        assert_eq!(TestCaDir::new(&[&ca]).validate(&[&alice]).is_ok(), is_accepted, "{permitted} {subtree} {value}");
     }
 }
 
 #[test]
-fn an_address_in_the_subject_is_held_to_them_too() {
-    let ca = bound(constraints(true, MAIL, "example.org"));
-    let installed = Installed::new(&[&ca]);
-    assert!(installed.judge(&[&ca.issue(person("/CN=Alice/emailAddress=alice@example.org"))]).is_ok());
-    assert!(installed.judge(&[&ca.issue(person("/CN=Alice/emailAddress=alice@example.com"))]).is_err());
+fn constraints_apply_to_an_email_address_in_the_subject() {
+    let ca = constrained_ca(constraints(true, EMAIL, "example.org"));
+    let ca_dir = TestCaDir::new(&[&ca]);
+    assert!(ca_dir.validate(&[&ca.issue(user_certificate("/CN=Alice/emailAddress=alice@example.org"))]).is_ok());
+    assert!(ca_dir.validate(&[&ca.issue(user_certificate("/CN=Alice/emailAddress=alice@example.com"))]).is_err());
 }

@@ -3,10 +3,10 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
-use woad_grid_certificates::{Authorities, EndedLists, Trust};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, CaTrustStore};
 
-use crate::installed::{Installed, NOW, at, certificates};
-use crate::pki::{Draft, Holder, name, person, root};
+use crate::ca_dir::{TestCaDir, NOW, seconds_after_now, certificates};
+use crate::pki::{CertificateBuilder, CertificateHolder, name, user_certificate, root_ca};
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
@@ -17,9 +17,9 @@ fn pem(label: &str, der: &[u8]) -> String {
 }
 
 #[test]
-fn certificates_are_read_in_each_form() {
-    let ca = root("/CN=CA");
-    let alice = ca.issue(person("/CN=Alice"));
+fn certificates_are_loaded_in_every_format() {
+    let ca = root_ca("/CN=CA");
+    let alice = ca.issue(user_certificate("/CN=Alice"));
     let text = pem("CERTIFICATE", &ca.der);
     // OpenSSL appends trust settings after the certificate.
     let trusted = pem(
@@ -34,18 +34,18 @@ fn certificates_are_read_in_each_form() {
         ("ca.0", [b"Name: Universit\xe9\n", text.as_bytes()].concat()),
         ("ca.0", format!("{trusted}{text}").into_bytes()),
         ("ca.0", trusted.into_bytes()),
-        ("ca.0", format!("{}{text}", pem("CERTIFICATE", &root("/CN=Other").der)).into_bytes()),
+        ("ca.0", format!("{}{text}", pem("CERTIFICATE", &root_ca("/CN=Other").der)).into_bytes()),
     ] {
-        let installed = Installed::new(&[]);
-        installed.write(file, &content);
-        assert!(installed.judge(&[&alice]).is_ok(), "{file}: {:?}", installed.findings());
-        assert_eq!(installed.findings(), [""; 0], "{file}");
+        let ca_dir = TestCaDir::new(&[]);
+        ca_dir.write(file, &content);
+        assert!(ca_dir.validate(&[&alice]).is_ok(), "{file}: {:?}", ca_dir.findings());
+        assert_eq!(ca_dir.findings(), [""; 0], "{file}");
     }
 }
 
 #[test]
-fn what_cannot_be_used_is_told() {
-    let ca = root("/CN=CA");
+fn unusable_files_are_reported() {
+    let ca = root_ca("/CN=CA");
     let utf16 = pem("CERTIFICATE", &ca.der).encode_utf16().flat_map(u16::to_le_bytes).collect();
     let none = "has no certificate that can be used; PEM and DER are read";
     for (content, told) in [
@@ -58,69 +58,69 @@ fn what_cannot_be_used_is_told() {
             vec!["a certificate is not used: its PEM is damaged".to_owned(), none.to_owned()],
         ),
         (
-            ca.issue(person("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0]))).der.to_vec(),
+            ca.issue(user_certificate("/CN=Alice").with(crate::pki::extension("2.5.29.19", true, &[0x30, 0]))).der.to_vec(),
             vec!["/CN=Alice is no authority, so it is not used as an authority".to_owned()],
         ),
         (
-            person("/CN=host.example").sign_itself().der.to_vec(),
+            user_certificate("/CN=host.example").self_sign().der.to_vec(),
             vec!["/CN=host.example may not sign certificates, so it is not used as an authority".to_owned()],
         ),
         (
-            Draft::new(name("/CN=host.example")).sign_itself().der.to_vec(),
+            CertificateBuilder::new(name("/CN=host.example")).self_sign().der.to_vec(),
             vec!["/CN=host.example does not say that it is an authority, so it is not used as an authority".to_owned()],
         ),
     ] {
-        let installed = Installed::new(&[&ca]);
-        installed.write("odd.0", &content);
-        assert_eq!(installed.findings(), told.iter().map(|text| format!("odd.0: {text}")).collect::<Vec<_>>());
-        assert_eq!(installed.load().len(), 1);
+        let ca_dir = TestCaDir::new(&[&ca]);
+        ca_dir.write("odd.0", &content);
+        assert_eq!(ca_dir.findings(), told.iter().map(|text| format!("odd.0: {text}")).collect::<Vec<_>>());
+        assert_eq!(ca_dir.load().len(), 1);
     }
-    let empty = Installed::new(&[]);
+    let empty = TestCaDir::new(&[]);
     assert!(empty.load().is_empty());
     assert!(empty.findings()[0].ends_with("has no certificate of an authority: everybody is refused"));
-    assert!(Authorities::load(&empty.0.path().join("missing"), EndedLists::Refuse, NOW).is_err());
+    assert!(TrustedCas::load(&empty.0.path().join("missing"), ExpiredCrlPolicy::Reject, NOW).is_err());
 }
 
 #[test]
-fn a_root_of_the_first_version_counts() {
-    let ca = Draft { is_v1: true, ..Draft::new(name("/CN=Old CA")) }.sign_itself();
-    let alice = ca.issue(person("/CN=Alice"));
-    assert!(Installed::new(&[&ca]).judge(&[&alice]).is_ok());
+fn version_1_root_is_trusted() {
+    let ca = CertificateBuilder { is_v1: true, ..CertificateBuilder::new(name("/CN=Old CA")) }.self_sign();
+    let alice = ca.issue(user_certificate("/CN=Alice"));
+    assert!(TestCaDir::new(&[&ca]).validate(&[&alice]).is_ok());
 }
 
 #[test]
-fn links_are_names_of_one_file() {
-    let ca = root("/CN=CA");
-    let installed = Installed::new(&[]);
-    installed.write("Example-CA.pem", pem("CERTIFICATE", &ca.der).as_bytes());
-    installed.write("Example-CA.signing_policy", b"odd");
+fn links_are_treated_as_names_of_one_file() {
+    let ca = root_ca("/CN=CA");
+    let ca_dir = TestCaDir::new(&[]);
+    ca_dir.write("Example-CA.pem", pem("CERTIFICATE", &ca.der).as_bytes());
+    ca_dir.write("Example-CA.signing_policy", b"odd");
     for (link, to) in [
         ("0123abcd.0", "Example-CA.pem"),
         ("4567abcd.0", "Example-CA.pem"),
         ("0123abcd.signing_policy", "Example-CA.signing_policy"),
         ("gone.0", "nothing"),
     ] {
-        symlink(to, installed.0.path().join(link)).unwrap();
+        symlink(to, ca_dir.0.path().join(link)).unwrap();
     }
-    installed.write("4567abcd.r0", &ca.revocation_list("20270101000000Z", "20270201000000Z", &[], &[]));
-    let authorities = installed.load();
+    ca_dir.write("4567abcd.r0", &ca.revocation_list("20270101000000Z", "20270201000000Z", &[], &[]));
+    let authorities = ca_dir.load();
     assert_eq!(authorities.len(), 1);
     let told = "can't be used, so users of /CN=CA are refused: it has no rule for this authority";
-    assert_eq!(installed.findings(), [format!("0123abcd.signing_policy: {told}")]);
+    assert_eq!(ca_dir.findings(), [format!("0123abcd.signing_policy: {told}")]);
 }
 
 #[test]
-fn a_root_signed_with_sha1_counts_and_a_person_not() {
+fn sha1_is_accepted_for_a_root_but_not_for_a_user() {
     // Generated by tests/voms/openssl/make.sh.
     let read = |file: &str| fs::read(format!("{DATA}/openssl/{file}")).unwrap();
-    let installed = Installed::new(&[]);
-    installed.write("sha1.0", &read("sha1-ca.pem"));
-    installed.write("sha1.r0", &read("sha1-ca.crl"));
+    let ca_dir = TestCaDir::new(&[]);
+    ca_dir.write("sha1.0", &read("sha1-ca.pem"));
+    ca_dir.write("sha1.r0", &read("sha1-ca.crl"));
     let judge = |file: &str| {
         let chain = crate::vectors::certificates(&format!("openssl/{file}"));
-        installed.load().judge(&chain, NOW).map(drop).map_err(|refused| refused.to_string())
+        ca_dir.load().validate_client(&chain, NOW).map(drop).map_err(|error| error.to_string())
     };
-    assert_eq!(installed.findings(), [""; 0]);
+    assert_eq!(ca_dir.findings(), [""; 0]);
     assert_eq!(judge("sha256-person.pem"), Ok(()));
     let weak = "the certificate was signed by /CN=Old CA with an algorithm that is too weak or not supported: SHA-256 is the least";
     assert_eq!(judge("sha1-person.pem"), Err(weak.to_owned()));
@@ -133,37 +133,37 @@ fn a_root_signed_with_sha1_counts_and_a_person_not() {
 }
 
 #[test]
-fn files_that_come_and_go_are_noticed() {
-    let (first, second) = (root("/CN=First"), root("/CN=Second"));
-    let installed = Installed::new(&[&first]);
-    let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
-    let gets_in = |ca: &Holder| {
-        let alice = ca.issue(person("/CN=Alice"));
-        trust.authorities().judge(&certificates(&[&alice]), NOW).is_ok()
+fn added_and_removed_files_are_noticed() {
+    let (first, second) = (root_ca("/CN=First"), root_ca("/CN=Second"));
+    let ca_dir = TestCaDir::new(&[&first]);
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    let is_accepted = |ca: &CertificateHolder| {
+        let alice = ca.issue(user_certificate("/CN=Alice"));
+        trust.trusted_cas().validate_client(&certificates(&[&alice]), NOW).is_ok()
     };
     assert_eq!(trust.refresh(NOW).unwrap(), None);
-    installed.write("new.0", &second.der);
-    assert!(!gets_in(&second));
+    ca_dir.write("new.0", &second.der);
+    assert!(!is_accepted(&second));
     let findings = trust.refresh(NOW).unwrap().unwrap();
     assert_eq!(findings.len(), 1, "only what is new is told: {findings:?}");
-    assert!(gets_in(&first) && gets_in(&second));
-    fs::remove_file(installed.0.path().join("ca0.0")).unwrap();
+    assert!(is_accepted(&first) && is_accepted(&second));
+    fs::remove_file(ca_dir.0.path().join("ca0.0")).unwrap();
     assert_eq!(trust.refresh(NOW).unwrap(), Some(Vec::new()));
-    assert!(!gets_in(&first) && gets_in(&second));
+    assert!(!is_accepted(&first) && is_accepted(&second));
     // If the directory disappears, the loaded state stays in effect.
-    fs::remove_dir_all(installed.0.path()).unwrap();
+    fs::remove_dir_all(ca_dir.0.path()).unwrap();
     assert!(trust.refresh(NOW).is_err());
-    assert!(gets_in(&second));
+    assert!(is_accepted(&second));
 }
 
 /// Copying a file is not atomic: a reader may see only its beginning, or nothing.
 #[test]
-fn a_file_that_is_being_written_counts_as_it_was() {
-    let ca = root("/C=IT/CN=CA");
-    let alice = ca.issue(person("/C=IT/CN=Alice").serial(&[1]));
-    let bob = ca.issue(person("/C=IT/CN=Bob").serial(&[2]));
-    let of_france = ca.issue(person("/C=FR/CN=Claire"));
-    let installed = Installed::new(&[]);
+fn partially_written_file_keeps_its_previous_contents() {
+    let ca = root_ca("/C=IT/CN=CA");
+    let alice = ca.issue(user_certificate("/C=IT/CN=Alice").serial(&[1]));
+    let bob = ca.issue(user_certificate("/C=IT/CN=Bob").serial(&[2]));
+    let french_user = ca.issue(user_certificate("/C=FR/CN=Claire"));
+    let ca_dir = TestCaDir::new(&[]);
     let policy = "access_id_CA X509 '/C=IT/CN=CA'\npos_rights globus CA:sign\ncond_subjects globus '\"/C=IT/*\"'\n";
     let list = ca.revocation_list("20270101000000Z", "20270115090000Z", &[vec![2]], &[]);
     let files = [
@@ -172,42 +172,42 @@ fn a_file_that_is_being_written_counts_as_it_was() {
         ("ca.r0", list),
     ];
     for (file, whole) in &files {
-        installed.write(file, whole);
+        ca_dir.write(file, whole);
     }
-    let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
-    let judge = |one: &Holder, now| {
-        let judged = trust.authorities().judge(&certificates(&[one]), now);
-        judged.map_or_else(|refused| refused.reason(), |_| "in")
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    let judge = |one: &CertificateHolder, now| {
+        let judged = trust.trusted_cas().validate_client(&certificates(&[one]), now);
+        judged.map_or_else(|error| error.reason(), |_| "in")
     };
-    let all = |now| [&alice, &bob, &of_france].map(|one| judge(one, now));
+    let all = |now| [&alice, &bob, &french_user].map(|one| judge(one, now));
     assert_eq!(all(NOW), ["in", "revoked", "signing_policy"]);
     for (file, whole) in &files {
         for written in [0, whole.len() / 2] {
-            fs::write(installed.0.path().join(file), &whole[..written]).unwrap();
+            fs::write(ca_dir.0.path().join(file), &whole[..written]).unwrap();
             trust.refresh(NOW).unwrap();
-            let now = trust.authorities();
+            let now = trust.trusted_cas();
             let told = now.findings().iter().find(|one| one.file == *file);
             assert!(told.is_some_and(|one| one.text.ends_with("goes on counting")), "{:?}", now.findings());
             assert_eq!(all(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
             // This also holds if another file has changed in the meantime.
-            installed.write("other.0", &root("/CN=Other").der);
+            ca_dir.write("other.0", &root_ca("/CN=Other").der);
             assert_eq!(
                 trust.refresh(NOW).unwrap().map(|new| new.len()),
                 Some(usize::from(*file == "ca.pem" && written == 0))
             );
             assert_eq!(all(NOW), ["in", "revoked", "signing_policy"], "{written} bytes of {file}");
         }
-        installed.write(file, whole);
+        ca_dir.write(file, whole);
         trust.refresh(NOW).unwrap();
     }
     // The last good list applies until it expires or is removed.
-    fs::write(installed.0.path().join("ca.r0"), "").unwrap();
+    fs::write(ca_dir.0.path().join("ca.r0"), "").unwrap();
     trust.refresh(NOW).unwrap();
-    assert_eq!((judge(&alice, NOW), judge(&alice, at(3_601))), ("in", "revocation_list"));
-    fs::write(installed.0.path().join("ca.pem"), "").unwrap();
+    assert_eq!((judge(&alice, NOW), judge(&alice, seconds_after_now(3_601))), ("in", "revocation_list"));
+    fs::write(ca_dir.0.path().join("ca.pem"), "").unwrap();
     trust.refresh(NOW).unwrap();
     assert_eq!(judge(&alice, NOW), "in");
-    fs::remove_file(installed.0.path().join("ca.pem")).unwrap();
+    fs::remove_file(ca_dir.0.path().join("ca.pem")).unwrap();
     trust.refresh(NOW).unwrap();
     assert_eq!(judge(&alice, NOW), "unknown_authority");
 }

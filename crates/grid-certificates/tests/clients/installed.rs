@@ -5,28 +5,28 @@ use std::time::Duration;
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 use tempfile::TempDir;
-use woad_grid_certificates::{Authorities, EndedLists, Finding, Presented, Refused};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, CaFinding, ValidatedChain, CertificateValidationError};
 
-use crate::pki::Holder;
+use crate::pki::CertificateHolder;
 
 /// 15 January 2027, 8:00.
-pub const NOW: UnixTime = at(0);
+pub const NOW: UnixTime = seconds_after_now(0);
 
 /// Returns the time `seconds` after [`NOW`].
-pub const fn at(seconds: u64) -> UnixTime {
+pub const fn seconds_after_now(seconds: u64) -> UnixTime {
     UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000 + seconds))
 }
 
-pub struct Installed(pub TempDir);
+pub struct TestCaDir(pub TempDir);
 
-impl Installed {
+impl TestCaDir {
     /// Creates a directory with the certificates of these CAs, as `ca0.0`, `ca1.0` and so on.
-    pub fn new(authorities: &[&Holder]) -> Self {
-        let installed = Self(TempDir::new().unwrap());
-        for (place, authority) in authorities.iter().enumerate() {
-            installed.write(&format!("ca{place}.0"), &authority.der);
+    pub fn new(cas: &[&CertificateHolder]) -> Self {
+        let ca_dir = Self(TempDir::new().unwrap());
+        for (index, ca) in cas.iter().enumerate() {
+            ca_dir.write(&format!("ca{index}.0"), &ca.der);
         }
-        installed
+        ca_dir
     }
 
     /// Replaces a file atomically, as packages and `fetch-crl` do.
@@ -36,26 +36,26 @@ impl Installed {
         fs::rename(new, self.0.path().join(file)).unwrap();
     }
 
-    pub fn load(&self) -> Authorities {
-        Authorities::load(self.0.path(), EndedLists::Refuse, NOW).unwrap()
+    pub fn load(&self) -> TrustedCas {
+        TrustedCas::load(self.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap()
     }
 
-    pub fn judge(&self, chain: &[&Holder]) -> Result<Presented, Refused> {
-        self.load().judge(&certificates(chain), NOW)
+    pub fn validate(&self, chain: &[&CertificateHolder]) -> Result<ValidatedChain, CertificateValidationError> {
+        self.load().validate_client(&certificates(chain), NOW)
     }
 
     /// Returns the error message for a chain that must be rejected.
-    pub fn refusal(&self, chain: &[&Holder]) -> String {
-        self.judge(chain).unwrap_err().to_string()
+    pub fn rejection_message(&self, chain: &[&CertificateHolder]) -> String {
+        self.validate(chain).unwrap_err().to_string()
     }
 
     /// Returns the findings, except those about missing revocation lists.
     pub fn findings(&self) -> Vec<String> {
-        let missing = |finding: &&Finding| !finding.text.contains("has no revocation list:");
+        let missing = |finding: &&CaFinding| !finding.text.contains("has no revocation list:");
         self.load().findings().iter().filter(missing).map(ToString::to_string).collect()
     }
 }
 
-pub fn certificates(chain: &[&Holder]) -> Vec<CertificateDer<'static>> {
-    chain.iter().map(|one| one.der.clone()).collect()
+pub fn certificates(chain: &[&CertificateHolder]) -> Vec<CertificateDer<'static>> {
+    chain.iter().map(|holder| holder.der.clone()).collect()
 }

@@ -2,12 +2,12 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, missing_docs, unreachable_pub, reason = "tests")]
 
-mod authorities;
+mod cas;
 mod bad_input;
-mod constraints;
+mod name_constraints;
 mod files;
 mod handshake;
-mod installed;
+mod ca_dir;
 mod pki;
 mod policies;
 mod proxies;

@@ -49,7 +49,7 @@ pub fn object_id(text: &str) -> Vec<u8> {
 }
 
 /// Encodes a name such as `/C=IT/O=Lab/CN=Mira+emailAddress=mira@lab.example`, using `tag` for its strings.
-pub fn name_as(tag: u8, text: &str) -> Vec<u8> {
+pub fn name_with_tag(tag: u8, text: &str) -> Vec<u8> {
     let attribute = |part: &str| {
         let (keyword, value) = part.split_once('=').unwrap();
         let (id, tag) = match keyword {
@@ -75,7 +75,7 @@ pub fn name_as(tag: u8, text: &str) -> Vec<u8> {
 }
 
 pub fn name(text: &str) -> Vec<u8> {
-    name_as(UTF8, text)
+    name_with_tag(UTF8, text)
 }
 
 /// Encodes an extension with a DER value.
@@ -85,19 +85,19 @@ pub fn extension(id: &str, critical: bool, value: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes the `basicConstraints` of a CA, with an optional path length.
-pub fn is_authority(path_length: Option<u8>) -> Vec<u8> {
+pub fn ca_extension(path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
     extension("2.5.29.19", true, &sequence(&[&[1, 1, 0xff], &length]))
 }
 
 /// Encodes `extKeyUsage` with these purposes.
-pub fn purposes(ids: &[&str]) -> Vec<u8> {
+pub fn extended_key_usage(ids: &[&str]) -> Vec<u8> {
     let ids: Vec<_> = ids.iter().map(|id| object_id(id)).collect();
     extension("2.5.29.37", false, &sequence(&[&ids.concat()]))
 }
 
 /// Encodes `proxyCertInfo` with a policy language and a path length.
-pub fn proxy_information(language: &str, path_length: Option<u8>) -> Vec<u8> {
+pub fn proxy_cert_info(language: &str, path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
     extension("1.3.6.1.5.5.7.1.14", true, &sequence(&[&length, &sequence(&[&object_id(language)])]))
 }
@@ -107,7 +107,7 @@ pub const LIMITED: &str = "1.3.6.1.4.1.3536.1.1.1.9";
 
 /// A certificate together with its private key.
 #[derive(Clone)]
-pub struct Holder {
+pub struct CertificateHolder {
     pub subject: Vec<u8>,
     pub der: CertificateDer<'static>,
     pub key: Arc<EcdsaKeyPair>,
@@ -115,7 +115,7 @@ pub struct Holder {
 
 /// The contents of a certificate that is to be signed.
 #[derive(Clone)]
-pub struct Draft {
+pub struct CertificateBuilder {
     pub subject: Vec<u8>,
     /// Overrides the issuer, which defaults to the signer's subject.
     pub issuer: Option<Vec<u8>>,
@@ -131,7 +131,7 @@ pub struct Draft {
     pub is_v1: bool,
 }
 
-impl Draft {
+impl CertificateBuilder {
     /// Starts a certificate that is valid from 2026 to 2030.
     pub fn new(subject: Vec<u8>) -> Self {
         let (from, until) = ("20260101000000Z", "20300101000000Z");
@@ -161,18 +161,18 @@ impl Draft {
         Self { from, until, ..self }
     }
 
-    pub fn of_key(self, key: &Arc<EcdsaKeyPair>) -> Self {
+    pub fn with_key(self, key: &Arc<EcdsaKeyPair>) -> Self {
         Self { key: Some(Arc::clone(key)), ..self }
     }
 
     /// Signs the certificate with its own key, like a root.
-    pub fn sign_itself(self) -> Holder {
+    pub fn self_sign(self) -> CertificateHolder {
         let key = self.key.clone().unwrap_or_else(new_key);
         let issuer = self.subject.clone();
-        self.of_key(&key).sign(&issuer, &key)
+        self.with_key(&key).sign(&issuer, &key)
     }
 
-    fn sign(self, issuer: &[u8], signer: &EcdsaKeyPair) -> Holder {
+    fn sign(self, issuer: &[u8], signer: &EcdsaKeyPair) -> CertificateHolder {
         let key = self.key.unwrap_or_else(new_key);
         let info = self.key_info.unwrap_or_else(|| key_info(&key));
         let algorithm = sequence(&[&object_id(ECDSA_WITH_SHA256)]);
@@ -189,23 +189,23 @@ impl Draft {
             &info,
             if self.extensions.is_empty() { &[] } else { &extensions },
         ]);
-        let der = CertificateDer::from(signed_by(signer, &signed, &algorithm));
-        Holder { subject: self.subject, der, key }
+        let der = CertificateDer::from(sign_der(signer, &signed, &algorithm));
+        CertificateHolder { subject: self.subject, der, key }
     }
 }
 
-impl Holder {
+impl CertificateHolder {
     /// Issues a certificate.
-    pub fn issue(&self, draft: Draft) -> Holder {
-        draft.sign(&self.subject, &self.key)
+    pub fn issue(&self, builder: CertificateBuilder) -> CertificateHolder {
+        builder.sign(&self.subject, &self.key)
     }
 
     /// Issues an RFC 3820 proxy with these extensions.
-    pub fn proxy(&self, extensions: &[Vec<u8>]) -> Holder {
+    pub fn proxy(&self, extensions: &[Vec<u8>]) -> CertificateHolder {
         let last = name("/CN=12345");
         // Append one RDN inside the same SEQUENCE.
-        let subject = sequence(&[content(&self.subject), content(&last)]);
-        self.issue(Draft { extensions: extensions.to_vec(), ..Draft::new(subject) })
+        let subject = sequence(&[der_content(&self.subject), der_content(&last)]);
+        self.issue(CertificateBuilder { extensions: extensions.to_vec(), ..CertificateBuilder::new(subject) })
     }
 
     pub fn private_key(&self) -> PrivateKeyDer<'static> {
@@ -226,18 +226,18 @@ impl Holder {
         };
         let version: &[u8] = if extensions.is_empty() { &[] } else { &[2, 1, 1] };
         let signed = sequence(&[version, &algorithm, &self.subject, &time(issued), &time(next), &entries, &extensions]);
-        signed_by(&self.key, &signed, &algorithm)
+        sign_der(&self.key, &signed, &algorithm)
     }
 }
 
 /// Creates a self-signed CA.
-pub fn root(subject: &str) -> Holder {
-    Draft::new(name(subject)).with(is_authority(None)).sign_itself()
+pub fn root_ca(subject: &str) -> CertificateHolder {
+    CertificateBuilder::new(name(subject)).with(ca_extension(None)).self_sign()
 }
 
 /// Starts a user certificate.
-pub fn person(subject: &str) -> Draft {
-    Draft::new(name(subject)).with(extension("2.5.29.15", true, &[3, 2, 5, 0xa0]))
+pub fn user_certificate(subject: &str) -> CertificateBuilder {
+    CertificateBuilder::new(name(subject)).with(extension("2.5.29.15", true, &[3, 2, 5, 0xa0]))
 }
 
 pub fn new_key() -> Arc<EcdsaKeyPair> {
@@ -249,13 +249,13 @@ fn key_info(key: &EcdsaKeyPair) -> Vec<u8> {
     sequence(&[&algorithm, &element(3, &[&[0], key.public_key().as_ref()])])
 }
 
-fn signed_by(key: &EcdsaKeyPair, signed: &[u8], algorithm: &[u8]) -> Vec<u8> {
+fn sign_der(key: &EcdsaKeyPair, signed: &[u8], algorithm: &[u8]) -> Vec<u8> {
     let signature = key.sign(&SystemRandom::new(), signed).unwrap();
     sequence(&[signed, algorithm, &element(3, &[&[0], signature.as_ref()])])
 }
 
 /// Returns the content of an element of up to 64 KiB.
-fn content(element: &[u8]) -> &[u8] {
+fn der_content(element: &[u8]) -> &[u8] {
     match element[1] {
         0x81 => &element[3..],
         0x82 => &element[4..],

@@ -1,37 +1,37 @@
 //! Tests CAs whose policy files restrict the subjects that they may certify.
 
-use crate::installed::Installed;
-use crate::pki::{Draft, Holder, is_authority, name, person, root};
+use crate::ca_dir::TestCaDir;
+use crate::pki::{CertificateBuilder, CertificateHolder, ca_extension, name, user_certificate, root_ca};
 
 /// Returns whether Alice and Bob are accepted when these files are installed next to their CA.
-fn who(ca: &Holder, files: &[(&str, &str)]) -> (bool, bool) {
-    let installed = Installed::new(&[ca]);
+fn accepted_users(ca: &CertificateHolder, files: &[(&str, &str)]) -> (bool, bool) {
+    let ca_dir = TestCaDir::new(&[ca]);
     for (file, text) in files {
-        installed.write(file, text.as_bytes());
+        ca_dir.write(file, text.as_bytes());
     }
-    let authorities = installed.load();
-    let gets_in = |subject| {
-        let chain = [ca.issue(person(subject)).der];
-        match authorities.judge(&chain, crate::installed::NOW) {
+    let cas = ca_dir.load();
+    let is_accepted = |subject| {
+        let chain = [ca.issue(user_certificate(subject)).der];
+        match cas.validate_client(&chain, crate::ca_dir::NOW) {
             Ok(_) => true,
-            Err(refused) => {
-                assert_eq!(refused.reason(), "signing_policy", "{refused}");
+            Err(error) => {
+                assert_eq!(error.reason(), "signing_policy", "{error}");
                 false
             }
         }
     };
-    (gets_in("/C=IT/O=Lab/CN=Alice"), gets_in("/C=FR/O=Lab/CN=Bob"))
+    (is_accepted("/C=IT/O=Lab/CN=Alice"), is_accepted("/C=FR/O=Lab/CN=Bob"))
 }
 
 #[test]
-fn signing_policies_say_whom_an_authority_may_name() {
-    let ca = root("/C=US/O=Let's Encrypt/emailAddress=ca@example.org");
+fn signing_policy_restricts_the_subjects_of_a_ca() {
+    let ca = root_ca("/C=US/O=Let's Encrypt/emailAddress=ca@example.org");
     let issuer = r"'/C=US/O=Let\'s Encrypt/emailAddress=ca@example.org'";
     let policy = |issuer: &str, rights: &str, subjects: &str| {
         format!("# Comment\n\naccess_id_CA  X509  {issuer}\n{rights} globus CA:sign\ncond_subjects globus {subjects}\n")
     };
     let one = |subjects| policy(issuer, "pos_rights", subjects);
-    for (text, gets_in) in [
+    for (text, is_accepted) in [
         (one(r#"'"/C=IT/*"'"#), (true, false)),
         (one(r#"'"/C=FR/*" "/c=it/o=lab/*"'"#), (true, true)),
         (one(r#""/C=IT/*""#), (true, false)),
@@ -57,56 +57,56 @@ fn signing_policies_say_whom_an_authority_may_name() {
         ("nothing".to_owned(), (false, false)),
         (one(r#"'"/C=IT/*"#), (false, false)),
     ] {
-        assert_eq!(who(&ca, &[("ca0.signing_policy", &text)]), gets_in, "{text}");
+        assert_eq!(accepted_users(&ca, &[("ca0.signing_policy", &text)]), is_accepted, "{text}");
     }
 }
 
 #[test]
-fn namespaces_say_it_too_and_first() {
-    let ca = root("/C=US/O=Grid (test)/CN=CA");
-    for (text, gets_in) in [
+fn namespaces_restrict_subjects_and_take_precedence() {
+    let ca = root_ca("/C=US/O=Grid (test)/CN=CA");
+    for (text, is_accepted) in [
         ("TO Issuer \"/C=US/O=Grid (test)/CN=CA\" \\\n  PERMIT Subject \"/C=IT/.*\"\n", (true, false)),
         ("#NAMESPACES-VERSION: 1.0\nto issuer SELF permit subject \"/C=IT/.*\" # so\n", (true, false)),
         ("TO Issuer\"/C=us/O=grid (test)/CN=CA\"\r\n\tPERMIT Subject \"/C=IT/.*\"\r\n", (true, false)),
         ("TO Issuer SELF PERMIT Subject \".*\"\nTO Issuer SELF DENY Subject \"/C=FR/.*\"", (true, false)),
         ("TO Issuer SELF PERMIT Subject \"/C=IT/O=La(b/.*\"", (false, false)),
     ] {
-        assert_eq!(who(&ca, &[("ca0.namespaces", text), ("ca0.signing_policy", "nothing")]), gets_in, "{text}");
+        assert_eq!(accepted_users(&ca, &[("ca0.namespaces", text), ("ca0.signing_policy", "nothing")]), is_accepted, "{text}");
     }
     // If one file is unusable, the other one applies.
     let signing =
         "access_id_CA X509 '/C=US/O=Grid (test)/CN=CA'\npos_rights globus CA:sign\ncond_subjects globus '/C=IT/*'";
-    assert_eq!(who(&ca, &[("ca0.namespaces", "TO Issuer SELF"), ("ca0.signing_policy", signing)]), (true, false));
-    assert_eq!(who(&ca, &[("ca0.namespaces", "TO Issuer SELF")]), (false, false));
+    assert_eq!(accepted_users(&ca, &[("ca0.namespaces", "TO Issuer SELF"), ("ca0.signing_policy", signing)]), (true, false));
+    assert_eq!(accepted_users(&ca, &[("ca0.namespaces", "TO Issuer SELF")]), (false, false));
     // The files of other CAs do not affect this one.
-    assert_eq!(who(&ca, &[("other.namespaces", "TO Issuer SELF"), ("other.signing_policy", "nothing")]), (true, true));
+    assert_eq!(accepted_users(&ca, &[("other.namespaces", "TO Issuer SELF"), ("other.signing_policy", "nothing")]), (true, true));
 }
 
 #[test]
-fn a_policy_that_cannot_be_used_is_told_with_its_line() {
-    let ca = root("/CN=CA");
-    let installed = Installed::new(&[&ca]);
-    installed.write("ca0.signing_policy", b"# CA\naccess_id_CA X509 '/CN=CA\n");
-    let told = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: line 2: the name of the authority has no end";
-    assert_eq!(installed.findings(), [told]);
-    installed.write("ca0.signing_policy", b"# CA\n");
-    let told = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: it has no rule for this authority";
-    assert_eq!(installed.findings(), [told]);
+fn unusable_policy_is_reported_with_its_line_number() {
+    let ca = root_ca("/CN=CA");
+    let ca_dir = TestCaDir::new(&[&ca]);
+    ca_dir.write("ca0.signing_policy", b"# CA\naccess_id_CA X509 '/CN=CA\n");
+    let message = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: line 2: the name of the authority has no end";
+    assert_eq!(ca_dir.findings(), [message]);
+    ca_dir.write("ca0.signing_policy", b"# CA\n");
+    let message = "ca0.signing_policy: can't be used, so users of /CN=CA are refused: it has no rule for this authority";
+    assert_eq!(ca_dir.findings(), [message]);
 }
 
 #[test]
-fn the_policy_counts_for_who_was_signed_by_the_installed_authority() {
-    let top = root("/C=IT/CN=Root");
-    let low = top.issue(Draft::new(name("/C=IT/CN=Low")).with(is_authority(None)));
-    let bob = low.issue(person("/C=FR/CN=Bob"));
+fn policy_applies_to_the_certificate_signed_by_the_installed_ca() {
+    let top = root_ca("/C=IT/CN=Root");
+    let low = top.issue(CertificateBuilder::new(name("/C=IT/CN=Low")).with(ca_extension(None)));
+    let bob = low.issue(user_certificate("/C=FR/CN=Bob"));
     let policy = "access_id_CA X509 '/C=IT/CN=Root'\npos_rights globus CA:sign\ncond_subjects globus '/C=IT/*'";
-    for (installed, file) in [(Installed::new(&[&top]), "ca0"), (Installed::new(&[&low, &top]), "ca1")] {
-        installed.write(&format!("{file}.signing_policy"), policy.as_bytes());
-        assert!(installed.judge(&[&bob, &low]).is_ok(), "{:?}", installed.findings());
+    for (ca_dir, file) in [(TestCaDir::new(&[&top]), "ca0"), (TestCaDir::new(&[&low, &top]), "ca1")] {
+        ca_dir.write(&format!("{file}.signing_policy"), policy.as_bytes());
+        assert!(ca_dir.validate(&[&bob, &low]).is_ok(), "{:?}", ca_dir.findings());
     }
-    let named = top.issue(person("/C=FR/CN=Bob"));
-    let installed = Installed::new(&[&top]);
-    installed.write("ca0.signing_policy", policy.as_bytes());
-    let told = "/C=FR/CN=Bob is outside the names for which /C=IT/CN=Root may issue certificates (signing policy)";
-    assert_eq!(installed.refusal(&[&named]), told);
+    let named = top.issue(user_certificate("/C=FR/CN=Bob"));
+    let ca_dir = TestCaDir::new(&[&top]);
+    ca_dir.write("ca0.signing_policy", policy.as_bytes());
+    let message = "/C=FR/CN=Bob is outside the names for which /C=IT/CN=Root may issue certificates (signing policy)";
+    assert_eq!(ca_dir.rejection_message(&[&named]), message);
 }

@@ -1,65 +1,65 @@
 //! Tests RFC 3820 proxies and the variants that some software creates.
 
-use crate::installed::Installed;
+use crate::ca_dir::TestCaDir;
 use crate::pki::{
-    Draft, Holder, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, element, extension, is_authority, name, name_as, object_id,
-    person, proxy_information, purposes, root, sequence,
+    CertificateBuilder, CertificateHolder, INHERIT_ALL, LIMITED, PRINTABLE, UTF8, element, extension, ca_extension, name, name_with_tag, object_id,
+    user_certificate, proxy_cert_info, extended_key_usage, root_ca, sequence,
 };
 
-struct Grid {
-    ca: Holder,
-    alice: Holder,
-    installed: Installed,
+struct Fixture {
+    ca: CertificateHolder,
+    alice: CertificateHolder,
+    ca_dir: TestCaDir,
 }
 
-fn grid() -> Grid {
-    let ca = root("/CN=CA");
-    let alice = ca.issue(person("/O=Lab/CN=Alice"));
-    let installed = Installed::new(&[&ca]);
-    Grid { ca, alice, installed }
+fn fixture() -> Fixture {
+    let ca = root_ca("/CN=CA");
+    let alice = ca.issue(user_certificate("/O=Lab/CN=Alice"));
+    let ca_dir = TestCaDir::new(&[&ca]);
+    Fixture { ca, alice, ca_dir }
 }
 
 /// Returns the `proxyCertInfo` of an ordinary proxy.
-fn full() -> Vec<u8> {
-    proxy_information(INHERIT_ALL, None)
+fn full_proxy_info() -> Vec<u8> {
+    proxy_cert_info(INHERIT_ALL, None)
 }
 
 #[test]
 fn proxies_of_proxies_lead_to_their_owner() {
-    let Grid { ca, alice, installed } = grid();
+    let Fixture { ca, alice, ca_dir } = fixture();
     let mut chain = vec![alice.clone()];
     for count in 1..=10 {
         let limited = count == 4;
-        chain.insert(0, chain[0].proxy(&[proxy_information(if limited { LIMITED } else { INHERIT_ALL }, None)]));
-        let found = installed.judge(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
+        chain.insert(0, chain[0].proxy(&[proxy_cert_info(if limited { LIMITED } else { INHERIT_ALL }, None)]));
+        let found = ca_dir.validate(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
         assert_eq!((found.subject.der(), found.proxies, found.limited), (&alice.subject[..], count, count >= 4));
     }
     // The certificates after the first may be in any order.
     chain[1..].reverse();
-    assert_eq!(installed.judge(&chain.iter().collect::<Vec<_>>()).unwrap().proxies, 10);
+    assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).unwrap().proxies, 10);
     chain[1..].reverse();
-    chain.insert(0, chain[0].proxy(&[full()]));
-    let told = installed.refusal(&chain.iter().collect::<Vec<_>>());
+    chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
+    let told = ca_dir.rejection_message(&chain.iter().collect::<Vec<_>>());
     assert!(told.ends_with("there are more than 10 proxies behind each other"), "{told}");
 }
 
 #[test]
 fn path_lengths_limit_the_proxies_below() {
-    let Grid { alice, installed, .. } = grid();
-    for (length, below, gets_in) in
+    let Fixture { alice, ca_dir, .. } = fixture();
+    for (length, below, is_accepted) in
         [(Some(0), 0, true), (Some(0), 1, false), (Some(1), 1, true), (Some(1), 2, false), (None, 3, true)]
     {
-        let mut chain = vec![alice.proxy(&[proxy_information(INHERIT_ALL, length)]), alice.clone()];
+        let mut chain = vec![alice.proxy(&[proxy_cert_info(INHERIT_ALL, length)]), alice.clone()];
         for _ in 0..below {
-            chain.insert(0, chain[0].proxy(&[full()]));
+            chain.insert(0, chain[0].proxy(&[full_proxy_info()]));
         }
-        assert_eq!(installed.judge(&chain.iter().collect::<Vec<_>>()).is_ok(), gets_in, "{length:?} {below}");
+        assert_eq!(ca_dir.validate(&chain.iter().collect::<Vec<_>>()).is_ok(), is_accepted, "{length:?} {below}");
     }
 }
 
 #[test]
-fn what_is_no_proper_proxy_is_refused_with_its_reason() {
-    let Grid { ca, alice, installed } = grid();
+fn invalid_proxy_is_rejected_with_a_reason() {
+    let Fixture { ca, alice, ca_dir } = fixture();
     let usage = |bits| extension("2.5.29.15", true, &[3, 2, 0, bits]);
     let information = |critical, value: &[u8]| extension("1.3.6.1.5.5.7.1.14", critical, value);
     let all = sequence(&[&object_id(INHERIT_ALL)]);
@@ -67,78 +67,78 @@ fn what_is_no_proper_proxy_is_refused_with_its_reason() {
     for (extensions, told) in [
         (vec![information(false, &sequence(&[&all]))], "the proxy information is not critical"),
         (
-            vec![full(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
+            vec![full_proxy_info(), extension("2.5.29.17", false, &sequence(&[&element(0x82, &[b"a"])]))],
             "it has alternative names",
         ),
         (
-            vec![full(), extension("2.5.29.18", false, &sequence(&[&element(0x82, &[b"a"])]))],
+            vec![full_proxy_info(), extension("2.5.29.18", false, &sequence(&[&element(0x82, &[b"a"])]))],
             "it has alternative names",
         ),
-        (vec![full(), is_authority(None)], "it says that it is an authority's"),
-        (vec![full(), usage(0x04)], "its key usage is not that of a proxy"),
-        (vec![full(), usage(0x84)], "its key usage is not that of a proxy"),
-        (vec![full(), purposes(&["1.3.6.1.5.5.7.3.1"])], "it is not for clients"),
-        (vec![full(), extension("1.2.3", true, &[5, 0])], "it has an unknown critical extension"),
+        (vec![full_proxy_info(), ca_extension(None)], "it says that it is an authority's"),
+        (vec![full_proxy_info(), usage(0x04)], "its key usage is not that of a proxy"),
+        (vec![full_proxy_info(), usage(0x84)], "its key usage is not that of a proxy"),
+        (vec![full_proxy_info(), extended_key_usage(&["1.3.6.1.5.5.7.3.1"])], "it is not for clients"),
+        (vec![full_proxy_info(), extension("1.2.3", true, &[5, 0])], "it has an unknown critical extension"),
         (vec![information(true, &with_policy)], "it has a policy where none may be"),
         (
-            vec![proxy_information("1.3.6.1.5.5.7.21.2", None)],
+            vec![proxy_cert_info("1.3.6.1.5.5.7.21.2", None)],
             "it is an independent one, which has none of its issuer's rights",
         ),
-        (vec![proxy_information("1.2.3.4", None)], "its policy is in an unknown language"),
+        (vec![proxy_cert_info("1.2.3.4", None)], "its policy is in an unknown language"),
     ] {
-        let refused = installed.judge(&[&alice.proxy(&extensions), &alice]).unwrap_err();
-        assert_eq!(refused.to_string(), format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused: {told}"));
-        assert_eq!(refused.reason(), "proxy");
+        let prefix = ca_dir.validate(&[&alice.proxy(&extensions), &alice]).unwrap_err();
+        assert_eq!(prefix.to_string(), format!("the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused: {told}"));
+        assert_eq!(prefix.reason(), "proxy");
     }
-    assert!(installed.judge(&[&alice.proxy(&[full(), usage(0x80)]), &alice]).is_ok());
-    let of_authority = ca.proxy(&[full()]);
-    assert!(installed.refusal(&[&of_authority, &ca]).ends_with("an authority has signed it"));
+    assert!(ca_dir.validate(&[&alice.proxy(&[full_proxy_info(), usage(0x80)]), &alice]).is_ok());
+    let of_authority = ca.proxy(&[full_proxy_info()]);
+    assert!(ca_dir.rejection_message(&[&of_authority, &ca]).ends_with("an authority has signed it"));
     for bad in [&b""[..], b"\x30\x00", b"\x30\x03\x02\x01\x05", b"\x30\x05\x02\x01\xff\x30\x00"] {
-        let told = installed.refusal(&[&alice.proxy(&[information(true, bad)]), &alice]);
+        let told = ca_dir.rejection_message(&[&alice.proxy(&[information(true, bad)]), &alice]);
         assert_eq!(told, "certificate 1 of those presented can't be read: it has proxy information that can't be read");
     }
 }
 
 #[test]
-fn the_issuer_of_a_proxy_has_to_come_along() {
-    let Grid { ca, alice, installed } = grid();
-    let proxy = alice.proxy(&[full()]);
-    let refused = "the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused:";
-    let missing = format!("{refused} the certificate of its issuer /O=Lab/CN=Alice was not sent along");
-    assert_eq!(installed.refusal(&[&proxy]), missing);
-    assert_eq!(installed.refusal(&[&proxy, &ca]), missing);
-    let namesake = ca.issue(person("/O=Lab/CN=Alice"));
+fn issuer_of_a_proxy_must_be_sent() {
+    let Fixture { ca, alice, ca_dir } = fixture();
+    let proxy = alice.proxy(&[full_proxy_info()]);
+    let prefix = "the proxy certificate /O=Lab/CN=Alice/CN=12345 is refused:";
+    let missing = format!("{prefix} the certificate of its issuer /O=Lab/CN=Alice was not sent along");
+    assert_eq!(ca_dir.rejection_message(&[&proxy]), missing);
+    assert_eq!(ca_dir.rejection_message(&[&proxy, &ca]), missing);
+    let namesake = ca.issue(user_certificate("/O=Lab/CN=Alice"));
     let wrong = "the proxy certificate has a wrong signature: it is not by the key of /O=Lab/CN=Alice";
-    assert_eq!(installed.refusal(&[&proxy, &namesake]), wrong);
+    assert_eq!(ca_dir.rejection_message(&[&proxy, &namesake]), wrong);
     // A renewed certificate with a different key next to the right one is harmless.
-    assert!(installed.judge(&[&proxy, &namesake, &alice]).is_ok());
+    assert!(ca_dir.validate(&[&proxy, &namesake, &alice]).is_ok());
 }
 
 #[test]
 fn a_proxy_is_named_after_its_issuer() {
-    let ca = root("/CN=CA");
-    let installed = Installed::new(&[&ca]);
-    let mira = ca.issue(person("/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example"));
+    let ca = root_ca("/CN=CA");
+    let ca_dir = TestCaDir::new(&[&ca]);
+    let mira = ca.issue(user_certificate("/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example"));
     let proxy =
-        |subject: Vec<u8>, issuer: Option<Vec<u8>>| mira.issue(Draft { issuer, ..Draft::new(subject).with(full()) });
+        |subject: Vec<u8>, issuer: Option<Vec<u8>>| mira.issue(CertificateBuilder { issuer, ..CertificateBuilder::new(subject).with(full_proxy_info()) });
     let proper = "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=1";
-    assert!(installed.judge(&[&proxy(name(proper), None), &mira]).is_ok());
+    assert!(ca_dir.validate(&[&proxy(name(proper), None), &mira]).is_ok());
     // Java encodes the strings differently.
-    assert!(installed.judge(&[&proxy(name_as(PRINTABLE, proper), None), &mira]).is_ok());
+    assert!(ca_dir.validate(&[&proxy(name_with_tag(PRINTABLE, proper), None), &mira]).is_ok());
     let joined = "/O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example";
-    let told = installed.refusal(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
+    let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
     assert_eq!(
         told,
         "the proxy certificate /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example/CN=1 is refused: its subject should be \
          /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=…"
     );
-    let told = installed.refusal(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
+    let told = ca_dir.rejection_message(&[&proxy(name(&format!("{joined}/CN=1")), Some(name(joined))), &mira]);
     let names = "it names /O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example as its issuer, but \
                  /O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example has signed it";
     assert!(told.ends_with(names), "{told}");
     for subject in ["/O=Lab/CN=Bob/CN=1", "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example", "/CN=1"] {
         assert_eq!(
-            installed.judge(&[&proxy(name_as(UTF8, subject), None), &mira]).unwrap_err().reason(),
+            ca_dir.validate(&[&proxy(name_with_tag(UTF8, subject), None), &mira]).unwrap_err().reason(),
             "proxy",
             "{subject}"
         );
@@ -147,22 +147,22 @@ fn a_proxy_is_named_after_its_issuer() {
 
 #[test]
 fn key_identifiers_may_be_missing_or_empty() {
-    let Grid { alice, installed, .. } = grid();
+    let Fixture { alice, ca_dir, .. } = fixture();
     // Older OpenSSL versions write an empty key identifier into proxies of proxies.
     let empty = extension("2.5.29.35", false, &[0x30, 0]);
-    let first = alice.proxy(&[full()]);
-    let second = first.proxy(&[full(), empty]);
-    assert_eq!(installed.judge(&[&second, &first, &alice]).unwrap().proxies, 2);
+    let first = alice.proxy(&[full_proxy_info()]);
+    let second = first.proxy(&[full_proxy_info(), empty]);
+    assert_eq!(ca_dir.validate(&[&second, &first, &alice]).unwrap().proxies, 2);
 }
 
 #[test]
-fn attributes_in_proxies_come_along_unread() {
-    let Grid { alice, installed, .. } = grid();
+fn attribute_certificates_in_proxies_are_returned_unparsed() {
+    let Fixture { alice, ca_dir, .. } = fixture();
     let attributes =
         |certificates: &[&[u8]]| extension("1.3.6.1.4.1.8005.100.100.5", false, &sequence(&[&sequence(certificates)]));
     let (one, two, three) = (sequence(&[b"\x05\x00"]), sequence(&[b"\x02\x01\x02"]), sequence(&[b"\x02\x01\x03"]));
-    let first = alice.proxy(&[full(), attributes(&[&three])]);
-    let second = first.proxy(&[full(), attributes(&[&one, &two])]);
-    let found = installed.judge(&[&second, &first, &alice]).unwrap();
+    let first = alice.proxy(&[full_proxy_info(), attributes(&[&three])]);
+    let second = first.proxy(&[full_proxy_info(), attributes(&[&one, &two])]);
+    let found = ca_dir.validate(&[&second, &first, &alice]).unwrap();
     assert_eq!(found.attribute_certificates, [vec![one, two], vec![three]]);
 }

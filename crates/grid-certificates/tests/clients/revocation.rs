@@ -2,110 +2,110 @@
 
 use std::fs::File;
 
-use woad_grid_certificates::{EndedLists, ListReport, Trust};
+use woad_grid_certificates::{ExpiredCrlPolicy, CrlStatus, CaTrustStore};
 
-use crate::installed::{Installed, NOW, at, certificates};
-use crate::pki::{Draft, Holder, element, extension, is_authority, name, person, root, sequence};
+use crate::ca_dir::{TestCaDir, NOW, seconds_after_now, certificates};
+use crate::pki::{CertificateBuilder, CertificateHolder, element, extension, ca_extension, name, user_certificate, root_ca, sequence};
 
 const ISSUED: &str = "20270101000000Z";
 const NEXT: &str = "20270201000000Z";
 
-fn alice_and_bob(ca: &Holder) -> (Holder, Holder) {
-    (ca.issue(person("/CN=Alice").serial(&[1])), ca.issue(person("/CN=Bob").serial(&[0, 0x80])))
+fn alice_and_bob(ca: &CertificateHolder) -> (CertificateHolder, CertificateHolder) {
+    (ca.issue(user_certificate("/CN=Alice").serial(&[1])), ca.issue(user_certificate("/CN=Bob").serial(&[0, 0x80])))
 }
 
 #[test]
-fn an_authority_without_a_list_lets_everybody_in_and_another_not() {
-    let (first, second) = (root("/CN=First"), root("/CN=Second"));
-    let installed = Installed::new(&[&first, &second]);
-    installed.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
-    let authorities = installed.load();
+fn revocation_is_checked_only_for_cas_that_have_a_crl() {
+    let (first, second) = (root_ca("/CN=First"), root_ca("/CN=Second"));
+    let ca_dir = TestCaDir::new(&[&first, &second]);
+    ca_dir.write("ca1.r0", &second.revocation_list(ISSUED, NEXT, &[vec![0, 0x80], vec![5]], &[]));
+    let cas = ca_dir.load();
     let judge =
-        |one: &Holder| authorities.judge(&certificates(&[one]), NOW).map(drop).map_err(|refused| refused.to_string());
+        |one: &CertificateHolder| cas.validate_client(&certificates(&[one]), NOW).map(drop).map_err(|error| error.to_string());
     let (alice, bob) = alice_and_bob(&first);
     assert_eq!((judge(&alice), judge(&bob)), (Ok(()), Ok(())));
     let (alice, bob) = alice_and_bob(&second);
     assert_eq!((judge(&alice), judge(&bob)), (Ok(()), Err("the certificate was revoked by /CN=Second".to_owned())));
-    let lists: Vec<_> = authorities.reports().map(|one| one.revocation).collect();
-    assert_eq!(lists, [ListReport::Missing, ListReport::Present { next: Some(at(1_440_000)) }]);
-    let findings: Vec<_> = authorities.findings().iter().map(ToString::to_string).collect();
+    let lists: Vec<_> = cas.reports().map(|one| one.revocation).collect();
+    assert_eq!(lists, [CrlStatus::Missing, CrlStatus::Present { next_update: Some(seconds_after_now(1_440_000)) }]);
+    let findings: Vec<_> = cas.findings().iter().map(ToString::to_string).collect();
     assert_eq!(findings, ["ca0: /CN=First has no revocation list: certificates that it has revoked are accepted"]);
 }
 
 #[test]
-fn where_there_are_no_lists_at_all_one_sentence_says_so() {
-    let authorities: Vec<_> = (0..5).map(|number| root(&format!("/CN=CA {number}"))).collect();
-    let installed = Installed::new(&authorities.iter().collect::<Vec<_>>());
-    let told = "none of 5 authorities has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
-    assert_eq!(installed.load().findings().iter().map(|one| one.text.as_str()).collect::<Vec<_>>(), [told]);
-    installed.write("ca0.r0", &authorities[0].revocation_list(ISSUED, NEXT, &[], &[]));
-    assert_eq!(installed.load().findings().len(), 4);
+fn single_finding_reports_that_no_ca_has_a_crl() {
+    let cas: Vec<_> = (0..5).map(|number| root_ca(&format!("/CN=CA {number}"))).collect();
+    let ca_dir = TestCaDir::new(&cas.iter().collect::<Vec<_>>());
+    let expected = "none of 5 authorities has a revocation list: certificates that they have revoked are accepted; is fetch-crl running?";
+    assert_eq!(ca_dir.load().findings().iter().map(|one| one.text.as_str()).collect::<Vec<_>>(), [expected]);
+    ca_dir.write("ca0.r0", &cas[0].revocation_list(ISSUED, NEXT, &[], &[]));
+    assert_eq!(ca_dir.load().findings().len(), 4);
 }
 
 #[test]
-fn only_the_newest_list_counts() {
-    let ca = root("/CN=CA");
+fn only_the_newest_crl_applies() {
+    let ca = root_ca("/CN=CA");
     let (alice, bob) = alice_and_bob(&ca);
-    let installed = Installed::new(&[&ca]);
+    let ca_dir = TestCaDir::new(&[&ca]);
     // This list expires in two minutes and revokes Alice by mistake.
-    installed.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
-    let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
-    let judge = |one: &Holder, now| {
-        let judged = trust.authorities().judge(&certificates(&[one]), now);
-        judged.map_or_else(|refused| refused.reason(), |_| "in")
+    ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    let judge = |one: &CertificateHolder, now| {
+        let judged = trust.trusted_cas().validate_client(&certificates(&[one]), now);
+        judged.map_or_else(|error| error.reason(), |_| "in")
     };
     assert_eq!((judge(&alice, NOW), judge(&bob, NOW)), ("revoked", "in"));
-    assert_eq!((judge(&alice, at(121)), judge(&bob, at(121))), ("revoked", "revocation_list"));
-    installed.write("ca0.r0", &ca.revocation_list("20270115080100Z", NEXT, &[vec![0, 0x80]], &[]));
-    assert!(trust.refresh(at(121)).unwrap().is_some());
-    assert_eq!((judge(&alice, at(121)), judge(&bob, at(121))), ("in", "revoked"));
+    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("revoked", "revocation_list"));
+    ca_dir.write("ca0.r0", &ca.revocation_list("20270115080100Z", NEXT, &[vec![0, 0x80]], &[]));
+    assert!(trust.refresh(seconds_after_now(121)).unwrap().is_some());
+    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("in", "revoked"));
     // An older list next to it changes nothing.
-    installed.write("ca0.r1", &ca.revocation_list(ISSUED, NEXT, &[vec![1]], &[]));
-    assert!(trust.refresh(at(121)).unwrap().is_some());
-    assert_eq!((judge(&alice, at(121)), judge(&bob, at(121))), ("in", "revoked"));
+    ca_dir.write("ca0.r1", &ca.revocation_list(ISSUED, NEXT, &[vec![1]], &[]));
+    assert!(trust.refresh(seconds_after_now(121)).unwrap().is_some());
+    assert_eq!((judge(&alice, seconds_after_now(121)), judge(&bob, seconds_after_now(121))), ("in", "revoked"));
 }
 
 #[test]
-fn an_expired_list_refuses_unless_told_otherwise() {
-    let ca = root("/CN=CA");
+fn expired_crl_rejects_users_unless_configured_otherwise() {
+    let ca = root_ca("/CN=CA");
     let (alice, bob) = alice_and_bob(&ca);
-    let installed = Installed::new(&[&ca]);
-    installed.write("ca0.r0", &ca.revocation_list(ISSUED, "20270110000000Z", &[vec![0, 0x80]], &[]));
-    let told = "the revocation list of /CN=CA can't be used: it expired on 2027-01-10 00:00 UTC";
-    assert_eq!(installed.refusal(&[&alice]), told);
+    let ca_dir = TestCaDir::new(&[&ca]);
+    ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270110000000Z", &[vec![0, 0x80]], &[]));
+    let expected = "the revocation list of /CN=CA can't be used: it expired on 2027-01-10 00:00 UTC";
+    assert_eq!(ca_dir.rejection_message(&[&alice]), expected);
     assert_eq!(
-        installed.findings(),
+        ca_dir.findings(),
         ["ca0: the revocation list of /CN=CA expired on 2027-01-10 00:00 UTC; is fetch-crl running?"]
     );
-    let trust = Trust::open(installed.0.path(), EndedLists::Use, NOW).unwrap();
-    assert!(trust.authorities().judge(&certificates(&[&alice]), NOW).is_ok());
-    assert!(trust.authorities().judge(&certificates(&[&bob]), NOW).is_err());
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Use, NOW).unwrap();
+    assert!(trust.trusted_cas().validate_client(&certificates(&[&alice]), NOW).is_ok());
+    assert!(trust.trusted_cas().validate_client(&certificates(&[&bob]), NOW).is_err());
 }
 
 #[test]
-fn lists_that_expire_are_told_without_a_change_of_files() {
-    let ca = root("/CN=CA");
-    let installed = Installed::new(&[&ca]);
-    installed.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[], &[]));
-    let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
-    assert_eq!(trust.refresh(at(120)).unwrap(), None);
-    let findings = trust.refresh(at(121)).unwrap().unwrap();
+fn crl_expiry_is_reported_without_a_file_change() {
+    let ca = root_ca("/CN=CA");
+    let ca_dir = TestCaDir::new(&[&ca]);
+    ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[], &[]));
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    assert_eq!(trust.refresh(seconds_after_now(120)).unwrap(), None);
+    let findings = trust.refresh(seconds_after_now(121)).unwrap().unwrap();
     let ended = "ca0: the revocation list of /CN=CA expired on 2027-01-15 08:02 UTC; is fetch-crl running?";
     assert_eq!(findings.iter().map(ToString::to_string).collect::<Vec<_>>(), [ended]);
-    assert_eq!(trust.refresh(at(122)).unwrap(), None);
+    assert_eq!(trust.refresh(seconds_after_now(122)).unwrap(), None);
 }
 
 #[test]
-fn a_list_that_cannot_be_used_refuses_its_authority_alone() {
-    let (ca, other) = (root("/CN=CA"), root("/CN=Other"));
+fn unusable_crl_affects_only_its_own_ca() {
+    let (ca, other) = (root_ca("/CN=CA"), root_ca("/CN=Other"));
     let (alice, _) = alice_and_bob(&ca);
     let (also, _) = alice_and_bob(&other);
-    let whole = ca.revocation_list(ISSUED, NEXT, &[vec![9]], &[]);
+    let complete = ca.revocation_list(ISSUED, NEXT, &[vec![9]], &[]);
     let scope =
         |value: &[u8]| ca.revocation_list(ISSUED, NEXT, &[], &[extension("2.5.29.28", true, &sequence(&[value]))]);
-    let namesake = root("/CN=CA");
-    for (list, told) in [
-        (whole[..whole.len() - 40].to_vec(), "it can't be read, or is cut off"),
+    let namesake = root_ca("/CN=CA");
+    for (list, expected) in [
+        (complete[..complete.len() - 40].to_vec(), "it can't be read, or is cut off"),
         (Vec::new(), "it can't be read, or is cut off"),
         (b"<html>404</html>".to_vec(), "it can't be read, or is cut off"),
         (namesake.revocation_list(ISSUED, NEXT, &[], &[]), "its signature is not the authority's"),
@@ -116,16 +116,16 @@ fn a_list_that_cannot_be_used_refuses_its_authority_alone() {
             "it tells only of some certificates",
         ),
     ] {
-        let installed = Installed::new(&[&ca, &other]);
-        installed.write("ca0.r0", &list);
-        assert_eq!(installed.refusal(&[&alice]), format!("the revocation list of /CN=CA can't be used: {told}"));
-        assert!(installed.judge(&[&also]).is_ok(), "{told}");
-        let refused = "ca0: /CN=CA has no revocation list that can be used: its users are refused".to_owned();
-        assert_eq!(installed.findings(), [refused, format!("ca0.r0: is not used as a revocation list: {told}")]);
+        let ca_dir = TestCaDir::new(&[&ca, &other]);
+        ca_dir.write("ca0.r0", &list);
+        assert_eq!(ca_dir.rejection_message(&[&alice]), format!("the revocation list of /CN=CA can't be used: {expected}"));
+        assert!(ca_dir.validate(&[&also]).is_ok(), "{expected}");
+        let error = "ca0: /CN=CA has no revocation list that can be used: its users are refused".to_owned();
+        assert_eq!(ca_dir.findings(), [error, format!("ca0.r0: is not used as a revocation list: {expected}")]);
         // With a usable list, the CA's users are accepted again.
-        installed.write("ca0.r1", &whole);
-        assert!(installed.judge(&[&alice]).is_ok());
-        assert_eq!(installed.findings(), [format!("ca0.r0: is not used as a revocation list: {told}")]);
+        ca_dir.write("ca0.r1", &complete);
+        assert!(ca_dir.validate(&[&alice]).is_ok());
+        assert_eq!(ca_dir.findings(), [format!("ca0.r0: is not used as a revocation list: {expected}")]);
     }
     // These lists cover all certificates that matter here.
     for list in [
@@ -133,48 +133,48 @@ fn a_list_that_cannot_be_used_refuses_its_authority_alone() {
         scope(&element(0xa0, &[b"\xa0\x03\x86\x01x"])),
         ca.revocation_list(ISSUED, "", &[], &[]),
     ] {
-        let installed = Installed::new(&[&ca]);
-        installed.write("ca0.r0", &list);
-        assert!(installed.judge(&[&alice]).is_ok(), "{:?}", installed.findings());
+        let ca_dir = TestCaDir::new(&[&ca]);
+        ca_dir.write("ca0.r0", &list);
+        assert!(ca_dir.validate(&[&alice]).is_ok(), "{:?}", ca_dir.findings());
     }
 }
 
 #[test]
-fn a_list_without_end_is_not_read_to_its_end() {
-    let ca = root("/CN=CA");
-    let installed = Installed::new(&[&ca]);
-    File::create(installed.0.path().join("ca0.r0")).unwrap().set_len(1 << 40).unwrap();
-    let told = [
+fn oversized_crl_is_not_read_completely() {
+    let ca = root_ca("/CN=CA");
+    let ca_dir = TestCaDir::new(&[&ca]);
+    File::create(ca_dir.0.path().join("ca0.r0")).unwrap().set_len(1 << 40).unwrap();
+    let expected = [
         "ca0: /CN=CA has no revocation list that can be used: its users are refused",
         "ca0.r0: can't be read: is larger than 64 MiB",
         "ca0.r0: is not used as a revocation list: it can't be read, or is cut off",
     ];
-    assert_eq!(installed.findings(), told);
+    assert_eq!(ca_dir.findings(), expected);
 }
 
 #[test]
-fn a_revoked_authority_takes_its_users_along() {
-    let top = root("/CN=Root");
-    let low = top.issue(Draft::new(name("/CN=Low")).with(is_authority(None)).serial(&[3]));
-    let alice = low.issue(person("/CN=Alice"));
-    for installed in [Installed::new(&[&top]), Installed::new(&[&top, &low])] {
-        assert!(installed.judge(&[&alice, &low]).is_ok());
-        installed.write("ca0.r0", &top.revocation_list(ISSUED, NEXT, &[vec![3]], &[]));
+fn users_of_a_revoked_ca_are_rejected() {
+    let top = root_ca("/CN=Root");
+    let low = top.issue(CertificateBuilder::new(name("/CN=Low")).with(ca_extension(None)).serial(&[3]));
+    let alice = low.issue(user_certificate("/CN=Alice"));
+    for ca_dir in [TestCaDir::new(&[&top]), TestCaDir::new(&[&top, &low])] {
+        assert!(ca_dir.validate(&[&alice, &low]).is_ok());
+        ca_dir.write("ca0.r0", &top.revocation_list(ISSUED, NEXT, &[vec![3]], &[]));
         assert_eq!(
-            installed.refusal(&[&alice, &low]),
+            ca_dir.rejection_message(&[&alice, &low]),
             "the certificate of the authority /CN=Low was revoked by /CN=Root"
         );
     }
 }
 
 #[test]
-fn a_list_may_have_many_entries() {
-    let ca = root("/CN=CA");
+fn crl_may_have_many_entries() {
+    let ca = root_ca("/CN=CA");
     let (alice, bob) = alice_and_bob(&ca);
-    let installed = Installed::new(&[&ca]);
+    let ca_dir = TestCaDir::new(&[&ca]);
     let revoked: Vec<_> = (0..100_000_u32).map(|number| [&[0x40][..], &number.to_be_bytes()].concat()).collect();
-    installed.write("ca0.r0", &ca.revocation_list(ISSUED, NEXT, &[&revoked[..], &[vec![0, 0x80]]].concat(), &[]));
-    let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
-    assert!(trust.authorities().judge(&certificates(&[&alice]), NOW).is_ok());
-    assert!(trust.authorities().judge(&certificates(&[&bob]), NOW).is_err());
+    ca_dir.write("ca0.r0", &ca.revocation_list(ISSUED, NEXT, &[&revoked[..], &[vec![0, 0x80]]].concat(), &[]));
+    let trust = CaTrustStore::open(ca_dir.0.path(), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    assert!(trust.trusted_cas().validate_client(&certificates(&[&alice]), NOW).is_ok());
+    assert!(trust.trusted_cas().validate_client(&certificates(&[&bob]), NOW).is_err());
 }

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;
-use woad_grid_certificates::{Authorities, EndedLists, Presented, Refused};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, ValidatedChain, CertificateValidationError};
 
-use crate::installed::NOW;
+use crate::ca_dir::NOW;
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
@@ -15,10 +15,10 @@ pub fn certificates(file: &str) -> Vec<CertificateDer<'static>> {
     CertificateDer::pem_file_iter(format!("{DATA}/{file}")).unwrap().collect::<Result<_, _>>().unwrap()
 }
 
-fn judge(file: &str) -> Result<Presented, Refused> {
-    let authorities =
-        Authorities::load(Path::new(&format!("{DATA}/pki/certificates")), EndedLists::Refuse, NOW).unwrap();
-    authorities.judge(&certificates(file), NOW)
+fn validate_file(file: &str) -> Result<ValidatedChain, CertificateValidationError> {
+    let cas =
+        TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, NOW).unwrap();
+    cas.validate_client(&certificates(file), NOW)
 }
 
 #[test]
@@ -31,26 +31,26 @@ fn proxies_of_rfc_3820_lead_to_their_owner() {
         ("proxies/proxy_rfc_pathlen0.pem", 1, false, 0),
         ("proxies/vomsproxy_cserver.pem", 1, false, 1),
     ] {
-        let alice = judge(file).unwrap_or_else(|refused| panic!("{file}: {refused}"));
+        let alice = validate_file(file).unwrap_or_else(|error| panic!("{file}: {error}"));
         assert_eq!(alice.subject.to_string(), "/C=IT/O=Test Grid/CN=Alice Example", "{file}");
         assert_eq!(alice.issuer.to_string(), "/C=IT/O=Test Grid/CN=Test Grid CA", "{file}");
         assert_eq!(alice.serial, [0x20, 0x01], "{file}");
         assert_eq!((alice.proxies, alice.limited), (proxies, limited), "{file}");
         assert_eq!(alice.attribute_certificates.len(), attribute_certificates, "{file}");
         // The certificate expires in 2046 and the proxies expire in 2041.
-        assert_eq!(alice.ends.as_secs() < 2_300_000_000, proxies > 0, "{file}");
+        assert_eq!(alice.chain_not_after.as_secs() < 2_300_000_000, proxies > 0, "{file}");
     }
 }
 
 #[test]
-fn other_proxies_are_refused_with_their_reason() {
-    for (file, told) in [
+fn other_proxies_are_rejected_with_a_reason() {
+    for (file, message) in [
         ("proxies/proxy_rfc_pathlen0_violated.pem", "there are more proxies below it than it allows"),
         ("proxies/proxy_draft_gt3.pem", "it is of an old kind: make one of RFC 3820 (voms-proxy-init -rfc)"),
         ("proxies/proxy_legacy_gt2.pem", "it is of an old kind: make one of RFC 3820 (voms-proxy-init -rfc)"),
     ] {
-        let refused = judge(file).unwrap_err();
-        assert_eq!(refused.reason(), "proxy", "{file}");
-        assert!(refused.to_string().ends_with(told), "{file}: {refused}");
+        let error = validate_file(file).unwrap_err();
+        assert_eq!(error.reason(), "proxy", "{file}");
+        assert!(error.to_string().ends_with(message), "{file}: {error}");
     }
 }

@@ -5,11 +5,11 @@ use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, Message, MultiPart, SinglePart};
 use url::Host;
 
-use super::MailFault;
+use super::EmailDeliveryError;
 
 /// An email to a single recipient.
 #[derive(Clone, Copy)]
-pub struct Letter<'a> {
+pub struct OutgoingEmail<'a> {
     /// The message ID. It is the same for every attempt, so that email clients show a duplicate only once.
     pub id: &'a str,
     /// The recipient's email address.
@@ -22,10 +22,10 @@ pub struct Letter<'a> {
     pub html: &'a str,
 }
 
-impl Letter<'_> {
-    pub(super) fn message(&self, from: &Mailbox) -> Result<Message, MailFault> {
-        let refused = |why: String| MailFault::Refused(why);
-        let to = address(self.to).ok_or_else(|| refused(format!("{} is not a valid email address", self.to)))?;
+impl OutgoingEmail<'_> {
+    pub(super) fn to_message(&self, from: &Mailbox) -> Result<Message, EmailDeliveryError> {
+        let rejected = |reason: String| EmailDeliveryError::Rejected(reason);
+        let to = parse_address(self.to).ok_or_else(|| rejected(format!("{} is not a valid email address", self.to)))?;
         let builder = Message::builder()
             .from(from.clone())
             .to(Mailbox::new(None, to))
@@ -42,12 +42,12 @@ impl Letter<'_> {
         } else {
             builder.multipart(MultiPart::alternative_plain_html(self.text.to_owned(), self.html.to_owned()))
         };
-        message.map_err(|error| refused(error.to_string()))
+        message.map_err(|error| rejected(error.to_string()))
     }
 }
 
 /// Parses an email address and converts its domain to ASCII, as mail servers require.
-fn address(text: &str) -> Option<Address> {
+fn parse_address(text: &str) -> Option<Address> {
     let (user, domain) = text.rsplit_once('@')?;
     let domain = Host::parse(domain).ok()?.to_string();
     Address::new(user, domain).ok()

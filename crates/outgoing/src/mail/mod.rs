@@ -1,28 +1,28 @@
 //! Sends email over SMTP through the operator's own mail server.
 //!
-//! An email must not be delivered twice, so sending has two steps. The email is first [offered](MailServer::offer): the
+//! An email must not be delivered twice, so sending has two steps. The email is first [offered](SmtpClient::offer): the
 //! server says whether it accepts email for the recipient, and nothing is delivered if the connection ends at that
-//! point. Only [`Offered::deliver`] is irreversible.
+//! point. Only [`PendingDelivery::deliver`] is irreversible.
 
-mod letter;
-mod server;
+mod message;
+mod smtp;
 
-pub use letter::Letter;
-pub use server::{MailServer, MailSettings, Offered, Security, WrongSettings};
+pub use message::OutgoingEmail;
+pub use smtp::{SmtpClient, SmtpSettings, PendingDelivery, SmtpTlsMode, InvalidSenderError};
 
 /// The reason an email was not delivered, with the server's reply if there was one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MailFault {
+pub enum EmailDeliveryError {
     /// The server is currently unusable for any email.
     #[error("{0}")]
-    Server(String),
+    ServerUnavailable(String),
     /// The server temporarily rejected this email.
     #[error("{0}")]
-    Later(String),
+    Deferred(String),
     /// The server permanently rejected this email.
     #[error("{0}")]
-    Refused(String),
+    Rejected(String),
     /// The email was sent, but the server did not confirm that it received it.
     #[error("{0}")]
-    Unanswered(String),
+    Unconfirmed(String),
 }

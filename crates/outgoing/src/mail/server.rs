@@ -16,20 +16,20 @@ use tokio::sync::OnceCell;
 use tokio::time::{Instant, timeout, timeout_at};
 use zeroize::Zeroizing;
 
-use super::{Letter, MailFault};
+use super::{OutgoingEmail, EmailDeliveryError};
 
 /// The connect timeout for each of the server's addresses.
-const CONNECT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the server may take from the start of the connection until it is ready for the message.
-const OFFER: Duration = Duration::from_secs(30);
+const OFFER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long the server may take to accept the message. Many servers scan it first.
-const ACCEPT: Duration = Duration::from_secs(120);
+const ACCEPT_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long to wait for the connection to close.
-const QUIT: Duration = Duration::from_secs(2);
+const QUIT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How a connection to a mail server is secured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Security {
+pub enum SmtpTlsMode {
     /// Implicit TLS from the start of the connection.
     Tls,
     /// TLS after `STARTTLS`. Nothing is sent if the upgrade fails.
@@ -39,47 +39,47 @@ pub enum Security {
 }
 
 /// The address and credentials of a mail server.
-pub struct MailSettings {
+pub struct SmtpSettings {
     /// The server's host name, which must match its certificate.
     pub host: String,
     /// The server's port.
     pub port: u16,
     /// How the connection is secured.
-    pub security: Security,
+    pub security: SmtpTlsMode,
     /// The user name and password, or `None` if the server requires no authentication.
     pub login: Option<(String, Zeroizing<String>)>,
     /// The sender, such as `iam@example.org` or `Example <iam@example.org>`.
     pub from: String,
     /// A PEM file with CAs to trust in addition to the system's.
-    pub authorities: Option<PathBuf>,
+    pub ca_file: Option<PathBuf>,
 }
 
 /// The sender is not a valid email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("must be an email address, such as iam@example.org or Example <iam@example.org>")]
-pub struct WrongSettings;
+pub struct InvalidSenderError;
 
 /// An SMTP client for the operator's mail server. It opens a new connection for each email.
-pub struct MailServer {
-    settings: MailSettings,
+pub struct SmtpClient {
+    settings: SmtpSettings,
     from: Mailbox,
     hello: ClientId,
     tls: OnceCell<TlsParameters>,
 }
 
 /// An email that the server is ready to receive. If it is dropped, the email is not delivered.
-pub struct Offered {
+pub struct PendingDelivery {
     connection: AsyncSmtpConnection,
     message: Vec<u8>,
 }
 
-impl MailServer {
+impl SmtpClient {
     /// Creates the client without connecting.
     ///
     /// # Errors
     /// When the sender is not a valid email address.
-    pub fn new(settings: MailSettings) -> Result<Self, WrongSettings> {
-        let from: Mailbox = settings.from.parse().map_err(|_| WrongSettings)?;
+    pub fn new(settings: SmtpSettings) -> Result<Self, InvalidSenderError> {
+        let from: Mailbox = settings.from.parse().map_err(|_| InvalidSenderError)?;
         let hello = ClientId::Domain(from.email.domain().to_owned());
         Ok(Self { settings, from, hello, tls: OnceCell::new() })
     }
@@ -88,28 +88,28 @@ impl MailServer {
     /// called once the server has accepted the sender: any later delay or failure is specific to this email.
     ///
     /// # Errors
-    /// See [`MailFault`]; never [`MailFault::Unanswered`].
-    pub async fn offer(&self, letter: &Letter<'_>, on_reached: impl FnOnce()) -> Result<Offered, MailFault> {
-        let (message, deadline) = (letter.message(&self.from)?, Instant::now() + OFFER);
-        let late = || format!("the mail server took longer than {} s", OFFER.as_secs());
-        let begun = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
-        let mut connection = begun.map_err(|_| MailFault::Server(late()))??;
+    /// See [`EmailDeliveryError`]; never [`EmailDeliveryError::Unconfirmed`].
+    pub async fn offer(&self, email: &OutgoingEmail<'_>, on_reached: impl FnOnce()) -> Result<PendingDelivery, EmailDeliveryError> {
+        let (message, deadline) = (email.to_message(&self.from)?, Instant::now() + OFFER_TIMEOUT);
+        let timed_out = || format!("the mail server took longer than {} s", OFFER_TIMEOUT.as_secs());
+        let transaction = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
+        let mut connection = transaction.map_err(|_| EmailDeliveryError::ServerUnavailable(timed_out()))??;
         on_reached();
         // The server works, so a failure from here on counts against this email. Otherwise a few recipients at which the server
         // hangs would be retried without backoff, and occupy every connection.
-        let name_recipients = async {
+        let send_recipients = async {
             for to in message.envelope().to() {
                 connection.command(Rcpt::new(to.clone(), Vec::new())).await?;
             }
             connection.command(Data).await
         };
-        timeout_at(deadline, name_recipients).await.map_err(|_| MailFault::Later(late()))?.map_err(of_mail)?;
-        Ok(Offered { connection, message: message.formatted() })
+        timeout_at(deadline, send_recipients).await.map_err(|_| EmailDeliveryError::Deferred(timed_out()))?.map_err(classify_error)?;
+        Ok(PendingDelivery { connection, message: message.formatted() })
     }
 
     /// Connects and sends `MAIL FROM`.
-    async fn begin_transaction(&self, envelope: &Envelope) -> Result<AsyncSmtpConnection, MailFault> {
-        let server = |error: Error| MailFault::Server(said(&error));
+    async fn begin_transaction(&self, envelope: &Envelope) -> Result<AsyncSmtpConnection, EmailDeliveryError> {
+        let server_error = |error: Error| EmailDeliveryError::ServerUnavailable(describe_error(&error));
         let mut connection = self.connect().await?;
         let mut addresses = envelope.from().into_iter().chain(envelope.to());
         let is_ascii = addresses.all(|address| address.user().is_ascii() && address.domain().is_ascii());
@@ -118,78 +118,78 @@ impl MailServer {
         } else if connection.server_info().supports_feature(Extension::SmtpUtfEight) {
             vec![MailParameter::SmtpUtfEight]
         } else {
-            return Err(MailFault::Refused("the mail server does not accept non-ASCII addresses".to_owned()));
+            return Err(EmailDeliveryError::Rejected("the mail server does not accept non-ASCII addresses".to_owned()));
         };
-        connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(server)?;
+        connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(server_error)?;
         Ok(connection)
     }
 
-    async fn connect(&self) -> Result<AsyncSmtpConnection, MailFault> {
-        let MailSettings { host, port, security, login, .. } = &self.settings;
-        let server = |error: Error| MailFault::Server(said(&error));
+    async fn connect(&self) -> Result<AsyncSmtpConnection, EmailDeliveryError> {
+        let SmtpSettings { host, port, security, login, .. } = &self.settings;
+        let server_error = |error: Error| EmailDeliveryError::ServerUnavailable(describe_error(&error));
         let tls = match security {
-            Security::None => None,
-            _ => Some(self.tls.get_or_try_init(|| self.tls()).await?.clone()),
+            SmtpTlsMode::None => None,
+            _ => Some(self.tls.get_or_try_init(|| self.build_tls_parameters()).await?.clone()),
         };
-        let (at_once, later) = if *security == Security::Tls { (tls, None) } else { (None, tls) };
+        let (implicit_tls, starttls) = if *security == SmtpTlsMode::Tls { (tls, None) } else { (None, tls) };
         let to = (host.as_str(), *port);
-        let connection = AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT), &self.hello, at_once, None);
-        let mut connection = connection.await.map_err(server)?;
-        if let Some(tls) = later {
-            connection.starttls(tls, &self.hello).await.map_err(server)?;
+        let connection = AsyncSmtpConnection::connect_tokio1(to, Some(CONNECT_TIMEOUT), &self.hello, implicit_tls, None);
+        let mut connection = connection.await.map_err(server_error)?;
+        if let Some(tls) = starttls {
+            connection.starttls(tls, &self.hello).await.map_err(server_error)?;
         }
         if let Some((user, password)) = login {
             let credentials = Credentials::new(user.clone(), password.as_str().to_owned());
-            connection.auth(&[Mechanism::Plain, Mechanism::Login], &credentials).await.map_err(server)?;
+            connection.auth(&[Mechanism::Plain, Mechanism::Login], &credentials).await.map_err(server_error)?;
         }
         Ok(connection)
     }
 
     /// Builds the TLS parameters. This happens on first use, because the system's CAs take some memory.
-    async fn tls(&self) -> Result<TlsParameters, MailFault> {
-        let (host, file) = (self.settings.host.clone(), self.settings.authorities.clone());
-        let read = move || {
+    async fn build_tls_parameters(&self) -> Result<TlsParameters, EmailDeliveryError> {
+        let (host, file) = (self.settings.host.clone(), self.settings.ca_file.clone());
+        let build = move || {
             let builder = TlsParameters::builder(host);
-            let Some(file) = file else { return builder.build().map_err(|error| said(&error)) };
-            let failed = |why: String| format!("{}: {why}", file.display());
+            let Some(file) = file else { return builder.build().map_err(|error| describe_error(&error)) };
+            let failed = |reason: String| format!("{}: {reason}", file.display());
             let pem = std::fs::read(&file).map_err(|error: io::Error| failed(error.to_string()))?;
-            let own = Certificate::from_pem(&pem).map_err(|error| failed(said(&error)))?;
-            builder.add_root_certificate(own).build().map_err(|error| failed(said(&error)))
+            let ca = Certificate::from_pem(&pem).map_err(|error| failed(describe_error(&error)))?;
+            builder.add_root_certificate(ca).build().map_err(|error| failed(describe_error(&error)))
         };
-        let built = tokio::task::spawn_blocking(read).await.map_err(|error| MailFault::Server(error.to_string()))?;
-        built.map_err(MailFault::Server)
+        let built = tokio::task::spawn_blocking(build).await.map_err(|error| EmailDeliveryError::ServerUnavailable(error.to_string()))?;
+        built.map_err(EmailDeliveryError::ServerUnavailable)
     }
 }
 
-impl Offered {
+impl PendingDelivery {
     /// Sends the message and returns the server's confirmation.
     ///
     /// # Errors
-    /// See [`MailFault`].
-    pub async fn deliver(mut self) -> Result<String, MailFault> {
-        let late = || MailFault::Unanswered(format!("the mail server did not respond within {} s", ACCEPT.as_secs()));
-        let answer = timeout(ACCEPT, self.connection.message(&self.message)).await.map_err(|_| late())?;
-        match answer {
-            Ok(answer) => {
+    /// See [`EmailDeliveryError`].
+    pub async fn deliver(mut self) -> Result<String, EmailDeliveryError> {
+        let timed_out = || EmailDeliveryError::Unconfirmed(format!("the mail server did not respond within {} s", ACCEPT_TIMEOUT.as_secs()));
+        let reply = timeout(ACCEPT_TIMEOUT, self.connection.message(&self.message)).await.map_err(|_| timed_out())?;
+        match reply {
+            Ok(reply) => {
                 // The email is delivered, regardless of how the connection ends.
-                tokio::spawn(async move { timeout(QUIT, self.connection.quit()).await.map(drop) });
-                Ok(format!("{} {}", answer.code(), answer.first_line().unwrap_or_default()))
+                tokio::spawn(async move { timeout(QUIT_TIMEOUT, self.connection.quit()).await.map(drop) });
+                Ok(format!("{} {}", reply.code(), reply.first_line().unwrap_or_default()))
             }
-            Err(error) if error.status().is_none() => Err(MailFault::Unanswered(said(&error))),
-            Err(error) => Err(of_mail(error)),
+            Err(error) if error.status().is_none() => Err(EmailDeliveryError::Unconfirmed(describe_error(&error))),
+            Err(error) => Err(classify_error(error)),
         }
     }
 }
 
 /// Classifies an error that is specific to this email as permanent or temporary.
 #[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
-fn of_mail(error: Error) -> MailFault {
-    let text = said(&error);
-    if error.is_permanent() { MailFault::Refused(text) } else { MailFault::Later(text) }
+fn classify_error(error: Error) -> EmailDeliveryError {
+    let text = describe_error(&error);
+    if error.is_permanent() { EmailDeliveryError::Rejected(text) } else { EmailDeliveryError::Deferred(text) }
 }
 
 /// Returns the server's reply, or a description of the failure if there was no reply.
-fn said(error: &Error) -> String {
+fn describe_error(error: &Error) -> String {
     match (error.status(), error.source()) {
         (Some(code), Some(text)) => format!("{code} {text}"),
         _ => error.to_string(),

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use super::scope::Scope;
-use crate::fault::Fault;
+use super::scope::NamespaceScope;
+use crate::error::SamlError;
 
 /// The name of an element or an attribute. Names sort in the order that canonical XML requires for attributes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Name {
+pub(crate) struct QualifiedName {
     pub(super) namespace: Arc<str>,
     pub(super) local: String,
     pub(super) prefix: Arc<str>,
@@ -27,12 +27,12 @@ pub(super) enum Node {
 /// An XML element with its attributes, its namespaces and all its content.
 #[derive(Clone, Debug)]
 pub(crate) struct Element {
-    pub(super) name: Name,
-    pub(crate) scope: Scope,
+    pub(super) name: QualifiedName,
+    pub(crate) scope: NamespaceScope,
     /// The number of declarations in `scope` that this element made itself.
-    pub(super) declares: usize,
+    pub(super) own_declarations: usize,
     /// The attributes, sorted by name.
-    pub(super) attributes: Vec<(Name, String)>,
+    pub(super) attributes: Vec<(QualifiedName, String)>,
     pub(super) nodes: Vec<Node>,
 }
 
@@ -57,7 +57,7 @@ impl Element {
     }
 
     /// Returns the value of an attribute that has no namespace, or an empty string if it is absent.
-    pub(crate) fn value(&self, local: &str) -> &str {
+    pub(crate) fn attribute_or_empty(&self, local: &str) -> &str {
         self.attribute(local).unwrap_or_default()
     }
 
@@ -67,28 +67,28 @@ impl Element {
     }
 
     /// Returns the child elements with this name.
-    pub(crate) fn all(&self, namespace: &'static str, local: &'static str) -> impl Iterator<Item = &Self> {
+    pub(crate) fn children_named(&self, namespace: &'static str, local: &'static str) -> impl Iterator<Item = &Self> {
         self.children().filter(move |child| child.is(namespace, local))
     }
 
     /// Returns the child with this name, if there is one. More than one is an error.
-    pub(crate) fn optional(&self, namespace: &'static str, local: &'static str) -> Result<Option<&Self>, Fault> {
-        let mut all = self.all(namespace, local);
+    pub(crate) fn optional_child(&self, namespace: &'static str, local: &'static str) -> Result<Option<&Self>, SamlError> {
+        let mut all = self.children_named(namespace, local);
         match (all.next(), all.next()) {
             (found, None) => Ok(found),
-            _ => Err(Fault::NotOne(local)),
+            _ => Err(SamlError::NotExactlyOne(local)),
         }
     }
 
     /// Returns the single child with this name.
-    pub(crate) fn one(&self, namespace: &'static str, local: &'static str) -> Result<&Self, Fault> {
-        self.optional(namespace, local)?.ok_or(Fault::NotOne(local))
+    pub(crate) fn required_child(&self, namespace: &'static str, local: &'static str) -> Result<&Self, SamlError> {
+        self.optional_child(namespace, local)?.ok_or(SamlError::NotExactlyOne(local))
     }
 
     /// Returns this element and all its descendants.
     pub(crate) fn descendants(&self) -> impl Iterator<Item = &Self> {
-        let mut waiting = vec![self];
-        std::iter::from_fn(move || waiting.pop().inspect(|element| waiting.extend(element.children())))
+        let mut stack = vec![self];
+        std::iter::from_fn(move || stack.pop().inspect(|element| stack.extend(element.children())))
     }
 
     /// Returns the element's direct text content, with surrounding whitespace trimmed.
@@ -99,9 +99,9 @@ impl Element {
     }
 
     /// Decodes the text content as `xs:base64Binary`.
-    pub(crate) fn bytes(&self) -> Result<Vec<u8>, Fault> {
+    pub(crate) fn decode_base64(&self) -> Result<Vec<u8>, SamlError> {
         let mut text = self.text();
         text.retain(|c| !c.is_ascii_whitespace());
-        BASE64_STANDARD.decode(text).map_err(|_| Fault::Xml(format!("{} is not valid base64", self.name.local)))
+        BASE64_STANDARD.decode(text).map_err(|_| SamlError::InvalidXml(format!("{} is not valid base64", self.name.local)))
     }
 }

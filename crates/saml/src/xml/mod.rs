@@ -4,13 +4,13 @@ mod canonical;
 mod element;
 mod reader;
 mod scope;
-mod tag;
+mod builder;
 
 #[cfg(test)]
 mod tests;
 
-pub(crate) use canonical::{Canonical, Prefixes};
+pub(crate) use canonical::{Canonicalizer, InclusivePrefixes};
 pub(crate) use element::Element;
-pub(crate) use reader::{Reader, Token, parse};
-pub(crate) use scope::Scope;
-pub(crate) use tag::Tag;
+pub(crate) use reader::{XmlReader, XmlToken, parse};
+pub(crate) use scope::NamespaceScope;
+pub(crate) use builder::ElementBuilder;

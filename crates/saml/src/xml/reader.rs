@@ -7,26 +7,26 @@ use std::sync::Arc;
 use quick_xml::escape::unescape;
 use quick_xml::events::{BytesStart, Event};
 
-use super::element::{Element, Name, Node};
-use super::scope::Scope;
-use crate::fault::{Fault, quoted};
-use crate::names::XML;
+use super::element::{Element, QualifiedName, Node};
+use super::scope::NamespaceScope;
+use crate::error::{SamlError, sanitize};
+use crate::namespaces::XML;
 
 const MAX_DEPTH: usize = 64;
 const MAX_ATTRIBUTES: usize = 64;
 /// Maximum number of namespaces in scope at one element. A federation declares those of all its members on the root.
 const MAX_NAMESPACES: usize = 128;
-const TOO_MANY: Fault = Fault::TooLarge("64 attributes and 128 namespaces per element");
+const TOO_MANY_ATTRIBUTES: SamlError = SamlError::TooLarge("64 attributes and 128 namespaces per element");
 /// Maximum size of a namespace URI, because the canonical form may repeat it on every element.
-const MAX_NAMESPACE: usize = 256;
+const MAX_NAMESPACE_BYTES: usize = 256;
 /// Maximum size of an element that is read as a tree, and of any other token. It is large because identity providers
 /// embed their logos in their metadata.
-const MAX_PIECE: u64 = 4 * 1024 * 1024;
+const MAX_TOKEN_BYTES: u64 = 4 * 1024 * 1024;
 /// Maximum number of elements and text nodes in an element that is read as a tree.
 const MAX_NODES: usize = 20_000;
 
 /// A token of an XML document.
-pub(crate) enum Token {
+pub(crate) enum XmlToken {
     /// A start tag, as an element that has no content yet.
     Start(Element),
     Text(String),
@@ -37,21 +37,21 @@ pub(crate) enum Token {
 }
 
 /// A streaming XML parser that enforces limits on size, depth and namespaces.
-pub(crate) struct Reader<R> {
+pub(crate) struct XmlReader<R> {
     inner: quick_xml::Reader<Take<R>>,
     buffer: Vec<u8>,
     /// The namespaces in scope outside the document.
-    outer: Scope,
+    outer: NamespaceScope,
     /// The namespaces in scope at each open element.
-    scopes: Vec<Scope>,
+    scopes: Vec<NamespaceScope>,
 }
 
-fn malformed(why: impl std::fmt::Display) -> Fault {
-    Fault::Xml(quoted(&why.to_string()))
+fn malformed(reason: impl std::fmt::Display) -> SamlError {
+    SamlError::InvalidXml(sanitize(&reason.to_string()))
 }
 
 /// Decodes UTF-8 and normalises line endings according to XML 1.0 §2.11.
-fn decoded(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
+fn decode_text(bytes: &[u8]) -> Result<Cow<'_, str>, SamlError> {
     let text = str::from_utf8(bytes).map_err(|_| malformed("it is not in UTF-8"))?;
     if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
         return Err(malformed("it has control characters, or is not in UTF-8"));
@@ -61,11 +61,11 @@ fn decoded(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
 
 /// Resolves a qualified name. `default` says whether a name without a prefix is in the default namespace, which is not
 /// the case for attributes.
-fn resolved(scope: &Scope, written: &str, default: bool) -> Result<Name, Fault> {
-    let (prefix, local) = written.split_once(':').unwrap_or(("", written));
-    let is_letter = |c: char| c.is_alphanumeric() || "-._".contains(c);
-    if local.is_empty() || written.starts_with(':') || !local.chars().chain(prefix.chars()).all(is_letter) {
-        return Err(malformed(format_args!("{written} is not a valid name")));
+fn resolve_name(scope: &NamespaceScope, raw_name: &str, default: bool) -> Result<QualifiedName, SamlError> {
+    let (prefix, local) = raw_name.split_once(':').unwrap_or(("", raw_name));
+    let is_name_char = |c: char| c.is_alphanumeric() || "-._".contains(c);
+    if local.is_empty() || raw_name.starts_with(':') || !local.chars().chain(prefix.chars()).all(is_name_char) {
+        return Err(malformed(format_args!("{raw_name} is not a valid name")));
     }
     let (prefix, namespace) = match scope.get(prefix) {
         Some((known, namespace)) if default || !prefix.is_empty() => (Arc::clone(known), Arc::clone(namespace)),
@@ -73,87 +73,87 @@ fn resolved(scope: &Scope, written: &str, default: bool) -> Result<Name, Fault> 
         _ if prefix == "xml" => (prefix.into(), XML.into()),
         _ => return Err(malformed(format_args!("the prefix {prefix} is not declared"))),
     };
-    Ok(Name { namespace, local: local.to_owned(), prefix })
+    Ok(QualifiedName { namespace, local: local.to_owned(), prefix })
 }
 
-fn element(start: &BytesStart<'_>, outer: Scope) -> Result<Element, Fault> {
-    let (mut plain, mut own) = (Vec::new(), Vec::new());
+fn parse_start_tag(start: &BytesStart<'_>, outer: NamespaceScope) -> Result<Element, SamlError> {
+    let (mut plain, mut declared) = (Vec::new(), Vec::new());
     for (count, attribute) in start.attributes().enumerate() {
         if count == MAX_ATTRIBUTES + MAX_NAMESPACES {
-            return Err(TOO_MANY);
+            return Err(TOO_MANY_ATTRIBUTES);
         }
         let attribute = attribute.map_err(malformed)?;
-        let name = decoded(attribute.key.0)?;
+        let name = decode_text(attribute.key.0)?;
         // XML 1.0 §3.3.3: whitespace is normalised before references are replaced.
-        let value = unescape(&decoded(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
+        let value = unescape(&decode_text(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
         match if name == "xmlns" { Some("") } else { name.strip_prefix("xmlns:") } {
             Some("xml") if value == XML => {}
             Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
                 return Err(malformed(format_args!("{name} is not a valid namespace declaration")));
             }
-            Some(_) if value.len() > MAX_NAMESPACE => return Err(Fault::TooLarge("256 bytes in a namespace")),
+            Some(_) if value.len() > MAX_NAMESPACE_BYTES => return Err(SamlError::TooLarge("256 bytes in a namespace")),
             Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
-            Some(prefix) => own.push((prefix.into(), value.into())),
+            Some(prefix) => declared.push((prefix.into(), value.into())),
             None => plain.push((name, value)),
         }
     }
-    if plain.len() > MAX_ATTRIBUTES || (!own.is_empty() && own.len() + outer.all().count() > MAX_NAMESPACES) {
-        return Err(TOO_MANY);
+    if plain.len() > MAX_ATTRIBUTES || (!declared.is_empty() && declared.len() + outer.bindings().count() > MAX_NAMESPACES) {
+        return Err(TOO_MANY_ATTRIBUTES);
     }
-    let (declares, scope) = (own.len(), outer.with(own));
-    let named = plain.into_iter().map(|(name, value)| Ok((resolved(&scope, &name, false)?, value)));
-    let mut attributes = named.collect::<Result<Vec<_>, Fault>>()?;
+    let (own_declarations, scope) = (declared.len(), outer.with_bindings(declared));
+    let named = plain.into_iter().map(|(name, value)| Ok((resolve_name(&scope, &name, false)?, value)));
+    let mut attributes = named.collect::<Result<Vec<_>, SamlError>>()?;
     attributes.sort();
-    let is_twice =
-        |pair: &[(Name, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
-    if attributes.windows(2).any(is_twice) {
+    let is_duplicate =
+        |pair: &[(QualifiedName, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
+    if attributes.windows(2).any(is_duplicate) {
         return Err(malformed("an attribute is duplicated"));
     }
-    let name = resolved(&scope, &decoded(start.name().0)?, true)?;
-    Ok(Element { name, scope, declares, attributes, nodes: Vec::new() })
+    let name = resolve_name(&scope, &decode_text(start.name().0)?, true)?;
+    Ok(Element { name, scope, own_declarations, attributes, nodes: Vec::new() })
 }
 
-impl<R: BufRead> Reader<R> {
+impl<R: BufRead> XmlReader<R> {
     /// Creates a reader. For a decrypted element, `outer` holds the namespaces in scope at its original position; for a
     /// document it is empty.
-    pub(crate) fn new(input: R, outer: Scope) -> Self {
-        let mut inner = quick_xml::Reader::from_reader(input.take(MAX_PIECE));
+    pub(crate) fn new(input: R, outer: NamespaceScope) -> Self {
+        let mut inner = quick_xml::Reader::from_reader(input.take(MAX_TOKEN_BYTES));
         inner.config_mut().expand_empty_elements = true;
         Self { inner, buffer: Vec::new(), outer, scopes: Vec::new() }
     }
 
     /// Reads the next token, or returns `None` at the end of the input.
-    fn token(&mut self) -> Result<Option<Token>, Fault> {
+    fn read_token(&mut self) -> Result<Option<XmlToken>, SamlError> {
         loop {
             self.buffer.clear();
             let event = self.inner.read_event_into(&mut self.buffer);
             if self.inner.get_ref().limit() == 0 {
-                return Err(Fault::TooLarge("4 MiB per entity"));
+                return Err(SamlError::TooLarge("4 MiB per entity"));
             }
             return Ok(Some(match event.map_err(malformed)? {
                 Event::Start(_) if self.scopes.len() == MAX_DEPTH => {
-                    return Err(Fault::TooLarge("64 levels of elements"));
+                    return Err(SamlError::TooLarge("64 levels of elements"));
                 }
                 Event::Start(start) => {
-                    let element = element(&start, self.scopes.last().unwrap_or(&self.outer).clone())?;
+                    let element = parse_start_tag(&start, self.scopes.last().unwrap_or(&self.outer).clone())?;
                     self.scopes.push(element.scope.clone());
-                    Token::Start(element)
+                    XmlToken::Start(element)
                 }
                 Event::End(_) => {
                     self.scopes.pop();
-                    Token::End
+                    XmlToken::End
                 }
-                Event::Text(text) => Token::Text(decoded(&text)?.into_owned()),
-                Event::CData(text) => Token::Text(decoded(&text)?.into_owned()),
+                Event::Text(text) => XmlToken::Text(decode_text(&text)?.into_owned()),
+                Event::CData(text) => XmlToken::Text(decode_text(&text)?.into_owned()),
                 Event::GeneralRef(name) => {
-                    Token::Text(unescape(&format!("&{};", decoded(&name)?)).map_err(malformed)?.into_owned())
+                    XmlToken::Text(unescape(&format!("&{};", decode_text(&name)?)).map_err(malformed)?.into_owned())
                 }
                 Event::PI(instruction) => {
-                    let (target, data) = (decoded(instruction.target())?, decoded(instruction.content())?);
+                    let (target, data) = (decode_text(instruction.target())?, decode_text(instruction.content())?);
                     let data = data.trim_start_matches([' ', '\t', '\n']);
-                    Token::Instruction(format!("<?{target}{}{data}?>", if data.is_empty() { "" } else { " " }))
+                    XmlToken::Instruction(format!("<?{target}{}{data}?>", if data.is_empty() { "" } else { " " }))
                 }
-                Event::DocType(_) => return Err(Fault::Doctype),
+                Event::DocType(_) => return Err(SamlError::Doctype),
                 Event::Eof => return Ok(None),
                 // The encoding in the declaration is ignored, because anything other than UTF-8 is rejected anyway.
                 Event::Comment(_) | Event::Decl(_) => continue,
@@ -163,51 +163,51 @@ impl<R: BufRead> Reader<R> {
     }
 
     /// Reads the next top-level start tag.
-    fn outermost(&mut self) -> Result<Option<Element>, Fault> {
+    fn next_top_level_element(&mut self) -> Result<Option<Element>, SamlError> {
         loop {
-            match self.token()? {
+            match self.read_token()? {
                 None => return Ok(None),
-                Some(Token::Start(element)) => return Ok(Some(element)),
-                Some(Token::Instruction(_)) => {}
-                Some(Token::Text(text)) if text.trim_ascii().is_empty() => {}
+                Some(XmlToken::Start(element)) => return Ok(Some(element)),
+                Some(XmlToken::Instruction(_)) => {}
+                Some(XmlToken::Text(text)) if text.trim_ascii().is_empty() => {}
                 Some(_) => return Err(malformed("there is text outside its elements")),
             }
         }
     }
 
     /// Reads the start tag of the root element.
-    pub(crate) fn root(&mut self) -> Result<Element, Fault> {
-        self.outermost()?.ok_or_else(|| malformed("it is empty"))
+    pub(crate) fn read_root(&mut self) -> Result<Element, SamlError> {
+        self.next_top_level_element()?.ok_or_else(|| malformed("it is empty"))
     }
 
     /// Checks that nothing follows the root element.
-    pub(crate) fn finish(mut self) -> Result<(), Fault> {
-        self.outermost()?.map_or(Ok(()), |_| Err(malformed("it has more than one root element")))
+    pub(crate) fn finish(mut self) -> Result<(), SamlError> {
+        self.next_top_level_element()?.map_or(Ok(()), |_| Err(malformed("it has more than one root element")))
     }
 
-    fn inner_token(&mut self) -> Result<Token, Fault> {
-        self.token()?.ok_or_else(|| malformed("it is truncated"))
+    fn require_token(&mut self) -> Result<XmlToken, SamlError> {
+        self.read_token()?.ok_or_else(|| malformed("it is truncated"))
     }
 
     /// Reads the next token inside an element, and resets the size limit so that earlier input no longer counts against
     /// it.
-    pub(crate) fn next(&mut self) -> Result<Token, Fault> {
-        self.inner.get_mut().set_limit(MAX_PIECE);
-        self.inner_token()
+    pub(crate) fn next_token(&mut self) -> Result<XmlToken, SamlError> {
+        self.inner.get_mut().set_limit(MAX_TOKEN_BYTES);
+        self.require_token()
     }
 
     /// Reads the rest of the element whose start tag was read last.
-    pub(crate) fn whole(&mut self, mut current: Element) -> Result<Element, Fault> {
+    pub(crate) fn read_element(&mut self, mut current: Element) -> Result<Element, SamlError> {
         let mut parents = Vec::new();
         for _ in 0..MAX_NODES {
-            match self.inner_token()? {
-                Token::Start(child) => parents.push(std::mem::replace(&mut current, child)),
-                Token::Text(text) => match current.nodes.last_mut() {
+            match self.require_token()? {
+                XmlToken::Start(child) => parents.push(std::mem::replace(&mut current, child)),
+                XmlToken::Text(text) => match current.nodes.last_mut() {
                     Some(Node::Text(before)) => before.push_str(&text),
                     _ => current.nodes.push(Node::Text(text)),
                 },
-                Token::Instruction(text) => current.nodes.push(Node::Instruction(text)),
-                Token::End => match parents.pop() {
+                XmlToken::Instruction(text) => current.nodes.push(Node::Instruction(text)),
+                XmlToken::End => match parents.pop() {
                     Some(parent) => {
                         let child = std::mem::replace(&mut current, parent);
                         current.nodes.push(Node::Element(child));
@@ -216,14 +216,14 @@ impl<R: BufRead> Reader<R> {
                 },
             }
         }
-        Err(Fault::TooLarge("20,000 tags and texts in a message or an entity"))
+        Err(SamlError::TooLarge("20,000 tags and texts in a message or an entity"))
     }
 }
 
-/// Parses a whole document. See [`Reader::new`] for `outer`.
-pub(crate) fn parse(bytes: &[u8], outer: Scope) -> Result<Element, Fault> {
-    let mut reader = Reader::new(bytes, outer);
-    let root = reader.root()?;
-    let root = reader.whole(root)?;
+/// Parses a whole document. See [`XmlReader::new`] for `outer`.
+pub(crate) fn parse(bytes: &[u8], outer: NamespaceScope) -> Result<Element, SamlError> {
+    let mut reader = XmlReader::new(bytes, outer);
+    let root = reader.read_root()?;
+    let root = reader.read_element(root)?;
     reader.finish().map(|()| root)
 }

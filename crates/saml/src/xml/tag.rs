@@ -7,34 +7,34 @@ use super::canonical::escape;
 /// An XML element under construction.
 #[derive(Clone, Debug)]
 #[must_use]
-pub(crate) struct Tag {
+pub(crate) struct ElementBuilder {
     name: &'static str,
     attributes: String,
     content: String,
 }
 
 /// Removes the characters that XML 1.0 cannot represent.
-fn writable(text: &str) -> String {
+fn strip_invalid_chars(text: &str) -> String {
     text.chars().filter(|c| (*c >= ' ' && !matches!(c, '\u{fffe}' | '\u{ffff}')) || "\t\n\r".contains(*c)).collect()
 }
 
-impl Tag {
+impl ElementBuilder {
     pub(crate) const fn new(name: &'static str) -> Self {
         Self { name, attributes: String::new(), content: String::new() }
     }
 
     /// Adds an attribute, unless its value is empty.
-    pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
+    pub(crate) fn attribute(mut self, name: &'static str, value: &str) -> Self {
         if !value.is_empty() {
             let _ = write!(self.attributes, " {name}=\"");
-            escape(&writable(value), true, &mut |piece| self.attributes.push_str(piece));
+            escape(&strip_invalid_chars(value), true, &mut |chunk| self.attributes.push_str(chunk));
             self.attributes.push('"');
         }
         self
     }
 
     pub(crate) fn text(mut self, text: &str) -> Self {
-        escape(&writable(text), false, &mut |piece| self.content.push_str(piece));
+        escape(&strip_invalid_chars(text), false, &mut |chunk| self.content.push_str(chunk));
         self
     }
 
@@ -50,7 +50,7 @@ impl Tag {
     }
 }
 
-impl fmt::Display for Tag {
+impl fmt::Display for ElementBuilder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { name, attributes, content } = self;
         if content.is_empty() {

@@ -1,21 +1,21 @@
 use std::fmt::Write as _;
 
 use super::*;
-use crate::fault::Fault;
+use crate::error::SamlError;
 
-fn read(xml: &str) -> Result<Element, Fault> {
-    parse(xml.as_bytes(), Scope::default())
+fn parse_str(xml: &str) -> Result<Element, SamlError> {
+    parse(xml.as_bytes(), NamespaceScope::default())
 }
 
-fn canonical(element: &Element, prefixes: &Prefixes) -> String {
+fn canonicalize(element: &Element, prefixes: &InclusivePrefixes) -> String {
     let mut out = String::new();
-    Canonical::new(prefixes, |piece| out.push_str(piece)).tree(element, None);
+    Canonicalizer::new(prefixes, |chunk| out.push_str(chunk)).write_tree(element, None);
     out
 }
 
 #[test]
-fn the_canonical_form_is_the_same_however_a_document_is_written() {
-    for (written, expected) in [
+fn equivalent_documents_have_the_same_canonical_form() {
+    for (input, expected) in [
         ("\u{feff}<?xml version='1.0'?>\n<a  z='1' b = \"2\"/>\n", r#"<a b="2" z="1"></a>"#),
         ("<a>x<!-- c -->y<![CDATA[<&>]]>&#65;&apos;\r\n&#13;</a>", "<a>xy&lt;&amp;&gt;A'\n&#xD;</a>"),
         ("<a b='1\r\n2\t3&#10;\"&gt;'/>", r#"<a b="1 2 3&#xA;&quot;>"></a>"#),
@@ -27,22 +27,22 @@ fn the_canonical_form_is_the_same_however_a_document_is_written() {
         ("<a xmlns='1'><b xmlns=''><c xmlns=''/></b><d/></a>", r#"<a xmlns="1"><b xmlns=""><c></c></b><d></d></a>"#),
         ("<a xmlns:p='1'><p:b/><p:c/></a>", r#"<a><p:b xmlns:p="1"></p:b><p:c xmlns:p="1"></p:c></a>"#),
     ] {
-        assert_eq!(canonical(&read(written).unwrap(), &Prefixes::default()), expected);
+        assert_eq!(canonicalize(&parse_str(input).unwrap(), &InclusivePrefixes::default()), expected);
     }
 }
 
 #[test]
-fn listed_prefixes_are_declared_where_they_begin_to_hold() {
-    let document = read("<a xmlns='0' xmlns:p='1' xmlns:q='2' xmlns:r='3'><r:b><c/></r:b></a>").unwrap();
+fn inclusive_prefixes_are_declared_where_they_come_into_scope() {
+    let document = parse_str("<a xmlns='0' xmlns:p='1' xmlns:q='2' xmlns:r='3'><r:b><c/></r:b></a>").unwrap();
     let inner = document.children().next().unwrap();
-    let listed = Prefixes::Listed(["p".to_owned(), "absent".to_owned()].into());
-    assert_eq!(canonical(inner, &listed), r#"<r:b xmlns:p="1" xmlns:r="3"><c xmlns="0"></c></r:b>"#);
-    assert_eq!(canonical(inner, &Prefixes::All), r#"<r:b xmlns="0" xmlns:p="1" xmlns:q="2" xmlns:r="3"><c></c></r:b>"#);
+    let listed = InclusivePrefixes::Listed(["p".to_owned(), "absent".to_owned()].into());
+    assert_eq!(canonicalize(inner, &listed), r#"<r:b xmlns:p="1" xmlns:r="3"><c xmlns="0"></c></r:b>"#);
+    assert_eq!(canonicalize(inner, &InclusivePrefixes::All), r#"<r:b xmlns="0" xmlns:p="1" xmlns:q="2" xmlns:r="3"><c></c></r:b>"#);
 }
 
 #[test]
-fn what_is_not_well_formed_is_refused() {
-    for written in [
+fn malformed_xml_is_rejected() {
+    for input in [
         "",
         "text",
         "<a>",
@@ -58,17 +58,17 @@ fn what_is_not_well_formed_is_refused() {
         "<a>&e;</a>",
         "<a>\0</a>",
     ] {
-        assert!(matches!(read(written), Err(Fault::Xml(_))), "{written}");
+        assert!(matches!(parse_str(input), Err(SamlError::InvalidXml(_))), "{input}");
     }
     let utf16: Vec<u8> = "\u{feff}<a/>".encode_utf16().flat_map(u16::to_le_bytes).collect();
-    assert!(parse(&utf16, Scope::default()).unwrap_err().to_string().contains("UTF-8"));
+    assert!(parse(&utf16, NamespaceScope::default()).unwrap_err().to_string().contains("UTF-8"));
 }
 
 #[test]
-fn what_is_past_a_limit_is_refused() {
+fn xml_that_exceeds_a_limit_is_rejected() {
     let many =
         |name: &str| (0..200).fold(String::new(), |mut all, n| write!(all, " {name}{n}='1'").map(|()| all).unwrap());
-    for written in [
+    for input in [
         "<a>".repeat(65),
         format!("<a{}/>", many("b")),
         format!("<a{}/>", many("xmlns:b")),
@@ -76,14 +76,14 @@ fn what_is_past_a_limit_is_refused() {
         format!("<a>{}</a>", "<b/>".repeat(10_001)),
         format!("<a>{}</a>", "x".repeat(5 << 20)),
     ] {
-        assert!(matches!(read(&written), Err(Fault::TooLarge(_))), "{written:.40}");
+        assert!(matches!(parse_str(&input), Err(SamlError::TooLarge(_))), "{input:.40}");
     }
 }
 
 #[test]
-fn what_we_write_comes_back_as_text() {
+fn written_text_round_trips() {
     let text = "<b>\"&'\t\r\n]]>";
-    let written = Tag::new("a").with("v", text).text(&format!("{text}\0")).to_string();
-    let element = read(&written).unwrap();
-    assert_eq!((element.value("v"), element.text().as_str(), element.children().count()), (text, text, 0));
+    let input = ElementBuilder::new("a").attribute("v", text).text(&format!("{text}\0")).to_string();
+    let element = parse_str(&input).unwrap();
+    assert_eq!((element.attribute_or_empty("v"), element.text().as_str(), element.children().count()), (text, text, 0));
 }

@@ -3,12 +3,12 @@
 mod presets;
 mod settings;
 
-pub use presets::{PRESETS, Preset};
+pub use presets::{PRESETS, SourcePreset};
 pub use settings::*;
 
 /// The protocol of an identity source. It cannot be changed after creation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum SourceKind {
     /// An LDAP directory, such as Active Directory.
     Ldap,
     /// An OpenID Connect provider.
@@ -23,7 +23,7 @@ pub enum Kind {
     Endpoint,
 }
 
-impl Kind {
+impl SourceKind {
     /// All kinds.
     pub const ALL: [Self; 6] = [Self::Ldap, Self::Oidc, Self::OAuth2, Self::Saml, Self::Scim, Self::Endpoint];
 
@@ -61,7 +61,7 @@ impl Kind {
 
 /// The format of a setting's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Type {
+pub enum SettingType {
     /// A single line of text.
     Text,
     /// An HTTPS URL.
@@ -71,9 +71,9 @@ pub enum Type {
     /// An integer between these two bounds.
     Number(u32, u32),
     /// A duration, such as `5m`.
-    Span,
+    Duration,
     /// A date, such as `2027-12-31`.
-    Day,
+    Date,
     /// One of these values.
     Choice(&'static [&'static str]),
     /// Words separated by spaces, commas or line breaks.
@@ -90,13 +90,13 @@ pub enum Type {
 
 /// The definition of an identity source setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Setting {
+pub struct SourceSetting {
     /// The setting's name in the API. With hyphens instead of underscores, it is also the `woadctl` option.
     pub name: &'static str,
     /// The kinds of identity source that have this setting.
-    pub kinds: &'static [Kind],
+    pub kinds: &'static [SourceKind],
     /// The format of the value.
-    pub value: Type,
+    pub value_type: SettingType,
     /// The value that applies if the setting is not set. A default must never change.
     pub default: &'static str,
     /// The help text.

@@ -1,59 +1,59 @@
 //! Presets for known products and services, so that an administrator enters only the site-specific settings.
 
-use super::Kind::{self, Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
-use super::Setting;
+use super::SourceKind::{self, Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
+use super::SourceSetting;
 #[cfg_attr(not(test), expect(clippy::wildcard_imports, reason = "the presets use most of the settings"))]
 use super::settings::*;
 
 /// Initial settings for an identity source. They are copied when the source is created, so changing a preset does not
 /// affect existing sources.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Preset {
+pub struct SourcePreset {
     /// The preset's name in the API.
     pub id: &'static str,
     /// The product's name.
     pub title: &'static str,
     /// The protocol.
-    pub kind: Kind,
+    pub kind: SourceKind,
     /// The settings that the preset fills in.
-    pub values: &'static [(&'static Setting, &'static str)],
+    pub values: &'static [(&'static SourceSetting, &'static str)],
     /// The settings that the administrator still has to enter.
-    pub asks: &'static [&'static Setting],
+    pub prompts: &'static [&'static SourceSetting],
 }
 
-impl Preset {
+impl SourcePreset {
     /// Returns the display name for a source if the preset stands for one particular service, or `None` for a product
     /// that many organisations run.
     #[must_use]
-    pub fn name(&self) -> Option<&'static str> {
-        ((self.kind.is_oauth() && !self.asks.contains(&ISSUER)) || self.id == "edugain").then_some(self.title)
+    pub fn display_name(&self) -> Option<&'static str> {
+        ((self.kind.is_oauth() && !self.prompts.contains(&ISSUER)) || self.id == "edugain").then_some(self.title)
     }
 }
 
-const OF_DIRECTORY: &[&Setting] = &[SERVERS, BIND_DN, BIND_PASSWORD, BASE, CERTIFICATE];
-const OF_CLIENT: &[&Setting] = &[CLIENT_ID, CLIENT_SECRET];
-const WITH_ISSUER: &[&Setting] = &[ISSUER, CLIENT_ID, CLIENT_SECRET];
+const LDAP_PROMPTS: &[&SourceSetting] = &[SERVERS, BIND_DN, BIND_PASSWORD, BASE, CERTIFICATE];
+const CLIENT_PROMPTS: &[&SourceSetting] = &[CLIENT_ID, CLIENT_SECRET];
+const ISSUER_AND_CLIENT_PROMPTS: &[&SourceSetting] = &[ISSUER, CLIENT_ID, CLIENT_SECRET];
 const DIRECTORY_PROFILE: &str =
     "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail\nphone=telephoneNumber";
 /// A SAML identity provider may reassign a principal name to another user, so that attribute comes last.
-const SAML_IDS: &str =
+const SAML_ID_ATTRIBUTES: &str =
     "subject-id pairwise-id eduPersonUniqueId eduPersonTargetedID persistentNameID eduPersonPrincipalName";
 const SAML_PROFILE: &str = "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail";
 const REFEDS_MFA: &str = "https://refeds.org/profile/mfa";
 
 const fn preset(
-    (id, title, kind): (&'static str, &'static str, Kind),
-    asks: &'static [&'static Setting],
-    values: &'static [(&'static Setting, &'static str)],
-) -> Preset {
-    Preset { id, title, kind, values, asks }
+    (id, title, kind): (&'static str, &'static str, SourceKind),
+    prompts: &'static [&'static SourceSetting],
+    values: &'static [(&'static SourceSetting, &'static str)],
+) -> SourcePreset {
+    SourcePreset { id, title, kind, values, prompts }
 }
 
 /// All presets.
-pub const PRESETS: &[Preset] = &[
+pub const PRESETS: &[SourcePreset] = &[
     preset(
         ("active-directory", "Active Directory", Ldap),
-        OF_DIRECTORY,
+        LDAP_PROMPTS,
         &[
             (FILTER, "(&(objectClass=user)(!(objectClass=computer))(!(isCriticalSystemObject=TRUE)))"),
             (LOGIN_ATTRIBUTES, "sAMAccountName userPrincipalName mail"),
@@ -68,7 +68,7 @@ pub const PRESETS: &[Preset] = &[
     ),
     preset(
         ("openldap", "OpenLDAP", Ldap),
-        OF_DIRECTORY,
+        LDAP_PROMPTS,
         &[
             (FILTER, "(objectClass=inetOrgPerson)"),
             (LOGIN_ATTRIBUTES, "uid mail"),
@@ -90,22 +90,22 @@ pub const PRESETS: &[Preset] = &[
             (NEWCOMERS, "create"),
         ],
     ),
-    preset(("okta", "Okta", Oidc), WITH_ISSUER, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
-    preset(("keycloak", "Keycloak", Oidc), WITH_ISSUER, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset(("okta", "Okta", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset(("keycloak", "Keycloak", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
     preset(
         ("cognito", "Amazon Cognito", Oidc),
-        WITH_ISSUER,
+        ISSUER_AND_CLIENT_PROMPTS,
         &[(GROUPS_FROM, "cognito:groups"), (USER_NAME_FROM, "cognito:username"), (NEWCOMERS, "create")],
     ),
     preset(
         ("adfs", "AD FS", Oidc),
-        WITH_ISSUER,
+        ISSUER_AND_CLIENT_PROMPTS,
         &[(CLIENT_AUTH, "post"), (USER_NAME_FROM, "upn"), (GROUPS_FROM, "group"), (NEWCOMERS, "create")],
     ),
-    preset(("google", "Google", Oidc), OF_CLIENT, &[(ISSUER, "https://accounts.google.com")]),
+    preset(("google", "Google", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://accounts.google.com")]),
     preset(
         ("github", "GitHub", OAuth2),
-        OF_CLIENT,
+        CLIENT_PROMPTS,
         &[
             (ISSUER, "https://github.com/login/oauth"),
             (CLIENT_AUTH, "post"),
@@ -118,7 +118,7 @@ pub const PRESETS: &[Preset] = &[
             (PROFILE, "display_name=name\nemail=email"),
         ],
     ),
-    preset(("gitlab", "GitLab", Oidc), OF_CLIENT, &[(ISSUER, "https://gitlab.com")]),
+    preset(("gitlab", "GitLab", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://gitlab.com")]),
     preset(
         ("apple", "Apple", Oidc),
         &[CLIENT_ID, TEAM_ID, KEY_ID, PRIVATE_KEY],
@@ -126,16 +126,16 @@ pub const PRESETS: &[Preset] = &[
     ),
     preset(
         ("orcid", "ORCID", Oidc),
-        OF_CLIENT,
+        CLIENT_PROMPTS,
         &[(ISSUER, "https://orcid.org"), (CLIENT_AUTH, "post"), (SCOPES, "openid")],
     ),
-    preset(("egi", "EGI Check-in", Oidc), OF_CLIENT, &[(ISSUER, "https://aai.egi.eu/auth/realms/egi")]),
+    preset(("egi", "EGI Check-in", Oidc), CLIENT_PROMPTS, &[(ISSUER, "https://aai.egi.eu/auth/realms/egi")]),
     preset(
         ("cilogon", "CILogon", Oidc),
-        OF_CLIENT,
+        CLIENT_PROMPTS,
         &[(ISSUER, "https://cilogon.org"), (SCOPES, "openid profile email org.cilogon.userinfo")],
     ),
-    preset(("oidc", "OpenID Connect", Oidc), WITH_ISSUER, &[]),
+    preset(("oidc", "OpenID Connect", Oidc), ISSUER_AND_CLIENT_PROMPTS, &[]),
     preset(("openid-federation", "OpenID Federation", Oidc), &[ISSUER, TRUST_ANCHORS], &[(CLIENT_AUTH, "federation")]),
     preset(
         ("oauth2", "OAuth 2", OAuth2),
@@ -148,7 +148,7 @@ pub const PRESETS: &[Preset] = &[
         &[
             (FEDERATION, "true"),
             (SYNC_EVERY, "6h"),
-            (ID_FROM, SAML_IDS),
+            (ID_FROM, SAML_ID_ATTRIBUTES),
             (USER_NAME_FROM, "eduPersonPrincipalName subject-id eduPersonUniqueId"),
             (PROFILE, SAML_PROFILE),
             (SECOND_FACTOR, REFEDS_MFA),
@@ -159,7 +159,7 @@ pub const PRESETS: &[Preset] = &[
         ("saml", "SAML", Saml),
         &[METADATA_URLS, METADATA, METADATA_CERTIFICATES],
         &[
-            (ID_FROM, SAML_IDS),
+            (ID_FROM, SAML_ID_ATTRIBUTES),
             (USER_NAME_FROM, "uid eduPersonPrincipalName mail"),
             (PROFILE, SAML_PROFILE),
             (SECOND_FACTOR, REFEDS_MFA),

@@ -1,38 +1,38 @@
 //! All settings of identity sources.
 
-use super::Kind::{Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
-use super::Type::{Choice, Day, Lines, Number, Pem, Secret, Span, Switch, Text, Url, Words, Xml};
-use super::{Kind, Setting};
+use super::SourceKind::{Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
+use super::SettingType::{Choice, Date, Lines, Number, Pem, Secret, Duration, Switch, Text, Url, Words, Xml};
+use super::{SourceKind, SourceSetting};
 
-const ANY: &[Kind] = &Kind::ALL;
-const ASKED: &[Kind] = &[Ldap, Oidc, OAuth2, Saml, Endpoint];
-const DIRECTORY: &[Kind] = &[Ldap];
-const LOADED: &[Kind] = &[Ldap, Saml];
-const PROVIDER: &[Kind] = &[Oidc, OAuth2, Saml];
-const OAUTH: &[Kind] = &[Oidc, OAuth2];
-const ASSERTING: &[Kind] = &[Oidc, Saml];
-const SAML: &[Kind] = &[Saml];
-const OPENID: &[Kind] = &[Oidc];
-const PUSHING: &[Kind] = &[Oidc, OAuth2, Saml, Scim];
+const ALL_KINDS: &[SourceKind] = &SourceKind::ALL;
+const QUERYABLE: &[SourceKind] = &[Ldap, Oidc, OAuth2, Saml, Endpoint];
+const DIRECTORY: &[SourceKind] = &[Ldap];
+const SYNCED: &[SourceKind] = &[Ldap, Saml];
+const PROVIDER: &[SourceKind] = &[Oidc, OAuth2, Saml];
+const OAUTH: &[SourceKind] = &[Oidc, OAuth2];
+const ASSERTING: &[SourceKind] = &[Oidc, Saml];
+const SAML: &[SourceKind] = &[Saml];
+const OPENID: &[SourceKind] = &[Oidc];
+const PROVISIONING: &[SourceKind] = &[Oidc, OAuth2, Saml, Scim];
 
 macro_rules! settings {
     ($(#[doc = $help:literal] $constant:ident $name:literal $kinds:ident $value:expr, $default:literal;)+) => {
         $(
             #[doc = $help]
-            pub const $constant: &Setting =
-                &Setting { name: $name, kinds: $kinds, value: $value, default: $default, help: $help.trim_ascii() };
+            pub const $constant: &SourceSetting =
+                &SourceSetting { name: $name, kinds: $kinds, value: $value, default: $default, help: $help.trim_ascii() };
         )+
 
         /// All settings, in display order.
-        pub const SETTINGS: &[&Setting] = &[$($constant),+];
+        pub const SETTINGS: &[&SourceSetting] = &[$($constant),+];
     };
 }
 
 settings! {
     /// The display name; defaults to the source's ID.
-    NAME "name" ANY Text, "";
+    NAME "name" ALL_KINDS Text, "";
     /// Whether the source is enabled. While it is disabled, its users cannot sign in through it.
-    ENABLED "enabled" ANY Switch, "true";
+    ENABLED "enabled" ALL_KINDS Switch, "true";
 
     /// The LDAP server URLs, tried in order. Use the scheme ldaps, or ldap for STARTTLS.
     SERVERS "servers" DIRECTORY Words, "";
@@ -61,9 +61,9 @@ settings! {
     /// The number of entries requested per page.
     PAGE_SIZE "page_size" DIRECTORY Number(1, 5000), "500";
     /// The interval between full syncs, or between SAML metadata downloads; 0 means only on request.
-    SYNC_EVERY "sync_every" LOADED Span, "1h";
+    SYNC_EVERY "sync_every" SYNCED Duration, "1h";
     /// The interval between syncs of changed users; 0 disables them.
-    CHANGES_EVERY "changes_every" DIRECTORY Span, "5m";
+    CHANGES_EVERY "changes_every" DIRECTORY Duration, "5m";
     /// The attribute that holds an entry's last modification time.
     CHANGED_ATTRIBUTE "changed_attribute" DIRECTORY Text, "modifyTimestamp";
 
@@ -140,63 +140,63 @@ settings! {
     /// Whether introspection of this provider's tokens is forwarded to the provider.
     INTROSPECTION "introspection" OPENID Switch, "false";
     /// How long a sign-in at the provider is trusted before users must repeat it; 0 means forever. Not used with SCIM.
-    VOUCHES_FOR "vouches_for" PROVIDER Span, "30d";
+    VOUCHES_FOR "vouches_for" PROVIDER Duration, "30d";
     /// Whether the source provisions users and groups through SCIM, which is then the only authority for them.
-    SCIM "scim" PUSHING Switch, "false";
+    SCIM "scim" PROVISIONING Switch, "false";
 
     /// The URL of a web service that is the only authority for groups and attributes.
-    ENDPOINT "endpoint" ASKED Url, "";
+    ENDPOINT "endpoint" QUERYABLE Url, "";
     /// The user name for the web service.
-    ENDPOINT_USER "endpoint_user" ASKED Text, "";
+    ENDPOINT_USER "endpoint_user" QUERYABLE Text, "";
     /// The password for the web service.
-    ENDPOINT_PASSWORD "endpoint_password" ASKED Secret, "";
+    ENDPOINT_PASSWORD "endpoint_password" QUERYABLE Secret, "";
     /// The client certificate and key for the web service, in PEM.
-    ENDPOINT_IDENTITY "endpoint_identity" ASKED Secret, "";
+    ENDPOINT_IDENTITY "endpoint_identity" QUERYABLE Secret, "";
     /// The certificates of the source's servers or of their CA, in PEM; defaults to the CAs that the nodes trust.
-    CERTIFICATE "certificate" ASKED Pem, "";
+    CERTIFICATE "certificate" QUERYABLE Pem, "";
     /// The expiry date of the source's secret, so that Woad can warn you in time.
-    SECRET_ENDS "secret_ends" ASKED Day, "";
+    SECRET_ENDS "secret_ends" QUERYABLE Date, "";
     /// How long a response from a directory or web service is cached; 0 means that it is queried every time.
-    MAX_AGE "max_age" ASKED Span, "5m";
+    MAX_AGE "max_age" QUERYABLE Duration, "5m";
     /// How long the last response is used while the source is unreachable; with 0, its users get no tokens then.
-    KEEP_FOR "keep_for" ASKED Span, "24h";
+    KEEP_FOR "keep_for" QUERYABLE Duration, "24h";
 
     /// The attribute or claim with a user's permanent ID. For SAML, list several, most stable first; any one matches.
-    ID_FROM "id_from" ASKED Text, "sub";
+    ID_FROM "id_from" QUERYABLE Text, "sub";
     /// The attributes or claims that hold the user name; the first one present is used.
-    USER_NAME_FROM "user_name_from" ASKED Words, "preferred_username email";
+    USER_NAME_FROM "user_name_from" QUERYABLE Words, "preferred_username email";
     /// FIELD=SOURCE for each profile field. Profile fields never grant permissions.
-    PROFILE "profile" ASKED Lines, "given_name=given_name\nfamily_name=family_name\ndisplay_name=name\nemail=email";
+    PROFILE "profile" QUERYABLE Lines, "given_name=given_name\nfamily_name=family_name\ndisplay_name=name\nemail=email";
     /// NAME=SOURCE for each attribute, optionally followed by |lower, |upper or |prefix:TEXT.
-    ATTRIBUTES "attributes" ASKED Lines, "";
+    ATTRIBUTES "attributes" QUERYABLE Lines, "";
     /// The attribute or claim that holds a user's identity assurance; if empty, none is read.
     ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
     /// Whether email addresses from this source count as verified even without a claim that says so.
-    TRUST_ADDRESSES "trust_addresses" ASKED Switch, "false";
+    TRUST_ADDRESSES "trust_addresses" QUERYABLE Switch, "false";
     /// A condition that users must meet, such as and(has(email), not(matches(affiliation, "guest"))); empty allows all.
-    REQUIRE "require" ASKED Text, "";
+    REQUIRE "require" QUERYABLE Text, "";
     /// The message shown to users who do not meet the condition.
-    REQUIRE_MESSAGE "require_message" ASKED Text, "";
+    REQUIRE_MESSAGE "require_message" QUERYABLE Text, "";
     /// The attribute or claim that holds a user's groups; if empty, none is read.
-    GROUPS_FROM "groups_from" ASKED Text, "";
+    GROUPS_FROM "groups_from" QUERYABLE Text, "";
     /// The effect of a missing groups claim: the user has no groups, or keeps their previous groups.
     GROUPS_ABSENT "groups_absent" PROVIDER Choice(&["none", "keep"]), "none";
     /// The parent group for the source's groups, initially the source's ID; if empty, they are top-level groups.
-    GROUP_PARENT "group_parent" ANY Text, "";
+    GROUP_PARENT "group_parent" ALL_KINDS Text, "";
     /// A regular expression: only groups whose full name matches are imported.
-    GROUPS_INCLUDE "groups_include" ASKED Text, "";
+    GROUPS_INCLUDE "groups_include" QUERYABLE Text, "";
     /// A regular expression: groups whose full name matches are skipped.
-    GROUPS_EXCLUDE "groups_exclude" ASKED Text, "";
+    GROUPS_EXCLUDE "groups_exclude" QUERYABLE Text, "";
     /// THEIRS=OURS: members of a group in the source join an existing group in Woad.
-    GROUP_MAP "group_map" ASKED Lines, "";
+    GROUP_MAP "group_map" QUERYABLE Lines, "";
     /// Whether to skip groups whose names look like personal data.
-    STRICT_NAMES "strict_names" ANY Switch, "false";
+    STRICT_NAMES "strict_names" ALL_KINDS Switch, "false";
     /// The groups that the source's users join once, when their account is created.
-    DEFAULT_GROUPS "default_groups" ANY Lines, "";
+    DEFAULT_GROUPS "default_groups" ALL_KINDS Lines, "";
     /// The action if a user name is already taken: append the source's ID, or create no account.
-    EQUAL_NAMES "equal_names" ANY Choice(&["suffix", "refuse"]), "suffix";
+    EQUAL_NAMES "equal_names" ALL_KINDS Choice(&["suffix", "refuse"]), "suffix";
     /// The action if an email address is taken: create no account, omit the address, or share it if the realm allows.
-    EQUAL_ADDRESSES "equal_addresses" ASKED Choice(&["refuse", "omit", "share"]), "refuse";
+    EQUAL_ADDRESSES "equal_addresses" QUERYABLE Choice(&["refuse", "omit", "share"]), "refuse";
     /// An identity source, or local, whose users move to this source if their user name matches exactly.
-    MOVE_FROM "move_from" ASKED Text, "";
+    MOVE_FROM "move_from" QUERYABLE Text, "";
 }

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use woad_identity::outbox::{Kind, MessageKey, Priority, Queue};
+use woad_identity::outbox::{MessageKind, MessageKey, Priority, Queue};
 
 use super::pool::{ConnectionPool, TrafficClass};
 
 /// The maximum number of emails that are sent concurrently, not counting stalled ones.
-pub const MAILS_AT_ONCE: usize = 4;
+pub const MAX_CONCURRENT_EMAILS: usize = 4;
 /// The maximum number of connections to the SMTP server, including those of stalled emails.
-pub const MAIL_CONNECTIONS: usize = 16;
+pub const MAX_SMTP_CONNECTIONS: usize = 16;
 /// The maximum number of webhooks that one realm sends to one server concurrently.
 pub const WEBHOOKS_PER_QUEUE: usize = 2;
 /// An email is considered stalled this long after the SMTP server accepted the sender, for example while the server
@@ -23,36 +23,36 @@ const MIN_BACKOFF: Duration = Duration::from_millis(500);
 const MAX_BACKOFF: Duration = Duration::from_secs(30);
 
 /// The key of the SMTP server's lane.
-const MAIL_SERVER: Queue = Queue { realm: String::new(), kind: Kind::Mail, destination: String::new() };
+const SMTP_LANE: Queue = Queue { realm: String::new(), kind: MessageKind::Mail, destination: String::new() };
 
 /// The connection of an attempt in progress.
-struct Connection {
+struct LaneConnection {
     class: TrafficClass,
-    began: Instant,
+    started: Instant,
     /// When the SMTP server accepted the sender.
     reached: Option<Instant>,
 }
 
 /// The delivery state of one destination.
 #[derive(Default)]
-struct Lane {
-    attempts: BTreeMap<MessageKey, Connection>,
+struct DeliveryLane {
+    attempts: BTreeMap<MessageKey, LaneConnection>,
     /// The number of consecutive failures to reach the destination.
     failures: u32,
     backoff_until: Option<Instant>,
 }
 
-impl Lane {
-    fn has_room(&self, kind: Kind) -> bool {
+impl DeliveryLane {
+    fn has_room(&self, kind: MessageKind) -> bool {
         let limit = match kind {
-            Kind::Mail => MAILS_AT_ONCE,
-            Kind::Webhook => WEBHOOKS_PER_QUEUE,
+            MessageKind::Mail => MAX_CONCURRENT_EMAILS,
+            MessageKind::Webhook => WEBHOOKS_PER_QUEUE,
         };
-        let is_active = |attempt: &&Connection| attempt.reached.is_none_or(|at| at.elapsed() < STALLED_AFTER);
-        self.attempts.values().filter(is_active).count() < limit && !self.backs_off_at(Instant::now())
+        let is_active = |attempt: &&LaneConnection| attempt.reached.is_none_or(|at| at.elapsed() < STALLED_AFTER);
+        self.attempts.values().filter(is_active).count() < limit && !self.is_backing_off(Instant::now())
     }
 
-    fn backs_off_at(&self, time: Instant) -> bool {
+    fn is_backing_off(&self, time: Instant) -> bool {
         self.backoff_until.is_some_and(|until| time < until)
     }
 
@@ -62,8 +62,8 @@ impl Lane {
     }
 
     /// Records a failure. Attempts that were in progress together count as one failure.
-    fn record_failure(&mut self, began: Instant) {
-        if !self.backs_off_at(began) {
+    fn record_failure(&mut self, started: Instant) {
+        if !self.is_backing_off(started) {
             let backoff = MIN_BACKOFF.saturating_mul(2_u32.saturating_pow(self.failures)).min(MAX_BACKOFF);
             (self.failures, self.backoff_until) = (self.failures.saturating_add(1), Some(Instant::now() + backoff));
         }
@@ -71,9 +71,9 @@ impl Lane {
 }
 
 /// The destinations that have attempts in progress or could not be reached.
-pub(super) struct Lanes {
-    by_queue: BTreeMap<Queue, Lane>,
-    mail_pool: ConnectionPool,
+pub(super) struct DeliveryLanes {
+    by_queue: BTreeMap<Queue, DeliveryLane>,
+    smtp_pool: ConnectionPool,
     webhook_pool: ConnectionPool,
 }
 
@@ -81,29 +81,29 @@ pub(super) struct Lanes {
 /// because a server may hang on only one realm's paths.
 fn lane_key(queue: &Queue) -> Queue {
     match queue.kind {
-        Kind::Mail => MAIL_SERVER,
-        Kind::Webhook => queue.clone(),
+        MessageKind::Mail => SMTP_LANE,
+        MessageKind::Webhook => queue.clone(),
     }
 }
 
-impl Lanes {
+impl DeliveryLanes {
     pub(super) const fn new(webhook_connections: usize) -> Self {
         Self {
             by_queue: BTreeMap::new(),
-            mail_pool: ConnectionPool::new(MAIL_CONNECTIONS),
+            smtp_pool: ConnectionPool::new(MAX_SMTP_CONNECTIONS),
             webhook_pool: ConnectionPool::new(webhook_connections),
         }
     }
 
-    const fn pool(&mut self, kind: Kind) -> &mut ConnectionPool {
+    const fn pool(&mut self, kind: MessageKind) -> &mut ConnectionPool {
         match kind {
-            Kind::Mail => &mut self.mail_pool,
-            Kind::Webhook => &mut self.webhook_pool,
+            MessageKind::Mail => &mut self.smtp_pool,
+            MessageKind::Webhook => &mut self.webhook_pool,
         }
     }
 
     /// Acquires a connection for a message. Returns `false` if none is available.
-    pub(super) fn enter(&mut self, queue: &Queue, priority: Priority, message: &MessageKey) -> bool {
+    pub(super) fn try_acquire(&mut self, queue: &Queue, priority: Priority, message: &MessageKey) -> bool {
         let key = lane_key(queue);
         let lane = self.by_queue.get(&key);
         if lane.is_some_and(|lane| !lane.has_room(queue.kind) || lane.attempts.contains_key(message)) {
@@ -114,14 +114,14 @@ impl Lanes {
         if !self.pool(queue.kind).acquire(&class) {
             return false;
         }
-        let connection = Connection { class, began: Instant::now(), reached: None };
+        let connection = LaneConnection { class, started: Instant::now(), reached: None };
         self.by_queue.entry(key).or_default().attempts.insert(message.clone(), connection);
         true
     }
 
     /// Records that the SMTP server works, however long it then takes to process this email.
-    pub(super) fn reached_mail_server(&mut self, message: &MessageKey) {
-        let Some(lane) = self.by_queue.get_mut(&MAIL_SERVER) else { return };
+    pub(super) fn record_smtp_reached(&mut self, message: &MessageKey) {
+        let Some(lane) = self.by_queue.get_mut(&SMTP_LANE) else { return };
         lane.record_success();
         if let Some(connection) = lane.attempts.get_mut(message) {
             connection.reached = Some(Instant::now());
@@ -130,16 +130,16 @@ impl Lanes {
 
     /// Releases the connection. Returns whether the destination has just become unreachable. `reached` is `None` if
     /// nothing was sent, which leaves the backoff unchanged.
-    pub(super) fn leave(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
+    pub(super) fn release(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
         let Some((key, mut lane)) = self.by_queue.remove_entry(&lane_key(queue)) else { return false };
         // An SMTP server that is serving other connections is not down, but only limits their number.
         let is_serving = lane.attempts.values().any(|attempt| attempt.reached.is_some());
         let is_first_failure = reached == Some(false) && lane.failures == 0 && !is_serving;
-        if let Some(Connection { class, began, .. }) = lane.attempts.remove(message) {
+        if let Some(LaneConnection { class, started, .. }) = lane.attempts.remove(message) {
             self.pool(queue.kind).release(class);
             match reached {
                 Some(true) => lane.record_success(),
-                Some(false) => lane.record_failure(began),
+                Some(false) => lane.record_failure(started),
                 None => {}
             }
         }
@@ -150,7 +150,7 @@ impl Lanes {
     }
 
     pub(super) const fn is_empty(&self) -> bool {
-        self.mail_pool.is_idle() && self.webhook_pool.is_idle()
+        self.smtp_pool.is_idle() && self.webhook_pool.is_idle()
     }
 }
 
@@ -166,70 +166,70 @@ mod tests {
     }
 
     fn webhooks(realm: &str, server: &str) -> Queue {
-        Queue { realm: realm.to_owned(), kind: Kind::Webhook, destination: server.to_owned() }
+        Queue { realm: realm.to_owned(), kind: MessageKind::Webhook, destination: server.to_owned() }
     }
 
     fn emails(realm: &str) -> Queue {
-        Queue { kind: Kind::Mail, ..webhooks(realm, "") }
+        Queue { kind: MessageKind::Mail, ..webhooks(realm, "") }
     }
 
     /// Offers a backlog, and returns how many more of its messages get a connection.
-    fn fill(lanes: &mut Lanes, queue: &Queue) -> usize {
-        (0..50).filter(|number| lanes.enter(queue, Priority::Urgent, &message(queue, *number))).count()
+    fn fill(lanes: &mut DeliveryLanes, queue: &Queue) -> usize {
+        (0..50).filter(|number| lanes.try_acquire(queue, Priority::Urgent, &message(queue, *number))).count()
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_destination_that_is_down_delays_no_other_server_or_realm() {
-        let (mut lanes, down) = (Lanes::new(32), webhooks("cms", "a"));
+        let (mut lanes, down) = (DeliveryLanes::new(32), webhooks("cms", "a"));
         assert_eq!(fill(&mut lanes, &down), 2);
-        assert!(lanes.leave(&down, &message(&down, 0), Some(false)));
+        assert!(lanes.release(&down, &message(&down, 0), Some(false)));
         let queues = [down.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
         assert_eq!(queues.map(|queue| fill(&mut lanes, &queue)), [0, 2, 2, 4]);
-        assert!(!lanes.leave(&down, &message(&down, 1), Some(true)));
+        assert!(!lanes.release(&down, &message(&down, 1), Some(true)));
         assert_eq!(fill(&mut lanes, &down), 2, "a success ends the backoff");
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
-        let (mut lanes, down) = (Lanes::new(32), webhooks("cms", "a"));
+        let (mut lanes, down) = (DeliveryLanes::new(32), webhooks("cms", "a"));
         fill(&mut lanes, &down);
-        assert!(lanes.leave(&down, &message(&down, 0), Some(false)) && !lanes.leave(&down, &message(&down, 1), None));
+        assert!(lanes.release(&down, &message(&down, 0), Some(false)) && !lanes.release(&down, &message(&down, 1), None));
         assert!(fill(&mut lanes, &down) == 0 && lanes.is_empty());
         advance(MIN_BACKOFF).await;
         assert_eq!(fill(&mut lanes, &down), 2);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn stalled_emails_make_way_and_leave_connections_to_other_realms() {
-        let (mut lanes, mut begun) = (Lanes::new(32), Vec::new());
+    async fn stalled_emails_free_their_slot_and_leave_connections_for_other_realms() {
+        let (mut lanes, mut started) = (DeliveryLanes::new(32), Vec::new());
         for realm in ["cms", "cms", "cms", "atlas"] {
-            begun.push(fill(&mut lanes, &emails(realm)));
-            (0..50).for_each(|number| lanes.reached_mail_server(&message(&emails(realm), number)));
+            started.push(fill(&mut lanes, &emails(realm)));
+            (0..50).for_each(|number| lanes.record_smtp_reached(&message(&emails(realm), number)));
             advance(STALLED_AFTER).await;
         }
-        assert_eq!(begun, [4, 4, 0, 4]);
+        assert_eq!(started, [4, 4, 0, 4]);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_mail_server_gets_no_additional_connections_and_one_step_of_backoff() {
-        let (mut lanes, queue) = (Lanes::new(32), emails("cms"));
-        for begun in [4, 0] {
-            assert_eq!(fill(&mut lanes, &queue), begun);
+    async fn silent_smtp_server_gets_no_additional_connections_and_one_step_of_backoff() {
+        let (mut lanes, queue) = (DeliveryLanes::new(32), emails("cms"));
+        for started in [4, 0] {
+            assert_eq!(fill(&mut lanes, &queue), started);
             advance(STALLED_AFTER).await;
         }
-        assert_eq!((0..4).filter(|number| lanes.leave(&queue, &message(&queue, *number), Some(false))).count(), 1);
+        assert_eq!((0..4).filter(|number| lanes.release(&queue, &message(&queue, *number), Some(false))).count(), 1);
         advance(MIN_BACKOFF).await;
         assert_eq!(fill(&mut lanes, &queue), 4);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_mail_server_that_limits_connections_is_not_reported_as_down() {
-        let (mut lanes, queue) = (Lanes::new(32), emails("cms"));
+    async fn smtp_server_that_limits_connections_is_not_reported_as_down() {
+        let (mut lanes, queue) = (DeliveryLanes::new(32), emails("cms"));
         fill(&mut lanes, &queue);
-        lanes.reached_mail_server(&message(&queue, 0));
-        assert!(!lanes.leave(&queue, &message(&queue, 3), Some(false)));
+        lanes.record_smtp_reached(&message(&queue, 0));
+        assert!(!lanes.release(&queue, &message(&queue, 3), Some(false)));
         assert_eq!(fill(&mut lanes, &queue), 0, "the backoff applies");
-        lanes.reached_mail_server(&message(&queue, 1));
+        lanes.record_smtp_reached(&message(&queue, 1));
         assert_eq!(fill(&mut lanes, &queue), 1);
     }
 }

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts};
-use woad_identity::outbox::{InOutbox, Kind, Outcome};
+use woad_identity::outbox::{OutboxCounts, MessageKind, DeliveryOutcome};
 
 /// The metrics of message delivery.
 #[derive(Clone, Debug)]
 pub struct OutboxMetrics {
     waiting: IntGaugeVec,
     in_doubt: IntGaugeVec,
-    mail_stuck: IntGauge,
+    email_stuck: IntGauge,
     attempts: IntCounterVec,
 }
 
@@ -34,23 +34,23 @@ impl OutboxMetrics {
         );
         let attempts =
             Opts::new("woad_message_attempts_total", "Delivery attempts by this node, by kind and outcome.");
-        let new = Self {
+        let metrics = Self {
             waiting: IntGaugeVec::new(waiting, &["kind"])?,
             in_doubt: IntGaugeVec::new(in_doubt, &["kind"])?,
-            mail_stuck: IntGauge::new(
+            email_stuck: IntGauge::new(
                 "woad_mail_stuck",
                 "1 if emails have been waiting for over five minutes and are not being delivered; determined \
                  by the leader, 0 elsewhere.",
             )?,
             attempts: IntCounterVec::new(attempts, &["kind", "outcome"])?,
         };
-        new.count(&BTreeMap::new(), false);
-        for kind in Kind::ALL {
+        metrics.set_counts(&BTreeMap::new(), false);
+        for kind in MessageKind::ALL {
             for outcome in OUTCOMES {
-                new.attempts.with_label_values(&[kind.name(), outcome]);
+                metrics.attempts.with_label_values(&[kind.name(), outcome]);
             }
         }
-        Ok(new)
+        Ok(metrics)
     }
 
     /// Returns the collectors to register.
@@ -59,31 +59,31 @@ impl OutboxMetrics {
         vec![
             Box::new(self.waiting.clone()),
             Box::new(self.in_doubt.clone()),
-            Box::new(self.mail_stuck.clone()),
+            Box::new(self.email_stuck.clone()),
             Box::new(self.attempts.clone()),
         ]
     }
 
     /// Sets the message counts and whether email delivery is stuck. A kind that is missing from `counted` is set to
     /// zero.
-    pub(in crate::jobs) fn count(&self, counted: &BTreeMap<Kind, InOutbox>, mail_stuck: bool) {
-        self.mail_stuck.set(i64::from(mail_stuck));
+    pub(in crate::jobs) fn set_counts(&self, counted: &BTreeMap<MessageKind, OutboxCounts>, email_stuck: bool) {
+        self.email_stuck.set(i64::from(email_stuck));
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-        for kind in Kind::ALL {
-            let of = counted.get(kind).copied().unwrap_or_default();
-            self.waiting.with_label_values(&[kind.name()]).set(number(of.waiting));
-            self.in_doubt.with_label_values(&[kind.name()]).set(number(of.in_doubt));
+        for kind in MessageKind::ALL {
+            let counts = counted.get(kind).copied().unwrap_or_default();
+            self.waiting.with_label_values(&[kind.name()]).set(number(counts.waiting));
+            self.in_doubt.with_label_values(&[kind.name()]).set(number(counts.in_doubt));
         }
     }
 
-    pub(super) fn attempt(&self, kind: Kind, outcome: &Outcome) {
+    pub(super) fn record_attempt(&self, kind: MessageKind, outcome: &DeliveryOutcome) {
         let name = match outcome {
-            Outcome::Sent(_) => "sent",
-            Outcome::Later(_) => "later",
-            Outcome::Unreachable(_) => "unreachable",
-            Outcome::Refused(_) => "refused",
-            Outcome::Unknown(_) => "unknown",
-            Outcome::NotTried => return,
+            DeliveryOutcome::Sent(_) => "sent",
+            DeliveryOutcome::Deferred(_) => "later",
+            DeliveryOutcome::Unreachable(_) => "unreachable",
+            DeliveryOutcome::Rejected(_) => "refused",
+            DeliveryOutcome::Unknown(_) => "unknown",
+            DeliveryOutcome::NotAttempted => return,
         };
         self.attempts.with_label_values(&[kind.name(), name]).inc();
     }

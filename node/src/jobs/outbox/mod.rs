@@ -7,93 +7,93 @@ mod attempt;
 mod lanes;
 mod metrics;
 mod pool;
-mod post;
+mod dispatcher;
 mod rotation;
 
 use std::time::{Duration, Instant};
 
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::timeout;
-use woad_identity::outbox::{self, Kind, LimitChange, MessageKey, Priority, Turns};
+use woad_identity::outbox::{self, MessageKind, LimitChange, MessageKey, Priority, DueMessages};
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 use rotation::QueueRotation;
 
-pub use lanes::{MAIL_CONNECTIONS, MAILS_AT_ONCE, WEBHOOKS_PER_QUEUE};
+pub use lanes::{MAX_SMTP_CONNECTIONS, MAX_CONCURRENT_EMAILS, WEBHOOKS_PER_QUEUE};
 pub use metrics::OutboxMetrics;
-pub use post::Post;
+pub use dispatcher::MessageDispatcher;
 
 /// The interval between counts of queued messages.
-const COUNT: Duration = Duration::from_secs(5);
+const COUNT_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The job that starts delivery attempts for outbox messages.
 #[derive(Default)]
-pub(super) struct Outbox {
-    counted: Option<Instant>,
-    settled: Option<Instant>,
+pub(super) struct OutboxJob {
+    last_counted: Option<Instant>,
+    last_resolved: Option<Instant>,
     rotation: QueueRotation,
 }
 
-impl Job for Outbox {
+impl Job for OutboxJob {
     const NAME: &'static str = "outbox";
     // Short, because a user may be waiting for an email.
-    const EVERY: Duration = Duration::from_millis(250);
+    const INTERVAL: Duration = Duration::from_millis(250);
 
-    async fn round(&mut self, work: &Work) {
+    async fn run_round(&mut self, ctx: &JobContext) {
         loop {
-            if self.look(work).await.is_err() {
-                return work.failed();
+            if self.dispatch_due(ctx).await.is_err() {
+                return ctx.record_failure();
             }
-            if work.is_over() || work.post.is_idle() {
+            if ctx.is_cancelled() || ctx.dispatcher.is_idle() {
                 return;
             }
             // As soon as an attempt finishes, there is room for another.
-            let _ = timeout(Self::EVERY, work.post.changed()).await;
+            let _ = timeout(Self::INTERVAL, ctx.dispatcher.wait_for_attempt()).await;
         }
     }
 }
 
-impl Outbox {
-    async fn look(&mut self, work: &Work) -> Result<(), StoreError> {
-        let (own, request) = (work.post.sender(work.node), work.request());
+impl OutboxJob {
+    async fn dispatch_due(&mut self, ctx: &JobContext) -> Result<(), StoreError> {
+        let (sender, request) = (ctx.dispatcher.sender(ctx.node), ctx.request());
         // Rate-limited, because this function runs after every attempt, and finding interrupted attempts reads all that
         // are in progress.
-        let settles = self.settled.is_none_or(|settled| settled.elapsed() >= Self::EVERY);
-        if settles {
-            self.settled = Some(Instant::now());
+        let should_resolve = self.last_resolved.is_none_or(|last| last.elapsed() >= Self::INTERVAL);
+        if should_resolve {
+            self.last_resolved = Some(Instant::now());
         }
-        let found = work.store().view(&request, Freshness::Local, |view| {
-            Ok((outbox::turns(view)?, if settles { outbox::interrupted(view, &own)? } else { Vec::new() }))
+        let result = ctx.store().view(&request, Freshness::Local, |view| {
+            Ok((outbox::list_due(view)?, if should_resolve { outbox::list_interrupted(view, &sender)? } else { Vec::new() }))
         });
-        let (Turns { due, over }, interrupted) = found.await?.answer;
-        settle(work, &interrupted).await?;
-        for at in over {
-            work.store().transact(&work.request(), |tx| outbox::give_up(tx, &at)).await?;
-            work.done();
+        let (DueMessages { due, expired }, interrupted) = result.await?.value;
+        resolve_interrupted(ctx, &interrupted).await?;
+        for key in expired {
+            ctx.store().transact(&ctx.request(), |tx| outbox::give_up(tx, &key)).await?;
+            ctx.record_success();
         }
-        self.rotation.offer(due, |message| work.post.begin(work, message));
-        if self.counted.is_none_or(|counted| counted.elapsed() >= COUNT) {
-            self.counted = Some(Instant::now());
-            count(work).await?;
+        self.rotation.offer(due, |message| ctx.dispatcher.try_start(ctx, message));
+        if self.last_counted.is_none_or(|counted| counted.elapsed() >= COUNT_INTERVAL) {
+            self.last_counted = Some(Instant::now());
+            update_counts(ctx).await?;
         }
         Ok(())
     }
 }
 
 /// Counts the queued messages, for the metrics and for the queue limits.
-async fn count(work: &Work) -> Result<(), StoreError> {
-    let request = work.request();
-    let found = work.store().view(&request, Freshness::Local, |view| {
-        Ok((outbox::count(view)?, outbox::is_mail_stuck(view)?, outbox::limit_changes(view)?))
+async fn update_counts(ctx: &JobContext) -> Result<(), StoreError> {
+    let request = ctx.request();
+    let result = ctx.store().view(&request, Freshness::Local, |view| {
+        Ok((outbox::count_by_kind(view)?, outbox::is_email_stuck(view)?, outbox::compute_limit_changes(view)?))
     });
-    let (counted, mail_stuck, changes) = found.await?.answer;
-    work.metrics.outbox.count(&counted, mail_stuck);
-    work.store().transact(&work.request(), |tx| outbox::renew_shared_limit(tx, &counted)).await?;
+    let (counted, email_stuck, changes) = result.await?.value;
+    ctx.metrics.outbox.set_counts(&counted, email_stuck);
+    ctx.store().transact(&ctx.request(), |tx| outbox::renew_shared_limit(tx, &counted)).await?;
     for change in changes {
-        work.store().transact(&work.request(), |tx| outbox::change_limit(tx, &change)).await?;
+        ctx.store().transact(&ctx.request(), |tx| outbox::apply_limit_change(tx, &change)).await?;
         let LimitChange { queue, rejects } = change;
         // Reminders reach their budget in normal operation, and logouts have none.
-        if let Some(rejects) = rejects.filter(|rejects| queue.kind == Kind::Mail && *rejects < Priority::Bulk) {
+        if let Some(rejects) = rejects.filter(|rejects| queue.kind == MessageKind::Mail && *rejects < Priority::Bulk) {
             tracing::warn!(
                 realm = queue.realm,
                 priority = rejects.name(),
@@ -106,11 +106,11 @@ async fn count(work: &Work) -> Result<(), StoreError> {
 }
 
 /// Resolves messages whose sending process exited without recording an outcome.
-async fn settle(work: &Work, interrupted: &[MessageKey]) -> Result<(), StoreError> {
-    let own = work.post.sender(work.node);
-    for at in interrupted {
-        work.store().transact(&work.request(), |tx| outbox::resolve(tx, at, &own)).await?;
-        work.done();
+async fn resolve_interrupted(ctx: &JobContext, interrupted: &[MessageKey]) -> Result<(), StoreError> {
+    let sender = ctx.dispatcher.sender(ctx.node);
+    for key in interrupted {
+        ctx.store().transact(&ctx.request(), |tx| outbox::resolve_interrupted(tx, key, &sender)).await?;
+        ctx.record_success();
     }
     if !interrupted.is_empty() {
         tracing::warn!(
@@ -124,17 +124,17 @@ async fn settle(work: &Work, interrupted: &[MessageKey]) -> Result<(), StoreErro
 
 /// Resolves the messages that this node's previous process was sending when it exited, whether or not this node is the
 /// leader. Other nodes would have to wait until that process cannot possibly be sending any more.
-pub(super) async fn settle_own(work: Work) {
+pub(super) async fn resolve_own_interrupted(ctx: JobContext) {
     const PAUSE: Duration = Duration::from_millis(200);
-    let (own, request) = (work.post.sender(work.node), work.request());
-    while !work.is_over() {
-        let found = work.store().view(&request, Freshness::Linearizable, |view| outbox::interrupted(view, &own));
-        if let Ok(found) = found.await
-            && settle(&work, &found.answer).await.is_ok()
+    let (sender, request) = (ctx.dispatcher.sender(ctx.node), ctx.request());
+    while !ctx.is_cancelled() {
+        let result = ctx.store().view(&request, Freshness::Linearizable, |view| outbox::list_interrupted(view, &sender));
+        if let Ok(result) = result.await
+            && resolve_interrupted(&ctx, &result.value).await.is_ok()
         {
             return;
         }
-        drop(timeout(PAUSE, work.stop.cancelled()).await);
+        drop(timeout(PAUSE, ctx.stop.cancelled()).await);
     }
 }
 
@@ -144,49 +144,49 @@ mod tests {
 
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Table, Timestamp, TxDecision};
-    use woad_identity::outbox::{Content, Contents, Mail, State};
+    use woad_identity::outbox::{MessageContent, MessageContents, EmailContent, MessageState};
 
     use super::*;
     use crate::leadership::Leadership;
 
     /// Creates a store with one queued email.
-    fn world() -> (Arc<MemoryStore>, Work, MessageKey) {
+    fn store_with_email() -> (Arc<MemoryStore>, JobContext, MessageKey) {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
-        let work = Work::on(&memory, Outbox::NAME);
+        let ctx = JobContext::for_test(&memory, OutboxJob::NAME);
         let (to, subject, text) = ("ann@example.org".into(), "Hello".into(), "Hello".into());
-        let mail = Content::Mail(Mail { to, subject, text, html: String::new() });
-        let id = memory.run(|tx| outbox::test(tx, &mail, [1; 10], &work.caller())).unwrap().unwrap();
-        (memory, work, (String::new(), id))
+        let email = MessageContent::Email(EmailContent { to, subject, text, html: String::new() });
+        let id = memory.run(|tx| outbox::enqueue_test_message(tx, &email, [1; 10], &ctx.caller())).unwrap().unwrap();
+        (memory, ctx, (String::new(), id))
     }
 
     /// This happens on a node that is the leader although it lacks the cluster key.
     #[tokio::test(start_paused = true)]
-    async fn a_message_that_cannot_be_read_keeps_no_processor_busy() {
-        let (memory, work, at) = world();
-        let spoil = memory.run(|tx| {
-            let _ = tx.put::<Contents>(at.clone(), <Contents as Table>::Row::default())?;
+    async fn unreadable_message_does_not_cause_a_busy_loop() {
+        let (memory, ctx, key) = store_with_email();
+        let corrupt = memory.run(|tx| {
+            let _ = tx.put::<MessageContents>(key.clone(), <MessageContents as Table>::Row::default())?;
             Ok(TxDecision::Commit(()))
         });
-        spoil.unwrap();
-        let _ = timeout(Duration::from_secs(10), Outbox::default().round(&work)).await;
-        let failed = work.metrics.steps(Outbox::NAME, "failed");
+        corrupt.unwrap();
+        let _ = timeout(Duration::from_secs(10), OutboxJob::default().run_round(&ctx)).await;
+        let failed = ctx.metrics.steps(OutboxJob::NAME, "failed");
         assert!((9..=11).contains(&failed), "{failed} attempts in ten seconds");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_deposed_leader_begins_no_attempt() {
-        let (memory, work, at) = world();
-        let work = Work { leadership: Leadership::new(work.store().clone(), || false), ..work };
-        let _ = timeout(Duration::from_secs(3), Outbox::default().round(&work)).await;
-        let shown = memory.look(|view| outbox::show(view, &at, &work.caller())).unwrap().unwrap();
+    async fn deposed_leader_starts_no_attempt() {
+        let (memory, ctx, key) = store_with_email();
+        let ctx = JobContext { leadership: Leadership::new(ctx.store().clone(), || false), ..ctx };
+        let _ = timeout(Duration::from_secs(3), OutboxJob::default().run_round(&ctx)).await;
+        let shown = memory.with_view(|view| outbox::load_entry(view, &key, &ctx.caller())).unwrap().unwrap();
         assert_eq!(shown.message.row.attempts, 0);
     }
 
     #[tokio::test]
-    async fn without_a_mail_server_a_mail_waits_and_says_why() {
-        let (memory, work, _) = world();
-        Outbox::default().round(&work).await;
-        let waiting = memory.look(|view| outbox::list(view, Kind::Mail, &[State::Waiting], 9, &work.caller())).unwrap();
+    async fn email_waits_with_a_reason_when_no_smtp_server_is_configured() {
+        let (memory, ctx, _) = store_with_email();
+        OutboxJob::default().run_round(&ctx).await;
+        let waiting = memory.with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &ctx.caller())).unwrap();
         assert_eq!(waiting[0].row.answer, "node 1 has no mail server: set mail.host on every node");
     }
 }

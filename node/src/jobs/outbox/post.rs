@@ -4,72 +4,72 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use woad_identity::outbox::{self, MessageKey, Outcome, Queue, Sender};
-use woad_outgoing::{MailServer, Outgoing, Purpose};
+use woad_identity::outbox::{self, MessageKey, DeliveryOutcome, Queue, SenderProcess};
+use woad_outgoing::{SmtpClient, OutgoingClient, RequestPurpose};
 
-use super::attempt::Attempt;
-use super::lanes::Lanes;
-use crate::jobs::Work;
+use super::attempt::DeliveryAttempt;
+use super::lanes::DeliveryLanes;
+use crate::jobs::JobContext;
 use crate::jobs::fence::Egress;
 
 /// The maximum number of concurrent reads and transactions across all attempts. Hundreds of attempts can start or time
 /// out together, and must not fill the store's queue, which sign-ins share.
-const STORE_CALLS: usize = 16;
+const MAX_STORE_CALLS: usize = 16;
 
 /// Starts and tracks delivery attempts. One instance serves all of a node's terms as leader.
-pub struct Post {
+pub struct MessageDispatcher {
     pub(in crate::jobs) egress: Egress,
     /// An ID that differs from those of the node's earlier processes.
-    process: u64,
-    lanes: Mutex<Lanes>,
+    process_id: u64,
+    lanes: Mutex<DeliveryLanes>,
     store_calls: Semaphore,
     /// Notified when an attempt finishes.
-    ended: Notify,
+    attempt_finished: Notify,
     attempts: TaskTracker,
     /// Cancelled when no new attempts may start.
     pub(super) stop: CancellationToken,
 }
 
-impl Post {
+impl MessageDispatcher {
     /// Creates a dispatcher. Without an SMTP server, emails stay queued.
     #[must_use]
-    pub fn new(mail: Option<MailServer>, outgoing: Arc<Outgoing>) -> Self {
+    pub fn new(smtp: Option<SmtpClient>, outgoing: Arc<OutgoingClient>) -> Self {
         let started = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let lanes = Mutex::new(Lanes::new(outgoing.limits(Purpose::Webhooks).connections));
+        let lanes = Mutex::new(DeliveryLanes::new(outgoing.limits(RequestPurpose::Webhooks).connections));
         Self {
-            egress: Egress::new(mail, outgoing),
-            process: u64::try_from(started.as_nanos()).unwrap_or_default(),
+            egress: Egress::new(smtp, outgoing),
+            process_id: u64::try_from(started.as_nanos()).unwrap_or_default(),
             lanes,
-            store_calls: Semaphore::new(STORE_CALLS),
-            ended: Notify::new(),
+            store_calls: Semaphore::new(MAX_STORE_CALLS),
+            attempt_finished: Notify::new(),
             attempts: TaskTracker::new(),
             stop: CancellationToken::new(),
         }
     }
 
-    pub(super) const fn sender(&self, node: u64) -> Sender {
-        Sender { node, process: self.process }
+    pub(super) const fn sender(&self, node: u64) -> SenderProcess {
+        SenderProcess { node, process: self.process_id }
     }
 
     /// Starts sending a message if a connection to its destination is available. Returns whether it started.
-    pub(super) fn begin(self: &Arc<Self>, work: &Work, message: Stored<outbox::Outbox>) -> bool {
-        let Ok(queue) = Queue::of(&message.key, &message.row) else { return false };
-        if self.stop.is_cancelled() || !self.lanes.lock().enter(&queue, message.row.priority(), &message.key) {
+    pub(super) fn try_start(self: &Arc<Self>, ctx: &JobContext, message: StoredRecord<outbox::Outbox>) -> bool {
+        let Ok(queue) = Queue::from_message(&message.key, &message.row) else { return false };
+        if self.stop.is_cancelled() || !self.lanes.lock().try_acquire(&queue, message.row.priority(), &message.key) {
             return false;
         }
-        let (post, work, kind) = (Arc::clone(self), work.clone(), queue.kind);
+        let (dispatcher, ctx, kind) = (Arc::clone(self), ctx.clone(), queue.kind);
         self.attempts.spawn(async move {
-            let outcome = Attempt { post: &post, work: &work, at: &message.key, kind }.run().await;
-            work.metrics.outbox.attempt(kind, &outcome);
-            let why = if let Outcome::Unreachable(why) = &outcome { Some(why) } else { None };
-            let reached = (!matches!(outcome, Outcome::NotTried)).then_some(why.is_none());
-            let is_news = post.lanes.lock().leave(&queue, &message.key, reached);
-            if let Some(why) = why.filter(|_| is_news) {
+            let outcome = DeliveryAttempt { dispatcher: &dispatcher, ctx: &ctx, key: &message.key, kind }.run().await;
+            ctx.metrics.outbox.record_attempt(kind, &outcome);
+            let why = if let DeliveryOutcome::Unreachable(why) = &outcome { Some(why) } else { None };
+            let reached = (!matches!(outcome, DeliveryOutcome::NotAttempted)).then_some(why.is_none());
+            let is_first_failure = dispatcher.lanes.lock().release(&queue, &message.key, reached);
+            if let Some(why) = why.filter(|_| is_first_failure) {
                 tracing::warn!(
                     kind = kind.name(),
                     host = queue.destination,
@@ -77,20 +77,20 @@ impl Post {
                     "a message destination is unreachable; its messages stay queued"
                 );
             }
-            post.ended.notify_one();
+            dispatcher.attempt_finished.notify_one();
         });
         true
     }
 
-    /// Runs a store call within the [`STORE_CALLS`] limit.
+    /// Runs a store call within the [`MAX_STORE_CALLS`] limit.
     pub(super) async fn throttled<A>(&self, call: impl Future<Output = A>) -> A {
         // The semaphore is never closed.
         let _permit = self.store_calls.acquire().await;
         call.await
     }
 
-    pub(super) fn reached_mail_server(&self, message: &MessageKey) {
-        self.lanes.lock().reached_mail_server(message);
+    pub(super) fn record_smtp_reached(&self, message: &MessageKey) {
+        self.lanes.lock().record_smtp_reached(message);
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -98,16 +98,16 @@ impl Post {
     }
 
     /// Waits until an attempt finishes.
-    pub(super) async fn changed(&self) {
-        self.ended.notified().await;
+    pub(super) async fn wait_for_attempt(&self) {
+        self.attempt_finished.notified().await;
     }
 
     /// Stops starting attempts, and waits for those whose message the destination may already have. Attempts that have
     /// not finished by the time limit are abandoned, and later resolved as after a crash.
-    pub(in crate::jobs) async fn finish(&self, within: Duration) {
+    pub(in crate::jobs) async fn drain(&self, limit: Duration) {
         self.stop.cancel();
         self.attempts.close();
-        if timeout(within, self.attempts.wait()).await.is_err() {
+        if timeout(limit, self.attempts.wait()).await.is_err() {
             tracing::warn!(attempts = self.attempts.len(), "this node is stopping while messages are still being sent");
         }
     }

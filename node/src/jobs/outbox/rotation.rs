@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 use woad_identity::outbox::{Outbox, Queue};
 
 /// Tracks when each queue was last served.
@@ -14,15 +14,15 @@ pub(super) struct QueueRotation {
 }
 
 impl QueueRotation {
-    /// Offers each message to `begin`, which returns whether a connection was free for it. Messages of one queue and priority keep
+    /// Offers each message to `start`, which returns whether a connection was free for it. Messages of one queue and priority keep
     /// their order.
-    pub(super) fn offer(&mut self, mut due: Vec<Stored<Outbox>>, mut begin: impl FnMut(Stored<Outbox>) -> bool) {
+    pub(super) fn offer(&mut self, mut due: Vec<StoredRecord<Outbox>>, mut start: impl FnMut(StoredRecord<Outbox>) -> bool) {
         let before = std::mem::take(&mut self.last_served);
         let mut positions = BTreeMap::new();
         let mut ordered = Vec::with_capacity(due.len());
         due.sort_by_key(|message| message.row.priority());
         for message in due {
-            let Ok(queue) = Queue::of(&message.key, &message.row) else { continue };
+            let Ok(queue) = Queue::from_message(&message.key, &message.row) else { continue };
             // A queue joins at the back: one that returns after each failure must not overtake those that have waited.
             let served = before.get(&queue).copied().unwrap_or(self.attempts);
             let position = positions.entry(queue.clone()).or_insert(0_usize);
@@ -32,7 +32,7 @@ impl QueueRotation {
         }
         ordered.sort_by_key(|(order, ..)| *order);
         for (_, queue, message) in ordered {
-            if begin(message) {
+            if start(message) {
                 self.attempts += 1;
                 self.last_served.insert(queue, self.attempts);
             }
@@ -43,17 +43,17 @@ impl QueueRotation {
 #[cfg(test)]
 mod tests {
     use woad_identity::ids::MessageId;
-    use woad_identity::outbox::Message;
+    use woad_identity::outbox::OutboxMessage;
 
     use super::*;
 
-    fn email((number, (realm, priority)): (u8, (&str, u32))) -> Stored<Outbox> {
-        let row = Message { kind: 1, state: 1, priority, ..Message::default() };
-        Stored::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
+    fn email((number, (realm, priority)): (u8, (&str, u32))) -> StoredRecord<Outbox> {
+        let row = OutboxMessage { kind: 1, state: 1, priority, ..OutboxMessage::default() };
+        StoredRecord::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
     }
 
     /// Offers the messages to one free connection, and returns the number of the one that gets it.
-    fn send_one(rotation: &mut QueueRotation, due: Vec<Stored<Outbox>>) -> u8 {
+    fn send_one(rotation: &mut QueueRotation, due: Vec<StoredRecord<Outbox>>) -> u8 {
         let mut chosen = None;
         rotation.offer(due, |message| *chosen.get_or_insert(message.key.1) == message.key.1);
         chosen.unwrap().0[0]

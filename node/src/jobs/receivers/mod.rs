@@ -10,47 +10,47 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio_util::task::AbortOnDropHandle;
-use woad_events::{Key, Kind, Target};
-use woad_http::Pace;
+use woad_events::{SubscriptionKey, SubscriptionKind, DeliveryTarget};
+use woad_http::WorkPacer;
 
-use super::{Job, Work};
+use super::{Job, JobContext};
 use crate::leadership::FenceError;
-use provision::Passes;
+use provision::ReconciliationState;
 
 /// This leader's delivery state for a subscription.
-enum State {
-    Idle(Passes),
-    Sending(AbortOnDropHandle<Passes>),
+enum SubscriptionState {
+    Idle(ReconciliationState),
+    Sending(AbortOnDropHandle<ReconciliationState>),
 }
 
 /// The job that delivers events to subscriptions.
 #[derive(Default)]
-pub(super) struct Receivers(BTreeMap<Key, State>);
+pub(super) struct SubscriptionJob(BTreeMap<SubscriptionKey, SubscriptionState>);
 
-impl Job for Receivers {
+impl Job for SubscriptionJob {
     const NAME: &'static str = "receivers";
-    const EVERY: Duration = Duration::from_millis(500);
+    const INTERVAL: Duration = Duration::from_millis(500);
 
-    async fn round(&mut self, work: &Work) {
-        let Ok(due) = work.store().view(&work.request(), Freshness::Local, woad_events::due).await else {
-            return work.failed();
+    async fn run_round(&mut self, ctx: &JobContext) {
+        let Ok(due) = ctx.store().view(&ctx.request(), Freshness::Local, woad_events::list_due).await else {
+            return ctx.record_failure();
         };
         // Dropping the entries that remain here aborts the tasks of deleted subscriptions.
-        let mut before = std::mem::take(&mut self.0);
-        for (key, kind, waits) in due.answer {
-            let passes = match before.remove(&key) {
-                Some(State::Sending(task)) if !task.is_finished() => {
-                    self.0.insert(key, State::Sending(task));
+        let mut previous = std::mem::take(&mut self.0);
+        for (key, kind, has_pending) in due.value {
+            let reconciliation = match previous.remove(&key) {
+                Some(SubscriptionState::Sending(task)) if !task.is_finished() => {
+                    self.0.insert(key, SubscriptionState::Sending(task));
                     continue;
                 }
-                Some(State::Sending(task)) => task.await.unwrap_or_default(),
-                Some(State::Idle(passes)) => passes,
-                None => Passes::default(),
+                Some(SubscriptionState::Sending(task)) => task.await.unwrap_or_default(),
+                Some(SubscriptionState::Idle(reconciliation)) => reconciliation,
+                None => ReconciliationState::default(),
             };
-            let state = if waits || (kind == Some(Kind::Scim) && passes.is_due()) {
-                State::Sending(AbortOnDropHandle::new(tokio::spawn(serve(work.clone(), key.clone(), passes))))
+            let state = if has_pending || (kind == Some(SubscriptionKind::Scim) && reconciliation.is_due()) {
+                SubscriptionState::Sending(AbortOnDropHandle::new(tokio::spawn(deliver(ctx.clone(), key.clone(), reconciliation))))
             } else {
-                State::Idle(passes)
+                SubscriptionState::Idle(reconciliation)
             };
             self.0.insert(key, state);
         }
@@ -58,48 +58,48 @@ impl Job for Receivers {
 }
 
 /// Delivers events until the subscription is up to date or delivery fails.
-async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
-    let mut pace = Pace::default();
-    while !work.is_over() {
-        match turn(&work, &key, &mut passes).await {
-            Ok(true) => pace.rest().await,
+async fn deliver(ctx: JobContext, key: SubscriptionKey, mut reconciliation: ReconciliationState) -> ReconciliationState {
+    let mut pace = WorkPacer::default();
+    while !ctx.is_cancelled() {
+        match run_turn(&ctx, &key, &mut reconciliation).await {
+            Ok(true) => pace.pause().await,
             Ok(false) | Err(FenceError::NotLeader) => break,
             Err(error) => {
                 tracing::warn!(%error, realm = %key.0, receiver = key.1, "failed to deliver events; will retry");
-                work.failed();
+                ctx.record_failure();
                 break;
             }
         }
     }
-    passes
+    reconciliation
 }
 
 /// Delivers events for about a second, then advances the cursor. Returns whether there may be more.
-async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, FenceError> {
+async fn run_turn(ctx: &JobContext, key: &SubscriptionKey, reconciliation: &mut ReconciliationState) -> Result<bool, FenceError> {
     // The local views of this turn are at least as new as this one, and each request is confirmed again.
-    let opened = work.confirm(|view| {
-        let Some(target) = Target::open(view, key)? else { return Ok(None) };
-        Ok(Some((target.events(view)?, target, view.now(), view.audit_head(key.0.as_str())?.count)))
+    let opened = ctx.confirm(|view| {
+        let Some(target) = DeliveryTarget::load(view, key)? else { return Ok(None) };
+        Ok(Some((target.read_events(view)?, target, view.now(), view.audit_head(key.0.as_str())?.count)))
     });
     let Some((events, target, now, last_event)) = opened.await?.0 else { return Ok(false) };
-    passes.begin_at(last_event);
+    reconciliation.record_first_turn(last_event);
     let attempt = match target.kind {
-        Kind::Scim => provision::turn(work, (&target, now), &events, passes).await?,
-        Kind::Webhook | Kind::Ssf => push::turn(work, &target, &events).await?,
+        SubscriptionKind::Scim => provision::run_turn(ctx, (&target, now), &events, reconciliation).await?,
+        SubscriptionKind::Webhook | SubscriptionKind::Ssf => push::run_turn(ctx, &target, &events).await?,
     };
     if attempt.failure.is_some() {
-        work.failed();
+        ctx.record_failure();
         // The response may identify a user, so it is shown to administrators but not logged.
-        if target.bookmark.failures == 0 {
+        if target.cursor.failures == 0 {
             tracing::warn!(realm = %key.0, receiver = key.1, "event delivery for a subscription is failing; woadctl receiver list shows why");
         }
     }
     if attempt.is_idle(&target) {
-        return Ok(passes.is_under_way());
+        return Ok(reconciliation.is_in_progress());
     }
-    let (Ok(random), caller) = (work.services.random(), work.caller()) else { return Ok(false) };
-    work.store().transact(&work.request(), |tx| woad_events::advance(tx, &target, &attempt, random, &caller)).await?;
+    let (Ok(random), caller) = (ctx.services.random(), ctx.caller()) else { return Ok(false) };
+    ctx.store().transact(&ctx.request(), |tx| woad_events::record_attempt(tx, &target, &attempt, random, &caller)).await?;
     // If no event was relevant, the rest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
-        && (attempt.delivered != 0 || events.len() >= woad_events::EVENTS_AT_ONCE || passes.is_under_way()))
+        && (attempt.delivered != 0 || events.len() >= woad_events::EVENT_BATCH_SIZE || reconciliation.is_in_progress()))
 }

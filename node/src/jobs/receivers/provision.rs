@@ -6,68 +6,68 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, Timestamp};
 use tokio::time::Instant;
-use woad_events::scim::{Outcome, Pass};
-use woad_events::{Attempt, Target, Told};
+use woad_events::scim::{ProvisioningOutcome, ReconcileCursor};
+use woad_events::{DeliveryAttempt, DeliveryTarget, PublishedEvent};
 use woad_identity::UserId;
 
-use super::scim_client::Service;
-use super::send::TURN;
-use crate::jobs::Work;
+use super::scim_client::ScimClient;
+use super::send::TURN_DURATION;
+use crate::jobs::JobContext;
 
 /// The interval between passes, which detect memberships and roles that start or expire by time.
-const EVERY: Duration = Duration::from_secs(300);
+const PASS_INTERVAL: Duration = Duration::from_secs(300);
 /// The interval between full passes, which resend every user and so repair changes made at the target.
-const FULL_EVERY_MS: u64 = 86_400_000;
+const FULL_PASS_INTERVAL_MS: u64 = 86_400_000;
 
 /// The state of the passes over all users for one SCIM target. A new leader has no such state, so it starts with a
 /// pass.
 #[derive(Default)]
-pub(super) struct Passes {
+pub(super) struct ReconciliationState {
     /// The progress of the current pass, with its start time if it is a full pass.
-    under_way: Option<(Pass, Option<Timestamp>)>,
+    current: Option<(ReconcileCursor, Option<Timestamp>)>,
     /// When the next pass is due. `None`: immediately.
-    next: Option<Instant>,
+    next_due: Option<Instant>,
     /// The last event that existed when this leader first served the target.
     inherited_until: Option<u64>,
     /// The users who are named in inherited events and have already been resent.
     resent: BTreeSet<UserId>,
 }
 
-impl Passes {
+impl ReconciliationState {
     /// Records the realm's last event, if this is this leader's first turn.
-    pub(super) fn begin_at(&mut self, last_event: u64) {
+    pub(super) fn record_first_turn(&mut self, last_event: u64) {
         self.inherited_until.get_or_insert(last_event);
     }
 
     /// Returns whether a user must be sent regardless of the ledger, because a previous leader may have acted on this
     /// event without recording it.
-    fn must_resend(&self, event: &Told, user: UserId) -> bool {
+    fn must_resend(&self, event: &PublishedEvent, user: UserId) -> bool {
         self.inherited_until.is_some_and(|until| event.position <= until) && !self.resent.contains(&user)
     }
 
-    pub(super) const fn is_under_way(&self) -> bool {
-        self.under_way.is_some()
+    pub(super) const fn is_in_progress(&self) -> bool {
+        self.current.is_some()
     }
 
     pub(super) fn is_due(&self) -> bool {
-        self.is_under_way() || self.next.is_none_or(|next| next <= Instant::now())
+        self.is_in_progress() || self.next_due.is_none_or(|next| next <= Instant::now())
     }
 }
 
 /// Sends a user if that is due. Returns whether the turn can continue.
-async fn send(service: &Service<'_>, person: UserId, anew: bool, attempt: &mut Attempt) -> Result<bool, StoreError> {
-    let Service { work, target } = service;
+async fn sync_user(client: &ScimClient<'_>, user: UserId, force: bool, attempt: &mut DeliveryAttempt) -> Result<bool, StoreError> {
+    let ScimClient { ctx, target } = client;
     let Some(task) =
-        work.store().view(&work.request(), Freshness::Local, |view| target.task(view, person, anew)).await?.answer
+        ctx.store().view(&ctx.request(), Freshness::Local, |view| target.plan_task(view, user, force)).await?.value
     else {
         return Ok(true);
     };
-    work.store().transact(&work.request(), |tx| target.note(tx, &task, &Outcome::Begun)).await?;
-    match service.run(&task).await {
+    ctx.store().transact(&ctx.request(), |tx| target.record_outcome(tx, &task, &ProvisioningOutcome::Started)).await?;
+    match client.sync(&task).await {
         Ok(outcome) => {
-            work.store().transact(&work.request(), |tx| target.note(tx, &task, &outcome)).await?;
+            ctx.store().transact(&ctx.request(), |tx| target.record_outcome(tx, &task, &outcome)).await?;
             attempt.delivered += 1;
-            work.done();
+            ctx.record_success();
             Ok(true)
         }
         Err(error) => {
@@ -77,47 +77,47 @@ async fn send(service: &Service<'_>, person: UserId, anew: bool, attempt: &mut A
     }
 }
 
-pub(super) async fn turn(
-    work: &Work,
-    (target, now): (&Target, Timestamp),
-    events: &[Told],
-    passes: &mut Passes,
-) -> Result<Attempt, StoreError> {
-    let (service, mut attempt, began) = (Service { work, target }, Attempt::at(target), Instant::now());
+pub(super) async fn run_turn(
+    ctx: &JobContext,
+    (target, now): (&DeliveryTarget, Timestamp),
+    events: &[PublishedEvent],
+    reconciliation: &mut ReconciliationState,
+) -> Result<DeliveryAttempt, StoreError> {
+    let (client, mut attempt, started) = (ScimClient { ctx, target }, DeliveryAttempt::start(target), Instant::now());
     for event in events {
-        if let Some(person) = event.person() {
-            let resend = passes.must_resend(event, person);
-            if !send(&service, person, resend, &mut attempt).await? {
+        if let Some(user) = event.affected_user() {
+            let resend = reconciliation.must_resend(event, user);
+            if !sync_user(&client, user, resend, &mut attempt).await? {
                 return Ok(attempt);
             }
-            passes.resent.extend(resend.then_some(person));
+            reconciliation.resent.extend(resend.then_some(user));
         }
         attempt.position = event.position;
-        passes.next = passes.next.filter(|_| !event.is_wide());
-        if began.elapsed() >= TURN {
+        reconciliation.next_due = reconciliation.next_due.filter(|_| !event.needs_full_scan());
+        if started.elapsed() >= TURN_DURATION {
             break;
         }
     }
-    let is_full_due = target.bookmark.reconciled_ms + FULL_EVERY_MS <= now.0;
-    if !passes.is_under_way() && (passes.is_due() || is_full_due) {
-        passes.under_way = Some((Pass::default(), is_full_due.then_some(now)));
-        passes.next = Some(Instant::now() + EVERY);
+    let is_full_due = target.cursor.reconciled_ms + FULL_PASS_INTERVAL_MS <= now.0;
+    if !reconciliation.is_in_progress() && (reconciliation.is_due() || is_full_due) {
+        reconciliation.current = Some((ReconcileCursor::default(), is_full_due.then_some(now)));
+        reconciliation.next_due = Some(Instant::now() + PASS_INTERVAL);
     }
-    let Some((pass, full)) = passes.under_way else { return Ok(attempt) };
-    let (people, next) =
-        work.store().view(&work.request(), Freshness::Local, |view| target.next_of(view, pass)).await?.answer;
-    for person in people {
-        if !send(&service, person, full.is_some(), &mut attempt).await? {
+    let Some((pass, full)) = reconciliation.current else { return Ok(attempt) };
+    let (users, next) =
+        ctx.store().view(&ctx.request(), Freshness::Local, |view| target.next_users(view, pass)).await?.value;
+    for user in users {
+        if !sync_user(&client, user, full.is_some(), &mut attempt).await? {
             return Ok(attempt);
         }
         // Yield, so that a user who has left the selection meanwhile need not wait until a slow target has received all
         // users.
-        if began.elapsed() >= TURN && attempt.delivered != 0 {
-            passes.under_way = Some((pass.after(person), full));
+        if started.elapsed() >= TURN_DURATION && attempt.delivered != 0 {
+            reconciliation.current = Some((pass.advance_past(user), full));
             return Ok(attempt);
         }
     }
-    passes.under_way = next.map(|next| (next, full));
+    reconciliation.current = next.map(|next| (next, full));
     attempt.reconciled = full.filter(|_| next.is_none());
     Ok(attempt)
 }

@@ -4,56 +4,56 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
 use raft_store_core::{Freshness, StoreError};
-use woad_events::{Attempt, Kind, Message, Target, Told};
-use woad_outgoing::signature;
+use woad_events::{DeliveryAttempt, SubscriptionKind, DeliveryMessage, DeliveryTarget, PublishedEvent};
+use woad_outgoing::sign_webhook;
 
-use super::send::{SendError, TURN, headers, send, words};
-use crate::jobs::Work;
+use super::send::{SendError, TURN_DURATION, request_headers, send, describe_response};
+use crate::jobs::JobContext;
 
 /// Returns the request headers. For a webhook they include those of the Standard Webhooks specification, whose
 /// timestamp the endpoint compares with its own wall clock.
-fn signed(target: &Target, message: &Message) -> HeaderMap {
-    let mut all = headers(target, message.media);
-    if target.kind == Kind::Webhook {
+fn signed_headers(target: &DeliveryTarget, message: &DeliveryMessage) -> HeaderMap {
+    let mut all_headers = request_headers(target, message.media_type);
+    if target.kind == SubscriptionKind::Webhook {
         let seconds = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
         let signatures: Vec<String> =
-            target.keys().map(|key| signature(key, &message.id, seconds, message.body.as_bytes())).collect();
-        let own = [
+            target.signing_keys().map(|key| sign_webhook(key, &message.id, seconds, message.body.as_bytes())).collect();
+        let webhook_headers = [
             ("webhook-id", message.id.clone()),
             ("webhook-timestamp", seconds.to_string()),
             ("webhook-signature", signatures.join(" ")),
         ];
-        all.extend(
-            own.into_iter()
+        all_headers.extend(
+            webhook_headers.into_iter()
                 .filter_map(|(name, value)| Some((HeaderName::from_static(name), HeaderValue::try_from(value).ok()?))),
         );
     }
-    all
+    all_headers
 }
 
-async fn post(work: &Work, target: &Target, message: Message) -> Result<(), SendError> {
-    let answer = send(work, target, (Method::POST, target.url()), signed(target, &message), message.body).await?;
-    if answer.status.is_success() { Ok(()) } else { Err(words(&answer).into()) }
+async fn post_message(ctx: &JobContext, target: &DeliveryTarget, message: DeliveryMessage) -> Result<(), SendError> {
+    let response = send(ctx, target, (Method::POST, target.url()), signed_headers(target, &message), message.body).await?;
+    if response.status.is_success() { Ok(()) } else { Err(describe_response(&response).into()) }
 }
 
-pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Result<Attempt, StoreError> {
-    let (mut attempt, began, keys) = (Attempt::at(target), Instant::now(), &work.services.keys);
+pub(super) async fn run_turn(ctx: &JobContext, target: &DeliveryTarget, events: &[PublishedEvent]) -> Result<DeliveryAttempt, StoreError> {
+    let (mut attempt, started, keys) = (DeliveryAttempt::start(target), Instant::now(), &ctx.services.keys);
     for event in events {
-        let message = work
+        let message = ctx
             .store()
-            .view(&work.request(), Freshness::Local, |view| target.message(view, keys, event))
+            .view(&ctx.request(), Freshness::Local, |view| target.build_message(view, keys, event))
             .await?
-            .answer;
+            .value;
         let sent = match message {
             Ok(None) => Ok(false),
-            Ok(Some(message)) => post(work, target, message).await.map(|()| true),
-            Err(why) => Err(why.to_owned().into()),
+            Ok(Some(message)) => post_message(ctx, target, message).await.map(|()| true),
+            Err(reason) => Err(reason.to_owned().into()),
         };
         match sent {
             Ok(false) => {}
             Ok(true) => {
                 attempt.delivered += 1;
-                work.done();
+                ctx.record_success();
             }
             Err(error) => {
                 attempt.failure = error.into_failure();
@@ -61,7 +61,7 @@ pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Resul
             }
         }
         attempt.position = event.resume_after;
-        if (began.elapsed() >= TURN && event.resume_after == event.position) || work.is_over() {
+        if (started.elapsed() >= TURN_DURATION && event.resume_after == event.position) || ctx.is_cancelled() {
             break;
         }
     }

@@ -3,51 +3,51 @@
 use axum::http::{Method, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
-use woad_events::Target;
-use woad_events::scim::{Outcome, Task, Wanted};
-use woad_outgoing::Answer;
+use woad_events::DeliveryTarget;
+use woad_events::scim::{ProvisioningOutcome, ProvisioningTask, DesiredScimUser};
+use woad_outgoing::OutgoingResponse;
 
-use super::send::{SendError, headers, send, words};
-use crate::jobs::Work;
+use super::send::{SendError, request_headers, send, describe_response};
+use crate::jobs::JobContext;
 
 /// Statuses that concern only this user. Any other failure is attributed to the target, and holds up all users.
-const REFUSALS: [StatusCode; 4] =
+const USER_REJECTION_STATUSES: [StatusCode; 4] =
     [StatusCode::BAD_REQUEST, StatusCode::CONFLICT, StatusCode::PAYLOAD_TOO_LARGE, StatusCode::UNPROCESSABLE_ENTITY];
 
-pub(super) struct Service<'a> {
-    pub(super) work: &'a Work,
-    pub(super) target: &'a Target,
+pub(super) struct ScimClient<'a> {
+    pub(super) ctx: &'a JobContext,
+    pub(super) target: &'a DeliveryTarget,
 }
 
-fn encoded(text: &str) -> String {
+fn percent_encode(text: &str) -> String {
     utf8_percent_encode(text, NON_ALPHANUMERIC).to_string().replace("%2D", "-")
 }
 
-fn json(answer: &Answer) -> Result<Value, SendError> {
-    let body = serde_json::from_slice(&answer.body).ok().filter(Value::is_object);
-    body.filter(|_| answer.status.is_success()).ok_or_else(|| words(answer).into())
+fn parse_json(response: &OutgoingResponse) -> Result<Value, SendError> {
+    let body = serde_json::from_slice(&response.body).ok().filter(Value::is_object);
+    body.filter(|_| response.status.is_success()).ok_or_else(|| describe_response(response).into())
 }
 
-fn id_of(resource: &Value) -> Option<String> {
+fn resource_id(resource: &Value) -> Option<String> {
     resource.get("id")?.as_str().filter(|id| (1..=256).contains(&id.len())).map(str::to_owned)
 }
 
-fn outcome(answer: &Answer, done: Outcome) -> Result<Outcome, SendError> {
-    match answer.status {
-        status if status.is_success() => Ok(done),
-        status if REFUSALS.contains(&status) => Ok(Outcome::Refused(words(answer))),
-        _ => Err(words(answer).into()),
+fn to_outcome(response: &OutgoingResponse, success: ProvisioningOutcome) -> Result<ProvisioningOutcome, SendError> {
+    match response.status {
+        status if status.is_success() => Ok(success),
+        status if USER_REJECTION_STATUSES.contains(&status) => Ok(ProvisioningOutcome::Rejected(describe_response(response))),
+        _ => Err(describe_response(response).into()),
     }
 }
 
-impl Service<'_> {
-    async fn ask(&self, method: Method, below: &str, body: Option<&Value>) -> Result<Answer, SendError> {
-        let url = format!("{}/Users{below}", self.target.url().trim_end_matches('/'));
+impl ScimClient<'_> {
+    async fn request(&self, method: Method, suffix: &str, body: Option<&Value>) -> Result<OutgoingResponse, SendError> {
+        let url = format!("{}/Users{suffix}", self.target.url().trim_end_matches('/'));
         send(
-            self.work,
+            self.ctx,
             self.target,
             (method, &url),
-            headers(self.target, "application/scim+json"),
+            request_headers(self.target, "application/scim+json"),
             body.map(Value::to_string).unwrap_or_default(),
         )
         .await
@@ -55,83 +55,83 @@ impl Service<'_> {
 
     /// Finds the remote ID of a user who was sent before. Never searches by user name, which may belong to a different
     /// user at the target.
-    async fn find(&self, task: &Task) -> Result<Option<String>, SendError> {
-        let filter = encoded(&format!("externalId eq \"{}\"", task.external_id));
-        let answer = self.ask(Method::GET, &format!("?filter={filter}"), None).await?;
+    async fn find_remote_id(&self, task: &ProvisioningTask) -> Result<Option<String>, SendError> {
+        let filter = percent_encode(&format!("externalId eq \"{}\"", task.external_id));
+        let response = self.request(Method::GET, &format!("?filter={filter}"), None).await?;
         // The target does not support this filter.
-        if [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED].contains(&answer.status) {
+        if [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED].contains(&response.status) {
             return Ok(None);
         }
-        let found = json(&answer)?;
+        let list = parse_json(&response)?;
         // Some targets ignore the filter.
-        let is_meant = |one: &&Value| one.get("externalId").is_some_and(|id| *id == task.external_id);
-        Ok(found.get("Resources").and_then(Value::as_array).into_iter().flatten().find(is_meant).and_then(id_of))
+        let is_match = |resource: &&Value| resource.get("externalId").is_some_and(|id| *id == task.external_id);
+        Ok(list.get("Resources").and_then(Value::as_array).into_iter().flatten().find(is_match).and_then(resource_id))
     }
 
     /// Replaces a user. Returns `None` if the target has no user with this ID.
-    async fn replace(&self, id: String, resource: &Value) -> Result<Option<Outcome>, SendError> {
-        let answer = self.ask(Method::PUT, &format!("/{}", encoded(&id)), Some(resource)).await?;
-        if answer.status == StatusCode::NOT_FOUND { Ok(None) } else { outcome(&answer, Outcome::Taken(id)).map(Some) }
+    async fn replace(&self, id: String, resource: &Value) -> Result<Option<ProvisioningOutcome>, SendError> {
+        let response = self.request(Method::PUT, &format!("/{}", percent_encode(&id)), Some(resource)).await?;
+        if response.status == StatusCode::NOT_FOUND { Ok(None) } else { to_outcome(&response, ProvisioningOutcome::Accepted(id)).map(Some) }
     }
 
-    async fn create(&self, task: &Task, resource: &Value) -> Result<Outcome, SendError> {
-        let answer = self.ask(Method::POST, "", Some(resource)).await?;
-        if answer.status.is_success() {
-            return id_of(&json(&answer)?)
-                .map(Outcome::Taken)
-                .ok_or_else(|| format!("{}, without an id", answer.status).into());
+    async fn create(&self, task: &ProvisioningTask, resource: &Value) -> Result<ProvisioningOutcome, SendError> {
+        let response = self.request(Method::POST, "", Some(resource)).await?;
+        if response.status.is_success() {
+            return resource_id(&parse_json(&response)?)
+                .map(ProvisioningOutcome::Accepted)
+                .ok_or_else(|| format!("{}, without an id", response.status).into());
         }
-        if answer.status == StatusCode::CONFLICT
-            && let Some(id) = self.find(task).await?
-            && let Some(done) = self.replace(id, resource).await?
+        if response.status == StatusCode::CONFLICT
+            && let Some(id) = self.find_remote_id(task).await?
+            && let Some(success) = self.replace(id, resource).await?
         {
-            return Ok(done);
+            return Ok(success);
         }
-        outcome(&answer, Outcome::Absent)
+        to_outcome(&response, ProvisioningOutcome::Absent)
     }
 
     /// Deactivates a user with GET and PUT, which every target supports. None of the newer data of a user who has left
     /// is sent.
-    async fn switch_off(&self, id: String) -> Result<Outcome, SendError> {
-        let answer = self.ask(Method::GET, &format!("/{}", encoded(&id)), None).await?;
-        if answer.status == StatusCode::NOT_FOUND {
-            return Ok(Outcome::Absent);
+    async fn deactivate(&self, id: String) -> Result<ProvisioningOutcome, SendError> {
+        let response = self.request(Method::GET, &format!("/{}", percent_encode(&id)), None).await?;
+        if response.status == StatusCode::NOT_FOUND {
+            return Ok(ProvisioningOutcome::Absent);
         }
-        let mut resource = json(&answer)?;
-        if resource.as_object_mut().and_then(|all| all.insert("active".to_owned(), false.into()))
+        let mut resource = parse_json(&response)?;
+        if resource.as_object_mut().and_then(|attributes| attributes.insert("active".to_owned(), false.into()))
             == Some(Value::Bool(false))
         {
-            return Ok(Outcome::Taken(id));
+            return Ok(ProvisioningOutcome::Accepted(id));
         }
-        Ok(self.replace(id, &resource).await?.unwrap_or(Outcome::Absent))
+        Ok(self.replace(id, &resource).await?.unwrap_or(ProvisioningOutcome::Absent))
     }
 
     /// Synchronises one user. Returns the outcome for the user, or an error if the target is failing.
-    pub(super) async fn run(&self, task: &Task) -> Result<Outcome, SendError> {
-        let known = match &task.remote_id {
+    pub(super) async fn sync(&self, task: &ProvisioningTask) -> Result<ProvisioningOutcome, SendError> {
+        let remote_id = match &task.remote_id {
             // An earlier attempt may have reached the target.
-            Some(id) if id.is_empty() => self.find(task).await?,
-            known => known.clone(),
+            Some(id) if id.is_empty() => self.find_remote_id(task).await?,
+            remote_id => remote_id.clone(),
         };
-        match (&task.wanted, known) {
-            (Wanted::Active(resource), Some(id)) => match self.replace(id, resource).await? {
-                Some(done) => Ok(done),
+        match (&task.desired, remote_id) {
+            (DesiredScimUser::Active(resource), Some(id)) => match self.replace(id, resource).await? {
+                Some(success) => Ok(success),
                 None => self.create(task, resource).await,
             },
-            (Wanted::Active(resource), None) => self.create(task, resource).await,
-            (Wanted::Off, Some(id)) => self.switch_off(id).await,
-            (Wanted::Gone, Some(id)) => {
-                let answer = self.ask(Method::DELETE, &format!("/{}", encoded(&id)), None).await?;
-                match answer.status {
-                    StatusCode::NOT_FOUND => Ok(Outcome::Absent),
+            (DesiredScimUser::Active(resource), None) => self.create(task, resource).await,
+            (DesiredScimUser::Inactive, Some(id)) => self.deactivate(id).await,
+            (DesiredScimUser::Deleted, Some(id)) => {
+                let response = self.request(Method::DELETE, &format!("/{}", percent_encode(&id)), None).await?;
+                match response.status {
+                    StatusCode::NOT_FOUND => Ok(ProvisioningOutcome::Absent),
                     // Some targets do not support deleting users.
                     StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED => {
-                        self.switch_off(id).await.map(|_| Outcome::Absent)
+                        self.deactivate(id).await.map(|_| ProvisioningOutcome::Absent)
                     }
-                    _ => outcome(&answer, Outcome::Absent),
+                    _ => to_outcome(&response, ProvisioningOutcome::Absent),
                 }
             }
-            (Wanted::Off | Wanted::Gone, None) => Ok(Outcome::Absent),
+            (DesiredScimUser::Inactive | DesiredScimUser::Deleted, None) => Ok(ProvisioningOutcome::Absent),
         }
     }
 }

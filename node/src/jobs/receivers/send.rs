@@ -4,21 +4,21 @@ use std::time::Duration;
 
 use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
-use woad_events::Target;
-use woad_outgoing::{Answer, Call, FetchError, Purpose, Requester, Trust};
+use woad_events::DeliveryTarget;
+use woad_outgoing::{OutgoingResponse, OutgoingRequest, FetchError, RequestPurpose, Requester, TlsOverrides};
 
-use crate::jobs::Work;
+use crate::jobs::JobContext;
 
 /// How long events are delivered before the cursor is advanced. This bounds what may be delivered twice after a crash.
-pub(super) const TURN: Duration = Duration::from_secs(1);
+pub(super) const TURN_DURATION: Duration = Duration::from_secs(1);
 /// The maximum size of a response.
-const LONGEST: usize = 1024 * 1024;
+const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 
 /// Returns the headers for a request with the given content type, including the subscription's token.
-pub(super) fn headers(target: &Target, media: &'static str) -> HeaderMap {
+pub(super) fn request_headers(target: &DeliveryTarget, content_type: &'static str) -> HeaderMap {
     let accepted = HeaderValue::from_static("application/scim+json, application/json");
-    let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(media)), (ACCEPT, accepted)]);
-    if let Some(mut token) = target.authorization().and_then(|token| HeaderValue::from_str(&token).ok()) {
+    let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(content_type)), (ACCEPT, accepted)]);
+    if let Some(mut token) = target.authorization_header().and_then(|token| HeaderValue::from_str(&token).ok()) {
         token.set_sensitive(true);
         headers.insert(AUTHORIZATION, token);
     }
@@ -52,27 +52,27 @@ impl SendError {
 
 /// Sends one request after a quorum has confirmed that `target` is current. Returns the response, whatever its status.
 pub(super) async fn send(
-    work: &Work,
-    target: &Target,
+    ctx: &JobContext,
+    target: &DeliveryTarget,
     (method, url): (Method, &str),
     headers: HeaderMap,
     body: String,
-) -> Result<Answer, SendError> {
-    let call = Call { method, url, headers, body: body.into(), longest: LONGEST, trust: Trust::default() };
-    let by = Requester { purpose: Purpose::Receivers, realm: Some(target.realm_id()) };
-    work.call_if_current(by, call, |view| target.is_current(view)).await.map_err(|error| match error {
+) -> Result<OutgoingResponse, SendError> {
+    let call = OutgoingRequest { method, url, headers, body: body.into(), max_response_bytes: MAX_RESPONSE_BYTES, trust: TlsOverrides::default() };
+    let requester = Requester { purpose: RequestPurpose::Subscriptions, realm: Some(target.realm_id()) };
+    ctx.call_if_current(requester, call, |view| target.is_current(view)).await.map_err(|error| match error {
         FetchError::Cancelled => SendError::Fenced,
         error => error.to_string().into(),
     })
 }
 
 /// Formats the status and first line of a response. For a SCIM error, uses its `detail`.
-pub(super) fn words(answer: &Answer) -> String {
-    let detail = serde_json::from_slice::<serde_json::Value>(&answer.body)
+pub(super) fn describe_response(response: &OutgoingResponse) -> String {
+    let detail = serde_json::from_slice::<serde_json::Value>(&response.body)
         .ok()
         .and_then(|body| Some(body.get("detail")?.as_str()?.to_owned()));
     let text =
-        detail.unwrap_or_else(|| String::from_utf8_lossy(answer.body.get(..1024).unwrap_or(&answer.body)).into_owned());
+        detail.unwrap_or_else(|| String::from_utf8_lossy(response.body.get(..1024).unwrap_or(&response.body)).into_owned());
     let first = text.lines().find(|line| !line.trim().is_empty());
-    first.map_or_else(|| answer.status.to_string(), |line| format!("{}: {line}", answer.status))
+    first.map_or_else(|| response.status.to_string(), |line| format!("{}: {line}", response.status))
 }

@@ -3,12 +3,12 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::ids::{Revision, TableId};
-use crate::kv::{Keyspace, KvError, Pair, ReadKv};
+use crate::kv::{Keyspace, KvError, KvPair, ReadKv};
 use crate::wire;
 
 /// Reads of the state by views and transactions, including those of the apply position. Reads by apply are not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Reads {
+pub struct ReadCounts {
     /// The number of point reads.
     pub keys: u64,
     /// The number of range reads.
@@ -17,7 +17,7 @@ pub struct Reads {
 
 /// The size of a transaction's log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Written {
+pub struct EntrySize {
     /// The number of guards that apply checks.
     pub guards: usize,
     /// The number of mutations, excluding audit events.
@@ -28,42 +28,42 @@ pub struct Written {
     pub bytes: usize,
 }
 
-impl Written {
-    pub(super) const fn of(entry: &wire::Entry, bytes: usize) -> Self {
+impl EntrySize {
+    pub(super) const fn from_entry(entry: &wire::TxEntry, bytes: usize) -> Self {
         Self { guards: entry.guards.len(), mutations: entry.mutations.len(), events: entry.audit.len(), bytes }
     }
 }
 
 #[derive(Default)]
-pub(super) struct Tally {
+pub(super) struct ReadCounters {
     keys: AtomicU64,
     ranges: AtomicU64,
 }
 
-impl Tally {
-    pub(super) fn reads(&self) -> Reads {
-        Reads { keys: self.keys.load(Ordering::Relaxed), ranges: self.ranges.load(Ordering::Relaxed) }
+impl ReadCounters {
+    pub(super) fn reads(&self) -> ReadCounts {
+        ReadCounts { keys: self.keys.load(Ordering::Relaxed), ranges: self.ranges.load(Ordering::Relaxed) }
     }
 }
 
 /// A wrapper that counts the reads made through it.
-pub(super) struct Counted<'a, K> {
+pub(super) struct CountingKv<'a, K> {
     pub(super) kv: &'a K,
-    pub(super) tally: &'a Tally,
+    pub(super) counters: &'a ReadCounters,
 }
 
-impl<K: ReadKv> ReadKv for Counted<'_, K> {
+impl<K: ReadKv> ReadKv for CountingKv<'_, K> {
     fn get(&self, space: Keyspace, key: &[u8]) -> Result<Option<Vec<u8>>, KvError> {
-        self.tally.keys.fetch_add(1, Ordering::Relaxed);
+        self.counters.keys.fetch_add(1, Ordering::Relaxed);
         self.kv.get(space, key)
     }
 
-    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError> {
-        self.tally.ranges.fetch_add(1, Ordering::Relaxed);
+    fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<KvPair>, KvError> {
+        self.counters.ranges.fetch_add(1, Ordering::Relaxed);
         self.kv.range(space, from, to, limit)
     }
 
-    fn changed(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
-        self.kv.changed(table, since)
+    fn changed_keys(&self, table: TableId, since: Revision) -> Option<Vec<Box<[u8]>>> {
+        self.kv.changed_keys(table, since)
     }
 }

@@ -3,19 +3,19 @@
 use super::{Tx, decode};
 use crate::key::Key;
 use crate::layout;
-use crate::read::Abort;
+use crate::read::AbortError;
 use crate::table::Table;
 use crate::view::View;
 
 /// Reads a transaction and the state it ran on, without recording guards. Do not use it for the transaction's own
 /// decisions: they could depend on data that another transaction changes.
 #[derive(Clone, Copy)]
-pub struct Evaluated<'t, 'v>(&'t Tx<'v>);
+pub struct EvaluatedTx<'t, 'v>(&'t Tx<'v>);
 
-impl<'t, 'v> Evaluated<'t, 'v> {
+impl<'t, 'v> EvaluatedTx<'t, 'v> {
     /// Wraps a transaction whose closure has returned.
     #[must_use]
-    pub const fn of(tx: &'t Tx<'v>) -> Self {
+    pub const fn new(tx: &'t Tx<'v>) -> Self {
         Self(tx)
     }
 
@@ -34,9 +34,9 @@ impl<'t, 'v> Evaluated<'t, 'v> {
     ///
     /// # Errors
     /// When the record cannot be decoded.
-    pub fn written<T: Table>(self, key: &T::Key) -> Result<Option<T::Row>, Abort> {
+    pub fn written_row<T: Table>(self, key: &T::Key) -> Result<Option<T::Row>, AbortError> {
         match self.0.rows.get(&layout::row_key(T::ID, &key.to_bytes())) {
-            Some(super::Pending::Put { fields, .. }) => decode::<T>(fields).map(Some),
+            Some(super::PendingWrite::Put { fields, .. }) => decode::<T>(fields).map(Some),
             _ => Ok(None),
         }
     }

@@ -2,10 +2,10 @@
 
 use prost::Message;
 
-use super::{Pending, Tx};
+use super::{PendingWrite, Tx};
 use crate::ids::{AttemptId, Timestamp};
 use crate::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
-use crate::read::{Abort, Cause, Read};
+use crate::read::{AbortError, AbortCause, Read};
 use crate::wire::{self, guard, mutation};
 
 impl Tx<'_> {
@@ -13,13 +13,13 @@ impl Tx<'_> {
     ///
     /// # Errors
     /// When the entry exceeds a limit in [`crate::limits`].
-    pub fn finish(self, attempt: AttemptId, deadline: Timestamp) -> Result<wire::Entry, Abort> {
+    pub fn finish(self, attempt: AttemptId, deadline: Timestamp) -> Result<wire::TxEntry, AbortError> {
         let level = self.view.level();
         let reads = self.reads.into_inner();
         let mut guards: Vec<guard::Kind> = Vec::new();
         for (key, revision) in reads.keys {
             guards.push(match revision {
-                Some(revision) => guard::Kind::Unchanged(wire::At { key, revision: revision.0 }),
+                Some(revision) => guard::Kind::Unchanged(wire::KeyRevision { key, revision: revision.0 }),
                 None => guard::Kind::Absent(key),
             });
         }
@@ -29,27 +29,27 @@ impl Tx<'_> {
         let mut mutations: Vec<mutation::Kind> = Vec::new();
         for (key, pending) in self.rows {
             mutations.push(match pending {
-                Pending::Put { fields, expires } => {
+                PendingWrite::Put { fields, expires } => {
                     mutation::Kind::Put(wire::Put { key, fields, expires_ms: expires.map_or(0, |at| at.0) })
                 }
-                Pending::Deleted => mutation::Kind::Delete(key),
+                PendingWrite::Deleted => mutation::Kind::Delete(key),
             });
         }
-        for (key, of) in self.index {
-            mutations.push(match of {
-                Some(of) => mutation::Kind::IndexPut(wire::IndexPut { key, of }),
+        for (key, record_key) in self.index {
+            mutations.push(match record_key {
+                Some(record_key) => mutation::Kind::IndexPut(wire::IndexPut { key, record_key }),
                 None => mutation::Kind::IndexDelete(key),
             });
         }
         mutations.extend(self.touched.into_iter().map(mutation::Kind::Touch));
         mutations.extend(self.forgotten.into_iter().map(mutation::Kind::Forget));
-        mutations.extend(self.of_audit);
+        mutations.extend(self.audit_mutations);
         mutations.extend(self.level.map(|level| mutation::Kind::Level(level.0)));
 
         if guards.len() > MAX_GUARDS || mutations.len() > MAX_MUTATIONS {
-            return Err(Cause::TooLarge.into());
+            return Err(AbortCause::TooLarge.into());
         }
-        let entry = wire::Entry {
+        let entry = wire::TxEntry {
             attempt: attempt.0.to_vec(),
             deadline_ms: deadline.0,
             level: level.0,
@@ -60,7 +60,7 @@ impl Tx<'_> {
             origin: 0,
         };
         if entry.encoded_len() > MAX_ENTRY_BYTES {
-            return Err(Cause::TooLarge.into());
+            return Err(AbortCause::TooLarge.into());
         }
         Ok(entry)
     }

@@ -2,22 +2,22 @@
 //! been erased.
 
 use super::Tx;
-use crate::ids::Level;
+use crate::ids::ClusterLevel;
 use crate::key::Key;
 use crate::layout;
-use crate::read::{Abort, Read as _};
-use crate::table::{Marker, Set};
+use crate::read::{AbortError, Read as _};
+use crate::table::{Marker, RecordSet};
 
 impl Tx<'_> {
     /// Removes the epoch of a set without live records; a set without an epoch also counts as empty. If another
     /// transaction concurrently adds a record to the set, this one conflicts. Does nothing if the set has records, or
-    /// below [`Level::PEOPLE`].
+    /// below [`ClusterLevel::RELEASE_0_3`].
     ///
     /// # Errors
-    /// An [`Abort`], to be passed on with `?`.
-    pub fn forget_set<S: Set>(&mut self, of: &S::Prefix) -> Result<(), Abort> {
-        if self.level() >= Level::PEOPLE && self.all::<S>(of)?.is_empty() {
-            let epoch = layout::epoch_key(S::ID, &of.to_bytes());
+    /// An [`AbortError`], to be passed on with `?`.
+    pub fn forget_set<S: RecordSet>(&mut self, prefix: &S::Prefix) -> Result<(), AbortError> {
+        if self.level() >= ClusterLevel::RELEASE_0_3 && self.all::<S>(prefix)?.is_empty() {
+            let epoch = layout::epoch_key(S::ID, &prefix.to_bytes());
             self.touched.remove(&epoch);
             self.forgotten.insert(epoch);
         }
@@ -25,9 +25,9 @@ impl Tx<'_> {
     }
 
     /// Removes a marker. Use this only if its subject is permanently gone, so that nothing issued before the marker can
-    /// become valid again. Does nothing below [`Level::PEOPLE`].
+    /// become valid again. Does nothing below [`ClusterLevel::RELEASE_0_3`].
     pub fn forget_marker<M: Marker>(&mut self, key: &M::Key) {
-        if self.level() >= Level::PEOPLE {
+        if self.level() >= ClusterLevel::RELEASE_0_3 {
             let marker = layout::marker_key(M::ID, &key.to_bytes());
             self.touched.remove(&marker);
             self.forgotten.insert(marker);
@@ -38,50 +38,50 @@ impl Tx<'_> {
 #[cfg(test)]
 mod tests {
     use crate::memory::MemoryStore;
-    use crate::{Declared, MarkerId, SetId, Table, TableId, Through, Timestamp, TxDecision};
+    use crate::{TableDescriptor, MarkerId, SetId, Table, TableId, SetAccessPath, Timestamp, TxDecision};
 
     use super::*;
 
     #[derive(Clone, PartialEq, prost::Message)]
-    struct Thing {
+    struct Item {
         #[prost(uint64, tag = "1")]
-        ends_ms: u64,
+        expires_ms: u64,
     }
 
-    struct Things;
-    impl Table for Things {
+    struct Items;
+    impl Table for Items {
         type Key = (String, u8);
-        type Row = Thing;
+        type Row = Item;
         type Indexes = ();
-        type Sets = (ThingsOf,);
+        type Sets = (ItemsByOwner,);
         const ID: TableId = TableId(7);
         const NAME: &'static str = "things";
-        fn expires(row: &Thing) -> Option<Timestamp> {
-            Some(Timestamp(row.ends_ms)).filter(|at| at.0 != 0)
+        fn expires(row: &Item) -> Option<Timestamp> {
+            Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
         }
     }
 
-    struct ThingsOf;
-    impl Set for ThingsOf {
-        type Of = Things;
+    struct ItemsByOwner;
+    impl RecordSet for ItemsByOwner {
+        type Table = Items;
         type Prefix = String;
         const ID: SetId = SetId(7);
-        const THROUGH: Through = Through::Primary;
-        fn prefixes((owner, _): &(String, u8), _: &Thing) -> Vec<String> {
+        const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+        fn prefixes((owner, _): &(String, u8), _: &Item) -> Vec<String> {
             vec![owner.clone()]
         }
     }
 
-    struct Ended;
-    impl Marker for Ended {
+    struct RevocationMarker;
+    impl Marker for RevocationMarker {
         type Key = (String, u8);
         const ID: MarkerId = MarkerId(7);
     }
 
     #[test]
-    fn only_an_empty_set_is_forgotten_and_nothing_names_it_then() {
-        let store = MemoryStore::new(Timestamp(1), [Declared::of::<Things>()]);
-        let (mira, thing) = ("mira".to_owned(), ("mira".to_owned(), 1));
+    fn only_an_empty_set_is_forgotten_and_no_key_refers_to_it_afterwards() {
+        let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Items>()]);
+        let (mira, item) = ("mira".to_owned(), ("mira".to_owned(), 1));
         let holds = || store.kv().dump().iter().any(|(_, key, _)| key.windows(4).any(|part| part == b"mira"));
         let run = |f: &dyn Fn(&mut Tx<'_>)| {
             store
@@ -92,31 +92,31 @@ mod tests {
                 .unwrap();
         };
         run(&|tx| {
-            tx.put::<Things>(thing.clone(), Thing::default()).unwrap().unwrap();
-            tx.touch::<Ended>(&thing);
+            tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap();
+            tx.touch::<RevocationMarker>(&item);
         });
-        run(&|tx| tx.forget_set::<ThingsOf>(&mira).unwrap());
-        assert_eq!(store.look(|view| view.all::<ThingsOf>(&mira)).unwrap().len(), 1, "it is still found");
-        assert_eq!(store.look(|view| view.markers::<Ended>(&mira, 9)).unwrap(), std::slice::from_ref(&thing));
+        run(&|tx| tx.forget_set::<ItemsByOwner>(&mira).unwrap());
+        assert_eq!(store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(), 1, "it is still found");
+        assert_eq!(store.with_view(|view| view.list_markers::<RevocationMarker>(&mira, 9)).unwrap(), std::slice::from_ref(&item));
 
-        run(&|tx| assert!(tx.delete::<Things>(&thing).unwrap()));
+        run(&|tx| assert!(tx.delete::<Items>(&item).unwrap()));
         assert!(holds(), "the epoch and the marker stay");
         run(&|tx| {
-            tx.forget_set::<ThingsOf>(&mira).unwrap();
-            tx.forget_marker::<Ended>(&thing);
+            tx.forget_set::<ItemsByOwner>(&mira).unwrap();
+            tx.forget_marker::<RevocationMarker>(&item);
         });
         assert!(!holds());
-        run(&|tx| tx.put::<Things>(thing.clone(), Thing::default()).unwrap().unwrap());
-        assert_eq!(store.look(|view| view.all::<ThingsOf>(&mira)).unwrap().len(), 1, "the set can be used again");
+        run(&|tx| tx.put::<Items>(item.clone(), Item::default()).unwrap().unwrap());
+        assert_eq!(store.with_view(|view| view.all::<ItemsByOwner>(&mira)).unwrap().len(), 1, "the set can be used again");
     }
 
     #[test]
-    fn a_set_whose_records_have_expired_is_forgotten_though_they_were_not_swept_yet() {
-        let store = MemoryStore::new(Timestamp(1), [Declared::of::<Things>()]);
+    fn set_of_expired_records_is_forgotten_before_they_are_swept() {
+        let store = MemoryStore::new(Timestamp(1), [TableDescriptor::for_table::<Items>()]);
         let mira = "mira".to_owned();
-        let epoch = || store.look(|view| view.epoch::<ThingsOf>(&mira)).unwrap();
-        let forget = || store.run(|tx| tx.forget_set::<ThingsOf>(&mira).map(TxDecision::Commit)).unwrap();
-        let put = |tx: &mut Tx<'_>| tx.put::<Things>((mira.clone(), 1), Thing { ends_ms: 5 }).map(TxDecision::Commit);
+        let epoch = || store.with_view(|view| view.epoch::<ItemsByOwner>(&mira)).unwrap();
+        let forget = || store.run(|tx| tx.forget_set::<ItemsByOwner>(&mira).map(TxDecision::Commit)).unwrap();
+        let put = |tx: &mut Tx<'_>| tx.put::<Items>((mira.clone(), 1), Item { expires_ms: 5 }).map(TxDecision::Commit);
         store.run(put).unwrap().unwrap();
         forget();
         assert!(epoch().is_some());

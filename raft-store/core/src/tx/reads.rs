@@ -3,14 +3,14 @@
 use zeroize::Zeroizing;
 
 use super::Tx;
-use crate::fill;
-use crate::ids::{Level, Revision, Timestamp};
+use crate::backfill;
+use crate::ids::{ClusterLevel, Revision, Timestamp};
 use crate::key::Key;
 use crate::kv::Keyspace;
 use crate::layout;
-use crate::read::{Abort, Read};
-use crate::seal::Sealed;
-use crate::table::{Marker, Set, Stored, Table, Unique, index_is_declared};
+use crate::read::{AbortError, Read};
+use crate::seal::SealedValue;
+use crate::table::{Marker, RecordSet, StoredRecord, Table, UniqueIndex, is_index_declared};
 use crate::view::View;
 
 impl Read for Tx<'_> {
@@ -18,17 +18,17 @@ impl Read for Tx<'_> {
         &self.view
     }
 
-    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
+    fn get<T: Table>(&self, key: &T::Key) -> Result<Option<StoredRecord<T>>, AbortError> {
         let physical = layout::row_key(T::ID, &key.to_bytes());
         if let Some(pending) = self.rows.get(&physical) {
-            return self.own::<T>(pending, key);
+            return self.read_own_write::<T>(pending, key);
         }
-        let raw = self.base(&physical)?;
-        raw.filter(|raw| raw.live(self.view.now())).map(|raw| raw.decode(key.clone())).transpose()
+        let raw = self.read_base(&physical)?;
+        raw.filter(|raw| raw.is_live(self.view.now())).map(|raw| raw.decode(key.clone())).transpose()
     }
 
-    fn find<U: Unique>(&self, key: &U::Key) -> Result<Option<Stored<U::Of>>, Abort> {
-        const { assert!(U::UNIQUE && index_is_declared::<U>(), "not a unique index of its table") }
+    fn find<U: UniqueIndex>(&self, key: &U::Key) -> Result<Option<StoredRecord<U::Table>>, AbortError> {
+        const { assert!(U::UNIQUE && is_index_declared::<U>(), "not a unique index of its table") }
         let physical = layout::index_key(U::ID, &key.to_bytes());
         let holder = if let Some(own) = self.index.get(&physical) {
             own.clone()
@@ -39,41 +39,41 @@ impl Read for Tx<'_> {
             if value.is_none() {
                 self.guard(physical, None);
             }
-            value.map(|value| layout::index_of(&value).to_vec())
+            value.map(|value| layout::parse_index_target(&value).to_vec())
         };
-        holder.map_or(Ok(None), |of| self.get::<U::Of>(&<U::Of as Table>::Key::from_bytes(&of)?))
+        holder.map_or(Ok(None), |of| self.get::<U::Table>(&<U::Table as Table>::Key::from_bytes(&of)?))
     }
 
-    fn all<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Stored<S::Of>>, Abort> {
-        let wanted = of.to_bytes();
+    fn all<S: RecordSet>(&self, of: &S::Prefix) -> Result<Vec<StoredRecord<S::Table>>, AbortError> {
+        let encoded_prefix = of.to_bytes();
         let mut out = Vec::new();
-        for typed in self.guarded_members::<S>(&wanted)? {
-            let physical = layout::row_key(<S::Of as Table>::ID, &typed);
-            let key = <S::Of as Table>::Key::from_bytes(&typed)?;
+        for typed in self.guarded_member_keys::<S>(&encoded_prefix)? {
+            let physical = layout::row_key(<S::Table as Table>::ID, &typed);
+            let key = <S::Table as Table>::Key::from_bytes(&typed)?;
             if let Some(pending) = self.rows.get(&physical) {
-                out.extend(self.own::<S::Of>(pending, &key)?);
+                out.extend(self.read_own_write::<S::Table>(pending, &key)?);
                 continue;
             }
-            let Some(raw) = self.view.raw(&physical)? else { return Err(Abort::corrupt("index without record")) };
+            let Some(raw) = self.view.get_raw(&physical)? else { return Err(AbortError::corrupt("index without record")) };
             self.guard_time(&raw);
-            if raw.live(self.view.now()) {
+            if raw.is_live(self.view.now()) {
                 out.push(raw.decode(key)?);
             }
         }
         debug_assert!(
-            out.iter().all(|it| S::prefixes(&it.key, &it.row).iter().any(|prefix| prefix.to_bytes() == wanted)),
+            out.iter().all(|it| S::prefixes(&it.key, &it.row).iter().any(|prefix| prefix.to_bytes() == encoded_prefix)),
             "set {}: a record is stored under a prefix that its `prefixes` function does not return",
             S::ID
         );
         Ok(out)
     }
 
-    fn count_bound<S: Set>(&self, of: &S::Prefix) -> Result<usize, Abort> {
-        Ok(self.guarded_members::<S>(&of.to_bytes())?.len())
+    fn count_bound<S: RecordSet>(&self, of: &S::Prefix) -> Result<usize, AbortError> {
+        Ok(self.guarded_member_keys::<S>(&of.to_bytes())?.len())
     }
 
-    fn epoch<S: Set>(&self, of: &S::Prefix) -> Result<Option<Revision>, Abort> {
-        fill::set_readable::<S>(self)?;
+    fn epoch<S: RecordSet>(&self, of: &S::Prefix) -> Result<Option<Revision>, AbortError> {
+        backfill::ensure_set_readable::<S>(self)?;
         let physical = layout::epoch_key(S::ID, &of.to_bytes());
         if self.touched.contains(&physical) {
             return Ok(Some(Revision::UNCOMMITTED));
@@ -83,7 +83,7 @@ impl Read for Tx<'_> {
         Ok(revision)
     }
 
-    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, Abort> {
+    fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, AbortError> {
         let physical = layout::marker_key(M::ID, &key.to_bytes());
         if self.touched.contains(&physical) {
             return Ok(Some(Revision::UNCOMMITTED));
@@ -93,7 +93,7 @@ impl Read for Tx<'_> {
         Ok(revision)
     }
 
-    fn open<T: Table>(&self, key: &T::Key, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, Abort> {
+    fn open<T: Table>(&self, key: &T::Key, sealed: &SealedValue) -> Result<Zeroizing<Vec<u8>>, AbortError> {
         self.view.open::<T>(key, sealed)
     }
 
@@ -105,7 +105,7 @@ impl Read for Tx<'_> {
         self.view.revision()
     }
 
-    fn level(&self) -> Level {
+    fn level(&self) -> ClusterLevel {
         self.level.map_or(self.view.level(), |raised| raised.max(self.view.level()))
     }
 }

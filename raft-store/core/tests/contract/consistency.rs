@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::layout::{self, Kind, RowValue};
+use raft_store_core::layout::{self, KeyKind, RowValue};
 use raft_store_core::table::{IndexSet, SetList};
 use raft_store_core::{Key, Keyspace, ReadKv, Revision, Row, Table};
 
@@ -12,13 +12,13 @@ use crate::tables::{Account, AccountKey, Accounts};
 /// Scans the whole state of a replica that holds accounts.
 pub(crate) fn assert_consistent(replica: &Replica) {
     let kv = replica.kv.snapshot();
-    let of = |kind: Kind| kv.prefix(Keyspace::State, &[kind as u8]).unwrap();
+    let pairs_of_kind = |kind: KeyKind| kv.prefix(Keyspace::State, &[kind as u8]).unwrap();
     let mut index: BTreeMap<Vec<u8>, Vec<u8>> = BTreeMap::new();
     let mut expiry = Vec::new();
-    for (physical, value) in of(Kind::Row) {
+    for (physical, value) in pairs_of_kind(KeyKind::Row) {
         let value = RowValue::parse(&value).unwrap();
         expiry.extend(value.expires.map(|at| layout::expiry_key(at, &physical)));
-        if layout::id_of(&physical) != Some(Accounts::ID.0) {
+        if layout::parse_id(&physical) != Some(Accounts::ID.0) {
             continue;
         }
         let typed = layout::typed_part(&physical);
@@ -32,21 +32,21 @@ pub(crate) fn assert_consistent(replica: &Replica) {
         let mut epochs = Vec::new();
         <Accounts as Table>::Sets::epochs(&key, &row, replica.position.level, &mut epochs);
         for epoch in epochs {
-            let touched = kv.get(Keyspace::State, &epoch).unwrap().as_deref().and_then(layout::revision_of);
+            let touched = kv.get(Keyspace::State, &epoch).unwrap().as_deref().and_then(layout::parse_revision);
             assert!(touched >= Some(value.revision), "{key:?} was written after its set's epoch");
         }
     }
     let stored: BTreeMap<Vec<u8>, Vec<u8>> =
-        of(Kind::Index).into_iter().map(|(key, value)| (key, layout::index_of(&value).to_vec())).collect();
+        pairs_of_kind(KeyKind::Index).into_iter().map(|(key, value)| (key, layout::parse_index_target(&value).to_vec())).collect();
     assert_eq!(stored, index, "index and records");
     expiry.sort();
     assert_eq!(
-        of(Kind::Expiry).into_iter().map(|(key, _)| key).collect::<Vec<_>>(),
+        pairs_of_kind(KeyKind::Expiry).into_iter().map(|(key, _)| key).collect::<Vec<_>>(),
         expiry,
         "expiry index and records"
     );
-    assert!(of(Kind::Meta).len() <= 1);
-    let newest = kv.prefix(Keyspace::State, &[Kind::Epoch as u8]).unwrap();
-    let newest = newest.iter().filter_map(|(_, value)| layout::revision_of(value)).max();
+    assert!(pairs_of_kind(KeyKind::Meta).len() <= 1);
+    let newest = kv.prefix(Keyspace::State, &[KeyKind::Epoch as u8]).unwrap();
+    let newest = newest.iter().filter_map(|(_, value)| layout::parse_revision(value)).max();
     assert!(newest.unwrap_or_default() <= Revision(replica.position.applied.0));
 }

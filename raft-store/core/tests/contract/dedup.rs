@@ -1,80 +1,80 @@
 //! Tests that an attempt has exactly one outcome, however often it is sent.
 
-use raft_store_core::apply::{Applied, Verdict};
+use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
 use raft_store_core::{Revision, Timestamp, Tx};
 
-use crate::replica::{Replica, attempt, stamped};
+use crate::replica::{Replica, attempt, with_stamp};
 use crate::tables::{Accounts, LastUse, LastUses, NotBefore, account, key};
 
 #[expect(clippy::unnecessary_wraps, reason = "a closure of a transaction")]
-fn touch(tx: &mut Tx<'_>) -> Result<(), raft_store_core::Abort> {
+fn touch(tx: &mut Tx<'_>) -> Result<(), raft_store_core::AbortError> {
     tx.touch::<NotBefore>(&1);
     Ok(())
 }
 
-fn create(tx: &mut Tx<'_>) -> Result<(), raft_store_core::Abort> {
+fn create(tx: &mut Tx<'_>) -> Result<(), raft_store_core::AbortError> {
     assert!(tx.insert::<Accounts>(key(1), account("a"))?.is_ok());
     Ok(())
 }
 
 #[test]
-fn a_resend_has_no_second_effect_and_the_first_verdict() {
+fn resend_has_no_effect_and_returns_the_first_verdict() {
     let mut replica = Replica::new();
-    let blind = replica.entry(1, 1_000, 9_000, touch);
-    let first = replica.apply_one(&stamped(&blind, 1_000));
-    let again = replica.apply_one(&stamped(&blind, 3_000));
-    assert_eq!(again, Applied { duplicate: true, ..first });
+    let blind = replica.build_entry(1, 1_000, 9_000, touch);
+    let first = replica.apply_one(&with_stamp(&blind, 1_000));
+    let again = replica.apply_one(&with_stamp(&blind, 3_000));
+    assert_eq!(again, AppliedEntry { duplicate: true, ..first });
     assert_eq!(again.stamp, Timestamp(1_000));
-    let marker = replica.look(0, |view| raft_store_core::Read::marker::<NotBefore>(view, &1));
+    let marker = replica.with_view(0, |view| raft_store_core::Read::marker::<NotBefore>(view, &1));
     assert_eq!(marker, Some(Revision(1)));
 }
 
 #[test]
-fn a_resend_after_the_deadline_still_says_how_the_first_ended() {
+fn resend_after_the_deadline_still_returns_the_first_verdict() {
     let mut replica = Replica::new();
-    let entry = replica.entry(1, 1_000, 1_500, create);
-    replica.apply_one(&stamped(&entry, 1_000));
-    assert_eq!(replica.apply_one(&stamped(&entry, 60_000)).verdict, Verdict::Committed);
+    let entry = replica.build_entry(1, 1_000, 1_500, create);
+    replica.apply_one(&with_stamp(&entry, 1_000));
+    assert_eq!(replica.apply_one(&with_stamp(&entry, 60_000)).verdict, ApplyVerdict::Committed);
 }
 
 #[test]
 fn a_conflict_is_remembered_although_the_guards_would_hold_again() {
     let mut replica = Replica::new();
-    let late = replica.entry(1, 1_000, 9_000, create);
+    let late = replica.build_entry(1, 1_000, 9_000, create);
     replica.commit(2, 1_000, create);
-    let lost = replica.apply_one(&stamped(&late, 1_000)).verdict;
-    assert!(matches!(lost, Verdict::Conflict(_)));
+    let lost = replica.apply_one(&with_stamp(&late, 1_000)).verdict;
+    assert!(matches!(lost, ApplyVerdict::Conflict(_)));
     replica.commit(3, 1_000, |tx| tx.delete::<Accounts>(&key(1)));
-    let again = replica.apply_one(&stamped(&late, 1_000));
+    let again = replica.apply_one(&with_stamp(&late, 1_000));
     assert_eq!((again.verdict, again.duplicate), (lost, true));
 }
 
 #[test]
 fn a_resend_within_one_batch_is_recognised() {
     let mut replica = Replica::new();
-    let entry = replica.entry(1, 1_000, 9_000, touch);
-    let entry = Some(stamped(&entry, 1_000));
+    let entry = replica.build_entry(1, 1_000, 9_000, touch);
+    let entry = Some(with_stamp(&entry, 1_000));
     let applied = replica.apply(&[entry.clone(), None, entry]).unwrap();
     assert!(applied[2].as_ref().is_some_and(|applied| applied.duplicate && applied.index == Revision(1)));
 }
 
 #[test]
-fn an_attempt_is_late_after_its_deadline_and_stays_so() {
+fn attempt_past_its_deadline_stays_late() {
     let mut replica = Replica::new();
-    let entry = replica.entry(1, 1_000, 1_500, touch);
-    assert_eq!(replica.apply_one(&stamped(&entry, 1_501)).verdict, Verdict::Late);
+    let entry = replica.build_entry(1, 1_000, 1_500, touch);
+    assert_eq!(replica.apply_one(&with_stamp(&entry, 1_501)).verdict, ApplyVerdict::Late);
     // A new leader may repeat the last timestamp, but time never runs backwards.
-    assert_eq!(replica.apply_one(&stamped(&entry, 1_400)).verdict, Verdict::Late);
-    let other = replica.entry(2, 1_000, 1_500, touch);
-    assert_eq!(replica.apply_one(&stamped(&other, 1_400)).verdict, Verdict::Late);
+    assert_eq!(replica.apply_one(&with_stamp(&entry, 1_400)).verdict, ApplyVerdict::Late);
+    let other = replica.build_entry(2, 1_000, 1_500, touch);
+    assert_eq!(replica.apply_one(&with_stamp(&other, 1_400)).verdict, ApplyVerdict::Late);
     assert_eq!(replica.position.clock, Timestamp(1_501));
-    let just = replica.entry(3, 1_000, 1_501, touch);
-    assert_eq!(replica.apply_one(&stamped(&just, 1_501)).verdict, Verdict::Committed);
+    let just = replica.build_entry(3, 1_000, 1_501, touch);
+    assert_eq!(replica.apply_one(&with_stamp(&just, 1_501)).verdict, ApplyVerdict::Committed);
 }
 
 #[test]
-fn outcomes_are_forgotten_after_their_time_and_alike_on_every_replica() {
+fn outcomes_are_purged_after_retention_identically_on_every_replica() {
     let count = 3 * OUTCOME_PURGE_STEP as u64;
     let write = |number: u64| {
         move |tx: &mut Tx<'_>| tx.put_blind::<LastUses>(&u8::try_from(number % 9).unwrap(), &LastUse { at: number })
@@ -82,8 +82,8 @@ fn outcomes_are_forgotten_after_their_time_and_alike_on_every_replica() {
     let mut steady = Replica::new();
     let mut log = Vec::new();
     let mut at = |number: u64, stamp: u64, deadline: u64| {
-        let entry = steady.entry(number, 0, deadline, write(number));
-        log.push(Some(stamped(&entry, stamp)));
+        let entry = steady.build_entry(number, 0, deadline, write(number));
+        log.push(Some(with_stamp(&entry, stamp)));
         steady.apply(&log[log.len() - 1..]).unwrap().remove(0).unwrap()
     };
     for number in 0..count {
@@ -93,7 +93,7 @@ fn outcomes_are_forgotten_after_their_time_and_alike_on_every_replica() {
     assert!(at(0, kept, 30_000).duplicate, "remembered for the whole of its time");
     at(count, kept + 1, u64::MAX);
     let again = at(0, kept + 2, 30_000);
-    assert_eq!((again.verdict, again.duplicate), (Verdict::Late, false), "forgotten, and too late to do harm");
+    assert_eq!((again.verdict, again.duplicate), (ApplyVerdict::Late, false), "forgotten, and too late to do harm");
     for number in count + 1..count + 9 {
         at(number, 10 * kept + number, u64::MAX);
     }

@@ -3,16 +3,16 @@
 
 use data_encoding::HEXLOWER;
 use prost::Message;
-use raft_store_core::apply::{Position, Verdict};
-use raft_store_core::audit::{self, Head};
+use raft_store_core::apply::{ApplyPosition, ApplyVerdict};
+use raft_store_core::audit::{self, ChainHead};
 use raft_store_core::layout;
 use raft_store_core::wire::{
-    At, AuditErase, AuditEvent, AuditPrune, DeleteIf, Entry, Guard, IndexPut, Mutation, OutcomeRecord, Put, guard,
+    KeyRevision, AuditErase, AuditEvent, AuditPrune, DeleteIf, TxEntry, Guard, IndexPut, Mutation, OutcomeRecord, Put, guard,
     mutation,
 };
-use raft_store_core::{IndexId, Key, Keyspace, Level, MarkerId, Revision, SetId, TableId, Timestamp, Tx, kv};
+use raft_store_core::{IndexId, Key, Keyspace, ClusterLevel, MarkerId, Revision, SetId, TableId, Timestamp, Tx, kv};
 
-use crate::replica::{Replica, stamped};
+use crate::replica::{Replica, with_stamp};
 use crate::tables::{Account, Accounts, LastUse, LastUses, NotBefore, account, key};
 
 const GOLDEN: &str = include_str!("golden.txt");
@@ -22,11 +22,11 @@ fn assert_golden(name: &str, bytes: &[u8]) {
     assert!(GOLDEN.lines().any(|golden| golden == line), "not in golden.txt:\n{line}");
 }
 
-fn entry() -> Entry {
+fn entry() -> TxEntry {
     let row = layout::row_key(TableId(900), b"k");
     let index = layout::index_key(IndexId(901), b"i");
     let guards = [
-        guard::Kind::Unchanged(At { key: row.clone(), revision: 300 }),
+        guard::Kind::Unchanged(KeyRevision { key: row.clone(), revision: 300 }),
         guard::Kind::Absent(index.clone()),
         guard::Kind::Before(1_700_000_000_000),
         guard::Kind::NotBefore(1_600_000_000_000),
@@ -36,7 +36,7 @@ fn entry() -> Entry {
     let mutations = [
         mutation::Kind::Put(Put { key: row.clone(), fields: b"fields".to_vec(), expires_ms: 1_700_000_000_000 }),
         mutation::Kind::Delete(row),
-        mutation::Kind::IndexPut(IndexPut { key: index.clone(), of: b"k".to_vec() }),
+        mutation::Kind::IndexPut(IndexPut { key: index.clone(), record_key: b"k".to_vec() }),
         mutation::Kind::IndexDelete(index),
         mutation::Kind::Touch(layout::epoch_key(SetId(902), b"p")),
         mutation::Kind::DeleteIf(gone),
@@ -49,7 +49,7 @@ fn entry() -> Entry {
         }),
         mutation::Kind::AuditErase(AuditErase { chain: "r".to_owned(), number: 300 }),
     ];
-    Entry {
+    TxEntry {
         attempt: (0..16).collect(),
         deadline_ms: 1_700_000_005_000,
         level: 1,
@@ -94,7 +94,7 @@ fn entries() {
     assert_golden("mutation.forget", &forget.encode_to_vec());
     let bytes = entry.encode_to_vec();
     assert_golden("entry", &bytes);
-    assert_eq!(Entry::decode(bytes.as_slice()).unwrap(), entry);
+    assert_eq!(TxEntry::decode(bytes.as_slice()).unwrap(), entry);
 }
 
 #[test]
@@ -108,18 +108,18 @@ fn outcomes() {
 fn verdicts_as_apply_writes_them() {
     let mut replica = Replica::new();
     let create = |tx: &mut Tx<'_>| tx.insert::<Accounts>(key(1), Account { expires_ms: Some(1_500), ..account("a") });
-    let stale = replica.entry(2, 1_000, 9_000, create);
-    let late = replica.entry(3, 1_000, 1_001, create);
+    let stale = replica.build_entry(2, 1_000, 9_000, create);
+    let late = replica.build_entry(3, 1_000, 1_001, create);
     replica.commit(1, 1_000, create).0.unwrap();
-    let reader = replica.entry(4, 1_100, 9_000, |tx| raft_store_core::Read::get::<Accounts>(tx, &key(1)));
-    let other_level = Entry { level: 9, ..reader.clone() };
+    let reader = replica.build_entry(4, 1_100, 9_000, |tx| raft_store_core::Read::get::<Accounts>(tx, &key(1)));
+    let other_level = TxEntry { level: 9, ..reader.clone() };
     let verdicts = [
-        replica.apply_one(&stamped(&stale, 1_000)).verdict,
-        replica.apply_one(&stamped(&late, 1_600)).verdict,
-        replica.apply_one(&stamped(&Entry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
-        replica.apply_one(&stamped(&reader, 1_600)).verdict,
+        replica.apply_one(&with_stamp(&stale, 1_000)).verdict,
+        replica.apply_one(&with_stamp(&late, 1_600)).verdict,
+        replica.apply_one(&with_stamp(&TxEntry { attempt: vec![5; 16], ..other_level }, 1_600)).verdict,
+        replica.apply_one(&with_stamp(&reader, 1_600)).verdict,
     ];
-    assert!(matches!(verdicts, [Verdict::Conflict(_), Verdict::Late, Verdict::LevelChanged, Verdict::TimeGuard]));
+    assert!(matches!(verdicts, [ApplyVerdict::Conflict(_), ApplyVerdict::Late, ApplyVerdict::LevelChanged, ApplyVerdict::TimeGuard]));
     for (space, key, value) in replica.kv.dump() {
         if space == Keyspace::Outcomes {
             assert_golden(&format!("stored.{}", HEXLOWER.encode(&key)), &value);
@@ -146,8 +146,8 @@ fn values() {
     assert_golden("value.row", &layout::row_value(Revision(258), Some(Timestamp(0x0304)), b"fields"));
     assert_golden("value.row_without_expiry", &layout::row_value(Revision(258), None, b"fields"));
     assert_golden("value.index", &layout::index_value(Revision(258), b"k"));
-    let digest = |stamp, body: &[u8]| audit::digest(Timestamp(stamp), audit::body_digest(body));
-    let head = Head::EMPTY.extend(Revision(1), digest(3, b"one")).extend(Revision(258), digest(4, b"event"));
+    let digest = |stamp, body: &[u8]| audit::event_digest(Timestamp(stamp), audit::body_digest(body));
+    let head = ChainHead::EMPTY.extend(Revision(1), digest(3, b"one")).extend(Revision(258), digest(4, b"event"));
     let event = audit::StoredEvent {
         number: 2,
         index: Revision(258),
@@ -158,8 +158,8 @@ fn values() {
     };
     assert_golden("value.audit_event", &event.to_value());
     assert_golden("audit.digest", &head.digest);
-    let position = Position { applied: Revision(258), clock: Timestamp(0x0304), level: Level(1) };
-    let kv::Write::Set(Keyspace::State, key, Some(value)) = position.write() else { unreachable!() };
+    let position = ApplyPosition { applied: Revision(258), clock: Timestamp(0x0304), level: ClusterLevel(1) };
+    let kv::WriteOp::Set(Keyspace::State, key, Some(value)) = position.to_write_op() else { unreachable!() };
     assert_golden(&format!("value.position.{}", HEXLOWER.encode(&key)), &value);
 }
 
@@ -179,7 +179,7 @@ fn a_whole_state() {
         tx.insert::<Accounts>(key(1), row)?.unwrap();
         tx.put_blind::<LastUses>(&2, &LastUse { at: 3 })?;
         tx.touch::<NotBefore>(&4);
-        tx.audit(&raft_store_core::Chain::Cluster, raft_store_core::Event(b"made".to_vec()));
+        tx.audit(&raft_store_core::AuditChain::Cluster, raft_store_core::EncodedEvent(b"made".to_vec()));
         Ok(())
     });
     let dump = replica.kv.dump();

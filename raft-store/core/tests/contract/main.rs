@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod audit;
 #[cfg(test)]
-mod bounds;
+mod limits;
 #[cfg(test)]
 mod consistency;
 #[cfg(test)]

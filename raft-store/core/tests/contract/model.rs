@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Index, Table};
+use raft_store_core::{AbortError, Index, Table};
 
-use crate::script::{Row, Script, Seen, Subject, run};
+use crate::script::{AccountRow, Script, Observation, ScriptTarget, run_script};
 use crate::tables::{Account, Accounts, ByAlias, ByEmail, key};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,10 +19,10 @@ pub(crate) struct Model {
 
 impl Model {
     /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `stamp`.
-    pub(crate) fn commit(&mut self, script: &Script, now: u64, stamp: u64, index: u64) -> Vec<Seen> {
+    pub(crate) fn commit(&mut self, script: &Script, now: u64, stamp: u64, index: u64) -> Vec<Observation> {
         self.now = now;
         self.stamp = stamp;
-        let seen = run(self, script).unwrap();
+        let observations = run_script(self, script).unwrap();
         let accounts = self.accounts.values_mut().map(|(_, revision)| revision);
         let uses = self.uses.values_mut().map(|(_, revision)| revision);
         for revision in accounts.chain(uses).filter(|revision| **revision == u64::MAX) {
@@ -34,22 +34,22 @@ impl Model {
         for event in self.events.iter_mut().filter(|event| event.0 == 0) {
             event.0 = index;
         }
-        seen
+        observations
     }
 
     /// Runs a script and discards its writes.
-    pub(crate) fn answer(&self, script: &Script, now: u64) -> Vec<Seen> {
+    pub(crate) fn run_read_only(&self, script: &Script, now: u64) -> Vec<Observation> {
         self.clone().commit(script, now, now, u64::MAX)
     }
 
     /// Returns the records that a reader sees at `now`.
-    pub(crate) fn visible(&self, now: u64) -> Vec<Row> {
-        Self { stamp: now, ..self.clone() }.live().collect()
+    pub(crate) fn visible_rows(&self, now: u64) -> Vec<AccountRow> {
+        Self { stamp: now, ..self.clone() }.live_rows().collect()
     }
 
     /// Returns the live records. Expiry is checked at the commit timestamp for other transactions' records, and at the
     /// evaluation time for this transaction's own.
-    fn live(&self) -> impl Iterator<Item = Row> + '_ {
+    fn live_rows(&self) -> impl Iterator<Item = AccountRow> + '_ {
         let at = |revision| if revision == u64::MAX { self.now } else { self.stamp };
         let live = self
             .accounts
@@ -59,44 +59,44 @@ impl Model {
     }
 }
 
-impl Subject for Model {
+impl ScriptTarget for Model {
     fn now(&self) -> u64 {
         self.now
     }
-    fn get(&self, number: u8) -> Result<Option<Row>, Abort> {
-        Ok(self.live().find(|row| row.0.1 == number))
+    fn get(&self, number: u8) -> Result<Option<AccountRow>, AbortError> {
+        Ok(self.live_rows().find(|row| row.0.1 == number))
     }
-    fn find_email(&self, email: &str) -> Result<Option<Row>, Abort> {
-        Ok(self.live().find(|row| !email.is_empty() && row.1.email == email))
+    fn find_email(&self, email: &str) -> Result<Option<AccountRow>, AbortError> {
+        Ok(self.live_rows().find(|row| !email.is_empty() && row.1.email == email))
     }
-    fn find_alias(&self, alias: &str) -> Result<Option<Row>, Abort> {
-        Ok(self.live().find(|row| row.1.aliases.iter().any(|its| its == alias)))
+    fn find_alias(&self, alias: &str) -> Result<Option<AccountRow>, AbortError> {
+        Ok(self.live_rows().find(|row| row.1.aliases.iter().any(|its| its == alias)))
     }
-    fn in_realm(&self) -> Result<Vec<Row>, Abort> {
-        Ok(self.live().collect())
+    fn in_realm(&self) -> Result<Vec<AccountRow>, AbortError> {
+        Ok(self.live_rows().collect())
     }
-    fn in_group(&self, group: u32) -> Result<Vec<Row>, Abort> {
-        Ok(self.live().filter(|row| row.1.group == group).collect())
+    fn in_group(&self, group: u32) -> Result<Vec<AccountRow>, AbortError> {
+        Ok(self.live_rows().filter(|row| row.1.group == group).collect())
     }
-    fn aliased(&self) -> Result<Vec<Row>, Abort> {
-        let mut rows: Vec<Row> = self.live().filter(|row| !row.1.aliases.is_empty()).collect();
+    fn aliased(&self) -> Result<Vec<AccountRow>, AbortError> {
+        let mut rows: Vec<AccountRow> = self.live_rows().filter(|row| !row.1.aliases.is_empty()).collect();
         rows.sort_by_key(|row| row.1.aliases.iter().min().cloned());
         Ok(rows)
     }
-    fn marker(&self, number: u8) -> Result<Option<u64>, Abort> {
+    fn marker(&self, number: u8) -> Result<Option<u64>, AbortError> {
         Ok(self.markers.get(&number).copied())
     }
-    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, Abort> {
+    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError> {
         Ok(self.uses.get(&number).copied())
     }
-    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort> {
+    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
         if self.get(number)?.is_some() {
             return Ok(Err(Accounts::NAME));
         }
         self.put(number, row)
     }
-    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort> {
-        let other = |held: Option<Row>| held.is_some_and(|held| held.0.1 != number);
+    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
+        let other = |held: Option<AccountRow>| held.is_some_and(|held| held.0.1 != number);
         if other(self.find_email(&row.email)?) {
             return Ok(Err(ByEmail::NAME));
         }
@@ -113,12 +113,12 @@ impl Subject for Model {
         self.accounts.insert(number, (row, u64::MAX));
         Ok(Ok(()))
     }
-    fn delete(&mut self, number: u8) -> Result<bool, Abort> {
+    fn delete(&mut self, number: u8) -> Result<bool, AbortError> {
         let live = self.get(number)?.is_some();
         self.accounts.remove(&number);
         Ok(live)
     }
-    fn use_now(&mut self, number: u8, at: u64) -> Result<(), Abort> {
+    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError> {
         self.uses.insert(number, (at, u64::MAX));
         Ok(())
     }

@@ -2,21 +2,21 @@
 
 use raft_store_core::apply::Overlay;
 use raft_store_core::memory::{MemoryKv, PlainSealer};
-use raft_store_core::{Abort, Batch, Keyspace, Kv, Read, ReadKv, Revision, Sealer, Tx, kv::Write};
+use raft_store_core::{AbortError, Batch, Keyspace, Kv, Read, ReadKv, Revision, Sealer, Tx, kv::WriteOp};
 
 use crate::replica::Replica;
 use crate::tables::{
-    Account, Accounts, Aliased, ByAlias, ByEmail, ByGroup, InGroup, InRealm, NotBefore, REALM, account, key,
+    Account, Accounts, AccountsWithAlias, ByAlias, ByEmail, ByGroup, InGroup, InRealm, NotBefore, REALM, account, key,
 };
 
-fn emails<T: Read>(of: &T) -> Result<Vec<String>, Abort> {
-    Ok(of.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(|it| it.row.email).collect())
+fn emails<T: Read>(read: &T) -> Result<Vec<String>, AbortError> {
+    Ok(read.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(|it| it.row.email).collect())
 }
 
 #[test]
 fn an_overlay_reads_its_batch() {
     let kv = MemoryKv::default();
-    let set = |key: &[u8], value: &[u8]| Write::Set(Keyspace::State, key.to_vec(), Some(value.to_vec()));
+    let set = |key: &[u8], value: &[u8]| WriteOp::Set(Keyspace::State, key.to_vec(), Some(value.to_vec()));
     kv.write(Batch { writes: vec![set(b"a", b"1"), set(b"b", b"2")] }).unwrap();
     let snapshot = kv.snapshot();
     let mut overlay = Overlay::new(&snapshot);
@@ -57,12 +57,12 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
         emails(tx)
     });
     assert_eq!(inside, ["a", "D", "e", "f"]);
-    assert_eq!(replica.look(0, |view| emails(view)), inside);
+    assert_eq!(replica.with_view(0, |view| emails(view)), inside);
 }
 
 /// Compares every pair among these revisions: an old and a new row, an old and a new marker, and the epoch of the rows'
 /// set.
-fn revision_order(read: &impl Read) -> Result<Vec<std::cmp::Ordering>, Abort> {
+fn revision_order(read: &impl Read) -> Result<Vec<std::cmp::Ordering>, AbortError> {
     let mut revisions = vec![read.epoch::<InRealm>(&(REALM.to_owned(),))?];
     for number in [1, 2] {
         revisions.push(read.get::<Accounts>(&key(number))?.map(|stored| stored.revision));
@@ -84,11 +84,11 @@ fn revisions_compare_the_same_inside_a_transaction_as_after_its_commit() {
         write(tx, 2)?;
         revision_order(tx)
     });
-    assert_eq!(replica.look(0, |view| revision_order(view)), inside);
+    assert_eq!(replica.with_view(0, |view| revision_order(view)), inside);
 }
 
 #[test]
-fn a_marker_touched_here_is_newer_than_anything_issued() {
+fn marker_touched_in_this_transaction_is_newer_than_anything_issued() {
     let mut replica = Replica::new();
     replica.commit(1, 1_000, |tx| {
         tx.touch::<NotBefore>(&1);
@@ -100,7 +100,7 @@ fn a_marker_touched_here_is_newer_than_anything_issued() {
         tx.marker::<NotBefore>(&1)
     });
     assert_eq!(marker, Some(Revision::UNCOMMITTED));
-    assert_eq!(replica.look(0, |view| view.marker::<NotBefore>(&1)), Some(applied.index));
+    assert_eq!(replica.with_view(0, |view| view.marker::<NotBefore>(&1)), Some(applied.index));
 }
 
 #[test]
@@ -110,18 +110,18 @@ fn a_record_under_several_keys_of_an_index_is_listed_once() {
     let realm = (REALM.to_owned(),);
     let (inside, _) = replica.commit(1, 1_000, |tx| {
         tx.insert::<Accounts>(key(1), row)?.unwrap();
-        Ok(tx.all::<Aliased>(&realm)?.len())
+        Ok(tx.all::<AccountsWithAlias>(&realm)?.len())
     });
-    let (again, _) = replica.commit(2, 1_000, |tx| Ok(tx.all::<Aliased>(&realm)?.len()));
+    let (again, _) = replica.commit(2, 1_000, |tx| Ok(tx.all::<AccountsWithAlias>(&realm)?.len()));
     assert_eq!((inside, again), (1, 1));
-    assert_eq!(replica.look(0, |view| view.all::<Aliased>(&realm)).len(), 1);
-    assert_eq!(replica.look(0, |view| view.count_bound::<Aliased>(&realm)), 1);
-    assert_eq!(replica.look(0, |view| view.scan_index::<ByAlias>(&realm)).len(), 1);
-    assert_eq!(replica.look(0, |view| view.scan_index::<ByGroup>(&(REALM.to_owned(), 1u32))).len(), 0);
+    assert_eq!(replica.with_view(0, |view| view.all::<AccountsWithAlias>(&realm)).len(), 1);
+    assert_eq!(replica.with_view(0, |view| view.count_bound::<AccountsWithAlias>(&realm)), 1);
+    assert_eq!(replica.with_view(0, |view| view.scan_index::<ByAlias>(&realm)).len(), 1);
+    assert_eq!(replica.with_view(0, |view| view.scan_index::<ByGroup>(&(REALM.to_owned(), 1u32))).len(), 0);
 }
 
 #[test]
-fn a_listing_goes_on_after_its_cursor_and_never_into_another_realm() {
+fn listing_continues_after_its_cursor_and_stays_in_its_realm() {
     let mut replica = Replica::new();
     replica.commit(1, 1_000, |tx| {
         for (realm, number) in [("q", 1), ("r", 1), ("r", 2), ("r", 3), ("s", 1)] {
@@ -131,7 +131,7 @@ fn a_listing_goes_on_after_its_cursor_and_never_into_another_realm() {
     });
     let page = |after: Option<(&str, u8)>, limit: usize| {
         let after = after.map(|(realm, number)| (realm.to_owned(), number));
-        let rows = replica.look(0, |view| view.scan::<Accounts>(&(REALM.to_owned(),), after.as_ref(), limit));
+        let rows = replica.with_view(0, |view| view.scan::<Accounts>(&(REALM.to_owned(),), after.as_ref(), limit));
         rows.into_iter().map(|it| format!("{}{}", it.key.0, it.key.1)).collect::<Vec<_>>()
     };
     assert_eq!(page(None, 2), ["r1", "r2"]);
@@ -143,7 +143,7 @@ fn a_listing_goes_on_after_its_cursor_and_never_into_another_realm() {
 }
 
 #[test]
-fn a_listing_by_index_goes_on_after_its_cursor_and_passes_over_expired_records() {
+fn index_listing_continues_after_its_cursor_and_skips_expired_records() {
     let mut replica = Replica::new();
     replica.commit(1, 1_000, |tx| {
         for (realm, number, group) in [("q", 1, 1), ("r", 1, 3), ("r", 2, 2), ("r", 3, 2), ("r", 4, 1), ("s", 1, 1)] {
@@ -157,7 +157,7 @@ fn a_listing_by_index_goes_on_after_its_cursor_and_passes_over_expired_records()
         let after = after.map(|(realm, group, number)| ((realm.to_owned(), group), (realm.to_owned(), number)));
         let after = after.as_ref().map(|(found_by, record)| (found_by, record));
         let realm = (REALM.to_owned(),);
-        let rows = replica.look(2_000, |view| view.page_index::<ByGroup>(&realm, after, limit));
+        let rows = replica.with_view(2_000, |view| view.page_index::<ByGroup>(&realm, after, limit));
         rows.into_iter().map(|it| it.key.1).collect::<Vec<_>>()
     };
     assert_eq!(page(None, 9), [2, 3, 1], "in the order of the index");
@@ -171,7 +171,7 @@ fn a_listing_by_index_goes_on_after_its_cursor_and_passes_over_expired_records()
 }
 
 #[test]
-fn a_listing_passes_over_expired_records() {
+fn listing_skips_expired_records() {
     let mut replica = Replica::new();
     replica.commit(1, 1_000, |tx| {
         for number in 0..100 {
@@ -180,7 +180,7 @@ fn a_listing_passes_over_expired_records() {
         }
         Ok(())
     });
-    let rows = replica.look(2_000, |view| view.scan::<Accounts>(&(REALM.to_owned(),), None, 5));
+    let rows = replica.with_view(2_000, |view| view.scan::<Accounts>(&(REALM.to_owned(),), None, 5));
     assert_eq!(rows.iter().map(|it| it.key.1).collect::<Vec<_>>(), [99]);
 }
 

@@ -1,16 +1,16 @@
 //! A test replica: a state, its recorded outcomes, and apply.
 
 use prost::Message;
-use raft_store_core::apply::{Applied, Fatal, Overlay, Position, apply};
+use raft_store_core::apply::{AppliedEntry, FatalApplyError, Overlay, ApplyPosition, apply};
 use raft_store_core::memory::{MemoryKv, MemorySnapshot, PlainSealer};
 use raft_store_core::outcomes::Outcomes;
-use raft_store_core::{Abort, AttemptId, Kv, Revision, Timestamp, Tx, View, wire};
+use raft_store_core::{AbortError, AttemptId, Kv, Revision, Timestamp, Tx, View, wire};
 
 #[derive(Default)]
 pub(crate) struct Replica {
     pub(crate) kv: MemoryKv,
     pub(crate) outcomes: Outcomes,
-    pub(crate) position: Position,
+    pub(crate) position: ApplyPosition,
 }
 
 impl Replica {
@@ -22,13 +22,13 @@ impl Replica {
     pub(crate) fn open(kv: MemoryKv) -> Self {
         let snapshot = kv.snapshot();
         let outcomes = Outcomes::load(&snapshot).unwrap();
-        let position = Position::read(&snapshot).unwrap();
+        let position = ApplyPosition::read(&snapshot).unwrap();
         Self { kv, outcomes, position }
     }
 
     /// Applies entries as one batch, starting after the last applied index. `None` represents one of Raft's own
     /// entries.
-    pub(crate) fn apply(&mut self, entries: &[Option<wire::Entry>]) -> Result<Vec<Option<Applied>>, Fatal> {
+    pub(crate) fn apply(&mut self, entries: &[Option<wire::TxEntry>]) -> Result<Vec<Option<AppliedEntry>>, FatalApplyError> {
         if entries.is_empty() {
             return Ok(Vec::new());
         }
@@ -45,7 +45,7 @@ impl Replica {
                 Some(entry) => Some(apply(&mut overlay, &mut self.outcomes, &mut self.position, index, entry)?),
             });
         }
-        overlay.push(self.position.write());
+        overlay.push(self.position.to_write_op());
         let batch = overlay.into_batch();
         drop(snapshot);
         self.kv.write(batch)?;
@@ -53,7 +53,7 @@ impl Replica {
     }
 
     /// Applies one entry, which must be supported.
-    pub(crate) fn apply_one(&mut self, entry: &wire::Entry) -> Applied {
+    pub(crate) fn apply_one(&mut self, entry: &wire::TxEntry) -> AppliedEntry {
         self.apply(&[Some(entry.clone())]).unwrap().remove(0).unwrap()
     }
 
@@ -67,28 +67,28 @@ impl Replica {
         number: u64,
         now: u64,
         deadline: u64,
-        f: impl FnOnce(&mut Tx<'_>) -> Result<A, Abort>,
-    ) -> Result<(A, wire::Entry), Abort> {
+        f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
+    ) -> Result<(A, wire::TxEntry), AbortError> {
         let snapshot = self.kv.snapshot();
         let mut tx = Tx::new(View::open(&snapshot, &PlainSealer, Timestamp(now))?);
-        let answer = f(&mut tx)?;
+        let result = f(&mut tx)?;
         let entry = tx.finish(attempt(number), Timestamp(deadline))?;
-        Ok((answer, wire::Entry::decode(entry.encode_to_vec().as_slice()).unwrap()))
+        Ok((result, wire::TxEntry::decode(entry.encode_to_vec().as_slice()).unwrap()))
     }
 
     /// Returns the entry from an evaluation that must succeed.
-    pub(crate) fn entry<A>(
+    pub(crate) fn build_entry<A>(
         &self,
         number: u64,
         now: u64,
         deadline: u64,
-        f: impl FnOnce(&mut Tx<'_>) -> Result<A, Abort>,
-    ) -> wire::Entry {
+        f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
+    ) -> wire::TxEntry {
         self.evaluate(number, now, deadline, f).unwrap().1
     }
 
     /// Reads the current state.
-    pub(crate) fn look<A>(&self, now: u64, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> A {
+    pub(crate) fn with_view<A>(&self, now: u64, f: impl FnOnce(&View<'_>) -> Result<A, AbortError>) -> A {
         let snapshot = self.kv.snapshot();
         f(&View::open(&snapshot, &PlainSealer, Timestamp(now)).unwrap()).unwrap()
     }
@@ -98,12 +98,12 @@ impl Replica {
         &mut self,
         number: u64,
         now: u64,
-        f: impl FnOnce(&mut Tx<'_>) -> Result<A, Abort>,
-    ) -> (A, Applied) {
-        let (answer, mut entry) = self.evaluate(number, now, now + 5_000, f).unwrap();
+        f: impl FnOnce(&mut Tx<'_>) -> Result<A, AbortError>,
+    ) -> (A, AppliedEntry) {
+        let (result, mut entry) = self.evaluate(number, now, now + 5_000, f).unwrap();
         entry.stamp_ms = now;
         let applied = self.apply_one(&entry);
-        (answer, applied)
+        (result, applied)
     }
 }
 
@@ -113,6 +113,6 @@ pub(crate) fn attempt(number: u64) -> AttemptId {
     AttemptId(id)
 }
 
-pub(crate) fn stamped(entry: &wire::Entry, stamp: u64) -> wire::Entry {
-    wire::Entry { stamp_ms: stamp, ..entry.clone() }
+pub(crate) fn with_stamp(entry: &wire::TxEntry, stamp: u64) -> wire::TxEntry {
+    wire::TxEntry { stamp_ms: stamp, ..entry.clone() }
 }

@@ -1,16 +1,16 @@
 //! Transactions as data, so that the store and the sequential model can run the same one.
 
 use proptest::prelude::*;
-use raft_store_core::{Abort, Chain, Event, Read, Stored, Tx};
+use raft_store_core::{AbortError, AuditChain, EncodedEvent, Read, StoredRecord, Tx};
 
 use crate::tables::{
-    Account, AccountKey, Accounts, Aliased, ByAlias, ByEmail, InGroup, InRealm, LastUse, LastUses, NotBefore, REALM,
+    Account, AccountKey, Accounts, AccountsWithAlias, ByAlias, ByEmail, InGroup, InRealm, LastUse, LastUses, NotBefore, REALM,
     key,
 };
 
 /// The fields of a new record. It expires `ttl` ms after the evaluation's `now`.
 #[derive(Clone, Debug)]
-pub(crate) struct Draft {
+pub(crate) struct AccountDraft {
     pub(crate) email: u8,
     pub(crate) group: u8,
     pub(crate) aliases: Vec<u8>,
@@ -28,8 +28,8 @@ pub(crate) enum Command {
     AllAliased,
     Marker(u8),
     LastUse(u8),
-    Insert(u8, Draft),
-    Put(u8, Draft),
+    Insert(u8, AccountDraft),
+    Put(u8, AccountDraft),
     Delete(u8),
     /// Transfers money between two accounts if both exist, so the writes depend on the reads.
     Pay(u8, u8),
@@ -38,7 +38,7 @@ pub(crate) enum Command {
     /// Deletes the account with this email address.
     DeleteByEmail(u8),
     /// Inserts only while the group is empty: the classic phantom read.
-    FirstOfGroup(u8, Draft),
+    FirstOfGroup(u8, AccountDraft),
     Use(u8, u8),
     Touch(u8),
     Audit(u8),
@@ -48,35 +48,35 @@ pub(crate) type Script = Vec<Command>;
 
 /// The result that a command observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Seen {
-    Account(Option<Row>),
-    Accounts(Vec<Row>),
+pub(crate) enum Observation {
+    Account(Option<AccountRow>),
+    Accounts(Vec<AccountRow>),
     /// `u64::MAX`: touched by this transaction.
     Marker(Option<u64>),
     LastUse(Option<(u64, u64)>),
-    Wrote(Result<(), &'static str>),
+    Write(Result<(), &'static str>),
     Deleted(bool),
     Nothing,
 }
 
 /// Key, fields and revision (`u64::MAX` for the transaction's own write).
-pub(crate) type Row = (AccountKey, Account, u64);
+pub(crate) type AccountRow = (AccountKey, Account, u64);
 
 /// The operations that a script needs from the store or model it runs on.
-pub(crate) trait Subject {
+pub(crate) trait ScriptTarget {
     fn now(&self) -> u64;
-    fn get(&self, number: u8) -> Result<Option<Row>, Abort>;
-    fn find_email(&self, email: &str) -> Result<Option<Row>, Abort>;
-    fn find_alias(&self, alias: &str) -> Result<Option<Row>, Abort>;
-    fn in_realm(&self) -> Result<Vec<Row>, Abort>;
-    fn in_group(&self, group: u32) -> Result<Vec<Row>, Abort>;
-    fn aliased(&self) -> Result<Vec<Row>, Abort>;
-    fn marker(&self, number: u8) -> Result<Option<u64>, Abort>;
-    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, Abort>;
-    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort>;
-    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort>;
-    fn delete(&mut self, number: u8) -> Result<bool, Abort>;
-    fn use_now(&mut self, number: u8, at: u64) -> Result<(), Abort>;
+    fn get(&self, number: u8) -> Result<Option<AccountRow>, AbortError>;
+    fn find_email(&self, email: &str) -> Result<Option<AccountRow>, AbortError>;
+    fn find_alias(&self, alias: &str) -> Result<Option<AccountRow>, AbortError>;
+    fn in_realm(&self) -> Result<Vec<AccountRow>, AbortError>;
+    fn in_group(&self, group: u32) -> Result<Vec<AccountRow>, AbortError>;
+    fn aliased(&self) -> Result<Vec<AccountRow>, AbortError>;
+    fn marker(&self, number: u8) -> Result<Option<u64>, AbortError>;
+    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError>;
+    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError>;
+    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError>;
+    fn delete(&mut self, number: u8) -> Result<bool, AbortError>;
+    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError>;
     fn touch(&mut self, number: u8);
     fn audit(&mut self, event: u8);
 }
@@ -86,7 +86,7 @@ fn name(number: u8) -> String {
     ["", "a", "a\0", "a\u{1}", "b"].get(usize::from(number)).map_or_else(|| format!("n{number}"), |it| (*it).to_owned())
 }
 
-fn account(draft: &Draft, now: u64) -> Account {
+fn account(draft: &AccountDraft, now: u64) -> Account {
     let mut aliases: Vec<String> = draft.aliases.iter().map(|alias| name(*alias)).collect();
     aliases.dedup();
     Account {
@@ -98,118 +98,118 @@ fn account(draft: &Draft, now: u64) -> Account {
     }
 }
 
-pub(crate) fn run<S: Subject>(on: &mut S, script: &[Command]) -> Result<Vec<Seen>, Abort> {
-    script.iter().map(|command| step(on, command)).collect()
+pub(crate) fn run_script<S: ScriptTarget>(target: &mut S, script: &[Command]) -> Result<Vec<Observation>, AbortError> {
+    script.iter().map(|command| run_command(target, command)).collect()
 }
 
-fn step<S: Subject>(on: &mut S, command: &Command) -> Result<Seen, Abort> {
-    let now = on.now();
+fn run_command<S: ScriptTarget>(target: &mut S, command: &Command) -> Result<Observation, AbortError> {
+    let now = target.now();
     Ok(match command {
-        Command::Get(number) => Seen::Account(on.get(*number)?),
-        Command::FindEmail(email) => Seen::Account(on.find_email(&name(*email))?),
-        Command::FindAlias(alias) => Seen::Account(on.find_alias(&name(*alias))?),
-        Command::AllInRealm => Seen::Accounts(on.in_realm()?),
-        Command::AllInGroup(group) => Seen::Accounts(on.in_group(u32::from(*group))?),
-        Command::AllAliased => Seen::Accounts(on.aliased()?),
-        Command::Marker(number) => Seen::Marker(on.marker(*number)?),
-        Command::LastUse(number) => Seen::LastUse(on.last_use(*number)?),
-        Command::Insert(number, draft) => Seen::Wrote(on.insert(*number, account(draft, now))?),
-        Command::Put(number, draft) => Seen::Wrote(on.put(*number, account(draft, now))?),
-        Command::Delete(number) => Seen::Deleted(on.delete(*number)?),
-        Command::Pay(from, to) => match (on.get(*from)?, on.get(*to)?) {
-            (Some((_, mut giver, _)), Some((_, mut taker, _))) if from != to => {
-                let sum = giver.balance.min(3);
-                giver.balance -= sum;
-                taker.balance += sum;
-                let first = on.put(*from, giver)?;
-                Seen::Wrote(first.and(on.put(*to, taker)?))
+        Command::Get(number) => Observation::Account(target.get(*number)?),
+        Command::FindEmail(email) => Observation::Account(target.find_email(&name(*email))?),
+        Command::FindAlias(alias) => Observation::Account(target.find_alias(&name(*alias))?),
+        Command::AllInRealm => Observation::Accounts(target.in_realm()?),
+        Command::AllInGroup(group) => Observation::Accounts(target.in_group(u32::from(*group))?),
+        Command::AllAliased => Observation::Accounts(target.aliased()?),
+        Command::Marker(number) => Observation::Marker(target.marker(*number)?),
+        Command::LastUse(number) => Observation::LastUse(target.last_use(*number)?),
+        Command::Insert(number, draft) => Observation::Write(target.insert(*number, account(draft, now))?),
+        Command::Put(number, draft) => Observation::Write(target.put(*number, account(draft, now))?),
+        Command::Delete(number) => Observation::Deleted(target.delete(*number)?),
+        Command::Pay(from, to) => match (target.get(*from)?, target.get(*to)?) {
+            (Some((_, mut payer, _)), Some((_, mut payee, _))) if from != to => {
+                let amount = payer.balance.min(3);
+                payer.balance -= amount;
+                payee.balance += amount;
+                let first = target.put(*from, payer)?;
+                Observation::Write(first.and(target.put(*to, payee)?))
             }
-            (giver, _) => Seen::Account(giver),
+            (payer, _) => Observation::Account(payer),
         },
         Command::Merge(from, to) => {
-            let members = on.in_group(u32::from(*from))?;
+            let members = target.in_group(u32::from(*from))?;
             for ((_, number), mut row, _) in members.clone() {
                 row.group = u32::from(*to);
-                let _ = on.put(number, row)?;
+                let _ = target.put(number, row)?;
             }
-            Seen::Accounts(members)
+            Observation::Accounts(members)
         }
-        Command::DeleteByEmail(email) => match on.find_email(&name(*email))? {
-            Some(((_, number), ..)) => Seen::Deleted(on.delete(number)?),
-            None => Seen::Deleted(false),
+        Command::DeleteByEmail(email) => match target.find_email(&name(*email))? {
+            Some(((_, number), ..)) => Observation::Deleted(target.delete(number)?),
+            None => Observation::Deleted(false),
         },
         Command::FirstOfGroup(number, draft) => {
-            if on.in_group(u32::from(draft.group))?.is_empty() {
-                Seen::Wrote(on.insert(*number, account(draft, now))?)
+            if target.in_group(u32::from(draft.group))?.is_empty() {
+                Observation::Write(target.insert(*number, account(draft, now))?)
             } else {
-                Seen::Nothing
+                Observation::Nothing
             }
         }
         Command::Use(number, at) => {
-            on.use_now(*number, u64::from(*at))?;
-            Seen::Nothing
+            target.record_use(*number, u64::from(*at))?;
+            Observation::Nothing
         }
         Command::Touch(number) => {
-            on.touch(*number);
-            Seen::Nothing
+            target.touch(*number);
+            Observation::Nothing
         }
         Command::Audit(event) => {
-            on.audit(*event);
-            Seen::Nothing
+            target.audit(*event);
+            Observation::Nothing
         }
     })
 }
 
-pub(crate) fn row(stored: Stored<Accounts>) -> Row {
+pub(crate) fn row(stored: StoredRecord<Accounts>) -> AccountRow {
     (stored.key, stored.row, stored.revision.0)
 }
 
-impl Subject for Tx<'_> {
+impl ScriptTarget for Tx<'_> {
     fn now(&self) -> u64 {
         Read::now(self).0
     }
-    fn get(&self, number: u8) -> Result<Option<Row>, Abort> {
+    fn get(&self, number: u8) -> Result<Option<AccountRow>, AbortError> {
         Ok(Read::get::<Accounts>(self, &key(number))?.map(row))
     }
-    fn find_email(&self, email: &str) -> Result<Option<Row>, Abort> {
+    fn find_email(&self, email: &str) -> Result<Option<AccountRow>, AbortError> {
         Ok(self.find::<ByEmail>(&(REALM.to_owned(), email.to_owned()))?.map(row))
     }
-    fn find_alias(&self, alias: &str) -> Result<Option<Row>, Abort> {
+    fn find_alias(&self, alias: &str) -> Result<Option<AccountRow>, AbortError> {
         Ok(self.find::<ByAlias>(&(REALM.to_owned(), alias.to_owned()))?.map(row))
     }
-    fn in_realm(&self) -> Result<Vec<Row>, Abort> {
+    fn in_realm(&self) -> Result<Vec<AccountRow>, AbortError> {
         Ok(self.all::<InRealm>(&(REALM.to_owned(),))?.into_iter().map(row).collect())
     }
-    fn in_group(&self, group: u32) -> Result<Vec<Row>, Abort> {
+    fn in_group(&self, group: u32) -> Result<Vec<AccountRow>, AbortError> {
         Ok(self.all::<InGroup>(&(REALM.to_owned(), group))?.into_iter().map(row).collect())
     }
-    fn aliased(&self) -> Result<Vec<Row>, Abort> {
-        Ok(self.all::<Aliased>(&(REALM.to_owned(),))?.into_iter().map(row).collect())
+    fn aliased(&self) -> Result<Vec<AccountRow>, AbortError> {
+        Ok(self.all::<AccountsWithAlias>(&(REALM.to_owned(),))?.into_iter().map(row).collect())
     }
-    fn marker(&self, number: u8) -> Result<Option<u64>, Abort> {
+    fn marker(&self, number: u8) -> Result<Option<u64>, AbortError> {
         let revision = Read::marker::<NotBefore>(self, &number)?;
         Ok(revision.map(|at| at.0))
     }
-    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, Abort> {
+    fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, AbortError> {
         Ok(Read::get::<LastUses>(self, &number)?.map(|stored| (stored.row.at, stored.revision.0)))
     }
-    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort> {
+    fn insert(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
         Ok(Tx::insert::<Accounts>(self, key(number), row)?.map_err(|taken| taken.index))
     }
-    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, Abort> {
+    fn put(&mut self, number: u8, row: Account) -> Result<Result<(), &'static str>, AbortError> {
         Ok(Tx::put::<Accounts>(self, key(number), row)?.map_err(|taken| taken.index))
     }
-    fn delete(&mut self, number: u8) -> Result<bool, Abort> {
+    fn delete(&mut self, number: u8) -> Result<bool, AbortError> {
         Tx::delete::<Accounts>(self, &key(number))
     }
-    fn use_now(&mut self, number: u8, at: u64) -> Result<(), Abort> {
+    fn record_use(&mut self, number: u8, at: u64) -> Result<(), AbortError> {
         self.put_blind::<LastUses>(&number, &LastUse { at })
     }
     fn touch(&mut self, number: u8) {
         Tx::touch::<NotBefore>(self, &number);
     }
     fn audit(&mut self, event: u8) {
-        Tx::audit(self, &Chain::Realm(REALM.to_owned()), Event(vec![event]));
+        Tx::audit(self, &AuditChain::Realm(REALM.to_owned()), EncodedEvent(vec![event]));
     }
 }
 
@@ -217,10 +217,10 @@ impl Subject for Tx<'_> {
 const NAMES: u8 = 5;
 const GROUPS: u8 = 3;
 
-fn draft() -> impl Strategy<Value = Draft> {
+fn draft() -> impl Strategy<Value = AccountDraft> {
     let ttl = prop_oneof![2 => Just(None), 1 => (0u8..60).prop_map(Some)];
     (0..NAMES, 0..GROUPS, prop::collection::vec(0..NAMES, 0..3), 0u8..9, ttl)
-        .prop_map(|(email, group, aliases, balance, ttl)| Draft { email, group, aliases, balance, ttl })
+        .prop_map(|(email, group, aliases, balance, ttl)| AccountDraft { email, group, aliases, balance, ttl })
 }
 
 pub(crate) fn command() -> impl Strategy<Value = Command> {

@@ -4,21 +4,21 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use raft_store_core::apply::{Applied, Verdict};
+use raft_store_core::apply::{AppliedEntry, ApplyVerdict};
 use raft_store_core::{AttemptId, Read, Timestamp, wire};
-use raft_store_core::{Declared, sweep};
+use raft_store_core::{TableDescriptor, sweep};
 
 use crate::audit::assert_chain_holds;
 use crate::consistency::assert_consistent;
 use crate::model::Model;
-use crate::replica::{Replica, attempt, stamped};
-use crate::script::{Script, Seen, Subject, row, run, script};
+use crate::replica::{Replica, attempt, with_stamp};
+use crate::script::{Script, Observation, ScriptTarget, row, run_script, script};
 use crate::tables::{Accounts, InRealm, REALM};
 
 const ORIGINS: usize = 3;
 
 #[derive(Clone, Debug)]
-pub(crate) enum Step {
+pub(crate) enum SimulationStep {
     /// An origin runs a script on its state, with its clock off by `skew` ms. The entry may be delivered later.
     Evaluate { origin: usize, skew: i8, within: u8, script: Script },
     /// One of the entries evaluated so far reaches the leader, possibly as a resend.
@@ -30,7 +30,7 @@ pub(crate) enum Step {
     /// An origin restarts from its stored state.
     Restart(usize),
     /// An origin catches up and runs a script without committing it.
-    Answer { origin: usize, script: Script },
+    ReadOnly { origin: usize, script: Script },
     /// The leader proposes a sweep step, which is delivered like any other entry.
     Sweep,
     /// An entry that Raft itself appends.
@@ -39,43 +39,43 @@ pub(crate) enum Step {
     Tick(u8),
 }
 
-pub(crate) fn steps() -> impl Strategy<Value = Vec<Step>> {
+pub(crate) fn steps() -> impl Strategy<Value = Vec<SimulationStep>> {
     let origin = || 0..ORIGINS;
     let step = prop_oneof![
         6 => (origin(), -20i8..20, 0u8..120, script())
-            .prop_map(|(origin, skew, within, script)| Step::Evaluate { origin, skew, within, script }),
-        4 => any::<prop::sample::Index>().prop_map(Step::Deliver),
-        4 => Just(Step::DeliverLast),
-        5 => (origin(), 1u8..9).prop_map(|(origin, entries)| Step::CatchUp { origin, entries }),
-        1 => origin().prop_map(Step::Restart),
-        2 => (origin(), script()).prop_map(|(origin, script)| Step::Answer { origin, script }),
-        1 => Just(Step::Sweep),
-        1 => Just(Step::Blank),
-        3 => (0u8..30).prop_map(Step::Tick),
+            .prop_map(|(origin, skew, within, script)| SimulationStep::Evaluate { origin, skew, within, script }),
+        4 => any::<prop::sample::Index>().prop_map(SimulationStep::Deliver),
+        4 => Just(SimulationStep::DeliverLast),
+        5 => (origin(), 1u8..9).prop_map(|(origin, entries)| SimulationStep::CatchUp { origin, entries }),
+        1 => origin().prop_map(SimulationStep::Restart),
+        2 => (origin(), script()).prop_map(|(origin, script)| SimulationStep::ReadOnly { origin, script }),
+        1 => Just(SimulationStep::Sweep),
+        1 => Just(SimulationStep::Blank),
+        3 => (0u8..30).prop_map(SimulationStep::Tick),
     ];
     prop::collection::vec(step, 1..90)
 }
 
 /// An evaluated entry with its script, evaluation time and results. A sweep entry has none of these.
-struct Evaluated {
-    entry: wire::Entry,
-    run: Option<(Script, u64, Vec<Seen>)>,
+struct PendingEntry {
+    entry: wire::TxEntry,
+    run: Option<(Script, u64, Vec<Observation>)>,
 }
 
-pub(crate) struct World {
+pub(crate) struct SimulatedCluster {
     clock: u64,
-    log: Vec<Option<wire::Entry>>,
-    verdicts: Vec<Option<Applied>>,
+    log: Vec<Option<wire::TxEntry>>,
+    verdicts: Vec<Option<AppliedEntry>>,
     leader: Replica,
     origins: [Replica; ORIGINS],
-    evaluated: Vec<Evaluated>,
-    settled: BTreeMap<AttemptId, Applied>,
+    evaluated: Vec<PendingEntry>,
+    settled: BTreeMap<AttemptId, AppliedEntry>,
     model: Model,
     pub(crate) commits: usize,
     pub(crate) conflicts: usize,
 }
 
-impl World {
+impl SimulatedCluster {
     pub(crate) fn new() -> Self {
         Self {
             clock: 1_000,
@@ -91,66 +91,66 @@ impl World {
         }
     }
 
-    pub(crate) fn step(&mut self, step: Step) {
+    pub(crate) fn step(&mut self, step: SimulationStep) {
         match step {
-            Step::Evaluate { origin, skew, within, script } => {
+            SimulationStep::Evaluate { origin, skew, within, script } => {
                 let now = self.clock.saturating_add_signed(i64::from(skew));
                 let number = self.evaluated.len() as u64;
                 let deadline = self.clock + u64::from(within);
                 let evaluation = self.origins[origin]
-                    .evaluate(number, now, deadline, |tx| Ok((Subject::now(tx), run(tx, &script)?)));
-                let ((now, seen), entry) = evaluation.unwrap();
-                self.evaluated.push(Evaluated { entry, run: Some((script, now, seen)) });
+                    .evaluate(number, now, deadline, |tx| Ok((ScriptTarget::now(tx), run_script(tx, &script)?)));
+                let ((now, observed), entry) = evaluation.unwrap();
+                self.evaluated.push(PendingEntry { entry, run: Some((script, now, observed)) });
             }
-            Step::Deliver(which) if !self.evaluated.is_empty() => self.deliver(which.index(self.evaluated.len())),
-            Step::DeliverLast if !self.evaluated.is_empty() => self.deliver(self.evaluated.len() - 1),
-            Step::Deliver(_) | Step::DeliverLast => {}
-            Step::CatchUp { origin, entries } => self.catch_up(origin, usize::from(entries)),
-            Step::Restart(origin) => self.origins[origin] = Replica::open(self.origins[origin].kv.clone()),
-            Step::Answer { origin, script } => {
+            SimulationStep::Deliver(choice) if !self.evaluated.is_empty() => self.deliver(choice.index(self.evaluated.len())),
+            SimulationStep::DeliverLast if !self.evaluated.is_empty() => self.deliver(self.evaluated.len() - 1),
+            SimulationStep::Deliver(_) | SimulationStep::DeliverLast => {}
+            SimulationStep::CatchUp { origin, entries } => self.catch_up(origin, usize::from(entries)),
+            SimulationStep::Restart(origin) => self.origins[origin] = Replica::open(self.origins[origin].kv.clone()),
+            SimulationStep::ReadOnly { origin, script } => {
                 self.catch_up(origin, usize::MAX);
                 let run =
-                    self.origins[origin].evaluate(0, self.clock, 0, |tx| Ok((Subject::now(tx), run(tx, &script)?)));
-                let ((now, seen), _) = run.unwrap();
-                assert_eq!(seen, self.model.answer(&script, now), "an answer at {}: {script:?}", self.log.len());
+                    self.origins[origin].evaluate(0, self.clock, 0, |tx| Ok((ScriptTarget::now(tx), run_script(tx, &script)?)));
+                let ((now, observed), _) = run.unwrap();
+                assert_eq!(observed, self.model.run_read_only(&script, now), "an answer at {}: {script:?}", self.log.len());
             }
-            Step::Sweep => {
+            SimulationStep::Sweep => {
                 let number = attempt(self.evaluated.len() as u64);
                 let now = Timestamp(self.clock);
-                let tables = [Declared::of::<Accounts>()];
-                let entry = sweep::step(&self.leader.snapshot(), &tables, 1, now, number, now.plus_ms(1_000)).unwrap();
-                self.evaluated.extend(entry.map(|entry| Evaluated { entry, run: None }));
+                let tables = [TableDescriptor::for_table::<Accounts>()];
+                let entry = sweep::build_next_entry(&self.leader.snapshot(), &tables, 1, now, number, now.plus_ms(1_000)).unwrap();
+                self.evaluated.extend(entry.map(|entry| PendingEntry { entry, run: None }));
             }
-            Step::Blank => self.append(None),
-            Step::Tick(ms) => self.clock += u64::from(ms),
+            SimulationStep::Blank => self.append(None),
+            SimulationStep::Tick(ms) => self.clock += u64::from(ms),
         }
     }
 
-    fn append(&mut self, entry: Option<wire::Entry>) {
+    fn append(&mut self, entry: Option<wire::TxEntry>) {
         let applied = self.leader.apply(std::slice::from_ref(&entry)).unwrap().remove(0);
         self.log.push(entry);
         self.verdicts.push(applied);
     }
 
-    /// Delivers the evaluated entry at position `which` to the leader.
-    pub(crate) fn deliver(&mut self, which: usize) {
+    /// Delivers the evaluated entry at position `choice` to the leader.
+    pub(crate) fn deliver(&mut self, choice: usize) {
         // The clocks of successive leaders differ slightly. Cluster time must still never run backwards.
         let stamp = self.clock - self.log.len() as u64 % 4;
-        let entry = stamped(&self.evaluated[which].entry, stamp);
+        let entry = with_stamp(&self.evaluated[choice].entry, stamp);
         self.append(Some(entry));
         let index = self.log.len() as u64;
         let applied = self.verdicts.last().cloned().flatten().unwrap();
         if let Some(first) = self.settled.get(&applied.attempt) {
-            assert_eq!(applied, Applied { duplicate: true, ..first.clone() }, "one attempt, two outcomes");
+            assert_eq!(applied, AppliedEntry { duplicate: true, ..first.clone() }, "one attempt, two outcomes");
             return;
         }
         assert!(!applied.duplicate);
         assert_eq!(applied.index.0, index);
-        self.conflicts += usize::from(matches!(applied.verdict, Verdict::Conflict(_)));
-        if applied.verdict == Verdict::Committed {
-            if let Some((script, now, seen)) = &self.evaluated[which].run {
+        self.conflicts += usize::from(matches!(applied.verdict, ApplyVerdict::Conflict(_)));
+        if applied.verdict == ApplyVerdict::Committed {
+            if let Some((script, now, observed)) = &self.evaluated[choice].run {
                 self.commits += 1;
-                assert_eq!(*seen, self.model.commit(script, *now, applied.stamp.0, index), "entry {index}: {script:?}");
+                assert_eq!(*observed, self.model.commit(script, *now, applied.stamp.0, index), "entry {index}: {script:?}");
             }
             self.assert_model_is_visible();
         }
@@ -160,8 +160,8 @@ impl World {
     fn assert_model_is_visible(&self) {
         let now = self.clock;
         assert_consistent(&self.leader);
-        let seen = self.leader.look(now, |view| view.all::<InRealm>(&(REALM.to_owned(),)));
-        assert_eq!(seen.into_iter().map(row).collect::<Vec<_>>(), self.model.visible(now));
+        let observed = self.leader.with_view(now, |view| view.all::<InRealm>(&(REALM.to_owned(),)));
+        assert_eq!(observed.into_iter().map(row).collect::<Vec<_>>(), self.model.visible_rows(now));
     }
 
     fn catch_up(&mut self, origin: usize, entries: usize) {
@@ -178,18 +178,18 @@ impl World {
         for origin in 0..ORIGINS {
             self.catch_up(origin, usize::MAX);
             assert_eq!(self.origins[origin].kv.dump(), self.leader.kv.dump());
-            self.assert_remembers_alike(&self.origins[origin]);
+            self.assert_same_outcomes(&self.origins[origin]);
         }
-        let mut at_once = Replica::new();
-        at_once.apply(&self.log).unwrap();
-        assert_eq!(at_once.kv.dump(), self.leader.kv.dump());
-        self.assert_remembers_alike(&Replica::open(at_once.kv));
+        let mut single_batch = Replica::new();
+        single_batch.apply(&self.log).unwrap();
+        assert_eq!(single_batch.kv.dump(), self.leader.kv.dump());
+        self.assert_same_outcomes(&Replica::open(single_batch.kv));
         let mut events = Vec::new();
         assert_chain_holds(&self.leader, &mut events);
         (self.model, events)
     }
 
-    fn assert_remembers_alike(&self, other: &Replica) {
+    fn assert_same_outcomes(&self, other: &Replica) {
         assert_eq!(other.outcomes.len(), self.leader.outcomes.len());
         assert_eq!(other.position, self.leader.position);
         for number in self.settled.keys() {

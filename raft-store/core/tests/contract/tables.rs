@@ -2,7 +2,7 @@
 
 use prost::Message;
 use raft_store_core::{
-    Blind, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Timestamp, Unique,
+    BlindWriteTable, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
 };
 
 /// Realm and number.
@@ -38,7 +38,7 @@ impl Table for Accounts {
     type Key = AccountKey;
     type Row = Account;
     type Indexes = (ByEmail, ByAlias, ByGroup);
-    type Sets = (InRealm, InGroup, Aliased);
+    type Sets = (InRealm, InGroup, AccountsWithAlias);
     const ID: TableId = TableId(900);
     const NAME: &'static str = "accounts";
     fn expires(row: &Account) -> Option<Timestamp> {
@@ -62,7 +62,7 @@ impl Table for NewerAccounts {
 
 pub(crate) struct ByEmail;
 impl Index for ByEmail {
-    type Of = Accounts;
+    type Table = Accounts;
     type Key = (String, String);
     const ID: IndexId = IndexId(900);
     const NAME: &'static str = "accounts.email";
@@ -71,11 +71,11 @@ impl Index for ByEmail {
         if row.email.is_empty() { Vec::new() } else { vec![(key.0.clone(), row.email.clone())] }
     }
 }
-impl Unique for ByEmail {}
+impl UniqueIndex for ByEmail {}
 
 pub(crate) struct ByAlias;
 impl Index for ByAlias {
-    type Of = Accounts;
+    type Table = Accounts;
     type Key = (String, String);
     const ID: IndexId = IndexId(901);
     const NAME: &'static str = "accounts.alias";
@@ -84,11 +84,11 @@ impl Index for ByAlias {
         row.aliases.iter().map(|alias| (key.0.clone(), alias.clone())).collect()
     }
 }
-impl Unique for ByAlias {}
+impl UniqueIndex for ByAlias {}
 
 pub(crate) struct ByGroup;
 impl Index for ByGroup {
-    type Of = Accounts;
+    type Table = Accounts;
     type Key = (String, u32);
     const ID: IndexId = IndexId(902);
     const NAME: &'static str = "accounts.group";
@@ -99,34 +99,34 @@ impl Index for ByGroup {
 }
 
 pub(crate) struct InRealm;
-impl Set for InRealm {
-    type Of = Accounts;
+impl RecordSet for InRealm {
+    type Table = Accounts;
     type Prefix = (String,);
     const ID: SetId = SetId(900);
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes(key: &AccountKey, _: &Account) -> Vec<(String,)> {
         vec![(key.0.clone(),)]
     }
 }
 
 pub(crate) struct InGroup;
-impl Set for InGroup {
-    type Of = Accounts;
+impl RecordSet for InGroup {
+    type Table = Accounts;
     type Prefix = (String, u32);
     const ID: SetId = SetId(901);
-    const THROUGH: Through = Through::Index(ByGroup::ID);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(ByGroup::ID);
     fn prefixes(key: &AccountKey, row: &Account) -> Vec<(String, u32)> {
         vec![(key.0.clone(), row.group)]
     }
 }
 
 /// Accounts with at least one alias. Each can appear under several keys of the index.
-pub(crate) struct Aliased;
-impl Set for Aliased {
-    type Of = Accounts;
+pub(crate) struct AccountsWithAlias;
+impl RecordSet for AccountsWithAlias {
+    type Table = Accounts;
     type Prefix = (String,);
     const ID: SetId = SetId(902);
-    const THROUGH: Through = Through::Index(ByAlias::ID);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(ByAlias::ID);
     fn prefixes(key: &AccountKey, row: &Account) -> Vec<(String,)> {
         if row.aliases.is_empty() { Vec::new() } else { vec![(key.0.clone(),)] }
     }
@@ -147,7 +147,7 @@ impl Table for LastUses {
     const ID: TableId = TableId(901);
     const NAME: &'static str = "last_uses";
 }
-impl Blind for LastUses {}
+impl BlindWriteTable for LastUses {}
 
 /// Nothing issued to an account before this is valid.
 pub(crate) struct NotBefore;

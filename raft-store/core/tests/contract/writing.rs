@@ -1,7 +1,7 @@
 //! Tests of writes: replacing records, preserving fields and rejecting duplicates.
 
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::{Declared, Read, StoreError, Timestamp, TxDecision};
+use raft_store_core::{TableDescriptor, Read, StoreError, Timestamp, TxDecision};
 
 use crate::consistency::assert_consistent;
 use crate::replica::Replica;
@@ -10,7 +10,7 @@ use crate::tables::{
 };
 
 #[test]
-fn a_refused_write_leaves_nothing_behind() {
+fn rejected_write_leaves_nothing_behind() {
     let mut replica = Replica::new();
     replica
         .commit(1, 1_000, |tx| {
@@ -22,7 +22,7 @@ fn a_refused_write_leaves_nothing_behind() {
         .0
         .unwrap();
     let before = replica.kv.dump();
-    let (refused, entry) = replica
+    let (error, entry) = replica
         .evaluate(2, 2_000, 3_000, |tx| {
             let aliases = vec!["x".to_owned(), "y".to_owned()];
             let one = tx.insert::<Accounts>(key(4), Account { aliases, ..account("expired") })?;
@@ -31,13 +31,13 @@ fn a_refused_write_leaves_nothing_behind() {
             Ok([one, two, three].map(|it| it.map_err(|taken| taken.index)))
         })
         .unwrap();
-    assert_eq!(refused, [Err("accounts.alias"), Err("accounts.email"), Err("accounts")]);
+    assert_eq!(error, [Err("accounts.alias"), Err("accounts.email"), Err("accounts")]);
     assert_eq!(entry.mutations, []);
     assert_eq!(replica.kv.dump(), before);
 }
 
 #[test]
-fn a_unique_key_can_change_hands_within_one_transaction() {
+fn unique_key_can_move_to_another_record_within_one_transaction() {
     let mut replica = Replica::new();
     replica
         .commit(1, 1_000, |tx| {
@@ -54,7 +54,7 @@ fn a_unique_key_can_change_hands_within_one_transaction() {
     });
     swapped.unwrap();
     assert_consistent(&replica);
-    let holder = |email: &str| replica.look(0, |view| view.find::<ByEmail>(&(REALM.to_owned(), email.to_owned())));
+    let holder = |email: &str| replica.with_view(0, |view| view.find::<ByEmail>(&(REALM.to_owned(), email.to_owned())));
     assert_eq!(holder("a").map(|it| it.key.1), Some(2));
     assert_eq!(holder("b").map(|it| it.key.1), Some(1));
 }
@@ -68,7 +68,7 @@ fn deleting_frees_every_key_and_deleting_nothing_is_no_error() {
     assert!(!replica.commit(3, 1_000, |tx| tx.delete::<Accounts>(&key(1))).0);
     assert_consistent(&replica);
     replica.commit(4, 1_000, |tx| tx.insert::<Accounts>(key(2), row)).0.unwrap();
-    let found = replica.look(0, |view| view.find::<ByAlias>(&(REALM.to_owned(), "x".to_owned())));
+    let found = replica.with_view(0, |view| view.find::<ByAlias>(&(REALM.to_owned(), "x".to_owned())));
     assert_eq!(found.map(|it| it.key.1), Some(2));
 }
 
@@ -84,7 +84,7 @@ fn fields_of_a_newer_version_survive_a_rewrite() {
         })
         .0
         .unwrap();
-    let again = replica.look(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
+    let again = replica.with_view(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
     assert_eq!((again.email.as_str(), again.suspended), ("c", true));
     replica
         .commit(3, 1_000, |tx| {
@@ -93,20 +93,20 @@ fn fields_of_a_newer_version_survive_a_rewrite() {
         })
         .0
         .unwrap();
-    let fresh = replica.look(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
+    let fresh = replica.with_view(0, |view| view.get::<NewerAccounts>(&key(1))).unwrap().row;
     assert!(!fresh.suspended, "a new record is not the old one");
 }
 
 #[test]
 fn a_blind_write_reads_and_guards_nothing() {
     let replica = Replica::new();
-    let entry = replica.entry(1, 0, 9, |tx| tx.put_blind::<LastUses>(&1, &LastUse { at: 7 }));
+    let entry = replica.build_entry(1, 0, 9, |tx| tx.put_blind::<LastUses>(&1, &LastUse { at: 7 }));
     assert_eq!((entry.guards.len(), entry.mutations.len()), (0, 1));
 }
 
 #[test]
-fn the_store_in_memory_commits_answers_and_refuses_as_the_real_one() {
-    let store = MemoryStore::new(Timestamp(1_000), [Declared::of::<Accounts>()]);
+fn memory_store_commits_reads_and_rejects_like_the_real_store() {
+    let store = MemoryStore::new(Timestamp(1_000), [TableDescriptor::for_table::<Accounts>()]);
     let create = |email: &'static str, number: u8| {
         store.run(move |tx| {
             Ok(match tx.insert::<Accounts>(key(number), account(email))? {
@@ -116,7 +116,7 @@ fn the_store_in_memory_commits_answers_and_refuses_as_the_real_one() {
         })
     };
     assert_eq!((create("a", 1), create("a", 2), create("b", 2)), (Ok(true), Ok(false), Ok(true)));
-    assert_eq!(store.look(|view| Ok(view.revision().0)), Ok(2), "an answer takes no place in the log");
+    assert_eq!(store.with_view(|view| Ok(view.revision().0)), Ok(2), "an answer takes no place in the log");
     let wide = store.run(|tx| {
         for number in 0..=255u8 {
             let aliases = (0..4).map(|alias| format!("{number}-{alias}")).collect();

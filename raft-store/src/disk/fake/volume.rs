@@ -7,49 +7,49 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::{FakeDisk, FakeFrozen, Families, Map, gone};
-use crate::disk::engine::{Frozen, Reader, SortedRun, Volume};
+use super::{FakeDisk, FakeSnapshot, Families, FamilyMap, not_found_error};
+use crate::disk::engine::{EngineSnapshot, EngineReader, SortedRunWriter, Volume};
 
 /// The content at a path. It always survives crashes.
-pub(super) enum File {
-    Folder,
+pub(super) enum FakeFile {
+    Directory,
     Checkpoint(Families),
-    Run(Map),
+    Run(FamilyMap),
 }
 
 /// Removes a finished sorted run and returns it.
-pub(super) fn take_run(files: &mut BTreeMap<PathBuf, File>, path: &Path) -> io::Result<Map> {
+pub(super) fn take_run(files: &mut BTreeMap<PathBuf, FakeFile>, path: &Path) -> io::Result<FamilyMap> {
     match files.remove(path) {
-        Some(File::Run(map)) => Ok(map),
-        _ => Err(gone(&path.display())),
+        Some(FakeFile::Run(map)) => Ok(map),
+        _ => Err(not_found_error(&path.display())),
     }
 }
 
-struct Checkpoint(Families);
+struct FakeCheckpoint(Families);
 
-impl Checkpoint {
-    fn map(&self, family: &str) -> io::Result<Map> {
-        self.0.get(family).cloned().ok_or_else(|| gone(&family))
+impl FakeCheckpoint {
+    fn map(&self, family: &str) -> io::Result<FamilyMap> {
+        self.0.get(family).cloned().ok_or_else(|| not_found_error(&family))
     }
 }
 
-impl Reader for Checkpoint {
+impl EngineReader for FakeCheckpoint {
     fn get(&self, family: &str, key: &[u8]) -> io::Result<Option<Vec<u8>>> {
         Ok(self.map(family)?.get(key).map(|value| value.to_vec()))
     }
 
-    fn freeze<'a>(&'a self, [first, second]: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
-        Ok(Box::new(FakeFrozen([self.map(first)?, self.map(second)?])))
+    fn open_snapshot<'a>(&'a self, [first, second]: [&str; 2]) -> io::Result<Box<dyn EngineSnapshot + 'a>> {
+        Ok(Box::new(FakeSnapshot([self.map(first)?, self.map(second)?])))
     }
 }
 
-struct Run {
+struct FakeSortedRun {
     disk: FakeDisk,
     path: PathBuf,
     pairs: BTreeMap<Bytes, Bytes>,
 }
 
-impl SortedRun for Run {
+impl SortedRunWriter for FakeSortedRun {
     fn put(&mut self, key: &[u8], value: &[u8]) -> io::Result<()> {
         if self.pairs.last_key_value().is_some_and(|(last, _)| **last >= *key) {
             return Err(io::Error::other("keys out of order"));
@@ -60,34 +60,34 @@ impl SortedRun for Run {
 
     fn finish(&mut self) -> io::Result<()> {
         let map = Arc::new(std::mem::take(&mut self.pairs));
-        self.disk.0.lock().files.insert(self.path.clone(), File::Run(map));
+        self.disk.0.lock().files.insert(self.path.clone(), FakeFile::Run(map));
         Ok(())
     }
 }
 
 impl Volume for FakeDisk {
-    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn Reader>> {
+    fn open_checkpoint(&self, path: &Path) -> io::Result<Box<dyn EngineReader>> {
         match self.0.lock().files.get(path) {
-            Some(File::Checkpoint(families)) => Ok(Box::new(Checkpoint(families.clone()))),
-            _ => Err(gone(&path.display())),
+            Some(FakeFile::Checkpoint(families)) => Ok(Box::new(FakeCheckpoint(families.clone()))),
+            _ => Err(not_found_error(&path.display())),
         }
     }
 
-    fn sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRun>> {
-        Ok(Box::new(Run { disk: self.clone(), path: path.to_owned(), pairs: BTreeMap::new() }))
+    fn create_sorted_run(&self, path: &Path) -> io::Result<Box<dyn SortedRunWriter>> {
+        Ok(Box::new(FakeSortedRun { disk: self.clone(), path: path.to_owned(), pairs: BTreeMap::new() }))
     }
 
-    fn create(&self, folder: &Path) -> io::Result<()> {
+    fn create_dir(&self, dir: &Path) -> io::Result<()> {
         let mut inner = self.0.lock();
-        for path in folder.ancestors() {
-            inner.files.entry(path.to_owned()).or_insert(File::Folder);
+        for path in dir.ancestors() {
+            inner.files.entry(path.to_owned()).or_insert(FakeFile::Directory);
         }
         Ok(())
     }
 
-    fn list(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
+    fn list_dir(&self, dir: &Path) -> io::Result<Vec<PathBuf>> {
         let inner = self.0.lock();
-        Ok(inner.files.keys().filter(|path| path.parent() == Some(folder)).cloned().collect())
+        Ok(inner.files.keys().filter(|path| path.parent() == Some(dir)).cloned().collect())
     }
 
     fn exists(&self, path: &Path) -> bool {
@@ -98,7 +98,7 @@ impl Volume for FakeDisk {
         let mut inner = self.0.lock();
         let moved: Vec<PathBuf> = inner.files.keys().filter(|path| path.starts_with(from)).cloned().collect();
         if moved.is_empty() {
-            return Err(gone(&from.display()));
+            return Err(not_found_error(&from.display()));
         }
         for path in moved {
             let rest = path.strip_prefix(from).map_err(io::Error::other)?;
@@ -110,10 +110,10 @@ impl Volume for FakeDisk {
         Ok(())
     }
 
-    fn remove(&self, folder: &Path) -> io::Result<()> {
+    fn remove_dir(&self, dir: &Path) -> io::Result<()> {
         let mut inner = self.0.lock();
         let before = inner.files.len();
-        inner.files.retain(|path, _| !path.starts_with(folder));
-        if inner.files.len() == before { Err(gone(&folder.display())) } else { Ok(()) }
+        inner.files.retain(|path, _| !path.starts_with(dir));
+        if inner.files.len() == before { Err(not_found_error(&dir.display())) } else { Ok(()) }
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use woad_tests::tools::line;
+use woad_tests::tools::run_line;
 
 const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 /// Returns a new UUID on every read.
@@ -18,11 +18,11 @@ const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
 pub(crate) struct BootIdOverride(());
 
 impl BootIdOverride {
-    /// Writes a random ID to a file in `folder`, and mounts that file over the kernel's.
-    pub(crate) fn mount(folder: &Path) -> Result<Self> {
-        let (file, id) = (folder.join("boot_id"), fs::read(RANDOM_UUID)?);
+    /// Writes a random ID to a file in `dir`, and mounts that file over the kernel's.
+    pub(crate) fn mount(dir: &Path) -> Result<Self> {
+        let (file, id) = (dir.join("boot_id"), fs::read(RANDOM_UUID)?);
         fs::write(&file, &id)?;
-        line(&format!("mount --bind {} {BOOT_ID}", file.display()))?;
+        run_line(&format!("mount --bind {} {BOOT_ID}", file.display()))?;
         let mounted = Self(());
         ensure!(fs::read(BOOT_ID)? == id, "the boot ID was not replaced");
         Ok(mounted)
@@ -32,6 +32,6 @@ impl BootIdOverride {
 impl Drop for BootIdOverride {
     fn drop(&mut self) {
         // If this fails, the mount still ends with the namespace.
-        let _ = line(&format!("umount -l {BOOT_ID}"));
+        let _ = run_line(&format!("umount -l {BOOT_ID}"));
     }
 }

@@ -14,79 +14,79 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use anyhow::{Result, ensure};
-use woad_tests::Site;
+use woad_tests::NodeSpec;
 
-use disk::Disk;
-use woad_tests::tools::line;
+use disk::LoopDisk;
+use woad_tests::tools::run_line;
 
 /// The lab's own IP address. Node addresses are below .15, so that one firewall rule matches all of them.
-pub(crate) const LAB: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
+pub(crate) const LAB_IP: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
 /// Number of nodes in the largest cluster.
-pub(crate) const PLACES: usize = 5;
+pub(crate) const MAX_NODES: usize = 5;
 
 /// The network inside the sandbox.
-pub(crate) struct Field {
-    folder: PathBuf,
+pub(crate) struct Testbed {
+    dir: PathBuf,
     /// The number of clusters created so far. Each has its own ports, so that one that is still shutting down does not
     /// block the next.
-    clusters: AtomicU16,
+    cluster_count: AtomicU16,
 }
 
 /// Returns the IP address of a node.
-pub(crate) fn address(place: usize) -> Ipv4Addr {
-    Ipv4Addr::new(10, 77, 0, u8::try_from(place + 1).unwrap_or(u8::MAX))
+pub(crate) fn node_ip(node_index: usize) -> Ipv4Addr {
+    Ipv4Addr::new(10, 77, 0, u8::try_from(node_index + 1).unwrap_or(u8::MAX))
 }
 
 /// Returns the path of a node's network namespace.
-fn namespace(place: usize) -> String {
-    format!("/run/netns/node{}", place + 1)
+fn netns_path(node_index: usize) -> String {
+    format!("/run/netns/node{}", node_index + 1)
 }
 
-impl Field {
+impl Testbed {
     /// Creates the bridge and the namespaces. The caller must be inside the sandbox.
     ///
     /// # Errors
     /// When this network namespace is not a new one, or a kernel operation fails.
-    pub(crate) fn make(folder: &Path) -> Result<Self> {
-        let links = line("ip -o link")?;
+    pub(crate) fn create(dir: &Path) -> Result<Self> {
+        let links = run_line("ip -o link")?;
         ensure!(links.lines().all(|link| link.contains(": lo:")), "this network namespace is not a new one: {links}");
-        line("mount --make-rprivate /")?;
+        run_line("mount --make-rprivate /")?;
         std::fs::create_dir_all("/run/netns")?;
-        line("mount -t tmpfs tmpfs /run/netns")?;
-        line("ip link set lo up")?;
-        line("ip link add bridge type bridge")?;
-        line(&format!("ip addr add {LAB}/24 dev bridge"))?;
-        line("ip link set bridge up")?;
-        for place in 0..PLACES {
-            let name = format!("node{}", place + 1);
-            line(&format!("ip netns add {name}"))?;
-            line(&format!("ip link add port{place} type veth peer name eth0 netns {name}"))?;
-            line(&format!("ip link set port{place} master bridge up"))?;
-            line(&format!("ip -n {name} addr add {}/24 dev eth0", address(place)))?;
-            line(&format!("ip -n {name} link set eth0 up"))?;
-            line(&format!("ip -n {name} link set lo up"))?;
+        run_line("mount -t tmpfs tmpfs /run/netns")?;
+        run_line("ip link set lo up")?;
+        run_line("ip link add bridge type bridge")?;
+        run_line(&format!("ip addr add {LAB_IP}/24 dev bridge"))?;
+        run_line("ip link set bridge up")?;
+        for node_index in 0..MAX_NODES {
+            let name = format!("node{}", node_index + 1);
+            run_line(&format!("ip netns add {name}"))?;
+            run_line(&format!("ip link add port{node_index} type veth peer name eth0 netns {name}"))?;
+            run_line(&format!("ip link set port{node_index} master bridge up"))?;
+            run_line(&format!("ip -n {name} addr add {}/24 dev eth0", node_ip(node_index)))?;
+            run_line(&format!("ip -n {name} link set eth0 up"))?;
+            run_line(&format!("ip -n {name} link set lo up"))?;
         }
-        Ok(Self { folder: folder.to_owned(), clusters: AtomicU16::new(0) })
+        Ok(Self { dir: dir.to_owned(), cluster_count: AtomicU16::new(0) })
     }
 
     /// Returns the lab's directory.
-    pub(crate) fn folder(&self) -> &Path {
-        &self.folder
+    pub(crate) fn dir(&self) -> &Path {
+        &self.dir
     }
 
     /// Creates the sites of a new cluster, each with a new disk.
     ///
     /// # Errors
     /// When a disk cannot be created.
-    pub(crate) fn sites(&self, nodes: usize, environment: &[(String, String)]) -> Result<(Vec<Site>, Vec<Disk>)> {
-        let cluster = self.clusters.fetch_add(1, Ordering::Relaxed);
+    pub(crate) fn create_sites(&self, nodes: usize, environment: &[(String, String)]) -> Result<(Vec<NodeSpec>, Vec<LoopDisk>)> {
+        let cluster = self.cluster_count.fetch_add(1, Ordering::Relaxed);
         let (mut sites, mut disks) = (Vec::new(), Vec::new());
-        for place in 0..nodes {
-            let disk = Disk::make(&self.folder, &format!("{cluster}-{}", place + 1))?;
-            let at = |port: u16| SocketAddr::from((address(place), port + cluster));
-            let mut site = Site::at(at(8_443), at(7_443));
-            site.data = Some(disk.mount().join("woad"));
-            site.wrapper = vec!["nsenter".into(), format!("--net={}", namespace(place)).into()];
+        for node_index in 0..nodes {
+            let disk = LoopDisk::create(&self.dir, &format!("{cluster}-{}", node_index + 1))?;
+            let at = |port: u16| SocketAddr::from((node_ip(node_index), port + cluster));
+            let mut site = NodeSpec::new(at(8_443), at(7_443));
+            site.data_dir = Some(disk.mount_point().join("woad"));
+            site.wrapper = vec!["nsenter".into(), format!("--net={}", netns_path(node_index)).into()];
             site.environment = environment.to_vec();
             sites.push(site);
             disks.push(disk);

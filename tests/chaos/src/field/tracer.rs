@@ -7,26 +7,26 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 
 /// Attaching to a process with about thirty threads takes some time.
-const ATTACH: Duration = Duration::from_secs(5);
+const ATTACH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An strace process that stays attached until this is dropped.
-pub(crate) struct Tracer {
+pub(crate) struct SyscallTracer {
     child: Child,
     log: PathBuf,
 }
 
-impl Tracer {
-    /// Traces the given system calls (`fdatasync,fsync`) and injects `what` (`error=EIO:when=3`) into them.
+impl SyscallTracer {
+    /// Traces the given system calls (`fdatasync,fsync`) and injects `injection` (`error=EIO:when=3`) into them.
     ///
     /// # Errors
     /// When strace fails to attach.
-    pub(crate) fn attach(folder: &Path, process: u32, calls: &str, what: &str) -> Result<Self> {
-        let log = folder.join(format!("strace-{process}"));
+    pub(crate) fn attach(dir: &Path, process_id: u32, calls: &str, injection: &str) -> Result<Self> {
+        let log = dir.join(format!("strace-{process_id}"));
         let _ = std::fs::remove_file(&log);
         let child = Command::new("strace")
-            .args(["-f", "-qq", "-e", &format!("trace={calls}"), "-e", &format!("inject={calls}:{what}"), "-o"])
+            .args(["-f", "-qq", "-e", &format!("trace={calls}"), "-e", &format!("inject={calls}:{injection}"), "-o"])
             .arg(&log)
-            .args(["-p", &process.to_string()])
+            .args(["-p", &process_id.to_string()])
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(Stdio::null())
@@ -34,9 +34,9 @@ impl Tracer {
             .context("strace")?;
         let tracer = Self { child, log };
         let start = Instant::now();
-        while !traced(process) {
-            if start.elapsed() > ATTACH {
-                bail!("strace failed to attach to process {process}");
+        while !is_traced(process_id) {
+            if start.elapsed() > ATTACH_TIMEOUT {
+                bail!("strace failed to attach to process {process_id}");
             }
             std::thread::sleep(Duration::from_millis(10));
         }
@@ -54,7 +54,7 @@ impl Tracer {
     }
 
     /// Returns the number of calls into which a fault has been injected so far.
-    pub(crate) fn injected(&self) -> usize {
+    pub(crate) fn injection_count(&self) -> usize {
         let log = std::fs::read(&self.log).unwrap_or_default();
         let log = String::from_utf8_lossy(&log);
         log.lines().filter(|line| line.contains("(INJECTED)") || line.contains("(DELAYED)")).count()
@@ -62,15 +62,15 @@ impl Tracer {
 }
 
 /// Returns whether every thread of a process is being traced.
-fn traced(process: u32) -> bool {
-    let Ok(threads) = std::fs::read_dir(format!("/proc/{process}/task")) else { return true };
+fn is_traced(process_id: u32) -> bool {
+    let Ok(threads) = std::fs::read_dir(format!("/proc/{process_id}/task")) else { return true };
     threads.filter_map(Result::ok).all(|thread| {
         let status = std::fs::read_to_string(thread.path().join("status")).unwrap_or_default();
         status.lines().all(|line| line.strip_prefix("TracerPid:").is_none_or(|pid| pid.trim() != "0"))
     })
 }
 
-impl Drop for Tracer {
+impl Drop for SyscallTracer {
     fn drop(&mut self) {
         // SIGTERM makes strace detach, and the traced process keeps running.
         if let Some(pid) = i32::try_from(self.child.id()).ok().and_then(rustix::process::Pid::from_raw) {

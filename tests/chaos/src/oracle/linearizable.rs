@@ -10,118 +10,118 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use super::{Known, Span};
+use super::{WriteOutcome, TimeInterval};
 use crate::verdict::Violation;
 
 /// Maximum number of operations on one register. The cost of the search grows with their number.
-pub(crate) const MOST: usize = 200;
+pub(crate) const MAX_OPERATIONS: usize = 200;
 
 /// One operation on a register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Access {
+pub(crate) enum RegisterOp {
     /// A write of a value, with its outcome.
-    Write(u32, Known),
+    Write(u32, WriteOutcome),
     /// A read that returned this value.
     Read(u32),
 }
 
 /// The operations on one register, whose initial value is 0.
-pub(crate) type Accesses = Vec<(Span, Access)>;
+pub(crate) type RegisterHistory = Vec<(TimeInterval, RegisterOp)>;
 
-struct Register;
+struct RegisterSpec;
 
-impl Specification for Register {
+impl Specification for RegisterSpec {
     type State = u32;
-    type Operation = Access;
+    type Operation = RegisterOp;
 
     fn init() -> u32 {
         0
     }
 
-    fn apply(operation: &Access, state: &u32) -> (bool, u32) {
+    fn apply(operation: &RegisterOp, state: &u32) -> (bool, u32) {
         match operation {
-            Access::Write(value, _) => (true, *value),
-            Access::Read(value) => (value == state, *state),
+            RegisterOp::Write(value, _) => (true, *value),
+            RegisterOp::Read(value) => (value == state, *state),
         }
     }
 }
 
-fn actions(accesses: &Accesses) -> Vec<(usize, Action<Access>)> {
-    let read: BTreeSet<u32> = accesses
+fn to_actions(history: &RegisterHistory) -> Vec<(usize, Action<RegisterOp>)> {
+    let read: BTreeSet<u32> = history
         .iter()
-        .filter_map(|(_, access)| if let Access::Read(value) = access { Some(*value) } else { None })
+        .filter_map(|(_, operation)| if let RegisterOp::Read(value) = operation { Some(*value) } else { None })
         .collect();
     // Calls sort before responses at the same instant, and unknown responses sort last.
-    let mut moments: Vec<(Option<Instant>, u8, usize, Action<Access>)> = Vec::new();
-    for (number, (span, access)) in accesses.iter().enumerate() {
-        let end = match access {
-            Access::Write(_, Known::Refused) => continue,
-            Access::Write(value, Known::Unknown) if !read.contains(value) => continue,
-            Access::Write(_, Known::Unknown) => None,
-            Access::Write(_, Known::Done) | Access::Read(_) => Some(span.end),
+    let mut events: Vec<(Option<Instant>, u8, usize, Action<RegisterOp>)> = Vec::new();
+    for (number, (span, operation)) in history.iter().enumerate() {
+        let end = match operation {
+            RegisterOp::Write(_, WriteOutcome::Rejected) => continue,
+            RegisterOp::Write(value, WriteOutcome::Unknown) if !read.contains(value) => continue,
+            RegisterOp::Write(_, WriteOutcome::Unknown) => None,
+            RegisterOp::Write(_, WriteOutcome::Succeeded) | RegisterOp::Read(_) => Some(span.end),
         };
-        moments.push((Some(span.start), 0, number, Action::Call(*access)));
-        moments.push((end, 1, number, Action::Response(*access)));
+        events.push((Some(span.start), 0, number, Action::Call(*operation)));
+        events.push((end, 1, number, Action::Response(*operation)));
     }
-    moments.sort_by_key(|(at, kind, number, _)| (at.is_none(), *at, *kind, *number));
-    moments.into_iter().map(|(_, _, number, action)| (number, action)).collect()
+    events.sort_by_key(|(at, kind, number, _)| (at.is_none(), *at, *kind, *number));
+    events.into_iter().map(|(_, _, number, action)| (number, action)).collect()
 }
 
 /// Checks that one register's history is linearizable.
-pub(crate) fn check(name: &str, accesses: &Accesses) -> Option<Violation> {
-    let actions = actions(accesses);
-    if actions.is_empty() || WGLChecker::<Register>::is_linearizable(History::from_actions(actions)) {
+pub(crate) fn check(name: &str, history: &RegisterHistory) -> Option<Violation> {
+    let actions = to_actions(history);
+    if actions.is_empty() || WGLChecker::<RegisterSpec>::is_linearizable(History::from_actions(actions)) {
         return None;
     }
-    Some(Violation::new("I3", format!("the {} operations on {name} are not linearizable", accesses.len())))
+    Some(Violation::new("I3", format!("the {} operations on {name} are not linearizable", history.len())))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::span;
+    use super::super::interval;
     use super::*;
 
-    const DONE: Known = Known::Done;
+    const SUCCEEDED: WriteOutcome = WriteOutcome::Succeeded;
 
     #[test]
-    fn reads_of_old_values_after_newer_ones_have_no_order() {
-        let fine =
-            vec![(span(0, 10), Access::Write(1, DONE)), (span(2, 5), Access::Read(0)), (span(6, 9), Access::Read(1))];
-        assert_eq!(check("r", &fine), None);
-        let stale = vec![(span(0, 10), Access::Write(1, DONE)), (span(11, 12), Access::Read(0))];
+    fn stale_read_after_a_newer_value_is_not_linearizable() {
+        let valid =
+            vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(2, 5), RegisterOp::Read(0)), (interval(6, 9), RegisterOp::Read(1))];
+        assert_eq!(check("r", &valid), None);
+        let stale = vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(11, 12), RegisterOp::Read(0))];
         assert!(check("r", &stale).is_some());
         let back =
-            vec![(span(0, 10), Access::Write(1, DONE)), (span(2, 5), Access::Read(1)), (span(6, 9), Access::Read(0))];
+            vec![(interval(0, 10), RegisterOp::Write(1, SUCCEEDED)), (interval(2, 5), RegisterOp::Read(1)), (interval(6, 9), RegisterOp::Read(0))];
         assert!(check("r", &back).is_some());
     }
 
     #[test]
-    fn unknown_writes_may_have_happened_late_or_never_but_not_undone() {
-        let unknown = Access::Write(1, Known::Unknown);
-        let late = vec![(span(0, 1), unknown), (span(5, 6), Access::Read(0)), (span(9, 10), Access::Read(1))];
+    fn unknown_write_may_take_effect_late_or_never_but_cannot_be_undone() {
+        let unknown = RegisterOp::Write(1, WriteOutcome::Unknown);
+        let late = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0)), (interval(9, 10), RegisterOp::Read(1))];
         assert_eq!(check("r", &late), None);
-        let never = vec![(span(0, 1), unknown), (span(5, 6), Access::Read(0))];
+        let never = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(0))];
         assert_eq!(check("r", &never), None);
-        let undone = vec![(span(0, 1), unknown), (span(5, 6), Access::Read(1)), (span(9, 10), Access::Read(0))];
+        let undone = vec![(interval(0, 1), unknown), (interval(5, 6), RegisterOp::Read(1)), (interval(9, 10), RegisterOp::Read(0))];
         assert!(check("r", &undone).is_some());
-        let refused = vec![(span(0, 1), Access::Write(1, Known::Refused)), (span(5, 6), Access::Read(1))];
-        assert!(check("r", &refused).is_some());
+        let error = vec![(interval(0, 1), RegisterOp::Write(1, WriteOutcome::Rejected)), (interval(5, 6), RegisterOp::Read(1))];
+        assert!(check("r", &error).is_some());
     }
 
     #[test]
-    fn two_hundred_operations_with_many_unknown_ones_are_judged_quickly() {
-        let mut accesses: Accesses = Vec::new();
+    fn two_hundred_operations_with_many_unknown_outcomes_are_checked_quickly() {
+        let mut history: RegisterHistory = Vec::new();
         for number in 0..60 {
             let at = u64::from(number) * 10;
-            let known = if number % 3 == 0 { Known::Unknown } else { DONE };
-            accesses.push((span(at, at + 9), Access::Write(number + 1, known)));
-            accesses.push((span(at + 2, at + 12), Access::Read(number + 1)));
-            accesses.push((span(at + 10, at + 13), Access::Read(number + 1)));
+            let outcome = if number % 3 == 0 { WriteOutcome::Unknown } else { SUCCEEDED };
+            history.push((interval(at, at + 9), RegisterOp::Write(number + 1, outcome)));
+            history.push((interval(at + 2, at + 12), RegisterOp::Read(number + 1)));
+            history.push((interval(at + 10, at + 13), RegisterOp::Read(number + 1)));
         }
         let start = Instant::now();
-        assert_eq!(check("r", &accesses), None);
-        accesses.push((span(700, 701), Access::Read(7)));
-        assert!(check("r", &accesses).is_some());
+        assert_eq!(check("r", &history), None);
+        history.push((interval(700, 701), RegisterOp::Read(7)));
+        assert!(check("r", &history).is_some());
         assert!(start.elapsed().as_secs() < 5, "{:?}", start.elapsed());
     }
 }

@@ -7,29 +7,29 @@
 pub(crate) mod linearizable;
 pub(crate) mod single_use;
 pub(crate) mod suspension;
-pub(crate) mod tokens;
-pub(crate) mod unavailable;
-pub(crate) mod unique;
+pub(crate) mod revocation;
+pub(crate) mod unavailability;
+pub(crate) mod uniqueness;
 
 use std::time::Instant;
 
 /// The outcome of a write, as far as the client knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Known {
+pub(crate) enum WriteOutcome {
     /// The write took effect.
-    Done,
+    Succeeded,
     /// The write did not take effect, and never will.
-    Refused,
+    Rejected,
     /// There was no conclusive response.
     Unknown,
 }
 
-impl Known {
+impl WriteOutcome {
     /// Derives the outcome from a response.
-    pub(crate) fn of(answer: &anyhow::Result<woad_tests::Answer>) -> Self {
-        match answer {
-            Ok(answer) if answer.status < 400 => Self::Done,
-            Ok(answer) if answer.status < 500 => Self::Refused,
+    pub(crate) fn from_response(response: &anyhow::Result<woad_tests::HttpResponse>) -> Self {
+        match response {
+            Ok(response) if response.status < 400 => Self::Succeeded,
+            Ok(response) if response.status < 500 => Self::Rejected,
             _ => Self::Unknown,
         }
     }
@@ -37,21 +37,21 @@ impl Known {
 
 /// The interval from sending a request until its response arrived or it was abandoned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Span {
+pub(crate) struct TimeInterval {
     pub(crate) start: Instant,
     pub(crate) end: Instant,
 }
 
-impl Span {
+impl TimeInterval {
     /// Returns whether this interval started after the other one ended.
-    pub(crate) fn after(self, other: Self) -> bool {
+    pub(crate) fn is_after(self, other: Self) -> bool {
         self.start > other.end
     }
 }
 
 #[cfg(test)]
-pub(crate) fn span(start: u64, end: u64) -> Span {
+pub(crate) fn interval(start: u64, end: u64) -> TimeInterval {
     static ZERO: std::sync::LazyLock<Instant> = std::sync::LazyLock::new(Instant::now);
     let at = |ms| *ZERO + std::time::Duration::from_millis(ms);
-    Span { start: at(start), end: at(end) }
+    TimeInterval { start: at(start), end: at(end) }
 }

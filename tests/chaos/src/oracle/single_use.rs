@@ -5,12 +5,12 @@
 
 use std::collections::BTreeSet;
 
-use super::Span;
+use super::TimeInterval;
 use crate::verdict::Violation;
 
 /// The kind of a single-use credential.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Kind {
+pub(crate) enum CredentialKind {
     /// An authorization code.
     Code,
     /// A service's assertion.
@@ -31,105 +31,105 @@ pub(crate) enum Kind {
 
 /// The outcome of presenting a credential.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Answered {
+pub(crate) enum RedemptionOutcome {
     /// Tokens were issued, including this refresh token.
-    Given(String),
+    Granted(String),
     /// The request was rejected.
-    Refused,
+    Rejected,
     /// There was no conclusive response.
     Unknown,
 }
 
 /// All presentations of one code or token.
 #[derive(Clone, Debug)]
-pub(crate) struct Presented {
-    pub(crate) kind: Kind,
-    pub(crate) answers: Vec<(Span, Answered)>,
+pub(crate) struct CredentialHistory {
+    pub(crate) kind: CredentialKind,
+    pub(crate) attempts: Vec<(TimeInterval, RedemptionOutcome)>,
 }
 
-impl Presented {
+impl CredentialHistory {
     /// Returns whether the credential was presented more than once, concurrently or in sequence.
-    pub(crate) fn contended(&self) -> bool {
-        self.answers.len() > 1
+    pub(crate) fn is_contended(&self) -> bool {
+        self.attempts.len() > 1
     }
 
     /// Returns whether the credential was accepted at least once.
-    pub(crate) fn was_taken(&self) -> bool {
-        self.answers.iter().any(|(_, answered)| matches!(answered, Answered::Given(_)))
+    pub(crate) fn was_accepted(&self) -> bool {
+        self.attempts.iter().any(|(_, outcome)| matches!(outcome, RedemptionOutcome::Granted(_)))
     }
 
     /// Returns a violation if the credential was accepted too often.
     pub(crate) fn check(&self) -> Option<Violation> {
-        let given: Vec<&str> = self
-            .answers
+        let granted: Vec<&str> = self
+            .attempts
             .iter()
             .filter_map(
-                |(_, answered)| if let Answered::Given(refresh) = answered { Some(refresh.as_str()) } else { None },
+                |(_, outcome)| if let RedemptionOutcome::Granted(refresh) = outcome { Some(refresh.as_str()) } else { None },
             )
             .collect();
-        let times = self.answers.len();
+        let times = self.attempts.len();
         match self.kind {
-            Kind::Code if given.len() > 1 => {
-                Some(Violation::new("I7", format!("a code presented {times} times was redeemed {} times", given.len())))
+            CredentialKind::Code if granted.len() > 1 => {
+                Some(Violation::new("I7", format!("a code presented {times} times was redeemed {} times", granted.len())))
             }
-            Kind::Strict if given.len() > 1 => Some(Violation::new(
+            CredentialKind::Strict if granted.len() > 1 => Some(Violation::new(
                 "I6",
-                format!("a refresh token presented {times} times was accepted {} times", given.len()),
+                format!("a refresh token presented {times} times was accepted {} times", granted.len()),
             )),
-            Kind::Graceful if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
+            CredentialKind::Graceful if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I6", format!("a refresh token presented {times} times has several successors")))
             }
-            Kind::Assertion if given.len() > 1 => Some(Violation::new(
+            CredentialKind::Assertion if granted.len() > 1 => Some(Violation::new(
                 "I7",
-                format!("an assertion presented {times} times was accepted {} times", given.len()),
+                format!("an assertion presented {times} times was accepted {} times", granted.len()),
             )),
-            Kind::Factor if given.len() > 1 => Some(Violation::new(
+            CredentialKind::Factor if granted.len() > 1 => Some(Violation::new(
                 "I7",
-                format!("a second-factor code presented {times} times was accepted {} times", given.len()),
+                format!("a second-factor code presented {times} times was accepted {} times", granted.len()),
             )),
-            Kind::Proof if given.len() > 1 => {
-                Some(Violation::new("I7", format!("a proof presented {times} times was accepted {} times", given.len())))
+            CredentialKind::Proof if granted.len() > 1 => {
+                Some(Violation::new("I7", format!("a proof presented {times} times was accepted {} times", granted.len())))
             }
-            Kind::Pushed if given.len() > 1 => {
-                Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", given.len())))
+            CredentialKind::Pushed if granted.len() > 1 => {
+                Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", granted.len())))
             }
-            Kind::Device if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
+            CredentialKind::Device if granted.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I8", format!("a device code presented {times} times produced several refresh tokens")))
             }
-            Kind::Code
-            | Kind::Assertion
-            | Kind::Factor
-            | Kind::Proof
-            | Kind::Pushed
-            | Kind::Strict
-            | Kind::Graceful
-            | Kind::Device => None,
+            CredentialKind::Code
+            | CredentialKind::Assertion
+            | CredentialKind::Factor
+            | CredentialKind::Proof
+            | CredentialKind::Pushed
+            | CredentialKind::Strict
+            | CredentialKind::Graceful
+            | CredentialKind::Device => None,
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::span;
+    use super::super::interval;
     use super::*;
 
-    fn check(kind: Kind, answers: &[Answered]) -> Option<&'static str> {
-        let answers = answers.iter().map(|answered| (span(0, 1), answered.clone())).collect();
-        Presented { kind, answers }.check().map(|violation| violation.invariant)
+    fn check(kind: CredentialKind, attempts: &[RedemptionOutcome]) -> Option<&'static str> {
+        let attempts = attempts.iter().map(|outcome| (interval(0, 1), outcome.clone())).collect();
+        CredentialHistory { kind, attempts }.check().map(|violation| violation.invariant)
     }
 
     #[test]
-    fn two_successes_are_one_too_many_but_for_the_same_successor_in_the_grace() {
-        let (one, two) = (Answered::Given("1".to_owned()), Answered::Given("2".to_owned()));
-        assert_eq!(check(Kind::Code, &[one.clone(), Answered::Refused, Answered::Unknown]), None);
-        assert_eq!(check(Kind::Code, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(Kind::Assertion, &[one.clone(), Answered::Refused]), None);
-        assert_eq!(check(Kind::Assertion, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(Kind::Factor, &[one.clone(), one.clone()]), Some("I7"));
-        assert_eq!(check(Kind::Strict, &[one.clone(), one.clone()]), Some("I6"));
-        assert_eq!(check(Kind::Graceful, &[one.clone(), one.clone()]), None);
-        assert_eq!(check(Kind::Device, &[one.clone(), one.clone(), Answered::Refused]), None);
-        assert_eq!(check(Kind::Device, &[one.clone(), two.clone()]), Some("I8"));
-        assert_eq!(check(Kind::Graceful, &[one, two]), Some("I6"));
+    fn second_success_is_a_violation_unless_it_repeats_the_successor_within_the_grace_period() {
+        let (one, two) = (RedemptionOutcome::Granted("1".to_owned()), RedemptionOutcome::Granted("2".to_owned()));
+        assert_eq!(check(CredentialKind::Code, &[one.clone(), RedemptionOutcome::Rejected, RedemptionOutcome::Unknown]), None);
+        assert_eq!(check(CredentialKind::Code, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::Assertion, &[one.clone(), RedemptionOutcome::Rejected]), None);
+        assert_eq!(check(CredentialKind::Assertion, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::Factor, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(CredentialKind::Strict, &[one.clone(), one.clone()]), Some("I6"));
+        assert_eq!(check(CredentialKind::Graceful, &[one.clone(), one.clone()]), None);
+        assert_eq!(check(CredentialKind::Device, &[one.clone(), one.clone(), RedemptionOutcome::Rejected]), None);
+        assert_eq!(check(CredentialKind::Device, &[one.clone(), two.clone()]), Some("I8"));
+        assert_eq!(check(CredentialKind::Graceful, &[one, two]), Some("I6"));
     }
 }

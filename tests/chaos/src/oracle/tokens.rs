@@ -1,43 +1,43 @@
 //! I4: a revoked token stays inactive on every replica. A token that was never revoked is active.
 
-use super::{Known, Span};
+use super::{WriteOutcome, TimeInterval};
 use crate::verdict::Violation;
 
 /// The revocations and introspections of one token.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Life {
+pub(crate) struct TokenHistory {
     pub(crate) token: String,
     /// The timing and outcome of each attempt to revoke the token.
-    pub(crate) revoked: Vec<(Span, Known)>,
+    pub(crate) revocations: Vec<(TimeInterval, WriteOutcome)>,
     /// Introspection results: the node, the timing, and whether the token was active.
-    pub(crate) seen: Vec<(usize, Span, bool)>,
+    pub(crate) introspections: Vec<(usize, TimeInterval, bool)>,
 }
 
-impl Life {
+impl TokenHistory {
     /// Returns the timing of the first acknowledged revocation.
-    pub(crate) fn dead(&self) -> Option<Span> {
-        let done = self.revoked.iter().filter(|(_, known)| *known == Known::Done);
-        done.map(|(span, _)| *span).min_by_key(|span| span.end)
+    pub(crate) fn first_revocation(&self) -> Option<TimeInterval> {
+        let acknowledged = self.revocations.iter().filter(|(_, outcome)| *outcome == WriteOutcome::Succeeded);
+        acknowledged.map(|(span, _)| *span).min_by_key(|span| span.end)
     }
 
-    /// Returns a violation if an introspection result contradicts the revocations. `name` identifies the token in the
+    /// Returns a violation if an introspection result contradicts the revocations. `number` identifies the token in the
     /// message.
-    pub(crate) fn check(&self, name: usize) -> Option<Violation> {
-        let dead = self.dead();
-        let tried = self.revoked.iter().filter(|(_, known)| *known != Known::Refused).map(|(span, _)| span.start).min();
-        for (node, span, active) in &self.seen {
+    pub(crate) fn check(&self, number: usize) -> Option<Violation> {
+        let revocation = self.first_revocation();
+        let first_attempt = self.revocations.iter().filter(|(_, outcome)| *outcome != WriteOutcome::Rejected).map(|(span, _)| span.start).min();
+        for (node, span, active) in &self.introspections {
             let node = node + 1;
-            if let (true, Some(dead)) = (*active, dead.filter(|dead| span.after(*dead))) {
-                let late = span.start.duration_since(dead.end);
+            if let (true, Some(revocation)) = (*active, revocation.filter(|revocation| span.is_after(*revocation))) {
+                let delay = span.start.duration_since(revocation.end);
                 return Some(Violation::new(
                     "I4",
-                    format!("node {node} reports token {name} as active {late:?} after it was revoked"),
+                    format!("node {node} reports token {number} as active {delay:?} after it was revoked"),
                 ));
             }
-            if !active && tried.is_none_or(|tried| span.end < tried) {
+            if !active && first_attempt.is_none_or(|first_attempt| span.end < first_attempt) {
                 return Some(Violation::new(
                     "I3",
-                    format!("node {node} reports token {name} as inactive although it was not revoked"),
+                    format!("node {node} reports token {number} as inactive although it was not revoked"),
                 ));
             }
         }
@@ -47,26 +47,26 @@ impl Life {
 
 #[cfg(test)]
 mod tests {
-    use super::super::span;
+    use super::super::interval;
     use super::*;
 
-    fn life(revoked: &[(Span, Known)], seen: &[(Span, bool)]) -> Option<&'static str> {
-        let seen = seen.iter().map(|(span, active)| (0, *span, *active)).collect();
-        let life = Life { token: String::new(), revoked: revoked.to_vec(), seen };
-        life.check(0).map(|violation| violation.invariant)
+    fn violated_invariant(revocations: &[(TimeInterval, WriteOutcome)], introspections: &[(TimeInterval, bool)]) -> Option<&'static str> {
+        let introspections = introspections.iter().map(|(span, active)| (0, *span, *active)).collect();
+        let history = TokenHistory { token: String::new(), revocations: revocations.to_vec(), introspections };
+        history.check(0).map(|violation| violation.invariant)
     }
 
     #[test]
-    fn active_after_the_revocation_was_answered_is_a_violation_and_beside_it_is_none() {
-        let revoked = [(span(10, 20), Known::Done)];
-        assert_eq!(life(&revoked, &[(span(0, 5), true), (span(12, 25), true), (span(12, 15), false)]), None);
-        assert_eq!(life(&revoked, &[(span(21, 25), true)]), Some("I4"));
-        assert_eq!(life(&[(span(10, 20), Known::Unknown)], &[(span(21, 25), true), (span(21, 25), false)]), None);
+    fn active_token_is_a_violation_after_its_revocation_but_not_during_it() {
+        let revocations = [(interval(10, 20), WriteOutcome::Succeeded)];
+        assert_eq!(violated_invariant(&revocations, &[(interval(0, 5), true), (interval(12, 25), true), (interval(12, 15), false)]), None);
+        assert_eq!(violated_invariant(&revocations, &[(interval(21, 25), true)]), Some("I4"));
+        assert_eq!(violated_invariant(&[(interval(10, 20), WriteOutcome::Unknown)], &[(interval(21, 25), true), (interval(21, 25), false)]), None);
     }
 
     #[test]
-    fn inactive_before_anybody_revoked_is_a_violation() {
-        assert_eq!(life(&[(span(10, 20), Known::Done)], &[(span(0, 5), false)]), Some("I3"));
-        assert_eq!(life(&[], &[(span(0, 5), false)]), Some("I3"));
+    fn inactive_token_is_a_violation_before_any_revocation() {
+        assert_eq!(violated_invariant(&[(interval(10, 20), WriteOutcome::Succeeded)], &[(interval(0, 5), false)]), Some("I3"));
+        assert_eq!(violated_invariant(&[], &[(interval(0, 5), false)]), Some("I3"));
     }
 }

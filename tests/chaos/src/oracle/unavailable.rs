@@ -4,13 +4,13 @@ use std::time::{Duration, Instant};
 
 /// Returns the longest gap between consecutive acknowledgements. The start and end of the window count as
 /// acknowledgements.
-pub(crate) fn longest(acknowledged: &[Instant], from: Instant, to: Instant) -> Duration {
-    let mut moments: Vec<Instant> = acknowledged.iter().copied().filter(|at| (from..to).contains(at)).collect();
-    moments.push(to);
-    moments.sort_unstable();
+pub(crate) fn longest_gap(acknowledged: &[Instant], from: Instant, to: Instant) -> Duration {
+    let mut timestamps: Vec<Instant> = acknowledged.iter().copied().filter(|at| (from..to).contains(at)).collect();
+    timestamps.push(to);
+    timestamps.sort_unstable();
     let mut last = from;
     let mut longest = Duration::ZERO;
-    for at in moments {
+    for at in timestamps {
         longest = longest.max(at.saturating_duration_since(last));
         last = at;
     }
@@ -22,11 +22,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_longest_gap_counts_the_ends_too() {
+    fn longest_gap_includes_the_window_boundaries() {
         let zero = Instant::now();
         let at = |ms| zero + Duration::from_millis(ms);
         let longest =
-            |moments: &[u64]| longest(&moments.iter().map(|ms| at(*ms)).collect::<Vec<_>>(), zero, at(100)).as_millis();
+            |timestamps: &[u64]| longest_gap(&timestamps.iter().map(|ms| at(*ms)).collect::<Vec<_>>(), zero, at(100)).as_millis();
         assert_eq!(longest(&[]), 100);
         assert_eq!(longest(&[30, 40, 95]), 55);
         assert_eq!(longest(&[10]), 90);

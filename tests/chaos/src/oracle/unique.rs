@@ -3,44 +3,44 @@
 
 use std::collections::BTreeMap;
 
-use super::{Known, Span};
+use super::{WriteOutcome, TimeInterval};
 use crate::verdict::Violation;
 
 /// All attempts to create a user with one name: the timing, the outcome, and the user ID if one was returned.
-pub(crate) type Creations = Vec<(Span, Known, Option<String>)>;
+pub(crate) type CreationAttempts = Vec<(TimeInterval, WriteOutcome, Option<String>)>;
 
 /// Checks the creation attempts for each name.
-pub(crate) fn check(names: &BTreeMap<String, Creations>) -> Vec<Violation> {
-    let mut found = Vec::new();
-    for (name, creations) in names {
-        let count = |known| creations.iter().filter(|(_, it, _)| *it == known).count();
-        let (done, refused) = (count(Known::Done), count(Known::Refused));
-        if done > 1 {
-            found.push(Violation::new("I9", format!("{done} users were created with the name {name}")));
+pub(crate) fn check(names: &BTreeMap<String, CreationAttempts>) -> Vec<Violation> {
+    let mut violations = Vec::new();
+    for (name, attempts) in names {
+        let count = |outcome| attempts.iter().filter(|(_, it, _)| *it == outcome).count();
+        let (created, rejected) = (count(WriteOutcome::Succeeded), count(WriteOutcome::Rejected));
+        if created > 1 {
+            violations.push(Violation::new("I9", format!("{created} users were created with the name {name}")));
         }
-        if refused == creations.len() && refused > 0 {
-            found.push(Violation::new("I9", format!("no user got the name {name}: all {refused} attempts were rejected")));
+        if rejected == attempts.len() && rejected > 0 {
+            violations.push(Violation::new("I9", format!("no user got the name {name}: all {rejected} attempts were rejected")));
         }
     }
-    found
+    violations
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::span;
+    use super::super::interval;
     use super::*;
 
-    fn check_all(known: &[Known]) -> usize {
-        let creations = known.iter().map(|known| (span(0, 1), *known, None)).collect();
-        check(&BTreeMap::from([("a".to_owned(), creations)])).len()
+    fn count_violations(outcome: &[WriteOutcome]) -> usize {
+        let attempts = outcome.iter().map(|outcome| (interval(0, 1), *outcome, None)).collect();
+        check(&BTreeMap::from([("a".to_owned(), attempts)])).len()
     }
 
     #[test]
-    fn one_of_several_gets_a_name() {
-        assert_eq!(check_all(&[Known::Done, Known::Refused]), 0);
-        assert_eq!(check_all(&[Known::Unknown, Known::Refused]), 0);
-        assert_eq!(check_all(&[Known::Done, Known::Unknown]), 0);
-        assert_eq!(check_all(&[Known::Done, Known::Done]), 1);
-        assert_eq!(check_all(&[Known::Refused, Known::Refused]), 1);
+    fn exactly_one_concurrent_creation_gets_the_name() {
+        assert_eq!(count_violations(&[WriteOutcome::Succeeded, WriteOutcome::Rejected]), 0);
+        assert_eq!(count_violations(&[WriteOutcome::Unknown, WriteOutcome::Rejected]), 0);
+        assert_eq!(count_violations(&[WriteOutcome::Succeeded, WriteOutcome::Unknown]), 0);
+        assert_eq!(count_violations(&[WriteOutcome::Succeeded, WriteOutcome::Succeeded]), 1);
+        assert_eq!(count_violations(&[WriteOutcome::Rejected, WriteOutcome::Rejected]), 1);
     }
 }

@@ -5,165 +5,165 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use woad_tests::{FalseClock, eventually};
+use woad_tests::{FakeClock, eventually};
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
-use woad_tests::tools::line;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
+use woad_tests::tools::run_line;
 
 /// Longer than the lifetime of any token in the workload: a node that trusted this clock would consider the records
 /// expired.
-const ON: i64 = 3 * 3600;
+const FORWARD_JUMP_SECS: i64 = 3 * 3600;
 /// Peer certificates are backdated by more than this.
-const BACK: i64 = -3600;
+const BACKWARD_JUMP_SECS: i64 = -3600;
 /// Past the expiry of every peer certificate, but not of the CA certificate.
-const ENDED: i64 = 120 * 86_400;
+const EXPIRY_JUMP_SECS: i64 = 120 * 86_400;
 /// The time allowed for a node to reconnect to its peers.
-const BACK_IN: Duration = Duration::from_secs(10);
+const RECONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F37"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F37"],
         name: "a follower's clock jumps three hours forward, then one hour back",
         profile: Profile::Quick,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(jumps(act, false))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(clock_jump(ctx, false))),
     },
-    Row {
-        ids: &["F38"],
+    Scenario {
+        fault_ids: &["F38"],
         name: "the leader's clock jumps three hours forward, then one hour back",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(jumps(act, true))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(clock_jump(ctx, true))),
     },
-    Row {
-        ids: &["F39"],
+    Scenario {
+        fault_ids: &["F39"],
         name: "a follower's clock drifts by 5 %",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(drifts(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(clock_drift(ctx))),
     },
-    Row {
-        ids: &["F47"],
+    Scenario {
+        fault_ids: &["F47"],
         name: "one node considers all peer certificates expired",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(expired(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(expire_certificates(ctx))),
     },
 ];
 
 /// Advances one node's clock until it considers all peer certificates expired, including its own.
-async fn expired(act: &mut Act) -> Result<()> {
-    let place = act.world.follower().await?;
-    let file = act.behind_false_clock(place).await?;
-    fs::write(&file, format!("+{ENDED}\n"))?;
+async fn expire_certificates(ctx: &mut ScenarioRun) -> Result<()> {
+    let target = ctx.fixture.follower().await?;
+    let file = ctx.restart_with_fake_clock(target).await?;
+    fs::write(&file, format!("+{EXPIRY_JUMP_SECS}\n"))?;
     // Certificates are only checked when a connection is established.
-    let others = act.others(place);
+    let others = ctx.other_nodes(target);
     for _ in 0..6 {
-        for node in std::iter::once(place).chain(others.clone()) {
-            line(&format!("ip netns exec node{} ss -K -t -H dst 10.77.0.0/28", node + 1))?;
+        for node in std::iter::once(target).chain(others.clone()) {
+            run_line(&format!("ip netns exec node{} ss -K -t -H dst 10.77.0.0/28", node + 1))?;
         }
-        act.hold(Duration::from_millis(500)).await;
+        ctx.run_for(Duration::from_millis(500)).await;
     }
-    act.flows().await.must("I14", "at the other nodes")?;
-    let ready = act.node(place)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
-    act.activated(usize::from(act.offset(place).await.abs() > 1e6 || !ready));
+    ctx.wait_for_writes().await.or_violation("I14", "at the other nodes")?;
+    let ready = ctx.node(target)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
+    ctx.record_activations(usize::from(ctx.clock_offset(target).await.abs() > 1e6 || !ready));
     if ready {
-        act.found.push(Violation::new("F47", "a node that considers all certificates expired is ready"));
+        ctx.violations.push(Violation::new("F47", "a node that considers all certificates expired is ready"));
     }
     fs::write(&file, "+0\n")?;
-    let node = act.node(place)?;
-    let look = async || node.admin.get("/readyz").await.ok().filter(|answer| answer.status == 200).map(drop);
-    let back = eventually("the node is ready again", BACK_IN, look).await.must("F47", "with the correct clock, without a restart")?;
-    act.note(format!("ready {:.2?} after its clock was corrected", back.1));
-    act.behind_true_clock(place).await
+    let node = ctx.node(target)?;
+    let poll = async || node.admin.get("/readyz").await.ok().filter(|response| response.status == 200).map(drop);
+    let recovery = eventually("the node is ready again", RECONNECT_TIMEOUT, poll).await.or_violation("F47", "with the correct clock, without a restart")?;
+    ctx.add_note(format!("ready {:.2?} after its clock was corrected", recovery.1));
+    ctx.restart_with_real_clock(target).await
 }
 
-impl Act {
+impl ScenarioRun {
     /// Restarts a node with a fake clock. Returns the file that sets the clock's offset.
-    async fn behind_false_clock(&mut self, place: usize) -> Result<PathBuf> {
-        let file = self.field.folder().join(format!("clock-{place}"));
+    async fn restart_with_fake_clock(&mut self, target: usize) -> Result<PathBuf> {
+        let file = self.testbed.dir().join(format!("clock-{target}"));
         fs::write(&file, "+0\n")?;
-        self.node_mut(place)?.terminate().await?;
-        let faked = self.node_mut(place)?.site.behind_false_clock(&FalseClock::OfFile(file.clone()));
+        self.node_mut(target)?.terminate().await?;
+        let faked = self.node_mut(target)?.spec.use_fake_clock(&FakeClock::FromFile(file.clone()));
         ensure!(faked, "libfaketime is missing");
-        self.restart(place).await?;
+        self.restart_node(target).await?;
         Ok(file)
     }
 
     /// Restarts a node with the machine's real clock.
-    async fn behind_true_clock(&mut self, place: usize) -> Result<()> {
-        self.node_mut(place)?.site.behind_true_clock();
-        self.node_mut(place)?.terminate().await?;
-        self.restart(place).await
+    async fn restart_with_real_clock(&mut self, target: usize) -> Result<()> {
+        self.node_mut(target)?.spec.use_real_clock();
+        self.node_mut(target)?.terminate().await?;
+        self.restart_node(target).await
     }
 
     /// Returns the offset, in seconds, that the node measures between its clock and the voters' median.
-    async fn offset(&self, place: usize) -> f64 {
-        self.metric(place, "woad_clock_offset_seconds").await.unwrap_or_default()
+    async fn clock_offset(&self, target: usize) -> f64 {
+        self.read_metric(target, "woad_clock_offset_seconds").await.unwrap_or_default()
     }
 
     /// I20: checks that a new token is active at every node, whatever the node's clock says, and that cluster time has
     /// not jumped.
-    async fn judged_by_cluster_time(&mut self, before_ms: u64, allowed: Duration) -> Result<()> {
-        let parties = self.parties();
-        let giver = parties.places.first().context("no node is running")?;
-        let token = giver.https.token(&parties.client).await.must("I20", "requesting a token")?;
-        for place in &parties.places {
-            let answer = place.https.introspect(&parties.client, &token).await.must("I20", "introspection")?;
-            if answer.active() == Some(false) {
-                let seen = format!("node {} reports a new token as inactive", place.number + 1);
-                self.found.push(Violation::new("I20", seen));
+    async fn check_cluster_time(&mut self, before_ms: u64, allowed: Duration) -> Result<()> {
+        let participants = self.participants();
+        let issuing_node = participants.nodes.first().context("no node is running")?;
+        let token = issuing_node.https.obtain_token(&participants.client).await.or_violation("I20", "requesting a token")?;
+        for target in &participants.nodes {
+            let response = target.https.introspect(&participants.client, &token).await.or_violation("I20", "introspection")?;
+            if response.active() == Some(false) {
+                let observed = format!("node {} reports a new token as inactive", target.index + 1);
+                self.violations.push(Violation::new("I20", observed));
             }
-            let now = self.node(place.number)?.figure("clock_ms").await?;
+            let now = self.node(target.index)?.status_number("clock_ms").await?;
             let limit = before_ms + u64::try_from(allowed.as_millis())?;
             if now < before_ms || now > limit {
-                let seen = format!("cluster time at node {} went from {before_ms} to {now}", place.number + 1);
-                self.found.push(Violation::new("I20", seen));
+                let observed = format!("cluster time at node {} went from {before_ms} to {now}", target.index + 1);
+                self.violations.push(Violation::new("I20", observed));
             }
         }
         Ok(())
     }
 }
 
-async fn jumps(act: &mut Act, leading: bool) -> Result<()> {
-    let place = act.world.follower().await?;
-    let file = act.behind_false_clock(place).await?;
-    if leading {
-        let id = act.node(place)?.figure("node").await?;
-        let answer = act.node(place)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
-        answer.expect(200).must("I14", "transferring leadership to the node")?;
+async fn clock_jump(ctx: &mut ScenarioRun, at_leader: bool) -> Result<()> {
+    let target = ctx.fixture.follower().await?;
+    let file = ctx.restart_with_fake_clock(target).await?;
+    if at_leader {
+        let id = ctx.node(target)?.status_number("node").await?;
+        let response = ctx.node(target)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
+        response.expect_status(200).or_violation("I14", "transferring leadership to the node")?;
     }
-    for offset in [ON, BACK] {
-        let before = act.node(place)?.figure("clock_ms").await?;
+    for offset in [FORWARD_JUMP_SECS, BACKWARD_JUMP_SECS] {
+        let before = ctx.node(target)?.status_number("clock_ms").await?;
         fs::write(&file, format!("{offset:+}\n"))?;
-        act.hold(Duration::from_millis(2500)).await;
-        let seen = act.offset(place).await;
-        act.note(format!("the node measures a clock offset of {seen:+.0} s"));
-        act.activated(usize::from(seen.abs() > 1800.0));
-        act.judged_by_cluster_time(before, Duration::from_secs(60)).await?;
-        let ready = act.node(place)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
-        if ready && seen.abs() > 1800.0 {
-            act.found.push(Violation::new("I20", "a node whose clock is off by hours is ready"));
+        ctx.run_for(Duration::from_millis(2500)).await;
+        let observed = ctx.clock_offset(target).await;
+        ctx.add_note(format!("the node measures a clock offset of {observed:+.0} s"));
+        ctx.record_activations(usize::from(observed.abs() > 1800.0));
+        ctx.check_cluster_time(before, Duration::from_secs(60)).await?;
+        let ready = ctx.node(target)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
+        if ready && observed.abs() > 1800.0 {
+            ctx.violations.push(Violation::new("I20", "a node whose clock is off by hours is ready"));
         }
         fs::write(&file, "+0\n")?;
-        act.hold(Duration::from_millis(1200)).await;
+        ctx.run_for(Duration::from_millis(1200)).await;
     }
-    act.behind_true_clock(place).await
+    ctx.restart_with_real_clock(target).await
 }
 
-async fn drifts(act: &mut Act) -> Result<()> {
-    let place = act.world.follower().await?;
-    let file = act.behind_false_clock(place).await?;
-    let before = act.node(place)?.figure("clock_ms").await?;
+async fn clock_drift(ctx: &mut ScenarioRun) -> Result<()> {
+    let target = ctx.fixture.follower().await?;
+    let file = ctx.restart_with_fake_clock(target).await?;
+    let before = ctx.node(target)?.status_number("clock_ms").await?;
     for step in 1..=40 {
         fs::write(&file, format!("+{:.3}\n", f64::from(step) * 0.05 * 0.2))?;
-        act.hold(Duration::from_millis(200)).await;
+        ctx.run_for(Duration::from_millis(200)).await;
     }
-    act.activated(usize::from(act.offset(place).await > 0.2));
-    act.judged_by_cluster_time(before, Duration::from_secs(60)).await?;
-    act.behind_true_clock(place).await
+    ctx.record_activations(usize::from(ctx.clock_offset(target).await > 0.2));
+    ctx.check_cluster_time(before, Duration::from_secs(60)).await?;
+    ctx.restart_with_real_clock(target).await
 }

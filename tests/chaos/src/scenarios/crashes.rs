@@ -6,19 +6,19 @@ use std::time::Duration;
 
 use anyhow::Result;
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::field::tracer::Tracer;
-use crate::scenario::Row;
-use crate::verdict::Must as _;
-use crate::world::Stage;
+use crate::testbed::tracer::SyscallTracer;
+use crate::scenario::Scenario;
+use crate::verdict::OrViolation as _;
+use crate::fixture::ClusterSetup;
 
 /// A node under load makes the system call within this time. The scenario does not wait for a later one.
-const COMES: Duration = Duration::from_secs(8);
+const SYSCALL_TIMEOUT: Duration = Duration::from_secs(8);
 /// A sample of crash points: the system calls, and the occurrence at which the node is killed.
-const SAMPLE: [(&str, u32); 3] =
+const SAMPLE_CRASH_POINTS: [(&str, u32); 3] =
     [("fdatasync,fsync", 2), ("write,pwrite64,writev", 40), ("rename,renameat,renameat2", 1)];
-const ALL: [(&str, u32); 10] = [
+const ALL_CRASH_POINTS: [(&str, u32); 10] = [
     ("fdatasync,fsync", 1),
     ("fdatasync,fsync", 7),
     ("write,pwrite64,writev", 3),
@@ -31,85 +31,85 @@ const ALL: [(&str, u32); 10] = [
     ("sendto,sendmsg", 33),
 ];
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F57"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F57"],
         name: "nodes crash as they enter a flush, a write or a rename",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(moments(act, &SAMPLE))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(crash_at_points(ctx, &SAMPLE_CRASH_POINTS))),
     },
-    Row {
-        ids: &["F57"],
+    Scenario {
+        fault_ids: &["F57"],
         name: "the leader and followers crash at ten crash points",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(moments(act, &ALL))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(crash_at_points(ctx, &ALL_CRASH_POINTS))),
     },
     // A separate scenario: twenty crashes, some of them awaited in vain, would exceed the timeout of one scenario.
-    Row {
-        ids: &["F57"],
+    Scenario {
+        fault_ids: &["F57"],
         name: "the same ten crash points, with the roles swapped",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(turned(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(crash_with_roles_swapped(ctx))),
     },
-    Row {
-        ids: &["F01", "F02"],
+    Scenario {
+        fault_ids: &["F01", "F02"],
         name: "twelve nodes are killed at random times",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(random(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(kill_at_random_times(ctx))),
     },
 ];
 
-async fn moments(act: &mut Act, moments: &[(&str, u32)]) -> Result<()> {
+async fn crash_at_points(ctx: &mut ScenarioRun, crash_points: &[(&str, u32)]) -> Result<()> {
     let mut reached = Vec::new();
-    for (number, (calls, when)) in moments.iter().enumerate() {
-        let place = if number % 2 == 0 { act.world.leader().await? } else { act.world.follower().await? };
-        if act.dies_at(place, calls, *when).await? {
-            reached.push(format!("{calls} {when}"));
+    for (number, (syscalls, occurrence)) in crash_points.iter().enumerate() {
+        let index = if number % 2 == 0 { ctx.fixture.leader().await? } else { ctx.fixture.follower().await? };
+        if ctx.crash_at_syscall(index, syscalls, *occurrence).await? {
+            reached.push(format!("{syscalls} {occurrence}"));
         }
-        act.flows().await.must("I14", "after a crash")?;
+        ctx.wait_for_writes().await.or_violation("I14", "after a crash")?;
     }
-    act.note(format!("reached {} of {} crash points: {}", reached.len(), moments.len(), reached.join("; ")));
+    ctx.add_note(format!("reached {} of {} crash points: {}", reached.len(), crash_points.len(), reached.join("; ")));
     Ok(())
 }
 
-async fn turned(act: &mut Act) -> Result<()> {
-    let mut turned = ALL;
-    turned.rotate_left(1);
-    moments(act, &turned).await
+async fn crash_with_roles_swapped(ctx: &mut ScenarioRun) -> Result<()> {
+    let mut rotated = ALL_CRASH_POINTS;
+    rotated.rotate_left(1);
+    crash_at_points(ctx, &rotated).await
 }
 
-async fn random(act: &mut Act) -> Result<()> {
+async fn kill_at_random_times(ctx: &mut ScenarioRun) -> Result<()> {
     for number in 0_u64..12 {
-        let places = act.world.running();
+        let running = ctx.fixture.running_nodes();
         let seed = number.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        let at = usize::try_from(seed >> 33)? % places.len();
-        let Some(place) = places.get(at).copied() else { continue };
-        act.hold(Duration::from_millis(seed >> 40 & 0x1ff)).await;
-        act.node_mut(place)?.kill().await?;
-        act.activated(1);
-        act.restart(place).await?;
+        let at = usize::try_from(seed >> 33)? % running.len();
+        let Some(index) = running.get(at).copied() else { continue };
+        ctx.run_for(Duration::from_millis(seed >> 40 & 0x1ff)).await;
+        ctx.node_mut(index)?.kill().await?;
+        ctx.record_activations(1);
+        ctx.restart_node(index).await?;
     }
     Ok(())
 }
 
-impl Act {
+impl ScenarioRun {
     /// Kills a node when it reaches the crash point, and returns whether it did reach it. The node is running again on
     /// return.
-    async fn dies_at(&mut self, place: usize, calls: &str, when: u32) -> Result<bool> {
-        let process = self.node(place)?.process()?;
-        let tracer = Tracer::attach(self.field.folder(), process, calls, &format!("signal=KILL:when={when}"))?;
-        let ended = tokio::time::timeout(COMES, self.node_mut(place)?.exited()).await;
+    async fn crash_at_syscall(&mut self, index: usize, syscalls: &str, occurrence: u32) -> Result<bool> {
+        let pid = self.node(index)?.process_id()?;
+        let tracer = SyscallTracer::attach(self.testbed.dir(), pid, syscalls, &format!("signal=KILL:when={occurrence}"))?;
+        let exit = tokio::time::timeout(SYSCALL_TIMEOUT, self.node_mut(index)?.wait_for_exit()).await;
         drop(tracer);
-        let died = ended.is_ok();
-        if !died {
-            self.node_mut(place)?.kill().await?;
+        let has_crashed = exit.is_ok();
+        if !has_crashed {
+            self.node_mut(index)?.kill().await?;
         }
-        self.activated(usize::from(died));
-        self.restart(place).await?;
-        Ok(died)
+        self.record_activations(usize::from(has_crashed));
+        self.restart_node(index).await?;
+        Ok(has_crashed)
     }
 }

@@ -4,108 +4,108 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-use crate::act::{Act, heals};
+use crate::scenario_run::{ScenarioRun, recovery_timeout};
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
 
 /// The guarantee is 2 s. Development builds on a shared machine are allowed more.
-pub(crate) const WRITES_RESUME: Duration = Duration::from_secs(5);
+pub(crate) const MAX_WRITE_GAP: Duration = Duration::from_secs(5);
 /// How long the surviving nodes are observed.
-const WATCHED: Duration = Duration::from_millis(2500);
+const OBSERVATION_PERIOD: Duration = Duration::from_millis(2500);
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F01"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F01"],
         name: "a follower is killed and restarted",
         // Not in the gate profile, which already kills a follower in "nodes crash as they enter…".
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(follower(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(kill_follower(ctx))),
     },
-    Row {
-        ids: &["F02"],
+    Scenario {
+        fault_ids: &["F02"],
         name: "the leader is killed in the middle of writes",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(leader(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(kill_leader(ctx))),
     },
-    Row {
-        ids: &["F03"],
+    Scenario {
+        fault_ids: &["F03"],
         name: "all nodes are killed at once",
         // Not in the gate profile, which already kills all nodes in "power cut of all nodes…" and "a member proposes
         // malformed entries".
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(all(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(kill_all(ctx))),
     },
 ];
 
-impl Act {
+impl ScenarioRun {
     /// Restarts a node and waits until it is ready.
-    pub(crate) async fn restart(&mut self, place: usize) -> Result<()> {
-        let node = self.node_mut(place)?;
+    pub(crate) async fn restart_node(&mut self, index: usize) -> Result<()> {
+        let node = self.node_mut(index)?;
         node.start(None)?;
-        node.ready().await.map(drop).must("I14", "restarting a node")
+        node.wait_until_ready().await.map(drop).or_violation("I14", "restarting a node")
     }
 
     /// Checks that writes at the surviving nodes have not stalled for too long since `since`, and that no token request
     /// failed there.
-    pub(crate) fn survived(&mut self, survivors: &[usize], since: Instant) {
-        let gap = self.gap(survivors, since);
-        let (given, failed) = self.issues(survivors, since);
-        let refused = failed.len();
-        self.note(format!(
-            "writes stalled for {gap:.2?} at the surviving nodes; {given} tokens issued there, {refused} \
+    pub(crate) fn check_survivors(&mut self, survivors: &[usize], since: Instant) {
+        let gap = self.longest_write_gap(survivors, since);
+        let (issued, failed) = self.token_request_results(survivors, since);
+        let failure_count = failed.len();
+        self.add_note(format!(
+            "writes stalled for {gap:.2?} at the surviving nodes; {issued} tokens issued there, {failure_count} \
              requests failed"
         ));
-        if gap > WRITES_RESUME {
-            self.found.push(Violation::new("I14", format!("no write for {gap:?} at the surviving nodes")));
+        if gap > MAX_WRITE_GAP {
+            self.violations.push(Violation::new("I14", format!("no write for {gap:?} at the surviving nodes")));
         }
-        if refused > 0 {
-            let seen = format!("{refused} token requests failed at the surviving nodes, with statuses {failed:?}");
-            self.found.push(Violation::new("tokens", seen));
+        if failure_count > 0 {
+            let message = format!("{failure_count} token requests failed at the surviving nodes, with statuses {failed:?}");
+            self.violations.push(Violation::new("tokens", message));
         }
     }
 }
 
-async fn follower(act: &mut Act) -> Result<()> {
-    let follower = act.world.follower().await?;
-    act.node_mut(follower)?.kill().await?;
-    act.activated(1);
-    act.flows().await.must("I14", "without a follower")?;
-    act.restart(follower).await
+async fn kill_follower(ctx: &mut ScenarioRun) -> Result<()> {
+    let follower = ctx.fixture.follower().await?;
+    ctx.node_mut(follower)?.kill().await?;
+    ctx.record_activations(1);
+    ctx.wait_for_writes().await.or_violation("I14", "without a follower")?;
+    ctx.restart_node(follower).await
 }
 
-async fn leader(act: &mut Act) -> Result<()> {
-    let (leader, places) = (act.world.leader().await?, act.world.running());
-    let survivors: Vec<usize> = places.into_iter().filter(|place| *place != leader).collect();
-    let killed = Instant::now();
-    act.node_mut(leader)?.kill().await?;
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
-    act.activated(usize::from(next != leader));
-    act.hold(WATCHED).await;
-    act.flows().await.must("I14", "without the old leader")?;
-    act.survived(&survivors, killed);
-    act.restart(leader).await
+async fn kill_leader(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
+    let killed_at = Instant::now();
+    ctx.node_mut(leader)?.kill().await?;
+    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    ctx.record_activations(usize::from(new_leader != leader));
+    ctx.run_for(OBSERVATION_PERIOD).await;
+    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+    ctx.check_survivors(&survivors, killed_at);
+    ctx.restart_node(leader).await
 }
 
-async fn all(act: &mut Act) -> Result<()> {
-    let places = act.world.running();
-    for place in &places {
-        act.node(*place)?.kill_now()?;
+async fn kill_all(ctx: &mut ScenarioRun) -> Result<()> {
+    let running = ctx.fixture.running_nodes();
+    for index in &running {
+        ctx.node(*index)?.send_sigkill()?;
     }
-    for place in &places {
-        act.node_mut(*place)?.exited().await?;
-        act.activated(1);
+    for index in &running {
+        ctx.node_mut(*index)?.wait_for_exit().await?;
+        ctx.record_activations(1);
     }
-    for place in &places {
-        act.node_mut(*place)?.start(None)?;
+    for index in &running {
+        ctx.node_mut(*index)?.start(None)?;
     }
-    for place in &places {
-        let ready = tokio::time::timeout(heals(), act.node_mut(*place)?.ready()).await;
-        ready.map_err(anyhow::Error::from).and_then(|ready| ready).must("I14", "restarting all nodes")?;
+    for index in &running {
+        let ready = tokio::time::timeout(recovery_timeout(), ctx.node_mut(*index)?.wait_until_ready()).await;
+        ready.map_err(anyhow::Error::from).and_then(|ready| ready).or_violation("I14", "restarting all nodes")?;
     }
     Ok(())
 }

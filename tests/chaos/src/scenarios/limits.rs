@@ -8,65 +8,65 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
-use woad_tests::tools::line;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
+use woad_tests::tools::run_line;
 
-const LASTS: Duration = Duration::from_secs(5);
+const FAULT_DURATION: Duration = Duration::from_secs(5);
 const MIB: u64 = 1024 * 1024;
 /// The number of idle connections to each listener.
-const CROWD: usize = 5_000;
-const STORM: usize = 200;
+const IDLE_CONNECTIONS: usize = 5_000;
+const CONCURRENT_LOGINS: usize = 200;
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F49"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F49"],
         name: "the leader is limited to 256 MiB, then to almost no memory",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(memory(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(limit_memory(ctx))),
     },
-    Row {
-        ids: &["F50"],
+    Scenario {
+        fault_ids: &["F50"],
         name: "the leader is limited to a fifth of a CPU",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(processor(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(limit_cpu(ctx))),
     },
-    Row {
-        ids: &["F51"],
+    Scenario {
+        fault_ids: &["F51"],
         name: "5000 idle connections each to the HTTPS port and the peer port",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(crowd(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(connection_flood(ctx))),
     },
-    Row {
-        ids: &["F54"],
+    Scenario {
+        fault_ids: &["F54"],
         name: "the leader has few file descriptors left and is flooded with connections",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(descriptors(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(exhaust_file_descriptors(ctx))),
     },
-    Row {
-        ids: &["F55"],
+    Scenario {
+        fault_ids: &["F55"],
         name: "200 concurrent password sign-ins",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(passwords(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(login_flood(ctx))),
     },
 ];
 
 /// A control group created by the fault lab, which is removed when dropped.
-struct Group(PathBuf);
+struct Cgroup(PathBuf);
 
-impl Group {
-    fn make(controller: &str, place: usize) -> Result<Self> {
+impl Cgroup {
+    fn create(controller: &str, index: usize) -> Result<Self> {
         let name = std::env::var("WOAD_CHAOS_FOLDER").unwrap_or_default();
         let name = name.rsplit('/').next().unwrap_or_default().to_owned();
-        let path = PathBuf::from(format!("/sys/fs/cgroup/{controller}/{name}-{place}"));
+        let path = PathBuf::from(format!("/sys/fs/cgroup/{controller}/{name}-{index}"));
         std::fs::create_dir(&path).with_context(|| format!("cannot create the control group {}; is its controller mounted?", path.display()))?;
         Ok(Self(path))
     }
@@ -77,150 +77,150 @@ impl Group {
     }
 }
 
-impl Drop for Group {
+impl Drop for Cgroup {
     fn drop(&mut self) {
         let parent = self.0.parent().map(PathBuf::from).unwrap_or_default();
-        for process in std::fs::read_to_string(self.0.join("cgroup.procs")).unwrap_or_default().lines() {
-            let _ = std::fs::write(parent.join("cgroup.procs"), process);
+        for pid in std::fs::read_to_string(self.0.join("cgroup.procs")).unwrap_or_default().lines() {
+            let _ = std::fs::write(parent.join("cgroup.procs"), pid);
         }
         let _ = std::fs::remove_dir(&self.0);
     }
 }
 
-async fn memory(act: &mut Act) -> Result<()> {
-    let leader = act.world.leader().await?;
-    let group = Group::make("memory", leader)?;
-    group.set("memory.limit_in_bytes", 256 * MIB)?;
-    group.set("cgroup.procs", act.node(leader)?.process()?)?;
-    act.hold(LASTS).await;
-    if !act.node_mut(leader)?.runs()? {
-        act.found.push(Violation::new("I18", "a node died under a memory limit of 256 MiB"));
+async fn limit_memory(ctx: &mut ScenarioRun) -> Result<()> {
+    let leader = ctx.fixture.leader().await?;
+    let cgroup = Cgroup::create("memory", leader)?;
+    cgroup.set("memory.limit_in_bytes", 256 * MIB)?;
+    cgroup.set("cgroup.procs", ctx.node(leader)?.process_id()?)?;
+    ctx.run_for(FAULT_DURATION).await;
+    if !ctx.node_mut(leader)?.is_running()? {
+        ctx.violations.push(Violation::new("I18", "a node died under a memory limit of 256 MiB"));
     }
-    act.activated(1);
+    ctx.record_activations(1);
     // Now lower the limit until the kernel kills the node.
     let mut limit = 200 * MIB;
-    while act.node_mut(leader)?.runs()? && limit > 8 * MIB {
+    while ctx.node_mut(leader)?.is_running()? && limit > 8 * MIB {
         limit -= 8 * MIB;
         // This fails while more memory is in use and cannot be reclaimed.
-        let _ = group.set("memory.limit_in_bytes", limit);
-        act.hold(Duration::from_millis(100)).await;
+        let _ = cgroup.set("memory.limit_in_bytes", limit);
+        ctx.run_for(Duration::from_millis(100)).await;
     }
-    let killed = !act.node_mut(leader)?.runs()?;
-    act.note(format!("killed by the kernel: {killed}, at {} MiB", limit / MIB));
+    let killed = !ctx.node_mut(leader)?.is_running()?;
+    ctx.add_note(format!("killed by the kernel: {killed}, at {} MiB", limit / MIB));
     if killed {
-        act.activated(1);
-        act.node_mut(leader)?.exited().await?;
+        ctx.record_activations(1);
+        ctx.node_mut(leader)?.wait_for_exit().await?;
     } else {
-        act.node_mut(leader)?.kill().await?;
+        ctx.node_mut(leader)?.kill().await?;
     }
-    drop(group);
-    act.restart(leader).await
+    drop(cgroup);
+    ctx.restart_node(leader).await
 }
 
-async fn processor(act: &mut Act) -> Result<()> {
-    let leader = act.world.leader().await?;
-    let group = Group::make("cpu", leader)?;
-    group.set("cpu.cfs_period_us", 100_000)?;
-    group.set("cpu.cfs_quota_us", 20_000)?;
-    let term = act.world.monitor.term();
-    group.set("cgroup.procs", act.node(leader)?.process()?)?;
+async fn limit_cpu(ctx: &mut ScenarioRun) -> Result<()> {
+    let leader = ctx.fixture.leader().await?;
+    let cgroup = Cgroup::create("cpu", leader)?;
+    cgroup.set("cpu.cfs_period_us", 100_000)?;
+    cgroup.set("cpu.cfs_quota_us", 20_000)?;
+    let term = ctx.fixture.monitor.highest_term();
+    cgroup.set("cgroup.procs", ctx.node(leader)?.process_id()?)?;
     let start = Instant::now();
-    act.hold(LASTS * 2).await;
-    let throttled = std::fs::read_to_string(group.0.join("cpu.stat"))?;
+    ctx.run_for(FAULT_DURATION * 2).await;
+    let throttled = std::fs::read_to_string(cgroup.0.join("cpu.stat"))?;
     let throttled = throttled.lines().find_map(|line| line.strip_prefix("nr_throttled ")?.parse::<usize>().ok());
-    drop(group);
-    act.activated(throttled.unwrap_or_default());
-    let grown = act.world.monitor.term() - term;
-    let writes = act.book().open().acknowledged.iter().filter(|at| **at > start).count();
-    act.note(format!("{writes} writes and {grown} new terms in {:?}", LASTS * 2));
-    if grown > 3 || writes == 0 {
-        act.found.push(Violation::new("I14", format!("a slow leader resulted in {grown} new terms and {writes} writes")));
+    drop(cgroup);
+    ctx.record_activations(throttled.unwrap_or_default());
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
+    let writes = ctx.recorder().lock().acknowledged.iter().filter(|at| **at > start).count();
+    ctx.add_note(format!("{writes} writes and {new_terms} new terms in {:?}", FAULT_DURATION * 2));
+    if new_terms > 3 || writes == 0 {
+        ctx.violations.push(Violation::new("I14", format!("a slow leader resulted in {new_terms} new terms and {writes} writes")));
     }
     Ok(())
 }
 
 /// Raises this process's own limit of open files.
-fn many_files() -> Result<()> {
+fn raise_open_file_limit() -> Result<()> {
     let limit = getrlimit(Resource::Nofile);
-    let current = limit.maximum.map_or(32_768, |most| most.min(32_768));
+    let current = limit.maximum.map_or(32_768, |maximum| maximum.min(32_768));
     setrlimit(Resource::Nofile, Rlimit { current: Some(current), maximum: limit.maximum })
         .context("cannot raise the limit of open files")
 }
 
 /// Opens connections that send nothing.
-async fn come(at: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
-    let mut coming = JoinSet::new();
+async fn open_idle_connections(at: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
+    let mut tasks = JoinSet::new();
     for _ in 0..count {
-        coming.spawn(tokio::time::timeout(Duration::from_secs(3), TcpStream::connect(at)));
+        tasks.spawn(tokio::time::timeout(Duration::from_secs(3), TcpStream::connect(at)));
     }
-    let mut here = Vec::new();
-    while let Some(stream) = coming.join_next().await {
+    let mut connected = Vec::new();
+    while let Some(stream) = tasks.join_next().await {
         if let Ok(Ok(Ok(stream))) = stream {
-            here.push(stream);
+            connected.push(stream);
         }
     }
-    here
+    connected
 }
 
-async fn crowd(act: &mut Act) -> Result<()> {
-    many_files()?;
-    let leader = act.world.leader().await?;
-    let (https, peer) = (act.node(leader)?.https_address, act.node(leader)?.peer_address);
-    let (start, term) = (Instant::now(), act.world.monitor.term());
-    let (one, two) = tokio::join!(come(https, CROWD), come(peer, CROWD));
-    act.note(format!("{} connections to the HTTPS port, {} to the peer port", one.len(), two.len()));
-    act.activated(one.len() + two.len());
-    act.hold(LASTS).await;
-    let others = act.others(leader);
-    let (gap, grown) = (act.gap(&others, start), act.world.monitor.term() - term);
-    act.note(format!("writes stalled for {gap:.2?} at the other nodes, {grown} new terms"));
-    if grown > 0 {
-        act.found.push(Violation::new("F51", format!("idle connections caused {grown} new terms")));
+async fn connection_flood(ctx: &mut ScenarioRun) -> Result<()> {
+    raise_open_file_limit()?;
+    let leader = ctx.fixture.leader().await?;
+    let (https, peer) = (ctx.node(leader)?.https_address, ctx.node(leader)?.peer_address);
+    let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
+    let (https_streams, peer_streams) = tokio::join!(open_idle_connections(https, IDLE_CONNECTIONS), open_idle_connections(peer, IDLE_CONNECTIONS));
+    ctx.add_note(format!("{} connections to the HTTPS port, {} to the peer port", https_streams.len(), peer_streams.len()));
+    ctx.record_activations(https_streams.len() + peer_streams.len());
+    ctx.run_for(FAULT_DURATION).await;
+    let others = ctx.other_nodes(leader);
+    let (gap, new_terms) = (ctx.longest_write_gap(&others, start), ctx.fixture.monitor.highest_term() - term);
+    ctx.add_note(format!("writes stalled for {gap:.2?} at the other nodes, {new_terms} new terms"));
+    if new_terms > 0 {
+        ctx.violations.push(Violation::new("F51", format!("idle connections caused {new_terms} new terms")));
     }
-    drop((one, two));
-    act.flows().await.must("I14", "after the connection flood").map(drop)
+    drop((https_streams, peer_streams));
+    ctx.wait_for_writes().await.or_violation("I14", "after the connection flood").map(drop)
 }
 
-async fn descriptors(act: &mut Act) -> Result<()> {
-    let leader = act.world.leader().await?;
-    let process = act.node(leader)?.process()?;
-    let open = std::fs::read_dir(format!("/proc/{process}/fd"))?.count();
-    line(&format!("prlimit --pid {process} --nofile={}:{}", open + 24, open + 24))?;
-    let term = act.world.monitor.term();
-    let here = come(act.node(leader)?.https_address, 200).await;
-    act.hold(LASTS).await;
-    act.activated(here.len());
-    let grown = act.world.monitor.term() - term;
-    act.note(format!("{} connections with 24 descriptors left; {grown} new terms", here.len()));
-    drop(here);
+async fn exhaust_file_descriptors(ctx: &mut ScenarioRun) -> Result<()> {
+    let leader = ctx.fixture.leader().await?;
+    let pid = ctx.node(leader)?.process_id()?;
+    let open = std::fs::read_dir(format!("/proc/{pid}/fd"))?.count();
+    run_line(&format!("prlimit --pid {pid} --nofile={}:{}", open + 24, open + 24))?;
+    let term = ctx.fixture.monitor.highest_term();
+    let connected = open_idle_connections(ctx.node(leader)?.https_address, 200).await;
+    ctx.run_for(FAULT_DURATION).await;
+    ctx.record_activations(connected.len());
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
+    ctx.add_note(format!("{} connections with 24 descriptors left; {new_terms} new terms", connected.len()));
+    drop(connected);
     // The node need not work without file descriptors; a restart resets the limit.
-    if act.node_mut(leader)?.runs()? {
-        act.node_mut(leader)?.kill().await?;
+    if ctx.node_mut(leader)?.is_running()? {
+        ctx.node_mut(leader)?.kill().await?;
     } else {
-        act.node_mut(leader)?.exited().await?;
+        ctx.node_mut(leader)?.wait_for_exit().await?;
     }
-    act.restart(leader).await
+    ctx.restart_node(leader).await
 }
 
-async fn passwords(act: &mut Act) -> Result<()> {
-    let parties = act.parties();
-    let place = act.world.follower().await?;
-    let here = parties.places.iter().find(|it| it.number == place).context("the node is not part of the workload")?.clone();
-    let (person, _) = parties.people.first().context("no user")?.clone();
-    let issuer = parties.realm.issuer.clone();
-    let mut coming = JoinSet::new();
-    for _ in 0..STORM {
-        let (at, application) = (here.https.clone(), parties.public.clone());
-        let mut browser = woad_tests::Browser::at(&at, &issuer);
-        let person = person.clone();
-        coming.spawn(async move { application.code(&mut browser, &person, crate::traffic::SCOPE).await.is_ok() });
+async fn login_flood(ctx: &mut ScenarioRun) -> Result<()> {
+    let participants = ctx.participants();
+    let index = ctx.fixture.follower().await?;
+    let connected = participants.nodes.iter().find(|it| it.index == index).context("the node is not part of the workload")?.clone();
+    let (user, _) = participants.users.first().context("no user")?.clone();
+    let issuer = participants.realm.issuer.clone();
+    let mut tasks = JoinSet::new();
+    for _ in 0..CONCURRENT_LOGINS {
+        let (at, application) = (connected.https.clone(), participants.public_client.clone());
+        let mut browser = woad_tests::Browser::for_node(&at, &issuer);
+        let user = user.clone();
+        tasks.spawn(async move { application.obtain_code(&mut browser, &user, crate::traffic::SCOPE).await.is_ok() });
     }
     let start = Instant::now();
-    let (mut given, mut refused) = (0, 0);
-    while let Some(done) = coming.join_next().await {
-        if done? { given += 1 } else { refused += 1 }
+    let (mut succeeded, mut rejected) = (0, 0);
+    while let Some(result) = tasks.join_next().await {
+        if result? { succeeded += 1 } else { rejected += 1 }
     }
-    act.activated(given + refused);
-    act.note(format!("{given} signed in, {refused} rejected in {:.2?}", start.elapsed()));
-    act.flows().await.must("I14", "after the sign-in flood").map(drop)
+    ctx.record_activations(succeeded + rejected);
+    ctx.add_note(format!("{succeeded} signed in, {rejected} rejected in {:.2?}", start.elapsed()));
+    ctx.wait_for_writes().await.or_violation("I14", "after the sign-in flood").map(drop)
 }

@@ -8,183 +8,183 @@ use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::traffic::Parties;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
+use crate::scenario::Scenario;
+use crate::traffic::Participants;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
 
-const CALLERS: usize = 4;
+const RETRYING_CLIENTS: usize = 4;
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F41"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F41"],
         name: "rolling restart under load",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(rolling(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(rolling_restart(ctx))),
     },
-    Row {
-        ids: &["F58"],
+    Scenario {
+        fault_ids: &["F58"],
         name: "leadership is transferred repeatedly while refresh tokens rotate",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(transfers(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(repeated_transfers(ctx))),
     },
-    Row {
-        ids: &["F43", "F44"],
+    Scenario {
+        fault_ids: &["F43", "F44"],
         name: "a node joins, then the leader is removed and comes back with its old data directory",
         profile: Profile::Full,
-        stage: Stage::Spare,
-        play: Ok(|act| Box::pin(membership(act))),
+        setup: ClusterSetup::WithSpareNode,
+        run: Ok(|ctx| Box::pin(join_and_remove(ctx))),
     },
 ];
 
 /// Requests tokens until stopped, and retries each failed request once at another node. Returns the number of requests,
 /// and how many of them failed twice.
-async fn caller(
-    parties: Arc<Parties>,
+async fn run_retrying_client(
+    participants: Arc<Participants>,
     first: usize,
     stop: CancellationToken,
-    again: Arc<AtomicUsize>,
+    retries: Arc<AtomicUsize>,
 ) -> (usize, usize) {
-    let (mut done, mut failed) = (0, 0);
-    let count = parties.places.len();
+    let (mut sent, mut failed) = (0, 0);
+    let count = participants.nodes.len();
     while !stop.is_cancelled() {
-        let (one, two) = (parties.places.get((first + done) % count), parties.places.get((first + done + 1) % count));
-        let (Some(one), Some(two)) = (one, two) else { break };
-        if one.https.token(&parties.client).await.is_err() {
-            again.fetch_add(1, Ordering::Relaxed);
-            failed += usize::from(two.https.token(&parties.client).await.is_err());
+        let (primary, fallback) = (participants.nodes.get((first + sent) % count), participants.nodes.get((first + sent + 1) % count));
+        let (Some(primary), Some(fallback)) = (primary, fallback) else { break };
+        if primary.https.obtain_token(&participants.client).await.is_err() {
+            retries.fetch_add(1, Ordering::Relaxed);
+            failed += usize::from(fallback.https.obtain_token(&participants.client).await.is_err());
         }
-        done += 1;
+        sent += 1;
         tokio::time::sleep(Duration::from_millis(15)).await;
     }
-    (done, failed)
+    (sent, failed)
 }
 
-const STOP: Duration = Duration::from_secs(3);
+const MAX_SHUTDOWN_TIME: Duration = Duration::from_secs(3);
 
 /// Background clients that retry each failed request once.
-pub(super) struct Callers {
+pub(super) struct RetryingClients {
     tasks: JoinSet<(usize, usize)>,
     stop: CancellationToken,
-    again: Arc<AtomicUsize>,
+    retries: Arc<AtomicUsize>,
 }
 
-impl Callers {
-    pub(super) fn start(act: &Act) -> Self {
-        let (stop, again) = (CancellationToken::new(), Arc::new(AtomicUsize::new(0)));
+impl RetryingClients {
+    pub(super) fn start(ctx: &ScenarioRun) -> Self {
+        let (stop, retries) = (CancellationToken::new(), Arc::new(AtomicUsize::new(0)));
         let mut tasks = JoinSet::new();
-        for number in 0..CALLERS {
-            tasks.spawn(caller(act.parties(), number, stop.clone(), Arc::clone(&again)));
+        for number in 0..RETRYING_CLIENTS {
+            tasks.spawn(run_retrying_client(ctx.participants(), number, stop.clone(), Arc::clone(&retries)));
         }
-        Self { tasks, stop, again }
+        Self { tasks, stop, retries }
     }
 
     /// Stops the clients. A request that failed twice is recorded as a violation under the given fault ID.
-    pub(super) async fn end(mut self, act: &mut Act, row: &'static str) -> Result<()> {
+    pub(super) async fn stop_and_check(mut self, ctx: &mut ScenarioRun, fault_id: &'static str) -> Result<()> {
         self.stop.cancel();
-        let (mut done, mut failed) = (0, 0);
+        let (mut sent, mut failed) = (0, 0);
         while let Some(counts) = self.tasks.join_next().await {
             let counts = counts?;
-            done += counts.0;
+            sent += counts.0;
             failed += counts.1;
         }
-        act.note(format!(
-            "{done} requests by retrying clients, {} retried, {failed} failed",
-            self.again.load(Ordering::Relaxed)
+        ctx.add_note(format!(
+            "{sent} requests by retrying clients, {} retried, {failed} failed",
+            self.retries.load(Ordering::Relaxed)
         ));
         if failed > 0 {
-            act.found.push(Violation::new(row, format!("{failed} requests failed twice")));
+            ctx.violations.push(Violation::new(fault_id, format!("{failed} requests failed twice")));
         }
         Ok(())
     }
 }
 
-async fn rolling(act: &mut Act) -> Result<()> {
-    let callers = Callers::start(act);
-    for place in act.world.running() {
-        let (status, took) = act.node_mut(place)?.terminate().await?;
-        if !status.success() || took > STOP {
-            act.found.push(Violation::new("F41", format!("node {} exited with {status} after {took:?}", place + 1)));
+async fn rolling_restart(ctx: &mut ScenarioRun) -> Result<()> {
+    let clients = RetryingClients::start(ctx);
+    for index in ctx.fixture.running_nodes() {
+        let (status, elapsed) = ctx.node_mut(index)?.terminate().await?;
+        if !status.success() || elapsed > MAX_SHUTDOWN_TIME {
+            ctx.violations.push(Violation::new("F41", format!("node {} exited with {status} after {elapsed:?}", index + 1)));
         }
-        act.restart(place).await?;
-        act.world.leader().await.must("I14", "waiting for a leader")?;
-        act.activated(1);
+        ctx.restart_node(index).await?;
+        ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+        ctx.record_activations(1);
     }
-    callers.end(act, "F41").await
+    clients.stop_and_check(ctx, "F41").await
 }
 
-impl Act {
+impl ScenarioRun {
     /// Transfers leadership to a node.
-    async fn transfer(&self, from: usize, to: usize) -> Result<()> {
-        let id = self.node(to)?.figure("node").await?;
-        let answer = self.node(from)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
-        anyhow::ensure!(answer.status < 300, "transfer: {} {}", answer.status, answer.body);
+    async fn transfer_leadership(&self, from: usize, to: usize) -> Result<()> {
+        let id = self.node(to)?.status_number("node").await?;
+        let response = self.node(from)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
+        anyhow::ensure!(response.status < 300, "transfer: {} {}", response.status, response.body);
         Ok(())
     }
 }
 
-async fn transfers(act: &mut Act) -> Result<()> {
+async fn repeated_transfers(ctx: &mut ScenarioRun) -> Result<()> {
     let start = Instant::now();
-    let mut refused = 0;
+    let mut rejected = 0;
     while start.elapsed() < Duration::from_secs(6) {
-        let leader = act.world.leader().await.must("I14", "waiting for a leader")?;
-        let others = act.others(leader);
-        let to = *others.get(act.figures.activated % 2).context("no other node")?;
-        match act.transfer(leader, to).await {
-            Ok(()) => act.activated(1),
-            Err(_) => refused += 1,
+        let leader = ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+        let others = ctx.other_nodes(leader);
+        let to = *others.get(ctx.stats.activated % 2).context("no other node")?;
+        match ctx.transfer_leadership(leader, to).await {
+            Ok(()) => ctx.record_activations(1),
+            Err(_) => rejected += 1,
         }
-        act.hold(Duration::from_millis(100)).await;
+        ctx.run_for(Duration::from_millis(100)).await;
     }
-    let running = act.world.running();
-    let gap = act.gap(&running, start);
-    act.note(format!("{refused} transfers rejected; longest gap between writes: {gap:.2?}"));
+    let running = ctx.fixture.running_nodes();
+    let gap = ctx.longest_write_gap(&running, start);
+    ctx.add_note(format!("{rejected} transfers rejected; longest gap between writes: {gap:.2?}"));
     Ok(())
 }
 
-async fn membership(act: &mut Act) -> Result<()> {
-    act.world.cluster.join(3).await.must("I14", "joining a fourth node")?;
-    act.activated(1);
-    act.flows().await.must("I14", "with four nodes")?;
-    let leader = act.world.leader().await?;
-    let id = act.node(leader)?.figure("node").await?;
-    let other = *act.others(leader).first().context("no other node")?;
-    act.remove(other, id).await?;
-    act.activated(1);
-    act.gone.insert(leader);
-    let rest = act.others(leader);
-    act.world.cluster.leader(&rest).await.must("I14", "electing a leader among the remaining nodes")?;
-    act.flows().await.must("I14", "without the old leader")?;
+async fn join_and_remove(ctx: &mut ScenarioRun) -> Result<()> {
+    ctx.fixture.cluster.join(3).await.or_violation("I14", "joining a fourth node")?;
+    ctx.record_activations(1);
+    ctx.wait_for_writes().await.or_violation("I14", "with four nodes")?;
+    let leader = ctx.fixture.leader().await?;
+    let id = ctx.node(leader)?.status_number("node").await?;
+    let other = *ctx.other_nodes(leader).first().context("no other node")?;
+    ctx.remove_member(other, id).await?;
+    ctx.record_activations(1);
+    ctx.removed_nodes.insert(leader);
+    let rest = ctx.other_nodes(leader);
+    ctx.fixture.cluster.wait_for_leader(&rest).await.or_violation("I14", "electing a leader among the remaining nodes")?;
+    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
     // F44: the removed node comes back with its old data and must not disturb the cluster.
-    let term = act.world.monitor.term();
-    act.node_mut(leader)?.kill().await?;
-    act.node_mut(leader)?.start(None)?;
-    act.hold(Duration::from_secs(3)).await;
-    let grown = act.world.monitor.term() - term;
-    if grown > 0 {
-        act.found.push(Violation::new("I13", format!("a removed node raised the term by {grown}")));
+    let term = ctx.fixture.monitor.highest_term();
+    ctx.node_mut(leader)?.kill().await?;
+    ctx.node_mut(leader)?.start(None)?;
+    ctx.run_for(Duration::from_secs(3)).await;
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
+    if new_terms > 0 {
+        ctx.violations.push(Violation::new("I13", format!("a removed node raised the term by {new_terms}")));
     }
-    let ready = act.node(leader)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
+    let ready = ctx.node(leader)?.admin.get("/readyz").await.is_ok_and(|response| response.status == 200);
     if ready {
-        act.found.push(Violation::new("I15", "a removed node is ready"));
+        ctx.violations.push(Violation::new("I15", "a removed node is ready"));
     }
-    if act.node_mut(leader)?.runs()? {
-        act.node_mut(leader)?.kill().await?;
+    if ctx.node_mut(leader)?.is_running()? {
+        ctx.node_mut(leader)?.kill().await?;
     } else {
-        act.node_mut(leader)?.exited().await?;
+        ctx.node_mut(leader)?.wait_for_exit().await?;
     }
     // The node rejoins as a new member and the spare node leaves, so that the next scenario finds the cluster as this
     // one did.
-    act.wipe(leader)?;
-    act.world.cluster.join(leader).await.must("I14", "rejoining the removed node")?;
-    act.gone.remove(&leader);
-    let spare = act.node(3)?.figure("node").await?;
-    let asked = *act.others(3).first().context("no other node")?;
-    act.remove(asked, spare).await?;
-    act.node_mut(3)?.kill().await?;
-    act.wipe(3)
+    ctx.wipe_data_dir(leader)?;
+    ctx.fixture.cluster.join(leader).await.or_violation("I14", "rejoining the removed node")?;
+    ctx.removed_nodes.remove(&leader);
+    let spare = ctx.node(3)?.status_number("node").await?;
+    let via_node = *ctx.other_nodes(3).first().context("no other node")?;
+    ctx.remove_member(via_node, spare).await?;
+    ctx.node_mut(3)?.kill().await?;
+    ctx.wipe_data_dir(3)
 }

@@ -3,45 +3,45 @@
 mod backups;
 mod clocks;
 mod crashes;
-mod damaged;
+mod corruption;
 mod disks;
-mod killed;
+mod kills;
 mod lagging;
 mod limits;
-mod members;
-mod middle;
+mod membership;
+mod peer_proxy;
 mod network;
-mod partitioned;
-mod paused;
+mod partitions;
+mod pauses;
 mod poison;
 mod power;
 mod slow_drain;
-mod trusted;
-mod upgraded;
+mod rotation_and_recovery;
+mod upgrade;
 
-use crate::scenario::Row;
+use crate::scenario::Scenario;
 
 /// Returns all scenarios in the order in which they run.
-pub(crate) fn rows() -> Vec<&'static Row> {
+pub(crate) fn all() -> Vec<&'static Scenario> {
     let families = [
-        killed::ROWS,
-        paused::ROWS,
-        partitioned::ROWS,
-        network::ROWS,
-        power::ROWS,
-        disks::ROWS,
-        damaged::ROWS,
-        lagging::ROWS,
-        members::ROWS,
-        clocks::ROWS,
-        middle::ROWS,
-        slow_drain::ROWS,
-        crashes::ROWS,
-        poison::ROWS,
-        trusted::ROWS,
-        limits::ROWS,
-        backups::ROWS,
-        upgraded::ROWS,
+        kills::SCENARIOS,
+        pauses::SCENARIOS,
+        partitions::SCENARIOS,
+        network::SCENARIOS,
+        power::SCENARIOS,
+        disks::SCENARIOS,
+        corruption::SCENARIOS,
+        lagging::SCENARIOS,
+        membership::SCENARIOS,
+        clocks::SCENARIOS,
+        peer_proxy::SCENARIOS,
+        slow_drain::SCENARIOS,
+        crashes::SCENARIOS,
+        poison::SCENARIOS,
+        rotation_and_recovery::SCENARIOS,
+        limits::SCENARIOS,
+        backups::SCENARIOS,
+        upgrade::SCENARIOS,
     ];
     families.into_iter().flatten().collect()
 }

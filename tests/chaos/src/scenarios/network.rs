@@ -4,232 +4,232 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::field::bandwidth::BandwidthLimit;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
+use crate::testbed::bandwidth::BandwidthLimit;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
 use woad_tests::eventually;
-use woad_tests::tools::line;
+use woad_tests::tools::run_line;
 
 /// At this rate a snapshot takes a few seconds, and the link still keeps up with the workload's writes.
-const SLOW: &str = "600kbit";
+const SLOW_LINK_RATE: &str = "600kbit";
 /// The time allowed for a follower to catch up over the slow link.
-const CATCHES_UP: Duration = Duration::from_secs(60);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of entries that a follower may lag behind at any time while writes continue.
-const LEVEL: u64 = 50;
+const MAX_LAG_ENTRIES: u64 = 50;
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F11"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F11"],
         name: "a follower can receive but not send",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(mute(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(mute_follower(ctx))),
     },
-    Row {
-        ids: &["F13"],
+    Scenario {
+        fault_ids: &["F13"],
         name: "a follower's link flaps: one second up, one second down",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(flapping(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(flapping_link(ctx))),
     },
-    Row {
-        ids: &["F14"],
+    Scenario {
+        fault_ids: &["F14"],
         name: "links are cut one by one and healed in another order",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(swizzle(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(staggered_partitions(ctx))),
     },
-    Row {
-        ids: &["F15"],
+    Scenario {
+        fault_ids: &["F15"],
         name: "5 % and then 30 % of the packets between nodes are lost",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(loss(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(packet_loss(ctx))),
     },
-    Row {
-        ids: &["F17"],
+    Scenario {
+        fault_ids: &["F17"],
         name: "a follower catches up by snapshot over a 600 kbit/s link",
         profile: Profile::Full,
         // The link's rate is chosen for the snapshot size of a fresh cluster.
-        stage: Stage::Alone,
-        play: Ok(|act| Box::pin(narrow(act))),
+        setup: ClusterSetup::Dedicated,
+        run: Ok(|ctx| Box::pin(slow_link(ctx))),
     },
-    Row {
-        ids: &["F18"],
+    Scenario {
+        fault_ids: &["F18"],
         name: "connections between nodes are killed five times a second",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(resets(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(connection_resets(ctx))),
     },
-    Row {
-        ids: &["F19", "F10"],
+    Scenario {
+        fault_ids: &["F19", "F10"],
         name: "a follower can send to the leader but receives nothing from it",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(lost_answers(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(lost_responses(ctx))),
     },
-    Row {
-        ids: &["F12"],
+    Scenario {
+        fault_ids: &["F12"],
         name: "each of five nodes reaches a different majority",
         profile: Profile::Full,
-        stage: Stage::Five,
-        play: Ok(|act| Box::pin(ring(act))),
+        setup: ClusterSetup::FiveNodes,
+        run: Ok(|ctx| Box::pin(overlapping_majorities(ctx))),
     },
 ];
 
-impl Act {
+impl ScenarioRun {
     /// Returns the running nodes except the given one.
-    pub(crate) fn others(&mut self, place: usize) -> Vec<usize> {
-        self.world.running().into_iter().filter(|other| *other != place).collect()
+    pub(crate) fn other_nodes(&mut self, index: usize) -> Vec<usize> {
+        self.fixture.running_nodes().into_iter().filter(|other| *other != index).collect()
     }
 
     /// Reads a metric from a node's `/metrics`, summed over its labels.
-    pub(crate) async fn metric(&self, place: usize, name: &str) -> Result<f64> {
-        let body = self.node(place)?.admin.get("/metrics").await?.expect(200)?.body;
-        let of = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '{']));
-        Ok(body.lines().filter(of).filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum())
+    pub(crate) async fn read_metric(&self, index: usize, name: &str) -> Result<f64> {
+        let body = self.node(index)?.admin.get("/metrics").await?.expect_status(200)?.body;
+        let is_sample = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '{']));
+        Ok(body.lines().filter(is_sample).filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum())
     }
 }
 
 /// I13: a follower that cannot send must not inflate the term, so that the leader stays in place when the follower is
 /// back.
-async fn mute(act: &mut Act) -> Result<()> {
-    let (leader, follower) = (act.world.leader().await?, act.world.follower().await?);
-    let term = act.world.monitor.term();
-    for other in act.others(follower) {
-        act.field.deafen(other, follower)?;
+async fn mute_follower(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let term = ctx.fixture.monitor.highest_term();
+    for other in ctx.other_nodes(follower) {
+        ctx.testbed.drop_from(other, follower)?;
     }
-    act.hold(Duration::from_secs(6)).await;
-    act.dropped()?;
-    for other in act.others(follower) {
-        if act.metric(other, "woad_cluster_condition").await? < 1.0 {
-            let why = format!("node {} reports a healthy cluster although it receives nothing from node {}", other + 1, follower + 1);
-            act.found.push(Violation::new("I14", why));
+    ctx.run_for(Duration::from_secs(6)).await;
+    ctx.record_dropped_packets()?;
+    for other in ctx.other_nodes(follower) {
+        if ctx.read_metric(other, "woad_cluster_condition").await? < 1.0 {
+            let message = format!("node {} reports a healthy cluster although it receives nothing from node {}", other + 1, follower + 1);
+            ctx.violations.push(Violation::new("I14", message));
         }
     }
-    act.field.heal()?;
-    act.hold(Duration::from_secs(2)).await;
-    let after = act.world.leader().await.must("I14", "waiting for a leader")?;
-    let grown = act.world.monitor.term() - term;
-    act.note(format!("the term grew by {grown}"));
-    if after != leader || grown > 0 {
-        act.found.push(Violation::new("I13", format!("a node that could not send raised the term by {grown}")));
+    ctx.testbed.heal()?;
+    ctx.run_for(Duration::from_secs(2)).await;
+    let after = ctx.fixture.leader().await.or_violation("I14", "waiting for a leader")?;
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
+    ctx.add_note(format!("the term grew by {new_terms}"));
+    if after != leader || new_terms > 0 {
+        ctx.violations.push(Violation::new("I13", format!("a node that could not send raised the term by {new_terms}")));
     }
     Ok(())
 }
 
-async fn flapping(act: &mut Act) -> Result<()> {
-    let follower = act.world.follower().await?;
-    let (start, term) = (Instant::now(), act.world.monitor.term());
+async fn flapping_link(ctx: &mut ScenarioRun) -> Result<()> {
+    let follower = ctx.fixture.follower().await?;
+    let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
     while start.elapsed() < Duration::from_secs(20) {
-        act.field.isolate(follower)?;
-        act.hold(Duration::from_secs(1)).await;
-        act.dropped()?;
-        act.field.heal()?;
-        act.hold(Duration::from_secs(1)).await;
+        ctx.testbed.isolate(follower)?;
+        ctx.run_for(Duration::from_secs(1)).await;
+        ctx.record_dropped_packets()?;
+        ctx.testbed.heal()?;
+        ctx.run_for(Duration::from_secs(1)).await;
     }
-    let grown = act.world.monitor.term() - term;
-    act.note(format!("{grown} new terms in 20 s"));
-    if grown > 4 {
-        act.found.push(Violation::new("I13", format!("a flapping follower caused {grown} new terms in 20 s")));
+    let new_terms = ctx.fixture.monitor.highest_term() - term;
+    ctx.add_note(format!("{new_terms} new terms in 20 s"));
+    if new_terms > 4 {
+        ctx.violations.push(Violation::new("I13", format!("a flapping follower caused {new_terms} new terms in 20 s")));
     }
-    act.flows().await.must("I14", "while a link flaps").map(drop)
+    ctx.wait_for_writes().await.or_violation("I14", "while a link flaps").map(drop)
 }
 
-async fn swizzle(act: &mut Act) -> Result<()> {
-    let places = act.world.running();
-    for place in &places {
-        act.field.isolate(*place)?;
-        act.hold(Duration::from_millis(700)).await;
+async fn staggered_partitions(ctx: &mut ScenarioRun) -> Result<()> {
+    let running = ctx.fixture.running_nodes();
+    for index in &running {
+        ctx.testbed.isolate(*index)?;
+        ctx.run_for(Duration::from_millis(700)).await;
     }
-    act.dropped()?;
-    for place in places.iter().rev() {
-        act.field.heal_at(*place)?;
-        act.hold(Duration::from_millis(700)).await;
+    ctx.record_dropped_packets()?;
+    for index in running.iter().rev() {
+        ctx.testbed.heal_node(*index)?;
+        ctx.run_for(Duration::from_millis(700)).await;
     }
     Ok(())
 }
 
-async fn loss(act: &mut Act) -> Result<()> {
+async fn packet_loss(ctx: &mut ScenarioRun) -> Result<()> {
     for percent in [5, 30] {
-        for place in act.world.running() {
-            act.field.lose(place, percent)?;
+        for index in ctx.fixture.running_nodes() {
+            ctx.testbed.add_packet_loss(index, percent)?;
         }
-        let (start, term) = (Instant::now(), act.world.monitor.term());
-        act.hold(Duration::from_secs(5)).await;
-        act.dropped()?;
-        let writes = act.book().open().acknowledged.iter().filter(|at| **at > start).count();
-        let grown = act.world.monitor.term() - term;
-        act.note(format!("{percent} %: {writes} writes in 5 s, {grown} new terms"));
+        let (start, term) = (Instant::now(), ctx.fixture.monitor.highest_term());
+        ctx.run_for(Duration::from_secs(5)).await;
+        ctx.record_dropped_packets()?;
+        let writes = ctx.recorder().lock().acknowledged.iter().filter(|position| **position > start).count();
+        let new_terms = ctx.fixture.monitor.highest_term() - term;
+        ctx.add_note(format!("{percent} %: {writes} writes in 5 s, {new_terms} new terms"));
         if writes == 0 {
-            act.found.push(Violation::new("I14", format!("no write in 5 s with {percent} % of the packets lost")));
+            ctx.violations.push(Violation::new("I14", format!("no write in 5 s with {percent} % of the packets lost")));
         }
-        act.field.heal()?;
-        act.hold(Duration::from_secs(1)).await;
+        ctx.testbed.heal()?;
+        ctx.run_for(Duration::from_secs(1)).await;
     }
     Ok(())
 }
 
-async fn narrow(act: &mut Act) -> Result<()> {
-    let (follower, leader) = (act.world.follower().await?, act.world.leader().await?);
-    let installs = act.metric(follower, "woad_snapshot_installs_total").await?;
-    act.fall_behind(follower).await?;
-    let limit = BandwidthLimit::set(follower, SLOW)?;
-    act.node(follower)?.wake()?;
-    let lacks = async || -> Result<u64> {
-        let last = act.node(leader)?.figure("last_log").await?;
-        Ok(last.saturating_sub(act.node(follower)?.figure("applied").await?))
+async fn slow_link(ctx: &mut ScenarioRun) -> Result<()> {
+    let (follower, leader) = (ctx.fixture.follower().await?, ctx.fixture.leader().await?);
+    let installs = ctx.read_metric(follower, "woad_snapshot_installs_total").await?;
+    ctx.pause_until_log_purged(follower).await?;
+    let limit = BandwidthLimit::set(follower, SLOW_LINK_RATE)?;
+    ctx.node(follower)?.resume()?;
+    let lag = async || -> Result<u64> {
+        let last = ctx.node(leader)?.status_number("last_log").await?;
+        Ok(last.saturating_sub(ctx.node(follower)?.status_number("applied").await?))
     };
-    let caught_up = async || lacks().await.ok().filter(|lacks| *lacks <= LEVEL);
-    let took = eventually("the follower has caught up", CATCHES_UP, caught_up).await.must("I14", "over a slow link")?.1;
+    let caught_up = async || lag().await.ok().filter(|lag| *lag <= MAX_LAG_ENTRIES);
+    let elapsed = eventually("the follower has caught up", CATCH_UP_TIMEOUT, caught_up).await.or_violation("I14", "over a slow link")?.1;
     drop(limit);
-    let installed = act.metric(follower, "woad_snapshot_installs_total").await? - installs;
-    act.note(format!("{installed} snapshots in {took:.1?}"));
-    act.activated(usize::from(installed > 0.0));
+    let installed = ctx.read_metric(follower, "woad_snapshot_installs_total").await? - installs;
+    ctx.add_note(format!("{installed} snapshots in {elapsed:.1?}"));
+    ctx.record_activations(usize::from(installed > 0.0));
     Ok(())
 }
 
-async fn resets(act: &mut Act) -> Result<()> {
+async fn connection_resets(ctx: &mut ScenarioRun) -> Result<()> {
     let start = Instant::now();
     let mut killed = 0;
     while start.elapsed() < Duration::from_secs(3) {
-        for place in act.world.running() {
-            let shown = line(&format!("ip netns exec node{} ss -K -t -H dst 10.77.0.0/28", place + 1))?;
-            killed += shown.lines().count();
+        for index in ctx.fixture.running_nodes() {
+            let output = run_line(&format!("ip netns exec node{} ss -K -t -H dst 10.77.0.0/28", index + 1))?;
+            killed += output.lines().count();
         }
-        act.hold(Duration::from_millis(200)).await;
+        ctx.run_for(Duration::from_millis(200)).await;
     }
-    act.note(format!("{killed} connections killed"));
-    act.activated(killed);
-    act.flows().await.must("I14", "after the resets").map(drop)
+    ctx.add_note(format!("{killed} connections killed"));
+    ctx.record_activations(killed);
+    ctx.wait_for_writes().await.or_violation("I14", "after the resets").map(drop)
 }
 
-async fn lost_answers(act: &mut Act) -> Result<()> {
-    let (leader, follower) = (act.world.leader().await?, act.world.follower().await?);
-    let before = act.dedup_hits().await;
+async fn lost_responses(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let before = ctx.dedup_hits().await;
     for _ in 0..3 {
-        act.field.deafen(follower, leader)?;
-        act.hold(Duration::from_millis(900)).await;
-        ensure!(act.field.heal()? > 0, "no packets were dropped");
-        act.activated(1);
-        act.hold(Duration::from_millis(500)).await;
+        ctx.testbed.drop_from(follower, leader)?;
+        ctx.run_for(Duration::from_millis(900)).await;
+        ensure!(ctx.testbed.heal()? > 0, "no packets were dropped");
+        ctx.record_activations(1);
+        ctx.run_for(Duration::from_millis(500)).await;
     }
-    let resent = act.dedup_hits().await - before;
-    act.note(format!("{resent} attempts were resent and applied once"));
+    let resent = ctx.dedup_hits().await - before;
+    ctx.add_note(format!("{resent} attempts were resent and applied once"));
     Ok(())
 }
 
-async fn ring(act: &mut Act) -> Result<()> {
-    let places = act.world.running();
-    ensure!(places.len() == 5, "five nodes are needed");
-    for (at, place) in places.iter().enumerate() {
+async fn overlapping_majorities(ctx: &mut ScenarioRun) -> Result<()> {
+    let running = ctx.fixture.running_nodes();
+    ensure!(running.len() == 5, "five nodes are needed");
+    for (position, index) in running.iter().enumerate() {
         // Each node reaches itself and two neighbours, so every node sees a different majority.
-        let far = places.get((at + 2) % 5).context("no such node")?;
-        act.field.cut(*place, *far)?;
+        let far = running.get((position + 2) % 5).context("no such node")?;
+        ctx.testbed.partition(*index, *far)?;
     }
-    act.hold(Duration::from_secs(6)).await;
-    act.dropped().map(drop)
+    ctx.run_for(Duration::from_secs(6)).await;
+    ctx.record_dropped_packets().map(drop)
 }

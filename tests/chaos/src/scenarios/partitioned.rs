@@ -4,153 +4,153 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::oracle::single_use::Kind;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
+use crate::oracle::single_use::CredentialKind;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
 
-const CUT: Duration = Duration::from_secs(3);
+const PARTITION_DURATION: Duration = Duration::from_secs(3);
 /// The lease plus one heartbeat, plus a margin for a busy machine. After this, an isolated node must fail closed.
-const KNOWS: Duration = Duration::from_millis(1500);
+const DETECTION_DELAY: Duration = Duration::from_millis(1500);
 
-pub(super) const ROWS: &[Row] = &[
-    Row {
-        ids: &["F08"],
+pub(super) const SCENARIOS: &[Scenario] = &[
+    Scenario {
+        fault_ids: &["F08"],
         name: "the leader is cut off from both followers",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(leader(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(isolate_leader(ctx))),
     },
-    Row {
-        ids: &["F09"],
+    Scenario {
+        fault_ids: &["F09"],
         name: "a follower is cut off from the majority",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(follower(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(isolate_follower(ctx))),
     },
-    Row {
-        ids: &["F10"],
+    Scenario {
+        fault_ids: &["F10"],
         name: "the leader can send but not receive",
         profile: Profile::Gate,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(deaf_leader(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(leader_cannot_receive(ctx))),
     },
-    Row {
-        ids: &["F10"],
+    Scenario {
+        fault_ids: &["F10"],
         name: "the leader can connect to the followers, but they cannot connect to it",
         profile: Profile::Full,
-        stage: Stage::Three,
-        play: Ok(|act| Box::pin(closed_leader(act))),
+        setup: ClusterSetup::ThreeNodes,
+        run: Ok(|ctx| Box::pin(leader_unreachable(ctx))),
     },
 ];
 
-impl Act {
+impl ScenarioRun {
     /// I15: checks that an isolated node answers no request that needs a quorum, and keeps serving those that do not.
-    pub(crate) async fn fails_closed(&mut self, place: usize, cut: Instant) -> Result<()> {
-        let parties = self.parties();
-        let here = parties.places.iter().find(|it| it.number == place);
-        let Some(here) = here else { anyhow::bail!("node {} is not part of the workload", place + 1) };
+    pub(crate) async fn check_fails_closed(&mut self, index: usize, partitioned_at: Instant) -> Result<()> {
+        let participants = self.participants();
+        let node = participants.nodes.iter().find(|it| it.index == index);
+        let Some(node) = node else { anyhow::bail!("node {} is not part of the workload", index + 1) };
         let token = {
-            let book = self.book().open();
-            let live = book.lives.iter().rev().find(|life| life.seen.iter().any(|(_, _, active)| *active));
-            live.map(|life| life.token.clone()).unwrap_or_default()
+            let records = self.recorder().lock();
+            let live = records.token_histories.iter().rev().find(|history| history.introspections.iter().any(|(_, _, active)| *active));
+            live.map(|history| history.token.clone()).unwrap_or_default()
         };
         // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be an answer
         // too.
         let newer = {
-            let book = self.book().open();
-            let codes = book.presented.iter().filter(|(_, it)| it.kind == Kind::Code);
-            let mut since = codes.filter(|(_, it)| it.answers.iter().all(|(span, _)| span.start > cut));
+            let records = self.recorder().lock();
+            let codes = records.presentations.iter().filter(|(_, it)| it.kind == CredentialKind::Code);
+            let mut since = codes.filter(|(_, it)| it.attempts.iter().all(|(span, _)| span.start > partitioned_at));
             since.next().map(|(code, _)| code.clone())
         };
         let redeemed = async {
             let code = newer?;
-            parties.public.redeem(&here.https, &code).await.ok()
+            participants.public_client.redeem_code(&node.https, &code).await.ok()
         };
         // Send both concurrently: each may take as long as the client's timeout.
-        let (answer, redeemed) = tokio::join!(here.https.introspect(&parties.client, &token), redeemed);
-        if let Ok(answer) = &answer {
-            let closed = answer.status == 503 && !answer.header("retry-after").is_empty();
-            if !closed {
-                let seen = format!("node {} is cut off but responds with {} {}", place + 1, answer.status, answer.body);
-                self.found.push(Violation::new("I15", seen));
+        let (response, redeemed) = tokio::join!(node.https.introspect(&participants.client, &token), redeemed);
+        if let Ok(response) = &response {
+            let is_unavailable = response.status == 503 && !response.header("retry-after").is_empty();
+            if !is_unavailable {
+                let message = format!("node {} is cut off but responds with {} {}", index + 1, response.status, response.body);
+                self.violations.push(Violation::new("I15", message));
             }
         }
-        if let Some(status) = redeemed.map(|answer| answer.status).filter(|status| *status < 500) {
-            let seen = format!("node {} is cut off but responds with {status} to a code that it cannot know", place + 1);
-            self.found.push(Violation::new("I15", seen));
+        if let Some(status) = redeemed.map(|response| response.status).filter(|status| *status < 500) {
+            let message = format!("node {} is cut off but responds with {status} to a code that it cannot know", index + 1);
+            self.violations.push(Violation::new("I15", message));
         }
-        let keys = here.https.get("/jwk").await.must("I15", "fetching keys from a cut-off node")?;
+        let keys = node.https.get("/jwk").await.or_violation("I15", "fetching keys from a cut-off node")?;
         if keys.status != 200 {
-            self.found.push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", place + 1)));
+            self.violations.push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", index + 1)));
         }
         Ok(())
     }
 
     /// Counts the fault as activated if any packets were dropped, and returns their number.
-    pub(crate) fn dropped(&mut self) -> Result<u64> {
-        let dropped = self.field.dropped()?;
-        self.activated(usize::from(dropped > 0));
+    pub(crate) fn record_dropped_packets(&mut self) -> Result<u64> {
+        let dropped = self.testbed.dropped_packets()?;
+        self.record_activations(usize::from(dropped > 0));
         Ok(dropped)
     }
 }
 
-async fn leader(act: &mut Act) -> Result<()> {
-    let (leader, places) = (act.world.leader().await?, act.world.running());
-    let survivors: Vec<usize> = places.into_iter().filter(|place| *place != leader).collect();
-    let cut = Instant::now();
-    act.field.isolate(leader)?;
-    act.hold(KNOWS).await;
-    act.fails_closed(leader, cut).await?;
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
-    ensure!(next != leader, "the leader was not cut off");
-    act.hold(CUT.saturating_sub(cut.elapsed())).await;
-    act.flows().await.must("I14", "without the old leader")?;
-    act.survived(&survivors, cut);
-    act.fails_closed(leader, cut).await?;
-    act.dropped().map(drop)
+async fn isolate_leader(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let survivors: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
+    let partitioned_at = Instant::now();
+    ctx.testbed.isolate(leader)?;
+    ctx.run_for(DETECTION_DELAY).await;
+    ctx.check_fails_closed(leader, partitioned_at).await?;
+    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    ensure!(new_leader != leader, "the leader was not cut off");
+    ctx.run_for(PARTITION_DURATION.saturating_sub(partitioned_at.elapsed())).await;
+    ctx.wait_for_writes().await.or_violation("I14", "without the old leader")?;
+    ctx.check_survivors(&survivors, partitioned_at);
+    ctx.check_fails_closed(leader, partitioned_at).await?;
+    ctx.record_dropped_packets().map(drop)
 }
 
-async fn follower(act: &mut Act) -> Result<()> {
-    let (follower, places) = (act.world.follower().await?, act.world.running());
-    let survivors: Vec<usize> = places.into_iter().filter(|place| *place != follower).collect();
-    let cut = Instant::now();
-    act.field.isolate(follower)?;
-    act.hold(KNOWS).await;
-    act.fails_closed(follower, cut).await?;
-    act.hold(CUT.saturating_sub(cut.elapsed())).await;
-    act.fails_closed(follower, cut).await?;
-    act.survived(&survivors, cut);
-    act.dropped().map(drop)
+async fn isolate_follower(ctx: &mut ScenarioRun) -> Result<()> {
+    let (follower, running) = (ctx.fixture.follower().await?, ctx.fixture.running_nodes());
+    let survivors: Vec<usize> = running.into_iter().filter(|index| *index != follower).collect();
+    let partitioned_at = Instant::now();
+    ctx.testbed.isolate(follower)?;
+    ctx.run_for(DETECTION_DELAY).await;
+    ctx.check_fails_closed(follower, partitioned_at).await?;
+    ctx.run_for(PARTITION_DURATION.saturating_sub(partitioned_at.elapsed())).await;
+    ctx.check_fails_closed(follower, partitioned_at).await?;
+    ctx.check_survivors(&survivors, partitioned_at);
+    ctx.record_dropped_packets().map(drop)
 }
 
-async fn deaf_leader(act: &mut Act) -> Result<()> {
-    let (leader, places) = (act.world.leader().await?, act.world.running());
-    let others: Vec<usize> = places.into_iter().filter(|place| *place != leader).collect();
+async fn leader_cannot_receive(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+    let others: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
     for from in &others {
-        act.field.deafen(leader, *from)?;
+        ctx.testbed.drop_from(leader, *from)?;
     }
-    act.hold(CUT).await;
-    let next = act.world.cluster.leader(&others).await.must("I14", "electing a leader that can receive")?;
-    if next == leader {
-        act.found.push(Violation::new("I14", "a leader that cannot receive stayed leader"));
+    ctx.run_for(PARTITION_DURATION).await;
+    let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a leader that can receive")?;
+    if new_leader == leader {
+        ctx.violations.push(Violation::new("I14", "a leader that cannot receive stayed leader"));
     }
-    act.flows().await.must("I14", "while the old leader cannot receive")?;
-    act.dropped().map(drop)
+    ctx.wait_for_writes().await.or_violation("I14", "while the old leader cannot receive")?;
+    ctx.record_dropped_packets().map(drop)
 }
 
-async fn closed_leader(act: &mut Act) -> Result<()> {
-    let leader = act.world.leader().await?;
-    let others = act.others(leader);
-    act.field.close(leader)?;
+async fn leader_unreachable(ctx: &mut ScenarioRun) -> Result<()> {
+    let leader = ctx.fixture.leader().await?;
+    let others = ctx.other_nodes(leader);
+    ctx.testbed.block_inbound(leader)?;
     // The leader misses three calls of one second each before it hands over.
-    act.hold(CUT + KNOWS).await;
-    let next = act.world.cluster.leader(&others).await.must("I14", "electing a reachable leader")?;
-    if next == leader {
-        act.found.push(Violation::new("I14", "an unreachable leader stayed leader"));
+    ctx.run_for(PARTITION_DURATION + DETECTION_DELAY).await;
+    let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await.or_violation("I14", "electing a reachable leader")?;
+    if new_leader == leader {
+        ctx.violations.push(Violation::new("I14", "an unreachable leader stayed leader"));
     }
-    act.flows().await.must("I14", "while the old leader is unreachable")?;
-    act.dropped().map(drop)
+    ctx.wait_for_writes().await.or_violation("I14", "while the old leader is unreachable")?;
+    ctx.record_dropped_packets().map(drop)
 }

@@ -4,36 +4,36 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::Must as _;
-use crate::world::Stage;
+use crate::scenario::Scenario;
+use crate::verdict::OrViolation as _;
+use crate::fixture::ClusterSetup;
 
-const ELECTION: Duration = Duration::from_millis(800);
+const MAX_ELECTION_TIMEOUT: Duration = Duration::from_millis(800);
 
-pub(super) const ROWS: &[Row] = &[Row {
-    ids: &["F06"],
+pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
+    fault_ids: &["F06"],
     name: "the leader is paused for one and for five election timeouts",
     profile: Profile::Quick,
-    stage: Stage::Three,
-    play: Ok(|act| Box::pin(leader(act))),
+    setup: ClusterSetup::ThreeNodes,
+    run: Ok(|ctx| Box::pin(pause_leader(ctx))),
 }];
 
-async fn leader(act: &mut Act) -> Result<()> {
+async fn pause_leader(ctx: &mut ScenarioRun) -> Result<()> {
     for timeouts in [1, 5] {
-        let (leader, places) = (act.world.leader().await?, act.world.running());
-        let others: Vec<usize> = places.into_iter().filter(|place| *place != leader).collect();
-        act.node(leader)?.pause()?;
-        act.hold(ELECTION * timeouts).await;
-        let next = act.world.cluster.leader(&others).await;
-        act.node(leader)?.wake()?;
+        let (leader, running) = (ctx.fixture.leader().await?, ctx.fixture.running_nodes());
+        let others: Vec<usize> = running.into_iter().filter(|index| *index != leader).collect();
+        ctx.node(leader)?.pause()?;
+        ctx.run_for(MAX_ELECTION_TIMEOUT * timeouts).await;
+        let new_leader = ctx.fixture.cluster.wait_for_leader(&others).await;
+        ctx.node(leader)?.resume()?;
         if timeouts > 1 {
-            ensure!(next.must("I14", "electing a new leader")? != leader);
+            ensure!(new_leader.or_violation("I14", "electing a new leader")? != leader);
         }
-        act.activated(1);
+        ctx.record_activations(1);
         // The resumed node has pending requests, which it may only answer as a follower would.
-        act.flows().await.must("I14", "after the leader resumed")?;
+        ctx.wait_for_writes().await.or_violation("I14", "after the leader resumed")?;
     }
     Ok(())
 }

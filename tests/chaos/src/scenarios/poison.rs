@@ -2,94 +2,94 @@
 
 use anyhow::{Context as _, Result};
 use serde_json::Value;
-use woad_tests::peer::{self, Called, Identity};
+use woad_tests::peer::{self, CallOutcome, PeerIdentity};
 
-use crate::act::Act;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::{Must as _, Violation};
-use crate::world::Stage;
+use crate::scenario::Scenario;
+use crate::verdict::{OrViolation as _, Violation};
+use crate::fixture::ClusterSetup;
 
-pub(super) const ROWS: &[Row] = &[Row {
-    ids: &["F59"],
+pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
+    fault_ids: &["F59"],
     name: "a member proposes malformed entries",
     profile: Profile::Gate,
-    stage: Stage::Three,
-    play: Ok(|act| Box::pin(poison(act))),
+    setup: ClusterSetup::ThreeNodes,
+    run: Ok(|ctx| Box::pin(propose_malformed_entries(ctx))),
 }];
 
 /// Encodes the bytes as a length-delimited protobuf field.
-fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
-    let mut all = vec![number << 3 | 2];
+fn encode_field(number: u8, bytes: &[u8]) -> Vec<u8> {
+    let mut encoded = vec![number << 3 | 2];
     let mut length = bytes.len();
     while length >= 0x80 {
-        all.push(u8::try_from(length & 0x7f).unwrap_or_default() | 0x80);
+        encoded.push(u8::try_from(length & 0x7f).unwrap_or_default() | 0x80);
         length >>= 7;
     }
-    all.push(u8::try_from(length).unwrap_or_default());
-    all.extend(bytes);
-    all
+    encoded.push(u8::try_from(length).unwrap_or_default());
+    encoded.extend(bytes);
+    encoded
 }
 
 /// Encodes a `ProposeBatch` that proposes only this entry.
-fn proposal(entry: &[u8]) -> Vec<u8> {
-    field(1, &field(1, entry))
+fn encode_proposal(entry: &[u8]) -> Vec<u8> {
+    encode_field(1, &encode_field(1, entry))
 }
 
-async fn poison(act: &mut Act) -> Result<()> {
-    let (leader, follower) = (act.world.leader().await?, act.world.follower().await?);
-    let identity = Identity::of_member(&act.node(follower)?.data())?;
-    let before = act.node(leader)?.figure("last_log").await?;
-    let nested = (0..5_000).fold(Vec::new(), |inner, _| field(2, &inner));
+async fn propose_malformed_entries(ctx: &mut ScenarioRun) -> Result<()> {
+    let (leader, follower) = (ctx.fixture.leader().await?, ctx.fixture.follower().await?);
+    let identity = PeerIdentity::from_data_dir(&ctx.node(follower)?.data_dir())?;
+    let before = ctx.node(leader)?.status_number("last_log").await?;
+    let nested = (0..5_000).fold(Vec::new(), |inner, _| encode_field(2, &inner));
     let entries: [(&str, Vec<u8>); 7] = [
         ("nothing", Vec::new()),
         ("noise", vec![0xa7; 300]),
-        ("only an attempt ID", field(1, &[7; 16])),
-        ("an unknown field of every number", (1..16).flat_map(|number| field(number, b"x")).collect()),
+        ("only an attempt ID", encode_field(1, &[7; 16])),
+        ("an unknown field of every number", (1..16).flat_map(|number| encode_field(number, b"x")).collect()),
         (
             "a guard and a mutation of unknown kinds",
-            [field(1, &[7; 16]), field(2, &[0x7a, 0]), field(3, &[0x7a, 0])].concat(),
+            [encode_field(1, &[7; 16]), encode_field(2, &[0x7a, 0]), encode_field(3, &[0x7a, 0])].concat(),
         ),
         ("nested messages", nested),
-        ("two mebibytes", field(3, &vec![1; 2 * 1024 * 1024])),
+        ("two mebibytes", encode_field(3, &vec![1; 2 * 1024 * 1024])),
     ];
-    for (what, entry) in &entries {
-        for place in [leader, act.world.follower().await?] {
-            let at = act.node(place)?.peer_address;
-            let called = peer::call(at, Some(&identity), "Propose", &proposal(entry)).await;
-            let called = called.must("I18", "a proposal hangs")?;
-            act.note(format!("{what} at node {}: {called:?}", place + 1));
-            act.activated(usize::from(called != Called::CutOff));
+    for (label, entry) in &entries {
+        for index in [leader, ctx.fixture.follower().await?] {
+            let address = ctx.node(index)?.peer_address;
+            let outcome = peer::call(address, Some(&identity), "Propose", &encode_proposal(entry)).await;
+            let outcome = outcome.or_violation("I18", "a proposal hangs")?;
+            ctx.add_note(format!("{label} at node {}: {outcome:?}", index + 1));
+            ctx.record_activations(usize::from(outcome != CallOutcome::Disconnected));
         }
     }
-    act.flows().await.must("I14", "after the malformed entries")?;
-    for place in act.world.running() {
-        let node = act.node(place)?;
+    ctx.wait_for_writes().await.or_violation("I14", "after the malformed entries")?;
+    for index in ctx.fixture.running_nodes() {
+        let node = ctx.node(index)?;
         let log = node.log();
-        let word = ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|word| log.contains(word));
-        if let Some(word) = word {
-            act.found.push(Violation::new("I18", format!("node {} logged {word:?}", place + 1)));
+        let message = ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|message| log.contains(message));
+        if let Some(message) = message {
+            ctx.violations.push(Violation::new("I18", format!("node {} logged {message:?}", index + 1)));
         }
     }
-    let status: Value = act.node(leader)?.status().await?;
+    let status: Value = ctx.node(leader)?.status().await?;
     let after = status.get("last_log").and_then(Value::as_u64).context("last_log")?;
-    act.note(format!("the log went from {before} to {after}"));
+    ctx.add_note(format!("the log went from {before} to {after}"));
     // Restart every node from its own data, to show that nothing in the log prevents a start.
-    act.restart_all().await
+    ctx.restart_all().await
 }
 
-impl Act {
+impl ScenarioRun {
     /// Kills all nodes and restarts them.
     async fn restart_all(&mut self) -> Result<()> {
-        let places = self.world.running();
-        for place in &places {
-            self.node_mut(*place)?.kill().await?;
+        let places = self.fixture.running_nodes();
+        for index in &places {
+            self.node_mut(*index)?.kill().await?;
         }
-        for place in &places {
-            self.node_mut(*place)?.start(None)?;
+        for index in &places {
+            self.node_mut(*index)?.start(None)?;
         }
-        for place in places {
-            self.node_mut(place)?.ready().await.must("I14", "restarting all nodes")?;
+        for index in places {
+            self.node_mut(index)?.wait_until_ready().await.or_violation("I14", "restarting all nodes")?;
         }
         Ok(())
     }

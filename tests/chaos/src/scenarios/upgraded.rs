@@ -3,39 +3,39 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use woad_tests::{Leader, eventually, exchange};
+use woad_tests::{LeaderOrder, eventually, rolling_upgrade};
 
-use super::members::Callers;
-use crate::act::Act;
+use super::membership::RetryingClients;
+use crate::scenario_run::ScenarioRun;
 use crate::cli::Profile;
-use crate::scenario::Row;
-use crate::verdict::Must as _;
-use crate::world::{Stage, released_program};
+use crate::scenario::Scenario;
+use crate::verdict::OrViolation as _;
+use crate::fixture::{ClusterSetup, released_program};
 
 /// Every node learns the other nodes' versions within a second, but a busy machine may be slower.
-const FINALISED: Duration = Duration::from_secs(20);
+const FINALISE_TIMEOUT: Duration = Duration::from_secs(20);
 
-pub(super) const ROWS: &[Row] = &[Row {
-    ids: &["F42"],
+pub(super) const SCENARIOS: &[Scenario] = &[Scenario {
+    fault_ids: &["F42"],
     name: "rolling upgrade from the last release, rollback, second upgrade and finalisation",
     profile: Profile::Full,
-    stage: Stage::Released,
-    play: Ok(|act| Box::pin(upgrade(act))),
+    setup: ClusterSetup::LastRelease,
+    run: Ok(|ctx| Box::pin(rolling_upgrade(ctx))),
 }];
 
-async fn upgrade(act: &mut Act) -> Result<()> {
+async fn rolling_upgrade(ctx: &mut ScenarioRun) -> Result<()> {
     let old = released_program().context("the last release's binary is missing")?;
-    let callers = Callers::start(act);
-    let rounds = [(None, Leader::First), (Some(old.as_path()), Leader::Last), (None, Leader::Last)];
-    for (program, turn) in rounds {
-        exchange(&mut act.world.cluster, program, turn)
+    let clients = RetryingClients::start(ctx);
+    let rounds = [(None, LeaderOrder::First), (Some(old.as_path()), LeaderOrder::Last), (None, LeaderOrder::Last)];
+    for (program, leader_order) in rounds {
+        run_rolling_upgrade(&mut ctx.fixture.cluster, program, leader_order)
             .await
-            .must("I14", "restarting every node with the other binary")?;
-        act.activated(act.world.cluster.nodes.len());
-        act.flows().await.must("I14", "after every node changed version")?;
+            .or_violation("I14", "restarting every node with the other binary")?;
+        ctx.record_activations(ctx.fixture.cluster.nodes.len());
+        ctx.wait_for_writes().await.or_violation("I14", "after every node changed version")?;
     }
-    let admin = act.node(0)?.admin.clone();
-    let finalise = async || admin.order("/v1/cluster/upgrade/finalise").await.ok()?.expect(200).ok();
-    eventually("the upgrade is finalised", FINALISED, finalise).await.must("F42", "finalising")?;
-    callers.end(act, "F42").await
+    let admin = ctx.node(0)?.admin.clone();
+    let finalise = async || admin.post_empty("/v1/cluster/upgrade/finalise").await.ok()?.expect_status(200).ok();
+    eventually("the upgrade is finalised", FINALISE_TIMEOUT, finalise).await.or_violation("F42", "finalising")?;
+    clients.stop_and_check(ctx, "F42").await
 }

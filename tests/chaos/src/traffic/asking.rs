@@ -2,31 +2,31 @@
 
 use std::time::Duration;
 
-use super::{Actor, Asked, timed};
+use super::{Worker, RequestRecord, timed};
 
 /// The interval between two token requests to a node.
-const TOKENS: Duration = Duration::from_millis(80);
+const TOKEN_INTERVAL: Duration = Duration::from_millis(80);
 /// The interval between two requests for a node's signing keys.
-const KEYS: Duration = Duration::from_millis(200);
+const JWKS_INTERVAL: Duration = Duration::from_millis(200);
 
-impl Actor {
-    pub(super) async fn asks(self, node: usize) {
-        let Ok(place) = self.place(node) else { return };
-        while self.goes_on(TOKENS).await {
-            let (span, answer) = timed(place.https.ask_token(&self.parties.client, "storage.read:/")).await;
-            self.book.read(&answer);
-            let status = answer.map(|answer| answer.status).unwrap_or_default();
-            self.book.open().issues.push(Asked { node, span, status });
+impl Worker {
+    pub(super) async fn request_tokens(self, node: usize) {
+        let Ok(target) = self.node(node) else { return };
+        while self.sleep_unless_stopped(TOKEN_INTERVAL).await {
+            let (span, response) = timed(target.https.request_token(&self.participants.client, "storage.read:/")).await;
+            self.recorder.record_read(&response);
+            let status = response.map(|response| response.status).unwrap_or_default();
+            self.recorder.lock().token_requests.push(RequestRecord { node, span, status });
         }
     }
 
-    pub(super) async fn looks_for_keys(self, node: usize) {
-        let Ok(place) = self.place(node) else { return };
-        while self.goes_on(KEYS).await {
-            let (span, answer) = timed(place.https.get("/jwk")).await;
-            self.book.read(&answer);
-            let status = answer.map(|answer| answer.status).unwrap_or_default();
-            self.book.open().keys.push(Asked { node, span, status });
+    pub(super) async fn fetch_keys(self, node: usize) {
+        let Ok(target) = self.node(node) else { return };
+        while self.sleep_unless_stopped(JWKS_INTERVAL).await {
+            let (span, response) = timed(target.https.get("/jwk")).await;
+            self.recorder.record_read(&response);
+            let status = response.map(|response| response.status).unwrap_or_default();
+            self.recorder.lock().key_requests.push(RequestRecord { node, span, status });
         }
     }
 }

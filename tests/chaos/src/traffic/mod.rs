@@ -1,15 +1,15 @@
 //! The workload: the everyday requests of an organisation's clients and users, sent to every node, and the outcome of
 //! each request.
 
-mod asking;
-mod factors;
-mod people;
-mod record;
+mod token_requests;
+mod mfa;
+mod provisioning;
+mod recorder;
 mod registers;
-mod requests;
-mod revoking;
+mod dpop_and_par;
+mod revocation;
 mod single_use;
-mod suspending;
+mod suspension;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -18,72 +18,72 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_test_authenticator::App;
-use woad_tests::{Application, Browser, Client, Endpoint, Person, Realm, Scim, Service};
+use woad_test_authenticator::AuthenticatorApp;
+use woad_tests::{TestApplication, Browser, Client, HttpsEndpoint, TestUser, Realm, ScimClient, PrivateKeyJwtClient};
 
-pub(crate) use factors::add_app;
-pub(crate) use people::person;
-use record::Asked;
-pub(crate) use record::{Book, Records, timed};
+pub(crate) use mfa::enrol_authenticator_app;
+pub(crate) use provisioning::build_scim_user;
+use recorder::RequestRecord;
+pub(crate) use recorder::{Recorder, WorkloadRecords, timed};
 
 /// The scopes that users request when they sign in.
 pub(crate) const SCOPE: &str = "openid profile offline_access";
 
 /// The endpoints through which clients reach one node.
 #[derive(Clone, Debug)]
-pub(crate) struct Place {
-    pub(crate) number: usize,
-    pub(crate) https: Endpoint,
+pub(crate) struct NodeEndpoints {
+    pub(crate) index: usize,
+    pub(crate) https: HttpsEndpoint,
     /// The SCIM client connected to this node.
-    pub(crate) scim: Scim,
+    pub(crate) scim: ScimClient,
 }
 
 /// The nodes, clients and users that take part in the workload.
 #[derive(Clone, Debug)]
-pub(crate) struct Parties {
+pub(crate) struct Participants {
     /// The nodes that serve requests.
-    pub(crate) places: Vec<Place>,
+    pub(crate) nodes: Vec<NodeEndpoints>,
     pub(crate) realm: Realm,
     /// The client that requests, revokes and introspects tokens.
     pub(crate) client: Client,
     /// A public client, whose refresh tokens are valid only once.
-    pub(crate) public: Application,
+    pub(crate) public_client: TestApplication,
     /// A confidential client, whose refresh tokens may be presented again within a grace period.
-    pub(crate) confidential: Application,
+    pub(crate) confidential_client: TestApplication,
     /// A client that authenticates with a key instead of a secret.
-    pub(crate) service: Service,
+    pub(crate) service: PrivateKeyJwtClient,
     /// The signed-in users, each with a browser.
-    pub(crate) people: Vec<(Person, Browser)>,
+    pub(crate) users: Vec<(TestUser, Browser)>,
     /// The user who has a second factor, or `None` if the cluster does not support second factors yet.
-    pub(crate) with_app: Option<(Person, App)>,
+    pub(crate) mfa_user: Option<(TestUser, AuthenticatorApp)>,
     /// The number of this run of the workload, which keeps names unique across runs.
-    pub(crate) run: usize,
+    pub(crate) run_number: usize,
 }
 
-impl Parties {
+impl Participants {
     /// Returns the node at an index, which wraps around.
-    fn place(&self, number: usize) -> Result<&Place> {
-        self.places.get(number % self.places.len().max(1)).context("no node is running")
+    fn node(&self, index: usize) -> Result<&NodeEndpoints> {
+        self.nodes.get(index % self.nodes.len().max(1)).context("no node is running")
     }
 }
 
 /// The state that each task of the workload holds.
 #[derive(Clone)]
-struct Actor {
-    parties: Arc<Parties>,
-    book: Arc<Book>,
+struct Worker {
+    participants: Arc<Participants>,
+    recorder: Arc<Recorder>,
     stop: CancellationToken,
     /// A counter for unique names.
-    fresh: Arc<AtomicUsize>,
+    name_counter: Arc<AtomicUsize>,
 }
 
-impl Actor {
-    fn place(&self, number: usize) -> Result<&Place> {
-        self.parties.place(number)
+impl Worker {
+    fn node(&self, index: usize) -> Result<&NodeEndpoints> {
+        self.participants.node(index)
     }
 
     /// Sleeps for `pause`. Returns `false` if the workload was stopped.
-    async fn goes_on(&self, pause: Duration) -> bool {
+    async fn sleep_unless_stopped(&self, pause: Duration) -> bool {
         tokio::select! {
             () = self.stop.cancelled() => false,
             () = tokio::time::sleep(pause) => !self.stop.is_cancelled(),
@@ -95,46 +95,46 @@ impl Actor {
 pub(crate) struct Traffic {
     tasks: JoinSet<()>,
     stop: CancellationToken,
-    pub(crate) book: Arc<Book>,
-    pub(crate) parties: Arc<Parties>,
+    pub(crate) recorder: Arc<Recorder>,
+    pub(crate) participants: Arc<Participants>,
 }
 
 impl Traffic {
     /// Starts all tasks of the workload against every node.
-    pub(crate) fn start(parties: Parties) -> Self {
-        let (parties, book, stop) = (Arc::new(parties), Arc::new(Book::default()), CancellationToken::new());
-        let actor =
-            Actor { parties: Arc::clone(&parties), book: Arc::clone(&book), stop: stop.clone(), fresh: Arc::default() };
+    pub(crate) fn start(participants: Participants) -> Self {
+        let (participants, recorder, stop) = (Arc::new(participants), Arc::new(Recorder::default()), CancellationToken::new());
+        let worker =
+            Worker { participants: Arc::clone(&participants), recorder: Arc::clone(&recorder), stop: stop.clone(), name_counter: Arc::default() };
         let mut tasks = JoinSet::new();
-        for place in &parties.places {
-            tasks.spawn(actor.clone().asks(place.number));
-            tasks.spawn(actor.clone().looks_for_keys(place.number));
-            tasks.spawn(actor.clone().revokes(place.number));
-            tasks.spawn(actor.clone().makes_people(place.number));
-            tasks.spawn(actor.clone().registers(place.number));
+        for node in &participants.nodes {
+            tasks.spawn(worker.clone().request_tokens(node.index));
+            tasks.spawn(worker.clone().fetch_keys(node.index));
+            tasks.spawn(worker.clone().revoke_tokens(node.index));
+            tasks.spawn(worker.clone().create_users(node.index));
+            tasks.spawn(worker.clone().access_registers(node.index));
         }
-        if let Some((person, app)) = parties.with_app.clone() {
-            tasks.spawn(actor.clone().shows_factors(person, app));
+        if let Some((user, app)) = participants.mfa_user.clone() {
+            tasks.spawn(worker.clone().present_mfa_codes(user, app));
         }
-        let mut people = parties.people.iter();
-        if let Some((person, browser)) = people.next() {
-            tasks.spawn(actor.clone().refreshes(parties.public.clone(), person.clone(), browser.clone(), true));
+        let mut users = participants.users.iter();
+        if let Some((user, browser)) = users.next() {
+            tasks.spawn(worker.clone().rotate_refresh_tokens(participants.public_client.clone(), user.clone(), browser.clone(), true));
         }
-        if let Some((person, browser)) = people.next() {
-            tasks.spawn(actor.clone().refreshes(parties.confidential.clone(), person.clone(), browser.clone(), false));
+        if let Some((user, browser)) = users.next() {
+            tasks.spawn(worker.clone().rotate_refresh_tokens(participants.confidential_client.clone(), user.clone(), browser.clone(), false));
         }
-        if let Some((person, browser)) = people.next() {
-            tasks.spawn(actor.clone().redeems(person.clone(), browser.clone()));
+        if let Some((user, browser)) = users.next() {
+            tasks.spawn(worker.clone().redeem_codes(user.clone(), browser.clone()));
         }
-        if let Some((person, _)) = people.next() {
-            tasks.spawn(actor.suspends(person.clone()));
+        if let Some((user, _)) = users.next() {
+            tasks.spawn(worker.suspend_repeatedly(user.clone()));
         }
-        Self { tasks, stop, book, parties }
+        Self { tasks, stop, recorder, participants }
     }
 
     /// Returns the number of writes acknowledged so far.
-    pub(crate) fn acknowledged(&self) -> usize {
-        self.book.open().acknowledged.len()
+    pub(crate) fn acknowledged_writes(&self) -> usize {
+        self.recorder.lock().acknowledged.len()
     }
 
     /// Stops the workload and waits for requests in flight.

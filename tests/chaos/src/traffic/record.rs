@@ -4,30 +4,30 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use woad_tests::Answer;
+use woad_tests::HttpResponse;
 
-use crate::oracle::linearizable::Accesses;
-use crate::oracle::single_use::Presented;
+use crate::oracle::linearizable::RegisterHistory;
+use crate::oracle::single_use::CredentialHistory;
 use crate::oracle::suspension::Suspension;
-use crate::oracle::tokens::Life;
-use crate::oracle::unique::Creations;
-use crate::oracle::{Known, Span};
+use crate::oracle::revocation::TokenHistory;
+use crate::oracle::uniqueness::CreationAttempts;
+use crate::oracle::{WriteOutcome, TimeInterval};
 use crate::verdict::Violation;
 
 /// A request of which only the status matters.
 #[derive(Clone, Debug)]
-pub(crate) struct Asked {
+pub(crate) struct RequestRecord {
     /// The index of the node that received the request.
     pub(crate) node: usize,
     /// The start and end of the request.
-    pub(crate) span: Span,
+    pub(crate) span: TimeInterval,
     /// The HTTP status, or 0 if there was no response.
     pub(crate) status: u16,
 }
 
 /// The records of one scenario.
 #[derive(Debug, Default)]
-pub(crate) struct Records {
+pub(crate) struct WorkloadRecords {
     /// The number of finished operations.
     pub(crate) operations: usize,
     /// The number of finished operations whose outcome is unknown.
@@ -35,61 +35,61 @@ pub(crate) struct Records {
     /// The time at which each write was acknowledged.
     pub(crate) acknowledged: Vec<Instant>,
     /// The same times by node, for checks that depend on which node was asked.
-    pub(crate) at: BTreeMap<usize, Vec<Instant>>,
+    pub(crate) acknowledged_by_node: BTreeMap<usize, Vec<Instant>>,
     /// Token requests by a client.
-    pub(crate) issues: Vec<Asked>,
+    pub(crate) token_requests: Vec<RequestRecord>,
     /// Requests for the signing keys.
-    pub(crate) keys: Vec<Asked>,
+    pub(crate) key_requests: Vec<RequestRecord>,
     /// Tokens and their revocations.
-    pub(crate) lives: Vec<Life>,
+    pub(crate) token_histories: Vec<TokenHistory>,
     /// Presentations of single-use credentials, such as codes and refresh tokens.
-    pub(crate) presented: BTreeMap<String, Presented>,
+    pub(crate) presentations: BTreeMap<String, CredentialHistory>,
     /// Attempts to create users, by user name.
-    pub(crate) names: BTreeMap<String, Creations>,
+    pub(crate) creations_by_name: BTreeMap<String, CreationAttempts>,
     /// The reads and writes of one user's display name each, with the user's ID.
-    pub(crate) registers: Vec<(String, Accesses)>,
+    pub(crate) registers: Vec<(String, RegisterHistory)>,
     /// Suspensions of users.
     pub(crate) suspensions: Vec<Suspension>,
     /// Violations that the workload detected immediately.
-    pub(crate) found: Vec<Violation>,
+    pub(crate) violations: Vec<Violation>,
 }
 
 /// The records, shared between the tasks of the workload.
 #[derive(Debug, Default)]
-pub(crate) struct Book(Mutex<Records>);
+pub(crate) struct Recorder(Mutex<WorkloadRecords>);
 
-impl Book {
-    pub(crate) fn open(&self) -> MutexGuard<'_, Records> {
+impl Recorder {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, WorkloadRecords> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records the outcome of a write at a node, and returns it.
-    pub(crate) fn wrote(&self, node: usize, span: Span, answer: &anyhow::Result<Answer>) -> Known {
-        let known = Known::of(answer);
-        let mut records = self.open();
+    pub(crate) fn record_write(&self, node: usize, span: TimeInterval, response: &anyhow::Result<HttpResponse>) -> WriteOutcome {
+        let outcome = WriteOutcome::from_response(response);
+        let mut records = self.lock();
         records.operations += 1;
-        match known {
-            Known::Done => {
+        match outcome {
+            WriteOutcome::Succeeded => {
                 records.acknowledged.push(span.end);
-                records.at.entry(node).or_default().push(span.end);
+                records.acknowledged_by_node.entry(node).or_default().push(span.end);
             }
-            Known::Unknown => records.unknown += 1,
-            Known::Refused => {}
+            WriteOutcome::Unknown => records.unknown += 1,
+            WriteOutcome::Rejected => {}
         }
-        known
+        outcome
     }
 
     /// Records a read, whether or not it succeeded.
-    pub(crate) fn read(&self, answer: &anyhow::Result<Answer>) {
-        let mut records = self.open();
+    pub(crate) fn record_read(&self, response: &anyhow::Result<HttpResponse>) {
+        let mut records = self.lock();
         records.operations += 1;
-        records.unknown += usize::from(Known::of(answer) == Known::Unknown);
+        records.unknown += usize::from(WriteOutcome::from_response(response) == WriteOutcome::Unknown);
     }
 }
 
 /// Runs a request, and returns its start and end times with its result.
-pub(crate) async fn timed<T>(request: impl Future<Output = T>) -> (Span, T) {
+pub(crate) async fn timed<T>(request: impl Future<Output = T>) -> (TimeInterval, T) {
     let start = Instant::now();
-    let answer = request.await;
-    (Span { start, end: Instant::now() }, answer)
+    let response = request.await;
+    (TimeInterval { start, end: Instant::now() }, response)
 }

@@ -3,49 +3,49 @@
 
 use anyhow::{Context as _, Result};
 use http::Method;
-use woad_tests::{Application, Browser};
+use woad_tests::{TestApplication, Browser};
 
-use super::{Actor, SCOPE, timed};
-use crate::oracle::Known;
-use crate::oracle::single_use::{Answered, Kind};
+use super::{Worker, SCOPE, timed};
+use crate::oracle::WriteOutcome;
+use crate::oracle::single_use::{RedemptionOutcome, CredentialKind};
 
-impl Actor {
+impl Worker {
     /// Requests two tokens with the same `DPoP` proof.
-    pub(super) async fn proves(&self, number: usize) {
-        let Ok(proof) = self.parties.service.proof(&format!("{}-{number}", self.parties.run)) else { return };
-        let (proof, client) = (&proof, &self.parties.client);
+    pub(super) async fn present_dpop_proof_twice(&self, number: usize) {
+        let Ok(proof) = self.participants.service.sign_dpop_proof(&format!("{}-{number}", self.participants.run_number)) else { return };
+        let (proof, client) = (&proof, &self.participants.client);
         let [one, two] = [number, number + 1].map(|node| async move {
-            let Ok(place) = self.place(node) else { return };
-            let request = place.https.request(Method::POST, "/token").basic_auth(&client.id, Some(&client.secret));
+            let Ok(target) = self.node(node) else { return };
+            let request = target.https.request(Method::POST, "/token").basic_auth(&client.id, Some(&client.secret));
             let request = request.header("dpop", proof).form(&[("grant_type", "client_credentials")]);
-            let (span, answer) = timed(place.https.send(request)).await;
+            let (span, response) = timed(target.https.send(request)).await;
             // Until an upgrade is finalised, proofs are ignored.
-            let is_bound = answer.as_ref().is_ok_and(|answer| answer.body.contains(r#""token_type":"DPoP""#));
-            let answered = match Known::of(&answer) {
-                Known::Done if is_bound => Answered::Given(String::new()),
-                Known::Refused => Answered::Refused,
-                Known::Done | Known::Unknown => Answered::Unknown,
+            let is_bound = response.as_ref().is_ok_and(|response| response.body.contains(r#""token_type":"DPoP""#));
+            let outcome = match WriteOutcome::from_response(&response) {
+                WriteOutcome::Succeeded if is_bound => RedemptionOutcome::Granted(String::new()),
+                WriteOutcome::Rejected => RedemptionOutcome::Rejected,
+                WriteOutcome::Succeeded | WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.note(Kind::Proof, proof, span, &answered);
+            self.record_presentation(CredentialKind::Proof, proof, span, &outcome);
         });
         tokio::join!(one, two);
     }
 
     /// Pushes an authorization request, and approves it in two tabs of a signed-in browser.
-    pub(super) async fn pushes(&self, application: &Application, browser: &mut Browser, node: usize) -> Result<()> {
-        let address = application.push(&self.place(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
-        let form = browser.open(&address).await?.form("abort").context("no consent page")?.without("abort");
-        let (form, address, browser) = (&form, &address, &*browser);
+    pub(super) async fn approve_pushed_request_twice(&self, application: &TestApplication, browser: &mut Browser, node: usize) -> Result<()> {
+        let url = application.push_authorization_request(&self.node(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
+        let form = browser.open(&url).await?.form("abort").context("no consent page")?.without("abort");
+        let (form, url, browser) = (&form, &url, &*browser);
         let [one, two] = [node, node + 1].map(|node| async move {
-            let Ok(place) = self.place(node) else { return };
-            let mut tab = browser.among(std::slice::from_ref(&place.https));
-            let (span, answer) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
-            let answered = match &answer {
-                Ok(answer) if answer.header("location").contains("?code=") => Answered::Given(String::new()),
-                Ok(answer) if answer.status == 400 => Answered::Refused,
-                _ => Answered::Unknown,
+            let Ok(target) = self.node(node) else { return };
+            let mut tab = browser.with_nodes(std::slice::from_ref(&target.https));
+            let (span, response) = timed(tab.fetch(Method::POST, &form.action, Some(&form.fields))).await;
+            let outcome = match &response {
+                Ok(response) if response.header("location").contains("?code=") => RedemptionOutcome::Granted(String::new()),
+                Ok(response) if response.status == 400 => RedemptionOutcome::Rejected,
+                _ => RedemptionOutcome::Unknown,
             };
-            self.note(Kind::Pushed, address, span, &answered);
+            self.record_presentation(CredentialKind::Pushed, url, span, &outcome);
         });
         tokio::join!(one, two);
         Ok(())

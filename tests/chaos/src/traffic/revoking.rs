@@ -4,50 +4,50 @@ use std::time::Duration;
 
 use anyhow::Result;
 
-use super::{Actor, timed};
-use crate::oracle::tokens::Life;
+use super::{Worker, timed};
+use crate::oracle::revocation::TokenHistory;
 
 const PAUSE: Duration = Duration::from_millis(25);
 
-impl Actor {
-    pub(super) async fn revokes(self, node: usize) {
-        while self.goes_on(PAUSE).await {
+impl Worker {
+    pub(super) async fn revoke_tokens(self, node: usize) {
+        while self.sleep_unless_stopped(PAUSE).await {
             // If the node is down, try again in the next round.
-            let _ = self.one_life(node).await;
+            let _ = self.issue_and_revoke_token(node).await;
         }
     }
 
-    async fn one_life(&self, node: usize) -> Result<()> {
-        let (client, here) = (&self.parties.client, self.place(node)?);
-        let token = here.https.token(client).await?;
-        let life = {
-            let mut book = self.book.open();
-            book.lives.push(Life { token: token.clone(), ..Life::default() });
-            book.lives.len() - 1
+    async fn issue_and_revoke_token(&self, node: usize) -> Result<()> {
+        let (client, target) = (&self.participants.client, self.node(node)?);
+        let token = target.https.obtain_token(client).await?;
+        let history = {
+            let mut records = self.recorder.lock();
+            records.token_histories.push(TokenHistory { token: token.clone(), ..TokenHistory::default() });
+            records.token_histories.len() - 1
         };
-        self.inspect(node + 1, &token, life).await?;
-        let (span, answer) = timed(here.https.revoke(client, &token)).await;
-        let known = self.book.wrote(node, span, &answer);
-        if let Some(life) = self.book.open().lives.get_mut(life) {
-            life.revoked.push((span, known));
+        self.introspect(node + 1, &token, history).await?;
+        let (span, response) = timed(target.https.revoke(client, &token)).await;
+        let outcome = self.recorder.record_write(node, span, &response);
+        if let Some(history) = self.recorder.lock().token_histories.get_mut(history) {
+            history.revocations.push((span, outcome));
         }
         let (one, two, three) = tokio::join!(
-            self.inspect(node, &token, life),
-            self.inspect(node + 1, &token, life),
-            self.inspect(node + 2, &token, life)
+            self.introspect(node, &token, history),
+            self.introspect(node + 1, &token, history),
+            self.introspect(node + 2, &token, history)
         );
         one.and(two).and(three)
     }
 
     /// Introspects a token at a node and records the result.
-    async fn inspect(&self, node: usize, token: &str, life: usize) -> Result<()> {
-        let place = self.place(node)?;
-        let (span, answer) = timed(place.https.introspect(&self.parties.client, token)).await;
-        self.book.read(&answer);
-        if let (Some(active), Some(life)) =
-            (answer.ok().and_then(|answer| answer.active()), self.book.open().lives.get_mut(life))
+    async fn introspect(&self, node: usize, token: &str, history: usize) -> Result<()> {
+        let target = self.node(node)?;
+        let (span, response) = timed(target.https.introspect(&self.participants.client, token)).await;
+        self.recorder.record_read(&response);
+        if let (Some(active), Some(history)) =
+            (response.ok().and_then(|response| response.active()), self.recorder.lock().token_histories.get_mut(history))
         {
-            life.seen.push((place.number, span, active));
+            history.introspections.push((target.index, span, active));
         }
         Ok(())
     }

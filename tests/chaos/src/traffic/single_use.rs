@@ -4,110 +4,110 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use woad_tests::{Answer, Application, Browser, Person, Tokens};
+use woad_tests::{HttpResponse, TestApplication, Browser, TestUser, TokenSet};
 
-use super::{Actor, SCOPE, timed};
-use crate::oracle::single_use::{Answered, Kind, Presented};
-use crate::oracle::{Known, Span};
+use super::{Worker, SCOPE, timed};
+use crate::oracle::single_use::{RedemptionOutcome, CredentialKind, CredentialHistory};
+use crate::oracle::{WriteOutcome, TimeInterval};
 
 const PAUSE: Duration = Duration::from_millis(60);
 /// The interval between two codes.
-const CODES: Duration = Duration::from_millis(150);
+const CODE_INTERVAL: Duration = Duration::from_millis(150);
 /// Every nth code is a device code.
-const DEVICES: usize = 3;
+const DEVICE_CODE_EVERY: usize = 3;
 /// Every nth refresh token is presented at two nodes at once.
-const TWICE: usize = 4;
+const CONTENDED_EVERY: usize = 4;
 
-fn answered(answer: &Result<Answer>) -> Answered {
-    match (Known::of(answer), answer) {
-        (Known::Done, Ok(answer)) => match Tokens::of(answer.clone()) {
-            Ok(tokens) => Answered::Given(tokens.refresh),
-            Err(_) => Answered::Unknown,
+fn classify_response(response: &Result<HttpResponse>) -> RedemptionOutcome {
+    match (WriteOutcome::from_response(response), response) {
+        (WriteOutcome::Succeeded, Ok(response)) => match TokenSet::from_response(response.clone()) {
+            Ok(tokens) => RedemptionOutcome::Granted(tokens.refresh),
+            Err(_) => RedemptionOutcome::Unknown,
         },
-        (Known::Refused, _) => Answered::Refused,
-        _ => Answered::Unknown,
+        (WriteOutcome::Rejected, _) => RedemptionOutcome::Rejected,
+        _ => RedemptionOutcome::Unknown,
     }
 }
 
-impl Actor {
-    pub(super) fn note(&self, kind: Kind, presented: &str, span: Span, answered: &Answered) {
-        let mut book = self.book.open();
-        let entry = Presented { kind, answers: Vec::new() };
-        book.presented.entry(presented.to_owned()).or_insert(entry).answers.push((span, answered.clone()));
+impl Worker {
+    pub(super) fn record_presentation(&self, kind: CredentialKind, credential: &str, span: TimeInterval, outcome: &RedemptionOutcome) {
+        let mut records = self.recorder.lock();
+        let entry = CredentialHistory { kind, attempts: Vec::new() };
+        records.presentations.entry(credential.to_owned()).or_insert(entry).attempts.push((span, outcome.clone()));
     }
 
     /// Keeps rotating the refresh tokens of a family, and starts a new family when a refresh fails.
-    pub(super) async fn refreshes(self, application: Application, person: Person, mut browser: Browser, strict: bool) {
-        let kind = if strict { Kind::Strict } else { Kind::Graceful };
+    pub(super) async fn rotate_refresh_tokens(self, application: TestApplication, user: TestUser, mut browser: Browser, is_strict: bool) {
+        let kind = if is_strict { CredentialKind::Strict } else { CredentialKind::Graceful };
         let mut token: Option<String> = None;
-        for number in usize::from(!strict).. {
-            if !self.goes_on(PAUSE).await {
+        for number in usize::from(!is_strict).. {
+            if !self.sleep_unless_stopped(PAUSE).await {
                 return;
             }
             let Some(current) = token.take() else {
-                token = self.begins(&application, &person, &mut browser, number).await.ok();
+                token = self.start_token_family(&application, &user, &mut browser, number).await.ok();
                 continue;
             };
             let one = self.refresh(&application, kind, &current, number);
-            let answer = if number % TWICE == 0 {
+            let response = if number % CONTENDED_EVERY == 0 {
                 let (one, two) = tokio::join!(one, self.refresh(&application, kind, &current, number + 1));
-                if matches!(one, Answered::Given(_)) { one } else { two }
+                if matches!(one, RedemptionOutcome::Granted(_)) { one } else { two }
             } else {
                 one.await
             };
-            if let Answered::Given(next) = answer {
+            if let RedemptionOutcome::Granted(next) = response {
                 token = Some(next);
             }
         }
     }
 
-    async fn begins(&self, app: &Application, person: &Person, browser: &mut Browser, node: usize) -> Result<String> {
-        let code = app.code(browser, person, SCOPE).await?;
-        let place = self.place(node)?;
-        let (span, answer) = timed(app.redeem(&place.https, &code)).await;
-        self.book.wrote(place.number, span, &answer);
-        self.note(Kind::Code, &code, span, &answered(&answer));
-        Ok(Tokens::of(answer?)?.refresh)
+    async fn start_token_family(&self, app: &TestApplication, user: &TestUser, browser: &mut Browser, node: usize) -> Result<String> {
+        let code = app.obtain_code(browser, user, SCOPE).await?;
+        let target = self.node(node)?;
+        let (span, response) = timed(app.redeem_code(&target.https, &code)).await;
+        self.recorder.record_write(target.index, span, &response);
+        self.record_presentation(CredentialKind::Code, &code, span, &classify_response(&response));
+        Ok(TokenSet::from_response(response?)?.refresh)
     }
 
-    async fn refresh(&self, application: &Application, kind: Kind, token: &str, node: usize) -> Answered {
-        let Ok(place) = self.place(node) else { return Answered::Unknown };
-        let (span, answer) = timed(application.refresh(&place.https, token)).await;
-        self.book.wrote(place.number, span, &answer);
-        let answered = answered(&answer);
-        self.note(kind, token, span, &answered);
-        answered
+    async fn refresh(&self, application: &TestApplication, kind: CredentialKind, token: &str, node: usize) -> RedemptionOutcome {
+        let Ok(target) = self.node(node) else { return RedemptionOutcome::Unknown };
+        let (span, response) = timed(application.refresh(&target.https, token)).await;
+        self.recorder.record_write(target.index, span, &response);
+        let outcome = classify_response(&response);
+        self.record_presentation(kind, token, span, &outcome);
+        outcome
     }
 
     /// Presents a client assertion at two nodes at once.
-    async fn asserts(&self, number: usize) {
-        let service = &self.parties.service;
-        let Ok(assertion) = service.assertion(&format!("{}-{number}", self.parties.run)) else { return };
+    async fn present_assertion_twice(&self, number: usize) {
+        let service = &self.participants.service;
+        let Ok(assertion) = service.sign_assertion(&format!("{}-{number}", self.participants.run_number)) else { return };
         let assertion = &assertion;
-        let each = [number, number + 1].map(|node| async move {
-            let Ok(place) = self.place(node) else { return };
-            let (span, answer) = timed(service.ask_token(&place.https, assertion)).await;
-            let answered = match self.book.wrote(place.number, span, &answer) {
-                Known::Done => Answered::Given(String::new()),
-                Known::Refused => Answered::Refused,
-                Known::Unknown => Answered::Unknown,
+        let requests = [number, number + 1].map(|node| async move {
+            let Ok(target) = self.node(node) else { return };
+            let (span, response) = timed(service.request_token(&target.https, assertion)).await;
+            let outcome = match self.recorder.record_write(target.index, span, &response) {
+                WriteOutcome::Succeeded => RedemptionOutcome::Granted(String::new()),
+                WriteOutcome::Rejected => RedemptionOutcome::Rejected,
+                WriteOutcome::Unknown => RedemptionOutcome::Unknown,
             };
-            self.note(Kind::Assertion, assertion, span, &answered);
+            self.record_presentation(CredentialKind::Assertion, assertion, span, &outcome);
         });
-        let [one, two] = each;
+        let [one, two] = requests;
         tokio::join!(one, two);
     }
 
     /// Authorizes a device, which then polls two nodes at once.
-    async fn connects(&self, app: &Application, person: &Person, browser: &mut Browser, node: usize) -> Result<()> {
-        let codes = app.device_codes(&self.place(node)?.https, SCOPE).await?;
-        app.allow(browser, person, &codes).await?;
+    async fn poll_device_code_twice(&self, app: &TestApplication, user: &TestUser, browser: &mut Browser, node: usize) -> Result<()> {
+        let codes = app.request_device_codes(&self.node(node)?.https, SCOPE).await?;
+        app.approve_device(browser, user, &codes).await?;
         let codes = &codes;
         let polls = [node, node + 1].map(|node| async move {
-            let Ok(place) = self.place(node) else { return };
-            let (span, answer) = timed(app.poll(&place.https, codes)).await;
-            self.book.wrote(place.number, span, &answer);
-            self.note(Kind::Device, &codes.device, span, &answered(&answer));
+            let Ok(target) = self.node(node) else { return };
+            let (span, response) = timed(app.poll_device_token(&target.https, codes)).await;
+            self.recorder.record_write(target.index, span, &response);
+            self.record_presentation(CredentialKind::Device, &codes.device_code, span, &classify_response(&response));
         });
         let [one, two] = polls;
         tokio::join!(one, two);
@@ -115,28 +115,28 @@ impl Actor {
     }
 
     /// Presents each code at two nodes at once.
-    pub(super) async fn redeems(self, person: Person, mut browser: Browser) {
-        let application = self.parties.public.clone();
+    pub(super) async fn redeem_codes(self, user: TestUser, mut browser: Browser) {
+        let application = self.participants.public_client.clone();
         for number in 0.. {
-            if !self.goes_on(CODES).await {
+            if !self.sleep_unless_stopped(CODE_INTERVAL).await {
                 return;
             }
-            self.asserts(number).await;
-            if number % DEVICES == 0 {
-                self.proves(number).await;
-                let _ = self.pushes(&application, &mut browser, number).await;
-                let _ = self.connects(&application, &person, &mut browser, number).await;
+            self.present_assertion_twice(number).await;
+            if number % DEVICE_CODE_EVERY == 0 {
+                self.present_dpop_proof_twice(number).await;
+                let _ = self.approve_pushed_request_twice(&application, &mut browser, number).await;
+                let _ = self.poll_device_code_twice(&application, &user, &mut browser, number).await;
                 continue;
             }
-            let Ok(code) = application.code(&mut browser, &person, SCOPE).await else { continue };
+            let Ok(code) = application.obtain_code(&mut browser, &user, SCOPE).await else { continue };
             let (this, application, code) = (&self, &application, &code);
-            let each = [number, number + 1].map(|node| async move {
-                let Ok(place) = this.place(node) else { return };
-                let (span, answer) = timed(application.redeem(&place.https, code)).await;
-                this.book.wrote(place.number, span, &answer);
-                this.note(Kind::Code, code, span, &answered(&answer));
+            let requests = [number, number + 1].map(|node| async move {
+                let Ok(target) = this.node(node) else { return };
+                let (span, response) = timed(application.redeem_code(&target.https, code)).await;
+                this.recorder.record_write(target.index, span, &response);
+                this.record_presentation(CredentialKind::Code, code, span, &classify_response(&response));
             });
-            let [one, two] = each;
+            let [one, two] = requests;
             tokio::join!(one, two);
         }
     }

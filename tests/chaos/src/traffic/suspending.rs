@@ -5,79 +5,79 @@ use std::time::Duration;
 use anyhow::{Result, ensure};
 use http::Method;
 use serde_json::json;
-use woad_tests::{Answer, Browser, Person, Tokens};
+use woad_tests::{HttpResponse, Browser, TestUser, TokenSet};
 
-use super::{Actor, SCOPE, timed};
+use super::{Worker, SCOPE, timed};
 use crate::oracle::suspension::Suspension;
 
 /// The interval between two suspensions.
 const PAUSE: Duration = Duration::from_millis(300);
-const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
+const PATCH_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
-impl Actor {
-    pub(super) async fn suspends(self, person: Person) {
+impl Worker {
+    pub(super) async fn suspend_repeatedly(self, user: TestUser) {
         for number in 0.. {
             // If a fault leaves the user suspended, the next round resumes the user.
-            let _ = self.one_suspension(&person, number).await;
-            if !self.goes_on(PAUSE).await {
+            let _ = self.suspend_once(&user, number).await;
+            if !self.sleep_unless_stopped(PAUSE).await {
                 return;
             }
         }
     }
 
-    async fn set_active(&self, person: &Person, node: usize, active: bool) -> Result<Answer> {
+    async fn set_active(&self, user: &TestUser, node: usize, active: bool) -> Result<HttpResponse> {
         let operation = json!({"op": "replace", "path": "active", "value": active});
-        let body = json!({"schemas": [PATCH], "Operations": [operation]});
-        self.place(node)?.scim.send(Method::PATCH, &format!("/Users/{}", person.id), Some(&body)).await
+        let body = json!({"schemas": [PATCH_SCHEMA], "Operations": [operation]});
+        self.node(node)?.scim.send(Method::PATCH, &format!("/Users/{}", user.id), Some(&body)).await
     }
 
-    async fn one_suspension(&self, person: &Person, number: usize) -> Result<()> {
-        let restored = self.set_active(person, number, true).await?.status;
-        ensure!(restored < 300, "resuming the user returned status {restored}");
-        let ends: Vec<_> = self.parties.places.iter().map(|place| place.https.clone()).collect();
-        let mut browser = Browser::new(&ends, &self.parties.realm.issuer);
-        let application = &self.parties.confidential;
-        let tokens = application.sign_in(&mut browser, &self.place(number)?.https, person, SCOPE).await?;
-        let at = {
-            let mut book = self.book.open();
-            book.suspensions.push(Suspension::default());
-            book.suspensions.len() - 1
+    async fn suspend_once(&self, user: &TestUser, number: usize) -> Result<()> {
+        let status = self.set_active(user, number, true).await?.status;
+        ensure!(status < 300, "resuming the user returned status {status}");
+        let endpoints: Vec<_> = self.participants.nodes.iter().map(|target| target.https.clone()).collect();
+        let mut browser = Browser::new(&endpoints, &self.participants.realm.issuer);
+        let application = &self.participants.confidential_client;
+        let tokens = application.sign_in(&mut browser, &self.node(number)?.https, user, SCOPE).await?;
+        let position = {
+            let mut records = self.recorder.lock();
+            records.suspensions.push(Suspension::default());
+            records.suspensions.len() - 1
         };
         // Use the tokens during the suspension request, and after it.
         let suspend = async {
-            let (span, answer) = timed(self.set_active(person, number + 1, false)).await;
-            let known = self.book.wrote(self.place(number + 1)?.number, span, &answer);
-            if let Some(suspension) = self.book.open().suspensions.get_mut(at) {
-                suspension.suspended = Some((span, known));
+            let (span, response) = timed(self.set_active(user, number + 1, false)).await;
+            let outcome = self.recorder.record_write(self.node(number + 1)?.index, span, &response);
+            if let Some(suspension) = self.recorder.lock().suspensions.get_mut(position) {
+                suspension.request = Some((span, outcome));
             }
             anyhow::Ok(())
         };
-        let (done, ()) = tokio::join!(suspend, self.tries(&tokens, at, number));
-        done?;
-        for node in number..number + self.parties.places.len() {
-            self.tries(&tokens, at, node).await;
+        let (result, ()) = tokio::join!(suspend, self.use_tokens(&tokens, position, number));
+        result?;
+        for node in number..number + self.participants.nodes.len() {
+            self.use_tokens(&tokens, position, node).await;
         }
         Ok(())
     }
 
     /// Uses the user's tokens at a node and records the results.
-    async fn tries(&self, tokens: &Tokens, at: usize, node: usize) {
-        let Ok(place) = self.place(node) else { return };
-        let (client, application) = (&self.parties.client, &self.parties.confidential);
-        let (info, seen, given) = tokio::join!(
-            timed(place.https.get_as("/userinfo", &tokens.access)),
-            timed(place.https.introspect(client, &tokens.access)),
-            timed(application.refresh(&place.https, &tokens.refresh)),
+    async fn use_tokens(&self, tokens: &TokenSet, position: usize, node: usize) {
+        let Ok(target) = self.node(node) else { return };
+        let (client, application) = (&self.participants.client, &self.participants.confidential_client);
+        let (userinfo, introspection, refresh) = tokio::join!(
+            timed(target.https.get_with_bearer("/userinfo", &tokens.access)),
+            timed(target.https.introspect(client, &tokens.access)),
+            timed(application.refresh(&target.https, &tokens.refresh)),
         );
-        let used = [
-            ("userinfo", info.0, info.1.is_ok_and(|answer| answer.status == 200)),
-            ("an access token", seen.0, seen.1.is_ok_and(|answer| answer.active() == Some(true))),
-            ("a refresh token", given.0, given.1.is_ok_and(|answer| answer.status == 200)),
+        let attempts = [
+            ("userinfo", userinfo.0, userinfo.1.is_ok_and(|response| response.status == 200)),
+            ("an access token", introspection.0, introspection.1.is_ok_and(|response| response.active() == Some(true))),
+            ("a refresh token", refresh.0, refresh.1.is_ok_and(|response| response.status == 200)),
         ];
-        let mut book = self.book.open();
-        book.operations += used.len();
-        if let Some(suspension) = book.suspensions.get_mut(at) {
-            suspension.used.extend(used.map(|(what, span, worked)| (place.number, what, span, worked)));
+        let mut records = self.recorder.lock();
+        records.operations += attempts.len();
+        if let Some(suspension) = records.suspensions.get_mut(position) {
+            suspension.attempts.extend(attempts.map(|(credential, span, was_accepted)| (target.index, credential, span, was_accepted)));
         }
     }
 }

@@ -12,7 +12,7 @@ fn target() -> &'static Target {
     targets::by_name(&name).unwrap_or_else(|| panic!("WOAD_FUZZ_TARGET={name} names no target"))
 }
 
-fn begin() -> &'static Target {
+fn export_seeds_and_dictionary() -> &'static Target {
     let target = target();
     if let Some(folder) = std::env::var_os("WOAD_FUZZ_SEEDS") {
         for (place, seed) in (target.seeds)().iter().enumerate() {

@@ -10,14 +10,14 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "addresses",
     run: target,
-    seeds: || crate::texts(&["node-1.example.org:7000", "10.0.0.7:7000", "[2001:db8::1]:7000", "woad://0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a/3", "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a"]),
+    seeds: || crate::text_seeds(&["node-1.example.org:7000", "10.0.0.7:7000", "[2001:db8::1]:7000", "woad://0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a/3", "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a"]),
     words: &["woad://", ":7000", "[::1]", "[::ffff:10.0.0.1%eth0]", "0x7f.1", "/0", "/+1", "xn--", ".", "-"],
     rounds: 20_000,
 };
 
 /// Checks that a value parsed from arbitrary text has one canonical form, which parses to the same value.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
+    let Some(text) = crate::as_utf8(data) else { return };
     if let Ok(address) = text.parse::<PeerAddress>() {
         assert_eq!(address.to_string().parse().as_ref(), Ok(&address), "{address}");
         assert!(address.port() != 0 && !address.to_string().contains([' ', '/', '@', '%']), "{address}");

@@ -1,6 +1,6 @@
 //! Fuzzes the parsing and verification of VOMS attribute certificates, as sites perform them.
 
-use woad_attribute_certificates::{AttributeCertificate, Name, Program, Site};
+use woad_attribute_certificates::{AttributeCertificate, X500Name, VomsLibrary, SiteContext};
 
 use crate::Target;
 
@@ -16,22 +16,22 @@ pub const TARGET: Target = Target {
 /// An attribute certificate from voms-api-java, with a generic attribute and targets.
 const SAMPLE: &[u8] = include_bytes!("../../fixtures/attribute.der");
 /// A certificate to which the attribute certificate was not issued.
-const PERSON: &[u8] = include_bytes!("../../fixtures/node.der");
+const HOLDER_CERTIFICATE: &[u8] = include_bytes!("../../fixtures/node.der");
 
 /// Checks that an attribute certificate parsed from arbitrary bytes can be displayed and verified, and that no modified
 /// certificate passes verification.
 pub fn target(data: &[u8]) {
-    let Ok(read) = AttributeCertificate::read(data) else { return };
-    for name in [read.holder, read.issuer] {
-        if let Ok(name) = Name::from_der(name) {
-            assert!(name.slash().is_ascii(), "{name:?}");
-            assert!(!name.comma().contains(char::is_control), "{name:?}");
+    let Ok(certificate) = AttributeCertificate::from_der(data) else { return };
+    for name in [certificate.holder, certificate.issuer] {
+        if let Ok(name) = X500Name::from_der(name) {
+            assert!(name.to_openssl().is_ascii(), "{name:?}");
+            assert!(!name.to_rfc2253().contains(char::is_control), "{name:?}");
         }
     }
-    let site = Site { now: read.not_before, holder: PERSON, lsc: Some("/CN=a\n/CN=b\n"), host: Some("a") };
-    for program in [Program::Cpp, Program::Java] {
-        if let Ok(faults) = read.faults(program, &site) {
-            assert!(!faults.is_empty(), "it was given to somebody else");
+    let site = SiteContext { now: certificate.not_before, holder: HOLDER_CERTIFICATE, lsc: Some("/CN=a\n/CN=b\n"), host: Some("a") };
+    for program in [VomsLibrary::Cpp, VomsLibrary::Java] {
+        if let Ok(errors) = certificate.list_site_errors(program, &site) {
+            assert!(!errors.is_empty(), "it was given to somebody else");
         }
     }
 }

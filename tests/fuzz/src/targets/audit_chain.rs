@@ -1,22 +1,22 @@
 //! Fuzzes audit chains: both the store's own verification and `woadctl audit verify` must detect any tampering.
 
 use data_encoding::HEXLOWER;
-use raft_store_core::audit::{Head, StoredEvent, body_digest, digest};
+use raft_store_core::audit::{ChainHead, StoredEvent, body_digest, event_digest};
 use raft_store_core::{Revision, Timestamp};
 
 use crate::Target;
-use crate::script::Script;
+use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "audit_chain", run: target, seeds, words: &[], rounds: 4000 };
 
 // `woadctl` is a binary, not a library, so its verifier is included as a source file.
-#[path = "../../../../cluster-tools/src/chain.rs"]
+#[path = "../../../../cluster-tools/src/audit_chain.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
-mod chain;
+mod audit_chain;
 
 /// The limit on the number of events in one input.
-const MOST: u8 = 8;
+const MAX_EVENTS: u8 = 8;
 
 fn seeds() -> Vec<Vec<u8>> {
     vec![
@@ -28,14 +28,14 @@ fn seeds() -> Vec<Vec<u8>> {
 }
 
 /// Builds a chain in its stored form: event numbers and encoded values.
-fn written(script: &mut Script<'_>) -> (Vec<(u64, Vec<u8>)>, Head) {
-    let mut head = Head::EMPTY;
+fn build_chain(script: &mut InputScript<'_>) -> (Vec<(u64, Vec<u8>)>, ChainHead) {
+    let mut head = ChainHead::EMPTY;
     let mut events = Vec::new();
-    for place in 0..u64::from(script.below(MOST)) {
-        let (index, stamp) = (Revision(10 + place * 3), Timestamp(1_000 + place));
-        let body = script.bytes(12).to_vec();
+    for position in 0..u64::from(script.next_below(MAX_EVENTS)) {
+        let (index, stamp) = (Revision(10 + position * 3), Timestamp(1_000 + position));
+        let body = script.next_bytes(12).to_vec();
         let digest_of_body = body_digest(&body);
-        head = head.extend(index, digest(stamp, digest_of_body));
+        head = head.extend(index, event_digest(stamp, digest_of_body));
         let event = StoredEvent { number: head.count, index, stamp, body_digest: digest_of_body, head: head.digest, body };
         events.push((event.number, event.to_value()));
     }
@@ -43,22 +43,22 @@ fn written(script: &mut Script<'_>) -> (Vec<(u64, Vec<u8>)>, Head) {
 }
 
 /// Modifies the chain as an attacker with access to the files could. Returns whether the modification is legitimate.
-fn altered(script: &mut Script<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> bool {
+fn tamper(script: &mut InputScript<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> bool {
     if events.is_empty() {
         return true;
     }
-    let at = usize::from(script.byte()) % events.len();
+    let at = usize::from(script.next_byte()) % events.len();
     let before = events.clone();
-    let erasure = match script.below(5) {
+    let erasure = match script.next_below(5) {
         0 => false,
         1 => {
             let value = &mut events[at].1;
-            let place = usize::from(script.byte()) % value.len();
-            value[place] ^= script.byte();
+            let position = usize::from(script.next_byte()) % value.len();
+            value[position] ^= script.next_byte();
             false
         }
         2 => {
-            let other = usize::from(script.byte()) % before.len();
+            let other = usize::from(script.next_byte()) % before.len();
             events[at].1.clone_from(&before[other].1);
             false
         }
@@ -77,18 +77,18 @@ fn altered(script: &mut Script<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> bool {
 }
 
 /// Verifies the chain with the store's own code.
-fn holds(events: &[(u64, Vec<u8>)], end: Head) -> bool {
-    let mut head = Head::EMPTY;
+fn is_valid_for_store(events: &[(u64, Vec<u8>)], end: ChainHead) -> bool {
+    let mut head = ChainHead::EMPTY;
     for (number, value) in events {
-        let Some(next) = StoredEvent::parse(*number, value).ok().and_then(|event| event.follows(head)) else { return false };
+        let Some(next) = StoredEvent::parse(*number, value).ok().and_then(|event| event.verify_after(head)) else { return false };
         head = next;
     }
     head == end
 }
 
 /// Verifies the chain with the verifier of `woadctl`. Returns `None` if an event cannot be passed to it.
-fn verified(events: &[(u64, Vec<u8>)], end: Head) -> Option<bool> {
-    let anchors = chain::Anchors {
+fn verify_with_woadctl(events: &[(u64, Vec<u8>)], end: ChainHead) -> Option<bool> {
+    let anchors = audit_chain::ChainAnchors {
         chain: "vo".into(),
         base_count: 0,
         base_head: "0".repeat(64),
@@ -96,10 +96,10 @@ fn verified(events: &[(u64, Vec<u8>)], end: Head) -> Option<bool> {
         checkpoint: None,
         keys: Vec::new(),
     };
-    let mut verifier = chain::Verifier::begin(&anchors).expect("a chain from its beginning");
+    let mut verifier = audit_chain::ChainVerifier::start(&anchors).expect("a chain from its beginning");
     for (number, value) in events {
         let event = StoredEvent::parse(*number, value).ok()?;
-        let record = chain::Record {
+        let record = audit_chain::ChainRecord {
             number: event.number,
             index: event.index.0,
             at_ms: event.stamp.0,
@@ -112,25 +112,25 @@ fn verified(events: &[(u64, Vec<u8>)], end: Head) -> Option<bool> {
             return Some(false);
         }
     }
-    Some(verifier.end(&chain::End { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
+    Some(verifier.end(&audit_chain::ChainEnd { count: end.count, head: HEXLOWER.encode(&end.digest) }).is_ok())
 }
 
-fn any_text(data: &[u8]) {
-    let Ok(anchors) = serde_json::from_slice::<chain::Anchors>(data) else { return };
-    let _ = chain::Verifier::begin(&anchors);
+fn check_anchors_parser(data: &[u8]) {
+    let Ok(anchors) = serde_json::from_slice::<audit_chain::ChainAnchors>(data) else { return };
+    let _ = audit_chain::ChainVerifier::start(&anchors);
 }
 
 /// Builds a chain from the input, modifies it as the input dictates, and checks that both verifiers detect exactly the
 /// illegitimate changes.
 pub fn target(data: &[u8]) {
-    any_text(data);
-    let _ = StoredEvent::parse(1, data).map(|event| event.follows(Head { count: u64::MAX - 1, digest: [0; 32] }));
-    let mut script = Script::new(data);
-    let (mut events, head) = written(&mut script);
-    assert!(holds(&events, head), "a chain as it was written holds");
-    let allowed = altered(&mut script, &mut events);
-    assert_eq!(holds(&events, head), allowed, "what was changed is found");
-    if let Some(verified) = verified(&events, head) {
+    check_anchors_parser(data);
+    let _ = StoredEvent::parse(1, data).map(|event| event.verify_after(ChainHead { count: u64::MAX - 1, digest: [0; 32] }));
+    let mut script = InputScript::new(data);
+    let (mut events, head) = build_chain(&mut script);
+    assert!(is_valid_for_store(&events, head), "a chain as it was written holds");
+    let allowed = tamper(&mut script, &mut events);
+    assert_eq!(is_valid_for_store(&events, head), allowed, "what was changed is found");
+    if let Some(verified) = verify_with_woadctl(&events, head) {
         assert_eq!(verified, allowed, "and found by woadctl");
     }
 }

@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     name: "authority_policy",
     run: target,
     seeds: || {
-        crate::texts(&[
+        crate::text_seeds(&[
             "# Lab\naccess_id_CA X509 '/C=IT/CN=Lab\\'s CA'\npos_rights globus CA:sign\ncond_subjects globus '\"/C=IT/O=Lab/*\" \"/C=F?/*\"'\n",
             "TO Issuer \"/C=IT/CN=CA\" \\\n  PERMIT Subject \"/C=IT/O=Lab/.*\"\nTO Issuer SELF DENY Subject \"/C=IT/O=Lab/CN=Bob\"\n",
         ])
@@ -25,7 +25,7 @@ pub const TARGET: Target = Target {
 /// Parses arbitrary text in both policy formats, and checks that a file permits a subject only if it contains a
 /// permitting keyword.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
+    let Some(text) = crate::as_utf8(data) else { return };
     assert!(permits(true, "", ALICE).is_some_and(|permits| !permits), "the name is one");
     let lower = text.to_ascii_lowercase();
     for (signing_policy, word) in [(true, "cond_subjects"), (false, "permit")] {

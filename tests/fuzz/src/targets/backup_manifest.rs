@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use bytes::Bytes;
-use woad_backup::{About, BackupKey, KeyRing, Manifest, Packer};
+use woad_backup::{BackupMetadata, BackupKey, BackupKeyRing, BackupManifest, BackupPacker};
 
 use crate::Target;
 
@@ -17,21 +17,21 @@ pub const TARGET: Target = Target {
 };
 
 /// Returns the keys that seal and sign the seeds.
-pub(super) fn keys() -> KeyRing {
-    KeyRing { sealing: BackupKey::from_secret(&[7; 32]).unwrap(), earlier: Vec::new() }
+pub(super) fn test_key_ring() -> BackupKeyRing {
+    BackupKeyRing { current: BackupKey::from_secret(&[7; 32]).unwrap(), previous: Vec::new() }
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    vec![good().clone()]
+    vec![valid_manifest().clone()]
 }
 
-fn good() -> &'static Vec<u8> {
+fn valid_manifest() -> &'static Vec<u8> {
     static MANIFEST: OnceLock<Vec<u8>> = OnceLock::new();
-    MANIFEST.get_or_init(made)
+    MANIFEST.get_or_init(build_manifest)
 }
 
-fn made() -> Vec<u8> {
-    let about = About {
+fn build_manifest() -> Vec<u8> {
+    let about = BackupMetadata {
         cluster: "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a".to_owned(),
         incarnation: 0,
         node: 1,
@@ -41,7 +41,7 @@ fn made() -> Vec<u8> {
         term: 1,
         time_ms: 1_700_000_000_000,
     };
-    let mut packer = Packer::new(&keys(), &[], about, 1_700_000_000_000, [7; 8]).unwrap();
+    let mut packer = BackupPacker::new(&test_key_ring(), &[], about, 1_700_000_000_000, [7; 8]).unwrap();
     packer.write("state", b"some state").unwrap();
     packer.write("audit", b"some events").unwrap();
     packer.finish().unwrap().pop().unwrap().bytes.to_vec()
@@ -50,11 +50,11 @@ fn made() -> Vec<u8> {
 /// Checks that a manifest parsed from arbitrary bytes names no object outside its backup, and that only the signed
 /// manifest passes verification.
 pub fn target(data: &[u8]) {
-    let Ok(manifest) = Manifest::parse(&Bytes::copy_from_slice(data)) else { return };
+    let Ok(manifest) = BackupManifest::parse(&Bytes::copy_from_slice(data)) else { return };
     for part in &manifest.parts {
         assert!(!part.name.contains(['/', '\\', '\0']) && !part.name.starts_with('.'), "{}", part.name);
     }
-    if manifest.verify(&keys()).is_ok() {
-        assert!(data == good().as_slice(), "another manifest counts as signed");
+    if manifest.verify(&test_key_ring()).is_ok() {
+        assert!(data == valid_manifest().as_slice(), "another manifest counts as signed");
     }
 }

@@ -1,9 +1,9 @@
 //! Fuzzes shipped log segments, which are read from a directory or bucket that others can write to.
 
 use bytes::Bytes;
-use woad_backup::{Segment, SegmentAbout, open_segment, pack_segment};
+use woad_backup::{LogSegment, SegmentMetadata, open_segment, pack_segment};
 
-use super::backup_manifest::keys;
+use super::backup_manifest::test_key_ring;
 use crate::Target;
 
 /// The fuzz target that runs [`target`] on each input.
@@ -16,10 +16,10 @@ pub const TARGET: Target = Target {
 };
 
 const CLUSTER: &str = "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a";
-const PLAIN: &[u8] = b"some entries of the log";
+const PLAINTEXT: &[u8] = b"some entries of the log";
 
 fn seeds() -> Vec<Vec<u8>> {
-    let about = SegmentAbout {
+    let about = SegmentMetadata {
         cluster: CLUSTER.to_owned(),
         incarnation: 0,
         node: 1,
@@ -31,12 +31,12 @@ fn seeds() -> Vec<Vec<u8>> {
         first_ms: 1_700_000_000_000,
         last_ms: 1_700_000_001_000,
     };
-    vec![pack_segment(&keys(), &[], about, PLAIN, [7; 8]).unwrap().bytes.to_vec()]
+    vec![pack_segment(&test_key_ring(), &[], about, PLAINTEXT, [7; 8]).unwrap().bytes.to_vec()]
 }
 
 /// Checks that any input that opens as a segment holds exactly the entries that were shipped.
 pub fn target(data: &[u8]) {
-    let segment = Segment {
+    let segment = LogSegment {
         cluster: CLUSTER.to_owned(),
         name: String::new(),
         first_index: 3,
@@ -44,7 +44,7 @@ pub fn target(data: &[u8]) {
         last_ms: 1_700_000_001_000,
         sealed_bytes: data.len() as u64,
     };
-    if let Ok((head, plain)) = open_segment(&keys(), &segment, &Bytes::copy_from_slice(data)) {
-        assert_eq!((head.about.last_index, plain.as_slice()), (9, PLAIN));
+    if let Ok((head, plain)) = open_segment(&test_key_ring(), &segment, &Bytes::copy_from_slice(data)) {
+        assert_eq!((head.about.last_index, plain.as_slice()), (9, PLAINTEXT));
     }
 }

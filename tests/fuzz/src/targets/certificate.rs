@@ -24,14 +24,14 @@ pub const TARGET: Target = Target {
 /// signed it, and that no certificate forms a CA with a key that is not its own.
 pub fn target(data: &[u8]) {
     let certificate = CertificateDer::from(data);
-    if let Ok(identity) = PeerIdentity::of_certificate(&certificate) {
+    if let Ok(identity) = PeerIdentity::from_certificate(&certificate) {
         assert_eq!(identity.to_string().parse(), Ok(identity));
     }
-    let _ = CaPin::of(&certificate);
+    let _ = CaPin::from_certificate(&certificate);
     assert!(ClusterCa::from_parts(certificate.into_owned(), KEY).is_err(), "an authority has its own key");
     if csr(data) {
         let signed = &REQUEST[3..5 + usize::from(REQUEST[4])];
-        let holds = data.windows(signed.len()).any(|part| part == signed);
-        assert!(holds, "a signature is of the bytes it was made over");
+        let contains_signed_part = data.windows(signed.len()).any(|part| part == signed);
+        assert!(contains_signed_part, "a signature is of the bytes it was made over");
     }
 }

@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, UnixTime};
-use woad_grid_certificates::{Authorities, EndedLists, MAX_PROXIES};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, MAX_PROXIES};
 
 use crate::Target;
 
-const AUTHORITY: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
+const CA_CERTIFICATE: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
 /// All certificates that the CA has issued.
-const ISSUED: [&[u8]; 4] = [
+const ISSUED_CERTIFICATES: [&[u8]; 4] = [
     include_bytes!("../../../voms/pki/user.cert.pem"),
     include_bytes!("../../../voms/pki/user2.cert.pem"),
     include_bytes!("../../../voms/pki/host.cert.pem"),
@@ -27,23 +27,23 @@ const PROXIES: [&[u8]; 4] = [
 /// A time in 2027.
 const NOW: UnixTime = UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000));
 
-static AUTHORITIES: LazyLock<Authorities> = LazyLock::new(|| {
-    let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join("ca.0"), AUTHORITY).unwrap();
-    Authorities::load(folder.path(), EndedLists::Refuse, NOW).unwrap()
+static TRUSTED_CAS: LazyLock<TrustedCas> = LazyLock::new(|| {
+    let dir = tempfile::tempdir().unwrap();
+    fs::write(dir.path().join("ca.0"), CA_CERTIFICATE).unwrap();
+    TrustedCas::load(dir.path(), ExpiredCrlPolicy::Reject, NOW).unwrap()
 });
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "certificate_chain",
     run: target,
-    seeds: || PROXIES.into_iter().chain(ISSUED).map(|pem| certificates(pem).concat()).collect(),
+    seeds: || PROXIES.into_iter().chain(ISSUED_CERTIFICATES).map(|pem| parse_pem_certificates(pem).concat()).collect(),
     words: &["\u{6}\u{8}+\u{6}\u{1}\u{5}\u{5}\u{7}\u{1}\u{e}", "\u{6}\u{3}U\u{1d}\u{13}", "0\u{0}"],
     rounds: 3000,
 };
 
-fn certificates(pem: &[u8]) -> Vec<Vec<u8>> {
-    CertificateDer::pem_slice_iter(pem).map(|one| one.unwrap().to_vec()).collect()
+fn parse_pem_certificates(pem: &[u8]) -> Vec<Vec<u8>> {
+    CertificateDer::pem_slice_iter(pem).map(|certificate| certificate.unwrap().to_vec()).collect()
 }
 
 /// Splits arbitrary bytes into consecutive certificates. Checks that an accepted chain has a subject for which the CA
@@ -56,13 +56,13 @@ pub fn target(data: &[u8]) {
             [0x30, 0x82, high, low, ..] => 4 + usize::from(u16::from_be_bytes([*high, *low])),
             _ => rest.len(),
         };
-        let (one, behind) = rest.split_at(length.min(rest.len()));
-        chain.push(CertificateDer::from(one));
-        rest = behind;
+        let (certificate, remainder) = rest.split_at(length.min(rest.len()));
+        chain.push(CertificateDer::from(certificate));
+        rest = remainder;
     }
-    let Ok(found) = AUTHORITIES.judge(&chain, NOW) else { return };
-    let subject = found.subject.der();
-    let known = ISSUED.iter().any(|pem| certificates(pem)[0].windows(subject.len()).any(|part| part == subject));
-    assert!(known, "let in: {}", found.subject);
-    assert!(found.proxies <= MAX_PROXIES && found.ends <= found.not_after && found.ends >= NOW);
+    let Ok(identity) = TRUSTED_CAS.validate_client(&chain, NOW) else { return };
+    let subject = identity.subject.der();
+    let is_issued = ISSUED_CERTIFICATES.iter().any(|pem| parse_pem_certificates(pem)[0].windows(subject.len()).any(|part| part == subject));
+    assert!(is_issued, "let in: {}", identity.subject);
+    assert!(identity.proxies <= MAX_PROXIES && identity.chain_not_after <= identity.not_after && identity.chain_not_after >= NOW);
 }

@@ -32,7 +32,7 @@ fn seeds() -> Vec<Vec<u8>> {
 /// The input is three lines: a header, claims and a key set. Checks that a parsed assertion has a valid client ID, and
 /// that an all-zero signature never verifies.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
+    let Some(text) = crate::as_utf8(data) else { return };
     // First parse the raw input, as it might arrive.
     drop(Assertion::parse(text));
     let mut lines = text.splitn(3, '\n');

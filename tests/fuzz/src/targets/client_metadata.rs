@@ -2,14 +2,14 @@
 
 use raft_store_core::TxDecision;
 use serde_json::Value;
-use woad_identity::client::registration::{self, Fresh, Metadata};
+use woad_identity::client::registration::{self, NewCredentials, ClientMetadata};
 use woad_identity::client::{self, Client, ClientPatch, ClientSecret, NewClient};
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::scope::system::Power;
+use woad_identity::scope::system::ScopePrivilege;
 use woad_identity::{Caller, ClientId};
 
 use crate::Target;
-use crate::world::{root, world};
+use crate::fixture::{root_caller, shared_fixture};
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
@@ -30,7 +30,7 @@ fn seeds() -> Vec<Vec<u8>> {
         "client_name": "Robot", "grant_types": ["client_credentials"], "token_endpoint_auth_method": "private_key_jwt",
         "jwk": format!("{{\"keys\":[{es},{rsa}]}}"), "scope": "openid storage.read:/a",
     });
-    let mut seeds = crate::texts(&[
+    let mut seeds = crate::text_seeds(&[
         r#"{"client_name":"Application","grant_types":["authorization_code","refresh_token"],"redirect_uris":["https://rp.example/cb?a=b","http://127.0.0.1:8080/cb","com.example.app:/cb"],"response_types":["code"],"scope":"openid profile offline_access","contacts":["a@example.org"],"client_uri":"https://rp.example/","access_token_validity_seconds":600,"code_challenge_method":"S256"}"#,
         r#"{"client_name":"None","grant_types":["client_credentials"],"token_endpoint_auth_method":"none","post_logout_redirect_uris":["https://rp.example/out"],"jwks_uri":"https://rp.example/jwks","reuse_refresh_token":true,"default_max_age":5}"#,
     ]);
@@ -38,19 +38,19 @@ fn seeds() -> Vec<Vec<u8>> {
     seeds
 }
 
-fn private(value: &Value) -> bool {
+fn has_private_key(value: &Value) -> bool {
     let names = ["d", "p", "q", "dp", "dq", "qi", "oth", "k"];
     match value {
-        Value::Object(fields) => fields.iter().any(|(name, value)| names.contains(&name.as_str()) || private(value)),
-        Value::Array(values) => values.iter().any(private),
+        Value::Object(fields) => fields.iter().any(|(name, value)| names.contains(&name.as_str()) || has_private_key(value)),
+        Value::Array(values) => values.iter().any(has_private_key),
         _ => false,
     }
 }
 
-fn check_said(jwk: &str, redirect_uris: &[String]) {
+fn check_keys_and_redirect_uris(jwk: &str, redirect_uris: &[String]) {
     if !jwk.is_empty() {
         let set: Value = serde_json::from_str(jwk).expect("a kept key set is JSON");
-        assert!(!private(&set), "no private key is kept");
+        assert!(!has_private_key(&set), "no private key is kept");
     }
     for uri in redirect_uris {
         let url = url::Url::parse(uri).expect("a kept redirect URI is one");
@@ -60,41 +60,41 @@ fn check_said(jwk: &str, redirect_uris: &[String]) {
     }
 }
 
-fn check(client: &Client) {
-    check_said(&client.jwk, &client.redirect_uris);
+fn check_client(client: &Client) {
+    check_keys_and_redirect_uris(&client.jwk, &client.redirect_uris);
     client.scopes().expect("kept scopes can be read");
     client.auth_method().expect("a kept method can be read");
 }
 
 /// Checks that a dynamically registered client gets nothing that only an operator can grant.
-fn register(metadata: &Metadata) {
-    let (store, realm) = (&world().store, &world().realm);
-    let fresh = Fresh { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
-    let (id, nobody) = (ClientId::from_random([1; 16]), Caller::anonymous(None, "r"));
-    let made = store.run(|tx| match registration::register(tx, realm, &id, metadata, &fresh, &nobody)? {
-        TxDecision::Commit(made) | TxDecision::NoWrite(made) => Ok(TxDecision::NoWrite(made)),
+fn check_registration(metadata: &ClientMetadata) {
+    let (store, realm) = (&shared_fixture().store, &shared_fixture().realm);
+    let fresh = NewCredentials { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
+    let (id, anonymous) = (ClientId::from_random([1; 16]), Caller::anonymous(None, "r"));
+    let created = store.run(|tx| match registration::register(tx, realm, &id, metadata, &fresh, &anonymous)? {
+        TxDecision::Commit(created) | TxDecision::NoWrite(created) => Ok(TxDecision::NoWrite(created)),
     });
-    let Ok(made) = made.unwrap() else { return };
-    check_said(&made.client.jwk, &made.client.redirect_uris);
-    assert!(!made.client.scope.split(' ').any(|scope| Power::of(scope) != Power::None), "{}", made.client.scope);
-    assert!(!made.client.allow_introspection && !made.client.grant_types.contains(&"client_credentials"));
+    let Ok(created) = created.unwrap() else { return };
+    check_keys_and_redirect_uris(&created.client.jwk, &created.client.redirect_uris);
+    assert!(!created.client.scope.split(' ').any(|scope| ScopePrivilege::from_scope(scope) != ScopePrivilege::None), "{}", created.client.scope);
+    assert!(!created.client.allow_introspection && !created.client.grant_types.contains(&"client_credentials"));
 }
 
 /// Checks that arbitrary JSON is either rejected, or creates a client record that meets the expectations of all code
 /// that reads it.
 pub fn target(data: &[u8]) {
     if let Ok(metadata) = serde_json::from_slice(data) {
-        register(&metadata);
+        check_registration(&metadata);
     }
     let Ok(fields) = serde_json::from_slice::<ClientPatch>(data) else { return };
-    let (store, realm) = (&world().store, &world().realm);
+    let (store, realm) = (&shared_fixture().store, &shared_fixture().realm);
     let new = NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false };
     let secret = ClientSecret::from_random(&[1; 64]);
     // Run the creation but write nothing, so that the next input sees the same realm.
-    let made = store.run(|tx| match client::create(tx, realm, &new, &secret, &root())? {
-        TxDecision::Commit(made) | TxDecision::NoWrite(made) => Ok(TxDecision::NoWrite(made)),
+    let created = store.run(|tx| match client::create(tx, realm, &new, &secret, &root_caller())? {
+        TxDecision::Commit(created) | TxDecision::NoWrite(created) => Ok(TxDecision::NoWrite(created)),
     });
-    let Ok(made) = made.unwrap() else { return };
-    check(&made.client);
-    client::object(&new.id, &made.client).expect("a kept client can be shown");
+    let Ok(created) = created.unwrap() else { return };
+    check_client(&created.client);
+    client::to_object(&new.id, &created.client).expect("a kept client can be shown");
 }

@@ -4,14 +4,14 @@ use prost::Message;
 use raft_store::trust::cluster_key::ClusterKey;
 use raft_store::trust::cluster_record::{self, ClusterRecord, ClusterRow};
 use raft_store::trust::join_tokens::{JoinTokenRow, JoinTokens};
-use raft_store::trust::keyring::{DataKey, DataKeyRow, DataKeys, wrapped};
+use raft_store::trust::keyring::{DataKey, DataKeyRow, DataKeys, wrap_key};
 use raft_store::trust::sealer::KeyringSealer;
-use raft_store_core::kv::{Batch, Kv, Write};
+use raft_store_core::kv::{Batch, Kv, WriteOp};
 use raft_store_core::memory::{MemoryKv, PlainSealer};
-use raft_store_core::{Key, Revision, Sealed, Sealer, Keyspace, Table, Timestamp, View, layout};
+use raft_store_core::{Key, Revision, SealedValue, Sealer, Keyspace, Table, Timestamp, View, layout};
 
 use crate::Target;
-use crate::script::Script;
+use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, words: &[], rounds: 5000 };
@@ -22,7 +22,7 @@ fn cluster_key() -> ClusterKey {
 
 fn seeds() -> Vec<Vec<u8>> {
     let fill = |bytes: &mut [u8]| bytes.fill(5);
-    let wrapping = wrapped(&DataKey::generate(1, &fill), &cluster_key(), &fill).unwrap();
+    let wrapping = wrap_key(&DataKey::generate(1, &fill), &cluster_key(), &fill).unwrap();
     let key = DataKeyRow { wrappings: vec![wrapping], created_ms: 1, state: 1 };
     let cluster = ClusterRow {
         cluster_id: "0b0a8a2e-3a0c-4d3f-9d2c-1f2e3d4c5b6a".into(),
@@ -36,7 +36,7 @@ fn seeds() -> Vec<Vec<u8>> {
         expires_ms: 9,
         created_ms: 1,
         bound_address: "h:1".into(),
-        reader: true,
+        read_replica: true,
         replaces: 3,
     };
     let rows = [key.encode_to_vec(), cluster.encode_to_vec(), token.encode_to_vec()];
@@ -47,10 +47,10 @@ fn seeds() -> Vec<Vec<u8>> {
 /// The input holds rows, each preceded by its length. A keyring that can be unsealed must open what it has sealed; a
 /// corrupted one opens nothing.
 pub fn target(data: &[u8]) {
-    let mut script = Script::new(data);
+    let mut script = InputScript::new(data);
     let mut row = |key: Vec<u8>| {
-        let value = layout::row_value(Revision(1), None, script.bytes(255));
-        Write::Set(Keyspace::State, key, Some(value))
+        let value = layout::row_value(Revision(1), None, script.next_bytes(255));
+        WriteOp::Set(Keyspace::State, key, Some(value))
     };
     let writes = vec![
         row(layout::row_key(DataKeys::ID, &1_u32.to_bytes())),
@@ -63,13 +63,13 @@ pub fn target(data: &[u8]) {
     let snapshot = kv.snapshot();
     let view = View::open(&snapshot, &PlainSealer, Timestamp(5)).unwrap();
     let _ = cluster_record::get(&view);
-    let _ = cluster_record::ca(&view);
+    let _ = cluster_record::load_ca(&view);
     let _ = view.scan::<JoinTokens>(&(), None, 10);
     let sealer = KeyringSealer::new(|bytes| bytes.fill(1));
     if let Ok(Ok(())) = sealer.unseal(cluster_key(), &view) {
-        let hidden = sealer.seal(b"record", b"secret").expect("an open keyring seals");
-        assert_eq!(*sealer.open(b"record", &hidden).expect("and opens"), b"secret");
-        assert!(sealer.open(b"another", &hidden).is_err(), "a seal is for its record alone");
+        let sealed = sealer.seal(b"record", b"secret").expect("an open keyring seals");
+        assert_eq!(*sealer.open(b"record", &sealed).expect("and opens"), b"secret");
+        assert!(sealer.open(b"another", &sealed).is_err(), "a seal is for its record alone");
     }
-    let _ = sealer.open(b"record", &Sealed(data.to_vec()));
+    let _ = sealer.open(b"record", &SealedValue(data.to_vec()));
 }

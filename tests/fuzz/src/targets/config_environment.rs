@@ -9,7 +9,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "config_environment",
     run: target,
-    seeds: || crate::texts(&["WOAD_NODE_DATA_DIR=/var/lib/woad", "WOAD_HTTPS_LISTEN=[\"0.0.0.0:8443\"]\nWOAD_HTTPS_PLAIN=true", "WOAD_CLUSTER_JOIN_TOKEN=secret-secret-secret\nWOAD_LOG_FORMAT=json", "WOAD_HTTPS_TRUSTED_PROXIES=10.0.0.0/8"]),
+    seeds: || crate::text_seeds(&["WOAD_NODE_DATA_DIR=/var/lib/woad", "WOAD_HTTPS_LISTEN=[\"0.0.0.0:8443\"]\nWOAD_HTTPS_PLAIN=true", "WOAD_CLUSTER_JOIN_TOKEN=secret-secret-secret\nWOAD_LOG_FORMAT=json", "WOAD_HTTPS_TRUSTED_PROXIES=10.0.0.0/8"]),
     words: &["WOAD_", "WOAD_NODE_", "WOAD_HTTPS_LISTEN=", "\n", "=", "\"", "[", "true", "\n[node]\n", "{", "WOAD_CLUSTER_JOIN_TOKEN=", "'''", "10s"],
     rounds: 1500,
 };
@@ -22,12 +22,12 @@ pub fn target(data: &[u8]) {
         Some((OsString::from_vec(line[..at].to_vec()), OsString::from_vec(line[at + 1..].to_vec())))
     });
     let variables: Vec<_> = variables.collect();
-    let only_there = variables.iter().all(|(name, value)| {
+    let is_secret_only_in_token = variables.iter().all(|(name, value)| {
         name == "WOAD_CLUSTER_JOIN_TOKEN" || ![name, value].iter().any(|text| text.to_string_lossy().contains(SECRET))
     });
     if let Err(error) = woad::config::load(None, variables) {
-        let said = error.to_string();
-        assert!(!only_there || !said.contains(SECRET), "no secret is said: {said}");
+        let message = error.to_string();
+        assert!(!is_secret_only_in_token || !message.contains(SECRET), "no secret is said: {message}");
     }
 }
 

@@ -6,7 +6,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "config_file",
     run: target,
-    seeds: || crate::texts(&[
+    seeds: || crate::text_seeds(&[
         "[node]\ndata_dir = \"/var/lib/woad\"\n[https]\nlisten = [\"0.0.0.0:8443\"]\ntrusted_proxies = [\"10.0.0.0/24\"]\nplain = false\n[peer]\nlisten = \"0.0.0.0:7000\"\n",
         "[operations]\nlisten = [\"127.0.0.1:9100\"]\n[log]\nlevel = \"info\"\nformat = \"json\"\n[limits]\n[cluster]\njoin_token = \"secret-secret-secret\"\n",
     ]),
@@ -19,21 +19,21 @@ const SECRET: &str = "secret-secret";
 /// Checks that arbitrary text yields either an error or a configuration, and that the output of neither reveals the
 /// value of a secret setting.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
-    let file = FOLDER.with(|folder| {
-        let path = folder.path().join("woad.toml");
+    let Some(text) = crate::as_utf8(data) else { return };
+    let file = TEMP_DIR.with(|dir| {
+        let path = dir.path().join("woad.toml");
         std::fs::write(&path, text).expect("a file can be written");
         woad::config::load(Some(&path), [])
     });
-    let only_there = text.lines().all(|line| line.starts_with("join_token = \"") || !line.contains(SECRET));
-    let said = match file {
+    let is_secret_only_in_token = text.lines().all(|line| line.starts_with("join_token = \"") || !line.contains(SECRET));
+    let output = match file {
         Ok(config) => serde_json::to_string(&config).expect("settings can be written"),
         Err(error) => error.to_string(),
     };
-    assert!(!said.contains('\n'), "an error is one line");
-    assert!(!only_there || !said.contains(SECRET), "no secret is said: {said}");
+    assert!(!output.contains('\n'), "an error is one line");
+    assert!(!is_secret_only_in_token || !output.contains(SECRET), "no secret is said: {output}");
 }
 
 thread_local! {
-    static FOLDER: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
+    static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
 }

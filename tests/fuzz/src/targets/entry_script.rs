@@ -3,99 +3,99 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::apply::Applied;
-use raft_store_core::check::check;
+use raft_store_core::apply::AppliedEntry;
+use raft_store_core::check::validate_entry;
 use raft_store_core::kv::ReadKv;
-use raft_store_core::layout::{self, Kind, RowValue};
-use raft_store_core::{Declared, sweep};
-use raft_store_core::wire::{At, AuditEvent, DeleteIf, Entry, Guard, IndexPut, Mutation, Put, guard, mutation};
+use raft_store_core::layout::{self, KeyKind, RowValue};
+use raft_store_core::{TableDescriptor, sweep};
+use raft_store_core::wire::{KeyRevision, AuditEvent, DeleteIf, TxEntry, Guard, IndexPut, Mutation, Put, guard, mutation};
 use raft_store_core::{AttemptId, IndexId, MarkerId, SetId, Keyspace, TableId, Timestamp};
 
 use crate::Target;
 use crate::replica::Replica;
-use crate::script::Script;
+use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "entry_script", run: target, seeds, words: &[], rounds: 1500 };
 
 const TABLE: TableId = TableId(7);
 /// The maximum number of entries in one input.
-const MOST: usize = 64;
+const MAX_ENTRIES: usize = 64;
 
 fn seeds() -> Vec<Vec<u8>> {
     let mut rng = crate::mutate::Rng::new(1);
-    (0..8).map(|_| (0..200).map(|_| rng.number().to_le_bytes()[0]).collect()).collect()
+    (0..8).map(|_| (0..200).map(|_| rng.next_u64().to_le_bytes()[0]).collect()).collect()
 }
 
-fn row(script: &mut Script<'_>) -> Vec<u8> {
-    layout::row_key(TABLE, &[b'a' + script.below(4)])
+fn arbitrary_row_key(script: &mut InputScript<'_>) -> Vec<u8> {
+    layout::row_key(TABLE, &[b'a' + script.next_below(4)])
 }
 
-fn index(script: &mut Script<'_>) -> Vec<u8> {
-    layout::index_key(IndexId(4), &[b'a' + script.below(3)])
+fn arbitrary_index_key(script: &mut InputScript<'_>) -> Vec<u8> {
+    layout::index_key(IndexId(4), &[b'a' + script.next_below(3)])
 }
 
-fn counter(script: &mut Script<'_>) -> Vec<u8> {
-    match script.below(2) {
+fn arbitrary_counter_key(script: &mut InputScript<'_>) -> Vec<u8> {
+    match script.next_below(2) {
         0 => layout::epoch_key(SetId(3), b"s"),
         _ => layout::marker_key(MarkerId(5), b"m"),
     }
 }
 
-fn revision(script: &mut Script<'_>, at: u64) -> u64 {
-    at.saturating_sub(u64::from(script.below(4)))
+fn arbitrary_revision(script: &mut InputScript<'_>, at: u64) -> u64 {
+    at.saturating_sub(u64::from(script.next_below(4)))
 }
 
-fn guard(script: &mut Script<'_>, at: u64, now: u64) -> guard::Kind {
-    let near = now.saturating_add(u64::from(script.byte())).saturating_sub(20);
-    match script.below(8) {
-        0..3 => guard::Kind::Unchanged(At { key: row(script), revision: revision(script, at) }),
-        3 => guard::Kind::Unchanged(At { key: counter(script), revision: revision(script, at) }),
-        4 => guard::Kind::Absent(row(script)),
-        5 => guard::Kind::Absent(index(script)),
+fn arbitrary_guard(script: &mut InputScript<'_>, at: u64, now: u64) -> guard::Kind {
+    let near = now.saturating_add(u64::from(script.next_byte())).saturating_sub(20);
+    match script.next_below(8) {
+        0..3 => guard::Kind::Unchanged(KeyRevision { key: arbitrary_row_key(script), revision: arbitrary_revision(script, at) }),
+        3 => guard::Kind::Unchanged(KeyRevision { key: arbitrary_counter_key(script), revision: arbitrary_revision(script, at) }),
+        4 => guard::Kind::Absent(arbitrary_row_key(script)),
+        5 => guard::Kind::Absent(arbitrary_index_key(script)),
         6 => guard::Kind::Before(near),
         _ => guard::Kind::NotBefore(near),
     }
 }
 
-fn expiry(script: &mut Script<'_>, now: u64) -> u64 {
-    match script.below(8) {
+fn arbitrary_expiry(script: &mut InputScript<'_>, now: u64) -> u64 {
+    match script.next_below(8) {
         0..4 => 0,
         4 => u64::MAX,
-        _ => now.saturating_add(u64::from(script.byte()) * 100),
+        _ => now.saturating_add(u64::from(script.next_byte()) * 100),
     }
 }
 
-fn change(script: &mut Script<'_>, at: u64, now: u64) -> mutation::Kind {
-    match script.below(8) {
-        0..3 => mutation::Kind::Put(Put { key: row(script), fields: script.bytes(6).to_vec(), expires_ms: expiry(script, now) }),
-        3 => mutation::Kind::Delete(row(script)),
-        4 => mutation::Kind::IndexPut(IndexPut { key: index(script), of: vec![b'a'] }),
-        5 => mutation::Kind::IndexDelete(index(script)),
-        6 => mutation::Kind::Touch(counter(script)),
+fn arbitrary_mutation(script: &mut InputScript<'_>, at: u64, now: u64) -> mutation::Kind {
+    match script.next_below(8) {
+        0..3 => mutation::Kind::Put(Put { key: arbitrary_row_key(script), fields: script.next_bytes(6).to_vec(), expires_ms: arbitrary_expiry(script, now) }),
+        3 => mutation::Kind::Delete(arbitrary_row_key(script)),
+        4 => mutation::Kind::IndexPut(IndexPut { key: arbitrary_index_key(script), record_key: vec![b'a'] }),
+        5 => mutation::Kind::IndexDelete(arbitrary_index_key(script)),
+        6 => mutation::Kind::Touch(arbitrary_counter_key(script)),
         _ => mutation::Kind::DeleteIf(DeleteIf {
-            key: row(script),
-            revision: revision(script, at),
-            not_before_ms: now.saturating_sub(u64::from(script.byte())),
-            index_entries: (0..script.below(3)).map(|_| index(script)).collect(),
+            key: arbitrary_row_key(script),
+            revision: arbitrary_revision(script, at),
+            not_before_ms: now.saturating_sub(u64::from(script.next_byte())),
+            index_entries: (0..script.next_below(3)).map(|_| arbitrary_index_key(script)).collect(),
         }),
     }
 }
 
-fn entry(script: &mut Script<'_>, at: u64, now: &mut u64) -> Entry {
+fn arbitrary_entry(script: &mut InputScript<'_>, at: u64, now: &mut u64) -> TxEntry {
     // Time mostly advances a little, sometimes beyond every retention period, and sometimes goes back.
-    *now = match script.below(16) {
+    *now = match script.next_below(16) {
         0 => now.saturating_add(100_000),
         1 => now.saturating_sub(50),
-        _ => now.saturating_add(u64::from(script.byte())),
+        _ => now.saturating_add(u64::from(script.next_byte())),
     };
-    let guards = (0..script.below(3)).map(|_| Guard { kind: Some(guard(script, at, *now)) }).collect();
-    let mutations = (0..script.below(4)).map(|_| Mutation { kind: Some(change(script, at, *now)) }).collect();
-    let audit = (0..script.below(2)).map(|_| AuditEvent { chain: "vo".into(), body: script.bytes(3).to_vec() }).collect();
-    Entry {
-        attempt: vec![script.below(24); 16],
-        deadline_ms: now.saturating_add(100).saturating_sub(u64::from(script.below(2)) * 200),
-        level: if script.below(12) == 0 { 2 } else { 1 },
+    let guards = (0..script.next_below(3)).map(|_| Guard { kind: Some(arbitrary_guard(script, at, *now)) }).collect();
+    let mutations = (0..script.next_below(4)).map(|_| Mutation { kind: Some(arbitrary_mutation(script, at, *now)) }).collect();
+    let audit = (0..script.next_below(2)).map(|_| AuditEvent { chain: "vo".into(), body: script.next_bytes(3).to_vec() }).collect();
+    TxEntry {
+        attempt: vec![script.next_below(24); 16],
+        deadline_ms: now.saturating_add(100).saturating_sub(u64::from(script.next_below(2)) * 200),
+        level: if script.next_below(12) == 0 { 2 } else { 1 },
         guards,
         mutations,
         audit,
@@ -105,29 +105,29 @@ fn entry(script: &mut Script<'_>, at: u64, now: &mut u64) -> Entry {
 }
 
 /// Checks that the expiry index names exactly the records that expire.
-fn expiry_is_consistent(kv: &dyn ReadKv) {
-    let rows = kv.prefix(Keyspace::State, &[Kind::Row as u8]).unwrap();
+fn check_expiry_index(kv: &dyn ReadKv) {
+    let rows = kv.prefix(Keyspace::State, &[KeyKind::Row as u8]).unwrap();
     let expected: BTreeSet<Vec<u8>> = rows
         .iter()
         .filter_map(|(key, value)| Some(layout::expiry_key(RowValue::parse(value).unwrap().expires?, key)))
         .collect();
-    let found: BTreeSet<Vec<u8>> =
-        kv.prefix(Keyspace::State, &[Kind::Expiry as u8]).unwrap().into_iter().map(|(key, _)| key).collect();
-    assert_eq!(expected, found, "the expiry index follows the records");
+    let actual: BTreeSet<Vec<u8>> =
+        kv.prefix(Keyspace::State, &[KeyKind::Expiry as u8]).unwrap().into_iter().map(|(key, _)| key).collect();
+    assert_eq!(expected, actual, "the expiry index follows the records");
 }
 
-fn sweeps_to_the_end(replica: &mut Replica) {
-    let table = Declared { id: TABLE, writable_when_disk_full: false, entries: |_, _| Ok(Vec::new()) };
+fn check_sweep_terminates(replica: &mut Replica) {
+    let table = TableDescriptor { id: TABLE, writable_when_disk_full: false, index_keys: |_, _| Ok(Vec::new()) };
     for round in 0..4_u8 {
         let now = replica.position.clock.plus_ms(1_000_000);
         let attempt = AttemptId([200 + round; 16]);
         let level = replica.position.level.0;
-        let step = sweep::step(&replica.kv.snapshot(), &[table], level, now, attempt, now.plus_ms(1000));
+        let step = sweep::build_next_entry(&replica.kv.snapshot(), &[table], level, now, attempt, now.plus_ms(1000));
         let Some(mut entry) = step.expect("the sweep finds its way") else { return };
         entry.stamp_ms = now.0;
-        check(&entry, |table| table == TABLE).expect("a sweep's entry passes");
+        validate_entry(&entry, |table| table == TABLE).expect("a sweep's entry passes");
         replica.apply(&[entry]).unwrap();
-        expiry_is_consistent(&replica.kv.snapshot());
+        check_expiry_index(&replica.kv.snapshot());
     }
     panic!("the sweep does not end");
 }
@@ -135,45 +135,45 @@ fn sweeps_to_the_end(replica: &mut Replica) {
 /// The input is decoded into entries, which three replicas apply: one in a single batch, one entry by entry, and one
 /// with a restart after each entry. All three must reach the same state and return the same results.
 pub fn target(data: &[u8]) {
-    let mut script = Script::new(data);
+    let mut script = InputScript::new(data);
     let (mut entries, mut now) = (Vec::new(), 1_000_000_u64);
-    while !script.is_over() && entries.len() < MOST {
-        let entry = entry(&mut script, entries.len() as u64, &mut now);
-        check(&entry, |table| table == TABLE).expect("made well-formed");
+    while !script.is_exhausted() && entries.len() < MAX_ENTRIES {
+        let entry = arbitrary_entry(&mut script, entries.len() as u64, &mut now);
+        validate_entry(&entry, |table| table == TABLE).expect("made well-formed");
         entries.push(entry);
     }
     if entries.is_empty() {
         return;
     }
-    let (mut whole, mut single, mut restarted) = (Replica::new(), Replica::new(), Replica::new());
-    let said = whole.apply(&entries).unwrap();
-    let one_by_one: Vec<Applied> = entries.iter().flat_map(|entry| single.apply(std::slice::from_ref(entry)).unwrap()).collect();
-    assert_eq!(said, one_by_one, "batches change nothing");
-    let mut anew = Vec::new();
+    let (mut batched, mut single, mut restarted) = (Replica::new(), Replica::new(), Replica::new());
+    let results = batched.apply(&entries).unwrap();
+    let one_by_one: Vec<AppliedEntry> = entries.iter().flat_map(|entry| single.apply(std::slice::from_ref(entry)).unwrap()).collect();
+    assert_eq!(results, one_by_one, "batches change nothing");
+    let mut after_restarts = Vec::new();
     for entry in &entries {
-        anew.extend(restarted.apply(std::slice::from_ref(entry)).unwrap());
-        restarted = restarted.restarted();
+        after_restarts.extend(restarted.apply(std::slice::from_ref(entry)).unwrap());
+        restarted = restarted.restart();
     }
-    assert_eq!(said, anew, "restarts change nothing");
-    assert_eq!(whole.dump(), single.dump());
-    assert_eq!(whole.dump(), restarted.dump());
-    once_each(&said);
-    expiry_is_consistent(&whole.kv.snapshot());
-    sweeps_to_the_end(&mut whole);
+    assert_eq!(results, after_restarts, "restarts change nothing");
+    assert_eq!(batched.dump(), single.dump());
+    assert_eq!(batched.dump(), restarted.dump());
+    check_applied_once(&results);
+    check_expiry_index(&batched.kv.snapshot());
+    check_sweep_terminates(&mut batched);
 }
 
 /// Checks that a duplicate gets the result of the first attempt, and that the clock never runs back.
-fn once_each(said: &[Applied]) {
-    let mut known: BTreeMap<[u8; 16], &Applied> = BTreeMap::new();
+fn check_applied_once(results: &[AppliedEntry]) {
+    let mut first_results: BTreeMap<[u8; 16], &AppliedEntry> = BTreeMap::new();
     let mut clock = Timestamp(0);
-    for applied in said {
+    for applied in results {
         if applied.duplicate {
-            let first = known.get(&applied.attempt.0).expect("a duplicate has a first");
+            let first = first_results.get(&applied.attempt.0).expect("a duplicate has a first");
             assert_eq!((&applied.verdict, applied.index, applied.stamp), (&first.verdict, first.index, first.stamp));
         } else {
             assert!(applied.stamp >= clock, "stamps never fall");
             clock = applied.stamp;
-            known.insert(applied.attempt.0, applied);
+            first_results.insert(applied.attempt.0, applied);
         }
     }
 }

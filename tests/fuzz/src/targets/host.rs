@@ -8,14 +8,14 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "host",
     run: target,
-    seeds: || crate::texts(&["vo.example.org", "vo.example.org:8443", "[2001:db8::1]:443", "127.0.0.1:80", "https://vo.example.org/", "http://localhost:8080"]),
+    seeds: || crate::text_seeds(&["vo.example.org", "vo.example.org:8443", "[2001:db8::1]:443", "127.0.0.1:80", "https://vo.example.org/", "http://localhost:8080"]),
     words: &["[", "]", ":", "443", "xn--", "0x7f", "%25", "..", "-", "https://", "@", "/", "?", "::ffff:1.2.3.4", "\u{e9}", "."],
     rounds: 10_000,
 };
 
 /// Checks that a host has one canonical form, and that an issuer is a URL with a host and is preserved byte for byte.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
+    let Some(text) = crate::as_utf8(data) else { return };
     if let Ok(host) = HostName::parse(text) {
         assert_eq!(HostName::parse(host.as_str()).as_ref(), Ok(&host), "{host:?} is its own form");
         assert_eq!(HostName::parse(&text.to_ascii_uppercase()).as_ref(), Ok(&host), "hosts have no case");

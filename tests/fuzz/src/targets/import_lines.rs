@@ -2,7 +2,7 @@
 
 use std::io::Read as _;
 
-use woad_text_file::Utf8;
+use woad_text_file::Utf8Reader;
 
 use crate::Target;
 
@@ -10,7 +10,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "import_lines",
     run: target,
-    seeds: || crate::texts(&[
+    seeds: || crate::text_seeds(&[
         "\u{feff}{\"kind\":\"group\",\"name\":\"cms/x\"}\n{\"kind\":\"user\",\"userName\":\"ada\",\"emails\":[{\"value\":\"a@x.org\"}]}\n\n{\"kind\":\"membership\",\"user\":\"ada\",\"group\":\"cms\"}",
         "{\0\"\0k\0",
         "{\"kind\":\"manager\",\"user\":\"ada\",\"group\":\"cms\"}\r\n[1]\n{\"kind\":\"x\"}\n{\"a\":1,\"a\":2}\n",
@@ -20,24 +20,24 @@ pub const TARGET: Target = Target {
 };
 
 // `woadctl` is a binary, not a library, so its parser is included as a source file.
-#[path = "../../../../cluster-tools/src/import/records/line.rs"]
+#[path = "../../../../cluster-tools/src/import/records/record_line.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
-mod line;
-#[path = "../../../../cluster-tools/src/strict.rs"]
-mod strict;
+mod record_line;
+#[path = "../../../../cluster-tools/src/strict_json.rs"]
+mod strict_json;
 
 /// The input is arbitrary bytes in any encoding. Unless it is rejected as a whole, every non-empty line must yield a
 /// record or an error, in order and with its line number.
 pub fn target(data: &[u8]) {
     let mut text = Vec::new();
-    if Utf8::new(data).read_to_end(&mut text).is_err() {
+    if Utf8Reader::new(data).read_to_end(&mut text).is_err() {
         return;
     }
     let data = text.as_slice();
-    let Ok((lines, bad)) = line::read(data) else { return };
-    let numbers = || lines.iter().map(|line| line.number).chain(bad.iter().map(|bad| bad.number));
-    let most = data.split(|byte| *byte == b'\n').count();
-    assert!(lines.len() + bad.len() <= most && numbers().all(|number| (1..=most).contains(&number)));
+    let Ok((lines, errors)) = record_line::read_json_lines(data) else { return };
+    let numbers = || lines.iter().map(|line| line.number).chain(errors.iter().map(|errors| errors.number));
+    let line_count = data.split(|byte| *byte == b'\n').count();
+    assert!(lines.len() + errors.len() <= line_count && numbers().all(|number| (1..=line_count).contains(&number)));
     for line in &lines {
         let record = line.record();
         assert!(!record.contains_key("kind"));

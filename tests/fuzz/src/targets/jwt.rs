@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use woad_identity::token::{verify, verify_id_token};
 
 use crate::Target;
-use crate::world::{REFUSED, TOKENS, world};
+use crate::fixture::{REJECTED_TOKENS, VALID_TOKENS, shared_fixture};
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
@@ -18,20 +18,20 @@ pub const TARGET: Target = Target {
 };
 
 fn seeds() -> Vec<Vec<u8>> {
-    crate::texts(&TOKENS.lines().chain(REFUSED.lines()).collect::<Vec<_>>())
+    crate::text_seeds(&VALID_TOKENS.lines().chain(REJECTED_TOKENS.lines()).collect::<Vec<_>>())
 }
 
-fn ours() -> &'static BTreeSet<&'static str> {
-    static OURS: OnceLock<BTreeSet<&str>> = OnceLock::new();
-    OURS.get_or_init(|| TOKENS.lines().collect())
+fn valid_tokens() -> &'static BTreeSet<&'static str> {
+    static VALID_TOKENS: OnceLock<BTreeSet<&str>> = OnceLock::new();
+    VALID_TOKENS.get_or_init(|| VALID_TOKENS.lines().collect())
 }
 
 /// Checks that arbitrary text is rejected unless it is, byte for byte, one of the tokens that the realm signed.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
-    let world = world();
-    let accepted = world.store.look(|view| verify(view, &world.realm, &world.keys, text)).unwrap().is_ok();
-    assert_eq!(accepted, ours().contains(text), "a token is ours, or none");
-    let id_token = world.store.look(|view| verify_id_token(view, &world.realm, &world.keys, text)).unwrap();
-    assert!(id_token.is_err() || ours().contains(text), "an id token is ours, or none");
+    let Some(text) = crate::as_utf8(data) else { return };
+    let fixture = shared_fixture();
+    let accepted = fixture.store.with_view(|view| verify(view, &fixture.realm, &fixture.keys, text)).unwrap().is_ok();
+    assert_eq!(accepted, valid_tokens().contains(text), "a token is ours, or none");
+    let id_token = fixture.store.with_view(|view| verify_id_token(view, &fixture.realm, &fixture.keys, text)).unwrap();
+    assert!(id_token.is_err() || valid_tokens().contains(text), "an id token is ours, or none");
 }

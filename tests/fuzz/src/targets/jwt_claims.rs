@@ -5,7 +5,7 @@ use serde_json::Value;
 use woad_identity::token::verify;
 
 use crate::Target;
-use crate::world::{TOKENS, signer, world};
+use crate::fixture::{VALID_TOKENS, signer, shared_fixture};
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
@@ -19,15 +19,15 @@ pub const TARGET: Target = Target {
 fn seeds() -> Vec<Vec<u8>> {
     use base64::Engine;
     let claims = |token: &str| base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok();
-    TOKENS.lines().filter_map(claims).collect()
+    VALID_TOKENS.lines().filter_map(claims).collect()
 }
 
 /// Signs arbitrary bytes as claims. Checks that they are accepted only if the timestamps are integers, the issuer is
 /// the realm, and no claim is duplicated.
 pub fn target(data: &[u8]) {
     let Ok(token) = signer().sign_jwt(data) else { return };
-    let world = world();
-    let verified = world.store.look(|view| verify(view, &world.realm, &world.keys, &token)).unwrap();
+    let fixture = shared_fixture();
+    let verified = fixture.store.with_view(|view| verify(view, &fixture.realm, &fixture.keys, &token)).unwrap();
     let Ok(verified) = verified else { return };
     let claims: Value = serde_json::from_slice(data).expect("accepted claims are JSON");
     assert_eq!(claims["iss"], "https://vo.example.org/");
@@ -35,12 +35,12 @@ pub fn target(data: &[u8]) {
     assert!(claims.get("nbf").is_none_or(Value::is_u64), "times are whole numbers");
     assert_eq!((claims["exp"].as_u64(), claims["sub"].as_str()), (Some(verified.claims.exp), Some(verified.claims.sub.as_str())));
     let names = claims.as_object().map_or(0, serde_json::Map::len);
-    assert_eq!(names, members(data), "each claim stands once");
+    assert_eq!(names, count_top_level_members(data), "each claim stands once");
     assert_eq!(verified.user.is_none(), claims["sub"] == claims["client_id"]);
 }
 
 /// Counts the members of the outermost JSON object by its colons.
-fn members(data: &[u8]) -> usize {
+fn count_top_level_members(data: &[u8]) -> usize {
     let (mut depth, mut quoted, mut escaped, mut count) = (0_i32, false, false, 0);
     for byte in data {
         match (quoted, byte) {

@@ -3,24 +3,24 @@
 use raft_store_core::{Key, KeyReader};
 
 use crate::Target;
-use crate::script::Script;
+use crate::script::InputScript;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "keys", run: target, seeds, words: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
 
-type Several = (String, u32, [u8; 4]);
+type CompositeKey = (String, u32, [u8; 4]);
 
 fn seeds() -> Vec<Vec<u8>> {
     let key = |realm: &str, number, fixed| (realm.to_owned(), number, fixed);
     vec![
-        Several::to_bytes(&key("vo", 7, [0; 4])),
-        Several::to_bytes(&key("a\0b", u32::MAX, [0xff; 4])),
-        Several::to_bytes(&key("", 0, [1, 0, 1, 0])),
+        CompositeKey::to_bytes(&key("vo", 7, [0; 4])),
+        CompositeKey::to_bytes(&key("a\0b", u32::MAX, [0xff; 4])),
+        CompositeKey::to_bytes(&key("", 0, [1, 0, 1, 0])),
         (String::from("a"), String::from("b")).to_bytes(),
     ]
 }
 
-fn reads<K: Key>(data: &[u8]) {
+fn check_round_trip<K: Key>(data: &[u8]) {
     if let Ok(key) = K::from_bytes(data) {
         assert_eq!(key.to_bytes(), data, "a key has one form");
     }
@@ -28,14 +28,14 @@ fn reads<K: Key>(data: &[u8]) {
 
 /// Decodes arbitrary bytes as keys of several types, and checks that string keys keep their order when encoded.
 pub fn target(data: &[u8]) {
-    reads::<Several>(data);
-    reads::<(String, String)>(data);
-    reads::<(u64, [u8; 16])>(data);
-    reads::<String>(data);
+    check_round_trip::<CompositeKey>(data);
+    check_round_trip::<(String, String)>(data);
+    check_round_trip::<(u64, [u8; 16])>(data);
+    check_round_trip::<String>(data);
     let mut reader = KeyReader::new(data);
-    while !reader.is_empty() && reader.variable().is_ok() {}
-    let mut script = Script::new(data);
-    let mut texts = || String::from_utf8_lossy(script.bytes(12)).into_owned();
+    while !reader.is_empty() && reader.read_variable().is_ok() {}
+    let mut script = InputScript::new(data);
+    let mut texts = || String::from_utf8_lossy(script.next_bytes(12)).into_owned();
     let (one, other) = ((texts(), texts()), (texts(), texts()));
     assert_eq!(one.cmp(&other), one.to_bytes().cmp(&other.to_bytes()), "keys lie as their values do: {one:?} {other:?}");
 }

@@ -9,12 +9,12 @@ use crate::Target;
 pub const TARGET: Target = Target { name: "log_record", run: target, seeds, words: &[], rounds: 20_000 };
 
 fn seeds() -> Vec<Vec<u8>> {
-    super::peer_message::records().iter().map(Message::encode_to_vec).collect()
+    super::peer_message::sample_log_records().iter().map(Message::encode_to_vec).collect()
 }
 
 /// Checks that a decoded record is unchanged after it is encoded and decoded again.
 pub fn target(data: &[u8]) {
-    if let Some(once) = log_record(data) {
-        assert_eq!(log_record(&once).as_ref(), Some(&once), "a record is the same after a journey");
+    if let Some(encoded) = log_record(data) {
+        assert_eq!(log_record(&encoded).as_ref(), Some(&encoded), "a record is the same after a journey");
     }
 }

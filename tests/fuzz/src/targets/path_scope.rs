@@ -1,6 +1,6 @@
 //! Fuzzes path scopes (WLCG profile): no path outside a held path is ever granted, however it is spelled.
 
-use woad_identity::scope::{Held, Scope, ScopeList};
+use woad_identity::scope::{HeldScopes, Scope, ScopeList};
 
 use crate::Target;
 
@@ -8,16 +8,16 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "path_scope",
     run: target,
-    seeds: || crate::texts(&["/a\n/a/b", "/a/b\n/a", "/\n/x", "/a%20b\n/a%20b/c", "/a\n/a/../b", "/%41\n/A/b"]),
+    seeds: || crate::text_seeds(&["/a\n/a/b", "/a/b\n/a", "/\n/x", "/a%20b\n/a%20b/c", "/a\n/a/../b", "/%41\n/A/b"]),
     words: &["/", "..", ".", "%2e", "%2E%2e", "%2f", "%5c", "\\", ";", "%3b", "%00", "%25", "//", "/../", "a", "\n"],
     rounds: 20_000,
 };
 
 /// Resolves a path as a storage service would: backslashes count as slashes, parameters are dropped, dot segments are
 /// applied, and names are decoded. With `decode`, the whole path is first decoded repeatedly until it stops changing.
-fn resolved(path: &str, decode: bool) -> Vec<String> {
+fn resolve_path(path: &str, decode: bool) -> Vec<String> {
     let mut text = path.to_owned();
-    for next in std::iter::successors(decode.then(|| decoded(path)), |text| Some(decoded(text))) {
+    for next in std::iter::successors(decode.then(|| percent_decode(path)), |text| Some(percent_decode(text))) {
         if next == text {
             break;
         }
@@ -28,13 +28,13 @@ fn resolved(path: &str, decode: bool) -> Vec<String> {
         match segment.split(';').next().unwrap_or_default() {
             "" | "." => {}
             ".." => drop(out.pop()),
-            name => out.push(decoded(name)),
+            name => out.push(percent_decode(name)),
         }
     }
     out
 }
 
-pub(super) fn decoded(text: &str) -> String {
+pub(super) fn percent_decode(text: &str) -> String {
     let bytes = text.as_bytes();
     let (mut out, mut at) = (Vec::new(), 0);
     while at < bytes.len() {
@@ -48,20 +48,20 @@ pub(super) fn decoded(text: &str) -> String {
 
 /// The input is two lines: the held path and the requested path. Checks that a granted path is inside the held one.
 pub fn target(data: &[u8]) {
-    let Some((held, asked)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
+    let Some((held, requested)) = crate::as_utf8(data).and_then(|text| text.split_once('\n')) else { return };
     if held.contains(' ') {
         return;
     }
     let Ok(list) = ScopeList::parse(&format!("storage.read:{held}")) else { return };
-    let Ok(scope) = Scope::parse(&format!("storage.read:{asked}")) else { return };
-    if Held::new(&list, &[]).allow(&scope) {
+    let Ok(scope) = Scope::parse(&format!("storage.read:{requested}")) else { return };
+    if HeldScopes::new(&list, &[]).allows(&scope) {
         for decode in [false, true] {
-            let (outer, inner) = (resolved(held, decode), resolved(asked, decode));
-            assert!(inner.starts_with(&outer), "{asked:?} leads out of {held:?}");
+            let (outer, inner) = (resolve_path(held, decode), resolve_path(requested, decode));
+            assert!(inner.starts_with(&outer), "{requested:?} leads out of {held:?}");
         }
     }
     for other in ["storage.modify", "storage.create", "storage.reader", "storage"] {
-        let other = Scope::parse(&format!("{other}:{asked}"));
-        assert!(!other.is_ok_and(|other| Held::new(&list, &[]).allow(&other)), "one action is not another");
+        let other = Scope::parse(&format!("{other}:{requested}"));
+        assert!(!other.is_ok_and(|other| HeldScopes::new(&list, &[]).allows(&other)), "one action is not another");
     }
 }

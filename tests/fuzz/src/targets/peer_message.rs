@@ -12,7 +12,7 @@ pub(super) fn log_id(index: u64) -> proto::LogId {
     proto::LogId { leader: Some(proto::LeaderId { term: 3, node: 2 }), index }
 }
 
-pub(super) fn records() -> Vec<proto::LogRecord> {
+pub(super) fn sample_log_records() -> Vec<proto::LogRecord> {
     let member = |id| proto::Member { id, address: format!("10.0.0.{id}:7000") };
     let membership = proto::Membership {
         configs: vec![proto::VoterSet { voters: vec![1, 2, 3] }, proto::VoterSet { voters: vec![2, 3] }],
@@ -29,9 +29,9 @@ pub(super) fn records() -> Vec<proto::LogRecord> {
 fn seeds() -> Vec<Vec<u8>> {
     use prost::Message;
     let vote = Some(proto::Vote { leader: Some(proto::LeaderId { term: 3, node: 2 }), committed: true });
-    let append = proto::AppendRequest { vote, previous: Some(log_id(0)), entries: records(), committed: Some(log_id(3)) };
+    let append = proto::AppendRequest { vote, previous: Some(log_id(0)), entries: sample_log_records(), committed: Some(log_id(3)) };
     let proposal = proto::Proposal { entry: vec![1, 2], again: true };
-    let refusal = proto::Refusal { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
+    let rejection = proto::Refusal { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
     let messages: [Vec<u8>; PEER_MESSAGES as usize] = [
         append.encode_to_vec(),
         proto::VoteRequest { vote, last: Some(log_id(9)), leadership_transfer: true, transfer_from: vote }
@@ -40,7 +40,7 @@ fn seeds() -> Vec<Vec<u8>> {
         proto::TransferRequest { from: vote, to: 3, last: Some(log_id(9)) }.encode_to_vec(),
         proto::AppendResponse { result: Some(append_response::Result::Conflict(log_id(2))) }.encode_to_vec(),
         proto::ProposeBatch { proposals: vec![proposal.clone(), proposal] }.encode_to_vec(),
-        proto::ProposeAnswer { refusals: vec![refusal] }.encode_to_vec(),
+        proto::ProposeAnswer { refusals: vec![rejection] }.encode_to_vec(),
         proto::HelloRequest { cluster_id: "c".into(), node: 2, last: Some(log_id(4)), ..Default::default() }.encode_to_vec(),
         proto::JoinRequest { token_id: "00".into(), secret: vec![7; 32], peer_address: "h:1".into(), ..Default::default() }.encode_to_vec(),
         proto::HeartbeatRequest { vote, previous: Some(log_id(7)), committed: None }.encode_to_vec(),
@@ -53,7 +53,7 @@ fn seeds() -> Vec<Vec<u8>> {
 pub fn target(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let kind = kind % PEER_MESSAGES;
-    if let Some(once) = peer_message(kind, bytes) {
-        assert_eq!(peer_message(kind, &once).as_ref(), Some(&once), "a message is the same after a journey");
+    if let Some(encoded) = peer_message(kind, bytes) {
+        assert_eq!(peer_message(kind, &encoded).as_ref(), Some(&encoded), "a message is the same after a journey");
     }
 }

@@ -1,6 +1,6 @@
 //! Fuzzes the PROXY protocol header, in which a proxy passes on the client's address.
 
-use woad_http::server::announced;
+use woad_http::server::parse_proxy_header;
 
 use crate::Target;
 
@@ -9,7 +9,7 @@ pub const TARGET: Target = Target {
     name: "proxy_protocol",
     run: target,
     seeds: || {
-        let mut seeds = crate::texts(&[
+        let mut seeds = crate::text_seeds(&[
             "PROXY TCP4 203.0.113.9 192.0.2.1 4711 443\r\nGET",
             "PROXY TCP6 2001:db8::9 2001:db8::1 4711 443\r\n",
             "PROXY UNKNOWN\r\n",
@@ -25,16 +25,16 @@ pub const TARGET: Target = Target {
 /// Checks that a header ends within the input, and that the bytes after it make no difference. No prefix of an
 /// incomplete header may parse as a header.
 pub fn target(data: &[u8]) {
-    match announced(data) {
-        Ok(Some(found)) => {
-            let header = data.get(..found.length).expect("a header ends within the bytes");
-            assert_eq!(announced(header).expect("a header by itself"), Some(found));
-            let cut = &header[..header.len() - 1];
-            assert_eq!(announced(cut).expect("the start of a header"), None);
+    match parse_proxy_header(data) {
+        Ok(Some(parsed)) => {
+            let header = data.get(..parsed.length).expect("a header ends within the bytes");
+            assert_eq!(parse_proxy_header(header).expect("a header by itself"), Some(parsed));
+            let truncated = &header[..header.len() - 1];
+            assert_eq!(parse_proxy_header(truncated).expect("the start of a header"), None);
         }
         Ok(None) => {
             let half = &data[..data.len() / 2];
-            assert_eq!(announced(half).expect("the start of a start"), None);
+            assert_eq!(parse_proxy_header(half).expect("the start of a start"), None);
         }
         Err(_) => {}
     }

@@ -2,7 +2,7 @@
 //! only in its port (RFC 8252 §7.3). A slow reference implementation, based on a URL parser, checks the result.
 
 use url::{Host, Url};
-use woad_identity::fuzz::registered_redirect;
+use woad_identity::fuzz::match_redirect_uri;
 
 use crate::Target;
 
@@ -10,7 +10,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "redirect_uri",
     run: target,
-    seeds: || crate::texts(&[
+    seeds: || crate::text_seeds(&[
         "https://rp.example/cb\nhttps://rp.example/cb",
         "http://127.0.0.1/cb\nhttp://127.0.0.1:8080/cb",
         "http://[::1]:7/cb?x=1\nhttp://[::1]:65535/cb?x=1",
@@ -21,27 +21,27 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-fn may_be(known: &str, sent: &str) -> bool {
-    if known == sent {
+fn is_allowed_by_reference(registered: &str, sent: &str) -> bool {
+    if registered == sent {
         return true;
     }
-    let (Ok(mut one), Ok(mut other)) = (Url::parse(known), Url::parse(sent)) else { return false };
+    let (Ok(mut one), Ok(mut other)) = (Url::parse(registered), Url::parse(sent)) else { return false };
     let loopback = |url: &Url| match url.host() {
         Some(Host::Ipv4(address)) => address.to_string() == "127.0.0.1",
         Some(Host::Ipv6(address)) => address.is_loopback(),
         _ => false,
     };
-    let plain = |url: &Url| url.scheme() == "http" && loopback(url) && url.username().is_empty() && url.password().is_none();
-    plain(&one) && plain(&other) && one.set_port(None).is_ok() && other.set_port(None).is_ok() && one == other
+    let is_http_loopback = |url: &Url| url.scheme() == "http" && loopback(url) && url.username().is_empty() && url.password().is_none();
+    is_http_loopback(&one) && is_http_loopback(&other) && one.set_port(None).is_ok() && other.set_port(None).is_ok() && one == other
 }
 
 /// The input is two lines: the registered URI and the URI in the request.
 pub fn target(data: &[u8]) {
-    let Some((known, sent)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
-    let all = [known.to_owned()];
-    let found = registered_redirect(&all, sent);
-    if found.is_some() {
-        assert!(may_be(known, sent), "{sent:?} is not {known:?} at another port");
+    let Some((registered, sent)) = crate::as_utf8(data).and_then(|text| text.split_once('\n')) else { return };
+    let all = [registered.to_owned()];
+    let matched = match_redirect_uri(&all, sent);
+    if matched.is_some() {
+        assert!(is_allowed_by_reference(registered, sent), "{sent:?} is not {registered:?} at another port");
     }
-    assert!(known != sent || found.is_some(), "the same text is the same URI");
+    assert!(registered != sent || matched.is_some(), "the same text is the same URI");
 }

@@ -2,8 +2,8 @@
 
 use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 use http::{HeaderMap, HeaderName, HeaderValue};
-use woad_http::idempotency::Key;
-use woad_http::media::Media;
+use woad_http::idempotency::IdempotencyKey;
+use woad_http::media_type::MediaType;
 
 use crate::Target;
 
@@ -11,7 +11,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "request_headers",
     run: target,
-    seeds: || crate::texts(&["application/json; charset=utf-8\nidentity\nkey-1", "application/scim+json\n\nk", "application/x-www-form-urlencoded;charset=\"UTF-8\"; x=y\ngzip\n"]),
+    seeds: || crate::text_seeds(&["application/json; charset=utf-8\nidentity\nkey-1", "application/scim+json\n\nk", "application/x-www-form-urlencoded;charset=\"UTF-8\"; x=y\ngzip\n"]),
     words: &["application/json", "application/scim+json", ";", "charset=", "utf-8", "utf-7", "\"", ",", "identity", "\n", " "],
     rounds: 20_000,
 };
@@ -25,15 +25,15 @@ pub fn target(data: &[u8]) {
             headers.insert(name, value);
         }
     }
-    for (media, names) in [(Media::Form, &["application/x-www-form-urlencoded"][..]), (Media::Json, &["application/json"]), (Media::Scim, &["application/scim+json", "application/json"])] {
+    for (media, names) in [(MediaType::Form, &["application/x-www-form-urlencoded"][..]), (MediaType::Json, &["application/json"]), (MediaType::Scim, &["application/scim+json", "application/json"])] {
         if media.check(&headers).is_ok() {
-            let given = headers[CONTENT_TYPE].to_str().expect("what is accepted is text").to_ascii_lowercase();
-            assert!(names.iter().any(|name| given.split(';').next().is_some_and(|given| given.trim() == *name)), "{given}");
-            let parameters = given.split(';').map(str::trim);
-            assert!(!parameters.into_iter().any(|parameter| parameter == "charset=utf-7"), "{given}");
+            let content_type = headers[CONTENT_TYPE].to_str().expect("what is accepted is text").to_ascii_lowercase();
+            assert!(names.iter().any(|name| content_type.split(';').next().is_some_and(|content_type| content_type.trim() == *name)), "{content_type}");
+            let parameters = content_type.split(';').map(str::trim);
+            assert!(!parameters.into_iter().any(|parameter| parameter == "charset=utf-7"), "{content_type}");
         }
     }
-    if let Ok(Some(key)) = Key::of(&headers, "vo", "robot", "/x", b"") {
+    if let Ok(Some(key)) = IdempotencyKey::from_request(&headers, "vo", "robot", "/x", b"") {
         let value = headers["idempotency-key"].as_bytes();
         assert!((1..=255).contains(&value.len()) && value.iter().all(u8::is_ascii_graphic));
         drop(key);

@@ -2,33 +2,33 @@
 
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
-use woad_grid_certificates::fuzz::revocation_list;
+use woad_grid_certificates::fuzz::parse_revocation_list;
 
 use crate::Target;
 
-const AUTHORITY: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
-const LIST: &[u8] = include_bytes!("../../../voms/pki/crl-revokes-user2.pem");
+const CA_CERTIFICATE: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
+const CRL_PEM: &[u8] = include_bytes!("../../../voms/pki/crl-revokes-user2.pem");
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "revocation_list",
     run: target,
-    seeds: || vec![list()],
+    seeds: || vec![crl_der()],
     words: &["\u{6}\u{3}U\u{1d}\u{1c}", "\u{6}\u{3}U\u{1d}\u{1b}", "0\u{0}"],
     rounds: 10_000,
 };
 
-fn list() -> Vec<u8> {
-    CertificateRevocationListDer::from_pem_slice(LIST).unwrap().to_vec()
+fn crl_der() -> Vec<u8> {
+    CertificateRevocationListDer::from_pem_slice(CRL_PEM).unwrap().to_vec()
 }
 
 /// Checks that arbitrary bytes are accepted as the CA's revocation list only if the CA signed them.
 pub fn target(data: &[u8]) {
-    let authority = CertificateDer::from_pem_slice(AUTHORITY).unwrap();
-    if let Some(count) = revocation_list(&authority, data) {
-        let list = list();
+    let ca_certificate = CertificateDer::from_pem_slice(CA_CERTIFICATE).unwrap();
+    if let Some(count) = parse_revocation_list(&ca_certificate, data) {
+        let crl = crl_der();
         // Everything except the trailing algorithm and signature.
-        let signed = &list[4..7 + usize::from(list[6])];
+        let signed = &crl[4..7 + usize::from(crl[6])];
         assert!(count == 1 && data.windows(signed.len()).any(|part| part == signed), "a list that nobody signed");
     }
 }

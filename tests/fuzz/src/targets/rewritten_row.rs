@@ -1,7 +1,7 @@
 //! Fuzzes an older version rewriting a record of a newer one: the fields that it does not know must be preserved.
 
 use prost::Message;
-use raft_store_core::kv::{Batch, Kv, Write};
+use raft_store_core::kv::{Batch, Kv, WriteOp};
 use raft_store_core::memory::{MemoryKv, PlainSealer};
 use raft_store_core::wire::mutation;
 use raft_store_core::{AttemptId, Key, Read, Revision, Keyspace, Table, TableId, Timestamp, Tx, View, layout};
@@ -12,7 +12,7 @@ use crate::Target;
 pub const TARGET: Target = Target { name: "rewritten_row", run: target, seeds, words: &[], rounds: 15_000 };
 
 #[derive(Clone, PartialEq, Message)]
-struct Part {
+struct NestedMessage {
     #[prost(uint64, tag = "1")]
     number: u64,
     #[prost(string, repeated, tag = "2")]
@@ -20,17 +20,17 @@ struct Part {
 }
 
 #[derive(Clone, PartialEq, Message)]
-struct Newer {
+struct NewerRow {
     #[prost(string, tag = "1")]
     name: String,
     #[prost(uint64, tag = "2")]
     count: u64,
     #[prost(message, repeated, tag = "3")]
-    known: Vec<Part>,
+    known: Vec<NestedMessage>,
     #[prost(string, repeated, tag = "4")]
     texts: Vec<String>,
     #[prost(message, optional, tag = "5")]
-    part: Option<Part>,
+    part: Option<NestedMessage>,
     #[prost(fixed32, tag = "6")]
     fixed: u32,
     #[prost(double, optional, tag = "7")]
@@ -42,20 +42,20 @@ struct Newer {
 }
 
 #[derive(Clone, PartialEq, Message)]
-struct Older {
+struct OlderRow {
     #[prost(string, tag = "1")]
     name: String,
     #[prost(uint64, tag = "2")]
     count: u64,
     #[prost(message, repeated, tag = "3")]
-    known: Vec<Part>,
+    known: Vec<NestedMessage>,
 }
 
 struct Rows;
 
 impl Table for Rows {
     type Key = u32;
-    type Row = Older;
+    type Row = OlderRow;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = TableId(7);
@@ -63,11 +63,11 @@ impl Table for Rows {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let part = |number| Part { number, texts: vec!["x".into()] };
-    let newer = Newer {
+    let part = |number| NestedMessage { number, texts: vec!["x".into()] };
+    let newer = NewerRow {
         name: "a".into(),
         count: 7,
-        known: vec![part(1), Part::default()],
+        known: vec![part(1), NestedMessage::default()],
         texts: vec!["t".into(), String::new()],
         part: Some(part(2)),
         fixed: 9,
@@ -75,27 +75,27 @@ fn seeds() -> Vec<Vec<u8>> {
         numbers: vec![1, 300],
         bytes: vec![1, 2],
     };
-    vec![newer.encode_to_vec(), Newer { part: Some(Part::default()), ..Newer::default() }.encode_to_vec()]
+    vec![newer.encode_to_vec(), NewerRow { part: Some(NestedMessage::default()), ..NewerRow::default() }.encode_to_vec()]
 }
 
 /// The input is the record of the newer version. Inputs that cannot be decoded are skipped.
 pub fn target(data: &[u8]) {
-    let (Ok(newer), Ok(older)) = (Newer::decode(data), Older::decode(data)) else { return };
+    let (Ok(newer), Ok(older)) = (NewerRow::decode(data), OlderRow::decode(data)) else { return };
     let kv = MemoryKv::default();
     let key = layout::row_key(Rows::ID, &1_u32.to_bytes());
     let value = layout::row_value(Revision(1), None, data);
-    kv.write(Batch { writes: vec![Write::Set(Keyspace::State, key, Some(value))] }).unwrap();
+    kv.write(Batch { writes: vec![WriteOp::Set(Keyspace::State, key, Some(value))] }).unwrap();
     let snapshot = kv.snapshot();
     let mut tx = Tx::new(View::open(&snapshot, &PlainSealer, Timestamp(5)).unwrap());
     let read = tx.get::<Rows>(&1).unwrap().expect("it is there").row;
     assert_eq!(read, older);
-    tx.put::<Rows>(1, Older { name: "new".into(), count: 0, ..read }).unwrap().unwrap();
+    tx.put::<Rows>(1, OlderRow { name: "new".into(), count: 0, ..read }).unwrap().unwrap();
     let entry = tx.finish(AttemptId([1; 16]), Timestamp(9)).unwrap();
     let Some(mutation::Kind::Put(put)) = entry.mutations.into_iter().find_map(|mutation| mutation.kind) else {
         panic!("a record is written")
     };
-    let after = Newer::decode(put.fields.as_slice()).expect("a rewritten record can be read");
-    let wanted = Newer { name: "new".into(), count: 0, ..newer };
+    let after = NewerRow::decode(put.fields.as_slice()).expect("a rewritten record can be read");
+    let expected = NewerRow { name: "new".into(), count: 0, ..newer };
     // Compare the bytes, because a field may be NaN, which is not equal to itself.
-    assert_eq!(after.encode_to_vec(), wanted.encode_to_vec(), "what is not known stays");
+    assert_eq!(after.encode_to_vec(), expected.encode_to_vec(), "what is not known stays");
 }

@@ -2,26 +2,26 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use woad_saml::{Application, Received, metadata};
+use woad_saml::{SamlSp, ReceivedMessage, metadata};
 
 use crate::Target;
 
 /// 2027-01-01.
 const NOW: u64 = 1_798_761_600;
-const APPLICATION: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:a"><!-- c -->
+const SP_METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:a"><!-- c -->
 <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"><AssertionConsumerService index="1"
 Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-POST" Location="https://a.example/?a&amp;b"/></SPSSODescriptor></EntityDescriptor>"#;
-const INSTITUTES: &str = r#"<?xml version="1.0"?><m:EntitiesDescriptor xmlns:m="urn:oasis:names:tc:SAML:2.0:metadata"
+const IDP_METADATA: &str = r#"<?xml version="1.0"?><m:EntitiesDescriptor xmlns:m="urn:oasis:names:tc:SAML:2.0:metadata"
 validUntil="2030-01-01T00:00:00Z"><m:EntityDescriptor entityID="urn:i"><m:IDPSSODescriptor
 protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"/></m:EntityDescriptor></m:EntitiesDescriptor>"#;
-const REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" ID="_1" IssueInstant="2027-01-01T00:00:00Z">
+const AUTHN_REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" ID="_1" IssueInstant="2027-01-01T00:00:00Z">
 <Issuer xmlns="urn:oasis:names:tc:SAML:2.0:assertion">urn:<![CDATA[a]]></Issuer></AuthnRequest>"#;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "saml",
     run: target,
-    seeds: || crate::texts(&[APPLICATION, INSTITUTES, REQUEST]),
+    seeds: || crate::text_seeds(&[SP_METADATA, IDP_METADATA, AUTHN_REQUEST]),
     words: &["<", "</", "/>", "\"", " xmlns:a=\"b\"", " xmlns=\"\"", "a:", "&#x", "&lt;", "<!--", "-->", "<![CDATA[", "]]>", "<?", "?>", "<!DOCTYPE"],
     rounds: 3_000,
 };
@@ -30,15 +30,15 @@ pub const TARGET: Target = Target {
 /// the service provider.
 pub fn target(data: &[u8]) {
     assert!(metadata::verify(data, &[vec![0]], NOW).is_err());
-    let _ = metadata::read(data, NOW, |found| {
-        assert!(found.ok().is_none_or(|one| one.sign_in_url.starts_with("https://") && !one.certificates.is_empty()));
+    let _ = metadata::read_idps(data, NOW, |entity| {
+        assert!(entity.ok().is_none_or(|idp| idp.sign_in_url.starts_with("https://") && !idp.certificates.is_empty()));
         true
     });
-    if let Some(Ok(application)) = crate::text(data).map(Application::parse) {
-        assert!(!application.entity_id.is_empty() && !application.consumers.is_empty());
+    if let Some(Ok(service_provider)) = crate::as_utf8(data).map(SamlSp::parse) {
+        assert!(!service_provider.entity_id.is_empty() && !service_provider.consumers.is_empty());
     }
-    let Ok(received) = Received::posted(&BASE64_STANDARD.encode(data), "") else { return };
-    if Application::parse(APPLICATION).unwrap().request(&received, "https://us.example/", NOW).is_ok() {
+    let Ok(received) = ReceivedMessage::from_post(&BASE64_STANDARD.encode(data), "") else { return };
+    if SamlSp::parse(SP_METADATA).unwrap().verify_authn_request(&received, "https://us.example/", NOW).is_ok() {
         assert_eq!(received.issuer(), "urn:a");
     }
 }

@@ -2,7 +2,7 @@
 
 use http::header::{IF_MATCH, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue};
-use woad_scim::fuzz::conditions;
+use woad_scim::fuzz::check_preconditions;
 
 use crate::Target;
 
@@ -10,7 +10,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "scim_conditions",
     run: target,
-    seeds: || crate::texts(&["W/\"42\"\n", "\n\"42\", W/\"7\"", "*\n*", ", ,\"42\"\nW/\"\""]),
+    seeds: || crate::text_seeds(&["W/\"42\"\n", "\n\"42\", W/\"7\"", "*\n*", ", ,\"42\"\nW/\"\""]),
     words: &["W/", "\"", "42", "*", ",", " ", "\n", "w/"],
     rounds: 20_000,
 };
@@ -26,9 +26,9 @@ pub fn target(data: &[u8]) {
             headers.insert(name, value);
         }
     }
-    let names = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok()).map(|text| text.contains('*') || text.contains("\"42\""));
-    match conditions(&headers, 42) {
-        Some(true) => assert!(names(&IF_MATCH) != Some(false), "the tag asked for is another"),
+    let mentions_tag = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok()).map(|text| text.contains('*') || text.contains("\"42\""));
+    match check_preconditions(&headers, 42) {
+        Some(true) => assert!(mentions_tag(&IF_MATCH) != Some(false), "the tag asked for is another"),
         Some(false) => assert!(!headers.is_empty(), "nothing was asked for"),
         None => {}
     }

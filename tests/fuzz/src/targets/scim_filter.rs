@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{MAX_FILTER_BYTES, Resource, filter, filter_matches};
+use woad_scim::fuzz::{MAX_FILTER_BYTES, FuzzResourceType, reformat_filter, filter_matches};
 
 use crate::Target;
 
@@ -11,7 +11,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "scim_filter",
     run: target,
-    seeds: || crate::texts(&[
+    seeds: || crate::text_seeds(&[
         r#"userName eq "ada" and (emails[type eq "work" and value co "@example.org"] or not (active eq true))"#,
         r#"urn:ietf:params:scim:schemas:core:2.0:User:name.familyName sw "L" or meta.lastModified gt "2026-01-01T00:00:00Z""#,
         r#"displayName pr and members.value eq "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a""#,
@@ -23,9 +23,9 @@ pub const TARGET: Target = Target {
     rounds: 6000,
 };
 
-fn people() -> &'static [(Resource, Map<String, Value>); 4] {
-    static PEOPLE: OnceLock<[(Resource, Map<String, Value>); 4]> = OnceLock::new();
-    PEOPLE.get_or_init(|| {
+fn sample_resources() -> &'static [(FuzzResourceType, Map<String, Value>); 4] {
+    static RESOURCES: OnceLock<[(FuzzResourceType, Map<String, Value>); 4]> = OnceLock::new();
+    RESOURCES.get_or_init(|| {
         let object = |value: Value| value.as_object().cloned().unwrap_or_default();
         let ada = json!({
             "userName": "ada", "active": true, "name": {"givenName": "Ada", "familyName": "Lovelace"}, "title": "",
@@ -34,27 +34,27 @@ fn people() -> &'static [(Resource, Map<String, Value>); 4] {
             "urn:indigo-dc:scim:schemas:IndigoUser": {"affiliation": "x"},
         });
         let group = json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a"}]});
-        [(Resource::User, object(ada)), (Resource::User, Map::new()), (Resource::Group, object(group)), (Resource::Group, Map::new())]
+        [(FuzzResourceType::User, object(ada)), (FuzzResourceType::User, Map::new()), (FuzzResourceType::Group, object(group)), (FuzzResourceType::Group, Map::new())]
     })
 }
 
 /// Checks that arbitrary text is either rejected, or a filter that survives a round trip and still matches the same
 /// resources.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
-    let Some(once) = filter(text) else { return };
+    let Some(text) = crate::as_utf8(data) else { return };
+    let Some(formatted) = reformat_filter(text) else { return };
     // Fractional numbers may lose their last digit when parsed, and no attribute is compared with one.
-    let fraction = |word: &str| word.parse::<f64>().is_ok() && word.parse::<i64>().is_err();
-    if once.len() > MAX_FILTER_BYTES || once.split([' ', '(', ')', '[', ']']).any(fraction) {
+    let is_fraction = |word: &str| word.parse::<f64>().is_ok() && word.parse::<i64>().is_err();
+    if formatted.len() > MAX_FILTER_BYTES || formatted.split([' ', '(', ')', '[', ']']).any(is_fraction) {
         return;
     }
-    assert_eq!(filter(&once).as_ref(), Some(&once), "a filter is its own text");
-    for (kind, resource) in people() {
-        let held = filter_matches(*kind, text, resource);
-        assert_eq!(filter_matches(*kind, &once, resource), held, "{once}");
-        let denied = format!("not ({once})");
-        if let (Some(held), Some(denied)) = (held, filter_matches(*kind, &denied, resource)) {
-            assert_ne!(held, denied, "not ({once})");
+    assert_eq!(reformat_filter(&formatted).as_ref(), Some(&formatted), "a filter is its own text");
+    for (kind, resource) in sample_resources() {
+        let is_match = filter_matches(*kind, text, resource);
+        assert_eq!(filter_matches(*kind, &formatted, resource), is_match, "{formatted}");
+        let negated = format!("not ({formatted})");
+        if let (Some(is_match), Some(negated)) = (is_match, filter_matches(*kind, &negated, resource)) {
+            assert_ne!(is_match, negated, "not ({formatted})");
         }
     }
 }

@@ -2,7 +2,7 @@
 //! full.
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{Resource, names_attribute, patched, read_only, resource};
+use woad_scim::fuzz::{FuzzResourceType, is_attribute_path, apply_patch, read_only_attributes, parse_resource};
 
 use crate::Target;
 
@@ -31,56 +31,56 @@ fn seeds() -> Vec<Vec<u8>> {
     operations.into_iter().map(body).collect()
 }
 
-fn before(of: Resource) -> Map<String, Value> {
-    let value = match of {
-        Resource::User => json!({
+fn initial_resource(kind: FuzzResourceType) -> Map<String, Value> {
+    let value = match kind {
+        FuzzResourceType::User => json!({
             "userName": "ada", "active": true, "name": {"givenName": "Ada", "familyName": "Lovelace"},
             "emails": [{"value": "ada@example.org", "type": "work", "primary": true}, {"value": "a@x.org"}],
             "addresses": [{"country": "GB", "primary": true}],
             "urn:indigo-dc:scim:schemas:IndigoUser": {"affiliation": "x"},
         }),
-        Resource::Group => json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "type": "User"}]}),
+        FuzzResourceType::Group => json!({"displayName": "cms", "members": [{"value": "6ff87af9-4b38-4d1e-a1ea-2d6dd7d3bb0a", "type": "User"}]}),
     };
     value.as_object().cloned().unwrap_or_default()
 }
 
-fn schemas(of: Resource) -> Value {
-    match of {
-        Resource::User => json!(["urn:ietf:params:scim:schemas:core:2.0:User", "urn:indigo-dc:scim:schemas:IndigoUser"]),
-        Resource::Group => json!(["urn:ietf:params:scim:schemas:core:2.0:Group", "urn:indigo-dc:scim:schemas:IndigoGroup"]),
+fn schemas_for(kind: FuzzResourceType) -> Value {
+    match kind {
+        FuzzResourceType::User => json!(["urn:ietf:params:scim:schemas:core:2.0:User", "urn:indigo-dc:scim:schemas:IndigoUser"]),
+        FuzzResourceType::Group => json!(["urn:ietf:params:scim:schemas:core:2.0:Group", "urn:indigo-dc:scim:schemas:IndigoGroup"]),
     }
 }
 
 /// Applies arbitrary bytes as a PATCH to a user and to a group. Checks that the PATCH is either rejected, or yields a
 /// resource that could have been sent in full, and the same one when it is repeated.
 pub fn target(data: &[u8]) {
-    for of in [Resource::User, Resource::Group] {
-        let Ok(after) = patched(of, data, before(of)) else { continue };
-        assert_eq!(patched(of, data, before(of)).as_ref(), Ok(&after), "a PATCH says what it does");
-        for name in read_only(of) {
-            assert_eq!(after.get(name), before(of).get(name), "{name} is not for clients to write");
+    for kind in [FuzzResourceType::User, FuzzResourceType::Group] {
+        let Ok(after) = apply_patch(kind, data, initial_resource(kind)) else { continue };
+        assert_eq!(apply_patch(kind, data, initial_resource(kind)).as_ref(), Ok(&after), "a PATCH says what it does");
+        for name in read_only_attributes(kind) {
+            assert_eq!(after.get(name), initial_resource(kind).get(name), "{name} is not for clients to write");
         }
-        assert!(after.keys().all(|name| names_attribute(of, name)), "no attribute is made up");
-        let named = if of == Resource::User { "userName" } else { "displayName" };
-        if after.contains_key(named) {
-            let mut whole = after.clone();
-            whole.insert("schemas".into(), schemas(of));
-            let body = serde_json::to_vec(&whole).expect("JSON");
-            let taken = resource(of, &body);
-            assert_eq!(taken.as_ref().map(sorted), Ok(sorted(&after)), "what comes out could have been sent");
+        assert!(after.keys().all(|name| is_attribute_path(kind, name)), "no attribute is made up");
+        let name_attribute = if kind == FuzzResourceType::User { "userName" } else { "displayName" };
+        if after.contains_key(name_attribute) {
+            let mut full_resource = after.clone();
+            full_resource.insert("schemas".into(), schemas_for(kind));
+            let body = serde_json::to_vec(&full_resource).expect("JSON");
+            let parsed = parse_resource(kind, &body);
+            assert_eq!(parsed.as_ref().map(normalize_object), Ok(normalize_object(&after)), "what comes out could have been sent");
         }
     }
 }
 
 /// Converts an object to a form whose equality does not depend on the order of its members.
-fn sorted(fields: &Map<String, Value>) -> std::collections::BTreeMap<String, String> {
-    fields.iter().map(|(name, value)| (name.clone(), ordered(value))).collect()
+fn normalize_object(fields: &Map<String, Value>) -> std::collections::BTreeMap<String, String> {
+    fields.iter().map(|(name, value)| (name.clone(), normalize_value(value))).collect()
 }
 
-fn ordered(value: &Value) -> String {
+fn normalize_value(value: &Value) -> String {
     match value {
-        Value::Object(fields) => format!("{:?}", sorted(fields)),
-        Value::Array(values) => format!("{:?}", values.iter().map(ordered).collect::<Vec<_>>()),
+        Value::Object(fields) => format!("{:?}", normalize_object(fields)),
+        Value::Array(values) => format!("{:?}", values.iter().map(normalize_value).collect::<Vec<_>>()),
         other => other.to_string(),
     }
 }

@@ -1,7 +1,7 @@
 //! Fuzzes user and group resources as SCIM clients send them.
 
 use serde_json::{Map, Value, json};
-use woad_scim::fuzz::{Resource, read_only, resource};
+use woad_scim::fuzz::{FuzzResourceType, read_only_attributes, parse_resource};
 
 use crate::Target;
 
@@ -45,14 +45,14 @@ fn has_null(fields: &Map<String, Value>) -> bool {
 /// Checks that arbitrary bytes are either rejected, or parse to a resource in the normal form that later code relies
 /// on.
 pub fn target(data: &[u8]) {
-    for of in [Resource::User, Resource::Group] {
-        let Ok(taken) = resource(of, data) else { continue };
+    for kind in [FuzzResourceType::User, FuzzResourceType::Group] {
+        let Ok(parsed) = parse_resource(kind, data) else { continue };
         let text = data.strip_prefix(b"\xef\xbb\xbf").unwrap_or(data);
-        let plain: Value = serde_json::from_slice(text).expect("what is taken is JSON");
-        assert!(plain.is_object() && depth(&plain) <= 18);
-        assert!(!has_null(&taken), "null is as good as absent, and gone");
-        assert!(read_only(of).iter().all(|name| !taken.contains_key(*name)), "nothing read-only is taken");
-        assert!(taken.values().all(|value| value.as_array().is_none_or(|values| !values.is_empty())));
-        assert_eq!(resource(of, data), Ok(taken));
+        let raw: Value = serde_json::from_slice(text).expect("what is taken is JSON");
+        assert!(raw.is_object() && depth(&raw) <= 18);
+        assert!(!has_null(&parsed), "null is as good as absent, and gone");
+        assert!(read_only_attributes(kind).iter().all(|name| !parsed.contains_key(*name)), "nothing read-only is taken");
+        assert!(parsed.values().all(|value| value.as_array().is_none_or(|values| !values.is_empty())));
+        assert_eq!(parse_resource(kind, data), Ok(parsed));
     }
 }

@@ -1,7 +1,7 @@
 //! Fuzzes the bodies of SCIM `.search` requests, including their cursors.
 
 use serde_json::json;
-use woad_scim::fuzz::search;
+use woad_scim::fuzz::is_valid_search;
 
 use crate::Target;
 
@@ -29,5 +29,5 @@ fn seeds() -> Vec<Vec<u8>> {
 
 /// Checks that parsing arbitrary bytes twice gives the same result.
 pub fn target(data: &[u8]) {
-    assert_eq!(search(data), search(data));
+    assert_eq!(is_valid_search(data), is_valid_search(data));
 }

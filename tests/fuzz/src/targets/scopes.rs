@@ -1,6 +1,6 @@
 //! Fuzzes scope lists.
 
-use woad_identity::scope::{Held, MAX_SCOPE_LEN, MAX_SCOPES, ScopeList, canonical, offer};
+use woad_identity::scope::{HeldScopes, MAX_SCOPE_LEN, MAX_SCOPES, ScopeList, canonicalise, check_requested};
 
 use crate::Target;
 
@@ -8,7 +8,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "scopes",
     run: target,
-    seeds: || crate::texts(&["openid profile\nopenid", "storage.read:/ wlcg.groups\nstorage.read:/a/b wlcg.groups:/cms/x", "iam:admin.read scim:read offline_access\nscim:read", "a b c a"]),
+    seeds: || crate::text_seeds(&["openid profile\nopenid", "storage.read:/ wlcg.groups\nstorage.read:/a/b wlcg.groups:/cms/x", "iam:admin.read scim:read offline_access\nscim:read", "a b c a"]),
     words: &[" ", "\n", "storage.read:/", "storage.modify:/a", "wlcg.groups:/", "wlcg.groups", "/..", "%2e", ";", "openid", "iam:admin."],
     rounds: 10_000,
 };
@@ -16,20 +16,20 @@ pub const TARGET: Target = Target {
 /// The input is two lines: the held scopes and the requested scopes. Checks that only scopes that are held literally
 /// are granted, except for path and group scopes.
 pub fn target(data: &[u8]) {
-    let Some(text) = crate::text(data) else { return };
-    let (held, asked) = text.split_once('\n').unwrap_or((text, text));
+    let Some(text) = crate::as_utf8(data) else { return };
+    let (held, requested) = text.split_once('\n').unwrap_or((text, text));
     let Ok(held) = ScopeList::parse(held) else { return };
     assert!(held.len() <= MAX_SCOPES && held.iter().all(|scope| (1..=MAX_SCOPE_LEN).contains(&scope.as_str().len())));
     assert_eq!(ScopeList::parse(&held.to_string()).as_ref(), Ok(&held), "a list is its own text");
-    let Ok(asked) = ScopeList::parse(asked) else { return };
+    let Ok(requested) = ScopeList::parse(requested) else { return };
     for scope in &held {
-        if let Ok(once) = canonical(scope, &[]) {
-            assert_eq!(canonical(&once, &[]).as_ref(), Ok(&once), "normal once, normal for ever");
+        if let Ok(normalized) = canonicalise(scope, &[]) {
+            assert_eq!(canonicalise(&normalized, &[]).as_ref(), Ok(&normalized), "normal once, normal for ever");
         }
     }
-    for (scope, given) in offer(&held, Some(&asked), &[]) {
-        let known = held.has(scope.as_str()) || scope.as_str().contains(":/") || scope.as_str() == "wlcg.groups";
-        assert!(given.is_err() || known, "{scope} is not held");
-        assert_eq!(given.is_ok(), Held::new(&held, &[]).allow(&scope), "{scope}");
+    for (scope, granted) in check_requested(&held, Some(&requested), &[]) {
+        let is_grantable = held.has(scope.as_str()) || scope.as_str().contains(":/") || scope.as_str() == "wlcg.groups";
+        assert!(granted.is_err() || is_grantable, "{scope} is not held");
+        assert_eq!(granted.is_ok(), HeldScopes::new(&held, &[]).allows(&scope), "{scope}");
     }
 }

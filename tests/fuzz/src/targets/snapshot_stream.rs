@@ -6,17 +6,17 @@ use raft_store::proto::snapshot_chunk::Part;
 use raft_store::proto::{self, Pair, SnapshotChunk, SnapshotHeader, SnapshotRun, SnapshotTrailer};
 use raft_store_core::layout;
 
-use super::peer_message::{log_id, records};
+use super::peer_message::{log_id, sample_log_records};
 use crate::Target;
 
 /// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, words: &[], rounds: 400 };
 
 /// The maximum number of parts in one input.
-const MOST: usize = 32;
+const MAX_PARTS: usize = 32;
 
-fn header() -> SnapshotHeader {
-    let membership = records().into_iter().find_map(|record| match record.payload {
+fn sample_header() -> SnapshotHeader {
+    let membership = sample_log_records().into_iter().find_map(|record| match record.payload {
         Some(proto::log_record::Payload::Membership(membership)) => Some(membership),
         _ => None,
     });
@@ -30,8 +30,8 @@ fn header() -> SnapshotHeader {
     }
 }
 
-fn good() -> Vec<Part> {
-    let header = header();
+fn valid_parts() -> Vec<Part> {
+    let header = sample_header();
     let position = Pair { key: layout::meta_key("log_id"), value: log_id(7).encode_to_vec() };
     let stored = header.membership.as_ref().map(Message::encode_to_vec).unwrap_or_default();
     let membership = Pair { key: layout::meta_key("membership"), value: stored };
@@ -52,8 +52,8 @@ fn good() -> Vec<Part> {
     [Part::Header(header)].into_iter().chain(runs).chain([Part::Trailer(trailer)]).collect()
 }
 
-fn written(parts: Vec<Part>, mended: u8) -> Vec<u8> {
-    let mut out = vec![mended];
+fn encode_input(parts: Vec<Part>, fix_flag: u8) -> Vec<u8> {
+    let mut out = vec![fix_flag];
     for part in parts {
         out.extend_from_slice(&SnapshotChunk { part: Some(part) }.encode_length_delimited_to_vec());
     }
@@ -61,26 +61,26 @@ fn written(parts: Vec<Part>, mended: u8) -> Vec<u8> {
 }
 
 fn seeds() -> Vec<Vec<u8>> {
-    let mut swapped = good();
+    let mut swapped = valid_parts();
     swapped.swap(1, 2);
-    let mut twice = good();
+    let mut twice = valid_parts();
     twice.insert(2, twice[1].clone());
-    let mut without = good();
+    let mut without = valid_parts();
     without.remove(1);
-    let mut seeds: Vec<Vec<u8>> = [good(), swapped, twice, without].into_iter().map(|parts| written(parts, 1)).collect();
-    seeds.push(written(good(), 0));
+    let mut seeds: Vec<Vec<u8>> = [valid_parts(), swapped, twice, without].into_iter().map(|parts| encode_input(parts, 1)).collect();
+    seeds.push(encode_input(valid_parts(), 0));
     seeds
 }
 
 /// Returns whether a stream is complete, using a slow reference implementation.
-fn is_whole(parts: &[Part]) -> bool {
+fn is_complete(parts: &[Part]) -> bool {
     let [Part::Header(header), runs @ .., Part::Trailer(trailer)] = parts else { return false };
     let runs: Option<Vec<&SnapshotRun>> =
         runs.iter().map(|part| if let Part::Run(run) = part { Some(run) } else { None }).collect();
     let Some(runs) = runs else { return false };
     let keys: Vec<(u32, &[u8])> =
         runs.iter().flat_map(|run| run.pairs.iter().map(|pair| (run.family, pair.key.as_slice()))).collect();
-    let holds = |name: &str, value: Option<Vec<u8>>| {
+    let has_meta_value = |name: &str, value: Option<Vec<u8>>| {
         let key = layout::meta_key(name);
         value.is_none_or(|value| {
             runs.iter().any(|run| run.family == 1 && run.pairs.iter().any(|pair| pair.key == key && pair.value == value))
@@ -91,35 +91,35 @@ fn is_whole(parts: &[Part]) -> bool {
         && trailer.pairs == keys.len() as u64
         && trailer.runs == runs.len() as u64
         && header.last.is_some()
-        && holds("log_id", header.last.map(|last| last.encode_to_vec()))
+        && has_meta_value("log_id", header.last.map(|last| last.encode_to_vec()))
 }
 
 /// The input holds length-prefixed parts. If its first byte is odd, the checksums and the trailer are corrected, so
 /// that the code behind those checks is reached. An accepted snapshot must be a complete state in key order.
 pub fn target(data: &[u8]) {
-    let Some((mend, mut rest)) = data.split_first() else { return };
+    let Some((fix_flag, mut rest)) = data.split_first() else { return };
     let mut parts = Vec::new();
     while let Ok(SnapshotChunk { part: Some(part) }) = SnapshotChunk::decode_length_delimited(&mut rest) {
         parts.push(part);
-        if parts.len() == MOST {
+        if parts.len() == MAX_PARTS {
             break;
         }
     }
-    if mend % 2 == 1 {
-        put_right(&mut parts);
+    if fix_flag % 2 == 1 {
+        fix_checksums(&mut parts);
     }
     thread_local! {
-        static FOLDER: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
+        static TEMP_DIR: tempfile::TempDir = tempfile::tempdir().expect("a folder for files");
     }
     let chunks = parts.iter().cloned().map(|part| SnapshotChunk { part: Some(part) });
-    let taken = FOLDER.with(|folder| snapshot(folder.path(), chunks));
-    if taken.is_ok() {
+    let result = TEMP_DIR.with(|dir| snapshot(dir.path(), chunks));
+    if result.is_ok() {
         let end = parts.iter().position(|part| matches!(part, Part::Trailer(_))).map_or(0, |at| at + 1);
-        assert!(is_whole(&parts[..end]), "only a whole snapshot is taken in");
+        assert!(is_complete(&parts[..end]), "only a whole snapshot is taken in");
     }
 }
 
-fn put_right(parts: &mut [Part]) {
+fn fix_checksums(parts: &mut [Part]) {
     let (mut digest, mut pairs, mut runs) = (Vec::new(), 0, 0);
     for part in parts {
         match part {

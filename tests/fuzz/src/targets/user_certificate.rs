@@ -9,33 +9,33 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "user_certificate",
     run: target,
-    seeds: || vec![include_bytes!("../../fixtures/person.pem").to_vec(), include_bytes!("../../fixtures/node.der").to_vec(), person()],
+    seeds: || vec![include_bytes!("../../fixtures/person.pem").to_vec(), include_bytes!("../../fixtures/node.der").to_vec(), sample_certificate_der()],
     words: &["-----BEGIN CERTIFICATE-----\n", "-----END CERTIFICATE-----", "\n", "\u{6}\u{3}U\u{4}\u{3}"],
     rounds: 6000,
 };
 
-fn person() -> Vec<u8> {
+fn sample_certificate_der() -> Vec<u8> {
     let pem = include_str!("../../fixtures/person.pem");
     let body: String = pem.lines().filter(|line| !line.starts_with("--")).collect();
     base64::prelude::BASE64_STANDARD.decode(body).unwrap_or_default()
 }
 
-fn check(text: &str) {
+fn check_pem(text: &str) {
     let Ok(identity) = CertificateIdentity::from_pem(text) else { return };
     for name in [&identity.subject, &identity.issuer] {
         // A name that an administrator reads here and types elsewhere must identify the same user.
         assert_eq!(DistinguishedName::parse(name.as_str()).as_ref(), Ok(name), "a name read is the name typed");
     }
-    let again = CertificateIdentity::from_pem(&identity.pem);
-    assert_eq!(again.as_ref(), Ok(&identity));
+    let reparsed = CertificateIdentity::from_pem(&identity.pem);
+    assert_eq!(reparsed.as_ref(), Ok(&identity));
 }
 
 /// Parses the input as PEM if it is text, and also as the bytes of a certificate wrapped in PEM.
 pub fn target(data: &[u8]) {
-    if let Some(text) = crate::text(data) {
-        check(text);
+    if let Some(text) = crate::as_utf8(data) {
+        check_pem(text);
     }
     let body = base64::prelude::BASE64_STANDARD.encode(data);
     let lines: Vec<&str> = (0..body.len()).step_by(64).map(|at| &body[at..body.len().min(at + 64)]).collect();
-    check(&format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", lines.join("\n")));
+    check_pem(&format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", lines.join("\n")));
 }

@@ -1,6 +1,6 @@
 //! Fuzzes the requests that VOMS clients send after the handshake: HTTP, bare XML and SOAP.
 
-use woad_voms::{Incoming, Refusal, Request};
+use woad_voms::{RequestParser, RequestParseError, VomsRequest};
 
 use crate::Target;
 
@@ -8,7 +8,7 @@ use crate::Target;
 pub const TARGET: Target = Target {
     name: "voms_request",
     run: target,
-    seeds: || crate::texts(&[
+    seeds: || crate::text_seeds(&[
         "0GET /generate-ac?fqans=/lab/Role=pilot&lifetime=43200 HTTP/1.0\nUser-Agent: voms APIs 2.0\n\n",
         "GET /generate-ac?fqans=all&order=/lab/a:x,/lab&targets=se.lab.example, HTTP/1.1\r\nHost: a\r\n\r\n",
         "<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>B/lab/a:x</command><command>N</command><order>/lab</order><base64>1</base64><version>4</version><lifetime>1</lifetime></voms>",
@@ -18,31 +18,31 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-fn received(pieces: impl Iterator<Item = impl AsRef<[u8]>>) -> Result<Request, Refusal> {
-    let mut incoming = Incoming::new();
-    for piece in pieces {
-        if let Some(request) = incoming.push(piece.as_ref())? {
+fn parse_chunks(chunks: impl Iterator<Item = impl AsRef<[u8]>>) -> Result<VomsRequest, RequestParseError> {
+    let mut incoming = RequestParser::new();
+    for chunk in chunks {
+        if let Some(request) = incoming.push(chunk.as_ref())? {
             return Ok(request);
         }
     }
-    Err(incoming.cut())
+    Err(incoming.incomplete_error())
 }
 
 /// Checks that arbitrary bytes parse to the same request however they are split, and that every error has a response
 /// that clients can read.
 pub fn target(data: &[u8]) {
-    let whole = received(std::iter::once(data));
-    assert_eq!(received(data.chunks(7)), whole, "pieces make no difference");
-    match whole {
-        Ok(Request::Attributes(ask)) => {
-            let lists = [&ask.asked.fqans, &ask.asked.order, &ask.targets];
-            assert!(lists.iter().all(|list| list.len() <= woad_voms::limits::ITEMS), "{ask:?}");
+    let result = parse_chunks(std::iter::once(data));
+    assert_eq!(parse_chunks(data.chunks(7)), result, "pieces make no difference");
+    match result {
+        Ok(VomsRequest::Attributes(attribute_request)) => {
+            let lists = [&attribute_request.requested.fqans, &attribute_request.requested.order, &attribute_request.targets];
+            assert!(lists.iter().all(|list| list.len() <= woad_voms::limits::MAX_LIST_ITEMS), "{attribute_request:?}");
         }
-        Ok(Request::Members(_)) => {}
-        Err(refusal) => {
-            let reply = refusal.reply();
-            assert!(reply.starts_with(b"HTTP/1.1 ") || reply.starts_with(b"<?xml"), "{refusal:?}");
-            assert!(reply.is_ascii(), "{refusal:?}");
+        Ok(VomsRequest::Members(_)) => {}
+        Err(error) => {
+            let reply = error.to_response();
+            assert!(reply.starts_with(b"HTTP/1.1 ") || reply.starts_with(b"<?xml"), "{error:?}");
+            assert!(reply.is_ascii(), "{error:?}");
         }
     }
 }

@@ -3,96 +3,96 @@
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::sized;
+use woad_tests::quick_or_full;
 
-use super::{GROUP, PERSON, Program, Sends, World, patch};
+use super::{GROUP_SCHEMA, USER_SCHEMA, ApiClient, RequestBody, Fixture, patch_body};
 
 const CORE_GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
 const CORE_USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 const GROUPS: [&str; 3] = ["test.vo", "test.vo/data", "test.vo/production"];
 
 /// Looks a group up by name with the `find` API. Returns null if there is none.
-async fn found(importer: &Program, name: &str) -> Result<Value> {
+async fn find_group(importer: &ApiClient, name: &str) -> Result<Value> {
     let path = format!("/iam/group/find/byname?name={name}");
-    let found = importer.get("api/group/find/FindGroupController", &path).await?;
-    Ok(found["Resources"][0].clone())
+    let results = importer.get("api/group/find/FindGroupController", &path).await?;
+    Ok(results["Resources"][0].clone())
 }
 
 /// Finds a group or creates it under its parent, and returns its ID.
-async fn group(importer: &Program, name: &str) -> Result<String> {
-    if found(importer, name).await?.is_null() {
-        let (above, leaf) = name.rsplit_once('/').unwrap_or(("", name));
-        let mut body = json!({ "schemas": [CORE_GROUP, GROUP], "displayName": leaf });
-        if !above.is_empty() {
-            let parent = found(importer, above).await?;
-            let (id, at) = (&parent["id"], &parent["meta"]["location"]);
-            body[GROUP] = json!({ "parentGroup": { "value": id, "display": above, "$ref": at } });
+async fn find_or_create_group(importer: &ApiClient, name: &str) -> Result<String> {
+    if find_group(importer, name).await?.is_null() {
+        let (parent_name, leaf) = name.rsplit_once('/').unwrap_or(("", name));
+        let mut body = json!({ "schemas": [CORE_GROUP, GROUP_SCHEMA], "displayName": leaf });
+        if !parent_name.is_empty() {
+            let parent = find_group(importer, parent_name).await?;
+            let (id, location) = (&parent["id"], &parent["meta"]["location"]);
+            body[GROUP_SCHEMA] = json!({ "parentGroup": { "value": id, "display": parent_name, "$ref": location } });
         }
         importer
-            .call(("api/scim/controller/ScimGroupController", 201), "POST", "/scim/Groups", Sends::Scim(body))
+            .call(("api/scim/controller/ScimGroupController", 201), "POST", "/scim/Groups", RequestBody::Scim(body))
             .await?;
     }
     // The importer looks the group up again immediately and cannot continue without it.
-    let made = found(importer, name).await?;
-    ensure!(made["displayName"] == name, "{name}: {made}");
-    Ok(made["id"].as_str().context("no id")?.to_owned())
+    let created = find_group(importer, name).await?;
+    ensure!(created["displayName"] == name, "{name}: {created}");
+    Ok(created["id"].as_str().context("no id")?.to_owned())
 }
 
-async fn person(importer: &Program, number: usize) -> Result<Value> {
+async fn find_or_create_user(importer: &ApiClient, number: usize) -> Result<Value> {
     let find = "api/account/find/FindAccountController";
     let by_label = format!("/iam/account/find/bylabel?name=voms.test.vo.id&value={number}");
-    let known = importer.get(find, &by_label).await?;
-    if known["totalResults"] == 1 {
-        return Ok(known["Resources"][0].clone());
+    let results = importer.get(find, &by_label).await?;
+    if results["totalResults"] == 1 {
+        return Ok(results["Resources"][0].clone());
     }
-    let address = format!("user.{number}@example.org");
-    let known = importer.get(find, &format!("/iam/account/find/byemail?email={address}")).await?;
-    ensure!(known["totalResults"] == 0, "{known}");
+    let email = format!("user.{number}@example.org");
+    let results = importer.get(find, &format!("/iam/account/find/byemail?email={email}")).await?;
+    ensure!(results["totalResults"] == 0, "{results}");
     let body = json!({
-        "schemas": [CORE_USER, PERSON],
+        "schemas": [CORE_USER, USER_SCHEMA],
         "userName": format!("user.{number}"),
         "active": true,
         "name": { "familyName": format!("Number {number}"), "givenName": "User" },
-        "emails": [{ "value": address, "type": "work", "primary": true }],
+        "emails": [{ "value": email, "type": "work", "primary": true }],
     });
-    importer.call(("api/scim/controller/ScimUserController", 201), "POST", "/scim/Users", Sends::Scim(body)).await
+    importer.call(("api/scim/controller/ScimUserController", 201), "POST", "/scim/Users", RequestBody::Scim(body)).await
 }
 
-async fn import(importer: &Program, number: usize, groups: &[String], again: bool) -> Result<()> {
-    let person = person(importer, number).await?;
-    let (id, name) = (person["id"].as_str().context("no id")?, &person["displayName"]);
+async fn import_user(importer: &ApiClient, number: usize, groups: &[String], is_rerun: bool) -> Result<()> {
+    let resource = find_or_create_user(importer, number).await?;
+    let (id, name) = (resource["id"].as_str().context("no id")?, &resource["displayName"]);
     let labels = format!("/iam/account/{id}/labels");
-    let there = importer.get("api/account/labels/AccountLabelsController", &labels).await?;
-    let labelled = there.as_array().context("no list")?.iter().any(|label| label["name"] == "voms.test.vo.id");
-    ensure!(labelled == again, "{there}");
+    let existing = importer.get("api/account/labels/AccountLabelsController", &labels).await?;
+    let labelled = existing.as_array().context("no list")?.iter().any(|label| label["name"] == "voms.test.vo.id");
+    ensure!(labelled == is_rerun, "{existing}");
     for label in [
         json!({ "name": "voms.test.vo.id", "value": number }),
         json!({ "prefix": "hr.cern", "name": "skip-email-synch" }),
         json!({ "prefix": "hr.cern", "name": "cern_person_id", "value": 1_000_000 + number }),
     ] {
-        importer.call(("api/account/labels/AccountLabelsController", 200), "PUT", &labels, Sends::Json(label)).await?;
+        importer.call(("api/account/labels/AccountLabelsController", 200), "PUT", &labels, RequestBody::Json(label)).await?;
     }
     let user = format!("/scim/Users/{id}");
     let users = "api/scim/controller/ScimUserController";
     importer
-        .call((users, 204), "PATCH", &user, patch(&json!({ "op": "replace", "value": { "active": true } })))
+        .call((users, 204), "PATCH", &user, patch_body(&json!({ "op": "replace", "value": { "active": true } })))
         .await?;
     // VOMS-Admin stores the time without a time zone.
-    let end = Sends::Json(json!({ "endTime": "2099-01-31T12:00:00" }));
+    let end = RequestBody::Json(json!({ "endTime": "2099-01-31T12:00:00" }));
     let lifecycle = "api/account/lifecycle/AccountLifecycleController";
     importer.call((lifecycle, 200), "PUT", &format!("/iam/account/{id}/endTime"), end).await?;
-    let signature = Sends::Json(json!({ "signatureTime": "2024-01-31T12:00:00" }));
+    let signature = RequestBody::Json(json!({ "signatureTime": "2024-01-31T12:00:00" }));
     let signatures = "api/aup/AupSignatureController";
     importer.call((signatures, 201), "PATCH", &format!("/iam/aup/signature/{id}"), signature).await?;
     for group in groups {
-        let add = patch(&json!({ "op": "add", "path": "members", "value": json!([{ "display": name, "value": id }]) }));
+        let add = patch_body(&json!({ "op": "add", "path": "members", "value": json!([{ "display": name, "value": id }]) }));
         let path = format!("/scim/Groups/{group}");
         importer.call(("api/scim/controller/ScimGroupController", 204), "PATCH", &path, add).await?;
     }
     let attribute = json!({ "name": "nickname", "value": format!("u{number}"), "description": null, "unique": true });
     let path = format!("/iam/account/{id}/attributes");
     let attributes = "api/account/attributes/AccountAttributesController";
-    importer.call((attributes, 200), "PUT", &path, Sends::Json(attribute)).await?;
+    importer.call((attributes, 200), "PUT", &path, RequestBody::Json(attribute)).await?;
 
     let certificate = json!({
         "label": format!("cert-{number}"),
@@ -102,70 +102,70 @@ async fn import(importer: &Program, number: usize, groups: &[String], again: boo
     let issuer = "https://auth.cern.ch/auth/realms/cern";
     let account = json!({ "issuer": issuer, "subject": format!("u{number}") });
     for (path, value) in [
-        ("certificates", json!({ PERSON: { "certificates": [certificate] } })),
-        ("oidcIds", json!({ PERSON: { "oidcIds": [account] } })),
+        ("certificates", json!({ USER_SCHEMA: { "certificates": [certificate] } })),
+        ("oidcIds", json!({ USER_SCHEMA: { "oidcIds": [account] } })),
     ] {
-        let answer =
-            importer.send("PATCH", &user, patch(&json!({ "op": "add", "path": path, "value": value }))).await?;
+        let response =
+            importer.send("PATCH", &user, patch_body(&json!({ "op": "add", "path": path, "value": value }))).await?;
         // An identity that is already linked causes a conflict, which the importer only logs.
-        let right = answer.status == 204 || (again && answer.status == 409);
-        ensure!(right, "{path}: {} {}", answer.status, answer.body);
+        let is_expected = response.status == 204 || (is_rerun && response.status == 409);
+        ensure!(is_expected, "{path}: {} {}", response.status, response.body);
     }
     Ok(())
 }
 
 /// Fetches the page of the user list that holds only the user at this position.
-async fn shown(importer: &Program, number: usize) -> Result<Value> {
+async fn fetch_user_page(importer: &ApiClient, number: usize) -> Result<Value> {
     let path = format!("/scim/Users?count=1&startIndex={}", number + 1);
     importer.get("api/scim/controller/ScimUserController", &path).await
 }
 
 /// Returns the number of the newest event with this name in the audit chain.
-async fn newest(importer: &Program, event: &str) -> Result<Value> {
+async fn latest_event_number(importer: &ApiClient, event: &str) -> Result<Value> {
     let path = format!("/iam/audit/events?event={event}&count=1");
     Ok(importer.get("no class: INDIGO IAM has none", &path).await?["events"][0]["number"].clone())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_voms_importer_runs_twice() -> Result<()> {
-    let world = World::new().await?;
-    let importer = world.program("importer").await?;
-    let rules = json!({ "url": "https://example.org/aup", "signatureValidityInDays": 0 });
-    importer.call(("api/aup/AupController", 201), "POST", "/iam/aup", Sends::Json(rules)).await?;
-    let people = sized(6, 1_000);
+async fn voms_importer_can_run_twice() -> Result<()> {
+    let fixture = Fixture::new().await?;
+    let importer = fixture.create_api_client("importer").await?;
+    let aup = json!({ "url": "https://example.org/aup", "signatureValidityInDays": 0 });
+    importer.call(("api/aup/AupController", 201), "POST", "/iam/aup", RequestBody::Json(aup)).await?;
+    let user_count = quick_or_full(6, 1_000);
     let (mut before, mut joined) = (Vec::new(), Value::Null);
-    for again in [false, true] {
+    for is_rerun in [false, true] {
         let mut groups = Vec::new();
         for name in GROUPS {
-            let id = group(&importer, name).await?;
+            let id = find_or_create_group(&importer, name).await?;
             if name.ends_with("production") {
                 for label in ["voms.role", "wlcg.optional-group"] {
-                    let (path, label) = (format!("/iam/group/{id}/labels"), Sends::Json(json!({ "name": label })));
+                    let (path, label) = (format!("/iam/group/{id}/labels"), RequestBody::Json(json!({ "name": label })));
                     importer.call(("api/group/GroupLabelsController", 200), "PUT", &path, label).await?;
                 }
             }
             groups.push(id);
         }
-        for number in 0..people {
-            import(&importer, number, &groups, again).await?;
+        for number in 0..user_count {
+            import_user(&importer, number, &groups, is_rerun).await?;
         }
-        let all = shown(&importer, 0).await?;
-        ensure!(all["totalResults"] == people, "{all}");
+        let all = fetch_user_page(&importer, 0).await?;
+        ensure!(all["totalResults"] == user_count, "{all}");
         let mut now = Vec::new();
-        for number in 0..people {
-            now.push(shown(&importer, number).await?["Resources"][0].clone());
+        for number in 0..user_count {
+            now.push(fetch_user_page(&importer, number).await?["Resources"][0].clone());
         }
-        let last = newest(&importer, "group.add_member").await?;
-        if again {
+        let last = latest_event_number(&importer, "group.add_member").await?;
+        if is_rerun {
             ensure!(before == now, "the second run changed {before:?} to {now:?}");
             ensure!(last == joined && last.is_u64(), "somebody joined again: event {last}, not {joined}");
         }
         (before, joined) = (now, last);
     }
-    let one = &before[0];
-    ensure!(one["groups"].as_array().map(Vec::len) == Some(GROUPS.len()), "{one}");
-    ensure!(one[PERSON]["endTime"] == "2099-01-31T12:00:00.000Z", "{one}");
-    ensure!(one[PERSON]["aupSignatureTime"] == "2024-01-31T12:00:00.000Z", "{one}");
-    ensure!(one[PERSON]["certificates"][0]["subjectDn"].is_string() && one[PERSON]["oidcIds"][0].is_object(), "{one}");
-    world.cluster.finish().await
+    let first_user = &before[0];
+    ensure!(first_user["groups"].as_array().map(Vec::len) == Some(GROUPS.len()), "{first_user}");
+    ensure!(first_user[USER_SCHEMA]["endTime"] == "2099-01-31T12:00:00.000Z", "{first_user}");
+    ensure!(first_user[USER_SCHEMA]["aupSignatureTime"] == "2024-01-31T12:00:00.000Z", "{first_user}");
+    ensure!(first_user[USER_SCHEMA]["certificates"][0]["subjectDn"].is_string() && first_user[USER_SCHEMA]["oidcIds"][0].is_object(), "{first_user}");
+    fixture.cluster.finish().await
 }

@@ -1,29 +1,29 @@
 //! Replays the requests of programs that were written for INDIGO IAM. The expectations come from INDIGO IAM's source:
 //! each one names the Java class that defines it, relative to `it/infn/mw/iam`.
 
-mod at_once;
+mod concurrent_creates;
 mod dashboard;
-mod importer;
-mod somebody;
+mod voms_importer;
+mod dashboard_user;
 
 use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
-use woad_tests::{Answer, Cluster, Endpoint, Realm};
+use woad_tests::{HttpResponse, Cluster, HttpsEndpoint, Realm};
 
 const SCOPES: &str = "scim:read scim:write iam:admin.read iam:admin.write";
-const PERSON: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
-const GROUP: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
+const USER_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
+const GROUP_SCHEMA: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
 
-struct World {
+struct Fixture {
     cluster: Cluster,
     realm: Realm,
     leader: usize,
 }
 
-enum Sends {
-    Nothing,
+enum RequestBody {
+    Empty,
     Json(Value),
     Scim(Value),
     /// URL-encoded form fields.
@@ -33,47 +33,47 @@ enum Sends {
 }
 
 /// An API client with an access token, connected to one node.
-struct Program {
-    at: Endpoint,
+struct ApiClient {
+    endpoint: HttpsEndpoint,
     token: String,
 }
 
-impl World {
+impl Fixture {
     async fn new() -> Result<Self> {
-        let cluster = Cluster::three().await?;
-        let leader = cluster.leader(&[0, 1, 2]).await?;
-        let realm = cluster.realm(leader, json!({ "scim_include": "authorities" })).await?;
+        let cluster = Cluster::start_three_nodes().await?;
+        let leader = cluster.wait_for_leader(&[0, 1, 2]).await?;
+        let realm = cluster.create_realm(leader, json!({ "scim_include": "authorities" })).await?;
         Ok(Self { cluster, realm, leader })
     }
 
-    fn follower(&self) -> Result<&Endpoint> {
+    fn follower(&self) -> Result<&HttpsEndpoint> {
         Ok(&self.cluster.node((self.leader + 1) % 3)?.https)
     }
 
     /// Registers a new OAuth client and returns an API client for it, connected to a follower.
-    async fn program(&self, id: &str) -> Result<Program> {
+    async fn create_api_client(&self, id: &str) -> Result<ApiClient> {
         let body = json!({ "client_id": id, "client": {
             "client_name": id, "grant_types": ["client_credentials"], "scope": SCOPES,
         }});
-        let client = self.realm.client_of(&self.cluster.node(self.leader)?.admin, &body).await?;
-        self.cluster.secret(&client.secret);
-        let at = self.follower()?.clone();
-        let answer = at.ask_token(&client, SCOPES).await?.expect(200)?.json()?;
-        let token = answer["access_token"].as_str().context("no token")?.to_owned();
-        self.cluster.secret(&token);
-        Ok(Program { at, token })
+        let client = self.realm.create_client_from(&self.cluster.node(self.leader)?.admin, &body).await?;
+        self.cluster.register_secret(&client.secret);
+        let endpoint = self.follower()?.clone();
+        let response = endpoint.request_token(&client, SCOPES).await?.expect_status(200)?.json()?;
+        let token = response["access_token"].as_str().context("no token")?.to_owned();
+        self.cluster.register_secret(&token);
+        Ok(ApiClient { endpoint, token })
     }
 }
 
-impl Program {
-    async fn send(&self, method: &str, path: &str, body: Sends) -> Result<Answer> {
-        let request = self.at.request(Method::from_bytes(method.as_bytes())?, path).bearer_auth(&self.token);
+impl ApiClient {
+    async fn send(&self, method: &str, path: &str, body: RequestBody) -> Result<HttpResponse> {
+        let request = self.endpoint.request(Method::from_bytes(method.as_bytes())?, path).bearer_auth(&self.token);
         let request = match body {
-            Sends::Nothing => request,
-            Sends::Json(body) => request.header(CONTENT_TYPE, "application/json;charset=utf-8").body(body.to_string()),
-            Sends::Scim(body) => request.header(CONTENT_TYPE, "application/scim+json").body(body.to_string()),
-            Sends::Form(body) => request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body),
-            Sends::Multipart(fields) => {
+            RequestBody::Empty => request,
+            RequestBody::Json(body) => request.header(CONTENT_TYPE, "application/json;charset=utf-8").body(body.to_string()),
+            RequestBody::Scim(body) => request.header(CONTENT_TYPE, "application/scim+json").body(body.to_string()),
+            RequestBody::Form(body) => request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(body),
+            RequestBody::Multipart(fields) => {
                 let part = |(name, value): &(&str, &str)| {
                     format!("--part\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n")
                 };
@@ -81,24 +81,24 @@ impl Program {
                 request.header(CONTENT_TYPE, "multipart/form-data; boundary=part").body(body)
             }
         };
-        self.at.send(request).await
+        self.endpoint.send(request).await
     }
 
     /// Sends a request and asserts the status that the INDIGO IAM class `class` specifies. Returns the response body,
     /// or null if it is empty.
-    async fn call(&self, (class, status): (&str, u16), method: &str, path: &str, body: Sends) -> Result<Value> {
-        let answer = self.send(method, path, body).await?;
-        let told = || format!("{method} {path}: {} {}; {class} says {status}", answer.status, answer.body);
-        ensure!(answer.status == status, told());
-        if answer.body.is_empty() { Ok(Value::Null) } else { answer.json().with_context(told) }
+    async fn call(&self, (class, status): (&str, u16), method: &str, path: &str, body: RequestBody) -> Result<Value> {
+        let response = self.send(method, path, body).await?;
+        let describe = || format!("{method} {path}: {} {}; {class} says {status}", response.status, response.body);
+        ensure!(response.status == status, describe());
+        if response.body.is_empty() { Ok(Value::Null) } else { response.json().with_context(describe) }
     }
 
     async fn get(&self, class: &str, path: &str) -> Result<Value> {
-        self.call((class, 200), "GET", path, Sends::Nothing).await
+        self.call((class, 200), "GET", path, RequestBody::Empty).await
     }
 }
 
-fn patch(operation: &Value) -> Sends {
+fn patch_body(operation: &Value) -> RequestBody {
     let schema = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
-    Sends::Scim(json!({ "schemas": [schema], "operations": [operation] }))
+    RequestBody::Scim(json!({ "schemas": [schema], "operations": [operation] }))
 }

@@ -3,38 +3,38 @@
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Application, Person};
+use woad_tests::{TestApplication, TestUser};
 
-use super::dashboard::{EVERYBODYS, ME, USERS, signed_in};
-use super::{PERSON, Program, Sends, World, patch};
+use super::dashboard::{DASHBOARD_SCOPES, ME, USERS, sign_in_to_dashboard};
+use super::{USER_SCHEMA, ApiClient, RequestBody, Fixture, patch_body};
 
-const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl mira@laptop";
+const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl mira@laptop";
 const REGISTRATION: &str = "api/client/registration/ClientRegistrationApiController";
 
-pub(super) async fn uses_it(world: &World, client: &Application) -> Result<()> {
-    let person = Person::create(&world.cluster.node(world.leader)?.admin, &world.realm, "mira").await?;
-    let (dashboard, mut browser) = signed_in(world, client, &person).await?;
-    looks_around(&dashboard, &person).await?;
-    edits_profile(&dashboard, &person).await?;
-    manages_clients(&dashboard).await?;
-    let approvals = "api/account/approved/ApprovedSiteController";
-    dashboard.call((approvals, 200), "DELETE", "/api/approved/dashboard", Sends::Nothing).await?;
-    ensure!(dashboard.send("GET", "/scim/Me", Sends::Nothing).await?.status == 401, "the approval was taken back");
+pub(super) async fn run_scenario(fixture: &Fixture, client: &TestApplication) -> Result<()> {
+    let user = TestUser::create(&fixture.cluster.node(fixture.leader)?.admin, &fixture.realm, "mira").await?;
+    let (dashboard, mut browser) = sign_in_to_dashboard(fixture, client, &user).await?;
+    browse_pages(&dashboard, &user).await?;
+    edit_profile(&dashboard, &user).await?;
+    manage_clients(&dashboard).await?;
+    let consents = "api/account/approved/ApprovedSiteController";
+    dashboard.call((consents, 200), "DELETE", "/api/approved/dashboard", RequestBody::Empty).await?;
+    ensure!(dashboard.send("GET", "/scim/Me", RequestBody::Empty).await?.status == 401, "the approval was taken back");
 
     // To sign out, the dashboard removes INDIGO IAM's cookies and requests a new sign-in.
-    let authorize = client.authorize(EVERYBODYS, &[]);
-    ensure!(!browser.open(&authorize).await?.asks_for("password"), "not signed in any more");
+    let authorize = client.authorization_url(DASHBOARD_SCOPES, &[]);
+    ensure!(!browser.open(&authorize).await?.has_input("password"), "not signed in any more");
     browser.set_cookie("JSESSIONID", "");
     browser.set_cookie("SESSION", "");
     let page = browser.open(&authorize).await?;
-    ensure!(page.asks_for("password"), "still signed in: {page:?}");
-    let page = browser.log_in(page, &person.user_name, &person.password).await?;
-    client.code_in(&browser.approve(page).await?).map(drop)
+    ensure!(page.has_input("password"), "still signed in: {page:?}");
+    let page = browser.log_in(page, &user.user_name, &user.password).await?;
+    client.extract_code(&browser.approve_consent(page).await?).map(drop)
 }
 
 /// Sends the requests of the page layout, the start page with all its tabs, "My groups" and "My clients".
-async fn looks_around(dashboard: &Program, person: &Person) -> Result<()> {
-    let (account, name) = (format!("/iam/account/{}", person.id), &person.user_name);
+async fn browse_pages(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
+    let (account, name) = (format!("/iam/account/{}", user.id), &user.user_name);
     for (class, path) in [
         (ME, "/scim/Me".to_owned()),
         ("Spring Boot", "/actuator/info".to_owned()),
@@ -51,15 +51,15 @@ async fn looks_around(dashboard: &Program, person: &Person) -> Result<()> {
     ] {
         dashboard.get(class, &path).await?;
     }
-    let answer = dashboard.send("GET", "/iam/multi-factor-settings/", Sends::Nothing).await?;
-    ensure!(answer.json()?["authenticatorAppActive"] == false, "{} {}", answer.status, answer.body);
+    let response = dashboard.send("GET", "/iam/multi-factor-settings/", RequestBody::Empty).await?;
+    ensure!(response.json()?["authenticatorAppActive"] == false, "{} {}", response.status, response.body);
     // The dashboard reads this body and interprets it as "no usage policy".
-    let answer = dashboard.send("GET", "/iam/aup", Sends::Nothing).await?;
-    ensure!(answer.status == 404 && answer.json().is_ok(), "{} {}", answer.status, answer.body);
+    let response = dashboard.send("GET", "/iam/aup", RequestBody::Empty).await?;
+    ensure!(response.status == 404 && response.json().is_ok(), "{} {}", response.status, response.body);
     Ok(())
 }
 
-async fn edits_profile(dashboard: &Program, person: &Person) -> Result<()> {
+async fn edit_profile(dashboard: &ApiClient, user: &TestUser) -> Result<()> {
     let me = dashboard.get(ME, "/scim/Me").await?;
     let profile = json!([
         { "op": "replace", "value": {
@@ -68,31 +68,31 @@ async fn edits_profile(dashboard: &Program, person: &Person) -> Result<()> {
         { "op": "replace", "value": { "emails": [{ "type": "work", "value": me["emails"][0]["value"], "primary": true }] }},
     ]);
     let schema = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
-    let whole = Sends::Scim(json!({ "schemas": [schema], "operations": profile }));
-    dashboard.call((ME, 204), "PATCH", "/scim/Me", whole).await?;
-    let key = json!({ "display": "laptop", "value": KEY });
-    let (path, value) = (format!("/scim/Users/{}", person.id), json!({ PERSON: { "sshKeys": [key] } }));
-    dashboard.call((USERS, 204), "PATCH", &path, patch(&json!({ "op": "add", "value": value }))).await?;
+    let body = RequestBody::Scim(json!({ "schemas": [schema], "operations": profile }));
+    dashboard.call((ME, 204), "PATCH", "/scim/Me", body).await?;
+    let key = json!({ "display": "laptop", "value": SSH_KEY });
+    let (path, value) = (format!("/scim/Users/{}", user.id), json!({ USER_SCHEMA: { "sshKeys": [key] } }));
+    dashboard.call((USERS, 204), "PATCH", &path, patch_body(&json!({ "op": "add", "value": value }))).await?;
     let me = dashboard.get(ME, "/scim/Me").await?;
-    let keys = me[PERSON]["sshKeys"].as_array().with_context(|| format!("no key: {me}"))?;
+    let keys = me[USER_SCHEMA]["sshKeys"].as_array().with_context(|| format!("no key: {me}"))?;
     ensure!(me["name"]["formatted"] == "Mira Nowak" && keys.len() == 1 && keys[0]["display"] == "laptop", "{me}");
-    let shown: Value = keys[0].clone();
-    let removed = json!({ "op": "remove", "value": { PERSON: { "sshKeys": [shown] } } });
-    dashboard.call((USERS, 204), "PATCH", &path, patch(&removed)).await.map(drop)
+    let stored_key: Value = keys[0].clone();
+    let removed = json!({ "op": "remove", "value": { USER_SCHEMA: { "sshKeys": [stored_key] } } });
+    dashboard.call((USERS, 204), "PATCH", &path, patch_body(&removed)).await.map(drop)
 }
 
-async fn manages_clients(dashboard: &Program) -> Result<()> {
+async fn manage_clients(dashboard: &ApiClient) -> Result<()> {
     let new = json!({
         "client_name": "Notebook", "client_description": "", "redirect_uris": ["https://notebook.test/callback"],
         "contacts": ["mira@example.org"], "scope": "openid profile", "grant_types": ["authorization_code"],
         "token_endpoint_auth_method": "client_secret_basic",
     });
     let path = "/iam/api/client-registration";
-    let made = dashboard.call((REGISTRATION, 201), "POST", path, Sends::Json(new)).await?;
-    let one = format!("{path}/{}", made["client_id"].as_str().context("no id")?);
-    let mut read = dashboard.get(REGISTRATION, &one).await?;
+    let created = dashboard.call((REGISTRATION, 201), "POST", path, RequestBody::Json(new)).await?;
+    let client_path = format!("{path}/{}", created["client_id"].as_str().context("no id")?);
+    let mut read = dashboard.get(REGISTRATION, &client_path).await?;
     read["client_description"] = "For the course".into();
-    let saved = dashboard.call((REGISTRATION, 200), "PUT", &one, Sends::Json(read)).await?;
+    let saved = dashboard.call((REGISTRATION, 200), "PUT", &client_path, RequestBody::Json(read)).await?;
     ensure!(saved["client_description"] == "For the course", "{saved}");
-    dashboard.call((REGISTRATION, 204), "DELETE", &one, Sends::Nothing).await.map(drop)
+    dashboard.call((REGISTRATION, 204), "DELETE", &client_path, RequestBody::Empty).await.map(drop)
 }

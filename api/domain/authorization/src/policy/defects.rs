@@ -3,28 +3,28 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, Read, Stored, View};
-use woad_identity::app_role::Catalogues;
+use raft_store_core::{AbortError, Read, StoredRecord, View};
+use woad_identity::app_role::CatalogueCache;
 use woad_identity::client::Clients;
-use woad_identity::policy_set::{POLICIES, entity_literals, exact_group};
+use woad_identity::policy_set::{POLICY_EXTENSION, entity_literals, find_exact_group};
 use woad_identity::{Caller, RealmId, domain};
 
-use super::files::Files;
+use super::files::PolicySetFiles;
 use super::named_users::{UserMatch, find_user};
 use crate::find;
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// The entity types whose literals must exist.
 pub(super) const REALM_TYPES: &[&str] = &["Group", "Role", "User"];
 
 /// A defect in a policy file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Defect {
+pub(super) struct PolicyDefect {
     pub(super) file: String,
     message: String,
 }
 
-impl Defect {
+impl PolicyDefect {
     pub(super) fn unavailable(file: &str, policy: &str, data: &str) -> Self {
         let message = format!(
             "the policy {policy} reads {data}, which Woad cannot supply: pass the value as a property of the resource"
@@ -33,41 +33,41 @@ impl Defect {
     }
 }
 
-impl From<Defect> for Refused {
-    fn from(Defect { file, message }: Defect) -> Self {
-        Self::Policies(file, message)
+impl From<PolicyDefect> for AuthorizationError {
+    fn from(PolicyDefect { file, message }: PolicyDefect) -> Self {
+        Self::InvalidPolicyFile(file, message)
     }
 }
 
 /// Returns the ID that a policy must use for the entity that `id` appears to mean.
-fn canonical_id(read: &impl Read, client: &Stored<Clients>, kind: &str, id: &str) -> Result<Option<String>, Abort> {
+fn canonical_id(read: &impl Read, client: &StoredRecord<Clients>, kind: &str, id: &str) -> Result<Option<String>, AbortError> {
     let (view, (realm, application)) = (read.unguarded(), &client.key);
     match kind {
-        "Group" if exact_group(view, realm, id)?.is_some() => Ok(Some(id.to_owned())),
+        "Group" if find_exact_group(view, realm, id)?.is_some() => Ok(Some(id.to_owned())),
         "Group" => domain::references::resolve_group(view, realm, id)?
             .map_or(Ok(None), |group| domain::group::full_name(view, realm, group)),
         "Role" => {
             let name = id.strip_prefix(&format!("{application}/")).unwrap_or(id);
-            Ok(Catalogues::new(read, realm).of(application.as_str())?.roles.contains_key(name).then(|| name.to_owned()))
+            Ok(CatalogueCache::new(read, realm).get(application.as_str())?.roles.contains_key(name).then(|| name.to_owned()))
         }
         _ => match find_user(view, client, id)? {
-            UserMatch::Found(user) => Ok(Some(domain::client::subject(view, client, user.key.1)?.to_string())),
+            UserMatch::Found(user) => Ok(Some(domain::client::pairwise_subject(view, client, user.key.1)?.to_string())),
             UserMatch::Unknown | UserMatch::Ambiguous => Ok(None),
         },
     }
 }
 
 /// Finds the literals of these types in a file that match nothing in the realm. Reports at most 20.
-pub(super) fn unknown_entities(
+pub(super) fn find_unknown_entities(
     read: &impl Read,
-    client: &Stored<Clients>,
+    client: &StoredRecord<Clients>,
     (file, text): (&String, &String),
     kinds: &[&str],
-) -> Result<Vec<Defect>, Abort> {
+) -> Result<Vec<PolicyDefect>, AbortError> {
     const MAX_REPORTED: usize = 20;
     let (mut checked, mut defects) = (BTreeSet::new(), Vec::new());
     for literal in
-        entity_literals(file, text).into_iter().filter(|one| file.ends_with(POLICIES) && kinds.contains(&one.kind))
+        entity_literals(file, text).into_iter().filter(|one| file.ends_with(POLICY_EXTENSION) && kinds.contains(&one.kind))
     {
         let (kind, id) = (literal.kind, literal.id);
         if defects.len() == MAX_REPORTED || !checked.insert((kind, id.clone())) {
@@ -80,38 +80,38 @@ pub(super) fn unknown_entities(
             None => "create it first, or remove it from the policy".to_owned(),
         };
         let line = text.bytes().take(literal.span.start).filter(|byte| *byte == b'\n').count() + 1;
-        let message = format!("line {line}: {kind}::{:?} does not exist: {remedy}", find::quoted(&id));
-        defects.push(Defect { file: file.clone(), message });
+        let message = format!("line {line}: {kind}::{:?} does not exist: {remedy}", find::truncate_for_error(&id));
+        defects.push(PolicyDefect { file: file.clone(), message });
     }
     Ok(defects)
 }
 
 /// Returns whether the policies must be compiled to find what they read. Most large policy sets have no conditions.
 fn has_conditions(files: &BTreeMap<String, String>) -> bool {
-    files.iter().any(|(name, text)| name.ends_with(POLICIES) && text.contains('{'))
+    files.iter().any(|(name, text)| name.ends_with(POLICY_EXTENSION) && text.contains('{'))
 }
 
-fn describe(view: &View<'_>, client: &Stored<Clients>, kinds: &[&str]) -> Result<Vec<String>, Abort> {
-    let files = Files::current(view, &client.key.0, &client.key.1)?;
+fn describe_defects(view: &View<'_>, client: &StoredRecord<Clients>, kinds: &[&str]) -> Result<Vec<String>, AbortError> {
+    let files = PolicySetFiles::load_active(view, &client.key.0, &client.key.1)?;
     let mut defects = match has_conditions(&files.files).then(|| files.compile()) {
         Some(Err(error)) => return Ok(vec![error.to_string()]),
         Some(Ok(engine)) => engine.defects,
         None => Vec::new(),
     };
     for file in &files.files {
-        defects.extend(unknown_entities(view, client, file, kinds)?);
+        defects.extend(find_unknown_entities(view, client, file, kinds)?);
     }
-    Ok(defects.into_iter().map(|defect| Refused::from(defect).to_string()).collect())
+    Ok(defects.into_iter().map(|defect| AuthorizationError::from(defect).to_string()).collect())
 }
 
 /// Lists the defects of a client's active policies. This is slow, because it may compile them.
-pub fn stored_defects(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> Done<Vec<String>> {
-    find::may(view, realm, caller, woad_identity::access::Right::ReadRealm)?;
-    Ok(describe(view, &find::client(view, realm, client)?, REALM_TYPES)?)
+pub fn list_stored_defects(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> AuthorizationResult<Vec<String>> {
+    find::authorize(view, realm, caller, woad_identity::access::Permission::ReadRealm)?;
+    Ok(describe_defects(view, &find::client(view, realm, client)?, REALM_TYPES)?)
 }
 
-/// Like [`stored_defects`], but omits missing groups and roles, which are reported among the realm's unresolved
+/// Like [`list_stored_defects`], but omits missing groups and roles, which are reported among the realm's unresolved
 /// references.
-pub(crate) fn ineffective_policies(view: &View<'_>, client: &Stored<Clients>) -> Result<Vec<String>, Abort> {
-    describe(view, client, &["User"])
+pub(crate) fn list_ineffective_policies(view: &View<'_>, client: &StoredRecord<Clients>) -> Result<Vec<String>, AbortError> {
+    describe_defects(view, client, &["User"])
 }

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use cedar_policy::{Effect, PolicySet};
-use raft_store_core::{Abort, Read as _, Table as _, View};
+use raft_store_core::{AbortError, Read as _, Table as _, View};
 use serde_json::Value;
-use woad_identity::app_role::Catalogues;
-use woad_identity::policy_set::{POLICIES, PolicySets};
-use woad_identity::role::Holder;
+use woad_identity::app_role::CatalogueCache;
+use woad_identity::policy_set::{POLICY_EXTENSION, PolicySets};
+use woad_identity::role::RoleHolder;
 use woad_identity::{GroupId, RealmId, UserId, domain};
 
 use super::engine::MAX_DEPTH;
-use super::files::Files;
+use super::files::PolicySetFiles;
 
 /// The type and id of a Cedar entity.
 type EntityName = (String, String);
@@ -58,7 +58,7 @@ fn collect_denying(node: &Value, polarity: Polarity, found: &mut BTreeSet<Entity
 }
 
 /// Returns the entities that can cause a denial in a policy file, or `None` if the file cannot be parsed.
-fn denying_entities(text: &str) -> Option<BTreeSet<EntityName>> {
+fn find_denying_entities(text: &str) -> Option<BTreeSet<EntityName>> {
     let mut found = BTreeSet::new();
     for policy in PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).ok()?.policies() {
         let polarity = if policy.effect() == Effect::Permit { Polarity::Grants } else { Polarity::Denies };
@@ -77,17 +77,17 @@ pub struct MembershipPolicies {
 
 impl MembershipPolicies {
     /// Loads a user's groups and the policy files, including memberships and roles that start later.
-    pub fn read(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, Abort> {
+    pub fn load(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, AbortError> {
         let groups =
-            domain::group::memberships_of(view, realm, user)?.iter().map(|membership| membership.key.2).collect();
+            domain::group::list_memberships(view, realm, user)?.iter().map(|membership| membership.key.2).collect();
         let mut result = Self { groups, files: Vec::new() };
         if view.level() < PolicySets::SINCE {
             return Ok(result);
         }
-        let (mut catalogues, mut names, mut roles) = (Catalogues::new(view, realm), Vec::new(), Vec::new());
+        let (mut catalogues, mut names, mut roles) = (CatalogueCache::new(view, realm), Vec::new(), Vec::new());
         for group in result.groups.iter().copied() {
             names.extend(domain::group::full_name(view, realm, group)?.map(|name| (("Group".to_owned(), name), group)));
-            for assignment in domain::app_role::given_to(view, realm, Holder::Group(group))? {
+            for assignment in domain::app_role::list_assignments(view, realm, RoleHolder::Group(group))? {
                 let included = catalogues.expand(&assignment.key.2, assignment.row.born, &|_| true)?;
                 roles.extend(included.into_iter().map(|role| (role, group)));
             }
@@ -96,8 +96,8 @@ impl MembershipPolicies {
             let own_roles = roles.iter().filter(|(role, _)| role.application() == set.key.1.as_str());
             let own_roles = own_roles.map(|(role, group)| (("Role".to_owned(), role.name().to_owned()), *group));
             let entities: Vec<_> = names.iter().cloned().chain(own_roles).collect();
-            let files = Files::stored(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
-            let policies = files.into_iter().filter(|(name, _)| name.ends_with(POLICIES));
+            let files = PolicySetFiles::load_version(view, realm, &set.key.1, set.row.version)?.unwrap_or_default().files;
+            let policies = files.into_iter().filter(|(name, _)| name.ends_with(POLICY_EXTENSION));
             result.files.extend(policies.map(|(_, text)| (text, entities.clone())));
         }
         Ok(result)
@@ -113,7 +113,7 @@ impl MembershipPolicies {
             if entities.is_empty() {
                 continue;
             }
-            let denying = denying_entities(&text);
+            let denying = find_denying_entities(&text);
             for (entity, group) in entities {
                 if denying.as_ref().is_none_or(|denying| denying.contains(&entity)) {
                     self.groups.remove(&group);

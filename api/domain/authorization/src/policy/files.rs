@@ -5,23 +5,23 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Table as _, Tx, View};
+use raft_store_core::{AbortError, Read, Table as _, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::policy_set::{
-    self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICIES, PolicyFile, PolicyFiles, PolicySet, PolicySets,
+    self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICY_EXTENSION, PolicyFile, PolicyFiles, PolicySet, PolicySets,
     PolicyVersion, PolicyVersions,
 };
 use woad_identity::{Caller, ClientId, RealmId, domain};
 
-use super::cases::{self, CASES};
-use super::defects::{REALM_TYPES, unknown_entities};
-use super::engine::{Engine, SCHEMA};
-use super::question::Question;
+use super::cases::{self, CASES_EXTENSION};
+use super::defects::{REALM_TYPES, find_unknown_entities};
+use super::engine::{PolicyEngine, SCHEMA_EXTENSION};
+use super::evaluation::EvaluationRequest;
 use crate::find;
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 const MAX_FILES: usize = 64;
 const MAX_NAME: usize = 64;
@@ -33,7 +33,7 @@ const MAX_CHANGE_KIB: usize = 768;
 /// A version of an application's policy set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "PolicyFiles")]
-pub struct Files {
+pub struct PolicySetFiles {
     /// The version number, starting at 1; zero if the application has no policies yet.
     pub version: u64,
     /// The file contents by file name.
@@ -50,7 +50,7 @@ pub struct Files {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "PolicyChange")]
-pub struct Change {
+pub struct PolicyChange {
     /// The file contents by file name: `*.cedar` for policies, `*.cedarschema` for the schema and `*.json` for test
     /// cases. `null` removes a file.
     pub files: BTreeMap<String, Option<String>>,
@@ -64,40 +64,40 @@ pub struct Change {
 
 /// A change whose policies match the schema and whose test cases pass.
 #[derive(Debug)]
-pub struct Checked {
-    pub(crate) before: Files,
-    after: Files,
-    pub(crate) engine: Engine,
+pub struct ValidatedPolicyChange {
+    pub(crate) before: PolicySetFiles,
+    after: PolicySetFiles,
+    pub(crate) engine: PolicyEngine,
     /// The requests of the test cases.
-    pub(crate) questions: Vec<Question>,
+    pub(crate) test_requests: Vec<EvaluationRequest>,
 }
 
-fn in_force(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<u64, Abort> {
+fn active_version(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<u64, AbortError> {
     Ok(read.get::<PolicySets>(&(realm.clone(), client.clone()))?.map_or(0, |set| set.row.version))
 }
 
-fn is_name(name: &str) -> bool {
+fn is_valid_file_name(name: &str) -> bool {
     let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.'));
     is_plain
         && name.len() <= MAX_NAME
         && !name.starts_with('.')
-        && [POLICIES, SCHEMA, CASES].iter().any(|ending| name.ends_with(ending))
+        && [POLICY_EXTENSION, SCHEMA_EXTENSION, CASES_EXTENSION].iter().any(|extension| name.ends_with(extension))
 }
 
-impl Files {
-    pub(super) fn stored(
+impl PolicySetFiles {
+    pub(super) fn load_version(
         read: &impl Read,
         realm: &RealmId,
         client: &ClientId,
         version: u64,
-    ) -> Result<Option<Self>, Abort> {
-        let Some(kept) = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))? else {
+    ) -> Result<Option<Self>, AbortError> {
+        let Some(stored_version) = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))? else {
             return Ok(None);
         };
-        let bindings = policy_set::bindings(read, &kept)?;
-        let mut all = Self { version, files: BTreeMap::new(), written: kept.row.files, bindings };
+        let bindings = policy_set::load_bindings(read, &stored_version)?;
+        let mut all = Self { version, files: BTreeMap::new(), written: stored_version.row.files, bindings };
         for name in all.written.keys() {
-            let text = all.render(read, realm, client, name)?.ok_or_else(|| Abort::corrupt("file of a policy set"))?;
+            let text = all.render(read, realm, client, name)?.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
             all.files.insert(name.clone(), text);
         }
         Ok(Some(all))
@@ -110,7 +110,7 @@ impl Files {
         realm: &RealmId,
         client: &ClientId,
         name: &str,
-    ) -> Result<Option<String>, Abort> {
+    ) -> Result<Option<String>, AbortError> {
         let (Some(written), Some(bindings)) = (self.written.get(name), self.bindings.get(name)) else {
             return Ok(None);
         };
@@ -119,15 +119,15 @@ impl Files {
     }
 
     /// Loads the active version, which is empty if the client has no policies.
-    pub(super) fn current(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Self, Abort> {
+    pub(super) fn load_active(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Self, AbortError> {
         if read.level() < PolicySets::SINCE {
             return Ok(Self::default());
         }
-        Ok(Self::stored(read, realm, client, in_force(read, realm, client)?)?.unwrap_or_default())
+        Ok(Self::load_version(read, realm, client, active_version(read, realm, client)?)?.unwrap_or_default())
     }
 
     /// Computes the bindings to store with these files.
-    fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, Abort> {
+    fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, AbortError> {
         let mut all = BTreeMap::new();
         for (name, text) in self.files.iter().filter(|_| view.level() >= BINDINGS_SINCE) {
             let stored = self.bindings.get(name).filter(|_| self.written.contains_key(name));
@@ -139,54 +139,54 @@ impl Files {
     }
 
     /// Reads a version of a client's policy set, or the active version if `version` is `None`.
-    pub fn read(read: &impl Read, realm: &RealmId, client: &str, version: Option<u64>, caller: &Caller) -> Done<Self> {
-        find::may(read, realm, caller, Right::ReadRealm)?;
+    pub fn read(read: &impl Read, realm: &RealmId, client: &str, version: Option<u64>, caller: &Caller) -> AuthorizationResult<Self> {
+        find::authorize(read, realm, caller, Permission::ReadRealm)?;
         let client = find::client(read, realm, client)?.key.1;
         match version {
-            Some(version) => Ok(Self::stored(read, realm, &client, version)?.ok_or(Refused::NoVersion(version))?),
-            None => Ok(Self::current(read, realm, &client)?),
+            Some(version) => Ok(Self::load_version(read, realm, &client, version)?.ok_or(AuthorizationError::VersionNotFound(version))?),
+            None => Ok(Self::load_active(read, realm, &client)?),
         }
     }
 
     /// Reads the two inputs of a change: the active version, and the version that the change is based on.
-    pub fn before(
+    pub fn read_for_change(
         read: &impl Read,
         realm: &RealmId,
         client: &str,
-        change: &Change,
+        change: &PolicyChange,
         caller: &Caller,
-    ) -> Done<[Self; 2]> {
-        let now = Self::read(read, realm, client, None, caller)?;
-        if change.if_version.is_some_and(|seen| seen != now.version) {
-            return Refused::Changed(now.version).stop();
+    ) -> AuthorizationResult<[Self; 2]> {
+        let active = Self::read(read, realm, client, None, caller)?;
+        if change.if_version.is_some_and(|expected| expected != active.version) {
+            return AuthorizationError::VersionConflict(active.version).into_result();
         }
         let base = if change.from_version.is_some() {
             Self::read(read, realm, client, change.from_version, caller)?
         } else {
-            now.clone()
+            active.clone()
         };
-        Ok([now, base])
+        Ok([active, base])
     }
 
     /// Compiles the policy set. This is slow: do not call it on a thread that serves requests.
-    pub fn compile(&self) -> Result<Engine, Refused> {
-        Engine::compile(&self.files)
+    pub fn compile(&self) -> Result<PolicyEngine, AuthorizationError> {
+        PolicyEngine::compile(&self.files)
     }
 }
 
-impl Change {
-    /// Applies the change to the versions that [`Files::before`] has read, and validates the result. This is slow: do
+impl PolicyChange {
+    /// Applies the change to the versions that [`PolicySetFiles::read_for_change`] has read, and validates the result. This is slow: do
     /// not call it on a thread that serves requests.
-    pub fn check(&self, [before, mut after]: [Files; 2]) -> Result<Checked, Refused> {
+    pub fn validate(&self, [before, mut after]: [PolicySetFiles; 2]) -> Result<ValidatedPolicyChange, AuthorizationError> {
         after.files.retain(|name, _| self.files.get(name).map_or(!self.only, Option::is_some));
         after.written.retain(|name, _| after.files.contains_key(name));
         for (name, text) in self.files.iter().filter_map(|(name, text)| Some((name, text.as_ref()?))) {
-            if !is_name(name) {
-                let why = format!(
+            if !is_valid_file_name(name) {
+                let reason = format!(
                     "a file name must have at most {MAX_NAME} letters, digits, - and _, and end with \
-                     {POLICIES}, {SCHEMA} or {CASES}"
+                     {POLICY_EXTENSION}, {SCHEMA_EXTENSION} or {CASES_EXTENSION}"
                 );
-                return Err(Refused::Policies(find::quoted(name), why));
+                return Err(AuthorizationError::InvalidPolicyFile(find::truncate_for_error(name), reason));
             }
             let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
             if after.files.insert(name.clone(), text.clone()) != Some(text) {
@@ -202,31 +202,31 @@ impl Change {
             (kib(false), MAX_KIB, "KiB in a policy set"),
             (kib(true), MAX_CHANGE_KIB, "KiB of changed files in one request"),
         ];
-        if let Some((_, most, of)) = limits.into_iter().find(|(count, most, _)| count > most) {
-            return Err(Refused::Limit(most, of));
+        if let Some((_, limit, unit)) = limits.into_iter().find(|(count, limit, _)| count > limit) {
+            return Err(AuthorizationError::LimitExceeded(limit, unit));
         }
         let engine = after.compile()?;
         if !engine.defects.is_empty() {
-            let known = before.compile().map(|engine| engine.defects).unwrap_or_default();
+            let existing = before.compile().map(|engine| engine.defects).unwrap_or_default();
             let is_changed = |file: &String| before.files.get(file) != after.files.get(file);
             if let Some(defect) =
-                engine.defects.iter().find(|defect| is_changed(&defect.file) || !known.contains(defect))
+                engine.defects.iter().find(|defect| is_changed(&defect.file) || !existing.contains(defect))
             {
                 return Err(defect.clone().into());
             }
         }
-        let questions = cases::run(&after.files, &engine)?;
-        Ok(Checked { before, after, engine, questions })
+        let test_requests = cases::run(&after.files, &engine)?;
+        Ok(ValidatedPolicyChange { before, after, engine, test_requests })
     }
 }
 
-impl Checked {
+impl ValidatedPolicyChange {
     /// Checks that the groups, roles and users in the changed files exist. Saving repeats this check.
-    pub fn check_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> Done<()> {
+    pub fn validate_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> AuthorizationResult<()> {
         let client = find::client(read, realm, client)?;
         for file in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
-            if let Some(defect) = unknown_entities(read, &client, file, REALM_TYPES)?.into_iter().next() {
-                return Refused::from(defect).stop();
+            if let Some(defect) = find_unknown_entities(read, &client, file, REALM_TYPES)?.into_iter().next() {
+                return AuthorizationError::from(defect).into_result();
             }
         }
         Ok(())
@@ -235,21 +235,21 @@ impl Checked {
 
 /// Activates a change. Every node uses it from its next decision. Returns the active version number, which stays the
 /// same if nothing changed.
-pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, caller: &Caller) -> Done<u64> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (client, Checked { before, after, .. }) = (find::client(tx, realm, client)?.key.1, checked);
-    let old = in_force(tx, realm, &client)?;
+pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, validated: &ValidatedPolicyChange, caller: &Caller) -> AuthorizationResult<u64> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let (client, ValidatedPolicyChange { before, after, .. }) = (find::client(tx, realm, client)?.key.1, validated);
+    let old = active_version(tx, realm, &client)?;
     // The version number is not enough: it does not change when a group is renamed, and may recur when the client is
     // deleted and created again.
-    let is_kept =
-        |name: &String| Ok::<_, Abort>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
-    if old != before.version || after.written.keys().map(is_kept).collect::<Result<Vec<_>, _>>()?.contains(&false) {
-        return Refused::Changed(old).stop();
+    let is_unchanged =
+        |name: &String| Ok::<_, AbortError>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
+    if old != before.version || after.written.keys().map(is_unchanged).collect::<Result<Vec<_>, _>>()?.contains(&false) {
+        return AuthorizationError::VersionConflict(old).into_result();
     }
     if before.files == after.files {
         return Ok(old);
     }
-    checked.check_entities(tx, realm, client.as_str())?;
+    validated.validate_entities(tx, realm, client.as_str())?;
     policy_set::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
     let (version, mut files) = (old + 1, after.written.clone());
@@ -261,14 +261,14 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, c
         )?;
         files.insert(name.clone(), version);
     }
-    let (policies, tests) = (checked.engine.count() as u64, checked.questions.len() as u64);
-    let kept = PolicyVersion { files, at_ms: tx.now().0, policies, tests, bindings };
-    let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), kept)?;
+    let (policies, tests) = (validated.engine.policy_count() as u64, validated.test_requests.len() as u64);
+    let stored_version = PolicyVersion { files, at_ms: tx.now().0, policies, tests, bindings };
+    let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), stored_version)?;
     let _ = tx.put::<PolicySets>((realm.clone(), client.clone()), PolicySet { version })?;
     tx.delete::<PolicyVersions>(&(realm.clone(), client.clone(), version.saturating_sub(KEPT_VERSIONS)))?;
-    domain::record(
+    domain::record_event(
         tx,
-        &allowed,
+        &write_access,
         "policy_set.save",
         client.as_str(),
         json!({ "version": version, "policies": policies }),
@@ -277,15 +277,15 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, c
 }
 
 /// Lists the clients that have policies, each with its active version.
-pub fn applications(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<(ClientId, u64)>> {
-    find::may(view, realm, caller, Right::ReadRealm)?;
+pub fn list_applications(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<(ClientId, u64)>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
     Ok(view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter().map(|set| (set.key.1, set.row.version)).collect())
 }
 
 /// A stored version of a policy set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "PolicyVersion")]
-pub struct VersionView {
+pub struct PolicyVersionView {
     /// The version number.
     pub version: u64,
     /// The time at which the version was saved, in milliseconds since 1970.
@@ -299,12 +299,12 @@ pub struct VersionView {
 }
 
 /// Lists the stored versions, starting with the active one.
-pub fn versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> Done<Vec<VersionView>> {
-    find::may(view, realm, caller, Right::ReadRealm)?;
+pub fn list_versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> AuthorizationResult<Vec<PolicyVersionView>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
-    let shown = all.into_iter().rev().map(|kept| {
-        let PolicyVersion { files, at_ms, policies, tests, .. } = kept.row;
-        VersionView { version: kept.key.2, saved_ms: at_ms, policies, tests, files: files.into_keys().collect() }
+    let views = all.into_iter().rev().map(|stored_version| {
+        let PolicyVersion { files, at_ms, policies, tests, .. } = stored_version.row;
+        PolicyVersionView { version: stored_version.key.2, saved_ms: at_ms, policies, tests, files: files.into_keys().collect() }
     });
-    Ok(shown.collect())
+    Ok(views.collect())
 }

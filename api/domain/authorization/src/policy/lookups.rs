@@ -9,13 +9,13 @@ use std::collections::BTreeSet;
 use cedar_policy::{Policy, ResourceConstraint};
 use serde_json::Value;
 
-use super::index::actions_of;
-use super::schema::Schema;
-use super::value::{Shape, Type};
+use super::index::scope_actions;
+use super::schema::PolicySchema;
+use super::value::{RecordShape, SchemaType};
 
 /// The source of a value in an expression.
 #[derive(Clone, Copy)]
-enum Origin<'a> {
+enum ValueOrigin<'a> {
     /// `principal` or `resource`.
     Variable,
     /// A property or the context of the request.
@@ -29,14 +29,14 @@ enum Origin<'a> {
 /// A possible value of an expression from which attributes or ancestors can be read.
 #[derive(Clone, Copy)]
 enum Operand<'a> {
-    Entity(&'a str, Origin<'a>),
-    Record(&'a Shape, Origin<'a>),
+    Entity(&'a str, ValueOrigin<'a>),
+    Record(&'a RecordShape, ValueOrigin<'a>),
     RecordLiteral(&'a Value),
 }
 
 /// The entities that one policy reads.
 #[derive(Default)]
-pub(super) struct Lookups {
+pub(super) struct EntityLookups {
     /// The IDs of user literals.
     pub(super) users: BTreeSet<String>,
     /// Descriptions of the data that Woad cannot supply.
@@ -44,55 +44,55 @@ pub(super) struct Lookups {
 }
 
 /// The possible values of a policy's variables.
-struct Environment<'a> {
-    schema: &'a Schema,
+struct VariableEnvironment<'a> {
+    schema: &'a PolicySchema,
     resources: Vec<Operand<'a>>,
     contexts: Vec<Operand<'a>>,
 }
 
-fn string<'a>(node: &'a Value, pointer: &str) -> &'a str {
+fn string_at<'a>(node: &'a Value, pointer: &str) -> &'a str {
     node.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
-impl<'a> Environment<'a> {
-    fn attribute(&self, operand: Operand<'a>, name: &str) -> Vec<Operand<'a>> {
+impl<'a> VariableEnvironment<'a> {
+    fn resolve_attribute(&self, operand: Operand<'a>, name: &str) -> Vec<Operand<'a>> {
         let (shape, origin) = match operand {
-            Operand::RecordLiteral(record) => return self.operands(record.get(name)),
+            Operand::RecordLiteral(record) => return self.resolve_operands(record.get(name)),
             Operand::Record(shape, origin) => (Some(shape), origin),
             Operand::Entity(kind, _) => (
                 self.schema.entities.get(kind).map(|(_, shape)| shape),
-                if kind == "User" { Origin::UserAttribute } else { Origin::Request },
+                if kind == "User" { ValueOrigin::UserAttribute } else { ValueOrigin::Request },
             ),
         };
         match shape.and_then(|shape| shape.get(name)) {
-            Some(Type::Entity(kind)) => vec![Operand::Entity(kind.basename(), origin)],
-            Some(Type::Record(shape)) => vec![Operand::Record(shape, origin)],
+            Some(SchemaType::Entity(kind)) => vec![Operand::Entity(kind.basename(), origin)],
+            Some(SchemaType::Record(shape)) => vec![Operand::Record(shape, origin)],
             _ => Vec::new(),
         }
     }
 
     /// Returns the possible values of an expression in Cedar's JSON policy format.
-    fn operands(&self, node: Option<&'a Value>) -> Vec<Operand<'a>> {
+    fn resolve_operands(&self, node: Option<&'a Value>) -> Vec<Operand<'a>> {
         let Some((operator, node)) = node.and_then(|node| node.as_object()?.iter().next()) else { return Vec::new() };
         match (operator.as_str(), node.as_str()) {
-            ("Var", Some("principal")) => vec![Operand::Entity("User", Origin::Variable)],
+            ("Var", Some("principal")) => vec![Operand::Entity("User", ValueOrigin::Variable)],
             ("Var", Some("resource")) => self.resources.clone(),
             ("Var", Some("context")) => self.contexts.clone(),
             ("Value", _) if node.get("__entity").is_some() => {
-                vec![Operand::Entity(string(node, "/__entity/type"), Origin::Literal(string(node, "/__entity/id")))]
+                vec![Operand::Entity(string_at(node, "/__entity/type"), ValueOrigin::Literal(string_at(node, "/__entity/id")))]
             }
             ("Record", _) => vec![Operand::RecordLiteral(node)],
-            ("if-then-else", _) => [self.operands(node.get("then")), self.operands(node.get("else"))].concat(),
+            ("if-then-else", _) => [self.resolve_operands(node.get("then")), self.resolve_operands(node.get("else"))].concat(),
             (".", _) => self
-                .operands(node.get("left"))
+                .resolve_operands(node.get("left"))
                 .into_iter()
-                .flat_map(|left| self.attribute(left, string(node, "/attr")))
+                .flat_map(|left| self.resolve_attribute(left, string_at(node, "/attr")))
                 .collect(),
             _ => Vec::new(),
         }
     }
 
-    fn visit(&self, node: &'a Value, lookups: &mut Lookups) {
+    fn visit(&self, node: &'a Value, lookups: &mut EntityLookups) {
         for item in node.as_array().into_iter().flatten() {
             self.visit(item, lookups);
         }
@@ -102,10 +102,10 @@ impl<'a> Environment<'a> {
                     lookups.unavailable.insert("tags".to_owned());
                 }
                 "in" | "is" if operator == "in" || child.get("in").is_some() => {
-                    let mut left = self.operands(child.get("left"));
+                    let mut left = self.resolve_operands(child.get("left"));
                     // For a type without parents, `in` only compares IDs.
                     left.retain(
-                        |one| matches!(one, Operand::Entity(kind, _) if self.schema.types_with_parents.contains(*kind)),
+                        |operand| matches!(operand, Operand::Entity(kind, _) if self.schema.types_with_parents.contains(*kind)),
                     );
                     lookups.add(&left, "parents");
                 }
@@ -113,10 +113,10 @@ impl<'a> Environment<'a> {
                     // `a has b.c` lists several attributes.
                     let attributes =
                         child.get("attr").map(|attr| attr.as_array().map_or(std::slice::from_ref(attr), Vec::as_slice));
-                    let mut left = self.operands(child.get("left"));
+                    let mut left = self.resolve_operands(child.get("left"));
                     for name in attributes.into_iter().flatten().filter_map(Value::as_str) {
                         lookups.add(&left, "attributes");
-                        left = left.into_iter().flat_map(|one| self.attribute(one, name)).collect();
+                        left = left.into_iter().flat_map(|operand| self.resolve_attribute(operand, name)).collect();
                     }
                 }
                 _ => {}
@@ -126,16 +126,16 @@ impl<'a> Environment<'a> {
     }
 }
 
-impl Lookups {
+impl EntityLookups {
     fn add(&mut self, operands: &[Operand<'_>], part: &str) {
         for operand in operands {
             match *operand {
-                Operand::Entity(_, Origin::Variable)
-                | Operand::Entity("User", Origin::Request)
+                Operand::Entity(_, ValueOrigin::Variable)
+                | Operand::Entity("User", ValueOrigin::Request)
                 | Operand::Record(..)
                 | Operand::RecordLiteral(_) => false,
-                Operand::Entity("User", Origin::Literal(id)) => self.users.insert(id.to_owned()),
-                Operand::Entity("User", Origin::UserAttribute) => {
+                Operand::Entity("User", ValueOrigin::Literal(id)) => self.users.insert(id.to_owned()),
+                Operand::Entity("User", ValueOrigin::UserAttribute) => {
                     self.unavailable.insert(format!("the {part} of a user in another user's attribute"))
                 }
                 Operand::Entity(kind, _) => {
@@ -146,24 +146,24 @@ impl Lookups {
     }
 
     /// Analyses a policy that is valid for the schema.
-    pub(super) fn find(policy: &Policy, schema: &Schema) -> Result<Self, String> {
+    pub(super) fn analyse(policy: &Policy, schema: &PolicySchema) -> Result<Self, String> {
         let mut lookups = Self::default();
         if !policy.has_non_scope_constraint() {
             return Ok(lookups);
         }
-        let (json, named) = (policy.to_json().map_err(|error| error.to_string())?, actions_of(policy));
+        let (json, scoped) = (policy.to_json().map_err(|error| error.to_string())?, scope_actions(policy));
         let only_type = match policy.resource_constraint() {
             ResourceConstraint::Is(kind) | ResourceConstraint::IsIn(kind, _) => Some(kind.to_string()),
             ResourceConstraint::Eq(uid) => Some(uid.type_name().to_string()),
             ResourceConstraint::Any | ResourceConstraint::In(_) => None,
         };
-        let actions = schema.actions.values().filter(|action| action.is_among(&named));
+        let actions = schema.actions.values().filter(|action| action.is_among(&scoped));
         let mut kinds: BTreeSet<&String> = actions.clone().flat_map(|action| &action.resource_types).collect();
         kinds.retain(|kind| only_type.as_ref().is_none_or(|only| only == *kind));
-        let environment = Environment {
+        let environment = VariableEnvironment {
             schema,
-            resources: kinds.into_iter().map(|kind| Operand::Entity(kind, Origin::Variable)).collect(),
-            contexts: actions.map(|action| Operand::Record(&action.context, Origin::Request)).collect(),
+            resources: kinds.into_iter().map(|kind| Operand::Entity(kind, ValueOrigin::Variable)).collect(),
+            contexts: actions.map(|action| Operand::Record(&action.context, ValueOrigin::Request)).collect(),
         };
         environment.visit(json.get("conditions").unwrap_or(&Value::Null), &mut lookups);
         Ok(lookups)

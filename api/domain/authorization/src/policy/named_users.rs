@@ -2,31 +2,31 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 use woad_identity::client::Clients;
 use woad_identity::user::Users;
 use woad_identity::{UserId, domain};
 
-use super::engine::{Engine, MAX_PARENTS, PARENTS};
-use super::question::Resource;
-use super::subject::Subject;
-use super::value::{Aliases, Shape, Type};
+use super::engine::{PolicyEngine, MAX_PARENTS, PARENTS};
+use super::evaluation::PolicyResource;
+use super::subject::PolicySubject;
+use super::value::{UserAliases, RecordShape, SchemaType};
 
 /// The result of looking up a user by `sub` or user name.
 pub(super) enum UserMatch {
-    Found(Box<Stored<Users>>),
+    Found(Box<StoredRecord<Users>>),
     Unknown,
     /// The text is one user's `sub` and another user's name.
     Ambiguous,
 }
 
 /// Finds a user by the `sub` that the client knows. Unless the client's subjects are pairwise, the user name works too.
-pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) -> Result<UserMatch, Abort> {
+pub(super) fn find_user(read: &impl Read, client: &StoredRecord<Clients>, id: &str) -> Result<UserMatch, AbortError> {
     let realm = &client.key.0;
-    let by_name = if client.row.pairwise_sector.is_empty() { domain::user::by_name(read, realm, id)? } else { None };
+    let by_name = if client.row.pairwise_sector.is_empty() { domain::user::find_by_name(read, realm, id)? } else { None };
     let by_subject = match UserId::parse(id) {
-        Ok(subject) => domain::user::get(read, realm, domain::client::person(read, client, subject)?)?,
+        Ok(subject) => domain::user::get(read, realm, domain::client::resolve_subject(read, client, subject)?)?,
         Err(_) => return Ok(by_name.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found)),
     };
     Ok(match (by_subject, by_name) {
@@ -37,37 +37,37 @@ pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) ->
 
 /// Returns the entity ID of the user that was found by `id`. A policy from release 0.3 may compare a value with a user
 /// name, and must still match.
-fn entity_id(
+fn resolve_entity_id(
     read: &impl Read,
-    client: &Stored<Clients>,
-    engine: &Engine,
+    client: &StoredRecord<Clients>,
+    engine: &PolicyEngine,
     id: &str,
-    user: &Stored<Users>,
-) -> Result<String, Abort> {
+    user: &StoredRecord<Users>,
+) -> Result<String, AbortError> {
     Ok(if engine.user_literals.contains(id) {
         id.to_owned()
     } else {
-        domain::client::subject(read, client, user.key.1)?.to_string()
+        domain::client::pairwise_subject(read, client, user.key.1)?.to_string()
     })
 }
 
-impl Subject {
+impl PolicySubject {
     /// Resolves attributes of type `User` or `Set<User>` in the same way as request values, because policies compare
     /// the two.
     pub(crate) fn with_resolved_users(
         mut self,
         read: &impl Read,
-        client: &Stored<Clients>,
-        engine: &Engine,
-    ) -> Result<Self, Abort> {
-        let is_user = |kind: &Type| matches!(kind, Type::Entity(kind) if *kind == engine.schema.user);
+        client: &StoredRecord<Clients>,
+        engine: &PolicyEngine,
+    ) -> Result<Self, AbortError> {
+        let is_user = |kind: &SchemaType| matches!(kind, SchemaType::Entity(kind) if *kind == engine.schema.user);
         let resolve = |id: &str| match find_user(read, client, id)? {
-            UserMatch::Found(user) => entity_id(read, client, engine, id, &user),
+            UserMatch::Found(user) => resolve_entity_id(read, client, engine, id, &user),
             UserMatch::Unknown | UserMatch::Ambiguous => Ok(id.to_owned()),
         };
         for (name, kind) in engine.schema.entities.get("User").into_iter().flat_map(|(_, shape)| shape) {
             match (self.attributes.get_mut(name), kind) {
-                (Some(text), Type::Set(element)) if is_user(element) => {
+                (Some(text), SchemaType::Set(element)) if is_user(element) => {
                     *text = text.split(',').map(str::trim).map(resolve).collect::<Result<Vec<_>, _>>()?.join(",");
                 }
                 (Some(text), kind) if is_user(kind) => *text = resolve(text)?,
@@ -80,22 +80,22 @@ impl Subject {
 
 /// User IDs, each with whether a policy can read that user. Members of a set can only be compared.
 #[derive(Default)]
-struct Mentions<'a>(BTreeMap<&'a str, bool>);
+struct UserMentions<'a>(BTreeMap<&'a str, bool>);
 
-impl<'a> Mentions<'a> {
-    fn add_record(&mut self, shape: &Shape, record: &'a Map<String, Value>, is_readable: bool) {
+impl<'a> UserMentions<'a> {
+    fn add_record(&mut self, shape: &RecordShape, record: &'a Map<String, Value>, is_readable: bool) {
         for (kind, value) in shape.iter().filter_map(|(name, kind)| Some((kind, record.get(name)?))) {
             self.add_value(kind, value, is_readable);
         }
     }
 
-    fn add_value(&mut self, kind: &Type, value: &'a Value, is_readable: bool) {
+    fn add_value(&mut self, kind: &SchemaType, value: &'a Value, is_readable: bool) {
         match (kind, value) {
-            (Type::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
+            (SchemaType::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
                 *self.0.entry(id).or_default() |= is_readable;
             }
-            (Type::Set(kind), Value::Array(all)) => all.iter().for_each(|one| self.add_value(kind, one, false)),
-            (Type::Record(shape), Value::Object(record)) => self.add_record(shape, record, is_readable),
+            (SchemaType::Set(kind), Value::Array(all)) => all.iter().for_each(|one| self.add_value(kind, one, false)),
+            (SchemaType::Record(shape), Value::Object(record)) => self.add_record(shape, record, is_readable),
             _ => {}
         }
     }
@@ -104,8 +104,8 @@ impl<'a> Mentions<'a> {
 /// The users that one request refers to. An unknown user has no groups, roles or attributes.
 #[derive(Default)]
 pub(crate) struct NamedUsers {
-    pub(super) aliases: Aliases,
-    pub(super) subjects: Vec<Subject>,
+    pub(super) aliases: UserAliases,
+    pub(super) subjects: Vec<PolicySubject>,
     /// An ID that matches two users.
     pub(super) ambiguous: Option<String>,
 }
@@ -114,11 +114,11 @@ impl NamedUsers {
     /// Loads the users regardless of their status: a suspended author is still a member of their groups.
     pub(crate) fn load(
         read: &impl Read,
-        client: &Stored<Clients>,
-        engine: &Engine,
-        (action, resource, context): (&str, &Resource, &Map<String, Value>),
-    ) -> Result<Self, Abort> {
-        let mut mentions = Mentions(engine.read_users.iter().map(|id| (id.as_str(), true)).collect());
+        client: &StoredRecord<Clients>,
+        engine: &PolicyEngine,
+        (action, resource, context): (&str, &PolicyResource, &Map<String, Value>),
+    ) -> Result<Self, AbortError> {
+        let mut mentions = UserMentions(engine.read_users.iter().map(|id| (id.as_str(), true)).collect());
         if let (Some(action), Some((_, shape))) =
             (engine.schema.actions.get(action), engine.schema.entities.get(&resource.kind))
         {
@@ -136,10 +136,10 @@ impl NamedUsers {
                 UserMatch::Unknown => {}
                 UserMatch::Ambiguous => users.ambiguous = Some(id.to_owned()),
                 UserMatch::Found(user) => {
-                    let subject = entity_id(read, client, engine, id, &user)?;
+                    let subject = resolve_entity_id(read, client, engine, id, &user)?;
                     if is_readable {
-                        let loaded = Subject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
-                        users.subjects.push(Subject { id: subject.clone(), ..loaded });
+                        let loaded = PolicySubject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
+                        users.subjects.push(PolicySubject { id: subject.clone(), ..loaded });
                     }
                     users.aliases.insert(id.to_owned(), subject);
                 }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 /// A resource that belongs to an application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PolicyResource")]
-pub struct Resource {
+pub struct PolicyResource {
     /// An entity type from the schema.
     #[serde(rename = "type")]
     pub kind: String,
@@ -23,19 +23,19 @@ pub struct Resource {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "PolicyQuestion")]
-pub struct Question {
+pub struct EvaluationRequest {
     /// An action from the schema.
     pub action: String,
     /// The resource on which the action is performed.
-    pub resource: Resource,
+    pub resource: PolicyResource,
     /// The context that the schema declares for the action.
     #[serde(default)]
     pub context: Map<String, Value>,
 }
 
-impl Question {
+impl EvaluationRequest {
     /// Returns the action, the resource and the context.
-    pub(crate) fn parts(&self) -> (&str, &Resource, &Map<String, Value>) {
+    pub(crate) fn parts(&self) -> (&str, &PolicyResource, &Map<String, Value>) {
         (&self.action, &self.resource, &self.context)
     }
 }
@@ -43,7 +43,7 @@ impl Question {
 /// The reason why a request is denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reason {
+pub enum DenialReason {
     /// The application has no policies.
     NoPolicies,
     /// The user does not exist.
@@ -66,22 +66,22 @@ pub enum Reason {
 
 /// A denial by the policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct No {
-    pub(crate) reason: Reason,
+pub(crate) struct PolicyDenial {
+    pub(crate) reason: DenialReason,
     /// The policies that forbid the request, or that could not be evaluated.
     pub(crate) policies: Vec<String>,
     /// A description of the invalid value; empty if there is none.
     pub(crate) detail: String,
 }
 
-impl From<Reason> for No {
-    fn from(reason: Reason) -> Self {
+impl From<DenialReason> for PolicyDenial {
+    fn from(reason: DenialReason) -> Self {
         Self { reason, policies: Vec::new(), detail: String::new() }
     }
 }
 
-impl No {
-    pub(super) fn invalid(detail: String) -> Self {
-        Self { detail, ..Reason::InvalidValue.into() }
+impl PolicyDenial {
+    pub(super) fn invalid_value(detail: String) -> Self {
+        Self { detail, ..DenialReason::InvalidValue.into() }
     }
 }

@@ -4,13 +4,13 @@ use raft_store_core::Read as _;
 use serde_json::{Value, json};
 use woad_identity::group::{self, GroupPatch, NewGroup};
 use woad_identity::policy_set::{PolicyFile, PolicyFiles, PolicyVersions};
-use woad_identity::step::Step as _;
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{Provenance, Users};
 use woad_identity::{Caller, ClientId, GroupId};
 
-use super::tests::{ALL, change, question};
+use super::tests::{PERMIT_ALL, build_change, build_request};
 use super::*;
-use crate::testing::{BEN, MIRA, World, cells, refused, root, vo};
+use crate::testing::{BEN, MIRA, Fixture, cells, assert_rejected, root, vo};
 
 const SCHEMA: &str = "entity Drive; entity Folder in [Drive] { open: Bool };
     entity User in [Group, Role] { userName: String, email?: String, boss?: User };
@@ -18,19 +18,19 @@ const SCHEMA: &str = "entity Drive; entity Folder in [Drive] { open: Bool };
     action read appliesTo { principal: User, resource: [Page], context: { via?: { by: User } } };
     action view appliesTo { principal: User, resource: User };";
 
-fn forbid(condition: &str) -> String {
-    format!("{ALL}\nforbid (principal, action == Action::\"read\", resource) when {{ {condition} }};")
+fn forbid_when(condition: &str) -> String {
+    format!("{PERMIT_ALL}\nforbid (principal, action == Action::\"read\", resource) when {{ {condition} }};")
 }
 
-impl World {
-    fn rename(&self, id: GroupId, name: &str, caller: &Caller) -> Result<(), String> {
+impl Fixture {
+    fn rename_group(&self, id: GroupId, name: &str, caller: &Caller) -> Result<(), String> {
         let patch = GroupPatch { name: Some(name.into()), ..GroupPatch::default() };
-        self.run(|tx| group::update(tx, &vo(), id, &patch, None, caller).step().map(drop))
+        self.run(|tx| group::update(tx, &vo(), id, &patch, None, caller).into_result().map(drop))
     }
 
     /// Stores policies as release 0.3 did: without validation and without bindings.
     fn save_legacy(&self, policies: &str) {
-        let (version, wiki) = (self.save(SCHEMA, ALL).unwrap(), ClientId::parse("wiki").unwrap());
+        let (version, wiki) = (self.save_policies(SCHEMA, PERMIT_ALL).unwrap(), ClientId::parse("wiki").unwrap());
         self.commit(|tx| {
             let mut stored = tx.get::<PolicyVersions>(&(vo(), wiki.clone(), version)).unwrap().unwrap();
             stored.row.bindings.clear();
@@ -40,32 +40,32 @@ impl World {
         });
     }
 
-    fn reason(&self, user: &str, properties: &Value) -> Value {
-        self.ask(user, &question("read", properties))["reason"].clone()
+    fn denial_reason(&self, user: &str, properties: &Value) -> Value {
+        self.decide(user, &build_request("read", properties))["reason"].clone()
     }
 }
 
 #[test]
 fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
-    let world = World::new();
-    let guests = world.group(1, "guests", None);
-    world.join(MIRA, guests);
-    let ban = forbid("principal in Group::\"guests\" // Group::\"guests\"\n");
+    let fixture = Fixture::new();
+    let guests = fixture.create_group(1, "guests", None);
+    fixture.join(MIRA, guests);
+    let ban = forbid_when("principal in Group::\"guests\" // Group::\"guests\"\n");
     let case = json!([{ "name": "ban", "subject": { "groups": ["guests"] }, "action": "read", "resource": { "type": "Page", "id": "a" }, "decision": false }]);
-    world
-        .apply(&change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", &ban), ("t.json", &case.to_string())]), &root())
+    fixture
+        .apply_change(&build_change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", &ban), ("t.json", &case.to_string())]), &root())
         .unwrap();
-    let revision = || world.asking(|view, asker, _| asker.revision(view));
+    let revision = || fixture.with_engine(|view, asker, _| asker.policy_revision(view));
     let compiled = revision();
-    world.rename(guests, "the \"visitors\"", &world.caller("ada")).unwrap();
+    fixture.rename_group(guests, "the \"visitors\"", &fixture.caller("ada")).unwrap();
     assert_ne!(revision(), compiled, "nodes must compile the policies again");
-    world.join(BEN, world.group(2, "guests", None));
-    let reasons = || ["mira", "ben"].map(|user| world.reason(user, &json!({})));
+    fixture.join(BEN, fixture.create_group(2, "guests", None));
+    let reasons = || ["mira", "ben"].map(|user| fixture.denial_reason(user, &json!({})));
     assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
-    let shown = world.look(|view| Files::read(view, &vo(), "wiki", None, &root())).unwrap();
+    let shown = fixture.read(|view| PolicySetFiles::read(view, &vo(), "wiki", None, &root())).unwrap();
     assert_eq!(shown.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
-    assert_eq!(world.apply(&change(&[("more.cedar", ALL)]), &root()), Ok(2));
-    assert_eq!(world.apply(&Change { from_version: Some(1), ..Change::default() }, &root()), Ok(3));
+    assert_eq!(fixture.apply_change(&build_change(&[("more.cedar", PERMIT_ALL)]), &root()), Ok(2));
+    assert_eq!(fixture.apply_change(&PolicyChange { from_version: Some(1), ..PolicyChange::default() }, &root()), Ok(3));
     assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
 }
 
@@ -91,40 +91,40 @@ fn a_policy_that_could_not_work_is_rejected_but_a_stored_one_loads_and_is_report
             "ineffective-policy",
         ),
     ] {
-        let world = World::new();
-        world.join(MIRA, world.group(1, "guests", None));
-        refused(world.save(SCHEMA, &forbid(condition)), message);
-        world.save_legacy(&forbid(condition));
-        assert_eq!(world.save(SCHEMA, &forbid(condition)), Ok(1));
-        assert_eq!(world.apply(&change(&[("more.cedar", ALL)]), &root()), Ok(2), "{condition}");
-        assert_eq!(world.reason("mira", &json!({ "folder": "a" })), Value::Null, "{condition}");
-        assert!(cells(&world.report("weak", &[]), &["code"]).contains(&code.to_owned()), "{condition}");
-        assert!(world.look(|view| stored_defects(view, &vo(), "wiki", &root())).unwrap()[0].contains(message));
+        let fixture = Fixture::new();
+        fixture.join(MIRA, fixture.create_group(1, "guests", None));
+        assert_rejected(fixture.save_policies(SCHEMA, &forbid_when(condition)), message);
+        fixture.save_legacy(&forbid_when(condition));
+        assert_eq!(fixture.save_policies(SCHEMA, &forbid_when(condition)), Ok(1));
+        assert_eq!(fixture.apply_change(&build_change(&[("more.cedar", PERMIT_ALL)]), &root()), Ok(2), "{condition}");
+        assert_eq!(fixture.denial_reason("mira", &json!({ "folder": "a" })), Value::Null, "{condition}");
+        assert!(cells(&fixture.report("weak", &[]), &["code"]).contains(&code.to_owned()), "{condition}");
+        assert!(fixture.read(|view| list_stored_defects(view, &vo(), "wiki", &root())).unwrap()[0].contains(message));
     }
 }
 
 #[test]
-fn only_an_administrator_gives_a_group_the_name_that_a_stored_policy_waits_for() {
-    let world = World::new();
-    world.save_legacy(r#"permit (principal in Group::"lab/leads", action, resource);"#);
-    let (helen, other) = (world.caller("helen"), world.group(1, "other", None));
-    world.group(2, "leads", Some(1));
-    refused(world.rename(other, "lab", &helen), "name-reserved");
-    let lab = world.group(3, "lab", None);
-    refused(world.run(|tx| group::set_parent(tx, &vo(), GroupId([2; 16]), Some(lab), &helen).step()), "name-reserved");
+fn only_an_administrator_gives_a_group_a_name_that_a_stored_policy_leaves_unresolved() {
+    let fixture = Fixture::new();
+    fixture.save_legacy(r#"permit (principal in Group::"lab/leads", action, resource);"#);
+    let (helen, other) = (fixture.caller("helen"), fixture.create_group(1, "other", None));
+    fixture.create_group(2, "leads", Some(1));
+    assert_rejected(fixture.rename_group(other, "lab", &helen), "name-reserved");
+    let lab = fixture.create_group(3, "lab", None);
+    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), GroupId([2; 16]), Some(lab), &helen).into_result()), "name-reserved");
     let new = NewGroup { id: GroupId([4; 16]), name: "leads".into(), parent: Some(lab), ..NewGroup::default() };
-    refused(world.run(|tx| group::create(tx, &vo(), &new, &helen).step()), "name-reserved");
-    world.join(MIRA, world.group(4, "leads", Some(3)));
-    world.rename(lab, "institute", &root()).unwrap();
-    assert_eq!(world.reason("mira", &json!({})), Value::Null);
+    assert_rejected(fixture.run(|tx| group::create(tx, &vo(), &new, &helen).into_result()), "name-reserved");
+    fixture.join(MIRA, fixture.create_group(4, "leads", Some(3)));
+    fixture.rename_group(lab, "institute", &root()).unwrap();
+    assert_eq!(fixture.denial_reason("mira", &json!({})), Value::Null);
 }
 
 #[test]
 fn users_in_a_request_have_their_groups_and_attributes() {
-    let world = World::new();
-    world.join(BEN, world.group(1, "embargoed", None));
-    world.set_person_active(BEN, false);
-    world.attribute(MIRA, ("boss", "ben"), Provenance::Administrator);
+    let fixture = Fixture::new();
+    fixture.join(BEN, fixture.create_group(1, "embargoed", None));
+    fixture.set_user_active(BEN, false);
+    fixture.set_attribute(MIRA, ("boss", "ben"), Provenance::Administrator);
     let literal = format!(r#"resource.author.userName == User::"{BEN}".userName"#);
     for (condition, banned, other) in [
         (r#"resource.author in Group::"embargoed""#, ("ben", BEN), "mira"),
@@ -137,61 +137,61 @@ fn users_in_a_request_have_their_groups_and_attributes() {
         ("resource in principal", ("mira", MIRA), "ben"),
         (r#"resource in Group::"embargoed""#, ("ben", BEN), "mira"),
     ] {
-        world.save(SCHEMA, &forbid(condition)).unwrap();
+        fixture.save_policies(SCHEMA, &forbid_when(condition)).unwrap();
         let reasons = [banned.0, &banned.1.to_string(), other].map(|user| {
-            let mut request = question("read", &json!({ "author": user, "readers": [user], "parents": [{ "type": "User", "id": user }], "drive": "d" }));
+            let mut request = build_request("read", &json!({ "author": user, "readers": [user], "parents": [{ "type": "User", "id": user }], "drive": "d" }));
             request.context.insert("via".into(), json!({ "by": user }));
-            world.ask("mira", &request)["reason"].clone()
+            fixture.decide("mira", &request)["reason"].clone()
         });
         assert_eq!(reasons, [json!("forbidden"), json!("forbidden"), Value::Null], "{condition}");
     }
-    world.save(SCHEMA, &format!(r#"{ALL} forbid (principal, action, resource in Group::"embargoed");"#)).unwrap();
+    fixture.save_policies(SCHEMA, &format!(r#"{PERMIT_ALL} forbid (principal, action, resource in Group::"embargoed");"#)).unwrap();
     let view =
         serde_json::from_value(json!({ "action": "view", "resource": { "type": "User", "id": "ben" } })).unwrap();
-    assert_eq!(world.ask("mira", &view)["reason"], "forbidden");
-    world.save_legacy(&forbid(r#"resource.author == User::"ben""#));
-    assert_eq!(world.reason("mira", &json!({ "author": "ben" })), "forbidden");
+    assert_eq!(fixture.decide("mira", &view)["reason"], "forbidden");
+    fixture.save_legacy(&forbid_when(r#"resource.author == User::"ben""#));
+    assert_eq!(fixture.denial_reason("mira", &json!({ "author": "ben" })), "forbidden");
 }
 
 #[test]
 fn a_user_name_that_is_the_id_of_another_user_gets_no_decision() {
-    let world = World::new();
-    world.save(SCHEMA, ALL).unwrap();
-    world.commit(|tx| {
+    let fixture = Fixture::new();
+    fixture.save_policies(SCHEMA, PERMIT_ALL).unwrap();
+    fixture.commit(|tx| {
         let mut ben = tx.get::<Users>(&(vo(), BEN)).unwrap().unwrap();
         ben.row.user_name = MIRA.to_string();
         tx.put::<Users>(ben.key, ben.row).unwrap().unwrap();
     });
-    assert_eq!(world.reason(&MIRA.to_string(), &json!({})), "unknown_subject");
-    assert_eq!(world.reason("ada", &json!({ "author": MIRA.to_string() })), "invalid_value");
+    assert_eq!(fixture.denial_reason(&MIRA.to_string(), &json!({})), "unknown_subject");
+    assert_eq!(fixture.denial_reason("ada", &json!({ "author": MIRA.to_string() })), "invalid_value");
 }
 
 #[test]
 fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
-    let world = World::new();
+    let fixture = Fixture::new();
     let (lab, guests, other) =
-        (world.group(1, "lab", None), world.group(2, "guests", Some(1)), world.group(3, "other", None));
-    world.save(SCHEMA, &forbid(r#"principal in Group::"lab/guests""#)).unwrap();
-    let helen = world.caller("helen");
+        (fixture.create_group(1, "lab", None), fixture.create_group(2, "guests", Some(1)), fixture.create_group(3, "other", None));
+    fixture.save_policies(SCHEMA, &forbid_when(r#"principal in Group::"lab/guests""#)).unwrap();
+    let helen = fixture.caller("helen");
     for id in [lab, guests] {
-        refused(world.rename(id, "visitors", &helen), "only an administrator");
-        refused(world.run(|tx| group::set_parent(tx, &vo(), id, Some(other), &helen).step()), "only an administrator");
+        assert_rejected(fixture.rename_group(id, "visitors", &helen), "only an administrator");
+        assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), id, Some(other), &helen).into_result()), "only an administrator");
     }
-    world.rename(other, "visitors", &helen).unwrap();
+    fixture.rename_group(other, "visitors", &helen).unwrap();
 }
 
 #[test]
 fn the_full_name_of_a_group_is_never_the_id_of_another() {
-    let world = World::new();
-    let (admins, members, unused) = (world.group(1, "admins", None), world.group(2, "members", None), GroupId([9; 16]));
+    let fixture = Fixture::new();
+    let (admins, members, unused) = (fixture.create_group(1, "admins", None), fixture.create_group(2, "members", None), GroupId([9; 16]));
     let create = |name: String| {
         let new = NewGroup { id: unused, name, ..NewGroup::default() };
-        world.run(|tx| group::create(tx, &vo(), &new, &root()).step())
+        fixture.run(|tx| group::create(tx, &vo(), &new, &root()).into_result())
     };
-    refused(world.rename(members, &admins.to_string(), &root()), "id of another group");
-    refused(create(admins.to_string()), "id of another group");
-    let nested = world.group(3, &admins.to_string(), Some(2));
-    refused(world.run(|tx| group::set_parent(tx, &vo(), nested, None, &root()).step()), "id of another group");
-    world.rename(members, &unused.to_string(), &root()).unwrap();
-    refused(create("new".into()), "id of another group");
+    assert_rejected(fixture.rename_group(members, &admins.to_string(), &root()), "id of another group");
+    assert_rejected(create(admins.to_string()), "id of another group");
+    let nested = fixture.create_group(3, &admins.to_string(), Some(2));
+    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), nested, None, &root()).into_result()), "id of another group");
+    fixture.rename_group(members, &unused.to_string(), &root()).unwrap();
+    assert_rejected(create("new".into()), "id of another group");
 }

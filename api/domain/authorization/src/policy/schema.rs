@@ -7,11 +7,11 @@ use cedar_policy::{
 };
 use serde_json::{Map, Value};
 
-use super::place::located;
-use super::value::{Shape, Type, type_name, uid};
+use super::diagnostics::format_diagnostic;
+use super::value::{RecordShape, SchemaType, parse_type_name, entity_uid};
 
 /// The entity types that are added to a schema that does not declare them.
-const OURS: [(&str, &str); 3] = [
+const BUILT_IN_ENTITIES: [(&str, &str); 3] = [
     ("Group", "entity Group;"),
     ("Role", "entity Role;"),
     ("User", "entity User in [Group, Role] { id: String, userName: String, email?: String };"),
@@ -21,34 +21,34 @@ const MAX_DEPTH: usize = 16;
 
 /// An action that requests can specify.
 #[derive(Debug)]
-pub(super) struct Action {
+pub(super) struct SchemaAction {
     pub(super) entity: Entity,
     /// The action itself and its ancestors.
     pub(super) anchors: Vec<EntityUid>,
     pub(super) resource_types: Vec<String>,
-    pub(super) context: Shape,
+    pub(super) context: RecordShape,
 }
 
-impl Action {
+impl SchemaAction {
     /// Returns whether a policy whose scope has these actions applies to this action. `None` means any action.
-    pub(super) fn is_among(&self, named: &[Option<EntityUid>]) -> bool {
-        named.iter().any(|one| one.as_ref().is_none_or(|one| self.anchors.contains(one)))
+    pub(super) fn is_among(&self, referenced: &[Option<EntityUid>]) -> bool {
+        referenced.iter().any(|item| item.as_ref().is_none_or(|item| self.anchors.contains(item)))
     }
 }
 
 /// The actions and entity types of one client.
 #[derive(Debug)]
-pub(super) struct Schema {
-    pub(super) actions: BTreeMap<String, Action>,
-    pub(super) entities: BTreeMap<String, (EntityTypeName, Shape)>,
+pub(super) struct PolicySchema {
+    pub(super) actions: BTreeMap<String, SchemaAction>,
+    pub(super) entities: BTreeMap<String, (EntityTypeName, RecordShape)>,
     pub(super) types_with_parents: BTreeSet<String>,
     pub(super) user: EntityTypeName,
     pub(super) group: EntityTypeName,
     pub(super) role: EntityTypeName,
 }
 
-fn members<'a>(of: &'a Value, name: &str) -> impl Iterator<Item = (&'a String, &'a Value)> + use<'a> {
-    of.get(name).and_then(Value::as_object).into_iter().flatten()
+fn object_members<'a>(object: &'a Value, name: &str) -> impl Iterator<Item = (&'a String, &'a Value)> + use<'a> {
+    object.get(name).and_then(Value::as_object).into_iter().flatten()
 }
 
 fn is_too_deep(text: &str) -> bool {
@@ -65,77 +65,77 @@ fn is_too_deep(text: &str) -> bool {
 }
 
 /// Parses a type in Cedar's JSON schema format. `common` has the schema's named types.
-fn read(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<Type, String> {
+fn parse_type(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<SchemaType, String> {
     let text = |name| declared.get(name).and_then(Value::as_str).unwrap_or_default();
     let depth = depth.checked_sub(1).ok_or_else(|| format!("types are nested more than {MAX_DEPTH} deep"))?;
     let name = if matches!(text("type"), "Extension" | "EntityOrCommon") { text("name") } else { text("type") };
-    if let Some(named) = common.get(name) {
-        return read(named, common, depth);
+    if let Some(referenced) = common.get(name) {
+        return parse_type(referenced, common, depth);
     }
     Ok(match name.trim_start_matches("__cedar::") {
-        "String" => Type::String,
-        "Long" => Type::Long,
-        "Bool" | "Boolean" => Type::Bool,
-        "Set" => Type::Set(Box::new(read(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
+        "String" => SchemaType::String,
+        "Long" => SchemaType::Long,
+        "Bool" | "Boolean" => SchemaType::Bool,
+        "Set" => SchemaType::Set(Box::new(parse_type(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
         "Record" => {
-            let all = members(declared, "attributes").map(|(name, one)| Ok((name.clone(), read(one, common, depth)?)));
-            Type::Record(all.collect::<Result<_, String>>()?)
+            let all = object_members(declared, "attributes").map(|(name, item)| Ok((name.clone(), parse_type(item, common, depth)?)));
+            SchemaType::Record(all.collect::<Result<_, String>>()?)
         }
-        "Entity" => Type::Entity(type_name(text("name"))?),
-        "ipaddr" => Type::Extension(|text| RestrictedExpression::new_ip(text)),
-        "decimal" => Type::Extension(|text| RestrictedExpression::new_decimal(text)),
-        "datetime" => Type::Extension(|text| RestrictedExpression::new_datetime(text)),
-        "duration" => Type::Extension(|text| RestrictedExpression::new_duration(text)),
+        "Entity" => SchemaType::Entity(parse_type_name(text("name"))?),
+        "ipaddr" => SchemaType::Extension(|text| RestrictedExpression::new_ip(text)),
+        "decimal" => SchemaType::Extension(|text| RestrictedExpression::new_decimal(text)),
+        "datetime" => SchemaType::Extension(|text| RestrictedExpression::new_datetime(text)),
+        "duration" => SchemaType::Extension(|text| RestrictedExpression::new_duration(text)),
         other => return Err(format!("the type {other} is unknown")),
     })
 }
 
-impl Schema {
+impl PolicySchema {
     /// Parses a schema in Cedar's own syntax. Also returns Cedar's representation, against which policies are
     /// validated.
     pub(super) fn parse(text: &str) -> Result<(Self, cedar_policy::Schema), String> {
         if is_too_deep(text) {
             return Err(format!("types are nested more than {MAX_DEPTH} deep"));
         }
-        let (fragment, _) = SchemaFragment::from_cedarschema_str(text).map_err(|error| located(&error, text))?;
+        let (fragment, _) = SchemaFragment::from_cedarschema_str(text).map_err(|error| format_diagnostic(&error, text))?;
         let declared = fragment.to_json_value().map_err(|error| error.to_string())?;
         if declared.as_object().is_some_and(|namespaces| namespaces.keys().any(|name| !name.is_empty())) {
             return Err("a schema must not use a namespace: each application has its own schema".to_owned());
         }
-        let missing = OURS.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
-        let text = missing.fold(text.to_owned(), |text, (_, ours)| format!("{text}\n{ours}"));
-        let (cedar, _) = cedar_policy::Schema::from_cedarschema_str(&text).map_err(|error| located(&error, &text))?;
+        let missing = BUILT_IN_ENTITIES.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
+        let text = missing.fold(text.to_owned(), |text, (_, declaration)| format!("{text}\n{declaration}"));
+        let (cedar, _) = cedar_policy::Schema::from_cedarschema_str(&text).map_err(|error| format_diagnostic(&error, &text))?;
         let (json, _) = schema_str_to_json_with_resolved_types(&text).map_err(|error| error.to_string())?;
         let json = json.get("").unwrap_or(&Value::Null);
         let common = json.get("commonTypes").and_then(Value::as_object).cloned().unwrap_or_default();
         let shape =
-            |declared: Option<&Value>| match declared.map(|declared| read(declared, &common, MAX_DEPTH)).transpose()? {
-                Some(Type::Record(shape)) => Ok::<_, String>(shape),
-                _ => Ok(Shape::new()),
+            |declared: Option<&Value>| match declared.map(|declared| parse_type(declared, &common, MAX_DEPTH)).transpose()? {
+                Some(SchemaType::Record(shape)) => Ok::<_, String>(shape),
+                _ => Ok(RecordShape::new()),
             };
         let (mut entities, mut types_with_parents) = (BTreeMap::new(), BTreeSet::new());
-        for (name, declared) in members(json, "entityTypes") {
-            entities.insert(name.clone(), (type_name(name)?, shape(declared.get("shape"))?));
+        for (name, declared) in object_members(json, "entityTypes") {
+            entities.insert(name.clone(), (parse_type_name(name)?, shape(declared.get("shape"))?));
             types_with_parents.extend(declared.pointer("/memberOfTypes/0").map(|_| name.clone()));
         }
-        let (all, kind) = (cedar.action_entities().map_err(|error| error.to_string())?, type_name("Action")?);
+        let (all, kind) = (cedar.action_entities().map_err(|error| error.to_string())?, parse_type_name("Action")?);
         let mut actions = BTreeMap::new();
-        for (name, declared) in members(json, "actions") {
-            let own = uid(&kind, name);
-            let (Some(entity), Some(types)) = (all.get(&own), cedar.resources_for_action(&own)) else { continue };
-            let anchors = all.ancestors(&own).into_iter().flatten().chain([&own]).cloned().collect();
+        for (name, declared) in object_members(json, "actions") {
+            let action_uid = entity_uid(&kind, name);
+            let (Some(entity), Some(types)) = (all.get(&action_uid), cedar.resources_for_action(&action_uid)) else { continue };
+            let anchors = all.ancestors(&action_uid).into_iter().flatten().chain([&action_uid]).cloned().collect();
             let (resource_types, context) =
                 (types.map(ToString::to_string).collect(), shape(declared.pointer("/appliesTo/context"))?);
-            actions.insert(name.clone(), Action { entity: entity.clone(), anchors, resource_types, context });
+            actions.insert(name.clone(), SchemaAction { entity: entity.clone(), anchors, resource_types, context });
         }
         Ok((
             Self {
                 actions,
                 entities,
                 types_with_parents,
-                user: type_name("User")?,
-                group: type_name("Group")?,
-                role: type_name("Role")?,
+                user: parse_type_name("User")?,
+                group: parse_type_name("Group")?,
+                role: parse_type_name("Role")?,
             },
             cedar,
         ))

@@ -8,67 +8,67 @@ use cedar_policy::{EntityId, EntityTypeName, EntityUid, RestrictedExpression};
 use serde_json::{Map, Value};
 
 /// Attribute types by attribute name.
-pub(super) type Shape = BTreeMap<String, Type>;
+pub(super) type RecordShape = BTreeMap<String, SchemaType>;
 
 /// The `sub` of each user that a request specifies by user name.
-pub(super) type Aliases = BTreeMap<String, String>;
+pub(super) type UserAliases = BTreeMap<String, String>;
 
 /// A type that a schema declares.
 #[derive(Clone, Debug)]
-pub(super) enum Type {
+pub(super) enum SchemaType {
     String,
     Long,
     Bool,
-    Set(Box<Type>),
-    Record(Shape),
+    Set(Box<SchemaType>),
+    Record(RecordShape),
     /// An entity, specified by its ID.
     Entity(EntityTypeName),
     /// `ipaddr`, `decimal`, `datetime` or `duration`, specified as a string.
     Extension(fn(&str) -> RestrictedExpression),
 }
 
-pub(super) fn uid(kind: &EntityTypeName, id: &str) -> EntityUid {
+pub(super) fn entity_uid(kind: &EntityTypeName, id: &str) -> EntityUid {
     EntityUid::from_type_name_and_id(kind.clone(), EntityId::new(id))
 }
 
 /// Returns the entity that a request means by this ID.
-pub(super) fn resolved_uid(kind: &EntityTypeName, id: &str, aliases: &Aliases) -> EntityUid {
-    uid(kind, aliases.get(id).filter(|_| kind.basename() == "User").map_or(id, String::as_str))
+pub(super) fn resolve_uid(kind: &EntityTypeName, id: &str, aliases: &UserAliases) -> EntityUid {
+    entity_uid(kind, aliases.get(id).filter(|_| kind.basename() == "User").map_or(id, String::as_str))
 }
 
-pub(super) fn type_name(name: &str) -> Result<EntityTypeName, String> {
+pub(super) fn parse_type_name(name: &str) -> Result<EntityTypeName, String> {
     EntityTypeName::from_str(name).map_err(|error| error.to_string())
 }
 
-impl Type {
+impl SchemaType {
     /// Converts a JSON value to this type. Returns `None` if the value has a different type.
-    fn of_json(&self, value: &Value, aliases: &Aliases) -> Option<RestrictedExpression> {
+    fn convert_json(&self, value: &Value, aliases: &UserAliases) -> Option<RestrictedExpression> {
         Some(match self {
             Self::String => RestrictedExpression::new_string(value.as_str()?.to_owned()),
             Self::Long => RestrictedExpression::new_long(value.as_i64()?),
             Self::Bool => RestrictedExpression::new_bool(value.as_bool()?),
-            Self::Set(of) => RestrictedExpression::new_set(
-                value.as_array()?.iter().map(|one| of.of_json(one, aliases)).collect::<Option<Vec<_>>>()?,
+            Self::Set(element) => RestrictedExpression::new_set(
+                value.as_array()?.iter().map(|item| element.convert_json(item, aliases)).collect::<Option<Vec<_>>>()?,
             ),
             Self::Record(shape) => {
-                RestrictedExpression::new_record(attributes(shape, value.as_object()?, aliases).ok()?).ok()?
+                RestrictedExpression::new_record(convert_attributes(shape, value.as_object()?, aliases).ok()?).ok()?
             }
-            Self::Entity(kind) => RestrictedExpression::new_entity_uid(resolved_uid(kind, value.as_str()?, aliases)),
-            Self::Extension(make) => make(value.as_str()?),
+            Self::Entity(kind) => RestrictedExpression::new_entity_uid(resolve_uid(kind, value.as_str()?, aliases)),
+            Self::Extension(constructor) => constructor(value.as_str()?),
         })
     }
 
     /// Converts a user attribute, which is a string, to this type. The values of a set are separated by commas.
-    pub(super) fn of_text(&self, text: &str) -> Option<RestrictedExpression> {
+    pub(super) fn convert_text(&self, text: &str) -> Option<RestrictedExpression> {
         match self {
             Self::Long => text.trim().parse().ok().map(RestrictedExpression::new_long),
             Self::Bool => text.trim().to_ascii_lowercase().parse().ok().map(RestrictedExpression::new_bool),
-            Self::Set(of) => {
-                let all = text.split(',').map(str::trim).filter(|one| !one.is_empty()).map(|one| of.of_text(one));
+            Self::Set(element) => {
+                let all = text.split(',').map(str::trim).filter(|item| !item.is_empty()).map(|item| element.convert_text(item));
                 all.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
             }
             Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => {
-                self.of_json(&text.into(), &Aliases::new())
+                self.convert_json(&text.into(), &UserAliases::new())
             }
         }
     }
@@ -76,12 +76,12 @@ impl Type {
 
 /// Converts the members that a shape declares, and ignores others as AuthZEN requires. The error is the name of a
 /// member with the wrong type.
-pub(super) fn attributes<'a>(
-    shape: &'a Shape,
+pub(super) fn convert_attributes<'a>(
+    shape: &'a RecordShape,
     given: &Map<String, Value>,
-    aliases: &Aliases,
+    aliases: &UserAliases,
 ) -> Result<Vec<(String, RestrictedExpression)>, &'a str> {
     let present =
         shape.iter().filter_map(|(name, kind)| Some((name, kind, given.get(name).filter(|value| !value.is_null())?)));
-    present.map(|(name, kind, value)| Ok((name.clone(), kind.of_json(value, aliases).ok_or(name.as_str())?))).collect()
+    present.map(|(name, kind, value)| Ok((name.clone(), kind.convert_json(value, aliases).ok_or(name.as_str())?))).collect()
 }

@@ -1,84 +1,84 @@
 //! The report on current access and its reasons. The same function builds the rows, whether the report is about a user
 //! or about an access.
 
-use raft_store_core::{Abort, Read as _, Stored, View};
-use woad_identity::app_role::Catalogues;
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use woad_identity::app_role::CatalogueCache;
 use woad_identity::realm::Realms;
 use woad_identity::scope::ScopeList;
 use woad_identity::user::Users;
 use woad_identity::{GroupId, RealmId, domain, token};
 
-use super::parameters::Parameters;
-use super::past;
-use super::subject::{About, Access, COLUMNS};
-use super::table::{Columns, Row, Step, among, each_person};
-use crate::refused::{Done, Refused};
+use super::parameters::ReportParameters;
+use super::past_access;
+use super::access_filter::{AccessFilter, AccessEntry, COLUMNS};
+use super::table::{ReportColumns, ReportRow, ReportStep, scan_listed_users, scan_users};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
-fn rows(view: &View<'_>, realm: &Stored<Realms>, person: Stored<Users>, about: &About) -> Result<Vec<Row>, Abort> {
-    let (id, mut all) = (person.key.1, Vec::new());
+fn build_rows(view: &View<'_>, realm: &StoredRecord<Realms>, user: StoredRecord<Users>, filter: &AccessFilter) -> Result<Vec<ReportRow>, AbortError> {
+    let (id, mut all) = (user.key.1, Vec::new());
     let name =
         |group: Option<GroupId>| group.map_or(Ok(None), |group| domain::group::full_name(view, &realm.key, group));
-    if matches!(about, About::Person(_) | About::Group(_)) {
+    if matches!(filter, AccessFilter::User(_) | AccessFilter::Group(_)) {
         let groups =
-            domain::group::groups_of(view, &realm.key, id)?.into_iter().filter(|group| about.has_group(group.id));
-        all.extend(groups.map(|group| Access::own("group", group.full_name, group.ends_ms)));
+            domain::group::effective_groups(view, &realm.key, id)?.into_iter().filter(|group| filter.matches_group(group.id));
+        all.extend(groups.map(|group| AccessEntry::direct("group", group.full_name, group.ends_ms)));
     }
-    if !matches!(about, About::Group(_) | About::Scope(_)) {
-        let held = Catalogues::new(view, &realm.key).held_by(id, &|application| about.has_application(application))?;
-        for held in held.into_iter().filter(|held| about.has_role(&held.role)) {
-            let (by_group, through) = (name(held.by)?, held.through.map(|role| role.to_string()));
-            all.push(Access { by_group, through, ..Access::own("role", held.role.to_string(), held.ends_ms) });
+    if !matches!(filter, AccessFilter::Group(_) | AccessFilter::Scope(_)) {
+        let held = CatalogueCache::new(view, &realm.key).effective_roles(id, &|application| filter.matches_application(application))?;
+        for held in held.into_iter().filter(|held| filter.matches_role(&held.role)) {
+            let (by_group, through) = (name(held.via_group)?, held.included_by.map(|role| role.to_string()));
+            all.push(AccessEntry { by_group, through, ..AccessEntry::direct("role", held.role.to_string(), held.ends_ms) });
         }
     }
-    let scopes: ScopeList = match about {
-        About::Person(_) => {
-            for held in domain::role::of_person(view, &realm.key, &person)? {
+    let scopes: ScopeList = match filter {
+        AccessFilter::User(_) => {
+            for held in domain::role::list_for_user(view, &realm.key, &user)? {
                 let role = name(held.role.group())?
                     .map_or_else(|| held.role.name().to_owned(), |group| format!("manager:{group}"));
-                all.push(Access { by_group: name(held.by)?, ..Access::own("woad-role", role, held.ends_ms) });
+                all.push(AccessEntry { by_group: name(held.via_group)?, ..AccessEntry::direct("woad-role", role, held.ends_ms) });
             }
-            token::scopes_in_use(view, realm)?.into_iter().collect()
+            token::list_scopes_in_use(view, realm)?.into_iter().collect()
         }
-        About::Scope(scope) => [scope.clone()].into_iter().collect(),
+        AccessFilter::Scope(scope) => [scope.clone()].into_iter().collect(),
         _ => ScopeList::default(),
     };
-    let (user_name, active) = (person.row.user_name.clone(), domain::user::may_act(view, &person)?);
+    let (user_name, active) = (user.row.user_name.clone(), domain::user::can_act(view, &user)?);
     if !scopes.is_empty() {
-        for (scope, by) in token::permitted(view, realm, person, &scopes)? {
-            all.push(Access {
+        for (scope, by) in token::list_permitted_scopes(view, realm, user, &scopes)? {
+            all.push(AccessEntry {
                 through: Some(format!("policy {}", by.policy)),
-                ..Access::own("scope", scope.to_string(), 0)
+                ..AccessEntry::direct("scope", scope.to_string(), 0)
             });
         }
     }
-    Ok(all.into_iter().map(|access| access.row(id, Some(&user_name), active)).collect())
+    Ok(all.into_iter().map(|access| access.into_row(id, Some(&user_name), active)).collect())
 }
 
-pub(super) fn begin(view: &View<'_>, realm: &RealmId, asked: &Parameters) -> Done<(Columns, Step)> {
-    let at_ms: Option<u64> = asked.number("at_ms")?;
-    let about = About::of(view, realm, asked, at_ms.is_some())?;
+pub(super) fn start(view: &View<'_>, realm: &RealmId, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let at_ms: Option<u64> = parameters.number("at_ms")?;
+    let filter = AccessFilter::parse(view, realm, parameters, at_ms.is_some())?;
     if let Some(at_ms) = at_ms {
-        return Ok((COLUMNS, past::steps(about, at_ms.min(view.now().0))));
+        return Ok((COLUMNS, past_access::build_step(filter, at_ms.min(view.now().0))));
     }
-    if let About::Role(role) = &about
-        && Catalogues::new(view, realm).role(role)?.is_none()
+    if let AccessFilter::Role(role) = &filter
+        && CatalogueCache::new(view, realm).find_role(role)?.is_none()
     {
-        return Refused::NoRole(role.to_string()).stop();
+        return AuthorizationError::RoleNotFound(role.to_string()).into_result();
     }
-    let wanted = about.clone();
-    let of = move |view: &View<'_>, realm: &Stored<Realms>, person| rows(view, realm, person, &wanted);
-    let step = match about {
-        About::Person(id) => {
-            among(move |view, realm, _, _| Ok(domain::user::get(view, realm, id)?.into_iter().collect()), of)
+    let step_filter = filter.clone();
+    let to_rows = move |view: &View<'_>, realm: &StoredRecord<Realms>, user| build_rows(view, realm, user, &step_filter);
+    let step = match filter {
+        AccessFilter::User(id) => {
+            scan_listed_users(move |view, realm, _, _| Ok(domain::user::get(view, realm, id)?.into_iter().collect()), to_rows)
         }
-        About::Group(group) => among(
+        AccessFilter::Group(group) => scan_listed_users(
             move |view, realm, after, limit| {
-                let members = domain::group::members(view, realm, group, after, limit)?;
-                members.iter().filter_map(|one| domain::user::get(view, realm, one.key.1).transpose()).collect()
+                let members = domain::group::list_members(view, realm, group, after, limit)?;
+                members.iter().filter_map(|membership| domain::user::get(view, realm, membership.key.1).transpose()).collect()
             },
-            of,
+            to_rows,
         ),
-        About::Application(_) | About::Role(_) | About::Scope(_) => each_person(of),
+        AccessFilter::Application(_) | AccessFilter::Role(_) | AccessFilter::Scope(_) => scan_users(to_rows),
     };
     Ok((COLUMNS, step))
 }

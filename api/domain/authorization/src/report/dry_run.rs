@@ -1,103 +1,103 @@
 //! Reports which users would gain or lose access through a policy change. Every user who is not blocked is evaluated,
 //! and nothing is written.
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use serde_json::Value;
-use woad_identity::access::Right;
-use woad_identity::policy::{Draft, PolicyFields, PolicyId};
+use woad_identity::access::Permission;
+use woad_identity::policy::{ScopePolicyDraft, PolicyFields, PolicyId};
 use woad_identity::scope::Scope;
-use woad_identity::step::NoStep;
-use woad_identity::token::ScopeTrial;
+use woad_identity::step::OperationError;
+use woad_identity::token::ScopePolicySimulation;
 use woad_identity::user::Users;
 use woad_identity::{Caller, RealmId, domain, realm};
 
-use super::table::{Columns, Report, Row, about, each_person};
-use crate::policy::{Checked, Engine, NamedUsers, Question, Subject};
-use crate::refused::{Done, Refused};
+use super::table::{ReportColumns, RunningReport, ReportRow, user_cells, scan_users};
+use crate::policy::{ValidatedPolicyChange, PolicyEngine, NamedUsers, EvaluationRequest, PolicySubject};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
-const COLUMNS: Columns = &["user_id", "user_name", "gains", "loses"];
+const COLUMNS: ReportColumns = &["user_id", "user_name", "gains", "loses"];
 /// Maximum number of requests to evaluate for each user.
-const MAX_QUESTIONS: usize = 100;
+const MAX_REQUESTS: usize = 100;
 
-fn row(person: &raft_store_core::Stored<Users>, changes: [Vec<String>; 2]) -> Vec<Row> {
+fn build_row(user: &raft_store_core::StoredRecord<Users>, changes: [Vec<String>; 2]) -> Vec<ReportRow> {
     if changes.iter().all(Vec::is_empty) {
         Vec::new()
     } else {
-        vec![about(person).into_iter().chain(changes.map(Value::from)).collect()]
+        vec![user_cells(user).into_iter().chain(changes.map(Value::from)).collect()]
     }
 }
 
 /// Simulates a scope policy change: adding a policy, replacing an existing one, or deleting it.
-pub fn of_scope_policy(
+pub fn simulate_scope_policy(
     view: &View<'_>,
     realm: &RealmId,
     change: (Option<PolicyId>, Option<&PolicyFields>),
     after: Option<&str>,
     caller: &Caller,
-) -> Done<Report> {
-    let draft = Draft::new(view, realm, change, caller)?.map_err(|refused| NoStep::Refused(refused.into()))?;
-    let trial = ScopeTrial::new(view, &realm::get(view, realm)?.ok_or_else(|| Abort::corrupt("realm"))?, draft)?;
-    let step = each_person(move |view, realm, person| {
-        if !domain::user::may_act(view, &person)? {
+) -> AuthorizationResult<RunningReport> {
+    let draft = ScopePolicyDraft::new(view, realm, change, caller)?.map_err(|error| OperationError::Rejected(error.into()))?;
+    let simulation = ScopePolicySimulation::new(view, &realm::get(view, realm)?.ok_or_else(|| AbortError::corrupt("realm"))?, draft)?;
+    let step = scan_users(move |view, realm, user| {
+        if !domain::user::can_act(view, &user)? {
             return Ok(Vec::new());
         }
-        let changes = trial.of(view, realm, person.clone())?;
-        Ok(row(&person, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
+        let changes = simulation.simulate(view, realm, user.clone())?;
+        Ok(build_row(&user, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
     });
-    Ok(Report::new((realm, caller, Right::ReadRealm), COLUMNS, step, after))
+    Ok(RunningReport::new((realm, caller, Permission::ReadRealm), COLUMNS, step, after))
 }
 
 /// An application's policies before and after a change, and the requests to evaluate against both.
 #[derive(Debug)]
-pub struct PolicyTrial {
-    before: Engine,
-    after: Engine,
-    questions: Vec<Question>,
+pub struct PolicySimulation {
+    before: PolicyEngine,
+    after: PolicyEngine,
+    requests: Vec<EvaluationRequest>,
 }
 
-impl PolicyTrial {
+impl PolicySimulation {
     /// Prepares the simulation. If no requests are given, it uses those of the test cases and those derived from the
     /// scopes of the changed policies. This is slow: do not call it on a thread that serves requests.
-    pub fn new(checked: Checked, given: &[Question]) -> Result<Self, Refused> {
-        let (before, after, mut questions) = (checked.before.compile()?, checked.engine, Vec::new());
-        let found = || {
-            [checked.questions, after.questions_beyond(Some(&before)), before.questions_beyond(Some(&after))].concat()
+    pub fn new(validated: ValidatedPolicyChange, given: &[EvaluationRequest]) -> Result<Self, AuthorizationError> {
+        let (before, after, mut requests) = (validated.before.compile()?, validated.engine, Vec::new());
+        let derive_requests = || {
+            [validated.test_requests, after.requests_for_new_policies(Some(&before)), before.requests_for_new_policies(Some(&after))].concat()
         };
-        for question in if given.is_empty() { found() } else { given.to_vec() } {
-            if !questions.contains(&question) {
-                questions.push(question);
+        for request in if given.is_empty() { derive_requests() } else { given.to_vec() } {
+            if !requests.contains(&request) {
+                requests.push(request);
             }
-            if questions.len() > MAX_QUESTIONS {
-                return Err(Refused::Limit(MAX_QUESTIONS, "questions in a dry run: specify the relevant ones"));
+            if requests.len() > MAX_REQUESTS {
+                return Err(AuthorizationError::LimitExceeded(MAX_REQUESTS, "questions in a dry run: specify the relevant ones"));
             }
         }
-        Ok(Self { before, after, questions })
+        Ok(Self { before, after, requests })
     }
 
     /// Starts a report that evaluates the requests for every user.
     #[must_use]
-    pub fn begin(self, realm: &RealmId, client: &str, after: Option<&str>, caller: &Caller) -> Report {
+    pub fn start(self, realm: &RealmId, client: &str, after: Option<&str>, caller: &Caller) -> RunningReport {
         let id = woad_identity::ClientId::parse(client.trim()).ok();
-        let step = each_person(move |view, realm, person| {
+        let step = scan_users(move |view, realm, user| {
             let client = id.as_ref().map(|id| domain::client::get(view, &realm.key, id)).transpose()?;
             let Some(client) = client.flatten() else { return Ok(Vec::new()) };
-            let Some(subject) = Subject::of(view, &client, &person)? else { return Ok(Vec::new()) };
+            let Some(subject) = PolicySubject::load_if_active(view, &client, &user)? else { return Ok(Vec::new()) };
             let (mut gains, mut loses) = (Vec::new(), Vec::new());
-            for question in &self.questions {
-                let words = || format!("{} {}:{}", question.action, question.resource.kind, question.resource.id);
-                let permits = |engine: &Engine| {
+            for request in &self.requests {
+                let describe = || format!("{} {}:{}", request.action, request.resource.kind, request.resource.id);
+                let permits = |engine: &PolicyEngine| {
                     let subject = subject.clone().with_resolved_users(view, &client, engine)?;
-                    NamedUsers::load(view, &client, engine, question.parts())
-                        .map(|users| engine.permits(&subject, question, &users))
+                    NamedUsers::load(view, &client, engine, request.parts())
+                        .map(|users| engine.permits(&subject, request, &users))
                 };
                 match (permits(&self.before)?, permits(&self.after)?) {
-                    (false, true) => gains.push(words()),
-                    (true, false) => loses.push(words()),
+                    (false, true) => gains.push(describe()),
+                    (true, false) => loses.push(describe()),
                     _ => {}
                 }
             }
-            Ok(row(&person, [gains, loses]))
+            Ok(build_row(&user, [gains, loses]))
         });
-        Report::new((realm, caller, Right::ReadRealm), COLUMNS, step, after)
+        RunningReport::new((realm, caller, Permission::ReadRealm), COLUMNS, step, after)
     }
 }

@@ -1,32 +1,32 @@
 //! Reports on who has access to what and why, on the effect of a change, on usage and on security weaknesses.
 //!
-//! Each report is a [`Table`] that is filled in short steps, each in its own view, so that a report over 10⁵ users does
+//! Each report is a [`ReportTable`] that is filled in short steps, each in its own view, so that a report over 10⁵ users does
 //! not delay token requests. A table states whether it is complete.
 
 mod access;
 mod dry_run;
 mod lists;
 mod parameters;
-mod past;
-mod subject;
+mod past_access;
+mod access_filter;
 mod table;
 mod usage;
-mod weak;
+mod weaknesses;
 
 #[cfg(test)]
 mod tests;
 
 use raft_store_core::View;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::{Caller, RealmId};
 
-pub use dry_run::{PolicyTrial, of_scope_policy};
-pub use parameters::Parameters;
-pub use table::{Report, Table};
-pub use weak::WEAKNESSES;
+pub use dry_run::{PolicySimulation, simulate_scope_policy};
+pub use parameters::ReportParameters;
+pub use table::{RunningReport, ReportTable};
+pub use weaknesses::WEAKNESSES;
 
 use crate::find;
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// The name of each report, with its parameters other than `after`.
 pub const REPORTS: [(&str, &[&str]); 10] = [
@@ -43,28 +43,28 @@ pub const REPORTS: [(&str, &[&str]); 10] = [
 ];
 
 /// Starts the report with this name.
-pub fn begin(view: &View<'_>, realm: &RealmId, name: &str, asked: &Parameters, caller: &Caller) -> Done<Report> {
+pub fn start(view: &View<'_>, realm: &RealmId, name: &str, parameters: &ReportParameters, caller: &Caller) -> AuthorizationResult<RunningReport> {
     let (name, known) =
-        REPORTS.into_iter().find(|(known, _)| *known == name).ok_or_else(|| Refused::NoReport(find::quoted(name)))?;
+        REPORTS.into_iter().find(|(known, _)| *known == name).ok_or_else(|| AuthorizationError::ReportNotFound(find::truncate_for_error(name)))?;
     // Group managers can see the access review of their group.
-    let right = match name {
-        "review" => Right::ReadGroups,
-        "access" if asked.get("at_ms").is_some() => Right::ReadHistory,
-        _ => Right::ReadRealm,
+    let permission = match name {
+        "review" => Permission::ReadGroups,
+        "access" if parameters.get("at_ms").is_some() => Permission::ReadAudit,
+        _ => Permission::ReadRealm,
     };
-    find::may(view, realm, caller, right)?;
-    asked.are_among(known)?;
+    find::authorize(view, realm, caller, permission)?;
+    parameters.reject_unknown(known)?;
     let (columns, step) = match name {
-        "access" => access::begin(view, realm, asked)?,
-        "assignments" => lists::assignments(view, realm, asked)?,
-        "usage" => usage::by_day(view, asked)?,
-        "tokens" => usage::tokens(view, asked)?,
-        "unused-accounts" => usage::unused_accounts(view, asked)?,
-        "unused-clients" => usage::unused_clients(view, realm, asked)?,
-        "review" => lists::review(view, realm, asked, caller)?,
-        "refused-people" => lists::refused_people(view, realm, asked)?,
-        "stranded" => lists::stranded(view, realm, asked)?,
-        _ => weak::begin(realm),
+        "access" => access::start(view, realm, parameters)?,
+        "assignments" => lists::start_assignments(view, realm, parameters)?,
+        "usage" => usage::start_daily_usage(view, parameters)?,
+        "tokens" => usage::start_tokens(view, parameters)?,
+        "unused-accounts" => usage::start_unused_accounts(view, parameters)?,
+        "unused-clients" => usage::start_unused_clients(view, realm, parameters)?,
+        "review" => lists::start_review(view, realm, parameters, caller)?,
+        "refused-people" => lists::start_rejected_users(view, realm, parameters)?,
+        "stranded" => lists::start_stranded(view, realm, parameters)?,
+        _ => weaknesses::start(realm),
     };
-    Ok(Report::new((realm, caller, right), columns, step, asked.get("after")))
+    Ok(RunningReport::new((realm, caller, permission), columns, step, parameters.get("after")))
 }

@@ -6,74 +6,74 @@ use woad_identity::app_role::RoleName;
 use woad_identity::scope::Scope;
 use woad_identity::{GroupId, RealmId, UserId};
 
-use super::parameters::Parameters;
-use super::table::{Columns, Row};
-use crate::refused::{Done, Refused};
-use crate::time::moment;
+use super::parameters::ReportParameters;
+use super::table::{ReportColumns, ReportRow};
+use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::time::format_timestamp;
 use crate::{find, role};
 
 /// The columns of an access report. `kind` is `group`, `role`, `woad-role` or `scope`. `by_group` and `through` give
 /// the reason: the group that confers the access, and the including role or the scope policy.
-pub(super) const COLUMNS: Columns =
+pub(super) const COLUMNS: ReportColumns =
     &["user_id", "user_name", "active", "kind", "access", "by_group", "through", "ends"];
 
 /// The user, group, application, role or scope that an access report is about.
 #[derive(Clone, Debug)]
-pub(super) enum About {
-    Person(UserId),
+pub(super) enum AccessFilter {
+    User(UserId),
     Group(GroupId),
     Application(String),
     Role(RoleName),
     Scope(Scope),
 }
 
-impl About {
+impl AccessFilter {
     /// Parses the filter from the report's parameters. In a report on the past, an ID may refer to an object that no
     /// longer exists.
-    pub(super) fn of(read: &impl Read, realm: &RealmId, asked: &Parameters, is_past: bool) -> Done<Self> {
+    pub(super) fn parse(read: &impl Read, realm: &RealmId, parameters: &ReportParameters, is_past: bool) -> AuthorizationResult<Self> {
         let names = ["user", "group", "application", "role", "scope"];
-        let given: Vec<(&str, &str)> = names.into_iter().filter_map(|name| Some((name, asked.get(name)?))).collect();
+        let given: Vec<(&str, &str)> = names.into_iter().filter_map(|name| Some((name, parameters.get(name)?))).collect();
         Ok(match given.as_slice() {
-            [("user", text)] => Self::Person(
+            [("user", text)] => Self::User(
                 UserId::parse(text)
                     .ok()
                     .filter(|_| is_past)
-                    .map_or_else(|| Ok(find::user(read, realm, text)?.key.1), Done::Ok)?,
+                    .map_or_else(|| Ok(find::user(read, realm, text)?.key.1), AuthorizationResult::Ok)?,
             ),
             [("group", text)] => Self::Group(
                 GroupId::parse(text).ok().filter(|_| is_past).map_or_else(|| find::group(read, realm, text), Ok)?,
             ),
             [("application", text)] if is_past => Self::Application((*text).to_owned()),
             [("application", text)] => Self::Application(find::client(read, realm, text)?.key.1.to_string()),
-            [("role", text)] => Self::Role(role::named(text)?),
+            [("role", text)] => Self::Role(role::parse_name(text)?),
             [("scope", _)] if is_past => {
-                return Refused::field("at_ms", "past access can be reported for groups and roles, but not for scopes").stop();
+                return AuthorizationError::invalid_field("at_ms", "past access can be reported for groups and roles, but not for scopes").into_result();
             }
-            [("scope", text)] => Self::Scope(Scope::parse(text).map_err(|fault| Refused::field("scope", fault))?),
-            _ => return Refused::field("user", "specify exactly one of user, group, application, role and scope").stop(),
+            [("scope", text)] => Self::Scope(Scope::parse(text).map_err(|error| AuthorizationError::invalid_field("scope", error))?),
+            _ => return AuthorizationError::invalid_field("user", "specify exactly one of user, group, application, role and scope").into_result(),
         })
     }
 
-    pub(super) fn has_group(&self, group: GroupId) -> bool {
-        matches!(self, Self::Person(_)) || matches!(self, Self::Group(own) if *own == group)
+    pub(super) fn matches_group(&self, group: GroupId) -> bool {
+        matches!(self, Self::User(_)) || matches!(self, Self::Group(selected) if *selected == group)
     }
 
-    pub(super) fn has_application(&self, application: &str) -> bool {
+    pub(super) fn matches_application(&self, application: &str) -> bool {
         match self {
-            Self::Person(_) => true,
-            Self::Application(own) => own == application,
-            Self::Role(own) => own.application() == application,
+            Self::User(_) => true,
+            Self::Application(selected) => selected == application,
+            Self::Role(selected) => selected.application() == application,
             Self::Group(_) | Self::Scope(_) => false,
         }
     }
 
-    pub(super) fn has_role(&self, role: &RoleName) -> bool {
-        if let Self::Role(own) = self { own == role } else { self.has_application(role.application()) }
+    pub(super) fn matches_role(&self, role: &RoleName) -> bool {
+        if let Self::Role(selected) = self { selected == role } else { self.matches_application(role.application()) }
     }
 }
 
 /// One group, role or scope that a user has.
-pub(super) struct Access {
+pub(super) struct AccessEntry {
     pub(super) kind: &'static str,
     pub(super) name: String,
     pub(super) by_group: Option<String>,
@@ -81,14 +81,14 @@ pub(super) struct Access {
     pub(super) ends_ms: u64,
 }
 
-impl Access {
-    pub(super) const fn own(kind: &'static str, name: String, ends_ms: u64) -> Self {
+impl AccessEntry {
+    pub(super) const fn direct(kind: &'static str, name: String, ends_ms: u64) -> Self {
         Self { kind, name, by_group: None, through: None, ends_ms }
     }
 
-    pub(super) fn row(self, person: UserId, user_name: Option<&str>, active: bool) -> Row {
-        let why = [self.by_group, self.through].map(Value::from);
-        let first = [person.to_string().into(), user_name.into(), active.into(), self.kind.into(), self.name.into()];
-        first.into_iter().chain(why).chain([moment(self.ends_ms)]).collect()
+    pub(super) fn into_row(self, user: UserId, user_name: Option<&str>, active: bool) -> ReportRow {
+        let sources = [self.by_group, self.through].map(Value::from);
+        let first = [user.to_string().into(), user_name.into(), active.into(), self.kind.into(), self.name.into()];
+        first.into_iter().chain(sources).chain([format_timestamp(self.ends_ms)]).collect()
     }
 }

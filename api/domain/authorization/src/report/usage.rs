@@ -4,46 +4,46 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{Read as _, View};
 use woad_identity::client::{self, Clients};
-use woad_identity::figures::{self, ClientFigures, DailyFigures};
-use woad_identity::last_use::{self, Moment};
+use woad_identity::stats::{self, ClientStats, DailyStats};
+use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::{ClientId, domain};
 
-use super::parameters::Parameters;
-use super::table::{Columns, Step, about, each_person, each_record};
-use crate::refused::{Done, Refused};
-use crate::time::{DAY_MS, day, moment};
+use super::parameters::ReportParameters;
+use super::table::{ReportColumns, ReportStep, user_cells, scan_users, scan_records};
+use crate::error::{AuthorizationResult, AuthorizationError};
+use crate::time::{DAY_MS, format_day, format_timestamp};
 
 /// The number of days for which statistics are kept.
 const MAX_DAYS: u32 = 400;
 /// The number of client statistics records that one step reads.
-const STEP: usize = 1_000;
+const RECORDS_PER_STEP: usize = 1_000;
 
-fn days(asked: &Parameters, usual: u32, most: u32) -> Result<u32, Refused> {
-    let days = asked.number("days")?.unwrap_or(usual);
-    if (1..=most).contains(&days) {
+fn parse_days(parameters: &ReportParameters, default: u32, max: u32) -> Result<u32, AuthorizationError> {
+    let days = parameters.number("days")?.unwrap_or(default);
+    if (1..=max).contains(&days) {
         Ok(days)
     } else {
-        Err(Refused::field("days", format!("must be a number from 1 to {most}")))
+        Err(AuthorizationError::invalid_field("days", format!("must be a number from 1 to {max}")))
     }
 }
 
 /// Returns the day numbers of the requested period, which ends today.
-fn period(view: &View<'_>, asked: &Parameters) -> Result<std::ops::RangeInclusive<u32>, Refused> {
-    let today = figures::day(view.now());
-    Ok((today + 1).saturating_sub(days(asked, 30, MAX_DAYS)?)..=today)
+fn parse_period(view: &View<'_>, parameters: &ReportParameters) -> Result<std::ops::RangeInclusive<u32>, AuthorizationError> {
+    let today = stats::day_number(view.now());
+    Ok((today + 1).saturating_sub(parse_days(parameters, 30, MAX_DAYS)?)..=today)
 }
 
 /// Starts the report of signed-in users, sign-ins and tokens per day.
-pub(super) fn by_day(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
-    let mut period = period(view, asked)?;
-    let step: Step = Box::new(move |view, realm, table| {
+pub(super) fn start_daily_usage(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let mut period = parse_period(view, parameters)?;
+    let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
         for number in period.by_ref().take(50) {
-            let nodes = view.scan::<DailyFigures>(&(realm.key.clone(), number), None, usize::MAX)?;
-            let sum = |of: fn(&figures::DailyFigure) -> u64| nodes.iter().map(|node| of(&node.row)).sum::<u64>().into();
+            let nodes = view.scan::<DailyStats>(&(realm.key.clone(), number), None, usize::MAX)?;
+            let sum = |field: fn(&stats::DailyStatsRecord) -> u64| nodes.iter().map(|node| field(&node.row)).sum::<u64>().into();
             table.rows.push(vec![
-                day(number),
-                sum(|row| row.people.iter().sum()),
+                format_day(number),
+                sum(|row| row.users.iter().sum()),
                 sum(|row| row.sign_ins),
                 sum(|row| row.tokens),
             ]);
@@ -54,16 +54,16 @@ pub(super) fn by_day(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step
 }
 
 /// Starts the report of tokens per client, busiest client first.
-pub(super) fn tokens(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
-    let first = *period(view, asked)?.start();
+pub(super) fn start_tokens(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let first = *parse_period(view, parameters)?.start();
     let (mut after, mut sums) = ((first, String::new()), BTreeMap::<String, (u64, u32)>::new());
-    let step: Step = Box::new(move |view, realm, table| {
+    let step: ReportStep = Box::new(move |view, realm, table| {
         table.next = None;
         let page =
-            view.scan::<ClientFigures>(&realm.key, Some(&(realm.key.clone(), after.0, after.1.clone())), STEP)?;
-        for figure in &page {
-            let sum = sums.entry(figure.key.2.clone()).or_default();
-            *sum = (sum.0 + figure.row.tokens, figure.key.1);
+            view.scan::<ClientStats>(&realm.key, Some(&(realm.key.clone(), after.0, after.1.clone())), RECORDS_PER_STEP)?;
+        for stats in &page {
+            let sum = sums.entry(stats.key.2.clone()).or_default();
+            *sum = (sum.0 + stats.row.tokens, stats.key.1);
         }
         if let Some(last) = page.last() {
             after = (last.key.1, last.key.2.clone());
@@ -72,8 +72,8 @@ pub(super) fn tokens(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step
         let mut all: Vec<_> = std::mem::take(&mut sums).into_iter().collect();
         all.sort_by_key(|(_, (tokens, _))| std::cmp::Reverse(*tokens));
         for (id, (tokens, last)) in all {
-            let name = ClientId::parse(&id).ok().map(|id| client::name(view, &realm.key, &id)).transpose()?;
-            table.rows.push(vec![id.into(), name.flatten().into(), tokens.into(), day(last)]);
+            let name = ClientId::parse(&id).ok().map(|id| client::load_name(view, &realm.key, &id)).transpose()?;
+            table.rows.push(vec![id.into(), name.flatten().into(), tokens.into(), format_day(last)]);
         }
         Ok(false)
     });
@@ -81,22 +81,22 @@ pub(super) fn tokens(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step
 }
 
 /// Returns the cutoff time: an account or client that has not been used since then is reported as unused.
-fn unused_since(view: &View<'_>, asked: &Parameters) -> Result<u64, Refused> {
-    Ok(view.now().0.saturating_sub(u64::from(days(asked, 180, 36_500)?) * DAY_MS))
+fn unused_since(view: &View<'_>, parameters: &ReportParameters) -> Result<u64, AuthorizationError> {
+    Ok(view.now().0.saturating_sub(u64::from(parse_days(parameters, 180, 36_500)?) * DAY_MS))
 }
 
 /// Starts the report of active accounts that have neither signed in nor received a token for the given number of days.
-pub(super) fn unused_accounts(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
-    let since = unused_since(view, asked)?;
-    let step = each_person(move |view, realm, person| {
+pub(super) fn start_unused_accounts(view: &View<'_>, parameters: &ReportParameters) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let since = unused_since(view, parameters)?;
+    let step = scan_users(move |view, realm, user| {
         let uses = [
-            domain::user::last_login(view, &realm.key, person.key.1)?,
-            last_use::at(view, &realm.key, Moment::Used(person.key.1))?,
+            domain::user::last_login(view, &realm.key, user.key.1)?,
+            last_use::get(view, &realm.key, TimestampKey::Used(user.key.1))?,
         ];
         let used = uses.into_iter().flatten().max().map_or(0, |at| at.0);
-        let is_unused = used.max(person.row.created_ms) < since && domain::user::is_active(&person.row, view.now());
+        let is_unused = used.max(user.row.created_ms) < since && domain::user::is_active(&user.row, view.now());
         Ok(is_unused
-            .then(|| [about(&person), vec![moment(person.row.created_ms), moment(used)]].concat())
+            .then(|| [user_cells(&user), vec![format_timestamp(user.row.created_ms), format_timestamp(used)]].concat())
             .into_iter()
             .collect())
     });
@@ -104,17 +104,17 @@ pub(super) fn unused_accounts(view: &View<'_>, asked: &Parameters) -> Done<(Colu
 }
 
 /// Starts the report of active clients that have not been used for the given number of days.
-pub(super) fn unused_clients(
+pub(super) fn start_unused_clients(
     view: &View<'_>,
     realm: &woad_identity::RealmId,
-    asked: &Parameters,
-) -> Done<(Columns, Step)> {
-    let since = unused_since(view, asked)?;
-    let step = each_record::<Clients>(realm.clone(), move |_, _, client| {
+    parameters: &ReportParameters,
+) -> AuthorizationResult<(ReportColumns, ReportStep)> {
+    let since = unused_since(view, parameters)?;
+    let step = scan_records::<Clients>(realm.clone(), move |_, _, client| {
         let (id, row) = (client.key.1.to_string(), client.row);
         let is_unused = row.active && row.last_used_ms.max(row.created_ms) < since;
         Ok(is_unused
-            .then(|| vec![id.into(), row.client_name.into(), moment(row.created_ms), moment(row.last_used_ms)])
+            .then(|| vec![id.into(), row.client_name.into(), format_timestamp(row.created_ms), format_timestamp(row.last_used_ms)])
             .into_iter()
             .collect())
     });

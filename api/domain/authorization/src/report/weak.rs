@@ -1,17 +1,17 @@
 //! The report on settings, scope policies, clients and users that are less secure than they could be, each with its
 //! remedy.
 
-use raft_store_core::{Abort, Read as _, Stored, Timestamp, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Timestamp, View};
 use url::{Host, Url};
 use woad_identity::client::{Client, Clients, GrantType, has_unknown_role_audience};
 use woad_identity::policy::RealmPolicies;
 use woad_identity::realm::{Realm, Realms};
-use woad_identity::scope::system::Power;
+use woad_identity::scope::system::ScopePrivilege;
 use woad_identity::user::Users;
-use woad_identity::{RealmId, access, domain, idm};
+use woad_identity::{RealmId, access, domain, identity_source};
 
-use super::table::{Columns, Row, Step, each_person, each_record};
-use crate::policy::ineffective_policies;
+use super::table::{ReportColumns, ReportRow, ReportStep, scan_users, scan_records};
+use crate::policy::list_ineffective_policies;
 use crate::time::DAY_MS;
 
 /// The maximum access token lifetime that the WLCG profile allows, in seconds.
@@ -87,14 +87,14 @@ pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     ),
 ];
 
-fn rows(id: Option<&str>, name: &str, found: &[(&str, bool)]) -> Vec<Row> {
+fn finding_rows(id: Option<&str>, name: &str, found: &[(&str, bool)]) -> Vec<ReportRow> {
     let weak = WEAKNESSES.iter().filter(|(code, ..)| found.contains(&(code, true)));
-    weak.map(|(code, finding, cure)| vec![id.into(), name.into(), (*code).into(), (*finding).into(), (*cure).into()])
+    weak.map(|(code, finding, remedy)| vec![id.into(), name.into(), (*code).into(), (*finding).into(), (*remedy).into()])
         .collect()
 }
 
 /// Returns whether authorization codes sent to this URI would cross a network unencrypted.
-fn is_plain(uri: &str) -> bool {
+fn is_plain_http(uri: &str) -> bool {
     Url::parse(uri).is_ok_and(|url| {
         let is_local = match url.host() {
             Some(Host::Ipv4(address)) => address.is_loopback(),
@@ -105,75 +105,75 @@ fn is_plain(uri: &str) -> bool {
     })
 }
 
-fn of_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'static str, bool); 6], Abort> {
+fn check_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'static str, bool); 6], AbortError> {
     let has_secret = client.auth_method()?.needs_secret() && client.saml.is_none();
-    let own = client.access_token_validity_seconds;
-    let lifetime = if own == 0 { realm.access_token_seconds } else { own }.min(realm.max_access_token_seconds);
-    let has_power = client.scope.split_whitespace().any(|scope| Power::of(scope) == Power::Whole);
+    let client_lifetime = client.access_token_validity_seconds;
+    let lifetime = if client_lifetime == 0 { realm.access_token_seconds } else { client_lifetime }.min(realm.max_access_token_seconds);
+    let is_privileged = client.scope.split_whitespace().any(|scope| ScopePrivilege::from_scope(scope) == ScopePrivilege::RealmWrite);
     Ok([
-        ("password-grant", client.may_use(GrantType::Password)),
+        ("password-grant", client.allows_grant(GrantType::Password)),
         // Public clients always require PKCE.
-        ("no-pkce", has_secret && client.may_use(GrantType::AuthorizationCode) && client.code_challenge_method == 0),
-        ("plain-http", client.redirect_uris.iter().any(|uri| is_plain(uri))),
+        ("no-pkce", has_secret && client.allows_grant(GrantType::AuthorizationCode) && client.code_challenge_method == 0),
+        ("plain-http", client.redirect_uris.iter().any(|uri| is_plain_http(uri))),
         ("long-tokens", lifetime > LONG_TOKEN_SECONDS),
         ("old-secret", has_secret && client.secrets.iter().any(|secret| secret.created_ms + OLD_SECRET_MS < now.0)),
-        ("power-by-secret", has_secret && has_power && client.may_use(GrantType::ClientCredentials)),
+        ("power-by-secret", has_secret && is_privileged && client.allows_grant(GrantType::ClientCredentials)),
     ])
 }
 
 /// Returns whether a client that users control gets a scope for itself that their policies and status do not limit.
-fn is_exempt_from_owners(view: &View<'_>, Stored { key, row, .. }: &Stored<Clients>) -> Result<bool, Abort> {
-    Ok(row.acts_for_itself()
+fn is_exempt_from_owners(view: &View<'_>, StoredRecord { key, row, .. }: &StoredRecord<Clients>) -> Result<bool, AbortError> {
+    Ok(row.can_act_for_itself()
         && !row.scopes_by_origin()?.1.is_empty()
         && (row.dynamically_registered || domain::client::has_owners(view, &key.0, &key.1)?))
 }
 
-fn realm_rows(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Row>, Abort> {
+fn realm_rows(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<ReportRow>, AbortError> {
     let administrators = domain::user::active_administrators(view, &realm.key)?.len();
     let found = [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
-    let mut all = rows(None, &realm.row.display_name, &found);
+    let mut all = finding_rows(None, &realm.row.display_name, &found);
     for policy in view.all::<RealmPolicies>(&realm.key)? {
-        let found = [("parents-open", policy.row.fields()?.leaves_parents_open())];
-        all.extend(rows(None, &format!("scope policy {}", policy.key.1), &found));
+        let found = [("parents-open", policy.row.to_fields()?.leaves_parents_open())];
+        all.extend(finding_rows(None, &format!("scope policy {}", policy.key.1), &found));
     }
-    for reference in domain::references::unresolved(view, &realm.key)? {
-        all.extend(rows(None, &format!("{reference}: {}", reference.target), &[("unresolved-reference", true)]));
+    for reference in domain::references::list_unresolved(view, &realm.key)? {
+        all.extend(finding_rows(None, &format!("{reference}: {}", reference.target), &[("unresolved-reference", true)]));
     }
     Ok(all)
 }
 
-fn client_rows(view: &View<'_>, realm: &Realm, client: &Stored<Clients>) -> Result<Vec<Row>, Abort> {
+fn client_rows(view: &View<'_>, realm: &Realm, client: &StoredRecord<Clients>) -> Result<Vec<ReportRow>, AbortError> {
     if !client.row.active {
         return Ok(Vec::new());
     }
-    let mut found = of_client(&client.row, realm, view.now())?.to_vec();
+    let mut found = check_client(&client.row, realm, view.now())?.to_vec();
     found.push(("owner-exempt", is_exempt_from_owners(view, client)?));
     let has_users = client.row.saml.is_none()
-        && client.row.grant_types.len() > usize::from(client.row.may_use(GrantType::ClientCredentials));
+        && client.row.grant_types.len() > usize::from(client.row.allows_grant(GrantType::ClientCredentials));
     found.push(("all-roles", has_users && client.row.has_all_role_audiences()));
     found.push(("unverified-sector", access::has_unverified_sector(&client.row)));
     let id = client.key.1.as_str();
-    let mut all = rows(Some(id), &client.row.client_name, &found);
+    let mut all = finding_rows(Some(id), &client.row.client_name, &found);
     let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;
-    all.extend(rows(Some(id), &format!("client {id} (role_audiences)"), &[("unresolved-reference", is_unresolved)]));
-    for defect in ineffective_policies(view, client)? {
-        all.extend(rows(Some(id), &defect, &[("ineffective-policy", true)]));
+    all.extend(finding_rows(Some(id), &format!("client {id} (role_audiences)"), &[("unresolved-reference", is_unresolved)]));
+    for defect in list_ineffective_policies(view, client)? {
+        all.extend(finding_rows(Some(id), &defect, &[("ineffective-policy", true)]));
     }
     Ok(all)
 }
 
-fn user_rows(view: &View<'_>, Stored { key: (realm, id), row, .. }: &Stored<Users>) -> Result<Vec<Row>, Abort> {
-    let Some(source) = row.manager()? else { return Ok(Vec::new()) };
+fn user_rows(view: &View<'_>, StoredRecord { key: (realm, id), row, .. }: &StoredRecord<Users>) -> Result<Vec<ReportRow>, AbortError> {
+    let Some(source) = row.source_id()? else { return Ok(Vec::new()) };
     let is_weak = domain::user::has_password(view, realm, *id)?
-        && idm::get(view, realm, &source)?.is_some_and(|source| source.row.forbids_local_passwords());
-    Ok(rows(None, &row.user_name, &[("local-password", is_weak)]))
+        && identity_source::get(view, realm, &source)?.is_some_and(|source| source.row.forbids_local_passwords());
+    Ok(finding_rows(None, &row.user_name, &[("local-password", is_weak)]))
 }
 
-pub(super) fn begin(realm: &RealmId) -> (Columns, Step) {
+pub(super) fn start(realm: &RealmId) -> (ReportColumns, ReportStep) {
     let mut clients =
-        each_record::<Clients>(realm.clone(), |view, realm, client| client_rows(view, &realm.row, &client));
-    let mut users = each_person(|view, _, user| user_rows(view, &user));
-    let step: Step = Box::new(move |view, realm, table| {
+        scan_records::<Clients>(realm.clone(), |view, realm, client| client_rows(view, &realm.row, &client));
+    let mut users = scan_users(|view, _, user| user_rows(view, &user));
+    let step: ReportStep = Box::new(move |view, realm, table| {
         if table.next.is_none() {
             table.rows.extend(realm_rows(view, realm)?);
         }
@@ -187,7 +187,7 @@ pub(super) fn begin(realm: &RealmId) -> (Columns, Step) {
             return Ok(true);
         }
         table.next = Some(USERS_CURSOR.to_owned());
-        Ok(idm::list(view, &realm.key)?.iter().any(|source| source.row.forbids_local_passwords()))
+        Ok(identity_source::list(view, &realm.key)?.iter().any(|source| source.row.forbids_local_passwords()))
     });
     (&["client_id", "name", "code", "finding", "cure"], step)
 }

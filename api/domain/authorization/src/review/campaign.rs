@@ -1,27 +1,28 @@
 //! Creates and lists access reviews.
 
-use raft_store_core::{Evaluated, Level, Read, Stored, Tx, View};
+use raft_store_core::{EvaluatedTx, ClusterLevel, Read, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use woad_identity::access::{self, Right};
-use woad_identity::review::{Review, Reviews};
+use woad_identity::access::{self, Permission};
+use woad_identity::review::{AccessReview, AccessReviews};
 use woad_identity::{Caller, GroupId, RealmId, domain, text};
 
 use crate::find;
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 use crate::time::DAY_MS;
 
 const MAX_REVIEWS: usize = 1_000;
 const MAX_NAME: usize = 100;
 pub(super) const MAX_DAYS: u64 = 366;
 /// How long an access review is kept after its end: long enough for the next yearly audit.
-pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
+pub(super) const RETENTION_MS: u64 = 400 * DAY_MS;
 
 /// The settings of a new access review.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub struct NewReview {
+#[schemars(rename = "NewReview")]
+pub struct CreateAccessReviewRequest {
     /// The name of the review.
     pub name: String,
     /// The client whose roles administrators review. If neither this nor `group` is set, the realm's roles are
@@ -35,65 +36,66 @@ pub struct NewReview {
     pub withdraw_unanswered: bool,
 }
 
-pub(super) fn group_of(review: &Review) -> Option<GroupId> {
-    find::id(&review.group).map(GroupId)
+pub(super) fn reviewed_group(review: &AccessReview) -> Option<GroupId> {
+    find::id_from_bytes(&review.group).map(GroupId)
 }
 
 /// Creates an access review and returns its ID.
-pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller) -> Done<u64> {
-    let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (name, now) = (text::trimmed(&new.name).to_owned(), tx.now().0);
-    text::check(&name, 1, MAX_NAME).map_err(|fault| Refused::field("name", fault))?;
+pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &CreateAccessReviewRequest, caller: &Caller) -> AuthorizationResult<u64> {
+    let write_access = find::authorize(tx, realm, caller, Permission::Administer)?;
+    let (name, now) = (text::trim(&new.name).to_owned(), tx.now().0);
+    text::validate(&name, 1, MAX_NAME).map_err(|error| AuthorizationError::invalid_field("name", error))?;
     if !(now + 1..=now + MAX_DAYS * DAY_MS).contains(&new.ends_ms) {
-        return Refused::field(
+        return AuthorizationError::invalid_field(
             "ends_ms",
             format!("the end must be in the future, and within the next {MAX_DAYS} days"),
         )
-        .stop();
+        .into_result();
     }
     let (application, group) = match (&new.application, &new.group) {
         (Some(_), Some(_)) => {
-            return Refused::field("group", "an access review covers either an application or a group").stop();
+            return AuthorizationError::invalid_field("group", "an access review covers either an application or a group").into_result();
         }
         (Some(id), None) => (find::client(tx, realm, id)?.key.1.to_string(), Vec::new()),
         (None, Some(name)) => (String::new(), find::group(tx, realm, name)?.0.to_vec()),
         (None, None) => (String::new(), Vec::new()),
     };
-    let others = Evaluated::of(tx).before().scan::<Reviews>(realm, None, MAX_REVIEWS)?;
+    let others = EvaluatedTx::new(tx).before().scan::<AccessReviews>(realm, None, MAX_REVIEWS)?;
     if others.len() >= MAX_REVIEWS {
-        return Refused::Limit(MAX_REVIEWS, "campaigns").stop();
+        return AuthorizationError::LimitExceeded(MAX_REVIEWS, "campaigns").into_result();
     }
-    let (number, ends_ms) = (others.last().map_or(1, |last| last.key.1 + 1), new.ends_ms);
+    let (review_id, ends_ms) = (others.last().map_or(1, |last| last.key.1 + 1), new.ends_ms);
     let withdraws_unanswered = new.withdraw_unanswered;
-    let row = Review {
+    let row = AccessReview {
         name,
         application,
         group,
-        withdraws_unanswered,
+        revokes_unanswered: withdraws_unanswered,
         created_ms: now,
         ends_ms,
-        kept_until_ms: ends_ms + KEPT_MS,
-        ..Review::default()
+        kept_until_ms: ends_ms + RETENTION_MS,
+        ..AccessReview::default()
     };
     // A concurrent transaction that takes the same ID conflicts with this one, which is then evaluated again.
-    let _ = tx.insert::<Reviews>((realm.clone(), number), row)?;
+    let _ = tx.insert::<AccessReviews>((realm.clone(), review_id), row)?;
     let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": withdraws_unanswered });
-    domain::record(tx, &allowed, "review.create", &number.to_string(), changes)?;
-    Ok(number)
+    domain::record_event(tx, &write_access, "review.create", &review_id.to_string(), changes)?;
+    Ok(review_id)
 }
 
 /// Loads an access review, if the caller may read its subject.
-pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &Caller) -> Done<Stored<Reviews>> {
-    find::may(read, realm, caller, Right::ReadGroups)?;
-    let review = read.get::<Reviews>(&(realm.clone(), number))?.ok_or(Refused::NoReview)?;
-    access::may(read, realm, caller, Right::for_reading_review(group_of(&review.row)))?;
+pub(crate) fn load_for_reader(read: &impl Read, realm: &RealmId, review_id: u64, caller: &Caller) -> AuthorizationResult<StoredRecord<AccessReviews>> {
+    find::authorize(read, realm, caller, Permission::ReadGroups)?;
+    let review = read.get::<AccessReviews>(&(realm.clone(), review_id))?.ok_or(AuthorizationError::ReviewNotFound)?;
+    access::authorize(read, realm, caller, Permission::for_reading_review(reviewed_group(&review.row)))?;
     Ok(review)
 }
 
 /// An access review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[expect(clippy::struct_excessive_bools, reason = "independent fields of a JSON object")]
-pub struct ReviewView {
+#[schemars(rename = "ReviewView")]
+pub struct AccessReviewView {
     /// The ID of the review.
     pub id: u64,
     /// The name of the review.
@@ -125,29 +127,29 @@ pub struct ReviewView {
 }
 
 /// Lists the access reviews that the caller may see, newest first.
-pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ReviewView>> {
-    access::may(view, realm, caller, Right::ReadGroups)?;
+pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<AccessReviewView>> {
+    access::authorize(view, realm, caller, Permission::ReadGroups)?;
     let stored =
-        if view.level() < Level::PEOPLE { Vec::new() } else { view.scan::<Reviews>(realm, None, MAX_REVIEWS)? };
-    let can_control = view.level() >= Level::RELEASE_0_4 && find::has(view, realm, caller, Right::Administer)?;
+        if view.level() < ClusterLevel::RELEASE_0_3 { Vec::new() } else { view.scan::<AccessReviews>(realm, None, MAX_REVIEWS)? };
+    let can_control = view.level() >= ClusterLevel::RELEASE_0_4 && find::has_permission(view, realm, caller, Permission::Administer)?;
     let mut all = Vec::new();
-    for Stored { key, row, .. } in stored.into_iter().rev() {
-        if !find::has(view, realm, caller, Right::for_reading_review(group_of(&row)))? {
+    for StoredRecord { key, row, .. } in stored.into_iter().rev() {
+        if !find::has_permission(view, realm, caller, Permission::for_reading_review(reviewed_group(&row)))? {
             continue;
         }
         let state = match row.opened_ms {
             _ if row.cancelled => "cancelled",
             _ if row.held != 0 => "held",
-            _ if row.ends_ms <= view.now().0 && row.withdraws_unanswered && row.closed_ms == 0 => "closing",
+            _ if row.ends_ms <= view.now().0 && row.revokes_unanswered && row.closed_ms == 0 => "closing",
             _ if row.ends_ms <= view.now().0 => "closed",
             0 => "collecting",
             _ => "open",
         };
-        let group = group_of(&row)
+        let group = reviewed_group(&row)
             .map(|id| domain::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
-        all.push(ReviewView {
+        all.push(AccessReviewView {
             id: key.1,
-            answers: state == "open" && find::has(view, realm, caller, Right::for_answering_review(group_of(&row)))?,
+            answers: state == "open" && find::has_permission(view, realm, caller, Permission::for_answering_review(reviewed_group(&row)))?,
             can_control: can_control && state != "closed" && state != "cancelled",
             held: row.held,
             held_users: if row.held == 0 { 0 } else { row.held_users },
@@ -157,7 +159,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
             application: Some(row.application).filter(|id| !id.is_empty()),
             state,
             ends_ms: row.ends_ms,
-            withdraw_unanswered: row.withdraws_unanswered,
+            withdraw_unanswered: row.revokes_unanswered,
         });
     }
     Ok(all)

@@ -6,17 +6,17 @@
 //! lost answers, the review is held until an administrator approves, extends or cancels it. The `review` report shows
 //! the list with its answers.
 
-mod answer;
+mod decision;
 mod campaign;
 mod control;
 mod unanswered;
-mod upkeep;
+mod job;
 
 #[cfg(test)]
 mod tests;
 
-pub use answer::answer;
-pub(crate) use campaign::readable;
-pub use campaign::{NewReview, ReviewView, create, list};
+pub use decision::submit_decision;
+pub(crate) use campaign::load_for_reader;
+pub use campaign::{CreateAccessReviewRequest, AccessReviewView, create, list};
 pub use control::{approve, cancel, extend};
-pub use upkeep::{DueReviews, Progress, due, step};
+pub use job::{DueReviews, ReviewProgress, find_due, run_step};

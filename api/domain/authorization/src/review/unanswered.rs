@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Stored, View};
-use woad_enrolment::lifecycle::Tally;
+use raft_store_core::{AbortError, StoredRecord, View};
+use woad_enrolment::lifecycle::ExpiryTally;
 use woad_identity::review::ReviewItems;
-use woad_identity::role::Holder;
+use woad_identity::role::RoleHolder;
 use woad_identity::{GroupId, RealmId, UserId, domain};
 
 /// A count in progress. It processes all items in key order, and then reads the members of the groups among them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct UnansweredCount {
-    pub(super) items: Tally,
+    pub(super) items: ExpiryTally,
     /// The users who have items of their own, and how many of them have an unanswered one.
-    holders: Tally,
+    holders: ExpiryTally,
     last_holder: Option<UserId>,
     /// The groups with an unanswered item whose members are still to be read.
     groups: BTreeSet<GroupId>,
@@ -24,22 +24,22 @@ pub(super) struct UnansweredCount {
 }
 
 impl UnansweredCount {
-    pub(super) fn add(&mut self, item: &Stored<ReviewItems>) {
-        let is_unanswered = item.row.answer.is_empty();
-        self.items.add(Tally { all: 1, hit: usize::from(is_unanswered) });
+    pub(super) fn add(&mut self, item: &StoredRecord<ReviewItems>) {
+        let is_unanswered = item.row.decision.is_empty();
+        self.items.merge(ExpiryTally { total: 1, affected: usize::from(is_unanswered) });
         match item.key.2 {
-            Holder::Person(user) => self.holders.add(Tally {
-                all: usize::from(self.last_holder.replace(user) != Some(user)),
-                hit: usize::from(is_unanswered && self.users.insert(user)),
+            RoleHolder::User(user) => self.holders.merge(ExpiryTally {
+                total: usize::from(self.last_holder.replace(user) != Some(user)),
+                affected: usize::from(is_unanswered && self.users.insert(user)),
             }),
-            Holder::Group(group) => self.groups.extend(is_unanswered.then_some(group)),
+            RoleHolder::Group(group) => self.groups.extend(is_unanswered.then_some(group)),
         }
     }
 
     /// Reads up to `limit` more members of one group. Returns whether the count is complete.
-    pub(super) fn read_members(&mut self, view: &View<'_>, realm: &RealmId, limit: usize) -> Result<bool, Abort> {
+    pub(super) fn read_members(&mut self, view: &View<'_>, realm: &RealmId, limit: usize) -> Result<bool, AbortError> {
         let Some(group) = self.groups.first() else { return Ok(true) };
-        let page = domain::group::members(view, realm, *group, self.last_member, limit)?;
+        let page = domain::group::list_members(view, realm, *group, self.last_member, limit)?;
         self.group_members += page.len();
         self.users.extend(page.iter().map(|membership| membership.key.1));
         self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.key.1);
@@ -50,14 +50,14 @@ impl UnansweredCount {
     }
 
     /// Returns the number of users who would lose a role or a membership.
-    pub(super) fn users(&self) -> usize {
+    pub(super) fn affected_users(&self) -> usize {
         self.users.len()
     }
 
     /// Returns whether the revocations need an administrator's approval.
     pub(super) const fn is_too_many(&self) -> bool {
-        let members = Tally { all: self.group_members, hit: self.group_members };
-        self.items.is_too_many() || self.holders.is_too_many() || members.is_too_many()
+        let members = ExpiryTally { total: self.group_members, affected: self.group_members };
+        self.items.needs_approval() || self.holders.needs_approval() || members.needs_approval()
     }
 }
 
@@ -73,12 +73,12 @@ mod tests {
         for (users, is_too_many) in [(10, false), (11, true)] {
             let mut count = UnansweredCount::default();
             for (user, role) in (0..users).flat_map(|user| (0..30).map(move |role| (user, role))) {
-                let key = (vo(), 1, Holder::Person(UserId([user; 16])), role.to_string());
-                let answer = if role == 0 { "" } else { "confirmed" }.to_owned();
-                count.add(&Stored::<ReviewItems>::uncommitted(key, ReviewItem { answer, ..ReviewItem::default() }));
+                let key = (vo(), 1, RoleHolder::User(UserId([user; 16])), role.to_string());
+                let response = if role == 0 { "" } else { "confirmed" }.to_owned();
+                count.add(&StoredRecord::<ReviewItems>::uncommitted(key, ReviewItem { decision: response, ..ReviewItem::default() }));
             }
-            assert!(!count.items.is_too_many());
-            assert_eq!((count.users(), count.is_too_many()), (usize::from(users), is_too_many));
+            assert!(!count.items.needs_approval());
+            assert_eq!((count.affected_users(), count.is_too_many()), (usize::from(users), is_too_many));
         }
     }
 }

@@ -3,29 +3,29 @@
 use raft_store_core::{Read, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::access::Right;
-use woad_identity::app_role::{Assignments, Catalogues, Proposals, RoleCatalogues, RoleName};
-use woad_identity::role::Holder;
+use woad_identity::access::Permission;
+use woad_identity::app_role::{RoleAssignments, CatalogueCache, RoleProposals, RoleCatalogues, RoleName};
+use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, RealmId, UserId};
 
-use super::define::RoleFields;
+use super::define::RoleSettings;
 use crate::find;
-use crate::refused::Done;
+use crate::error::AuthorizationResult;
 
 /// An application role.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "ApplicationRole")]
-pub struct RoleView {
+pub struct ApplicationRoleView {
     /// The role's name, such as `wiki/editor`.
     pub role: String,
     /// The role's definition.
     #[serde(flatten)]
-    pub fields: RoleFields,
+    pub fields: RoleSettings,
 }
 
 /// Lists the roles of a client, the realm's roles (for an empty ID), or all roles (for `None`).
-pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller: &Caller) -> Done<Vec<RoleView>> {
-    find::may(view, realm, caller, Right::ReadRealm)?;
+pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller: &Caller) -> AuthorizationResult<Vec<ApplicationRoleView>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
     let all = match application {
         None => view.scan::<RoleCatalogues>(realm, None, usize::MAX)?,
         Some(id) => {
@@ -35,41 +35,42 @@ pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller:
             view.get::<RoleCatalogues>(&(realm.clone(), id.to_owned()))?.into_iter().collect()
         }
     };
-    let (mut catalogues, mut roles) = (Catalogues::new(view, realm), Vec::new());
+    let (mut catalogues, mut roles) = (CatalogueCache::new(view, realm), Vec::new());
     for catalogue in all {
         for (name, definition) in catalogue.row.roles {
             let mut includes = Vec::new();
             for (other, born) in definition.includes {
-                if catalogues.live(&super::named(&other)?, born)?.is_some() {
+                if catalogues.find_live_role(&super::parse_name(&other)?, born)?.is_some() {
                     includes.push(other);
                 }
             }
             let fields =
-                RoleFields { description: definition.description, includes, needs_approval: definition.needs_approval };
-            roles.push(RoleView { role: RoleName::stored(&catalogue.key.1, &name).to_string(), fields });
+                RoleSettings { description: definition.description, includes, needs_approval: definition.needs_approval };
+            roles.push(ApplicationRoleView { role: RoleName::from_stored(&catalogue.key.1, &name).to_string(), fields });
         }
     }
     Ok(roles)
 }
 
 /// Returns whether a role exists and, if a holder is specified, is assigned to that holder.
-pub fn is_given(
+pub fn is_assigned(
     read: &impl Read,
     realm: &RealmId,
-    (role, holder): (&RoleName, Option<Holder>),
+    (role, holder): (&RoleName, Option<RoleHolder>),
     caller: &Caller,
-) -> Done<bool> {
-    find::may(read, realm, caller, Right::ReadRealm)?;
-    let Some(born) = Catalogues::new(read, realm).role(role)?.map(|definition| definition.born) else {
+) -> AuthorizationResult<bool> {
+    find::authorize(read, realm, caller, Permission::ReadRealm)?;
+    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|definition| definition.created_revision) else {
         return Ok(false);
     };
     let Some(holder) = holder else { return Ok(true) };
-    Ok(read.get::<Assignments>(&(realm.clone(), holder, role.clone()))?.is_some_and(|given| given.row.born == born))
+    Ok(read.get::<RoleAssignments>(&(realm.clone(), holder, role.clone()))?.is_some_and(|assignment| assignment.row.born == born))
 }
 
 /// A role assignment that awaits approval by a second administrator. Times are in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct ProposalView {
+#[schemars(rename = "ProposalView")]
+pub struct RoleProposalView {
     /// The role's name, such as `wiki/editor`.
     pub role: String,
     /// The ID of the user who would receive the role.
@@ -87,21 +88,21 @@ pub struct ProposalView {
 }
 
 /// Lists all pending proposals.
-pub fn proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ProposalView>> {
-    find::may(view, realm, caller, Right::ReadRealm)?;
-    let (mut catalogues, mut all) = (Catalogues::new(view, realm), Vec::new());
-    for proposal in view.scan::<Proposals>(realm, None, usize::MAX)? {
+pub fn list_proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> AuthorizationResult<Vec<RoleProposalView>> {
+    find::authorize(view, realm, caller, Permission::ReadRealm)?;
+    let (mut catalogues, mut all) = (CatalogueCache::new(view, realm), Vec::new());
+    for proposal in view.scan::<RoleProposals>(realm, None, usize::MAX)? {
         let ((_, holder, role), row) = (proposal.key, proposal.row);
-        let (Some(user_name), Some(_)) = (find::name_of(view, realm, holder)?, catalogues.live(&role, row.born)?)
+        let (Some(user_name), Some(_)) = (find::holder_name(view, realm, holder)?, catalogues.find_live_role(&role, row.role_revision)?)
         else {
             continue;
         };
-        let by = find::id(&row.by).map(|id| find::name_of(view, realm, Holder::Person(UserId(id)))).transpose()?;
-        all.push(ProposalView {
+        let proposer = find::id_from_bytes(&row.proposed_by).map(|id| find::holder_name(view, realm, RoleHolder::User(UserId(id)))).transpose()?;
+        all.push(RoleProposalView {
             role: role.to_string(),
             user: holder.to_string(),
             user_name,
-            proposed_by: by.flatten().unwrap_or_default(),
+            proposed_by: proposer.flatten().unwrap_or_default(),
             starts_ms: Some(row.starts_ms).filter(|at| *at != 0),
             ends_ms: Some(row.ends_ms).filter(|at| *at != 0),
             expires_ms: row.expires_ms,

@@ -7,21 +7,21 @@ mod assign;
 mod define;
 mod holders;
 mod list;
-mod of_groups;
+mod group_assignments;
 
 #[cfg(test)]
 mod tests;
 
-pub use assign::{Granted, approve, grant, turn_down, withdraw};
-pub use define::{RoleFields, define, delete};
-pub use holders::direct_holders;
-pub use list::{ProposalView, RoleView, is_given, list, proposals};
-pub use of_groups::with_groups;
+pub use assign::{GrantOutcome, approve, grant, reject, revoke};
+pub use define::{RoleSettings, define, delete};
+pub use holders::list_direct_holders;
+pub use list::{RoleProposalView, ApplicationRoleView, is_assigned, list, list_proposals};
+pub use group_assignments::find_with_groups;
 pub use woad_identity::app_role::RoleName;
 
-use crate::refused::{Done, Refused};
+use crate::error::{AuthorizationResult, AuthorizationError};
 
 /// Parses a role name.
-pub fn named(text: &str) -> Done<RoleName> {
-    Ok(RoleName::parse(text).map_err(Refused::from)?)
+pub fn parse_name(text: &str) -> AuthorizationResult<RoleName> {
+    Ok(RoleName::parse(text).map_err(AuthorizationError::from)?)
 }

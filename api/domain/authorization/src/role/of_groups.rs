@@ -1,44 +1,44 @@
 //! Reads a role together with the groups that hold it, in the form that configuration files use.
 
 use raft_store_core::Read;
-use woad_identity::access::Right;
-use woad_identity::app_role::{AssignmentsOfGroups, Catalogues, RoleName};
-use woad_identity::role::Holder;
+use woad_identity::access::Permission;
+use woad_identity::app_role::{AssignmentsOfGroups, CatalogueCache, RoleName};
+use woad_identity::role::RoleHolder;
 use woad_identity::{Caller, RealmId};
 
-use super::define::RoleFields;
+use super::define::RoleSettings;
 use crate::find;
-use crate::refused::Done;
+use crate::error::AuthorizationResult;
 
 /// The groups that hold a role, with their full names.
-type Groups = Vec<(String, Holder)>;
+type GroupHolders = Vec<(String, RoleHolder)>;
 
 /// Returns a role and the groups that hold it without a start or an end, ordered by full name. Returns `None` if the
 /// role does not exist.
-pub fn with_groups(
+pub fn find_with_groups(
     read: &impl Read,
     realm: &RealmId,
     role: &RoleName,
     caller: &Caller,
-) -> Done<Option<(RoleFields, Groups)>> {
-    find::may(read, realm, caller, Right::ReadRealm)?;
-    let mut catalogues = Catalogues::new(read, realm);
-    let Some(definition) = catalogues.role(role)?.cloned() else { return Ok(None) };
+) -> AuthorizationResult<Option<(RoleSettings, GroupHolders)>> {
+    find::authorize(read, realm, caller, Permission::ReadRealm)?;
+    let mut catalogues = CatalogueCache::new(read, realm);
+    let Some(definition) = catalogues.find_role(role)?.cloned() else { return Ok(None) };
     let mut groups = Vec::new();
-    for given in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::of(realm))? {
-        if given.key.2 == *role && (given.row.born, given.row.starts_ms, given.row.ends_ms) == (definition.born, 0, 0) {
-            groups.extend(find::name_of(read, realm, given.key.1)?.map(|name| (name, given.key.1)));
+    for assignment in read.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::prefix(realm))? {
+        if assignment.key.2 == *role && (assignment.row.born, assignment.row.starts_ms, assignment.row.ends_ms) == (definition.created_revision, 0, 0) {
+            groups.extend(find::holder_name(read, realm, assignment.key.1)?.map(|name| (name, assignment.key.1)));
         }
     }
     groups.sort();
     let mut includes = Vec::new();
     for (other, born) in definition.includes {
-        if catalogues.live(&super::named(&other)?, born)?.is_some() {
+        if catalogues.find_live_role(&super::parse_name(&other)?, born)?.is_some() {
             includes.push(other);
         }
     }
     Ok(Some((
-        RoleFields { description: definition.description, includes, needs_approval: definition.needs_approval },
+        RoleSettings { description: definition.description, includes, needs_approval: definition.needs_approval },
         groups,
     )))
 }

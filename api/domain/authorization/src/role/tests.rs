@@ -2,168 +2,168 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, Span};
+use woad_identity::group::{self, MembershipPeriod};
 use woad_identity::link::{self, LinkKind};
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::role::Holder::{Group, Person};
-use woad_identity::step::Step as _;
+use woad_identity::role::RoleHolder::{Group, User};
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Email, Provenance, UserPatch};
 use woad_identity::{factor, password, realm};
-use woad_test_realm::cheap_password;
+use woad_test_realm::cheap_password_hash;
 
 use super::*;
-use crate::sweep::Sweep;
-use crate::testing::{self, ADA, BEN, DENIED, FOR_EVER, HELEN, MIRA, World, hour, refused, root, vo};
+use crate::sweep::SweepCursor;
+use crate::testing::{self, ADA, BEN, DENIED, UNLIMITED, HELEN, MIRA, Fixture, hour, assert_rejected, root, vo};
 
 #[test]
-fn a_role_comes_by_person_group_and_other_roles_and_only_for_its_time() {
-    let world = World::new();
-    world.define("wiki/reader", &[]);
-    world.define("wiki/editor", &["reader"]);
-    world.define("batch/submit", &[]);
-    world.define("staff", &["wiki/editor", "batch/submit"]);
-    world.group(1, "cms", None);
-    world.join(MIRA, world.group(2, "pilots", Some(1)));
-    world.give("staff", Group(testing::gid(1)));
-    assert_eq!(world.roles_of("mira"), ["batch/submit", "staff", "wiki/editor", "wiki/reader"]);
+fn role_is_held_directly_by_group_or_by_inclusion_and_only_while_valid() {
+    let fixture = Fixture::new();
+    fixture.define_role("wiki/reader", &[]);
+    fixture.define_role("wiki/editor", &["reader"]);
+    fixture.define_role("batch/submit", &[]);
+    fixture.define_role("staff", &["wiki/editor", "batch/submit"]);
+    fixture.create_group(1, "cms", None);
+    fixture.join(MIRA, fixture.create_group(2, "pilots", Some(1)));
+    fixture.grant_role("staff", Group(testing::gid(1)));
+    assert_eq!(fixture.roles_of("mira"), ["batch/submit", "staff", "wiki/editor", "wiki/reader"]);
 
-    let span = Span { starts_ms: hour(1), ends_ms: hour(2) };
-    world.run(|tx| grant(tx, &vo(), (&named("wiki/reader")?, Person(BEN)), span, &root())).unwrap();
+    let span = MembershipPeriod { starts_ms: hour(1), ends_ms: hour(2) };
+    fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/reader")?, User(BEN)), span, &root())).unwrap();
     for expected in [0, 1, 0] {
-        assert_eq!(world.roles_of("ben").len(), expected);
-        world.pass(Duration::from_secs(3600));
+        assert_eq!(fixture.roles_of("ben").len(), expected);
+        fixture.advance_time(Duration::from_secs(3600));
     }
-    refused(world.run(|tx| grant(tx, &vo(), (&named("staff")?, Person(BEN)), span, &root())), "has ended already");
-    refused(world.define_as("wiki/reader", &["editor"], false, &root()), "cycle");
-    refused(world.define_as("wiki/reader", &["batch/submit"], false, &root()), "another application");
-    refused(world.define_as("nobody/reader", &[], false, &root()), "no-such-client");
+    assert_rejected(fixture.run(|tx| grant(tx, &vo(), (&parse_name("staff")?, User(BEN)), span, &root())), "has ended already");
+    assert_rejected(fixture.define_role_as("wiki/reader", &["editor"], false, &root()), "cycle");
+    assert_rejected(fixture.define_role_as("wiki/reader", &["batch/submit"], false, &root()), "another application");
+    assert_rejected(fixture.define_role_as("nobody/reader", &[], false, &root()), "no-such-client");
 }
 
 #[test]
-fn a_role_that_is_made_anew_has_none_of_the_old_holders() {
-    let world = World::new();
-    world.define("wiki/editor", &[]);
-    world.define("staff", &["wiki/editor"]);
-    world.give("wiki/editor", Person(MIRA));
-    world.give("staff", Person(BEN));
-    world.run(|tx| delete(tx, &vo(), &named("wiki/editor")?, &root())).unwrap();
-    world.define("wiki/editor", &[]);
-    assert_eq!((world.roles_of("mira"), world.roles_of("ben")), (vec![], vec!["staff".to_owned()]));
+fn recreated_role_has_none_of_the_old_holders() {
+    let fixture = Fixture::new();
+    fixture.define_role("wiki/editor", &[]);
+    fixture.define_role("staff", &["wiki/editor"]);
+    fixture.grant_role("wiki/editor", User(MIRA));
+    fixture.grant_role("staff", User(BEN));
+    fixture.run(|tx| delete(tx, &vo(), &parse_name("wiki/editor")?, &root())).unwrap();
+    fixture.define_role("wiki/editor", &[]);
+    assert_eq!((fixture.roles_of("mira"), fixture.roles_of("ben")), (vec![], vec!["staff".to_owned()]));
 
-    let mut sweep = Some(Sweep::default());
+    let mut sweep = Some(SweepCursor::default());
     while let Some(at) = sweep {
-        sweep = world.memory.run(|tx| at.step(tx, &vo())).unwrap();
+        sweep = fixture.memory.run(|tx| at.step(tx, &vo())).unwrap();
     }
-    refused(world.run(|tx| withdraw(tx, &vo(), (&named("wiki/editor")?, Person(MIRA)), &root())), "not-assigned");
-    assert_eq!(world.roles_of("ben"), ["staff"]);
+    assert_rejected(fixture.run(|tx| revoke(tx, &vo(), (&parse_name("wiki/editor")?, User(MIRA)), &root())), "not-assigned");
+    assert_eq!(fixture.roles_of("ben"), ["staff"]);
 }
 
 #[test]
-fn a_role_gives_no_power_over_woad_whatever_it_is_called() {
-    let world = World::new();
-    world.define("administrator", &[]);
-    world.give("administrator", Person(MIRA));
-    refused(world.define_as("other", &[], false, &world.caller("mira")), DENIED);
+fn application_role_grants_no_woad_permission_regardless_of_its_name() {
+    let fixture = Fixture::new();
+    fixture.define_role("administrator", &[]);
+    fixture.grant_role("administrator", User(MIRA));
+    assert_rejected(fixture.define_role_as("other", &[], false, &fixture.caller("mira")), DENIED);
 }
 
 #[test]
-fn who_manages_people_reaches_no_role_that_they_lack() {
-    let world = World::new();
-    let (helen, own) = (world.caller("helen"), world.group(1, "desk", None));
-    let (strong, below) = (world.group(2, "owners", None), world.group(3, "deputies", Some(2)));
-    world.join(HELEN, own);
-    world.define("wiki/owner", &[]);
-    world.define("staff", &["wiki/owner"]);
-    world.give("staff", Group(strong));
-    let join = |person, group| {
-        world.run(|tx| {
-            group::add_member(tx, &vo(), person, group, None, Provenance::Administrator, &helen).step().map(drop)
+fn user_administrator_cannot_confer_a_role_that_they_lack() {
+    let fixture = Fixture::new();
+    let (helen, own) = (fixture.caller("helen"), fixture.create_group(1, "desk", None));
+    let (strong, below) = (fixture.create_group(2, "owners", None), fixture.create_group(3, "deputies", Some(2)));
+    fixture.join(HELEN, own);
+    fixture.define_role("wiki/owner", &[]);
+    fixture.define_role("staff", &["wiki/owner"]);
+    fixture.grant_role("staff", Group(strong));
+    let join = |user, group| {
+        fixture.run(|tx| {
+            group::add_member(tx, &vo(), user, group, None, Provenance::Administrator, &helen).into_result().map(drop)
         })
     };
-    refused(world.run(|tx| grant(tx, &vo(), (&named("wiki/owner")?, Person(HELEN)), FOR_EVER, &helen)), DENIED);
-    refused(world.define_as("desk", &["wiki/owner"], false, &helen), DENIED);
-    for (person, group) in [(HELEN, strong), (HELEN, below), (BEN, strong)] {
-        refused(join(person, group), DENIED);
+    assert_rejected(fixture.run(|tx| grant(tx, &vo(), (&parse_name("wiki/owner")?, User(HELEN)), UNLIMITED, &helen)), DENIED);
+    assert_rejected(fixture.define_role_as("desk", &["wiki/owner"], false, &helen), DENIED);
+    for (user, group) in [(HELEN, strong), (HELEN, below), (BEN, strong)] {
+        assert_rejected(join(user, group), DENIED);
     }
-    refused(world.run(|tx| group::set_parent(tx, &vo(), own, Some(strong), &helen).step().map(drop)), DENIED);
+    assert_rejected(fixture.run(|tx| group::set_parent(tx, &vo(), own, Some(strong), &helen).into_result().map(drop)), DENIED);
     assert_eq!(join(BEN, own), Ok(()));
-    assert!(world.roles_of("helen").is_empty() && world.roles_of("ben").is_empty());
+    assert!(fixture.roles_of("helen").is_empty() && fixture.roles_of("ben").is_empty());
 
-    world.give("staff", Person(HELEN));
+    fixture.grant_role("staff", User(HELEN));
     assert_eq!(join(BEN, strong), Ok(()));
 }
 
 #[test]
-fn who_may_not_reset_a_password_may_not_under_another_name() {
-    let world = World::new();
-    world.define_as("wiki/owner", &[], true, &root()).unwrap();
-    world.give("wiki/owner", Person(MIRA));
-    let (helen, hash) = (world.caller("helen"), cheap_password());
+fn user_administrator_cannot_take_over_a_privileged_account_by_any_operation() {
+    let fixture = Fixture::new();
+    fixture.define_role_as("wiki/owner", &[], true, &root()).unwrap();
+    fixture.grant_role("wiki/owner", User(MIRA));
+    let (helen, hash) = (fixture.caller("helen"), cheap_password_hash());
     let email = Email { value: "helen@elsewhere.example".into(), primary: true, ..Email::default() };
     let patch = UserPatch { emails: Some(vec![email]), ..UserPatch::default() };
     let once = (OpaqueToken::from_random(&[9; 32]).hash(), Duration::from_secs(600));
-    for person in [ADA, MIRA] {
+    for user in [ADA, MIRA] {
         let attempts = [
-            world.run(|tx| password::set(tx, &vo(), person, &hash, &helen).step()),
-            world.run(|tx| password::remove(tx, &vo(), person, &helen).step()),
-            world.run(|tx| factor::reset(tx, &vo(), person, &helen).step()),
-            world.run(|tx| link::create(tx, &vo(), person, LinkKind::SetPassword, once, &helen).step().map(drop)),
-            world.run(|tx| user::delete(tx, &vo(), person, &helen).step()),
-            world.run(|tx| {
+            fixture.run(|tx| password::set(tx, &vo(), user, &hash, &helen).into_result()),
+            fixture.run(|tx| password::remove(tx, &vo(), user, &helen).into_result()),
+            fixture.run(|tx| factor::reset(tx, &vo(), user, &helen).into_result()),
+            fixture.run(|tx| link::create(tx, &vo(), user, LinkKind::SetPassword, once, &helen).into_result().map(drop)),
+            fixture.run(|tx| user::delete(tx, &vo(), user, &helen).into_result()),
+            fixture.run(|tx| {
                 let realm = realm::get(tx, &vo())?.unwrap();
-                user::update(tx, &realm, person, &patch, None, Provenance::Administrator, &helen).step().map(drop)
+                user::update(tx, &realm, user, &patch, None, Provenance::Administrator, &helen).into_result().map(drop)
             }),
         ];
         assert!(attempts.iter().all(|done| *done == Err(DENIED.to_owned())), "{attempts:?}");
-        assert!(world.seen(|seen| seen.has_password(person)));
+        assert!(fixture.read_as_system(|seen| seen.has_password(user)));
     }
-    assert_eq!(world.run(|tx| password::set(tx, &vo(), BEN, &hash, &helen).step()), Ok(()));
+    assert_eq!(fixture.run(|tx| password::set(tx, &vo(), BEN, &hash, &helen).into_result()), Ok(()));
 }
 
 #[test]
-fn a_role_that_needs_approval_takes_two_administrators_by_every_way() {
-    let world = World::new();
-    let (ada, olaf, owner) = (world.caller("ada"), world.caller("olaf"), testing::named("wiki/owner"));
-    world.define_as("wiki/owner", &[], true, &ada).unwrap();
-    let propose = |holder| world.run(|tx| grant(tx, &vo(), (&owner, holder), FOR_EVER, &ada));
-    let agree = |person, by| world.run(|tx| approve(tx, &vo(), (&owner, Person(person)), None, by));
-    assert_eq!(propose(Person(MIRA)), Ok(Granted::Proposed));
-    refused(agree(MIRA, &ada), "needs-second-person");
-    assert!(world.roles_of("mira").is_empty());
-    refused(world.run(|tx| approve(tx, &vo(), (&owner, Person(MIRA)), Some(1), &olaf)), "no-such-proposal");
+fn role_that_needs_approval_always_requires_two_administrators() {
+    let fixture = Fixture::new();
+    let (ada, olaf, owner) = (fixture.caller("ada"), fixture.caller("olaf"), testing::role_name("wiki/owner"));
+    fixture.define_role_as("wiki/owner", &[], true, &ada).unwrap();
+    let propose = |holder| fixture.run(|tx| grant(tx, &vo(), (&owner, holder), UNLIMITED, &ada));
+    let agree = |user, by| fixture.run(|tx| approve(tx, &vo(), (&owner, User(user)), None, by));
+    assert_eq!(propose(User(MIRA)), Ok(GrantOutcome::Proposed));
+    assert_rejected(agree(MIRA, &ada), "needs-second-person");
+    assert!(fixture.roles_of("mira").is_empty());
+    assert_rejected(fixture.run(|tx| approve(tx, &vo(), (&owner, User(MIRA)), Some(1), &olaf)), "no-such-proposal");
     assert_eq!(agree(MIRA, &olaf), Ok(()));
-    assert_eq!(world.roles_of("mira"), ["wiki/owner"]);
+    assert_eq!(fixture.roles_of("mira"), ["wiki/owner"]);
 
-    propose(Person(testing::OLAF)).unwrap();
-    refused(agree(testing::OLAF, &olaf), "needs-second-person");
-    refused(propose(Group(world.group(1, "cms", None))), "needs-approval");
-    refused(world.define_as("staff", &["wiki/owner"], false, &ada), "needs-approval");
-    refused(world.define_as("wiki/owner", &[], false, &ada), "needs-approval");
-    refused(world.run(|tx| delete(tx, &vo(), &owner, &ada)), "needs-approval");
+    propose(User(testing::OLAF)).unwrap();
+    assert_rejected(agree(testing::OLAF, &olaf), "needs-second-person");
+    assert_rejected(propose(Group(fixture.create_group(1, "cms", None))), "needs-approval");
+    assert_rejected(fixture.define_role_as("staff", &["wiki/owner"], false, &ada), "needs-approval");
+    assert_rejected(fixture.define_role_as("wiki/owner", &[], false, &ada), "needs-approval");
+    assert_rejected(fixture.run(|tx| delete(tx, &vo(), &owner, &ada)), "needs-approval");
 
-    propose(Person(BEN)).unwrap();
-    world.pass(Duration::from_secs(8 * 86_400));
-    refused(agree(BEN, &root()), "no-such-proposal");
+    propose(User(BEN)).unwrap();
+    fixture.advance_time(Duration::from_secs(8 * 86_400));
+    assert_rejected(agree(BEN, &root()), "no-such-proposal");
 }
 
 #[test]
 fn an_administrator_cannot_extend_their_own_application_role() {
-    let world = World::new();
-    world.define("wiki/editor", &[]);
+    let fixture = Fixture::new();
+    fixture.define_role("wiki/editor", &[]);
     let grant_until = |hours, by: &str| {
-        let (role, caller) = (testing::named("wiki/editor"), world.caller(by));
-        world.run(|tx| grant(tx, &vo(), (&role, Person(ADA)), Span { starts_ms: 0, ends_ms: hour(hours) }, &caller))
+        let (role, caller) = (testing::role_name("wiki/editor"), fixture.caller(by));
+        fixture.run(|tx| grant(tx, &vo(), (&role, User(ADA)), MembershipPeriod { starts_ms: 0, ends_ms: hour(hours) }, &caller))
     };
     grant_until(2, "olaf").unwrap();
-    refused(grant_until(3, "ada"), "own-role");
+    assert_rejected(grant_until(3, "ada"), "own-role");
     grant_until(1, "ada").unwrap();
 }
 
 #[test]
 fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
-    let world = World::new();
-    world.define_as("wiki/admin", &[], true, &root()).unwrap();
-    let delete = |by| world.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).step());
-    refused(delete(world.caller("ada")), DENIED);
+    let fixture = Fixture::new();
+    fixture.define_role_as("wiki/admin", &[], true, &root()).unwrap();
+    let delete = |by| fixture.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).into_result());
+    assert_rejected(delete(fixture.caller("ada")), DENIED);
     delete(root()).unwrap();
 }

@@ -1,16 +1,16 @@
 //! Creates requests to join a group.
 
-use raft_store_core::{Abort, Denied, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, PermissionDenial, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Caller, Right};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::domain;
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
-use woad_identity::text::{TextFault, lines};
-use woad_identity::{Class, Decided, GroupId, Refusal, RequestId, UserId};
+use woad_identity::text::{InvalidTextError, normalise_multiline};
+use woad_identity::{ErrorClass, TxResult, GroupId, ClassifiedError, RequestId, UserId};
 
-use super::way::{Way, way};
-use super::{is_open, refuse, written};
+use super::join_path::{JoinPath, find_join_path};
+use super::{is_supported, reject, expect_written};
 
 /// The maximum number of pending requests per user.
 pub const MAX_PENDING: usize = 20;
@@ -19,39 +19,39 @@ pub const MAX_NOTES: usize = 1_000;
 
 /// An error from creating a group membership request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AskError {
+pub enum CreateGroupRequestError {
     /// The group does not exist.
     #[error("no such group")]
-    NoSuchGroup,
+    GroupNotFound,
     /// The user is already a member.
     #[error("you are already a member of this group")]
-    Member,
+    AlreadyMember,
     /// The user already has a pending request for this group.
     #[error("you have already asked to join this group")]
-    Asked,
+    AlreadyRequested,
     /// The user already has [`MAX_PENDING`] pending requests.
     #[error("a user can have at most {MAX_PENDING} pending requests")]
-    TooMany,
+    TooManyPending,
     /// The notes are empty.
     #[error("notes are required: explain why you want to join")]
-    NoNotes,
+    MissingNotes,
     /// The notes are not valid text.
     #[error("notes: {0}")]
-    Notes(TextFault),
+    InvalidNotes(InvalidTextError),
     /// Nodes running the previous release do not support group membership requests.
     #[error("members can ask to join groups once the cluster's upgrade is finalised")]
-    TooEarly,
+    UpgradeNotFinalised,
 }
 
-impl Refusal for AskError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateGroupRequestError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchGroup => (Class::Unfit, "no-such-group"),
-            Self::Member => (Class::Conflict, "already-member"),
-            Self::Asked => (Class::Taken, "already-asked"),
-            Self::TooMany => (Class::Unfit, "too-many-requests"),
-            Self::NoNotes | Self::Notes(_) => (Class::Invalid, "invalid-notes"),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
+            Self::GroupNotFound => (ErrorClass::Unprocessable, "no-such-group"),
+            Self::AlreadyMember => (ErrorClass::Conflict, "already-member"),
+            Self::AlreadyRequested => (ErrorClass::AlreadyExists, "already-asked"),
+            Self::TooManyPending => (ErrorClass::Unprocessable, "too-many-requests"),
+            Self::MissingNotes | Self::InvalidNotes(_) => (ErrorClass::Invalid, "invalid-notes"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }
 }
@@ -59,69 +59,69 @@ impl Refusal for AskError {
 /// Creates a request for the caller to join a group. The `digests` job notifies the approvers.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written in that case.
-pub fn ask(
+/// Inner: see [`CreateGroupRequestError`]; nothing is written in that case.
+pub fn create_request(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     group: GroupId,
     notes: &str,
     id: RequestId,
     caller: &Caller,
-) -> Decided<Stored<GroupRequests>, AskError> {
+) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
     // Operators and clients add users to groups directly.
-    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user's token")))?;
-    let allowed = access::may(tx, &realm.key, caller, Right::ActFor(person))?;
-    store(tx, realm, (person, group), notes, id, &allowed)
+    let user_id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user's token")))?;
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
+    store(tx, realm, (user_id, group), notes, id, &write_access)
 }
 
 /// Imports a request that is pending at another server.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written in that case.
-pub fn take_over(
+/// Inner: see [`CreateGroupRequestError`]; nothing is written in that case.
+pub fn import_request(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    who_and_where: (UserId, GroupId),
+    realm: &StoredRecord<Realms>,
+    user_and_group: (UserId, GroupId),
     notes: &str,
     id: RequestId,
     caller: &Caller,
-) -> Decided<Stored<GroupRequests>, AskError> {
-    let allowed = access::may(tx, &realm.key, caller, Right::Operate)?;
-    store(tx, realm, who_and_where, if notes.trim().is_empty() { "-" } else { notes }, id, &allowed)
+) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
+    store(tx, realm, user_and_group, if notes.trim().is_empty() { "-" } else { notes }, id, &write_access)
 }
 
 fn store(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    (person, group): (UserId, GroupId),
+    realm: &StoredRecord<Realms>,
+    (user_id, group): (UserId, GroupId),
     notes: &str,
     id: RequestId,
-    allowed: &access::Allowed<'_>,
-) -> Decided<Stored<GroupRequests>, AskError> {
-    if !is_open(tx) {
-        return refuse(AskError::TooEarly);
+    write_access: &access::WriteAccess<'_>,
+) -> TxResult<StoredRecord<GroupRequests>, CreateGroupRequestError> {
+    if !is_supported(tx) {
+        return reject(CreateGroupRequestError::UpgradeNotFinalised);
     }
-    let notes = match lines(notes, MAX_NOTES) {
-        Ok(notes) if notes.is_empty() => return refuse(AskError::NoNotes),
+    let notes = match normalise_multiline(notes, MAX_NOTES) {
+        Ok(notes) if notes.is_empty() => return reject(CreateGroupRequestError::MissingNotes),
         Ok(notes) => notes,
-        Err(fault) => return refuse(AskError::Notes(fault)),
+        Err(error) => return reject(CreateGroupRequestError::InvalidNotes(error)),
     };
-    match way(tx, &realm.key, person, group)? {
-        Way::NoGroup => return refuse(AskError::NoSuchGroup),
-        Way::Inside => return refuse(AskError::Member),
-        Way::Through(_) => {}
+    match find_join_path(tx, &realm.key, user_id, group)? {
+        JoinPath::GroupNotFound => return reject(CreateGroupRequestError::GroupNotFound),
+        JoinPath::AlreadyMember => return reject(CreateGroupRequestError::AlreadyMember),
+        JoinPath::Through(_) => {}
     }
-    let mut waiting = group_request::of_person(tx, &realm.key, person)?;
-    waiting.retain(|one| one.row.state == GroupRequestState::Pending.stored());
-    if waiting.iter().any(|one| one.row.group == group.0) {
-        return refuse(AskError::Asked);
+    let mut pending = group_request::list_for_user(tx, &realm.key, user_id)?;
+    pending.retain(|request| request.row.state == GroupRequestState::Pending.stored());
+    if pending.iter().any(|request| request.row.group == group.0) {
+        return reject(CreateGroupRequestError::AlreadyRequested);
     }
-    if waiting.len() >= MAX_PENDING {
-        return refuse(AskError::TooMany);
+    if pending.len() >= MAX_PENDING {
+        return reject(CreateGroupRequestError::TooManyPending);
     }
     let now = tx.now().0;
     let row = GroupRequest {
-        person: person.0.to_vec(),
+        person: user_id.0.to_vec(),
         group: group.0.to_vec(),
         state: GroupRequestState::Pending.stored(),
         notes,
@@ -129,10 +129,10 @@ fn store(
         changed_ms: now,
         ..GroupRequest::default()
     };
-    let at = (realm.key.clone(), id);
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<GroupRequests>(at.clone(), row)?;
-    let changes = json!({ "user": person.to_string(), "request": id.to_string() });
-    domain::record(tx, allowed, "group_request.create", &group.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(written(tx.get::<GroupRequests>(&at)?)?)))
+    let key = (realm.key.clone(), id);
+    // Cannot fail with `AlreadyExists`: the table has no unique index.
+    let _ = tx.put::<GroupRequests>(key.clone(), row)?;
+    let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
+    domain::record_event(tx, write_access, "group_request.create", &group.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(expect_written(tx.get::<GroupRequests>(&key)?)?)))
 }

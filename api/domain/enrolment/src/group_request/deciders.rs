@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Level, Read, Stored};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 use woad_identity::domain::{group, user};
 use woad_identity::group::MembersOfGroup;
 use woad_identity::group_request::GroupRequest;
-use woad_identity::role::{Holder, RolesOverGroup};
+use woad_identity::role::{RoleHolder, ManagerGrantsOfGroup};
 use woad_identity::user::Users;
 use woad_identity::{GroupId, RealmId, UserId};
 
-use super::way::{Way, way};
+use super::join_path::{JoinPath, find_join_path};
 
 /// The maximum number of members who are asked because their group holds the role. With more, each would leave the
 /// decision to the others.
-const MAX_BY_GROUP: usize = 20;
+const MAX_APPROVERS_PER_GROUP: usize = 20;
 
 /// Returns the users who are emailed about a request: the managers of the topmost group that the user would join, or
 /// else those of the nearest ancestor that has managers, or else the realm's administrators. The list is empty if there
@@ -22,18 +22,18 @@ const MAX_BY_GROUP: usize = 20;
 ///
 /// # Errors
 /// When storage fails.
-pub fn deciders(read: &impl Read, realm: &RealmId, request: &GroupRequest) -> Result<Vec<Stored<Users>>, Abort> {
-    match way(read, realm, request.person()?, request.group()?)? {
-        Way::Through(topmost) => in_charge(read, realm, topmost),
-        Way::NoGroup | Way::Inside => Ok(Vec::new()),
+pub fn list_approvers(read: &impl Read, realm: &RealmId, request: &GroupRequest) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    match find_join_path(read, realm, request.user()?, request.group()?)? {
+        JoinPath::Through(topmost) => list_responsible_users(read, realm, topmost),
+        JoinPath::GroupNotFound | JoinPath::AlreadyMember => Ok(Vec::new()),
     }
 }
 
 /// Returns the users responsible for a group: its managers, or else those of its nearest ancestor that has any, or else
 /// the administrators.
-pub(crate) fn in_charge(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<Stored<Users>>, Abort> {
-    for group in group::chain(read, realm, id)?.unwrap_or_default() {
-        let found = managers(read, realm, group.key.1)?;
+pub(crate) fn list_responsible_users(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    for group in group::load_ancestry(read, realm, id)?.unwrap_or_default() {
+        let found = list_active_managers(read, realm, group.key.1)?;
         if !found.is_empty() {
             return Ok(found);
         }
@@ -42,22 +42,22 @@ pub(crate) fn in_charge(read: &impl Read, realm: &RealmId, id: GroupId) -> Resul
 }
 
 /// Returns a group's managers who may sign in, whether their role is permanent, temporary or held through a group.
-fn managers(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<Stored<Users>>, Abort> {
-    let mut all: BTreeSet<UserId> = group::managers(read, realm, id)?.into_iter().map(|one| one.key.2).collect();
-    if read.level() >= Level::PEOPLE {
-        for given in read.all::<RolesOverGroup>(&(realm.clone(), id))? {
-            match given.key.1 {
-                Holder::Person(person) => drop(all.insert(person)),
-                Holder::Group(holder) => {
+fn list_active_managers(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    let mut user_ids: BTreeSet<UserId> = group::list_managers(read, realm, id)?.into_iter().map(|manager| manager.key.2).collect();
+    if read.level() >= ClusterLevel::RELEASE_0_3 {
+        for assignment in read.all::<ManagerGrantsOfGroup>(&(realm.clone(), id))? {
+            match assignment.key.1 {
+                RoleHolder::User(user) => drop(user_ids.insert(user)),
+                RoleHolder::Group(holder) => {
                     let members = read.all::<MembersOfGroup>(&(realm.clone(), holder))?.into_iter();
-                    all.extend(members.take(MAX_BY_GROUP).map(|member| member.key.1));
+                    user_ids.extend(members.take(MAX_APPROVERS_PER_GROUP).map(|member| member.key.1));
                 }
             }
         }
     }
     let mut found = Vec::new();
-    for person in all {
-        found.extend(user::get(read, realm, person)?.filter(|person| user::is_active(&person.row, read.now())));
+    for user in user_ids {
+        found.extend(user::get(read, realm, user)?.filter(|user| user::is_active(&user.row, read.now())));
     }
     Ok(found)
 }

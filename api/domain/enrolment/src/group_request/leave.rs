@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Denied, Tx, TxDecision};
-use woad_identity::access::{self, Caller, Right};
-use woad_identity::group::{MemberError, remove_member};
-use woad_identity::{Decided, GroupId, RealmId, domain};
+use raft_store_core::{AbortError, PermissionDenial, Tx, TxDecision};
+use woad_identity::access::{self, Caller, Permission};
+use woad_identity::group::{MembershipError, remove_member};
+use woad_identity::{TxResult, GroupId, RealmId, domain};
 
 /// An error that prevents a user from leaving a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -29,16 +29,16 @@ pub fn leave(
     group: GroupId,
     free_of_cedar_denials: &BTreeSet<GroupId>,
     caller: &Caller,
-) -> Decided<(), LeaveGroupError> {
-    let user = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user session")))?;
-    access::may(tx, realm, caller, Right::ActFor(user))?;
+) -> TxResult<(), LeaveGroupError> {
+    let user = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
+    access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let groups = domain::group::memberships_within(tx, realm, user, group)?;
     if let Some(mandatory) = access::first_mandatory_group(tx, realm, caller, &groups, free_of_cedar_denials)? {
         let name = domain::group::full_name(tx, realm, mandatory)?.unwrap_or_default();
         return Ok(TxDecision::NoWrite(Err(LeaveGroupError::Mandatory(name))));
     }
-    Ok(remove_member(tx, realm, user, group, &domain::entrusted(caller))?.map(|result| match result {
-        Err(MemberError::Owned) => Err(LeaveGroupError::FromSource),
+    Ok(remove_member(tx, realm, user, group, &domain::elevated_caller(caller))?.map(|result| match result {
+        Err(MembershipError::ManagedBySource) => Err(LeaveGroupError::FromSource),
         _ => Ok(()),
     }))
 }

@@ -2,29 +2,29 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Denied, Read, Stored, View};
-use woad_identity::access::{self, Caller, Right};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, View};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::domain::{group, user};
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
 use woad_identity::text::fold;
 use woad_identity::user::Users;
-use woad_identity::{Class, GroupId, RealmId, Refusal, RequestId, UserId};
+use woad_identity::{ErrorClass, GroupId, RealmId, ClassifiedError, RequestId, UserId};
 
-use super::way::{Way, way};
+use super::join_path::{JoinPath, find_join_path};
 
 /// The maximum number of requests that one listing scans.
 pub const MAX_LISTED: usize = 10_000;
 /// The number of records that are read at a time.
-const PIECE: usize = 500;
+const PAGE_SIZE: usize = 500;
 
 /// A group membership request with its user and group name resolved.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Shown {
+pub struct ResolvedGroupRequest {
     /// The request's ID.
     pub id: RequestId,
     /// The user who wants to join.
-    pub person: Stored<Users>,
+    pub user: StoredRecord<Users>,
     /// The requested group.
     pub group: GroupId,
     /// The group's full name, `a/b/c`.
@@ -35,17 +35,17 @@ pub struct Shown {
     pub row: GroupRequest,
 }
 
-impl Shown {
+impl ResolvedGroupRequest {
     /// Returns the user's full name, or their user name if they have none.
     #[must_use]
-    pub fn called(&self) -> String {
-        super::called(&self.person.row)
+    pub fn display_name(&self) -> String {
+        super::display_name(&self.user.row)
     }
 }
 
 /// A filter for group membership requests. A field that is `None` matches every request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Filter {
+pub struct GroupRequestFilter {
     /// Matches requests from the user with this user name.
     pub user_name: Option<String>,
     /// Matches requests for the group with this full name.
@@ -57,11 +57,11 @@ pub struct Filter {
 /// There are more than [`MAX_LISTED`] requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("there are more than {MAX_LISTED} requests: specify a user, or list only pending requests")]
-pub struct TooMany;
+pub struct TooManyGroupRequestsError;
 
-impl Refusal for TooMany {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Unfit, "too-many-requests")
+impl ClassifiedError for TooManyGroupRequestsError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Unprocessable, "too-many-requests")
     }
 }
 
@@ -69,62 +69,62 @@ impl Refusal for TooMany {
 ///
 /// # Errors
 /// When storage fails.
-pub fn shown(read: &impl Read, realm: &RealmId, stored: Stored<GroupRequests>) -> Result<Option<Shown>, Abort> {
+pub fn build_view(read: &impl Read, realm: &RealmId, stored: StoredRecord<GroupRequests>) -> Result<Option<ResolvedGroupRequest>, AbortError> {
     let (id, row) = (stored.key.1, stored.row);
-    let (Some(person), group) = (user::get(read, realm, row.person()?)?, row.group()?) else { return Ok(None) };
+    let (Some(user), group) = (user::get(read, realm, row.user()?)?, row.group()?) else { return Ok(None) };
     let Some(group_name) = group::full_name(read, realm, group)? else { return Ok(None) };
     let mut state = row.state()?;
-    if state == GroupRequestState::Pending && way(read, realm, person.key.1, group)? == Way::Inside {
+    if state == GroupRequestState::Pending && find_join_path(read, realm, user.key.1, group)? == JoinPath::AlreadyMember {
         state = GroupRequestState::Approved;
     }
-    Ok(Some(Shown { id, person, group, group_name, state, row }))
+    Ok(Some(ResolvedGroupRequest { id, user, group, group_name, state, row }))
 }
 
 /// Lists the pending requests that this caller may decide, oldest first.
 ///
 /// # Errors
 /// When storage fails, or the caller's credentials are no longer valid.
-pub fn waiting(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Stored<GroupRequests>>, Abort> {
-    let mut open = Vec::new();
-    for stored in group_request::pending(view, &realm.key)? {
-        if let Way::Through(topmost) = way(view, &realm.key, stored.row.person()?, stored.row.group()?)? {
-            open.push((topmost, stored));
+pub fn list_pending(view: &View<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    let mut pending = Vec::new();
+    for stored in group_request::list_pending(view, &realm.key)? {
+        if let JoinPath::Through(topmost) = find_join_path(view, &realm.key, stored.row.user()?, stored.row.group()?)? {
+            pending.push((topmost, stored));
         }
     }
-    let may = rights(view, &realm.key, caller, open.iter().map(|(topmost, _)| *topmost), Right::ManageGroup)?;
-    Ok(open.into_iter().filter(|(topmost, _)| may.get(topmost) == Some(&true)).map(|(_, stored)| stored).collect())
+    let permitted = check_permissions(view, &realm.key, caller, pending.iter().map(|(topmost, _)| *topmost), Permission::ManageGroup)?;
+    Ok(pending.into_iter().filter(|(topmost, _)| permitted.get(topmost) == Some(&true)).map(|(_, stored)| stored).collect())
 }
 
 /// Returns, for each of these groups, whether the caller has this permission on it. Each group is checked once.
-fn rights(
+fn check_permissions(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     groups: impl Iterator<Item = GroupId>,
-    right: fn(GroupId) -> Right,
-) -> Result<BTreeMap<GroupId, bool>, Abort> {
+    permission: fn(GroupId) -> Permission,
+) -> Result<BTreeMap<GroupId, bool>, AbortError> {
     let mut all: Vec<GroupId> = groups.collect();
     all.sort_unstable();
     all.dedup();
-    let rights: Vec<Right> = all.iter().copied().map(right).collect();
-    Ok(all.into_iter().zip(access::which(read, realm, caller, &rights)?).collect())
+    let permissions: Vec<Permission> = all.iter().copied().map(permission).collect();
+    Ok(all.into_iter().zip(access::check_permissions(read, realm, caller, &permissions)?).collect())
 }
 
 /// Lists a user's own requests, newest first. A client sees them only if it may read the user's groups.
 ///
 /// # Errors
 /// When storage fails, or the caller's credentials are no longer valid.
-pub fn own(read: &impl Read, realm: &RealmId, person: UserId, caller: &Caller) -> Result<Vec<Shown>, Abort> {
-    if access::which(read, realm, caller, &[Right::ReadGroupsOf(person)])? != [true] {
+pub fn list_own(read: &impl Read, realm: &RealmId, user: UserId, caller: &Caller) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
+    if access::check_permissions(read, realm, caller, &[Permission::ReadUserGroups(user)])? != [true] {
         return Ok(Vec::new());
     }
-    let mut found = group_request::of_person(read, realm, person)?;
-    found.sort_by_key(|one| std::cmp::Reverse(one.row.created_ms));
-    named(read, realm, found)
+    let mut found = group_request::list_for_user(read, realm, user)?;
+    found.sort_by_key(|request| std::cmp::Reverse(request.row.created_ms));
+    build_views(read, realm, found)
 }
 
-fn named(read: &impl Read, realm: &RealmId, found: Vec<Stored<GroupRequests>>) -> Result<Vec<Shown>, Abort> {
-    found.into_iter().filter_map(|one| shown(read, realm, one).transpose()).collect()
+fn build_views(read: &impl Read, realm: &RealmId, found: Vec<StoredRecord<GroupRequests>>) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
+    found.into_iter().filter_map(|request| build_view(read, realm, request).transpose()).collect()
 }
 
 /// Returns one request to its requester, to a manager of the group, or to a caller who may read all requests. Returns
@@ -132,17 +132,17 @@ fn named(read: &impl Read, realm: &RealmId, found: Vec<Stored<GroupRequests>>) -
 ///
 /// # Errors
 /// When the caller may not see the request, or storage fails.
-pub fn look(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -> Result<Option<Shown>, Abort> {
-    let found = group_request::get(read, realm, id)?.map(|one| shown(read, realm, one)).transpose()?.flatten();
-    let mut enough = vec![Right::ReadRegistrations];
+pub fn find_request(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -> Result<Option<ResolvedGroupRequest>, AbortError> {
+    let found = group_request::get(read, realm, id)?.map(|request| build_view(read, realm, request)).transpose()?.flatten();
+    let mut sufficient = vec![Permission::ReadRegistrations];
     if let Some(found) = &found {
-        enough.push(Right::ReadGroup(found.group));
-        if caller.person() == Some(found.person.key.1) {
-            enough.push(Right::ReadGroupsOf(found.person.key.1));
+        sufficient.push(Permission::ReadGroup(found.group));
+        if caller.user_id() == Some(found.user.key.1) {
+            sufficient.push(Permission::ReadUserGroups(found.user.key.1));
         }
     }
-    if !access::which(read, realm, caller, &enough)?.contains(&true) {
-        return Err(Abort::denied(Denied::Needs("iam:admin.read")));
+    if !access::check_permissions(read, realm, caller, &sufficient)?.contains(&true) {
+        return Err(AbortError::denied(PermissionDenial::MissingPermission("iam:admin.read")));
     }
     Ok(found)
 }
@@ -151,44 +151,44 @@ pub fn look(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -
 /// read all requests. The result is sorted by user name, group and age, as in INDIGO IAM.
 ///
 /// # Errors
-/// When storage fails, or the caller's credentials are no longer valid. Inner: [`TooMany`].
+/// When storage fails, or the caller's credentials are no longer valid. Inner: [`TooManyGroupRequestsError`].
 pub fn list(
     view: &View<'_>,
     realm: &RealmId,
-    filter: &Filter,
+    filter: &GroupRequestFilter,
     caller: &Caller,
-) -> Result<Result<Vec<Shown>, TooMany>, Abort> {
+) -> Result<Result<Vec<ResolvedGroupRequest>, TooManyGroupRequestsError>, AbortError> {
     let found = match &filter.user_name {
-        Some(name) => match user::by_name(view, realm, name)? {
-            Some(person) => group_request::of_person(view, realm, person.key.1)?,
+        Some(name) => match user::find_by_name(view, realm, name)? {
+            Some(user) => group_request::list_for_user(view, realm, user.key.1)?,
             None => Vec::new(),
         },
-        None if filter.state == Some(GroupRequestState::Pending) => group_request::pending(view, realm)?,
-        None => match every(view, realm)? {
+        None if filter.state == Some(GroupRequestState::Pending) => group_request::list_pending(view, realm)?,
+        None => match load_all(view, realm)? {
             Some(all) => all,
-            None => return Ok(Err(TooMany)),
+            None => return Ok(Err(TooManyGroupRequestsError)),
         },
     };
-    let mut found = visible(view, realm, found, caller)?;
+    let mut found = filter_visible(view, realm, found, caller)?;
     let group_name = filter.group_name.as_deref().map(fold::group_name);
-    found.retain(|one| {
-        filter.state.is_none_or(|state| state == one.state)
-            && group_name.as_ref().is_none_or(|name| *name == fold::group_name(&one.group_name))
+    found.retain(|request| {
+        filter.state.is_none_or(|state| state == request.state)
+            && group_name.as_ref().is_none_or(|name| *name == fold::group_name(&request.group_name))
     });
-    let order = |one: &Shown| (fold::user_name(&one.person.row.user_name), one.group_name.clone(), one.row.created_ms);
-    found.sort_by_cached_key(order);
+    let sort_key = |request: &ResolvedGroupRequest| (fold::user_name(&request.user.row.user_name), request.group_name.clone(), request.row.created_ms);
+    found.sort_by_cached_key(sort_key);
     Ok(Ok(found))
 }
 
 /// Loads all requests of a realm. Returns `None` if there are more than [`MAX_LISTED`].
-fn every(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<Stored<GroupRequests>>>, Abort> {
-    let mut all: Vec<Stored<GroupRequests>> = Vec::new();
+fn load_all(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<StoredRecord<GroupRequests>>>, AbortError> {
+    let mut all: Vec<StoredRecord<GroupRequests>> = Vec::new();
     loop {
-        let some = group_request::page(view, realm, all.last().map(|last| last.key.1), PIECE)?;
-        if some.is_empty() {
+        let page = group_request::list_page(view, realm, all.last().map(|last| last.key.1), PAGE_SIZE)?;
+        if page.is_empty() {
             return Ok(Some(all));
         }
-        all.extend(some);
+        all.extend(page);
         if all.len() > MAX_LISTED {
             return Ok(None);
         }
@@ -196,22 +196,22 @@ fn every(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<Stored<GroupRequ
 }
 
 /// Returns the views of those requests that the caller may see.
-fn visible(
+fn filter_visible(
     view: &View<'_>,
     realm: &RealmId,
-    found: Vec<Stored<GroupRequests>>,
+    found: Vec<StoredRecord<GroupRequests>>,
     caller: &Caller,
-) -> Result<Vec<Shown>, Abort> {
-    let mut general = vec![Right::ReadRegistrations];
-    general.extend(caller.person().map(Right::ReadGroupsOf));
-    let has = access::which(view, realm, caller, &general)?;
-    let found = named(view, realm, found)?;
-    if has.first() == Some(&true) {
+) -> Result<Vec<ResolvedGroupRequest>, AbortError> {
+    let mut general = vec![Permission::ReadRegistrations];
+    general.extend(caller.user_id().map(Permission::ReadUserGroups));
+    let granted = access::check_permissions(view, realm, caller, &general)?;
+    let found = build_views(view, realm, found)?;
+    if granted.first() == Some(&true) {
         return Ok(found);
     }
-    let (own, sees_own) = (caller.person(), has.get(1) == Some(&true));
-    let looks_after = rights(view, realm, caller, found.iter().map(|one| one.group), Right::ReadGroup)?;
-    let may_see =
-        |one: &Shown| (sees_own && own == Some(one.person.key.1)) || looks_after.get(&one.group) == Some(&true);
-    Ok(found.into_iter().filter(may_see).collect())
+    let (caller_id, sees_own) = (caller.user_id(), granted.get(1) == Some(&true));
+    let can_read_group = check_permissions(view, realm, caller, found.iter().map(|request| request.group), Permission::ReadGroup)?;
+    let can_see =
+        |request: &ResolvedGroupRequest| (sees_own && caller_id == Some(request.user.key.1)) || can_read_group.get(&request.group) == Some(&true);
+    Ok(found.into_iter().filter(can_see).collect())
 }

@@ -3,13 +3,13 @@
 //! Joining a group also joins all its ancestors. The approvers are therefore those who may add members to the topmost
 //! group that the user is not in yet: its managers, the managers of its ancestors, and callers who provision users.
 
-mod ask;
+mod create;
 mod decide;
-mod deciders;
+mod approvers;
 mod leave;
 mod list;
 mod remind;
-mod way;
+mod join_path;
 mod withdraw;
 
 #[cfg(test)]
@@ -17,51 +17,51 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use ask::{AskError, MAX_NOTES, MAX_PENDING, ask, take_over};
-pub use decide::{DecideError, Decision, decide};
-pub use deciders::deciders;
-pub(crate) use deciders::in_charge;
+pub use create::{CreateGroupRequestError, MAX_NOTES, MAX_PENDING, create_request, import_request};
+pub use decide::{DecideGroupRequestError, GroupRequestDecision, decide};
+pub use approvers::list_approvers;
+pub(crate) use approvers::list_responsible_users;
 pub use leave::{LeaveGroupError, leave};
-pub use list::{Filter, MAX_LISTED, Shown, TooMany, list, look, own, shown, waiting};
-pub use remind::{AGE, due, remind};
+pub use list::{GroupRequestFilter, MAX_LISTED, ResolvedGroupRequest, TooManyGroupRequestsError, list, find_request, list_own, build_view, list_pending};
+pub use remind::{REMINDER_AGE, list_due, send_reminders};
 pub use withdraw::withdraw;
 
-use raft_store_core::{Abort, Read, Table as _, TxDecision};
+use raft_store_core::{AbortError, Read, Table as _, TxDecision};
 use woad_identity::group_request::GroupRequests;
 use woad_identity::user::User;
-use woad_identity::{Class, Decided, Refusal};
+use woad_identity::{ErrorClass, TxResult, ClassifiedError};
 
-use crate::letter;
+use crate::email;
 
 /// The request does not exist, or no longer exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such group membership request")]
-pub struct NoRequest;
+pub struct GroupRequestNotFoundError;
 
-impl Refusal for NoRequest {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-request")
+impl ClassifiedError for GroupRequestNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-request")
     }
 }
 
 /// Returns an error without writing anything.
 #[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn refuse<T, E>(error: E) -> Decided<T, E> {
+const fn reject<T, E>(error: E) -> TxResult<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
 
 /// Unwraps a record that this transaction has just written.
-fn written<T>(found: Option<T>) -> Result<T, Abort> {
-    found.ok_or_else(|| Abort::corrupt("group membership request"))
+fn expect_written<T>(found: Option<T>) -> Result<T, AbortError> {
+    found.ok_or_else(|| AbortError::corrupt("group membership request"))
 }
 
 /// Returns a member's full name, or their user name if they have none.
 #[must_use]
-pub fn called(person: &User) -> String {
-    Some(letter::name(person)).filter(|name| !name.is_empty()).unwrap_or_else(|| person.user_name.clone())
+pub fn display_name(user: &User) -> String {
+    Some(email::full_name(user)).filter(|name| !name.is_empty()).unwrap_or_else(|| user.user_name.clone())
 }
 
 /// Returns whether every node supports group membership requests.
-fn is_open(read: &impl Read) -> bool {
+fn is_supported(read: &impl Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }

@@ -3,58 +3,58 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 use woad_identity::domain::{group, user};
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
 use woad_identity::{RequestId, outbox};
 
-use super::called;
-use super::deciders::deciders;
-use super::way::{Way, way};
-use crate::forgotten_password::is_offered;
-use crate::letter::{self, Letter, Mailing, To};
-use crate::receivers::receivers;
-use crate::several::nth;
+use super::display_name;
+use super::approvers::list_approvers;
+use super::join_path::{JoinPath, find_join_path};
+use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
+use crate::recipients::approver_recipients;
+use crate::message_id::derive_randomness;
 
 /// How long a request is pending before its approvers are reminded, and the interval between reminders.
-pub const AGE: Duration = Duration::from_secs(3 * 86_400);
+pub const REMINDER_AGE: Duration = Duration::from_secs(3 * 86_400);
 /// The minimum interval between two reminders. It is less than a day because job runs are not exactly one day apart.
-const PAUSE: Duration = Duration::from_secs(20 * 3_600);
+const MIN_INTERVAL: Duration = Duration::from_secs(20 * 3_600);
 /// The maximum number of requests that one batch processes, and of users that it reminds. Each email takes about ten of
 /// the 1024 mutations that a transaction may hold.
-const STEP: usize = 50;
+const BATCH_SIZE: usize = 50;
 /// The maximum number of requests that one email lists.
-const LISTED: usize = 10;
+const MAX_LISTED_REQUESTS: usize = 10;
 
-const fn ms(span: Duration) -> u64 {
-    span.as_secs() * 1000
+const fn to_millis(duration: Duration) -> u64 {
+    duration.as_secs() * 1000
 }
 
-/// Returns a realm's requests for the next [batch](remind): those that are due for a reminder, and those that are
+/// Returns a realm's requests for the next [batch](send_reminders): those that are due for a reminder, and those that are
 /// obsolete because the user has joined the group by other means or the group has been deleted.
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<RequestId>, Abort> {
-    let (now, pending) = (view.now().0, group_request::pending(view, &realm.key)?);
-    let may_remind = is_offered(&realm.row)
-        && !pending.iter().any(|one| one.row.reminded_ms + ms(PAUSE) > now && one.row.reminded_ms != 0);
-    let (mut due, mut old) = (Vec::new(), Vec::new());
-    for one in pending {
-        let since = one.row.created_ms.max(one.row.reminded_ms);
-        if !matches!(way(view, &realm.key, one.row.person()?, one.row.group()?)?, Way::Through(_)) {
-            due.push(one.key.1);
-        } else if may_remind && since + ms(AGE) <= now {
-            old.push((since, one.key.1));
+pub fn list_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<RequestId>, AbortError> {
+    let (now, pending) = (view.now().0, group_request::list_pending(view, &realm.key)?);
+    let can_remind = is_available(&realm.row)
+        && !pending.iter().any(|request| request.row.reminded_ms + to_millis(MIN_INTERVAL) > now && request.row.reminded_ms != 0);
+    let (mut due, mut overdue) = (Vec::new(), Vec::new());
+    for request in pending {
+        let since = request.row.created_ms.max(request.row.reminded_ms);
+        if !matches!(find_join_path(view, &realm.key, request.row.user()?, request.row.group()?)?, JoinPath::Through(_)) {
+            due.push(request.key.1);
+        } else if can_remind && since + to_millis(REMINDER_AGE) <= now {
+            overdue.push((since, request.key.1));
         }
     }
     // Take the requests that have gone longest without a reminder first. Otherwise a large backlog would hide the
     // others forever.
-    old.sort_unstable();
-    due.extend(old.into_iter().map(|(_, id)| id));
-    due.truncate(STEP);
+    overdue.sort_unstable();
+    due.extend(overdue.into_iter().map(|(_, id)| id));
+    due.truncate(BATCH_SIZE);
     Ok(due)
 }
 
@@ -63,41 +63,41 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<RequestId>, Ab
 ///
 /// # Errors
 /// When storage fails.
-pub fn remind(
+pub fn send_reminders(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     due: &[RequestId],
     random: [u8; 10],
-) -> Result<TxDecision<()>, Abort> {
-    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::GroupRequestsOld.priority())? {
+) -> Result<TxDecision<()>, AbortError> {
+    if outbox::is_rejecting(tx, &outbox::Queue::emails(&realm.key), EmailKind::GroupRequestsOld.priority())? {
         return Ok(TxDecision::NoWrite(()));
     }
     let now = tx.now().0;
     // Group by email address, because administrators may share a mailbox for requests.
-    let mut asked: BTreeMap<String, (To, Vec<String>)> = BTreeMap::new();
+    let mut by_recipient: BTreeMap<String, (EmailRecipient, Vec<String>)> = BTreeMap::new();
     for id in due {
         let Some(found) = group_request::get(tx, &realm.key, *id)? else { continue };
         if found.row.state()? != GroupRequestState::Pending {
             continue;
         }
-        let (person, group) = (found.row.person()?, found.row.group()?);
-        let row = match way(tx, &realm.key, person, group)? {
-            Way::NoGroup => {
+        let (user, group) = (found.row.user()?, found.row.group()?);
+        let row = match find_join_path(tx, &realm.key, user, group)? {
+            JoinPath::GroupNotFound => {
                 tx.delete::<GroupRequests>(&found.key)?;
                 continue;
             }
-            Way::Inside => {
-                let (state, kept_until_ms) = (GroupRequestState::Approved.stored(), now + ms(AGE));
+            JoinPath::AlreadyMember => {
+                let (state, kept_until_ms) = (GroupRequestState::Approved.stored(), now + to_millis(REMINDER_AGE));
                 GroupRequest { state, changed_ms: now, kept_until_ms, ..found.row }
             }
-            Way::Through(_) => {
-                let who = user::get(tx, &realm.key, person)?.map(|person| called(&person.row));
+            JoinPath::Through(_) => {
+                let requester = user::get(tx, &realm.key, user)?.map(|user| display_name(&user.row));
                 let name = group::full_name(tx, &realm.key, group)?;
-                let line = format!("{}: {}", who.unwrap_or_default(), name.unwrap_or_default());
-                let people = deciders(tx, &realm.key, &found.row)?;
-                let all = if people.is_empty() { Vec::new() } else { receivers(realm, &people) };
-                for to in all.into_iter().take(STEP) {
-                    asked.entry(to.address.clone()).or_insert_with(|| (to, Vec::new())).1.push(line.clone());
+                let line = format!("{}: {}", requester.unwrap_or_default(), name.unwrap_or_default());
+                let approvers = list_approvers(tx, &realm.key, &found.row)?;
+                let recipients = if approvers.is_empty() { Vec::new() } else { approver_recipients(realm, &approvers) };
+                for recipient in recipients.into_iter().take(BATCH_SIZE) {
+                    by_recipient.entry(recipient.address.clone()).or_insert_with(|| (recipient, Vec::new())).1.push(line.clone());
                 }
                 GroupRequest { reminded_ms: now, ..found.row }
             }
@@ -105,20 +105,20 @@ pub fn remind(
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<GroupRequests>(found.key, row)?;
     }
-    for (place, (to, lines)) in asked.into_values().take(STEP).enumerate() {
-        let mailing = Mailing {
-            letter: Letter::GroupRequestsOld,
-            to: &to,
+    for (position, (recipient, lines)) in by_recipient.into_values().take(BATCH_SIZE).enumerate() {
+        let email_request = EmailRequest {
+            kind: EmailKind::GroupRequestsOld,
+            recipient: &recipient,
             values: json!({
                 "count": lines.len(),
-                "requests": lines.iter().take(LISTED).collect::<Vec<_>>(),
-                "more": lines.len().saturating_sub(LISTED),
-                "link": letter::address(&realm.row, "/requests/groups"),
+                "requests": lines.iter().take(MAX_LISTED_REQUESTS).collect::<Vec<_>>(),
+                "more": lines.len().saturating_sub(MAX_LISTED_REQUESTS),
+                "link": email::absolute_url(&realm.row, "/requests/groups"),
             }),
-            topic: &format!("group requests {}", to.address),
+            topic: &format!("group requests {}", recipient.address),
             valid_until: None,
         };
-        let _goes_on_without = letter::send(tx, realm, &mailing, nth(random, place))?;
+        let _goes_on_without = email::send(tx, realm, &email_request, derive_randomness(random, position))?;
     }
     Ok(if tx.has_written() { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
 }

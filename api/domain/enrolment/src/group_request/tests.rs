@@ -2,233 +2,233 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Denied, StoreError, Stored};
+use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::group_request::{GroupRequest, GroupRequestState, GroupRequests, pending};
-use woad_identity::outbox::{self, Content, Kind, State};
+use woad_identity::group_request::{GroupRequest, GroupRequestState, GroupRequests, list_pending};
+use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::{GroupId, RequestId, UserId, group};
 use woad_test_realm::vo;
 
-use super::testing::{ADA, CMS, FREE, MAX, MIRA, PAT, PETRA, PROD, Scene};
+use super::testing::{ADA, CMS, UNMANAGED, MAX, MIRA, PAT, PETRA, PROD, Fixture};
 use super::*;
 
 const DAY: Duration = Duration::from_secs(86_400);
-const YES: Decision = Decision::Approve { ends_ms: None };
+const APPROVE: GroupRequestDecision = GroupRequestDecision::Approve { ends_ms: None };
 
-impl Scene {
-    fn ask(&self, person: UserId, group: GroupId) -> Result<RequestId, AskError> {
+impl Fixture {
+    fn request_membership(&self, user: UserId, group: GroupId) -> Result<RequestId, CreateGroupRequestError> {
         let (realm, caller, id) =
-            (self.realm_row(), self.by(person), RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap()));
-        self.memory.run(|tx| ask(tx, &realm, group, "I work there.", id, &caller)).unwrap().map(|stored| stored.key.1)
+            (self.realm_row(), self.session_caller(user), RequestId([&self.random()[..], &[7; 6]].concat().try_into().unwrap()));
+        self.memory.run(|tx| create_request(tx, &realm, group, "I work there.", id, &caller)).unwrap().map(|stored| stored.key.1)
     }
 
     fn decide(
         &self,
-        by: UserId,
+        actor: UserId,
         id: RequestId,
-        decision: &Decision,
-    ) -> Result<Result<GroupRequestState, DecideError>, StoreError> {
-        let (realm, caller, random) = (self.realm_row(), self.by(by), self.random());
-        let done = self.memory.run(|tx| decide(tx, &realm, id, decision, random, &caller))?;
-        Ok(done.map(|stored| stored.row.state().unwrap()))
+        decision: &GroupRequestDecision,
+    ) -> Result<Result<GroupRequestState, DecideGroupRequestError>, StoreError> {
+        let (realm, caller, random) = (self.realm_row(), self.session_caller(actor), self.random());
+        let result = self.memory.run(|tx| decide(tx, &realm, id, decision, random, &caller))?;
+        Ok(result.map(|stored| stored.row.state().unwrap()))
     }
 
-    fn waiting(&self, by: UserId) -> Vec<RequestId> {
-        let (realm, caller) = (self.realm_row(), self.by(by));
-        let found: Vec<Stored<GroupRequests>> = self.memory.look(|view| waiting(view, &realm, &caller)).unwrap();
-        found.into_iter().map(|one| one.key.1).collect()
+    fn pending_for(&self, actor: UserId) -> Vec<RequestId> {
+        let (realm, caller) = (self.realm_row(), self.session_caller(actor));
+        let found: Vec<StoredRecord<GroupRequests>> = self.memory.with_view(|view| list_pending(view, &realm, &caller)).unwrap();
+        found.into_iter().map(|request| request.key.1).collect()
     }
 
-    fn seen_by(&self, by: UserId, filter: &Filter) -> Vec<String> {
-        let caller = self.by(by);
-        let found = self.memory.look(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
+    fn visible_to(&self, actor: UserId, filter: &GroupRequestFilter) -> Vec<String> {
+        let caller = self.session_caller(actor);
+        let found = self.memory.with_view(|view| list(view, &vo(), filter, &caller)).unwrap().unwrap();
         found
             .iter()
-            .map(|one| format!("{} {} {}", one.person.row.user_name, one.group_name, one.state.name()))
+            .map(|request| format!("{} {} {}", request.user.row.user_name, request.group_name, request.state.name()))
             .collect()
     }
 
     /// Returns the recipient and kind of each email, oldest first.
-    fn mails(&self) -> Vec<String> {
-        let all = self.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system())).unwrap();
-        all.into_iter().rev().map(|mail| format!("{} {}", mail.row.to, mail.row.about)).collect()
+    fn email_summaries(&self) -> Vec<String> {
+        let all = self.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system())).unwrap();
+        all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
     }
 
-    fn is_in(&self, person: UserId, group: GroupId) -> bool {
-        self.seen(|seen| seen.membership(person, group)).is_some()
+    fn is_group_member(&self, user: UserId, group: GroupId) -> bool {
+        self.read_as_system(|seen| seen.membership(user, group)).is_some()
     }
 
-    fn remind(&self) -> usize {
-        let before = self.mails().len();
+    fn run_reminders(&self) -> usize {
+        let before = self.email_summaries().len();
         let (realm, random) = (self.realm_row(), self.random());
-        let due = self.memory.look(|view| due(view, &realm)).unwrap();
-        self.memory.run(|tx| remind(tx, &realm, &due, random)).unwrap();
-        self.mails().len() - before
+        let due = self.memory.with_view(|view| list_due(view, &realm)).unwrap();
+        self.memory.run(|tx| send_reminders(tx, &realm, &due, random)).unwrap();
+        self.email_summaries().len() - before
     }
 }
 
-fn no(reason: &str) -> Decision {
-    Decision::Refuse { reason: reason.into() }
+fn rejection(reason: &str) -> GroupRequestDecision {
+    GroupRequestDecision::Reject { reason: reason.into() }
 }
 
 #[test]
-fn a_member_asks_and_a_manager_lets_them_in() {
-    let scene = Scene::new();
-    let id = scene.ask(MIRA, CMS).unwrap();
-    assert_eq!(scene.ask(MIRA, CMS), Err(AskError::Asked));
-    assert_eq!((scene.waiting(MAX), scene.waiting(ADA), scene.waiting(PAT)), (vec![id], vec![id], vec![]));
+fn manager_approves_a_membership_request() {
+    let fixture = Fixture::new();
+    let id = fixture.request_membership(MIRA, CMS).unwrap();
+    assert_eq!(fixture.request_membership(MIRA, CMS), Err(CreateGroupRequestError::AlreadyRequested));
+    assert_eq!((fixture.pending_for(MAX), fixture.pending_for(ADA), fixture.pending_for(PAT)), (vec![id], vec![id], vec![]));
     for other in [PAT, MIRA, PETRA] {
-        assert!(matches!(scene.decide(other, id, &YES), Err(StoreError::Denied(Denied::Needs(_)))));
+        assert!(matches!(fixture.decide(other, id, &APPROVE), Err(StoreError::Denied(PermissionDenial::MissingPermission(_)))));
     }
-    assert_eq!(scene.decide(MAX, id, &YES).unwrap(), Ok(GroupRequestState::Approved));
-    assert!(scene.is_in(MIRA, CMS));
-    assert_eq!(scene.mails(), ["mira@example.org group-approved"]);
-    assert_eq!(scene.ask(MIRA, CMS), Err(AskError::Member));
-    let again = DecideError::Decided { from: GroupRequestState::Approved, to: GroupRequestState::Refused };
-    assert_eq!(scene.decide(MAX, id, &no("late")).unwrap(), Err(again), "decisions are final");
-    assert_eq!(scene.waiting(MAX), []);
+    assert_eq!(fixture.decide(MAX, id, &APPROVE).unwrap(), Ok(GroupRequestState::Approved));
+    assert!(fixture.is_group_member(MIRA, CMS));
+    assert_eq!(fixture.email_summaries(), ["mira@example.org group-approved"]);
+    assert_eq!(fixture.request_membership(MIRA, CMS), Err(CreateGroupRequestError::AlreadyMember));
+    let again = DecideGroupRequestError::AlreadyDecided { from: GroupRequestState::Approved, to: GroupRequestState::Rejected };
+    assert_eq!(fixture.decide(MAX, id, &rejection("late")).unwrap(), Err(again), "decisions are final");
+    assert_eq!(fixture.pending_for(MAX), []);
 }
 
 #[test]
-fn who_is_refused_is_told_why_and_may_ask_again() {
-    let scene = Scene::new();
-    let id = scene.ask(MIRA, CMS).unwrap();
-    assert_eq!(scene.decide(MAX, id, &no(" \r\n")).unwrap(), Err(DecideError::NoReason));
-    assert_eq!(scene.decide(MAX, id, &no("Only the shift crew.")).unwrap(), Ok(GroupRequestState::Refused));
-    assert!(!scene.is_in(MIRA, CMS));
+fn rejected_user_is_told_the_reason_and_can_request_again() {
+    let fixture = Fixture::new();
+    let id = fixture.request_membership(MIRA, CMS).unwrap();
+    assert_eq!(fixture.decide(MAX, id, &rejection(" \r\n")).unwrap(), Err(DecideGroupRequestError::MissingReason));
+    assert_eq!(fixture.decide(MAX, id, &rejection("Only the shift crew.")).unwrap(), Ok(GroupRequestState::Rejected));
+    assert!(!fixture.is_group_member(MIRA, CMS));
     let system = Caller::system();
-    let mail = scene.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 1, &system)).unwrap().remove(0);
-    let said = scene.memory.look(|view| outbox::show(view, &mail.key, &system)).unwrap().unwrap().content;
-    assert!(matches!(said, Some(Content::Mail(mail)) if mail.text.contains("\nOnly the shift crew.\n")));
-    assert!(scene.ask(MIRA, CMS).is_ok());
+    let email = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 1, &system)).unwrap().remove(0);
+    let said = fixture.memory.with_view(|view| outbox::load_entry(view, &email.key, &system)).unwrap().unwrap().content;
+    assert!(matches!(said, Some(MessageContent::Email(email)) if email.text.contains("\nOnly the shift crew.\n")));
+    assert!(fixture.request_membership(MIRA, CMS).is_ok());
 }
 
 /// Joining a subgroup also joins its ancestors.
 #[test]
-fn whoever_may_let_them_in_is_asked() {
-    let scene = Scene::new();
-    let id = scene.ask(MIRA, PROD).unwrap();
-    assert_eq!((scene.waiting(PETRA), scene.waiting(MAX)), (vec![], vec![id]));
-    let asked = |id| -> Vec<UserId> {
+fn request_goes_to_the_managers_who_can_add_the_user() {
+    let fixture = Fixture::new();
+    let id = fixture.request_membership(MIRA, PROD).unwrap();
+    assert_eq!((fixture.pending_for(PETRA), fixture.pending_for(MAX)), (vec![], vec![id]));
+    let approvers_of = |id| -> Vec<UserId> {
         let of = |view: &raft_store_core::View<'_>| {
             let row = woad_identity::group_request::get(view, &vo(), id)?.unwrap().row;
-            deciders(view, &vo(), &row)
+            list_approvers(view, &vo(), &row)
         };
-        scene.memory.look(of).unwrap().into_iter().map(|person| person.key.1).collect()
+        fixture.memory.with_view(of).unwrap().into_iter().map(|user| user.key.1).collect()
     };
-    assert_eq!(asked(id), [MAX]);
-    scene.join(MIRA, CMS, None);
-    assert_eq!((scene.waiting(PETRA), asked(id)), (vec![id], vec![PETRA]));
-    scene.set_person_active(PETRA, false);
-    assert_eq!(asked(id), [MAX], "the next one above");
-    let free = scene.ask(PAT, FREE).unwrap();
-    assert_eq!(asked(free), [ADA], "nobody looks after it");
+    assert_eq!(approvers_of(id), [MAX]);
+    fixture.join(MIRA, CMS, None);
+    assert_eq!((fixture.pending_for(PETRA), approvers_of(id)), (vec![id], vec![PETRA]));
+    fixture.set_user_active(PETRA, false);
+    assert_eq!(approvers_of(id), [MAX], "the next one above");
+    let free = fixture.request_membership(PAT, UNMANAGED).unwrap();
+    assert_eq!(approvers_of(free), [ADA], "nobody looks after it");
 }
 
 #[test]
-fn a_membership_can_have_an_end() {
-    let scene = Scene::new();
-    let id = scene.ask(MIRA, CMS).unwrap();
-    let past = Decision::Approve { ends_ms: Some(1) };
-    assert_eq!(scene.decide(MAX, id, &past).unwrap(), Err(DecideError::Member(group::MemberError::Span)));
+fn approved_membership_can_have_an_expiry() {
+    let fixture = Fixture::new();
+    let id = fixture.request_membership(MIRA, CMS).unwrap();
+    let past = GroupRequestDecision::Approve { ends_ms: Some(1) };
+    assert_eq!(fixture.decide(MAX, id, &past).unwrap(), Err(DecideGroupRequestError::Membership(group::MembershipError::EmptyPeriod)));
     let ends_ms = woad_test_realm::NOW_MS + 86_400_000;
-    scene.decide(MAX, id, &Decision::Approve { ends_ms: Some(ends_ms) }).unwrap().unwrap();
-    assert_eq!(scene.seen(|seen| seen.membership(MIRA, CMS)).unwrap().row.ends_ms, ends_ms);
+    fixture.decide(MAX, id, &GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }).unwrap().unwrap();
+    assert_eq!(fixture.read_as_system(|seen| seen.membership(MIRA, CMS)).unwrap().row.ends_ms, ends_ms);
 }
 
 #[test]
 fn members_see_their_own_requests_and_managers_those_for_their_groups() {
-    let scene = Scene::new();
-    scene.ask(MIRA, CMS).unwrap();
-    scene.ask(MIRA, FREE).unwrap();
-    scene.ask(PAT, PROD).unwrap();
-    scene.ask(ADA, FREE).unwrap();
-    let any = Filter::default();
-    assert_eq!(scene.seen_by(MIRA, &any), ["mira cms pending", "mira free pending"]);
-    assert_eq!(scene.seen_by(MAX, &any), ["mira cms pending", "pat cms/prod pending"]);
-    assert_eq!(scene.seen_by(PETRA, &any), ["pat cms/prod pending"]);
-    assert_eq!(scene.seen_by(ADA, &any).len(), 4);
-    let of = |name: &str| Filter { user_name: Some(name.into()), ..Filter::default() };
-    assert_eq!(scene.seen_by(ADA, &of("ADA")), ["ada free pending"], "an administrator is a member like all others");
-    assert_eq!(scene.seen_by(MIRA, &of("pat")), [""; 0]);
-    let free = Filter { group_name: Some("Free".into()), state: Some(GroupRequestState::Pending), ..Filter::default() };
-    assert_eq!(scene.seen_by(ADA, &free), ["ada free pending", "mira free pending"]);
-    let approved = Filter { state: Some(GroupRequestState::Approved), ..Filter::default() };
-    scene.join(PAT, PROD, None);
-    assert_eq!(scene.seen_by(ADA, &approved), ["pat cms/prod approved"], "who was put there needs no decision");
-    assert_eq!(scene.waiting(MAX).len(), 1);
+    let fixture = Fixture::new();
+    fixture.request_membership(MIRA, CMS).unwrap();
+    fixture.request_membership(MIRA, UNMANAGED).unwrap();
+    fixture.request_membership(PAT, PROD).unwrap();
+    fixture.request_membership(ADA, UNMANAGED).unwrap();
+    let any = GroupRequestFilter::default();
+    assert_eq!(fixture.visible_to(MIRA, &any), ["mira cms pending", "mira free pending"]);
+    assert_eq!(fixture.visible_to(MAX, &any), ["mira cms pending", "pat cms/prod pending"]);
+    assert_eq!(fixture.visible_to(PETRA, &any), ["pat cms/prod pending"]);
+    assert_eq!(fixture.visible_to(ADA, &any).len(), 4);
+    let of = |name: &str| GroupRequestFilter { user_name: Some(name.into()), ..GroupRequestFilter::default() };
+    assert_eq!(fixture.visible_to(ADA, &of("ADA")), ["ada free pending"], "an administrator is a member like all others");
+    assert_eq!(fixture.visible_to(MIRA, &of("pat")), [""; 0]);
+    let free = GroupRequestFilter { group_name: Some("Free".into()), state: Some(GroupRequestState::Pending), ..GroupRequestFilter::default() };
+    assert_eq!(fixture.visible_to(ADA, &free), ["ada free pending", "mira free pending"]);
+    let approved = GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() };
+    fixture.join(PAT, PROD, None);
+    assert_eq!(fixture.visible_to(ADA, &approved), ["pat cms/prod approved"], "who was put there needs no decision");
+    assert_eq!(fixture.pending_for(MAX).len(), 1);
 }
 
 #[test]
-fn members_take_back_what_waits_and_nothing_else() {
-    let scene = Scene::new();
-    let (mira, pat) = (scene.by(MIRA), scene.by(PAT));
-    let id = scene.ask(MIRA, CMS).unwrap();
-    let take_back = |id, by: &Caller| scene.memory.run(|tx| withdraw(tx, &vo(), id, by));
-    assert!(take_back(id, &pat).is_err());
-    assert_eq!(take_back(id, &mira).unwrap(), Ok(()));
-    let id = scene.ask(MIRA, CMS).unwrap();
-    scene.decide(MAX, id, &no("No.")).unwrap().unwrap();
-    assert!(take_back(id, &mira).is_err());
-    assert_eq!(take_back(id, &scene.by(ADA)).unwrap(), Ok(()));
-    assert_eq!(take_back(id, &scene.by(ADA)).unwrap(), Err(NoRequest));
+fn members_can_withdraw_only_their_pending_requests() {
+    let fixture = Fixture::new();
+    let (mira, pat) = (fixture.session_caller(MIRA), fixture.session_caller(PAT));
+    let id = fixture.request_membership(MIRA, CMS).unwrap();
+    let withdraw_as = |id, actor: &Caller| fixture.memory.run(|tx| withdraw(tx, &vo(), id, actor));
+    assert!(withdraw_as(id, &pat).is_err());
+    assert_eq!(withdraw_as(id, &mira).unwrap(), Ok(()));
+    let id = fixture.request_membership(MIRA, CMS).unwrap();
+    fixture.decide(MAX, id, &rejection("No.")).unwrap().unwrap();
+    assert!(withdraw_as(id, &mira).is_err());
+    assert_eq!(withdraw_as(id, &fixture.session_caller(ADA)).unwrap(), Ok(()));
+    assert_eq!(withdraw_as(id, &fixture.session_caller(ADA)).unwrap(), Err(GroupRequestNotFoundError));
 }
 
 #[test]
-fn those_who_decide_are_told_at_once_where_the_realm_sends_mails() {
-    for (scene, told) in [(Scene::new(), 1), (Scene::silent(), 0)] {
-        scene.ask(MIRA, CMS).unwrap();
-        let realm = scene.realm_row();
-        assert_eq!(scene.memory.look(|view| crate::digest::due(view, &realm)).unwrap().len(), told);
+fn approvers_are_notified_immediately_if_the_realm_sends_email() {
+    for (fixture, notified) in [(Fixture::new(), 1), (Fixture::without_email(), 0)] {
+        fixture.request_membership(MIRA, CMS).unwrap();
+        let realm = fixture.realm_row();
+        assert_eq!(fixture.memory.with_view(|view| crate::digest::list_due(view, &realm)).unwrap().len(), notified);
     }
 }
 
 #[test]
-fn a_reminder_comes_once_for_all_that_waits() {
-    let scene = Scene::new();
-    scene.ask(MIRA, CMS).unwrap();
-    scene.ask(PAT, CMS).unwrap();
-    assert_eq!(scene.remind(), 0, "nobody has waited for long");
-    scene.pass(DAY * 3);
-    assert_eq!(scene.remind(), 1);
-    assert_eq!(scene.remind(), 0);
-    scene.pass(DAY);
-    assert_eq!(scene.remind(), 0);
-    scene.pass(DAY * 2);
-    scene.join(MIRA, CMS, None);
-    assert_eq!(scene.remind(), 1);
-    assert_eq!(scene.seen_by(MAX, &Filter { state: Some(GroupRequestState::Approved), ..Filter::default() }).len(), 1);
+fn one_reminder_covers_all_pending_requests() {
+    let fixture = Fixture::new();
+    fixture.request_membership(MIRA, CMS).unwrap();
+    fixture.request_membership(PAT, CMS).unwrap();
+    assert_eq!(fixture.run_reminders(), 0, "nobody has waited for long");
+    fixture.advance_time(DAY * 3);
+    assert_eq!(fixture.run_reminders(), 1);
+    assert_eq!(fixture.run_reminders(), 0);
+    fixture.advance_time(DAY);
+    assert_eq!(fixture.run_reminders(), 0);
+    fixture.advance_time(DAY * 2);
+    fixture.join(MIRA, CMS, None);
+    assert_eq!(fixture.run_reminders(), 1);
+    assert_eq!(fixture.visible_to(MAX, &GroupRequestFilter { state: Some(GroupRequestState::Approved), ..GroupRequestFilter::default() }).len(), 1);
 }
 
 #[test]
-fn of_many_old_requests_none_is_forgotten() {
-    let scene = Scene::new();
+fn every_request_in_a_large_backlog_gets_a_reminder() {
+    let fixture = Fixture::new();
     for n in 0..160_u8 {
-        let (person, group) = (vec![n; 16], CMS.0.to_vec());
+        let (user, group) = (vec![n; 16], CMS.0.to_vec());
         let state = GroupRequestState::Pending.stored();
-        let row = GroupRequest { person, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
-        scene.commit(|tx| {
+        let row = GroupRequest { person: user, group, state, created_ms: woad_test_realm::NOW_MS, ..GroupRequest::default() };
+        fixture.commit(|tx| {
             tx.put::<GroupRequests>((vo(), RequestId([n; 16])), row.clone()).unwrap().unwrap();
         });
     }
-    scene.pass(DAY * 3);
+    fixture.advance_time(DAY * 3);
     for _ in 0..4 {
-        assert_eq!(scene.remind(), 1);
-        scene.pass(DAY);
+        assert_eq!(fixture.run_reminders(), 1);
+        fixture.advance_time(DAY);
     }
-    let all = scene.memory.look(|view| pending(view, &vo())).unwrap();
-    assert!(all.len() == 160 && all.iter().all(|one| one.row.reminded_ms != 0));
+    let all = fixture.memory.with_view(|view| list_pending(view, &vo())).unwrap();
+    assert!(all.len() == 160 && all.iter().all(|request| request.row.reminded_ms != 0));
 }
 
 #[test]
-fn members_leave_by_themselves_with_all_that_is_below() {
-    let scene = Scene::new();
-    for person in [MIRA, PAT] {
-        scene.join(person, PROD, None);
+fn members_can_leave_a_group_together_with_its_subgroups() {
+    let fixture = Fixture::new();
+    for user in [MIRA, PAT] {
+        fixture.join(user, PROD, None);
     }
-    let mira = scene.by(MIRA);
+    let mira = fixture.session_caller(MIRA);
     for _ in 0..2 {
-        scene.decided(|tx| leave(tx, &vo(), CMS, &[CMS, PROD].into(), &mira));
+        fixture.run_operation(|tx| leave(tx, &vo(), CMS, &[CMS, PROD].into(), &mira));
     }
-    assert!(!scene.is_in(MIRA, CMS) && !scene.is_in(MIRA, PROD) && scene.is_in(PAT, PROD));
+    assert!(!fixture.is_group_member(MIRA, CMS) && !fixture.is_group_member(MIRA, PROD) && fixture.is_group_member(PAT, PROD));
 }

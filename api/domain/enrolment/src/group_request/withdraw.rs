@@ -2,33 +2,33 @@
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Caller, Right};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::group_request::{self, GroupRequestState, GroupRequests};
-use woad_identity::{Decided, RealmId, RequestId, domain};
+use woad_identity::{TxResult, RealmId, RequestId, domain};
 
-use super::decide::may_decide;
-use super::way::way;
-use super::{NoRequest, refuse};
+use super::decide::authorize_decision;
+use super::join_path::find_join_path;
+use super::{GroupRequestNotFoundError, reject};
 
 /// Deletes a request. Members can withdraw their own pending requests, and approvers can delete a request at any time.
 /// No notification is sent.
 ///
 /// # Errors
-/// Inner: [`NoRequest`].
-pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: RequestId, caller: &Caller) -> Decided<(), NoRequest> {
+/// Inner: [`GroupRequestNotFoundError`].
+pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: RequestId, caller: &Caller) -> TxResult<(), GroupRequestNotFoundError> {
     let Some(found) = group_request::get(tx, realm, id)? else {
-        access::may(tx, realm, caller, Right::Provision)?;
-        return refuse(NoRequest);
+        access::authorize(tx, realm, caller, Permission::Provision)?;
+        return reject(GroupRequestNotFoundError);
     };
-    let (person, group) = (found.row.person()?, found.row.group()?);
-    let is_own = caller.person() == Some(person) && found.row.state()? == GroupRequestState::Pending;
-    let allowed = if is_own {
-        access::may(tx, realm, caller, Right::ActFor(person))?
+    let (user_id, group) = (found.row.user()?, found.row.group()?);
+    let is_own = caller.user_id() == Some(user_id) && found.row.state()? == GroupRequestState::Pending;
+    let write_access = if is_own {
+        access::authorize(tx, realm, caller, Permission::ManageSessions(user_id))?
     } else {
-        may_decide(tx, realm, (group, way(tx, realm, person, group)?), caller)?
+        authorize_decision(tx, realm, (group, find_join_path(tx, realm, user_id, group)?), caller)?
     };
     tx.delete::<GroupRequests>(&found.key)?;
-    let changes = json!({ "user": person.to_string(), "request": id.to_string() });
-    domain::record(tx, &allowed, "group_request.withdraw", &group.to_string(), changes)?;
+    let changes = json!({ "user": user_id.to_string(), "request": id.to_string() });
+    domain::record_event(tx, &write_access, "group_request.withdraw", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,73 +1,73 @@
 //! Revokes invitations, and approves or rejects members' claims to them.
 
-use raft_store_core::{Abort, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Allowed, Caller};
+use woad_identity::access::{self, WriteAccess, Caller};
 use woad_identity::domain::{self, user};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::realm::Realms;
-use woad_identity::{Decided, InvitationId, RealmId, UserId};
+use woad_identity::{TxResult, InvitationId, RealmId, UserId};
 
-use super::give::fulfil;
-use super::mail::tell_claimant;
-use super::{NoInvitation, gone};
+use super::fulfil::fulfil;
+use super::notifications::notify_claimant;
+use super::{InvitationNotFoundError, not_found};
 
 /// Revokes an invitation. Its link stops working, and a member who has claimed it gets nothing.
 ///
 /// # Errors
-/// Inner: [`NoInvitation`].
-pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> Decided<(), NoInvitation> {
-    let Some(found) = invitation::get(tx, realm, id)? else { return gone() };
-    let allowed = access::may_admit(tx, realm, &found.row.groups()?, caller)?;
+/// Inner: [`InvitationNotFoundError`].
+pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> TxResult<(), InvitationNotFoundError> {
+    let Some(found) = invitation::get(tx, realm, id)? else { return not_found() };
+    let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
     tx.delete::<Invitations>(&found.key)?;
-    domain::record(tx, &allowed, "invitation.withdraw", &id.to_string(), json!({}))?;
+    domain::record_event(tx, &write_access, "invitation.withdraw", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Approves a claim: the member with a different address joins the invitation's groups.
 ///
 /// # Errors
-/// Inner: [`NoInvitation`], also if the invitation has no claimant.
-pub fn allow(
+/// Inner: [`InvitationNotFoundError`], also if the invitation has no claimant.
+pub fn approve_claim(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: InvitationId,
     random: [u8; 10],
     caller: &Caller,
-) -> Decided<(), NoInvitation> {
-    let Some((found, claimant, allowed)) = claimed(tx, &realm.key, id, caller)? else { return gone() };
+) -> TxResult<(), InvitationNotFoundError> {
+    let Some((found, claimant, write_access)) = find_claimed(tx, &realm.key, id, caller)? else { return not_found() };
     if user::get(tx, &realm.key, claimant)?.is_none() {
-        return gone();
+        return not_found();
     }
-    woad_identity::group::may_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
+    woad_identity::group::authorize_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
     fulfil(tx, &found, claimant, caller)?;
-    tell_claimant(tx, realm, &found, claimant, random)?;
-    domain::record(tx, &allowed, "invitation.allow", &id.to_string(), json!({ "user": claimant.to_string() }))?;
+    notify_claimant(tx, realm, &found, claimant, random)?;
+    domain::record_event(tx, &write_access, "invitation.allow", &id.to_string(), json!({ "user": claimant.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Rejects a claim. The invitee can still use the link until it expires.
 ///
 /// # Errors
-/// Inner: [`NoInvitation`], also if the invitation has no claimant.
-pub fn turn_down(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> Decided<(), NoInvitation> {
-    let Some((found, claimant, allowed)) = claimed(tx, realm, id, caller)? else { return gone() };
+/// Inner: [`InvitationNotFoundError`], also if the invitation has no claimant.
+pub fn reject_claim(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> TxResult<(), InvitationNotFoundError> {
+    let Some((found, claimant, write_access)) = find_claimed(tx, realm, id, caller)? else { return not_found() };
     let row = Invitation { claimant: Vec::new(), claimed_ms: 0, ends_ms: found.row.link_ends_ms, ..found.row };
     // Cannot fail with `Taken`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key, row)?;
-    domain::record(tx, &allowed, "invitation.turn_down", &id.to_string(), json!({ "user": claimant.to_string() }))?;
+    domain::record_event(tx, &write_access, "invitation.turn_down", &id.to_string(), json!({ "user": claimant.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Returns an invitation that a member with a different address has claimed, after checking that the caller may decide
 /// on it.
-fn claimed<'a>(
+fn find_claimed<'a>(
     tx: &Tx<'_>,
     realm: &'a RealmId,
     id: InvitationId,
     caller: &'a Caller,
-) -> Result<Option<(Stored<Invitations>, UserId, Allowed<'a>)>, Abort> {
+) -> Result<Option<(StoredRecord<Invitations>, UserId, WriteAccess<'a>)>, AbortError> {
     let Some(found) = invitation::get(tx, realm, id)? else { return Ok(None) };
-    let allowed = access::may_admit(tx, realm, &found.row.groups()?, caller)?;
-    Ok(found.row.claimant()?.map(|claimant| (found, claimant, allowed)))
+    let write_access = access::authorize_admission(tx, realm, &found.row.groups()?, caller)?;
+    Ok(found.row.claimant()?.map(|claimant| (found, claimant, write_access)))
 }

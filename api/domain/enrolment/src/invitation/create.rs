@@ -1,18 +1,18 @@
 //! Creates and resends invitations.
 
-use raft_store_core::{Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access::{self, Caller};
 use woad_identity::domain::{self, group};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::text::{one_line, trimmed};
-use woad_identity::{Class, Decided, GroupId, InvitationId, Refusal};
+use woad_identity::text::{to_single_line, trim};
+use woad_identity::{ErrorClass, TxResult, GroupId, InvitationId, ClassifiedError};
 
-use super::NoInvitation;
-use super::mail::invite;
-use crate::letter::Fresh;
+use super::InvitationNotFoundError;
+use super::notifications::send_invitation;
+use crate::email::LinkRandomness;
 
 /// The maximum number of groups per invitation.
 pub const MAX_GROUPS: usize = 20;
@@ -37,32 +37,32 @@ pub struct NewInvitation {
 pub enum InviteError {
     /// One of the groups does not exist.
     #[error("no such group")]
-    NoSuchGroup,
+    GroupNotFound,
     /// There are more than [`MAX_GROUPS`] groups.
     #[error("an invitation can have at most {MAX_GROUPS} groups")]
     TooManyGroups,
     /// The invitation to resend no longer exists.
     #[error(transparent)]
-    Gone(#[from] NoInvitation),
+    InvitationNotFound(#[from] InvitationNotFoundError),
     /// The email cannot be sent.
     #[error(transparent)]
-    Mail(#[from] OutboxError),
+    Outbox(#[from] OutboxError),
 }
 
-impl Refusal for InviteError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for InviteError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchGroup => (Class::Unfit, "no-such-group"),
-            Self::TooManyGroups => (Class::Invalid, "too-many-groups"),
-            Self::Gone(error) => error.kind(),
-            Self::Mail(error) => error.kind(),
+            Self::GroupNotFound => (ErrorClass::Unprocessable, "no-such-group"),
+            Self::TooManyGroups => (ErrorClass::Invalid, "too-many-groups"),
+            Self::InvitationNotFound(error) => error.kind(),
+            Self::Outbox(error) => error.kind(),
         }
     }
 }
 
 /// Returns an error without writing anything.
 #[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn refuse<T>(error: InviteError) -> Decided<T, InviteError> {
+const fn reject<T>(error: InviteError) -> TxResult<T, InviteError> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
 
@@ -73,43 +73,43 @@ const fn refuse<T>(error: InviteError) -> Decided<T, InviteError> {
 /// Inner: see [`InviteError`]; nothing is written in that case.
 pub fn create(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     new: &NewInvitation,
     id: InvitationId,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<Invitations>, InviteError> {
-    let allowed = access::may_admit(tx, &realm.key, &new.groups, caller)?;
-    if let Some(known) = invitation::get(tx, &realm.key, id)? {
-        return Ok(TxDecision::NoWrite(Ok(known)));
+) -> TxResult<StoredRecord<Invitations>, InviteError> {
+    let write_access = access::authorize_admission(tx, &realm.key, &new.groups, caller)?;
+    if let Some(existing) = invitation::get(tx, &realm.key, id)? {
+        return Ok(TxDecision::NoWrite(Ok(existing)));
     }
     let mut groups: Vec<GroupId> = Vec::new();
     for group in &new.groups {
         if group::get(tx, &realm.key, *group)?.is_none() {
-            return refuse(InviteError::NoSuchGroup);
+            return reject(InviteError::GroupNotFound);
         }
         if !groups.contains(group) {
             groups.push(*group);
         }
     }
     if groups.len() > MAX_GROUPS {
-        return refuse(InviteError::TooManyGroups);
+        return reject(InviteError::TooManyGroups);
     }
     let row = Invitation {
-        email: trimmed(&new.email).to_owned(),
-        name: one_line(&new.name, MAX_NAME),
+        email: trim(&new.email).to_owned(),
+        name: to_single_line(&new.name, MAX_NAME),
         language: new.language.clone(),
         groups: groups.iter().map(|group| group.0.to_vec()).collect(),
-        inviter: caller.person().map(|person| person.0.to_vec()).unwrap_or_default(),
+        inviter: caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default(),
         created_ms: tx.now().0,
         ..Invitation::default()
     };
-    let stored = match invite(tx, realm, id, row, fresh)? {
+    let stored = match send_invitation(tx, realm, id, row, randomness)? {
         Ok(stored) => stored,
-        Err(error) => return refuse(error.into()),
+        Err(error) => return reject(error.into()),
     };
-    let named: Vec<String> = groups.iter().map(ToString::to_string).collect();
-    domain::record(tx, &allowed, "invitation.create", &id.to_string(), json!({ "groups": named }))?;
+    let group_ids: Vec<String> = groups.iter().map(ToString::to_string).collect();
+    domain::record_event(tx, &write_access, "invitation.create", &id.to_string(), json!({ "groups": group_ids }))?;
     Ok(TxDecision::Commit(Ok(stored)))
 }
 
@@ -117,19 +117,19 @@ pub fn create(
 ///
 /// # Errors
 /// Inner: see [`InviteError`]; nothing is written in that case.
-pub fn send_again(
+pub fn resend(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: InvitationId,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<Invitations>, InviteError> {
-    let Some(found) = invitation::get(tx, &realm.key, id)? else { return refuse(NoInvitation.into()) };
-    let allowed = access::may_admit(tx, &realm.key, &found.row.groups()?, caller)?;
-    let stored = match invite(tx, realm, id, found.row, fresh)? {
+) -> TxResult<StoredRecord<Invitations>, InviteError> {
+    let Some(found) = invitation::get(tx, &realm.key, id)? else { return reject(InvitationNotFoundError.into()) };
+    let write_access = access::authorize_admission(tx, &realm.key, &found.row.groups()?, caller)?;
+    let stored = match send_invitation(tx, realm, id, found.row, randomness)? {
         Ok(stored) => stored,
-        Err(error) => return refuse(error.into()),
+        Err(error) => return reject(error.into()),
     };
-    domain::record(tx, &allowed, "invitation.send_again", &id.to_string(), json!({}))?;
+    domain::record_event(tx, &write_access, "invitation.send_again", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(stored)))
 }

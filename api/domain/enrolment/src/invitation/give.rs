@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use woad_identity::invitation::Invitations;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, UserId, domain, group};
@@ -11,14 +11,14 @@ use woad_identity::{Caller, UserId, domain, group};
 /// skipped.
 pub(super) fn fulfil(
     tx: &mut Tx<'_>,
-    invitation: &Stored<Invitations>,
-    person: UserId,
+    invitation: &StoredRecord<Invitations>,
+    user_id: UserId,
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     // The callers have checked the permissions of the inviter or approver.
-    let by = domain::entrusted(caller);
+    let actor = domain::elevated_caller(caller);
     for id in invitation.row.groups()? {
-        let _ = group::add_member(tx, &invitation.key.0, person, id, None, Provenance::Administrator, &by)?;
+        let _ = group::add_member(tx, &invitation.key.0, user_id, id, None, Provenance::Administrator, &actor)?;
     }
     tx.delete::<Invitations>(&invitation.key)?;
     Ok(())
@@ -27,13 +27,13 @@ pub(super) fn fulfil(
 /// Returns the full names of the groups that a member would join through an invitation, including parent groups.
 pub(super) fn groups_to_join(
     read: &impl Read,
-    invitation: &Stored<Invitations>,
+    invitation: &StoredRecord<Invitations>,
     member: UserId,
-) -> Result<Vec<String>, Abort> {
+) -> Result<Vec<String>, AbortError> {
     let (realm, mut names) = (&invitation.key.0, BTreeSet::new());
-    let memberships = domain::group::memberships_of(read, realm, member)?;
+    let memberships = domain::group::list_memberships(read, realm, member)?;
     for id in invitation.row.groups()? {
-        for group in domain::group::chain(read, realm, id)?.unwrap_or_default() {
+        for group in domain::group::load_ancestry(read, realm, id)?.unwrap_or_default() {
             if !memberships.iter().any(|membership| membership.key.2 == group.key.1) {
                 names.extend(domain::group::full_name(read, realm, group.key.1)?);
             }

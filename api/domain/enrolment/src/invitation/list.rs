@@ -3,24 +3,24 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_identity::access::{self, Caller};
 use woad_identity::domain::{group, user};
 use woad_identity::invitation::{self, Invitations};
 use woad_identity::opaque::TokenHash;
-use woad_identity::outbox::{Message, Outbox};
+use woad_identity::outbox::{OutboxMessage, Outbox};
 use woad_identity::realm::Realms;
 use woad_identity::user::User;
 use woad_identity::{RealmId, UserId};
 
-use super::give::groups_to_join;
-use crate::offered::{OfferedGroup, offered_groups};
+use super::fulfil::groups_to_join;
+use crate::registration_groups::{OfferedGroup, list_offered_groups};
 
 /// An invitation with its groups and users resolved.
 #[derive(Clone, Debug)]
-pub struct Open {
+pub struct ResolvedInvitation {
     /// The stored invitation.
-    pub invitation: Stored<Invitations>,
+    pub invitation: StoredRecord<Invitations>,
     /// The full names of the invitation's groups.
     pub groups: Vec<String>,
     /// The member who sent the invitation, or `None` for an operator or a deleted user.
@@ -30,25 +30,25 @@ pub struct Open {
     /// The groups that the claimant would join. Only [`list`] sets this, and only if its caller can approve.
     pub approvable_groups: Option<Vec<String>>,
     /// The outbox record of the invitation email, or `None` if it is no longer stored.
-    pub mail: Option<Message>,
+    pub email_message: Option<OutboxMessage>,
 }
 
-impl Open {
-    fn new(read: &impl Read, invitation: Stored<Invitations>) -> Result<Self, Abort> {
+impl ResolvedInvitation {
+    fn new(read: &impl Read, invitation: StoredRecord<Invitations>) -> Result<Self, AbortError> {
         let (realm, row) = (&invitation.key.0, &invitation.row);
-        let person = |id: Option<UserId>| match id {
-            Some(id) => Ok::<_, Abort>(user::get(read, realm, id)?.map(|person| person.row)),
+        let user = |id: Option<UserId>| match id {
+            Some(id) => Ok::<_, AbortError>(user::get(read, realm, id)?.map(|user| user.row)),
             None => Ok(None),
         };
         let names = row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
         let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
-        let mail = read.get::<Outbox>(&(realm.to_string(), row.message()?))?.map(|message| message.row);
+        let email_message = read.get::<Outbox>(&(realm.to_string(), row.message()?))?.map(|message| message.row);
         Ok(Self {
             groups,
-            inviter: person(row.inviter()?)?,
-            claimant: person(row.claimant()?)?,
+            inviter: user(row.inviter()?)?,
+            claimant: user(row.claimant()?)?,
             approvable_groups: None,
-            mail,
+            email_message,
             invitation,
         })
     }
@@ -58,15 +58,15 @@ impl Open {
 ///
 /// # Errors
 /// When storage fails.
-pub fn open(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<Open>, Abort> {
-    invitation::by_token(read, realm, token)?.map(|found| Open::new(read, found)).transpose()
+pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<ResolvedInvitation>, AbortError> {
+    invitation::find_by_token(read, realm, token)?.map(|found| ResolvedInvitation::new(read, found)).transpose()
 }
 
 /// Returns whether a caller may send invitations for any group, including invitations without a group.
 ///
 /// # Errors
 /// When storage fails, or the caller's session is no longer valid.
-pub fn invites_all(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
+pub fn can_invite_to_any_group(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     access::can_admit(read, realm, &[], caller)
 }
 
@@ -75,45 +75,45 @@ pub fn invites_all(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result
 ///
 /// # Errors
 /// When storage fails.
-pub fn invitable_groups(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<OfferedGroup>, Abort> {
-    let mut kept = Vec::new();
-    for group in offered_groups(read, realm)? {
+pub fn list_invitable_groups(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<OfferedGroup>, AbortError> {
+    let mut invitable = Vec::new();
+    for group in list_offered_groups(read, realm)? {
         if access::can_admit(read, &realm.key, &[group.id], caller)? {
-            kept.push(group);
+            invitable.push(group);
         }
     }
-    Ok(kept)
+    Ok(invitable)
 }
 
 /// Lists the invitations that a caller may decide on: those awaiting a decision first, then the newest.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Open>, Abort> {
+pub fn list(view: &View<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<Vec<ResolvedInvitation>, AbortError> {
     // Check each combination of groups only once.
-    let mut known: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
-    let mut all = Vec::new();
+    let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
+    let mut views = Vec::new();
     for found in invitation::list(view, &realm.key)? {
         // Some invitations are kept after their link expires, because a registration refers to them.
-        let waits = view.now().0 < found.row.link_ends_ms || !found.row.claimant.is_empty();
-        let may = match known.get(&found.row.groups) {
-            Some(may) => *may,
+        let is_open = view.now().0 < found.row.link_ends_ms || !found.row.claimant.is_empty();
+        let is_permitted = match permission_cache.get(&found.row.groups) {
+            Some(is_permitted) => *is_permitted,
             None => access::can_admit(view, &realm.key, &found.row.groups()?, caller)?,
         };
-        known.insert(found.row.groups.clone(), may);
-        if waits && may {
+        permission_cache.insert(found.row.groups.clone(), is_permitted);
+        if is_open && is_permitted {
             let approvable_groups = match found.row.claimant()? {
                 Some(member) if access::can_add_invitee(view, &realm.key, &found.row, member, caller)? => {
                     Some(groups_to_join(view, &found, member)?)
                 }
                 _ => None,
             };
-            all.push(Open { approvable_groups, ..Open::new(view, found)? });
+            views.push(ResolvedInvitation { approvable_groups, ..ResolvedInvitation::new(view, found)? });
         }
     }
-    all.sort_by_key(|open: &Open| {
-        let row = &open.invitation.row;
+    views.sort_by_key(|resolved: &ResolvedInvitation| {
+        let row = &resolved.invitation.row;
         (row.claimant.is_empty(), Reverse(row.created_ms))
     });
-    Ok(all)
+    Ok(views)
 }

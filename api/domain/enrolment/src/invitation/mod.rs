@@ -6,39 +6,39 @@
 //! addresses and decides. Opening the link changes nothing.
 
 mod accept;
-mod change;
+mod decide;
 mod create;
-mod give;
+mod fulfil;
 mod list;
-mod mail;
+mod notifications;
 mod register;
 
 #[cfg(test)]
 mod tests;
 
-pub use accept::{Accepted, accept, has_address};
-pub use change::{allow, turn_down, withdraw};
-pub use create::{InviteError, MAX_GROUPS, NewInvitation, create, send_again};
-pub use list::{Open, invitable_groups, invites_all, list, open};
-pub use mail::LINK_LIFE;
-pub use register::{RegisterError, Registered, register};
+pub use accept::{AcceptOutcome, accept, has_email};
+pub use decide::{approve_claim, reject_claim, revoke};
+pub use create::{InviteError, MAX_GROUPS, NewInvitation, create, resend};
+pub use list::{ResolvedInvitation, list_invitable_groups, can_invite_to_any_group, list, find_by_token};
+pub use notifications::LINK_LIFETIME;
+pub use register::{InviteeRegistrationError, InviteeRegistrationOutcome, register};
 
 use raft_store_core::TxDecision;
-use woad_identity::{Class, Decided, Refusal};
+use woad_identity::{ErrorClass, TxResult, ClassifiedError};
 
 /// The invitation does not exist, no longer exists, or is not awaiting a decision. Callers are not told which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the invitation no longer exists")]
-pub struct NoInvitation;
+pub struct InvitationNotFoundError;
 
-impl Refusal for NoInvitation {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-invitation")
+impl ClassifiedError for InvitationNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-invitation")
     }
 }
 
 /// Returns the not-found error without writing anything.
 #[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn gone<T>() -> Decided<T, NoInvitation> {
-    Ok(TxDecision::NoWrite(Err(NoInvitation)))
+const fn not_found<T>() -> TxResult<T, InvitationNotFoundError> {
+    Ok(TxDecision::NoWrite(Err(InvitationNotFoundError)))
 }

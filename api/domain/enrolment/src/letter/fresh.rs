@@ -5,14 +5,14 @@ use woad_identity::opaque::{OPAQUE_TOKEN_LEN, OpaqueToken};
 /// The random values that an email with a link needs. A transaction may run several times, so its caller generates
 /// them: `Fresh::new(services.random()?, services.random()?)`.
 #[derive(Clone, Debug)]
-pub struct Fresh {
+pub struct LinkRandomness {
     /// The secret in the link. Only its hash is stored.
     pub token: OpaqueToken,
     /// Random bytes for the message's ID.
     pub message: [u8; 10],
 }
 
-impl Fresh {
+impl LinkRandomness {
     /// Creates the values from fresh random bytes.
     #[must_use]
     pub fn new(token: [u8; OPAQUE_TOKEN_LEN], message: [u8; 10]) -> Self {

@@ -8,31 +8,31 @@ use serde_json::{Map, Value, json};
 
 /// A variable that an email template can use, with an example value.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Sample {
+pub struct TemplateVariable {
     /// The variable's name in the template.
     pub name: &'static str,
     /// An example value.
-    pub value: Value,
+    pub example: Value,
     /// Whether the variable may be missing, so that the template must test for it with `{% if … %}`.
     pub optional: bool,
 }
 
-impl Sample {
-    fn of((name, value): (&'static str, Value)) -> Self {
+impl TemplateVariable {
+    fn from_pair((name, value): (&'static str, Value)) -> Self {
         let required = name.strip_suffix('?');
-        Self { name: required.unwrap_or(name), value, optional: required.is_some() }
+        Self { name: required.unwrap_or(name), example: value, optional: required.is_some() }
     }
 }
 
-macro_rules! letters {
+macro_rules! email_kinds {
     ($($(#[doc = $when:tt])+ $letter:ident $name:literal $({ $($value:literal: $sample:expr),+ $(,)? })?,)+) => {
         /// A kind of email.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Letter {
+        pub enum EmailKind {
             $($(#[doc = $when])+ $letter,)+
         }
 
-        impl Letter {
+        impl EmailKind {
             /// All kinds, in display order.
             pub const ALL: &[Self] = &[$(Self::$letter),+];
 
@@ -66,25 +66,25 @@ macro_rules! letters {
 
             /// Returns the variables that the templates can use, besides `organisation` and `name`.
             #[must_use]
-            pub fn samples(self) -> Vec<Sample> {
+            pub fn samples(self) -> Vec<TemplateVariable> {
                 let all: Vec<(&'static str, Value)> = match self {
                     $(Self::$letter => vec![$($(($value, json!($sample))),+)?],)+
                 };
-                all.into_iter().map(Sample::of).collect()
+                all.into_iter().map(TemplateVariable::from_pair).collect()
             }
         }
     };
 }
 
 /// An example of a link in an email.
-const LINK: &str = "https://iam.example.org/link/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA";
+const SAMPLE_LINK: &str = "https://iam.example.org/link/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA";
 
 // Each doc comment says when the email is sent, and is shown to operators. The variables are those that the sender
 // provides, each with an example value that is used to test templates. A name such as `"reason?"` marks an optional
 // variable.
-letters! {
+email_kinds! {
     /// A password reset was requested on the sign-in page.
-    ForgottenPassword "forgotten-password" { "user": "mira", "link": LINK, "minutes": 60 },
+    ForgottenPassword "forgotten-password" { "user": "mira", "link": SAMPLE_LINK, "minutes": 60 },
     /// A password reset was requested for a user who signs in at an identity provider and is not allowed a local
     /// password.
     ExternalSignIn "external-sign-in" {
@@ -121,7 +121,7 @@ letters! {
     /// An account's email address was changed; sent to the previous address.
     AddressChanged "address-changed" { "user": "mira", "help?": "help@example.org" },
     /// An administrator created an account for a user who has no password yet.
-    AccountCreated "account-created" { "user": "mira", "link": LINK, "days": 7 },
+    AccountCreated "account-created" { "user": "mira", "link": SAMPLE_LINK, "days": 7 },
     /// An account was suspended.
     AccountSuspended "account-suspended" { "user": "mira", "help?": "help@example.org" },
     /// A suspended account was resumed.
@@ -143,7 +143,7 @@ letters! {
     },
     /// A registration request was approved. If there is no link, the confirmation link leads to the page for the first
     /// password.
-    RegistrationApproved "registration-approved" { "user": "mira", "link?": LINK, "days": 7 },
+    RegistrationApproved "registration-approved" { "user": "mira", "link?": SAMPLE_LINK, "days": 7 },
     /// A registration request was rejected.
     RegistrationRefused "registration-refused" { "reason?": "Please apply with the address of your institute." },
     /// An applicant appears to be a member already, and is asked whether the account is theirs.
@@ -242,17 +242,17 @@ letters! {
     EndsWaiting "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
 }
 
-impl Letter {
+impl EmailKind {
     /// Returns the kind with this name.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|letter| letter.name() == name)
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
-    /// Returns the example values as template variables. Optional variables are null unless `whole` is set.
+    /// Returns the example values as template variables. Optional variables are null unless `include_optional` is set.
     #[must_use]
-    pub fn example(self, whole: bool) -> Map<String, Value> {
-        let samples = self.samples().into_iter();
-        samples.map(|one| (one.name.to_owned(), if whole || !one.optional { one.value } else { Value::Null })).collect()
+    pub fn example_values(self, include_optional: bool) -> Map<String, Value> {
+        let variables = self.samples().into_iter();
+        variables.map(|variable| (variable.name.to_owned(), if include_optional || !variable.optional { variable.example } else { Value::Null })).collect()
     }
 }

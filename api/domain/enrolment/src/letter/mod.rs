@@ -2,23 +2,23 @@
 //!
 //! [`send`] writes an email to the [outbox](woad_identity::outbox) in the transaction that causes it. Each kind of
 //! email is a
-//! [`Letter`]: a line in `kind.rs`, and a text for each language in `letters/`. A realm can [replace](own) each text.
+//! [`EmailKind`]: a line in `kind.rs`, and a text for each language in `letters/`. A realm can [replace](overrides) each text.
 
-mod fresh;
+mod link_randomness;
 mod kind;
-pub mod own;
+pub mod overrides;
 mod priority;
 mod send;
 mod template;
-mod text;
+mod localise;
 
 #[cfg(test)]
 mod tests;
 
-pub use fresh::Fresh;
-pub use kind::Letter;
-pub use send::{Mailing, To, address, name, send};
+pub use link_randomness::LinkRandomness;
+pub use kind::EmailKind;
+pub use send::{EmailRequest, EmailRecipient, absolute_url, full_name, send};
 
 pub(crate) use send::send_with_priority;
-pub use template::{MAX_SOURCE, TemplateFault, Written};
-pub use woad_identity::mail_count::may_cause as may_cause_mail;
+pub use template::{MAX_SOURCE_BYTES, TemplateError, RenderedEmail};
+pub use woad_identity::email_rate_limit::try_acquire as may_cause_mail;

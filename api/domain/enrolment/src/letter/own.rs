@@ -1,74 +1,74 @@
 //! A realm's email templates: listing, overriding and previewing them, for administrators and operators.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Caller, Right};
-use woad_identity::letter_text::{self, LetterText, LetterTexts};
+use woad_identity::access::{self, Caller, Permission};
+use woad_identity::email_template::{self, EmailTemplate, EmailTemplates};
 use woad_identity::realm::Realms;
-use woad_identity::{Class, Decided, RealmId, Refusal, domain};
+use woad_identity::{ErrorClass, TxResult, RealmId, ClassifiedError, domain};
 
-use super::kind::Letter;
-use super::send::whole;
-use super::template::{TemplateFault, Written, normalized, render};
+use super::kind::EmailKind;
+use super::send::complete_variables;
+use super::template::{TemplateError, RenderedEmail, normalise_source, render};
 
 /// The template for one kind of email in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Text {
+pub struct EmailTemplate {
     /// The kind of email.
-    pub letter: Letter,
+    pub kind: EmailKind,
     /// The template's language.
     pub language: String,
     /// Whether this is the realm's custom template rather than the built-in one.
-    pub replaced: bool,
+    pub is_custom: bool,
     /// The template source.
     pub source: String,
 }
 
 /// An error from looking up or overriding an email template.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TextError {
+pub enum EmailTemplateError {
     /// There is no such kind of email.
     #[error("there is no email template {0:?}; woadctl letter list shows all of them")]
-    NoSuchLetter(String),
+    UnknownKind(String),
     /// The language code is invalid.
     #[error("the language must be a code of two or three letters, such as en or de")]
-    Language,
+    InvalidLanguage,
     /// There is no template in this language.
     #[error("there is no template in this language")]
-    NoSuchText,
+    NotFound,
     /// The template does not render.
     #[error(transparent)]
-    Template(#[from] TemplateFault),
+    Render(#[from] TemplateError),
 }
 
-impl Refusal for TextError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for EmailTemplateError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchLetter(_) => (Class::NotFound, "no-such-letter"),
-            Self::NoSuchText => (Class::NotFound, "no-such-text"),
-            Self::Language => (Class::Invalid, "invalid-language"),
-            Self::Template(_) => (Class::Invalid, "invalid-text"),
+            Self::UnknownKind(_) => (ErrorClass::NotFound, "no-such-letter"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-text"),
+            Self::InvalidLanguage => (ErrorClass::Invalid, "invalid-language"),
+            Self::Render(_) => (ErrorClass::Invalid, "invalid-text"),
         }
     }
 }
 
 /// A kind of email and a language, as specified by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    letter: Letter,
+pub struct EmailTemplateKey {
+    kind: EmailKind,
     language: String,
 }
 
-impl Place {
+impl EmailTemplateKey {
     /// Parses and validates the kind and the language.
     ///
     /// # Errors
     /// When the kind of email does not exist, or the language code is invalid.
-    pub fn parse(letter: &str, language: &str) -> Result<Self, TextError> {
-        let name = letter.trim().to_ascii_lowercase();
-        let letter = Letter::by_name(&name).ok_or(TextError::NoSuchLetter(name))?;
+    pub fn parse(kind: &str, language: &str) -> Result<Self, EmailTemplateError> {
+        let name = kind.trim().to_ascii_lowercase();
+        let kind = EmailKind::from_name(&name).ok_or(EmailTemplateError::UnknownKind(name))?;
         let language = language.trim().to_ascii_lowercase();
-        if letter_text::is_language(&language) { Ok(Self { letter, language }) } else { Err(TextError::Language) }
+        if email_template::is_language(&language) { Ok(Self { kind, language }) } else { Err(EmailTemplateError::InvalidLanguage) }
     }
 }
 
@@ -76,45 +76,45 @@ impl Place {
 ///
 /// # Errors
 /// When storage fails, or the caller may not see the realm.
-pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<Text>, Abort> {
-    access::may(read, realm, caller, Right::ReadRealm)?;
-    let own = letter_text::list(read, realm)?;
-    let mut all = Vec::new();
-    for letter in Letter::ALL {
-        let own: Vec<_> = own.iter().filter(|text| text.key.1 == letter.name()).collect();
-        let is_replaced = |language: &str| own.iter().any(|text| text.key.2 == language);
-        let given = letter.texts().into_iter().filter(|(language, _)| !is_replaced(language));
-        all.extend(given.map(|(language, source)| of_woad(*letter, language, source)));
-        all.extend(own.iter().map(|text| of_realm(*letter, text)));
+pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Vec<EmailTemplate>, AbortError> {
+    access::authorize(read, realm, caller, Permission::ReadRealm)?;
+    let overrides = email_template::list(read, realm)?;
+    let mut templates = Vec::new();
+    for kind in EmailKind::ALL {
+        let overrides: Vec<_> = overrides.iter().filter(|template| template.key.1 == kind.name()).collect();
+        let is_overridden = |language: &str| overrides.iter().any(|template| template.key.2 == language);
+        let built_in = kind.texts().into_iter().filter(|(language, _)| !is_overridden(language));
+        templates.extend(built_in.map(|(language, source)| from_built_in(*kind, language, source)));
+        templates.extend(overrides.iter().map(|template| from_override(*kind, template)));
     }
-    Ok(all)
+    Ok(templates)
 }
 
-fn of_woad(letter: Letter, language: &str, source: &str) -> Text {
-    Text { letter, language: language.to_owned(), replaced: false, source: source.to_owned() }
+fn from_built_in(kind: EmailKind, language: &str, source: &str) -> EmailTemplate {
+    EmailTemplate { kind, language: language.to_owned(), is_custom: false, source: source.to_owned() }
 }
 
-fn of_realm(letter: Letter, text: &Stored<LetterTexts>) -> Text {
-    Text { letter, language: text.key.2.clone(), replaced: true, source: text.row.source.clone() }
+fn from_override(kind: EmailKind, template: &StoredRecord<EmailTemplates>) -> EmailTemplate {
+    EmailTemplate { kind, language: template.key.2.clone(), is_custom: true, source: template.row.source.clone() }
 }
 
 /// Loads one email template.
 ///
 /// # Errors
 /// Inner: there is no template in this language. Outer: when storage fails, or the caller may not see the realm.
-pub fn show(
+pub fn load(
     read: &impl Read,
     realm: &RealmId,
-    place: &Place,
+    key: &EmailTemplateKey,
     caller: &Caller,
-) -> Result<Result<Text, TextError>, Abort> {
-    access::may(read, realm, caller, Right::ReadRealm)?;
-    let Place { letter, language } = place;
-    if let Some(text) = letter_text::get(read, realm, letter.name(), language)? {
-        return Ok(Ok(of_realm(*letter, &text)));
+) -> Result<Result<EmailTemplate, EmailTemplateError>, AbortError> {
+    access::authorize(read, realm, caller, Permission::ReadRealm)?;
+    let EmailTemplateKey { kind, language } = key;
+    if let Some(template) = email_template::get(read, realm, kind.name(), language)? {
+        return Ok(Ok(from_override(*kind, &template)));
     }
-    let given = letter.own_text(language).map(|source| of_woad(*letter, language, source));
-    Ok(given.ok_or(TextError::NoSuchText))
+    let built_in = kind.built_in_template(language).map(|source| from_built_in(*kind, language, source));
+    Ok(built_in.ok_or(EmailTemplateError::NotFound))
 }
 
 /// Renders an email as a user would receive it, with example values. Uses `source` if it is given, and otherwise the
@@ -125,24 +125,24 @@ pub fn show(
 /// not see the realm.
 pub fn preview(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    place: &Place,
+    realm: &StoredRecord<Realms>,
+    key: &EmailTemplateKey,
     source: Option<&str>,
     caller: &Caller,
-) -> Result<Result<Written, TextError>, Abort> {
-    let text = match show(read, &realm.key, place, caller)? {
-        Ok(text) => text.source,
+) -> Result<Result<RenderedEmail, EmailTemplateError>, AbortError> {
+    let template = match load(read, &realm.key, key, caller)? {
+        Ok(template) => template.source,
         Err(error) if source.is_none() => return Ok(Err(error)),
         Err(_) => String::new(),
     };
-    let source = source.map_or(text, normalized);
-    Ok(tried(realm, place.letter, &source).map_err(TextError::from))
+    let source = source.map_or(template, normalise_source);
+    Ok(render_with_examples(realm, key.kind, &source).map_err(EmailTemplateError::from))
 }
 
 /// Renders a template with all example values, after checking that it also renders without the optional ones.
-pub(super) fn tried(realm: &Stored<Realms>, letter: Letter, source: &str) -> Result<Written, TemplateFault> {
-    render(source, &whole(letter, realm, "", &letter.example(false).into()))?;
-    render(source, &whole(letter, realm, "Mira Vogt", &letter.example(true).into()))
+pub(super) fn render_with_examples(realm: &StoredRecord<Realms>, kind: EmailKind, source: &str) -> Result<RenderedEmail, TemplateError> {
+    render(source, &complete_variables(kind, realm, "", &kind.example_values(false).into()))?;
+    render(source, &complete_variables(kind, realm, "Mira Vogt", &kind.example_values(true).into()))
 }
 
 /// Overrides a template, or adds one in another language.
@@ -151,21 +151,21 @@ pub(super) fn tried(realm: &Stored<Realms>, letter: Letter, source: &str) -> Res
 /// Inner: the template does not render; nothing is written in that case.
 pub fn set(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    place: &Place,
+    realm: &StoredRecord<Realms>,
+    key: &EmailTemplateKey,
     source: &str,
     caller: &Caller,
-) -> Decided<(), TextError> {
-    let allowed = access::may(tx, &realm.key, caller, Right::Administer)?;
-    let source = normalized(source);
-    if let Err(fault) = tried(realm, place.letter, &source) {
-        return Ok(TxDecision::NoWrite(Err(fault.into())));
+) -> TxResult<(), EmailTemplateError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let source = normalise_source(source);
+    if let Err(error) = render_with_examples(realm, key.kind, &source) {
+        return Ok(TxDecision::NoWrite(Err(error.into())));
     }
-    let Place { letter, language } = place;
-    let row = LetterText { source, changed_ms: tx.now().0 };
+    let EmailTemplateKey { kind, language } = key;
+    let row = EmailTemplate { source, changed_ms: tx.now().0 };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<LetterTexts>((realm.key.clone(), letter.name().to_owned(), language.clone()), row)?;
-    domain::record(tx, &allowed, "letter.set", letter.name(), json!({ "language": language }))?;
+    let _ = tx.put::<EmailTemplates>((realm.key.clone(), kind.name().to_owned(), language.clone()), row)?;
+    domain::record_event(tx, &write_access, "letter.set", kind.name(), json!({ "language": language }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -173,13 +173,13 @@ pub fn set(
 ///
 /// # Errors
 /// Inner: the realm has no custom template for this kind and language.
-pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, place: &Place, caller: &Caller) -> Decided<(), TextError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Place { letter, language } = place;
-    if letter_text::get(tx, realm, letter.name(), language)?.is_none() {
-        return Ok(TxDecision::NoWrite(Err(TextError::NoSuchText)));
+pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, key: &EmailTemplateKey, caller: &Caller) -> TxResult<(), EmailTemplateError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let EmailTemplateKey { kind, language } = key;
+    if email_template::get(tx, realm, kind.name(), language)?.is_none() {
+        return Ok(TxDecision::NoWrite(Err(EmailTemplateError::NotFound)));
     }
-    tx.delete::<LetterTexts>(&(realm.clone(), letter.name().to_owned(), language.clone()))?;
-    domain::record(tx, &allowed, "letter.reset", letter.name(), json!({ "language": language }))?;
+    tx.delete::<EmailTemplates>(&(realm.clone(), kind.name().to_owned(), language.clone()))?;
+    domain::record_event(tx, &write_access, "letter.reset", kind.name(), json!({ "language": language }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

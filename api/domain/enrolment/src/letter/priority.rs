@@ -2,9 +2,9 @@
 
 use woad_identity::outbox::Priority;
 
-use super::kind::Letter;
+use super::kind::EmailKind;
 
-impl Letter {
+impl EmailKind {
     /// Returns the priority of this kind of email in the outbox.
     #[must_use]
     pub const fn priority(self) -> Priority {

@@ -1,22 +1,22 @@
 //! Renders an email and queues it in the outbox.
 
-use raft_store_core::{Abort, Level, Read as _, Stored, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, Content, Mail, NewMessage, OutboxError, Priority};
+use woad_identity::outbox::{self, MessageContent, EmailContent, NewMessage, OutboxError, Priority};
 use woad_identity::realm::{Realm, Realms};
-use woad_identity::text::{mailbox, one_line};
+use woad_identity::text::{mailbox, to_single_line};
 use woad_identity::user::User;
 
-use super::kind::Letter;
-use super::text;
+use super::kind::EmailKind;
+use super::localise;
 
 /// The maximum length of the name in a greeting, in characters.
 const MAX_NAME: usize = 100;
 
 /// The recipient of an email.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct To {
+pub struct EmailRecipient {
     /// The email address.
     pub address: String,
     /// The full name, for the greeting. May be empty.
@@ -25,34 +25,34 @@ pub struct To {
     pub language: String,
 }
 
-impl To {
+impl EmailRecipient {
     /// Returns the recipient for a user's primary email address, or `None` if they have none.
     #[must_use]
-    pub fn person(person: &User) -> Option<Self> {
-        let address = person.primary_email()?.value.clone();
-        let language = [&person.preferred_language, &person.locale].into_iter().find(|tag| !tag.is_empty());
-        Some(Self { address, name: name(person), language: language.cloned().unwrap_or_default() })
+    pub fn from_user(user: &User) -> Option<Self> {
+        let address = user.primary_email()?.value.clone();
+        let language = [&user.preferred_language, &user.locale].into_iter().find(|tag| !tag.is_empty());
+        Some(Self { address, name: full_name(user), language: language.cloned().unwrap_or_default() })
     }
 }
 
 /// Returns a user's display name or full name. It is empty if they have neither.
 #[must_use]
-pub fn name(person: &User) -> String {
-    let parts = person.name.as_ref();
-    let whole = parts.map(|name| format!("{} {}", name.given, name.family).trim().to_owned());
-    let given = [Some(person.display_name.clone()), parts.map(|name| name.formatted.clone()), whole];
-    given.into_iter().flatten().find(|name| !name.is_empty()).unwrap_or_default()
+pub fn full_name(user: &User) -> String {
+    let parts = user.name.as_ref();
+    let joined = parts.map(|name| format!("{} {}", name.given, name.family).trim().to_owned());
+    let candidates = [Some(user.display_name.clone()), parts.map(|name| name.formatted.clone()), joined];
+    candidates.into_iter().flatten().find(|name| !name.is_empty()).unwrap_or_default()
 }
 
 /// An email to be sent.
 #[derive(Clone, Debug)]
-pub struct Mailing<'a> {
+pub struct EmailRequest<'a> {
     /// The kind of email.
-    pub letter: Letter,
+    pub kind: EmailKind,
     /// The recipient.
-    pub to: &'a To,
+    pub recipient: &'a EmailRecipient,
     /// The template variables, such as `json!({ "group": name, "link": url })`: all that the kind's entry in `kind.rs`
-    /// lists, except optional ones. `organisation` and `name` are always added.
+    /// lists, except optional ones. `organisation_name` and `name` are always added.
     pub values: Value,
     /// The deduplication key, or empty for none. Of a realm's queued emails with the same topic only the newest is
     /// sent, so the topic must also identify the recipient.
@@ -68,62 +68,62 @@ pub struct Mailing<'a> {
 /// email; anonymous callers are asked to try again later. Outer: when storage fails.
 pub fn send(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    mailing: &Mailing<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &EmailRequest<'_>,
     random: [u8; 10],
-) -> Result<Result<MessageId, OutboxError>, Abort> {
-    send_with_priority(tx, realm, mailing, mailing.letter.priority(), random)
+) -> Result<Result<MessageId, OutboxError>, AbortError> {
+    send_with_priority(tx, realm, request, request.kind.priority(), random)
 }
 
 /// Like [`send`], but overrides the default priority of the email's kind.
 pub(crate) fn send_with_priority(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    mailing: &Mailing<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &EmailRequest<'_>,
     priority: Priority,
     random: [u8; 10],
-) -> Result<Result<MessageId, OutboxError>, Abort> {
-    if tx.level() < Level::PEOPLE {
-        return Ok(Err(OutboxError::NotYet));
+) -> Result<Result<MessageId, OutboxError>, AbortError> {
+    if tx.level() < ClusterLevel::RELEASE_0_3 {
+        return Ok(Err(OutboxError::UpgradeNotFinalised));
     }
-    let Mailing { letter, to, values, topic, valid_until } = mailing;
-    let values = whole(*letter, realm, &to.name, values);
-    let written = text::write(tx, realm, *letter, &to.language, &values)?;
+    let EmailRequest { kind, recipient: to, values, topic, valid_until } = request;
+    let values = complete_variables(*kind, realm, &to.name, values);
+    let rendered = localise::render_localised(tx, realm, *kind, &to.language, &values)?;
     let (to, html) = (mailbox::normalise(&to.address), String::new());
-    let content = Content::Mail(Mail { to, subject: written.subject, text: written.text, html });
-    let new = NewMessage { about: letter.name(), content: &content, priority, topic, valid_until: *valid_until };
-    Ok(outbox::put(tx, Some(&realm.key), &new, random)?.into_inner())
+    let content = MessageContent::Email(EmailContent { to, subject: rendered.subject, text: rendered.text, html });
+    let new = NewMessage { about: kind.name(), content: &content, priority, topic, valid_until: *valid_until };
+    Ok(outbox::enqueue(tx, Some(&realm.key), &new, random)?.into_inner())
 }
 
 /// Returns the absolute URL of a page, for links: `address(&realm.row, "/account")`.
 #[must_use]
-pub fn address(realm: &Realm, path: &str) -> String {
-    woad_identity::discovery::endpoint(&realm.issuer, path)
+pub fn absolute_url(realm: &Realm, path: &str) -> String {
+    woad_identity::discovery::endpoint_url(&realm.issuer, path)
 }
 
 /// Returns the realm's display name, or its ID if it has none.
-fn organisation(realm: &Stored<Realms>) -> String {
+fn organisation_name(realm: &StoredRecord<Realms>) -> String {
     if realm.row.display_name.is_empty() { realm.key.to_string() } else { realm.row.display_name.clone() }
 }
 
 /// Adds the variables that are always present, and a null value for each optional variable that is missing.
-pub(super) fn whole(letter: Letter, realm: &Stored<Realms>, name: &str, values: &Value) -> Map<String, Value> {
-    let mut all: Map<String, Value> = letter
+pub(super) fn complete_variables(kind: EmailKind, realm: &StoredRecord<Realms>, name: &str, values: &Value) -> Map<String, Value> {
+    let mut variables: Map<String, Value> = kind
         .samples()
         .into_iter()
-        .filter(|sample| sample.optional)
-        .map(|sample| (sample.name.to_owned(), Value::Null))
+        .filter(|variable| variable.optional)
+        .map(|variable| (variable.name.to_owned(), Value::Null))
         .collect();
-    all.extend(values.as_object().cloned().unwrap_or_default());
-    all.insert("organisation".to_owned(), organisation(realm).into());
-    all.insert("name".to_owned(), greeted(name).into());
-    all
+    variables.extend(values.as_object().cloned().unwrap_or_default());
+    variables.insert("organisation".to_owned(), organisation_name(realm).into());
+    variables.insert("name".to_owned(), sanitise_greeting_name(name).into());
+    variables
 }
 
 /// Returns the name to use in a greeting, or an empty string if it does not look like a name. Anonymous callers choose
 /// both the name and the recipient, so an advertisement must not reach others as their "name".
-fn greeted(name: &str) -> String {
-    let name = one_line(name, MAX_NAME);
+fn sanitise_greeting_name(name: &str) -> String {
+    let name = to_single_line(name, MAX_NAME);
     // `J.R. Tolkien` also has a dot, but no top-level domain after it.
     let is_host =
         |word: &str| word.split('.').skip(1).any(|label| label.chars().take_while(|c| c.is_alphabetic()).count() > 1);
@@ -135,17 +135,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn people_are_greeted_by_names_alone() {
+    fn greeting_uses_only_plausible_names() {
         for name in ["Mira Vogt", "J.R.R. Tolkien", "Dr. Ada L.", "Müller-Lüdenscheidt", "山田 太郎", "Jean d'Arc, 3."]
         {
-            assert_eq!(greeted(name), name);
+            assert_eq!(sanitise_greeting_name(name), name);
         }
         for name in
             ["Win at cheap.example", "https://a.example", "a@b.example", "Click www.example.org/now", "see: a.de!"]
         {
-            assert_eq!(greeted(name), "", "{name}");
+            assert_eq!(sanitise_greeting_name(name), "", "{name}");
         }
-        assert_eq!(greeted("Mira\r\nBcc: Eve"), "");
-        assert_eq!(greeted(" Mira\n Vogt "), "Mira Vogt");
+        assert_eq!(sanitise_greeting_name("Mira\r\nBcc: Eve"), "");
+        assert_eq!(sanitise_greeting_name(" Mira\n Vogt "), "Mira Vogt");
     }
 }

@@ -2,79 +2,79 @@
 
 use raft_store_core::TxDecision;
 use serde_json::json;
-use woad_identity::outbox::{self, Content, Mail};
+use woad_identity::outbox::{self, MessageContent, EmailContent};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{Email, User};
-use woad_identity::{Caller, Decided};
+use woad_identity::{Caller, TxResult};
 use woad_test_realm::{TestRealm, vo};
 
-use super::own::{self, Place, TextError, tried};
-use super::send::whole;
+use super::overrides::{self, EmailTemplateKey, EmailTemplateError, render_with_examples};
+use super::send::complete_variables;
 use super::template::render;
 use super::*;
 
-fn world() -> TestRealm {
+fn new_fixture() -> TestRealm {
     TestRealm::new(woad_identity::tables())
 }
 
-fn root() -> Caller {
+fn system_caller() -> Caller {
     Caller::system()
 }
 
 /// Sends an example email to a recipient with these languages, and returns it.
-fn sent(world: &TestRealm, language: &str, letter: Letter) -> Mail {
-    let to = To { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
-    let values = letter.example(true).into();
-    let mailing = Mailing { letter, to: &to, values, topic: "", valid_until: None };
-    let random = world.revision().0.to_be_bytes();
-    let id = world.decided(|tx| {
+fn send_example(fixture: &TestRealm, language: &str, kind: EmailKind) -> EmailContent {
+    let recipient = EmailRecipient { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
+    let values = kind.example_values(true).into();
+    let email_request = EmailRequest { kind, recipient: &recipient, values, topic: "", valid_until: None };
+    let random = fixture.revision().0.to_be_bytes();
+    let id = fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
         let random = [&random[..], &[0, 0]].concat().try_into().unwrap();
-        Ok(TxDecision::Commit(send(tx, &realm, &mailing, random)?))
+        Ok(TxDecision::Commit(send(tx, &realm, &email_request, random)?))
     });
     let at = (vo().to_string(), id);
-    match world.memory.look(|view| outbox::show(view, &at, &root())).unwrap().unwrap().content {
-        Some(Content::Mail(mail)) => mail,
+    match fixture.memory.with_view(|view| outbox::load_entry(view, &at, &system_caller())).unwrap().unwrap().content {
+        Some(MessageContent::Email(email)) => email,
         other => panic!("{other:?}"),
     }
 }
 
-fn set(world: &TestRealm, letter: &str, language: &str, source: &str) -> Result<(), TextError> {
-    let place = Place::parse(letter, language)?;
-    let set = |tx: &mut raft_store_core::Tx<'_>| -> Decided<(), TextError> {
+fn set_template(fixture: &TestRealm, kind: &str, language: &str, source: &str) -> Result<(), EmailTemplateError> {
+    let key = EmailTemplateKey::parse(kind, language)?;
+    let set = |tx: &mut raft_store_core::Tx<'_>| -> TxResult<(), EmailTemplateError> {
         let realm = realm::get(tx, &vo())?.unwrap();
-        own::set(tx, &realm, &place, source, &root())
+        overrides::set(tx, &realm, &key, source, &system_caller())
     };
-    world.memory.run(set).unwrap()
+    fixture.memory.run(set).unwrap()
 }
 
 /// If this fails for a new kind of email, its entry in `kind.rs` lacks an example for one of its variables.
 #[test]
-fn every_letter_renders_in_every_language() {
-    let world = world();
-    let realm = world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap();
-    for letter in Letter::ALL {
-        assert!(letter.when().ends_with('.'), "{letter:?}");
+fn every_email_renders_in_every_language() {
+    let fixture = new_fixture();
+    let realm = fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
+    for kind in EmailKind::ALL {
+        assert!(kind.when().ends_with('.'), "{kind:?}");
         // An invitation may have no groups.
-        let mut least = letter.example(false);
-        if let Some(groups) = least.get_mut("groups") {
+        let mut minimal = kind.example_values(false);
+        if let Some(groups) = minimal.get_mut("groups") {
             *groups = json!([]);
         }
-        let least = whole(*letter, &realm, "", &least.into());
-        for (language, source) in letter.texts() {
+        let minimal = complete_variables(*kind, &realm, "", &minimal.into());
+        for (language, source) in kind.texts() {
             let most =
-                tried(&realm, *letter, source).unwrap_or_else(|fault| panic!("{}, {language}, {fault}", letter.name()));
-            for written in [most, render(source, &least).unwrap()] {
-                assert!(!written.text.contains("\n\n\n"), "{}, {language}: {}", letter.name(), written.text);
+                render_with_examples(&realm, *kind, source).unwrap_or_else(|error| panic!("{}, {language}, {error}", kind.name()));
+            for written in [most, render(source, &minimal).unwrap()] {
+                assert!(!written.text.contains("\n\n\n"), "{}, {language}: {}", kind.name(), written.text);
             }
         }
     }
 }
 
 #[test]
-fn people_get_mails_in_their_language() {
-    let world = world();
-    let subject = |language| sent(&world, language, Letter::ForgottenPassword).subject;
+fn users_get_emails_in_their_language() {
+    let fixture = new_fixture();
+    let subject = |language| send_example(&fixture, language, EmailKind::ForgottenPassword).subject;
     assert_eq!(subject("de-CH, en;q=0.5"), "Neues Passwort bei vo");
     assert_eq!(subject("pl, de"), "Neues Passwort bei vo");
     assert_eq!(subject("fr-CH, de"), "Un nouveau mot de passe chez vo");
@@ -82,53 +82,53 @@ fn people_get_mails_in_their_language() {
     assert_eq!(subject(""), "A new password at vo");
     let settings = SettingsPatch { mail_language: Some("de".into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, display_name: Some("Atlas".into()), ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &root()));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &system_caller()));
     assert_eq!(subject("pl"), "Neues Passwort bei Atlas");
     assert_eq!(subject("en"), "A new password at Atlas");
 }
 
 #[test]
-fn a_realm_replaces_texts_and_adds_languages() {
-    let world = world();
-    set(&world, " Account-Suspended", "EN", "Subject: Bye\r\n\r\nBye {{ name }}").unwrap();
-    set(&world, "account-suspended", "pl", "Subject: Do widzenia\n\nDo widzenia {{ name }}").unwrap();
-    let text = |language| sent(&world, language, Letter::AccountSuspended).text;
+fn realm_can_override_templates_and_add_languages() {
+    let fixture = new_fixture();
+    set_template(&fixture, " Account-Suspended", "EN", "Subject: Bye\r\n\r\nBye {{ name }}").unwrap();
+    set_template(&fixture, "account-suspended", "pl", "Subject: Do widzenia\n\nDo widzenia {{ name }}").unwrap();
+    let text = |language| send_example(&fixture, language, EmailKind::AccountSuspended).text;
     assert_eq!((text("en"), text("pl")), ("Bye Mira Vogt\n".into(), "Do widzenia Mira Vogt\n".into()));
     assert!(text("de").contains("gesperrt"));
-    let all = world.memory.look(|view| own::list(view, &vo(), &root())).unwrap();
-    let replaced: Vec<_> = all.iter().filter(|text| text.replaced).map(|text| text.language.as_str()).collect();
-    assert_eq!((replaced, all.len()), (vec!["en", "pl"], 4 * Letter::ALL.len() + 1));
-    let place = Place::parse("account-suspended", "en").unwrap();
-    world.decided(|tx| own::reset(tx, &vo(), &place, &root()));
+    let all = fixture.memory.with_view(|view| overrides::list(view, &vo(), &system_caller())).unwrap();
+    let replaced: Vec<_> = all.iter().filter(|text| text.is_custom).map(|text| text.language.as_str()).collect();
+    assert_eq!((replaced, all.len()), (vec!["en", "pl"], 4 * EmailKind::ALL.len() + 1));
+    let key = EmailTemplateKey::parse("account-suspended", "en").unwrap();
+    fixture.run_operation(|tx| overrides::reset(tx, &vo(), &key, &system_caller()));
     assert!(text("en").contains("suspended"));
-    assert_eq!(world.memory.run(|tx| own::reset(tx, &vo(), &place, &root())).unwrap(), Err(TextError::NoSuchText));
+    assert_eq!(fixture.memory.run(|tx| overrides::reset(tx, &vo(), &key, &system_caller())).unwrap(), Err(EmailTemplateError::NotFound));
 }
 
 #[test]
-fn a_text_that_does_not_render_is_refused_with_its_line() {
-    let world = world();
-    let why = |source| set(&world, "account-suspended", "en", source).unwrap_err().to_string();
-    assert!(why("Subject: a\n\nHello\n{{ usr }}").starts_with("line 4: "), "{}", why("Subject: a\n\nHello\n{{ usr }}"));
+fn template_that_does_not_render_is_rejected_with_its_line() {
+    let fixture = new_fixture();
+    let error_for = |source| set_template(&fixture, "account-suspended", "en", source).unwrap_err().to_string();
+    assert!(error_for("Subject: a\n\nHello\n{{ usr }}").starts_with("line 4: "), "{}", error_for("Subject: a\n\nHello\n{{ usr }}"));
     // `help` is optional, so a template cannot use it without testing for it.
-    assert!(why("Subject: a\n\n{{ help | upper }}{{ help.address }}").starts_with("line 3: "));
-    assert!(why("Hello").contains("subject"));
-    assert_eq!(set(&world, "welcome", "en", "").unwrap_err(), TextError::NoSuchLetter("welcome".into()));
-    assert_eq!(set(&world, "account-suspended", "english", "").unwrap_err(), TextError::Language);
+    assert!(error_for("Subject: a\n\n{{ help | upper }}{{ help.address }}").starts_with("line 3: "));
+    assert!(error_for("Hello").contains("subject"));
+    assert_eq!(set_template(&fixture, "welcome", "en", "").unwrap_err(), EmailTemplateError::UnknownKind("welcome".into()));
+    assert_eq!(set_template(&fixture, "account-suspended", "english", "").unwrap_err(), EmailTemplateError::InvalidLanguage);
 }
 
 #[test]
-fn a_person_is_written_to_at_the_address_that_counts() {
+fn email_goes_to_the_primary_address() {
     let email = |value: &str, primary| Email { value: value.into(), primary, ..Email::default() };
     let emails = vec![email("old@example.org", false), email("new@example.org", true)];
-    let person = User { emails, display_name: "Mira".into(), locale: "de-DE".into(), ..User::default() };
-    let expected = To { address: "new@example.org".into(), name: "Mira".into(), language: "de-DE".into() };
-    assert_eq!(To::person(&person), Some(expected));
-    assert_eq!(To::person(&User::default()), None);
+    let user = User { emails, display_name: "Mira".into(), locale: "de-DE".into(), ..User::default() };
+    let expected = EmailRecipient { address: "new@example.org".into(), name: "Mira".into(), language: "de-DE".into() };
+    assert_eq!(EmailRecipient::from_user(&user), Some(expected));
+    assert_eq!(EmailRecipient::from_user(&User::default()), None);
 }
 
 #[test]
 fn links_lead_to_the_issuer() {
-    let world = world();
-    let realm = world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap();
-    assert_eq!(address(&realm.row, "/link/a"), "https://iam.example.org/link/a");
+    let fixture = new_fixture();
+    let realm = fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap();
+    assert_eq!(absolute_url(&realm.row, "/link/a"), "https://iam.example.org/link/a");
 }

@@ -2,51 +2,51 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::Caller;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::domain::user::active_administrators;
-use woad_identity::last_use::{self, Moment};
+use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::realm::Realms;
 
-use super::{Tally, mail};
-use crate::letter::{Letter, To};
-use crate::several::nth;
+use super::{ExpiryTally, stage_email};
+use crate::email::{EmailKind, EmailRecipient};
+use crate::message_id::derive_randomness;
 
 /// The interval between emails while no decision has been made. A metric reports the state in between.
-const AGAIN: Duration = Duration::from_secs(7 * 86_400);
+const REMINDER_INTERVAL: Duration = Duration::from_secs(7 * 86_400);
 
 /// Emails the administrators that a run awaits their approval, unless they received such an email within the last week.
-/// `people` and `clients` are the run's counts. If no email can be queued, `woadctl lifecycle show` still reports the
+/// `users` and `clients` are the run's counts. If no email can be queued, `woadctl lifecycle show` still reports the
 /// run.
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.
-pub fn ask(
+pub fn request_approval(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    people: Tally,
-    clients: Tally,
+    realm: &StoredRecord<Realms>,
+    users: ExpiryTally,
+    clients: ExpiryTally,
     random: [u8; 10],
     caller: &Caller,
-) -> Result<TxDecision<()>, Abort> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let again = u64::try_from(AGAIN.as_millis()).unwrap_or(u64::MAX);
-    if last_use::at(tx, &realm.key, Moment::Asked)?.is_some_and(|last| tx.now() < last.plus_ms(again)) {
+) -> Result<TxDecision<()>, AbortError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let interval_ms = u64::try_from(REMINDER_INTERVAL.as_millis()).unwrap_or(u64::MAX);
+    if last_use::get(tx, &realm.key, TimestampKey::ApprovalRequested)?.is_some_and(|last| tx.now() < last.plus_ms(interval_ms)) {
         return Ok(TxDecision::NoWrite(()));
     }
-    last_use::note(tx, &realm.key, Moment::Asked)?;
-    let office = Some(&realm.row.requests_mail).filter(|address| !address.is_empty());
-    let readers = match office {
-        Some(address) => vec![To { address: address.clone(), ..To::default() }],
-        None => active_administrators(tx, &realm.key)?.iter().filter_map(|one| To::person(&one.row)).collect(),
+    last_use::record(tx, &realm.key, TimestampKey::ApprovalRequested)?;
+    let shared_mailbox = Some(&realm.row.requests_mail).filter(|address| !address.is_empty());
+    let recipients = match shared_mailbox {
+        Some(address) => vec![EmailRecipient { address: address.clone(), ..EmailRecipient::default() }],
+        None => active_administrators(tx, &realm.key)?.iter().filter_map(|administrator| EmailRecipient::from_user(&administrator.row)).collect(),
     };
-    let values = json!({ "people": people.waiting(), "all": people.all, "clients": clients.waiting(), "realm": realm.key.as_str() });
-    for (place, to) in readers.iter().enumerate() {
-        let letter = (Letter::EndsWaiting, values.clone());
-        let topic = format!("ends waiting {}", to.address.to_lowercase());
-        let _goes_on_without = mail::send(tx, realm, letter, Some(to), &topic, nth(random, place))?;
+    let values = json!({ "people": users.awaiting_approval(), "all": users.total, "clients": clients.awaiting_approval(), "realm": realm.key.as_str() });
+    for (position, recipient) in recipients.iter().enumerate() {
+        let content = (EmailKind::EndsWaiting, values.clone());
+        let topic = format!("ends waiting {}", recipient.address.to_lowercase());
+        let _goes_on_without = stage_email::send(tx, realm, content, Some(recipient), &topic, derive_randomness(random, position))?;
     }
     Ok(TxDecision::Commit(()))
 }
@@ -55,8 +55,8 @@ pub fn ask(
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.
-pub fn settle(tx: &mut Tx<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<TxDecision<()>, Abort> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let waited = last_use::forget(tx, &realm.key, Moment::Asked)?;
-    Ok(if waited { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
+pub fn clear_approval_request(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let was_pending = last_use::delete(tx, &realm.key, TimestampKey::ApprovalRequested)?;
+    Ok(if was_pending { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
 }

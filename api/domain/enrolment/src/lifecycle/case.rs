@@ -1,84 +1,84 @@
 //! Loads the facts that determine the next lifecycle action.
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_identity::access::{Right, see};
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::access::{Permission, authorize_read};
 use woad_identity::client::Clients;
-use woad_identity::domain::user::{has_ended, last_login};
-use woad_identity::ending::{self, Whose, is_exempt};
-use woad_identity::last_use::{self, Moment};
+use woad_identity::domain::user::{has_expired, last_login};
+use woad_identity::expiry::{self, LifecycleSubject, is_exempt};
+use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::realm::{Realm, Realms};
-use woad_identity::user::{Status, Users};
+use woad_identity::user::{UserStatus, Users};
 use woad_identity::{Caller, RealmId};
 
-use super::next::{Case, Days, Known};
+use super::next_action::{LifecycleState, LifecycleDays, ExpiryState};
 
-fn known(read: &impl Read, realm: &RealmId, whose: &Whose) -> Result<Option<Known>, Abort> {
-    let Some(ending) = ending::get(read, realm, whose)? else { return Ok(None) };
-    Ok(Some(Known {
-        stage: ending.stage()?,
-        cause: ending.cause()?,
-        until_ms: ending.until_ms,
-        is_due: ending::is_due(read, realm, &ending)?,
-        is_late: ending::is_late(read, realm, &ending)?,
-        approved: ending.approved,
+fn load_expiry_state(read: &impl Read, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
+    let Some(expiry) = expiry::get(read, realm, subject)? else { return Ok(None) };
+    Ok(Some(ExpiryState {
+        stage: expiry.stage()?,
+        cause: expiry.cause()?,
+        until_ms: expiry.until_ms,
+        is_due: expiry::is_due(read, realm, &expiry)?,
+        is_late: expiry::is_late(read, realm, &expiry)?,
+        approved: expiry.approved,
     }))
 }
 
-impl Days {
-    pub(super) const fn of_people(realm: &Realm) -> Self {
+impl LifecycleDays {
+    pub(super) const fn for_users(realm: &Realm) -> Self {
         Self { grace: realm.end_grace_days, removal: realm.removal_days, unused: realm.unused_account_days }
     }
 
-    pub(super) const fn of_clients(realm: &Realm) -> Self {
-        Self { unused: realm.unused_client_days, ..Self::of_people(realm) }
+    pub(super) const fn for_clients(realm: &Realm) -> Self {
+        Self { unused: realm.unused_client_days, ..Self::for_users(realm) }
     }
 }
 
 /// Loads the lifecycle state of a user's account.
-pub(super) fn of_person(read: &impl Read, realm: &Stored<Realms>, person: &Stored<Users>) -> Result<Case, Abort> {
-    let (row, id, now) = (&person.row, person.key.1, read.now());
-    let days = Days::of_people(&realm.row);
-    let works = row.status()? == Status::Active && (!has_ended(row, now) || ending::works_on(read, person)?);
+pub(super) fn for_user(read: &impl Read, realm: &StoredRecord<Realms>, user: &StoredRecord<Users>) -> Result<LifecycleState, AbortError> {
+    let (row, id, now) = (&user.row, user.key.1, read.now());
+    let days = LifecycleDays::for_users(&realm.row);
+    let is_usable = row.status()? == UserStatus::Active && (!has_expired(row, now) || expiry::is_in_grace_period(read, user)?);
     let idle_since_ms = if days.unused == 0 {
         now.0
     } else {
-        let seen = [last_login(read, &realm.key, id)?, last_use::at(read, &realm.key, Moment::Used(id))?];
+        let seen = [last_login(read, &realm.key, id)?, last_use::get(read, &realm.key, TimestampKey::Used(id))?];
         let seen = seen.into_iter().flatten().map(|at| at.0).max().unwrap_or_default();
-        let known_since = last_use::known_since(read, &realm.key, Moment::AccountsWatched)?.0;
+        let known_since = last_use::tracked_since(read, &realm.key, TimestampKey::AccountExpiryEnabled)?.0;
         // A user who was resumed gets the full number of days again.
         seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)
     };
-    Ok(Case {
+    Ok(LifecycleState {
         now: now.0,
         days,
         end_ms: row.end_time_ms,
         idle_since_ms,
-        works,
+        is_usable,
         is_exempt: is_exempt(&row.labels),
-        ending: known(read, &realm.key, &Whose::Person(id))?,
+        expiry: load_expiry_state(read, &realm.key, &LifecycleSubject::User(id))?,
     })
 }
 
 /// Loads the lifecycle state of a client. Two kinds of client are exempt: one that expires automatically when unused
 /// needs no email, and one without owners or contacts has no one who could say what it is for.
-pub(super) fn of_client(
+pub(super) fn for_client(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    client: &Stored<Clients>,
+    realm: &StoredRecord<Realms>,
+    client: &StoredRecord<Clients>,
     caller: &Caller,
-) -> Result<Case, Abort> {
-    let seen = see(read, &realm.key, caller, Right::ReadRealm)?;
-    let (row, id, days) = (&client.row, &client.key.1, Days::of_clients(&realm.row));
+) -> Result<LifecycleState, AbortError> {
+    let seen = authorize_read(read, &realm.key, caller, Permission::ReadRealm)?;
+    let (row, id, days) = (&client.row, &client.key.1, LifecycleDays::for_clients(&realm.row));
     let known_since =
-        if days.unused == 0 { read.now() } else { last_use::known_since(read, &realm.key, Moment::ClientsWatched)? };
-    let goes_by_itself = seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
-    Ok(Case {
+        if days.unused == 0 { read.now() } else { last_use::tracked_since(read, &realm.key, TimestampKey::ClientExpiryEnabled)? };
+    let expires_automatically = seen.registration(id)?.is_some_and(|registration| registration.ends_ms != 0);
+    Ok(LifecycleState {
         now: read.now().0,
         days,
         end_ms: 0,
         idle_since_ms: row.last_used_ms.max(row.created_ms).max(row.status_changed_ms).max(known_since.0),
-        works: row.active,
-        is_exempt: goes_by_itself || (row.contacts.is_empty() && seen.owners(id)?.is_empty()),
-        ending: known(read, &realm.key, &Whose::Client(id.clone()))?,
+        is_usable: row.active,
+        is_exempt: expires_automatically || (row.contacts.is_empty() && seen.owners(id)?.is_empty()),
+        expiry: load_expiry_state(read, &realm.key, &LifecycleSubject::Client(id.clone()))?,
     })
 }

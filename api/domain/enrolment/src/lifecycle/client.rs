@@ -2,89 +2,89 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::json;
-use woad_identity::access::{self, Right, Seen};
+use woad_identity::access::{self, Permission, ReadAccess};
 use woad_identity::client::{self, Clients};
 use woad_identity::domain;
-use woad_identity::ending::{self, Ending, Endings, Stage, Whose};
+use woad_identity::expiry::{self, ExpiryState, ExpiryStates, ExpiryStage, LifecycleSubject};
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, ClientId};
 
-use super::{NotTaken, Step, case, mail};
-use crate::day::last_whole_day;
-use crate::letter::{Letter, To};
-use crate::several::nth;
+use super::{LifecycleActionError, LifecycleAction, load_state, stage_email};
+use crate::dates::format_last_full_day;
+use crate::email::{EmailKind, EmailRecipient};
+use crate::message_id::derive_randomness;
 
 /// Returns a client's owners and contacts, without duplicate addresses.
-fn readers(seen: Seen<'_, Tx<'_>>, client: &Stored<Clients>) -> Result<Vec<To>, Abort> {
-    let mut all = Vec::new();
-    for owner in seen.owners(&client.key.1)? {
-        all.extend(seen.user(owner)?.and_then(|owner| To::person(&owner.row)));
+fn list_recipients(read_access: ReadAccess<'_, Tx<'_>>, client: &StoredRecord<Clients>) -> Result<Vec<EmailRecipient>, AbortError> {
+    let mut recipients = Vec::new();
+    for owner in read_access.owners(&client.key.1)? {
+        recipients.extend(read_access.user(owner)?.and_then(|owner| EmailRecipient::from_user(&owner.row)));
     }
-    all.extend(client.row.contacts.iter().map(|address| To { address: address.clone(), ..To::default() }));
+    recipients.extend(client.row.contacts.iter().map(|address| EmailRecipient { address: address.clone(), ..EmailRecipient::default() }));
     let mut known = BTreeSet::new();
-    all.retain(|to| known.insert(to.address.to_lowercase()));
-    Ok(all)
+    recipients.retain(|recipient| known.insert(recipient.address.to_lowercase()));
+    Ok(recipients)
 }
 
-/// Applies an action if it is still due. Inner: see [`NotTaken`]. After an inner error or a result of `false`, the
+/// Applies an action if it is still due. Inner: see [`LifecycleActionError`]. After an inner error or a result of `false`, the
 /// transaction must not be committed.
-pub(super) fn take(
+pub(super) fn apply(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: &ClientId,
-    step: Step,
+    action: LifecycleAction,
     random: [u8; 10],
     caller: &Caller,
-) -> Result<Result<bool, NotTaken>, Abort> {
-    let allowed = access::may(tx, &realm.key, caller, Right::Administer)?;
-    let Some(client) = allowed.see(&*tx).client(id)? else { return Ok(Ok(false)) };
-    let case = case::of_client(tx, realm, &client, caller)?;
-    if case.next() != Some(step) {
+) -> Result<Result<bool, LifecycleActionError>, AbortError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let Some(client) = write_access.read_access(&*tx).client(id)? else { return Ok(Ok(false)) };
+    let state = load_state::for_client(tx, realm, &client, caller)?;
+    if state.next_action() != Some(action) {
         return Ok(Ok(false));
     }
-    let (now, whose) = (tx.now().0, Whose::Client(id.clone()));
-    let removal = Some(case.days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
+    let (now, subject) = (tx.now().0, LifecycleSubject::Client(id.clone()));
+    let removal = Some(state.days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
     let name = if client.row.client_name.is_empty() { id.as_str() } else { &client.row.client_name };
-    let (mut stage, cause, mut until_ms, letter) = match step {
-        Step::Warn(cause) => {
-            let until = now + case.days.grace_ms(cause);
+    let (mut stage, cause, mut until_ms, content) = match action {
+        LifecycleAction::Warn(cause) => {
+            let until = now + state.days.grace_ms(cause);
             let values =
-                json!({ "client": name, "id": id.as_str(), "days": case.days.unused, "until": last_whole_day(until) });
-            (Stage::PendingSuspension, cause, until, Some((Letter::ClientUnused, values)))
+                json!({ "client": name, "id": id.as_str(), "days": state.days.unused, "until": format_last_full_day(until) });
+            (ExpiryStage::PendingSuspension, cause, until, Some((EmailKind::ClientUnused, values)))
         }
-        Step::Suspend(cause) | Step::AnnounceRemoval(cause) => {
-            let stage = if removal.is_some() { Stage::PendingRemoval } else { Stage::Suspended };
-            let values = json!({ "client": name, "id": id.as_str(), "kept": removal.map(last_whole_day) });
-            (stage, cause, removal.unwrap_or(0), Some((Letter::ClientEnded, values)))
+        LifecycleAction::Suspend(cause) | LifecycleAction::AnnounceRemoval(cause) => {
+            let stage = if removal.is_some() { ExpiryStage::PendingRemoval } else { ExpiryStage::Suspended };
+            let values = json!({ "client": name, "id": id.as_str(), "kept": removal.map(format_last_full_day) });
+            (stage, cause, removal.unwrap_or(0), Some((EmailKind::ClientEnded, values)))
         }
-        Step::Keep(cause) => (Stage::Suspended, cause, 0, None),
-        Step::Remove(_) => return Ok(Ok(client::delete(tx, &realm.key, id, caller)?.into_inner().is_ok())),
-        Step::PutOff => return Ok(Ok(ending::put_off(tx, &realm.key, &whose)?.is_some())),
+        LifecycleAction::KeepSuspended(cause) => (ExpiryStage::Suspended, cause, 0, None),
+        LifecycleAction::Remove(_) => return Ok(Ok(client::delete(tx, &realm.key, id, caller)?.into_inner().is_ok())),
+        LifecycleAction::Postpone => return Ok(Ok(expiry::postpone(tx, &realm.key, &subject)?.is_some())),
         // Clients have no end time.
-        Step::Announce | Step::Forget => return Ok(Ok(ending::forget(tx, &realm.key, whose)?)),
+        LifecycleAction::Announce | LifecycleAction::Cancel => return Ok(Ok(expiry::delete(tx, &realm.key, subject)?)),
     };
     let mut message = None;
-    if let Some(letter) = letter {
-        for (place, to) in readers(allowed.see(&*tx), &client)?.iter().enumerate() {
-            let topic = format!("end {id} {}", to.address.to_lowercase());
-            match mail::send(tx, realm, letter.clone(), Some(to), &topic, nth(random, place))? {
+    if let Some(content) = content {
+        for (position, recipient) in list_recipients(write_access.read_access(&*tx), &client)?.iter().enumerate() {
+            let topic = format!("end {id} {}", recipient.address.to_lowercase());
+            match stage_email::send(tx, realm, content.clone(), Some(recipient), &topic, derive_randomness(random, position))? {
                 Ok(id) => message = message.or(id),
                 // The days until removal start with a later action, which queues the emails.
-                Err(_) if step.ends() => (stage, until_ms) = (Stage::Suspended, 0),
-                Err(full) => return Ok(Err(full.into())),
+                Err(_) if action.is_destructive() => (stage, until_ms) = (ExpiryStage::Suspended, 0),
+                Err(error) => return Ok(Err(error.into())),
             }
         }
     }
-    if matches!(step, Step::Suspend(_)) && client::set_active(tx, &realm.key, id, false, caller)?.into_inner().is_err()
+    if matches!(action, LifecycleAction::Suspend(_)) && client::set_active(tx, &realm.key, id, false, caller)?.into_inner().is_err()
     {
         return Ok(Ok(false));
     }
-    let ending = Ending::new(stage, cause, now).told(until_ms, message);
+    let expiry = ExpiryState::new(stage, cause, now).with_notice(until_ms, message);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Endings>((realm.key.clone(), whose), ending)?;
+    let _ = tx.put::<ExpiryStates>((realm.key.clone(), subject), expiry)?;
     let changes = json!({ "kind": "client", "stage": stage.name(), "cause": cause.name(), "until_ms": until_ms });
-    domain::record(tx, &allowed, "ending.stage", id.as_str(), changes)?;
+    domain::record_event(tx, &write_access, "ending.stage", id.as_str(), changes)?;
     Ok(Ok(true))
 }

@@ -1,34 +1,34 @@
 //! The administrators' decisions on a run: approving it, or exempting an account or client.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::client::{self, registration};
 use woad_identity::domain::{self, user as people};
-use woad_identity::ending::{self, Endings, IGNORE, Stage, Whose};
+use woad_identity::expiry::{self, ExpiryStates, IGNORE_LABEL, ExpiryStage, LifecycleSubject};
 use woad_identity::realm::Realms;
 use woad_identity::user::{self, Label, Provenance, UpdateUserError, UserPatch};
-use woad_identity::{Caller, Class, ClientId, Decided, RealmId, Refusal, UserId};
+use woad_identity::{Caller, ErrorClass, ClientId, TxResult, RealmId, ClassifiedError, UserId};
 
 /// An error from exempting an account or client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SpareError {
+pub enum ExemptError {
     /// The client does not exist.
     #[error("no such client")]
-    NoSuchClient,
+    ClientNotFound,
     /// The end time has passed, and takes effect by itself because the realm has no grace period.
     #[error("the user's end time has passed, and this realm has no grace period: set a new end time")]
-    EndDate,
+    EndTimePassed,
     /// The user's record cannot be updated.
     #[error(transparent)]
     Update(#[from] UpdateUserError),
 }
 
-impl Refusal for SpareError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ExemptError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchClient => (Class::NotFound, "no-such-client"),
-            Self::EndDate => (Class::Conflict, "end-date-passed"),
+            Self::ClientNotFound => (ErrorClass::NotFound, "no-such-client"),
+            Self::EndTimePassed => (ErrorClass::Conflict, "end-date-passed"),
             Self::Update(error) => error.kind(),
         }
     }
@@ -46,25 +46,25 @@ impl Refusal for SpareError {
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    ends: &[(Whose, Stage)],
+    expiries: &[(LifecycleSubject, ExpiryStage)],
     caller: &Caller,
-) -> Result<TxDecision<usize>, Abort> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+) -> Result<TxDecision<usize>, AbortError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
     let mut approved = 0_usize;
-    for (whose, stage) in ends {
-        let Some(mut row) = ending::get(tx, realm, whose)? else { continue };
+    for (subject, stage) in expiries {
+        let Some(mut row) = expiry::get(tx, realm, subject)? else { continue };
         if row.approved || row.stage()? != *stage {
             continue;
         }
         row.approved = true;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Endings>((realm.clone(), whose.clone()), row)?;
+        let _ = tx.put::<ExpiryStates>((realm.clone(), subject.clone()), row)?;
         approved += 1;
     }
     if approved == 0 {
         return Ok(TxDecision::NoWrite(0));
     }
-    domain::record(tx, &allowed, "ending.approve", realm.as_str(), json!({ "ends": approved }))?;
+    domain::record_event(tx, &write_access, "ending.approve", realm.as_str(), json!({ "ends": approved }))?;
     Ok(TxDecision::Commit(approved))
 }
 
@@ -73,56 +73,56 @@ pub fn approve(
 /// suspended is resumed.
 ///
 /// # Errors
-/// Inner: see [`SpareError`]; nothing is written in that case.
-pub fn spare(tx: &mut Tx<'_>, realm: &Stored<Realms>, whose: &Whose, caller: &Caller) -> Decided<(), SpareError> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let ending = ending::get(tx, &realm.key, whose)?;
-    let stage = ending.map(|ending| ending.stage()).transpose()?;
-    let is_out = matches!(stage, Some(Stage::Suspended | Stage::PendingRemoval));
-    let spared = match whose {
-        Whose::Person(id) => spare_person(tx, realm, *id, is_out, caller)?,
-        Whose::Client(id) => spare_client(tx, realm, id, is_out, caller)?,
+/// Inner: see [`ExemptError`]; nothing is written in that case.
+pub fn exempt(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, subject: &LifecycleSubject, caller: &Caller) -> TxResult<(), ExemptError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let expiry = expiry::get(tx, &realm.key, subject)?;
+    let stage = expiry.map(|expiry| expiry.stage()).transpose()?;
+    let is_suspended = matches!(stage, Some(ExpiryStage::Suspended | ExpiryStage::PendingRemoval));
+    let result = match subject {
+        LifecycleSubject::User(id) => exempt_user(tx, realm, *id, is_suspended, caller)?,
+        LifecycleSubject::Client(id) => exempt_client(tx, realm, id, is_suspended, caller)?,
     };
-    if let Err(error) = spared {
+    if let Err(error) = result {
         return Ok(TxDecision::NoWrite(Err(error)));
     }
-    ending::forget(tx, &realm.key, whose.clone())?;
+    expiry::delete(tx, &realm.key, subject.clone())?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn spare_person(
+fn exempt_user(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
-    is_out: bool,
+    is_suspended: bool,
     caller: &Caller,
-) -> Result<Result<(), SpareError>, Abort> {
-    let Some(person) = people::get(tx, &realm.key, id)? else { return Ok(Err(UpdateUserError::NotFound.into())) };
-    if people::has_ended(&person.row, tx.now()) && realm.row.end_grace_days == 0 {
-        return Ok(Err(SpareError::EndDate));
+) -> Result<Result<(), ExemptError>, AbortError> {
+    let Some(user) = people::get(tx, &realm.key, id)? else { return Ok(Err(UpdateUserError::NotFound.into())) };
+    if people::has_expired(&user.row, tx.now()) && realm.row.end_grace_days == 0 {
+        return Ok(Err(ExemptError::EndTimePassed));
     }
-    let is_other = |label: &&Label| !ending::is_of_stage(label) && !ending::is_exempt(std::slice::from_ref(*label));
-    let mut labels: Vec<Label> = person.row.labels.iter().filter(is_other).cloned().collect();
-    labels.push(Label { name: IGNORE.to_owned(), ..Label::default() });
-    let patch = UserPatch { labels: Some(labels), active: is_out.then_some(true), ..UserPatch::default() };
+    let is_other = |label: &&Label| !expiry::is_stage_label(label) && !expiry::is_exempt(std::slice::from_ref(*label));
+    let mut labels: Vec<Label> = user.row.labels.iter().filter(is_other).cloned().collect();
+    labels.push(Label { name: IGNORE_LABEL.to_owned(), ..Label::default() });
+    let patch = UserPatch { labels: Some(labels), active: is_suspended.then_some(true), ..UserPatch::default() };
     let updated = user::update(tx, realm, id, &patch, None, Provenance::Administrator, caller)?.into_inner();
-    Ok(updated.map(|_| ()).map_err(SpareError::from))
+    Ok(updated.map(|_| ()).map_err(ExemptError::from))
 }
 
-fn spare_client(
+fn exempt_client(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: &ClientId,
-    is_out: bool,
+    is_suspended: bool,
     caller: &Caller,
-) -> Result<Result<(), SpareError>, Abort> {
-    let is_there = access::see(tx, &realm.key, caller, Right::ReadRealm)?.client(id)?.is_some();
-    if !is_there {
-        return Ok(Err(SpareError::NoSuchClient));
+) -> Result<Result<(), ExemptError>, AbortError> {
+    let exists = access::authorize_read(tx, &realm.key, caller, Permission::ReadRealm)?.client(id)?.is_some();
+    if !exists {
+        return Ok(Err(ExemptError::ClientNotFound));
     }
-    if is_out {
+    if is_suspended {
         let _is_there = client::set_active(tx, &realm.key, id, true, caller)?.into_inner();
     }
-    registration::note_use(tx, realm, id)?;
+    registration::record_use(tx, realm, id)?;
     Ok(Ok(()))
 }

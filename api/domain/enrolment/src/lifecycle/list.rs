@@ -1,31 +1,31 @@
 //! Lists upcoming and ongoing expiries for operators.
 
-use raft_store_core::{Abort, Read as _, View};
-use woad_identity::access::{self, Right};
-use woad_identity::ending::{self, Cause, Stage, Whose};
-use woad_identity::last_use::{self, Moment};
+use raft_store_core::{AbortError, Read as _, View};
+use woad_identity::access::{self, Permission};
+use woad_identity::expiry::{self, ExpiryCause, ExpiryStage, LifecycleSubject};
+use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::{Caller, RealmId};
 
-use super::RUN_MS;
-use super::next::Known;
+use super::RUN_WINDOW_MS;
+use super::next_action::ExpiryState;
 
 /// An account or a client, and the stage of its expiry.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shown {
+pub struct ExpiryListEntry {
     /// The account or client.
-    pub whose: Whose,
+    pub subject: LifecycleSubject,
     /// The user name or the client's name; empty if it is being deleted.
     pub name: String,
     /// The current stage.
-    pub stage: Stage,
+    pub stage: ExpiryStage,
     /// The cause of the expiry.
-    pub cause: Cause,
+    pub cause: ExpiryCause,
     /// When the current stage started, in cluster time in ms.
     pub since_ms: u64,
     /// The earliest time of the next stage, in cluster time in ms; zero if there is none.
     pub until_ms: u64,
     /// Whether the next stage awaits an administrator's approval.
-    pub waits: bool,
+    pub awaits_approval: bool,
 }
 
 /// Lists at most `limit` expiries of a realm, users before clients, starting after `after`.
@@ -35,18 +35,18 @@ pub struct Shown {
 pub fn list(
     view: &View<'_>,
     realm: &RealmId,
-    after: Option<&Whose>,
+    after: Option<&LifecycleSubject>,
     limit: usize,
     caller: &Caller,
-) -> Result<Vec<Shown>, Abort> {
-    let seen = access::see(view, realm, caller, Right::ReadRealm)?;
-    let asked = last_use::at(view, realm, Moment::Asked)?.is_some();
-    let show = |(whose, row): (Whose, ending::Ending)| {
-        let name = match &whose {
-            Whose::Person(id) => seen.user(*id)?.map(|person| person.row.user_name),
-            Whose::Client(id) => seen.client(id)?.map(|client| client.row.client_name),
+) -> Result<Vec<ExpiryListEntry>, AbortError> {
+    let read_access = access::authorize_read(view, realm, caller, Permission::ReadRealm)?;
+    let is_approval_requested = last_use::get(view, realm, TimestampKey::ApprovalRequested)?.is_some();
+    let build_view = |(subject, row): (LifecycleSubject, expiry::ExpiryState)| {
+        let name = match &subject {
+            LifecycleSubject::User(id) => read_access.user(*id)?.map(|user| user.row.user_name),
+            LifecycleSubject::Client(id) => read_access.client(id)?.map(|client| client.row.client_name),
         };
-        let known = Known {
+        let expiry = ExpiryState {
             stage: row.stage()?,
             cause: row.cause()?,
             until_ms: row.until_ms,
@@ -54,15 +54,15 @@ pub fn list(
             is_late: false,
             approved: row.approved,
         };
-        Ok(Shown {
-            whose,
+        Ok(ExpiryListEntry {
+            subject,
             name: name.unwrap_or_default(),
-            stage: known.stage,
-            cause: known.cause,
+            stage: expiry.stage,
+            cause: expiry.cause,
             since_ms: row.since_ms,
             until_ms: row.until_ms,
-            waits: asked && known.ends_by(view.now().0.saturating_add(RUN_MS)),
+            awaits_approval: is_approval_requested && expiry.needs_approval_by(view.now().0.saturating_add(RUN_WINDOW_MS)),
         })
     };
-    ending::list(view, realm, after, limit)?.into_iter().map(|found| show((found.key.1, found.row))).collect()
+    expiry::list(view, realm, after, limit)?.into_iter().map(|found| build_view((found.key.1, found.row))).collect()
 }

@@ -1,37 +1,37 @@
 //! Determines the next lifecycle action from plain facts.
 
-use woad_identity::ending::{Cause, Stage};
+use woad_identity::expiry::{ExpiryCause, ExpiryStage};
 use woad_identity::outbox::Priority;
 
-use super::{IDLE_GRACE_DAYS, NOTICE};
-use crate::day::DAY_MS;
-use crate::letter::Letter;
+use super::{IDLE_GRACE_DAYS, NOTICE_PERIOD};
+use crate::dates::DAY_MS;
+use crate::email::EmailKind;
 
 /// An action on a user's account or on a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum LifecycleAction {
     /// Announce the upcoming end time.
     Announce,
     /// Warn that the end time has passed or that the account or client is unused. This starts the grace period.
-    Warn(Cause),
+    Warn(ExpiryCause),
     /// Suspend the account or client.
-    Suspend(Cause),
+    Suspend(ExpiryCause),
     /// Announce the removal of an account or client that is suspended or has expired by itself.
-    AnnounceRemoval(Cause),
+    AnnounceRemoval(ExpiryCause),
     /// Delete the account or client.
-    Remove(Cause),
+    Remove(ExpiryCause),
     /// Leave it suspended, because the realm no longer removes expired accounts and clients.
-    Keep(Cause),
+    KeepSuspended(ExpiryCause),
     /// Extend the current stage, because its email was delivered late.
-    PutOff,
+    Postpone,
     /// Cancel the announced expiry, because the account or client has a new end time, is in use again, or is exempt.
-    Forget,
+    Cancel,
 }
 
-impl Step {
+impl LifecycleAction {
     /// Returns whether the action suspends or removes, so that many of them at once need an administrator's approval.
     #[must_use]
-    pub const fn ends(self) -> bool {
+    pub const fn is_destructive(self) -> bool {
         matches!(self, Self::Suspend(_) | Self::Remove(_))
     }
 
@@ -40,17 +40,17 @@ impl Step {
     #[must_use]
     pub const fn required_email(self) -> Option<Priority> {
         match self {
-            Self::Announce => Some(Letter::AccountEnds.priority()),
-            Self::Warn(_) => Some(Letter::AccountInGrace.priority()),
-            Self::AnnounceRemoval(_) => Some(Letter::AccountEnded.priority()),
-            Self::Suspend(_) | Self::Remove(_) | Self::Keep(_) | Self::PutOff | Self::Forget => None,
+            Self::Announce => Some(EmailKind::AccountEnds.priority()),
+            Self::Warn(_) => Some(EmailKind::AccountInGrace.priority()),
+            Self::AnnounceRemoval(_) => Some(EmailKind::AccountEnded.priority()),
+            Self::Suspend(_) | Self::Remove(_) | Self::KeepSuspended(_) | Self::Postpone | Self::Cancel => None,
         }
     }
 }
 
 /// The lifecycle periods in a realm's settings, in days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Days {
+pub(super) struct LifecycleDays {
     /// How long users keep access after their end time.
     pub(super) grace: u32,
     /// The time from suspension to removal.
@@ -59,10 +59,10 @@ pub(super) struct Days {
     pub(super) unused: u32,
 }
 
-impl Days {
+impl LifecycleDays {
     /// Returns the length of the grace period, in ms.
-    pub(super) fn grace_ms(self, cause: Cause) -> u64 {
-        let days = if self.grace == 0 && cause == Cause::Unused { IDLE_GRACE_DAYS } else { self.grace };
+    pub(super) fn grace_ms(self, cause: ExpiryCause) -> u64 {
+        let days = if self.grace == 0 && cause == ExpiryCause::Unused { IDLE_GRACE_DAYS } else { self.grace };
         u64::from(days) * DAY_MS
     }
 
@@ -74,9 +74,9 @@ impl Days {
 
 /// The state of an expiry that has been announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Known {
-    pub(super) stage: Stage,
-    pub(super) cause: Cause,
+pub(super) struct ExpiryState {
+    pub(super) stage: ExpiryStage,
+    pub(super) cause: ExpiryCause,
     /// The earliest time of the next stage, in ms; zero if there is none, or no email has been queued yet.
     pub(super) until_ms: u64,
     /// Whether the next stage may start now.
@@ -86,178 +86,178 @@ pub(super) struct Known {
     pub(super) approved: bool,
 }
 
-impl Known {
+impl ExpiryState {
     /// Returns whether a suspension or removal is due by `ms` and has not been approved.
-    pub(super) fn ends_by(&self, ms: u64) -> bool {
-        let ends = matches!(self.stage, Stage::PendingSuspension | Stage::PendingRemoval);
-        ends && !self.approved && self.until_ms != 0 && self.until_ms <= ms
+    pub(super) fn needs_approval_by(&self, ms: u64) -> bool {
+        let is_pending = matches!(self.stage, ExpiryStage::PendingSuspension | ExpiryStage::PendingRemoval);
+        is_pending && !self.approved && self.until_ms != 0 && self.until_ms <= ms
     }
 
     /// Returns the action that finishes the stage if it is due, or a postponement if the stage's email was late.
-    fn end(&self, step: Step) -> Option<Step> {
-        if self.is_due { Some(step) } else { self.is_late.then_some(Step::PutOff) }
+    fn finish_stage(&self, action: LifecycleAction) -> Option<LifecycleAction> {
+        if self.is_due { Some(action) } else { self.is_late.then_some(LifecycleAction::Postpone) }
     }
 }
 
 /// The lifecycle facts about a user's account or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Case {
+pub(super) struct LifecycleState {
     pub(super) now: u64,
-    pub(super) days: Days,
+    pub(super) days: LifecycleDays,
     /// The end time in ms; zero if there is none.
     pub(super) end_ms: u64,
     /// When it was last used, or first became usable, in ms.
     pub(super) idle_since_ms: u64,
     /// Whether it can currently be used.
-    pub(super) works: bool,
+    pub(super) is_usable: bool,
     /// Whether it is exempt from the lifecycle.
     pub(super) is_exempt: bool,
-    pub(super) ending: Option<Known>,
+    pub(super) expiry: Option<ExpiryState>,
 }
 
-impl Case {
+impl LifecycleState {
     /// Returns the action that is due, if any.
-    pub(super) fn next(&self) -> Option<Step> {
-        let forget = self.ending.map(|_| Step::Forget);
+    pub(super) fn next_action(&self) -> Option<LifecycleAction> {
+        let cancel = self.expiry.map(|_| LifecycleAction::Cancel);
         let has_end = self.end_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
         if self.is_exempt {
-            return forget;
+            return cancel;
         }
         if has_end && self.end_ms <= self.now {
-            return self.of(Cause::EndDate);
+            return self.next_action_for(ExpiryCause::EndDate);
         }
         let is_unused = self.days.unused != 0 && self.idle_since_ms + u64::from(self.days.unused) * DAY_MS <= self.now;
-        let comes_soon = has_end && self.end_ms - self.now <= u64::try_from(NOTICE.as_millis()).unwrap_or(u64::MAX);
-        match self.ending.map(|known| (known.stage, known.cause)) {
-            Some((_, Cause::Unused)) if self.days.unused != 0 && (is_unused || !self.works) => self.of(Cause::Unused),
-            Some((Stage::Announced, _)) if comes_soon => None,
-            Some(_) => forget,
-            None if is_unused && self.works => Some(Step::Warn(Cause::Unused)),
-            None => (comes_soon && self.works).then_some(Step::Announce),
+        let expires_soon = has_end && self.end_ms - self.now <= u64::try_from(NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+        match self.expiry.map(|expiry_state| (expiry_state.stage, expiry_state.cause)) {
+            Some((_, ExpiryCause::Unused)) if self.days.unused != 0 && (is_unused || !self.is_usable) => self.next_action_for(ExpiryCause::Unused),
+            Some((ExpiryStage::Announced, _)) if expires_soon => None,
+            Some(_) => cancel,
+            None if is_unused && self.is_usable => Some(LifecycleAction::Warn(ExpiryCause::Unused)),
+            None => (expires_soon && self.is_usable).then_some(LifecycleAction::Announce),
         }
     }
 
     /// Returns the next action of an expiry with this cause.
-    fn of(&self, cause: Cause) -> Option<Step> {
+    fn next_action_for(&self, cause: ExpiryCause) -> Option<LifecycleAction> {
         let removes = self.days.removal != 0;
-        let known = self.ending.filter(|known| known.cause == cause && known.stage != Stage::Announced);
-        let Some(known) = known else {
-            if self.works {
-                return Some(Step::Warn(cause));
+        let expiry_state = self.expiry.filter(|expiry_state| expiry_state.cause == cause && expiry_state.stage != ExpiryStage::Announced);
+        let Some(expiry_state) = expiry_state else {
+            if self.is_usable {
+                return Some(LifecycleAction::Warn(cause));
             }
-            return if removes { Some(Step::AnnounceRemoval(cause)) } else { self.ending.map(|_| Step::Forget) };
+            return if removes { Some(LifecycleAction::AnnounceRemoval(cause)) } else { self.expiry.map(|_| LifecycleAction::Cancel) };
         };
-        match known.stage {
+        match expiry_state.stage {
             // The user has not been warned yet, or was resumed.
-            _ if self.works && (known.until_ms == 0 || known.stage != Stage::PendingSuspension) => {
-                Some(Step::Warn(cause))
+            _ if self.is_usable && (expiry_state.until_ms == 0 || expiry_state.stage != ExpiryStage::PendingSuspension) => {
+                Some(LifecycleAction::Warn(cause))
             }
-            Stage::PendingSuspension if self.works => known.end(Step::Suspend(cause)),
+            ExpiryStage::PendingSuspension if self.is_usable => expiry_state.finish_stage(LifecycleAction::Suspend(cause)),
             // It was suspended manually in the meantime, so what happens next is that administrator's decision.
-            Stage::PendingSuspension if cause == Cause::Unused => Some(Step::Forget),
-            Stage::Announced | Stage::PendingSuspension | Stage::Suspended if removes => {
-                Some(Step::AnnounceRemoval(cause))
+            ExpiryStage::PendingSuspension if cause == ExpiryCause::Unused => Some(LifecycleAction::Cancel),
+            ExpiryStage::Announced | ExpiryStage::PendingSuspension | ExpiryStage::Suspended if removes => {
+                Some(LifecycleAction::AnnounceRemoval(cause))
             }
-            Stage::Announced | Stage::PendingSuspension => Some(Step::Keep(cause)),
-            Stage::Suspended => None,
-            Stage::PendingRemoval if !removes => Some(Step::Keep(cause)),
-            Stage::PendingRemoval => known.end(Step::Remove(cause)),
+            ExpiryStage::Announced | ExpiryStage::PendingSuspension => Some(LifecycleAction::KeepSuspended(cause)),
+            ExpiryStage::Suspended => None,
+            ExpiryStage::PendingRemoval if !removes => Some(LifecycleAction::KeepSuspended(cause)),
+            ExpiryStage::PendingRemoval => expiry_state.finish_stage(LifecycleAction::Remove(cause)),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use Cause::{EndDate, Unused};
-    use Stage::{Announced, PendingRemoval, PendingSuspension, Suspended};
+    use ExpiryCause::{EndDate, Unused};
+    use ExpiryStage::{Announced, PendingRemoval, PendingSuspension, Suspended};
 
     use super::*;
 
     const NOW: u64 = 1_000 * DAY_MS;
-    const CASE: Case = Case {
+    const DEFAULT_STATE: LifecycleState = LifecycleState {
         now: NOW,
-        days: Days { grace: 7, removal: 30, unused: 0 },
+        days: LifecycleDays { grace: 7, removal: 30, unused: 0 },
         end_ms: 0,
         idle_since_ms: NOW,
-        works: true,
+        is_usable: true,
         is_exempt: false,
-        ending: None,
+        expiry: None,
     };
 
-    const fn at(stage: Stage, cause: Cause, is_due: bool) -> Known {
-        Known { stage, cause, until_ms: NOW, is_due, is_late: false, approved: false }
+    const fn expiry_at(stage: ExpiryStage, cause: ExpiryCause, is_due: bool) -> ExpiryState {
+        ExpiryState { stage, cause, until_ms: NOW, is_due, is_late: false, approved: false }
     }
 
     #[test]
-    fn an_end_date_goes_through_all_stages() {
-        let case = |ending, works| Case { end_ms: NOW - 1, works, ending, ..CASE };
-        for (ending, works, step) in [
-            (None, true, Some(Step::Warn(EndDate))),
-            (Some(at(Announced, EndDate, false)), true, Some(Step::Warn(EndDate))),
-            (Some(at(PendingSuspension, EndDate, false)), true, None),
-            (Some(at(PendingSuspension, EndDate, true)), true, Some(Step::Suspend(EndDate))),
+    fn end_time_goes_through_all_stages() {
+        let state = |expiry, is_usable| LifecycleState { end_ms: NOW - 1, is_usable, expiry, ..DEFAULT_STATE };
+        for (expiry, is_usable, action) in [
+            (None, true, Some(LifecycleAction::Warn(EndDate))),
+            (Some(expiry_at(Announced, EndDate, false)), true, Some(LifecycleAction::Warn(EndDate))),
+            (Some(expiry_at(PendingSuspension, EndDate, false)), true, None),
+            (Some(expiry_at(PendingSuspension, EndDate, true)), true, Some(LifecycleAction::Suspend(EndDate))),
             // The user was suspended manually.
-            (Some(at(PendingSuspension, EndDate, false)), false, Some(Step::AnnounceRemoval(EndDate))),
-            (Some(at(Suspended, EndDate, false)), false, Some(Step::AnnounceRemoval(EndDate))),
-            (Some(at(PendingRemoval, EndDate, false)), false, None),
-            (Some(at(PendingRemoval, EndDate, true)), false, Some(Step::Remove(EndDate))),
+            (Some(expiry_at(PendingSuspension, EndDate, false)), false, Some(LifecycleAction::AnnounceRemoval(EndDate))),
+            (Some(expiry_at(Suspended, EndDate, false)), false, Some(LifecycleAction::AnnounceRemoval(EndDate))),
+            (Some(expiry_at(PendingRemoval, EndDate, false)), false, None),
+            (Some(expiry_at(PendingRemoval, EndDate, true)), false, Some(LifecycleAction::Remove(EndDate))),
             // The user was resumed.
-            (Some(at(PendingRemoval, EndDate, true)), true, Some(Step::Warn(EndDate))),
+            (Some(expiry_at(PendingRemoval, EndDate, true)), true, Some(LifecycleAction::Warn(EndDate))),
         ] {
-            assert_eq!(case(ending, works).next(), step, "{ending:?} {works}");
-            let exempt = Case { is_exempt: true, ..case(ending, works) };
-            assert_eq!(exempt.next(), ending.map(|_| Step::Forget));
+            assert_eq!(state(expiry, is_usable).next_action(), action, "{expiry:?} {is_usable}");
+            let exempt = LifecycleState { is_exempt: true, ..state(expiry, is_usable) };
+            assert_eq!(exempt.next_action(), expiry.map(|_| LifecycleAction::Cancel));
         }
-        let late = Known { is_late: true, ..at(PendingRemoval, EndDate, false) };
-        assert_eq!(case(Some(late), false).next(), Some(Step::PutOff));
-        let not_told = Known { until_ms: 0, ..at(PendingSuspension, EndDate, false) };
-        assert_eq!(case(Some(not_told), true).next(), Some(Step::Warn(EndDate)));
+        let late = ExpiryState { is_late: true, ..expiry_at(PendingRemoval, EndDate, false) };
+        assert_eq!(state(Some(late), false).next_action(), Some(LifecycleAction::Postpone));
+        let not_told = ExpiryState { until_ms: 0, ..expiry_at(PendingSuspension, EndDate, false) };
+        assert_eq!(state(Some(not_told), true).next_action(), Some(LifecycleAction::Warn(EndDate)));
     }
 
     #[test]
-    fn an_end_date_is_announced_once_and_two_weeks_before() {
-        let next = |days: u64, ending| Case { end_ms: NOW + days * DAY_MS, ending, ..CASE }.next();
+    fn end_time_is_announced_once_two_weeks_ahead() {
+        let next = |days: u64, expiry| LifecycleState { end_ms: NOW + days * DAY_MS, expiry, ..DEFAULT_STATE }.next_action();
         assert_eq!(next(15, None), None);
-        assert_eq!(next(14, None), Some(Step::Announce));
-        assert_eq!(next(1, Some(at(Announced, EndDate, false))), None);
-        assert_eq!(next(90, Some(at(Announced, EndDate, false))), Some(Step::Forget), "it was put off");
+        assert_eq!(next(14, None), Some(LifecycleAction::Announce));
+        assert_eq!(next(1, Some(expiry_at(Announced, EndDate, false))), None);
+        assert_eq!(next(90, Some(expiry_at(Announced, EndDate, false))), Some(LifecycleAction::Cancel), "it was put off");
     }
 
     #[test]
-    fn without_a_grace_an_end_date_acts_by_itself_and_only_a_removal_is_left() {
-        let out = Case { end_ms: NOW - 1, works: false, days: Days { grace: 0, ..CASE.days }, ..CASE };
-        assert_eq!(out.next(), Some(Step::AnnounceRemoval(EndDate)));
-        assert_eq!(Case { days: Days::default(), ..out }.next(), None, "as in 0.2");
-        let kept = Case { days: Days { grace: 7, ..Days::default() }, ..out };
-        assert_eq!(kept.next(), None, "who left before the grace stays out, and is told nothing");
+    fn without_a_grace_period_the_end_time_applies_by_itself_and_only_removal_remains() {
+        let expired = LifecycleState { end_ms: NOW - 1, is_usable: false, days: LifecycleDays { grace: 0, ..DEFAULT_STATE.days }, ..DEFAULT_STATE };
+        assert_eq!(expired.next_action(), Some(LifecycleAction::AnnounceRemoval(EndDate)));
+        assert_eq!(LifecycleState { days: LifecycleDays::default(), ..expired }.next_action(), None, "as in 0.2");
+        let kept = LifecycleState { days: LifecycleDays { grace: 7, ..LifecycleDays::default() }, ..expired };
+        assert_eq!(kept.next_action(), None, "who left before the grace stays out, and is told nothing");
     }
 
     #[test]
-    fn removals_stop_when_the_realm_removes_no_more() {
-        let case = Case { end_ms: NOW - 1, works: false, days: Days { removal: 0, ..CASE.days }, ..CASE };
-        let pending = Case { ending: Some(at(PendingRemoval, EndDate, true)), ..case };
-        assert_eq!(pending.next(), Some(Step::Keep(EndDate)));
-        assert_eq!(Case { ending: Some(at(Suspended, EndDate, false)), ..case }.next(), None);
+    fn pending_removals_stop_when_removal_is_disabled() {
+        let state = LifecycleState { end_ms: NOW - 1, is_usable: false, days: LifecycleDays { removal: 0, ..DEFAULT_STATE.days }, ..DEFAULT_STATE };
+        let pending = LifecycleState { expiry: Some(expiry_at(PendingRemoval, EndDate, true)), ..state };
+        assert_eq!(pending.next_action(), Some(LifecycleAction::KeepSuspended(EndDate)));
+        assert_eq!(LifecycleState { expiry: Some(expiry_at(Suspended, EndDate, false)), ..state }.next_action(), None);
     }
 
     #[test]
-    fn what_nobody_uses_ends_and_a_use_takes_it_back() {
+    fn unused_account_expires_and_a_use_cancels_the_expiry() {
         let idle =
-            Case { days: Days { grace: 0, removal: 30, unused: 100 }, idle_since_ms: NOW - 100 * DAY_MS, ..CASE };
-        let used = Case { idle_since_ms: NOW - 99 * DAY_MS, ..idle };
-        assert_eq!((idle.next(), used.next()), (Some(Step::Warn(Unused)), None));
-        assert_eq!(Case { works: false, ..idle }.next(), None, "somebody suspended it");
-        for (ending, works, of_idle, of_used) in [
-            (Some(at(PendingSuspension, Unused, true)), true, Some(Step::Suspend(Unused)), Some(Step::Forget)),
+            LifecycleState { days: LifecycleDays { grace: 0, removal: 30, unused: 100 }, idle_since_ms: NOW - 100 * DAY_MS, ..DEFAULT_STATE };
+        let used = LifecycleState { idle_since_ms: NOW - 99 * DAY_MS, ..idle };
+        assert_eq!((idle.next_action(), used.next_action()), (Some(LifecycleAction::Warn(Unused)), None));
+        assert_eq!(LifecycleState { is_usable: false, ..idle }.next_action(), None, "somebody suspended it");
+        for (expiry, works, of_idle, of_used) in [
+            (Some(expiry_at(PendingSuspension, Unused, true)), true, Some(LifecycleAction::Suspend(Unused)), Some(LifecycleAction::Cancel)),
             // A suspension is also a status change, from which the days without use are counted.
-            (Some(at(PendingRemoval, Unused, false)), false, None, None),
-            (Some(at(PendingRemoval, Unused, true)), false, Some(Step::Remove(Unused)), Some(Step::Remove(Unused))),
-            (Some(at(PendingSuspension, Unused, true)), false, Some(Step::Forget), Some(Step::Forget)),
+            (Some(expiry_at(PendingRemoval, Unused, false)), false, None, None),
+            (Some(expiry_at(PendingRemoval, Unused, true)), false, Some(LifecycleAction::Remove(Unused)), Some(LifecycleAction::Remove(Unused))),
+            (Some(expiry_at(PendingSuspension, Unused, true)), false, Some(LifecycleAction::Cancel), Some(LifecycleAction::Cancel)),
         ] {
-            let next = |case: Case| Case { works, ending, ..case }.next();
-            assert_eq!((next(idle), next(used)), (of_idle, of_used), "{ending:?} {works}");
+            let next = |state: LifecycleState| LifecycleState { is_usable: works, expiry, ..state }.next_action();
+            assert_eq!((next(idle), next(used)), (of_idle, of_used), "{expiry:?} {works}");
         }
-        let ended = Case { end_ms: NOW - 1, ending: Some(at(PendingSuspension, Unused, true)), ..idle };
-        assert_eq!(ended.next(), Some(Step::Warn(EndDate)), "each cause has a mail of its own");
+        let ended = LifecycleState { end_ms: NOW - 1, expiry: Some(expiry_at(PendingSuspension, Unused, true)), ..idle };
+        assert_eq!(ended.next_action(), Some(LifecycleAction::Warn(EndDate)), "each cause has a mail of its own");
     }
 }

@@ -1,43 +1,43 @@
 //! Decides when a run is too large to proceed without approval.
 
 /// This many may always be suspended or removed at once.
-const FEW: usize = 10;
+const ALWAYS_ALLOWED: usize = 10;
 /// Above that, the limit is one in this many: 5 %.
-const ONE_IN: usize = 20;
+const THRESHOLD_DIVISOR: usize = 20;
 
 /// The number of users or clients, and how many of them are due to be suspended or removed within a day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct ExpiryTally {
     /// The total number.
-    pub all: usize,
+    pub total: usize,
     /// The number affected, excluding those already approved.
-    pub hit: usize,
+    pub affected: usize,
 }
 
-impl Tally {
+impl ExpiryTally {
     /// Counts one user or client.
-    pub(super) fn count(&mut self, is_hit: bool) {
-        self.all += 1;
-        self.hit += usize::from(is_hit);
+    pub(super) fn count(&mut self, is_affected: bool) {
+        self.total += 1;
+        self.affected += usize::from(is_affected);
     }
 
     /// Adds the counts of another page.
-    pub fn add(&mut self, other: Self) {
-        self.all += other.all;
-        self.hit += other.hit;
+    pub fn merge(&mut self, other: Self) {
+        self.total += other.total;
+        self.affected += other.affected;
     }
 
     /// Returns whether an administrator must approve first. A directory that returns an empty list must not expire
     /// every account.
     #[must_use]
-    pub const fn is_too_many(self) -> bool {
-        self.hit > FEW && self.hit * ONE_IN > self.all
+    pub const fn needs_approval(self) -> bool {
+        self.affected > ALWAYS_ALLOWED && self.affected * THRESHOLD_DIVISOR > self.total
     }
 
     /// Returns the number that await an administrator's approval.
     #[must_use]
-    pub const fn waiting(self) -> usize {
-        if self.is_too_many() { self.hit } else { 0 }
+    pub const fn awaiting_approval(self) -> usize {
+        if self.needs_approval() { self.affected } else { 0 }
     }
 }
 
@@ -46,11 +46,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn more_than_ten_and_a_twentieth_are_too_many() {
-        for (hit, all, too_many) in
+    fn more_than_ten_and_more_than_five_percent_need_approval() {
+        for (affected, total, expected) in
             [(10, 10, false), (11, 11, true), (50, 1_000, false), (51, 1_000, true), (11, 220, false)]
         {
-            assert_eq!(Tally { all, hit }.is_too_many(), too_many, "{hit} of {all}");
+            assert_eq!(ExpiryTally { total, affected }.needs_approval(), expected, "{affected} of {total}");
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Tests for the expiry of accounts and clients, as the job carries it out.
 
 use woad_identity::client::{ClientPatch, NewClient};
-use woad_identity::last_use::{self, Moment};
-use woad_identity::outbox::{self, Kind, Outcome, Sender, State};
+use woad_identity::last_use::{self, TimestampKey};
+use woad_identity::outbox::{self, MessageKind, DeliveryOutcome, SenderProcess, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::user::{self, Authority, Label, Status, User};
+use woad_identity::user::{self, Authority, Label, UserStatus, User};
 use woad_test_realm::{ANNA, NOW_MS, TestRealm, vo};
 
 use super::*;
@@ -14,221 +14,221 @@ const DAY_MS: u64 = 86_400_000;
 const MIRA: UserId = UserId([0xa1; 16]);
 const BERT: UserId = UserId([0xa2; 16]);
 
-fn by() -> Caller {
+fn job_caller() -> Caller {
     Caller::job("lifecycle")
 }
 
 /// Creates a realm with these settings and the users Mira and Bert.
-fn world(settings: SettingsPatch) -> TestRealm {
-    let world = TestRealm::new(woad_identity::tables());
+fn new_fixture(settings: SettingsPatch) -> TestRealm {
+    let fixture = TestRealm::new(woad_identity::tables());
     for (id, name) in [(MIRA, "mira"), (BERT, "bert")] {
-        world.person(id, name, "", None);
+        fixture.insert_user(id, name, "", None);
     }
-    set(&world, settings);
-    world
+    update_settings(&fixture, settings);
+    fixture
 }
 
-fn set(world: &TestRealm, settings: SettingsPatch) {
+fn update_settings(fixture: &TestRealm, settings: SettingsPatch) {
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &by()));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &job_caller()));
 }
 
-fn realm_row(world: &TestRealm) -> Stored<Realms> {
-    world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap()
+fn realm_row(fixture: &TestRealm) -> StoredRecord<Realms> {
+    fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
 }
 
 /// Runs the job once and returns the new emails, oldest first.
-fn run(world: &TestRealm) -> Vec<String> {
-    let (known, realm) = (mails(world).len(), realm_row(world));
-    let people = world.memory.look(|view| people(view, &realm, None, 100, &by())).unwrap();
-    let clients = world.memory.look(|view| clients(view, &realm, None, &by())).unwrap();
-    assert!(!people.tally.is_too_many() && !clients.tally.is_too_many());
-    for due in people.due.into_iter().chain(clients.due) {
-        let random = [world.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
-        assert!(world.decided(|tx| take(tx, &realm, &due, random, &by())), "{due:?}");
+fn run_job(fixture: &TestRealm) -> Vec<String> {
+    let (previous_count, realm) = (email_summaries(fixture).len(), realm_row(fixture));
+    let users = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap();
+    let clients = fixture.memory.with_view(|view| scan_clients(view, &realm, None, &job_caller())).unwrap();
+    assert!(!users.tally.needs_approval() && !clients.tally.needs_approval());
+    for due in users.due.into_iter().chain(clients.due) {
+        let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
+        assert!(fixture.run_operation(|tx| apply_action(tx, &realm, &due, random, &job_caller())), "{due:?}");
         // A concurrent leader that repeats the action does nothing.
-        assert!(!world.decided(|tx| take(tx, &realm, &due, random, &by())), "{due:?}");
+        assert!(!fixture.run_operation(|tx| apply_action(tx, &realm, &due, random, &job_caller())), "{due:?}");
     }
-    mails(world).split_off(known)
+    email_summaries(fixture).split_off(previous_count)
 }
 
 /// Returns the recipient and kind of each email.
-fn mails(world: &TestRealm) -> Vec<String> {
-    let all = world.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system())).unwrap();
-    all.into_iter().rev().map(|mail| format!("{} {}", mail.row.to, mail.row.about)).collect()
+fn email_summaries(fixture: &TestRealm) -> Vec<String> {
+    let all = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &Caller::system())).unwrap();
+    all.into_iter().rev().map(|email| format!("{} {}", email.row.to, email.row.about)).collect()
 }
 
-fn person(world: &TestRealm, id: UserId) -> Option<User> {
-    world.seen(|seen| seen.user(id)).map(|person| person.row)
+fn find_user(fixture: &TestRealm, id: UserId) -> Option<User> {
+    fixture.read_as_system(|seen| seen.user(id)).map(|user| user.row)
 }
 
-fn status(world: &TestRealm, id: UserId) -> Option<Status> {
-    person(world, id).map(|row| row.status().unwrap())
+fn status(fixture: &TestRealm, id: UserId) -> Option<UserStatus> {
+    find_user(fixture, id).map(|row| row.status().unwrap())
 }
 
 /// Returns the value of INDIGO IAM's label for the stage.
-fn stage(world: &TestRealm, id: UserId) -> Option<String> {
-    let labels = person(world, id)?.labels;
+fn stage_label(fixture: &TestRealm, id: UserId) -> Option<String> {
+    let labels = find_user(fixture, id)?.labels;
     labels.into_iter().find(|label| label.name == "lifecycle.status").map(|label| label.value)
 }
 
-fn end(world: &TestRealm, id: UserId, at: u64) {
-    world.decided(|tx| user::set_end_time(tx, &vo(), id, Some(at), &by()));
+fn set_account_end(fixture: &TestRealm, id: UserId, at: u64) {
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), id, Some(at), &job_caller()));
 }
 
 /// INDIGO IAM counts the days until removal from the end time, which can be entered manually.
 #[test]
-fn an_old_end_date_deletes_nobody_without_all_the_warnings() {
-    let world = world(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
-    end(&world, MIRA, NOW_MS - 60 * DAY_MS);
-    assert_eq!(run(&world), ["mira@example.org account-in-grace"]);
+fn past_end_time_deletes_no_account_without_all_warnings() {
+    let fixture = new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
+    set_account_end(&fixture, MIRA, NOW_MS - 60 * DAY_MS);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-in-grace"]);
     assert_eq!(
-        (status(&world, MIRA), stage(&world, MIRA).as_deref()),
-        (Some(Status::Active), Some("PENDING_SUSPENSION"))
+        (status(&fixture, MIRA), stage_label(&fixture, MIRA).as_deref()),
+        (Some(UserStatus::Active), Some("PENDING_SUSPENSION"))
     );
-    assert!(run(&world).is_empty(), "once");
-    world.pass(DAY * 7);
-    assert_eq!(run(&world), ["mira@example.org account-ended"]);
+    assert!(run_job(&fixture).is_empty(), "once");
+    fixture.advance_time(DAY * 7);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
     assert_eq!(
-        (status(&world, MIRA), stage(&world, MIRA).as_deref()),
-        (Some(Status::Suspended), Some("PENDING_REMOVAL"))
+        (status(&fixture, MIRA), stage_label(&fixture, MIRA).as_deref()),
+        (Some(UserStatus::Suspended), Some("PENDING_REMOVAL"))
     );
-    world.pass(DAY * 22);
-    assert!(run(&world).is_empty());
-    assert!(person(&world, MIRA).is_some());
-    world.pass(DAY);
-    assert_eq!(run(&world), ["mira@example.org account-removed"]);
-    assert_eq!((person(&world, MIRA), status(&world, BERT)), (None, Some(Status::Active)));
+    fixture.advance_time(DAY * 22);
+    assert!(run_job(&fixture).is_empty());
+    assert!(find_user(&fixture, MIRA).is_some());
+    fixture.advance_time(DAY);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-removed"]);
+    assert_eq!((find_user(&fixture, MIRA), status(&fixture, BERT)), (None, Some(UserStatus::Active)));
 }
 
 #[test]
-fn a_removal_is_announced_to_those_who_ended_before_it_was_switched_on() {
-    let world = world(SettingsPatch::default());
-    end(&world, MIRA, NOW_MS - 60 * DAY_MS);
-    assert!(run(&world).is_empty(), "an end date acts by itself, as in 0.2");
-    set(&world, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
-    assert_eq!(run(&world), ["mira@example.org account-ended"]);
-    world.pass(DAY * 29);
-    assert!(run(&world).is_empty());
-    set(&world, SettingsPatch { removal_days: Some(0), ..SettingsPatch::default() });
-    run(&world);
-    assert_eq!(stage(&world, MIRA).as_deref(), None, "nothing of this is on");
-    set(&world, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
-    world.pass(DAY * 5);
-    assert_eq!(run(&world), ["mira@example.org account-ended"], "its time begins anew");
-    assert!(person(&world, MIRA).is_some());
+fn removal_is_announced_to_accounts_that_expired_before_it_was_enabled() {
+    let fixture = new_fixture(SettingsPatch::default());
+    set_account_end(&fixture, MIRA, NOW_MS - 60 * DAY_MS);
+    assert!(run_job(&fixture).is_empty(), "an end date acts by itself, as in 0.2");
+    update_settings(&fixture, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
+    fixture.advance_time(DAY * 29);
+    assert!(run_job(&fixture).is_empty());
+    update_settings(&fixture, SettingsPatch { removal_days: Some(0), ..SettingsPatch::default() });
+    run_job(&fixture);
+    assert_eq!(stage_label(&fixture, MIRA).as_deref(), None, "nothing of this is on");
+    update_settings(&fixture, SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
+    fixture.advance_time(DAY * 5);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"], "its time begins anew");
+    assert!(find_user(&fixture, MIRA).is_some());
 }
 
 #[test]
-fn a_removal_waits_as_long_as_its_mail_was_late() {
-    let world = world(SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
-    end(&world, MIRA, NOW_MS - DAY_MS);
-    assert_eq!(run(&world), ["mira@example.org account-ended"]);
-    world.pass(DAY * 2);
-    let waiting = |view: &View<'_>| outbox::list(view, Kind::Mail, &[State::Waiting], 9, &by());
-    let (sender, sent) = (Sender { node: 1, process: 1 }, Outcome::Sent("250 queued".into()));
-    for mail in world.memory.look(waiting).unwrap() {
-        world.memory.run(|tx| outbox::end(tx, &mail.key, &sender, false, &sent)).unwrap();
+fn removal_is_postponed_by_the_delay_of_its_email() {
+    let fixture = new_fixture(SettingsPatch { removal_days: Some(30), ..SettingsPatch::default() });
+    set_account_end(&fixture, MIRA, NOW_MS - DAY_MS);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended"]);
+    fixture.advance_time(DAY * 2);
+    let waiting = |view: &View<'_>| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &job_caller());
+    let (sender, sent) = (SenderProcess { node: 1, process: 1 }, DeliveryOutcome::Sent("250 queued".into()));
+    for email in fixture.memory.with_view(waiting).unwrap() {
+        fixture.memory.run(|tx| outbox::record_outcome(tx, &email.key, &sender, false, &sent)).unwrap();
     }
-    assert!(run(&world).is_empty());
+    assert!(run_job(&fixture).is_empty());
     // By now the outbox no longer has the email.
-    world.pass(DAY * 29);
-    assert!(mails(&world).is_empty() && run(&world).is_empty());
-    assert!(person(&world, MIRA).is_some());
-    world.pass(DAY);
-    assert_eq!(run(&world), ["mira@example.org account-removed"]);
+    fixture.advance_time(DAY * 29);
+    assert!(email_summaries(&fixture).is_empty() && run_job(&fixture).is_empty());
+    assert!(find_user(&fixture, MIRA).is_some());
+    fixture.advance_time(DAY);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-removed"]);
 }
 
 #[test]
-fn people_hear_of_their_end_date_in_time_and_can_stay() {
-    let world = world(SettingsPatch { end_grace_days: Some(7), ..SettingsPatch::default() });
-    end(&world, MIRA, NOW_MS + 20 * DAY_MS);
-    assert!(run(&world).is_empty());
-    world.pass(DAY * 6);
-    assert_eq!(run(&world), ["mira@example.org account-ends"]);
-    end(&world, MIRA, NOW_MS + 400 * DAY_MS);
-    world.pass(DAY * 30);
-    assert!(run(&world).is_empty());
-    assert_eq!((status(&world, MIRA), stage(&world, MIRA)), (Some(Status::Active), None));
+fn users_are_notified_of_their_end_time_early_enough_to_extend_it() {
+    let fixture = new_fixture(SettingsPatch { end_grace_days: Some(7), ..SettingsPatch::default() });
+    set_account_end(&fixture, MIRA, NOW_MS + 20 * DAY_MS);
+    assert!(run_job(&fixture).is_empty());
+    fixture.advance_time(DAY * 6);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ends"]);
+    set_account_end(&fixture, MIRA, NOW_MS + 400 * DAY_MS);
+    fixture.advance_time(DAY * 30);
+    assert!(run_job(&fixture).is_empty());
+    assert_eq!((status(&fixture, MIRA), stage_label(&fixture, MIRA)), (Some(UserStatus::Active), None));
 }
 
 #[test]
-fn whoever_fetches_proxies_alone_is_no_idle_account() {
-    let world = world(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
+fn account_that_only_fetches_proxies_is_not_unused() {
+    let fixture = new_fixture(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
     for _ in 0..10 {
-        world.pass(DAY * 10);
+        fixture.advance_time(DAY * 10);
         // Record the use as the VOMS attribute authority does.
-        world.commit(|tx| last_use::note(tx, &vo(), Moment::Used(MIRA)).unwrap());
+        fixture.commit(|tx| last_use::record(tx, &vo(), TimestampKey::Used(MIRA)).unwrap());
     }
-    assert_eq!(run(&world), ["bert@example.org account-unused"]);
+    assert_eq!(run_job(&fixture), ["bert@example.org account-unused"]);
     // Bert signs in.
-    world.commit(|tx| last_use::note(tx, &vo(), Moment::Used(BERT)).unwrap());
-    run(&world);
-    world.pass(DAY * 20);
-    assert!(run(&world).is_empty());
-    assert_eq!((status(&world, BERT), stage(&world, BERT)), (Some(Status::Active), None));
-    world.pass(DAY * 80);
-    assert_eq!(run(&world).len(), 2);
-    world.pass(DAY * 14);
-    assert_eq!(run(&world), ["mira@example.org account-ended", "bert@example.org account-ended"]);
-    assert_eq!(stage(&world, BERT).as_deref(), Some("SUSPENDED"));
-    world.pass(DAY * 999);
-    assert!(run(&world).is_empty(), "nothing is removed");
+    fixture.commit(|tx| last_use::record(tx, &vo(), TimestampKey::Used(BERT)).unwrap());
+    run_job(&fixture);
+    fixture.advance_time(DAY * 20);
+    assert!(run_job(&fixture).is_empty());
+    assert_eq!((status(&fixture, BERT), stage_label(&fixture, BERT)), (Some(UserStatus::Active), None));
+    fixture.advance_time(DAY * 80);
+    assert_eq!(run_job(&fixture).len(), 2);
+    fixture.advance_time(DAY * 14);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-ended", "bert@example.org account-ended"]);
+    assert_eq!(stage_label(&fixture, BERT).as_deref(), Some("SUSPENDED"));
+    fixture.advance_time(DAY * 999);
+    assert!(run_job(&fixture).is_empty(), "nothing is removed");
 }
 
 #[test]
-fn the_days_without_use_begin_when_the_realm_looks_at_them() {
-    let world = world(SettingsPatch::default());
-    world.pass(DAY * 1_000);
-    set(&world, SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
-    assert!(run(&world).is_empty(), "nobody knows who was active before");
-    world.pass(DAY * 50);
-    world.person(ANNA, "anna", "", None);
-    world.pass(DAY * 50);
-    assert_eq!(run(&world).len(), 2, "Anna was imported later");
+fn days_without_use_are_counted_from_when_the_setting_is_enabled() {
+    let fixture = new_fixture(SettingsPatch::default());
+    fixture.advance_time(DAY * 1_000);
+    update_settings(&fixture, SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
+    assert!(run_job(&fixture).is_empty(), "nobody knows who was active before");
+    fixture.advance_time(DAY * 50);
+    fixture.insert_user(ANNA, "anna", "", None);
+    fixture.advance_time(DAY * 50);
+    assert_eq!(run_job(&fixture).len(), 2, "Anna was imported later");
 }
 
 #[test]
-fn one_press_exempts_a_person() {
-    let world = world(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
-    end(&world, MIRA, NOW_MS - 1);
-    run(&world);
-    world.pass(DAY * 7);
-    run(&world);
-    assert_eq!(status(&world, MIRA), Some(Status::Suspended));
-    let realm = realm_row(&world);
-    let whose = Whose::Person(MIRA);
-    world.decided(|tx| spare(tx, &realm, &whose, &by()));
-    world.pass(DAY * 99);
-    assert!(run(&world).is_empty());
-    assert_eq!(status(&world, MIRA), Some(Status::Active));
-    let labels = person(&world, MIRA).unwrap().labels;
+fn single_action_exempts_a_user() {
+    let fixture = new_fixture(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
+    set_account_end(&fixture, MIRA, NOW_MS - 1);
+    run_job(&fixture);
+    fixture.advance_time(DAY * 7);
+    run_job(&fixture);
+    assert_eq!(status(&fixture, MIRA), Some(UserStatus::Suspended));
+    let realm = realm_row(&fixture);
+    let whose = LifecycleSubject::User(MIRA);
+    fixture.run_operation(|tx| exempt(tx, &realm, &whose, &job_caller()));
+    fixture.advance_time(DAY * 99);
+    assert!(run_job(&fixture).is_empty());
+    assert_eq!(status(&fixture, MIRA), Some(UserStatus::Active));
+    let labels = find_user(&fixture, MIRA).unwrap().labels;
     assert_eq!(labels, [Label { name: "lifecycle.ignore".into(), ..Label::default() }]);
 
-    set(&world, SettingsPatch { end_grace_days: Some(0), ..SettingsPatch::default() });
-    let realm = realm_row(&world);
-    assert_eq!(world.memory.run(|tx| spare(tx, &realm, &whose, &by())).unwrap(), Err(SpareError::EndDate));
+    update_settings(&fixture, SettingsPatch { end_grace_days: Some(0), ..SettingsPatch::default() });
+    let realm = realm_row(&fixture);
+    assert_eq!(fixture.memory.run(|tx| exempt(tx, &realm, &whose, &job_caller())).unwrap(), Err(ExemptError::EndTimePassed));
 }
 
 #[test]
-fn the_last_administrator_stays() {
-    let world = world(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
-    world.decided(|tx| user::set_authority(tx, &vo(), MIRA, Authority::Administrator, true, &by()));
-    world.decided(|tx| user::delete(tx, &vo(), BERT, &by()));
-    world.pass(DAY * 100);
-    assert_eq!(run(&world), ["mira@example.org account-unused"]);
-    world.pass(DAY * 14);
-    let realm = realm_row(&world);
-    let found = world.memory.look(|view| people(view, &realm, None, 100, &by())).unwrap().due;
+fn last_administrator_does_not_expire() {
+    let fixture = new_fixture(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
+    fixture.run_operation(|tx| user::set_authority(tx, &vo(), MIRA, Authority::Administrator, true, &job_caller()));
+    fixture.run_operation(|tx| user::delete(tx, &vo(), BERT, &job_caller()));
+    fixture.advance_time(DAY * 100);
+    assert_eq!(run_job(&fixture), ["mira@example.org account-unused"]);
+    fixture.advance_time(DAY * 14);
+    let realm = realm_row(&fixture);
+    let found = fixture.memory.with_view(|view| scan_users(view, &realm, None, 100, &job_caller())).unwrap().due;
     let [due] = found.as_slice() else { panic!("{found:?}") };
-    let taken = world.memory.run(|tx| take(tx, &realm, due, [9; 10], &by())).unwrap();
-    assert_eq!((taken, status(&world, MIRA)), (Err(NotTaken::LastAdministrator), Some(Status::Active)));
+    let taken = fixture.memory.run(|tx| apply_action(tx, &realm, due, [9; 10], &job_caller())).unwrap();
+    assert_eq!((taken, status(&fixture, MIRA)), (Err(LifecycleActionError::LastAdministrator), Some(UserStatus::Active)));
 }
 
 #[test]
-fn whoever_answers_for_an_unused_client_is_warned_and_a_use_keeps_it() {
-    let world =
-        world(SettingsPatch { unused_client_days: Some(100), removal_days: Some(30), ..SettingsPatch::default() });
+fn contacts_of_an_unused_client_are_warned_and_a_use_keeps_it() {
+    let fixture =
+        new_fixture(SettingsPatch { unused_client_days: Some(100), removal_days: Some(30), ..SettingsPatch::default() });
     for (id, contacts) in [("portal", vec!["ops@example.org".to_owned()]), ("orphan", vec![])] {
         let fields = ClientPatch {
             client_name: Some(id.to_owned()),
@@ -236,38 +236,38 @@ fn whoever_answers_for_an_unused_client_is_warned_and_a_use_keeps_it() {
             contacts: Some(contacts),
             ..ClientPatch::default()
         };
-        world.client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
     }
-    let is_active = |id: &str| world.seen(|seen| seen.client(&ClientId::parse(id).unwrap())).map(|one| one.row.active);
-    world.pass(DAY * 100);
-    assert_eq!(run(&world), ["ops@example.org client-unused"], "for the other one nobody could speak");
-    let realm = realm_row(&world);
-    world.decided(|tx| spare(tx, &realm, &Whose::Client(ClientId::parse("portal").unwrap()), &by()));
-    world.pass(DAY * 20);
-    assert!(run(&world).is_empty());
-    world.pass(DAY * 80);
-    assert_eq!(run(&world), ["ops@example.org client-unused"]);
-    world.pass(DAY * 14);
-    assert_eq!(run(&world), ["ops@example.org client-ended"]);
+    let is_active = |id: &str| fixture.read_as_system(|seen| seen.client(&ClientId::parse(id).unwrap())).map(|one| one.row.active);
+    fixture.advance_time(DAY * 100);
+    assert_eq!(run_job(&fixture), ["ops@example.org client-unused"], "for the other one nobody could speak");
+    let realm = realm_row(&fixture);
+    fixture.run_operation(|tx| exempt(tx, &realm, &LifecycleSubject::Client(ClientId::parse("portal").unwrap()), &job_caller()));
+    fixture.advance_time(DAY * 20);
+    assert!(run_job(&fixture).is_empty());
+    fixture.advance_time(DAY * 80);
+    assert_eq!(run_job(&fixture), ["ops@example.org client-unused"]);
+    fixture.advance_time(DAY * 14);
+    assert_eq!(run_job(&fixture), ["ops@example.org client-ended"]);
     assert_eq!(is_active("portal"), Some(false));
-    world.pass(DAY * 30);
-    assert!(run(&world).is_empty());
+    fixture.advance_time(DAY * 30);
+    assert!(run_job(&fixture).is_empty());
     assert_eq!((is_active("portal"), is_active("orphan")), (None, Some(true)));
 }
 
 #[test]
-fn administrators_are_asked_once_a_week_until_nothing_waits() {
-    let world = world(SettingsPatch::default());
-    world.anna();
-    world.decided(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &by()));
-    let realm = realm_row(&world);
-    let many = Tally { all: 1_000, hit: 300 };
-    let asked = || world.memory.run(|tx| ask(tx, &realm, many, Tally::default(), [3; 10], &by())).unwrap();
+fn administrators_are_asked_weekly_until_nothing_awaits_approval() {
+    let fixture = new_fixture(SettingsPatch::default());
+    fixture.insert_anna();
+    fixture.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &job_caller()));
+    let realm = realm_row(&fixture);
+    let many = ExpiryTally { total: 1_000, affected: 300 };
+    let asked = || fixture.memory.run(|tx| request_approval(tx, &realm, many, ExpiryTally::default(), [3; 10], &job_caller())).unwrap();
     asked();
     asked();
-    assert_eq!(mails(&world), ["anna@example.org ends-waiting"]);
-    let waits = || world.memory.look(|view| last_use::at(view, &vo(), Moment::Asked)).unwrap().is_some();
+    assert_eq!(email_summaries(&fixture), ["anna@example.org ends-waiting"]);
+    let waits = || fixture.memory.with_view(|view| last_use::get(view, &vo(), TimestampKey::ApprovalRequested)).unwrap().is_some();
     assert!(waits());
-    world.memory.run(|tx| settle(tx, &realm, &by())).unwrap();
+    fixture.memory.run(|tx| clear_approval_request(tx, &realm, &job_caller())).unwrap();
     assert!(!waits());
 }

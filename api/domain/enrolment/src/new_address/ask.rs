@@ -1,46 +1,46 @@
 //! Requests a change of email address.
 
-use raft_store_core::{Abort, Denied, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, PermissionDenial, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Caller, Right};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::text::{mailbox, trimmed};
+use woad_identity::text::{mailbox, trim};
 use woad_identity::user::is_email;
-use woad_identity::{Class, Decided, Refusal, domain, mail_mark};
+use woad_identity::{ErrorClass, TxResult, ClassifiedError, domain, email_cursor};
 
-use super::link::{LIFE, Wish};
-use super::{is_offered, mark};
-use crate::letter::{self, Letter, Mailing, To, may_cause_mail, send};
+use super::link::{LINK_LIFETIME, PendingEmailChange};
+use super::{is_available, cursor_name};
+use crate::email::{self, EmailKind, EmailRequest, EmailRecipient, may_cause_mail, send};
 
 /// An error from requesting a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AskError {
+pub enum RequestEmailChangeError {
     /// The realm does not let users change their address, or sends no email.
     #[error("users of this realm cannot change their own email address")]
-    Closed,
+    NotAllowed,
     /// The text is not an email address.
     #[error("this is not an email address")]
-    Invalid,
+    InvalidAddress,
     /// The user already has this address, and it is verified.
     #[error("the user already has this email address")]
-    Same,
+    Unchanged,
     /// The user has made too many requests, or too many emails were sent to this address.
     #[error("too many emails were requested: try again in an hour")]
-    TooMany,
+    RateLimited,
     /// No email can be sent at the moment.
     #[error("no email can be sent at the moment: try again later")]
-    TryLater,
+    EmailUnavailable,
 }
 
-impl Refusal for AskError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RequestEmailChangeError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Closed => (Class::Conflict, "address-fixed"),
-            Self::Invalid => (Class::Invalid, "invalid-address"),
-            Self::Same => (Class::Unfit, "same-address"),
-            Self::TooMany => (Class::Unavailable, "too-many-mails"),
-            Self::TryLater => (Class::Unavailable, "no-mail"),
+            Self::NotAllowed => (ErrorClass::Conflict, "address-fixed"),
+            Self::InvalidAddress => (ErrorClass::Invalid, "invalid-address"),
+            Self::Unchanged => (ErrorClass::Unprocessable, "same-address"),
+            Self::RateLimited => (ErrorClass::Unavailable, "too-many-mails"),
+            Self::EmailUnavailable => (ErrorClass::Unavailable, "no-mail"),
         }
     }
 }
@@ -49,52 +49,52 @@ impl Refusal for AskError {
 /// whether another user has the address.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written in that case.
-pub fn ask(
+/// Inner: see [`RequestEmailChangeError`]; nothing is written in that case.
+pub fn request_change(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     address: &str,
     random: [u8; 10],
     caller: &Caller,
-) -> Decided<(), AskError> {
-    let refuse = |error| Ok(TxDecision::NoWrite(Err(error)));
-    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user session")))?;
-    access::may(tx, &realm.key, caller, Right::ActFor(person))?;
-    let Some(stored) = domain::user::get(tx, &realm.key, person)?.filter(|_| is_offered(&realm.row)) else {
-        return refuse(AskError::Closed);
+) -> TxResult<(), RequestEmailChangeError> {
+    let reject = |error| Ok(TxDecision::NoWrite(Err(error)));
+    let user_id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
+    access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user_id))?;
+    let Some(stored) = domain::user::get(tx, &realm.key, user_id)?.filter(|_| is_available(&realm.row)) else {
+        return reject(RequestEmailChangeError::NotAllowed);
     };
-    let address = trimmed(address);
+    let address = trim(address);
     if !is_email(address) {
-        return refuse(AskError::Invalid);
+        return reject(RequestEmailChangeError::InvalidAddress);
     }
-    let same = |now: &str| mailbox::is_same(now, address);
-    if stored.row.primary_email().is_some_and(|now| now.verified && same(&now.value)) {
-        return refuse(AskError::Same);
+    let is_same = |current: &str| mailbox::is_same(current, address);
+    if stored.row.primary_email().is_some_and(|current| current.verified && is_same(&current.value)) {
+        return reject(RequestEmailChangeError::Unchanged);
     }
     // Rate-limit by user as well, so that no user can email a hundred strangers in Woad's name.
-    for of in [person.to_string().as_str(), address] {
-        if !may_cause_mail(tx, &realm.key, of, caller.address())? {
-            return refuse(AskError::TooMany);
+    for limit_key in [user_id.to_string().as_str(), address] {
+        if !may_cause_mail(tx, &realm.key, limit_key, caller.ip())? {
+            return reject(RequestEmailChangeError::RateLimited);
         }
     }
-    let born = tx.revision();
-    let secret = Wish { person, address: address.to_owned() }.seal(tx, &realm.key, born)?;
-    mail_mark::set(tx, &realm.key, &mark(person), born.0, Some(LIFE))?;
-    let language = To::person(&stored.row).map(|to| to.language).unwrap_or_default();
-    let mailing = Mailing {
-        letter: Letter::AddressConfirm,
+    let revision = tx.revision();
+    let secret = PendingEmailChange { user_id, address: address.to_owned() }.seal(tx, &realm.key, revision)?;
+    email_cursor::set(tx, &realm.key, &cursor_name(user_id), revision.0, Some(LINK_LIFETIME))?;
+    let language = EmailRecipient::from_user(&stored.row).map(|recipient| recipient.language).unwrap_or_default();
+    let email_request = EmailRequest {
+        kind: EmailKind::AddressConfirm,
         // Omit the name, because the address may be mistyped and belong to a third party.
-        to: &To { address: address.to_owned(), name: String::new(), language },
+        recipient: &EmailRecipient { address: address.to_owned(), name: String::new(), language },
         values: json!({
-            "link": letter::address(&realm.row, &format!("/account/email/{secret}")),
-            "hours": LIFE.as_secs() / 3600,
+            "link": email::absolute_url(&realm.row, &format!("/account/email/{secret}")),
+            "hours": LINK_LIFETIME.as_secs() / 3600,
         }),
-        topic: &mark(person),
-        valid_until: Some(tx.now().plus_ms(u64::try_from(LIFE.as_millis()).unwrap_or(u64::MAX))),
+        topic: &cursor_name(user_id),
+        valid_until: Some(tx.now().plus_ms(u64::try_from(LINK_LIFETIME.as_millis()).unwrap_or(u64::MAX))),
     };
-    match send(tx, realm, &mailing, random)? {
+    match send(tx, realm, &email_request, random)? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
-        Err(OutboxError::Address) => refuse(AskError::Invalid),
-        Err(_) => refuse(AskError::TryLater),
+        Err(OutboxError::InvalidEmailAddress) => reject(RequestEmailChangeError::InvalidAddress),
+        Err(_) => reject(RequestEmailChangeError::EmailUnavailable),
     }
 }

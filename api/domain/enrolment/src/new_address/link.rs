@@ -2,38 +2,38 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Revision};
-use woad_identity::continuation::{self, Kind};
-use woad_identity::restore::life_of;
+use raft_store_core::{AbortError, Read, Revision};
+use woad_identity::continuation::{self, ContinuationKind};
+use woad_identity::restore::incarnation_of;
 use woad_identity::user::UserNotBefore;
-use woad_identity::{RealmId, UserId, mail_mark};
+use woad_identity::{RealmId, UserId, email_cursor};
 
-use super::mark;
+use super::cursor_name;
 
 /// The lifetime of the link.
-pub const LIFE: Duration = Duration::from_secs(86_400);
+pub const LINK_LIFETIME: Duration = Duration::from_secs(86_400);
 
 /// A requested change of email address that has not been confirmed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wish {
+pub struct PendingEmailChange {
     /// The user who requested the change.
-    pub person: UserId,
+    pub user_id: UserId,
     /// The new address, as the user typed it.
     pub address: String,
 }
 
-impl Wish {
-    /// Seals the change into a link secret. `born` is the revision at which it was requested.
-    pub(super) fn seal(&self, read: &impl Read, realm: &RealmId, born: Revision) -> Result<String, Abort> {
-        let payload = [&self.person.0[..], &born.0.to_be_bytes(), self.address.as_bytes()].concat();
-        continuation::write(read, realm, Kind::Address, &payload)
+impl PendingEmailChange {
+    /// Seals the change into a link secret. `revision` is the revision at which it was requested.
+    pub(super) fn seal(&self, read: &impl Read, realm: &RealmId, revision: Revision) -> Result<String, AbortError> {
+        let payload = [&self.user_id.0[..], &revision.0.to_be_bytes(), self.address.as_bytes()].concat();
+        continuation::sign(read, realm, ContinuationKind::EmailChange, &payload)
     }
 
-    fn of(payload: &[u8]) -> Option<(Self, Revision)> {
-        let (person, rest) = payload.split_first_chunk::<16>()?;
-        let (born, address) = rest.split_first_chunk::<8>()?;
+    fn from_payload(payload: &[u8]) -> Option<(Self, Revision)> {
+        let (user_id, rest) = payload.split_first_chunk::<16>()?;
+        let (revision, address) = rest.split_first_chunk::<8>()?;
         let address = std::str::from_utf8(address).ok()?.to_owned();
-        Some((Self { person: UserId(*person), address }, Revision(u64::from_be_bytes(*born))))
+        Some((Self { user_id: UserId(*user_id), address }, Revision(u64::from_be_bytes(*revision))))
     }
 }
 
@@ -44,12 +44,12 @@ impl Wish {
 ///
 /// # Errors
 /// When storage fails.
-pub fn look(read: &impl Read, realm: &RealmId, secret: &str) -> Result<Option<Wish>, Abort> {
-    let Some(opened) = continuation::open(read, realm, Kind::Address, secret, LIFE)? else { return Ok(None) };
-    let Some((wish, born)) = Wish::of(&opened.payload) else { return Ok(None) };
-    let newest = mail_mark::get(read, realm, &mark(wish.person))?.map(|mark| mark.through);
-    let ended = read.marker::<UserNotBefore>(&(realm.clone(), wish.person))?;
-    let counts =
-        newest == Some(born.0) && ended.is_none_or(|at| born >= at) && life_of(born) == life_of(read.revision());
-    Ok(counts.then_some(wish))
+pub fn validate_link(read: &impl Read, realm: &RealmId, secret: &str) -> Result<Option<PendingEmailChange>, AbortError> {
+    let Some(opened) = continuation::verify(read, realm, ContinuationKind::EmailChange, secret, LINK_LIFETIME)? else { return Ok(None) };
+    let Some((change, revision)) = PendingEmailChange::from_payload(&opened.payload) else { return Ok(None) };
+    let newest = email_cursor::get(read, realm, &cursor_name(change.user_id))?.map(|mark| mark.through);
+    let not_before = read.marker::<UserNotBefore>(&(realm.clone(), change.user_id))?;
+    let is_valid =
+        newest == Some(revision.0) && not_before.is_none_or(|at| revision >= at) && incarnation_of(revision) == incarnation_of(read.revision());
+    Ok(is_valid.then_some(change))
 }

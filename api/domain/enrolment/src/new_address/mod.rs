@@ -8,16 +8,16 @@
 //! Until then the new address is not stored; it travels in the link. Only the reader of that mailbox learns whether
 //! another user has the address.
 
-mod ask;
+mod request;
 mod confirm;
 mod link;
 
 #[cfg(test)]
 mod tests;
 
-pub use ask::{AskError, ask};
-pub use confirm::{ConfirmError, confirm};
-pub use link::{LIFE, Wish, look};
+pub use request::{RequestEmailChangeError, request_change};
+pub use confirm::{ConfirmEmailChangeError, confirm};
+pub use link::{LINK_LIFETIME, PendingEmailChange, validate_link};
 
 use woad_identity::UserId;
 use woad_identity::realm::{EditableField, Realm};
@@ -26,11 +26,11 @@ use crate::forgotten_password;
 
 /// Returns whether users of this realm can change their email address: the realm allows it and sends email.
 #[must_use]
-pub fn is_offered(realm: &Realm) -> bool {
-    forgotten_password::is_offered(realm) && realm.editable_fields().has(&EditableField::Email)
+pub fn is_available(realm: &Realm) -> bool {
+    forgotten_password::is_available(realm) && realm.editable_fields().contains(&EditableField::Email)
 }
 
 /// Returns the name of the cursor that records which of a user's links is valid: the newest, until it is used.
-fn mark(person: UserId) -> String {
-    format!("new address of {person}")
+fn cursor_name(user_id: UserId) -> String {
+    format!("new address of {user_id}")
 }

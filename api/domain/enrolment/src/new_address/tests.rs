@@ -6,95 +6,95 @@ use woad_identity::access::Caller;
 use woad_identity::password;
 use woad_identity::realm::SettingsPatch;
 use woad_identity::user::Email;
-use woad_test_realm::{cheap_password, vo};
+use woad_test_realm::{cheap_password_hash, vo};
 
 use super::*;
-use crate::group_request::testing::{MIRA, PAT, Scene};
+use crate::group_request::testing::{MIRA, PAT, Fixture};
 
-const NEW: &str = "mira@new.example";
+const NEW_ADDRESS: &str = "mira@new.example";
 
-impl Scene {
-    fn asks(&self, person: UserId, address: &str) -> Result<(), AskError> {
-        let (realm, random, caller) = (self.realm_row(), self.random(), self.by(person));
-        self.memory.run(|tx| ask(tx, &realm, address, random, &caller)).unwrap()
+impl Fixture {
+    fn request_email_change(&self, user_id: UserId, address: &str) -> Result<(), RequestEmailChangeError> {
+        let (realm, random, caller) = (self.realm_row(), self.random(), self.session_caller(user_id));
+        self.memory.run(|tx| request_change(tx, &realm, address, random, &caller)).unwrap()
     }
 
-    fn confirms_address(&self, by: UserId, secret: &str) -> Result<(), ConfirmError> {
-        let (realm, random, caller) = (self.realm_row(), self.random(), self.by(by));
+    fn confirm_email_change(&self, actor: UserId, secret: &str) -> Result<(), ConfirmEmailChangeError> {
+        let (realm, random, caller) = (self.realm_row(), self.random(), self.session_caller(actor));
         self.memory.run(|tx| confirm(tx, &realm, secret, random, &caller)).unwrap().map(drop)
     }
 
     /// Returns the link secret in the newest email.
-    fn secret(&self) -> String {
-        let (.., text) = self.letters().pop().unwrap();
+    fn latest_link_secret(&self) -> String {
+        let (.., text) = self.queued_emails().pop().unwrap();
         let link = text.lines().find_map(|line| line.strip_prefix("https://iam.example.org/account/email/"));
         link.unwrap_or_else(|| panic!("no link in {text}")).to_owned()
     }
 
-    fn emails(&self, person: UserId) -> Vec<Email> {
-        self.seen(|seen| seen.user(person)).unwrap().row.emails
+    fn emails(&self, user_id: UserId) -> Vec<Email> {
+        self.read_as_system(|seen| seen.user(user_id)).unwrap().row.emails
     }
 }
 
 #[test]
-fn a_new_address_counts_once_its_owner_says_so_and_the_old_one_is_told() {
-    let scene = Scene::new();
-    scene.asks(MIRA, " mira@new.example\u{200b}").unwrap();
-    assert_eq!(scene.emails(MIRA)[0].value, "mira@example.org");
-    let secret = scene.secret();
-    assert_eq!(scene.confirms_address(PAT, &secret), Err(ConfirmError::NoLink), "it is not theirs");
-    assert_eq!(scene.confirms_address(MIRA, &secret), Ok(()));
-    let emails = scene.emails(MIRA);
-    assert_eq!((emails.len(), emails[0].value.as_str(), emails[0].verified), (1, NEW, true));
-    let (to, about, text) = scene.letters().pop().unwrap();
+fn new_address_applies_once_confirmed_and_the_old_one_is_notified() {
+    let fixture = Fixture::new();
+    fixture.request_email_change(MIRA, " mira@new.example\u{200b}").unwrap();
+    assert_eq!(fixture.emails(MIRA)[0].value, "mira@example.org");
+    let secret = fixture.latest_link_secret();
+    assert_eq!(fixture.confirm_email_change(PAT, &secret), Err(ConfirmEmailChangeError::InvalidLink), "it is not theirs");
+    assert_eq!(fixture.confirm_email_change(MIRA, &secret), Ok(()));
+    let emails = fixture.emails(MIRA);
+    assert_eq!((emails.len(), emails[0].value.as_str(), emails[0].verified), (1, NEW_ADDRESS, true));
+    let (to, about, text) = fixture.queued_emails().pop().unwrap();
     assert_eq!((to.as_str(), about.as_str()), ("mira@example.org", "address-changed"));
-    assert!(!text.contains(NEW));
-    assert_eq!(scene.confirms_address(MIRA, &secret), Err(ConfirmError::NoLink), "it works once");
-    assert_eq!(scene.asks(MIRA, "Mira@New.example"), Err(AskError::Same));
+    assert!(!text.contains(NEW_ADDRESS));
+    assert_eq!(fixture.confirm_email_change(MIRA, &secret), Err(ConfirmEmailChangeError::InvalidLink), "it works once");
+    assert_eq!(fixture.request_email_change(MIRA, "Mira@New.example"), Err(RequestEmailChangeError::Unchanged));
 }
 
 #[test]
-fn only_who_reads_its_mails_learns_that_an_address_is_taken() {
-    let scene = Scene::new();
-    assert_eq!(scene.asks(MIRA, "pat@example.org"), Ok(()));
-    assert_eq!(scene.confirms_address(MIRA, &scene.secret()), Err(ConfirmError::Taken));
-    assert_eq!(scene.emails(MIRA)[0].value, "mira@example.org");
+fn only_the_mailbox_owner_learns_that_an_address_is_taken() {
+    let fixture = Fixture::new();
+    assert_eq!(fixture.request_email_change(MIRA, "pat@example.org"), Ok(()));
+    assert_eq!(fixture.confirm_email_change(MIRA, &fixture.latest_link_secret()), Err(ConfirmEmailChangeError::AddressTaken));
+    assert_eq!(fixture.emails(MIRA)[0].value, "mira@example.org");
 }
 
 #[test]
-fn a_link_ends_by_a_newer_one_a_new_password_and_its_time() {
-    let scene = Scene::new();
-    let is_live = |secret: &str| scene.memory.look(|view| look(view, &vo(), secret)).unwrap().is_some();
-    scene.asks(MIRA, "mira@typo.example").unwrap();
-    let first = scene.secret();
-    scene.asks(MIRA, NEW).unwrap();
-    let second = scene.secret();
+fn link_is_invalidated_by_a_newer_link_a_new_password_or_expiry() {
+    let fixture = Fixture::new();
+    let is_live = |secret: &str| fixture.memory.with_view(|view| validate_link(view, &vo(), secret)).unwrap().is_some();
+    fixture.request_email_change(MIRA, "mira@typo.example").unwrap();
+    let first = fixture.latest_link_secret();
+    fixture.request_email_change(MIRA, NEW_ADDRESS).unwrap();
+    let second = fixture.latest_link_secret();
     assert!(!is_live(&first) && is_live(&second) && !is_live("x"));
-    scene.decided(|tx| password::set(tx, &vo(), MIRA, &cheap_password(), &Caller::system()));
+    fixture.run_operation(|tx| password::set(tx, &vo(), MIRA, &cheap_password_hash(), &Caller::system()));
     assert!(!is_live(&second));
-    scene.asks(MIRA, NEW).unwrap();
-    let third = scene.secret();
-    scene.pass(LIFE.saturating_sub(Duration::from_secs(1)));
+    fixture.request_email_change(MIRA, NEW_ADDRESS).unwrap();
+    let third = fixture.latest_link_secret();
+    fixture.advance_time(LINK_LIFETIME.saturating_sub(Duration::from_secs(1)));
     assert!(is_live(&third));
-    scene.pass(Duration::from_secs(2));
+    fixture.advance_time(Duration::from_secs(2));
     assert!(!is_live(&third));
 }
 
 #[test]
-fn a_member_floods_nobody() {
-    let scene = Scene::new();
-    let sent = (0..20).filter(|number| scene.asks(MIRA, &format!("a{number}@new.example")).is_ok()).count();
-    assert_eq!((sent, scene.asks(MIRA, NEW)), (5, Err(AskError::TooMany)));
-    assert_eq!(scene.asks(PAT, NEW), Ok(()));
+fn requests_are_rate_limited_per_user() {
+    let fixture = Fixture::new();
+    let sent = (0..20).filter(|number| fixture.request_email_change(MIRA, &format!("a{number}@new.example")).is_ok()).count();
+    assert_eq!((sent, fixture.request_email_change(MIRA, NEW_ADDRESS)), (5, Err(RequestEmailChangeError::RateLimited)));
+    assert_eq!(fixture.request_email_change(PAT, NEW_ADDRESS), Ok(()));
 }
 
 #[test]
-fn a_realm_says_whether_people_change_their_address() {
-    let scene = Scene::new();
-    assert_eq!(scene.asks(MIRA, "mira"), Err(AskError::Invalid));
+fn realm_settings_control_whether_users_can_change_their_address() {
+    let fixture = Fixture::new();
+    assert_eq!(fixture.request_email_change(MIRA, "mira"), Err(RequestEmailChangeError::InvalidAddress));
     for (fields, language) in [("name", "en"), ("", ""), ("none", "en")] {
         let (editable_fields, mail_language) = (Some(fields.into()), Some(language.into()));
-        scene.set(SettingsPatch { editable_fields, mail_language, ..SettingsPatch::default() });
-        assert_eq!(scene.asks(MIRA, NEW), Err(AskError::Closed), "{fields} {language}");
+        fixture.update_settings(SettingsPatch { editable_fields, mail_language, ..SettingsPatch::default() });
+        assert_eq!(fixture.request_email_change(MIRA, NEW_ADDRESS), Err(RequestEmailChangeError::NotAllowed), "{fields} {language}");
     }
 }

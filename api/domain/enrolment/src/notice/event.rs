@@ -9,55 +9,55 @@ use woad_identity::{ClientId, UserId};
 
 /// An event that causes a notice, with the affected user or client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum What {
+pub(super) enum NoticeEvent {
     /// A user was suspended or resumed.
-    Person { id: UserId, active: bool },
+    UserStatus { id: UserId, active: bool },
     /// A user's password was changed.
-    Password(UserId),
+    PasswordChanged(UserId),
     /// A user's second factors changed.
-    Factors(UserId, FactorNews),
+    FactorsChanged(UserId, FactorChange),
     /// A user signed in with a browser that they had not used before.
     NewBrowser(UserId),
     /// An account was converted to a service account, or back to a user account.
     ServiceAccount(UserId),
     /// A client was suspended or resumed.
-    Client { id: ClientId, active: bool },
+    ClientStatus { id: ClientId, active: bool },
 }
 
 /// A change to a user's second factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum FactorNews {
+pub(super) enum FactorChange {
     Added,
     Removed,
     /// New recovery codes were generated.
-    Renewed,
+    RecoveryCodesRenewed,
     /// A recovery code was used.
-    Recovered,
+    RecoveryCodeUsed,
     /// A passkey's signature counter went backwards.
-    Copied,
+    PasskeyCopied,
 }
 
-impl FactorNews {
-    pub(super) const ALL: [Self; 5] = [Self::Added, Self::Removed, Self::Renewed, Self::Recovered, Self::Copied];
+impl FactorChange {
+    pub(super) const ALL: [Self; 5] = [Self::Added, Self::Removed, Self::RecoveryCodesRenewed, Self::RecoveryCodeUsed, Self::PasskeyCopied];
 
     /// Returns the name of the template variable that is true for this change.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Added => "added",
             Self::Removed => "removed",
-            Self::Renewed => "renewed",
-            Self::Recovered => "recovered",
-            Self::Copied => "copied",
+            Self::RecoveryCodesRenewed => "renewed",
+            Self::RecoveryCodeUsed => "recovered",
+            Self::PasskeyCopied => "copied",
         }
     }
 }
 
 /// The fields of an audit event that notices need.
 #[derive(Deserialize)]
-struct Said<'a> {
+struct AuditEventFields<'a> {
     #[serde(borrow)]
     what: Cow<'a, str>,
-    actor: Actor<'a>,
+    actor: AuditActorFields<'a>,
     #[serde(borrow)]
     object: Cow<'a, str>,
     #[serde(default)]
@@ -65,51 +65,51 @@ struct Said<'a> {
 }
 
 #[derive(Deserialize)]
-struct Actor<'a> {
+struct AuditActorFields<'a> {
     #[serde(borrow)]
     kind: Cow<'a, str>,
 }
 
-fn said(event: &StoredEvent) -> Option<Said<'_>> {
+fn parse_fields(event: &StoredEvent) -> Option<AuditEventFields<'_>> {
     serde_json::from_slice(&event.body).ok()
 }
 
-impl What {
-    /// Classifies an audit event, or returns `None` if it causes no notice. `among` holds the surrounding events.
-    pub(super) fn of(event: &StoredEvent, among: &[StoredEvent]) -> Option<Self> {
-        let Said { what, actor, object, changes } = said(event)?;
+impl NoticeEvent {
+    /// Classifies an audit event, or returns `None` if it causes no notice. `neighbours` holds the surrounding events.
+    pub(super) fn from_audit_event(event: &StoredEvent, neighbours: &[StoredEvent]) -> Option<Self> {
+        let AuditEventFields { what, actor, object, changes } = parse_fields(event)?;
         // The cluster's jobs send their own notifications.
         if actor.kind == "system" {
             return None;
         }
-        let person = || UserId::parse(&object).ok();
+        let user_id = || UserId::parse(&object).ok();
         let client = || ClientId::parse(&object).ok();
-        let is_of = |kind: &str| changes.get("kind").is_some_and(|known| known == kind);
-        let factors = |news| person().map(|id| Self::Factors(id, news));
+        let has_kind = |kind: &str| changes.get("kind").is_some_and(|known| known == kind);
+        let factors = |change| user_id().map(|id| Self::FactorsChanged(id, change));
         match what.as_ref() {
-            "user.add_factor" if is_of("recovery_codes") => factors(FactorNews::Renewed),
-            "user.add_factor" => factors(FactorNews::Added),
-            "user.remove_factor" => factors(FactorNews::Removed),
-            "user.use_recovery_code" => factors(FactorNews::Recovered),
-            "user.passkey_changed" if is_of("counter") => factors(FactorNews::Copied),
-            "session.start" if changes.get("new_browser").is_some() => person().map(Self::NewBrowser),
-            "user.suspend" => Some(Self::Person { id: person()?, active: false }),
-            "user.restore" => Some(Self::Person { id: person()?, active: true }),
-            "client.disable" => Some(Self::Client { id: client()?, active: false }),
-            "client.enable" => Some(Self::Client { id: client()?, active: true }),
+            "user.add_factor" if has_kind("recovery_codes") => factors(FactorChange::RecoveryCodesRenewed),
+            "user.add_factor" => factors(FactorChange::Added),
+            "user.remove_factor" => factors(FactorChange::Removed),
+            "user.use_recovery_code" => factors(FactorChange::RecoveryCodeUsed),
+            "user.passkey_changed" if has_kind("counter") => factors(FactorChange::PasskeyCopied),
+            "session.start" if changes.get("new_browser").is_some() => user_id().map(Self::NewBrowser),
+            "user.suspend" => Some(Self::UserStatus { id: user_id()?, active: false }),
+            "user.restore" => Some(Self::UserStatus { id: user_id()?, active: true }),
+            "client.disable" => Some(Self::ClientStatus { id: client()?, active: false }),
+            "client.enable" => Some(Self::ClientStatus { id: client()?, active: true }),
             "user.update" => {
                 let fields = changes.get("fields").and_then(Value::as_array)?;
-                let has = fields.iter().any(|field| field == "serviceAccount");
-                person().filter(|_| has).map(Self::ServiceAccount)
+                let is_service_account_change = fields.iter().any(|field| field == "serviceAccount");
+                user_id().filter(|_| is_service_account_change).map(Self::ServiceAccount)
             }
             // A temporary password is handed over directly, so it needs no notice.
             "user.set_password" if changes.get("temporary").is_none() => {
                 // A user who used a link reads this mailbox, or got the link from its reader.
-                let of_link = |other: &StoredEvent| {
+                let is_link_redemption = |other: &StoredEvent| {
                     other.index == event.index
-                        && said(other).is_some_and(|said| said.what == "link.redeem" && said.object == object)
+                        && parse_fields(other).is_some_and(|parsed| parsed.what == "link.redeem" && parsed.object == object)
                 };
-                person().filter(|_| !among.iter().any(of_link)).map(Self::Password)
+                user_id().filter(|_| !neighbours.iter().any(is_link_redemption)).map(Self::PasswordChanged)
             }
             _ => None,
         }

@@ -1,23 +1,23 @@
 //! The emails that report audit events.
 
-use raft_store_core::{Abort, Stored, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::{Value, json};
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 use woad_identity::{Caller, ClientId, domain};
 
-use super::event::{FactorNews, What};
-use crate::letter::{self, Letter, Mailing, To, address};
-use crate::several::nth;
+use super::event::{FactorChange, NoticeEvent};
+use crate::email::{self, EmailKind, EmailRequest, EmailRecipient, absolute_url};
+use crate::message_id::derive_randomness;
 
 /// The maximum number of emails about one client.
-const MAX_OWNERS: usize = 10;
+const MAX_CLIENT_RECIPIENTS: usize = 10;
 
 /// An email without its recipient.
-struct Notice {
-    letter: Letter,
+struct NoticeContent {
+    kind: EmailKind,
     values: Value,
     /// Only the newest queued email with the same topic is sent.
     topic: String,
@@ -26,26 +26,26 @@ struct Notice {
 /// Queues the emails about an event.
 pub(super) fn send(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    what: &What,
+    realm: &StoredRecord<Realms>,
+    event: &NoticeEvent,
     random: [u8; 10],
-) -> Result<Result<(), OutboxError>, Abort> {
-    let (notice, receivers) = match what {
-        What::Client { id, active } => of_client(tx, realm, id, *active)?,
-        What::Person { id, .. }
-        | What::Password(id)
-        | What::Factors(id, _)
-        | What::NewBrowser(id)
-        | What::ServiceAccount(id) => {
-            let Some(person) = domain::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
-            (of_person(realm, &person, what), To::person(&person.row).into_iter().collect())
+) -> Result<Result<(), OutboxError>, AbortError> {
+    let (notice, recipients) = match event {
+        NoticeEvent::ClientStatus { id, active } => build_client_notice(tx, realm, id, *active)?,
+        NoticeEvent::UserStatus { id, .. }
+        | NoticeEvent::PasswordChanged(id)
+        | NoticeEvent::FactorsChanged(id, _)
+        | NoticeEvent::NewBrowser(id)
+        | NoticeEvent::ServiceAccount(id) => {
+            let Some(account) = domain::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
+            (build_user_notice(realm, &account, event), EmailRecipient::from_user(&account.row).into_iter().collect())
         }
     };
-    for (number, to) in receivers.into_iter().enumerate() {
+    for (number, recipient) in recipients.into_iter().enumerate() {
         let topic = format!("{}/{number}", notice.topic);
-        let Notice { letter, values, .. } = &notice;
-        let mailing = Mailing { letter: *letter, to: &to, values: values.clone(), topic: &topic, valid_until: None };
-        if letter::send(tx, realm, &mailing, nth(random, number))? == Err(OutboxError::Full) {
+        let NoticeContent { kind, values, .. } = &notice;
+        let email_request = EmailRequest { kind: *kind, recipient: &recipient, values: values.clone(), topic: &topic, valid_until: None };
+        if email::send(tx, realm, &email_request, derive_randomness(random, number))? == Err(OutboxError::Full) {
             return Ok(Err(OutboxError::Full));
         }
         // An undeliverable address does not block the other recipients' emails.
@@ -53,51 +53,51 @@ pub(super) fn send(
     Ok(Ok(()))
 }
 
-fn of_person(realm: &Stored<Realms>, person: &Stored<Users>, what: &What) -> Notice {
-    let (user, id) = (&person.row.user_name, person.key.1);
-    let page = |path| address(&realm.row, path);
-    let help = Some(&realm.row.support_mail).filter(|mail| !mail.is_empty());
-    let (letter, values, about) = match what {
-        What::Person { active: true, .. } => {
-            (Letter::AccountRestored, json!({ "user": user, "link": page("/account") }), "status")
+fn build_user_notice(realm: &StoredRecord<Realms>, account: &StoredRecord<Users>, event: &NoticeEvent) -> NoticeContent {
+    let (user, id) = (&account.row.user_name, account.key.1);
+    let url = |path| absolute_url(&realm.row, path);
+    let help = Some(&realm.row.support_mail).filter(|email| !email.is_empty());
+    let (kind, values, topic_prefix) = match event {
+        NoticeEvent::UserStatus { active: true, .. } => {
+            (EmailKind::AccountRestored, json!({ "user": user, "link": url("/account") }), "status")
         }
-        What::Password(_) => (Letter::PasswordChanged, json!({ "user": user, "link": page("/forgotten") }), "password"),
-        What::Factors(_, news) => {
-            let rest = [("user", json!(user)), ("link", json!(page("/account"))), ("help", json!(help))];
-            let values = FactorNews::ALL.map(|one| (one.name(), json!(one == *news))).into_iter().chain(rest);
-            (Letter::FactorsChanged, values.collect(), news.name())
+        NoticeEvent::PasswordChanged(_) => (EmailKind::PasswordChanged, json!({ "user": user, "link": url("/forgotten") }), "password"),
+        NoticeEvent::FactorsChanged(_, change) => {
+            let rest = [("user", json!(user)), ("link", json!(url("/account"))), ("help", json!(help))];
+            let values = FactorChange::ALL.map(|candidate| (candidate.name(), json!(candidate == *change))).into_iter().chain(rest);
+            (EmailKind::FactorsChanged, values.collect(), change.name())
         }
-        What::NewBrowser(_) => (Letter::NewBrowser, json!({ "user": user, "link": page("/account") }), "browser"),
-        What::ServiceAccount(_) => {
-            let of_program = person.row.service_account;
-            (Letter::AccountKind, json!({ "user": user, "service": of_program }), "kind")
+        NoticeEvent::NewBrowser(_) => (EmailKind::NewBrowser, json!({ "user": user, "link": url("/account") }), "browser"),
+        NoticeEvent::ServiceAccount(_) => {
+            let is_service_account = account.row.service_account;
+            (EmailKind::AccountKind, json!({ "user": user, "service": is_service_account }), "kind")
         }
-        What::Person { .. } | What::Client { .. } => {
-            (Letter::AccountSuspended, json!({ "user": user, "help": help }), "status")
+        NoticeEvent::UserStatus { .. } | NoticeEvent::ClientStatus { .. } => {
+            (EmailKind::AccountSuspended, json!({ "user": user, "help": help }), "status")
         }
     };
-    Notice { letter, values, topic: format!("{about}/{id}") }
+    NoticeContent { kind, values, topic: format!("{topic_prefix}/{id}") }
 }
 
 /// Builds the notice about a client and lists its owners and contacts, without duplicate addresses.
-fn of_client(tx: &Tx<'_>, realm: &Stored<Realms>, id: &ClientId, active: bool) -> Result<(Notice, Vec<To>), Abort> {
+fn build_client_notice(tx: &Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId, active: bool) -> Result<(NoticeContent, Vec<EmailRecipient>), AbortError> {
     let caller = Caller::system();
-    let seen = access::see(tx, &realm.key, &caller, Right::ReadRealm)?;
-    let (mut name, mut receivers) = (id.to_string(), Vec::new());
-    if let Some(client) = seen.client(id)? {
-        for owner in seen.owners(id)? {
-            receivers.extend(seen.user(owner)?.and_then(|person| To::person(&person.row)));
+    let read_access = access::authorize_read(tx, &realm.key, &caller, Permission::ReadRealm)?;
+    let (mut name, mut recipients) = (id.to_string(), Vec::new());
+    if let Some(client) = read_access.client(id)? {
+        for owner in read_access.owners(id)? {
+            recipients.extend(read_access.user(owner)?.and_then(|account| EmailRecipient::from_user(&account.row)));
         }
         if !client.row.client_name.is_empty() {
             name = client.row.client_name;
         }
         for address in client.row.contacts {
-            if !receivers.iter().any(|to| to.address.eq_ignore_ascii_case(&address)) {
-                receivers.push(To { address, ..To::default() });
+            if !recipients.iter().any(|recipient| recipient.address.eq_ignore_ascii_case(&address)) {
+                recipients.push(EmailRecipient { address, ..EmailRecipient::default() });
             }
         }
     }
-    receivers.truncate(MAX_OWNERS);
+    recipients.truncate(MAX_CLIENT_RECIPIENTS);
     let values = json!({ "client": name, "id": id.as_str(), "active": active });
-    Ok((Notice { letter: Letter::ClientStatus, values, topic: format!("client/{id}") }, receivers))
+    Ok((NoticeContent { kind: EmailKind::ClientStatus, values, topic: format!("client/{id}") }, recipients))
 }

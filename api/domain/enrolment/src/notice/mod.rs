@@ -5,53 +5,53 @@
 //! send their own notifications for what they do.
 
 mod event;
-mod mail;
+mod notifications;
 
 #[cfg(test)]
 mod tests;
 
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision, View};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::restore::life_of;
-use woad_identity::{RealmId, mail_mark, realm};
+use woad_identity::restore::incarnation_of;
+use woad_identity::{RealmId, email_cursor, realm};
 
-use crate::forgotten_password::is_offered;
-use event::What;
+use crate::forgotten_password::is_available;
+use event::NoticeEvent;
 
 /// The name of the cursor.
-const MARK: &str = "notices";
+const CURSOR_NAME: &str = "notices";
 /// The number of events that are read at a time.
-const STEP: usize = 250;
+const BATCH_SIZE: usize = 250;
 /// Events older than a day are not reported: a user who was locked out has noticed by then.
-const NEWS_MS: u64 = 86_400_000;
+const MAX_EVENT_AGE_MS: u64 = 86_400_000;
 
 /// The next unit of notification work for a realm.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Due {
+pub struct DueNotice {
     /// The cursor position that this work is based on.
     from: Option<u64>,
     /// The new cursor position, or `None` to remove the cursor.
     to: Option<u64>,
     /// The event to report, if any.
-    what: Option<What>,
+    event: Option<NoticeEvent>,
 }
 
 /// Returns the next unit of work for a realm, if any. Only realms that have an email language send notices.
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Option<Due>, Abort> {
-    let from = mail_mark::get(view, &realm.key, MARK)?.map(|mark| mark.through);
+pub fn find_due(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Option<DueNotice>, AbortError> {
+    let from = email_cursor::get(view, &realm.key, CURSOR_NAME)?.map(|move_cursor| move_cursor.through);
     let chain = realm.key.as_str();
     let head = view.audit_head(chain)?.count;
-    let mark = |to| Ok(Some(Due { from, to, what: None }));
-    let last = match (from, is_offered(&realm.row)) {
+    let move_cursor = |to| Ok(Some(DueNotice { from, to, event: None }));
+    let last = match (from, is_available(&realm.row)) {
         (None, false) => return Ok(None),
-        (Some(_), false) => return mark(None),
+        (Some(_), false) => return move_cursor(None),
         // Events from before notices were enabled are not reported.
-        (None, true) => return mark(Some(head)),
+        (None, true) => return move_cursor(Some(head)),
         (Some(last), true) => last,
     };
     if last >= head {
@@ -59,18 +59,18 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Option<Due>, Abort
     }
     // Start one event earlier: it may belong to the same commit and explain the next one.
     let begin = last.max(view.audit_base(chain)?.head.count).max(1);
-    let events = view.audit_events(chain, begin, STEP)?;
+    let events = view.audit_events(chain, begin, BATCH_SIZE)?;
     // A trial restore must not send notices about events from before the restore.
-    let life = life_of(view.revision());
-    let is_of_today = |event: &StoredEvent| event.stamp.plus_ms(NEWS_MS) > view.now() && life_of(event.index) == life;
-    let news = |event: &&StoredEvent| event.number > last && is_of_today(event);
-    for event in events.iter().filter(news) {
-        if let Some(what) = What::of(event, &events) {
-            return Ok(Some(Due { from, to: Some(event.number), what: Some(what) }));
+    let incarnation = incarnation_of(view.revision());
+    let is_recent = |event: &StoredEvent| event.stamp.plus_ms(MAX_EVENT_AGE_MS) > view.now() && incarnation_of(event.index) == incarnation;
+    let is_new = |event: &&StoredEvent| event.number > last && is_recent(event);
+    for event in events.iter().filter(is_new) {
+        if let Some(notice_event) = NoticeEvent::from_audit_event(event, &events) {
+            return Ok(Some(DueNotice { from, to: Some(event.number), event: Some(notice_event) }));
         }
     }
     match events.last() {
-        Some(read) if events.len() == STEP => mark(Some(read.number)),
+        Some(last_read) if events.len() == BATCH_SIZE => move_cursor(Some(last_read.number)),
         // Reading these few events again next time costs less than a transaction.
         _ => Ok(None),
     }
@@ -81,19 +81,19 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Option<Due>, Abort
 ///
 /// # Errors
 /// When storage fails.
-pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, due: &Due, random: [u8; 10]) -> Result<TxDecision<bool>, Abort> {
-    if mail_mark::get(tx, realm, MARK)?.map(|mark| mark.through) != due.from {
+pub fn send_due(tx: &mut Tx<'_>, realm: &RealmId, due: &DueNotice, random: [u8; 10]) -> Result<TxDecision<bool>, AbortError> {
+    if email_cursor::get(tx, realm, CURSOR_NAME)?.map(|move_cursor| move_cursor.through) != due.from {
         return Ok(TxDecision::NoWrite(true));
     }
     let Some(realm) = realm::get(tx, realm)? else { return Ok(TxDecision::NoWrite(true)) };
-    if let Some(what) = &due.what
-        && mail::send(tx, &realm, what, random)? == Err(OutboxError::Full)
+    if let Some(notice_event) = &due.event
+        && notifications::send(tx, &realm, notice_event, random)? == Err(OutboxError::Full)
     {
         return Ok(TxDecision::NoWrite(false));
     }
     match due.to {
-        Some(through) => mail_mark::set(tx, &realm.key, MARK, through, None)?,
-        None => mail_mark::clear(tx, &realm.key, MARK)?,
+        Some(through) => email_cursor::set(tx, &realm.key, CURSOR_NAME, through, None)?,
+        None => email_cursor::clear(tx, &realm.key, CURSOR_NAME)?,
     }
     Ok(TxDecision::Commit(true))
 }

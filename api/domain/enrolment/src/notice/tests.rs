@@ -2,136 +2,136 @@
 
 use std::time::Duration;
 
-use woad_identity::outbox::{self, Kind, State};
+use woad_identity::outbox::{self, MessageKind, MessageState};
 use woad_identity::realm::{RealmPatch, SettingsPatch};
 use woad_identity::user::{self, Provenance, UserPatch};
 use woad_identity::{Caller, password};
-use woad_test_realm::{ANNA, TestRealm, cheap_password, vo};
+use woad_test_realm::{ANNA, TestRealm, cheap_password_hash, vo};
 
 use super::*;
 
-fn by() -> Caller {
+fn operator() -> Caller {
     Caller::operator("root", None, "r1")
 }
 
-fn speak(world: &TestRealm, language: &str) {
+fn set_email_language(fixture: &TestRealm, language: &str) {
     let settings = SettingsPatch { mail_language: Some(language.into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &by()));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &operator()));
 }
 
 /// Runs all due work and returns the kinds of the new emails.
-fn round(world: &TestRealm) -> Vec<String> {
-    let known = about(world);
-    let next = || world.memory.look(|view| due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
+fn run_job(fixture: &TestRealm) -> Vec<String> {
+    let previous = email_kinds(fixture);
+    let next = || fixture.memory.with_view(|view| find_due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
     while let Some(due) = next() {
-        let random = [world.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
-        assert!(world.memory.run(|tx| tell(tx, &vo(), &due, random)).unwrap());
+        let random = [fixture.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
+        assert!(fixture.memory.run(|tx| send_due(tx, &vo(), &due, random)).unwrap());
         // A concurrent leader that repeats the work writes nothing.
-        let revision = world.revision();
-        assert!(world.memory.run(|tx| tell(tx, &vo(), &due, random)).unwrap());
-        assert_eq!(world.revision(), revision);
+        let revision = fixture.revision();
+        assert!(fixture.memory.run(|tx| send_due(tx, &vo(), &due, random)).unwrap());
+        assert_eq!(fixture.revision(), revision);
     }
-    about(world).split_off(known.len())
+    email_kinds(fixture).split_off(previous.len())
 }
 
 /// Returns the kinds of all emails, oldest first.
-fn about(world: &TestRealm) -> Vec<String> {
-    let all = world.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &by())).unwrap();
-    all.into_iter().rev().map(|mail| mail.row.about).collect()
+fn email_kinds(fixture: &TestRealm) -> Vec<String> {
+    let all = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, MessageState::ALL, 99, &operator())).unwrap();
+    all.into_iter().rev().map(|email| email.row.about).collect()
 }
 
-fn world() -> TestRealm {
-    let world = TestRealm::new(woad_identity::tables());
-    world.anna();
-    world
+fn new_fixture() -> TestRealm {
+    let fixture = TestRealm::new(woad_identity::tables());
+    fixture.insert_anna();
+    fixture
 }
 
-fn suspend(world: &TestRealm, active: bool) {
-    world.decided(|tx| user::set_status(tx, &vo(), ANNA, active, &by()));
+fn set_active(fixture: &TestRealm, active: bool) {
+    fixture.run_operation(|tx| user::set_status(tx, &vo(), ANNA, active, &operator()));
 }
 
 #[test]
-fn people_are_told_once_what_was_done_to_their_account() {
-    let world = world();
-    speak(&world, "en");
-    assert!(round(&world).is_empty());
-    suspend(&world, false);
-    assert_eq!(round(&world), ["account-suspended"]);
-    assert!(round(&world).is_empty());
-    suspend(&world, true);
-    world.pass(Duration::from_millis(1));
-    world.decided(|tx| password::set(tx, &vo(), ANNA, &cheap_password(), &by()));
-    assert_eq!(round(&world), ["account-restored", "password-changed"]);
-    world.decided(|tx| password::set_temporary(tx, &vo(), ANNA, &cheap_password(), &by()));
-    assert!(round(&world).is_empty(), "whoever chose it hands it over");
+fn users_are_notified_once_of_changes_to_their_account() {
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    assert!(run_job(&fixture).is_empty());
+    set_active(&fixture, false);
+    assert_eq!(run_job(&fixture), ["account-suspended"]);
+    assert!(run_job(&fixture).is_empty());
+    set_active(&fixture, true);
+    fixture.advance_time(Duration::from_millis(1));
+    fixture.run_operation(|tx| password::set(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
+    assert_eq!(run_job(&fixture), ["account-restored", "password-changed"]);
+    fixture.run_operation(|tx| password::set_temporary(tx, &vo(), ANNA, &cheap_password_hash(), &operator()));
+    assert!(run_job(&fixture).is_empty(), "whoever chose it hands it over");
     let patch = UserPatch { service_account: Some(true), ..UserPatch::default() };
-    world.decided(|tx| {
+    fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
-        user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &by())
+        user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &operator())
     });
-    assert_eq!(round(&world), ["account-kind"]);
+    assert_eq!(run_job(&fixture), ["account-kind"]);
 }
 
 #[test]
-fn jobs_tell_themselves_what_they_do() {
-    let world = world();
-    speak(&world, "en");
-    round(&world);
-    world.decided(|tx| user::set_status(tx, &vo(), ANNA, false, &Caller::job("lifecycle")));
-    assert!(round(&world).is_empty());
+fn changes_by_jobs_cause_no_notice() {
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    run_job(&fixture);
+    fixture.run_operation(|tx| user::set_status(tx, &vo(), ANNA, false, &Caller::job("lifecycle")));
+    assert!(run_job(&fixture).is_empty());
 }
 
 #[test]
-fn a_realm_without_a_language_for_mails_tells_nobody_and_nothing_old_later() {
-    let world = world();
-    suspend(&world, false);
-    assert!(round(&world).is_empty());
-    speak(&world, "en");
-    assert!(round(&world).is_empty());
-    speak(&world, "");
-    suspend(&world, true);
-    assert!(round(&world).is_empty());
-    speak(&world, "en");
-    assert!(round(&world).is_empty());
+fn realm_without_an_email_language_sends_no_notices_even_retroactively() {
+    let fixture = new_fixture();
+    set_active(&fixture, false);
+    assert!(run_job(&fixture).is_empty());
+    set_email_language(&fixture, "en");
+    assert!(run_job(&fixture).is_empty());
+    set_email_language(&fixture, "");
+    set_active(&fixture, true);
+    assert!(run_job(&fixture).is_empty());
+    set_email_language(&fixture, "en");
+    assert!(run_job(&fixture).is_empty());
 }
 
 #[test]
 fn a_notice_that_comes_days_late_is_not_sent() {
-    let world = world();
-    speak(&world, "en");
-    round(&world);
-    suspend(&world, false);
-    world.pass(Duration::from_secs(2 * 86_400));
-    assert!(round(&world).is_empty());
-    suspend(&world, true);
-    assert_eq!(round(&world), ["account-restored"]);
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    run_job(&fixture);
+    set_active(&fixture, false);
+    fixture.advance_time(Duration::from_secs(2 * 86_400));
+    assert!(run_job(&fixture).is_empty());
+    set_active(&fixture, true);
+    assert_eq!(run_job(&fixture), ["account-restored"]);
 }
 
 #[test]
-fn many_events_are_passed_in_steps() {
-    let world = world();
-    speak(&world, "en");
-    round(&world);
-    for number in 0..STEP * 2 {
+fn many_events_are_processed_in_batches() {
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    run_job(&fixture);
+    for number in 0..BATCH_SIZE * 2 {
         let patch = UserPatch { title: Some(number.to_string()), ..UserPatch::default() };
-        world.decided(|tx| {
+        fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &by())
+            user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &operator())
         });
     }
-    suspend(&world, false);
-    assert_eq!(round(&world), ["account-suspended"]);
+    set_active(&fixture, false);
+    assert_eq!(run_job(&fixture), ["account-suspended"]);
 }
 
 #[test]
-fn owners_and_contacts_are_told_of_their_client() {
+fn owners_and_contacts_are_notified_about_their_client() {
     use woad_identity::ClientId;
     use woad_identity::client::{self, ClientPatch, NewClient};
 
-    let world = world();
-    speak(&world, "en");
-    round(&world);
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    run_job(&fixture);
     let id = ClientId::parse("portal").unwrap();
     let contacts = vec!["ops@example.org".to_owned(), "help@example.org".to_owned()];
     let fields = ClientPatch {
@@ -140,29 +140,29 @@ fn owners_and_contacts_are_told_of_their_client() {
         grant_types: Some(vec!["client_credentials".into()]),
         ..ClientPatch::default()
     };
-    world.client("vo", &NewClient { id: id.clone(), fields, dynamically_registered: false });
-    world.decided(|tx| client::set_active(tx, &vo(), &id, false, &by()));
-    assert_eq!(round(&world), ["client-status", "client-status"]);
+    fixture.insert_client("vo", &NewClient { id: id.clone(), fields, dynamically_registered: false });
+    fixture.run_operation(|tx| client::set_active(tx, &vo(), &id, false, &operator()));
+    assert_eq!(run_job(&fixture), ["client-status", "client-status"]);
 }
 
 #[test]
-fn people_are_told_of_their_second_factors() {
-    let world = world();
-    speak(&world, "en");
-    round(&world);
-    for what in ["user.add_factor", "user.remove_factor", "user.use_recovery_code"] {
-        world.commit(|tx| {
-            let (realm, caller) = (vo(), by());
-            woad_identity::domain::record(
+fn users_are_notified_of_changes_to_their_second_factors() {
+    let fixture = new_fixture();
+    set_email_language(&fixture, "en");
+    run_job(&fixture);
+    for event_name in ["user.add_factor", "user.remove_factor", "user.use_recovery_code"] {
+        fixture.commit(|tx| {
+            let (realm, caller) = (vo(), operator());
+            woad_identity::domain::record_event(
                 tx,
-                &woad_identity::domain::proven(&realm, &caller),
-                what,
+                &woad_identity::domain::access_from_verified_secret(&realm, &caller),
+                event_name,
                 &ANNA.to_string(),
                 serde_json::Value::Null,
             )
             .unwrap();
         });
-        world.pass(Duration::from_millis(1));
-        assert_eq!(round(&world), ["factors-changed"], "{what}");
+        fixture.advance_time(Duration::from_millis(1));
+        assert_eq!(run_job(&fixture), ["factors-changed"], "{event_name}");
     }
 }

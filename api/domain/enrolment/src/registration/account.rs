@@ -2,24 +2,24 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use woad_identity::domain::{self, user as people};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 use woad_identity::user::{
-    self, Certificate, CertificateIdentity, CreateUserError, InvalidUser, NewCertificate, NewUser, Provenance, Users,
+    self, Certificate, CertificateIdentity, CreateUserError, InvalidUserError, NewCertificate, NewUser, Provenance, Users,
 };
-use woad_identity::{Caller, Class, Refusal, group, rules};
+use woad_identity::{Caller, ErrorClass, ClassifiedError, group, aup};
 
-use super::after;
-use super::new::fields;
+use super::add_duration;
+use super::form::build_user_patch;
 
 /// The number of user names that are tried if the requested one is taken: `mira`, `mira2`, `mira3`…
-const NAMES: u32 = 100;
+const MAX_NAME_ATTEMPTS: u32 = 100;
 
 /// An error from creating an applicant's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AccountError {
+pub enum CreateAccountError {
     /// The user name and all its numbered alternatives are taken.
     #[error("the user name is taken")]
     NameTaken,
@@ -34,16 +34,16 @@ pub enum AccountError {
     Erased,
     /// A field is invalid, because the realm's requirements have changed since the request was submitted.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    Invalid(#[from] InvalidUserError),
 }
 
-impl Refusal for AccountError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateAccountError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NameTaken => (Class::Taken, "name-taken"),
-            Self::EmailTaken => (Class::Taken, "email-taken"),
-            Self::CertificateTaken => (Class::Taken, "identity-taken"),
-            Self::Erased => (Class::Taken, "erased"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "name-taken"),
+            Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
+            Self::CertificateTaken => (ErrorClass::AlreadyExists, "identity-taken"),
+            Self::Erased => (ErrorClass::AlreadyExists, "erased"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -55,87 +55,87 @@ impl Refusal for AccountError {
 
 /// Creates the account with everything that the request and the realm's settings specify. The caller has already
 /// checked that this is authorized. If the account cannot be created, nothing is written.
-pub(super) fn make(
+pub(super) fn create_account(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     row: &RegistrationRequest,
     caller: &Caller,
-) -> Result<Result<Stored<Users>, AccountError>, Abort> {
-    let (id, by) = (row.account()?, domain::entrusted(caller));
-    let certificate = row.certificate.as_ref().map(identity).transpose()?;
+) -> Result<Result<StoredRecord<Users>, CreateAccountError>, AbortError> {
+    let (id, actor) = (row.account()?, domain::elevated_caller(caller));
+    let certificate = row.certificate.as_ref().map(to_certificate_identity).transpose()?;
     if let Some(certificate) = &certificate
-        && people::by_certificate(tx, &realm.key, certificate)?.is_some()
+        && people::find_by_certificate(tx, &realm.key, certificate)?.is_some()
     {
-        return Ok(Err(AccountError::CertificateTaken));
+        return Ok(Err(CreateAccountError::CertificateTaken));
     }
     if let Some(certificate) = &certificate
-        && people::had_erased(tx, &realm.key, certificate)?
+        && people::is_certificate_of_erased_user(tx, &realm.key, certificate)?
     {
-        return Ok(Err(AccountError::Erased));
+        return Ok(Err(CreateAccountError::Erased));
     }
-    if let Err(error) = create(tx, realm, row, &by)? {
+    if let Err(error) = create_user_record(tx, realm, row, &actor)? {
         return Ok(Err(error));
     }
     if let Some(identity) = certificate {
         let new = NewCertificate { identity, label: String::new(), primary: true };
-        let added = user::add_certificate(tx, &realm.key, id, &new, Provenance::Themselves, &by)?.into_inner();
-        added.map_err(|_| Abort::corrupt("certificate of a registration request"))?;
+        let added = user::add_certificate(tx, &realm.key, id, &new, Provenance::SelfService, &actor)?.into_inner();
+        added.map_err(|_| AbortError::corrupt("certificate of a registration request"))?;
     }
     if let Some(account) = &row.account_elsewhere {
         // If another user has linked the upstream account in the meantime, the new member signs in with a password.
-        let _ = user::link_identity(tx, &realm.key, id, account, Provenance::Themselves, &by)?;
+        let _ = user::link_identity(tx, &realm.key, id, account, Provenance::SelfService, &actor)?;
     }
     for group in row.groups()? {
         // A group that has since been deleted is skipped.
-        let _ = group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &by)?;
+        let _ = group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &actor)?;
     }
     let days = u64::from(realm.row.membership_days);
     if days != 0 {
-        let end = after(tx.now(), Duration::from_secs(days * 86_400)).0;
-        let _ = user::set_end_time(tx, &realm.key, id, Some(end), &by)?;
+        let end_time = add_duration(tx.now(), Duration::from_secs(days * 86_400)).0;
+        let _ = user::set_end_time(tx, &realm.key, id, Some(end_time), &actor)?;
     }
-    rules::sign_at_joining(tx, realm, id, row.created_ms)?;
-    Ok(Ok(people::get(tx, &realm.key, id)?.ok_or_else(|| Abort::corrupt("new account"))?))
+    aup::sign_at_registration(tx, realm, id, row.created_ms)?;
+    Ok(Ok(people::get(tx, &realm.key, id)?.ok_or_else(|| AbortError::corrupt("new account"))?))
 }
 
 /// Creates the user record under the first available user name.
-fn create(
+fn create_user_record(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     row: &RegistrationRequest,
-    by: &Caller,
-) -> Result<Result<(), AccountError>, Abort> {
+    actor: &Caller,
+) -> Result<Result<(), CreateAccountError>, AbortError> {
     let id = row.account()?;
-    let mut wanted = match fields(row) {
+    let mut patch = match build_user_patch(row) {
         Ok(fields) => fields,
         Err(invalid) => return Ok(Err(invalid.into())),
     };
-    let mut refused = AccountError::NameTaken;
-    for number in 1..=NAMES {
+    let mut last_error = CreateAccountError::NameTaken;
+    for number in 1..=MAX_NAME_ATTEMPTS {
         if number > 1 {
-            wanted.user_name = Some(format!("{}{number}", row.user_name));
+            patch.user_name = Some(format!("{}{number}", row.user_name));
         }
-        let new = NewUser { id, fields: wanted.clone(), provenance: Provenance::Themselves };
-        return Ok(match user::create(tx, realm, &new, None, by)?.into_inner() {
+        let new = NewUser { id, fields: patch.clone(), provenance: Provenance::SelfService };
+        return Ok(match user::create(tx, realm, &new, None, actor)?.into_inner() {
             Ok(_) => Ok(()),
             Err(CreateUserError::NameTaken) => continue,
-            Err(CreateUserError::EmailTaken) => Err(AccountError::EmailTaken),
+            Err(CreateUserError::EmailTaken) => Err(CreateAccountError::EmailTaken),
             // If only the name belonged to the erased user, this is a different user, who gets another name.
             Err(CreateUserError::Erased) => {
-                refused = AccountError::Erased;
+                last_error = CreateAccountError::Erased;
                 continue;
             }
             Err(CreateUserError::Invalid(invalid)) => Err(invalid.into()),
             Err(CreateUserError::IdInUse | CreateUserError::BeingRemoved) => {
-                return Err(Abort::corrupt("a random user id is taken"));
+                return Err(AbortError::corrupt("a random user id is taken"));
             }
         });
     }
-    Ok(Err(refused))
+    Ok(Err(last_error))
 }
 
-pub(super) fn identity(certificate: &Certificate) -> Result<CertificateIdentity, Abort> {
+pub(super) fn to_certificate_identity(certificate: &Certificate) -> Result<CertificateIdentity, AbortError> {
     let names = CertificateIdentity::from_names(&certificate.subject, &certificate.issuer);
-    let identity = names.map_err(|_| Abort::corrupt("certificate of a registration request"))?;
+    let identity = names.map_err(|_| AbortError::corrupt("certificate of a registration request"))?;
     Ok(CertificateIdentity { pem: certificate.pem.clone(), ..identity })
 }

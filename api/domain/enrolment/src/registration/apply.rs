@@ -1,73 +1,73 @@
 //! Submits a registration request.
 
-use raft_store_core::{Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::access;
 use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{Admission, Realms};
+use woad_identity::realm::{RegistrationMode, Realms};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::{Caller, Decided, RequestId, UserId, domain};
+use woad_identity::{Caller, TxResult, RequestId, UserId, domain};
 
-use super::known::member_at;
-use super::mail::{ask_to_confirm, tell_member};
-use super::new::{ApplyError, NewRegistration};
-use super::rights::is_trusted;
-use super::{put, refuse};
-use crate::letter::{Fresh, may_cause_mail};
+use super::existing_member::find_conflicting_member;
+use super::notifications::{send_confirmation, notify_existing_member};
+use super::form::{SubmitRegistrationError, NewRegistration};
+use super::permissions::is_trusted;
+use super::{save_request, reject};
+use crate::email::{LinkRandomness, may_cause_mail};
 
-/// Accepts a registration request and emails the owner of the address to confirm it. `person` is the ID that the
+/// Accepts a registration request and emails the owner of the address to confirm it. `user_id` is the ID that the
 /// account will have.
 ///
 /// If the address belongs to a member, the email tells them so and nothing is stored. The response is the same.
 ///
 /// # Errors
-/// Inner: see [`ApplyError`]; nothing is written in that case.
-pub fn apply(
+/// Inner: see [`SubmitRegistrationError`]; nothing is written in that case.
+pub fn submit(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     new: &NewRegistration,
     id: RequestId,
-    person: UserId,
-    fresh: &Fresh,
+    user_id: UserId,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<RegistrationRequests>, ApplyError> {
-    if realm.row.registration()? == Admission::Off && new.invitation.is_none() {
-        return refuse(ApplyError::Closed);
+) -> TxResult<StoredRecord<RegistrationRequests>, SubmitRegistrationError> {
+    if realm.row.registration()? == RegistrationMode::Off && new.invitation.is_none() {
+        return reject(SubmitRegistrationError::Closed);
     }
     let trusted = is_trusted(tx, realm, caller)?;
-    let labelled = !new.labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)?;
-    let row = match new.record(tx, realm, person, labelled)? {
+    let keep_labels = !new.labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)?;
+    let row = match new.build_record(tx, realm, user_id, keep_labels)? {
         Ok(row) => row,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    if !trusted && !may_cause_mail(tx, &realm.key, &row.email, caller.address())? {
-        return refuse(ApplyError::TooMany);
+    if !trusted && !may_cause_mail(tx, &realm.key, &row.email, caller.ip())? {
+        return reject(SubmitRegistrationError::RateLimited);
     }
     let now = tx.now().0;
     let row =
         RegistrationRequest { status: RequestStatus::New.stored().into(), created_ms: now, changed_ms: now, ..row };
-    if let Some(member) = member_at(tx, realm, &row.email)? {
-        if let Err(error) = tell_member(tx, realm, &row, &member, fresh.message)? {
-            return refuse(unsent(error));
+    if let Some(member) = find_conflicting_member(tx, realm, &row.email)? {
+        if let Err(error) = notify_existing_member(tx, realm, &row, &member, randomness.message)? {
+            return reject(map_outbox_error(error));
         }
         let key = (realm.key.clone(), id);
-        return Ok(TxDecision::Commit(Ok(Stored::uncommitted(key, row))));
+        return Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))));
     }
-    let row = match ask_to_confirm(tx, realm, id, row, fresh)? {
+    let row = match send_confirmation(tx, realm, id, row, randomness)? {
         Ok(row) => row,
-        Err(error) => return refuse(unsent(error)),
+        Err(error) => return reject(map_outbox_error(error)),
     };
     let groups: Vec<String> = row.groups()?.iter().map(ToString::to_string).collect();
-    let stored = put(tx, &realm.key, id, row)?;
-    let changes = json!({ "account": person.to_string(), "groups": groups });
-    domain::record(tx, &domain::proven(&realm.key, caller), "registration.apply", &id.to_string(), changes)?;
+    let stored = save_request(tx, &realm.key, id, row)?;
+    let changes = json!({ "account": user_id.to_string(), "groups": groups });
+    domain::record_event(tx, &domain::access_from_verified_secret(&realm.key, caller), "registration.apply", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(stored)))
 }
 
-const fn unsent(error: OutboxError) -> ApplyError {
+const fn map_outbox_error(error: OutboxError) -> SubmitRegistrationError {
     match error {
         // Until the upgrade is finalised, registration requests cannot be stored either.
-        OutboxError::NotYet => ApplyError::Closed,
-        error => ApplyError::Mail(error),
+        OutboxError::UpgradeNotFinalised => SubmitRegistrationError::Closed,
+        error => SubmitRegistrationError::Outbox(error),
     }
 }

@@ -1,29 +1,29 @@
 //! Verifies an applicant's email address.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::link::{self, LinkKind};
 use woad_identity::opaque::TokenHash;
-use woad_identity::realm::{Admission, Realms};
+use woad_identity::realm::{RegistrationMode, Realms};
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::mailbox;
-use woad_identity::{Caller, Decided, RealmId, RequestId, domain};
+use woad_identity::{Caller, TxResult, RealmId, RequestId, domain};
 
-use super::decide::approved;
-use super::mail::{LINK_LIFE, tell_admitted};
-use super::{NoSuchRequest, account, put, refuse};
+use super::decide::mark_approved;
+use super::notifications::{LINK_LIFETIME, notify_auto_approved};
+use super::{RegistrationNotFoundError, account, save_request, reject};
 
 /// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
 /// nothing, because programs such as mail filters open links before users do.
 ///
 /// # Errors
 /// When storage fails.
-pub fn look(
+pub fn find_by_link(
     read: &impl Read,
     realm: &RealmId,
     token: &TokenHash,
-) -> Result<Option<Stored<RegistrationRequests>>, Abort> {
-    registration::by_link(read, realm, token)
+) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
+    registration::find_by_link(read, realm, token)
 }
 
 /// Records that the owner of the address has confirmed the request, and deletes other unverified requests with that
@@ -34,52 +34,52 @@ pub fn look(
 /// an email.
 ///
 /// # Errors
-/// Inner: [`NoSuchRequest`].
+/// Inner: [`RegistrationNotFoundError`].
 pub fn confirm(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     random: [u8; 10],
     caller: &Caller,
-) -> Decided<Stored<RegistrationRequests>, NoSuchRequest> {
-    let Some(found) = registration::by_link(tx, &realm.key, token)? else { return refuse(NoSuchRequest) };
-    let allowed = domain::proven(&realm.key, caller);
+) -> TxResult<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
+    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else { return reject(RegistrationNotFoundError) };
+    let write_access = domain::access_from_verified_secret(&realm.key, caller);
     let id = found.key.1;
     let row = match found.row.status()? {
         RequestStatus::New => {
-            end_others(tx, realm, &found)?;
-            let proved = RegistrationRequest {
+            delete_other_requests(tx, realm, &found)?;
+            let confirmed = RegistrationRequest {
                 status: RequestStatus::Confirmed.stored().into(),
                 changed_ms: tx.now().0,
                 ends_ms: 0,
                 proved: true,
                 ..found.row
             };
-            admitted(tx, realm, (id, proved), token, random, caller)?
+            auto_approve(tx, realm, (id, confirmed), token, random, caller)?
         }
         RequestStatus::Approved if !found.row.proved => {
-            let is_it = |address: &str| mailbox::is_same(address, &found.row.email);
-            domain::user::prove_address(tx, &realm.key, found.row.account()?, is_it, &allowed)?;
+            let is_same_address = |address: &str| mailbox::is_same(address, &found.row.email);
+            domain::user::mark_email_verified(tx, &realm.key, found.row.account()?, is_same_address, &write_access)?;
             RegistrationRequest { proved: true, ..found.row }
         }
-        RequestStatus::Confirmed | RequestStatus::Approved | RequestStatus::Refused => {
+        RequestStatus::Confirmed | RequestStatus::Approved | RequestStatus::Rejected => {
             return Ok(TxDecision::NoWrite(Ok(found)));
         }
     };
-    domain::record(tx, &allowed, "registration.confirm", &id.to_string(), json!({}))?;
-    Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, row)?)))
+    domain::record_event(tx, &write_access, "registration.confirm", &id.to_string(), json!({}))?;
+    Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
 /// Deletes other requests with this address: the unverified ones and, if the realm requires unique addresses, all
 /// pending ones.
-fn end_others(tx: &mut Tx<'_>, realm: &Stored<Realms>, proved: &Stored<RegistrationRequests>) -> Result<(), Abort> {
-    for other in registration::with_address(tx, &realm.key, &proved.row.email)? {
-        let is_over = match other.row.status()? {
+fn delete_other_requests(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, confirmed: &StoredRecord<RegistrationRequests>) -> Result<(), AbortError> {
+    for other in registration::list_by_email(tx, &realm.key, &confirmed.row.email)? {
+        let is_superseded = match other.row.status()? {
             RequestStatus::New => true,
             RequestStatus::Confirmed => realm.row.email_unique,
-            RequestStatus::Approved | RequestStatus::Refused => false,
+            RequestStatus::Approved | RequestStatus::Rejected => false,
         };
-        if is_over && other.key != proved.key {
+        if is_superseded && other.key != confirmed.key {
             tx.delete::<RegistrationRequests>(&other.key)?;
         }
     }
@@ -88,21 +88,21 @@ fn end_others(tx: &mut Tx<'_>, realm: &Stored<Realms>, proved: &Stored<Registrat
 
 /// Creates the account if the realm is open, and returns the updated request. The request still waits for a decision if
 /// it asks for a group, came through an invitation to another address, or the account cannot be created as requested.
-fn admitted(
+fn auto_approve(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (id, row): (RequestId, RegistrationRequest),
     token: &TokenHash,
     random: [u8; 10],
     caller: &Caller,
-) -> Result<RegistrationRequest, Abort> {
-    let waits = realm.row.registration()? != Admission::Open || !row.groups.is_empty() || !row.invitation.is_empty();
-    if waits {
+) -> Result<RegistrationRequest, AbortError> {
+    let needs_approval = realm.row.registration()? != RegistrationMode::Open || !row.groups.is_empty() || !row.invitation.is_empty();
+    if needs_approval {
         return Ok(row);
     }
-    let Ok(person) = account::make(tx, realm, &row, caller)? else { return Ok(row) };
-    let by = domain::entrusted(caller);
-    let _ = link::create(tx, &realm.key, person.key.1, LinkKind::NewAccount, (*token, LINK_LIFE), &by)?;
-    let message = tell_admitted(tx, realm, id, (&row, &person), random)?;
-    approved(tx, &domain::proven(&realm.key, caller), id, row, &person, message)
+    let Ok(user) = account::create_account(tx, realm, &row, caller)? else { return Ok(row) };
+    let actor = domain::elevated_caller(caller);
+    let _ = link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, (*token, LINK_LIFETIME), &actor)?;
+    let message = notify_auto_approved(tx, realm, id, (&row, &user), random)?;
+    mark_approved(tx, &domain::access_from_verified_secret(&realm.key, caller), id, row, &user, message)
 }

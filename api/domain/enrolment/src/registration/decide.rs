@@ -1,28 +1,28 @@
 //! Approves or rejects a registration request.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Allowed, Caller, Right};
+use woad_identity::access::{self, WriteAccess, Caller, Permission};
 use woad_identity::ids::MessageId;
 use woad_identity::invitation::Invitations;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::text::{TextFault, lines};
+use woad_identity::text::{InvalidTextError, normalise_multiline};
 use woad_identity::user::{Label, Users};
-use woad_identity::{Class, Decided, Refusal, RequestId, domain};
+use woad_identity::{ErrorClass, TxResult, ClassifiedError, RequestId, domain};
 
-use super::account::{self, AccountError};
-use super::mail::{tell_approved, tell_refused};
-use super::rights::may_decide;
-use super::{KEPT, NoSuchRequest, after, put, refuse};
-use crate::letter::Fresh;
+use super::account::{self, CreateAccountError};
+use super::notifications::{notify_approved, notify_rejected};
+use super::permissions::authorize_decision;
+use super::{RETENTION, RegistrationNotFoundError, add_duration, save_request, reject};
+use crate::email::LinkRandomness;
 
 /// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
 
 /// An approver's decision on a registration request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Decision {
+pub enum RegistrationDecision {
     /// The applicant gets an account.
     Approve {
         /// Labels for the account, in addition to those of the request. They are accepted only from administrators, and
@@ -30,23 +30,23 @@ pub enum Decision {
         labels: Vec<Label>,
     },
     /// The applicant gets no account.
-    Refuse {
+    Reject {
         /// The reason for the rejection; may be empty.
         reason: String,
         /// Whether the applicant is emailed the reason. An applicant who has not verified their address gets no email.
-        tell: bool,
+        notify: bool,
     },
 }
 
 /// An error from deciding a registration request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum DecideError {
+pub enum DecideRegistrationError {
     /// The registration request does not exist.
     #[error(transparent)]
-    NoSuchRequest(#[from] NoSuchRequest),
+    NotFound(#[from] RegistrationNotFoundError),
     /// The request has already been decided, and decisions are final.
     #[error("this registration has already been {}", .from.name())]
-    Decided {
+    AlreadyDecided {
         /// The earlier decision.
         from: RequestStatus,
         /// The attempted decision.
@@ -54,18 +54,18 @@ pub enum DecideError {
     },
     /// The reason is not valid text.
     #[error("reason: {0}")]
-    Reason(TextFault),
+    InvalidReason(InvalidTextError),
     /// The account cannot be created.
     #[error(transparent)]
-    Account(#[from] AccountError),
+    Account(#[from] CreateAccountError),
 }
 
-impl Refusal for DecideError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for DecideRegistrationError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchRequest(error) => error.kind(),
-            Self::Decided { .. } => (Class::Conflict, "already-decided"),
-            Self::Reason(_) => (Class::Invalid, "invalid-reason"),
+            Self::NotFound(error) => error.kind(),
+            Self::AlreadyDecided { .. } => (ErrorClass::Conflict, "already-decided"),
+            Self::InvalidReason(_) => (ErrorClass::Invalid, "invalid-reason"),
             Self::Account(error) => error.kind(),
         }
     }
@@ -77,18 +77,18 @@ impl Refusal for DecideError {
 
 /// Finds a request that the caller may decide, and returns it with the permission. Other callers do not learn which
 /// requests exist.
-pub(super) fn find<'a>(
+pub(super) fn find_for_decision<'a>(
     tx: &Tx<'_>,
-    realm: &'a Stored<Realms>,
+    realm: &'a StoredRecord<Realms>,
     id: RequestId,
     caller: &'a Caller,
-) -> Result<Result<(Stored<RegistrationRequests>, Allowed<'a>), NoSuchRequest>, Abort> {
+) -> Result<Result<(StoredRecord<RegistrationRequests>, WriteAccess<'a>), RegistrationNotFoundError>, AbortError> {
     match registration::get(tx, &realm.key, id)? {
         Some(found) => {
-            let allowed = may_decide(tx, &realm.key, &found.row, caller)?;
-            Ok(Ok((found, allowed)))
+            let write_access = authorize_decision(tx, &realm.key, &found.row, caller)?;
+            Ok(Ok((found, write_access)))
         }
-        None => access::may(tx, &realm.key, caller, Right::DecideRegistration(None)).map(|_| Err(NoSuchRequest)),
+        None => access::authorize(tx, &realm.key, caller, Permission::DecideRegistration(None)).map(|_| Err(RegistrationNotFoundError)),
     }
 }
 
@@ -96,81 +96,81 @@ pub(super) fn find<'a>(
 /// and an email with a link to choose a password. If no email can be queued, the decision still stands.
 ///
 /// # Errors
-/// Inner: see [`DecideError`]; nothing is written in that case.
+/// Inner: see [`DecideRegistrationError`]; nothing is written in that case.
 pub fn decide(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
-    decision: &Decision,
-    fresh: &Fresh,
+    decision: &RegistrationDecision,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<RegistrationRequests>, DecideError> {
-    let (found, allowed) = match find(tx, realm, id, caller)? {
+) -> TxResult<StoredRecord<RegistrationRequests>, DecideRegistrationError> {
+    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(found) => found,
-        Err(none) => return refuse(none.into()),
+        Err(not_found) => return reject(not_found.into()),
     };
     let from = found.row.status()?;
     let to = match decision {
-        Decision::Approve { .. } => RequestStatus::Approved,
-        Decision::Refuse { .. } => RequestStatus::Refused,
+        RegistrationDecision::Approve { .. } => RequestStatus::Approved,
+        RegistrationDecision::Reject { .. } => RequestStatus::Rejected,
     };
     if !from.is_open() {
-        return refuse(DecideError::Decided { from, to });
+        return reject(DecideRegistrationError::AlreadyDecided { from, to });
     }
     let mut row = found.row;
     let row = match decision {
-        Decision::Approve { labels } => {
+        RegistrationDecision::Approve { labels } => {
             if !labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)? {
                 add_labels(&mut row, labels);
             }
-            let person = match account::make(tx, realm, &row, caller)? {
-                Ok(person) => person,
-                Err(error) => return refuse(error.into()),
+            let user = match account::create_account(tx, realm, &row, caller)? {
+                Ok(user) => user,
+                Err(error) => return reject(error.into()),
             };
-            let message = tell_approved(tx, realm, id, &person, fresh, caller)?;
-            approved(tx, &allowed, id, row, &person, message)?
+            let message = notify_approved(tx, realm, id, &user, randomness, caller)?;
+            mark_approved(tx, &write_access, id, row, &user, message)?
         }
-        Decision::Refuse { reason, tell } => {
-            row.reason = match lines(reason, MAX_REASON) {
+        RegistrationDecision::Reject { reason, notify } => {
+            row.reason = match normalise_multiline(reason, MAX_REASON) {
                 Ok(reason) => reason,
-                Err(fault) => return refuse(DecideError::Reason(fault)),
+                Err(fault) => return reject(DecideRegistrationError::InvalidReason(fault)),
             };
-            let message = if *tell { tell_refused(tx, realm, id, &row, fresh.message)? } else { None };
-            domain::record(tx, &allowed, "registration.refuse", &id.to_string(), json!({}))?;
-            decided(tx, row, to, message)
+            let message = if *notify { notify_rejected(tx, realm, id, &row, randomness.message)? } else { None };
+            domain::record_event(tx, &write_access, "registration.refuse", &id.to_string(), json!({}))?;
+            mark_decided(tx, row, to, message)
         }
     };
-    let decided_by = caller.person().map(|person| person.0.to_vec()).unwrap_or_default();
-    Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, RegistrationRequest { decided_by, ..row })?)))
+    let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
+    Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, RegistrationRequest { decided_by, ..row })?)))
 }
 
 fn add_labels(row: &mut RegistrationRequest, labels: &[Label]) {
     for label in labels {
-        row.labels.retain(|known| known.prefix != label.prefix || known.name != label.name);
+        row.labels.retain(|existing| existing.prefix != label.prefix || existing.name != label.name);
         row.labels.push(label.clone());
     }
 }
 
 /// Marks the request of a user who now has an account as approved. Any invitation that led to it is used up.
-pub(super) fn approved(
+pub(super) fn mark_approved(
     tx: &mut Tx<'_>,
-    allowed: &Allowed<'_>,
+    write_access: &WriteAccess<'_>,
     id: RequestId,
     row: RegistrationRequest,
-    person: &Stored<Users>,
+    user: &StoredRecord<Users>,
     message: Option<MessageId>,
-) -> Result<RegistrationRequest, Abort> {
-    let (realm, account) = &person.key;
+) -> Result<RegistrationRequest, AbortError> {
+    let (realm, account) = &user.key;
     if let Some(invitation) = row.invitation()? {
         tx.delete::<Invitations>(&(realm.clone(), invitation))?;
     }
-    domain::record(tx, allowed, "registration.approve", &id.to_string(), json!({ "account": account.to_string() }))?;
+    domain::record_event(tx, write_access, "registration.approve", &id.to_string(), json!({ "account": account.to_string() }))?;
     // The requested user name may have been taken in the meantime.
-    let row = RegistrationRequest { user_name: person.row.user_name.clone(), ..row };
-    Ok(decided(tx, row, RequestStatus::Approved, message))
+    let row = RegistrationRequest { user_name: user.row.user_name.clone(), ..row };
+    Ok(mark_decided(tx, row, RequestStatus::Approved, message))
 }
 
-fn decided(
+fn mark_decided(
     tx: &Tx<'_>,
     row: RegistrationRequest,
     status: RequestStatus,
@@ -179,7 +179,7 @@ fn decided(
     RegistrationRequest {
         status: status.stored().into(),
         changed_ms: tx.now().0,
-        ends_ms: after(tx.now(), KEPT).0,
+        ends_ms: add_duration(tx.now(), RETENTION).0,
         message: message.map(|message| message.0.to_vec()).unwrap_or_default(),
         ..row
     }

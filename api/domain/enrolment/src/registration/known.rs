@@ -1,20 +1,20 @@
 //! Finds the member to whom an email address belongs.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::domain::user;
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
 /// Finds a member who prevents a new account with this address: it is their user name, or it is their address and the
 /// realm requires unique addresses.
-pub(super) fn member_at(
+pub(super) fn find_conflicting_member(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     address: &str,
-) -> Result<Option<Stored<Users>>, Abort> {
-    if let Some(named) = user::by_name(read, &realm.key, address)? {
-        return Ok(Some(named));
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    if let Some(member) = user::find_by_name(read, &realm.key, address)? {
+        return Ok(Some(member));
     }
-    let addressed = if realm.row.email_unique { user::by_email(read, &realm.key, address)? } else { Vec::new() };
-    Ok(addressed.into_iter().next())
+    let with_address = if realm.row.email_unique { user::find_by_email(read, &realm.key, address)? } else { Vec::new() };
+    Ok(with_address.into_iter().next())
 }

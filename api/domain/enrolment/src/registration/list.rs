@@ -2,39 +2,39 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, View};
-use woad_identity::access::{self, Caller, Right};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::domain::group;
-use woad_identity::outbox::{Message, Outbox};
+use woad_identity::outbox::{OutboxMessage, Outbox};
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequests, RequestStatus};
 
-use super::rights::decides;
+use super::permissions::can_decide;
 
 /// Lists the requests that this caller may decide, oldest first. Those with the status `new` await the applicant's
 /// confirmation, but can also be decided.
 ///
 /// # Errors
 /// When storage fails.
-pub fn waiting(
+pub fn list_pending(
     view: &View<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     caller: &Caller,
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
     // Check each combination of groups only once: there are few combinations, but perhaps a thousand requests.
-    let mut known: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
-    let mut kept = Vec::new();
-    for request in all(view, realm, &[RequestStatus::New, RequestStatus::Confirmed])? {
-        let may = match known.get(&request.row.groups) {
-            Some(may) => *may,
-            None => decides(view, &realm.key, &request.row, caller)?,
+    let mut permission_cache: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
+    let mut permitted = Vec::new();
+    for request in load_by_status(view, realm, &[RequestStatus::New, RequestStatus::Confirmed])? {
+        let is_permitted = match permission_cache.get(&request.row.groups) {
+            Some(is_permitted) => *is_permitted,
+            None => can_decide(view, &realm.key, &request.row, caller)?,
         };
-        known.insert(request.row.groups.clone(), may);
-        if may {
-            kept.push(request);
+        permission_cache.insert(request.row.groups.clone(), is_permitted);
+        if is_permitted {
+            permitted.push(request);
         }
     }
-    Ok(kept)
+    Ok(permitted)
 }
 
 /// Lists the requests with one of these statuses, oldest first, for callers who may see all requests.
@@ -43,50 +43,50 @@ pub fn waiting(
 /// When storage fails, or the caller lacks permission.
 pub fn list(
     view: &View<'_>,
-    realm: &Stored<Realms>,
-    of: &[RequestStatus],
+    realm: &StoredRecord<Realms>,
+    statuses: &[RequestStatus],
     caller: &Caller,
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    access::may(view, &realm.key, caller, Right::ReadRegistrations)?;
-    all(view, realm, of)
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    access::authorize(view, &realm.key, caller, Permission::ReadRegistrations)?;
+    load_by_status(view, realm, statuses)
 }
 
-fn all(
+fn load_by_status(
     view: &View<'_>,
-    realm: &Stored<Realms>,
-    of: &[RequestStatus],
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    let mut all = Vec::new();
-    for status in of {
-        all.extend(registration::list(view, &realm.key, *status)?);
+    realm: &StoredRecord<Realms>,
+    statuses: &[RequestStatus],
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    let mut requests = Vec::new();
+    for status in statuses {
+        requests.extend(registration::list(view, &realm.key, *status)?);
     }
-    all.sort_by_key(|request| (request.row.created_ms, request.key.1));
-    Ok(all)
+    requests.sort_by_key(|request| (request.row.created_ms, request.key.1));
+    Ok(requests)
 }
 
 /// A registration request with its groups and email resolved.
 #[derive(Clone, Debug)]
-pub struct Application {
+pub struct ResolvedRegistration {
     /// The stored request.
-    pub request: Stored<RegistrationRequests>,
+    pub request: StoredRecord<RegistrationRequests>,
     /// The full names of the groups that the applicant would join.
     pub groups: Vec<String>,
     /// The outbox record of the last email to the applicant, including the mail server's response. `None` if there was
     /// no email or it is no longer stored.
-    pub mail: Option<Message>,
+    pub last_email: Option<OutboxMessage>,
 }
 
 /// Builds the view of a registration request for a caller who may see it.
 ///
 /// # Errors
 /// When storage fails.
-pub fn show(read: &impl Read, request: Stored<RegistrationRequests>) -> Result<Application, Abort> {
+pub fn build_view(read: &impl Read, request: StoredRecord<RegistrationRequests>) -> Result<ResolvedRegistration, AbortError> {
     let realm = &request.key.0;
     let names = request.row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
     let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
-    let mail = match request.row.message()? {
+    let last_email = match request.row.message()? {
         Some(message) => read.get::<Outbox>(&(realm.to_string(), message))?.map(|message| message.row),
         None => None,
     };
-    Ok(Application { request, groups, mail })
+    Ok(ResolvedRegistration { request, groups, last_email })
 }

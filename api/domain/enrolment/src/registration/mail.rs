@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::ids::MessageId;
 use woad_identity::link::{self, LinkKind};
@@ -13,174 +13,174 @@ use woad_identity::text::fold;
 use woad_identity::user::Users;
 use woad_identity::{Caller, RequestId, domain};
 
-use super::after;
-use crate::letter::{Fresh, Letter, Mailing, To, address, send};
+use super::add_duration;
+use crate::email::{LinkRandomness, EmailKind, EmailRequest, EmailRecipient, absolute_url, send};
 
 /// The lifetime of a link that confirms a request or sets the first password: long enough to cover holidays and a mail
 /// server outage of several days.
-pub const LINK_LIFE: Duration = LinkKind::NewAccount.longest();
-const DAYS: u64 = LINK_LIFE.as_secs() / 86_400;
+pub const LINK_LIFETIME: Duration = LinkKind::NewAccount.max_lifetime();
+const LINK_LIFETIME_DAYS: u64 = LINK_LIFETIME.as_secs() / 86_400;
 
-fn to(row: &RegistrationRequest) -> To {
-    To { address: row.email.clone(), name: row.full_name(), language: row.language.clone() }
+fn applicant_recipient(row: &RegistrationRequest) -> EmailRecipient {
+    EmailRecipient { address: row.email.clone(), name: row.full_name(), language: row.language.clone() }
 }
 
 /// Asks the owner of the address to confirm the request. Any earlier link is revoked.
-pub(super) fn ask_to_confirm(
+pub(super) fn send_confirmation(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     mut row: RegistrationRequest,
-    fresh: &Fresh,
-) -> Result<Result<RegistrationRequest, OutboxError>, Abort> {
-    let ends = after(tx.now(), LINK_LIFE);
-    let link = address(&realm.row, &format!("/register/confirm/{}", fresh.token.reveal()));
-    let mailing = Mailing {
-        letter: Letter::RegistrationConfirm,
+    randomness: &LinkRandomness,
+) -> Result<Result<RegistrationRequest, OutboxError>, AbortError> {
+    let expires_at = add_duration(tx.now(), LINK_LIFETIME);
+    let link = absolute_url(&realm.row, &format!("/register/confirm/{}", randomness.token.reveal()));
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationConfirm,
         // Include nothing that the anonymous applicant typed, because the address may belong to a third party.
-        to: &To { name: String::new(), ..to(&row) },
-        values: json!({ "link": link, "days": DAYS }),
+        recipient: &EmailRecipient { name: String::new(), ..applicant_recipient(&row) },
+        values: json!({ "link": link, "days": LINK_LIFETIME_DAYS }),
         topic: &format!("registration/{id}"),
-        valid_until: Some(ends),
+        valid_until: Some(expires_at),
     };
-    let message = match send(tx, realm, &mailing, fresh.message)? {
+    let message = match send(tx, realm, &email_request, randomness.message)? {
         Ok(message) => message,
         Err(error) => return Ok(Err(error)),
     };
-    row.link = fresh.token.hash().as_bytes().to_vec();
+    row.link = randomness.token.hash().as_bytes().to_vec();
     row.message = message.0.to_vec();
-    row.ends_ms = ends.0;
+    row.ends_ms = expires_at.0;
     Ok(Ok(row))
 }
 
 /// Asks an applicant whether an existing account is theirs. Any earlier link is revoked.
-pub(super) fn ask_to_merge(
+pub(super) fn send_merge_offer(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     mut row: RegistrationRequest,
-    fresh: &Fresh,
-) -> Result<Result<RegistrationRequest, OutboxError>, Abort> {
-    let link = address(&realm.row, &format!("/register/confirm/{}", fresh.token.reveal()));
-    let mailing = Mailing {
-        letter: Letter::RegistrationSimilar,
-        to: &to(&row),
+    randomness: &LinkRandomness,
+) -> Result<Result<RegistrationRequest, OutboxError>, AbortError> {
+    let link = absolute_url(&realm.row, &format!("/register/confirm/{}", randomness.token.reveal()));
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationSimilar,
+        recipient: &applicant_recipient(&row),
         values: json!({ "link": link }),
         topic: &format!("registration/{id}"),
         valid_until: None,
     };
-    let message = match send(tx, realm, &mailing, fresh.message)? {
+    let message = match send(tx, realm, &email_request, randomness.message)? {
         Ok(message) => message,
         Err(error) => return Ok(Err(error)),
     };
-    row.link = fresh.token.hash().as_bytes().to_vec();
+    row.link = randomness.token.hash().as_bytes().to_vec();
     row.message = message.0.to_vec();
     Ok(Ok(row))
 }
 
 /// Tells a member who already has an account that they do not need a second one.
-pub(super) fn tell_member(
+pub(super) fn notify_existing_member(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     row: &RegistrationRequest,
-    member: &Stored<Users>,
+    member: &StoredRecord<Users>,
     random: [u8; 10],
-) -> Result<Result<MessageId, OutboxError>, Abort> {
+) -> Result<Result<MessageId, OutboxError>, AbortError> {
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
-    let link = address(&realm.row, "/login");
+    let link = absolute_url(&realm.row, "/login");
     // The typed address only resembles the stored one, and may be another mailbox. If no stored address matches, it
     // matched the user name.
     let stored = member.row.emails.iter().find(|email| fold::email(&email.value) == fold::email(&row.email));
     let recipient = stored.map_or(&member.row.user_name, |email| &email.value).clone();
-    let mailing = Mailing {
-        letter: Letter::RegistrationKnown,
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationKnown,
         // Omit the name: the applicant chose theirs freely, and the member's must not be disclosed.
-        to: &To { address: recipient, name: String::new(), ..to(row) },
+        recipient: &EmailRecipient { address: recipient, name: String::new(), ..applicant_recipient(row) },
         values: json!({ "user": member.row.user_name, "link": link, "help": help }),
         topic: &format!("registration-known/{}", member.key.1),
         valid_until: None,
     };
-    send(tx, realm, &mailing, random)
+    send(tx, realm, &email_request, random)
 }
 
 /// Sends the owner of a new account the link with which they choose their password. It goes to the account's address,
 /// because the address in the request may have been corrected since. Returns `None` if no email can be queued; the
 /// approval still stands.
-pub(super) fn tell_approved(
+pub(super) fn notify_approved(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
-    person: &Stored<Users>,
-    fresh: &Fresh,
+    user: &StoredRecord<Users>,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Result<Option<MessageId>, Abort> {
-    let Some(recipient) = To::person(&person.row) else { return Ok(None) };
-    if !link_to_password(tx, realm, person, fresh, caller)? {
+) -> Result<Option<MessageId>, AbortError> {
+    let Some(recipient) = EmailRecipient::from_user(&user.row) else { return Ok(None) };
+    if !create_password_link(tx, realm, user, randomness, caller)? {
         return Ok(None);
     }
-    let link = address(&realm.row, &format!("/link/{}", fresh.token.reveal()));
-    let mailing = Mailing {
-        letter: Letter::RegistrationApproved,
-        to: &recipient,
-        values: json!({ "user": person.row.user_name, "link": link, "days": DAYS }),
+    let link = absolute_url(&realm.row, &format!("/link/{}", randomness.token.reveal()));
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationApproved,
+        recipient: &recipient,
+        values: json!({ "user": user.row.user_name, "link": link, "days": LINK_LIFETIME_DAYS }),
         topic: &format!("registration/{id}"),
-        valid_until: Some(after(tx.now(), LINK_LIFE)),
+        valid_until: Some(add_duration(tx.now(), LINK_LIFETIME)),
     };
-    Ok(send(tx, realm, &mailing, fresh.message)?.ok())
+    Ok(send(tx, realm, &email_request, randomness.message)?.ok())
 }
 
 /// Notifies a user whose account was created on confirmation. Their confirmation link already leads to the password
 /// page.
-pub(super) fn tell_admitted(
+pub(super) fn notify_auto_approved(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
-    (row, person): (&RegistrationRequest, &Stored<Users>),
+    (row, user): (&RegistrationRequest, &StoredRecord<Users>),
     random: [u8; 10],
-) -> Result<Option<MessageId>, Abort> {
-    let mailing = Mailing {
-        letter: Letter::RegistrationApproved,
-        to: &to(row),
-        values: json!({ "user": person.row.user_name, "days": DAYS }),
+) -> Result<Option<MessageId>, AbortError> {
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationApproved,
+        recipient: &applicant_recipient(row),
+        values: json!({ "user": user.row.user_name, "days": LINK_LIFETIME_DAYS }),
         topic: &format!("registration/{id}"),
         valid_until: None,
     };
-    Ok(send(tx, realm, &mailing, random)?.ok())
+    Ok(send(tx, realm, &email_request, random)?.ok())
 }
 
 /// Creates the link with which the owner of a new account chooses their password. Returns `false` if they cannot use
 /// one.
-pub(super) fn link_to_password(
+pub(super) fn create_password_link(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    person: &Stored<Users>,
-    fresh: &Fresh,
+    realm: &StoredRecord<Realms>,
+    user: &StoredRecord<Users>,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Result<bool, Abort> {
-    let how = (fresh.token.hash(), LINK_LIFE);
+) -> Result<bool, AbortError> {
+    let token_and_lifetime = (randomness.token.hash(), LINK_LIFETIME);
     // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
-    let by = domain::entrusted(caller);
-    Ok(link::create(tx, &realm.key, person.key.1, LinkKind::NewAccount, how, &by)?.into_inner().is_ok())
+    let actor = domain::elevated_caller(caller);
+    Ok(link::create(tx, &realm.key, user.key.1, LinkKind::NewAccount, token_and_lifetime, &actor)?.into_inner().is_ok())
 }
 
 /// Notifies an applicant of the rejection. An applicant who never confirmed their address is not emailed again.
-pub(super) fn tell_refused(
+pub(super) fn notify_rejected(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     row: &RegistrationRequest,
     random: [u8; 10],
-) -> Result<Option<MessageId>, Abort> {
+) -> Result<Option<MessageId>, AbortError> {
     if !row.proved {
         return Ok(None);
     }
     let reason = Some(&row.reason).filter(|reason| !reason.is_empty());
-    let mailing = Mailing {
-        letter: Letter::RegistrationRefused,
-        to: &to(row),
+    let email_request = EmailRequest {
+        kind: EmailKind::RegistrationRefused,
+        recipient: &applicant_recipient(row),
         values: json!({ "reason": reason }),
         topic: &format!("registration/{id}"),
         valid_until: None,
     };
-    Ok(send(tx, realm, &mailing, random)?.ok())
+    Ok(send(tx, realm, &email_request, random)?.ok())
 }

@@ -1,60 +1,60 @@
 //! Merges a registration request into the applicant's existing account. The approver offers the merge, and the user
 //! confirms it while signed in to that account. Nothing is merged automatically.
 
-use raft_store_core::{Abort, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::domain::{self, user as people};
 use woad_identity::opaque::TokenHash;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
 use woad_identity::text::fold;
-use woad_identity::user::{self, Email, LinkError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users};
-use woad_identity::{Caller, Class, Decided, Refusal, RequestId, UserId, group};
+use woad_identity::user::{self, Email, LinkIdentityError, NewCertificate, Provenance, UpdateUserError, UserPatch, Users};
+use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId, UserId, group};
 
-use super::account::identity;
-use super::decide::{approved, find};
-use super::mail::ask_to_merge;
-use super::{NoSuchRequest, put, refuse};
-use crate::letter::Fresh;
+use super::account::to_certificate_identity;
+use super::decide::{mark_approved, find_for_decision};
+use super::notifications::send_merge_offer;
+use super::{RegistrationNotFoundError, save_request, reject};
+use crate::email::LinkRandomness;
 
 /// An error from merging a registration request into an existing account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MergeError {
+pub enum MergeRegistrationError {
     /// The request does not exist, or no merge was offered for it.
     #[error(transparent)]
-    NoSuchRequest(#[from] NoSuchRequest),
+    RequestNotFound(#[from] RegistrationNotFoundError),
     /// The applicant has not verified their address yet, or the request has been decided.
     #[error("only a confirmed registration can be merged into an account: this one is {}", .0.name())]
-    Status(RequestStatus),
+    NotConfirmed(RequestStatus),
     /// The member does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// A different user is signed in.
     #[error("sign in to the account that you were asked about")]
-    SomebodyElse,
+    WrongUser,
     /// The certificate cannot be added to the account.
     #[error(transparent)]
-    Certificate(#[from] LinkError),
+    Certificate(#[from] LinkIdentityError),
     /// The email address cannot be added to the account.
     #[error(transparent)]
     Address(#[from] UpdateUserError),
     /// No email can be queued at the moment.
     #[error(transparent)]
-    Mail(#[from] OutboxError),
+    Outbox(#[from] OutboxError),
 }
 
-impl Refusal for MergeError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for MergeRegistrationError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchRequest(error) => error.kind(),
-            Self::Status(_) => (Class::Conflict, "not-confirmed"),
-            Self::NoSuchUser => (Class::Unfit, "no-such-user"),
-            Self::SomebodyElse => (Class::Conflict, "somebody-else"),
+            Self::RequestNotFound(error) => error.kind(),
+            Self::NotConfirmed(_) => (ErrorClass::Conflict, "not-confirmed"),
+            Self::UserNotFound => (ErrorClass::Unprocessable, "no-such-user"),
+            Self::WrongUser => (ErrorClass::Conflict, "somebody-else"),
             Self::Certificate(error) => error.kind(),
             Self::Address(error) => error.kind(),
-            Self::Mail(error) => error.kind(),
+            Self::Outbox(error) => error.kind(),
         }
     }
 }
@@ -63,102 +63,102 @@ impl Refusal for MergeError {
 /// decided.
 ///
 /// # Errors
-/// Inner: see [`MergeError`]; nothing is written in that case.
-pub fn offer(
+/// Inner: see [`MergeRegistrationError`]; nothing is written in that case.
+pub fn offer_merge(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     member: UserId,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<RegistrationRequests>, MergeError> {
-    let (found, allowed) = match find(tx, realm, id, caller)? {
+) -> TxResult<StoredRecord<RegistrationRequests>, MergeRegistrationError> {
+    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(found) => found,
-        Err(none) => return refuse(none.into()),
+        Err(not_found) => return reject(not_found.into()),
     };
     let status = found.row.status()?;
     if status != RequestStatus::Confirmed {
-        return refuse(MergeError::Status(status));
+        return reject(MergeRegistrationError::NotConfirmed(status));
     }
     if people::get(tx, &realm.key, member)?.is_none() {
-        return refuse(MergeError::NoSuchUser);
+        return reject(MergeRegistrationError::UserNotFound);
     }
-    group::may_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
-    let decided_by = caller.person().map(|user| user.0.to_vec()).unwrap_or_default();
+    group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
+    let decided_by = caller.user_id().map(|user| user.0.to_vec()).unwrap_or_default();
     let row = RegistrationRequest { decided_by, member: member.0.to_vec(), ..found.row };
-    let row = match ask_to_merge(tx, realm, id, row, fresh)? {
+    let row = match send_merge_offer(tx, realm, id, row, randomness)? {
         Ok(row) => row,
-        Err(error) => return refuse(error.into()),
+        Err(error) => return reject(error.into()),
     };
     let changes = json!({ "user": member.to_string() });
-    domain::record(tx, &allowed, "registration.offer", &id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, row)?)))
+    domain::record_event(tx, &write_access, "registration.offer", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
 /// Merges the request into the signed-in member's account, which gets the request's certificate, email address and
 /// groups and is otherwise unchanged. `token` is the secret from the newest email to the applicant.
 ///
 /// # Errors
-/// Inner: see [`MergeError`]; nothing is written in that case.
+/// Inner: see [`MergeRegistrationError`]; nothing is written in that case.
 pub fn merge(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     caller: &Caller,
-) -> Decided<Stored<Users>, MergeError> {
-    let Some(found) = registration::by_link(tx, &realm.key, token)? else { return refuse(NoSuchRequest.into()) };
-    let Some(member) = found.row.member()? else { return refuse(NoSuchRequest.into()) };
+) -> TxResult<StoredRecord<Users>, MergeRegistrationError> {
+    let Some(found) = registration::find_by_link(tx, &realm.key, token)? else { return reject(RegistrationNotFoundError.into()) };
+    let Some(member) = found.row.member()? else { return reject(RegistrationNotFoundError.into()) };
     let status = found.row.status()?;
     if status != RequestStatus::Confirmed {
-        return refuse(MergeError::Status(status));
+        return reject(MergeRegistrationError::NotConfirmed(status));
     }
-    if caller.person() != Some(member) {
-        return refuse(MergeError::SomebodyElse);
+    if caller.user_id() != Some(member) {
+        return reject(MergeRegistrationError::WrongUser);
     }
-    let allowed = access::may(tx, &realm.key, caller, Right::ActFor(member))?;
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(member))?;
     // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
     // gained one.
     if let Some(author) = found.row.decided_by()? {
-        group::may_add_member(tx, &realm.key, member, &found.row.groups()?, &domain::inviter(&realm.key, author))?;
+        group::authorize_add_member(tx, &realm.key, member, &found.row.groups()?, &domain::inviter_caller(&realm.key, author))?;
     }
-    if let Err(error) = give(tx, realm, &found.row, member, caller)? {
-        return refuse(error);
+    if let Err(error) = apply_to_account(tx, realm, &found.row, member, caller)? {
+        return reject(error);
     }
-    let person = people::get(tx, &realm.key, member)?.ok_or_else(|| Abort::corrupt("member"))?;
+    let user = people::get(tx, &realm.key, member)?.ok_or_else(|| AbortError::corrupt("member"))?;
     let row = RegistrationRequest { account: member.0.to_vec(), ..found.row };
-    let row = approved(tx, &allowed, found.key.1, row, &person, None)?;
-    put(tx, &realm.key, found.key.1, row)?;
-    Ok(TxDecision::Commit(Ok(person)))
+    let row = mark_approved(tx, &write_access, found.key.1, row, &user, None)?;
+    save_request(tx, &realm.key, found.key.1, row)?;
+    Ok(TxDecision::Commit(Ok(user)))
 }
 
-fn give(
+fn apply_to_account(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     row: &RegistrationRequest,
     member: UserId,
     caller: &Caller,
-) -> Result<Result<(), MergeError>, Abort> {
-    let by = domain::entrusted(caller);
-    let Some(person) = people::get(tx, &realm.key, member)? else { return Ok(Err(MergeError::NoSuchUser)) };
-    if person.row.emails.iter().all(|email| fold::email(&email.value) != fold::email(&row.email)) {
-        let mut emails = person.row.emails;
+) -> Result<Result<(), MergeRegistrationError>, AbortError> {
+    let actor = domain::elevated_caller(caller);
+    let Some(user) = people::get(tx, &realm.key, member)? else { return Ok(Err(MergeRegistrationError::UserNotFound)) };
+    if user.row.emails.iter().all(|email| fold::email(&email.value) != fold::email(&row.email)) {
+        let mut emails = user.row.emails;
         emails.push(Email { value: row.email.clone(), verified: true, ..Email::default() });
         let patch = UserPatch { emails: Some(emails), ..UserPatch::default() };
-        let updated = user::update(tx, realm, member, &patch, None, Provenance::Themselves, &by)?.into_inner();
+        let updated = user::update(tx, realm, member, &patch, None, Provenance::SelfService, &actor)?.into_inner();
         if let Err(error) = updated {
             return Ok(Err(error.into()));
         }
     }
     if let Some(certificate) = &row.certificate {
-        let new = NewCertificate { identity: identity(certificate)?, label: String::new(), primary: false };
-        let added = user::add_certificate(tx, &realm.key, member, &new, Provenance::Themselves, &by)?.into_inner();
+        let new = NewCertificate { identity: to_certificate_identity(certificate)?, label: String::new(), primary: false };
+        let added = user::add_certificate(tx, &realm.key, member, &new, Provenance::SelfService, &actor)?.into_inner();
         if let Err(error) = added {
             return Ok(Err(error.into()));
         }
     }
     for group in row.groups()? {
         // A group that has since been deleted is skipped.
-        let _ = group::add_member(tx, &realm.key, member, group, None, Provenance::Administrator, &by)?;
+        let _ = group::add_member(tx, &realm.key, member, group, None, Provenance::Administrator, &actor)?;
     }
     Ok(Ok(()))
 }

@@ -2,92 +2,92 @@
 
 use woad_identity::access::Caller;
 use woad_identity::registration::{self, RequestStatus};
-use woad_identity::user::{self, CertificateIdentity, Name, NewCertificate, Provenance, UserPatch};
+use woad_identity::user::{self, CertificateIdentity, NameParts, NewCertificate, Provenance, UserPatch};
 use woad_test_realm::vo;
 
-use super::testing::{lena, stranger};
+use super::testing::{lena_registration, anonymous_caller};
 use super::*;
-use crate::group_request::testing::{ADA, MIRA, PAT, Scene};
+use crate::group_request::testing::{ADA, MIRA, PAT, Fixture};
 
 fn certificate(subject: &str, issuer: &str) -> CertificateIdentity {
     CertificateIdentity::from_names(subject, issuer).unwrap()
 }
 
 /// Creates a fixture in which Mira Vogt is a member with a certificate.
-fn scene() -> Scene {
-    let (scene, system) = (Scene::with_registration(), Caller::system());
-    let name = Name { given: "Mira".into(), family: "Vogt".into(), ..Name::default() };
+fn new_fixture() -> Fixture {
+    let (fixture, system) = (Fixture::with_registration(), Caller::system());
+    let name = NameParts { given: "Mira".into(), family: "Vogt".into(), ..NameParts::default() };
     let patch = UserPatch { name: Some(name), ..UserPatch::default() };
-    let (realm, by) = (scene.realm_row(), Provenance::Administrator);
-    scene.decided(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &system));
+    let (realm, provenance) = (fixture.realm_row(), Provenance::Administrator);
+    fixture.run_operation(|tx| user::update(tx, &realm, MIRA, &patch, None, provenance, &system));
     let identity = certificate("CN=Mira Vogt,O=Lab", "CN=Old CA");
     let new = NewCertificate { identity, label: "old".into(), primary: true };
-    scene.decided(|tx| user::add_certificate(tx, &vo(), MIRA, &new, by, &system));
-    scene
+    fixture.run_operation(|tx| user::add_certificate(tx, &vo(), MIRA, &new, provenance, &system));
+    fixture
 }
 
 /// Registers Mira again, with a different certificate and email address.
-fn again(scene: &Scene, certificate: CertificateIdentity) -> RequestId {
+fn register_again(fixture: &Fixture, certificate: CertificateIdentity) -> RequestId {
     let new = NewRegistration {
         given_name: "Mira Anna".into(),
         family_name: "VOGT".into(),
         email: "m.vogt@uni.example".into(),
         certificate: Some(certificate),
-        ..lena()
+        ..lena_registration()
     };
-    scene.applicant(&new).0
+    fixture.confirmed_applicant(&new).0
 }
 
 #[test]
-fn whoever_decides_reads_which_members_may_be_the_same_person() {
-    let scene = scene();
-    let alike = |certificate| {
-        let id = again(&scene, certificate);
-        let alike = scene.memory.look(|view| {
+fn approver_sees_possible_duplicate_members() {
+    let fixture = new_fixture();
+    let duplicates = |certificate| {
+        let id = register_again(&fixture, certificate);
+        let duplicates = fixture.memory.with_view(|view| {
             let request = registration::get(view, &vo(), id)?.unwrap();
-            similar(view, &vo(), &request.row)
+            find_duplicates(view, &vo(), &request.row)
         });
-        alike.unwrap().into_iter().map(|(member, likeness)| (member == MIRA, likeness.name())).collect::<Vec<_>>()
+        duplicates.unwrap().into_iter().map(|(member, likeness)| (member == MIRA, likeness.name())).collect::<Vec<_>>()
     };
-    assert_eq!(alike(certificate("CN=M. Vogt", "CN=New CA")), [(true, "name")]);
-    assert_eq!(alike(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")), [(true, "certificate-name"), (true, "name")]);
-    assert_eq!(alike(certificate("CN=Mira Vogt,O=Lab", "CN=Old CA")), [(true, "certificate"), (true, "name")]);
+    assert_eq!(duplicates(certificate("CN=M. Vogt", "CN=New CA")), [(true, "name")]);
+    assert_eq!(duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=New CA")), [(true, "certificate-name"), (true, "name")]);
+    assert_eq!(duplicates(certificate("CN=Mira Vogt,O=Lab", "CN=Old CA")), [(true, "certificate"), (true, "name")]);
 }
 
 #[test]
-fn a_second_application_becomes_a_second_login_once_the_member_says_so() {
-    let scene = scene();
-    let id = again(&scene, certificate("CN=Mira Vogt,O=Lab", "CN=New CA"));
-    let (realm, link, ada) = (scene.realm_row(), scene.fresh_link(), scene.by(ADA));
-    scene.decided(|tx| offer(tx, &realm, id, MIRA, &link, &ada));
-    assert!(scene.letters().pop().unwrap().2.contains(link.token.reveal()));
-    assert_eq!(scene.seen(|seen| seen.user(MIRA)).unwrap().row.certificates.len(), 1, "nothing merges by itself");
-    let merged = |by: &Caller| scene.memory.run(|tx| merge(tx, &realm, &link.token.hash(), by)).unwrap();
-    for other in [stranger(), scene.by(PAT)] {
-        assert_eq!(merged(&other).unwrap_err(), MergeError::SomebodyElse);
+fn second_registration_becomes_a_second_login_once_the_member_confirms() {
+    let fixture = new_fixture();
+    let id = register_again(&fixture, certificate("CN=Mira Vogt,O=Lab", "CN=New CA"));
+    let (realm, link, ada) = (fixture.realm_row(), fixture.new_link(), fixture.session_caller(ADA));
+    fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &ada));
+    assert!(fixture.queued_emails().pop().unwrap().2.contains(link.token.reveal()));
+    assert_eq!(fixture.read_as_system(|seen| seen.user(MIRA)).unwrap().row.certificates.len(), 1, "nothing merges by itself");
+    let merged = |provenance: &Caller| fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), provenance)).unwrap();
+    for other in [anonymous_caller(), fixture.session_caller(PAT)] {
+        assert_eq!(merged(&other).unwrap_err(), MergeRegistrationError::WrongUser);
     }
-    let mira = merged(&scene.by(MIRA)).unwrap();
+    let mira = merged(&fixture.session_caller(MIRA)).unwrap();
     assert_eq!((mira.key.1, mira.row.certificates.len(), mira.row.emails.len()), (MIRA, 2, 2));
     assert_eq!(mira.row.name.unwrap().given, "Mira", "her profile stays as it is");
-    assert!(scene.named("lena").is_none(), "there is one account");
-    let request = scene.application(&link).unwrap();
+    assert!(fixture.user_named("lena").is_none(), "there is one account");
+    let request = fixture.find_registration(&link).unwrap();
     assert_eq!((request.row.status().unwrap(), request.row.account().unwrap()), (RequestStatus::Approved, MIRA));
-    assert!(merged(&scene.by(MIRA)).is_err());
+    assert!(merged(&fixture.session_caller(MIRA)).is_err());
 }
 
 #[test]
 fn a_merge_needs_the_permissions_that_its_author_has_now() {
     use woad_identity::realm::SettingsPatch;
-    use woad_identity::role::{self, Holder, Role};
+    use woad_identity::role::{self, RoleHolder, Role};
 
     use crate::group_request::testing::{CMS, MAX};
 
-    let scene = scene();
-    scene.set(SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() });
-    let (id, _) = scene.applicant(&NewRegistration { group: Some(CMS), ..lena() });
-    let (realm, link, max, mira) = (scene.realm_row(), scene.fresh_link(), scene.by(MAX), scene.by(MIRA));
-    scene.decided(|tx| offer(tx, &realm, id, MIRA, &link, &max));
-    scene.decided(|tx| role::grant(tx, &vo(), Role::Administrator, Holder::Group(CMS), None, &Caller::system()));
-    let merged = scene.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
+    let fixture = new_fixture();
+    fixture.update_settings(SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() });
+    let (id, _) = fixture.confirmed_applicant(&NewRegistration { group: Some(CMS), ..lena_registration() });
+    let (realm, link, max, mira) = (fixture.realm_row(), fixture.new_link(), fixture.session_caller(MAX), fixture.session_caller(MIRA));
+    fixture.run_operation(|tx| offer_merge(tx, &realm, id, MIRA, &link, &max));
+    fixture.run_operation(|tx| role::grant(tx, &vo(), Role::Administrator, RoleHolder::Group(CMS), None, &Caller::system()));
+    let merged = fixture.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
     assert!(matches!(merged, Err(raft_store_core::StoreError::Denied(_))), "{merged:?}");
 }

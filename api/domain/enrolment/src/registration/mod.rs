@@ -12,19 +12,19 @@
 
 mod account;
 mod admit;
-mod apply;
+mod submit;
 mod confirm;
 mod decide;
-mod known;
+mod existing_member;
 mod list;
-mod mail;
+mod notifications;
 mod merge;
-mod new;
-mod one;
-mod rights;
-mod send_again;
-mod similar;
-mod take_over;
+mod form;
+mod find;
+mod permissions;
+mod resend;
+mod duplicates;
+mod import;
 
 #[cfg(test)]
 mod merge_test;
@@ -33,59 +33,59 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use account::AccountError;
+pub use account::CreateAccountError;
 pub(crate) use admit::{AdmitError, admit};
-pub use apply::apply;
-pub use confirm::{confirm, look};
-pub use decide::{DecideError, Decision, decide};
-pub use list::{Application, list, show, waiting};
-pub use mail::LINK_LIFE;
-pub use merge::{MergeError, merge, offer};
-pub use new::{ApplyError, MAX_NOTES, NewRegistration};
-pub use one::one;
-pub use send_again::{SendAgainError, send_again};
-pub use similar::{Likeness, similar};
-pub use take_over::take_over;
+pub use submit::submit;
+pub use confirm::{confirm, find_by_link};
+pub use decide::{DecideRegistrationError, RegistrationDecision, decide};
+pub use list::{ResolvedRegistration, list, build_view, list_pending};
+pub use notifications::LINK_LIFETIME;
+pub use merge::{MergeRegistrationError, merge, offer_merge};
+pub use form::{SubmitRegistrationError, MAX_NOTES, NewRegistration};
+pub use find::find_request;
+pub use resend::{ResendError, resend};
+pub use duplicates::{DuplicateMatch, find_duplicates};
+pub use import::import_request;
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
-use woad_identity::{Class, Decided, RealmId, Refusal, RequestId};
+use woad_identity::{ErrorClass, TxResult, RealmId, ClassifiedError, RequestId};
 
 /// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
-pub const KEPT: Duration = Duration::from_secs(30 * 86_400);
+pub const RETENTION: Duration = Duration::from_secs(30 * 86_400);
 
 /// The registration request does not exist, or no longer exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the registration request does not exist, or no longer exists")]
-pub struct NoSuchRequest;
+pub struct RegistrationNotFoundError;
 
-impl Refusal for NoSuchRequest {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-registration")
+impl ClassifiedError for RegistrationNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-registration")
     }
 }
 
 /// Returns an error without writing anything.
 #[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
-const fn refuse<T, E>(error: E) -> Decided<T, E> {
+const fn reject<T, E>(error: E) -> TxResult<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
 
-fn after(now: Timestamp, time: Duration) -> Timestamp {
-    now.plus_ms(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
+fn add_duration(now: Timestamp, duration: Duration) -> Timestamp {
+    now.plus_ms(u64::try_from(duration.as_millis()).unwrap_or(u64::MAX))
 }
 
 /// Writes a registration request and reads it back.
-fn put(
+fn save_request(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: RequestId,
     row: RegistrationRequest,
-) -> Result<Stored<RegistrationRequests>, Abort> {
-    let at = (realm.clone(), id);
+) -> Result<StoredRecord<RegistrationRequests>, AbortError> {
+    let key = (realm.clone(), id);
     // The only unique value is the link's secret, which is random.
-    tx.put::<RegistrationRequests>(at.clone(), row)?.map_err(|_| Abort::corrupt("link of a registration request"))?;
-    tx.get::<RegistrationRequests>(&at)?.ok_or_else(|| Abort::corrupt("registration request"))
+    tx.put::<RegistrationRequests>(key.clone(), row)?.map_err(|_| AbortError::corrupt("link of a registration request"))?;
+    tx.get::<RegistrationRequests>(&key)?.ok_or_else(|| AbortError::corrupt("registration request"))
 }

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use woad_identity::invitation;
 use woad_identity::outbox::OutboxError;
-use woad_identity::realm::{Need, ProfileField, ProfileFields, Realms};
-use woad_identity::registration::{GivenValue, RegistrationRequest};
-use woad_identity::text::{lines, trimmed};
+use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields, Realms};
+use woad_identity::registration::{ProfileFieldValue, RegistrationRequest};
+use woad_identity::text::{normalise_multiline, trim};
 use woad_identity::user::{
-    Certificate, CertificateIdentity, Email, InvalidUser, Label, LinkedIdentity, Name, UserPatch,
+    Certificate, CertificateIdentity, Email, InvalidUserError, Label, LinkedIdentity, NameParts, UserPatch,
 };
-use woad_identity::{Class, GroupId, InvitationId, Refusal, UserId};
+use woad_identity::{ErrorClass, GroupId, InvitationId, ClassifiedError, UserId};
 
-use crate::offered_groups;
+use crate::list_offered_groups;
 
 /// The maximum length of an applicant's notes, in characters.
 pub const MAX_NOTES: usize = 2_000;
@@ -39,7 +39,7 @@ pub struct NewRegistration {
     /// The client certificate with which the connection was authenticated.
     pub certificate: Option<CertificateIdentity>,
     /// The upstream account with which the browser has authenticated.
-    pub account_elsewhere: Option<LinkedIdentity>,
+    pub upstream_account: Option<LinkedIdentity>,
     /// Labels for the account. They are accepted only from administrators, and from clients that may decide any
     /// registration request.
     pub labels: Vec<Label>,
@@ -51,85 +51,85 @@ pub struct NewRegistration {
 
 /// An error from submitting a registration request. None of the variants reveals whether a member exists.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ApplyError {
+pub enum SubmitRegistrationError {
     /// The realm does not accept registration requests.
     #[error("registration is closed: ask an administrator for an account")]
     Closed,
     /// A required field is empty.
     #[error("{} is required", .0.name())]
-    Missing(ProfileField),
+    MissingField(ProfileField),
     /// A field is invalid.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    InvalidField(#[from] InvalidUserError),
     /// The realm does not offer this group to applicants.
     #[error("this group is not offered at registration")]
-    NoSuchGroup,
+    GroupNotOffered,
     /// The invitation has been used or revoked, or has expired.
     #[error("the invitation has been used or revoked, or has expired")]
-    NoInvitation,
+    InvitationNotFound,
     /// Anonymous callers have caused too many emails to this address, or from this network.
     #[error("too many registration requests from your network or with this email address: try again in an hour")]
-    TooMany,
+    RateLimited,
     /// No email can be queued at the moment.
     #[error("no email can be sent at the moment: try again later")]
-    Mail(OutboxError),
+    Outbox(OutboxError),
 }
 
-impl Refusal for ApplyError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SubmitRegistrationError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Closed => (Class::Conflict, "registration-closed"),
-            Self::Missing(_) => (Class::Invalid, "invalid-user"),
-            Self::Invalid(error) => error.kind(),
-            Self::NoSuchGroup => (Class::Unfit, "no-such-group"),
-            Self::NoInvitation => (Class::Unfit, "no-such-invitation"),
-            Self::TooMany => (Class::Unavailable, "too-many"),
-            Self::Mail(_) => (Class::Unavailable, "outbox-full"),
+            Self::Closed => (ErrorClass::Conflict, "registration-closed"),
+            Self::MissingField(_) => (ErrorClass::Invalid, "invalid-user"),
+            Self::InvalidField(error) => error.kind(),
+            Self::GroupNotOffered => (ErrorClass::Unprocessable, "no-such-group"),
+            Self::InvitationNotFound => (ErrorClass::Unprocessable, "no-such-invitation"),
+            Self::RateLimited => (ErrorClass::Unavailable, "too-many"),
+            Self::Outbox(_) => (ErrorClass::Unavailable, "outbox-full"),
         }
     }
 
     fn field(&self) -> Option<&'static str> {
         match self {
-            Self::Missing(missing) => {
+            Self::MissingField(missing) => {
                 ProfileField::USUAL.iter().find(|field| *field == missing).map(ProfileField::name)
             }
-            Self::Invalid(error) => error.field(),
+            Self::InvalidField(error) => error.field(),
             _ => None,
         }
     }
 }
 
-const fn invalid(field: &'static str, why: &'static str) -> ApplyError {
-    ApplyError::Invalid(InvalidUser { field, why })
+const fn invalid_field(field: &'static str, reason: &'static str) -> SubmitRegistrationError {
+    SubmitRegistrationError::InvalidField(InvalidUserError { field, reason })
 }
 
 impl NewRegistration {
-    /// Validates the input and builds the request's record, without the fields that the workflow adds later. `labelled`
+    /// Validates the input and builds the request's record, without the fields that the workflow adds later. `keep_labels`
     /// says whether its labels are kept.
-    pub(super) fn record(
+    pub(super) fn build_record(
         &self,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         account: UserId,
-        labelled: bool,
-    ) -> Result<Result<RegistrationRequest, ApplyError>, Abort> {
-        let groups = match self.groups(read, realm)? {
+        keep_labels: bool,
+    ) -> Result<Result<RegistrationRequest, SubmitRegistrationError>, AbortError> {
+        let groups = match self.resolve_groups(read, realm)? {
             Ok(groups) => groups,
             Err(error) => return Ok(Err(error)),
         };
-        let asked = realm.row.profile_fields();
-        let row = self.values(&asked).and_then(|values| {
+        let profile_fields = realm.row.profile_fields();
+        let row = self.validate_values(&profile_fields).and_then(|values| {
             let row = RegistrationRequest {
-                user_name: trimmed(&self.user_name).to_owned(),
-                given_name: trimmed(&self.given_name).to_owned(),
-                family_name: trimmed(&self.family_name).to_owned(),
-                email: trimmed(&self.email).to_owned(),
-                notes: self.notes(&asked)?,
+                user_name: trim(&self.user_name).to_owned(),
+                given_name: trim(&self.given_name).to_owned(),
+                family_name: trim(&self.family_name).to_owned(),
+                email: trim(&self.email).to_owned(),
+                notes: self.validate_notes(&profile_fields)?,
                 values,
-                certificate: self.certificate(&asked)?,
-                account_elsewhere: self.account_elsewhere.clone(),
-                labels: if labelled { self.labels.clone() } else { Vec::new() },
-                language: trimmed(&self.language).to_owned(),
+                certificate: self.validate_certificate(&profile_fields)?,
+                account_elsewhere: self.upstream_account.clone(),
+                labels: if keep_labels { self.labels.clone() } else { Vec::new() },
+                language: trim(&self.language).to_owned(),
                 groups: groups.iter().map(|group| group.0.to_vec()).collect(),
                 invitation: self.invitation.map(|invitation| invitation.0.to_vec()).unwrap_or_default(),
                 account: account.0.to_vec(),
@@ -137,54 +137,54 @@ impl NewRegistration {
             };
             for (field, value) in [("name.givenName", &row.given_name), ("name.familyName", &row.family_name)] {
                 if value.is_empty() {
-                    return Err(invalid(field, "is required"));
+                    return Err(invalid_field(field, "is required"));
                 }
             }
-            fields(&row)?.check()?;
+            build_user_patch(&row)?.validate()?;
             Ok(row)
         });
         Ok(row)
     }
 
-    fn groups(&self, read: &impl Read, realm: &Stored<Realms>) -> Result<Result<Vec<GroupId>, ApplyError>, Abort> {
+    fn resolve_groups(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Result<Vec<GroupId>, SubmitRegistrationError>, AbortError> {
         if let Some(id) = self.invitation {
             let found = invitation::get(read, &realm.key, id)?;
-            return Ok(found.map(|found| found.row.groups()).transpose()?.ok_or(ApplyError::NoInvitation));
+            return Ok(found.map(|found| found.row.groups()).transpose()?.ok_or(SubmitRegistrationError::InvitationNotFound));
         }
         let Some(group) = self.group else { return Ok(Ok(Vec::new())) };
-        let is_offered = offered_groups(read, realm)?.iter().any(|offered| offered.id == group);
-        Ok(if is_offered { Ok(vec![group]) } else { Err(ApplyError::NoSuchGroup) })
+        let is_offered = list_offered_groups(read, realm)?.iter().any(|offered| offered.id == group);
+        Ok(if is_offered { Ok(vec![group]) } else { Err(SubmitRegistrationError::GroupNotOffered) })
     }
 
-    fn values(&self, asked: &ProfileFields) -> Result<Vec<GivenValue>, ApplyError> {
-        let mut given = Vec::new();
-        for (field, need) in asked.iter() {
-            let value = self.values.get(field.name()).map_or("", |value| trimmed(value));
+    fn validate_values(&self, profile_fields: &ProfileFields) -> Result<Vec<ProfileFieldValue>, SubmitRegistrationError> {
+        let mut provided = Vec::new();
+        for (field, requirement) in profile_fields.iter() {
+            let value = self.values.get(field.name()).map_or("", |value| trim(value));
             if !value.is_empty() {
-                given.push(GivenValue { field: field.name().to_owned(), value: value.to_owned() });
-            } else if need == Need::Mandatory {
-                return Err(ApplyError::Missing(field.clone()));
+                provided.push(ProfileFieldValue { field: field.name().to_owned(), value: value.to_owned() });
+            } else if requirement == FieldRequirement::Mandatory {
+                return Err(SubmitRegistrationError::MissingField(field.clone()));
             }
         }
-        Ok(given)
+        Ok(provided)
     }
 
-    fn notes(&self, asked: &ProfileFields) -> Result<String, ApplyError> {
-        let need = asked.notes();
-        if need == Need::Hidden || self.invitation.is_some() {
+    fn validate_notes(&self, profile_fields: &ProfileFields) -> Result<String, SubmitRegistrationError> {
+        let requirement = profile_fields.notes();
+        if requirement == FieldRequirement::Hidden || self.invitation.is_some() {
             return Ok(String::new());
         }
-        let notes = lines(&self.notes, MAX_NOTES)
-            .map_err(|_| invalid("notes", "is too long, or contains a character that is not allowed"))?;
-        if notes.is_empty() && need == Need::Mandatory { Err(invalid("notes", "is required")) } else { Ok(notes) }
+        let notes = normalise_multiline(&self.notes, MAX_NOTES)
+            .map_err(|_| invalid_field("notes", "is too long, or contains a character that is not allowed"))?;
+        if notes.is_empty() && requirement == FieldRequirement::Mandatory { Err(invalid_field("notes", "is required")) } else { Ok(notes) }
     }
 
-    fn certificate(&self, asked: &ProfileFields) -> Result<Option<Certificate>, ApplyError> {
-        let Some(given) = &self.certificate else {
-            let is_needed = asked.certificate() == Need::Mandatory;
-            return if is_needed { Err(invalid("certificates", "is required")) } else { Ok(None) };
+    fn validate_certificate(&self, profile_fields: &ProfileFields) -> Result<Option<Certificate>, SubmitRegistrationError> {
+        let Some(provided) = &self.certificate else {
+            let is_required = profile_fields.certificate() == FieldRequirement::Mandatory;
+            return if is_required { Err(invalid_field("certificates", "is required")) } else { Ok(None) };
         };
-        let names = given.usual();
+        let names = provided.normalised();
         Ok(Some(Certificate {
             subject: names.subject.as_str().to_owned(),
             issuer: names.issuer.as_str().to_owned(),
@@ -195,20 +195,20 @@ impl NewRegistration {
 }
 
 /// Builds the user fields of the account that a request asks for.
-pub(super) fn fields(row: &RegistrationRequest) -> Result<UserPatch, InvalidUser> {
+pub(super) fn build_user_patch(row: &RegistrationRequest) -> Result<UserPatch, InvalidUserError> {
     let email = Email { value: row.email.clone(), primary: true, verified: row.proved, ..Email::default() };
     let mut patch = UserPatch {
         user_name: Some(row.user_name.clone()),
-        name: Some(Name { given: row.given_name.clone(), family: row.family_name.clone(), ..Name::default() }),
+        name: Some(NameParts { given: row.given_name.clone(), family: row.family_name.clone(), ..NameParts::default() }),
         emails: Some(vec![email]),
         preferred_language: Some(row.language.clone()),
         labels: Some(row.labels.clone()).filter(|labels| !labels.is_empty()),
         ..UserPatch::default()
     };
-    for given in &row.values {
+    for provided in &row.values {
         // A field that the realm has since dropped is skipped.
-        if let Some(field) = ProfileField::parse(&given.field) {
-            ProfileFields::set(&field, &given.value, &mut patch)?;
+        if let Some(field) = ProfileField::parse(&provided.field) {
+            ProfileFields::set(&field, &provided.value, &mut patch)?;
         }
     }
     Ok(patch)

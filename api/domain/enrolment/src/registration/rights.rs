@@ -1,8 +1,8 @@
 //! The permissions needed to decide a registration request.
 
-use raft_store_core::{Abort, Denied, Read, Stored};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord};
 use woad_identity::RealmId;
-use woad_identity::access::{self, Allowed, Caller, Right};
+use woad_identity::access::{self, WriteAccess, Caller, Permission};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 
@@ -10,18 +10,18 @@ use woad_identity::registration::RegistrationRequest;
 ///
 /// # Errors
 /// When the caller lacks permission.
-pub(super) fn may_decide<'a>(
+pub(super) fn authorize_decision<'a>(
     read: &impl Read,
     realm: &'a RealmId,
     request: &RegistrationRequest,
     caller: &'a Caller,
-) -> Result<Allowed<'a>, Abort> {
-    access::may_admit(read, realm, &request.groups()?, caller)
+) -> Result<WriteAccess<'a>, AbortError> {
+    access::authorize_admission(read, realm, &request.groups()?, caller)
 }
 
 /// Returns whether a caller may decide any request, and is therefore not treated as anonymous.
-pub(super) fn is_trusted(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<bool, Abort> {
-    match access::may(read, &realm.key, caller, Right::DecideRegistration(None)) {
+pub(super) fn is_trusted(read: &impl Read, realm: &StoredRecord<Realms>, caller: &Caller) -> Result<bool, AbortError> {
+    match access::authorize(read, &realm.key, caller, Permission::DecideRegistration(None)) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
         Err(abort) => Err(abort),
@@ -29,17 +29,17 @@ pub(super) fn is_trusted(read: &impl Read, realm: &Stored<Realms>, caller: &Call
 }
 
 /// Returns whether a caller may decide this request.
-pub(super) fn decides(
+pub(super) fn can_decide(
     read: &impl Read,
     realm: &RealmId,
     request: &RegistrationRequest,
     caller: &Caller,
-) -> Result<bool, Abort> {
-    match may_decide(read, realm, request, caller) {
+) -> Result<bool, AbortError> {
+    match authorize_decision(read, realm, request, caller) {
         Ok(_) => Ok(true),
         // Other denials propagate, so that a caller whose session has ended is told that, and not that nothing is
         // pending.
-        Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => Ok(false),
+        Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(false),
         Err(abort) => Err(abort),
     }
 }

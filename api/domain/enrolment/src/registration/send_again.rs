@@ -1,59 +1,59 @@
 //! Resends the email about a registration request, optionally to a corrected address.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::domain::{self, user};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::text::trimmed;
-use woad_identity::user::InvalidUser;
-use woad_identity::{Caller, Class, Decided, Refusal, RequestId};
+use woad_identity::text::trim;
+use woad_identity::user::InvalidUserError;
+use woad_identity::{Caller, ErrorClass, TxResult, ClassifiedError, RequestId};
 
-use super::decide::find;
-use super::known::member_at;
-use super::mail::{ask_to_confirm, tell_approved};
-use super::new::fields;
-use super::{NoSuchRequest, put, refuse};
-use crate::letter::Fresh;
+use super::decide::find_for_decision;
+use super::existing_member::find_conflicting_member;
+use super::notifications::{send_confirmation, notify_approved};
+use super::form::build_user_patch;
+use super::{RegistrationNotFoundError, save_request, reject};
+use crate::email::LinkRandomness;
 
 /// An error from resending the email about a registration request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SendAgainError {
+pub enum ResendError {
     /// The registration request does not exist.
     #[error(transparent)]
-    NoSuchRequest(#[from] NoSuchRequest),
+    NotFound(#[from] RegistrationNotFoundError),
     /// The applicant has already done what the email asked for, or there was no email.
     #[error("the applicant is not waiting for an email: the registration is {}", .0.name())]
     NothingToSend(RequestStatus),
     /// The address cannot be corrected, because it is verified or already belongs to an account.
     #[error("the address can no longer be corrected: change the account's address instead")]
-    TooLate,
+    AddressFinal,
     /// A member already has the corrected address.
     #[error("a member already has this email address")]
     EmailTaken,
     /// The corrected address is invalid.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    InvalidAddress(#[from] InvalidUserError),
     /// No email can be queued at the moment.
     #[error(transparent)]
-    Mail(#[from] OutboxError),
+    Outbox(#[from] OutboxError),
 }
 
-impl Refusal for SendAgainError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ResendError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchRequest(error) => error.kind(),
-            Self::NothingToSend(_) => (Class::Conflict, "nothing-to-send"),
-            Self::TooLate => (Class::Conflict, "already-decided"),
-            Self::EmailTaken => (Class::Taken, "email-taken"),
-            Self::Invalid(error) => error.kind(),
-            Self::Mail(error) => error.kind(),
+            Self::NotFound(error) => error.kind(),
+            Self::NothingToSend(_) => (ErrorClass::Conflict, "nothing-to-send"),
+            Self::AddressFinal => (ErrorClass::Conflict, "already-decided"),
+            Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
+            Self::InvalidAddress(error) => error.kind(),
+            Self::Outbox(error) => error.kind(),
         }
     }
 
     fn field(&self) -> Option<&'static str> {
-        if let Self::Invalid(error) = self { error.field() } else { None }
+        if let Self::InvalidAddress(error) = self { error.field() } else { None }
     }
 }
 
@@ -62,71 +62,71 @@ impl Refusal for SendAgainError {
 /// if the first one was wrong.
 ///
 /// # Errors
-/// Inner: see [`SendAgainError`]; nothing is written in that case.
-pub fn send_again(
+/// Inner: see [`ResendError`]; nothing is written in that case.
+pub fn resend(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     corrected: Option<&str>,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Decided<Stored<RegistrationRequests>, SendAgainError> {
-    let (found, allowed) = match find(tx, realm, id, caller)? {
+) -> TxResult<StoredRecord<RegistrationRequests>, ResendError> {
+    let (found, write_access) = match find_for_decision(tx, realm, id, caller)? {
         Ok(found) => found,
-        Err(none) => return refuse(none.into()),
+        Err(not_found) => return reject(not_found.into()),
     };
     let sent = match found.row.status()? {
-        RequestStatus::New => confirmation(tx, realm, id, found.row, corrected, fresh)?,
-        _ if corrected.is_some() => Err(SendAgainError::TooLate),
-        RequestStatus::Approved => password(tx, realm, id, found.row, fresh, caller)?,
-        status => Err(SendAgainError::NothingToSend(status)),
+        RequestStatus::New => resend_confirmation(tx, realm, id, found.row, corrected, randomness)?,
+        _ if corrected.is_some() => Err(ResendError::AddressFinal),
+        RequestStatus::Approved => resend_password_link(tx, realm, id, found.row, randomness, caller)?,
+        status => Err(ResendError::NothingToSend(status)),
     };
     let row = match sent {
         Ok(row) => row,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let changes = json!({ "corrected": corrected.is_some() });
-    domain::record(tx, &allowed, "registration.send_again", &id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, row)?)))
+    domain::record_event(tx, &write_access, "registration.send_again", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(save_request(tx, &realm.key, id, row)?)))
 }
 
-fn confirmation(
+fn resend_confirmation(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     mut row: RegistrationRequest,
     corrected: Option<&str>,
-    fresh: &Fresh,
-) -> Result<Result<RegistrationRequest, SendAgainError>, Abort> {
+    randomness: &LinkRandomness,
+) -> Result<Result<RegistrationRequest, ResendError>, AbortError> {
     if let Some(corrected) = corrected {
-        trimmed(corrected).clone_into(&mut row.email);
-        if let Err(invalid) = fields(&row).and_then(|fields| fields.check()) {
+        trim(corrected).clone_into(&mut row.email);
+        if let Err(invalid) = build_user_patch(&row).and_then(|fields| fields.validate()) {
             return Ok(Err(invalid.into()));
         }
-        if member_at(tx, realm, &row.email)?.is_some() {
-            return Ok(Err(SendAgainError::EmailTaken));
+        if find_conflicting_member(tx, realm, &row.email)?.is_some() {
+            return Ok(Err(ResendError::EmailTaken));
         }
     }
-    Ok(ask_to_confirm(tx, realm, id, row, fresh)?.map_err(SendAgainError::from))
+    Ok(send_confirmation(tx, realm, id, row, randomness)?.map_err(ResendError::from))
 }
 
-fn password(
+fn resend_password_link(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: RequestId,
     row: RegistrationRequest,
-    fresh: &Fresh,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Result<Result<RegistrationRequest, SendAgainError>, Abort> {
+) -> Result<Result<RegistrationRequest, ResendError>, AbortError> {
     let account = row.account()?;
-    let nothing = SendAgainError::NothingToSend(RequestStatus::Approved);
+    let nothing_to_send = ResendError::NothingToSend(RequestStatus::Approved);
     if user::has_password(tx, &realm.key, account)? {
-        return Ok(Err(nothing));
+        return Ok(Err(nothing_to_send));
     }
     // No link works for a suspended user.
-    let person = user::get(tx, &realm.key, account)?.filter(|person| user::is_active(&person.row, tx.now()));
-    let Some(person) = person else { return Ok(Err(nothing)) };
-    let message = tell_approved(tx, realm, id, &person, fresh, caller)?;
+    let user = user::get(tx, &realm.key, account)?.filter(|user| user::is_active(&user.row, tx.now()));
+    let Some(user) = user else { return Ok(Err(nothing_to_send)) };
+    let message = notify_approved(tx, realm, id, &user, randomness, caller)?;
     let sent = message.map(|message| RegistrationRequest { message: message.0.to_vec(), ..row });
-    Ok(sent.ok_or(SendAgainError::Mail(OutboxError::Full)))
+    Ok(sent.ok_or(ResendError::Outbox(OutboxError::Full)))
 }

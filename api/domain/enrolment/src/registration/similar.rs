@@ -3,38 +3,38 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use woad_identity::domain::user;
 use woad_identity::registration::RegistrationRequest;
-use woad_identity::user::Name;
+use woad_identity::user::NameParts;
 use woad_identity::{RealmId, UserId};
 
-use super::account::identity;
+use super::account::to_certificate_identity;
 
 /// The maximum number of members reported for each kind of match.
-const MOST: usize = 5;
+const MAX_MATCHES: usize = 5;
 
 /// The attribute that an applicant and a member have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Likeness {
+pub enum DuplicateMatch {
     /// The certificate.
     Certificate,
     /// The subject of their certificates, which were issued by different CAs.
-    CertificateName,
+    CertificateSubject,
     /// The email address.
-    Address,
+    Email,
     /// The given name and family name, ignoring accents, order and additional names.
     Name,
 }
 
-impl Likeness {
+impl DuplicateMatch {
     /// Returns the name used in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
             Self::Certificate => "certificate",
-            Self::CertificateName => "certificate-name",
-            Self::Address => "address",
+            Self::CertificateSubject => "certificate-name",
+            Self::Email => "address",
             Self::Name => "name",
         }
     }
@@ -45,25 +45,25 @@ impl Likeness {
 ///
 /// # Errors
 /// When storage fails.
-pub fn similar(
+pub fn find_duplicates(
     view: &View<'_>,
     realm: &RealmId,
     request: &RegistrationRequest,
-) -> Result<Vec<(UserId, Likeness)>, Abort> {
+) -> Result<Vec<(UserId, DuplicateMatch)>, AbortError> {
     let mut found = BTreeSet::new();
     if let Some(certificate) = &request.certificate {
-        let certificate = identity(certificate)?;
-        let holder = user::by_certificate(view, realm, &certificate)?.map(|person| person.key.1);
-        found.extend(holder.map(|id| (Likeness::Certificate, id)));
-        let named = user::by_subject(view, realm, &certificate.subject)?.into_iter().take(MOST);
-        found.extend(named.filter(|(id, _)| Some(*id) != holder).map(|(id, _)| (Likeness::CertificateName, id)));
+        let certificate = to_certificate_identity(certificate)?;
+        let holder = user::find_by_certificate(view, realm, &certificate)?.map(|user| user.key.1);
+        found.extend(holder.map(|id| (DuplicateMatch::Certificate, id)));
+        let same_subject = user::find_by_subject(view, realm, &certificate.subject)?.into_iter().take(MAX_MATCHES);
+        found.extend(same_subject.filter(|(id, _)| Some(*id) != holder).map(|(id, _)| (DuplicateMatch::CertificateSubject, id)));
     }
-    let addressed = user::by_email(view, realm, &request.email)?.into_iter().take(MOST);
-    found.extend(addressed.map(|person| (Likeness::Address, person.key.1)));
-    let name = Name { given: request.given_name.clone(), family: request.family_name.clone(), ..Name::default() };
-    let called = user::called_alike(view, realm, &name, MOST)?;
-    found.extend(called.into_iter().map(|person| (Likeness::Name, person.key.1)));
+    let same_email = user::find_by_email(view, realm, &request.email)?.into_iter().take(MAX_MATCHES);
+    found.extend(same_email.map(|user| (DuplicateMatch::Email, user.key.1)));
+    let name = NameParts { given: request.given_name.clone(), family: request.family_name.clone(), ..NameParts::default() };
+    let same_name = user::find_by_similar_name(view, realm, &name, MAX_MATCHES)?;
+    found.extend(same_name.into_iter().map(|user| (DuplicateMatch::Name, user.key.1)));
     // Exclude the account that was created from this request.
-    let own = request.account()?;
-    Ok(found.into_iter().filter(|(_, id)| *id != own).map(|(likeness, id)| (id, likeness)).collect())
+    let own_id = request.account()?;
+    Ok(found.into_iter().filter(|(_, id)| *id != own_id).map(|(match_kind, id)| (id, match_kind)).collect())
 }

@@ -1,9 +1,9 @@
 //! A test realm that accepts registration requests.
 
-use raft_store_core::{StoreError, Stored};
+use raft_store_core::{StoreError, StoredRecord};
 use woad_identity::access::Caller;
-use woad_identity::link::{self, LiveLink, NoLink};
-use woad_identity::outbox::{self, Content, Kind, Mail, State};
+use woad_identity::link::{self, LiveLink, InvalidLinkError};
+use woad_identity::outbox::{self, MessageContent, MessageKind, EmailContent, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::user::User;
@@ -11,13 +11,13 @@ use woad_identity::{RequestId, UserId};
 use woad_test_realm::vo;
 
 use super::*;
-use crate::group_request::testing::Scene;
-use crate::letter::Fresh;
+use crate::group_request::testing::Fixture;
+use crate::email::LinkRandomness;
 
 /// The email address of Lena, who has no account yet.
 pub(crate) const LENA: &str = "lena@example.org";
 
-pub(crate) fn lena() -> NewRegistration {
+pub(crate) fn lena_registration() -> NewRegistration {
     NewRegistration {
         user_name: "lena".into(),
         given_name: "Lena".into(),
@@ -28,96 +28,96 @@ pub(crate) fn lena() -> NewRegistration {
     }
 }
 
-pub(crate) fn stranger() -> Caller {
+pub(crate) fn anonymous_caller() -> Caller {
     Caller::anonymous(None, "r1")
 }
 
-impl Scene {
+impl Fixture {
     /// Creates a fixture in which users can register and optionally request `cms`.
     pub(crate) fn with_registration() -> Self {
-        let scene = Self::new();
+        let fixture = Self::new();
         let registration = Some("approval".into());
-        scene.set(SettingsPatch { registration, registration_groups: Some("cms".into()), ..SettingsPatch::default() });
-        scene
+        fixture.update_settings(SettingsPatch { registration, registration_groups: Some("cms".into()), ..SettingsPatch::default() });
+        fixture
     }
 
-    pub(crate) fn set(&self, settings: SettingsPatch) {
+    pub(crate) fn update_settings(&self, settings: SettingsPatch) {
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        self.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+        self.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     }
 
-    pub(crate) fn fresh_link(&self) -> Fresh {
-        Fresh::new([self.revision().0.to_be_bytes(); 4].concat().try_into().unwrap(), self.random())
+    pub(crate) fn new_link(&self) -> LinkRandomness {
+        LinkRandomness::new([self.revision().0.to_be_bytes(); 4].concat().try_into().unwrap(), self.random())
     }
 
     /// Submits a registration request and returns the result with the secret of its link.
-    pub(crate) fn applies(
+    pub(crate) fn submit_registration(
         &self,
         new: &NewRegistration,
-        by: &Caller,
-    ) -> Result<(Stored<RegistrationRequests>, Fresh), ApplyError> {
-        let (realm, fresh, seed) = (self.realm_row(), self.fresh_link(), self.revision().0.to_be_bytes());
-        let (id, person) =
+        caller: &Caller,
+    ) -> Result<(StoredRecord<RegistrationRequests>, LinkRandomness), SubmitRegistrationError> {
+        let (realm, randomness, seed) = (self.realm_row(), self.new_link(), self.revision().0.to_be_bytes());
+        let (id, user) =
             (RequestId([seed; 2].concat().try_into().unwrap()), UserId([seed, [7; 8]].concat().try_into().unwrap()));
-        let applied = self.memory.run(|tx| apply(tx, &realm, new, id, person, &fresh, by)).unwrap();
-        applied.map(|request| (request, fresh))
+        let result = self.memory.run(|tx| submit(tx, &realm, new, id, user, &randomness, caller)).unwrap();
+        result.map(|request| (request, randomness))
     }
 
-    pub(crate) fn confirms(&self, link: &Fresh) -> Result<Stored<RegistrationRequests>, NoSuchRequest> {
+    pub(crate) fn confirm_registration(&self, link: &LinkRandomness) -> Result<StoredRecord<RegistrationRequests>, RegistrationNotFoundError> {
         let (realm, random) = (self.realm_row(), self.random());
-        self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &stranger())).unwrap()
+        self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &anonymous_caller())).unwrap()
     }
 
     /// Submits and confirms a registration request.
-    pub(crate) fn applicant(&self, new: &NewRegistration) -> (RequestId, Fresh) {
-        let (request, link) = self.applies(new, &stranger()).unwrap();
-        assert_eq!(self.confirms(&link).unwrap().row.status().unwrap(), RequestStatus::Confirmed);
+    pub(crate) fn confirmed_applicant(&self, new: &NewRegistration) -> (RequestId, LinkRandomness) {
+        let (request, link) = self.submit_registration(new, &anonymous_caller()).unwrap();
+        assert_eq!(self.confirm_registration(&link).unwrap().row.status().unwrap(), RequestStatus::Confirmed);
         (request.key.1, link)
     }
 
-    pub(crate) fn decides(
+    pub(crate) fn decide_registration(
         &self,
         id: RequestId,
-        decision: &Decision,
-        by: &Caller,
-    ) -> Result<Result<(Stored<RegistrationRequests>, Fresh), DecideError>, StoreError> {
-        let (realm, fresh) = (self.realm_row(), self.fresh_link());
-        let decided = self.memory.run(|tx| decide(tx, &realm, id, decision, &fresh, by))?;
-        Ok(decided.map(|request| (request, fresh)))
+        decision: &RegistrationDecision,
+        caller: &Caller,
+    ) -> Result<Result<(StoredRecord<RegistrationRequests>, LinkRandomness), DecideRegistrationError>, StoreError> {
+        let (realm, randomness) = (self.realm_row(), self.new_link());
+        let decided = self.memory.run(|tx| decide(tx, &realm, id, decision, &randomness, caller))?;
+        Ok(decided.map(|request| (request, randomness)))
     }
 
-    pub(crate) fn approves(
+    pub(crate) fn approve_registration(
         &self,
         id: RequestId,
-        by: &Caller,
-    ) -> Result<(Stored<RegistrationRequests>, Fresh), DecideError> {
-        self.decides(id, &Decision::Approve { labels: Vec::new() }, by).unwrap()
+        caller: &Caller,
+    ) -> Result<(StoredRecord<RegistrationRequests>, LinkRandomness), DecideRegistrationError> {
+        self.decide_registration(id, &RegistrationDecision::Approve { labels: Vec::new() }, caller).unwrap()
     }
 
-    pub(crate) fn application(&self, link: &Fresh) -> Option<Stored<RegistrationRequests>> {
-        self.memory.look(|view| look(view, &vo(), &link.token.hash())).unwrap()
+    pub(crate) fn find_registration(&self, link: &LinkRandomness) -> Option<StoredRecord<RegistrationRequests>> {
+        self.memory.with_view(|view| find_by_link(view, &vo(), &link.token.hash())).unwrap()
     }
 
-    pub(crate) fn password_link(&self, link: &Fresh) -> Result<LiveLink, NoLink> {
-        self.memory.look(|view| link::look(view, &vo(), &link.token.hash())).unwrap()
+    pub(crate) fn password_link(&self, link: &LinkRandomness) -> Result<LiveLink, InvalidLinkError> {
+        self.memory.with_view(|view| link::validate(view, &vo(), &link.token.hash())).unwrap()
     }
 
-    pub(crate) fn named(&self, user_name: &str) -> Option<User> {
-        self.seen(|seen| seen.user_by_name(user_name)).map(|person| person.row)
+    pub(crate) fn user_named(&self, user_name: &str) -> Option<User> {
+        self.read_as_system(|seen| seen.user_by_name(user_name)).map(|user| user.row)
     }
 
     /// Returns the recipient, kind and text of each queued email, oldest first.
-    pub(crate) fn letters(&self) -> Vec<(String, String, String)> {
-        let read = self.memory.look(|view| {
-            let waiting = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
-            waiting
+    pub(crate) fn queued_emails(&self) -> Vec<(String, String, String)> {
+        let read = self.memory.with_view(|view| {
+            let queued = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 99, &Caller::system())?;
+            queued
                 .iter()
                 .rev()
-                .map(|mail| outbox::show(view, &mail.key, &Caller::system()))
+                .map(|email| outbox::load_entry(view, &email.key, &Caller::system()))
                 .collect::<Result<Vec<_>, _>>()
         });
-        let shown = read.unwrap().into_iter().flatten();
-        let text = |content| if let Some(Content::Mail(Mail { text, .. })) = content { text } else { String::new() };
-        shown.map(|mail| (mail.message.row.to, mail.message.row.about, text(mail.content))).collect()
+        let entries = read.unwrap().into_iter().flatten();
+        let text = |content| if let Some(MessageContent::Email(EmailContent { text, .. })) = content { text } else { String::new() };
+        entries.map(|email| (email.message.row.to, email.message.row.about, text(email.content))).collect()
     }
 }

@@ -1,31 +1,31 @@
 //! Asks one user to sign the AUP again.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 use woad_identity::outbox::Priority;
 use woad_identity::realm::Realms;
-use woad_identity::rules::{self, SignError};
+use woad_identity::aup::{self, SignAupError};
 use woad_identity::user::Users;
-use woad_identity::{Caller, Decided, UserId};
+use woad_identity::{Caller, TxResult, UserId};
 
-use super::{Notice, mail};
+use super::{AupNotice, send_notice};
 
-/// Requires a user to [sign again](rules::ask_again) and notifies them by email. If no email can be queued, they find
+/// Requires a user to [sign again](aup::require_new_signature) and notifies them by email. If no email can be queued, they find
 /// out at their next sign-in. `random` is used for the email's ID.
 ///
 /// # Errors
-/// Inner: see [`SignError`]; nothing is written in that case.
-pub fn ask(
+/// Inner: see [`SignAupError`]; nothing is written in that case.
+pub fn request_signature(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    person: UserId,
+    realm: &StoredRecord<Realms>,
+    user: UserId,
     random: [u8; 10],
     caller: &Caller,
-) -> Decided<Stored<Users>, SignError> {
-    let asked = rules::ask_again(tx, &realm.key, person, caller)?;
-    if let TxDecision::Commit(Ok(person)) = &asked
-        && !person.row.service_account
+) -> TxResult<StoredRecord<Users>, SignAupError> {
+    let result = aup::require_new_signature(tx, &realm.key, user, caller)?;
+    if let TxDecision::Commit(Ok(user)) = &result
+        && !user.row.service_account
     {
-        let _goes_on_without = mail(tx, realm, person, Notice::Sign { by_ms: None }, Priority::Urgent, random)?;
+        let _goes_on_without = send_notice(tx, realm, user, AupNotice::SignatureRequired { by_ms: None }, Priority::Urgent, random)?;
     }
-    Ok(asked)
+    Ok(result)
 }

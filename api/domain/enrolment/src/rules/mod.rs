@@ -1,48 +1,48 @@
-//! Emails about the realm's [acceptable use policy](woad_identity::rules) (AUP): that it must be signed, or that a
+//! Emails about the realm's [acceptable use policy](woad_identity::aup) (AUP): that it must be signed, or that a
 //! signature expires soon or has expired. Realms without an email language send none.
 
-mod ask;
+mod signature_request;
 mod notice;
 mod remind;
 
 #[cfg(test)]
 mod tests;
 
-pub use ask::ask;
-pub use notice::Notice;
-pub use remind::{Step, next, tell};
+pub use signature_request::request_signature;
+pub use notice::AupNotice;
+pub use remind::{AupReminderBatch, next_batch, send_reminders};
 
-use raft_store_core::{Abort, Stored, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 use serde_json::json;
 use woad_identity::outbox::{OutboxError, Priority};
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
-use crate::day::last_whole_day;
-use crate::forgotten_password::is_offered;
-use crate::letter::{self, Letter, Mailing, To};
+use crate::dates::format_last_full_day;
+use crate::forgotten_password::is_available;
+use crate::email::{self, EmailKind, EmailRequest, EmailRecipient};
 
 /// The path of the page on which users read and sign the AUP.
-pub const PAGE: &str = "/rules";
+pub const PAGE_PATH: &str = "/rules";
 
 /// Queues an email to a user. It replaces one that is still queued, because only the newest is accurate.
-fn mail(
+fn send_notice(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    person: &Stored<Users>,
-    notice: Notice,
+    realm: &StoredRecord<Realms>,
+    user: &StoredRecord<Users>,
+    notice: AupNotice,
     priority: Priority,
     random: [u8; 10],
-) -> Result<Result<(), OutboxError>, Abort> {
-    let Some(to) = To::person(&person.row).filter(|_| is_offered(&realm.row)) else { return Ok(Ok(())) };
-    let link = letter::address(&realm.row, PAGE);
-    let (letter, values) = match notice {
-        Notice::Sign { by_ms } => (Letter::RulesToSign, json!({ "by": by_ms.map(last_whole_day), "link": link })),
-        Notice::Ends { at_ms } => {
-            (Letter::RulesSignatureEnds, json!({ "ends": at_ms.map(last_whole_day), "link": link }))
+) -> Result<Result<(), OutboxError>, AbortError> {
+    let Some(recipient) = EmailRecipient::from_user(&user.row).filter(|_| is_available(&realm.row)) else { return Ok(Ok(())) };
+    let link = email::absolute_url(&realm.row, PAGE_PATH);
+    let (kind, values) = match notice {
+        AupNotice::SignatureRequired { by_ms } => (EmailKind::RulesToSign, json!({ "by": by_ms.map(format_last_full_day), "link": link })),
+        AupNotice::SignatureExpiry { at_ms } => {
+            (EmailKind::RulesSignatureEnds, json!({ "ends": at_ms.map(format_last_full_day), "link": link }))
         }
     };
-    let topic = format!("rules {}", person.key.1);
-    let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: None };
-    Ok(letter::send_with_priority(tx, realm, &mailing, priority, random)?.map(drop))
+    let topic = format!("rules {}", user.key.1);
+    let email_request = EmailRequest { kind, recipient: &recipient, values, topic: &topic, valid_until: None };
+    Ok(email::send_with_priority(tx, realm, &email_request, priority, random)?.map(drop))
 }

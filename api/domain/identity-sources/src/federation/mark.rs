@@ -3,18 +3,18 @@
 use serde::Deserialize;
 use serde_json::Value;
 use woad_identity::client::KeySet;
-use woad_identity::federation::unverified;
+use woad_identity::openid_federation::decode_unverified;
 
-use super::chain::Chain;
-use super::statement::{end_if_current, has_signed};
+use super::trust_chain::TrustChain;
+use super::statement::{expiry_if_current, is_signed_by};
 
 /// The maximum number of marks of one type that are checked. Each may have a different issuer, whose trust chain must
 /// be fetched.
-const MAX_OF_TYPE: usize = 2;
+const MAX_MARKS_PER_TYPE: usize = 2;
 
 /// The claims of a trust mark or of a delegation.
 #[derive(Clone, Debug, Deserialize)]
-struct Claims {
+struct TrustMarkClaims {
     iss: String,
     sub: String,
     trust_mark_type: String,
@@ -25,48 +25,48 @@ struct Claims {
 
 /// A trust mark, valid only with its issuer's signature.
 #[derive(Clone, Debug)]
-pub struct Mark {
-    text: String,
+pub struct TrustMark {
+    jwt: String,
     /// The issuer's entity ID.
     pub issuer: String,
     /// The expiry time.
-    pub ends: u64,
+    pub expires_at: u64,
 }
 
 /// Returns the unverified claims and the expiry time of a JWT, if it has this trust mark type and subject and is
 /// currently valid.
-fn read(jwt: &str, (kind, subject): (&str, &str), now: u64) -> Option<(Claims, u64)> {
-    let claims = unverified::<Claims>(jwt).filter(|claims| claims.trust_mark_type == kind && claims.sub == subject)?;
-    end_if_current(claims.iat, claims.exp, now).map(|ends| (claims, ends))
+fn parse_current_claims(jwt: &str, (mark_type, subject): (&str, &str), now: u64) -> Option<(TrustMarkClaims, u64)> {
+    let claims = decode_unverified::<TrustMarkClaims>(jwt).filter(|claims| claims.trust_mark_type == mark_type && claims.sub == subject)?;
+    expiry_if_current(claims.iat, claims.exp, now).map(|expires_at| (claims, expires_at))
 }
 
-impl Chain {
+impl TrustChain {
     /// Returns the leaf's trust marks of one type. If the trust anchor lists no issuers for the type, only the anchor
     /// may issue it.
     #[must_use]
-    pub fn marks(&self, kind: &str, now: u64) -> Vec<Mark> {
+    pub fn trust_marks(&self, mark_type: &str, now: u64) -> Vec<TrustMark> {
         let anchor = &self.anchor.claims;
         let mark = |text: &str| {
-            let (claims, mut ends) = read(text, (kind, self.own.subject()), now)?;
-            let issuers = anchor.trust_mark_issuers.get(kind);
-            issuers.map_or(claims.iss == anchor.sub, |all| all.is_empty() || all.contains(&claims.iss)).then_some(())?;
-            if let Some(owner) = anchor.trust_mark_owners.get(kind) {
+            let (claims, mut expires_at) = parse_current_claims(text, (mark_type, self.leaf.subject()), now)?;
+            let issuers = anchor.trust_mark_issuers.get(mark_type);
+            issuers.map_or(claims.iss == anchor.sub, |list| list.is_empty() || list.contains(&claims.iss)).then_some(())?;
+            if let Some(owner) = anchor.trust_mark_owners.get(mark_type) {
                 let (jwt, keys) = (claims.delegation.as_ref()?, KeySet::parse(&owner.get("jwks")?.to_string()).ok()?);
-                let (delegation, until) = read(jwt, (kind, &claims.iss), now)?;
-                (*owner.get("sub")? == delegation.iss && has_signed(&keys, jwt, "trust-mark-delegation+jwt"))
+                let (delegation, delegation_expires_at) = parse_current_claims(jwt, (mark_type, &claims.iss), now)?;
+                (*owner.get("sub")? == delegation.iss && is_signed_by(&keys, jwt, "trust-mark-delegation+jwt"))
                     .then_some(())?;
-                ends = ends.min(until);
+                expires_at = expires_at.min(delegation_expires_at);
             }
-            Some(Mark { text: text.to_owned(), issuer: claims.iss, ends })
+            Some(TrustMark { jwt: text.to_owned(), issuer: claims.iss, expires_at })
         };
-        let all = self.own.claims.trust_marks.iter().filter_map(|one| one.get("trust_mark").and_then(Value::as_str));
-        all.filter_map(mark).take(MAX_OF_TYPE).collect()
+        let list = self.leaf.claims.trust_marks.iter().filter_map(|item| item.get("trust_mark").and_then(Value::as_str));
+        list.filter_map(mark).take(MAX_MARKS_PER_TYPE).collect()
     }
 
     /// Returns whether a trust mark was issued and signed by this chain's leaf or by its trust anchor.
     #[must_use]
-    pub fn has_issued(&self, mark: &Mark) -> bool {
-        let issuer = [&self.own, &self.anchor].into_iter().find(|one| one.subject() == mark.issuer);
-        issuer.is_some_and(|issuer| has_signed(&issuer.keys, &mark.text, "trust-mark+jwt"))
+    pub fn has_issued(&self, mark: &TrustMark) -> bool {
+        let issuer = [&self.leaf, &self.anchor].into_iter().find(|item| item.subject() == mark.issuer);
+        issuer.is_some_and(|issuer| is_signed_by(&issuer.keys, &mark.jwt, "trust-mark+jwt"))
     }
 }

@@ -3,23 +3,23 @@
 //!
 //! Times are seconds since the Unix epoch. Errors are messages for logs and for the entity's operator.
 
-mod chain;
-mod mark;
-pub mod own;
-mod policy;
+mod trust_chain;
+mod trust_mark;
+pub mod entity_configuration;
+mod metadata_policy;
 mod statement;
 
 #[cfg(test)]
-mod policy_test;
+mod metadata_policy_test;
 
-pub use chain::Chain;
-pub use mark::Mark;
-pub use statement::{STATEMENT_TYPE, Statement, configuration_url};
+pub use trust_chain::TrustChain;
+pub use trust_mark::TrustMark;
+pub use statement::{STATEMENT_TYPE, EntityStatement, configuration_url};
 
 /// The entity type of an OpenID provider.
-pub const PROVIDER: &str = "openid_provider";
+pub const PROVIDER_ENTITY_TYPE: &str = "openid_provider";
 /// The entity type of a relying party.
-pub const RELYING_PARTY: &str = "openid_relying_party";
+pub const RELYING_PARTY_ENTITY_TYPE: &str = "openid_relying_party";
 
 /// A JSON object.
-pub type Members = serde_json::Map<String, serde_json::Value>;
+pub type JsonObject = serde_json::Map<String, serde_json::Value>;

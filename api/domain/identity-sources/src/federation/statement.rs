@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 use url::Url;
-use woad_identity::client::{AssertionAlg, KeySet, LEEWAY_SECONDS, signed_claims};
-use woad_identity::federation::{CONFIGURATION_PATH, is_entity_id, unverified};
+use woad_identity::client::{AssertionAlg, KeySet, LEEWAY_SECONDS, verify_jwt_signature};
+use woad_identity::openid_federation::{CONFIGURATION_PATH, is_entity_id, decode_unverified};
 
-use super::Members;
+use super::JsonObject;
 
 /// The `typ` header of an entity statement.
 pub const STATEMENT_TYPE: &str = "entity-statement+jwt";
@@ -16,7 +16,7 @@ pub const STATEMENT_TYPE: &str = "entity-statement+jwt";
 /// Permitted and excluded host names. A leading dot matches all hosts in a domain.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Naming {
+pub(super) struct NamingConstraints {
     pub(super) permitted: Option<Vec<String>>,
     pub(super) excluded: Vec<String>,
 }
@@ -26,13 +26,13 @@ pub(super) struct Naming {
 pub(super) struct Constraints {
     pub(super) max_path_length: Option<usize>,
     #[serde(rename = "naming_constraints")]
-    pub(super) naming: Naming,
+    pub(super) naming: NamingConstraints,
     pub(super) allowed_entity_types: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Claims {
+pub(super) struct StatementClaims {
     pub(super) iss: String,
     pub(super) sub: String,
     aud: Value,
@@ -41,24 +41,24 @@ pub(super) struct Claims {
     jwks: Value,
     authority_hints: Vec<String>,
     crit: Vec<String>,
-    pub(super) metadata: BTreeMap<String, Members>,
+    pub(super) metadata: BTreeMap<String, JsonObject>,
     /// The policy operators, keyed by entity type and parameter.
-    pub(super) metadata_policy: BTreeMap<String, BTreeMap<String, Members>>,
+    pub(super) metadata_policy: BTreeMap<String, BTreeMap<String, JsonObject>>,
     pub(super) metadata_policy_crit: Vec<String>,
     pub(super) constraints: Constraints,
-    pub(super) trust_marks: Vec<Members>,
+    pub(super) trust_marks: Vec<JsonObject>,
     pub(super) trust_mark_issuers: BTreeMap<String, Vec<String>>,
-    pub(super) trust_mark_owners: BTreeMap<String, Members>,
+    pub(super) trust_mark_owners: BTreeMap<String, JsonObject>,
 }
 
 /// An entity statement that is well-formed and currently valid. Its signature has not been verified yet.
 #[derive(Clone, Debug)]
-pub struct Statement {
-    text: String,
-    pub(super) claims: Claims,
+pub struct EntityStatement {
+    jwt: String,
+    pub(super) claims: StatementClaims,
     /// The subject's public keys.
     pub(super) keys: KeySet,
-    pub(super) ends: u64,
+    pub(super) expires_at: u64,
 }
 
 /// Returns the URL of an entity's configuration.
@@ -68,34 +68,34 @@ pub fn configuration_url(id: &str) -> String {
 }
 
 /// Returns whether a JWT has this `typ` and is signed by one of these keys.
-pub(super) fn has_signed(keys: &KeySet, jwt: &str, typ: &str) -> bool {
-    signed_claims(jwt, &[typ], AssertionAlg::ALL, keys).is_some()
+pub(super) fn is_signed_by(keys: &KeySet, jwt: &str, typ: &str) -> bool {
+    verify_jwt_signature(jwt, &[typ], AssertionAlg::ALL, keys).is_some()
 }
 
 /// Returns the expiry time if a JWT with these `iat` and `exp` values is currently valid.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the casts saturate")]
-pub(super) fn end_if_current(issued: Option<f64>, ends: Option<f64>, now: u64) -> Option<u64> {
-    let ends = ends.map_or(u64::MAX, |ends| ends as u64);
-    (issued? as u64 <= now + LEEWAY_SECONDS && now < ends).then_some(ends)
+pub(super) fn expiry_if_current(issued_at: Option<f64>, expires_at: Option<f64>, now: u64) -> Option<u64> {
+    let expires_at = expires_at.map_or(u64::MAX, |expires_at| expires_at as u64);
+    (issued_at? as u64 <= now + LEEWAY_SECONDS && now < expires_at).then_some(expires_at)
 }
 
-impl Statement {
+impl EntityStatement {
     /// Parses an entity statement without verifying its signature.
     ///
     /// # Errors
     /// A description of why the statement is invalid.
-    pub fn parse(text: &str, now: u64) -> Result<Self, String> {
+    pub fn parse(jwt: &str, now: u64) -> Result<Self, String> {
         let claims =
-            unverified::<Claims>(text.trim()).filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
+            decode_unverified::<StatementClaims>(jwt.trim()).filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
         let claims = claims.ok_or("the document is not an entity statement whose iss and sub are https URLs")?;
-        let fault = |why| format!("the statement of {} about {} {why}", claims.iss, claims.sub);
-        let ends = claims.exp.and_then(|_| end_if_current(claims.iat, claims.exp, now));
-        let ends = ends.ok_or_else(|| fault("has expired, is not valid yet, or lacks iat or exp"))?;
-        let keys = KeySet::parse(&claims.jwks.to_string()).map_err(|_| fault("has no public key in jwks"))?;
+        let describe_error = |reason| format!("the statement of {} about {} {reason}", claims.iss, claims.sub);
+        let expires_at = claims.exp.and_then(|_| expiry_if_current(claims.iat, claims.exp, now));
+        let expires_at = expires_at.ok_or_else(|| describe_error("has expired, is not valid yet, or lacks iat or exp"))?;
+        let keys = KeySet::parse(&claims.jwks.to_string()).map_err(|_| describe_error("has no public key in jwks"))?;
         if !claims.crit.is_empty() {
-            return Err(fault("has unsupported critical claims"));
+            return Err(describe_error("has unsupported critical claims"));
         }
-        Ok(Self { text: text.trim().to_owned(), claims, keys, ends })
+        Ok(Self { jwt: jwt.trim().to_owned(), claims, keys, expires_at })
     }
 
     /// Parses an entity configuration and verifies that it is signed by one of its own keys. This does not authenticate
@@ -103,19 +103,19 @@ impl Statement {
     ///
     /// # Errors
     /// A description of why the configuration is invalid.
-    pub fn configuration(text: &str, now: u64) -> Result<Self, String> {
-        let read = Self::parse(text, now)?;
-        if read.claims.iss != read.claims.sub {
-            return Err(format!("the statement of {} is not about itself", read.claims.iss));
+    pub fn parse_configuration(jwt: &str, now: u64) -> Result<Self, String> {
+        let statement = Self::parse(jwt, now)?;
+        if statement.claims.iss != statement.claims.sub {
+            return Err(format!("the statement of {} is not about itself", statement.claims.iss));
         }
-        read.check_signed_by(&read.keys).map(|()| read)
+        statement.verify_signature(&statement.keys).map(|()| statement)
     }
 
-    pub(super) fn check_signed_by(&self, keys: &KeySet) -> Result<(), String> {
-        if has_signed(keys, &self.text, STATEMENT_TYPE) {
+    pub(super) fn verify_signature(&self, keys: &KeySet) -> Result<(), String> {
+        if is_signed_by(keys, &self.jwt, STATEMENT_TYPE) {
             return Ok(());
         }
-        let Claims { iss, sub, .. } = &self.claims;
+        let StatementClaims { iss, sub, .. } = &self.claims;
         Err(format!("the statement of {iss} about {sub} is not an {STATEMENT_TYPE} signed by a trusted key"))
     }
 
@@ -132,7 +132,7 @@ impl Statement {
     }
 
     /// Returns the entity IDs of the superiors in `authority_hints`.
-    pub fn superiors(&self) -> impl Iterator<Item = &str> {
+    pub fn authority_hints(&self) -> impl Iterator<Item = &str> {
         self.claims.authority_hints.iter().map(String::as_str).filter(|id| is_entity_id(id))
     }
 
@@ -141,12 +141,12 @@ impl Statement {
     pub fn is_request_to(&self, id: &str, now: u64) -> bool {
         let audience = self.claims.aud.as_array().map_or(std::slice::from_ref(&self.claims.aud), Vec::as_slice);
         audience == [id]
-            && end_if_current(self.claims.iat, self.claims.iat.map(|issued| issued + 3600.0), now).is_some()
+            && expiry_if_current(self.claims.iat, self.claims.iat.map(|issued_at| issued_at + 3600.0), now).is_some()
     }
 
     /// Returns the URL at which the subject publishes its statement about a subordinate.
     #[must_use]
-    pub fn url_about(&self, subordinate: &str) -> Option<String> {
+    pub fn fetch_url(&self, subordinate: &str) -> Option<String> {
         let endpoint = self.claims.metadata.get("federation_entity")?.get("federation_fetch_endpoint")?.as_str()?;
         Url::parse_with_params(endpoint, [("sub", subordinate)]).ok().map(String::from)
     }

@@ -2,24 +2,24 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Denied, Read, Tx};
+use raft_store_core::{AbortError, PermissionDenial, Read, Tx};
 use serde::{Deserialize, Serialize};
-use woad_identity::access::{self, Right};
-use woad_identity::continuation::{self, Kind};
-use woad_identity::user::{self, LinkError, LinkedIdentity, Provenance};
-use woad_identity::{Caller, Decided, RealmId, domain};
-use woad_settings::idm;
+use woad_identity::access::{self, Permission};
+use woad_identity::continuation::{self, ContinuationKind};
+use woad_identity::user::{self, LinkIdentityError, LinkedIdentity, Provenance};
+use woad_identity::{Caller, TxResult, RealmId, domain};
+use woad_settings::identity_source;
 
-use super::id_token::Vouched;
-use crate::mapping::Person;
-use crate::source::Source;
+use super::id_token::UpstreamIdentity;
+use crate::mapping::MappedUser;
+use crate::source::SourceConfig;
 
 /// How long the user has to fill in the registration form or to sign in to an existing account.
-const LIFE: Duration = Duration::from_secs(30 * 60);
+const LIFETIME: Duration = Duration::from_secs(30 * 60);
 
 /// An authenticated upstream identity without a local account. The browser keeps it in a cookie.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Arrival {
+pub struct UnlinkedIdentity {
     /// The provider's display name.
     pub provider: String,
     issuer: String,
@@ -35,19 +35,19 @@ pub struct Arrival {
     pub may_apply: bool,
 }
 
-impl Arrival {
+impl UnlinkedIdentity {
     /// Creates the value for a user whom a provider has just authenticated.
     #[must_use]
-    pub fn new(source: &Source, vouched: &Vouched, person: &Person) -> Self {
+    pub fn new(source: &SourceConfig, identity: &UpstreamIdentity, user: &MappedUser) -> Self {
         let (LinkedIdentity { kind, issuer, subject, .. }, (name, email)) =
-            (vouched.account.clone(), person.name_and_address());
-        let may_apply = source.text(idm::NEWCOMERS) != "refuse" && !source.is_on(idm::SCIM);
+            (identity.account.clone(), user.name_and_email());
+        let may_apply = source.text(identity_source::NEWCOMERS) != "refuse" && !source.is_on(identity_source::SCIM);
         Self {
-            provider: source.name().to_owned(),
+            provider: source.display_name().to_owned(),
             issuer,
             subject,
             is_saml: kind == LinkedIdentity::SAML,
-            login: person.login.clone(),
+            login: user.login.clone(),
             name,
             email,
             may_apply,
@@ -56,13 +56,13 @@ impl Arrival {
 
     /// Returns a label by which the user recognises the upstream account: its email address, or else its user name.
     #[must_use]
-    pub fn called(&self) -> &str {
+    pub fn display_label(&self) -> &str {
         if self.email.is_empty() { &self.login } else { &self.email }
     }
 
     /// Returns the upstream account in the form in which it is linked to a user.
     #[must_use]
-    pub fn account(&self) -> LinkedIdentity {
+    pub fn to_linked_identity(&self) -> LinkedIdentity {
         let (issuer, subject) = (self.issuer.clone(), self.subject.clone());
         let kind = if self.is_saml { LinkedIdentity::SAML } else { LinkedIdentity::OIDC };
         LinkedIdentity { kind, issuer, subject, ..LinkedIdentity::default() }
@@ -72,16 +72,16 @@ impl Arrival {
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn write(&self, read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
-        continuation::write(read, realm, Kind::Arrival, &serde_json::to_vec(self).unwrap_or_default())
+    pub fn to_cookie(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+        continuation::sign(read, realm, ContinuationKind::UpstreamIdentity, &serde_json::to_vec(self).unwrap_or_default())
     }
 
     /// Decodes the cookie's value. Returns `None` if it is missing, invalid or expired.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn open(read: &impl Read, realm: &RealmId, text: Option<&str>) -> Result<Option<Self>, Abort> {
-        let opened = text.map(|text| continuation::open(read, realm, Kind::Arrival, text, LIFE)).transpose()?.flatten();
+    pub fn from_cookie(read: &impl Read, realm: &RealmId, cookie: Option<&str>) -> Result<Option<Self>, AbortError> {
+        let opened = cookie.map(|cookie| continuation::verify(read, realm, ContinuationKind::UpstreamIdentity, cookie, LIFETIME)).transpose()?.flatten();
         Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
     }
 }
@@ -90,12 +90,12 @@ impl Arrival {
 /// are authenticated.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written in that case.
-pub fn link(tx: &mut Tx<'_>, realm: &RealmId, arrival: &Arrival, caller: &Caller) -> Decided<(), LinkError> {
-    let id = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user session")))?;
+/// Inner: see [`LinkIdentityError`]; nothing is written in that case.
+pub fn link_to_caller(tx: &mut Tx<'_>, realm: &RealmId, arrival: &UnlinkedIdentity, caller: &Caller) -> TxResult<(), LinkIdentityError> {
+    let id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a user session")))?;
     // Users have this permission only in a browser session.
-    access::may(tx, realm, caller, Right::LinkCertificate(id))?;
+    access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
     let linked =
-        user::link_identity(tx, realm, id, &arrival.account(), Provenance::Themselves, &domain::entrusted(caller))?;
+        user::link_identity(tx, realm, id, &arrival.to_linked_identity(), Provenance::SelfService, &domain::elevated_caller(caller))?;
     Ok(linked.map(|linked| linked.map(drop)))
 }

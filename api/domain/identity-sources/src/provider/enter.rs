@@ -1,30 +1,30 @@
 //! Creates a session for a user whom a provider has authenticated.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::obstacle::Obstacle;
-use woad_identity::realm::{Admission, Realm, Realms};
-use woad_identity::signin::{self, NewSession, Progress};
+use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::realm::{RegistrationMode, Realm, Realms};
+use woad_identity::signin::{self, NewSession, SignInProgress};
 use woad_identity::user::{self, LinkedIdentity, Provenance};
-use woad_identity::{Caller, Decided, domain, session};
-use woad_settings::idm;
+use woad_identity::{Caller, TxResult, domain, session};
+use woad_settings::identity_source;
 
-use super::id_token::Vouched;
-use crate::mapping::Person;
-use crate::recognise::{Known, recognise};
-use crate::source::Source;
-use crate::take::vouch;
+use super::id_token::UpstreamIdentity;
+use crate::mapping::MappedUser;
+use crate::account_matching::{AccountMatch, match_account};
+use crate::source::SourceConfig;
+use crate::upsert::record_sign_in;
 
 /// The action to take for a user whom a provider has authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reception {
+pub enum LoginDecision {
     /// The upstream account is linked to a user who does not belong to this source. None of its attributes are
     /// imported.
-    Linked,
+    LinkedAccount,
     /// The attributes are imported, and an account is created if the user has none.
-    Taken,
+    Upsert,
     /// No account is created automatically.
-    Stranger,
+    NoAccount,
 }
 
 /// Decides how to handle an authenticated user, so that no groups are created for a user who gets no account. If the
@@ -33,19 +33,19 @@ pub enum Reception {
 ///
 /// # Errors
 /// When storage fails.
-pub fn reception(
+pub fn decide_login(
     read: &impl Read,
     realm: &Realm,
-    source: &Source,
-    (person, account): (&Person, &LinkedIdentity),
-) -> Result<Reception, Abort> {
-    let applies = person.proved_address().is_none() && realm.registration()? != Admission::Off;
-    let is_made = source.text(idm::NEWCOMERS) == "create" && !source.is_on(idm::SCIM) && !applies;
-    Ok(match recognise(read, source, person, Some(account))? {
-        Ok(Known::Linked(_)) => Reception::Linked,
-        Ok(Known::Own(_) | Known::Moving(_)) => Reception::Taken,
-        Ok(Known::New) if is_made => Reception::Taken,
-        Ok(Known::New) | Err(_) => Reception::Stranger,
+    source: &SourceConfig,
+    (user, account): (&MappedUser, &LinkedIdentity),
+) -> Result<LoginDecision, AbortError> {
+    let must_register = user.verified_email().is_none() && realm.registration()? != RegistrationMode::Off;
+    let can_create = source.text(identity_source::NEWCOMERS) == "create" && !source.is_on(identity_source::SCIM) && !must_register;
+    Ok(match match_account(read, source, user, Some(account))? {
+        Ok(AccountMatch::Linked(_)) => LoginDecision::LinkedAccount,
+        Ok(AccountMatch::Managed(_) | AccountMatch::Movable(_)) => LoginDecision::Upsert,
+        Ok(AccountMatch::NotFound) if can_create => LoginDecision::Upsert,
+        Ok(AccountMatch::NotFound) | Err(_) => LoginDecision::NoAccount,
     })
 }
 
@@ -54,32 +54,32 @@ pub fn reception(
 ///
 /// # Errors
 /// Inner: an access blocker that the user cannot resolve themselves; nothing is written in that case.
-pub fn enter(
+pub fn complete_login(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    (source, vouched): (&Source, &Vouched),
+    realm: &StoredRecord<Realms>,
+    (source, identity): (&SourceConfig, &UpstreamIdentity),
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Option<Progress>, Obstacle> {
-    let mut person = match domain::user::by_identity(tx, &realm.key, vouched.account.identity())? {
-        Some(person) if source.is_current(tx)? => vouch(tx, source, person)?,
+) -> TxResult<Option<SignInProgress>, AccessBlocker> {
+    let mut user = match domain::user::find_by_identity(tx, &realm.key, identity.account.identity_key())? {
+        Some(user) if source.is_current(tx)? => record_sign_in(tx, source, user)?,
         _ => return Ok(TxDecision::NoWrite(Ok(None))),
     };
-    let provenance = if person.row.is_of(&source.id) { Provenance::Upstream } else { Provenance::Themselves };
-    for other in &vouched.identifiers {
+    let provenance = if user.row.is_from_source(&source.id) { Provenance::IdentitySource } else { Provenance::SelfService };
+    for other in &identity.identifiers {
         // An identifier that cannot be linked, for example because of the limit, does not block the sign-in.
-        if let Ok(learnt) =
-            user::link_identity(tx, &realm.key, person.key.1, other, provenance, &source.acting(caller))?.into_inner()
+        if let Ok(updated) =
+            user::link_identity(tx, &realm.key, user.key.1, other, provenance, &source.as_caller(caller))?.into_inner()
         {
-            person = learnt;
+            user = updated;
         }
     }
-    let decision = signin::with_provider(tx, realm, (person, &source.id), new, device, caller)?;
-    if let (TxDecision::Commit(_), Some(there)) = (&decision, &vouched.session) {
-        session::began_at(tx, &realm.key, &new.seed.hash, there)?;
+    let decision = signin::with_provider(tx, realm, (user, &source.id), new, device, caller)?;
+    if let (TxDecision::Commit(_), Some(idp_session)) = (&decision, &identity.session) {
+        session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
     }
-    Ok(decision.map(|done| done.map(Some)))
+    Ok(decision.map(|result| result.map(Some)))
 }
 
 /// Records in the audit log that a provider sent no groups at a sign-in, and whether that was because there were too
@@ -87,18 +87,18 @@ pub fn enter(
 ///
 /// # Errors
 /// When storage fails.
-pub fn note_missing_groups(
+pub fn record_missing_groups(
     tx: &mut Tx<'_>,
-    (source, account): (&Source, &LinkedIdentity),
+    (source, account): (&SourceConfig, &LinkedIdentity),
     too_many: bool,
     caller: &Caller,
-) -> Result<TxDecision<()>, Abort> {
+) -> Result<TxDecision<()>, AbortError> {
     // Skip unknown users, who could otherwise flood the audit log.
-    let Some(person) = domain::user::by_identity(tx, &source.realm, account.identity())? else {
+    let Some(user) = domain::user::find_by_identity(tx, &source.realm, account.identity_key())? else {
         return Ok(TxDecision::NoWrite(()));
     };
-    let result = if too_many { "refused" } else { source.text(idm::GROUPS_ABSENT) };
-    let (by, changes) = (source.acting(caller), json!({ "user": person.key.1.to_string(), "result": result }));
-    domain::record(tx, &domain::proven(&source.realm, &by), "idm.groups_missing", source.id.as_str(), changes)?;
+    let result = if too_many { "refused" } else { source.text(identity_source::GROUPS_ABSENT) };
+    let (actor, changes) = (source.as_caller(caller), json!({ "user": user.key.1.to_string(), "result": result }));
+    domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.groups_missing", source.id.as_str(), changes)?;
     Ok(TxDecision::Commit(()))
 }

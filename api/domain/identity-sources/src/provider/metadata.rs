@@ -2,20 +2,20 @@
 
 use serde::Deserialize;
 use serde_json::Value;
-use woad_identity::text::one_line;
-use woad_settings::idm;
+use woad_identity::text::to_single_line;
+use woad_settings::identity_source;
 
-use crate::check::is_https;
-use crate::source::Source;
+use crate::validate::is_https;
+use crate::source::SourceConfig;
 
 /// The placeholder for the tenant ID in Microsoft's issuer.
-pub(crate) const TENANT: &str = "{tenantid}";
+pub(crate) const TENANT_PLACEHOLDER: &str = "{tenantid}";
 
 /// A provider's endpoints (OpenID Connect Discovery §3). Endpoints that it does not have are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 #[expect(missing_docs, reason = "each field is the discovery document's member of the same name")]
-pub struct Metadata {
+pub struct ProviderMetadata {
     issuer: String,
     pub authorization_endpoint: String,
     pub token_endpoint: String,
@@ -30,37 +30,37 @@ pub struct Metadata {
 
 /// Returns whether an issuer belongs to the identity source: it is the configured issuer or that of one of its tenants.
 #[must_use]
-pub fn accepts_issuer(source: &Source, issuer: &str) -> bool {
-    let own = source.text(idm::ISSUER);
-    if own.contains(TENANT) {
-        source.words(idm::TENANTS).any(|tenant| own.replace(TENANT, &tenant.to_ascii_lowercase()) == issuer)
+pub fn is_accepted_issuer(source: &SourceConfig, issuer: &str) -> bool {
+    let configured = source.text(identity_source::ISSUER);
+    if configured.contains(TENANT_PLACEHOLDER) {
+        source.items(identity_source::TENANTS).any(|tenant| configured.replace(TENANT_PLACEHOLDER, &tenant.to_ascii_lowercase()) == issuer)
     } else {
-        source.kind.is_oauth() && own == issuer
+        source.kind.is_oauth() && configured == issuer
     }
 }
 
 /// Returns the URL of the provider's discovery document, or `None` if the settings specify the endpoints.
 #[must_use]
-pub fn discovery_url(source: &Source) -> Option<String> {
-    let tenant = match source.words(idm::TENANTS).collect::<Vec<_>>().as_slice() {
-        [one] => *one,
+pub fn discovery_url(source: &SourceConfig) -> Option<String> {
+    let tenant = match source.items(identity_source::TENANTS).collect::<Vec<_>>().as_slice() {
+        [single] => *single,
         _ => "common",
     };
-    let issuer = source.text(idm::ISSUER).replace(TENANT, tenant);
+    let issuer = source.text(identity_source::ISSUER).replace(TENANT_PLACEHOLDER, tenant);
     let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
-    source.text(idm::AUTHORIZATION_URL).is_empty().then_some(url)
+    source.text(identity_source::AUTHORIZATION_URL).is_empty().then_some(url)
 }
 
-impl Metadata {
+impl ProviderMetadata {
     /// Creates the metadata from the endpoints in the settings.
     #[must_use]
-    pub fn of_settings(source: &Source) -> Self {
+    pub fn from_settings(source: &SourceConfig) -> Self {
         let text = |setting| source.text(setting).to_owned();
         Self {
-            authorization_endpoint: text(idm::AUTHORIZATION_URL),
-            token_endpoint: text(idm::TOKEN_URL),
-            userinfo_endpoint: text(idm::USERINFO_URL),
-            jwks_uri: text(idm::KEYS_URL),
+            authorization_endpoint: text(identity_source::AUTHORIZATION_URL),
+            token_endpoint: text(identity_source::TOKEN_URL),
+            userinfo_endpoint: text(identity_source::USERINFO_URL),
+            jwks_uri: text(identity_source::KEYS_URL),
             ..Self::default()
         }
     }
@@ -69,25 +69,25 @@ impl Metadata {
     ///
     /// # Errors
     /// A description of why the document is invalid.
-    pub fn parse(source: &Source, document: &[u8]) -> Result<Self, String> {
-        let no_document = |_| "the response is not a discovery document".to_owned();
-        let mut members: serde_json::Map<String, Value> = serde_json::from_slice(document).map_err(no_document)?;
+    pub fn parse(source: &SourceConfig, document: &[u8]) -> Result<Self, String> {
+        let invalid_document = |_| "the response is not a discovery document".to_owned();
+        let mut members: serde_json::Map<String, Value> = serde_json::from_slice(document).map_err(invalid_document)?;
         members.retain(|_, value| !value.is_null());
-        let read: Self = serde_json::from_value(members.into()).map_err(no_document)?;
-        if read.issuer != source.text(idm::ISSUER) && !accepts_issuer(source, &read.issuer) {
+        let metadata: Self = serde_json::from_value(members.into()).map_err(invalid_document)?;
+        if metadata.issuer != source.text(identity_source::ISSUER) && !is_accepted_issuer(source, &metadata.issuer) {
             return Err(format!(
                 "the provider's issuer is {}, which does not match the issuer setting",
-                one_line(&read.issuer, 200)
+                to_single_line(&metadata.issuer, 200)
             ));
         }
-        let needed = [
-            ("authorization_endpoint", &read.authorization_endpoint),
-            ("token_endpoint", &read.token_endpoint),
-            ("jwks_uri", &read.jwks_uri),
+        let required = [
+            ("authorization_endpoint", &metadata.authorization_endpoint),
+            ("token_endpoint", &metadata.token_endpoint),
+            ("jwks_uri", &metadata.jwks_uri),
         ];
-        if let Some((name, _)) = needed.into_iter().find(|(_, url)| !is_https(url)) {
+        if let Some((name, _)) = required.into_iter().find(|(_, url)| !is_https(url)) {
             return Err(format!("the discovery document has no https URL in {name}"));
         }
-        Ok(read)
+        Ok(metadata)
     }
 }

@@ -2,12 +2,12 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use url::form_urlencoded::byte_serialize;
-use woad_identity::idm::{Feed, Synchronisation};
+use woad_identity::identity_source::{MetadataFeed, SyncState};
 use woad_saml::certificate;
-use woad_settings::idm;
+use woad_settings::identity_source;
 
-use crate::check::{InvalidSetting, is_https};
-use crate::source::Source;
+use crate::validate::{InvalidSettingError, is_https};
+use crate::source::SourceConfig;
 
 /// A metadata feed, as configured in the settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,10 +24,10 @@ pub(crate) fn hash(text: &str) -> [u8; 32] {
 }
 
 /// Returns the feed URLs in order of precedence.
-pub(crate) fn urls(source: &Source) -> impl Iterator<Item = String> {
-    let files = source.text(idm::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
-    let base = Some(source.text(idm::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
-    let queries = source.text(idm::INSTITUTES).lines().filter_map(move |entity| {
+pub(crate) fn list_urls(source: &SourceConfig) -> impl Iterator<Item = String> {
+    let files = source.text(identity_source::METADATA_URLS).lines().filter_map(|line| line.split_whitespace().next());
+    let base = Some(source.text(identity_source::MDQ_URL).trim_end_matches('/')).filter(|base| !base.is_empty());
+    let queries = source.text(identity_source::INSTITUTES).lines().filter_map(move |entity| {
         Some(format!("{}/entities/{}", base?, byte_serialize(entity.as_bytes()).collect::<String>()))
     });
     files.map(str::to_owned).chain(queries)
@@ -37,25 +37,25 @@ pub(crate) fn urls(source: &Source) -> impl Iterator<Item = String> {
 ///
 /// # Errors
 /// When a line is invalid. Saved settings are always valid.
-pub fn of(source: &Source) -> Result<Vec<FeedSetting>, InvalidSetting> {
-    let all = certificate::in_pem(source.text(idm::METADATA_CERTIFICATES));
-    let (mut lines, mut feeds) = (source.text(idm::METADATA_URLS).lines(), Vec::<FeedSetting>::new());
-    for url in urls(source) {
-        let wrong = |why: &str| InvalidSetting::new(idm::METADATA_URLS, format!("{why}: {url}"));
+pub fn parse_settings(source: &SourceConfig) -> Result<Vec<FeedSetting>, InvalidSettingError> {
+    let all_certificates = certificate::parse_pem(source.text(identity_source::METADATA_CERTIFICATES));
+    let (mut lines, mut feeds) = (source.text(identity_source::METADATA_URLS).lines(), Vec::<FeedSetting>::new());
+    for url in list_urls(source) {
+        let invalid_setting = |reason: &str| InvalidSettingError::new(identity_source::METADATA_URLS, format!("{reason}: {url}"));
         if !is_https(&url) || feeds.iter().any(|known| known.url == url) {
-            return Err(wrong("expected one https URL per line, without duplicates"));
+            return Err(invalid_setting("expected one https URL per line, without duplicates"));
         }
-        let numbered = |word: &str| all.get(word.parse::<usize>().ok()?.checked_sub(1)?).cloned();
-        let named: Option<Vec<_>> = lines.next().unwrap_or_default().split_whitespace().skip(1).map(numbered).collect();
-        let named = named.ok_or_else(|| wrong("a URL may be followed only by positions in metadata_certificates, starting at 1"))?;
-        feeds.push(FeedSetting { url, certificates: if named.is_empty() { all.clone() } else { named } });
+        let certificate_at = |word: &str| all_certificates.get(word.parse::<usize>().ok()?.checked_sub(1)?).cloned();
+        let selected: Option<Vec<_>> = lines.next().unwrap_or_default().split_whitespace().skip(1).map(certificate_at).collect();
+        let selected = selected.ok_or_else(|| invalid_setting("a URL may be followed only by positions in metadata_certificates, starting at 1"))?;
+        feeds.push(FeedSetting { url, certificates: if selected.is_empty() { all_certificates.clone() } else { selected } });
     }
     Ok(feeds)
 }
 
 /// Returns the feeds whose IdPs are currently valid, in order of precedence. A feed is valid if the settings list it
 /// and its last good document has not expired.
-pub(crate) fn valid<'a>(source: &'a Source, state: &'a Synchronisation, now_ms: u64) -> impl Iterator<Item = &'a Feed> {
-    let loaded = urls(source).filter_map(|url| state.feeds.iter().find(|feed| feed.url == url));
+pub(crate) fn list_valid<'a>(source: &'a SourceConfig, state: &'a SyncState, now_ms: u64) -> impl Iterator<Item = &'a MetadataFeed> {
+    let loaded = list_urls(source).filter_map(|url| state.feeds.iter().find(|feed| feed.url == url));
     loaded.filter(move |feed| feed.institutes != 0 && (feed.valid_until_ms == 0 || feed.valid_until_ms > now_ms))
 }

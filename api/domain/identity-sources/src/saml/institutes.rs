@@ -1,16 +1,16 @@
 //! Looks up the SAML IdPs of an identity source. The source's filters are applied on lookup, so changes to them take
 //! effect immediately.
 
-use raft_store_core::{Abort, Read, View};
-use woad_identity::idm::{InstituteRecord, Institutes};
-use woad_saml::{Institute, metadata};
-use woad_settings::idm::{self, Kind};
+use raft_store_core::{AbortError, Read, View};
+use woad_identity::identity_source::{SamlIdpRecord, SamlIdps};
+use woad_saml::{SamlIdp, metadata};
+use woad_settings::identity_source::{self, SourceKind};
 
 use super::feeds::{self, hash};
-use crate::runs;
-use crate::source::Source;
+use crate::sync_runs;
+use crate::source::SourceConfig;
 
-pub(super) fn category(word: &str) -> &str {
+pub(super) fn category_uri(word: &str) -> &str {
     match word {
         "sirtfi" => "https://refeds.org/sirtfi",
         "research-and-scholarship" => "http://refeds.org/category/research-and-scholarship",
@@ -21,12 +21,12 @@ pub(super) fn category(word: &str) -> &str {
 /// Generates the conversions in both directions from one list of fields.
 macro_rules! conversions {
     ($($field:ident)+) => {
-        pub(super) fn record(institute: Institute) -> InstituteRecord {
-            InstituteRecord { $($field: institute.$field),+ }
+        pub(super) fn to_record(institute: SamlIdp) -> SamlIdpRecord {
+            SamlIdpRecord { $($field: institute.$field),+ }
         }
 
-        fn of_record(record: InstituteRecord) -> Institute {
-            Institute { $($field: record.$field),+ }
+        fn from_record(record: SamlIdpRecord) -> SamlIdp {
+            SamlIdp { $($field: record.$field),+ }
         }
     };
 }
@@ -35,38 +35,38 @@ conversions!(entity_id names keywords certificates sign_in_url logout_url logout
 
 /// Returns whether the `institutes` setting allows this entity ID.
 #[must_use]
-pub fn is_listed(source: &Source, entity_id: &str) -> bool {
-    let listed = source.text(idm::INSTITUTES);
+pub fn is_listed(source: &SourceConfig, entity_id: &str) -> bool {
+    let listed = source.text(identity_source::INSTITUTES);
     listed.is_empty() || listed.lines().any(|line| line == entity_id)
 }
 
-fn counts(source: &Source, institute: &Institute, now: u64) -> bool {
-    is_listed(source, &institute.entity_id)
-        && institute.valid_until.is_none_or(|end| end > now)
-        && source.words(idm::CATEGORIES).all(|word| institute.categories.iter().any(|has| has == category(word)))
+fn is_eligible(source: &SourceConfig, idp: &SamlIdp, now: u64) -> bool {
+    is_listed(source, &idp.entity_id)
+        && idp.valid_until.is_none_or(|expiry| expiry > now)
+        && source.items(identity_source::CATEGORIES).all(|word| idp.categories.iter().any(|uri| uri == category_uri(word)))
 }
 
 /// Returns the IdP in the `metadata` setting. Its validity dates were checked when it was saved and are ignored
 /// afterwards.
 #[must_use]
-pub fn pinned(source: &Source) -> Option<Institute> {
-    let document = Some(source.text(idm::METADATA)).filter(|document| !document.is_empty())?;
-    metadata::single(document.as_bytes(), 0).ok().map(|one| Institute { valid_until: None, ..one })
+pub fn parse_pinned(source: &SourceConfig) -> Option<SamlIdp> {
+    let document = Some(source.text(identity_source::METADATA)).filter(|document| !document.is_empty())?;
+    metadata::parse_single_idp(document.as_bytes(), 0).ok().map(|candidate| SamlIdp { valid_until: None, ..candidate })
 }
 
 /// Finds the IdP with this entity ID in the first feed that contains it.
 ///
 /// # Errors
 /// When storage fails.
-pub fn find(read: &impl Read, source: &Source, entity_id: &str) -> Result<Option<Institute>, Abort> {
-    let (state, mut found) = (runs::state(read, source)?, pinned(source).filter(|one| one.entity_id == entity_id));
-    for feed in feeds::valid(source, &state, read.now().0) {
+pub fn find(read: &impl Read, source: &SourceConfig, entity_id: &str) -> Result<Option<SamlIdp>, AbortError> {
+    let (state, mut found) = (sync_runs::load_state(read, source)?, parse_pinned(source).filter(|candidate| candidate.entity_id == entity_id));
+    for feed in feeds::list_valid(source, &state, read.now().0) {
         if found.is_none() {
             let key = (source.realm.clone(), source.id.clone(), hash(&feed.url), hash(entity_id));
-            found = read.get::<Institutes>(&key)?.map(|stored| of_record(stored.row));
+            found = read.get::<SamlIdps>(&key)?.map(|stored| from_record(stored.row));
         }
     }
-    Ok(found.filter(|one| counts(source, one, read.now().0 / 1000)))
+    Ok(found.filter(|candidate| is_eligible(source, candidate, read.now().0 / 1000)))
 }
 
 /// Returns the enabled identity sources that contain this IdP, ordered by ID and without their secrets, each with its
@@ -74,38 +74,38 @@ pub fn find(read: &impl Read, source: &Source, entity_id: &str) -> Result<Option
 ///
 /// # Errors
 /// When storage fails.
-pub fn everywhere(
+pub fn find_in_all_sources(
     read: &impl Read,
     realm: &woad_identity::RealmId,
     entity_id: &str,
-) -> Result<Vec<(Source, Institute)>, Abort> {
-    let mut all = Vec::new();
-    for source in Source::providers(read, realm)?.into_iter().filter(|one| one.kind == Kind::Saml) {
-        all.extend(find(read, &source, entity_id)?.map(|institute| (source, institute)));
+) -> Result<Vec<(SourceConfig, SamlIdp)>, AbortError> {
+    let mut matches = Vec::new();
+    for source in SourceConfig::list_providers(read, realm)?.into_iter().filter(|candidate| candidate.kind == SourceKind::Saml) {
+        matches.extend(find(read, &source, entity_id)?.map(|idp| (source, idp)));
     }
-    Ok(all)
+    Ok(matches)
 }
 
-/// Calls `take` for each eligible IdP. An IdP that appears in several feeds is visited once per feed.
+/// Calls `visit` for each eligible IdP. An IdP that appears in several feeds is visited once per feed.
 ///
 /// # Errors
 /// When storage fails.
-pub fn each(view: &View<'_>, source: &Source, mut take: impl FnMut(Institute)) -> Result<(), Abort> {
-    const PAGE: usize = 256;
-    let (state, now_ms) = (runs::state(view, source)?, view.now().0);
-    let mut offer = |one: Institute| {
-        if counts(source, &one, now_ms / 1000) {
-            take(one);
+pub fn for_each(view: &View<'_>, source: &SourceConfig, mut visit: impl FnMut(SamlIdp)) -> Result<(), AbortError> {
+    const PAGE_SIZE: usize = 256;
+    let (state, now_ms) = (sync_runs::load_state(view, source)?, view.now().0);
+    let mut visit_if_eligible = |candidate: SamlIdp| {
+        if is_eligible(source, &candidate, now_ms / 1000) {
+            visit(candidate);
         }
     };
-    pinned(source).into_iter().for_each(&mut offer);
-    for feed in feeds::valid(source, &state, now_ms) {
+    parse_pinned(source).into_iter().for_each(&mut visit_if_eligible);
+    for feed in feeds::list_valid(source, &state, now_ms) {
         let (prefix, mut after) = ((source.realm.clone(), source.id.clone(), hash(&feed.url)), None);
         loop {
-            let page = view.scan::<Institutes>(&prefix, after.as_ref(), PAGE)?;
+            let page = view.scan::<SamlIdps>(&prefix, after.as_ref(), PAGE_SIZE)?;
             let Some(last) = page.last() else { break };
             after = Some(last.key.clone());
-            page.into_iter().map(|stored| of_record(stored.row)).for_each(&mut offer);
+            page.into_iter().map(|stored| from_record(stored.row)).for_each(&mut visit_if_eligible);
         }
     }
     Ok(())
@@ -115,19 +115,19 @@ pub fn each(view: &View<'_>, source: &Source, mut take: impl FnMut(Institute)) -
 ///
 /// # Errors
 /// When storage fails.
-pub fn only(view: &View<'_>, source: &Source) -> Result<Option<Institute>, Abort> {
+pub fn find_single(view: &View<'_>, source: &SourceConfig) -> Result<Option<SamlIdp>, AbortError> {
     let mut found = Vec::new();
-    if !source.is_on(idm::FEDERATION) {
-        each(view, source, |one| found.push(one))?;
+    if !source.is_on(identity_source::FEDERATION) {
+        for_each(view, source, |candidate| found.push(candidate))?;
     }
     Ok(found.pop())
 }
 
-/// Returns a value that changes whenever [`each`] would visit different IdPs, except when an individual IdP expires.
+/// Returns a value that changes whenever [`for_each`] would visit different IdPs, except when an individual IdP expires.
 ///
 /// # Errors
 /// When storage fails.
-pub fn version(read: &impl Read, source: &Source) -> Result<(u64, usize), Abort> {
-    let state = runs::state(read, source)?;
-    Ok((state.generation, feeds::valid(source, &state, read.now().0).count()))
+pub fn version(read: &impl Read, source: &SourceConfig) -> Result<(u64, usize), AbortError> {
+    let state = sync_runs::load_state(read, source)?;
+    Ok((state.generation, feeds::list_valid(source, &state, read.now().0).count()))
 }

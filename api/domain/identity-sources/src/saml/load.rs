@@ -4,60 +4,60 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Table, Tx, View};
+use raft_store_core::{AbortError, Read, Table, Tx, View};
 use serde_json::json;
-use woad_identity::idm::{Feed, Institutes, Report, Synchronisation, Synchronisations};
+use woad_identity::identity_source::{MetadataFeed, SamlIdps, SyncReport, SyncState, SyncStates};
 use woad_identity::{Caller, domain, text};
-use woad_saml::Institute;
-use woad_settings::idm::{self, Kind};
+use woad_saml::SamlIdp;
+use woad_settings::identity_source::{self, SourceKind};
 
 use super::feeds::{self, hash};
-use super::institutes::record;
-use crate::runs::{self, Plan};
-use crate::source::Source;
+use super::idps::to_record;
+use crate::sync_runs::{self, SyncPlan};
+use crate::source::SourceConfig;
 
 /// The number of records that one transaction removes.
-const REMOVED_AT_ONCE: usize = 256;
+const REMOVAL_BATCH_SIZE: usize = 256;
 /// The maximum delay before the next load after a failed one.
-const AFTER_FAULT: Duration = Duration::from_secs(300);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(300);
 
 /// The key of an IdP record.
-pub type Key = <Institutes as Table>::Key;
+pub type IdpKey = <SamlIdps as Table>::Key;
 
-/// Returns the load that is due, if any. `since` is the time since this node finished the last load, or `None` if it
+/// Returns the load that is due, if any. `elapsed` is the time since this node finished the last load, or `None` if it
 /// has done none since becoming leader. That time is not stored, so an unchanged federation causes no write.
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(read: &impl Read, source: &Source, since: Option<Duration>) -> Result<Option<Plan>, Abort> {
-    if !source.is_loaded() || source.kind != Kind::Saml {
+pub fn find_due(read: &impl Read, source: &SourceConfig, elapsed: Option<Duration>) -> Result<Option<SyncPlan>, AbortError> {
+    if !source.is_synchronised() || source.kind != SourceKind::Saml {
         return Ok(None);
     }
-    let state = runs::state(read, source)?;
-    if let Some(asked) = Plan::asked(source, &state) {
-        return Ok(Some(asked));
+    let state = sync_runs::load_state(read, source)?;
+    if let Some(requested) = SyncPlan::requested(source, &state) {
+        return Ok(Some(requested));
     }
-    let (every, has_failed) = (source.span(idm::SYNC_EVERY), state.feeds.iter().any(|feed| !feed.fault.is_empty()));
-    let pause = if has_failed { every.min(AFTER_FAULT) } else { every };
+    let (interval, has_failed) = (source.duration(identity_source::SYNC_EVERY), state.feeds.iter().any(|feed| !feed.fault.is_empty()));
+    let delay = if has_failed { interval.min(MAX_RETRY_DELAY) } else { interval };
     let is_due =
-        state.settings_revision != source.revision.0 || (!every.is_zero() && since.is_none_or(|since| since >= pause));
-    Ok((is_due && source.is_on(idm::ENABLED)).then(|| Plan::unasked(&state)))
+        state.settings_revision != source.revision.0 || (!interval.is_zero() && elapsed.is_none_or(|elapsed| elapsed >= delay));
+    Ok((is_due && source.is_on(identity_source::ENABLED)).then(|| SyncPlan::scheduled(&state)))
 }
 
-fn put_state(tx: &mut Tx<'_>, source: &Source, state: Synchronisation) -> Result<(), Abort> {
-    let state = Synchronisation { generation: state.generation + 1, ..state };
+fn put_state(tx: &mut Tx<'_>, source: &SourceConfig, state: SyncState) -> Result<(), AbortError> {
+    let state = SyncState { generation: state.generation + 1, ..state };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Synchronisations>((source.realm.clone(), source.id.clone()), state)?;
+    let _ = tx.put::<SyncStates>((source.realm.clone(), source.id.clone()), state)?;
     Ok(())
 }
 
-fn note_writes(tx: &mut Tx<'_>, source: &Source) -> Result<(), Abort> {
-    if tx.has_written() { put_state(tx, source, runs::state(tx, source)?) } else { Ok(()) }
+fn bump_generation_if_written(tx: &mut Tx<'_>, source: &SourceConfig) -> Result<(), AbortError> {
+    if tx.has_written() { put_state(tx, source, sync_runs::load_state(tx, source)?) } else { Ok(()) }
 }
 
 /// Builds the key of an IdP in a feed.
 #[must_use]
-pub fn key(source: &Source, url: &str, entity_id: &str) -> Key {
+pub fn build_key(source: &SourceConfig, url: &str, entity_id: &str) -> IdpKey {
     (source.realm.clone(), source.id.clone(), hash(url), hash(entity_id))
 }
 
@@ -65,19 +65,19 @@ pub fn key(source: &Source, url: &str, entity_id: &str) -> Key {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write(tx: &mut Tx<'_>, source: &Source, url: &str, some: &[Institute]) -> Result<(u64, u64), Abort> {
+pub fn upsert_idps(tx: &mut Tx<'_>, source: &SourceConfig, url: &str, batch: &[SamlIdp]) -> Result<(u64, u64), AbortError> {
     let (mut created, mut changed) = (0, 0);
-    for institute in some {
-        let (key, row) = (key(source, url, &institute.entity_id), record(institute.clone()));
-        match tx.get::<Institutes>(&key)? {
+    for idp in batch {
+        let (key, row) = (build_key(source, url, &idp.entity_id), to_record(idp.clone()));
+        match tx.get::<SamlIdps>(&key)? {
             Some(old) if old.row == row => continue,
             Some(_) => changed += 1,
             None => created += 1,
         }
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Institutes>(key, row)?;
+        let _ = tx.put::<SamlIdps>(key, row)?;
     }
-    note_writes(tx, source).map(|()| (created, changed))
+    bump_generation_if_written(tx, source).map(|()| (created, changed))
 }
 
 /// Scans one page of a feed's records after `after`. Returns the keys of those that are not among the `seen` entities,
@@ -85,25 +85,25 @@ pub fn write(tx: &mut Tx<'_>, source: &Source, url: &str, some: &[Institute]) ->
 ///
 /// # Errors
 /// When storage fails.
-pub fn gone(
+pub fn find_removed(
     view: &View<'_>,
-    (source, url): (&Source, &str),
+    (source, url): (&SourceConfig, &str),
     seen: &BTreeSet<[u8; 32]>,
-    after: Option<&Key>,
-) -> Result<(Vec<Key>, Option<Key>), Abort> {
+    after: Option<&IdpKey>,
+) -> Result<(Vec<IdpKey>, Option<IdpKey>), AbortError> {
     let page =
-        view.scan::<Institutes>(&(source.realm.clone(), source.id.clone(), hash(url)), after, REMOVED_AT_ONCE)?;
+        view.scan::<SamlIdps>(&(source.realm.clone(), source.id.clone(), hash(url)), after, REMOVAL_BATCH_SIZE)?;
     let next = page.last().map(|last| last.key.clone());
     Ok((page.into_iter().map(|stored| stored.key).filter(|key| !seen.contains(&key.3)).collect(), next))
 }
 
-/// Removes the records that [`gone`] found.
+/// Removes the records that [`find_removed`] found.
 ///
 /// # Errors
 /// When storage fails.
-pub fn remove(tx: &mut Tx<'_>, source: &Source, keys: &[Key]) -> Result<(), Abort> {
-    keys.iter().try_for_each(|key| tx.delete::<Institutes>(key).map(drop))?;
-    note_writes(tx, source)
+pub fn remove_idps(tx: &mut Tx<'_>, source: &SourceConfig, keys: &[IdpKey]) -> Result<(), AbortError> {
+    keys.iter().try_for_each(|key| tx.delete::<SamlIdps>(key).map(drop))?;
+    bump_generation_if_written(tx, source)
 }
 
 /// Stores the result of a load if it was requested or found anything new. A feed that failed keeps its last document.
@@ -112,15 +112,15 @@ pub fn remove(tx: &mut Tx<'_>, source: &Source, keys: &[Key]) -> Result<(), Abor
 /// When storage fails.
 pub fn finish(
     tx: &mut Tx<'_>,
-    source: &Source,
-    (plan, report): (&Plan, &Report),
-    (outcomes, certificate_ends_ms): (&[Feed], u64),
+    source: &SourceConfig,
+    (plan, report): (&SyncPlan, &SyncReport),
+    (outcomes, certificate_ends_ms): (&[MetadataFeed], u64),
     caller: &Caller,
-) -> Result<(), Abort> {
-    let old = runs::state(tx, source)?;
-    let mut new = Synchronisation { answered: plan.answers().max(old.answered), ..old.clone() };
-    let merged = |feed: &Feed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
-        Some(before) => Feed { fault: feed.fault.clone(), ..before.clone() },
+) -> Result<(), AbortError> {
+    let old = sync_runs::load_state(tx, source)?;
+    let mut new = SyncState { answered: plan.request_number().max(old.answered), ..old.clone() };
+    let merged = |feed: &MetadataFeed| match old.feeds.iter().find(|before| before.url == feed.url && !feed.fault.is_empty()) {
+        Some(before) => MetadataFeed { fault: feed.fault.clone(), ..before.clone() },
         None => feed.clone(),
     };
     if !report.dry_run {
@@ -131,21 +131,21 @@ pub fn finish(
     if new == old && !has_written {
         return Ok(());
     }
-    let failed = |state: &Synchronisation| state.feeds.iter().any(|feed| !feed.fault.is_empty());
+    let failed = |state: &SyncState| state.feeds.iter().any(|feed| !feed.fault.is_empty());
     if has_written || failed(&old) != failed(&new) {
-        let Report { created, changed, removed, .. } = report;
+        let SyncReport { created, changed, removed, .. } = report;
         let changes =
             json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": failed(&new) });
-        let by = source.acting(caller);
-        domain::record(tx, &domain::proven(&source.realm, &by), "idm.sync", source.id.as_str(), changes)?;
+        let actor = source.as_caller(caller);
+        domain::record_event(tx, &domain::access_from_verified_secret(&source.realm, &actor), "idm.sync", source.id.as_str(), changes)?;
     }
-    new.last = Some(Report { ended_ms: tx.now().0, fault: text::one_line(&report.fault, 1000), ..report.clone() });
+    new.last = Some(SyncReport { ended_ms: tx.now().0, fault: text::to_single_line(&report.fault, 1000), ..report.clone() });
     put_state(tx, source, new)
 }
 
-fn is_orphan(read: &impl Read, (realm, manager, feed, _): &Key) -> Result<bool, Abort> {
-    let Some(stored) = woad_identity::idm::get(read, realm, manager)? else { return Ok(true) };
-    Ok(!feeds::urls(&Source::of(&stored)?).any(|url| hash(&url) == *feed))
+fn is_orphan(read: &impl Read, (realm, source_id, feed, _): &IdpKey) -> Result<bool, AbortError> {
+    let Some(stored) = woad_identity::identity_source::get(read, realm, source_id)? else { return Ok(true) };
+    Ok(!feeds::list_urls(&SourceConfig::from_stored(&stored)?).any(|url| hash(&url) == *feed))
 }
 
 /// Returns a batch of records from a feed that no identity source lists any more. The result is empty if there are
@@ -153,26 +153,26 @@ fn is_orphan(read: &impl Read, (realm, manager, feed, _): &Key) -> Result<bool, 
 ///
 /// # Errors
 /// When storage fails.
-pub fn orphans(view: &View<'_>) -> Result<Vec<Key>, Abort> {
+pub fn find_orphans(view: &View<'_>) -> Result<Vec<IdpKey>, AbortError> {
     let mut after = None;
-    while let Some(first) = view.scan::<Institutes>(&(), after.as_ref(), 1)?.pop() {
-        let (realm, manager, feed, _) = first.key.clone();
+    while let Some(first) = view.scan::<SamlIdps>(&(), after.as_ref(), 1)?.pop() {
+        let (realm, source_id, feed, _) = first.key.clone();
         if is_orphan(view, &first.key)? {
-            let some = view.scan::<Institutes>(&(realm, manager, feed), None, REMOVED_AT_ONCE)?;
-            return Ok(some.into_iter().map(|stored| stored.key).collect());
+            let batch = view.scan::<SamlIdps>(&(realm, source_id, feed), None, REMOVAL_BATCH_SIZE)?;
+            return Ok(batch.into_iter().map(|stored| stored.key).collect());
         }
-        after = Some((realm, manager, feed, [u8::MAX; 32]));
+        after = Some((realm, source_id, feed, [u8::MAX; 32]));
     }
     Ok(Vec::new())
 }
 
-/// Removes the records that [`orphans`] found, unless their feed is listed again.
+/// Removes the records that [`find_orphans`] found, unless their feed is listed again.
 ///
 /// # Errors
 /// When storage fails.
-pub fn remove_orphans(tx: &mut Tx<'_>, keys: &[Key]) -> Result<(), Abort> {
+pub fn remove_orphans(tx: &mut Tx<'_>, keys: &[IdpKey]) -> Result<(), AbortError> {
     if keys.first().map(|first| is_orphan(tx, first)).transpose()? != Some(true) {
         return Ok(());
     }
-    keys.iter().try_for_each(|key| tx.delete::<Institutes>(key).map(drop))
+    keys.iter().try_for_each(|key| tx.delete::<SamlIdps>(key).map(drop))
 }

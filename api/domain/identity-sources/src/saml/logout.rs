@@ -1,42 +1,42 @@
 //! SAML single logout. An IdP's request identifies its sessions by name ID and session index, so it needs no cookie.
 
-use raft_store_core::{Abort, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 use woad_identity::Caller;
-use woad_identity::session::{self, InstituteSession};
-use woad_saml::{Institute, LogoutRequest, NameId, ServiceProvider};
+use woad_identity::session::{self, SamlIdpSession};
+use woad_saml::{SamlIdp, LogoutRequest, NameId, LocalSp};
 
-use super::answer::use_once;
-use crate::source::Source;
+use super::response::mark_used;
+use crate::source::SourceConfig;
 
 /// Terminates the sessions that a verified logout request specifies. Returns `false` for a replayed request, which
 /// would otherwise terminate later sessions.
 ///
 /// # Errors
 /// When storage fails.
-pub fn end(
+pub fn terminate_sessions(
     tx: &mut Tx<'_>,
-    (source, institute): (&Source, &Institute),
+    (source, idp): (&SourceConfig, &SamlIdp),
     request: &LogoutRequest,
     caller: &Caller,
-) -> Result<TxDecision<bool>, Abort> {
-    if !use_once(tx, &source.realm, (&institute.entity_id, &request.id), request.ends)? {
+) -> Result<TxDecision<bool>, AbortError> {
+    if !mark_used(tx, &source.realm, (&idp.entity_id, &request.id), request.expires_at)? {
         return Ok(TxDecision::NoWrite(false));
     }
-    let meant = (institute.entity_id.as_str(), request.name_id.value.as_str(), request.session_indexes.as_slice());
-    session::end_from_institute(tx, &source.realm, meant, &source.acting(caller))?;
+    let selector = (idp.entity_id.as_str(), request.name_id.value.as_str(), request.session_indexes.as_slice());
+    session::terminate_for_idp(tx, &source.realm, selector, &source.as_caller(caller))?;
     Ok(TxDecision::Commit(true))
 }
 
 /// Builds the URL that asks an IdP to terminate its session too, or returns `None` if the IdP does not accept logout
 /// requests. `id` is a new request ID.
 #[must_use]
-pub fn address(
-    us: &ServiceProvider<'_>,
-    institute: &Institute,
-    there: &InstituteSession,
+pub fn build_request_url(
+    sp: &LocalSp<'_>,
+    idp: &SamlIdp,
+    idp_session: &SamlIdpSession,
     id: &str,
     now: u64,
 ) -> Option<String> {
-    let InstituteSession { name: value, format, name_qualifier, sp_name_qualifier, index, .. } = there.clone();
-    us.logouts(institute).ask((&NameId { value, format, name_qualifier, sp_name_qualifier }, &index), id, now)
+    let SamlIdpSession { name: value, format, name_qualifier, sp_name_qualifier, session_index: index, .. } = idp_session.clone();
+    sp.single_logout(idp).build_request_url((&NameId { value, format, name_qualifier, sp_name_qualifier }, &index), id, now)
 }

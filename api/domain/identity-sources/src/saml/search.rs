@@ -6,16 +6,16 @@ use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;
 use url::Url;
 use woad_identity::text::fold;
-use woad_saml::Institute;
+use woad_saml::SamlIdp;
 
 /// IdPs in this category are not offered in the search, but a direct link to them still works.
-const HIDDEN: &str = "http://refeds.org/category/hide-from-discovery";
+const HIDE_FROM_DISCOVERY: &str = "http://refeds.org/category/hide-from-discovery";
 /// The maximum number of words used from a query, and the maximum number indexed per IdP.
 const MAX_WORDS: (usize, usize) = (8, 200);
 
 /// An IdP as it is shown to users who choose one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
+pub struct IdpSummary {
     /// The IdP's entity ID.
     pub entity_id: String,
     /// The IdP's display names, by language.
@@ -24,15 +24,15 @@ pub struct Listed {
     pub domain: String,
 }
 
-impl Listed {
+impl IdpSummary {
     /// Creates the summary of an IdP.
     #[must_use]
-    pub fn of(institute: &Institute) -> Self {
-        let host = || Url::parse(&institute.sign_in_url).ok()?.host_str().map(str::to_owned);
-        let domain = institute.scopes.iter().find(|scope| !scope.starts_with('/')).cloned().or_else(host);
+    pub fn from_idp(idp: &SamlIdp) -> Self {
+        let host = || Url::parse(&idp.sign_in_url).ok()?.host_str().map(str::to_owned);
+        let domain = idp.scopes.iter().find(|scope| !scope.starts_with('/')).cloned().or_else(host);
         Self {
-            entity_id: institute.entity_id.clone(),
-            names: institute.names.clone().into_iter().collect(),
+            entity_id: idp.entity_id.clone(),
+            names: idp.names.clone().into_iter().collect(),
             domain: domain.unwrap_or_default(),
         }
     }
@@ -40,88 +40,88 @@ impl Listed {
     /// Returns the display name in this language, falling back to English and then to any language.
     #[must_use]
     pub fn name(&self, language: &str) -> &str {
-        let of = |wanted| self.names.iter().find(|(tag, _)| tag.split('-').next() == Some(wanted));
-        of(language).or_else(|| of("en")).or(self.names.first()).map_or(&self.entity_id, |(_, name)| name)
+        let name_in = |language_code| self.names.iter().find(|(tag, _)| tag.split('-').next() == Some(language_code));
+        name_in(language).or_else(|| name_in("en")).or(self.names.first()).map_or(&self.entity_id, |(_, name)| name)
     }
 }
 
 /// Splits text into words and removes case and accents, which users omit when they type.
-fn words(text: &str) -> Vec<String> {
-    let plain = |c| match c {
+fn tokenise(text: &str) -> Vec<String> {
+    let strip_stroke = |c| match c {
         'ø' => 'o',
         'ł' => 'l',
         'đ' => 'd',
         'ı' => 'i',
         other => other,
     };
-    let folded: String = fold::word(text).nfd().filter(|c| !is_combining_mark(*c)).map(plain).collect();
+    let folded: String = fold::word(text).nfd().filter(|c| !is_combining_mark(*c)).map(strip_stroke).collect();
     folded.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
 /// An in-memory search index over an identity source's IdPs.
 #[derive(Default)]
-pub struct Search {
+pub struct IdpSearchIndex {
     /// Each IdP with its words, each word preceded by a space.
-    all: Vec<(Listed, String)>,
+    entries: Vec<(IdpSummary, String)>,
     /// The positions in `all` of the IdPs that contain each word.
     by_word: BTreeMap<String, Vec<usize>>,
-    known: BTreeSet<[u8; 32]>,
+    entity_hashes: BTreeSet<[u8; 32]>,
 }
 
-impl Search {
+impl IdpSearchIndex {
     /// Adds an IdP, unless it is hidden or already indexed.
-    pub fn add(&mut self, institute: &Institute) {
-        if !self.known.insert(super::feeds::hash(&institute.entity_id))
-            || institute.categories.iter().any(|one| one == HIDDEN)
+    pub fn insert(&mut self, idp: &SamlIdp) {
+        if !self.entity_hashes.insert(super::feeds::hash(&idp.entity_id))
+            || idp.categories.iter().any(|category| category == HIDE_FROM_DISCOVERY)
         {
             return;
         }
-        let listed = Listed::of(institute);
-        let texts = institute.names.values().chain([&listed.domain, &institute.keywords]).chain(&institute.scopes);
-        let own: BTreeSet<String> = texts.flat_map(|text| words(text)).take(MAX_WORDS.1).collect();
-        let joined = own.iter().flat_map(|word| [" ", word]).collect();
-        for word in own {
-            self.by_word.entry(word).or_default().push(self.all.len());
+        let summary = IdpSummary::from_idp(idp);
+        let texts = idp.names.values().chain([&summary.domain, &idp.keywords]).chain(&idp.scopes);
+        let idp_words: BTreeSet<String> = texts.flat_map(|text| tokenise(text)).take(MAX_WORDS.1).collect();
+        let joined = idp_words.iter().flat_map(|word| [" ", word]).collect();
+        for word in idp_words {
+            self.by_word.entry(word).or_default().push(self.entries.len());
         }
-        self.all.push((listed, joined));
+        self.entries.push((summary, joined));
     }
 
     /// Returns the number of IdPs that users can choose from.
     #[must_use]
     pub const fn count(&self) -> usize {
-        self.all.len()
+        self.entries.len()
     }
 
-    fn beginning<'a>(&'a self, prefix: &'a String) -> impl Iterator<Item = usize> + 'a {
+    fn positions_with_prefix<'a>(&'a self, prefix: &'a String) -> impl Iterator<Item = usize> + 'a {
         let words = self.by_word.range::<String, _>(prefix..).take_while(move |(word, _)| word.starts_with(prefix));
-        words.flat_map(|(_, places)| places.iter().copied())
+        words.flat_map(|(_, positions)| positions.iter().copied())
     }
 
     /// Returns at most `limit` IdPs in which every word of the query is the prefix of a word, with whole-word matches
     /// first. If the query is an email address, only its domain is used.
     #[must_use]
-    pub fn find(&self, question: &str, limit: usize) -> Vec<&Listed> {
-        let mut asked = words(question.rsplit('@').next().unwrap_or_default());
-        asked.truncate(MAX_WORDS.0);
-        if asked.is_empty() {
-            return self.all.iter().take(limit).map(|(listed, _)| listed).collect();
+    pub fn find(&self, query: &str, limit: usize) -> Vec<&IdpSummary> {
+        let mut query_words = tokenise(query.rsplit('@').next().unwrap_or_default());
+        query_words.truncate(MAX_WORDS.0);
+        if query_words.is_empty() {
+            return self.entries.iter().take(limit).map(|(summary, _)| summary).collect();
         }
-        let needles: Vec<String> = asked.iter().map(|word| format!(" {word}")).collect();
+        let needles: Vec<String> = query_words.iter().map(|word| format!(" {word}")).collect();
         // Iterate over the lists of all query words in lockstep. Each list contains every match, so the shortest one
         // ends the search.
-        let mut walks: Vec<_> = asked.iter().map(|word| self.beginning(word)).collect();
-        let mut found: Vec<&Listed> = Vec::new();
+        let mut iterators: Vec<_> = query_words.iter().map(|word| self.positions_with_prefix(word)).collect();
+        let mut found: Vec<&IdpSummary> = Vec::new();
         loop {
-            for walk in &mut walks {
-                let Some((listed, has)) =
-                    walk.next().and_then(|place| self.all.get(place)).filter(|_| found.len() < limit)
+            for iterator in &mut iterators {
+                let Some((summary, indexed_words)) =
+                    iterator.next().and_then(|position| self.entries.get(position)).filter(|_| found.len() < limit)
                 else {
                     return found;
                 };
-                if needles.iter().all(|needle| has.contains(needle))
-                    && !found.iter().any(|known| std::ptr::eq(*known, listed))
+                if needles.iter().all(|needle| indexed_words.contains(needle))
+                    && !found.iter().any(|known| std::ptr::eq(*known, summary))
                 {
-                    found.push(listed);
+                    found.push(summary);
                 }
             }
         }
@@ -132,29 +132,29 @@ impl Search {
 mod tests {
     use super::*;
 
-    fn search() -> Search {
-        let mut search = Search::default();
-        for (scope, english, own, category) in [
+    fn sample_index() -> IdpSearchIndex {
+        let mut search = IdpSearchIndex::default();
+        for (scope, english, idp_words, category) in [
             ("uzh.example", "University of Zurich", "Universität Zürich", ""),
             ("lodz.example", "University of Lodz", "Uniwersytet Łódzki", ""),
-            ("test.example", "University of Tests", "", HIDDEN),
+            ("test.example", "University of Tests", "", HIDE_FROM_DISCOVERY),
             ("uzh.example", "From a second source", "", ""),
         ] {
-            search.add(&Institute {
+            search.insert(&SamlIdp {
                 entity_id: format!("urn:{scope}"),
-                names: [("en", english), ("de-ch", own)].map(|(tag, name)| (tag.to_owned(), name.to_owned())).into(),
+                names: [("en", english), ("de-ch", idp_words)].map(|(tag, name)| (tag.to_owned(), name.to_owned())).into(),
                 scopes: vec![scope.to_owned()],
                 categories: vec![category.to_owned()],
-                ..Institute::default()
+                ..SamlIdp::default()
             });
         }
         search
     }
 
     #[test]
-    fn institutes_are_found_by_any_of_their_names_however_it_is_typed() {
-        let search = search();
-        for (question, found) in [
+    fn idps_are_found_by_any_name_ignoring_case_and_accents() {
+        let search = sample_index();
+        for (query, found) in [
             ("ZÜR uni", "uzh.example"),
             ("universitat", "uzh.example"),
             ("lodzki", "lodz.example"),
@@ -165,8 +165,8 @@ mod tests {
             ("tests", ""),
             ("second", ""),
         ] {
-            let domains: Vec<&str> = search.find(question, 9).iter().map(|one| one.domain.as_str()).collect();
-            assert_eq!(domains.join(" "), found, "{question}");
+            let domains: Vec<&str> = search.find(query, 9).iter().map(|category| category.domain.as_str()).collect();
+            assert_eq!(domains.join(" "), found, "{query}");
         }
         let first = search.find("uni", 1);
         assert_eq!(

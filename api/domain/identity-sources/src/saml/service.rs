@@ -1,79 +1,79 @@
 //! Woad as a SAML service provider. Each SAML identity source has its own entity ID and key, and all of them use INDIGO
 //! IAM's endpoint paths.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use woad_identity::realm::Realm;
-use woad_identity::{ManagerId, RealmId, discovery};
-use woad_saml::{AuthnRequest, Institute, KeyPairs, NameId, ServiceProvider, attribute};
-use woad_settings::idm::{self, Kind};
+use woad_identity::{SourceId, RealmId, discovery};
+use woad_saml::{AuthnRequest, SamlIdp, SamlKeyPairs, NameId, LocalSp, attribute};
+use woad_settings::identity_source::{self, SourceKind};
 
-use crate::mapping::Mapping;
-use crate::provider::Departure;
-use crate::source::Source;
+use crate::mapping::UserMapping;
+use crate::provider::UpstreamLoginState;
+use crate::source::SourceConfig;
 
 /// The path of the assertion consumer service, to which IdPs post their responses.
-pub const CONSUMER_PATH: &str = "/saml/SSO";
+pub const ACS_PATH: &str = "/saml/SSO";
 /// The path that receives IdPs' logout messages.
 pub const LOGOUT_PATH: &str = "/saml/SingleLogout";
 
 /// Returns the URL of Woad's service provider metadata for an identity source.
 #[must_use]
-pub fn metadata_url(realm: &Realm, source: &Source) -> String {
-    discovery::endpoint(&realm.issuer, &format!("/saml/metadata/{}", source.id))
+pub fn metadata_url(realm: &Realm, source: &SourceConfig) -> String {
+    discovery::endpoint_url(&realm.issuer, &format!("/saml/metadata/{}", source.id))
 }
 
 /// Returns the entity ID by which the source's IdPs know Woad.
 #[must_use]
-pub fn entity_id(realm: &Realm, source: &Source) -> String {
-    Some(source.text(idm::ENTITY_ID).to_owned())
+pub fn entity_id(realm: &Realm, source: &SourceConfig) -> String {
+    Some(source.text(identity_source::ENTITY_ID).to_owned())
         .filter(|id| !id.is_empty())
         .unwrap_or_else(|| metadata_url(realm, source))
 }
 
 /// Builds the service provider that represents Woad to a source's IdPs.
 #[must_use]
-pub fn service_provider<'a>(realm: &Realm, source: &Source, keys: &'a KeyPairs) -> ServiceProvider<'a> {
-    let [consumer_url, logout_url] = [CONSUMER_PATH, LOGOUT_PATH].map(|path| discovery::endpoint(&realm.issuer, path));
-    ServiceProvider { entity_id: entity_id(realm, source), consumer_url, logout_url, keys }
+pub fn build_service_provider<'a>(realm: &Realm, source: &SourceConfig, keys: &'a SamlKeyPairs) -> LocalSp<'a> {
+    let [consumer_url, logout_url] = [ACS_PATH, LOGOUT_PATH].map(|path| discovery::endpoint_url(&realm.issuer, path));
+    LocalSp { entity_id: entity_id(realm, source), consumer_url, logout_url, keys }
 }
 
 /// Returns the SAML source that was created first. It serves INDIGO IAM's URLs, which do not specify a source.
 ///
 /// # Errors
 /// When storage fails.
-pub fn oldest(read: &impl Read, realm: &RealmId) -> Result<Option<ManagerId>, Abort> {
-    let all = woad_identity::idm::list(read, realm)?.into_iter().filter(|one| one.row.kind == Kind::Saml.name());
-    Ok(all.min_by_key(|one| one.row.created_ms).map(|one| one.key.1))
+pub fn find_oldest_source(read: &impl Read, realm: &RealmId) -> Result<Option<SourceId>, AbortError> {
+    let sources = woad_identity::identity_source::list(read, realm)?.into_iter().filter(|stored| stored.row.kind == SourceKind::Saml.name());
+    Ok(sources.min_by_key(|stored| stored.row.created_ms).map(|stored| stored.key.1))
 }
 
 /// Renders the service provider metadata under the organisation's name. It requests the attributes that the settings
 /// use.
 #[must_use]
-pub fn metadata(us: &ServiceProvider<'_>, realm: &Realm, mapping: &Mapping, organisation: &str) -> String {
-    let mut wanted: Vec<_> = mapping.names().into_iter().filter_map(attribute::known).collect();
-    wanted.sort_by_key(|known| known.name);
-    wanted.dedup();
-    us.metadata(organisation, &realm.privacy_url, &wanted)
+pub fn render_metadata(sp: &LocalSp<'_>, realm: &Realm, mapping: &UserMapping, organisation: &str) -> String {
+    let mut requested: Vec<_> = mapping.referenced_names().into_iter().filter_map(attribute::find_known).collect();
+    requested.sort_by_key(|known| known.name);
+    requested.dedup();
+    sp.render_metadata(organisation, &realm.privacy_url, &requested)
 }
 
-/// Builds the URL to which the browser is redirected to sign in. `going` is the same as for [`Departure::new`].
+/// Builds the URL to which the browser is redirected to sign in. `destination` is the same as for [`UpstreamLoginState::new`].
 #[must_use]
-pub fn sign_in(
-    us: &ServiceProvider<'_>,
-    (source, institute): (&Source, &Institute),
-    (departure, going): (&Departure, &str),
+pub fn build_sign_in_url(
+    sp: &LocalSp<'_>,
+    (source, idp): (&SourceConfig, &SamlIdp),
+    (login_state, destination): (&UpstreamLoginState, &str),
     now: u64,
 ) -> String {
     let request = AuthnRequest {
-        id: &departure.request_id(&institute.entity_id),
-        force: departure.proved_after.is_some(),
-        name_format: match source.text(idm::NAME_ID) {
+        id: &login_state.request_id(&idp.entity_id),
+        force: login_state.proved_after.is_some(),
+        name_format: match source.text(identity_source::NAME_ID) {
             "persistent" => NameId::PERSISTENT,
             "transient" => NameId::TRANSIENT,
             _ => "",
         },
-        contexts: source.words(idm::AUTHN_CONTEXTS).collect(),
-        relay_state: if departure.going("") == going { "" } else { going },
+        contexts: source.items(identity_source::AUTHN_CONTEXTS).collect(),
+        relay_state: if login_state.continuation("") == destination { "" } else { destination },
     };
-    us.sign_in(institute, &request, now)
+    sp.build_sign_in_url(idp, &request, now)
 }

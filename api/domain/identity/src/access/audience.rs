@@ -1,6 +1,6 @@
 //! The protections of a client that also apply when another client requests a token for it.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use crate::audience::Audience;
 use crate::client::Clients;
@@ -9,16 +9,16 @@ use crate::realm::Realms;
 use crate::{app_role, factor, user};
 
 /// Whether the tokens of `client` may carry a user's roles in `application`.
-pub(crate) fn may_carry_roles(client: &Stored<Clients>, application: &str) -> bool {
+pub(crate) fn can_carry_roles(client: &StoredRecord<Clients>, application: &str) -> bool {
     application == client.key.1.as_str() || client.row.has_role_audience(application)
 }
 
 /// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
 pub(crate) fn requires_second_factor(
     read: &impl Read,
-    client: &Stored<Clients>,
+    client: &StoredRecord<Clients>,
     audience: &Audience,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     if client.row.require_second_factor {
         return Ok(true);
     }
@@ -31,10 +31,10 @@ pub(crate) fn requires_second_factor(
 }
 
 /// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the user.
-pub(crate) fn roles_require_second_factor(read: &impl Read, realm: &Stored<Realms>, id: UserId) -> Result<bool, Abort> {
+pub(crate) fn roles_require_second_factor(read: &impl Read, realm: &StoredRecord<Realms>, id: UserId) -> Result<bool, AbortError> {
     if realm.row.second_factor_for == 0 && realm.row.second_factor_groups.is_empty() {
         return Ok(false);
     }
     let Some(user) = user::get(read, &realm.key, id)? else { return Ok(false) };
-    Ok(app_role::held::has_approved(read, &realm.key, id)? && factor::is_required(read, &realm.row, &user)?)
+    Ok(app_role::effective::has_role_needing_approval(read, &realm.key, id)? && factor::is_required(read, &realm.row, &user)?)
 }

@@ -1,21 +1,21 @@
 //! The changes to a client that its owners, or the holder of its registration access token, may not make (ADR 0060).
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use url::Url;
 
 use super::privileges::client_privileges;
-use super::{Caller, Right, is_privileged_client, may, require_strength};
-use crate::client::{AuthMethod, Client, GrantType, InvalidClient, locks};
+use super::{Caller, Permission, is_privileged_client, authorize, require_strength};
+use crate::client::{AuthMethod, Client, GrantType, InvalidClientError, locks};
 use crate::ids::RealmId;
 
 /// Checks an owner's update. `has_only_open_scopes` is whether all scopes of `new` are open to registration.
-pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClient> {
+pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClientError> {
     // An administrator granted the other scopes for tokens about users, whose own roles and policies limit them.
-    if new.acts_for_itself() && !old.acts_for_itself() && !has_only_open_scopes {
-        let why = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
-        return Err(InvalidClient { field: locks::GRANT_TYPES, why });
+    if new.can_act_for_itself() && !old.can_act_for_itself() && !has_only_open_scopes {
+        let reason = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
+        return Err(InvalidClientError { field: locks::GRANT_TYPES, reason });
     }
-    locks::first_violation(old, new).map_or(Ok(()), |field| Err(InvalidClient { field, why: InvalidClient::LOCKED }))
+    locks::first_violation(old, new).map_or(Ok(()), |field| Err(InvalidClientError { field, reason: InvalidClientError::LOCKED }))
 }
 
 /// Returns the host of an https URI.
@@ -25,31 +25,31 @@ pub(crate) fn sector_host(uri: &str) -> Option<String> {
 
 /// Prevents a client that chooses its own sector from learning the pairwise subjects of another client. Any client can
 /// put any host in its redirect URIs, but gains nothing from it as long as tokens reach it only through that host.
-pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), InvalidClient> {
+pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), InvalidClientError> {
     if new.pairwise_sector.is_empty() {
         return Ok(());
     }
     // Values that the client already had in this sector were checked earlier or set by an administrator.
-    let known = old.filter(|old| old.pairwise_sector == new.pairwise_sector);
-    let known_uris = known.map_or(&[][..], |known| &known.redirect_uris);
+    let previous = old.filter(|old| old.pairwise_sector == new.pairwise_sector);
+    let previous_uris = previous.map_or(&[][..], |previous| &previous.redirect_uris);
     let hosts: Vec<String> =
-        known_uris.iter().filter_map(|uri| sector_host(uri)).chain([new.pairwise_sector.clone()]).collect();
+        previous_uris.iter().filter_map(|uri| sector_host(uri)).chain([new.pairwise_sector.clone()]).collect();
     if !new
         .redirect_uris
         .iter()
-        .all(|uri| known_uris.contains(uri) || sector_host(uri).is_some_and(|host| hosts.contains(&host)))
+        .all(|uri| previous_uris.contains(uri) || sector_host(uri).is_some_and(|host| hosts.contains(&host)))
     {
-        return Err(InvalidClient { field: "redirect_uris", why: InvalidClient::OUTSIDE_SECTOR });
+        return Err(InvalidClientError { field: "redirect_uris", reason: InvalidClientError::OUTSIDE_SECTOR });
     }
     let logout_uri = &new.backchannel_logout_uri;
-    let is_new = !logout_uri.is_empty() && known.is_none_or(|known| known.backchannel_logout_uri != *logout_uri);
+    let is_new = !logout_uri.is_empty() && previous.is_none_or(|previous| previous.backchannel_logout_uri != *logout_uri);
     if is_new && !sector_host(logout_uri).is_some_and(|host| hosts.contains(&host)) {
-        return Err(InvalidClient { field: "backchannel_logout_uri", why: InvalidClient::OUTSIDE_SECTOR });
+        return Err(InvalidClientError { field: "backchannel_logout_uri", reason: InvalidClientError::OUTSIDE_SECTOR });
     }
-    let is_added = |grant| new.may_use(grant) && !known.is_some_and(|known| known.may_use(grant));
+    let is_added = |grant| new.allows_grant(grant) && !previous.is_some_and(|previous| previous.allows_grant(grant));
     if [GrantType::DeviceCode, GrantType::Password, GrantType::TokenExchange].into_iter().any(is_added) {
-        let why = "only an administrator can combine pairwise subjects with a grant that uses no redirect URI";
-        return Err(InvalidClient { field: "grant_types", why });
+        let reason = "only an administrator can combine pairwise subjects with a grant that uses no redirect URI";
+        return Err(InvalidClientError { field: "grant_types", reason });
     }
     Ok(())
 }
@@ -62,12 +62,12 @@ pub fn has_unverified_sector(client: &Client) -> bool {
 
 /// Whether two clients authenticate with the same method, secrets and keys. A public client is identified by its
 /// redirect URIs.
-fn has_same_credentials(one: &Client, other: &Client) -> Result<bool, Abort> {
-    let is_public = other.auth_method()? == AuthMethod::None;
-    Ok(one.token_endpoint_auth_method == other.token_endpoint_auth_method
-        && one.secrets == other.secrets
-        && (&one.jwk, &one.jwks_uri) == (&other.jwk, &other.jwks_uri)
-        && (!is_public || one.redirect_uris == other.redirect_uris))
+fn has_same_credentials(first: &Client, second: &Client) -> Result<bool, AbortError> {
+    let is_public = second.auth_method()? == AuthMethod::None;
+    Ok(first.token_endpoint_auth_method == second.token_endpoint_auth_method
+        && first.secrets == second.secrets
+        && (&first.jwk, &first.jwks_uri) == (&second.jwk, &second.jwks_uri)
+        && (!is_public || first.redirect_uris == second.redirect_uris))
 }
 
 /// Checks an update of a privileged client. `caller` is `None` for a registration access token, which neither an MFA rule nor
@@ -78,25 +78,25 @@ pub(crate) fn check_privileged_update(
     caller: Option<&Caller>,
     old: &Client,
     new: &Client,
-) -> Result<Result<(), InvalidClient>, Abort> {
+) -> Result<Result<(), InvalidClientError>, AbortError> {
     if !is_privileged_client(old)? {
         return Ok(Ok(()));
     }
-    let why = "a registration access token cannot change this for a privileged client: sign in as its owner";
+    let reason = "a registration access token cannot change this for a privileged client: sign in as its owner";
     // Without its privileges, a client could be taken over before an administrator restores them.
     let remaining = client_privileges(new)?;
     let keeps_privileges = client_privileges(old)?.iter().all(|role| remaining.contains(role));
     match (caller, keeps_privileges && has_same_credentials(old, new)?) {
-        (None, _) if !keeps_privileges => Ok(Err(InvalidClient { field: "scope", why })),
-        (None, false) => Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why })),
+        (None, _) if !keeps_privileges => Ok(Err(InvalidClientError { field: "scope", reason })),
+        (None, false) => Ok(Err(InvalidClientError { field: "token_endpoint_auth_method", reason })),
         (None, true) if old.redirect_uris != new.redirect_uris => {
-            Ok(Err(InvalidClient { field: "redirect_uris", why }))
+            Ok(Err(InvalidClientError { field: "redirect_uris", reason }))
         }
         (None, true) if !new.grant_types.iter().all(|grant| old.grant_types.contains(grant)) => {
-            Ok(Err(InvalidClient { field: locks::GRANT_TYPES, why }))
+            Ok(Err(InvalidClientError { field: locks::GRANT_TYPES, reason }))
         }
         (None, true) => Ok(Ok(())),
-        (Some(caller), false) => may(read, realm, caller, Right::ProveForClients).map(|_| Ok(())),
+        (Some(caller), false) => authorize(read, realm, caller, Permission::ChangeClientCredentials).map(|_| Ok(())),
         (Some(caller), true) => require_strength(read, realm, caller).map(Ok),
     }
 }
@@ -107,7 +107,7 @@ pub(crate) fn can_delete_own_client(
     realm: &RealmId,
     caller: Option<&Caller>,
     client: &Client,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     if !is_privileged_client(client)? {
         return Ok(true);
     }
@@ -115,6 +115,6 @@ pub(crate) fn can_delete_own_client(
 }
 
 /// Whether users can make themselves owners of a client, by its registration access token or by being the first to consent.
-pub(crate) fn can_claim_client(client: &Client) -> Result<bool, Abort> {
+pub(crate) fn can_claim_client(client: &Client) -> Result<bool, AbortError> {
     Ok(!is_privileged_client(client)?)
 }

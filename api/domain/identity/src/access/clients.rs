@@ -1,30 +1,30 @@
 //! Operations on clients that are not decided by the permission to manage clients.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use super::caller::Caller;
-use super::may;
-use super::right::Right;
-use crate::app_role::Catalogues;
+use super::authorize;
+use super::permission::Permission;
+use crate::app_role::CatalogueCache;
 use crate::client::{Client, GrantType};
 use crate::exchange;
-use crate::exchange::policy::Which;
+use crate::exchange::policy::ClientSelector;
 use crate::ids::{ClientId, RealmId};
-use crate::policy::Rule;
+use crate::policy::PolicyRule;
 use crate::token::VerifiedToken;
 
 /// Authorizes the capabilities that a client gains. Only an administrator may add the password grant, because such
 /// clients see passwords.
-pub(crate) fn may_extend_client(
+pub(crate) fn authorize_client_extension(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     old: Option<&Client>,
     new: &Client,
-) -> Result<(), Abort> {
-    let gains_passwords = new.may_use(GrantType::Password) && !old.is_some_and(|old| old.may_use(GrantType::Password));
+) -> Result<(), AbortError> {
+    let gains_passwords = new.allows_grant(GrantType::Password) && !old.is_some_and(|old| old.allows_grant(GrantType::Password));
     if gains_passwords {
-        may(read, realm, caller, Right::Administer)?;
+        authorize(read, realm, caller, Permission::Administer)?;
     }
     Ok(())
 }
@@ -32,19 +32,19 @@ pub(crate) fn may_extend_client(
 /// Checks that the caller may delete everything that is deleted with a client, since they could recreate the client
 /// without it. A role that needs approval requires an operator, and a denying exchange policy requires an
 /// administrator.
-pub(crate) fn may_delete_dependants_of(
+pub(crate) fn authorize_dependant_deletion(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     id: &ClientId,
-) -> Result<(), Abort> {
-    if Catalogues::new(read, realm).of(id.as_str())?.roles.values().any(|role| role.needs_approval) {
-        may(read, realm, caller, Right::Operate)?;
+) -> Result<(), AbortError> {
+    if CatalogueCache::new(read, realm).get(id.as_str())?.roles.values().any(|role| role.needs_approval) {
+        authorize(read, realm, caller, Permission::Operate)?;
     }
     for policy in exchange::policy::list(read, realm)? {
-        let fields = policy.row.fields()?;
-        if fields.rule == Rule::Deny && [fields.origin, fields.destination].contains(&Which::ById(id.clone())) {
-            may(read, realm, caller, Right::Administer)?;
+        let fields = policy.row.to_fields()?;
+        if fields.rule == PolicyRule::Deny && [fields.origin, fields.destination].contains(&ClientSelector::ById(id.clone())) {
+            authorize(read, realm, caller, Permission::Administer)?;
         }
     }
     Ok(())

@@ -1,16 +1,16 @@
 //! Permissions for registration requests and invitations.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use super::caller::Caller;
-use super::right::Right;
-use super::{Allowed, may};
+use super::permission::Permission;
+use super::{WriteAccess, authorize};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::invitation::Invitation;
 use crate::role::{self, Role};
 use crate::{app_role, group, user};
 
-fn is_allowed<T>(check: Result<T, Abort>) -> Result<bool, Abort> {
+fn is_allowed<T>(check: Result<T, AbortError>) -> Result<bool, AbortError> {
     match check {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
@@ -22,39 +22,39 @@ fn is_allowed<T>(check: Result<T, Abort>) -> Result<bool, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, Abort> {
+pub fn joining_grants_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, AbortError> {
     let mut joined = Vec::new();
     for id in groups {
-        joined.extend(group::chain(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.key.1));
+        joined.extend(group::load_ancestry(read, realm, *id)?.unwrap_or_default().into_iter().map(|group| group.key.1));
     }
-    Ok(role::are_given_to(read, realm, &joined)? || !app_role::held::of_groups(read, realm, &joined)?.is_empty())
+    Ok(role::is_any_granted_to(read, realm, &joined)? || !app_role::effective::assigned_to_groups(read, realm, &joined)?.is_empty())
 }
 
 /// Checks that a caller may admit new users to each of these groups or, if there are none, to the realm.
 ///
 /// # Errors
-/// As [`may`].
-pub fn may_admit<'a>(
+/// As [`authorize`].
+pub fn authorize_admission<'a>(
     read: &impl Read,
     realm: &'a RealmId,
     groups: &[GroupId],
     caller: &'a Caller,
-) -> Result<Allowed<'a>, Abort> {
+) -> Result<WriteAccess<'a>, AbortError> {
     if joining_grants_roles(read, realm, groups)? {
-        return may(read, realm, caller, Right::Administer);
+        return authorize(read, realm, caller, Permission::Administer);
     }
     for group in groups.iter().skip(1) {
-        may(read, realm, caller, Right::DecideRegistration(Some(*group)))?;
+        authorize(read, realm, caller, Permission::DecideRegistration(Some(*group)))?;
     }
-    may(read, realm, caller, Right::DecideRegistration(groups.first().copied()))
+    authorize(read, realm, caller, Permission::DecideRegistration(groups.first().copied()))
 }
 
-/// [`may_admit`] as a predicate.
+/// [`authorize_admission`] as a predicate.
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: &Caller) -> Result<bool, Abort> {
-    is_allowed(may_admit(read, realm, groups, caller))
+pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: &Caller) -> Result<bool, AbortError> {
+    is_allowed(authorize_admission(read, realm, groups, caller))
 }
 
 /// Whether a caller may label a new account. Labels can grant permissions elsewhere, so a user has to be an administrator;
@@ -62,13 +62,13 @@ pub fn can_admit(read: &impl Read, realm: &RealmId, groups: &[GroupId], caller: 
 ///
 /// # Errors
 /// When storage fails.
-pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
+pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
     if !can_admit(read, realm, &[], caller)? {
         return Ok(false);
     }
-    let Some(id) = caller.person() else { return Ok(true) };
+    let Some(id) = caller.user_id() else { return Ok(true) };
     let Some(user) = user::get(read, realm, id)? else { return Ok(false) };
-    Ok(role::of_person(read, realm, &user)?.iter().any(|held| held.role == Role::Administrator))
+    Ok(role::list_for_user(read, realm, &user)?.iter().any(|assignment| assignment.role == Role::Administrator))
 }
 
 /// Whether the inviter could still issue the invitation and, for an existing `member`, add them to its groups.
@@ -80,7 +80,7 @@ pub fn is_invitation_authorized(
     realm: &RealmId,
     invitation: &Invitation,
     member: Option<UserId>,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     invitation.inviter()?.map_or(Ok(true), |inviter| can_invite(read, realm, inviter, invitation, member))
 }
 
@@ -94,7 +94,7 @@ pub fn can_invite(
     inviter: UserId,
     invitation: &Invitation,
     member: Option<UserId>,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     let inviter = Caller::inviter(realm, inviter);
     Ok(can_admit(read, realm, &invitation.groups()?, &inviter)?
         && member.map_or(Ok(true), |member| can_add_invitee(read, realm, invitation, member, &inviter))?)
@@ -110,6 +110,6 @@ pub fn can_add_invitee(
     invitation: &Invitation,
     member: UserId,
     caller: &Caller,
-) -> Result<bool, Abort> {
-    is_allowed(group::may_add_member(read, realm, member, &invitation.groups()?, caller))
+) -> Result<bool, AbortError> {
+    is_allowed(group::authorize_add_member(read, realm, member, &invitation.groups()?, caller))
 }

@@ -2,27 +2,27 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use super::caller::Caller;
-use super::rank::{Whose, at_least};
-use super::right::Right;
-use super::several::which;
+use super::rank::{PrivilegeHolder, require_rank};
+use super::permission::Permission;
+use super::bulk::check_permissions;
 use crate::ids::{GroupId, RealmId};
-use crate::policy::{self, Rule, Selector};
+use crate::policy::{self, PolicyRule, UserSelector};
 use crate::realm;
 
 /// Returns the groups that a denying scope policy or an MFA rule refers to.
-fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, Abort> {
+fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, AbortError> {
     let mut groups = BTreeSet::new();
     for policy in policy::list(read, realm)? {
-        let fields = policy.row.fields()?;
-        if let (Rule::Deny, Selector::Group(group)) = (fields.rule, fields.selector) {
+        let fields = policy.row.to_fields()?;
+        if let (PolicyRule::Deny, UserSelector::Group(group)) = (fields.rule, fields.selector) {
             groups.insert(group);
         }
     }
     if let Some(settings) = realm::get(read, realm)? {
-        groups.extend(settings.row.second_factor_groups().find(read, realm)?.0.iter().map(|group| group.key.1));
+        groups.extend(settings.row.second_factor_groups().resolve(read, realm)?.0.iter().map(|group| group.key.1));
     }
     Ok(groups)
 }
@@ -38,13 +38,13 @@ pub fn first_mandatory_group(
     caller: &Caller,
     groups: &[GroupId],
     free_of_cedar_denials: &BTreeSet<GroupId>,
-) -> Result<Option<GroupId>, Abort> {
+) -> Result<Option<GroupId>, AbortError> {
     let restricting = restricting_groups(read, realm)?;
     for group in groups.iter().filter(|id| restricting.contains(id) || !free_of_cedar_denials.contains(id)) {
-        if which(read, realm, caller, &[Right::ManageGroup(*group)])? != [true] {
+        if check_permissions(read, realm, caller, &[Permission::ManageGroup(*group)])? != [true] {
             return Ok(Some(*group));
         }
-        at_least(read, realm, caller, Whose::Groups(&[*group]))?;
+        require_rank(read, realm, caller, PrivilegeHolder::Groups(&[*group]))?;
     }
     Ok(None)
 }

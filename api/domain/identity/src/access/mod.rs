@@ -1,8 +1,8 @@
 //! Access control: every permission decision is made in this module.
 //!
-//! Every function of this crate that changes something calls [`may`] in its own transaction, so that the change fails
-//! if the permission is revoked first. `may` returns [`Allowed`], which writes the audit event that every change needs.
-//! A realm's data is read through [`Seen`], which requires a permission in the same way: code in another crate that
+//! Every function of this crate that changes something calls [`authorize`] in its own transaction, so that the change fails
+//! if the permission is revoked first. `authorize` returns [`WriteAccess`], which writes the audit event that every change needs.
+//! A realm's data is read through [`ReadAccess`], which requires a permission in the same way: code in another crate that
 //! bypasses it does not compile.
 //!
 //! ```compile_fail
@@ -27,18 +27,18 @@ mod client_owners;
 mod clients;
 mod enrolment;
 mod governance;
-mod leaving;
+mod mandatory_groups;
 mod own_roles;
-mod part;
+mod account_part;
 mod privileges;
-mod range;
+mod source_filter;
 mod rank;
 mod references;
-mod right;
+mod permission;
 mod role;
-mod seen;
-mod several;
-mod standing;
+mod read_access;
+mod bulk;
+mod context;
 mod step_up;
 mod user_summary;
 
@@ -55,46 +55,46 @@ mod step_up_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Chain, Denied, Read, Tx};
+use raft_store_core::{AbortError, AuditChain, PermissionDenial, Read, Tx};
 use serde_json::Value;
 
-pub(crate) use audience::{may_carry_roles, requires_second_factor, roles_require_second_factor};
-pub use caller::{Caller, Who};
+pub(crate) use audience::{can_carry_roles, requires_second_factor, roles_require_second_factor};
+pub use caller::{Caller, Principal};
 pub use client_owners::has_unverified_sector;
 pub(crate) use client_owners::{
     can_claim_client, can_delete_own_client, check_owner_update, check_privileged_update, check_sector, sector_host,
 };
 pub use clients::can_request_decisions;
-pub(crate) use clients::{may_delete_dependants_of, may_extend_client};
+pub(crate) use clients::{authorize_dependant_deletion, authorize_client_extension};
 pub use enrolment::{
     can_add_invitee, can_admit, can_invite, can_label_new_user, is_invitation_authorized, joining_grants_roles,
-    may_admit,
+    authorize_admission,
 };
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
-pub use leaving::first_mandatory_group;
+pub use mandatory_groups::first_mandatory_group;
 pub use own_roles::extends_own_role;
-pub(crate) use own_roles::{CurrentRoles, may_grant_permanently};
-pub use part::Part;
+pub(crate) use own_roles::{CurrentRoles, authorize_permanent_grant};
+pub use account_part::AccountPart;
 pub use privileges::is_privileged_user;
-pub(crate) use privileges::{is_privileged_client, privileges};
-pub use rank::manages_client;
-pub(crate) use rank::{Whose, at_least, may_manage, may_rename_group};
+pub(crate) use privileges::{is_privileged_client, user_privileges};
+pub use rank::can_manage_client;
+pub(crate) use rank::{PrivilegeHolder, require_rank, authorize_client_management, authorize_group_rename};
 pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group, can_resolve_references};
-pub use right::Right;
-pub use seen::Seen;
-pub use several::which;
+pub use permission::Permission;
+pub use read_access::ReadAccess;
+pub use bulk::check_permissions;
 pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
-pub(crate) use step_up::{may_add_credential, require_strength};
+pub(crate) use step_up::{authorize_new_credential, require_strength};
 
 use crate::event;
 use crate::ids::RealmId;
 use crate::realm::Realm;
-use standing::Standing;
+use context::AccessContext;
 
-/// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`may`] or, within this
+/// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`authorize`] or, within this
 /// crate, by verifying a secret.
 #[derive(Clone, Copy, Debug)]
-pub struct Allowed<'a> {
+pub struct WriteAccess<'a> {
     realm: &'a RealmId,
     caller: &'a Caller,
 }
@@ -104,58 +104,58 @@ pub struct Allowed<'a> {
 /// concurrent loss of the permission.
 ///
 /// # Errors
-/// [`Abort::denied`] when the caller lacks the permission.
-pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Result<Allowed<'a>, Abort> {
-    require(read, realm, caller, right).map(|_| Allowed { realm, caller })
+/// [`AbortError::denied`] when the caller lacks the permission.
+pub fn authorize<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, permission: Permission) -> Result<WriteAccess<'a>, AbortError> {
+    require_permission(read, realm, caller, permission).map(|_| WriteAccess { realm, caller })
 }
 
-/// Performs the checks of [`may`] and returns the caller's access context.
-fn require(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<Standing, Abort> {
-    let standing = Standing::of(read, realm, caller)?;
-    if !standing.has(read, realm, right)? {
-        return Err(Abort::denied(Denied::Needs(right.needed(caller.person()))));
+/// Performs the checks of [`authorize`] and returns the caller's access context.
+fn require_permission(read: &impl Read, realm: &RealmId, caller: &Caller, permission: Permission) -> Result<AccessContext, AbortError> {
+    let context = AccessContext::resolve(read, realm, caller)?;
+    if !context.has_permission(read, realm, permission)? {
+        return Err(AbortError::denied(PermissionDenial::MissingPermission(permission.required_scope(caller.user_id()))));
     }
-    if !right.is_self_service(caller.person()) && standing.lacks_required_factor(read)? {
-        return Err(Abort::denied(Denied::StepUpRequired));
+    if !permission.is_self_service(caller.user_id()) && context.lacks_required_factor(read)? {
+        return Err(AbortError::denied(PermissionDenial::StepUpRequired));
     }
-    match right.over().filter(|person| caller.person() != Some(*person)) {
-        Some(person) if !standing.is_at_least(read, realm, Whose::Person(person))? => {
-            Err(Abort::denied(Denied::Outranked))
+    match permission.target_user().filter(|user| caller.user_id() != Some(*user)) {
+        Some(user) if !context.has_rank(read, realm, PrivilegeHolder::User(user))? => {
+            Err(AbortError::denied(PermissionDenial::Outranked))
         }
-        _ => Ok(standing),
+        _ => Ok(context),
     }
 }
 
 /// Whether the realm's user count is public.
 #[must_use]
-pub const fn shows_statistics(realm: &Realm) -> bool {
+pub const fn has_public_statistics(realm: &Realm) -> bool {
     !realm.hide_statistics
 }
 
 /// Checks a permission and returns read access to the realm's data.
 ///
 /// # Errors
-/// As [`may`].
-pub fn see<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, right: Right) -> Result<Seen<'a, R>, Abort> {
-    let standing = require(read, realm, caller, right)?;
-    let manager = standing.reads_as_group_manager(read, realm, right)?;
-    Ok(Seen::new(read, realm).by(caller).for_group_manager(manager))
+/// As [`authorize`].
+pub fn authorize_read<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, permission: Permission) -> Result<ReadAccess<'a, R>, AbortError> {
+    let context = require_permission(read, realm, caller, permission)?;
+    let group_manager = context.reads_as_group_manager(read, realm, permission)?;
+    Ok(ReadAccess::new(read, realm).for_caller(caller).for_group_manager(group_manager))
 }
 
-impl<'a> Allowed<'a> {
+impl<'a> WriteAccess<'a> {
     /// Grants access without a permission check. The calling function has just verified a secret that authorizes the
     /// operation.
-    pub(crate) const fn proven(realm: &'a RealmId, caller: &'a Caller) -> Self {
+    pub(crate) const fn from_verified_secret(realm: &'a RealmId, caller: &'a Caller) -> Self {
         Self { realm, caller }
     }
 
     /// Returns read access to the realm at another state, so that a caller who changed something can see the result.
-    pub fn see<R: Read>(&self, read: &'a R) -> Seen<'a, R> {
-        Seen::new(read, self.realm).by(self.caller)
+    pub fn read_access<R: Read>(&self, read: &'a R) -> ReadAccess<'a, R> {
+        ReadAccess::new(read, self.realm).for_caller(self.caller)
     }
 
     /// Writes an event into the realm's audit chain, as part of the transaction. `changes` must never hold a secret.
-    pub(crate) fn record(&self, tx: &mut Tx<'_>, what: &str, object: &str, changes: Value) -> Result<(), Abort> {
-        event::record(tx, &Chain::Realm(self.realm.to_string()), what, object, changes, self.caller)
+    pub(crate) fn record_event(&self, tx: &mut Tx<'_>, action: &str, object: &str, changes: Value) -> Result<(), AbortError> {
+        event::record(tx, &AuditChain::Realm(self.realm.to_string()), action, object, changes, self.caller)
     }
 }

@@ -1,12 +1,12 @@
 //! The parts of a user's account that a client can see with a token issued for that user.
 
-use super::right::{Right, SELF_WRITE};
+use super::permission::{Permission, SELF_WRITE_SCOPE};
 use crate::scope::ScopeList;
 
 /// A part of a user's account. Every part but the last can be released to a client separately (OpenID Connect Core
 /// §5.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum AccountPart {
     /// Names, pictures, language and group memberships.
     Profile,
     /// Email addresses.
@@ -16,22 +16,22 @@ pub enum Part {
     /// Postal addresses.
     Address,
     /// Everything else: labels, attributes, authorities, identities, clients, tokens.
-    Rest,
+    Other,
 }
 
-impl Part {
+impl AccountPart {
     /// Whether a user's token with these scopes reveals the part. A token that may change an account must see all of
     /// it.
     #[must_use]
-    pub fn is_shown_by(self, scopes: &ScopeList) -> bool {
-        let alone = match self {
+    pub fn is_visible_with(self, scopes: &ScopeList) -> bool {
+        let part_scope = match self {
             Self::Profile => Some("profile"),
             Self::Email => Some("email"),
             Self::Phone => Some("phone"),
             Self::Address => Some("address"),
-            Self::Rest => None,
+            Self::Other => None,
         };
-        let whole = Right::ReadPeople.scopes().iter().copied().chain([SELF_WRITE]);
-        whole.chain(alone).any(|scope| scopes.allows(scope))
+        let full_scopes = Permission::ReadUsers.scopes().iter().copied().chain([SELF_WRITE_SCOPE]);
+        full_scopes.chain(part_scope).any(|scope| scopes.allows(scope))
     }
 }

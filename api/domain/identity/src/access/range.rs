@@ -1,26 +1,26 @@
 //! Restricts an identity source's view of a realm to its own users and groups, in the form in which the source knows
 //! them.
 
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 
-use super::caller::{Caller, Shown};
+use super::caller::{Caller, CallerCredential};
 use crate::group::{self, Groups};
-use crate::ids::{GroupId, MAX_MANAGER_ID, ManagerId, RealmId};
+use crate::ids::{GroupId, MAX_SOURCE_ID, SourceId, RealmId};
 use crate::text::fold;
-use crate::user::{self, Managed, Status, Users};
+use crate::user::{self, SourceLink, UserStatus, Users};
 
 /// Number of groups read per batch.
-const STEP: usize = 500;
+const GROUP_BATCH_SIZE: usize = 500;
 
 /// An identity source's id, zero-padded into an array so that it is `Copy`.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Range([u8; MAX_MANAGER_ID]);
+pub(super) struct SourceFilter([u8; MAX_SOURCE_ID]);
 
-impl Range {
+impl SourceFilter {
     /// Returns the filter for a caller with a SCIM key. `None` means that the caller's view is unrestricted.
-    pub(super) fn of(caller: &Caller) -> Option<Self> {
-        let id = caller.manager().filter(|_| matches!(caller.shown, Shown::ScimKey(..)))?;
-        let mut bytes = [0; MAX_MANAGER_ID];
+    pub(super) fn for_caller(caller: &Caller) -> Option<Self> {
+        let id = caller.source_id().filter(|_| matches!(caller.credential, CallerCredential::ScimKey(..)))?;
+        let mut bytes = [0; MAX_SOURCE_ID];
         bytes.iter_mut().zip(id.as_str().bytes()).for_each(|(to, from)| *to = from);
         Some(Self(bytes))
     }
@@ -29,63 +29,63 @@ impl Range {
         std::str::from_utf8(&self.0).unwrap_or_default().trim_end_matches('\0')
     }
 
-    pub(super) fn manager(&self) -> Result<ManagerId, Abort> {
-        ManagerId::parse(self.name()).map_err(|_| Abort::corrupt("identity source"))
+    pub(super) fn source_id(&self) -> Result<SourceId, AbortError> {
+        SourceId::parse(self.name()).map_err(|_| AbortError::corrupt("identity source"))
     }
 
     /// Returns the user if they belong to the source, with the name and status that the source gave them. The source
     /// would mistake any other values for its own.
-    pub(super) fn person(&self, mut person: Stored<Users>) -> Option<Stored<Users>> {
-        let managed = person.row.managed.as_ref().filter(|managed| managed.manager == self.name())?;
-        person.row.status = if managed.suspended { Status::Suspended } else { Status::Active }.stored();
-        person.row.user_name.clone_from(&managed.login);
-        Some(person)
+    pub(super) fn filter_user(&self, mut user: StoredRecord<Users>) -> Option<StoredRecord<Users>> {
+        let managed = user.row.managed.as_ref().filter(|managed| managed.manager == self.name())?;
+        user.row.status = if managed.suspended { UserStatus::Suspended } else { UserStatus::Active }.to_stored();
+        user.row.user_name.clone_from(&managed.login);
+        Some(user)
     }
 
     /// Finds the user whom the source knows by this name.
-    pub(super) fn by_name(
+    pub(super) fn find_user_by_name(
         &self,
         read: &impl Read,
         realm: &RealmId,
         name: &str,
-    ) -> Result<Option<Stored<Users>>, Abort> {
-        let found = match user::by_identity(read, realm, Managed::by_login(&self.manager()?, name))? {
+    ) -> Result<Option<StoredRecord<Users>>, AbortError> {
+        let found = match user::find_by_identity(read, realm, SourceLink::login_key(&self.source_id()?, name))? {
             // A user whose account was created at sign-in.
-            None => user::by_name(read, realm, name)?,
-            sent => sent,
+            None => user::find_by_name(read, realm, name)?,
+            provisioned => provisioned,
         };
-        let is_named = |person: &Stored<Users>| fold::user_name(&person.row.user_name) == fold::user_name(name);
-        Ok(found.and_then(|person| self.person(person)).filter(is_named))
+        let has_name = |user: &StoredRecord<Users>| fold::user_name(&user.row.user_name) == fold::user_name(name);
+        Ok(found.and_then(|user| self.filter_user(user)).filter(has_name))
     }
 
     /// Returns the group if it belongs to the source. A group directly below one that is not the source's is returned
     /// without a parent.
-    pub(super) fn group(&self, read: &impl Read, mut group: Stored<Groups>) -> Result<Option<Stored<Groups>>, Abort> {
-        if group.row.manager != self.name() {
+    pub(super) fn filter_group(&self, read: &impl Read, mut group: StoredRecord<Groups>) -> Result<Option<StoredRecord<Groups>>, AbortError> {
+        if group.row.source != self.name() {
             return Ok(None);
         }
         let parent = group.row.parent().map(|id| group::get(read, &group.key.0, id)).transpose()?.flatten();
-        if parent.is_some_and(|parent| parent.row.manager != self.name()) {
+        if parent.is_some_and(|parent| parent.row.source != self.name()) {
             group.row.parent.clear();
         }
         Ok(Some(group))
     }
 
     /// Lists at most `limit` of the source's groups after `after`, ordered by id.
-    pub(super) fn groups(
+    pub(super) fn list_groups(
         &self,
         view: &View<'_>,
         realm: &RealmId,
         mut after: Option<GroupId>,
         limit: usize,
-    ) -> Result<Vec<Stored<Groups>>, Abort> {
+    ) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
         let mut found = Vec::new();
         while found.len() < limit {
-            let page = group::list(view, realm, after, STEP)?;
+            let page = group::list(view, realm, after, GROUP_BATCH_SIZE)?;
             let Some(last) = page.last() else { break };
             after = Some(last.key.1);
             for group in page {
-                found.extend(self.group(view, group)?);
+                found.extend(self.filter_group(view, group)?);
             }
         }
         found.truncate(limit);

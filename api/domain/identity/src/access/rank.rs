@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Denied, Read};
+use raft_store_core::{AbortError, PermissionDenial, Read};
 
 use super::caller::Caller;
-use super::privileges::{client_privileges, privileges};
-use super::right::Right;
-use super::standing::Standing;
-use super::{Allowed, may};
+use super::privileges::{client_privileges, user_privileges};
+use super::permission::Permission;
+use super::context::AccessContext;
+use super::{WriteAccess, authorize};
 use crate::app_role::{self, RoleName};
 use crate::client::{self, Client};
 use crate::group;
@@ -17,14 +17,14 @@ use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::role::{self, Role};
 use crate::user;
 
-/// Maximum number of groups that [`may_rename_group`] checks. Each takes up to three of a transaction's 1024 guards.
+/// Maximum number of groups that [`authorize_group_rename`] checks. Each takes up to three of a transaction's 1024 guards.
 const MAX_RENAMED_GROUPS: usize = 200;
 
 /// A holder of privileges that a change could pass to its author, or to a user of the author's choice.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Whose<'a> {
+pub(crate) enum PrivilegeHolder<'a> {
     /// A user. A caller who sets their password, email address, link, certificate or key can impersonate them.
-    Person(UserId),
+    User(UserId),
     /// The members of these groups. Adding a user to a group that has a role, or moving or deleting that group, grants
     /// and revokes roles, which is reserved for administrators.
     Groups(&'a [GroupId]),
@@ -32,101 +32,101 @@ pub(crate) enum Whose<'a> {
     Client(&'a Client),
 }
 
-/// Checks that a caller has at least the privileges of the given holder. [`may`](super::may) already performs this
+/// Checks that a caller has at least the privileges of the given holder. [`authorize`](super::authorize) already performs this
 /// check for permissions over a user.
 ///
 /// # Errors
-/// [`Denied::Outranked`] when the caller has fewer privileges.
-pub(crate) fn at_least(read: &impl Read, realm: &RealmId, caller: &Caller, whose: Whose<'_>) -> Result<(), Abort> {
-    if Standing::of(read, realm, caller)?.is_at_least(read, realm, whose)? {
+/// [`PermissionDenial::Outranked`] when the caller has fewer privileges.
+pub(crate) fn require_rank(read: &impl Read, realm: &RealmId, caller: &Caller, holder: PrivilegeHolder<'_>) -> Result<(), AbortError> {
+    if AccessContext::resolve(read, realm, caller)?.has_rank(read, realm, holder)? {
         return Ok(());
     }
-    Err(Abort::denied(Denied::Outranked))
+    Err(AbortError::denied(PermissionDenial::Outranked))
 }
 
 /// Checks that a caller has at least the privileges of a group and of all its descendants, whose full names change with
 /// its name. Only an administrator may rename a subtree that is too large to check.
-pub(crate) fn may_rename_group(read: &impl Read, realm: &RealmId, caller: &Caller, id: GroupId) -> Result<(), Abort> {
-    if Standing::of(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
+pub(crate) fn authorize_group_rename(read: &impl Read, realm: &RealmId, caller: &Caller, id: GroupId) -> Result<(), AbortError> {
+    if AccessContext::resolve(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
         return Ok(());
     }
     let (mut subtree, mut unvisited) = (Vec::new(), vec![id]);
     while let Some(group) = unvisited.pop() {
         if subtree.len() > MAX_RENAMED_GROUPS {
-            return Err(Abort::denied(Denied::Outranked));
+            return Err(AbortError::denied(PermissionDenial::Outranked));
         }
         subtree.push(group);
-        unvisited.extend(group::subgroups(read, realm, Some(group))?.into_iter().map(|below| below.key.1));
+        unvisited.extend(group::list_subgroups(read, realm, Some(group))?.into_iter().map(|subgroup| subgroup.key.1));
     }
-    at_least(read, realm, caller, Whose::Groups(&subtree))
+    require_rank(read, realm, caller, PrivilegeHolder::Groups(&subtree))
 }
 
 /// Checks that a caller may manage a client: they need the permission to manage clients and at least this client's
 /// privileges. A client that does not exist has no privileges.
 ///
 /// # Errors
-/// As [`may`](super::may).
-pub(crate) fn may_manage<'a>(
+/// As [`authorize`](super::authorize).
+pub(crate) fn authorize_client_management<'a>(
     read: &impl Read,
     realm: &'a RealmId,
     caller: &'a Caller,
     id: &ClientId,
-) -> Result<Allowed<'a>, Abort> {
-    let allowed = may(read, realm, caller, Right::ManageClients)?;
+) -> Result<WriteAccess<'a>, AbortError> {
+    let access = authorize(read, realm, caller, Permission::ManageClients)?;
     if let Some(client) = client::get(read, realm, id)? {
-        at_least(read, realm, caller, Whose::Client(&client.row))?;
+        require_rank(read, realm, caller, PrivilegeHolder::Client(&client.row))?;
     }
-    Ok(allowed)
+    Ok(access)
 }
 
 /// Whether a caller may manage a client, so that a page offers only permitted actions. Functions that make a change
-/// call `may_manage` instead.
+/// call `authorize_client_management` instead.
 ///
 /// # Errors
 /// When the caller's credential is no longer valid, or storage fails.
-pub fn manages_client(read: &impl Read, realm: &RealmId, caller: &Caller, id: &ClientId) -> Result<bool, Abort> {
-    match may_manage(read, realm, caller, id) {
+pub fn can_manage_client(read: &impl Read, realm: &RealmId, caller: &Caller, id: &ClientId) -> Result<bool, AbortError> {
+    match authorize_client_management(read, realm, caller, id) {
         Ok(_) => Ok(true),
-        Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => Ok(false),
+        Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(false),
         Err(abort) => Err(abort),
     }
 }
 
-impl Standing {
-    /// Whether the caller has at least the holder's privileges. See [`at_least`].
-    pub(super) fn is_at_least(&self, read: &impl Read, realm: &RealmId, whose: Whose<'_>) -> Result<bool, Abort> {
-        if self.is_plainly_administrator() {
+impl AccessContext {
+    /// Whether the caller has at least the holder's privileges. See [`require_rank`].
+    pub(super) fn has_rank(&self, read: &impl Read, realm: &RealmId, holder: PrivilegeHolder<'_>) -> Result<bool, AbortError> {
+        if self.is_known_administrator() {
             return Ok(true);
         }
-        if let Whose::Groups(groups) = whose
-            && !self.may_give(read, realm, &app_role::held::of_groups(read, realm, groups)?)?
+        if let PrivilegeHolder::Groups(groups) = holder
+            && !self.can_grant_app_roles(read, realm, &app_role::effective::assigned_to_groups(read, realm, groups)?)?
         {
             return Ok(false);
         }
-        let theirs = whose.roles(read, realm)?;
-        Ok(theirs.is_empty() || self.covers(read, realm, &theirs)?)
+        let holder_roles = holder.roles(read, realm)?;
+        Ok(holder_roles.is_empty() || self.covers(read, realm, &holder_roles)?)
     }
 
     /// Whether the caller may grant and revoke these application roles. Administrators may, and so may users who hold
     /// them with no expiry.
-    fn may_give(&self, read: &impl Read, realm: &RealmId, roles: &BTreeSet<RoleName>) -> Result<bool, Abort> {
+    fn can_grant_app_roles(&self, read: &impl Read, realm: &RealmId, roles: &BTreeSet<RoleName>) -> Result<bool, AbortError> {
         if roles.is_empty() || self.covers(read, realm, &[Role::Administrator])? {
             return Ok(true);
         }
         match self {
-            Self::Session(user, _) | Self::OfPerson { user, .. } => {
-                app_role::held::has_for_ever(read, realm, user.key.1, roles)
+            Self::Session(user, _) | Self::UserToken { user, .. } => {
+                app_role::effective::has_permanently(read, realm, user.key.1, roles)
             }
-            Self::Operator | Self::OfClient(_) | Self::OfManager | Self::None => Ok(false),
+            Self::Operator | Self::ClientToken(_) | Self::IdentitySource | Self::Unauthenticated => Ok(false),
         }
     }
 }
 
-impl Whose<'_> {
-    fn roles(self, read: &impl Read, realm: &RealmId) -> Result<Vec<Role>, Abort> {
+impl PrivilegeHolder<'_> {
+    fn roles(self, read: &impl Read, realm: &RealmId) -> Result<Vec<Role>, AbortError> {
         match self {
-            Self::Person(id) => user::get(read, realm, id)?.map_or(Ok(Vec::new()), |user| privileges(read, &user)),
-            Self::Groups(groups) if role::are_given_to(read, realm, groups)? => Ok(vec![Role::Administrator]),
+            Self::User(id) => user::get(read, realm, id)?.map_or(Ok(Vec::new()), |user| user_privileges(read, &user)),
+            Self::Groups(groups) if role::is_any_granted_to(read, realm, groups)? => Ok(vec![Role::Administrator]),
             Self::Groups(_) => Ok(Vec::new()),
             Self::Client(client) => {
                 let mut roles = client_privileges(client)?;

@@ -1,16 +1,16 @@
 //! Changes to a group that affect the settings and policies that refer to it.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use super::caller::Caller;
-use super::right::Right;
-use super::several::which;
+use super::permission::Permission;
+use super::bulk::check_permissions;
 use crate::group::Group;
 use crate::ids::RealmId;
 
 /// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing them.
-pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
-    Ok(which(read, realm, caller, &[Right::Administer])? == [true])
+pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+    Ok(check_permissions(read, realm, caller, &[Permission::Administer])? == [true])
 }
 
 /// Whether the caller may rename or move a group that a Cedar policy names. An application that passes the old name in its
@@ -20,7 +20,7 @@ pub(crate) fn can_rename_policy_group(
     realm: &RealmId,
     caller: &Caller,
     group: &Group,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     Ok(is_own_source(caller, group) || can_resolve_references(read, realm, caller)?)
 }
 
@@ -30,5 +30,5 @@ pub(crate) fn can_delete_referenced_group(caller: &Caller, group: &Group) -> boo
 }
 
 fn is_own_source(caller: &Caller, group: &Group) -> bool {
-    caller.manager().is_some_and(|source| source.as_str() == group.manager)
+    caller.source_id().is_some_and(|source| source.as_str() == group.source)
 }

@@ -1,17 +1,17 @@
 //! The permissions that callers can have.
 
-use super::role::CLIENTS;
+use super::role::CLIENT_ADMIN_SCOPE;
 use crate::ids::{GroupId, UserId};
 
 /// The scope that gives a user's token the user's permissions over their own data and the groups they manage, in SCIM
 /// and elsewhere.
-pub(super) const SELF_WRITE: &str = "iam:self.write";
+pub(super) const SELF_WRITE_SCOPE: &str = "iam:self.write";
 /// The scope that lets any token provision users and groups.
-pub(super) const PROVISION: &str = "scim:write";
+pub(super) const PROVISION_SCOPE: &str = "scim:write";
 
 /// A permission that not every caller has. Operators have all of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Right {
+pub enum Permission {
     /// Create realms, and change the realm settings on which the security of the service depends.
     Operate,
     /// Grant roles, and change policies, scopes, labels and attributes: everything that gives permissions to others.
@@ -19,46 +19,46 @@ pub enum Right {
     /// settings.
     Administer,
     /// Create users and groups, as a provisioning service does. Updating or deleting a user needs
-    /// [`ChangePerson`](Self::ChangePerson).
+    /// [`UpdateUser`](Self::UpdateUser).
     Provision,
     /// Provision, read and update the users and groups of the calling identity source. All others are hidden from it.
-    Supply,
+    ProvisionFromSource,
     /// Update, suspend and delete a user, and set their credentials.
-    ChangePerson(UserId),
+    UpdateUser(UserId),
     /// Remove a user's second factors. Provisioning services may not: they can set passwords, and a password alone must
     /// not be enough.
     ResetFactors(UserId),
     /// Set the end time of a user's account.
-    SetEnd(UserId),
+    SetExpiry(UserId),
     /// Change a group's description and members, create subgroups, and delete it. Managers of the group or of an
     /// ancestor also have this permission.
     ManageGroup(GroupId),
     /// Create subgroups of at least one group. [`ManageGroup`](Self::ManageGroup) decides which.
-    MakeSubgroups,
+    CreateSubgroups,
     /// Update the self-service fields of a user's profile. Users may update their own.
-    ChangeProfile(UserId),
+    UpdateProfile(UserId),
     /// Manage a user's sessions and the access that the user granted to clients. Users may manage their own.
-    ActFor(UserId),
+    ManageSessions(UserId),
     /// Link a certificate to a user's account. Users may link their own, but only in a browser, which has proved
     /// possession of the key.
     LinkCertificate(UserId),
     /// Add and remove a user's SSH keys, and unlink certificates and external accounts. Users may change their own.
-    ChangeLinks(UserId),
+    ManageLinks(UserId),
     /// Create, update and delete clients. A client with more privileges than the caller requires an administrator.
     ManageClients,
     /// Register clients for oneself, and manage the clients that one owns.
     OwnClients,
     /// Change the credentials of a privileged client. Its owners may, but only in a browser: a client acting on their
     /// behalf would otherwise gain those privileges.
-    ProveForClients,
+    ChangeClientCredentials,
     /// Read everything in a realm except users' secrets and the audit log.
     ReadRealm,
     /// Read the realm's audit log.
-    ReadHistory,
+    ReadAudit,
     /// Read clients.
     ReadClients,
     /// Read users and groups.
-    ReadPeople,
+    ReadUsers,
     /// Read the groups and roles of a certificate's holder in a VO, and the certificates of a VO's members. For
     /// services that map users to accounts.
     ReadVos,
@@ -66,11 +66,11 @@ pub enum Right {
     ReadGroup(GroupId),
     /// Read a user's record. Users may read their own; [`super::Part`] decides how much of it their token reveals.
     /// Group managers may read any user's, to choose whom to add, but only in a browser.
-    ReadPerson(UserId),
+    ReadUser(UserId),
     /// Search for users. Group managers may too, but only in a browser.
-    FindPeople,
+    SearchUsers,
     /// Read a user's groups. Users may read their own. Group managers may read any user's, but only in a browser.
-    ReadGroupsOf(UserId),
+    ReadUserGroups(UserId),
     /// Read a user's labels, attributes and authorities. Users may read their own. Group managers may read any user's,
     /// but only in a browser.
     ReadAccount(UserId),
@@ -87,18 +87,18 @@ pub enum Right {
     ReadScopes,
 }
 
-impl Right {
+impl Permission {
     /// Returns the user to whom this permission applies. Only that user, or a caller with at least that user's
     /// privileges, may use it.
-    pub(super) const fn over(self) -> Option<UserId> {
+    pub(super) const fn target_user(self) -> Option<UserId> {
         match self {
-            Self::ChangePerson(user)
+            Self::UpdateUser(user)
             | Self::ResetFactors(user)
-            | Self::SetEnd(user)
-            | Self::ChangeProfile(user)
-            | Self::ActFor(user)
+            | Self::SetExpiry(user)
+            | Self::UpdateProfile(user)
+            | Self::ManageSessions(user)
             | Self::LinkCertificate(user)
-            | Self::ChangeLinks(user) => Some(user),
+            | Self::ManageLinks(user) => Some(user),
             _ => None,
         }
     }
@@ -106,34 +106,34 @@ impl Right {
     /// Whether `caller` has this permission without any role.
     pub(super) fn is_self_service(self, caller: Option<UserId>) -> bool {
         match self {
-            Self::ReadPerson(user)
-            | Self::ReadGroupsOf(user)
+            Self::ReadUser(user)
+            | Self::ReadUserGroups(user)
             | Self::ReadAccount(user)
             | Self::ReadOwned(user)
-            | Self::ChangeProfile(user)
-            | Self::ActFor(user)
-            | Self::ChangeLinks(user)
+            | Self::UpdateProfile(user)
+            | Self::ManageSessions(user)
+            | Self::ManageLinks(user)
             | Self::LinkCertificate(user) => caller == Some(user),
             Self::ReadGroups | Self::ReadScopes | Self::OwnClients => true,
             _ => false,
         }
     }
 
-    /// Returns the scope that a token needs for this permission, as reported to its holder. `person` is the token's
+    /// Returns the scope that a token needs for this permission, as reported to its holder. `subject` is the token's
     /// subject.
-    pub(super) fn needed(self, person: Option<UserId>) -> &'static str {
-        let own = |user| person == Some(user);
+    pub(super) fn required_scope(self, subject: Option<UserId>) -> &'static str {
+        let is_own = |user| subject == Some(user);
         match self {
-            Self::OwnClients => SELF_WRITE,
-            Self::ReadGroupsOf(user) if own(user) => "profile",
+            Self::OwnClients => SELF_WRITE_SCOPE,
+            Self::ReadUserGroups(user) if is_own(user) => "profile",
             Self::ReadAccount(user)
             | Self::ReadOwned(user)
-            | Self::ChangeProfile(user)
-            | Self::ActFor(user)
-            | Self::ChangeLinks(user)
-                if own(user) =>
+            | Self::UpdateProfile(user)
+            | Self::ManageSessions(user)
+            | Self::ManageLinks(user)
+                if is_own(user) =>
             {
-                SELF_WRITE
+                SELF_WRITE_SCOPE
             }
             _ => self.scopes().first().copied().unwrap_or("operator"),
         }
@@ -142,30 +142,30 @@ impl Right {
     /// Returns the scopes that grant this permission. Any one of them is enough; the usual one comes first.
     pub(super) const fn scopes(self) -> &'static [&'static str] {
         match self {
-            Self::Operate | Self::Supply => &[],
+            Self::Operate | Self::ProvisionFromSource => &[],
             Self::Administer
             | Self::ResetFactors(_)
-            | Self::SetEnd(_)
-            | Self::ActFor(_)
+            | Self::SetExpiry(_)
+            | Self::ManageSessions(_)
             | Self::OwnClients
-            | Self::ProveForClients => &["iam:admin.write"],
-            Self::ManageClients => &["iam:admin.write", CLIENTS],
-            Self::ReadClients => &["iam:admin.read", "iam:admin.write", CLIENTS],
+            | Self::ChangeClientCredentials => &["iam:admin.write"],
+            Self::ManageClients => &["iam:admin.write", CLIENT_ADMIN_SCOPE],
+            Self::ReadClients => &["iam:admin.read", "iam:admin.write", CLIENT_ADMIN_SCOPE],
             Self::Provision
-            | Self::ChangePerson(_)
-            | Self::MakeSubgroups
+            | Self::UpdateUser(_)
+            | Self::CreateSubgroups
             | Self::ManageGroup(_)
-            | Self::ChangeProfile(_)
+            | Self::UpdateProfile(_)
             | Self::LinkCertificate(_)
-            | Self::ChangeLinks(_) => &[PROVISION, "iam:admin.write"],
+            | Self::ManageLinks(_) => &[PROVISION_SCOPE, "iam:admin.write"],
             Self::ReadRealm
-            | Self::ReadHistory
+            | Self::ReadAudit
             | Self::ReadScopes
-            | Self::FindPeople
-            | Self::ReadGroupsOf(_)
+            | Self::SearchUsers
+            | Self::ReadUserGroups(_)
             | Self::ReadAccount(_)
             | Self::ReadOwned(_) => &["iam:admin.read", "iam:admin.write"],
-            Self::ReadPeople | Self::ReadGroup(_) | Self::ReadPerson(_) | Self::ReadGroups => {
+            Self::ReadUsers | Self::ReadGroup(_) | Self::ReadUser(_) | Self::ReadGroups => {
                 &["scim:read", "iam:admin.read", "iam:admin.write"]
             }
             Self::ReadRegistrations => &["registration:read", "iam:admin.read", "iam:admin.write"],

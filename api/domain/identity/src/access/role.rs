@@ -1,44 +1,44 @@
 //! The permissions and scopes that each role grants.
 
-use super::right::{PROVISION, Right};
+use super::permission::{PROVISION_SCOPE, Permission};
 use crate::ids::UserId;
 use crate::role::Role;
 use crate::scope::ScopeList;
-use crate::scope::system::Power;
+use crate::scope::system::ScopePrivilege;
 
 /// The scope that lets a token manage clients, and nothing else.
-pub(super) const CLIENTS: &str = "iam:admin.clients";
+pub(super) const CLIENT_ADMIN_SCOPE: &str = "iam:admin.clients";
 /// Readers have the permissions that these scopes grant, and may have the scopes in their tokens.
-const READING: [&str; 4] = ["scim:read", "iam:admin.read", "registration:read", "voms:read"];
+const READER_SCOPES: [&str; 4] = ["scim:read", "iam:admin.read", "registration:read", "voms:read"];
 /// User administrators have the permissions that these scopes grant, and may have the scopes in their tokens.
-const PEOPLE: [&str; 5] = ["scim:read", "scim:write", "registration:read", "registration:write", "voms:read"];
+const USER_ADMIN_SCOPES: [&str; 5] = ["scim:read", "scim:write", "registration:read", "registration:write", "voms:read"];
 
 impl Role {
     /// Whether a holder of this role may have a privileged scope in a token. A scope is granted only if the role
     /// includes everything that the scope allows.
-    pub(crate) fn gives_scope(self, scope: &str) -> bool {
+    pub(crate) fn grants_scope(self, scope: &str) -> bool {
         match self {
             Self::Administrator => true,
-            Self::Reader | Self::Auditor => READING.contains(&scope),
-            Self::PeopleAdministrator => PEOPLE.contains(&scope),
-            Self::ClientAdministrator => scope == CLIENTS,
+            Self::Reader | Self::Auditor => READER_SCOPES.contains(&scope),
+            Self::UserAdministrator => USER_ADMIN_SCOPES.contains(&scope),
+            Self::ClientAdministrator => scope == CLIENT_ADMIN_SCOPE,
             Self::Manager(_) => false,
         }
     }
 
     /// Whether the role grants `holder` this permission. A group manager's permissions depend on the group: see
-    /// [`group::manages`](crate::group::manages).
-    pub(super) fn gives(self, right: Right, holder: UserId) -> bool {
-        let by_scope = || right.scopes().iter().any(|scope| self.gives_scope(scope));
+    /// [`group::is_manager`](crate::group::is_manager).
+    pub(super) fn grants_permission(self, permission: Permission, holder: UserId) -> bool {
+        let by_scope = || permission.scopes().iter().any(|scope| self.grants_scope(scope));
         match self {
-            _ if matches!(right, Right::Operate | Right::Supply) => false,
+            _ if matches!(permission, Permission::Operate | Permission::ProvisionFromSource) => false,
             Self::Administrator => true,
-            Self::Reader => right != Right::ReadHistory && by_scope(),
-            Self::PeopleAdministrator => match right {
+            Self::Reader => permission != Permission::ReadAudit && by_scope(),
+            Self::UserAdministrator => match permission {
                 // User administrators need to look up the users they support.
-                Right::FindPeople | Right::ReadAccount(_) | Right::ReadGroupsOf(_) => true,
+                Permission::SearchUsers | Permission::ReadAccount(_) | Permission::ReadUserGroups(_) => true,
                 // They cannot postpone the expiry of their own account or remove their own second factor.
-                Right::SetEnd(person) | Right::ResetFactors(person) => person != holder,
+                Permission::SetExpiry(user) | Permission::ResetFactors(user) => user != holder,
                 _ => by_scope(),
             },
             Self::Auditor | Self::ClientAdministrator => by_scope(),
@@ -52,36 +52,36 @@ impl Role {
             || match self {
                 Self::Administrator => true,
                 Self::Auditor => other == Self::Reader,
-                Self::PeopleAdministrator => matches!(other, Self::Manager(_)),
+                Self::UserAdministrator => matches!(other, Self::Manager(_)),
                 Self::Reader | Self::ClientAdministrator | Self::Manager(_) => false,
             }
     }
 
     /// Returns the roles whose permissions a token with these scopes has in full. Only these apply to the token's
-    /// bearer, whereas [`of_client_with_all`](Self::of_client_with_all) gives an upper bound on what a client could do.
-    pub(super) fn of_token_with(scopes: &ScopeList) -> Vec<Self> {
+    /// bearer, whereas [`from_client_scopes`](Self::from_client_scopes) gives an upper bound on what a client could do.
+    pub(super) fn from_token_scopes(scopes: &ScopeList) -> Vec<Self> {
         let roles = [
             ("iam:admin.write", Self::Administrator),
             // Provisioning services can update every user, including administrators.
-            (PROVISION, Self::Administrator),
+            (PROVISION_SCOPE, Self::Administrator),
             ("iam:admin.read", Self::Auditor),
-            (CLIENTS, Self::ClientAdministrator),
+            (CLIENT_ADMIN_SCOPE, Self::ClientAdministrator),
         ];
         roles.into_iter().filter(|(scope, _)| scopes.has(scope)).map(|(_, role)| role).collect()
     }
 
     /// Returns the roles to which a client with these scopes is equivalent, as an upper bound.
-    pub(super) fn of_client_with_all(scopes: &ScopeList) -> impl Iterator<Item = Self> {
-        scopes.iter().filter_map(|scope| Self::of_client_with(scope.as_str()))
+    pub(super) fn from_client_scopes(scopes: &ScopeList) -> impl Iterator<Item = Self> {
+        scopes.iter().filter_map(|scope| Self::from_client_scope(scope.as_str()))
     }
 
     /// Returns the role to which a client is equivalent when it holds this scope for itself. No user's permissions
     /// limit such tokens.
-    fn of_client_with(scope: &str) -> Option<Self> {
-        match (Power::of(scope), scope) {
-            (Power::None, _) => None,
-            (_, CLIENTS) => Some(Self::ClientAdministrator),
-            (Power::Reading, _) => Some(Self::Auditor),
+    fn from_client_scope(scope: &str) -> Option<Self> {
+        match (ScopePrivilege::from_scope(scope), scope) {
+            (ScopePrivilege::None, _) => None,
+            (_, CLIENT_ADMIN_SCOPE) => Some(Self::ClientAdministrator),
+            (ScopePrivilege::RealmRead, _) => Some(Self::Auditor),
             // This includes a scope that controls the accounts of the client's users, since one of them may be an
             // administrator.
             _ => Some(Self::Administrator),

@@ -3,15 +3,15 @@
 use raft_store_core::StoreError;
 use serde_json::{Value, json};
 
-use super::roles_test::scene;
-use super::tests::{service, signed_in, token_of};
+use super::roles_test::setup;
+use super::tests::{client_token_caller, session_caller, user_token_caller};
 use super::*;
 use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{root, vo};
-use crate::token::scene::{Scene, uid};
+use crate::token::testing::{TokenFixture, uid};
 
 /// The settings that administrators may change without an operator.
-const OURS: [&str; 21] = [
+const ADMINISTRATOR_SETTINGS: [&str; 21] = [
     "second_factor_for",
     "second_factor_groups",
     "passwords_for_administrators_only",
@@ -36,11 +36,11 @@ const OURS: [&str; 21] = [
 ];
 
 /// Builds one patch per changeable realm setting, with the setting's current value.
-fn patches(scene: &Scene) -> Vec<(String, RealmPatch)> {
-    let row = scene.realm().row;
+fn patches(fixture: &TokenFixture) -> Vec<(String, RealmPatch)> {
+    let row = fixture.realm().row;
     let settings = serde_json::to_value(SettingsPatch::from(&row.settings().unwrap())).unwrap();
     let Value::Object(settings) = settings else { panic!("{settings}") };
-    let of_setting = |(name, value): (String, Value)| {
+    let to_patch = |(name, value): (String, Value)| {
         let settings = serde_json::from_value(json!({ name.clone(): value })).unwrap();
         (name, RealmPatch { settings, ..RealmPatch::default() })
     };
@@ -50,45 +50,45 @@ fn patches(scene: &Scene) -> Vec<(String, RealmPatch)> {
         ("logo", RealmPatch { logo: Some(Vec::new()), ..RealmPatch::default() }),
         ("hosts", RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }),
     ];
-    settings.into_iter().map(of_setting).chain(others.map(|(name, patch)| (name.to_owned(), patch))).collect()
+    settings.into_iter().map(to_patch).chain(others.map(|(name, patch)| (name.to_owned(), patch))).collect()
 }
 
 /// Returns the names of the settings that a caller may change.
-fn allowed(scene: &Scene, caller: &Caller) -> Vec<String> {
-    let may = |patch: &RealmPatch| match scene.store.run(|tx| realm::update(tx, &vo(), patch, None, caller)) {
-        Ok(done) => done.is_ok(),
+fn changeable_settings(fixture: &TokenFixture, caller: &Caller) -> Vec<String> {
+    let is_allowed = |patch: &RealmPatch| match fixture.store.run(|tx| realm::update(tx, &vo(), patch, None, caller)) {
+        Ok(result) => result.is_ok(),
         Err(StoreError::Denied(_)) => false,
         Err(error) => panic!("{patch:?}: {error}"),
     };
-    patches(scene).into_iter().filter(|(_, patch)| may(patch)).map(|(name, _)| name).collect()
+    patches(fixture).into_iter().filter(|(_, patch)| is_allowed(patch)).map(|(name, _)| name).collect()
 }
 
 #[test]
-fn administrators_change_what_concerns_their_people_and_looks_and_operators_everything() {
-    let scene = scene();
+fn administrators_change_user_and_branding_settings_and_operators_change_all() {
+    let fixture = setup();
     let sorted = |mut names: Vec<String>| {
         names.sort();
         names
     };
-    let ours = sorted(OURS.map(str::to_owned).to_vec());
-    assert_eq!(sorted(allowed(&scene, &signed_in(&scene, uid(3)))), ours);
-    assert_eq!(sorted(allowed(&scene, &service(&scene, "administers", "iam:admin.write"))), ours);
-    assert_eq!(allowed(&scene, &root()).len(), patches(&scene).len());
+    let expected = sorted(ADMINISTRATOR_SETTINGS.map(str::to_owned).to_vec());
+    assert_eq!(sorted(changeable_settings(&fixture, &session_caller(&fixture, uid(3)))), expected);
+    assert_eq!(sorted(changeable_settings(&fixture, &client_token_caller(&fixture, "administers", "iam:admin.write"))), expected);
+    assert_eq!(changeable_settings(&fixture, &root()).len(), patches(&fixture).len());
     // A reader, a user administrator, a client administrator, an auditor, a group manager and an ordinary member.
-    for person in [4, 5, 6, 7, 8, 2] {
-        assert_eq!(allowed(&scene, &signed_in(&scene, uid(person))), [""; 0], "{person}");
+    for user in [4, 5, 6, 7, 8, 2] {
+        assert_eq!(changeable_settings(&fixture, &session_caller(&fixture, uid(user))), [""; 0], "{user}");
     }
-    assert_eq!(allowed(&scene, &token_of(&scene, 3, "openid")), [""; 0], "a token lends no more than its scopes");
+    assert_eq!(changeable_settings(&fixture, &user_token_caller(&fixture, 3, "openid")), [""; 0], "a token lends no more than its scopes");
 }
 
 #[test]
-fn one_setting_of_the_operators_makes_a_whole_change_theirs() {
-    let scene = scene();
+fn one_operator_setting_makes_the_whole_update_require_an_operator() {
+    let fixture = setup();
     let settings =
         SettingsPatch { membership_days: Some(30), session_idle_seconds: Some(60), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    let ada = signed_in(&scene, uid(3));
-    let refused = scene.store.run(|tx| realm::update(tx, &vo(), &patch, None, &ada));
-    assert!(matches!(refused, Err(StoreError::Denied(_))), "{refused:?}");
-    assert_eq!(scene.realm().row.membership_days, 0);
+    let ada = session_caller(&fixture, uid(3));
+    let denied = fixture.store.run(|tx| realm::update(tx, &vo(), &patch, None, &ada));
+    assert!(matches!(denied, Err(StoreError::Denied(_))), "{denied:?}");
+    assert_eq!(fixture.realm().row.membership_days, 0);
 }

@@ -1,193 +1,193 @@
 //! Resolves a caller's credential to their permissions at one state of the store.
 
-use raft_store_core::{Abort, Denied, Level, Read, Stored};
+use raft_store_core::{AbortError, PermissionDenial, ClusterLevel, Read, StoredRecord};
 
-use super::caller::{Caller, Shown};
-use super::part::Part;
-use super::right::{Right, SELF_WRITE};
+use super::caller::{Caller, CallerCredential};
+use super::account_part::AccountPart;
+use super::permission::{Permission, SELF_WRITE_SCOPE};
 use crate::ids::RealmId;
-use crate::obstacle::{self, Way};
+use crate::access_blocker::{self, AccessMethod};
 use crate::role::{self, Role};
 use crate::scope::ScopeList;
 use crate::session::Amr;
 use crate::user::{self, Users};
-use crate::{group, idm, realm, session, token};
+use crate::{group, identity_source, realm, session, token};
 
 /// How the user behind a session or token authenticated.
 #[derive(Clone, Copy)]
-pub(super) enum Strength {
+pub(super) enum AuthStrength {
     SingleFactor,
     MultiFactor,
     /// The strength is unknown, and MFA rules are not applied.
     Unchecked,
 }
 
-impl Strength {
+impl AuthStrength {
     fn from_methods(methods: &[Amr]) -> Self {
-        if Amr::are_two_factors(methods) { Self::MultiFactor } else { Self::SingleFactor }
+        if Amr::is_multi_factor(methods) { Self::MultiFactor } else { Self::SingleFactor }
     }
 }
 
-pub(super) enum Standing {
+pub(super) enum AccessContext {
     Operator,
     /// A browser session. The user's roles determine the permissions.
-    Session(Box<Stored<Users>>, Strength),
+    Session(Box<StoredRecord<Users>>, AuthStrength),
     /// An access token issued for a user. Its scopes and the user's roles determine the permissions.
-    OfPerson {
+    UserToken {
         scopes: ScopeList,
-        user: Box<Stored<Users>>,
+        user: Box<StoredRecord<Users>>,
         /// Whether the token grants the permissions that every user has over their own data.
-        own: bool,
-        strength: Strength,
+        allows_self_service: bool,
+        strength: AuthStrength,
     },
     /// A client's own access token. Its scopes determine the permissions.
-    OfClient(ScopeList),
+    ClientToken(ScopeList),
     /// An identity source's SCIM key.
-    OfManager,
+    IdentitySource,
     /// The caller presented nothing that is valid in this realm.
-    None,
+    Unauthenticated,
 }
 
-impl Standing {
-    pub(super) fn of(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, Abort> {
-        let ended = || Abort::denied(Denied::Ended);
-        Ok(match &caller.shown {
-            Shown::Operator => Self::Operator,
-            Shown::Session(of, hash) if of == realm => {
-                let session = session::live(read, realm, hash)?.map_err(|_| ended())?;
-                Self::Session(Box::new(session.user().clone()), Strength::from_methods(session.amr()))
+impl AccessContext {
+    pub(super) fn resolve(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, AbortError> {
+        let no_longer_valid = || AbortError::denied(PermissionDenial::CredentialInvalid);
+        Ok(match &caller.credential {
+            CallerCredential::Operator => Self::Operator,
+            CallerCredential::Session(credential_realm, hash) if credential_realm == realm => {
+                let session = session::validate(read, realm, hash)?.map_err(|_| no_longer_valid())?;
+                Self::Session(Box::new(session.user().clone()), AuthStrength::from_methods(session.amr()))
             }
-            Shown::Token(of, token) if of == realm => {
-                let realm = realm::get(read, realm)?.ok_or_else(ended)?;
-                let live = token::live(read, &realm.key, token)?.map_err(|_| ended())?;
-                let scopes = token::present_scopes(read, &realm, &live, token)?;
+            CallerCredential::Token(credential_realm, token) if credential_realm == realm => {
+                let realm = realm::get(read, realm)?.ok_or_else(no_longer_valid)?;
+                let live = token::check_active(read, &realm.key, token)?.map_err(|_| no_longer_valid())?;
+                let scopes = token::effective_scopes(read, &realm, &live, token)?;
                 // Self-service permissions would expose the groups that a group-restricted token must not reveal.
-                let own = token.groups().is_none();
-                let strength = match token.sign_in().1.as_slice() {
+                let own = token.group_limit().is_none();
+                let strength = match token.authentication().1.as_slice() {
                     // Nodes of release 0.3 omit `amr` from most tokens.
-                    [] if read.level() < Level::RELEASE_0_4 => Strength::Unchecked,
-                    methods => Strength::from_methods(methods),
+                    [] if read.level() < ClusterLevel::RELEASE_0_4 => AuthStrength::Unchecked,
+                    methods => AuthStrength::from_methods(methods),
                 };
                 match live.user {
-                    Some(user) => Self::OfPerson { scopes, user: Box::new(user), own, strength },
-                    None => Self::OfClient(scopes),
+                    Some(user) => Self::UserToken { scopes, user: Box::new(user), allows_self_service: own, strength },
+                    None => Self::ClientToken(scopes),
                 }
             }
-            Shown::ScimKey(of, hash) if of == realm => {
-                idm::valid_key(read, realm, caller.manager().ok_or_else(ended)?, hash)?.ok_or_else(ended)?;
-                Self::OfManager
+            CallerCredential::ScimKey(credential_realm, hash) if credential_realm == realm => {
+                identity_source::find_valid_key(read, realm, caller.source_id().ok_or_else(no_longer_valid)?, hash)?.ok_or_else(no_longer_valid)?;
+                Self::IdentitySource
             }
-            Shown::Inviter(of) if of == realm => {
-                let user = user::get(read, realm, caller.person().ok_or_else(ended)?)?.ok_or_else(ended)?;
-                if obstacle::between(read, &user, Way::Session)?.is_some() {
-                    return Err(ended());
+            CallerCredential::Inviter(credential_realm) if credential_realm == realm => {
+                let user = user::get(read, realm, caller.user_id().ok_or_else(no_longer_valid)?)?.ok_or_else(no_longer_valid)?;
+                if access_blocker::find(read, &user, AccessMethod::Session)?.is_some() {
+                    return Err(no_longer_valid());
                 }
-                Self::Session(Box::new(user), Strength::Unchecked)
+                Self::Session(Box::new(user), AuthStrength::Unchecked)
             }
-            Shown::Session(..) | Shown::Token(..) | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => {
-                Self::None
+            CallerCredential::Session(..) | CallerCredential::Token(..) | CallerCredential::ScimKey(..) | CallerCredential::Inviter(_) | CallerCredential::None => {
+                Self::Unauthenticated
             }
         })
     }
 
-    pub(super) fn has(&self, read: &impl Read, realm: &RealmId, right: Right) -> Result<bool, Abort> {
-        let by_scope = |held: &ScopeList| right.scopes().iter().any(|scope| held.allows(scope));
+    pub(super) fn has_permission(&self, read: &impl Read, realm: &RealmId, permission: Permission) -> Result<bool, AbortError> {
+        let by_scope = |held: &ScopeList| permission.scopes().iter().any(|scope| held.allows(scope));
         let user = match self {
             Self::Operator => return Ok(true),
-            Self::OfClient(held) => return Ok(by_scope(held)),
-            Self::OfManager => return Ok(right == Right::Supply),
-            Self::None => return Ok(false),
-            Self::OfPerson { scopes, .. } if !by_scope(scopes) => return self.has_in_person(read, realm, right),
-            Self::Session(user, _) | Self::OfPerson { user, .. } => user,
+            Self::ClientToken(held) => return Ok(by_scope(held)),
+            Self::IdentitySource => return Ok(permission == Permission::ProvisionFromSource),
+            Self::Unauthenticated => return Ok(false),
+            Self::UserToken { scopes, .. } if !by_scope(scopes) => return self.has_personal_permission(read, realm, permission),
+            Self::Session(user, _) | Self::UserToken { user, .. } => user,
         };
         // The auditor role cannot be granted before the upgrade is finalised. Until then readers see the audit log, as
         // in 0.2.
-        let early = right == Right::ReadHistory && read.level() < Level::PEOPLE;
-        let right = if early { Right::ReadRealm } else { right };
-        let gives = |role: Role| role.gives(right, user.key.1);
+        let is_before_auditors = permission == Permission::ReadAudit && read.level() < ClusterLevel::RELEASE_0_3;
+        let permission = if is_before_auditors { Permission::ReadRealm } else { permission };
+        let grants = |role: Role| role.grants_permission(permission, user.key.1);
         // The cheapest checks come first: most callers are administrators or act on their own data.
-        Ok(role::in_record(&user.row).any(gives)
-            || self.has_in_person(read, realm, right)?
-            || role::given(read, realm, user.key.1)?.iter().any(|held| gives(held.role)))
+        Ok(role::in_user_record(&user.row).any(grants)
+            || self.has_personal_permission(read, realm, permission)?
+            || role::effective_grants(read, realm, user.key.1)?.iter().any(|held| grants(held.role)))
     }
 
     /// Whether the permission is one that the user has over their own data or over the groups they manage.
-    fn has_in_person(&self, read: &impl Read, realm: &RealmId, right: Right) -> Result<bool, Abort> {
-        let (person, acts) = match self {
+    fn has_personal_permission(&self, read: &impl Read, realm: &RealmId, permission: Permission) -> Result<bool, AbortError> {
+        let (caller_id, can_write) = match self {
             Self::Session(user, _) => (user.key.1, true),
-            Self::OfPerson { scopes, user, own: true, .. } => (user.key.1, scopes.allows(SELF_WRITE)),
-            Self::Operator | Self::OfPerson { .. } | Self::OfClient(_) | Self::OfManager | Self::None => {
+            Self::UserToken { scopes, user, allows_self_service: true, .. } => (user.key.1, scopes.allows(SELF_WRITE_SCOPE)),
+            Self::Operator | Self::UserToken { .. } | Self::ClientToken(_) | Self::IdentitySource | Self::Unauthenticated => {
                 return Ok(false);
             }
         };
-        let manages_any = || group::manages_any(read, realm, person);
+        let manages_any = || group::is_manager_of_any(read, realm, caller_id);
         // Group managers need to search for users to add. Their tokens may not: those are held by clients, which have
         // no need for every user's name.
-        let chooses = || -> Result<bool, Abort> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
-        let shows = |part: Part| match self {
-            Self::OfPerson { scopes, .. } => part.is_shown_by(scopes),
+        let can_browse_users = || -> Result<bool, AbortError> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
+        let is_visible = |part: AccountPart| match self {
+            Self::UserToken { scopes, .. } => part.is_visible_with(scopes),
             _ => true,
         };
-        Ok(match right {
-            Right::ReadPerson(user) => user == person || chooses()?,
-            Right::ReadGroupsOf(user) => (user == person && shows(Part::Profile)) || chooses()?,
-            Right::ReadAccount(user) => (user == person && shows(Part::Rest)) || chooses()?,
-            Right::FindPeople => chooses()?,
-            Right::ReadOwned(user) => user == person && shows(Part::Rest),
-            Right::ReadGroups | Right::ReadScopes => true,
-            Right::ChangeProfile(user) | Right::ActFor(user) | Right::ChangeLinks(user) => acts && user == person,
-            Right::LinkCertificate(user) => matches!(self, Self::Session(..)) && user == person,
-            Right::ProveForClients => matches!(self, Self::Session(..)),
-            Right::OwnClients => acts,
-            Right::ManageGroup(id) | Right::ReadGroup(id) => acts && group::manages(read, realm, person, id)?,
-            Right::MakeSubgroups => acts && manages_any()?,
-            Right::DecideRegistration(Some(id)) => {
-                acts && group::manages(read, realm, person, id)? && group::takes_applications(read, realm, id)?
+        Ok(match permission {
+            Permission::ReadUser(user) => user == caller_id || can_browse_users()?,
+            Permission::ReadUserGroups(user) => (user == caller_id && is_visible(AccountPart::Profile)) || can_browse_users()?,
+            Permission::ReadAccount(user) => (user == caller_id && is_visible(AccountPart::Other)) || can_browse_users()?,
+            Permission::SearchUsers => can_browse_users()?,
+            Permission::ReadOwned(user) => user == caller_id && is_visible(AccountPart::Other),
+            Permission::ReadGroups | Permission::ReadScopes => true,
+            Permission::UpdateProfile(user) | Permission::ManageSessions(user) | Permission::ManageLinks(user) => can_write && user == caller_id,
+            Permission::LinkCertificate(user) => matches!(self, Self::Session(..)) && user == caller_id,
+            Permission::ChangeClientCredentials => matches!(self, Self::Session(..)),
+            Permission::OwnClients => can_write,
+            Permission::ManageGroup(id) | Permission::ReadGroup(id) => can_write && group::is_manager(read, realm, caller_id, id)?,
+            Permission::CreateSubgroups => can_write && manages_any()?,
+            Permission::DecideRegistration(Some(id)) => {
+                can_write && group::is_manager(read, realm, caller_id, id)? && group::is_registration_group(read, realm, id)?
             }
-            Right::Operate
-            | Right::Administer
-            | Right::Provision
-            | Right::Supply
-            | Right::ChangePerson(_)
-            | Right::ResetFactors(_)
-            | Right::SetEnd(_)
-            | Right::ManageClients
-            | Right::ReadClients
-            | Right::ReadRealm
-            | Right::ReadHistory
-            | Right::ReadPeople
-            | Right::ReadRegistrations
-            | Right::DecideRegistration(None)
-            | Right::ReadVos => false,
+            Permission::Operate
+            | Permission::Administer
+            | Permission::Provision
+            | Permission::ProvisionFromSource
+            | Permission::UpdateUser(_)
+            | Permission::ResetFactors(_)
+            | Permission::SetExpiry(_)
+            | Permission::ManageClients
+            | Permission::ReadClients
+            | Permission::ReadRealm
+            | Permission::ReadAudit
+            | Permission::ReadUsers
+            | Permission::ReadRegistrations
+            | Permission::DecideRegistration(None)
+            | Permission::ReadVos => false,
         })
     }
 
     /// Whether the caller is known to be an administrator, or equivalent to one, without further reads.
-    pub(super) fn is_plainly_administrator(&self) -> bool {
-        let by_scope = |scopes: &ScopeList| Role::of_token_with(scopes).contains(&Role::Administrator);
+    pub(super) fn is_known_administrator(&self) -> bool {
+        let by_scope = |scopes: &ScopeList| Role::from_token_scopes(scopes).contains(&Role::Administrator);
         match self {
             Self::Operator => true,
             Self::Session(user, _) => user.row.administrator,
-            Self::OfPerson { scopes, user, .. } => user.row.administrator && by_scope(scopes),
-            Self::OfClient(scopes) => by_scope(scopes),
-            Self::OfManager | Self::None => false,
+            Self::UserToken { scopes, user, .. } => user.row.administrator && by_scope(scopes),
+            Self::ClientToken(scopes) => by_scope(scopes),
+            Self::IdentitySource | Self::Unauthenticated => false,
         }
     }
 
     /// Whether the caller has at least the permissions of all these roles. A user's token needs both the user's roles
     /// and the scopes: a client that may manage an administrator's clients must not be able to create one with all
     /// permissions.
-    pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, theirs: &[Role]) -> Result<bool, Abort> {
-        let cover = |own: &[Role]| theirs.iter().all(|one| own.iter().any(|own| own.covers(*one)));
-        let of_person = |user: &Stored<Users>| -> Result<Vec<Role>, Abort> {
-            Ok(role::of_person(read, realm, user)?.into_iter().map(|held| held.role).collect())
+    pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, required: &[Role]) -> Result<bool, AbortError> {
+        let covers_required = |own: &[Role]| required.iter().all(|role| own.iter().any(|own| own.covers(*role)));
+        let load_roles = |user: &StoredRecord<Users>| -> Result<Vec<Role>, AbortError> {
+            Ok(role::list_for_user(read, realm, user)?.into_iter().map(|held| held.role).collect())
         };
         Ok(match self {
             Self::Operator => true,
-            Self::Session(user, _) => cover(&of_person(user)?),
-            Self::OfPerson { scopes, user, .. } => cover(&Role::of_token_with(scopes)) && cover(&of_person(user)?),
-            Self::OfClient(scopes) => cover(&Role::of_token_with(scopes)),
-            Self::OfManager | Self::None => theirs.is_empty(),
+            Self::Session(user, _) => covers_required(&load_roles(user)?),
+            Self::UserToken { scopes, user, .. } => covers_required(&Role::from_token_scopes(scopes)) && covers_required(&load_roles(user)?),
+            Self::ClientToken(scopes) => covers_required(&Role::from_token_scopes(scopes)),
+            Self::IdentitySource | Self::Unauthenticated => required.is_empty(),
         })
     }
 }

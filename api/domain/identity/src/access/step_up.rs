@@ -1,25 +1,25 @@
 //! Permissions that depend on how, and how recently, the caller authenticated.
 
-use raft_store_core::{Abort, Denied, Read, Stored, Timestamp};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Timestamp};
 
-use super::caller::{Caller, Shown};
+use super::caller::{Caller, CallerCredential};
 use super::privileges::is_privileged_user;
-use super::standing::{Standing, Strength};
+use super::context::{AccessContext, AuthStrength};
 use crate::ids::{RealmId, UserId};
-use crate::session::{self, LiveSession, RECENT_MS};
+use crate::session::{self, LiveSession, RECENT_SIGN_IN_MS};
 use crate::user::Users;
 use crate::{factor, realm};
 
-fn is_under_mfa_rule(read: &impl Read, user: &Stored<Users>) -> Result<bool, Abort> {
+fn is_under_mfa_rule(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
     realm::get(read, &user.key.0)?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
 }
 
-impl Standing {
+impl AccessContext {
     /// Whether the caller is limited to their own data, because an MFA rule covers them and they used a single factor.
-    pub(super) fn lacks_required_factor(&self, read: &impl Read) -> Result<bool, Abort> {
+    pub(super) fn lacks_required_factor(&self, read: &impl Read) -> Result<bool, AbortError> {
         match self {
-            Self::Session(user, Strength::SingleFactor)
-            | Self::OfPerson { user, strength: Strength::SingleFactor, .. } => is_under_mfa_rule(read, user),
+            Self::Session(user, AuthStrength::SingleFactor)
+            | Self::UserToken { user, strength: AuthStrength::SingleFactor, .. } => is_under_mfa_rule(read, user),
             _ => Ok(false),
         }
     }
@@ -29,30 +29,30 @@ impl Standing {
 ///
 /// # Errors
 /// When storage fails.
-pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, Abort> {
+pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, AbortError> {
     let user = session.user();
     Ok(!session.has_second_factor() && is_under_mfa_rule(read, user)? && is_privileged_user(read, user)?)
 }
 
-/// Whether the user behind the caller's session or token authenticated within [`RECENT_MS`].
+/// Whether the user behind the caller's session or token authenticated within [`RECENT_SIGN_IN_MS`].
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
-    let is_recent = |auth_time_ms| read.now().0.saturating_sub(auth_time_ms) <= RECENT_MS;
-    Ok(match &caller.shown {
-        Shown::Session(_, hash) => {
-            session::live(read, realm, hash)?.is_ok_and(|session| is_recent(session.auth_time_ms()))
+pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, AbortError> {
+    let is_recent = |auth_time_ms| read.now().0.saturating_sub(auth_time_ms) <= RECENT_SIGN_IN_MS;
+    Ok(match &caller.credential {
+        CallerCredential::Session(_, hash) => {
+            session::validate(read, realm, hash)?.is_ok_and(|session| is_recent(session.auth_time_ms()))
         }
-        Shown::Token(_, token) => token.sign_in().0.is_some_and(is_recent),
-        Shown::Operator | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => false,
+        CallerCredential::Token(_, token) => token.authentication().0.is_some_and(is_recent),
+        CallerCredential::Operator | CallerCredential::ScimKey(..) | CallerCredential::Inviter(_) | CallerCredential::None => false,
     })
 }
 
 /// Checks that the caller has used a second factor if an MFA rule covers them.
-pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<(), Abort> {
-    if Standing::of(read, realm, caller)?.lacks_required_factor(read)? {
-        Err(Abort::denied(Denied::StepUpRequired))
+pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
+    if AccessContext::resolve(read, realm, caller)?.lacks_required_factor(read)? {
+        Err(AbortError::denied(PermissionDenial::StepUpRequired))
     } else {
         Ok(())
     }
@@ -61,20 +61,20 @@ pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Calle
 /// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the time.
 #[must_use]
 pub fn can_add_credential(session: &LiveSession, now: Timestamp, is_submitting: bool) -> bool {
-    now.0.saturating_sub(session.auth_time_ms()) <= if is_submitting { 2 * RECENT_MS } else { RECENT_MS }
+    now.0.saturating_sub(session.auth_time_ms()) <= if is_submitting { 2 * RECENT_SIGN_IN_MS } else { RECENT_SIGN_IN_MS }
 }
 
 /// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.
-pub(crate) fn may_add_credential(
+pub(crate) fn authorize_new_credential(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     user: UserId,
-) -> Result<(), Abort> {
-    let Some(hash) = caller.browser().filter(|_| caller.person() == Some(user)) else { return Ok(()) };
-    match session::live(read, realm, hash)? {
-        Ok(session) if needs_step_up(read, &session)? => Err(Abort::denied(Denied::StepUpRequired)),
+) -> Result<(), AbortError> {
+    let Some(hash) = caller.session_hash().filter(|_| caller.user_id() == Some(user)) else { return Ok(()) };
+    match session::validate(read, realm, hash)? {
+        Ok(session) if needs_step_up(read, &session)? => Err(AbortError::denied(PermissionDenial::StepUpRequired)),
         Ok(session) if can_add_credential(&session, read.now(), true) => Ok(()),
-        _ => Err(Abort::denied(Denied::Needs("a recent sign-in"))),
+        _ => Err(AbortError::denied(PermissionDenial::MissingPermission("a recent sign-in"))),
     }
 }

@@ -1,35 +1,35 @@
 //! The subset of other users' records that a group manager sees.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
-use super::right::Right;
-use super::standing::Standing;
+use super::permission::Permission;
+use super::context::AccessContext;
 use crate::ids::{RealmId, UserId};
 use crate::user::User;
 
-impl Standing {
+impl AccessContext {
     /// Returns the caller's id if this permission shows them other users only because they manage a group.
     pub(super) fn reads_as_group_manager(
         &self,
         read: &impl Read,
         realm: &RealmId,
-        right: Right,
-    ) -> Result<Option<UserId>, Abort> {
-        let (Self::Session(user, _) | Self::OfPerson { user, .. }) = self else { return Ok(None) };
-        let shows_others = match right {
-            Right::ReadPerson(id) | Right::ReadAccount(id) | Right::ReadGroupsOf(id) => id != user.key.1,
-            Right::FindPeople | Right::ReadGroup(_) | Right::ManageGroup(_) => true,
+        permission: Permission,
+    ) -> Result<Option<UserId>, AbortError> {
+        let (Self::Session(user, _) | Self::UserToken { user, .. }) = self else { return Ok(None) };
+        let shows_others = match permission {
+            Permission::ReadUser(id) | Permission::ReadAccount(id) | Permission::ReadUserGroups(id) => id != user.key.1,
+            Permission::SearchUsers | Permission::ReadGroup(_) | Permission::ManageGroup(_) => true,
             _ => false,
         };
         let is_limited =
-            shows_others && !self.has(read, realm, Right::ReadPeople)? && !self.has(read, realm, Right::Provision)?;
+            shows_others && !self.has_permission(read, realm, Permission::ReadUsers)? && !self.has_permission(read, realm, Permission::Provision)?;
         Ok(is_limited.then_some(user.key.1))
     }
 }
 
 /// Keeps the fields by which a group manager identifies a user, and the state of the account. A new field is hidden
 /// unless it is added here.
-pub(super) fn summary(user: User) -> User {
+pub(super) fn summarise_user(user: User) -> User {
     User {
         emails: user.primary_email().cloned().into_iter().collect(),
         user_name: user.user_name,

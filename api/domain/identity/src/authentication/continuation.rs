@@ -9,10 +9,10 @@ use std::time::Duration;
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use crate::ids::RealmId;
-use crate::realm::secrets::client_secret_key;
+use crate::realm::secrets::load_client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad continuation v1";
@@ -21,11 +21,11 @@ const TAG_LEN: usize = 32;
 /// The length of the timestamp in bytes.
 const TIME_LEN: usize = 8;
 /// Maximum length of a continuation that is accepted. A URI cannot hold more.
-pub const MAX_CONTINUATION: usize = 8 * 1024;
+pub const MAX_CONTINUATION_LEN: usize = 8 * 1024;
 
 /// The purpose of a continuation. A continuation signed for another purpose is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum ContinuationKind {
     /// An authorization request while it passes through sign-in and consent.
     Authorization,
     /// The claims of an ID token, for the logout page. The token itself would be too long for the page's URL.
@@ -37,30 +37,30 @@ pub enum Kind {
     /// The user code of the device flow that a user entered, while they sign in.
     UserCode,
     /// The URL of a Woad page that the user returns to after signing in.
-    Page,
+    ReturnPage,
     /// A form for anonymous visitors. Its timestamp shows how long the form took to fill in.
-    Form,
+    PublicForm,
     /// The outcome of a user's action, for the page that follows it.
-    Outcome,
+    ActionOutcome,
     /// A user's new email address, in the confirmation link that is sent to it.
-    Address,
+    EmailChange,
     /// The challenge that a passkey signs.
-    Challenge,
+    PasskeyChallenge,
     /// The emailed link that a user opens before adding their first second factor.
     FirstFactor,
     /// The state that a browser keeps while its user signs in at an upstream provider.
-    Departure,
+    UpstreamLogin,
     /// The identity that a user has proved at an upstream provider, until they register or link that account.
-    Arrival,
+    UpstreamIdentity,
     /// The destination of a user who has signed out, once their SAML identity provider has signed them out too.
-    AfterLogout,
+    PostLogoutRedirect,
     /// A SAML client's request, as the `state` of the authorization request that is derived from it.
     SamlRequest,
     /// The SAML clients to which a browser has yet to deliver a logout.
     SamlLogouts,
 }
 
-impl Kind {
+impl ContinuationKind {
     const fn name(self) -> &'static [u8] {
         match self {
             Self::Authorization => b"authorization",
@@ -68,15 +68,15 @@ impl Kind {
             Self::Csrf => b"csrf",
             Self::Device => b"device",
             Self::UserCode => b"user code",
-            Self::Page => b"page",
-            Self::Form => b"form",
-            Self::Outcome => b"outcome",
-            Self::Address => b"address",
-            Self::Challenge => b"challenge",
+            Self::ReturnPage => b"page",
+            Self::PublicForm => b"form",
+            Self::ActionOutcome => b"outcome",
+            Self::EmailChange => b"address",
+            Self::PasskeyChallenge => b"challenge",
             Self::FirstFactor => b"first factor",
-            Self::Departure => b"departure",
-            Self::Arrival => b"arrival",
-            Self::AfterLogout => b"after logout",
+            Self::UpstreamLogin => b"departure",
+            Self::UpstreamIdentity => b"arrival",
+            Self::PostLogoutRedirect => b"after logout",
             Self::SamlRequest => b"saml request",
             Self::SamlLogouts => b"saml logouts",
         }
@@ -85,15 +85,15 @@ impl Kind {
 
 /// A continuation whose signature and age were verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Opened {
+pub struct VerifiedContinuation {
     /// The payload, as it was signed.
     pub payload: Vec<u8>,
     /// When the continuation was issued, cluster time in ms.
     pub issued_ms: u64,
 }
 
-fn key(read: &impl Read, realm: &RealmId, kind: Kind) -> Result<hmac::Key, Abort> {
-    let root = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
+fn derive_key(read: &impl Read, realm: &RealmId, kind: ContinuationKind) -> Result<hmac::Key, AbortError> {
+    let root = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
     let mut context = hmac::Context::with_key(&root);
     // Only the last part can contain a zero byte, so no two combinations of realm and kind share a key.
     for part in [PURPOSE, realm.as_str().as_bytes(), kind.name()] {
@@ -107,10 +107,10 @@ fn key(read: &impl Read, realm: &RealmId, kind: Kind) -> Result<hmac::Key, Abort
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn write(read: &impl Read, realm: &RealmId, kind: Kind, payload: &[u8]) -> Result<String, Abort> {
+pub fn sign(read: &impl Read, realm: &RealmId, kind: ContinuationKind, payload: &[u8]) -> Result<String, AbortError> {
     let mut out = payload.to_vec();
     out.extend_from_slice(&read.now().0.to_be_bytes());
-    let tag = hmac::sign(&key(read, realm, kind)?, &out);
+    let tag = hmac::sign(&derive_key(read, realm, kind)?, &out);
     out.extend_from_slice(tag.as_ref());
     Ok(BASE64_URL_SAFE_NO_PAD.encode(out))
 }
@@ -120,26 +120,26 @@ pub fn write(read: &impl Read, realm: &RealmId, kind: Kind, payload: &[u8]) -> R
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn open(
+pub fn verify(
     read: &impl Read,
     realm: &RealmId,
-    kind: Kind,
+    kind: ContinuationKind,
     text: &str,
     max_age: Duration,
-) -> Result<Option<Opened>, Abort> {
-    if text.len() > MAX_CONTINUATION {
+) -> Result<Option<VerifiedContinuation>, AbortError> {
+    if text.len() > MAX_CONTINUATION_LEN {
         return Ok(None);
     }
     let Ok(bytes) = BASE64_URL_SAFE_NO_PAD.decode(text) else { return Ok(None) };
-    let Some((dated, presented)) = bytes.split_last_chunk::<TAG_LEN>() else { return Ok(None) };
-    if hmac::verify(&key(read, realm, kind)?, dated, presented).is_err() {
+    let Some((signed_bytes, presented)) = bytes.split_last_chunk::<TAG_LEN>() else { return Ok(None) };
+    if hmac::verify(&derive_key(read, realm, kind)?, signed_bytes, presented).is_err() {
         return Ok(None);
     }
-    let Some((payload, issued)) = dated.split_last_chunk::<TIME_LEN>() else { return Ok(None) };
+    let Some((payload, issued)) = signed_bytes.split_last_chunk::<TIME_LEN>() else { return Ok(None) };
     let issued_ms = u64::from_be_bytes(*issued);
     // A lagging replica may see a time before the time of issue. The continuation has not expired in that case.
     let age = Duration::from_millis(read.now().0.saturating_sub(issued_ms));
-    Ok((age <= max_age).then(|| Opened { payload: payload.to_vec(), issued_ms }))
+    Ok((age <= max_age).then(|| VerifiedContinuation { payload: payload.to_vec(), issued_ms }))
 }
 
 #[cfg(test)]
@@ -147,70 +147,70 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::testing::{World, new_realm, vo};
+    use crate::testing::{TestRealm, new_realm, vo};
 
     const HOUR: Duration = Duration::from_secs(3600);
 
-    fn wrote(world: &World, kind: Kind, payload: &[u8]) -> String {
-        world.store.look(|view| write(view, &vo(), kind, payload)).unwrap()
+    fn sign_payload(fixture: &TestRealm, kind: ContinuationKind, payload: &[u8]) -> String {
+        fixture.store.with_view(|view| sign(view, &vo(), kind, payload)).unwrap()
     }
 
-    fn opened(world: &World, kind: Kind, text: &str) -> Option<Vec<u8>> {
-        let opened = world.store.look(|view| open(view, &vo(), kind, text, HOUR)).unwrap();
-        opened.map(|opened| opened.payload)
-    }
-
-    #[test]
-    fn what_was_written_comes_back_until_it_is_too_old() {
-        let world = World::new();
-        let text = wrote(&world, Kind::Authorization, b"request");
-        assert_eq!(opened(&world, Kind::Authorization, &text), Some(b"request".to_vec()));
-        world.pass(3600);
-        assert_eq!(opened(&world, Kind::Authorization, &text), Some(b"request".to_vec()));
-        world.pass(1);
-        assert_eq!(opened(&world, Kind::Authorization, &text), None);
+    fn verify_payload(fixture: &TestRealm, kind: ContinuationKind, text: &str) -> Option<Vec<u8>> {
+        let verified = fixture.store.with_view(|view| verify(view, &vo(), kind, text, HOUR)).unwrap();
+        verified.map(|verified| verified.payload)
     }
 
     #[test]
-    fn no_kind_and_no_realm_stands_in_for_another() {
-        let (world, other) = (World::new(), World::with(&new_realm("other")));
-        let text = wrote(&world, Kind::Csrf, b"x");
+    fn payload_round_trips_until_it_expires() {
+        let fixture = TestRealm::new();
+        let text = sign_payload(&fixture, ContinuationKind::Authorization, b"request");
+        assert_eq!(verify_payload(&fixture, ContinuationKind::Authorization, &text), Some(b"request".to_vec()));
+        fixture.advance_seconds(3600);
+        assert_eq!(verify_payload(&fixture, ContinuationKind::Authorization, &text), Some(b"request".to_vec()));
+        fixture.advance_seconds(1);
+        assert_eq!(verify_payload(&fixture, ContinuationKind::Authorization, &text), None);
+    }
+
+    #[test]
+    fn continuation_of_another_kind_or_realm_is_rejected() {
+        let (fixture, other) = (TestRealm::new(), TestRealm::from_realm(&new_realm("other")));
+        let text = sign_payload(&fixture, ContinuationKind::Csrf, b"x");
         for kind in [
-            Kind::Authorization,
-            Kind::Logout,
-            Kind::Device,
-            Kind::UserCode,
-            Kind::Page,
-            Kind::Form,
-            Kind::Outcome,
-            Kind::Address,
-            Kind::Challenge,
-            Kind::FirstFactor,
-            Kind::Departure,
-            Kind::Arrival,
-            Kind::AfterLogout,
+            ContinuationKind::Authorization,
+            ContinuationKind::Logout,
+            ContinuationKind::Device,
+            ContinuationKind::UserCode,
+            ContinuationKind::ReturnPage,
+            ContinuationKind::PublicForm,
+            ContinuationKind::ActionOutcome,
+            ContinuationKind::EmailChange,
+            ContinuationKind::PasskeyChallenge,
+            ContinuationKind::FirstFactor,
+            ContinuationKind::UpstreamLogin,
+            ContinuationKind::UpstreamIdentity,
+            ContinuationKind::PostLogoutRedirect,
         ] {
-            assert_eq!(opened(&world, kind, &text), None, "{kind:?}");
+            assert_eq!(verify_payload(&fixture, kind, &text), None, "{kind:?}");
         }
         // Both realms of these tests have the same root key.
         let id = RealmId::parse("other").unwrap();
-        assert_eq!(other.store.look(|view| open(view, &id, Kind::Csrf, &text, HOUR)).unwrap(), None);
+        assert_eq!(other.store.with_view(|view| verify(view, &id, ContinuationKind::Csrf, &text, HOUR)).unwrap(), None);
     }
 
     proptest! {
         #[test]
-        fn a_changed_text_is_nothing(at: prop::sample::Index, with in "[A-Za-z0-9_-]") {
-            let world = World::new();
-            let text = wrote(&world, Kind::Csrf, b"payload");
+        fn modified_continuation_is_rejected(at: prop::sample::Index, with in "[A-Za-z0-9_-]") {
+            let fixture = TestRealm::new();
+            let text = sign_payload(&fixture, ContinuationKind::Csrf, b"payload");
             let at = at.index(text.len());
             let mut changed = text.clone();
             changed.replace_range(at..=at, &with);
-            prop_assert_eq!(opened(&world, Kind::Csrf, &changed).is_some(), changed == text);
+            prop_assert_eq!(verify_payload(&fixture, ContinuationKind::Csrf, &changed).is_some(), changed == text);
         }
 
         #[test]
-        fn any_text_is_opened_or_nothing(text in ".{0,200}") {
-            prop_assert_eq!(opened(&World::new(), Kind::Csrf, &text), None);
+        fn arbitrary_text_is_rejected_without_panic(text in ".{0,200}") {
+            prop_assert_eq!(verify_payload(&TestRealm::new(), ContinuationKind::Csrf, &text), None);
         }
     }
 }

@@ -5,10 +5,10 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use subtle::ConstantTimeEq;
 
-use crate::continuation::{self, Kind};
+use crate::continuation::{self, ContinuationKind};
 use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 
@@ -19,33 +19,33 @@ pub const MAX_FORM_AGE: Duration = Duration::from_secs(12 * 3600);
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn token(read: &impl Read, realm: &RealmId, browser: &TokenHash) -> Result<String, Abort> {
-    continuation::write(read, realm, Kind::Csrf, browser.as_bytes())
+pub fn issue_token(read: &impl Read, realm: &RealmId, browser: &TokenHash) -> Result<String, AbortError> {
+    continuation::sign(read, realm, ContinuationKind::Csrf, browser.as_bytes())
 }
 
 /// Returns whether a posted token was issued for this browser within [`MAX_FORM_AGE`].
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn proves(read: &impl Read, realm: &RealmId, browser: &TokenHash, posted: &str) -> Result<bool, Abort> {
-    let opened = continuation::open(read, realm, Kind::Csrf, posted, MAX_FORM_AGE)?;
-    Ok(opened.is_some_and(|opened| opened.payload.ct_eq(browser.as_bytes()).into()))
+pub fn verify_token(read: &impl Read, realm: &RealmId, browser: &TokenHash, posted: &str) -> Result<bool, AbortError> {
+    let verified = continuation::verify(read, realm, ContinuationKind::Csrf, posted, MAX_FORM_AGE)?;
+    Ok(verified.is_some_and(|verified| verified.payload.ct_eq(browser.as_bytes()).into()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{World, vo};
+    use crate::testing::{TestRealm, vo};
 
     #[test]
-    fn a_proof_holds_for_its_own_browser_and_for_its_time() {
-        let world = World::new();
-        let (mine, yours) = (TokenHash::of(b"mine"), TokenHash::of(b"yours"));
-        let proof = world.store.look(|view| token(view, &vo(), &mine)).unwrap();
-        let holds = |browser| world.store.look(|view| proves(view, &vo(), browser, &proof)).unwrap();
-        assert!(holds(&mine));
-        assert!(!holds(&yours));
-        world.pass(MAX_FORM_AGE.as_secs() + 1);
-        assert!(!holds(&mine));
+    fn token_is_valid_only_for_its_browser_and_until_it_expires() {
+        let fixture = TestRealm::new();
+        let (mine, yours) = (TokenHash::digest(b"mine"), TokenHash::digest(b"yours"));
+        let csrf_token = fixture.store.with_view(|view| issue_token(view, &vo(), &mine)).unwrap();
+        let is_valid = |browser| fixture.store.with_view(|view| verify_token(view, &vo(), browser, &csrf_token)).unwrap();
+        assert!(is_valid(&mine));
+        assert!(!is_valid(&yours));
+        fixture.advance_seconds(MAX_FORM_AGE.as_secs() + 1);
+        assert!(!is_valid(&mine));
     }
 }

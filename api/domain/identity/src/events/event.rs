@@ -3,17 +3,17 @@
 use std::borrow::Cow;
 use std::net::IpAddr;
 
-use raft_store_core::{Abort, Chain, Event, Tx};
+use raft_store_core::{AbortError, AuditChain, EncodedEvent, Tx};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::access::{Caller, Who};
+use crate::access::{Caller, Principal};
 
 /// An event's body, for writing. The names and order of its fields are stable, because other programs read them.
 #[derive(Serialize)]
-struct Body<'a> {
+struct NewEventBody<'a> {
     what: &'a str,
-    actor: Actor<'a>,
+    actor: AuditActor<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     address: Option<IpAddr>,
     #[serde(skip_serializing_if = "str::is_empty")]
@@ -26,39 +26,39 @@ struct Body<'a> {
     changes: Value,
 }
 
-/// Writes an event as part of the transaction. For a realm's chain, call [`crate::access::Allowed::record`] instead.
+/// Writes an event as part of the transaction. For a realm's chain, call [`crate::access::WriteAccess::record_event`] instead.
 pub(crate) fn record(
     tx: &mut Tx<'_>,
-    chain: &Chain,
-    what: &str,
+    chain: &AuditChain,
+    action: &str,
     object: &str,
     changes: Value,
     caller: &Caller,
-) -> Result<(), Abort> {
-    let body = Body {
-        what,
-        actor: Actor::from(&caller.who),
-        address: caller.address,
+) -> Result<(), AbortError> {
+    let body = NewEventBody {
+        what: action,
+        actor: AuditActor::from(&caller.principal),
+        address: caller.ip,
         request: &caller.request_id,
         realm: chain.name(),
         object,
         changes,
     };
-    let body = serde_json::to_vec(&body).map_err(|_| Abort::corrupt("event"))?;
-    tx.audit(chain, Event(body));
+    let body = serde_json::to_vec(&body).map_err(|_| AbortError::corrupt("event"))?;
+    tx.audit(chain, EncodedEvent(body));
     Ok(())
 }
 
 /// An event's body, for reading. Events that the store writes about the cluster use other field names and have no
 /// actor.
 #[derive(Deserialize)]
-pub struct Said<'a> {
+pub struct AuditEventBody<'a> {
     /// The event's name.
     #[serde(borrow, alias = "action")]
     pub what: Cow<'a, str>,
     /// The actor.
     #[serde(borrow, default)]
-    pub actor: Actor<'a>,
+    pub actor: AuditActor<'a>,
     /// The IP address that the request came from.
     pub address: Option<IpAddr>,
     /// The request's id.
@@ -72,9 +72,9 @@ pub struct Said<'a> {
     pub changes: Value,
 }
 
-/// The serialized form of a [`Who`].
+/// The serialized form of a [`Principal`].
 #[derive(Deserialize, Serialize)]
-pub struct Actor<'a> {
+pub struct AuditActor<'a> {
     /// `operator`, `client`, `user`, `anonymous` or `system`.
     #[serde(borrow)]
     pub kind: Cow<'a, str>,
@@ -87,23 +87,23 @@ pub struct Actor<'a> {
     pub job: Cow<'a, str>,
 }
 
-impl<'a> From<&'a Who> for Actor<'a> {
-    fn from(who: &'a Who) -> Self {
-        let (kind, id, job) = match who {
-            Who::Operator(name) => ("operator", name.as_str(), ""),
-            Who::Client(id) => ("client", id.as_str(), ""),
-            Who::User(id) => ("user", id.as_str(), ""),
-            Who::Anonymous => ("anonymous", "", ""),
-            Who::System => ("system", "", ""),
-            Who::Job(name) => ("system", "", *name),
-            Who::Manager(id) => return Self { kind: "system".into(), id: "".into(), job: format!("idm:{id}").into() },
+impl<'a> From<&'a Principal> for AuditActor<'a> {
+    fn from(principal: &'a Principal) -> Self {
+        let (kind, id, job) = match principal {
+            Principal::Operator(name) => ("operator", name.as_str(), ""),
+            Principal::Client(id) => ("client", id.as_str(), ""),
+            Principal::User(id) => ("user", id.as_str(), ""),
+            Principal::Anonymous => ("anonymous", "", ""),
+            Principal::System => ("system", "", ""),
+            Principal::Job(name) => ("system", "", *name),
+            Principal::IdentitySource(id) => return Self { kind: "system".into(), id: "".into(), job: format!("idm:{id}").into() },
         };
         Self { kind: kind.into(), id: id.into(), job: job.into() }
     }
 }
 
-impl Default for Actor<'_> {
+impl Default for AuditActor<'_> {
     fn default() -> Self {
-        Self::from(&Who::System)
+        Self::from(&Principal::System)
     }
 }

@@ -3,8 +3,8 @@
 
 pub mod audit;
 pub(crate) mod event;
-pub mod figures;
+pub mod stats;
 pub mod outbox;
-pub mod receiver;
-pub mod refusal;
+pub mod subscription;
+pub mod rejection;
 pub mod schedule;

@@ -1,6 +1,6 @@
 //! The stored records of event subscriptions. `woad-authorization` decides what is sent to them.
 
-use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath};
 use serde_json::Value;
 
 use crate::client::Clients;
@@ -11,7 +11,7 @@ use crate::tables;
 
 /// An external system's subscription to a realm's events.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Receiver {
+pub struct Subscription {
     /// The kind of subscription: `webhook`, `ssf` or `scim`.
     #[prost(string, tag = "1")]
     pub kind: String,
@@ -32,10 +32,10 @@ pub struct Receiver {
     pub secret: Vec<u8>,
     /// A webhook's previous signing key, sealed. It also signs for a while after a change.
     #[prost(bytes = "vec", tag = "7")]
-    pub former_secret: Vec<u8>,
+    pub previous_secret: Vec<u8>,
     /// The time until which the previous key signs, in milliseconds of cluster time.
     #[prost(uint64, tag = "8")]
-    pub former_until_ms: u64,
+    pub previous_secret_until_ms: u64,
     /// The creation time, in milliseconds of cluster time.
     #[prost(uint64, tag = "9")]
     pub created_ms: u64,
@@ -43,42 +43,42 @@ pub struct Receiver {
 
 /// Subscriptions by realm and id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Receivers;
+pub struct Subscriptions;
 
-impl Table for Receivers {
+impl Table for Subscriptions {
     type Key = (RealmId, String);
-    type Row = Receiver;
+    type Row = Subscription;
     type Indexes = ();
-    type Sets = (ReceiversOfRealm,);
-    const ID: TableId = tables::RECEIVERS;
+    type Sets = (SubscriptionsOfRealm,);
+    const ID: TableId = tables::SUBSCRIPTIONS;
     const NAME: &'static str = "receivers of events";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// The subscriptions of a realm.
 #[derive(Clone, Copy, Debug)]
-pub struct ReceiversOfRealm;
+pub struct SubscriptionsOfRealm;
 
-impl Set for ReceiversOfRealm {
-    type Of = Receivers;
+impl RecordSet for SubscriptionsOfRealm {
+    type Table = Subscriptions;
     type Prefix = RealmId;
-    const ID: SetId = tables::RECEIVERS_OF_REALM;
-    const THROUGH: Through = Through::Primary;
+    const ID: SetId = tables::SUBSCRIPTIONS_OF_REALM;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
 
-    fn prefixes((realm, _): &(RealmId, String), _: &Receiver) -> Vec<RealmId> {
+    fn prefixes((realm, _): &(RealmId, String), _: &Subscription) -> Vec<RealmId> {
         vec![realm.clone()]
     }
 }
 
 /// The delivery progress of a subscription. Times are in milliseconds of cluster time; zero means never.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Bookmark {
+pub struct DeliveryCursor {
     /// The number of the last event in the realm's chain that was delivered or skipped.
     #[prost(uint64, tag = "1")]
     pub position: u64,
     /// Whether delivery is switched off.
     #[prost(bool, tag = "2")]
-    pub off: bool,
+    pub disabled: bool,
     /// The number of consecutive failed attempts.
     #[prost(uint32, tag = "3")]
     pub failures: u32,
@@ -90,7 +90,7 @@ pub struct Bookmark {
     pub next_ms: u64,
     /// The reason for the last failure: the status and first line of the response, or the reason why there was none.
     #[prost(string, tag = "6")]
-    pub answer: String,
+    pub last_error: String,
     /// The number of requests that the endpoint has accepted.
     #[prost(uint64, tag = "7")]
     pub delivered: u64,
@@ -104,21 +104,21 @@ pub struct Bookmark {
 
 /// Delivery cursors by the key of their subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Bookmarks;
+pub struct DeliveryCursors;
 
-impl Table for Bookmarks {
+impl Table for DeliveryCursors {
     type Key = (RealmId, String);
-    type Row = Bookmark;
+    type Row = DeliveryCursor;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::RECEIVER_BOOKMARKS;
+    const ID: TableId = tables::DELIVERY_CURSORS;
     const NAME: &'static str = "bookmarks of receivers";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// A user who has been, or may have been, provisioned to a SCIM target.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct SentPerson {
+pub struct ProvisionedUser {
     /// The user's id at the target; empty if not yet known.
     #[prost(string, tag = "1")]
     pub remote_id: String,
@@ -131,7 +131,7 @@ pub struct SentPerson {
     pub active: bool,
     /// The reason why the target rejected the user; empty if it accepted them.
     #[prost(string, tag = "4")]
-    pub refusal: String,
+    pub rejection: String,
     /// Whether a restore went back to before the user was created. Their account is deactivated, not deleted. Since level 4.
     #[prost(bool, tag = "5")]
     pub lost_in_restore: bool,
@@ -140,22 +140,22 @@ pub struct SentPerson {
 /// Returns the key under which a SCIM target's users are recorded. It includes the creation time, because a later
 /// subscription with the same id may be another service.
 #[must_use]
-pub fn ledger(receiver: &Stored<Receivers>) -> String {
-    format!("{} {}", receiver.key.1, receiver.row.created_ms)
+pub fn ledger_key(subscription: &StoredRecord<Subscriptions>) -> String {
+    format!("{} {}", subscription.key.1, subscription.row.created_ms)
 }
 
 /// Provisioned users by realm, subscription and user id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SentPeople;
+pub struct ProvisionedUsers;
 
-impl Table for SentPeople {
+impl Table for ProvisionedUsers {
     type Key = (RealmId, String, UserId);
-    type Row = SentPerson;
+    type Row = ProvisionedUser;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::SENT_PEOPLE;
+    const ID: TableId = tables::PROVISIONED_USERS;
     const NAME: &'static str = "people at SCIM services";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// Signs a Security Event Token (RFC 8417) with these claims, in the same way as the client's ID tokens. Returns `None`
@@ -163,17 +163,17 @@ impl Table for SentPeople {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn security_event_token(
+pub fn sign_security_event_token(
     read: &impl Read,
     realm: &Realm,
     keys: &KeyCache,
-    client: &Stored<Clients>,
+    client: &StoredRecord<Clients>,
     claims: &Value,
-) -> Result<Option<String>, Abort> {
+) -> Result<Option<String>, AbortError> {
     // This claim ensures that the token is never mistaken for an ID token.
     if claims.get("events").is_none() {
-        return Err(Abort::corrupt("security event"));
+        return Err(AbortError::corrupt("security event"));
     }
     let Ok(signer) = keys.id_token_signer(read, realm, client)? else { return Ok(None) };
-    Ok(signer.sign_as("secevent+jwt", claims.to_string().as_bytes()).ok())
+    Ok(signer.sign_with_typ("secevent+jwt", claims.to_string().as_bytes()).ok())
 }

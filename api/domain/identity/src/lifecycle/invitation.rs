@@ -1,6 +1,6 @@
 //! The stored record of an invitation, which asks one email address to join the realm and some of its groups.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Revision, Stored, Table, TableId, Timestamp, Unique, View};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, Revision, StoredRecord, Table, TableId, Timestamp, UniqueIndex, View};
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -50,12 +50,12 @@ pub struct Invitation {
     pub claimed_ms: u64,
 }
 
-fn id(bytes: &[u8]) -> Result<[u8; 16], Abort> {
-    bytes.try_into().map_err(|_| Abort::corrupt("id in an invitation"))
+fn decode_id(bytes: &[u8]) -> Result<[u8; 16], AbortError> {
+    bytes.try_into().map_err(|_| AbortError::corrupt("id in an invitation"))
 }
 
-fn person(bytes: &[u8]) -> Result<Option<UserId>, Abort> {
-    if bytes.is_empty() { Ok(None) } else { id(bytes).map(|id| Some(UserId(id))) }
+fn decode_user_id(bytes: &[u8]) -> Result<Option<UserId>, AbortError> {
+    if bytes.is_empty() { Ok(None) } else { decode_id(bytes).map(|id| Some(UserId(id))) }
 }
 
 impl Invitation {
@@ -63,32 +63,32 @@ impl Invitation {
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn groups(&self) -> Result<Vec<GroupId>, Abort> {
-        self.groups.iter().map(|group| id(group).map(GroupId)).collect()
+    pub fn groups(&self) -> Result<Vec<GroupId>, AbortError> {
+        self.groups.iter().map(|group| decode_id(group).map(GroupId)).collect()
     }
 
     /// Returns the inviting member, or `None` for an operator.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn inviter(&self) -> Result<Option<UserId>, Abort> {
-        person(&self.inviter)
+    pub fn inviter(&self) -> Result<Option<UserId>, AbortError> {
+        decode_user_id(&self.inviter)
     }
 
     /// Returns the member with a different email address who wants to use the invitation.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn claimant(&self) -> Result<Option<UserId>, Abort> {
-        person(&self.claimant)
+    pub fn claimant(&self) -> Result<Option<UserId>, AbortError> {
+        decode_user_id(&self.claimant)
     }
 
     /// Returns the id of the email that contains the link.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn message(&self) -> Result<MessageId, Abort> {
-        id(&self.message).map(MessageId)
+    pub fn message(&self) -> Result<MessageId, AbortError> {
+        decode_id(&self.message).map(MessageId)
     }
 }
 
@@ -103,7 +103,7 @@ impl Table for Invitations {
     type Sets = ();
     const ID: TableId = tables::INVITATIONS;
     const NAME: &'static str = "invitations";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &Invitation) -> Option<Timestamp> {
         Some(Timestamp(row.ends_ms))
     }
@@ -114,7 +114,7 @@ impl Table for Invitations {
 pub struct InvitationByToken;
 
 impl Index for InvitationByToken {
-    type Of = Invitations;
+    type Table = Invitations;
     type Key = (RealmId, TokenHash);
     const ID: IndexId = tables::INVITATION_BY_TOKEN;
     const NAME: &'static str = "invitation by link";
@@ -124,26 +124,26 @@ impl Index for InvitationByToken {
     }
 }
 
-impl Unique for InvitationByToken {}
+impl UniqueIndex for InvitationByToken {}
 
 /// Returns the invitation whose link has this token, if the link is still valid.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<Stored<Invitations>>, Abort> {
+pub fn find_by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
     if read.level() < Invitations::SINCE {
         return Ok(None);
     }
     let Some(found) = read.find::<InvitationByToken>(&(realm.clone(), *token))? else { return Ok(None) };
-    let lives = read.now().0 < found.row.link_ends_ms && restore::counts(read, Revision(found.row.born_revision))?;
-    Ok(lives.then_some(found))
+    let is_valid = read.now().0 < found.row.link_ends_ms && restore::is_revision_retained(read, Revision(found.row.born_revision))?;
+    Ok(is_valid.then_some(found))
 }
 
 /// Returns the invitation with this id.
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: InvitationId) -> Result<Option<Stored<Invitations>>, Abort> {
+pub fn get(read: &impl Read, realm: &RealmId, id: InvitationId) -> Result<Option<StoredRecord<Invitations>>, AbortError> {
     if read.level() < Invitations::SINCE { Ok(None) } else { read.get::<Invitations>(&(realm.clone(), id)) }
 }
 
@@ -151,6 +151,6 @@ pub fn get(read: &impl Read, realm: &RealmId, id: InvitationId) -> Result<Option
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(view: &View<'_>, realm: &RealmId) -> Result<Vec<Stored<Invitations>>, Abort> {
+pub fn list(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord<Invitations>>, AbortError> {
     if view.level() < Invitations::SINCE { Ok(Vec::new()) } else { view.scan::<Invitations>(realm, None, usize::MAX) }
 }

@@ -1,7 +1,7 @@
 //! The timestamps from which lifecycles are measured: a user's last activity, and the time since which a realm tracks
 //! it.
 
-use raft_store_core::{Abort, Blind, Key, KeyReader, KeyWriter, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, BlindWriteTable, Key, KeyReader, KeyWriter, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
 use crate::ids::{RealmId, UserId};
 use crate::realm::Settings;
@@ -9,43 +9,43 @@ use crate::{restore, tables};
 
 /// An event whose most recent time is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub enum TimestampKey {
     /// A client or service acted for a user: see [`crate::uses`]. Sign-ins are in
     /// [`LastLogins`](crate::signin::LastLogins).
     Used(UserId),
     /// The realm enabled the grace period after end dates.
-    GraceGranted,
+    GraceEnabled,
     /// The realm began to suspend unused accounts.
-    AccountsWatched,
+    AccountExpiryEnabled,
     /// The realm began to suspend unused clients.
-    ClientsWatched,
+    ClientExpiryEnabled,
     /// The realm's administrators were asked to approve suspending or removing many users or clients. Absent if no
     /// approval is pending.
-    Asked,
+    ApprovalRequested,
 }
 
 /// The placeholder in keys that have no user id.
-const NOBODY: UserId = UserId([0; 16]);
+const NO_USER: UserId = UserId([0; 16]);
 
-impl Key for Moment {
+impl Key for TimestampKey {
     fn write(&self, to: &mut KeyWriter) {
         match self {
             Self::Used(id) => (1_u8, *id).write(to),
-            Self::GraceGranted => (2_u8, NOBODY).write(to),
-            Self::AccountsWatched => (3_u8, NOBODY).write(to),
-            Self::ClientsWatched => (4_u8, NOBODY).write(to),
-            Self::Asked => (5_u8, NOBODY).write(to),
+            Self::GraceEnabled => (2_u8, NO_USER).write(to),
+            Self::AccountExpiryEnabled => (3_u8, NO_USER).write(to),
+            Self::ClientExpiryEnabled => (4_u8, NO_USER).write(to),
+            Self::ApprovalRequested => (5_u8, NO_USER).write(to),
         }
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         Ok(match <(u8, UserId)>::read(from)? {
             (1, id) => Self::Used(id),
-            (2, _) => Self::GraceGranted,
-            (3, _) => Self::AccountsWatched,
-            (4, _) => Self::ClientsWatched,
-            (5, _) => Self::Asked,
-            _ => return Err(Abort::corrupt("moment")),
+            (2, _) => Self::GraceEnabled,
+            (3, _) => Self::AccountExpiryEnabled,
+            (4, _) => Self::ClientExpiryEnabled,
+            (5, _) => Self::ApprovalRequested,
+            _ => return Err(AbortError::corrupt("moment")),
         })
     }
 }
@@ -63,23 +63,23 @@ pub struct LastUse {
 pub struct LastUses;
 
 impl Table for LastUses {
-    type Key = (RealmId, Moment);
+    type Key = (RealmId, TimestampKey);
     type Row = LastUse;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::LAST_USES;
     const NAME: &'static str = "last uses";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
-impl Blind for LastUses {}
+impl BlindWriteTable for LastUses {}
 
 /// Returns the time at which the event last happened, if it ever did.
 ///
 /// # Errors
 /// When storage fails.
-pub fn at(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<Option<Timestamp>, Abort> {
-    Ok(read.get::<LastUses>(&(realm.clone(), moment))?.map(|stored| Timestamp(stored.row.at_ms)))
+pub fn get(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Option<Timestamp>, AbortError> {
+    Ok(read.get::<LastUses>(&(realm.clone(), key))?.map(|stored| Timestamp(stored.row.at_ms)))
 }
 
 /// Returns the time since which activity is known, for a realm that began to track it at this event. A restore loses
@@ -87,8 +87,8 @@ pub fn at(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<Option<Ti
 ///
 /// # Errors
 /// When storage fails.
-pub fn known_since(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<Timestamp, Abort> {
-    let since = [at(read, realm, moment)?, restore::began(read)?];
+pub fn tracked_since(read: &impl Read, realm: &RealmId, key: TimestampKey) -> Result<Timestamp, AbortError> {
+    let since = [get(read, realm, key)?, restore::restored_at(read)?];
     Ok(since.into_iter().flatten().max().unwrap_or(Timestamp(0)))
 }
 
@@ -96,34 +96,34 @@ pub fn known_since(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<
 ///
 /// # Errors
 /// When storage fails, or the cluster's level is below the table's.
-pub fn note(tx: &mut Tx<'_>, realm: &RealmId, moment: Moment) -> Result<(), Abort> {
+pub fn record(tx: &mut Tx<'_>, realm: &RealmId, key: TimestampKey) -> Result<(), AbortError> {
     let row = LastUse { at_ms: tx.now().0 };
-    tx.put_blind::<LastUses>(&(realm.clone(), moment), &row)
+    tx.put_blind::<LastUses>(&(realm.clone(), key), &row)
 }
 
 /// Deletes the timestamp, and returns whether there was one.
 ///
 /// # Errors
 /// When storage fails.
-pub fn forget(tx: &mut Tx<'_>, realm: &RealmId, moment: Moment) -> Result<bool, Abort> {
-    tx.delete::<LastUses>(&(realm.clone(), moment))
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, key: TimestampKey) -> Result<bool, AbortError> {
+    tx.delete::<LastUses>(&(realm.clone(), key))
 }
 
 /// Deletes the timestamp of a user who is being deleted, and returns the number of records removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, _: usize) -> Result<usize, Abort> {
-    forget(tx, realm, Moment::Used(user)).map(usize::from)
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, _: usize) -> Result<usize, AbortError> {
+    delete(tx, realm, TimestampKey::Used(user)).map(usize::from)
 }
 
 /// Records the time for each lifecycle setting that this change enables, so that earlier times are not held against any
 /// user.
-pub(crate) fn begins(tx: &mut Tx<'_>, realm: &RealmId, old: &Settings, new: &Settings) -> Result<(), Abort> {
-    for (moment, before, after) in [
-        (Moment::GraceGranted, old.end_grace_days, new.end_grace_days),
-        (Moment::AccountsWatched, old.unused_account_days, new.unused_account_days),
-        (Moment::ClientsWatched, old.unused_client_days, new.unused_client_days),
+pub(crate) fn record_enabled_settings(tx: &mut Tx<'_>, realm: &RealmId, old: &Settings, new: &Settings) -> Result<(), AbortError> {
+    for (key, before, after) in [
+        (TimestampKey::GraceEnabled, old.end_grace_days, new.end_grace_days),
+        (TimestampKey::AccountExpiryEnabled, old.unused_account_days, new.unused_account_days),
+        (TimestampKey::ClientExpiryEnabled, old.unused_client_days, new.unused_client_days),
     ] {
         if before == 0 && after != 0 {
-            note(tx, realm, moment)?;
+            record(tx, realm, key)?;
         }
     }
     Ok(())

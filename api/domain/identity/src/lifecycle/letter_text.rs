@@ -1,13 +1,13 @@
 //! The email templates that a realm has customised.
 
-use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath};
 
 use crate::ids::RealmId;
 use crate::tables;
 
 /// A realm's custom template for one kind of email, in one language.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct LetterText {
+pub struct EmailTemplate {
     /// The template of the subject and body. `woad-enrolment` has checked that it renders.
     #[prost(string, tag = "1")]
     pub source: String,
@@ -18,28 +18,28 @@ pub struct LetterText {
 
 /// Templates by realm, kind of email and language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LetterTexts;
+pub struct EmailTemplates;
 
-impl Table for LetterTexts {
+impl Table for EmailTemplates {
     type Key = (RealmId, String, String);
-    type Row = LetterText;
+    type Row = EmailTemplate;
     type Indexes = ();
-    type Sets = (TextsOfRealm,);
-    const ID: TableId = tables::LETTER_TEXTS;
+    type Sets = (TemplatesOfRealm,);
+    const ID: TableId = tables::EMAIL_TEMPLATES;
     const NAME: &'static str = "letter texts";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// All templates of a realm.
 #[derive(Clone, Copy, Debug)]
-pub struct TextsOfRealm;
+pub struct TemplatesOfRealm;
 
-impl Set for TextsOfRealm {
-    type Of = LetterTexts;
+impl RecordSet for TemplatesOfRealm {
+    type Table = EmailTemplates;
     type Prefix = RealmId;
-    const ID: SetId = tables::TEXTS_OF_REALM;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, ..): &(RealmId, String, String), _: &LetterText) -> Vec<RealmId> {
+    const ID: SetId = tables::EMAIL_TEMPLATES_OF_REALM;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, ..): &(RealmId, String, String), _: &EmailTemplate) -> Vec<RealmId> {
         vec![realm.clone()]
     }
 }
@@ -57,21 +57,21 @@ pub fn is_language(tag: &str) -> bool {
 pub fn get(
     read: &impl Read,
     realm: &RealmId,
-    letter: &str,
+    kind: &str,
     language: &str,
-) -> Result<Option<Stored<LetterTexts>>, Abort> {
-    if read.level() < LetterTexts::SINCE {
+) -> Result<Option<StoredRecord<EmailTemplates>>, AbortError> {
+    if read.level() < EmailTemplates::SINCE {
         return Ok(None);
     }
-    read.get::<LetterTexts>(&(realm.clone(), letter.to_owned(), language.to_owned()))
+    read.get::<EmailTemplates>(&(realm.clone(), kind.to_owned(), language.to_owned()))
 }
 
 /// Lists all templates that a realm has customised.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<LetterTexts>>, Abort> {
-    if read.level() < LetterTexts::SINCE { Ok(Vec::new()) } else { read.all::<TextsOfRealm>(realm) }
+pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<EmailTemplates>>, AbortError> {
+    if read.level() < EmailTemplates::SINCE { Ok(Vec::new()) } else { read.all::<TemplatesOfRealm>(realm) }
 }
 
 #[cfg(test)]
@@ -80,12 +80,12 @@ mod tests {
 
     use super::*;
     use crate::golden::{compare, hex};
-    use crate::mail_count::MailCount;
+    use crate::email_rate_limit::EmailCount;
 
     #[test]
     fn bytes_of_the_records() {
-        let text = LetterText { source: "Subject: a\n\nb\n".into(), changed_ms: 1 };
-        let count = MailCount { count: 2, counted_ms: 3, expires_ms: 4, through: 5 };
+        let text = EmailTemplate { source: "Subject: a\n\nb\n".into(), changed_ms: 1 };
+        let count = EmailCount { count: 2, counted_ms: 3, expires_ms: 4, through: 5 };
         let (text, count) = (hex(&text.encode_to_vec()), hex(&count.encode_to_vec()));
         compare("letters.txt", &format!("text: {text}\nmail count: {count}\n"));
     }

@@ -4,11 +4,11 @@
 use std::net::IpAddr;
 
 use aws_lc_rs::hmac;
-use raft_store_core::{Abort, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
 use crate::ids::RealmId;
-use crate::realm::secrets::client_secret_key;
-use crate::signin::network;
+use crate::realm::secrets::load_client_secret_key;
+use crate::signin::network_prefix;
 use crate::tables;
 use crate::text::fold;
 
@@ -16,25 +16,25 @@ use crate::text::fold;
 const PURPOSE: &[u8] = b"woad mail counts v1";
 
 /// A rate limit: a burst of `most` emails, and one more every `forgives_ms`.
-struct Limit {
+struct RateLimit {
     name: &'static [u8],
-    most: u32,
-    forgives_ms: u64,
+    burst: u32,
+    refill_ms: u64,
 }
 
 /// The burst of emails that anonymous callers may trigger to one address. Users retry when an email is slow; more than
 /// this is only a nuisance.
-pub const ADDRESS_FREE: u32 = 5;
+pub const ADDRESS_BURST: u32 = 5;
 /// The burst of emails that one network may trigger. One IP address may stand for a school, where a hundred users
 /// register in one lesson.
-pub const NETWORK_FREE: u32 = 100;
+pub const NETWORK_BURST: u32 = 100;
 
-const ADDRESS: Limit = Limit { name: b"address", most: ADDRESS_FREE, forgives_ms: 20 * 60_000 };
-const NETWORK: Limit = Limit { name: b"network", most: NETWORK_FREE, forgives_ms: 30_000 };
+const ADDRESS_LIMIT: RateLimit = RateLimit { name: b"address", burst: ADDRESS_BURST, refill_ms: 20 * 60_000 };
+const NETWORK_LIMIT: RateLimit = RateLimit { name: b"network", burst: NETWORK_BURST, refill_ms: 30_000 };
 
-/// An email counter, or a [cursor](super::mail_mark). Its subject is hashed in its key.
+/// An email counter, or a [cursor](super::email_cursor). Its subject is hashed in its key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct MailCount {
+pub struct EmailCount {
     /// The number of emails, less those that have been refilled.
     #[prost(uint32, tag = "1")]
     pub count: u32,
@@ -45,24 +45,24 @@ pub struct MailCount {
     /// The expiry of the record, in milliseconds of cluster time; zero means never.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
-    /// The position of a cursor. See [`super::mail_mark::Mark`].
+    /// The position of a cursor. See [`super::email_cursor::EmailCursor`].
     #[prost(uint64, tag = "4")]
     pub through: u64,
 }
 
 /// Counters by realm and the hash of their subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct MailCounts;
+pub struct EmailCounts;
 
-impl Table for MailCounts {
+impl Table for EmailCounts {
     type Key = (RealmId, [u8; 32]);
-    type Row = MailCount;
+    type Row = EmailCount;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::MAIL_COUNTS;
+    const ID: TableId = tables::EMAIL_COUNTS;
     const NAME: &'static str = "mail counts";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &MailCount) -> Option<Timestamp> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &EmailCount) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms)).filter(|at| at.0 != 0)
     }
 }
@@ -73,33 +73,33 @@ impl Table for MailCounts {
 ///
 /// # Errors
 /// When storage fails.
-pub fn may_cause(tx: &mut Tx<'_>, realm: &RealmId, address: &str, from: Option<IpAddr>) -> Result<bool, Abort> {
-    if tx.level() < MailCounts::SINCE {
+pub fn try_acquire(tx: &mut Tx<'_>, realm: &RealmId, address: &str, ip: Option<IpAddr>) -> Result<bool, AbortError> {
+    if tx.level() < EmailCounts::SINCE {
         // The outbox is unavailable at this level too.
         return Ok(false);
     }
-    let of_network = Counter::load(tx, realm, &NETWORK, &network(from))?;
-    let of_address = Counter::load(tx, realm, &ADDRESS, mailbox(address).as_bytes())?;
+    let network_counter = RateCounter::load(tx, realm, &NETWORK_LIMIT, &network_prefix(ip))?;
+    let address_counter = RateCounter::load(tx, realm, &ADDRESS_LIMIT, canonical_mailbox(address).as_bytes())?;
     // A network that is over its limit must not use up an address's budget.
-    if of_network.is_full() || of_address.is_full() {
+    if network_counter.is_full() || address_counter.is_full() {
         return Ok(false);
     }
-    of_network.count(tx)?;
-    of_address.count(tx)?;
+    network_counter.increment(tx)?;
+    address_counter.increment(tx)?;
     Ok(true)
 }
 
 /// Returns the address under which emails are counted: `mira+news@example.org` is delivered to the mailbox of
 /// `mira@example.org`.
-fn mailbox(address: &str) -> String {
+fn canonical_mailbox(address: &str) -> String {
     let address = fold::email(address);
     let parts = address.split_once('@').and_then(|(local, host)| Some((local.split_once('+')?.0, host)));
     parts.map_or_else(|| address.clone(), |(local, host)| format!("{local}@{host}"))
 }
 
 /// Returns the key of the record for these parts.
-pub(super) fn key(read: &impl Read, realm: &RealmId, parts: [&[u8]; 2]) -> Result<(RealmId, [u8; 32]), Abort> {
-    let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?));
+pub(super) fn hashed_key(read: &impl Read, realm: &RealmId, parts: [&[u8]; 2]) -> Result<(RealmId, [u8; 32]), AbortError> {
+    let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?));
     for part in [PURPOSE].into_iter().chain(parts) {
         // Each part is preceded by its length, so that no two lists of parts hash alike.
         context.update(&(part.len() as u64).to_be_bytes());
@@ -110,32 +110,32 @@ pub(super) fn key(read: &impl Read, realm: &RealmId, parts: [&[u8]; 2]) -> Resul
     Ok((realm.clone(), hash))
 }
 
-struct Counter {
-    limit: &'static Limit,
+struct RateCounter {
+    limit: &'static RateLimit,
     key: (RealmId, [u8; 32]),
-    row: MailCount,
+    row: EmailCount,
 }
 
-impl Counter {
-    fn load(read: &impl Read, realm: &RealmId, limit: &'static Limit, of: &[u8]) -> Result<Self, Abort> {
-        let key = key(read, realm, [limit.name, of])?;
+impl RateCounter {
+    fn load(read: &impl Read, realm: &RealmId, limit: &'static RateLimit, subject: &[u8]) -> Result<Self, AbortError> {
+        let key = hashed_key(read, realm, [limit.name, subject])?;
         let now = read.now().0;
-        let mut row = read.get::<MailCounts>(&key)?.map_or_else(MailCount::default, |stored| stored.row);
-        let forgiven = now.saturating_sub(row.counted_ms) / limit.forgives_ms;
-        row.count = row.count.saturating_sub(u32::try_from(forgiven).unwrap_or(u32::MAX));
-        row.counted_ms = if row.count == 0 { now } else { row.counted_ms + forgiven * limit.forgives_ms };
+        let mut row = read.get::<EmailCounts>(&key)?.map_or_else(EmailCount::default, |stored| stored.row);
+        let refilled = now.saturating_sub(row.counted_ms) / limit.refill_ms;
+        row.count = row.count.saturating_sub(u32::try_from(refilled).unwrap_or(u32::MAX));
+        row.counted_ms = if row.count == 0 { now } else { row.counted_ms + refilled * limit.refill_ms };
         Ok(Self { limit, key, row })
     }
 
     const fn is_full(&self) -> bool {
-        self.row.count >= self.limit.most
+        self.row.count >= self.limit.burst
     }
 
-    fn count(mut self, tx: &mut Tx<'_>) -> Result<(), Abort> {
+    fn increment(mut self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
         self.row.count += 1;
-        self.row.expires_ms = self.row.counted_ms + u64::from(self.row.count) * self.limit.forgives_ms;
+        self.row.expires_ms = self.row.counted_ms + u64::from(self.row.count) * self.limit.refill_ms;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<MailCounts>(self.key, self.row)?;
+        let _ = tx.put::<EmailCounts>(self.key, self.row)?;
         Ok(())
     }
 }
@@ -145,36 +145,36 @@ mod tests {
     use raft_store_core::TxDecision;
 
     use super::*;
-    use crate::testing::{World, vo};
+    use crate::testing::{TestRealm, vo};
 
-    fn caused(world: &World, address: &str, from: &str) -> bool {
-        let from = Some(from.parse().unwrap());
-        world.store.run(|tx| Ok(TxDecision::Commit(may_cause(tx, &vo(), address, from)?))).unwrap()
+    fn is_allowed(fixture: &TestRealm, address: &str, ip: &str) -> bool {
+        let ip = Some(ip.parse().unwrap());
+        fixture.store.run(|tx| Ok(TxDecision::Commit(try_acquire(tx, &vo(), address, ip)?))).unwrap()
     }
 
     #[test]
-    fn an_address_gets_few_mails_however_it_is_written_and_whoever_asks() {
-        let world = World::new();
+    fn an_address_is_rate_limited_across_spellings_and_networks() {
+        let fixture = TestRealm::new();
         for number in 0..5 {
-            assert!(caused(&world, "mira@example.org", &format!("192.0.2.{number}")));
+            assert!(is_allowed(&fixture, "mira@example.org", &format!("192.0.2.{number}")));
         }
         for same in ["Mira@Example.org", "mira+news@example.org"] {
-            assert!(!caused(&world, same, "192.0.2.9"), "{same}");
+            assert!(!is_allowed(&fixture, same, "192.0.2.9"), "{same}");
         }
-        assert!(caused(&world, "bert@example.org", "192.0.2.9"));
-        world.pass(20 * 60);
-        assert!(caused(&world, "mira@example.org", "192.0.2.9"));
-        assert!(!caused(&world, "mira@example.org", "192.0.2.9"), "one is forgiven at a time");
-        assert!(!world.holds(b"mira@example.org"));
+        assert!(is_allowed(&fixture, "bert@example.org", "192.0.2.9"));
+        fixture.advance_seconds(20 * 60);
+        assert!(is_allowed(&fixture, "mira@example.org", "192.0.2.9"));
+        assert!(!is_allowed(&fixture, "mira@example.org", "192.0.2.9"), "one is forgiven at a time");
+        assert!(!fixture.state_contains(b"mira@example.org"));
     }
 
     #[test]
-    fn a_network_causes_a_lesson_of_mails_and_no_flood() {
-        let world = World::new();
+    fn a_network_may_trigger_a_classroom_of_emails_but_no_flood() {
+        let fixture = TestRealm::new();
         let sent =
-            |from: &str| (0..150).filter(|number| caused(&world, &format!("a{number}@example.org"), from)).count();
+            |ip: &str| (0..150).filter(|number| is_allowed(&fixture, &format!("a{number}@example.org"), ip)).count();
         assert_eq!((sent("2001:db8::1"), sent("2001:db8::2")), (100, 0));
-        assert!((0..9).all(|_| !caused(&world, "mira@example.org", "2001:db8::1")));
-        assert!(caused(&world, "mira@example.org", "192.0.2.1"), "what was refused has used up no address");
+        assert!((0..9).all(|_| !is_allowed(&fixture, "mira@example.org", "2001:db8::1")));
+        assert!(is_allowed(&fixture, "mira@example.org", "192.0.2.1"), "what was refused has used up no address");
     }
 }

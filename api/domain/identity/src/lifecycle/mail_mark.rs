@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Table, Tx};
+use raft_store_core::{AbortError, Read, Table, Tx};
 
-use super::mail_count::{MailCount, MailCounts, key};
+use super::email_rate_limit::{EmailCount, EmailCounts, hashed_key};
 use crate::ids::RealmId;
 
-const NAME: &[u8] = b"mark";
+const KEY_LABEL: &[u8] = b"mark";
 
 /// The position of a notification cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Mark {
+pub struct EmailCursor {
     /// The last item that was notified: the number of an event, or a time.
     pub through: u64,
     /// The time at which the cursor was set, in milliseconds of cluster time.
@@ -22,25 +22,25 @@ pub struct Mark {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, of: &str) -> Result<Option<Mark>, Abort> {
-    if read.level() < MailCounts::SINCE {
+pub fn get(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<EmailCursor>, AbortError> {
+    if read.level() < EmailCounts::SINCE {
         return Ok(None);
     }
-    let stored = read.get::<MailCounts>(&key(read, realm, [NAME, of.as_bytes()])?)?;
-    Ok(stored.map(|stored| Mark { through: stored.row.through, at_ms: stored.row.counted_ms }))
+    let stored = read.get::<EmailCounts>(&hashed_key(read, realm, [KEY_LABEL, name.as_bytes()])?)?;
+    Ok(stored.map(|stored| EmailCursor { through: stored.row.through, at_ms: stored.row.counted_ms }))
 }
 
-/// Sets a cursor. It expires after `life`, or never for `None`.
+/// Sets a cursor. It expires after `lifetime`, or never for `None`.
 ///
 /// # Errors
 /// When storage fails.
-pub fn set(tx: &mut Tx<'_>, realm: &RealmId, of: &str, through: u64, life: Option<Duration>) -> Result<(), Abort> {
+pub fn set(tx: &mut Tx<'_>, realm: &RealmId, name: &str, through: u64, lifetime: Option<Duration>) -> Result<(), AbortError> {
     let now = tx.now();
-    let end = |life: Duration| now.plus_ms(u64::try_from(life.as_millis()).unwrap_or(u64::MAX)).0;
-    let row = MailCount { count: 0, counted_ms: now.0, expires_ms: life.map_or(0, end), through };
-    let at = key(tx, realm, [NAME, of.as_bytes()])?;
+    let expiry_ms = |lifetime: Duration| now.plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
+    let row = EmailCount { count: 0, counted_ms: now.0, expires_ms: lifetime.map_or(0, expiry_ms), through };
+    let record_key = hashed_key(tx, realm, [KEY_LABEL, name.as_bytes()])?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<MailCounts>(at, row)?;
+    let _ = tx.put::<EmailCounts>(record_key, row)?;
     Ok(())
 }
 
@@ -48,8 +48,8 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, of: &str, through: u64, life: Optio
 ///
 /// # Errors
 /// When storage fails.
-pub fn clear(tx: &mut Tx<'_>, realm: &RealmId, of: &str) -> Result<(), Abort> {
-    let at = key(tx, realm, [NAME, of.as_bytes()])?;
-    tx.delete::<MailCounts>(&at)?;
+pub fn clear(tx: &mut Tx<'_>, realm: &RealmId, name: &str) -> Result<(), AbortError> {
+    let record_key = hashed_key(tx, realm, [KEY_LABEL, name.as_bytes()])?;
+    tx.delete::<EmailCounts>(&record_key)?;
     Ok(())
 }

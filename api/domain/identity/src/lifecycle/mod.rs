@@ -1,16 +1,16 @@
 //! The stored records of the account lifecycle, from registration to expiry and erasure. The workflows are in
 //! `woad-enrolment`.
 
-pub mod ending;
+pub mod expiry;
 pub mod erasure;
 pub mod group_request;
 pub mod import;
-pub mod imported;
+pub mod import_ledger;
 pub mod invitation;
 pub mod last_use;
-pub mod letter_text;
-pub mod mail_count;
-pub mod mail_mark;
+pub mod email_template;
+pub mod email_rate_limit;
+pub mod email_cursor;
 pub mod registration;
-pub mod rules;
-pub mod uses;
+pub mod aup;
+pub mod activity;

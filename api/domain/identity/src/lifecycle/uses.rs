@@ -6,37 +6,37 @@
 use std::collections::BTreeSet;
 
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Read, Table, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, Table, Timestamp, Tx, TxDecision, View};
 
 use crate::client::{self, registration};
-use crate::ending::Whose;
+use crate::expiry::LifecycleSubject;
 use crate::ids::RealmId;
-use crate::last_use::{self, LastUses, Moment};
+use crate::last_use::{self, LastUses, TimestampKey};
 use crate::{realm, user};
 
 /// The maximum number of users and clients tracked between two writes. Any others are recorded at their next use.
-const MAX_SEEN: usize = 100_000;
+const MAX_TRACKED: usize = 100_000;
 /// The minimum time between two writes for the same user or client.
-const EVERY_MS: u64 = 24 * 3600 * 1000;
+const WRITE_INTERVAL_MS: u64 = 24 * 3600 * 1000;
 
 /// An active user or client, with its realm.
-pub type Seen = (RealmId, Whose);
+pub type ActiveSubject = (RealmId, LifecycleSubject);
 
-/// The users and clients that were active on this node since the last [`take`](Self::take).
+/// The users and clients that were active on this node since the last [`drain`](Self::drain).
 #[derive(Default)]
-pub struct Uses(Mutex<BTreeSet<Seen>>);
+pub struct ActivityTracker(Mutex<BTreeSet<ActiveSubject>>);
 
-impl Uses {
+impl ActivityTracker {
     /// Records that a user or client is active. Never waits for the store.
-    pub fn note(&self, realm: &RealmId, whose: Whose) {
-        let mut seen = self.0.lock();
-        if seen.len() < MAX_SEEN {
-            seen.insert((realm.clone(), whose));
+    pub fn record(&self, realm: &RealmId, subject: LifecycleSubject) {
+        let mut active = self.0.lock();
+        if active.len() < MAX_TRACKED {
+            active.insert((realm.clone(), subject));
         }
     }
 
     /// Removes and returns everything recorded since the last call.
-    pub fn take(&self) -> Vec<Seen> {
+    pub fn drain(&self) -> Vec<ActiveSubject> {
         std::mem::take(&mut *self.0.lock()).into_iter().collect()
     }
 }
@@ -45,21 +45,21 @@ impl Uses {
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>, seen: &[Seen]) -> Result<Vec<Seen>, Abort> {
+pub fn filter_due(view: &View<'_>, active: &[ActiveSubject]) -> Result<Vec<ActiveSubject>, AbortError> {
     let mut due = Vec::new();
-    for (realm, whose) in seen {
-        let is_due = match whose {
-            Whose::Person(id) if view.level() >= LastUses::SINCE => {
-                let last = last_use::at(view, realm, Moment::Used(*id))?;
-                last.unwrap_or(Timestamp(0)).plus_ms(EVERY_MS) <= view.now()
+    for (realm, subject) in active {
+        let is_due = match subject {
+            LifecycleSubject::User(id) if view.level() >= LastUses::SINCE => {
+                let last = last_use::get(view, realm, TimestampKey::Used(*id))?;
+                last.unwrap_or(Timestamp(0)).plus_ms(WRITE_INTERVAL_MS) <= view.now()
             }
-            Whose::Person(_) => false,
-            Whose::Client(id) => {
-                client::get(view, realm, id)?.is_some_and(|client| registration::use_is_due(&client.row, view.now()))
+            LifecycleSubject::User(_) => false,
+            LifecycleSubject::Client(id) => {
+                client::get(view, realm, id)?.is_some_and(|client| registration::should_record_use(&client.row, view.now()))
             }
         };
         if is_due {
-            due.push((realm.clone(), whose.clone()));
+            due.push((realm.clone(), subject.clone()));
         }
     }
     Ok(due)
@@ -69,17 +69,17 @@ pub fn due(view: &View<'_>, seen: &[Seen]) -> Result<Vec<Seen>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write(tx: &mut Tx<'_>, due: &[Seen]) -> Result<TxDecision<()>, Abort> {
+pub fn write(tx: &mut Tx<'_>, due: &[ActiveSubject]) -> Result<TxDecision<()>, AbortError> {
     let mut written = false;
-    for (realm, whose) in due {
-        written |= match whose {
-            Whose::Person(id) if user::get(tx, realm, *id)?.is_some() => {
-                last_use::note(tx, realm, Moment::Used(*id))?;
+    for (realm, subject) in due {
+        written |= match subject {
+            LifecycleSubject::User(id) if user::get(tx, realm, *id)?.is_some() => {
+                last_use::record(tx, realm, TimestampKey::Used(*id))?;
                 true
             }
-            Whose::Person(_) => false,
-            Whose::Client(id) => match realm::get(tx, realm)? {
-                Some(realm) => registration::note_use(tx, &realm, id)?,
+            LifecycleSubject::User(_) => false,
+            LifecycleSubject::Client(id) => match realm::get(tx, realm)? {
+                Some(realm) => registration::record_use(tx, &realm, id)?,
                 None => false,
             },
         };

@@ -1,21 +1,21 @@
 //! The fields of each resource that lists keep in memory, so that they can search and sort without reading records.
 
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 
 use crate::group::Groups;
 use crate::text::fold;
-use crate::user::{Authority, Label, Status, Users};
+use crate::user::{Authority, Label, UserStatus, Users};
 
 /// The encoded values of the active flag. Suspended users sort first.
 pub(super) const ACTIVE: &[u8] = b"1";
 const SUSPENDED: &[u8] = b"0";
-/// The latest time that [`moment`] can encode.
+/// The latest time that [`encode_timestamp`] can encode.
 const LATEST_MS: u64 = (1 << 48) - 1;
 
 /// A field of a list row. The discriminants are never persisted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
-pub enum Field {
+pub enum ListField {
     /// The user name, folded. Every user has one, and it is unique.
     UserName,
     /// A user's display name or a group's leaf name, folded.
@@ -30,12 +30,12 @@ pub enum Field {
     Email,
     /// Whether the account is active: `0` or `1`.
     Active,
-    /// The creation time, encoded by [`moment`].
+    /// The creation time, encoded by [`encode_timestamp`].
     Created,
-    /// The time of the last modification, encoded by [`moment`].
+    /// The time of the last modification, encoded by [`encode_timestamp`].
     Modified,
-    /// The account's end time, if it has one, encoded by [`moment`].
-    Ends,
+    /// The account's end time, if it has one, encoded by [`encode_timestamp`].
+    EndTime,
     /// The subject of one of the user's certificates, folded.
     CertificateSubject,
     /// An [`Authority`] of the user, as its discriminant.
@@ -48,7 +48,7 @@ pub enum Field {
     Parent,
 }
 
-impl Field {
+impl ListField {
     const ALL: [Self; 15] = [
         Self::UserName,
         Self::DisplayName,
@@ -59,7 +59,7 @@ impl Field {
         Self::Active,
         Self::Created,
         Self::Modified,
-        Self::Ends,
+        Self::EndTime,
         Self::CertificateSubject,
         Self::Authority,
         Self::Label,
@@ -70,29 +70,29 @@ impl Field {
 
 /// Folds text into the form in which lists store and compare it.
 #[must_use]
-pub fn folded(text: &str) -> String {
+pub fn fold_text(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_lowercase() } else { fold::word(text) }
 }
 
 /// Encodes a cluster time in ms so that byte order is chronological order.
 #[must_use]
-pub const fn moment(ms: u64) -> [u8; 6] {
+pub const fn encode_timestamp(ms: u64) -> [u8; 6] {
     let [_, _, bytes @ ..] = ms.to_be_bytes();
     bytes
 }
 
 /// Encodes a label. With an empty value, the result is a prefix of every label with this prefix and name, because none
 /// of the parts contains a zero byte.
-pub(super) fn label(prefix: &str, name: &str, value: &str) -> Vec<u8> {
+pub(super) fn encode_label(prefix: &str, name: &str, value: &str) -> Vec<u8> {
     [prefix, name, value].join("\0").into_bytes()
 }
 
 /// An encoder for a row: a sequence of fields, each as its number, its length in groups of seven bits, and its value.
 #[derive(Default)]
-pub(super) struct Written(Vec<u8>);
+pub(super) struct RowEncoder(Vec<u8>);
 
-impl Written {
-    fn bytes(&mut self, field: Field, value: &[u8]) {
+impl RowEncoder {
+    fn push_bytes(&mut self, field: ListField, value: &[u8]) {
         self.0.push(field as u8);
         let mut length = value.len();
         while length >= 0x80 {
@@ -104,116 +104,116 @@ impl Written {
     }
 
     /// Appends folded text, unless it is empty.
-    fn text(&mut self, field: Field, text: &str) {
+    fn push_text(&mut self, field: ListField, text: &str) {
         if !text.is_empty() {
-            self.bytes(field, folded(text).as_bytes());
+            self.push_bytes(field, fold_text(text).as_bytes());
         }
     }
 
-    fn times(&mut self, created_ms: u64, modified_ms: u64) {
-        self.bytes(Field::Created, &moment(created_ms));
-        self.bytes(Field::Modified, &moment(modified_ms));
+    fn push_timestamps(&mut self, created_ms: u64, modified_ms: u64) {
+        self.push_bytes(ListField::Created, &encode_timestamp(created_ms));
+        self.push_bytes(ListField::Modified, &encode_timestamp(modified_ms));
     }
 
-    fn labels(&mut self, labels: &[Label]) {
+    fn push_labels(&mut self, labels: &[Label]) {
         for one in labels {
-            self.bytes(Field::Label, &label(&one.prefix, &one.name, &one.value));
+            self.push_bytes(ListField::Label, &encode_label(&one.prefix, &one.name, &one.value));
         }
     }
 
     /// Encodes a user's row. Returns `None` if the user is being deleted.
-    pub(super) fn user(stored: &Stored<Users>) -> Option<Vec<u8>> {
+    pub(super) fn encode_user(stored: &StoredRecord<Users>) -> Option<Vec<u8>> {
         let row = &stored.row;
-        if row.status == Status::Deleting.stored() {
+        if row.status == UserStatus::Deleting.to_stored() {
             return None;
         }
         let mut out = Self::default();
-        out.text(Field::UserName, &row.user_name);
-        out.text(Field::DisplayName, &row.display_name);
+        out.push_text(ListField::UserName, &row.user_name);
+        out.push_text(ListField::DisplayName, &row.display_name);
         if let Some(name) = &row.name {
-            out.text(Field::FormattedName, &name.formatted);
-            out.text(Field::FamilyName, &name.family);
-            out.text(Field::GivenName, &name.given);
+            out.push_text(ListField::FormattedName, &name.formatted);
+            out.push_text(ListField::FamilyName, &name.family);
+            out.push_text(ListField::GivenName, &name.given);
         }
         let first = row.primary_email();
-        out.text(Field::Email, first.map_or("", |email| &email.value));
+        out.push_text(ListField::Email, first.map_or("", |email| &email.value));
         for email in row.emails.iter().filter(|email| !first.is_some_and(|first| std::ptr::eq(first, *email))) {
-            out.text(Field::Email, &email.value);
+            out.push_text(ListField::Email, &email.value);
         }
-        out.bytes(Field::Active, if row.status == Status::Active.stored() { ACTIVE } else { SUSPENDED });
-        out.times(row.created_ms, row.modified_ms);
+        out.push_bytes(ListField::Active, if row.status == UserStatus::Active.to_stored() { ACTIVE } else { SUSPENDED });
+        out.push_timestamps(row.created_ms, row.modified_ms);
         if row.end_time_ms != 0 {
-            out.bytes(Field::Ends, &moment(row.end_time_ms.min(LATEST_MS)));
+            out.push_bytes(ListField::EndTime, &encode_timestamp(row.end_time_ms.min(LATEST_MS)));
         }
         for certificate in &row.certificates {
-            out.text(Field::CertificateSubject, &certificate.subject);
+            out.push_text(ListField::CertificateSubject, &certificate.subject);
         }
-        for (has_it, authority) in [(row.administrator, Authority::Administrator), (row.reader, Authority::Reader)] {
-            if has_it {
-                out.bytes(Field::Authority, &[authority as u8]);
+        for (is_granted, authority) in [(row.administrator, Authority::Administrator), (row.reader, Authority::Reader)] {
+            if is_granted {
+                out.push_bytes(ListField::Authority, &[authority as u8]);
             }
         }
-        out.labels(&row.labels);
+        out.push_labels(&row.labels);
         Some(out.0)
     }
 
     /// Encodes a group's row.
-    pub(super) fn group(stored: &Stored<Groups>) -> Vec<u8> {
+    pub(super) fn encode_group(stored: &StoredRecord<Groups>) -> Vec<u8> {
         let mut out = Self::default();
-        out.text(Field::DisplayName, &stored.row.name);
-        out.times(stored.row.created_ms, stored.row.modified_ms);
-        out.labels(&stored.row.labels);
-        out.bytes(Field::LeafName, stored.row.name.as_bytes());
+        out.push_text(ListField::DisplayName, &stored.row.name);
+        out.push_timestamps(stored.row.created_ms, stored.row.modified_ms);
+        out.push_labels(&stored.row.labels);
+        out.push_bytes(ListField::LeafName, stored.row.name.as_bytes());
         if let Some(parent) = stored.row.parent() {
-            out.bytes(Field::Parent, &parent.0);
+            out.push_bytes(ListField::Parent, &parent.0);
         }
         out.0
     }
 }
 
-/// The fields of one resource, in the order of [`Field`]. A field may have several values, or none.
+/// The fields of one resource, in the order of [`ListField`]. A field may have several values, or none.
 #[derive(Clone, Copy, Debug)]
-pub struct Fields<'a>(pub(super) &'a [u8]);
+pub struct RowFields<'a>(pub(super) &'a [u8]);
 
-impl<'a> Fields<'a> {
+impl<'a> RowFields<'a> {
     /// Iterates over all fields with their values.
-    pub fn each(self) -> impl Iterator<Item = (Field, &'a [u8])> {
+    pub fn entries(self) -> impl Iterator<Item = (ListField, &'a [u8])> {
         let mut rest = self.0;
-        std::iter::from_fn(move || next(&mut rest))
+        std::iter::from_fn(move || decode_next(&mut rest))
     }
 
     /// Iterates over the values of a field.
-    pub fn all(self, field: Field) -> impl Iterator<Item = &'a [u8]> {
-        let of_field = self.each().skip_while(move |(one, _)| *one < field);
-        of_field.take_while(move |(one, _)| *one == field).map(|(_, value)| value)
+    pub fn values(self, field: ListField) -> impl Iterator<Item = &'a [u8]> {
+        let matching = self.entries().skip_while(move |(one, _)| *one < field);
+        matching.take_while(move |(one, _)| *one == field).map(|(_, value)| value)
     }
 
     /// Returns a field's first value, which is the primary one.
     #[must_use]
-    pub fn first(self, field: Field) -> Option<&'a [u8]> {
-        self.all(field).next()
+    pub fn first(self, field: ListField) -> Option<&'a [u8]> {
+        self.values(field).next()
     }
 
     /// Returns whether the row is that of a user who is not suspended.
     #[must_use]
     pub fn is_active(self) -> bool {
-        self.first(Field::Active) == Some(ACTIVE)
+        self.first(ListField::Active) == Some(ACTIVE)
     }
 }
 
-fn next<'a>(fields: &mut &'a [u8]) -> Option<(Field, &'a [u8])> {
+fn decode_next<'a>(fields: &mut &'a [u8]) -> Option<(ListField, &'a [u8])> {
     let (number, mut rest) = fields.split_first()?;
     let (mut length, mut shift) = (0, 0);
     loop {
-        let (byte, behind) = rest.split_first()?;
-        rest = behind;
+        let (byte, remaining) = rest.split_first()?;
+        rest = remaining;
         length |= usize::from(byte & 0x7f) << shift;
         shift += 7;
         if *byte < 0x80 {
             break;
         }
     }
-    let (value, behind) = rest.split_at_checked(length)?;
-    *fields = behind;
-    Some((*Field::ALL.get(usize::from(*number))?, value))
+    let (value, remaining) = rest.split_at_checked(length)?;
+    *fields = remaining;
+    Some((*ListField::ALL.get(usize::from(*number))?, value))
 }

@@ -2,91 +2,91 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Key, Read, Revision, Stored, Table, View};
+use raft_store_core::{AbortError, Key, Read, Revision, StoredRecord, Table, View};
 
-use super::fields::{Field, Written};
-use super::list::List;
-use super::ordered::By;
-use super::{Changes, Id, OfRealm};
-use crate::access::Seen;
+use super::fields::{ListField, RowEncoder};
+use super::list::ResourceList;
+use super::sort_index::SortFields;
+use super::{RowChanges, ResourceId, RealmLists};
+use crate::access::ReadAccess;
 use crate::group::Groups;
 use crate::ids::RealmId;
 use crate::user::Users;
 
 /// The orders in which users can be listed.
-pub(super) const PEOPLE: &[By] = &[
-    &[Field::UserName],
-    &[Field::DisplayName],
-    &[Field::FormattedName],
-    &[Field::FamilyName],
-    &[Field::GivenName],
-    &[Field::GivenName, Field::FamilyName],
-    &[Field::Email],
-    &[Field::Active],
-    &[Field::Created],
-    &[Field::Modified],
-    &[Field::Ends],
+pub(super) const USER_SORT_ORDERS: &[SortFields] = &[
+    &[ListField::UserName],
+    &[ListField::DisplayName],
+    &[ListField::FormattedName],
+    &[ListField::FamilyName],
+    &[ListField::GivenName],
+    &[ListField::GivenName, ListField::FamilyName],
+    &[ListField::Email],
+    &[ListField::Active],
+    &[ListField::Created],
+    &[ListField::Modified],
+    &[ListField::EndTime],
 ];
 
 /// A table whose records are listed.
-trait Listed: Table {
+trait ListedTable: Table {
     /// The fields by which the table's records can be sorted.
-    const ORDERS: &'static [By];
+    const SORT_ORDERS: &'static [SortFields];
     /// Splits a key into the realm and the ID.
-    fn parts(key: &Self::Key) -> (&RealmId, Id);
+    fn split_key(key: &Self::Key) -> (&RealmId, ResourceId);
     /// Encodes the list row of a record. Returns `None` if the record is not listed.
-    fn row(stored: &Stored<Self>) -> Option<Vec<u8>>;
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>>;
 }
 
-impl Listed for Users {
-    const ORDERS: &'static [By] = PEOPLE;
-    fn parts((realm, id): &Self::Key) -> (&RealmId, Id) {
+impl ListedTable for Users {
+    const SORT_ORDERS: &'static [SortFields] = USER_SORT_ORDERS;
+    fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
         (realm, id.0)
     }
-    fn row(stored: &Stored<Self>) -> Option<Vec<u8>> {
-        Written::user(stored)
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
+        RowEncoder::encode_user(stored)
     }
 }
 
-impl Listed for Groups {
-    const ORDERS: &'static [By] = &[&[Field::DisplayName], &[Field::Created], &[Field::Modified]];
-    fn parts((realm, id): &Self::Key) -> (&RealmId, Id) {
+impl ListedTable for Groups {
+    const SORT_ORDERS: &'static [SortFields] = &[&[ListField::DisplayName], &[ListField::Created], &[ListField::Modified]];
+    fn split_key((realm, id): &Self::Key) -> (&RealmId, ResourceId) {
         (realm, id.0)
     }
-    fn row(stored: &Stored<Self>) -> Option<Vec<u8>> {
-        Some(Written::group(stored))
+    fn encode_row(stored: &StoredRecord<Self>) -> Option<Vec<u8>> {
+        Some(RowEncoder::encode_group(stored))
     }
 }
 
 /// The progress of a table's initial load.
-enum Reached<T: Table> {
+enum LoadProgress<T: Table> {
     /// Loaded up to this key; `None` if nothing is loaded yet.
-    Key(Option<T::Key>),
+    UpTo(Option<T::Key>),
     /// The whole table is loaded.
-    End,
+    Complete,
 }
 
-struct Follower<T: Table> {
-    realms: BTreeMap<RealmId, List>,
-    reached: Reached<T>,
+struct TableSync<T: Table> {
+    realms: BTreeMap<RealmId, ResourceList>,
+    progress: LoadProgress<T>,
     /// The number of sort orders built so far. Each takes some time, so they are built one at a time, after all records
     /// are loaded.
-    orders: usize,
-    at: Revision,
+    built_orders: usize,
+    revision: Revision,
 }
 
-impl<T: Table> Default for Follower<T> {
+impl<T: Table> Default for TableSync<T> {
     fn default() -> Self {
-        Self { realms: BTreeMap::new(), reached: Reached::Key(None), orders: 0, at: Revision(0) }
+        Self { realms: BTreeMap::new(), progress: LoadProgress::UpTo(None), built_orders: 0, revision: Revision(0) }
     }
 }
 
-impl<T: Listed> Follower<T> {
-    fn take(&mut self, changes: BTreeMap<RealmId, Changes>) {
-        let orders = T::ORDERS.get(..self.orders).unwrap_or_default();
+impl<T: ListedTable> TableSync<T> {
+    fn apply(&mut self, changes: BTreeMap<RealmId, RowChanges>) {
+        let orders = T::SORT_ORDERS.get(..self.built_orders).unwrap_or_default();
         for (realm, changes) in changes {
             let list = self.realms.entry(realm.clone()).or_default();
-            list.change(&changes, orders);
+            list.apply_changes(&changes, orders);
             if list.is_empty() {
                 self.realms.remove(&realm);
             }
@@ -94,82 +94,82 @@ impl<T: Listed> Follower<T> {
     }
 
     /// Applies the writes since the last view to the part of the table that is already loaded.
-    fn follow(&mut self, view: &View<'_>) -> Result<(), Abort> {
-        let Some(keys) = view.changed::<T>(self.at)? else {
-            *self = Self { at: view.revision(), ..Self::default() };
+    fn sync(&mut self, view: &View<'_>) -> Result<(), AbortError> {
+        let Some(keys) = view.changed_keys::<T>(self.revision)? else {
+            *self = Self { revision: view.revision(), ..Self::default() };
             return Ok(());
         };
-        let mut changes: BTreeMap<RealmId, Changes> = BTreeMap::new();
+        let mut changes: BTreeMap<RealmId, RowChanges> = BTreeMap::new();
         for key in keys {
-            let was_read = match &self.reached {
-                Reached::End => true,
-                Reached::Key(last) => last.as_ref().is_some_and(|last| key.to_bytes() <= last.to_bytes()),
+            let is_loaded = match &self.progress {
+                LoadProgress::Complete => true,
+                LoadProgress::UpTo(last) => last.as_ref().is_some_and(|last| key.to_bytes() <= last.to_bytes()),
             };
-            if was_read {
-                let row = view.get::<T>(&key)?.as_ref().and_then(T::row);
-                let (realm, id) = T::parts(&key);
+            if is_loaded {
+                let row = view.get::<T>(&key)?.as_ref().and_then(T::encode_row);
+                let (realm, id) = T::split_key(&key);
                 changes.entry(realm.clone()).or_default().insert(id, row);
             }
         }
-        self.take(changes);
-        self.at = view.revision();
+        self.apply(changes);
+        self.revision = view.revision();
         Ok(())
     }
 
     /// Loads at most `count` more records or, after the last one, builds one sort order. Returns whether nothing is
-    /// left to do. Call `follow` with the same view first.
-    fn read(&mut self, view: &View<'_>, count: usize) -> Result<bool, Abort> {
-        let Reached::Key(last) = &self.reached else {
-            if let Some(by) = T::ORDERS.get(self.orders) {
+    /// left to do. Call `sync` with the same view first.
+    fn load_step(&mut self, view: &View<'_>, count: usize) -> Result<bool, AbortError> {
+        let LoadProgress::UpTo(last) = &self.progress else {
+            if let Some(by) = T::SORT_ORDERS.get(self.built_orders) {
                 for list in self.realms.values_mut() {
-                    list.order(by);
+                    list.build_index(by);
                 }
-                self.orders += 1;
+                self.built_orders += 1;
             }
-            return Ok(self.orders == T::ORDERS.len());
+            return Ok(self.built_orders == T::SORT_ORDERS.len());
         };
         let records = view.scan::<T>(&(), last.as_ref(), count)?;
-        let mut changes: BTreeMap<RealmId, Changes> = BTreeMap::new();
+        let mut changes: BTreeMap<RealmId, RowChanges> = BTreeMap::new();
         for stored in &records {
-            let (realm, id) = T::parts(&stored.key);
-            changes.entry(realm.clone()).or_default().insert(id, T::row(stored));
+            let (realm, id) = T::split_key(&stored.key);
+            changes.entry(realm.clone()).or_default().insert(id, T::encode_row(stored));
         }
-        self.take(changes);
+        self.apply(changes);
         if records.len() == count {
-            self.reached = Reached::Key(records.into_iter().next_back().map(|last| last.key));
+            self.progress = LoadProgress::UpTo(records.into_iter().next_back().map(|last| last.key));
             return Ok(false);
         }
-        self.reached = Reached::End;
+        self.progress = LoadProgress::Complete;
         Ok(false)
     }
 }
 
 /// The in-memory lists of all realms.
 #[derive(Default)]
-pub struct Lists {
-    users: Follower<Users>,
-    groups: Follower<Groups>,
+pub struct ListCache {
+    users: TableSync<Users>,
+    groups: TableSync<Groups>,
 }
 
-impl Lists {
+impl ListCache {
     /// Updates the lists to the view's revision, and loads at most `count` more records of each table. Returns whether
     /// the lists are complete. Views must be passed in the order in which they were opened.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn follow(&mut self, view: &View<'_>, count: usize) -> Result<bool, Abort> {
-        self.users.follow(view)?;
-        self.groups.follow(view)?;
-        let users = self.users.read(view, count)?;
-        Ok(self.groups.read(view, count)? && users)
+    pub fn sync(&mut self, view: &View<'_>, count: usize) -> Result<bool, AbortError> {
+        self.users.sync(view)?;
+        self.groups.sync(view)?;
+        let users = self.users.load_step(view, count)?;
+        Ok(self.groups.load_step(view, count)? && users)
     }
 
     /// Returns the lists of one realm.
     #[must_use]
-    pub fn of<R>(&self, seen: Seen<'_, R>) -> OfRealm {
-        let realm = seen.realm();
+    pub fn for_realm<R>(&self, access: ReadAccess<'_, R>) -> RealmLists {
+        let realm = access.realm();
         let users = self.users.realms.get(realm).cloned().unwrap_or_default();
         let groups = self.groups.realms.get(realm).cloned().unwrap_or_default();
-        OfRealm { users, groups }
+        RealmLists { users, groups }
     }
 }

@@ -2,61 +2,61 @@
 
 use std::ops::Range;
 
-use super::Id;
-use super::fields::Fields;
-use super::ordered::{Key, Ordered};
-use super::rows::Rows;
-use super::slots::{Selection, Slot};
+use super::ResourceId;
+use super::fields::RowFields;
+use super::sort_index::{SortKey, SortIndex};
+use super::rows::RowStore;
+use super::slots::{RowSelection, Slot};
 
 /// A selection of less than one row in this many is sorted directly. For a larger one it is faster to scan the whole
 /// sort index.
-const SORTED_BELOW: usize = 256;
+const DIRECT_SORT_RATIO: usize = 256;
 
 /// A list, or a selection from it, sorted by a field.
 #[derive(Clone, Debug)]
-pub struct InOrder<'a> {
-    rows: &'a Rows,
-    order: &'a Ordered,
-    only: Only<'a>,
+pub struct SortedView<'a> {
+    rows: &'a RowStore,
+    order: &'a SortIndex,
+    subset: RowSubset<'a>,
 }
 
 #[derive(Clone, Debug)]
-enum Only<'a> {
+enum RowSubset<'a> {
     All,
     /// A small selection, already sorted.
-    Few(Vec<Slot>),
+    Sorted(Vec<Slot>),
     /// A large selection and its size. Its rows are found by scanning the sort index.
-    Many(&'a Selection, usize),
+    Filtered(&'a RowSelection, usize),
 }
 
-impl<'a> InOrder<'a> {
-    pub(super) const fn all(rows: &'a Rows, order: &'a Ordered) -> Self {
-        Self { rows, order, only: Only::All }
+impl<'a> SortedView<'a> {
+    pub(super) const fn all(rows: &'a RowStore, order: &'a SortIndex) -> Self {
+        Self { rows, order, subset: RowSubset::All }
     }
 
     /// Restricts the view to the selected rows.
     #[must_use]
-    pub fn only(self, selection: &'a Selection) -> Self {
+    pub fn restrict_to(self, selection: &'a RowSelection) -> Self {
         let count = selection.len();
-        let only = if count == self.rows.len() {
-            Only::All
-        } else if count < self.rows.len() / SORTED_BELOW {
+        let subset = if count == self.rows.len() {
+            RowSubset::All
+        } else if count < self.rows.len() / DIRECT_SORT_RATIO {
             let mut slots: Vec<Slot> = selection.iter().collect();
             slots.sort_by_cached_key(|slot| self.key(*slot));
-            Only::Few(slots)
+            RowSubset::Sorted(slots)
         } else {
-            Only::Many(selection, count)
+            RowSubset::Filtered(selection, count)
         };
-        Self { only, ..self }
+        Self { subset, ..self }
     }
 
     /// Returns the number of rows.
     #[must_use]
     pub fn len(&self) -> usize {
-        match &self.only {
-            Only::All => self.rows.len(),
-            Only::Few(slots) => slots.len(),
-            Only::Many(_, count) => *count,
+        match &self.subset {
+            RowSubset::All => self.rows.len(),
+            RowSubset::Sorted(slots) => slots.len(),
+            RowSubset::Filtered(_, count) => *count,
         }
     }
 
@@ -66,48 +66,48 @@ impl<'a> InOrder<'a> {
         self.len() == 0
     }
 
-    fn key(&self, slot: Slot) -> Option<Key<'a>> {
-        self.rows.get(slot).map(|(id, row)| Key::of(self.order.by(), id, row))
+    fn key(&self, slot: Slot) -> Option<SortKey<'a>> {
+        self.rows.get(slot).map(|(id, row)| SortKey::from_row(self.order.fields(), id, row))
     }
 
-    pub(super) fn slots(&self, places: Range<usize>) -> Box<dyn DoubleEndedIterator<Item = Slot> + '_> {
-        match &self.only {
-            Only::All => Box::new(self.order.slots(places)),
-            Only::Few(slots) => {
-                let end = places.end.min(slots.len());
-                Box::new(slots.get(places.start.min(end)..end).unwrap_or_default().iter().copied())
+    pub(super) fn slots(&self, positions: Range<usize>) -> Box<dyn DoubleEndedIterator<Item = Slot> + '_> {
+        match &self.subset {
+            RowSubset::All => Box::new(self.order.slots(positions)),
+            RowSubset::Sorted(slots) => {
+                let end = positions.end.min(slots.len());
+                Box::new(slots.get(positions.start.min(end)..end).unwrap_or_default().iter().copied())
             }
-            Only::Many(selection, _) => {
-                let all = self.order.slots(0..self.rows.len()).filter(|slot| selection.has(*slot));
-                let some: Vec<Slot> = all.skip(places.start).take(places.len()).collect();
-                Box::new(some.into_iter())
+            RowSubset::Filtered(selection, _) => {
+                let all = self.order.slots(0..self.rows.len()).filter(|slot| selection.contains(*slot));
+                let page: Vec<Slot> = all.skip(positions.start).take(positions.len()).collect();
+                Box::new(page.into_iter())
             }
         }
     }
 
     /// Iterates over the rows at these positions.
-    pub fn rows(&self, places: Range<usize>) -> impl Iterator<Item = (Id, Fields<'a>)> {
-        self.slots(places).filter_map(|slot| self.rows.get(slot))
+    pub fn rows(&self, positions: Range<usize>) -> impl Iterator<Item = (ResourceId, RowFields<'a>)> {
+        self.slots(positions).filter_map(|slot| self.rows.get(slot))
     }
 
     /// Returns the IDs at these positions.
     #[must_use]
-    pub fn ids(&self, places: Range<usize>) -> Vec<Id> {
-        self.rows(places).map(|(id, _)| id).collect()
+    pub fn ids(&self, positions: Range<usize>) -> Vec<ResourceId> {
+        self.rows(positions).map(|(id, _)| id).collect()
     }
 
-    /// Counts the rows that sort before the one with this value and ID. With `with_it`, that row is counted too.
+    /// Counts the rows that sort before the one with this value and ID. With `inclusive`, that row is counted too.
     #[must_use]
-    pub fn before(&self, value: Option<&[u8]>, id: Id, with_it: bool) -> usize {
-        let key = Key::at(value, id);
-        match &self.only {
-            Only::All => self.order.before(self.rows, &key, with_it),
-            Only::Few(slots) => {
-                slots.partition_point(|slot| self.key(*slot).is_some_and(|one| one < key || (with_it && one == key)))
+    pub fn count_before(&self, value: Option<&[u8]>, id: ResourceId, inclusive: bool) -> usize {
+        let key = SortKey::from_value(value, id);
+        match &self.subset {
+            RowSubset::All => self.order.count_before(self.rows, &key, inclusive),
+            RowSubset::Sorted(slots) => {
+                slots.partition_point(|slot| self.key(*slot).is_some_and(|one| one < key || (inclusive && one == key)))
             }
-            Only::Many(selection, _) => {
-                let end = self.order.before(self.rows, &key, with_it);
-                self.order.slots(0..end).filter(|slot| selection.has(*slot)).count()
+            RowSubset::Filtered(selection, _) => {
+                let end = self.order.count_before(self.rows, &key, inclusive);
+                self.order.slots(0..end).filter(|slot| selection.contains(*slot)).count()
             }
         }
     }

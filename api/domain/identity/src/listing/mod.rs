@@ -6,13 +6,13 @@
 //! are therefore never older or newer than the rest of the response.
 
 mod fields;
-mod follow;
+mod sync;
 mod full_names;
-mod in_order;
+mod sorted_view;
 mod list;
-mod ordered;
-pub mod people;
-mod remembered;
+mod sort_index;
+pub mod users;
+mod search_cache;
 mod rows;
 mod search;
 mod signature;
@@ -20,7 +20,7 @@ mod slots;
 mod tree;
 
 #[cfg(test)]
-mod search_many_test;
+mod large_search_test;
 #[cfg(test)]
 mod search_test;
 #[cfg(test)]
@@ -28,27 +28,27 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-pub use fields::{Field, Fields, folded, moment};
-pub use follow::Lists;
-pub use in_order::InOrder;
-pub use list::{List, Question};
-pub use search::{Found, Search, SearchOrder};
-pub use slots::Selection;
+pub use fields::{ListField, RowFields, fold_text, encode_timestamp};
+pub use sync::ListCache;
+pub use sorted_view::SortedView;
+pub use list::{ResourceList, RowFilter};
+pub use search::{SearchResults, UserSearch, SearchOrder};
+pub use slots::RowSelection;
 
 /// The UUID of a user or group, as bytes.
-pub type Id = [u8; 16];
+pub type ResourceId = [u8; 16];
 /// New rows by ID; `None` means that the row was removed.
-type Changes = BTreeMap<Id, Option<Vec<u8>>>;
+type RowChanges = BTreeMap<ResourceId, Option<Vec<u8>>>;
 
 /// The fields that a filter can look up through their sort order. Each resource has at most one value for each.
-pub const ORDERS: [Field; 6] =
-    [Field::UserName, Field::DisplayName, Field::FamilyName, Field::Active, Field::Created, Field::Modified];
+pub const RANGE_FILTER_FIELDS: [ListField; 6] =
+    [ListField::UserName, ListField::DisplayName, ListField::FamilyName, ListField::Active, ListField::Created, ListField::Modified];
 
 /// The lists of one realm at one revision.
 #[derive(Clone, Debug, Default)]
-pub struct OfRealm {
+pub struct RealmLists {
     /// The realm's users, excluding those being deleted.
-    pub users: List,
+    pub users: ResourceList,
     /// The realm's groups.
-    pub groups: List,
+    pub groups: ResourceList,
 }

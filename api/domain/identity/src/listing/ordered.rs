@@ -4,31 +4,31 @@ use std::cmp::Ordering;
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::Id;
-use super::fields::{Field, Fields};
-use super::rows::Rows;
+use super::ResourceId;
+use super::fields::{ListField, RowFields};
+use super::rows::RowStore;
 use super::slots::Slot;
 
 /// The maximum number of slots in a chunk. A change copies 4 KiB if a reader still holds the chunk.
-const MOST: usize = 1024;
+const MAX_CHUNK_SLOTS: usize = 1024;
 /// The number of slots by which a chunk grows when its capacity is used up. `Vec` would double its memory.
-const ROOM: usize = 64;
+const GROWTH_SLOTS: usize = 64;
 /// The number of bytes of a value that are compared at a time when a whole index is built.
-const HEAD: usize = 7;
+const PREFIX_BYTES: usize = 7;
 
 /// The one or two fields whose first values resources are sorted by. With no field, they are sorted only by ID.
-pub(super) type By = &'static [Field];
+pub(super) type SortFields = &'static [ListField];
 
 /// The values by which a resource is sorted. A resource without any sorts last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Values<'a> {
+struct SortValues<'a> {
     is_none: bool,
     first: &'a [u8],
     second: &'a [u8],
 }
 
-impl<'a> Values<'a> {
-    fn of(by: By, row: Fields<'a>) -> Self {
+impl<'a> SortValues<'a> {
+    fn from_row(by: SortFields, row: RowFields<'a>) -> Self {
         let value = |at: usize| by.get(at).and_then(|by| row.first(*by));
         let (first, second) = (value(0), value(1));
         let is_none = first.or(second).is_none();
@@ -37,7 +37,7 @@ impl<'a> Values<'a> {
 
     /// Packs some bytes of both values, starting at offset `from`, into a number that sorts the same way. Names contain
     /// no zero byte, so one can separate the values.
-    fn head(&self, from: usize) -> u64 {
+    fn prefix(&self, from: usize) -> u64 {
         if self.is_none {
             return u64::MAX;
         }
@@ -48,7 +48,7 @@ impl<'a> Values<'a> {
             rest.nth(skipped);
         }
         let (mut bytes, mut length) = ([0; 8], 0);
-        for (to, byte) in bytes.iter_mut().take(HEAD).zip(rest.by_ref()) {
+        for (to, byte) in bytes.iter_mut().take(PREFIX_BYTES).zip(rest.by_ref()) {
             (*to, length) = (*byte, length + 1);
         }
         // The length goes last, so that `a` sorts before `a\0`. It is one greater if more bytes follow.
@@ -58,26 +58,26 @@ impl<'a> Values<'a> {
 
 /// The sort key: the values, then the ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Key<'a> {
-    values: Values<'a>,
-    id: Id,
+pub(super) struct SortKey<'a> {
+    values: SortValues<'a>,
+    id: ResourceId,
 }
 
-impl<'a> Key<'a> {
+impl<'a> SortKey<'a> {
     /// Returns the sort key of a resource.
-    pub(super) fn of(by: By, id: Id, row: Fields<'a>) -> Self {
-        Self { values: Values::of(by, row), id }
+    pub(super) fn from_row(by: SortFields, id: ResourceId, row: RowFields<'a>) -> Self {
+        Self { values: SortValues::from_row(by, row), id }
     }
 
     /// Builds a sort key from a value, for indexes over at most one field.
-    pub(super) fn at(value: Option<&'a [u8]>, id: Id) -> Self {
-        Self { values: Values { is_none: value.is_none(), first: value.unwrap_or_default(), second: &[] }, id }
+    pub(super) fn from_value(value: Option<&'a [u8]>, id: ResourceId) -> Self {
+        Self { values: SortValues { is_none: value.is_none(), first: value.unwrap_or_default(), second: &[] }, id }
     }
 
     /// Returns a number that preserves the order: a greater key has an equal or greater number.
-    fn head(&self, by: By) -> u64 {
+    fn prefix(&self, by: SortFields) -> u64 {
         if !by.is_empty() {
-            return self.values.head(0);
+            return self.values.prefix(0);
         }
         self.id.first_chunk().copied().map_or(0, u64::from_be_bytes)
     }
@@ -85,29 +85,29 @@ impl<'a> Key<'a> {
 
 /// A run of consecutive slots in a sort index.
 #[derive(Clone, Debug)]
-struct Piece {
-    /// The [`head`] of the first slot's key, so that finding the right chunk reads few rows.
-    head: u64,
+struct IndexChunk {
+    /// The [`prefix`] of the first slot's key, so that finding the right chunk reads few rows.
+    first_prefix: u64,
     slots: Arc<Vec<Slot>>,
 }
 
 /// The slots of a list in sorted order. A clone is cheap, and is not affected by later changes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Ordered {
-    by: By,
-    pieces: Arc<Vec<Piece>>,
+pub(super) struct SortIndex {
+    fields: SortFields,
+    chunks: Arc<Vec<IndexChunk>>,
 }
 
-impl Ordered {
+impl SortIndex {
     /// Creates an empty index.
-    pub(super) fn new(by: By) -> Self {
-        Self { by, pieces: Arc::default() }
+    pub(super) fn new(by: SortFields) -> Self {
+        Self { fields: by, chunks: Arc::default() }
     }
 
     /// Builds the index by sorting all rows, which `by_id` supplies in order of ID.
-    pub(super) fn of(by: By, rows: &Rows, by_id: &Self) -> Self {
-        let head = |slot, from| rows.row(slot).map_or(u64::MAX, |row| Values::of(by, row).head(from));
-        let mut all: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (head(slot, 0), slot)).collect();
+    pub(super) fn build(by: SortFields, rows: &RowStore, by_id: &Self) -> Self {
+        let prefix = |slot, from| rows.row(slot).map_or(u64::MAX, |row| SortValues::from_row(by, row).prefix(from));
+        let mut all: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (prefix(slot, 0), slot)).collect();
         // Sort by the first bytes of the values, then sort each run of ties by the following bytes. Many values share a
         // prefix, and comparing pairs of rows would spend most of the time fetching them from memory.
         let mut equal = vec![(0..all.len(), 0)];
@@ -115,157 +115,157 @@ impl Ordered {
             let Some(part) = all.get_mut(range.clone()) else { continue };
             if from > 0 {
                 for (bytes, slot) in part.iter_mut() {
-                    *bytes = head(*slot, from);
+                    *bytes = prefix(*slot, from);
                 }
             }
             // The sort is stable, so equal values stay in order of ID.
             part.sort_by_key(|(bytes, _)| *bytes);
             let mut start = range.start;
             for run in part.chunk_by(|(one, _), (other, _)| one == other) {
-                if run.len() > 1 && run.first().is_some_and(|(bytes, _)| goes_on(*bytes)) {
-                    equal.push((start..start + run.len(), from + HEAD));
+                if run.len() > 1 && run.first().is_some_and(|(bytes, _)| has_more_bytes(*bytes)) {
+                    equal.push((start..start + run.len(), from + PREFIX_BYTES));
                 }
                 start += run.len();
             }
         }
         let mut order = Self::new(by);
         // Fill chunks to three quarters, to leave room for later inserts.
-        let parts = all.chunks(MOST / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
-        order.pieces = Arc::new(parts.map(|slots| order.piece(rows, slots)).collect());
+        let parts = all.chunks(MAX_CHUNK_SLOTS / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
+        order.chunks = Arc::new(parts.map(|slots| order.new_chunk(rows, slots)).collect());
         order
     }
 
-    pub(super) const fn by(&self) -> By {
-        self.by
+    pub(super) const fn fields(&self) -> SortFields {
+        self.fields
     }
 
-    fn key<'a>(&self, rows: &'a Rows, slot: Slot) -> Option<Key<'a>> {
-        rows.get(slot).map(|(id, row)| Key::of(self.by, id, row))
+    fn key<'a>(&self, rows: &'a RowStore, slot: Slot) -> Option<SortKey<'a>> {
+        rows.get(slot).map(|(id, row)| SortKey::from_row(self.fields, id, row))
     }
 
-    fn piece(&self, rows: &Rows, slots: Vec<Slot>) -> Piece {
+    fn new_chunk(&self, rows: &RowStore, slots: Vec<Slot>) -> IndexChunk {
         let first = slots.first().and_then(|slot| self.key(rows, *slot));
-        Piece { head: first.map_or(u64::MAX, |key| key.head(self.by)), slots: Arc::new(slots) }
+        IndexChunk { first_prefix: first.map_or(u64::MAX, |key| key.prefix(self.fields)), slots: Arc::new(slots) }
     }
 
-    /// Returns whether a slot sorts before `key` or, with `with_it`, has that key. Fetching rows from memory dominates
+    /// Returns whether a slot sorts before `key` or, with `inclusive`, has that key. Fetching rows from memory dominates
     /// the cost, so nothing unnecessary is read.
-    fn is_before(&self, rows: &Rows, slot: Slot, key: &Key<'_>, with_it: bool) -> bool {
+    fn is_before(&self, rows: &RowStore, slot: Slot, key: &SortKey<'_>, inclusive: bool) -> bool {
         let order = match rows.row(slot) {
-            Some(row) if !self.by.is_empty() => Values::of(self.by, row).cmp(&key.values),
+            Some(row) if !self.fields.is_empty() => SortValues::from_row(self.fields, row).cmp(&key.values),
             _ => Ordering::Equal,
         };
         match order.then_with(|| rows.id(slot).cmp(&Some(&key.id))) {
             Ordering::Less => true,
-            Ordering::Equal => with_it,
+            Ordering::Equal => inclusive,
             Ordering::Greater => false,
         }
     }
 
     /// Returns the chunk that a key belongs to, and its position in that chunk.
-    fn find(&self, rows: &Rows, key: &Key<'_>, with_it: bool) -> (usize, usize) {
-        let head = key.head(self.by);
-        let is_before = |slot: &Slot, with_it| self.is_before(rows, *slot, key, with_it);
-        let starts_before = |piece: &Piece| match piece.head.cmp(&head) {
-            Ordering::Equal => piece.slots.first().is_some_and(|slot| is_before(slot, true)),
+    fn find(&self, rows: &RowStore, key: &SortKey<'_>, inclusive: bool) -> (usize, usize) {
+        let prefix = key.prefix(self.fields);
+        let is_before = |slot: &Slot, inclusive| self.is_before(rows, *slot, key, inclusive);
+        let starts_before = |chunk: &IndexChunk| match chunk.first_prefix.cmp(&prefix) {
+            Ordering::Equal => chunk.slots.first().is_some_and(|slot| is_before(slot, true)),
             order => order.is_lt(),
         };
-        let at = self.pieces.partition_point(starts_before).saturating_sub(1);
-        let Some(piece) = self.pieces.get(at) else { return (at, 0) };
+        let at = self.chunks.partition_point(starts_before).saturating_sub(1);
+        let Some(chunk) = self.chunks.get(at) else { return (at, 0) };
         // New users go at the end of some indexes, as do all rows while the tables are loaded.
-        if piece.slots.last().is_some_and(|slot| is_before(slot, with_it)) {
-            return (at, piece.slots.len());
+        if chunk.slots.last().is_some_and(|slot| is_before(slot, inclusive)) {
+            return (at, chunk.slots.len());
         }
-        (at, piece.slots.partition_point(|slot| is_before(slot, with_it)))
+        (at, chunk.slots.partition_point(|slot| is_before(slot, inclusive)))
     }
 
-    /// Counts the slots that sort before `key`. With `with_it`, a slot that has the key is counted too.
-    pub(super) fn before(&self, rows: &Rows, key: &Key<'_>, with_it: bool) -> usize {
-        let (at, within) = self.find(rows, key, with_it);
-        self.pieces.iter().take(at).map(|piece| piece.slots.len()).sum::<usize>() + within
+    /// Counts the slots that sort before `key`. With `inclusive`, a slot that has the key is counted too.
+    pub(super) fn count_before(&self, rows: &RowStore, key: &SortKey<'_>, inclusive: bool) -> usize {
+        let (at, within) = self.find(rows, key, inclusive);
+        self.chunks.iter().take(at).map(|chunk| chunk.slots.len()).sum::<usize>() + within
     }
 
     /// Returns the slot of the resource that has this key.
-    pub(super) fn get(&self, rows: &Rows, key: &Key<'_>) -> Option<Slot> {
+    pub(super) fn get(&self, rows: &RowStore, key: &SortKey<'_>) -> Option<Slot> {
         let (at, within) = self.find(rows, key, false);
-        let slot = *self.pieces.get(at)?.slots.get(within)?;
+        let slot = *self.chunks.get(at)?.slots.get(within)?;
         (self.key(rows, slot)? == *key).then_some(slot)
     }
 
     /// Iterates over the slots at these positions.
-    pub(super) fn slots(&self, places: Range<usize>) -> impl DoubleEndedIterator<Item = Slot> {
+    pub(super) fn slots(&self, positions: Range<usize>) -> impl DoubleEndedIterator<Item = Slot> {
         let mut start = 0;
-        let part = |piece: &Piece| {
-            let within = |place: usize| place.saturating_sub(start).min(piece.slots.len());
-            let range = within(places.start)..within(places.end);
-            start += piece.slots.len();
+        let part = |chunk: &IndexChunk| {
+            let within = |position: usize| position.saturating_sub(start).min(chunk.slots.len());
+            let range = within(positions.start)..within(positions.end);
+            start += chunk.slots.len();
             range
         };
-        let ranges: Vec<_> = self.pieces.iter().map(part).collect();
-        let parts = self.pieces.iter().zip(ranges).filter_map(|(piece, range)| piece.slots.get(range));
+        let ranges: Vec<_> = self.chunks.iter().map(part).collect();
+        let parts = self.chunks.iter().zip(ranges).filter_map(|(chunk, range)| chunk.slots.get(range));
         parts.flatten().copied()
     }
 
     /// Returns whether a resource changes position when its row changes from `old` to `new`. `None` means that it has
     /// no row.
-    pub(super) fn is_moved(&self, old: Option<Fields<'_>>, new: Option<Fields<'_>>) -> bool {
-        let values = |row| Values::of(self.by, row);
+    pub(super) fn changes_position(&self, old: Option<RowFields<'_>>, new: Option<RowFields<'_>>) -> bool {
+        let values = |row| SortValues::from_row(self.fields, row);
         old.map(values) != new.map(values)
     }
 
     /// Removes a slot. `rows` must still hold its old row.
-    pub(super) fn remove(&mut self, rows: &Rows, slot: Slot) {
+    pub(super) fn remove(&mut self, rows: &RowStore, slot: Slot) {
         let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
-        if self.pieces.get(at).and_then(|piece| piece.slots.get(within)) != Some(&slot) {
+        if self.chunks.get(at).and_then(|chunk| chunk.slots.get(within)) != Some(&slot) {
             return;
         }
-        let pieces = Arc::make_mut(&mut self.pieces);
-        let Some(piece) = pieces.get_mut(at) else { return };
-        let slots = Arc::make_mut(&mut piece.slots);
+        let chunks = Arc::make_mut(&mut self.chunks);
+        let Some(chunk) = chunks.get_mut(at) else { return };
+        let slots = Arc::make_mut(&mut chunk.slots);
         slots.remove(within);
         match slots.first().copied() {
-            None => drop(pieces.remove(at)),
-            Some(first) if within == 0 => self.lead(rows, at, first),
+            None => drop(chunks.remove(at)),
+            Some(first) if within == 0 => self.update_first_prefix(rows, at, first),
             Some(_) => {}
         }
     }
 
     /// Updates a chunk's cached prefix after its first slot has changed.
-    fn lead(&mut self, rows: &Rows, at: usize, first: Slot) {
-        let head = self.key(rows, first).map(|key| key.head(self.by));
-        if let (Some(piece), Some(head)) = (Arc::make_mut(&mut self.pieces).get_mut(at), head) {
-            piece.head = head;
+    fn update_first_prefix(&mut self, rows: &RowStore, at: usize, first: Slot) {
+        let prefix = self.key(rows, first).map(|key| key.prefix(self.fields));
+        if let (Some(chunk), Some(prefix)) = (Arc::make_mut(&mut self.chunks).get_mut(at), prefix) {
+            chunk.first_prefix = prefix;
         }
     }
 
     /// Inserts a slot. `rows` must already hold its new row.
-    pub(super) fn insert(&mut self, rows: &Rows, slot: Slot) {
+    pub(super) fn insert(&mut self, rows: &RowStore, slot: Slot) {
         let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
-        let is_last = at + 1 >= self.pieces.len();
-        let room = self.pieces.get(at).map_or(0, |piece| MOST.saturating_sub(piece.slots.len()));
+        let is_last = at + 1 >= self.chunks.len();
+        let free_slots = self.chunks.get(at).map_or(0, |chunk| MAX_CHUNK_SLOTS.saturating_sub(chunk.slots.len()));
         // Rows that are added at the end, such as the newest users, start a new chunk instead of splitting a full one.
-        if room == 0 && is_last && (within == MOST || self.pieces.is_empty()) {
-            let piece = self.piece(rows, vec![slot]);
-            Arc::make_mut(&mut self.pieces).push(piece);
+        if free_slots == 0 && is_last && (within == MAX_CHUNK_SLOTS || self.chunks.is_empty()) {
+            let chunk = self.new_chunk(rows, vec![slot]);
+            Arc::make_mut(&mut self.chunks).push(chunk);
             return;
         }
-        let Some(piece) = Arc::make_mut(&mut self.pieces).get_mut(at) else { return };
-        let slots = Arc::make_mut(&mut piece.slots);
+        let Some(chunk) = Arc::make_mut(&mut self.chunks).get_mut(at) else { return };
+        let slots = Arc::make_mut(&mut chunk.slots);
         if slots.len() == slots.capacity() {
-            slots.reserve_exact(ROOM);
+            slots.reserve_exact(GROWTH_SLOTS);
         }
         slots.insert(within, slot);
-        let half = (room == 0).then(|| slots.split_off(slots.len() / 2));
+        let half = (free_slots == 0).then(|| slots.split_off(slots.len() / 2));
         if within == 0 {
-            self.lead(rows, at, slot);
+            self.update_first_prefix(rows, at, slot);
         }
         if let Some(half) = half {
-            let half = self.piece(rows, half);
-            Arc::make_mut(&mut self.pieces).insert(at + 1, half);
+            let half = self.new_chunk(rows, half);
+            Arc::make_mut(&mut self.chunks).insert(at + 1, half);
         }
     }
 }
 
-const fn goes_on(head: u64) -> bool {
-    head & 0xff == HEAD as u64 + 1
+const fn has_more_bytes(prefix: u64) -> bool {
+    prefix & 0xff == PREFIX_BYTES as u64 + 1
 }

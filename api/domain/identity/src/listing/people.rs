@@ -7,24 +7,24 @@ use std::ops::Range;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 
-use super::Id;
-use super::fields::{Field, Fields, folded, moment};
-use super::in_order::InOrder;
-use super::list::{List, Question};
-use super::slots::Selection;
+use super::ResourceId;
+use super::fields::{ListField, RowFields, fold_text, encode_timestamp};
+use super::sorted_view::SortedView;
+use super::list::{ResourceList, RowFilter};
+use super::slots::RowSelection;
 use crate::user::Authority;
 
 /// The maximum number of matches that a page's search counts. It stops at the next one, so that searching for a letter
 /// that is in every name costs no more among a million users than among a thousand.
-pub const COUNTED: usize = 1_000;
+pub const MAX_COUNTED: usize = 1_000;
 
 /// A query for users. The default matches all users, sorts by user name, and returns no rows.
 #[derive(Clone, Debug)]
-pub struct Query {
-    /// Terms that must all occur in a user's names or email addresses, each in the form that [`folded`] returns.
-    pub words: Vec<String>,
+pub struct UserListQuery {
+    /// Terms that must all occur in a user's names or email addresses, each in the form that [`fold_text`] returns.
+    pub terms: Vec<String>,
     /// Whether the terms may also match the subject of a certificate.
-    pub certificates: bool,
+    pub search_certificates: bool,
     /// Whether secondary email addresses and certificates are hidden from the caller, and so are not searched.
     pub summary_only: bool,
     /// Matches only active or only suspended users; `None` matches both.
@@ -32,214 +32,214 @@ pub struct Query {
     /// Matches only users who have this authority.
     pub authority: Option<Authority>,
     /// Matches only these users.
-    pub among: Option<BTreeSet<Id>>,
+    pub only_ids: Option<BTreeSet<ResourceId>>,
     /// Matches only users whose account end time is in this range of cluster time in ms.
-    pub ends: Option<Range<u64>>,
+    pub end_time_range: Option<Range<u64>>,
     /// The field to sort by. Ties are sorted by ID.
-    pub by: Field,
+    pub sort_by: ListField,
     /// Whether the order is reversed.
     pub is_reverse: bool,
     /// The cursor at which the previous page ended.
-    pub after: Option<Place>,
+    pub after: Option<PageCursor>,
     /// The maximum number of rows in a page.
-    pub count: usize,
+    pub page_size: usize,
 }
 
-impl Default for Query {
+impl Default for UserListQuery {
     fn default() -> Self {
         Self {
-            words: Vec::new(),
-            certificates: false,
+            terms: Vec::new(),
+            search_certificates: false,
             summary_only: false,
             active: None,
             authority: None,
-            among: None,
-            ends: None,
-            by: Field::UserName,
+            only_ids: None,
+            end_time_range: None,
+            sort_by: ListField::UserName,
             is_reverse: false,
             after: None,
-            count: 0,
+            page_size: 0,
         }
     }
 }
 
 /// A position between two users, given by a value of the sort field and an ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct PageCursor {
     value: Option<Vec<u8>>,
-    id: Id,
+    id: ResourceId,
 }
 
 /// One page of users.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Found {
+pub struct UserListPage {
     /// The IDs of the users on this page.
-    pub ids: Vec<Id>,
-    /// The cursor of the next page, in the form that [`Place::parse`] reads; `None` on the last page.
+    pub ids: Vec<ResourceId>,
+    /// The cursor of the next page, in the form that [`PageCursor::parse`] reads; `None` on the last page.
     pub next: Option<String>,
-    /// The number of matches on all pages; `None` if there are more than [`COUNTED`].
+    /// The number of matches on all pages; `None` if there are more than [`MAX_COUNTED`].
     pub total: Option<usize>,
 }
 
-impl Query {
+impl UserListQuery {
     /// Splits search text into folded terms.
     #[must_use]
-    pub fn words(text: &str) -> Vec<String> {
-        text.split_whitespace().map(folded).collect()
+    pub fn parse_terms(text: &str) -> Vec<String> {
+        text.split_whitespace().map(fold_text).collect()
     }
 
-    fn holds(&self, fields: Fields<'_>) -> bool {
-        const SEARCHED: [Field; 7] = [
-            Field::UserName,
-            Field::DisplayName,
-            Field::FormattedName,
-            Field::FamilyName,
-            Field::GivenName,
-            Field::Email,
-            Field::CertificateSubject,
+    fn matches(&self, fields: RowFields<'_>) -> bool {
+        const SEARCHED: [ListField; 7] = [
+            ListField::UserName,
+            ListField::DisplayName,
+            ListField::FormattedName,
+            ListField::FamilyName,
+            ListField::GivenName,
+            ListField::Email,
+            ListField::CertificateSubject,
         ];
-        let searched_values = |field: &Field| match field {
-            Field::CertificateSubject if self.summary_only || !self.certificates => 0,
-            Field::Email if self.summary_only => 1,
+        let searched_values = |field: &ListField| match field {
+            ListField::CertificateSubject if self.summary_only || !self.search_certificates => 0,
+            ListField::Email if self.summary_only => 1,
             _ => usize::MAX,
         };
-        let found = |word: &String| {
-            let mut values = SEARCHED.iter().flat_map(|field| fields.all(*field).take(searched_values(field)));
-            values.any(|value| String::from_utf8_lossy(value).contains(word.as_str()))
+        let matched = |term: &String| {
+            let mut values = SEARCHED.iter().flat_map(|field| fields.values(*field).take(searched_values(field)));
+            values.any(|value| String::from_utf8_lossy(value).contains(term.as_str()))
         };
         let ends = |within: &Range<u64>| {
-            let span = moment(within.start)..moment(within.end);
-            fields.first(Field::Ends).is_some_and(|end| *end >= span.start[..] && *end < span.end[..])
+            let range = encode_timestamp(within.start)..encode_timestamp(within.end);
+            fields.first(ListField::EndTime).is_some_and(|end| *end >= range.start[..] && *end < range.end[..])
         };
         self.active.is_none_or(|active| active == fields.is_active())
-            && self.authority.is_none_or(|wanted| fields.all(Field::Authority).any(|held| held == [wanted as u8]))
-            && self.ends.as_ref().is_none_or(ends)
-            && self.words.iter().all(found)
+            && self.authority.is_none_or(|required| fields.values(ListField::Authority).any(|held| held == [required as u8]))
+            && self.end_time_range.as_ref().is_none_or(ends)
+            && self.terms.iter().all(matched)
     }
 
     /// Returns the page that follows the query's cursor.
     #[must_use]
-    pub fn page(&self, people: &List) -> Found {
-        let few = self.few(people);
-        let total = few.as_ref().map(Selection::len).or_else(|| self.total(people));
-        let Some(order) = people.ordered(self.by) else { return Found { total, ..Found::default() } };
-        let holds = |fields: Fields<'_>| self.holds(fields);
-        let (order, question) = match &few {
-            Some(few) => (order.only(few), Question::new(&|_| true)),
-            None => (order, self.question(&holds)),
+    pub fn fetch_page(&self, users: &ResourceList) -> UserListPage {
+        let few = self.select_if_small(users);
+        let total = few.as_ref().map(RowSelection::len).or_else(|| self.indexed_total(users));
+        let Some(order) = users.sorted_by(self.sort_by) else { return UserListPage { total, ..UserListPage::default() } };
+        let predicate = |fields: RowFields<'_>| self.matches(fields);
+        let (order, filter) = match &few {
+            Some(few) => (order.restrict_to(few), RowFilter::new(&|_| true)),
+            None => (order, self.build_filter(&predicate)),
         };
-        let mut ids = people.first(&question, &order, self.places(&order), (self.count + 1, self.is_reverse));
-        let is_last = ids.len() <= self.count;
-        ids.truncate(self.count);
-        let next = ids.last().filter(|_| !is_last).map(|last| Place::of(people, self.by, *last).text(self.by));
-        Found { ids, next, total }
+        let mut ids = users.find_first(&filter, &order, self.position_range(&order), (self.page_size + 1, self.is_reverse));
+        let is_last = ids.len() <= self.page_size;
+        ids.truncate(self.page_size);
+        let next = ids.last().filter(|_| !is_last).map(|last| PageCursor::after_user(users, self.sort_by, *last).encode(self.sort_by));
+        UserListPage { ids, next, total }
     }
 
     /// Returns the range of positions in a sort order that can hold rows of this page and the following ones.
-    fn places(&self, order: &InOrder<'_>) -> Range<usize> {
-        let at = |ms: u64| order.before(Some(&moment(ms)), [0; 16], false);
-        let all = match &self.ends {
-            Some(within) if self.by == Field::Ends => at(within.start)..at(within.end),
+    fn position_range(&self, order: &SortedView<'_>) -> Range<usize> {
+        let at = |ms: u64| order.count_before(Some(&encode_timestamp(ms)), [0; 16], false);
+        let all = match &self.end_time_range {
+            Some(within) if self.sort_by == ListField::EndTime => at(within.start)..at(within.end),
             _ => 0..order.len(),
         };
-        let place = |place: &Place| order.before(place.value.as_deref(), place.id, !self.is_reverse);
+        let cursor = |cursor: &PageCursor| order.count_before(cursor.value.as_deref(), cursor.id, !self.is_reverse);
         match (&self.after, self.is_reverse) {
-            (Some(after), false) => place(after).max(all.start)..all.end,
-            (Some(after), true) => all.start..place(after).min(all.end),
+            (Some(after), false) => cursor(after).max(all.start)..all.end,
+            (Some(after), true) => all.start..cursor(after).min(all.end),
             (None, _) => all,
         }
     }
 
     /// Returns whether matching requires checking each user's row, because no sort index can decide it.
     fn is_search(&self) -> bool {
-        !self.words.is_empty() || self.authority.is_some() || self.among.is_some() || self.ends.is_some()
+        !self.terms.is_empty() || self.authority.is_some() || self.only_ids.is_some() || self.end_time_range.is_some()
     }
 
     /// Returns the number of matches, if it is known without scanning rows.
-    fn total(&self, people: &List) -> Option<usize> {
+    fn indexed_total(&self, users: &ResourceList) -> Option<usize> {
         match self.active {
             _ if self.is_search() => None,
-            None => Some(people.len()),
-            Some(false) => people.suspended(),
-            Some(true) => Some(people.len() - people.suspended()?),
+            None => Some(users.len()),
+            Some(false) => users.count_suspended(),
+            Some(true) => Some(users.len() - users.count_suspended()?),
         }
     }
 
     /// Counts the matches on all pages, without a limit.
     #[must_use]
-    pub fn number(&self, people: &List) -> usize {
-        self.total(people).unwrap_or_else(|| self.everybody(people).len())
+    pub fn count_matches(&self, users: &ResourceList) -> usize {
+        self.indexed_total(users).unwrap_or_else(|| self.select_all(users).len())
     }
 
     /// Selects all matches, regardless of paging.
     #[must_use]
-    pub fn everybody(&self, people: &List) -> Selection {
+    pub fn select_all(&self, users: &ResourceList) -> RowSelection {
         if !self.is_search() && self.active.is_none() {
-            return people.all();
+            return users.select_all();
         }
-        self.select(people, usize::MAX).unwrap_or_default()
+        self.select(users, usize::MAX).unwrap_or_default()
     }
 
     /// Selects all matches if there are few. The page is then taken from that selection, which avoids scanning the sort
     /// index of all users.
-    fn few(&self, people: &List) -> Option<Selection> {
-        self.total(people)
-            .is_none_or(|total| total <= COUNTED && total < people.len())
-            .then(|| self.select(people, COUNTED))?
+    fn select_if_small(&self, users: &ResourceList) -> Option<RowSelection> {
+        self.indexed_total(users)
+            .is_none_or(|total| total <= MAX_COUNTED && total < users.len())
+            .then(|| self.select(users, MAX_COUNTED))?
     }
 
-    /// Selects all matches. Returns `None` if there are more than `most`, unless `among` lists them.
-    fn select(&self, people: &List, most: usize) -> Option<Selection> {
-        let holds = |fields: Fields<'_>| self.holds(fields);
-        if let Some(ids) = self.among.clone().or_else(|| self.neighbours(people, most)) {
-            return Some(people.those(ids.iter().filter(|id| people.get(id).is_some_and(holds))));
+    /// Selects all matches. Returns `None` if there are more than `limit`, unless `among` lists them.
+    fn select(&self, users: &ResourceList, limit: usize) -> Option<RowSelection> {
+        let predicate = |fields: RowFields<'_>| self.matches(fields);
+        if let Some(ids) = self.only_ids.clone().or_else(|| self.find_contiguous(users, limit)) {
+            return Some(users.select_ids(ids.iter().filter(|id| users.get(id).is_some_and(predicate))));
         }
-        let Self { certificates, summary_only, active, authority, ends, .. } = self;
+        let Self { search_certificates: certificates, summary_only, active, authority, end_time_range: ends, .. } = self;
         let name =
-            format!("listed {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}", self.words.join("\0"));
-        people.select_few(name.as_bytes(), &self.question(&holds), most)
+            format!("listed {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}", self.terms.join("\0"));
+        users.select_at_most(name.as_bytes(), &self.build_filter(&predicate), limit)
     }
 
     /// Returns the users whose end time is in the requested range, or else the suspended users if those are requested.
-    /// Both are contiguous in a sort index. Returns `None` if there are more than `most`.
-    fn neighbours(&self, people: &List, most: usize) -> Option<BTreeSet<Id>> {
-        let (order, places) = if self.ends.is_some() {
-            let order = people.ordered(Field::Ends)?;
-            let places = Self { by: Field::Ends, after: None, ..self.clone() }.places(&order);
-            (order, places)
+    /// Both are contiguous in a sort index. Returns `None` if there are more than `limit`.
+    fn find_contiguous(&self, users: &ResourceList, limit: usize) -> Option<BTreeSet<ResourceId>> {
+        let (order, positions) = if self.end_time_range.is_some() {
+            let order = users.sorted_by(ListField::EndTime)?;
+            let positions = Self { sort_by: ListField::EndTime, after: None, ..self.clone() }.position_range(&order);
+            (order, positions)
         } else if self.active == Some(false) {
-            (people.ordered(Field::Active)?, 0..people.suspended()?)
+            (users.sorted_by(ListField::Active)?, 0..users.count_suspended()?)
         } else {
             return None;
         };
-        (places.len() <= most).then(|| order.ids(places).into_iter().collect())
+        (positions.len() <= limit).then(|| order.ids(positions).into_iter().collect())
     }
 
-    fn question<'a>(&self, holds: &'a dyn Fn(Fields<'_>) -> bool) -> Question<'a> {
-        self.words.iter().fold(Question::new(holds), |all, word| all.with_text(word.as_bytes()))
+    fn build_filter<'a>(&self, predicate: &'a dyn Fn(RowFields<'_>) -> bool) -> RowFilter<'a> {
+        self.terms.iter().fold(RowFilter::new(predicate), |all, term| all.with_text(term.as_bytes()))
     }
 }
 
-impl List {
-    fn those<'a>(&self, ids: impl Iterator<Item = &'a Id>) -> Selection {
-        let mut found = Selection::default();
+impl ResourceList {
+    fn select_ids<'a>(&self, ids: impl Iterator<Item = &'a ResourceId>) -> RowSelection {
+        let mut matched = RowSelection::default();
         for slot in ids.filter_map(|id| self.slot(id)) {
-            found.set(slot, true);
+            matched.set(slot, true);
         }
-        found
+        matched
     }
 }
 
-impl Place {
-    fn of(people: &List, by: Field, id: Id) -> Self {
-        Self { value: people.get(&id).and_then(|fields| fields.first(by)).map(<[u8]>::to_vec), id }
+impl PageCursor {
+    fn after_user(users: &ResourceList, by: ListField, id: ResourceId) -> Self {
+        Self { value: users.get(&id).and_then(|fields| fields.first(by)).map(<[u8]>::to_vec), id }
     }
 
     /// Encodes the cursor for callers. When sorting by user name it is the last user's name, so that it can also be
     /// written by hand.
-    fn text(&self, by: Field) -> String {
+    fn encode(&self, by: ListField) -> String {
         let value = self.value.as_deref();
-        if by == Field::UserName {
+        if by == ListField::UserName {
             return String::from_utf8_lossy(value.unwrap_or_default()).into_owned();
         }
         let marked = value.map(|value| [b"=", value].concat()).unwrap_or_default();
@@ -248,11 +248,11 @@ impl Place {
 
     /// Parses a cursor for this sort order. Returns `None` if the text is not a valid cursor.
     #[must_use]
-    pub fn parse(by: Field, is_reverse: bool, text: &str) -> Option<Self> {
-        if by == Field::UserName {
+    pub fn parse(by: ListField, is_reverse: bool, text: &str) -> Option<Self> {
+        if by == ListField::UserName {
             // User names are unique, so the lowest or highest ID places the cursor just before or after the name.
             let id = if is_reverse { [0; 16] } else { [0xff; 16] };
-            return Some(Self { value: Some(folded(text).into_bytes()), id });
+            return Some(Self { value: Some(fold_text(text).into_bytes()), id });
         }
         let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).ok()?;
         let (id, marked) = bytes.split_first_chunk()?;

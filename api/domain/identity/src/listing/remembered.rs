@@ -5,51 +5,51 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use super::rows::PieceRows;
-use super::slots::PieceSet;
+use super::rows::ChunkView;
+use super::slots::ChunkBitSet;
 
 /// The maximum number of cached searches. Each takes 150 KB for 10⁶ users.
-const MOST: usize = 16;
+const MAX_ENTRIES: usize = 16;
 
 /// The result of a search.
 #[derive(Debug)]
-pub(super) struct Answer {
+pub(super) struct CachedSearch {
     /// The versions of the chunks that were scanned.
     pub(super) versions: Vec<u64>,
     /// The matching rows of each chunk.
-    pub(super) found: Vec<PieceSet>,
+    pub(super) matches: Vec<ChunkBitSet>,
 }
 
-impl Answer {
+impl CachedSearch {
     /// Returns the matching rows of a chunk, or `None` if the chunk is new or has changed since the search.
-    pub(super) fn of(&self, at: usize, piece: PieceRows<'_>) -> Option<PieceSet> {
-        let is_same = self.versions.get(at) == Some(&piece.version);
-        self.found.get(at).filter(|_| is_same).copied()
+    pub(super) fn matches_in(&self, at: usize, chunk: ChunkView<'_>) -> Option<ChunkBitSet> {
+        let is_same = self.versions.get(at) == Some(&chunk.version);
+        self.matches.get(at).filter(|_| is_same).copied()
     }
 }
 
-type Named = (Box<[u8]>, Arc<Answer>);
+type CacheEntry = (Box<[u8]>, Arc<CachedSearch>);
 
 /// The most recent searches that had to scan many rows, by name. All versions of a list share the cache.
 #[derive(Debug, Default)]
-pub(super) struct Remembered(Mutex<VecDeque<Named>>);
+pub(super) struct SearchCache(Mutex<VecDeque<CacheEntry>>);
 
-impl Remembered {
-    pub(super) fn get(&self, name: &[u8]) -> Option<Arc<Answer>> {
-        let mut all = self.0.lock();
-        let at = all.iter().position(|(known, _)| **known == *name)?;
-        let found = all.remove(at)?;
-        let answer = Arc::clone(&found.1);
-        all.push_back(found);
-        Some(answer)
+impl SearchCache {
+    pub(super) fn get(&self, name: &[u8]) -> Option<Arc<CachedSearch>> {
+        let mut entries = self.0.lock();
+        let at = entries.iter().position(|(key, _)| **key == *name)?;
+        let entry = entries.remove(at)?;
+        let result = Arc::clone(&entry.1);
+        entries.push_back(entry);
+        Some(result)
     }
 
-    pub(super) fn put(&self, name: &[u8], answer: Answer) {
-        let mut all = self.0.lock();
-        all.retain(|(known, _)| **known != *name);
-        if all.len() == MOST {
-            all.pop_front();
+    pub(super) fn put(&self, name: &[u8], result: CachedSearch) {
+        let mut entries = self.0.lock();
+        entries.retain(|(key, _)| **key != *name);
+        if entries.len() == MAX_ENTRIES {
+            entries.pop_front();
         }
-        all.push_back((name.into(), Arc::new(answer)));
+        entries.push_back((name.into(), Arc::new(result)));
     }
 }

@@ -3,36 +3,36 @@
 
 use std::sync::Arc;
 
-use super::Id;
-use super::fields::Fields;
-use super::signature::{Clues, Signature};
-use super::slots::{PIECE, PieceSet, Slot, parts};
+use super::ResourceId;
+use super::fields::RowFields;
+use super::signature::{SearchHints, ChunkSignature};
+use super::slots::{CHUNK_SIZE, ChunkBitSet, Slot, split_slot};
 
 /// The rows of one range of slots.
 #[derive(Clone, Debug, Default)]
-struct Piece {
-    ids: Vec<Id>,
+struct RowChunk {
+    ids: Vec<ResourceId>,
     /// The offset in `bytes` at which each row ends.
     ends: Vec<u32>,
     bytes: Vec<u8>,
     /// The slots that have a row.
-    taken: PieceSet,
+    occupied: ChunkBitSet,
 }
 
-impl Piece {
-    fn row(&self, at: usize) -> Option<Fields<'_>> {
+impl RowChunk {
+    fn row(&self, at: usize) -> Option<RowFields<'_>> {
         let end = |at: usize| self.ends.get(at).map(|end| *end as usize);
         let start = at.checked_sub(1).map_or(Some(0), end)?;
-        self.bytes.get(start..end(at)?).filter(|row| !row.is_empty()).map(Fields)
+        self.bytes.get(start..end(at)?).filter(|row| !row.is_empty()).map(RowFields)
     }
 
-    fn push(&mut self, id: Id, row: &[u8]) {
-        self.taken.set(self.ids.len(), true);
+    fn push(&mut self, id: ResourceId, row: &[u8]) {
+        self.occupied.set(self.ids.len(), true);
         self.ids.push(id);
         self.bytes.extend_from_slice(row);
         // A chunk stays far below 4 GiB: a record holds at most 1 MiB, which bounds the names in it.
         self.ends.push(u32::try_from(self.bytes.len()).unwrap_or(u32::MAX));
-        if self.ids.len() == PIECE {
+        if self.ids.len() == CHUNK_SIZE {
             self.ids.shrink_to_fit();
             self.ends.shrink_to_fit();
             self.bytes.shrink_to_fit();
@@ -40,7 +40,7 @@ impl Piece {
     }
 
     /// Replaces a row. An empty row frees the slot.
-    fn put(&mut self, at: usize, id: Id, row: &[u8]) {
+    fn put(&mut self, at: usize, id: ResourceId, row: &[u8]) {
         let old = self.row(at).map_or(0, |row| row.0.len());
         let Some(end) = self.ends.get(at).map(|end| *end as usize) else { return };
         self.bytes.reserve_exact(row.len().saturating_sub(old));
@@ -48,175 +48,175 @@ impl Piece {
         for end in self.ends.iter_mut().skip(at) {
             *end = u32::try_from(*end as usize + row.len() - old).unwrap_or(u32::MAX);
         }
-        if let Some(known) = self.ids.get_mut(at) {
-            *known = id;
+        if let Some(stored_id) = self.ids.get_mut(at) {
+            *stored_id = id;
         }
-        self.taken.set(at, !row.is_empty());
+        self.occupied.set(at, !row.is_empty());
     }
 
-    fn signature(&self) -> Signature {
-        Signature::of((0..PIECE).filter_map(|at| Some((at, self.row(at)?))))
+    fn build_signature(&self) -> ChunkSignature {
+        ChunkSignature::build((0..CHUNK_SIZE).filter_map(|at| Some((at, self.row(at)?))))
     }
 }
 
 #[derive(Clone, Debug, Default)]
-struct Place {
+struct IndexedChunk {
     /// Changes whenever the chunk is modified.
     version: u64,
     /// Built once the chunk is full. Until then a search scans all of its rows.
-    signature: Signature,
-    piece: Arc<Piece>,
+    signature: ChunkSignature,
+    data: Arc<RowChunk>,
 }
 
-impl Place {
-    fn push(&mut self, id: Id, row: &[u8]) {
-        let piece = Arc::make_mut(&mut self.piece);
-        piece.push(id, row);
-        if piece.ids.len() == PIECE {
-            self.signature = piece.signature();
+impl IndexedChunk {
+    fn push(&mut self, id: ResourceId, row: &[u8]) {
+        let chunk = Arc::make_mut(&mut self.data);
+        chunk.push(id, row);
+        if chunk.ids.len() == CHUNK_SIZE {
+            self.signature = chunk.build_signature();
         }
     }
 
-    fn put(&mut self, at: usize, id: Id, row: &[u8]) {
-        Arc::make_mut(&mut self.piece).put(at, id, row);
+    fn put(&mut self, at: usize, id: ResourceId, row: &[u8]) {
+        Arc::make_mut(&mut self.data).put(at, id, row);
         if !self.signature.is_empty() {
-            self.signature.put(at, Fields(row));
+            self.signature.put(at, RowFields(row));
         }
     }
 
     /// Returns the slots whose rows may match.
-    fn candidates(&self, clues: &Clues) -> PieceSet {
-        self.signature.find(clues).unwrap_or_else(|| self.piece.taken)
+    fn candidates(&self, hints: &SearchHints) -> ChunkBitSet {
+        self.signature.candidates(hints).unwrap_or_else(|| self.data.occupied)
     }
 }
 
 /// The rows of a list by slot. A clone is cheap, and is not affected by later changes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Rows {
-    places: Arc<Vec<Place>>,
+pub(super) struct RowStore {
+    chunks: Arc<Vec<IndexedChunk>>,
     /// Slots freed by removed resources.
     free: Arc<Vec<Slot>>,
     count: usize,
-    changes: u64,
+    change_count: u64,
 }
 
 /// A read-only view of one chunk, for searches.
 #[derive(Clone, Copy)]
-pub(super) struct PieceRows<'a> {
+pub(super) struct ChunkView<'a> {
     /// Changes whenever a row of this chunk changes.
     pub(super) version: u64,
-    place: &'a Place,
+    chunk: &'a IndexedChunk,
 }
 
-impl<'a> PieceRows<'a> {
-    fn of(place: &'a Place) -> Self {
-        Self { version: place.version, place }
+impl<'a> ChunkView<'a> {
+    fn new(indexed: &'a IndexedChunk) -> Self {
+        Self { version: indexed.version, chunk: indexed }
     }
 
     /// Returns the slots that have a row.
-    pub(super) fn taken(self) -> PieceSet {
-        self.place.piece.taken
+    pub(super) fn occupied(self) -> ChunkBitSet {
+        self.chunk.data.occupied
     }
 
     /// Returns the slots whose rows may match.
-    pub(super) fn candidates(self, clues: &Clues) -> PieceSet {
-        let mut rows = self.place.candidates(clues);
-        self.narrow(&mut rows, clues);
+    pub(super) fn candidates(self, hints: &SearchHints) -> ChunkBitSet {
+        let mut rows = self.chunk.candidates(hints);
+        self.narrow(&mut rows, hints);
         rows
     }
 
     /// Keeps in `rows` only those that contain the search text, if that text is too short to have n-gram buckets.
-    pub(super) fn narrow(self, rows: &mut PieceSet, clues: &Clues) {
-        clues.narrow(rows, &self.place.piece.bytes, &self.place.piece.ends);
+    pub(super) fn narrow(self, rows: &mut ChunkBitSet, hints: &SearchHints) {
+        hints.narrow(rows, &self.chunk.data.bytes, &self.chunk.data.ends);
     }
 
     /// Returns the row at an offset in the chunk.
-    pub(super) fn row(self, at: usize) -> Option<Fields<'a>> {
-        self.place.piece.row(at)
+    pub(super) fn row(self, at: usize) -> Option<RowFields<'a>> {
+        self.chunk.data.row(at)
     }
 }
 
-impl Rows {
+impl RowStore {
     pub(super) const fn len(&self) -> usize {
         self.count
     }
 
-    pub(super) fn row(&self, slot: Slot) -> Option<Fields<'_>> {
-        let (piece, at) = parts(slot);
-        self.places.get(piece)?.piece.row(at)
+    pub(super) fn row(&self, slot: Slot) -> Option<RowFields<'_>> {
+        let (chunk, at) = split_slot(slot);
+        self.chunks.get(chunk)?.data.row(at)
     }
 
     /// Returns the ID of the resource in a slot.
-    pub(super) fn id(&self, slot: Slot) -> Option<&Id> {
-        let (piece, at) = parts(slot);
-        self.places.get(piece)?.piece.ids.get(at)
+    pub(super) fn id(&self, slot: Slot) -> Option<&ResourceId> {
+        let (chunk, at) = split_slot(slot);
+        self.chunks.get(chunk)?.data.ids.get(at)
     }
 
-    pub(super) fn get(&self, slot: Slot) -> Option<(Id, Fields<'_>)> {
+    pub(super) fn get(&self, slot: Slot) -> Option<(ResourceId, RowFields<'_>)> {
         Some((*self.id(slot)?, self.row(slot)?))
     }
 
-    pub(super) fn pieces(&self) -> impl ExactSizeIterator<Item = PieceRows<'_>> {
-        self.places.iter().map(PieceRows::of)
+    pub(super) fn chunk_views(&self) -> impl ExactSizeIterator<Item = ChunkView<'_>> {
+        self.chunks.iter().map(ChunkView::new)
     }
 
     /// Returns, for each chunk, the slots whose rows may match according to its signature. Nothing else is read in
     /// between, so that the processor fetches the signatures of several chunks from memory in parallel.
-    pub(super) fn candidates(&self, clues: &Clues) -> Vec<PieceSet> {
-        self.places.iter().map(|place| place.candidates(clues)).collect()
+    pub(super) fn candidates(&self, hints: &SearchHints) -> Vec<ChunkBitSet> {
+        self.chunks.iter().map(|indexed| indexed.candidates(hints)).collect()
     }
 
-    pub(super) fn piece(&self, at: usize) -> Option<PieceRows<'_>> {
-        self.places.get(at).map(PieceRows::of)
+    pub(super) fn chunk_view(&self, at: usize) -> Option<ChunkView<'_>> {
+        self.chunks.get(at).map(ChunkView::new)
     }
 
     /// Returns a copy of the hints with the most selective ones first.
-    pub(super) fn choose(&self, clues: &Clues) -> Clues {
-        let mut clues = clues.clone();
-        if let Some(place) = self.places.first() {
-            clues.choose(&place.signature);
+    pub(super) fn prioritize_hints(&self, hints: &SearchHints) -> SearchHints {
+        let mut hints = hints.clone();
+        if let Some(indexed) = self.chunks.first() {
+            hints.keep_most_selective(&indexed.signature);
         }
-        clues
+        hints
     }
 
-    fn change(&mut self, piece: usize, f: impl FnOnce(&mut Place)) {
-        self.changes += 1;
-        let places = Arc::make_mut(&mut self.places);
-        if piece == places.len() {
-            places.push(Place::default());
+    fn modify_chunk(&mut self, chunk: usize, f: impl FnOnce(&mut IndexedChunk)) {
+        self.change_count += 1;
+        let chunks = Arc::make_mut(&mut self.chunks);
+        if chunk == chunks.len() {
+            chunks.push(IndexedChunk::default());
         }
-        if let Some(place) = places.get_mut(piece) {
-            place.version = self.changes;
-            f(place);
+        if let Some(indexed) = chunks.get_mut(chunk) {
+            indexed.version = self.change_count;
+            f(indexed);
         }
     }
 
     /// Inserts a new row and returns its slot.
-    pub(super) fn insert(&mut self, id: Id, row: &[u8]) -> Slot {
+    pub(super) fn insert(&mut self, id: ResourceId, row: &[u8]) -> Slot {
         self.count += 1;
         if let Some(slot) = self.free.last().copied() {
             Arc::make_mut(&mut self.free).pop();
-            let (piece, at) = parts(slot);
-            self.change(piece, |place| place.put(at, id, row));
+            let (chunk, at) = split_slot(slot);
+            self.modify_chunk(chunk, |indexed| indexed.put(at, id, row));
             return slot;
         }
-        let last = self.places.len().saturating_sub(1);
-        let used = self.places.last().map_or(0, |place| place.piece.ids.len());
-        let (piece, at) = if used == PIECE { (last + 1, 0) } else { (last, used) };
-        self.change(piece, |place| place.push(id, row));
+        let last = self.chunks.len().saturating_sub(1);
+        let used = self.chunks.last().map_or(0, |indexed| indexed.data.ids.len());
+        let (chunk, at) = if used == CHUNK_SIZE { (last + 1, 0) } else { (last, used) };
+        self.modify_chunk(chunk, |indexed| indexed.push(id, row));
         // More resources than a `Slot` can number would not fit into memory.
-        Slot::try_from(piece * PIECE + at).unwrap_or(Slot::MAX)
+        Slot::try_from(chunk * CHUNK_SIZE + at).unwrap_or(Slot::MAX)
     }
 
     /// Replaces the row in a slot.
-    pub(super) fn replace(&mut self, slot: Slot, id: Id, row: &[u8]) {
-        let (piece, at) = parts(slot);
-        self.change(piece, |place| place.put(at, id, row));
+    pub(super) fn replace(&mut self, slot: Slot, id: ResourceId, row: &[u8]) {
+        let (chunk, at) = split_slot(slot);
+        self.modify_chunk(chunk, |indexed| indexed.put(at, id, row));
     }
 
     pub(super) fn remove(&mut self, slot: Slot) {
         self.count -= 1;
-        self.replace(slot, Id::default(), &[]);
+        self.replace(slot, ResourceId::default(), &[]);
         Arc::make_mut(&mut self.free).push(slot);
     }
 }

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use proptest::prelude::*;
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 
-use super::fields::Written;
-use super::follow::PEOPLE;
-use super::people::{COUNTED, Place, Query};
+use super::fields::RowEncoder;
+use super::sync::USER_SORT_ORDERS;
+use super::users::{MAX_COUNTED, PageCursor, UserListQuery};
 use super::*;
 use crate::ids::UserId;
 use crate::testing::vo;
-use crate::user::{Authority, Email, Label, Name, Status, User, Users};
+use crate::user::{Authority, Email, Label, NameParts, UserStatus, User, Users};
 
 const GIVEN: [&str; 6] = ["Anna", "Anna Maria", "Zoë", "", "Ben", "Mirabella"];
 const FAMILY: [&str; 7] = ["Miller", "Müller", "", "Annan", "Li", "de la Cruz", "Straße"];
@@ -20,9 +20,9 @@ const TEXTS: [&str; 14] =
     ["", "a", "an", "ann", "anna m", "a m", "MILLER", "ria li", "user1", "99@x", "strasse", "zq", "7", "nobody"];
 const SITES: [&str; 3] = ["CNAF", "RAL", ""];
 
-type People = BTreeMap<Id, User>;
+type UserMap = BTreeMap<ResourceId, User>;
 
-fn id(number: u16) -> Id {
+fn id(number: u16) -> ResourceId {
     // Spread over the whole range, as random ids are.
     u128::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835).to_be_bytes()
 }
@@ -31,8 +31,8 @@ fn user(number: u16, name: u16) -> User {
     let name = usize::from(name);
     User {
         user_name: format!("user{}-{number}", name % 40),
-        status: if name.is_multiple_of(11) { Status::Suspended } else { Status::Active }.stored(),
-        name: Some(Name { given: GIVEN[name % 6].into(), family: FAMILY[name % 7].into(), ..Name::default() }),
+        status: if name.is_multiple_of(11) { UserStatus::Suspended } else { UserStatus::Active }.to_stored(),
+        name: Some(NameParts { given: GIVEN[name % 6].into(), family: FAMILY[name % 7].into(), ..NameParts::default() }),
         emails: (0..name % 3).map(|at| Email { value: format!("{at}{name}@x.example"), ..Email::default() }).collect(),
         labels: SITES[..name % 3].iter().map(|site| label("x.example", &format!("site{}", site.len()), site)).collect(),
         reader: name.is_multiple_of(50),
@@ -51,36 +51,36 @@ fn full_name(user: &User) -> String {
 }
 
 /// Returns whether a name or an email address contains the text.
-fn is_named(user: &User, text: &str) -> bool {
+fn matches_text(user: &User, text: &str) -> bool {
     let addresses = user.emails.iter().map(|email| &email.value);
-    [&full_name(user), &user.user_name].into_iter().chain(addresses).any(|value| folded(value).contains(&folded(text)))
+    [&full_name(user), &user.user_name].into_iter().chain(addresses).any(|value| fold_text(value).contains(&fold_text(text)))
 }
 
 /// Computes the expected page of matches in a sort order.
-fn page<K: Ord>(
-    people: &People,
-    is_found: impl Fn(&Id, &User) -> bool,
+fn expected_page<K: Ord>(
+    users: &UserMap,
+    is_match: impl Fn(&ResourceId, &User) -> bool,
     key: impl Fn(&User) -> K,
     descending: bool,
-    places: Range<usize>,
-) -> Found {
-    let mut found: Vec<(K, Id)> =
-        people.iter().filter(|(id, user)| is_found(id, user)).map(|(id, user)| (key(user), *id)).collect();
+    positions: Range<usize>,
+) -> SearchResults {
+    let mut found: Vec<(K, ResourceId)> =
+        users.iter().filter(|(id, user)| is_match(id, user)).map(|(id, user)| (key(user), *id)).collect();
     found.sort();
     if descending {
         found.reverse();
     }
-    Found {
+    SearchResults {
         total: found.len(),
-        ids: found.into_iter().skip(places.start).take(places.len()).map(|(_, id)| id).collect(),
+        ids: found.into_iter().skip(positions.start).take(positions.len()).map(|(_, id)| id).collect(),
     }
 }
 
 fn key(by: SearchOrder, user: &User) -> (bool, String, String) {
     let name = user.name.as_ref().unwrap();
     match by {
-        SearchOrder::Name => (full_name(user).is_empty(), folded(&name.given), folded(&name.family)),
-        SearchOrder::UserName => (false, folded(&user.user_name), String::new()),
+        SearchOrder::Name => (full_name(user).is_empty(), fold_text(&name.given), fold_text(&name.family)),
+        SearchOrder::UserName => (false, fold_text(&user.user_name), String::new()),
         SearchOrder::Email => {
             (user.emails.is_empty(), user.emails.first().map_or(String::new(), |one| one.value.clone()), String::new())
         }
@@ -88,58 +88,58 @@ fn key(by: SearchOrder, user: &User) -> (bool, String, String) {
     }
 }
 
-fn check(lists: &OfRealm, people: &People, start: usize) -> Result<(), TestCaseError> {
-    let places = start..start + 7;
+fn check(lists: &RealmLists, users: &UserMap, start: usize) -> Result<(), TestCaseError> {
+    let positions = start..start + 7;
     for text in TEXTS {
         for by in [SearchOrder::Name, SearchOrder::UserName, SearchOrder::Email, SearchOrder::Created] {
             for descending in [false, true] {
-                let begins = |id: &Id| UserId(*id).to_string().starts_with(text);
-                let is_found = |id: &Id, user: &User| is_named(user, text) || begins(id);
-                let expected = page(people, is_found, |user| key(by, user), descending, places.clone());
-                let found = lists.search_people(&Search { text, by, descending, summary_only: false }, places.clone());
+                let begins = |id: &ResourceId| UserId(*id).to_string().starts_with(text);
+                let is_match = |id: &ResourceId, user: &User| matches_text(user, text) || begins(id);
+                let expected = expected_page(users, is_match, |user| key(by, user), descending, positions.clone());
+                let found = lists.search_users(&UserSearch { text, sort_by: by, descending, summary_only: false }, positions.clone());
                 prop_assert_eq!(found, expected, "{:?} {:?} {}", text, by, descending);
             }
         }
-        let some: Vec<Id> = (0..3000).step_by(17).map(id).collect();
-        let by_name = |is_found: &dyn Fn(&Id, &User) -> bool| {
-            page(people, is_found, |user| key(SearchOrder::UserName, user), false, places.clone())
+        let some: Vec<ResourceId> = (0..3000).step_by(17).map(id).collect();
+        let by_name = |is_match: &dyn Fn(&ResourceId, &User) -> bool| {
+            expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, positions.clone())
         };
-        let among = by_name(&|id, user| some.contains(id) && is_named(user, text));
-        prop_assert_eq!(lists.among(&some, text, places.clone()), among);
-        let others = by_name(&|id, user| !some.contains(id) && is_named(user, text));
-        prop_assert_eq!(lists.others(&some, text, places.clone()), others);
+        let among = by_name(&|id, user| some.contains(id) && matches_text(user, text));
+        prop_assert_eq!(lists.search_users_among(&some, text, positions.clone()), among);
+        let others = by_name(&|id, user| !some.contains(id) && matches_text(user, text));
+        prop_assert_eq!(lists.search_users_excluding(&some, text, positions.clone()), others);
     }
-    let by_name = |is_found: &dyn Fn(&User) -> bool| {
-        page(people, |_, user| is_found(user), |user| key(SearchOrder::UserName, user), false, places.clone())
+    let by_name = |is_match: &dyn Fn(&User) -> bool| {
+        expected_page(users, |_, user| is_match(user), |user| key(SearchOrder::UserName, user), false, positions.clone())
     };
     for value in [None, Some("CNAF"), Some("nowhere")] {
         let has = |user: &User| {
             user.labels.iter().any(|one| one.name == "site4" && value.is_none_or(|value| one.value == value))
         };
-        prop_assert_eq!(lists.people_labelled("x.example", "site4", value, places.clone()), by_name(&has));
+        prop_assert_eq!(lists.users_with_label("x.example", "site4", value, positions.clone()), by_name(&has));
     }
-    prop_assert_eq!(lists.people_with(Authority::Reader, places.clone()), by_name(&|user| user.reader));
+    prop_assert_eq!(lists.users_with_authority(Authority::Reader, positions.clone()), by_name(&|user| user.reader));
     Ok(())
 }
 
 /// Checks the first two pages of the console's user list, both with few matches and with more than are counted.
-fn check_pages(lists: &OfRealm, people: &People) -> Result<(), TestCaseError> {
+fn check_pages(lists: &RealmLists, users: &UserMap) -> Result<(), TestCaseError> {
     for (text, active) in
         TEXTS.into_iter().zip([None, Some(true), Some(false)].into_iter().cycle()).chain([("", Some(false))])
     {
-        let is_found = |_: &Id, user: &User| {
-            let is_active = user.status == Status::Active.stored();
-            active.is_none_or(|active| active == is_active) && text.split(' ').all(|word| is_named(user, word))
+        let is_match = |_: &ResourceId, user: &User| {
+            let is_active = user.status == UserStatus::Active.to_stored();
+            active.is_none_or(|active| active == is_active) && text.split(' ').all(|word| matches_text(user, word))
         };
-        let expected = page(people, is_found, |user| key(SearchOrder::UserName, user), false, 0..14);
-        let query = Query { words: Query::words(text), active, count: 7, ..Query::default() };
-        let first = query.page(&lists.users);
-        let after = first.next.as_ref().and_then(|next| Place::parse(query.by, false, next));
-        let second = after.map(|after| Query { after: Some(after), ..query.clone() }.page(&lists.users).ids);
+        let expected = expected_page(users, is_match, |user| key(SearchOrder::UserName, user), false, 0..14);
+        let query = UserListQuery { terms: UserListQuery::parse_terms(text), active, page_size: 7, ..UserListQuery::default() };
+        let first = query.fetch_page(&lists.users);
+        let after = first.next.as_ref().and_then(|next| PageCursor::parse(query.sort_by, false, next));
+        let second = after.map(|after| UserListQuery { after: Some(after), ..query.clone() }.fetch_page(&lists.users).ids);
         prop_assert_eq!([first.ids, second.unwrap_or_default()].concat(), expected.ids, "{:?}", query);
-        let counted = Some(expected.total).filter(|total| text.is_empty() || *total <= COUNTED);
+        let counted = Some(expected.total).filter(|total| text.is_empty() || *total <= MAX_COUNTED);
         prop_assert_eq!(first.total, counted, "{:?}", query);
-        prop_assert_eq!(query.number(&lists.users), expected.total, "{:?}", query);
+        prop_assert_eq!(query.count_matches(&lists.users), expected.total, "{:?}", query);
     }
     Ok(())
 }
@@ -147,31 +147,31 @@ fn check_pages(lists: &OfRealm, people: &People) -> Result<(), TestCaseError> {
 proptest! {
     #![proptest_config(crate::testing::cases(1, 6))]
     #[test]
-    fn searches_among_many_find_what_a_look_at_each_finds(
+    fn searches_of_large_lists_match_a_linear_scan(
         rounds in proptest::collection::vec(
             proptest::collection::vec((0_u16..3000, proptest::option::weighted(0.9, any::<u16>())), 1..2500),
             2..4,
         ),
         start in 0_usize..300,
     ) {
-        let (mut people, mut lists) = (People::new(), OfRealm::default());
+        let (mut users, mut lists) = (UserMap::new(), RealmLists::default());
         for round in rounds {
-            let mut changes = Changes::new();
+            let mut changes = RowChanges::new();
             for (number, name) in round {
                 let user = name.map(|name| user(number, name));
                 let stored = |user: &User| {
                     let key = (vo(), UserId(id(number)));
-                    Written::user(&Stored::<Users>::uncommitted(key, user.clone()))
+                    RowEncoder::encode_user(&StoredRecord::<Users>::uncommitted(key, user.clone()))
                 };
                 changes.insert(id(number), user.as_ref().and_then(stored));
                 match user {
-                    Some(user) => people.insert(id(number), user),
-                    None => people.remove(&id(number)),
+                    Some(user) => users.insert(id(number), user),
+                    None => users.remove(&id(number)),
                 };
             }
-            lists.users.change(&changes, PEOPLE);
-            check(&lists, &people, start)?;
-            check_pages(&lists, &people)?;
+            lists.users.apply_changes(&changes, USER_SORT_ORDERS);
+            check(&lists, &users, start)?;
+            check_pages(&lists, &users)?;
         }
     }
 }

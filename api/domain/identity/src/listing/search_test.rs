@@ -5,24 +5,24 @@ use raft_store_core::memory::MemoryStore;
 use raft_store_core::{Tx, TxDecision};
 
 use super::*;
-use crate::access::Seen;
+use crate::access::ReadAccess;
 use crate::group::{Group, Groups, full_name};
 use crate::ids::{GroupId, UserId};
 use crate::testing::{START, vo};
-use crate::user::{Authority, Certificate, Email, Label, Name, Status, User, Users};
+use crate::user::{Authority, Certificate, Email, Label, NameParts, UserStatus, User, Users};
 
 const ALL: Range<usize> = 0..usize::MAX;
-const NOBODY: [u8; 0] = [];
+const NO_MATCHES: [u8; 0] = [];
 
-fn label_of(prefix: &str, name: &str, value: &str) -> Label {
+fn new_label(prefix: &str, name: &str, value: &str) -> Label {
     Label { prefix: prefix.into(), name: name.into(), value: value.into() }
 }
 
-fn person(given: &str, family: &str, user_name: &str) -> User {
+fn new_user(given: &str, family: &str, user_name: &str) -> User {
     User {
         user_name: user_name.into(),
-        status: Status::Active.stored(),
-        name: Some(Name { given: given.into(), family: family.into(), ..Name::default() }),
+        status: UserStatus::Active.to_stored(),
+        name: Some(NameParts { given: given.into(), family: family.into(), ..NameParts::default() }),
         emails: vec![Email { value: format!("{user_name}@x.example"), ..Email::default() }],
         ..User::default()
     }
@@ -34,11 +34,11 @@ fn group(name: &str, parent: Option<u8>, labels: Vec<Label>) -> Group {
 }
 
 /// Builds the lists of a realm with these users and groups. Each ID is one byte repeated sixteen times.
-fn lists(people: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<MemoryStore>, OfRealm) {
+fn lists(users: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<MemoryStore>, RealmLists) {
     let store = MemoryStore::new(START, crate::tables());
-    for some in people.chunks(50) {
+    for batch in users.chunks(50) {
         let write = |tx: &mut Tx<'_>| {
-            for (id, user) in some {
+            for (id, user) in batch {
                 tx.put::<Users>((vo(), UserId([*id; 16])), user.clone())?.unwrap();
             }
             Ok(TxDecision::Commit(()))
@@ -52,27 +52,27 @@ fn lists(people: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<Memor
         Ok(TxDecision::Commit(()))
     };
     store.run(write).unwrap();
-    let mut lists = Lists::default();
-    while !store.look(|view| lists.follow(view, 100)).unwrap() {}
-    let lists = lists.of(Seen::new(&(), &vo()));
+    let mut lists = ListCache::default();
+    while !store.with_view(|view| lists.sync(view, 100)).unwrap() {}
+    let lists = lists.for_realm(ReadAccess::new(&(), &vo()));
     (store, lists)
 }
 
 /// Returns the repeated byte of each ID found.
-fn numbers(found: &Found) -> Vec<u8> {
+fn id_bytes(found: &SearchResults) -> Vec<u8> {
     found.ids.iter().map(|id| id[0]).collect()
 }
 
-fn three_people() -> OfRealm {
-    let mut mira = person("Mira", "Straßer", "mira");
+fn three_users() -> RealmLists {
+    let mut mira = new_user("Mira", "Straßer", "mira");
     mira.administrator = true;
-    mira.labels = vec![label_of("x.example", "site", "CNAF"), label_of("", "expert", "")];
+    mira.labels = vec![new_label("x.example", "site", "CNAF"), new_label("", "expert", "")];
     mira.created_ms = 3;
-    let mut anna = person("Anna Maria", "Miller", "zed");
+    let mut anna = new_user("Anna Maria", "Miller", "zed");
     anna.certificates = vec![Certificate { subject: "CN=Anna Miller,O=Lab".into(), ..Certificate::default() }];
-    anna.labels = vec![label_of("x.example", "site", "RAL"), label_of("x.example", "sites", "CNAF")];
+    anna.labels = vec![new_label("x.example", "site", "RAL"), new_label("x.example", "sites", "CNAF")];
     anna.created_ms = 2;
-    let mut ben = person("Anna", "Zoë", "ben");
+    let mut ben = new_user("Anna", "Zoë", "ben");
     ben.reader = true;
     ben.administrator = true;
     ben.created_ms = 1;
@@ -80,8 +80,8 @@ fn three_people() -> OfRealm {
 }
 
 #[test]
-fn people_are_found_by_a_part_of_a_name_or_address_or_the_beginning_of_their_id() {
-    let lists = three_people();
+fn users_are_found_by_part_of_name_or_email_or_by_id_prefix() {
+    let lists = three_users();
     for (text, found) in [
         ("", vec![0x3c, 0x2b, 0x1a]),
         ("MIRA", vec![0x1a]),
@@ -98,99 +98,99 @@ fn people_are_found_by_a_part_of_a_name_or_address_or_the_beginning_of_their_id(
         ("mira  strasser", vec![]),
         ("strasser mira", vec![]),
     ] {
-        let search = Search { text, ..Search::default() };
-        assert_eq!(numbers(&lists.search_people(&search, ALL)), found, "{text}");
+        let search = UserSearch { text, ..UserSearch::default() };
+        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), found, "{text}");
     }
 }
 
 #[test]
-fn people_come_in_the_order_that_was_asked_for_a_page_at_a_time() {
-    let lists = three_people();
+fn users_are_paged_in_the_requested_order() {
+    let lists = three_users();
     for (by, found) in [
         (SearchOrder::Name, [0x3c, 0x2b, 0x1a]),
         (SearchOrder::UserName, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Email, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Created, [0x3c, 0x2b, 0x1a]),
     ] {
-        let search = Search { text: "", by, ..Search::default() };
-        assert_eq!(numbers(&lists.search_people(&search, ALL)), found, "{by:?}");
-        let page = lists.search_people(&search, 1..2);
-        assert_eq!((page.total, numbers(&page)), (3, vec![found[1]]), "{by:?}");
-        let page = lists.search_people(&Search { descending: true, ..search }, 2..9);
-        assert_eq!((page.total, numbers(&page)), (3, vec![found[0]]), "{by:?}");
-        assert_eq!(lists.search_people(&search, 3..9), Found { total: 3, ids: Vec::new() });
+        let search = UserSearch { text: "", sort_by: by, ..UserSearch::default() };
+        assert_eq!(id_bytes(&lists.search_users(&search, ALL)), found, "{by:?}");
+        let page = lists.search_users(&search, 1..2);
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![found[1]]), "{by:?}");
+        let page = lists.search_users(&UserSearch { descending: true, ..search }, 2..9);
+        assert_eq!((page.total, id_bytes(&page)), (3, vec![found[0]]), "{by:?}");
+        assert_eq!(lists.search_users(&search, 3..9), SearchResults { total: 3, ids: Vec::new() });
     }
 }
 
 #[test]
-fn people_are_found_by_label_authority_or_within_a_group() {
-    let lists = three_people();
-    let labelled = |prefix, name, value| numbers(&lists.people_labelled(prefix, name, value, ALL));
+fn users_are_found_by_label_authority_or_within_a_group() {
+    let lists = three_users();
+    let labelled = |prefix, name, value| id_bytes(&lists.users_with_label(prefix, name, value, ALL));
     assert_eq!(labelled("x.example", "site", None), [0x1a, 0x2b]);
     assert_eq!(labelled("x.example", "site", Some("CNAF")), [0x1a]);
-    assert_eq!(labelled("x.example", "site", Some("")), NOBODY);
-    assert_eq!(labelled("x.example", "Site", None), NOBODY);
+    assert_eq!(labelled("x.example", "site", Some("")), NO_MATCHES);
+    assert_eq!(labelled("x.example", "Site", None), NO_MATCHES);
     assert_eq!(labelled("", "expert", None), [0x1a]);
     assert_eq!(labelled("", "expert", Some("")), [0x1a]);
 
-    assert_eq!(numbers(&lists.people_with(Authority::Administrator, ALL)), [0x3c, 0x1a]);
-    assert_eq!(numbers(&lists.people_with(Authority::Reader, ALL)), [0x3c]);
+    assert_eq!(id_bytes(&lists.users_with_authority(Authority::Administrator, ALL)), [0x3c, 0x1a]);
+    assert_eq!(id_bytes(&lists.users_with_authority(Authority::Reader, ALL)), [0x3c]);
 
     let ids = [0x2b, 0x77, 0x1a, 0x2b].map(|id| [id; 16]);
-    assert_eq!(lists.among(&ids, "", ALL), Found { total: 2, ids: vec![[0x1a; 16], [0x2b; 16]] });
-    assert_eq!(numbers(&lists.among(&ids, "MIR", ALL)), [0x1a]);
-    assert_eq!(numbers(&lists.among(&ids, "anna miller", ALL)), NOBODY, "this is in a certificate alone");
-    assert_eq!(lists.among(&ids, "", 1..2), Found { total: 2, ids: vec![[0x2b; 16]] });
-    assert_eq!(numbers(&lists.others(&ids, "", ALL)), [0x3c]);
-    assert_eq!(numbers(&lists.others(&[], "ann", ALL)), [0x3c, 0x2b]);
+    assert_eq!(lists.search_users_among(&ids, "", ALL), SearchResults { total: 2, ids: vec![[0x1a; 16], [0x2b; 16]] });
+    assert_eq!(id_bytes(&lists.search_users_among(&ids, "MIR", ALL)), [0x1a]);
+    assert_eq!(id_bytes(&lists.search_users_among(&ids, "anna miller", ALL)), NO_MATCHES, "this is in a certificate alone");
+    assert_eq!(lists.search_users_among(&ids, "", 1..2), SearchResults { total: 2, ids: vec![[0x2b; 16]] });
+    assert_eq!(id_bytes(&lists.search_users_excluding(&ids, "", ALL)), [0x3c]);
+    assert_eq!(id_bytes(&lists.search_users_excluding(&[], "ann", ALL)), [0x3c, 0x2b]);
 }
 
 /// Fetches all pages, one user per page, and returns those users and the total count.
-fn paged(people: &List, mut query: people::Query) -> (Vec<u8>, usize) {
-    query.count = 1;
-    let (mut all, number) = (Vec::new(), query.number(people));
+fn collect_pages(users: &ResourceList, mut query: users::UserListQuery) -> (Vec<u8>, usize) {
+    query.page_size = 1;
+    let (mut all, number) = (Vec::new(), query.count_matches(users));
     loop {
-        let page = query.page(people);
+        let page = query.fetch_page(users);
         all.extend(page.ids.iter().map(|id| id[0]));
         let Some(next) = page.next else { return (all, number) };
-        query.after = Some(people::Place::parse(query.by, query.is_reverse, &next).unwrap());
+        query.after = Some(users::PageCursor::parse(query.sort_by, query.is_reverse, &next).unwrap());
     }
 }
 
 #[test]
-fn a_number_is_that_of_all_pages_whatever_is_looked_for() {
+fn count_covers_all_pages_for_any_filter() {
     let ends = |user: User, end_time_ms| User { end_time_ms, ..user };
-    let out = User { status: Status::Suspended.stored(), ..person("Ben", "Zoe", "ben") };
+    let out = User { status: UserStatus::Suspended.to_stored(), ..new_user("Ben", "Zoe", "ben") };
     let (_, lists) = lists(
         &[
-            (1, ends(person("Mira", "Vogt", "mira"), 50)),
-            (2, ends(person("Anna", "Vogt", "anna"), 40)),
-            (3, ends(person("Kai", "Lund", "kai"), u64::MAX)),
+            (1, ends(new_user("Mira", "Vogt", "mira"), 50)),
+            (2, ends(new_user("Anna", "Vogt", "anna"), 40)),
+            (3, ends(new_user("Kai", "Lund", "kai"), u64::MAX)),
             (4, out),
         ],
         &[],
     );
-    let query = people::Query::default;
-    let soon = people::Query { ends: Some(40..51), by: Field::Ends, ..query() };
-    let some = people::Query { among: Some([[1; 16], [4; 16], [9; 16]].into()), ..query() };
+    let query = users::UserListQuery::default;
+    let soon = users::UserListQuery { end_time_range: Some(40..51), sort_by: ListField::EndTime, ..query() };
+    let batch = users::UserListQuery { only_ids: Some([[1; 16], [4; 16], [9; 16]].into()), ..query() };
     for (asked, found) in [
         (query(), vec![2, 4, 3, 1]),
-        (people::Query { active: Some(false), ..query() }, vec![4]),
-        (people::Query { words: people::Query::words("VOGT  x.example"), ..query() }, vec![2, 1]),
+        (users::UserListQuery { active: Some(false), ..query() }, vec![4]),
+        (users::UserListQuery { terms: users::UserListQuery::parse_terms("VOGT  x.example"), ..query() }, vec![2, 1]),
         (soon.clone(), vec![2, 1]),
-        (people::Query { is_reverse: true, ..soon.clone() }, vec![1, 2]),
-        (people::Query { by: Field::UserName, words: vec!["mira".into()], ..soon }, vec![1]),
-        (some.clone(), vec![4, 1]),
-        (people::Query { active: Some(true), is_reverse: true, ..some }, vec![1]),
+        (users::UserListQuery { is_reverse: true, ..soon.clone() }, vec![1, 2]),
+        (users::UserListQuery { sort_by: ListField::UserName, terms: vec!["mira".into()], ..soon }, vec![1]),
+        (batch.clone(), vec![4, 1]),
+        (users::UserListQuery { active: Some(true), is_reverse: true, ..batch }, vec![1]),
     ] {
         let number = found.len();
-        assert_eq!(paged(&lists.users, asked.clone()), (found, number), "{asked:?}");
+        assert_eq!(collect_pages(&lists.users, asked.clone()), (found, number), "{asked:?}");
     }
 }
 
 #[test]
 fn groups_are_found_by_a_part_of_their_full_name() {
-    let labels = vec![label_of("", "wlcg.optional-group", "")];
+    let labels = vec![new_label("", "wlcg.optional-group", "")];
     let groups =
         [(1, group("Atlas", None, vec![])), (2, group("B", Some(1), labels)), (3, group("b", Some(2), vec![]))];
     let (_, lists) = lists(&[], &groups);
@@ -198,11 +198,11 @@ fn groups_are_found_by_a_part_of_their_full_name() {
     assert_eq!(lists.group_name(&[9; 16]), None);
     for (text, found) in [("", vec![1, 2, 3]), ("LAS/", vec![2, 3]), ("b/B", vec![3]), ("0202", vec![2]), ("x", vec![])]
     {
-        assert_eq!(numbers(&lists.search_groups(text, ALL)), found, "{text}");
+        assert_eq!(id_bytes(&lists.search_groups(text, ALL)), found, "{text}");
     }
-    assert_eq!(lists.search_groups("", 1..2), Found { total: 3, ids: vec![[2; 16]] });
-    assert_eq!(numbers(&lists.groups_labelled("", "wlcg.optional-group", None, ALL)), [2]);
-    assert_eq!(numbers(&lists.groups_labelled("", "wlcg.optional", None, ALL)), NOBODY);
+    assert_eq!(lists.search_groups("", 1..2), SearchResults { total: 3, ids: vec![[2; 16]] });
+    assert_eq!(id_bytes(&lists.groups_with_label("", "wlcg.optional-group", None, ALL)), [2]);
+    assert_eq!(id_bytes(&lists.groups_with_label("", "wlcg.optional", None, ALL)), NO_MATCHES);
 }
 
 /// A pattern for names that overlap heavily and include letters that fold.
@@ -211,42 +211,42 @@ const NAME: &str = "[abAß ]{0,6}";
 proptest! {
     #![proptest_config(crate::testing::cases(12, 100))]
     #[test]
-    fn a_search_finds_whom_a_look_at_every_record_finds(
-        people in proptest::collection::vec((NAME, NAME, "[a-bA-B]{1,4}", NAME), 0..200),
+    fn search_matches_a_scan_of_all_records(
+        users in proptest::collection::vec((NAME, NAME, "[a-bA-B]{1,4}", NAME), 0..200),
         texts in proptest::collection::vec("[abAß@. ]{0,5}|[0-9]{2}", 10),
         start in 0_usize..50,
     ) {
         let record = |(id, (given, family, user_name, subject)): (usize, &(String, String, String, String))| {
-            let mut user = person(given.trim(), family.trim(), user_name);
+            let mut user = new_user(given.trim(), family.trim(), user_name);
             let (subject, issuer) = (subject.clone(), format!("CN={id}"));
             user.certificates = vec![Certificate { subject, issuer, ..Certificate::default() }];
             (u8::try_from(id).unwrap(), User { user_name: format!("{user_name}{id}"), ..user })
         };
-        let people: Vec<(u8, User)> = people.iter().enumerate().map(record).collect();
-        let (store, lists) = lists(&people, &[]);
-        let records = store.look(|view| view.scan::<Users>(&vo(), None, 1000)).unwrap();
+        let users: Vec<(u8, User)> = users.iter().enumerate().map(record).collect();
+        let (store, lists) = lists(&users, &[]);
+        let records = store.with_view(|view| view.scan::<Users>(&vo(), None, 1000)).unwrap();
         for text in texts {
-            let wanted = folded(&text);
-            let mut found: Vec<(String, Id)> = Vec::new();
+            let needle = fold_text(&text);
+            let mut found: Vec<(String, ResourceId)> = Vec::new();
             for stored in &records {
                 let name = stored.row.name.clone().unwrap();
                 let name = format!("{} {}", name.given, name.family);
                 let certificate = &stored.row.certificates[0].subject;
                 let values = [name.trim(), &stored.row.user_name, &stored.row.emails[0].value, certificate];
-                if values.iter().any(|value| folded(value).contains(&wanted)) || stored.key.1.to_string().starts_with(&wanted) {
-                    found.push((folded(&stored.row.user_name), stored.key.1.0));
+                if values.iter().any(|value| fold_text(value).contains(&needle)) || stored.key.1.to_string().starts_with(&needle) {
+                    found.push((fold_text(&stored.row.user_name), stored.key.1.0));
                 }
             }
             found.sort();
             let page = found.iter().skip(start).take(20).map(|(_, id)| *id).collect();
-            let search = Search { text: &text, by: SearchOrder::UserName, ..Search::default() };
-            let expected = Found { total: found.len(), ids: page };
-            prop_assert_eq!(lists.search_people(&search, start..start + 20), expected, "{:?}", text);
+            let search = UserSearch { text: &text, sort_by: SearchOrder::UserName, ..UserSearch::default() };
+            let expected = SearchResults { total: found.len(), ids: page };
+            prop_assert_eq!(lists.search_users(&search, start..start + 20), expected, "{:?}", text);
         }
     }
 
     #[test]
-    fn full_names_are_those_of_the_tree(parents in proptest::collection::vec((0_usize..20, "[abA]{1,3}"), 1..60)) {
+    fn full_names_match_the_group_tree(parents in proptest::collection::vec((0_usize..20, "[abA]{1,3}"), 1..60)) {
         let record = |(at, (parent, name)): (usize, &(usize, String))| {
             let id = u8::try_from(at + 1).unwrap();
             // Every fifth group has no parent. Each of the others is under one of the few before it, so that the tree
@@ -258,33 +258,33 @@ proptest! {
         let (store, lists) = lists(&[], &groups);
         let mut names = Vec::new();
         for (id, _) in &groups {
-            let name = store.look(|view| full_name(view, &vo(), GroupId([*id; 16]))).unwrap();
+            let name = store.with_view(|view| full_name(view, &vo(), GroupId([*id; 16]))).unwrap();
             prop_assert_eq!(lists.group_name(&[*id; 16]), name.clone());
-            names.push((folded(&name.unwrap()), [*id; 16]));
+            names.push((fold_text(&name.unwrap()), [*id; 16]));
         }
         names.sort();
-        let ids: Vec<Id> = names.into_iter().map(|(_, id)| id).collect();
+        let ids: Vec<ResourceId> = names.into_iter().map(|(_, id)| id).collect();
         prop_assert_eq!(lists.search_groups("", ALL).ids, ids);
     }
 }
 
 #[test]
-fn a_search_of_summaries_matches_no_secondary_address_or_certificate() {
-    let mut mira = person("Mira", "Vogt", "mira");
+fn summary_search_matches_no_secondary_email_or_certificate() {
+    let mut mira = new_user("Mira", "Vogt", "mira");
     mira.emails.push(Email { value: "private@home.example".into(), ..Email::default() });
     mira.certificates.push(Certificate { subject: "CN=Robot".into(), ..Certificate::default() });
     let (_, lists) = lists(&[(1, mira)], &[]);
     for (text, is_hidden) in [("mira@x", false), ("private@", true), ("cn=robot", true)] {
         for summary_only in [false, true] {
-            let search = Search { text, summary_only, ..Search::default() };
-            let query = people::Query {
-                words: vec![text.into()],
-                certificates: true,
+            let search = UserSearch { text, summary_only, ..UserSearch::default() };
+            let query = users::UserListQuery {
+                terms: vec![text.into()],
+                search_certificates: true,
                 summary_only,
-                ..people::Query::default()
+                ..users::UserListQuery::default()
             };
             let expected = usize::from(!(is_hidden && summary_only));
-            assert_eq!([lists.search_people(&search, ALL).total, query.number(&lists.users)], [expected; 2], "{text}");
+            assert_eq!([lists.search_users(&search, ALL).total, query.count_matches(&lists.users)], [expected; 2], "{text}");
         }
     }
 }

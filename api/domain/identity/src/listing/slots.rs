@@ -4,26 +4,26 @@
 pub(super) type Slot = u32;
 
 /// The number of slots in a chunk.
-pub(super) const PIECE: usize = 512;
+pub(super) const CHUNK_SIZE: usize = 512;
 
 /// Splits a slot into its chunk index and its offset in that chunk.
-pub(super) const fn parts(slot: Slot) -> (usize, usize) {
-    (slot as usize / PIECE, slot as usize % PIECE)
+pub(super) const fn split_slot(slot: Slot) -> (usize, usize) {
+    (slot as usize / CHUNK_SIZE, slot as usize % CHUNK_SIZE)
 }
 
 /// A set of slots of one chunk, with one bit for each. It is aligned so that it occupies a single cache line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[repr(align(64))]
-pub(super) struct PieceSet([u64; PIECE / 64]);
+pub(super) struct ChunkBitSet([u64; CHUNK_SIZE / 64]);
 
-impl PieceSet {
-    pub(super) fn has(&self, at: usize) -> bool {
+impl ChunkBitSet {
+    pub(super) fn contains(&self, at: usize) -> bool {
         self.0.get(at / 64).is_some_and(|bits| bits >> (at % 64) & 1 == 1)
     }
 
-    pub(super) fn set(&mut self, at: usize, to: bool) {
+    pub(super) fn set(&mut self, at: usize, is_set: bool) {
         if let Some(bits) = self.0.get_mut(at / 64) {
-            *bits = *bits & !(1 << (at % 64)) | u64::from(to) << (at % 64);
+            *bits = *bits & !(1 << (at % 64)) | u64::from(is_set) << (at % 64);
         }
     }
 
@@ -55,40 +55,40 @@ impl PieceSet {
 
 /// A subset of a list's resources. It is valid only for the list that it was selected from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Selection {
-    pub(super) pieces: Vec<PieceSet>,
+pub struct RowSelection {
+    pub(super) chunks: Vec<ChunkBitSet>,
 }
 
-impl Selection {
+impl RowSelection {
     /// Returns the number of selected rows.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.pieces.iter().map(PieceSet::len).sum()
+        self.chunks.iter().map(ChunkBitSet::len).sum()
     }
 
     /// Returns whether no row is selected.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.pieces.iter().all(PieceSet::is_empty)
+        self.chunks.iter().all(ChunkBitSet::is_empty)
     }
 
-    pub(super) fn has(&self, slot: Slot) -> bool {
-        let (piece, at) = parts(slot);
-        self.pieces.get(piece).is_some_and(|piece| piece.has(at))
+    pub(super) fn contains(&self, slot: Slot) -> bool {
+        let (chunk, at) = split_slot(slot);
+        self.chunks.get(chunk).is_some_and(|chunk| chunk.contains(at))
     }
 
-    pub(super) fn set(&mut self, slot: Slot, to: bool) {
-        let (piece, at) = parts(slot);
-        if to && piece >= self.pieces.len() {
-            self.pieces.resize(piece + 1, PieceSet::default());
+    pub(super) fn set(&mut self, slot: Slot, is_set: bool) {
+        let (chunk, at) = split_slot(slot);
+        if is_set && chunk >= self.chunks.len() {
+            self.chunks.resize(chunk + 1, ChunkBitSet::default());
         }
-        if let Some(piece) = self.pieces.get_mut(piece) {
-            piece.set(at, to);
+        if let Some(chunk) = self.chunks.get_mut(chunk) {
+            chunk.set(at, is_set);
         }
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = Slot> {
-        let slots = |(piece, set): (usize, &PieceSet)| set.iter().map(move |at| piece * PIECE + at).collect::<Vec<_>>();
-        self.pieces.iter().enumerate().flat_map(slots).filter_map(|slot| Slot::try_from(slot).ok())
+        let slots = |(chunk, set): (usize, &ChunkBitSet)| set.iter().map(move |at| chunk * CHUNK_SIZE + at).collect::<Vec<_>>();
+        self.chunks.iter().enumerate().flat_map(slots).filter_map(|slot| Slot::try_from(slot).ok())
     }
 }

@@ -4,81 +4,81 @@ use std::collections::BTreeSet;
 use std::iter;
 use std::ops::Range;
 
-use super::full_names::{FullNames, folded_name};
-use super::search::Found;
-use super::{Id, OfRealm};
+use super::full_names::{GroupNameIndex, folded_full_name};
+use super::search::SearchResults;
+use super::{ResourceId, RealmLists};
 
 /// The character that follows `/`. Appended to a group's name, it gives the upper bound of its descendants' names.
-const BEHIND: &[u8] = b"0";
+const AFTER_SLASH: &[u8] = b"0";
 
-impl FullNames {
+impl GroupNameIndex {
     /// Returns the positions of a group's descendants at all levels.
-    fn below(&self, name: &[u8]) -> Range<usize> {
-        self.place(&[name, b"/"].concat())..self.place(&[name, BEHIND].concat())
+    fn descendants(&self, name: &[u8]) -> Range<usize> {
+        self.lower_bound(&[name, b"/"].concat())..self.lower_bound(&[name, AFTER_SLASH].concat())
     }
 
-    /// Iterates over the positions of a group's direct children. `above` is the group's name followed by `/`, or empty
+    /// Iterates over the positions of a group's direct children. `parent` is the group's name followed by `/`, or empty
     /// for top-level groups.
-    fn right_below(&self, above: &[u8]) -> impl Iterator<Item = usize> {
-        let mut next = self.place(above);
+    fn children(&self, parent: &[u8]) -> impl Iterator<Item = usize> {
+        let mut next = self.lower_bound(parent);
         iter::from_fn(move || {
             loop {
-                let (place, leaf) = (next, self.name(next)?.strip_prefix(above)?);
+                let (position, leaf) = (next, self.name(next)?.strip_prefix(parent)?);
                 let Some(slash) = leaf.iter().position(|byte| *byte == b'/') else {
                     next += 1;
-                    return Some(place);
+                    return Some(position);
                 };
                 // Skip all deeper groups in one step.
                 let (child, _) = leaf.split_at(slash);
-                next = self.place(&[above, child, BEHIND].concat());
+                next = self.lower_bound(&[parent, child, AFTER_SLASH].concat());
             }
         })
     }
 }
 
-impl OfRealm {
+impl RealmLists {
     /// Returns a group's direct children, or the top-level groups for `None`, sorted by name.
     #[must_use]
-    pub fn groups_right_below(&self, above: Option<&Id>, places: Range<usize>) -> Found {
-        let above = match above {
-            Some(above) => folded_name(&self.groups, above).map(|name| name + "/"),
+    pub fn child_groups(&self, parent: Option<&ResourceId>, positions: Range<usize>) -> SearchResults {
+        let parent = match parent {
+            Some(parent) => folded_full_name(&self.groups, parent).map(|name| name + "/"),
             None => Some(String::new()),
         };
-        let Some(above) = above else { return Found::default() };
-        self.page(self.groups.full_names().right_below(above.as_bytes()), &places)
+        let Some(parent) = parent else { return SearchResults::default() };
+        self.page_of_groups(self.groups.full_names().children(parent.as_bytes()), &positions)
     }
 
     /// Returns a group's descendants at all levels. Each group comes before its own descendants.
     #[must_use]
-    pub fn groups_below(&self, above: &Id, places: Range<usize>) -> Found {
-        let Some(name) = folded_name(&self.groups, above) else { return Found::default() };
-        let all = self.groups.full_names().below(name.as_bytes());
-        let page = all.clone().skip(places.start).take(places.len());
-        Found { total: all.len(), ids: self.page(page, &(0..usize::MAX)).ids }
+    pub fn descendant_groups(&self, parent: &ResourceId, positions: Range<usize>) -> SearchResults {
+        let Some(name) = folded_full_name(&self.groups, parent) else { return SearchResults::default() };
+        let all = self.groups.full_names().descendants(name.as_bytes());
+        let page = all.clone().skip(positions.start).take(positions.len());
+        SearchResults { total: all.len(), ids: self.page_of_groups(page, &(0..usize::MAX)).ids }
     }
 
     /// Searches like [`search_groups`](Self::search_groups), but only among these groups and their descendants.
     #[must_use]
-    pub fn search_groups_among(&self, tops: &[Id], text: &str, places: Range<usize>) -> Found {
-        let (names, mut among) = (self.groups.full_names(), BTreeSet::new());
-        for name in tops.iter().filter_map(|top| folded_name(&self.groups, top)) {
-            among.insert(names.place(name.as_bytes()));
-            among.extend(names.below(name.as_bytes()));
+    pub fn search_groups_among(&self, roots: &[ResourceId], text: &str, positions: Range<usize>) -> SearchResults {
+        let (names, mut in_subtrees) = (self.groups.full_names(), BTreeSet::new());
+        for name in roots.iter().filter_map(|top| folded_full_name(&self.groups, top)) {
+            in_subtrees.insert(names.lower_bound(name.as_bytes()));
+            in_subtrees.extend(names.descendants(name.as_bytes()));
         }
-        let held = |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<Id>>();
-        let held = (!text.is_empty()).then(|| held(text));
-        let id = |place| names.slot(place).and_then(|slot| self.groups.id(slot));
-        let found = among.into_iter().filter_map(id).filter(|id| held.as_ref().is_none_or(|held| held.contains(id)));
-        let found: Vec<Id> = found.collect();
-        Found { total: found.len(), ids: found.into_iter().skip(places.start).take(places.len()).collect() }
+        let matching = |text| self.search_groups(text, 0..usize::MAX).ids.into_iter().collect::<BTreeSet<ResourceId>>();
+        let matching = (!text.is_empty()).then(|| matching(text));
+        let id = |position| names.slot(position).and_then(|slot| self.groups.id(slot));
+        let found = in_subtrees.into_iter().filter_map(id).filter(|id| matching.as_ref().is_none_or(|matching| matching.contains(id)));
+        let found: Vec<ResourceId> = found.collect();
+        SearchResults { total: found.len(), ids: found.into_iter().skip(positions.start).take(positions.len()).collect() }
     }
 
     /// Counts the groups at these positions in the order of full names, and returns one page of them.
-    fn page(&self, all: impl Iterator<Item = usize>, places: &Range<usize>) -> Found {
-        let (names, mut found) = (self.groups.full_names(), Found::default());
-        for place in all {
-            if places.contains(&found.total) {
-                found.ids.extend(names.slot(place).and_then(|slot| self.groups.id(slot)));
+    fn page_of_groups(&self, all: impl Iterator<Item = usize>, positions: &Range<usize>) -> SearchResults {
+        let (names, mut found) = (self.groups.full_names(), SearchResults::default());
+        for position in all {
+            if positions.contains(&found.total) {
+                found.ids.extend(names.slot(position).and_then(|slot| self.groups.id(slot)));
             }
             found.total += 1;
         }

@@ -2,21 +2,21 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::ids::RealmId;
 use crate::tables;
 
 /// The cluster level from which a realm can be configured from files.
-pub const SINCE: Level = Level::PEOPLE;
+pub const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
 /// A configuration item as it was applied.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct AppliedItem {
     /// A digest of each field's value. The values themselves may identify users.
     #[prost(btree_map = "string, uint64", tag = "1")]
-    pub fields: BTreeMap<String, u64>,
+    pub field_digests: BTreeMap<String, u64>,
     /// When the item's secrets were set, as cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub secrets_ms: u64,
@@ -36,7 +36,7 @@ impl Table for AppliedItems {
     type Sets = ();
     const ID: TableId = tables::APPLIED_ITEMS;
     const NAME: &'static str = "applied configuration";
-    const SINCE: Level = SINCE;
+    const SINCE: ClusterLevel = SINCE;
 }
 
 /// Returns the item with this section and name, or `None` if it was never applied.
@@ -48,8 +48,8 @@ pub fn get(
     realm: &RealmId,
     (section, name): (&str, &str),
     caller: &Caller,
-) -> Result<Option<AppliedItem>, Abort> {
-    access::may(read, realm, caller, Right::Administer)?;
+) -> Result<Option<AppliedItem>, AbortError> {
+    access::authorize(read, realm, caller, Permission::Administer)?;
     Ok(read.get::<AppliedItems>(&(realm.clone(), section.to_owned(), name.to_owned()))?.map(|stored| stored.row))
 }
 
@@ -57,13 +57,13 @@ pub fn get(
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn note(
+pub fn record(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     at: (&str, &str),
     item: Option<AppliedItem>,
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     if get(tx, realm, at, caller)? == item {
         return Ok(());
     }

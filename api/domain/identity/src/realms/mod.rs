@@ -1,6 +1,6 @@
 //! Realms, cluster-wide settings, and the changes that restoring a backup makes.
 
-pub mod applied;
+pub mod applied_config;
 pub mod realm;
 pub mod restore;
 pub mod settings;

@@ -25,30 +25,30 @@ pub enum OnDelete {
     /// random or the record is older than the successor.
     Invalidate,
     /// The deletion is rejected, with the list of referrers.
-    Refuse,
+    Restrict,
     /// The reference stays in effect.
     Keep,
 }
 
-use OnDelete::{Cascade, Invalidate, Keep, Refuse};
+use OnDelete::{Cascade, Invalidate, Keep, Restrict};
 use TargetKind::{Client, Group, IdentitySource, Role, Scope, User};
 
 /// The declared effects, except for references to users, which are declared with each table in `tables.rs`.
 const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
-    (Group, Refuse, &[t::GROUPS, t::REALMS, t::IDENTITY_MANAGERS, t::POLICY_VERSIONS, t::POLICY_FILES, t::RECEIVERS]),
-    (Group, Refuse, &[t::VOS, t::VO_SIGNERS]),
+    (Group, Restrict, &[t::GROUPS, t::REALMS, t::IDENTITY_SOURCES, t::POLICY_VERSIONS, t::POLICY_FILES, t::SUBSCRIPTIONS]),
+    (Group, Restrict, &[t::VOS, t::VO_SIGNERS]),
     // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
-    (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GIVEN_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
+    (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GRANTED_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
     (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_DATES, t::HELD_ROLE_ENDS]),
-    (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::END_NOTICES]),
+    (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::EXPIRY_NOTICES]),
     (Group, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
-    (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::RECEIVERS, t::POLICY_SETS, t::POLICY_VERSIONS]),
-    (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::ENDINGS]),
+    (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::SUBSCRIPTIONS, t::POLICY_SETS, t::POLICY_VERSIONS]),
+    (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::EXPIRIES]),
     (Client, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::POLICY_FILES]),
     (Client, Invalidate, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
-    (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_FIGURES]),
+    (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_STATS]),
     (Client, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
-    (Role, Refuse, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
+    (Role, Restrict, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
     (Role, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::HELD_ROLE_ENDS]),
     (Role, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EVENTS, t::APPLIED_ITEMS]),
     // A scope is a string that services interpret, with or without its description in the realm. Removing a denial with that
@@ -56,9 +56,9 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Scope, Keep, &[t::REALMS, t::CLIENTS, t::SCOPE_POLICIES, t::EXCHANGE_POLICIES]),
     (Scope, Keep, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
     (Scope, Invalidate, &[t::APPLIED_ITEMS]),
-    (IdentitySource, Refuse, &[t::USERS]),
-    (IdentitySource, Cascade, &[t::IDENTITY_MANAGERS, t::ORGANISATIONS, t::SCIM_KEYS, t::SYNCHRONISATIONS]),
-    (IdentitySource, Invalidate, &[t::INSTITUTES, t::APPLIED_ITEMS]),
+    (IdentitySource, Restrict, &[t::USERS]),
+    (IdentitySource, Cascade, &[t::IDENTITY_SOURCES, t::ORGANISATIONS, t::SCIM_KEYS, t::SYNCHRONISATIONS]),
+    (IdentitySource, Invalidate, &[t::SAML_IDPS, t::APPLIED_ITEMS]),
     // A successor gets these groups only if an administrator sets its `group_parent` to their parent.
     (IdentitySource, Keep, &[t::GROUPS]),
 ];
@@ -68,9 +68,9 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
 #[must_use]
 pub fn on_delete(table: TableId, target: TargetKind) -> Option<OnDelete> {
     if target == User {
-        return t::OF_PEOPLE
+        return t::PERSONAL_DATA
             .iter()
-            .any(|(id, users)| *id == table && !matches!(users, t::OfPeople::Nobody))
+            .any(|(id, users)| *id == table && !matches!(users, t::PersonalData::NoUsers))
             .then_some(Invalidate);
     }
     DECLARATIONS
@@ -87,12 +87,12 @@ mod tests {
     #[rustfmt::skip]
     const WITHOUT_REFERENCES: &[TableId] = &[
         t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,
-        t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::ENDED_GRANTS, t::REFUSAL_BATCHES, t::AUDIT_KEYS,
-        t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_LIVES, t::FORMER_CLUSTER_SETTINGS,
+        t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::REVOKED_GRANTS, t::REJECTION_BATCHES, t::AUDIT_KEYS,
+        t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_INCARNATIONS, t::PREVIOUS_CLUSTER_SETTINGS,
         t::USED_ASSERTIONS, t::REGISTRATION_RATES, t::REALM_SCOPES, t::OUTBOX, t::OUTBOX_CONTENTS,
-        t::USAGE_RULES, t::RULE_REMINDERS, t::PENDING_SIGN_INS, t::LETTER_TEXTS, t::MAIL_COUNTS, t::ERASED_PEOPLE,
-        t::EVENT_REMAINS, t::DAILY_FIGURES, t::SECOND_FACTORS, t::NEW_APPS, t::USED_CHALLENGES, t::IMPORTS,
-        t::POSTED_ANSWERS, t::INSTITUTE_NAMES, t::SAML_KEYS, t::FEDERATION_KEYS, t::RECEIVER_BOOKMARKS, t::SENT_PEOPLE,
+        t::ACCEPTABLE_USE_POLICIES, t::AUP_REMINDERS, t::PENDING_SIGN_INS, t::EMAIL_TEMPLATES, t::EMAIL_COUNTS, t::ERASED_USERS,
+        t::EVENT_REMAINS, t::DAILY_STATS, t::SECOND_FACTORS, t::PENDING_AUTHENTICATOR_APPS, t::USED_CHALLENGES, t::IMPORTS,
+        t::POSTED_RESPONSES, t::SAML_NAME_IDS, t::SAML_KEYS, t::FEDERATION_KEYS, t::DELIVERY_CURSORS, t::PROVISIONED_USERS,
         t::ERASED_SUBJECTS, t::REVERTED_RESTRICTIONS, t::QUEUE_LIMITS, t::INCARNATION_TAGS, t::ERASURE_NOTICES,
     ];
 

@@ -2,21 +2,21 @@
 //!
 //! Binding changes nothing that administrators see, so it writes no audit event.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
-use woad_settings::idm::GROUP_PARENT;
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
+use woad_settings::identity_source::GROUP_PARENT;
 
 use super::declarations::TargetKind;
-use super::find::by_kind;
-use super::reference::{Reference, ReferrerKind as Kind, Target};
+use super::find::find_by_kind;
+use super::reference::{Reference, ReferrerKind as Kind, ReferenceTarget};
 use super::settings::{bind_realm, bind_source};
-use crate::idm::IdentityManagers;
-use crate::ids::{ClientId, ManagerId, RealmId};
-use crate::policy_set::{BINDINGS_SINCE, GroupNamesChanged, PolicySets, PolicyVersions};
+use crate::identity_source::IdentitySources;
+use crate::ids::{ClientId, SourceId, RealmId};
+use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker, PolicySets, PolicyVersions};
 use crate::realm::Realms;
-use crate::{idm, policy_set, realm};
+use crate::{identity_source, policy_set, realm};
 
-fn bind_version(tx: &mut Tx<'_>, mut version: Stored<PolicyVersions>) -> Result<(), Abort> {
-    version.row.bindings = policy_set::bindings(tx.unguarded(), &version)?;
+fn bind_version(tx: &mut Tx<'_>, mut version: StoredRecord<PolicyVersions>) -> Result<(), AbortError> {
+    version.row.bindings = policy_set::load_bindings(tx.unguarded(), &version)?;
     for bindings in version.row.bindings.values_mut() {
         bindings.bind(tx.unguarded(), &version.key.0)?;
     }
@@ -33,9 +33,9 @@ pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
 }
 
 /// Binds all names in the record that holds a reference.
-pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> Result<(), Abort> {
-    tx.marker::<GroupNamesChanged>(realm)?;
-    let missing = || Abort::corrupt("referrer");
+pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> Result<(), AbortError> {
+    tx.marker::<GroupNameMarker>(realm)?;
+    let missing = || AbortError::corrupt("referrer");
     // No write here changes a unique index, so none fails with `Taken`.
     match reference.kind {
         Kind::RealmSetting => {
@@ -44,10 +44,10 @@ pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> R
             tx.put::<Realms>(stored.key, stored.row).map(drop)
         }
         Kind::IdentitySource => {
-            let id = ManagerId::parse(&reference.name).map_err(|_| missing())?;
-            let mut stored = idm::get(tx, realm, &id)?.ok_or_else(missing)?;
+            let id = SourceId::parse(&reference.name).map_err(|_| missing())?;
+            let mut stored = identity_source::get(tx, realm, &id)?.ok_or_else(missing)?;
             bind_source(tx, realm, &mut stored.row.settings)?;
-            tx.put::<IdentityManagers>(stored.key, stored.row).map(drop)
+            tx.put::<IdentitySources>(stored.key, stored.row).map(drop)
         }
         Kind::CedarPolicies => {
             let client = ClientId::parse(&reference.name).map_err(|_| missing())?;
@@ -62,22 +62,22 @@ pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> R
 ///
 /// # Errors
 /// When storage fails.
-pub fn migrate_step(tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<bool>, Abort> {
+pub fn migrate_step(tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<bool>, AbortError> {
     if tx.level() < BINDINGS_SINCE {
         return Ok(TxDecision::NoWrite(false));
     }
     let versions = tx.unguarded().scan::<PolicyVersions>(realm, None, usize::MAX)?;
     if let Some(version) = versions.into_iter().find(|version| version.row.bindings.len() != version.row.files.len()) {
-        tx.marker::<GroupNamesChanged>(realm)?;
+        tx.marker::<GroupNameMarker>(realm)?;
         return bind_version(tx, version).map(|()| TxDecision::Commit(true));
     }
-    for reference in by_kind(tx, realm, TargetKind::Group)? {
+    for reference in find_by_kind(tx, realm, TargetKind::Group)? {
         // Writing a source interrupts its synchronisation, which may just have created the parent group. That reference
         // is bound when the group is renamed.
-        if matches!(reference.target, Target::GroupName(_))
+        if matches!(reference.target, ReferenceTarget::GroupName(_))
             && reference.field != GROUP_PARENT.name
             && can_bind(tx, &reference)
-            && reference.group(tx.unguarded(), realm)?.is_some()
+            && reference.resolve_target_group(tx.unguarded(), realm)?.is_some()
         {
             return bind(tx, realm, &reference).map(|()| TxDecision::Commit(true));
         }

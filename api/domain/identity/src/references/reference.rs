@@ -14,7 +14,7 @@ const MAX_LISTED: usize = 20;
 
 /// The object that a reference points to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Target {
+pub enum ReferenceTarget {
     /// A user.
     User(UserId),
     /// A group.
@@ -31,7 +31,7 @@ pub enum Target {
     IdentitySource(String),
 }
 
-impl Target {
+impl ReferenceTarget {
     pub(super) const fn kind(&self) -> TargetKind {
         match self {
             Self::User(_) => TargetKind::User,
@@ -44,7 +44,7 @@ impl Target {
     }
 }
 
-impl fmt::Display for Target {
+impl fmt::Display for ReferenceTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::User(id) => write!(f, "user {id}"),
@@ -80,11 +80,11 @@ impl ReferrerKind {
     const fn table_and_label(self) -> (TableId, &'static str) {
         match self {
             Self::RealmSetting => (tables::REALMS, "realm setting"),
-            Self::IdentitySource => (tables::IDENTITY_MANAGERS, "identity source"),
+            Self::IdentitySource => (tables::IDENTITY_SOURCES, "identity source"),
             Self::PermittingScopePolicy | Self::DenyingScopePolicy => (tables::SCOPE_POLICIES, "scope policy"),
             Self::ExchangePolicy => (tables::EXCHANGE_POLICIES, "exchange policy"),
             Self::CedarPolicies => (tables::POLICY_FILES, "Cedar policies of client"),
-            Self::Subscription => (tables::RECEIVERS, "event subscription"),
+            Self::Subscription => (tables::SUBSCRIPTIONS, "event subscription"),
             Self::Organisation => (tables::ORGANISATIONS, "organisation"),
             Self::Vo => (tables::VOS, "VO"),
             Self::Client => (tables::CLIENTS, "client"),
@@ -104,11 +104,11 @@ pub struct Reference {
     /// The setting or file that holds the reference; empty if the whole referrer depends on the target.
     pub field: String,
     /// The target.
-    pub target: Target,
+    pub target: ReferenceTarget,
 }
 
 impl Reference {
-    pub(super) fn new(kind: ReferrerKind, name: &impl ToString, field: &str, target: Target) -> Self {
+    pub(super) fn new(kind: ReferrerKind, name: &impl ToString, field: &str, target: ReferenceTarget) -> Self {
         Self { kind, name: name.to_string(), field: field.to_owned(), target }
     }
 
@@ -117,8 +117,8 @@ impl Reference {
     pub fn on_delete(&self) -> OnDelete {
         match (self.kind, self.target.kind()) {
             // A group's manager must not remove an administrator's denial by deleting the group and creating it again.
-            (ReferrerKind::DenyingScopePolicy, TargetKind::Group) => OnDelete::Refuse,
-            (kind, target) => on_delete(kind.table_and_label().0, target).unwrap_or(OnDelete::Refuse),
+            (ReferrerKind::DenyingScopePolicy, TargetKind::Group) => OnDelete::Restrict,
+            (kind, target) => on_delete(kind.table_and_label().0, target).unwrap_or(OnDelete::Restrict),
         }
     }
 

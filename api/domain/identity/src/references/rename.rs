@@ -2,21 +2,21 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Stored, Tx};
-use woad_settings::idm::{GROUP_PARENT, SCIM};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
+use woad_settings::identity_source::{GROUP_PARENT, SCIM};
 
 use super::cascade::invalidate_compiled_policies;
 use super::declarations::TargetKind;
-use super::find::by_kind;
+use super::find::find_by_kind;
 use super::migrate::{bind, can_bind};
-use super::reference::{Reference, ReferrerKind as Kind, Referrers, Target};
+use super::reference::{Reference, ReferrerKind as Kind, Referrers, ReferenceTarget};
 use crate::access::{self, Caller};
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::group::{Group, Groups};
-use crate::ids::{GroupId, ManagerId, RealmId};
-use crate::policy_set::{BINDINGS_SINCE, GroupNamesChanged};
+use crate::ids::{GroupId, SourceId, RealmId};
+use crate::policy_set::{BINDINGS_SINCE, GroupNameMarker};
 use crate::text::fold;
-use crate::{group, idm};
+use crate::{group, identity_source};
 
 /// The reason why a group cannot get or lose a name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -38,33 +38,33 @@ pub enum GroupNameError {
     SameAsId,
 }
 
-impl Refusal for GroupNameError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for GroupNameError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Locked(_) | Self::NamedByPolicy => (Class::Conflict, "in-use"),
-            Self::NotMigrated(_) => (Class::Conflict, "upgrade-not-finalised"),
-            Self::Reserved | Self::SameAsId => (Class::Conflict, "name-reserved"),
+            Self::Locked(_) | Self::NamedByPolicy => (ErrorClass::Conflict, "in-use"),
+            Self::NotMigrated(_) => (ErrorClass::Conflict, "upgrade-not-finalised"),
+            Self::Reserved | Self::SameAsId => (ErrorClass::Conflict, "name-reserved"),
         }
     }
 }
 
 /// Returns the segments of a full name, folded for comparison.
-fn folded(name: &str) -> Vec<String> {
+fn fold_segments(name: &str) -> Vec<String> {
     name.split('/').map(fold::group_name).collect()
 }
 
 /// Returns whether an unresolved reference has the full name of `new`, or a name below it, and the caller may not
 /// resolve that reference.
-pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, Abort> {
+pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, AbortError> {
     if access::can_resolve_references(read, realm, caller)? {
         return Ok(false);
     }
     let parent = new.parent().map(|id| group::full_name(read, realm, id)).transpose()?.flatten();
-    let path = folded(&parent.map_or_else(|| new.name.clone(), |parent| format!("{parent}/{}", new.name)));
-    for reference in by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo) {
-        if let Target::GroupName(name) = &reference.target
-            && folded(name).starts_with(&path)
-            && reference.group(read.unguarded(), realm)?.is_none()
+    let path = fold_segments(&parent.map_or_else(|| new.name.clone(), |parent| format!("{parent}/{}", new.name)));
+    for reference in find_by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo) {
+        if let ReferenceTarget::GroupName(name) = &reference.target
+            && fold_segments(name).starts_with(&path)
+            && reference.resolve_target_group(read.unguarded(), realm)?.is_none()
         {
             return Ok(true);
         }
@@ -73,7 +73,7 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
 }
 
 /// Returns whether the full name of the group `id` would be the id of another group.
-pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId, new: &Group) -> Result<bool, Abort> {
+pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId, new: &Group) -> Result<bool, AbortError> {
     match GroupId::parse(&new.name) {
         Ok(other) if other != id && new.parent().is_none() => Ok(group::get(read, realm, other)?.is_some()),
         _ => Ok(false),
@@ -82,20 +82,20 @@ pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId,
 
 /// Returns the identity source that would create the group again under its old name. A source that uses SCIM knows its
 /// groups by id, and would not.
-fn naming_source(read: &impl Read, group: &Stored<Groups>) -> Result<Option<Reference>, Abort> {
-    let source = ManagerId::parse(&group.row.manager).map_or(Ok(None), |id| idm::get(read, &group.key.0, &id))?;
+fn find_naming_source(read: &impl Read, group: &StoredRecord<Groups>) -> Result<Option<Reference>, AbortError> {
+    let source = SourceId::parse(&group.row.source).map_or(Ok(None), |id| identity_source::get(read, &group.key.0, &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));
-    Ok(by_name.map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", Target::Group(group.key.1))))
+    Ok(by_name.map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", ReferenceTarget::Group(group.key.1))))
 }
 
 /// Makes every reference to a group or its subgroups follow the group to the name and parent of `new`. Call it before
 /// writing the group.
 pub(crate) fn prepare_rename(
     tx: &mut Tx<'_>,
-    old: &Stored<Groups>,
+    old: &StoredRecord<Groups>,
     new: &Group,
     caller: &Caller,
-) -> Result<Result<(), GroupNameError>, Abort> {
+) -> Result<Result<(), GroupNameError>, AbortError> {
     let ((realm, id), view) = (&old.key, tx.unguarded());
     if is_reserved(tx, realm, new, caller)? {
         return Ok(Err(GroupNameError::Reserved));
@@ -104,26 +104,26 @@ pub(crate) fn prepare_rename(
         return Ok(Err(GroupNameError::SameAsId));
     }
     let (mut unbound, mut clients) = (Vec::new(), BTreeSet::new());
-    let mut locks = Vec::from_iter(naming_source(tx, old)?);
-    let old_path = folded(&group::full_name(view, realm, *id)?.unwrap_or_default());
-    for reference in by_kind(tx, realm, TargetKind::Group)? {
+    let mut locks = Vec::from_iter(find_naming_source(tx, old)?);
+    let old_path = fold_segments(&group::full_name(view, realm, *id)?.unwrap_or_default());
+    for reference in find_by_kind(tx, realm, TargetKind::Group)? {
         if reference.kind == Kind::CedarPolicies {
             // A concurrent move could bring its group into this subtree.
-            tx.marker::<GroupNamesChanged>(realm)?;
+            tx.marker::<GroupNameMarker>(realm)?;
         }
         let chain =
-            reference.group(view, realm)?.map(|target| group::chain(view, realm, target)).transpose()?.flatten();
+            reference.resolve_target_group(view, realm)?.map(|target| group::load_ancestry(view, realm, target)).transpose()?.flatten();
         if !chain.iter().flatten().any(|ancestor| ancestor.key.1 == *id) {
             // A source that has not created its parent group yet would create the old name again.
             if reference.field == GROUP_PARENT.name
-                && matches!(&reference.target, Target::GroupName(name) if folded(name).starts_with(&old_path))
+                && matches!(&reference.target, ReferenceTarget::GroupName(name) if fold_segments(name).starts_with(&old_path))
             {
                 locks.push(reference);
             }
             continue;
         }
         clients.extend((reference.kind == Kind::CedarPolicies).then(|| reference.name.clone()));
-        if matches!(reference.target, Target::GroupName(_)) {
+        if matches!(reference.target, ReferenceTarget::GroupName(_)) {
             if reference.kind == Kind::Vo { &mut locks } else { &mut unbound }.push(reference);
         }
     }
@@ -141,7 +141,7 @@ pub(crate) fn prepare_rename(
     bindable.iter().try_for_each(|reference| bind(tx, realm, reference))?;
     clients.iter().try_for_each(|client| invalidate_compiled_policies(tx, realm, client))?;
     if tx.level() >= BINDINGS_SINCE {
-        tx.touch::<GroupNamesChanged>(realm);
+        tx.touch::<GroupNameMarker>(realm);
     }
     Ok(Ok(()))
 }

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_settings::idm::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_settings::identity_source::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
 
 use crate::group;
 use crate::ids::{GroupId, RealmId};
@@ -14,30 +14,30 @@ use crate::realm::{Realm, Realms};
 /// separates them.
 #[must_use]
 pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
-    let (theirs, ours) = line.split_once(" = ").or_else(|| line.rsplit_once('='))?;
-    Some((theirs.trim(), ours.trim().trim_start_matches('/')))
-        .filter(|(theirs, ours)| !theirs.is_empty() && !ours.is_empty())
+    let (source_group, realm_group) = line.split_once(" = ").or_else(|| line.rsplit_once('='))?;
+    Some((source_group.trim(), realm_group.trim().trim_start_matches('/')))
+        .filter(|(source_group, realm_group)| !source_group.is_empty() && !realm_group.is_empty())
 }
 
 /// Returns the group that an entry of a setting refers to, by id or by full name.
 ///
 /// # Errors
 /// When storage fails.
-pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<GroupId>, Abort> {
+pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<GroupId>, AbortError> {
     if let Ok(id) = GroupId::parse(entry)
         && group::get(read, realm, id)?.is_some()
     {
         return Ok(Some(id));
     }
-    Ok(group::by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.key.1))
+    Ok(group::find_by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.key.1))
 }
 
-fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, Abort> {
+fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     Ok(resolve_group(read, realm, entry)?.map(|id| id.to_string()))
 }
 
 /// Returns the full name for an entry, unless that name would be read back as another group's id.
-fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, Abort> {
+fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, AbortError> {
     let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
     let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
     Ok((resolve_group(read, realm, &name)? == Some(id)).then_some(name))
@@ -47,8 +47,8 @@ fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<Stri
 /// kept.
 pub(super) fn visit_realm(
     row: &mut Realm,
-    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
-) -> Result<(), Abort> {
+    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, AbortError>,
+) -> Result<(), AbortError> {
     for (setting, list) in [
         ("default_groups", &mut row.default_groups),
         ("registration_groups", &mut row.registration_groups),
@@ -66,21 +66,21 @@ pub(super) fn visit_realm(
 /// Like [`visit_realm`], for an identity source's settings.
 pub(super) fn visit_source(
     settings: &mut BTreeMap<String, String>,
-    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
-) -> Result<(), Abort> {
+    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, AbortError>,
+) -> Result<(), AbortError> {
     for setting in [GROUP_PARENT.name, GROUP_MAP.name, DEFAULT_GROUPS.name] {
         let Some(value) = settings.get_mut(setting) else { continue };
         let mut lines = Vec::new();
         for line in value.lines() {
             let mapping = parse_group_mapping(line).filter(|_| setting == GROUP_MAP.name);
             lines.push(
-                match (replace(setting, mapping.map_or(line.trim_start_matches('/'), |(_, ours)| ours))?, mapping) {
+                match (replace(setting, mapping.map_or(line.trim_start_matches('/'), |(_, realm_group)| realm_group))?, mapping) {
                     (None, _) => line.to_owned(),
                     (Some(new), None) => new,
-                    (Some(new), Some((theirs, _))) if new.contains('=') || line.contains(" = ") => {
-                        format!("{theirs} = {new}")
+                    (Some(new), Some((source_group, _))) if new.contains('=') || line.contains(" = ") => {
+                        format!("{source_group} = {new}")
                     }
-                    (Some(new), Some((theirs, _))) => format!("{theirs}={new}"),
+                    (Some(new), Some((source_group, _))) => format!("{source_group}={new}"),
                 },
             );
         }
@@ -90,7 +90,7 @@ pub(super) fn visit_source(
 }
 
 /// Replaces the names of existing groups by their ids, which release 0.3 understands too.
-pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), Abort> {
+pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), AbortError> {
     visit_realm(row, |_, entry| to_id(read, realm, entry))
 }
 
@@ -98,7 +98,7 @@ pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> 
 ///
 /// # Errors
 /// When storage fails.
-pub fn with_group_names(read: &impl Read, realm: &Stored<Realms>) -> Result<Realm, Abort> {
+pub fn with_group_names(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Realm, AbortError> {
     let mut row = realm.row.clone();
     visit_realm(&mut row, |_, entry| to_name(read.unguarded(), &realm.key, entry))?;
     Ok(row)
@@ -108,7 +108,7 @@ pub fn with_group_names(read: &impl Read, realm: &Stored<Realms>) -> Result<Real
 ///
 /// # Errors
 /// When storage fails.
-pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), Abort> {
+pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), AbortError> {
     let convert = if read.level() < BINDINGS_SINCE { to_name } else { to_id };
     visit_source(settings, |_, entry| convert(read.unguarded(), realm, entry))
 }
@@ -117,6 +117,6 @@ pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<St
 ///
 /// # Errors
 /// When storage fails.
-pub fn render_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), Abort> {
+pub fn render_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), AbortError> {
     visit_source(settings, |_, entry| to_name(read.unguarded(), realm, entry))
 }

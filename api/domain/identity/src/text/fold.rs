@@ -45,7 +45,7 @@ mod tests {
     use crate::user::is_assigned;
 
     #[test]
-    fn names_that_look_alike_in_another_case_or_width_are_one() {
+    fn names_that_differ_only_in_case_or_width_are_equal() {
         for (one, other) in [
             ("Admin", "admin"),
             ("ａｄｍｉｎ", "ADMIN"),
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn every_character_of_names_folds_to_what_stays_as_it_is() {
+    fn folding_is_idempotent_for_every_assigned_character() {
         let names = ('\0'..=char::MAX).map(String::from).filter(|text| is_assigned(text));
         for c in names {
             let once = fold(&c);
@@ -80,7 +80,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn folding_twice_is_folding_once(text in any::<String>()) {
+        fn folding_is_idempotent(text in any::<String>()) {
             let once = fold(&text);
             prop_assert_eq!(fold(&once), once);
         }

@@ -1,17 +1,17 @@
 //! Multi-line text that users enter into a form.
 
-use super::{TextFault, check, trimmed};
+use super::{InvalidTextError, validate, trim};
 
 /// Normalises multi-line text: unifies line endings, and trims stray characters at both ends. The result may be empty.
 ///
 /// # Errors
 /// When the text has more than `max` characters, or a deceptive character.
-pub fn lines(text: &str, max: usize) -> Result<String, TextFault> {
-    let text = trimmed(text).replace("\r\n", "\n").replace('\r', "\n").replace('\t', " ");
+pub fn normalise_multiline(text: &str, max: usize) -> Result<String, InvalidTextError> {
+    let text = trim(text).replace("\r\n", "\n").replace('\r', "\n").replace('\t', " ");
     if text.chars().count() > max {
-        return Err(TextFault::Length);
+        return Err(InvalidTextError::InvalidLength);
     }
-    text.lines().try_for_each(|line| check(line, 0, max))?;
+    text.lines().try_for_each(|line| validate(line, 0, max))?;
     Ok(text)
 }
 
@@ -20,10 +20,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_stay_and_what_deceives_is_refused() {
-        assert_eq!(lines(" I work\r\non ATLAS.\n\n", 20), Ok("I work\non ATLAS.".to_owned()));
-        assert_eq!(lines(" \n", 1), Ok(String::new()));
-        assert_eq!(lines("four", 3), Err(TextFault::Length));
-        assert_eq!(lines("a\n\u{202e}b", 9), Err(TextFault::Character));
+    fn line_breaks_are_kept_and_deceptive_characters_are_rejected() {
+        assert_eq!(normalise_multiline(" I work\r\non ATLAS.\n\n", 20), Ok("I work\non ATLAS.".to_owned()));
+        assert_eq!(normalise_multiline(" \n", 1), Ok(String::new()));
+        assert_eq!(normalise_multiline("four", 3), Err(InvalidTextError::InvalidLength));
+        assert_eq!(normalise_multiline("a\n\u{202e}b", 9), Err(InvalidTextError::InvalidCharacter));
     }
 }

@@ -1,48 +1,48 @@
 //! Validation and normalisation of human-readable names and descriptions.
 
 pub mod fold;
-mod lines;
+mod multiline;
 pub mod mailbox;
 
-pub use lines::lines;
+pub use multiline::normalise_multiline;
 
 /// The reason why human-readable text was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TextFault {
+pub enum InvalidTextError {
     /// The text has fewer or more characters than allowed.
     #[error("invalid length")]
-    Length,
+    InvalidLength,
     /// The text contains a control character, a change of writing direction, or an invisible character.
     #[error("character not allowed")]
-    Character,
+    InvalidCharacter,
 }
 
 /// Validates that the text has `min` to `max` characters, none of which can disguise its content.
 ///
 /// # Errors
-/// See [`TextFault`].
-pub fn check(text: &str, min: usize, max: usize) -> Result<(), TextFault> {
+/// See [`InvalidTextError`].
+pub fn validate(text: &str, min: usize, max: usize) -> Result<(), InvalidTextError> {
     if !(min..=max).contains(&text.chars().count()) {
-        return Err(TextFault::Length);
+        return Err(InvalidTextError::InvalidLength);
     }
-    if text.chars().any(deceives) { Err(TextFault::Character) } else { Ok(()) }
+    if text.chars().any(is_deceptive) { Err(InvalidTextError::InvalidCharacter) } else { Ok(()) }
 }
 
 /// Trims the stray characters that typing or copying adds to a name or an address, neither of which begins or ends with
 /// whitespace or an invisible character.
 #[must_use]
-pub fn trimmed(text: &str) -> &str {
+pub fn trim(text: &str) -> &str {
     // The joiners are part of words in some scripts.
-    text.trim_matches(|c: char| c.is_whitespace() || (deceives(c) && !matches!(c, '\u{200c}' | '\u{200d}')))
+    text.trim_matches(|c: char| c.is_whitespace() || (is_deceptive(c) && !matches!(c, '\u{200c}' | '\u{200d}')))
 }
 
 /// Converts text to a single line of at most `max` characters, without invisible or deceptive characters, for example
 /// for an email subject.
 #[must_use]
-pub fn one_line(text: &str, max: usize) -> String {
+pub fn to_single_line(text: &str, max: usize) -> String {
     let words: Vec<String> = text
         .split_whitespace()
-        .map(|word| word.chars().filter(|c| !deceives(*c) || matches!(c, '\u{200c}' | '\u{200d}')).collect())
+        .map(|word| word.chars().filter(|c| !is_deceptive(*c) || matches!(c, '\u{200c}' | '\u{200d}')).collect())
         .collect();
     let line = words.join(" ");
     if line.chars().count() <= max { line } else { line.chars().take(max.saturating_sub(1)).chain(['…']).collect() }
@@ -50,7 +50,7 @@ pub fn one_line(text: &str, max: usize) -> String {
 
 /// Returns whether a character is a control character, a bidirectional control, or default-ignorable according to
 /// Unicode.
-fn deceives(c: char) -> bool {
+fn is_deceptive(c: char) -> bool {
     c.is_control()
         || matches!(c,
             '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}'
@@ -70,22 +70,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_comes_along_with_a_copied_name_is_trimmed() {
+    fn whitespace_and_invisible_characters_around_a_name_are_trimmed() {
         for typed in ["mira ", " mira", "\tmira\u{a0}", "\u{200b}mira\u{feff}", "\u{202a}mira\u{202c}", "\u{3000}mira"]
         {
-            assert_eq!(trimmed(typed), "mira", "{typed:?}");
+            assert_eq!(trim(typed), "mira", "{typed:?}");
         }
-        assert_eq!(trimmed("mira miller"), "mira miller");
-        assert_eq!(trimmed(" \u{200b} "), "");
+        assert_eq!(trim("mira miller"), "mira miller");
+        assert_eq!(trim(" \u{200b} "), "");
     }
 
     #[test]
-    fn text_that_deceives_is_refused() {
-        assert_eq!(check("Grüße, 世界", 1, 20), Ok(()));
+    fn deceptive_text_is_rejected() {
+        assert_eq!(validate("Grüße, 世界", 1, 20), Ok(()));
         for bad in ["a\0", "a\u{202e}gpj", "a\u{200b}b", "a\nb", "\u{feff}a", "a\u{e0041}"] {
-            assert_eq!(check(bad, 1, 20), Err(TextFault::Character), "{bad:?}");
+            assert_eq!(validate(bad, 1, 20), Err(InvalidTextError::InvalidCharacter), "{bad:?}");
         }
-        assert_eq!(check("", 1, 20), Err(TextFault::Length));
-        assert_eq!(check("ääää", 1, 3), Err(TextFault::Length));
+        assert_eq!(validate("", 1, 20), Err(InvalidTextError::InvalidLength));
+        assert_eq!(validate("ääää", 1, 3), Err(InvalidTextError::InvalidLength));
     }
 }

@@ -16,18 +16,18 @@ pub struct Audience {
     open: bool,
 }
 
-/// The reason why an audience was rejected. All except [`AudienceFault::Malformed`] are RFC 8707's `invalid_target`.
+/// The reason why an audience was rejected. All except [`AudienceError::Malformed`] are RFC 8707's `invalid_target`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AudienceFault {
+pub enum AudienceError {
     /// A `resource` is not an absolute URI.
     #[error("Not a valid URI")]
     NotAUri,
     /// A `resource` has a query.
     #[error("The resource indicator contains a query component")]
-    Query,
+    HasQuery,
     /// A `resource` has a fragment.
     #[error("The resource indicator contains a fragment component")]
-    Fragment,
+    HasFragment,
     /// There are too many values, or a value is too long.
     #[error("too many audiences, or an audience is too long")]
     TooLarge,
@@ -41,28 +41,28 @@ impl Audience {
     /// repeated, and each value is split at spaces.
     ///
     /// # Errors
-    /// See [`AudienceFault`]. A `resource` must be an absolute URI without query or fragment.
-    pub fn choose(resource: &[&str], aud: &[&str], audience: &[&str]) -> Result<Self, AudienceFault> {
-        let resource = Self::collect(resource)?;
+    /// See [`AudienceError`]. A `resource` must be an absolute URI without query or fragment.
+    pub fn from_params(resource: &[&str], aud: &[&str], audience: &[&str]) -> Result<Self, AudienceError> {
+        let resource = Self::split_values(resource)?;
         for value in &resource {
             check_resource(value)?;
         }
         if !resource.is_empty() {
             return Ok(Self { values: resource, open: false });
         }
-        let aud = Self::collect(aud)?;
-        let values = if aud.is_empty() { Self::collect(audience)? } else { aud };
+        let aud = Self::split_values(aud)?;
+        let values = if aud.is_empty() { Self::split_values(audience)? } else { aud };
         Ok(Self { open: !values.is_empty(), values })
     }
 
-    fn collect(values: &[&str]) -> Result<Vec<String>, AudienceFault> {
+    fn split_values(values: &[&str]) -> Result<Vec<String>, AudienceError> {
         let mut out: Vec<String> = Vec::new();
         for value in values.iter().flat_map(|text| text.split(' ')).filter(|value| !value.is_empty()) {
             if value.len() > MAX_AUDIENCE_LEN || out.len() == MAX_AUDIENCES {
-                return Err(AudienceFault::TooLarge);
+                return Err(AudienceError::TooLarge);
             }
             if value.chars().any(|c| c.is_control() || c.is_whitespace()) {
-                return Err(AudienceFault::Malformed);
+                return Err(AudienceError::Malformed);
             }
             if !out.iter().any(|seen| seen == value) {
                 out.push(value.to_owned());
@@ -72,7 +72,7 @@ impl Audience {
     }
 
     /// Creates the audience from the values in a stored record.
-    pub(crate) fn chosen(values: &[String], open: bool) -> Self {
+    pub(crate) fn from_stored(values: &[String], open: bool) -> Self {
         Self { values: values.to_vec(), open }
     }
 
@@ -88,17 +88,17 @@ impl Audience {
     }
 }
 
-fn check_resource(value: &str) -> Result<(), AudienceFault> {
+fn check_resource(value: &str) -> Result<(), AudienceError> {
     if value.contains('#') {
-        return Err(AudienceFault::Fragment);
+        return Err(AudienceError::HasFragment);
     }
     if value.contains('?') {
-        return Err(AudienceFault::Query);
+        return Err(AudienceError::HasQuery);
     }
     if !value.bytes().all(|byte| byte.is_ascii_graphic()) {
-        return Err(AudienceFault::NotAUri);
+        return Err(AudienceError::NotAUri);
     }
-    Url::parse(value).map(|_| ()).map_err(|_| AudienceFault::NotAUri)
+    Url::parse(value).map(|_| ()).map_err(|_| AudienceError::NotAUri)
 }
 
 #[cfg(test)]
@@ -107,45 +107,45 @@ mod tests {
 
     use super::*;
 
-    fn chosen(resource: &[&str], aud: &[&str], audience: &[&str]) -> Result<String, AudienceFault> {
-        Audience::choose(resource, aud, audience).map(|chosen| chosen.values().join(" "))
+    fn parse_audience(resource: &[&str], aud: &[&str], audience: &[&str]) -> Result<String, AudienceError> {
+        Audience::from_params(resource, aud, audience).map(|parsed| parsed.values().join(" "))
     }
 
     #[test]
-    fn the_first_that_is_not_empty_counts() {
-        assert_eq!(chosen(&["https://a"], &["b"], &["c"]).unwrap(), "https://a");
-        assert_eq!(chosen(&[""], &["b d"], &["c"]).unwrap(), "b d");
-        assert_eq!(chosen(&[], &[" "], &["c", "e c"]).unwrap(), "c e");
-        assert_eq!(chosen(&[], &[], &[]).unwrap(), "");
-        assert_eq!(chosen(&["https://a", "condor://h"], &[], &[]).unwrap(), "https://a condor://h");
+    fn first_non_empty_parameter_is_used() {
+        assert_eq!(parse_audience(&["https://a"], &["b"], &["c"]).unwrap(), "https://a");
+        assert_eq!(parse_audience(&[""], &["b d"], &["c"]).unwrap(), "b d");
+        assert_eq!(parse_audience(&[], &[" "], &["c", "e c"]).unwrap(), "c e");
+        assert_eq!(parse_audience(&[], &[], &[]).unwrap(), "");
+        assert_eq!(parse_audience(&["https://a", "condor://h"], &[], &[]).unwrap(), "https://a condor://h");
     }
 
     #[test]
     fn resources_are_absolute_uris_without_query_and_fragment() {
-        for (bad, why) in [
-            ("a", AudienceFault::NotAUri),
-            ("//a", AudienceFault::NotAUri),
-            ("https://a?b", AudienceFault::Query),
-            ("https://a#b", AudienceFault::Fragment),
-            ("https://ä", AudienceFault::NotAUri),
+        for (bad, reason) in [
+            ("a", AudienceError::NotAUri),
+            ("//a", AudienceError::NotAUri),
+            ("https://a?b", AudienceError::HasQuery),
+            ("https://a#b", AudienceError::HasFragment),
+            ("https://ä", AudienceError::NotAUri),
         ] {
-            assert_eq!(chosen(&[bad], &["x"], &[]), Err(why), "{bad}");
+            assert_eq!(parse_audience(&[bad], &["x"], &[]), Err(reason), "{bad}");
         }
     }
 
     #[test]
     fn size_is_bounded() {
         let many = vec!["a"; 40].iter().enumerate().map(|(i, a)| format!("{a}{i}")).collect::<Vec<_>>().join(" ");
-        assert_eq!(chosen(&[], &[&many], &[]), Err(AudienceFault::TooLarge));
-        assert_eq!(chosen(&[], &[], &[&"a".repeat(MAX_AUDIENCE_LEN + 1)]), Err(AudienceFault::TooLarge));
-        assert_eq!(chosen(&[], &["a\nb"], &[]), Err(AudienceFault::Malformed));
+        assert_eq!(parse_audience(&[], &[&many], &[]), Err(AudienceError::TooLarge));
+        assert_eq!(parse_audience(&[], &[], &[&"a".repeat(MAX_AUDIENCE_LEN + 1)]), Err(AudienceError::TooLarge));
+        assert_eq!(parse_audience(&[], &["a\nb"], &[]), Err(AudienceError::Malformed));
     }
 
     proptest! {
         #[test]
-        fn any_audience_is_a_list_of_single_words_or_refused(resource in ".{0,60}", aud in ".{0,60}", other in ".{0,60}") {
-            if let Ok(chosen) = Audience::choose(&[&resource], &[&aud], &[&other]) {
-                prop_assert!(chosen.values().iter().all(|value| !value.is_empty() && !value.contains(char::is_whitespace)));
+        fn any_audience_is_a_list_of_single_words_or_rejected(resource in ".{0,60}", aud in ".{0,60}", other in ".{0,60}") {
+            if let Ok(parsed) = Audience::from_params(&[&resource], &[&aud], &[&other]) {
+                prop_assert!(parsed.values().iter().all(|value| !value.is_empty() && !value.contains(char::is_whitespace)));
             }
         }
     }

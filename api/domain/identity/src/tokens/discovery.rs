@@ -1,20 +1,20 @@
 //! The discovery document, which combines OpenID Connect Discovery 1.0 §3 and RFC 8414 §2. It lists only what is
 //! supported.
 
-use raft_store_core::{Level, Table as _};
+use raft_store_core::{ClusterLevel, Table as _};
 use serde_json::{Value, json};
 
 pub use super::endpoints::{
     AUTHORIZATION_PATH, DEVICE_AUTHORIZATION_PATH, DEVICE_PATH, DISCOVERY_PATH, END_SESSION_PATH, INTROSPECTION_PATH,
-    JWKS_PATH, PUSH_PATH, REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, below_issuer, endpoint,
+    JWKS_PATH, PAR_PATH, REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, resolve_issuer_relative, endpoint_url,
 };
 
 use crate::client::used_assertion::UsedAssertions;
 use crate::client::{
     AssertionAlg, AuthMethod, CodeChallengeMethod, ID_TOKEN_ALGS_SINCE, IdTokenAlg, ResponseType,
-    SIGNED_USERINFO_SINCE, ServedGrant,
+    SIGNED_USERINFO_SINCE, SupportedGrant,
 };
-use crate::realm::{Realm, Registrants};
+use crate::realm::{Realm, ClientRegistrationPolicy};
 use crate::realm_scope::KnownScope;
 use crate::session::Acr;
 use crate::token::{AFFILIATION_CLAIMS, PERSON_CLAIMS};
@@ -35,22 +35,22 @@ const CERTIFICATE_AUTH_METHODS: [AuthMethod; 2] = [AuthMethod::TlsClientAuth, Au
 const ID_TOKEN_ALGS: [IdTokenAlg; 2] = [IdTokenAlg::Rs256, IdTokenAlg::Es256];
 /// The claims of an ID token that describe the token and the login. Claims about the user are in [`PERSON_CLAIMS`] and
 /// [`AFFILIATION_CLAIMS`].
-const CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_time", "nonce", "at_hash", "acr", "amr"];
+const ID_TOKEN_CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_time", "nonce", "at_hash", "acr", "amr"];
 
-/// Builds a realm's discovery document for this cluster level. `known` holds the realm's scopes. The issuer is
+/// Builds a realm's discovery document for this cluster level. `realm_scopes` holds the realm's scopes. The issuer is
 /// published exactly as configured, and the members are in a fixed order.
 #[must_use]
-pub fn document(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
-    let mut document = fixed(realm, level, known);
-    let devices = ServedGrant::DeviceCode.since() <= level;
-    let registers = realm.registrants().is_ok_and(|who| who != Registrants::Nobody);
+pub fn build_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownScope]) -> Value {
+    let mut document = build_base_document(realm, level, realm_scopes);
+    let has_device_grant = SupportedGrant::DeviceCode.since() <= level;
+    let has_registration = realm.client_registration_policy().is_ok_and(|registrants| registrants != ClientRegistrationPolicy::Nobody);
     let served = [
-        ("device_authorization_endpoint", DEVICE_AUTHORIZATION_PATH, devices),
-        ("registration_endpoint", REGISTRATION_PATH, registers),
+        ("device_authorization_endpoint", DEVICE_AUTHORIZATION_PATH, has_device_grant),
+        ("registration_endpoint", REGISTRATION_PATH, has_registration),
     ];
     if let Some(members) = document.as_object_mut() {
         for (name, path, _) in served.into_iter().filter(|(.., served)| *served) {
-            members.insert(name.into(), endpoint(&realm.issuer, path).into());
+            members.insert(name.into(), endpoint_url(&realm.issuer, path).into());
         }
         // Empty lists are omitted (RFC 8414 §3.2).
         members.retain(|_, value| value.as_array().is_none_or(|list| !list.is_empty()));
@@ -58,25 +58,25 @@ pub fn document(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
     document
 }
 
-/// Builds the document without the optional endpoints, which [`document`] adds.
-fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
-    let url = |path| endpoint(&realm.issuer, path);
+/// Builds the document without the optional endpoints, which [`build_document`] adds.
+fn build_base_document(realm: &Realm, level: ClusterLevel, realm_scopes: &[KnownScope]) -> Value {
+    let url = |path| endpoint_url(&realm.issuer, path);
     let names = |methods: &[AuthMethod]| methods.iter().map(|method| method.name()).collect::<Vec<_>>();
-    let takes_certificates = !realm.certificate_host.is_empty();
-    let by_certificate = if takes_certificates { &CERTIFICATE_AUTH_METHODS[..] } else { &[] };
-    let takes_assertions = UsedAssertions::SINCE <= level;
-    let methods = AUTH_METHODS.iter().chain(by_certificate);
-    let methods: Vec<_> = methods.filter(|method| takes_assertions || !method.signs()).copied().collect();
+    let accepts_certificates = !realm.certificate_host.is_empty();
+    let certificate_methods = if accepts_certificates { &CERTIFICATE_AUTH_METHODS[..] } else { &[] };
+    let accepts_assertions = UsedAssertions::SINCE <= level;
+    let methods = AUTH_METHODS.iter().chain(certificate_methods);
+    let methods: Vec<_> = methods.filter(|method| accepts_assertions || !method.uses_assertion()).copied().collect();
     let methods = names(&methods);
     // Public clients may not introspect.
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
-    let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| takes_assertions).map(|alg| alg.name()).collect();
-    let claims = [&CLAIMS[..], &PERSON_CLAIMS, &AFFILIATION_CLAIMS].concat();
-    let scopes: Vec<&str> = known.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
-    let grants = ServedGrant::ALL.into_iter().filter(|served| served.is_listed() && served.since() <= level);
-    let allowed = realm.id_token_algs.contains(&IdTokenAlg::EdDsa.stored());
+    let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| accepts_assertions).map(|alg| alg.name()).collect();
+    let claims = [&ID_TOKEN_CLAIMS[..], &PERSON_CLAIMS, &AFFILIATION_CLAIMS].concat();
+    let scopes: Vec<&str> = realm_scopes.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str()).collect();
+    let grants = SupportedGrant::ALL.into_iter().filter(|served| served.is_advertised() && served.since() <= level);
+    let allows_eddsa = realm.id_token_algs.contains(&IdTokenAlg::EdDsa.stored());
     let others = IdTokenAlg::ALL.iter().filter(|alg| !ID_TOKEN_ALGS.contains(alg));
-    let others = others.filter(|alg| level >= ID_TOKEN_ALGS_SINCE && (allowed || **alg != IdTokenAlg::EdDsa));
+    let others = others.filter(|alg| level >= ID_TOKEN_ALGS_SINCE && (allows_eddsa || **alg != IdTokenAlg::EdDsa));
     let id_token_algs: Vec<_> = ID_TOKEN_ALGS.iter().chain(others).map(|alg| alg.name()).collect();
     let userinfo_algs: &[_] = if level < SIGNED_USERINFO_SINCE { &[] } else { &id_token_algs };
     let mut document = json!({
@@ -114,32 +114,32 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         // Without it, clients would assume `true` (OpenID Connect Discovery §3).
         "request_uri_parameter_supported": false,
     });
-    if let (true, Some(members)) = (level >= Level::PEOPLE, document.as_object_mut()) {
+    if let (true, Some(members)) = (level >= ClusterLevel::RELEASE_0_3, document.as_object_mut()) {
         members.insert("backchannel_logout_supported".to_owned(), true.into());
         members.insert("backchannel_logout_session_supported".to_owned(), true.into());
-        let of_keys = AssertionAlg::ALL.iter().filter(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
-        let of_keys: Value = of_keys.map(|alg| alg.name()).collect();
-        members.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
+        let asymmetric_algs = AssertionAlg::ALL.iter().filter(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
+        let asymmetric_algs: Value = asymmetric_algs.map(|alg| alg.name()).collect();
+        members.insert("pushed_authorization_request_endpoint".to_owned(), url(PAR_PATH).into());
         members.insert("subject_types_supported".to_owned(), json!(["public", "pairwise"]));
         members.insert("request_parameter_supported".to_owned(), true.into());
         members.insert("response_modes_supported".to_owned(), json!(["query", "form_post"]));
-        members.insert("request_object_signing_alg_values_supported".to_owned(), of_keys.clone());
-        members.insert("dpop_signing_alg_values_supported".to_owned(), of_keys);
-        members.insert("tls_client_certificate_bound_access_tokens".to_owned(), takes_certificates.into());
+        members.insert("request_object_signing_alg_values_supported".to_owned(), asymmetric_algs.clone());
+        members.insert("dpop_signing_alg_values_supported".to_owned(), asymmetric_algs);
+        members.insert("tls_client_certificate_bound_access_tokens".to_owned(), accepts_certificates.into());
     }
-    if let (true, Some(members)) = (takes_certificates, document.as_object_mut()) {
-        let url = |path| endpoint(&format!("https://{}", realm.certificate_host), path);
+    if let (true, Some(members)) = (accepts_certificates, document.as_object_mut()) {
+        let url = |path| endpoint_url(&format!("https://{}", realm.certificate_host), path);
         let mut aliases = json!({
             "token_endpoint": url(TOKEN_PATH),
             "introspection_endpoint": url(INTROSPECTION_PATH),
             "revocation_endpoint": url(REVOCATION_PATH),
         });
-        if let (true, Some(aliases)) = (ServedGrant::DeviceCode.since() <= level, aliases.as_object_mut()) {
+        if let (true, Some(aliases)) = (SupportedGrant::DeviceCode.since() <= level, aliases.as_object_mut()) {
             aliases.insert("device_authorization_endpoint".to_owned(), url(DEVICE_AUTHORIZATION_PATH).into());
         }
-        if let (true, Some(aliases)) = (level >= Level::PEOPLE, aliases.as_object_mut()) {
+        if let (true, Some(aliases)) = (level >= ClusterLevel::RELEASE_0_3, aliases.as_object_mut()) {
             aliases.insert("userinfo_endpoint".to_owned(), url(USERINFO_PATH).into());
-            aliases.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
+            aliases.insert("pushed_authorization_request_endpoint".to_owned(), url(PAR_PATH).into());
         }
         // RFC 8705 §5.
         members.insert("mtls_endpoint_aliases".to_owned(), aliases);

@@ -8,7 +8,7 @@ pub(crate) mod endpoints;
 pub mod grant;
 pub mod keys;
 pub mod policy;
-pub mod presented;
+pub mod credential;
 pub mod realm_scope;
 pub mod scope;
 pub mod token;

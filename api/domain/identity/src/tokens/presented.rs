@@ -1,7 +1,7 @@
 //! Finds the user that a credential belongs to before it is redeemed, so that their identity source can be queried
 //! first.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use crate::client::{self, registration};
 use crate::code::Codes;
@@ -11,14 +11,14 @@ use crate::ids::{ClientId, UserId};
 use crate::keys::KeyCache;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
-use crate::scope::{Held, ScopeList};
-use crate::token::{self, About};
+use crate::scope::{HeldScopes, ScopeList};
+use crate::token::{self, DelegatedSubject};
 use crate::user::{self, CertificateIdentity, LinkedIdentity, Users};
 use crate::{refresh, session};
 
 /// A credential that is presented for a session, a token, an assertion or an attribute certificate.
 #[derive(Clone, Copy)]
-pub enum Presented<'a> {
+pub enum PresentedCredential<'a> {
     /// An authorization code.
     Code(&'a str),
     /// A refresh token.
@@ -45,9 +45,9 @@ pub enum Presented<'a> {
 #[derive(Debug, Default)]
 pub struct CredentialHolders {
     /// The user who is the credential's subject.
-    pub user: Option<Stored<Users>>,
-    /// The client's owners, if the subject is a client; see [`external_owners`].
-    pub owners: Vec<Stored<Users>>,
+    pub user: Option<StoredRecord<Users>>,
+    /// The client's owners, if the subject is a client; see [`list_external_owners`].
+    pub owners: Vec<StoredRecord<Users>>,
 }
 
 /// Lists the owners who come from an identity source and whose status limits the client's own token with these scopes.
@@ -55,77 +55,77 @@ pub struct CredentialHolders {
 ///
 /// # Errors
 /// When storage fails.
-pub fn external_owners(
+pub fn list_external_owners(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: &ClientId,
     scopes: &ScopeList,
-) -> Result<Vec<Stored<Users>>, Abort> {
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let Some(client) = client::get(read, &realm.key, id)?.filter(|client| !client.row.owner_scope.is_empty()) else {
         return Ok(Vec::new());
     };
     let (exempt, mut owners) = (client.row.scopes_by_origin()?.1, Vec::new());
-    let exempt = Held::new(&exempt, &realm.row.path_scopes);
-    if scopes.is_empty() || !scopes.iter().all(|scope| exempt.allow(scope)) {
-        for owner in registration::accountable_owners(read, &realm.key, id)? {
+    let exempt = HeldScopes::new(&exempt, &realm.row.path_scopes);
+    if scopes.is_empty() || !scopes.iter().all(|scope| exempt.allows(scope)) {
+        for owner in registration::list_accountable_owners(read, &realm.key, id)? {
             owners.extend(user::get(read, &realm.key, owner)?.filter(|owner| owner.row.managed.is_some()));
         }
     }
     Ok(owners)
 }
 
-impl Presented<'_> {
+impl PresentedCredential<'_> {
     /// Finds the users that the credential belongs to, if this realm issued it. The credential need not be valid any
     /// more.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
-    pub fn holders(
+    pub fn find_holders(
         self,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         keys: &KeyCache,
-    ) -> Result<CredentialHolders, Abort> {
-        let of_user = |user| CredentialHolders { user, owners: Vec::new() };
-        let of_id = |id: Option<UserId>| id.map_or(Ok(None), |id| user::get(read, &realm.key, id)).map(of_user);
-        let of_client = |id: &ClientId, scopes: &ScopeList| {
-            external_owners(read, realm, id, scopes).map(|owners| CredentialHolders { user: None, owners })
+    ) -> Result<CredentialHolders, AbortError> {
+        let from_user = |user| CredentialHolders { user, owners: Vec::new() };
+        let from_user_id = |id: Option<UserId>| id.map_or(Ok(None), |id| user::get(read, &realm.key, id)).map(from_user);
+        let from_client = |id: &ClientId, scopes: &ScopeList| {
+            list_external_owners(read, realm, id, scopes).map(|owners| CredentialHolders { user: None, owners })
         };
         let grant = match self {
-            Self::Password(user) => return of_id(Some(user)),
-            Self::Client(id, scopes) => return of_client(id, scopes),
-            Self::Passkey(assertion) => return of_id(factor::signer_of(read, realm, assertion)?),
-            Self::Certificate(certificate) => return user::by_certificate(read, &realm.key, certificate).map(of_user),
+            Self::Password(user) => return from_user_id(Some(user)),
+            Self::Client(id, scopes) => return from_client(id, scopes),
+            Self::Passkey(assertion) => return from_user_id(factor::find_signer(read, realm, assertion)?),
+            Self::Certificate(certificate) => return user::find_by_certificate(read, &realm.key, certificate).map(from_user),
             Self::LinkedAccount(account) => {
-                return user::lookup::by_identity(read, &realm.key, account.identity()).map(of_user);
+                return user::lookup::find_by_identity(read, &realm.key, account.identity_key()).map(from_user);
             }
             Self::Session(hash) => {
-                return of_id(
-                    session::live_or_blocked(read, &realm.key, hash)?.ok().map(|session| session.user().key.1),
+                return from_user_id(
+                    session::validate_ignoring_blockers(read, &realm.key, hash)?.ok().map(|session| session.user().key.1),
                 );
             }
             Self::AccessToken(text) => {
                 return match token::verify(read, realm, keys, text)? {
                     Ok(token) if token.user.is_none() => {
-                        of_client(token.service.as_ref().unwrap_or(&token.client), &token.claims.scopes())
+                        from_client(token.service.as_ref().unwrap_or(&token.client), &token.claims.scopes())
                     }
-                    token => of_id(token.ok().and_then(|token| token.user)),
+                    token => from_user_id(token.ok().and_then(|token| token.user)),
                 };
             }
-            Self::DeviceCode(text) => match TokenHash::of_presented(text) {
+            Self::DeviceCode(text) => match TokenHash::from_presented(text) {
                 Some(hash) => read.get::<DeviceCodes>(&(realm.key.clone(), hash))?.and_then(|code| code.row.grant),
                 None => None,
             },
-            Self::RefreshToken(text) => refresh::family_of(read, &realm.key, text)?.and_then(|family| family.grant),
-            Self::Code(text) => match TokenHash::of_presented(text) {
+            Self::RefreshToken(text) => refresh::find_family(read, &realm.key, text)?.and_then(|family| family.grant),
+            Self::Code(text) => match TokenHash::from_presented(text) {
                 Some(hash) => read.get::<Codes>(&(realm.key.clone(), hash))?.and_then(|code| code.row.grant),
                 None => None,
             },
         };
         let Some(grant) = grant else { return Ok(CredentialHolders::default()) };
-        match grant.about()? {
-            About::Person(user) => of_id(Some(user)),
-            About::Service(id) => of_client(&id, &ScopeList::parse(&grant.scope).unwrap_or_default()),
+        match grant.subject()? {
+            DelegatedSubject::User(user) => from_user_id(Some(user)),
+            DelegatedSubject::Service(id) => from_client(&id, &ScopeList::parse(&grant.scope).unwrap_or_default()),
         }
     }
 }

@@ -2,10 +2,10 @@
 
 pub mod app_role;
 pub mod group;
-pub mod idm;
-pub mod obstacle;
+pub mod identity_source;
+pub mod access_blocker;
 pub mod organisation;
-pub mod own_data;
+pub mod data_export;
 pub mod review;
 pub mod role;
 pub mod user;

@@ -3,10 +3,10 @@
 //!
 //! This data is public: the sign-in page shows it to anyone who enters an email address in the domain.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx, Unique};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx, UniqueIndex};
 
-use crate::access::{self, Caller, Right};
-use crate::ids::{GroupId, ManagerId, RealmId};
+use crate::access::{self, Caller, Permission};
+use crate::ids::{GroupId, SourceId, RealmId};
 use crate::tables;
 
 /// The additional data that makes a group an organisation.
@@ -15,12 +15,12 @@ pub struct Organisation {
     /// The name shown on the sign-in page.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// The email domains, in the form that [`domain`] returns.
+    /// The email domains, in the form that [`parse_domain`] returns.
     #[prost(string, repeated, tag = "2")]
     pub domains: Vec<String>,
     /// The identity source of the organisation's users; empty if there is none.
     #[prost(string, tag = "3")]
-    pub manager: String,
+    pub source: String,
     /// A PNG image; empty if there is none.
     #[prost(bytes = "vec", tag = "4")]
     pub logo: Vec<u8>,
@@ -33,11 +33,11 @@ pub struct Organisations;
 impl Table for Organisations {
     type Key = (RealmId, GroupId);
     type Row = Organisation;
-    type Indexes = (OrganisationByDomain, OrganisationByManager);
+    type Indexes = (OrganisationByDomain, OrganisationBySource);
     type Sets = (OrganisationsOfRealm,);
     const ID: TableId = tables::ORGANISATIONS;
     const NAME: &'static str = "organisations";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// The index of organisations by email domain.
@@ -45,7 +45,7 @@ impl Table for Organisations {
 pub struct OrganisationByDomain;
 
 impl Index for OrganisationByDomain {
-    type Of = Organisations;
+    type Table = Organisations;
     type Key = (RealmId, String);
     const ID: IndexId = tables::ORGANISATION_BY_DOMAIN;
     const NAME: &'static str = "domain of an organisation";
@@ -56,35 +56,35 @@ impl Index for OrganisationByDomain {
     }
 }
 
-impl Unique for OrganisationByDomain {}
+impl UniqueIndex for OrganisationByDomain {}
 
 /// The index of organisations by identity source.
 #[derive(Clone, Copy, Debug)]
-pub struct OrganisationByManager;
+pub struct OrganisationBySource;
 
-impl Index for OrganisationByManager {
-    type Of = Organisations;
+impl Index for OrganisationBySource {
+    type Table = Organisations;
     type Key = (RealmId, String);
-    const ID: IndexId = tables::ORGANISATION_BY_MANAGER;
+    const ID: IndexId = tables::ORGANISATION_BY_SOURCE;
     const NAME: &'static str = "identity manager of an organisation";
     const UNIQUE: bool = true;
 
     fn keys((realm, _): &(RealmId, GroupId), row: &Organisation) -> Vec<(RealmId, String)> {
-        (!row.manager.is_empty()).then(|| (realm.clone(), row.manager.clone())).into_iter().collect()
+        (!row.source.is_empty()).then(|| (realm.clone(), row.source.clone())).into_iter().collect()
     }
 }
 
-impl Unique for OrganisationByManager {}
+impl UniqueIndex for OrganisationBySource {}
 
 /// A realm's organisations.
 #[derive(Clone, Copy, Debug)]
 pub struct OrganisationsOfRealm;
 
-impl Set for OrganisationsOfRealm {
-    type Of = Organisations;
+impl RecordSet for OrganisationsOfRealm {
+    type Table = Organisations;
     type Prefix = RealmId;
     const ID: SetId = tables::ORGANISATIONS_OF_REALM;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
 
     fn prefixes((realm, _): &(RealmId, GroupId), _: &Organisation) -> Vec<RealmId> {
         vec![realm.clone()]
@@ -94,7 +94,7 @@ impl Set for OrganisationsOfRealm {
 /// Normalises an email domain, or the domain of an email address, to lower-case ASCII. Returns `None` if it is not a
 /// valid domain.
 #[must_use]
-pub fn domain(text: &str) -> Option<String> {
+pub fn parse_domain(text: &str) -> Option<String> {
     let name = text.trim().rsplit('@').next()?.trim_end_matches('.');
     let url::Host::Domain(name) = url::Host::parse(name).ok()? else { return None };
     let is_label =
@@ -106,7 +106,7 @@ pub fn domain(text: &str) -> Option<String> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn any(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
+pub fn has_any(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
     Ok(read.level() >= Organisations::SINCE && read.count_bound::<OrganisationsOfRealm>(realm)? != 0)
 }
 
@@ -114,7 +114,7 @@ pub fn any(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<Stored<Organisations>>, Abort> {
+pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
     if read.level() < Organisations::SINCE { Ok(None) } else { read.get::<Organisations>(&(realm.clone(), group)) }
 }
 
@@ -122,8 +122,8 @@ pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<S
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_domain(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Stored<Organisations>>, Abort> {
-    let Some(domain) = domain(text).filter(|_| read.level() >= Organisations::SINCE) else { return Ok(None) };
+pub fn find_by_domain(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
+    let Some(domain) = parse_domain(text).filter(|_| read.level() >= Organisations::SINCE) else { return Ok(None) };
     read.find::<OrganisationByDomain>(&(realm.clone(), domain))
 }
 
@@ -131,24 +131,24 @@ pub fn by_domain(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_manager(
+pub fn find_by_source(
     read: &impl Read,
     realm: &RealmId,
-    manager: &ManagerId,
-) -> Result<Option<Stored<Organisations>>, Abort> {
+    source: &SourceId,
+) -> Result<Option<StoredRecord<Organisations>>, AbortError> {
     if read.level() < Organisations::SINCE {
         Ok(None)
     } else {
-        read.find::<OrganisationByManager>(&(realm.clone(), manager.to_string()))
+        read.find::<OrganisationBySource>(&(realm.clone(), source.to_string()))
     }
 }
 
 /// Removes the organisation of a group that is being deleted. Only administrators may do that.
-pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId, caller: &Caller) -> Result<(), Abort> {
+pub(crate) fn purge_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId, caller: &Caller) -> Result<(), AbortError> {
     if let Some(organisation) = get(tx, realm, group)? {
-        let allowed = access::may(tx, realm, caller, Right::Administer)?;
+        let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
         tx.delete::<Organisations>(&organisation.key)?;
-        allowed.record(tx, "organisation.delete", &group.to_string(), serde_json::Value::Null)?;
+        allowed.record_event(tx, "organisation.delete", &group.to_string(), serde_json::Value::Null)?;
     }
     Ok(())
 }

@@ -1,16 +1,16 @@
 //! The records of access reviews, in which a reviewer confirms or revokes each access. Reviews are run in
 //! `woad-authorization`.
 
-use raft_store_core::{Level, Table, TableId, Timestamp};
+use raft_store_core::{ClusterLevel, Table, TableId, Timestamp};
 
 use crate::ids::RealmId;
-use crate::role::Holder;
+use crate::role::RoleHolder;
 use crate::tables;
 
 /// An access review of an application's roles or of a group's members. Times are cluster time in ms.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[expect(clippy::struct_excessive_bools, reason = "a stored record: new flags are new tags")]
-pub struct Review {
+pub struct AccessReview {
     /// A human-readable name.
     #[prost(string, tag = "1")]
     pub name: String,
@@ -22,7 +22,7 @@ pub struct Review {
     pub group: Vec<u8>,
     /// Whether access that is still unconfirmed at the deadline is revoked.
     #[prost(bool, tag = "4")]
-    pub withdraws_unanswered: bool,
+    pub revokes_unanswered: bool,
     /// When the review was requested.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
@@ -59,18 +59,18 @@ pub struct Review {
 
 /// Access reviews by realm and number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Reviews;
+pub struct AccessReviews;
 
-impl Table for Reviews {
+impl Table for AccessReviews {
     type Key = (RealmId, u64);
-    type Row = Review;
+    type Row = AccessReview;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::REVIEWS;
     const NAME: &'static str = "review campaigns";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
-    fn expires(row: &Review) -> Option<Timestamp> {
+    fn expires(row: &AccessReview) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms))
     }
 }
@@ -80,10 +80,10 @@ impl Table for Reviews {
 pub struct ReviewItem {
     /// `kept` or `withdrawn`; empty if there is no decision yet.
     #[prost(string, tag = "1")]
-    pub answer: String,
+    pub decision: String,
     /// The user who decided; empty if an operator or a client did, or if the deadline passed.
     #[prost(bytes = "vec", tag = "2")]
-    pub by: Vec<u8>,
+    pub decided_by: Vec<u8>,
     /// The time of the decision, as cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub at_ms: u64,
@@ -97,13 +97,13 @@ pub struct ReviewItem {
 pub struct ReviewItems;
 
 impl Table for ReviewItems {
-    type Key = (RealmId, u64, Holder, String);
+    type Key = (RealmId, u64, RoleHolder, String);
     type Row = ReviewItem;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::REVIEW_ITEMS;
     const NAME: &'static str = "items of review campaigns";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
     fn expires(row: &ReviewItem) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms))

@@ -1,12 +1,12 @@
 //! Chooses the indexes that find the resources a filter can match.
 
-use super::resolve::{Filter, Term};
-use super::syntax::Op;
-use crate::path::Place;
+use super::resolve::{Filter, FilterTerm};
+use super::syntax::CompareOp;
+use crate::path::AttributeSlot;
 
 /// An index lookup. Its results include every resource that matches the filter, and possibly others.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Lookup {
+pub enum IndexLookup {
     /// A resource by ID.
     Id(String),
     /// Resources by the provisioning client's external ID.
@@ -24,16 +24,16 @@ pub enum Lookup {
 /// Returns the index lookups that cover a filter, if there are any. An `and` needs a lookup for any one operand; an
 /// `or` needs one for every operand.
 #[must_use]
-pub fn lookups(filter: &Filter) -> Option<Vec<Lookup>> {
+pub fn index_lookups(filter: &Filter) -> Option<Vec<IndexLookup>> {
     match filter {
-        Filter::And(all) => all.iter().find_map(lookups),
-        Filter::Or(all) => all.iter().map(lookups).collect::<Option<Vec<_>>>().map(|all| all.concat()),
-        Filter::Compare(term, Op::Eq, wanted) => lookup(term, wanted.as_text()?).map(|one| vec![one]),
-        Filter::Within(place, inner) => {
+        Filter::And(filters) => filters.iter().find_map(index_lookups),
+        Filter::Or(filters) => filters.iter().map(index_lookups).collect::<Option<Vec<_>>>().map(|filters| filters.concat()),
+        Filter::Compare(term, CompareOp::Eq, operand) => lookup_for_term(term, operand.as_text()?).map(|one| vec![one]),
+        Filter::ValuePath(slot, inner) => {
             // A multi-valued attribute matches if any of its values does.
-            let Filter::Compare(term, Op::Eq, wanted) = conjunct(inner)? else { return None };
-            let term = Term { place: Some(*place), sub: term.sub };
-            lookup(&term, wanted.as_text()?).map(|one| vec![one])
+            let Filter::Compare(term, CompareOp::Eq, operand) = find_value_equality(inner)? else { return None };
+            let term = FilterTerm { slot: Some(*slot), sub: term.sub };
+            lookup_for_term(&term, operand.as_text()?).map(|one| vec![one])
         }
         Filter::Never => Some(Vec::new()),
         Filter::Not(_) | Filter::Compare(..) | Filter::Present(_) => None,
@@ -42,55 +42,55 @@ pub fn lookups(filter: &Filter) -> Option<Vec<Lookup>> {
 
 /// Returns the IDs of the members that a filter refers to, if it refers to members only by ID. No other member then
 /// needs to be read to evaluate the filter. Returns `None` if the filter may depend on any member.
-pub(crate) fn members_named(filter: &Filter) -> Option<Vec<String>> {
-    let is_members = |place: &Place| place.is("members");
+pub(crate) fn referenced_member_ids(filter: &Filter) -> Option<Vec<String>> {
+    let is_members = |slot: &AttributeSlot| slot.is_core("members");
     match filter {
-        Filter::And(all) | Filter::Or(all) => {
-            all.iter().map(members_named).collect::<Option<Vec<_>>>().map(|all| all.concat())
+        Filter::And(filters) | Filter::Or(filters) => {
+            filters.iter().map(referenced_member_ids).collect::<Option<Vec<_>>>().map(|filters| filters.concat())
         }
-        Filter::Not(one) => members_named(one),
-        Filter::Compare(Term { place: Some(place), sub: Some(sub) }, Op::Eq | Op::Ne, wanted) if is_members(place) => {
+        Filter::Not(one) => referenced_member_ids(one),
+        Filter::Compare(FilterTerm { slot: Some(slot), sub: Some(sub) }, CompareOp::Eq | CompareOp::Ne, operand) if is_members(slot) => {
             if sub.name == "value" {
-                wanted.as_text().map(|id| vec![id.to_owned()])
+                operand.as_text().map(|id| vec![id.to_owned()])
             } else {
                 None
             }
         }
-        Filter::Within(place, _) if is_members(place) => {
-            let ids = lookups(filter)?.into_iter().map(|lookup| match lookup {
-                Lookup::WithMember(id) => Some(id),
+        Filter::ValuePath(slot, _) if is_members(slot) => {
+            let ids = index_lookups(filter)?.into_iter().map(|lookup| match lookup {
+                IndexLookup::WithMember(id) => Some(id),
                 _ => None,
             });
             ids.collect()
         }
-        Filter::Compare(Term { place: Some(place), .. }, ..) | Filter::Present(Term { place: Some(place), .. })
-            if is_members(place) =>
+        Filter::Compare(FilterTerm { slot: Some(slot), .. }, ..) | Filter::Present(FilterTerm { slot: Some(slot), .. })
+            if is_members(slot) =>
         {
             None
         }
-        Filter::Compare(..) | Filter::Present(_) | Filter::Within(..) | Filter::Never => Some(Vec::new()),
+        Filter::Compare(..) | Filter::Present(_) | Filter::ValuePath(..) | Filter::Never => Some(Vec::new()),
     }
 }
 
 /// Finds an equality on `value` that must hold for the filter to match.
-fn conjunct(filter: &Filter) -> Option<&Filter> {
+fn find_value_equality(filter: &Filter) -> Option<&Filter> {
     match filter {
-        Filter::And(all) => all.iter().find_map(conjunct),
-        Filter::Compare(term, Op::Eq, _) if term.sub.is_some_and(|sub| sub.name == "value") => Some(filter),
+        Filter::And(filters) => filters.iter().find_map(find_value_equality),
+        Filter::Compare(term, CompareOp::Eq, _) if term.sub.is_some_and(|sub| sub.name == "value") => Some(filter),
         _ => None,
     }
 }
 
-fn lookup(term: &Term, text: &str) -> Option<Lookup> {
-    let place = term.place.filter(|place| place.extension.is_none())?;
-    let make = match (place.attribute.name, term.sub.map(|sub| sub.name)) {
-        ("id", None) => Lookup::Id,
-        ("externalId", None) => Lookup::ExternalId,
-        ("userName", None) => Lookup::UserName,
-        ("emails", Some("value")) => Lookup::Email,
-        ("groups", Some("value")) => Lookup::InGroup,
-        ("members", Some("value")) => Lookup::WithMember,
+fn lookup_for_term(term: &FilterTerm, text: &str) -> Option<IndexLookup> {
+    let slot = term.slot.filter(|slot| slot.extension.is_none())?;
+    let constructor = match (slot.attribute.name, term.sub.map(|sub| sub.name)) {
+        ("id", None) => IndexLookup::Id,
+        ("externalId", None) => IndexLookup::ExternalId,
+        ("userName", None) => IndexLookup::UserName,
+        ("emails", Some("value")) => IndexLookup::Email,
+        ("groups", Some("value")) => IndexLookup::InGroup,
+        ("members", Some("value")) => IndexLookup::WithMember,
         _ => return None,
     };
-    Some(make(text.to_owned()))
+    Some(constructor(text.to_owned()))
 }

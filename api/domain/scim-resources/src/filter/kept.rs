@@ -1,18 +1,18 @@
 //! Evaluates filters on the few fields that the in-memory lists keep for each resource ([`woad_identity::listing`]), so
 //! that the record itself need not be read.
 
-use woad_identity::listing::{Field, Fields, ORDERS, moment};
+use woad_identity::listing::{ListField, RowFields, RANGE_FILTER_FIELDS, encode_timestamp};
 
 use super::eval::Comparand;
-use super::resolve::{Filter, Term};
-use super::syntax::Op;
-use crate::path::Place;
+use super::resolve::{Filter, FilterTerm};
+use super::syntax::CompareOp;
+use crate::path::AttributeSlot;
 use crate::schema::Attribute;
 
 /// A condition on the in-memory fields, derived from a filter. Every resource that matches the filter satisfies the
 /// condition.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Test {
+pub(crate) struct Prefilter {
     condition: Condition,
     /// Whether the converse also holds: every resource that satisfies the condition matches the filter. If not, the
     /// record must be read to decide.
@@ -24,201 +24,201 @@ enum Condition {
     All(Vec<Self>),
     Any(Vec<Self>),
     Not(Box<Self>),
-    Compare(Field, Op, Vec<u8>),
-    Present(Field),
+    Compare(ListField, CompareOp, Vec<u8>),
+    Present(ListField),
 }
 
 /// Returns the in-memory field that holds an attribute's values.
-pub(crate) fn field(place: &Place, sub: Option<&Attribute>) -> Option<Field> {
-    if place.extension.is_some() {
+pub(crate) fn list_field(slot: &AttributeSlot, sub: Option<&Attribute>) -> Option<ListField> {
+    if slot.extension.is_some() {
         return None;
     }
-    Some(match (place.attribute.name, sub.map(|sub| sub.name)) {
-        ("userName", None) => Field::UserName,
-        ("displayName", None) => Field::DisplayName,
-        ("name", Some("formatted")) => Field::FormattedName,
-        ("name", Some("familyName")) => Field::FamilyName,
-        ("name", Some("givenName")) => Field::GivenName,
-        ("emails", Some("value")) => Field::Email,
-        ("active", None) => Field::Active,
-        ("meta", Some("created")) => Field::Created,
-        ("meta", Some("lastModified")) => Field::Modified,
+    Some(match (slot.attribute.name, sub.map(|sub| sub.name)) {
+        ("userName", None) => ListField::UserName,
+        ("displayName", None) => ListField::DisplayName,
+        ("name", Some("formatted")) => ListField::FormattedName,
+        ("name", Some("familyName")) => ListField::FamilyName,
+        ("name", Some("givenName")) => ListField::GivenName,
+        ("emails", Some("value")) => ListField::Email,
+        ("active", None) => ListField::Active,
+        ("meta", Some("created")) => ListField::Created,
+        ("meta", Some("lastModified")) => ListField::Modified,
         _ => return None,
     })
 }
 
-impl Test {
+impl Prefilter {
     /// Derives the condition from a filter. Returns `None` if the in-memory fields cannot narrow the search.
-    pub(crate) fn of(filter: &Filter) -> Option<Self> {
-        let exactly = |condition| Some(Self { condition, is_exact: true });
+    pub(crate) fn from_filter(filter: &Filter) -> Option<Self> {
+        let exact = |condition| Some(Self { condition, is_exact: true });
         match filter {
-            Filter::And(all) => {
-                let tests: Vec<Self> = all.iter().filter_map(Self::of).collect();
-                let is_exact = tests.len() == all.len() && tests.iter().all(|test| test.is_exact);
-                let conditions: Vec<_> = tests.into_iter().map(|test| test.condition).collect();
+            Filter::And(operands) => {
+                let prefilters: Vec<Self> = operands.iter().filter_map(Self::from_filter).collect();
+                let is_exact = prefilters.len() == operands.len() && prefilters.iter().all(|prefilter| prefilter.is_exact);
+                let conditions: Vec<_> = prefilters.into_iter().map(|prefilter| prefilter.condition).collect();
                 (!conditions.is_empty()).then_some(Self { condition: Condition::All(conditions), is_exact })
             }
-            Filter::Or(all) => {
-                let tests: Vec<Self> = all.iter().map(Self::of).collect::<Option<_>>()?;
-                let is_exact = tests.iter().all(|test| test.is_exact);
+            Filter::Or(operands) => {
+                let prefilters: Vec<Self> = operands.iter().map(Self::from_filter).collect::<Option<_>>()?;
+                let is_exact = prefilters.iter().all(|prefilter| prefilter.is_exact);
                 Some(Self {
-                    condition: Condition::Any(tests.into_iter().map(|test| test.condition).collect()),
+                    condition: Condition::Any(prefilters.into_iter().map(|prefilter| prefilter.condition).collect()),
                     is_exact,
                 })
             }
             Filter::Not(one) => {
-                let test = Self::of(one).filter(|test| test.is_exact)?;
-                exactly(Condition::Not(Box::new(test.condition)))
+                let prefilter = Self::from_filter(one).filter(|prefilter| prefilter.is_exact)?;
+                exact(Condition::Not(Box::new(prefilter.condition)))
             }
-            Filter::Compare(Term { place: Some(place), sub }, op, wanted) => {
-                exactly(compare(field(place, *sub)?, *op, wanted)?)
+            Filter::Compare(FilterTerm { slot: Some(slot), sub }, op, operand) => {
+                exact(build_comparison(list_field(slot, *sub)?, *op, operand)?)
             }
             // An email entry without a value does not count as present.
-            Filter::Present(Term { place: Some(place), sub: None }) if place.is("emails") => {
-                exactly(Condition::Present(Field::Email))
+            Filter::Present(FilterTerm { slot: Some(slot), sub: None }) if slot.is_core("emails") => {
+                exact(Condition::Present(ListField::Email))
             }
-            Filter::Present(Term { place: Some(place), sub }) => exactly(Condition::Present(field(place, *sub)?)),
-            Filter::Within(place, inner) => {
+            Filter::Present(FilterTerm { slot: Some(slot), sub }) => exact(Condition::Present(list_field(slot, *sub)?)),
+            Filter::ValuePath(slot, inner) => {
                 // If one value passes a comparison, so does the attribute. The converse is not exact, because a
                 // different value may pass each comparison.
-                let condition = of_value(place, inner)?;
+                let condition = value_condition(slot, inner)?;
                 Some(Self { condition, is_exact: false })
             }
-            Filter::Never => exactly(Condition::Any(Vec::new())),
+            Filter::Never => exact(Condition::Any(Vec::new())),
             Filter::Compare(..) | Filter::Present(_) => None,
         }
     }
 
     /// Returns whether a resource satisfies the condition.
-    pub(crate) fn holds(&self, fields: Fields<'_>) -> bool {
-        self.condition.holds(fields)
+    pub(crate) fn matches(&self, fields: RowFields<'_>) -> bool {
+        self.condition.matches(fields)
     }
 
     /// Returns a substring that every matching resource has in one of its names or email addresses, so that other
     /// resources can be skipped quickly.
-    pub(crate) fn text(&self) -> Option<&[u8]> {
-        self.condition.text()
+    pub(crate) fn required_text(&self) -> Option<&[u8]> {
+        self.condition.required_text()
     }
 
     /// Returns the range of values that the condition selects, if it is a single comparison on a field that the lists
     /// are sorted by and the matching values are contiguous.
-    pub(crate) fn span(&self) -> Option<Span> {
+    pub(crate) fn key_range(&self) -> Option<KeyRange> {
         let Condition::Compare(field, op, value) = &self.condition else { return None };
-        let (before, behind) = (|| Limit::before(value), || Limit { value: Some(value.clone()), is_behind: true });
+        let (before, after) = (|| KeyBound::before(value), || KeyBound { value: Some(value.clone()), is_after: true });
         let (start, end) = match op {
-            Op::Eq => (before(), behind()),
+            CompareOp::Eq => (before(), after()),
             // UTF-8 never contains the byte 0xff, so this bound is after every string that starts with `value`.
-            Op::Sw => (before(), Limit::before(&[value.as_slice(), &[0xff]].concat())),
-            Op::Gt => (behind(), Limit::END),
-            Op::Ge => (before(), Limit::END),
-            Op::Lt => (Limit::before(&[]), before()),
-            Op::Le => (Limit::before(&[]), behind()),
-            Op::Ne | Op::Co | Op::Ew => return None,
+            CompareOp::Sw => (before(), KeyBound::before(&[value.as_slice(), &[0xff]].concat())),
+            CompareOp::Gt => (after(), KeyBound::END),
+            CompareOp::Ge => (before(), KeyBound::END),
+            CompareOp::Lt => (KeyBound::before(&[]), before()),
+            CompareOp::Le => (KeyBound::before(&[]), after()),
+            CompareOp::Ne | CompareOp::Co | CompareOp::Ew => return None,
         };
-        (self.is_exact && ORDERS.contains(field)).then_some(Span { field: *field, start, end })
+        (self.is_exact && RANGE_FILTER_FIELDS.contains(field)).then_some(KeyRange { field: *field, start, end })
     }
 }
 
 /// A position in the sort order of a field's values. Resources without a value come last.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Limit {
+pub(crate) struct KeyBound {
     /// The value at the bound; `None` is after all values.
     pub(crate) value: Option<Vec<u8>>,
     /// Whether the position is after the resources with this value, rather than before them.
-    pub(crate) is_behind: bool,
+    pub(crate) is_after: bool,
 }
 
-impl Limit {
+impl KeyBound {
     /// The position after all values.
-    const END: Self = Self { value: None, is_behind: false };
+    const END: Self = Self { value: None, is_after: false };
 
     fn before(value: &[u8]) -> Self {
-        Self { value: Some(value.to_vec()), is_behind: false }
+        Self { value: Some(value.to_vec()), is_after: false }
     }
 }
 
 /// A contiguous range of a field's values.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Span {
-    pub(crate) field: Field,
-    pub(crate) start: Limit,
-    pub(crate) end: Limit,
+pub(crate) struct KeyRange {
+    pub(crate) field: ListField,
+    pub(crate) start: KeyBound,
+    pub(crate) end: KeyBound,
 }
 
 impl Condition {
-    fn holds(&self, fields: Fields<'_>) -> bool {
+    fn matches(&self, fields: RowFields<'_>) -> bool {
         match self {
-            Self::All(all) => all.iter().all(|one| one.holds(fields)),
-            Self::Any(all) => all.iter().any(|one| one.holds(fields)),
-            Self::Not(one) => !one.holds(fields),
-            Self::Compare(field, op, wanted) => fields.all(*field).any(|value| is(value, *op, wanted)),
+            Self::All(operands) => operands.iter().all(|one| one.matches(fields)),
+            Self::Any(operands) => operands.iter().any(|one| one.matches(fields)),
+            Self::Not(one) => !one.matches(fields),
+            Self::Compare(field, op, operand) => fields.values(*field).any(|value| bytes_match(value, *op, operand)),
             Self::Present(field) => fields.first(*field).is_some(),
         }
     }
 
-    fn text(&self) -> Option<&[u8]> {
+    fn required_text(&self) -> Option<&[u8]> {
         match self {
             // All of these substrings must occur, and the longest is likely to be the rarest.
-            Self::All(all) => all.iter().filter_map(Self::text).max_by_key(|text| text.len()),
+            Self::All(operands) => operands.iter().filter_map(Self::required_text).max_by_key(|text| text.len()),
             // Usable only if all branches require the same substring, as when a search box looks for it in several
             // attributes.
-            Self::Any(all) => {
-                let first = all.first()?.text()?;
-                all.iter().all(|one| one.text() == Some(first)).then_some(first)
+            Self::Any(operands) => {
+                let first = operands.first()?.required_text()?;
+                operands.iter().all(|one| one.required_text() == Some(first)).then_some(first)
             }
-            Self::Compare(Field::Active | Field::Created | Field::Modified, ..) => None,
-            Self::Compare(_, Op::Eq | Op::Co | Op::Sw | Op::Ew, text) => Some(text),
+            Self::Compare(ListField::Active | ListField::Created | ListField::Modified, ..) => None,
+            Self::Compare(_, CompareOp::Eq | CompareOp::Co | CompareOp::Sw | CompareOp::Ew, text) => Some(text),
             Self::Not(_) | Self::Compare(..) | Self::Present(_) => None,
         }
     }
 }
 
 /// Returns a comparison that some value of this attribute must pass to match the inner filter.
-fn of_value(place: &Place, inner: &Filter) -> Option<Condition> {
+fn value_condition(slot: &AttributeSlot, inner: &Filter) -> Option<Condition> {
     match inner {
-        Filter::And(all) => all.iter().find_map(|one| of_value(place, one)),
-        Filter::Compare(Term { place: None, sub: Some(sub) }, op, wanted) if *op != Op::Ne => {
-            compare(field(place, Some(sub))?, *op, wanted)
+        Filter::And(operands) => operands.iter().find_map(|one| value_condition(slot, one)),
+        Filter::Compare(FilterTerm { slot: None, sub: Some(sub) }, op, operand) if *op != CompareOp::Ne => {
+            build_comparison(list_field(slot, Some(sub))?, *op, operand)
         }
         _ => None,
     }
 }
 
-fn compare(field: Field, op: Op, wanted: &Comparand) -> Option<Condition> {
-    if op == Op::Ne {
-        return compare(field, Op::Eq, wanted).map(|equal| Condition::Not(Box::new(equal)));
+fn build_comparison(field: ListField, op: CompareOp, operand: &Comparand) -> Option<Condition> {
+    if op == CompareOp::Ne {
+        return build_comparison(field, CompareOp::Eq, operand).map(|equal| Condition::Not(Box::new(equal)));
     }
-    Some(match wanted {
+    Some(match operand {
         Comparand::Folded { folded, .. } => Condition::Compare(field, op, folded.clone().into_bytes()),
         Comparand::Boolean(value) => Condition::Compare(field, op, vec![if *value { b'1' } else { b'0' }]),
-        Comparand::Moment(time) => {
+        Comparand::Timestamp(time) => {
             let nanos = time.unix_timestamp_nanos();
             let (ms, rest) = (u64::try_from(nanos.div_euclid(1_000_000)).ok()?, nanos.rem_euclid(1_000_000));
             // The lists keep whole milliseconds. Round a timestamp between two of them down, and adjust the operator to
             // match.
             let op = match op {
                 _ if rest == 0 => op,
-                Op::Eq => return Some(Condition::Any(Vec::new())),
-                Op::Ge => Op::Gt,
-                Op::Lt => Op::Le,
+                CompareOp::Eq => return Some(Condition::Any(Vec::new())),
+                CompareOp::Ge => CompareOp::Gt,
+                CompareOp::Lt => CompareOp::Le,
                 op => op,
             };
-            Condition::Compare(field, op, moment(ms).to_vec())
+            Condition::Compare(field, op, encode_timestamp(ms).to_vec())
         }
         Comparand::Exact(_) => return None,
     })
 }
 
-fn is(value: &[u8], op: Op, wanted: &[u8]) -> bool {
+fn bytes_match(value: &[u8], op: CompareOp, operand: &[u8]) -> bool {
     match op {
-        Op::Eq => value == wanted,
-        Op::Ne => value != wanted,
-        Op::Co => wanted.is_empty() || value.windows(wanted.len()).any(|part| part == wanted),
-        Op::Sw => value.starts_with(wanted),
-        Op::Ew => value.ends_with(wanted),
-        Op::Gt => value > wanted,
-        Op::Ge => value >= wanted,
-        Op::Lt => value < wanted,
-        Op::Le => value <= wanted,
+        CompareOp::Eq => value == operand,
+        CompareOp::Ne => value != operand,
+        CompareOp::Co => operand.is_empty() || value.windows(operand.len()).any(|part| part == operand),
+        CompareOp::Sw => value.starts_with(operand),
+        CompareOp::Ew => value.ends_with(operand),
+        CompareOp::Gt => value > operand,
+        CompareOp::Ge => value >= operand,
+        CompareOp::Lt => value < operand,
+        CompareOp::Le => value <= operand,
     }
 }

@@ -6,50 +6,50 @@ use super::FilterError;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Token {
     /// `(`
-    Open,
+    OpenParen,
     /// `)`
-    Close,
+    CloseParen,
     /// `[`
     OpenBracket,
     /// `]`
     CloseBracket,
     /// A string literal, unquoted and unescaped.
-    Text(String),
+    String(String),
     /// Any other text, up to a space or one of the tokens above.
     Word(String),
 }
 
 /// Splits `text` into tokens, each with its starting byte offset.
-pub(super) fn tokens(text: &str) -> Result<Vec<(usize, Token)>, FilterError> {
+pub(super) fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, FilterError> {
     let mut out = Vec::new();
-    let mut at = 0;
-    while let Some(rest) = text.get(at..) {
+    let mut offset = 0;
+    while let Some(rest) = text.get(offset..) {
         let Some(first) = rest.chars().next() else { break };
         let (token, length) = match first {
             ' ' => {
-                at += 1;
+                offset += 1;
                 continue;
             }
-            '(' => (Token::Open, 1),
-            ')' => (Token::Close, 1),
+            '(' => (Token::OpenParen, 1),
+            ')' => (Token::CloseParen, 1),
             '[' => (Token::OpenBracket, 1),
             ']' => (Token::CloseBracket, 1),
-            '"' => string(rest).ok_or(FilterError::Syntax(at))?,
+            '"' => lex_string(rest).ok_or(FilterError::Syntax(offset))?,
             _ => {
                 let length = rest.find([' ', '(', ')', '[', ']', '"']).unwrap_or(rest.len());
                 (Token::Word(rest.get(..length).unwrap_or_default().to_owned()), length)
             }
         };
-        out.push((at, token));
-        at += length;
+        out.push((offset, token));
+        offset += length;
     }
     Ok(out)
 }
 
 /// Reads a JSON string at the start of `text`, and returns it with its length in the source.
-fn string(text: &str) -> Option<(Token, usize)> {
+fn lex_string(text: &str) -> Option<(Token, usize)> {
     let mut escaped = false;
-    let end = text.char_indices().skip(1).find_map(|(place, c)| match c {
+    let end = text.char_indices().skip(1).find_map(|(index, c)| match c {
         _ if escaped => {
             escaped = false;
             None
@@ -58,10 +58,10 @@ fn string(text: &str) -> Option<(Token, usize)> {
             escaped = true;
             None
         }
-        '"' => Some(place + 1),
+        '"' => Some(index + 1),
         _ => None,
     })?;
     let value: String = serde_json::from_str(text.get(..end)?).ok()?;
     // No attribute contains a NUL byte, and other programs may truncate the string there.
-    (!value.contains('\0')).then_some((Token::Text(value), end))
+    (!value.contains('\0')).then_some((Token::String(value), end))
 }

@@ -3,7 +3,7 @@
 
 mod eval;
 mod index;
-mod kept;
+mod prefilter;
 mod lexer;
 mod parser;
 mod resolve;
@@ -12,14 +12,14 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 
-pub use eval::folded;
-pub(crate) use eval::moment;
-pub(crate) use index::members_named;
-pub use index::{Lookup, lookups};
-pub(crate) use kept::{Limit, Span, Test, field};
+pub use eval::fold_case;
+pub(crate) use eval::parse_timestamp;
+pub(crate) use index::referenced_member_ids;
+pub use index::{IndexLookup, index_lookups};
+pub(crate) use prefilter::{KeyBound, KeyRange, Prefilter, list_field};
 pub use parser::{parse, parse_value_path};
 pub use resolve::Filter;
-pub use syntax::Syntax;
+pub use syntax::FilterExpr;
 
 /// The reason that a filter was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

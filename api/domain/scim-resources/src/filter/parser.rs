@@ -1,19 +1,19 @@
-//! Parses the grammar in figure 1 of RFC 7644. `not` binds more tightly than `and`, and `and` more tightly than `or`.
+//! Parses the grammar in figure 1 of RFC 7644. `not` binds more tightly than `parse_and`, and `parse_and` more tightly than `parse_or`.
 
 use super::FilterError;
-use super::lexer::{Token, tokens};
-use super::syntax::{Literal, Op, Syntax};
+use super::lexer::{Token, tokenize};
+use super::syntax::{Literal, CompareOp, FilterExpr};
 use crate::limits::{MAX_FILTER_BYTES, MAX_FILTER_DEPTH, MAX_FILTER_TERMS};
-use crate::path::is_name;
+use crate::path::is_attribute_name;
 
 /// Parses a filter. Recurses at most [`MAX_FILTER_DEPTH`] levels.
 ///
 /// # Errors
 /// See [`FilterError`].
-pub fn parse(text: &str) -> Result<Syntax, FilterError> {
-    let mut parser = Parser::new(text)?;
-    let filter = parser.or()?;
-    if parser.peek().is_some() { Err(parser.fault()) } else { Ok(filter) }
+pub fn parse(text: &str) -> Result<FilterExpr, FilterError> {
+    let mut parser = FilterParser::new(text)?;
+    let filter = parser.parse_or()?;
+    if parser.peek().is_some() { Err(parser.syntax_error()) } else { Ok(filter) }
 }
 
 /// Parses a PATCH path: `members`, `name.givenName`, `emails[type eq "work"]` or `emails[type eq "work"].value`.
@@ -21,144 +21,144 @@ pub fn parse(text: &str) -> Result<Syntax, FilterError> {
 ///
 /// # Errors
 /// See [`FilterError`].
-pub fn parse_value_path(text: &str) -> Result<(String, Option<Syntax>, Option<String>), FilterError> {
-    let mut parser = Parser::new(text)?;
+pub fn parse_value_path(text: &str) -> Result<(String, Option<FilterExpr>, Option<String>), FilterError> {
+    let mut parser = FilterParser::new(text)?;
     let Some(Token::Word(path)) = parser.next() else { return Err(FilterError::Syntax(0)) };
-    let filter = if parser.take(&Token::OpenBracket) { Some(parser.within()?) } else { None };
+    let filter = if parser.consume(&Token::OpenBracket) { Some(parser.parse_bracketed()?) } else { None };
     let sub = match (&filter, parser.next()) {
         (_, None) => None,
         (Some(_), Some(Token::Word(word))) => {
-            let name = word.strip_prefix('.').filter(|name| is_name(name)).ok_or_else(|| parser.fault())?;
+            let name = word.strip_prefix('.').filter(|name| is_attribute_name(name)).ok_or_else(|| parser.syntax_error())?;
             Some(name.to_owned())
         }
-        _ => return Err(parser.fault()),
+        _ => return Err(parser.syntax_error()),
     };
-    if parser.peek().is_some() { Err(parser.fault()) } else { Ok((path, filter, sub)) }
+    if parser.peek().is_some() { Err(parser.syntax_error()) } else { Ok((path, filter, sub)) }
 }
 
-struct Parser {
+struct FilterParser {
     tokens: Vec<(usize, Token)>,
-    at: usize,
+    position: usize,
     length: usize,
     depth: usize,
     terms: usize,
 }
 
-impl Parser {
+impl FilterParser {
     fn new(text: &str) -> Result<Self, FilterError> {
         if text.len() > MAX_FILTER_BYTES {
             return Err(FilterError::TooLong);
         }
-        Ok(Self { tokens: tokens(text)?, at: 0, length: text.len(), depth: 0, terms: 0 })
+        Ok(Self { tokens: tokenize(text)?, position: 0, length: text.len(), depth: 0, terms: 0 })
     }
 
     fn peek(&self) -> Option<&Token> {
-        self.tokens.get(self.at).map(|(_, token)| token)
+        self.tokens.get(self.position).map(|(_, token)| token)
     }
 
     fn next(&mut self) -> Option<Token> {
         let token = self.peek().cloned();
-        self.at += usize::from(token.is_some());
+        self.position += usize::from(token.is_some());
         token
     }
 
-    fn take(&mut self, wanted: &Token) -> bool {
-        let found = self.peek() == Some(wanted);
-        self.at += usize::from(found);
+    fn consume(&mut self, expected: &Token) -> bool {
+        let found = self.peek() == Some(expected);
+        self.position += usize::from(found);
         found
     }
 
-    fn take_word(&mut self, wanted: &str) -> bool {
-        let found = matches!(self.peek(), Some(Token::Word(word)) if word.eq_ignore_ascii_case(wanted));
-        self.at += usize::from(found);
+    fn consume_keyword(&mut self, expected: &str) -> bool {
+        let found = matches!(self.peek(), Some(Token::Word(word)) if word.eq_ignore_ascii_case(expected));
+        self.position += usize::from(found);
         found
     }
 
-    fn fault(&self) -> FilterError {
-        FilterError::Syntax(self.tokens.get(self.at).map_or(self.length, |(at, _)| *at))
+    fn syntax_error(&self) -> FilterError {
+        FilterError::Syntax(self.tokens.get(self.position).map_or(self.length, |(offset, _)| *offset))
     }
 
-    fn or(&mut self) -> Result<Syntax, FilterError> {
-        self.chain("or", Self::and, Syntax::Or)
+    fn parse_or(&mut self) -> Result<FilterExpr, FilterError> {
+        self.parse_chain("or", Self::parse_and, FilterExpr::Or)
     }
 
-    fn and(&mut self) -> Result<Syntax, FilterError> {
-        self.chain("and", Self::term, Syntax::And)
+    fn parse_and(&mut self) -> Result<FilterExpr, FilterError> {
+        self.parse_chain("and", Self::parse_term, FilterExpr::And)
     }
 
-    fn chain(
+    fn parse_chain(
         &mut self,
         word: &str,
-        part: fn(&mut Self) -> Result<Syntax, FilterError>,
-        join: fn(Vec<Syntax>) -> Syntax,
-    ) -> Result<Syntax, FilterError> {
-        let first = part(self)?;
-        if !self.take_word(word) {
+        parse_operand: fn(&mut Self) -> Result<FilterExpr, FilterError>,
+        join: fn(Vec<FilterExpr>) -> FilterExpr,
+    ) -> Result<FilterExpr, FilterError> {
+        let first = parse_operand(self)?;
+        if !self.consume_keyword(word) {
             return Ok(first);
         }
-        let mut all = vec![first, part(self)?];
-        while self.take_word(word) {
-            all.push(part(self)?);
+        let mut operands = vec![first, parse_operand(self)?];
+        while self.consume_keyword(word) {
+            operands.push(parse_operand(self)?);
         }
-        Ok(join(all))
+        Ok(join(operands))
     }
 
-    fn deeper(&mut self, close: &Token) -> Result<Syntax, FilterError> {
+    fn parse_nested(&mut self, close: &Token) -> Result<FilterExpr, FilterError> {
         if self.depth == MAX_FILTER_DEPTH {
             return Err(FilterError::TooDeep);
         }
         self.depth += 1;
-        let inner = self.or()?;
-        if !self.take(close) {
-            return Err(self.fault());
+        let inner = self.parse_or()?;
+        if !self.consume(close) {
+            return Err(self.syntax_error());
         }
         self.depth -= 1;
         Ok(inner)
     }
 
-    fn within(&mut self) -> Result<Syntax, FilterError> {
-        self.deeper(&Token::CloseBracket)
+    fn parse_bracketed(&mut self) -> Result<FilterExpr, FilterError> {
+        self.parse_nested(&Token::CloseBracket)
     }
 
-    fn term(&mut self) -> Result<Syntax, FilterError> {
-        if self.take(&Token::Open) {
-            return self.deeper(&Token::Close);
+    fn parse_term(&mut self) -> Result<FilterExpr, FilterError> {
+        if self.consume(&Token::OpenParen) {
+            return self.parse_nested(&Token::CloseParen);
         }
-        let Some(Token::Word(word)) = self.peek().cloned() else { return Err(self.fault()) };
-        self.at += 1;
-        if word.eq_ignore_ascii_case("not") && self.take(&Token::Open) {
-            return Ok(Syntax::Not(Box::new(self.deeper(&Token::Close)?)));
+        let Some(Token::Word(word)) = self.peek().cloned() else { return Err(self.syntax_error()) };
+        self.position += 1;
+        if word.eq_ignore_ascii_case("not") && self.consume(&Token::OpenParen) {
+            return Ok(FilterExpr::Not(Box::new(self.parse_nested(&Token::CloseParen)?)));
         }
-        if self.take(&Token::OpenBracket) {
-            return Ok(Syntax::Within(word, Box::new(self.within()?)));
+        if self.consume(&Token::OpenBracket) {
+            return Ok(FilterExpr::ValuePath(word, Box::new(self.parse_bracketed()?)));
         }
-        self.comparison(word)
+        self.parse_comparison(word)
     }
 
-    fn comparison(&mut self, path: String) -> Result<Syntax, FilterError> {
+    fn parse_comparison(&mut self, path: String) -> Result<FilterExpr, FilterError> {
         if self.terms == MAX_FILTER_TERMS {
             return Err(FilterError::TooManyTerms);
         }
         self.terms += 1;
-        if self.take_word("pr") {
-            return Ok(Syntax::Present(path));
+        if self.consume_keyword("pr") {
+            return Ok(FilterExpr::Present(path));
         }
         let op = match self.peek() {
-            Some(Token::Word(word)) => Op::parse(word).ok_or_else(|| self.fault())?,
-            _ => return Err(self.fault()),
+            Some(Token::Word(word)) => CompareOp::parse(word).ok_or_else(|| self.syntax_error())?,
+            _ => return Err(self.syntax_error()),
         };
-        self.at += 1;
+        self.position += 1;
         let value = match self.peek() {
-            Some(Token::Text(text)) => Literal::String(text.clone()),
-            Some(Token::Word(word)) => literal(word).ok_or_else(|| self.fault())?,
-            _ => return Err(self.fault()),
+            Some(Token::String(text)) => Literal::String(text.clone()),
+            Some(Token::Word(word)) => parse_literal(word).ok_or_else(|| self.syntax_error())?,
+            _ => return Err(self.syntax_error()),
         };
-        self.at += 1;
-        Ok(Syntax::Compare(path, op, value))
+        self.position += 1;
+        Ok(FilterExpr::Compare(path, op, value))
     }
 }
 
-fn literal(word: &str) -> Option<Literal> {
+fn parse_literal(word: &str) -> Option<Literal> {
     match word.to_ascii_lowercase().as_str() {
         // JSON literals, matched case-insensitively because some clients spell them as their programming language does.
         "true" => Some(Literal::Boolean(true)),

@@ -3,24 +3,24 @@
 use serde_json::{Map, Value};
 
 use super::FilterError;
-use super::eval::{Comparand, moment};
-use super::syntax::{Literal, Op, Syntax};
-use crate::path::{self, Named, PathError, Place, cut};
-use crate::schema::{Attribute, Kind, ResourceType};
+use super::eval::{Comparand, parse_timestamp};
+use super::syntax::{Literal, CompareOp, FilterExpr};
+use crate::path::{self, ResolvedPath, PathError, AttributeSlot, truncate};
+use crate::schema::{Attribute, AttributeType, ResourceType};
 
 /// The attribute or sub-attribute that a comparison refers to.
 #[derive(Clone, Debug)]
-pub struct Term {
+pub struct FilterTerm {
     /// The attribute; `None` inside a value path (`emails[...]`), which is evaluated against one value at a time.
-    pub(crate) place: Option<Place>,
+    pub(crate) slot: Option<AttributeSlot>,
     /// The sub-attribute; `None` for the attribute itself.
     pub(crate) sub: Option<&'static Attribute>,
 }
 
-impl Term {
+impl FilterTerm {
     /// Returns the attribute or sub-attribute whose type determines how values are compared.
     pub(super) fn attribute(&self) -> Option<&'static Attribute> {
-        self.sub.or_else(|| self.place.as_ref().map(|place| place.attribute))
+        self.sub.or_else(|| self.slot.as_ref().map(|slot| slot.attribute))
     }
 }
 
@@ -34,11 +34,11 @@ pub enum Filter {
     /// Matches if the operand does not.
     Not(Box<Self>),
     /// Compares an attribute with a value.
-    Compare(Term, Op, Comparand),
+    Compare(FilterTerm, CompareOp, Comparand),
     /// Matches if the attribute has a value.
-    Present(Term),
+    Present(FilterTerm),
     /// A value path: some value of the attribute matches the whole inner filter.
-    Within(Place, Box<Self>),
+    ValuePath(AttributeSlot, Box<Self>),
     /// Matches nothing: the filter refers to an attribute that this resource type does not have.
     Never,
 }
@@ -48,8 +48,8 @@ impl Filter {
     ///
     /// # Errors
     /// See [`FilterError`].
-    pub fn resolve(syntax: &Syntax, kind: &ResourceType) -> Result<Self, FilterError> {
-        Resolver { kind, within: None, lenient: false }.filter(syntax)
+    pub fn resolve(syntax: &FilterExpr, kind: &ResourceType) -> Result<Self, FilterError> {
+        FilterResolver { kind, parent: None, lenient: false }.resolve_filter(syntax)
     }
 
     /// Resolves a filter for a search over several resource types: an attribute that this type lacks is treated as
@@ -57,31 +57,31 @@ impl Filter {
     ///
     /// # Errors
     /// See [`FilterError`].
-    pub(crate) fn resolve_any(syntax: &Syntax, kind: &ResourceType) -> Result<Self, FilterError> {
-        Resolver { kind, within: None, lenient: true }.filter(syntax)
+    pub(crate) fn resolve_lenient(syntax: &FilterExpr, kind: &ResourceType) -> Result<Self, FilterError> {
+        FilterResolver { kind, parent: None, lenient: true }.resolve_filter(syntax)
     }
 
     /// Resolves the inner filter of a value path, whose names are sub-attributes of `attribute`.
     ///
     /// # Errors
     /// See [`FilterError`].
-    pub fn resolve_within(
-        syntax: &Syntax,
+    pub fn resolve_value_filter(
+        syntax: &FilterExpr,
         kind: &ResourceType,
         attribute: &'static Attribute,
     ) -> Result<Self, FilterError> {
-        Resolver { kind, within: Some(attribute), lenient: false }.filter(syntax)
+        FilterResolver { kind, parent: Some(attribute), lenient: false }.resolve_filter(syntax)
     }
 
     /// Returns the value that the inner filter of a value path describes, if the filter consists only of equalities
     /// joined by `and`: `type eq "work" and primary eq true`.
     #[must_use]
-    pub fn as_value(&self) -> Option<Map<String, Value>> {
+    pub fn to_implied_value(&self) -> Option<Map<String, Value>> {
         match self {
             Self::And(all) => {
                 let mut out = Map::new();
                 for one in all {
-                    for (name, value) in one.as_value()? {
+                    for (name, value) in one.to_implied_value()? {
                         if out.insert(name, value).is_some() {
                             return None;
                         }
@@ -89,8 +89,8 @@ impl Filter {
                 }
                 Some(out)
             }
-            Self::Compare(Term { place: None, sub: Some(sub) }, Op::Eq, wanted) => {
-                Some(Map::from_iter([(sub.name.to_owned(), wanted.as_value()?)]))
+            Self::Compare(FilterTerm { slot: None, sub: Some(sub) }, CompareOp::Eq, operand) => {
+                Some(Map::from_iter([(sub.name.to_owned(), operand.to_value()?)]))
             }
             _ => None,
         }
@@ -98,115 +98,115 @@ impl Filter {
 
     /// Returns whether this inner filter of a value path refers to the given sub-attribute.
     #[must_use]
-    pub fn looks_at(&self, name: &str) -> bool {
+    pub fn uses_sub_attribute(&self, name: &str) -> bool {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().any(|one| one.looks_at(name)),
-            Self::Not(one) | Self::Within(_, one) => one.looks_at(name),
+            Self::And(all) | Self::Or(all) => all.iter().any(|one| one.uses_sub_attribute(name)),
+            Self::Not(one) | Self::ValuePath(_, one) => one.uses_sub_attribute(name),
             Self::Compare(term, ..) | Self::Present(term) => term.sub.is_some_and(|sub| sub.name == name),
             Self::Never => false,
         }
     }
 
     /// Appends every attribute that the filter refers to.
-    pub(crate) fn places(&self, out: &mut Vec<Place>) {
+    pub(crate) fn collect_slots(&self, out: &mut Vec<AttributeSlot>) {
         match self {
-            Self::And(all) | Self::Or(all) => all.iter().for_each(|one| one.places(out)),
-            Self::Not(one) => one.places(out),
-            Self::Compare(term, ..) | Self::Present(term) => out.extend(term.place),
-            Self::Within(place, _) => out.push(*place),
+            Self::And(all) | Self::Or(all) => all.iter().for_each(|one| one.collect_slots(out)),
+            Self::Not(one) => one.collect_slots(out),
+            Self::Compare(term, ..) | Self::Present(term) => out.extend(term.slot),
+            Self::ValuePath(slot, _) => out.push(*slot),
             Self::Never => {}
         }
     }
 }
 
-struct Resolver<'a> {
+struct FilterResolver<'a> {
     kind: &'a ResourceType,
-    within: Option<&'static Attribute>,
+    parent: Option<&'static Attribute>,
     lenient: bool,
 }
 
-impl Resolver<'_> {
-    fn filter(&self, syntax: &Syntax) -> Result<Filter, FilterError> {
-        let all = |all: &[Syntax]| all.iter().map(|one| self.filter(one)).collect::<Result<Vec<_>, _>>();
+impl FilterResolver<'_> {
+    fn resolve_filter(&self, syntax: &FilterExpr) -> Result<Filter, FilterError> {
+        let all = |all: &[FilterExpr]| all.iter().map(|one| self.resolve_filter(one)).collect::<Result<Vec<_>, _>>();
         Ok(match syntax {
-            Syntax::And(parts) => Filter::And(all(parts)?),
-            Syntax::Or(parts) => Filter::Or(all(parts)?),
-            Syntax::Not(one) => Filter::Not(Box::new(self.filter(one)?)),
-            Syntax::Present(path) => self.term(path)?.map_or(Filter::Never, Filter::Present),
-            Syntax::Compare(path, op, value) => match self.term(path)? {
-                Some(term) => compare(term, *op, value)?,
+            FilterExpr::And(parts) => Filter::And(all(parts)?),
+            FilterExpr::Or(parts) => Filter::Or(all(parts)?),
+            FilterExpr::Not(one) => Filter::Not(Box::new(self.resolve_filter(one)?)),
+            FilterExpr::Present(path) => self.resolve_term(path)?.map_or(Filter::Never, Filter::Present),
+            FilterExpr::Compare(path, op, value) => match self.resolve_term(path)? {
+                Some(term) => resolve_comparison(term, *op, value)?,
                 None => Filter::Never,
             },
-            Syntax::Within(path, inner) => {
-                let place = match self.term(path)? {
-                    Some(Term { place: Some(place), sub: None }) => place,
-                    Some(_) => return Err(FilterError::UnknownAttribute(cut(path))),
+            FilterExpr::ValuePath(path, inner) => {
+                let slot = match self.resolve_term(path)? {
+                    Some(FilterTerm { slot: Some(slot), sub: None }) => slot,
+                    Some(_) => return Err(FilterError::UnknownAttribute(truncate(path))),
                     None => return Ok(Filter::Never),
                 };
-                if place.attribute.subs().is_empty() {
-                    return Err(FilterError::WrongType(place.attribute.name));
+                if slot.attribute.sub_attributes().is_empty() {
+                    return Err(FilterError::WrongType(slot.attribute.name));
                 }
                 let inner =
-                    Self { kind: self.kind, within: Some(place.attribute), lenient: self.lenient }.filter(inner)?;
-                Filter::Within(place, Box::new(inner))
+                    Self { kind: self.kind, parent: Some(slot.attribute), lenient: self.lenient }.resolve_filter(inner)?;
+                Filter::ValuePath(slot, Box::new(inner))
             }
         })
     }
 
-    fn term(&self, text: &str) -> Result<Option<Term>, FilterError> {
-        let found = match self.within {
-            Some(attribute) if path::is_name(text) => match attribute.sub(text) {
-                Some(sub) => Ok(Term { place: None, sub: Some(sub) }),
+    fn resolve_term(&self, text: &str) -> Result<Option<FilterTerm>, FilterError> {
+        let resolved = match self.parent {
+            Some(attribute) if path::is_attribute_name(text) => match attribute.sub_attribute(text) {
+                Some(sub) => Ok(FilterTerm { slot: None, sub: Some(sub) }),
                 None => Err(PathError::Unknown),
             },
             Some(_) => Err(PathError::Malformed),
             None => match path::resolve(self.kind, text) {
-                Ok(Named::Attribute { place, sub }) => Ok(Term { place: Some(place), sub }),
-                Ok(Named::Extension(_)) => Err(PathError::Unknown),
+                Ok(ResolvedPath::Attribute { slot, sub }) => Ok(FilterTerm { slot: Some(slot), sub }),
+                Ok(ResolvedPath::Extension(_)) => Err(PathError::Unknown),
                 Err(error) => Err(error),
             },
         };
-        match found {
+        match resolved {
             Ok(term) if term.attribute().is_some_and(Attribute::is_secret) => Err(FilterError::Sensitive),
             Ok(term) => Ok(Some(term)),
             Err(PathError::Unknown) if self.lenient => Ok(None),
-            Err(_) => Err(FilterError::UnknownAttribute(cut(text))),
+            Err(_) => Err(FilterError::UnknownAttribute(truncate(text))),
         }
     }
 }
 
 /// Type-checks a comparison. A complex attribute is compared by its `value` sub-attribute.
-fn compare(mut term: Term, op: Op, value: &Literal) -> Result<Filter, FilterError> {
+fn resolve_comparison(mut term: FilterTerm, op: CompareOp, value: &Literal) -> Result<Filter, FilterError> {
     let Some(mut attribute) = term.attribute() else { return Ok(Filter::Never) };
-    let wrong = Err(FilterError::WrongType(attribute.name));
+    let wrong_type = Err(FilterError::WrongType(attribute.name));
     if *value == Literal::Null {
         return match op {
-            Op::Eq => Ok(Filter::Not(Box::new(Filter::Present(term)))),
-            Op::Ne => Ok(Filter::Present(term)),
-            _ => wrong,
+            CompareOp::Eq => Ok(Filter::Not(Box::new(Filter::Present(term)))),
+            CompareOp::Ne => Ok(Filter::Present(term)),
+            _ => wrong_type,
         };
     }
-    if let (Kind::Complex(_), None) = (attribute.kind, term.sub) {
-        let Some(value) = attribute.sub("value") else { return wrong };
+    if let (AttributeType::Complex(_), None) = (attribute.kind, term.sub) {
+        let Some(value) = attribute.sub_attribute("value") else { return wrong_type };
         term.sub = Some(value);
         attribute = value;
     }
-    let wanted = match (attribute.kind, value) {
-        (Kind::String | Kind::Reference(_), Literal::String(text)) => Comparand::text(attribute, text),
-        (Kind::Boolean, Literal::Boolean(value)) if matches!(op, Op::Eq | Op::Ne) => Comparand::Boolean(*value),
+    let operand = match (attribute.kind, value) {
+        (AttributeType::String | AttributeType::Reference(_), Literal::String(text)) => Comparand::from_text(attribute, text),
+        (AttributeType::Boolean, Literal::Boolean(value)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => Comparand::Boolean(*value),
         // Some clients send booleans as strings: `roles[primary eq "True"]`.
-        (Kind::Boolean, Literal::String(text)) if matches!(op, Op::Eq | Op::Ne) => {
-            let is = |word: &str| text.eq_ignore_ascii_case(word);
-            if !is("true") && !is("false") {
-                return wrong;
+        (AttributeType::Boolean, Literal::String(text)) if matches!(op, CompareOp::Eq | CompareOp::Ne) => {
+            let equals = |word: &str| text.eq_ignore_ascii_case(word);
+            if !equals("true") && !equals("false") {
+                return wrong_type;
             }
-            Comparand::Boolean(is("true"))
+            Comparand::Boolean(equals("true"))
         }
-        (Kind::DateTime, Literal::String(text)) if !matches!(op, Op::Co | Op::Sw | Op::Ew) => {
-            let Some(moment) = moment(text) else { return wrong };
-            Comparand::Moment(moment)
+        (AttributeType::DateTime, Literal::String(text)) if !matches!(op, CompareOp::Co | CompareOp::Sw | CompareOp::Ew) => {
+            let Some(timestamp) = parse_timestamp(text) else { return wrong_type };
+            Comparand::Timestamp(timestamp)
         }
-        _ => return wrong,
+        _ => return wrong_type,
     };
-    Ok(Filter::Compare(term, op, wanted))
+    Ok(Filter::Compare(term, op, operand))
 }

@@ -4,7 +4,7 @@ use std::fmt;
 
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Op {
+pub enum CompareOp {
     Eq,
     Ne,
     Co,
@@ -16,7 +16,7 @@ pub enum Op {
     Le,
 }
 
-impl Op {
+impl CompareOp {
     const ALL: [Self; 9] = [Self::Eq, Self::Ne, Self::Co, Self::Sw, Self::Ew, Self::Gt, Self::Ge, Self::Lt, Self::Le];
 
     const fn name(self) -> &'static str {
@@ -54,7 +54,7 @@ pub enum Literal {
 
 /// A parsed filter whose attribute names have not been resolved. Never deeper than [`crate::limits::MAX_FILTER_DEPTH`].
 #[derive(Clone, Debug, PartialEq)]
-pub enum Syntax {
+pub enum FilterExpr {
     /// A conjunction of at least two operands.
     And(Vec<Self>),
     /// A disjunction of at least two operands.
@@ -62,11 +62,11 @@ pub enum Syntax {
     /// A negation.
     Not(Box<Self>),
     /// A comparison.
-    Compare(String, Op, Literal),
+    Compare(String, CompareOp, Literal),
     /// A presence test (`pr`).
     Present(String),
     /// A value path: one value of the attribute must match the whole inner filter.
-    Within(String, Box<Self>),
+    ValuePath(String, Box<Self>),
 }
 
 impl fmt::Display for Literal {
@@ -80,27 +80,27 @@ impl fmt::Display for Literal {
     }
 }
 
-impl fmt::Display for Syntax {
+impl fmt::Display for FilterExpr {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let join = |f: &mut fmt::Formatter<'_>, all: &[Self], word: &str| {
-            for (place, one) in all.iter().enumerate() {
-                if place > 0 {
+        let join = |f: &mut fmt::Formatter<'_>, operands: &[Self], word: &str| {
+            for (index, operand) in operands.iter().enumerate() {
+                if index > 0 {
                     write!(f, " {word} ")?;
                 }
-                match one {
-                    Self::And(_) | Self::Or(_) => write!(f, "({one})")?,
-                    _ => one.fmt(f)?,
+                match operand {
+                    Self::And(_) | Self::Or(_) => write!(f, "({operand})")?,
+                    _ => operand.fmt(f)?,
                 }
             }
             Ok(())
         };
         match self {
-            Self::And(all) => join(f, all, "and"),
-            Self::Or(all) => join(f, all, "or"),
-            Self::Not(one) => write!(f, "not ({one})"),
+            Self::And(operands) => join(f, operands, "and"),
+            Self::Or(operands) => join(f, operands, "or"),
+            Self::Not(operand) => write!(f, "not ({operand})"),
             Self::Compare(path, op, value) => write!(f, "{path} {} {value}", op.name()),
             Self::Present(path) => write!(f, "{path} pr"),
-            Self::Within(path, one) => write!(f, "{path}[{one}]"),
+            Self::ValuePath(path, operand) => write!(f, "{path}[{operand}]"),
         }
     }
 }

@@ -1,11 +1,11 @@
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
-use super::syntax::{Literal, Op};
+use super::syntax::{Literal, CompareOp};
 use super::*;
 use crate::schema::{GROUPS, USERS};
 
-fn user() -> Map<String, Value> {
+fn sample_user() -> Map<String, Value> {
     let user = json!({
         "id": "0b4e0c63-3a4a-4d68-8e7c-0cf0d3dc8d11",
         "userName": "Alice",
@@ -22,12 +22,12 @@ fn user() -> Map<String, Value> {
     user.as_object().unwrap().clone()
 }
 
-fn holds(filter: &str) -> Result<bool, FilterError> {
-    Ok(Filter::resolve(&parse(filter)?, &USERS)?.matches(&user()))
+fn evaluate(filter: &str) -> Result<bool, FilterError> {
+    Ok(Filter::resolve(&parse(filter)?, &USERS)?.matches(&sample_user()))
 }
 
 #[test]
-fn operators_mean_what_the_rfc_says() {
+fn operators_follow_the_rfc() {
     for (filter, expected) in [
         (r#"userName eq "alice""#, true),
         (r#"USERNAME EQ "ＡＬＩＣＥ""#, true),
@@ -71,12 +71,12 @@ fn operators_mean_what_the_rfc_says() {
         (r#"not(userName eq "x")and(active eq true)"#, true),
         (r#"displayName eq ".*" or title eq "(a+)+$""#, false),
     ] {
-        assert_eq!(holds(filter), Ok(expected), "{filter}");
+        assert_eq!(evaluate(filter), Ok(expected), "{filter}");
     }
 }
 
 #[test]
-fn what_is_no_filter_is_refused() {
+fn invalid_filters_are_rejected() {
     let unknown = |name: &str| FilterError::UnknownAttribute(name.to_owned());
     let many = |n: usize| vec!["active eq true"; n].join(" and ");
     let nested = |n: usize| format!("{}active eq true{}", "(".repeat(n), ")".repeat(n));
@@ -128,51 +128,51 @@ fn what_is_no_filter_is_refused() {
         (&"(".repeat(8000), FilterError::TooDeep),
         (&"not(".repeat(2000), FilterError::TooDeep),
     ] {
-        assert_eq!(holds(filter), Err(error), "{filter:.60}");
+        assert_eq!(evaluate(filter), Err(error), "{filter:.60}");
     }
-    assert_eq!(holds(&nested(32)), Ok(true));
-    assert_eq!(holds(&many(64)), Ok(true));
+    assert_eq!(evaluate(&nested(32)), Ok(true));
+    assert_eq!(evaluate(&many(64)), Ok(true));
 }
 
 #[test]
 fn the_deepest_filter_needs_little_stack() {
     let deep = format!("{}emails[type eq \"work\"]{}", "not (".repeat(31), ")".repeat(31));
-    let run = move || holds(&deep);
+    let run = move || evaluate(&deep);
     let thread = std::thread::Builder::new().stack_size(256 * 1024).spawn(run).unwrap();
     assert_eq!(thread.join().unwrap(), Ok(false));
 }
 
 #[test]
-fn an_index_is_used_where_one_serves() {
-    let found = |filter: &str| lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
-    let name = || Lookup::UserName("alice".into());
+fn index_is_used_where_one_applies() {
+    let found = |filter: &str| index_lookups(&Filter::resolve(&parse(filter).unwrap(), &USERS).unwrap());
+    let name = || IndexLookup::UserName("alice".into());
     for (filter, expected) in [
         (r#"userName eq "Alice""#, Some(vec![name()])),
         (r#"active eq true and userName eq "alice""#, Some(vec![name()])),
-        (r#"externalId eq "X1" or userName eq "alice""#, Some(vec![Lookup::ExternalId("X1".into()), name()])),
+        (r#"externalId eq "X1" or userName eq "alice""#, Some(vec![IndexLookup::ExternalId("X1".into()), name()])),
         (r#"externalId eq "X1" or active eq true"#, None),
-        (r#"emails eq "A@b.example""#, Some(vec![Lookup::Email("a@b.example".into())])),
-        (r#"emails[type eq "work" and value eq "a@b.example"]"#, Some(vec![Lookup::Email("a@b.example".into())])),
+        (r#"emails eq "A@b.example""#, Some(vec![IndexLookup::Email("a@b.example".into())])),
+        (r#"emails[type eq "work" and value eq "a@b.example"]"#, Some(vec![IndexLookup::Email("a@b.example".into())])),
         (r#"emails[type eq "work" or value eq "a@b.example"]"#, None),
-        (r#"groups.value eq "g""#, Some(vec![Lookup::InGroup("g".into())])),
+        (r#"groups.value eq "g""#, Some(vec![IndexLookup::InGroup("g".into())])),
         (r#"not (userName eq "alice")"#, None),
         (r#"userName co "alice""#, None),
     ] {
         assert_eq!(found(filter), expected, "{filter}");
     }
     let members = Filter::resolve(&parse(r#"members[value eq "u"]"#).unwrap(), &GROUPS).unwrap();
-    assert_eq!(lookups(&members), Some(vec![Lookup::WithMember("u".into())]));
+    assert_eq!(index_lookups(&members), Some(vec![IndexLookup::WithMember("u".into())]));
 }
 
 #[test]
-fn a_search_over_all_types_takes_what_one_lacks_for_absent() {
+fn search_over_all_types_treats_unknown_attributes_as_absent() {
     let syntax = parse(r#"members pr or userName eq "alice""#).unwrap();
-    assert!(Filter::resolve_any(&syntax, &USERS).unwrap().matches(&user()));
+    assert!(Filter::resolve_lenient(&syntax, &USERS).unwrap().matches(&sample_user()));
     assert!(Filter::resolve(&syntax, &USERS).is_err());
 }
 
 #[test]
-fn paths_of_a_patch() {
+fn patch_paths_are_parsed() {
     let path =
         |text: &str| parse_value_path(text).map(|(name, filter, sub)| (name, filter.map(|f| f.to_string()), sub));
     let plain = |name: &str| Ok((name.to_owned(), None, None));
@@ -196,36 +196,36 @@ fn literals() -> impl Strategy<Value = Literal> {
     ]
 }
 
-fn syntaxes() -> impl Strategy<Value = Syntax> {
+fn expressions() -> impl Strategy<Value = FilterExpr> {
     let path = "[a-z$][a-zA-Z0-9_$-]{0,8}(\\.[a-z]{1,8})?".prop_filter("a word of the grammar", |word| word != "not");
     let op = prop_oneof![
-        Just(Op::Eq),
-        Just(Op::Ne),
-        Just(Op::Co),
-        Just(Op::Sw),
-        Just(Op::Ew),
-        Just(Op::Gt),
-        Just(Op::Ge),
-        Just(Op::Lt),
-        Just(Op::Le),
+        Just(CompareOp::Eq),
+        Just(CompareOp::Ne),
+        Just(CompareOp::Co),
+        Just(CompareOp::Sw),
+        Just(CompareOp::Ew),
+        Just(CompareOp::Gt),
+        Just(CompareOp::Ge),
+        Just(CompareOp::Lt),
+        Just(CompareOp::Le),
     ];
     let leaf = prop_oneof![
-        (path.clone(), op, literals()).prop_map(|(path, op, value)| Syntax::Compare(path, op, value)),
-        path.clone().prop_map(Syntax::Present),
+        (path.clone(), op, literals()).prop_map(|(path, op, value)| FilterExpr::Compare(path, op, value)),
+        path.clone().prop_map(FilterExpr::Present),
     ];
     leaf.prop_recursive(4, 24, 3, move |inner| {
         prop_oneof![
-            proptest::collection::vec(inner.clone(), 2..4).prop_map(Syntax::And),
-            proptest::collection::vec(inner.clone(), 2..4).prop_map(Syntax::Or),
-            inner.clone().prop_map(|one| Syntax::Not(Box::new(one))),
-            (path.clone(), inner).prop_map(|(path, one)| Syntax::Within(path, Box::new(one))),
+            proptest::collection::vec(inner.clone(), 2..4).prop_map(FilterExpr::And),
+            proptest::collection::vec(inner.clone(), 2..4).prop_map(FilterExpr::Or),
+            inner.clone().prop_map(|one| FilterExpr::Not(Box::new(one))),
+            (path.clone(), inner).prop_map(|(path, one)| FilterExpr::ValuePath(path, Box::new(one))),
         ]
     })
 }
 
 proptest! {
     #[test]
-    fn what_is_written_is_read_again(syntax in syntaxes()) {
+    fn filter_round_trips_through_display(syntax in expressions()) {
         let text = syntax.to_string();
         if text.len() <= 8192 {
             prop_assert_eq!(parse(&text), Ok(syntax), "{}", text);
@@ -233,9 +233,9 @@ proptest! {
     }
 
     #[test]
-    fn no_text_panics(text in "(.|[() \\[\\]\"]|eq|pr|and|or|not|userName|emails){0,200}") {
+    fn arbitrary_input_does_not_panic(text in "(.|[() \\[\\]\"]|eq|pr|and|or|not|userName|emails){0,200}") {
         if let Ok(filter) = parse(&text).and_then(|syntax| Filter::resolve(&syntax, &USERS)) {
-            let _ = (filter.matches(&user()), lookups(&filter));
+            let _ = (filter.matches(&sample_user()), index_lookups(&filter));
         }
         let _ = parse_value_path(&text);
     }

@@ -29,7 +29,7 @@ pub(super) struct Cursor {
 
 impl Cursor {
     /// Encodes the cursor for clients, using only unreserved characters (RFC 9865 §2).
-    pub(super) fn text(&self) -> String {
+    pub(super) fn encode(&self) -> String {
         let json = serde_json::to_vec(self).unwrap_or_default();
         BASE64_URL_SAFE_NO_PAD.encode(json)
     }
@@ -50,10 +50,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cursor_is_read_again() {
+    fn cursor_round_trips() {
         for key in [None, Some("ä\u{10ffff}".to_owned())] {
             let cursor = Cursor { key, kind: 1, id: Uuid::from_bytes([7; 16]), backward: true };
-            let text = cursor.text();
+            let text = cursor.encode();
             assert!(text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_')), "{text}");
             assert_eq!(Cursor::parse(&text), Some(cursor));
         }
@@ -64,7 +64,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_text_panics(text in "[A-Za-z0-9_-]{0,80}") {
+        fn arbitrary_input_does_not_panic(text in "[A-Za-z0-9_-]{0,80}") {
             let _ = Cursor::parse(&text);
         }
     }

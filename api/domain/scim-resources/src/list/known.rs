@@ -2,33 +2,33 @@
 
 use std::ops::Range;
 
-use woad_identity::listing::{Field, Fields, InOrder, List, OfRealm, Question, Selection};
+use woad_identity::listing::{ListField, RowFields, SortedView, ResourceList, RealmLists, RowFilter, RowSelection};
 
-use super::page::{Entry, Listed, places_among};
-use super::query::Page;
-use super::select::Part;
-use super::sorted::{Sorted, key_of, text_of};
-use crate::filter::{Limit, Span, Test, lookups};
+use super::page::{ListEntry, ListPage, page_range};
+use super::query::Pagination;
+use super::execute::ResolvedQuery;
+use super::partial_sort::{PartialSort, to_row_key, to_cursor_key};
+use crate::filter::{KeyBound, KeyRange, Prefilter, index_lookups};
 use crate::schema::GROUPS;
 
-impl Part {
+impl ResolvedQuery {
     /// Returns the in-memory list for this resource type.
-    pub(super) fn list<'a>(&self, lists: &'a OfRealm) -> &'a List {
+    pub(super) fn list<'a>(&self, lists: &'a RealmLists) -> &'a ResourceList {
         if self.kind.name == GROUPS.name { &lists.groups } else { &lists.users }
     }
 
     /// Returns the filter as a prefilter, if the in-memory lists can evaluate it exactly.
     #[expect(clippy::option_option, reason = "the inner `None` means that there is no filter")]
-    fn test(&self) -> Option<Option<Test>> {
+    fn exact_prefilter(&self) -> Option<Option<Prefilter>> {
         match &self.filter {
             None => Some(None),
-            Some(filter) => Test::of(filter).filter(|test| test.is_exact).map(Some),
+            Some(filter) => Prefilter::from_filter(filter).filter(|prefilter| prefilter.is_exact).map(Some),
         }
     }
 
     /// Returns the field to sort by, if the in-memory lists keep it.
     #[expect(clippy::option_option, reason = "the inner `None` means sorting by ID")]
-    fn order(&self) -> Option<Option<Field>> {
+    fn sort_field(&self) -> Option<Option<ListField>> {
         match &self.sort {
             None => Some(None),
             Some(sort) => sort.field().map(Some),
@@ -37,164 +37,164 @@ impl Part {
 }
 
 /// The plan for one resource type: the prefilter (`None` matches everything) and the sort field (`None` sorts by ID).
-type Asked = (Option<Test>, Option<Field>);
+type TypePlan = (Option<Prefilter>, Option<ListField>);
 
 /// A plan for answering a list request from the in-memory lists.
-pub(super) enum Plan {
+pub(super) enum ListPlan {
     /// The resources whose values lie in a range, sorted by those values.
-    Span(Span),
+    KeyRange(KeyRange),
     /// A prefilter and a sort field for each resource type.
-    All(Vec<Asked>),
+    PerType(Vec<TypePlan>),
 }
 
 /// Selects the rows that match a prefilter.
-pub(super) fn select(list: &List, test: &Test) -> Selection {
-    let holds = |row: Fields<'_>| test.holds(row);
-    list.select(format!("{test:?}").as_bytes(), &question(test, &holds))
+pub(super) fn select_rows(list: &ResourceList, prefilter: &Prefilter) -> RowSelection {
+    let predicate = |row: RowFields<'_>| prefilter.matches(row);
+    list.select(format!("{prefilter:?}").as_bytes(), &build_row_query(prefilter, &predicate))
 }
 
-fn question<'a>(test: &Test, holds: &'a dyn Fn(Fields<'_>) -> bool) -> Question<'a> {
-    let question = Question::new(holds);
-    if let Some(text) = test.text() { question.with_text(text) } else { question }
+fn build_row_query<'a>(prefilter: &Prefilter, predicate: &'a dyn Fn(RowFields<'_>) -> bool) -> RowFilter<'a> {
+    let row_query = RowFilter::new(predicate);
+    if let Some(text) = prefilter.required_text() { row_query.with_text(text) } else { row_query }
 }
 
-impl Plan {
+impl ListPlan {
     /// Returns `None` if an index finds fewer candidates, or if the records must be read.
-    pub(super) fn of(parts: &[Part]) -> Option<Self> {
-        if parts.iter().all(|part| part.filter.as_ref().and_then(lookups).is_some()) {
+    pub(super) fn from_queries(parts: &[ResolvedQuery]) -> Option<Self> {
+        if parts.iter().all(|part| part.filter.as_ref().and_then(index_lookups).is_some()) {
             return None;
         }
-        let all: Vec<Asked> = parts.iter().map(|part| Some((part.test()?, part.order()?))).collect::<Option<_>>()?;
-        if let [(Some(test), Some(by))] = all.as_slice()
-            && let Some(span) = test.span().filter(|span| span.field == *by)
+        let plans: Vec<TypePlan> = parts.iter().map(|part| Some((part.exact_prefilter()?, part.sort_field()?))).collect::<Option<_>>()?;
+        if let [(Some(prefilter), Some(field))] = plans.as_slice()
+            && let Some(range) = prefilter.key_range().filter(|range| range.field == *field)
         {
-            return Some(Self::Span(span));
+            return Some(Self::KeyRange(range));
         }
-        Some(Self::All(all))
+        Some(Self::PerType(plans))
     }
 
     /// Returns whether the cost is independent of the number of resources.
-    pub(super) fn is_short(&self) -> bool {
+    pub(super) fn is_cheap(&self) -> bool {
         match self {
-            Self::Span(_) => true,
-            Self::All(all) => {
-                all.iter().all(|(test, _)| test.is_none()) && (all.len() == 1 || all.iter().all(|(_, by)| by.is_none()))
+            Self::KeyRange(_) => true,
+            Self::PerType(plans) => {
+                plans.iter().all(|(prefilter, _)| prefilter.is_none()) && (plans.len() == 1 || plans.iter().all(|(_, field)| field.is_none()))
             }
         }
     }
 
-    /// Builds the page. If the lists hold more than `long` resources, an unsorted forward cursor page is built without
+    /// Builds the page. If the lists hold more than `count_limit` resources, an unsorted forward cursor page is built without
     /// examining the resources before it or far after it.
-    pub(super) fn page(self, lists: &[&List], page: &Page, descending: bool, long: usize) -> Listed {
-        let all = match self {
-            Self::Span(span) => {
-                let order = lists.first().and_then(|list| list.ordered(span.field));
+    pub(super) fn build_page(self, lists: &[&ResourceList], page: &Pagination, descending: bool, count_limit: usize) -> ListPage {
+        let plans = match self {
+            Self::KeyRange(range) => {
+                let order = lists.first().and_then(|list| list.sorted_by(range.field));
                 // A realm that never had any resources has no sort orders.
                 return order.map_or_else(
-                    || Listed::at(0, Vec::new(), 0, page),
-                    |order| of_span(&order, &span, page, descending),
+                    || ListPage::starting_at(0, Vec::new(), 0, page),
+                    |order| page_in_range(&order, &range, page, descending),
                 );
             }
-            Self::All(all) => all,
+            Self::PerType(plans) => plans,
         };
-        let is_ordered = all.iter().any(|(_, by)| by.is_some());
-        if let Page::Cursor { from, count } = page
+        let is_ordered = plans.iter().any(|(_, field)| field.is_some());
+        if let Pagination::Cursor { from, count } = page
             && !is_ordered
             && !from.as_ref().is_some_and(|from| from.backward)
-            && lists.iter().map(|list| list.len()).sum::<usize>() > long
+            && lists.iter().map(|list| list.len()).sum::<usize>() > count_limit
         {
-            return onward(lists, &all, from.as_ref().map(Entry::from).as_ref(), *count);
+            return page_forward(lists, &plans, from.as_ref().map(ListEntry::from).as_ref(), *count);
         }
-        let found = |(list, (test, _)): (&&List, &Asked)| test.as_ref().map(|test| select(list, test));
-        let found: Vec<Option<Selection>> = lists.iter().zip(&all).map(found).collect();
+        let matched = |(list, (prefilter, _)): (&&ResourceList, &TypePlan)| prefilter.as_ref().map(|prefilter| select_rows(list, prefilter));
+        let matched: Vec<Option<RowSelection>> = lists.iter().zip(&plans).map(matched).collect();
         if !is_ordered {
-            let orders = lists.iter().zip(&found).map(|(list, found)| only(list.by_id(), found.as_ref()));
-            return by_id(&orders.collect::<Vec<_>>(), page);
+            let orders = lists.iter().zip(&matched).map(|(list, matched)| restrict_to(list.by_id(), matched.as_ref()));
+            return page_by_id(&orders.collect::<Vec<_>>(), page);
         }
-        if let ([list], [found], [(_, Some(by))]) = (lists, found.as_slice(), all.as_slice())
-            && let Some(order) = list.ordered(*by)
+        if let ([list], [matched], [(_, Some(field))]) = (lists, matched.as_slice(), plans.as_slice())
+            && let Some(order) = list.sorted_by(*field)
         {
-            let order = only(order, found.as_ref());
-            return in_order(&order, 0..order.len(), *by, page, descending);
+            let order = restrict_to(order, matched.as_ref());
+            return page_by_field(&order, 0..order.len(), *field, page, descending);
         }
-        let found = lists.iter().zip(found).zip(all).map(|((list, found), (_, by))| (*list, found, by));
-        Sorted { lists: found.collect(), descending }.page(page)
+        let matched = lists.iter().zip(matched).zip(plans).map(|((list, matched), (_, field))| (*list, matched, field));
+        PartialSort { lists: matched.collect(), descending }.build_page(page)
     }
 }
 
-fn only<'a>(order: InOrder<'a>, found: Option<&'a Selection>) -> InOrder<'a> {
-    if let Some(found) = found { order.only(found) } else { order }
+fn restrict_to<'a>(order: SortedView<'a>, matched: Option<&'a RowSelection>) -> SortedView<'a> {
+    if let Some(matched) = matched { order.restrict_to(matched) } else { order }
 }
 
 /// Builds a page sorted by type and ID.
-fn by_id(orders: &[InOrder<'_>], page: &Page) -> Listed {
-    let total = orders.iter().map(InOrder::len).sum();
-    let places = places_among(total, page, |place, with_it| {
-        let whole: usize = orders.iter().take(place.kind).map(InOrder::len).sum();
-        whole + orders.get(place.kind).map_or(0, |order| order.before(None, place.id, with_it))
+fn page_by_id(orders: &[SortedView<'_>], page: &Pagination) -> ListPage {
+    let total = orders.iter().map(SortedView::len).sum();
+    let positions = page_range(total, page, |position, inclusive| {
+        let preceding: usize = orders.iter().take(position.kind).map(SortedView::len).sum();
+        preceding + orders.get(position.kind).map_or(0, |order| order.count_before(None, position.id, inclusive))
     });
-    let (mut entries, mut first) = (Vec::with_capacity(places.len()), 0);
+    let (mut entries, mut first) = (Vec::with_capacity(positions.len()), 0);
     for (kind, order) in orders.iter().enumerate() {
-        let within = |place: usize| place.saturating_sub(first).min(order.len());
-        let ids = order.ids(within(places.start)..within(places.end));
-        entries.extend(ids.into_iter().map(|id| Entry { key: None, kind, id }));
+        let within = |position: usize| position.saturating_sub(first).min(order.len());
+        let ids = order.ids(within(positions.start)..within(positions.end));
+        entries.extend(ids.into_iter().map(|id| ListEntry { key: None, kind, id }));
         first += order.len();
     }
-    Listed::at(places.start, entries, total, page)
+    ListPage::starting_at(positions.start, entries, total, page)
 }
 
 /// Builds the page after a position, sorted by type and ID, without examining the resources before it or far after it.
-fn onward(lists: &[&List], all: &[Asked], from: Option<&Entry>, count: usize) -> Listed {
-    let mut entries: Vec<Entry> = Vec::with_capacity(count + 1);
-    for (kind, (list, (test, _))) in lists.iter().zip(all).enumerate() {
+fn page_forward(lists: &[&ResourceList], plans: &[TypePlan], from: Option<&ListEntry>, count: usize) -> ListPage {
+    let mut entries: Vec<ListEntry> = Vec::with_capacity(count + 1);
+    for (kind, (list, (prefilter, _))) in lists.iter().zip(plans).enumerate() {
         let order = list.by_id();
         let start = match from {
             Some(from) if kind < from.kind => continue,
-            Some(from) if kind == from.kind => order.before(None, from.id, true),
+            Some(from) if kind == from.kind => order.count_before(None, from.id, true),
             _ => 0,
         };
-        let wanted = count + 1 - entries.len();
-        let ids = match test {
-            None => order.ids(start..start + wanted),
-            Some(test) => {
-                let holds = |row: Fields<'_>| test.holds(row);
-                list.first(&question(test, &holds), &order, start..list.len(), (wanted, false))
+        let remaining = count + 1 - entries.len();
+        let ids = match prefilter {
+            None => order.ids(start..start + remaining),
+            Some(prefilter) => {
+                let predicate = |row: RowFields<'_>| prefilter.matches(row);
+                list.find_first(&build_row_query(prefilter, &predicate), &order, start..list.len(), (remaining, false))
             }
         };
-        entries.extend(ids.into_iter().map(|id| Entry { key: None, kind, id }));
+        entries.extend(ids.into_iter().map(|id| ListEntry { key: None, kind, id }));
         if entries.len() > count {
             entries.truncate(count);
             let end = entries.last().cloned();
-            return Listed::until(entries, end);
+            return ListPage::ending_at(entries, end);
         }
     }
-    Listed::until(entries, None)
+    ListPage::ending_at(entries, None)
 }
 
-fn of_span(order: &InOrder<'_>, span: &Span, page: &Page, descending: bool) -> Listed {
-    let place = |limit: &Limit| {
-        let id = if limit.is_behind { [0xff; 16] } else { [0; 16] };
-        order.before(limit.value.as_deref(), id, limit.is_behind)
+fn page_in_range(order: &SortedView<'_>, range: &KeyRange, page: &Pagination, descending: bool) -> ListPage {
+    let position = |bound: &KeyBound| {
+        let id = if bound.is_after { [0xff; 16] } else { [0; 16] };
+        order.count_before(bound.value.as_deref(), id, bound.is_after)
     };
-    in_order(order, place(&span.start)..place(&span.end), span.field, page, descending)
+    page_by_field(order, position(&range.start)..position(&range.end), range.field, page, descending)
 }
 
-/// Builds a page from the resources at the positions `found`, sorted by a field.
-fn in_order(order: &InOrder<'_>, found: Range<usize>, by: Field, page: &Page, descending: bool) -> Listed {
-    let total = found.len();
+/// Builds a page from the resources at the positions `matched`, sorted by a field.
+fn page_by_field(order: &SortedView<'_>, matched: Range<usize>, field: ListField, page: &Pagination, descending: bool) -> ListPage {
+    let total = matched.len();
     // In descending order, the entries before a position are the greater ones.
-    let turned = |place: usize| if descending { total - place } else { place };
-    let places = places_among(total, page, |place, with_it| {
-        let value = place.key.as_deref().map(|text| key_of(Some(by), text));
-        let before = order.before(value.as_deref(), place.id, with_it != descending);
-        turned(before.clamp(found.start, found.end) - found.start)
+    let reversed = |position: usize| if descending { total - position } else { position };
+    let positions = page_range(total, page, |position, inclusive| {
+        let value = position.key.as_deref().map(|text| to_row_key(Some(field), text));
+        let before = order.count_before(value.as_deref(), position.id, inclusive != descending);
+        reversed(before.clamp(matched.start, matched.end) - matched.start)
     });
-    let (one, other) = (turned(places.start), turned(places.end));
-    let rows = order.rows(found.start + one.min(other)..found.start + one.max(other));
-    let text = |row: Fields<'_>| row.first(by).map(|value| text_of(Some(by), value));
-    let mut entries: Vec<Entry> = rows.map(|(id, row)| Entry { key: text(row), kind: 0, id }).collect();
+    let (one, other) = (reversed(positions.start), reversed(positions.end));
+    let rows = order.rows(matched.start + one.min(other)..matched.start + one.max(other));
+    let text = |row: RowFields<'_>| row.first(field).map(|value| to_cursor_key(Some(field), value));
+    let mut entries: Vec<ListEntry> = rows.map(|(id, row)| ListEntry { key: text(row), kind: 0, id }).collect();
     if descending {
         entries.reverse();
     }
-    Listed::at(places.start, entries, total, page)
+    ListPage::starting_at(positions.start, entries, total, page)
 }

@@ -3,11 +3,11 @@
 use serde_json::{Map, Value};
 
 use super::cursor::Cursor;
-use crate::filter::{self, FilterError, Syntax};
+use crate::filter::{self, FilterError, FilterExpr};
 use crate::limits::MAX_COUNT;
-use crate::projection::Names;
+use crate::projection::ProjectionParams;
 
-const MESSAGE: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
+const SEARCH_REQUEST_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
 
 /// The reason that a list request could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -17,42 +17,42 @@ pub enum QueryError {
     Filter(#[from] FilterError),
     /// A query parameter or a member of the body has an invalid value.
     #[error("{0} has an invalid value")]
-    Value(String),
+    InvalidValue(String),
     /// The body has a member that search requests do not define.
     #[error("the search request has an unknown member")]
-    Member,
+    UnknownMember,
     /// The body does not declare the `SearchRequest` schema.
     #[error("schemas must contain only the SearchRequest message")]
-    Schemas,
+    InvalidSchemas,
     /// Both index and cursor pagination were requested.
     #[error("startIndex and cursor are mutually exclusive")]
-    Pages,
+    ConflictingPagination,
     /// `count` is below 1 with a cursor; an empty page could not yield a next cursor.
     #[error("count must be at least 1 when a cursor is used")]
-    Count,
+    InvalidCount,
     /// The cursor is malformed.
     #[error("the cursor was not issued by this server")]
-    Cursor,
+    InvalidCursor,
 }
 
 /// A parsed list request.
 #[derive(Clone, Debug)]
-pub struct Query {
+pub struct ListQuery {
     /// Selects the resources to return.
-    pub(super) filter: Option<Syntax>,
+    pub(super) filter: Option<FilterExpr>,
     /// The attribute to sort by.
     pub(super) sort_by: Option<String>,
     /// Whether to sort in descending order. Has no effect without `sortBy`.
     pub(super) descending: bool,
     /// The requested page.
-    pub(super) page: Page,
+    pub(super) page: Pagination,
     /// The attributes to return for each resource.
-    pub(super) names: Names,
+    pub(super) projection: ProjectionParams,
 }
 
 /// The page that a list request asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Page {
+pub(super) enum Pagination {
     /// Index pagination.
     Index {
         /// The 1-based index of the first result.
@@ -69,62 +69,62 @@ pub(super) enum Page {
     },
 }
 
-impl Query {
+impl ListQuery {
     /// Parses the query parameters of a GET request; `get` returns a parameter unless it is empty. An empty `cursor`
     /// requests the first page.
     ///
     /// # Errors
     /// See [`QueryError`].
-    pub fn of_parameters<'a>(get: impl Fn(&str) -> Option<&'a str>, cursor: Option<&str>) -> Result<Self, QueryError> {
-        let number = |name| get(name).map(|text| whole(text).ok_or_else(|| wrong(name))).transpose();
-        Self::new(Parts {
+    pub fn from_parameters<'a>(get: impl Fn(&str) -> Option<&'a str>, cursor: Option<&str>) -> Result<Self, QueryError> {
+        let number = |name| get(name).map(|text| parse_integer(text).ok_or_else(|| invalid_value(name))).transpose();
+        Self::new(RawQuery {
             filter: get("filter").map(str::to_owned),
             sort_by: get("sortBy").map(str::to_owned),
             sort_order: get("sortOrder").map(str::to_owned),
             start: number("startIndex")?,
             count: number("count")?,
             cursor: cursor.map(str::to_owned),
-            names: Names::of_query(get("attributes"), get("excludedAttributes")),
+            names: ProjectionParams::from_query(get("attributes"), get("excludedAttributes")),
         })
     }
 
     /// Creates a query for `count` users or groups, beginning at the 1-based index `start`.
     #[must_use]
-    pub const fn by_number(filter: Option<Syntax>, start: usize, count: usize) -> Self {
-        let names = Names { only: Vec::new(), without: Vec::new() };
-        Self { filter, sort_by: None, descending: false, page: Page::Index { start, count }, names }
+    pub const fn by_index(filter: Option<FilterExpr>, start: usize, count: usize) -> Self {
+        let names = ProjectionParams { included: Vec::new(), excluded: Vec::new() };
+        Self { filter, sort_by: None, descending: false, page: Pagination::Index { start, count }, projection: names }
     }
 
     /// Parses the body of a `.search` request.
     ///
     /// # Errors
     /// See [`QueryError`].
-    pub fn of_body(body: Map<String, Value>) -> Result<Self, QueryError> {
-        let mut parts = Parts::default();
-        let mut named = false;
+    pub fn from_body(body: Map<String, Value>) -> Result<Self, QueryError> {
+        let mut raw = RawQuery::default();
+        let mut has_schema = false;
         for (name, value) in body {
-            let wrong = || wrong(&name);
+            let invalid = || invalid_value(&name);
             match (name.to_ascii_lowercase().as_str(), value) {
-                ("schemas", Value::Array(schemas)) => named = *schemas == [Value::from(MESSAGE)],
+                ("schemas", Value::Array(schemas)) => has_schema = *schemas == [Value::from(SEARCH_REQUEST_SCHEMA)],
                 (_, Value::Null) => {}
-                ("filter", Value::String(text)) => parts.filter = Some(text),
-                ("sortby", Value::String(text)) => parts.sort_by = Some(text),
-                ("sortorder", Value::String(text)) => parts.sort_order = Some(text),
-                ("cursor", Value::String(text)) => parts.cursor = Some(text),
+                ("filter", Value::String(text)) => raw.filter = Some(text),
+                ("sortby", Value::String(text)) => raw.sort_by = Some(text),
+                ("sortorder", Value::String(text)) => raw.sort_order = Some(text),
+                ("cursor", Value::String(text)) => raw.cursor = Some(text),
                 ("startindex", Value::Number(number)) => {
-                    parts.start = Some(whole(&number.to_string()).ok_or_else(wrong)?);
+                    raw.start = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?);
                 }
-                ("count", Value::Number(number)) => parts.count = Some(whole(&number.to_string()).ok_or_else(wrong)?),
-                ("attributes", value) => parts.names.only = strings(value).ok_or_else(wrong)?,
-                ("excludedattributes", value) => parts.names.without = strings(value).ok_or_else(wrong)?,
-                ("filter" | "sortby" | "sortorder" | "cursor" | "startindex" | "count", _) => return Err(wrong()),
-                _ => return Err(QueryError::Member),
+                ("count", Value::Number(number)) => raw.count = Some(parse_integer(&number.to_string()).ok_or_else(invalid)?),
+                ("attributes", value) => raw.names.included = parse_string_list(value).ok_or_else(invalid)?,
+                ("excludedattributes", value) => raw.names.excluded = parse_string_list(value).ok_or_else(invalid)?,
+                ("filter" | "sortby" | "sortorder" | "cursor" | "startindex" | "count", _) => return Err(invalid()),
+                _ => return Err(QueryError::UnknownMember),
             }
         }
-        if !named {
-            return Err(QueryError::Schemas);
+        if !has_schema {
+            return Err(QueryError::InvalidSchemas);
         }
-        Self::new(parts)
+        Self::new(raw)
     }
 
     /// Returns whether the query has neither a filter nor a sort order.
@@ -134,60 +134,60 @@ impl Query {
 
     /// Returns whether the query pages forward by cursor through all resources, in which case only the page itself is
     /// read.
-    pub(super) fn is_onward(&self) -> bool {
-        let onward =
-            matches!(&self.page, Page::Cursor { from, .. } if !from.as_ref().is_some_and(|from| from.backward));
-        self.is_plain() && onward
+    pub(super) fn is_forward_scan(&self) -> bool {
+        let is_forward =
+            matches!(&self.page, Pagination::Cursor { from, .. } if !from.as_ref().is_some_and(|from| from.backward));
+        self.is_plain() && is_forward
     }
 
-    fn new(parts: Parts) -> Result<Self, QueryError> {
-        let filter = parts.filter.map(|text| filter::parse(&text)).transpose()?;
-        let descending = match parts.sort_order {
+    fn new(raw: RawQuery) -> Result<Self, QueryError> {
+        let filter = raw.filter.map(|text| filter::parse(&text)).transpose()?;
+        let descending = match raw.sort_order {
             Some(order) if order.eq_ignore_ascii_case("descending") => true,
-            Some(order) if !order.eq_ignore_ascii_case("ascending") => return Err(wrong("sortOrder")),
+            Some(order) if !order.eq_ignore_ascii_case("ascending") => return Err(invalid_value("sortOrder")),
             _ => false,
         };
-        let page = match parts.cursor {
-            Some(_) if parts.start.is_some() => {
-                return Err(QueryError::Pages);
+        let page = match raw.cursor {
+            Some(_) if raw.start.is_some() => {
+                return Err(QueryError::ConflictingPagination);
             }
             Some(text) => {
-                let from = if text.is_empty() { None } else { Some(Cursor::parse(&text).ok_or(QueryError::Cursor)?) };
-                let count = parts.count.map_or(Ok(MAX_COUNT), |count| match usize::try_from(count) {
-                    Ok(0) | Err(_) if count < 1 => Err(QueryError::Count),
+                let from = if text.is_empty() { None } else { Some(Cursor::parse(&text).ok_or(QueryError::InvalidCursor)?) };
+                let count = raw.count.map_or(Ok(MAX_COUNT), |count| match usize::try_from(count) {
+                    Ok(0) | Err(_) if count < 1 => Err(QueryError::InvalidCount),
                     Ok(count) => Ok(count.min(MAX_COUNT)),
                     Err(_) => Ok(MAX_COUNT),
                 })?;
-                Page::Cursor { from, count }
+                Pagination::Cursor { from, count }
             }
             None => {
                 let clamp = |number: i64| usize::try_from(number.max(0)).unwrap_or(usize::MAX);
-                let start = parts.start.map_or(1, clamp).max(1);
-                let count = parts.count.map_or(MAX_COUNT, clamp).min(MAX_COUNT);
-                Page::Index { start, count }
+                let start = raw.start.map_or(1, clamp).max(1);
+                let count = raw.count.map_or(MAX_COUNT, clamp).min(MAX_COUNT);
+                Pagination::Index { start, count }
             }
         };
-        Ok(Self { filter, sort_by: parts.sort_by, descending, page, names: parts.names })
+        Ok(Self { filter, sort_by: raw.sort_by, descending, page, projection: raw.names })
     }
 }
 
 #[derive(Default)]
-struct Parts {
+struct RawQuery {
     filter: Option<String>,
     sort_by: Option<String>,
     sort_order: Option<String>,
     start: Option<i64>,
     count: Option<i64>,
     cursor: Option<String>,
-    names: Names,
+    names: ProjectionParams,
 }
 
-fn wrong(name: &str) -> QueryError {
-    QueryError::Value(name.to_owned())
+fn invalid_value(name: &str) -> QueryError {
+    QueryError::InvalidValue(name.to_owned())
 }
 
 /// Parses an integer, saturating at the bounds of `i64`.
-fn whole(text: &str) -> Option<i64> {
+fn parse_integer(text: &str) -> Option<i64> {
     let digits = text.strip_prefix('-').unwrap_or(text);
     if digits.is_empty() || digits.len() > 64 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
@@ -197,7 +197,7 @@ fn whole(text: &str) -> Option<i64> {
 }
 
 /// Parses a list of strings, or a comma-separated string as in a query parameter.
-fn strings(value: Value) -> Option<Vec<String>> {
+fn parse_string_list(value: Value) -> Option<Vec<String>> {
     match value {
         Value::Array(values) => values
             .into_iter()
@@ -206,7 +206,7 @@ fn strings(value: Value) -> Option<Vec<String>> {
                 _ => None,
             })
             .collect(),
-        Value::String(text) => Some(Names::of_query(Some(&text), None).only),
+        Value::String(text) => Some(ProjectionParams::from_query(Some(&text), None).included),
         _ => None,
     }
 }
@@ -216,7 +216,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whole_numbers_of_any_size() {
+    fn integers_of_any_size_are_parsed() {
         for (text, expected) in [
             ("0", Some(0)),
             ("-1", Some(-1)),
@@ -229,7 +229,7 @@ mod tests {
             ("+1", None),
             ("ten", None),
         ] {
-            assert_eq!(whole(text), expected, "{text}");
+            assert_eq!(parse_integer(text), expected, "{text}");
         }
     }
 }

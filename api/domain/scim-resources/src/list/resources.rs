@@ -2,26 +2,26 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Stored, View};
-use woad_identity::access::Seen;
+use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::access::ReadAccess;
 use woad_identity::group::Groups;
 use woad_identity::user::Users;
 use woad_identity::{GroupId, UserId};
 
-use crate::filter::Lookup;
+use crate::filter::IndexLookup;
 use crate::limits::MAX_SCANNED;
-use crate::render::{Renderer, Shown, TooManyMembers};
+use crate::render::{Renderer, RenderedResource, TooManyMembersError};
 use crate::schema::{GROUPS, ResourceType};
 
 /// The stored record of a user or a group.
-pub enum Record {
+pub enum ResourceRecord {
     /// A user's record.
-    User(Box<Stored<Users>>),
+    User(Box<StoredRecord<Users>>),
     /// A group's record.
-    Group(Box<Stored<Groups>>),
+    Group(Box<StoredRecord<Groups>>),
 }
 
-impl Record {
+impl ResourceRecord {
     /// Returns the record's ID.
     pub(super) const fn id(&self) -> [u8; 16] {
         match self {
@@ -34,23 +34,23 @@ impl Record {
     ///
     /// # Errors
     /// Inner: when it has too many members or groups for this response. Outer: when storage fails.
-    pub fn show(&self, renderer: &Renderer<'_>) -> Result<Result<Shown, TooManyMembers>, Abort> {
+    pub fn render(&self, renderer: &Renderer<'_>) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         match self {
-            Self::User(stored) => renderer.user(stored),
-            Self::Group(stored) => renderer.group(stored),
+            Self::User(stored) => renderer.render_user(stored),
+            Self::Group(stored) => renderer.render_group(stored),
         }
     }
 }
 
 /// A reader for the records of one resource type in one realm.
-pub struct Records<'a> {
+pub struct RecordReader<'a> {
     /// The caller's read access.
-    pub seen: Seen<'a, View<'a>>,
+    pub access: ReadAccess<'a, View<'a>>,
     /// The resource type.
     pub kind: &'static ResourceType,
 }
 
-impl Records<'_> {
+impl RecordReader<'_> {
     fn is_group(&self) -> bool {
         self.kind.name == GROUPS.name
     }
@@ -59,30 +59,30 @@ impl Records<'_> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn get(&self, id: [u8; 16]) -> Result<Option<Record>, Abort> {
+    pub fn get(&self, id: [u8; 16]) -> Result<Option<ResourceRecord>, AbortError> {
         Ok(if self.is_group() {
-            self.seen.group(GroupId(id))?.map(Box::new).map(Record::Group)
+            self.access.group(GroupId(id))?.map(Box::new).map(ResourceRecord::Group)
         } else {
-            self.seen.user(UserId(id))?.map(Box::new).map(Record::User)
+            self.access.user(UserId(id))?.map(Box::new).map(ResourceRecord::User)
         })
     }
 
     /// Returns at most `limit` records with IDs greater than `after`, sorted by ID.
-    pub(super) fn after(&self, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
+    pub(super) fn list_after(&self, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
         Ok(if self.is_group() {
-            let page = self.seen.groups(after.map(GroupId), limit)?;
-            page.into_iter().map(Box::new).map(Record::Group).collect()
+            let page = self.access.groups(after.map(GroupId), limit)?;
+            page.into_iter().map(Box::new).map(ResourceRecord::Group).collect()
         } else {
-            let page = self.seen.users(after.map(UserId), limit)?;
-            page.into_iter().map(Box::new).map(Record::User).collect()
+            let page = self.access.users(after.map(UserId), limit)?;
+            page.into_iter().map(Box::new).map(ResourceRecord::User).collect()
         })
     }
 
     /// Returns at most `limit` members of a group with IDs greater than `after`, sorted by ID.
-    pub(super) fn in_group(&self, group: &str, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
+    pub(super) fn list_group_members(&self, group: &str, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
         let Ok(group) = GroupId::parse(group) else { return Ok(Vec::new()) };
         let mut out = Vec::new();
-        for member in self.seen.members(group, after.map(UserId), limit)? {
+        for member in self.access.members(group, after.map(UserId), limit)? {
             out.extend(self.get(member.key.1.0)?);
         }
         Ok(out)
@@ -90,60 +90,60 @@ impl Records<'_> {
 
     /// Returns the records that the index lookups find, without duplicates. For a group with more than [`MAX_SCANNED`]
     /// members, only one more than that is returned.
-    pub(super) fn found(&self, lookups: &[Lookup]) -> Result<Vec<Record>, Abort> {
-        let mut seen = BTreeSet::new();
+    pub(super) fn find_by_lookups(&self, lookups: &[IndexLookup]) -> Result<Vec<ResourceRecord>, AbortError> {
+        let mut seen_ids = BTreeSet::new();
         let mut out = Vec::new();
         for lookup in lookups {
-            let found = if self.is_group() { self.groups(lookup)? } else { self.users(lookup)? };
-            out.extend(found.into_iter().filter(|record| seen.insert(record.id())));
+            let found = if self.is_group() { self.find_groups(lookup)? } else { self.find_users(lookup)? };
+            out.extend(found.into_iter().filter(|record| seen_ids.insert(record.id())));
         }
         Ok(out)
     }
 
-    fn users(&self, lookup: &Lookup) -> Result<Vec<Record>, Abort> {
+    fn find_users(&self, lookup: &IndexLookup) -> Result<Vec<ResourceRecord>, AbortError> {
         let found = match lookup {
-            Lookup::Id(text) => match UserId::parse(text) {
-                Ok(id) => self.seen.user(id)?.into_iter().collect(),
+            IndexLookup::Id(text) => match UserId::parse(text) {
+                Ok(id) => self.access.user(id)?.into_iter().collect(),
                 Err(_) => Vec::new(),
             },
-            Lookup::UserName(name) => self.seen.user_by_name(name)?.into_iter().collect(),
-            Lookup::Email(email) => self.seen.users_by_email(email)?,
-            Lookup::ExternalId(id) => self.seen.users_by_external_id(id)?,
-            Lookup::InGroup(text) => match GroupId::parse(text) {
+            IndexLookup::UserName(name) => self.access.user_by_name(name)?.into_iter().collect(),
+            IndexLookup::Email(email) => self.access.users_by_email(email)?,
+            IndexLookup::ExternalId(id) => self.access.users_by_external_id(id)?,
+            IndexLookup::InGroup(text) => match GroupId::parse(text) {
                 Ok(id) => {
-                    let members = self.seen.members(id, None, MAX_SCANNED + 1)?;
+                    let members = self.access.members(id, None, MAX_SCANNED + 1)?;
                     let mut users = Vec::with_capacity(members.len());
                     for member in members {
-                        users.extend(self.seen.user(member.key.1)?);
+                        users.extend(self.access.user(member.key.1)?);
                     }
                     users
                 }
                 Err(_) => Vec::new(),
             },
-            Lookup::WithMember(_) => Vec::new(),
+            IndexLookup::WithMember(_) => Vec::new(),
         };
-        Ok(found.into_iter().map(Box::new).map(Record::User).collect())
+        Ok(found.into_iter().map(Box::new).map(ResourceRecord::User).collect())
     }
 
-    fn groups(&self, lookup: &Lookup) -> Result<Vec<Record>, Abort> {
+    fn find_groups(&self, lookup: &IndexLookup) -> Result<Vec<ResourceRecord>, AbortError> {
         let found = match lookup {
-            Lookup::Id(text) => match GroupId::parse(text) {
-                Ok(id) => self.seen.group(id)?.into_iter().collect(),
+            IndexLookup::Id(text) => match GroupId::parse(text) {
+                Ok(id) => self.access.group(id)?.into_iter().collect(),
                 Err(_) => Vec::new(),
             },
-            Lookup::ExternalId(id) => self.seen.groups_by_external_id(id)?,
-            Lookup::WithMember(text) => match UserId::parse(text) {
+            IndexLookup::ExternalId(id) => self.access.groups_by_external_id(id)?,
+            IndexLookup::WithMember(text) => match UserId::parse(text) {
                 Ok(id) => {
                     let mut groups = Vec::new();
-                    for membership in self.seen.memberships_of(id)? {
-                        groups.extend(self.seen.group(membership.key.2)?);
+                    for membership in self.access.user_memberships(id)? {
+                        groups.extend(self.access.group(membership.key.2)?);
                     }
                     groups
                 }
                 Err(_) => Vec::new(),
             },
-            Lookup::UserName(_) | Lookup::Email(_) | Lookup::InGroup(_) => Vec::new(),
+            IndexLookup::UserName(_) | IndexLookup::Email(_) | IndexLookup::InGroup(_) => Vec::new(),
         };
-        Ok(found.into_iter().map(Box::new).map(Record::Group).collect())
+        Ok(found.into_iter().map(Box::new).map(ResourceRecord::Group).collect())
     }
 }

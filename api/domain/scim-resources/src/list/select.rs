@@ -1,25 +1,25 @@
 //! Executes a query and builds the `ListResponse`.
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use serde_json::{Map, Value, json};
 use woad_identity::UserId;
-use woad_identity::access::Seen;
-use woad_identity::listing::{Found, OfRealm};
+use woad_identity::access::ReadAccess;
+use woad_identity::listing::{SearchResults, RealmLists};
 
-use super::known::{self, Plan};
-use super::page::{Entry, Listed};
-use super::query::{Page, Query};
-use super::resources::{Record, Records};
+use super::in_memory::{self, ListPlan};
+use super::page::{ListEntry, ListPage};
+use super::query::{Pagination, ListQuery};
+use super::records::{ResourceRecord, RecordReader};
 use super::sort::{SortBy, SortError};
-use crate::filter::{Filter, FilterError, Lookup, Test, lookups, members_named};
+use crate::filter::{Filter, FilterError, IndexLookup, Prefilter, index_lookups, referenced_member_ids};
 use crate::limits::{MAX_COUNTED, MAX_SCANNED};
 use crate::projection::{Projection, ProjectionError};
-use crate::render::{Needs, Renderer, TooManyMembers};
+use crate::render::{RelatedData, Renderer, TooManyMembersError};
 use crate::schema::ResourceType;
 
-const MESSAGE: &str = "urn:ietf:params:scim:api:messages:2.0:ListResponse";
+const LIST_RESPONSE_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:ListResponse";
 /// The number of records read per batch when counting all of them.
-const STEP: usize = 1000;
+const COUNT_BATCH_SIZE: usize = 1000;
 
 /// The reason that a list request failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -42,14 +42,14 @@ pub enum ListError {
     /// Too many records would have to be read, or more than [`MAX_COUNTED`] counted, because this node is still
     /// building the in-memory lists that would serve the request immediately.
     #[error("this node is still building its user and group lists")]
-    NotYet,
+    ListsNotReady,
     /// A group has too many members.
     #[error(transparent)]
-    Members(#[from] TooManyMembers),
+    Members(#[from] TooManyMembersError),
 }
 
 /// A query, resolved for one resource type.
-pub(super) struct Part {
+pub(super) struct ResolvedQuery {
     pub(super) kind: &'static ResourceType,
     pub(super) filter: Option<Filter>,
     pub(super) sort: Option<SortBy>,
@@ -58,11 +58,11 @@ pub(super) struct Part {
 
 /// The data that a list response is built from.
 #[derive(Clone, Copy)]
-pub struct Source<'a> {
+pub struct ListContext<'a> {
     /// The caller's read access to the records.
-    pub seen: Seen<'a, View<'a>>,
+    pub access: ReadAccess<'a, View<'a>>,
     /// The in-memory lists as of the same view; `None` if they are not needed or not built yet.
-    pub lists: Option<&'a OfRealm>,
+    pub lists: Option<&'a RealmLists>,
     /// The protocol's base URL.
     pub base: &'a str,
 }
@@ -71,100 +71,100 @@ pub struct Source<'a> {
 ///
 /// # Errors
 /// Inner: see [`ListError`]. Outer: when storage fails.
-pub fn answer(
-    source: Source<'_>,
+pub fn execute_query(
+    context: ListContext<'_>,
     kinds: &[&'static ResourceType],
-    query: &Query,
-) -> Result<Result<Value, ListError>, Abort> {
-    answer_within(MAX_SCANNED, source, kinds, query)
+    query: &ListQuery,
+) -> Result<Result<Value, ListError>, AbortError> {
+    execute_query_with_limit(MAX_SCANNED, context, kinds, query)
 }
 
-/// Like [`answer`], with a custom limit on the number of records scanned.
+/// Like [`execute_query`], with a custom limit on the number of records scanned.
 ///
 /// # Errors
-/// As [`answer`].
-pub fn answer_within(
+/// As [`execute_query`].
+pub fn execute_query_with_limit(
     max_scanned: usize,
-    source: Source<'_>,
+    context: ListContext<'_>,
     kinds: &[&'static ResourceType],
-    query: &Query,
-) -> Result<Result<Value, ListError>, Abort> {
-    let parts = match resolve(kinds, query) {
+    query: &ListQuery,
+) -> Result<Result<Value, ListError>, AbortError> {
+    let parts = match resolve_query(kinds, query) {
         Ok(parts) => parts,
         Err(error) => return Ok(Err(error)),
     };
-    let list = List { source, parts, query, max_scanned };
-    let listed = match (list.places()?, &query.page) {
+    let list = ListExecutor { context, parts, query, max_scanned };
+    let list_page = match (list.select_page()?, &query.page) {
         // There are too many records for a complete list. A cursor without `sortBy` still works, because each page
         // reads only some of them.
         (
-            Err(ListError::TooManyToScan | ListError::NotYet | ListError::Members(TooManyMembers::OfAll)),
-            Page::Cursor { from, count },
+            Err(ListError::TooManyToScan | ListError::ListsNotReady | ListError::Members(TooManyMembersError::BudgetExhausted)),
+            Pagination::Cursor { from, count },
         ) if query.sort_by.is_none() && !from.as_ref().is_some_and(|cursor| cursor.backward) => {
-            list.walk(from.as_ref(), *count)?
+            list.scan_forward(from.as_ref(), *count)?
         }
-        (listed, _) => listed,
+        (list_page, _) => list_page,
     };
-    match listed {
-        Ok(listed) => list.response(listed),
+    match list_page {
+        Ok(list_page) => list.build_response(list_page),
         Err(error) => Ok(Err(error)),
     }
 }
 
 /// The estimated cost of a list request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Cost {
+pub struct QueryCost {
     /// Whether the in-memory lists help to serve the request.
-    pub by_lists: bool,
+    pub uses_lists: bool,
     /// Whether the request may scan many resources.
-    pub is_long: bool,
+    pub is_expensive: bool,
 }
 
-/// Estimates the cost of a query. `are_whole` tells whether the in-memory lists are complete or still being built.
+/// Estimates the cost of a query. `lists_complete` tells whether the in-memory lists are complete or still being built.
 #[must_use]
-pub fn cost(kinds: &[&'static ResourceType], query: &Query, are_whole: bool) -> Cost {
+pub fn estimate_cost(kinds: &[&'static ResourceType], query: &ListQuery, lists_complete: bool) -> QueryCost {
     // Looking up a group's members is not cheap, because there may be many.
-    let is_short = |all: Vec<Lookup>| !all.iter().any(|one| matches!(one, Lookup::InGroup(_)));
-    let by_index = |part: &Part| part.filter.as_ref().and_then(lookups).is_some_and(is_short);
-    match resolve(kinds, query) {
-        Err(_) => Cost { by_lists: false, is_long: false },
-        Ok(_) if query.is_onward() => Cost { by_lists: false, is_long: false },
-        Ok(parts) if parts.iter().all(by_index) => Cost { by_lists: false, is_long: false },
+    let is_cheap = |all: Vec<IndexLookup>| !all.iter().any(|one| matches!(one, IndexLookup::InGroup(_)));
+    let by_index = |part: &ResolvedQuery| part.filter.as_ref().and_then(index_lookups).is_some_and(is_cheap);
+    match resolve_query(kinds, query) {
+        Err(_) => QueryCost { uses_lists: false, is_expensive: false },
+        Ok(_) if query.is_forward_scan() => QueryCost { uses_lists: false, is_expensive: false },
+        Ok(parts) if parts.iter().all(by_index) => QueryCost { uses_lists: false, is_expensive: false },
         Ok(parts) => {
-            let is_short = Plan::of(&parts).is_some_and(|plan| plan.is_short());
-            Cost { by_lists: true, is_long: !(is_short && are_whole) }
+            let is_cheap = ListPlan::from_queries(&parts).is_some_and(|plan| plan.is_cheap());
+            QueryCost { uses_lists: true, is_expensive: !(is_cheap && lists_complete) }
         }
     }
 }
 
 /// Resolves the query for each type. In a search over several types, it may name an attribute that only some of them
 /// have.
-fn resolve(kinds: &[&'static ResourceType], query: &Query) -> Result<Vec<Part>, ListError> {
+fn resolve_query(kinds: &[&'static ResourceType], query: &ListQuery) -> Result<Vec<ResolvedQuery>, ListError> {
     let mut parts = Vec::new();
-    let any = |test: &dyn Fn(&'static ResourceType) -> bool| kinds.iter().any(|kind| test(kind));
+    let any = |predicate: &dyn Fn(&'static ResourceType) -> bool| kinds.iter().any(|kind| predicate(kind));
     for kind in kinds {
         let filter = match &query.filter {
             None => None,
             Some(syntax) if any(&|kind| Filter::resolve(syntax, kind).is_ok()) => {
-                Some(Filter::resolve_any(syntax, kind)?)
+                Some(Filter::resolve_lenient(syntax, kind)?)
             }
             Some(syntax) => Some(Filter::resolve(syntax, kind)?),
         };
         let sort = match &query.sort_by {
             // Index pages without `sortBy` may use any stable order. If the filter selects a range of a field's values,
             // sort by that field: the in-memory lists already have that order.
-            None if kinds.len() == 1 && matches!(query.page, Page::Index { .. }) => {
-                let span = filter.as_ref().and_then(Test::of).and_then(|test| test.span());
-                span.and_then(|span| SortBy::of_span(kind, span.field))
+            None if kinds.len() == 1 && matches!(query.page, Pagination::Index { .. }) => {
+                let range = filter.as_ref().and_then(Prefilter::from_filter).and_then(|predicate| predicate.key_range());
+                range.and_then(|range| SortBy::for_range_filter(kind, range.field))
             }
             None => None,
             Some(text) => match SortBy::resolve(kind, text, query.descending) {
-                Err(SortError::Unknown) if any(&|kind| SortBy::resolve(kind, text, false).is_ok()) => None,
+                Err(SortError::UnknownAttribute) if any(&|kind| SortBy::resolve(kind, text, false).is_ok()) => None,
                 sort => Some(sort?),
             },
         };
-        let projection = Projection::resolve(&query.names, kind, kinds)?;
-        parts.push(Part { kind, filter, sort, projection });
+        let projection = Projection::resolve(&query.projection, kind, kinds)?;
+        parts.push(ResolvedQuery { kind, filter, sort, projection });
     }
     Ok(parts)
 }
@@ -172,47 +172,47 @@ fn resolve(kinds: &[&'static ResourceType], query: &Query) -> Result<Vec<Part>, 
 /// Returns the IDs on one page and the total number of matches. Requires the in-memory lists.
 ///
 /// # Errors
-/// As [`answer`].
-pub fn found(
-    seen: Seen<'_, View<'_>>,
-    lists: &OfRealm,
+/// As [`execute_query`].
+pub fn find_ids(
+    seen: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
     kind: &'static ResourceType,
-    query: &Query,
-) -> Result<Result<Found, ListError>, Abort> {
-    let parts = match resolve(&[kind], query) {
+    query: &ListQuery,
+) -> Result<Result<SearchResults, ListError>, AbortError> {
+    let parts = match resolve_query(&[kind], query) {
         Ok(parts) => parts,
         Err(error) => return Ok(Err(error)),
     };
-    let list = List { source: Source { seen, lists: Some(lists), base: "" }, parts, query, max_scanned: MAX_SCANNED };
-    let found = |listed: Listed| {
-        let ids: Vec<_> = listed.entries.iter().map(|entry| entry.id).collect();
-        Found { total: listed.total.unwrap_or(ids.len()), ids }
+    let list = ListExecutor { context: ListContext { access: seen, lists: Some(lists), base: "" }, parts, query, max_scanned: MAX_SCANNED };
+    let to_result = |list_page: ListPage| {
+        let ids: Vec<_> = list_page.entries.iter().map(|entry| entry.id).collect();
+        SearchResults { total: list_page.total.unwrap_or(ids.len()), ids }
     };
-    Ok(list.places()?.map(found))
+    Ok(list.select_page()?.map(to_result))
 }
 
-pub(super) struct List<'a> {
-    source: Source<'a>,
-    pub(super) parts: Vec<Part>,
-    query: &'a Query,
+pub(super) struct ListExecutor<'a> {
+    context: ListContext<'a>,
+    pub(super) parts: Vec<ResolvedQuery>,
+    query: &'a ListQuery,
     pub(super) max_scanned: usize,
 }
 
-impl List<'_> {
-    pub(super) fn records(&self, part: &Part) -> Records<'_> {
-        Records { seen: self.source.seen, kind: part.kind }
+impl ListExecutor<'_> {
+    pub(super) fn records(&self, part: &ResolvedQuery) -> RecordReader<'_> {
+        RecordReader { access: self.context.access, kind: part.kind }
     }
 
     /// Selects the entries of the page by the fastest available method.
-    fn places(&self) -> Result<Result<Listed, ListError>, Abort> {
-        let plan = if self.query.is_onward() { None } else { Plan::of(&self.parts) };
-        match (plan, self.source.lists) {
+    fn select_page(&self) -> Result<Result<ListPage, ListError>, AbortError> {
+        let plan = if self.query.is_forward_scan() { None } else { ListPlan::from_queries(&self.parts) };
+        match (plan, self.context.lists) {
             (Some(plan), Some(lists)) => {
                 let lists: Vec<_> = self.parts.iter().map(|part| part.list(lists)).collect();
-                Ok(Ok(plan.page(&lists, &self.query.page, self.is_descending(), self.max_scanned)))
+                Ok(Ok(plan.build_page(&lists, &self.query.page, self.is_descending(), self.max_scanned)))
             }
-            _ if self.query.is_plain() => self.plain(),
-            _ => self.ordered(),
+            _ if self.query.is_plain() => self.page_unfiltered(),
+            _ => self.page_by_scan(),
         }
     }
 
@@ -221,41 +221,41 @@ impl List<'_> {
     }
 
     /// Builds a page of all resources, sorted by type and ID.
-    fn plain(&self) -> Result<Result<Listed, ListError>, Abort> {
+    fn page_unfiltered(&self) -> Result<Result<ListPage, ListError>, AbortError> {
         match &self.query.page {
-            Page::Cursor { from, count } if !from.as_ref().is_some_and(|cursor| cursor.backward) => {
-                self.walk(from.as_ref(), *count)
+            Pagination::Cursor { from, count } if !from.as_ref().is_some_and(|cursor| cursor.backward) => {
+                self.scan_forward(from.as_ref(), *count)
             }
             page => {
                 let mut entries = Vec::new();
                 for (kind, part) in self.parts.iter().enumerate() {
                     let (records, mut after) = (self.records(part), None);
                     loop {
-                        let step = records.after(after, STEP)?;
-                        let Some(last) = step.last() else { break };
+                        let batch = records.list_after(after, COUNT_BATCH_SIZE)?;
+                        let Some(last) = batch.last() else { break };
                         after = Some(last.id());
-                        entries.extend(step.iter().map(|record| Entry { key: None, kind, id: record.id() }));
+                        entries.extend(batch.iter().map(|record| ListEntry { key: None, kind, id: record.id() }));
                         if entries.len() > MAX_COUNTED {
-                            return Ok(Err(ListError::NotYet));
+                            return Ok(Err(ListError::ListsNotReady));
                         }
                     }
                 }
-                Ok(Ok(Listed::cut(&entries, page, false)))
+                Ok(Ok(ListPage::from_sorted(&entries, page, false)))
             }
         }
     }
 
     /// Returns a renderer for only the attributes that the filter and the sort order use.
-    pub(super) fn looking(&self, part: &Part) -> Renderer<'_> {
-        let mut places = Vec::new();
+    pub(super) fn scan_renderer(&self, part: &ResolvedQuery) -> Renderer<'_> {
+        let mut slots = Vec::new();
         if let Some(filter) = &part.filter {
-            filter.places(&mut places);
+            filter.collect_slots(&mut slots);
         }
-        let named = part.filter.as_ref().and_then(members_named);
-        let ordered_by_members = part.sort.is_some_and(|sort| sort.place.is("members"));
-        places.extend(part.sort.map(|sort| sort.place));
-        let renderer = Renderer::of_places(self.source.seen, self.source.base, &places);
-        match named {
+        let member_ids = part.filter.as_ref().and_then(referenced_member_ids);
+        let ordered_by_members = part.sort.is_some_and(|sort| sort.slot.is_core("members"));
+        slots.extend(part.sort.map(|sort| sort.slot));
+        let renderer = Renderer::for_scan(self.context.access, self.context.base, &slots);
+        match member_ids {
             Some(ids) if !ids.is_empty() && !ordered_by_members => {
                 renderer.with_members(ids.iter().filter_map(|id| UserId::parse(id).ok()).collect())
             }
@@ -264,77 +264,77 @@ impl List<'_> {
     }
 
     /// Builds a page of the resources that match the filter, in the requested order.
-    fn ordered(&self) -> Result<Result<Listed, ListError>, Abort> {
+    fn page_by_scan(&self) -> Result<Result<ListPage, ListError>, AbortError> {
         let mut entries = Vec::new();
         let mut seen = 0;
         for (kind, part) in self.parts.iter().enumerate() {
             let records = self.records(part);
-            let candidates = match part.filter.as_ref().and_then(lookups) {
-                Some(lookups) => records.found(&lookups)?,
-                None => self.candidates(part, self.max_scanned + 1 - seen)?,
+            let candidates = match part.filter.as_ref().and_then(index_lookups) {
+                Some(lookups) => records.find_by_lookups(&lookups)?,
+                None => self.load_candidates(part, self.max_scanned + 1 - seen)?,
             };
             seen += candidates.len();
             if seen > self.max_scanned {
-                return Ok(Err(self.too_many()));
+                return Ok(Err(self.scan_limit_error()));
             }
-            let renderer = self.looking(part);
+            let renderer = self.scan_renderer(part);
             for record in candidates {
-                let shown = match record.show(&renderer)? {
-                    Ok(shown) => shown.body,
+                let rendered = match record.render(&renderer)? {
+                    Ok(rendered) => rendered.body,
                     Err(error) => return Ok(Err(error.into())),
                 };
-                if part.filter.as_ref().is_none_or(|filter| filter.matches(&shown)) {
-                    let key = part.sort.and_then(|sort| sort.key(&shown));
-                    entries.push(Entry { key, kind, id: record.id() });
+                if part.filter.as_ref().is_none_or(|filter| filter.matches(&rendered)) {
+                    let key = part.sort.and_then(|sort| sort.sort_key(&rendered));
+                    entries.push(ListEntry { key, kind, id: record.id() });
                 }
             }
         }
         let descending = self.is_descending();
-        entries.sort_by(|one, other| one.order(other, descending));
-        Ok(Ok(Listed::cut(&entries, &self.query.page, descending)))
+        entries.sort_by(|one, other| one.compare(other, descending));
+        Ok(Ok(ListPage::from_sorted(&entries, &self.query.page, descending)))
     }
 
     /// Loads at most `limit` records that may match the filter. If it returns fewer, there are no other candidates.
-    fn candidates(&self, part: &Part, limit: usize) -> Result<Vec<Record>, Abort> {
+    fn load_candidates(&self, part: &ResolvedQuery, limit: usize) -> Result<Vec<ResourceRecord>, AbortError> {
         let records = self.records(part);
-        let test = part.filter.as_ref().and_then(Test::of);
-        let (Some(lists), Some(test)) = (self.source.lists, test) else { return records.after(None, limit) };
+        let predicate = part.filter.as_ref().and_then(Prefilter::from_filter);
+        let (Some(lists), Some(predicate)) = (self.context.lists, predicate) else { return records.list_after(None, limit) };
         let list = part.list(lists);
-        let ids = list.by_id().only(&known::select(list, &test)).ids(0..limit).into_iter();
+        let ids = list.by_id().restrict_to(&in_memory::select_rows(list, &predicate)).ids(0..limit).into_iter();
         ids.filter_map(|id| records.get(id).transpose()).collect()
     }
 
     /// Returns the error for exceeding the scan limit: temporary if the in-memory lists will be able to serve the
     /// request, and permanent otherwise.
-    fn too_many(&self) -> ListError {
-        let by_lists = |part: &Part| part.filter.as_ref().and_then(Test::of).is_some();
-        let may_come =
-            self.source.lists.is_none() && (Plan::of(&self.parts).is_some() || self.parts.iter().all(by_lists));
-        if may_come { ListError::NotYet } else { ListError::TooManyToScan }
+    fn scan_limit_error(&self) -> ListError {
+        let has_prefilter = |part: &ResolvedQuery| part.filter.as_ref().and_then(Prefilter::from_filter).is_some();
+        let may_succeed_later =
+            self.context.lists.is_none() && (ListPlan::from_queries(&self.parts).is_some() || self.parts.iter().all(has_prefilter));
+        if may_succeed_later { ListError::ListsNotReady } else { ListError::TooManyToScan }
     }
 
     /// Renders the page, ending it early if its resources have too many members for one response. With a cursor, the
     /// next page continues after the last resource returned.
-    fn response(&self, mut listed: Listed) -> Result<Result<Value, ListError>, Abort> {
-        let Source { seen, base, .. } = self.source;
-        let mut resources = Vec::with_capacity(listed.entries.len());
+    fn build_response(&self, mut list_page: ListPage) -> Result<Result<Value, ListError>, AbortError> {
+        let ListContext { access: seen, base, .. } = self.context;
+        let mut resources = Vec::with_capacity(list_page.entries.len());
         let renderers: Vec<Renderer<'_>> =
-            self.parts.iter().map(|part| Renderer::of_page(seen, base, Needs::of(&part.projection))).collect();
-        let mut last: Option<&Entry> = None;
-        for entry in &listed.entries {
+            self.parts.iter().map(|part| Renderer::for_page(seen, base, RelatedData::from_projection(&part.projection))).collect();
+        let mut last: Option<&ListEntry> = None;
+        for entry in &list_page.entries {
             let (Some(part), Some(renderer)) = (self.parts.get(entry.kind), renderers.get(entry.kind)) else {
                 continue;
             };
             // The record always exists, since the entries come from the same view.
             let Some(record) = self.records(part).get(entry.id)? else { continue };
-            match Record::show(&record, renderer)? {
-                Ok(mut shown) => {
-                    part.projection.apply(part.kind, &mut shown.body);
-                    resources.push(Value::Object(shown.body));
+            match ResourceRecord::render(&record, renderer)? {
+                Ok(mut rendered) => {
+                    part.projection.apply(part.kind, &mut rendered.body);
+                    resources.push(Value::Object(rendered.body));
                 }
-                Err(TooManyMembers::OfAll) if !resources.is_empty() => {
-                    if matches!(self.query.page, Page::Cursor { .. }) {
-                        listed.next = last.map(|last| last.cursor(false));
+                Err(TooManyMembersError::BudgetExhausted) if !resources.is_empty() => {
+                    if matches!(self.query.page, Pagination::Cursor { .. }) {
+                        list_page.next = last.map(|last| last.to_cursor(false));
                     }
                     break;
                 }
@@ -343,17 +343,17 @@ impl List<'_> {
             last = Some(entry);
         }
         let mut out = Map::new();
-        out.insert("schemas".into(), json!([MESSAGE]));
-        if let Some(total) = listed.total {
+        out.insert("schemas".into(), json!([LIST_RESPONSE_SCHEMA]));
+        if let Some(total) = list_page.total {
             out.insert("totalResults".into(), total.into());
         }
-        if let Page::Index { start, .. } = self.query.page {
+        if let Pagination::Index { start, .. } = self.query.page {
             out.insert("startIndex".into(), start.into());
         }
         out.insert("itemsPerPage".into(), resources.len().into());
-        for (name, cursor) in [("nextCursor", listed.next), ("previousCursor", listed.previous)] {
+        for (name, cursor) in [("nextCursor", list_page.next), ("previousCursor", list_page.previous)] {
             if let Some(cursor) = cursor {
-                out.insert(name.into(), cursor.text().into());
+                out.insert(name.into(), cursor.encode().into());
             }
         }
         out.insert("Resources".into(), resources.into());

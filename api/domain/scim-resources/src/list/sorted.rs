@@ -2,85 +2,85 @@
 
 use std::cmp::Ordering;
 
-use woad_identity::listing::{Field, Id, List, Selection, moment};
+use woad_identity::listing::{ListField, ResourceId, ResourceList, RowSelection, encode_timestamp};
 
-use super::page::{Entry, Listed, places_among};
-use super::query::Page;
+use super::page::{ListEntry, ListPage, page_range};
+use super::query::Pagination;
 
-const NANOS_OF_A_MS: u64 = 1_000_000;
+const NANOS_PER_MS: u64 = 1_000_000;
 
 /// The lists to sort, each with its selected rows (`None` selects all) and its sort field.
-pub(super) struct Sorted<'a> {
-    pub(super) lists: Vec<(&'a List, Option<Selection>, Option<Field>)>,
+pub(super) struct PartialSort<'a> {
+    pub(super) lists: Vec<(&'a ResourceList, Option<RowSelection>, Option<ListField>)>,
     pub(super) descending: bool,
 }
 
 /// A matching resource with its sort key.
 #[derive(Clone, Copy)]
-struct Found<'a> {
+struct SortItem<'a> {
     key: Option<&'a [u8]>,
     kind: usize,
-    id: Id,
+    id: ResourceId,
 }
 
-impl Found<'_> {
-    /// Compares in the same way as [`Entry::order`].
-    fn order(&self, other: &Found<'_>, descending: bool) -> Ordering {
+impl SortItem<'_> {
+    /// Compares in the same way as [`ListEntry::compare`].
+    fn compare(&self, other: &SortItem<'_>, descending: bool) -> Ordering {
         let by_key = self.key.is_none().cmp(&other.key.is_none()).then_with(|| self.key.cmp(&other.key));
         let order = by_key.then_with(|| (self.kind, self.id).cmp(&(other.kind, other.id)));
         if descending { order.reverse() } else { order }
     }
 }
 
-impl Sorted<'_> {
+impl PartialSort<'_> {
     /// Builds the page, sorting only the resources that are on it.
-    pub(super) fn page(&self, page: &Page) -> Listed {
-        let mut found: Vec<Found<'_>> = Vec::new();
-        for (kind, (list, selection, by)) in self.lists.iter().enumerate() {
+    pub(super) fn build_page(&self, page: &Pagination) -> ListPage {
+        let mut items: Vec<SortItem<'_>> = Vec::new();
+        for (kind, (list, selection, sort_field)) in self.lists.iter().enumerate() {
             let rows = list.rows(selection.as_ref());
-            found.extend(rows.map(|(id, fields)| Found { key: by.and_then(|by| fields.first(by)), kind, id }));
+            items.extend(rows.map(|(id, fields)| SortItem { key: sort_field.and_then(|sort_field| fields.first(sort_field)), kind, id }));
         }
-        let field = self.lists.iter().find_map(|(_, _, by)| *by);
-        let total = found.len();
-        let places = places_among(total, page, |place, with_it| {
-            let key = place.key.as_deref().map(|text| key_of(field, text));
-            let place = Found { key: key.as_deref(), kind: place.kind, id: place.id };
-            let is_before = |order: Ordering| order.is_lt() || (with_it && order.is_eq());
-            found.iter().filter(|one| is_before(one.order(&place, self.descending))).count()
+        let field = self.lists.iter().find_map(|(_, _, sort_field)| *sort_field);
+        let total = items.len();
+        let range = page_range(total, page, |position, inclusive| {
+            let key = position.key.as_deref().map(|text| to_row_key(field, text));
+            let position = SortItem { key: key.as_deref(), kind: position.kind, id: position.id };
+            let is_before = |order: Ordering| order.is_lt() || (inclusive && order.is_eq());
+            items.iter().filter(|one| is_before(one.compare(&position, self.descending))).count()
         });
-        let order = |one: &Found<'_>, other: &Found<'_>| one.order(other, self.descending);
-        if places.start > 0 && places.start < total {
-            found.select_nth_unstable_by(places.start, order);
+        let order = |one: &SortItem<'_>, other: &SortItem<'_>| one.compare(other, self.descending);
+        if range.start > 0 && range.start < total {
+            items.select_nth_unstable_by(range.start, order);
         }
-        let rest = found.get_mut(places.start..).unwrap_or_default();
-        if places.len() < rest.len() {
-            rest.select_nth_unstable_by(places.len(), order);
+        let rest = items.get_mut(range.start..).unwrap_or_default();
+        if range.len() < rest.len() {
+            rest.select_nth_unstable_by(range.len(), order);
         }
-        let shown = rest.get_mut(..places.len()).unwrap_or_default();
-        shown.sort_unstable_by(order);
-        let text = |found: &Found<'_>| found.key.map(|key| text_of(field, key));
-        let entry = |found: &Found<'_>| Entry { key: text(found), kind: found.kind, id: found.id };
-        Listed::at(places.start, shown.iter().map(entry).collect(), total, page)
+        let page_items = rest.get_mut(..range.len()).unwrap_or_default();
+        page_items.sort_unstable_by(order);
+        let text = |items: &SortItem<'_>| items.key.map(|key| to_cursor_key(field, key));
+        let entry = |items: &SortItem<'_>| ListEntry { key: text(items), kind: items.kind, id: items.id };
+        ListPage::starting_at(range.start, page_items.iter().map(entry).collect(), total, page)
     }
 }
 
 /// Converts a cursor's sort key to the encoding that rows use.
-pub(super) fn key_of(field: Option<Field>, text: &str) -> Vec<u8> {
+pub(super) fn to_row_key(field: Option<ListField>, text: &str) -> Vec<u8> {
     match field {
-        Some(Field::Created | Field::Modified) => {
+        Some(ListField::Created | ListField::Modified) => {
             let nanos: u128 = text.parse().unwrap_or_default();
-            moment(u64::try_from(nanos / u128::from(NANOS_OF_A_MS)).unwrap_or(u64::MAX)).to_vec()
+            encode_timestamp(u64::try_from(nanos / u128::from(NANOS_PER_MS)).unwrap_or(u64::MAX)).to_vec()
         }
         _ => text.as_bytes().to_vec(),
     }
 }
 
-/// Converts a row's sort key to the encoding that cursors use: see [`super::sort::SortBy::key`].
-pub(super) fn text_of(field: Option<Field>, key: &[u8]) -> String {
+/// Converts a row's sort key to the encoding that cursors use: see [`super::sort::SortBy::sort_key`].
+pub(super) fn to_cursor_key(field: Option<ListField>, key: &[u8]) -> String {
     match field {
-        Some(Field::Created | Field::Modified) => {
+        Some(ListField::Created | ListField::Modified) => {
             let ms = key.iter().fold(0, |ms, byte| (ms << 8) | u64::from(*byte));
-            format!("{:030}", u128::from(ms) * u128::from(NANOS_OF_A_MS))
+            format!("{:030}", u128::from(ms) * u128::from(NANOS_PER_MS))
         }
         _ => String::from_utf8_lossy(key).into_owned(),
     }

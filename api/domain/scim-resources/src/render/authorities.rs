@@ -3,19 +3,19 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
-use woad_identity::role::{Held, Role};
+use woad_identity::role::{EffectiveRole, Role};
 
 /// Renders a user's roles, using INDIGO IAM's authority names and others in the same style.
-pub(super) fn authorities(roles: &[Held]) -> Vec<Value> {
+pub(super) fn render_authorities(roles: &[EffectiveRole]) -> Vec<Value> {
     let name = |role: Role| match role {
         Role::Administrator => "ROLE_ADMIN".to_owned(),
         Role::Reader => "ROLE_READER".to_owned(),
         Role::Auditor => "ROLE_AUDITOR".to_owned(),
-        Role::PeopleAdministrator => "ROLE_PEOPLE_ADMIN".to_owned(),
+        Role::UserAdministrator => "ROLE_PEOPLE_ADMIN".to_owned(),
         Role::ClientAdministrator => "ROLE_CLIENT_ADMIN".to_owned(),
         Role::Manager(group) => format!("ROLE_GM:{group}"),
     };
     // The same role may be granted through several groups.
-    let roles: BTreeSet<Role> = roles.iter().map(|held| held.role).collect();
+    let roles: BTreeSet<Role> = roles.iter().map(|grant| grant.role).collect();
     std::iter::once("ROLE_USER".to_owned()).chain(roles.into_iter().map(name)).map(Value::from).collect()
 }

@@ -1,13 +1,13 @@
 //! Renders a group record as a SCIM resource.
 
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 use serde_json::{Map, Value, json};
 use woad_identity::group::{Group, Groups};
 use woad_identity::user::{Label, User};
 use woad_identity::{GroupId, UserId};
 
-use super::needs::Members;
-use super::{Renderer, Shown, TooManyMembers, put, put_all};
+use super::related::MemberSelection;
+use super::{Renderer, RenderedResource, TooManyMembersError, insert_string, insert_list};
 use crate::schema::{GROUPS, INDIGO_GROUP, USERS};
 
 impl Renderer<'_> {
@@ -15,72 +15,72 @@ impl Renderer<'_> {
     ///
     /// # Errors
     /// Inner: when its members were requested and there are too many. Outer: when storage fails.
-    pub(crate) fn group(&self, stored: &Stored<Groups>) -> Result<Result<Shown, TooManyMembers>, Abort> {
+    pub(crate) fn render_group(&self, stored: &StoredRecord<Groups>) -> Result<Result<RenderedResource, TooManyMembersError>, AbortError> {
         let (row, id) = (&stored.row, stored.key.1);
         let mut revision = stored.revision;
-        let mut fields = fields(row);
+        let mut fields = render_fields(row);
         let mut extension = match fields.remove(INDIGO_GROUP.id) {
             Some(Value::Object(extension)) => extension,
             _ => Map::new(),
         };
         if let (Some(parent), Some(Value::Object(fields))) = (row.parent(), extension.get_mut("parentGroup")) {
             fields.insert("$ref".into(), self.location(&GROUPS, &parent.to_string()).into());
-            if let (true, Some(name)) = (self.needs.full_names, self.seen.full_name(parent)?) {
+            if let (true, Some(name)) = (self.needs.full_names, self.access.full_name(parent)?) {
                 fields.insert("display".into(), name.into());
             }
         }
-        if let (true, Some(name)) = (self.needs.full_names, self.seen.full_name(id)?) {
+        if let (true, Some(name)) = (self.needs.full_names, self.access.full_name(id)?) {
             extension.insert("fullName".into(), name.into());
         }
         let mut body = Map::new();
         body.insert("schemas".into(), vec![GROUPS.core.id, INDIGO_GROUP.id].into());
         body.insert("id".into(), id.to_string().into());
         body.append(&mut fields);
-        match self.members(id)? {
-            Ok(members) => put_all(&mut body, "members", members),
-            Err(too_many) => return Ok(Err(too_many)),
+        match self.render_members(id)? {
+            Ok(members) => insert_list(&mut body, "members", members),
+            Err(error) => return Ok(Err(error)),
         }
         if !extension.is_empty() {
             body.insert(INDIGO_GROUP.id.into(), extension.into());
         }
-        if self.wants("meta") {
-            revision = self.seen.group_revision(stored)?;
-            let meta = self.meta(&GROUPS, &id.to_string(), row.created_ms, row.modified_ms, revision);
+        if self.includes("meta") {
+            revision = self.access.group_revision(stored)?;
+            let meta = self.render_meta(&GROUPS, &id.to_string(), row.created_ms, row.modified_ms, revision);
             body.insert("meta".into(), meta);
         }
-        Ok(Ok(Shown { body, revision }))
+        Ok(Ok(RenderedResource { body, revision }))
     }
 
-    fn members(&self, id: GroupId) -> Result<Result<Vec<Value>, TooManyMembers>, Abort> {
+    fn render_members(&self, id: GroupId) -> Result<Result<Vec<Value>, TooManyMembersError>, AbortError> {
         let users = match &self.needs.members {
-            Members::No => return Ok(Ok(Vec::new())),
-            Members::These(users) => {
+            MemberSelection::Omit => return Ok(Ok(Vec::new())),
+            MemberSelection::Only(users) => {
                 let mut found = Vec::new();
                 for user in users {
-                    found.extend(self.seen.membership(*user, id)?.map(|member| member.key.1));
+                    found.extend(self.access.membership(*user, id)?.map(|member| member.key.1));
                 }
                 found
             }
-            Members::IfFew | Members::All => {
+            MemberSelection::IfFew | MemberSelection::All => {
                 let limit = self.needs.members.limit();
-                let members = self.seen.members(id, None, limit + 1)?;
+                let members = self.access.members(id, None, limit + 1)?;
                 if members.len() > limit {
-                    let few = self.needs.members == Members::IfFew;
-                    return Ok(if few { Ok(Vec::new()) } else { Err(TooManyMembers::OfOne) });
+                    let is_optional = self.needs.members == MemberSelection::IfFew;
+                    return Ok(if is_optional { Ok(Vec::new()) } else { Err(TooManyMembersError::InResource) });
                 }
                 members.iter().map(|member| member.key.1).collect()
             }
         };
-        if let Err(too_many) = self.spend(users.len()) {
-            return Ok(Err(too_many));
+        if let Err(error) = self.spend_budget(users.len()) {
+            return Ok(Err(error));
         }
-        Ok(Ok(users.into_iter().map(|user| self.member(user)).collect::<Result<Vec<_>, Abort>>()?))
+        Ok(Ok(users.into_iter().map(|user| self.render_member(user)).collect::<Result<Vec<_>, AbortError>>()?))
     }
 
-    fn member(&self, id: UserId) -> Result<Value, Abort> {
+    fn render_member(&self, id: UserId) -> Result<Value, AbortError> {
         let text = id.to_string();
         let mut member = json!({ "value": text, "$ref": self.location(&USERS, &text), "type": USERS.name });
-        if let (true, Some(user)) = (self.needs.member_names, self.seen.user(id)?)
+        if let (true, Some(user)) = (self.needs.member_names, self.access.user(id)?)
             && let Some(fields) = member.as_object_mut()
         {
             fields.insert("display".into(), member_name(&user.row).into());
@@ -97,16 +97,16 @@ pub fn member_name(user: &User) -> &str {
 
 /// Renders the attributes that need only the group's own record.
 #[must_use]
-pub fn fields(row: &Group) -> Map<String, Value> {
+pub fn render_fields(row: &Group) -> Map<String, Value> {
     let mut out = Map::new();
-    put(&mut out, "externalId", &row.external_id);
-    put(&mut out, "displayName", &row.name);
+    insert_string(&mut out, "externalId", &row.external_id);
+    insert_string(&mut out, "displayName", &row.name);
     let mut extension = Map::new();
-    put(&mut extension, "description", &row.description);
+    insert_string(&mut extension, "description", &row.description);
     if let Some(parent) = row.parent() {
         extension.insert("parentGroup".into(), json!({ "value": parent.to_string() }));
     }
-    put_all(&mut extension, "labels", row.labels.iter().map(label).collect());
+    insert_list(&mut extension, "labels", row.labels.iter().map(render_label).collect());
     if !extension.is_empty() {
         out.insert(INDIGO_GROUP.id.into(), extension.into());
     }
@@ -114,10 +114,10 @@ pub fn fields(row: &Group) -> Map<String, Value> {
 }
 
 /// Renders a label of a user or a group.
-pub(super) fn label(label: &Label) -> Value {
+pub(super) fn render_label(label: &Label) -> Value {
     let mut out = Map::new();
-    put(&mut out, "prefix", &label.prefix);
-    put(&mut out, "name", &label.name);
-    put(&mut out, "value", &label.value);
+    insert_string(&mut out, "prefix", &label.prefix);
+    insert_string(&mut out, "name", &label.name);
+    insert_string(&mut out, "value", &label.value);
     out.into()
 }

@@ -3,7 +3,7 @@
 
 mod authorities;
 mod group;
-mod needs;
+mod related;
 mod user;
 
 use std::cell::Cell;
@@ -13,29 +13,29 @@ use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use woad_identity::UserId;
-use woad_identity::access::Seen;
+use woad_identity::access::ReadAccess;
 
 use crate::limits::{MAX_MEMBERS, MAX_MEMBERSHIPS_SCANNED};
-use crate::path::Place;
+use crate::path::AttributeSlot;
 use crate::schema::ResourceType;
 
-pub use group::{fields as group_fields, member_name};
-pub use needs::Needs;
-pub use user::fields as user_fields;
+pub use group::{render_fields as group_fields, member_name};
+pub use related::RelatedData;
+pub use user::render_fields as user_fields;
 
 /// A resource has more members or groups than one response may return or scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TooManyMembers {
+pub enum TooManyMembersError {
     /// This resource has too many on its own.
     #[error("the group has more than 10000 members: list them as Users with a filter on groups.value and a cursor")]
-    OfOne,
+    InResource,
     /// This resource and those before it in the response have too many in total.
     #[error("too many memberships to scan: filter or sort by another attribute, or by a single group or member")]
-    OfAll,
+    BudgetExhausted,
 }
 
 /// A rendered resource, before the projection is applied.
-pub struct Shown {
+pub struct RenderedResource {
     /// The resource's attributes.
     pub body: Map<String, Value>,
     /// The revision at which the resource or its memberships last changed.
@@ -44,9 +44,9 @@ pub struct Shown {
 
 /// Renders the records of one realm as resources, reading from a single view.
 pub struct Renderer<'a> {
-    seen: Seen<'a, View<'a>>,
+    access: ReadAccess<'a, View<'a>>,
     base: &'a str,
-    needs: Needs,
+    needs: RelatedData,
     /// The top-level attributes and extensions to render; `None` for all. Cheap attributes are always rendered.
     only: Option<Vec<&'static str>>,
     /// The number of group members and user groups that this response may still read.
@@ -56,21 +56,21 @@ pub struct Renderer<'a> {
 impl<'a> Renderer<'a> {
     /// Creates a renderer for a single resource, which may read any number of members or groups.
     #[must_use]
-    pub const fn new(seen: Seen<'a, View<'a>>, base: &'a str, needs: Needs) -> Self {
-        Self { seen, base, needs, only: None, budget: Cell::new(usize::MAX) }
+    pub const fn new(access: ReadAccess<'a, View<'a>>, base: &'a str, needs: RelatedData) -> Self {
+        Self { access, base, needs, only: None, budget: Cell::new(usize::MAX) }
     }
 
     /// Creates a renderer for a page of a list.
-    pub(crate) fn of_page(seen: Seen<'a, View<'a>>, base: &'a str, needs: Needs) -> Self {
-        Self { budget: Cell::new(MAX_MEMBERS), ..Self::new(seen, base, needs) }
+    pub(crate) fn for_page(access: ReadAccess<'a, View<'a>>, base: &'a str, needs: RelatedData) -> Self {
+        Self { budget: Cell::new(MAX_MEMBERS), ..Self::new(access, base, needs) }
     }
 
     /// Creates a renderer for a filter or sort order that reads these attributes of many resources.
-    pub(crate) fn of_places(seen: Seen<'a, View<'a>>, base: &'a str, places: &[Place]) -> Self {
-        let name = |place: &Place| place.extension.unwrap_or(place.attribute.name);
-        let only = Some(places.iter().map(name).collect());
+    pub(crate) fn for_scan(access: ReadAccess<'a, View<'a>>, base: &'a str, slots: &[AttributeSlot]) -> Self {
+        let name = |slot: &AttributeSlot| slot.extension.unwrap_or(slot.attribute.name);
+        let only = Some(slots.iter().map(name).collect());
         let budget = Cell::new(MAX_MEMBERSHIPS_SCANNED);
-        Self { only, budget, ..Self::new(seen, base, Needs::of_places(places)) }
+        Self { only, budget, ..Self::new(access, base, RelatedData::from_slots(slots)) }
     }
 
     /// Reads only these users among a group's members, because the filter refers to no others.
@@ -78,28 +78,28 @@ impl<'a> Renderer<'a> {
         Self { needs: self.needs.with_members(users), ..self }
     }
 
-    fn wants(&self, name: &str) -> bool {
+    fn includes(&self, name: &str) -> bool {
         self.only.as_ref().is_none_or(|only| only.contains(&name))
     }
 
     /// Deducts `count` members or groups from the budget.
-    fn spend(&self, count: usize) -> Result<(), TooManyMembers> {
+    fn spend_budget(&self, count: usize) -> Result<(), TooManyMembersError> {
         match self.budget.get().checked_sub(count) {
             Some(rest) => {
                 self.budget.set(rest);
                 Ok(())
             }
-            None => Err(TooManyMembers::OfAll),
+            None => Err(TooManyMembersError::BudgetExhausted),
         }
     }
 
-    fn meta(&self, kind: &ResourceType, id: &str, created_ms: u64, modified_ms: u64, revision: Revision) -> Value {
+    fn render_meta(&self, kind: &ResourceType, id: &str, created_ms: u64, modified_ms: u64, revision: Revision) -> Value {
         json!({
             "resourceType": kind.name,
-            "created": moment(created_ms),
-            "lastModified": moment(modified_ms),
+            "created": format_timestamp(created_ms),
+            "lastModified": format_timestamp(modified_ms),
             "location": self.location(kind, id),
-            "version": tag(revision),
+            "version": format_etag(revision),
         })
     }
 
@@ -116,12 +116,12 @@ pub fn location(base: &str, kind: &ResourceType, id: &str) -> String {
 
 /// Formats the entity tag of a resource that last changed at this revision (RFC 7644 §3.14).
 #[must_use]
-pub fn tag(revision: Revision) -> String {
+pub fn format_etag(revision: Revision) -> String {
     format!("W/\"{}\"", revision.0)
 }
 
 /// Formats cluster time as an RFC 3339 timestamp.
-fn moment(ms: u64) -> String {
+fn format_timestamp(ms: u64) -> String {
     let nanos = i128::from(ms) * 1_000_000;
     // Formatting fails only after the year 9999, which the bounded cluster time never reaches.
     let time = OffsetDateTime::from_unix_timestamp_nanos(nanos).unwrap_or(OffsetDateTime::UNIX_EPOCH);
@@ -129,21 +129,21 @@ fn moment(ms: u64) -> String {
 }
 
 /// Inserts a string unless it is empty.
-fn put(out: &mut Map<String, Value>, name: &str, text: &str) {
+fn insert_string(out: &mut Map<String, Value>, name: &str, text: &str) {
     if !text.is_empty() {
         out.insert(name.to_owned(), text.into());
     }
 }
 
 /// Inserts a list unless it is empty.
-fn put_all(out: &mut Map<String, Value>, name: &str, values: Vec<Value>) {
+fn insert_list(out: &mut Map<String, Value>, name: &str, values: Vec<Value>) {
     if !values.is_empty() {
         out.insert(name.to_owned(), values.into());
     }
 }
 
 /// Inserts an object unless it is empty.
-fn put_fields(out: &mut Map<String, Value>, name: &str, fields: Map<String, Value>) {
+fn insert_object(out: &mut Map<String, Value>, name: &str, fields: Map<String, Value>) {
     if !fields.is_empty() {
         out.insert(name.to_owned(), fields.into());
     }

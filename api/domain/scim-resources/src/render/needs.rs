@@ -2,21 +2,21 @@
 
 use woad_identity::UserId;
 
-use crate::limits::{MAX_MEMBERS, MAX_MEMBERS_SHOWN};
-use crate::path::Place;
+use crate::limits::{MAX_MEMBERS, MAX_DEFAULT_MEMBERS};
+use crate::path::AttributeSlot;
 use crate::projection::Projection;
 use crate::schema::{Attribute, GROUPS, INDIGO_GROUP, INDIGO_USER, ResourceType, Schema, USERS};
 
 /// The data from related records that a response, filter or sort order uses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "each flag independently enables reading one kind of record")]
-pub struct Needs {
+pub struct RelatedData {
     /// A user's groups.
     pub(super) groups: bool,
     /// A user's roles.
     pub(super) roles: bool,
     /// A group's members.
-    pub(super) members: Members,
+    pub(super) members: MemberSelection,
     /// The names of a group's members.
     pub(super) member_names: bool,
     /// The names of a group's ancestors.
@@ -25,76 +25,76 @@ pub struct Needs {
 
 /// The members of a group to render.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) enum Members {
+pub(super) enum MemberSelection {
     /// No members.
     #[default]
-    No,
+    Omit,
     /// All members, or none if there are too many.
     IfFew,
     /// All members, or an error if there are too many.
     All,
     /// Only these users.
-    These(Vec<UserId>),
+    Only(Vec<UserId>),
 }
 
-impl Members {
+impl MemberSelection {
     pub(super) const fn limit(&self) -> usize {
         match self {
-            Self::No | Self::These(_) => 0,
-            Self::IfFew => MAX_MEMBERS_SHOWN,
+            Self::Omit | Self::Only(_) => 0,
+            Self::IfFew => MAX_DEFAULT_MEMBERS,
             Self::All => MAX_MEMBERS,
         }
     }
 }
 
-fn core(kind: &'static ResourceType, name: &str) -> Option<Place> {
-    kind.attribute(name).map(|attribute| Place { extension: None, attribute })
+fn core_slot(kind: &'static ResourceType, name: &str) -> Option<AttributeSlot> {
+    kind.attribute(name).map(|attribute| AttributeSlot { extension: None, attribute })
 }
 
-fn added(schema: &'static Schema, name: &str) -> Option<Place> {
-    schema.attribute(name).map(|attribute| Place { extension: Some(schema.id), attribute })
+fn extension_slot(schema: &'static Schema, name: &str) -> Option<AttributeSlot> {
+    schema.attribute(name).map(|attribute| AttributeSlot { extension: Some(schema.id), attribute })
 }
 
-impl Needs {
+impl RelatedData {
     /// Returns the related data that is needed to read these attributes.
-    pub(crate) fn of_places(places: &[Place]) -> Self {
-        let looks_at = |name: &str| places.iter().any(|place| place.attribute.name == name);
+    pub(crate) fn from_slots(slots: &[AttributeSlot]) -> Self {
+        let uses = |name: &str| slots.iter().any(|slot| slot.attribute.name == name);
         Self {
-            groups: looks_at("groups"),
-            roles: looks_at("authorities"),
-            members: if looks_at("members") { Members::All } else { Members::No },
-            member_names: looks_at("members"),
-            full_names: looks_at("fullName") || looks_at("parentGroup"),
+            groups: uses("groups"),
+            roles: uses("authorities"),
+            members: if uses("members") { MemberSelection::All } else { MemberSelection::Omit },
+            member_names: uses("members"),
+            full_names: uses("fullName") || uses("parentGroup"),
         }
     }
 
     /// Restricts the members to these users, for a filter that refers to no others.
     pub(crate) fn with_members(self, users: Vec<UserId>) -> Self {
-        Self { members: Members::These(users), ..self }
+        Self { members: MemberSelection::Only(users), ..self }
     }
 
     /// Returns the related data that is needed to render the attributes of a projection.
     #[must_use]
-    pub fn of(projection: &Projection) -> Self {
-        let wants = |place: Option<Place>| place.is_some_and(|place| projection.wants(&place));
-        let wants_sub = |place: Option<Place>, sub: &str| {
-            let sub = |place: &Place| {
-                place.attribute.sub(sub).map(|sub: &'static Attribute| projection.wants_sub(place, sub))
+    pub fn from_projection(projection: &Projection) -> Self {
+        let includes = |slot: Option<AttributeSlot>| slot.is_some_and(|slot| projection.includes(&slot));
+        let includes_sub = |slot: Option<AttributeSlot>, sub: &str| {
+            let sub = |slot: &AttributeSlot| {
+                slot.attribute.sub_attribute(sub).map(|sub: &'static Attribute| projection.includes_sub(slot, sub))
             };
-            place.filter(|place| projection.wants(place)).as_ref().and_then(sub).unwrap_or_default()
+            slot.filter(|slot| projection.includes(slot)).as_ref().and_then(sub).unwrap_or_default()
         };
-        let members = core(&GROUPS, "members");
+        let members = core_slot(&GROUPS, "members");
         Self {
-            groups: wants(core(&USERS, "groups")),
-            roles: wants(added(&INDIGO_USER, "authorities")),
+            groups: includes(core_slot(&USERS, "groups")),
+            roles: includes(extension_slot(&INDIGO_USER, "authorities")),
             members: match members {
-                Some(place) if projection.names(&place) => Members::All,
-                place if wants(place) => Members::IfFew,
-                _ => Members::No,
+                Some(slot) if projection.is_explicitly_requested(&slot) => MemberSelection::All,
+                slot if includes(slot) => MemberSelection::IfFew,
+                _ => MemberSelection::Omit,
             },
-            member_names: wants_sub(members, "display"),
-            full_names: wants(added(&INDIGO_GROUP, "fullName"))
-                || wants_sub(added(&INDIGO_GROUP, "parentGroup"), "display"),
+            member_names: includes_sub(members, "display"),
+            full_names: includes(extension_slot(&INDIGO_GROUP, "fullName"))
+                || includes_sub(extension_slot(&INDIGO_GROUP, "parentGroup"), "display"),
         }
     }
 }

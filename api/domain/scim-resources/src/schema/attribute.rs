@@ -2,7 +2,7 @@
 
 /// The data type of an attribute.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Kind {
+pub enum AttributeType {
     /// A string.
     String,
     /// A boolean.
@@ -58,9 +58,9 @@ pub struct Attribute {
     /// The name, compared case-insensitively.
     pub name: &'static str,
     /// The data type.
-    pub kind: Kind,
+    pub kind: AttributeType,
     /// Whether it is multi-valued.
-    pub multi: bool,
+    pub multi_valued: bool,
     /// A human-readable description.
     pub description: &'static str,
     /// Whether it always has a value.
@@ -74,43 +74,43 @@ pub struct Attribute {
     /// Whether two resources may have the same value.
     pub uniqueness: Uniqueness,
     /// Suggested values.
-    pub canonical: &'static [&'static str],
+    pub canonical_values: &'static [&'static str],
 }
 
 impl Attribute {
-    const fn new(name: &'static str, kind: Kind, description: &'static str) -> Self {
+    const fn new(name: &'static str, kind: AttributeType, description: &'static str) -> Self {
         Self {
             name,
             kind,
-            multi: false,
+            multi_valued: false,
             description,
             required: false,
             case_exact: false,
             mutability: Mutability::ReadWrite,
             returned: Returned::Default,
             uniqueness: Uniqueness::None,
-            canonical: &[],
+            canonical_values: &[],
         }
     }
 
     /// Defines a string attribute that clients may write.
     pub(super) const fn string(name: &'static str, description: &'static str) -> Self {
-        Self::new(name, Kind::String, description)
+        Self::new(name, AttributeType::String, description)
     }
 
     /// Defines a boolean attribute.
     pub(super) const fn boolean(name: &'static str, description: &'static str) -> Self {
-        Self::new(name, Kind::Boolean, description)
+        Self::new(name, AttributeType::Boolean, description)
     }
 
     /// Defines an integer attribute.
     pub(super) const fn integer(name: &'static str, description: &'static str) -> Self {
-        Self::new(name, Kind::Integer, description)
+        Self::new(name, AttributeType::Integer, description)
     }
 
     /// Defines a timestamp attribute.
     pub(super) const fn date_time(name: &'static str, description: &'static str) -> Self {
-        Self::new(name, Kind::DateTime, description)
+        Self::new(name, AttributeType::DateTime, description)
     }
 
     /// Defines a URI attribute.
@@ -119,16 +119,16 @@ impl Attribute {
         types: &'static [&'static str],
         description: &'static str,
     ) -> Self {
-        Self { case_exact: true, ..Self::new(name, Kind::Reference(types), description) }
+        Self { case_exact: true, ..Self::new(name, AttributeType::Reference(types), description) }
     }
 
     /// Defines an attribute with sub-attributes.
     pub(super) const fn complex(name: &'static str, subs: &'static [Self], description: &'static str) -> Self {
-        Self::new(name, Kind::Complex(subs), description)
+        Self::new(name, AttributeType::Complex(subs), description)
     }
 
-    pub(super) const fn many(self) -> Self {
-        Self { multi: true, ..self }
+    pub(super) const fn multi_valued(self) -> Self {
+        Self { multi_valued: true, ..self }
     }
 
     /// Marks the attribute as always having a value.
@@ -137,7 +137,7 @@ impl Attribute {
     }
 
     /// Makes comparisons case-sensitive.
-    pub(super) const fn exact(self) -> Self {
+    pub(super) const fn case_exact(self) -> Self {
         Self { case_exact: true, ..self }
     }
 
@@ -157,12 +157,12 @@ impl Attribute {
     }
 
     /// Includes the attribute in every response.
-    pub(super) const fn always(self) -> Self {
+    pub(super) const fn always_returned(self) -> Self {
         Self { returned: Returned::Always, ..self }
     }
 
     /// Returns the attribute only when it is requested by name.
-    pub(super) const fn on_request(self) -> Self {
+    pub(super) const fn returned_on_request(self) -> Self {
         Self { returned: Returned::Request, ..self }
     }
 
@@ -172,29 +172,29 @@ impl Attribute {
     }
 
     /// Sets the suggested values.
-    pub(super) const fn suggests(self, canonical: &'static [&'static str]) -> Self {
-        Self { canonical, ..self }
+    pub(super) const fn with_canonical_values(self, canonical_values: &'static [&'static str]) -> Self {
+        Self { canonical_values, ..self }
     }
 
     /// Returns the sub-attributes, which only a complex attribute has.
     #[must_use]
-    pub const fn subs(&self) -> &'static [Self] {
+    pub const fn sub_attributes(&self) -> &'static [Self] {
         match self.kind {
-            Kind::Complex(subs) => subs,
+            AttributeType::Complex(subs) => subs,
             _ => &[],
         }
     }
 
     /// Finds a sub-attribute by name, ignoring case.
     #[must_use]
-    pub fn sub(&self, name: &str) -> Option<&'static Self> {
-        self.subs().iter().find(|sub| sub.name.eq_ignore_ascii_case(name))
+    pub fn sub_attribute(&self, name: &str) -> Option<&'static Self> {
+        self.sub_attributes().iter().find(|sub| sub.name.eq_ignore_ascii_case(name))
     }
 
     /// Returns whether this is a single-valued complex attribute whose sub-attributes are all optional.
     #[must_use]
-    pub fn is_loose(&self) -> bool {
-        !self.multi && !self.subs().is_empty() && !self.subs().iter().any(|sub| sub.required)
+    pub fn is_optional_object(&self) -> bool {
+        !self.multi_valued && !self.sub_attributes().is_empty() && !self.sub_attributes().iter().any(|sub| sub.required)
     }
 
     /// Returns whether the attribute is read-only, so that values sent by clients are dropped.

@@ -24,13 +24,13 @@ const PAGINATION: [Attribute; 5] = [
     Attribute::boolean("index", "Whether pages are had by startIndex").read_only().required(),
     Attribute::string("defaultPaginationMethod", "Which it is, where nothing is said")
         .read_only()
-        .suggests(&["cursor", "index"]),
+        .with_canonical_values(&["cursor", "index"]),
     Attribute::integer("defaultPageSize", "Resources in a page, where nothing is said").read_only(),
     Attribute::integer("maxPageSize", "Resources in a page at most").read_only(),
 ];
 
 const SCHEMES: [Attribute; 5] = [
-    Attribute::string("type", "Its kind").read_only().required().suggests(&[
+    Attribute::string("type", "Its kind").read_only().required().with_canonical_values(&[
         "oauth",
         "oauth2",
         "oauthbearertoken",
@@ -57,7 +57,7 @@ pub static SERVICE_PROVIDER_CONFIG: Schema = Schema {
         Attribute::complex("etag", &SUPPORTED, "Entity tags").read_only().required(),
         Attribute::complex("pagination", &PAGINATION, "Pages (RFC 9865)").read_only(),
         Attribute::complex("authenticationSchemes", &SCHEMES, "How callers say who they are")
-            .many()
+            .multi_valued()
             .read_only()
             .required(),
     ],

@@ -5,10 +5,10 @@ use super::attribute::Attribute;
 use super::user::LABELS;
 
 const MEMBERS: [Attribute; 4] = [
-    Attribute::string("value", "The user's id").required().immutable().exact(),
+    Attribute::string("value", "The user's id").required().immutable().case_exact(),
     Attribute::reference("$ref", &["User"], "The user's URI; made of the id").immutable(),
-    Attribute::string("type", "Always User: a subgroup names its parent").immutable().suggests(&["User"]),
-    Attribute::string("display", "The user's display name, else the user name").read_only().on_request(),
+    Attribute::string("type", "Always User: a subgroup names its parent").immutable().with_canonical_values(&["User"]),
+    Attribute::string("display", "The user's display name, else the user name").read_only().returned_on_request(),
 ];
 
 /// The core `Group` schema.
@@ -30,14 +30,14 @@ pub static GROUP: Schema = Schema {
              10000, when the attribute is asked for by name, and are else found as Users by groups.value with a \
              cursor. A request may add or remove at most 100",
         )
-        .many(),
+        .multi_valued(),
     ],
 };
 
 const PARENT: [Attribute; 3] = [
-    Attribute::string("value", "The parent's id").required().exact(),
+    Attribute::string("value", "The parent's id").required().case_exact(),
     Attribute::reference("$ref", &["Group"], "The parent's URI; made of the id"),
-    Attribute::string("display", "The parent's full name").read_only().on_request(),
+    Attribute::string("display", "The parent's full name").read_only().returned_on_request(),
 ];
 
 /// INDIGO IAM's group extension.
@@ -55,7 +55,7 @@ pub static INDIGO_GROUP: Schema = Schema {
         ),
         Attribute::string("fullName", "The names of the groups above and its own, joined by /")
             .read_only()
-            .on_request(),
-        Attribute::complex("labels", &LABELS, "Its labels; changed elsewhere").many().read_only(),
+            .returned_on_request(),
+        Attribute::complex("labels", &LABELS, "Its labels; changed elsewhere").multi_valued().read_only(),
     ],
 };

@@ -3,29 +3,29 @@
 use serde_json::{Map, Value, json};
 
 use super::Schema;
-use super::attribute::{Attribute, Kind, Mutability, Returned, Uniqueness};
+use super::attribute::{Attribute, AttributeType, Mutability, Returned, Uniqueness};
 
 /// Renders a schema as a SCIM resource.
 #[must_use]
-pub fn schema_json(schema: &Schema, base: &str) -> Value {
+pub fn render_schema(schema: &Schema, base: &str) -> Value {
     json!({
         "schemas": ["urn:ietf:params:scim:schemas:core:2.0:Schema"],
         "id": schema.id,
         "name": schema.name,
         "description": schema.description,
-        "attributes": schema.attributes.iter().map(attribute_json).collect::<Vec<_>>(),
+        "attributes": schema.attributes.iter().map(render_attribute).collect::<Vec<_>>(),
         "meta": { "resourceType": "Schema", "location": format!("{base}/Schemas/{}", schema.id) },
     })
 }
 
-fn attribute_json(attribute: &Attribute) -> Value {
+fn render_attribute(attribute: &Attribute) -> Value {
     let kind = match attribute.kind {
-        Kind::String => "string",
-        Kind::Boolean => "boolean",
-        Kind::Integer => "integer",
-        Kind::DateTime => "dateTime",
-        Kind::Reference(_) => "reference",
-        Kind::Complex(_) => "complex",
+        AttributeType::String => "string",
+        AttributeType::Boolean => "boolean",
+        AttributeType::Integer => "integer",
+        AttributeType::DateTime => "dateTime",
+        AttributeType::Reference(_) => "reference",
+        AttributeType::Complex(_) => "complex",
     };
     let mutability = match attribute.mutability {
         Mutability::ReadOnly => "readOnly",
@@ -46,24 +46,24 @@ fn attribute_json(attribute: &Attribute) -> Value {
     let mut out = Map::new();
     out.insert("name".into(), attribute.name.into());
     out.insert("type".into(), kind.into());
-    out.insert("multiValued".into(), attribute.multi.into());
+    out.insert("multiValued".into(), attribute.multi_valued.into());
     out.insert("description".into(), attribute.description.into());
     out.insert("required".into(), attribute.required.into());
-    if !attribute.canonical.is_empty() {
-        out.insert("canonicalValues".into(), attribute.canonical.into());
+    if !attribute.canonical_values.is_empty() {
+        out.insert("canonicalValues".into(), attribute.canonical_values.into());
     }
-    if matches!(attribute.kind, Kind::String | Kind::Reference(_)) {
+    if matches!(attribute.kind, AttributeType::String | AttributeType::Reference(_)) {
         out.insert("caseExact".into(), attribute.case_exact.into());
     }
     out.insert("mutability".into(), mutability.into());
     out.insert("returned".into(), returned.into());
     out.insert("uniqueness".into(), uniqueness.into());
     match attribute.kind {
-        Kind::Reference(types) => {
+        AttributeType::Reference(types) => {
             out.insert("referenceTypes".into(), types.into());
         }
-        Kind::Complex(subs) => {
-            out.insert("subAttributes".into(), subs.iter().map(attribute_json).collect());
+        AttributeType::Complex(subs) => {
+            out.insert("subAttributes".into(), subs.iter().map(render_attribute).collect());
         }
         _ => {}
     }

@@ -8,12 +8,12 @@ mod json;
 mod resource_type;
 mod user;
 
-pub use attribute::{Attribute, Kind, Mutability, Returned};
+pub use attribute::{Attribute, AttributeType, Mutability, Returned};
 pub use config::{SERVICE_PROVIDER_CONFIG, service_provider_config};
 pub use enterprise::ENTERPRISE_USER;
 pub use group::{GROUP, INDIGO_GROUP};
-pub use json::schema_json;
-pub use resource_type::{GROUPS, RESOURCE_TYPE, ResourceType, TYPES, USERS};
+pub use json::render_schema;
+pub use resource_type::{GROUPS, RESOURCE_TYPE, ResourceType, RESOURCE_TYPES, USERS};
 pub use user::{INDIGO_USER, USER};
 
 /// A SCIM schema.
@@ -46,26 +46,26 @@ mod tests {
     use super::*;
 
     /// Collects attributes and their sub-attributes depth-first.
-    fn all(attributes: &'static [Attribute], out: &mut Vec<&'static Attribute>) {
+    fn collect_attributes(attributes: &'static [Attribute], out: &mut Vec<&'static Attribute>) {
         for attribute in attributes {
             out.push(attribute);
-            all(attribute.subs(), out);
+            collect_attributes(attribute.sub_attributes(), out);
         }
     }
 
     #[test]
-    fn declarations_agree_with_themselves() {
+    fn declarations_are_consistent() {
         for schema in SCHEMAS {
             let mut attributes = Vec::new();
-            all(schema.attributes, &mut attributes);
+            collect_attributes(schema.attributes, &mut attributes);
             for attribute in attributes {
-                let what = format!("{} {}", schema.id, attribute.name);
-                assert!(!attribute.description.is_empty(), "{what}");
+                let label = format!("{} {}", schema.id, attribute.name);
+                assert!(!attribute.description.is_empty(), "{label}");
                 let secret = attribute.mutability == Mutability::WriteOnly;
-                assert_eq!(secret, attribute.returned == Returned::Never, "{what}");
-                assert!(!(attribute.required && secret), "{what}");
-                let plain = attribute.kind == Kind::String;
-                assert!(plain || attribute.canonical.is_empty(), "{what}");
+                assert_eq!(secret, attribute.returned == Returned::Never, "{label}");
+                assert!(!(attribute.required && secret), "{label}");
+                let plain = attribute.kind == AttributeType::String;
+                assert!(plain || attribute.canonical_values.is_empty(), "{label}");
             }
         }
     }

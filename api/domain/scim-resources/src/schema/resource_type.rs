@@ -6,19 +6,19 @@ use super::attribute::Attribute;
 use super::{ENTERPRISE_USER, GROUP, INDIGO_GROUP, INDIGO_USER, Schema, USER};
 
 /// The attributes common to all resources (RFC 7643 §3). They belong to no schema.
-static COMMON: [Attribute; 4] = [
-    Attribute::reference("schemas", &["uri"], "The schemas of the resource").many().required().always(),
-    Attribute::string("id", "Its id, made here").read_only().exact().always().unique(),
-    Attribute::string("externalId", "The provisioning client's own id of it").exact(),
+static COMMON_ATTRIBUTES: [Attribute; 4] = [
+    Attribute::reference("schemas", &["uri"], "The schemas of the resource").multi_valued().required().always_returned(),
+    Attribute::string("id", "Its id, made here").read_only().case_exact().always_returned().unique(),
+    Attribute::string("externalId", "The provisioning client's own id of it").case_exact(),
     Attribute::complex("meta", &META, "Of the resource itself").read_only(),
 ];
 
 const META: [Attribute; 5] = [
-    Attribute::string("resourceType", "Its type").read_only().exact(),
+    Attribute::string("resourceType", "Its type").read_only().case_exact(),
     Attribute::date_time("created", "When it was made").read_only(),
     Attribute::date_time("lastModified", "When it was changed last").read_only(),
     Attribute::reference("location", &["uri"], "Its URI").read_only(),
-    Attribute::string("version", "Its entity tag").read_only().exact(),
+    Attribute::string("version", "Its entity tag").read_only().case_exact(),
 ];
 
 /// A SCIM resource type.
@@ -55,19 +55,19 @@ pub static GROUPS: ResourceType = ResourceType {
 };
 
 /// All resource types.
-pub const TYPES: [&ResourceType; 2] = [&USERS, &GROUPS];
+pub const RESOURCE_TYPES: [&ResourceType; 2] = [&USERS, &GROUPS];
 
 impl ResourceType {
     /// Finds a common or core attribute by name, ignoring case.
     #[must_use]
     pub fn attribute(&self, name: &str) -> Option<&'static Attribute> {
-        let common = COMMON.iter().find(|attribute| attribute.name.eq_ignore_ascii_case(name));
+        let common = COMMON_ATTRIBUTES.iter().find(|attribute| attribute.name.eq_ignore_ascii_case(name));
         common.or_else(|| self.core.attribute(name))
     }
 
     /// Returns the top-level attributes, both common and core.
     pub fn attributes(&self) -> impl Iterator<Item = &'static Attribute> {
-        COMMON.iter().chain(self.core.attributes)
+        COMMON_ATTRIBUTES.iter().chain(self.core.attributes)
     }
 
     /// Finds an extension by its URN, ignoring case.
@@ -78,7 +78,7 @@ impl ResourceType {
 
     /// Renders the resource type as it is served at `/ResourceTypes`.
     #[must_use]
-    pub fn json(&self, base: &str) -> Value {
+    pub fn to_json(&self, base: &str) -> Value {
         let extension = |extension: &&Schema| json!({ "schema": extension.id, "required": false });
         json!({
             "schemas": [RESOURCE_TYPE.id],
@@ -107,12 +107,12 @@ pub static RESOURCE_TYPE: Schema = Schema {
     name: "ResourceType",
     description: "A type of resource",
     attributes: &[
-        Attribute::string("name", "Its name").read_only().required().exact(),
+        Attribute::string("name", "Its name").read_only().required().case_exact(),
         Attribute::string("description", "For people").read_only(),
         Attribute::reference("endpoint", &["uri"], "Where its resources are, below the base URL")
             .read_only()
             .required(),
         Attribute::reference("schema", &["uri"], "The URN of its schema").read_only().required(),
-        Attribute::complex("schemaExtensions", &EXTENSIONS, "What is added to it").many().read_only(),
+        Attribute::complex("schemaExtensions", &EXTENSIONS, "What is added to it").multi_valued().read_only(),
     ],
 };

@@ -18,21 +18,21 @@ const DISPLAY: Attribute = Attribute::string("display", "For people");
 const EMAILS: [Attribute; 4] = [
     Attribute::string("value", "The address (RFC 5321)").required(),
     DISPLAY,
-    Attribute::string("type", "What it is for").suggests(&["work", "home", "other"]),
+    Attribute::string("type", "What it is for").with_canonical_values(&["work", "home", "other"]),
     PRIMARY,
 ];
 
 const PHONES: [Attribute; 4] = [
     Attribute::string("value", "The number").required(),
     DISPLAY,
-    Attribute::string("type", "What it is for").suggests(&["work", "home", "mobile", "fax", "pager", "other"]),
+    Attribute::string("type", "What it is for").with_canonical_values(&["work", "home", "mobile", "fax", "pager", "other"]),
     PRIMARY,
 ];
 
 const PHOTOS: [Attribute; 4] = [
     Attribute::reference("value", &["external"], "The picture's http or https URL").required(),
     DISPLAY,
-    Attribute::string("type", "What it is for").suggests(&["photo", "thumbnail"]),
+    Attribute::string("type", "What it is for").with_canonical_values(&["photo", "thumbnail"]),
     PRIMARY,
 ];
 
@@ -43,7 +43,7 @@ const ADDRESSES: [Attribute; 8] = [
     Attribute::string("region", "The state or region"),
     Attribute::string("postalCode", "The postal code"),
     Attribute::string("country", "The country, as an ISO 3166-1 alpha-2 code"),
-    Attribute::string("type", "What it is for").suggests(&["work", "home", "other"]),
+    Attribute::string("type", "What it is for").with_canonical_values(&["work", "home", "other"]),
     PRIMARY,
 ];
 
@@ -55,12 +55,12 @@ const ROLES: [Attribute; 4] = [
 ];
 
 const USER_GROUPS: [Attribute; 4] = [
-    Attribute::string("value", "The group's id").read_only().exact(),
+    Attribute::string("value", "The group's id").read_only().case_exact(),
     Attribute::reference("$ref", &["Group"], "The group's URI").read_only(),
     Attribute::string("display", "The group's full name").read_only(),
     Attribute::string("type", "Always direct: whoever is in a group is also in those above it")
         .read_only()
-        .suggests(&["direct"]),
+        .with_canonical_values(&["direct"]),
 ];
 
 /// The core `User` schema.
@@ -92,58 +92,58 @@ pub static USER: Schema = Schema {
         // assume that optional attributes can be removed.
         .required(),
         Attribute::string("password", "Their password; setting it ends their sessions and tokens").secret(),
-        Attribute::complex("emails", &EMAILS, "Their e-mail addresses, at most 10").many(),
-        Attribute::complex("phoneNumbers", &PHONES, "Their telephone numbers, at most 10").many(),
-        Attribute::complex("photos", &PHOTOS, "Pictures of them, at most 10").many(),
-        Attribute::complex("addresses", &ADDRESSES, "Their postal addresses, at most 10").many(),
-        Attribute::complex("roles", &ROLES, "Their roles elsewhere, at most 100; they give no power here").many(),
-        Attribute::complex("entitlements", &ROLES, "What they are entitled to elsewhere, at most 100; the same").many(),
+        Attribute::complex("emails", &EMAILS, "Their e-mail addresses, at most 10").multi_valued(),
+        Attribute::complex("phoneNumbers", &PHONES, "Their telephone numbers, at most 10").multi_valued(),
+        Attribute::complex("photos", &PHOTOS, "Pictures of them, at most 10").multi_valued(),
+        Attribute::complex("addresses", &ADDRESSES, "Their postal addresses, at most 10").multi_valued(),
+        Attribute::complex("roles", &ROLES, "Their roles elsewhere, at most 100; they give no power here").multi_valued(),
+        Attribute::complex("entitlements", &ROLES, "What they are entitled to elsewhere, at most 100; the same").multi_valued(),
         Attribute::complex("groups", &USER_GROUPS, "The groups they are in now; changed at the groups")
-            .many()
+            .multi_valued()
             .read_only(),
     ],
 };
 
 const OIDC_IDS: [Attribute; 2] = [
-    Attribute::string("issuer", "The provider's issuer").read_only().exact(),
-    Attribute::string("subject", "The subject there").read_only().exact(),
+    Attribute::string("issuer", "The provider's issuer").read_only().case_exact(),
+    Attribute::string("subject", "The subject there").read_only().case_exact(),
 ];
 
 const SAML_IDS: [Attribute; 3] = [
-    Attribute::string("idpId", "The provider's entity id").read_only().exact(),
-    Attribute::string("attributeId", "The SAML attribute that tells people apart there").read_only().exact(),
-    Attribute::string("userId", "Its value").read_only().exact(),
+    Attribute::string("idpId", "The provider's entity id").read_only().case_exact(),
+    Attribute::string("attributeId", "The SAML attribute that tells people apart there").read_only().case_exact(),
+    Attribute::string("userId", "Its value").read_only().case_exact(),
 ];
 
 const SSH_KEYS: [Attribute; 6] = [
     Attribute::string("display", "For people").read_only(),
     Attribute::boolean("primary", "Whether it is the one that counts").read_only(),
-    Attribute::string("value", "Type and key, without comment").read_only().exact(),
-    Attribute::string("fingerprint", "Base64 of the key's SHA-256").read_only().exact(),
+    Attribute::string("value", "Type and key, without comment").read_only().case_exact(),
+    Attribute::string("fingerprint", "Base64 of the key's SHA-256").read_only().case_exact(),
     Attribute::date_time("created", "When it was added").read_only(),
     Attribute::date_time("lastModified", "When it was changed last").read_only(),
 ];
 
 const CERTIFICATES: [Attribute; 7] = [
     Attribute::boolean("primary", "Whether it is the one that counts").read_only(),
-    Attribute::string("subjectDn", "The subject (RFC 2253)").read_only().exact(),
-    Attribute::string("issuerDn", "The issuer (RFC 2253)").read_only().exact(),
-    Attribute::string("pemEncodedCertificate", "The certificate, where it was given").read_only().exact().on_request(),
+    Attribute::string("subjectDn", "The subject (RFC 2253)").read_only().case_exact(),
+    Attribute::string("issuerDn", "The issuer (RFC 2253)").read_only().case_exact(),
+    Attribute::string("pemEncodedCertificate", "The certificate, where it was given").read_only().case_exact().returned_on_request(),
     Attribute::string("display", "For people").read_only(),
     Attribute::date_time("created", "When it was added").read_only(),
     Attribute::date_time("lastModified", "When it was changed last").read_only(),
 ];
 
 const USER_ATTRIBUTES: [Attribute; 2] = [
-    Attribute::string("name", "Its name, unique in the record").read_only().exact(),
-    Attribute::string("value", "Its value").read_only().exact(),
+    Attribute::string("name", "Its name, unique in the record").read_only().case_exact(),
+    Attribute::string("value", "Its value").read_only().case_exact(),
 ];
 
 /// The sub-attributes of user and group labels.
 pub(super) const LABELS: [Attribute; 3] = [
-    Attribute::string("prefix", "A domain name, or nothing").read_only().exact(),
-    Attribute::string("name", "With the prefix unique in the record").read_only().exact(),
-    Attribute::string("value", "Its value, or nothing").read_only().exact(),
+    Attribute::string("prefix", "A domain name, or nothing").read_only().case_exact(),
+    Attribute::string("name", "With the prefix unique in the record").read_only().case_exact(),
+    Attribute::string("value", "Its value, or nothing").read_only().case_exact(),
 ];
 
 /// INDIGO IAM's user extension. All attributes except `affiliation` are read-only here and are changed through other
@@ -157,19 +157,19 @@ pub static INDIGO_USER: Schema = Schema {
         Attribute::boolean("serviceAccount", "True for a program with an account; absent for a person").read_only(),
         Attribute::date_time("endTime", "When the account ends").read_only(),
         Attribute::date_time("aupSignatureTime", "When they last signed the usage policy").read_only(),
-        Attribute::complex("oidcIds", &OIDC_IDS, "Their identities at OpenID providers").many().read_only(),
-        Attribute::complex("samlIds", &SAML_IDS, "Their identities at SAML providers").many().read_only(),
-        Attribute::complex("sshKeys", &SSH_KEYS, "Their SSH public keys").many().read_only(),
-        Attribute::complex("certificates", &CERTIFICATES, "Their X.509 identities").many().read_only(),
-        Attribute::complex("attributes", &USER_ATTRIBUTES, "Their attributes by name").many().read_only(),
-        Attribute::complex("labels", &LABELS, "Their labels").many().read_only(),
+        Attribute::complex("oidcIds", &OIDC_IDS, "Their identities at OpenID providers").multi_valued().read_only(),
+        Attribute::complex("samlIds", &SAML_IDS, "Their identities at SAML providers").multi_valued().read_only(),
+        Attribute::complex("sshKeys", &SSH_KEYS, "Their SSH public keys").multi_valued().read_only(),
+        Attribute::complex("certificates", &CERTIFICATES, "Their X.509 identities").multi_valued().read_only(),
+        Attribute::complex("attributes", &USER_ATTRIBUTES, "Their attributes by name").multi_valued().read_only(),
+        Attribute::complex("labels", &LABELS, "Their labels").multi_valued().read_only(),
         Attribute::string(
             "authorities",
             "Their roles here: ROLE_USER, ROLE_ADMIN, ROLE_GM: and the id of a group, and others",
         )
-        .many()
+        .multi_valued()
         .read_only()
-        .exact()
-        .on_request(),
+        .case_exact()
+        .returned_on_request(),
     ],
 };

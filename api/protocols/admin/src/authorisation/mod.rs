@@ -2,43 +2,43 @@
 
 mod organisations;
 mod policies;
-mod receivers;
+mod subscriptions;
 mod reports;
 mod reviews;
 mod roles;
 
-use woad_admin_api::authorisation as api;
+use woad_admin_api::authorization as api;
 
-use crate::operations::Operations;
+use crate::operations::OperationRegistry;
 
-pub(crate) fn operations(operations: Operations) -> Operations {
+pub(crate) fn add_operations(operations: OperationRegistry) -> OperationRegistry {
     operations
         .with(api::ROLES, roles::list)
-        .reading(api::DEFINE_ROLE, roles::define)
+        .with_domain_body(api::DEFINE_ROLE, roles::define)
         .with(api::DELETE_ROLE, roles::delete)
         .with(api::GRANT, roles::grant)
-        .with(api::WITHDRAW, roles::withdraw)
-        .with(api::PROPOSALS, roles::proposals)
-        .with(api::APPROVE, roles::approve)
-        .with(api::TURN_DOWN, roles::turn_down)
+        .with(api::REVOKE, roles::revoke)
+        .with(api::PROPOSALS, roles::list_proposals)
+        .with(api::APPROVE_PROPOSAL, roles::approve)
+        .with(api::REJECT_PROPOSAL, roles::reject)
         .with(api::POLICIES, policies::show)
-        .reading(api::SAVE_POLICIES, policies::save)
-        .with(api::POLICY_VERSIONS, policies::versions)
-        .reading(api::TRY_POLICIES, policies::dry_run)
-        .with(api::TRY_SCOPE_POLICY, reports::scope_dry_run)
-        .with(api::RECEIVERS, receivers::list)
-        .reading(api::SET_RECEIVER, receivers::set)
-        .with(api::DELETE_RECEIVER, receivers::delete)
-        .reading(api::SWITCH_ON, receivers::switch_on)
-        .with(api::SWITCH_OFF, receivers::switch_off)
+        .with_domain_body(api::SAVE_POLICIES, policies::save)
+        .with(api::POLICY_VERSIONS, policies::list_versions)
+        .with_domain_body(api::SIMULATE_POLICIES, policies::dry_run)
+        .with(api::SIMULATE_SCOPE_POLICY, reports::dry_run_scope_policy)
+        .with(api::SUBSCRIPTIONS, subscriptions::list)
+        .with_domain_body(api::SET_SUBSCRIPTION, subscriptions::set)
+        .with(api::DELETE_SUBSCRIPTION, subscriptions::delete)
+        .with_domain_body(api::ENABLE_SUBSCRIPTION, subscriptions::enable)
+        .with(api::DISABLE_SUBSCRIPTION, subscriptions::disable)
         .with(api::REPORT, reports::show)
         .with(api::REVIEWS, reviews::list)
-        .reading(api::CREATE_REVIEW, reviews::create)
-        .with(api::ANSWER, reviews::answer)
+        .with_domain_body(api::CREATE_REVIEW, reviews::create)
+        .with(api::DECIDE_REVIEW, reviews::submit_decision)
         .with(api::EXTEND_REVIEW, reviews::extend)
         .with(api::CANCEL_REVIEW, reviews::cancel)
         .with(api::APPROVE_REVIEW, reviews::approve)
         .with(api::ORGANISATIONS, organisations::list)
-        .reading(api::SET_ORGANISATION, organisations::set)
+        .with_domain_body(api::SET_ORGANISATION, organisations::set)
         .with(api::DELETE_ORGANISATION, organisations::delete)
 }

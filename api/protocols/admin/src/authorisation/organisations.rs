@@ -3,33 +3,34 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_authorization::organisation::{self, OrganisationFields, OrganisationView};
+use woad_authorization::organisation::{self, SetOrganisationRequest, OrganisationView};
 use woad_http::Problem;
 
-use crate::call::{Call, bad};
+use crate::call::{AdminCall, bad_request};
 
 /// The organisations of a realm.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct Organisations {
+#[schemars(rename = "Organisations")]
+pub(super) struct ListOrganisationsResponse {
     organisations: Vec<OrganisationView>,
 }
 
-pub(super) async fn list(call: Call) -> Result<Json<Organisations>, Problem> {
-    Ok(Json(Organisations {
-        organisations: call.ask(|view, realm| organisation::list(view, realm, &call.caller)).await?,
+pub(super) async fn list(call: AdminCall) -> Result<Json<ListOrganisationsResponse>, Problem> {
+    Ok(Json(ListOrganisationsResponse {
+        organisations: call.read_in_realm(|view, realm| organisation::list(view, realm, &call.caller)).await?,
     }))
 }
 
-pub(super) async fn set(call: Call<OrganisationFields>) -> Result<(), Problem> {
-    let group = call.required("group")?;
-    call.change(|tx, realm| organisation::set(tx, realm, group, &call.body, &call.caller)).await
+pub(super) async fn set(call: AdminCall<SetOrganisationRequest>) -> Result<(), Problem> {
+    let group = call.required_query_param("group")?;
+    call.write_in_realm(|tx, realm| organisation::set(tx, realm, group, &call.body, &call.caller)).await
 }
 
-pub(super) async fn delete(call: Call) -> Result<(), Problem> {
-    let keep = call
-        .text("keep_identity_manager")
+pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    let keep_source = call
+        .query_param("keep_identity_manager")
         .map_or(Ok(false), str::parse)
-        .map_err(|_| bad("keep_identity_manager must be true or false"))?;
-    let group = call.required("group")?;
-    call.change(|tx, realm| organisation::delete(tx, realm, group, keep, &call.caller)).await
+        .map_err(|_| bad_request("keep_identity_manager must be true or false"))?;
+    let group = call.required_query_param("group")?;
+    call.write_in_realm(|tx, realm| organisation::delete(tx, realm, group, keep_source, &call.caller)).await
 }

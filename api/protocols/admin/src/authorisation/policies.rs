@@ -3,23 +3,25 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use woad_authorization::policy::{self, Change, Checked, Files, Question, VersionView};
-use woad_authorization::report::{PolicyTrial, Table};
-use woad_http::{Problem, aside};
+use woad_authorization::policy::{self, PolicyChange, ValidatedPolicyChange, PolicySetFiles, EvaluationRequest, PolicyVersionView};
+use woad_authorization::report::{PolicySimulation, ReportTable};
+use woad_http::{Problem, run_blocking};
 use woad_identity::DomainError;
 
-use super::reports::fill;
-use crate::call::{Call, ClusterCall};
+use super::reports::build_page;
+use crate::call::{AdminCall, ClusterCall};
 
 /// The versions of an application's policies, starting with the active version.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct PolicyVersions {
-    versions: Vec<VersionView>,
+#[schemars(rename = "PolicyVersions")]
+pub(super) struct ListPolicyVersionsResponse {
+    versions: Vec<PolicyVersionView>,
 }
 
 /// The result of saving policies.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct SavedPolicies {
+#[schemars(rename = "SavedPolicies")]
+pub(super) struct SavePoliciesResponse {
     /// The version that is now active.
     version: u64,
 }
@@ -27,44 +29,45 @@ pub(super) struct SavedPolicies {
 /// A policy change to evaluate without saving it.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct PolicyDryRun {
-    change: Change,
+#[schemars(rename = "PolicyDryRun")]
+pub(super) struct DryRunPoliciesRequest {
+    change: PolicyChange,
     /// The authorization requests to evaluate for every user. If empty, they are taken from the test cases and from
     /// what the changed policies refer to.
     #[serde(default)]
-    questions: Vec<Question>,
+    questions: Vec<EvaluationRequest>,
 }
 
-pub(super) async fn show(call: Call) -> Result<Json<Files>, Problem> {
-    let version = call.text("version").map(|_| call.number("version", 0)).transpose()?;
-    call.ask(|view, realm| Files::read(view, realm, call.parameter(1), version, &call.caller)).await.map(Json)
+pub(super) async fn show(call: AdminCall) -> Result<Json<PolicySetFiles>, Problem> {
+    let version = call.query_param("version").map(|_| call.number_query_param("version", 0)).transpose()?;
+    call.read_in_realm(|view, realm| PolicySetFiles::read(view, realm, call.path_param(1), version, &call.caller)).await.map(Json)
 }
 
-pub(super) async fn versions(call: Call) -> Result<Json<PolicyVersions>, Problem> {
-    Ok(Json(PolicyVersions {
-        versions: call.ask(|view, realm| policy::versions(view, realm, call.parameter(1), &call.caller)).await?,
+pub(super) async fn list_versions(call: AdminCall) -> Result<Json<ListPolicyVersionsResponse>, Problem> {
+    Ok(Json(ListPolicyVersionsResponse {
+        versions: call.read_in_realm(|view, realm| policy::list_versions(view, realm, call.path_param(1), &call.caller)).await?,
     }))
 }
 
-async fn check(call: &ClusterCall, change: &Change) -> Result<Checked, Problem> {
-    let before = call.ask(|view, realm| Files::before(view, realm, call.parameter(1), change, &call.caller)).await?;
-    Ok(aside(|| change.check(before)).map_err(DomainError::from)?)
+async fn validate_change(call: &ClusterCall, change: &PolicyChange) -> Result<ValidatedPolicyChange, Problem> {
+    let before = call.read_in_realm(|view, realm| PolicySetFiles::read_for_change(view, realm, call.path_param(1), change, &call.caller)).await?;
+    Ok(run_blocking(|| change.validate(before)).map_err(DomainError::from)?)
 }
 
-pub(super) async fn save(call: Call<Change>) -> Result<Json<SavedPolicies>, Problem> {
-    let checked = check(&call, &call.body).await?;
+pub(super) async fn save(call: AdminCall<PolicyChange>) -> Result<Json<SavePoliciesResponse>, Problem> {
+    let checked = validate_change(&call, &call.body).await?;
     let (realm, services) = (call.realm_id()?, &call.running.services);
     // Validation may have used up the request's time limit, so saving gets a new one.
-    let request = raft_store_core::Request::new(&*call.request.id);
+    let request = raft_store_core::StoreRequest::new(&*call.request.id);
     let saved = services.transact::<_, Problem>(&request, |tx| {
-        Ok(policy::save(tx, &realm, call.parameter(1), &checked, &call.caller)?)
+        Ok(policy::save(tx, &realm, call.path_param(1), &checked, &call.caller)?)
     });
-    Ok(Json(SavedPolicies { version: saved.await?.answer }))
+    Ok(Json(SavePoliciesResponse { version: saved.await?.value }))
 }
 
-pub(super) async fn dry_run(call: Call<PolicyDryRun>) -> Result<Json<Table>, Problem> {
-    let checked = check(&call, &call.body.change).await?;
-    call.ask(|view, realm| checked.check_entities(view, realm, call.parameter(1))).await?;
-    let trial = aside(|| PolicyTrial::new(checked, &call.body.questions)).map_err(DomainError::from)?;
-    fill(&call, trial.begin(&call.realm_id()?, call.parameter(1), call.text("after"), &call.caller)).await
+pub(super) async fn dry_run(call: AdminCall<DryRunPoliciesRequest>) -> Result<Json<ReportTable>, Problem> {
+    let checked = validate_change(&call, &call.body.change).await?;
+    call.read_in_realm(|view, realm| checked.validate_entities(view, realm, call.path_param(1))).await?;
+    let simulation = run_blocking(|| PolicySimulation::new(checked, &call.body.questions)).map_err(DomainError::from)?;
+    build_page(&call, simulation.start(&call.realm_id()?, call.path_param(1), call.query_param("after"), &call.caller)).await
 }

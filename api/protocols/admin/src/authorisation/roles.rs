@@ -4,85 +4,88 @@ use axum::Json;
 use raft_store_core::Tx;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::authorisation::Assignment;
-use woad_authorization::role::{self, Granted, ProposalView, RoleFields, RoleName, RoleView};
-use woad_authorization::{Done, holder};
+use woad_admin_api::authorization::AssignRoleRequest;
+use woad_authorization::role::{self, GrantOutcome, RoleProposalView, RoleSettings, RoleName, ApplicationRoleView};
+use woad_authorization::{AuthorizationResult, resolve_holder};
 use woad_http::Problem;
 use woad_identity::RealmId;
-use woad_identity::group::Span;
-use woad_identity::role::Holder;
+use woad_identity::group::MembershipPeriod;
+use woad_identity::role::RoleHolder;
 
-use crate::call::Call;
+use crate::call::AdminCall;
 
 /// A list of application roles.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct ApplicationRoles {
-    roles: Vec<RoleView>,
+#[schemars(rename = "ApplicationRoles")]
+pub(super) struct ListApplicationRolesResponse {
+    roles: Vec<ApplicationRoleView>,
 }
 
 /// The role assignments that await approval by a second administrator.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct Proposals {
-    proposals: Vec<ProposalView>,
+#[schemars(rename = "Proposals")]
+pub(super) struct ListRoleProposalsResponse {
+    proposals: Vec<RoleProposalView>,
 }
 
 /// The outcome of granting a role.
 #[derive(Serialize, JsonSchema)]
-pub(super) struct GrantOutcome {
-    outcome: Granted,
+#[schemars(rename = "GrantOutcome")]
+pub(super) struct GrantApplicationRoleResponse {
+    outcome: GrantOutcome,
 }
 
-pub(super) async fn list(call: Call) -> Result<Json<ApplicationRoles>, Problem> {
-    let roles = call.ask(|view, realm| role::list(view, realm, call.text("application"), &call.caller)).await?;
-    Ok(Json(ApplicationRoles { roles }))
+pub(super) async fn list(call: AdminCall) -> Result<Json<ListApplicationRolesResponse>, Problem> {
+    let roles = call.read_in_realm(|view, realm| role::list(view, realm, call.query_param("application"), &call.caller)).await?;
+    Ok(Json(ListApplicationRolesResponse { roles }))
 }
 
-pub(super) async fn define(call: Call<RoleFields>) -> Result<(), Problem> {
-    let name = call.required("role")?;
-    call.change(|tx, realm| role::define(tx, realm, &role::named(name)?, &call.body, &call.caller)).await
+pub(super) async fn define(call: AdminCall<RoleSettings>) -> Result<(), Problem> {
+    let name = call.required_query_param("role")?;
+    call.write_in_realm(|tx, realm| role::define(tx, realm, &role::parse_name(name)?, &call.body, &call.caller)).await
 }
 
-pub(super) async fn delete(call: Call) -> Result<(), Problem> {
-    let name = call.required("role")?;
-    call.change(|tx, realm| role::delete(tx, realm, &role::named(name)?, &call.caller)).await
+pub(super) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    let name = call.required_query_param("role")?;
+    call.write_in_realm(|tx, realm| role::delete(tx, realm, &role::parse_name(name)?, &call.caller)).await
 }
 
-pub(super) async fn grant(call: Call<Assignment>) -> Result<Json<GrantOutcome>, Problem> {
-    let Assignment { role, user, group, starts_ms, ends_ms } = &call.body;
+pub(super) async fn grant(call: AdminCall<AssignRoleRequest>) -> Result<Json<GrantApplicationRoleResponse>, Problem> {
+    let AssignRoleRequest { role, user, group, starts_ms, ends_ms } = &call.body;
     // Zero means "never" in stored records, so an end time in the past must not become zero.
-    let span = Span { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
-    let outcome = call.change(|tx, realm| {
-        let holder = holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
-        role::grant(tx, realm, (&role::named(role)?, holder), span, &call.caller)
+    let validity = MembershipPeriod { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
+    let outcome = call.write_in_realm(|tx, realm| {
+        let holder = resolve_holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
+        role::grant(tx, realm, (&role::parse_name(role)?, holder), validity, &call.caller)
     });
-    Ok(Json(GrantOutcome { outcome: outcome.await? }))
+    Ok(Json(GrantApplicationRoleResponse { outcome: outcome.await? }))
 }
 
-/// Runs `act` on the role and the holder that the query specifies.
-async fn about(
-    call: &Call,
-    act: impl Fn(&mut Tx<'_>, &RealmId, (&RoleName, Holder)) -> Done<()> + Send + Sync,
+/// Runs `action` on the role and the holder that the query specifies.
+async fn change_assignment(
+    call: &AdminCall,
+    action: impl Fn(&mut Tx<'_>, &RealmId, (&RoleName, RoleHolder)) -> AuthorizationResult<()> + Send + Sync,
 ) -> Result<(), Problem> {
-    let name = call.required("role")?;
-    let done = call.change(|tx, realm| {
-        let holder = holder(tx, realm, (call.text("user"), call.text("group")), &call.caller)?;
-        act(tx, realm, (&role::named(name)?, holder))
+    let name = call.required_query_param("role")?;
+    let result = call.write_in_realm(|tx, realm| {
+        let holder = resolve_holder(tx, realm, (call.query_param("user"), call.query_param("group")), &call.caller)?;
+        action(tx, realm, (&role::parse_name(name)?, holder))
     });
-    done.await
+    result.await
 }
 
-pub(super) async fn withdraw(call: Call) -> Result<(), Problem> {
-    about(&call, |tx, realm, named| role::withdraw(tx, realm, named, &call.caller)).await
+pub(super) async fn revoke(call: AdminCall) -> Result<(), Problem> {
+    change_assignment(&call, |tx, realm, assignment| role::revoke(tx, realm, assignment, &call.caller)).await
 }
 
-pub(super) async fn proposals(call: Call) -> Result<Json<Proposals>, Problem> {
-    Ok(Json(Proposals { proposals: call.ask(|view, realm| role::proposals(view, realm, &call.caller)).await? }))
+pub(super) async fn list_proposals(call: AdminCall) -> Result<Json<ListRoleProposalsResponse>, Problem> {
+    Ok(Json(ListRoleProposalsResponse { proposals: call.read_in_realm(|view, realm| role::list_proposals(view, realm, &call.caller)).await? }))
 }
 
-pub(super) async fn approve(call: Call) -> Result<(), Problem> {
-    about(&call, |tx, realm, named| role::approve(tx, realm, named, None, &call.caller)).await
+pub(super) async fn approve(call: AdminCall) -> Result<(), Problem> {
+    change_assignment(&call, |tx, realm, assignment| role::approve(tx, realm, assignment, None, &call.caller)).await
 }
 
-pub(super) async fn turn_down(call: Call) -> Result<(), Problem> {
-    about(&call, |tx, realm, named| role::turn_down(tx, realm, named, &call.caller)).await
+pub(super) async fn reject(call: AdminCall) -> Result<(), Problem> {
+    change_assignment(&call, |tx, realm, assignment| role::reject(tx, realm, assignment, &call.caller)).await
 }

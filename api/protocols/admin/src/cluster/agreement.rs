@@ -2,17 +2,18 @@
 
 use axum::Json;
 use data_encoding::HEXLOWER;
-use raft_store_core::agreement::{AgreementStatus, Asked, Finding, Round, standing};
+use raft_store_core::agreement::{AgreementStatus, RoundParticipant, StateHash, AgreementRound, evaluate_replica};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 
-use super::problem;
-use crate::call::Call;
+use super::to_problem;
+use crate::call::AdminCall;
 
 /// The state digest that one replica computed.
 #[derive(Serialize, JsonSchema)]
-struct NodeView {
+#[schemars(rename = "NodeView")]
+struct ReplicaDigestView {
     node: u64,
     voter: bool,
     standing: &'static str,
@@ -24,70 +25,73 @@ struct NodeView {
 
 /// One comparison of the replicas.
 #[derive(Serialize, JsonSchema)]
-struct RoundView {
+#[schemars(rename = "RoundView")]
+struct ConsistencyCheckView {
     index: u64,
     began_ms: u64,
     reason: String,
     agreement: &'static str,
-    nodes: Vec<NodeView>,
+    nodes: Vec<ReplicaDigestView>,
 }
 
 /// The latest comparison of the replicas, as known to this node.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct AgreementView {
-    round: Option<RoundView>,
+#[schemars(rename = "AgreementView")]
+pub(crate) struct ConsistencyStatusView {
+    round: Option<ConsistencyCheckView>,
     verified_index: u64,
     verified_ms: Option<u64>,
     /// The reason why this node was taken out of service.
     quarantined: Option<String>,
 }
 
-fn node_view(node: &Asked, asked: &[Asked]) -> NodeView {
-    let (digest, error) = match &node.finding {
-        Some(Finding::Digest(digest)) => (Some(HEXLOWER.encode(digest)), None),
-        Some(Finding::Unreadable(why)) => (None, Some(why.clone())),
+fn to_digest_view(node: &RoundParticipant, replicas: &[RoundParticipant]) -> ReplicaDigestView {
+    let (digest, error) = match &node.hash {
+        Some(StateHash::Digest(digest)) => (Some(HEXLOWER.encode(digest)), None),
+        Some(StateHash::Unreadable(reason)) => (None, Some(reason.clone())),
         None => (None, None),
     };
-    let standing = standing(node, asked).name();
-    NodeView { node: node.node.0, voter: node.voter, standing, digest, error, milliseconds: node.took_ms }
+    let standing = evaluate_replica(node, replicas).name();
+    ReplicaDigestView { node: node.node.0, voter: node.voter, standing, digest, error, milliseconds: node.took_ms }
 }
 
-impl From<Round> for RoundView {
-    fn from(round: Round) -> Self {
+impl From<AgreementRound> for ConsistencyCheckView {
+    fn from(round: AgreementRound) -> Self {
         Self {
             index: round.index,
-            began_ms: round.began.0,
-            nodes: round.asked.iter().map(|node| node_view(node, &round.asked)).collect(),
-            agreement: round.agreement.name(),
+            began_ms: round.started_at.0,
+            nodes: round.participants.iter().map(|node| to_digest_view(node, &round.participants)).collect(),
+            agreement: round.outcome.name(),
             reason: round.reason,
         }
     }
 }
 
-impl From<AgreementStatus> for AgreementView {
+impl From<AgreementStatus> for ConsistencyStatusView {
     fn from(status: AgreementStatus) -> Self {
         let (verified_index, at) = status.verified;
         Self {
-            round: status.round.map(RoundView::from),
+            round: status.round.map(ConsistencyCheckView::from),
             verified_index,
             verified_ms: (verified_index > 0).then_some(at.0),
-            quarantined: status.left,
+            quarantined: status.quarantine_reason,
         }
     }
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<AgreementView>, Problem> {
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ConsistencyStatusView>, Problem> {
     Ok(Json(call.running.control.agreement().into()))
 }
 
 /// The log index of the state that is being compared.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Compared {
+#[schemars(rename = "Compared")]
+pub(crate) struct VerifyReplicasResponse {
     index: u64,
 }
 
-pub(crate) async fn verify(call: Call) -> Result<Json<Compared>, Problem> {
-    let index = call.running.control.verify(&call.request).await.map_err(problem)?;
+pub(crate) async fn verify(call: AdminCall) -> Result<Json<VerifyReplicasResponse>, Problem> {
+    let index = call.running.control.verify(&call.request).await.map_err(to_problem)?;
     tracing::info!(index = index.0, by = call.caller.name(), "replica comparison requested");
-    Ok(Json(Compared { index: index.0 }))
+    Ok(Json(VerifyReplicasResponse { index: index.0 }))
 }

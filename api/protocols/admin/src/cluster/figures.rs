@@ -7,13 +7,14 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 
-use super::everybody::everybody;
-use crate::call::Call;
-use crate::question::Question;
+use super::broadcast::query_all_members;
+use crate::call::AdminCall;
+use crate::node_query::NodeQuery;
 
 /// Selected metrics of one node.
 #[derive(Serialize, JsonSchema)]
-struct NodeFigures {
+#[schemars(rename = "NodeFigures")]
+struct NodeStatsView {
     node: u64,
     /// The metric values. Each key consists of the metric name, the values of its distinguishing labels and, for a
     /// histogram, the bucket bound, separated by spaces. Null if the node did not respond.
@@ -22,11 +23,12 @@ struct NodeFigures {
 
 /// Selected metrics of every node.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct ClusterFigures {
-    nodes: Vec<NodeFigures>,
+#[schemars(rename = "ClusterFigures")]
+pub(crate) struct ClusterStatsView {
+    nodes: Vec<NodeStatsView>,
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<ClusterFigures>, Problem> {
-    let answers = everybody(&*call.running.control, Question::Figures).await.into_iter();
-    Ok(Json(ClusterFigures { nodes: answers.map(|(node, figures)| NodeFigures { node, figures }).collect() }))
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatsView>, Problem> {
+    let responses = query_all_members(&*call.running.control, NodeQuery::Stats).await.into_iter();
+    Ok(Json(ClusterStatsView { nodes: responses.map(|(node, stats)| NodeStatsView { node, figures: stats }).collect() }))
 }

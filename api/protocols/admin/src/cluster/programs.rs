@@ -6,14 +6,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::Problem;
 
-use super::everybody::everybody;
-use super::member;
-use crate::call::{Call, not_found};
-use crate::question::Question;
+use super::broadcast::query_all_members;
+use super::parse_node_id;
+use crate::call::{AdminCall, not_found};
+use crate::node_query::NodeQuery;
 
 /// The running and the installed binary of a node.
 #[derive(Serialize, Deserialize, JsonSchema)]
-struct Program {
+#[schemars(rename = "Program")]
+struct BinaryStatus {
     /// The running version.
     running: String,
     /// The version of the installed binary; null if it cannot be started.
@@ -30,27 +31,29 @@ struct Program {
 
 /// The binary status of one node.
 #[derive(Serialize, JsonSchema)]
-struct NodeProgram {
+#[schemars(rename = "NodeProgram")]
+struct NodeBinaryView {
     node: u64,
     /// Null if the node did not respond or its version does not support the query.
-    program: Option<Program>,
+    program: Option<BinaryStatus>,
 }
 
 /// The binary status of every node.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Programs {
-    nodes: Vec<NodeProgram>,
+#[schemars(rename = "Programs")]
+pub(crate) struct ListNodeBinariesResponse {
+    nodes: Vec<NodeBinaryView>,
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<Programs>, Problem> {
-    let answers = everybody(&*call.running.control, Question::Program).await.into_iter();
-    Ok(Json(Programs { nodes: answers.map(|(node, program)| NodeProgram { node, program }).collect() }))
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ListNodeBinariesResponse>, Problem> {
+    let responses = query_all_members(&*call.running.control, NodeQuery::Binary).await.into_iter();
+    Ok(Json(ListNodeBinariesResponse { nodes: responses.map(|(node, program)| NodeBinaryView { node, program }).collect() }))
 }
 
 /// A node's reply to a restart request.
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Told {
+enum RestartReply {
     Restarts(bool),
     /// The reason why the installed binary would not start.
     Refused(String),
@@ -58,28 +61,29 @@ enum Told {
 
 /// The node that is restarting.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Restarts {
+#[schemars(rename = "Restarts")]
+pub(crate) struct RestartNodeResponse {
     node: u64,
 }
 
 /// Tells a node to shut down gracefully and restart with the binary installed on its host. Responds before the node
 /// stops.
-pub(crate) async fn restart(call: Call) -> Result<Json<Restarts>, Problem> {
-    let node = member(&call)?.0;
+pub(crate) async fn restart(call: AdminCall) -> Result<Json<RestartNodeResponse>, Problem> {
+    let node = parse_node_id(&call)?.0;
     tracing::info!(node, by = call.caller.name(), "node restart requested");
-    let answers = everybody(&*call.running.control, Question::RestartProgram(node)).await;
-    let answer = answers.into_iter().find(|(from, _)| *from == node);
-    let (_, told) = answer.ok_or_else(|| not_found("member", "no-such-member"))?;
-    match told {
-        Some(Told::Restarts(true)) => Ok(Json(Restarts { node })),
-        Some(Told::Refused(why)) => {
-            let why = format!("node {node} was not restarted, because the installed binary would not start: {why}");
-            Err(Problem::new(StatusCode::CONFLICT, why).of_kind("would-not-start"))
+    let responses = query_all_members(&*call.running.control, NodeQuery::Restart(node)).await;
+    let response = responses.into_iter().find(|(from, _)| *from == node);
+    let (_, reply) = response.ok_or_else(|| not_found("member", "no-such-member"))?;
+    match reply {
+        Some(RestartReply::Restarts(true)) => Ok(Json(RestartNodeResponse { node })),
+        Some(RestartReply::Refused(reason)) => {
+            let reason = format!("node {node} was not restarted, because the installed binary would not start: {reason}");
+            Err(Problem::new(StatusCode::CONFLICT, reason).with_kind("would-not-start"))
         }
         _ => {
-            let why =
+            let reason =
                 format!("node {node} cannot be restarted remotely: it does not respond, or its version is too old");
-            Err(Problem::new(StatusCode::CONFLICT, why).of_kind("restart-it-there"))
+            Err(Problem::new(StatusCode::CONFLICT, reason).with_kind("restart-it-there"))
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::restore::{self, RevertedKey};
 
-use crate::call::{Call, bad};
+use crate::call::{AdminCall, bad_request};
 
 /// Maximum number of restrictions per page.
 const MAX_PAGE: usize = 500;
@@ -47,17 +47,17 @@ pub(crate) struct AcknowledgeRevertedRestrictionsResponse {
 
 fn parse_cursor(text: &str) -> Option<RevertedKey> {
     let (realm, rest) = text.split_once('/')?;
-    let (life, number) = rest.split_once('/')?;
-    Some((realm.to_owned(), life.parse().ok()?, number.parse().ok()?))
+    let (incarnation, number) = rest.split_once('/')?;
+    Some((realm.to_owned(), incarnation.parse().ok()?, number.parse().ok()?))
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<ListRevertedRestrictionsResponse>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListRevertedRestrictionsResponse>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let cursor = |text| parse_cursor(text).ok_or_else(|| bad("after must be the value of next in an earlier page"));
-    let after = call.text("after").map(cursor).transpose()?;
+    let cursor = |text| parse_cursor(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page"));
+    let after = call.query_param("after").map(cursor).transpose()?;
     let found = call.read(|view| Ok(restore::list_reverted(view, after.as_ref(), count, &call.caller)?)).await?;
     let last = found.last().filter(|_| found.len() == count).map(|(stored, _)| &stored.key);
-    let next = last.map(|(realm, life, number)| format!("{realm}/{life}/{number}"));
+    let next = last.map(|(realm, incarnation, number)| format!("{realm}/{incarnation}/{number}"));
     let views = found.into_iter().map(|(stored, user_name)| RevertedRestrictionView {
         realm: Some(stored.key.0).filter(|realm| !realm.is_empty()),
         user: stored.row.user().map(|id| id.to_string()),
@@ -68,7 +68,7 @@ pub(crate) async fn list(call: Call) -> Result<Json<ListRevertedRestrictionsResp
     Ok(Json(ListRevertedRestrictionsResponse { restrictions: views.collect(), next }))
 }
 
-pub(crate) async fn acknowledge(call: Call) -> Result<Json<AcknowledgeRevertedRestrictionsResponse>, Problem> {
-    let done = call.transact(|tx| Ok(restore::acknowledge_reverted(tx, &call.caller)?.into_inner())).await?;
-    Ok(Json(AcknowledgeRevertedRestrictionsResponse { acknowledged: done.answer }))
+pub(crate) async fn acknowledge(call: AdminCall) -> Result<Json<AcknowledgeRevertedRestrictionsResponse>, Problem> {
+    let result = call.transact(|tx| Ok(restore::acknowledge_reverted(tx, &call.caller)?.into_inner())).await?;
+    Ok(Json(AcknowledgeRevertedRestrictionsResponse { acknowledged: result.value }))
 }

@@ -5,27 +5,28 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 
-use super::{flag, member, problem};
-use crate::call::Call;
+use super::{parse_flag, parse_node_id, to_problem};
+use crate::call::AdminCall;
 
 /// The current role of a member.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Role {
+#[schemars(rename = "Role")]
+pub(crate) struct MemberRoleView {
     node: u64,
     /// False right after a promotion: the node must catch up first, and then becomes a voter automatically.
     voter: bool,
 }
 
-pub(crate) async fn promote(call: Call) -> Result<Json<Role>, Problem> {
-    let node = member(&call)?;
-    let voter = call.running.control.promote(&call.request, node).await.map_err(problem)?;
+pub(crate) async fn promote(call: AdminCall) -> Result<Json<MemberRoleView>, Problem> {
+    let node = parse_node_id(&call)?;
+    let voter = call.running.control.promote(&call.request, node).await.map_err(to_problem)?;
     tracing::info!(node = node.0, by = call.caller.name(), "read replica promoted to voter");
-    Ok(Json(Role { node: node.0, voter }))
+    Ok(Json(MemberRoleView { node: node.0, voter }))
 }
 
-pub(crate) async fn demote(call: Call) -> Result<Json<Role>, Problem> {
-    let (node, anyway) = (member(&call)?, flag(&call, "anyway")?);
-    call.running.control.demote(&call.request, node, anyway).await.map_err(problem)?;
+pub(crate) async fn demote(call: AdminCall) -> Result<Json<MemberRoleView>, Problem> {
+    let (node, force) = (parse_node_id(&call)?, parse_flag(&call, "anyway")?);
+    call.running.control.demote(&call.request, node, force).await.map_err(to_problem)?;
     tracing::info!(node = node.0, by = call.caller.name(), "voter demoted to read replica");
-    Ok(Json(Role { node: node.0, voter: false }))
+    Ok(Json(MemberRoleView { node: node.0, voter: false }))
 }

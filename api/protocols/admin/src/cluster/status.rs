@@ -2,8 +2,8 @@
 
 use axum::Json;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::{ClusterHealth, Finding};
-use raft_store_core::{Abort, Freshness, Stored, View};
+use raft_store_core::health::{ClusterHealth, HealthFinding};
+use raft_store_core::{AbortError, Freshness, StoredRecord, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::backup::BackupStatus;
@@ -11,17 +11,18 @@ use woad_http::Problem;
 use woad_identity::realm::{self, HostName, Realms};
 use woad_identity::restore;
 
-use super::agreement::AgreementView;
-use crate::call::Call;
+use super::consistency::ConsistencyStatusView;
+use crate::call::AdminCall;
 
 /// Maximum number of held end dates or reverted restrictions to count, so that a status request never waits for a long
 /// list.
-const MOST_COUNTED: usize = 1000;
+const MAX_COUNTED: usize = 1000;
 
 /// A cluster member.
 #[derive(Serialize, JsonSchema)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags, each shown to operators by name")]
-struct MemberView {
+#[schemars(rename = "MemberView")]
+struct ClusterMemberView {
     id: u64,
     peer_address: String,
     voter: bool,
@@ -54,7 +55,8 @@ struct RotationView {
 
 /// A problem that needs an operator's attention.
 #[derive(Serialize, JsonSchema)]
-struct FindingView {
+#[schemars(rename = "FindingView")]
+struct HealthFindingView {
     /// A stable identifier for the kind of finding.
     code: &'static str,
     /// The affected member.
@@ -68,18 +70,19 @@ struct FindingView {
 
 /// The health of the whole cluster. Every reachable node reports the same.
 #[derive(Serialize, JsonSchema)]
-struct HealthView {
+#[schemars(rename = "HealthView")]
+struct ClusterHealthView {
     /// `healthy`, `degraded` or `no quorum`.
     condition: &'static str,
     summary: String,
-    findings: Vec<FindingView>,
+    findings: Vec<HealthFindingView>,
 }
 
-impl From<ClusterHealth> for HealthView {
+impl From<ClusterHealth> for ClusterHealthView {
     fn from(health: ClusterHealth) -> Self {
         let findings = health.findings.into_iter().map(|finding| {
-            let Finding { code, node, what, remedy, seconds } = finding;
-            FindingView { code, node, what, remedy, seconds }
+            let HealthFinding { code, node, message: what, remedy, seconds } = finding;
+            HealthFindingView { code, node, what, remedy, seconds }
         });
         Self { condition: health.condition.name(), summary: health.summary, findings: findings.collect() }
     }
@@ -87,7 +90,8 @@ impl From<ClusterHealth> for HealthView {
 
 /// A realm in which users cannot sign in with a certificate.
 #[derive(Serialize, JsonSchema)]
-struct WithoutCertificates {
+#[schemars(rename = "WithoutCertificates")]
+struct UnreachableCertificateLoginView {
     realm: String,
     /// The port at which the realm must be reachable.
     port: u16,
@@ -97,7 +101,8 @@ struct WithoutCertificates {
 
 /// The status of the cluster.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct StatusView {
+#[schemars(rename = "StatusView")]
+pub(crate) struct ClusterStatusView {
     cluster_id: String,
     node: u64,
     state: String,
@@ -115,48 +120,48 @@ pub(crate) struct StatusView {
     incarnation: u64,
     rotations: Vec<RotationView>,
     version: String,
-    agreement: AgreementView,
+    agreement: ConsistencyStatusView,
     disk: &'static str,
     disk_free: u64,
     fault: Option<String>,
-    members: Vec<MemberView>,
-    health: HealthView,
+    members: Vec<ClusterMemberView>,
+    health: ClusterHealthView,
     /// The number of end dates of accounts, memberships and roles that are on hold since a restore, counted up to 1000.
     held_end_dates: usize,
     /// The number of access restrictions that a restore has reverted and no operator has acknowledged, counted up to
     /// 1000.
     reverted_restrictions: usize,
     /// The realms that browsers cannot reach at the port where this node requests a client certificate.
-    without_certificates: Vec<WithoutCertificates>,
+    without_certificates: Vec<UnreachableCertificateLoginView>,
     /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
 
 /// Returns the realms that browsers cannot reach at the port where this node requests a client certificate.
-fn without_certificates(call: &Call, view: &View<'_>) -> Result<Vec<WithoutCertificates>, Abort> {
+fn find_unreachable_certificate_logins(call: &AdminCall, view: &View<'_>) -> Result<Vec<UnreachableCertificateLoginView>, AbortError> {
     let Some(certificates) = &call.running.services.certificates else { return Ok(Vec::new()) };
-    let finding = |realm: &Stored<Realms>| {
-        let (port, id) = (certificates.unreachable(&realm.row)?, &realm.key);
+    let finding = |realm: &StoredRecord<Realms>| {
+        let (port, id) = (certificates.unreachable_port(&realm.row)?, &realm.key);
         let hosts: String = realm.row.hosts.iter().flat_map(|host| ["--host ", host, " "]).collect();
-        let first = HostName::parse(realm.row.hosts.first()?).ok()?.at_port(port);
+        let first = HostName::parse(realm.row.hosts.first()?).ok()?.with_port(port);
         let remedy = format!("woadctl realm update {id} {hosts}--host {}", first.as_str());
-        Some(WithoutCertificates { realm: id.to_string(), port, remedy })
+        Some(UnreachableCertificateLoginView { realm: id.to_string(), port, remedy })
     };
     Ok(realm::list(view)?.iter().filter_map(finding).collect())
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ClusterStatusView>, Problem> {
     let status = call.running.control.status();
     // A node that cannot read its state still reports the rest of the status.
-    let held = call.view(Freshness::Local, |view| Ok(restore::count_held(view, MOST_COUNTED)?)).await;
+    let held = call.read_at(Freshness::Local, |view| Ok(restore::count_held_end_dates(view, MAX_COUNTED)?)).await;
     let held_end_dates = held.unwrap_or_default();
-    let reverted = call.view(Freshness::Local, |view| Ok(restore::count_reverted(view, MOST_COUNTED)?)).await;
-    let without_certificates = call.view(Freshness::Local, |view| Ok(without_certificates(&call, view)?)).await;
-    let members = status.members.into_iter().map(|member| MemberView {
+    let reverted = call.read_at(Freshness::Local, |view| Ok(restore::count_reverted(view, MAX_COUNTED)?)).await;
+    let without_certificates = call.read_at(Freshness::Local, |view| Ok(find_unreachable_certificate_logins(&call, view)?)).await;
+    let members = status.members.into_iter().map(|member| ClusterMemberView {
         id: member.id.0,
         peer_address: member.peer_address,
         voter: member.voter,
-        reader: member.reader,
+        reader: member.read_replica,
         replaces: member.replaces.map(|node| node.0),
         leader: member.leader,
         matched: member.matched,
@@ -165,15 +170,15 @@ pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
         disk: member.disk.map(DiskSpace::name),
         supports: member.supports,
         version: member.version,
-        behind: member.behind,
+        behind: member.lost_data,
     });
     let rotations = status.trust.rotations.into_iter().map(|rotation| RotationView {
-        what: rotation.what,
+        what: rotation.subject,
         stage: rotation.stage,
         since_ms: rotation.since.0,
         waiting_for: rotation.waiting_for.into_iter().map(|node| node.0).collect(),
     });
-    Ok(Json(StatusView {
+    Ok(Json(ClusterStatusView {
         cluster_id: status.cluster_id,
         node: status.node.0,
         state: status.state,
@@ -194,9 +199,9 @@ pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
         agreement: call.running.control.agreement().into(),
         disk: status.disk.name(),
         disk_free: status.disk_free,
-        fault: status.fault,
+        fault: status.fatal_error,
         members: members.collect(),
-        health: status.health.with(call.running.findings.clone()).into(),
+        health: status.health.with_findings(call.running.findings.clone()).into(),
         held_end_dates,
         reverted_restrictions: reverted.unwrap_or_default(),
         without_certificates: without_certificates.unwrap_or_default(),

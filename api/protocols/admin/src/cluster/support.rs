@@ -8,16 +8,17 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use woad_http::Problem;
 
-use super::everybody::everybody;
-use crate::call::Call;
-use crate::question::Question;
+use super::broadcast::query_all_members;
+use crate::call::AdminCall;
+use crate::node_query::NodeQuery;
 
 /// Maximum number of metrics chunks to request from a node. Each chunk is at most 64 KiB.
-const PIECES: usize = 8;
+const MAX_METRICS_CHUNKS: usize = 8;
 
 /// The host on which a node runs.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Machine {
+#[schemars(rename = "Machine")]
+pub struct HostInfo {
     /// Distribution, kernel and architecture.
     pub system: String,
     /// The number of processors available to the node.
@@ -36,11 +37,12 @@ pub struct Machine {
 
 /// A node's report for a support bundle.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
-pub struct NodeReport {
+#[schemars(rename = "NodeReport")]
+pub struct NodeSupportReport {
     /// The node's version.
     pub version: String,
     /// The node's host.
-    pub machine: Machine,
+    pub machine: HostInfo,
     /// The node's configuration in TOML, including defaults. Secrets are redacted.
     pub configuration: String,
     /// The most recent failed requests, newest first, with the reasons from the log.
@@ -49,33 +51,35 @@ pub struct NodeReport {
 
 /// A node's report and metrics.
 #[derive(Serialize, JsonSchema)]
-struct Told {
+#[schemars(rename = "Told")]
+struct NodeSupportView {
     node: u64,
     /// Null if the node did not respond or runs an older version.
-    report: Option<NodeReport>,
+    report: Option<NodeSupportReport>,
     /// The node's non-zero metrics, in Prometheus format.
     metrics: String,
 }
 
 /// The reports and metrics of all nodes.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Support {
-    nodes: Vec<Told>,
+#[schemars(rename = "Support")]
+pub(crate) struct SupportBundleResponse {
+    nodes: Vec<NodeSupportView>,
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<Support>, Problem> {
+pub(crate) async fn show(call: AdminCall) -> Result<Json<SupportBundleResponse>, Problem> {
     let control = &call.running.control;
-    let reports = everybody(&**control, Question::Report).await.into_iter();
+    let reports = query_all_members(&**control, NodeQuery::SupportReport).await.into_iter();
     let mut metrics: BTreeMap<u64, String> = BTreeMap::new();
-    for piece in 0..PIECES {
-        let answers = Question::ReportedMetrics(piece).ask(&**control).await;
-        if answers.is_empty() {
+    for chunk in 0..MAX_METRICS_CHUNKS {
+        let responses = NodeQuery::SupportMetrics(chunk).broadcast(&**control).await;
+        if responses.is_empty() {
             break;
         }
-        for (node, text) in answers {
+        for (node, text) in responses {
             *metrics.entry(node.0).or_default() += &text;
         }
     }
-    let nodes = reports.map(|(node, report)| Told { node, report, metrics: metrics.remove(&node).unwrap_or_default() });
-    Ok(Json(Support { nodes: nodes.collect() }))
+    let nodes = reports.map(|(node, report)| NodeSupportView { node, report, metrics: metrics.remove(&node).unwrap_or_default() });
+    Ok(Json(SupportBundleResponse { nodes: nodes.collect() }))
 }

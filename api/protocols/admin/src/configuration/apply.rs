@@ -1,92 +1,92 @@
 //! Applies configuration items, each in a transaction that also records it as applied.
 
 use http::StatusCode;
-use raft_store_core::{Abort, Tx, TxDecision};
-use woad_admin_api::configuration::{Applied, Items, Refusal, Wanted};
+use raft_store_core::{AbortError, Tx, TxDecision};
+use woad_admin_api::configuration::{ApplyConfigResponse, ConfigItemsRequest, PlanRejection, DesiredItem};
 use woad_http::Problem;
-use woad_identity::access::Right;
-use woad_identity::applied;
-use woad_identity::step::Stop;
+use woad_identity::access::Permission;
+use woad_identity::applied_config;
+use woad_identity::step::HandlerError;
 
-use super::item::{Asking, Item, Outcome, seen};
-use super::plan::{as_wanted, count, refusal};
-use super::section::{self, Made};
+use super::item::{ConfigContext, StoredItem, ConfigResult, compute_fingerprint};
+use super::plan::{find_unchanged, validate_item_count, to_rejection};
+use super::section::{self, PreparedInput};
 
 const OUTDATED: &str = "The item was changed after the plan was made: plan again";
 
-fn note(tx: &mut Tx<'_>, asking: &Asking, wanted: &Wanted, item: Option<&Item>) -> Result<(), Abort> {
-    applied::note(tx, &asking.realm, (wanted.section.name(), &wanted.name), item.map(Item::applied), &asking.caller)
+fn record_applied(tx: &mut Tx<'_>, context: &ConfigContext, desired: &DesiredItem, item: Option<&StoredItem>) -> Result<(), AbortError> {
+    applied_config::record(tx, &context.realm, (desired.section.name(), &desired.name), item.map(StoredItem::to_applied), &context.caller)
 }
 
-enum Tried {
+enum WriteOutcome {
     Changed,
     /// The item already has the desired state. This is never rejected, so that a request can be repeated.
-    Same(Option<Item>),
-    Refused(Refusal),
+    Unchanged(Option<StoredItem>),
+    Rejected(PlanRejection),
 }
 
-fn write(tx: &mut Tx<'_>, asking: &Asking, wanted: &Wanted, made: &Made) -> Outcome<Tried> {
-    let old = section::read_before(tx, asking, wanted)?;
-    let written = section::write(tx, asking, wanted, old.as_ref(), made)?;
-    let new = section::read(tx, asking, wanted.section, &wanted.name)?;
-    let changes =
+fn write_item(tx: &mut Tx<'_>, context: &ConfigContext, desired: &DesiredItem, prepared: &PreparedInput) -> ConfigResult<WriteOutcome> {
+    let old = section::read_existing(tx, context, desired)?;
+    let written = section::write(tx, context, desired, old.as_ref(), prepared)?;
+    let new = section::read(tx, context, desired.section, &desired.name)?;
+    let has_changes =
         !written.secrets.is_empty() || old.as_ref().map(|old| &old.fields) != new.as_ref().map(|new| &new.fields);
-    if !changes {
-        return Ok(Tried::Same(old));
+    if !has_changes {
+        return Ok(WriteOutcome::Unchanged(old));
     }
-    if wanted.seen != Some(seen(old.as_ref())) {
-        return Ok(Tried::Refused(Refusal { detail: OUTDATED.to_owned(), may_pass: false }));
+    if desired.seen != Some(compute_fingerprint(old.as_ref())) {
+        return Ok(WriteOutcome::Rejected(PlanRejection { detail: OUTDATED.to_owned(), may_pass: false }));
     }
-    note(tx, asking, wanted, new.as_ref())?;
-    Ok(Tried::Changed)
+    record_applied(tx, context, desired, new.as_ref())?;
+    Ok(WriteOutcome::Changed)
 }
 
-async fn one(asking: &Asking, wanted: &Wanted) -> Result<Option<Refusal>, Problem> {
-    let made = match section::make(asking, wanted).await {
+async fn apply_item(context: &ConfigContext, desired: &DesiredItem) -> Result<Option<PlanRejection>, Problem> {
+    let prepared = match section::prepare(context, desired).await {
         Err(problem) if problem.status() != StatusCode::SERVICE_UNAVAILABLE => {
-            return Ok(Some(refusal(wanted, &problem)));
+            return Ok(Some(to_rejection(desired, &problem)));
         }
-        made => made?,
+        prepared => prepared?,
     };
-    let request = asking.anew();
-    let done = asking.services.store.transact(&request, |tx| match write(tx, asking, wanted, &made) {
-        Ok(Tried::Changed) => Ok(TxDecision::Commit(Tried::Changed)),
+    let request = context.renewed_request();
+    let result = context.services.store.transact(&request, |tx| match write_item(tx, context, desired, &prepared) {
+        Ok(WriteOutcome::Changed) => Ok(TxDecision::Commit(WriteOutcome::Changed)),
         // The write may have replaced a record with an equal one and added audit events, so discard it.
         Ok(other) => Ok(TxDecision::NoWrite(other)),
-        Err(Stop::Answer(problem)) => Ok(TxDecision::NoWrite(Tried::Refused(refusal(wanted, &problem)))),
-        Err(Stop::Abort(abort)) => Err(abort),
+        Err(HandlerError::Response(problem)) => Ok(TxDecision::NoWrite(WriteOutcome::Rejected(to_rejection(desired, &problem)))),
+        Err(HandlerError::Abort(abort)) => Err(abort),
     });
-    let unchanged = match done.await?.answer {
-        Tried::Changed => return Ok(None),
-        Tried::Same(unchanged) => unchanged,
-        Tried::Refused(refusal) => return Ok(Some(refusal)),
+    let unchanged = match result.await?.value {
+        WriteOutcome::Changed => return Ok(None),
+        WriteOutcome::Unchanged(unchanged) => unchanged,
+        WriteOutcome::Rejected(rejection) => return Ok(Some(rejection)),
     };
-    let request = asking.anew();
-    let noted = asking.services.transact::<_, Problem>(&request, |tx| {
-        let now = section::read(tx, asking, wanted.section, &wanted.name)?;
-        if now == unchanged {
-            note(tx, asking, wanted, now.as_ref())?;
+    let request = context.renewed_request();
+    let recorded = context.services.transact::<_, Problem>(&request, |tx| {
+        let current = section::read(tx, context, desired.section, &desired.name)?;
+        if current == unchanged {
+            record_applied(tx, context, desired, current.as_ref())?;
         }
         Ok(None)
     });
-    Ok(noted.await?.answer)
+    Ok(recorded.await?.value)
 }
 
-pub(super) async fn apply(asking: &Asking, items: &Items) -> Result<Applied, Problem> {
-    count(items)?;
-    let noted = asking.services.transact::<_, Problem>(&asking.request, |tx| {
-        asking.may(tx, Right::Administer)?;
-        let mut same = Vec::new();
-        for wanted in &items.items {
+pub(super) async fn apply(context: &ConfigContext, items: &ConfigItemsRequest) -> Result<ApplyConfigResponse, Problem> {
+    validate_item_count(items)?;
+    let recorded = context.services.transact::<_, Problem>(&context.request, |tx| {
+        context.authorize(tx, Permission::Administer)?;
+        let mut is_unchanged = Vec::new();
+        for desired in &items.items {
             // An item that has a plan step may differ only after an earlier step has renamed a group.
-            let item = if wanted.seen.is_some() { None } else { as_wanted(tx, asking, wanted)? };
-            same.push(item.map(|item| note(tx, asking, wanted, Some(&item))).transpose()?.is_some());
+            let item = if desired.seen.is_some() { None } else { find_unchanged(tx, context, desired)? };
+            is_unchanged.push(item.map(|item| record_applied(tx, context, desired, Some(&item))).transpose()?.is_some());
         }
-        Ok(same)
+        Ok(is_unchanged)
     });
-    let mut refusals = Vec::new();
-    for (wanted, same) in items.items.iter().zip(noted.await?.answer) {
-        refusals.push(if same { None } else { one(asking, wanted).await? });
+    let mut rejections = Vec::new();
+    for (desired, is_unchanged) in items.items.iter().zip(recorded.await?.value) {
+        rejections.push(if is_unchanged { None } else { apply_item(context, desired).await? });
     }
-    Ok(Applied { refusals })
+    Ok(ApplyConfigResponse { refusals: rejections })
 }

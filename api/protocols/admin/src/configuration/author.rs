@@ -4,100 +4,100 @@ use std::time::Duration;
 
 use raft_store_core::{Read, View};
 use serde_json::Value;
-use woad_admin_api::configuration::{Difference, Form, Section};
-use woad_http::{Problem, in_steps};
-use woad_identity::access::{self, Right, Seen};
-use woad_identity::audit::{Said, Search};
+use woad_admin_api::configuration::{FieldDifference, SectionFormat, ConfigSection};
+use woad_http::{Problem, run_in_steps};
+use woad_identity::access::{self, Permission, ReadAccess};
+use woad_identity::audit::{AuditEventBody, AuditFilter};
 use woad_identity::{GroupId, UserId};
 
-use super::item::{Asking, Outcome};
+use super::item::{ConfigContext, ConfigResult};
 
 /// Maximum number of events to scan. Most events are sign-ins.
-const MOST_EVENTS: u64 = 100_000;
-const STEP: usize = 500;
-pub(super) const LONGEST: Duration = Duration::from_secs(10);
+const MAX_EVENTS: u64 = 100_000;
+const EVENTS_PER_STEP: usize = 500;
+pub(super) const MAX_SEARCH_DURATION: Duration = Duration::from_secs(10);
 
 /// An item whose last change is being searched for.
-pub(super) struct Sought {
-    pub(super) section: Section,
+pub(super) struct AuthorLookup {
+    pub(super) section: ConfigSection,
     pub(super) object: String,
     /// The differences between the stored item and the files.
-    pub(super) changes: Vec<Difference>,
+    pub(super) changes: Vec<FieldDifference>,
     /// The event number, actor and timestamp of the last change, once found.
-    pub(super) found: Option<(u64, String, u64)>,
+    pub(super) last_change: Option<(u64, String, u64)>,
 }
 
-impl Sought {
+impl AuthorLookup {
     /// Returns whether the item is below a renamed group, or contains the group's new name where the files do not. Such
     /// an item has no audit event of its own.
-    fn is_changed_by_rename(&self, seen: Seen<'_, impl Read>, group: &str) -> Outcome<bool> {
+    fn is_changed_by_rename(&self, access: ReadAccess<'_, impl Read>, group: &str) -> ConfigResult<bool> {
         let is_within =
             |name: &str| name.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        if let (Section::Groups, Ok(id)) = (self.section, GroupId::parse(&self.object)) {
-            return Ok(seen.full_name(id)?.is_some_and(|name| is_within(&name)));
+        if let (ConfigSection::Groups, Ok(id)) = (self.section, GroupId::parse(&self.object)) {
+            return Ok(access.full_name(id)?.is_some_and(|name| is_within(&name)));
         }
         let has_name = |value: &Value| value.to_string().split(['"', '\\', ',', '=']).any(is_within);
         Ok(self.changes.iter().any(|change| has_name(&change.from) && !has_name(&change.to)))
     }
 
-    fn is_changed_by(&self, said: &Said<'_>) -> bool {
-        let Some((kind, verb)) = said.what.split_once('.') else { return false };
-        let own = match self.section {
-            Section::Roles if matches!(verb, "grant_app_role" | "withdraw_app_role") => {
-                return kind == "group" && said.changes.get("role").is_some_and(|role| *role == self.object);
+    fn is_changed_by(&self, body: &AuditEventBody<'_>) -> bool {
+        let Some((kind, verb)) = body.what.split_once('.') else { return false };
+        let section_kind = match self.section {
+            ConfigSection::Roles if matches!(verb, "grant_app_role" | "withdraw_app_role") => {
+                return kind == "group" && body.changes.get("role").is_some_and(|role| *role == self.object);
             }
-            Section::Realm | Section::Settings => "realm",
-            Section::Groups => "group",
-            Section::Scopes => "scope",
-            Section::IdentityManagers => "idm",
-            Section::Clients => "client",
-            Section::Roles => "app_role",
-            Section::ApplicationPolicies => "policy_set",
-            Section::ScopePolicies => "scope_policy",
-            Section::ExchangePolicies => "exchange_policy",
-            Section::RulesOfUse => "rules",
+            ConfigSection::Realm | ConfigSection::Settings => "realm",
+            ConfigSection::Groups => "group",
+            ConfigSection::Scopes => "scope",
+            ConfigSection::IdentityManagers => "idm",
+            ConfigSection::Clients => "client",
+            ConfigSection::Roles => "app_role",
+            ConfigSection::ApplicationPolicies => "policy_set",
+            ConfigSection::ScopePolicies => "scope_policy",
+            ConfigSection::ExchangePolicies => "exchange_policy",
+            ConfigSection::RulesOfUse => "rules",
         };
-        let changes = ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];
-        kind == own && changes.contains(&verb) && (self.section.form() != Form::Named || said.object == self.object)
+        let change_verbs = ["create", "update", "delete", "move", "enable", "disable", "rotate_secret", "define", "save"];
+        kind == section_kind && change_verbs.contains(&verb) && (self.section.format() != SectionFormat::Named || body.object == self.object)
     }
 }
 
 /// Returns the current name of the group that an event renamed or moved.
-fn renamed_group(seen: Seen<'_, impl Read>, event: &Said<'_>) -> Outcome<Option<String>> {
+fn find_renamed_group(access: ReadAccess<'_, impl Read>, event: &AuditEventBody<'_>) -> ConfigResult<Option<String>> {
     let is_rename = event.what == "group.move" || (event.what == "group.update" && event.changes.get("name").is_some());
-    Ok(GroupId::parse(&event.object).ok().filter(|_| is_rename).map_or(Ok(None), |id| seen.full_name(id))?)
+    Ok(GroupId::parse(&event.object).ok().filter(|_| is_rename).map_or(Ok(None), |id| access.full_name(id))?)
 }
 
-fn author(seen: Seen<'_, impl Read>, said: &Said<'_>) -> Outcome<String> {
-    let person = UserId::parse(&said.actor.id).ok().filter(|_| said.actor.kind == "user");
-    let name = person.map(|id| seen.user(id)).transpose()?.flatten().map(|person| person.row.user_name);
-    Ok(format!("{} {}", said.actor.kind, name.as_deref().unwrap_or(&said.actor.id)).trim_end().to_owned())
+fn format_author(access: ReadAccess<'_, impl Read>, body: &AuditEventBody<'_>) -> ConfigResult<String> {
+    let user = UserId::parse(&body.actor.id).ok().filter(|_| body.actor.kind == "user");
+    let name = user.map(|id| access.user(id)).transpose()?.flatten().map(|user| user.row.user_name);
+    Ok(format!("{} {}", body.actor.kind, name.as_deref().unwrap_or(&body.actor.id)).trim_end().to_owned())
 }
 
 /// Searches backwards from the newest event. Returns whether the search covered all events after the position `since`.
-pub(super) async fn find(asking: &Asking, all: &mut [Sought], since: u64) -> Result<bool, Problem> {
-    let (mut before, mut looked_at, mut is_whole) = (None, 0, all.is_empty());
-    if is_whole {
+pub(super) async fn find(context: &ConfigContext, lookups: &mut [AuthorLookup], since: u64) -> Result<bool, Problem> {
+    let (mut before, mut scanned, mut is_complete) = (None, 0, lookups.is_empty());
+    if is_complete {
         return Ok(true);
     }
     let step = |view: &View<'_>| {
-        let seen = access::see(view, &asking.realm, &asking.caller, Right::ReadHistory)?;
-        let found = seen.events(&Search { before, limit: STEP, ..Search::default() })?;
+        let access = access::authorize_read(view, &context.realm, &context.caller, Permission::ReadAudit)?;
+        let found = access.audit_events(&AuditFilter { before, limit: EVENTS_PER_STEP, ..AuditFilter::default() })?;
         for event in &found.events {
-            let Ok(said) = serde_json::from_slice::<Said<'_>>(&event.body) else { continue };
-            let renamed = renamed_group(seen, &said)?;
-            for one in all.iter_mut().filter(|one| one.found.is_none()) {
-                if one.is_changed_by(&said)
-                    || renamed.as_ref().map_or(Ok(false), |name| one.is_changed_by_rename(seen, name))?
+            let Ok(body) = serde_json::from_slice::<AuditEventBody<'_>>(&event.body) else { continue };
+            let renamed = find_renamed_group(access, &body)?;
+            for lookup in lookups.iter_mut().filter(|lookup| lookup.last_change.is_none()) {
+                if lookup.is_changed_by(&body)
+                    || renamed.as_ref().map_or(Ok(false), |name| lookup.is_changed_by_rename(access, name))?
                 {
-                    one.found = Some((event.number, author(seen, &said)?, event.stamp.0));
+                    lookup.last_change = Some((event.number, format_author(access, &body)?, event.stamp.0));
                 }
             }
         }
-        (before, looked_at) = (found.next, looked_at + STEP as u64);
-        is_whole = before.is_none_or(|next| next <= since + 1) || all.iter().all(|one| one.found.is_some());
-        Ok(!is_whole && looked_at < MOST_EVENTS)
+        (before, scanned) = (found.next, scanned + EVENTS_PER_STEP as u64);
+        is_complete = before.is_none_or(|next| next <= since + 1) || lookups.iter().all(|lookup| lookup.last_change.is_some());
+        Ok(!is_complete && scanned < MAX_EVENTS)
     };
-    in_steps::<Problem>(&asking.services.store, &asking.anew(), LONGEST, step).await?;
-    Ok(is_whole)
+    run_in_steps::<Problem>(&context.services.store, &context.renewed_request(), MAX_SEARCH_DURATION, step).await?;
+    Ok(is_complete)
 }

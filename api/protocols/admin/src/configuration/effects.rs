@@ -2,13 +2,13 @@
 
 use raft_store_core::{Read as _, Tx, View};
 use serde_json::Value;
-use woad_admin_api::configuration::{Action, Difference, Section, Step};
+use woad_admin_api::configuration::{PlanAction, FieldDifference, ConfigSection, PlanStep};
 use woad_authorization::role;
-use woad_identity::group::GroupWords;
-use woad_identity::references::{OnDelete, ReferrerKind, Referrers, Target};
-use woad_identity::{GroupId, rules};
+use woad_identity::group::GroupList;
+use woad_identity::references::{OnDelete, ReferrerKind, Referrers, ReferenceTarget};
+use woad_identity::{GroupId, aup};
 
-use super::item::{Asking, Item, Outcome};
+use super::item::{ConfigContext, StoredItem, ConfigResult};
 use super::section::GROUP_NAME;
 
 /// Maximum number of group members to count.
@@ -18,48 +18,48 @@ const MAX_NAMED: usize = 10;
 const DAY_MS: u64 = 86_400_000;
 
 /// Returns the entries of a list, or the words of a string.
-fn entries(value: &Value) -> Vec<&str> {
+fn split_entries(value: &Value) -> Vec<&str> {
     let listed = value.as_array().into_iter().flatten().filter_map(Value::as_str);
     listed.chain(value.as_str().unwrap_or_default().split_whitespace()).collect()
 }
 
-fn members(view: &View<'_>, asking: &Asking, group: &str) -> Outcome<String> {
-    let seen = asking.see(view)?;
+fn describe_members(view: &View<'_>, context: &ConfigContext, group: &str) -> ConfigResult<String> {
+    let access = context.authorize_read(view)?;
     let members =
-        seen.group_by_full_name(group)?.map(|group| seen.members(group.key.1, None, MAX_COUNTED + 1)).transpose()?;
+        access.group_by_full_name(group)?.map(|group| access.members(group.key.1, None, MAX_COUNTED + 1)).transpose()?;
     Ok(match members.map_or(0, |members| members.len()) {
         count @ 0..=MAX_COUNTED => format!("the members of {group} ({count})"),
         _ => format!("the members of {group} (over {MAX_COUNTED})"),
     })
 }
 
-fn describe_deletion(view: &View<'_>, asking: &Asking, step: &Step, old: &Item) -> Outcome<Vec<String>> {
+fn describe_deletion(view: &View<'_>, context: &ConfigContext, step: &PlanStep, old: &StoredItem) -> ConfigResult<Vec<String>> {
     let mut effects = Vec::new();
     let target = match step.section {
-        Section::Groups => GroupId::parse(&old.object).ok().map(Target::Group),
-        Section::IdentityManagers => Some(Target::IdentitySource(step.name.clone())),
-        Section::Scopes => Some(Target::Scope(step.name.clone())),
-        Section::Clients => {
+        ConfigSection::Groups => GroupId::parse(&old.object).ok().map(ReferenceTarget::Group),
+        ConfigSection::IdentityManagers => Some(ReferenceTarget::IdentitySource(step.name.clone())),
+        ConfigSection::Scopes => Some(ReferenceTarget::Scope(step.name.clone())),
+        ConfigSection::Clients => {
             effects.push("its tokens are revoked, and users lose their sign-in to it and all its roles".to_owned());
-            Some(Target::Client(step.name.clone()))
+            Some(ReferenceTarget::Client(step.name.clone()))
         }
-        Section::ApplicationPolicies => return Ok(vec!["every decision of this client becomes a denial".to_owned()]),
-        Section::Roles => {
-            let role = role::named(&step.name)?;
-            let (count, names) = role::direct_holders(view, &asking.realm, &role, MAX_NAMED, &asking.caller)?;
+        ConfigSection::ApplicationPolicies => return Ok(vec!["every decision of this client becomes a denial".to_owned()]),
+        ConfigSection::Roles => {
+            let role = role::parse_name(&step.name)?;
+            let (count, names) = role::list_direct_holders(view, &context.realm, &role, MAX_NAMED, &context.caller)?;
             let more = if count > names.len() { format!(" and {} more", count - names.len()) } else { String::new() };
             effects.extend((count != 0).then(|| format!("these users lose the role: {}{more}", names.join(", "))));
-            Some(Target::Role(role))
+            Some(ReferenceTarget::Role(role))
         }
         _ => None,
     };
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     for reference in
-        target.map(|target| Outcome::Ok(asking.see(view)?.referrers(&target)?)).transpose()?.into_iter().flatten()
+        target.map(|target| ConfigResult::Ok(context.authorize_read(view)?.referrers(&target)?)).transpose()?.into_iter().flatten()
     {
         match (step.section, reference.kind, reference.on_delete()) {
-            (Section::Roles, ReferrerKind::RoleAssignment, _) => {
-                effects.push(format!("{} lose the role", members(view, asking, &reference.field)?));
+            (ConfigSection::Roles, ReferrerKind::RoleAssignment, _) => {
+                effects.push(format!("{} lose the role", describe_members(view, context, &reference.field)?));
             }
             (_, _, OnDelete::Keep) => kept.push(reference),
             _ => removed.push(reference),
@@ -72,7 +72,7 @@ fn describe_deletion(view: &View<'_>, asking: &Asking, step: &Step, old: &Item) 
 }
 
 /// Describes the effect of adding or removing a scope policy.
-fn describe_scope_policy(view: &View<'_>, asking: &Asking, change: &Difference) -> Outcome<Option<String>> {
+fn describe_scope_policy(view: &View<'_>, context: &ConfigContext, change: &FieldDifference) -> ConfigResult<Option<String>> {
     let is_added = change.from.is_null();
     let policy = if is_added { &change.to } else { &change.from };
     let field = |name| policy.get(name).and_then(Value::as_str);
@@ -82,71 +82,71 @@ fn describe_scope_policy(view: &View<'_>, asking: &Asking, change: &Difference) 
         (false, true) => return Ok(None),
     };
     let users = match (field("group"), field("user")) {
-        (Some(group), _) => members(view, asking, group)?,
+        (Some(group), _) => describe_members(view, context, group)?,
         (None, user) => user.unwrap_or("all users").to_owned(),
     };
-    let scopes = policy.get("scopes").filter(|scopes| !scopes.is_null()).map(|scopes| entries(scopes).join(" "));
+    let scopes = policy.get("scopes").filter(|scopes| !scopes.is_null()).map(|scopes| split_entries(scopes).join(" "));
     Ok(Some(format!("{users} {verb}: {}", scopes.as_deref().unwrap_or("all scopes"))))
 }
 
-fn describe_change(view: &View<'_>, asking: &Asking, section: Section, change: &Difference) -> Outcome<Option<String>> {
-    let Difference { field, from, to } = change;
-    let (mut removed, remaining) = (entries(from), entries(to));
+fn describe_change(view: &View<'_>, context: &ConfigContext, section: ConfigSection, change: &FieldDifference) -> ConfigResult<Option<String>> {
+    let FieldDifference { field, from, to } = change;
+    let (mut removed, remaining) = (split_entries(from), split_entries(to));
     removed.retain(|entry| !remaining.contains(entry));
     let rule = |policy: &Value, rule: &str| policy.get("rule").is_some_and(|own| own == rule);
     Ok(Some(match (section, field.as_str()) {
-        (Section::ScopePolicies, _) => return describe_scope_policy(view, asking, change),
-        (Section::ExchangePolicies, _) if rule(from, "PERMIT") || rule(to, "DENY") => {
+        (ConfigSection::ScopePolicies, _) => return describe_scope_policy(view, context, change),
+        (ConfigSection::ExchangePolicies, _) if rule(from, "PERMIT") || rule(to, "DENY") => {
             "token exchanges that are permitted now may be denied".to_owned()
         }
-        (Section::ApplicationPolicies, _) => {
+        (ConfigSection::ApplicationPolicies, _) => {
             "decisions may change: woadctl app-policy save --dry-run lists the users".to_owned()
         }
-        (Section::Groups, GROUP_NAME) => {
-            let [former, name] = [from, to].map(|name| name.as_str().unwrap_or_default());
-            let [old_parent, parent] = [former, name].map(|name| name.rsplit_once('/').map(|(parent, _)| parent));
+        (ConfigSection::Groups, GROUP_NAME) => {
+            let [old_name, name] = [from, to].map(|name| name.as_str().unwrap_or_default());
+            let [old_parent, parent] = [old_name, name].map(|name| name.rsplit_once('/').map(|(parent, _)| parent));
             let joins = parent
                 .filter(|_| parent != old_parent)
                 .map(|parent| format!(", and join {parent} with its roles and denials"));
-            format!("{} get the new name in their tokens{}", members(view, asking, former)?, joins.unwrap_or_default())
+            format!("{} get the new name in their tokens{}", describe_members(view, context, old_name)?, joins.unwrap_or_default())
         }
-        (Section::IdentityManagers, "group_parent") => {
+        (ConfigSection::IdentityManagers, "group_parent") => {
             "its users move to new groups, without the roles and policies of their current ones".to_owned()
         }
-        (Section::Settings, "default_groups" | "registration_groups") => {
-            let Ok(groups) = GroupWords::parse(to.as_str().unwrap_or_default()) else { return Ok(None) };
-            let missing = groups.find(view, &asking.realm)?.1;
+        (ConfigSection::Settings, "default_groups" | "registration_groups") => {
+            let Ok(groups) = GroupList::parse(to.as_str().unwrap_or_default()) else { return Ok(None) };
+            let missing = groups.resolve(view, &context.realm)?.1;
             return Ok((!missing.is_empty())
                 .then(|| format!("{field}: no effect for groups that do not exist: {}", missing.join(", "))));
         }
-        (Section::Settings, "second_factor_for" | "second_factor_groups")
-        | (Section::Clients, "require_second_factor")
+        (ConfigSection::Settings, "second_factor_for" | "second_factor_groups")
+        | (ConfigSection::Clients, "require_second_factor")
             if !(to.is_null() || to == "" || to == "nobody" || *to == false) =>
         {
             "affected users who have no second factor must add one before they can sign in".to_owned()
         }
-        (Section::Settings, "passwords_for_administrators_only") if *to == true => {
+        (ConfigSection::Settings, "passwords_for_administrators_only") if *to == true => {
             "users other than administrators can no longer sign in with a password".to_owned()
         }
-        (Section::Clients, "disabled") | (Section::IdentityManagers, "enabled") if *to == true || to == "false" => {
+        (ConfigSection::Clients, "disabled") | (ConfigSection::IdentityManagers, "enabled") if *to == true || to == "false" => {
             "its users can no longer sign in".to_owned()
         }
         _ if removed.is_empty() => return Ok(None),
-        (Section::Roles, "groups") => {
-            let groups = removed.iter().map(|group| members(view, asking, group)).collect::<Outcome<Vec<_>>>()?;
+        (ConfigSection::Roles, "groups") => {
+            let groups = removed.iter().map(|group| describe_members(view, context, group)).collect::<ConfigResult<Vec<_>>>()?;
             format!("{} lose the role", groups.join(" and "))
         }
-        (Section::Roles, "includes") => format!("its holders lose: {}", removed.join(", ")),
-        (Section::Clients, "scope") => format!("its tokens lose the scopes: {}", removed.join(" ")),
-        (Section::Clients, "role_audiences") => format!("its tokens lose the roles of: {}", removed.join(", ")),
-        (Section::IdentityManagers, "group_map") => "its users leave the groups that are no longer mapped".to_owned(),
+        (ConfigSection::Roles, "includes") => format!("its holders lose: {}", removed.join(", ")),
+        (ConfigSection::Clients, "scope") => format!("its tokens lose the scopes: {}", removed.join(" ")),
+        (ConfigSection::Clients, "role_audiences") => format!("its tokens lose the roles of: {}", removed.join(", ")),
+        (ConfigSection::IdentityManagers, "group_map") => "its users leave the groups that are no longer mapped".to_owned(),
         _ => return Ok(None),
     }))
 }
 
-fn describe_aup(tx: &Tx<'_>, asking: &Asking) -> Outcome<Option<String>> {
-    let before = rules::get(tx.unguarded(), &asking.realm)?.map(|rules| rules.terms);
-    let Some(after) = rules::get(tx, &asking.realm)?.map(|rules| rules.terms) else { return Ok(None) };
+fn describe_aup(tx: &Tx<'_>, context: &ConfigContext) -> ConfigResult<Option<String>> {
+    let before = aup::get(tx.unguarded(), &context.realm)?.map(|rules| rules.terms);
+    let Some(after) = aup::get(tx, &context.realm)?.map(|rules| rules.terms) else { return Ok(None) };
     let users = match before {
         None => "all users must sign",
         Some(before) if before.since_ms != after.since_ms => "all users must sign again",
@@ -155,23 +155,23 @@ fn describe_aup(tx: &Tx<'_>, asking: &Asking) -> Outcome<Option<String>> {
         }
         Some(_) => return Ok(None),
     };
-    Ok(Some(match after.until_ms.saturating_sub(tx.now().0).div_ceil(DAY_MS) {
+    Ok(Some(match after.grace_until_ms.saturating_sub(tx.now().0).div_ceil(DAY_MS) {
         0 => format!("{users} before they get tokens"),
         days => format!("{users} within {days} days, or get no more tokens"),
     }))
 }
 
 /// Describes the effects of a step that `tx` has just written. `old` is the item before the step.
-pub(super) fn describe(tx: &Tx<'_>, asking: &Asking, step: &Step, old: Option<&Item>) -> Outcome<Vec<String>> {
+pub(super) fn describe(tx: &Tx<'_>, context: &ConfigContext, step: &PlanStep, old: Option<&StoredItem>) -> ConfigResult<Vec<String>> {
     match (step.action, old) {
-        _ if step.section == Section::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, asking)?)),
-        (Action::Delete, Some(old)) => describe_deletion(tx.unguarded(), asking, step, old),
-        (Action::Update, _) => {
+        _ if step.section == ConfigSection::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, context)?)),
+        (PlanAction::Delete, Some(old)) => describe_deletion(tx.unguarded(), context, step, old),
+        (PlanAction::Update, _) => {
             let all = step
                 .changes
                 .iter()
-                .filter_map(|change| describe_change(tx.unguarded(), asking, step.section, change).transpose());
-            let mut effects = all.collect::<Outcome<Vec<_>>>()?;
+                .filter_map(|change| describe_change(tx.unguarded(), context, step.section, change).transpose());
+            let mut effects = all.collect::<ConfigResult<Vec<_>>>()?;
             effects.dedup();
             Ok(effects)
         }

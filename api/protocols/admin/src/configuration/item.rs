@@ -2,52 +2,52 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::StatusCode;
-use raft_store_core::{Read, Request, Stored};
+use raft_store_core::{Read, StoreRequest, StoredRecord};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use woad_admin_api::configuration::{Difference, Fields};
+use woad_admin_api::configuration::{FieldDifference, ItemFields};
 use woad_http::{Problem, Services};
-use woad_identity::access::{self, Right, Seen};
-use woad_identity::applied::{self, AppliedItem};
+use woad_identity::access::{self, Permission, ReadAccess};
+use woad_identity::applied_config::{self, AppliedItem};
 use woad_identity::realm::{self, Realms};
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 use woad_identity::{Caller, RealmId};
 
-use crate::call::{bad, no_realm};
+use crate::call::{bad_request, realm_not_found};
 
-pub(super) type Outcome<T> = Result<T, Stop<Problem>>;
+pub(super) type ConfigResult<T> = Result<T, HandlerError<Problem>>;
 
 /// The context of a configuration request. The caller is an operator or a client of the realm.
-pub(super) struct Asking {
+pub(super) struct ConfigContext {
     pub(super) services: Services,
     pub(super) realm: RealmId,
     pub(super) caller: Caller,
-    pub(super) request: Request,
+    pub(super) request: StoreRequest,
 }
 
-impl Asking {
+impl ConfigContext {
     /// Returns the same request with a new time limit, for one of its many views and transactions.
-    pub(super) fn anew(&self) -> Request {
-        Request::new(&*self.request.id)
+    pub(super) fn renewed_request(&self) -> StoreRequest {
+        StoreRequest::new(&*self.request.id)
     }
 
-    pub(super) fn realm(&self, read: &impl Read) -> Outcome<Stored<Realms>> {
-        Ok(realm::get(read, &self.realm)?.ok_or_else(no_realm)?)
+    pub(super) fn load_realm(&self, read: &impl Read) -> ConfigResult<StoredRecord<Realms>> {
+        Ok(realm::get(read, &self.realm)?.ok_or_else(realm_not_found)?)
     }
 
-    pub(super) fn see<'a, R: Read>(&'a self, read: &'a R) -> Outcome<Seen<'a, R>> {
-        Ok(access::see(read, &self.realm, &self.caller, Right::ReadRealm)?)
+    pub(super) fn authorize_read<'a, R: Read>(&'a self, read: &'a R) -> ConfigResult<ReadAccess<'a, R>> {
+        Ok(access::authorize_read(read, &self.realm, &self.caller, Permission::ReadRealm)?)
     }
 
     /// Checks that the realm exists, that the caller has the permission, and that the cluster level supports recording
     /// applied items.
-    pub(super) fn may(&self, read: &impl Read, right: Right) -> Outcome<()> {
-        self.realm(read)?;
-        access::may(read, &self.realm, &self.caller, right)?;
-        if read.level() < applied::SINCE {
+    pub(super) fn authorize(&self, read: &impl Read, permission: Permission) -> ConfigResult<()> {
+        self.load_realm(read)?;
+        access::authorize(read, &self.realm, &self.caller, permission)?;
+        if read.level() < applied_config::SINCE {
             let detail = "This operation is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
-            return Err(Problem::new(StatusCode::CONFLICT, detail).of_kind("upgrade-not-finalised").into());
+            return Err(Problem::new(StatusCode::CONFLICT, detail).with_kind("upgrade-not-finalised").into());
         }
         Ok(())
     }
@@ -55,8 +55,8 @@ impl Asking {
 
 /// A configuration item as it is currently stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Item {
-    pub(super) fields: Fields,
+pub(super) struct StoredItem {
+    pub(super) fields: ItemFields,
     /// The item's identifier in audit events.
     pub(super) object: String,
     /// The time at which the item's secrets were set.
@@ -65,25 +65,25 @@ pub(super) struct Item {
 
 /// The results of writing an item that reading it back does not show.
 #[derive(Default)]
-pub(super) struct Written {
+pub(super) struct WriteReport {
     pub(super) secrets: Vec<String>,
     /// The differences that were not applied, because only operators may change those fields.
-    pub(super) compared: Vec<Difference>,
+    pub(super) operator_only: Vec<FieldDifference>,
 }
 
-pub(super) fn digest_of(value: &impl Serialize) -> u64 {
+pub(super) fn compute_digest(value: &impl Serialize) -> u64 {
     let hash = digest(&SHA256, &serde_json::to_vec(value).unwrap_or_default());
     hash.as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes)
 }
 
 /// Returns a fingerprint of an item, or of its absence.
-pub(super) fn seen(item: Option<&Item>) -> String {
-    format!("{:016x}", digest_of(&item.map(Item::applied).map(|item| (item.fields, item.secrets_ms))))
+pub(super) fn compute_fingerprint(item: Option<&StoredItem>) -> String {
+    format!("{:016x}", compute_digest(&item.map(StoredItem::to_applied).map(|item| (item.field_digests, item.secrets_ms))))
 }
 
 /// Returns the value that a field of this JSON type has when it is omitted.
-pub(super) fn zero(like: &Value) -> Value {
-    match like {
+pub(super) fn zero_value(example: &Value) -> Value {
+    match example {
         Value::Bool(_) => false.into(),
         Value::Number(_) => 0.into(),
         Value::Array(_) => Value::Array(Vec::new()),
@@ -92,28 +92,28 @@ pub(super) fn zero(like: &Value) -> Value {
     }
 }
 
-pub(super) fn all_fields(of: &impl Serialize) -> Fields {
-    if let Ok(Value::Object(fields)) = serde_json::to_value(of) { fields } else { Fields::new() }
+pub(super) fn to_all_fields(source: &impl Serialize) -> ItemFields {
+    if let Ok(Value::Object(fields)) = serde_json::to_value(source) { fields } else { ItemFields::new() }
 }
 
 /// Serialises a value to fields, without those that can be omitted.
-pub(super) fn fields(of: &impl Serialize) -> Fields {
-    let mut fields = all_fields(of);
-    fields.retain(|_, value| *value != zero(value));
+pub(super) fn to_non_empty_fields(source: &impl Serialize) -> ItemFields {
+    let mut fields = to_all_fields(source);
+    fields.retain(|_, value| *value != zero_value(value));
     fields
 }
 
-pub(super) fn parsed<T: DeserializeOwned>(fields: &Fields) -> Result<T, Problem> {
-    woad_http::json::parse(&serde_json::to_vec(fields).unwrap_or_default()).map_err(|error| bad(error.to_string()))
+pub(super) fn parse_fields<T: DeserializeOwned>(fields: &ItemFields) -> Result<T, Problem> {
+    woad_http::json::parse(&serde_json::to_vec(fields).unwrap_or_default()).map_err(|error| bad_request(error.to_string()))
 }
 
-impl Item {
-    pub(super) fn new(object: &impl ToString, fields: Fields) -> Self {
+impl StoredItem {
+    pub(super) fn new(object: &impl ToString, fields: ItemFields) -> Self {
         Self { fields, object: object.to_string(), secrets_ms: 0 }
     }
 
-    pub(super) fn applied(&self) -> AppliedItem {
-        let fields = self.fields.iter().map(|(name, value)| (name.clone(), digest_of(value))).collect();
-        AppliedItem { fields, secrets_ms: self.secrets_ms, object: self.object.clone() }
+    pub(super) fn to_applied(&self) -> AppliedItem {
+        let fields = self.fields.iter().map(|(name, value)| (name.clone(), compute_digest(value))).collect();
+        AppliedItem { field_digests: fields, secrets_ms: self.secrets_ms, object: self.object.clone() }
     }
 }

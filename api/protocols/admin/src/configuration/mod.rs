@@ -14,5 +14,5 @@ mod routes;
 mod section;
 mod simulate;
 
-pub(crate) use routes::operations;
+pub(crate) use routes::add_operations;
 pub use routes::realm_routes;

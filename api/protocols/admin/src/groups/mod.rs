@@ -1,24 +1,24 @@
 //! Handlers for the groups of a realm. A path identifies a group by its ID, or by `name:` followed by its full name.
 
-pub(crate) mod people;
+pub(crate) mod members;
 
 use axum::Json;
-use raft_store_core::{Abort, Done, Freshness, Read, Stored, Tx, View};
+use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::group::{CreateGroup, MoveGroup, SHOW, UpdateGroup};
-use woad_admin_api::{Object, user as wire};
+use woad_admin_api::group::{CreateGroupRequest, MoveGroupRequest, SHOW, UpdateGroupRequest};
+use woad_admin_api::{JsonObject, user as wire};
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
-use woad_identity::access::Seen;
+use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::access::ReadAccess;
 use woad_identity::group::{self, CreateGroupError, GroupPatch, Groups, NewGroup};
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::user::Label;
 use woad_identity::{DomainError, GroupId, RealmId, UserId};
 
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, bad, not_found};
-use crate::users::{BY_NAME, part, parts};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
+use crate::users::{BY_NAME, to_api_part, to_record_parts};
 
 /// Maximum number of groups per page. A group can take several KiB.
 const MAX_PAGE: usize = 500;
@@ -27,9 +27,9 @@ const MAX_PAGE: usize = 500;
 const MAX_TREE: usize = 5_000;
 
 /// Maximum number of members to count when a group is shown, so that the request never waits for a long list.
-const MOST_COUNTED: usize = 1000;
+const MAX_COUNTED_MEMBERS: usize = 1000;
 /// Maximum number of members to list by name when a group is shown.
-const MOST_NAMED: usize = 10;
+const MAX_NAMED_MEMBERS: usize = 10;
 
 /// A reference to a group in a request.
 #[derive(Clone, Debug)]
@@ -42,36 +42,36 @@ impl GroupRef {
     /// Parses a path parameter: an ID, or `name:` followed by a full name.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         match text.strip_prefix(BY_NAME) {
-            Some(name) => Ok(Self::Name(full_name(name).to_owned())),
-            None => GroupId::parse(text).map(Self::Id).map_err(|_| no_group()),
+            Some(name) => Ok(Self::Name(strip_leading_slash(name).to_owned())),
+            None => GroupId::parse(text).map(Self::Id).map_err(|_| group_not_found()),
         }
     }
 
     /// Parses a reference in a body or query, where any text that is not an ID is a full name, with or without `name:`.
-    pub(crate) fn lenient(text: &str) -> Self {
-        Self::parse(text).unwrap_or_else(|_| Self::Name(full_name(text).to_owned()))
+    pub(crate) fn parse_lenient(text: &str) -> Self {
+        Self::parse(text).unwrap_or_else(|_| Self::Name(strip_leading_slash(text).to_owned()))
     }
 
     /// Returns the group, if it exists.
-    fn look(&self, seen: Seen<'_, impl Read>) -> Result<Option<Stored<Groups>>, Abort> {
+    fn find(&self, access: ReadAccess<'_, impl Read>) -> Result<Option<StoredRecord<Groups>>, AbortError> {
         match self {
-            Self::Id(id) => seen.group(*id),
-            Self::Name(name) => seen.group_by_full_name(name),
+            Self::Id(id) => access.group(*id),
+            Self::Name(name) => access.group_by_full_name(name),
         }
     }
 
     /// Returns the group, or a 404 problem.
-    pub(crate) fn find(&self, seen: Seen<'_, impl Read>) -> Result<Stored<Groups>, Stop<Problem>> {
-        Ok(self.look(seen)?.ok_or_else(no_group)?)
+    pub(crate) fn load(&self, access: ReadAccess<'_, impl Read>) -> Result<StoredRecord<Groups>, HandlerError<Problem>> {
+        Ok(self.find(access)?.ok_or_else(group_not_found)?)
     }
 }
 
 /// Removes the leading slash from a group's full name. Tokens include the slash, so callers may send it too.
-fn full_name(text: &str) -> &str {
+fn strip_leading_slash(text: &str) -> &str {
     text.strip_prefix('/').unwrap_or(text)
 }
 
-fn no_group() -> Problem {
+fn group_not_found() -> Problem {
     not_found("group", "no-such-group")
 }
 
@@ -98,17 +98,17 @@ pub(crate) struct GroupView {
 }
 
 impl GroupView {
-    fn of(seen: Seen<'_, impl Read>, stored: &Stored<Groups>) -> Result<Self, Abort> {
+    fn from_stored(access: ReadAccess<'_, impl Read>, stored: &StoredRecord<Groups>) -> Result<Self, AbortError> {
         let (id, row) = (stored.key.1, &stored.row);
         Ok(Self {
             id: id.to_string(),
-            full_name: seen.full_name(id)?.unwrap_or_default(),
+            full_name: access.full_name(id)?.unwrap_or_default(),
             leaf: row.name.clone(),
             parent: row.parent().map(|parent| parent.to_string()),
             description: row.description.clone(),
             optional: row.is_optional(),
-            labels: row.labels.iter().map(part).collect(),
-            attributes: row.attributes.iter().map(part).collect(),
+            labels: row.labels.iter().map(to_api_part).collect(),
+            attributes: row.attributes.iter().map(to_api_part).collect(),
             external_id: row.external_id.clone(),
             created_ms: row.created_ms,
             modified_ms: row.modified_ms,
@@ -119,7 +119,8 @@ impl GroupView {
 
 /// A group with its subgroups, managers and members.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct GroupDetails {
+#[schemars(rename = "GroupDetails")]
+pub(crate) struct GroupDetailsView {
     #[serde(flatten)]
     group: GroupView,
     /// The leaf names of the group's direct subgroups.
@@ -132,64 +133,64 @@ pub(crate) struct GroupDetails {
     members: Vec<String>,
 }
 
-impl GroupDetails {
-    fn of(seen: Seen<'_, View<'_>>, stored: &Stored<Groups>) -> Result<Self, Abort> {
+impl GroupDetailsView {
+    fn load(access: ReadAccess<'_, View<'_>>, stored: &StoredRecord<Groups>) -> Result<Self, AbortError> {
         let id = stored.key.1;
-        let mut subgroups: Vec<String> = seen.subgroups(Some(id))?.into_iter().map(|group| group.row.name).collect();
+        let mut subgroups: Vec<String> = access.subgroups(Some(id))?.into_iter().map(|group| group.row.name).collect();
         subgroups.sort();
-        let found = seen.members(id, None, MOST_COUNTED)?;
-        let names = |ids: &[UserId]| -> Result<Vec<String>, Abort> {
+        let found = access.members(id, None, MAX_COUNTED_MEMBERS)?;
+        let names = |ids: &[UserId]| -> Result<Vec<String>, AbortError> {
             let mut names = Vec::with_capacity(ids.len());
             for id in ids {
-                names.extend(seen.user(*id)?.map(|user| user.row.user_name));
+                names.extend(access.user(*id)?.map(|user| user.row.user_name));
             }
             Ok(names)
         };
-        let managers: Vec<UserId> = seen.managers(id)?.iter().map(|manager| manager.key.2).collect();
-        let some: Vec<UserId> = found.iter().take(MOST_NAMED).map(|member| member.key.1).collect();
+        let managers: Vec<UserId> = access.managers(id)?.iter().map(|manager| manager.key.2).collect();
+        let sample: Vec<UserId> = found.iter().take(MAX_NAMED_MEMBERS).map(|member| member.key.1).collect();
         Ok(Self {
-            group: GroupView::of(seen, stored)?,
+            group: GroupView::from_stored(access, stored)?,
             subgroups,
             managers: names(&managers)?,
             member_count: found.len(),
-            members: names(&some)?,
+            members: names(&sample)?,
         })
     }
 }
 
 /// Changes the group in the request path, or its members or managers, in one transaction.
-async fn change<T: Send>(
+async fn change_group<T: Send>(
     call: &ClusterCall,
-    mut steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, Stop<Problem>> + Send,
-) -> Result<Done<(GroupId, T)>, Problem> {
-    let named = GroupRef::parse(call.parameter(1))?;
+    mut steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, HandlerError<Problem>> + Send,
+) -> Result<StoreResponse<(GroupId, T)>, Problem> {
+    let group_ref = GroupRef::parse(call.path_param(1))?;
     call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        let id = named.find(call.see(tx, &realm)?)?.key.1;
+        let realm = call.load_realm(tx)?.key;
+        let id = group_ref.load(call.authorize_read(tx, &realm)?)?.key.1;
         Ok((id, steps(tx, &realm, id)?))
     })
     .await
 }
 
 /// Reads the group in the request path.
-async fn read<T: Send>(
+async fn read_group<T: Send>(
     call: &ClusterCall,
-    mut look: impl FnMut(Seen<'_, View<'_>>, Stored<Groups>) -> Result<T, Abort> + Send,
+    mut read_fn: impl FnMut(ReadAccess<'_, View<'_>>, StoredRecord<Groups>) -> Result<T, AbortError> + Send,
 ) -> Result<T, Problem> {
-    let named = GroupRef::parse(call.parameter(1))?;
+    let group_ref = GroupRef::parse(call.path_param(1))?;
     call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        Ok(look(seen, named.find(seen)?)?)
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        Ok(read_fn(access, group_ref.load(access)?)?)
     })
     .await
 }
 
-async fn shown(call: &ClusterCall, id: GroupId, fresh: Freshness) -> Result<GroupView, Problem> {
+async fn load_view(call: &ClusterCall, id: GroupId, freshness: Freshness) -> Result<GroupView, Problem> {
     let realm = call.realm_id()?;
-    call.view(fresh, |view| {
-        let seen = call.see(view, &realm)?;
-        Ok(GroupView::of(seen, &seen.group(id)?.ok_or_else(no_group)?)?)
+    call.read_at(freshness, |view| {
+        let access = call.authorize_read(view, &realm)?;
+        Ok(GroupView::from_stored(access, &access.group(id)?.ok_or_else(group_not_found)?)?)
     })
     .await
 }
@@ -197,94 +198,94 @@ async fn shown(call: &ClusterCall, id: GroupId, fresh: Freshness) -> Result<Grou
 /// Changes the group in the request path, and returns the updated group.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
-    steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, Stop<Problem>> + Send,
+    steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<Json<GroupView>, Problem> {
-    let done = change(call, steps).await?;
-    shown(call, done.answer.0, Freshness::AtLeast(done.revision)).await.map(Json)
+    let result = change_group(call, steps).await?;
+    load_view(call, result.value.0, Freshness::AtLeast(result.revision)).await.map(Json)
 }
 
-fn labels(labels: &[Object<wire::Label>]) -> Vec<Label> {
-    parts(labels)
+fn to_labels(labels: &[JsonObject<wire::Label>]) -> Vec<Label> {
+    to_record_parts(labels)
 }
 
-pub(crate) async fn create(call: Call<CreateGroup>) -> Result<Created<GroupView>, Problem> {
+pub(crate) async fn create(call: AdminCall<CreateGroupRequest>) -> Result<CreatedResponse<GroupView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
-    let bad_id = |_| bad("id must be a UUID").of_kind("invalid-group");
+    let bad_id = |_| bad_request("id must be a UUID").with_kind("invalid-group");
     let id = match &body.id {
         Some(text) => GroupId::parse(text).map_err(bad_id)?,
-        None => GroupId::from_random(call.random()?),
+        None => GroupId::from_random(call.random_bytes()?),
     };
-    let name = full_name(&body.full_name);
+    let name = strip_leading_slash(&body.full_name);
     let (above, leaf) = name.rsplit_once('/').map_or((None, name), |(above, leaf)| (Some(above), leaf));
     let new = NewGroup {
         id,
         name: leaf.to_owned(),
         parent: None,
         description: body.description.clone(),
-        labels: labels(&body.labels),
-        attributes: parts(&body.attributes),
+        labels: to_labels(&body.labels),
+        attributes: to_record_parts(&body.attributes),
         external_id: body.external_id.clone(),
-        manager: None,
+        source: None,
     };
     let key = call.idempotency_key(realm.as_str())?;
-    let done = call.transact(|tx| {
-        idempotent(
+    let result = call.transact(|tx| {
+        create_once(
             tx,
             key.as_ref(),
             |()| id.to_string(),
             |tx| {
-                call.realm(tx)?;
+                call.load_realm(tx)?;
                 let parent = match above {
-                    Some(above) => match call.see(tx, &realm)?.group_by_full_name(above)? {
+                    Some(above) => match call.authorize_read(tx, &realm)?.group_by_full_name(above)? {
                         Some(group) => Some(group.key.1),
-                        None => return Err(no_parent(above).into()),
+                        None => return Err(parent_not_found(above).into()),
                     },
                     None => None,
                 };
                 match group::create(tx, &realm, &NewGroup { parent, ..new.clone() }, &call.caller)?.into_inner() {
                     Ok(_) => Ok(()),
-                    Err(error) => Err(refused(&error, call.see(tx, &realm)?, id, body)?.into()),
+                    Err(error) => Err(to_create_problem(&error, call.authorize_read(tx, &realm)?, id, body)?.into()),
                 }
             },
         )
     });
-    let done = done.await?;
-    let (id, replayed) = match done.answer {
-        Creation::Made(()) => (id, false),
-        Creation::Replayed(id) => (GroupId::parse(&id).map_err(|_| no_group())?, true),
+    let result = result.await?;
+    let (id, replayed) = match result.value {
+        CreateOutcome::Created(()) => (id, false),
+        CreateOutcome::Replayed(id) => (GroupId::parse(&id).map_err(|_| group_not_found())?, true),
     };
-    let body = shown(&call, id, Freshness::AtLeast(done.revision)).await?;
-    Ok(Created { location: Some(SHOW.at(&[realm.as_str(), &id.to_string()])), replayed, body })
+    let body = load_view(&call, id, Freshness::AtLeast(result.revision)).await?;
+    Ok(CreatedResponse { location: Some(SHOW.build_path(&[realm.as_str(), &id.to_string()])), replayed, body })
 }
 
 /// Returns the problem for a parent group whose name or ID does not exist.
-fn no_parent(name: &str) -> Problem {
-    let refused = DomainError::from(CreateGroupError::NoSuchParent);
+fn parent_not_found(name: &str) -> Problem {
+    let rejection = DomainError::from(CreateGroupError::ParentNotFound);
     let detail = format!("The parent group {name} does not exist; create it with woadctl group create");
-    Problem::new(Problem::from(refused.clone()).status(), detail).of_kind(refused.code)
+    Problem::new(Problem::from(rejection.clone()).status(), detail).with_kind(rejection.code)
 }
 
 /// Converts a creation error to a problem. Its kind is `exists` only if the requested group itself exists: a group has
 /// the requested ID and name, or the request has no ID and a group has the name. A group with the same ID and another
 /// name is a different group, or was renamed.
-fn refused(
+fn to_create_problem(
     error: &CreateGroupError,
-    seen: Seen<'_, impl Read>,
+    access: ReadAccess<'_, impl Read>,
     id: GroupId,
-    body: &CreateGroup,
-) -> Result<Problem, Abort> {
-    let refused = DomainError::from(error.clone());
-    let is_same = |there: Stored<Groups>| there.key.1 == id;
+    body: &CreateGroupRequest,
+) -> Result<Problem, AbortError> {
+    let rejection = DomainError::from(error.clone());
+    let is_same = |existing: StoredRecord<Groups>| existing.key.1 == id;
     Ok(match error {
-        CreateGroupError::NameTaken if body.id.is_none() => refused.with_code("exists"),
-        CreateGroupError::IdInUse if !seen.group_by_full_name(full_name(&body.full_name))?.is_some_and(is_same) => {
-            let refused = refused.with_code("id-in-use");
-            match seen.full_name(id)? {
-                Some(name) => refused.held_by(&name),
-                None => refused,
+        CreateGroupError::NameTaken if body.id.is_none() => rejection.with_code("exists"),
+        CreateGroupError::IdInUse if !access.group_by_full_name(strip_leading_slash(&body.full_name))?.is_some_and(is_same) => {
+            let rejection = rejection.with_code("id-in-use");
+            match access.full_name(id)? {
+                Some(name) => rejection.with_holder(&name),
+                None => rejection,
             }
         }
-        _ => refused,
+        _ => rejection,
     }
     .into())
 }
@@ -298,93 +299,95 @@ pub(crate) struct GroupPage {
     next: Option<String>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<GroupPage>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<GroupPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.text("after").map(GroupId::parse).transpose().map_err(|_| bad("after: not a group id"))?;
+    let after = call.query_param("after").map(GroupId::parse).transpose().map_err(|_| bad_request("after: not a group id"))?;
     let page = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        let found = seen.groups(after, count)?;
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        let found = access.groups(after, count)?;
         let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
-        Ok(GroupPage { groups: found.iter().map(|group| GroupView::of(seen, group)).collect::<Result<_, _>>()?, next })
+        Ok(GroupPage { groups: found.iter().map(|group| GroupView::from_stored(access, group)).collect::<Result<_, _>>()?, next })
     });
     page.await.map(Json)
 }
 
 /// A group with its subgroups.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Branch {
+#[schemars(rename = "Branch")]
+pub(crate) struct GroupTreeNode {
     id: String,
     leaf: String,
-    groups: Vec<Branch>,
+    groups: Vec<GroupTreeNode>,
 }
 
 /// A tree of groups.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct GroupTree {
-    groups: Vec<Branch>,
+#[schemars(rename = "GroupTree")]
+pub(crate) struct GroupTreeView {
+    groups: Vec<GroupTreeNode>,
 }
 
-fn branches(seen: Seen<'_, impl Read>, above: Option<GroupId>, room: &mut usize) -> Result<Vec<Branch>, Stop<Problem>> {
-    let mut found = seen.subgroups(above)?;
+fn build_tree(access: ReadAccess<'_, impl Read>, above: Option<GroupId>, remaining: &mut usize) -> Result<Vec<GroupTreeNode>, HandlerError<Problem>> {
+    let mut found = access.subgroups(above)?;
     found.sort_by(|one, other| one.row.name.cmp(&other.row.name));
-    *room = room.checked_sub(found.len()).ok_or_else(|| {
+    *remaining = remaining.checked_sub(found.len()).ok_or_else(|| {
         Problem::new(http::StatusCode::CONFLICT, format!("More than {MAX_TREE} groups: specify a parent group to list its subtree"))
-            .of_kind("too-many-groups")
+            .with_kind("too-many-groups")
     })?;
-    let branch = |group: Stored<Groups>| {
+    let to_node = |group: StoredRecord<Groups>| {
         let id = group.key.1;
-        Ok(Branch { id: id.to_string(), leaf: group.row.name, groups: branches(seen, Some(id), room)? })
+        Ok(GroupTreeNode { id: id.to_string(), leaf: group.row.name, groups: build_tree(access, Some(id), remaining)? })
     };
-    found.into_iter().map(branch).collect()
+    found.into_iter().map(to_node).collect()
 }
 
-pub(crate) async fn tree(call: Call) -> Result<Json<GroupTree>, Problem> {
-    let below = call.text("below").map(GroupRef::lenient);
+pub(crate) async fn show_tree(call: AdminCall) -> Result<Json<GroupTreeView>, Problem> {
+    let below = call.query_param("below").map(GroupRef::parse_lenient);
     let tree = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        let above = below.as_ref().map(|below| below.find(seen)).transpose()?.map(|group| group.key.1);
-        Ok(GroupTree { groups: branches(seen, above, &mut { MAX_TREE })? })
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        let above = below.as_ref().map(|below| below.load(access)).transpose()?.map(|group| group.key.1);
+        Ok(GroupTreeView { groups: build_tree(access, above, &mut { MAX_TREE })? })
     });
     tree.await.map(Json)
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<GroupDetails>, Problem> {
-    read(&call, |seen, group| GroupDetails::of(seen, &group)).await.map(Json)
+pub(crate) async fn show(call: AdminCall) -> Result<Json<GroupDetailsView>, Problem> {
+    read_group(&call, |access, group| GroupDetailsView::load(access, &group)).await.map(Json)
 }
 
-pub(crate) async fn update(call: Call<UpdateGroup>) -> Result<Json<GroupView>, Problem> {
+pub(crate) async fn update(call: AdminCall<UpdateGroupRequest>) -> Result<Json<GroupView>, Problem> {
     let (body, if_revision) = (call.body.clone(), call.if_match()?);
     let patch = GroupPatch {
         name: body.leaf,
         description: body.description,
-        labels: body.labels.as_deref().map(labels),
-        attributes: body.attributes.as_deref().map(parts),
+        labels: body.labels.as_deref().map(to_labels),
+        attributes: body.attributes.as_deref().map(to_record_parts),
         external_id: body.external_id,
     };
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(group::update(tx, realm, id, &patch, if_revision, &call.caller).step()?)
+        Ok(group::update(tx, realm, id, &patch, if_revision, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn delete(call: Call) -> Result<(), Problem> {
-    change(&call, |tx, realm, id| Ok(group::delete(tx, realm, id, &call.caller).step()?)).await?;
+pub(crate) async fn delete(call: AdminCall) -> Result<(), Problem> {
+    change_group(&call, |tx, realm, id| Ok(group::delete(tx, realm, id, &call.caller).into_result()?)).await?;
     Ok(())
 }
 
-pub(crate) async fn set_parent(call: Call<MoveGroup>) -> Result<Json<GroupView>, Problem> {
-    let above = GroupRef::lenient(&call.body.parent);
+pub(crate) async fn set_parent(call: AdminCall<MoveGroupRequest>) -> Result<Json<GroupView>, Problem> {
+    let above = GroupRef::parse_lenient(&call.body.parent);
     let moved = change_and_show(&call, |tx, realm, id| {
-        let above = above.look(call.see(tx, realm)?)?.ok_or_else(|| no_parent(&call.body.parent))?;
-        Ok(group::set_parent(tx, realm, id, Some(above.key.1), &call.caller).step()?)
+        let above = above.find(call.authorize_read(tx, realm)?)?.ok_or_else(|| parent_not_found(&call.body.parent))?;
+        Ok(group::set_parent(tx, realm, id, Some(above.key.1), &call.caller).into_result()?)
     });
     moved.await
 }
 
-pub(crate) async fn move_to_top(call: Call) -> Result<Json<GroupView>, Problem> {
+pub(crate) async fn move_to_top(call: AdminCall) -> Result<Json<GroupView>, Problem> {
     let moved =
-        change_and_show(&call, |tx, realm, id| Ok(group::set_parent(tx, realm, id, None, &call.caller).step()?));
+        change_and_show(&call, |tx, realm, id| Ok(group::set_parent(tx, realm, id, None, &call.caller).into_result()?));
     moved.await
 }

@@ -1,19 +1,19 @@
 //! Handlers for the members and managers of a group.
 
 use axum::Json;
-use raft_store_core::{Abort, Freshness, Read, Stored};
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::group::Span as WireSpan;
+use woad_admin_api::group::MembershipPeriod as WireSpan;
 use woad_http::Problem;
-use woad_identity::access::Seen;
-use woad_identity::group::{self, Memberships, Span};
-use woad_identity::step::Step;
+use woad_identity::access::ReadAccess;
+use woad_identity::group::{self, Memberships, MembershipPeriod};
+use woad_identity::step::TransactionStep;
 use woad_identity::user::{Provenance, User};
 use woad_identity::{GroupId, UserId};
 
-use super::{change, read};
-use crate::call::{Call, bad};
+use super::{change_group, read_group};
+use crate::call::{AdminCall, bad_request};
 use crate::users::UserRef;
 
 /// Maximum number of members per page.
@@ -21,7 +21,8 @@ const MAX_PAGE: usize = 1000;
 
 /// A member of a group.
 #[derive(Serialize, JsonSchema)]
-struct MemberView {
+#[schemars(rename = "MemberView")]
+struct GroupMemberView {
     user: String,
     user_name: String,
     /// The user's display name.
@@ -35,22 +36,22 @@ struct MemberView {
     ends_ms: Option<u64>,
 }
 
-impl MemberView {
-    fn new(stored: &Stored<Memberships>, user: Option<&User>) -> Self {
-        let moment = |ms: u64| (ms != 0).then_some(ms);
+impl GroupMemberView {
+    fn new(stored: &StoredRecord<Memberships>, user: Option<&User>) -> Self {
+        let non_zero = |ms: u64| (ms != 0).then_some(ms);
         Self {
             user: stored.key.1.to_string(),
             user_name: user.map(|user| user.user_name.clone()).unwrap_or_default(),
-            name: user.map(name).unwrap_or_default(),
+            name: user.map(format_display_name).unwrap_or_default(),
             created_ms: stored.row.created_ms,
-            starts_ms: moment(stored.row.starts_ms),
-            ends_ms: moment(stored.row.ends_ms),
+            starts_ms: non_zero(stored.row.starts_ms),
+            ends_ms: non_zero(stored.row.ends_ms),
         }
     }
 }
 
 /// Returns the user's display name, or else the given and family names.
-fn name(user: &User) -> String {
+fn format_display_name(user: &User) -> String {
     if !user.display_name.is_empty() {
         return user.display_name.clone();
     }
@@ -59,64 +60,66 @@ fn name(user: &User) -> String {
 
 /// One page of group members.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct MemberPage {
-    members: Vec<MemberView>,
+#[schemars(rename = "MemberPage")]
+pub(crate) struct GroupMemberPage {
+    members: Vec<GroupMemberView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-pub(crate) async fn members(call: Call) -> Result<Json<MemberPage>, Problem> {
+pub(crate) async fn list_members(call: AdminCall) -> Result<Json<GroupMemberPage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))?;
-    let page = read(&call, |seen, group| {
-        let found = seen.members(group.key.1, after, count)?;
+    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+    let page = read_group(&call, |access, group| {
+        let found = access.members(group.key.1, after, count)?;
         let next = found.last().filter(|_| found.len() == count).map(|last| last.key.1.to_string());
         let mut members = Vec::with_capacity(found.len());
         for member in &found {
-            let user = seen.user(member.key.1)?;
-            members.push(MemberView::new(member, user.as_ref().map(|user| &user.row)));
+            let user = access.user(member.key.1)?;
+            members.push(GroupMemberView::new(member, user.as_ref().map(|user| &user.row)));
         }
-        Ok(MemberPage { members, next })
+        Ok(GroupMemberPage { members, next })
     });
     page.await.map(Json)
 }
 
 /// A membership that was created or already existed.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct AddedMember {
+#[schemars(rename = "AddedMember")]
+pub(crate) struct AddMemberResponse {
     group: String,
     /// The group's full name.
     group_name: String,
     #[serde(flatten)]
-    member: MemberView,
+    member: GroupMemberView,
     /// Whether the user was not a member before.
     added: bool,
 }
 
-pub(crate) async fn add_member(call: Call<WireSpan>) -> Result<Json<AddedMember>, Problem> {
+pub(crate) async fn add_member(call: AdminCall<WireSpan>) -> Result<Json<AddMemberResponse>, Problem> {
     // Without a body, an existing membership keeps its start and end.
     let WireSpan { starts_ms, ends_ms } = call.body;
-    let span = (!call.bytes.is_empty()).then_some(Span { starts_ms, ends_ms });
-    let named = UserRef::parse(call.parameter(2))?;
-    let added = change(&call, |tx, realm, group| {
-        let seen = call.see(tx, realm)?;
-        let user = named.find(seen)?;
-        let added = seen.membership(user.key.1, group)?.is_none();
-        let group_name = seen.full_name(group)?.unwrap_or_default();
-        let by = Provenance::Administrator;
-        let made = group::add_member(tx, realm, user.key.1, group, span, by, &call.caller).step()?;
-        Ok((MemberView::new(&made, Some(&user.row)), group_name, added))
+    let validity = (!call.bytes.is_empty()).then_some(MembershipPeriod { starts_ms, ends_ms });
+    let user_ref = UserRef::parse(call.path_param(2))?;
+    let added = change_group(&call, |tx, realm, group| {
+        let access = call.authorize_read(tx, realm)?;
+        let user = user_ref.load(access)?;
+        let added = access.membership(user.key.1, group)?.is_none();
+        let group_name = access.full_name(group)?.unwrap_or_default();
+        let provenance = Provenance::Administrator;
+        let membership = group::add_member(tx, realm, user.key.1, group, validity, provenance, &call.caller).into_result()?;
+        Ok((GroupMemberView::new(&membership, Some(&user.row)), group_name, added))
     });
-    let (group, (member, group_name, added)) = added.await?.answer;
-    Ok(Json(AddedMember { group: group.to_string(), group_name, member, added }))
+    let (group, (member, group_name, added)) = added.await?.value;
+    Ok(Json(AddMemberResponse { group: group.to_string(), group_name, member, added }))
 }
 
-pub(crate) async fn remove_member(call: Call) -> Result<(), Problem> {
-    let named = UserRef::parse(call.parameter(2))?;
-    let removed = change(&call, |tx, realm, group| {
-        let user = named.find(call.see(tx, realm)?)?.key.1;
-        Ok(group::remove_member(tx, realm, user, group, &call.caller).step()?)
+pub(crate) async fn remove_member(call: AdminCall) -> Result<(), Problem> {
+    let user_ref = UserRef::parse(call.path_param(2))?;
+    let removed = change_group(&call, |tx, realm, group| {
+        let user = user_ref.load(call.authorize_read(tx, realm)?)?.key.1;
+        Ok(group::remove_member(tx, realm, user, group, &call.caller).into_result()?)
     });
     removed.await?;
     Ok(())
@@ -124,55 +127,57 @@ pub(crate) async fn remove_member(call: Call) -> Result<(), Problem> {
 
 /// A group manager.
 #[derive(Serialize, JsonSchema)]
-struct ManagerView {
+#[schemars(rename = "ManagerView")]
+struct GroupManagerView {
     user: String,
     user_name: String,
 }
 
 /// The managers of a group.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct ManagerList {
-    managers: Vec<ManagerView>,
+#[schemars(rename = "ManagerList")]
+pub(crate) struct GroupManagersResponse {
+    managers: Vec<GroupManagerView>,
     /// Only in the response to adding a manager: whether the user was not a manager before.
     #[serde(skip_serializing_if = "Option::is_none")]
     added: Option<bool>,
 }
 
-fn all(seen: Seen<'_, impl Read>, group: GroupId) -> Result<Vec<ManagerView>, Abort> {
+fn load_managers(access: ReadAccess<'_, impl Read>, group: GroupId) -> Result<Vec<GroupManagerView>, AbortError> {
     let mut managers = Vec::new();
-    for manager in seen.managers(group)? {
-        if let Some(user) = seen.user(manager.key.2)? {
-            managers.push(ManagerView { user: user.key.1.to_string(), user_name: user.row.user_name });
+    for manager in access.managers(group)? {
+        if let Some(user) = access.user(manager.key.2)? {
+            managers.push(GroupManagerView { user: user.key.1.to_string(), user_name: user.row.user_name });
         }
     }
     Ok(managers)
 }
 
-pub(crate) async fn managers(call: Call) -> Result<Json<ManagerList>, Problem> {
-    let managers = read(&call, |seen, group| all(seen, group.key.1));
-    Ok(Json(ManagerList { managers: managers.await?, added: None }))
+pub(crate) async fn list_managers(call: AdminCall) -> Result<Json<GroupManagersResponse>, Problem> {
+    let managers = read_group(&call, |access, group| load_managers(access, group.key.1));
+    Ok(Json(GroupManagersResponse { managers: managers.await?, added: None }))
 }
 
-pub(crate) async fn add_manager(call: Call) -> Result<Json<ManagerList>, Problem> {
-    let named = UserRef::parse(call.parameter(2))?;
-    let done = change(&call, |tx, realm, group| {
-        let seen = call.see(tx, realm)?;
-        let user = named.find(seen)?.key.1;
-        let added = seen.managers(group)?.iter().all(|manager| manager.key.2 != user);
-        group::add_manager(tx, realm, group, user, &call.caller).step()?;
+pub(crate) async fn add_manager(call: AdminCall) -> Result<Json<GroupManagersResponse>, Problem> {
+    let user_ref = UserRef::parse(call.path_param(2))?;
+    let result = change_group(&call, |tx, realm, group| {
+        let access = call.authorize_read(tx, realm)?;
+        let user = user_ref.load(access)?.key.1;
+        let added = access.managers(group)?.iter().all(|manager| manager.key.2 != user);
+        group::add_manager(tx, realm, group, user, &call.caller).into_result()?;
         Ok(added)
     });
-    let done = done.await?;
-    let ((group, added), realm) = (done.answer, call.realm_id()?);
-    let managers = call.view(Freshness::AtLeast(done.revision), |view| Ok(all(call.see(view, &realm)?, group)?));
-    Ok(Json(ManagerList { managers: managers.await?, added: Some(added) }))
+    let result = result.await?;
+    let ((group, added), realm) = (result.value, call.realm_id()?);
+    let managers = call.read_at(Freshness::AtLeast(result.revision), |view| Ok(load_managers(call.authorize_read(view, &realm)?, group)?));
+    Ok(Json(GroupManagersResponse { managers: managers.await?, added: Some(added) }))
 }
 
-pub(crate) async fn remove_manager(call: Call) -> Result<(), Problem> {
-    let named = UserRef::parse(call.parameter(2))?;
-    let removed = change(&call, |tx, realm, group| {
-        let user = named.find(call.see(tx, realm)?)?.key.1;
-        Ok(group::remove_manager(tx, realm, group, user, &call.caller).step()?)
+pub(crate) async fn remove_manager(call: AdminCall) -> Result<(), Problem> {
+    let user_ref = UserRef::parse(call.path_param(2))?;
+    let removed = change_group(&call, |tx, realm, group| {
+        let user = user_ref.load(call.authorize_read(tx, realm)?)?.key.1;
+        Ok(group::remove_manager(tx, realm, group, user, &call.caller).into_result()?)
     });
     removed.await?;
     Ok(())

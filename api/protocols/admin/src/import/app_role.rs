@@ -1,59 +1,59 @@
 //! Imports application roles and their holders.
 
-use woad_authorization::role::{self, RoleFields};
-use woad_identity::group::Span;
-use woad_identity::role::Holder;
-use woad_identity::text::one_line;
+use woad_authorization::role::{self, RoleSettings};
+use woad_identity::group::MembershipPeriod;
+use woad_identity::role::RoleHolder;
+use woad_identity::text::to_single_line;
 
-use super::{Carried, Halt, Importing, refused};
+use super::{ImportedRecord, ImportError, Importer, reject};
 
 /// The import keys of a user and of a group, of which one is set.
-type Whose<'a> = (Option<&'a str>, Option<&'a str>);
+type HolderKeys<'a> = (Option<&'a str>, Option<&'a str>);
 
-impl Importing<'_, '_, '_> {
-    fn holder(&self, (person, group): Whose<'_>) -> Result<Option<Holder>, Halt> {
-        Ok(match (person, group) {
-            (Some(person), _) => Some(Holder::Person(self.person(person)?)),
-            (None, Some(group)) => Some(Holder::Group(self.group(group)?)),
+impl Importer<'_, '_, '_> {
+    fn resolve_holder(&self, (user, group): HolderKeys<'_>) -> Result<Option<RoleHolder>, ImportError> {
+        Ok(match (user, group) {
+            (Some(user), _) => Some(RoleHolder::User(self.resolve_user(user)?)),
+            (None, Some(group)) => Some(RoleHolder::Group(self.resolve_group(group)?)),
             (None, None) => None,
         })
     }
 
-    pub(super) fn has_app_role(&self, role: &str, whose: Whose<'_>) -> Result<bool, Halt> {
-        Ok(role::is_given(self.tx, &self.realm.key, (&role::named(role)?, self.holder(whose)?), self.caller)?)
+    pub(super) fn has_app_role(&self, role: &str, holder_keys: HolderKeys<'_>) -> Result<bool, ImportError> {
+        Ok(role::is_assigned(self.tx, &self.realm.key, (&role::parse_name(role)?, self.resolve_holder(holder_keys)?), self.caller)?)
     }
 
-    pub(super) fn app_role(&mut self, role: &str, description: &str, includes: &[String]) -> Result<Carried, Halt> {
-        let name = role::named(role)?;
+    pub(super) fn import_app_role(&mut self, role: &str, description: &str, includes: &[String]) -> Result<ImportedRecord, ImportError> {
+        let name = role::parse_name(role)?;
         if !name.application().is_empty() {
-            self.client(name.application())?;
+            self.resolve_client(name.application())?;
         }
         // The role's holders at the source would gain whatever a role with this name grants in this realm.
         if self.has_app_role(role, (None, None))? {
-            return Err(refused("the realm already has a role with this name"));
+            return Err(reject("the realm already has a role with this name"));
         }
-        let (mut carried, mut fields) =
-            (Carried::default(), RoleFields { description: one_line(description, 512), ..RoleFields::default() });
+        let (mut imported, mut fields) =
+            (ImportedRecord::default(), RoleSettings { description: to_single_line(description, 512), ..RoleSettings::default() });
         for other in includes {
-            match self.brought(&format!("role:{other}")) {
+            match self.load_imported(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),
-                Err(Halt::Outcome(_)) => {
-                    carried.notes.push(format!("imported without {other}, which was not imported before it"));
+                Err(ImportError::Skipped(_)) => {
+                    imported.notes.push(format!("imported without {other}, which was not imported before it"));
                 }
                 Err(abort) => return Err(abort),
             }
         }
         role::define(self.tx, &self.realm.key, &name, &fields, self.caller)?;
-        Ok(carried)
+        Ok(imported)
     }
 
-    pub(super) fn app_role_holder(&mut self, role: &str, whose: Whose<'_>) -> Result<Carried, Halt> {
-        self.brought(&format!("role:{role}"))?;
-        let holder = self.holder(whose)?.ok_or_else(|| refused("it specifies neither a user nor a group"))?;
-        if self.has_app_role(role, whose)? {
-            return Ok(Carried { was_there: true, ..Carried::default() });
+    pub(super) fn import_app_role_holder(&mut self, role: &str, holder_keys: HolderKeys<'_>) -> Result<ImportedRecord, ImportError> {
+        self.load_imported(&format!("role:{role}"))?;
+        let holder = self.resolve_holder(holder_keys)?.ok_or_else(|| reject("it specifies neither a user nor a group"))?;
+        if self.has_app_role(role, holder_keys)? {
+            return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
-        role::grant(self.tx, &self.realm.key, (&role::named(role)?, holder), Span::ALWAYS, self.caller)?;
-        Ok(Carried::default())
+        role::grant(self.tx, &self.realm.key, (&role::parse_name(role)?, holder), MembershipPeriod::PERMANENT, self.caller)?;
+        Ok(ImportedRecord::default())
     }
 }

@@ -1,53 +1,53 @@
 //! Imports clients and their owners.
 
-use woad_admin_api::import::FormerClient;
+use woad_admin_api::import::ImportedClient;
 use woad_identity::ClientId;
 use woad_identity::client::{self, registration};
-use woad_identity::import::{self, Entry, FormerSecret};
-use woad_identity::step::Step as _;
+use woad_identity::import::{self, LedgerEntry, ImportedSecret};
+use woad_identity::step::TransactionStep as _;
 
-use super::{Carried, Difference, Halt, Importing, differing, digest, refused};
+use super::{ImportedRecord, ComparisonResult, ImportError, Importer, describe_differences, decode_sha256, reject};
 
-fn read(former: &FormerClient) -> Result<import::FormerClient, Halt> {
-    Ok(import::FormerClient {
-        id: ClientId::parse(&former.id)
-            .map_err(|_| refused("a client ID must be at most 256 visible ASCII characters, and is not replaced"))?,
-        fields: former.fields.clone(),
-        secret: match (&former.secret, &former.secret_digest) {
-            (Some(secret), _) => FormerSecret::Plain(secret.0.clone()),
-            (None, Some(hash)) => digest(&hash.0).map_or(FormerSecret::None, FormerSecret::Digest),
-            (None, None) => FormerSecret::None,
+fn parse_client(imported: &ImportedClient) -> Result<import::ImportedClient, ImportError> {
+    Ok(import::ImportedClient {
+        id: ClientId::parse(&imported.id)
+            .map_err(|_| reject("a client ID must be at most 256 visible ASCII characters, and is not replaced"))?,
+        fields: imported.fields.clone(),
+        secret: match (&imported.secret, &imported.secret_digest) {
+            (Some(secret), _) => ImportedSecret::Plain(secret.0.clone()),
+            (None, Some(hash)) => decode_sha256(&hash.0).map_or(ImportedSecret::None, ImportedSecret::Digest),
+            (None, None) => ImportedSecret::None,
         },
-        active: !former.disabled,
-        dynamically_registered: former.dynamically_registered,
-        created_ms: former.created_ms,
-        last_used_ms: former.last_used_ms,
-        registration_tokens: former.registration_tokens.iter().map(|one| digest(one)).collect::<Result<_, _>>()?,
+        active: !imported.disabled,
+        dynamically_registered: imported.dynamically_registered,
+        created_ms: imported.created_ms,
+        last_used_ms: imported.last_used_ms,
+        registration_tokens: imported.registration_tokens.iter().map(|token_hash| decode_sha256(token_hash)).collect::<Result<_, _>>()?,
     })
 }
 
-impl Importing<'_, '_, '_> {
-    pub(super) fn make_client(&mut self, former: &FormerClient) -> Result<Carried, Halt> {
-        let notes = import::client(self.tx, &self.realm, &read(former)?, self.caller).step()?;
-        Ok(Carried { closed: former.disabled, notes, ..Carried::default() })
+impl Importer<'_, '_, '_> {
+    pub(super) fn import_client(&mut self, imported: &ImportedClient) -> Result<ImportedRecord, ImportError> {
+        let notes = import::create_client(self.tx, &self.realm, &parse_client(imported)?, self.caller).into_result()?;
+        Ok(ImportedRecord { suspended: imported.disabled, notes, ..ImportedRecord::default() })
     }
 
-    pub(super) fn compare_client(&mut self, former: &FormerClient, (key, entry): (&str, Entry)) -> Difference {
-        let (former, closed) = (read(former)?, former.disabled);
-        if closed && !entry.closed {
-            client::set_active(self.tx, &self.realm.key, &former.id, false, self.caller).step()?;
+    pub(super) fn compare_client(&mut self, imported: &ImportedClient, (key, entry): (&str, LedgerEntry)) -> ComparisonResult {
+        let (imported, disabled) = (parse_client(imported)?, imported.disabled);
+        if disabled && !entry.suspended {
+            client::set_active(self.tx, &self.realm.key, &imported.id, false, self.caller).into_result()?;
         }
-        if closed != entry.closed {
-            self.ledger.note(self.tx, key, Entry { closed, ..entry })?;
+        if disabled != entry.suspended {
+            self.ledger.record(self.tx, key, LedgerEntry { suspended: disabled, ..entry })?;
         }
-        if closed && !entry.closed {
+        if disabled && !entry.suspended {
             return Ok(Some("was disabled at the source since the last import, and is now disabled here".to_owned()));
         }
-        Ok(differing(import::client_differences(self.tx, &self.realm, &former, self.caller)?))
+        Ok(describe_differences(import::diff_client(self.tx, &self.realm, &imported, self.caller)?))
     }
 
-    pub(super) fn owner(&mut self, person: &str, client: &str) -> Result<Carried, Halt> {
-        let (person, client) = (self.person(person)?, self.client(client)?);
-        Carried::unless_there(registration::add_owner(self.tx, &self.realm.key, &client, person, self.caller).step())
+    pub(super) fn import_owner(&mut self, user: &str, client: &str) -> Result<ImportedRecord, ImportError> {
+        let (user, client) = (self.resolve_user(user)?, self.resolve_client(client)?);
+        ImportedRecord::from_create_result(registration::add_owner(self.tx, &self.realm.key, &client, user, self.caller).into_result())
     }
 }

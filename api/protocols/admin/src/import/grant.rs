@@ -1,53 +1,53 @@
 //! Imports users' consents and refresh tokens, and the pairwise subjects by which clients know them.
 
-use woad_admin_api::import::FormerGrant;
+use woad_admin_api::import::ImportedGrant;
 use woad_identity::UserId;
-use woad_identity::import::{self, FormerToken};
+use woad_identity::import::{self, ImportedRefreshToken};
 use woad_identity::scope::ScopeList;
-use woad_identity::step::Step as _;
+use woad_identity::step::TransactionStep as _;
 
-use super::{Carried, Difference, Halt, Importing, digest, refused, unless};
+use super::{ImportedRecord, ComparisonResult, ImportError, Importer, decode_sha256, reject, note_if_missing};
 
-fn scopes(grant: &FormerGrant) -> Result<ScopeList, Halt> {
+fn parse_scopes(grant: &ImportedGrant) -> Result<ScopeList, ImportError> {
     ScopeList::parse(&grant.scope)
         .ok()
         .filter(|scopes| !scopes.is_empty())
-        .ok_or_else(|| refused("it has no valid list of scopes"))
+        .ok_or_else(|| reject("it has no valid list of scopes"))
 }
 
-impl Importing<'_, '_, '_> {
-    pub(super) fn approval(&mut self, grant: &FormerGrant) -> Result<Carried, Halt> {
-        let (person, client, scopes) = (self.person(&grant.person)?, self.client(&grant.client)?, scopes(grant)?);
+impl Importer<'_, '_, '_> {
+    pub(super) fn import_consent(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
+        let (user, client, scopes) = (self.resolve_user(&grant.person)?, self.resolve_client(&grant.client)?, parse_scopes(grant)?);
         let approved =
-            import::approve(self.tx, &self.realm.key, (person, &client), (&scopes, grant.expires_ms), self.caller);
-        Carried::unless_there(approved.step())
+            import::create_consent(self.tx, &self.realm.key, (user, &client), (&scopes, grant.expires_ms), self.caller);
+        ImportedRecord::from_create_result(approved.into_result())
     }
 
-    pub(super) fn refresh_token(&mut self, grant: &FormerGrant) -> Result<Carried, Halt> {
-        let person = self.person(&grant.person)?;
-        let token = FormerToken {
-            digest: digest(&grant.digest)?,
-            client: self.client(&grant.client)?,
-            scopes: scopes(grant)?,
+    pub(super) fn import_refresh_token(&mut self, grant: &ImportedGrant) -> Result<ImportedRecord, ImportError> {
+        let user = self.resolve_user(&grant.person)?;
+        let token = ImportedRefreshToken {
+            digest: decode_sha256(&grant.digest)?,
+            client: self.resolve_client(&grant.client)?,
+            scopes: parse_scopes(grant)?,
             audience: grant.audience.clone(),
             expires_ms: grant.expires_ms,
             issued_ms: grant.issued_ms,
             exchanged: grant.exchanged,
         };
-        Carried::unless_there(import::refresh_token(self.tx, &self.realm, (&token, person), self.caller).step())
+        ImportedRecord::from_create_result(import::create_refresh_token(self.tx, &self.realm, (&token, user), self.caller).into_result())
     }
 
-    pub(super) fn compare_token(&self, grant: &FormerGrant) -> Difference {
-        let counts = import::refresh_token_counts(self.tx, &self.realm.key, &digest(&grant.digest)?, self.caller)?;
-        Ok(unless(counts, "is no longer valid here"))
+    pub(super) fn compare_token(&self, grant: &ImportedGrant) -> ComparisonResult {
+        let is_valid = import::has_refresh_token(self.tx, &self.realm.key, &decode_sha256(&grant.digest)?, self.caller)?;
+        Ok(note_if_missing(is_valid, "is no longer valid here"))
     }
 
-    pub(super) fn pairwise_subject(&mut self, person: &str, sector: &str, subject: &str) -> Result<Carried, Halt> {
-        let person = self.person(person)?;
+    pub(super) fn import_pairwise_subject(&mut self, user: &str, sector: &str, subject: &str) -> Result<ImportedRecord, ImportError> {
+        let user = self.resolve_user(user)?;
         let id = UserId::parse(subject).ok().filter(|id| id.to_string() == subject);
-        let subject = id.ok_or_else(|| refused("the subject is not a lower-case UUID"))?;
-        let noted =
-            import::pairwise_subject(self.tx, (&self.realm.key, &self.ledger), sector, (person, subject), self.caller);
-        Carried::unless_there(noted.step())
+        let subject = id.ok_or_else(|| reject("the subject is not a lower-case UUID"))?;
+        let recorded =
+            import::set_pairwise_subject(self.tx, (&self.realm.key, &self.ledger), sector, (user, subject), self.caller);
+        ImportedRecord::from_create_result(recorded.into_result())
     }
 }

@@ -1,66 +1,66 @@
 //! Imports groups, their members and their managers.
 
-use woad_admin_api::import::FormerGroup;
+use woad_admin_api::import::ImportedGroup;
 use woad_identity::GroupId;
-use woad_identity::group::{self, NewGroup, Span};
-use woad_identity::step::Step as _;
+use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::Provenance;
 
-use super::{Carried, Difference, Halt, Importing, differing, refused};
-use crate::users::parts;
+use super::{ImportedRecord, ComparisonResult, ImportError, Importer, describe_differences, reject};
+use crate::users::to_record_parts;
 
-impl Importing<'_, '_, '_> {
-    pub(super) fn make_group(&mut self, former: &FormerGroup) -> Result<Carried, Halt> {
-        let parent = former.parent.as_deref().map(|parent| self.group(parent)).transpose()?;
-        let seen = self.call.see(self.tx, &self.realm.key)?;
-        let above = parent.map(|parent| seen.full_name(parent)).transpose()?.flatten().map(|name| name + "/");
-        let same = seen
-            .group_by_full_name(&(above.unwrap_or_default() + &former.name))?
-            .filter(|_| !former.name.contains('/'));
-        let id = former.id.as_deref().map(GroupId::parse).transpose();
-        let id = id.map_err(|_| refused("the ID is not a UUID, and is not replaced"))?;
-        if let Some(same) = same.filter(|same| id.is_none_or(|id| id == same.key.1)) {
+impl Importer<'_, '_, '_> {
+    pub(super) fn import_group(&mut self, imported: &ImportedGroup) -> Result<ImportedRecord, ImportError> {
+        let parent = imported.parent.as_deref().map(|parent| self.resolve_group(parent)).transpose()?;
+        let access = self.call.authorize_read(self.tx, &self.realm.key)?;
+        let parent_prefix = parent.map(|parent| access.full_name(parent)).transpose()?.flatten().map(|name| name + "/");
+        let existing = access
+            .group_by_full_name(&(parent_prefix.unwrap_or_default() + &imported.name))?
+            .filter(|_| !imported.name.contains('/'));
+        let id = imported.id.as_deref().map(GroupId::parse).transpose();
+        let id = id.map_err(|_| reject("the ID is not a UUID, and is not replaced"))?;
+        if let Some(existing) = existing.filter(|existing| id.is_none_or(|id| id == existing.key.1)) {
             // Labels define what a group is, for example a VOMS role.
-            let has = |name: &String| same.row.labels.iter().any(|label| label.name == *name);
-            if let Some(missing) = former.labels.iter().find(|label| !has(&label.0.name)) {
-                return Err(refused(format!("the existing group with this name lacks the label {}", missing.0.name)));
+            let has_label = |name: &String| existing.row.labels.iter().any(|label| label.name == *name);
+            if let Some(missing) = imported.labels.iter().find(|label| !has_label(&label.0.name)) {
+                return Err(reject(format!("the existing group with this name lacks the label {}", missing.0.name)));
             }
-            return Ok(Carried { was_there: true, id: same.key.1.0, ..Carried::default() });
+            return Ok(ImportedRecord { already_existed: true, id: existing.key.1.0, ..ImportedRecord::default() });
         }
         let new = NewGroup {
-            id: id.unwrap_or_else(|| GroupId::from_random(self.fresh(false))),
-            name: former.name.clone(),
+            id: id.unwrap_or_else(|| GroupId::from_random(self.random_id_bytes(false))),
+            name: imported.name.clone(),
             parent,
-            description: woad_identity::text::one_line(&former.description, 1024),
-            labels: parts(&former.labels),
-            attributes: parts(&former.attributes),
-            external_id: former.external_id.clone(),
-            manager: None,
+            description: woad_identity::text::to_single_line(&imported.description, 1024),
+            labels: to_record_parts(&imported.labels),
+            attributes: to_record_parts(&imported.attributes),
+            external_id: imported.external_id.clone(),
+            source: None,
         };
-        group::create(self.tx, &self.realm.key, &new, self.caller).step()?;
-        Ok(Carried { id: new.id.0, ..Carried::default() })
+        group::create(self.tx, &self.realm.key, &new, self.caller).into_result()?;
+        Ok(ImportedRecord { id: new.id.0, ..ImportedRecord::default() })
     }
 
-    pub(super) fn compare_group(&self, former: &FormerGroup, id: GroupId) -> Difference {
-        let here = self.call.see(self.tx, &self.realm.key)?.group(id)?;
-        Ok(differing(here.map(|here| Vec::from_iter((here.row.name != former.name).then_some("name")))))
+    pub(super) fn compare_group(&self, imported: &ImportedGroup, id: GroupId) -> ComparisonResult {
+        let stored = self.call.authorize_read(self.tx, &self.realm.key)?.group(id)?;
+        Ok(describe_differences(stored.map(|stored| Vec::from_iter((stored.row.name != imported.name).then_some("name")))))
     }
 
-    pub(super) fn membership(
+    pub(super) fn import_membership(
         &mut self,
-        person: &str,
+        user: &str,
         group: &str,
         (starts_ms, ends_ms): (u64, u64),
-    ) -> Result<Carried, Halt> {
-        let (person, group) = (self.person(person)?, self.group(group)?);
-        let span = Some(Span { starts_ms, ends_ms }).filter(|span| *span != Span::ALWAYS);
-        Carried::unless_there(
-            group::add_member(self.tx, &self.realm.key, person, group, span, Provenance::Import, self.caller).step(),
+    ) -> Result<ImportedRecord, ImportError> {
+        let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
+        let validity = Some(MembershipPeriod { starts_ms, ends_ms }).filter(|validity| *validity != MembershipPeriod::PERMANENT);
+        ImportedRecord::from_create_result(
+            group::add_member(self.tx, &self.realm.key, user, group, validity, Provenance::Import, self.caller).into_result(),
         )
     }
 
-    pub(super) fn manager(&mut self, person: &str, group: &str) -> Result<Carried, Halt> {
-        let (person, group) = (self.person(person)?, self.group(group)?);
-        Carried::unless_there(group::add_manager(self.tx, &self.realm.key, group, person, self.caller).step())
+    pub(super) fn import_manager(&mut self, user: &str, group: &str) -> Result<ImportedRecord, ImportError> {
+        let (user, group) = (self.resolve_user(user)?, self.resolve_group(group)?);
+        ImportedRecord::from_create_result(group::add_manager(self.tx, &self.realm.key, group, user, self.caller).into_result())
     }
 }

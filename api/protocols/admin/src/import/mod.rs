@@ -7,86 +7,86 @@ mod app_role;
 mod client;
 mod grant;
 mod group;
-mod person;
+mod user;
 mod realm;
-mod request;
+mod pending_requests;
 
 use axum::Json;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use woad_admin_api::import::{
-    HERE, ImportOutcomes, ImportRecords, MOST_AT_ONCE, Outcome, Record, State, Thing, client_key,
+    EXISTING_PREFIX, ImportRecordsResponse, ImportRecordsRequest, MAX_BATCH_SIZE, ImportOutcome, ImportRecord, ImportStatus, ImportRecordKind, client_key,
 };
 use woad_http::Problem;
-use woad_identity::import::{self, Entry, Ledger};
+use woad_identity::import::{self, LedgerEntry, ImportLedger};
 use woad_identity::realm::Realms;
-use woad_identity::step::{self, NoStep, Stop};
+use woad_identity::step::{self, OperationError, HandlerError};
 use woad_identity::{Caller, ClientId, DomainError, GroupId, UserId};
 
-use crate::call::{Call, ClusterCall, bad};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 use crate::groups::GroupRef;
-use crate::users::{UserRef, realm_of};
+use crate::users::{UserRef, read_realm};
 
 /// The reason why the import of a record stops.
-enum Halt {
+enum ImportError {
     /// The whole transaction is aborted.
-    Abort(Abort),
+    Abort(AbortError),
     /// Only this record is skipped, with the given outcome.
-    Outcome(Outcome),
+    Skipped(ImportOutcome),
 }
 
-impl From<Abort> for Halt {
-    fn from(abort: Abort) -> Self {
+impl From<AbortError> for ImportError {
+    fn from(abort: AbortError) -> Self {
         Self::Abort(abort)
     }
 }
 
-impl From<NoStep> for Halt {
-    fn from(why: NoStep) -> Self {
-        match why {
-            NoStep::Abort(abort) => Self::Abort(abort),
-            NoStep::Refused(why) => refused(why),
+impl From<OperationError> for ImportError {
+    fn from(reason: OperationError) -> Self {
+        match reason {
+            OperationError::Abort(abort) => Self::Abort(abort),
+            OperationError::Rejected(reason) => reject(reason),
         }
     }
 }
 
-impl From<Problem> for Halt {
+impl From<Problem> for ImportError {
     fn from(problem: Problem) -> Self {
-        refused(problem.detail())
+        reject(problem.detail())
     }
 }
 
-impl From<Stop<Problem>> for Halt {
-    fn from(stop: Stop<Problem>) -> Self {
+impl From<HandlerError<Problem>> for ImportError {
+    fn from(stop: HandlerError<Problem>) -> Self {
         match stop {
-            Stop::Abort(abort) => Self::Abort(abort),
-            Stop::Answer(problem) => problem.into(),
+            HandlerError::Abort(abort) => Self::Abort(abort),
+            HandlerError::Response(problem) => problem.into(),
         }
     }
 }
 
-fn refused(why: impl std::fmt::Display) -> Halt {
-    Halt::Outcome(Outcome { state: State::Refused, notes: vec![why.to_string()] })
+fn reject(reason: impl std::fmt::Display) -> ImportError {
+    ImportError::Skipped(ImportOutcome { state: ImportStatus::Refused, notes: vec![reason.to_string()] })
 }
 
 /// A record that now exists in the realm.
 #[derive(Default)]
-struct Carried {
+struct ImportedRecord {
     /// Whether the realm already had the record.
-    was_there: bool,
+    already_existed: bool,
     /// The record's ID, if it is a user or a group.
     id: [u8; 16],
     /// Whether the record is suspended at the source.
-    closed: bool,
+    suspended: bool,
     notes: Vec<String>,
 }
 
-impl Carried {
+impl ImportedRecord {
     /// Converts the result of a step that is rejected with `exists` if the realm already has the same record.
-    fn unless_there<T>(step: Result<T, NoStep>) -> Result<Self, Halt> {
+    fn from_create_result<T>(step: Result<T, OperationError>) -> Result<Self, ImportError> {
         match step {
-            Err(NoStep::Refused(DomainError { code: "exists", .. })) => Ok(Self { was_there: true, ..Self::default() }),
+            Err(OperationError::Rejected(DomainError { code: "exists", .. })) => Ok(Self { already_existed: true, ..Self::default() }),
             step => Ok(step.map(|_| Self::default())?),
         }
     }
@@ -94,167 +94,167 @@ impl Carried {
 
 /// The result of comparing a previously imported record: `None` if it is unchanged, or a note on how the realm's copy
 /// differs.
-type Difference = Result<Option<String>, Halt>;
+type ComparisonResult = Result<Option<String>, ImportError>;
 
-fn unless(is_there: bool, otherwise: &str) -> Option<String> {
-    (!is_there).then(|| otherwise.to_owned())
+fn note_if_missing(exists: bool, note: &str) -> Option<String> {
+    (!exists).then(|| note.to_owned())
 }
 
 /// Builds the comparison note for a record from the names of its differing fields. `None` means that the record was
 /// deleted.
-fn differing(fields: Option<Vec<&str>>) -> Option<String> {
+fn describe_differences(fields: Option<Vec<&str>>) -> Option<String> {
     let Some(fields) = fields else { return Some("was deleted here".to_owned()) };
     (!fields.is_empty()).then(|| format!("differs here in: {}", fields.join(", ")))
 }
 
-fn bytes(base64: &str) -> Result<Vec<u8>, Halt> {
-    BASE64_STANDARD.decode(base64).map_err(|_| refused("a value is not valid base64"))
+fn decode_base64(base64: &str) -> Result<Vec<u8>, ImportError> {
+    BASE64_STANDARD.decode(base64).map_err(|_| reject("a value is not valid base64"))
 }
 
-fn digest(base64: &str) -> Result<[u8; 32], Halt> {
-    bytes(base64)?.try_into().map_err(|_| refused("a hash is not a SHA-256 digest"))
+fn decode_sha256(base64: &str) -> Result<[u8; 32], ImportError> {
+    decode_base64(base64)?.try_into().map_err(|_| reject("a hash is not a SHA-256 digest"))
 }
 
 /// The state of one import transaction.
-struct Importing<'a, 't, 'v> {
+struct Importer<'a, 't, 'v> {
     tx: &'t mut Tx<'v>,
     call: &'a ClusterCall,
     caller: &'a Caller,
-    realm: Stored<Realms>,
-    ledger: Ledger,
+    realm: StoredRecord<Realms>,
+    ledger: ImportLedger,
     /// Random bytes, replaced for each record.
     random: [u8; 32],
 }
 
-impl Importing<'_, '_, '_> {
+impl Importer<'_, '_, '_> {
     /// Returns random bytes for the first or the second ID that a record needs.
-    fn fresh(&self, second: bool) -> [u8; 16] {
+    fn random_id_bytes(&self, second: bool) -> [u8; 16] {
         let half = if second { self.random.last_chunk() } else { self.random.first_chunk() };
         half.copied().unwrap_or_default()
     }
 
     /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an
     /// account that merely has the same ID or name.
-    fn brought(&self, key: &str) -> Result<Entry, Halt> {
-        let lacks = || Halt::Outcome(Outcome { state: State::Lacks, notes: vec![key.to_owned()] });
-        self.ledger.get(self.tx, key)?.ok_or_else(lacks)
+    fn load_imported(&self, key: &str) -> Result<LedgerEntry, ImportError> {
+        let missing = || ImportError::Skipped(ImportOutcome { state: ImportStatus::Lacks, notes: vec![key.to_owned()] });
+        self.ledger.get(self.tx, key)?.ok_or_else(missing)
     }
 
-    fn person(&self, key: &str) -> Result<UserId, Halt> {
-        match key.strip_prefix(HERE) {
-            Some(name) => Ok(UserRef::lenient(name).find(self.call.see(self.tx, &self.realm.key)?)?.key.1),
-            None => Ok(UserId(self.brought(key)?.id)),
+    fn resolve_user(&self, key: &str) -> Result<UserId, ImportError> {
+        match key.strip_prefix(EXISTING_PREFIX) {
+            Some(name) => Ok(UserRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1),
+            None => Ok(UserId(self.load_imported(key)?.id)),
         }
     }
 
-    fn group(&self, key: &str) -> Result<GroupId, Halt> {
-        match key.strip_prefix(HERE) {
-            Some(name) => Ok(GroupRef::lenient(name).find(self.call.see(self.tx, &self.realm.key)?)?.key.1),
-            None => Ok(GroupId(self.brought(key)?.id)),
+    fn resolve_group(&self, key: &str) -> Result<GroupId, ImportError> {
+        match key.strip_prefix(EXISTING_PREFIX) {
+            Some(name) => Ok(GroupRef::parse_lenient(name).load(self.call.authorize_read(self.tx, &self.realm.key)?)?.key.1),
+            None => Ok(GroupId(self.load_imported(key)?.id)),
         }
     }
 
-    fn client(&self, id: &str) -> Result<ClientId, Halt> {
-        self.brought(&client_key(id))?;
-        ClientId::parse(id).map_err(refused)
+    fn resolve_client(&self, id: &str) -> Result<ClientId, ImportError> {
+        self.load_imported(&client_key(id))?;
+        ClientId::parse(id).map_err(reject)
     }
 
-    fn carry(&mut self, thing: &Thing, password: &person::Password) -> Result<Carried, Halt> {
-        match thing {
-            Thing::Key { keystore, signs } => self.keystore(keystore, *signs),
-            Thing::PrivateKey { kid, der, signs } => self.private_key(kid, der, *signs),
-            Thing::Scope(scope) => self.scope(scope),
-            Thing::Rules { rules, since_ms } => self.rules(rules, *since_ms),
-            Thing::IdentityManager { id, preset, settings } => self.identity_manager(id, preset, settings),
-            Thing::Group(former) => self.make_group(former),
-            Thing::Person(former) => self.make_person(former, password),
-            Thing::Certificate { person, certificate } => self.certificate(person, certificate),
-            Thing::SshKey { person, ssh_key } => self.ssh_key(person, ssh_key),
-            Thing::LinkedAccount { person, account } => self.linked_account(person, account),
-            Thing::Membership { person, group, starts_ms, ends_ms } => {
-                self.membership(person, group, (*starts_ms, *ends_ms))
+    fn create_record(&mut self, kind: &ImportRecordKind, password: &user::PreparedPassword) -> Result<ImportedRecord, ImportError> {
+        match kind {
+            ImportRecordKind::Key { keystore, signs } => self.import_keystore(keystore, *signs),
+            ImportRecordKind::PrivateKey { kid, der, signs } => self.import_private_key(kid, der, *signs),
+            ImportRecordKind::Scope(scope) => self.import_scope(scope),
+            ImportRecordKind::Rules { rules, since_ms } => self.import_aup(rules, *since_ms),
+            ImportRecordKind::IdentityManager { id, preset, settings } => self.import_identity_source(id, preset, settings),
+            ImportRecordKind::Group(imported) => self.import_group(imported),
+            ImportRecordKind::Person(imported) => self.import_user(imported, password),
+            ImportRecordKind::Certificate { person: user, certificate } => self.import_certificate(user, certificate),
+            ImportRecordKind::SshKey { person: user, ssh_key } => self.import_ssh_key(user, ssh_key),
+            ImportRecordKind::LinkedAccount { person: user, account } => self.import_linked_account(user, account),
+            ImportRecordKind::Membership { person: user, group, starts_ms, ends_ms } => {
+                self.import_membership(user, group, (*starts_ms, *ends_ms))
             }
-            Thing::Manager { person, group } => self.manager(person, group),
-            Thing::Administrator { person } => self.authority(person, woad_identity::user::Authority::Administrator),
-            Thing::Reader { person } => self.authority(person, woad_identity::user::Authority::Reader),
-            Thing::Client(former) => self.make_client(former),
-            Thing::Owner { person, client } => self.owner(person, client),
-            Thing::AppRole { role, description, includes } => self.app_role(role, description, includes),
-            Thing::AppRoleHolder { role, person, group } => {
-                self.app_role_holder(role, (person.as_deref(), group.as_deref()))
+            ImportRecordKind::Manager { person: user, group } => self.import_manager(user, group),
+            ImportRecordKind::Administrator { person: user } => self.import_authority(user, woad_identity::user::Authority::Administrator),
+            ImportRecordKind::Reader { person: user } => self.import_authority(user, woad_identity::user::Authority::Reader),
+            ImportRecordKind::Client(imported) => self.import_client(imported),
+            ImportRecordKind::Owner { person: user, client } => self.import_owner(user, client),
+            ImportRecordKind::AppRole { role, description, includes } => self.import_app_role(role, description, includes),
+            ImportRecordKind::AppRoleHolder { role, person: user, group } => {
+                self.import_app_role_holder(role, (user.as_deref(), group.as_deref()))
             }
-            Thing::NoPermitAll => self.no_permit_all(),
-            Thing::ScopePolicy(policy) => self.scope_policy(policy),
-            Thing::ExchangePolicy(policy) => self.exchange_policy(policy),
-            Thing::PairwiseSubject { person, sector, subject } => self.pairwise_subject(person, sector, subject),
-            Thing::Approval(grant) => self.approval(grant),
-            Thing::RefreshToken(grant) => self.refresh_token(grant),
-            Thing::Application(application) => self.application(application),
-            Thing::GroupRequest { person, group, notes } => self.group_request(person, group, notes),
+            ImportRecordKind::NoPermitAll => self.remove_permit_all_policy(),
+            ImportRecordKind::ScopePolicy(policy) => self.import_scope_policy(policy),
+            ImportRecordKind::ExchangePolicy(policy) => self.import_exchange_policy(policy),
+            ImportRecordKind::PairwiseSubject { person: user, sector, subject } => self.import_pairwise_subject(user, sector, subject),
+            ImportRecordKind::Approval(grant) => self.import_consent(grant),
+            ImportRecordKind::RefreshToken(grant) => self.import_refresh_token(grant),
+            ImportRecordKind::Application(application) => self.import_registration_request(application),
+            ImportRecordKind::GroupRequest { person: user, group, notes } => self.import_group_request(user, group, notes),
         }
     }
 
     /// Compares a previously imported record with the realm's copy. Only a suspension at the source still changes the
     /// copy.
-    fn compare(&mut self, record: &Record, entry: Entry, password: &person::Password) -> Difference {
+    fn compare(&mut self, record: &ImportRecord, entry: LedgerEntry, password: &user::PreparedPassword) -> ComparisonResult {
         match &record.thing {
-            Thing::Person(former) => self.compare_person(former, password, (&record.key, entry)),
-            Thing::Client(former) => self.compare_client(former, (&record.key, entry)),
-            Thing::RefreshToken(grant) => self.compare_token(grant),
-            Thing::Group(former) => self.compare_group(former, GroupId(entry.id)),
-            Thing::AppRole { role, .. } => Ok(unless(self.has_app_role(role, (None, None))?, "was deleted here")),
-            Thing::AppRoleHolder { role, person, group } => {
-                Ok(unless(self.has_app_role(role, (person.as_deref(), group.as_deref()))?, "was removed here"))
+            ImportRecordKind::Person(imported) => self.compare_user(imported, password, (&record.key, entry)),
+            ImportRecordKind::Client(imported) => self.compare_client(imported, (&record.key, entry)),
+            ImportRecordKind::RefreshToken(grant) => self.compare_token(grant),
+            ImportRecordKind::Group(imported) => self.compare_group(imported, GroupId(entry.id)),
+            ImportRecordKind::AppRole { role, .. } => Ok(note_if_missing(self.has_app_role(role, (None, None))?, "was deleted here")),
+            ImportRecordKind::AppRoleHolder { role, person: user, group } => {
+                Ok(note_if_missing(self.has_app_role(role, (user.as_deref(), group.as_deref()))?, "was removed here"))
             }
-            other => Ok(unless(self.is_still_there(other)?, "was removed here")),
+            other => Ok(note_if_missing(self.is_still_present(other)?, "was removed here")),
         }
     }
 
-    fn take(&mut self, record: &Record, password: &person::Password) -> Result<Outcome, Halt> {
+    fn import_record(&mut self, record: &ImportRecord, password: &user::PreparedPassword) -> Result<ImportOutcome, ImportError> {
         if record.key.is_empty() || record.key.starts_with('\0') {
-            return Err(refused("the record has no key"));
+            return Err(reject("the record has no key"));
         }
         if let Some(entry) = self.ledger.get(self.tx, &record.key)? {
             let notes: Vec<String> = self.compare(record, entry, password)?.into_iter().collect();
-            return Ok(Outcome { state: if notes.is_empty() { State::There } else { State::Differs }, notes });
+            return Ok(ImportOutcome { state: if notes.is_empty() { ImportStatus::There } else { ImportStatus::Differs }, notes });
         }
-        let Carried { was_there, id, closed, notes } = self.carry(&record.thing, password)?;
-        let entry = Entry { at_ms: self.tx.now().0, id, closed };
-        self.ledger.note(self.tx, &record.key, entry)?;
-        Ok(Outcome { state: if was_there { State::There } else { State::Carried }, notes })
+        let ImportedRecord { already_existed, id, suspended, notes } = self.create_record(&record.thing, password)?;
+        let entry = LedgerEntry { at_ms: self.tx.now().0, id, suspended };
+        self.ledger.record(self.tx, &record.key, entry)?;
+        Ok(ImportOutcome { state: if already_existed { ImportStatus::There } else { ImportStatus::Carried }, notes })
     }
 }
 
-pub(crate) async fn records(call: Call<ImportRecords>) -> Result<Json<ImportOutcomes>, Problem> {
+pub(crate) async fn import_records(call: AdminCall<ImportRecordsRequest>) -> Result<Json<ImportRecordsResponse>, Problem> {
     let records = &call.body.records;
-    if !(1..=MOST_AT_ONCE).contains(&records.len()) {
-        return Err(bad(format!("records: must have between 1 and {MOST_AT_ONCE}, not {}", records.len())));
+    if !(1..=MAX_BATCH_SIZE).contains(&records.len()) {
+        return Err(bad_request(format!("records: must have between 1 and {MAX_BATCH_SIZE}, not {}", records.len())));
     }
-    let (_, realm) = realm_of(&call).await?;
+    let (_, realm) = read_realm(&call).await?;
     let mut prepared = Vec::with_capacity(records.len());
     for record in records {
-        prepared.push((person::Password::of(&call, &realm.row, &record.thing).await?, call.random()?));
+        prepared.push((user::PreparedPassword::prepare(&call, &realm.row, &record.thing).await?, call.random_bytes()?));
     }
-    let all = |tx: &mut Tx<'_>| -> Result<Vec<Outcome>, Stop<Problem>> {
-        let realm = call.realm(tx)?;
+    let import_all = |tx: &mut Tx<'_>| -> Result<Vec<ImportOutcome>, HandlerError<Problem>> {
+        let realm = call.load_realm(tx)?;
         let too_early = "Imports are available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
-        let too_early = || Problem::new(http::StatusCode::CONFLICT, too_early).of_kind("upgrade-not-finalised");
-        let ledger = import::ledger(tx, &realm.key, &call.caller)?.ok_or_else(too_early)?;
-        let mut importing = Importing { tx, call: &call, caller: &call.caller, realm, ledger, random: [0; 32] };
+        let too_early = || Problem::new(http::StatusCode::CONFLICT, too_early).with_kind("upgrade-not-finalised");
+        let ledger = import::load_ledger(tx, &realm.key, &call.caller)?.ok_or_else(too_early)?;
+        let mut importer = Importer { tx, call: &call, caller: &call.caller, realm, ledger, random: [0; 32] };
         let mut outcomes = Vec::with_capacity(records.len());
         for (record, (password, random)) in records.iter().zip(&prepared) {
-            importing.random = *random;
-            outcomes.push(match importing.take(record, password) {
-                Ok(outcome) | Err(Halt::Outcome(outcome)) => outcome,
-                Err(Halt::Abort(abort)) => return Err(abort.into()),
+            importer.random = *random;
+            outcomes.push(match importer.import_record(record, password) {
+                Ok(outcome) | Err(ImportError::Skipped(outcome)) => outcome,
+                Err(ImportError::Abort(abort)) => return Err(abort.into()),
             });
         }
         Ok(outcomes)
     };
     let decide = |tx: &mut Tx<'_>| {
-        let decided = step::all(tx, all)?;
+        let decided = step::run_all(tx, import_all)?;
         Ok(if call.body.dry_run { TxDecision::NoWrite(decided.into_inner()) } else { decided })
     };
-    let outcomes = call.running.services.store.transact(&call.request, decide).await?.answer?;
-    Ok(Json(ImportOutcomes { outcomes }))
+    let outcomes = call.running.services.store.transact(&call.request, decide).await?.value?;
+    Ok(Json(ImportRecordsResponse { outcomes }))
 }

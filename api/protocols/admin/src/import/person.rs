@@ -3,55 +3,55 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
-use woad_admin_api::import::{FormerPerson, Thing};
+use woad_admin_api::import::{ImportedUser, ImportRecordKind};
 use woad_admin_api::user::{Certificate, LinkedAccount, SshKey, UserFields};
-use woad_http::{Problem, Unavailable};
-use woad_identity::factor::{Passkey, Seed};
-use woad_identity::import::{self, Entry, FormerFactors};
+use woad_http::{Problem, UnavailableError};
+use woad_identity::factor::{Passkey, TotpSecret};
+use woad_identity::import::{self, LedgerEntry, ImportedFactors};
 use woad_identity::password::{self, PasswordHash};
 use woad_identity::realm::Realm;
-use woad_identity::step::Step as _;
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Authority, Provenance, UserPatch};
-use woad_identity::{ManagerId, UserId};
+use woad_identity::{SourceId, UserId};
 
-use super::{Carried, Difference, Halt, Importing, bytes, differing, refused};
+use super::{ImportedRecord, ComparisonResult, ImportError, Importer, decode_base64, describe_differences, reject};
 use crate::call::ClusterCall;
 use crate::users::{self, UserRef, identity};
 
-const BY: Provenance = Provenance::Import;
+const PROVENANCE: Provenance = Provenance::Import;
 
 /// The password to import for a user. It is prepared before the transaction, because that may require hashing.
 #[derive(Default)]
-pub(super) struct Password {
+pub(super) struct PreparedPassword {
     hash: Option<PasswordHash>,
     /// The reason why the user is imported without a password despite having one.
     note: Option<String>,
 }
 
-impl Password {
-    pub(super) async fn of(call: &ClusterCall, realm: &Realm, thing: &Thing) -> Result<Self, Problem> {
-        let Thing::Person(former) = thing else { return Ok(Self::default()) };
-        let none =
-            |why: &dyn std::fmt::Display| Ok(Self { hash: None, note: Some(format!("without password: {why}")) });
-        let hash = match (&former.password_hash, &former.fields.password) {
+impl PreparedPassword {
+    pub(super) async fn prepare(call: &ClusterCall, realm: &Realm, kind: &ImportRecordKind) -> Result<Self, Problem> {
+        let ImportRecordKind::Person(imported) = kind else { return Ok(Self::default()) };
+        let without_password =
+            |reason: &dyn std::fmt::Display| Ok(Self { hash: None, note: Some(format!("without password: {reason}")) });
+        let hash = match (&imported.password_hash, &imported.fields.password) {
             (Some(hash), _) => match PasswordHash::parse(&hash.0) {
                 Ok(hash) => hash,
-                Err(why) => return none(&why),
+                Err(reason) => return without_password(&reason),
             },
             (None, Some(plain)) => match password::check_policy(
                 realm,
-                &users::create::person(&users::fields::patch(&former.fields)),
+                &users::create::to_password_policy_user(&users::fields::build_patch(&imported.fields)),
                 &plain.0,
             ) {
-                Ok(()) => users::password::hash(call, plain).await?,
-                Err(why) => return none(&why),
+                Ok(()) => users::password::hash_password(call, plain).await?,
+                Err(reason) => return without_password(&reason),
             },
             (None, None) => return Ok(Self::default()),
         };
-        if let Some(known) = &former.known_password {
+        if let Some(known) = &imported.known_password {
             let verified = call.running.services.passwords.verify(hash.clone(), known.0.clone()).await;
-            if verified.map_err(Unavailable::from)?.ok {
-                return none(&"it is still the publicly known default password");
+            if verified.map_err(UnavailableError::from)?.ok {
+                return without_password(&"it is still the publicly known default password");
             }
         }
         Ok(Self { hash: Some(hash), note: None })
@@ -59,51 +59,51 @@ impl Password {
 }
 
 /// Returns the reason why one field, or one list entry, is invalid.
-fn fault(name: &str, value: Value) -> Option<String> {
-    let alone = serde_json::from_value::<UserFields>(Map::from_iter([(name.to_owned(), value)]).into());
-    alone.ok().and_then(|alone| users::fields::patch(&alone).check().err()).map(|invalid| invalid.to_string())
+fn find_field_error(name: &str, value: Value) -> Option<String> {
+    let single_field = serde_json::from_value::<UserFields>(Map::from_iter([(name.to_owned(), value)]).into());
+    single_field.ok().and_then(|single_field| users::fields::build_patch(&single_field).validate().err()).map(|invalid| invalid.to_string())
 }
 
 /// Builds a patch without the invalid fields and adds a note for each, so that a malformed phone number does not
 /// prevent the import of an account.
-fn fitted(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
-    let whole = users::fields::patch(fields);
-    let (Err(_), Ok(Value::Object(mut all))) = (whole.check(), serde_json::to_value(fields)) else { return whole };
-    let mut fits =
-        |name: &str, value: Value| fault(name, value).map(|why| notes.push(format!("left out: {why}"))).is_none();
+fn drop_invalid_fields(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
+    let full_patch = users::fields::build_patch(fields);
+    let (Err(_), Ok(Value::Object(mut all))) = (full_patch.validate(), serde_json::to_value(fields)) else { return full_patch };
+    let mut is_valid =
+        |name: &str, value: Value| find_field_error(name, value).map(|reason| notes.push(format!("left out: {reason}"))).is_none();
     all.retain(|name, value| match value {
         _ if name == "user_name" => true,
         Value::Array(entries) => {
             // Validate each entry together with the earlier ones, because two entries may conflict.
             for entry in std::mem::take(entries) {
                 entries.push(entry);
-                if !fits(name, entries.clone().into()) {
+                if !is_valid(name, entries.clone().into()) {
                     entries.pop();
                 }
             }
             true
         }
-        value => fits(name, value.clone()),
+        value => is_valid(name, value.clone()),
     });
-    serde_json::from_value(all.into()).map_or(whole, |fields| users::fields::patch(&fields))
+    serde_json::from_value(all.into()).map_or(full_patch, |fields| users::fields::build_patch(&fields))
 }
 
 /// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
 /// have PEM text and no issuer.
-fn read_certificate(given: &Certificate) -> Result<user::NewCertificate, Problem> {
-    let by_names = || identity::certificate(&Certificate { pem: String::new(), ..given.clone() });
-    let by_text =
-        || identity::certificate(&Certificate { subject: String::new(), issuer: String::new(), ..given.clone() });
-    identity::certificate(given).or_else(|_| if given.issuer.is_empty() { by_text() } else { by_names() })
+fn parse_certificate(given: &Certificate) -> Result<user::NewCertificate, Problem> {
+    let by_names = || identity::parse_certificate(&Certificate { pem: String::new(), ..given.clone() });
+    let by_pem =
+        || identity::parse_certificate(&Certificate { subject: String::new(), issuer: String::new(), ..given.clone() });
+    identity::parse_certificate(given).or_else(|_| if given.issuer.is_empty() { by_pem() } else { by_names() })
 }
 
-fn factors(former: &FormerPerson) -> Result<FormerFactors, Halt> {
-    let passkeys = former.passkeys.iter().map(|one| {
-        let (rp_id, label) = (one.rp_id.clone(), one.label.clone());
-        let (counter, signs_in_alone) = (one.counter, one.signs_in_alone);
+fn parse_factors(imported: &ImportedUser) -> Result<ImportedFactors, ImportError> {
+    let passkeys = imported.passkeys.iter().map(|item| {
+        let (rp_id, label) = (item.rp_id.clone(), item.label.clone());
+        let (counter, signs_in_alone) = (item.counter, item.signs_in_alone);
         Ok(Passkey {
-            id: bytes(&one.id)?,
-            key: bytes(&one.key)?,
+            id: decode_base64(&item.id)?,
+            key: decode_base64(&item.key)?,
             rp_id,
             label,
             counter,
@@ -111,160 +111,160 @@ fn factors(former: &FormerPerson) -> Result<FormerFactors, Halt> {
             ..Passkey::default()
         })
     });
-    Ok(FormerFactors {
-        required: former.second_factor,
-        app: former.totp_seed.as_ref().map(|seed| bytes(&seed.0).map(Seed::former)).transpose()?,
-        passkeys: passkeys.collect::<Result<_, Halt>>()?,
+    Ok(ImportedFactors {
+        required: imported.second_factor,
+        app: imported.totp_seed.as_ref().map(|seed| decode_base64(&seed.0).map(TotpSecret::from_imported)).transpose()?,
+        passkeys: passkeys.collect::<Result<_, ImportError>>()?,
     })
 }
 
-impl Importing<'_, '_, '_> {
-    fn read_person(
+impl Importer<'_, '_, '_> {
+    fn parse_user(
         &self,
-        former: &FormerPerson,
-        password: &Password,
+        imported: &ImportedUser,
+        password: &PreparedPassword,
         notes: &mut Vec<String>,
-    ) -> Result<import::FormerPerson, Halt> {
-        let id = match &former.fields.id {
+    ) -> Result<import::ImportedUser, ImportError> {
+        let id = match &imported.fields.id {
             // Any other spelling of the ID would change the user's `sub`.
             Some(text) => UserId::parse(text).ok().filter(|id| id.to_string() == *text),
-            None => Some(UserId::from_random(self.fresh(false))),
+            None => Some(UserId::from_random(self.random_id_bytes(false))),
         };
-        Ok(import::FormerPerson {
-            id: id.ok_or_else(|| refused("the ID is not a lower-case UUID, and is not replaced"))?,
-            fields: fitted(&former.fields, notes),
-            created_ms: former.created_ms,
-            end_time_ms: former.fields.end_time_ms.unwrap_or_default(),
-            last_login_ms: former.last_login_ms,
-            signed_ms: former.signed_ms,
+        Ok(import::ImportedUser {
+            id: id.ok_or_else(|| reject("the ID is not a lower-case UUID, and is not replaced"))?,
+            fields: drop_invalid_fields(&imported.fields, notes),
+            created_ms: imported.created_ms,
+            end_time_ms: imported.fields.end_time_ms.unwrap_or_default(),
+            last_login_ms: imported.last_login_ms,
+            aup_signed_ms: imported.signed_ms,
             password: password.hash.clone(),
-            temporary: former.temporary,
-            factors: factors(former)?,
+            is_password_temporary: imported.temporary,
+            factors: parse_factors(imported)?,
         })
     }
 
     /// Finds the existing account that belongs to this user.
-    fn same_person(&self, former: &FormerPerson) -> Result<Option<UserId>, Halt> {
-        let seen = self.call.see(self.tx, &self.realm.key)?;
+    fn find_existing_user(&self, imported: &ImportedUser) -> Result<Option<UserId>, ImportError> {
+        let access = self.call.authorize_read(self.tx, &self.realm.key)?;
         let mut found = Vec::new();
-        match former.same_as.as_deref().map(UserRef::lenient) {
-            Some(UserRef::Id(id)) => found.extend(seen.user(id)?),
-            Some(UserRef::Name(name)) => found.extend(seen.user_by_name(&name)?),
+        match imported.same_as.as_deref().map(UserRef::parse_lenient) {
+            Some(UserRef::Id(id)) => found.extend(access.user(id)?),
+            Some(UserRef::Name(name)) => found.extend(access.user_by_name(&name)?),
             None => {}
         }
-        for certificate in former.same_as_holder_of.iter().filter_map(|one| identity::certificate(one).ok()) {
-            found.extend(seen.user_by_identity(certificate.identity.usual().identity())?);
+        for certificate in imported.same_as_holder_of.iter().filter_map(|item| identity::parse_certificate(item).ok()) {
+            found.extend(access.user_by_identity(certificate.identity.normalised().identity_key())?);
         }
-        if found.iter().map(|one| one.key.1).collect::<BTreeSet<_>>().len() > 1 {
-            let names: BTreeSet<_> = found.iter().map(|one| one.row.user_name.as_str()).collect();
-            return Err(refused(format!(
+        if found.iter().map(|item| item.key.1).collect::<BTreeSet<_>>().len() > 1 {
+            let names: BTreeSet<_> = found.iter().map(|item| item.row.user_name.as_str()).collect();
+            return Err(reject(format!(
                 "several existing accounts have this user's certificates: {}",
                 Vec::from_iter(names).join(", ")
             )));
         }
-        let Some(same) = found.pop() else { return Ok(None) };
-        let has_ended = former.fields.end_time_ms.is_some_and(|end| end <= raft_store_core::Read::now(self.tx).0);
-        if (former.fields.active == Some(false) || has_ended) && same.row.status()? == user::Status::Active {
-            return Err(refused(format!(
+        let Some(existing) = found.pop() else { return Ok(None) };
+        let has_expired = imported.fields.end_time_ms.is_some_and(|end| end <= raft_store_core::Read::now(self.tx).0);
+        if (imported.fields.active == Some(false) || has_expired) && existing.row.status()? == user::UserStatus::Active {
+            return Err(reject(format!(
                 "is suspended or expired at the source, but matches the active user {} here",
-                same.row.user_name
+                existing.row.user_name
             )));
         }
-        Ok(Some(same.key.1))
+        Ok(Some(existing.key.1))
     }
 
-    pub(super) fn make_person(&mut self, former: &FormerPerson, password: &Password) -> Result<Carried, Halt> {
-        let closed = former.fields.active == Some(false);
-        if let Some(same) = self.same_person(former)? {
-            return Ok(Carried { was_there: true, id: same.0, closed, notes: Vec::new() });
+    pub(super) fn import_user(&mut self, imported: &ImportedUser, password: &PreparedPassword) -> Result<ImportedRecord, ImportError> {
+        let suspended = imported.fields.active == Some(false);
+        if let Some(existing) = self.find_existing_user(imported)? {
+            return Ok(ImportedRecord { already_existed: true, id: existing.0, suspended, notes: Vec::new() });
         }
         let mut notes = Vec::from_iter(password.note.clone());
-        let person = self.read_person(former, password, &mut notes)?;
-        notes.extend(import::person(self.tx, &self.realm, &person, self.caller).step()?);
-        if let Some((manager, external_id)) = &former.manager {
-            let manager = ManagerId::parse(manager).ok();
-            let to = manager.as_ref().map(|manager| (manager, external_id.as_str()));
+        let user = self.parse_user(imported, password, &mut notes)?;
+        notes.extend(import::create_user(self.tx, &self.realm, &user, self.caller).into_result()?);
+        if let Some((source, external_id)) = &imported.manager {
+            let source = SourceId::parse(source).ok();
+            let to = source.as_ref().map(|source| (source, external_id.as_str()));
             let moved =
-                woad_identity_sources::move_person(self.tx, &self.realm.key, person.id, to, self.caller)?.into_inner();
-            notes.extend(moved.err().map(|why| format!("is not linked to an identity source here: {why}")));
+                woad_identity_sources::move_user(self.tx, &self.realm.key, user.id, to, self.caller)?.into_inner();
+            notes.extend(moved.err().map(|reason| format!("is not linked to an identity source here: {reason}")));
         }
-        Ok(Carried { was_there: false, id: person.id.0, closed, notes })
+        Ok(ImportedRecord { already_existed: false, id: user.id.0, suspended, notes })
     }
 
-    pub(super) fn compare_person(
+    pub(super) fn compare_user(
         &mut self,
-        former: &FormerPerson,
-        password: &Password,
-        (key, entry): (&str, Entry),
-    ) -> Difference {
-        let (realm, closed) = (self.realm.key.clone(), former.fields.active == Some(false));
-        if closed && !entry.closed {
-            user::set_status(self.tx, &realm, UserId(entry.id), false, self.caller).step()?;
+        imported: &ImportedUser,
+        password: &PreparedPassword,
+        (key, entry): (&str, LedgerEntry),
+    ) -> ComparisonResult {
+        let (realm, suspended) = (self.realm.key.clone(), imported.fields.active == Some(false));
+        if suspended && !entry.suspended {
+            user::set_status(self.tx, &realm, UserId(entry.id), false, self.caller).into_result()?;
         }
-        if closed != entry.closed {
-            self.ledger.note(self.tx, key, Entry { closed, ..entry })?;
+        if suspended != entry.suspended {
+            self.ledger.record(self.tx, key, LedgerEntry { suspended, ..entry })?;
         }
-        if closed && !entry.closed {
+        if suspended && !entry.suspended {
             return Ok(Some("was suspended at the source since the last import, and is now suspended here".to_owned()));
         }
-        let person = self.read_person(former, password, &mut Vec::new())?;
-        Ok(differing(import::differences(self.tx, &realm, (&person, entry), self.caller)?))
+        let user = self.parse_user(imported, password, &mut Vec::new())?;
+        Ok(describe_differences(import::diff_user(self.tx, &realm, (&user, entry), self.caller)?))
     }
 
-    pub(super) fn certificate(&mut self, person: &str, certificate: &Certificate) -> Result<Carried, Halt> {
-        let (id, new) = (self.person(person)?, read_certificate(certificate)?);
-        if self.holds(id, new.identity.usual().identity())? {
-            return Ok(Carried { was_there: true, ..Carried::default() });
+    pub(super) fn import_certificate(&mut self, user: &str, certificate: &Certificate) -> Result<ImportedRecord, ImportError> {
+        let (id, new) = (self.resolve_user(user)?, parse_certificate(certificate)?);
+        if self.has_identity(id, new.identity.normalised().identity_key())? {
+            return Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() });
         }
-        Carried::unless_there(user::add_certificate(self.tx, &self.realm.key, id, &new, BY, self.caller).step())
+        ImportedRecord::from_create_result(user::add_certificate(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
     }
 
-    pub(super) fn ssh_key(&mut self, person: &str, key: &SshKey) -> Result<Carried, Halt> {
-        let (id, new) = (self.person(person)?, identity::ssh_key(key)?);
-        Carried::unless_there(user::add_ssh_key(self.tx, &self.realm.key, id, &new, BY, self.caller).step())
+    pub(super) fn import_ssh_key(&mut self, user: &str, key: &SshKey) -> Result<ImportedRecord, ImportError> {
+        let (id, new) = (self.resolve_user(user)?, identity::parse_ssh_key(key)?);
+        ImportedRecord::from_create_result(user::add_ssh_key(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
     }
 
-    pub(super) fn linked_account(&mut self, person: &str, account: &LinkedAccount) -> Result<Carried, Halt> {
-        let (id, new) = (self.person(person)?, identity::account(account));
-        Carried::unless_there(user::link_identity(self.tx, &self.realm.key, id, &new, BY, self.caller).step())
+    pub(super) fn import_linked_account(&mut self, user: &str, account: &LinkedAccount) -> Result<ImportedRecord, ImportError> {
+        let (id, new) = (self.resolve_user(user)?, identity::to_linked_identity(account));
+        ImportedRecord::from_create_result(user::link_identity(self.tx, &self.realm.key, id, &new, PROVENANCE, self.caller).into_result())
     }
 
-    pub(super) fn authority(&mut self, person: &str, authority: Authority) -> Result<Carried, Halt> {
-        let id = self.person(person)?;
-        Carried::unless_there(user::set_authority(self.tx, &self.realm.key, id, authority, true, self.caller).step())
+    pub(super) fn import_authority(&mut self, user: &str, authority: Authority) -> Result<ImportedRecord, ImportError> {
+        let id = self.resolve_user(user)?;
+        ImportedRecord::from_create_result(user::set_authority(self.tx, &self.realm.key, id, authority, true, self.caller).into_result())
     }
 
-    fn holds(&self, id: UserId, identity: (u8, String, String)) -> Result<bool, Halt> {
+    fn has_identity(&self, id: UserId, identity: (u8, String, String)) -> Result<bool, ImportError> {
         Ok(self
             .call
-            .see(self.tx, &self.realm.key)?
+            .authorize_read(self.tx, &self.realm.key)?
             .user_by_identity(identity)?
             .is_some_and(|holder| holder.key.1 == id))
     }
 
     /// Returns whether a user still has an item that was imported for them. Other kinds of record are not looked up.
-    pub(super) fn is_still_there(&self, thing: &Thing) -> Result<bool, Halt> {
-        let seen = self.call.see(self.tx, &self.realm.key)?;
+    pub(super) fn is_still_present(&self, kind: &ImportRecordKind) -> Result<bool, ImportError> {
+        let access = self.call.authorize_read(self.tx, &self.realm.key)?;
         let row =
-            |person: &str| Ok::<_, Halt>(seen.user(self.person(person)?)?.map(|stored| stored.row).unwrap_or_default());
-        Ok(match thing {
-            Thing::Certificate { person, certificate } => {
-                self.holds(self.person(person)?, read_certificate(certificate)?.identity.usual().identity())?
+            |user: &str| Ok::<_, ImportError>(access.user(self.resolve_user(user)?)?.map(|stored| stored.row).unwrap_or_default());
+        Ok(match kind {
+            ImportRecordKind::Certificate { person: user, certificate } => {
+                self.has_identity(self.resolve_user(user)?, parse_certificate(certificate)?.identity.normalised().identity_key())?
             }
-            Thing::SshKey { person, ssh_key } => {
-                let key = identity::ssh_key(ssh_key)?.key;
-                row(person)?.ssh_keys.iter().any(|one| one.fingerprint == key.fingerprint())
+            ImportRecordKind::SshKey { person: user, ssh_key } => {
+                let key = identity::parse_ssh_key(ssh_key)?.key;
+                row(user)?.ssh_keys.iter().any(|item| item.fingerprint == key.fingerprint())
             }
-            Thing::LinkedAccount { person, account } => {
-                self.holds(self.person(person)?, identity::account(account).identity())?
+            ImportRecordKind::LinkedAccount { person: user, account } => {
+                self.has_identity(self.resolve_user(user)?, identity::to_linked_identity(account).identity_key())?
             }
-            Thing::Membership { person, group, .. } => {
-                seen.membership(self.person(person)?, self.group(group)?)?.is_some()
+            ImportRecordKind::Membership { person: user, group, .. } => {
+                access.membership(self.resolve_user(user)?, self.resolve_group(group)?)?.is_some()
             }
-            Thing::Manager { person, group } => seen.managed_by(self.person(person)?)?.contains(&self.group(group)?),
-            Thing::Administrator { person } => row(person)?.administrator,
-            Thing::Reader { person } => row(person)?.reader,
-            Thing::Owner { person, client } => seen.owners(&self.client(client)?)?.contains(&self.person(person)?),
+            ImportRecordKind::Manager { person: user, group } => access.managed_groups(self.resolve_user(user)?)?.contains(&self.resolve_group(group)?),
+            ImportRecordKind::Administrator { person: user } => row(user)?.administrator,
+            ImportRecordKind::Reader { person: user } => row(user)?.reader,
+            ImportRecordKind::Owner { person: user, client } => access.owners(&self.resolve_client(client)?)?.contains(&self.resolve_user(user)?),
             _ => true,
         })
     }

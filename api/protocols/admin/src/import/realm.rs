@@ -2,109 +2,109 @@
 
 use woad_admin_api::Secret;
 use woad_admin_api::exchange::ExchangePolicy;
-use woad_admin_api::idm::Settings;
-use woad_admin_api::policy::Policy;
-use woad_admin_api::rules::SetRules;
+use woad_admin_api::identity_source::SourceSettingValues;
+use woad_admin_api::scope_policy::ScopePolicyRequest;
+use woad_admin_api::aup::SetAupRequest;
 use woad_admin_api::scope::RealmScope;
 use woad_identity::exchange::policy as exchange;
 use woad_identity::keys::{self, GeneratedKey};
 use woad_identity::policy::{self, PolicyFields};
 use woad_identity::realm_scope::{self, NewRealmScope};
-use woad_identity::scope::system::{Power, SYSTEM_SCOPES};
-use woad_identity::step::Step as _;
-use woad_identity::{ManagerId, import, rules, text};
+use woad_identity::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use woad_identity::step::TransactionStep as _;
+use woad_identity::{SourceId, import, aup, text};
 use zeroize::Zeroizing;
 
-use super::{Carried, Halt, Importing, bytes, refused};
+use super::{ImportedRecord, ImportError, Importer, decode_base64, reject};
 
 /// Maximum length of a scope's description, in characters.
-const MAX_DESCRIPTION: usize = 256;
+const MAX_DESCRIPTION_CHARS: usize = 256;
 
-impl Importing<'_, '_, '_> {
-    fn keys(&mut self, all: &[GeneratedKey], signs: bool) -> Result<Carried, Halt> {
-        let signs = all.first().map(|key| key.kid.clone()).filter(|_| signs);
-        match keys::import(self.tx, &self.realm.key, all, signs.as_ref(), self.caller)?.into_inner() {
-            Err(keys::TakeError::Exists(_)) => Ok(Carried { was_there: true, ..Carried::default() }),
-            taken => taken.map(|()| Carried::default()).map_err(refused),
+impl Importer<'_, '_, '_> {
+    fn import_keys(&mut self, generated: &[GeneratedKey], signs: bool) -> Result<ImportedRecord, ImportError> {
+        let signs = generated.first().map(|key| key.kid.clone()).filter(|_| signs);
+        match keys::import(self.tx, &self.realm.key, generated, signs.as_ref(), self.caller)?.into_inner() {
+            Err(keys::AddKeyError::AlreadyExists(_)) => Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() }),
+            imported => imported.map(|()| ImportedRecord::default()).map_err(reject),
         }
     }
 
-    pub(super) fn keystore(&mut self, keystore: &Secret, signs: bool) -> Result<Carried, Halt> {
-        self.keys(&keys::read_keystore(&keystore.0).map_err(refused)?, signs)
+    pub(super) fn import_keystore(&mut self, keystore: &Secret, signs: bool) -> Result<ImportedRecord, ImportError> {
+        self.import_keys(&keys::read_keystore(&keystore.0).map_err(reject)?, signs)
     }
 
-    pub(super) fn private_key(&mut self, kid: &str, der: &Secret, signs: bool) -> Result<Carried, Halt> {
-        self.keys(&[keys::read_private_key(kid, &Zeroizing::new(bytes(&der.0)?)).map_err(refused)?], signs)
+    pub(super) fn import_private_key(&mut self, kid: &str, der: &Secret, signs: bool) -> Result<ImportedRecord, ImportError> {
+        self.import_keys(&[keys::read_private_key(kid, &Zeroizing::new(decode_base64(&der.0)?)).map_err(reject)?], signs)
     }
 
     /// Imports a scope. The source's values take precedence, but a privileged scope stays restricted.
-    pub(super) fn scope(&mut self, scope: &RealmScope) -> Result<Carried, Halt> {
-        let usual = SYSTEM_SCOPES.iter().find(|usual| usual.value == scope.scope);
-        if usual.is_some_and(|usual| usual.restricted) || Power::of(&scope.scope) != Power::None {
+    pub(super) fn import_scope(&mut self, scope: &RealmScope) -> Result<ImportedRecord, ImportError> {
+        let system_scope = SYSTEM_SCOPES.iter().find(|system_scope| system_scope.value == scope.scope);
+        if system_scope.is_some_and(|system_scope| system_scope.restricted) || ScopePrivilege::from_scope(&scope.scope) != ScopePrivilege::None {
             let notes = Vec::from_iter((!scope.restricted).then(|| "stays restricted: it grants privileges".to_owned()));
-            return Ok(Carried { was_there: true, notes, ..Carried::default() });
+            return Ok(ImportedRecord { already_existed: true, notes, ..ImportedRecord::default() });
         }
         let new = NewRealmScope {
             value: scope.scope.clone(),
             // The web pages have their own translated descriptions for system scopes.
-            description: if usual.is_some() {
+            description: if system_scope.is_some() {
                 String::new()
             } else {
-                text::one_line(&scope.description, MAX_DESCRIPTION)
+                text::to_single_line(&scope.description, MAX_DESCRIPTION_CHARS)
             },
             restricted: scope.restricted,
             default: scope.default && !scope.restricted,
             path: scope.path,
         };
-        match realm_scope::describe(self.tx, &self.realm.key, &new, self.caller)?.into_inner() {
+        match realm_scope::upsert(self.tx, &self.realm.key, &new, self.caller)?.into_inner() {
             // Group scopes are built into every realm.
             Err(_) if scope.scope.starts_with("wlcg.groups") && !scope.restricted => {
-                Ok(Carried { was_there: true, ..Carried::default() })
+                Ok(ImportedRecord { already_existed: true, ..ImportedRecord::default() })
             }
-            described => described.map(|()| Carried::default()).map_err(refused),
+            described => described.map(|()| ImportedRecord::default()).map_err(reject),
         }
     }
 
-    pub(super) fn rules(&mut self, given: &SetRules, since_ms: u64) -> Result<Carried, Halt> {
-        if rules::get(self.tx, &self.realm.key)?.is_some() {
-            return Err(refused("the realm already has an acceptable use policy"));
+    pub(super) fn import_aup(&mut self, given: &SetAupRequest, since_ms: u64) -> Result<ImportedRecord, ImportError> {
+        if aup::get(self.tx, &self.realm.key)?.is_some() {
+            return Err(reject("the realm already has an acceptable use policy"));
         }
-        let patch = crate::rules::patch(given)?;
-        Carried::unless_there(import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).step())
+        let patch = crate::aup::build_patch(given)?;
+        ImportedRecord::from_create_result(import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).into_result())
     }
 
-    pub(super) fn identity_manager(&mut self, id: &str, preset: &str, settings: &Settings) -> Result<Carried, Halt> {
+    pub(super) fn import_identity_source(&mut self, id: &str, preset: &str, settings: &SourceSettingValues) -> Result<ImportedRecord, ImportError> {
         let (id, change) =
-            (ManagerId::parse(id).map_err(refused)?, crate::identity_managers::change(Some(preset), settings, None));
-        Carried::unless_there(woad_identity_sources::save(self.tx, (&self.realm.key, &id), &change, self.caller).step())
+            (SourceId::parse(id).map_err(reject)?, crate::identity_sources::build_change(Some(preset), settings, None));
+        ImportedRecord::from_create_result(woad_identity_sources::save(self.tx, (&self.realm.key, &id), &change, self.caller).into_result())
     }
 
-    pub(super) fn no_permit_all(&mut self) -> Result<Carried, Halt> {
-        for stored in self.call.see(self.tx, &self.realm.key)?.policies()? {
-            let fields = PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.fields()? };
+    pub(super) fn remove_permit_all_policy(&mut self) -> Result<ImportedRecord, ImportError> {
+        for stored in self.call.authorize_read(self.tx, &self.realm.key)?.policies()? {
+            let fields = PolicyFields { description: PolicyFields::permit_all().description, ..stored.row.to_fields()? };
             if fields == PolicyFields::permit_all() {
-                policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).step()?;
+                policy::delete(self.tx, &self.realm.key, stored.key.1, None, self.caller).into_result()?;
                 break;
             }
         }
-        Ok(Carried::default())
+        Ok(ImportedRecord::default())
     }
 
-    pub(super) fn scope_policy(&mut self, given: &Policy) -> Result<Carried, Halt> {
-        let user = given.user.as_deref().map(|key| self.person(key)).transpose()?.map(|id| id.to_string());
-        let group = given.group.as_deref().map(|key| self.group(key)).transpose()?.map(|id| id.to_string());
-        let fields = crate::policies::fields(
-            &Policy { user, group, ..given.clone() },
-            self.call.see(self.tx, &self.realm.key)?,
+    pub(super) fn import_scope_policy(&mut self, given: &ScopePolicyRequest) -> Result<ImportedRecord, ImportError> {
+        let user = given.user.as_deref().map(|key| self.resolve_user(key)).transpose()?.map(|id| id.to_string());
+        let group = given.group.as_deref().map(|key| self.resolve_group(key)).transpose()?.map(|id| id.to_string());
+        let fields = crate::scope_policies::parse_fields(
+            &ScopePolicyRequest { user, group, ..given.clone() },
+            self.call.authorize_read(self.tx, &self.realm.key)?,
         )?;
-        Carried::unless_there(policy::create(self.tx, &self.realm.key, &fields, self.caller).step())
+        ImportedRecord::from_create_result(policy::create(self.tx, &self.realm.key, &fields, self.caller).into_result())
     }
 
-    pub(super) fn exchange_policy(&mut self, given: &ExchangePolicy) -> Result<Carried, Halt> {
+    pub(super) fn import_exchange_policy(&mut self, given: &ExchangePolicy) -> Result<ImportedRecord, ImportError> {
         for client in given.from.iter().chain(&given.to) {
-            self.client(client)?;
+            self.resolve_client(client)?;
         }
-        let fields = crate::exchange_policies::fields(given)?;
-        Carried::unless_there(exchange::create(self.tx, &self.realm.key, &fields, self.caller).step())
+        let fields = crate::exchange_policies::parse_fields(given)?;
+        ImportedRecord::from_create_result(exchange::create(self.tx, &self.realm.key, &fields, self.caller).into_result())
     }
 }

@@ -1,48 +1,48 @@
 //! Imports pending registration requests and group requests.
 
-use woad_admin_api::import::FormerApplication;
+use woad_admin_api::import::ImportedRegistration;
 use woad_enrolment::{group_request, registration};
-use woad_identity::registration::{GivenValue, RegistrationRequest};
-use woad_identity::step::Step as _;
+use woad_identity::registration::{ProfileFieldValue, RegistrationRequest};
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::Certificate;
 use woad_identity::{RequestId, UserId};
 
-use super::{Carried, Halt, Importing, refused};
-use crate::users::{identity, parts};
+use super::{ImportedRecord, ImportError, Importer, reject};
+use crate::users::{identity, to_record_parts};
 
-impl Importing<'_, '_, '_> {
-    pub(super) fn application(&mut self, former: &FormerApplication) -> Result<Carried, Halt> {
-        let account = former.account.as_deref().map(UserId::parse).transpose().map_err(refused)?;
-        let account = account.unwrap_or_else(|| UserId::from_random(self.fresh(true)));
-        if self.call.see(self.tx, &self.realm.key)?.user(account)?.is_some() {
-            return Err(refused("an existing user already has the ID of the requested account"));
+impl Importer<'_, '_, '_> {
+    pub(super) fn import_registration_request(&mut self, imported: &ImportedRegistration) -> Result<ImportedRecord, ImportError> {
+        let account = imported.account.as_deref().map(UserId::parse).transpose().map_err(reject)?;
+        let account = account.unwrap_or_else(|| UserId::from_random(self.random_id_bytes(true)));
+        if self.call.authorize_read(self.tx, &self.realm.key)?.user(account)?.is_some() {
+            return Err(reject("an existing user already has the ID of the requested account"));
         }
-        let certificate = former.certificate.as_ref().map(identity::certificate).transpose()?.map(|new| {
-            let names = new.identity.usual();
+        let certificate = imported.certificate.as_ref().map(identity::parse_certificate).transpose()?.map(|new| {
+            let names = new.identity.normalised();
             let (subject, issuer) = (names.subject.as_str().to_owned(), names.issuer.as_str().to_owned());
             Certificate { subject, issuer, pem: names.pem, ..Certificate::default() }
         });
-        let affiliation = GivenValue { field: "affiliation".to_owned(), value: former.affiliation.clone() };
+        let affiliation = ProfileFieldValue { field: "affiliation".to_owned(), value: imported.affiliation.clone() };
         let row = RegistrationRequest {
-            user_name: former.user_name.clone(),
-            given_name: former.given.clone(),
-            family_name: former.family.clone(),
-            email: former.email.clone(),
-            notes: former.notes.clone(),
-            values: Some(affiliation).filter(|one| !one.value.is_empty()).into_iter().collect(),
+            user_name: imported.user_name.clone(),
+            given_name: imported.given.clone(),
+            family_name: imported.family.clone(),
+            email: imported.email.clone(),
+            notes: imported.notes.clone(),
+            values: Some(affiliation).filter(|given| !given.value.is_empty()).into_iter().collect(),
             certificate,
-            account_elsewhere: former.linked.as_ref().map(identity::account),
-            labels: parts(&former.labels),
+            account_elsewhere: imported.linked.as_ref().map(identity::to_linked_identity),
+            labels: to_record_parts(&imported.labels),
             account: account.0.to_vec(),
-            created_ms: former.created_ms,
+            created_ms: imported.created_ms,
             ..RegistrationRequest::default()
         };
-        let id = RequestId::from_random(self.fresh(false));
-        Carried::unless_there(registration::take_over(self.tx, &self.realm, (id, &row), self.caller).step())
+        let id = RequestId::from_random(self.random_id_bytes(false));
+        ImportedRecord::from_create_result(registration::import_request(self.tx, &self.realm, (id, &row), self.caller).into_result())
     }
 
-    pub(super) fn group_request(&mut self, person: &str, group: &str, notes: &str) -> Result<Carried, Halt> {
-        let (named, id) = ((self.person(person)?, self.group(group)?), RequestId::from_random(self.fresh(false)));
-        Carried::unless_there(group_request::take_over(self.tx, &self.realm, named, notes, id, self.caller).step())
+    pub(super) fn import_group_request(&mut self, user: &str, group: &str, notes: &str) -> Result<ImportedRecord, ImportError> {
+        let (member_and_group, id) = ((self.resolve_user(user)?, self.resolve_group(group)?), RequestId::from_random(self.random_id_bytes(false)));
+        ImportedRecord::from_create_result(group_request::import_request(self.tx, &self.realm, member_and_group, notes, id, self.caller).into_result())
     }
 }

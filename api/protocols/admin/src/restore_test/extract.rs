@@ -3,24 +3,24 @@
 use raft_store_core::View;
 use woad_identity::restore::{self, LaterRestriction, RestorePlan};
 
-use super::restore_point;
-use crate::testing::World;
+use super::setup_restore_point;
+use crate::testing::TestNode;
 
-fn later_restrictions(past: &World, last: &World, left_out: Option<&str>) -> Vec<LaterRestriction> {
+fn later_restrictions(past: &TestNode, last: &TestNode, excluded_author: Option<&str>) -> Vec<LaterRestriction> {
     let list = |past: &View<'_>, last: &View<'_>| {
-        let mut withdrawals = restore::withdrawals_since(past, last)?;
-        if let Some(author) = left_out {
-            withdrawals.without_author(author).unwrap();
+        let mut revocations = restore::revocations_since(past, last)?;
+        if let Some(author) = excluded_author {
+            revocations.without_author(author).unwrap();
         }
-        restore::later_restrictions(past, &RestorePlan::new(past, last, withdrawals)?)
+        restore::later_restrictions(past, &RestorePlan::new(past, last, revocations)?)
     };
-    past.store.look(|past| Ok(last.store.look(|last| list(past, last)))).unwrap().unwrap()
+    past.store.with_view(|past| Ok(last.store.with_view(|last| list(past, last)))).unwrap().unwrap()
 }
 
 /// Returns the restrictions that are not repeated, as `group: change`. Each must concern a membership.
-async fn membership_warnings(past: &World, last: &World, left_out: Option<&str>) -> Vec<String> {
+async fn membership_warnings(past: &TestNode, last: &TestNode, excluded_author: Option<&str>) -> Vec<String> {
     let mut lines = Vec::new();
-    for entry in later_restrictions(past, last, left_out).into_iter().filter(|entry| !entry.repeated) {
+    for entry in later_restrictions(past, last, excluded_author).into_iter().filter(|entry| !entry.repeated) {
         let group = past.request(&format!("GET /groups/{}", entry.group.unwrap())).await.json();
         lines.push(format!("{}: {}", group["full_name"].as_str().unwrap(), entry.change));
     }
@@ -29,8 +29,8 @@ async fn membership_warnings(past: &World, last: &World, left_out: Option<&str>)
 }
 
 #[tokio::test]
-async fn a_removal_that_a_left_out_author_undid_is_listed() {
-    let past = restore_point().await;
+async fn removal_undone_by_an_excluded_author_is_listed() {
+    let past = setup_restore_point().await;
     let mut last = past.fork(None).await;
     last.run("DELETE /groups/name:staff/members/name:ann").await;
     last.uid = 7;
@@ -41,7 +41,7 @@ async fn a_removal_that_a_left_out_author_undid_is_listed() {
 
 #[tokio::test]
 async fn a_removal_before_a_deletion_concerns_only_that_group_and_its_subgroups() {
-    let past = restore_point().await;
+    let past = setup_restore_point().await;
     past.run(r#"POST /groups {"full_name":"staff/night"}"#).await;
     past.run("PUT /groups/name:staff%2Fnight/members/name:ann").await;
     let last = past.fork(None).await;
@@ -53,7 +53,7 @@ async fn a_removal_before_a_deletion_concerns_only_that_group_and_its_subgroups(
 
 #[tokio::test]
 async fn the_identities_that_a_deleted_user_loses_are_listed_only_as_applied() {
-    let past = restore_point().await;
+    let past = setup_restore_point().await;
     let identity = r#"{"kind":"oidc","issuer":"https://idp.example","subject":"ann-there"}"#;
     for relink in [String::new(), format!("POST /users/name:ann/linked {identity}\n")] {
         let last = past.fork(None).await;

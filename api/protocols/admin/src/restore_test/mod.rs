@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use raft_store_core::{Read as _, Revision, TxDecision, View};
 use serde_json::{Value, json};
 use woad_identity::Caller;
-use woad_identity::restore::{self, RestorePlan, Restored, ShippedEvent};
+use woad_identity::restore::{self, RestorePlan, RestoreInfo, RawAuditEvent};
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 /// Requests that build the state at the restore point. Paths are relative to the realm.
 const SETUP: &str = r#"
@@ -131,7 +131,7 @@ vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
 
 /// Events that need a browser, a client, a job or a second state of the same record. The tests in
 /// `woad_identity::restore` cover their effects on the stored records.
-const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.turn_down
+const EVENTS_TESTED_IN_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.turn_down
     audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
     code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
     realm.end_tokens refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again
@@ -139,26 +139,26 @@ const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.
     user.remove_password user.set_password user.use_recovery_code";
 
 #[derive(Clone, Copy, Debug)]
-struct Change {
+struct RestrictionCase {
     event: &'static str,
     request: &'static str,
     probe: &'static str,
     listed: &'static str,
 }
 
-fn changes() -> Vec<Change> {
+fn parse_cases() -> Vec<RestrictionCase> {
     let change = |line: &'static str| {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
-        Change { event: cells[0], request: cells[1], probe: cells[2], listed: cells[3] }
+        RestrictionCase { event: cells[0], request: cells[1], probe: cells[2], listed: cells[3] }
     };
     CHANGES.trim().lines().map(change).collect()
 }
 
-impl World {
-    async fn has_access(&self, change: &Change) -> bool {
+impl TestNode {
+    async fn has_access(&self, change: &RestrictionCase) -> bool {
         let (path, text) = change.probe.split_once(' ').unwrap();
-        let answer = self.request(&format!("GET {path}")).await;
-        let shows = |text| answer.status.is_success() && answer.text.contains(text);
+        let response = self.request(&format!("GET {path}")).await;
+        let shows = |text| response.status.is_success() && response.text.contains(text);
         text.strip_prefix('!').map_or_else(|| shows(text), |text| !shows(text))
     }
 
@@ -166,62 +166,62 @@ impl World {
     async fn restore(&self, last: &Self, has_events: bool) -> Self {
         let new = self.fork(Some(Revision(1 << 44))).await;
         let run = |past: &View<'_>, last: &View<'_>| {
-            let pruned = ShippedEvent { chain: "vo", body: b"", revision: last.revision(), stamp: last.now() };
-            let withdrawals = if has_events {
-                restore::withdrawals_since(past, last)?
+            let pruned = RawAuditEvent { chain: "vo", body: b"", revision: last.revision(), stamp: last.now() };
+            let revocations = if has_events {
+                restore::revocations_since(past, last)?
             } else {
-                restore::withdrawals(past, last, [pruned])?
+                restore::collect_revocations(past, last, [pruned])?
             };
-            let restored = Restored {
-                life: 1,
+            let restored = RestoreInfo {
+                incarnation: 1,
                 tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
                 point: past.revision(),
                 point_time: past.now(),
                 backup: "backup-1".into(),
-                sessions_go_on: false,
-                left_out: Vec::new(),
-                by: Caller::system(),
+                keeps_sessions: false,
+                excluded_authors: Vec::new(),
+                operator: Caller::system(),
             };
-            let plan = RestorePlan::new(past, last, withdrawals)?;
+            let plan = RestorePlan::new(past, last, revocations)?;
             for step in plan.steps(past, last, &restored)? {
                 new.store.run(|tx| step(tx).map(TxDecision::Commit)).unwrap();
             }
             Ok(())
         };
-        self.store.look(|past| Ok(last.store.look(|last| run(past, last)))).unwrap().unwrap();
+        self.store.with_view(|past| Ok(last.store.with_view(|last| run(past, last)))).unwrap().unwrap();
         new
     }
 
-    async fn reverted(&self) -> Vec<Value> {
+    async fn list_reverted(&self) -> Vec<Value> {
         self.get("/v1/cluster/reverted-restrictions").await.json()["restrictions"].as_array().unwrap().clone()
     }
 
     /// Fails if the access of a change has returned in this restored state without being listed.
-    async fn assert_repeated_or_listed(&self, change: &Change, context: &str) {
-        let reverted = json!(self.reverted().await).to_string();
+    async fn assert_repeated_or_listed(&self, change: &RestrictionCase, context: &str) {
+        let reverted = json!(self.list_reverted().await).to_string();
         let is_listed = !change.listed.is_empty() && reverted.contains(change.listed);
         assert!(is_listed || !self.has_access(change).await, "{context}: {change:?} is not in {reverted}");
     }
 }
 
-async fn restore_point() -> World {
-    let world = World::with_realm().await;
-    world.run(SETUP).await;
-    world
+async fn setup_restore_point() -> TestNode {
+    let node = TestNode::with_realm().await;
+    node.run(SETUP).await;
+    node
 }
 
 #[test]
 fn every_event_that_can_narrow_access_is_tested() {
     let tested: BTreeSet<&str> =
-        changes().iter().map(|change| change.event).chain(IN_THE_DOMAIN.split_whitespace()).collect();
+        parse_cases().iter().map(|change| change.event).chain(EVENTS_TESTED_IN_DOMAIN.split_whitespace()).collect();
     let missing: Vec<&str> = restore::restricting_events().filter(|event| !tested.contains(event)).collect();
     assert_eq!(missing, [""; 0]);
 }
 
 #[tokio::test]
 async fn each_change_that_narrows_access_is_repeated_or_listed() {
-    let past = restore_point().await;
-    for change in changes() {
+    let past = setup_restore_point().await;
+    for change in parse_cases() {
         let last = past.fork(None).await;
         assert!(last.has_access(&change).await, "no access before {change:?}");
         last.run(change.request).await;
@@ -231,21 +231,21 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
 
         let new = past.restore(&last, true).await;
         new.assert_repeated_or_listed(&change, "alone").await;
-        let reverted = new.reverted().await;
+        let reverted = new.list_reverted().await;
         assert_eq!(reverted.is_empty(), change.listed.is_empty(), "{change:?}: {reverted:?}");
     }
 }
 
 #[tokio::test]
 async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
-    let (past, all) = (restore_point().await, changes());
+    let (past, all) = (setup_restore_point().await, parse_cases());
     // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
     // which is a valid sequence too.
     for (stride, length, has_events) in
         [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
     {
         let last = past.fork(None).await;
-        let sequence: Vec<&Change> = (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
+        let sequence: Vec<&RestrictionCase> = (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
         for change in &sequence {
             last.request(change.request).await;
         }
@@ -261,7 +261,7 @@ async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
 #[tokio::test]
 async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_acknowledged() {
     const LIST: &str = "/v1/cluster/reverted-restrictions";
-    let past = World::with_realm().await;
+    let past = TestNode::with_realm().await;
     past.run(
         "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPOST /groups {\"full_name\":\"b\"}",
     )
@@ -295,7 +295,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
              POST /application-roles/assignments {{\"role\":\"staff\",\"group\":\"a\",\"ends_ms\":{end}}}"
         )
     };
-    let past = World::with_realm().await;
+    let past = TestNode::with_realm().await;
     past.run(
         "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPUT /application-roles?role=staff {}",
     )
@@ -331,7 +331,7 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
 }
 
 #[tokio::test]
-async fn a_user_with_a_role_stays_no_longer_than_the_last_state_allowed() {
+async fn user_with_a_role_keeps_access_no_longer_than_the_last_state_allowed() {
     const END: u64 = 1_800_000_001_000;
     const LATER: u64 = END + 9_000;
     let dates = |user: &str, end: u64| {
@@ -340,7 +340,7 @@ async fn a_user_with_a_role_stays_no_longer_than_the_last_state_allowed() {
              PUT /users/name:{user}/end-time {{\"end_time_ms\":{end}}}"
         )
     };
-    let past = World::with_realm().await;
+    let past = TestNode::with_realm().await;
     past.run("POST /groups {\"full_name\":\"desk\"}\nPOST /roles {\"role\":\"auditor\",\"group\":\"desk\"}").await;
     for user in ["ann", "bob"] {
         past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", dates(user, END))).await;
@@ -366,7 +366,7 @@ async fn a_user_with_a_role_stays_no_longer_than_the_last_state_allowed() {
 
 #[tokio::test]
 async fn a_repeated_removal_of_a_deleted_user_is_not_listed_as_reverted() {
-    let past = World::with_realm().await;
+    let past = TestNode::with_realm().await;
     past.run(r#"POST /users {"user_name":"ann"}"#).await;
     for group in ["desk", "choir"] {
         past.run(&format!("POST /groups {{\"full_name\":\"{group}\"}}\nPUT /groups/name:{group}/members/name:ann"))
@@ -376,20 +376,20 @@ async fn a_repeated_removal_of_a_deleted_user_is_not_listed_as_reverted() {
     let last = past.fork(None).await;
     last.run("DELETE /groups/name:desk/members/name:ann\nDELETE /groups/name:choir/members/name:ann").await;
     last.run("DELETE /users/name:ann").await;
-    let reverted = json!(past.restore(&last, true).await.reverted().await).to_string();
+    let reverted = json!(past.restore(&last, true).await.list_reverted().await).to_string();
     assert!(reverted.contains("removed from choir") && !reverted.contains("desk"), "{reverted}");
 }
 
 #[tokio::test]
 async fn a_denial_that_was_brought_forward_is_listed() {
-    let past = restore_point().await;
+    let past = setup_restore_point().await;
     past.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1900000000000}").await;
     past.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann","starts_ms":1900000000000}"#)
         .await;
     let last = past.fork(None).await;
     last.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1850000000000}").await;
     last.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann"}"#).await;
-    let reverted = json!(past.restore(&last, true).await.reverted().await).to_string();
+    let reverted = json!(past.restore(&last, true).await.list_reverted().await).to_string();
     for change in ["a longer membership in banned", "granted wiki/muted for longer"] {
         assert!(reverted.contains(change), "{change}: {reverted}");
     }
@@ -397,7 +397,7 @@ async fn a_denial_that_was_brought_forward_is_listed() {
 
 #[tokio::test]
 async fn restrictions_are_listed_even_if_the_user_client_or_group_was_deleted_afterwards() {
-    let past = restore_point().await;
+    let past = setup_restore_point().await;
     past.run("PUT /groups/name:gone/members/name:bob\nPUT /groups/name:staff/members/name:dan").await;
     let last = past.fork(None).await;
     last.run(
@@ -417,7 +417,7 @@ DELETE /groups/name:gone
 "#,
     )
     .await;
-    let reverted = past.restore(&last, true).await.reverted().await;
+    let reverted = past.restore(&last, true).await.list_reverted().await;
     let is_listed = |user: Option<&str>, parts: &[&str]| {
         let mut changes = reverted.iter().filter(|one| one["user_name"].as_str() == user);
         changes.any(|one| parts.iter().all(|part| one["change"].as_str().unwrap().contains(part)))
@@ -434,7 +434,7 @@ DELETE /groups/name:gone
 }
 
 #[tokio::test]
-async fn a_restriction_that_a_left_out_author_undid_is_listed() {
+async fn restriction_undone_by_an_excluded_author_is_listed() {
     // Each case has the event, the setup line that undoes it, and the text that the restore lists.
     let cases = [
         ("group.remove_member", "PUT /groups/name:desk/members/name:ann", "removed from desk"),
@@ -442,20 +442,20 @@ async fn a_restriction_that_a_left_out_author_undid_is_listed() {
         ("app_role.define", "PUT /application-roles?role=wiki/reader", "role wiki/reader changed"),
         ("organisation.set", "PUT /organisations?group=cern", "organisation"),
     ];
-    let past = restore_point().await;
+    let past = setup_restore_point().await;
     for (event, undo, listed) in cases {
         let mut last = past.fork(None).await;
-        last.run(changes().iter().find(|change| change.event == event).unwrap().request).await;
+        last.run(parse_cases().iter().find(|change| change.event == event).unwrap().request).await;
         last.uid = 7;
         last.run(SETUP.lines().find(|line| line.starts_with(undo)).unwrap()).await;
         for (author, is_listed) in [("local:7", true), ("local:0", false)] {
             let plan = |past: &View<'_>, last: &View<'_>| {
-                let mut withdrawals = restore::withdrawals_since(past, last)?;
-                withdrawals.without_author(author).unwrap();
-                RestorePlan::new(past, last, withdrawals)
+                let mut revocations = restore::revocations_since(past, last)?;
+                revocations.without_author(author).unwrap();
+                RestorePlan::new(past, last, revocations)
             };
             let reverted =
-                past.store.look(|past| Ok(last.store.look(|last| plan(past, last)))).unwrap().unwrap().reverted;
+                past.store.with_view(|past| Ok(last.store.with_view(|last| plan(past, last)))).unwrap().unwrap().reverted;
             let line = format!("a left-out author may have undone: {listed}");
             assert_eq!(reverted.iter().any(|one| one.change.contains(&line)), is_listed, "{event}: {reverted:?}");
         }

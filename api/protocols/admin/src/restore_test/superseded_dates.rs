@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 const END: u64 = 1_800_000_001_000;
 const EXTENDED: u64 = END + 9_000;
@@ -19,7 +19,7 @@ fn set_dates(user: &str, end: u64) -> String {
 
 #[tokio::test]
 async fn the_list_marks_the_dates_that_apply_drops() {
-    let past = World::with_realm().await;
+    let past = TestNode::with_realm().await;
     past.run("POST /groups {\"full_name\":\"desk\"}").await;
     for user in ["ann", "bob"] {
         past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", set_dates(user, END))).await;

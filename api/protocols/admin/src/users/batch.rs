@@ -4,68 +4,69 @@ use axum::Json;
 use raft_store_core::Tx;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::user::{CreateUsers, MOST_AT_ONCE};
+use woad_admin_api::user::{CreateUsersRequest, MAX_BATCH_SIZE};
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
-use woad_identity::step::Stop;
+use woad_http::idempotency::{CreateOutcome, create_once};
+use woad_identity::step::HandlerError;
 
-use super::create::Plan;
-use super::realm_of;
-use crate::call::{Call, bad};
+use super::create::UserCreationPlan;
+use super::read_realm;
+use crate::call::{AdminCall, bad_request};
 
 /// The outcome for each user in a batch.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct BatchView {
+#[schemars(rename = "BatchView")]
+pub(crate) struct CreateUsersResponse {
     /// `created`, `exists` or `refused` for each user, in request order. To learn why a user was rejected, create that
     /// user in a separate request.
     outcomes: Vec<&'static str>,
 }
 
 /// Encodes the outcomes for the `Idempotency-Key` record, one character each.
-fn letters(outcomes: &[&'static str]) -> String {
+fn encode_outcomes(outcomes: &[&'static str]) -> String {
     outcomes.iter().filter_map(|outcome| outcome.chars().next()).collect()
 }
 
-fn of_letters(letters: &str) -> Vec<&'static str> {
-    let outcome = |letter| match letter {
+fn decode_outcomes(encoded: &str) -> Vec<&'static str> {
+    let outcome = |code| match code {
         'c' => "created",
         'e' => "exists",
         _ => "refused",
     };
-    letters.chars().map(outcome).collect()
+    encoded.chars().map(outcome).collect()
 }
 
-pub(crate) async fn create(call: Call<CreateUsers>) -> Result<Json<BatchView>, Problem> {
+pub(crate) async fn create(call: AdminCall<CreateUsersRequest>) -> Result<Json<CreateUsersResponse>, Problem> {
     let users = &call.body.users;
-    if !(1..=MOST_AT_ONCE).contains(&users.len()) {
-        return Err(bad(format!("users: must have between 1 and {MOST_AT_ONCE}, not {}", users.len())));
+    if !(1..=MAX_BATCH_SIZE).contains(&users.len()) {
+        return Err(bad_request(format!("users: must have between 1 and {MAX_BATCH_SIZE}, not {}", users.len())));
     }
     if users.iter().any(|user| user.password.is_some()) {
-        return Err(bad(
+        return Err(bad_request(
             "a user with a password can't be created in a batch: hashing takes longer than a transaction may",
         ));
     }
-    let (realm_id, realm) = realm_of(&call).await?;
+    let (realm_id, realm) = read_realm(&call).await?;
     let key = call.idempotency_key(realm_id.as_str())?;
     let mut plans = Vec::with_capacity(users.len());
     for user in users {
         // A malformed record is rejected without affecting the others.
-        plans.push(Plan::of(&call, &realm, user).await.ok().map(|plan| (plan, user.id.is_some())));
+        plans.push(UserCreationPlan::prepare(&call, &realm, user).await.ok().map(|plan| (plan, user.id.is_some())));
     }
-    let make = |tx: &mut Tx<'_>| -> Result<Vec<&'static str>, Stop<Problem>> {
+    let create_all = |tx: &mut Tx<'_>| -> Result<Vec<&'static str>, HandlerError<Problem>> {
         let mut outcomes = Vec::with_capacity(plans.len());
         for plan in &plans {
             outcomes.push(match plan {
-                Some((plan, id_given)) => plan.try_out(tx, &call, *id_given)?,
+                Some((plan, id_given)) => plan.execute_in_batch(tx, &call, *id_given)?,
                 None => "refused",
             });
         }
         Ok(outcomes)
     };
-    let done = call.transact(|tx| idempotent(tx, key.as_ref(), |outcomes: &Vec<_>| letters(outcomes), make)).await?;
-    let outcomes = match done.answer {
-        Creation::Made(outcomes) => outcomes,
-        Creation::Replayed(letters) => of_letters(&letters),
+    let result = call.transact(|tx| create_once(tx, key.as_ref(), |outcomes: &Vec<_>| encode_outcomes(outcomes), create_all)).await?;
+    let outcomes = match result.value {
+        CreateOutcome::Created(outcomes) => outcomes,
+        CreateOutcome::Replayed(encoded) => decode_outcomes(&encoded),
     };
-    Ok(Json(BatchView { outcomes }))
+    Ok(Json(CreateUsersResponse { outcomes }))
 }

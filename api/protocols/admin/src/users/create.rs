@@ -1,43 +1,43 @@
 //! Handlers that create users, either with all the data that an import may supply or as realm administrators.
 
-use raft_store_core::{Freshness, Stored, Tx};
+use raft_store_core::{Freshness, StoredRecord, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use woad_admin_api::Secret;
-use woad_admin_api::user::{CreateAdministrator, SHOW, UserFields};
+use woad_admin_api::user::{CreateAdministratorRequest, SHOW, UserFields};
 use woad_http::Problem;
-use woad_http::idempotency::{Creation, idempotent};
+use woad_http::idempotency::{CreateOutcome, create_once};
 use woad_identity::link::{LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{self, PasswordHash};
 use woad_identity::realm::Realms;
-use woad_identity::step::{Step, Stop};
-use woad_identity::user::{self, Authority, CreateUserError, Email, Name, NewUser, Provenance, User, UserPatch};
+use woad_identity::step::{TransactionStep, HandlerError};
+use woad_identity::user::{self, Authority, CreateUserError, Email, NameParts, NewUser, Provenance, User, UserPatch};
 use woad_identity::{DomainError, UserId};
 
-use super::holder::Unique;
-use super::identity::Identities;
-use super::password::LinkView;
-use super::{BY, NOT_ZERO, UserView, fields, no_user, realm_of, shown};
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall, bad};
+use super::conflicts::UniqueValue;
+use super::identity::NewIdentities;
+use super::password::PasswordLinkView;
+use super::{PROVENANCE, ZERO_END_TIME_ERROR, UserView, fields, user_not_found, read_realm, load_view};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall, bad_request};
 
 /// A user to create, and the data to add to the user in the same transaction.
-pub(super) struct Plan {
+pub(super) struct UserCreationPlan {
     new: NewUser,
     authorities: Vec<Authority>,
     end_time_ms: Option<u64>,
-    identities: Identities,
+    identities: NewIdentities,
     password: Option<PasswordHash>,
 }
 
-fn invalid(detail: &str) -> Problem {
-    bad(detail).of_kind("invalid-user")
+fn invalid_user(detail: &str) -> Problem {
+    bad_request(detail).with_kind("invalid-user")
 }
 
 /// Builds a user with the names and email addresses that the password policy compares a password against.
-pub(crate) fn person(fields: &UserPatch) -> User {
+pub(crate) fn to_password_policy_user(fields: &UserPatch) -> User {
     User {
         user_name: fields.user_name.clone().unwrap_or_default(),
         name: fields.name.clone(),
@@ -50,39 +50,39 @@ pub(crate) fn person(fields: &UserPatch) -> User {
 
 /// Returns the body without the password, for the idempotency key. A request that is repeated with another password is
 /// treated as the same request.
-fn without_password(body: &[u8]) -> Vec<u8> {
+fn strip_password(body: &[u8]) -> Vec<u8> {
     let mut fields: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
     fields.shift_remove("password");
     Value::Object(fields).to_string().into_bytes()
 }
 
-impl Plan {
-    pub(super) async fn of(call: &ClusterCall, realm: &Stored<Realms>, body: &UserFields) -> Result<Self, Problem> {
+impl UserCreationPlan {
+    pub(super) async fn prepare(call: &ClusterCall, realm: &StoredRecord<Realms>, body: &UserFields) -> Result<Self, Problem> {
         let id = match &body.id {
-            Some(text) => UserId::parse(text).map_err(|_| invalid("id must be a UUID"))?,
-            None => UserId::from_random(call.random()?),
+            Some(text) => UserId::parse(text).map_err(|_| invalid_user("id must be a UUID"))?,
+            None => UserId::from_random(call.random_bytes()?),
         };
         let provenance = match body.provenance.as_deref() {
-            None | Some("administrator") => BY,
+            None | Some("administrator") => PROVENANCE,
             Some("import") => Provenance::Import,
-            Some(_) => return Err(invalid("provenance must be administrator or import")),
+            Some(_) => return Err(invalid_user("provenance must be administrator or import")),
         };
         if body.end_time_ms == Some(0) {
-            return Err(invalid(NOT_ZERO));
+            return Err(invalid_user(ZERO_END_TIME_ERROR));
         }
-        let identities = Identities::of(body)?;
-        let fields = fields::patch(body);
+        let identities = NewIdentities::parse(body)?;
+        let fields = fields::build_patch(body);
         let password = match &body.password {
             None => None,
             Some(secret @ Secret(plain)) => {
-                password::check_policy(&realm.row, &person(&fields), plain).map_err(DomainError::from)?;
-                Some(super::password::hash(call, secret).await?)
+                password::check_policy(&realm.row, &to_password_policy_user(&fields), plain).map_err(DomainError::from)?;
+                Some(super::password::hash_password(call, secret).await?)
             }
         };
         let held = [(Authority::Administrator, body.administrator), (Authority::Reader, body.reader)];
         Ok(Self {
             new: NewUser { id, fields, provenance },
-            authorities: held.into_iter().filter(|(_, held)| *held == Some(true)).map(|(one, _)| one).collect(),
+            authorities: held.into_iter().filter(|(_, held)| *held == Some(true)).map(|(authority, _)| authority).collect(),
             end_time_ms: body.end_time_ms,
             identities,
             password,
@@ -90,29 +90,29 @@ impl Plan {
     }
 
     /// Creates the user. The inner error occurs before anything is written; any later failure fails the transaction.
-    fn make(&self, tx: &mut Tx<'_>, call: &ClusterCall) -> Result<Result<(), CreateUserError>, Stop<Problem>> {
-        let realm = call.realm(tx)?;
+    fn try_create(&self, tx: &mut Tx<'_>, call: &ClusterCall) -> Result<Result<(), CreateUserError>, HandlerError<Problem>> {
+        let realm = call.load_realm(tx)?;
         match user::create(tx, &realm, &self.new, self.password.as_ref(), &call.caller)?.into_inner() {
-            Ok(_) => self.complete(tx, call, &realm).map(Ok),
+            Ok(_) => self.add_related_records(tx, call, &realm).map(Ok),
             Err(error) => Ok(Err(error)),
         }
     }
 
-    fn carry_out(&self, tx: &mut Tx<'_>, call: &ClusterCall, id_given: bool) -> Result<(), Stop<Problem>> {
-        match self.make(tx, call)? {
+    fn execute(&self, tx: &mut Tx<'_>, call: &ClusterCall, id_given: bool) -> Result<(), HandlerError<Problem>> {
+        match self.try_create(tx, call)? {
             Ok(()) => Ok(()),
-            Err(error) => Err(self.refused(tx, call, error, id_given)?.into()),
+            Err(error) => Err(self.build_problem(tx, call, error, id_given)?.into()),
         }
     }
 
     /// Creates the user as part of a batch and returns the outcome. A user who cannot be created is skipped.
-    pub(super) fn try_out(
+    pub(super) fn execute_in_batch(
         &self,
         tx: &mut Tx<'_>,
         call: &ClusterCall,
         id_given: bool,
-    ) -> Result<&'static str, Stop<Problem>> {
-        Ok(match self.make(tx, call)? {
+    ) -> Result<&'static str, HandlerError<Problem>> {
+        Ok(match self.try_create(tx, call)? {
             Ok(()) => "created",
             Err(error) if self.exists(tx, call, error, id_given)? => "exists",
             Err(_) => "refused",
@@ -120,38 +120,38 @@ impl Plan {
     }
 
     /// Adds the authorities, end time and identities to the new user.
-    fn complete(&self, tx: &mut Tx<'_>, call: &ClusterCall, realm: &Stored<Realms>) -> Result<(), Stop<Problem>> {
+    fn add_related_records(&self, tx: &mut Tx<'_>, call: &ClusterCall, realm: &StoredRecord<Realms>) -> Result<(), HandlerError<Problem>> {
         let (id, caller) = (self.new.id, &call.caller);
         for authority in &self.authorities {
-            user::set_authority(tx, &realm.key, id, *authority, true, caller).step()?;
+            user::set_authority(tx, &realm.key, id, *authority, true, caller).into_result()?;
         }
         if let Some(end) = self.end_time_ms {
-            user::set_end_time(tx, &realm.key, id, Some(end), caller).step()?;
+            user::set_end_time(tx, &realm.key, id, Some(end), caller).into_result()?;
         }
         self.identities.add(tx, call, &realm.key, id, self.new.provenance)
     }
 
     /// Converts a creation error to a problem. Its kind is `exists` only if the requested user exists: see
     /// [`Self::exists`].
-    fn refused(
+    fn build_problem(
         &self,
         tx: &Tx<'_>,
         call: &ClusterCall,
         error: CreateUserError,
         id_given: bool,
-    ) -> Result<Problem, Stop<Problem>> {
-        let refused = DomainError::from(error);
+    ) -> Result<Problem, HandlerError<Problem>> {
+        let rejection = DomainError::from(error);
         if self.exists(tx, call, error, id_given)? {
-            return Ok(refused.with_code("exists").into());
+            return Ok(rejection.with_code("exists").into());
         }
         let realm = call.realm_id()?;
-        let seen = call.see(tx, &realm)?;
+        let access = call.authorize_read(tx, &realm)?;
         if error == CreateUserError::IdInUse
-            && let Some(there) = seen.user(self.new.id)?
+            && let Some(existing) = access.user(self.new.id)?
         {
-            return Ok(refused.held_by(&there.row.user_name).into());
+            return Ok(rejection.with_holder(&existing.row.user_name).into());
         }
-        Ok(Unique::Fields(&self.new.fields).told(refused, seen, self.new.id)?)
+        Ok(UniqueValue::Fields(&self.new.fields).build_problem(rejection, access, self.new.id)?)
     }
 
     /// Returns whether the requested user exists: a user has the requested ID and name, or the request has no ID and a
@@ -162,13 +162,13 @@ impl Plan {
         call: &ClusterCall,
         error: CreateUserError,
         id_given: bool,
-    ) -> Result<bool, Stop<Problem>> {
+    ) -> Result<bool, HandlerError<Problem>> {
         let realm = call.realm_id()?;
-        let seen = call.see(tx, &realm)?;
+        let access = call.authorize_read(tx, &realm)?;
         let name = self.new.fields.user_name.as_deref().unwrap_or_default();
         Ok(match error {
-            CreateUserError::IdInUse => seen.user_by_name(name)?.is_some_and(|there| there.key.1 == self.new.id),
-            CreateUserError::NameTaken => !id_given && seen.user_by_name(name)?.is_some(),
+            CreateUserError::IdInUse => access.user_by_name(name)?.is_some_and(|existing| existing.key.1 == self.new.id),
+            CreateUserError::NameTaken => !id_given && access.user_by_name(name)?.is_some(),
             CreateUserError::BeingRemoved
             | CreateUserError::EmailTaken
             | CreateUserError::Erased
@@ -177,80 +177,81 @@ impl Plan {
     }
 }
 
-pub(crate) async fn create(call: Call<UserFields>) -> Result<Created<UserView>, Problem> {
-    let (realm_id, realm) = realm_of(&call).await?;
-    let key = call.idempotency_key_over(realm_id.as_str(), &without_password(&call.bytes))?;
-    let plan = Plan::of(&call, &realm, &call.body).await?;
+pub(crate) async fn create(call: AdminCall<UserFields>) -> Result<CreatedResponse<UserView>, Problem> {
+    let (realm_id, realm) = read_realm(&call).await?;
+    let key = call.idempotency_key_for_body(realm_id.as_str(), &strip_password(&call.bytes))?;
+    let plan = UserCreationPlan::prepare(&call, &realm, &call.body).await?;
     let (id, id_given) = (plan.new.id, call.body.id.is_some());
-    let done =
-        call.transact(|tx| idempotent(tx, key.as_ref(), |()| id.to_string(), |tx| plan.carry_out(tx, &call, id_given)));
-    let done = done.await?;
-    let (id, replayed) = match done.answer {
-        Creation::Made(()) => (id, false),
-        Creation::Replayed(id) => (UserId::parse(&id).map_err(|_| no_user())?, true),
+    let result =
+        call.transact(|tx| create_once(tx, key.as_ref(), |()| id.to_string(), |tx| plan.execute(tx, &call, id_given)));
+    let result = result.await?;
+    let (id, replayed) = match result.value {
+        CreateOutcome::Created(()) => (id, false),
+        CreateOutcome::Replayed(id) => (UserId::parse(&id).map_err(|_| user_not_found())?, true),
     };
-    let body = shown(&call, id, Freshness::AtLeast(done.revision)).await?;
-    Ok(Created { location: Some(SHOW.at(&[realm_id.as_str(), &id.to_string()])), replayed, body })
+    let body = load_view(&call, id, Freshness::AtLeast(result.revision)).await?;
+    Ok(CreatedResponse { location: Some(SHOW.build_path(&[realm_id.as_str(), &id.to_string()])), replayed, body })
 }
 
 /// A newly created administrator.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct CreatedAdministrator {
+#[schemars(rename = "CreatedAdministrator")]
+pub(crate) struct CreateAdministratorResponse {
     user: UserView,
     #[serde(flatten)]
-    link: Option<LinkView>,
+    link: Option<PasswordLinkView>,
     /// Explains why the link is omitted when the request is a replay.
     #[serde(skip_serializing_if = "Option::is_none")]
     note: Option<&'static str>,
 }
 
-fn administrator(body: &CreateAdministrator) -> UserPatch {
+fn build_administrator_patch(body: &CreateAdministratorRequest) -> UserPatch {
     let email = Email { value: body.email.clone(), primary: true, verified: true, ..Email::default() };
     UserPatch {
         user_name: Some(body.user_name.clone()),
-        name: Some(Name { given: body.given.clone(), family: body.family.clone(), ..Name::default() }),
+        name: Some(NameParts { given: body.given.clone(), family: body.family.clone(), ..NameParts::default() }),
         emails: (!body.email.is_empty()).then(|| vec![email]),
         ..UserPatch::default()
     }
 }
 
 /// Creates an administrator. Fails if the realm has an active administrator, unless the request sets `another`.
-fn make_administrator(
+fn create_administrator_in_tx(
     tx: &mut Tx<'_>,
-    call: &Call<CreateAdministrator>,
+    call: &AdminCall<CreateAdministratorRequest>,
     id: UserId,
     token: &OpaqueToken,
-) -> Result<LinkView, Stop<Problem>> {
-    let (realm, caller) = (call.realm(tx)?, &call.caller);
-    if !call.body.another && !call.see(tx, &realm.key)?.administrators()?.is_empty() {
+) -> Result<PasswordLinkView, HandlerError<Problem>> {
+    let (realm, caller) = (call.load_realm(tx)?, &call.caller);
+    if !call.body.another && !call.authorize_read(tx, &realm.key)?.administrators()?.is_empty() {
         let detail = "The realm has an active administrator; set `another` to create one more";
-        return Err(Problem::new(http::StatusCode::CONFLICT, detail).of_kind("has-administrator").into());
+        return Err(Problem::new(http::StatusCode::CONFLICT, detail).with_kind("has-administrator").into());
     }
-    let new = NewUser { id, fields: administrator(&call.body), provenance: BY };
-    user::create(tx, &realm, &new, None, caller).step()?;
-    user::set_authority(tx, &realm.key, id, Authority::Administrator, true, caller).step()?;
-    LinkView::make(tx, &realm, id, (LinkKind::FirstAdministrator, token, MAX_LIFETIME), caller)
+    let new = NewUser { id, fields: build_administrator_patch(&call.body), provenance: PROVENANCE };
+    user::create(tx, &realm, &new, None, caller).into_result()?;
+    user::set_authority(tx, &realm.key, id, Authority::Administrator, true, caller).into_result()?;
+    PasswordLinkView::create(tx, &realm, id, (LinkKind::FirstAdministrator, token, MAX_LIFETIME), caller)
 }
 
 pub(crate) async fn create_administrator(
-    call: Call<CreateAdministrator>,
-) -> Result<Created<CreatedAdministrator>, Problem> {
+    call: AdminCall<CreateAdministratorRequest>,
+) -> Result<CreatedResponse<CreateAdministratorResponse>, Problem> {
     let realm = call.realm_id()?;
     let key = call.idempotency_key(realm.as_str())?;
-    let (id, token) = (UserId::from_random(call.random()?), OpaqueToken::from_random(&call.random()?));
-    let done = call.transact(|tx| {
-        idempotent(tx, key.as_ref(), |_| id.to_string(), |tx| make_administrator(tx, &call, id, &token))
+    let (id, token) = (UserId::from_random(call.random_bytes()?), OpaqueToken::from_random(&call.random_bytes()?));
+    let result = call.transact(|tx| {
+        create_once(tx, key.as_ref(), |_| id.to_string(), |tx| create_administrator_in_tx(tx, &call, id, &token))
     });
-    let done = done.await?;
-    let (id, link) = match done.answer {
-        Creation::Made(link) => (id, Some(link)),
-        Creation::Replayed(id) => (UserId::parse(&id).map_err(|_| no_user())?, None),
+    let result = result.await?;
+    let (id, link) = match result.value {
+        CreateOutcome::Created(link) => (id, Some(link)),
+        CreateOutcome::Replayed(id) => (UserId::parse(&id).map_err(|_| user_not_found())?, None),
     };
-    let fresh = Freshness::AtLeast(done.revision);
-    let user = call.view(fresh, |view| Ok(UserView::of(&call.see(view, &realm)?.user(id)?.ok_or_else(no_user)?)?));
+    let fresh = Freshness::AtLeast(result.revision);
+    let user = call.read_at(fresh, |view| Ok(UserView::from_stored(&call.authorize_read(view, &realm)?.user(id)?.ok_or_else(user_not_found)?)?));
     let user = user.await?;
     let replayed = link.is_none();
     let note = replayed.then_some("created by an earlier request, which showed its link: create a new link if it was lost");
-    let location = Some(SHOW.at(&[realm.as_str(), &id.to_string()]));
-    Ok(Created { location, replayed, body: CreatedAdministrator { user, link, note } })
+    let location = Some(SHOW.build_path(&[realm.as_str(), &id.to_string()]));
+    Ok(CreatedResponse { location, replayed, body: CreateAdministratorResponse { user, link, note } })
 }

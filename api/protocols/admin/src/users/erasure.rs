@@ -1,26 +1,27 @@
 //! Handlers for erasing users, tracking erasures and exporting a user's data.
 
 use axum::Json;
-use raft_store_core::{Freshness, Stored};
+use raft_store_core::{Freshness, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
-use woad_admin_api::erasure::Readmit;
+use woad_admin_api::erasure::ReadmitUserRequest;
 use woad_http::Problem;
-use woad_http::own_data::own_data;
+use woad_http::data_export::export_user_data;
 use woad_identity::UserId;
-use woad_identity::erasure::{self, ErasedPeople};
-use woad_identity::step::Step;
+use woad_identity::erasure::{self, ErasedUsers};
+use woad_identity::step::TransactionStep;
 
-use super::{UserRef, no_user};
-use crate::call::{Call, ClusterCall, bad, not_found};
+use super::{UserRef, user_not_found};
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 
 /// Maximum number of erasures per page.
 const MAX_PAGE: usize = 500;
 
 /// The number of removed records of one kind.
 #[derive(Serialize, JsonSchema)]
-struct RemovedView {
+#[schemars(rename = "RemovedView")]
+struct RemovedRecordsView {
     what: String,
     count: u64,
 }
@@ -35,104 +36,106 @@ pub(crate) struct ErasureView {
     done_ms: Option<u64>,
     /// The time at which the user was readmitted; null if they were not.
     readmitted_ms: Option<u64>,
-    removed: Vec<RemovedView>,
+    removed: Vec<RemovedRecordsView>,
 }
 
-impl From<Stored<ErasedPeople>> for ErasureView {
-    fn from(Stored { key: (_, id), row, .. }: Stored<ErasedPeople>) -> Self {
-        let some = |at: u64| Some(at).filter(|at| *at != 0);
+impl From<StoredRecord<ErasedUsers>> for ErasureView {
+    fn from(StoredRecord { key: (_, id), row, .. }: StoredRecord<ErasedUsers>) -> Self {
+        let non_zero = |at: u64| Some(at).filter(|at| *at != 0);
         Self {
             id: id.to_string(),
             erased_ms: row.erased_ms,
-            done_ms: some(row.done_ms),
-            readmitted_ms: some(row.readmitted_ms),
-            removed: row.removed.into_iter().map(|one| RemovedView { what: one.what, count: one.count }).collect(),
+            done_ms: non_zero(row.done_ms),
+            readmitted_ms: non_zero(row.readmitted_ms),
+            removed: row.removed.into_iter().map(|entry| RemovedRecordsView { what: entry.kind, count: entry.count }).collect(),
         }
     }
 }
 
 /// Returns whether a delete request asks for erasure.
-pub(super) fn is_wanted(call: &ClusterCall) -> Result<bool, Problem> {
-    match call.text("erase") {
+pub(super) fn is_requested(call: &ClusterCall) -> Result<bool, Problem> {
+    match call.query_param("erase") {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),
-        Some(_) => Err(bad("erase must be true or false")),
+        Some(_) => Err(bad_request("erase must be true or false")),
     }
 }
 
 /// Erases the user in the request path. A user who was already deleted must be specified by ID.
 pub(super) async fn erase(call: &ClusterCall) -> Result<Json<ErasureView>, Problem> {
-    let (named, called) = (UserRef::parse(call.parameter(1))?, UserId::from_random(call.random()?));
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        let id = match &named {
+    let (user_ref, pseudonym) = (UserRef::parse(call.path_param(1))?, UserId::from_random(call.random_bytes()?));
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        let id = match &user_ref {
             UserRef::Id(id) => *id,
-            name @ UserRef::Name(_) => name.find(call.see(tx, &realm)?)?.key.1,
+            name @ UserRef::Name(_) => name.load(call.authorize_read(tx, &realm)?)?.key.1,
         };
-        Ok(erasure::erase(tx, &realm, id, called, &call.caller).step()?)
+        Ok(erasure::erase(tx, &realm, id, pseudonym, &call.caller).into_result()?)
     });
-    let done = done.await?;
-    found(call, done.answer, Freshness::AtLeast(done.revision)).await
+    let result = result.await?;
+    load_view(call, result.value, Freshness::AtLeast(result.revision)).await
 }
 
-async fn found(call: &ClusterCall, id: UserId, fresh: Freshness) -> Result<Json<ErasureView>, Problem> {
+async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Result<Json<ErasureView>, Problem> {
     let realm = call.realm_id()?;
-    let erased = call.view(fresh, |view| Ok(erasure::get(view, &realm, id, &call.caller)?)).await?;
-    erased.map(|erased| Json(erased.into())).ok_or_else(no_erasure)
+    let erased = call.read_at(freshness, |view| Ok(erasure::get(view, &realm, id, &call.caller)?)).await?;
+    erased.map(|erased| Json(erased.into())).ok_or_else(erasure_not_found)
 }
 
-fn no_erasure() -> Problem {
+fn erasure_not_found() -> Problem {
     not_found("erasure", "no-such-erasure")
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<ErasureView>, Problem> {
-    let id = UserId::parse(call.parameter(1)).map_err(|_| no_erasure())?;
-    found(&call, id, Freshness::Linearizable).await
+pub(crate) async fn show(call: AdminCall) -> Result<Json<ErasureView>, Problem> {
+    let id = UserId::parse(call.path_param(1)).map_err(|_| erasure_not_found())?;
+    load_view(&call, id, Freshness::Linearizable).await
 }
 
 /// One page of erasures.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Erasures {
+#[schemars(rename = "Erasures")]
+pub(crate) struct ErasurePage {
     erasures: Vec<ErasureView>,
     /// The value of `after` for the next page; null on the last page.
     next: Option<String>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<Erasures>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ErasurePage>, Problem> {
     let limit = call.page_size(MAX_PAGE)?;
     let after =
-        call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after must be the value of next in an earlier page"))?;
+        call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after must be the value of next in an earlier page"))?;
     let page = call.read(|view| {
-        let realm = call.realm(view)?.key;
+        let realm = call.load_realm(view)?.key;
         Ok(erasure::list(view, &realm, after, limit, &call.caller)?)
     });
     let erasures: Vec<ErasureView> = page.await?.into_iter().map(ErasureView::from).collect();
     let next = erasures.last().filter(|_| erasures.len() == limit).map(|last| last.id.clone());
-    Ok(Json(Erasures { erasures, next }))
+    Ok(Json(ErasurePage { erasures, next }))
 }
 
 /// The readmitted users, by their pseudonyms in the audit log.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Readmitted {
+#[schemars(rename = "Readmitted")]
+pub(crate) struct ReadmitUserResponse {
     erasures: Vec<String>,
 }
 
-pub(crate) async fn readmit(call: Call<Readmit>) -> Result<Json<Readmitted>, Problem> {
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(erasure::readmit(tx, &realm, &call.body.login, &call.caller).step()?)
+pub(crate) async fn readmit(call: AdminCall<ReadmitUserRequest>) -> Result<Json<ReadmitUserResponse>, Problem> {
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(erasure::readmit(tx, &realm, &call.body.login, &call.caller).into_result()?)
     });
-    Ok(Json(Readmitted { erasures: done.await?.answer.iter().map(ToString::to_string).collect() }))
+    Ok(Json(ReadmitUserResponse { erasures: result.await?.value.iter().map(ToString::to_string).collect() }))
 }
 
-pub(crate) async fn data(call: Call) -> Result<Json<Value>, Problem> {
-    let named = UserRef::parse(call.parameter(1))?;
+pub(crate) async fn export_data(call: AdminCall) -> Result<Json<Value>, Problem> {
+    let user_ref = UserRef::parse(call.path_param(1))?;
     let found = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let id = named.find(call.see(view, &realm)?)?.key.1;
+        let realm = call.load_realm(view)?.key;
+        let id = user_ref.load(call.authorize_read(view, &realm)?)?.key.1;
         Ok((realm, id))
     });
     let (realm, id) = found.await?;
     let store = &call.running.services.store;
-    own_data(store, &call.request, (&realm, id), &call.caller).await?.map(Json).ok_or_else(no_user)
+    export_user_data(store, &call.request, (&realm, id), &call.caller).await?.map(Json).ok_or_else(user_not_found)
 }

@@ -5,10 +5,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::factor;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::{change, read};
-use crate::call::Call;
+use super::{change_user, read_user};
+use crate::call::AdminCall;
 
 /// An authenticator app or a passkey.
 #[derive(Serialize, JsonSchema)]
@@ -30,14 +30,15 @@ struct FactorView {
 
 /// A user's second factors.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct FactorList {
+#[schemars(rename = "FactorList")]
+pub(crate) struct ListFactorsResponse {
     factors: Vec<FactorView>,
     /// The number of unused recovery codes.
     recovery_codes: usize,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<FactorList>, Problem> {
-    let all = read(&call, |seen, user| seen.factors(user.key.1)).await?;
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListFactorsResponse>, Problem> {
+    let all = read_user(&call, |access, user| access.factors(user.key.1)).await?;
     let app = all.app.iter().map(|app| FactorView {
         kind: "app",
         name: String::new(),
@@ -46,17 +47,17 @@ pub(crate) async fn list(call: Call) -> Result<Json<FactorList>, Problem> {
         created_ms: app.created_ms,
         used_ms: Some(app.used_ms),
     });
-    let passkeys = all.passkeys.iter().map(|one| FactorView {
+    let passkeys = all.passkeys.iter().map(|passkey| FactorView {
         kind: "passkey",
-        name: one.label.clone(),
-        signs_in_alone: one.signs_in_alone,
+        name: passkey.label.clone(),
+        signs_in_alone: passkey.signs_in_alone,
         blocked: false,
-        created_ms: one.created_ms,
-        used_ms: Some(one.used_ms).filter(|at| *at != 0),
+        created_ms: passkey.created_ms,
+        used_ms: Some(passkey.used_ms).filter(|at| *at != 0),
     });
-    Ok(Json(FactorList { factors: app.chain(passkeys).collect(), recovery_codes: all.recovery_codes.len() }))
+    Ok(Json(ListFactorsResponse { factors: app.chain(passkeys).collect(), recovery_codes: all.recovery_codes.len() }))
 }
 
-pub(crate) async fn reset(call: Call) -> Result<(), Problem> {
-    change(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).step()?)).await.map(drop)
+pub(crate) async fn reset(call: AdminCall) -> Result<(), Problem> {
+    change_user(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).into_result()?)).await.map(drop)
 }

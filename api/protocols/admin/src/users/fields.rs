@@ -1,22 +1,22 @@
 //! Converts user fields between API requests and responses and the stored record.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::Object;
-use woad_admin_api::user::{Certificate, LinkedAccount, Provider, UserFields};
-use woad_identity::access::Seen;
-use woad_identity::user::{self, Status, User, UserPatch, Users};
+use woad_admin_api::JsonObject;
+use woad_admin_api::user::{Certificate, LinkedAccount, ProviderProtocol, UserFields};
+use woad_identity::access::ReadAccess;
+use woad_identity::user::{self, UserStatus, User, UserPatch, Users};
 
-use super::parts::{Part, part, parts};
+use super::parts::{RecordPart, to_api_part, to_record_parts};
 
 /// Builds a domain patch that changes only the fields present in the body.
-pub(crate) fn patch(fields: &UserFields) -> UserPatch {
+pub(crate) fn build_patch(fields: &UserFields) -> UserPatch {
     let fields = fields.clone();
     UserPatch {
         user_name: fields.user_name,
         active: fields.active,
-        name: fields.name.map(|Object(name)| name.record()),
+        name: fields.name.map(|JsonObject(name)| name.record()),
         display_name: fields.display_name,
         nick_name: fields.nick_name,
         profile_url: fields.profile_url,
@@ -25,18 +25,18 @@ pub(crate) fn patch(fields: &UserFields) -> UserPatch {
         preferred_language: fields.preferred_language,
         locale: fields.locale,
         timezone: fields.timezone,
-        emails: fields.emails.as_deref().map(parts),
-        phones: fields.phones.as_deref().map(parts),
-        addresses: fields.addresses.as_deref().map(parts),
-        photos: fields.photos.as_deref().map(parts),
+        emails: fields.emails.as_deref().map(to_record_parts),
+        phones: fields.phones.as_deref().map(to_record_parts),
+        addresses: fields.addresses.as_deref().map(to_record_parts),
+        photos: fields.photos.as_deref().map(to_record_parts),
         external_id: fields.external_id,
-        attributes: fields.attributes.as_deref().map(parts),
-        labels: fields.labels.as_deref().map(parts),
+        attributes: fields.attributes.as_deref().map(to_record_parts),
+        labels: fields.labels.as_deref().map(to_record_parts),
         service_account: fields.service_account,
         affiliation: fields.affiliation,
-        enterprise: fields.enterprise.map(|Object(enterprise)| enterprise.record()),
-        roles: fields.roles.as_deref().map(parts),
-        entitlements: fields.entitlements.as_deref().map(parts),
+        enterprise: fields.enterprise.map(|JsonObject(enterprise)| enterprise.record()),
+        roles: fields.roles.as_deref().map(to_record_parts),
+        entitlements: fields.entitlements.as_deref().map(to_record_parts),
         assurance: fields.assurance,
         website: fields.website,
         gender: fields.gender,
@@ -45,8 +45,8 @@ pub(crate) fn patch(fields: &UserFields) -> UserPatch {
 }
 
 /// Returns the first field in the body that can be set only when a user is created.
-pub(super) fn of_a_new_person(fields: &UserFields) -> Option<&'static str> {
-    let alone = [
+pub(super) fn find_create_only_field(fields: &UserFields) -> Option<&'static str> {
+    let create_only = [
         ("id", fields.id.is_some()),
         ("password", fields.password.is_some()),
         ("provenance", fields.provenance.is_some()),
@@ -57,21 +57,21 @@ pub(super) fn of_a_new_person(fields: &UserFields) -> Option<&'static str> {
         ("ssh_keys", fields.ssh_keys.is_some()),
         ("linked", fields.linked.is_some()),
     ];
-    alone.into_iter().find(|(_, given)| *given).map(|(name, _)| name)
+    create_only.into_iter().find(|(_, given)| *given).map(|(name, _)| name)
 }
 
-fn shown<P: Part>(records: &[P::Record]) -> Vec<Object<P>> {
-    records.iter().map(|record| Object(part(record))).collect()
+fn to_api_parts<P: RecordPart>(records: &[P::Record]) -> Vec<JsonObject<P>> {
+    records.iter().map(|record| JsonObject(to_api_part(record))).collect()
 }
 
 /// Returns all fields of a record except the password, the provenance and the SSH keys. `UserView` shows the SSH keys
 /// with their fingerprints.
-fn fields(user: &Stored<Users>) -> Result<UserFields, Abort> {
+fn to_user_fields(user: &StoredRecord<Users>) -> Result<UserFields, AbortError> {
     let row = user.row.clone();
     Ok(UserFields {
         user_name: Some(row.user_name),
-        active: Some(user.row.status()? == Status::Active),
-        name: Some(Object(row.name.as_ref().map(part).unwrap_or_default())),
+        active: Some(user.row.status()? == UserStatus::Active),
+        name: Some(JsonObject(row.name.as_ref().map(to_api_part).unwrap_or_default())),
         display_name: Some(row.display_name),
         nick_name: Some(row.nick_name),
         profile_url: Some(row.profile_url),
@@ -80,18 +80,18 @@ fn fields(user: &Stored<Users>) -> Result<UserFields, Abort> {
         preferred_language: Some(row.preferred_language),
         locale: Some(row.locale),
         timezone: Some(row.timezone),
-        emails: Some(shown(&row.emails)),
-        phones: Some(shown(&row.phones)),
-        addresses: Some(shown(&row.addresses)),
-        photos: Some(shown(&row.photos)),
+        emails: Some(to_api_parts(&row.emails)),
+        phones: Some(to_api_parts(&row.phones)),
+        addresses: Some(to_api_parts(&row.addresses)),
+        photos: Some(to_api_parts(&row.photos)),
         external_id: Some(row.external_id),
-        attributes: Some(shown(&row.attributes)),
-        labels: Some(shown(&row.labels)),
+        attributes: Some(to_api_parts(&row.attributes)),
+        labels: Some(to_api_parts(&row.labels)),
         service_account: Some(row.service_account),
         affiliation: Some(row.affiliation),
-        enterprise: Some(Object(row.enterprise.as_ref().map(part).unwrap_or_default())),
-        roles: Some(shown(&row.roles)),
-        entitlements: Some(shown(&row.entitlements)),
+        enterprise: Some(JsonObject(row.enterprise.as_ref().map(to_api_part).unwrap_or_default())),
+        roles: Some(to_api_parts(&row.roles)),
+        entitlements: Some(to_api_parts(&row.entitlements)),
         assurance: Some(row.assurance),
         website: Some(row.website),
         gender: Some(row.gender),
@@ -102,30 +102,30 @@ fn fields(user: &Stored<Users>) -> Result<UserFields, Abort> {
         end_time_ms: Some(row.end_time_ms).filter(|end| *end != 0),
         administrator: Some(row.administrator),
         reader: Some(row.reader),
-        certificates: Some(certificates(&user.row)),
+        certificates: Some(to_certificates(&user.row)),
         ssh_keys: None,
-        linked: Some(linked(&user.row)),
+        linked: Some(to_linked_accounts(&user.row)),
     })
 }
 
-fn certificates(row: &User) -> Vec<Object<Certificate>> {
-    let certificates = row.certificates.iter().map(|one| Certificate {
-        subject: one.subject.clone(),
-        issuer: one.issuer.clone(),
-        label: one.label.clone(),
-        pem: one.pem.clone(),
-        primary: one.primary,
+fn to_certificates(row: &User) -> Vec<JsonObject<Certificate>> {
+    let certificates = row.certificates.iter().map(|item| Certificate {
+        subject: item.subject.clone(),
+        issuer: item.issuer.clone(),
+        label: item.label.clone(),
+        pem: item.pem.clone(),
+        primary: item.primary,
     });
-    certificates.map(Object).collect()
+    certificates.map(JsonObject).collect()
 }
 
-fn linked(row: &User) -> Vec<Object<LinkedAccount>> {
-    let linked = row.linked.iter().map(|one| LinkedAccount {
-        kind: if one.kind == user::LinkedIdentity::OIDC { Provider::Oidc } else { Provider::Saml },
-        issuer: one.issuer.clone(),
-        subject: one.subject.clone(),
+fn to_linked_accounts(row: &User) -> Vec<JsonObject<LinkedAccount>> {
+    let linked = row.linked.iter().map(|item| LinkedAccount {
+        kind: if item.kind == user::LinkedIdentity::OIDC { ProviderProtocol::Oidc } else { ProviderProtocol::Saml },
+        issuer: item.issuer.clone(),
+        subject: item.subject.clone(),
     });
-    linked.map(Object).collect()
+    linked.map(JsonObject).collect()
 }
 
 /// A public SSH key.
@@ -140,7 +140,8 @@ struct SshKeyView {
 
 /// A group of which the user is a member.
 #[derive(Serialize, JsonSchema)]
-struct GroupOfView {
+#[schemars(rename = "GroupOfView")]
+struct UserGroupView {
     id: String,
     full_name: String,
     optional: bool,
@@ -172,26 +173,26 @@ pub(crate) struct UserView {
     revision: u64,
     /// The groups of which the user is currently a member. Included only when a single user is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
-    groups: Option<Vec<GroupOfView>>,
+    groups: Option<Vec<UserGroupView>>,
 }
 
 impl UserView {
     /// Builds the view without groups.
-    pub(crate) fn of(user: &Stored<Users>) -> Result<Self, Abort> {
+    pub(crate) fn from_stored(user: &StoredRecord<Users>) -> Result<Self, AbortError> {
         let row = &user.row;
-        let ssh_keys = row.ssh_keys.iter().map(|one| SshKeyView {
-            value: one.value.clone(),
-            fingerprint: one.fingerprint.clone(),
-            label: one.label.clone(),
-            primary: one.primary,
+        let ssh_keys = row.ssh_keys.iter().map(|item| SshKeyView {
+            value: item.value.clone(),
+            fingerprint: item.fingerprint.clone(),
+            label: item.label.clone(),
+            primary: item.primary,
         });
         Ok(Self {
             status: match row.status()? {
-                Status::Active => "active",
-                Status::Suspended => "suspended",
-                Status::Deleting => "deleting",
+                UserStatus::Active => "active",
+                UserStatus::Suspended => "suspended",
+                UserStatus::Deleting => "deleting",
             },
-            fields: fields(user)?,
+            fields: to_user_fields(user)?,
             ssh_keys: ssh_keys.collect(),
             identity_manager: row.managed.as_ref().map(|managed| managed.manager.clone()),
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
@@ -205,14 +206,14 @@ impl UserView {
     }
 
     /// Builds the view with the groups of which the user is currently a member.
-    pub(crate) fn with_groups(seen: Seen<'_, impl Read>, user: &Stored<Users>) -> Result<Self, Abort> {
-        let groups = seen.groups_of(user.key.1)?.into_iter().map(|group| GroupOfView {
+    pub(crate) fn with_groups(access: ReadAccess<'_, impl Read>, user: &StoredRecord<Users>) -> Result<Self, AbortError> {
+        let groups = access.user_groups(user.key.1)?.into_iter().map(|group| UserGroupView {
             id: group.id.to_string(),
             full_name: group.full_name,
             optional: group.optional,
         });
-        let ends = user.row.certificates.iter().filter_map(user::Certificate::ends).min();
+        let ends = user.row.certificates.iter().filter_map(user::Certificate::not_after).min();
         let certificate_ends_ms = ends.map(|seconds| seconds.saturating_mul(1000));
-        Ok(Self { groups: Some(groups.collect()), certificate_ends_ms, ..Self::of(user)? })
+        Ok(Self { groups: Some(groups.collect()), certificate_ends_ms, ..Self::from_stored(user)? })
     }
 }

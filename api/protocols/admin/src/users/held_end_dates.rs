@@ -2,19 +2,19 @@
 
 use axum::Json;
 use data_encoding::HEXLOWER;
-use raft_store_core::{Abort, Key as _, Stored, Tx, View};
+use raft_store_core::{AbortError, Key as _, StoredRecord, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
-use woad_identity::access::Seen;
+use woad_identity::access::ReadAccess;
 use woad_identity::group::ROOT;
 use woad_identity::restore::{self, HeldEndDates, HeldRoleEnds, HeldRoleKey};
-use woad_identity::role::{AnyRole, Holder};
-use woad_identity::step::{NoStep, Step};
+use woad_identity::role::{AnyRole, RoleHolder};
+use woad_identity::step::{OperationError, TransactionStep};
 use woad_identity::{Caller, GroupId, RealmId, UserId};
 
 use super::UserRef;
-use crate::call::{Call, ClusterCall, bad};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 
 /// Maximum number of dates per page. Each date is reapplied in its own transaction.
 const MAX_PAGE: usize = 100;
@@ -23,18 +23,18 @@ const MAX_PAGE: usize = 100;
 const ROLE_CURSOR: &str = "role-";
 
 /// The key of a held date in either table.
-enum Key {
+enum HeldEndDateKey {
     Date((RealmId, UserId, GroupId)),
     Role(HeldRoleKey),
 }
 
 /// A position in the list.
-enum Cursor {
+enum HeldEndDateCursor {
     Date(UserId, GroupId),
-    Role(Holder, AnyRole),
+    Role(RoleHolder, AnyRole),
 }
 
-impl Key {
+impl HeldEndDateKey {
     fn to_cursor(&self) -> String {
         match self {
             Self::Date((_, user, group)) => format!("{user}/{group}"),
@@ -45,10 +45,10 @@ impl Key {
     }
 }
 
-impl Cursor {
+impl HeldEndDateCursor {
     fn parse(text: &str) -> Option<Self> {
         if let Some(hex) = text.strip_prefix(ROLE_CURSOR) {
-            let (holder, role) = <(Holder, AnyRole)>::from_bytes(&HEXLOWER.decode(hex.as_bytes()).ok()?).ok()?;
+            let (holder, role) = <(RoleHolder, AnyRole)>::from_bytes(&HEXLOWER.decode(hex.as_bytes()).ok()?).ok()?;
             return Some(Self::Role(holder, role));
         }
         let (user, group) = text.split_once('/')?;
@@ -58,7 +58,8 @@ impl Cursor {
 
 /// An end date that is on hold.
 #[derive(Serialize, JsonSchema)]
-struct HeldView {
+#[schemars(rename = "HeldView")]
+struct HeldEndDateView {
     /// The user's ID; empty for a role that a group holds.
     user: String,
     /// Absent if the user no longer exists.
@@ -86,16 +87,16 @@ struct HeldView {
     superseded: bool,
 }
 
-impl HeldView {
-    fn new(seen: Seen<'_, View<'_>>, held: &Stored<HeldEndDates>) -> Result<Self, Abort> {
+impl HeldEndDateView {
+    fn new(access: ReadAccess<'_, View<'_>>, held: &StoredRecord<HeldEndDates>) -> Result<Self, AbortError> {
         let (_, user, group) = held.key;
         let group = Some(group).filter(|group| *group != ROOT);
-        let status = seen.held_end_date_status(held)?;
+        let status = access.held_end_date_status(held)?;
         Ok(Self {
             user: user.to_string(),
-            user_name: seen.user(user)?.map(|user| user.row.user_name),
+            user_name: access.user(user)?.map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
-            group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
+            group_name: group.map(|group| access.full_name(group)).transpose()?.flatten(),
             role: None,
             extended_ms: status.current_end_ms.filter(|end| *end != 0),
             end_ms: held.row.end_ms,
@@ -104,17 +105,17 @@ impl HeldView {
         })
     }
 
-    fn of_role(seen: Seen<'_, View<'_>>, held: &Stored<HeldRoleEnds>) -> Result<Self, Abort> {
-        let status = seen.held_role_end_status(held)?;
+    fn from_role(access: ReadAccess<'_, View<'_>>, held: &StoredRecord<HeldRoleEnds>) -> Result<Self, AbortError> {
+        let status = access.held_role_expiry_status(held)?;
         let (user, group) = match held.key.1 {
-            Holder::Person(user) => (Some(user), None),
-            Holder::Group(group) => (None, Some(group)),
+            RoleHolder::User(user) => (Some(user), None),
+            RoleHolder::Group(group) => (None, Some(group)),
         };
         Ok(Self {
             user: user.map(|user| user.to_string()).unwrap_or_default(),
-            user_name: user.map(|user| seen.user(user)).transpose()?.flatten().map(|user| user.row.user_name),
+            user_name: user.map(|user| access.user(user)).transpose()?.flatten().map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
-            group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
+            group_name: group.map(|group| access.full_name(group)).transpose()?.flatten(),
             role: Some(held.key.2.to_string()),
             extended_ms: status.current_end_ms.filter(|end| *end != 0),
             end_ms: held.row.end_ms,
@@ -126,8 +127,9 @@ impl HeldView {
 
 /// One page of held end dates.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct HeldPage {
-    held: Vec<HeldView>,
+#[schemars(rename = "HeldPage")]
+pub(crate) struct HeldEndDatePage {
+    held: Vec<HeldEndDateView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
@@ -135,95 +137,97 @@ pub(crate) struct HeldPage {
 
 /// An end date that stays on hold.
 #[derive(Serialize, JsonSchema)]
-struct KeptView {
+#[schemars(rename = "KeptView")]
+struct KeptEndDateView {
     #[serde(flatten)]
-    held: HeldView,
+    held: HeldEndDateView,
     why: String,
 }
 
 /// The result of applying or dropping one page of held end dates.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Settled {
+#[schemars(rename = "Settled")]
+pub(crate) struct ResolveHeldEndDatesResponse {
     /// The number of dates that apply again.
     applied: usize,
     /// The number of dates that were discarded. For `drop` this is all of them; for `apply`, those whose account or
     /// membership was removed or given another end date since the restore.
     dropped: usize,
     /// The discarded dates, as they were listed before this request.
-    dropped_dates: Vec<HeldView>,
+    dropped_dates: Vec<HeldEndDateView>,
     /// The dates that cannot be reapplied, with the reasons.
-    kept: Vec<KeptView>,
+    kept: Vec<KeptEndDateView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
 /// Loads the requested page of dates, each with its key, and returns it with the cursor for the next page.
-async fn page(call: &ClusterCall) -> Result<(Vec<(Key, HeldView)>, Option<String>), Problem> {
+async fn load_page(call: &ClusterCall) -> Result<(Vec<(HeldEndDateKey, HeldEndDateView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
-        call.text("after").map(|text| Cursor::parse(text).ok_or_else(|| bad("after must be the value of next in an earlier page")));
+        call.query_param("after").map(|text| HeldEndDateCursor::parse(text).ok_or_else(|| bad_request("after must be the value of next in an earlier page")));
     let after = after.transpose()?;
-    let named = call.text("user").map(UserRef::lenient);
+    let user_ref = call.query_param("user").map(UserRef::parse_lenient);
     call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        let of = named.as_ref().map(|named| named.find(seen)).transpose()?.map(|user| user.key.1);
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        let user_filter = user_ref.as_ref().map(|user_ref| user_ref.load(access)).transpose()?.map(|user| user.key.1);
         let (dates, after_role) = match &after {
-            None => (seen.held_end_dates(of, None, count)?, None),
-            Some(Cursor::Date(user, group)) => (seen.held_end_dates(of, Some((*user, *group)), count)?, None),
-            Some(Cursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
+            None => (access.held_end_dates(user_filter, None, count)?, None),
+            Some(HeldEndDateCursor::Date(user, group)) => (access.held_end_dates(user_filter, Some((*user, *group)), count)?, None),
+            Some(HeldEndDateCursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
         };
-        let roles = seen.held_role_ends(of, after_role, count - dates.len())?;
-        let dates = dates.iter().map(|held| Ok((Key::Date(held.key.clone()), HeldView::new(seen, held)?)));
-        let roles = roles.iter().map(|held| Ok((Key::Role(held.key.clone()), HeldView::of_role(seen, held)?)));
-        let shown = dates.chain(roles).collect::<Result<Vec<_>, Abort>>()?;
-        let next = shown.last().filter(|_| shown.len() == count).map(|(key, _)| key.to_cursor());
-        Ok((shown, next))
+        let roles = access.held_role_expiries(user_filter, after_role, count - dates.len())?;
+        let dates = dates.iter().map(|held| Ok((HeldEndDateKey::Date(held.key.clone()), HeldEndDateView::new(access, held)?)));
+        let roles = roles.iter().map(|held| Ok((HeldEndDateKey::Role(held.key.clone()), HeldEndDateView::from_role(access, held)?)));
+        let entries = dates.chain(roles).collect::<Result<Vec<_>, AbortError>>()?;
+        let next = entries.last().filter(|_| entries.len() == count).map(|(key, _)| key.to_cursor());
+        Ok((entries, next))
     })
     .await
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<HeldPage>, Problem> {
-    let (held, next) = page(&call).await?;
-    Ok(Json(HeldPage { held: held.into_iter().map(|(_, view)| view).collect(), next }))
+pub(crate) async fn list(call: AdminCall) -> Result<Json<HeldEndDatePage>, Problem> {
+    let (held, next) = load_page(&call).await?;
+    Ok(Json(HeldEndDatePage { held: held.into_iter().map(|(_, view)| view).collect(), next }))
 }
 
-pub(crate) async fn apply(call: Call) -> Result<Json<Settled>, Problem> {
-    settle(&call, |tx, key, caller| match key {
-        Key::Date(key) => restore::apply_held(tx, key, caller).step(),
-        Key::Role(key) => restore::apply_held_role_end(tx, key, caller).step(),
+pub(crate) async fn apply(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+    resolve_page(&call, |tx, key, caller| match key {
+        HeldEndDateKey::Date(key) => restore::apply_held_end_date(tx, key, caller).into_result(),
+        HeldEndDateKey::Role(key) => restore::apply_held_role_end(tx, key, caller).into_result(),
     })
     .await
 }
 
-pub(crate) async fn drop_held(call: Call) -> Result<Json<Settled>, Problem> {
-    settle(&call, |tx, key, caller| match key {
-        Key::Date(key) => restore::drop_held(tx, key, caller).step().map(|()| false),
-        Key::Role(key) => restore::drop_held_role_end(tx, key, caller).step().map(|()| false),
+pub(crate) async fn drop_held(call: AdminCall) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+    resolve_page(&call, |tx, key, caller| match key {
+        HeldEndDateKey::Date(key) => restore::drop_held_end_date(tx, key, caller).into_result().map(|()| false),
+        HeldEndDateKey::Role(key) => restore::drop_held_role_end(tx, key, caller).into_result().map(|()| false),
     })
     .await
 }
 
-/// Removes the dates of one page from the list, one at a time. `act` returns whether a date applies again.
-async fn settle(
+/// Removes the dates of one page from the list, one at a time. `action` returns whether a date applies again.
+async fn resolve_page(
     call: &ClusterCall,
-    act: impl Fn(&mut Tx<'_>, &Key, &Caller) -> Result<bool, NoStep> + Send + Sync,
-) -> Result<Json<Settled>, Problem> {
-    let (held, next) = page(call).await?;
-    let mut settled = Settled { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
+    action: impl Fn(&mut Tx<'_>, &HeldEndDateKey, &Caller) -> Result<bool, OperationError> + Send + Sync,
+) -> Result<Json<ResolveHeldEndDatesResponse>, Problem> {
+    let (held, next) = load_page(call).await?;
+    let mut summary = ResolveHeldEndDatesResponse { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
     for (key, view) in held {
-        let done = call.transact(|tx| match act(tx, &key, &call.caller) {
+        let result = call.transact(|tx| match action(tx, &key, &call.caller) {
             Ok(applied) => Ok(Ok(applied)),
-            Err(NoStep::Refused(why)) => Ok(Err(why.to_string())),
-            Err(NoStep::Abort(abort)) => Err(abort.into()),
+            Err(OperationError::Rejected(reason)) => Ok(Err(reason.to_string())),
+            Err(OperationError::Abort(abort)) => Err(abort.into()),
         });
-        match done.await?.answer {
-            Ok(true) => settled.applied += 1,
-            Ok(false) => settled.dropped_dates.push(view),
-            Err(why) => settled.kept.push(KeptView { held: view, why }),
+        match result.await?.value {
+            Ok(true) => summary.applied += 1,
+            Ok(false) => summary.dropped_dates.push(view),
+            Err(reason) => summary.kept.push(KeptEndDateView { held: view, why: reason }),
         }
     }
-    settled.dropped = settled.dropped_dates.len();
-    Ok(Json(settled))
+    summary.dropped = summary.dropped_dates.len();
+    Ok(Json(summary))
 }

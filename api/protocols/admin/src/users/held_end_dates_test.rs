@@ -2,41 +2,41 @@
 
 use raft_store_core::TxDecision;
 use serde_json::json;
-use woad_identity::restore::{EndDates, hold_end_dates};
+use woad_identity::restore::{EndDateScanner, hold_end_dates};
 
-use crate::testing::World;
+use crate::testing::TestNode;
 
 const USERS: &str = "/v1/realms/vo/users";
 const HELD: &str = "/v1/realms/vo/held-end-dates";
 const END: u64 = 1_800_000_000_001;
 
 /// Creates users whose accounts have the held end date [`END`]. Anna is the realm's administrator.
-async fn world() -> World {
-    let world = World::with_realm().await;
+async fn setup() -> TestNode {
+    let node = TestNode::with_realm().await;
     for name in ["anna", "ben", "carol"] {
         let body = json!({ "user_name": name, "end_time_ms": END });
-        let made = world.post(USERS, &body.to_string()).await;
-        assert_eq!(made.status, 201, "{}", made.text);
+        let created = node.post(USERS, &body.to_string()).await;
+        assert_eq!(created.status, 201, "{}", created.text);
     }
-    let granted = world.call("PUT", &format!("{USERS}/name:anna/authorities/administrator"), &[], "").await;
+    let granted = node.call("PUT", &format!("{USERS}/name:anna/authorities/administrator"), &[], "").await;
     assert_eq!(granted.status, 200, "{}", granted.text);
-    let step = world.store.look(|view| EndDates::new(view).next_step()).unwrap().unwrap();
-    assert_eq!(world.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)), Ok(3));
-    world
+    let step = node.store.with_view(|view| EndDateScanner::new(view).next_step()).unwrap().unwrap();
+    assert_eq!(node.store.run(|tx| hold_end_dates(tx, &step).map(TxDecision::Commit)), Ok(3));
+    node
 }
 
-async fn end_of(world: &World, name: &str) -> Option<u64> {
-    world.get(&format!("{USERS}/name:{name}")).await.json()["end_time_ms"].as_u64().filter(|end| *end != 0)
+async fn get_end_time(node: &TestNode, name: &str) -> Option<u64> {
+    node.get(&format!("{USERS}/name:{name}")).await.json()["end_time_ms"].as_u64().filter(|end| *end != 0)
 }
 
 #[tokio::test]
 async fn held_dates_are_listed_in_pages_and_counted() {
-    let world = world().await;
-    assert_eq!(world.get("/v1/cluster").await.json()["held_end_dates"], 3);
+    let node = setup().await;
+    assert_eq!(node.get("/v1/cluster").await.json()["held_end_dates"], 3);
     let mut names = Vec::new();
     let mut path = format!("{HELD}?count=2");
     loop {
-        let page = world.get(&path).await.json();
+        let page = node.get(&path).await.json();
         for held in page["held"].as_array().unwrap() {
             assert_eq!((&held["end_ms"], held.get("group")), (&json!(END), None));
             names.push(held["user_name"].as_str().unwrap().to_owned());
@@ -47,23 +47,23 @@ async fn held_dates_are_listed_in_pages_and_counted() {
     names.sort();
     assert_eq!(names, ["anna", "ben", "carol"]);
     for bad in ["after=x", "count=0", "count=101", "usr=a"] {
-        assert_eq!(world.get(&format!("{HELD}?{bad}")).await.status, 400, "{bad}");
+        assert_eq!(node.get(&format!("{HELD}?{bad}")).await.status, 400, "{bad}");
     }
-    assert_eq!(world.get(&format!("{HELD}?user=nobody")).await.problem(), (404, "no-such-user".to_owned()));
-    assert_eq!(world.get("/v1/realms/none/held-end-dates").await.problem(), (404, "no-such-realm".to_owned()));
+    assert_eq!(node.get(&format!("{HELD}?user=nobody")).await.problem(), (404, "no-such-user".to_owned()));
+    assert_eq!(node.get("/v1/realms/none/held-end-dates").await.problem(), (404, "no-such-realm".to_owned()));
 }
 
 #[tokio::test]
-async fn held_dates_are_put_back_or_dropped() {
-    let world = world().await;
-    let listed = world.get(&format!("{HELD}?user=carol")).await.json();
-    let dropped = world.post(&format!("{HELD}/drop?user=CAROL"), "").await.json();
+async fn held_dates_are_reapplied_or_dropped() {
+    let node = setup().await;
+    let listed = node.get(&format!("{HELD}?user=carol")).await.json();
+    let dropped = node.post(&format!("{HELD}/drop?user=CAROL"), "").await.json();
     assert_eq!(dropped, json!({ "applied": 0, "dropped": 1, "dropped_dates": listed["held"], "kept": [] }));
-    let applied = world.post(&format!("{HELD}/apply"), "").await.json();
+    let applied = node.post(&format!("{HELD}/apply"), "").await.json();
     assert_eq!((&applied["applied"], &applied["dropped"]), (&json!(1), &json!(0)));
     assert_eq!(applied["kept"][0]["user_name"], "anna");
     assert!(applied["kept"][0]["why"].as_str().unwrap().contains("administrator"), "{applied}");
-    let ends = [end_of(&world, "anna").await, end_of(&world, "ben").await, end_of(&world, "carol").await];
+    let ends = [get_end_time(&node, "anna").await, get_end_time(&node, "ben").await, get_end_time(&node, "carol").await];
     assert_eq!(ends, [None, Some(END), None]);
-    assert_eq!(world.get(HELD).await.json()["held"].as_array().unwrap().len(), 1);
+    assert_eq!(node.get(HELD).await.json()["held"].as_array().unwrap().len(), 1);
 }

@@ -4,67 +4,67 @@
 
 use axum::Json;
 use raft_store_core::Tx;
-use woad_admin_api::Object;
-use woad_admin_api::user::{Certificate, KnownSshKey, LinkedAccount, Provider, SshKey, UserFields};
+use woad_admin_api::JsonObject;
+use woad_admin_api::user::{Certificate, RemoveSshKeyRequest, LinkedAccount, ProviderProtocol, SshKey, UserFields};
 use woad_http::Problem;
-use woad_identity::step::{NoStep, Step, Stop};
+use woad_identity::step::{OperationError, TransactionStep, HandlerError};
 use woad_identity::user::{
-    self, CertificateFault, CertificateIdentity, LinkError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
-    PublicKey,
+    self, CertificateError, CertificateIdentity, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
+    SshPublicKey,
 };
 use woad_identity::{DomainError, RealmId, UserId};
 
-use super::holder::Unique;
-use super::{BY, UserView, change_and_show};
-use crate::call::{Call, ClusterCall};
+use super::conflicts::UniqueValue;
+use super::{PROVENANCE, UserView, change_and_show};
+use crate::call::{AdminCall, ClusterCall};
 
 /// The prefix that OpenSSH writes before a fingerprint.
-const SHA256: &str = "SHA256:";
+const FINGERPRINT_PREFIX: &str = "SHA256:";
 
-pub(crate) fn certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
-    let named = || CertificateIdentity::from_names(&body.subject, &body.issuer);
+pub(crate) fn parse_certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
+    let from_names = || CertificateIdentity::from_names(&body.subject, &body.issuer);
     let identity = if body.pem.is_empty() {
-        named()
+        from_names()
     } else {
-        CertificateIdentity::from_pem(&body.pem).and_then(|read| {
+        CertificateIdentity::from_pem(&body.pem).and_then(|parsed| {
             let without_names = body.subject.is_empty() && body.issuer.is_empty();
             // If the body has both names and PEM, they must agree: a difference is the caller's mistake.
-            let same = |named: CertificateIdentity| {
-                (named.subject, named.issuer) == (read.subject.clone(), read.issuer.clone())
+            let matches_pem = |from_names: CertificateIdentity| {
+                (from_names.subject, from_names.issuer) == (parsed.subject.clone(), parsed.issuer.clone())
             };
-            if without_names || named().is_ok_and(same) { Ok(read) } else { Err(CertificateFault::Name) }
+            if without_names || from_names().is_ok_and(matches_pem) { Ok(parsed) } else { Err(CertificateError::InvalidName) }
         })
     };
-    let identity = identity.map_err(|fault| DomainError::from(LinkError::from(fault)))?;
+    let identity = identity.map_err(|error| DomainError::from(LinkIdentityError::from(error)))?;
     Ok(NewCertificate { identity, label: body.label.clone(), primary: body.primary })
 }
 
-pub(crate) fn ssh_key(body: &SshKey) -> Result<NewSshKey, Problem> {
-    let key = PublicKey::parse(&body.value).map_err(|fault| DomainError::from(LinkError::from(fault)))?;
+pub(crate) fn parse_ssh_key(body: &SshKey) -> Result<NewSshKey, Problem> {
+    let key = SshPublicKey::parse(&body.value).map_err(|error| DomainError::from(LinkIdentityError::from(error)))?;
     Ok(NewSshKey { key, label: body.label.clone(), primary: body.primary })
 }
 
-pub(crate) fn account(body: &LinkedAccount) -> LinkedIdentity {
+pub(crate) fn to_linked_identity(body: &LinkedAccount) -> LinkedIdentity {
     let kind = match body.kind {
-        Provider::Oidc => LinkedIdentity::OIDC,
-        Provider::Saml => LinkedIdentity::SAML,
+        ProviderProtocol::Oidc => LinkedIdentity::OIDC,
+        ProviderProtocol::Saml => LinkedIdentity::SAML,
     };
     LinkedIdentity { kind, issuer: body.issuer.clone(), subject: body.subject.clone(), ..LinkedIdentity::default() }
 }
 
 /// The identities that a new user is created with.
 #[derive(Default)]
-pub(super) struct Identities {
+pub(super) struct NewIdentities {
     certificates: Vec<NewCertificate>,
     ssh_keys: Vec<NewSshKey>,
     linked: Vec<LinkedIdentity>,
 }
 
-impl Identities {
-    pub(super) fn of(fields: &UserFields) -> Result<Self, Problem> {
-        let certificates = fields.certificates.iter().flatten().map(|Object(one)| certificate(one));
-        let ssh_keys = fields.ssh_keys.iter().flatten().map(|Object(one)| ssh_key(one));
-        let linked = fields.linked.iter().flatten().map(|Object(one)| account(one));
+impl NewIdentities {
+    pub(super) fn parse(fields: &UserFields) -> Result<Self, Problem> {
+        let certificates = fields.certificates.iter().flatten().map(|JsonObject(item)| parse_certificate(item));
+        let ssh_keys = fields.ssh_keys.iter().flatten().map(|JsonObject(item)| parse_ssh_key(item));
+        let linked = fields.linked.iter().flatten().map(|JsonObject(item)| to_linked_identity(item));
         Ok(Self {
             certificates: certificates.collect::<Result<_, _>>()?,
             ssh_keys: ssh_keys.collect::<Result<_, _>>()?,
@@ -78,90 +78,90 @@ impl Identities {
         call: &ClusterCall,
         realm: &RealmId,
         id: UserId,
-        by: Provenance,
-    ) -> Result<(), Stop<Problem>> {
-        let mut adding = Adding { tx, call, realm, id, by };
-        self.certificates.iter().try_for_each(|new| adding.certificate(new))?;
-        self.ssh_keys.iter().try_for_each(|new| adding.ssh_key(new))?;
-        self.linked.iter().try_for_each(|new| adding.account(new))
+        provenance: Provenance,
+    ) -> Result<(), HandlerError<Problem>> {
+        let mut linker = IdentityLinker { tx, call, realm, id, provenance };
+        self.certificates.iter().try_for_each(|new| linker.add_certificate(new))?;
+        self.ssh_keys.iter().try_for_each(|new| linker.add_ssh_key(new))?;
+        self.linked.iter().try_for_each(|new| linker.link_account(new))
     }
 }
 
 /// Adds identities to a user.
-struct Adding<'a, 't, 'v> {
+struct IdentityLinker<'a, 't, 'v> {
     tx: &'t mut Tx<'v>,
     call: &'a ClusterCall,
     realm: &'a RealmId,
     id: UserId,
-    by: Provenance,
+    provenance: Provenance,
 }
 
-impl Adding<'_, '_, '_> {
-    fn certificate(&mut self, new: &NewCertificate) -> Result<(), Stop<Problem>> {
-        let added = user::add_certificate(self.tx, self.realm, self.id, new, self.by, &self.call.caller).step();
-        self.added(added, new.identity.usual().identity())
+impl IdentityLinker<'_, '_, '_> {
+    fn add_certificate(&mut self, new: &NewCertificate) -> Result<(), HandlerError<Problem>> {
+        let added = user::add_certificate(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        self.map_conflict(added, new.identity.normalised().identity_key())
     }
 
-    fn ssh_key(&mut self, new: &NewSshKey) -> Result<(), Stop<Problem>> {
-        let added = user::add_ssh_key(self.tx, self.realm, self.id, new, self.by, &self.call.caller).step();
+    fn add_ssh_key(&mut self, new: &NewSshKey) -> Result<(), HandlerError<Problem>> {
+        let added = user::add_ssh_key(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
         let key = user::SshKey { fingerprint: new.key.fingerprint().to_owned(), ..user::SshKey::default() };
-        self.added(added, key.identity())
+        self.map_conflict(added, key.identity_key())
     }
 
-    fn account(&mut self, new: &LinkedIdentity) -> Result<(), Stop<Problem>> {
-        let added = user::link_identity(self.tx, self.realm, self.id, new, self.by, &self.call.caller).step();
-        self.added(added, new.identity())
+    fn link_account(&mut self, new: &LinkedIdentity) -> Result<(), HandlerError<Problem>> {
+        let added = user::link_identity(self.tx, self.realm, self.id, new, self.provenance, &self.call.caller).into_result();
+        self.map_conflict(added, new.identity_key())
     }
 
-    fn added<T>(&self, added: Result<T, NoStep>, identity: (u8, String, String)) -> Result<(), Stop<Problem>> {
-        let seen = self.call.see(&*self.tx, self.realm)?;
-        added.map(drop).map_err(|refused| Unique::Identity(identity).stop(refused, seen, self.id))
+    fn map_conflict<T>(&self, added: Result<T, OperationError>, identity: (u8, String, String)) -> Result<(), HandlerError<Problem>> {
+        let access = self.call.authorize_read(&*self.tx, self.realm)?;
+        added.map(drop).map_err(|error| UniqueValue::Identity(identity).build_handler_error(error, access, self.id))
     }
 }
 
-pub(crate) async fn add_certificate(call: Call<Certificate>) -> Result<Json<UserView>, Problem> {
-    let new = certificate(&call.body)?;
+pub(crate) async fn add_certificate(call: AdminCall<Certificate>) -> Result<Json<UserView>, Problem> {
+    let new = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, |tx, realm, id| {
-        Adding { tx, call: &call, realm: &realm.key, id, by: BY }.certificate(&new)
+        IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_certificate(&new)
     });
     changed.await
 }
 
-pub(crate) async fn remove_certificate(call: Call<Certificate>) -> Result<Json<UserView>, Problem> {
-    let known = certificate(&call.body)?;
+pub(crate) async fn remove_certificate(call: AdminCall<Certificate>) -> Result<Json<UserView>, Problem> {
+    let known = parse_certificate(&call.body)?;
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::remove_certificate(tx, &realm.key, id, &known.identity, &call.caller).step()?)
+        Ok(user::remove_certificate(tx, &realm.key, id, &known.identity, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn add_ssh_key(call: Call<SshKey>) -> Result<Json<UserView>, Problem> {
-    let new = ssh_key(&call.body)?;
+pub(crate) async fn add_ssh_key(call: AdminCall<SshKey>) -> Result<Json<UserView>, Problem> {
+    let new = parse_ssh_key(&call.body)?;
     let changed =
-        change_and_show(&call, |tx, realm, id| Adding { tx, call: &call, realm: &realm.key, id, by: BY }.ssh_key(&new));
+        change_and_show(&call, |tx, realm, id| IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.add_ssh_key(&new));
     changed.await
 }
 
-pub(crate) async fn remove_ssh_key(call: Call<KnownSshKey>) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn remove_ssh_key(call: AdminCall<RemoveSshKeyRequest>) -> Result<Json<UserView>, Problem> {
     let fingerprint = &call.body.fingerprint;
-    let fingerprint = fingerprint.strip_prefix(SHA256).unwrap_or(fingerprint);
+    let fingerprint = fingerprint.strip_prefix(FINGERPRINT_PREFIX).unwrap_or(fingerprint);
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::remove_ssh_key(tx, &realm.key, id, fingerprint, &call.caller).step()?)
+        Ok(user::remove_ssh_key(tx, &realm.key, id, fingerprint, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn link(call: Call<LinkedAccount>) -> Result<Json<UserView>, Problem> {
-    let new = account(&call.body);
+pub(crate) async fn link(call: AdminCall<LinkedAccount>) -> Result<Json<UserView>, Problem> {
+    let new = to_linked_identity(&call.body);
     let changed =
-        change_and_show(&call, |tx, realm, id| Adding { tx, call: &call, realm: &realm.key, id, by: BY }.account(&new));
+        change_and_show(&call, |tx, realm, id| IdentityLinker { tx, call: &call, realm: &realm.key, id, provenance: PROVENANCE }.link_account(&new));
     changed.await
 }
 
-pub(crate) async fn unlink(call: Call<LinkedAccount>) -> Result<Json<UserView>, Problem> {
-    let known = account(&call.body);
+pub(crate) async fn unlink(call: AdminCall<LinkedAccount>) -> Result<Json<UserView>, Problem> {
+    let known = to_linked_identity(&call.body);
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::unlink_identity(tx, &realm.key, id, &known, &call.caller).step()?)
+        Ok(user::unlink_identity(tx, &realm.key, id, &known, &call.caller).into_result()?)
     });
     changed.await
 }

@@ -8,42 +8,42 @@ pub(crate) mod fields;
 pub(crate) mod held_end_dates;
 #[cfg(test)]
 mod held_end_dates_test;
-mod holder;
+mod conflicts;
 pub(crate) mod identity;
 mod list;
 #[cfg(test)]
 mod list_test;
 mod parts;
 pub(crate) mod password;
-pub(crate) mod rules_signature;
+pub(crate) mod aup_signatures;
 pub(crate) mod sessions;
 
 use axum::Json;
-use raft_store_core::{Abort, Done, Freshness, Read, Stored, Tx, View};
-use woad_admin_api::user::{SetEndTime, SetValue, UserFields};
+use raft_store_core::{AbortError, StoreResponse, Freshness, Read, StoredRecord, Tx, View};
+use woad_admin_api::user::{SetEndTimeRequest, SetValueRequest, UserFields};
 use woad_http::Problem;
-use woad_identity::access::Seen;
+use woad_identity::access::ReadAccess;
 use woad_identity::realm::Realms;
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::user::{self, Attribute, Authority, Label, Provenance, Users};
 use woad_identity::{RealmId, UserId};
 
-use crate::answer::Perhaps;
-use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::responses::OptionalResponse;
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use erasure::ErasureView;
-use holder::Unique;
+use conflicts::UniqueValue;
 
 pub(crate) use fields::UserView;
 pub(crate) use list::list;
-pub(crate) use parts::{part, parts};
+pub(crate) use parts::{to_api_part, to_record_parts};
 
 /// Prefix of a path parameter that identifies a user or group by name instead of ID.
 pub(crate) const BY_NAME: &str = "name:";
 /// Maximum number of users per page. A user can take tens of KiB.
 const MAX_PAGE: usize = 500;
-const BY: Provenance = Provenance::Administrator;
+const PROVENANCE: Provenance = Provenance::Administrator;
 /// In a stored record zero means "never". In a request it could also be meant as a time, so it is rejected.
-const NOT_ZERO: &str = "end_time_ms must be above zero; an account without an end time never expires";
+const ZERO_END_TIME_ERROR: &str = "end_time_ms must be above zero; an account without an end time never expires";
 
 /// A reference to a user in a request.
 #[derive(Clone, Debug)]
@@ -57,53 +57,53 @@ impl UserRef {
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         match text.strip_prefix(BY_NAME) {
             Some(name) => Ok(Self::Name(name.to_owned())),
-            None => UserId::parse(text).map(Self::Id).map_err(|_| no_user()),
+            None => UserId::parse(text).map(Self::Id).map_err(|_| user_not_found()),
         }
     }
 
     /// Parses a reference in a body, where any text that is not an ID is a user name, with or without `name:`.
-    pub(crate) fn lenient(text: &str) -> Self {
+    pub(crate) fn parse_lenient(text: &str) -> Self {
         Self::parse(text).unwrap_or_else(|_| Self::Name(text.to_owned()))
     }
 
     /// Returns the user, or a 404 problem.
-    pub(crate) fn find(&self, seen: Seen<'_, impl Read>) -> Result<Stored<Users>, Stop<Problem>> {
+    pub(crate) fn load(&self, access: ReadAccess<'_, impl Read>) -> Result<StoredRecord<Users>, HandlerError<Problem>> {
         let found = match self {
-            Self::Id(id) => seen.user(*id)?,
-            Self::Name(name) => seen.user_by_name(name)?,
+            Self::Id(id) => access.user(*id)?,
+            Self::Name(name) => access.user_by_name(name)?,
         };
-        Ok(found.ok_or_else(no_user)?)
+        Ok(found.ok_or_else(user_not_found)?)
     }
 }
 
-fn no_user() -> Problem {
+fn user_not_found() -> Problem {
     not_found("user", "no-such-user")
 }
 
 /// Changes the user in the request path, in one transaction.
-async fn change<T: Send>(
+async fn change_user<T: Send>(
     call: &ClusterCall,
-    mut steps: impl FnMut(&mut Tx<'_>, &Stored<Realms>, UserId) -> Result<T, Stop<Problem>> + Send,
-) -> Result<Done<(UserId, T)>, Problem> {
-    let named = UserRef::parse(call.parameter(1))?;
+    mut steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, UserId) -> Result<T, HandlerError<Problem>> + Send,
+) -> Result<StoreResponse<(UserId, T)>, Problem> {
+    let user_ref = UserRef::parse(call.path_param(1))?;
     call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        let id = named.find(call.see(tx, &realm.key)?)?.key.1;
+        let realm = call.load_realm(tx)?;
+        let id = user_ref.load(call.authorize_read(tx, &realm.key)?)?.key.1;
         Ok((id, steps(tx, &realm, id)?))
     })
     .await
 }
 
 /// Reads the user in the request path.
-async fn read<T: Send>(
+async fn read_user<T: Send>(
     call: &ClusterCall,
-    mut look: impl FnMut(Seen<'_, View<'_>>, Stored<Users>) -> Result<T, Abort> + Send,
+    mut read_fn: impl FnMut(ReadAccess<'_, View<'_>>, StoredRecord<Users>) -> Result<T, AbortError> + Send,
 ) -> Result<T, Problem> {
-    let named = UserRef::parse(call.parameter(1))?;
+    let user_ref = UserRef::parse(call.path_param(1))?;
     call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        Ok(look(seen, named.find(seen)?)?)
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        Ok(read_fn(access, user_ref.load(access)?)?)
     })
     .await
 }
@@ -111,138 +111,138 @@ async fn read<T: Send>(
 /// Changes the user in the request path, and returns the updated user.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
-    steps: impl FnMut(&mut Tx<'_>, &Stored<Realms>, UserId) -> Result<T, Stop<Problem>> + Send,
+    steps: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>, UserId) -> Result<T, HandlerError<Problem>> + Send,
 ) -> Result<Json<UserView>, Problem> {
-    let done = change(call, steps).await?;
-    shown(call, done.answer.0, Freshness::AtLeast(done.revision)).await.map(Json)
+    let result = change_user(call, steps).await?;
+    load_view(call, result.value.0, Freshness::AtLeast(result.revision)).await.map(Json)
 }
 
 /// Loads a user and their groups for a response.
-async fn shown(call: &ClusterCall, id: UserId, fresh: Freshness) -> Result<UserView, Problem> {
+async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Result<UserView, Problem> {
     let realm = call.realm_id()?;
-    call.view(fresh, |view| {
-        let seen = call.see(view, &realm)?;
-        Ok(UserView::with_groups(seen, &seen.user(id)?.ok_or_else(no_user)?)?)
+    call.read_at(freshness, |view| {
+        let access = call.authorize_read(view, &realm)?;
+        Ok(UserView::with_groups(access, &access.user(id)?.ok_or_else(user_not_found)?)?)
     })
     .await
 }
 
-pub(crate) async fn show(call: Call) -> Result<Json<UserView>, Problem> {
-    read(&call, |seen, user| UserView::with_groups(seen, &user)).await.map(Json)
+pub(crate) async fn show(call: AdminCall) -> Result<Json<UserView>, Problem> {
+    read_user(&call, |access, user| UserView::with_groups(access, &user)).await.map(Json)
 }
 
-pub(crate) async fn update(call: Call<UserFields>) -> Result<Json<UserView>, Problem> {
-    if let Some(field) = fields::of_a_new_person(&call.body) {
-        return Err(bad(format!("{field} can't be changed here: it has its own operation, or is immutable")));
+pub(crate) async fn update(call: AdminCall<UserFields>) -> Result<Json<UserView>, Problem> {
+    if let Some(field) = fields::find_create_only_field(&call.body) {
+        return Err(bad_request(format!("{field} can't be changed here: it has its own operation, or is immutable")));
     }
-    let (patch, if_revision) = (fields::patch(&call.body), call.if_match()?);
+    let (patch, if_revision) = (fields::build_patch(&call.body), call.if_match()?);
     let changed = change_and_show(&call, |tx, realm, id| {
-        let updated = user::update(tx, realm, id, &patch, if_revision, BY, &call.caller).step();
-        let seen = call.see(tx, &realm.key)?;
-        updated.map_err(|refused| Unique::Fields(&patch).stop(refused, seen, id))
+        let updated = user::update(tx, realm, id, &patch, if_revision, PROVENANCE, &call.caller).into_result();
+        let access = call.authorize_read(tx, &realm.key)?;
+        updated.map_err(|error| UniqueValue::Fields(&patch).build_handler_error(error, access, id))
     });
     changed.await
 }
 
-pub(crate) async fn delete(call: Call) -> Result<Perhaps<Json<ErasureView>>, Problem> {
-    if erasure::is_wanted(&call)? {
-        return erasure::erase(&call).await.map(Some).map(Perhaps);
+pub(crate) async fn delete(call: AdminCall) -> Result<OptionalResponse<Json<ErasureView>>, Problem> {
+    if erasure::is_requested(&call)? {
+        return erasure::erase(&call).await.map(Some).map(OptionalResponse);
     }
-    change(&call, |tx, realm, id| Ok(user::delete(tx, &realm.key, id, &call.caller).step()?)).await?;
-    Ok(Perhaps(None))
+    change_user(&call, |tx, realm, id| Ok(user::delete(tx, &realm.key, id, &call.caller).into_result()?)).await?;
+    Ok(OptionalResponse(None))
 }
 
-pub(crate) async fn suspend(call: Call) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn suspend(call: AdminCall) -> Result<Json<UserView>, Problem> {
     set_status(&call, false).await
 }
 
-pub(crate) async fn restore(call: Call) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn resume(call: AdminCall) -> Result<Json<UserView>, Problem> {
     set_status(&call, true).await
 }
 
 async fn set_status(call: &ClusterCall, active: bool) -> Result<Json<UserView>, Problem> {
     let changed =
-        change_and_show(call, |tx, realm, id| Ok(user::set_status(tx, &realm.key, id, active, &call.caller).step()?));
+        change_and_show(call, |tx, realm, id| Ok(user::set_status(tx, &realm.key, id, active, &call.caller).into_result()?));
     changed.await
 }
 
-pub(crate) async fn set_end_time(call: Call<SetEndTime>) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn set_end_time(call: AdminCall<SetEndTimeRequest>) -> Result<Json<UserView>, Problem> {
     match call.body.end_time_ms {
-        0 => Err(bad(NOT_ZERO)),
-        end => end_at(&call, Some(end)).await,
+        0 => Err(bad_request(ZERO_END_TIME_ERROR)),
+        end => update_end_time(&call, Some(end)).await,
     }
 }
 
-pub(crate) async fn clear_end_time(call: Call) -> Result<Json<UserView>, Problem> {
-    end_at(&call, None).await
+pub(crate) async fn clear_end_time(call: AdminCall) -> Result<Json<UserView>, Problem> {
+    update_end_time(&call, None).await
 }
 
-async fn end_at(call: &ClusterCall, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
+async fn update_end_time(call: &ClusterCall, end_ms: Option<u64>) -> Result<Json<UserView>, Problem> {
     let changed =
-        change_and_show(call, |tx, realm, id| Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).step()?));
+        change_and_show(call, |tx, realm, id| Ok(user::set_end_time(tx, &realm.key, id, end_ms, &call.caller).into_result()?));
     changed.await
 }
 
-pub(crate) async fn grant(call: Call) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn grant_authority(call: AdminCall) -> Result<Json<UserView>, Problem> {
     set_authority(&call, true).await
 }
 
-pub(crate) async fn withdraw(call: Call) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn revoke_authority(call: AdminCall) -> Result<Json<UserView>, Problem> {
     set_authority(&call, false).await
 }
 
 async fn set_authority(call: &ClusterCall, granted: bool) -> Result<Json<UserView>, Problem> {
-    let authority = match call.parameter(2) {
+    let authority = match call.path_param(2) {
         "administrator" => Authority::Administrator,
         "reader" => Authority::Reader,
         _ => return Err(not_found("authority: expected administrator or reader", "no-such-authority")),
     };
     let changed = change_and_show(call, |tx, realm, id| {
-        Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).step()?)
+        Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn set_attribute(call: Call<SetValue>) -> Result<Json<UserView>, Problem> {
-    let (name, value) = (call.parameter(2).to_owned(), call.body.value.clone());
+pub(crate) async fn set_attribute(call: AdminCall<SetValueRequest>) -> Result<Json<UserView>, Problem> {
+    let (name, value) = (call.path_param(2).to_owned(), call.body.value.clone());
     let attribute = Attribute { name, value, ..Attribute::default() };
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::set_attribute(tx, realm, id, &attribute, BY, &call.caller).step()?)
+        Ok(user::set_attribute(tx, realm, id, &attribute, PROVENANCE, &call.caller).into_result()?)
     });
     changed.await
 }
 
-pub(crate) async fn remove_attribute(call: Call) -> Result<Json<UserView>, Problem> {
+pub(crate) async fn remove_attribute(call: AdminCall) -> Result<Json<UserView>, Problem> {
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::remove_attribute(tx, realm, id, call.parameter(2), &call.caller).step()?)
+        Ok(user::remove_attribute(tx, realm, id, call.path_param(2), &call.caller).into_result()?)
     });
     changed.await
 }
 
 /// Returns the prefix and name of the label in the request path. The prefix may be empty.
-fn label(call: &ClusterCall) -> (&str, &str) {
-    let text = call.parameter(2);
+fn parse_label_name(call: &ClusterCall) -> (&str, &str) {
+    let text = call.path_param(2);
     text.rsplit_once('/').unwrap_or(("", text))
 }
 
-pub(crate) async fn set_label(call: Call<SetValue>) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = label(&call);
+pub(crate) async fn set_label(call: AdminCall<SetValueRequest>) -> Result<Json<UserView>, Problem> {
+    let (prefix, name) = parse_label_name(&call);
     let label = Label { prefix: prefix.to_owned(), name: name.to_owned(), value: call.body.value.clone() };
     let changed =
-        change_and_show(&call, |tx, realm, id| Ok(user::set_label(tx, realm, id, &label, &call.caller).step()?));
+        change_and_show(&call, |tx, realm, id| Ok(user::set_label(tx, realm, id, &label, &call.caller).into_result()?));
     changed.await
 }
 
-pub(crate) async fn remove_label(call: Call) -> Result<Json<UserView>, Problem> {
-    let (prefix, name) = label(&call);
+pub(crate) async fn remove_label(call: AdminCall) -> Result<Json<UserView>, Problem> {
+    let (prefix, name) = parse_label_name(&call);
     let changed = change_and_show(&call, |tx, realm, id| {
-        Ok(user::remove_label(tx, realm, id, prefix, name, &call.caller).step()?)
+        Ok(user::remove_label(tx, realm, id, prefix, name, &call.caller).into_result()?)
     });
     changed.await
 }
 
 /// Reads the realm in the request path, for operations that need it before their transaction.
-pub(crate) async fn realm_of(call: &ClusterCall) -> Result<(RealmId, Stored<Realms>), Problem> {
-    let realm = call.read(|view| call.realm(view)).await?;
+pub(crate) async fn read_realm(call: &ClusterCall) -> Result<(RealmId, StoredRecord<Realms>), Problem> {
+    let realm = call.read(|view| call.load_realm(view)).await?;
     Ok((realm.key.clone(), realm))
 }

@@ -2,41 +2,41 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Stored, Tx};
+use raft_store_core::{StoredRecord, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::Secret;
-use woad_admin_api::user::{CreateLink, SetPassword};
-use woad_http::{Problem, Unavailable};
+use woad_admin_api::user::{CreatePasswordLinkRequest, SetPasswordRequest};
+use woad_http::{Problem, UnavailableError};
 use woad_identity::link::{self, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{self, PasswordHash, check_policy};
 use woad_identity::realm::Realms;
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::{Caller, DomainError, UserId};
 
-use super::{change, read, realm_of};
-use crate::answer::Created;
-use crate::call::{Call, ClusterCall};
+use super::{change_user, read_user, read_realm};
+use crate::responses::CreatedResponse;
+use crate::call::{AdminCall, ClusterCall};
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
-pub(crate) async fn hash(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
-    let hashed = call.running.services.passwords.hash(password.clone(), call.random()?).await;
-    let hashed = hashed.map_err(|error| Problem::from(Unavailable::from(error)))?;
+pub(crate) async fn hash_password(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
+    let hashed = call.running.services.passwords.hash(password.clone(), call.random_bytes()?).await;
+    let hashed = hashed.map_err(|error| Problem::from(UnavailableError::from(error)))?;
     Ok(hashed.map_err(DomainError::from)?)
 }
 
-pub(crate) async fn set(call: Call<SetPassword>) -> Result<(), Problem> {
+pub(crate) async fn set(call: AdminCall<SetPasswordRequest>) -> Result<(), Problem> {
     let Secret(plain) = &call.body.password;
-    let (_, realm) = realm_of(&call).await?;
-    read(&call, |_, user| Ok(check_policy(&realm.row, &user.row, plain))).await?.map_err(DomainError::from)?;
-    let hash = hash(&call, &call.body.password).await?;
-    let set = change(&call, |tx, realm, id| {
-        let (realm, by) = (&realm.key, &call.caller);
+    let (_, realm) = read_realm(&call).await?;
+    read_user(&call, |_, user| Ok(check_policy(&realm.row, &user.row, plain))).await?.map_err(DomainError::from)?;
+    let hash = hash_password(&call, &call.body.password).await?;
+    let set = change_user(&call, |tx, realm, id| {
+        let (realm, caller) = (&realm.key, &call.caller);
         let set = if call.body.temporary {
-            password::set_temporary(tx, realm, id, &hash, by).step()
+            password::set_temporary(tx, realm, id, &hash, caller).into_result()
         } else {
-            password::set(tx, realm, id, &hash, by).step()
+            password::set(tx, realm, id, &hash, caller).into_result()
         };
         Ok(set?)
     });
@@ -46,31 +46,32 @@ pub(crate) async fn set(call: Call<SetPassword>) -> Result<(), Problem> {
 
 /// A single-use link at which a user sets their password. The URL is a secret: anyone who has it can set the password.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct LinkView {
+#[schemars(rename = "LinkView")]
+pub(crate) struct PasswordLinkView {
     url: String,
     expires_ms: u64,
 }
 
-impl LinkView {
+impl PasswordLinkView {
     /// Creates a single-use link to a page of this realm. `token` must be newly generated.
-    pub(super) fn make(
+    pub(super) fn create(
         tx: &mut Tx<'_>,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         id: UserId,
         (kind, token, lifetime): (LinkKind, &OpaqueToken, Duration),
         caller: &Caller,
-    ) -> Result<Self, Stop<Problem>> {
-        let made = link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).step()?;
-        let base = woad_identity::discovery::endpoint(&realm.row.issuer, "");
-        Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: made.expires.0 })
+    ) -> Result<Self, HandlerError<Problem>> {
+        let created = link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).into_result()?;
+        let base = woad_identity::discovery::endpoint_url(&realm.row.issuer, "");
+        Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: created.expires.0 })
     }
 }
 
-pub(crate) async fn create_link(call: Call<CreateLink>) -> Result<Created<LinkView>, Problem> {
+pub(crate) async fn create_link(call: AdminCall<CreatePasswordLinkRequest>) -> Result<CreatedResponse<PasswordLinkView>, Problem> {
     let lifetime = call.body.valid_seconds.map_or(MAX_LIFETIME, Duration::from_secs);
-    let token = OpaqueToken::from_random(&call.random()?);
-    let made = change(&call, |tx, realm, id| {
-        LinkView::make(tx, realm, id, (LinkKind::SetPassword, &token, lifetime), &call.caller)
+    let token = OpaqueToken::from_random(&call.random_bytes()?);
+    let created = change_user(&call, |tx, realm, id| {
+        PasswordLinkView::create(tx, realm, id, (LinkKind::SetPassword, &token, lifetime), &call.caller)
     });
-    Ok(Created { location: None, replayed: false, body: made.await?.answer.1 })
+    Ok(CreatedResponse { location: None, replayed: false, body: created.await?.value.1 })
 }

@@ -1,26 +1,27 @@
 //! Handlers for users' signatures of the acceptable use policy.
 
 use axum::Json;
-use raft_store_core::{Freshness, Read as _, Stored, Timestamp};
+use raft_store_core::{Freshness, Read as _, StoredRecord, Timestamp};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::rules::SignFor;
+use woad_admin_api::aup::RecordSignatureRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
-use woad_identity::rules::{self, Terms};
-use woad_identity::step::Step as _;
+use woad_identity::aup::{self, AupTerms};
+use woad_identity::step::TransactionStep as _;
 use woad_identity::user::{self, Users};
 
-use super::{MAX_PAGE, change};
-use crate::call::{Call, ClusterCall, bad};
-use crate::rules::no_rules;
+use super::{MAX_PAGE, change_user};
+use crate::call::{AdminCall, ClusterCall, bad_request};
+use crate::aup::aup_not_found;
 
 /// Maximum number of users to scan for one page.
-const MAX_LOOKED_AT: usize = 10_000;
+const MAX_SCANNED: usize = 10_000;
 
 /// A user's signature of the acceptable use policy.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct SignatureView {
+#[schemars(rename = "SignatureView")]
+pub(crate) struct AupSignatureView {
     user: String,
     user_name: String,
     /// The time of signing; absent if the user has not signed or was asked to sign again.
@@ -36,16 +37,16 @@ pub(crate) struct SignatureView {
     stopped: bool,
 }
 
-impl SignatureView {
-    fn of(person: &Stored<Users>, terms: &Terms, now: Timestamp) -> Self {
-        let signed_ms = rules::signed_ms(&person.row);
-        let stopped = terms.stop(&person.row, now);
+impl AupSignatureView {
+    fn from_user(user: &StoredRecord<Users>, terms: &AupTerms, now: Timestamp) -> Self {
+        let signed_ms = aup::signed_ms(&user.row);
+        let stopped = terms.is_blocked(&user.row, now);
         Self {
-            user: person.key.1.to_string(),
-            user_name: person.row.user_name.clone(),
+            user: user.key.1.to_string(),
+            user_name: user.row.user_name.clone(),
             signed_ms,
-            is_present: signed_ms.is_some_and(|at| terms.is_for_them(at)),
-            stop_ms: terms.stop_ms(&person.row).map(|at| if stopped { at.max(terms.since_ms) } else { at }),
+            is_present: signed_ms.is_some_and(|at| terms.is_current_version(at)),
+            stop_ms: terms.blocked_from_ms(&user.row).map(|at| if stopped { at.max(terms.since_ms) } else { at }),
             stopped,
         }
     }
@@ -53,76 +54,77 @@ impl SignatureView {
 
 /// One page of signatures.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct SignaturePage {
-    signatures: Vec<SignatureView>,
+#[schemars(rename = "SignaturePage")]
+pub(crate) struct AupSignaturePage {
+    signatures: Vec<AupSignatureView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
 /// Lists signatures. Service accounts and inactive users are excluded.
-pub(crate) async fn list(call: Call) -> Result<Json<SignaturePage>, Problem> {
+pub(crate) async fn list(call: AdminCall) -> Result<Json<AupSignaturePage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))?;
-    let all = match call.text("unsigned") {
+    let after = call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))?;
+    let include_signed = match call.query_param("unsigned") {
         None | Some("false") => true,
         Some("true") => false,
-        Some(_) => return Err(bad("unsigned must be true or false")),
+        Some(_) => return Err(bad_request("unsigned must be true or false")),
     };
     let page = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        let terms = rules::get(view, &realm)?.ok_or_else(no_rules)?.terms;
-        let (mut signatures, mut last, mut looked_at) = (Vec::new(), after, 0);
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        let terms = aup::get(view, &realm)?.ok_or_else(aup_not_found)?.terms;
+        let (mut signatures, mut last, mut scanned) = (Vec::new(), after, 0);
         loop {
-            let some = seen.users(last, count)?;
-            let is_last = some.len() < count;
-            for person in &some {
-                last = Some(person.key.1);
-                looked_at += 1;
-                if person.row.service_account || !user::is_active(&person.row, view.now()) {
+            let batch = access.users(last, count)?;
+            let is_last = batch.len() < count;
+            for user in &batch {
+                last = Some(user.key.1);
+                scanned += 1;
+                if user.row.service_account || !user::is_active(&user.row, view.now()) {
                     continue;
                 }
-                let signature = SignatureView::of(person, &terms, view.now());
-                if all || signature.stopped || !signature.is_present {
+                let signature = AupSignatureView::from_user(user, &terms, view.now());
+                if include_signed || signature.stopped || !signature.is_present {
                     signatures.push(signature);
                 }
                 if signatures.len() == count {
-                    return Ok(SignaturePage { signatures, next: last.map(|id| id.to_string()) });
+                    return Ok(AupSignaturePage { signatures, next: last.map(|id| id.to_string()) });
                 }
             }
             if is_last {
-                return Ok(SignaturePage { signatures, next: None });
+                return Ok(AupSignaturePage { signatures, next: None });
             }
-            if looked_at >= MAX_LOOKED_AT {
-                return Ok(SignaturePage { signatures, next: last.map(|id| id.to_string()) });
+            if scanned >= MAX_SCANNED {
+                return Ok(AupSignaturePage { signatures, next: last.map(|id| id.to_string()) });
             }
         }
     });
     page.await.map(Json)
 }
 
-async fn shown(call: &ClusterCall, id: UserId, fresh: Freshness) -> Result<Json<SignatureView>, Problem> {
-    let shown = call.view(fresh, |view| {
-        let realm = call.realm(view)?.key;
-        let person = call.see(view, &realm)?.user(id)?.ok_or_else(super::no_user)?;
-        let terms = rules::get(view, &realm)?.ok_or_else(no_rules)?.terms;
-        Ok(SignatureView::of(&person, &terms, view.now()))
+async fn load_view(call: &ClusterCall, id: UserId, freshness: Freshness) -> Result<Json<AupSignatureView>, Problem> {
+    let signature = call.read_at(freshness, |view| {
+        let realm = call.load_realm(view)?.key;
+        let user = call.authorize_read(view, &realm)?.user(id)?.ok_or_else(super::user_not_found)?;
+        let terms = aup::get(view, &realm)?.ok_or_else(aup_not_found)?.terms;
+        Ok(AupSignatureView::from_user(&user, &terms, view.now()))
     });
-    shown.await.map(Json)
+    signature.await.map(Json)
 }
 
-pub(crate) async fn sign(call: Call<SignFor>) -> Result<Json<SignatureView>, Problem> {
+pub(crate) async fn sign(call: AdminCall<RecordSignatureRequest>) -> Result<Json<AupSignatureView>, Problem> {
     let at_ms = call.body.signed_ms;
-    let done = change(&call, |tx, realm, id| Ok(rules::sign_for(tx, &realm.key, id, at_ms, &call.caller).step()?));
-    let done = done.await?;
-    shown(&call, done.answer.0, Freshness::AtLeast(done.revision)).await
+    let result = change_user(&call, |tx, realm, id| Ok(aup::sign_on_behalf(tx, &realm.key, id, at_ms, &call.caller).into_result()?));
+    let result = result.await?;
+    load_view(&call, result.value.0, Freshness::AtLeast(result.revision)).await
 }
 
-pub(crate) async fn ask(call: Call) -> Result<Json<SignatureView>, Problem> {
-    let random = call.random()?;
-    let asked =
-        change(&call, |tx, realm, id| Ok(woad_enrolment::rules::ask(tx, realm, id, random, &call.caller).step()?));
-    let done = asked.await?;
-    shown(&call, done.answer.0, Freshness::AtLeast(done.revision)).await
+pub(crate) async fn request_signature(call: AdminCall) -> Result<Json<AupSignatureView>, Problem> {
+    let random = call.random_bytes()?;
+    let requested =
+        change_user(&call, |tx, realm, id| Ok(woad_enrolment::aup::request_signature(tx, realm, id, random, &call.caller).into_result()?));
+    let result = requested.await?;
+    load_view(&call, result.value.0, Freshness::AtLeast(result.revision)).await
 }

@@ -3,12 +3,12 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_http::{Problem, browser};
+use woad_http::{Problem, user_agent};
 use woad_identity::session::{self, SessionId};
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::{change, read};
-use crate::call::{Call, not_found};
+use super::{change_user, read_user};
+use crate::call::{AdminCall, not_found};
 
 /// A user session.
 #[derive(Serialize, JsonSchema)]
@@ -28,41 +28,43 @@ struct SessionView {
 
 /// A user's sessions.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct SessionList {
+#[schemars(rename = "SessionList")]
+pub(crate) struct ListSessionsResponse {
     sessions: Vec<SessionView>,
 }
 
-pub(crate) async fn list(call: Call) -> Result<Json<SessionList>, Problem> {
-    let sessions = read(&call, |seen, user| {
-        let all = seen.sessions(user.key.1)?.into_iter().map(|session| SessionView {
-            id: SessionId::of(&session.key.1).to_string(),
+pub(crate) async fn list(call: AdminCall) -> Result<Json<ListSessionsResponse>, Problem> {
+    let sessions = read_user(&call, |access, user| {
+        let all = access.sessions(user.key.1)?.into_iter().map(|session| SessionView {
+            id: SessionId::from_hash(&session.key.1).to_string(),
             created_ms: session.row.created_ms,
             last_seen_ms: session.row.last_seen_ms,
             ends_ms: session.row.idle_end_ms.min(session.row.absolute_end_ms),
             address: session.row.address,
-            device: browser::name(&session.row.user_agent),
+            device: user_agent::display_name(&session.row.user_agent),
             user_agent: session.row.user_agent,
         });
         Ok(all.collect())
     });
-    Ok(Json(SessionList { sessions: sessions.await? }))
+    Ok(Json(ListSessionsResponse { sessions: sessions.await? }))
 }
 
 /// The number of sessions that were terminated.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct Ended {
+#[schemars(rename = "Ended")]
+pub(crate) struct TerminateSessionsResponse {
     ended: usize,
 }
 
-pub(crate) async fn end_all(call: Call) -> Result<Json<Ended>, Problem> {
-    let ended =
-        change(&call, |tx, realm, id| Ok(session::end_all_access(tx, &realm.key, id, &call.caller)?.into_inner()));
-    Ok(Json(Ended { ended: ended.await?.answer.1 }))
+pub(crate) async fn terminate_all(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
+    let terminated =
+        change_user(&call, |tx, realm, id| Ok(session::revoke_all_access(tx, &realm.key, id, &call.caller)?.into_inner()));
+    Ok(Json(TerminateSessionsResponse { ended: terminated.await?.value.1 }))
 }
 
-pub(crate) async fn end(call: Call) -> Result<Json<Ended>, Problem> {
-    let session = SessionId::parse(call.parameter(2));
+pub(crate) async fn terminate(call: AdminCall) -> Result<Json<TerminateSessionsResponse>, Problem> {
+    let session = SessionId::parse(call.path_param(2));
     let session = session.ok_or_else(|| not_found("session", "no-such-session"))?;
-    change(&call, |tx, realm, id| Ok(session::end(tx, &realm.key, id, session, &call.caller).step()?)).await?;
-    Ok(Json(Ended { ended: 1 }))
+    change_user(&call, |tx, realm, id| Ok(session::terminate(tx, &realm.key, id, session, &call.caller).into_result()?)).await?;
+    Ok(Json(TerminateSessionsResponse { ended: 1 }))
 }

@@ -1,18 +1,18 @@
 //! Handlers that list the members of a VO and explain a user's VOMS attributes.
 
 use axum::Json;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_admin_api::voms::MoveIssuer;
+use woad_admin_api::voms::MoveIssuerRequest;
 use woad_http::Problem;
 use woad_identity::UserId;
-use woad_identity::step::{NoStep, Step};
+use woad_identity::step::{OperationError, TransactionStep};
 use woad_identity::user::{self, CertificateIdentity, DistinguishedName};
-use woad_identity::voms::{self, Asked, Fqan, GroupExplained, Kind};
+use woad_identity::voms::{self, FqanRequest, Fqan, GroupExplanation, FqanKind};
 
-use super::{found, vo_name};
-use crate::call::{Call, ClusterCall, bad, not_found};
+use super::{load_vo, parse_vo_name};
+use crate::call::{AdminCall, ClusterCall, bad_request, not_found};
 use crate::users::UserRef;
 
 /// Maximum number of members per page. Each member is examined individually.
@@ -20,13 +20,14 @@ const MAX_PAGE: usize = 1_000;
 /// Maximum number of users to scan for one page of an issuer move.
 const MAX_MOVED: usize = 500;
 
-fn after(call: &ClusterCall) -> Result<Option<UserId>, Problem> {
-    call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))
+fn parse_cursor(call: &ClusterCall) -> Result<Option<UserId>, Problem> {
+    call.query_param("after").map(UserId::parse).transpose().map_err(|_| bad_request("after: not a user id"))
 }
 
 /// A member of a VO.
 #[derive(Serialize, JsonSchema)]
-struct VoMember {
+#[schemars(rename = "VoMember")]
+struct VoMemberView {
     user: String,
     user_name: String,
     /// The subjects of the member's certificates, in grid-mapfile format.
@@ -36,25 +37,25 @@ struct VoMember {
 /// One page of VO members.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct VoMemberPage {
-    members: Vec<VoMember>,
+    members: Vec<VoMemberView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-pub(crate) async fn members(call: Call) -> Result<Json<VoMemberPage>, Problem> {
-    let (name, after, count) = (vo_name(&call)?, after(&call)?, call.page_size(MAX_PAGE)?);
-    let fqan = call.text("fqan").map(Fqan::parse).transpose();
-    let fqan = fqan.map_err(|fault| bad(format!("fqan: {fault}")).of_kind("invalid-fqan"))?;
+pub(crate) async fn list_members(call: AdminCall) -> Result<Json<VoMemberPage>, Problem> {
+    let (name, after, count) = (parse_vo_name(&call)?, parse_cursor(&call)?, call.page_size(MAX_PAGE)?);
+    let fqan = call.query_param("fqan").map(Fqan::parse).transpose();
+    let fqan = fqan.map_err(|error| bad_request(format!("fqan: {error}")).with_kind("invalid-fqan"))?;
     let page = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let vo = found(view, &realm, &name)?;
-        let page = call.see(view, &realm)?.vo_members(&vo, fqan.as_ref(), after, count)?;
+        let realm = call.load_realm(view)?.key;
+        let vo = load_vo(view, &realm, &name)?;
+        let page = call.authorize_read(view, &realm)?.vo_members(&vo, fqan.as_ref(), after, count)?;
         Ok(page.map_err(|_| not_found("group or role in this VO", "no-such-group"))?)
     });
     let page = page.await?;
     let view =
-        |one: voms::Member| VoMember { user: one.user.to_string(), user_name: one.user_name, subjects: one.subjects };
+        |item: voms::VoMemberEntry| VoMemberView { user: item.user.to_string(), user_name: item.user_name, subjects: item.subjects };
     let members = page.members.into_iter().map(view).collect();
     Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
 }
@@ -74,7 +75,8 @@ struct FqanView {
 
 /// A user's attributes in the attribute certificates of one VO.
 #[derive(Serialize, JsonSchema)]
-struct OfVo {
+#[schemars(rename = "OfVo")]
+struct VoAttributesView {
     vo: String,
     /// `issued` or `refused`.
     verdict: &'static str,
@@ -89,47 +91,48 @@ struct OfVo {
 
 /// A user's VOMS attributes in all VOs of the realm.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct VomsExplained {
+#[schemars(rename = "VomsExplained")]
+pub(crate) struct ExplainVomsAttributesResponse {
     user: String,
     user_name: String,
     /// The subjects of the user's certificates.
     subjects: Vec<String>,
-    vos: Vec<OfVo>,
+    vos: Vec<VoAttributesView>,
 }
 
-fn fqan_view(explained: GroupExplained) -> FqanView {
-    let (fqan, told) = match explained.fqan {
-        Ok((fqan, Kind::Compulsory)) => (Some(fqan), "always".to_owned()),
-        Ok((fqan, Kind::Optional)) => (Some(fqan), "on request, as an optional group".to_owned()),
-        Ok((fqan, Kind::Role)) => (Some(fqan), "on request, as a role".to_owned()),
-        Err(why) => (None, format!("never: {why}")),
+fn to_fqan_view(explained: GroupExplanation) -> FqanView {
+    let (fqan, attributes) = match explained.fqan {
+        Ok((fqan, FqanKind::Compulsory)) => (Some(fqan), "always".to_owned()),
+        Ok((fqan, FqanKind::Optional)) => (Some(fqan), "on request, as an optional group".to_owned()),
+        Ok((fqan, FqanKind::Role)) => (Some(fqan), "on request, as a role".to_owned()),
+        Err(reason) => (None, format!("never: {reason}")),
     };
-    FqanView { group: explained.group, fqan: fqan.map(|fqan| fqan.to_string()), told, scope: explained.scope }
+    FqanView { group: explained.group, fqan: fqan.map(|fqan| fqan.to_string()), told: attributes, scope: explained.scope }
 }
 
-pub(crate) async fn explain(call: Call) -> Result<Json<VomsExplained>, Problem> {
-    let named = UserRef::parse(call.parameter(1))?;
+pub(crate) async fn explain(call: AdminCall) -> Result<Json<ExplainVomsAttributesResponse>, Problem> {
+    let user_ref = UserRef::parse(call.path_param(1))?;
     let explained = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let seen = call.see(view, &realm)?;
-        let person = named.find(seen)?;
-        let certificate = person.row.certificates.iter().find(|one| one.primary).or(person.row.certificates.first());
-        let identity = certificate.and_then(|one| CertificateIdentity::from_names(&one.subject, &one.issuer).ok());
-        let of_vo = |vo: raft_store_core::Stored<voms::Vos>| {
-            let told = identity.as_ref().map(|one| voms::attributes(view, &vo, one, &Asked::default())).transpose()?;
-            let (verdict, why, fqans) = match told {
+        let realm = call.load_realm(view)?.key;
+        let access = call.authorize_read(view, &realm)?;
+        let user = user_ref.load(access)?;
+        let certificate = user.row.certificates.iter().find(|item| item.primary).or(user.row.certificates.first());
+        let identity = certificate.and_then(|item| CertificateIdentity::from_names(&item.subject, &item.issuer).ok());
+        let explain_vo = |vo: raft_store_core::StoredRecord<voms::Vos>| {
+            let attributes = identity.as_ref().map(|item| voms::resolve_attributes(view, &vo, item, &FqanRequest::default())).transpose()?;
+            let (verdict, reason, fqans) = match attributes {
                 None => ("refused", Some("no certificate is linked to the account".to_owned()), Vec::new()),
-                Some(Err(refused)) => ("refused", Some(refused.to_string()), Vec::new()),
-                Some(Ok(told)) => ("issued", None, told.fqans),
+                Some(Err(error)) => ("refused", Some(error.to_string()), Vec::new()),
+                Some(Ok(attributes)) => ("issued", None, attributes.fqans),
             };
-            let groups = seen.fqans_of(&vo, person.key.1)?.into_iter().map(fqan_view).collect();
-            Ok::<_, Abort>(OfVo { vo: vo.key.1.to_string(), verdict, why, fqans, groups })
+            let groups = access.user_fqans(&vo, user.key.1)?.into_iter().map(to_fqan_view).collect();
+            Ok::<_, AbortError>(VoAttributesView { vo: vo.key.1.to_string(), verdict, why: reason, fqans, groups })
         };
-        let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(of_vo).collect::<Result<_, _>>()?;
-        Ok(VomsExplained {
-            user: person.key.1.to_string(),
-            user_name: person.row.user_name.clone(),
-            subjects: person.row.certificates.iter().map(|one| one.subject.clone()).collect(),
+        let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(explain_vo).collect::<Result<_, _>>()?;
+        Ok(ExplainVomsAttributesResponse {
+            user: user.key.1.to_string(),
+            user_name: user.row.user_name.clone(),
+            subjects: user.row.certificates.iter().map(|item| item.subject.clone()).collect(),
             vos,
         })
     });
@@ -138,7 +141,8 @@ pub(crate) async fn explain(call: Call) -> Result<Json<VomsExplained>, Problem> 
 
 /// A user whose linked certificates were not moved.
 #[derive(Serialize, JsonSchema)]
-struct KeptLink {
+#[schemars(rename = "KeptLink")]
+struct UnmovedCertificateView {
     user: String,
     user_name: String,
     why: String,
@@ -146,41 +150,42 @@ struct KeptLink {
 
 /// The result of moving linked certificates to a new issuer, for one page of users.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct LinkPage {
+#[schemars(rename = "LinkPage")]
+pub(crate) struct MoveIssuerResponse {
     /// The number of certificates that were moved to the new issuer.
     moved: usize,
     /// The users whose certificates could not be moved, with the reasons.
-    kept: Vec<KeptLink>,
+    kept: Vec<UnmovedCertificateView>,
     /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-pub(crate) async fn move_issuer(call: Call<MoveIssuer>) -> Result<Json<LinkPage>, Problem> {
-    let (after, count) = (after(&call)?, call.page_size(MAX_MOVED)?);
+pub(crate) async fn move_issuer(call: AdminCall<MoveIssuerRequest>) -> Result<Json<MoveIssuerResponse>, Problem> {
+    let (after, count) = (parse_cursor(&call)?, call.page_size(MAX_MOVED)?);
     let name = |field: &str, text: &str| {
-        DistinguishedName::read(text).map_err(|fault| bad(format!("{field}: {fault}")).of_kind("invalid-name"))
+        DistinguishedName::parse_lenient(text).map_err(|error| bad_request(format!("{field}: {error}")).with_kind("invalid-name"))
     };
     let (from, to) = (name("from", &call.body.from)?, name("to", &call.body.to)?);
-    let people = call.read(|view| {
-        let realm = call.realm(view)?.key;
-        let people = call.see(view, &realm)?.users(after, count)?;
-        let next = people.last().filter(|_| people.len() == count).map(|last| last.key.1.to_string());
-        let counted = people.into_iter().map(|one| (user::certificates_by(&from, &one.row), one));
+    let users = call.read(|view| {
+        let realm = call.load_realm(view)?.key;
+        let users = call.authorize_read(view, &realm)?.users(after, count)?;
+        let next = users.last().filter(|_| users.len() == count).map(|last| last.key.1.to_string());
+        let counted = users.into_iter().map(|item| (user::count_certificates_by_issuer(&from, &item.row), item));
         Ok((counted.filter(|(certificates, _)| *certificates > 0).collect::<Vec<_>>(), next))
     });
-    let (people, next) = people.await?;
-    let mut out = LinkPage { moved: 0, kept: Vec::new(), next };
-    for (certificates, person) in people {
-        let (realm, id) = &person.key;
-        let done = call.transact(|tx| match user::move_issuer(tx, realm, *id, &from, &to, &call.caller).step() {
+    let (users, next) = users.await?;
+    let mut out = MoveIssuerResponse { moved: 0, kept: Vec::new(), next };
+    for (certificates, user) in users {
+        let (realm, id) = &user.key;
+        let result = call.transact(|tx| match user::move_issuer(tx, realm, *id, &from, &to, &call.caller).into_result() {
             Ok(_) => Ok(None),
-            Err(NoStep::Refused(why)) => Ok(Some(why.to_string())),
-            Err(NoStep::Abort(abort)) => Err(abort.into()),
+            Err(OperationError::Rejected(reason)) => Ok(Some(reason.to_string())),
+            Err(OperationError::Abort(abort)) => Err(abort.into()),
         });
-        match done.await?.answer {
+        match result.await?.value {
             None => out.moved += certificates,
-            Some(why) => out.kept.push(KeptLink { user: id.to_string(), user_name: person.row.user_name, why }),
+            Some(reason) => out.kept.push(UnmovedCertificateView { user: id.to_string(), user_name: user.row.user_name, why: reason }),
         }
     }
     Ok(Json(out))

@@ -1,98 +1,99 @@
 //! Handlers for the signing keys and certificates of a VO.
 
 use axum::Json;
-use raft_store_core::{Done, Freshness};
+use raft_store_core::{StoreResponse, Freshness};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::Secret;
-use woad_admin_api::voms::{ImportCertificate, RequestCertificate};
-use woad_attribute_certificates::{Name, SignerFault};
-use woad_http::services::NoRandomness;
-use woad_http::{Problem, Unavailable};
-use woad_identity::step::Step;
-use woad_identity::voms::{self, NewKey, SignerFiles, VoError};
+use woad_admin_api::voms::{ImportCertificateRequest, CreateCsrRequest};
+use woad_attribute_certificates::{X500Name, SignerError};
+use woad_http::services::RandomError;
+use woad_http::{Problem, UnavailableError};
+use woad_identity::step::TransactionStep;
+use woad_identity::voms::{self, NewSignerKey, SignerFiles, VoError};
 use woad_identity::{DomainError, VoName};
 
 use super::view::VoView;
-use super::{shown, vo_name};
-use crate::call::{Call, ClusterCall, bad};
+use super::{load_view, parse_vo_name};
+use crate::call::{AdminCall, ClusterCall, bad_request};
 
-fn unusable(fault: SignerFault) -> Problem {
-    DomainError::from(VoError::from(fault)).into()
+fn to_problem(error: SignerError) -> Problem {
+    DomainError::from(VoError::from(error)).into()
 }
 
 /// Parses a certificate and its key. Returns `None` if neither was given.
-pub(super) fn files(certificate: &str, key: Option<&Secret>) -> Result<Option<SignerFiles>, Problem> {
+pub(super) fn parse_signer_files(certificate: &str, key: Option<&Secret>) -> Result<Option<SignerFiles>, Problem> {
     if certificate.is_empty() && key.is_none() {
         return Ok(None);
     }
-    SignerFiles::read(certificate, key.map(|key| key.0.as_str())).map(Some).map_err(unusable)
+    SignerFiles::from_pem(certificate, key.map(|key| key.0.as_str())).map(Some).map_err(to_problem)
 }
 
 /// Parses the subject of a certificate request. Returns `None` if it is empty, in which case the domain chooses one.
-pub(super) fn subject(text: &str) -> Result<Option<Name>, Problem> {
-    let name = (!text.is_empty()).then(|| Name::parse(text));
-    name.transpose().map_err(|fault| bad(format!("subject: {fault}")).of_kind("invalid-vo"))
+pub(super) fn parse_subject(text: &str) -> Result<Option<X500Name>, Problem> {
+    let name = (!text.is_empty()).then(|| X500Name::parse(text));
+    name.transpose().map_err(|error| bad_request(format!("subject: {error}")).with_kind("invalid-vo"))
 }
 
 /// Generates a key on a blocking thread, because that takes a few hundred milliseconds.
-pub(super) async fn new_key() -> Result<NewKey, Problem> {
-    let made = tokio::task::spawn_blocking(NewKey::generate).await.ok().and_then(Result::ok);
-    made.ok_or_else(|| Unavailable::from(NoRandomness).into())
+pub(super) async fn generate_key() -> Result<NewSignerKey, Problem> {
+    let generated = tokio::task::spawn_blocking(NewSignerKey::generate).await.ok().and_then(Result::ok);
+    generated.ok_or_else(|| UnavailableError::from(RandomError).into())
 }
 
 /// Creates a certificate signing request and returns it in PEM.
-pub(super) async fn requested(
+pub(super) async fn create_certificate_request(
     call: &ClusterCall,
     name: &VoName,
-    subject: Option<&Name>,
-    new: Option<&NewKey>,
-) -> Result<Done<String>, Problem> {
+    subject: Option<&X500Name>,
+    new: Option<&NewSignerKey>,
+) -> Result<StoreResponse<String>, Problem> {
     call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(voms::request(tx, &realm, name, subject, new, &call.caller).step()?)
+        let realm = call.load_realm(tx)?.key;
+        Ok(voms::create_csr(tx, &realm, name, subject, new, &call.caller).into_result()?)
     })
     .await
 }
 
 /// A certificate signing request.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct CertificateRequest {
+#[schemars(rename = "CertificateRequest")]
+pub(crate) struct RequestCertificateResponse {
     /// The PKCS #10 request in PEM.
     certificate_request: String,
 }
 
-pub(crate) async fn request(call: Call<RequestCertificate>) -> Result<Json<CertificateRequest>, Problem> {
-    let (name, subject) = (vo_name(&call)?, subject(&call.body.subject)?);
-    let new = if call.body.new_key { Some(new_key().await?) } else { None };
-    let done = requested(&call, &name, subject.as_ref(), new.as_ref()).await?;
-    Ok(Json(CertificateRequest { certificate_request: done.answer }))
+pub(crate) async fn request_certificate(call: AdminCall<CreateCsrRequest>) -> Result<Json<RequestCertificateResponse>, Problem> {
+    let (name, subject) = (parse_vo_name(&call)?, parse_subject(&call.body.subject)?);
+    let new = if call.body.new_key { Some(generate_key().await?) } else { None };
+    let result = create_certificate_request(&call, &name, subject.as_ref(), new.as_ref()).await?;
+    Ok(Json(RequestCertificateResponse { certificate_request: result.value }))
 }
 
-pub(crate) async fn import(call: Call<ImportCertificate>) -> Result<Json<VoView>, Problem> {
-    let name = vo_name(&call)?;
+pub(crate) async fn import(call: AdminCall<ImportCertificateRequest>) -> Result<Json<VoView>, Problem> {
+    let name = parse_vo_name(&call)?;
     let key = call.body.key.as_ref().map(|key| key.0.as_str());
-    let files = SignerFiles::read(&call.body.certificate, key).map_err(unusable)?;
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(voms::import(tx, &realm, &name, &files, &call.caller).step()?)
+    let files = SignerFiles::from_pem(&call.body.certificate, key).map_err(to_problem)?;
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(voms::import(tx, &realm, &name, &files, &call.caller).into_result()?)
     });
-    let done = done.await?;
-    let mut view = shown(&call, &name, Freshness::AtLeast(done.revision)).await?;
-    if done.answer.place == voms::Place::Next {
-        let waits = "the certificate has a different subject or issuer from the current one, so it is not active \
+    let result = result.await?;
+    let mut view = load_view(&call, &name, Freshness::AtLeast(result.revision)).await?;
+    if result.value.slot == voms::SignerSlot::Next {
+        let pending_warning = "the certificate has a different subject or issuer from the current one, so it is not active \
             yet: give the sites its new .lsc file first, then switch";
-        view.warnings.push(waits.to_owned());
+        view.warnings.push(pending_warning.to_owned());
     }
-    view.warn(&done.answer.warnings);
+    view.add_warnings(&result.value.warnings);
     Ok(Json(view))
 }
 
-pub(crate) async fn switch(call: Call) -> Result<Json<VoView>, Problem> {
-    let name = vo_name(&call)?;
-    let done = call.transact(|tx| {
-        let realm = call.realm(tx)?.key;
-        Ok(voms::switch(tx, &realm, &name, &call.caller).step()?)
+pub(crate) async fn switch(call: AdminCall) -> Result<Json<VoView>, Problem> {
+    let name = parse_vo_name(&call)?;
+    let result = call.transact(|tx| {
+        let realm = call.load_realm(tx)?.key;
+        Ok(voms::switch_signer(tx, &realm, &name, &call.caller).into_result()?)
     });
-    shown(&call, &name, Freshness::AtLeast(done.await?.revision)).await.map(Json)
+    load_view(&call, &name, Freshness::AtLeast(result.await?.revision)).await.map(Json)
 }

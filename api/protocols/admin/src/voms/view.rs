@@ -1,19 +1,20 @@
 //! The admin API's view of a VO, including the configuration lines that clients and sites need.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_admin_api::voms::VoSettings;
-use woad_attribute_certificates::{SignerWarning, lsc, vomses_line};
-use woad_identity::access::Seen;
-use woad_identity::voms::{self, Place, Vos};
+use woad_attribute_certificates::{SignerWarning, format_lsc, format_vomses_line};
+use woad_identity::access::ReadAccess;
+use woad_identity::voms::{self, SignerSlot, Vos};
 
 /// How long before a certificate expires the operator is warned, in milliseconds.
-const SOON_MS: u64 = 30 * 24 * 3600 * 1000;
+const EXPIRY_WARNING_MS: u64 = 30 * 24 * 3600 * 1000;
 
 /// A VO's signing certificate.
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct SignerView {
+#[schemars(rename = "SignerView")]
+pub(crate) struct VoSignerView {
     subject: String,
     issuer: String,
     /// The certificate's expiry time.
@@ -38,10 +39,10 @@ pub(crate) struct VoView {
     revision: u64,
     /// The active signer; absent if no certificate has been imported yet.
     #[serde(skip_serializing_if = "Option::is_none")]
-    signer: Option<SignerView>,
+    signer: Option<VoSignerView>,
     /// The standby signer, to which the VO can be switched.
     #[serde(skip_serializing_if = "Option::is_none")]
-    other_signer: Option<SignerView>,
+    other_signer: Option<VoSignerView>,
     /// The time since which a key has been waiting for its certificate; absent if no key is waiting.
     #[serde(skip_serializing_if = "Option::is_none")]
     requested_ms: Option<u64>,
@@ -59,7 +60,7 @@ pub(crate) struct VoView {
 
 impl VoView {
     /// Adds the warnings from an import, skipping duplicates.
-    pub(super) fn warn(&mut self, warnings: &[SignerWarning]) {
+    pub(super) fn add_warnings(&mut self, warnings: &[SignerWarning]) {
         for warning in warnings.iter().map(ToString::to_string) {
             if !self.warnings.contains(&warning) {
                 self.warnings.push(warning);
@@ -67,10 +68,10 @@ impl VoView {
         }
     }
 
-    pub(super) fn new<R: Read>(read: &R, seen: Seen<'_, R>, vo: &Stored<Vos>) -> Result<Self, Abort> {
+    pub(super) fn new<R: Read>(read: &R, access: ReadAccess<'_, R>, vo: &StoredRecord<Vos>) -> Result<Self, AbortError> {
         let (name, settings) = (vo.key.1.as_str(), vo.row.settings());
         let (mut warnings, now) = (Vec::new(), read.now().0);
-        let group = seen.group_by_full_name(name)?.map(|group| group.row.name);
+        let group = access.group_by_full_name(name)?.map(|group| group.row.name);
         match group {
             None => warnings.push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
             Some(found) if found != name => {
@@ -80,35 +81,35 @@ impl VoView {
             Some(_) => {}
         }
         let mut vomses = None;
-        let mut signer = |place| {
-            let Some(stored) = voms::signer(read, vo, place)? else { return Ok(None) };
-            let Some(names) = stored.row.names()? else { return Ok(None) };
-            if place == Place::Current {
-                vomses = Some(vomses_line(name, &settings.host, settings.port, &names.subject));
+        let mut signer = |slot| {
+            let Some(stored) = voms::get_signer(read, vo, slot)? else { return Ok(None) };
+            let Some(names) = stored.row.certificate_info()? else { return Ok(None) };
+            if slot == SignerSlot::Current {
+                vomses = Some(format_vomses_line(name, &settings.host, settings.port, &names.subject));
                 match names.ends_ms.checked_sub(now) {
                     None | Some(0) => warnings.push("the signer's certificate has expired: renew it".to_owned()),
-                    Some(left) if left < SOON_MS => {
-                        let days = left / (24 * 3600 * 1000);
+                    Some(remaining_ms) if remaining_ms < EXPIRY_WARNING_MS => {
+                        let days = remaining_ms / (24 * 3600 * 1000);
                         warnings.push(format!("the signer's certificate expires in {days} days: renew it"));
                     }
                     Some(_) => {}
                 }
             }
             for name in [&names.subject, &names.issuer] {
-                let (openssl3, earlier) = (name.slash(), name.slash_before_3());
+                let (openssl3, earlier) = (name.to_openssl(), name.to_legacy_openssl());
                 if openssl3 != earlier {
-                    warnings.push(SignerWarning::TwoSpellings { openssl3, earlier }.to_string());
+                    warnings.push(SignerWarning::AmbiguousName { openssl3, legacy: earlier }.to_string());
                 }
             }
-            Ok::<_, Abort>(Some(SignerView {
-                subject: names.subject.slash(),
-                issuer: names.issuer.slash(),
+            Ok::<_, AbortError>(Some(VoSignerView {
+                subject: names.subject.to_openssl(),
+                issuer: names.issuer.to_openssl(),
                 ends_ms: names.ends_ms,
-                lsc: lsc(&names.subject, &names.issuer),
+                lsc: format_lsc(&names.subject, &names.issuer),
                 replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
             }))
         };
-        let (current, other_signer) = (signer(Place::Current)?, signer(Place::Next)?);
+        let (current, other_signer) = (signer(SignerSlot::Current)?, signer(SignerSlot::Next)?);
         if current.is_none() {
             warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
         }
@@ -118,7 +119,7 @@ impl VoView {
             host: settings.host,
             port: settings.port,
             settings: VoSettings {
-                max_lifetime_seconds: Some(settings.longest_seconds),
+                max_lifetime_seconds: Some(settings.max_lifetime_seconds),
                 short_fqans: Some(settings.short_fqans),
                 role_label: Some(settings.role_label),
                 optional_label: Some(settings.optional_label),
@@ -130,7 +131,7 @@ impl VoView {
             revision: vo.revision.0,
             signer: current,
             other_signer,
-            requested_ms: voms::signer(read, vo, Place::Requested)?.map(|stored| stored.row.created_ms),
+            requested_ms: voms::get_signer(read, vo, SignerSlot::Requested)?.map(|stored| stored.row.created_ms),
             vomses,
             certificate_request: None,
             warnings,

@@ -2,47 +2,47 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::step::Step;
+use woad_identity::access::Permission;
+use woad_identity::step::TransactionStep;
 use woad_identity::user::{self, Provenance};
 
-use super::existing;
-use crate::fields::{NewAttribute, account};
+use super::load_user;
+use crate::fields::{SetAttributeRequest, parse_account_id};
 use crate::objects::AttributeObject;
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/attributes";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List an account's attributes"), list)
         .with(&Operation::put(PATH, "Set an account attribute"), set)
         .with(&Operation::delete(PATH, "Remove an account attribute").query(&["name"]), remove)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<AttributeObject>>, IamError> {
-    let id = account(&call, 0)?;
-    let person = call.read(|view| existing(&call, view, Right::ReadAccount(id), id)).await?;
-    Ok(Json(person.row.attributes.iter().map(AttributeObject::from).collect()))
+async fn list(call: IamCall) -> Result<Json<Vec<AttributeObject>>, IamError> {
+    let id = parse_account_id(&call, 0)?;
+    let user = call.read(|view| load_user(&call, view, Permission::ReadAccount(id), id)).await?;
+    Ok(Json(user.row.attributes.iter().map(AttributeObject::from).collect()))
 }
 
-async fn set(call: Call<NewAttribute>) -> Result<Empty<200>, IamError> {
-    let attribute = call.body(Right::Administer).await?.checked();
-    let id = account(&call, 0)?;
+async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, IamError> {
+    let attribute = call.body(Permission::Administer).await?.validate();
+    let id = parse_account_id(&call, 0)?;
     let done = call.transact(|tx| {
-        existing(&call, tx, Right::Administer, id)?;
-        let (realm, by) = (call.realm(tx)?, Provenance::Administrator);
-        user::set_attribute(tx, &realm, id, &attribute.clone()?, by, &call.caller).step()?;
+        load_user(&call, tx, Permission::Administer, id)?;
+        let (realm, by) = (call.load_realm(tx)?, Provenance::Administrator);
+        user::set_attribute(tx, &realm, id, &attribute.clone()?, by, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: Call) -> Result<(), IamError> {
-    let (id, attribute) = (account(&call, 0)?, NewAttribute::named(&call));
+async fn remove(call: IamCall) -> Result<(), IamError> {
+    let (id, attribute) = (parse_account_id(&call, 0)?, SetAttributeRequest::parse_params(&call));
     let done = call.transact(|tx| {
-        existing(&call, tx, Right::Administer, id)?;
-        let realm = call.realm(tx)?;
-        user::remove_attribute(tx, &realm, id, &attribute.clone()?.name, &call.caller).step()?;
+        load_user(&call, tx, Permission::Administer, id)?;
+        let realm = call.load_realm(tx)?;
+        user::remove_attribute(tx, &realm, id, &attribute.clone()?.name, &call.caller).into_result()?;
         Ok(())
     });
     done.await.map(drop)

@@ -3,33 +3,34 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::step::Step;
+use woad_identity::access::Permission;
+use woad_identity::step::TransactionStep;
 use woad_identity::user;
 
-use super::existing;
-use crate::fields::account;
-use crate::objects::Moment;
-use crate::operation::{Call, Empty};
+use super::load_user;
+use crate::fields::parse_account_id;
+use crate::objects::TimestampInput;
+use crate::operation::{IamCall, EmptyResponse};
 
 /// An account's new end time.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct EndTime {
+#[schemars(rename = "EndTime")]
+pub(super) struct SetEndTimeRequest {
     /// If omitted, the account never expires.
     #[serde(default)]
-    end_time: Moment,
+    end_time: TimestampInput,
 }
 
-pub(super) async fn set(call: Call<EndTime>) -> Result<Empty<200>, IamError> {
-    let id = account(&call, 0);
-    let right = id.as_ref().map_or(Right::Administer, |id| Right::SetEnd(*id));
-    let end = call.body(right).await?.end_time.0;
+pub(super) async fn set(call: IamCall<SetEndTimeRequest>) -> Result<EmptyResponse<200>, IamError> {
+    let id = parse_account_id(&call, 0);
+    let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::SetExpiry(*id));
+    let end = call.body(permission).await?.end_time.0;
     let id = id?;
     let done = call.transact(|tx| {
-        existing(&call, tx, right, id)?;
-        user::set_end_time(tx, call.realm_id(), id, end, &call.caller).step()?;
+        load_user(&call, tx, permission, id)?;
+        user::set_end_time(tx, call.realm_id(), id, end, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }

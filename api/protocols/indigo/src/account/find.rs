@@ -1,135 +1,135 @@
 //! `GET /iam/account/find/…`: finds users by one exact value, and returns a SCIM list.
 
 use axum::Json;
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::IamError;
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::{Found, OfRealm};
-use woad_identity::step::Stop;
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::{SearchResults, RealmLists};
+use woad_identity::step::HandlerError;
 use woad_identity::user::{Authority, DistinguishedName, Users};
 use woad_identity::{GroupId, UserId};
 
-use crate::objects::{PersonObject, Shown};
-use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, Scim, each};
+use crate::objects::{UserObject, ObjectRenderer};
+use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, ScimResponse, load_each};
 
-const FAULT: &str = "Invalid find account request";
-const PAGE: &[&str] = &["filter", "count", "startIndex"];
+const INVALID_REQUEST: &str = "Invalid find account request";
+const PAGE_PARAMS: &[&str] = &["filter", "count", "startIndex"];
 /// Default page size when finding users by label.
-const USUAL_LABELLED: i64 = 100;
+const DEFAULT_LABEL_PAGE_SIZE: i64 = 100;
 
-type Answer = Result<Scim<Json<ListOf<PersonObject>>>, IamError>;
+type UserListResult = Result<ScimResponse<Json<ListResponse<UserObject>>>, IamError>;
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let find = |path, summary, query| Operation::get(path, summary).query(query).scim();
     let label = &["name", "value", "count", "startIndex"];
     let authority = &["authority", "count", "startIndex"];
-    all.with(&find("/iam/account/find/bylabel", "Find users by label", label), by_label)
-        .with(&find("/iam/account/find/byemail", "Find a user by email address", &["email"]), by_email)
-        .with(&find("/iam/account/find/byusername", "Find a user by user name", &["username"]), by_user_name)
+    all.with(&find("/iam/account/find/bylabel", "Find users by label", label), find_by_label)
+        .with(&find("/iam/account/find/byemail", "Find a user by email address", &["email"]), find_by_email)
+        .with(&find("/iam/account/find/byusername", "Find a user by user name", &["username"]), find_by_user_name)
         .with(
             &find("/iam/account/find/bycertsubject", "Find a user by certificate subject", &["certificateSubject"]),
-            by_subject,
+            find_by_subject,
         )
-        .with(&find("/iam/account/find/byuuid/{id}", "Find a user by ID", &[]), by_id)
-        .with(&find("/iam/account/find/byauthority", "Find users by authority", authority), by_authority)
-        .with(&find("/iam/account/find/bygroup/{group}", "Find the users in a group", PAGE), by_group)
-        .with(&find("/iam/account/find/notingroup/{group}", "Find the users who are not in a group", PAGE), not_in_group)
+        .with(&find("/iam/account/find/byuuid/{id}", "Find a user by ID", &[]), find_by_id)
+        .with(&find("/iam/account/find/byauthority", "Find users by authority", authority), find_by_authority)
+        .with(&find("/iam/account/find/bygroup/{group}", "Find the users in a group", PAGE_PARAMS), find_by_group)
+        .with(&find("/iam/account/find/notingroup/{group}", "Find the users who are not in a group", PAGE_PARAMS), find_not_in_group)
 }
 
 /// Returns the user that `find` finds. If several users share an email address, all of them are returned.
-async fn exactly(
+async fn find_exact(
     call: &MemberCall,
-    mut find: impl FnMut(Seen<'_, View<'_>>) -> Result<Vec<Stored<Users>>, Abort> + Send,
-) -> Answer {
+    mut find: impl FnMut(ReadAccess<'_, View<'_>>) -> Result<Vec<StoredRecord<Users>>, AbortError> + Send,
+) -> UserListResult {
     let found = call.read(|view| {
-        let seen = call.see(view, Right::ReadRealm)?;
-        let shown = Shown::new(seen, &call.realm.row);
-        Ok(find(seen)?.iter().map(|person| shown.person(person)).collect::<Result<Vec<_>, _>>()?)
+        let access = call.authorize_read(view, Permission::ReadRealm)?;
+        let renderer = ObjectRenderer::new(access, &call.realm.row);
+        Ok(find(access)?.iter().map(|user| renderer.render_user(user)).collect::<Result<Vec<_>, _>>()?)
     });
     let mut found = found.await?;
-    Ok(Scim(Json(match found.len() {
-        0 | 1 => ListOf::only(found.pop()),
-        total => Page::whole(total).list(total, found).scim(),
+    Ok(ScimResponse(Json(match found.len() {
+        0 | 1 => ListResponse::from_single(found.pop()),
+        total => PageRange::all(total).to_response(total, found).with_scim_schema(),
     })))
 }
 
-async fn by_email(call: Call) -> Answer {
-    let email = call.required("email")?.trim().to_owned();
-    exactly(&call, |seen| seen.users_by_email(&email)).await
+async fn find_by_email(call: IamCall) -> UserListResult {
+    let email = call.required_param("email")?.trim().to_owned();
+    find_exact(&call, |access| access.users_by_email(&email)).await
 }
 
-async fn by_user_name(call: Call) -> Answer {
-    let name = call.required("username")?.trim().to_owned();
-    exactly(&call, |seen| Ok(seen.user_by_name(&name)?.into_iter().collect())).await
+async fn find_by_user_name(call: IamCall) -> UserListResult {
+    let name = call.required_param("username")?.trim().to_owned();
+    find_exact(&call, |access| Ok(access.user_by_name(&name)?.into_iter().collect())).await
 }
 
-async fn by_id(call: Call) -> Answer {
-    let id = UserId::parse(call.parameter(0)).ok();
-    exactly(&call, |seen| Ok(id.map(|id| seen.user(id)).transpose()?.flatten().into_iter().collect())).await
+async fn find_by_id(call: IamCall) -> UserListResult {
+    let id = UserId::parse(call.path_param(0)).ok();
+    find_exact(&call, |access| Ok(id.map(|id| access.user(id)).transpose()?.flatten().into_iter().collect())).await
 }
 
-async fn by_subject(call: Call) -> Answer {
-    let subject = DistinguishedName::read(call.required("certificateSubject")?).ok();
-    exactly(&call, |seen| {
-        let holders = subject.as_ref().map(|subject| seen.certificates_of(subject)).transpose()?.unwrap_or_default();
-        each(holders, |(holder, _)| seen.user(holder))
+async fn find_by_subject(call: IamCall) -> UserListResult {
+    let subject = DistinguishedName::parse_lenient(call.required_param("certificateSubject")?).ok();
+    find_exact(&call, |access| {
+        let holders = subject.as_ref().map(|subject| access.certificates_by_subject(subject)).transpose()?.unwrap_or_default();
+        load_each(holders, |(holder, _)| access.user(holder))
     })
     .await
 }
 
 /// Returns a page of the users that `find` selects from the in-memory listings.
-async fn listed(
+async fn find_page(
     call: &MemberCall,
-    page: Page,
-    find: impl FnMut(Seen<'_, View<'_>>, &OfRealm) -> Result<Found, Stop<IamError>> + Send,
-) -> Answer {
-    let found = call.found(Right::ReadRealm, page, find, |seen, shown, id| {
-        seen.user(UserId(id))?.map(|person| shown.person(&person)).transpose()
+    page: PageRange,
+    find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
+) -> UserListResult {
+    let found = call.find_page(Permission::ReadRealm, page, find, |access, renderer, id| {
+        access.user(UserId(id))?.map(|user| renderer.render_user(&user)).transpose()
     });
-    found.await.map(|list| Scim(Json(list.scim())))
+    found.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
 }
 
-async fn by_label(call: Call) -> Answer {
-    let (name, value) = (call.required("name")?, call.text("value"));
-    let page = Page::lenient(&call, USUAL_LABELLED)?;
-    listed(&call, page, |_, lists| Ok(lists.people_labelled("", name, value, page.places()))).await
+async fn find_by_label(call: IamCall) -> UserListResult {
+    let (name, value) = (call.required_param("name")?, call.param("value"));
+    let page = PageRange::parse_lenient(&call, DEFAULT_LABEL_PAGE_SIZE)?;
+    find_page(&call, page, |_, lists| Ok(lists.users_with_label("", name, value, page.range()))).await
 }
 
-async fn by_authority(call: Call) -> Answer {
-    let text = call.required("authority")?.to_ascii_lowercase();
+async fn find_by_authority(call: IamCall) -> UserListResult {
+    let text = call.required_param("authority")?.to_ascii_lowercase();
     let text = text.strip_prefix("role_").unwrap_or(&text);
-    let page = Page::strict(&call, FAULT)?;
+    let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
     let manager = text.strip_prefix("gm:").map(GroupId::parse);
-    listed(&call, page, |seen, lists| match (text, &manager) {
-        ("admin", _) => Ok(lists.people_with(Authority::Administrator, page.places())),
-        ("reader", _) => Ok(lists.people_with(Authority::Reader, page.places())),
-        ("user", _) => Ok(lists.others(&[], "", page.places())),
+    find_page(&call, page, |access, lists| match (text, &manager) {
+        ("admin", _) => Ok(lists.users_with_authority(Authority::Administrator, page.range())),
+        ("reader", _) => Ok(lists.users_with_authority(Authority::Reader, page.range())),
+        ("user", _) => Ok(lists.search_users_excluding(&[], "", page.range())),
         (_, Some(Ok(group))) => {
-            let managers: Vec<_> = seen.managers(*group)?.into_iter().map(|manager| manager.key.2.0).collect();
-            Ok(lists.among(&managers, "", page.places()))
+            let managers: Vec<_> = access.managers(*group)?.into_iter().map(|manager| manager.key.2.0).collect();
+            Ok(lists.search_users_among(&managers, "", page.range()))
         }
-        _ => Err(IamError::bad(format!("{FAULT}: authority is none of admin, reader, user and gm:<group>")).into()),
+        _ => Err(IamError::bad_request(format!("{INVALID_REQUEST}: authority is none of admin, reader, user and gm:<group>")).into()),
     })
     .await
 }
 
 /// Returns the IDs of the members of the group in the path.
-fn members(call: &MemberCall, seen: Seen<'_, View<'_>>) -> Result<Vec<[u8; 16]>, Stop<IamError>> {
-    let text = call.parameter(0);
-    let unknown = || IamError::bad(format!("Group does not exist: {text}"));
+fn load_member_ids(call: &MemberCall, access: ReadAccess<'_, View<'_>>) -> Result<Vec<[u8; 16]>, HandlerError<IamError>> {
+    let text = call.path_param(0);
+    let unknown = || IamError::bad_request(format!("Group does not exist: {text}"));
     let group = GroupId::parse(text).map_err(|_| unknown())?;
-    seen.group(group)?.ok_or_else(unknown)?;
-    Ok(seen.members(group, None, usize::MAX)?.into_iter().map(|member| member.key.1.0).collect())
+    access.group(group)?.ok_or_else(unknown)?;
+    Ok(access.members(group, None, usize::MAX)?.into_iter().map(|member| member.key.1.0).collect())
 }
 
-async fn by_group(call: Call) -> Answer {
-    let page = Page::strict(&call, FAULT)?;
-    let text = call.text("filter").unwrap_or_default();
-    listed(&call, page, |seen, lists| Ok(lists.among(&members(&call, seen)?, text, page.places()))).await
+async fn find_by_group(call: IamCall) -> UserListResult {
+    let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
+    let text = call.param("filter").unwrap_or_default();
+    find_page(&call, page, |access, lists| Ok(lists.search_users_among(&load_member_ids(&call, access)?, text, page.range()))).await
 }
 
-async fn not_in_group(call: Call) -> Answer {
-    let page = Page::strict(&call, FAULT)?;
-    let text = call.text("filter").unwrap_or_default();
-    listed(&call, page, |seen, lists| Ok(lists.others(&members(&call, seen)?, text, page.places()))).await
+async fn find_not_in_group(call: IamCall) -> UserListResult {
+    let page = PageRange::parse_strict(&call, INVALID_REQUEST)?;
+    let text = call.param("filter").unwrap_or_default();
+    find_page(&call, page, |access, lists| Ok(lists.search_users_excluding(&load_member_ids(&call, access)?, text, page.range()))).await
 }

@@ -1,40 +1,41 @@
 //! `/iam/account/{id}/groups`: lists, adds and removes a user's group memberships.
 
 use axum::Json;
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
-use woad_identity::access::{Right, Seen};
-use woad_identity::step::Step;
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::step::TransactionStep;
 use woad_identity::user::Provenance;
 use woad_identity::{GroupId, UserId, group};
 
-use super::existing;
-use crate::fields::{account, group as named_group};
-use crate::objects::{LabelObject, text_of};
-use crate::operation::{Call, Empty, ListOf, MemberCall, Operation, Operations, Page};
+use super::load_user;
+use crate::fields::{parse_account_id, parse_group_id as named_group};
+use crate::objects::{LabelObject, format_timestamp};
+use crate::operation::{IamCall, EmptyResponse, ListResponse, MemberCall, Operation, OperationTable, PageRange};
 
 const PATH: &str = "/iam/account/{id}/groups";
-const ONE: &str = "/iam/account/{id}/groups/{group}";
-const PAGE: &[&str] = &["count", "startIndex"];
+const ITEM_PATH: &str = "/iam/account/{id}/groups/{group}";
+const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
-pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/account/me/groups", "List your own groups").query(PAGE), mine)
-        .with(&Operation::get(PATH, "List a user's groups").query(PAGE), list)
-        .with(&Operation::post(ONE, "Add a user to a group and its parent groups"), join)
-        .with(&Operation::delete(ONE, "Remove a user from a group and its subgroups"), leave)
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with(&Operation::get("/iam/account/me/groups", "List your own groups").query(PAGE_PARAMS), list_own)
+        .with(&Operation::get(PATH, "List a user's groups").query(PAGE_PARAMS), list)
+        .with(&Operation::post(ITEM_PATH, "Add a user to a group and its parent groups"), add_member)
+        .with(&Operation::delete(ITEM_PATH, "Remove a user from a group and its subgroups"), remove_member)
 }
 
 /// A group that a user is a member of.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct JoinedGroup {
+#[schemars(rename = "JoinedGroup")]
+pub(super) struct MembershipView {
     uuid: String,
     /// The group's full name, `a/b/c`.
     name: String,
     description: Option<String>,
-    parent_group: Option<ParentGroup>,
+    parent_group: Option<ParentGroupView>,
     labels: Vec<LabelObject>,
     /// The time at which the user joined the group.
     joining_date: String,
@@ -42,94 +43,95 @@ pub(super) struct JoinedGroup {
 
 /// The parent group.
 #[derive(Debug, Serialize, JsonSchema)]
-struct ParentGroup {
+#[schemars(rename = "ParentGroup")]
+struct ParentGroupView {
     uuid: String,
     name: String,
 }
 
-fn joined<R: Read>(seen: Seen<'_, R>, user: UserId, id: GroupId, name: String) -> Result<Option<JoinedGroup>, Abort> {
-    let (Some(group), Some(member)) = (seen.group(id)?, seen.membership(user, id)?) else { return Ok(None) };
-    let parent = |parent: GroupId| -> Result<Option<ParentGroup>, Abort> {
-        Ok(seen.full_name(parent)?.map(|name| ParentGroup { uuid: parent.to_string(), name }))
+fn load_membership<R: Read>(access: ReadAccess<'_, R>, user: UserId, id: GroupId, name: String) -> Result<Option<MembershipView>, AbortError> {
+    let (Some(group), Some(member)) = (access.group(id)?, access.membership(user, id)?) else { return Ok(None) };
+    let parent = |parent: GroupId| -> Result<Option<ParentGroupView>, AbortError> {
+        Ok(access.full_name(parent)?.map(|name| ParentGroupView { uuid: parent.to_string(), name }))
     };
-    Ok(Some(JoinedGroup {
+    Ok(Some(MembershipView {
         uuid: id.to_string(),
         name,
         description: Some(group.row.description.clone()).filter(|text| !text.is_empty()),
         parent_group: group.row.parent().map(parent).transpose()?.flatten(),
         labels: group.row.labels.iter().map(LabelObject::from).collect(),
-        joining_date: text_of(member.row.created_ms),
+        joining_date: format_timestamp(member.row.created_ms),
     }))
 }
 
-async fn page(call: &MemberCall, id: UserId) -> Result<Json<ListOf<JoinedGroup>>, IamError> {
-    let (page, right) = (Page::strict(call, "Invalid pagination request")?, Right::ReadGroupsOf(id));
+async fn list_page(call: &MemberCall, id: UserId) -> Result<Json<ListResponse<MembershipView>>, IamError> {
+    let (page, permission) = (PageRange::parse_strict(call, "Invalid pagination request")?, Permission::ReadUserGroups(id));
     call.read(|view| {
-        existing(call, view, right, id)?;
-        let seen = call.see(view, right)?;
-        let (total, groups) = page.of_all(seen.groups_of(id)?);
-        let groups = groups.into_iter().filter_map(|one| joined(seen, id, one.id, one.full_name).transpose());
+        load_user(call, view, permission, id)?;
+        let access = call.authorize_read(view, permission)?;
+        let (total, groups) = page.slice(access.user_groups(id)?);
+        let groups = groups.into_iter().filter_map(|entry| load_membership(access, id, entry.id, entry.full_name).transpose());
         // The response counts from 0 although the request counts from 1, as in INDIGO IAM.
-        Ok(Json(page.list(total, groups.collect::<Result<_, _>>()?).counted_from_zero()))
+        Ok(Json(page.to_response(total, groups.collect::<Result<_, _>>()?).with_zero_based_index()))
     })
     .await
 }
 
-async fn mine(call: Call) -> Result<Json<ListOf<JoinedGroup>>, IamError> {
-    page(&call, call.person()?).await
+async fn list_own(call: IamCall) -> Result<Json<ListResponse<MembershipView>>, IamError> {
+    list_page(&call, call.require_user()?).await
 }
 
-async fn list(call: Call) -> Result<Json<ListOf<JoinedGroup>>, IamError> {
-    page(&call, account(&call, 0)?).await
+async fn list(call: IamCall) -> Result<Json<ListResponse<MembershipView>>, IamError> {
+    list_page(&call, parse_account_id(&call, 0)?).await
 }
 
 /// Parses the user and group IDs in the path. Unknown IDs are a bad request here.
-fn both(call: &MemberCall) -> Result<(UserId, GroupId), IamError> {
-    let group = named_group(call, 1).map_err(as_bad)?;
-    Ok((account(call, 0).map_err(as_bad)?, group))
+fn parse_ids(call: &MemberCall) -> Result<(UserId, GroupId), IamError> {
+    let group = named_group(call, 1).map_err(not_found_to_bad_request)?;
+    Ok((parse_account_id(call, 0).map_err(not_found_to_bad_request)?, group))
 }
 
-pub(super) fn as_bad(error: IamError) -> IamError {
+pub(super) fn not_found_to_bad_request(error: IamError) -> IamError {
     match error {
-        IamError::Said(http::StatusCode::NOT_FOUND, text) => IamError::bad(text),
+        IamError::Message(http::StatusCode::NOT_FOUND, text) => IamError::bad_request(text),
         other => other,
     }
 }
 
-async fn join(call: Call) -> Result<Empty<201>, IamError> {
-    let both = both(&call);
+async fn add_member(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
+    let ids = parse_ids(&call);
     let done = call.transact(|tx| {
-        let (user, group) = told(&call, tx, &both)?;
-        group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller).step()?;
+        let (user, group) = require_user_and_group(&call, tx, &ids)?;
+        group::add_member(tx, call.realm_id(), user, group, None, Provenance::Administrator, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn leave(call: Call) -> Result<(), IamError> {
-    let both = both(&call);
+async fn remove_member(call: IamCall) -> Result<(), IamError> {
+    let ids = parse_ids(&call);
     let done = call.transact(|tx| {
-        let (user, group) = told(&call, tx, &both)?;
-        group::remove_member(tx, call.realm_id(), user, group, &call.caller).step()?;
+        let (user, group) = require_user_and_group(&call, tx, &ids)?;
+        group::remove_member(tx, call.realm_id(), user, group, &call.caller).into_result()?;
         Ok(())
     });
     done.await.map(drop)
 }
 
 /// Returns the user and the group, if both exist. Callers who may not manage the group do not learn whether they exist.
-fn told(
+fn require_user_and_group(
     call: &MemberCall,
     read: &impl Read,
-    both: &Result<(UserId, GroupId), IamError>,
-) -> Result<(UserId, GroupId), woad_identity::step::Stop<IamError>> {
-    let right = both.as_ref().map_or(Right::Provision, |(_, group)| Right::ManageGroup(*group));
-    let seen = call.see(read, right)?;
-    let (user, group) = both.clone()?;
-    if seen.group(group)?.is_none() {
-        return Err(IamError::bad(format!("Group not found for uuid: {group}")).into());
+    ids: &Result<(UserId, GroupId), IamError>,
+) -> Result<(UserId, GroupId), woad_identity::step::HandlerError<IamError>> {
+    let permission = ids.as_ref().map_or(Permission::Provision, |(_, group)| Permission::ManageGroup(*group));
+    let access = call.authorize_read(read, permission)?;
+    let (user, group) = ids.clone()?;
+    if access.group(group)?.is_none() {
+        return Err(IamError::bad_request(format!("Group not found for uuid: {group}")).into());
     }
-    if seen.user(user)?.is_none() {
-        return Err(IamError::bad(format!("Account not found for id '{user}'")).into());
+    if access.user(user)?.is_none() {
+        return Err(IamError::bad_request(format!("Account not found for id '{user}'")).into());
     }
     Ok((user, group))
 }

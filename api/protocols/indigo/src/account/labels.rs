@@ -2,47 +2,47 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::step::Step;
+use woad_identity::access::Permission;
+use woad_identity::step::TransactionStep;
 use woad_identity::user;
 
-use super::existing;
-use crate::fields::{LabelView, NewLabel, account};
+use super::load_user;
+use crate::fields::{LabelView, SetLabelRequest, parse_account_id};
 use crate::objects::LabelObject;
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/labels";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List an account's labels"), list)
         .with(&Operation::put(PATH, "Set an account label"), set)
         .with(&Operation::delete(PATH, "Remove an account label").query(&["prefix", "name"]), remove)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<LabelView>>, IamError> {
-    let id = account(&call, 0)?;
-    let person = call.read(|view| existing(&call, view, Right::ReadAccount(id), id)).await?;
-    Ok(Json(person.row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect()))
+async fn list(call: IamCall) -> Result<Json<Vec<LabelView>>, IamError> {
+    let id = parse_account_id(&call, 0)?;
+    let user = call.read(|view| load_user(&call, view, Permission::ReadAccount(id), id)).await?;
+    Ok(Json(user.row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect()))
 }
 
-async fn set(call: Call<NewLabel>) -> Result<Empty<200>, IamError> {
-    let label = call.body(Right::Administer).await?.checked();
-    let id = account(&call, 0)?;
+async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamError> {
+    let label = call.body(Permission::Administer).await?.validate();
+    let id = parse_account_id(&call, 0)?;
     let done = call.transact(|tx| {
-        existing(&call, tx, Right::Administer, id)?;
-        let realm = call.realm(tx)?;
-        user::set_label(tx, &realm, id, &label.clone()?, &call.caller).step()?;
+        load_user(&call, tx, Permission::Administer, id)?;
+        let realm = call.load_realm(tx)?;
+        user::set_label(tx, &realm, id, &label.clone()?, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: Call) -> Result<(), IamError> {
-    let (id, label) = (account(&call, 0)?, NewLabel::named(&call));
+async fn remove(call: IamCall) -> Result<(), IamError> {
+    let (id, label) = (parse_account_id(&call, 0)?, SetLabelRequest::parse_params(&call));
     let done = call.transact(|tx| {
-        existing(&call, tx, Right::Administer, id)?;
-        let (realm, label) = (call.realm(tx)?, label.clone()?);
-        user::remove_label(tx, &realm, id, &label.prefix, &label.name, &call.caller).step()?;
+        load_user(&call, tx, Permission::Administer, id)?;
+        let (realm, label) = (call.load_realm(tx)?, label.clone()?);
+        user::remove_label(tx, &realm, id, &label.prefix, &label.name, &call.caller).into_result()?;
         Ok(())
     });
     done.await.map(drop)

@@ -2,41 +2,41 @@
 
 use woad_http::IamError;
 use woad_identity::DomainError;
-use woad_identity::access::Right;
-use woad_identity::user::{self, CertificateIdentity, UnlinkOwnError};
+use woad_identity::access::Permission;
+use woad_identity::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
 
-use super::existing;
-use crate::operation::{Call, Operation, Operations};
+use super::load_user;
+use crate::operation::{IamCall, Operation, OperationTable};
 
-const QUERY: &[&str] = &["certificateSubject", "certificateIssuer"];
+const QUERY_PARAMS: &[&str] = &["certificateSubject", "certificateIssuer"];
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let unlink = Operation::delete("/iam/account-linking/X509", "Unlink your own certificate");
-    all.with(&unlink.query(QUERY), unlink_certificate)
+    all.with(&unlink.query(QUERY_PARAMS), unlink_certificate)
 }
 
 /// Unlinks the certificate or, without an issuer, all certificates with that subject. Unlinking a certificate that the
 /// user does not have succeeds.
-async fn unlink_certificate(call: Call) -> Result<(), IamError> {
-    let id = call.person()?;
-    let subject = call.required("certificateSubject")?;
-    let issuer = call.text("certificateIssuer").filter(|issuer| !issuer.is_empty());
+async fn unlink_certificate(call: IamCall) -> Result<(), IamError> {
+    let id = call.require_user()?;
+    let subject = call.required_param("certificateSubject")?;
+    let issuer = call.param("certificateIssuer").filter(|issuer| !issuer.is_empty());
     let done = call.transact(|tx| {
-        let person = existing(&call, tx, Right::ChangeLinks(id), id)?;
-        let named = |issuer: &str| {
-            CertificateIdentity::from_names(subject, issuer).map_err(|fault| IamError::bad(fault.to_string()))
+        let user = load_user(&call, tx, Permission::ManageLinks(id), id)?;
+        let identity_for = |issuer: &str| {
+            CertificateIdentity::from_names(subject, issuer).map_err(|fault| IamError::bad_request(fault.to_string()))
         };
-        for one in &person.row.certificates {
-            let theirs = named(issuer.unwrap_or(&one.issuer))?;
-            if !theirs.is_of(one) {
+        for certificate in &user.row.certificates {
+            let identity = identity_for(issuer.unwrap_or(&certificate.issuer))?;
+            if !identity.matches(certificate) {
                 continue;
             }
-            match user::unlink_own_certificate(tx, call.realm_id(), id, &theirs, &call.caller)?.into_inner() {
+            match user::unlink_own_certificate(tx, call.realm_id(), id, &identity, &call.caller)?.into_inner() {
                 Ok(_) => {}
-                Err(UnlinkOwnError::LastWayIn) => {
-                    return Err(IamError::conflict(UnlinkOwnError::LastWayIn.to_string()).into());
+                Err(UnlinkOwnIdentityError::LastSignInMethod) => {
+                    return Err(IamError::conflict(UnlinkOwnIdentityError::LastSignInMethod.to_string()).into());
                 }
-                Err(UnlinkOwnError::Unlink(error)) => return Err(IamError::from(DomainError::from(error)).into()),
+                Err(UnlinkOwnIdentityError::Unlink(error)) => return Err(IamError::from(DomainError::from(error)).into()),
             }
         }
         Ok(())

@@ -4,26 +4,27 @@ use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::role::{self, Role, RoleError};
 use woad_identity::{DomainError, GroupId, UserId};
 
-use super::groups::as_bad;
-use crate::fields::account;
-use crate::operation::{Call, Empty, Operation, Operations};
+use super::groups::not_found_to_bad_request;
+use crate::fields::parse_account_id;
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
 const PATH: &str = "/iam/account/{id}/managed-groups";
-const ONE: &str = "/iam/account/{id}/managed-groups/{group}";
+const ITEM_PATH: &str = "/iam/account/{id}/managed-groups/{group}";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List the groups that a user does and does not manage"), list)
-        .with(&Operation::post(ONE, "Make a user a group manager"), add)
-        .with(&Operation::delete(ONE, "Remove a user as group manager"), remove)
+        .with(&Operation::post(ITEM_PATH, "Make a user a group manager"), add)
+        .with(&Operation::delete(ITEM_PATH, "Remove a user as group manager"), remove)
 }
 
 /// A group's name and ID.
 #[derive(Debug, Serialize, JsonSchema)]
-struct NamedGroup {
+#[schemars(rename = "NamedGroup")]
+struct GroupSummary {
     name: String,
     id: String,
     /// Always null, like `parent`.
@@ -38,59 +39,59 @@ struct NamedGroup {
 struct ManagedGroups {
     id: String,
     username: String,
-    managed_groups: Vec<NamedGroup>,
-    unmanaged_groups: Vec<NamedGroup>,
+    managed_groups: Vec<GroupSummary>,
+    unmanaged_groups: Vec<GroupSummary>,
 }
 
-async fn list(call: Call) -> Result<Json<ManagedGroups>, IamError> {
-    let id = account(&call, 0).map_err(as_bad)?;
-    let right = Right::ReadAccount(id);
-    let listed = call.listed(right, |seen, lists| {
-        let person = seen.user(id)?.ok_or_else(|| IamError::bad(format!("Account not found for id '{id}'")))?;
-        let managed = seen.managed_by(id)?;
+async fn list(call: IamCall) -> Result<Json<ManagedGroups>, IamError> {
+    let id = parse_account_id(&call, 0).map_err(not_found_to_bad_request)?;
+    let permission = Permission::ReadAccount(id);
+    let result = call.read_listings(permission, |access, lists| {
+        let user = access.user(id)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{id}'")))?;
+        let managed = access.managed_groups(id)?;
         let all = lists.search_groups("", 0..usize::MAX).ids.into_iter().filter_map(|group| {
-            let named = |name| NamedGroup { name, id: GroupId(group).to_string(), description: None, parent: None };
-            lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), named(name)))
+            let summarize = |name| GroupSummary { name, id: GroupId(group).to_string(), description: None, parent: None };
+            lists.group_name(&group).map(|name| (managed.contains(&GroupId(group)), summarize(name)))
         });
         let (managed, others): (Vec<_>, Vec<_>) = all.partition(|(is_managed, _)| *is_managed);
-        let groups = |all: Vec<(bool, NamedGroup)>| all.into_iter().map(|(_, group)| group).collect();
+        let groups = |all: Vec<(bool, GroupSummary)>| all.into_iter().map(|(_, group)| group).collect();
         Ok(ManagedGroups {
             id: id.to_string(),
-            username: person.row.user_name.clone(),
+            username: user.row.user_name.clone(),
             managed_groups: groups(managed),
             unmanaged_groups: groups(others),
         })
     });
-    listed.await.map(Json)
+    result.await.map(Json)
 }
 
-async fn change(call: &Call, given: bool) -> Result<(), IamError> {
-    let user = account(call, 0).map_err(as_bad);
+async fn set_manager(call: &IamCall, grant: bool) -> Result<(), IamError> {
+    let user = parse_account_id(call, 0).map_err(not_found_to_bad_request);
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::Administer)?;
+        let access = call.authorize_read(tx, Permission::Administer)?;
         let user: UserId = user.clone()?;
-        let person = seen.user(user)?.ok_or_else(|| IamError::bad(format!("Account not found for id '{user}'")))?;
-        let text = call.parameter(1);
-        let no_group = || IamError::bad(format!("Group '{text}' not found"));
+        let person = access.user(user)?.ok_or_else(|| IamError::bad_request(format!("Account not found for id '{user}'")))?;
+        let text = call.path_param(1);
+        let no_group = || IamError::bad_request(format!("Group '{text}' not found"));
         let group = GroupId::parse(text).map_err(|_| no_group())?;
-        let change = if given { role::give } else { role::take_back };
+        let change = if grant { role::grant_permanently } else { role::revoke_if_held };
         let changed = change(tx, call.realm_id(), Role::Manager(group), user, &call.caller)?.into_inner();
         Ok(changed.map_err(|error| match error {
-            RoleError::ForEver => {
+            RoleError::HeldPermanently => {
                 let name = &person.row.user_name;
-                IamError::bad(format!("Authority 'ROLE_GM:{group}' is already bound to user '{name}' ({user})"))
+                IamError::bad_request(format!("Authority 'ROLE_GM:{group}' is already bound to user '{name}' ({user})"))
             }
-            RoleError::NoSuchGroup => no_group(),
+            RoleError::GroupNotFound => no_group(),
             other => DomainError::from(other).into(),
         })?)
     });
     done.await.map(drop)
 }
 
-async fn add(call: Call) -> Result<Empty<201>, IamError> {
-    change(&call, true).await.map(|()| Empty)
+async fn add(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
+    set_manager(&call, true).await.map(|()| EmptyResponse)
 }
 
-async fn remove(call: Call) -> Result<(), IamError> {
-    change(&call, false).await
+async fn remove(call: IamCall) -> Result<(), IamError> {
+    set_manager(&call, false).await
 }

@@ -2,14 +2,14 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 
-use super::authorities::{Authorities, of};
-use super::existing;
-use crate::operation::Call;
+use super::authorities::{AuthoritiesView, load_authorities};
+use super::load_user;
+use crate::operation::IamCall;
 
-pub(super) async fn authorities(call: Call) -> Result<Json<Authorities>, IamError> {
-    let id = call.person()?;
-    let right = Right::ReadAccount(id);
-    call.read(|view| Ok(Json(of(call.see(view, right)?, &existing(&call, view, right, id)?)?))).await
+pub(super) async fn list_authorities(call: IamCall) -> Result<Json<AuthoritiesView>, IamError> {
+    let id = call.require_user()?;
+    let permission = Permission::ReadAccount(id);
+    call.read(|view| Ok(Json(load_authorities(call.authorize_read(view, permission)?, &load_user(&call, view, permission, id)?)?))).await
 }

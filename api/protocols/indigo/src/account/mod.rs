@@ -11,26 +11,26 @@ mod managed_groups;
 mod me;
 mod search;
 
-use raft_store_core::{Read, Stored};
+use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::step::Stop;
+use woad_identity::access::Permission;
+use woad_identity::step::HandlerError;
 use woad_identity::user::Users;
 
-use crate::fields::no_account;
-use crate::operation::{MemberCall, Operation, Operations};
+use crate::fields::account_not_found;
+use crate::operation::{MemberCall, Operation, OperationTable};
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    [authorities::operations, attributes::operations, labels::operations, groups::operations]
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    [authorities::add_operations, attributes::add_operations, labels::add_operations, groups::add_operations]
         .into_iter()
-        .chain([managed_groups::operations, search::operations, find::operations, linking::operations])
-        .fold(all, |all, more| more(all))
-        .with(&Operation::get("/iam/me/authorities", "List your own authorities"), me::authorities)
+        .chain([managed_groups::add_operations, search::add_operations, find::add_operations, linking::add_operations])
+        .fold(all, |all, add| add(all))
+        .with(&Operation::get("/iam/me/authorities", "List your own authorities"), me::list_authorities)
         .with(&Operation::put("/iam/account/{id}/endTime", "Set an account's end time"), end_time::set)
 }
 
 /// Loads a user, if the caller has this permission.
-fn existing(call: &MemberCall, read: &impl Read, right: Right, id: UserId) -> Result<Stored<Users>, Stop<IamError>> {
-    Ok(call.see(read, right)?.user(id)?.ok_or_else(|| no_account(&id.to_string()))?)
+fn load_user(call: &MemberCall, read: &impl Read, permission: Permission, id: UserId) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
+    Ok(call.authorize_read(read, permission)?.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?)
 }

@@ -3,35 +3,35 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::listing::{Search, SearchOrder};
+use woad_identity::access::Permission;
+use woad_identity::listing::{UserSearch, SearchOrder};
 
-use crate::objects::PersonObject;
-use crate::operation::{Call, ListOf, Operation, Operations, Page};
+use crate::objects::UserObject;
+use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange};
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let search =
         Operation::get("/iam/account/search", "Search users by name, user name, email address, ID or certificate");
-    all.with(&search.query(&["filter", "sortBy", "sortDirection", "count", "startIndex"]), search_people)
+    all.with(&search.query(&["filter", "sortBy", "sortDirection", "count", "startIndex"]), search_users)
 }
 
-async fn search_people(call: Call) -> Result<Json<ListOf<PersonObject>>, IamError> {
-    let page = Page::search(&call)?;
-    let named = |name: &str| call.text(name).unwrap_or_default().to_ascii_lowercase();
-    let by = match named("sortBy").as_str() {
+async fn search_users(call: IamCall) -> Result<Json<ListResponse<UserObject>>, IamError> {
+    let page = PageRange::parse_for_search(&call)?;
+    let parameter = |name: &str| call.param(name).unwrap_or_default().to_ascii_lowercase();
+    let by = match parameter("sortBy").as_str() {
         "email" => SearchOrder::Email,
         "creation" => SearchOrder::Created,
         _ => SearchOrder::Name,
     };
-    let (text, descending) = (call.text("filter").unwrap_or_default(), named("sortDirection") == "desc");
-    let found = call.found(
-        Right::FindPeople,
+    let (text, descending) = (call.param("filter").unwrap_or_default(), parameter("sortDirection") == "desc");
+    let found = call.find_page(
+        Permission::SearchUsers,
         page,
-        |seen, lists| {
+        |access, lists| {
             Ok(lists
-                .search_people(&Search { text, by, descending, summary_only: seen.is_summary_only() }, page.places()))
+                .search_users(&UserSearch { text, sort_by: by, descending, summary_only: access.is_summary_only() }, page.range()))
         },
-        |seen, shown, id| seen.user(UserId(id))?.map(|person| shown.found_person(&person)).transpose(),
+        |access, renderer, id| access.user(UserId(id))?.map(|user| renderer.render_user_summary(&user)).transpose(),
     );
     found.await.map(Json)
 }

@@ -1,57 +1,57 @@
 //! `/iam/aup…`: the acceptable use policy (AUP) and its signatures.
 
 mod object;
-mod rules;
+mod policy;
 mod signature;
 
 #[cfg(test)]
 mod tests;
 
 use woad_http::IamError;
-use woad_identity::rules::{RulesError, SignError};
+use woad_identity::aup::{AupError, SignAupError};
 use woad_identity::{DomainError, UserId};
 
-use crate::operation::{Operation, Operations};
+use crate::operation::{Operation, OperationTable};
 
-const RULES: &str = "/iam/aup";
-const OWN: &str = "/iam/aup/signature";
-const SIGNATURE: &str = "/iam/aup/signature/{id}";
+const AUP_PATH: &str = "/iam/aup";
+const OWN_SIGNATURE_PATH: &str = "/iam/aup/signature";
+const SIGNATURE_PATH: &str = "/iam/aup/signature/{id}";
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    all.public(&Operation::get(RULES, "Get the AUP"), rules::show)
-        .with(&Operation::post(RULES, "Create the AUP, if the realm has none"), rules::create)
-        .with(&Operation::patch(RULES, "Update the AUP, keeping existing signatures"), rules::update)
-        .with(&Operation::delete(RULES, "Delete the AUP"), rules::remove)
-        .with(&Operation::post("/iam/aup/touch", "Require all users to sign the AUP again immediately"), rules::touch)
-        .with(&Operation::post(OWN, "Sign the AUP"), signature::sign)
-        .with(&Operation::get(OWN, "Get your own AUP signature"), signature::own)
-        .with(&Operation::get(SIGNATURE, "Get a user's AUP signature"), signature::show)
-        .with(&Operation::patch(SIGNATURE, "Record an AUP signature on a user's behalf"), signature::sign_for)
-        .with(&Operation::delete(SIGNATURE, "Ask a user to sign the AUP again"), signature::ask)
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with_public(&Operation::get(AUP_PATH, "Get the AUP"), policy::show)
+        .with(&Operation::post(AUP_PATH, "Create the AUP, if the realm has none"), policy::create)
+        .with(&Operation::patch(AUP_PATH, "Update the AUP, keeping existing signatures"), policy::update)
+        .with(&Operation::delete(AUP_PATH, "Delete the AUP"), policy::remove)
+        .with(&Operation::post("/iam/aup/touch", "Require all users to sign the AUP again immediately"), policy::touch)
+        .with(&Operation::post(OWN_SIGNATURE_PATH, "Sign the AUP"), signature::sign)
+        .with(&Operation::get(OWN_SIGNATURE_PATH, "Get your own AUP signature"), signature::show_own)
+        .with(&Operation::get(SIGNATURE_PATH, "Get a user's AUP signature"), signature::show)
+        .with(&Operation::patch(SIGNATURE_PATH, "Record an AUP signature on a user's behalf"), signature::sign_on_behalf)
+        .with(&Operation::delete(SIGNATURE_PATH, "Ask a user to sign the AUP again"), signature::request_signature)
 }
 
 /// Returns the 404 error for a realm without an AUP.
-fn not_defined() -> IamError {
+fn aup_not_defined() -> IamError {
     IamError::not_found("AUP is not defined for this organization")
 }
 
-fn of_rules(error: RulesError) -> IamError {
+fn map_aup_error(error: AupError) -> IamError {
     match error {
-        RulesError::None => not_defined(),
-        RulesError::Fault(fault) => IamError::bad(format!("Invalid AUP: {fault}")),
-        RulesError::TooEarly => DomainError::from(error).into(),
+        AupError::NotFound => aup_not_defined(),
+        AupError::Invalid(fault) => IamError::bad_request(format!("Invalid AUP: {fault}")),
+        AupError::UpgradeNotFinalised => DomainError::from(error).into(),
     }
 }
 
 /// Returns the 404 error for an unknown user ID. INDIGO IAM words it differently here than elsewhere.
-fn no_account(id: &str) -> IamError {
+fn account_not_found(id: &str) -> IamError {
     IamError::not_found(format!("Account not found for id: {id}"))
 }
 
-fn of_signature(error: SignError, id: UserId) -> IamError {
+fn map_signature_error(error: SignAupError, id: UserId) -> IamError {
     match error {
-        SignError::NoRules => not_defined(),
-        SignError::NoSuchUser => no_account(&id.to_string()),
+        SignAupError::AupNotFound => aup_not_defined(),
+        SignAupError::UserNotFound => account_not_found(&id.to_string()),
         other => DomainError::from(other).into(),
     }
 }

@@ -6,18 +6,19 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::rules;
-use woad_identity::step::Stop;
+use woad_identity::access::Permission;
+use woad_identity::aup;
+use woad_identity::step::HandlerError;
 
-use super::object::Aup;
-use super::{no_account, not_defined, of_signature};
-use crate::objects::{Moment, Shown, text_of};
-use crate::operation::{Call, Empty, Made, MemberCall};
+use super::object::AupView;
+use super::{account_not_found, aup_not_defined, map_signature_error};
+use crate::objects::{TimestampInput, ObjectRenderer, format_timestamp};
+use crate::operation::{IamCall, EmptyResponse, CreatedResponse, MemberCall};
 
 /// The user who signed.
 #[derive(Debug, Serialize, JsonSchema)]
-struct Account {
+#[schemars(rename = "Account")]
+struct SignerView {
     uuid: String,
     username: String,
     name: String,
@@ -25,9 +26,10 @@ struct Account {
 
 /// A user's AUP signature.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(super) struct Signature {
-    aup: Aup,
-    account: Account,
+#[schemars(rename = "Signature")]
+pub(super) struct SignatureView {
+    aup: AupView,
+    account: SignerView,
     #[serde(rename = "signatureTime")]
     signed: String,
 }
@@ -35,79 +37,80 @@ pub(super) struct Signature {
 /// The time at which a user signed the AUP.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SignedAt {
+#[schemars(rename = "SignedAt")]
+pub(super) struct RecordSignatureRequest {
     /// Defaults to the current time.
-    signature_time: Moment,
+    signature_time: TimestampInput,
 }
 
 /// Parses the user ID in the path.
-fn account(call: &MemberCall) -> Result<UserId, IamError> {
-    let id = call.parameter(0);
-    UserId::parse(id).map_err(|_| no_account(id))
+fn parse_account_id(call: &MemberCall) -> Result<UserId, IamError> {
+    let id = call.path_param(0);
+    UserId::parse(id).map_err(|_| account_not_found(id))
 }
 
-fn signature(call: &MemberCall, read: &impl Read, right: Right, id: UserId) -> Result<Signature, Stop<IamError>> {
-    let (realm, seen) = (call.realm(read)?, call.see(read, right)?);
-    let person = seen.user(id)?.ok_or_else(|| no_account(&id.to_string()))?;
-    let aup = Aup::new(&realm.row, rules::get(read, &realm.key)?.ok_or_else(not_defined)?);
-    let username = person.row.user_name.clone();
-    let signed_ms = rules::signed_ms(&person.row);
+fn load_signature(call: &MemberCall, read: &impl Read, permission: Permission, id: UserId) -> Result<SignatureView, HandlerError<IamError>> {
+    let (realm, access) = (call.load_realm(read)?, call.authorize_read(read, permission)?);
+    let user = access.user(id)?.ok_or_else(|| account_not_found(&id.to_string()))?;
+    let aup = AupView::new(&realm.row, aup::get(read, &realm.key)?.ok_or_else(aup_not_defined)?);
+    let username = user.row.user_name.clone();
+    let signed_ms = aup::signed_ms(&user.row);
     let signed_ms =
         signed_ms.ok_or_else(|| IamError::not_found(format!("AUP signature not found for user '{username}'")))?;
-    let name = Shown::new(seen, &realm.row).member(&person).display;
-    let account = Account { uuid: id.to_string(), username, name };
-    Ok(Signature { aup, account, signed: text_of(signed_ms) })
+    let name = ObjectRenderer::new(access, &realm.row).user_reference(&user).display;
+    let account = SignerView { uuid: id.to_string(), username, name };
+    Ok(SignatureView { aup, account, signed: format_timestamp(signed_ms) })
 }
 
-pub(super) async fn own(call: Call) -> Result<Json<Signature>, IamError> {
-    let id = call.person()?;
-    call.read(|view| signature(&call, view, Right::ReadPerson(id), id)).await.map(Json)
+pub(super) async fn show_own(call: IamCall) -> Result<Json<SignatureView>, IamError> {
+    let id = call.require_user()?;
+    call.read(|view| load_signature(&call, view, Permission::ReadUser(id), id)).await.map(Json)
 }
 
-pub(super) async fn show(call: Call) -> Result<Json<Signature>, IamError> {
-    let id = account(&call)?;
-    let right = if call.caller.person() == Some(id) { Right::ReadPerson(id) } else { Right::ReadAccount(id) };
-    call.read(|view| signature(&call, view, right, id)).await.map(Json)
+pub(super) async fn show(call: IamCall) -> Result<Json<SignatureView>, IamError> {
+    let id = parse_account_id(&call)?;
+    let permission = if call.caller.user_id() == Some(id) { Permission::ReadUser(id) } else { Permission::ReadAccount(id) };
+    call.read(|view| load_signature(&call, view, permission, id)).await.map(Json)
 }
 
-pub(super) async fn sign(call: Call) -> Result<Empty<201>, IamError> {
-    let id = call.person()?;
+pub(super) async fn sign(call: IamCall) -> Result<EmptyResponse<201>, IamError> {
+    let id = call.require_user()?;
     let done = call.transact(|tx| {
-        Ok(rules::sign(tx, call.realm_id(), id, None, &call.caller)?
+        Ok(aup::sign(tx, call.realm_id(), id, None, &call.caller)?
             .into_inner()
-            .map_err(|error| of_signature(error, id))?)
+            .map_err(|error| map_signature_error(error, id))?)
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-pub(super) async fn sign_for(call: Call<SignedAt>) -> Result<Made<Signature>, IamError> {
-    let at = if call.has_body() { call.body(Right::Administer).await? } else { SignedAt::default() };
-    let id = account(&call);
+pub(super) async fn sign_on_behalf(call: IamCall<RecordSignatureRequest>) -> Result<CreatedResponse<SignatureView>, IamError> {
+    let at = if call.has_body() { call.body(Permission::Administer).await? } else { RecordSignatureRequest::default() };
+    let id = parse_account_id(&call);
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         let (id, at) = (id.clone()?, at.signature_time.0);
-        match signature(&call, tx, Right::Administer, id) {
+        match load_signature(&call, tx, Permission::Administer, id) {
             // Nothing to change: INDIGO IAM's importer sends the same signature every night.
-            Ok(known) if at.is_some_and(|at| text_of(at) == known.signed) => return Ok(known),
-            Err(abort @ Stop::Abort(_)) => return Err(abort),
-            Ok(_) | Err(Stop::Answer(_)) => {}
+            Ok(existing) if at.is_some_and(|at| format_timestamp(at) == existing.signed) => return Ok(existing),
+            Err(abort @ HandlerError::Abort(_)) => return Err(abort),
+            Ok(_) | Err(HandlerError::Response(_)) => {}
         }
-        rules::sign_for(tx, call.realm_id(), id, at, &call.caller)?
+        aup::sign_on_behalf(tx, call.realm_id(), id, at, &call.caller)?
             .into_inner()
-            .map_err(|error| of_signature(error, id))?;
-        signature(&call, tx, Right::Administer, id)
+            .map_err(|error| map_signature_error(error, id))?;
+        load_signature(&call, tx, Permission::Administer, id)
     });
-    Ok(Made(done.await?.answer))
+    Ok(CreatedResponse(done.await?.value))
 }
 
-pub(super) async fn ask(call: Call) -> Result<Empty<204>, IamError> {
-    let (id, random) = (account(&call), call.services.random()?);
+pub(super) async fn request_signature(call: IamCall) -> Result<EmptyResponse<204>, IamError> {
+    let (id, random) = (parse_account_id(&call), call.services.random()?);
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        let (realm, id) = (call.realm(tx)?, id.clone()?);
-        let asked = woad_enrolment::rules::ask(tx, &realm, id, random, &call.caller)?;
-        asked.into_inner().map_err(|error| of_signature(error, id))?;
+        call.authorize(tx, Permission::Administer)?;
+        let (realm, id) = (call.load_realm(tx)?, id.clone()?);
+        let requested = woad_enrolment::aup::request_signature(tx, &realm, id, random, &call.caller)?;
+        requested.into_inner().map_err(|error| map_signature_error(error, id))?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }

@@ -1,68 +1,68 @@
 //! Tests of `/iam/aup…`, as INDIGO IAM's clients use it.
 
 use serde_json::{Value, json};
-use woad_identity::rules::{self, RulesPatch};
+use woad_identity::aup::{self, AupPatch};
 use woad_identity::{Caller, UserId};
 use woad_test_realm::vo;
 
-use crate::testing::{ADMIN, By, MANAGER, MIRA, PERSON, World};
+use crate::testing::{ADMIN, TestCaller, MANAGER, MIRA, USER, Fixture};
 
 const AUP: &str = "/iam/aup";
 
-fn new() -> Value {
+fn new_aup() -> Value {
     json!({ "url": "https://example.org/aup", "signatureValidityInDays": 365, "aupRemindersInDays": "30, 15,1" })
 }
 
-async fn read(world: &World, by: By, path: &str) -> (u16, Value) {
-    let answer = world.send(by, "GET", path, &[], "").await;
-    (answer.status, serde_json::from_str(&answer.text).unwrap_or_default())
+async fn get_json(fixture: &Fixture, by: TestCaller, path: &str) -> (u16, Value) {
+    let response = fixture.send(by, "GET", path, &[], "").await;
+    (response.status, serde_json::from_str(&response.text).unwrap_or_default())
 }
 
 #[tokio::test]
-async fn rules_are_made_changed_touched_and_deleted() {
-    let world = World::new();
+async fn aup_is_created_updated_touched_and_deleted() {
+    let fixture = Fixture::new();
     let undefined = (404, json!({ "error": "AUP is not defined for this organization" }));
-    assert_eq!(read(&world, By::Nobody, AUP).await, undefined);
+    assert_eq!(get_json(&fixture, TestCaller::Anonymous, AUP).await, undefined);
     for (method, path) in [("PATCH", AUP), ("DELETE", AUP), ("POST", "/iam/aup/touch")] {
-        let body = if method == "PATCH" { new() } else { Value::Null };
-        assert_eq!(world.change(method, path, body).await, undefined, "{method} {path}");
+        let body = if method == "PATCH" { new_aup() } else { Value::Null };
+        assert_eq!(fixture.send_change(method, path, body).await, undefined, "{method} {path}");
     }
-    assert_eq!(world.change("POST", AUP, new()).await.0, 201);
+    assert_eq!(fixture.send_change("POST", AUP, new_aup()).await.0, 201);
     let again = json!({ "error": "AUP already exists" });
-    assert_eq!(world.change("POST", AUP, json!({})).await, (409, again));
-    let (status, shown) = read(&world, By::Nobody, AUP).await;
+    assert_eq!(fixture.send_change("POST", AUP, json!({})).await, (409, again));
+    let (status, shown) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
     assert_eq!(status, 200);
     assert_eq!((&shown["url"], &shown["aupRemindersInDays"]), (&json!("https://example.org/aup"), &json!("30,15,1")));
     assert_eq!((&shown["description"], &shown["creationTime"]), (&Value::Null, &shown["lastUpdateTime"]));
 
-    world.pass(std::time::Duration::from_secs(60));
+    fixture.advance_time(std::time::Duration::from_secs(60));
     let change = json!({ "url": "https://example.org/new", "signatureValidityInDays": 0, "aupRemindersInDays": "" });
-    let (status, changed) = world.change("PATCH", AUP, change).await;
+    let (status, changed) = fixture.send_change("PATCH", AUP, change).await;
     assert_eq!((status, &changed["url"]), (200, &json!("https://example.org/new")));
     assert_eq!(changed["lastUpdateTime"], shown["lastUpdateTime"], "nobody has to sign again");
-    let (status, touched) = world.change("POST", "/iam/aup/touch", Value::Null).await;
+    let (status, touched) = fixture.send_change("POST", "/iam/aup/touch", Value::Null).await;
     assert_eq!((status, touched["lastUpdateTime"] == shown["lastUpdateTime"]), (200, false));
-    assert_eq!(world.change("DELETE", AUP, Value::Null).await.0, 204);
-    assert_eq!(read(&world, By::Nobody, AUP).await, undefined);
+    assert_eq!(fixture.send_change("DELETE", AUP, Value::Null).await.0, 204);
+    assert_eq!(get_json(&fixture, TestCaller::Anonymous, AUP).await, undefined);
 }
 
 /// The dashboard's form sends back the URL that it was shown.
 #[tokio::test]
-async fn rules_that_stand_at_our_own_page_stay_there() {
-    let world = World::new();
-    let text = RulesPatch { text: Some("Be kind.".into()), ..RulesPatch::default() };
-    world.decided(|tx| rules::set(tx, &vo(), &text, &Caller::system()));
-    let (_, shown) = read(&world, By::Nobody, AUP).await;
+async fn aup_on_builtin_page_keeps_no_external_url() {
+    let fixture = Fixture::new();
+    let text = AupPatch { text: Some("Be kind.".into()), ..AupPatch::default() };
+    fixture.run_operation(|tx| aup::set(tx, &vo(), &text, &Caller::system()));
+    let (_, shown) = get_json(&fixture, TestCaller::Anonymous, AUP).await;
     assert_eq!((&shown["url"], &shown["text"]), (&json!("https://iam.example.org/rules"), &json!("Be kind.")));
-    assert_eq!(world.change("PATCH", AUP, shown.clone()).await, (200, shown));
-    let kept = world.memory.look(|view| rules::get(view, &vo())).unwrap().unwrap();
+    assert_eq!(fixture.send_change("PATCH", AUP, shown.clone()).await, (200, shown));
+    let kept = fixture.memory.with_view(|view| aup::get(view, &vo())).unwrap().unwrap();
     assert_eq!(kept.row.url, "");
 }
 
 #[tokio::test]
-async fn rules_that_can_not_be_are_refused_in_indigo_iams_words() {
-    let world = World::new();
-    for (change, why) in [
+async fn invalid_aup_is_rejected_with_indigo_iam_messages() {
+    let fixture = Fixture::new();
+    for (change, reason) in [
         (json!({ "url": " " }), "the AUP URL cannot be blank"),
         (json!({ "url": "example.org" }), "the AUP URL is not valid"),
         (json!({ "url": "https://example.org/?a=b" }), "query string not allowed in the AUP URL"),
@@ -79,26 +79,26 @@ async fn rules_that_can_not_be_are_refused_in_indigo_iams_words() {
         (json!({ "aupRemindersInDays": "365" }), "aupRemindersInDays must be smaller than signatureValidityInDays"),
         (json!({ "aupRemindersInDays": "2,2" }), "duplicate values for reminders are not allowed"),
     ] {
-        let mut body = new();
+        let mut body = new_aup();
         body.as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
-        let expected = (400, json!({ "error": format!("Invalid AUP: {why}") }));
-        assert_eq!(world.change("POST", AUP, body).await, expected, "{change}");
+        let expected = (400, json!({ "error": format!("Invalid AUP: {reason}") }));
+        assert_eq!(fixture.send_change("POST", AUP, body).await, expected, "{change}");
     }
 }
 
 #[tokio::test]
-async fn people_sign_and_administrators_sign_for_them() {
-    let world = World::new();
-    let of = |id: UserId| format!("/iam/aup/signature/{id}");
-    assert_eq!(world.change("PATCH", &of(MIRA), Value::Null).await.0, 404, "there are no rules");
-    world.change("POST", AUP, new()).await;
+async fn users_sign_and_administrators_sign_on_their_behalf() {
+    let fixture = Fixture::new();
+    let signature_path = |id: UserId| format!("/iam/aup/signature/{id}");
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), Value::Null).await.0, 404, "there are no rules");
+    fixture.send_change("POST", AUP, new_aup()).await;
     let own = "/iam/aup/signature";
     let none = json!({ "error": "AUP signature not found for user 'mira'" });
-    assert_eq!(read(&world, By::Session(MIRA), own).await, (404, none));
+    assert_eq!(get_json(&fixture, TestCaller::Session(MIRA), own).await, (404, none));
     // The dashboard sends a time, which is ignored.
     let body = r#"{"signatureTime":"2020-01-01T00:00:00Z"}"#;
-    assert_eq!(world.send(By::Person(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status, 201);
-    let (status, signature) = read(&world, By::Session(MIRA), own).await;
+    assert_eq!(fixture.send(TestCaller::UserToken(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status, 201);
+    let (status, signature) = get_json(&fixture, TestCaller::Session(MIRA), own).await;
     assert_eq!(status, 200);
     assert_eq!(
         signature["account"],
@@ -107,29 +107,29 @@ async fn people_sign_and_administrators_sign_for_them() {
     assert_eq!(signature["signatureTime"], signature["aup"]["lastUpdateTime"]);
 
     let past = json!({ "signatureTime": "2026-08-24T11:42:22.463+02:00" });
-    let (status, signed) = world.change("PATCH", &of(MIRA), past.clone()).await;
+    let (status, signed) = fixture.send_change("PATCH", &signature_path(MIRA), past.clone()).await;
     assert_eq!((status, &signed["signatureTime"]), (201, &json!("2026-08-24T09:42:22.463Z")));
-    let revision = world.revision();
-    assert_eq!(world.change("PATCH", &of(MIRA), past).await, (201, signed));
-    assert_eq!(world.revision(), revision, "an importer says it every night");
+    let revision = fixture.revision();
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), past).await, (201, signed));
+    assert_eq!(fixture.revision(), revision, "an importer says it every night");
     let later = json!({ "signatureTime": "2030-01-01T00:00:00Z" });
-    assert_eq!(world.change("PATCH", &of(MIRA), later).await.0, 400);
+    assert_eq!(fixture.send_change("PATCH", &signature_path(MIRA), later).await.0, 400);
     let nobody = UserId([9; 16]);
     let unknown = json!({ "error": format!("Account not found for id: {nobody}") });
     for (method, body) in [("GET", Value::Null), ("PATCH", Value::Null), ("DELETE", Value::Null)] {
-        assert_eq!(world.change(method, &of(nobody), body).await, (404, unknown.clone()), "{method}");
+        assert_eq!(fixture.send_change(method, &signature_path(nobody), body).await, (404, unknown.clone()), "{method}");
     }
-    assert_eq!(world.change("DELETE", &of(MIRA), Value::Null).await.0, 204);
-    assert_eq!(world.change("GET", &of(MIRA), Value::Null).await.0, 404);
+    assert_eq!(fixture.send_change("DELETE", &signature_path(MIRA), Value::Null).await.0, 204);
+    assert_eq!(fixture.send_change("GET", &signature_path(MIRA), Value::Null).await.0, 404);
 }
 
 #[tokio::test]
-async fn only_administrators_change_rules_and_signatures_of_others() {
-    let world = World::new();
-    world.change("POST", AUP, new()).await;
-    world.change("PATCH", &format!("/iam/aup/signature/{MIRA}"), Value::Null).await;
+async fn only_administrators_change_the_aup_and_others_signatures() {
+    let fixture = Fixture::new();
+    fixture.send_change("POST", AUP, new_aup()).await;
+    fixture.send_change("PATCH", &format!("/iam/aup/signature/{MIRA}"), Value::Null).await;
     let signature = format!("/iam/aup/signature/{MIRA}");
-    for by in [By::Session(PERSON), By::Session(MANAGER), By::Person(ADMIN, "openid"), By::Client("iam:admin.read")] {
+    for by in [TestCaller::Session(USER), TestCaller::Session(MANAGER), TestCaller::UserToken(ADMIN, "openid"), TestCaller::ClientToken("iam:admin.read")] {
         for (method, path) in [
             ("POST", AUP),
             ("PATCH", AUP),
@@ -139,16 +139,16 @@ async fn only_administrators_change_rules_and_signatures_of_others() {
             ("DELETE", signature.as_str()),
         ] {
             let body = if path == AUP && method != "DELETE" { "{}" } else { "" };
-            assert_eq!(world.send(by, method, path, &[], body).await.status, 403, "{by:?} {method} {path}");
+            assert_eq!(fixture.send(by, method, path, &[], body).await.status, 403, "{by:?} {method} {path}");
         }
     }
     for (by, status) in [
-        (By::Session(MANAGER), 200),
-        (By::Session(MIRA), 200),
-        (By::Client("iam:admin.read"), 200),
-        (By::Session(PERSON), 403),
-        (By::Nobody, 401),
+        (TestCaller::Session(MANAGER), 200),
+        (TestCaller::Session(MIRA), 200),
+        (TestCaller::ClientToken("iam:admin.read"), 200),
+        (TestCaller::Session(USER), 403),
+        (TestCaller::Anonymous, 401),
     ] {
-        assert_eq!(world.send(by, "GET", &signature, &[], "").await.status, status, "{by:?}");
+        assert_eq!(fixture.send(by, "GET", &signature, &[], "").await.status, status, "{by:?}");
     }
 }

@@ -3,57 +3,57 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::ClientId;
-use woad_identity::access::Right;
-use woad_identity::client::{self, ClientSecret, CreateClientError, FEWEST_CHOSEN, NewClient, object};
+use woad_identity::access::Permission;
+use woad_identity::client::{self, ClientSecret, CreateClientError, MIN_SECRET_CHARS, NewClient, to_object};
 
-use super::body::ClientBody;
-use super::search::{every, page_of, registered};
-use super::view::{ClientView, OldClientView};
-use crate::operation::{Call, ListOf, Made, Operation, Operations, Page, USUAL};
+use super::body::SaveClientRequest;
+use super::search::{scan_clients, search_page, parse_base_search};
+use super::view::{ClientView, LegacyClientView};
+use crate::operation::{IamCall, ListResponse, CreatedResponse, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE};
 
 const PATH: &str = "/iam/api/clients";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List clients").query(&["count", "startIndex", "drOnly"]), list)
         .with(&Operation::post(PATH, "Create a client, and return its secret once"), create)
-        .with(&Operation::get("/api/clients", "List clients in the legacy format"), old)
+        .with(&Operation::get("/api/clients", "List clients in the legacy format"), list_legacy)
 }
 
-async fn list(call: Call) -> Result<Json<ListOf<ClientView>>, IamError> {
-    let page = Page::lenient(&call, USUAL)?;
-    page_of(&call, page, &registered(&call)).await.map(Json)
+async fn list(call: IamCall) -> Result<Json<ListResponse<ClientView>>, IamError> {
+    let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
+    search_page(&call, page, &parse_base_search(&call)).await.map(Json)
 }
 
-async fn old(call: Call) -> Result<Json<Vec<OldClientView>>, IamError> {
-    every(&call, |_, client| Ok(Some(object(&client.key.1, &client.row)?.into()))).await.map(Json)
+async fn list_legacy(call: IamCall) -> Result<Json<Vec<LegacyClientView>>, IamError> {
+    scan_clients(&call, |_, client| Ok(Some(to_object(&client.key.1, &client.row)?.into()))).await.map(Json)
 }
 
-async fn create(call: Call<ClientBody>) -> Result<Made<ClientView>, IamError> {
-    let body = call.body(Right::ManageClients).await?;
+async fn create(call: IamCall<SaveClientRequest>) -> Result<CreatedResponse<ClientView>, IamError> {
+    let body = call.body(Permission::ManageClients).await?;
     let id = match body.client_id.trim() {
         "" => Ok(ClientId::from_random(call.services.random()?)),
-        id => ClientId::parse(id).map_err(|_| IamError::bad("client_id: visible ASCII, at most 256 characters")),
+        id => ClientId::parse(id).map_err(|_| IamError::bad_request("client_id: visible ASCII, at most 256 characters")),
     };
     let secret = match body.client_secret.as_str() {
         "" => Ok(ClientSecret::from_random(&call.services.random()?)),
-        text => ClientSecret::chosen(text).ok_or_else(|| {
-            let least = format!("client_secret: {FEWEST_CHOSEN} to 512 characters of printable ASCII");
-            IamError::bad(format!("{least}; without one the client gets a random one"))
+        text => ClientSecret::from_existing(text).ok_or_else(|| {
+            let requirement = format!("client_secret: {MIN_SECRET_CHARS} to 512 characters of printable ASCII");
+            IamError::bad_request(format!("{requirement}; without one the client gets a random one"))
         }),
     };
     let done = call.transact(|tx| {
-        call.may(tx, Right::ManageClients)?;
-        let (realm, id, secret) = (call.realm(tx)?, id.clone()?, secret.clone()?);
-        let fields = body.clone().of_new(&realm.row);
+        call.authorize(tx, Permission::ManageClients)?;
+        let (realm, id, secret) = (call.load_realm(tx)?, id.clone()?, secret.clone()?);
+        let fields = body.clone().into_create_patch(&realm.row);
         let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
-        let made = match client::create(tx, &realm, &new, &secret, &call.caller)?.into_inner() {
-            Err(CreateClientError::Exists | CreateClientError::IdOfUser) => {
-                return Err(IamError::bad("Client id not available").into());
+        let created = match client::create(tx, &realm, &new, &secret, &call.caller)?.into_inner() {
+            Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
+                return Err(IamError::bad_request("Client id not available").into());
             }
-            made => made.map_err(|refused| IamError::from(woad_identity::DomainError::from(refused)))?,
+            created => created.map_err(|error| IamError::from(woad_identity::DomainError::from(error)))?,
         };
-        let view = ClientView::of(&realm.row, &id, &made.client)?;
-        Ok(if made.with_secret { view.with_secret(&secret) } else { view })
+        let view = ClientView::from_client(&realm.row, &id, &created.client)?;
+        Ok(if created.with_secret { view.with_secret(&secret) } else { view })
     });
-    done.await.map(|done| Made(done.answer))
+    done.await.map(|done| CreatedResponse(done.value))
 }

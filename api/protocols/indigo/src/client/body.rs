@@ -6,40 +6,42 @@ use serde::{Deserialize, Serialize};
 use woad_identity::client::{Client, ClientPatch};
 use woad_identity::realm::Realm;
 
-use super::view::Lifetimes;
-use crate::fields::Text;
+use super::view::TokenLifetimes;
+use crate::fields::LenientString;
 
 /// The scope that requests a refresh token, and the grant type that it needs.
-const OFFLINE: (&str, &str) = ("offline_access", "refresh_token");
+const OFFLINE_SCOPE_AND_GRANT: (&str, &str) = ("offline_access", "refresh_token");
 
 /// Deserializes null as the empty value.
-fn or_empty<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
-    Ok(Option::deserialize(from)?.unwrap_or_default())
+fn deserialize_or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(deserializer: D) -> Result<T, D::Error> {
+    Ok(Option::deserialize(deserializer)?.unwrap_or_default())
 }
 
 /// Deserializes null as the empty value, for fields where it matters whether they were sent at all.
-fn given<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<Option<T>, D::Error> {
-    or_empty(from).map(Some)
+fn deserialize_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(deserializer: D) -> Result<Option<T>, D::Error> {
+    deserialize_or_default(deserializer).map(Some)
 }
 
 /// A list of strings. Entries that a form left blank are dropped.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
-struct List(Vec<String>);
+#[schemars(rename = "List")]
+struct NonBlankList(Vec<String>);
 
-impl<'de> Deserialize<'de> for List {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let all: Vec<Option<String>> = or_empty(from)?;
+impl<'de> Deserialize<'de> for NonBlankList {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let all: Vec<Option<String>> = deserialize_or_default(deserializer)?;
         Ok(Self(all.into_iter().flatten().filter(|entry| !entry.trim().is_empty()).collect()))
     }
 }
 
 /// A lifetime in seconds. A string is accepted too, because forms send a field's content as text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, JsonSchema)]
-struct Seconds(u32);
+#[schemars(rename = "Seconds")]
+struct LifetimeSeconds(u32);
 
-impl<'de> Deserialize<'de> for Seconds {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        match Text::deserialize(from)?.0.trim() {
+impl<'de> Deserialize<'de> for LifetimeSeconds {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match LenientString::deserialize(deserializer)?.0.trim() {
             "" => Ok(Self(0)),
             text => text.parse().map(Self).map_err(|_| D::Error::custom("a number of seconds is expected")),
         }
@@ -53,104 +55,105 @@ impl<'de> Deserialize<'de> for Seconds {
 /// `client_name` onwards keep their values, because not every program that sends back what it has read knows them.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(super) struct ClientBody {
+#[schemars(rename = "ClientBody")]
+pub(super) struct SaveClientRequest {
     /// The ID of a new client. If omitted, a random one is generated.
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     pub(super) client_id: String,
     /// The secret of a new client. If omitted, a random one is generated, which is recommended.
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     pub(super) client_secret: String,
 
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     client_description: String,
-    redirect_uris: List,
-    #[serde(deserialize_with = "or_empty")]
+    redirect_uris: NonBlankList,
+    #[serde(deserialize_with = "deserialize_or_default")]
     client_uri: String,
-    contacts: List,
-    grant_types: List,
+    contacts: NonBlankList,
+    grant_types: NonBlankList,
     /// The scopes, separated by spaces.
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     scope: String,
-    access_token_validity_seconds: Seconds,
-    refresh_token_validity_seconds: Seconds,
-    id_token_validity_seconds: Seconds,
-    device_code_validity_seconds: Seconds,
-    #[serde(deserialize_with = "or_empty")]
+    access_token_validity_seconds: LifetimeSeconds,
+    refresh_token_validity_seconds: LifetimeSeconds,
+    id_token_validity_seconds: LifetimeSeconds,
+    device_code_validity_seconds: LifetimeSeconds,
+    #[serde(deserialize_with = "deserialize_or_default")]
     reuse_refresh_token: bool,
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     require_auth_time: bool,
     /// The PKCE method. `optional` is the same as none.
-    #[serde(deserialize_with = "or_empty")]
+    #[serde(deserialize_with = "deserialize_or_default")]
     code_challenge_method: String,
 
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     client_name: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     token_endpoint_auth_method: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     jwks_uri: Option<String>,
     /// A key set as text. `jwks_uri` takes precedence over it.
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     jwk: Option<String>,
-    #[serde(deserialize_with = "given")]
-    response_types: Option<List>,
-    #[serde(deserialize_with = "given")]
-    post_logout_redirect_uris: Option<List>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
+    response_types: Option<NonBlankList>,
+    #[serde(deserialize_with = "deserialize_present")]
+    post_logout_redirect_uris: Option<NonBlankList>,
+    #[serde(deserialize_with = "deserialize_present")]
     tos_uri: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     policy_uri: Option<String>,
-    #[serde(deserialize_with = "given")]
-    default_max_age: Option<Seconds>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
+    default_max_age: Option<LifetimeSeconds>,
+    #[serde(deserialize_with = "deserialize_present")]
     allow_introspection: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     clear_access_tokens_on_refresh: Option<bool>,
     /// Defaults to true for a new client.
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     up_scoping_enabled: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     introspect_own_audience_only: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     rfc9068_access_tokens: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     approved_for_everybody: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     require_second_factor: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     backchannel_logout_uri: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_certificate_bound_access_tokens: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     dpop_bound_access_tokens: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     require_signed_request_object: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     require_pushed_authorization_requests: Option<bool>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     requests_per_minute: Option<u32>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     id_token_signed_response_alg: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     userinfo_signed_response_alg: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     token_endpoint_auth_signing_alg: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_auth_subject_dn: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_auth_san_dns: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_auth_san_uri: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_auth_san_ip: Option<String>,
-    #[serde(deserialize_with = "given")]
+    #[serde(deserialize_with = "deserialize_present")]
     tls_client_auth_san_email: Option<String>,
 }
 
-impl ClientBody {
+impl SaveClientRequest {
     /// Returns the fields of a new client. Without scopes, it gets the realm's default scopes.
-    pub(super) fn of_new(self, realm: &Realm) -> ClientPatch {
-        let patch = self.replacing(&Client::default(), realm);
+    pub(super) fn into_create_patch(self, realm: &Realm) -> ClientPatch {
+        let patch = self.into_replace_patch(&Client::default(), realm);
         ClientPatch {
             scope: patch.scope.filter(|scope| !scope.trim().is_empty()),
             up_scoping_enabled: patch.up_scoping_enabled.or(Some(true)),
@@ -159,17 +162,17 @@ impl ClientBody {
     }
 
     /// Returns the fields to set on an existing client.
-    pub(super) fn replacing(self, old: &Client, realm: &Realm) -> ClientPatch {
-        let usual = Lifetimes::usual(realm);
+    pub(super) fn into_replace_patch(self, old: &Client, realm: &Realm) -> ClientPatch {
+        let defaults = TokenLifetimes::from_realm(realm);
         // A client without its own lifetime is shown with the realm's default, which must not become its own when it is
         // sent back.
-        let lifetime = |new: Seconds, old: u32, usual| Some(if old == 0 && new.0 == usual { 0 } else { new.0 });
-        let has = |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE.0);
+        let lifetime = |new: LifetimeSeconds, old: u32, defaults| Some(if old == 0 && new.0 == defaults { 0 } else { new.0 });
+        let has_offline_scope = |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE_SCOPE_AND_GRANT.0);
         let mut grants = self.grant_types.0;
-        if has(&self.scope) && !has(&old.scope) && !grants.iter().any(|grant| grant == OFFLINE.1) {
-            grants.push(OFFLINE.1.to_owned());
+        if has_offline_scope(&self.scope) && !has_offline_scope(&old.scope) && !grants.iter().any(|grant| grant == OFFLINE_SCOPE_AND_GRANT.1) {
+            grants.push(OFFLINE_SCOPE_AND_GRANT.1.to_owned());
         }
-        let fetched = self.jwks_uri.as_ref().is_some_and(|uri| !uri.is_empty());
+        let has_jwks_uri = self.jwks_uri.as_ref().is_some_and(|uri| !uri.is_empty());
         let challenge = Some(self.code_challenge_method).filter(|method| method != "optional");
         ClientPatch {
             client_name: self.client_name,
@@ -179,7 +182,7 @@ impl ClientBody {
             tos_uri: self.tos_uri,
             policy_uri: self.policy_uri,
             jwks_uri: self.jwks_uri,
-            jwk: if fetched { Some(String::new()) } else { self.jwk },
+            jwk: if has_jwks_uri { Some(String::new()) } else { self.jwk },
             contacts: Some(self.contacts.0),
             grant_types: Some(grants),
             response_types: self.response_types.map(|types| types.0),
@@ -188,22 +191,22 @@ impl ClientBody {
             access_token_validity_seconds: lifetime(
                 self.access_token_validity_seconds,
                 old.access_token_validity_seconds,
-                usual.access_token,
+                defaults.access_token,
             ),
             refresh_token_validity_seconds: lifetime(
                 self.refresh_token_validity_seconds,
                 old.refresh_token_validity_seconds,
-                usual.refresh_token,
+                defaults.refresh_token,
             ),
             id_token_validity_seconds: lifetime(
                 self.id_token_validity_seconds,
                 old.id_token_validity_seconds,
-                usual.id_token,
+                defaults.id_token,
             ),
             device_code_validity_seconds: lifetime(
                 self.device_code_validity_seconds,
                 old.device_code_validity_seconds,
-                usual.device_code,
+                defaults.device_code,
             ),
             default_max_age: self.default_max_age.map(|age| age.0),
             reuse_refresh_token: Some(self.reuse_refresh_token),

@@ -1,9 +1,9 @@
 //! Client endpoints, one path per file.
 
-mod all;
+mod collection;
 mod body;
-mod of_person;
-mod one;
+mod owned;
+mod item;
 mod owners;
 mod search;
 mod secret;
@@ -13,30 +13,30 @@ mod view;
 #[cfg(test)]
 mod owners_test;
 #[cfg(test)]
-mod shapes_test;
+mod format_test;
 
-use raft_store_core::{Read, Stored};
+use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::ClientId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::client::Clients;
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 
-use crate::operation::{MemberCall, Operations};
+use crate::operation::{MemberCall, OperationTable};
 
-const ONE: &str = "/iam/api/clients/{client}";
+const CLIENT_PATH: &str = "/iam/api/clients/{client}";
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    [all::operations, one::operations, secret::operations, status::operations, owners::operations]
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    [collection::add_operations, item::add_operations, secret::add_operations, status::add_operations, owners::add_operations]
         .into_iter()
-        .chain([search::operations, of_person::operations])
-        .fold(all, |all, more| more(all))
+        .chain([search::add_operations, owned::add_operations])
+        .fold(all, |all, add| add(all))
 }
 
 /// Loads the client in the path, if the caller has this permission.
-fn named(call: &MemberCall, read: &impl Read, right: Right) -> Result<Stored<Clients>, Stop<IamError>> {
-    let (seen, text) = (call.see(read, right)?, call.parameter(0));
+fn load_client(call: &MemberCall, read: &impl Read, permission: Permission) -> Result<StoredRecord<Clients>, HandlerError<IamError>> {
+    let (access, text) = (call.authorize_read(read, permission)?, call.path_param(0));
     let unknown = || IamError::not_found(format!("Client not found for clientId: {text}"));
     let id = ClientId::parse(text).map_err(|_| unknown())?;
-    Ok(seen.client(&id)?.ok_or_else(unknown)?)
+    Ok(access.client(&id)?.ok_or_else(unknown)?)
 }

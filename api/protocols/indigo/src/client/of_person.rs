@@ -1,41 +1,41 @@
 //! `/iam/account/{id}/clients`: the clients that a user owns.
 
 use axum::Json;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::client::object;
+use woad_identity::access::Permission;
+use woad_identity::client::to_object;
 use woad_identity::{ClientId, UserId};
 
-use super::view::OwnClientView;
-use crate::fields::{account, no_account};
-use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, USUAL, each};
+use super::view::OwnedClientView;
+use crate::fields::{parse_account_id, account_not_found};
+use crate::operation::{IamCall, ListResponse, MemberCall, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE, load_each};
 
-const PAGE: &[&str] = &["count", "startIndex"];
+const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
-pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE), mine)
-        .with(&Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE), list)
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE_PARAMS), list_own)
+        .with(&Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE_PARAMS), list)
 }
 
-async fn page(call: &MemberCall, owner: UserId) -> Result<Json<ListOf<OwnClientView>>, IamError> {
-    let page = Page::lenient(call, USUAL)?;
+async fn list_page(call: &MemberCall, owner: UserId) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {
+    let page = PageRange::parse_lenient(call, DEFAULT_PAGE_SIZE)?;
     let owned = call.read(|view| {
-        let seen = call.see(view, Right::ReadOwned(owner))?;
-        seen.user(owner)?.ok_or_else(|| no_account(&owner.to_string()))?;
-        let (total, clients) = page.of_all(seen.clients_of(owner)?);
-        let one = |id: ClientId| -> Result<Option<OwnClientView>, Abort> {
-            Ok(seen.client(&id)?.map(|client| object(&id, &client.row)).transpose()?.map(OwnClientView::from))
+        let access = call.authorize_read(view, Permission::ReadOwned(owner))?;
+        access.user(owner)?.ok_or_else(|| account_not_found(&owner.to_string()))?;
+        let (total, clients) = page.slice(access.owned_clients(owner)?);
+        let load = |id: ClientId| -> Result<Option<OwnedClientView>, AbortError> {
+            Ok(access.client(&id)?.map(|client| to_object(&id, &client.row)).transpose()?.map(OwnedClientView::from))
         };
-        Ok(page.list(total, each(clients, one)?))
+        Ok(page.to_response(total, load_each(clients, load)?))
     });
     owned.await.map(Json)
 }
 
-async fn mine(call: Call) -> Result<Json<ListOf<OwnClientView>>, IamError> {
-    page(&call, call.person()?).await
+async fn list_own(call: IamCall) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {
+    list_page(&call, call.require_user()?).await
 }
 
-async fn list(call: Call) -> Result<Json<ListOf<OwnClientView>>, IamError> {
-    page(&call, account(&call, 0)?).await
+async fn list(call: IamCall) -> Result<Json<ListResponse<OwnedClientView>>, IamError> {
+    list_page(&call, parse_account_id(&call, 0)?).await
 }

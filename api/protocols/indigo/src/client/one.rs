@@ -2,44 +2,44 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::client;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::body::ClientBody;
+use super::body::SaveClientRequest;
 use super::view::ClientView;
-use super::{ONE, named};
-use crate::operation::{Call, Operation, Operations};
+use super::{CLIENT_PATH, load_client};
+use crate::operation::{IamCall, Operation, OperationTable};
 
-pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(ONE, "Get a client, without its secret"), show)
-        .with(&Operation::put(ONE, "Replace a client, keeping its secret"), replace)
-        .with(&Operation::delete(ONE, "Delete a client and revoke its tokens"), delete)
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+    all.with(&Operation::get(CLIENT_PATH, "Get a client, without its secret"), show)
+        .with(&Operation::put(CLIENT_PATH, "Replace a client, keeping its secret"), replace)
+        .with(&Operation::delete(CLIENT_PATH, "Delete a client and revoke its tokens"), delete)
 }
 
-async fn show(call: Call) -> Result<Json<ClientView>, IamError> {
+async fn show(call: IamCall) -> Result<Json<ClientView>, IamError> {
     let client = call.read(|view| {
-        let client = named(&call, view, Right::ReadClients)?;
-        Ok(ClientView::of(&call.realm.row, &client.key.1, &client.row)?)
+        let client = load_client(&call, view, Permission::ReadClients)?;
+        Ok(ClientView::from_client(&call.realm.row, &client.key.1, &client.row)?)
     });
     client.await.map(Json)
 }
 
-async fn replace(call: Call<ClientBody>) -> Result<Json<ClientView>, IamError> {
-    let body = call.body(Right::ManageClients).await?;
+async fn replace(call: IamCall<SaveClientRequest>) -> Result<Json<ClientView>, IamError> {
+    let body = call.body(Permission::ManageClients).await?;
     let done = call.transact(|tx| {
-        let (old, realm) = (named(&call, tx, Right::ManageClients)?, call.realm(tx)?);
-        let fields = body.clone().replacing(&old.row, &realm.row);
-        let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).step()?;
-        Ok(ClientView::of(&realm.row, &old.key.1, &new)?)
+        let (old, realm) = (load_client(&call, tx, Permission::ManageClients)?, call.load_realm(tx)?);
+        let fields = body.clone().into_replace_patch(&old.row, &realm.row);
+        let new = client::update(tx, &realm, &old.key.1, &fields, &call.caller).into_result()?;
+        Ok(ClientView::from_client(&realm.row, &old.key.1, &new)?)
     });
-    done.await.map(|done| Json(done.answer))
+    done.await.map(|done| Json(done.value))
 }
 
-async fn delete(call: Call) -> Result<(), IamError> {
+async fn delete(call: IamCall) -> Result<(), IamError> {
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        Ok(client::delete(tx, call.realm_id(), &id, &call.caller).step()?)
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        Ok(client::delete(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
     done.await.map(drop)
 }

@@ -2,54 +2,54 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::client::{self, ClientSecret, SecretEnds, registration};
+use woad_identity::access::Permission;
+use woad_identity::client::{self, ClientSecret, RevocationScope, registration};
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::named;
+use super::load_client;
 use super::view::ClientView;
-use crate::operation::{Call, Made, Operation, Operations};
+use crate::operation::{IamCall, CreatedResponse, Operation, OperationTable};
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let token = Operation::post("/iam/api/clients/{client}/rat", "Issue a new registration access token for a client");
     let reset =
         "Reset a client: revoke its secret, registration access token and all tokens, enable it, and return \
          its new secret";
-    all.with(&Operation::post("/iam/api/clients/{client}/secret", "Generate a new secret for a client"), renew)
-        .with(&token, renew_token)
-        .with(&Operation::patch("/iam/api/clients/{client}/reset-client", reset), start_afresh)
+    all.with(&Operation::post("/iam/api/clients/{client}/secret", "Generate a new secret for a client"), rotate_secret)
+        .with(&token, rotate_registration_token)
+        .with(&Operation::patch("/iam/api/clients/{client}/reset-client", reset), reset_credentials)
 }
 
-async fn renew(call: Call) -> Result<Made<ClientView>, IamError> {
+async fn rotate_secret(call: IamCall) -> Result<CreatedResponse<ClientView>, IamError> {
     let secret = ClientSecret::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        let ends = SecretEnds::Secret;
-        let client = client::rotate_secret(tx, call.realm_id(), &id, &secret, ends, &call.caller).step()?;
-        Ok(ClientView::of(&call.realm.row, &id, &client)?.with_secret(&secret))
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let revocation = RevocationScope::SecretOnly;
+        let client = client::rotate_secret(tx, call.realm_id(), &id, &secret, revocation, &call.caller).into_result()?;
+        Ok(ClientView::from_client(&call.realm.row, &id, &client)?.with_secret(&secret))
     });
-    done.await.map(|done| Made(done.answer))
+    done.await.map(|done| CreatedResponse(done.value))
 }
 
-async fn renew_token(call: Call) -> Result<Made<ClientView>, IamError> {
+async fn rotate_registration_token(call: IamCall) -> Result<CreatedResponse<ClientView>, IamError> {
     let token = OpaqueToken::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        let client = registration::set_token(tx, call.realm_id(), &id, Some(&token), &call.caller).step()?;
-        Ok(ClientView::of(&call.realm.row, &id, &client)?.with_token(&token))
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let client = registration::set_token(tx, call.realm_id(), &id, Some(&token), &call.caller).into_result()?;
+        Ok(ClientView::from_client(&call.realm.row, &id, &client)?.with_token(&token))
     });
-    done.await.map(|done| Made(done.answer))
+    done.await.map(|done| CreatedResponse(done.value))
 }
 
 /// Resets a client's credentials and returns the new secret, or an empty string for a client that uses no secret.
-async fn start_afresh(call: Call) -> Result<Json<String>, IamError> {
+async fn reset_credentials(call: IamCall) -> Result<Json<String>, IamError> {
     let secret = ClientSecret::from_random(&call.services.random()?);
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        let afresh = client::start_afresh(tx, call.realm_id(), &id, &secret, &call.caller)?;
-        Ok(afresh.into_inner().map_err(IamError::from)?)
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        let reset = client::reset_credentials(tx, call.realm_id(), &id, &secret, &call.caller)?;
+        Ok(reset.into_inner().map_err(IamError::from)?)
     });
-    let with_secret = done.await?.answer;
+    let with_secret = done.await?.value;
     Ok(Json(if with_secret { secret.reveal().to_owned() } else { String::new() }))
 }

@@ -2,56 +2,56 @@
 
 use raft_store_core::Read;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::client;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::named;
-use crate::operation::{Call, Empty, Operation, Operations};
+use super::load_client;
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let patch = Operation::patch;
     all.with(&patch("/iam/api/clients/{client}/enable", "Enable a client"), enable)
         .with(&patch("/iam/api/clients/{client}/disable", "Disable a client"), disable)
-        .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Revoke all tokens of a client"), end_tokens)
+        .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Revoke all tokens of a client"), revoke_tokens)
         .with(
             &patch("/iam/api/clients/{client}/revoke-access-tokens", "Revoke the access tokens of a client"),
-            end_access_tokens,
+            revoke_access_tokens,
         )
 }
 
-async fn set_active(call: &Call, active: bool) -> Result<Empty<200>, IamError> {
+async fn set_active(call: &IamCall, active: bool) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
-        let id = named(call, tx, Right::ManageClients)?.key.1;
-        client::set_active(tx, call.realm_id(), &id, active, &call.caller).step()?;
+        let id = load_client(call, tx, Permission::ManageClients)?.key.1;
+        client::set_active(tx, call.realm_id(), &id, active, &call.caller).into_result()?;
         Ok(())
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn enable(call: Call) -> Result<Empty<200>, IamError> {
+async fn enable(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     set_active(&call, true).await
 }
 
-async fn disable(call: Call) -> Result<Empty<200>, IamError> {
+async fn disable(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     set_active(&call, false).await
 }
 
 /// Revokes access tokens as well, which would otherwise outlive the refresh token that they were issued with.
-async fn end_tokens(call: Call) -> Result<Empty<200>, IamError> {
+async fn revoke_tokens(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        Ok(client::end_tokens(tx, call.realm_id(), &id, &call.caller).step()?)
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        Ok(client::revoke_tokens(tx, call.realm_id(), &id, &call.caller).into_result()?)
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn end_access_tokens(call: Call) -> Result<Empty<200>, IamError> {
+async fn revoke_access_tokens(call: IamCall) -> Result<EmptyResponse<200>, IamError> {
     // Every token issued before this request has this revision or an earlier one.
     let until = call.read(|view| Ok(view.revision())).await?;
     let done = call.transact(|tx| {
-        let id = named(&call, tx, Right::ManageClients)?.key.1;
-        Ok(client::end_access_tokens(tx, call.realm_id(), &id, until, &call.caller).step()?)
+        let id = load_client(&call, tx, Permission::ManageClients)?.key.1;
+        Ok(client::revoke_access_tokens(tx, call.realm_id(), &id, until, &call.caller).into_result()?)
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }

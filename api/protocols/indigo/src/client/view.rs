@@ -1,31 +1,31 @@
 //! Clients in INDIGO IAM's representation.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_identity::client::{Client, ClientObject, ClientSecret, object};
-use woad_identity::discovery::{REGISTRATION_PATH, endpoint};
+use woad_identity::client::{Client, ClientObject, ClientSecret, to_object};
+use woad_identity::discovery::{REGISTRATION_PATH, endpoint_url};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::Realm;
 use woad_identity::{ClientId, device};
 
 /// The lifetimes of a client's tokens and device codes, in seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Lifetimes {
+pub(super) struct TokenLifetimes {
     pub(super) access_token: u32,
     pub(super) refresh_token: u32,
     pub(super) id_token: u32,
     pub(super) device_code: u32,
 }
 
-impl Lifetimes {
+impl TokenLifetimes {
     /// Returns the realm's defaults, which apply to clients without their own values.
-    pub(super) const fn usual(realm: &Realm) -> Self {
+    pub(super) const fn from_realm(realm: &Realm) -> Self {
         Self {
             access_token: realm.access_token_seconds,
             refresh_token: realm.refresh_token_seconds,
             id_token: realm.id_token_seconds,
-            device_code: device::DEFAULT_SECONDS,
+            device_code: device::DEFAULT_LIFETIME_SECONDS,
         }
     }
 }
@@ -50,14 +50,14 @@ pub(super) struct ClientView {
 
 impl ClientView {
     /// Builds the view of a client, with its effective lifetimes and without its secrets.
-    pub(super) fn of(realm: &Realm, id: &ClientId, row: &Client) -> Result<Self, Abort> {
-        let mut client = object(id, row)?;
-        let usual = Lifetimes::usual(realm);
-        client.access_token_validity_seconds.get_or_insert(usual.access_token);
-        client.refresh_token_validity_seconds.get_or_insert(usual.refresh_token);
-        client.id_token_validity_seconds.get_or_insert(usual.id_token);
-        client.device_code_validity_seconds.get_or_insert(usual.device_code);
-        let uri = || endpoint(&realm.issuer, &format!("{REGISTRATION_PATH}/{}", client.client_id));
+    pub(super) fn from_client(realm: &Realm, id: &ClientId, row: &Client) -> Result<Self, AbortError> {
+        let mut client = to_object(id, row)?;
+        let defaults = TokenLifetimes::from_realm(realm);
+        client.access_token_validity_seconds.get_or_insert(defaults.access_token);
+        client.refresh_token_validity_seconds.get_or_insert(defaults.refresh_token);
+        client.id_token_validity_seconds.get_or_insert(defaults.id_token);
+        client.device_code_validity_seconds.get_or_insert(defaults.device_code);
+        let uri = || endpoint_url(&realm.issuer, &format!("{REGISTRATION_PATH}/{}", client.client_id));
         Ok(Self {
             registration_client_uri: client.dynamically_registered.then(uri),
             client,
@@ -78,7 +78,8 @@ impl ClientView {
 
 /// A client as shown to its owner. Unset fields are omitted.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(super) struct OwnClientView {
+#[schemars(rename = "OwnClientView")]
+pub(super) struct OwnedClientView {
     client_id: String,
     client_name: String,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -103,7 +104,7 @@ pub(super) struct OwnClientView {
     status_changed_by: String,
 }
 
-impl From<ClientObject> for OwnClientView {
+impl From<ClientObject> for OwnedClientView {
     fn from(client: ClientObject) -> Self {
         Self {
             client_id: client.client_id,
@@ -125,7 +126,8 @@ impl From<ClientObject> for OwnClientView {
 /// A client in the legacy format.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct OldClientView {
+#[schemars(rename = "OldClientView")]
+pub(super) struct LegacyClientView {
     /// The same as `clientId`.
     id: String,
     client_id: String,
@@ -135,7 +137,7 @@ pub(super) struct OldClientView {
     scope: Vec<String>,
 }
 
-impl From<ClientObject> for OldClientView {
+impl From<ClientObject> for LegacyClientView {
     fn from(client: ClientObject) -> Self {
         Self {
             id: client.client_id.clone(),

@@ -2,49 +2,49 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::existing;
-use crate::fields::{NewAttribute, group as named_group};
+use super::load_group;
+use crate::fields::{SetAttributeRequest, parse_group_id as named_group};
 use crate::objects::AttributeObject;
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
 const PATH: &str = "/iam/group/{id}/attributes";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List a group's attributes"), list)
         .with(&Operation::put(PATH, "Set a group attribute"), set)
         .with(&Operation::delete(PATH, "Remove a group attribute").query(&["name"]), remove)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<AttributeObject>>, IamError> {
+async fn list(call: IamCall) -> Result<Json<Vec<AttributeObject>>, IamError> {
     let id = named_group(&call, 0)?;
-    let group = call.read(|view| existing(&call, view, Right::ReadGroup(id), id)).await?;
+    let group = call.read(|view| load_group(&call, view, Permission::ReadGroup(id), id)).await?;
     Ok(Json(group.row.attributes.iter().map(AttributeObject::from).collect()))
 }
 
-async fn set(call: Call<NewAttribute>) -> Result<Empty<200>, IamError> {
-    let attribute = call.body(Right::Administer).await?.checked();
+async fn set(call: IamCall<SetAttributeRequest>) -> Result<EmptyResponse<200>, IamError> {
+    let attribute = call.body(Permission::Administer).await?.validate();
     let id = named_group(&call, 0);
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
-        existing(&call, tx, Right::Administer, id)?;
-        Ok(group::set_attribute(tx, call.realm_id(), id, &attribute.clone()?, &call.caller).step()?)
+        load_group(&call, tx, Permission::Administer, id)?;
+        Ok(group::set_attribute(tx, call.realm_id(), id, &attribute.clone()?, &call.caller).into_result()?)
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: Call) -> Result<(), IamError> {
-    let (id, attribute) = (named_group(&call, 0), NewAttribute::named(&call));
+async fn remove(call: IamCall) -> Result<(), IamError> {
+    let (id, attribute) = (named_group(&call, 0), SetAttributeRequest::parse_params(&call));
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
-        existing(&call, tx, Right::Administer, id)?;
+        load_group(&call, tx, Permission::Administer, id)?;
         let attribute = attribute.clone()?;
-        Ok(group::remove_attribute(tx, call.realm_id(), id, &attribute.name, &call.caller).step()?)
+        Ok(group::remove_attribute(tx, call.realm_id(), id, &attribute.name, &call.caller).into_result()?)
     });
     done.await.map(drop)
 }

@@ -6,20 +6,20 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
 use woad_identity::GroupId;
-use woad_identity::access::{Right, Seen};
+use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::{self, CreateGroupError, GroupPatch, MAX_FULL_NAME, NewGroup};
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 
-use super::existing;
-use crate::fields::{NAME, group as named_group, is_name};
-use crate::operation::{Call, Made, MemberCall, Operation, Operations};
+use super::load_group;
+use crate::fields::{NAME_PATTERN, parse_group_id as named_group, is_valid_name};
+use crate::operation::{IamCall, CreatedResponse, MemberCall, Operation, OperationTable};
 
 /// Maximum length of a description in characters: the size of INDIGO IAM's database column.
-const MAX_DESCRIPTION: usize = 512;
+const MAX_DESCRIPTION_CHARS: usize = 512;
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::post("/iam/group", "Create a group"), create)
-        .with(&Operation::put("/iam/group/{id}", "Update a group's description"), describe)
+        .with(&Operation::put("/iam/group/{id}", "Update a group's description"), update_description)
 }
 
 /// A group, as returned by `/iam/group`.
@@ -40,7 +40,8 @@ struct ParentView {
 
 /// A group to create.
 #[derive(Debug, Deserialize, JsonSchema)]
-struct GroupToMake {
+#[schemars(rename = "GroupToMake")]
+struct CreateGroupRequest {
     /// The group's own name, without its parents' names.
     #[serde(default)]
     name: String,
@@ -49,96 +50,98 @@ struct GroupToMake {
     description: Option<String>,
     /// The parent group.
     #[serde(default)]
-    parent: Option<ParentOf>,
+    parent: Option<ParentReference>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
-struct ParentOf {
+#[schemars(rename = "ParentOf")]
+struct ParentReference {
     /// The parent group's ID.
     uuid: String,
 }
 
 /// A group's new description.
 #[derive(Debug, Deserialize, JsonSchema)]
-struct Description {
+#[schemars(rename = "Description")]
+struct UpdateGroupRequest {
     /// If omitted, the description is cleared.
     #[serde(default)]
     description: Option<String>,
 }
 
-fn invalid(fault: &str) -> IamError {
-    IamError::bad(format!("Invalid group: {fault}"))
+fn invalid_group(message: &str) -> IamError {
+    IamError::bad_request(format!("Invalid group: {message}"))
 }
 
-fn described(description: Option<String>) -> Result<String, IamError> {
+fn validate_description(description: Option<String>) -> Result<String, IamError> {
     let description = description.unwrap_or_default();
-    if description.chars().count() > MAX_DESCRIPTION {
-        return Err(invalid("description cannot be longer than 512 chars"));
+    if description.chars().count() > MAX_DESCRIPTION_CHARS {
+        return Err(invalid_group("description cannot be longer than 512 chars"));
     }
     Ok(description)
 }
 
-fn shown<R: Read>(seen: Seen<'_, R>, call: &MemberCall, id: GroupId) -> Result<GroupView, Stop<IamError>> {
-    let group = seen.group(id)?.ok_or_else(|| crate::fields::no_group(call.parameter(0)))?;
-    let parent = group.row.parent().map(|id| Ok::<_, Stop<IamError>>((id, seen.full_name(id)?))).transpose()?;
+fn load_view<R: Read>(access: ReadAccess<'_, R>, call: &MemberCall, id: GroupId) -> Result<GroupView, HandlerError<IamError>> {
+    let group = access.group(id)?.ok_or_else(|| crate::fields::group_not_found(call.path_param(0)))?;
+    let parent = group.row.parent().map(|id| Ok::<_, HandlerError<IamError>>((id, access.full_name(id)?))).transpose()?;
     Ok(GroupView {
-        name: seen.full_name(id)?.unwrap_or_default(),
+        name: access.full_name(id)?.unwrap_or_default(),
         id: id.to_string(),
         description: Some(group.row.description.clone()).filter(|text| !text.is_empty()),
         parent: parent.map(|(id, name)| ParentView { uuid: id.to_string(), name: name.unwrap_or_default() }),
     })
 }
 
-async fn create(call: Call<GroupToMake>) -> Result<Made<GroupView>, IamError> {
-    let group = call.body(Right::Administer).await?;
+async fn create(call: IamCall<CreateGroupRequest>) -> Result<CreatedResponse<GroupView>, IamError> {
+    let group = call.body(Permission::Administer).await?;
     let id = GroupId::from_random(call.services.random()?);
-    let name_fault = if group.name.chars().count() > MAX_FULL_NAME {
+    let name_error = if group.name.chars().count() > MAX_FULL_NAME {
         Some("name cannot be longer than 512 chars".to_owned())
     } else {
-        (!is_name(&group.name)).then(|| format!("invalid name (does not match with regexp: '{NAME}')"))
+        (!is_valid_name(&group.name)).then(|| format!("invalid name (does not match with regexp: '{NAME_PATTERN}')"))
     };
-    let (description, parent) = (described(group.description), group.parent.map(|parent| parent.uuid));
+    let (description, parent) = (validate_description(group.description), group.parent.map(|parent| parent.uuid));
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::Administer)?;
-        if let Some(fault) = &name_fault {
-            return Err(invalid(fault).into());
+        let access = call.authorize_read(tx, Permission::Administer)?;
+        if let Some(message) = &name_error {
+            return Err(invalid_group(message).into());
         }
-        let above = parent.as_deref().map(|text| GroupId::parse(text).ok());
-        let parent = above.map(|above| above.ok_or_else(|| invalid("parent group not found"))).transpose()?;
+        let parent_id = parent.as_deref().map(|text| GroupId::parse(text).ok());
+        let parent = parent_id.map(|parent_id| parent_id.ok_or_else(|| invalid_group("parent group not found"))).transpose()?;
         if let Some(parent) = parent
-            && seen.group(parent)?.is_none()
+            && access.group(parent)?.is_none()
         {
-            return Err(invalid("parent group not found").into());
+            return Err(invalid_group("parent group not found").into());
         }
         let new =
             NewGroup { id, name: group.name.clone(), parent, description: description.clone()?, ..NewGroup::default() };
-        let made = group::create(tx, call.realm_id(), &new, &call.caller)?;
-        match made.into_inner() {
+        let created = group::create(tx, call.realm_id(), &new, &call.caller)?;
+        match created.into_inner() {
             Err(CreateGroupError::NameTaken) => {
                 Err(IamError::conflict("Invalid group: name is already assigned").into())
             }
-            Err(CreateGroupError::NameTooLong) => Err(invalid("group name too long").into()),
+            Err(CreateGroupError::NameTooLong) => Err(invalid_group("group name too long").into()),
             Err(other) => Err(IamError::from(woad_identity::DomainError::from(other)).into()),
             Ok(_) => Ok(()),
         }
     });
     let revision = done.await?.revision;
     // The caller who created the group may read it.
-    call.read_at(revision, |view| shown(call.see(view, Right::ReadGroup(id))?, &call, id)).await.map(Made)
+    call.read_at(revision, |view| load_view(call.authorize_read(view, Permission::ReadGroup(id))?, &call, id)).await.map(CreatedResponse)
 }
 
-async fn describe(call: Call<Description>) -> Result<Json<GroupView>, IamError> {
+async fn update_description(call: IamCall<UpdateGroupRequest>) -> Result<Json<GroupView>, IamError> {
     let id = named_group(&call, 0);
-    let right = id.as_ref().map_or(Right::Administer, |id| Right::ManageGroup(*id));
-    let description = call.body(right).await.and_then(|body| described(body.description));
+    let permission = id.as_ref().map_or(Permission::Administer, |id| Permission::ManageGroup(*id));
+    let description = call.body(permission).await.and_then(|body| validate_description(body.description));
     let done = call.transact(|tx| {
-        call.may(tx, right)?;
+        call.authorize(tx, permission)?;
         let id = id.clone()?;
-        existing(&call, tx, right, id)?;
+        load_group(&call, tx, permission, id)?;
         let patch = GroupPatch { description: Some(description.clone()?), ..GroupPatch::default() };
-        group::update(tx, call.realm_id(), id, &patch, None, &call.caller).step()?;
+        group::update(tx, call.realm_id(), id, &patch, None, &call.caller).into_result()?;
         Ok(id)
     });
     let done = done.await?;
-    call.read_at(done.revision, |view| shown(call.see(view, right)?, &call, done.answer)).await.map(Json)
+    call.read_at(done.revision, |view| load_view(call.authorize_read(view, permission)?, &call, done.value)).await.map(Json)
 }

@@ -3,49 +3,49 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::existing;
-use crate::fields::{LabelView, NewLabel, group as named_group};
+use super::load_group;
+use crate::fields::{LabelView, SetLabelRequest, parse_group_id as named_group};
 use crate::objects::LabelObject;
-use crate::operation::{Call, Empty, Operation, Operations};
+use crate::operation::{IamCall, EmptyResponse, Operation, OperationTable};
 
 const PATH: &str = "/iam/group/{id}/labels";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List a group's labels"), list)
         .with(&Operation::put(PATH, "Set a group label"), set)
         .with(&Operation::delete(PATH, "Remove a group label").query(&["prefix", "name"]), remove)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<LabelView>>, IamError> {
+async fn list(call: IamCall) -> Result<Json<Vec<LabelView>>, IamError> {
     let id = named_group(&call, 0)?;
-    let group = call.read(|view| existing(&call, view, Right::ReadGroups, id)).await?;
+    let group = call.read(|view| load_group(&call, view, Permission::ReadGroups, id)).await?;
     Ok(Json(group.row.labels.iter().map(|label| LabelView::from(LabelObject::from(label))).collect()))
 }
 
-async fn set(call: Call<NewLabel>) -> Result<Empty<200>, IamError> {
-    let label = call.body(Right::Administer).await?.checked();
+async fn set(call: IamCall<SetLabelRequest>) -> Result<EmptyResponse<200>, IamError> {
+    let label = call.body(Permission::Administer).await?.validate();
     let id = named_group(&call, 0);
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
-        existing(&call, tx, Right::Administer, id)?;
-        Ok(group::set_label(tx, call.realm_id(), id, &label.clone()?, &call.caller).step()?)
+        load_group(&call, tx, Permission::Administer, id)?;
+        Ok(group::set_label(tx, call.realm_id(), id, &label.clone()?, &call.caller).into_result()?)
     });
-    done.await.map(|_| Empty)
+    done.await.map(|_| EmptyResponse)
 }
 
-async fn remove(call: Call) -> Result<(), IamError> {
-    let (id, label) = (named_group(&call, 0), NewLabel::named(&call));
+async fn remove(call: IamCall) -> Result<(), IamError> {
+    let (id, label) = (named_group(&call, 0), SetLabelRequest::parse_params(&call));
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         let id = id.clone()?;
-        existing(&call, tx, Right::Administer, id)?;
+        load_group(&call, tx, Permission::Administer, id)?;
         let label = label.clone()?;
-        Ok(group::remove_label(tx, call.realm_id(), id, &label.prefix, &label.name, &call.caller).step()?)
+        Ok(group::remove_label(tx, call.realm_id(), id, &label.prefix, &label.name, &call.caller).into_result()?)
     });
     done.await.map(drop)
 }

@@ -3,27 +3,27 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 
-use crate::objects::{PersonObject, Shown};
-use crate::operation::{Call, Operation, Operations, each};
+use crate::objects::{UserObject, ObjectRenderer};
+use crate::operation::{IamCall, Operation, OperationTable, load_each};
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get("/iam/group/{id}/group-managers", "List a group's managers"), list)
 }
 
-async fn list(call: Call) -> Result<Json<Vec<PersonObject>>, IamError> {
-    let text = call.parameter(0);
+async fn list(call: IamCall) -> Result<Json<Vec<UserObject>>, IamError> {
+    let text = call.path_param(0);
     let id = GroupId::parse(text).ok();
-    let right = id.map_or(Right::ReadPeople, Right::ReadGroup);
+    let permission = id.map_or(Permission::ReadUsers, Permission::ReadGroup);
     let managers = call.read(|view| {
-        let seen = call.see(view, right)?;
-        let unknown = || IamError::bad(format!("Group '{text}' not found"));
+        let access = call.authorize_read(view, permission)?;
+        let unknown = || IamError::bad_request(format!("Group '{text}' not found"));
         let id = id.ok_or_else(unknown)?;
-        seen.group(id)?.ok_or_else(unknown)?;
-        let shown = Shown::new(seen, &call.realm.row);
-        let one = |manager| seen.user(manager)?.map(|person| shown.person(&person)).transpose();
-        Ok(each(seen.managers(id)?.into_iter().map(|manager| manager.key.2).collect(), one)?)
+        access.group(id)?.ok_or_else(unknown)?;
+        let renderer = ObjectRenderer::new(access, &call.realm.row);
+        let load = |manager| access.user(manager)?.map(|user| renderer.render_user(&user)).transpose();
+        Ok(load_each(access.managers(id)?.into_iter().map(|manager| manager.key.2).collect(), load)?)
     });
     managers.await.map(Json)
 }

@@ -1,30 +1,30 @@
 //! Group endpoints, one path per file.
 
 mod attributes;
-mod change;
+mod create_update;
 mod find;
 mod labels;
 mod managers;
 mod search;
 
-use raft_store_core::{Read, Stored};
+use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::Groups;
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 
-use crate::fields::no_group;
-use crate::operation::{MemberCall, Operations};
+use crate::fields::group_not_found;
+use crate::operation::{MemberCall, OperationTable};
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    [change::operations, attributes::operations, labels::operations, managers::operations]
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    [create_update::add_operations, attributes::add_operations, labels::add_operations, managers::add_operations]
         .into_iter()
-        .chain([search::operations, find::operations])
-        .fold(all, |all, more| more(all))
+        .chain([search::add_operations, find::add_operations])
+        .fold(all, |all, add| add(all))
 }
 
 /// Loads a group, if the caller has this permission.
-fn existing(call: &MemberCall, read: &impl Read, right: Right, id: GroupId) -> Result<Stored<Groups>, Stop<IamError>> {
-    Ok(call.see(read, right)?.group(id)?.ok_or_else(|| no_group(&id.to_string()))?)
+fn load_group(call: &MemberCall, read: &impl Read, permission: Permission, id: GroupId) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
+    Ok(call.authorize_read(read, permission)?.group(id)?.ok_or_else(|| group_not_found(&id.to_string()))?)
 }

@@ -3,25 +3,25 @@
 use axum::Json;
 use woad_http::IamError;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 
 use crate::objects::GroupObject;
-use crate::operation::{Call, ListOf, Operation, Operations, Page};
+use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange};
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     let search = Operation::get("/iam/group/search", "Search groups by full name or ID");
     all.with(&search.query(&["filter", "count", "startIndex"]), search_groups)
 }
 
-async fn search_groups(call: Call) -> Result<Json<ListOf<GroupObject>>, IamError> {
-    let page = Page::search(&call)?;
-    let text = call.text("filter").unwrap_or_default();
-    let found = call.found(
-        Right::ReadGroups,
+async fn search_groups(call: IamCall) -> Result<Json<ListResponse<GroupObject>>, IamError> {
+    let page = PageRange::parse_for_search(&call)?;
+    let text = call.param("filter").unwrap_or_default();
+    let found = call.find_page(
+        Permission::ReadGroups,
         page,
-        |_, lists| Ok(lists.search_groups(text, page.places())),
-        |seen, shown, id| {
-            let group = seen.group(GroupId(id))?.map(|group| shown.group(&group)).transpose()?;
+        |_, lists| Ok(lists.search_groups(text, page.range())),
+        |access, renderer, id| {
+            let group = access.group(GroupId(id))?.map(|group| renderer.render_group(&group)).transpose()?;
             Ok(group.map(|group| GroupObject { schemas: None, ..group }))
         },
     );

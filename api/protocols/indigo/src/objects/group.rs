@@ -1,14 +1,14 @@
 //! A group in INDIGO IAM's representation.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::group::Groups;
 
-use super::reference::{LabelObject, Meta, Reference};
-use super::{GROUP, Shown};
+use super::reference::{LabelObject, ResourceMeta, ResourceReference};
+use super::{GROUP_EXTENSION_SCHEMA, ObjectRenderer};
 
-const CORE: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
+const CORE_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
 
 /// A group without its members, which are listed separately.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -17,7 +17,7 @@ pub(crate) struct GroupObject {
     /// The group's ID.
     pub(crate) id: String,
     /// The group's creation time, modification time and URL.
-    pub(crate) meta: Meta,
+    pub(crate) meta: ResourceMeta,
     /// The schema URIs. Omitted in search results.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schemas: Option<[&'static str; 2]>,
@@ -33,29 +33,29 @@ pub(crate) struct GroupObject {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GroupExtension {
     /// The parent group.
-    pub(crate) parent_group: Option<Reference>,
+    pub(crate) parent_group: Option<ResourceReference>,
     /// A human-readable description.
     pub(crate) description: Option<String>,
     /// The group's labels.
     pub(crate) labels: Option<Vec<LabelObject>>,
 }
 
-impl<R: Read> Shown<'_, R> {
+impl<R: Read> ObjectRenderer<'_, R> {
     /// Renders a group.
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn group(&self, group: &Stored<Groups>) -> Result<GroupObject, Abort> {
+    pub(crate) fn render_group(&self, group: &StoredRecord<Groups>) -> Result<GroupObject, AbortError> {
         let (row, id) = (&group.row, group.key.1.to_string());
-        let parent = row.parent().map(|parent| self.subgroup(parent)).transpose()?.flatten();
-        let above = parent.as_ref().map(|parent| format!("{}/", parent.display)).unwrap_or_default();
+        let parent = row.parent().map(|parent| self.find_group_reference(parent)).transpose()?.flatten();
+        let prefix = parent.as_ref().map(|parent| format!("{}/", parent.display)).unwrap_or_default();
         let labels: Vec<LabelObject> = row.labels.iter().map(LabelObject::from).collect();
-        let location = format!("{}/Groups/{id}", self.base);
+        let location = format!("{}/Groups/{id}", self.base_url);
         Ok(GroupObject {
-            meta: Meta::new("Group", location, row.created_ms, row.modified_ms),
+            meta: ResourceMeta::new("Group", location, row.created_ms, row.modified_ms),
             id,
-            schemas: Some([CORE, GROUP]),
-            display_name: format!("{above}{}", row.name),
+            schemas: Some([CORE_SCHEMA, GROUP_EXTENSION_SCHEMA]),
+            display_name: format!("{prefix}{}", row.name),
             indigo: GroupExtension {
                 parent_group: parent,
                 description: Some(row.description.clone()).filter(|text| !text.trim().is_empty()),

@@ -1,35 +1,36 @@
 //! A user in INDIGO IAM's representation.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::UserId;
-use woad_identity::rules;
-use woad_identity::user::{Address, Certificate, LinkedIdentity, SshKey, Status, User, Users};
+use woad_identity::aup;
+use woad_identity::user::{PostalAddress, Certificate, LinkedIdentity, SshKey, UserStatus, User, Users};
 
-use super::moment::text_of;
-use super::reference::{AttributeObject, LabelObject, Meta, Reference, authorities};
-use super::{PERSON, Shown};
+use super::timestamp::format_timestamp;
+use super::reference::{AttributeObject, LabelObject, ResourceMeta, ResourceReference, to_authorities};
+use super::{USER_EXTENSION_SCHEMA, ObjectRenderer};
 
-const CORE: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
+const CORE_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 /// A domain to which email is never delivered (RFC 2606).
-const NO_ADDRESS: &str = "@no-address.invalid";
+const PLACEHOLDER_EMAIL_SUFFIX: &str = "@no-address.invalid";
 
 /// Returns whether an email address is the placeholder for a user without one. Programs that use INDIGO IAM's API
 /// expect every user to have an address.
 #[must_use]
-pub(crate) fn is_stand_in(address: &str) -> bool {
-    address.ends_with(NO_ADDRESS)
+pub(crate) fn is_placeholder_email(address: &str) -> bool {
+    address.ends_with(PLACEHOLDER_EMAIL_SUFFIX)
 }
 
 /// A user. Empty fields are omitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct PersonObject {
+#[schemars(rename = "PersonObject")]
+pub(crate) struct UserObject {
     /// The user's ID, which is the `sub` of their tokens.
     pub(crate) id: String,
     /// The record's creation time, modification time and URL.
-    pub(crate) meta: Meta,
+    pub(crate) meta: ResourceMeta,
     /// The schema URIs. Omitted in search results.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schemas: Option<[&'static str; 2]>,
@@ -63,10 +64,10 @@ pub(crate) struct PersonObject {
     pub(crate) photos: Vec<PhotoObject>,
     /// The groups that the user is a member of.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(crate) groups: Vec<Reference>,
+    pub(crate) groups: Vec<ResourceReference>,
     /// INDIGO IAM's extension. Omitted in search results.
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoUser", skip_serializing_if = "Option::is_none")]
-    pub(crate) indigo: Option<PersonExtension>,
+    pub(crate) indigo: Option<UserExtension>,
 }
 
 /// A user's name.
@@ -137,7 +138,8 @@ pub(crate) struct PhotoObject {
 /// INDIGO IAM's user extension. Empty fields are omitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct PersonExtension {
+#[schemars(rename = "PersonExtension")]
+pub(crate) struct UserExtension {
     /// Linked accounts at OpenID Connect providers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) oidc_ids: Vec<OidcId>,
@@ -172,7 +174,7 @@ pub(crate) struct PersonExtension {
     pub(crate) attributes: Vec<AttributeObject>,
     /// The groups that the user manages, if the realm is configured to include them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(crate) managed_groups: Vec<Reference>,
+    pub(crate) managed_groups: Vec<ResourceReference>,
 }
 
 /// An account at an OpenID Connect provider.
@@ -241,14 +243,14 @@ pub(crate) struct CertificateObject {
 }
 
 /// Returns the user's first and last name, falling back to the formatted name, the display name and the user name.
-pub(super) fn whole_name(row: &User) -> String {
+pub(super) fn format_full_name(row: &User) -> String {
     let name = row.name.clone().unwrap_or_default();
     let parts = [name.given, name.family].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
-    let known = [parts, name.formatted, row.display_name.clone()].into_iter().find(|text| !text.is_empty());
-    known.unwrap_or_else(|| row.user_name.clone())
+    let candidate = [parts, name.formatted, row.display_name.clone()].into_iter().find(|text| !text.is_empty());
+    candidate.unwrap_or_else(|| row.user_name.clone())
 }
 
-fn address(address: &Address) -> AddressObject {
+fn render_address(address: &PostalAddress) -> AddressObject {
     AddressObject {
         kind: "work",
         formatted: address.formatted.clone(),
@@ -261,72 +263,72 @@ fn address(address: &Address) -> AddressObject {
     }
 }
 
-fn ssh_key(key: &SshKey) -> SshKeyObject {
+fn render_ssh_key(key: &SshKey) -> SshKeyObject {
     SshKeyObject {
         display: key.label.clone(),
         primary: key.primary,
         value: key.value.clone(),
         // The hash has 32 bytes, so its base64 encoding needs one padding character.
         fingerprint: format!("{}=", key.fingerprint),
-        created: text_of(key.created_ms),
-        last_modified: text_of(key.modified_ms),
+        created: format_timestamp(key.created_ms),
+        last_modified: format_timestamp(key.modified_ms),
     }
 }
 
-fn certificate(certificate: &Certificate) -> CertificateObject {
+fn render_certificate(certificate: &Certificate) -> CertificateObject {
     CertificateObject {
         primary: certificate.primary,
         subject_dn: certificate.subject.clone(),
         issuer_dn: certificate.issuer.clone(),
         pem_encoded_certificate: certificate.pem.clone(),
         display: certificate.label.clone(),
-        created: text_of(certificate.created_ms),
-        last_modified: text_of(certificate.modified_ms),
+        created: format_timestamp(certificate.created_ms),
+        last_modified: format_timestamp(certificate.modified_ms),
         has_proxy_certificate: false,
     }
 }
 
-fn saml(linked: &LinkedIdentity) -> SamlId {
+fn render_saml_id(linked: &LinkedIdentity) -> SamlId {
     let (attribute, user) = linked.attribute_and_value();
     SamlId { idp_id: linked.issuer.clone(), user_id: user.to_owned(), attribute_id: attribute.to_owned() }
 }
 
-impl<R: Read> Shown<'_, R> {
+impl<R: Read> ObjectRenderer<'_, R> {
     /// Renders a user in full.
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn person(&self, person: &Stored<Users>) -> Result<PersonObject, Abort> {
-        let row = &person.row;
+    pub(crate) fn render_user(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
+        let row = &user.row;
         let (oidc, other): (Vec<&LinkedIdentity>, Vec<_>) =
-            row.linked.iter().partition(|one| one.kind == LinkedIdentity::OIDC);
-        let extension = PersonExtension {
+            row.linked.iter().partition(|entry| entry.kind == LinkedIdentity::OIDC);
+        let extension = UserExtension {
             oidc_ids: oidc
                 .iter()
-                .map(|one| OidcId { issuer: one.issuer.clone(), subject: one.subject.clone() })
+                .map(|entry| OidcId { issuer: entry.issuer.clone(), subject: entry.subject.clone() })
                 .collect(),
-            ssh_keys: row.ssh_keys.iter().map(ssh_key).collect(),
-            saml_ids: other.iter().map(|one| saml(one)).collect(),
-            aup_signature_time: rules::signed_ms(row).map(text_of),
-            end_time: Some(row.end_time_ms).filter(|ms| *ms != 0).map(text_of),
+            ssh_keys: row.ssh_keys.iter().map(render_ssh_key).collect(),
+            saml_ids: other.iter().map(|entry| render_saml_id(entry)).collect(),
+            aup_signature_time: aup::signed_ms(row).map(format_timestamp),
+            end_time: Some(row.end_time_ms).filter(|ms| *ms != 0).map(format_timestamp),
             service_account: row.service_account,
             affiliation: row.affiliation.clone(),
-            labels: row.labels.iter().filter(|label| self.include.shows_label(label)).map(Into::into).collect(),
-            certificates: row.certificates.iter().map(certificate).collect(),
-            authorities: if self.include.authorities { self.authorities(person)? } else { Vec::new() },
-            attributes: row.attributes.iter().filter(|one| self.include.shows_attribute(one)).map(Into::into).collect(),
-            managed_groups: if self.include.managed_groups { self.managed(person.key.1)? } else { Vec::new() },
+            labels: row.labels.iter().filter(|label| self.include.includes_label(label)).map(Into::into).collect(),
+            certificates: row.certificates.iter().map(render_certificate).collect(),
+            authorities: if self.include.authorities { self.list_authorities(user)? } else { Vec::new() },
+            attributes: row.attributes.iter().filter(|entry| self.include.includes_attribute(entry)).map(Into::into).collect(),
+            managed_groups: if self.include.managed_groups { self.list_managed_groups(user.key.1)? } else { Vec::new() },
         };
-        let brief = self.found_person(person)?;
-        Ok(PersonObject {
-            schemas: Some([CORE, PERSON]),
+        let summary = self.render_user_summary(user)?;
+        Ok(UserObject {
+            schemas: Some([CORE_SCHEMA, USER_EXTENSION_SCHEMA]),
             nick_name: row.nick_name.clone(),
             profile_url: row.profile_url.clone(),
             locale: row.locale.clone(),
             timezone: row.timezone.clone(),
-            addresses: row.addresses.first().map(address).into_iter().collect(),
+            addresses: row.addresses.first().map(render_address).into_iter().collect(),
             indigo: Some(extension),
-            ..brief
+            ..summary
         })
     }
 
@@ -334,33 +336,33 @@ impl<R: Read> Shown<'_, R> {
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn found_person(&self, person: &Stored<Users>) -> Result<PersonObject, Abort> {
-        let (row, id) = (&person.row, person.key.1.to_string());
+    pub(crate) fn render_user_summary(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
+        let (row, id) = (&user.row, user.key.1.to_string());
         let name = row.name.clone().unwrap_or_default();
-        let email = row.primary_email().map_or_else(|| format!("{id}{NO_ADDRESS}"), |email| email.value.clone());
-        let groups = self.seen.groups_of(person.key.1)?;
-        let location = format!("{}/Users/{id}", self.base);
-        Ok(PersonObject {
-            meta: Meta::new("User", location, row.created_ms, row.modified_ms),
+        let email = row.primary_email().map_or_else(|| format!("{id}{PLACEHOLDER_EMAIL_SUFFIX}"), |email| email.value.clone());
+        let groups = self.access.user_groups(user.key.1)?;
+        let location = format!("{}/Users/{id}", self.base_url);
+        Ok(UserObject {
+            meta: ResourceMeta::new("User", location, row.created_ms, row.modified_ms),
             id,
             schemas: None,
             user_name: row.user_name.clone(),
-            name: NameObject { formatted: whole_name(row), family_name: name.family, given_name: name.given },
+            name: NameObject { formatted: format_full_name(row), family_name: name.family, given_name: name.given },
             display_name: row.user_name.clone(),
             nick_name: String::new(),
             profile_url: String::new(),
             locale: String::new(),
             timezone: String::new(),
-            active: row.status()? == Status::Active,
+            active: row.status()? == UserStatus::Active,
             emails: [EmailObject { kind: "work", value: email, primary: true }],
             addresses: Vec::new(),
             photos: row
                 .photos
                 .first()
-                .map(|one| PhotoObject { value: one.value.clone(), kind: "photo" })
+                .map(|entry| PhotoObject { value: entry.value.clone(), kind: "photo" })
                 .into_iter()
                 .collect(),
-            groups: groups.into_iter().map(|one| self.group_reference(&one.id.to_string(), one.full_name)).collect(),
+            groups: groups.into_iter().map(|entry| self.group_reference(&entry.id.to_string(), entry.full_name)).collect(),
             indigo: None,
         })
     }
@@ -369,27 +371,27 @@ impl<R: Read> Shown<'_, R> {
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn named_person(&self, person: &Stored<Users>) -> Result<PersonObject, Abort> {
-        let brief = self.found_person(person)?;
-        let none = EmailObject { kind: "work", value: format!("{}{NO_ADDRESS}", brief.id), primary: true };
-        Ok(PersonObject { emails: [none], photos: Vec::new(), groups: Vec::new(), ..brief })
+    pub(crate) fn render_user_identity(&self, user: &StoredRecord<Users>) -> Result<UserObject, AbortError> {
+        let summary = self.render_user_summary(user)?;
+        let placeholder = EmailObject { kind: "work", value: format!("{}{PLACEHOLDER_EMAIL_SUFFIX}", summary.id), primary: true };
+        Ok(UserObject { emails: [placeholder], photos: Vec::new(), groups: Vec::new(), ..summary })
     }
 
     /// Returns a user's authorities.
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn authorities(&self, person: &Stored<Users>) -> Result<Vec<String>, Abort> {
-        Ok(authorities(&self.seen.roles_of(person)?))
+    pub(crate) fn list_authorities(&self, user: &StoredRecord<Users>) -> Result<Vec<String>, AbortError> {
+        Ok(to_authorities(&self.access.user_roles(user)?))
     }
 
     /// Returns the groups that a user manages.
     ///
     /// # Errors
     /// When storage fails.
-    pub(crate) fn managed(&self, id: UserId) -> Result<Vec<Reference>, Abort> {
-        let managed = self.seen.managed_by(id)?.into_iter().map(|group| self.subgroup(group));
-        let managed: Vec<Option<Reference>> = managed.collect::<Result<_, _>>()?;
+    pub(crate) fn list_managed_groups(&self, id: UserId) -> Result<Vec<ResourceReference>, AbortError> {
+        let managed = self.access.managed_groups(id)?.into_iter().map(|group| self.find_group_reference(group));
+        let managed: Vec<Option<ResourceReference>> = managed.collect::<Result<_, _>>()?;
         Ok(managed.into_iter().flatten().collect())
     }
 }

@@ -5,15 +5,16 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::GroupId;
-use woad_identity::role::{Held, Role};
+use woad_identity::role::{EffectiveRole, Role};
 use woad_identity::user::{Attribute, Label};
 
-use super::moment::text_of;
+use super::timestamp::format_timestamp;
 
 /// A resource's creation time, modification time and URL.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Meta {
+#[schemars(rename = "Meta")]
+pub(crate) struct ResourceMeta {
     /// The creation time.
     pub(crate) created: String,
     /// The time of the last modification.
@@ -24,15 +25,16 @@ pub(crate) struct Meta {
     pub(crate) resource_type: &'static str,
 }
 
-impl Meta {
+impl ResourceMeta {
     pub(super) fn new(resource_type: &'static str, location: String, created_ms: u64, modified_ms: u64) -> Self {
-        Self { created: text_of(created_ms), last_modified: text_of(modified_ms), location, resource_type }
+        Self { created: format_timestamp(created_ms), last_modified: format_timestamp(modified_ms), location, resource_type }
     }
 }
 
 /// A reference from one resource to a user or a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub(crate) struct Reference {
+#[schemars(rename = "Reference")]
+pub(crate) struct ResourceReference {
     /// The user's name, or the group's full name.
     pub(crate) display: String,
     /// The ID of the user or group.
@@ -53,13 +55,13 @@ pub(crate) struct LabelObject {
     pub(crate) value: Option<String>,
 }
 
-fn set(text: &str) -> Option<String> {
+fn non_empty(text: &str) -> Option<String> {
     Some(text.to_owned()).filter(|text| !text.is_empty())
 }
 
 impl From<&Label> for LabelObject {
     fn from(label: &Label) -> Self {
-        Self { prefix: set(&label.prefix), name: label.name.clone(), value: set(&label.value) }
+        Self { prefix: non_empty(&label.prefix), name: label.name.clone(), value: non_empty(&label.value) }
     }
 }
 
@@ -74,17 +76,17 @@ pub(crate) struct AttributeObject {
 
 impl From<&Attribute> for AttributeObject {
     fn from(attribute: &Attribute) -> Self {
-        Self { name: attribute.name.clone(), value: set(&attribute.value) }
+        Self { name: attribute.name.clone(), value: non_empty(&attribute.value) }
     }
 }
 
 /// Converts a user's roles to INDIGO's authorities, skipping the roles that INDIGO does not have. An auditor is
 /// reported as a reader.
-pub(crate) fn authorities(roles: &[Held]) -> Vec<String> {
-    let has = |one: Role| roles.iter().any(|held| held.role == one);
-    let reads = has(Role::Reader) || has(Role::Auditor);
-    let of_realm = [(has(Role::Administrator), "ROLE_ADMIN"), (reads, "ROLE_READER"), (true, "ROLE_USER")];
-    let of_realm = of_realm.into_iter().filter(|(held, _)| *held).map(|(_, name)| name.to_owned());
-    let managed: BTreeSet<GroupId> = roles.iter().filter_map(|held| held.role.group()).collect();
-    of_realm.chain(managed.into_iter().map(|group| format!("ROLE_GM:{group}"))).collect()
+pub(crate) fn to_authorities(roles: &[EffectiveRole]) -> Vec<String> {
+    let has = |role: Role| roles.iter().any(|granted| granted.role == role);
+    let is_reader = has(Role::Reader) || has(Role::Auditor);
+    let realm_authorities = [(has(Role::Administrator), "ROLE_ADMIN"), (is_reader, "ROLE_READER"), (true, "ROLE_USER")];
+    let realm_authorities = realm_authorities.into_iter().filter(|(granted, _)| *granted).map(|(_, name)| name.to_owned());
+    let managed: BTreeSet<GroupId> = roles.iter().filter_map(|granted| granted.role.group()).collect();
+    realm_authorities.chain(managed.into_iter().map(|group| format!("ROLE_GM:{group}"))).collect()
 }

@@ -3,8 +3,8 @@
 use super::*;
 
 #[test]
-fn times_are_read_as_people_and_programs_write_them() {
-    let noon = Some(Moment(Some(1_801_310_400_000)));
+fn timestamps_are_parsed_in_all_common_formats() {
+    let noon = Some(TimestampInput(Some(1_801_310_400_000)));
     for text in [
         "2027-01-30T12:00:00Z",
         "2027-01-30T12:00:00.000Z",
@@ -16,16 +16,16 @@ fn times_are_read_as_people_and_programs_write_them() {
         "2027-01-30T12:00",
         " 2027-01-30T12:00:00Z\n",
     ] {
-        assert_eq!(Moment::parse(text), noon, "{text}");
+        assert_eq!(TimestampInput::parse(text), noon, "{text}");
     }
-    assert_eq!(Moment::parse("2027-01-30").and_then(|day| day.0), Some(1_801_267_200_000));
-    assert_eq!(Moment::parse(""), Some(Moment(None)));
+    assert_eq!(TimestampInput::parse("2027-01-30").and_then(|day| day.0), Some(1_801_267_200_000));
+    assert_eq!(TimestampInput::parse(""), Some(TimestampInput(None)));
     for bad in ["31.1.2027", "1/31/2027", "tomorrow", "2027-13-01T00:00:00Z", "1801310400000", "1960-01-01T00:00:00Z"] {
-        assert_eq!(Moment::parse(bad), None, "{bad}");
+        assert_eq!(TimestampInput::parse(bad), None, "{bad}");
     }
-    let json = |text: &str| serde_json::from_str::<Moment>(text).ok();
+    let json = |text: &str| serde_json::from_str::<TimestampInput>(text).ok();
     assert_eq!(json("1801310400000"), noon);
-    assert_eq!((json("null"), json("\"\"")), (Some(Moment(None)), Some(Moment(None))));
+    assert_eq!((json("null"), json("\"\"")), (Some(TimestampInput(None)), Some(TimestampInput(None))));
     assert_eq!((json("true"), json("-1"), json("\"31.1.2027\"")), (None, None, None));
-    assert_eq!(text_of(1_801_310_400_007), "2027-01-30T12:00:00.007Z");
+    assert_eq!(format_timestamp(1_801_310_400_007), "2027-01-30T12:00:00.007Z");
 }

@@ -1,4 +1,4 @@
-//! The INDIGO IAM API's additional implementations of [`woad_http::operation::Answer`].
+//! The INDIGO IAM API's additional implementations of [`woad_http::operation::OperationResponse`].
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -6,9 +6,9 @@ use http::header::{CONTENT_TYPE, LOCATION};
 use http::{HeaderValue, StatusCode};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
-use woad_http::operation::Answer;
+use woad_http::operation::OperationResponse;
 
-const fn status(number: u16) -> StatusCode {
+const fn to_status_code(number: u16) -> StatusCode {
     match StatusCode::from_u16(number) {
         Ok(status) => status,
         Err(_) => StatusCode::OK,
@@ -17,13 +17,13 @@ const fn status(number: u16) -> StatusCode {
 
 /// A response with this status and no body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Empty<const STATUS: u16>;
+pub(crate) struct EmptyResponse<const STATUS: u16>;
 
-impl<const STATUS: u16> Answer for Empty<STATUS> {
-    const STATUS: StatusCode = status(STATUS);
+impl<const STATUS: u16> OperationResponse for EmptyResponse<STATUS> {
+    const STATUS: StatusCode = to_status_code(STATUS);
 
-    fn response(self) -> Response {
-        <Self as Answer>::STATUS.into_response()
+    fn into_http_response(self) -> Response {
+        <Self as OperationResponse>::STATUS.into_response()
     }
 
     fn schema(_: &mut SchemaGenerator) -> Option<Schema> {
@@ -33,12 +33,12 @@ impl<const STATUS: u16> Answer for Empty<STATUS> {
 
 /// A 201 response with the new object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Made<T>(pub(crate) T);
+pub(crate) struct CreatedResponse<T>(pub(crate) T);
 
-impl<T: Serialize + JsonSchema + 'static> Answer for Made<T> {
+impl<T: Serialize + JsonSchema + 'static> OperationResponse for CreatedResponse<T> {
     const STATUS: StatusCode = StatusCode::CREATED;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         (Self::STATUS, Json(self.0)).into_response()
     }
 
@@ -49,12 +49,12 @@ impl<T: Serialize + JsonSchema + 'static> Answer for Made<T> {
 
 /// A 303 redirect to one of our own pages.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct SeeOther(pub(crate) String);
+pub(crate) struct RedirectResponse(pub(crate) String);
 
-impl Answer for SeeOther {
+impl OperationResponse for RedirectResponse {
     const STATUS: StatusCode = StatusCode::SEE_OTHER;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         let location = HeaderValue::from_str(&self.0).unwrap_or(HeaderValue::from_static("/"));
         (Self::STATUS, [(LOCATION, location)]).into_response()
     }
@@ -66,14 +66,14 @@ impl Answer for SeeOther {
 
 /// Wraps a response to give it SCIM's media type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Scim<A>(pub(crate) A);
+pub(crate) struct ScimResponse<A>(pub(crate) A);
 
-impl<A: Answer> Answer for Scim<A> {
+impl<A: OperationResponse> OperationResponse for ScimResponse<A> {
     const STATUS: StatusCode = A::STATUS;
     const MEDIA: &'static str = "application/scim+json";
 
-    fn response(self) -> Response {
-        let mut response = self.0.response();
+    fn into_http_response(self) -> Response {
+        let mut response = self.0.into_http_response();
         let media = HeaderValue::from_static("application/scim+json;charset=UTF-8");
         response.headers_mut().insert(CONTENT_TYPE, media);
         response

@@ -3,52 +3,52 @@
 
 use std::ops::Range;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::IamError;
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::{Found, Id, OfRealm};
-use woad_identity::step::Stop;
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
+use woad_identity::step::HandlerError;
 
 use super::MemberCall;
-use crate::objects::Shown;
+use crate::objects::ObjectRenderer;
 
 /// The page size if the request specifies none.
-pub(crate) const USUAL: i64 = 10;
+pub(crate) const DEFAULT_PAGE_SIZE: i64 = 10;
 /// The maximum page size.
-const MOST: i64 = 100;
+const MAX_PAGE_SIZE: i64 = 100;
 
 /// The part of a list that a request selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Page {
+pub(crate) struct PageRange {
     /// The number of entries to skip.
-    first: usize,
+    offset: usize,
     count: usize,
 }
 
-impl Page {
-    /// Parses the paging parameters, clamping values that are out of range. Without `count`, the page size is `usual`.
+impl PageRange {
+    /// Parses the paging parameters, clamping values that are out of range. Without `count`, the page size is `default_count`.
     ///
     /// # Errors
     /// When a parameter is not a number.
-    pub(crate) fn lenient(call: &MemberCall, usual: i64) -> Result<Self, IamError> {
-        let count = call.number("count")?.map_or(usual, |count| count.max(0));
-        Ok(Self::of(call.number("startIndex")?.unwrap_or(1).max(1), count.min(MOST)))
+    pub(crate) fn parse_lenient(call: &MemberCall, default_count: i64) -> Result<Self, IamError> {
+        let count = call.integer_param("count")?.map_or(default_count, |count| count.max(0));
+        Ok(Self::from_start_index(call.integer_param("startIndex")?.unwrap_or(1).max(1), count.min(MAX_PAGE_SIZE)))
     }
 
     /// Parses the paging parameters, rejecting a negative count or a start index below 1.
     ///
     /// # Errors
     /// When a parameter is not a number, or is too small.
-    pub(crate) fn strict(call: &MemberCall, what: &str) -> Result<Self, IamError> {
-        let (start, count) = (call.number("startIndex")?.unwrap_or(1), call.number("count")?.unwrap_or(USUAL));
-        let faults = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
-        let faults: Vec<&str> = faults.into_iter().filter(|(is, _)| *is).map(|(_, fault)| fault).collect();
-        if faults.is_empty() {
-            Ok(Self::of(start, count.min(MOST)))
+    pub(crate) fn parse_strict(call: &MemberCall, prefix: &str) -> Result<Self, IamError> {
+        let (start, count) = (call.integer_param("startIndex")?.unwrap_or(1), call.integer_param("count")?.unwrap_or(DEFAULT_PAGE_SIZE));
+        let messages = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
+        let messages: Vec<&str> = messages.into_iter().filter(|(is_invalid, _)| *is_invalid).map(|(_, message)| message).collect();
+        if messages.is_empty() {
+            Ok(Self::from_start_index(start, count.min(MAX_PAGE_SIZE)))
         } else {
-            Err(IamError::bad(format!("{what}: [{}]", faults.join(", "))))
+            Err(IamError::bad_request(format!("{prefix}: [{}]", messages.join(", "))))
         }
     }
 
@@ -56,20 +56,20 @@ impl Page {
     ///
     /// # Errors
     /// When a parameter is not a number.
-    pub(crate) fn search(call: &MemberCall) -> Result<Self, IamError> {
-        let count = call.number("count")?.filter(|count| *count >= 0).unwrap_or(USUAL);
-        Ok(Self::of(call.number("startIndex")?.unwrap_or(1).max(1), count.min(MOST)))
+    pub(crate) fn parse_for_search(call: &MemberCall) -> Result<Self, IamError> {
+        let count = call.integer_param("count")?.filter(|count| *count >= 0).unwrap_or(DEFAULT_PAGE_SIZE);
+        Ok(Self::from_start_index(call.integer_param("startIndex")?.unwrap_or(1).max(1), count.min(MAX_PAGE_SIZE)))
     }
 
     /// Selects a whole list of `count` entries.
     #[must_use]
-    pub(crate) const fn whole(count: usize) -> Self {
-        Self { first: 0, count }
+    pub(crate) const fn all(count: usize) -> Self {
+        Self { offset: 0, count }
     }
 
-    fn of(start: i64, count: i64) -> Self {
+    fn from_start_index(start: i64, count: i64) -> Self {
         let number = |value: i64| usize::try_from(value).unwrap_or(usize::MAX);
-        Self { first: number(start - 1), count: number(count) }
+        Self { offset: number(start - 1), count: number(count) }
     }
 
     /// Returns the requested number of entries.
@@ -80,22 +80,22 @@ impl Page {
 
     /// Returns the zero-based index range.
     #[must_use]
-    pub(crate) const fn places(self) -> Range<usize> {
-        self.first..self.first.saturating_add(self.count)
+    pub(crate) const fn range(self) -> Range<usize> {
+        self.offset..self.offset.saturating_add(self.count)
     }
 
     /// Returns the length of a complete list, and this page's entries from it.
     #[must_use]
-    pub(crate) fn of_all<T>(self, all: Vec<T>) -> (usize, Vec<T>) {
+    pub(crate) fn slice<T>(self, all: Vec<T>) -> (usize, Vec<T>) {
         let total = all.len();
-        (total, all.into_iter().skip(self.first).take(self.count).collect())
+        (total, all.into_iter().skip(self.offset).take(self.count).collect())
     }
 
     /// Builds the response with this page's entries.
     #[must_use]
-    pub(crate) fn list<T>(self, total: usize, entries: Vec<T>) -> ListOf<T> {
-        let numbers = (self.count > 0).then_some((entries.len(), self.first + 1));
-        ListOf {
+    pub(crate) fn to_response<T>(self, total: usize, entries: Vec<T>) -> ListResponse<T> {
+        let numbers = (self.count > 0).then_some((entries.len(), self.offset + 1));
+        ListResponse {
             total_results: total,
             items_per_page: numbers.map(|(items, _)| items),
             start_index: numbers.map(|(_, start)| start),
@@ -109,7 +109,7 @@ impl Page {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "ListOf{T}")]
-pub(crate) struct ListOf<T> {
+pub(crate) struct ListResponse<T> {
     /// The total number of results.
     total_results: usize,
     /// The number of results in this page. Omitted if only the total was requested.
@@ -126,29 +126,29 @@ pub(crate) struct ListOf<T> {
     resources: Vec<T>,
 }
 
-impl<T> ListOf<T> {
+impl<T> ListResponse<T> {
     /// Makes the start index zero-based.
     #[must_use]
-    pub(crate) fn counted_from_zero(self) -> Self {
+    pub(crate) fn with_zero_based_index(self) -> Self {
         Self { start_index: self.start_index.map(|start| start.saturating_sub(1)), ..self }
     }
 
     /// Includes the page size and start index even if only the total was requested.
     #[must_use]
-    pub(crate) fn numbered(self) -> Self {
+    pub(crate) fn with_page_numbers(self) -> Self {
         Self { items_per_page: self.items_per_page.or(Some(0)), start_index: self.start_index.or(Some(1)), ..self }
     }
 
     /// Marks the list as a SCIM list response.
     #[must_use]
-    pub(crate) fn scim(self) -> Self {
+    pub(crate) fn with_scim_schema(self) -> Self {
         Self { schemas: Some(["urn:ietf:params:scim:api:messages:2.0:ListResponse"]), ..self }
     }
 
     /// Builds the page for a search by a value that at most one resource has. INDIGO IAM then reports a page size of
     /// 10.
     #[must_use]
-    pub(crate) fn only(found: Option<T>) -> Self {
+    pub(crate) fn from_single(found: Option<T>) -> Self {
         let is_found = found.is_some();
         let list = Self {
             total_results: usize::from(is_found),
@@ -157,7 +157,7 @@ impl<T> ListOf<T> {
             schemas: None,
             resources: found.into_iter().collect(),
         };
-        list.scim()
+        list.with_scim_schema()
     }
 }
 
@@ -165,25 +165,25 @@ impl<T> ListOf<T> {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn each<I, T>(ids: Vec<I>, one: impl Fn(I) -> Result<Option<T>, Abort>) -> Result<Vec<T>, Abort> {
-    ids.into_iter().filter_map(|id| one(id).transpose()).collect()
+pub(crate) fn load_each<I, T>(ids: Vec<I>, load: impl Fn(I) -> Result<Option<T>, AbortError>) -> Result<Vec<T>, AbortError> {
+    ids.into_iter().filter_map(|id| load(id).transpose()).collect()
 }
 
 impl MemberCall {
-    /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by `show`.
+    /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by `render`.
     ///
     /// # Errors
     /// As [`Self::view`].
-    pub(crate) async fn found<T: Send>(
+    pub(crate) async fn find_page<T: Send>(
         &self,
-        right: Right,
-        page: Page,
-        mut find: impl FnMut(Seen<'_, View<'_>>, &OfRealm) -> Result<Found, Stop<IamError>> + Send,
-        show: impl Fn(Seen<'_, View<'_>>, &Shown<'_, View<'_>>, Id) -> Result<Option<T>, Abort> + Send + Sync,
-    ) -> Result<ListOf<T>, IamError> {
-        self.listed(right, |seen, lists| {
-            let (found, shown) = (find(seen, lists)?, Shown::new(seen, &self.realm.row));
-            Ok(page.list(found.total, each(found.ids, |id| show(seen, &shown, id))?))
+        permission: Permission,
+        page: PageRange,
+        mut find: impl FnMut(ReadAccess<'_, View<'_>>, &RealmLists) -> Result<SearchResults, HandlerError<IamError>> + Send,
+        render: impl Fn(ReadAccess<'_, View<'_>>, &ObjectRenderer<'_, View<'_>>, ResourceId) -> Result<Option<T>, AbortError> + Send + Sync,
+    ) -> Result<ListResponse<T>, IamError> {
+        self.read_listings(permission, |access, lists| {
+            let (found, renderer) = (find(access, lists)?, ObjectRenderer::new(access, &self.realm.row));
+            Ok(page.to_response(found.total, load_each(found.ids, |id| render(access, &renderer, id))?))
         })
         .await
     }

@@ -8,11 +8,11 @@ use axum::response::{IntoResponse, Response};
 use http::{Method, StatusCode};
 use schemars::JsonSchema;
 use serde_json::json;
-use woad_http::operation::{Answer, Described, Document};
-use woad_http::{IamError, PublicCall, Route, Routes, Services, Shape};
+use woad_http::operation::{OperationResponse, OperationSpec, OpenApiDocument};
+use woad_http::{IamError, PublicCall, Route, Routes, Services, ErrorFormat};
 
-use super::member::AnybodyCall;
-use super::{Call, MemberCall};
+use super::call::OptionalMemberCall;
+use super::{IamCall, MemberCall};
 
 /// An operation's method, path, parameters and summary.
 #[derive(Clone, Debug)]
@@ -51,85 +51,85 @@ impl Operation {
         self
     }
 
-    const fn shape(&self) -> Shape {
-        if self.scim { Shape::Scim } else { Shape::Iam }
+    const fn error_format(&self) -> ErrorFormat {
+        if self.scim { ErrorFormat::Scim } else { ErrorFormat::Iam }
     }
 }
 
 /// A set of operations with their handlers.
-pub(crate) struct Operations {
+pub(crate) struct OperationTable {
     routes: Routes<Services>,
-    document: Document,
+    document: OpenApiDocument,
 }
 
-impl Default for Operations {
+impl Default for OperationTable {
     fn default() -> Self {
-        Self { routes: Routes::new(Shape::Iam).or_with_slash().or_doubled(), document: Document::default() }
+        Self { routes: Routes::new(ErrorFormat::Iam).allow_trailing_slash().allow_double_slash(), document: OpenApiDocument::default() }
     }
 }
 
-impl Operations {
+impl OperationTable {
     /// Adds an operation that requires an access token or a session.
     #[must_use]
     pub(crate) fn with<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
         B: JsonSchema + 'static,
-        A: Answer,
-        F: Fn(Call<B>) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(IamCall<B>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
-        let shape = operation.shape();
-        let answer = move |_: Services, call: MemberCall| {
+        let format = operation.error_format();
+        let serve = move |_: Services, call: MemberCall| {
             let handler = handler.clone();
-            async move { answered(handler(Call::new(call)).await, shape) }
+            async move { to_http_response(handler(IamCall::new(call)).await, format) }
         };
         self.describe::<B, A>(operation);
-        let route = Route::new(operation.method.clone(), operation.path, answer).with_cors();
+        let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();
         Self { routes: self.routes.with(route), ..self }
     }
 
     /// Adds an operation that anyone may call. The caller is still identified if the request has credentials.
     #[must_use]
-    pub(crate) fn anybody<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
+    pub(crate) fn with_optional_auth<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
         B: JsonSchema + 'static,
-        A: Answer,
-        F: Fn(Call<B>) -> Fut + Clone + Send + Sync + 'static,
+        A: OperationResponse,
+        F: Fn(IamCall<B>) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
-        let shape = operation.shape();
-        let answer = move |_: Services, AnybodyCall(call): AnybodyCall| {
+        let format = operation.error_format();
+        let serve = move |_: Services, OptionalMemberCall(call): OptionalMemberCall| {
             let handler = handler.clone();
-            async move { answered(handler(Call::new(call)).await, shape) }
+            async move { to_http_response(handler(IamCall::new(call)).await, format) }
         };
         self.describe::<B, A>(operation);
-        let route = Route::new(operation.method.clone(), operation.path, answer).with_cors();
+        let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();
         Self { routes: self.routes.with(route), ..self }
     }
 
     /// Adds a public operation that takes neither parameters nor a body.
     #[must_use]
-    pub(crate) fn public<A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
+    pub(crate) fn with_public<A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
-        A: Answer,
+        A: OperationResponse,
         F: Fn(Services, PublicCall) -> Fut + Clone + Send + Sync + 'static,
         Fut: Future<Output = Result<A, IamError>> + Send + 'static,
     {
-        let shape = operation.shape();
-        let answer = move |services: Services, call: PublicCall| {
+        let format = operation.error_format();
+        let serve = move |services: Services, call: PublicCall| {
             let handler = handler.clone();
-            async move { answered(handler(services, call).await, shape) }
+            async move { to_http_response(handler(services, call).await, format) }
         };
         self.describe::<(), A>(operation);
-        let route = Route::new(operation.method.clone(), operation.path, answer).with_cors();
+        let route = Route::new(operation.method.clone(), operation.path, serve).with_cors();
         Self { routes: self.routes.with(route), ..self }
     }
 
-    fn describe<B: JsonSchema + 'static, A: Answer>(&mut self, operation: &Operation) {
+    fn describe<B: JsonSchema + 'static, A: OperationResponse>(&mut self, operation: &Operation) {
         let media = if operation.scim { "application/scim+json" } else { "application/json" };
         let body = (TypeId::of::<B>() != TypeId::of::<()>()).then_some((media, true));
         let Operation { method, path, summary, query, .. } = operation;
-        self.document.add::<B, A>(&Described { method, path, summary, query, body });
+        self.document.add::<B, A>(&OperationSpec { method, path, summary, query, body });
     }
 
     /// Returns all routes, plus one at `path` that serves the OpenAPI document.
@@ -157,9 +157,9 @@ impl Operations {
     }
 }
 
-fn answered<A: Answer>(outcome: Result<A, IamError>, shape: Shape) -> Response {
+fn to_http_response<A: OperationResponse>(outcome: Result<A, IamError>, format: ErrorFormat) -> Response {
     match outcome {
-        Ok(answer) => answer.response(),
-        Err(error) => error.respond(shape).into_response(),
+        Ok(serve) => serve.into_http_response(),
+        Err(error) => error.respond(format).into_response(),
     }
 }

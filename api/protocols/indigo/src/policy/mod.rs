@@ -9,18 +9,18 @@ mod tests;
 
 use woad_http::IamError;
 
-use crate::operation::Operations;
+use crate::operation::OperationTable;
 
-pub(crate) fn operations(all: Operations) -> Operations {
-    exchange::operations(scope::operations(all))
+pub(crate) fn add_operations(all: OperationTable) -> OperationTable {
+    exchange::add_operations(scope::add_operations(all))
 }
 
 /// Prefixes the error for an unparsable policy body with INDIGO IAM's message.
-fn unreadable(words: &str, error: IamError) -> IamError {
+fn map_parse_error(prefix: &str, error: IamError) -> IamError {
     match error {
-        IamError::Said(status, fault) => {
-            let text = format!("{words}: could not parse the policy JSON representation: {fault}");
-            IamError::Said(status, text)
+        IamError::Message(status, message) => {
+            let text = format!("{prefix}: could not parse the policy JSON representation: {message}");
+            IamError::Message(status, text)
         }
         other => other,
     }

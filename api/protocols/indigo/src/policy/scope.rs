@@ -1,31 +1,31 @@
 //! `/iam/scope_policies`.
 
 use axum::Json;
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use woad_http::IamError;
-use woad_identity::access::{Right, Seen};
+use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::policy::{
-    self, CreatePolicyError, Matching, PolicyFields, PolicyId, Rule, ScopePolicies, Selector, UpdatePolicyError,
+    self, CreatePolicyError, MatchingPolicy, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector, UpdatePolicyError,
 };
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 use woad_identity::{DomainError, GroupId, UserId};
 
-use crate::objects::{Shown, text_of};
-use crate::operation::{Call, Empty, MemberCall, Operation, Operations};
+use crate::objects::{ObjectRenderer, format_timestamp};
+use crate::operation::{IamCall, EmptyResponse, MemberCall, Operation, OperationTable};
 
 const PATH: &str = "/iam/scope_policies";
-const ONE: &str = "/iam/scope_policies/{id}";
-const INVALID: &str = "Invalid scope policy";
+const ITEM_PATH: &str = "/iam/scope_policies/{id}";
+const INVALID_POLICY: &str = "Invalid scope policy";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
     all.with(&Operation::get(PATH, "List scope policies"), list)
         .with(&Operation::post(PATH, "Create a scope policy"), create)
-        .with(&Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"), for_opa)
-        .with(&Operation::get(ONE, "Get a scope policy"), show)
-        .with(&Operation::put(ONE, "Replace a scope policy"), replace)
-        .with(&Operation::delete(ONE, "Delete a scope policy"), delete)
+        .with(&Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"), export_for_opa)
+        .with(&Operation::get(ITEM_PATH, "Get a scope policy"), show)
+        .with(&Operation::put(ITEM_PATH, "Replace a scope policy"), replace)
+        .with(&Operation::delete(ITEM_PATH, "Delete a scope policy"), delete)
 }
 
 /// A scope policy.
@@ -66,7 +66,8 @@ struct PolicyGroup {
 /// A scope policy to create or replace.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct NewScopePolicy {
+#[schemars(rename = "NewScopePolicy")]
+struct SaveScopePolicyRequest {
     #[serde(default)]
     description: Option<String>,
     /// `PERMIT` or `DENY`.
@@ -91,29 +92,29 @@ struct PolicySubject {
     uuid: Option<String>,
 }
 
-fn view<R: Read>(
-    seen: Seen<'_, R>,
+fn render_policy<R: Read>(
+    access: ReadAccess<'_, R>,
     call: &MemberCall,
-    stored: &Stored<ScopePolicies>,
-) -> Result<ScopePolicyView, Abort> {
-    let (fields, shown) = (stored.row.fields()?, Shown::new(seen, &call.realm.row));
+    stored: &StoredRecord<ScopePolicies>,
+) -> Result<ScopePolicyView, AbortError> {
+    let (fields, renderer) = (stored.row.to_fields()?, ObjectRenderer::new(access, &call.realm.row));
     let account = match fields.selector {
-        Selector::Account(id) => seen.user(id)?.map(|person| PolicyAccount {
+        UserSelector::Account(id) => access.user(id)?.map(|user| PolicyAccount {
             uuid: id.to_string(),
-            username: person.row.user_name.clone(),
-            location: shown.member(&person).at,
+            username: user.row.user_name.clone(),
+            location: renderer.user_reference(&user).at,
         }),
         _ => None,
     };
     let group = match fields.selector {
-        Selector::Group(id) => shown.subgroup(id)?,
+        UserSelector::Group(id) => renderer.find_group_reference(id)?,
         _ => None,
     };
     Ok(ScopePolicyView {
         id: stored.key.1.0,
         description: Some(fields.description).filter(|text| !text.is_empty()),
-        creation_time: text_of(stored.row.created_ms),
-        last_update_time: text_of(stored.row.modified_ms),
+        creation_time: format_timestamp(stored.row.created_ms),
+        last_update_time: format_timestamp(stored.row.modified_ms),
         rule: fields.rule.name(),
         matching_policy: fields.matching.name(),
         account,
@@ -123,160 +124,161 @@ fn view<R: Read>(
     })
 }
 
-fn invalid(fault: &str) -> IamError {
-    IamError::bad(format!("{INVALID}: {fault}"))
+fn invalid_policy(error: &str) -> IamError {
+    IamError::bad_request(format!("{INVALID_POLICY}: {error}"))
 }
 
 /// Determines the users that the policy applies to.
-fn selector(policy: &NewScopePolicy) -> Result<Selector, IamError> {
+fn parse_selector(policy: &SaveScopePolicyRequest) -> Result<UserSelector, IamError> {
     let uuid = |subject: &PolicySubject| subject.uuid.clone().filter(|uuid| !uuid.is_empty());
     match (&policy.account, &policy.group) {
-        (None, None) => Ok(Selector::Everybody),
+        (None, None) => Ok(UserSelector::AllUsers),
         (Some(account), None) => {
-            let id = uuid(account).ok_or_else(|| invalid("the account uuid must be a valid UUID"))?;
-            UserId::parse(&id).map(Selector::Account).map_err(|_| no_account())
+            let id = uuid(account).ok_or_else(|| invalid_policy("the account uuid must be a valid UUID"))?;
+            UserId::parse(&id).map(UserSelector::Account).map_err(|_| account_not_found())
         }
         (None, Some(group)) => {
-            let id = uuid(group).ok_or_else(|| IamError::bad("group uuid must be a valid UUID"))?;
-            GroupId::parse(&id).map(Selector::Group).map_err(|_| no_group())
+            let id = uuid(group).ok_or_else(|| IamError::bad_request("group uuid must be a valid UUID"))?;
+            GroupId::parse(&id).map(UserSelector::Group).map_err(|_| group_not_found())
         }
-        (Some(_), Some(_)) => Err(invalid("group and account cannot be both non-null")),
+        (Some(_), Some(_)) => Err(invalid_policy("group and account cannot be both non-null")),
     }
 }
 
-fn no_account() -> IamError {
-    invalid("no IAM account found for the given UUID")
+fn account_not_found() -> IamError {
+    invalid_policy("no IAM account found for the given UUID")
 }
 
-fn no_group() -> IamError {
-    IamError::bad("no group found for the given UUID")
+fn group_not_found() -> IamError {
+    IamError::bad_request("no group found for the given UUID")
 }
 
-fn no_policy(id: &str) -> IamError {
+fn policy_not_found(id: &str) -> IamError {
     IamError::not_found(format!("No scope policy found for id: {id}"))
 }
 
-impl NewScopePolicy {
-    fn fields(self) -> Result<PolicyFields, IamError> {
-        let selector = selector(&self)?;
-        let rule = self.rule.filter(|rule| !rule.is_empty()).ok_or_else(|| invalid("rule cannot be empty"))?;
-        let rule = Rule::by_name(&rule).ok_or_else(|| invalid("allowed values for 'rule' are: 'PERMIT', 'DENY'"))?;
+impl SaveScopePolicyRequest {
+    fn into_fields(self) -> Result<PolicyFields, IamError> {
+        let selector = parse_selector(&self)?;
+        let rule = self.rule.filter(|rule| !rule.is_empty()).ok_or_else(|| invalid_policy("rule cannot be empty"))?;
+        let rule = PolicyRule::from_name(&rule).ok_or_else(|| invalid_policy("allowed values for 'rule' are: 'PERMIT', 'DENY'"))?;
         let matching = self.matching_policy.filter(|matching| !matching.is_empty());
-        let matching = matching.ok_or_else(|| invalid("matching policy cannot be empty or null"))?;
-        let matching = Matching::by_name(&matching)
-            .ok_or_else(|| invalid("allowed values for 'matchingPolicy' are: 'EQ', 'REGEXP', 'PATH'"))?;
+        let matching = matching.ok_or_else(|| invalid_policy("matching policy cannot be empty or null"))?;
+        let matching = MatchingPolicy::from_name(&matching)
+            .ok_or_else(|| invalid_policy("allowed values for 'matchingPolicy' are: 'EQ', 'REGEXP', 'PATH'"))?;
         let scopes = self.scopes.filter(|scopes| !scopes.is_empty());
-        if scopes.is_none() && matching != Matching::Equal {
-            return Err(invalid("custom matching policy requires one or more scopes"));
+        if scopes.is_none() && matching != MatchingPolicy::Equal {
+            return Err(invalid_policy("custom matching policy requires one or more scopes"));
         }
         let scopes: Option<Option<Vec<String>>> = scopes.map(|scopes| scopes.into_iter().collect());
-        let scopes = scopes.map(|scopes| scopes.ok_or_else(|| invalid("null scope found"))).transpose()?;
-        let wrong = |scope: &String| scope.is_empty() || scope.len() > policy::MAX_POLICY_SCOPE;
-        if scopes.iter().flatten().any(wrong) {
-            return Err(invalid("scope length must be >= 1 and < 255 characters"));
+        let scopes = scopes.map(|scopes| scopes.ok_or_else(|| invalid_policy("null scope found"))).transpose()?;
+        let is_invalid = |scope: &String| scope.is_empty() || scope.len() > policy::MAX_POLICY_SCOPE_BYTES;
+        if scopes.iter().flatten().any(is_invalid) {
+            return Err(invalid_policy("scope length must be >= 1 and < 255 characters"));
         }
         let description = self.description.unwrap_or_default();
         if description.chars().count() > policy::MAX_DESCRIPTION {
-            return Err(invalid("The description string must be at most 512 characters long"));
+            return Err(invalid_policy("The description string must be at most 512 characters long"));
         }
         Ok(PolicyFields { description, rule, matching, selector, attribute: None, scopes, block_parents: false })
     }
 }
 
-fn refused(error: &CreatePolicyError) -> IamError {
+fn map_create_error(error: &CreatePolicyError) -> IamError {
     match error {
-        CreatePolicyError::NoSuchAccount => no_account(),
-        CreatePolicyError::NoSuchGroup => no_group(),
+        CreatePolicyError::UserNotFound => account_not_found(),
+        CreatePolicyError::GroupNotFound => group_not_found(),
         CreatePolicyError::Duplicate(id) => {
             let found = "found equivalent policies in repository with ids";
-            IamError::bad(format!("Duplicate policy error: {found}: {id}"))
+            IamError::bad_request(format!("Duplicate policy error: {found}: {id}"))
         }
-        other => invalid(&other.to_string()),
+        other => invalid_policy(&other.to_string()),
     }
 }
 
-fn policy_id(call: &MemberCall) -> Result<PolicyId, IamError> {
-    let text = call.parameter(0);
-    text.parse().map(PolicyId).map_err(|_| no_policy(text))
+fn parse_policy_id(call: &MemberCall) -> Result<PolicyId, IamError> {
+    let text = call.path_param(0);
+    text.parse().map(PolicyId).map_err(|_| policy_not_found(text))
 }
 
-async fn asked(call: &Call<NewScopePolicy>) -> Result<PolicyFields, IamError> {
-    call.body(Right::Administer).await.map_err(|error| super::unreadable(INVALID, error))?.fields()
+async fn parse_fields(call: &IamCall<SaveScopePolicyRequest>) -> Result<PolicyFields, IamError> {
+    call.body(Permission::Administer).await.map_err(|error| super::map_parse_error(INVALID_POLICY, error))?.into_fields()
 }
 
-async fn all(call: &MemberCall) -> Result<Vec<ScopePolicyView>, IamError> {
+async fn load_policies(call: &MemberCall) -> Result<Vec<ScopePolicyView>, IamError> {
     call.read(|read| {
-        let seen = call.see(read, Right::ReadRealm)?;
-        Ok(seen.policies()?.iter().map(|policy| view(seen, call, policy)).collect::<Result<_, _>>()?)
+        let access = call.authorize_read(read, Permission::ReadRealm)?;
+        Ok(access.policies()?.iter().map(|policy| render_policy(access, call, policy)).collect::<Result<_, _>>()?)
     })
     .await
 }
 
-async fn list(call: Call) -> Result<Json<Vec<ScopePolicyView>>, IamError> {
-    all(&call).await.map(Json)
+async fn list(call: IamCall) -> Result<Json<Vec<ScopePolicyView>>, IamError> {
+    load_policies(&call).await.map(Json)
 }
 
-async fn show(call: Call) -> Result<Json<ScopePolicyView>, IamError> {
+async fn show(call: IamCall) -> Result<Json<ScopePolicyView>, IamError> {
     let found = call.read(|read| {
-        let seen = call.see(read, Right::ReadRealm)?;
-        let policy = seen.policy(policy_id(&call)?)?.ok_or_else(|| no_policy(call.parameter(0)))?;
-        Ok(view(seen, &call, &policy)?)
+        let access = call.authorize_read(read, Permission::ReadRealm)?;
+        let policy = access.policy(parse_policy_id(&call)?)?.ok_or_else(|| policy_not_found(call.path_param(0)))?;
+        Ok(render_policy(access, &call, &policy)?)
     });
     found.await.map(Json)
 }
 
-async fn create(call: Call<NewScopePolicy>) -> Result<Empty<201>, IamError> {
-    let fields = asked(&call).await;
-    let made = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        let made = policy::create(tx, call.realm_id(), &fields.clone()?, &call.caller)?;
-        Ok(made.into_inner().map(drop).map_err(|error| refused(&error))?)
+async fn create(call: IamCall<SaveScopePolicyRequest>) -> Result<EmptyResponse<201>, IamError> {
+    let fields = parse_fields(&call).await;
+    let created = call.transact(|tx| {
+        call.authorize(tx, Permission::Administer)?;
+        let created = policy::create(tx, call.realm_id(), &fields.clone()?, &call.caller)?;
+        Ok(created.into_inner().map(drop).map_err(|error| map_create_error(&error))?)
     });
-    made.await?;
-    Ok(Empty)
+    created.await?;
+    Ok(EmptyResponse)
 }
 
-async fn replace(call: Call<NewScopePolicy>) -> Result<(), IamError> {
-    let fields = asked(&call).await;
+async fn replace(call: IamCall<SaveScopePolicyRequest>) -> Result<(), IamError> {
+    let fields = parse_fields(&call).await;
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
+        call.authorize(tx, Permission::Administer)?;
         // INDIGO's clients do not know about attributes or `block_parents`, and must not widen a policy by sending it
         // back.
         let stored = call
-            .see(tx, Right::Administer)?
-            .policy(policy_id(&call)?)?
-            .map(|stored| stored.row.fields())
+            .authorize_read(tx, Permission::Administer)?
+            .policy(parse_policy_id(&call)?)?
+            .map(|stored| stored.row.to_fields())
             .transpose()?;
         let mut fields = fields.clone()?;
         if let Some(stored) = stored {
             fields.attribute = stored.attribute;
             fields.block_parents = stored.block_parents && fields.denies_paths();
         }
-        let done = policy::update(tx, call.realm_id(), policy_id(&call)?, &fields, None, &call.caller)?;
-        let refusal = |error| -> Stop<IamError> {
+        let done = policy::update(tx, call.realm_id(), parse_policy_id(&call)?, &fields, None, &call.caller)?;
+        let map_error = |error| -> HandlerError<IamError> {
             match error {
-                UpdatePolicyError::NotFound => no_policy(call.parameter(0)).into(),
-                UpdatePolicyError::Refused(error) => refused(&error).into(),
-                UpdatePolicyError::Changed => IamError::from(DomainError::from(error)).into(),
+                UpdatePolicyError::NotFound => policy_not_found(call.path_param(0)).into(),
+                UpdatePolicyError::Invalid(error) => map_create_error(&error).into(),
+                UpdatePolicyError::RevisionMismatch => IamError::from(DomainError::from(error)).into(),
             }
         };
-        done.into_inner().map(drop).map_err(refusal)
+        done.into_inner().map(drop).map_err(map_error)
     });
     done.await.map(drop)
 }
 
-async fn delete(call: Call) -> Result<(), IamError> {
+async fn delete(call: IamCall) -> Result<(), IamError> {
     let done = call.transact(|tx| {
-        call.may(tx, Right::Administer)?;
-        let done = policy::delete(tx, call.realm_id(), policy_id(&call)?, None, &call.caller)?;
-        Ok(done.into_inner().map_err(|_| no_policy(call.parameter(0)))?)
+        call.authorize(tx, Permission::Administer)?;
+        let done = policy::delete(tx, call.realm_id(), parse_policy_id(&call)?, None, &call.caller)?;
+        Ok(done.into_inner().map_err(|_| policy_not_found(call.path_param(0)))?)
     });
     done.await.map(drop)
 }
 
 /// Scope policies in Open Policy Agent format.
 #[derive(Debug, Serialize, JsonSchema)]
-struct OpaPolicies {
+#[schemars(rename = "OpaPolicies")]
+struct OpaPoliciesResponse {
     policies: Vec<OpaPolicy>,
 }
 
@@ -307,7 +309,7 @@ struct OpaActor {
 
 impl From<ScopePolicyView> for OpaPolicy {
     fn from(policy: ScopePolicyView) -> Self {
-        let person = policy.account.map(|account| OpaActor {
+        let user = policy.account.map(|account| OpaActor {
             id: account.uuid,
             name: None,
             username: Some(account.username),
@@ -320,7 +322,7 @@ impl From<ScopePolicyView> for OpaPolicy {
             kind: "group",
         });
         Self {
-            actor: person.or(group),
+            actor: user.or(group),
             description: policy.description,
             matching_policy: policy.matching_policy,
             rule: policy.rule,
@@ -331,10 +333,10 @@ impl From<ScopePolicyView> for OpaPolicy {
 
 /// Exports the policies for Open Policy Agent. Its rules have no regular expressions, so policies that use them are
 /// omitted, as in INDIGO IAM.
-async fn for_opa(call: Call) -> Result<Json<OpaPolicies>, IamError> {
-    let all = all(&call).await?;
-    let plain = all.into_iter().filter(|policy| policy.matching_policy != Matching::Regexp.name());
+async fn export_for_opa(call: IamCall) -> Result<Json<OpaPoliciesResponse>, IamError> {
+    let all = load_policies(&call).await?;
+    let exportable = all.into_iter().filter(|policy| policy.matching_policy != MatchingPolicy::Regexp.name());
     // This format cannot express an attribute, so such a permit policy would apply to all users.
-    let plain = plain.filter(|policy| policy.attribute.is_none() || policy.rule == Rule::Deny.name());
-    Ok(Json(OpaPolicies { policies: plain.map(OpaPolicy::from).collect() }))
+    let exportable = exportable.filter(|policy| policy.attribute.is_none() || policy.rule == PolicyRule::Deny.name());
+    Ok(Json(OpaPoliciesResponse { policies: exportable.map(OpaPolicy::from).collect() }))
 }

@@ -5,18 +5,19 @@ use std::collections::BTreeMap;
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use woad_enrolment::letter::Fresh;
-use woad_enrolment::registration::{ApplyError, NewRegistration, apply};
+use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::registration::{SubmitRegistrationError, NewRegistration, submit};
 use woad_http::IamError;
 use woad_identity::{DomainError, RequestId, UserId};
 
 use super::view::RegistrationView;
-use crate::fields::NewLabel;
-use crate::operation::Call;
+use crate::fields::SetLabelRequest;
+use crate::operation::IamCall;
 
 /// A new registration request. It has no password: the user chooses one through an emailed link after approval.
 #[derive(Debug, Deserialize, JsonSchema)]
-pub(super) struct NewRequest {
+#[schemars(rename = "NewRequest")]
+pub(super) struct CreateRegistrationRequest {
     #[serde(default)]
     username: Option<String>,
     #[serde(default)]
@@ -34,11 +35,11 @@ pub(super) struct NewRequest {
     /// Labels for the account. They apply only if the caller is an administrator, or a client that may decide on all
     /// registration requests.
     #[serde(default)]
-    labels: Option<Vec<NewLabel>>,
+    labels: Option<Vec<SetLabelRequest>>,
 }
 
-impl NewRequest {
-    fn read(self) -> Result<NewRegistration, IamError> {
+impl CreateRegistrationRequest {
+    fn into_registration(self) -> Result<NewRegistration, IamError> {
         let values = [("birthdate", self.birthdate), ("affiliation", self.affiliation)].into_iter();
         let values = values.filter_map(|(name, value)| Some((name.to_owned(), value?)));
         Ok(NewRegistration {
@@ -48,28 +49,28 @@ impl NewRequest {
             email: self.email.unwrap_or_default(),
             notes: self.notes.unwrap_or_default(),
             values: values.collect::<BTreeMap<_, _>>(),
-            labels: self.labels.unwrap_or_default().into_iter().map(NewLabel::checked).collect::<Result<_, _>>()?,
+            labels: self.labels.unwrap_or_default().into_iter().map(SetLabelRequest::validate).collect::<Result<_, _>>()?,
             ..NewRegistration::default()
         })
     }
 }
 
-pub(super) async fn create(call: Call<NewRequest>) -> Result<Json<RegistrationView>, IamError> {
-    let new = call.sent()?.read()?;
-    let (id, person) = (RequestId::from_random(call.services.random()?), UserId::from_random(call.services.random()?));
-    let fresh = Fresh::new(call.services.random()?, call.services.random()?);
+pub(super) async fn handle(call: IamCall<CreateRegistrationRequest>) -> Result<Json<RegistrationView>, IamError> {
+    let new = call.public_body()?.into_registration()?;
+    let (id, user) = (RequestId::from_random(call.services.random()?), UserId::from_random(call.services.random()?));
+    let fresh = LinkRandomness::new(call.services.random()?, call.services.random()?);
     let done = call.transact(|tx| {
-        let realm = call.realm(tx)?;
-        let applied = apply(tx, &realm, &new, id, person, &fresh, &call.caller)?.into_inner();
-        Ok(RegistrationView::of(applied.map_err(refused)?)?)
+        let realm = call.load_realm(tx)?;
+        let applied = submit(tx, &realm, &new, id, user, &fresh, &call.caller)?.into_inner();
+        Ok(RegistrationView::from_stored(applied.map_err(map_apply_error)?)?)
     });
-    Ok(Json(done.await?.answer))
+    Ok(Json(done.await?.value))
 }
 
-fn refused(error: ApplyError) -> IamError {
+fn map_apply_error(error: SubmitRegistrationError) -> IamError {
     match error {
-        ApplyError::Invalid(_) | ApplyError::Missing(_) => {
-            IamError::bad(format!("Invalid registration request: {error}"))
+        SubmitRegistrationError::InvalidField(_) | SubmitRegistrationError::MissingField(_) => {
+            IamError::bad_request(format!("Invalid registration request: {error}"))
         }
         error => DomainError::from(error).into(),
     }

@@ -2,28 +2,28 @@
 //! For all others everything is available, and the email sent to the address reports any conflict.
 
 use axum::Json;
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use woad_http::IamError;
-use woad_identity::access::{Right, Seen};
+use woad_identity::access::{Permission, ReadAccess};
 
-use crate::operation::{Call, MemberCall};
+use crate::operation::{IamCall, MemberCall};
 
-async fn is_free(
+async fn check_available(
     call: &MemberCall,
-    is_taken: impl Fn(Seen<'_, View<'_>>, &str) -> Result<bool, Abort> + Send + Sync,
+    is_taken: impl Fn(ReadAccess<'_, View<'_>>, &str) -> Result<bool, AbortError> + Send + Sync,
 ) -> Result<Json<bool>, IamError> {
-    call.read(|view| match call.see(view, Right::ReadPeople) {
-        Ok(seen) => Ok(Json(!is_taken(seen, call.parameter(0).trim())?)),
+    call.read(|view| match call.authorize_read(view, Permission::ReadUsers) {
+        Ok(access) => Ok(Json(!is_taken(access, call.path_param(0).trim())?)),
         Err(abort) if abort.denial().is_some() => Ok(Json(true)),
         Err(abort) => Err(abort.into()),
     })
     .await
 }
 
-pub(super) async fn name(call: Call) -> Result<Json<bool>, IamError> {
-    is_free(&call, |seen, name| Ok(seen.user_by_name(name)?.is_some())).await
+pub(super) async fn check_user_name(call: IamCall) -> Result<Json<bool>, IamError> {
+    check_available(&call, |access, name| Ok(access.user_by_name(name)?.is_some())).await
 }
 
-pub(super) async fn email(call: Call) -> Result<Json<bool>, IamError> {
-    is_free(&call, |seen, email| Ok(!seen.users_by_email(email)?.is_empty())).await
+pub(super) async fn check_email(call: IamCall) -> Result<Json<bool>, IamError> {
+    check_available(&call, |access, email| Ok(!access.users_by_email(email)?.is_empty())).await
 }

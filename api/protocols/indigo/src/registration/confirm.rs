@@ -5,30 +5,30 @@ use woad_enrolment::registration::confirm as prove;
 use woad_http::IamError;
 use woad_identity::opaque::TokenHash;
 
-use crate::operation::{Call, SeeOther};
+use crate::operation::{IamCall, RedirectResponse};
 
 /// Redirects to a link's page. A malformed token leads to the page that reports an invalid link.
-fn page(token: &str) -> SeeOther {
-    let token = if TokenHash::of_presented(token).is_some() { token } else { "-" };
-    SeeOther(format!("/register/confirm/{token}"))
+fn redirect_for_token(token: &str) -> RedirectResponse {
+    let token = if TokenHash::from_presented(token).is_some() { token } else { "-" };
+    RedirectResponse(format!("/register/confirm/{token}"))
 }
 
-pub(super) async fn show(call: Call) -> Result<SeeOther, IamError> {
-    Ok(page(call.parameter(0)))
+pub(super) async fn show_link_page(call: IamCall) -> Result<RedirectResponse, IamError> {
+    Ok(redirect_for_token(call.path_param(0)))
 }
 
-pub(super) async fn submitted(_: Call) -> Result<SeeOther, IamError> {
-    Ok(SeeOther("/register?done=sent".to_owned()))
+pub(super) async fn show_submitted_page(_: IamCall) -> Result<RedirectResponse, IamError> {
+    Ok(RedirectResponse("/register?done=sent".to_owned()))
 }
 
 /// Confirms a registration. Any holder of the token may do so, from any page.
-pub(super) async fn confirm(call: Call) -> Result<SeeOther, IamError> {
-    let token = call.required("token")?;
-    call.guard("link", token)?;
+pub(super) async fn confirm_registration(call: IamCall) -> Result<RedirectResponse, IamError> {
+    let token = call.required_param("token")?;
+    call.check_throttle("link", token)?;
     let random = call.services.random()?;
-    if let Some(hash) = TokenHash::of_presented(token) {
+    if let Some(hash) = TokenHash::from_presented(token) {
         // The outcome is ignored, because the page reports whether the registration exists.
-        call.transact(|tx| Ok(prove(tx, &call.realm(tx)?, &hash, random, &call.caller)?.into_inner().is_ok())).await?;
+        call.transact(|tx| Ok(prove(tx, &call.load_realm(tx)?, &hash, random, &call.caller)?.into_inner().is_ok())).await?;
     }
-    Ok(page(token))
+    Ok(redirect_for_token(token))
 }

@@ -5,27 +5,27 @@ use woad_enrolment::registration;
 use woad_http::IamError;
 use woad_identity::registration::RequestStatus;
 
-use super::view::{RegistrationView, status};
-use crate::operation::{Call, MemberCall};
+use super::view::{RegistrationView, status_name};
+use crate::operation::{IamCall, MemberCall};
 
-async fn of(call: &MemberCall, wanted: &[RequestStatus]) -> Result<Json<Vec<RegistrationView>>, IamError> {
+async fn list_by_status(call: &MemberCall, requested: &[RequestStatus]) -> Result<Json<Vec<RegistrationView>>, IamError> {
     call.read(|view| {
-        let found = registration::list(view, &call.realm(view)?, wanted, &call.caller)?;
-        Ok(Json(found.into_iter().map(RegistrationView::of).collect::<Result<_, _>>()?))
+        let found = registration::list(view, &call.load_realm(view)?, requested, &call.caller)?;
+        Ok(Json(found.into_iter().map(RegistrationView::from_stored).collect::<Result<_, _>>()?))
     })
     .await
 }
 
-pub(super) async fn every(call: Call) -> Result<Json<Vec<RegistrationView>>, IamError> {
-    let wanted = call.text("status").map(str::trim).unwrap_or_default();
-    let named = RequestStatus::ALL.into_iter().find(|one| status(*one).eq_ignore_ascii_case(wanted));
-    match named {
-        Some(one) => of(&call, &[one]).await,
-        None if wanted.is_empty() => of(&call, &RequestStatus::ALL).await,
-        None => Err(IamError::bad("status must be NEW, CONFIRMED, APPROVED or REJECTED")),
+pub(super) async fn list_all(call: IamCall) -> Result<Json<Vec<RegistrationView>>, IamError> {
+    let requested = call.param("status").map(str::trim).unwrap_or_default();
+    let parsed = RequestStatus::ALL.into_iter().find(|candidate| status_name(*candidate).eq_ignore_ascii_case(requested));
+    match parsed {
+        Some(candidate) => list_by_status(&call, &[candidate]).await,
+        None if requested.is_empty() => list_by_status(&call, &RequestStatus::ALL).await,
+        None => Err(IamError::bad_request("status must be NEW, CONFIRMED, APPROVED or REJECTED")),
     }
 }
 
-pub(super) async fn pending(call: Call) -> Result<Json<Vec<RegistrationView>>, IamError> {
-    of(&call, &[RequestStatus::New, RequestStatus::Confirmed]).await
+pub(super) async fn list_pending(call: IamCall) -> Result<Json<Vec<RegistrationView>>, IamError> {
+    list_by_status(&call, &[RequestStatus::New, RequestStatus::Confirmed]).await
 }

@@ -2,178 +2,178 @@
 
 use serde_json::{Value, json};
 use woad_identity::Caller;
-use woad_identity::outbox::{self, Content, Kind, State};
+use woad_identity::outbox::{self, MessageContent, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_test_realm::{FORM, vo};
+use woad_test_realm::{FORM_CONTENT_TYPE, vo};
 
-use crate::testing::{By, MANAGER, PERSON, READER, World};
+use crate::testing::{TestCaller, MANAGER, USER, READER, Fixture};
 
-const DECIDES: &str = "registration:read registration:write";
+const APPROVER_SCOPES: &str = "registration:read registration:write";
 
-fn world() -> World {
-    let world = World::new();
+fn new_fixture() -> Fixture {
+    let fixture = Fixture::new();
     let scopes = "openid scim:read scim:write iam:admin.read iam:admin.write registration:read registration:write";
     let patch = woad_identity::client::ClientPatch { scope: Some(scopes.into()), ..Default::default() };
-    world.patch_client("robot", &patch);
+    fixture.patch_client("robot", &patch);
     let (registration, fields) = (Some("approval".into()), Some("affiliation=optional".into()));
     let settings = SettingsPatch { registration, profile_fields: fields, ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    world
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    fixture
 }
 
-fn lena() -> Value {
+fn lena_request() -> Value {
     json!({
         "username": "lena", "givenname": "Lena", "familyname": "Holm", "email": "lena@lab.example",
         "notes": "I work on the pixel detector.", "affiliation": "Lab",
     })
 }
 
-async fn sent(world: &World, by: By, path: &str, body: &Value) -> (u16, Value) {
+async fn send_json(fixture: &Fixture, by: TestCaller, path: &str, body: &Value) -> (u16, Value) {
     let (method, body) = if body.is_null() { ("GET", String::new()) } else { ("POST", body.to_string()) };
-    let answer = world.send(by, method, path, &[], &body).await;
-    (answer.status, serde_json::from_str(&answer.text).unwrap_or_default())
+    let response = fixture.send(by, method, path, &[], &body).await;
+    (response.status, serde_json::from_str(&response.text).unwrap_or_default())
 }
 
 /// Returns the token in the newest email.
-fn mailed(world: &World) -> String {
-    let read = world.memory.look(|view| {
-        let found = outbox::list(view, Kind::Mail, &[State::Waiting], 1, &Caller::system())?;
-        outbox::show(view, &found[0].key, &Caller::system())
+fn emailed_token(fixture: &Fixture) -> String {
+    let read = fixture.memory.with_view(|view| {
+        let found = outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 1, &Caller::system())?;
+        outbox::load_entry(view, &found[0].key, &Caller::system())
     });
-    let Some(Content::Mail(mail)) = read.unwrap().unwrap().content else { panic!("no mail") };
-    mail.text.lines().find_map(|line| line.rsplit_once("/confirm/")).unwrap().1.to_owned()
+    let Some(MessageContent::Email(email)) = read.unwrap().unwrap().content else { panic!("no mail") };
+    email.text.lines().find_map(|line| line.rsplit_once("/confirm/")).unwrap().1.to_owned()
 }
 
 #[tokio::test]
 async fn a_registration_goes_from_new_to_approved() {
-    let world = world();
-    let (status, made) = sent(&world, By::Nobody, "/registration/create", &lena()).await;
-    assert_eq!(status, 200, "{made}");
-    let mut wanted = lena();
-    for given in ["uuid", "accountId", "creationTime", "lastUpdateTime"] {
-        wanted[given] = made[given].clone();
+    let fixture = new_fixture();
+    let (status, created) = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await;
+    assert_eq!(status, 200, "{created}");
+    let mut expected = lena_request();
+    for generated in ["uuid", "accountId", "creationTime", "lastUpdateTime"] {
+        expected[generated] = created[generated].clone();
     }
-    wanted["status"] = json!("NEW");
-    assert_eq!(made, wanted);
+    expected["status"] = json!("NEW");
+    assert_eq!(created, expected);
 
-    let token = mailed(&world);
-    let shown = world.send(By::Nobody, "GET", &format!("/registration/verify/{token}"), &[], "").await;
+    let token = emailed_token(&fixture);
+    let shown = fixture.send(TestCaller::Anonymous, "GET", &format!("/registration/verify/{token}"), &[], "").await;
     assert_eq!((shown.status, shown.location()), (303, format!("/register/confirm/{token}").as_str()));
-    let (form, body) = ([("content-type", FORM)], format!("token={token}"));
-    assert_eq!(world.send(By::Nobody, "POST", "/registration/verify", &form, &body).await.status, 303);
-    let by = By::Client(DECIDES);
-    let (_, pending) = sent(&world, by, "/registration/list/pending", &Value::Null).await;
+    let (form, body) = ([("content-type", FORM_CONTENT_TYPE)], format!("token={token}"));
+    assert_eq!(fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await.status, 303);
+    let by = TestCaller::ClientToken(APPROVER_SCOPES);
+    let (_, pending) = send_json(&fixture, by, "/registration/list/pending", &Value::Null).await;
     assert_eq!((&pending[0]["status"], pending.as_array().unwrap().len()), (&json!("CONFIRMED"), 1));
 
     let (approve, reject) =
-        ["approve", "reject"].map(|what| format!("/registration/{what}/{}", made["uuid"].as_str().unwrap())).into();
-    let (status, approved) = sent(&world, by, &approve, &json!({})).await;
+        ["approve", "reject"].map(|what| format!("/registration/{what}/{}", created["uuid"].as_str().unwrap())).into();
+    let (status, approved) = send_json(&fixture, by, &approve, &json!({})).await;
     assert_eq!((status, &approved["status"]), (200, &json!("APPROVED")));
-    let (status, said) = sent(&world, by, &reject, &json!({ "motivation": "late" })).await;
+    let (status, said) = send_json(&fixture, by, &reject, &json!({ "motivation": "late" })).await;
     assert_eq!((status, said), (400, json!({ "error": "Bad status transition from [APPROVED] to [REJECTED]" })));
-    assert_eq!(sent(&world, by, "/registration/list/pending", &Value::Null).await.1, json!([]));
-    let (_, approved) = sent(&world, by, "/registration/list?status=APPROVED", &Value::Null).await;
+    assert_eq!(send_json(&fixture, by, "/registration/list/pending", &Value::Null).await.1, json!([]));
+    let (_, approved) = send_json(&fixture, by, "/registration/list?status=APPROVED", &Value::Null).await;
     assert_eq!(approved.as_array().unwrap().len(), 1);
-    assert_eq!(sent(&world, by, "/registration/list?status=maybe", &Value::Null).await.0, 400);
+    assert_eq!(send_json(&fixture, by, "/registration/list?status=maybe", &Value::Null).await.0, 400);
 }
 
 #[tokio::test]
-async fn who_may_see_registrations_and_decide() {
-    let world = world();
+async fn only_permitted_callers_read_and_decide_registrations() {
+    let fixture = new_fixture();
     let callers = [
-        (By::Nobody, 401, 401),
-        (By::Session(PERSON), 403, 403),
-        (By::Session(MANAGER), 403, 403),
-        (By::Session(READER), 200, 403),
-        (By::Client("openid"), 403, 403),
-        (By::Client("registration:read"), 200, 403),
-        (By::Client("registration:write"), 403, 200),
-        (By::Client("iam:admin.read"), 200, 403),
-        (By::Client("iam:admin.write"), 200, 200),
+        (TestCaller::Anonymous, 401, 401),
+        (TestCaller::Session(USER), 403, 403),
+        (TestCaller::Session(MANAGER), 403, 403),
+        (TestCaller::Session(READER), 200, 403),
+        (TestCaller::ClientToken("openid"), 403, 403),
+        (TestCaller::ClientToken("registration:read"), 200, 403),
+        (TestCaller::ClientToken("registration:write"), 403, 200),
+        (TestCaller::ClientToken("iam:admin.read"), 200, 403),
+        (TestCaller::ClientToken("iam:admin.write"), 200, 200),
     ];
     for (number, (by, sees, decides)) in callers.into_iter().enumerate() {
         for list in ["/registration/list", "/registration/list/pending"] {
-            assert_eq!(sent(&world, by, list, &Value::Null).await.0, sees, "{list} by {by:?}");
+            assert_eq!(send_json(&fixture, by, list, &Value::Null).await.0, sees, "{list} by {by:?}");
         }
         for decision in ["approve", "reject"] {
-            let mut new = lena();
+            let mut new = lena_request();
             new["username"] = json!(format!("{decision}{number}"));
             new["email"] = json!(format!("{decision}{number}@lab.example"));
-            let (_, made) = sent(&world, By::Nobody, "/registration/create", &new).await;
-            let path = format!("/registration/{decision}/{}", made["uuid"].as_str().unwrap());
-            assert_eq!(sent(&world, by, &path, &json!({})).await.0, decides, "{decision} by {by:?}");
+            let (_, created) = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &new).await;
+            let path = format!("/registration/{decision}/{}", created["uuid"].as_str().unwrap());
+            assert_eq!(send_json(&fixture, by, &path, &json!({})).await.0, decides, "{decision} by {by:?}");
         }
     }
 }
 
 /// The older dashboard sends a form, the newer one JSON.
 #[tokio::test]
-async fn both_dashboards_say_why_somebody_is_refused() {
-    let world = world();
+async fn rejection_reason_is_accepted_as_form_or_json() {
+    let fixture = new_fixture();
     for (headers, body) in [
-        ([("content-type", FORM)], "motivation=Not+here"),
+        ([("content-type", FORM_CONTENT_TYPE)], "motivation=Not+here"),
         ([("content-type", "application/json")], r#"{"motivation":"Not here"}"#),
     ] {
-        let (_, made) = sent(&world, By::Nobody, "/registration/create", &lena()).await;
-        let path = format!("/registration/reject/{}", made["uuid"].as_str().unwrap());
-        let answer = world.send(By::Client(DECIDES), "POST", &path, &headers, body).await;
-        assert_eq!((answer.status, &answer.json()["status"]), (200, &json!("REJECTED")));
-        let reasons = world.memory.look(|view| {
-            let refused = woad_identity::registration::RequestStatus::Refused;
-            woad_identity::registration::list(view, &vo(), refused)
+        let (_, created) = send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await;
+        let path = format!("/registration/reject/{}", created["uuid"].as_str().unwrap());
+        let response = fixture.send(TestCaller::ClientToken(APPROVER_SCOPES), "POST", &path, &headers, body).await;
+        assert_eq!((response.status, &response.json()["status"]), (200, &json!("REJECTED")));
+        let reasons = fixture.memory.with_view(|view| {
+            let error = woad_identity::registration::RequestStatus::Rejected;
+            woad_identity::registration::list(view, &vo(), error)
         });
         assert!(reasons.unwrap().iter().all(|request| request.row.reason == "Not here"));
     }
 }
 
 #[tokio::test]
-async fn a_password_sent_with_an_application_is_never_taken_and_signs_nobody_in() {
-    let world = world();
-    let mut new = lena();
+async fn password_in_a_registration_request_is_ignored() {
+    let fixture = new_fixture();
+    let mut new = lena_request();
     new["password"] = json!("chosen by a stranger 1");
-    let applied = world.send(By::Nobody, "POST", "/registration/create", &[], &new.to_string()).await;
+    let applied = fixture.send(TestCaller::Anonymous, "POST", "/registration/create", &[], &new.to_string()).await;
     assert_eq!((applied.status, applied.header("set-cookie")), (200, ""));
-    let (form, body) = ([("content-type", FORM)], format!("token={}", mailed(&world)));
-    let confirmed = world.send(By::Nobody, "POST", "/registration/verify", &form, &body).await;
+    let (form, body) = ([("content-type", FORM_CONTENT_TYPE)], format!("token={}", emailed_token(&fixture)));
+    let confirmed = fixture.send(TestCaller::Anonymous, "POST", "/registration/verify", &form, &body).await;
     assert_eq!((confirmed.status, confirmed.header("set-cookie")), (303, ""));
     let path = format!("/registration/approve/{}", applied.json()["uuid"].as_str().unwrap());
-    assert_eq!(sent(&world, By::Client(DECIDES), &path, &json!({})).await.0, 200);
-    let id = world.seen(|seen| seen.user_by_name("lena")).unwrap().key.1;
-    assert!(!world.seen(|seen| seen.has_password(id)));
+    assert_eq!(send_json(&fixture, TestCaller::ClientToken(APPROVER_SCOPES), &path, &json!({})).await.0, 200);
+    let id = fixture.read_as_system(|seen| seen.user_by_name("lena")).unwrap().key.1;
+    assert!(!fixture.read_as_system(|seen| seen.has_password(id)));
 }
 
 #[tokio::test]
-async fn strangers_do_not_learn_who_is_a_member() {
-    let world = world();
-    let mut mira = lena();
+async fn registration_does_not_reveal_existing_accounts() {
+    let fixture = new_fixture();
+    let mut mira = lena_request();
     mira["email"] = json!("mira@example.org");
     let (known, unknown) = (
-        sent(&world, By::Nobody, "/registration/create", &mira).await,
-        sent(&world, By::Nobody, "/registration/create", &lena()).await,
+        send_json(&fixture, TestCaller::Anonymous, "/registration/create", &mira).await,
+        send_json(&fixture, TestCaller::Anonymous, "/registration/create", &lena_request()).await,
     );
     assert_eq!((known.0, &known.1["status"]), (unknown.0, &unknown.1["status"]));
     for path in ["username-available/mira", "username-available/nobody", "email-available/mira@example.org"] {
         let path = format!("/registration/{path}");
-        assert_eq!(sent(&world, By::Nobody, &path, &Value::Null).await, (200, json!(true)));
+        assert_eq!(send_json(&fixture, TestCaller::Anonymous, &path, &Value::Null).await, (200, json!(true)));
         let truth = json!(path.ends_with("nobody"));
-        assert_eq!(sent(&world, By::Client("iam:admin.read"), &path, &Value::Null).await, (200, truth));
+        assert_eq!(send_json(&fixture, TestCaller::ClientToken("iam:admin.read"), &path, &Value::Null).await, (200, truth));
     }
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_a_registration_is_said() {
-    let world = world();
+async fn invalid_registration_is_rejected_with_a_reason() {
+    let fixture = new_fixture();
     for (field, value, error) in [
         ("email", json!("lena"), "Invalid registration request: invalid emails.value: is not an e-mail address"),
         ("notes", json!(" "), "Invalid registration request: invalid notes: is required"),
         ("familyname", Value::Null, "Invalid registration request: invalid name.familyName: is required"),
     ] {
-        let mut new = lena();
+        let mut new = lena_request();
         new[field] = value;
-        assert_eq!(sent(&world, By::Nobody, "/registration/create", &new).await, (400, json!({ "error": error })));
+        assert_eq!(send_json(&fixture, TestCaller::Anonymous, "/registration/create", &new).await, (400, json!({ "error": error })));
     }
-    let config = sent(&world, By::Nobody, "/registration/config", &Value::Null).await.1;
+    let config = send_json(&fixture, TestCaller::Anonymous, "/registration/config", &Value::Null).await.1;
     assert_eq!(config["showRegistrationButtonInLoginPage"], json!(true));
     assert_eq!(config["fields"]["affiliation"], json!({ "readOnly": false, "fieldBehaviour": "OPTIONAL" }));
 }

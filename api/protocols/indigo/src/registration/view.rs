@@ -1,6 +1,6 @@
 //! Registration requests in INDIGO IAM's representation.
 
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::registration::{RegistrationRequests, RequestStatus};
@@ -36,23 +36,23 @@ pub(super) struct RegistrationView {
 }
 
 /// Returns INDIGO IAM's name for a status.
-pub(super) const fn status(of: RequestStatus) -> &'static str {
-    match of {
+pub(super) const fn status_name(state: RequestStatus) -> &'static str {
+    match state {
         RequestStatus::New => "NEW",
         RequestStatus::Confirmed => "CONFIRMED",
         RequestStatus::Approved => "APPROVED",
-        RequestStatus::Refused => "REJECTED",
+        RequestStatus::Rejected => "REJECTED",
     }
 }
 
 impl RegistrationView {
-    pub(super) fn of(request: Stored<RegistrationRequests>) -> Result<Self, Abort> {
+    pub(super) fn from_stored(request: StoredRecord<RegistrationRequests>) -> Result<Self, AbortError> {
         let (id, row) = (request.key.1, request.row);
-        let value = |name: &str| row.values.iter().find(|given| given.field == name).map(|given| given.value.clone());
+        let value = |name: &str| row.values.iter().find(|entry| entry.field == name).map(|entry| entry.value.clone());
         Ok(Self {
             uuid: id.to_string(),
             creation_time: row.created_ms,
-            status: status(row.status()?),
+            status: status_name(row.status()?),
             last_update_time: row.changed_ms,
             birthdate: value("birthdate"),
             account_id: row.account()?.to_string(),

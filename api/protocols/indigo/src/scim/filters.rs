@@ -2,7 +2,7 @@
 //! filter.
 
 use woad_http::IamError;
-use woad_scim_resources::filter::{self, Syntax};
+use woad_scim_resources::filter::{self, FilterExpr};
 
 /// INDIGO IAM's attribute names, each with its standard equivalent.
 const ATTRIBUTES: [(&str, &str); 5] = [
@@ -17,39 +17,39 @@ const ATTRIBUTES: [(&str, &str); 5] = [
 ///
 /// # Errors
 /// When the text is not a valid filter.
-pub(super) fn parse(text: &str) -> Result<Syntax, IamError> {
-    let wrong = || IamError::bad(format!("the filter \"{text}\" does not fulfill the filtering convention"));
+pub(super) fn parse(text: &str) -> Result<FilterExpr, IamError> {
+    let invalid = || IamError::bad_request(format!("the filter \"{text}\" does not fulfill the filtering convention"));
     let mut words = text.trim().splitn(2, char::is_whitespace);
     let (name, rest) = (words.next().unwrap_or_default(), words.next().unwrap_or_default().trim_start());
-    let (operator, value) = rest.split_once(char::is_whitespace).ok_or_else(wrong)?;
+    let (operator, value) = rest.split_once(char::is_whitespace).ok_or_else(invalid)?;
     let value = value.trim();
     let quoted = value.strip_prefix('"').and_then(|value| value.strip_suffix('"'));
     let value = match quoted {
         Some(value) if !value.contains('"') => value,
         None if !value.is_empty() && !value.contains(char::is_whitespace) => value,
-        _ => return Err(wrong()),
+        _ => return Err(invalid()),
     };
-    let known = ATTRIBUTES.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
-    let (_, attribute) = known.ok_or_else(wrong)?;
+    let entry = ATTRIBUTES.iter().find(|(entry, _)| entry.eq_ignore_ascii_case(name));
+    let (_, attribute) = entry.ok_or_else(invalid)?;
     let (operator, is_active) = (operator.to_ascii_lowercase(), *attribute == "active");
     match operator.as_str() {
         "co" if is_active => {
-            let told = "the operator \"co\" can not be used with the given filtering attribute";
-            return Err(IamError::bad(told));
+            let message = "the operator \"co\" can not be used with the given filtering attribute";
+            return Err(IamError::bad_request(message));
         }
         "eq" | "co" => {}
-        _ => return Err(wrong()),
+        _ => return Err(invalid()),
     }
     let value = if is_active {
         let value = value.to_ascii_lowercase();
         if value != "true" && value != "false" {
-            return Err(IamError::bad(format!("the value \"{value}\" does not fulfill the filtering convention")));
+            return Err(IamError::bad_request(format!("the value \"{value}\" does not fulfill the filtering convention")));
         }
         value
     } else {
         serde_json::Value::from(value).to_string()
     };
-    filter::parse(&format!("{attribute} {operator} {value}")).map_err(|_| wrong())
+    filter::parse(&format!("{attribute} {operator} {value}")).map_err(|_| invalid())
 }
 
 #[cfg(test)]
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_comparison_is_read() {
+    fn single_comparison_is_parsed() {
         for (text, standard) in [
             ("userName eq mira", r#"userName eq "mira""#),
             ("USERNAME EQ \"mira nowak\"", r#"userName eq "mira nowak""#),
@@ -78,7 +78,7 @@ mod tests {
             "active co true",
             "userName eq \"a\" or userName eq \"b\"",
         ] {
-            assert!(matches!(parse(bad), Err(IamError::Said(..))), "{bad}");
+            assert!(matches!(parse(bad), Err(IamError::Message(..))), "{bad}");
         }
     }
 }

@@ -2,18 +2,18 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 
-use super::users::operations::PersonPatch;
-use super::users::{PersonPart, Whose, change, told};
-use crate::operation::{Call, Scim};
+use super::users::patch::PatchUserRequest;
+use super::users::{PartialUser, PatchTarget, patch_user, show_user};
+use crate::operation::{IamCall, ScimResponse};
 
-pub(super) async fn read(call: Call) -> Result<Scim<Json<PersonPart>>, IamError> {
-    told(&call, call.person()?).await
+pub(super) async fn show(call: IamCall) -> Result<ScimResponse<Json<PartialUser>>, IamError> {
+    show_user(&call, call.require_user()?).await
 }
 
-pub(super) async fn patch(call: Call<PersonPatch>) -> Result<(), IamError> {
-    let id = call.person()?;
-    let body = call.body(Right::ChangeProfile(id)).await?;
-    change(&call, Whose::Own(id), body).await
+pub(super) async fn patch(call: IamCall<PatchUserRequest>) -> Result<(), IamError> {
+    let id = call.require_user()?;
+    let body = call.body(Permission::UpdateProfile(id)).await?;
+    patch_user(&call, PatchTarget::OwnRecord(id), body).await
 }

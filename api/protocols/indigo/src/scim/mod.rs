@@ -11,7 +11,7 @@
 mod filters;
 mod groups;
 mod me;
-mod project;
+mod projection;
 mod users;
 
 #[cfg(test)]
@@ -21,32 +21,33 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::{IamError, Routes, Services};
 
-use crate::operation::{MemberCall, Operation, Operations, Page};
+use crate::operation::{MemberCall, Operation, OperationTable, PageRange};
 
 /// The page size if the request specifies none.
-const USUAL: i64 = 100;
+const DEFAULT_PAGE_SIZE: i64 = 100;
 
 /// Returns all routes, each with its requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    let all = groups::operations(users::operations(Operations::default()));
-    all.with(&Operation::get("/scim/Me", "Oneself").scim(), me::read)
+    let all = groups::add_operations(users::add_operations(OperationTable::default()));
+    all.with(&Operation::get("/scim/Me", "Oneself").scim(), me::show)
         .with(&Operation::patch("/scim/Me", "Update your own user record").scim(), me::patch)
         .into_routes("/scim/openapi.json", "Woad: INDIGO IAM SCIM API")
 }
 
 /// The query parameters that select a page.
-const PAGE: &[&str] = &["count", "startIndex"];
+const PAGE_PARAMS: &[&str] = &["count", "startIndex"];
 
 /// Parses the paging parameters of a request.
-fn page(call: &MemberCall) -> Result<Page, IamError> {
-    Page::lenient(call, USUAL)
+fn parse_page(call: &MemberCall) -> Result<PageRange, IamError> {
+    PageRange::parse_lenient(call, DEFAULT_PAGE_SIZE)
 }
 
 /// The action of a PATCH operation. Some clients capitalize it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
-enum Op {
+#[schemars(rename = "Op")]
+enum PatchOp {
     #[serde(alias = "Add")]
     Add,
     #[serde(alias = "Remove")]

@@ -3,51 +3,51 @@
 use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
-use woad_http::{Metrics, Services, Shape, edge};
-use woad_identity::role::{self, Holder, Role};
+use woad_http::{Metrics, Services, ErrorFormat, middleware};
+use woad_identity::role::{self, RoleHolder, Role};
 use woad_identity::user::{self, Authority, NewUser, Provenance, UserPatch};
 use woad_identity::{Caller, UserId, realm};
-use woad_test_realm::{Answer, TestRealm, call, cheap_password, vo};
+use woad_test_realm::{TestResponse, TestRealm, call, cheap_password_hash, vo};
 
-const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
+const USER_SCHEMA: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 const INDIGO_USER: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 const INDIGO_GROUP: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
-const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
+const PATCH_SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 const ANNA: UserId = woad_test_realm::ANNA;
 const SSH_KEY: &str = "AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
 
-struct World {
+struct Fixture {
     realm: TestRealm,
     router: Router,
     token: String,
 }
 
-impl World {
+impl Fixture {
     fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
-        realm.robot();
-        let token = realm.token(None, "scim:read scim:write", &[]);
+        realm.insert_robot_client();
+        let token = realm.issue_robot_token(None, "scim:read scim:write", &[]);
         let services = Services::new(realm.store(), Metrics::register(&Registry::new()).unwrap());
         let metrics = services.metrics.clone();
         let router = super::routes().into_router(services);
-        Self { realm, router: edge::wrap(router, Shape::Scim, metrics), token }
+        Self { realm, router: middleware::wrap(router, ErrorFormat::Scim, metrics), token }
     }
 
-    async fn send(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> Answer {
+    async fn send(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> TestResponse {
         let mut headers = headers.to_vec();
         let body = if body.is_null() { String::new() } else { body.to_string() };
         if !body.is_empty() {
             headers.push(("content-type", "application/scim+json"));
         }
-        let answer = call(&self.router, method, path, &headers, &body).await;
-        assert!(answer.status < 500, "{method} {path}: {} {}", answer.status, answer.text);
-        answer
+        let response = call(&self.router, method, path, &headers, &body).await;
+        assert!(response.status < 500, "{method} {path}: {} {}", response.status, response.text);
+        response
     }
 
     async fn call(&self, method: &str, path: &str, body: Value) -> (u16, Value) {
         let bearer = format!("Bearer {}", self.token);
-        let answer = self.send(method, path, &[("authorization", &bearer)], &body).await;
-        (answer.status, serde_json::from_str(&answer.text).unwrap_or(Value::Null))
+        let response = self.send(method, path, &[("authorization", &bearer)], &body).await;
+        (response.status, serde_json::from_str(&response.text).unwrap_or(Value::Null))
     }
 
     async fn get(&self, path: &str) -> Value {
@@ -57,20 +57,20 @@ impl World {
     }
 
     /// Creates a user, and returns its path.
-    async fn person(&self, name: &str) -> String {
-        let (status, made) = self.call("POST", "/scim/Users", person(name)).await;
-        assert_eq!(status, 201, "{made}");
-        format!("/scim/Users/{}", made["id"].as_str().unwrap())
+    async fn create_user(&self, name: &str) -> String {
+        let (status, created) = self.call("POST", "/scim/Users", user_body(name)).await;
+        assert_eq!(status, 201, "{created}");
+        format!("/scim/Users/{}", created["id"].as_str().unwrap())
     }
 
     async fn patch(&self, path: &str, op: &str, value: Value) -> (u16, Value) {
-        self.call("PATCH", path, patch(op, value)).await
+        self.call("PATCH", path, patch_body(op, value)).await
     }
 }
 
-fn person(name: &str) -> Value {
+fn user_body(name: &str) -> Value {
     json!({
-        "schemas": [USER, INDIGO_USER],
+        "schemas": [USER_SCHEMA, INDIGO_USER],
         "userName": name,
         "active": true,
         "name": { "givenName": "Mira", "familyName": "Nowak" },
@@ -78,18 +78,18 @@ fn person(name: &str) -> Value {
     })
 }
 
-fn patch(op: &str, value: Value) -> Value {
+fn patch_body(op: &str, value: Value) -> Value {
     let operation = Value::from_iter([("op", Value::from(op)), ("value", value)]);
-    json!({ "schemas": [PATCH], "operations": [operation] })
+    json!({ "schemas": [PATCH_SCHEMA], "operations": [operation] })
 }
 
 #[tokio::test]
-async fn a_person_is_made_and_shown_as_indigo_iam_does() {
-    let world = World::new();
-    let (status, made) = world.call("POST", "/scim/Users", person("mira")).await;
+async fn user_is_created_and_returned_in_indigo_iam_format() {
+    let fixture = Fixture::new();
+    let (status, created) = fixture.call("POST", "/scim/Users", user_body("mira")).await;
     assert_eq!(status, 201);
-    let id = made["id"].as_str().unwrap();
-    let time = made["meta"]["created"].as_str().unwrap();
+    let id = created["id"].as_str().unwrap();
+    let time = created["meta"]["created"].as_str().unwrap();
     assert_eq!(time, "2027-01-15T08:00:00.000Z");
     let expected = json!({
         "id": id,
@@ -99,7 +99,7 @@ async fn a_person_is_made_and_shown_as_indigo_iam_does() {
             "location": format!("https://iam.example.org/scim/Users/{id}"),
             "resourceType": "User",
         },
-        "schemas": [USER, INDIGO_USER],
+        "schemas": [USER_SCHEMA, INDIGO_USER],
         "userName": "mira",
         "name": { "familyName": "Nowak", "formatted": "Mira Nowak", "givenName": "Mira" },
         "displayName": "mira",
@@ -108,24 +108,24 @@ async fn a_person_is_made_and_shown_as_indigo_iam_does() {
         INDIGO_USER: { "serviceAccount": false },
     });
     // Compare as text, to check the order of the members too.
-    assert_eq!(made.to_string(), expected.to_string());
-    assert_eq!(world.get(&format!("/scim/Users/{id}")).await, made);
+    assert_eq!(created.to_string(), expected.to_string());
+    assert_eq!(fixture.get(&format!("/scim/Users/{id}")).await, created);
     // A user is inactive unless the request says otherwise.
-    let mut quiet = person("ben");
-    quiet.as_object_mut().unwrap().remove("active");
-    assert_eq!(world.call("POST", "/scim/Users", quiet).await.1["active"], false);
+    let mut inactive = user_body("ben");
+    inactive.as_object_mut().unwrap().remove("active");
+    assert_eq!(fixture.call("POST", "/scim/Users", inactive).await.1["active"], false);
 }
 
 #[tokio::test]
-async fn what_is_taken_or_missing_is_told_in_its_words() {
-    let world = World::new();
-    world.person("mira").await;
-    let mut same_address = person("other");
-    same_address["emails"][0]["value"] = "MIRA@lab.example".into();
+async fn conflicts_and_missing_fields_use_indigo_iam_messages() {
+    let fixture = Fixture::new();
+    fixture.create_user("mira").await;
+    let mut same_email = user_body("other");
+    same_email["emails"][0]["value"] = "MIRA@lab.example".into();
     let error = |status: &str, detail: &str| json!({ "status": status, "detail": detail, "schemas": ["urn:ietf:params:scim:api:messages:2.0:Error"] });
     for (method, path, body, status, detail) in [
-        ("POST", "/scim/Users", person("Mira"), 409, "A user with username 'Mira' already exists"),
-        ("POST", "/scim/Users", same_address, 409, "A user linked with email 'MIRA@lab.example' already exists"),
+        ("POST", "/scim/Users", user_body("Mira"), 409, "A user with username 'Mira' already exists"),
+        ("POST", "/scim/Users", same_email, 409, "A user linked with email 'MIRA@lab.example' already exists"),
         (
             "POST",
             "/scim/Users",
@@ -144,15 +144,15 @@ async fn what_is_taken_or_missing_is_told_in_its_words() {
         ),
     ] {
         let expected = (status, error(&status.to_string(), detail));
-        assert_eq!(world.call(method, path, body).await, expected, "{method} {path}");
+        assert_eq!(fixture.call(method, path, body).await, expected, "{method} {path}");
     }
 }
 
 #[tokio::test]
-async fn a_person_is_changed_by_parts() {
-    let world = World::new();
-    let (path, other) = (world.person("mira").await, world.person("ben").await);
-    let extension = |more: Value| json!({ INDIGO_USER: more });
+async fn user_is_updated_by_partial_patches() {
+    let fixture = Fixture::new();
+    let (path, other) = (fixture.create_user("mira").await, fixture.create_user("ben").await);
+    let extension = |extra: Value| json!({ INDIGO_USER: extra });
     let certificate = json!({ "label": "grid", "subjectDn": "CN=Mira,O=Lab,C=IT", "issuerDn": "CN=CA,C=IT" });
     let key = json!({ "display": "laptop", "value": SSH_KEY });
     for (op, value) in [
@@ -170,29 +170,29 @@ async fn a_person_is_changed_by_parts() {
             extension(json!({ "samlIds": [{ "idpId": "https://idp", "userId": "m", "attributeId": "urn:oid:1" }] })),
         ),
     ] {
-        assert_eq!(world.patch(&path, op, value.clone()).await, (204, Value::Null), "{value}");
+        assert_eq!(fixture.patch(&path, op, value.clone()).await, (204, Value::Null), "{value}");
     }
-    let shown = world.get(&path).await;
+    let shown = fixture.get(&path).await;
     assert_eq!((&shown["active"], &shown["name"]["formatted"]), (&json!(false), &json!("Mira Kowal")));
     assert_eq!(shown["emails"], json!([{ "type": "work", "value": "mk@lab.example", "primary": true }]));
     assert_eq!(shown["photos"], json!([{ "value": "https://lab.example/mira.png", "type": "photo" }]));
-    let more = &shown[INDIGO_USER];
-    assert_eq!((&more["serviceAccount"], &more["affiliation"]), (&json!(true), &json!("INFN")));
-    assert_eq!(more["certificates"][0]["subjectDn"], "CN=Mira,O=Lab,C=IT");
-    assert_eq!(more["sshKeys"][0]["value"], format!("ssh-ed25519 {SSH_KEY}"));
-    assert_eq!(more["sshKeys"][0]["fingerprint"].as_str().map(str::len), Some(44));
-    assert_eq!(more["oidcIds"], json!([{ "issuer": "https://auth.cern.ch/auth/realms/cern", "subject": "mira" }]));
-    assert_eq!(more["samlIds"], json!([{ "idpId": "https://idp", "userId": "m", "attributeId": "urn:oid:1" }]));
+    let extra = &shown[INDIGO_USER];
+    assert_eq!((&extra["serviceAccount"], &extra["affiliation"]), (&json!(true), &json!("INFN")));
+    assert_eq!(extra["certificates"][0]["subjectDn"], "CN=Mira,O=Lab,C=IT");
+    assert_eq!(extra["sshKeys"][0]["value"], format!("ssh-ed25519 {SSH_KEY}"));
+    assert_eq!(extra["sshKeys"][0]["fingerprint"].as_str().map(str::len), Some(44));
+    assert_eq!(extra["oidcIds"], json!([{ "issuer": "https://auth.cern.ch/auth/realms/cern", "subject": "mira" }]));
+    assert_eq!(extra["samlIds"], json!([{ "idpId": "https://idp", "userId": "m", "attributeId": "urn:oid:1" }]));
 
     // Adding another user's credential is rejected, and removing one that the user does not have succeeds silently.
-    let taken = world.patch(&other, "add", extension(json!({ "certificates": [certificate] }))).await;
+    let taken = fixture.patch(&other, "add", extension(json!({ "certificates": [certificate] }))).await;
     assert_eq!(taken.0, 409);
     assert_eq!(
         taken.1["detail"],
         "X509 certificate with subject 'CN=Mira,O=Lab,C=IT' is already bound to another user"
     );
-    assert_eq!(world.patch(&other, "remove", extension(json!({ "certificates": [certificate] }))).await.0, 204);
-    assert_eq!(world.get(&path).await[INDIGO_USER]["certificates"].as_array().map(Vec::len), Some(1));
+    assert_eq!(fixture.patch(&other, "remove", extension(json!({ "certificates": [certificate] }))).await.0, 204);
+    assert_eq!(fixture.get(&path).await[INDIGO_USER]["certificates"].as_array().map(Vec::len), Some(1));
 
     for value in [
         extension(json!({ "certificates": [certificate] })),
@@ -200,77 +200,77 @@ async fn a_person_is_changed_by_parts() {
         json!({ "oidcIds": [{ "issuer": "https://auth.cern.ch/auth/realms/cern", "subject": "mira" }] }),
         json!({ "photos": [{ "value": "whatever" }] }),
     ] {
-        assert_eq!(world.patch(&path, "remove", value.clone()).await.0, 204, "{value}");
+        assert_eq!(fixture.patch(&path, "remove", value.clone()).await.0, 204, "{value}");
     }
-    let shown = world.get(&path).await;
+    let shown = fixture.get(&path).await;
     assert!(shown.get("photos").is_none() && shown[INDIGO_USER].get("certificates").is_none(), "{shown}");
     for (body, detail) in [
-        (patch("replace", json!({ "displayName": "x" })), "replace operation not supported"),
-        (patch("remove", json!({ "userName": "x" })), "remove operation not supported"),
-        (patch("remove", json!({ "photos": [], "userName": "x" })), "remove operation not supported"),
+        (patch_body("replace", json!({ "displayName": "x" })), "replace operation not supported"),
+        (patch_body("remove", json!({ "userName": "x" })), "remove operation not supported"),
+        (patch_body("remove", json!({ "photos": [], "userName": "x" })), "remove operation not supported"),
     ] {
-        assert_eq!(world.call("PATCH", &path, body).await.1["detail"], detail);
+        assert_eq!(fixture.call("PATCH", &path, body).await.1["detail"], detail);
     }
 }
 
 #[tokio::test]
-async fn what_was_read_can_be_sent_back() {
-    let world = World::new();
-    let path = world.person("mira").await;
+async fn returned_user_can_be_sent_back() {
+    let fixture = Fixture::new();
+    let path = fixture.create_user("mira").await;
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "display": "laptop", "value": SSH_KEY }] } });
-    assert_eq!(world.patch(&path, "add", key).await.0, 204);
-    let before = world.get(&path).await;
-    assert_eq!(world.call("PUT", &path, before.clone()).await, (200, before.clone()));
+    assert_eq!(fixture.patch(&path, "add", key).await.0, 204);
+    let before = fixture.get(&path).await;
+    assert_eq!(fixture.call("PUT", &path, before.clone()).await, (200, before.clone()));
     let mut changed = before.clone();
     changed["name"]["givenName"] = "Mirka".into();
     changed[INDIGO_USER]["sshKeys"] = json!([]);
-    let (status, after) = world.call("PUT", &path, changed).await;
+    let (status, after) = fixture.call("PUT", &path, changed).await;
     assert_eq!((status, &after["name"]["formatted"]), (200, &json!("Mirka Nowak")));
     assert!(after[INDIGO_USER].get("sshKeys").is_none());
 }
 
 #[tokio::test]
-async fn everybody_has_an_address_here() {
-    let world = World::new();
+async fn user_without_email_gets_a_placeholder() {
+    let fixture = Fixture::new();
     let bare = NewUser {
         id: ANNA,
         fields: UserPatch { user_name: Some("bare".into()), ..UserPatch::default() },
         provenance: Provenance::Administrator,
     };
-    world.realm.decided(|tx| {
+    fixture.realm.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
         user::create(tx, &realm, &bare, None, &Caller::system())
     });
-    let all = world.get("/scim/Users?count=100").await;
+    let all = fixture.get("/scim/Users?count=100").await;
     let bare = &all["Resources"][0];
     let address = bare["emails"][0]["value"].as_str().unwrap();
     assert!(address.ends_with("@no-address.invalid"), "{address}");
     // Sending the placeholder back does not store it.
     let path = format!("/scim/Users/{}", bare["id"].as_str().unwrap());
-    let mut whole = person("bare");
+    let mut whole = user_body("bare");
     whole["emails"][0]["value"] = address.into();
-    assert_eq!(world.call("PUT", &path, whole).await.0, 200);
-    let real = world.realm.seen(|seen| seen.user(ANNA)).unwrap();
+    assert_eq!(fixture.call("PUT", &path, whole).await.0, 200);
+    let real = fixture.realm.read_as_system(|seen| seen.user(ANNA)).unwrap();
     assert_eq!(real.row.emails, []);
 }
 
 #[tokio::test]
-async fn lists_end_and_show_everybody_once() {
-    let world = World::new();
+async fn paging_terminates_and_returns_each_user_once() {
+    let fixture = Fixture::new();
     for n in 0..25 {
-        let path = world.person(&format!("p{n:02}")).await;
+        let path = fixture.create_user(&format!("p{n:02}")).await;
         if n % 5 == 0 {
-            assert_eq!(world.patch(&path, "replace", json!({ "active": false })).await.0, 204);
+            assert_eq!(fixture.patch(&path, "replace", json!({ "active": false })).await.0, 204);
         }
     }
     // Both paging loops that clients use: advancing by the number of entries returned, and by the number requested.
     for by_entries in [true, false] {
         let (mut start, mut seen) = (1, Vec::new());
         loop {
-            let page = world.get(&format!("/scim/Users?startIndex={start}&count=10")).await;
+            let page = fixture.get(&format!("/scim/Users?startIndex={start}&count=10")).await;
             let items = page["itemsPerPage"].as_u64().unwrap();
-            let people = page["Resources"].as_array().unwrap();
-            seen.extend(people.iter().map(|one| one["userName"].as_str().unwrap().to_owned()));
+            let users = page["Resources"].as_array().unwrap();
+            seen.extend(users.iter().map(|one| one["userName"].as_str().unwrap().to_owned()));
             start += if by_entries { items } else { 10 };
             if start > page["totalResults"].as_u64().unwrap() {
                 break;
@@ -280,12 +280,12 @@ async fn lists_end_and_show_everybody_once() {
         seen.dedup();
         assert_eq!(seen.len(), 25);
     }
-    let behind = world.get("/scim/Users?startIndex=201&count=100").await;
+    let behind = fixture.get("/scim/Users?startIndex=201&count=100").await;
     assert_eq!(
         (&behind["totalResults"], &behind["Resources"], &behind["startIndex"]),
         (&json!(25), &json!([]), &json!(201))
     );
-    let counted = world.get("/scim/Users?count=0").await;
+    let counted = fixture.get("/scim/Users?count=0").await;
     assert_eq!(counted.as_object().unwrap().len(), 3, "{counted}");
     for (filter, total) in [
         ("filters=active%20eq%20false", 5),
@@ -293,97 +293,97 @@ async fn lists_end_and_show_everybody_once() {
         ("filters=emails%20co%20%22p1%22", 10),
         ("filter=userName%20sw%20%22p0%22", 10),
     ] {
-        assert_eq!(world.get(&format!("/scim/Users?{filter}")).await["totalResults"], total, "{filter}");
+        assert_eq!(fixture.get(&format!("/scim/Users?{filter}")).await["totalResults"], total, "{filter}");
     }
-    let few = world.get("/scim/Users?count=1&attributes=userName,name.givenName").await;
+    let few = fixture.get("/scim/Users?count=1&attributes=userName,name.givenName").await;
     let names: Vec<&String> = few["Resources"][0].as_object().unwrap().keys().collect();
     assert_eq!(names, ["id", "schemas", "userName", "name"]);
 }
 
 #[tokio::test]
-async fn groups_are_made_renamed_and_filled() {
-    let world = World::new();
+async fn groups_are_created_renamed_and_given_members() {
+    let fixture = Fixture::new();
     let group = |name: &str, parent: Option<&Value>| {
-        let more =
+        let extra =
             parent.map_or(json!({}), |parent| json!({ "parentGroup": { "value": parent["id"], "display": "any" } }));
-        json!({ "displayName": name, "schemas": [INDIGO_GROUP], INDIGO_GROUP: more })
+        json!({ "displayName": name, "schemas": [INDIGO_GROUP], INDIGO_GROUP: extra })
     };
-    let (status, a) = world.call("POST", "/scim/Groups", group("a", None)).await;
+    let (status, a) = fixture.call("POST", "/scim/Groups", group("a", None)).await;
     assert_eq!(status, 201, "{a}");
     assert_eq!(a[INDIGO_GROUP].to_string(), r#"{"parentGroup":null,"description":null,"labels":null}"#);
-    let b = world.call("POST", "/scim/Groups", group("b", Some(&a))).await.1;
-    let c = world.call("POST", "/scim/Groups", group("c", Some(&b))).await.1;
+    let b = fixture.call("POST", "/scim/Groups", group("b", Some(&a))).await.1;
+    let c = fixture.call("POST", "/scim/Groups", group("c", Some(&b))).await.1;
     assert_eq!((&b["displayName"], &c["displayName"]), (&json!("a/b"), &json!("a/b/c")));
-    let again = world.call("POST", "/scim/Groups", group("B", Some(&a))).await;
+    let again = fixture.call("POST", "/scim/Groups", group("B", Some(&a))).await;
     assert_eq!((again.0, &again.1["detail"]), (409, &json!("Duplicated group 'a/B'")));
 
     let path = |group: &Value| format!("/scim/Groups/{}", group["id"].as_str().unwrap());
-    assert_eq!(world.call("PUT", &path(&b), b.clone()).await, (200, b.clone()));
-    assert_eq!(world.call("PUT", &path(&b), group("x", None)).await.1["displayName"], "a/x");
-    assert_eq!(world.get(&path(&c)).await["displayName"], "a/x/c");
+    assert_eq!(fixture.call("PUT", &path(&b), b.clone()).await, (200, b.clone()));
+    assert_eq!(fixture.call("PUT", &path(&b), group("x", None)).await.1["displayName"], "a/x");
+    assert_eq!(fixture.get(&path(&c)).await["displayName"], "a/x/c");
 
-    let mira = world.person("mira").await.rsplit('/').next().unwrap().to_owned();
+    let mira = fixture.create_user("mira").await.rsplit('/').next().unwrap().to_owned();
     let members = |op: &str, ids: &[&str]| {
         let value: Vec<Value> = ids.iter().map(|id| json!({ "value": id, "display": "any" })).collect();
-        json!({ "schemas": [PATCH], "operations": [{ "op": op, "path": "members", "value": value }] })
+        json!({ "schemas": [PATCH_SCHEMA], "operations": [{ "op": op, "path": "members", "value": value }] })
     };
     for _ in 0..2 {
-        assert_eq!(world.call("PATCH", &path(&b), members("add", &[&mira])).await.0, 204);
+        assert_eq!(fixture.call("PATCH", &path(&b), members("add", &[&mira])).await.0, 204);
     }
-    let listed = world.get(&format!("{}/members", path(&a))).await;
+    let listed = fixture.get(&format!("{}/members", path(&a))).await;
     let expected =
         json!({ "display": "Mira Nowak", "value": mira, "$ref": format!("https://iam.example.org/scim/Users/{mira}") });
     assert_eq!((&listed["totalResults"], &listed["Resources"]), (&json!(1), &json!([expected])));
-    let below = world.get(&format!("{}/subgroups", path(&a))).await;
+    let below = fixture.get(&format!("{}/subgroups", path(&a))).await;
     assert_eq!(below["Resources"][0]["display"], "a/x");
-    let groups = &world.get(&format!("/scim/Users/{mira}")).await["groups"];
+    let groups = &fixture.get(&format!("/scim/Users/{mira}")).await["groups"];
     assert_eq!(groups.as_array().unwrap().iter().map(|one| &one["display"]).collect::<Vec<_>>(), ["a", "a/x"]);
-    assert_eq!(world.call("DELETE", &path(&a), Value::Null).await.1["detail"], "Group is not empty");
-    assert_eq!(world.call("PATCH", &path(&a), members("remove", &[])).await.0, 204);
-    assert_eq!(world.call("PATCH", &path(&a), members("remove", &[&mira])).await.0, 204);
-    assert!(world.get(&format!("/scim/Users/{mira}")).await.get("groups").is_none());
+    assert_eq!(fixture.call("DELETE", &path(&a), Value::Null).await.1["detail"], "Group is not empty");
+    assert_eq!(fixture.call("PATCH", &path(&a), members("remove", &[])).await.0, 204);
+    assert_eq!(fixture.call("PATCH", &path(&a), members("remove", &[&mira])).await.0, 204);
+    assert!(fixture.get(&format!("/scim/Users/{mira}")).await.get("groups").is_none());
     for (body, status, detail) in [
         (json!({ "operations": [{ "op": "add", "value": [] }] }), 400, "empty path value is not currently supported"),
         (members("add", &["x"]), 404, "User UUID x not found"),
     ] {
-        let refused = world.call("PATCH", &path(&a), body).await;
-        assert_eq!((refused.0, refused.1["detail"].as_str()), (status, Some(detail)));
+        let error = fixture.call("PATCH", &path(&a), body).await;
+        assert_eq!((error.0, error.1["detail"].as_str()), (status, Some(detail)));
     }
-    assert_eq!(world.call("DELETE", &path(&c), Value::Null).await, (204, Value::Null));
+    assert_eq!(fixture.call("DELETE", &path(&c), Value::Null).await, (204, Value::Null));
 }
 
 #[tokio::test]
-async fn several_people_are_made_at_once() {
-    let world = World::new();
+async fn bulk_request_creates_several_users() {
+    let fixture = Fixture::new();
     let operations = json!([
-        { "method": "POST", "path": "/Users", "bulkId": "a", "data": person("mira") },
-        { "method": "PATCH", "path": "/Users/bulkId:a", "data": patch("replace", json!({ "active": false })) },
-        { "method": "POST", "path": "/Users", "bulkId": "b", "data": person("mira") },
+        { "method": "POST", "path": "/Users", "bulkId": "a", "data": user_body("mira") },
+        { "method": "PATCH", "path": "/Users/bulkId:a", "data": patch_body("replace", json!({ "active": false })) },
+        { "method": "POST", "path": "/Users", "bulkId": "b", "data": user_body("mira") },
         { "method": "DELETE", "path": "/Users/x" },
     ]);
-    let (status, done) = world.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
+    let (status, done) = fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": operations })).await;
     assert_eq!(status, 200, "{done}");
     let statuses: Vec<&str> =
         done["operations"].as_array().unwrap().iter().map(|one| one["status"].as_str().unwrap()).collect();
     assert_eq!(statuses, ["201", "200", "409", "400"]);
     assert_eq!(done["operations"][2]["errorResponse"]["detail"], "A user with username 'mira' already exists");
-    assert_eq!(world.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);
+    assert_eq!(fixture.get("/scim/Users?filters=active%20eq%20false").await["totalResults"], 1);
     let many: Vec<Value> =
         (0..501).map(|n| json!({ "method": "POST", "path": "/Users", "bulkId": n.to_string() })).collect();
-    assert_eq!(world.call("POST", "/scim/Users/Bulk", json!({ "operations": many })).await.0, 413);
+    assert_eq!(fixture.call("POST", "/scim/Users/Bulk", json!({ "operations": many })).await.0, 413);
 }
 
 #[tokio::test]
-async fn people_change_what_is_theirs_and_no_more() {
-    let world = World::new();
-    world.realm.person(ANNA, "anna", "", Some(&cheap_password()));
-    world.realm.decided(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
-    let cookie = format!("__Host-woad={}", world.realm.session_of("anna").reveal());
+async fn users_change_only_their_own_editable_fields() {
+    let fixture = Fixture::new();
+    fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
+    fixture.realm.run_operation(|tx| user::set_authority(tx, &vo(), ANNA, Authority::Administrator, true, &Caller::system()));
+    let cookie = format!("__Host-woad={}", fixture.realm.sign_in_user("anna").reveal());
     let me = async |body: Value| {
         let method = if body.is_null() { "GET" } else { "PATCH" };
         let own = [("cookie", cookie.as_str()), ("sec-fetch-site", "same-origin")];
-        let answer = world.send(method, "/scim/Me", &own, &body).await;
-        (answer.status, serde_json::from_str::<Value>(&answer.text).unwrap_or(Value::Null))
+        let response = fixture.send(method, "/scim/Me", &own, &body).await;
+        (response.status, serde_json::from_str::<Value>(&response.text).unwrap_or(Value::Null))
     };
     let address = me(Value::Null).await.1["emails"][0]["value"].clone();
     assert_eq!(me(Value::Null).await.1["userName"], "anna");
@@ -399,89 +399,89 @@ async fn people_change_what_is_theirs_and_no_more() {
         ("replace", json!({ "userName": "root" }), Some("Replace user username not supported")),
         ("add", json!({ "oidcIds": [] }), Some("Add OpenID Connect account to user not supported")),
     ] {
-        let (status, body) = me(patch(op, value)).await;
+        let (status, body) = me(patch_body(op, value)).await;
         assert_eq!((status, body["detail"].as_str()), (if told.is_some() { 400 } else { 204 }, told));
     }
     assert_eq!(me(Value::Null).await.1["name"]["formatted"], "Anna Kim");
     // A page on another site also makes the browser send the cookie.
     let foreign = [("cookie", cookie.as_str()), ("origin", "https://evil.example")];
-    assert_eq!(world.send("GET", "/scim/Me", &foreign, &Value::Null).await.status, 401);
+    assert_eq!(fixture.send("GET", "/scim/Me", &foreign, &Value::Null).await.status, 401);
     // Browsers without fetch metadata send no more than this. A change requires headers that identify one of our own
     // pages.
-    let change = patch("replace", json!({ "name": { "givenName": "Eve", "familyName": "Kim" } }));
+    let change = patch_body("replace", json!({ "name": { "givenName": "Eve", "familyName": "Kim" } }));
     for (origin, status) in [(Some("null"), 401), (None, 401), (Some("https://iam.example.org"), 204)] {
         let headers = origin.map(|origin| ("origin", origin)).into_iter().chain([("cookie", cookie.as_str())]);
         let headers: Vec<_> = headers.collect();
-        assert_eq!(world.send("PATCH", "/scim/Me", &headers, &change).await.status, status, "{origin:?}");
-        assert_eq!(world.send("GET", "/scim/Me", &headers, &Value::Null).await.status, 200, "{origin:?}");
+        assert_eq!(fixture.send("PATCH", "/scim/Me", &headers, &change).await.status, status, "{origin:?}");
+        assert_eq!(fixture.send("GET", "/scim/Me", &headers, &Value::Null).await.status, 200, "{origin:?}");
     }
-    let none = world.send("GET", "/scim/Users", &[], &Value::Null).await;
+    let none = fixture.send("GET", "/scim/Users", &[], &Value::Null).await;
     assert_eq!((none.status, none.json()["error"].as_str()), (401, Some("unauthorized")));
-    let own = format!("Bearer {}", world.realm.token(Some(ANNA), "openid", &[]));
-    assert_eq!(world.send("GET", "/scim/Me", &[("authorization", &own)], &Value::Null).await.status, 200);
-    assert_eq!(world.send("GET", "/scim/Users", &[("authorization", &own)], &Value::Null).await.status, 403);
+    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid", &[]));
+    assert_eq!(fixture.send("GET", "/scim/Me", &[("authorization", &own)], &Value::Null).await.status, 200);
+    assert_eq!(fixture.send("GET", "/scim/Users", &[("authorization", &own)], &Value::Null).await.status, 403);
 }
 
 #[tokio::test]
-async fn people_change_the_fields_that_the_realm_leaves_to_them() {
-    let world = World::new();
-    world.realm.person(ANNA, "anna", "", Some(&cheap_password()));
-    let own = format!("Bearer {}", world.realm.token(Some(ANNA), "openid iam:self.write", &[]));
+async fn realm_controls_which_fields_users_may_edit() {
+    let fixture = Fixture::new();
+    fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
+    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
     for (editable, statuses) in [("", [204, 204]), ("picture", [403, 204]), ("none", [403, 403])] {
         let settings =
             realm::SettingsPatch { editable_fields: Some(editable.into()), ..realm::SettingsPatch::default() };
         let fields = realm::RealmPatch { settings, ..realm::RealmPatch::default() };
-        world.realm.decided(|tx| realm::update(tx, &vo(), &fields, None, &Caller::system()));
+        fixture.realm.run_operation(|tx| realm::update(tx, &vo(), &fields, None, &Caller::system()));
         // An unchanged value would not count as a change.
         let picture = json!([{ "type": "photo", "value": format!("https://lab.example/{editable}.png") }]);
         let name = json!({ "givenName": "Anna", "familyName": format!("Kim {editable}") });
-        let sent = [json!({ "name": name }), json!({ "photos": picture })].map(|value| patch("replace", value));
+        let sent = [json!({ "name": name }), json!({ "photos": picture })].map(|value| patch_body("replace", value));
         for (body, status) in sent.iter().zip(statuses) {
-            let answer = world.send("PATCH", "/scim/Me", &[("authorization", &own)], body).await;
-            assert_eq!(answer.status, status, "{editable}: {}", answer.text);
+            let response = fixture.send("PATCH", "/scim/Me", &[("authorization", &own)], body).await;
+            assert_eq!(response.status, status, "{editable}: {}", response.text);
         }
     }
 }
 
 #[tokio::test]
-async fn people_change_their_own_record_also_by_its_id() {
-    let world = World::new();
+async fn users_can_patch_their_own_record_by_id() {
+    let fixture = Fixture::new();
     let ben = UserId([0x4b; 16]);
     for (id, name) in [(ANNA, "anna"), (ben, "ben")] {
-        world.realm.person(id, name, "", Some(&cheap_password()));
+        fixture.realm.insert_user(id, name, "", Some(&cheap_password_hash()));
     }
-    let own = format!("Bearer {}", world.realm.token(Some(ANNA), "openid iam:self.write", &[]));
+    let own = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), "openid iam:self.write", &[]));
     let send = async |method: &str, id: UserId, body: Value| {
-        let answer = world.send(method, &format!("/scim/Users/{id}"), &[("authorization", &own)], &body).await;
-        (answer.status, serde_json::from_str::<Value>(&answer.text).unwrap_or(Value::Null))
+        let response = fixture.send(method, &format!("/scim/Users/{id}"), &[("authorization", &own)], &body).await;
+        (response.status, serde_json::from_str::<Value>(&response.text).unwrap_or(Value::Null))
     };
     let key = json!({ INDIGO_USER: { "sshKeys": [{ "display": "laptop", "value": SSH_KEY }] } });
-    assert_eq!(send("PATCH", ANNA, patch("add", key.clone())).await, (204, Value::Null));
+    assert_eq!(send("PATCH", ANNA, patch_body("add", key.clone())).await, (204, Value::Null));
     let shown = send("GET", ANNA, Value::Null).await.1;
     assert_eq!(shown[INDIGO_USER]["sshKeys"][0]["display"], "laptop");
-    assert_eq!(send("PATCH", ANNA, patch("remove", key.clone())).await.0, 204);
-    let refused = send("PATCH", ANNA, patch("replace", json!({ "active": false }))).await;
-    assert_eq!((refused.0, &refused.1["detail"]), (400, &json!("Replace user active status not supported")));
-    assert_eq!(send("PATCH", ben, patch("add", key)).await.0, 403);
+    assert_eq!(send("PATCH", ANNA, patch_body("remove", key.clone())).await.0, 204);
+    let error = send("PATCH", ANNA, patch_body("replace", json!({ "active": false }))).await;
+    assert_eq!((error.0, &error.1["detail"]), (400, &json!("Replace user active status not supported")));
+    assert_eq!(send("PATCH", ben, patch_body("add", key)).await.0, 403);
 }
 
 /// A client cannot read anything here that its scopes do not give it at userinfo.
 #[tokio::test]
-async fn an_application_sees_of_its_person_what_its_scopes_cover() {
-    let world = World::new();
-    world.realm.person(ANNA, "anna", "", Some(&cheap_password()));
+async fn client_sees_only_user_data_covered_by_its_scopes() {
+    let fixture = Fixture::new();
+    fixture.realm.insert_user(ANNA, "anna", "", Some(&cheap_password_hash()));
     let always = ["id", "meta", "schemas", "active"];
-    for (scopes, more) in [
+    for (scopes, extra) in [
         ("openid", &[][..]),
         ("openid email", &["emails"]),
         ("openid profile", &["userName", "name", "displayName"]),
         ("openid iam:self.write", &["userName", "name", "displayName", "emails", INDIGO_USER]),
     ] {
-        let token = format!("Bearer {}", world.realm.token(Some(ANNA), scopes, &[]));
-        let mut expected = [&always[..], more].concat();
+        let token = format!("Bearer {}", fixture.realm.issue_robot_token(Some(ANNA), scopes, &[]));
+        let mut expected = [&always[..], extra].concat();
         expected.sort_unstable();
         for path in ["/scim/Me".to_owned(), format!("/scim/Users/{ANNA}")] {
-            let shown = world.send("GET", &path, &[("authorization", &token)], &Value::Null).await.json();
+            let shown = fixture.send("GET", &path, &[("authorization", &token)], &Value::Null).await.json();
             let mut names: Vec<&str> = shown.as_object().unwrap().keys().map(String::as_str).collect();
             names.sort_unstable();
             assert_eq!(names, expected, "{path} with {scopes}");
@@ -490,8 +490,8 @@ async fn an_application_sees_of_its_person_what_its_scopes_cover() {
 }
 
 #[tokio::test]
-async fn each_schema_has_a_name_of_its_own() {
-    let document = World::new().get("/scim/openapi.json").await;
+async fn schema_names_are_unique() {
+    let document = Fixture::new().get("/scim/openapi.json").await;
     let names = document["components"]["schemas"].as_object().unwrap();
     // Two types with the same name get numeric suffixes, which would change when another is added.
     let numbered: Vec<&String> =
@@ -502,37 +502,37 @@ async fn each_schema_has_a_name_of_its_own() {
 /// A user administrator cannot gain more permissions than they have: see the domain's `roles_test.rs` for each indirect
 /// route.
 #[tokio::test]
-async fn a_peoples_administrator_helps_nobody_with_more_rights() {
-    let world = World::new();
+async fn user_administrator_cannot_change_more_privileged_users() {
+    let fixture = Fixture::new();
     let [ada, pia] = [UserId([0x4c; 16]), UserId([0x4d; 16])];
-    for (id, name, role) in [(ada, "ada", Role::Administrator), (pia, "pia", Role::PeopleAdministrator)] {
-        world.realm.person(id, name, "", Some(&cheap_password()));
-        world.realm.decided(|tx| role::grant(tx, &vo(), role, Holder::Person(id), None, &Caller::system()));
+    for (id, name, role) in [(ada, "ada", Role::Administrator), (pia, "pia", Role::UserAdministrator)] {
+        fixture.realm.insert_user(id, name, "", Some(&cheap_password_hash()));
+        fixture.realm.run_operation(|tx| role::grant(tx, &vo(), role, RoleHolder::User(id), None, &Caller::system()));
     }
-    let ben = world.person("ben").await;
-    let (_, staff) = world.call("POST", "/scim/Groups", json!({ "displayName": "staff" })).await;
+    let ben = fixture.create_user("ben").await;
+    let (_, staff) = fixture.call("POST", "/scim/Groups", json!({ "displayName": "staff" })).await;
     let staff = staff["id"].as_str().unwrap().to_owned();
-    let auditors = Holder::Group(woad_identity::GroupId::parse(&staff).unwrap());
-    world.realm.decided(|tx| role::grant(tx, &vo(), Role::Auditor, auditors, None, &Caller::system()));
+    let auditors = RoleHolder::Group(woad_identity::GroupId::parse(&staff).unwrap());
+    fixture.realm.run_operation(|tx| role::grant(tx, &vo(), Role::Auditor, auditors, None, &Caller::system()));
     let administrator = format!("/scim/Users/{ada}");
-    let address = || patch("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
-    let key = || patch("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));
+    let address = || patch_body("replace", json!({ "emails": [{ "value": "x@lab.example" }] }));
+    let key = || patch_body("add", json!({ INDIGO_USER: { "sshKeys": [{ "value": SSH_KEY }] } }));
     let joins = json!({ "operations": [{ "op": "add", "path": "members", "value": [{ "value": pia.to_string() }] }] });
-    let token = format!("Bearer {}", world.realm.token(Some(pia), "openid scim:read scim:write", &[]));
+    let token = format!("Bearer {}", fixture.realm.issue_robot_token(Some(pia), "openid scim:read scim:write", &[]));
     for (method, path, body, status) in [
         ("PATCH", &ben, address(), 204),
         ("PATCH", &ben, key(), 204),
         ("PATCH", &administrator, address(), 403),
         ("PATCH", &administrator, key(), 403),
-        ("PATCH", &administrator, patch("replace", json!({ "active": false })), 403),
-        ("PATCH", &administrator, patch("replace", json!({ "password": "correct horse battery" })), 403),
-        ("PUT", &administrator, person("ada"), 403),
+        ("PATCH", &administrator, patch_body("replace", json!({ "active": false })), 403),
+        ("PATCH", &administrator, patch_body("replace", json!({ "password": "correct horse battery" })), 403),
+        ("PUT", &administrator, user_body("ada"), 403),
         ("DELETE", &administrator, Value::Null, 403),
         ("PATCH", &format!("/scim/Groups/{staff}"), joins, 403),
         ("DELETE", &format!("/scim/Groups/{staff}"), Value::Null, 403),
         ("DELETE", &ben, Value::Null, 204),
     ] {
-        let answer = world.send(method, path, &[("authorization", &token)], &body).await;
-        assert_eq!(answer.status, status, "{method} {path} {body}: {}", answer.text);
+        let response = fixture.send(method, path, &[("authorization", &token)], &body).await;
+        assert_eq!(response.status, status, "{method} {path} {body}: {}", response.text);
     }
 }

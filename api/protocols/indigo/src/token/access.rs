@@ -3,32 +3,32 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::token;
 
-use super::unknown;
-use crate::operation::{Call, ListOf, Operation, Operations, Page, USUAL};
+use super::token_not_found;
+use crate::operation::{IamCall, ListResponse, Operation, OperationTable, PageRange, DEFAULT_PAGE_SIZE};
 
 const PATH: &str = "/iam/api/access-tokens";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn operations(all: OperationTable) -> OperationTable {
     let list_query = &["count", "startIndex", "userId", "clientId"];
     let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes an access token by its `jti`");
     all.with(&Operation::get(PATH, "Returns an empty list, because access tokens are not stored").query(list_query), list)
         .with(&revoke, revoke_one)
 }
 
-async fn list(call: Call) -> Result<Json<ListOf<String>>, IamError> {
-    let page = Page::lenient(&call, USUAL)?;
-    call.read(|view| Ok(call.may(view, Right::ReadRealm).map(drop)?)).await?;
-    Ok(Json(page.list(0, Vec::new()).numbered()))
+async fn list(call: IamCall) -> Result<Json<ListResponse<String>>, IamError> {
+    let page = PageRange::parse_lenient(&call, DEFAULT_PAGE_SIZE)?;
+    call.read(|view| Ok(call.authorize(view, Permission::ReadRealm).map(drop)?)).await?;
+    Ok(Json(page.to_response(0, Vec::new()).with_page_numbers()))
 }
 
-async fn revoke_one(call: Call) -> Result<(), IamError> {
-    let id = call.parameter(0);
-    let done = call.transact(|tx| {
+async fn revoke_one(call: IamCall) -> Result<(), IamError> {
+    let id = call.path_param(0);
+    let result = call.transact(|tx| {
         let revoked = token::revoke_by_id(tx, call.realm_id(), id, &call.caller)?.into_inner();
-        Ok(revoked.map_err(|_| unknown(id))?)
+        Ok(revoked.map_err(|_| token_not_found(id))?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }

@@ -10,12 +10,12 @@ mod shapes_test;
 
 use woad_http::IamError;
 
-use crate::operation::Operations;
+use crate::operation::OperationTable;
 
-pub(crate) fn operations(all: Operations) -> Operations {
+pub(crate) fn operations(all: OperationTable) -> OperationTable {
     [access::operations, refresh::operations, own::operations].into_iter().fold(all, |all, more| more(all))
 }
 
-fn unknown(id: &str) -> IamError {
+fn token_not_found(id: &str) -> IamError {
     IamError::not_found(format!("The requested token with id {id} could not be found."))
 }

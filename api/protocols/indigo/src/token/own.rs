@@ -2,63 +2,63 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::grant::Behind;
+use woad_identity::access::Permission;
+use woad_identity::grant::GrantSubject;
 use woad_identity::refresh;
 use woad_identity::token::GrantId;
 
-use super::unknown;
+use super::token_not_found;
 use super::view::RefreshTokenView;
-use crate::operation::{Call, Operation, Operations};
+use crate::operation::{IamCall, Operation, OperationTable};
 
-const ONE: &str = "/api/tokens/refresh/{id}";
+const ITEM_PATH: &str = "/api/tokens/refresh/{id}";
 
-pub(super) fn operations(all: Operations) -> Operations {
+pub(super) fn operations(all: OperationTable) -> OperationTable {
     let refresh = "Lists the refresh tokens that clients hold for the current user, without their values";
-    all.with(&Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"), access)
-        .with(&Operation::get("/api/tokens/refresh", refresh), list)
-        .with(&Operation::get(ONE, "Returns a refresh token of the current user, without its value"), show)
-        .with(&Operation::delete(ONE, "Revokes a refresh token of the current user"), end)
+    all.with(&Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"), list_access_tokens)
+        .with(&Operation::get("/api/tokens/refresh", refresh), list_refresh_tokens)
+        .with(&Operation::get(ITEM_PATH, "Returns a refresh token of the current user, without its value"), show)
+        .with(&Operation::delete(ITEM_PATH, "Revokes a refresh token of the current user"), revoke)
 }
 
-async fn access(call: Call) -> Result<Json<Vec<String>>, IamError> {
-    let person = call.person()?;
-    call.read(|view| Ok(call.may(view, Right::ReadOwned(person)).map(drop)?)).await?;
+async fn list_access_tokens(call: IamCall) -> Result<Json<Vec<String>>, IamError> {
+    let user_id = call.require_user()?;
+    call.read(|view| Ok(call.authorize(view, Permission::ReadOwned(user_id)).map(drop)?)).await?;
     Ok(Json(Vec::new()))
 }
 
-async fn list(call: Call) -> Result<Json<Vec<RefreshTokenView>>, IamError> {
-    let person = call.person()?;
+async fn list_refresh_tokens(call: IamCall) -> Result<Json<Vec<RefreshTokenView>>, IamError> {
+    let user_id = call.require_user()?;
     let tokens = call.read(|view| {
-        let tokens = call.see(view, Right::ReadOwned(person))?.refresh_tokens_of(person)?;
-        Ok(tokens.iter().map(|token| RefreshTokenView::of(&call.realm.row, token)).collect::<Result<_, _>>()?)
+        let tokens = call.authorize_read(view, Permission::ReadOwned(user_id))?.user_refresh_tokens(user_id)?;
+        Ok(tokens.iter().map(|token| RefreshTokenView::from_token(&call.realm.row, token)).collect::<Result<_, _>>()?)
     });
     tokens.await.map(Json)
 }
 
-async fn show(call: Call) -> Result<Json<RefreshTokenView>, IamError> {
-    let (person, text) = (call.person()?, call.parameter(0));
+async fn show(call: IamCall) -> Result<Json<RefreshTokenView>, IamError> {
+    let (user_id, text) = (call.require_user()?, call.path_param(0));
     let token = call.read(|view| {
-        let seen = call.see(view, Right::ReadOwned(person))?;
-        let id = GrantId::parse(text).map_err(|_| unknown(text))?;
-        let theirs = seen.refresh_token(id)?.filter(|token| is_about(&token.behind, person));
-        Ok(RefreshTokenView::of(&call.realm.row, &theirs.ok_or_else(|| unknown(text))?)?)
+        let reader = call.authorize_read(view, Permission::ReadOwned(user_id))?;
+        let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
+        let own_token = reader.refresh_token(id)?.filter(|token| belongs_to(&token.subject, user_id));
+        Ok(RefreshTokenView::from_token(&call.realm.row, &own_token.ok_or_else(|| token_not_found(text))?)?)
     });
     token.await.map(Json)
 }
 
-async fn end(call: Call) -> Result<(), IamError> {
-    let (person, text) = (call.person()?, call.parameter(0));
-    let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::ActFor(person))?;
-        let id = GrantId::parse(text).map_err(|_| unknown(text))?;
+async fn revoke(call: IamCall) -> Result<(), IamError> {
+    let (user_id, text) = (call.require_user()?, call.path_param(0));
+    let result = call.transact(|tx| {
+        let reader = call.authorize_read(tx, Permission::ManageSessions(user_id))?;
+        let id = GrantId::parse(text).map_err(|_| token_not_found(text))?;
         // This endpoint revokes only the caller's own tokens, even for administrators.
-        seen.refresh_token(id)?.filter(|token| is_about(&token.behind, person)).ok_or_else(|| unknown(text))?;
-        Ok(refresh::end(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| unknown(text))?)
+        reader.refresh_token(id)?.filter(|token| belongs_to(&token.subject, user_id)).ok_or_else(|| token_not_found(text))?;
+        Ok(refresh::revoke_by_id(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| token_not_found(text))?)
     });
-    done.await.map(drop)
+    result.await.map(drop)
 }
 
-fn is_about(behind: &Behind, user: woad_identity::UserId) -> bool {
-    matches!(behind, Behind::Person(person) if person.key.1 == user)
+fn belongs_to(subject: &GrantSubject, user: woad_identity::UserId) -> bool {
+    matches!(subject, GrantSubject::User(user_id) if user_id.key.1 == user)
 }

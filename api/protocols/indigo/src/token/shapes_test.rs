@@ -3,18 +3,18 @@
 use serde_json::{Value, json};
 use woad_identity::token::Jti;
 
-use crate::testing::{ADMIN, By, MIRA, PERSON, World};
+use crate::testing::{ADMIN, TestCaller, MIRA, USER, Fixture};
 
-const ALL: &str = "/iam/api/refresh-tokens";
+const LIST_PATH: &str = "/iam/api/refresh-tokens";
 
 #[tokio::test]
 async fn refresh_tokens_are_listed_without_their_values() {
-    let world = World::new();
-    let agent = world.registers_itself("oidc-agent:laptop");
-    for who in [MIRA, MIRA, PERSON] {
-        world.approves(who, &agent);
+    let fixture = Fixture::new();
+    let agent = fixture.register_public_client("oidc-agent:laptop");
+    for user in [MIRA, MIRA, USER] {
+        fixture.approve_device(user, &agent);
     }
-    let page = world.get(&format!("{ALL}?userId=mira&count=1")).await;
+    let page = fixture.get(&format!("{LIST_PATH}?userId=mira&count=1")).await;
     assert_eq!((&page["totalResults"], &page["itemsPerPage"], &page["startIndex"]), (&json!(2), &json!(1), &json!(1)));
     let token = &page["Resources"][0];
     let client = json!({ "id": agent.as_str(), "clientId": agent.as_str(), "clientName": "oidc-agent:laptop" });
@@ -36,55 +36,55 @@ async fn refresh_tokens_are_listed_without_their_values() {
         ("?clientId=robot", 0),
         ("?clientId=robot&userId=mira", 0),
     ] {
-        assert_eq!(world.get(&format!("{ALL}{query}")).await["totalResults"], total, "{query}");
+        assert_eq!(fixture.get(&format!("{LIST_PATH}{query}")).await["totalResults"], total, "{query}");
     }
     let counted = json!({ "totalResults": 3, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
-    assert_eq!(world.get(&format!("{ALL}?count=0")).await, counted);
-    let one = format!("{ALL}/{}", token["id"].as_str().unwrap());
-    assert_eq!(world.get(&one).await, *token);
+    assert_eq!(fixture.get(&format!("{LIST_PATH}?count=0")).await, counted);
+    let item_path = format!("{LIST_PATH}/{}", token["id"].as_str().unwrap());
+    assert_eq!(fixture.get(&item_path).await, *token);
 
-    let by = By::Session(MIRA);
-    let own = world.send(by, "GET", "/api/tokens/refresh", &[], "").await.json();
+    let by = TestCaller::Session(MIRA);
+    let own = fixture.send(by, "GET", "/api/tokens/refresh", &[], "").await.json();
     assert_eq!(own.as_array().map(Vec::len), Some(2));
-    assert_eq!(world.change("DELETE", &one, Value::Null).await.0, 204);
-    let gone = format!("The requested token with id {} could not be found.", token["id"].as_str().unwrap());
+    assert_eq!(fixture.send_change("DELETE", &item_path, Value::Null).await.0, 204);
+    let not_found = format!("The requested token with id {} could not be found.", token["id"].as_str().unwrap());
     for method in ["GET", "DELETE"] {
-        assert_eq!(world.change(method, &one, Value::Null).await, (404, json!({ "error": gone })), "{method}");
+        assert_eq!(fixture.send_change(method, &item_path, Value::Null).await, (404, json!({ "error": not_found })), "{method}");
     }
-    assert_eq!(world.get(&format!("{ALL}?userId=mira")).await["totalResults"], 1);
-    assert_eq!(world.change("DELETE", ALL, Value::Null).await.0, 204);
-    assert_eq!(world.get(ALL).await["totalResults"], 0);
+    assert_eq!(fixture.get(&format!("{LIST_PATH}?userId=mira")).await["totalResults"], 1);
+    assert_eq!(fixture.send_change("DELETE", LIST_PATH, Value::Null).await.0, 204);
+    assert_eq!(fixture.get(LIST_PATH).await["totalResults"], 0);
 }
 
 #[tokio::test]
-async fn people_end_their_own_tokens_alone() {
-    let world = World::new();
-    let agent = world.registers_itself("oidc-agent:laptop");
-    world.approves(MIRA, &agent);
-    let own = world.send(By::Session(MIRA), "GET", "/api/tokens/refresh", &[], "").await.json();
+async fn users_revoke_only_their_own_tokens() {
+    let fixture = Fixture::new();
+    let agent = fixture.register_public_client("oidc-agent:laptop");
+    fixture.approve_device(MIRA, &agent);
+    let own = fixture.send(TestCaller::Session(MIRA), "GET", "/api/tokens/refresh", &[], "").await.json();
     let path = format!("/api/tokens/refresh/{}", own[0]["id"].as_str().unwrap());
-    for (who, status) in [(PERSON, 404), (ADMIN, 404), (MIRA, 204), (MIRA, 404)] {
-        assert_eq!(world.send(By::Session(who), "DELETE", &path, &[], "").await.status, status);
+    for (user, status) in [(USER, 404), (ADMIN, 404), (MIRA, 204), (MIRA, 404)] {
+        assert_eq!(fixture.send(TestCaller::Session(user), "DELETE", &path, &[], "").await.status, status);
     }
 }
 
 #[tokio::test]
 async fn an_access_token_is_revoked_by_its_id() {
-    let world = World::new();
+    let fixture = Fixture::new();
     let empty = json!({ "totalResults": 0, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
-    assert_eq!(world.get("/iam/api/access-tokens").await, empty);
-    let token = world.token(None, "iam:admin.read", &[]);
+    assert_eq!(fixture.get("/iam/api/access-tokens").await, empty);
+    let token = fixture.issue_robot_token(None, "iam:admin.read", &[]);
     // The same random bytes that the test realm uses.
-    let jti = Jti { revision: world.revision(), grant: None, random: [3; 16] };
+    let jti = Jti { revision: fixture.revision(), grant: None, random: [3; 16] };
     let path = format!("/iam/api/access-tokens/{jti}");
     let bearer = format!("Bearer {token}");
-    let shown = [("authorization", bearer.as_str())];
-    let read = || world.send(By::Nobody, "GET", "/iam/api/clients", &shown, "");
+    let headers = [("authorization", bearer.as_str())];
+    let read = || fixture.send(TestCaller::Anonymous, "GET", "/iam/api/clients", &headers, "");
     assert_eq!(read().await.status, 200);
-    let by = By::Session(ADMIN);
+    let by = TestCaller::Session(ADMIN);
     for _ in 0..2 {
-        assert_eq!(world.send(by, "DELETE", &path, &[], "").await.status, 204);
+        assert_eq!(fixture.send(by, "DELETE", &path, &[], "").await.status, 204);
     }
     assert_eq!(read().await.status, 401);
-    assert_eq!(world.send(by, "DELETE", "/iam/api/access-tokens/7", &[], "").await.status, 404);
+    assert_eq!(fixture.send(by, "DELETE", "/iam/api/access-tokens/7", &[], "").await.status, 404);
 }

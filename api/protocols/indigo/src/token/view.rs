@@ -1,13 +1,13 @@
 //! Tokens in INDIGO IAM's JSON format, without their values.
 
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_identity::client::Clients;
-use woad_identity::discovery::endpoint;
-use woad_identity::grant::Behind;
+use woad_identity::discovery::endpoint_url;
+use woad_identity::grant::GrantSubject;
 use woad_identity::realm::Realm;
-use woad_identity::refresh::LiveRefresh;
+use woad_identity::refresh::ActiveRefreshToken;
 use woad_identity::user::Users;
 
 /// A refresh token. Fields that are not set are omitted.
@@ -23,16 +23,17 @@ pub(super) struct RefreshTokenView {
     /// The user name of the token's subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     user_id: Option<String>,
-    client: ClientOfToken,
+    client: TokenClientView,
     /// Omitted if the token's subject is a service.
     #[serde(skip_serializing_if = "Option::is_none")]
-    user: Option<UserOfToken>,
+    user: Option<TokenUserView>,
 }
 
 /// The client that holds a token.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-struct ClientOfToken {
+#[schemars(rename = "ClientOfToken")]
+struct TokenClientView {
     /// The same as `clientId`.
     id: String,
     client_id: String,
@@ -47,7 +48,8 @@ struct ClientOfToken {
 /// The user for whom a token was issued. The user name appears twice because INDIGO IAM releases spell the field
 /// differently.
 #[derive(Debug, Serialize, JsonSchema)]
-struct UserOfToken {
+#[schemars(rename = "UserOfToken")]
+struct TokenUserView {
     id: String,
     #[serde(rename = "userName")]
     user_name: String,
@@ -56,8 +58,8 @@ struct UserOfToken {
     at: String,
 }
 
-impl From<&Stored<Clients>> for ClientOfToken {
-    fn from(client: &Stored<Clients>) -> Self {
+impl From<&StoredRecord<Clients>> for TokenClientView {
+    fn from(client: &StoredRecord<Clients>) -> Self {
         let id = client.key.1.to_string();
         Self {
             id: id.clone(),
@@ -69,19 +71,19 @@ impl From<&Stored<Clients>> for ClientOfToken {
     }
 }
 
-impl UserOfToken {
-    fn of(realm: &Realm, person: &Stored<Users>) -> Self {
-        let (id, name) = (person.key.1.to_string(), person.row.user_name.clone());
-        Self { at: endpoint(&realm.issuer, &format!("/scim/Users/{id}")), id, user_name: name.clone(), username: name }
+impl TokenUserView {
+    fn new(realm: &Realm, account: &StoredRecord<Users>) -> Self {
+        let (id, name) = (account.key.1.to_string(), account.row.user_name.clone());
+        Self { at: endpoint_url(&realm.issuer, &format!("/scim/Users/{id}")), id, user_name: name.clone(), username: name }
     }
 }
 
 impl RefreshTokenView {
-    pub(super) fn of(realm: &Realm, token: &LiveRefresh) -> Result<Self, Abort> {
+    pub(super) fn from_token(realm: &Realm, token: &ActiveRefreshToken) -> Result<Self, AbortError> {
         let grant = token.family.row.grant()?;
-        let user = match &token.behind {
-            Behind::Person(person) => Some(UserOfToken::of(realm, person)),
-            Behind::Service(_) => None,
+        let user = match &token.subject {
+            GrantSubject::User(account) => Some(TokenUserView::new(realm, account)),
+            GrantSubject::Service(_) => None,
         };
         Ok(Self {
             id: token.family.key.1.to_string(),

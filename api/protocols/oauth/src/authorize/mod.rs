@@ -5,7 +5,7 @@
 //! back here, and to `/consent`. It is evaluated in the transaction that issues the code, so that nothing can change in
 //! between.
 
-mod came;
+mod source;
 
 #[cfg(test)]
 mod tests;
@@ -13,21 +13,21 @@ mod tests;
 use axum::response::{IntoResponse, Response};
 use http::header::{LOCATION, SET_COOKIE};
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{Abort, Freshness, Read, StoreError, Stored, Tx, TxDecision};
-use woad_http::page::to_client;
-use woad_http::services::NoRandomness;
-use woad_http::{PageFault, ParametersCall, Services, cookie, error_page};
+use raft_store_core::{AbortError, Freshness, Read, StoreError, StoredRecord, Tx, TxDecision};
+use woad_http::page::redirect_to_client;
+use woad_http::services::RandomError;
+use woad_http::{PageErrorKind, RawParametersCall, Services, cookie, render_error_page};
 use woad_identity::authorize::{
-    self, Arrival, AuthorizationRequest, CodeSeed, Consented, Evaluation, MAX_WAIT, RedirectUrl, RequestFault,
+    self, AuthorizeContext, AuthorizationRequest, CodeSeed, ConsentSource, AuthorizeDecision, MAX_WAIT, RedirectUrl, AuthorizeRequestError,
 };
-use woad_identity::continuation::{self, Kind};
+use woad_identity::continuation::{self, ContinuationKind};
 use woad_identity::realm::{self, Realms};
 use woad_identity::session;
 
-use came::Came;
+use source::RequestSource;
 
 /// The maximum number of characters of a parameter that are logged.
-const MAX_LOGGED: usize = 256;
+const MAX_LOGGED_CHARS: usize = 256;
 /// The sign-in page.
 const LOGIN_PATH: &str = "/login";
 /// The consent page.
@@ -35,7 +35,7 @@ const CONSENT_PATH: &str = "/consent";
 /// The step-up page, where a signed-in user presents a second factor.
 const STEP_UP_PATH: &str = "/login/step-up";
 /// The page where users read and sign the acceptable use policy.
-const RULES_PATH: &str = "/rules";
+const AUP_PATH: &str = "/rules";
 /// The path of this endpoint.
 const PATH: &str = "/authorize";
 /// The parameter that carries a pending request from page to page, as a continuation.
@@ -46,152 +46,152 @@ const IDP_HINT: &str = "aarc_idp_hint";
 
 /// A failure of the server itself: the browser gets an error page, not a redirect to the client.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NoAnswer {
+pub(crate) enum InternalError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
 /// The browser's next destination.
-enum Next {
+enum NextStep {
     /// Redirect to the client with an authorization code.
-    Code(RedirectUrl),
+    RedirectWithCode(RedirectUrl),
     /// Redirect to the client with an error.
-    Client(RedirectUrl, authorize::AuthorizeError),
+    RedirectWithError(RedirectUrl, authorize::AuthorizeError),
     /// Redirect to one of our pages, with the request as a continuation.
-    Onwards(&'static str, String),
+    ContinueAt(&'static str, String),
     /// No redirect: show an error page.
-    Page(PageFault),
+    ErrorPage(PageErrorKind),
 }
 
 /// A parsed request, and the continuation that carried it, if any.
-struct Resolved {
+struct ResolvedRequest {
     request: AuthorizationRequest,
     login_after_ms: Option<u64>,
     continuation: Option<String>,
 }
 
-impl Resolved {
-    fn of(
+impl ResolvedRequest {
+    fn resolve(
         services: &Services,
         read: &impl Read,
-        realm: &Stored<Realms>,
-        (call, came): (&ParametersCall, &Came),
-    ) -> Result<Result<Self, Next>, Abort> {
-        let fresh = |request| Self { request, login_after_ms: None, continuation: None };
-        let parsed = match came {
-            Came::Open(parsed) => Ok(parsed.as_ref().clone()),
-            Came::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
-            Came::Pushed(request) => return Ok(Ok(fresh(request.as_ref().clone()))),
-            Came::Faulty(fault) => Err(fault.clone()),
-            Came::Back(text) => return Ok(Self::back(read, realm, call, text)?.ok_or(Next::Page(PageFault::Stale))),
+        realm: &StoredRecord<Realms>,
+        (call, source): (&RawParametersCall, &RequestSource),
+    ) -> Result<Result<Self, NextStep>, AbortError> {
+        let new_request = |request| Self { request, login_after_ms: None, continuation: None };
+        let parsed = match source {
+            RequestSource::Plain(parsed) => Ok(parsed.as_ref().clone()),
+            RequestSource::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
+            RequestSource::Pushed(request) => return Ok(Ok(new_request(request.as_ref().clone()))),
+            RequestSource::Invalid(error) => Err(error.clone()),
+            RequestSource::Continuation(text) => return Ok(Self::from_continuation(read, realm, call, text)?.ok_or(NextStep::ErrorPage(PageErrorKind::Stale))),
         };
         Ok(match parsed {
-            Ok(parsed) => Ok(fresh(parsed.resolve(read, realm, &services.keys)?)),
-            Err(RequestFault::Redirect(fault)) => Err(told(authorize::refused(read, realm, &fault)?)),
-            Err(RequestFault::Page(fault)) => Err(Next::Page(fault.into())),
+            Ok(parsed) => Ok(new_request(parsed.resolve(read, realm, &services.keys)?)),
+            Err(AuthorizeRequestError::Redirect(error)) => Err(next_step(authorize::evaluate_error(read, realm, &error)?)),
+            Err(AuthorizeRequestError::Page(error)) => Err(NextStep::ErrorPage(error.into())),
         })
     }
 
-    fn back(
+    fn from_continuation(
         read: &impl Read,
-        realm: &Stored<Realms>,
-        call: &ParametersCall,
+        realm: &StoredRecord<Realms>,
+        call: &RawParametersCall,
         text: &str,
-    ) -> Result<Option<Self>, Abort> {
-        let Some(opened) = continuation::open(read, &realm.key, Kind::Authorization, text, MAX_WAIT)? else {
+    ) -> Result<Option<Self>, AbortError> {
+        let Some(opened) = continuation::verify(read, &realm.key, ContinuationKind::Authorization, text, MAX_WAIT)? else {
             return Ok(None);
         };
-        let request = authorize::resume(read, &realm.key, &opened.payload, call.page.opener().as_ref())?;
+        let request = authorize::resume(read, &realm.key, &opened.payload, call.page.pushed_request_binding().as_ref())?;
         let (login_after_ms, continuation) = (Some(opened.issued_ms), Some(text.to_owned()));
         Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 
     /// Forwards the request to one of our pages. If it arrived in a continuation, that continuation is reused, because
     /// it records when the request was made.
-    fn onwards(self, read: &impl Read, realm: &Stored<Realms>, path: &'static str) -> Result<Next, Abort> {
+    fn forward_to(self, read: &impl Read, realm: &StoredRecord<Realms>, path: &'static str) -> Result<NextStep, AbortError> {
         let text = match self.continuation {
             Some(text) => text,
-            None => continuation::write(read, &realm.key, Kind::Authorization, &self.request.to_bytes())?,
+            None => continuation::sign(read, &realm.key, ContinuationKind::Authorization, &self.request.to_bytes())?,
         };
-        Ok(Next::Onwards(path, text))
+        Ok(NextStep::ContinueAt(path, text))
     }
 }
 
 /// Returns the next step for an evaluation that needs neither sign-in nor consent.
-fn told(evaluation: Evaluation) -> Next {
+fn next_step(evaluation: AuthorizeDecision) -> NextStep {
     match evaluation {
-        Evaluation::RedirectError { url, error } => Next::Client(url, error),
-        Evaluation::Refused(fault) => Next::Page(fault.into()),
+        AuthorizeDecision::RedirectError { url, error } => NextStep::RedirectWithError(url, error),
+        AuthorizeDecision::ErrorPage(fault) => NextStep::ErrorPage(fault.into()),
         // Unreachable: the callers handle all of these except `Grant` themselves, and never receive `Grant`.
-        Evaluation::Login(_)
-        | Evaluation::SecondFactor
-        | Evaluation::Rules
-        | Evaluation::Consent(_)
-        | Evaluation::Grant(_) => Next::Page(PageFault::BadRequest),
+        AuthorizeDecision::Login(_)
+        | AuthorizeDecision::SecondFactor
+        | AuthorizeDecision::SignAup
+        | AuthorizeDecision::Consent(_)
+        | AuthorizeDecision::Grant(_) => NextStep::ErrorPage(PageErrorKind::BadRequest),
     }
 }
 
 /// Handles `GET /authorize`.
-pub(crate) async fn show(services: Services, call: ParametersCall) -> Response {
-    let mut opener = None;
-    let next = match Came::of(&services, &call, &mut opener).await {
-        Ok(Came::Faulty(RequestFault::Page(fault))) => return refused(&services, &call, fault),
-        Ok(came) => go(&services, &call, &came).await,
+pub(crate) async fn handle_get(services: Services, call: RawParametersCall) -> Response {
+    let mut browser_token = None;
+    let next = match RequestSource::load(&services, &call, &mut browser_token).await {
+        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(fault))) => return reject(&services, &call, fault),
+        Ok(source) => authorize_request(&services, &call, &source).await,
         Err(error) => Err(error),
     };
     let mut response = respond(&services, &call, next);
     // Set the cookie on an error page too: the pushed request may have been opened regardless.
-    if let Some(opener) = opener.and_then(|token| cookie::REQUEST.set(token.reveal(), None)) {
-        response.headers_mut().append(SET_COOKIE, opener);
+    if let Some(browser_token) = browser_token.and_then(|token| cookie::PUSHED_REQUEST.set(token.reveal(), None)) {
+        response.headers_mut().append(SET_COOKIE, browser_token);
     }
     response
 }
 
-async fn go(services: &Services, call: &ParametersCall, came: &Came) -> Result<Next, NoAnswer> {
+async fn authorize_request(services: &Services, call: &RawParametersCall, source: &RequestSource) -> Result<NextStep, InternalError> {
     let seed = CodeSeed { code: services.random()?, grant: services.random()? };
-    let request = call.page.context.request();
-    Ok(services.store.transact(&request, |tx| evaluate(services, tx, call, came, &seed)).await?.answer)
+    let request = call.page.context.store_request();
+    Ok(services.store.transact(&request, |tx| evaluate(services, tx, call, source, &seed)).await?.value)
 }
 
 fn evaluate(
     services: &Services,
     tx: &mut Tx<'_>,
-    call: &ParametersCall,
-    came: &Came,
+    call: &RawParametersCall,
+    source: &RequestSource,
     seed: &CodeSeed,
-) -> Result<TxDecision<Next>, Abort> {
+) -> Result<TxDecision<NextStep>, AbortError> {
     let Some(realm) = realm::get(tx, &call.page.realm.key)? else {
-        return Ok(TxDecision::NoWrite(Next::Page(PageFault::NotFound)));
+        return Ok(TxDecision::NoWrite(NextStep::ErrorPage(PageErrorKind::NotFound)));
     };
-    let resolved = match Resolved::of(services, tx, &realm, (call, came))? {
+    let resolved = match ResolvedRequest::resolve(services, tx, &realm, (call, source))? {
         Ok(resolved) => resolved,
         Err(next) => return Ok(TxDecision::NoWrite(next)),
     };
     let session = match &call.page.session {
-        Some(hash) => session::live(tx, &realm.key, hash)?.ok(),
+        Some(hash) => session::validate(tx, &realm.key, hash)?.ok(),
         None => None,
     };
     let arrival =
-        Arrival { request: &resolved.request, session: session.as_ref(), login_after_ms: resolved.login_after_ms };
+        AuthorizeContext { request: &resolved.request, session: session.as_ref(), login_after_ms: resolved.login_after_ms };
     let caller = call.page.caller(session.as_ref());
-    let next = match authorize::approve(tx, &realm, &arrival, Consented::Before, seed, &caller)? {
+    let next = match authorize::approve(tx, &realm, &arrival, ConsentSource::Existing, seed, &caller)? {
         TxDecision::Commit(Ok(url)) => {
             if let Some(session) = &session {
                 // It does not matter whether `touch` wrote anything: the code is written, so the transaction commits
                 // anyway.
                 let _ = session::touch(tx, &realm, session.hash())?;
             }
-            return Ok(TxDecision::Commit(Next::Code(url)));
+            return Ok(TxDecision::Commit(NextStep::RedirectWithCode(url)));
         }
-        TxDecision::NoWrite(Ok(url)) => Next::Code(url),
+        TxDecision::NoWrite(Ok(url)) => NextStep::RedirectWithCode(url),
         TxDecision::Commit(Err(needed)) | TxDecision::NoWrite(Err(needed)) => match *needed {
-            Evaluation::Login(_) => resolved.onwards(tx, &realm, LOGIN_PATH)?,
-            Evaluation::SecondFactor => resolved.onwards(tx, &realm, STEP_UP_PATH)?,
-            Evaluation::Rules => resolved.onwards(tx, &realm, RULES_PATH)?,
-            Evaluation::Consent(_) => resolved.onwards(tx, &realm, CONSENT_PATH)?,
-            other => told(other),
+            AuthorizeDecision::Login(_) => resolved.forward_to(tx, &realm, LOGIN_PATH)?,
+            AuthorizeDecision::SecondFactor => resolved.forward_to(tx, &realm, STEP_UP_PATH)?,
+            AuthorizeDecision::SignAup => resolved.forward_to(tx, &realm, AUP_PATH)?,
+            AuthorizeDecision::Consent(_) => resolved.forward_to(tx, &realm, CONSENT_PATH)?,
+            other => next_step(other),
         },
     };
     Ok(TxDecision::NoWrite(next))
@@ -199,64 +199,64 @@ fn evaluate(
 
 /// Handles `POST /authorize` by redirecting to the same request with `GET`. A browser does not send the session cookie
 /// with a cross-site form post, but does when it follows the redirect.
-pub(crate) async fn submit(services: Services, call: ParametersCall) -> Response {
-    if let Some(query) = came::query_of_pushed(&call.parameters) {
+pub(crate) async fn handle_post(services: Services, call: RawParametersCall) -> Response {
+    if let Some(query) = source::pushed_request_query(&call.parameters) {
         return see_other(&format!("{PATH}?{query}"));
     }
-    let came = match Came::of(&services, &call, &mut None).await {
-        Ok(Came::Faulty(RequestFault::Page(fault))) => return refused(&services, &call, fault),
-        Ok(came) => came,
+    let source = match RequestSource::load(&services, &call, &mut None).await {
+        Ok(RequestSource::Invalid(AuthorizeRequestError::Page(fault))) => return reject(&services, &call, fault),
+        Ok(source) => source,
         Err(error) => return respond(&services, &call, Err(error)),
     };
-    let request = call.page.context.request();
-    let looked = services.store.view(&request, Freshness::Linearizable, |view| {
-        let resolved = match Resolved::of(&services, view, &call.page.realm, (&call, &came))? {
+    let request = call.page.context.store_request();
+    let lookup = services.store.view(&request, Freshness::Linearizable, |view| {
+        let resolved = match ResolvedRequest::resolve(&services, view, &call.page.realm, (&call, &source))? {
             Ok(resolved) => resolved,
             Err(next) => return Ok(next),
         };
         // All our pages trust a continuation, so create one only for an existing client and one of its registered
         // redirect URIs.
-        match authorize::destination(view, &call.page.realm, &resolved.request)? {
-            Ok(_) => resolved.onwards(view, &call.page.realm, PATH),
-            Err(fault) => Ok(Next::Page(fault.into())),
+        match authorize::resolve_redirect_uri(view, &call.page.realm, &resolved.request)? {
+            Ok(_) => resolved.forward_to(view, &call.page.realm, PATH),
+            Err(fault) => Ok(NextStep::ErrorPage(fault.into())),
         }
     });
-    let next = looked.await.map(|done| done.answer).map_err(NoAnswer::from);
+    let next = lookup.await.map(|outcome| outcome.value).map_err(InternalError::from);
     respond(&services, &call, next)
 }
 
-fn refused(services: &Services, call: &ParametersCall, fault: authorize::PageFault) -> Response {
-    tracing::info!(reason = %fault, "authorization request rejected");
-    page(services, call, fault.into())
+fn reject(services: &Services, call: &RawParametersCall, error: authorize::AuthorizePageError) -> Response {
+    tracing::info!(reason = %error, "authorization request rejected");
+    render_error(services, call, error.into())
 }
 
-fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnswer>) -> Response {
+fn respond(services: &Services, call: &RawParametersCall, next: Result<NextStep, InternalError>) -> Response {
     match next {
-        Ok(Next::Code(url)) => to_client(services.pages.as_ref(), &call.page, &url),
-        Ok(Next::Client(url, error)) => {
+        Ok(NextStep::RedirectWithCode(url)) => redirect_to_client(services.pages.as_ref(), &call.page, &url),
+        Ok(NextStep::RedirectWithError(url, error)) => {
             tracing::info!(reason = %error, error = error.code(), "authorization request rejected");
-            to_client(services.pages.as_ref(), &call.page, &url)
+            redirect_to_client(services.pages.as_ref(), &call.page, &url)
         }
-        Ok(Next::Onwards(path, text)) => {
+        Ok(NextStep::ContinueAt(path, text)) => {
             let hint = call
                 .parameters
                 .iter()
-                .find(|(name, value)| path == LOGIN_PATH && name == IDP_HINT && value.len() <= MAX_LOGGED);
-            let mut address =
+                .find(|(name, value)| path == LOGIN_PATH && name == IDP_HINT && value.len() <= MAX_LOGGED_CHARS);
+            let mut location =
                 url::form_urlencoded::Serializer::for_suffix(format!("{path}?{CONTINUE}={text}"), path.len() + 1);
-            see_other(&address.extend_pairs(hint).finish())
+            see_other(&location.extend_pairs(hint).finish())
         }
-        Ok(Next::Page(fault)) => {
+        Ok(NextStep::ErrorPage(fault)) => {
             tracing::info!(reason = fault.name(), "authorization request rejected");
-            if fault == PageFault::RedirectUri {
-                log_redirect(&call.parameters);
+            if fault == PageErrorKind::UnknownRedirectUri {
+                log_unregistered_redirect_uri(&call.parameters);
             }
-            page(services, call, fault)
+            render_error(services, call, fault)
         }
-        Err(NoAnswer::Random(_)) => page(services, call, PageFault::Unavailable),
-        Err(NoAnswer::Store(error)) => {
-            let page = call.page.error(PageFault::Unavailable).of_store(error);
-            error_page(services.pages.as_ref(), &page)
+        Err(InternalError::Random(_)) => render_error(services, call, PageErrorKind::Unavailable),
+        Err(InternalError::Store(error)) => {
+            let page = call.page.error_page(PageErrorKind::Unavailable).with_store_error(error);
+            render_error_page(services.pages.as_ref(), &page)
         }
     }
 }
@@ -264,13 +264,13 @@ fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnsw
 /// Logs the client ID and redirect URI as they were sent; an operator finds them by the reference on the error page.
 /// The page shows neither, since anyone may have crafted the link that led to it. The URI's query and fragment are
 /// logged as `?...`: if an application sends the URL of its current page, they may contain a code.
-fn log_redirect(parameters: &[(String, String)]) {
+fn log_unregistered_redirect_uri(parameters: &[(String, String)]) {
     let sent = |name: &str| {
-        let value = parameters.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
+        let value = parameters.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str());
         let value = value.unwrap_or_default();
         let end = value.find(['?', '#']);
-        let (shown, rest) = end.map_or((value, ""), |end| (value.get(..end).unwrap_or_default(), "?..."));
-        shown.chars().take(MAX_LOGGED).chain(rest.chars()).collect::<String>()
+        let (base, rest) = end.map_or((value, ""), |end| (value.get(..end).unwrap_or_default(), "?..."));
+        base.chars().take(MAX_LOGGED_CHARS).chain(rest.chars()).collect::<String>()
     };
     let (client_id, redirect_uri) = (sent("client_id"), sent("redirect_uri"));
     tracing::info!(
@@ -281,8 +281,8 @@ fn log_redirect(parameters: &[(String, String)]) {
     );
 }
 
-fn page(services: &Services, call: &ParametersCall, fault: PageFault) -> Response {
-    error_page(services.pages.as_ref(), &call.page.error(fault))
+fn render_error(services: &Services, call: &RawParametersCall, error: PageErrorKind) -> Response {
+    render_error_page(services.pages.as_ref(), &call.page.error_page(error))
 }
 
 /// Returns a 303 redirect, which the browser follows with `GET` without resending the posted form (RFC 9700 §4.12).

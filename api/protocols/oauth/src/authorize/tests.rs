@@ -4,23 +4,23 @@ use std::time::Duration;
 
 use http::header::{CONTENT_TYPE, COOKIE};
 use url::form_urlencoded::Serializer;
-use woad_identity::consent::Remember;
+use woad_identity::consent::ConsentDuration;
 
-use crate::people_testing::{APP, WEB, WEB_SCOPES};
-use crate::testing::{FORM, World};
+use crate::user_testing::{APP, WEB, WEB_SCOPES};
+use crate::testing::{FORM_CONTENT_TYPE, Fixture};
 
 /// Returns a request like `WEB` with this redirect URI, which is given unencoded.
-fn to(redirect_uri: &str) -> String {
+fn query_with_redirect_uri(redirect_uri: &str) -> String {
     let all = [("response_type", "code"), ("client_id", "web"), ("redirect_uri", redirect_uri), ("scope", "openid")];
     Serializer::new(String::new()).extend_pairs(all).finish()
 }
 
 /// Any other redirect URI gets a 400 error page and no redirect.
 #[tokio::test]
-async fn nobody_is_sent_anywhere_but_where_the_client_registered() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    assert!(world.authorize(&to("https://rp.example/cb"), Some(&cookie)).await.location().starts_with("/consent?"));
+async fn redirects_only_to_registered_uris() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    assert!(fixture.authorize(&query_with_redirect_uri("https://rp.example/cb"), Some(&cookie)).await.location().starts_with("/consent?"));
     let long = format!("https://rp.example/{}", "c".repeat(4096));
     for uri in [
         "https://rp.example/cb/",
@@ -69,23 +69,23 @@ async fn nobody_is_sent_anywhere_but_where_the_client_registered() {
         "",
         long.as_str(),
     ] {
-        let answer = world.authorize(&to(uri), Some(&cookie)).await;
-        assert_eq!(answer.status, 400, "{uri:?}");
-        assert!(!answer.headers.contains_key("location"), "{uri:?}");
-        assert!(!answer.text.contains("evil"), "nothing is repeated: {uri:?}");
+        let response = fixture.authorize(&query_with_redirect_uri(uri), Some(&cookie)).await;
+        assert_eq!(response.status, 400, "{uri:?}");
+        assert!(!response.headers.contains_key("location"), "{uri:?}");
+        assert!(!response.text.contains("evil"), "nothing is repeated: {uri:?}");
     }
-    let twice = format!("{}&redirect_uri=https://rp.example/cb", to("https://rp.example/cb"));
-    assert_eq!(world.authorize(&twice, Some(&cookie)).await.status, 400);
+    let twice = format!("{}&redirect_uri=https://rp.example/cb", query_with_redirect_uri("https://rp.example/cb"));
+    assert_eq!(fixture.authorize(&twice, Some(&cookie)).await.status, 400);
 }
 
 #[tokio::test]
-async fn a_loopback_client_chooses_its_port_and_nothing_else() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
+async fn loopback_client_may_vary_only_the_port() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
     let native =
         |uri: &str| APP.replace("client_id=app", "client_id=native").replace("https%3A%2F%2Fapp.example%2Fcb", uri);
     for uri in ["http://127.0.0.1/cb", "http://127.0.0.1:1/cb", "http://127.0.0.1:65535/cb"] {
-        assert!(world.authorize(&native(uri), Some(&cookie)).await.location().starts_with("/consent?"), "{uri}");
+        assert!(fixture.authorize(&native(uri), Some(&cookie)).await.location().starts_with("/consent?"), "{uri}");
     }
     for uri in [
         "http://localhost/cb",
@@ -95,15 +95,15 @@ async fn a_loopback_client_chooses_its_port_and_nothing_else() {
         "http://127.0.0.1:80/cb2",
         "https://127.0.0.1/cb",
     ] {
-        let answer = world.authorize(&native(uri), Some(&cookie)).await;
-        assert_eq!((answer.status, answer.headers.get("location")), (400, None), "{uri}");
+        let response = fixture.authorize(&native(uri), Some(&cookie)).await;
+        assert_eq!((response.status, response.headers.get("location")), (400, None), "{uri}");
     }
 }
 
 /// Without a valid client, there is no redirect URI to report the error to.
 #[tokio::test]
-async fn without_a_client_there_is_a_page() {
-    let world = World::with_people();
+async fn missing_or_unknown_client_gets_error_page() {
+    let fixture = Fixture::with_user();
     for query in [
         "",
         "response_type=code",
@@ -115,28 +115,28 @@ async fn without_a_client_there_is_a_page() {
         "continue=nonsense",
         "continue=",
     ] {
-        let answer = world.authorize(query, None).await;
-        assert_eq!((answer.status, answer.headers.get("location")), (400, None), "{query}");
-        assert_eq!(answer.headers["cache-control"], "no-store");
-        assert_eq!(answer.headers["x-frame-options"], "DENY");
-        assert_eq!(answer.headers["referrer-policy"], "no-referrer");
+        let response = fixture.authorize(query, None).await;
+        assert_eq!((response.status, response.headers.get("location")), (400, None), "{query}");
+        assert_eq!(response.headers["cache-control"], "no-store");
+        assert_eq!(response.headers["x-frame-options"], "DENY");
+        assert_eq!(response.headers["referrer-policy"], "no-referrer");
     }
-    assert_eq!(world.authorize(&format!("{WEB}&x={}", "x".repeat(9_000)), None).await.status, 414);
+    assert_eq!(fixture.authorize(&format!("{WEB}&x={}", "x".repeat(9_000)), None).await.status, 414);
 }
 
 #[tokio::test]
-async fn faults_are_told_to_the_client_with_state_and_issuer() {
-    let world = World::with_people();
+async fn errors_are_returned_to_client_with_state_and_issuer() {
+    let fixture = Fixture::with_user();
     let state = "%00%22%27%3E%3Cscript%3E%20%2B%26%3D%25%0D%0Ax";
     let query = WEB.replace("state=s1", &format!("state={state}")).replace("scope=openid", "scope=nonsense");
-    let unknown = world.authorize(&format!("{query}&unknown=%3Cb%3E"), None).await;
+    let unknown = fixture.authorize(&format!("{query}&unknown=%3Cb%3E"), None).await;
     assert!(unknown.location().starts_with("https://rp.example/cb?error=invalid_scope&"), "{}", unknown.location());
     assert!(unknown.location().ends_with(&format!("&state={state}&iss=https%3A%2F%2Fiam.example.org%2F")));
-    let silent = world.authorize(&format!("{WEB}&prompt=none"), None).await;
+    let silent = fixture.authorize(&format!("{WEB}&prompt=none"), None).await;
     assert!(silent.location().starts_with("https://rp.example/cb?error=login_required&"), "{}", silent.location());
-    let repeated = world.authorize(&format!("{WEB}&scope=openid"), None).await;
-    assert_eq!(repeated.parameter("error").as_deref(), Some("invalid_request"));
-    assert_eq!(repeated.parameter("state").as_deref(), Some("s1"));
+    let repeated = fixture.authorize(&format!("{WEB}&scope=openid"), None).await;
+    assert_eq!(repeated.redirect_parameter("error").as_deref(), Some("invalid_request"));
+    assert_eq!(repeated.redirect_parameter("state").as_deref(), Some("s1"));
     // The state is returned even if it is itself invalid, provided that it can be read.
     let long = "s".repeat(3_000);
     for (query, state) in [
@@ -144,123 +144,123 @@ async fn faults_are_told_to_the_client_with_state_and_issuer() {
         (format!("{WEB}&state=s1"), Some("s1")),
         (format!("{WEB}&state=s2"), None),
     ] {
-        let answer = world.authorize(&query, None).await;
-        assert_eq!(answer.parameter("error").as_deref(), Some("invalid_request"));
-        assert_eq!(answer.parameter("state").as_deref(), state);
+        let response = fixture.authorize(&query, None).await;
+        assert_eq!(response.redirect_parameter("error").as_deref(), Some("invalid_request"));
+        assert_eq!(response.redirect_parameter("state").as_deref(), state);
     }
     assert_eq!(repeated.headers["cache-control"], "no-store");
     assert!(repeated.text.is_empty());
 }
 
 #[tokio::test]
-async fn a_request_goes_by_login_and_consent_to_its_client() {
-    let world = World::with_people();
-    let answer = world.authorize(WEB, None).await;
-    assert!(answer.location().starts_with("/login?continue="));
-    let waiting = format!("continue={}", answer.parameter("continue").unwrap());
-    let before = world.revision();
+async fn request_passes_login_and_consent_and_returns_to_client() {
+    let fixture = Fixture::with_user();
+    let response = fixture.authorize(WEB, None).await;
+    assert!(response.location().starts_with("/login?continue="));
+    let pending = format!("continue={}", response.redirect_parameter("continue").unwrap());
+    let before = fixture.revision();
 
-    let again = world.authorize(&waiting, None).await;
-    assert_eq!(again.location(), answer.location(), "the request stays the one that was made");
-    let cookie = world.sign_in();
-    let asked = world.authorize(&waiting, Some(&cookie)).await;
-    assert_eq!(asked.location(), format!("/consent?{waiting}"));
+    let again = fixture.authorize(&pending, None).await;
+    assert_eq!(again.location(), response.location(), "the request stays the one that was made");
+    let cookie = fixture.sign_in();
+    let asked = fixture.authorize(&pending, Some(&cookie)).await;
+    assert_eq!(asked.location(), format!("/consent?{pending}"));
 
-    let code = world.consent(&cookie, WEB, WEB_SCOPES, Remember::UntilRevoked);
+    let code = fixture.consent(&cookie, WEB, WEB_SCOPES, ConsentDuration::UntilRevoked);
     assert!(code.starts_with("https://rp.example/cb?code="));
-    let answer = world.authorize(&waiting, Some(&cookie)).await;
-    assert!(answer.location().starts_with("https://rp.example/cb?code="));
-    assert_eq!(answer.parameter("state").as_deref(), Some("s1"));
-    assert_eq!(answer.parameter("iss").as_deref(), Some("https://iam.example.org/"));
-    assert_eq!(answer.parameter("code").unwrap().len(), 43);
-    assert!(before < world.revision());
-    world.pass(Duration::from_secs(3601));
-    assert_eq!(world.authorize(&waiting, None).await.status, 400, "nobody waits longer than an hour");
+    let response = fixture.authorize(&pending, Some(&cookie)).await;
+    assert!(response.location().starts_with("https://rp.example/cb?code="));
+    assert_eq!(response.redirect_parameter("state").as_deref(), Some("s1"));
+    assert_eq!(response.redirect_parameter("iss").as_deref(), Some("https://iam.example.org/"));
+    assert_eq!(response.redirect_parameter("code").unwrap().len(), 43);
+    assert!(before < fixture.revision());
+    fixture.advance_time(Duration::from_secs(3601));
+    assert_eq!(fixture.authorize(&pending, None).await.status, 400, "nobody waits longer than an hour");
 }
 
 /// An anonymous caller causes no writes, however many requests it sends.
 #[tokio::test]
-async fn nothing_is_written_before_somebody_is_granted_something() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
-    let before = world.revision();
+async fn nothing_is_written_before_a_grant() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
+    let before = fixture.revision();
     for cookie in [None, Some(cookie.as_str()), Some("__Host-woad=nonsense")] {
         for query in [WEB, APP, "client_id=nobody", &format!("{WEB}&prompt=none")] {
-            world.authorize(query, cookie).await;
+            fixture.authorize(query, cookie).await;
         }
     }
-    assert_eq!(world.revision(), before);
+    assert_eq!(fixture.revision(), before);
 }
 
 #[tokio::test]
-async fn a_continuation_of_another_realm_or_changed_is_none() {
-    let world = World::with_people();
-    world.realm("two", "two.example.org");
-    let text = world.authorize(WEB, None).await.parameter("continue").unwrap();
-    let elsewhere = world.call("GET", &format!("/authorize?continue={text}"), &[("host", "two.example.org")], "").await;
+async fn foreign_or_tampered_continuation_is_rejected() {
+    let fixture = Fixture::with_user();
+    fixture.insert_realm("two", "two.example.org");
+    let text = fixture.authorize(WEB, None).await.redirect_parameter("continue").unwrap();
+    let elsewhere = fixture.call("GET", &format!("/authorize?continue={text}"), &[("host", "two.example.org")], "").await;
     assert_eq!(elsewhere.status, 400);
     let changed = text.replacen(&text[4..5], if &text[4..5] == "A" { "B" } else { "A" }, 1);
-    assert_eq!(world.authorize(&format!("continue={changed}"), None).await.status, 400);
+    assert_eq!(fixture.authorize(&format!("continue={changed}"), None).await.status, 400);
 }
 
 #[tokio::test]
-async fn a_posted_request_goes_on_by_get() {
-    let world = World::with_people();
+async fn posted_request_is_redirected_to_get() {
+    let fixture = Fixture::with_user();
     let post = |query: &'static str, body: &'static str, media: &'static str| {
-        let world = &world;
-        async move { world.call("POST", &format!("/authorize{query}"), &[(CONTENT_TYPE.as_str(), media)], body).await }
+        let fixture = &fixture;
+        async move { fixture.call("POST", &format!("/authorize{query}"), &[(CONTENT_TYPE.as_str(), media)], body).await }
     };
-    let answer = post("", WEB, FORM).await;
-    assert!(answer.location().starts_with("/authorize?continue="));
-    let waiting = answer.location().split_once('?').unwrap().1.to_owned();
-    assert!(world.authorize(&waiting, None).await.location().starts_with("/login?"));
-    let split = post("?client_id=web", "response_type=code&redirect_uri=https://rp.example/cb", FORM).await;
+    let response = post("", WEB, FORM_CONTENT_TYPE).await;
+    assert!(response.location().starts_with("/authorize?continue="));
+    let pending = response.location().split_once('?').unwrap().1.to_owned();
+    assert!(fixture.authorize(&pending, None).await.location().starts_with("/login?"));
+    let split = post("?client_id=web", "response_type=code&redirect_uri=https://rp.example/cb", FORM_CONTENT_TYPE).await;
     assert!(split.location().starts_with("/authorize?continue="));
-    assert_eq!(post("?client_id=web", WEB, FORM).await.status, 400, "once in the query, once in the body");
-    let fault = post("?scope=openid", WEB, FORM).await;
-    assert_eq!(fault.parameter("error").as_deref(), Some("invalid_request"));
+    assert_eq!(post("?client_id=web", WEB, FORM_CONTENT_TYPE).await.status, 400, "once in the query, once in the body");
+    let error = post("?scope=openid", WEB, FORM_CONTENT_TYPE).await;
+    assert_eq!(error.redirect_parameter("error").as_deref(), Some("invalid_request"));
     assert_eq!(post("", WEB, "application/json").await.status, 415);
-    let huge = world.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM)], &"x".repeat(66_000)).await;
+    let huge = fixture.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &"x".repeat(66_000)).await;
     assert_eq!(huge.status, 413);
 }
 
 /// All our pages trust that a continuation holds a real client's request, so none is issued for any other request.
 #[tokio::test]
-async fn a_posted_request_is_taken_no_further_for_nobody() {
-    let world = World::with_people();
+async fn posted_request_with_invalid_client_or_redirect_uri_gets_no_continuation() {
+    let fixture = Fixture::with_user();
     for body in [
-        to("https://evil.example/cb"),
-        to("https://rp.example/cb/"),
-        to("javascript:alert(1)"),
-        to("https://rp.example/cb").replace("client_id=web", "client_id=nobody"),
+        query_with_redirect_uri("https://evil.example/cb"),
+        query_with_redirect_uri("https://rp.example/cb/"),
+        query_with_redirect_uri("javascript:alert(1)"),
+        query_with_redirect_uri("https://rp.example/cb").replace("client_id=web", "client_id=nobody"),
         "response_type=code&client_id=nobody".to_owned(),
     ] {
-        let posted = world.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM)], &body).await;
+        let posted = fixture.call("POST", "/authorize", &[(CONTENT_TYPE.as_str(), FORM_CONTENT_TYPE)], &body).await;
         assert_eq!((posted.status, posted.headers.get("location")), (400, None), "{body}");
         assert!(!posted.text.contains("evil"), "nothing is repeated: {body}");
-        assert_eq!(world.authorize(&body, None).await.status, 400, "as by GET: {body}");
+        assert_eq!(fixture.authorize(&body, None).await.status, 400, "as by GET: {body}");
     }
 }
 
 /// This endpoint authenticates by cookie, so no cross-origin script may read a response.
 #[tokio::test]
-async fn scripts_of_other_origins_read_nothing() {
-    let world = World::with_people();
-    let cookie = world.sign_in();
+async fn cross_origin_scripts_cannot_read_responses() {
+    let fixture = Fixture::with_user();
+    let cookie = fixture.sign_in();
     let headers = [("origin", "https://evil.example"), (COOKIE.as_str(), cookie.as_str())];
     for method in ["GET", "POST", "OPTIONS"] {
-        let answer = world.call(method, &format!("/authorize?{WEB}"), &headers, "").await;
-        assert!(!answer.headers.contains_key("access-control-allow-origin"), "{method}");
+        let response = fixture.call(method, &format!("/authorize?{WEB}"), &headers, "").await;
+        assert!(!response.headers.contains_key("access-control-allow-origin"), "{method}");
     }
     for method in ["PUT", "DELETE", "PATCH", "OPTIONS"] {
-        assert_eq!(world.call(method, "/authorize", &[], "").await.status, 405, "{method}");
+        assert_eq!(fixture.call(method, "/authorize", &[], "").await.status, 405, "{method}");
     }
 }
 
 /// Tries 12 payloads in each parameter that is returned or displayed.
 #[tokio::test]
-async fn markup_comes_back_nowhere() {
-    let world = World::with_people();
+async fn markup_is_never_reflected() {
+    let fixture = Fixture::with_user();
     let payloads = [
         "<script>alert(1)</script>",
         "\"><img src=x onerror=alert(1)>",
@@ -283,9 +283,9 @@ async fn markup_comes_back_nowhere() {
             for (known, value) in url::form_urlencoded::parse(WEB.as_bytes()).filter(|(known, _)| known != name) {
                 query.append_pair(&known, &value);
             }
-            let answer = world.authorize(&query.append_pair(name, payload).finish(), None).await;
-            assert!(!answer.text.contains(payload), "{name}: {payload}");
-            let location = answer.headers.get("location").map_or("", |value| value.to_str().unwrap());
+            let response = fixture.authorize(&query.append_pair(name, payload).finish(), None).await;
+            assert!(!response.text.contains(payload), "{name}: {payload}");
+            let location = response.headers.get("location").map_or("", |value| value.to_str().unwrap());
             assert!(!location.contains(['<', '>', '"', '\'', ' ']), "{name}: {location}");
         }
     }

@@ -3,15 +3,15 @@
 use axum::response::{IntoResponse, Response};
 use raft_store_core::StoreError;
 use woad_http::json::JsonError;
-use woad_http::services::NoRandomness;
-use woad_http::{BearerError, Code, OAuthError, RegistrationOutcome, RequestRejected, Shape, Unavailable};
+use woad_http::services::RandomError;
+use woad_http::{BearerError, OAuthErrorCode, OAuthError, RegistrationOutcome, HttpRequestError, ErrorFormat, UnavailableError};
 use woad_identity::client::registration::RegistrationError;
 
 /// The reason why a client registration or management request failed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Refused {
+pub(crate) enum RegistrationEndpointError {
     #[error(transparent)]
-    Request(#[from] RequestRejected),
+    Request(#[from] HttpRequestError),
     #[error(transparent)]
     Json(#[from] JsonError),
     #[error(transparent)]
@@ -19,52 +19,52 @@ pub(crate) enum Refused {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
-impl Refused {
+impl RegistrationEndpointError {
     /// Returns the outcome under which the attempt is counted in the metrics.
     pub(super) const fn outcome(&self) -> RegistrationOutcome {
         match self {
-            Self::Registration(RegistrationError::TooOften { .. }) => RegistrationOutcome::Limited,
+            Self::Registration(RegistrationError::RateLimited { .. }) => RegistrationOutcome::RateLimited,
             Self::Request(_) | Self::Json(_) | Self::Registration(_) | Self::Store(StoreError::Denied(_)) => {
-                RegistrationOutcome::Refused
+                RegistrationOutcome::Rejected
             }
             Self::Store(_) | Self::Random(_) => RegistrationOutcome::Unavailable,
         }
     }
 }
 
-impl IntoResponse for Refused {
+impl IntoResponse for RegistrationEndpointError {
     fn into_response(self) -> Response {
         tracing::info!(reason = %self, "client registration rejected");
         match self {
-            Self::Request(refused) => refused.respond(Shape::OAuth),
-            Self::Json(error) => OAuthError::new(Code::InvalidClientMetadata, error.to_string()).into_response(),
-            Self::Registration(error) => of_domain(&error),
-            Self::Store(StoreError::Denied(denied)) => BearerError::from(denied).respond(Shape::OAuth),
+            Self::Request(rejection) => rejection.respond(ErrorFormat::OAuth),
+            Self::Json(error) => OAuthError::new(OAuthErrorCode::InvalidClientMetadata, error.to_string()).into_response(),
+            Self::Registration(error) => domain_error_response(&error),
+            Self::Store(StoreError::Denied(denied)) => BearerError::from(denied).respond(ErrorFormat::OAuth),
             Self::Store(error) => OAuthError::from(error).into_response(),
-            Self::Random(none) => OAuthError::from(Unavailable::from(none)).into_response(),
+            Self::Random(none) => OAuthError::from(UnavailableError::from(none)).into_response(),
         }
     }
 }
 
-fn of_domain(error: &RegistrationError) -> Response {
+fn domain_error_response(error: &RegistrationError) -> Response {
     use RegistrationError::{
-        Closed, Grant, Invalid, NotOwner, Privileged, SignIn, Suspended, TooManyClients, TooManyOwners, TooOften,
-        Unproved,
+        Closed, GrantNotAllowed, Invalid, NotOwner, Privileged, LoginRequired, Suspended, TooManyClients, TooManyOwners, RateLimited,
+        InvalidToken,
     };
     let code = match error {
-        SignIn => Code::Unauthorized,
-        Unproved => return BearerError::Invalid.respond(Shape::OAuth),
-        Closed | NotOwner | Privileged | Suspended | TooManyClients | TooManyOwners => Code::AccessDenied,
-        TooOften { seconds } => {
-            let error = OAuthError::new(Code::TemporarilyUnavailable, error.to_string());
+        LoginRequired => OAuthErrorCode::Unauthorized,
+        InvalidToken => return BearerError::Invalid.respond(ErrorFormat::OAuth),
+        Closed | NotOwner | Privileged | Suspended | TooManyClients | TooManyOwners => OAuthErrorCode::AccessDenied,
+        RateLimited { seconds } => {
+            let error = OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, error.to_string());
             return error.with_status(http::StatusCode::TOO_MANY_REQUESTS).with_retry_after(*seconds).into_response();
         }
-        Invalid(invalid) if invalid.field.ends_with("redirect_uris") => Code::InvalidRedirectUri,
-        Invalid(invalid) if invalid.field == "software_statement" => Code::InvalidSoftwareStatement,
-        Invalid(_) | Grant(_) => Code::InvalidClientMetadata,
+        Invalid(invalid) if invalid.field.ends_with("redirect_uris") => OAuthErrorCode::InvalidRedirectUri,
+        Invalid(invalid) if invalid.field == "software_statement" => OAuthErrorCode::InvalidSoftwareStatement,
+        Invalid(_) | GrantNotAllowed(_) => OAuthErrorCode::InvalidClientMetadata,
     };
     OAuthError::new(code, error.to_string()).into_response()
 }

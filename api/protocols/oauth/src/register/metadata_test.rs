@@ -1,21 +1,21 @@
 //! Tests of which client metadata is accepted and which is rejected.
 
 use serde_json::{Value, json};
-use woad_identity::realm::Registrants;
+use woad_identity::realm::ClientRegistrationPolicy;
 
 use super::tests::PATH;
-use crate::testing::{OAuthError, World};
+use crate::testing::{OAuthErrorExt, Fixture};
 
 /// Returns valid client metadata with this field set.
-fn with(name: &str, value: Value) -> Value {
+fn metadata_with(name: &str, value: Value) -> Value {
     let mut metadata = json!({"client_name": "App", "redirect_uris": ["https://app.example/cb"]});
     metadata[name] = value;
     metadata
 }
 
 #[tokio::test]
-async fn members_of_another_type_are_refused_by_name() {
-    let world = World::open_to(Registrants::Anyone);
+async fn fields_of_wrong_type_are_rejected_by_name() {
+    let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
     let texts = [
         "client_id",
         "client_name",
@@ -50,29 +50,29 @@ async fn members_of_another_type_are_refused_by_name() {
     );
     let cases = cases.chain(wrong.iter().filter(|value| **value != json!(1)).map(|value| (&"default_max_age", value)));
     for (name, value) in cases {
-        let refused = world.register(&with(name, value.clone())).await;
-        assert_eq!(refused.error(), (400, "invalid_client_metadata".to_owned()), "{name} {value}");
+        let error = fixture.register(&metadata_with(name, value.clone())).await;
+        assert_eq!(error.error(), (400, "invalid_client_metadata".to_owned()), "{name} {value}");
         assert!(
-            refused.json()["error_description"].as_str().unwrap().contains(name),
+            error.json()["error_description"].as_str().unwrap().contains(name),
             "{name} {value} {}",
-            refused.text
+            error.text
         );
     }
     for name in texts.iter().chain(&lists).chain(&flags).filter(|name| **name != "redirect_uris") {
-        let accepted = world.register(&with(name, Value::Null)).await;
+        let accepted = fixture.register(&metadata_with(name, Value::Null)).await;
         assert_eq!(accepted.status, 201, "null is as if {name} were left out: {}", accepted.text);
     }
 }
 
 #[tokio::test]
-async fn values_that_cannot_be_are_refused_with_a_reason() {
-    let world = World::open_to(Registrants::Anyone);
+async fn invalid_values_are_rejected_with_a_reason() {
+    let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
     let (metadata, redirect) = ("invalid_client_metadata", "invalid_redirect_uri");
     let private = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ", "d": "AQ"}]});
     let keys = json!({"keys": [{"kty": "RSA", "n": "AQ", "e": "AQ"}]});
-    let mut both = with("jwks", keys.clone());
+    let mut both = metadata_with("jwks", keys.clone());
     both["jwks_uri"] = json!("https://app.example/keys");
-    let mut two_sets = with("jwks", keys.clone());
+    let mut two_sets = metadata_with("jwks", keys.clone());
     two_sets["jwk"] = json!(keys.to_string().replace("AQ", "Aw"));
     let mut table = vec![(both, metadata), (two_sets, metadata)];
     for (name, value, code) in [
@@ -108,36 +108,36 @@ async fn values_that_cannot_be_are_refused_with_a_reason() {
         ("token_endpoint_auth_method", json!("magic"), metadata),
         ("default_max_age", json!(4_294_967_295_u32), metadata),
     ] {
-        table.push((with(name, value), code));
+        table.push((metadata_with(name, value), code));
     }
     for (sent, code) in table {
-        let refused = world.register(&sent).await;
-        assert_eq!(refused.error(), (400, code.to_owned()), "{:.300}", sent.to_string());
-        assert!(refused.json()["error_description"].as_str().unwrap().len() > 10, "{}", refused.text);
+        let error = fixture.register(&sent).await;
+        assert_eq!(error.error(), (400, code.to_owned()), "{:.300}", sent.to_string());
+        assert!(error.json()["error_description"].as_str().unwrap().len() > 10, "{}", error.text);
     }
 }
 
 #[tokio::test]
-async fn c10_the_sector_of_pairwise_subjects_is_the_one_host_of_the_redirect_uris() {
-    let world = World::open_to(Registrants::Anyone);
-    let mut sent = with("subject_type", json!("pairwise"));
-    sent["redirect_uris"] = json!(["https://App.example/a", "https://app.example:8443/b"]);
-    let made = world.register(&sent).await.json();
+async fn c10_pairwise_sector_is_the_single_host_of_the_redirect_uris() {
+    let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
+    let mut metadata = metadata_with("subject_type", json!("pairwise"));
+    metadata["redirect_uris"] = json!(["https://App.example/a", "https://app.example:8443/b"]);
+    let created = fixture.register(&metadata).await.json();
     assert_eq!(
-        (&made["subject_type"], &made["pairwise_sector"]),
+        (&created["subject_type"], &created["pairwise_sector"]),
         (&json!("pairwise"), &json!("app.example")),
-        "{made}"
+        "{created}"
     );
     for uris in [json!(["https://app.example/a", "https://other.example/a"]), json!(["http://127.0.0.1/a"])] {
-        sent["redirect_uris"] = uris;
-        let refused = world.register(&sent).await;
-        assert!(refused.status == 400 && refused.text.contains("of one host"), "{}", refused.text);
+        metadata["redirect_uris"] = uris;
+        let error = fixture.register(&metadata).await;
+        assert!(error.status == 400 && error.text.contains("of one host"), "{}", error.text);
     }
 }
 
 #[tokio::test]
-async fn unknown_members_are_ignored_and_text_that_is_no_object_is_refused() {
-    let world = World::open_to(Registrants::Anyone);
+async fn unknown_fields_are_ignored_and_non_object_body_is_rejected() {
+    let fixture = Fixture::with_registration_open_to(ClientRegistrationPolicy::Anyone);
     for (name, value) in [
         ("application_type", json!(1)),
         ("client_name#de", json!("Anwendung")),
@@ -147,12 +147,12 @@ async fn unknown_members_are_ignored_and_text_that_is_no_object_is_refused() {
         ("active", json!("x")),
         ("dynamically_registered", json!(false)),
     ] {
-        let made = world.register(&with(name, value)).await;
-        assert_eq!(made.status, 201, "{name} {}", made.text);
-        let made = made.json();
+        let created = fixture.register(&metadata_with(name, value)).await;
+        assert_eq!(created.status, 201, "{name} {}", created.text);
+        let created = created.json();
         // Flags that have their usual value are omitted.
-        assert!(made.as_object().unwrap().values().all(|value| !value.is_boolean()), "{name} {made}");
-        assert!(made.get("access_token_validity_seconds").is_none() && made.get("trusted").is_none());
+        assert!(created.as_object().unwrap().values().all(|value| !value.is_boolean()), "{name} {created}");
+        assert!(created.get("access_token_validity_seconds").is_none() && created.get("trusted").is_none());
     }
     let deep = format!(r#"{{"jwks":{}{}}}"#, "[".repeat(200), "]".repeat(200));
     for body in [
@@ -166,11 +166,11 @@ async fn unknown_members_are_ignored_and_text_that_is_no_object_is_refused() {
         r#"{"client_name":"\ud800"}"#,
         &deep,
     ] {
-        let refused = world.call("POST", PATH, &[("content-type", "application/json")], body).await;
-        assert_eq!(refused.error(), (400, "invalid_client_metadata".to_owned()), "{body:.60}");
+        let error = fixture.call("POST", PATH, &[("content-type", "application/json")], body).await;
+        assert_eq!(error.error(), (400, "invalid_client_metadata".to_owned()), "{body:.60}");
     }
-    let typed = world.call("POST", PATH, &[("content-type", "text/plain")], "{}").await;
+    let typed = fixture.call("POST", PATH, &[("content-type", "text/plain")], "{}").await;
     assert_eq!(typed.status, 415);
-    let long = json!({"x": "x".repeat(super::MAX_METADATA)}).to_string();
-    assert_eq!(world.call("POST", PATH, &[("content-type", "application/json")], &long).await.status, 413);
+    let long = json!({"x": "x".repeat(super::MAX_METADATA_BYTES)}).to_string();
+    assert_eq!(fixture.call("POST", PATH, &[("content-type", "application/json")], &long).await.status, 413);
 }

@@ -4,11 +4,11 @@ use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::code::{self, PresentedCode};
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::person::{Redeemed, take};
+use super::redeem::{TokenIssuance, redeem_credential};
 
 /// Redeems the code.
 pub(super) async fn grant(
@@ -18,7 +18,7 @@ pub(super) async fn grant(
 ) -> Result<Response, TokenError> {
     let secret = services.random()?;
     let presented = PresentedCode {
-        code: call.form.get("code").ok_or(TokenError::Missing("code"))?,
+        code: call.form.get("code").ok_or(TokenError::MissingParameter("code"))?,
         redirect_uri: call.form.get("redirect_uri"),
         verifier: call.form.get("code_verifier"),
         audience: &request.audience,
@@ -26,14 +26,14 @@ pub(super) async fn grant(
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
-    let done = take(
+    let outcome = redeem_credential(
         services,
         call,
-        Presented::Code(presented.code),
+        PresentedCredential::Code(presented.code),
         |tx, realm, client, caller| code::redeem(tx, realm, client, &presented, caller),
         |redeemed| &redeemed.permit,
     );
-    let done = done.await?;
-    let (redeemed, signers) = done.answer?;
-    Redeemed::first(GrantType::AuthorizationCode, &redeemed).respond(call, &signers, done.revision, randoms)
+    let outcome = outcome.await?;
+    let (redeemed, signers) = outcome.value?;
+    TokenIssuance::initial(GrantType::AuthorizationCode, &redeemed).respond(call, &signers, outcome.revision, randoms)
 }

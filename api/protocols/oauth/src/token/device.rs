@@ -5,12 +5,12 @@ use raft_store_core::{Freshness, StoreError};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::device::{self, PollError, PresentedDeviceCode};
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::person::{Redeemed, take};
-use crate::client::prove;
+use super::redeem::{TokenIssuance, redeem_credential};
+use crate::client_auth::authenticate_client;
 
 /// Handles a poll in one transaction, which writes nothing until the user has approved.
 pub(super) async fn grant(
@@ -19,7 +19,7 @@ pub(super) async fn grant(
     request: &TokenRequest,
 ) -> Result<Response, TokenError> {
     let seed = services.random()?;
-    let code = call.form.get("device_code").ok_or(TokenError::Missing("device_code"))?;
+    let code = call.form.get("device_code").ok_or(TokenError::MissingParameter("device_code"))?;
     let presented = PresentedDeviceCode {
         code,
         verifier: call.form.get("code_verifier"),
@@ -28,48 +28,48 @@ pub(super) async fn grant(
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
-    let done = take(
+    let outcome = redeem_credential(
         services,
         call,
-        Presented::DeviceCode(code),
+        PresentedCredential::DeviceCode(code),
         |tx, realm, client, caller| device::redeem(tx, realm, client, &presented, caller),
         |redeemed| &redeemed.permit,
     );
-    let done = match done.await {
-        Err(TokenError::Store(error)) => return Err(unanswered(services, call, code, error).await),
-        done => done?,
+    let outcome = match outcome.await {
+        Err(TokenError::Store(error)) => return Err(map_store_error(services, call, code, error).await),
+        outcome => outcome?,
     };
-    let (redeemed, signers) = match done.answer {
-        Err(TokenError::Device(PollError::Pending)) if services.device_flow.polls_too_fast(code) => {
-            return Err(TokenError::TooFast);
+    let (redeemed, signers) = match outcome.value {
+        Err(TokenError::Device(PollError::Pending)) if services.device_flow.is_polling_too_fast(code) => {
+            return Err(TokenError::PollingTooFast);
         }
-        answer => answer?,
+        result => result?,
     };
-    Redeemed::first(GrantType::DeviceCode, &redeemed).respond(call, &signers, done.revision, randoms)
+    TokenIssuance::initial(GrantType::DeviceCode, &redeemed).respond(call, &signers, outcome.revision, randoms)
 }
 
 /// Chooses the error for a device's poll while there is no quorum. Clients give up on any error other than
 /// `authorization_pending` and `slow_down`, and a repeated poll yields the same tokens even if this one was committed.
 /// So a device whose code may be approved is told to poll again.
-async fn unanswered(services: &Services, call: &ClientCall, code: &str, error: StoreError) -> TokenError {
-    let passes = matches!(
+async fn map_store_error(services: &Services, call: &ClientCall, code: &str, error: StoreError) -> TokenError {
+    let is_transient = matches!(
         error,
-        StoreError::NotDone { .. } | StoreError::Unknown { .. } | StoreError::Contended | StoreError::Stopped
+        StoreError::Unavailable { .. } | StoreError::OutcomeUnknown { .. } | StoreError::Contended | StoreError::Stopped
     );
-    if !passes {
+    if !is_transient {
         return error.into();
     }
-    let request = call.context.request();
-    let seen = services.store.view(&request, Freshness::Local, |view| {
-        Ok(match prove(view, call)? {
+    let request = call.context.store_request();
+    let lookup = services.store.view(&request, Freshness::Local, |view| {
+        Ok(match authenticate_client(view, call)? {
             Ok((_, client)) => device::may_be_approved(view, &client, code)?,
             Err(_) => false,
         })
     });
-    match seen.await {
-        Ok(done) if done.answer => {
+    match lookup.await {
+        Ok(outcome) if outcome.value => {
             tracing::info!(%error, "store unavailable: telling the device to poll again");
-            TokenError::NotYetKnown
+            TokenError::PollResultUnknown
         }
         _ => error.into(),
     }

@@ -2,24 +2,24 @@
 
 use http::StatusCode;
 use raft_store_core::StoreError;
-use woad_connectors::NotFresh;
-use woad_http::services::NoRandomness;
-use woad_http::{CertificateFault, Code, NoCertificate, OAuthError, PoolError, REFUSED_SIGN_IN, TooMany, Unavailable};
-use woad_identity::audience::AudienceFault;
+use woad_connectors::UserRefreshError;
+use woad_http::services::RandomError;
+use woad_http::{ClientCertError, OAuthErrorCode, CertificateAuthError, OAuthError, PasswordPoolError, AUTH_FAILURE_EVENT, RateLimitError, UnavailableError};
+use woad_identity::audience::AudienceError;
 use woad_identity::client::ClientAuthError;
-use woad_identity::code::RedeemError;
+use woad_identity::code::RedeemCodeError;
 use woad_identity::device::{INTERVAL_SECONDS, PollError};
-use woad_identity::direct::{AttemptError, CertificateGrantError, PasswordGrantError};
+use woad_identity::direct::{PasswordAttemptError, CertificateGrantError, PasswordGrantError};
 use woad_identity::exchange::ExchangeError;
-use woad_identity::grant::{GrantDead, GrantRefused};
-use woad_identity::keys::{NoKey, SignError};
-use woad_identity::refresh::RefreshError;
-use woad_identity::scope::{ScopeFault, ScopeRefused};
-use woad_identity::signin::Throttled;
-use woad_identity::token::{IdTokenError, InvalidExpiresIn, IssueRefused};
+use woad_identity::grant::{InactiveGrantReason, GrantError};
+use woad_identity::keys::{KeyUnavailableError, SignError};
+use woad_identity::refresh::RefreshGrantError;
+use woad_identity::scope::{InvalidScopeError, ScopeRequestError};
+use woad_identity::signin::ThrottledError;
+use woad_identity::token::{IdTokenError, InvalidExpiresInError, IssueTokenError};
 
-use super::certificate::NotExchanged;
-use crate::client::NoClient;
+use super::certificate::CertificateExchangeError;
+use crate::client_auth::ClientCheckError;
 
 /// The reason why no token is issued.
 #[derive(Debug, thiserror::Error)]
@@ -29,71 +29,71 @@ pub(super) enum TokenError {
     #[error("Unsupported grant type")]
     GrantUnsupported,
     #[error("Missing parameter: {0}")]
-    Missing(&'static str),
+    MissingParameter(&'static str),
     #[error(transparent)]
-    Scope(#[from] ScopeFault),
+    Scope(#[from] InvalidScopeError),
     #[error(transparent)]
-    Audience(#[from] AudienceFault),
+    Audience(#[from] AudienceError),
     #[error(transparent)]
-    ExpiresIn(#[from] InvalidExpiresIn),
+    ExpiresIn(#[from] InvalidExpiresInError),
     #[error(transparent)]
-    Client(#[from] NoClient),
+    Client(#[from] ClientCheckError),
     #[error(transparent)]
-    Refused(#[from] IssueRefused),
+    Denied(#[from] IssueTokenError),
     #[error(transparent)]
-    Code(#[from] RedeemError),
+    Code(#[from] RedeemCodeError),
     #[error(transparent)]
-    Refresh(#[from] RefreshError),
+    Refresh(#[from] RefreshGrantError),
     #[error(transparent)]
     Exchange(#[from] ExchangeError),
     #[error("{0} is not supported: only access tokens are exchanged")]
-    TokenType(&'static str),
+    UnsupportedTokenType(&'static str),
     #[error(transparent)]
     Device(#[from] PollError),
     /// A device polls faster than it was told to.
     #[error("Polls must be {INTERVAL_SECONDS} s apart")]
-    TooFast,
+    PollingTooFast,
     /// The store did not respond to the poll of a device that may be approved.
     #[error("The result is not known yet, poll again")]
-    NotYetKnown,
+    PollResultUnknown,
     #[error(transparent)]
-    Attempt(#[from] AttemptError),
+    Attempt(#[from] PasswordAttemptError),
     #[error(transparent)]
     Password(#[from] PasswordGrantError),
     #[error(transparent)]
-    NoCertificate(#[from] NoCertificate),
+    NoCertificate(#[from] CertificateAuthError),
     #[error(transparent)]
-    NotExchanged(#[from] NotExchanged),
+    CertificateExchange(#[from] CertificateExchangeError),
     #[error(transparent)]
     Certificate(#[from] CertificateGrantError),
     /// The password was not checked.
     #[error(transparent)]
-    Busy(#[from] PoolError),
+    Busy(#[from] PasswordPoolError),
     #[error(transparent)]
-    Manager(#[from] NotFresh),
+    IdentitySource(#[from] UserRefreshError),
     #[error(transparent)]
-    TooMany(#[from] TooMany),
+    RateLimited(#[from] RateLimitError),
     #[error(transparent)]
     IdToken(#[from] IdTokenError),
     #[error(transparent)]
-    NoKey(#[from] NoKey),
+    NoKey(#[from] KeyUnavailableError),
     #[error(transparent)]
     Sign(#[from] SignError),
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error(transparent)]
-    Random(#[from] NoRandomness),
+    Random(#[from] RandomError),
 }
 
 impl TokenError {
     /// Returns whether the error is the server's and not caused by the request.
-    pub(super) const fn is_ours(&self) -> bool {
+    pub(super) const fn is_server_error(&self) -> bool {
         matches!(
             self,
-            Self::NotYetKnown
+            Self::PollResultUnknown
                 | Self::Store(_)
                 | Self::Busy(_)
-                | Self::Manager(NotFresh::Fault(_))
+                | Self::IdentitySource(UserRefreshError::Connector(_))
                 | Self::NoKey(_)
                 | Self::Sign(_)
                 | Self::Random(_)
@@ -103,204 +103,204 @@ impl TokenError {
 
     /// Returns whether a device has to poll again because its user has not decided yet.
     pub(super) const fn is_pending(&self) -> bool {
-        matches!(self, Self::TooFast | Self::Device(PollError::Pending))
+        matches!(self, Self::PollingTooFast | Self::Device(PollError::Pending))
     }
 
-    pub(super) fn into_error(self, client_id: &str) -> OAuthError {
-        let text = self.to_string();
+    pub(super) fn into_oauth_error(self, client_id: &str) -> OAuthError {
+        let description = self.to_string();
         match self {
             Self::GrantMissing
-            | Self::Missing(_)
+            | Self::MissingParameter(_)
             | Self::ExpiresIn(_)
-            | Self::TokenType(_)
-            | Self::NotExchanged(_)
-            | Self::Audience(AudienceFault::Malformed)
-            | Self::IdToken(IdTokenError::TooLarge) => OAuthError::new(Code::InvalidRequest, text),
-            Self::GrantUnsupported => OAuthError::new(Code::UnsupportedGrantType, text),
-            Self::Audience(_) => OAuthError::new(Code::InvalidTarget, text),
-            Self::Scope(_) => OAuthError::new(Code::InvalidScope, text),
-            Self::Client(NoClient::Auth(ClientAuthError::Suspended)) => suspended(client_id),
-            Self::Client(no_client) => no_client.into_error(client_id),
-            Self::Refused(refused) | Self::Attempt(AttemptError::Refused(refused)) => of_decision(&refused, client_id),
-            Self::Code(error) => of_code(&error, client_id),
-            Self::Refresh(error) => of_refresh(&error, client_id),
-            Self::Exchange(error) => of_exchange(&error, client_id),
-            Self::Device(error) => of_device(&error, client_id),
-            Self::Attempt(AttemptError::Throttled(Throttled { retry_after })) => {
-                too_many(&text, retry_after.as_secs().max(1))
+            | Self::UnsupportedTokenType(_)
+            | Self::CertificateExchange(_)
+            | Self::Audience(AudienceError::Malformed)
+            | Self::IdToken(IdTokenError::TooLarge) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
+            Self::GrantUnsupported => OAuthError::new(OAuthErrorCode::UnsupportedGrantType, description),
+            Self::Audience(_) => OAuthError::new(OAuthErrorCode::InvalidTarget, description),
+            Self::Scope(_) => OAuthError::new(OAuthErrorCode::InvalidScope, description),
+            Self::Client(ClientCheckError::Auth(ClientAuthError::Suspended)) => suspended_client_error(client_id),
+            Self::Client(auth_error) => auth_error.into_oauth_error(client_id),
+            Self::Denied(denial) | Self::Attempt(PasswordAttemptError::Denied(denial)) => map_issue_denial(&denial, client_id),
+            Self::Code(error) => map_code_error(&error, client_id),
+            Self::Refresh(error) => map_refresh_error(&error, client_id),
+            Self::Exchange(error) => map_exchange_error(&error, client_id),
+            Self::Device(error) => map_device_error(&error, client_id),
+            Self::Attempt(PasswordAttemptError::Throttled(ThrottledError { retry_after })) => {
+                rate_limit_error(&description, retry_after.as_secs().max(1))
             }
-            Self::NoCertificate(NoCertificate::Throttled { seconds }) => too_many(&text, seconds),
-            Self::NoCertificate(NoCertificate::Refused(CertificateFault::Missing)) => {
-                let there = "use the URL under mtls_endpoint_aliases in the discovery document, which requests a certificate";
-                OAuthError::new(Code::InvalidRequest, format!("{text}: {there}"))
+            Self::NoCertificate(CertificateAuthError::Throttled { seconds }) => rate_limit_error(&description, seconds),
+            Self::NoCertificate(CertificateAuthError::Rejected(ClientCertError::Missing)) => {
+                let hint = "use the URL under mtls_endpoint_aliases in the discovery document, which requests a certificate";
+                OAuthError::new(OAuthErrorCode::InvalidRequest, format!("{description}: {hint}"))
             }
-            Self::NoCertificate(NoCertificate::Refused(_)) => OAuthError::new(Code::InvalidRequest, text),
-            Self::Password(PasswordGrantError::SignIn(refused)) => {
+            Self::NoCertificate(CertificateAuthError::Rejected(_)) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
+            Self::Password(PasswordGrantError::Login(denial)) => {
                 tracing::info!(
-                    "@type" = REFUSED_SIGN_IN,
+                    "@type" = AUTH_FAILURE_EVENT,
                     category = "AUTHENTICATION",
                     client_id,
-                    reason = %refused,
+                    reason = %denial,
                     "password rejected"
                 );
                 // INDIGO's text.
-                OAuthError::new(Code::InvalidGrant, "Bad credentials")
+                OAuthError::new(OAuthErrorCode::InvalidGrant, "Bad credentials")
             }
-            Self::Certificate(CertificateGrantError::SignIn(_)) | Self::Manager(NotFresh::Gone) => {
-                OAuthError::new(Code::InvalidGrant, text)
+            Self::Certificate(CertificateGrantError::Login(_)) | Self::IdentitySource(UserRefreshError::UserNotListed) => {
+                OAuthError::new(OAuthErrorCode::InvalidGrant, description)
             }
-            Self::Password(PasswordGrantError::Grant(refused))
-            | Self::Certificate(CertificateGrantError::Grant(refused)) => {
-                of_grant(&refused, client_id).unwrap_or_else(|| OAuthError::new(Code::InvalidGrant, text))
+            Self::Password(PasswordGrantError::Grant(denial))
+            | Self::Certificate(CertificateGrantError::Grant(denial)) => {
+                map_grant_denial(&denial, client_id).unwrap_or_else(|| OAuthError::new(OAuthErrorCode::InvalidGrant, description))
             }
-            Self::TooMany(error) => error.into(),
-            Self::Busy(error) => Unavailable::from(error).into(),
-            Self::Manager(NotFresh::Fault(fault)) => Unavailable::from(fault).into(),
-            Self::TooFast => OAuthError::new(Code::SlowDown, text),
-            Self::NotYetKnown => OAuthError::new(Code::AuthorizationPending, text),
+            Self::RateLimited(error) => error.into(),
+            Self::Busy(error) => UnavailableError::from(error).into(),
+            Self::IdentitySource(UserRefreshError::Connector(fault)) => UnavailableError::from(fault).into(),
+            Self::PollingTooFast => OAuthError::new(OAuthErrorCode::SlowDown, description),
+            Self::PollResultUnknown => OAuthError::new(OAuthErrorCode::AuthorizationPending, description),
             Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_)) | Self::NoKey(_) | Self::Sign(_) => {
-                tracing::error!(reason = %text, "failed to sign a token");
-                OAuthError::new(Code::TemporarilyUnavailable, "Tokens can't be signed now")
+                tracing::error!(reason = %description, "failed to sign a token");
+                OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, "Tokens can't be signed now")
             }
             Self::Store(error) => error.into(),
-            Self::Random(none) => Unavailable::from(none).into(),
+            Self::Random(none) => UnavailableError::from(none).into(),
         }
     }
 }
 
 /// Returns the error for a suspended client. It is not `invalid_client`, as at other endpoints: on that error,
 /// self-registering clients discard their registration and create a new one, which would defeat the suspension.
-fn suspended(client_id: &str) -> OAuthError {
+fn suspended_client_error(client_id: &str) -> OAuthError {
     tracing::info!(client_id, reason = "client suspended", "no token issued");
-    OAuthError::new(Code::InvalidGrant, format!("Client {client_id} is suspended"))
+    OAuthError::new(OAuthErrorCode::InvalidGrant, format!("Client {client_id} is suspended"))
 }
 
-fn too_many(text: &str, seconds: u64) -> OAuthError {
-    OAuthError::new(Code::TemporarilyUnavailable, text)
+fn rate_limit_error(description: &str, seconds: u64) -> OAuthError {
+    OAuthError::new(OAuthErrorCode::TemporarilyUnavailable, description)
         .with_status(StatusCode::TOO_MANY_REQUESTS)
         .with_retry_after(seconds)
 }
 
 /// Returns the error that a client is given about one of its own grants. `None` means that it may only learn that the
 /// grant is invalid.
-fn of_grant(refused: &GrantRefused, client_id: &str) -> Option<OAuthError> {
-    let code = match refused {
-        GrantRefused::Dead(GrantDead::Stopped(_)) => Code::InvalidGrant,
-        GrantRefused::Dead(_) => return None,
-        GrantRefused::NoScope => Code::InvalidScope,
-        GrantRefused::Audience => Code::InvalidTarget,
-        GrantRefused::Refused(refused) => return Some(of_decision(refused, client_id)),
+fn map_grant_denial(denial: &GrantError, client_id: &str) -> Option<OAuthError> {
+    let code = match denial {
+        GrantError::Inactive(InactiveGrantReason::UserBlocked(_)) => OAuthErrorCode::InvalidGrant,
+        GrantError::Inactive(_) => return None,
+        GrantError::NoScope => OAuthErrorCode::InvalidScope,
+        GrantError::AudienceNotGranted => OAuthErrorCode::InvalidTarget,
+        GrantError::Issue(denial) => return Some(map_issue_denial(denial, client_id)),
     };
-    Some(OAuthError::new(code, refused.to_string()))
+    Some(OAuthError::new(code, denial.to_string()))
 }
 
-pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError {
-    let text = refused.to_string();
-    match refused {
-        IssueRefused::Scope(ScopeRefused::NotAllowed(scope)) => {
-            OAuthError::new(Code::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
+pub(crate) fn map_issue_denial(denial: &IssueTokenError, client_id: &str) -> OAuthError {
+    let description = denial.to_string();
+    match denial {
+        IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) => {
+            OAuthError::new(OAuthErrorCode::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
         }
-        IssueRefused::Scope(ScopeRefused::Fault(_) | ScopeRefused::NotMember(_)) => {
-            OAuthError::new(Code::InvalidScope, text)
+        IssueTokenError::Scope(ScopeRequestError::Malformed(_) | ScopeRequestError::NotMember(_)) => {
+            OAuthError::new(OAuthErrorCode::InvalidScope, description)
         }
-        IssueRefused::Suspended => suspended(client_id),
-        IssueRefused::Grant(_) | IssueRefused::PublicClient | IssueRefused::OwnerInactive => {
-            OAuthError::new(Code::UnauthorizedClient, text)
+        IssueTokenError::ClientSuspended => suspended_client_error(client_id),
+        IssueTokenError::GrantTypeNotAllowed(_) | IssueTokenError::PublicClient | IssueTokenError::OwnerInactive => {
+            OAuthError::new(OAuthErrorCode::UnauthorizedClient, description)
         }
-        IssueRefused::UserGone | IssueRefused::Stopped(_) | IssueRefused::SecondFactor => {
-            OAuthError::new(Code::InvalidGrant, text)
+        IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) | IssueTokenError::SecondFactorRequired => {
+            OAuthError::new(OAuthErrorCode::InvalidGrant, description)
         }
-        IssueRefused::TooLarge | IssueRefused::Unbound(_) => OAuthError::new(Code::InvalidRequest, text),
+        IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => OAuthError::new(OAuthErrorCode::InvalidRequest, description),
     }
 }
 
 /// Converts an authorization code error. The details are only logged, so that an attacker who tries a leaked code
 /// learns nothing.
-fn of_code(error: &RedeemError, client_id: &str) -> OAuthError {
-    let code_is_bad = || {
+fn map_code_error(error: &RedeemCodeError, client_id: &str) -> OAuthError {
+    let invalid_code = || {
         tracing::info!(client_id, reason = %error, "authorization code rejected");
-        OAuthError::new(Code::InvalidGrant, "Invalid authorization code")
+        OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid authorization code")
     };
     match error {
-        RedeemError::Reused => {
+        RedeemCodeError::Reused => {
             tracing::warn!(client_id, "authorization code reused: its grant has been revoked");
-            OAuthError::new(Code::InvalidGrant, "Invalid authorization code")
+            OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid authorization code")
         }
-        RedeemError::Unknown
-        | RedeemError::OtherClient
-        | RedeemError::RedirectUri
-        | RedeemError::Verifier
-        | RedeemError::Unproven => code_is_bad(),
-        RedeemError::Grant(refused) => of_grant(refused, client_id).unwrap_or_else(code_is_bad),
+        RedeemCodeError::NotFound
+        | RedeemCodeError::ClientMismatch
+        | RedeemCodeError::RedirectUriMismatch
+        | RedeemCodeError::InvalidVerifier
+        | RedeemCodeError::DpopKeyMismatch => invalid_code(),
+        RedeemCodeError::Grant(denial) => map_grant_denial(denial, client_id).unwrap_or_else(invalid_code),
     }
 }
 
 /// Converts a device code error like an authorization code error, except that a device is told its user's decision (RFC
 /// 8628 §3.5).
-fn of_device(error: &PollError, client_id: &str) -> OAuthError {
-    let code_is_bad = || {
+fn map_device_error(error: &PollError, client_id: &str) -> OAuthError {
+    let invalid_code = || {
         tracing::info!(client_id, reason = %error, "device code rejected");
-        OAuthError::new(Code::InvalidGrant, "Invalid device code")
+        OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid device code")
     };
     let code = match error {
-        PollError::Pending => Code::AuthorizationPending,
-        PollError::Denied => Code::AccessDenied,
-        PollError::Expired => Code::ExpiredToken,
-        PollError::Grant(refused) => return of_grant(refused, client_id).unwrap_or_else(code_is_bad),
-        PollError::Unknown | PollError::OtherClient | PollError::Verifier | PollError::Redeemed | PollError::Reused => {
-            return code_is_bad();
+        PollError::Pending => OAuthErrorCode::AuthorizationPending,
+        PollError::Denied => OAuthErrorCode::AccessDenied,
+        PollError::Expired => OAuthErrorCode::ExpiredToken,
+        PollError::Grant(denial) => return map_grant_denial(denial, client_id).unwrap_or_else(invalid_code),
+        PollError::NotFound | PollError::ClientMismatch | PollError::InvalidVerifier | PollError::AlreadyRedeemed | PollError::Reused => {
+            return invalid_code();
         }
     };
     OAuthError::new(code, error.to_string()).with_status(StatusCode::BAD_REQUEST)
 }
 
 /// Converts a refresh token error like an authorization code error.
-fn of_refresh(error: &RefreshError, client_id: &str) -> OAuthError {
-    let token_is_bad = || {
+fn map_refresh_error(error: &RefreshGrantError, client_id: &str) -> OAuthError {
+    let invalid_token = || {
         tracing::info!(client_id, reason = %error, "refresh token rejected");
-        OAuthError::new(Code::InvalidGrant, "Invalid refresh token")
+        OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid refresh token")
     };
     match error {
-        RefreshError::Reused => {
+        RefreshGrantError::Reused => {
             tracing::warn!(client_id, "refresh token reused: its family has been revoked");
-            OAuthError::new(Code::InvalidGrant, "Invalid refresh token")
+            OAuthError::new(OAuthErrorCode::InvalidGrant, "Invalid refresh token")
         }
-        RefreshError::Unknown | RefreshError::OtherClient | RefreshError::Unproven => token_is_bad(),
-        RefreshError::Scope(_) | RefreshError::NoScope => OAuthError::new(Code::InvalidScope, error.to_string()),
-        RefreshError::Grant(refused) => of_grant(refused, client_id).unwrap_or_else(token_is_bad),
+        RefreshGrantError::NotFound | RefreshGrantError::ClientMismatch | RefreshGrantError::BindingNotProven => invalid_token(),
+        RefreshGrantError::ScopeNotGranted(_) | RefreshGrantError::NoScope => OAuthError::new(OAuthErrorCode::InvalidScope, error.to_string()),
+        RefreshGrantError::Grant(denial) => map_grant_denial(denial, client_id).unwrap_or_else(invalid_token),
     }
 }
 
 /// Converts a token exchange error. A service that was sent a token learns only that it cannot be exchanged.
-fn of_exchange(error: &ExchangeError, client_id: &str) -> OAuthError {
-    let text = error.to_string();
-    let token_is_bad = |which: &str| {
-        tracing::info!(client_id, reason = %text, "token exchange rejected");
-        OAuthError::new(Code::InvalidRequest, format!("Invalid {which} token"))
+fn map_exchange_error(error: &ExchangeError, client_id: &str) -> OAuthError {
+    let description = error.to_string();
+    let invalid_token = |token_role: &str| {
+        tracing::info!(client_id, reason = %description, "token exchange rejected");
+        OAuthError::new(OAuthErrorCode::InvalidRequest, format!("Invalid {token_role} token"))
     };
     match error {
-        ExchangeError::Subject(_) | ExchangeError::SubjectInactive(_) => token_is_bad("subject"),
-        ExchangeError::Actor(_) | ExchangeError::ActorInactive(_) | ExchangeError::ActorOfOther => {
-            token_is_bad("actor")
+        ExchangeError::InvalidSubjectToken(_) | ExchangeError::SubjectInactive(_) => invalid_token("subject"),
+        ExchangeError::InvalidActorToken(_) | ExchangeError::ActorInactive(_) | ExchangeError::ActorClientMismatch => {
+            invalid_token("actor")
         }
-        ExchangeError::ActorIsSubject | ExchangeError::TooManyActors | ExchangeError::Unproven(_) => {
-            OAuthError::new(Code::InvalidRequest, text)
+        ExchangeError::ActorIsSubject | ExchangeError::TooManyActors | ExchangeError::BindingNotProven(_) => {
+            OAuthError::new(OAuthErrorCode::InvalidRequest, description)
         }
         ExchangeError::OwnRefreshToken
-        | ExchangeError::OfProxyGroups
+        | ExchangeError::ProxyGroupLimit
         | ExchangeError::NoPolicy
         | ExchangeError::Denied(_) => {
             // RFC 6749 §5.2 has 400 for all errors of the token endpoint but `invalid_client`.
-            OAuthError::new(Code::AccessDenied, text).with_status(StatusCode::BAD_REQUEST)
+            OAuthError::new(OAuthErrorCode::AccessDenied, description).with_status(StatusCode::BAD_REQUEST)
         }
-        ExchangeError::NoRefreshToken
-        | ExchangeError::OriginScope(_)
-        | ExchangeError::PolicyScope(_)
-        | ExchangeError::AddedScope(_)
-        | ExchangeError::NoScope => OAuthError::new(Code::InvalidScope, text),
-        ExchangeError::OwnScope(scope) => {
-            OAuthError::new(Code::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
+        ExchangeError::RefreshTokenNotAllowed
+        | ExchangeError::ScopeNotHeldByOrigin(_)
+        | ExchangeError::ScopeDeniedByPolicy(_)
+        | ExchangeError::ScopeNotInSubjectToken(_)
+        | ExchangeError::NoScope => OAuthError::new(OAuthErrorCode::InvalidScope, description),
+        ExchangeError::ScopeNotHeldByClient(scope) => {
+            OAuthError::new(OAuthErrorCode::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
         }
-        ExchangeError::Refused(refused) => of_decision(refused, client_id),
+        ExchangeError::Issue(denial) => map_issue_denial(denial, client_id),
     }
 }

@@ -4,12 +4,12 @@ use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::exchange::{self, PresentedExchange};
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 
 use super::error::TokenError;
-use super::person::{Redeemed, Whom, take};
+use super::redeem::{TokenIssuance, LoggedSubject, redeem_credential};
 use super::{TokenRequest, certificate};
 
 const ACCESS_TOKEN: &str = "urn:ietf:params:oauth:token-type:access_token";
@@ -18,10 +18,10 @@ const REFRESH_TOKEN: &str = "urn:ietf:params:oauth:token-type:refresh_token";
 pub(super) const JWT: &str = "urn:ietf:params:oauth:token-type:jwt";
 
 /// Checks that a token type parameter specifies an access token. It may be absent, since clients of INDIGO IAM omit it.
-pub(super) fn is_access_token(call: &ClientCall, parameter: &'static str) -> Result<(), TokenError> {
+pub(super) fn require_access_token_type(call: &ClientCall, parameter: &'static str) -> Result<(), TokenError> {
     match call.form.get(parameter) {
         None | Some(ACCESS_TOKEN | JWT) => Ok(()),
-        Some(_) => Err(TokenError::TokenType(parameter)),
+        Some(_) => Err(TokenError::UnsupportedTokenType(parameter)),
     }
 }
 
@@ -35,42 +35,42 @@ pub(super) async fn grant(
     if call.form.get("subject_token_type") == Some(certificate::TOKEN_TYPE) {
         return Box::pin(certificate::grant(services, call, request)).await;
     }
-    is_access_token(call, "subject_token_type")?;
-    is_access_token(call, "actor_token_type")?;
-    let lasting = match call.form.get("requested_token_type") {
+    require_access_token_type(call, "subject_token_type")?;
+    require_access_token_type(call, "actor_token_type")?;
+    let wants_refresh_token = match call.form.get("requested_token_type") {
         Some(REFRESH_TOKEN) => true,
-        _ => is_access_token(call, "requested_token_type").map(|()| false)?,
+        _ => require_access_token_type(call, "requested_token_type").map(|()| false)?,
     };
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
     let secret = services.random()?;
     let presented = PresentedExchange {
-        subject_token: call.form.get("subject_token").ok_or(TokenError::Missing("subject_token"))?,
+        subject_token: call.form.get("subject_token").ok_or(TokenError::MissingParameter("subject_token"))?,
         actor_token: call.form.get("actor_token"),
         scopes: scopes.as_ref(),
-        lasting,
+        wants_refresh_token,
         audience: &request.audience,
         expires_in: request.expires_in,
         grant: GrantId(services.random()?),
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
-    let done = take(
+    let outcome = redeem_credential(
         services,
         call,
-        Presented::AccessToken(presented.subject_token),
+        PresentedCredential::AccessToken(presented.subject_token),
         |tx, realm, client, _| exchange::redeem(tx, realm, &services.keys, client, &presented),
         |exchanged| &exchanged.permit,
     );
-    let done = done.await?;
-    let (exchanged, signers) = done.answer?;
-    let redeemed = Redeemed {
+    let outcome = outcome.await?;
+    let (exchanged, signers) = outcome.value?;
+    let redeemed = TokenIssuance {
         grant: GrantType::TokenExchange,
         permit: &exchanged.permit,
-        whom: Whom { sub: exchanged.about.to_string(), name: exchanged.user_name.as_deref() },
+        subject: LoggedSubject { sub: exchanged.subject.to_string(), name: exchanged.user_name.as_deref() },
         refresh_token: exchanged.refresh.as_ref(),
         nonce: None,
         auth_time: false,
         issued_token_type: Some(JWT),
     };
-    redeemed.respond(call, &signers, done.revision, randoms)
+    redeemed.respond(call, &signers, outcome.revision, randoms)
 }

@@ -7,18 +7,18 @@ mod device;
 mod error;
 mod exchange;
 mod password;
-mod person;
+mod redeem;
 mod refresh;
-mod respond;
+mod response;
 
 use axum::response::Response;
 use woad_http::{ClientCall, OAuthError, Services, TokenCall, TokenOutcome};
 use woad_identity::audience::Audience;
-use woad_identity::client::ServedGrant;
+use woad_identity::client::SupportedGrant;
 use woad_identity::token::parse_expires_in;
 
 use error::TokenError;
-pub(crate) use error::of_decision;
+pub(crate) use error::map_issue_denial;
 
 /// The metric label for requests with an unsupported grant type.
 const UNKNOWN_GRANT: &str = "unknown";
@@ -30,53 +30,53 @@ struct TokenRequest {
 }
 
 impl TokenRequest {
-    fn of(call: &ClientCall) -> Result<Self, TokenError> {
-        let all = |name| call.form.all(name);
+    fn from_call(call: &ClientCall) -> Result<Self, TokenError> {
+        let all = |name| call.form.get_all(name);
         Ok(Self {
-            audience: Audience::choose(&all("resource"), &all("aud"), &all("audience"))?,
+            audience: Audience::from_params(&all("resource"), &all("aud"), &all("audience"))?,
             expires_in: call.form.get("expires_in").map(parse_expires_in).transpose()?,
         })
     }
 }
 
-async fn grant(services: &Services, call: &ClientCall) -> Result<Response, TokenError> {
+async fn dispatch_grant(services: &Services, call: &ClientCall) -> Result<Response, TokenError> {
     let name = call.form.get("grant_type").ok_or(TokenError::GrantMissing)?;
-    let grant = ServedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
-    let request = TokenRequest::of(call)?;
-    woad_connectors::federation::meet(services, (&call.context, &call.realm), &call.credentials.client_id).await;
+    let grant = SupportedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
+    let request = TokenRequest::from_call(call)?;
+    woad_connectors::federation::register_automatically(services, (&call.context, &call.realm), &call.credentials.client_id).await;
     match grant {
-        ServedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
+        SupportedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
         // Boxed, so that requests for other grants do not reserve space for these futures.
-        ServedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
-        ServedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
-        ServedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
-        ServedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
-        ServedGrant::Password => Box::pin(password::grant(services, call, &request)).await,
+        SupportedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
+        SupportedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
+        SupportedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
+        SupportedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
+        SupportedGrant::Password => Box::pin(password::grant(services, call, &request)).await,
     }
 }
 
 /// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
 pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
-    let answer = grant(&services, &call).await;
-    let served = call.form.get("grant_type").and_then(ServedGrant::by_name);
+    let result = dispatch_grant(&services, &call).await;
+    let served = call.form.get("grant_type").and_then(SupportedGrant::by_name);
     let label = served.map_or(UNKNOWN_GRANT, |served| served.grant_type().name());
-    let outcome = match &answer {
+    let outcome = match &result {
         Ok(_) => TokenOutcome::Issued,
         Err(error) if error.is_pending() => TokenOutcome::Pending,
-        Err(error) if error.is_ours() => TokenOutcome::Unavailable,
-        Err(_) => TokenOutcome::Refused,
+        Err(error) if error.is_server_error() => TokenOutcome::Unavailable,
+        Err(_) => TokenOutcome::Rejected,
     };
-    services.metrics.token(label, outcome);
+    services.metrics.record_token(label, outcome);
     if outcome == TokenOutcome::Issued {
-        services.figures.token(&call.realm.key);
-        services.tokens_by_client.add(&call.realm.key, &call.credentials.client_id, 1);
+        services.stats.record_token(&call.realm.key);
+        services.tokens_by_client.record(&call.realm.key, &call.credentials.client_id, 1);
     }
     // Pending polls are not counted against the rate limit: devices poll as often as they are told to.
     if outcome != TokenOutcome::Pending {
         services.count_call(&call);
     }
-    if let Err(TokenError::Client(no_client)) = &answer {
-        no_client.note(&services, &call);
+    if let Err(TokenError::Client(auth_error)) = &result {
+        auth_error.record_failure(&services, &call);
     }
-    answer.map_err(|error| error.into_error(&call.credentials.client_id))
+    result.map_err(|error| error.into_oauth_error(&call.credentials.client_id))
 }

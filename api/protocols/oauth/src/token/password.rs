@@ -3,13 +3,13 @@
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
-use woad_connectors::{Asker, NotFresh};
+use woad_connectors::{SourceRequestContext, UserRefreshError};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::direct::{
-    AttemptError, DirectAsk, PasswordGrantError, PresentedPassword, begin_password, redeem_password,
+    PasswordAttemptError, DirectGrantRequest, PasswordGrantError, PresentedPassword, begin_password_attempt, redeem_password,
 };
-use woad_identity::refusal::RefusalKind;
+use woad_identity::rejection::RejectionKind;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 use woad_identity::{Caller, UserId, realm, text};
@@ -17,8 +17,8 @@ use zeroize::Zeroizing;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::person::{Redeemed, count, evaluate};
-use crate::client::{NoClient, act};
+use super::redeem::{TokenIssuance, record_user_token, evaluate};
+use crate::client_auth::{ClientCheckError, transact_as_client};
 
 /// Counts the attempt, verifies the password, and issues tokens in a second transaction.
 pub(super) async fn grant(
@@ -26,11 +26,11 @@ pub(super) async fn grant(
     call: &ClientCall,
     request: &TokenRequest,
 ) -> Result<Response, TokenError> {
-    let login = text::trimmed(call.form.get("username").ok_or(TokenError::Missing("username"))?);
-    let password = Zeroizing::new(call.form.get("password").ok_or(TokenError::Missing("password"))?.to_owned());
+    let login = text::trim(call.form.get("username").ok_or(TokenError::MissingParameter("username"))?);
+    let password = Zeroizing::new(call.form.get("password").ok_or(TokenError::MissingParameter("password"))?.to_owned());
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
     let secret = services.random()?;
-    let ask = DirectAsk {
+    let token_params = DirectGrantRequest {
         scopes: scopes.as_ref(),
         audience: &request.audience,
         expires_in: request.expires_in,
@@ -39,28 +39,28 @@ pub(super) async fn grant(
     };
     let randoms = [services.random()?, services.random()?];
 
-    let turn = services.passwords.turn().await?;
-    let begun = act(services, call, |tx, (realm, client)| {
-        let caller = Caller::client(client.id(), call.context.client(), call.context.id.as_ref());
-        let begun = begin_password(tx, realm, client, login, &caller)?;
-        Ok(begun.map(|attempt| attempt.map(|attempt| (attempt, client.clone())).map_err(TokenError::from)))
+    let hash_slot = services.passwords.acquire_sign_in_permit().await?;
+    let started = transact_as_client(services, call, |tx, (realm, client)| {
+        let caller = Caller::client(client.id(), call.context.client_ip(), call.context.id.as_ref());
+        let started = begin_password_attempt(tx, realm, client, login, &caller)?;
+        Ok(started.map(|attempt| attempt.map(|attempt| (attempt, client.clone())).map_err(TokenError::from)))
     });
-    let begun = begun.await?.answer;
-    if matches!(begun, Err(TokenError::Attempt(AttemptError::Throttled(_)))) {
-        note(services, call, RefusalKind::SignInDelayed, None);
+    let started = started.await?.value;
+    if matches!(started, Err(TokenError::Attempt(PasswordAttemptError::Throttled(_)))) {
+        record_rejection(services, call, RejectionKind::SignInDelayed, None);
     }
-    let (mut attempt, client) = begun?;
-    let at = call.context.request();
-    let (asker, whom) = (Asker::of(services, &call.context), (&call.realm.key, login));
-    let proof = woad_connectors::prove(&asker, whom, (&mut attempt, turn), password).await.map_err(NotFresh::from)?;
-    let presented = PresentedPassword { attempt: &attempt, proof: &proof, ask };
-    let done = services.store.transact(&at, |tx| {
+    let (mut attempt, client) = started?;
+    let store_request = call.context.store_request();
+    let (source_context, account) = (SourceRequestContext::anonymous(services, &call.context), (&call.realm.key, login));
+    let proof = woad_connectors::verify_password(&source_context, account, (&mut attempt, hash_slot), password).await.map_err(UserRefreshError::from)?;
+    let presented = PresentedPassword { attempt: &attempt, proof: &proof, request: token_params };
+    let outcome = services.store.transact(&store_request, |tx| {
         let Some(realm) = realm::get(tx, &call.realm.key)? else {
-            return Ok(TxDecision::NoWrite(Err(NoClient::RealmGone.into())));
+            return Ok(TxDecision::NoWrite(Err(ClientCheckError::RealmNotFound.into())));
         };
-        let client = match client.again(tx)? {
+        let client = match client.reload(tx)? {
             Ok(client) => client,
-            Err(error) => return Ok(TxDecision::NoWrite(Err(NoClient::from(error).into()))),
+            Err(error) => return Ok(TxDecision::NoWrite(Err(ClientCheckError::from(error).into()))),
         };
         evaluate(
             services,
@@ -71,18 +71,18 @@ pub(super) async fn grant(
             |redeemed| &redeemed.permit,
         )
     });
-    let done = done.await?;
-    if matches!(done.answer, Err(TokenError::Password(PasswordGrantError::SignIn(_)))) {
-        note(services, call, RefusalKind::SignIn, attempt.user());
+    let outcome = outcome.await?;
+    if matches!(outcome.value, Err(TokenError::Password(PasswordGrantError::Login(_)))) {
+        record_rejection(services, call, RejectionKind::SignIn, attempt.user());
     }
-    let (redeemed, signers) = done.answer?;
-    count(services, call, &redeemed.permit);
-    Redeemed::first(GrantType::Password, &redeemed).respond(call, &signers, done.revision, randoms)
+    let (redeemed, signers) = outcome.value?;
+    record_user_token(services, call, &redeemed.permit);
+    TokenIssuance::initial(GrantType::Password, &redeemed).respond(call, &signers, outcome.revision, randoms)
 }
 
 /// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
 /// users sometimes type their password into that field.
-fn note(services: &Services, call: &ClientCall, kind: RefusalKind, user: Option<UserId>) {
+fn record_rejection(services: &Services, call: &ClientCall, kind: RejectionKind, user: Option<UserId>) {
     let subject = user.map(|user| user.to_string()).unwrap_or_default();
-    services.refusals.note(Some(&call.realm.key), kind, &subject, call.context.client());
+    services.rejections.record(Some(&call.realm.key), kind, &subject, call.context.client_ip());
 }

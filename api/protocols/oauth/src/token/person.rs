@@ -3,60 +3,60 @@
 use std::sync::Arc;
 
 use axum::response::Response;
-use raft_store_core::{Abort, Done, Read, Revision, Stored, Tx, TxDecision};
-use woad_connectors::{Fault, NotFresh, freshen};
+use raft_store_core::{AbortError, StoreResponse, Read, Revision, StoredRecord, Tx, TxDecision};
+use woad_connectors::{ConnectorError, UserRefreshError, refresh_user};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::{AuthenticatedClient, GrantType, registration};
 use woad_identity::code;
-use woad_identity::ending::Whose;
-use woad_identity::grant::Behind;
+use woad_identity::expiry::LifecycleSubject;
+use woad_identity::grant::GrantSubject;
 use woad_identity::keys::{IdTokenSigner, Signer};
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 use woad_identity::realm::Realms;
 use woad_identity::refresh::RefreshToken;
-use woad_identity::token::{IdTokenAsk, Permit, id_token, issue};
+use woad_identity::token::{IdTokenRequest, TokenPermit, issue_id_token, issue};
 use woad_identity::user::Users;
-use woad_identity::{Caller, Decided};
+use woad_identity::{Caller, TxResult};
 
 use super::error::TokenError;
-use super::respond::Issued;
-use crate::client::{Proved, act};
+use super::response::IssuedTokens;
+use crate::client_auth::{RealmClient, transact_as_client};
 
 /// The keys that sign the access token and the ID token.
-pub(super) struct Signers {
+pub(super) struct TokenSigners {
     access: Arc<Signer>,
     id: IdTokenSigner,
 }
 
 /// The redeemed credential and the keys that sign its tokens, or the error.
-pub(super) type Evaluated<T> = Result<(T, Signers), TokenError>;
+pub(super) type RedeemResult<T> = Result<(T, TokenSigners), TokenError>;
 
 /// Confirms the users behind a credential with their identity sources, and redeems it in one transaction, which also
 /// authenticates the client. The tokens are signed after the transaction is on a quorum's disks, and carry its
 /// revision.
-pub(super) async fn take<T: Send, E: Into<TokenError>>(
+pub(super) async fn redeem_credential<T: Send, E: Into<TokenError>>(
     services: &Services,
     call: &ClientCall,
-    credential: Presented<'_>,
-    redeem: impl Fn(&mut Tx<'_>, &Stored<Realms>, &AuthenticatedClient, &Caller) -> Decided<T, E> + Send + Sync,
-    permit: fn(&T) -> &Permit,
-) -> Result<Done<Evaluated<T>>, TokenError> {
-    freshen(services, (&call.context, &call.realm), credential).await.map_err(|error| match error {
-        NotFresh::Fault(Fault::Store(error)) => TokenError::Store(error),
+    credential: PresentedCredential<'_>,
+    redeem: impl Fn(&mut Tx<'_>, &StoredRecord<Realms>, &AuthenticatedClient, &Caller) -> TxResult<T, E> + Send + Sync,
+    permit: fn(&T) -> &TokenPermit,
+) -> Result<StoreResponse<RedeemResult<T>>, TokenError> {
+    refresh_user(services, (&call.context, &call.realm), credential).await.map_err(|error| match error {
+        UserRefreshError::Connector(ConnectorError::Store(error)) => TokenError::Store(error),
         error => error.into(),
     })?;
-    let done = act(services, call, |tx, proved| evaluate(services, tx, call, proved, &redeem, permit)).await?;
-    if let Ok((redeemed, _)) = &done.answer {
-        count(services, call, permit(redeemed));
+    let outcome = transact_as_client(services, call, |tx, authenticated| evaluate(services, tx, call, authenticated, &redeem, permit)).await?;
+    if let Ok((redeemed, _)) = &outcome.value {
+        record_user_token(services, call, permit(redeemed));
     }
-    Ok(done)
+    Ok(outcome)
 }
 
 /// Counts the token against its user's rate limit, and records the user as active.
-pub(super) fn count(services: &Services, call: &ClientCall, permit: &Permit) {
+pub(super) fn record_user_token(services: &Services, call: &ClientCall, permit: &TokenPermit) {
     if let Some(user) = permit.user() {
         services.count_token(call, user);
-        services.uses.note(&call.realm.key, Whose::Person(user));
+        services.activity.record(&call.realm.key, LifecycleSubject::User(user));
     }
 }
 
@@ -66,29 +66,29 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
     services: &Services,
     tx: &mut Tx<'_>,
     call: &ClientCall,
-    (realm, client): &Proved,
-    redeem: impl FnOnce(&mut Tx<'_>, &Stored<Realms>, &AuthenticatedClient, &Caller) -> Decided<T, E>,
-    permit: fn(&T) -> &Permit,
-) -> Result<TxDecision<Evaluated<T>>, Abort> {
+    (realm, client): &RealmClient,
+    redeem: impl FnOnce(&mut Tx<'_>, &StoredRecord<Realms>, &AuthenticatedClient, &Caller) -> TxResult<T, E>,
+    permit: fn(&T) -> &TokenPermit,
+) -> Result<TxDecision<RedeemResult<T>>, AbortError> {
     let access = services.keys.signer(tx, &realm.key, realm.row.access_token_alg()?)?;
     let signers = match (access, services.keys.id_token_signer(tx, &realm.row, client.stored())?) {
-        (Ok(access), Ok(id)) => Signers { access, id },
+        (Ok(access), Ok(id)) => TokenSigners { access, id },
         (Err(no_key), _) | (_, Err(no_key)) => return Ok(TxDecision::NoWrite(Err(no_key.into()))),
     };
-    let caller = Caller::client(client.id(), call.context.client(), call.context.id.as_ref());
+    let caller = Caller::client(client.id(), call.context.client_ip(), call.context.id.as_ref());
     let redeemed = redeem(tx, realm, client, &caller)?;
-    let given = matches!(redeemed, TxDecision::Commit(Ok(_)) | TxDecision::NoWrite(Ok(_)));
-    let due = given && registration::use_is_due(client.record(), tx.now());
-    let noted = due && registration::note_use(tx, realm, client.id())?;
+    let is_granted = matches!(redeemed, TxDecision::Commit(Ok(_)) | TxDecision::NoWrite(Ok(_)));
+    let due = is_granted && registration::should_record_use(client.record(), tx.now());
+    let use_recorded = due && registration::record_use(tx, realm, client.id())?;
     Ok(match redeemed {
-        TxDecision::Commit(Ok(redeemed)) => match can_be_issued(services, call, permit(&redeemed), &signers.access) {
+        TxDecision::Commit(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {
             Ok(()) => TxDecision::Commit(Ok((redeemed, signers))),
             Err(refused) => TxDecision::NoWrite(Err(refused)),
         },
         TxDecision::Commit(Err(error)) => TxDecision::Commit(Err(error.into())),
-        TxDecision::NoWrite(Ok(redeemed)) => match can_be_issued(services, call, permit(&redeemed), &signers.access) {
-            Ok(()) if noted => TxDecision::Commit(Ok((redeemed, signers))),
-            can => TxDecision::NoWrite(can.map(|()| (redeemed, signers))),
+        TxDecision::NoWrite(Ok(redeemed)) => match check_issuable(services, call, permit(&redeemed), &signers.access) {
+            Ok(()) if use_recorded => TxDecision::Commit(Ok((redeemed, signers))),
+            check => TxDecision::NoWrite(check.map(|()| (redeemed, signers))),
         },
         TxDecision::NoWrite(Err(error)) => TxDecision::NoWrite(Err(error.into())),
     })
@@ -97,46 +97,46 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
 /// Checks before the commit that the access token can be issued: if it is too large, the client must not lose its code
 /// or refresh token, which count as used once they are committed. The token carries the commit's revision, which is not
 /// known yet; the highest revision is used in its place, since none is longer as text.
-fn can_be_issued(services: &Services, call: &ClientCall, permit: &Permit, signer: &Signer) -> Result<(), TokenError> {
+fn check_issuable(services: &Services, call: &ClientCall, permit: &TokenPermit, signer: &Signer) -> Result<(), TokenError> {
     // The device grant is exempt from the user's rate limit: a device gives up on any error that RFC 8628 does not
     // define.
     let user = permit.user().filter(|_| call.form.get("grant_type") != Some(GrantType::DeviceCode.name()));
     if let Some(user) = user {
-        services.person_may_have_token(&call.realm.key, user)?;
+        services.check_user_token_rate(&call.realm.key, user)?;
     }
     issue(permit, signer, [0; 16], Some(Revision(u64::MAX)))?;
     Ok(())
 }
 
 /// The subject of issued tokens, for the log.
-pub(super) struct Whom<'a> {
+pub(super) struct LoggedSubject<'a> {
     /// The ID in the tokens' `sub` claim.
     pub(super) sub: String,
     /// The username, if the subject is a user.
     pub(super) name: Option<&'a str>,
 }
 
-impl<'a> Whom<'a> {
-    pub(super) fn person(user: &'a Stored<Users>) -> Self {
+impl<'a> LoggedSubject<'a> {
+    pub(super) fn from_user(user: &'a StoredRecord<Users>) -> Self {
         Self { sub: user.key.1.to_string(), name: Some(&user.row.user_name) }
     }
 
-    pub(super) fn behind(behind: &'a Behind) -> Self {
-        match behind {
-            Behind::Person(user) => Self::person(user),
-            Behind::Service(service) => Self { sub: service.to_string(), name: None },
+    pub(super) fn from_grant_subject(subject: &'a GrantSubject) -> Self {
+        match subject {
+            GrantSubject::User(user) => Self::from_user(user),
+            GrantSubject::Service(service) => Self { sub: service.to_string(), name: None },
         }
     }
 }
 
 /// A redeemed grant, for which tokens are to be returned.
-pub(super) struct Redeemed<'a> {
+pub(super) struct TokenIssuance<'a> {
     /// The grant type.
     pub(super) grant: GrantType,
     /// Permission to issue the access token.
-    pub(super) permit: &'a Permit,
+    pub(super) permit: &'a TokenPermit,
     /// The subject of the tokens.
-    pub(super) whom: Whom<'a>,
+    pub(super) subject: LoggedSubject<'a>,
     /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
     /// The authorization request's `nonce`, for its first ID token.
@@ -147,16 +147,16 @@ pub(super) struct Redeemed<'a> {
     pub(super) issued_token_type: Option<&'static str>,
 }
 
-impl<'a> Redeemed<'a> {
+impl<'a> TokenIssuance<'a> {
     /// Describes the first tokens of a grant that a user authorized.
-    pub(super) fn first(grant: GrantType, of: &'a code::Redeemed) -> Self {
+    pub(super) fn initial(grant: GrantType, redeemed: &'a code::RedeemedGrant) -> Self {
         Self {
             grant,
-            permit: &of.permit,
-            whom: Whom::person(&of.user),
-            refresh_token: of.refresh.as_ref(),
-            nonce: of.nonce.as_deref(),
-            auth_time: of.auth_time_asked,
+            permit: &redeemed.permit,
+            subject: LoggedSubject::from_user(&redeemed.user),
+            refresh_token: redeemed.refresh.as_ref(),
+            nonce: redeemed.nonce.as_deref(),
+            auth_time: redeemed.auth_time_requested,
             issued_token_type: None,
         }
     }
@@ -166,21 +166,21 @@ impl<'a> Redeemed<'a> {
     pub(super) fn respond(
         &self,
         call: &ClientCall,
-        signers: &Signers,
+        signers: &TokenSigners,
         revision: Revision,
-        [of_access, of_id]: [[u8; 16]; 2],
+        [access_random, id_random]: [[u8; 16]; 2],
     ) -> Result<Response, TokenError> {
-        let prepared = issue(self.permit, &signers.access, of_access, Some(revision))?;
+        let prepared = issue(self.permit, &signers.access, access_random, Some(revision))?;
         let access_token = prepared.sign(&signers.access)?;
-        let ask = IdTokenAsk { nonce: self.nonce, auth_time: self.auth_time, access_token: &access_token };
+        let id_token_request = IdTokenRequest { nonce: self.nonce, auth_time: self.auth_time, access_token: &access_token };
         let with_id_token = self.permit.has_id_token();
-        let id_token = with_id_token.then(|| id_token(self.permit, &ask, &signers.id, of_id)).transpose()?;
-        let issued = Issued {
+        let id_token = with_id_token.then(|| issue_id_token(self.permit, &id_token_request, &signers.id, id_random)).transpose()?;
+        let issued = IssuedTokens {
             grant: self.grant,
             prepared: &prepared,
             signer: &signers.access,
             access_token: &access_token,
-            user: Some(&self.whom),
+            user: Some(&self.subject),
             refresh_token: self.refresh_token,
             id_token: id_token.as_deref(),
             token_type: self.issued_token_type,

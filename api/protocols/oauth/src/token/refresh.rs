@@ -3,13 +3,13 @@
 use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 use woad_identity::refresh::{self, PresentedRefresh};
 use woad_identity::scope::ScopeList;
 
 use super::TokenRequest;
 use super::error::TokenError;
-use super::person::{Redeemed, Whom, take};
+use super::redeem::{TokenIssuance, LoggedSubject, redeem_credential};
 
 /// Redeems the refresh token. This writes nothing if the client keeps both its refresh token and its earlier access
 /// tokens. Even then a refresh needs a quorum, so that no tokens are issued after a suspension that this node has not
@@ -22,31 +22,31 @@ pub(super) async fn grant(
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
     let seed = services.random()?;
     let presented = PresentedRefresh {
-        token: call.form.get("refresh_token").ok_or(TokenError::Missing("refresh_token"))?,
+        token: call.form.get("refresh_token").ok_or(TokenError::MissingParameter("refresh_token"))?,
         scopes: scopes.as_ref(),
         audience: &request.audience,
         expires_in: request.expires_in,
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
-    let done = take(
+    let outcome = redeem_credential(
         services,
         call,
-        Presented::RefreshToken(presented.token),
+        PresentedCredential::RefreshToken(presented.token),
         |tx, realm, client, caller| refresh::redeem(tx, realm, client, &presented, caller),
         |refreshed| &refreshed.permit,
     );
-    let done = done.await?;
-    let (refreshed, signers) = done.answer?;
-    let redeemed = Redeemed {
+    let outcome = outcome.await?;
+    let (refreshed, signers) = outcome.value?;
+    let redeemed = TokenIssuance {
         grant: GrantType::RefreshToken,
         permit: &refreshed.permit,
-        whom: Whom::behind(&refreshed.behind),
+        subject: LoggedSubject::from_grant_subject(&refreshed.subject),
         refresh_token: Some(&refreshed.token),
         // Only the first ID token has the request's `nonce` (OpenID Connect Core §12.2).
         nonce: None,
         auth_time: false,
         issued_token_type: None,
     };
-    redeemed.respond(call, &signers, done.revision, randoms)
+    redeemed.respond(call, &signers, outcome.revision, randoms)
 }

@@ -12,7 +12,7 @@ use woad_identity::refresh::RefreshToken;
 use woad_identity::scope::{Scope, ScopeList};
 use woad_identity::token::PreparedToken;
 
-use super::person::Whom;
+use super::redeem::LoggedSubject;
 
 /// The successful token response (RFC 6749 §5.1), with the fields in INDIGO's order.
 #[derive(Serialize)]
@@ -31,16 +31,16 @@ struct TokenResponse<'a> {
 }
 
 /// Formats scopes as a JSON array. Like key IDs, they contain no character that JSON would escape.
-struct Listed<'a>(&'a ScopeList);
+struct JsonScopeList<'a>(&'a ScopeList);
 
-impl fmt::Debug for Listed<'_> {
+impl fmt::Debug for JsonScopeList<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list().entries(self.0.iter().map(Scope::as_str)).finish()
     }
 }
 
 /// The tokens issued for one request.
-pub(super) struct Issued<'a> {
+pub(super) struct IssuedTokens<'a> {
     /// The grant type used.
     pub(super) grant: GrantType,
     /// The access token's claims.
@@ -50,7 +50,7 @@ pub(super) struct Issued<'a> {
     /// The access token.
     pub(super) access_token: &'a str,
     /// The access token's subject, unless that is the client.
-    pub(super) user: Option<&'a Whom<'a>>,
+    pub(super) user: Option<&'a LoggedSubject<'a>>,
     /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
     /// The ID token.
@@ -59,7 +59,7 @@ pub(super) struct Issued<'a> {
     pub(super) token_type: Option<&'static str>,
 }
 
-impl Issued<'_> {
+impl IssuedTokens<'_> {
     /// Writes the log line and builds the response. The line has our own fields and those of INDIGO's event, except for
     /// the claims: they can hold more personal data than readers of logs need.
     pub(super) fn respond(&self, call: &ClientCall) -> Response {
@@ -70,15 +70,15 @@ impl Issued<'_> {
             category = "TOKEN",
             "@type" = "AccessTokenIssuedEvent",
             principal = client_id,
-            "json.scopes" = ?Listed(&self.prepared.scopes),
-            subject = self.user.and_then(|whom| whom.name).unwrap_or(client_id),
+            "json.scopes" = ?JsonScopeList(&self.prepared.scopes),
+            subject = self.user.and_then(|token_subject| token_subject.name).unwrap_or(client_id),
             "grantType" = self.grant.name(),
             "json.header" = %format_args!(r#"{{"kid":"{kid}","alg":"{alg}"}}"#),
             source = "token.issue",
             realm = %call.realm.key,
             client_id,
-            sub = self.user.map_or(client_id, |whom| &whom.sub),
-            username = self.user.and_then(|whom| whom.name),
+            sub = self.user.map_or(client_id, |token_subject| &token_subject.sub),
+            username = self.user.and_then(|token_subject| token_subject.name),
             grant_type = self.grant.name(),
             scope = %self.prepared.scopes,
             jti = %self.prepared.jti,
@@ -87,7 +87,7 @@ impl Issued<'_> {
             refresh_token = self.refresh_token.is_some(),
             id_token = self.id_token.is_some(),
             request_id = %call.context.id,
-            peer = call.context.client().map(tracing::field::display),
+            peer = call.context.client_ip().map(tracing::field::display),
             "access token issued"
         );
         let body = TokenResponse {

@@ -1,55 +1,55 @@
 //! Steps shared by all operations that change a group.
 
-use raft_store_core::{Abort, Stored, Tx};
-use woad_identity::access::{Allowed, Right};
+use raft_store_core::{AbortError, StoredRecord, Tx};
+use woad_identity::access::{WriteAccess, Permission};
 use woad_identity::group::{self, CreateGroupError, Groups};
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::{Caller, DomainError, GroupId};
 
-use super::fields::Fields;
-use super::members::{MemberChange, Members};
-use crate::call::Call;
-use crate::etag::Conditions;
-use crate::fault::Fault;
+use super::fields::GroupFields;
+use super::members::{MemberChange, MembershipWriter};
+use crate::call::ScimCall;
+use crate::etag::Preconditions;
+use crate::error::ScimApiError;
 
 /// Loads the group, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
-pub(super) fn begin<'c>(
+pub(super) fn load_for_update<'c>(
     tx: &Tx<'_>,
-    call: &'c Call,
+    call: &'c ScimCall,
     id: GroupId,
-    conditions: &Conditions,
-) -> Result<(Allowed<'c>, Stored<Groups>), Stop<Fault>> {
-    let allowed = call.may(tx, Right::ManageGroup(id))?;
-    let seen = allowed.see(tx);
-    let stored = seen.group(id)?.ok_or_else(Fault::not_found)?;
-    conditions.check(|| seen.group_revision(&stored))?;
-    Ok((allowed, stored))
+    conditions: &Preconditions,
+) -> Result<(WriteAccess<'c>, StoredRecord<Groups>), HandlerError<ScimApiError>> {
+    let write_access = call.authorize(tx, Permission::ManageGroup(id))?;
+    let access = write_access.read_access(tx);
+    let stored = access.group(id)?.ok_or_else(ScimApiError::not_found)?;
+    conditions.check(|| access.group_revision(&stored))?;
+    Ok((write_access, stored))
 }
 
 /// Returns the caller on whose behalf this group is changed.
-pub(super) fn acting(tx: &Tx<'_>, call: &Call, id: GroupId) -> Result<Caller, Abort> {
-    call.supplier(tx)?.map_or_else(|| Ok(call.caller.clone()), |supplier| supplier.over_group(tx, id).cloned())
+pub(super) fn effective_caller(tx: &Tx<'_>, call: &ScimCall, id: GroupId) -> Result<Caller, AbortError> {
+    call.scim_source(tx)?.map_or_else(|| Ok(call.caller.clone()), |source| source.authorize_group(tx, id).cloned())
 }
 
 /// Sets the parent, the fields and the members, in this order and atomically.
-pub(super) fn write(
+pub(super) fn write_group(
     tx: &mut Tx<'_>,
-    call: &Call,
-    (allowed, stored): (Allowed<'_>, &Stored<Groups>),
-    fields: &Fields,
+    call: &ScimCall,
+    (write_access, stored): (WriteAccess<'_>, &StoredRecord<Groups>),
+    fields: &GroupFields,
     changes: &[MemberChange],
-) -> Result<(), Stop<Fault>> {
+) -> Result<(), HandlerError<ScimApiError>> {
     let (realm, id) = (&stored.key.0, stored.key.1);
-    let (supplier, caller) = (call.supplier(tx)?, acting(tx, call, id)?);
+    let (source, caller) = (call.scim_source(tx)?, effective_caller(tx, call, id)?);
     if stored.row.parent() != fields.parent {
-        let parent = supplier.as_ref().map(|supplier| supplier.parent(tx, fields.parent, &id.0).step()).transpose()?;
-        group::set_parent(tx, realm, id, parent.unwrap_or(fields.parent), &caller).step()?;
+        let parent = source.as_ref().map(|source| source.resolve_parent(tx, fields.parent, &id.0).into_result()).transpose()?;
+        group::set_parent(tx, realm, id, parent.unwrap_or(fields.parent), &caller).into_result()?;
     }
-    if let Some(Err(invalid)) = supplier.map(|supplier| supplier.check_name(&fields.patch)) {
-        return Err(Fault::from(DomainError::from(CreateGroupError::from(invalid))).into());
+    if let Some(Err(invalid)) = source.map(|source| source.validate_group_name(&fields.patch)) {
+        return Err(ScimApiError::from(DomainError::from(CreateGroupError::from(invalid))).into());
     }
-    group::update(tx, realm, id, &fields.patch, None, &caller).step()?;
-    let mut members = Members::new(call, allowed, id);
+    group::update(tx, realm, id, &fields.patch, None, &caller).into_result()?;
+    let mut members = MembershipWriter::new(call, write_access, id);
     for change in changes {
         members.apply(tx, change)?;
     }

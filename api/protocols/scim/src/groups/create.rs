@@ -4,24 +4,24 @@ use axum::response::Response;
 use serde_json::Value;
 use woad_http::Services;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{self, NewGroup};
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 use woad_scim_resources::schema::GROUPS;
 
-use super::fields::{self, Fields};
-use super::members::{self, MemberChange, Members};
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{created, projection};
+use super::fields::{self, GroupFields};
+use super::members::{self, MemberChange, MembershipWriter};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_created, resolve_projection};
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let projection = projection(&call, &GROUPS)?;
-    let resource = call.resource(&services, &GROUPS, Right::MakeSubgroups).await?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let projection = resolve_projection(&call, &GROUPS)?;
+    let resource = call.parse_resource(&services, &GROUPS, Permission::CreateSubgroups).await?;
     let key = call.idempotency_key(resource.clone())?;
-    let Fields { patch, parent } = fields::of(&resource)?;
-    let users = members::few_ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
-    let joining = MemberChange::Join(users);
+    let GroupFields { patch, parent } = fields::from_resource(&resource)?;
+    let users = members::parse_limited_ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
+    let add_members = MemberChange::Add(users);
     let id = GroupId::from_random(services.random()?);
     let new = NewGroup {
         id,
@@ -31,12 +31,12 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
         external_id: patch.external_id.unwrap_or_default(),
         ..NewGroup::default()
     };
-    let made = call.create(&services, Right::MakeSubgroups, key.as_ref(), id.0, |tx, allowed| {
-        match call.supplier(tx)? {
-            Some(supplier) => supplier.create_group(tx, &new).step()?,
-            None => group::create(tx, &call.realm, &new, &call.caller).step()?,
+    let creation = call.create(&services, Permission::CreateSubgroups, key.as_ref(), id.0, |tx, write_access| {
+        match call.scim_source(tx)? {
+            Some(source) => source.create_group(tx, &new).into_result()?,
+            None => group::create(tx, &call.realm, &new, &call.caller).into_result()?,
         };
-        Members::new(&call, allowed, id).apply(tx, &joining)
+        MembershipWriter::new(&call, write_access, id).apply(tx, &add_members)
     });
-    created(&services, &call, &GROUPS, &projection, made.await?).await
+    respond_created(&services, &call, &GROUPS, &projection, creation.await?).await
 }

@@ -4,21 +4,21 @@
 use axum::response::Response;
 use woad_http::Services;
 use woad_identity::group;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 
-use super::change::{acting, begin};
-use crate::answer;
-use crate::call::Call;
-use crate::fault::Fault;
+use super::change::{effective_caller, load_for_update};
+use crate::response;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&call)?;
     let conditions = call.conditions()?;
     let deleted = call.transact(&services, |tx| {
-        begin(tx, &call, id, &conditions)?;
-        let caller = acting(tx, &call, id)?;
-        Ok(group::delete_with_members(tx, &call.realm, id, &caller).step()?)
+        load_for_update(tx, &call, id, &conditions)?;
+        let caller = effective_caller(tx, &call, id)?;
+        Ok(group::delete_with_members(tx, &call.realm, id, &caller).into_result()?)
     });
     deleted.await?;
-    Ok(answer::none())
+    Ok(response::no_content())
 }

@@ -5,11 +5,11 @@ use woad_identity::GroupId;
 use woad_identity::group::GroupPatch;
 use woad_scim_resources::schema::INDIGO_GROUP;
 
-use crate::fault::Fault;
+use crate::error::ScimApiError;
 
 /// The fields of a group in a resource, without its members.
 #[derive(Clone, Debug)]
-pub(super) struct Fields {
+pub(super) struct GroupFields {
     /// The name, description and external ID.
     pub(super) patch: GroupPatch,
     /// The parent group.
@@ -17,17 +17,17 @@ pub(super) struct Fields {
 }
 
 /// Extracts the fields of a complete resource; those it lacks are unset.
-pub(super) fn of(resource: &Map<String, Value>) -> Result<Fields, Fault> {
-    let added = resource.get(INDIGO_GROUP.id).and_then(Value::as_object);
+pub(super) fn from_resource(resource: &Map<String, Value>) -> Result<GroupFields, ScimApiError> {
+    let extension = resource.get(INDIGO_GROUP.id).and_then(Value::as_object);
     let text = |fields: Option<&Map<String, Value>>, name: &str| {
         fields.and_then(|fields| fields.get(name)).and_then(Value::as_str).unwrap_or_default().to_owned()
     };
-    let parent = added.and_then(|added| added.get("parentGroup")).and_then(|parent| parent.get("value"));
-    let id = |text: &str| GroupId::parse(text).map_err(|_| super::members::no_id("parentGroup"));
-    Ok(Fields {
+    let parent = extension.and_then(|extension| extension.get("parentGroup")).and_then(|parent| parent.get("value"));
+    let id = |text: &str| GroupId::parse(text).map_err(|_| super::members::invalid_id_error("parentGroup"));
+    Ok(GroupFields {
         patch: GroupPatch {
             name: Some(text(Some(resource), "displayName")),
-            description: Some(text(added, "description")),
+            description: Some(text(extension, "description")),
             external_id: Some(text(Some(resource), "externalId")),
             ..GroupPatch::default()
         },

@@ -16,20 +16,20 @@ pub(crate) use replace::handle as replace_one;
 use axum::response::Response;
 use woad_http::Services;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_scim_resources::schema::GROUPS;
 
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource;
 
 /// Returns the group ID in the path. If it is malformed, the response is 404, as for a group that does not exist.
-fn named(call: &Call) -> Result<GroupId, Fault> {
-    GroupId::parse(call.parameter()).map_err(|_| Fault::not_found())
+fn group_id_from_path(call: &ScimCall) -> Result<GroupId, ScimApiError> {
+    GroupId::parse(call.path_parameter()).map_err(|_| ScimApiError::not_found())
 }
 
 /// Handles `GET /Groups/{id}` (RFC 7644 §3.4.1).
-pub(crate) async fn read_one(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = named(&call)?;
-    one::read(&services, &call, (&GROUPS, id.0), Right::ReadGroup(id), |_| true).await
+pub(crate) async fn read_one(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = group_id_from_path(&call)?;
+    resource::read(&services, &call, (&GROUPS, id.0), Permission::ReadGroup(id), |_| true).await
 }

@@ -3,32 +3,32 @@
 
 use axum::response::Response;
 use woad_http::Services;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_scim_resources::render::group_fields;
 use woad_scim_resources::schema::GROUPS;
 
-use super::change::{begin, write};
+use super::change::{load_for_update, write_group};
 use super::fields;
 use super::members::MemberChange;
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{changed, projection};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_updated, resolve_projection};
 use crate::patch;
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&call)?;
     let conditions = call.conditions()?;
-    let projection = projection(&call, &GROUPS)?;
-    let operations = call.operations(&services, &GROUPS, Right::ManageGroup(id)).await?;
+    let projection = resolve_projection(&call, &GROUPS)?;
+    let operations = call.parse_operations(&services, &GROUPS, Permission::ManageGroup(id)).await?;
     let (members, operations): (Vec<_>, Vec<_>) =
-        operations.into_iter().partition(|operation| operation.target.place.is("members"));
-    let members = members.into_iter().map(MemberChange::of).collect::<Result<Vec<_>, _>>()?;
-    let done = call.transact(&services, |tx| {
-        let (allowed, stored) = begin(tx, &call, id, &conditions)?;
+        operations.into_iter().partition(|operation| operation.target.slot.is_core("members"));
+    let members = members.into_iter().map(MemberChange::from_operation).collect::<Result<Vec<_>, _>>()?;
+    let outcome = call.transact(&services, |tx| {
+        let (write_access, stored) = load_for_update(tx, &call, id, &conditions)?;
         let mut resource = group_fields(&stored.row);
-        patch::apply(operations.clone(), &mut resource).map_err(Fault::from)?;
-        write(tx, &call, (allowed, &stored), &fields::of(&resource)?, &members)?;
-        Ok(allowed)
+        patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
+        write_group(tx, &call, (write_access, &stored), &fields::from_resource(&resource)?, &members)?;
+        Ok(write_access)
     });
-    changed(&services, &call, (&GROUPS, id.0), &projection, done.await?, |_| true).await
+    respond_updated(&services, &call, (&GROUPS, id.0), &projection, outcome.await?, |_| true).await
 }

@@ -4,29 +4,29 @@
 use axum::response::Response;
 use serde_json::Value;
 use woad_http::Services;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_scim_resources::schema::GROUPS;
 
-use super::change::{begin, write};
-use super::fields::{self, Fields};
+use super::change::{load_for_update, write_group};
+use super::fields::{self, GroupFields};
 use super::members::{self, MemberChange};
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{changed, projection};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_updated, resolve_projection};
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = super::group_id_from_path(&call)?;
     let conditions = call.conditions()?;
-    let projection = projection(&call, &GROUPS)?;
-    let resource = call.resource(&services, &GROUPS, Right::ManageGroup(id)).await?;
-    let fields = fields::of(&resource)?;
-    let users = members::ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
-    let members = [MemberChange::Become(users)];
-    let done = call.transact(&services, |tx| {
-        let (allowed, stored) = begin(tx, &call, id, &conditions)?;
+    let projection = resolve_projection(&call, &GROUPS)?;
+    let resource = call.parse_resource(&services, &GROUPS, Permission::ManageGroup(id)).await?;
+    let fields = fields::from_resource(&resource)?;
+    let users = members::parse_ids(resource.get("members").and_then(Value::as_array).map_or(&[], Vec::as_slice))?;
+    let members = [MemberChange::Replace(users)];
+    let outcome = call.transact(&services, |tx| {
+        let (write_access, stored) = load_for_update(tx, &call, id, &conditions)?;
         let parent = fields.parent.or_else(|| stored.row.parent());
-        write(tx, &call, (allowed, &stored), &Fields { parent, ..fields.clone() }, &members)?;
-        Ok(allowed)
+        write_group(tx, &call, (write_access, &stored), &GroupFields { parent, ..fields.clone() }, &members)?;
+        Ok(write_access)
     });
-    changed(&services, &call, (&GROUPS, id.0), &projection, done.await?, |_| true).await
+    respond_updated(&services, &call, (&GROUPS, id.0), &projection, outcome.await?, |_| true).await
 }

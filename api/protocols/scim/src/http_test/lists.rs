@@ -1,29 +1,29 @@
 use serde_json::{Value, json};
 
-use crate::testing::{Answer, SEARCH, ScimAnswer, World};
+use crate::testing::{TestResponse, SEARCH, ScimResponse, Fixture};
 
-fn names(answer: &Answer) -> Vec<String> {
-    let body = answer.json();
+fn resource_names(response: &TestResponse) -> Vec<String> {
+    let body = response.json();
     let name = |resource: &Value| {
         let name = resource.get("userName").or_else(|| resource.get("displayName"));
         name.and_then(Value::as_str).unwrap_or_default().to_owned()
     };
-    body["Resources"].as_array().unwrap_or_else(|| panic!("{}", answer.text)).iter().map(name).collect()
+    body["Resources"].as_array().unwrap_or_else(|| panic!("{}", response.text)).iter().map(name).collect()
 }
 
-async fn people() -> World {
-    let world = World::new();
+async fn fixture_with_users() -> Fixture {
+    let fixture = Fixture::new();
     for (name, given) in [("bob", "Zoe"), ("Carol", "Yan"), ("dave", "Xia")] {
-        let more = json!({ "externalId": format!("X-{name}"), "name": { "givenName": given }, "emails": [{ "value": format!("{name}@x.example") }] });
-        assert_eq!(world.user(name, more).await.status, 201);
+        let extra = json!({ "externalId": format!("X-{name}"), "name": { "givenName": given }, "emails": [{ "value": format!("{name}@x.example") }] });
+        assert_eq!(fixture.create_user(name, extra).await.status, 201);
     }
-    world.group("staff", json!({})).await;
-    world
+    fixture.create_group("staff", json!({})).await;
+    fixture
 }
 
 #[tokio::test]
-async fn filters_find_people_by_index_and_without() {
-    let world = people().await;
+async fn filters_find_users_with_and_without_an_index() {
+    let fixture = fixture_with_users().await;
     for (filter, expected) in [
         ("userName eq \"BOB\"", &["bob"][..]),
         ("externalId eq \"X-bob\"", &["bob"]),
@@ -34,27 +34,27 @@ async fn filters_find_people_by_index_and_without() {
         ("name.givenName gt \"x\" and active eq true", &["bob", "Carol", "dave"]),
         ("userName eq \"nobody\"", &[]),
     ] {
-        let answer = world.find("/Users", filter).await;
-        let mut found = names(&answer);
+        let response = fixture.find("/Users", filter).await;
+        let mut found = resource_names(&response);
         found.sort_by_key(|name| name.to_lowercase());
         assert_eq!(found, expected, "{filter}");
-        assert_eq!(answer.json()["totalResults"], expected.len(), "{filter}");
+        assert_eq!(response.json()["totalResults"], expected.len(), "{filter}");
     }
-    assert_eq!(names(&world.find("/Groups", "displayName eq \"STAFF\"").await), ["staff"]);
+    assert_eq!(resource_names(&fixture.find("/Groups", "displayName eq \"STAFF\"").await), ["staff"]);
 }
 
 #[tokio::test]
-async fn lists_are_ordered_and_cut_into_pages() {
-    let world = people().await;
-    let ascending = world.get("/Users?sortBy=userName").await;
-    assert_eq!(names(&ascending), ["admin", "bob", "Carol", "dave"]);
+async fn lists_are_sorted_and_paginated() {
+    let fixture = fixture_with_users().await;
+    let ascending = fixture.get("/Users?sortBy=userName").await;
+    assert_eq!(resource_names(&ascending), ["admin", "bob", "Carol", "dave"]);
     assert_eq!(
-        names(&world.get("/Users?sortBy=userName&sortOrder=descending").await),
+        resource_names(&fixture.get("/Users?sortBy=userName&sortOrder=descending").await),
         ["dave", "Carol", "bob", "admin"]
     );
     // A resource without a value sorts last, or first in descending order.
-    assert_eq!(names(&world.get("/Users?sortBy=name.givenName").await), ["dave", "Carol", "bob", "admin"]);
-    assert_eq!(names(&world.get("/Users?sortBy=name.givenName&sortOrder=descending").await)[0], "admin");
+    assert_eq!(resource_names(&fixture.get("/Users?sortBy=name.givenName").await), ["dave", "Carol", "bob", "admin"]);
+    assert_eq!(resource_names(&fixture.get("/Users?sortBy=name.givenName&sortOrder=descending").await)[0], "admin");
     for (query, expected, start, total) in [
         ("startIndex=2&count=2", &["bob", "Carol"][..], 2, 4),
         ("startIndex=0&count=1", &["admin"], 1, 4),
@@ -65,9 +65,9 @@ async fn lists_are_ordered_and_cut_into_pages() {
         ("count=-1", &[], 1, 4),
         ("count=1000000000", &["admin", "bob", "Carol", "dave"], 1, 4),
     ] {
-        let answer = world.get(&format!("/Users?sortBy=userName&{query}")).await;
-        let body = answer.json();
-        assert_eq!(names(&answer), expected, "{query}");
+        let response = fixture.get(&format!("/Users?sortBy=userName&{query}")).await;
+        let body = response.json();
+        assert_eq!(resource_names(&response), expected, "{query}");
         assert_eq!((&body["startIndex"], &body["totalResults"]), (&json!(start), &json!(total)), "{query}");
         assert_eq!(body["itemsPerPage"], expected.len(), "{query}");
     }
@@ -75,17 +75,17 @@ async fn lists_are_ordered_and_cut_into_pages() {
 
 /// Cursor pagination (RFC 9865).
 #[tokio::test]
-async fn cursors_lead_through_the_list_and_back() {
-    let world = people().await;
+async fn cursors_page_forwards_and_backwards() {
+    let fixture = fixture_with_users().await;
     for query in ["count=3", "count=3&sortBy=userName", "count=3&filter=userName+pr"] {
-        let first = world.get(&format!("/Users?{query}&cursor")).await.json();
+        let first = fixture.get(&format!("/Users?{query}&cursor")).await.json();
         let next = first["nextCursor"].as_str().unwrap_or_else(|| panic!("{first}"));
         assert_eq!(first["startIndex"], Value::Null);
-        let second = world.get(&format!("/Users?{query}&cursor={next}")).await.json();
+        let second = fixture.get(&format!("/Users?{query}&cursor={next}")).await.json();
         assert_eq!(second["Resources"].as_array().unwrap().len(), 1, "{query}");
         assert_eq!(second["nextCursor"], Value::Null);
         if let Some(previous) = second["previousCursor"].as_str() {
-            let back = world.get(&format!("/Users?{query}&cursor={previous}")).await.json();
+            let back = fixture.get(&format!("/Users?{query}&cursor={previous}")).await.json();
             assert_eq!(back["Resources"], first["Resources"], "{query}");
             assert_eq!(back["totalResults"], 4);
         } else {
@@ -99,33 +99,33 @@ async fn cursors_lead_through_the_list_and_back() {
         ("cursor&count=-1", "invalidCount"),
         ("cursor&startIndex=1", "invalidValue"),
     ] {
-        assert_eq!(world.get(&format!("/Users?{query}")).await.error(), (400, kind.into()), "{query}");
+        assert_eq!(fixture.get(&format!("/Users?{query}")).await.error(), (400, kind.into()), "{query}");
     }
 }
 
 #[tokio::test]
-async fn searches_are_lists_by_post_over_one_type_or_all() {
-    let world = people().await;
-    let search = |more: Value| {
+async fn post_search_lists_one_resource_type_or_all() {
+    let fixture = fixture_with_users().await;
+    let search = |extra: Value| {
         let mut body = json!({ "schemas": [SEARCH] });
-        body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
+        body.as_object_mut().unwrap().extend(extra.as_object().cloned().unwrap());
         body
     };
     let by_name =
         search(json!({ "filter": "userName sw \"b\"", "attributes": ["userName"], "startIndex": 1, "count": 10 }));
-    let answer = world.call("POST", "/Users/.search", &by_name).await.json();
-    let found = &answer["Resources"][0];
+    let response = fixture.call("POST", "/Users/.search", &by_name).await.json();
+    let found = &response["Resources"][0];
     assert_eq!(found.as_object().unwrap().keys().collect::<Vec<_>>(), ["schemas", "id", "userName"]);
     let both = search(json!({ "filter": "userName eq \"bob\" or displayName eq \"staff\"" }));
-    assert_eq!(names(&world.call("POST", "/.search", &both).await), ["bob", "staff"]);
+    assert_eq!(resource_names(&fixture.call("POST", "/.search", &both).await), ["bob", "staff"]);
     let groups = search(json!({ "filter": "meta.resourceType eq \"Group\"" }));
-    assert_eq!(names(&world.call("POST", "/.search", &groups).await), ["staff"]);
+    assert_eq!(resource_names(&fixture.call("POST", "/.search", &groups).await), ["staff"]);
     let all = search(json!({ "cursor": "", "count": 2 }));
-    let first = world.call("POST", "/.search", &all).await.json();
+    let first = fixture.call("POST", "/.search", &all).await.json();
     let mut seen = first["Resources"].as_array().unwrap().len();
     let mut next = first["nextCursor"].clone();
     while let Some(cursor) = next.as_str() {
-        let page = world.call("POST", "/.search", &search(json!({ "cursor": cursor, "count": 2 }))).await.json();
+        let page = fixture.call("POST", "/.search", &search(json!({ "cursor": cursor, "count": 2 }))).await.json();
         seen += page["Resources"].as_array().unwrap().len();
         next = page["nextCursor"].clone();
     }
@@ -149,6 +149,6 @@ async fn searches_are_lists_by_post_over_one_type_or_all() {
             "invalidFilter",
         ),
     ] {
-        assert_eq!(world.call("POST", "/.search", &body).await.error(), (400, kind.into()), "{body}");
+        assert_eq!(fixture.call("POST", "/.search", &body).await.error(), (400, kind.into()), "{body}");
     }
 }

@@ -8,18 +8,18 @@ const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:
 const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 
 /// Returns the normalised resource and the names of the ignored attributes.
-fn taken(body: &Value) -> Result<(Value, Vec<String>), InputError> {
-    let mut ignored = Ignored::default();
-    let taken = resource(&USERS, body.as_object().unwrap().clone(), &mut ignored)?;
-    Ok((taken.into(), ignored.names().into_iter().map(str::to_owned).collect()))
+fn parse_user(body: &Value) -> Result<(Value, Vec<String>), InputError> {
+    let mut ignored = IgnoredAttributes::default();
+    let parsed = parse_resource(&USERS, body.as_object().unwrap().clone(), &mut ignored)?;
+    Ok((parsed.into(), ignored.names().into_iter().map(str::to_owned).collect()))
 }
 
-fn with(name: &str, value: &Value) -> Value {
+fn user_with(name: &str, value: &Value) -> Value {
     json!({ "schemas": [USER], "userName": "a", name: value })
 }
 
 #[test]
-fn a_resource_is_brought_into_form() {
+fn resource_is_normalised() {
     let body = json!({
         "SCHEMAS": [USER, INDIGO],
         "id": "mine", "meta": { "version": 1 }, "groups": "x",
@@ -36,11 +36,11 @@ fn a_resource_is_brought_into_form() {
         "emails": [{ "value": "a@b.example", "primary": true }],
         INDIGO: { "affiliation": "CNAF" },
     });
-    assert_eq!(taken(&body), Ok((expected, Vec::new())));
+    assert_eq!(parse_user(&body), Ok((expected, Vec::new())));
 }
 
 #[test]
-fn what_clients_send_beyond_the_rfc_is_the_one_thing_that_it_can_mean() {
+fn unambiguous_non_standard_input_is_accepted() {
     let manager = || json!({ "manager": { "value": "7" } });
     for (name, sent, expected) in [
         ("active", json!("True"), json!({ "active": true })),
@@ -72,12 +72,12 @@ fn what_clients_send_beyond_the_rfc_is_the_one_thing_that_it_can_mean() {
     ] {
         let mut whole = json!({ "userName": "a" });
         whole.as_object_mut().unwrap().extend(expected.as_object().unwrap().clone());
-        assert_eq!(taken(&with(name, &sent)), Ok((whole, Vec::new())), "{name}: {sent}");
+        assert_eq!(parse_user(&user_with(name, &sent)), Ok((whole, Vec::new())), "{name}: {sent}");
     }
 }
 
 #[test]
-fn what_no_schema_declares_is_left_out_and_named() {
+fn undeclared_attributes_are_dropped_and_reported() {
     let body = json!({
         "schemas": [USER, "urn:x:User"], "userName": "a",
         "ims": [{ "value": "a" }], "x509Certificates": [], "shoe size": 45,
@@ -87,7 +87,7 @@ fn what_no_schema_declares_is_left_out_and_named() {
         INDIGO: { "shoeSize": 45 },
     });
     let expected = json!({ "userName": "a", "name": { "givenName": "A" }, "emails": [{ "value": "a@b.example" }] });
-    let (resource, mut ignored) = taken(&body).unwrap();
+    let (resource, mut ignored) = parse_user(&body).unwrap();
     assert_eq!(resource, expected);
     ignored.sort();
     let shoes = format!("{INDIGO}:shoeSize");
@@ -99,28 +99,28 @@ fn what_no_schema_declares_is_left_out_and_named() {
 }
 
 #[test]
-fn what_does_not_fit_is_refused_by_name() {
+fn invalid_attributes_are_rejected_by_name() {
     for (body, error) in [
-        (json!({ "userName": "a" }), InputError::Schemas(USER)),
-        (json!({ "schemas": USER, "userName": "a" }), InputError::Schemas(USER)),
-        (json!({ "schemas": [], "userName": "a" }), InputError::Schemas(USER)),
-        (json!({ "schemas": [USER, USER], "userName": "a" }), InputError::Schemas(USER)),
-        (json!({ "schemas": [USER, 7], "userName": "a" }), InputError::Schemas(USER)),
-        (json!({ "schemas": [GROUPS.core.id], "userName": "a" }), InputError::Schemas(USER)),
+        (json!({ "userName": "a" }), InputError::InvalidSchemas(USER)),
+        (json!({ "schemas": USER, "userName": "a" }), InputError::InvalidSchemas(USER)),
+        (json!({ "schemas": [], "userName": "a" }), InputError::InvalidSchemas(USER)),
+        (json!({ "schemas": [USER, USER], "userName": "a" }), InputError::InvalidSchemas(USER)),
+        (json!({ "schemas": [USER, 7], "userName": "a" }), InputError::InvalidSchemas(USER)),
+        (json!({ "schemas": [GROUPS.core.id], "userName": "a" }), InputError::InvalidSchemas(USER)),
         (json!({ "schemas": [USER] }), InputError::Missing("userName".into())),
-        (with(&format!("{USER}:userName"), &json!("b")), InputError::Twice("userName".into())),
+        (user_with(&format!("{USER}:userName"), &json!("b")), InputError::Duplicate("userName".into())),
         (json!({ "schemas": [USER], "userName": null }), InputError::Missing("userName".into())),
-        (with("emails.value", &json!("x")), InputError::Path("emails.value".into())),
-        (with("emails[primary eq true].value", &json!("x")), InputError::Path("emails[primary eq true].value".into())),
-        (with("name", &json!("Alice")), InputError::Type("name".into(), "an object")),
-        (with("name", &json!({ "givenName": 7 })), InputError::Type("name.givenName".into(), "text")),
-        (with("active", &json!("yes")), InputError::Type("active".into(), "true or false")),
-        (with("displayName", &json!(7)), InputError::Type("displayName".into(), "text")),
-        (with("displayName", &json!(["x"])), InputError::Type("displayName".into(), "text")),
-        (with("emails", &json!(7)), InputError::Type("emails".into(), "an object")),
-        (with("emails", &json!([{ "display": "x" }])), InputError::Missing("emails.value".into())),
-        (with(INDIGO, &json!([])), InputError::Type(INDIGO.into(), "an object")),
+        (user_with("emails.value", &json!("x")), InputError::UnexpectedPath("emails.value".into())),
+        (user_with("emails[primary eq true].value", &json!("x")), InputError::UnexpectedPath("emails[primary eq true].value".into())),
+        (user_with("name", &json!("Alice")), InputError::WrongType("name".into(), "an object")),
+        (user_with("name", &json!({ "givenName": 7 })), InputError::WrongType("name.givenName".into(), "text")),
+        (user_with("active", &json!("yes")), InputError::WrongType("active".into(), "true or false")),
+        (user_with("displayName", &json!(7)), InputError::WrongType("displayName".into(), "text")),
+        (user_with("displayName", &json!(["x"])), InputError::WrongType("displayName".into(), "text")),
+        (user_with("emails", &json!(7)), InputError::WrongType("emails".into(), "an object")),
+        (user_with("emails", &json!([{ "display": "x" }])), InputError::Missing("emails.value".into())),
+        (user_with(INDIGO, &json!([])), InputError::WrongType(INDIGO.into(), "an object")),
     ] {
-        assert_eq!(taken(&body), Err(error), "{body}");
+        assert_eq!(parse_user(&body), Err(error), "{body}");
     }
 }

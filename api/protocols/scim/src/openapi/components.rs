@@ -2,19 +2,19 @@
 
 use serde_json::{Map, Value, json};
 use woad_scim_resources::limits::{MAX_ATTRIBUTES, MAX_FILTER_BYTES, MAX_OPERATIONS};
-use woad_scim_resources::schema::{Attribute, GROUPS, Kind, Mutability, ResourceType, Returned, USERS};
+use woad_scim_resources::schema::{Attribute, GROUPS, AttributeType, Mutability, ResourceType, Returned, USERS};
 
 /// Whether a schema describes a request or a response.
 #[derive(Clone, Copy, PartialEq)]
-enum Way {
+enum Direction {
     /// Sent by a client.
-    In,
+    Request,
     /// Returned to a client.
-    Out,
+    Response,
 }
 
 /// Builds the document's `components` object.
-pub(super) fn all() -> Value {
+pub(super) fn build() -> Value {
     json!({
         "securitySchemes": {
             "bearer": {
@@ -27,87 +27,87 @@ pub(super) fn all() -> Value {
         "headers": headers(),
         "responses": responses(),
         "schemas": {
-            "User": resource(&USERS, Way::Out),
-            "UserInput": resource(&USERS, Way::In),
-            "Group": resource(&GROUPS, Way::Out),
-            "GroupInput": resource(&GROUPS, Way::In),
-            "UserList": list(&json!({ "$ref": "#/components/schemas/User" })),
-            "GroupList": list(&json!({ "$ref": "#/components/schemas/Group" })),
-            "ResourceList": list(&json!({ "anyOf": [
+            "User": resource_schema(&USERS, Direction::Response),
+            "UserInput": resource_schema(&USERS, Direction::Request),
+            "Group": resource_schema(&GROUPS, Direction::Response),
+            "GroupInput": resource_schema(&GROUPS, Direction::Request),
+            "UserList": list_schema(&json!({ "$ref": "#/components/schemas/User" })),
+            "GroupList": list_schema(&json!({ "$ref": "#/components/schemas/Group" })),
+            "ResourceList": list_schema(&json!({ "anyOf": [
                 { "$ref": "#/components/schemas/User" },
                 { "$ref": "#/components/schemas/Group" },
             ] })),
             "Document": { "type": "object", "required": ["schemas"] },
-            "DocumentList": list(&json!({ "$ref": "#/components/schemas/Document" })),
-            "PatchOp": patch(),
-            "SearchRequest": search(),
-            "Error": error(),
+            "DocumentList": list_schema(&json!({ "$ref": "#/components/schemas/Document" })),
+            "PatchOp": patch_schema(),
+            "SearchRequest": search_schema(),
+            "Error": error_schema(),
         },
     })
 }
 
-fn resource(kind: &'static ResourceType, way: Way) -> Value {
-    let mut properties = properties(kind.attributes(), way);
+fn resource_schema(kind: &'static ResourceType, direction: Direction) -> Value {
+    let mut properties = property_schemas(kind.attributes(), direction);
     let known: Vec<&str> = [kind.core].iter().chain(kind.extensions).map(|schema| schema.id).collect();
     // A client may list other schemas, which are ignored.
-    let items = if way == Way::Out { json!({ "enum": known }) } else { json!({ "type": "string" }) };
+    let items = if direction == Direction::Response { json!({ "enum": known }) } else { json!({ "type": "string" }) };
     properties.insert(
         "schemas".into(),
         json!({ "type": "array", "items": items, "contains": { "const": kind.core.id }, "uniqueItems": true }),
     );
     for extension in kind.extensions {
-        let fields = self::properties(extension.attributes.iter(), way);
+        let fields = self::property_schemas(extension.attributes.iter(), direction);
         properties.insert(extension.id.into(), json!({ "type": "object", "properties": fields }));
     }
-    let required: Vec<&str> = match way {
-        Way::Out => vec!["schemas", "id"],
-        Way::In => kind
+    let required: Vec<&str> = match direction {
+        Direction::Response => vec!["schemas", "id"],
+        Direction::Request => kind
             .attributes()
             .filter(|attribute| attribute.required && attribute.name != "active")
             .map(|attribute| attribute.name)
             .collect(),
     };
     let mut out = json!({ "type": "object", "required": required, "properties": properties });
-    if let (Way::Out, Some(fields)) = (way, out.as_object_mut()) {
+    if let (Direction::Response, Some(fields)) = (direction, out.as_object_mut()) {
         fields.insert("additionalProperties".into(), false.into());
     }
     out
 }
 
-fn properties(attributes: impl Iterator<Item = &'static Attribute>, way: Way) -> Map<String, Value> {
-    let goes = |attribute: &&'static Attribute| match way {
-        Way::In => attribute.mutability != Mutability::ReadOnly,
-        Way::Out => attribute.returned != Returned::Never,
+fn property_schemas(attributes: impl Iterator<Item = &'static Attribute>, direction: Direction) -> Map<String, Value> {
+    let is_included = |attribute: &&'static Attribute| match direction {
+        Direction::Request => attribute.mutability != Mutability::ReadOnly,
+        Direction::Response => attribute.returned != Returned::Never,
     };
-    attributes.filter(goes).map(|attribute| (attribute.name.to_owned(), property(attribute, way))).collect()
+    attributes.filter(is_included).map(|attribute| (attribute.name.to_owned(), property_schema(attribute, direction))).collect()
 }
 
-fn property(attribute: &'static Attribute, way: Way) -> Value {
-    let one = match attribute.kind {
-        Kind::String | Kind::Reference(_) => json!({ "type": "string" }),
-        Kind::Boolean => json!({ "type": "boolean" }),
-        Kind::Integer => json!({ "type": "integer" }),
-        Kind::DateTime => json!({ "type": "string", "format": "date-time" }),
-        Kind::Complex(subs) => {
-            let required: Vec<&str> = match way {
-                Way::In => subs.iter().filter(|sub| sub.required).map(|sub| sub.name).collect(),
-                Way::Out => Vec::new(),
+fn property_schema(attribute: &'static Attribute, direction: Direction) -> Value {
+    let item = match attribute.kind {
+        AttributeType::String | AttributeType::Reference(_) => json!({ "type": "string" }),
+        AttributeType::Boolean => json!({ "type": "boolean" }),
+        AttributeType::Integer => json!({ "type": "integer" }),
+        AttributeType::DateTime => json!({ "type": "string", "format": "date-time" }),
+        AttributeType::Complex(subs) => {
+            let required: Vec<&str> = match direction {
+                Direction::Request => subs.iter().filter(|sub| sub.required).map(|sub| sub.name).collect(),
+                Direction::Response => Vec::new(),
             };
-            let mut object = json!({ "type": "object", "properties": properties(subs.iter(), way) });
+            let mut object = json!({ "type": "object", "properties": property_schemas(subs.iter(), direction) });
             if let (false, Some(fields)) = (required.is_empty(), object.as_object_mut()) {
                 fields.insert("required".into(), required.into());
             }
             object
         }
     };
-    let mut out = if attribute.multi { json!({ "type": "array", "items": one }) } else { one };
+    let mut out = if attribute.multi_valued { json!({ "type": "array", "items": item }) } else { item };
     if let Some(fields) = out.as_object_mut() {
         fields.insert("description".into(), attribute.description.into());
     }
     out
 }
 
-fn list(item: &Value) -> Value {
+fn list_schema(item: &Value) -> Value {
     json!({
         "type": "object",
         "required": ["schemas", "itemsPerPage", "Resources"],
@@ -128,7 +128,7 @@ fn list(item: &Value) -> Value {
     })
 }
 
-fn patch() -> Value {
+fn patch_schema() -> Value {
     json!({
         "type": "object",
         "required": ["schemas", "Operations"],
@@ -153,7 +153,7 @@ fn patch() -> Value {
     })
 }
 
-fn search() -> Value {
+fn search_schema() -> Value {
     let names = json!({ "type": "array", "items": { "type": "string" }, "maxItems": MAX_ATTRIBUTES });
     json!({
         "type": "object",
@@ -173,7 +173,7 @@ fn search() -> Value {
     })
 }
 
-fn error() -> Value {
+fn error_schema() -> Value {
     json!({
         "type": "object",
         "required": ["schemas", "status"],
@@ -201,7 +201,7 @@ fn parameters() -> Value {
         })
     };
     // A URI is limited to 8 KiB, and one character may take up to 12 bytes.
-    let text = |longest: usize| json!({ "type": "string", "maxLength": longest });
+    let text = |max_length: usize| json!({ "type": "string", "maxLength": max_length });
     json!({
         "id": {
             "name": "id", "in": "path", "required": true, "schema": { "type": "string", "minLength": 1 },
@@ -233,7 +233,7 @@ fn headers() -> Value {
 }
 
 /// Every error status with its description.
-pub(super) const REFUSALS: [(u16, &str); 17] = [
+pub(super) const ERROR_RESPONSES: [(u16, &str); 17] = [
     (400, "The request is invalid; scimType gives the reason"),
     (401, "The access token is missing or invalid"),
     (403, "The token lacks the required permission, or the request queries a secret attribute"),
@@ -254,7 +254,7 @@ pub(super) const REFUSALS: [(u16, &str); 17] = [
 ];
 
 fn responses() -> Map<String, Value> {
-    let refusal = |(status, text): (u16, &str)| {
+    let error_response = |(status, text): (u16, &str)| {
         let mut body = json!({ "description": text });
         // Headers that overflow the read buffer are rejected before the request is routed, so that response has no SCIM
         // body.
@@ -268,10 +268,10 @@ fn responses() -> Map<String, Value> {
             _ => None,
         };
         if let (Some(name), Some(fields)) = (header, body.as_object_mut()) {
-            let at = json!({ name: { "$ref": format!("#/components/headers/{name}") } });
-            fields.insert("headers".into(), at);
+            let headers = json!({ name: { "$ref": format!("#/components/headers/{name}") } });
+            fields.insert("headers".into(), headers);
         }
         (status.to_string(), body)
     };
-    REFUSALS.into_iter().map(refusal).collect()
+    ERROR_RESPONSES.into_iter().map(error_response).collect()
 }

@@ -9,15 +9,15 @@ use http::header::CONTENT_TYPE;
 use serde_json::{Value, json};
 use woad_http::Services;
 
-use crate::discovery::DocumentCall;
+use crate::discovery::DiscoveryCall;
 
 /// Serves `/openapi.json`.
-pub(crate) async fn handle(_: Services, _: DocumentCall) -> Response {
-    ([(CONTENT_TYPE, "application/json")], document().to_string()).into_response()
+pub(crate) async fn handle(_: Services, _: DiscoveryCall) -> Response {
+    ([(CONTENT_TYPE, "application/json")], build_document().to_string()).into_response()
 }
 
 /// Builds the OpenAPI document.
-fn document() -> Value {
+fn build_document() -> Value {
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -27,7 +27,7 @@ fn document() -> Value {
         },
         "servers": [{ "url": "/" }],
         "paths": operations::paths(),
-        "components": components::all(),
+        "components": components::build(),
     })
 }
 
@@ -40,8 +40,8 @@ mod tests {
 
     /// `WOAD_GOLDEN=write` rewrites the golden file. Any difference is an API change.
     #[test]
-    fn the_document_is_the_one_that_is_kept() {
-        let actual = format!("{}\n", serde_json::to_string_pretty(&document()).unwrap());
+    fn document_matches_golden_file() {
+        let actual = format!("{}\n", serde_json::to_string_pretty(&build_document()).unwrap());
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("golden/openapi.json");
         if std::env::var_os("WOAD_GOLDEN").is_some_and(|value| value == "write") {
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -51,8 +51,8 @@ mod tests {
     }
 
     #[test]
-    fn every_route_is_described_and_no_other() {
-        let document = document();
+    fn document_describes_exactly_the_served_routes() {
+        let document = build_document();
         let mut described = BTreeSet::new();
         for (path, methods) in document["paths"].as_object().unwrap() {
             for method in methods.as_object().unwrap().keys() {
@@ -65,24 +65,24 @@ mod tests {
     }
 
     #[test]
-    fn every_reference_leads_somewhere() {
-        fn references(value: &Value, out: &mut Vec<String>) {
+    fn every_reference_resolves() {
+        fn collect_references(value: &Value, out: &mut Vec<String>) {
             match value {
                 Value::Object(fields) => {
                     for (name, value) in fields {
                         match value {
                             Value::String(at) if name == "$ref" => out.push(at.clone()),
-                            _ => references(value, out),
+                            _ => collect_references(value, out),
                         }
                     }
                 }
-                Value::Array(values) => values.iter().for_each(|value| references(value, out)),
+                Value::Array(values) => values.iter().for_each(|value| collect_references(value, out)),
                 _ => {}
             }
         }
-        let document = document();
+        let document = build_document();
         let mut all = Vec::new();
-        references(&document, &mut all);
+        collect_references(&document, &mut all);
         assert!(!all.is_empty());
         for at in all {
             assert!(document.pointer(at.trim_start_matches('#')).is_some(), "{at}");

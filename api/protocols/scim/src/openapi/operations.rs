@@ -2,89 +2,89 @@
 
 use serde_json::{Map, Value, json};
 
-const MEDIA: &str = "application/scim+json";
-const LIST: [&str; 8] =
+const MEDIA_TYPE: &str = "application/scim+json";
+const LIST_PARAMETERS: [&str; 8] =
     ["filter", "sortBy", "sortOrder", "startIndex", "count", "cursor", "attributes", "excludedAttributes"];
-const SHOWN: [&str; 2] = ["attributes", "excludedAttributes"];
+const PROJECTION_PARAMETERS: [&str; 2] = ["attributes", "excludedAttributes"];
 
 /// A builder for the description of one operation.
-struct Operation {
+struct OperationBuilder {
     id: &'static str,
     summary: &'static str,
     parameters: Vec<&'static str>,
     body: Option<&'static str>,
     /// The successful responses: status, body schema and headers.
-    answers: Vec<(u16, Option<&'static str>, &'static [&'static str])>,
-    refusals: Vec<u16>,
-    open: bool,
+    responses: Vec<(u16, Option<&'static str>, &'static [&'static str])>,
+    error_statuses: Vec<u16>,
+    is_public: bool,
 }
 
-impl Operation {
+impl OperationBuilder {
     fn new(id: &'static str, summary: &'static str) -> Self {
         Self {
             id,
             summary,
             parameters: Vec::new(),
             body: None,
-            answers: Vec::new(),
-            refusals: vec![400, 401, 403, 404, 405, 414, 421, 431, 500, 503],
-            open: false,
+            responses: Vec::new(),
+            error_statuses: vec![400, 401, 403, 404, 405, 414, 421, 431, 500, 503],
+            is_public: false,
         }
     }
 
-    fn open(mut self) -> Self {
-        self.open = true;
-        self.refusals.retain(|status| *status != 401);
+    fn public(mut self) -> Self {
+        self.is_public = true;
+        self.error_statuses.retain(|status| *status != 401);
         self
     }
 
-    fn takes(mut self, parameters: &[&'static str]) -> Self {
+    fn with_parameters(mut self, parameters: &[&'static str]) -> Self {
         self.parameters.extend(parameters);
         self
     }
 
-    fn body(mut self, schema: &'static str) -> Self {
+    fn with_body(mut self, schema: &'static str) -> Self {
         self.body = Some(schema);
-        self.refusals.extend([408, 413, 415]);
+        self.error_statuses.extend([408, 413, 415]);
         self
     }
 
-    fn answers(mut self, status: u16, schema: Option<&'static str>, headers: &'static [&'static str]) -> Self {
-        self.answers.push((status, schema, headers));
+    fn with_response(mut self, status: u16, schema: Option<&'static str>, headers: &'static [&'static str]) -> Self {
+        self.responses.push((status, schema, headers));
         self
     }
 
-    fn refuses(mut self, statuses: &[u16]) -> Self {
-        self.refusals.extend(statuses);
+    fn with_errors(mut self, statuses: &[u16]) -> Self {
+        self.error_statuses.extend(statuses);
         self
     }
 
-    fn json(mut self) -> Value {
+    fn build(mut self) -> Value {
         let parameter = |name: &&str| json!({ "$ref": format!("#/components/parameters/{name}") });
         let schema = |name: &str| json!({ "$ref": format!("#/components/schemas/{name}") });
         let mut responses = Map::new();
-        for (status, name, headers) in self.answers {
-            let mut answer = json!({ "description": "Done" });
-            if let (Some(name), Some(fields)) = (name, answer.as_object_mut()) {
-                let media = if name == "OpenApi" { "application/json" } else { MEDIA };
+        for (status, name, headers) in self.responses {
+            let mut response = json!({ "description": "Done" });
+            if let (Some(name), Some(fields)) = (name, response.as_object_mut()) {
+                let media = if name == "OpenApi" { "application/json" } else { MEDIA_TYPE };
                 let body = if name == "OpenApi" { json!({ "type": "object" }) } else { schema(name) };
                 fields.insert("content".into(), json!({ media: { "schema": body } }));
             }
-            if let (false, Some(fields)) = (headers.is_empty(), answer.as_object_mut()) {
-                let at = |name: &&str| ((*name).to_owned(), json!({ "$ref": format!("#/components/headers/{name}") }));
-                fields.insert("headers".into(), Value::Object(headers.iter().map(at).collect()));
+            if let (false, Some(fields)) = (headers.is_empty(), response.as_object_mut()) {
+                let header_ref = |name: &&str| ((*name).to_owned(), json!({ "$ref": format!("#/components/headers/{name}") }));
+                fields.insert("headers".into(), Value::Object(headers.iter().map(header_ref).collect()));
             }
-            responses.insert(status.to_string(), answer);
+            responses.insert(status.to_string(), response);
         }
-        self.refusals.sort_unstable();
-        self.refusals.dedup();
-        for status in self.refusals {
+        self.error_statuses.sort_unstable();
+        self.error_statuses.dedup();
+        for status in self.error_statuses {
             responses.insert(status.to_string(), json!({ "$ref": format!("#/components/responses/{status}") }));
         }
         let mut out = json!({
             "operationId": self.id,
             "summary": self.summary,
-            "security": if self.open { json!([]) } else { json!([{ "bearer": [] }]) },
+            "security": if self.is_public { json!([]) } else { json!([{ "bearer": [] }]) },
         });
         if let Some(fields) = out.as_object_mut() {
             if !self.parameters.is_empty() {
@@ -92,7 +92,7 @@ impl Operation {
             }
             if let Some(name) = self.body {
                 let content =
-                    json!({ MEDIA: { "schema": schema(name) }, "application/json": { "schema": schema(name) } });
+                    json!({ MEDIA_TYPE: { "schema": schema(name) }, "application/json": { "schema": schema(name) } });
                 fields.insert("requestBody".into(), json!({ "required": true, "content": content }));
             }
             fields.insert("responses".into(), responses.into());
@@ -103,50 +103,50 @@ impl Operation {
 
 /// Builds the document's `paths` object.
 pub(super) fn paths() -> Value {
-    let document = |id, summary, schema| Operation::new(id, summary).open().answers(200, Some(schema), &[]).json();
-    let one = |id, summary| {
-        let operation = Operation::new(id, summary).open().takes(&["id"]);
-        operation.answers(200, Some("Document"), &[]).json()
+    let document = |id, summary, schema| OperationBuilder::new(id, summary).public().with_response(200, Some(schema), &[]).build();
+    let single_document = |id, summary| {
+        let operation = OperationBuilder::new(id, summary).public().with_parameters(&["id"]);
+        operation.with_response(200, Some("Document"), &[]).build()
     };
     let search =
-        |id, summary, list| Operation::new(id, summary).body("SearchRequest").answers(200, Some(list), &[]).json();
+        |id, summary, list| OperationBuilder::new(id, summary).with_body("SearchRequest").with_response(200, Some(list), &[]).build();
     json!({
         "/scim/v2/ServiceProviderConfig": { "get": document("getConfig", "Get the service provider configuration", "Document") },
         "/scim/v2/Schemas": { "get": document("listSchemas", "List schemas", "DocumentList") },
-        "/scim/v2/Schemas/{id}": { "get": one("getSchema", "Get a schema by URN") },
+        "/scim/v2/Schemas/{id}": { "get": single_document("getSchema", "Get a schema by URN") },
         "/scim/v2/ResourceTypes": { "get": document("listResourceTypes", "List resource types", "DocumentList") },
-        "/scim/v2/ResourceTypes/{id}": { "get": one("getResourceType", "Get a resource type by name") },
+        "/scim/v2/ResourceTypes/{id}": { "get": single_document("getResourceType", "Get a resource type by name") },
         "/scim/v2/openapi.json": { "get": document("getOpenApi", "Get this OpenAPI document", "OpenApi") },
         "/scim/v2/.search": { "post": search("search", "Search users and groups", "ResourceList") },
-        "/scim/v2/Users": collection("User", "UserInput", "UserList"),
+        "/scim/v2/Users": collection_operations("User", "UserInput", "UserList"),
         "/scim/v2/Users/.search": { "post": search("searchUsers", "People", "UserList") },
-        "/scim/v2/Users/{id}": resource("User", "UserInput", &["id"]),
-        "/scim/v2/Groups": collection("Group", "GroupInput", "GroupList"),
+        "/scim/v2/Users/{id}": resource_operations("User", "UserInput", &["id"]),
+        "/scim/v2/Groups": collection_operations("Group", "GroupInput", "GroupList"),
         "/scim/v2/Groups/.search": { "post": search("searchGroups", "Groups", "GroupList") },
-        "/scim/v2/Groups/{id}": resource("Group", "GroupInput", &["id"]),
-        "/scim/v2/Me": resource("Me", "UserInput", &[]),
+        "/scim/v2/Groups/{id}": resource_operations("Group", "GroupInput", &["id"]),
+        "/scim/v2/Me": resource_operations("Me", "UserInput", &[]),
     })
 }
 
-fn collection(name: &str, input: &'static str, list: &'static str) -> Value {
+fn collection_operations(name: &str, input: &'static str, list: &'static str) -> Value {
     let (list_id, create_id, schema) = match name {
         "User" => ("listUsers", "createUser", "User"),
         _ => ("listGroups", "createGroup", "Group"),
     };
-    let made: &[&str] = &["ETag", "Location", "Idempotency-Replayed"];
+    let created_headers: &[&str] = &["ETag", "Location", "Idempotency-Replayed"];
     json!({
-        "get": Operation::new(list_id, "List the resources that match a filter").takes(&LIST).answers(200, Some(list), &[]).json(),
-        "post": Operation::new(create_id, "Create a resource")
-            .takes(&SHOWN)
-            .takes(&["idempotencyKey"])
-            .body(input)
-            .answers(201, Some(schema), made)
-            .refuses(&[409, 422, 507])
-            .json(),
+        "get": OperationBuilder::new(list_id, "List the resources that match a filter").with_parameters(&LIST_PARAMETERS).with_response(200, Some(list), &[]).build(),
+        "post": OperationBuilder::new(create_id, "Create a resource")
+            .with_parameters(&PROJECTION_PARAMETERS)
+            .with_parameters(&["idempotencyKey"])
+            .with_body(input)
+            .with_response(201, Some(schema), created_headers)
+            .with_errors(&[409, 422, 507])
+            .build(),
     })
 }
 
-fn resource(name: &str, input: &'static str, path: &[&'static str]) -> Value {
+fn resource_operations(name: &str, input: &'static str, path: &[&'static str]) -> Value {
     let (ids, schema): ([&'static str; 4], _) = match name {
         "User" => (["getUser", "replaceUser", "patchUser", "deleteUser"], "User"),
         "Group" => (["getGroup", "replaceGroup", "patchGroup", "deleteGroup"], "Group"),
@@ -154,30 +154,30 @@ fn resource(name: &str, input: &'static str, path: &[&'static str]) -> Value {
     };
     let [read, replace, modify, delete] = ids;
     let change = |id, summary, body| {
-        Operation::new(id, summary)
-            .takes(path)
-            .takes(&SHOWN)
-            .takes(&["ifMatch"])
-            .body(body)
-            .answers(200, Some(schema), &["ETag"])
-            .refuses(&[409, 412, 507])
-            .json()
+        OperationBuilder::new(id, summary)
+            .with_parameters(path)
+            .with_parameters(&PROJECTION_PARAMETERS)
+            .with_parameters(&["ifMatch"])
+            .with_body(body)
+            .with_response(200, Some(schema), &["ETag"])
+            .with_errors(&[409, 412, 507])
+            .build()
     };
     json!({
-        "get": Operation::new(read, "Get the current state of a resource, consistent across replicas")
-            .takes(path)
-            .takes(&SHOWN)
-            .takes(&["ifNoneMatch"])
-            .answers(200, Some(schema), &["ETag"])
-            .answers(304, None, &["ETag"])
-            .json(),
+        "get": OperationBuilder::new(read, "Get the current state of a resource, consistent across replicas")
+            .with_parameters(path)
+            .with_parameters(&PROJECTION_PARAMETERS)
+            .with_parameters(&["ifNoneMatch"])
+            .with_response(200, Some(schema), &["ETag"])
+            .with_response(304, None, &["ETag"])
+            .build(),
         "put": change(replace, "Replace all writable attributes of a resource", input),
         "patch": change(modify, "Apply patch operations to a resource atomically", "PatchOp"),
-        "delete": Operation::new(delete, "Delete a resource")
-            .takes(path)
-            .takes(&["ifMatch"])
-            .answers(204, None, &[])
-            .refuses(&[409, 412, 507])
-            .json(),
+        "delete": OperationBuilder::new(delete, "Delete a resource")
+            .with_parameters(path)
+            .with_parameters(&["ifMatch"])
+            .with_response(204, None, &[])
+            .with_errors(&[409, 412, 507])
+            .build(),
     })
 }

@@ -1,4 +1,4 @@
-//! PATCH (RFC 7644 §3.5.2): parses a body into [`Operation`]s and applies them to a resource atomically.
+//! PATCH (RFC 7644 §3.5.2): parses a body into [`UnknownOp`]s and applies them to a resource atomically.
 
 mod apply;
 mod operation;
@@ -8,7 +8,7 @@ mod parse;
 mod tests;
 
 pub(crate) use apply::apply;
-pub(crate) use operation::{Change, Operation, Target};
+pub(crate) use operation::{PatchOpKind, PatchOperation, PatchTarget};
 pub(crate) use parse::parse;
 
 use woad_scim_resources::filter::FilterError;
@@ -20,25 +20,25 @@ use crate::input::InputError;
 pub(crate) enum PatchError {
     /// The body is not a `PatchOp` message.
     #[error("schemas must be a list that contains urn:ietf:params:scim:api:messages:2.0:PatchOp")]
-    Schemas,
+    InvalidSchemas,
     /// There are no operations, or too many.
     #[error("Operations must be a list of 1 to 200 objects")]
-    Operations,
+    InvalidOperations,
     /// An operation has a member other than `op`, `path` and `value`.
     #[error("an operation may have only op, path and value, not {0}")]
-    Member(String),
+    UnknownMember(String),
     /// `op` is not `add`, `remove` or `replace`.
     #[error("op must be add, remove or replace")]
-    Operation,
+    UnknownOp,
     /// The path is malformed.
     #[error("the path {0} is malformed, or filters a single-valued attribute")]
-    Path(String),
+    InvalidPath(String),
     /// The filter in the path is invalid.
     #[error("in the path: {0}")]
-    Filter(FilterError),
+    InvalidFilter(FilterError),
     /// A `remove` operation has no path.
     #[error("remove needs a path")]
-    NoPath,
+    MissingPath,
     /// No value matches the path or the value to remove.
     #[error("{0} has no value that matches the operation")]
     NoTarget(&'static str),
@@ -47,8 +47,8 @@ pub(crate) enum PatchError {
     Mutability(&'static str),
     /// The operation has no value.
     #[error("{0} needs a value")]
-    NoValue(&'static str),
+    MissingValue(&'static str),
     /// The value does not conform to the schema.
     #[error(transparent)]
-    Value(#[from] InputError),
+    InvalidValue(#[from] InputError),
 }

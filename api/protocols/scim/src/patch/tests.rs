@@ -2,13 +2,13 @@ use serde_json::{Value, json};
 use woad_scim_resources::schema::USERS;
 
 use super::*;
-use crate::ignored::Ignored;
+use crate::ignored::IgnoredAttributes;
 
 const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 const MANAGER: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User:manager";
 
-fn user() -> Value {
+fn sample_user() -> Value {
     json!({
         "userName": "alice",
         "active": true,
@@ -21,20 +21,20 @@ fn user() -> Value {
     })
 }
 
-fn body(operations: &Value) -> Value {
+fn patch_body(operations: &Value) -> Value {
     json!({ "schemas": ["urn:ietf:params:scim:api:messages:2.0:PatchOp"], "Operations": operations })
 }
 
-fn patched_body(body: Value) -> Result<Value, PatchError> {
+fn apply_body(body: Value) -> Result<Value, PatchError> {
     let Value::Object(body) = body else { panic!("no object") };
-    let Value::Object(mut resource) = user() else { panic!("no object") };
-    apply(parse(&USERS, body, &mut Ignored::default())?, &mut resource)?;
+    let Value::Object(mut resource) = sample_user() else { panic!("no object") };
+    apply(parse(&USERS, body, &mut IgnoredAttributes::default())?, &mut resource)?;
     Ok(resource.into())
 }
 
 /// Applies one operation and returns the attributes that changed, with `null` for removed ones.
-fn changed(operation: &Value) -> Result<Value, PatchError> {
-    let (old, new) = (user(), patched_body(body(&json!([operation])))?);
+fn diff_after(operation: &Value) -> Result<Value, PatchError> {
+    let (old, new) = (sample_user(), apply_body(patch_body(&json!([operation])))?);
     let mut out = serde_json::Map::new();
     for name in old.as_object().unwrap().keys().chain(new.as_object().unwrap().keys()) {
         if old.get(name) != new.get(name) {
@@ -45,9 +45,9 @@ fn changed(operation: &Value) -> Result<Value, PatchError> {
 }
 
 #[test]
-fn operations_do_what_the_rfc_says() {
+fn operations_follow_the_rfc() {
     let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
-    let work_no_more = || json!({ "value": "a@work.example", "type": "work", "primary": false });
+    let work_not_primary = || json!({ "value": "a@work.example", "type": "work", "primary": false });
     let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
     let new = || json!({ "value": "new@x.example", "primary": true });
     for (operation, expected) in [
@@ -75,7 +75,7 @@ fn operations_do_what_the_rfc_says() {
         (json!({ "op": "remove", "path": "nickName" }), json!({})),
         (
             json!({ "op": "add", "path": "emails", "value": [new()] }),
-            json!({ "emails": [work_no_more(), home(), new()] }),
+            json!({ "emails": [work_not_primary(), home(), new()] }),
         ),
         (json!({ "op": "add", "path": "emails", "value": home() }), json!({})),
         (json!({ "op": "replace", "path": "emails", "value": [new()] }), json!({ "emails": [new()] })),
@@ -96,11 +96,11 @@ fn operations_do_what_the_rfc_says() {
         ),
         (
             json!({ "op": "replace", "path": "emails[type eq \"home\"]", "value": new() }),
-            json!({ "emails": [work_no_more(), new()] }),
+            json!({ "emails": [work_not_primary(), new()] }),
         ),
         (
             json!({ "op": "add", "path": "emails[type eq \"home\"]", "value": { "primary": true } }),
-            json!({ "emails": [work_no_more(), { "value": "a@home.example", "type": "home", "primary": true }] }),
+            json!({ "emails": [work_not_primary(), { "value": "a@home.example", "type": "home", "primary": true }] }),
         ),
         (
             json!({ "op": "replace", "path": "emails.type", "value": "other" }),
@@ -128,21 +128,21 @@ fn operations_do_what_the_rfc_says() {
         (json!({ "op": "remove", "path": INDIGO }), json!({ INDIGO: null })),
         (json!({ "op": "add", "path": "externalId", "value": "X" }), json!({ "externalId": "X" })),
     ] {
-        assert_eq!(changed(&operation), Ok(expected), "{operation}");
+        assert_eq!(diff_after(&operation), Ok(expected), "{operation}");
     }
 }
 
 #[test]
-fn what_clients_send_beyond_the_rfc_does_the_one_thing_that_it_can_mean() {
+fn unambiguous_non_standard_operations_are_accepted() {
     let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
-    let work_no_more = || json!({ "value": "a@work.example", "type": "work", "primary": false });
+    let work_not_primary = || json!({ "value": "a@work.example", "type": "work", "primary": false });
     let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
     for (operation, expected) in [
         (json!({ "op": "Replace", "path": "active", "value": "False" }), json!({ "active": false })),
         (json!({ "op": "replace", "value": { "active": "FALSE" } }), json!({ "active": false })),
         (
             json!({ "op": "replace", "path": "emails[type eq \"home\"].primary", "value": "True" }),
-            json!({ "emails": [work_no_more(), { "value": "a@home.example", "type": "home", "primary": true }] }),
+            json!({ "emails": [work_not_primary(), { "value": "a@home.example", "type": "home", "primary": true }] }),
         ),
         (
             json!({ "op": "Add", "path": "emails[type eq \"Other\"].value", "value": "new@x.example" }),
@@ -150,7 +150,7 @@ fn what_clients_send_beyond_the_rfc_does_the_one_thing_that_it_can_mean() {
         ),
         (
             json!({ "op": "add", "path": "emails[type eq \"other\" and primary eq true]", "value": { "value": "o@x.example" } }),
-            json!({ "emails": [work_no_more(), home(), { "type": "other", "primary": true, "value": "o@x.example" }] }),
+            json!({ "emails": [work_not_primary(), home(), { "type": "other", "primary": true, "value": "o@x.example" }] }),
         ),
         (
             json!({ "op": "add", "value": { "emails[type eq \"home\"].value": "b@home.example", "name.givenName": "B" } }),
@@ -177,16 +177,16 @@ fn what_clients_send_beyond_the_rfc_does_the_one_thing_that_it_can_mean() {
             json!({ ENTERPRISE: { "manager": { "$ref": "https://x.example/Users/7", "value": "7" } } }),
         ),
     ] {
-        assert_eq!(changed(&operation), Ok(expected), "{operation}");
+        assert_eq!(diff_after(&operation), Ok(expected), "{operation}");
     }
 }
 
 /// A removal by value removes the entries that match every sub-attribute sent.
 #[test]
-fn values_are_removed_by_what_is_named_of_them() {
+fn values_are_removed_by_partial_match() {
     let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
     let home = || json!({ "value": "a@home.example", "type": "home", "primary": false });
-    let removal = |value: Value| changed(&json!({ "op": "remove", "path": "emails", "value": value }));
+    let removal = |value: Value| diff_after(&json!({ "op": "remove", "path": "emails", "value": value }));
     for (named, left) in [
         (json!([{ "value": "a@home.example" }]), json!([work()])),
         (json!([{ "value": "A@HOME.example", "type": "home", "primary": "False" }]), json!([work()])),
@@ -208,7 +208,7 @@ fn values_are_removed_by_what_is_named_of_them() {
 }
 
 #[test]
-fn what_no_schema_declares_is_left_out_and_named() {
+fn undeclared_attributes_are_dropped_and_reported() {
     let operations = json!([
         { "op": "replace", "path": "companyName", "value": "x" },
         { "op": "replace", "path": "urn:x:User:tag", "value": "x" },
@@ -216,14 +216,14 @@ fn what_no_schema_declares_is_left_out_and_named() {
         { "op": "replace", "path": "emails[type eq \"work\"].notify", "value": true },
         { "op": "replace", "value": { "ims": [], "title": "Dr", "name": { "initials": "A" } } },
     ]);
-    let mut whole = body(&operations);
+    let mut whole = patch_body(&operations);
     whole["id"] = json!("x");
     whole["shoeSize"] = json!(45);
-    let mut ignored = Ignored::default();
+    let mut ignored = IgnoredAttributes::default();
     let Value::Object(whole) = whole else { panic!("no object") };
-    let Value::Object(mut resource) = user() else { panic!("no object") };
+    let Value::Object(mut resource) = sample_user() else { panic!("no object") };
     apply(parse(&USERS, whole, &mut ignored).unwrap(), &mut resource).unwrap();
-    let mut expected = user();
+    let mut expected = sample_user();
     expected["title"] = json!("Dr");
     assert_eq!(Value::Object(resource), expected);
     let mut names = ignored.names();
@@ -233,36 +233,36 @@ fn what_no_schema_declares_is_left_out_and_named() {
 }
 
 #[test]
-fn what_can_t_be_is_refused() {
+fn invalid_operations_are_rejected() {
     use crate::input::InputError;
     use woad_scim_resources::filter::FilterError;
     for (operation, error) in [
-        (json!({ "op": "copy", "path": "nickName", "value": "x" }), PatchError::Operation),
-        (json!({ "path": "nickName", "value": "x" }), PatchError::Operation),
-        (json!({ "op": 7, "path": "nickName" }), PatchError::Operation),
-        (json!({ "op": "add", "path": "nickName", "value": "x", "more": 1 }), PatchError::Member("more".into())),
-        (json!("add"), PatchError::Operations),
-        (json!({ "op": "remove" }), PatchError::NoPath),
-        (json!({ "op": "remove", "value": { "nickName": "x" } }), PatchError::NoPath),
-        (json!({ "op": "add", "path": "emails[type eq", "value": "x" }), PatchError::Path("emails[type eq".into())),
-        (json!({ "op": "add", "path": "", "value": "x" }), PatchError::Path(String::new())),
-        (json!({ "op": "add", "path": 7, "value": "x" }), PatchError::Path("7".into())),
+        (json!({ "op": "copy", "path": "nickName", "value": "x" }), PatchError::UnknownOp),
+        (json!({ "path": "nickName", "value": "x" }), PatchError::UnknownOp),
+        (json!({ "op": 7, "path": "nickName" }), PatchError::UnknownOp),
+        (json!({ "op": "add", "path": "nickName", "value": "x", "more": 1 }), PatchError::UnknownMember("more".into())),
+        (json!("add"), PatchError::InvalidOperations),
+        (json!({ "op": "remove" }), PatchError::MissingPath),
+        (json!({ "op": "remove", "value": { "nickName": "x" } }), PatchError::MissingPath),
+        (json!({ "op": "add", "path": "emails[type eq", "value": "x" }), PatchError::InvalidPath("emails[type eq".into())),
+        (json!({ "op": "add", "path": "", "value": "x" }), PatchError::InvalidPath(String::new())),
+        (json!({ "op": "add", "path": 7, "value": "x" }), PatchError::InvalidPath("7".into())),
         (
             json!({ "op": "add", "path": "userName[value eq \"a\"]", "value": "x" }),
-            PatchError::Path("userName[value eq \"a\"]".into()),
+            PatchError::InvalidPath("userName[value eq \"a\"]".into()),
         ),
         (
             json!({ "op": "add", "path": "emails[shoeSize eq 45]", "value": {} }),
-            PatchError::Filter(FilterError::UnknownAttribute("shoeSize".into())),
+            PatchError::InvalidFilter(FilterError::UnknownAttribute("shoeSize".into())),
         ),
         (
             json!({ "op": "add", "path": "emails[primary eq \"x\"]", "value": {} }),
-            PatchError::Filter(FilterError::WrongType("primary")),
+            PatchError::InvalidFilter(FilterError::WrongType("primary")),
         ),
-        (json!({ "op": "add", "value": "x" }), PatchError::Value(InputError::Type("value".into(), "an object"))),
-        (json!({ "op": "add" }), PatchError::NoValue("an operation without path")),
-        (json!({ "op": "add", "path": "nickName" }), PatchError::NoValue("nickName")),
-        (json!({ "op": "add", "path": "nickName", "value": null }), PatchError::NoValue("nickName")),
+        (json!({ "op": "add", "value": "x" }), PatchError::InvalidValue(InputError::WrongType("value".into(), "an object"))),
+        (json!({ "op": "add" }), PatchError::MissingValue("an operation without path")),
+        (json!({ "op": "add", "path": "nickName" }), PatchError::MissingValue("nickName")),
+        (json!({ "op": "add", "path": "nickName", "value": null }), PatchError::MissingValue("nickName")),
         (
             json!({ "op": "replace", "path": "emails[type eq \"fax\"].value", "value": "x" }),
             PatchError::NoTarget("emails"),
@@ -280,7 +280,7 @@ fn what_can_t_be_is_refused() {
         (json!({ "op": "remove", "path": "active" }), PatchError::Mutability("active")),
         (
             json!({ "op": "add", "path": "active", "value": "no" }),
-            PatchError::Value(InputError::Type("active".into(), "true or false")),
+            PatchError::InvalidValue(InputError::WrongType("active".into(), "true or false")),
         ),
         (
             json!({ "op": "add", "path": "emails[type ne \"fax\" and type eq \"fax\"].value", "value": "x" }),
@@ -289,41 +289,41 @@ fn what_can_t_be_is_refused() {
         (json!({ "op": "add", "path": "emails[value eq \"x\"].value", "value": "y" }), PatchError::NoTarget("emails")),
         (
             json!({ "op": "add", "path": "emails[type eq \"fax\"].display", "value": "x" }),
-            PatchError::Value(InputError::Missing("emails.value".into())),
+            PatchError::InvalidValue(InputError::Missing("emails.value".into())),
         ),
         (
             json!({ "op": "add", "path": "emails", "value": (0..101).map(|n| json!({ "value": n.to_string() })).collect::<Vec<_>>() }),
-            PatchError::Value(InputError::TooMany("emails")),
+            PatchError::InvalidValue(InputError::TooManyValues("emails")),
         ),
         (
             json!({ "op": "add", "path": "emails", "value": 7 }),
-            PatchError::Value(InputError::Type("emails".into(), "an object")),
+            PatchError::InvalidValue(InputError::WrongType("emails".into(), "an object")),
         ),
         (
             json!({ "op": "add", "path": "emails", "value": [{ "display": "x" }] }),
-            PatchError::Value(InputError::Missing("emails.value".into())),
+            PatchError::InvalidValue(InputError::Missing("emails.value".into())),
         ),
     ] {
-        assert_eq!(changed(&operation), Err(error), "{operation}");
+        assert_eq!(diff_after(&operation), Err(error), "{operation}");
     }
 }
 
 #[test]
-fn a_body_is_one_message_with_some_operations() {
+fn body_must_be_a_patch_op_message_with_operations() {
     let one = || json!({ "op": "add", "path": "nickName", "value": "x" });
     for (bad, error) in [
-        (json!({}), PatchError::Schemas),
-        (json!({ "Operations": [one()] }), PatchError::Schemas),
-        (json!({ "schemas": [], "Operations": [one()] }), PatchError::Schemas),
-        (json!({ "schemas": ["urn:x"], "Operations": [one()] }), PatchError::Schemas),
-        (body(&json!([])), PatchError::Operations),
-        (body(&json!({})), PatchError::Operations),
-        (body(&Value::Array(vec![one(); 201])), PatchError::Operations),
+        (json!({}), PatchError::InvalidSchemas),
+        (json!({ "Operations": [one()] }), PatchError::InvalidSchemas),
+        (json!({ "schemas": [], "Operations": [one()] }), PatchError::InvalidSchemas),
+        (json!({ "schemas": ["urn:x"], "Operations": [one()] }), PatchError::InvalidSchemas),
+        (patch_body(&json!([])), PatchError::InvalidOperations),
+        (patch_body(&json!({})), PatchError::InvalidOperations),
+        (patch_body(&Value::Array(vec![one(); 201])), PatchError::InvalidOperations),
     ] {
-        assert_eq!(patched_body(bad.clone()), Err(error), "{bad}");
+        assert_eq!(apply_body(bad.clone()), Err(error), "{bad}");
     }
     // Operations on the same attribute are applied in order.
     let operations =
         json!([one(), { "op": "remove", "path": "nickName" }, { "op": "replace", "path": "nickName", "value": "y" }]);
-    assert_eq!(patched_body(body(&operations)).unwrap()["nickName"], "y");
+    assert_eq!(apply_body(patch_body(&operations)).unwrap()["nickName"], "y");
 }

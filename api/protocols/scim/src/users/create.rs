@@ -3,34 +3,34 @@
 use axum::response::Response;
 use woad_http::Services;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::step::Step;
+use woad_identity::access::Permission;
+use woad_identity::step::TransactionStep;
 use woad_identity::user::{self, NewUser, Provenance};
 use woad_scim_resources::schema::USERS;
 
-use super::password::NewPassword;
-use super::{Access, fields};
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{created, projection};
+use super::password::PasswordChange;
+use super::{UserAccess, fields};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_created, resolve_projection};
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let projection = projection(&call, &USERS)?;
-    let mut resource = call.resource(&services, &USERS, Right::Provision).await?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let projection = resolve_projection(&call, &USERS)?;
+    let mut resource = call.parse_resource(&services, &USERS, Permission::Provision).await?;
     let password = resource.remove("password");
     // Exclude the password, which could otherwise be guessed from the stored digest.
     let key = call.idempotency_key(resource.clone())?;
     let id = UserId::from_random(services.random()?);
-    let new =
-        NewUser { id, fields: fields::of(Access::Provisioning(id), &resource), provenance: Provenance::Provisioning };
-    let password = NewPassword::of(&services, &call, Right::Provision, password).await?;
-    let made = call.create(&services, Right::Provision, key.as_ref(), id.0, |tx, _| {
-        let realm = call.realm(tx)?;
-        let made = match call.supplier(tx)? {
-            Some(supplier) => supplier.create(tx, &realm, &new, password.hash()).step()?,
-            None => user::create(tx, &realm, &new, password.hash(), &call.caller).step()?,
+    let new_user =
+        NewUser { id, fields: fields::to_patch(UserAccess::Provisioning(id), &resource), provenance: Provenance::Provisioning };
+    let password = PasswordChange::from_attribute(&services, &call, Permission::Provision, password).await?;
+    let creation = call.create(&services, Permission::Provision, key.as_ref(), id.0, |tx, _| {
+        let realm = call.load_realm(tx)?;
+        let creation = match call.scim_source(tx)? {
+            Some(source) => source.create_user(tx, &realm, &new_user, password.hash()).into_result()?,
+            None => user::create(tx, &realm, &new_user, password.hash(), &call.caller).into_result()?,
         };
-        Ok(password.check(&realm, &made)?)
+        Ok(password.check_policy(&realm, &creation)?)
     });
-    created(&services, &call, &USERS, &projection, made.await?).await
+    respond_created(&services, &call, &USERS, &projection, creation.await?).await
 }

@@ -4,30 +4,30 @@
 
 use axum::response::Response;
 use woad_http::Services;
-use woad_identity::step::Step;
+use woad_identity::step::TransactionStep;
 use woad_identity::user;
 use woad_scim_resources::purge;
 
-use super::Access;
-use super::change::{acting, begin};
-use crate::answer;
-use crate::call::Call;
-use crate::fault::Fault;
+use super::UserAccess;
+use super::update::{effective_caller, load_for_update};
+use crate::response;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&call)?;
     delete(&services, &call, access).await
 }
 
 /// Deletes a user.
-pub(crate) async fn delete(services: &Services, call: &Call, access: Access) -> Result<Response, Fault> {
+pub(crate) async fn delete(services: &Services, call: &ScimCall, access: UserAccess) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
     let deleted = call.transact(services, |tx| {
-        begin(tx, call, access, &conditions)?;
-        let caller = acting(tx, call, access)?;
-        Ok(user::delete(tx, &call.realm, access.id(), &caller).step()?)
+        load_for_update(tx, call, access, &conditions)?;
+        let caller = effective_caller(tx, call, access)?;
+        Ok(user::delete(tx, &call.realm, access.id(), &caller).into_result()?)
     });
     deleted.await?;
     purge(&services.store, &call.request(), &call.realm, access.id()).await;
-    Ok(answer::none())
+    Ok(response::no_content())
 }

@@ -1,6 +1,6 @@
 //! The `/Users` endpoints: one file per operation, with shared code in this module.
 
-mod change;
+mod update;
 mod create;
 mod delete;
 mod fields;
@@ -16,24 +16,24 @@ pub(crate) use replace::{handle as replace_one, replace};
 use axum::response::Response;
 use woad_http::Services;
 use woad_identity::UserId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_scim_resources::schema::USERS;
 
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::me::is_told;
-use crate::one;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::me::is_visible;
+use crate::resource;
 
 /// The target user of a request, and how much of their record may be changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Access {
+pub(crate) enum UserAccess {
     /// Any user's record, changed by a provisioning client.
     Provisioning(UserId),
     /// The caller's own record, excluding the attributes that identify them or grant permissions.
     SelfService(UserId),
 }
 
-impl Access {
+impl UserAccess {
     pub(crate) const fn id(self) -> UserId {
         match self {
             Self::Provisioning(id) | Self::SelfService(id) => id,
@@ -41,27 +41,27 @@ impl Access {
     }
 
     /// Returns the permission required to change the record.
-    const fn right(self) -> Right {
+    const fn permission(self) -> Permission {
         match self {
-            Self::Provisioning(_) => Right::Provision,
-            Self::SelfService(id) => Right::ChangeProfile(id),
+            Self::Provisioning(_) => Permission::Provision,
+            Self::SelfService(id) => Permission::UpdateProfile(id),
         }
     }
 
     /// Returns whether the response to a write includes an attribute. At `/Me` it includes no more than `GET /Me` with
     /// the same token.
-    fn tells(self, call: &Call, name: &str) -> bool {
-        matches!(self, Self::Provisioning(_)) || is_told(call, name)
+    fn is_visible(self, call: &ScimCall, name: &str) -> bool {
+        matches!(self, Self::Provisioning(_)) || is_visible(call, name)
     }
 }
 
 /// Parses the user ID in the path. A malformed ID yields 404, as does a user who does not exist.
-fn named(call: &Call) -> Result<Access, Fault> {
-    UserId::parse(call.parameter()).map(Access::Provisioning).map_err(|_| Fault::not_found())
+fn access_from_path(call: &ScimCall) -> Result<UserAccess, ScimApiError> {
+    UserId::parse(call.path_parameter()).map(UserAccess::Provisioning).map_err(|_| ScimApiError::not_found())
 }
 
 /// `GET /Users/{id}` (RFC 7644 §3.4.1).
-pub(crate) async fn read_one(services: Services, call: Call) -> Result<Response, Fault> {
-    let id = named(&call)?.id();
-    one::read(&services, &call, (&USERS, id.0), Right::ReadPeople, |_| true).await
+pub(crate) async fn read_one(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let id = access_from_path(&call)?.id();
+    resource::read(&services, &call, (&USERS, id.0), Permission::ReadUsers, |_| true).await
 }

@@ -1,26 +1,26 @@
 //! Passwords sent as part of a user resource. They are hashed on the bounded pool before the transaction starts.
 
-use raft_store_core::{Freshness, Stored, Tx};
+use raft_store_core::{Freshness, StoredRecord, Tx};
 use serde_json::Value;
 use woad_http::{ScimType, Services};
-use woad_identity::access::Right;
-use woad_identity::password::{self, NoPassword, PasswordHash, check_policy};
+use woad_identity::access::Permission;
+use woad_identity::password::{self, RemovePasswordError, PasswordHash, check_policy};
 use woad_identity::realm::Realms;
-use woad_identity::step::{Step, Stop};
+use woad_identity::step::{TransactionStep, HandlerError};
 use woad_identity::user::Users;
 use woad_identity::{Caller, DomainError};
 use zeroize::Zeroizing;
 
-use crate::call::Call;
-use crate::fault::Fault;
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
 use crate::input::InputError;
 
 /// The change that a request makes to the user's password.
-pub(super) enum NewPassword {
+pub(super) enum PasswordChange {
     /// Leaves the password unchanged.
-    Kept,
+    Keep,
     /// Removes the password.
-    Removed,
+    Remove,
     /// Sets a new password.
     Set {
         /// The plain text, for checking against the realm's password policy.
@@ -30,27 +30,27 @@ pub(super) enum NewPassword {
     },
 }
 
-impl NewPassword {
+impl PasswordChange {
     /// Builds the change from the attribute's value; `Null` removes the password. Hashing is slow, so it happens only
     /// after the caller's permission has been checked.
-    pub(super) async fn of(
+    pub(super) async fn from_attribute(
         services: &Services,
-        call: &Call,
-        right: Right,
+        call: &ScimCall,
+        permission: Permission,
         value: Option<Value>,
-    ) -> Result<Self, Fault> {
+    ) -> Result<Self, ScimApiError> {
         let plain = match value {
-            None => return Ok(Self::Kept),
-            Some(_) if call.manager().is_some_and(|manager| !manager.sets_passwords) => return Ok(Self::Kept),
-            Some(Value::Null) => return Ok(Self::Removed),
+            None => return Ok(Self::Keep),
+            Some(_) if call.source().is_some_and(|source| !source.sets_passwords) => return Ok(Self::Keep),
+            Some(Value::Null) => return Ok(Self::Remove),
             // Provisioning services send all their fields, even empty ones.
-            Some(Value::String(plain)) if plain.is_empty() => return Ok(Self::Kept),
+            Some(Value::String(plain)) if plain.is_empty() => return Ok(Self::Keep),
             Some(Value::String(plain)) => Zeroizing::new(plain),
-            Some(_) => return Err(InputError::Type("password".into(), "text").into()),
+            Some(_) => return Err(InputError::WrongType("password".into(), "text").into()),
         };
-        call.view(services, Freshness::Local, |view| call.may(view, right).map(drop)).await?;
+        call.view(services, Freshness::Local, |view| call.authorize(view, permission).map(drop)).await?;
         let hashed = services.passwords.hash(plain.clone(), services.random()?).await?;
-        let hash = hashed.map_err(|fault| Fault::bad(ScimType::InvalidValue, fault.to_string()))?;
+        let hash = hashed.map_err(|error| ScimApiError::bad_request(ScimType::InvalidValue, error.to_string()))?;
         Ok(Self::Set { plain, hash })
     }
 
@@ -58,27 +58,27 @@ impl NewPassword {
     pub(super) const fn hash(&self) -> Option<&PasswordHash> {
         match self {
             Self::Set { hash, .. } => Some(hash),
-            Self::Kept | Self::Removed => None,
+            Self::Keep | Self::Remove => None,
         }
     }
 
     /// Checks the password against the realm's password policy for this user.
-    pub(super) fn check(&self, realm: &Stored<Realms>, person: &Stored<Users>) -> Result<(), Fault> {
+    pub(super) fn check_policy(&self, realm: &StoredRecord<Realms>, user: &StoredRecord<Users>) -> Result<(), ScimApiError> {
         match self {
-            Self::Set { plain, .. } => Ok(check_policy(&realm.row, &person.row, plain).map_err(DomainError::from)?),
-            Self::Kept | Self::Removed => Ok(()),
+            Self::Set { plain, .. } => Ok(check_policy(&realm.row, &user.row, plain).map_err(DomainError::from)?),
+            Self::Keep | Self::Remove => Ok(()),
         }
     }
 
     /// Sets or removes the password.
-    pub(super) fn write(&self, tx: &mut Tx<'_>, person: &Stored<Users>, caller: &Caller) -> Result<(), Stop<Fault>> {
-        let (realm, id) = (&person.key.0, person.key.1);
+    pub(super) fn write(&self, tx: &mut Tx<'_>, user: &StoredRecord<Users>, caller: &Caller) -> Result<(), HandlerError<ScimApiError>> {
+        let (realm, id) = (&user.key.0, user.key.1);
         match self {
-            Self::Kept => Ok(()),
-            Self::Set { hash, .. } => Ok(password::set(tx, realm, id, hash, caller).step()?),
-            Self::Removed => match password::remove(tx, realm, id, caller)?.into_inner() {
-                Ok(()) | Err(NoPassword::None) => Ok(()),
-                Err(error) => Err(Fault::from(DomainError::from(error)).into()),
+            Self::Keep => Ok(()),
+            Self::Set { hash, .. } => Ok(password::set(tx, realm, id, hash, caller).into_result()?),
+            Self::Remove => match password::remove(tx, realm, id, caller)?.into_inner() {
+                Ok(()) | Err(RemovePasswordError::PasswordNotSet) => Ok(()),
+                Err(error) => Err(ScimApiError::from(DomainError::from(error)).into()),
             },
         }
     }

@@ -6,47 +6,47 @@ use woad_http::Services;
 use woad_scim_resources::render::user_fields;
 use woad_scim_resources::schema::USERS;
 
-use super::change::{begin, write};
-use super::password::NewPassword;
-use super::{Access, fields};
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{changed, projection};
-use crate::patch::{self, Change, Operation, PatchError};
+use super::update::{load_for_update, write_user};
+use super::password::PasswordChange;
+use super::{UserAccess, fields};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_updated, resolve_projection};
+use crate::patch::{self, PatchOpKind, PatchOperation, PatchError};
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&call)?;
     patch(&services, &call, access).await
 }
 
 /// Patches a user. Attributes that users may not change in their own record are rejected as if they were read-only.
-pub(crate) async fn patch(services: &Services, call: &Call, access: Access) -> Result<Response, Fault> {
+pub(crate) async fn patch(services: &Services, call: &ScimCall, access: UserAccess) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
-    let projection = projection(call, &USERS)?;
-    let operations = call.operations(services, &USERS, access.right()).await?;
-    for Operation { target, .. } in &operations {
-        let name = target.place.attribute.name;
-        if !fields::may_change(access, target.place.extension.is_none().then_some(name)) {
+    let projection = resolve_projection(call, &USERS)?;
+    let operations = call.parse_operations(services, &USERS, access.permission()).await?;
+    for PatchOperation { target, .. } in &operations {
+        let name = target.slot.attribute.name;
+        if !fields::can_change(access, target.slot.extension.is_none().then_some(name)) {
             return Err(PatchError::Mutability(name).into());
         }
     }
-    let (secret, operations): (Vec<_>, Vec<_>) =
-        operations.into_iter().partition(|operation| operation.target.place.is("password"));
-    let password = NewPassword::of(services, call, access.right(), last(secret)).await?;
-    let done = call.transact(services, |tx| {
-        let (allowed, stored) = begin(tx, call, access, &conditions)?;
+    let (password_operations, operations): (Vec<_>, Vec<_>) =
+        operations.into_iter().partition(|operation| operation.target.slot.is_core("password"));
+    let password = PasswordChange::from_attribute(services, call, access.permission(), last_password_value(password_operations)).await?;
+    let committed = call.transact(services, |tx| {
+        let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
         let mut resource = user_fields(&stored.row)?;
-        patch::apply(operations.clone(), &mut resource).map_err(Fault::from)?;
-        write(tx, call, (access, &stored), fields::of(access, &resource), &password)?;
-        Ok(allowed)
+        patch::apply(operations.clone(), &mut resource).map_err(ScimApiError::from)?;
+        write_user(tx, call, (access, &stored), fields::to_patch(access, &resource), &password)?;
+        Ok(write_access)
     });
-    let is_told = |name: &str| access.tells(call, name);
-    changed(services, call, (&USERS, access.id().0), &projection, done.await?, is_told).await
+    let is_visible = |name: &str| access.is_visible(call, name);
+    respond_updated(services, call, (&USERS, access.id().0), &projection, committed.await?, is_visible).await
 }
 
 /// Returns the password that the last of these operations sets, or `Null` if it removes the password. The target need
 /// not be checked, because a password has no parts that a path could select.
-fn last(operations: Vec<Operation>) -> Option<Value> {
-    let Operation { change, value, .. } = operations.into_iter().next_back()?;
-    Some(if change == Change::Remove { Value::Null } else { value })
+fn last_password_value(operations: Vec<PatchOperation>) -> Option<Value> {
+    let PatchOperation { op: change, value, .. } = operations.into_iter().next_back()?;
+    Some(if change == PatchOpKind::Remove { Value::Null } else { value })
 }

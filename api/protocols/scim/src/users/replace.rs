@@ -5,31 +5,31 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_scim_resources::schema::USERS;
 
-use super::change::{begin, write};
-use super::password::NewPassword;
-use super::{Access, fields};
-use crate::call::Call;
-use crate::fault::Fault;
-use crate::one::{changed, projection};
+use super::update::{load_for_update, write_user};
+use super::password::PasswordChange;
+use super::{UserAccess, fields};
+use crate::call::ScimCall;
+use crate::error::ScimApiError;
+use crate::resource::{respond_updated, resolve_projection};
 
-pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, Fault> {
-    let access = super::named(&call)?;
+pub(crate) async fn handle(services: Services, call: ScimCall) -> Result<Response, ScimApiError> {
+    let access = super::access_from_path(&call)?;
     replace(&services, &call, access).await
 }
 
 /// Replaces a user. When users replace their own record, the attributes that they may not change keep their values.
-pub(crate) async fn replace(services: &Services, call: &Call, access: Access) -> Result<Response, Fault> {
+pub(crate) async fn replace(services: &Services, call: &ScimCall, access: UserAccess) -> Result<Response, ScimApiError> {
     let conditions = call.conditions()?;
-    let projection = projection(call, &USERS)?;
-    let mut resource = call.resource(services, &USERS, access.right()).await?;
-    let password = resource.remove("password").filter(|_| matches!(access, Access::Provisioning(_)));
-    let patch = fields::of(access, &resource);
-    let password = NewPassword::of(services, call, access.right(), password).await?;
-    let done = call.transact(services, |tx| {
-        let (allowed, stored) = begin(tx, call, access, &conditions)?;
-        write(tx, call, (access, &stored), patch.clone(), &password)?;
-        Ok(allowed)
+    let projection = resolve_projection(call, &USERS)?;
+    let mut resource = call.parse_resource(services, &USERS, access.permission()).await?;
+    let password = resource.remove("password").filter(|_| matches!(access, UserAccess::Provisioning(_)));
+    let patch = fields::to_patch(access, &resource);
+    let password = PasswordChange::from_attribute(services, call, access.permission(), password).await?;
+    let committed = call.transact(services, |tx| {
+        let (write_access, stored) = load_for_update(tx, call, access, &conditions)?;
+        write_user(tx, call, (access, &stored), patch.clone(), &password)?;
+        Ok(write_access)
     });
-    let is_told = |name: &str| access.tells(call, name);
-    changed(services, call, (&USERS, access.id().0), &projection, done.await?, is_told).await
+    let is_visible = |name: &str| access.is_visible(call, name);
+    respond_updated(services, call, (&USERS, access.id().0), &projection, committed.await?, is_visible).await
 }

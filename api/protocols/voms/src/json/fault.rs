@@ -4,52 +4,52 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::StoreError;
 use woad_http::form::FormError;
-use woad_http::{BearerError, Problem, RequestRejected, Shape};
+use woad_http::{BearerError, Problem, HttpRequestError, ErrorFormat};
 
 /// The reason that a request to the JSON routes failed.
 #[derive(Debug)]
-pub(super) enum HttpFault {
+pub(super) enum JsonApiError {
     /// The access token is no longer valid, or does not permit the request.
     Bearer(BearerError),
     /// The HTTP request itself is invalid.
-    Refused(RequestRejected),
+    Rejected(HttpRequestError),
     /// Any other error.
     Problem(Problem),
 }
 
-impl HttpFault {
+impl JsonApiError {
     /// Builds a 400 error.
-    pub(super) fn bad(detail: impl Into<String>) -> Self {
+    pub(super) fn bad_request(detail: impl Into<String>) -> Self {
         Self::Problem(Problem::new(StatusCode::BAD_REQUEST, detail))
     }
 }
 
-impl IntoResponse for HttpFault {
+impl IntoResponse for JsonApiError {
     fn into_response(self) -> Response {
         match self {
-            Self::Bearer(error) => error.respond(Shape::Problem),
-            Self::Refused(refused) => refused.respond(Shape::Problem),
+            Self::Bearer(error) => error.respond(ErrorFormat::Problem),
+            Self::Rejected(rejection) => rejection.respond(ErrorFormat::Problem),
             Self::Problem(problem) => problem.into_response(),
         }
     }
 }
 
-impl From<StoreError> for HttpFault {
+impl From<StoreError> for JsonApiError {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::Denied(why) => Self::Bearer(why.into()),
+            StoreError::Denied(reason) => Self::Bearer(reason.into()),
             error => Self::Problem(error.into()),
         }
     }
 }
 
-impl From<FormError> for HttpFault {
+impl From<FormError> for JsonApiError {
     fn from(error: FormError) -> Self {
-        Self::bad(format!("query: {error}"))
+        Self::bad_request(format!("query: {error}"))
     }
 }
 
-impl From<Problem> for HttpFault {
+impl From<Problem> for JsonApiError {
     fn from(problem: Problem) -> Self {
         Self::Problem(problem)
     }

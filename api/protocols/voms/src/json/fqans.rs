@@ -5,14 +5,14 @@ use http::StatusCode;
 use serde::Serialize;
 use woad_http::{Form, Problem, Services};
 use woad_identity::user::DistinguishedName;
-use woad_identity::voms::{self, Asked, GroupExplained, Kind, Refused};
+use woad_identity::voms::{self, FqanRequest, GroupExplanation, FqanKind, VomsDenial};
 
-use super::call::{Call, not_found};
-use super::fault::HttpFault;
+use super::call::{VoCall, not_found};
+use super::error::JsonApiError;
 
 /// A group or role that a user has.
 #[derive(Serialize)]
-struct Told {
+struct FqanView {
     /// The FQAN, spelled as in the VO's certificates.
     fqan: String,
     /// `group` is included in every certificate; `optional_group` and `role` only on request.
@@ -25,54 +25,54 @@ struct Told {
 
 /// The groups and roles that a user has in a VO.
 #[derive(Serialize)]
-pub(super) struct Holder {
+pub(super) struct ListFqansResponse {
     /// The user's ID, which is `sub` in tokens.
     user: String,
     /// The FQANs, sorted by the group's full name.
-    fqans: Vec<Told>,
+    fqans: Vec<FqanView>,
 }
 
-fn name(query: &Form, field: &str) -> Result<Option<DistinguishedName>, Problem> {
-    let invalid = |fault| {
-        let detail = format!("{field}: {fault}; write it as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira");
-        Problem::new(StatusCode::BAD_REQUEST, detail).of_kind("invalid-name")
+fn parse_dn_parameter(query: &Form, field: &str) -> Result<Option<DistinguishedName>, Problem> {
+    let invalid = |error| {
+        let detail = format!("{field}: {error}; write it as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira");
+        Problem::new(StatusCode::BAD_REQUEST, detail).with_kind("invalid-name")
     };
-    query.get(field).map(|text| DistinguishedName::read(text).map_err(invalid)).transpose()
+    query.get(field).map(|text| DistinguishedName::parse_lenient(text).map_err(invalid)).transpose()
 }
 
-fn told(explained: GroupExplained, short: bool) -> Option<Told> {
-    let (fqan, kind) = explained.fqan.ok()?;
+fn to_view(explanation: GroupExplanation, short: bool) -> Option<FqanView> {
+    let (fqan, kind) = explanation.fqan.ok()?;
     let kind = match kind {
-        Kind::Compulsory => "group",
-        Kind::Optional => "optional_group",
-        Kind::Role => "role",
+        FqanKind::Compulsory => "group",
+        FqanKind::Optional => "optional_group",
+        FqanKind::Role => "role",
     };
-    Some(Told { fqan: fqan.spelled(short), kind, group: explained.group, scope: explained.scope })
+    Some(FqanView { fqan: fqan.format(short), kind, group: explanation.group, scope: explanation.scope })
 }
 
 /// Returns the FQANs of the user whose certificate has the given `subject` and, optionally, `issuer`.
-pub(super) async fn fqans(services: Services, call: Call) -> Result<Json<Holder>, HttpFault> {
+pub(super) async fn list_fqans(services: Services, call: VoCall) -> Result<Json<ListFqansResponse>, JsonApiError> {
     let query = call.query(&["subject", "issuer"])?;
-    let subject = name(query, "subject")?.ok_or_else(|| HttpFault::bad("subject: this parameter is required"))?;
-    let issuer = name(query, "issuer")?.map(|issuer| issuer.usual());
-    let holder = call.read(&services, |view, seen, vo| {
-        let mut certificates = seen.certificates_of(&subject)?;
-        certificates.retain(|(_, one)| issuer.as_ref().is_none_or(|issuer| one.issuer.usual() == *issuer));
+    let subject = parse_dn_parameter(query, "subject")?.ok_or_else(|| JsonApiError::bad_request("subject: this parameter is required"))?;
+    let issuer = parse_dn_parameter(query, "issuer")?.map(|issuer| issuer.normalised());
+    let holder = call.read(&services, |view, read_access, vo| {
+        let mut certificates = read_access.certificates_by_subject(&subject)?;
+        certificates.retain(|(_, one)| issuer.as_ref().is_none_or(|issuer| one.issuer.normalised() == *issuer));
         let Some((user, certificate)) = certificates.first() else {
             return Ok(Err(not_found("No user has a certificate with this name", "no-such-member")));
         };
         if certificates.iter().any(|(other, _)| other != user) {
             let detail = "Several users have a certificate with this subject: specify its issuer too";
-            return Ok(Err(Problem::new(StatusCode::CONFLICT, detail).of_kind("ambiguous-subject")));
+            return Ok(Err(Problem::new(StatusCode::CONFLICT, detail).with_kind("ambiguous-subject")));
         }
-        if let Err(refused) = voms::attributes(view, vo, certificate, &Asked::default())? {
-            let suspended = matches!(refused, Refused::Suspended { .. } | Refused::RulesUnsigned(_));
+        if let Err(denial) = voms::resolve_attributes(view, vo, certificate, &FqanRequest::default())? {
+            let suspended = matches!(denial, VomsDenial::Suspended { .. } | VomsDenial::AupUnsigned(_));
             let kind = if suspended { "suspended-member" } else { "no-such-member" };
-            return Ok(Err(not_found(refused.to_string(), kind)));
+            return Ok(Err(not_found(denial.to_string(), kind)));
         }
-        let groups = seen.fqans_of(vo, *user)?.into_iter();
-        let fqans = groups.filter_map(|group| told(group, vo.row.short_fqans)).collect();
-        Ok(Ok(Holder { user: user.to_string(), fqans }))
+        let groups = read_access.user_fqans(vo, *user)?.into_iter();
+        let fqans = groups.filter_map(|group| to_view(group, vo.row.short_fqans)).collect();
+        Ok(Ok(ListFqansResponse { user: user.to_string(), fqans }))
     });
     holder.await.map(Json)
 }

@@ -5,19 +5,19 @@
 //! same rules as the VO's certificates, but list members whether or not the VO publishes its member list to sites.
 
 mod call;
-mod fault;
+mod error;
 mod fqans;
 mod members;
 
 #[cfg(test)]
 mod json_test;
 
-use woad_http::{Route, Routes, Services, Shape};
+use woad_http::{Route, Routes, Services, ErrorFormat};
 
 /// Every route, with what it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    Routes::new(Shape::Problem)
-        .with(Route::get("/voms/{vo}/fqans", fqans::fqans))
-        .with(Route::get("/voms/{vo}/members", members::members))
+    Routes::new(ErrorFormat::Problem)
+        .with(Route::get("/voms/{vo}/fqans", fqans::list_fqans))
+        .with(Route::get("/voms/{vo}/members", members::list_members))
 }

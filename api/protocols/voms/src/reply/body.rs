@@ -5,14 +5,14 @@ use std::fmt::Write as _;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-use crate::Alphabet;
+use crate::Base64Alphabet;
 
 /// The number of characters in a line of base64.
-const LINE: usize = 64;
+const BASE64_LINE_LENGTH: usize = 64;
 
 /// Escapes the text of an element. Non-ASCII characters become numeric references, since the legacy protocol declares
 /// `US-ASCII`; characters that XML cannot represent become question marks.
-pub(crate) fn escaped(text: &str) -> String {
+pub(crate) fn escape_xml(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
@@ -31,21 +31,21 @@ pub(crate) fn escaped(text: &str) -> String {
     out
 }
 
-pub(super) fn base64(bytes: &[u8], alphabet: Alphabet) -> String {
+pub(super) fn encode_base64(bytes: &[u8], alphabet: Base64Alphabet) -> String {
     let text = BASE64_STANDARD.encode(bytes);
-    let mut out = String::with_capacity(text.len() + text.len() / LINE + 1);
+    let mut out = String::with_capacity(text.len() + text.len() / BASE64_LINE_LENGTH + 1);
     match alphabet {
         // Without a trailing newline, the C++ client assumes the other alphabet.
-        Alphabet::Standard => {
-            for (place, c) in text.char_indices() {
-                if place > 0 && place % LINE == 0 {
+        Base64Alphabet::Standard => {
+            for (index, c) in text.char_indices() {
+                if index > 0 && index % BASE64_LINE_LENGTH == 0 {
                     out.push('\n');
                 }
                 out.push(c);
             }
             out.push('\n');
         }
-        Alphabet::Voms => out.extend(text.trim_end_matches('=').chars().map(|c| match c {
+        Base64Alphabet::Voms => out.extend(text.trim_end_matches('=').chars().map(|c| match c {
             '+' => '[',
             '/' => ']',
             upper @ 'A'..='Z' => upper.to_ascii_lowercase(),

@@ -4,36 +4,36 @@ use std::fmt;
 
 /// A part of the request that could not be satisfied. The messages are INDIGO IAM's, because scripts search for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Warning {
+pub enum VomsWarning {
     /// The group that was requested first is not first.
-    Order,
+    OrderNotSatisfied,
     /// The certificate expires earlier than requested; holds its lifetime in seconds.
-    Shortened(i64),
+    LifetimeShortened(i64),
     /// Some requested groups or roles are missing from the certificate.
-    Subset,
+    AttributesOmitted,
 }
 
-impl Warning {
+impl VomsWarning {
     /// Returns the warning's code in the legacy protocol.
     pub(super) const fn number(self) -> u16 {
         match self {
-            Self::Order => 1,
-            Self::Shortened(_) => 2,
-            Self::Subset => 3,
+            Self::OrderNotSatisfied => 1,
+            Self::LifetimeShortened(_) => 2,
+            Self::AttributesOmitted => 3,
         }
     }
 }
 
-impl fmt::Display for Warning {
+impl fmt::Display for VomsWarning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Order => f.write_str("The requested order could not be satisfied."),
-            Self::Shortened(seconds) => write!(
+            Self::OrderNotSatisfied => f.write_str("The requested order could not be satisfied."),
+            Self::LifetimeShortened(seconds) => write!(
                 f,
                 "The validity of this VOMS AC in your proxy is shortened to {seconds} seconds, which is the maximum \
                  allowed by this VOMS server configuration."
             ),
-            Self::Subset => f.write_str("Only a subset of the requested attributes has been returned."),
+            Self::AttributesOmitted => f.write_str("Only a subset of the requested attributes has been returned."),
         }
     }
 }

@@ -1,61 +1,61 @@
 //! The parameters of an attribute certificate request.
 
-use woad_identity::voms::{Asked, Fqan};
+use woad_identity::voms::{FqanRequest, Fqan};
 
 use super::limits;
 use crate::Dialect;
 
 /// A request for an attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ask {
+pub struct AttributeRequest {
     /// The requested groups and roles, as the client spelled them.
-    pub asked: Asked,
+    pub requested: FqanRequest,
     /// The requested lifetime in seconds; `None` for the longest that the VO allows.
     pub lifetime: Option<u64>,
     /// The only hosts that may accept the certificate.
     pub targets: Vec<String>,
     /// Whether the client wants a list of groups and roles instead of a certificate.
-    pub list: bool,
+    pub list_only: bool,
     /// The response format.
     pub dialect: Dialect,
 }
 
-impl Ask {
-    pub(super) const fn nothing(dialect: Dialect) -> Self {
-        let asked = Asked { fqans: Vec::new(), all: false, order: Vec::new(), held: None };
-        Self { asked, lifetime: None, targets: Vec::new(), list: false, dialect }
+impl AttributeRequest {
+    pub(super) const fn empty(dialect: Dialect) -> Self {
+        let requested = FqanRequest { fqans: Vec::new(), all: false, order: Vec::new(), proxy_fqans: None };
+        Self { requested, lifetime: None, targets: Vec::new(), list_only: false, dialect }
     }
 
-    pub(super) fn want(&mut self, list: &str) -> Result<(), String> {
-        for item in items("fqans", list)? {
+    pub(super) fn add_fqans(&mut self, list: &str) -> Result<(), String> {
+        for item in split_list("fqans", list)? {
             if item.eq_ignore_ascii_case("all") {
-                self.asked.all = true;
+                self.requested.all = true;
             } else {
-                add(&mut self.asked.fqans, fqan(item)?)?;
+                push_item(&mut self.requested.fqans, validate_fqan(item)?)?;
             }
         }
         Ok(())
     }
 
-    pub(super) fn put_first(&mut self, list: &str) -> Result<(), String> {
-        items("order", list)?.try_for_each(|item| add(&mut self.asked.order, fqan(item)?))
+    pub(super) fn add_order(&mut self, list: &str) -> Result<(), String> {
+        split_list("order", list)?.try_for_each(|item| push_item(&mut self.requested.order, validate_fqan(item)?))
     }
 
-    pub(super) fn aim(&mut self, list: &str) -> Result<(), String> {
-        items("targets", list)?.try_for_each(|item| {
+    pub(super) fn add_targets(&mut self, list: &str) -> Result<(), String> {
+        split_list("targets", list)?.try_for_each(|item| {
             let is_host = item.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
             let host = if is_host {
                 Ok(item.to_owned())
             } else {
-                Err(format!("the target \"{}\" is no host name", short(item)))
+                Err(format!("the target \"{}\" is no host name", sanitise(item)))
             };
-            add(&mut self.targets, host?)
+            push_item(&mut self.targets, host?)
         })
     }
 
     /// Sets the lifetime. Anything but a positive number means "as long as possible", as it does on the servers that
     /// clients are used to.
-    pub(super) fn last(&mut self, lifetime: &str) {
+    pub(super) fn set_lifetime(&mut self, lifetime: &str) {
         let is_number = !lifetime.is_empty() && lifetime.bytes().all(|byte| byte.is_ascii_digit());
         let seconds = if is_number { lifetime.parse().unwrap_or(u64::MAX) } else { 0 };
         self.lifetime = Some(seconds).filter(|seconds| *seconds > 0);
@@ -63,30 +63,30 @@ impl Ask {
 }
 
 /// Splits a comma-separated list. Java clients send a trailing comma.
-fn items<'a>(name: &str, list: &'a str) -> Result<impl Iterator<Item = &'a str>, String> {
-    if list.len() > limits::LIST {
-        return Err(format!("{name} has {} bytes, more than {}", list.len(), limits::LIST));
+fn split_list<'a>(name: &str, list: &'a str) -> Result<impl Iterator<Item = &'a str>, String> {
+    if list.len() > limits::MAX_LIST_BYTES {
+        return Err(format!("{name} has {} bytes, more than {}", list.len(), limits::MAX_LIST_BYTES));
     }
     Ok(list.split(',').map(str::trim).filter(|item| !item.is_empty()))
 }
 
-fn add(to: &mut Vec<String>, item: String) -> Result<(), String> {
-    if to.len() == limits::ITEMS {
-        return Err(format!("more than {} groups, roles or targets are named", limits::ITEMS));
+fn push_item(to: &mut Vec<String>, item: String) -> Result<(), String> {
+    if to.len() == limits::MAX_LIST_ITEMS {
+        return Err(format!("more than {} groups, roles or targets are named", limits::MAX_LIST_ITEMS));
     }
     to.push(item);
     Ok(())
 }
 
 /// Checks that the text is a group or role in VOMS syntax.
-fn fqan(text: &str) -> Result<String, String> {
+fn validate_fqan(text: &str) -> Result<String, String> {
     match Fqan::parse(text) {
         Ok(_) => Ok(text.to_owned()),
-        Err(fault) => Err(format!("\"{}\" is {fault}", short(text))),
+        Err(error) => Err(format!("\"{}\" is {error}", sanitise(text))),
     }
 }
 
 /// Truncates text and replaces its control characters, for use in a message.
-pub(super) fn short(text: &str) -> String {
+pub(super) fn sanitise(text: &str) -> String {
     text.chars().take(80).map(|c| if c.is_control() { '?' } else { c }).collect()
 }

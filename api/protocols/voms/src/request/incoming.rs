@@ -1,35 +1,35 @@
 //! Parses a request incrementally as its bytes arrive.
 
-use super::head::Head;
-use super::{Ask, Refusal, Request, limits, members, old};
+use super::head::RequestHead;
+use super::{AttributeRequest, RequestParseError, VomsRequest, limits, members, legacy};
 use crate::Dialect;
 
 const XML_END: &[u8] = b"</voms";
-const MARK: &[u8] = b"\xef\xbb\xbf";
+const UTF8_BOM: &[u8] = b"\xef\xbb\xbf";
 /// The maximum whitespace before a request or inside its closing tag: more than any client sends.
-const MAX_SPACE: usize = 64;
+const MAX_WHITESPACE: usize = 64;
 
 /// Collects the bytes that a client sends after the TLS handshake until they form a request.
 #[derive(Debug, Default)]
-pub struct Incoming {
+pub struct RequestParser {
     bytes: Vec<u8>,
     /// The number of bytes already scanned for the end of the request.
-    seen: usize,
-    stage: Stage,
+    scanned: usize,
+    stage: ParserState,
 }
 
 #[derive(Debug, Default)]
-enum Stage {
+enum ParserState {
     /// The protocol is not known yet.
     #[default]
     Start,
     Http,
     /// The head has been parsed, and the body follows.
-    Body(Head),
+    Body(RequestHead),
     Xml,
 }
 
-impl Incoming {
+impl RequestParser {
     /// Creates a parser that has received no bytes.
     #[must_use]
     pub fn new() -> Self {
@@ -40,133 +40,133 @@ impl Incoming {
     ///
     /// # Errors
     /// When the request is malformed or too long. The remaining bytes need not be read.
-    pub fn push(&mut self, bytes: &[u8]) -> Result<Option<Request>, Refusal> {
+    pub fn push(&mut self, bytes: &[u8]) -> Result<Option<VomsRequest>, RequestParseError> {
         self.bytes.extend_from_slice(bytes);
-        if matches!(self.stage, Stage::Start) {
-            self.begin()?;
+        if matches!(self.stage, ParserState::Start) {
+            self.detect_protocol()?;
         }
-        if matches!(self.stage, Stage::Http)
-            && let Some(end) = self.end_of_head()?
+        if matches!(self.stage, ParserState::Http)
+            && let Some(end) = self.find_end_of_head()?
         {
-            let head = Head::read(self.bytes.get(..end).unwrap_or_default())?;
-            head.check()?;
-            if head.body > limits::XML {
-                return Err(Refusal::bad_request(
+            let head = RequestHead::parse(self.bytes.get(..end).unwrap_or_default())?;
+            head.check_route()?;
+            if head.content_length > limits::MAX_XML_BYTES {
+                return Err(RequestParseError::bad_request(
                     head.dialect,
-                    format!("the body has more than {} bytes", limits::XML),
+                    format!("the body has more than {} bytes", limits::MAX_XML_BYTES),
                 ));
             }
             self.bytes.drain(..end);
-            self.stage = Stage::Body(head);
+            self.stage = ParserState::Body(head);
         }
         match &self.stage {
-            Stage::Body(head) => self.bytes.get(..head.body).map(|body| rest(head, body)).transpose(),
-            Stage::Xml => self.document(),
-            Stage::Start | Stage::Http => Ok(None),
+            ParserState::Body(head) => self.bytes.get(..head.content_length).map(|body| parse_http_request(head, body)).transpose(),
+            ParserState::Xml => self.try_parse_xml(),
+            ParserState::Start | ParserState::Http => Ok(None),
         }
     }
 
     /// Returns the error to send when no more bytes arrive, because the client stopped sending or timed out.
     #[must_use]
-    pub fn cut(&self) -> Refusal {
+    pub fn incomplete_error(&self) -> RequestParseError {
         let dialect = match &self.stage {
-            Stage::Start | Stage::Http => Dialect::Rest,
-            Stage::Body(head) => head.dialect,
-            Stage::Xml => old::DIALECT,
+            ParserState::Start | ParserState::Http => Dialect::Rest,
+            ParserState::Body(head) => head.dialect,
+            ParserState::Xml => legacy::DEFAULT_DIALECT,
         };
-        Refusal::bad_request(dialect, "the request is not whole")
+        RequestParseError::bad_request(dialect, "the request is not whole")
     }
 
     /// Detects the protocol from the first bytes.
-    fn begin(&mut self) -> Result<(), Refusal> {
+    fn detect_protocol(&mut self) -> Result<(), RequestParseError> {
         let spaces = |bytes: &[u8]| bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count();
-        let mut before = spaces(&self.bytes);
+        let mut skipped = spaces(&self.bytes);
         // C++ clients begin with the byte that meant "no delegation" in GSI.
-        if self.bytes.get(before) == Some(&b'0') {
-            before += 1;
-            before += spaces(self.bytes.get(before..).unwrap_or_default());
+        if self.bytes.get(skipped) == Some(&b'0') {
+            skipped += 1;
+            skipped += spaces(self.bytes.get(skipped..).unwrap_or_default());
         }
-        let rest = self.bytes.get(before..).unwrap_or_default();
-        if rest.starts_with(MARK) {
-            before += MARK.len();
-        } else if MARK.starts_with(rest) {
-            return if before > MAX_SPACE {
-                Err(Refusal::bad_request(Dialect::Rest, "there is no request"))
+        let rest = self.bytes.get(skipped..).unwrap_or_default();
+        if rest.starts_with(UTF8_BOM) {
+            skipped += UTF8_BOM.len();
+        } else if UTF8_BOM.starts_with(rest) {
+            return if skipped > MAX_WHITESPACE {
+                Err(RequestParseError::bad_request(Dialect::Rest, "there is no request"))
             } else {
                 Ok(())
             };
         }
-        self.stage = match self.bytes.get(before..).unwrap_or_default() {
+        self.stage = match self.bytes.get(skipped..).unwrap_or_default() {
             [] => return Ok(()),
             [0 | 0xfe | 0xff, ..] | [_, 0, ..] => {
-                return Err(Refusal::bad_request(
-                    old::DIALECT,
+                return Err(RequestParseError::bad_request(
+                    legacy::DEFAULT_DIALECT,
                     "the request is in UTF-16 or UTF-32; send US-ASCII or UTF-8",
                 ));
             }
-            [b'<', ..] => Stage::Xml,
-            _ => Stage::Http,
+            [b'<', ..] => ParserState::Xml,
+            _ => ParserState::Http,
         };
-        self.bytes.drain(..before);
+        self.bytes.drain(..skipped);
         Ok(())
     }
 
     /// Returns the offset after the empty line that ends the head. Lines may end in LF or CR LF.
-    fn end_of_head(&mut self) -> Result<Option<usize>, Refusal> {
-        let from = self.seen.saturating_sub(2);
+    fn find_end_of_head(&mut self) -> Result<Option<usize>, RequestParseError> {
+        let from = self.scanned.saturating_sub(2);
         let new = self.bytes.get(from..).unwrap_or_default();
-        let after_line = new.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(place, _)| place + 1);
-        let end = after_line.into_iter().find_map(|place| match new.get(place..) {
-            Some([b'\n', ..]) => Some(from + place + 1),
-            Some([b'\r', b'\n', ..]) => Some(from + place + 2),
+        let after_line = new.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(index, _)| index + 1);
+        let end = after_line.into_iter().find_map(|index| match new.get(index..) {
+            Some([b'\n', ..]) => Some(from + index + 1),
+            Some([b'\r', b'\n', ..]) => Some(from + index + 2),
             _ => None,
         });
-        self.seen = self.bytes.len();
-        if end.unwrap_or(self.seen) > limits::HEAD { Err(too_long(Dialect::Rest, limits::HEAD)) } else { Ok(end) }
+        self.scanned = self.bytes.len();
+        if end.unwrap_or(self.scanned) > limits::MAX_HEAD_BYTES { Err(too_long(Dialect::Rest, limits::MAX_HEAD_BYTES)) } else { Ok(end) }
     }
 
     /// Parses the XML document once its closing tag has arrived.
-    fn document(&mut self) -> Result<Option<Request>, Refusal> {
-        let from = self.seen.saturating_sub(XML_END.len() - 1);
+    fn try_parse_xml(&mut self) -> Result<Option<VomsRequest>, RequestParseError> {
+        let from = self.scanned.saturating_sub(XML_END.len() - 1);
         let new = self.bytes.get(from..).unwrap_or_default();
-        let Some(tag) = new.windows(XML_END.len()).position(|part| part == XML_END).map(|place| from + place) else {
-            self.seen = self.bytes.len();
-            let long = self.seen > limits::XML;
-            return if long { Err(too_long(old::DIALECT, limits::XML)) } else { Ok(None) };
+        let Some(tag) = new.windows(XML_END.len()).position(|part| part == XML_END).map(|index| from + index) else {
+            self.scanned = self.bytes.len();
+            let is_too_long = self.scanned > limits::MAX_XML_BYTES;
+            return if is_too_long { Err(too_long(legacy::DEFAULT_DIALECT, limits::MAX_XML_BYTES)) } else { Ok(None) };
         };
         // Resume scanning at the tag for as long as its final character is missing.
-        self.seen = tag;
+        self.scanned = tag;
         let last = self.bytes.get(tag..).unwrap_or_default();
-        let end = last.iter().take(MAX_SPACE).position(|byte| *byte == b'>').map(|place| tag + place + 1);
+        let end = last.iter().take(MAX_WHITESPACE).position(|byte| *byte == b'>').map(|index| tag + index + 1);
         match end {
-            None if last.len() < MAX_SPACE => Ok(None),
-            None => Err(Refusal::bad_request(old::DIALECT, "the last tag of the XML does not end")),
-            Some(end) if end > limits::XML => Err(too_long(old::DIALECT, limits::XML)),
-            Some(end) => old::read(self.bytes.get(..end).unwrap_or_default()).map(|ask| Some(Request::Attributes(ask))),
+            None if last.len() < MAX_WHITESPACE => Ok(None),
+            None => Err(RequestParseError::bad_request(legacy::DEFAULT_DIALECT, "the last tag of the XML does not end")),
+            Some(end) if end > limits::MAX_XML_BYTES => Err(too_long(legacy::DEFAULT_DIALECT, limits::MAX_XML_BYTES)),
+            Some(end) => legacy::parse(self.bytes.get(..end).unwrap_or_default()).map(|params| Some(VomsRequest::Attributes(params))),
         }
     }
 }
 
-fn too_long(dialect: Dialect, limit: usize) -> Refusal {
-    Refusal::bad_request(dialect, format!("the request has more than {limit} bytes"))
+fn too_long(dialect: Dialect, limit: usize) -> RequestParseError {
+    RequestParseError::bad_request(dialect, format!("the request has more than {limit} bytes"))
 }
 
 /// Builds the request from an HTTP head and body.
-fn rest(head: &Head, body: &[u8]) -> Result<Request, Refusal> {
-    let refused = |fault: String| Refusal::bad_request(head.dialect, fault);
-    if let Some(vo) = members::vo(&head.path) {
-        return members::read(head, vo, body).map(Request::Members).map_err(refused);
+fn parse_http_request(head: &RequestHead, body: &[u8]) -> Result<VomsRequest, RequestParseError> {
+    let reject = |error: String| RequestParseError::bad_request(head.dialect, error);
+    if let Some(vo) = members::vo_from_path(&head.path) {
+        return members::parse(head, vo, body).map(VomsRequest::Members).map_err(reject);
     }
-    let mut ask = Ask::nothing(head.dialect);
+    let mut params = AttributeRequest::empty(head.dialect);
     for (name, value) in &head.query {
         match name.as_str() {
-            "fqans" => ask.want(value).map_err(refused)?,
-            "order" => ask.put_first(value).map_err(refused)?,
-            "targets" => ask.aim(value).map_err(refused)?,
-            "lifetime" => ask.last(value),
+            "fqans" => params.add_fqans(value).map_err(reject)?,
+            "order" => params.add_order(value).map_err(reject)?,
+            "targets" => params.add_targets(value).map_err(reject)?,
+            "lifetime" => params.set_lifetime(value),
             // Ignore unknown parameters, as other servers do. ARC's library sends `principal`.
             _ => {}
         }
     }
-    Ok(Request::Attributes(ask))
+    Ok(VomsRequest::Attributes(params))
 }

@@ -1,14 +1,14 @@
 //! Requests for the members of a VO, sent by SOAP or as a plain GET.
 
-use super::ask::short;
-use super::head::Head;
+use super::attributes::sanitise;
+use super::head::RequestHead;
 use crate::xml;
 
 const METHOD: &str = "getGridmapUsers";
 
 /// A request for the members of a VO.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MembersAsk {
+pub struct ListMembersRequest {
     /// The VO in the path.
     pub vo: String,
     /// The group or role whose members to list; `None` for the whole VO.
@@ -16,23 +16,23 @@ pub struct MembersAsk {
 }
 
 /// Extracts the VO name from `/voms/VO/services/VOMSCompatibility`.
-pub(super) fn vo(path: &str) -> Option<&str> {
+pub(super) fn vo_from_path(path: &str) -> Option<&str> {
     path.trim_end_matches('/').strip_prefix("/voms/")?.strip_suffix("/services/VOMSCompatibility")
 }
 
-pub(super) fn read(head: &Head, vo: &str, body: &[u8]) -> Result<MembersAsk, String> {
+pub(super) fn parse(head: &RequestHead, vo: &str, body: &[u8]) -> Result<ListMembersRequest, String> {
     let (method, group) = if head.method == "GET" {
         let value = |name| head.query.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
         (value("method").unwrap_or_default(), value("container"))
     } else {
-        let elements = xml::read(body)?;
-        let in_body = elements.iter().skip_while(|one| one.depth != 1 || one.name != "Body").skip(1);
-        let mut call = in_body.take_while(|one| one.depth > 1);
-        let method = call.next().map(|one| one.name.clone()).unwrap_or_default();
-        (method, call.next().map(|one| one.text.clone()))
+        let elements = xml::parse(body)?;
+        let in_body = elements.iter().skip_while(|element| element.depth != 1 || element.name != "Body").skip(1);
+        let mut call = in_body.take_while(|element| element.depth > 1);
+        let method = call.next().map(|element| element.name.clone()).unwrap_or_default();
+        (method, call.next().map(|element| element.text.clone()))
     };
     if method != METHOD {
-        return Err(format!("the method \"{}\" is not offered; {METHOD} is", short(&method)));
+        return Err(format!("the method \"{}\" is not offered; {METHOD} is", sanitise(&method)));
     }
-    Ok(MembersAsk { vo: vo.to_owned(), group: group.filter(|group| !group.is_empty()) })
+    Ok(ListMembersRequest { vo: vo.to_owned(), group: group.filter(|group| !group.is_empty()) })
 }

@@ -1,55 +1,55 @@
 //! Parses the requests of VOMS clients.
 
-mod ask;
+mod attributes;
 mod head;
-mod incoming;
+mod parser;
 pub mod limits;
 mod members;
-mod old;
+mod legacy;
 
-pub use self::ask::Ask;
-pub use self::incoming::Incoming;
-pub use self::members::MembersAsk;
-use crate::{Dialect, Fault, reply};
+pub use self::attributes::AttributeRequest;
+pub use self::parser::RequestParser;
+pub use self::members::ListMembersRequest;
+use crate::{Dialect, VomsError, reply};
 
 /// A parsed request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Request {
+pub enum VomsRequest {
     /// A request for an attribute certificate, or for the list of the caller's groups and roles.
-    Attributes(Ask),
+    Attributes(AttributeRequest),
     /// A request for the members of a VO.
-    Members(MembersAsk),
+    Members(ListMembersRequest),
 }
 
 /// A request that could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
+pub struct RequestParseError {
     /// The format in which the client expects the error.
     pub dialect: Dialect,
     /// The error to report.
-    pub fault: Fault,
+    pub error: VomsError,
 }
 
-impl Request {
+impl VomsRequest {
     /// Returns the format in which the client expects the response.
     #[must_use]
     pub const fn dialect(&self) -> Dialect {
         match self {
-            Self::Attributes(ask) => ask.dialect,
+            Self::Attributes(params) => params.dialect,
             Self::Members(_) => Dialect::Soap,
         }
     }
 }
 
-impl Refusal {
+impl RequestParseError {
     fn bad_request(dialect: Dialect, message: impl Into<String>) -> Self {
-        Self { dialect, fault: Fault::bad_request(message) }
+        Self { dialect, error: VomsError::bad_request(message) }
     }
 
     /// Renders the error response.
     #[must_use]
-    pub fn reply(&self) -> Vec<u8> {
-        reply::refusal(self.dialect, &self.fault)
+    pub fn to_response(&self) -> Vec<u8> {
+        reply::render_error(self.dialect, &self.error)
     }
 }
 

@@ -1,116 +1,116 @@
 use proptest::prelude::*;
-use woad_identity::voms::Asked;
+use woad_identity::voms::FqanRequest;
 
 use super::*;
-use crate::{Alphabet, Reason};
+use crate::{Base64Alphabet, VomsErrorCode};
 
-const XML: Dialect = Dialect::Xml { base64: Alphabet::Standard, warnings: true };
+const XML: Dialect = Dialect::Xml { base64: Base64Alphabet::Standard, warnings: true };
 
 /// Parses bytes that arrive in chunks of the given size.
-fn received(bytes: &[u8], piece: usize) -> Result<Request, Refusal> {
-    let mut incoming = Incoming::new();
-    for part in bytes.chunks(piece) {
-        if let Some(request) = incoming.push(part)? {
+fn parse_in_chunks(bytes: &[u8], chunk_size: usize) -> Result<VomsRequest, RequestParseError> {
+    let mut parser = RequestParser::new();
+    for part in bytes.chunks(chunk_size) {
+        if let Some(request) = parser.push(part)? {
             return Ok(request);
         }
     }
-    Err(incoming.cut())
+    Err(parser.incomplete_error())
 }
 
-fn ask(bytes: &[u8]) -> Ask {
-    match received(bytes, bytes.len()) {
-        Ok(Request::Attributes(ask)) => ask,
+fn parse_attribute_request(bytes: &[u8]) -> AttributeRequest {
+    match parse_in_chunks(bytes, bytes.len()) {
+        Ok(VomsRequest::Attributes(params)) => params,
         other => panic!("{}: {other:?}", String::from_utf8_lossy(bytes)),
     }
 }
 
-fn refused(bytes: &[u8]) -> Refusal {
-    received(bytes, 1000).expect_err(&String::from_utf8_lossy(bytes))
+fn expect_error(bytes: &[u8]) -> RequestParseError {
+    parse_in_chunks(bytes, 1000).expect_err(&String::from_utf8_lossy(bytes))
 }
 
 fn sample(name: &str) -> Vec<u8> {
     std::fs::read(format!("{}/testdata/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-fn texts(of: &[&str]) -> Vec<String> {
-    of.iter().map(|text| (*text).to_owned()).collect()
+fn to_strings(items: &[&str]) -> Vec<String> {
+    items.iter().map(|text| (*text).to_owned()).collect()
 }
 
 /// Builds a request for groups and roles in a given order.
-fn asked(fqans: &[&str], all: bool, order: &[&str]) -> Asked {
-    Asked { fqans: texts(fqans), all, order: texts(order), ..Asked::default() }
+fn fqan_request(fqans: &[&str], all: bool, order: &[&str]) -> FqanRequest {
+    FqanRequest { fqans: to_strings(fqans), all, order: to_strings(order), ..FqanRequest::default() }
 }
 
 /// Builds an HTTP GET request for this target.
-fn get(target: &str) -> Vec<u8> {
+fn http_get(target: &str) -> Vec<u8> {
     format!("GET {target} HTTP/1.1\r\nHost: voms.lab.example\r\n\r\n").into_bytes()
 }
 
 #[test]
-fn requests_of_real_clients_are_understood() {
-    let asks =
-        |fqans: &[&str], lifetime, dialect| Ask { asked: asked(fqans, false, &[]), lifetime, ..Ask::nothing(dialect) };
+fn requests_of_real_clients_are_parsed() {
+    let build_request =
+        |fqans: &[&str], lifetime, dialect| AttributeRequest { requested: fqan_request(fqans, false, &[]), lifetime, ..AttributeRequest::empty(dialect) };
     let day = Some(43_200);
     let years = Some(473_040_000);
     for (name, expected) in [
-        ("rest_request_cpp_client.bin", asks(&["/test.vo/production/Role=production"], day, Dialect::RestOfCpp)),
-        ("rest_request_java_client.bin", asks(&["/test.vo"], day, Dialect::Rest)),
-        ("rest_request_arcproxy.bin", asks(&[], day, Dialect::Rest)),
-        ("legacy_cserver_groups_short.request.xml", asks(&["/test.vo"], years, XML)),
-        ("legacy_cserver_role_long.request.xml", asks(&["/test.vo/production:production", "/test.vo"], years, XML)),
-        ("legacy_shortened.request.xml", asks(&["/test.vo"], Some(700_000_000), XML)),
+        ("rest_request_cpp_client.bin", build_request(&["/test.vo/production/Role=production"], day, Dialect::RestForCpp)),
+        ("rest_request_java_client.bin", build_request(&["/test.vo"], day, Dialect::Rest)),
+        ("rest_request_arcproxy.bin", build_request(&[], day, Dialect::Rest)),
+        ("legacy_cserver_groups_short.request.xml", build_request(&["/test.vo"], years, XML)),
+        ("legacy_cserver_role_long.request.xml", build_request(&["/test.vo/production:production", "/test.vo"], years, XML)),
+        ("legacy_shortened.request.xml", build_request(&["/test.vo"], Some(700_000_000), XML)),
         (
             "legacy_bad_order_warning.request.xml",
-            Ask { asked: asked(&["/test.vo"], false, &["/test.vo/production:production"]), ..asks(&[], day, XML) },
+            AttributeRequest { requested: fqan_request(&["/test.vo"], false, &["/test.vo/production:production"]), ..build_request(&[], day, XML) },
         ),
-        ("legacy_list_N.request.xml", Ask { list: true, asked: asked(&[], true, &[]), ..asks(&[], day, XML) }),
+        ("legacy_list_N.request.xml", AttributeRequest { list_only: true, requested: fqan_request(&[], true, &[]), ..build_request(&[], day, XML) }),
         (
             "legacy_no_base64_flag.request.xml",
-            asks(&["/test.vo"], day, Dialect::Xml { base64: Alphabet::Voms, warnings: true }),
+            build_request(&["/test.vo"], day, Dialect::Xml { base64: Base64Alphabet::Voms, warnings: true }),
         ),
     ] {
         let bytes = sample(name);
-        for piece in [1, 7, bytes.len()] {
-            assert_eq!(received(&bytes, piece), Ok(Request::Attributes(expected.clone())), "{name} by {piece}");
+        for chunk_size in [1, 7, bytes.len()] {
+            assert_eq!(parse_in_chunks(&bytes, chunk_size), Ok(VomsRequest::Attributes(expected.clone())), "{name} by {chunk_size}");
         }
     }
 }
 
 #[test]
-fn arc_asks_by_the_older_protocol_without_a_version() {
+fn arc_uses_the_legacy_protocol_without_a_version() {
     let request = b"<?xml version=\"1.0\" encoding = \"US-ASCII\"?><voms><command>Rpilot</command><order></order>\
         <lifetime>43200</lifetime></voms>";
-    let dialect = Dialect::Xml { base64: Alphabet::Voms, warnings: false };
+    let dialect = Dialect::Xml { base64: Base64Alphabet::Voms, warnings: false };
     assert_eq!(
-        ask(request),
-        Ask { asked: asked(&["/Role=pilot"], false, &[]), lifetime: Some(43_200), ..Ask::nothing(dialect) }
+        parse_attribute_request(request),
+        AttributeRequest { requested: fqan_request(&["/Role=pilot"], false, &[]), lifetime: Some(43_200), ..AttributeRequest::empty(dialect) }
     );
 }
 
 #[test]
-fn parameters_are_read_however_they_are_written() {
+fn parameters_are_parsed_in_every_spelling() {
     for (query, expected) in [
-        ("", Ask::nothing(Dialect::Rest)),
-        ("?principal=x&unknown", Ask::nothing(Dialect::Rest)),
-        ("?fqans=ALL", Ask { asked: asked(&[], true, &[]), ..Ask::nothing(Dialect::Rest) }),
+        ("", AttributeRequest::empty(Dialect::Rest)),
+        ("?principal=x&unknown", AttributeRequest::empty(Dialect::Rest)),
+        ("?fqans=ALL", AttributeRequest { requested: fqan_request(&[], true, &[]), ..AttributeRequest::empty(Dialect::Rest) }),
         (
             "?fqans=/lab,,/lab/a/Role=x/Capability=NULL&fqans=%2Flab%2Fb",
-            Ask {
-                asked: asked(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], false, &[]),
-                ..Ask::nothing(Dialect::Rest)
+            AttributeRequest {
+                requested: fqan_request(&["/lab", "/lab/a/Role=x/Capability=NULL", "/lab/b"], false, &[]),
+                ..AttributeRequest::empty(Dialect::Rest)
             },
         ),
         (
             "?order=/lab/a:x,/lab&targets=se.lab.example,",
-            Ask {
-                asked: asked(&[], false, &["/lab/a:x", "/lab"]),
-                targets: texts(&["se.lab.example"]),
-                ..Ask::nothing(Dialect::Rest)
+            AttributeRequest {
+                requested: fqan_request(&[], false, &["/lab/a:x", "/lab"]),
+                targets: to_strings(&["se.lab.example"]),
+                ..AttributeRequest::empty(Dialect::Rest)
             },
         ),
     ] {
-        assert_eq!(ask(&get(&format!("/generate-ac{query}"))), expected, "{query}");
-        assert_eq!(ask(&get(&format!("https://voms.lab.example:15000/generate-ac{query}"))), expected, "{query}");
+        assert_eq!(parse_attribute_request(&http_get(&format!("/generate-ac{query}"))), expected, "{query}");
+        assert_eq!(parse_attribute_request(&http_get(&format!("https://voms.lab.example:15000/generate-ac{query}"))), expected, "{query}");
     }
     for (lifetime, seconds) in [
         ("600", Some(600)),
@@ -122,17 +122,17 @@ fn parameters_are_read_however_they_are_written() {
         ("+5", None),
         ("", None),
     ] {
-        assert_eq!(ask(&get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime, seconds, "{lifetime}");
+        assert_eq!(parse_attribute_request(&http_get(&format!("/generate-ac?lifetime={lifetime}"))).lifetime, seconds, "{lifetime}");
     }
 }
 
 #[test]
-fn what_is_no_request_is_refused_with_the_cause() {
+fn invalid_requests_are_rejected_with_the_cause() {
     let many = "/a,".repeat(10_000);
     let hundred = "/a,".repeat(101);
     let long = format!("/generate-ac?targets={}", "a".repeat(5000));
-    let query = |fqans: &str| get(&format!("/generate-ac?fqans={fqans}"));
-    for (bytes, why) in [
+    let query = |fqans: &str| http_get(&format!("/generate-ac?fqans={fqans}"));
+    for (bytes, reason) in [
         (query("/lab/%22x%22"), "\"/lab/\"x\"\" is not an FQAN"),
         (query("<b>/lab</b>"), "is not an FQAN"),
         (query("/lab/*"), "is not an FQAN"),
@@ -144,9 +144,9 @@ fn what_is_no_request_is_refused_with_the_cause() {
         (query(&hundred), "more than 100 groups"),
         (query(&many), "more than 16384 bytes"),
         (query(&"/a,".repeat(1400)), "fqans has 4200 bytes"),
-        (get(&long), "targets has 5000 bytes"),
-        (get("/generate-ac?targets=https://se.lab.example"), "is no host name"),
-        (get("/generate-ac?fqans=%ff"), "not UTF-8"),
+        (http_get(&long), "targets has 5000 bytes"),
+        (http_get("/generate-ac?targets=https://se.lab.example"), "is no host name"),
+        (http_get("/generate-ac?fqans=%ff"), "not UTF-8"),
         (b"GET /generate-ac\r\n\r\n".to_vec(), "not HTTP"),
         (b"HELO x\r\n\r\n".to_vec(), "not HTTP"),
         (b"POST /generate-ac HTTP/1.1\r\nContent-Length: 0\r\n\r\n".to_vec(), "asked by GET"),
@@ -155,21 +155,21 @@ fn what_is_no_request_is_refused_with_the_cause() {
         (vec![b' '; 100], "no request"),
         (vec![b'a'; 20_000], "more than 16384 bytes"),
     ] {
-        let refusal = refused(&bytes);
-        let dialect = (refusal.dialect, refusal.fault.reason);
-        assert_eq!(dialect, (Dialect::Rest, Reason::BadRequest), "{refusal:?}");
-        assert!(refusal.fault.message.contains(why), "{why}: {}", refusal.fault.message);
+        let error = expect_error(&bytes);
+        let dialect = (error.dialect, error.error.reason);
+        assert_eq!(dialect, (Dialect::Rest, VomsErrorCode::BadRequest), "{error:?}");
+        assert!(error.error.message.contains(reason), "{reason}: {}", error.error.message);
     }
-    assert_eq!(refused(&get("/")).fault.reason, Reason::UnknownPath);
+    assert_eq!(expect_error(&http_get("/")).error.reason, VomsErrorCode::UnknownPath);
     let cpp = b"0GET /generate-ac?fqans=x HTTP/1.0\nUser-Agent: voms APIs 2.0\n\n";
-    assert_eq!(refused(cpp).dialect, Dialect::RestOfCpp);
+    assert_eq!(expect_error(cpp).dialect, Dialect::RestForCpp);
 }
 
 #[test]
-fn xml_that_is_no_request_is_refused_in_its_protocol() {
+fn invalid_xml_is_rejected_in_the_legacy_protocol() {
     let request = |inside: &str| format!("<voms>{inside}<base64>1</base64><version>4</version></voms>").into_bytes();
     let utf16: Vec<u8> = "<voms>".encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for (bytes, why) in [
+    for (bytes, reason) in [
         (request(""), "no <voms> with a <command>"),
         (request("<command>X</command>"), "\"X\" is unknown"),
         (request("<command>Glab</command>"), "is not an FQAN"),
@@ -183,15 +183,15 @@ fn xml_that_is_no_request_is_refused_in_its_protocol() {
         (format!("<voms>{}", " ".repeat(70_000)).into_bytes(), "more than 65536 bytes"),
         (format!("<voms></voms{}", " ".repeat(100)).into_bytes(), "does not end"),
     ] {
-        let refusal = refused(&bytes);
-        assert!(matches!(refusal.dialect, Dialect::Xml { .. }), "{refusal:?}");
-        assert!(refusal.fault.message.contains(why), "{why}: {}", refusal.fault.message);
-        assert!(refusal.reply().starts_with(b"<?xml"));
+        let error = expect_error(&bytes);
+        assert!(matches!(error.dialect, Dialect::Xml { .. }), "{error:?}");
+        assert!(error.error.message.contains(reason), "{reason}: {}", error.error.message);
+        assert!(error.to_response().starts_with(b"<?xml"));
     }
 }
 
 #[test]
-fn scripts_ask_for_members_by_soap_and_by_get() {
+fn members_can_be_requested_by_soap_and_by_get() {
     let path = "/voms/test.vo/services/VOMSCompatibility";
     let soap = |call: &str| {
         let body = format!(
@@ -202,35 +202,35 @@ fn scripts_ask_for_members_by_soap_and_by_get() {
             .into_bytes()
     };
     let members = |group: Option<&str>| {
-        Ok(Request::Members(MembersAsk { vo: "test.vo".to_owned(), group: group.map(str::to_owned) }))
+        Ok(VomsRequest::Members(ListMembersRequest { vo: "test.vo".to_owned(), group: group.map(str::to_owned) }))
     };
     let group = "<getGridmapUsers><c-gensym3 xsi:type=\"xsd:string\">/test.vo/a</c-gensym3></getGridmapUsers>";
     for (bytes, expected) in [
         (sample("soap_request_nordugridmap.bin"), members(None)),
         (soap("<getGridmapUsers xsi:nil=\"true\"/>"), members(None)),
         (soap(group), members(Some("/test.vo/a"))),
-        (get(&format!("{path}?method=getGridmapUsers")), members(None)),
-        (get(&format!("{path}?method=getGridmapUsers&container=%2Ftest.vo%2Fa")), members(Some("/test.vo/a"))),
+        (http_get(&format!("{path}?method=getGridmapUsers")), members(None)),
+        (http_get(&format!("{path}?method=getGridmapUsers&container=%2Ftest.vo%2Fa")), members(Some("/test.vo/a"))),
     ] {
-        assert_eq!(received(&bytes, 100), expected);
+        assert_eq!(parse_in_chunks(&bytes, 100), expected);
     }
-    for (bytes, why) in [
+    for (bytes, reason) in [
         (soap("<getVersion/>"), "\"getVersion\" is not offered"),
         (soap(""), "\"\" is not offered"),
-        (get(path), "\"\" is not offered"),
+        (http_get(path), "\"\" is not offered"),
         (format!("POST {path} HTTP/1.1\r\nContent-Length: 70000\r\n\r\n").into_bytes(), "more than 65536"),
     ] {
-        let refusal = refused(&bytes);
-        assert_eq!(refusal.dialect, Dialect::Soap);
-        assert!(refusal.fault.message.contains(why), "{}", refusal.fault.message);
+        let error = expect_error(&bytes);
+        assert_eq!(error.dialect, Dialect::Soap);
+        assert!(error.error.message.contains(reason), "{}", error.error.message);
     }
 }
 
 proptest! {
     /// The result is the same for any bytes, however they are split.
     #[test]
-    fn pieces_make_no_difference(
-        piece in 1_usize..40,
+    fn chunking_does_not_affect_the_result(
+        chunk_size in 1_usize..40,
         bytes in prop_oneof![
             proptest::collection::vec(any::<u8>(), 0..60),
             r"0?(GET|POST) /(generate-ac|voms/a/services/VOMSCompatibility)?[?a-z=/,&%0-9]{0,20} HTTP/1.[01]\r?\n([a-zA-Z-]{1,8}: ?[0-9a-z]{0,3}\r?\n){0,2}\r?\n"
@@ -239,6 +239,6 @@ proptest! {
                 .prop_map(String::into_bytes),
         ],
     ) {
-        prop_assert_eq!(received(&bytes, piece), received(&bytes, 1000));
+        prop_assert_eq!(parse_in_chunks(&bytes, chunk_size), parse_in_chunks(&bytes, 1000));
     }
 }

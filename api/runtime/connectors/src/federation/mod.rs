@@ -1,8 +1,8 @@
 //! OpenID Federation: resolves trust chains, both for clients of this server and for upstream providers.
 
-mod member;
+mod registration;
 mod resolver;
 
-pub use member::{NoMember, meet, register};
+pub use registration::{FederationRegistrationError, register_automatically, register_explicitly};
 
-pub(crate) use resolver::{Resolver, Wanted};
+pub(crate) use resolver::{TrustChainResolver, EntityRequirements};

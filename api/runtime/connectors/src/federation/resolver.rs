@@ -7,61 +7,61 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
-use woad_identity::federation::Anchor;
-use woad_identity::text::one_line;
-use woad_identity_sources::federation::{Chain, Members, Statement, configuration_url};
-use woad_outgoing::{Call, Outgoing, Purpose, Trust};
+use woad_identity::openid_federation::TrustAnchor;
+use woad_identity::text::to_single_line;
+use woad_identity_sources::federation::{TrustChain, JsonObject, EntityStatement, configuration_url};
+use woad_outgoing::{OutgoingRequest, OutgoingClient, RequestPurpose, TlsOverrides};
 
 /// The maximum number of documents fetched for one entity, including those for its trust marks.
-const MAX_FETCHED: usize = 32;
+const MAX_DOCUMENTS: usize = 32;
 /// The maximum size of a document.
-const MAX_BYTES: usize = 64 * 1024;
+const MAX_DOCUMENT_BYTES: usize = 64 * 1024;
 /// The maximum number of intermediates between an entity and its trust anchor.
 const MAX_INTERMEDIATES: usize = 4;
 /// The maximum number of paths tried. Superiors that refer to each other can produce many paths from few documents.
-const MAX_WAYS: usize = 64;
+const MAX_PATHS: usize = 64;
 /// The timeout of the whole resolution, which a request is waiting for.
-const LONGEST: Duration = Duration::from_secs(8);
+const RESOLVE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The maximum number of failure reasons reported.
 const MAX_REASONS: usize = 4;
 
 /// The requirements that an entity must meet.
 #[derive(Clone, Copy)]
-pub(crate) struct Wanted<'a> {
-    pub(crate) anchors: &'a [Anchor],
+pub(crate) struct EntityRequirements<'a> {
+    pub(crate) anchors: &'a [TrustAnchor],
     /// The required entity type.
-    pub(crate) kind: &'a str,
+    pub(crate) entity_type: &'a str,
     /// The required trust mark types, separated by spaces.
-    pub(crate) marks: &'a str,
+    pub(crate) trust_marks: &'a str,
 }
 
 /// An entity that meets the requirements, with its trust chain and resolved metadata.
-pub(crate) struct Resolved {
-    pub(crate) chain: Chain,
-    pub(crate) metadata: Members,
+pub(crate) struct ResolvedEntity {
+    pub(crate) chain: TrustChain,
+    pub(crate) metadata: JsonObject,
     /// The time at which the chain or one of the trust marks expires.
-    pub(crate) ends: u64,
+    pub(crate) expires_at: u64,
 }
 
 /// The paths from one entity that have not been tried yet.
-struct Search {
-    own: Statement,
+struct ChainSearch {
+    configuration: EntityStatement,
     /// Each path holds the statements collected so far and the next superior to query.
-    ways: VecDeque<(Vec<Statement>, String)>,
+    paths: VecDeque<(Vec<EntityStatement>, String)>,
     tried: usize,
 }
 
-impl Search {
-    fn from(own: Statement) -> Self {
-        let ways = own.superiors().take(MAX_WAYS).map(|id| (Vec::new(), id.to_owned())).collect();
-        Self { own, ways, tried: 0 }
+impl ChainSearch {
+    fn new(configuration: EntityStatement) -> Self {
+        let paths = configuration.authority_hints().take(MAX_PATHS).map(|id| (Vec::new(), id.to_owned())).collect();
+        Self { configuration, paths, tried: 0 }
     }
 }
 
 /// Resolves the trust chain of a single entity.
-pub(crate) struct Resolver<'a> {
-    outgoing: &'a Outgoing,
-    purpose: Purpose,
+pub(crate) struct TrustChainResolver<'a> {
+    outgoing: &'a OutgoingClient,
+    purpose: RequestPurpose,
     /// CA certificates in PEM that are trusted for HTTPS in addition to the node's.
     certificates: &'a str,
     now: u64,
@@ -70,67 +70,67 @@ pub(crate) struct Resolver<'a> {
     reasons: Vec<String>,
 }
 
-impl<'a> Resolver<'a> {
-    pub(crate) fn new(outgoing: &'a Outgoing, purpose: Purpose, certificates: &'a str, now: u64) -> Self {
+impl<'a> TrustChainResolver<'a> {
+    pub(crate) fn new(outgoing: &'a OutgoingClient, purpose: RequestPurpose, certificates: &'a str, now: u64) -> Self {
         Self { outgoing, purpose, certificates, now, fetched: HashMap::new(), reasons: Vec::new() }
     }
 
     async fn fetch(&mut self, url: &str) -> Result<String, String> {
-        if let Some(known) = self.fetched.get(url) {
-            return known.clone();
+        if let Some(cached) = self.fetched.get(url) {
+            return cached.clone();
         }
-        if self.fetched.len() >= MAX_FETCHED {
-            return Err(format!("more than {MAX_FETCHED} statements would have to be fetched"));
+        if self.fetched.len() >= MAX_DOCUMENTS {
+            return Err(format!("more than {MAX_DOCUMENTS} statements would have to be fetched"));
         }
         let headers =
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/entity-statement+jwt, */*;q=0.5"))]);
-        let trust = Trust { certificates: self.certificates, identity: "" };
-        let call = Call { method: Method::GET, url, headers, body: Bytes::new(), longest: MAX_BYTES, trust };
-        let got = match self.outgoing.call(self.purpose, call).await {
-            Ok(answer) if answer.status == StatusCode::OK => Ok(String::from_utf8_lossy(&answer.body).into_owned()),
-            Ok(answer) => Err(format!("{url} responded with {}", answer.status)),
+        let trust = TlsOverrides { certificates: self.certificates, identity: "" };
+        let call = OutgoingRequest { method: Method::GET, url, headers, body: Bytes::new(), max_response_bytes: MAX_DOCUMENT_BYTES, trust };
+        let result = match self.outgoing.request(self.purpose, call).await {
+            Ok(response) if response.status == StatusCode::OK => Ok(String::from_utf8_lossy(&response.body).into_owned()),
+            Ok(response) => Err(format!("{url} responded with {}", response.status)),
             // More detail would tell untrusted parties which hosts this node can reach.
             Err(error) => {
                 tracing::info!(reason = %error, "a federation statement could not be fetched");
                 Err(format!("{url} could not be fetched"))
             }
         };
-        self.fetched.insert(url.to_owned(), got.clone());
-        got
+        self.fetched.insert(url.to_owned(), result.clone());
+        result
     }
 
-    async fn configuration(&mut self, id: &str) -> Result<Statement, String> {
-        let read = Statement::configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
-        if read.subject() == id { Ok(read) } else { Err(format!("the entity configuration of {id} has the subject {}", read.subject())) }
+    async fn fetch_configuration(&mut self, id: &str) -> Result<EntityStatement, String> {
+        let statement = EntityStatement::parse_configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
+        if statement.subject() == id { Ok(statement) } else { Err(format!("the entity configuration of {id} has the subject {}", statement.subject())) }
     }
 
     /// Extends a path by one superior. Returns the chain if it has reached a trust anchor.
-    async fn step(
+    async fn extend_path(
         &mut self,
-        search: &mut Search,
-        (mut above, superior): (Vec<Statement>, String),
-        anchors: &[Anchor],
-    ) -> Result<Option<Chain>, String> {
-        let own = self.configuration(&superior).await?;
-        let url = own.url_about(above.last().map_or(search.own.subject(), Statement::issuer));
+        search: &mut ChainSearch,
+        (mut statements, superior): (Vec<EntityStatement>, String),
+        anchors: &[TrustAnchor],
+    ) -> Result<Option<TrustChain>, String> {
+        let configuration = self.fetch_configuration(&superior).await?;
+        let url = configuration.fetch_url(statements.last().map_or(search.configuration.subject(), EntityStatement::issuer));
         let url = url.ok_or_else(|| format!("{superior} has no federation_fetch_endpoint"))?;
-        above.push(Statement::parse(&self.fetch(&url).await?, self.now)?);
-        if above.len() <= MAX_INTERMEDIATES {
-            let is_new = |id: &&str| *id != superior && above.iter().all(|below| below.subject() != *id);
-            let room = MAX_WAYS.saturating_sub(search.tried + search.ways.len());
-            search.ways.extend(own.superiors().filter(is_new).take(room).map(|id| (above.clone(), id.to_owned())));
+        statements.push(EntityStatement::parse(&self.fetch(&url).await?, self.now)?);
+        if statements.len() <= MAX_INTERMEDIATES {
+            let is_new = |id: &&str| *id != superior && statements.iter().all(|below| below.subject() != *id);
+            let capacity = MAX_PATHS.saturating_sub(search.tried + search.paths.len());
+            search.paths.extend(configuration.authority_hints().filter(is_new).take(capacity).map(|id| (statements.clone(), id.to_owned())));
         }
         let anchor = anchors.iter().find(|anchor| anchor.id == superior);
-        anchor.map(|anchor| Chain::verify(search.own.clone(), above, (own, anchor))).transpose()
+        anchor.map(|anchor| TrustChain::verify(search.configuration.clone(), statements, (configuration, anchor))).transpose()
     }
 
-    async fn next(&mut self, search: &mut Search, anchors: &[Anchor]) -> Option<Chain> {
-        while let Some(way) = search.ways.pop_front() {
+    async fn next_chain(&mut self, search: &mut ChainSearch, anchors: &[TrustAnchor]) -> Option<TrustChain> {
+        while let Some(path) = search.paths.pop_front() {
             search.tried += 1;
-            match self.step(search, way, anchors).await {
+            match self.extend_path(search, path, anchors).await {
                 Ok(Some(chain)) => return Some(chain),
                 Ok(None) => {}
-                Err(why) => self.reasons.push(why),
+                Err(reason) => self.reasons.push(reason),
             }
         }
         None
@@ -138,45 +138,45 @@ impl<'a> Resolver<'a> {
 
     /// Returns the expiry of the entity's trust mark of this type, if it has one whose issuer is under the same trust
     /// anchor.
-    async fn mark(&mut self, chain: &Chain, kind: &str, anchors: &[Anchor]) -> Option<u64> {
-        for mark in chain.marks(kind, self.now) {
+    async fn find_trust_mark_expiry(&mut self, chain: &TrustChain, kind: &str, anchors: &[TrustAnchor]) -> Option<u64> {
+        for mark in chain.trust_marks(kind, self.now) {
             if chain.has_issued(&mark) {
-                return Some(mark.ends);
+                return Some(mark.expires_at);
             }
-            let Ok(mut search) = self.configuration(&mark.issuer).await.map(Search::from) else { continue };
-            while let Some(its) = self.next(&mut search, anchors).await {
-                if its.anchor() == chain.anchor() && its.has_issued(&mark) {
-                    return Some(mark.ends.min(its.ends()));
+            let Ok(mut search) = self.fetch_configuration(&mark.issuer).await.map(ChainSearch::new) else { continue };
+            while let Some(issuer_chain) = self.next_chain(&mut search, anchors).await {
+                if issuer_chain.anchor() == chain.anchor() && issuer_chain.has_issued(&mark) {
+                    return Some(mark.expires_at.min(issuer_chain.expires_at()));
                 }
             }
         }
         None
     }
 
-    async fn judge(&mut self, chain: Chain, wanted: Wanted<'_>) -> Result<Resolved, String> {
-        let (metadata, mut ends) = (chain.metadata(wanted.kind)?, chain.ends());
-        for kind in wanted.marks.split_whitespace() {
-            let until = self.mark(&chain, kind, wanted.anchors).await;
-            ends = ends
-                .min(until.ok_or_else(|| format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor()))?);
+    async fn check_requirements(&mut self, chain: TrustChain, requirements: EntityRequirements<'_>) -> Result<ResolvedEntity, String> {
+        let (metadata, mut expires_at) = (chain.resolve_metadata(requirements.entity_type)?, chain.expires_at());
+        for kind in requirements.trust_marks.split_whitespace() {
+            let mark_expiry = self.find_trust_mark_expiry(&chain, kind, requirements.anchors).await;
+            expires_at = expires_at
+                .min(mark_expiry.ok_or_else(|| format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor()))?);
         }
-        Ok(Resolved { chain, metadata, ends })
+        Ok(ResolvedEntity { chain, metadata, expires_at })
     }
 
-    /// Returns the first trust chain under which the entity meets the requirements. `own` is the entity's
+    /// Returns the first trust chain under which the entity meets the requirements. `configuration` is the entity's
     /// configuration, if it sent one.
     pub(crate) async fn resolve(
         mut self,
         id: &str,
-        own: Option<Statement>,
-        wanted: Wanted<'_>,
-    ) -> Result<Resolved, String> {
-        let look = async {
-            let mut search = Search::from(if let Some(own) = own { own } else { self.configuration(id).await? });
-            while let Some(chain) = self.next(&mut search, wanted.anchors).await {
-                match self.judge(chain, wanted).await {
+        configuration: Option<EntityStatement>,
+        requirements: EntityRequirements<'_>,
+    ) -> Result<ResolvedEntity, String> {
+        let resolution = async {
+            let mut search = ChainSearch::new(if let Some(configuration) = configuration { configuration } else { self.fetch_configuration(id).await? });
+            while let Some(chain) = self.next_chain(&mut search, requirements.anchors).await {
+                match self.check_requirements(chain, requirements).await {
                     Ok(resolved) => return Ok(resolved),
-                    Err(why) => self.reasons.insert(0, why),
+                    Err(reason) => self.reasons.insert(0, reason),
                 }
             }
             self.reasons.truncate(MAX_REASONS);
@@ -186,9 +186,9 @@ impl<'a> Resolver<'a> {
                 self.reasons.join("; ")
             })
         };
-        let done = tokio::time::timeout(LONGEST, Box::pin(look))
+        let result = tokio::time::timeout(RESOLVE_TIMEOUT, Box::pin(resolution))
             .await
             .unwrap_or_else(|_| Err("resolving the entity's trust chain timed out".to_owned()));
-        done.map_err(|why| one_line(&why, 1000))
+        result.map_err(|reason| to_single_line(&reason, 1000))
     }
 }

@@ -5,25 +5,25 @@
 mod connection;
 mod entry;
 mod filter;
-mod graph;
-mod person;
+mod group_graph;
+mod lookup;
 mod pool;
 
 use tokio::task::JoinSet;
 
-pub(crate) use connection::{Connection, Pages};
+pub(crate) use connection::{LdapConnection, PagedSearch};
 pub(crate) use filter::changed_since;
-pub(crate) use graph::Graph;
-pub(crate) use person::{Looked, Wanted, attributes, group_base, look_up, said};
-pub(crate) use pool::{Pool, connect};
+pub(crate) use group_graph::GroupGraph;
+pub(crate) use lookup::{LookupOutcome, LookupKey, user_attribute_names, group_base, look_up_user, to_source_attributes};
+pub(crate) use pool::{ConnectionPool, connect};
 
-use crate::fault::Fault;
+use crate::error::ConnectorError;
 
 /// Runs a future in a separate task, which is aborted when the caller stops waiting for it.
-pub(crate) async fn apart<T: Send + 'static>(
-    work: impl Future<Output = Result<T, Fault>> + Send + 'static,
-) -> Result<T, Fault> {
+pub(crate) async fn run_isolated<T: Send + 'static>(
+    work: impl Future<Output = Result<T, ConnectorError>> + Send + 'static,
+) -> Result<T, ConnectorError> {
     let mut task = JoinSet::new();
     task.spawn(work);
-    task.join_next().await.and_then(Result::ok).unwrap_or_else(|| Err(entry::malformed()))
+    task.join_next().await.and_then(Result::ok).unwrap_or_else(|| Err(entry::malformed_response()))
 }

@@ -6,38 +6,38 @@ use std::time::Duration;
 
 use tokio::time::timeout;
 use woad_identity::text::fold;
-use woad_identity::user::Managed;
-use woad_identity_sources::{Kind, Said, Source, setting};
+use woad_identity::user::SourceLink;
+use woad_identity_sources::{SourceKind, SourceAttributes, SourceConfig, setting};
 use zeroize::Zeroizing;
 
-use super::connection::{Connection, Pages};
-use super::entry::{Entry, SID, parts_of};
-use super::filter::{and_any, equal, equal_to_read};
-use super::{apart, connect};
-use crate::fault::Fault;
-use crate::remote::Remote;
+use super::connection::{LdapConnection, PagedSearch};
+use super::entry::{LdapEntry, SID, split_dn};
+use super::filter::{and_any, equality, decoded_equality};
+use super::{run_isolated, connect};
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
 
 /// The timeout of a whole lookup, including the wait for a connection.
-const LONGEST: Duration = Duration::from_secs(10);
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);
 /// The number of groups whose parents are queried with one filter.
-const PER_FILTER: usize = 50;
+const GROUPS_PER_FILTER: usize = 50;
 /// The maximum number of groups read for one user.
 const MAX_GROUPS: usize = 10_000;
 
 /// The key by which a user is looked up.
 #[derive(Clone, Debug)]
-pub(crate) enum Wanted {
+pub(crate) enum LookupKey {
     /// The name that the user signs in with.
     Login(String),
     /// The user's external ID.
-    Id(String),
+    ExternalId(String),
 }
 
-impl Wanted {
+impl LookupKey {
     /// Returns the key for a user who already has an account.
-    pub(crate) fn known(source: &Source, managed: &Managed) -> Self {
-        if source.kind == Kind::Ldap && !managed.external_id.is_empty() {
-            Self::Id(managed.external_id.clone())
+    pub(crate) fn for_existing_user(source: &SourceConfig, managed: &SourceLink) -> Self {
+        if source.kind == SourceKind::Ldap && !managed.external_id.is_empty() {
+            Self::ExternalId(managed.external_id.clone())
         } else {
             Self::Login(managed.login.clone())
         }
@@ -45,60 +45,60 @@ impl Wanted {
 }
 
 /// The result of looking up a user.
-pub(crate) enum Looked {
-    Nobody,
+pub(crate) enum LookupOutcome {
+    NotFound,
     WrongPassword,
-    Found(Said),
+    Found(SourceAttributes),
 }
 
 /// Returns the names of the user attributes to read.
-pub(crate) fn attributes(remote: &Remote) -> Vec<String> {
-    let mut names = remote.mapping.names();
-    if remote.source().is_on(setting::ACTIVE_DIRECTORY) {
+pub(crate) fn user_attribute_names(connector: &SourceConnector) -> Vec<String> {
+    let mut names = connector.mapping.referenced_names();
+    if connector.source().is_on(setting::ACTIVE_DIRECTORY) {
         names.extend(["userAccountControl", "accountExpires", "primaryGroupID", "objectSid"]);
     }
     names.into_iter().map(str::to_owned).collect()
 }
 
 /// Returns the base DN for group searches.
-pub(crate) fn group_base(source: &Source) -> &str {
+pub(crate) fn group_base(source: &SourceConfig) -> &str {
     Some(source.text(setting::GROUP_BASE)).filter(|base| !base.is_empty()).unwrap_or(source.text(setting::BASE))
 }
 
 /// Returns whether groups list their members by user name, as in POSIX, rather than by distinguished name.
-pub(super) fn lists_names(source: &Source) -> bool {
+pub(super) fn lists_members_by_uid(source: &SourceConfig) -> bool {
     source.text(setting::GROUP_MEMBER).eq_ignore_ascii_case("memberUid")
 }
 
 /// Returns the value by which groups list this user.
-pub(super) fn as_member<'a>(source: &Source, entry: &'a Entry) -> &'a str {
-    if lists_names(source) { entry.first("uid").unwrap_or_default() } else { &entry.dn }
+pub(super) fn member_value<'a>(source: &SourceConfig, entry: &'a LdapEntry) -> &'a str {
+    if lists_members_by_uid(source) { entry.first("uid").unwrap_or_default() } else { &entry.dn }
 }
 
 /// Converts an entry into source attributes, combining the groups that a search found with those that the entry itself
 /// names.
-pub(crate) fn said(source: &Source, entry: Entry, mut groups: Vec<String>, now_ms: u64) -> Said {
-    let name = |dn: &String| Some(parts_of(dn).first()?.split_once('=')?.1.to_owned());
-    groups.extend(entry.all(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
+pub(crate) fn to_source_attributes(source: &SourceConfig, entry: LdapEntry, mut groups: Vec<String>, now_ms: u64) -> SourceAttributes {
+    let name = |dn: &String| Some(split_dn(dn).first()?.split_once('=')?.1.to_owned());
+    groups.extend(entry.values(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
     let disabled = source.is_on(setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
-    Said { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
+    SourceAttributes { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
 }
 
-async fn find(remote: &Remote, connection: &mut Connection, wanted: &Wanted) -> Result<Option<Entry>, Fault> {
-    let source = remote.source();
-    let logins = || source.words(setting::LOGIN_ATTRIBUTES);
-    let any: Vec<String> = match wanted {
-        Wanted::Login(login) => logins().map(|name| equal(name, login)).collect(),
-        Wanted::Id(id) => vec![equal_to_read(source.text(setting::ID_FROM), id)],
+async fn find_entry(connector: &SourceConnector, connection: &mut LdapConnection, key: &LookupKey) -> Result<Option<LdapEntry>, ConnectorError> {
+    let source = connector.source();
+    let logins = || source.items(setting::LOGIN_ATTRIBUTES);
+    let alternatives: Vec<String> = match key {
+        LookupKey::Login(login) => logins().map(|name| equality(name, login)).collect(),
+        LookupKey::ExternalId(id) => vec![decoded_equality(source.text(setting::ID_FROM), id)],
     };
-    let (filter, attributes) = (and_any(source.text(setting::FILTER), any), attributes(remote));
+    let (filter, attributes) = (and_any(source.text(setting::FILTER), alternatives), user_attribute_names(connector));
     let (mut found, _) =
-        Pages::new(remote, (source.text(setting::BASE), &filter), &attributes).up_to(connection, 2).await?;
-    if let Wanted::Login(login) = wanted {
+        PagedSearch::new(connector, (source.text(setting::BASE), &filter), &attributes).collect_at_least(connection, 2).await?;
+    if let LookupKey::Login(login) = key {
         // Servers ignore spaces and other differences, and each such spelling would get its own count of wrong
         // passwords.
-        let is_it = |value: &String| fold::user_name(value) == fold::user_name(login);
-        found.retain(|entry| logins().any(|name| entry.all(name).iter().any(is_it)));
+        let is_match = |value: &String| fold::user_name(value) == fold::user_name(login);
+        found.retain(|entry| logins().any(|name| entry.values(name).iter().any(is_match)));
     }
     if found.len() > 1 {
         tracing::warn!(manager = %source.id, "several directory entries have the same name or ID, so none of them is used");
@@ -108,61 +108,61 @@ async fn find(remote: &Remote, connection: &mut Connection, wanted: &Wanted) -> 
 }
 
 /// Returns the names of a user's groups, including the groups that those are nested in.
-async fn groups(remote: &Remote, connection: &mut Connection, person: &Entry) -> Result<Vec<String>, Fault> {
-    let source = remote.source();
+async fn find_groups(connector: &SourceConnector, connection: &mut LdapConnection, user: &LdapEntry) -> Result<Vec<String>, ConnectorError> {
+    let source = connector.source();
     let (filter, member) = (source.text(setting::GROUP_FILTER), source.text(setting::GROUP_MEMBER));
-    if filter.is_empty() || !remote.mapping.decides() {
+    if filter.is_empty() || !connector.mapping.is_authoritative() {
         return Ok(Vec::new());
     }
     let name = [source.text(setting::GROUP_NAME).to_owned()];
-    let mut level = vec![equal(member, as_member(source, person))];
-    level.extend(person.primary_group().map(|sid| equal_to_read(SID, &sid)));
+    let mut level = vec![equality(member, member_value(source, user))];
+    level.extend(user.primary_group().map(|sid| decoded_equality(SID, &sid)));
     let mut found: BTreeMap<String, Option<String>> = BTreeMap::new();
-    for _ in 0..=if lists_names(source) { 0 } else { source.number(setting::NESTING) } {
-        let mut above = Vec::new();
-        for some in level.chunks(PER_FILTER) {
-            let filter = and_any(filter, some.iter().cloned());
+    for _ in 0..=if lists_members_by_uid(source) { 0 } else { source.number(setting::NESTING) } {
+        let mut parents = Vec::new();
+        for chunk in level.chunks(GROUPS_PER_FILTER) {
+            let filter = and_any(filter, chunk.iter().cloned());
             let (groups, _) =
-                Pages::new(remote, (group_base(source), &filter), &name).up_to(connection, MAX_GROUPS).await?;
+                PagedSearch::new(connector, (group_base(source), &filter), &name).collect_at_least(connection, MAX_GROUPS).await?;
             for group in groups {
                 if found.insert(group.dn.clone(), group.first(&name[0]).map(str::to_owned)).is_none() {
-                    above.push(equal(member, &group.dn));
+                    parents.push(equality(member, &group.dn));
                 }
             }
             if found.len() >= MAX_GROUPS {
-                return Err(Fault::Answer(format!("a user is in more than {MAX_GROUPS} groups")));
+                return Err(ConnectorError::BadResponse(format!("a user is in more than {MAX_GROUPS} groups")));
             }
         }
-        level = above;
+        level = parents;
     }
     Ok(found.into_values().flatten().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
-async fn look(remote: &Remote, wanted: &Wanted, password: Option<&str>, now_ms: u64) -> Result<Looked, Fault> {
-    let _place = remote.pool.places.acquire().await;
-    let mut connection = connect(remote).await?;
-    let looked = match (find(remote, &mut connection, wanted).await?, password) {
-        (None, _) => Looked::Nobody,
-        (Some(entry), Some(password)) if !connection.accepts(remote, &entry.dn, password).await? => {
-            Looked::WrongPassword
+async fn look_up_inner(connector: &SourceConnector, key: &LookupKey, password: Option<&str>, now_ms: u64) -> Result<LookupOutcome, ConnectorError> {
+    let _place = connector.pool.permits.acquire().await;
+    let mut connection = connect(connector).await?;
+    let outcome = match (find_entry(connector, &mut connection, key).await?, password) {
+        (None, _) => LookupOutcome::NotFound,
+        (Some(entry), Some(password)) if !connection.verify_password(connector, &entry.dn, password).await? => {
+            LookupOutcome::WrongPassword
         }
         (Some(entry), _) => {
-            let groups = groups(remote, &mut connection, &entry).await?;
-            Looked::Found(said(remote.source(), entry, groups, now_ms))
+            let groups = find_groups(connector, &mut connection, &entry).await?;
+            LookupOutcome::Found(to_source_attributes(connector.source(), entry, groups, now_ms))
         }
     };
-    remote.pool.keep(connection);
-    Ok(looked)
+    connector.pool.release(connection);
+    Ok(outcome)
 }
 
 /// Looks up a user and, if a password is given, verifies it.
-pub(crate) async fn look_up(
-    remote: &Arc<Remote>,
-    wanted: Wanted,
+pub(crate) async fn look_up_user(
+    connector: &Arc<SourceConnector>,
+    key: LookupKey,
     password: Option<Zeroizing<String>>,
     now_ms: u64,
-) -> Result<Looked, Fault> {
-    let remote = Arc::clone(remote);
-    let work = apart(async move { look(&remote, &wanted, password.as_ref().map(|it| it.as_str()), now_ms).await });
-    timeout(LONGEST, work).await.unwrap_or(Err(Fault::Timeout))
+) -> Result<LookupOutcome, ConnectorError> {
+    let connector = Arc::clone(connector);
+    let work = run_isolated(async move { look_up_inner(&connector, &key, password.as_ref().map(|it| it.as_str()), now_ms).await });
+    timeout(LOOKUP_TIMEOUT, work).await.unwrap_or(Err(ConnectorError::Timeout))
 }

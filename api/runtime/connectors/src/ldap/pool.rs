@@ -8,73 +8,73 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use woad_identity_sources::setting;
 
-use super::connection::Connection;
-use crate::fault::Fault;
-use crate::remote::Remote;
+use super::connection::LdapConnection;
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
 
 /// How long a server may take to accept a connection before the next one is tried.
-const FAILOVER: Duration = Duration::from_millis(1500);
+const FAILOVER_TIMEOUT: Duration = Duration::from_millis(1500);
 /// The connection timeout for the last server.
-const LAST_SERVER: Duration = Duration::from_secs(5);
+const LAST_SERVER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum number of concurrent user lookups.
-const AT_ONCE: usize = 16;
+const MAX_CONCURRENT_LOOKUPS: usize = 16;
 /// The maximum number of idle connections kept open.
-const IDLE: usize = 4;
+const MAX_IDLE_CONNECTIONS: usize = 4;
 
 /// The idle connections to a directory, and the server to try first.
-pub(crate) struct Pool {
-    idle: Mutex<Vec<Connection>>,
+pub(crate) struct ConnectionPool {
+    idle: Mutex<Vec<LdapConnection>>,
     /// The index, in the settings, of the server that responded last.
     preferred: AtomicUsize,
-    pub(super) places: Semaphore,
+    pub(super) permits: Semaphore,
 }
 
-impl Default for Pool {
+impl Default for ConnectionPool {
     fn default() -> Self {
-        Self { idle: Mutex::default(), preferred: AtomicUsize::new(0), places: Semaphore::new(AT_ONCE) }
+        Self { idle: Mutex::default(), preferred: AtomicUsize::new(0), permits: Semaphore::new(MAX_CONCURRENT_LOOKUPS) }
     }
 }
 
-impl Pool {
+impl ConnectionPool {
     /// Returns a connection to the pool. No operation may be in progress on it.
-    pub(super) fn keep(&self, connection: Connection) {
+    pub(super) fn release(&self, connection: LdapConnection) {
         let mut idle = self.idle.lock();
         idle.retain(|other| other.server == connection.server);
-        if idle.len() < IDLE {
+        if idle.len() < MAX_IDLE_CONNECTIONS {
             idle.push(connection);
         }
     }
 }
 
-async fn to_server(remote: &Remote, server: &str) -> Result<Connection, Fault> {
-    let kept = remote.pool.idle.lock().pop().filter(|kept| kept.server == server);
-    if let Some(mut kept) = kept
-        && kept.is_alive().await
+async fn connect_to_server(connector: &SourceConnector, server: &str) -> Result<LdapConnection, ConnectorError> {
+    let pooled = connector.pool.idle.lock().pop().filter(|pooled| pooled.server == server);
+    if let Some(mut pooled) = pooled
+        && pooled.is_alive().await
     {
-        return Ok(kept);
+        return Ok(pooled);
     }
-    Connection::open(remote, server).await
+    LdapConnection::open(connector, server).await
 }
 
 /// Connects to the server that responded last or, if that fails, to the next one that responds.
-pub(crate) async fn connect(remote: &Remote) -> Result<Connection, Fault> {
-    let servers: Vec<(usize, &str)> = remote.source().words(setting::SERVERS).enumerate().collect();
-    let (earlier, later) = servers.split_at(remote.pool.preferred.load(Ordering::Relaxed).min(servers.len()));
-    let mut failure = Fault::Off;
-    for (tried, (place, server)) in later.iter().chain(earlier).enumerate() {
-        let is_last = tried + 1 == servers.len();
-        match timeout(if is_last { LAST_SERVER } else { FAILOVER }, to_server(remote, server))
+pub(crate) async fn connect(connector: &SourceConnector) -> Result<LdapConnection, ConnectorError> {
+    let servers: Vec<(usize, &str)> = connector.source().items(setting::SERVERS).enumerate().collect();
+    let (earlier, later) = servers.split_at(connector.pool.preferred.load(Ordering::Relaxed).min(servers.len()));
+    let mut failure = ConnectorError::OutgoingDisabled;
+    for (attempt, (index, server)) in later.iter().chain(earlier).enumerate() {
+        let is_last = attempt + 1 == servers.len();
+        match timeout(if is_last { LAST_SERVER_TIMEOUT } else { FAILOVER_TIMEOUT }, connect_to_server(connector, server))
             .await
-            .unwrap_or(Err(Fault::Timeout))
+            .unwrap_or(Err(ConnectorError::Timeout))
         {
             Ok(connection) => {
-                remote.pool.preferred.store(*place, Ordering::Relaxed);
+                connector.pool.preferred.store(*index, Ordering::Relaxed);
                 return Ok(connection);
             }
-            Err(fault) => failure = Fault::Server((*server).to_owned(), Box::new(fault)),
+            Err(error) => failure = ConnectorError::Server((*server).to_owned(), Box::new(error)),
         }
         if !is_last {
-            remote.failed("connection", &failure);
+            connector.record_failure("connection", &failure);
         }
     }
     Err(failure)

@@ -1,129 +1,129 @@
 //! Handles a user who returns from a provider with an authorization code.
 
 use raft_store_core::{Freshness, Read as _, View};
-use woad_identity::presented::Presented;
+use woad_identity::credential::PresentedCredential;
 use woad_identity::realm::Realm;
 use woad_identity_sources::provider::{
-    self, Answered, Arrival, Departure, Reception, TokenFault, Vouched, WrongAnswer,
+    self, CallbackParams, UnlinkedIdentity, UpstreamLoginState, LoginDecision, UpstreamIdTokenError, UpstreamIdentity, CallbackError,
 };
-use woad_identity_sources::{Claims, NotAdmitted, Outcome, Said};
+use woad_identity_sources::{Claims, MappingError, AccountChange, SourceAttributes};
 
-use crate::fault::Fault;
-use crate::remote::Remote;
-use crate::write::{Asker, Mode};
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
+use crate::context::{SourceRequestContext, WriteMode};
 
 /// The outcome for a user who has authenticated at the provider.
-pub enum Welcome {
+pub enum UpstreamLoginOutcome {
     /// The upstream identity is linked to a local account, which is up to date.
-    Known(Box<Vouched>),
+    Linked(Box<UpstreamIdentity>),
     /// The upstream identity is not linked to any account, or is to be linked to the account that the user is signed in
     /// to.
-    Stranger(Arrival),
+    Unlinked(UnlinkedIdentity),
 }
 
 /// The reason that a sign-in at an upstream provider failed.
 #[derive(Debug, thiserror::Error)]
-pub enum NotWelcome {
+pub enum UpstreamLoginError {
     /// The response does not belong to the request that this browser started.
     #[error(transparent)]
-    Answer(#[from] WrongAnswer),
+    InvalidCallback(#[from] CallbackError),
     /// The ID token is invalid.
     #[error(transparent)]
-    Token(#[from] TokenFault),
+    InvalidIdToken(#[from] UpstreamIdTokenError),
     /// The provider's claims are insufficient.
     #[error(transparent)]
-    Claims(#[from] NotAdmitted),
+    InsufficientClaims(#[from] MappingError),
     /// The user does not meet the identity source's admission rule.
     #[error("the user does not meet the admission rule")]
-    Rule,
+    AdmissionRuleNotMet,
     /// The user's directory or endpoint does not list them.
     #[error("the user's directory or endpoint does not list them")]
     NotListed,
     /// The user's identifiers at a SAML IdP belong to different accounts.
     #[error("the identifiers belong to different users: the audit log names the accounts")]
-    Ambiguous,
+    AmbiguousIdentity,
     /// The provider or the store failed.
     #[error(transparent)]
-    Fault(#[from] Fault),
+    Connector(#[from] ConnectorError),
 }
 
 /// Stores the attributes that a provider returned for a user, unless the user only wants to link the upstream identity.
-pub(crate) async fn receive(
-    asker: &Asker<'_>,
-    remote: &Remote,
+pub(crate) async fn process_identity(
+    source_context: &SourceRequestContext<'_>,
+    connector: &SourceConnector,
     realm: &Realm,
-    (vouched, said, links): (Vouched, Said, bool),
+    (identity, attributes, is_linking): (UpstreamIdentity, SourceAttributes, bool),
     read_ms: u64,
-) -> Result<Welcome, NotWelcome> {
-    let (source, account) = (remote.source(), &vouched.account);
-    let note_groups = |too_many| {
-        asker.transact(source, Mode::Write, move |tx, _| {
-            provider::note_missing_groups(tx, (source, account), too_many, &asker.caller)
+) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
+    let (source, account) = (connector.source(), &identity.account);
+    let record_missing_groups = |too_many| {
+        source_context.transact(source, WriteMode::Commit, move |tx, _| {
+            provider::record_missing_groups(tx, (source, account), too_many, &source_context.caller)
         })
     };
-    let mut person = match remote.mapping.person(&said) {
-        Ok(person) => person,
+    let mut user = match connector.mapping.map_user(&attributes) {
+        Ok(user) => user,
         Err(why) => {
-            if matches!(why, NotAdmitted::Overage(_)) {
-                note_groups(true).await?;
+            if matches!(why, MappingError::GroupOverage(_)) {
+                record_missing_groups(true).await?;
             }
             return Err(why.into());
         }
     };
-    let look = |view: &View<'_>| provider::reception(view, realm, source, (&person, account));
-    let mut reception = if links { Reception::Stranger } else { asker.view(Freshness::Linearizable, look).await? };
-    if reception == Reception::Linked && !asker.confirm_user(&source.realm, Presented::LinkedAccount(account)).await? {
-        return Err(NotWelcome::NotListed);
+    let read = |view: &View<'_>| provider::decide_login(view, realm, source, (&user, account));
+    let mut decision = if is_linking { LoginDecision::NoAccount } else { source_context.view(Freshness::Linearizable, read).await? };
+    if decision == LoginDecision::LinkedAccount && !source_context.confirm_user(&source.realm, PresentedCredential::LinkedAccount(account)).await? {
+        return Err(UpstreamLoginError::NotListed);
     }
-    if reception == Reception::Taken {
-        if !remote.complete(&mut person).await? {
-            return Err(NotWelcome::NotListed);
+    if decision == LoginDecision::Upsert {
+        if !connector.enrich_from_endpoint(&mut user).await? {
+            return Err(UpstreamLoginError::NotListed);
         }
-        if let Outcome::LeftOut(why) = asker.write(source, (&person, Some(account)), true, read_ms).await?.outcome {
+        if let AccountChange::LeftOut(why) = source_context.upsert_user(source, (&user, Some(account)), true, read_ms).await?.outcome {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account was created at a first sign-in");
-            reception = Reception::Stranger;
-        } else if remote.mapping.lacks_groups(&said) {
-            note_groups(false).await?;
+            decision = LoginDecision::NoAccount;
+        } else if connector.mapping.is_groups_claim_missing(&attributes) {
+            record_missing_groups(false).await?;
         }
     }
-    match reception {
-        _ if !person.active => Err(NotWelcome::Rule),
-        Reception::Stranger => Ok(Welcome::Stranger(Arrival::new(source, &vouched, &person))),
-        Reception::Linked | Reception::Taken => Ok(Welcome::Known(Box::new(vouched))),
+    match decision {
+        _ if !user.active => Err(UpstreamLoginError::AdmissionRuleNotMet),
+        LoginDecision::NoAccount => Ok(UpstreamLoginOutcome::Unlinked(UnlinkedIdentity::new(source, &identity, &user))),
+        LoginDecision::LinkedAccount | LoginDecision::Upsert => Ok(UpstreamLoginOutcome::Linked(Box::new(identity))),
     }
 }
 
-/// Redeems the code of a callback that has been [checked](Departure::check) against its login state, and stores the
+/// Redeems the code of a callback that has been [checked](UpstreamLoginState::validate_callback) against its login state, and stores the
 /// attributes that the provider returns.
 ///
 /// # Errors
-/// See [`NotWelcome`].
-pub async fn arrive(
-    asker: &Asker<'_>,
-    (remote, realm): (&Remote, &Realm),
-    departure: &Departure,
-    (answer, code): (Answered<'_>, &str),
-) -> Result<Welcome, NotWelcome> {
-    let welcome = async {
-        let metadata = remote.metadata().await?;
-        answer.fits(&metadata)?;
-        let now_ms = asker.view(Freshness::Local, |view| Ok(view.now().0)).await?;
-        let redirect_uri = provider::redirect_uri(realm, remote.source());
-        let vouched = remote.redeem(&metadata, departure, (code, &redirect_uri), now_ms / 1000).await?;
-        let said = Said { claims: Claims::of_json(&vouched.claims), ..Said::default() };
-        receive(asker, remote, realm, (vouched, said, departure.links), now_ms).await
+/// See [`UpstreamLoginError`].
+pub async fn handle_callback(
+    source_context: &SourceRequestContext<'_>,
+    (connector, realm): (&SourceConnector, &Realm),
+    login_state: &UpstreamLoginState,
+    (params, code): (CallbackParams<'_>, &str),
+) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
+    let outcome = async {
+        let metadata = connector.metadata().await?;
+        params.require_issuer(&metadata)?;
+        let now_ms = source_context.view(Freshness::Local, |view| Ok(view.now().0)).await?;
+        let redirect_uri = provider::redirect_uri(realm, connector.source());
+        let identity = connector.exchange_code(&metadata, login_state, (code, &redirect_uri), now_ms / 1000).await?;
+        let attributes = SourceAttributes { claims: Claims::from_json(&identity.claims), ..SourceAttributes::default() };
+        process_identity(source_context, connector, realm, (identity, attributes, login_state.links), now_ms).await
     };
-    remote.counted(Box::pin(welcome).await)
+    connector.record_login(Box::pin(outcome).await)
 }
 
-impl Remote {
+impl SourceConnector {
     /// Records the outcome of an upstream sign-in in the metrics.
-    pub(crate) fn counted(&self, welcome: Result<Welcome, NotWelcome>) -> Result<Welcome, NotWelcome> {
-        match &welcome {
-            Ok(_) => self.count("sign_in", "done"),
-            Err(NotWelcome::Fault(fault)) => self.failed("sign_in", fault),
-            Err(_) => self.count("sign_in", "refused"),
+    pub(crate) fn record_login(&self, outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
+        match &outcome {
+            Ok(_) => self.record_outcome("sign_in", "done"),
+            Err(UpstreamLoginError::Connector(error)) => self.record_failure("sign_in", error),
+            Err(_) => self.record_outcome("sign_in", "refused"),
         }
-        welcome
+        outcome
     }
 }

@@ -9,23 +9,23 @@ use rustls_pki_types::PrivatePkcs8KeyDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde_json::{Map, Value, json};
 use url::form_urlencoded::{Serializer, byte_serialize};
-use woad_identity::text::one_line;
-use woad_identity_sources::federation::own;
-use woad_identity_sources::{InvalidSetting, Source, setting};
+use woad_identity::text::to_single_line;
+use woad_identity_sources::federation::entity_configuration;
+use woad_identity_sources::{InvalidSettingError, SourceConfig, setting};
 use zeroize::Zeroizing;
 
-use crate::fault::Fault;
-use crate::remote::{Https, Remote};
+use crate::error::ConnectorError;
+use crate::connector::{HttpsRequest, SourceConnector};
 
 /// The lifetime of the JWTs that we sign, in seconds.
-const LIFE: u64 = 300;
+const JWT_LIFETIME_SECS: u64 = 300;
 
-type Parameters = Vec<(&'static str, String)>;
+type FormParams = Vec<(&'static str, String)>;
 
 /// Signs a JWT with these claims using our private key: RS256 or ES256, depending on the key.
-fn signed(source: &Source, claims: &Value) -> Option<String> {
-    if own::is_federated(source) {
-        return own::client_key(source)?.sign("JWT", claims);
+fn sign_jwt(source: &SourceConfig, claims: &Value) -> Option<String> {
+    if entity_configuration::is_federated(source) {
+        return entity_configuration::parse_client_key(source)?.sign("JWT", claims);
     }
     let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(setting::PRIVATE_KEY).as_bytes()).ok()?;
     let input = |alg: &str| {
@@ -51,29 +51,29 @@ fn signed(source: &Source, claims: &Value) -> Option<String> {
 }
 
 /// Returns the `Authorization` header and the form parameters for client authentication. `now` is in seconds.
-fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Parameters), Fault> {
+fn build_credentials(source: &SourceConfig, audience: &str, now: u64) -> Result<(String, FormParams), ConnectorError> {
     let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
-    let why = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
-    let sign = |claims| signed(source, &claims).ok_or(InvalidSetting { setting: setting::PRIVATE_KEY.name, why });
-    let named = ("client_id", id.to_owned());
+    let reason = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
+    let sign = |claims| sign_jwt(source, &claims).ok_or(InvalidSettingError { setting: setting::PRIVATE_KEY.name, reason });
+    let client_id = ("client_id", id.to_owned());
     let parameters = match source.text(setting::CLIENT_AUTH) {
-        "post" => vec![named, ("client_secret", secret.to_owned())],
+        "post" => vec![client_id, ("client_secret", secret.to_owned())],
         "apple" => {
             let (team, apple) = (source.text(setting::TEAM_ID), source.text(setting::ISSUER));
             vec![
-                named,
+                client_id,
                 (
                     "client_secret",
-                    sign(json!({ "iss": team, "sub": id, "aud": apple, "iat": now, "exp": now + LIFE }))?,
+                    sign(json!({ "iss": team, "sub": id, "aud": apple, "iat": now, "exp": now + JWT_LIFETIME_SECS }))?,
                 ),
             ]
         }
         "private-key" | "federation" => {
             let jti = uuid::Uuid::new_v4().to_string();
             let assertion =
-                sign(json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + LIFE }))?;
+                sign(json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + JWT_LIFETIME_SECS }))?;
             let kind = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer".to_owned();
-            vec![named, ("client_assertion_type", kind), ("client_assertion", assertion)]
+            vec![client_id, ("client_assertion_type", kind), ("client_assertion", assertion)]
         }
         _ => {
             // RFC 6749 §2.3.1.
@@ -84,10 +84,10 @@ fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Par
     Ok((String::new(), parameters))
 }
 
-impl Remote {
+impl SourceConnector {
     /// Checks that the client credentials can be built.
-    pub(crate) fn try_credentials(&self) -> Result<(), Fault> {
-        credentials(self.source(), "", 0).map(drop)
+    pub(crate) fn test_credentials(&self) -> Result<(), ConnectorError> {
+        build_credentials(self.source(), "", 0).map(drop)
     }
 
     /// Posts a form with our client credentials and parses a successful response. `audience` is used for a client
@@ -97,22 +97,22 @@ impl Remote {
         (url, audience): (&str, &str),
         form: &[(&str, &str)],
         now: u64,
-    ) -> Result<Map<String, Value>, Fault> {
-        let (authorization, own) = credentials(self.source(), audience, now)?;
+    ) -> Result<Map<String, Value>, ConnectorError> {
+        let (authorization, credential_params) = build_credentials(self.source(), audience, now)?;
         let (authorization, form) = (
             Zeroizing::new(authorization),
-            Serializer::new(String::new()).extend_pairs(form).extend_pairs(own).finish(),
+            Serializer::new(String::new()).extend_pairs(form).extend_pairs(credential_params).finish(),
         );
-        let answer =
-            self.https(Https { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" }).await?;
-        let body: Option<Map<String, Value>> = serde_json::from_slice(&answer.body).ok();
+        let response =
+            self.send_https(HttpsRequest { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" }).await?;
+        let body: Option<Map<String, Value>> = serde_json::from_slice(&response.body).ok();
         // GitHub returns errors with status 200.
-        let error = body.as_ref().and_then(|body| body.get("error")?.as_str()).map(|error| one_line(error, 80));
+        let error = body.as_ref().and_then(|body| body.get("error")?.as_str()).map(|error| to_single_line(error, 80));
         match (body, error) {
-            (Some(body), None) if answer.status == StatusCode::OK => Ok(body),
-            (_, error) => Err(Fault::Answer(format!(
+            (Some(body), None) if response.status == StatusCode::OK => Ok(body),
+            (_, error) => Err(ConnectorError::BadResponse(format!(
                 "{url} responded with {}: {}",
-                answer.status,
+                response.status,
                 error.as_deref().unwrap_or("no JSON")
             ))),
         }

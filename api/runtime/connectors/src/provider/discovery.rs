@@ -7,85 +7,85 @@ use http::StatusCode;
 use parking_lot::Mutex;
 use serde_json::Value;
 use woad_identity::client::KeySet;
-use woad_identity::federation::Anchor;
-use woad_identity_sources::federation::{PROVIDER, own};
-use woad_identity_sources::provider::{Metadata, discovery_url};
+use woad_identity::openid_federation::TrustAnchor;
+use woad_identity_sources::federation::{PROVIDER_ENTITY_TYPE, entity_configuration};
+use woad_identity_sources::provider::{ProviderMetadata, discovery_url};
 use woad_identity_sources::setting;
-use woad_outgoing::Purpose;
+use woad_outgoing::RequestPurpose;
 
-use crate::fault::Fault;
-use crate::federation::{Resolver, Wanted};
-use crate::remote::{Https, Remote};
+use crate::error::ConnectorError;
+use crate::federation::{TrustChainResolver, EntityRequirements};
+use crate::connector::{HttpsRequest, SourceConnector};
 
 /// How long metadata and keys are cached.
-const KEPT: Duration = Duration::from_secs(300);
+const CACHE_TTL: Duration = Duration::from_secs(300);
 /// How long a provider is not queried after it failed to respond.
-const REST: Duration = Duration::from_secs(10);
+const BACKOFF: Duration = Duration::from_secs(10);
 
-fn now() -> u64 {
+fn unix_now() -> u64 {
     UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
 }
 
-fn has_ended(metadata: &Metadata) -> bool {
-    metadata.ends.is_some_and(|ends| ends <= now())
+fn has_expired(metadata: &ProviderMetadata) -> bool {
+    metadata.ends.is_some_and(|expires_at| expires_at <= unix_now())
 }
 
 #[derive(Clone, Default)]
-struct Known {
+struct CachedMetadata {
     /// The most recently fetched metadata.
-    metadata: Option<Arc<Metadata>>,
+    metadata: Option<Arc<ProviderMetadata>>,
     /// When the provider was last queried, and whether it responded.
-    asked: Option<(Instant, bool)>,
+    last_attempt: Option<(Instant, bool)>,
 }
 
-impl Known {
+impl CachedMetadata {
     fn is_due(&self) -> bool {
-        let is_over = self.metadata.as_deref().is_some_and(has_ended);
-        self.asked
-            .is_none_or(|(at, answered)| if answered { is_over || at.elapsed() >= KEPT } else { at.elapsed() >= REST })
+        let is_expired = self.metadata.as_deref().is_some_and(has_expired);
+        self.last_attempt
+            .is_none_or(|(at, succeeded)| if succeeded { is_expired || at.elapsed() >= CACHE_TTL } else { at.elapsed() >= BACKOFF })
     }
 }
 
 /// This node's cached metadata and keys for one provider.
 #[derive(Default)]
-pub(crate) struct Discovered {
-    known: Mutex<Known>,
+pub(crate) struct DiscoveryCache {
+    cached: Mutex<CachedMetadata>,
     /// Held during a fetch, so that concurrent requests share the response.
-    asking: tokio::sync::Mutex<()>,
+    fetch_lock: tokio::sync::Mutex<()>,
     keys: Mutex<Option<(Instant, Arc<KeySet>)>>,
 }
 
-impl Remote {
-    async fn document(&self, url: &str) -> Result<bytes::Bytes, Fault> {
-        let answer = self.https(Https { url, ..Https::default() }).await?;
-        if answer.status == StatusCode::OK {
-            Ok(answer.body)
+impl SourceConnector {
+    async fn fetch_document(&self, url: &str) -> Result<bytes::Bytes, ConnectorError> {
+        let response = self.send_https(HttpsRequest { url, ..HttpsRequest::default() }).await?;
+        if response.status == StatusCode::OK {
+            Ok(response.body)
         } else {
-            Err(Fault::Answer(format!("{url} responded with {}", answer.status)))
+            Err(ConnectorError::BadResponse(format!("{url} responded with {}", response.status)))
         }
     }
 
     /// Resolves the provider's metadata through its trust chain.
-    async fn resolve(&self) -> Result<Metadata, Fault> {
-        let (source, now) = (self.source(), now());
-        let anchors = Anchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
-        let wanted = Wanted { anchors: &anchors, kind: PROVIDER, marks: source.text(setting::TRUST_MARKS) };
+    async fn resolve_federated_metadata(&self) -> Result<ProviderMetadata, ConnectorError> {
+        let (source, now) = (self.source(), unix_now());
+        let anchors = TrustAnchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
+        let requirements = EntityRequirements { anchors: &anchors, entity_type: PROVIDER_ENTITY_TYPE, trust_marks: source.text(setting::TRUST_MARKS) };
         let resolver =
-            Resolver::new(self.outgoing()?, Purpose::IdentityManagers, source.text(setting::CERTIFICATE), now);
-        let found = resolver.resolve(source.text(setting::ISSUER), None, wanted).await.map_err(Fault::Answer)?;
+            TrustChainResolver::new(self.outgoing()?, RequestPurpose::IdentitySources, source.text(setting::CERTIFICATE), now);
+        let fetched = resolver.resolve(source.text(setting::ISSUER), None, requirements).await.map_err(ConnectorError::BadResponse)?;
         let mut metadata =
-            Metadata::parse(source, Value::from(found.metadata).to_string().as_bytes()).map_err(Fault::Answer)?;
-        metadata.ends = Some(found.ends);
+            ProviderMetadata::parse(source, Value::from(fetched.metadata).to_string().as_bytes()).map_err(ConnectorError::BadResponse)?;
+        metadata.ends = Some(fetched.expires_at);
         Ok(metadata)
     }
 
     /// Fetches the provider's current metadata, bypassing the cache.
-    pub(crate) async fn discover(&self) -> Result<Metadata, Fault> {
-        if own::is_federated(self.source()) {
-            return self.resolve().await;
+    pub(crate) async fn discover(&self) -> Result<ProviderMetadata, ConnectorError> {
+        if entity_configuration::is_federated(self.source()) {
+            return self.resolve_federated_metadata().await;
         }
-        let Some(url) = discovery_url(self.source()) else { return Ok(Metadata::of_settings(self.source())) };
-        Metadata::parse(self.source(), &self.document(&url).await?).map_err(Fault::Answer)
+        let Some(url) = discovery_url(self.source()) else { return Ok(ProviderMetadata::from_settings(self.source())) };
+        ProviderMetadata::parse(self.source(), &self.fetch_document(&url).await?).map_err(ConnectorError::BadResponse)
     }
 
     /// Returns the provider's metadata. While the provider is unavailable, the last metadata is used, but not after its
@@ -93,43 +93,43 @@ impl Remote {
     ///
     /// # Errors
     /// When there is no metadata: none was ever fetched, or its trust chain has expired.
-    pub async fn metadata(&self) -> Result<Arc<Metadata>, Fault> {
-        let known = || self.discovered.known.lock().clone();
-        if known().is_due() {
-            let _asking = self.discovered.asking.lock().await;
-            if known().is_due() {
-                let found =
-                    self.discover().await.inspect_err(|fault| self.failed("discovery", fault)).ok().map(Arc::new);
-                let asked = Some((Instant::now(), found.is_some()));
-                let metadata = found.or(known().metadata);
-                *self.discovered.known.lock() = Known { metadata, asked };
+    pub async fn metadata(&self) -> Result<Arc<ProviderMetadata>, ConnectorError> {
+        let cached = || self.discovery.cached.lock().clone();
+        if cached().is_due() {
+            let _asking = self.discovery.fetch_lock.lock().await;
+            if cached().is_due() {
+                let fetched =
+                    self.discover().await.inspect_err(|error| self.record_failure("discovery", error)).ok().map(Arc::new);
+                let last_attempt = Some((Instant::now(), fetched.is_some()));
+                let metadata = fetched.or(cached().metadata);
+                *self.discovery.cached.lock() = CachedMetadata { metadata, last_attempt };
             }
         }
-        known().metadata.filter(|metadata| !has_ended(metadata)).ok_or(Fault::Resting)
+        cached().metadata.filter(|metadata| !has_expired(metadata)).ok_or(ConnectorError::BackingOff)
     }
 
     /// Returns whether the last request to the provider failed. Never waits: if that was long ago, the provider is
     /// queried again in the background.
     #[must_use]
-    pub fn seems_down(self: &Arc<Self>) -> bool {
-        let known = self.discovered.known.lock().clone();
-        if self.source().kind.is_oauth() && known.is_due() && self.discovered.asking.try_lock().is_ok() {
-            let remote = Arc::clone(self);
-            tokio::spawn(async move { drop(remote.metadata().await) });
+    pub fn is_probably_down(self: &Arc<Self>) -> bool {
+        let cached = self.discovery.cached.lock().clone();
+        if self.source().kind.is_oauth() && cached.is_due() && self.discovery.fetch_lock.try_lock().is_ok() {
+            let connector = Arc::clone(self);
+            tokio::spawn(async move { drop(connector.metadata().await) });
         }
-        known.asked.is_some_and(|(_, answered)| !answered)
+        cached.last_attempt.is_some_and(|(_, succeeded)| !succeeded)
     }
 
     /// Returns the provider's keys if they were fetched recently.
-    pub(super) fn kept_keys(&self) -> Option<Arc<KeySet>> {
-        self.discovered.keys.lock().clone().filter(|(at, _)| at.elapsed() < KEPT).map(|(_, keys)| keys)
+    pub(super) fn cached_keys(&self) -> Option<Arc<KeySet>> {
+        self.discovery.keys.lock().clone().filter(|(at, _)| at.elapsed() < CACHE_TTL).map(|(_, keys)| keys)
     }
 
     /// Fetches and caches the provider's current keys.
-    pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Arc<KeySet>, Fault> {
-        let keys = KeySet::parse(&String::from_utf8_lossy(&self.document(&metadata.jwks_uri).await?));
-        let keys = Arc::new(keys.map_err(|why| Fault::Answer(format!("the key set at {} {why}", metadata.jwks_uri)))?);
-        *self.discovered.keys.lock() = Some((Instant::now(), Arc::clone(&keys)));
+    pub(crate) async fn fetch_keys(&self, metadata: &ProviderMetadata) -> Result<Arc<KeySet>, ConnectorError> {
+        let keys = KeySet::parse(&String::from_utf8_lossy(&self.fetch_document(&metadata.jwks_uri).await?));
+        let keys = Arc::new(keys.map_err(|reason| ConnectorError::BadResponse(format!("the key set at {} {reason}", metadata.jwks_uri)))?);
+        *self.discovery.keys.lock() = Some((Instant::now(), Arc::clone(&keys)));
         Ok(keys)
     }
 }

@@ -1,13 +1,13 @@
 //! The client side of upstream OpenID Connect and OAuth 2 providers.
 
-mod arrive;
+mod callback;
 mod client;
 mod discovery;
 mod introspection;
-mod redeem;
+mod code_exchange;
 
-pub use arrive::{NotWelcome, Welcome, arrive};
-pub use introspection::{Trusted, introspect, trusted_for};
+pub use callback::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
+pub use introspection::{TrustedProvider, introspect, find_trusted_provider};
 
-pub(crate) use arrive::receive;
-pub(crate) use discovery::Discovered;
+pub(crate) use callback::process_identity;
+pub(crate) use discovery::DiscoveryCache;

@@ -2,41 +2,41 @@
 
 use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::realm::Realm;
-use woad_identity_sources::provider::{Departure, WrongAnswer};
-use woad_identity_sources::saml::answer::Answer;
-use woad_identity_sources::saml::{identifiers, institutes};
+use woad_identity_sources::provider::{UpstreamLoginState, CallbackError};
+use woad_identity_sources::saml_sp::response::VerifiedResponse;
+use woad_identity_sources::saml_sp::{identifiers, idps};
 
-use crate::provider::{NotWelcome, Welcome, receive};
-use crate::remote::Remote;
-use crate::write::{Asker, Mode};
+use crate::provider::{UpstreamLoginError, UpstreamLoginOutcome, process_identity};
+use crate::connector::SourceConnector;
+use crate::context::{SourceRequestContext, WriteMode};
 
 /// Checks that a verified response belongs to the request that this browser started, and stores the attributes that the
 /// IdP asserts.
 ///
 /// # Errors
-/// See [`NotWelcome`].
-pub async fn arrive(
-    asker: &Asker<'_>,
-    (remote, realm): (&Remote, &Realm),
-    departure: &Departure,
-    answer: &Answer,
-) -> Result<Welcome, NotWelcome> {
-    let (source, assertion) = (remote.source(), &answer.assertion);
-    let welcome = async {
-        answer.check(source, departure)?;
-        let look = |view: &View<'_>| Ok((institutes::find(view, source, &assertion.issuer)?, view.now().0));
-        let (institute, now_ms) = asker.view(Freshness::Local, look).await?;
-        let (mut vouched, said) = identifiers::vouched(source, &institute.ok_or(WrongAnswer::Issuer)?, assertion)?;
-        match asker.view(Freshness::Linearizable, |view| identifiers::choose(view, source, &vouched)).await? {
-            Ok(account) => vouched.account = account,
-            Err(people) => {
-                asker
-                    .transact(source, Mode::Write, |tx, _| identifiers::report(tx, source, &people, &asker.caller))
+/// See [`UpstreamLoginError`].
+pub async fn handle_response(
+    source_context: &SourceRequestContext<'_>,
+    (connector, realm): (&SourceConnector, &Realm),
+    login_state: &UpstreamLoginState,
+    response: &VerifiedResponse,
+) -> Result<UpstreamLoginOutcome, UpstreamLoginError> {
+    let (source, assertion) = (connector.source(), &response.assertion);
+    let outcome = async {
+        response.validate(source, login_state)?;
+        let read = |view: &View<'_>| Ok((idps::find(view, source, &assertion.issuer)?, view.now().0));
+        let (idp, now_ms) = source_context.view(Freshness::Local, read).await?;
+        let (mut identity, attributes) = identifiers::map_assertion(source, &idp.ok_or(CallbackError::IssuerMismatch)?, assertion)?;
+        match source_context.view(Freshness::Linearizable, |view| identifiers::select(view, source, &identity)).await? {
+            Ok(account) => identity.account = account,
+            Err(users) => {
+                source_context
+                    .transact(source, WriteMode::Commit, |tx, _| identifiers::record_ambiguous(tx, source, &users, &source_context.caller))
                     .await?;
-                return Err(NotWelcome::Ambiguous);
+                return Err(UpstreamLoginError::AmbiguousIdentity);
             }
         }
-        receive(asker, remote, realm, (vouched, said, departure.links), now_ms).await
+        process_identity(source_context, connector, realm, (identity, attributes, login_state.links), now_ms).await
     };
-    remote.counted(Box::pin(welcome).await)
+    connector.record_login(Box::pin(outcome).await)
 }

@@ -8,77 +8,77 @@ use futures::TryFutureExt as _;
 use futures::future::try_join_all;
 use tokio::io::AsyncWriteExt as _;
 use tokio::sync::mpsc;
-use woad_identity_sources::saml::feeds::{self, FeedSetting};
+use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
 use woad_identity_sources::setting;
-use woad_outgoing::Trust;
+use woad_outgoing::TlsOverrides;
 use woad_saml::metadata;
 
-use crate::fault::Fault;
-use crate::remote::Remote;
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
 
 /// The maximum size of a metadata document: several times that of eduGAIN.
-const MAX_DOCUMENT: usize = 512 * 1024 * 1024;
+const MAX_DOCUMENT_BYTES: usize = 512 * 1024 * 1024;
 /// The number of bytes that a connection test examines.
-const BEGINNING: usize = 256 * 1024;
+const TEST_PREFIX_BYTES: usize = 256 * 1024;
 /// The number of chunks that may be queued for writing.
-const WAITING: usize = 4;
+const CHANNEL_CAPACITY: usize = 4;
 
-impl Remote {
-    async fn fetch(&self, url: &str, pieces: mpsc::Sender<Bytes>) -> Result<(), Fault> {
-        let trust = Trust { certificates: self.source().text(setting::CERTIFICATE), identity: "" };
-        Ok(self.outgoing()?.metadata(url, trust, pieces).await?)
+impl SourceConnector {
+    async fn stream_metadata(&self, url: &str, chunks: mpsc::Sender<Bytes>) -> Result<(), ConnectorError> {
+        let trust = TlsOverrides { certificates: self.source().text(setting::CERTIFICATE), identity: "" };
+        Ok(self.outgoing()?.fetch_saml_metadata(url, trust, chunks).await?)
     }
 }
 
 /// Downloads a document into an anonymous temporary file. Nothing can modify the file between verification and parsing,
 /// and it disappears with the process.
-pub(super) async fn into_file(remote: &Remote, url: &str, folder: &Path) -> Result<File, Fault> {
-    let mut file = tokio::fs::File::from_std(tempfile::tempfile_in(folder)?);
-    let (sender, mut pieces) = mpsc::channel::<Bytes>(WAITING);
+pub(super) async fn to_temp_file(connector: &SourceConnector, url: &str, dir: &Path) -> Result<File, ConnectorError> {
+    let mut file = tokio::fs::File::from_std(tempfile::tempfile_in(dir)?);
+    let (sender, mut chunks) = mpsc::channel::<Bytes>(CHANNEL_CAPACITY);
     let writing = async {
         let mut bytes = 0;
-        while let Some(piece) = pieces.recv().await {
-            bytes += piece.len();
-            if bytes > MAX_DOCUMENT {
-                return Err(Fault::Answer("the metadata is larger than 512 MiB".to_owned()));
+        while let Some(chunk) = chunks.recv().await {
+            bytes += chunk.len();
+            if bytes > MAX_DOCUMENT_BYTES {
+                return Err(ConnectorError::BadResponse("the metadata is larger than 512 MiB".to_owned()));
             }
-            file.write_all(&piece).await?;
+            file.write_all(&chunk).await?;
         }
         Ok(file.flush().await?)
     };
-    tokio::try_join!(remote.fetch(url, sender), writing)?;
+    tokio::try_join!(connector.stream_metadata(url, sender), writing)?;
     Ok(file.into_std().await)
 }
 
-async fn test_one(remote: &Remote, feed: &FeedSetting, now: u64) -> Result<(), Fault> {
-    let (sender, mut pieces) = mpsc::channel::<Bytes>(WAITING);
+async fn test_feed(connector: &SourceConnector, feed: &FeedSetting, now: u64) -> Result<(), ConnectorError> {
+    let (sender, mut chunks) = mpsc::channel::<Bytes>(CHANNEL_CAPACITY);
     let reading = async move {
-        let mut beginning = Vec::new();
-        while beginning.len() < BEGINNING
-            && let Some(piece) = pieces.recv().await
+        let mut prefix = Vec::new();
+        while prefix.len() < TEST_PREFIX_BYTES
+            && let Some(chunk) = chunks.recv().await
         {
-            beginning.extend_from_slice(&piece);
+            prefix.extend_from_slice(&chunk);
         }
-        Ok(beginning)
+        Ok(prefix)
     };
-    let ((), beginning) = tokio::try_join!(remote.fetch(&feed.url, sender), reading)?;
-    if beginning.len() >= BEGINNING {
-        return Ok(metadata::verify_beginning(&beginning[..], &feed.certificates, now)?);
+    let ((), prefix) = tokio::try_join!(connector.stream_metadata(&feed.url, sender), reading)?;
+    if prefix.len() >= TEST_PREFIX_BYTES {
+        return Ok(metadata::verify_head(&prefix[..], &feed.certificates, now)?);
     }
-    metadata::verify(&beginning[..], &feed.certificates, now)?;
-    let source = remote.source();
+    metadata::verify(&prefix[..], &feed.certificates, now)?;
+    let source = connector.source();
     if source.is_on(setting::FEDERATION) || !source.text(setting::INSTITUTES).is_empty() {
         return Ok(());
     }
-    metadata::single(&beginning, now).map(drop).map_err(Fault::Answer)
+    metadata::parse_single_idp(&prefix, now).map(drop).map_err(ConnectorError::BadResponse)
 }
 
 /// Checks that each feed returns metadata with the expected signature. Only the beginning of a large feed is fetched.
-pub(crate) async fn test(remote: &Remote, now: u64) -> Result<(), Fault> {
-    let feeds = feeds::of(remote.source())?;
+pub(crate) async fn test_feeds(connector: &SourceConnector, now: u64) -> Result<(), ConnectorError> {
+    let feeds = feeds::parse_settings(connector.source())?;
     let mut tests = Vec::new();
     for feed in &feeds {
-        tests.push(test_one(remote, feed, now).map_err(|fault| Fault::Server(feed.url.clone(), Box::new(fault))));
+        tests.push(test_feed(connector, feed, now).map_err(|error| ConnectorError::Server(feed.url.clone(), Box::new(error))));
     }
     try_join_all(tests).await.map(drop)
 }

@@ -5,54 +5,54 @@ use std::sync::{Arc, OnceLock};
 use raft_store_core::{Freshness, View};
 use tokio::sync::Mutex;
 use woad_identity::realm::Realm;
-use woad_identity_sources::saml::{self, KeyPairs, Search, ServiceProvider, institutes};
+use woad_identity_sources::saml_sp::{self, SamlKeyPairs, IdpSearchIndex, LocalSp, idps};
 use woad_identity_sources::setting;
 
-use crate::fault::Fault;
-use crate::remote::Remote;
-use crate::write::Asker;
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
+use crate::context::SourceRequestContext;
 
-/// A search index with the [version](institutes::version) of the IdPs in it.
-type Versioned = ((u64, usize), Arc<Search>);
+/// A search index with the [version](idps::version) of the IdPs in it.
+type VersionedIndex = ((u64, usize), Arc<IdpSearchIndex>);
 
 /// The parsed key pairs and the IdP search index of a SAML identity source.
 #[derive(Default)]
-pub(crate) struct Kept {
-    keys: OnceLock<Option<KeyPairs>>,
+pub(crate) struct SamlCache {
+    keys: OnceLock<Option<SamlKeyPairs>>,
     /// Locked while the index is built, so that concurrent requests share the result.
-    search: Mutex<Option<Versioned>>,
+    index: Mutex<Option<VersionedIndex>>,
 }
 
-impl Remote {
+impl SourceConnector {
     /// Returns the service provider that we act as towards the source's IdPs, or `None` if it is not a SAML source.
     #[must_use]
-    pub fn service_provider(&self, realm: &Realm) -> Option<ServiceProvider<'_>> {
-        let keys = self.saml.keys.get_or_init(|| KeyPairs::parse(self.source().secret(setting::SAML_KEY)).ok());
-        Some(saml::service_provider(realm, self.source(), keys.as_ref()?))
+    pub fn service_provider(&self, realm: &Realm) -> Option<LocalSp<'_>> {
+        let keys = self.saml.keys.get_or_init(|| SamlKeyPairs::parse(self.source().secret(setting::SAML_KEY)).ok());
+        Some(saml_sp::build_service_provider(realm, self.source(), keys.as_ref()?))
     }
 
     /// Returns our service provider metadata with the organisation's name, or `None` if this is not a SAML source.
     #[must_use]
-    pub fn own_metadata(&self, realm: &Realm, organisation: &str) -> Option<String> {
-        Some(saml::metadata(&self.service_provider(realm)?, realm, &self.mapping, organisation))
+    pub fn sp_metadata(&self, realm: &Realm, organisation: &str) -> Option<String> {
+        Some(saml_sp::render_metadata(&self.service_provider(realm)?, realm, &self.mapping, organisation))
     }
 
     /// Returns the search index of the source's IdPs, as this replica has them.
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn search(&self, asker: &Asker<'_>) -> Result<Arc<Search>, Fault> {
-        let mut kept = self.saml.search.lock().await;
-        let look = |view: &View<'_>| {
-            let version = institutes::version(view, self.source())?;
-            if let Some(kept) = kept.as_ref().filter(|(known, _)| *known == version) {
-                return Ok(kept.clone());
+    pub async fn idp_index(&self, source_context: &SourceRequestContext<'_>) -> Result<Arc<IdpSearchIndex>, ConnectorError> {
+        let mut cached = self.saml.index.lock().await;
+        let read = |view: &View<'_>| {
+            let version = idps::version(view, self.source())?;
+            if let Some(cached) = cached.as_ref().filter(|(cached_version, _)| *cached_version == version) {
+                return Ok(cached.clone());
             }
-            let mut search = Search::default();
-            institutes::each(view, self.source(), |one| search.add(&one))?;
-            Ok((version, Arc::new(search)))
+            let mut index = IdpSearchIndex::default();
+            idps::for_each(view, self.source(), |idp| index.insert(&idp))?;
+            Ok((version, Arc::new(index)))
         };
-        let now = asker.view(Freshness::Local, look).await?;
-        Ok(Arc::clone(&kept.insert(now).1))
+        let current = source_context.view(Freshness::Local, read).await?;
+        Ok(Arc::clone(&cached.insert(current).1))
     }
 }

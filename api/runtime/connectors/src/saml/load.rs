@@ -11,166 +11,166 @@ use std::path::Path;
 use raft_store_core::{Freshness, Read as _, View};
 use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
-use woad_identity::idm::{Feed, Report};
-use woad_identity::text::one_line;
-use woad_identity_sources::runs::{self, Plan};
-use woad_identity_sources::saml::feeds::{self, FeedSetting};
-use woad_identity_sources::saml::{institutes, load};
-use woad_identity_sources::{Source, setting};
-use woad_saml::{Institute, Unusable, certificate, metadata};
+use woad_identity::identity_source::{MetadataFeed, SyncReport};
+use woad_identity::text::to_single_line;
+use woad_identity_sources::sync_runs::{self, SyncPlan};
+use woad_identity_sources::saml_sp::feeds::{self, FeedSetting};
+use woad_identity_sources::saml_sp::{idps, metadata_sync};
+use woad_identity_sources::{SourceConfig, setting};
+use woad_saml::{SamlIdp, UnusableIdpError, certificate, metadata};
 
 use super::download;
-use crate::fault::Fault;
-use crate::remote::Remote;
-use crate::write::{Asker, Mode};
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
+use crate::context::{SourceRequestContext, WriteMode};
 
 /// The maximum number of IdPs in one feed: several times as many as eduGAIN has.
-const MAX_INSTITUTES: u64 = 50_000;
+const MAX_IDPS: u64 = 50_000;
 /// The maximum number of IdPs that one transaction compares, and their maximum total size in bytes.
-const AT_ONCE: (usize, usize) = (200, 256 * 1024);
+const BATCH_LIMITS: (usize, usize) = (200, 256 * 1024);
 
-fn from_start(mut file: &File) -> io::Result<BufReader<&File>> {
+fn rewound_reader(mut file: &File) -> io::Result<BufReader<&File>> {
     file.rewind().map(|()| BufReader::with_capacity(64 * 1024, file))
 }
 
 /// Verifies a document and checks that the source can accept its number of IdPs. Returns the document's expiry.
-fn verify(file: &File, source: &Source, feed: &FeedSetting, now: u64) -> Result<Option<u64>, Fault> {
-    let valid_until = metadata::verify(from_start(file)?, &feed.certificates, now)?;
+fn verify_document(file: &File, source: &SourceConfig, feed: &FeedSetting, now: u64) -> Result<Option<u64>, ConnectorError> {
+    let valid_until = metadata::verify(rewound_reader(file)?, &feed.certificates, now)?;
     let (mut usable, mut unusable) = (0, None);
-    metadata::read(from_start(file)?, now, |found| {
-        match found {
-            Ok(one) => usable += u64::from(institutes::is_listed(source, &one.entity_id)),
-            Err(why) => unusable = Some(why),
+    metadata::read_idps(rewound_reader(file)?, now, |parsed| {
+        match parsed {
+            Ok(idp) => usable += u64::from(idps::is_listed(source, &idp.entity_id)),
+            Err(reason) => unusable = Some(reason),
         }
         true
     })?;
-    let why = match usable {
-        0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |why| why.to_string()),
+    let reason = match usable {
+        0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |reason| reason.to_string()),
         2.. if !source.is_on(setting::FEDERATION) => {
             format!("the metadata describes {usable} identity providers: name one in institutes, or use the preset edugain")
         }
-        _ if usable > MAX_INSTITUTES => format!("the metadata describes more than {MAX_INSTITUTES} identity providers"),
+        _ if usable > MAX_IDPS => format!("the metadata describes more than {MAX_IDPS} identity providers"),
         _ => return Ok(valid_until),
     };
-    Err(Fault::Answer(why))
+    Err(ConnectorError::BadResponse(reason))
 }
 
 /// The state of one load of all feeds.
-struct Loader<'a> {
-    asker: &'a Asker<'a>,
-    remote: &'a Remote,
-    mode: Mode,
-    report: Report,
+struct MetadataLoader<'a> {
+    context: &'a SourceRequestContext<'a>,
+    connector: &'a SourceConnector,
+    mode: WriteMode,
+    report: SyncReport,
     /// The expiry in ms of the single IdP's last certificate; zero for a federation.
-    certificate_ends_ms: u64,
+    certificate_expiry_ms: u64,
 }
 
-impl Loader<'_> {
-    async fn write(&mut self, url: &str, some: &[Institute]) -> Result<(), Fault> {
-        let source = self.remote.source();
+impl MetadataLoader<'_> {
+    async fn write_batch(&mut self, url: &str, batch: &[SamlIdp]) -> Result<(), ConnectorError> {
+        let source = self.connector.source();
         let (created, changed) =
-            self.asker.transact(source, self.mode, |tx, _| load::write(tx, source, url, some)).await?;
+            self.context.transact(source, self.mode, |tx, _| metadata_sync::upsert_idps(tx, source, url, batch)).await?;
         self.report.created += created;
         self.report.changed += changed;
         Ok(())
     }
 
     /// Writes the IdPs as they are parsed. Returns the hashes of their entity IDs.
-    async fn take(
+    async fn import_idps(
         &mut self,
         url: &str,
-        mut found: mpsc::Receiver<Result<Institute, Unusable>>,
-    ) -> Result<BTreeSet<[u8; 32]>, Fault> {
-        let (source, mut seen, mut some, mut bytes) = (self.remote.source(), BTreeSet::new(), Vec::new(), 0);
-        while let Some(next) = found.recv().await {
-            let entity_id = next.as_ref().map_or_else(|unusable| &unusable.entity_id, |one| &one.entity_id);
-            if !institutes::is_listed(source, entity_id) {
+        mut parsed: mpsc::Receiver<Result<SamlIdp, UnusableIdpError>>,
+    ) -> Result<BTreeSet<[u8; 32]>, ConnectorError> {
+        let (source, mut seen, mut batch, mut bytes) = (self.connector.source(), BTreeSet::new(), Vec::new(), 0);
+        while let Some(next) = parsed.recv().await {
+            let entity_id = next.as_ref().map_or_else(|unusable| &unusable.entity_id, |idp| &idp.entity_id);
+            if !idps::is_listed(source, entity_id) {
                 continue;
             }
-            let why = match next {
-                Ok(one) if seen.insert(load::key(source, url, &one.entity_id).3) => {
+            let reason = match next {
+                Ok(idp) if seen.insert(metadata_sync::build_key(source, url, &idp.entity_id).3) => {
                     if !source.is_on(setting::FEDERATION) {
-                        self.certificate_ends_ms = certificate::last_end(&one.certificates).unwrap_or_default() * 1000;
+                        self.certificate_expiry_ms = certificate::latest_expiry(&idp.certificates).unwrap_or_default() * 1000;
                     }
-                    bytes += one.size();
-                    some.push(one);
-                    if some.len() == AT_ONCE.0 || bytes >= AT_ONCE.1 {
-                        self.write(url, &std::mem::take(&mut some)).await?;
+                    bytes += idp.approximate_size();
+                    batch.push(idp);
+                    if batch.len() == BATCH_LIMITS.0 || bytes >= BATCH_LIMITS.1 {
+                        self.write_batch(url, &std::mem::take(&mut batch)).await?;
                         bytes = 0;
                     }
                     continue;
                 }
-                Ok(one) => format!("{}: appears twice; the first entry is used", one.entity_id),
+                Ok(idp) => format!("{}: appears twice; the first entry is used", idp.entity_id),
                 Err(unusable) => unusable.to_string(),
             };
             self.report.left_out += 1;
-            runs::note(&mut self.report, &why);
+            sync_runs::add_note(&mut self.report, &reason);
         }
-        self.write(url, &some).await.map(|()| seen)
+        self.write_batch(url, &batch).await.map(|()| seen)
     }
 
-    async fn remove_others(&mut self, url: &str, seen: &BTreeSet<[u8; 32]>) -> Result<(), Fault> {
-        let (source, mut after) = (self.remote.source(), None);
+    async fn remove_missing(&mut self, url: &str, seen: &BTreeSet<[u8; 32]>) -> Result<(), ConnectorError> {
+        let (source, mut after) = (self.connector.source(), None);
         loop {
-            let look = |view: &View<'_>| load::gone(view, (source, url), seen, after.as_ref());
-            let (gone, Some(next)) = self.asker.view(Freshness::Local, look).await? else { return Ok(()) };
-            if !gone.is_empty() {
-                self.asker.transact(source, self.mode, |tx, _| load::remove(tx, source, &gone)).await?;
+            let read = |view: &View<'_>| metadata_sync::find_removed(view, (source, url), seen, after.as_ref());
+            let (removed, Some(next)) = self.context.view(Freshness::Local, read).await? else { return Ok(()) };
+            if !removed.is_empty() {
+                self.context.transact(source, self.mode, |tx, _| metadata_sync::remove_idps(tx, source, &removed)).await?;
             }
-            self.report.removed += gone.len() as u64;
+            self.report.removed += removed.len() as u64;
             after = Some(next);
         }
     }
 
-    async fn feed(&mut self, feed: &FeedSetting, folder: &Path) -> Result<Feed, Fault> {
-        let (file, now) = (download::into_file(self.remote, &feed.url, folder).await?, self.report.began_ms / 1000);
-        let (source, setting) = (self.remote.source().clone(), feed.clone());
-        let verified = spawn_blocking(move || verify(&file, &source, &setting, now).map(|end| (file, end)));
+    async fn load_feed(&mut self, feed: &FeedSetting, dir: &Path) -> Result<MetadataFeed, ConnectorError> {
+        let (file, now) = (download::to_temp_file(self.connector, &feed.url, dir).await?, self.report.began_ms / 1000);
+        let (source, setting) = (self.connector.source().clone(), feed.clone());
+        let verified = spawn_blocking(move || verify_document(&file, &source, &setting, now).map(|end| (file, end)));
         let (file, valid_until) = verified.await.map_err(io::Error::other)??;
-        let (sender, found) = mpsc::channel(AT_ONCE.0);
+        let (sender, parsed) = mpsc::channel(BATCH_LIMITS.0);
         let reading = spawn_blocking(move || {
-            Ok::<_, Fault>(metadata::read(from_start(&file)?, now, |one| sender.blocking_send(one).is_ok())?)
+            Ok::<_, ConnectorError>(metadata::read_idps(rewound_reader(&file)?, now, |idp| sender.blocking_send(idp).is_ok())?)
         });
-        let seen = self.take(&feed.url, found).await?;
+        let seen = self.import_idps(&feed.url, parsed).await?;
         // IdPs are removed only after the document has been read completely.
         reading.await.map_err(io::Error::other)??;
-        self.remove_others(&feed.url, &seen).await?;
+        self.remove_missing(&feed.url, &seen).await?;
         self.report.read += seen.len() as u64;
         let valid_until_ms = valid_until.unwrap_or_default() * 1000;
-        Ok(Feed { url: feed.url.clone(), institutes: seen.len() as u64, valid_until_ms, fault: String::new() })
+        Ok(MetadataFeed { url: feed.url.clone(), institutes: seen.len() as u64, valid_until_ms, fault: String::new() })
     }
 }
 
-/// Loads all metadata feeds of an identity source, using temporary files in `folder`.
+/// Loads all metadata feeds of an identity source, using temporary files in `dir`.
 ///
 /// # Errors
 /// When the store fails or the settings have changed; the load is then due again. Failures of a feed are recorded in
 /// the report instead.
-pub async fn load(asker: &Asker<'_>, remote: &Remote, plan: &Plan, folder: &Path) -> Result<Report, Fault> {
-    let began_ms = asker.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
-    let report = Report { began_ms, dry_run: plan.dry_run, full: true, ..Report::default() };
-    let mode = if plan.dry_run { Mode::DryRun } else { Mode::Write };
-    let (source, mut loader) = (remote.source(), Loader { asker, remote, mode, report, certificate_ends_ms: 0 });
+pub async fn load_metadata(context: &SourceRequestContext<'_>, connector: &SourceConnector, plan: &SyncPlan, dir: &Path) -> Result<SyncReport, ConnectorError> {
+    let started_ms = context.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
+    let report = SyncReport { began_ms: started_ms, dry_run: plan.dry_run, full: true, ..SyncReport::default() };
+    let mode = if plan.dry_run { WriteMode::DryRun } else { WriteMode::Commit };
+    let (source, mut loader) = (connector.source(), MetadataLoader { context, connector, mode, report, certificate_expiry_ms: 0 });
     let mut outcomes = Vec::new();
-    for feed in feeds::of(source)? {
-        outcomes.push(match loader.feed(&feed, folder).await {
+    for feed in feeds::parse_settings(source)? {
+        outcomes.push(match loader.load_feed(&feed, dir).await {
             Ok(loaded) => {
-                remote.count("metadata", "done");
+                connector.record_outcome("metadata", "done");
                 loaded
             }
-            Err(fault) if fault.is_ours() || matches!(fault, Fault::Changed) => return Err(fault),
-            Err(fault) => {
-                remote.failed("metadata", &fault);
-                Feed { url: feed.url, fault: one_line(&fault.to_string(), 300), ..Feed::default() }
+            Err(error) if error.is_internal() || matches!(error, ConnectorError::SettingsChanged) => return Err(error),
+            Err(error) => {
+                connector.record_failure("metadata", &error);
+                MetadataFeed { url: feed.url, fault: to_single_line(&error.to_string(), 300), ..MetadataFeed::default() }
             }
         });
     }
-    let faults =
+    let errors =
         outcomes.iter().filter(|feed| !feed.fault.is_empty()).map(|feed| format!("{}: {}", feed.url, feed.fault));
-    let report = Report { fault: faults.collect::<Vec<_>>().join("; "), ..loader.report };
-    let found = (outcomes.as_slice(), loader.certificate_ends_ms);
-    asker
-        .transact(source, Mode::Write, |tx, _| load::finish(tx, source, (plan, &report), found, &asker.caller))
+    let report = SyncReport { fault: errors.collect::<Vec<_>>().join("; "), ..loader.report };
+    let parsed = (outcomes.as_slice(), loader.certificate_expiry_ms);
+    context
+        .transact(source, WriteMode::Commit, |tx, _| metadata_sync::finish(tx, source, (plan, &report), parsed, &context.caller))
         .await?;
     Ok(report)
 }

@@ -1,12 +1,12 @@
 //! Upstream SAML IdPs: fetches their metadata and handles the users who sign in through them.
 
-mod arrive;
+mod acs;
 mod download;
-mod kept;
+mod cache;
 mod load;
 
-pub use arrive::arrive;
-pub use load::load;
+pub use acs::handle_response;
+pub use load::load_metadata;
 
-pub(crate) use download::test;
-pub(crate) use kept::Kept;
+pub(crate) use download::test_feeds;
+pub(crate) use cache::SamlCache;

@@ -10,30 +10,30 @@ use std::sync::Arc;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio::sync::mpsc;
-use woad_identity::idm::Report;
-use woad_identity_sources::runs::{self, Plan};
+use woad_identity::identity_source::SyncReport;
+use woad_identity_sources::sync_runs::{self, SyncPlan};
 
-use crate::fault::Fault;
+use crate::error::ConnectorError;
 use crate::ldap;
-use crate::remote::Remote;
-use crate::write::Asker;
-use reader::Read;
-use writer::Writer;
+use crate::connector::SourceConnector;
+use crate::context::SourceRequestContext;
+use reader::ReadSummary;
+use writer::SyncWriter;
 
-async fn read_and_write(writer: &mut Writer<'_>, remote: &Arc<Remote>, plan: &Plan) -> Result<Read, Fault> {
+async fn read_and_write(writer: &mut SyncWriter<'_>, connector: &Arc<SourceConnector>, plan: &SyncPlan) -> Result<ReadSummary, ConnectorError> {
     // Read the next page while the previous one is written.
     let (sender, mut pages) = mpsc::channel(1);
-    let reading = ldap::apart(reader::read(Arc::clone(remote), plan.clone(), writer.report.began_ms, sender));
+    let reading = ldap::run_isolated(reader::read_directory(Arc::clone(connector), plan.clone(), writer.report.began_ms, sender));
     let writing = async {
         while let Some(page) = pages.recv().await {
-            writer.take(page).await?;
+            writer.write_page(page).await?;
         }
         Ok(())
     };
-    let (read, ()) = tokio::try_join!(reading, writing)?;
-    writer.report.full = read.is_full;
+    let (summary, ()) = tokio::try_join!(reading, writing)?;
+    writer.report.full = summary.is_full;
     leavers::suspend(writer, plan).await?;
-    Ok(read)
+    Ok(summary)
 }
 
 /// Runs a sync and stores its report.
@@ -41,26 +41,26 @@ async fn read_and_write(writer: &mut Writer<'_>, remote: &Arc<Remote>, plan: &Pl
 /// # Errors
 /// When the store fails or the settings have changed; the sync is then due again. Failures of the directory are
 /// recorded in the report instead.
-pub async fn run(asker: &Asker<'_>, remote: &Arc<Remote>, plan: &Plan) -> Result<Report, Fault> {
-    let began_ms = asker.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
-    let report = Report { began_ms, dry_run: plan.dry_run, full: plan.changes.is_none(), ..Report::default() };
-    let mut writer = Writer::new(asker, remote, report);
-    let read = match read_and_write(&mut writer, remote, plan).await {
-        Ok(read) => {
-            remote.count("sync", "done");
-            read
+pub async fn run(context: &SourceRequestContext<'_>, connector: &Arc<SourceConnector>, plan: &SyncPlan) -> Result<SyncReport, ConnectorError> {
+    let started_ms = context.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
+    let report = SyncReport { began_ms: started_ms, dry_run: plan.dry_run, full: plan.changed_since.is_none(), ..SyncReport::default() };
+    let mut writer = SyncWriter::new(context, connector, report);
+    let summary = match read_and_write(&mut writer, connector, plan).await {
+        Ok(summary) => {
+            connector.record_outcome("sync", "done");
+            summary
         }
-        Err(fault) if fault.is_ours() || matches!(fault, Fault::Changed) => return Err(fault),
-        Err(fault) => {
-            remote.failed("sync", &fault);
-            writer.report.fault = fault.to_string();
-            Read::default()
+        Err(error) if error.is_internal() || matches!(error, ConnectorError::SettingsChanged) => return Err(error),
+        Err(error) => {
+            connector.record_failure("sync", &error);
+            writer.report.fault = error.to_string();
+            ReadSummary::default()
         }
     };
-    let (report, server) = (writer.report, (read.server.as_str(), read.certificate_ends_ms));
-    let store = &asker.services.store;
+    let (report, server) = (writer.report, (summary.server.as_str(), summary.certificate_expiry_ms));
+    let store = &context.services.store;
     store
-        .transact(&asker.request, |tx| runs::finish(tx, remote.source(), (plan, &report), server, &asker.caller))
+        .transact(&context.request, |tx| sync_runs::finish(tx, connector.source(), (plan, &report), server, &context.caller))
         .await?;
     Ok(report)
 }

@@ -5,19 +5,19 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc::Sender;
 use woad_identity_sources::groups::GroupPath;
-use woad_identity_sources::runs::Plan;
-use woad_identity_sources::{Person, setting};
+use woad_identity_sources::sync_runs::SyncPlan;
+use woad_identity_sources::{MappedUser, setting};
 
-use crate::fault::Fault;
-use crate::ldap::{self, Connection, Graph, Pages, changed_since};
-use crate::remote::Remote;
+use crate::error::ConnectorError;
+use crate::ldap::{self, LdapConnection, GroupGraph, PagedSearch, changed_since};
+use crate::connector::SourceConnector;
 
 /// A batch of groups and users to write.
 #[derive(Default)]
-pub(super) struct Page {
+pub(super) struct SyncPage {
     /// The groups that must exist, regardless of their members.
     pub(super) groups: BTreeSet<GroupPath>,
-    pub(super) people: Vec<Person>,
+    pub(super) users: Vec<MappedUser>,
     /// The number of entries that could not be mapped to users.
     pub(super) unusable: u64,
     pub(super) notes: Vec<String>,
@@ -25,68 +25,68 @@ pub(super) struct Page {
 
 /// The summary of a successful search.
 #[derive(Default)]
-pub(super) struct Read {
+pub(super) struct ReadSummary {
     /// Whether the search listed all users.
     pub(super) is_full: bool,
     pub(super) server: String,
-    pub(super) certificate_ends_ms: u64,
+    pub(super) certificate_expiry_ms: u64,
 }
 
 async fn has_changed(
-    remote: &Remote,
-    connection: &mut Connection,
+    connector: &SourceConnector,
+    connection: &mut LdapConnection,
     (base, filter): (&str, &str),
     since: u64,
-) -> Result<bool, Fault> {
+) -> Result<bool, ConnectorError> {
     if filter.is_empty() {
         return Ok(false);
     }
-    let (filter, none) = (changed_since(remote.source(), filter, since), ["1.1".to_owned()]);
-    Ok(!Pages::new(remote, (base, &filter), &none).up_to(connection, 1).await?.0.is_empty())
+    let (filter, no_attributes) = (changed_since(connector.source(), filter, since), ["1.1".to_owned()]);
+    Ok(!PagedSearch::new(connector, (base, &filter), &no_attributes).collect_at_least(connection, 1).await?.0.is_empty())
 }
 
 /// Sends the groups, and then the users page by page.
-pub(super) async fn read(remote: Arc<Remote>, plan: Plan, now_ms: u64, pages: Sender<Page>) -> Result<Read, Fault> {
-    let (source, mut connection) = (remote.source(), ldap::connect(&remote).await?);
-    let people = (source.text(setting::BASE), source.text(setting::FILTER));
+pub(super) async fn read_directory(connector: Arc<SourceConnector>, plan: SyncPlan, now_ms: u64, pages: Sender<SyncPage>) -> Result<ReadSummary, ConnectorError> {
+    let (source, mut connection) = (connector.source(), ldap::connect(&connector).await?);
+    let users = (source.text(setting::BASE), source.text(setting::FILTER));
     // Modification times in Active Directory are specific to each server.
-    let mut since = plan.changes.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);
+    let mut since = plan.changed_since.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);
     let groups = (ldap::group_base(source), source.text(setting::GROUP_FILTER));
     // Joining or leaving a group does not modify the user's entry, so a changed group requires a full search.
     if let Some(ms) = since
-        && has_changed(&remote, &mut connection, groups, ms).await?
+        && has_changed(&connector, &mut connection, groups, ms).await?
     {
         since = None;
     }
-    let certificate_ends_ms = connection.certificate_ends_ms().await;
-    let read = Read { is_full: since.is_none(), server: connection.server.clone(), certificate_ends_ms };
+    let certificate_expiry_ms = connection.certificate_expiry_ms().await;
+    let summary = ReadSummary { is_full: since.is_none(), server: connection.server.clone(), certificate_expiry_ms };
     if let Some(ms) = since
-        && !has_changed(&remote, &mut connection, people, ms).await?
+        && !has_changed(&connector, &mut connection, users, ms).await?
     {
-        return Ok(read);
+        return Ok(summary);
     }
-    let graph = Graph::read(&remote, &mut connection).await?;
-    let mut first = Page::default();
+    let graph = GroupGraph::load(&connector, &mut connection).await?;
+    let mut first = SyncPage::default();
     for name in graph.names() {
-        first.groups.extend(remote.mapping.paths(name, &mut first.notes));
+        first.groups.extend(connector.mapping.map_group_name(name, &mut first.notes));
     }
-    pages.send(first).await.map_err(|_| Fault::Changed)?;
-    let filter = since.map_or_else(|| people.1.to_owned(), |ms| changed_since(source, people.1, ms));
-    let attributes = ldap::attributes(&remote);
-    let mut search = Pages::new(&remote, (people.0, &filter), &attributes);
-    while let Some(entries) = search.next(&mut connection).await? {
-        let mut page = Page::default();
+    pages.send(first).await.map_err(|_| ConnectorError::SettingsChanged)?;
+    let filter = since.map_or_else(|| users.1.to_owned(), |ms| changed_since(source, users.1, ms));
+    let attributes = ldap::user_attribute_names(&connector);
+    let mut search = PagedSearch::new(&connector, (users.0, &filter), &attributes);
+    while let Some(entries) = search.next_page(&mut connection).await? {
+        let mut page = SyncPage::default();
         for entry in entries {
             let groups = graph.groups_of(source, &entry);
-            match remote.mapping.person(&ldap::said(source, entry, groups, now_ms)) {
-                Ok(person) => page.people.push(person),
-                Err(why) => {
+            match connector.mapping.map_user(&ldap::to_source_attributes(source, entry, groups, now_ms)) {
+                Ok(user) => page.users.push(user),
+                Err(reason) => {
                     page.unusable += 1;
-                    page.notes.push(format!("an entry was skipped: {why}"));
+                    page.notes.push(format!("an entry was skipped: {reason}"));
                 }
             }
         }
-        pages.send(page).await.map_err(|_| Fault::Changed)?;
+        pages.send(page).await.map_err(|_| ConnectorError::SettingsChanged)?;
     }
-    Ok(read)
+    Ok(summary)
 }

@@ -3,31 +3,31 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::join_all;
-use raft_store_core::{StoreError, Stored, Tx};
+use raft_store_core::{StoreError, StoredRecord, Tx};
 use woad_identity::UserId;
-use woad_identity::idm::Report;
+use woad_identity::identity_source::SyncReport;
 use woad_identity::realm::Realms;
-use woad_identity_sources::groups::{GroupPath, Placed};
-use woad_identity_sources::{LeftOut, Outcome, Person, Source, Taken, Update, runs, take};
+use woad_identity_sources::groups::{GroupPath, ResolvedGroup};
+use woad_identity_sources::{NoAccountReason, AccountChange, MappedUser, SourceConfig, UpsertOutcome, UpsertRequest, sync_runs, upsert};
 
-use super::reader::Page;
-use crate::fault::Fault;
-use crate::remote::Remote;
-use crate::write::{Asker, Mode};
+use super::reader::SyncPage;
+use crate::error::ConnectorError;
+use crate::connector::SourceConnector;
+use crate::context::{SourceRequestContext, WriteMode};
 
 /// The initial number of users per transaction. It is halved whenever a transaction is too large.
-const BATCH: usize = 32;
+const INITIAL_BATCH_SIZE: usize = 32;
 /// The maximum number of concurrent transactions.
-const IN_FLIGHT: usize = 4;
+const MAX_IN_FLIGHT: usize = 4;
 
 /// Writes the pages of a sync and accumulates its report.
-pub(super) struct Writer<'a> {
-    pub(super) asker: &'a Asker<'a>,
-    pub(super) source: &'a Source,
-    pub(super) report: Report,
+pub(super) struct SyncWriter<'a> {
+    pub(super) context: &'a SourceRequestContext<'a>,
+    pub(super) source: &'a SourceConfig,
+    pub(super) report: SyncReport,
     /// The local group for each path; `None` if it can be neither found nor created.
-    placed: BTreeMap<GroupPath, Option<Placed>>,
-    batch: usize,
+    resolved_groups: BTreeMap<GroupPath, Option<ResolvedGroup>>,
+    batch_size: usize,
     /// The accounts of the users that the directory has listed.
     pub(super) listed: BTreeSet<UserId>,
     /// The listed users who are disabled in the directory and not yet suspended.
@@ -35,67 +35,67 @@ pub(super) struct Writer<'a> {
 }
 
 /// A user whose groups have been resolved.
-struct Ready {
-    person: Person,
-    groups: Option<Vec<Placed>>,
+struct PreparedUser {
+    user: MappedUser,
+    groups: Option<Vec<ResolvedGroup>>,
     fresh_id: UserId,
     /// In a dry run, whether the user would join a group that does not exist yet.
-    joins_new: bool,
+    joins_new_group: bool,
 }
 
-impl Ready {
-    fn update(&self, read_ms: u64) -> Update<'_> {
-        let (person, groups, fresh_id) = (&self.person, self.groups.as_deref(), Some(self.fresh_id));
-        Update { person, groups, account: None, fresh_id, read_ms, suspends: false }
+impl PreparedUser {
+    fn to_upsert(&self, read_ms: u64) -> UpsertRequest<'_> {
+        let (user, groups, fresh_id) = (&self.user, self.groups.as_deref(), Some(self.fresh_id));
+        UpsertRequest { user, groups, account: None, new_user_id: fresh_id, read_ms, allow_suspend: false }
     }
 }
 
-impl<'a> Writer<'a> {
-    pub(super) fn new(asker: &'a Asker<'a>, remote: &'a Remote, report: Report) -> Self {
-        let (placed, listed) = (BTreeMap::new(), BTreeSet::new());
-        Self { asker, source: remote.source(), report, placed, batch: BATCH, listed, leaving: Vec::new() }
+impl<'a> SyncWriter<'a> {
+    pub(super) fn new(context: &'a SourceRequestContext<'a>, connector: &'a SourceConnector, report: SyncReport) -> Self {
+        let (resolved, listed) = (BTreeMap::new(), BTreeSet::new());
+        Self { context, source: connector.source(), report, resolved_groups: resolved, batch_size: INITIAL_BATCH_SIZE, listed, leaving: Vec::new() }
     }
 
-    pub(super) const fn mode(&self) -> Mode {
-        if self.report.dry_run { Mode::DryRun } else { Mode::Write }
+    pub(super) const fn mode(&self) -> WriteMode {
+        if self.report.dry_run { WriteMode::DryRun } else { WriteMode::Commit }
     }
 
     /// Writes a page of groups and users.
-    pub(super) async fn take(&mut self, page: Page) -> Result<(), Fault> {
-        let Page { mut groups, people, unusable, notes } = page;
+    pub(super) async fn write_page(&mut self, page: SyncPage) -> Result<(), ConnectorError> {
+        let SyncPage { mut groups, users, unusable, notes } = page;
         for note in &notes {
-            runs::note(&mut self.report, note);
+            sync_runs::add_note(&mut self.report, note);
         }
         self.report.read += unusable;
         self.report.left_out += unusable;
         groups.extend(
-            people.iter().filter(|person| person.active).flat_map(|person| person.groups.iter().flatten().cloned()),
+            users.iter().filter(|user| user.active).flat_map(|user| user.groups.iter().flatten().cloned()),
         );
-        let new: Vec<GroupPath> = groups.into_iter().filter(|path| !self.placed.contains_key(path)).collect();
-        for (placed, path) in self.asker.place(self.source, self.mode(), &new).await?.into_iter().zip(new) {
-            self.placed.insert(path, placed.inspect_err(|why| runs::note(&mut self.report, why)).ok());
+        let new: Vec<GroupPath> = groups.into_iter().filter(|path| !self.resolved_groups.contains_key(path)).collect();
+        for (resolved, path) in self.context.resolve_groups(self.source, self.mode(), &new).await?.into_iter().zip(new) {
+            self.resolved_groups.insert(path, resolved.inspect_err(|reason| sync_runs::add_note(&mut self.report, reason)).ok());
         }
-        let ready: Vec<Ready> = people.into_iter().map(|person| self.ready(person)).collect::<Result<_, _>>()?;
-        let mut waiting: Vec<&[Ready]> = ready.chunks(self.batch).rev().collect();
-        while !waiting.is_empty() {
-            let batches: Vec<&[Ready]> = std::iter::from_fn(|| waiting.pop()).take(IN_FLIGHT).collect();
+        let prepared: Vec<PreparedUser> = users.into_iter().map(|user| self.prepare(user)).collect::<Result<_, _>>()?;
+        let mut pending: Vec<&[PreparedUser]> = prepared.chunks(self.batch_size).rev().collect();
+        while !pending.is_empty() {
+            let batches: Vec<&[PreparedUser]> = std::iter::from_fn(|| pending.pop()).take(MAX_IN_FLIGHT).collect();
             let mut writes = Vec::new();
             for batch in &batches {
-                writes.push(self.write(batch));
+                writes.push(self.write_batch(batch));
             }
             for (written, batch) in join_all(writes).await.into_iter().zip(batches) {
                 match written {
-                    Ok(taken) => batch.iter().zip(taken).for_each(|(ready, taken)| self.count(ready, &taken)),
-                    Err(Fault::Store(StoreError::TooLarge)) if batch.len() > 1 => {
-                        self.batch = self.batch.min(batch.len() / 2);
-                        waiting.extend(batch.chunks(self.batch).rev());
+                    Ok(upserted) => batch.iter().zip(upserted).for_each(|(prepared, upserted)| self.record_outcome(prepared, &upserted)),
+                    Err(ConnectorError::Store(StoreError::TooLarge)) if batch.len() > 1 => {
+                        self.batch_size = self.batch_size.min(batch.len() / 2);
+                        pending.extend(batch.chunks(self.batch_size).rev());
                     }
-                    Err(Fault::Store(StoreError::TooLarge)) => {
-                        return Err(Fault::Answer(
+                    Err(ConnectorError::Store(StoreError::TooLarge)) => {
+                        return Err(ConnectorError::BadResponse(
                             "a user has more groups and attributes than an account can hold".to_owned(),
                         ));
                     }
-                    Err(fault) => return Err(fault),
+                    Err(error) => return Err(error),
                 }
             }
             // Yield, because transactions that write nothing may complete without ever waiting.
@@ -104,53 +104,53 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    fn ready(&self, person: Person) -> Result<Ready, Fault> {
-        let placed =
-            |paths: &Vec<GroupPath>| paths.iter().filter_map(|path| self.placed.get(path)?.clone()).collect::<Vec<_>>();
-        let mut groups = person.groups.as_ref().map(placed);
-        let is_unmade = |group: &Placed| self.report.dry_run && group.is_new;
-        let joins_new = groups.iter().flatten().any(is_unmade);
+    fn prepare(&self, user: MappedUser) -> Result<PreparedUser, ConnectorError> {
+        let resolved =
+            |paths: &Vec<GroupPath>| paths.iter().filter_map(|path| self.resolved_groups.get(path)?.clone()).collect::<Vec<_>>();
+        let mut groups = user.groups.as_ref().map(resolved);
+        let is_uncreated = |group: &ResolvedGroup| self.report.dry_run && group.is_new;
+        let joins_new_group = groups.iter().flatten().any(is_uncreated);
         if let Some(groups) = &mut groups {
-            groups.retain(|group| !is_unmade(group));
+            groups.retain(|group| !is_uncreated(group));
         }
-        Ok(Ready { person, groups, joins_new, fresh_id: UserId::from_random(self.asker.services.random()?) })
+        Ok(PreparedUser { user, groups, joins_new_group, fresh_id: UserId::from_random(self.context.services.random()?) })
     }
 
-    async fn write(&self, batch: &[Ready]) -> Result<Vec<Taken>, Fault> {
-        let (asker, source, read_ms) = (self.asker, self.source, self.report.began_ms);
-        let all = |tx: &mut Tx<'_>, realm: &Stored<Realms>| {
+    async fn write_batch(&self, batch: &[PreparedUser]) -> Result<Vec<UpsertOutcome>, ConnectorError> {
+        let (context, source, read_ms) = (self.context, self.source, self.report.began_ms);
+        let upsert_all = |tx: &mut Tx<'_>, realm: &StoredRecord<Realms>| {
             batch
                 .iter()
-                .map(|ready| take(tx, realm, source, &ready.update(read_ms), &asker.caller))
+                .map(|prepared| upsert_user(tx, realm, source, &prepared.to_upsert(read_ms), &context.caller))
                 .collect::<Result<Vec<_>, _>>()
         };
-        let taken = asker.transact(source, self.mode(), all).await?;
-        for (ready, taken) in batch.iter().zip(&taken) {
-            if taken.more && self.mode() == Mode::Write {
-                asker.take_whole(source, &ready.update(read_ms)).await?;
+        let upserted = context.transact(source, self.mode(), upsert_all).await?;
+        for (prepared, upserted) in batch.iter().zip(&upserted) {
+            if upserted.has_more && self.mode() == WriteMode::Commit {
+                context.upsert_fully(source, &prepared.to_upsert(read_ms)).await?;
             }
         }
-        Ok(taken)
+        Ok(upserted)
     }
 
-    fn count(&mut self, ready: &Ready, taken: &Taken) {
-        let (report, mut left_out) = (&mut self.report, None);
+    fn record_outcome(&mut self, prepared: &PreparedUser, upserted: &UpsertOutcome) {
+        let (report, mut skip_note) = (&mut self.report, None);
         report.read += 1;
-        self.listed.extend(taken.user);
-        match taken.outcome {
-            Outcome::Same => report.changed += u64::from(ready.joins_new),
-            Outcome::Changed => report.changed += 1,
-            Outcome::Created => report.created += 1,
-            Outcome::Moved => report.moved += 1,
-            Outcome::Suspended => report.suspended += 1,
-            Outcome::Leaves => self.leaving.extend(taken.user),
-            Outcome::LeftOut(why) => {
+        self.listed.extend(upserted.user);
+        match upserted.outcome {
+            AccountChange::Same => report.changed += u64::from(prepared.joins_new_group),
+            AccountChange::Changed => report.changed += 1,
+            AccountChange::Created => report.created += 1,
+            AccountChange::Moved => report.moved += 1,
+            AccountChange::Suspended => report.suspended += 1,
+            AccountChange::Leaves => self.leaving.extend(upserted.user),
+            AccountChange::LeftOut(reason) => {
                 report.left_out += 1;
-                left_out = (why != LeftOut::Inactive).then(|| why.to_string());
+                skip_note = (reason != NoAccountReason::Inactive).then(|| reason.to_string());
             }
         }
-        for note in ready.person.notes.iter().chain(&taken.notes).chain(&left_out) {
-            runs::note(report, &format!("{}: {note}", ready.person.login));
+        for note in prepared.user.notes.iter().chain(&upserted.notes).chain(&skip_note) {
+            sync_runs::add_note(report, &format!("{}: {note}", prepared.user.login));
         }
     }
 }

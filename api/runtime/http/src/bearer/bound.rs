@@ -1,43 +1,43 @@
 //! Proof of possession for sender-constrained access tokens.
 
-use raft_store_core::{StoreError, Stored, TxDecision};
-use woad_identity::binding::{Confirmation, Possession};
+use raft_store_core::{StoreError, StoredRecord, TxDecision};
+use woad_identity::binding::{Confirmation, ProofOfPossession};
 use woad_identity::realm::Realms;
 
 use super::error::BearerError;
-use super::presented;
+use super::extract;
 use crate::context::RequestContext;
 use crate::dpop;
 use crate::services::Services;
 
 /// Verifies that the request proves possession of the key or certificate that its valid token is bound to, if any. A
 /// `DPoP` proof is consumed, which requires a write.
-pub(super) async fn check(
+pub(super) async fn verify(
     services: &Services,
     (context, parts): (&RequestContext, &http::request::Parts),
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (token, confirmation): (&str, Option<&Confirmation>),
 ) -> Result<Result<(), BearerError>, StoreError> {
     let has_key = matches!(confirmation, Some(Confirmation::Key(_)));
-    if has_key != presented::is_dpop(&parts.headers) {
-        return Ok(Err(BearerError::Key));
+    if has_key != extract::is_dpop(&parts.headers) {
+        return Ok(Err(BearerError::KeyMismatch));
     }
     if !has_key {
-        let is_proved = confirmation.is_none() || Possession::of_connection(context.chain.own()).proves(confirmation);
-        return Ok(if is_proved { Ok(()) } else { Err(BearerError::Certificate) });
+        let is_verified = confirmation.is_none() || ProofOfPossession::from_client_certificate(context.cert_chain.leaf()).satisfies(confirmation);
+        return Ok(if is_verified { Ok(()) } else { Err(BearerError::CertificateMismatch) });
     }
-    let proof = match dpop::proof(parts, &realm.row, Some(token)) {
+    let proof = match dpop::parse_proof(parts, &realm.row, Some(token)) {
         Ok(proof) => proof,
-        Err(fault) => return Ok(Err(fault.into())),
+        Err(error) => return Ok(Err(error.into())),
     };
-    let request = context.request();
-    let taken = services.store.transact(&request, |tx| {
-        Ok(match proof.take(tx, &realm.key, Possession::default())? {
-            Ok(held) if held.proves(confirmation) => TxDecision::Commit(Ok(())),
-            Ok(_) => TxDecision::NoWrite(Err(BearerError::Key)),
-            Err(fault) => TxDecision::NoWrite(Err(fault.into())),
+    let request = context.store_request();
+    let consumed = services.store.transact(&request, |tx| {
+        Ok(match proof.consume(tx, &realm.key, ProofOfPossession::default())? {
+            Ok(possession) if possession.satisfies(confirmation) => TxDecision::Commit(Ok(())),
+            Ok(_) => TxDecision::NoWrite(Err(BearerError::KeyMismatch)),
+            Err(error) => TxDecision::NoWrite(Err(error.into())),
         })
     });
     // Boxed, so that this future does not enlarge the futures of all other requests.
-    Ok(Box::pin(taken).await?.answer)
+    Ok(Box::pin(consumed).await?.value)
 }

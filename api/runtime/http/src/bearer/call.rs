@@ -2,28 +2,28 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{Abort, Freshness, Read, Stored};
+use raft_store_core::{AbortError, Freshness, Read, StoredRecord};
 use woad_identity::Caller;
 use woad_identity::client::Clients;
-use woad_identity::keys::TokenFault;
+use woad_identity::keys::TokenVerificationError;
 use woad_identity::realm::{self, Realms};
 use woad_identity::scope::ScopeList;
-use woad_identity::token::{self, Inactive, VerifiedToken, WLCG_ANY_AUDIENCE};
+use woad_identity::token::{self, InactiveTokenReason, VerifiedToken, WLCG_ANY_AUDIENCE};
 use woad_identity::user::Users;
 
 use super::error::BearerError;
-use super::{bound, presented};
-use crate::error::{IamError, OAuthError, Problem, ScimError, Shape, Unavailable};
+use super::{sender_constraint, extract};
+use crate::error::{IamError, OAuthError, Problem, ScimError, ErrorFormat, UnavailableError};
 use crate::form::Form;
-use crate::host::{self, NoRealm};
-use crate::incoming::{BodyError, Incoming, Rejection};
-use crate::media::Media;
-use crate::route::{Requirement, Requires};
+use crate::host::{self, RealmLookupError};
+use crate::incoming::{BodyError, IncomingRequest, Rejection};
+use crate::media_type::MediaType;
+use crate::route::{RouteRequirement, RequirementKind};
 use crate::services::Services;
 
 /// The parts of a request in which an access token is accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Accepts {
+pub enum TokenLocation {
     /// Only the `Authorization` header. The body is left unread.
     Header,
     /// The header or a posted form (RFC 6750 §2.2).
@@ -32,92 +32,92 @@ pub enum Accepts {
 
 /// The audience that a token must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum For {
+enum AudienceRule {
     /// The realm's issuer, WLCG's wildcard audience, or no audience at all.
-    Us,
+    Realm,
     /// Any audience.
-    Anyone,
+    Any,
 }
 
 /// A verified token with its client and its user, all read from the same view. Only a [`BearerCall`] can create one.
 #[derive(Clone, Debug)]
-pub struct Bearer {
+pub struct VerifiedBearer {
     /// The verified access token.
     pub token: Arc<VerifiedToken>,
     /// The client that the token was issued to.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The user that the token was issued for, or `None` for a token from the client credentials grant.
-    pub user: Option<Stored<Users>>,
+    pub user: Option<StoredRecord<Users>>,
     /// The token's effective scopes: those that its client still holds and that scope policies still grant to its user.
     pub scopes: ScopeList,
 }
 
-impl Bearer {
+impl VerifiedBearer {
     /// Verifies a token, and reads its client and its user.
     fn verify(
         services: &Services,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         text: &str,
-        whom: For,
-    ) -> Result<Result<Self, Refusal>, Abort> {
+        audience_rule: AudienceRule,
+    ) -> Result<Result<Self, TokenRejectionReason>, AbortError> {
         let token = match token::verify(read, realm, &services.keys, text)? {
             Ok(token) => token,
-            Err(fault) => return Ok(Err(Refusal::Fault(fault))),
+            Err(error) => return Ok(Err(TokenRejectionReason::Invalid(error))),
         };
-        if whom == For::Us && !is_for_us(&token, realm) {
-            return Ok(Err(Refusal::Audience));
+        if audience_rule == AudienceRule::Realm && !has_realm_audience(&token, realm) {
+            return Ok(Err(TokenRejectionReason::WrongAudience));
         }
-        if whom == For::Us && token.is_pairwise() {
-            return Ok(Err(Refusal::Pairwise));
+        if audience_rule == AudienceRule::Realm && token.is_pairwise() {
+            return Ok(Err(TokenRejectionReason::PairwiseSubject));
         }
-        let live = match token::live(read, &realm.key, &token)? {
+        let live = match token::check_active(read, &realm.key, &token)? {
             Ok(live) => live,
-            Err(inactive) => return Ok(Err(Refusal::Inactive(inactive))),
+            Err(inactive) => return Ok(Err(TokenRejectionReason::Inactive(inactive))),
         };
-        let scopes = token::present_scopes(read, realm, &live, &token)?;
+        let scopes = token::effective_scopes(read, realm, &live, &token)?;
         Ok(Ok(Self { token: Arc::new(token), client: live.client, user: live.user, scopes }))
     }
 
     /// Returns the user that the token was issued for.
     ///
     /// # Errors
-    /// [`BearerError::NoUser`].
-    pub fn person(&self) -> Result<&Stored<Users>, BearerError> {
-        self.user.as_ref().ok_or(BearerError::NoUser)
+    /// [`BearerError::UserRequired`].
+    pub fn require_user(&self) -> Result<&StoredRecord<Users>, BearerError> {
+        self.user.as_ref().ok_or(BearerError::UserRequired)
     }
 }
 
-/// Returns whether the token's audience satisfies [`For::Us`].
-fn is_for_us(token: &VerifiedToken, realm: &Stored<Realms>) -> bool {
+/// Returns whether the token's audience satisfies [`AudienceRule::Realm`].
+fn has_realm_audience(token: &VerifiedToken, realm: &StoredRecord<Realms>) -> bool {
     let audiences = token.claims.aud.as_ref().map_or(&[][..], |aud| aud.values());
     audiences.is_empty() || audiences.iter().any(|aud| *aud == realm.row.issuer || aud == WLCG_ANY_AUDIENCE)
 }
 
 /// The reason why a token is rejected. It is only logged.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
-enum Refusal {
+enum TokenRejectionReason {
     #[error(transparent)]
-    Fault(TokenFault),
+    Invalid(TokenVerificationError),
     #[error(transparent)]
-    Inactive(Inactive),
+    Inactive(InactiveTokenReason),
     #[error("token is for another audience")]
-    Audience,
+    WrongAudience,
     /// Our APIs identify users by their real IDs.
     #[error("token has a pairwise subject")]
-    Pairwise,
+    PairwiseSubject,
     #[error("realm no longer exists")]
-    RealmGone,
+    RealmNotFound,
 }
 
 /// A request with a valid access token.
 pub struct BearerCall {
     /// The request, with its body still unread unless it was searched for the token.
-    pub incoming: Incoming,
+    pub incoming: IncomingRequest,
     /// The realm for the request's host. An operation reads it again in its own view.
-    pub realm: Stored<Realms>,
+    pub realm: StoredRecord<Realms>,
     /// The verified token, with its client and user.
-    pub bearer: Bearer,
+    pub bearer: VerifiedBearer,
     /// The posted form, if it was searched for the token; otherwise empty.
     pub form: Form,
 }
@@ -128,53 +128,53 @@ impl BearerCall {
     ///
     /// # Errors
     /// The error response, in the endpoint's format.
-    pub async fn take(
+    pub async fn authenticate(
         services: &Services,
-        incoming: Incoming,
-        accepts: Accepts,
-        shape: Shape,
+        incoming: IncomingRequest,
+        location: TokenLocation,
+        format: ErrorFormat,
     ) -> Result<Self, Rejection> {
-        Self::take_for(services, incoming, accepts, For::Us, shape).await
+        Self::authenticate_for_audience(services, incoming, location, AudienceRule::Realm, format).await
     }
 
-    async fn take_for(
+    async fn authenticate_for_audience(
         services: &Services,
-        mut incoming: Incoming,
-        accepts: Accepts,
-        whom: For,
-        shape: Shape,
+        mut incoming: IncomingRequest,
+        location: TokenLocation,
+        audience_rule: AudienceRule,
+        format: ErrorFormat,
     ) -> Result<Self, Rejection> {
-        let realm = host::realm(services, &incoming.context, &incoming.parts).await;
+        let realm = host::resolve_realm(services, &incoming.context, &incoming.parts).await;
         let realm = realm.map_err(|error| match error {
-            NoRealm::Refused(refused) => refused.respond(shape).into(),
-            NoRealm::Store(error) => unavailable(error.into(), shape),
+            RealmLookupError::Rejected(reject) => reject.respond(format).into(),
+            RealmLookupError::Store(error) => reject_unavailable(error.into(), format),
         })?;
-        let form = if accepts == Accepts::HeaderOrForm { form(&mut incoming, shape).await? } else { None };
-        let refused = |error: BearerError| -> Rejection { error.respond(shape).into() };
-        let text = presented::one(&incoming.parts.headers, form.as_ref()).map_err(refused)?;
-        services.guard(&incoming.context, "", text).map_err(|refused| Rejection::from(refused.respond(shape)))?;
-        let request = incoming.context.request();
+        let form = if location == TokenLocation::HeaderOrForm { read_form(&mut incoming, format).await? } else { None };
+        let reject = |error: BearerError| -> Rejection { error.respond(format).into() };
+        let text = extract::extract_token(&incoming.parts.headers, form.as_ref()).map_err(reject)?;
+        services.check_throttle(&incoming.context, "", text).map_err(|reject| Rejection::from(reject.respond(format)))?;
+        let request = incoming.context.store_request();
         let verified =
             services.store.view(&request, Freshness::Linearizable, |view| match realm::get(view, &realm.key)? {
-                Some(realm) => Ok(Bearer::verify(services, view, &realm, text, whom)?.map(|bearer| (realm, bearer))),
-                None => Ok(Err(Refusal::RealmGone)),
+                Some(realm) => Ok(VerifiedBearer::verify(services, view, &realm, text, audience_rule)?.map(|bearer| (realm, bearer))),
+                None => Ok(Err(TokenRejectionReason::RealmNotFound)),
             });
-        let (realm, bearer) = match verified.await.map_err(|error| unavailable(error.into(), shape))?.answer {
+        let (realm, bearer) = match verified.await.map_err(|error| reject_unavailable(error.into(), format))?.value {
             Ok(verified) => verified,
             Err(reason) => {
                 tracing::info!(%reason, "access token rejected");
-                if matches!(reason, Refusal::Inactive(_) | Refusal::Audience | Refusal::Pairwise) {
-                    incoming.context.presented.is_genuine();
+                if matches!(reason, TokenRejectionReason::Inactive(_) | TokenRejectionReason::WrongAudience | TokenRejectionReason::PairwiseSubject) {
+                    incoming.context.auth_attempt.mark_genuine();
                 }
-                return Err(refused(BearerError::Invalid));
+                return Err(reject(BearerError::Invalid));
             }
         };
         let (head, token) = ((&incoming.context, &incoming.parts), (text, bearer.token.confirmation.as_ref()));
-        let proved = bound::check(services, head, &realm, token).await;
-        if let Err(reason) = proved.map_err(|error| unavailable(error.into(), shape))? {
+        let possession = sender_constraint::verify(services, head, &realm, token).await;
+        if let Err(reason) = possession.map_err(|error| reject_unavailable(error.into(), format))? {
             tracing::info!(%reason, "access token rejected");
-            incoming.context.presented.is_genuine();
-            return Err(refused(reason));
+            incoming.context.auth_attempt.mark_genuine();
+            return Err(reject(reason));
         }
         Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming })
     }
@@ -183,28 +183,28 @@ impl BearerCall {
     #[must_use]
     pub fn caller(&self) -> Caller {
         let context = &self.incoming.context;
-        Caller::token(&self.realm.key, Arc::clone(&self.bearer.token), context.client(), context.id.as_ref())
+        Caller::token(&self.realm.key, Arc::clone(&self.bearer.token), context.client_ip(), context.id.as_ref())
     }
 }
 
 /// Reads the posted form, if there is one. A body of another media type cannot contain a token, and is left unread.
-async fn form(incoming: &mut Incoming, shape: Shape) -> Result<Option<Form>, Rejection> {
-    if incoming.parts.method != http::Method::POST || Media::Form.check(&incoming.parts.headers).is_err() {
+async fn read_form(incoming: &mut IncomingRequest, format: ErrorFormat) -> Result<Option<Form>, Rejection> {
+    if incoming.parts.method != http::Method::POST || MediaType::Form.check(&incoming.parts.headers).is_err() {
         return Ok(None);
     }
-    match incoming.form().await {
+    match incoming.read_form().await {
         Ok(form) => Ok(Some(form)),
-        Err(BodyError::Refused(refused)) => Err(refused.respond(shape).into()),
-        Err(BodyError::Form(_) | BodyError::Json { .. }) => Err(BearerError::Malformed.respond(shape).into()),
+        Err(BodyError::Rejected(reject)) => Err(reject.respond(format).into()),
+        Err(BodyError::Form(_) | BodyError::Json { .. }) => Err(BearerError::Malformed.respond(format).into()),
     }
 }
 
-fn unavailable(why: Unavailable, shape: Shape) -> Rejection {
-    match shape {
-        Shape::OAuth => OAuthError::from(why).into(),
-        Shape::Problem => Problem::from(why).into(),
-        Shape::Scim => ScimError::from(why).into(),
-        Shape::Iam => IamError::from(why).respond(shape).into(),
+fn reject_unavailable(cause: UnavailableError, format: ErrorFormat) -> Rejection {
+    match format {
+        ErrorFormat::OAuth => OAuthError::from(cause).into(),
+        ErrorFormat::Problem => Problem::from(cause).into(),
+        ErrorFormat::Scim => ScimError::from(cause).into(),
+        ErrorFormat::Iam => IamError::from(cause).respond(format).into(),
     }
 }
 
@@ -213,12 +213,12 @@ fn unavailable(why: Unavailable, shape: Shape) -> Rejection {
 /// allow and changes nothing.
 pub struct UserinfoCall(pub BearerCall);
 
-impl<S: AsRef<Services> + Sync> Requirement<S> for UserinfoCall {
-    const REQUIRES: Requires = Requires::AccessToken;
+impl<S: AsRef<Services> + Sync> RouteRequirement<S> for UserinfoCall {
+    const KIND: RequirementKind = RequirementKind::AccessToken;
 
-    async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
-        let accepts = Accepts::HeaderOrForm;
-        BearerCall::take_for(state.as_ref(), incoming, accepts, For::Anyone, Shape::OAuth).await.map(Self)
+    async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
+        let location = TokenLocation::HeaderOrForm;
+        BearerCall::authenticate_for_audience(state.as_ref(), incoming, location, AudienceRule::Any, ErrorFormat::OAuth).await.map(Self)
     }
 }
 
@@ -226,10 +226,10 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for UserinfoCall {
 /// read.
 pub struct ScimCall(pub BearerCall);
 
-impl<S: AsRef<Services> + Sync> Requirement<S> for ScimCall {
-    const REQUIRES: Requires = Requires::AccessToken;
+impl<S: AsRef<Services> + Sync> RouteRequirement<S> for ScimCall {
+    const KIND: RequirementKind = RequirementKind::AccessToken;
 
-    async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
-        BearerCall::take(state.as_ref(), incoming, Accepts::Header, Shape::Scim).await.map(Self)
+    async fn admit(state: &S, incoming: IncomingRequest) -> Result<Self, Rejection> {
+        BearerCall::authenticate(state.as_ref(), incoming, TokenLocation::Header, ErrorFormat::Scim).await.map(Self)
     }
 }

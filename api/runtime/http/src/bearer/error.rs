@@ -4,12 +4,12 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::header::{CACHE_CONTROL, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
-use raft_store_core::Denied;
+use raft_store_core::PermissionDenial;
 use serde_json::json;
-use woad_identity::binding::DpopFault;
+use woad_identity::binding::DpopError;
 use woad_identity::session::Acr;
 
-use crate::error::{Problem, ScimError, Shape};
+use crate::error::{Problem, ScimError, ErrorFormat};
 
 /// A missing, invalid or insufficient access token. The exact problem with an invalid token is only logged: the caller
 /// just learns that it is invalid.
@@ -20,7 +20,7 @@ pub enum BearerError {
     Missing,
     /// The request has more than one token, or has it in two places.
     #[error("More than one access token in the request")]
-    Several,
+    MultipleTokens,
     /// The value is not a syntactically valid token, or the form that may contain one cannot be parsed.
     #[error("Malformed access token")]
     Malformed,
@@ -37,18 +37,18 @@ pub enum BearerError {
         "A token that is bound to a key requires the DPoP scheme and a proof of that key; any other token \
          requires the Bearer scheme"
     )]
-    Key,
+    KeyMismatch,
     /// The token is bound to a certificate other than the connection's.
     #[error("The access token is bound to a certificate that was not presented on this connection")]
-    Certificate,
+    CertificateMismatch,
     /// The `DPoP` proof sent with the token is invalid.
     #[error(transparent)]
-    Proof(#[from] DpopFault),
+    InvalidProof(#[from] DpopError),
     /// The token is valid, but lacks the required scope.
     #[error("Insufficient scope for this resource")]
-    Scope {
+    InsufficientScope {
         /// The required scope.
-        needed: &'static str,
+        required: &'static str,
     },
     /// The token is valid, but the target of the request has more permissions than the token's user or client.
     #[error(
@@ -61,16 +61,16 @@ pub enum BearerError {
     StepUpRequired,
     /// The token was issued to a client on its own behalf, but a user's token is required.
     #[error("An access token issued for a user is required")]
-    NoUser,
+    UserRequired,
 }
 
-impl From<Denied> for BearerError {
-    fn from(denied: Denied) -> Self {
+impl From<PermissionDenial> for BearerError {
+    fn from(denied: PermissionDenial) -> Self {
         match denied {
-            Denied::Ended => Self::Invalid,
-            Denied::Needs(needed) => Self::Scope { needed },
-            Denied::Outranked => Self::Outranked,
-            Denied::StepUpRequired => Self::StepUpRequired,
+            PermissionDenial::CredentialInvalid => Self::Invalid,
+            PermissionDenial::MissingPermission(required) => Self::InsufficientScope { required },
+            PermissionDenial::Outranked => Self::Outranked,
+            PermissionDenial::StepUpRequired => Self::StepUpRequired,
         }
     }
 }
@@ -80,11 +80,11 @@ impl BearerError {
     #[must_use]
     pub const fn status(&self) -> StatusCode {
         match self {
-            Self::Several | Self::Malformed | Self::TooLong => StatusCode::BAD_REQUEST,
-            Self::Missing | Self::Invalid | Self::Key | Self::Certificate | Self::Proof(_) | Self::StepUpRequired => {
+            Self::MultipleTokens | Self::Malformed | Self::TooLong => StatusCode::BAD_REQUEST,
+            Self::Missing | Self::Invalid | Self::KeyMismatch | Self::CertificateMismatch | Self::InvalidProof(_) | Self::StepUpRequired => {
                 StatusCode::UNAUTHORIZED
             }
-            Self::Scope { .. } | Self::Outranked | Self::NoUser => StatusCode::FORBIDDEN,
+            Self::InsufficientScope { .. } | Self::Outranked | Self::UserRequired => StatusCode::FORBIDDEN,
         }
     }
 
@@ -92,11 +92,11 @@ impl BearerError {
     const fn code(&self) -> &'static str {
         match self {
             Self::Missing => "unauthorized",
-            Self::Several | Self::Malformed | Self::TooLong => "invalid_request",
-            Self::Invalid | Self::Key | Self::Certificate => "invalid_token",
-            Self::Proof(_) => "invalid_dpop_proof",
+            Self::MultipleTokens | Self::Malformed | Self::TooLong => "invalid_request",
+            Self::Invalid | Self::KeyMismatch | Self::CertificateMismatch => "invalid_token",
+            Self::InvalidProof(_) => "invalid_dpop_proof",
             Self::StepUpRequired => "insufficient_user_authentication",
-            Self::Scope { .. } | Self::Outranked | Self::NoUser => "insufficient_scope",
+            Self::InsufficientScope { .. } | Self::Outranked | Self::UserRequired => "insufficient_scope",
         }
     }
 
@@ -108,27 +108,27 @@ impl BearerError {
         };
         let requirement = match self {
             Self::StepUpRequired => format!(", acr_values=\"{}\"", Acr::MultiFactor.name()),
-            Self::Scope { needed } => format!(", scope=\"{needed}\""),
+            Self::InsufficientScope { required } => format!(", scope=\"{required}\""),
             _ => String::new(),
         };
-        let scheme = if matches!(self, Self::Key | Self::Proof(_)) { "DPoP" } else { "Bearer" };
+        let scheme = if matches!(self, Self::KeyMismatch | Self::InvalidProof(_)) { "DPoP" } else { "Bearer" };
         format!("{scheme} realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{requirement}")
     }
 
     /// Builds the error response in the given format.
     #[must_use]
-    pub fn respond(&self, shape: Shape) -> Response {
+    pub fn respond(&self, format: ErrorFormat) -> Response {
         let (status, text) = (self.status(), self.to_string());
-        let mut response = match shape {
-            Shape::OAuth | Shape::Iam => {
+        let mut response = match format {
+            ErrorFormat::OAuth | ErrorFormat::Iam => {
                 let mut body = json!({"error": self.code(), "error_description": text});
-                if let (Self::Scope { needed }, Some(fields)) = (self, body.as_object_mut()) {
-                    fields.insert("scope".into(), (*needed).into());
+                if let (Self::InsufficientScope { required }, Some(fields)) = (self, body.as_object_mut()) {
+                    fields.insert("scope".into(), (*required).into());
                 }
                 (status, Json(body)).into_response()
             }
-            Shape::Scim => ScimError::new(status, text).into_response(),
-            Shape::Problem => Problem::new(status, text).into_response(),
+            ErrorFormat::Scim => ScimError::new(status, text).into_response(),
+            ErrorFormat::Problem => Problem::new(status, text).into_response(),
         };
         if let Ok(challenge) = HeaderValue::from_str(&self.challenge()) {
             response.headers_mut().insert(WWW_AUTHENTICATE, challenge);
@@ -159,20 +159,20 @@ mod tests {
                  acr_values=\"https://refeds.org/profile/mfa\"",
             ),
             (
-                BearerError::Several,
+                BearerError::MultipleTokens,
                 400,
                 "Bearer realm=\"woad\", error=\"invalid_request\", \
                  error_description=\"More than one access token in the request\"",
             ),
             (
-                BearerError::Scope { needed: "scim:read" },
+                BearerError::InsufficientScope { required: "scim:read" },
                 403,
                 "Bearer realm=\"woad\", error=\"insufficient_scope\", \
                  error_description=\"Insufficient scope for this resource\", scope=\"scim:read\"",
             ),
         ] {
-            for shape in [Shape::OAuth, Shape::Scim, Shape::Problem] {
-                let response = error.respond(shape);
+            for format in [ErrorFormat::OAuth, ErrorFormat::Scim, ErrorFormat::Problem] {
+                let response = error.respond(format);
                 assert_eq!(response.status().as_u16(), status, "{error}");
                 assert_eq!(response.headers()[WWW_AUTHENTICATE], challenge, "{error}");
             }

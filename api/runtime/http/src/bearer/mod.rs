@@ -1,13 +1,13 @@
 //! Authentication with access tokens (RFC 6750).
 
-mod bound;
+mod sender_constraint;
 mod call;
 mod error;
-mod presented;
+mod extract;
 
 #[cfg(test)]
 mod tests;
 
-pub use call::{Accepts, Bearer, BearerCall, ScimCall, UserinfoCall};
+pub use call::{TokenLocation, VerifiedBearer, BearerCall, ScimCall, UserinfoCall};
 pub use error::BearerError;
-pub use presented::in_header;
+pub use extract::token_from_header;

@@ -21,11 +21,11 @@ pub(super) fn is_dpop(headers: &HeaderMap) -> bool {
 ///
 /// # Errors
 /// When the header is repeated, or its value is not a syntactically valid token.
-pub fn in_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
+pub fn token_from_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
     let mut all = headers.get_all(AUTHORIZATION).iter();
     let Some(value) = all.next() else { return Ok(None) };
     if all.next().is_some() {
-        return Err(BearerError::Several);
+        return Err(BearerError::MultipleTokens);
     }
     let value = value.as_bytes();
     let (scheme, token) = match value.iter().position(|byte| *byte == b' ') {
@@ -39,24 +39,24 @@ pub fn in_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
         return Err(BearerError::TooLong);
     }
     let token = std::str::from_utf8(token).map_err(|_| BearerError::Malformed)?;
-    check(token.trim_start_matches(' ')).map(Some)
+    validate_syntax(token.trim_start_matches(' ')).map(Some)
 }
 
 /// Returns the request's only token, which must be in the header or in the form, but not in both.
-pub(super) fn one<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) -> Result<&'a str, BearerError> {
-    let header = in_header(headers)?;
+pub(super) fn extract_token<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) -> Result<&'a str, BearerError> {
+    let header = token_from_header(headers)?;
     let in_form = form.and_then(|form| form.get(FIELD));
     match (header, in_form) {
-        (Some(_), Some(_)) => Err(BearerError::Several),
+        (Some(_), Some(_)) => Err(BearerError::MultipleTokens),
         (Some(token), None) => Ok(token),
         (None, Some(token)) if token.len() > MAX_BEARER_BYTES => Err(BearerError::TooLong),
-        (None, Some(token)) => check(token),
+        (None, Some(token)) => validate_syntax(token),
         (None, None) => Err(BearerError::Missing),
     }
 }
 
 /// Validates the `b64token` syntax of RFC 6750 §2.1.
-fn check(token: &str) -> Result<&str, BearerError> {
+fn validate_syntax(token: &str) -> Result<&str, BearerError> {
     let allowed =
         |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b'+' | b'/' | b'=');
     if !token.is_empty() && token.bytes().all(allowed) { Ok(token) } else { Err(BearerError::Malformed) }
@@ -69,26 +69,26 @@ mod tests {
 
     use super::*;
 
-    fn found(lines: &[&str], form: Option<&str>) -> Result<String, BearerError> {
+    fn extract(lines: &[&str], form: Option<&str>) -> Result<String, BearerError> {
         let mut headers = HeaderMap::new();
         for line in lines {
             headers.append(AUTHORIZATION, HeaderValue::from_str(line).unwrap());
         }
         let form = form.map(|text| Form::parse(text.as_bytes()).unwrap());
-        one(&headers, form.as_ref()).map(str::to_owned)
+        extract_token(&headers, form.as_ref()).map(str::to_owned)
     }
 
     #[test]
-    fn a_token_is_in_the_header_or_in_the_form() {
+    fn token_is_read_from_header_or_form() {
         for line in ["Bearer a.b-_~+/=", "bearer a.b-_~+/=", "BEARER  a.b-_~+/="] {
-            assert_eq!(found(&[line], None).unwrap(), "a.b-_~+/=", "{line}");
+            assert_eq!(extract(&[line], None).unwrap(), "a.b-_~+/=", "{line}");
         }
-        assert_eq!(found(&[], Some("access_token=abc&x=y")).unwrap(), "abc");
+        assert_eq!(extract(&[], Some("access_token=abc&x=y")).unwrap(), "abc");
     }
 
     #[test]
-    fn everything_else_is_told_apart() {
-        use BearerError::{Malformed, Missing, Several, TooLong};
+    fn each_invalid_presentation_has_its_own_error() {
+        use BearerError::{Malformed, Missing, MultipleTokens, TooLong};
         let long = format!("Bearer {}", "a".repeat(MAX_BEARER_BYTES + 1));
         let long_form = format!("access_token={}", "a".repeat(MAX_BEARER_BYTES + 1));
         for (lines, form, error) in [
@@ -103,12 +103,12 @@ mod tests {
             (&["Bearer \"a\""], None, Malformed),
             (&["Bearer \u{e9}"], None, Malformed),
             (&[], Some("access_token=a+b"), Malformed),
-            (&["Bearer a", "Bearer a"], None, Several),
-            (&["Bearer a"], Some("access_token=a"), Several),
+            (&["Bearer a", "Bearer a"], None, MultipleTokens),
+            (&["Bearer a"], Some("access_token=a"), MultipleTokens),
             (&[long.as_str()], None, TooLong),
             (&[], Some(long_form.as_str()), TooLong),
         ] {
-            assert_eq!(found(lines, form), Err(error), "{lines:.40?} {form:.40?}");
+            assert_eq!(extract(lines, form), Err(error), "{lines:.40?} {form:.40?}");
         }
     }
 
@@ -118,7 +118,7 @@ mod tests {
             if let Ok(value) = HeaderValue::from_bytes(&line) {
                 let mut headers = HeaderMap::new();
                 headers.insert(AUTHORIZATION, value);
-                let _ = in_header(&headers);
+                let _ = token_from_header(&headers);
             }
         }
     }

@@ -4,40 +4,40 @@ use std::sync::Arc;
 
 use rustls::pki_types::CertificateDer;
 
-use super::judge::CertificateFault;
+use super::validator::ClientCertError;
 
 /// The certificates that a client presented, leaf first. The client has only proved possession of the leaf's key:
-/// [`Services::certificate_of`](crate::Services::certificate_of) must be called to establish its identity.
+/// [`Services::verify_client_certificate`](crate::Services::verify_client_certificate) must be called to establish its identity.
 #[derive(Clone, Debug, Default)]
-pub struct ClientChain(Option<Result<Arc<[CertificateDer<'static>]>, CertificateFault>>);
+pub struct ClientCertChain(Option<Result<Arc<[CertificateDer<'static>]>, ClientCertError>>);
 
-impl ClientChain {
+impl ClientCertChain {
     /// Wraps the chain from a TLS handshake. `None` means that the client had no certificate, or was not asked for one.
     #[must_use]
-    pub fn of_handshake(presented: Option<&[CertificateDer<'static>]>) -> Self {
+    pub fn from_handshake(presented: Option<&[CertificateDer<'static>]>) -> Self {
         Self(presented.map(|chain| Ok(chain.into())))
     }
 
     /// Wraps a certificate forwarded by a trusted proxy.
-    pub(crate) fn forwarded(read: Result<CertificateDer<'static>, CertificateFault>) -> Self {
-        Self(Some(read.map(|own| Arc::from([own]))))
+    pub(crate) fn from_forwarded(parsed: Result<CertificateDer<'static>, ClientCertError>) -> Self {
+        Self(Some(parsed.map(|leaf| Arc::from([leaf]))))
     }
 
     /// Returns whether there is anything to validate.
-    pub(crate) const fn is_some(&self) -> bool {
+    pub(crate) const fn is_present(&self) -> bool {
         self.0.is_some()
     }
 
     /// Returns the leaf certificate in DER.
-    pub(crate) fn own(&self) -> Option<&[u8]> {
+    pub(crate) fn leaf(&self) -> Option<&[u8]> {
         self.certificates().ok()?.first().map(AsRef::as_ref)
     }
 
-    pub(super) fn certificates(&self) -> Result<&[CertificateDer<'static>], CertificateFault> {
+    pub(super) fn certificates(&self) -> Result<&[CertificateDer<'static>], ClientCertError> {
         match &self.0 {
             None => Ok(&[]),
             Some(Ok(chain)) => Ok(chain),
-            Some(Err(fault)) => Err(fault.clone()),
+            Some(Err(error)) => Err(error.clone()),
         }
     }
 }

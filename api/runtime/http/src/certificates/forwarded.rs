@@ -5,8 +5,8 @@ use base64::prelude::BASE64_STANDARD;
 use http::{HeaderMap, HeaderName};
 use rustls::pki_types::CertificateDer;
 
-use super::chain::ClientChain;
-use super::judge::CertificateFault;
+use super::chain::ClientCertChain;
+use super::validator::ClientCertError;
 
 const CERTIFICATE: HeaderName = HeaderName::from_static("x-ssl-client-cert");
 /// Maximum header size in bytes: the largest accepted certificate, with every byte of its PEM escaped. The limit on a
@@ -17,24 +17,24 @@ const END: &str = "-----END CERTIFICATE-----";
 
 /// Extracts the certificate from a request's headers. The caller must trust the sender. Other headers, such as
 /// `X-SSL-Client-Verify`, are ignored, because this node validates the certificate itself.
-pub(crate) fn of(headers: &HeaderMap) -> ClientChain {
+pub(crate) fn from_headers(headers: &HeaderMap) -> ClientCertChain {
     let mut values = headers.get_all(CERTIFICATE).iter().map(http::HeaderValue::as_bytes);
-    let read = match (values.next(), values.next()) {
-        (None, _) => return ClientChain::default(),
-        (Some(value), None) if value.trim_ascii().is_empty() => return ClientChain::default(),
-        (Some(value), None) => read(value),
+    let parsed = match (values.next(), values.next()) {
+        (None, _) => return ClientCertChain::default(),
+        (Some(value), None) if value.trim_ascii().is_empty() => return ClientCertChain::default(),
+        (Some(value), None) => parse_certificate(value),
         (Some(_), Some(_)) => Err("the header is repeated"),
     };
-    ClientChain::forwarded(read.map_err(CertificateFault::Forwarded))
+    ClientCertChain::from_forwarded(parsed.map_err(ClientCertError::InvalidForwarded))
 }
 
 /// Parses percent-encoded PEM (nginx: `$ssl_client_escaped_cert`), PEM with other whitespace in place of line breaks,
 /// or base64-encoded DER (`HAProxy`: `%[ssl_c_der,base64]`).
-fn read(value: &[u8]) -> Result<CertificateDer<'static>, &'static str> {
+fn parse_certificate(value: &[u8]) -> Result<CertificateDer<'static>, &'static str> {
     if value.len() > MAX_BYTES {
         return Err("it is too large");
     }
-    let text = unescaped(value)?;
+    let text = percent_decode(value)?;
     let text = text.trim_ascii();
     let body = match text.strip_prefix(BEGIN) {
         Some(rest) => rest.strip_suffix(END).ok_or("it is not a single PEM certificate")?,
@@ -47,7 +47,7 @@ fn read(value: &[u8]) -> Result<CertificateDer<'static>, &'static str> {
     }
 }
 
-fn unescaped(value: &[u8]) -> Result<String, &'static str> {
+fn percent_decode(value: &[u8]) -> Result<String, &'static str> {
     let mut out = Vec::with_capacity(value.len());
     let mut bytes = value.iter();
     let digit = |byte: Option<&u8>| byte.and_then(|byte| char::from(*byte).to_digit(16));

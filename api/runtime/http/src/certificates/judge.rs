@@ -4,91 +4,91 @@ use std::fmt;
 use std::sync::Arc;
 
 use rustls::pki_types::{CertificateDer, UnixTime};
-use woad_grid_certificates::{Presented, Refused, Trust};
+use woad_grid_certificates::{ValidatedChain, CertificateValidationError, CaTrustStore};
 
 /// A missing or invalid client certificate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum CertificateFault {
+pub enum ClientCertError {
     /// No certificate was presented.
     #[error("no client certificate was presented")]
     Missing,
     /// This node has no CAs installed.
     #[error("this server has no certificate authorities installed")]
-    NoAuthorities,
+    NoTrustedCas,
     /// The certificate forwarded by a proxy cannot be parsed.
     #[error("cannot parse the certificate that a proxy sent in X-SSL-Client-Cert: {0}")]
-    Forwarded(&'static str),
-    /// The certificate failed validation: see [`Refused`].
+    InvalidForwarded(&'static str),
+    /// The certificate failed validation: see [`Rejected`].
     #[error(transparent)]
-    Refused(#[from] Refused),
+    Rejected(#[from] CertificateValidationError),
 }
 
-impl CertificateFault {
+impl ClientCertError {
     /// Returns the reason as a metric label.
     #[must_use]
     pub fn reason(&self) -> &'static str {
         match self {
             Self::Missing => "none",
-            Self::NoAuthorities => "no_authorities",
-            Self::Forwarded(_) => "forwarded",
-            Self::Refused(refused) => refused.reason(),
+            Self::NoTrustedCas => "no_authorities",
+            Self::InvalidForwarded(_) => "forwarded",
+            Self::Rejected(rejection) => rejection.reason(),
         }
     }
 }
 
 /// The validator of client certificates, for all protocols.
 #[derive(Clone)]
-pub struct Judge {
-    trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>,
-    refused: Arc<dyn Fn(&'static str) + Send + Sync>,
+pub struct ClientCertValidator {
+    trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
+    on_rejection: Arc<dyn Fn(&'static str) + Send + Sync>,
 }
 
-impl fmt::Debug for Judge {
+impl fmt::Debug for ClientCertValidator {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Judge")
     }
 }
 
-impl Judge {
-    /// Creates a validator. `trust` returns the installed CAs, if there are any, and `refused` counts rejections by
+impl ClientCertValidator {
+    /// Creates a validator. `trust` returns the installed CAs, if there are any, and `rejection` counts rejections by
     /// reason.
     #[must_use]
     pub fn new(
-        trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>,
-        refused: Arc<dyn Fn(&'static str) + Send + Sync>,
+        trust: Arc<dyn Fn() -> Option<Arc<CaTrustStore>> + Send + Sync>,
+        rejection: Arc<dyn Fn(&'static str) + Send + Sync>,
     ) -> Self {
-        Self { trust, refused }
+        Self { trust, on_rejection: rejection }
     }
 
     /// Validates a client certificate, or a proxy certificate derived from one.
     ///
     /// # Errors
-    /// See [`CertificateFault`].
-    pub fn client(&self, chain: &[CertificateDer<'_>]) -> Result<Presented, CertificateFault> {
-        self.counted(chain, |trust| trust.authorities().judge(chain, UnixTime::now()))
+    /// See [`ClientCertError`].
+    pub fn validate_client(&self, chain: &[CertificateDer<'_>]) -> Result<ValidatedChain, ClientCertError> {
+        self.validate_and_record(chain, |trust| trust.trusted_cas().validate_client(chain, UnixTime::now()))
     }
 
     /// Validates a host's certificate, which may be issued for server authentication only.
     ///
     /// # Errors
-    /// See [`CertificateFault`].
-    pub fn host(&self, chain: &[CertificateDer<'_>]) -> Result<Presented, CertificateFault> {
-        self.counted(chain, |trust| trust.authorities().judge_host(chain, UnixTime::now()))
+    /// See [`ClientCertError`].
+    pub fn validate_host(&self, chain: &[CertificateDer<'_>]) -> Result<ValidatedChain, ClientCertError> {
+        self.validate_and_record(chain, |trust| trust.trusted_cas().validate_host(chain, UnixTime::now()))
     }
 
-    fn counted(
+    fn validate_and_record(
         &self,
         chain: &[CertificateDer<'_>],
-        judge: impl FnOnce(&Trust) -> Result<Presented, Refused>,
-    ) -> Result<Presented, CertificateFault> {
-        let judged = match (chain, (self.trust)()) {
-            ([], _) => Err(CertificateFault::Missing),
-            (_, None) => Err(CertificateFault::NoAuthorities),
-            (_, Some(trust)) => judge(&trust).map_err(CertificateFault::from),
+        validate: impl FnOnce(&CaTrustStore) -> Result<ValidatedChain, CertificateValidationError>,
+    ) -> Result<ValidatedChain, ClientCertError> {
+        let result = match (chain, (self.trust)()) {
+            ([], _) => Err(ClientCertError::Missing),
+            (_, None) => Err(ClientCertError::NoTrustedCas),
+            (_, Some(trust)) => validate(&trust).map_err(ClientCertError::from),
         };
-        if let Err(fault) = &judged {
-            (self.refused)(fault.reason());
+        if let Err(error) = &result {
+            (self.on_rejection)(error.reason());
         }
-        judged
+        result
     }
 }

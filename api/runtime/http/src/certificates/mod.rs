@@ -6,30 +6,30 @@
 
 mod chain;
 mod forwarded;
-mod judge;
-mod of_request;
+mod validator;
+mod authenticate;
 
 #[cfg(test)]
 mod tests;
 
 use woad_identity::realm::{HostName, Realm};
 
-pub use chain::ClientChain;
-pub(crate) use forwarded::of as forwarded;
-pub use judge::{CertificateFault, Judge};
+pub use chain::ClientCertChain;
+pub(crate) use forwarded::from_headers as forwarded;
+pub use validator::{ClientCertError, ClientCertValidator};
 
 /// The client certificate validator, and the port on which browsers present certificates.
 pub struct ClientCertificates {
-    judge: Judge,
+    validator: ClientCertValidator,
     port: Option<u16>,
 }
 
 /// The failure to obtain a valid client certificate from a request.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoCertificate {
+pub enum CertificateAuthError {
     /// The certificate is missing or failed validation.
     #[error(transparent)]
-    Refused(#[from] CertificateFault),
+    Rejected(#[from] ClientCertError),
     /// Too many rejected credentials came from the client's IP address.
     #[error("too many rejected credentials from this address")]
     Throttled {
@@ -42,22 +42,22 @@ impl ClientCertificates {
     /// Creates the configuration. `port` is the port on which browsers are asked for a certificate; `None` means the
     /// port that serves the other pages.
     #[must_use]
-    pub const fn new(judge: Judge, port: Option<u16>) -> Self {
-        Self { judge, port }
+    pub const fn new(validator: ClientCertValidator, port: Option<u16>) -> Self {
+        Self { validator, port }
     }
 
     /// Returns the certificate port if none of the realm's host names has it. Certificate sign-in is then impossible in
     /// that realm.
     #[must_use]
-    pub fn unreachable(&self, realm: &Realm) -> Option<u16> {
-        let reached = |host: &String| HostName::parse(host).is_ok_and(|host| self.entrance(realm, &host).is_some());
-        self.port.filter(|_| !realm.hosts.iter().any(reached))
+    pub fn unreachable_port(&self, realm: &Realm) -> Option<u16> {
+        let is_reachable = |host: &String| HostName::parse(host).is_ok_and(|host| self.login_host(realm, &host).is_some());
+        self.port.filter(|_| !realm.hosts.iter().any(is_reachable))
     }
 
     /// Returns the host on which a user who is visiting `host` can present a certificate, if the realm is served there.
     #[must_use]
-    pub fn entrance(&self, realm: &Realm, host: &HostName) -> Option<HostName> {
-        let there = self.port.map_or_else(|| host.clone(), |port| host.at_port(port));
-        realm.hosts.iter().any(|known| known == there.as_str()).then_some(there)
+    pub fn login_host(&self, realm: &Realm, host: &HostName) -> Option<HostName> {
+        let candidate = self.port.map_or_else(|| host.clone(), |port| host.with_port(port));
+        realm.hosts.iter().any(|known| known == candidate.as_str()).then_some(candidate)
     }
 }

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use rustls::pki_types::CertificateDer;
-use woad_grid_certificates::Presented;
+use woad_grid_certificates::ValidatedChain;
 
-use super::{CertificateFault, ClientCertificates, Judge, NoCertificate};
+use super::{ClientCertError, ClientCertificates, ClientCertValidator, CertificateAuthError};
 use crate::context::RequestContext;
-use crate::error::RequestRejected;
+use crate::error::HttpRequestError;
 use crate::services::Services;
 
 impl Services {
@@ -17,37 +17,37 @@ impl Services {
     /// certificate with every request to a listener that asks for one.
     ///
     /// # Errors
-    /// See [`NoCertificate`].
-    pub fn certificate_of(&self, context: &RequestContext) -> Result<Presented, NoCertificate> {
-        self.judged(context, Judge::client)
+    /// See [`CertificateAuthError`].
+    pub fn verify_client_certificate(&self, context: &RequestContext) -> Result<ValidatedChain, CertificateAuthError> {
+        self.verify_certificate_with(context, ClientCertValidator::validate_client)
     }
 
     /// Validates and returns a service's certificate, which may be issued for server authentication only, as many host
     /// certificates are.
-    pub(crate) fn host_certificate_of(&self, context: &RequestContext) -> Result<Presented, NoCertificate> {
-        self.judged(context, Judge::host)
+    pub(crate) fn verify_host_certificate(&self, context: &RequestContext) -> Result<ValidatedChain, CertificateAuthError> {
+        self.verify_certificate_with(context, ClientCertValidator::validate_host)
     }
 
-    fn judged(
+    fn verify_certificate_with(
         &self,
         context: &RequestContext,
-        judge: fn(&Judge, &[CertificateDer<'_>]) -> Result<Presented, CertificateFault>,
-    ) -> Result<Presented, NoCertificate> {
-        let Some(certificates) = &self.certificates else { return Err(CertificateFault::Missing.into()) };
-        let chain = context.chain.certificates()?;
-        if let Some(own) = chain.first() {
-            self.guard_credential(context, b"certificate", |throttle| throttle.credential(b"certificate", own))
-                .map_err(|refused| match refused {
-                    RequestRejected::Throttled { seconds } => NoCertificate::Throttled { seconds },
-                    _ => CertificateFault::Missing.into(),
+        validate: fn(&ClientCertValidator, &[CertificateDer<'_>]) -> Result<ValidatedChain, ClientCertError>,
+    ) -> Result<ValidatedChain, CertificateAuthError> {
+        let Some(certificates) = &self.certificates else { return Err(ClientCertError::Missing.into()) };
+        let chain = context.cert_chain.certificates()?;
+        if let Some(leaf) = chain.first() {
+            self.check_credential_throttle(context, b"certificate", |throttle| throttle.hash_credential(b"certificate", leaf))
+                .map_err(|rejection| match rejection {
+                    HttpRequestError::Throttled { seconds } => CertificateAuthError::Throttled { seconds },
+                    _ => ClientCertError::Missing.into(),
                 })?;
         }
-        judge(&certificates.judge, chain).map_err(|fault| {
+        validate(&certificates.validator, chain).map_err(|error| {
             // Missing CAs on this node do not count as a failed attempt by the client.
-            if matches!(fault, CertificateFault::Refused(_)) {
-                context.presented.is_wrong();
+            if matches!(error, ClientCertError::Rejected(_)) {
+                context.auth_attempt.mark_rejected();
             }
-            fault.into()
+            error.into()
         })
     }
 

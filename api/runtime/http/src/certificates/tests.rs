@@ -5,8 +5,8 @@ use base64::prelude::BASE64_STANDARD;
 use http::{HeaderMap, HeaderValue};
 use woad_identity::realm::{HostName, Realm};
 
-use super::{CertificateFault, ClientCertificates, Judge};
-use crate::forwarded::{ForwardedHeader, Proxies};
+use super::{ClientCertError, ClientCertificates, ClientCertValidator};
+use crate::forwarded::{ForwardedHeader, TrustedProxies};
 
 const HEADER: &str = "x-ssl-client-cert";
 const DER: &[u8] = b"\x30\x03\x02\x01\x00 any bytes, long enough to need a second line";
@@ -21,31 +21,31 @@ fn headers(values: &[&str]) -> HeaderMap {
     headers
 }
 
-fn read(values: &[&str]) -> Result<Vec<Vec<u8>>, CertificateFault> {
+fn parse_forwarded(values: &[&str]) -> Result<Vec<Vec<u8>>, ClientCertError> {
     let chain = super::forwarded(&headers(values));
     chain.certificates().map(|chain| chain.iter().map(|one| one.to_vec()).collect())
 }
 
-fn escaped(text: &str) -> String {
+fn percent_encode(text: &str) -> String {
     text.bytes()
         .map(|byte| if byte.is_ascii_alphanumeric() { char::from(byte).into() } else { format!("%{byte:02X}") })
         .collect()
 }
 
 #[test]
-fn a_forwarded_certificate_is_read_in_each_usual_form_and_in_no_other() {
+fn forwarded_certificate_is_parsed_only_in_supported_encodings() {
     let body = BASE64_STANDARD.encode(DER);
     let (one, two) = body.split_at(32);
     let pem = |between: &str| {
         format!("-----BEGIN CERTIFICATE-----{between}{one}{between}{two}{between}-----END CERTIFICATE-----")
     };
-    for good in [escaped(&format!("{}\n", pem("\n"))), escaped(&pem("\r\n")), pem("\t"), pem(" "), body.clone()] {
-        assert_eq!(read(&[&good]), Ok(vec![DER.to_vec()]), "{good}");
+    for good in [percent_encode(&format!("{}\n", pem("\n"))), percent_encode(&pem("\r\n")), pem("\t"), pem(" "), body.clone()] {
+        assert_eq!(parse_forwarded(&[&good]), Ok(vec![DER.to_vec()]), "{good}");
     }
     for none in [&[][..], &[""], &[" "]] {
-        assert_eq!(read(none), Ok(vec![]), "{none:?}");
+        assert_eq!(parse_forwarded(none), Ok(vec![]), "{none:?}");
     }
-    let once = escaped(&pem("\n"));
+    let once = percent_encode(&pem("\n"));
     let two = format!("{}{}", pem(" "), pem(" "));
     for bad in [
         &[once.as_str(), once.as_str()][..],
@@ -62,32 +62,32 @@ fn a_forwarded_certificate_is_read_in_each_usual_form_and_in_no_other() {
         &[&"A".repeat(70_000)],
         &["-----BEGIN CERTIFICATE----------END CERTIFICATE-----"],
     ] {
-        assert!(matches!(read(bad), Err(CertificateFault::Forwarded(_))), "{bad:.60?}");
+        assert!(matches!(parse_forwarded(bad), Err(ClientCertError::InvalidForwarded(_))), "{bad:.60?}");
     }
 }
 
 #[test]
-fn only_trusted_proxies_are_believed_and_only_when_asked_to() {
+fn certificates_are_accepted_only_from_trusted_proxies_when_enabled() {
     let headers = headers(&[&BASE64_STANDARD.encode(DER)]);
-    let proxies = || Proxies::new(["10.0.0.0/8".parse().unwrap()], ForwardedHeader::XForwardedFor);
-    let believed = |proxies: &Proxies, peer: &str| {
-        proxies.certificate(peer.parse().unwrap(), &headers).is_some_and(|chain| chain.is_some())
+    let proxies = || TrustedProxies::new(["10.0.0.0/8".parse().unwrap()], ForwardedHeader::XForwardedFor);
+    let is_trusted = |proxies: &TrustedProxies, peer: &str| {
+        proxies.client_certificate(peer.parse().unwrap(), &headers).is_some_and(|chain| chain.is_present())
     };
-    assert!(believed(&proxies().with_certificates(true), "10.0.0.1"));
-    assert!(!believed(&proxies().with_certificates(true), "192.0.2.1"));
-    assert!(!believed(&proxies(), "10.0.0.1"));
+    assert!(is_trusted(&proxies().with_certificates(true), "10.0.0.1"));
+    assert!(!is_trusted(&proxies().with_certificates(true), "192.0.2.1"));
+    assert!(!is_trusted(&proxies(), "10.0.0.1"));
 }
 
 #[test]
-fn certificates_are_taken_where_the_realm_answers() {
-    let judge = || Judge::new(std::sync::Arc::new(|| None), std::sync::Arc::new(|_| {}));
+fn login_host_must_be_a_host_of_the_realm() {
+    let validator = || ClientCertValidator::new(std::sync::Arc::new(|| None), std::sync::Arc::new(|_| {}));
     let realm = Realm {
         hosts: ["iam.example", "iam.example:8444", "[::1]:8443", "[::1]:8444", "other.example"].map(Into::into).into(),
         ..Realm::default()
     };
     let at = |port, host: &str| {
-        let there = ClientCertificates::new(judge(), port).entrance(&realm, &HostName::parse(host).unwrap());
-        there.map(|there| there.as_str().to_owned())
+        let login_host = ClientCertificates::new(validator(), port).login_host(&realm, &HostName::parse(host).unwrap());
+        login_host.map(|login_host| login_host.as_str().to_owned())
     };
     assert_eq!(at(Some(8444), "iam.example").as_deref(), Some("iam.example:8444"));
     assert_eq!(at(Some(8444), "iam.example:8444").as_deref(), Some("iam.example:8444"));

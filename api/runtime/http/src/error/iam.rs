@@ -4,15 +4,15 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::header::RETRY_AFTER;
 use http::{HeaderValue, StatusCode};
-use raft_store_core::{Denied, StoreError};
+use raft_store_core::{PermissionDenial, StoreError};
 use serde_json::json;
-use woad_identity::step::Stop;
-use woad_identity::{Class, DomainError};
+use woad_identity::step::HandlerError;
+use woad_identity::{ErrorClass, DomainError};
 
-use super::{RequestRejected, Shape, Unavailable};
+use super::{HttpRequestError, ErrorFormat, UnavailableError};
 use crate::bearer::BearerError;
-use crate::passwords::PoolError;
-use crate::services::NoRandomness;
+use crate::password_pool::PasswordPoolError;
+use crate::services::RandomError;
 
 /// An error of the INDIGO IAM API. The response format depends on the operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,59 +22,59 @@ pub enum IamError {
     /// A user with a browser session lacks the required permission.
     Denied,
     /// Any other error, as a status and a message. The message must not contain secrets.
-    Said(StatusCode, String),
+    Message(StatusCode, String),
     /// The node or the store cannot serve the request.
-    Unavailable(Unavailable),
+    Unavailable(UnavailableError),
     /// The HTTP request itself is invalid.
-    Refused(RequestRejected),
+    Rejected(HttpRequestError),
 }
 
 impl IamError {
     /// Creates a 400 error.
-    pub fn bad(text: impl Into<String>) -> Self {
-        Self::Said(StatusCode::BAD_REQUEST, text.into())
+    pub fn bad_request(text: impl Into<String>) -> Self {
+        Self::Message(StatusCode::BAD_REQUEST, text.into())
     }
 
     /// Creates a 404 error.
     pub fn not_found(text: impl Into<String>) -> Self {
-        Self::Said(StatusCode::NOT_FOUND, text.into())
+        Self::Message(StatusCode::NOT_FOUND, text.into())
     }
 
     /// Creates a 409 error.
     pub fn conflict(text: impl Into<String>) -> Self {
-        Self::Said(StatusCode::CONFLICT, text.into())
+        Self::Message(StatusCode::CONFLICT, text.into())
     }
 
-    /// Builds the error response in the operation's format: [`Shape::Scim`] or, for all others, `{"error": …}`.
+    /// Builds the error response in the operation's format: [`ErrorFormat::Scim`] or, for all others, `{"error": …}`.
     /// Credential errors have the same format everywhere.
     #[must_use]
-    pub fn respond(self, shape: Shape) -> Response {
-        let said = |status: StatusCode, text: &str| {
+    pub fn respond(self, format: ErrorFormat) -> Response {
+        let build = |status: StatusCode, text: &str| {
             let number = status.as_str();
             let schema = "urn:ietf:params:scim:api:messages:2.0:Error";
-            let body = match shape {
-                Shape::Scim => json!({ "status": number, "detail": text, "schemas": [schema] }),
+            let body = match format {
+                ErrorFormat::Scim => json!({ "status": number, "detail": text, "schemas": [schema] }),
                 _ => json!({ "error": text }),
             };
             (status, Json(body)).into_response()
         };
         match self {
-            Self::Bearer(error) => error.respond(Shape::Iam),
+            Self::Bearer(error) => error.respond(ErrorFormat::Iam),
             Self::Denied => {
                 let body = json!({ "error": "access_denied", "error_description": "Access is denied" });
                 (StatusCode::FORBIDDEN, Json(body)).into_response()
             }
-            Self::Said(status, text) => said(status, &text),
-            Self::Unavailable(why) => {
-                let mut response = said(why.status(), why.text());
-                if let Some(seconds) = why.retry_after() {
+            Self::Message(status, text) => build(status, &text),
+            Self::Unavailable(cause) => {
+                let mut response = build(cause.status(), cause.text());
+                if let Some(seconds) = cause.retry_after() {
                     response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(seconds));
                 }
                 response
             }
-            Self::Refused(refused) => {
-                let mut response = said(refused.status(), &refused.to_string());
-                refused.close(&mut response);
+            Self::Rejected(refused) => {
+                let mut response = build(refused.status(), &refused.to_string());
+                refused.add_headers(&mut response);
                 response
             }
         }
@@ -87,32 +87,32 @@ impl From<BearerError> for IamError {
     }
 }
 
-impl From<Denied> for IamError {
-    fn from(why: Denied) -> Self {
-        Self::Bearer(why.into())
+impl From<PermissionDenial> for IamError {
+    fn from(cause: PermissionDenial) -> Self {
+        Self::Bearer(cause.into())
     }
 }
 
-impl From<RequestRejected> for IamError {
-    fn from(refused: RequestRejected) -> Self {
-        Self::Refused(refused)
+impl From<HttpRequestError> for IamError {
+    fn from(error: HttpRequestError) -> Self {
+        Self::Rejected(error)
     }
 }
 
-impl From<Unavailable> for IamError {
-    fn from(why: Unavailable) -> Self {
-        Self::Unavailable(why)
+impl From<UnavailableError> for IamError {
+    fn from(cause: UnavailableError) -> Self {
+        Self::Unavailable(cause)
     }
 }
 
-impl From<NoRandomness> for IamError {
-    fn from(none: NoRandomness) -> Self {
-        Self::Unavailable(none.into())
+impl From<RandomError> for IamError {
+    fn from(error: RandomError) -> Self {
+        Self::Unavailable(error.into())
     }
 }
 
-impl From<PoolError> for IamError {
-    fn from(error: PoolError) -> Self {
+impl From<PasswordPoolError> for IamError {
+    fn from(error: PasswordPoolError) -> Self {
         Self::Unavailable(error.into())
     }
 }
@@ -120,7 +120,7 @@ impl From<PoolError> for IamError {
 impl From<StoreError> for IamError {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::Denied(why) => why.into(),
+            StoreError::Denied(cause) => cause.into(),
             error => Self::Unavailable(error.into()),
         }
     }
@@ -128,22 +128,22 @@ impl From<StoreError> for IamError {
 
 /// For domain errors for which INDIGO IAM has no message of its own.
 impl From<DomainError> for IamError {
-    fn from(refused: DomainError) -> Self {
-        let status = match refused.class {
-            Class::NotFound => StatusCode::NOT_FOUND,
-            Class::Taken | Class::Conflict | Class::Changed => StatusCode::CONFLICT,
-            Class::Unfit | Class::Invalid => StatusCode::BAD_REQUEST,
-            Class::Unavailable => return Self::Unavailable(Unavailable::NOT_NOW),
+    fn from(error: DomainError) -> Self {
+        let status = match error.class {
+            ErrorClass::NotFound => StatusCode::NOT_FOUND,
+            ErrorClass::AlreadyExists | ErrorClass::Conflict | ErrorClass::Stale => StatusCode::CONFLICT,
+            ErrorClass::Unprocessable | ErrorClass::Invalid => StatusCode::BAD_REQUEST,
+            ErrorClass::Unavailable => return Self::Unavailable(UnavailableError::TEMPORARY),
         };
-        let text = refused.to_string();
-        let mut letters = text.chars();
-        let first = letters.next().map(|first| first.to_ascii_uppercase());
-        Self::Said(status, first.into_iter().chain(letters).collect())
+        let text = error.to_string();
+        let mut chars = text.chars();
+        let first = chars.next().map(|first| first.to_ascii_uppercase());
+        Self::Message(status, first.into_iter().chain(chars).collect())
     }
 }
 
-impl From<IamError> for Stop<IamError> {
+impl From<IamError> for HandlerError<IamError> {
     fn from(error: IamError) -> Self {
-        Self::Answer(error)
+        Self::Response(error)
     }
 }

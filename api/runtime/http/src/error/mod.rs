@@ -10,20 +10,20 @@ mod iam;
 mod oauth;
 mod problem;
 mod scim;
-mod store;
+mod unavailable;
 
 pub use iam::IamError;
-pub use oauth::{Code, OAuthError};
+pub use oauth::{OAuthErrorCode, OAuthError};
 pub use problem::Problem;
 pub use scim::{ScimError, ScimType};
-pub use store::Unavailable;
+pub use unavailable::UnavailableError;
 
 use crate::limits::MAX_DESCRIPTION;
 use http::StatusCode;
 
 /// The format of an endpoint's error responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
+pub enum ErrorFormat {
     /// OAuth: `{"error", "error_description"}`.
     OAuth,
     /// Problem details (RFC 9457).
@@ -36,7 +36,7 @@ pub enum Shape {
 
 /// An HTTP-level error that rejects a request before it reaches an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RequestRejected {
+pub enum HttpRequestError {
     /// The URI is longer than [`crate::limits::MAX_URI_BYTES`].
     #[error("the URI is too long")]
     UriTooLong,
@@ -48,28 +48,28 @@ pub enum RequestRejected {
     BodyTooLarge,
     /// The body did not arrive in time, or was truncated.
     #[error("the body was not received completely")]
-    BodyMissing,
+    BodyIncomplete,
     /// A header that may occur only once is repeated, or two headers contradict each other.
     #[error("conflicting header fields")]
     ConflictingHeaders,
     /// The path has an encoded slash, an empty segment or the like.
     #[error("the path is not in canonical form")]
-    Path,
+    InvalidPath,
     /// The query contains a token or secret, which logs would retain.
     #[error("parameters of this kind must not be in the query")]
-    Query,
+    ForbiddenQuery,
     /// The endpoint does not accept this media type or character set.
     #[error("unsupported media type")]
-    MediaType,
+    UnsupportedMediaType,
     /// The body is compressed.
     #[error("content encodings are not supported")]
-    ContentEncoding,
+    UnsupportedEncoding,
     /// No route matches the path.
     #[error("not found")]
     NotFound,
     /// The route exists, but not for this method.
     #[error("method not allowed")]
-    Method,
+    MethodNotAllowed,
     /// No realm is served on this host.
     #[error("this host is not served here")]
     Misdirected,
@@ -84,10 +84,10 @@ pub enum RequestRejected {
     },
     /// The handler panicked.
     #[error("internal error")]
-    Broken,
+    Internal,
 }
 
-impl RequestRejected {
+impl HttpRequestError {
     /// Returns the HTTP status.
     #[must_use]
     pub const fn status(self) -> StatusCode {
@@ -95,53 +95,53 @@ impl RequestRejected {
             Self::UriTooLong => StatusCode::URI_TOO_LONG,
             Self::HeadersTooLarge => StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
             Self::BodyTooLarge => StatusCode::PAYLOAD_TOO_LARGE,
-            Self::BodyMissing => StatusCode::REQUEST_TIMEOUT,
-            Self::ConflictingHeaders | Self::Path | Self::Query => StatusCode::BAD_REQUEST,
-            Self::MediaType | Self::ContentEncoding => StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            Self::BodyIncomplete => StatusCode::REQUEST_TIMEOUT,
+            Self::ConflictingHeaders | Self::InvalidPath | Self::ForbiddenQuery => StatusCode::BAD_REQUEST,
+            Self::UnsupportedMediaType | Self::UnsupportedEncoding => StatusCode::UNSUPPORTED_MEDIA_TYPE,
             Self::NotFound => StatusCode::NOT_FOUND,
-            Self::Method => StatusCode::METHOD_NOT_ALLOWED,
+            Self::MethodNotAllowed => StatusCode::METHOD_NOT_ALLOWED,
             Self::Misdirected => StatusCode::MISDIRECTED_REQUEST,
             Self::Busy => StatusCode::SERVICE_UNAVAILABLE,
             Self::Throttled { .. } => StatusCode::TOO_MANY_REQUESTS,
-            Self::Broken => StatusCode::INTERNAL_SERVER_ERROR,
+            Self::Internal => StatusCode::INTERNAL_SERVER_ERROR,
         }
     }
 
     /// Returns whether the connection must be closed, because the next bytes on it may be the rest of this request
     /// instead of a new one.
     #[must_use]
-    const fn closes(self) -> bool {
+    const fn must_close_connection(self) -> bool {
         matches!(
             self,
-            Self::BodyTooLarge | Self::BodyMissing | Self::ConflictingHeaders | Self::HeadersTooLarge | Self::Busy
+            Self::BodyTooLarge | Self::BodyIncomplete | Self::ConflictingHeaders | Self::HeadersTooLarge | Self::Busy
         )
     }
 
     /// Builds the error response in the given format.
     #[must_use]
-    pub fn respond(self, shape: Shape) -> axum::response::Response {
+    pub fn respond(self, format: ErrorFormat) -> axum::response::Response {
         use axum::response::IntoResponse;
-        let mut response = match shape {
-            Shape::OAuth => {
+        let mut response = match format {
+            ErrorFormat::OAuth => {
                 let code = match self {
-                    Self::NotFound => Code::NotFound,
-                    Self::Broken => Code::ServerError,
-                    Self::Busy | Self::Throttled { .. } => Code::TemporarilyUnavailable,
-                    _ => Code::InvalidRequest,
+                    Self::NotFound => OAuthErrorCode::NotFound,
+                    Self::Internal => OAuthErrorCode::ServerError,
+                    Self::Busy | Self::Throttled { .. } => OAuthErrorCode::TemporarilyUnavailable,
+                    _ => OAuthErrorCode::InvalidRequest,
                 };
                 OAuthError::new(code, self.to_string()).with_status(self.status()).into_response()
             }
-            Shape::Problem => Problem::new(self.status(), self.to_string()).into_response(),
-            Shape::Scim => ScimError::new(self.status(), self.to_string()).into_response(),
-            Shape::Iam => return IamError::Refused(self).respond(shape),
+            ErrorFormat::Problem => Problem::new(self.status(), self.to_string()).into_response(),
+            ErrorFormat::Scim => ScimError::new(self.status(), self.to_string()).into_response(),
+            ErrorFormat::Iam => return IamError::Rejected(self).respond(format),
         };
-        self.close(&mut response);
+        self.add_headers(&mut response);
         response
     }
 
     /// Adds `Connection: close` if the connection must be closed, and `Retry-After` if retrying may help.
-    pub(crate) fn close(self, response: &mut axum::response::Response) {
-        if self.closes() {
+    pub(crate) fn add_headers(self, response: &mut axum::response::Response) {
+        if self.must_close_connection() {
             response.headers_mut().insert(http::header::CONNECTION, http::HeaderValue::from_static("close"));
         }
         if let Some(seconds) = self.retry_after() {
@@ -162,7 +162,7 @@ impl RequestRejected {
 
 /// Converts `text` to a valid error description (RFC 6749 §5.2): printable ASCII without `"` and `\`, of limited
 /// length.
-pub(crate) fn describe(text: &str) -> String {
+pub(crate) fn sanitize_description(text: &str) -> String {
     let printable = |c: char| if matches!(c, ' '..='!' | '#'..='[' | ']'..='~') { c } else { '?' };
     let quoted = |c: char| if c == '"' { '\'' } else { c };
     text.chars().take(MAX_DESCRIPTION).map(quoted).map(printable).collect()
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn description_is_short_printable_ascii() {
-        assert_eq!(describe("Scope \"a\"\n\u{e9}\\"), "Scope 'a'???");
-        assert_eq!(describe(&"x".repeat(1000)).len(), MAX_DESCRIPTION);
+        assert_eq!(sanitize_description("Scope \"a\"\n\u{e9}\\"), "Scope 'a'???");
+        assert_eq!(sanitize_description(&"x".repeat(1000)).len(), MAX_DESCRIPTION);
     }
 }

@@ -6,13 +6,13 @@ use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
 use serde_json::json;
 
-use super::{Unavailable, describe};
-use crate::counted::TooMany;
+use super::{UnavailableError, sanitize_description};
+use crate::rate_limit_error::RateLimitError;
 
 /// The `error` member of an OAuth error response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each variant is the error code of the same name")]
-pub enum Code {
+pub enum OAuthErrorCode {
     InvalidRequest,
     InvalidClient,
     InvalidGrant,
@@ -37,7 +37,7 @@ pub enum Code {
     ServerError,
 }
 
-impl Code {
+impl OAuthErrorCode {
     /// Returns the code as it appears in the response body.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -83,7 +83,7 @@ impl Code {
 /// RFC 6750.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OAuthError {
-    code: Code,
+    code: OAuthErrorCode,
     status: StatusCode,
     description: String,
     retry_after: Option<u64>,
@@ -93,8 +93,8 @@ impl OAuthError {
     /// Creates an error with the code's default status. The description must not contain secrets; characters that are
     /// not allowed in it are replaced.
     #[must_use]
-    pub fn new(code: Code, description: impl AsRef<str>) -> Self {
-        let description = describe(description.as_ref());
+    pub fn new(code: OAuthErrorCode, description: impl AsRef<str>) -> Self {
+        let description = sanitize_description(description.as_ref());
         Self { code, status: code.status(), description, retry_after: None }
     }
 
@@ -114,22 +114,22 @@ impl OAuthError {
 
     /// Returns the `error` member.
     #[must_use]
-    pub const fn code(&self) -> Code {
+    pub const fn code(&self) -> OAuthErrorCode {
         self.code
     }
 }
 
-impl From<Unavailable> for OAuthError {
-    fn from(unavailable: Unavailable) -> Self {
-        let mut error = Self::new(Code::TemporarilyUnavailable, unavailable.text).with_status(unavailable.status);
+impl From<UnavailableError> for OAuthError {
+    fn from(unavailable: UnavailableError) -> Self {
+        let mut error = Self::new(OAuthErrorCode::TemporarilyUnavailable, unavailable.text).with_status(unavailable.status);
         error.retry_after = unavailable.retry_after;
         error
     }
 }
 
-impl From<TooMany> for OAuthError {
-    fn from(too_many: TooMany) -> Self {
-        Self::new(Code::TemporarilyUnavailable, too_many.to_string())
+impl From<RateLimitError> for OAuthError {
+    fn from(too_many: RateLimitError) -> Self {
+        Self::new(OAuthErrorCode::TemporarilyUnavailable, too_many.to_string())
             .with_status(StatusCode::TOO_MANY_REQUESTS)
             .with_retry_after(too_many.seconds)
     }
@@ -137,7 +137,7 @@ impl From<TooMany> for OAuthError {
 
 impl From<raft_store_core::StoreError> for OAuthError {
     fn from(error: raft_store_core::StoreError) -> Self {
-        Unavailable::from(error).into()
+        UnavailableError::from(error).into()
     }
 }
 
@@ -147,8 +147,8 @@ impl IntoResponse for OAuthError {
         let mut response = (self.status, Json(body)).into_response();
         let headers = response.headers_mut();
         let challenge = match self.code {
-            Code::InvalidClient => Some("Basic realm=\"woad\", charset=\"UTF-8\""),
-            Code::Unauthorized => Some("Bearer realm=\"woad\""),
+            OAuthErrorCode::InvalidClient => Some("Basic realm=\"woad\", charset=\"UTF-8\""),
+            OAuthErrorCode::Unauthorized => Some("Bearer realm=\"woad\""),
             _ => None,
         };
         if let Some(challenge) = challenge {

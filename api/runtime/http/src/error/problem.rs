@@ -4,11 +4,11 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER};
 use http::{HeaderValue, StatusCode};
 use serde_json::{Map, Value};
-use woad_identity::step::Stop;
-use woad_identity::{Class, DomainError};
+use woad_identity::step::HandlerError;
+use woad_identity::{ErrorClass, DomainError};
 
-use super::Unavailable;
-use crate::idempotency::Reused;
+use super::UnavailableError;
+use crate::idempotency::KeyReusedError;
 
 /// An error response of the admin API.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Problem {
 
     /// Sets the problem's kind, for callers that act on it. The `type` becomes `urn:woad:problem:<kind>`.
     #[must_use]
-    pub const fn of_kind(mut self, kind: &'static str) -> Self {
+    pub const fn with_kind(mut self, kind: &'static str) -> Self {
         self.kind = Some(kind);
         self
     }
@@ -47,26 +47,26 @@ impl Problem {
 }
 
 impl From<DomainError> for Problem {
-    fn from(refused: DomainError) -> Self {
-        let status = match refused.class {
-            Class::NotFound => StatusCode::NOT_FOUND,
-            Class::Taken | Class::Conflict | Class::Unfit => StatusCode::CONFLICT,
-            Class::Changed => StatusCode::PRECONDITION_FAILED,
-            Class::Invalid => StatusCode::BAD_REQUEST,
-            Class::Unavailable => return Unavailable::NOT_NOW.into(),
+    fn from(error: DomainError) -> Self {
+        let status = match error.class {
+            ErrorClass::NotFound => StatusCode::NOT_FOUND,
+            ErrorClass::AlreadyExists | ErrorClass::Conflict | ErrorClass::Unprocessable => StatusCode::CONFLICT,
+            ErrorClass::Stale => StatusCode::PRECONDITION_FAILED,
+            ErrorClass::Invalid => StatusCode::BAD_REQUEST,
+            ErrorClass::Unavailable => return UnavailableError::TEMPORARY.into(),
         };
-        let text = refused.to_string();
-        let text = refused.field.map_or(text.clone(), |field| text.replacen(field, &snake(field), 1));
+        let text = error.to_string();
+        let text = error.field.map_or(text.clone(), |field| text.replacen(field, &to_snake_case(field), 1));
         let mut detail = text.chars();
         let starts_with_file_name =
             text.split_once(": ").is_some_and(|(name, _)| name.contains('.') && !name.contains(' '));
         let first = detail.next().map(|first| if starts_with_file_name { first } else { first.to_ascii_uppercase() });
-        Self::new(status, first.into_iter().chain(detail).collect::<String>()).of_kind(refused.code)
+        Self::new(status, first.into_iter().chain(detail).collect::<String>()).with_kind(error.code)
     }
 }
 
 /// Converts SCIM's name of a field, such as `userName`, to this API's, `user_name`.
-fn snake(field: &str) -> String {
+fn to_snake_case(field: &str) -> String {
     field.chars().fold(String::with_capacity(field.len()), |mut out, c| {
         if c.is_ascii_uppercase() {
             out.push('_');
@@ -76,21 +76,21 @@ fn snake(field: &str) -> String {
     })
 }
 
-impl From<Reused> for Problem {
-    fn from(reused: Reused) -> Self {
-        Self::new(StatusCode::UNPROCESSABLE_ENTITY, reused.to_string()).of_kind("idempotency-key-reused")
+impl From<KeyReusedError> for Problem {
+    fn from(reused: KeyReusedError) -> Self {
+        Self::new(StatusCode::UNPROCESSABLE_ENTITY, reused.to_string()).with_kind("idempotency-key-reused")
     }
 }
 
-impl From<Problem> for Stop<Problem> {
+impl From<Problem> for HandlerError<Problem> {
     fn from(problem: Problem) -> Self {
-        Self::Answer(problem)
+        Self::Response(problem)
     }
 }
 
-impl From<Unavailable> for Problem {
-    fn from(unavailable: Unavailable) -> Self {
-        let mut problem = Self::new(unavailable.status, unavailable.text).of_kind(unavailable.kind);
+impl From<UnavailableError> for Problem {
+    fn from(unavailable: UnavailableError) -> Self {
+        let mut problem = Self::new(unavailable.status, unavailable.text).with_kind(unavailable.kind);
         problem.retry_after = unavailable.retry_after;
         problem
     }
@@ -98,7 +98,7 @@ impl From<Unavailable> for Problem {
 
 impl From<raft_store_core::StoreError> for Problem {
     fn from(error: raft_store_core::StoreError) -> Self {
-        Unavailable::from(error).into()
+        UnavailableError::from(error).into()
     }
 }
 

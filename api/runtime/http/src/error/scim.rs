@@ -4,9 +4,9 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, RETRY_AFTER};
 use http::{HeaderValue, StatusCode};
 use serde_json::{Map, Value, json};
-use woad_identity::{Class, DomainError};
+use woad_identity::{ErrorClass, DomainError};
 
-use super::Unavailable;
+use super::UnavailableError;
 
 const SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:Error";
 
@@ -69,7 +69,7 @@ impl ScimError {
 
     /// Sets the `scimType`.
     #[must_use]
-    pub const fn of_type(mut self, kind: ScimType) -> Self {
+    pub const fn with_type(mut self, kind: ScimType) -> Self {
         self.kind = Some(kind);
         self
     }
@@ -82,21 +82,21 @@ impl ScimError {
 }
 
 impl From<DomainError> for ScimError {
-    fn from(refused: DomainError) -> Self {
-        let (status, kind) = match refused.class {
-            Class::NotFound => return Self::new(StatusCode::NOT_FOUND, "There is no such resource"),
-            Class::Taken => (StatusCode::CONFLICT, Some(ScimType::Uniqueness)),
-            Class::Changed => (StatusCode::PRECONDITION_FAILED, None),
-            Class::Conflict => (StatusCode::CONFLICT, None),
-            Class::Unfit | Class::Invalid => (StatusCode::BAD_REQUEST, Some(ScimType::InvalidValue)),
-            Class::Unavailable => return Unavailable::NOT_NOW.into(),
+    fn from(error: DomainError) -> Self {
+        let (status, kind) = match error.class {
+            ErrorClass::NotFound => return Self::new(StatusCode::NOT_FOUND, "There is no such resource"),
+            ErrorClass::AlreadyExists => (StatusCode::CONFLICT, Some(ScimType::Uniqueness)),
+            ErrorClass::Stale => (StatusCode::PRECONDITION_FAILED, None),
+            ErrorClass::Conflict => (StatusCode::CONFLICT, None),
+            ErrorClass::Unprocessable | ErrorClass::Invalid => (StatusCode::BAD_REQUEST, Some(ScimType::InvalidValue)),
+            ErrorClass::Unavailable => return UnavailableError::TEMPORARY.into(),
         };
-        Self { kind, ..Self::new(status, refused.to_string()) }
+        Self { kind, ..Self::new(status, error.to_string()) }
     }
 }
 
-impl From<Unavailable> for ScimError {
-    fn from(unavailable: Unavailable) -> Self {
+impl From<UnavailableError> for ScimError {
+    fn from(unavailable: UnavailableError) -> Self {
         let mut error = Self::new(unavailable.status, unavailable.text);
         error.retry_after = unavailable.retry_after;
         error
@@ -105,7 +105,7 @@ impl From<Unavailable> for ScimError {
 
 impl From<raft_store_core::StoreError> for ScimError {
     fn from(error: raft_store_core::StoreError) -> Self {
-        Unavailable::from(error).into()
+        UnavailableError::from(error).into()
     }
 }
 
@@ -133,8 +133,8 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn an_error_has_its_schema_and_its_status_as_text() {
-        let error = ScimError::new(StatusCode::CONFLICT, "userName is taken").of_type(ScimType::Uniqueness);
+    async fn error_has_schema_and_status_as_string() {
+        let error = ScimError::new(StatusCode::CONFLICT, "userName is taken").with_type(ScimType::Uniqueness);
         let response = error.into_response();
         assert_eq!(response.status(), StatusCode::CONFLICT);
         assert_eq!(response.headers()[CONTENT_TYPE], "application/scim+json");

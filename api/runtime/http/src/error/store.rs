@@ -3,18 +3,18 @@
 use std::time::Duration;
 
 use http::StatusCode;
-use raft_store_core::{Denied, StoreError};
+use raft_store_core::{PermissionDenial, StoreError};
 
 /// The error for a request that the store did not serve. Its message says whether a change may have been applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unavailable {
+pub struct UnavailableError {
     pub(super) status: StatusCode,
     pub(super) kind: &'static str,
     pub(super) text: &'static str,
     pub(super) retry_after: Option<u64>,
 }
 
-impl Unavailable {
+impl UnavailableError {
     const fn new(kind: &'static str, text: &'static str) -> Self {
         Self { status: StatusCode::SERVICE_UNAVAILABLE, kind, text, retry_after: Some(1) }
     }
@@ -27,15 +27,15 @@ impl Unavailable {
         ..Self::new("starting", "This node is still building its user and group listings; retry in a few seconds")
     };
     /// An identity source must be queried, but does not respond.
-    pub const MANAGER: Self = Self {
+    pub const IDENTITY_SOURCE: Self = Self {
         retry_after: Some(10),
         ..Self::new("identity-manager", "The identity source is not responding, nothing happened")
     };
     /// A resource that should always be available, such as randomness or a thread, is not.
-    pub const NOT_NOW: Self = Self::new("unavailable", "Temporarily unavailable, nothing happened");
+    pub const TEMPORARY: Self = Self::new("unavailable", "Temporarily unavailable, nothing happened");
 }
 
-impl Unavailable {
+impl UnavailableError {
     /// Returns the HTTP status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {
@@ -56,26 +56,26 @@ impl Unavailable {
 }
 
 /// Maximum `Retry-After`: a client that had to wait longer would give up.
-const LONGEST_RETRY_SECONDS: u64 = 60;
+const MAX_RETRY_SECONDS: u64 = 60;
 
 /// Returns the value of `Retry-After`: whole seconds, rounded up. It is never zero, since all clients would then retry
 /// at the same time.
-fn seconds(retry: Duration) -> u64 {
-    let started = u64::from(retry.subsec_nanos() > 0);
-    retry.as_secs().saturating_add(started).clamp(1, LONGEST_RETRY_SECONDS)
+fn to_retry_seconds(retry: Duration) -> u64 {
+    let round_up = u64::from(retry.subsec_nanos() > 0);
+    retry.as_secs().saturating_add(round_up).clamp(1, MAX_RETRY_SECONDS)
 }
 
-impl From<StoreError> for Unavailable {
+impl From<StoreError> for UnavailableError {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::NotDone { retry } => Self {
-                retry_after: Some(seconds(retry)),
+            StoreError::Unavailable { retry_after: retry } => Self {
+                retry_after: Some(to_retry_seconds(retry)),
                 ..Self::new("unavailable", "No quorum is reachable, nothing happened")
             },
             StoreError::Contended => Self::new("contended", "Too much contention, nothing happened"),
             StoreError::Sealed => Self::new("sealed", "This node is sealed, nothing happened"),
             StoreError::Stopped => Self::new("stopped", "This node is stopping"),
-            StoreError::Unknown { .. } => {
+            StoreError::OutcomeUnknown { .. } => {
                 Self::new("outcome-unknown", "The change was not confirmed in time and may still take effect")
             }
             StoreError::Full => Self {
@@ -83,17 +83,17 @@ impl From<StoreError> for Unavailable {
                 retry_after: None,
                 ..Self::new("full", "Storage is full, nothing happened")
             },
-            StoreError::Denied(Denied::StepUpRequired) => Self {
+            StoreError::Denied(PermissionDenial::StepUpRequired) => Self {
                 status: StatusCode::FORBIDDEN,
                 retry_after: None,
                 ..Self::new("not-allowed", "Sign in with a second factor first, nothing happened")
             },
-            StoreError::Denied(why) => Self {
-                status: if why == Denied::Ended { StatusCode::UNAUTHORIZED } else { StatusCode::FORBIDDEN },
+            StoreError::Denied(reason) => Self {
+                status: if reason == PermissionDenial::CredentialInvalid { StatusCode::UNAUTHORIZED } else { StatusCode::FORBIDDEN },
                 retry_after: None,
                 ..Self::new("not-allowed", "Not allowed, nothing happened")
             },
-            StoreError::Level(_) => Self {
+            StoreError::LevelTooLow(_) => Self {
                 status: StatusCode::CONFLICT,
                 retry_after: None,
                 ..Self::new(
@@ -117,22 +117,22 @@ mod tests {
 
     #[test]
     fn every_store_error_has_its_status() {
-        let not_done = StoreError::NotDone { retry: Duration::from_millis(1200) };
+        let not_done = StoreError::Unavailable { retry_after: Duration::from_millis(1200) };
         let table = [
             (not_done, 503, Some(2)),
-            (StoreError::NotDone { retry: Duration::ZERO }, 503, Some(1)),
+            (StoreError::Unavailable { retry_after: Duration::ZERO }, 503, Some(1)),
             (StoreError::Contended, 503, Some(1)),
-            (StoreError::Unknown { attempt: AttemptId([0; 16]) }, 503, Some(1)),
+            (StoreError::OutcomeUnknown { attempt: AttemptId([0; 16]) }, 503, Some(1)),
             (StoreError::Sealed, 503, Some(1)),
             (StoreError::Stopped, 503, Some(1)),
             (StoreError::Full, 507, None),
             (StoreError::TooLarge, 413, None),
-            (StoreError::Level("a table"), 409, None),
-            (StoreError::Denied(Denied::Ended), 401, None),
-            (StoreError::Denied(Denied::Needs("scim:write")), 403, None),
+            (StoreError::LevelTooLow("a table"), 409, None),
+            (StoreError::Denied(PermissionDenial::CredentialInvalid), 401, None),
+            (StoreError::Denied(PermissionDenial::MissingPermission("scim:write")), 403, None),
         ];
         for (error, status, retry) in table {
-            let unavailable = Unavailable::from(error.clone());
+            let unavailable = UnavailableError::from(error.clone());
             assert_eq!((unavailable.status.as_u16(), unavailable.retry_after), (status, retry), "{error}");
         }
     }

@@ -7,7 +7,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 
 /// The successful response of an operation.
-pub trait Answer: 'static {
+pub trait OperationResponse: 'static {
     /// The HTTP status.
     const STATUS: StatusCode;
     /// Whether the response can also be 204.
@@ -16,17 +16,17 @@ pub trait Answer: 'static {
     const MEDIA: &'static str = "application/json";
 
     /// Converts the value to an HTTP response.
-    fn response(self) -> Response;
+    fn into_http_response(self) -> Response;
 
     /// Returns the schema of the response body, if there is a body.
     fn schema(generator: &mut SchemaGenerator) -> Option<Schema>;
 }
 
 /// 204 No Content.
-impl Answer for () {
+impl OperationResponse for () {
     const STATUS: StatusCode = StatusCode::NO_CONTENT;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         Self::STATUS.into_response()
     }
 
@@ -35,10 +35,10 @@ impl Answer for () {
     }
 }
 
-impl<T: Serialize + JsonSchema + 'static> Answer for Json<T> {
+impl<T: Serialize + JsonSchema + 'static> OperationResponse for Json<T> {
     const STATUS: StatusCode = StatusCode::OK;
 
-    fn response(self) -> Response {
+    fn into_http_response(self) -> Response {
         self.into_response()
     }
 

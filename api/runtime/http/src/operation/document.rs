@@ -7,11 +7,11 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 
-use super::Answer;
+use super::OperationResponse;
 
 /// The description of an operation for the OpenAPI document.
 #[derive(Clone, Copy, Debug)]
-pub struct Described<'a> {
+pub struct OperationSpec<'a> {
     /// The HTTP method.
     pub method: &'a Method,
     /// The path template, with a `{name}` for each path parameter.
@@ -26,12 +26,12 @@ pub struct Described<'a> {
 
 /// An OpenAPI document under construction.
 #[derive(Debug)]
-pub struct Document {
+pub struct OpenApiDocument {
     schemas: SchemaGenerator,
     paths: Map<String, Value>,
 }
 
-impl Default for Document {
+impl Default for OpenApiDocument {
     fn default() -> Self {
         let settings = SchemaSettings::draft2020_12().with(|settings| {
             settings.definitions_path = "/components/schemas".into();
@@ -41,34 +41,34 @@ impl Default for Document {
     }
 }
 
-impl Document {
+impl OpenApiDocument {
     /// Adds an operation with request body `B` and response `A`. Errors refer to `responses/Error`.
-    pub fn add<B: JsonSchema, A: Answer>(&mut self, described: &Described<'_>) {
-        let parameter = |name: &str, place: &str| json!({ "name": name, "in": place, "required": place == "path", "schema": { "type": "string" } });
-        let parts = described.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
+    pub fn add<B: JsonSchema, A: OperationResponse>(&mut self, spec: &OperationSpec<'_>) {
+        let parameter = |name: &str, location: &str| json!({ "name": name, "in": location, "required": location == "path", "schema": { "type": "string" } });
+        let parts = spec.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
         let parameters = parts.map(|name| parameter(name, "path"));
-        let parameters = parameters.chain(described.query.iter().map(|name| parameter(name, "query")));
-        let mut answer = json!({ "description": A::STATUS.canonical_reason() });
-        if let (Some(schema), Some(answer)) = (A::schema(&mut self.schemas), answer.as_object_mut()) {
-            answer.insert("content".into(), json!({ A::MEDIA: { "schema": schema } }));
+        let parameters = parameters.chain(spec.query.iter().map(|name| parameter(name, "query")));
+        let mut response = json!({ "description": A::STATUS.canonical_reason() });
+        if let (Some(schema), Some(response)) = (A::schema(&mut self.schemas), response.as_object_mut()) {
+            response.insert("content".into(), json!({ A::MEDIA: { "schema": schema } }));
         }
         let mut responses =
-            json!({ A::STATUS.as_str(): answer, "default": { "$ref": "#/components/responses/Error" } });
+            json!({ A::STATUS.as_str(): response, "default": { "$ref": "#/components/responses/Error" } });
         if let (true, Some(responses)) = (A::CAN_BE_EMPTY, responses.as_object_mut()) {
             let status = StatusCode::NO_CONTENT;
             responses.insert(status.as_str().into(), json!({ "description": status.canonical_reason() }));
         }
         let mut operation = json!({
-            "summary": described.summary,
+            "summary": spec.summary,
             "parameters": parameters.collect::<Vec<_>>(),
             "responses": responses,
         });
-        if let (Some((media, required)), Some(operation)) = (described.body, operation.as_object_mut()) {
+        if let (Some((media, required)), Some(operation)) = (spec.body, operation.as_object_mut()) {
             let content = json!({ media: { "schema": self.schemas.subschema_for::<B>() } });
             operation.insert("requestBody".into(), json!({ "required": required, "content": content }));
         }
-        let method = described.method.as_str().to_ascii_lowercase();
-        if let Some(path) = self.paths.entry(described.path).or_insert_with(|| json!({})).as_object_mut() {
+        let method = spec.method.as_str().to_ascii_lowercase();
+        if let Some(path) = self.paths.entry(spec.path).or_insert_with(|| json!({})).as_object_mut() {
             path.insert(method, operation);
         }
     }

@@ -1,7 +1,7 @@
 //! Operation responses, and the OpenAPI document generated from the operations' request and response types.
 
-mod answer;
-mod document;
+mod response;
+mod openapi;
 
-pub use answer::Answer;
-pub use document::{Described, Document};
+pub use response::OperationResponse;
+pub use openapi::{OperationSpec, OpenApiDocument};

@@ -12,17 +12,17 @@ use axum::response::{IntoResponse, Response};
 use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
-use raft_store_core::{Denied, StoreError, Stored};
-use woad_identity::authorize::{self, PostedAnswer, RedirectUrl};
+use raft_store_core::{PermissionDenial, StoreError, StoredRecord};
+use woad_identity::authorize::{self, FormPostResponse, RedirectUrl};
 use woad_identity::realm::Realms;
 
 use crate::context::RequestContext;
 use crate::cookie;
-use crate::error::{RequestRejected, Unavailable};
+use crate::error::{HttpRequestError, UnavailableError};
 
-pub use call::{OwnFormCall, PageCall, ParametersCall, SessionlessCall, UploadCall};
+pub use call::{CsrfCheckedCall, PageCall, RawParametersCall, SessionlessCall, UploadCall};
 
-pub(crate) use origin::{is_own, is_surely_own};
+pub(crate) use origin::{may_be_same_origin, is_same_origin};
 
 /// The form field with the CSRF token, which proves that we showed the form to this browser (see
 /// [`woad_identity::csrf`]).
@@ -30,23 +30,23 @@ pub const CSRF_FIELD: &str = "csrf";
 
 /// The kind of error that an error page reports to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PageFault {
+pub enum PageErrorKind {
     /// An authorization request has no client ID, or an unknown one.
     UnknownClient,
     /// An authorization request is for a suspended client.
     SuspendedClient,
     /// An authorization request has a redirect URI that the client has not registered.
-    RedirectUri,
+    UnknownRedirectUri,
     /// An authorization request has no redirect URI, and the client has not registered exactly one.
-    RedirectMissing,
+    MissingRedirectUri,
     /// The request is malformed, and there is no client to return the error to.
     BadRequest,
     /// The request's session or sign-in is no longer valid, or was started in another browser.
     Stale,
     /// The form was not one that we showed to this browser (CSRF).
-    Forged,
+    CsrfFailure,
     /// A one-time link was already used, has expired or never existed.
-    LinkGone,
+    InvalidLink,
     /// The signed-in user lacks the required permission.
     Forbidden,
     /// The user may do this only after presenting a second factor.
@@ -58,41 +58,41 @@ pub enum PageFault {
     /// No quorum is reachable, or this node is too busy. The user can try again.
     Unavailable,
     /// The outcome of a change is unknown: it may have been applied.
-    Unknown,
+    UnknownOutcome,
     /// The request was rejected before it reached a handler, for example for its size or method.
-    Refused(RequestRejected),
+    Rejected(HttpRequestError),
 }
 
-impl From<authorize::PageFault> for PageFault {
-    fn from(fault: authorize::PageFault) -> Self {
-        match fault {
-            authorize::PageFault::ClientMissing | authorize::PageFault::ClientUnknown => Self::UnknownClient,
-            authorize::PageFault::ClientSuspended => Self::SuspendedClient,
-            authorize::PageFault::Repeated(_) => Self::BadRequest,
-            authorize::PageFault::RedirectMissing => Self::RedirectMissing,
-            authorize::PageFault::RedirectUnknown => Self::RedirectUri,
-            authorize::PageFault::RequestGone => Self::Stale,
+impl From<authorize::AuthorizePageError> for PageErrorKind {
+    fn from(kind: authorize::AuthorizePageError) -> Self {
+        match kind {
+            authorize::AuthorizePageError::ClientMissing | authorize::AuthorizePageError::ClientUnknown => Self::UnknownClient,
+            authorize::AuthorizePageError::ClientSuspended => Self::SuspendedClient,
+            authorize::AuthorizePageError::RepeatedParameter(_) => Self::BadRequest,
+            authorize::AuthorizePageError::RedirectUriMissing => Self::MissingRedirectUri,
+            authorize::AuthorizePageError::RedirectUriNotRegistered => Self::UnknownRedirectUri,
+            authorize::AuthorizePageError::RequestUriInvalid => Self::Stale,
         }
     }
 }
 
-impl PageFault {
+impl PageErrorKind {
     /// Returns the HTTP status.
     #[must_use]
     pub const fn status(self) -> StatusCode {
         match self {
             Self::UnknownClient
             | Self::SuspendedClient
-            | Self::RedirectUri
-            | Self::RedirectMissing
+            | Self::UnknownRedirectUri
+            | Self::MissingRedirectUri
             | Self::BadRequest
             | Self::Stale => StatusCode::BAD_REQUEST,
-            Self::Forged | Self::Forbidden | Self::StepUpRequired => StatusCode::FORBIDDEN,
-            Self::LinkGone => StatusCode::GONE,
+            Self::CsrfFailure | Self::Forbidden | Self::StepUpRequired => StatusCode::FORBIDDEN,
+            Self::InvalidLink => StatusCode::GONE,
             Self::NotFound => StatusCode::NOT_FOUND,
             Self::Throttled => StatusCode::TOO_MANY_REQUESTS,
-            Self::Unavailable | Self::Unknown => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Refused(refused) => refused.status(),
+            Self::Unavailable | Self::UnknownOutcome => StatusCode::SERVICE_UNAVAILABLE,
+            Self::Rejected(rejection) => rejection.status(),
         }
     }
 
@@ -102,21 +102,21 @@ impl PageFault {
         match self {
             Self::UnknownClient => "unknown-client",
             Self::SuspendedClient => "suspended-client",
-            Self::RedirectUri => "redirect-uri",
-            Self::RedirectMissing => "redirect-missing",
+            Self::UnknownRedirectUri => "redirect-uri",
+            Self::MissingRedirectUri => "redirect-missing",
             Self::BadRequest => "bad-request",
             Self::Stale => "stale",
-            Self::Forged => "forged",
-            Self::LinkGone => "link-gone",
+            Self::CsrfFailure => "forged",
+            Self::InvalidLink => "link-gone",
             Self::Forbidden => "forbidden",
             Self::StepUpRequired => "step-up",
-            Self::NotFound | Self::Refused(RequestRejected::NotFound) => "not-found",
+            Self::NotFound | Self::Rejected(HttpRequestError::NotFound) => "not-found",
             Self::Throttled => "throttled",
             Self::Unavailable => "unavailable",
-            Self::Unknown => "unknown-outcome",
-            Self::Refused(RequestRejected::Broken) => "internal",
-            Self::Refused(RequestRejected::Misdirected) => "no-realm",
-            Self::Refused(_) => "refused",
+            Self::UnknownOutcome => "unknown-outcome",
+            Self::Rejected(HttpRequestError::Internal) => "internal",
+            Self::Rejected(HttpRequestError::Misdirected) => "no-realm",
+            Self::Rejected(_) => "refused",
         }
     }
 }
@@ -125,9 +125,9 @@ impl PageFault {
 #[derive(Clone, Debug)]
 pub struct ErrorPage {
     /// The kind of error.
-    pub fault: PageFault,
+    pub kind: PageErrorKind,
     /// The realm for the request's host, if there is one.
-    pub realm: Option<Stored<Realms>>,
+    pub realm: Option<StoredRecord<Realms>>,
     /// The request's ID in our logs, which the user can quote when asking for help.
     pub reference: Arc<str>,
     /// The user's languages in `Accept-Language` format: first the one they chose on our pages, then their browser's.
@@ -135,35 +135,35 @@ pub struct ErrorPage {
     /// Seconds to wait before retrying.
     pub retry_after: Option<u64>,
     /// The page's own URL, at which the user can try again, or `None` if it cannot be reopened.
-    pub address: Option<String>,
+    pub retry_url: Option<String>,
 }
 
 impl ErrorPage {
     /// Creates an error page for a request.
     #[must_use]
     pub fn new(
-        fault: PageFault,
+        kind: PageErrorKind,
         context: &RequestContext,
         headers: &HeaderMap,
-        realm: Option<&Stored<Realms>>,
+        realm: Option<&StoredRecord<Realms>>,
     ) -> Self {
         let accepted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
-        let languages: Vec<&str> = cookie::LANGUAGE.of(headers).into_iter().chain(accepted).collect();
+        let languages: Vec<&str> = cookie::LANGUAGE.get(headers).into_iter().chain(accepted).collect();
         Self {
-            fault,
+            kind,
             realm: realm.cloned(),
             reference: Arc::clone(&context.id),
             languages: languages.join(", "),
             retry_after: None,
-            address: None,
+            retry_url: None,
         }
     }
 
     /// Sets the retry URL, if the request was a `GET`.
     #[must_use]
-    pub fn opened_by(mut self, parts: &Parts) -> Self {
-        let address = parts.uri.path_and_query().filter(|_| parts.method == Method::GET);
-        self.address = address.map(ToString::to_string);
+    pub fn with_retry_url(mut self, parts: &Parts) -> Self {
+        let url = parts.uri.path_and_query().filter(|_| parts.method == Method::GET);
+        self.retry_url = url.map(ToString::to_string);
         self
     }
 
@@ -176,34 +176,34 @@ impl ErrorPage {
 
     /// Turns this into the page for a store failure.
     #[must_use]
-    pub fn of_store(mut self, error: StoreError) -> Self {
-        self.fault = match error {
-            StoreError::Unknown { .. } => PageFault::Unknown,
-            StoreError::Denied(Denied::Ended) => PageFault::Stale,
-            StoreError::Denied(Denied::Needs(_) | Denied::Outranked) => PageFault::Forbidden,
-            StoreError::Denied(Denied::StepUpRequired) => PageFault::StepUpRequired,
-            _ => PageFault::Unavailable,
+    pub fn with_store_error(mut self, error: StoreError) -> Self {
+        self.kind = match error {
+            StoreError::OutcomeUnknown { .. } => PageErrorKind::UnknownOutcome,
+            StoreError::Denied(PermissionDenial::CredentialInvalid) => PageErrorKind::Stale,
+            StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked) => PageErrorKind::Forbidden,
+            StoreError::Denied(PermissionDenial::StepUpRequired) => PageErrorKind::StepUpRequired,
+            _ => PageErrorKind::Unavailable,
         };
-        self.retry_after = Unavailable::from(error).retry_after();
+        self.retry_after = UnavailableError::from(error).retry_after();
         self
     }
 }
 
 /// Renders the pages that any protocol may have to show.
 pub trait PageRenderer: Send + Sync {
-    /// Renders an error page, with its status. `Retry-After` is added by [`error_page`].
-    fn error(&self, page: &ErrorPage) -> Response;
+    /// Renders an error page, with its status. `Retry-After` is added by [`render_error_page`].
+    fn render_error(&self, page: &ErrorPage) -> Response;
 
     /// Renders the page that posts an authorization response to a client.
-    fn form_post(&self, call: &PageCall, answer: &PostedAnswer) -> Response;
+    fn render_form_post(&self, call: &PageCall, posted: &FormPostResponse) -> Response;
 }
 
 /// Sends the browser to a client with the response to its request. The redirect is a 303, so that the browser follows
 /// it with `GET` and does not resend a posted form (RFC 9700 §4.12).
 #[must_use]
-pub fn to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl) -> Response {
-    if let Some(answer) = url.posted() {
-        return renderer.form_post(call, answer);
+pub fn redirect_to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl) -> Response {
+    if let Some(posted) = url.form_post() {
+        return renderer.render_form_post(call, posted);
     }
     // Registered URLs with encoded parameters are visible ASCII.
     HeaderValue::from_str(url.as_str()).map_or_else(
@@ -214,9 +214,9 @@ pub fn to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl
 
 /// Renders an error page, and sets its status and `Retry-After`.
 #[must_use]
-pub fn error_page(renderer: &dyn PageRenderer, page: &ErrorPage) -> Response {
-    let mut response = renderer.error(page);
-    *response.status_mut() = page.fault.status();
+pub fn render_error_page(renderer: &dyn PageRenderer, page: &ErrorPage) -> Response {
+    let mut response = renderer.render_error(page);
+    *response.status_mut() = page.kind.status();
     if let Some(seconds) = page.retry_after {
         response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(seconds));
     }
@@ -225,17 +225,17 @@ pub fn error_page(renderer: &dyn PageRenderer, page: &ErrorPage) -> Response {
 
 /// A renderer of plain-text pages, used when no other renderer is configured.
 #[derive(Clone, Copy, Debug)]
-pub struct PlainPages;
+pub struct PlainTextRenderer;
 
-impl PageRenderer for PlainPages {
-    fn error(&self, page: &ErrorPage) -> Response {
-        let text = format!("Error: {}. Reference: {}\n", page.fault.name(), page.reference);
+impl PageRenderer for PlainTextRenderer {
+    fn render_error(&self, page: &ErrorPage) -> Response {
+        let text = format!("Error: {}. Reference: {}\n", page.kind.name(), page.reference);
         let plain = (CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
-        (page.fault.status(), [plain], text).into_response()
+        (page.kind.status(), [plain], text).into_response()
     }
 
-    fn form_post(&self, _: &PageCall, answer: &PostedAnswer) -> Response {
-        let fields = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(&answer.fields).finish();
-        format!("Post to {}: {fields}\n", answer.action).into_response()
+    fn render_form_post(&self, _: &PageCall, posted: &FormPostResponse) -> Response {
+        let fields = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(&posted.fields).finish();
+        format!("Post to {}: {fields}\n", posted.action).into_response()
     }
 }

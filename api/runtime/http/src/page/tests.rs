@@ -6,79 +6,79 @@ use raft_store_core::{Freshness, StoreError};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::session;
 
-use super::{OwnFormCall, PageCall, PageFault, ParametersCall, PlainPages, error_page};
+use super::{CsrfCheckedCall, PageCall, PageErrorKind, RawParametersCall, PlainTextRenderer, render_error_page};
 use crate::context::{Peer, RequestContext};
 use crate::cookie;
-use crate::error::{RequestRejected, Shape};
-use crate::route::{Requires, Route, Routes};
+use crate::error::{HttpRequestError, ErrorFormat};
+use crate::route::{RequirementKind, Route, Routes};
 use crate::services::Services;
-use crate::testing::{ANNA, Answer, FORM, HOST_NAME, World, call, vo};
+use crate::testing::{ANNA, TestResponse, FORM_CONTENT_TYPE, HOST_NAME, Fixture, call, vo};
 
 async fn show(services: Services, call: PageCall) -> String {
-    let who = match call.session {
+    let user_name = match call.session {
         Some(hash) => {
-            let request = call.context.request();
-            let live = services.store.view(&request, Freshness::Linearizable, |view| session::live(view, &vo(), &hash));
-            live.await.unwrap().answer.map_or_else(|none| none.to_string(), |live| live.user().row.user_name.clone())
+            let request = call.context.store_request();
+            let live = services.store.view(&request, Freshness::Linearizable, |view| session::validate(view, &vo(), &hash));
+            live.await.unwrap().value.map_or_else(|none| none.to_string(), |live| live.user().row.user_name.clone())
         }
         None => "nobody".to_owned(),
     };
     let parameter = |form: &crate::Form| form.get("x").unwrap_or_default().to_owned();
-    format!("{who}|{}|{}|{}", call.path.join("/"), parameter(&call.query), parameter(&call.form))
+    format!("{user_name}|{}|{}|{}", call.path.join("/"), parameter(&call.query), parameter(&call.form))
 }
 
-async fn act(_: Services, OwnFormCall(call): OwnFormCall) -> String {
+async fn submit(_: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> String {
     format!("done {}", call.form.get("x").unwrap_or_default())
 }
 
-async fn every(_: Services, call: ParametersCall) -> String {
+async fn echo_parameters(_: Services, call: RawParametersCall) -> String {
     let all: Vec<String> = call.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
     all.join(";")
 }
 
-fn router(world: &World) -> Router {
-    let routes = Routes::new(Shape::OAuth)
+fn router(fixture: &Fixture) -> Router {
+    let routes = Routes::new(ErrorFormat::OAuth)
         .with(Route::get("/show/{name}", show))
         .with(Route::post("/show/{name}", show))
-        .with(Route::post("/act", act))
-        .with(Route::post("/every", every))
-        .with(Route::get("/every", every));
+        .with(Route::post("/act", submit))
+        .with(Route::post("/every", echo_parameters))
+        .with(Route::get("/every", echo_parameters));
     let requires: Vec<_> = routes.declared().map(|(_, _, requires)| requires).collect();
-    assert_eq!(requires, [Requires::Page, Requires::Page, Requires::OwnForm, Requires::Page, Requires::Page]);
-    world.router(routes)
+    assert_eq!(requires, [RequirementKind::Page, RequirementKind::Page, RequirementKind::CsrfCheckedForm, RequirementKind::Page, RequirementKind::Page]);
+    fixture.router(routes)
 }
 
-fn cookie_of(name: &str, token: &OpaqueToken) -> String {
+fn format_cookie(name: &str, token: &OpaqueToken) -> String {
     format!("{name}={}", token.reveal())
 }
 
 #[tokio::test]
-async fn a_page_knows_its_session_and_its_parameters() {
-    let world = World::new();
-    let (router, session) = (router(&world), world.session());
-    let cookie = cookie_of("__Host-woad", &session);
+async fn page_call_has_session_and_parameters() {
+    let fixture = Fixture::new();
+    let (router, session) = (router(&fixture), fixture.sign_in_anna());
+    let cookie = format_cookie("__Host-woad", &session);
     let get = async |cookie: &str| call(&router, "GET", "/show/a%20b?x=1", &[("cookie", cookie)], "").await.text;
     assert_eq!(get(&cookie).await, "anna|a b|1|");
     assert_eq!(get("other=1").await, "nobody|a b|1|");
     assert_eq!(get("__Host-woad=short").await, "nobody|a b|1|");
     assert_eq!(get(&format!("{cookie}; {cookie}")).await, "nobody|a b|1|", "one of two cookies was planted");
-    let headers = [("cookie", cookie.as_str()), ("content-type", FORM), ("origin", "https://rp.example")];
+    let headers = [("cookie", cookie.as_str()), ("content-type", FORM_CONTENT_TYPE), ("origin", "https://rp.example")];
     assert_eq!(call(&router, "POST", "/show/a", &headers, "x=2").await.text, "anna|a||2", "from anywhere");
-    world.set_person_active(ANNA, false);
+    fixture.set_user_active(ANNA, false);
     assert_ne!(get(&cookie).await, "anna|a b|1|");
 }
 
 /// A form needs a CSRF proof that was issued for this browser, and must not come from another site.
 #[tokio::test]
-async fn only_a_form_that_this_browser_was_shown_acts() {
-    let world = World::new();
-    let (router, session) = (router(&world), world.session());
+async fn form_without_valid_csrf_proof_is_rejected() {
+    let fixture = Fixture::new();
+    let (router, session) = (router(&fixture), fixture.sign_in_anna());
     let other = OpaqueToken::from_random(&[9; 32]);
-    let mine = cookie_of("__Host-woad", &session);
-    let before = cookie_of("__Host-woad-csrf", &other);
-    let (proof, of_other) = (world.proof(&session.hash()), world.proof(&other.hash()));
-    let post = async |headers: &[(&str, &str)], proof: &str| -> Answer {
-        let all = [&[("content-type", FORM)], headers].concat();
+    let mine = format_cookie("__Host-woad", &session);
+    let before = format_cookie("__Host-woad-csrf", &other);
+    let (proof, of_other) = (fixture.csrf_proof(&session.hash()), fixture.csrf_proof(&other.hash()));
+    let post = async |headers: &[(&str, &str)], proof: &str| -> TestResponse {
+        let all = [&[("content-type", FORM_CONTENT_TYPE)], headers].concat();
         call(&router, "POST", "/act", &all, &format!("x=1&csrf={proof}")).await
     };
     let own = format!("https://{HOST_NAME}");
@@ -88,8 +88,8 @@ async fn only_a_form_that_this_browser_was_shown_acts() {
         (&[("cookie", mine.as_str()), ("origin", "null"), ("sec-fetch-site", "same-origin")], &proof),
         (&[("cookie", before.as_str())], &of_other),
     ] {
-        let answer = post(headers, proof).await;
-        assert_eq!((answer.status, answer.text.as_str()), (200, "done 1"), "{headers:?}");
+        let response = post(headers, proof).await;
+        assert_eq!((response.status, response.text.as_str()), (200, "done 1"), "{headers:?}");
     }
     let empty = String::new();
     let both = format!("{mine}; {before}");
@@ -103,38 +103,38 @@ async fn only_a_form_that_this_browser_was_shown_acts() {
         (&[("cookie", mine.as_str()), ("sec-fetch-site", "cross-site")], &proof),
         (&[("cookie", mine.as_str()), ("sec-fetch-site", "same-site")], &proof),
     ] {
-        let answer = post(headers, proof).await;
-        assert_eq!(answer.status, 403, "{headers:?}");
-        assert!(answer.text.starts_with("Error: forged. Reference: "), "{}", answer.text);
+        let response = post(headers, proof).await;
+        assert_eq!(response.status, 403, "{headers:?}");
+        assert!(response.text.starts_with("Error: forged. Reference: "), "{}", response.text);
     }
 }
 
 #[tokio::test]
-async fn what_is_no_form_gets_a_page() {
-    let world = World::new();
-    let router = router(&world);
+async fn invalid_form_gets_an_error_page() {
+    let fixture = Fixture::new();
+    let router = router(&fixture);
     let huge = "x=".to_owned() + &"a".repeat(crate::limits::MAX_FORM_BYTES);
     for (headers, body, status) in [
         (&[("content-type", "application/json")][..], "{}", 415),
         (&[], "", 415),
-        (&[("content-type", FORM)], huge.as_str(), 413),
-        (&[("content-type", FORM)], "x=%zz", 400),
-        (&[("content-type", FORM)], "x=1&x=2", 400),
-        (&[("content-type", FORM), ("content-encoding", "gzip")], "x=1", 415),
+        (&[("content-type", FORM_CONTENT_TYPE)], huge.as_str(), 413),
+        (&[("content-type", FORM_CONTENT_TYPE)], "x=%zz", 400),
+        (&[("content-type", FORM_CONTENT_TYPE)], "x=1&x=2", 400),
+        (&[("content-type", FORM_CONTENT_TYPE), ("content-encoding", "gzip")], "x=1", 415),
     ] {
-        let answer = call(&router, "POST", "/show/a", headers, body).await;
-        assert_eq!(answer.status, status, "{headers:?}");
-        assert!(answer.text.starts_with("Error: "), "{}", answer.text);
+        let response = call(&router, "POST", "/show/a", headers, body).await;
+        assert_eq!(response.status, status, "{headers:?}");
+        assert!(response.text.starts_with("Error: "), "{}", response.text);
     }
     assert_eq!(call(&router, "GET", "/show/a?x=%zz", &[], "").await.status, 400);
     assert_eq!(call(&router, "GET", "/show/a%00", &[], "").await.status, 400);
 }
 
 #[tokio::test]
-async fn an_endpoint_may_see_every_parameter_as_it_was_sent() {
-    let world = World::new();
-    let router = router(&world);
-    let form = [("content-type", FORM)];
+async fn raw_parameters_are_passed_as_sent() {
+    let fixture = Fixture::new();
+    let router = router(&fixture);
+    let form = [("content-type", FORM_CONTENT_TYPE)];
     let posted = call(&router, "POST", "/every?a=1&a=2", &form, "a=3&b=&c=%20").await;
     assert_eq!(posted.text, "a=1;a=2;a=3;b=;c= ");
     assert_eq!(call(&router, "GET", "/every?a=1&a=1", &[], "").await.text, "a=1;a=1");
@@ -149,62 +149,62 @@ async fn an_endpoint_may_see_every_parameter_as_it_was_sent() {
 }
 
 #[test]
-fn error_pages_have_their_status_and_when_to_try_again() {
+fn error_pages_have_status_and_retry_after() {
     let context = RequestContext::new(Peer::Unknown);
-    let page = super::ErrorPage::new(PageFault::NotFound, &context, &http::HeaderMap::new(), None);
-    let shown = error_page(&PlainPages, &page.clone().of_store(StoreError::Contended));
-    assert_eq!((shown.status().as_u16(), shown.headers()[RETRY_AFTER].to_str().unwrap()), (503, "1"));
+    let page = super::ErrorPage::new(PageErrorKind::NotFound, &context, &http::HeaderMap::new(), None);
+    let rendered = render_error_page(&PlainTextRenderer, &page.clone().with_store_error(StoreError::Contended));
+    assert_eq!((rendered.status().as_u16(), rendered.headers()[RETRY_AFTER].to_str().unwrap()), (503, "1"));
     let attempt = raft_store_core::AttemptId([0; 16]);
-    assert_eq!(page.clone().of_store(StoreError::Unknown { attempt }).fault, PageFault::Unknown);
-    assert_eq!(error_page(&PlainPages, &page.with_retry_after(9)).headers()[RETRY_AFTER], "9");
-    for (fault, status) in [
-        (PageFault::UnknownClient, 400),
-        (PageFault::RedirectUri, 400),
-        (PageFault::RedirectMissing, 400),
-        (PageFault::Stale, 400),
-        (PageFault::Forged, 403),
-        (PageFault::LinkGone, 410),
-        (PageFault::Throttled, 429),
-        (PageFault::Refused(RequestRejected::BodyTooLarge), 413),
-        (PageFault::Refused(RequestRejected::Misdirected), 421),
+    assert_eq!(page.clone().with_store_error(StoreError::OutcomeUnknown { attempt }).kind, PageErrorKind::UnknownOutcome);
+    assert_eq!(render_error_page(&PlainTextRenderer, &page.with_retry_after(9)).headers()[RETRY_AFTER], "9");
+    for (error, status) in [
+        (PageErrorKind::UnknownClient, 400),
+        (PageErrorKind::UnknownRedirectUri, 400),
+        (PageErrorKind::MissingRedirectUri, 400),
+        (PageErrorKind::Stale, 400),
+        (PageErrorKind::CsrfFailure, 403),
+        (PageErrorKind::InvalidLink, 410),
+        (PageErrorKind::Throttled, 429),
+        (PageErrorKind::Rejected(HttpRequestError::BodyTooLarge), 413),
+        (PageErrorKind::Rejected(HttpRequestError::Misdirected), 421),
     ] {
-        assert_eq!(fault.status().as_u16(), status, "{fault:?}");
+        assert_eq!(error.status().as_u16(), status, "{error:?}");
     }
 }
 
 #[test]
-fn names_of_faults_are_distinct_or_meant_to_be_one() {
+fn error_kind_names_are_unique_unless_shared_on_purpose() {
     let all = [
-        PageFault::UnknownClient,
-        PageFault::RedirectUri,
-        PageFault::RedirectMissing,
-        PageFault::BadRequest,
-        PageFault::Stale,
-        PageFault::Forged,
-        PageFault::LinkGone,
-        PageFault::Forbidden,
-        PageFault::NotFound,
-        PageFault::Throttled,
-        PageFault::Unavailable,
-        PageFault::Unknown,
-        PageFault::Refused(RequestRejected::Broken),
-        PageFault::Refused(RequestRejected::Misdirected),
-        PageFault::Refused(RequestRejected::Method),
+        PageErrorKind::UnknownClient,
+        PageErrorKind::UnknownRedirectUri,
+        PageErrorKind::MissingRedirectUri,
+        PageErrorKind::BadRequest,
+        PageErrorKind::Stale,
+        PageErrorKind::CsrfFailure,
+        PageErrorKind::InvalidLink,
+        PageErrorKind::Forbidden,
+        PageErrorKind::NotFound,
+        PageErrorKind::Throttled,
+        PageErrorKind::Unavailable,
+        PageErrorKind::UnknownOutcome,
+        PageErrorKind::Rejected(HttpRequestError::Internal),
+        PageErrorKind::Rejected(HttpRequestError::Misdirected),
+        PageErrorKind::Rejected(HttpRequestError::MethodNotAllowed),
     ];
-    let mut names: Vec<_> = all.iter().map(|fault| fault.name()).collect();
+    let mut names: Vec<_> = all.iter().map(|error| error.name()).collect();
     names.sort_unstable();
     names.dedup();
     assert_eq!(names.len(), all.len());
-    assert_eq!(PageFault::Refused(RequestRejected::NotFound).name(), PageFault::NotFound.name());
+    assert_eq!(PageErrorKind::Rejected(HttpRequestError::NotFound).name(), PageErrorKind::NotFound.name());
 }
 
 #[test]
-fn a_set_cookie_fits_a_token() {
+fn session_cookie_can_hold_a_token() {
     let token = OpaqueToken::from_random(&[1; 32]);
     let set = cookie::SESSION.set(token.reveal(), None).unwrap();
     let mut headers = http::HeaderMap::new();
     headers.insert(SET_COOKIE, set.clone());
     let pair = set.to_str().unwrap().split(';').next().unwrap().to_owned();
     headers.insert(http::header::COOKIE, pair.parse().unwrap());
-    assert_eq!(cookie::SESSION.of(&headers).and_then(TokenHash::of_presented), Some(token.hash()));
+    assert_eq!(cookie::SESSION.get(&headers).and_then(TokenHash::from_presented), Some(token.hash()));
 }

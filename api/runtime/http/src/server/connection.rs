@@ -13,124 +13,124 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::watch;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
-use woad_admission::{DoorMetrics, Place};
-use woad_grid_certificates::refused_handshake;
+use woad_admission::{ConnectionMetrics, ConnectionSlot};
+use woad_grid_certificates::handshake_rejection;
 
-use super::crowd::{Closed, Crowd};
-use super::frames::Frames;
-use super::paced::{Pace, Paced};
-use super::socket::Accepted;
-use super::{Origin, TlsProvider, answer as answer_request};
-use crate::certificates::ClientChain;
+use super::close_log::{CloseReason, CloseLog};
+use super::frame_limiter::FrameLimiter;
+use super::stall_timeout::{MinThroughput, StallTimeoutStream};
+use super::socket::AcceptedStream;
+use super::{RequestOrigin, TlsProvider, serve_request as answer_request};
+use crate::certificates::ClientCertChain;
 use crate::context::Peer;
-use crate::forwarded::Proxies;
+use crate::forwarded::TrustedProxies;
 use crate::limits::{
-    ANSWER_BYTES, ANSWER_TIMEOUT, ANSWER_WINDOW, HANDSHAKE_TIMEOUT, HEAD_TIMEOUT, IDLE_TIMEOUT, LAST_CALL,
+    MIN_RESPONSE_BYTES, RESPONSE_TIMEOUT, RESPONSE_WINDOW, HANDSHAKE_TIMEOUT, HEAD_TIMEOUT, IDLE_TIMEOUT, SHUTDOWN_GRACE,
     MAX_CONNECTION_WINDOW, MAX_ERROR_RESETS, MAX_HEADER_BYTES, MAX_HEADERS, MAX_PENDING_RESETS, MAX_SEND_BUFFER,
-    MAX_STREAM_WINDOW, MAX_STREAMS, PATROL, PING_INTERVAL, PING_TIMEOUT, READ_BUFFER_BYTES, YOUNG,
+    MAX_STREAM_WINDOW, MAX_STREAMS, TIMEOUT_CHECK_INTERVAL, PING_INTERVAL, PING_TIMEOUT, READ_BUFFER_BYTES, NEW_CONNECTION_AGE,
 };
-use crate::load::Load;
+use crate::load::LoadShedder;
 
 /// The ALPN identifier of HTTP/2.
 const H2: &[u8] = b"h2";
 
-const PACE: Pace = Pace { silence: IDLE_TIMEOUT, bytes: ANSWER_BYTES, within: ANSWER_WINDOW };
+const MIN_THROUGHPUT: MinThroughput = MinThroughput { idle_timeout: IDLE_TIMEOUT, bytes: MIN_RESPONSE_BYTES, window: RESPONSE_WINDOW };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Version {
+enum HttpVersion {
     Http1,
     Http2,
 }
 
 /// An accepted connection that holds a connection slot.
 pub(super) struct Connection {
-    pub(super) place: Arc<Place>,
-    pub(super) metrics: DoorMetrics,
+    pub(super) slot: Arc<ConnectionSlot>,
+    pub(super) metrics: ConnectionMetrics,
     pub(super) peer: Peer,
     /// The sender according to the PROXY protocol, or `None` if the peer itself is the client.
-    pub(super) client: Option<IpAddr>,
-    pub(super) load: Option<Arc<Load>>,
-    pub(super) proxies: Option<Arc<Proxies>>,
+    pub(super) client_ip: Option<IpAddr>,
+    pub(super) load: Option<Arc<LoadShedder>>,
+    pub(super) proxies: Option<Arc<TrustedProxies>>,
     pub(super) router: Router,
     /// Closed when the node stops.
     pub(super) stopping: watch::Receiver<()>,
-    pub(super) crowd: Crowd,
+    pub(super) close_log: CloseLog,
 }
 
 impl Connection {
     /// Serves requests until the peer closes the connection, its slot is needed for another one, or it is too slow.
-    pub(super) async fn answer(self, accepted: Accepted, tls: Option<TlsProvider>) {
-        let (place, crowd) = (Arc::clone(&self.place), self.crowd.clone());
+    pub(super) async fn serve(self, accepted: AcceptedStream, tls: Option<TlsProvider>) {
+        let (slot, close_log) = (Arc::clone(&self.slot), self.close_log.clone());
         tokio::select! {
-            () = place.must_go() => crowd.tell(Closed::Replaced),
-            () = self.shake(accepted, tls) => {}
+            () = slot.wait_for_eviction() => close_log.log(CloseReason::Evicted),
+            () = self.negotiate(accepted, tls) => {}
         }
     }
 
-    async fn shake(self, accepted: Accepted, tls: Option<TlsProvider>) {
-        let none = ClientChain::default;
+    async fn negotiate(self, accepted: AcceptedStream, tls: Option<TlsProvider>) {
+        let none = ClientCertChain::default;
         match (accepted, tls) {
-            (Accepted::Tcp(stream, _), Some(tls)) => {
-                let handshake = TlsAcceptor::from(tls()).accept(Paced::new(stream, PACE));
+            (AcceptedStream::Tcp(stream, _), Some(tls)) => {
+                let handshake = TlsAcceptor::from(tls()).accept(StallTimeoutStream::new(stream, MIN_THROUGHPUT));
                 match timeout(HANDSHAKE_TIMEOUT, handshake).await {
                     Ok(Ok(stream)) => {
                         let session = stream.get_ref().1;
-                        let chain = ClientChain::of_handshake(session.peer_certificates());
+                        let chain = ClientCertChain::from_handshake(session.peer_certificates());
                         let h2 = session.alpn_protocol() == Some(H2);
                         if h2 {
-                            let stream = Frames::new(stream, self.metrics.clone());
-                            self.speak(stream, Version::Http2, chain).await;
+                            let stream = FrameLimiter::new(stream, self.metrics.clone());
+                            self.serve_http(stream, HttpVersion::Http2, chain).await;
                         } else {
-                            self.speak(stream, Version::Http1, chain).await;
+                            self.serve_http(stream, HttpVersion::Http1, chain).await;
                         }
                     }
                     Ok(Err(error)) => {
-                        let refused = error.get_ref().and_then(|error| error.downcast_ref());
-                        if let Some(refused) = refused.and_then(refused_handshake) {
-                            tracing::info!(target: "woad::refused", "client certificate rejected: {refused}");
+                        let rejection = error.get_ref().and_then(|error| error.downcast_ref());
+                        if let Some(rejection) = rejection.and_then(handshake_rejection) {
+                            tracing::info!(target: "woad::refused", "client certificate rejected: {rejection}");
                         } else {
                             tracing::debug!(%error, "TLS handshake failed");
                         }
                     }
                     Err(_) => {
-                        self.metrics.slow_handshake();
-                        self.crowd.tell(Closed::Handshake);
+                        self.metrics.record_handshake_timeout();
+                        self.close_log.log(CloseReason::HandshakeTimeout);
                     }
                 }
             }
-            (Accepted::Tcp(stream, _), None) => self.speak(Paced::new(stream, PACE), Version::Http1, none()).await,
-            (Accepted::Unix(stream, _), _) => self.speak(Paced::new(stream, PACE), Version::Http1, none()).await,
+            (AcceptedStream::Tcp(stream, _), None) => self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await,
+            (AcceptedStream::Unix(stream, _), _) => self.serve_http(StallTimeoutStream::new(stream, MIN_THROUGHPUT), HttpVersion::Http1, none()).await,
         }
     }
 
-    async fn speak<I>(self, io: I, version: Version, chain: ClientChain)
+    async fn serve_http<I>(self, io: I, version: HttpVersion, chain: ClientCertChain)
     where
         I: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let Self { place, metrics, peer, client, load, proxies, router, stopping, .. } = self;
-        let from = Origin { peer, client };
-        let asked = Arc::clone(&place);
+        let Self { slot, metrics, peer, client_ip, load, proxies, router, stopping, .. } = self;
+        let origin = RequestOrigin { peer, client_ip };
+        let request_slot = Arc::clone(&slot);
         let service = service_fn(move |request| {
-            answer_request(router.clone(), from, chain.clone(), load.clone(), proxies.clone(), asked.request(), request)
+            answer_request(router.clone(), origin, chain.clone(), load.clone(), proxies.clone(), request_slot.begin_request(), request)
         });
-        let builder = builder(version);
+        let builder = connection_builder(version);
         let mut connection = pin!(builder.serve_connection(TokioIo::new(io), service));
         let served = async {
             tokio::select! {
-                ended = connection.as_mut() => return ended,
-                () = last_call(&place, stopping) => connection.as_mut().graceful_shutdown(),
+                result = connection.as_mut() => return result,
+                () = wait_for_shutdown(&slot, stopping) => connection.as_mut().graceful_shutdown(),
             }
             connection.await
         };
         tokio::select! {
-            ended = served => if let Err(error) = ended {
-                if timed_out(error.as_ref()) {
-                    metrics.slow();
+            result = served => if let Err(error) = result {
+                if is_timeout(error.as_ref()) {
+                    metrics.record_timeout();
                 }
                 tracing::debug!(error, "connection ended");
             },
-            () = patrol(&place) => {
-                metrics.slow();
+            () = wait_for_timeout(&slot) => {
+                metrics.record_timeout();
                 tracing::debug!("closing a connection that sends requests or reads responses too slowly");
             }
         }
@@ -139,28 +139,28 @@ impl Connection {
 
 /// Returns when the node is stopping and no further request is expected on this connection. A new connection gets a
 /// short grace period, because the client may already have sent a request that would otherwise be lost.
-async fn last_call(place: &Place, mut stopping: watch::Receiver<()>) {
-    const LOOK: Duration = Duration::from_millis(10);
+async fn wait_for_shutdown(slot: &ConnectionSlot, mut stopping: watch::Receiver<()>) {
+    const POLL_INTERVAL: Duration = Duration::from_millis(10);
     // Fails when the sender is dropped, which is the shutdown signal.
     while stopping.changed().await.is_ok() {}
-    let end = Instant::now() + LAST_CALL;
-    while place.silent_for(Duration::ZERO) && !place.silent_for(YOUNG) && Instant::now() < end {
-        tokio::time::sleep(LOOK).await;
+    let end = Instant::now() + SHUTDOWN_GRACE;
+    while slot.is_silent_for(Duration::ZERO) && !slot.is_silent_for(NEW_CONNECTION_AGE) && Instant::now() < end {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Returns when the peer holds the connection without sending a request, or does not read a response.
-async fn patrol(place: &Place) {
+async fn wait_for_timeout(slot: &ConnectionSlot) {
     loop {
-        tokio::time::sleep(PATROL).await;
-        if place.silent_for(HEAD_TIMEOUT + HANDSHAKE_TIMEOUT) || place.answered_for(ANSWER_TIMEOUT) {
+        tokio::time::sleep(TIMEOUT_CHECK_INTERVAL).await;
+        if slot.is_silent_for(HEAD_TIMEOUT + HANDSHAKE_TIMEOUT) || slot.has_request_stalled_for(RESPONSE_TIMEOUT) {
             return;
         }
     }
 }
 
 /// Returns whether a connection failed because it stalled, or its request head did not arrive in time.
-fn timed_out(error: &(dyn std::error::Error + 'static)) -> bool {
+fn is_timeout(error: &(dyn std::error::Error + 'static)) -> bool {
     let mut cause = Some(error);
     while let Some(error) = cause {
         let io = error.downcast_ref::<std::io::Error>().map(std::io::Error::kind);
@@ -173,7 +173,7 @@ fn timed_out(error: &(dyn std::error::Error + 'static)) -> bool {
     false
 }
 
-fn builder(version: Version) -> Builder<TokioExecutor> {
+fn connection_builder(version: HttpVersion) -> Builder<TokioExecutor> {
     let mut builder = Builder::new(TokioExecutor::new());
     builder
         .http1()
@@ -195,7 +195,7 @@ fn builder(version: Version) -> Builder<TokioExecutor> {
         .keep_alive_interval(PING_INTERVAL)
         .keep_alive_timeout(PING_TIMEOUT);
     match version {
-        Version::Http1 => builder.http1_only(),
-        Version::Http2 => builder.http2_only(),
+        HttpVersion::Http1 => builder.http1_only(),
+        HttpVersion::Http2 => builder.http2_only(),
     }
 }

@@ -4,39 +4,39 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use woad_admission::Refusal;
+use woad_admission::AdmissionError;
 
 /// Minimum interval between log lines for the same reason. The metrics count every occurrence.
-const EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The reason for closing a connection without a request or a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Closed {
+pub(super) enum CloseReason {
     /// Its IP address has reached the connection limit.
-    Source,
+    SourceLimit,
     /// All connection slots are in use.
-    Full,
+    TotalLimit,
     /// A new connection needs its slot.
-    Replaced,
+    Evicted,
     /// Its TLS handshake timed out.
-    Handshake,
+    HandshakeTimeout,
 }
 
-impl Closed {
-    const ALL: [Self; 4] = [Self::Source, Self::Full, Self::Replaced, Self::Handshake];
+impl CloseReason {
+    const ALL: [Self; 4] = [Self::SourceLimit, Self::TotalLimit, Self::Evicted, Self::HandshakeTimeout];
 
-    const fn text(self) -> &'static str {
+    const fn message(self) -> &'static str {
         match self {
-            Self::Source => {
+            Self::SourceLimit => {
                 "rejecting connections: their IP address has reached its limit, and all of its connections are \
                  busy (limits.connections_per_source)"
             }
-            Self::Full => "rejecting connections: all connection slots are in use (limits.connections)",
-            Self::Replaced => {
+            Self::TotalLimit => "rejecting connections: all connection slots are in use (limits.connections)",
+            Self::Evicted => {
                 "closing idle connections to make room for new ones (limits.connections, \
                  limits.connections_per_source)"
             }
-            Self::Handshake => {
+            Self::HandshakeTimeout => {
                 "closing connections whose TLS handshake timed out: check whether this machine or the client \
                  is overloaded"
             }
@@ -44,34 +44,34 @@ impl Closed {
     }
 }
 
-impl From<Refusal> for Closed {
-    fn from(refusal: Refusal) -> Self {
-        match refusal {
-            Refusal::Source => Self::Source,
-            Refusal::Full => Self::Full,
+impl From<AdmissionError> for CloseReason {
+    fn from(reason: AdmissionError) -> Self {
+        match reason {
+            AdmissionError::SourceLimitReached => Self::SourceLimit,
+            AdmissionError::ListenerFull => Self::TotalLimit,
         }
     }
 }
 
 /// The time at which each reason was last logged, shared by all connections of a listener.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Crowd(Arc<Mutex<[Option<Instant>; Closed::ALL.len()]>>);
+pub(super) struct CloseLog(Arc<Mutex<[Option<Instant>; CloseReason::ALL.len()]>>);
 
-impl Crowd {
-    pub(super) fn tell(&self, why: impl Into<Closed>) {
-        let why = why.into();
-        match why {
-            _ if !self.is_due(why) => {}
-            Closed::Source | Closed::Full => tracing::warn!("{}", why.text()),
-            Closed::Replaced | Closed::Handshake => tracing::info!("{}", why.text()),
+impl CloseLog {
+    pub(super) fn log(&self, reason: impl Into<CloseReason>) {
+        let reason = reason.into();
+        match reason {
+            _ if !self.is_due(reason) => {}
+            CloseReason::SourceLimit | CloseReason::TotalLimit => tracing::warn!("{}", reason.message()),
+            CloseReason::Evicted | CloseReason::HandshakeTimeout => tracing::info!("{}", reason.message()),
         }
     }
 
-    fn is_due(&self, why: Closed) -> bool {
-        let mut told = self.0.lock();
-        let place = Closed::ALL.iter().position(|one| *one == why).and_then(|place| told.get_mut(place));
-        place.is_some_and(|last| {
-            let is_due = last.is_none_or(|last| last.elapsed() >= EVERY);
+    fn is_due(&self, reason: CloseReason) -> bool {
+        let mut logged = self.0.lock();
+        let slot = CloseReason::ALL.iter().position(|one| *one == reason).and_then(|slot| logged.get_mut(slot));
+        slot.is_some_and(|last| {
+            let is_due = last.is_none_or(|last| last.elapsed() >= LOG_INTERVAL);
             if is_due {
                 *last = Some(Instant::now());
             }
@@ -85,9 +85,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_flood_is_told_once_for_each_reason() {
-        let crowd = Crowd::default();
-        let told = [Closed::Source, Closed::Source, Closed::Full, Closed::Source].map(|why| crowd.is_due(why));
-        assert_eq!(told, [true, false, true, false]);
+    fn flood_is_logged_once_per_reason() {
+        let close_log = CloseLog::default();
+        let logged = [CloseReason::SourceLimit, CloseReason::SourceLimit, CloseReason::TotalLimit, CloseReason::SourceLimit].map(|reason| close_log.is_due(reason));
+        assert_eq!(logged, [true, false, true, false]);
     }
 }

@@ -9,34 +9,34 @@ use bytes::Bytes;
 use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
 /// A body with a guard that must live as long as any of its bytes.
-pub(super) struct Held<T> {
+pub(super) struct GuardedBody<T> {
     body: Body,
-    kept: Arc<T>,
+    guard: Arc<T>,
     /// Called for each chunk that the connection takes. The connection polls for the next chunk only when it has room
     /// for it.
-    goes_on: fn(&T),
+    on_progress: fn(&T),
 }
 
-impl<T> Held<T> {
-    pub(super) fn new(body: Body, kept: T, goes_on: fn(&T)) -> Self {
-        Self { body, kept: Arc::new(kept), goes_on }
+impl<T> GuardedBody<T> {
+    pub(super) fn new(body: Body, guard: T, on_progress: fn(&T)) -> Self {
+        Self { body, guard: Arc::new(guard), on_progress }
     }
 }
 
 /// Bytes that the HTTP library may retain long after it has dropped their body, if the peer opens no window for them or
 /// reads a byte a minute.
-struct HeldBytes<T> {
+struct GuardedBytes<T> {
     bytes: Bytes,
-    _kept: Arc<T>,
+    _guard: Arc<T>,
 }
 
-impl<T> AsRef<[u8]> for HeldBytes<T> {
+impl<T> AsRef<[u8]> for GuardedBytes<T> {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }
 }
 
-impl<T: Send + Sync + 'static> HttpBody for Held<T> {
+impl<T: Send + Sync + 'static> HttpBody for GuardedBody<T> {
     type Data = Bytes;
     type Error = axum::Error;
 
@@ -45,11 +45,11 @@ impl<T: Send + Sync + 'static> HttpBody for Held<T> {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(context);
-        let kept = &self.kept;
+        let guard = &self.guard;
         if matches!(polled, Poll::Ready(Some(Ok(_)))) {
-            (self.goes_on)(kept);
+            (self.on_progress)(guard);
         }
-        polled.map_ok(|frame| frame.map_data(|bytes| Bytes::from_owner(HeldBytes { bytes, _kept: Arc::clone(kept) })))
+        polled.map_ok(|frame| frame.map_data(|bytes| Bytes::from_owner(GuardedBytes { bytes, _guard: Arc::clone(guard) })))
     }
 
     fn is_end_stream(&self) -> bool {
@@ -72,27 +72,27 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_is_kept_lives_as_long_as_the_last_byte() {
-        let kept = Arc::new(());
-        let mut held = Held::new(Body::from("answer"), Arc::clone(&kept), |_| {});
-        assert_eq!(held.size_hint().exact(), Some(6));
-        let bytes = held.frame().await.unwrap().unwrap().into_data().unwrap();
-        drop(held);
+    async fn guard_lives_as_long_as_the_last_byte() {
+        let guard = Arc::new(());
+        let mut guarded = GuardedBody::new(Body::from("answer"), Arc::clone(&guard), |_| {});
+        assert_eq!(guarded.size_hint().exact(), Some(6));
+        let bytes = guarded.frame().await.unwrap().unwrap().into_data().unwrap();
+        drop(guarded);
         let part = bytes.slice(2..4);
         drop(bytes);
-        assert_eq!((&part[..], Arc::strong_count(&kept)), (&b"sw"[..], 2));
+        assert_eq!((&part[..], Arc::strong_count(&guard)), (&b"sw"[..], 2));
         drop(part);
-        assert_eq!(Arc::strong_count(&kept), 1);
+        assert_eq!(Arc::strong_count(&guard), 1);
     }
 
     #[tokio::test]
-    async fn a_long_answer_goes_on_with_each_piece_that_is_taken() {
-        let pieces = stream::iter(["one", "two"].map(Ok::<_, io::Error>));
+    async fn progress_is_reported_for_each_chunk() {
+        let chunks = stream::iter(["one", "two"].map(Ok::<_, io::Error>));
         let count = |taken: &AtomicUsize| _ = taken.fetch_add(1, Ordering::Relaxed);
-        let mut held = Held::new(Body::from_stream(pieces), AtomicUsize::new(0), count);
+        let mut guarded = GuardedBody::new(Body::from_stream(chunks), AtomicUsize::new(0), count);
         for taken in [1, 2, 2] {
-            held.frame().await;
-            assert_eq!(held.kept.load(Ordering::Relaxed), taken);
+            guarded.frame().await;
+            assert_eq!(guarded.guard.load(Ordering::Relaxed), taken);
         }
     }
 }

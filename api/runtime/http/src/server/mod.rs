@@ -1,12 +1,12 @@
 //! The HTTP server: TLS, HTTP/1.1 and HTTP/2, connection limits, and graceful shutdown.
 
 mod connection;
-mod crowd;
-mod frames;
-mod held;
-mod paced;
+mod close_log;
+mod frame_limiter;
+mod guarded_body;
+mod stall_timeout;
 #[cfg(test)]
-mod proxied_test;
+mod proxy_protocol_test;
 mod proxy_protocol;
 #[cfg(test)]
 mod serve_test;
@@ -25,20 +25,20 @@ use hyper::body::Incoming;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tower::ServiceExt;
-use woad_admission::{Door, RequestUnderWay};
+use woad_admission::{ConnectionLimiter, InFlightRequest};
 
-pub use proxy_protocol::{Announced, ProxyHeaderFault, ProxyProtocol, announced};
-pub use socket::Socket;
+pub use proxy_protocol::{ParsedProxyHeader, ProxyHeaderError, ProxyProtocol, parse_proxy_header};
+pub use socket::ListenSocket;
 
-use crate::certificates::ClientChain;
-use crate::context::{Behind, Peer};
-use crate::forwarded::Proxies;
-use crate::limits::LAST_ACCEPTS;
-use crate::load::{Admitted, Load};
+use crate::certificates::ClientCertChain;
+use crate::context::{ForwardedClientIp, Peer};
+use crate::forwarded::TrustedProxies;
+use crate::limits::SHUTDOWN_ACCEPT_WINDOW;
+use crate::load::{RequestPermit, LoadShedder};
 use connection::Connection;
-use crowd::Crowd;
-use held::Held;
-use socket::Accepted;
+use close_log::CloseLog;
+use guarded_body::GuardedBody;
+use socket::AcceptedStream;
 
 /// Returns the TLS configuration for the next connection, so that certificates can change at runtime. It must offer
 /// `h2` and `http/1.1` through ALPN for both versions to be available.
@@ -46,62 +46,62 @@ pub type TlsProvider = Arc<dyn Fn() -> Arc<rustls::ServerConfig> + Send + Sync>;
 
 /// The settings of a listener.
 #[derive(Clone)]
-pub struct Limits {
+pub struct ListenerConfig {
     /// Allocates connection slots. Several listeners may share one limiter.
-    pub door: Arc<Door>,
+    pub connection_limiter: Arc<ConnectionLimiter>,
     /// How long requests in flight may continue after shutdown is requested.
-    pub drain: Duration,
+    pub drain_timeout: Duration,
     /// Counts requests in flight and rejects the excess. With `None`, no request is shed.
-    pub load: Option<Arc<Load>>,
+    pub load: Option<Arc<LoadShedder>>,
     /// The proxies that are trusted to report the client's IP address.
-    pub proxies: Option<Arc<Proxies>>,
+    pub proxies: Option<Arc<TrustedProxies>>,
     /// The proxies whose connections begin with a PROXY protocol header.
     pub proxy_protocol: Option<Arc<ProxyProtocol>>,
 }
 
 /// How long to wait when the system cannot accept another connection (file descriptors, memory).
-const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 /// Minimum interval between log lines about accept failures.
-const ACCEPT_LOG: Duration = Duration::from_secs(10);
+const ACCEPT_LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Serves connections until `shutdown` resolves, then stops accepting, waits at most [`Limits::drain`] for requests in
+/// Serves connections until `shutdown` resolves, then stops accepting, waits at most [`ListenerConfig::drain_timeout`] for requests in
 /// flight, and returns. Connections on a TLS listener use HTTP/2 if they negotiate it. Without TLS, only HTTP/1.1 is
 /// supported.
 pub async fn serve(
-    mut socket: Socket,
+    mut socket: ListenSocket,
     tls: Option<TlsProvider>,
     router: Router,
     shutdown: impl Future<Output = ()> + Send,
-    limits: Limits,
+    limits: ListenerConfig,
 ) {
     let (stop, stopping) = watch::channel(());
-    let crowd = Crowd::default();
-    let mut server = Server { tls, router, limits, stopping, tasks: JoinSet::new(), crowd };
-    let mut told: Option<Instant> = None;
+    let close_log = CloseLog::default();
+    let mut server = Server { tls, router, config: limits, stopping, tasks: JoinSet::new(), close_log };
+    let mut last_logged: Option<Instant> = None;
     tokio::pin!(shutdown);
     loop {
         let accepted = tokio::select! {
             biased;
             () = &mut shutdown => break,
-            accepted = server.limits.door.accept(socket.accept()) => accepted,
+            accepted = server.config.connection_limiter.accept(socket.accept()) => accepted,
             Some(_) = server.tasks.join_next(), if !server.tasks.is_empty() => continue,
         };
         match accepted {
-            Ok(accepted) => server.take(accepted),
+            Ok(accepted) => server.spawn_connection(accepted),
             Err(error) => {
-                server.limits.door.metrics().system_refused();
-                if told.is_none_or(|told| told.elapsed() >= ACCEPT_LOG) {
+                server.config.connection_limiter.metrics().record_system_rejection();
+                if last_logged.is_none_or(|last_logged| last_logged.elapsed() >= ACCEPT_LOG_INTERVAL) {
                     tracing::warn!(%error, "cannot accept connections");
-                    told = Some(Instant::now());
+                    last_logged = Some(Instant::now());
                 }
-                tokio::time::sleep(ACCEPT_PAUSE).await;
+                tokio::time::sleep(ACCEPT_BACKOFF).await;
             }
         }
     }
-    server.take_queued(&mut socket).await;
+    server.accept_queued(&mut socket).await;
     drop((socket, stop));
-    let ended = async { while server.tasks.join_next().await.is_some() {} };
-    if tokio::time::timeout(server.limits.drain, ended).await.is_err() {
+    let drained = async { while server.tasks.join_next().await.is_some() {} };
+    if tokio::time::timeout(server.config.drain_timeout, drained).await.is_err() {
         tracing::warn!("requests were still in flight when the drain timeout expired");
     }
     server.tasks.shutdown().await;
@@ -111,45 +111,45 @@ pub async fn serve(
 struct Server {
     tls: Option<TlsProvider>,
     router: Router,
-    limits: Limits,
+    config: ListenerConfig,
     stopping: watch::Receiver<()>,
     tasks: JoinSet<()>,
-    crowd: Crowd,
+    close_log: CloseLog,
 }
 
 impl Server {
     /// Serves a connection in its own task.
-    fn take(&mut self, mut accepted: Accepted) {
+    fn spawn_connection(&mut self, mut accepted: AcceptedStream) {
         let peer = accepted.peer();
-        let Limits { door, load, proxies, proxy_protocol, .. } = self.limits.clone();
-        let place = match door.enter(peer.ip()) {
-            Ok(place) => place,
-            Err(refusal) => {
+        let ListenerConfig { connection_limiter: limiter, load, proxies, proxy_protocol, .. } = self.config.clone();
+        let slot = match limiter.acquire(peer.ip()) {
+            Ok(slot) => slot,
+            Err(reason) => {
                 // Close immediately: no response is possible before the TLS handshake.
-                self.crowd.tell(refusal);
+                self.close_log.log(reason);
                 return;
             }
         };
-        let (tls, router, stopping, crowd) =
-            (self.tls.clone(), self.router.clone(), self.stopping.clone(), self.crowd.clone());
+        let (tls, router, stopping, close_log) =
+            (self.tls.clone(), self.router.clone(), self.stopping.clone(), self.close_log.clone());
         self.tasks.spawn(async move {
             let admitted = match proxy_protocol {
-                Some(protocol) => protocol.admit(&mut accepted, place).await,
-                None => Some((place, None)),
+                Some(protocol) => protocol.admit(&mut accepted, slot).await,
+                None => Some((slot, None)),
             };
-            let Some((place, client)) = admitted else { return };
-            let (place, metrics) = (Arc::new(place), door.metrics().clone());
-            let connection = Connection { place, metrics, peer, client, load, proxies, router, stopping, crowd };
-            connection.answer(accepted, tls).await;
+            let Some((slot, client_ip)) = admitted else { return };
+            let (slot, metrics) = (Arc::new(slot), limiter.metrics().clone());
+            let connection = Connection { slot, metrics, peer, client_ip, load, proxies, router, stopping, close_log };
+            connection.serve(accepted, tls).await;
         });
     }
 
     /// Accepts the connections in the kernel's queue before the listener is closed.
-    async fn take_queued(&mut self, socket: &mut Socket) {
-        const NEXT: Duration = Duration::from_millis(5);
-        let end = Instant::now() + LAST_ACCEPTS;
-        while let Ok(Ok(accepted)) = tokio::time::timeout(NEXT, socket.accept()).await {
-            self.take(accepted);
+    async fn accept_queued(&mut self, socket: &mut ListenSocket) {
+        const ACCEPT_TIMEOUT: Duration = Duration::from_millis(5);
+        let end = Instant::now() + SHUTDOWN_ACCEPT_WINDOW;
+        while let Ok(Ok(accepted)) = tokio::time::timeout(ACCEPT_TIMEOUT, socket.accept()).await {
+            self.spawn_connection(accepted);
             if Instant::now() >= end {
                 return;
             }
@@ -159,44 +159,44 @@ impl Server {
 
 /// The origin of a connection's requests.
 #[derive(Clone, Copy)]
-struct Origin {
+struct RequestOrigin {
     peer: Peer,
     /// The sender according to the PROXY protocol. Request headers then come from this client, not from the proxy.
-    client: Option<IpAddr>,
+    client_ip: Option<IpAddr>,
 }
 
 /// Attaches the peer to a request and passes it through the router. The request is in flight until the last byte of its
 /// response has been sent.
-async fn answer(
+async fn serve_request(
     router: Router,
-    from: Origin,
-    mut chain: ClientChain,
-    load: Option<Arc<Load>>,
-    proxies: Option<Arc<Proxies>>,
-    under_way: RequestUnderWay,
+    origin: RequestOrigin,
+    mut chain: ClientCertChain,
+    load: Option<Arc<LoadShedder>>,
+    proxies: Option<Arc<TrustedProxies>>,
+    in_flight: InFlightRequest,
     mut request: hyper::Request<Incoming>,
 ) -> Result<Response, Infallible> {
-    request.extensions_mut().insert(from.peer);
-    if let (Some(proxies), Some(address)) = (proxies, from.client.or_else(|| from.peer.ip())) {
-        let client = proxies.client(address, request.headers());
-        request.extensions_mut().insert(Behind(client));
-        chain = proxies.certificate(address, request.headers()).unwrap_or(chain);
+    request.extensions_mut().insert(origin.peer);
+    if let (Some(proxies), Some(addr)) = (proxies, origin.client_ip.or_else(|| origin.peer.ip())) {
+        let client_ip = proxies.client_ip(addr, request.headers());
+        request.extensions_mut().insert(ForwardedClientIp(client_ip));
+        chain = proxies.client_certificate(addr, request.headers()).unwrap_or(chain);
     }
-    if chain.is_some() {
+    if chain.is_present() {
         request.extensions_mut().insert(chain);
     }
     if let Some(load) = load {
         request.extensions_mut().insert(load);
     }
     let mut response = router.oneshot(request.map(Body::new)).await?;
-    let admitted = response.extensions_mut().remove::<Arc<Admitted>>();
-    Ok(response.map(|body| Body::new(Held::new(body, (under_way, admitted), |(request, _)| request.goes_on()))))
+    let admitted = response.extensions_mut().remove::<Arc<RequestPermit>>();
+    Ok(response.map(|body| Body::new(GuardedBody::new(body, (in_flight, admitted), |(request, _)| request.record_progress()))))
 }
 
-impl Accepted {
+impl AcceptedStream {
     const fn peer(&self) -> Peer {
         match self {
-            Self::Tcp(_, address) => Peer::Tcp(*address),
+            Self::Tcp(_, addr) => Peer::Tcp(*addr),
             Self::Unix(_, uid) => Peer::Unix { uid: *uid },
         }
     }

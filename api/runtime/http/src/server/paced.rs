@@ -11,93 +11,93 @@ use tokio::time::{Instant, Sleep};
 
 /// The minimum throughput of a stream.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pace {
+pub(super) struct MinThroughput {
     /// Maximum time without traffic in either direction.
-    pub(super) silence: Duration,
+    pub(super) idle_timeout: Duration,
     /// Minimum number of bytes that the peer must read per window while data is pending.
     pub(super) bytes: usize,
     /// The length of that window.
-    pub(super) within: Duration,
+    pub(super) window: Duration,
 }
 
 /// Wraps the raw stream, below TLS, where a completed write has reached the kernel.
-pub(super) struct Paced<I> {
+pub(super) struct StallTimeoutStream<I> {
     io: I,
-    pace: Pace,
-    quiet: Pin<Box<Sleep>>,
+    min_throughput: MinThroughput,
+    idle_timer: Pin<Box<Sleep>>,
     /// Set while the peer has not accepted all pending data.
-    behind: Option<Behind>,
+    backlog: Option<WriteBacklog>,
 }
 
-struct Behind {
-    until: Pin<Box<Sleep>>,
-    taken: usize,
+struct WriteBacklog {
+    deadline: Pin<Box<Sleep>>,
+    written: usize,
 }
 
-impl<I> Paced<I> {
-    pub(super) fn new(io: I, pace: Pace) -> Self {
-        Self { io, pace, quiet: Box::pin(tokio::time::sleep(pace.silence)), behind: None }
+impl<I> StallTimeoutStream<I> {
+    pub(super) fn new(io: I, min_throughput: MinThroughput) -> Self {
+        Self { io, min_throughput, idle_timer: Box::pin(tokio::time::sleep(min_throughput.idle_timeout)), backlog: None }
     }
 
-    fn moved(&mut self) {
-        let until = Instant::now() + self.pace.silence;
-        self.quiet.as_mut().reset(until);
+    fn reset_idle_timer(&mut self) {
+        let deadline = Instant::now() + self.min_throughput.idle_timeout;
+        self.idle_timer.as_mut().reset(deadline);
     }
 
-    fn stuck<T>(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
-        self.quiet.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
+    fn poll_idle_timeout<T>(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
+        self.idle_timer.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
     }
 
-    /// Checks the result of writing `wanted` bytes against the minimum throughput.
-    fn wrote(
+    /// Checks the result of writing `requested` bytes against the minimum throughput.
+    fn check_write(
         &mut self,
         cx: &mut Context<'_>,
-        wanted: usize,
+        requested: usize,
         polled: Poll<io::Result<usize>>,
     ) -> Poll<io::Result<usize>> {
         match polled {
-            Poll::Ready(Ok(taken)) => {
-                self.moved();
-                if taken >= wanted {
-                    self.behind = None;
-                } else if let Some(behind) = &mut self.behind {
-                    behind.taken += taken;
-                    if behind.taken >= self.pace.bytes {
-                        self.behind = None;
+            Poll::Ready(Ok(written)) => {
+                self.reset_idle_timer();
+                if written >= requested {
+                    self.backlog = None;
+                } else if let Some(backlog) = &mut self.backlog {
+                    backlog.written += written;
+                    if backlog.written >= self.min_throughput.bytes {
+                        self.backlog = None;
                     }
                 }
                 polled
             }
             Poll::Ready(Err(_)) => polled,
             Poll::Pending => {
-                let within = self.pace.within;
-                let start = || Behind { until: Box::pin(tokio::time::sleep(within)), taken: 0 };
-                let behind = self.behind.get_or_insert_with(start);
-                if behind.until.as_mut().poll(cx).is_ready() {
+                let window = self.min_throughput.window;
+                let start = || WriteBacklog { deadline: Box::pin(tokio::time::sleep(window)), written: 0 };
+                let backlog = self.backlog.get_or_insert_with(start);
+                if backlog.deadline.as_mut().poll(cx).is_ready() {
                     return Poll::Ready(Err(io::ErrorKind::TimedOut.into()));
                 }
-                self.stuck(cx)
+                self.poll_idle_timeout(cx)
             }
         }
     }
 }
 
-impl<I: AsyncRead + Unpin> AsyncRead for Paced<I> {
+impl<I: AsyncRead + Unpin> AsyncRead for StallTimeoutStream<I> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         match Pin::new(&mut self.io).poll_read(cx, into) {
             Poll::Ready(done) => {
-                self.moved();
+                self.reset_idle_timer();
                 Poll::Ready(done)
             }
-            Poll::Pending => self.stuck(cx),
+            Poll::Pending => self.poll_idle_timeout(cx),
         }
     }
 }
 
-impl<I: AsyncWrite + Unpin> AsyncWrite for Paced<I> {
+impl<I: AsyncWrite + Unpin> AsyncWrite for StallTimeoutStream<I> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let polled = Pin::new(&mut self.io).poll_write(cx, bytes);
-        self.wrote(cx, bytes.len(), polled)
+        self.check_write(cx, bytes.len(), polled)
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -113,9 +113,9 @@ impl<I: AsyncWrite + Unpin> AsyncWrite for Paced<I> {
         cx: &mut Context<'_>,
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        let wanted = parts.iter().map(|part| part.len()).sum();
+        let requested = parts.iter().map(|part| part.len()).sum();
         let polled = Pin::new(&mut self.io).poll_write_vectored(cx, parts);
-        self.wrote(cx, wanted, polled)
+        self.check_write(cx, requested, polled)
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -133,16 +133,16 @@ mod tests {
     #[tokio::test]
     async fn a_silent_stream_times_out() {
         let (ours, mut theirs) = tokio::io::duplex(64);
-        let mut ours = Paced::new(ours, Pace { silence: Duration::from_millis(50), bytes: 1, within: LONG });
+        let mut ours = StallTimeoutStream::new(ours, MinThroughput { idle_timeout: Duration::from_millis(50), bytes: 1, window: LONG });
         theirs.write_all(b"x").await.unwrap();
         assert_eq!(ours.read_u8().await.unwrap(), b'x');
         assert_eq!(ours.read_u8().await.unwrap_err().kind(), io::ErrorKind::TimedOut);
     }
 
     /// Writes 10 000 bytes with a minimum of 500 bytes per 100 ms, to a reader that reads `bytes` every 10 ms.
-    async fn taken(bytes: usize) -> io::Result<()> {
+    async fn write_to_slow_reader(bytes: usize) -> io::Result<()> {
         let (ours, mut theirs) = tokio::io::duplex(64);
-        let mut ours = Paced::new(ours, Pace { silence: LONG, bytes: 500, within: Duration::from_millis(100) });
+        let mut ours = StallTimeoutStream::new(ours, MinThroughput { idle_timeout: LONG, bytes: 500, window: Duration::from_millis(100) });
         let reader = tokio::spawn(async move {
             let mut buffer = vec![0; bytes];
             while theirs.read_exact(&mut buffer).await.is_ok() {
@@ -155,8 +155,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_reader_that_drips_times_out_and_a_slow_one_does_not() {
-        assert_eq!(taken(2).await.unwrap_err().kind(), io::ErrorKind::TimedOut);
-        taken(1_000).await.unwrap();
+    async fn only_reader_below_minimum_throughput_times_out() {
+        assert_eq!(write_to_slow_reader(2).await.unwrap_err().kind(), io::ErrorKind::TimedOut);
+        write_to_slow_reader(1_000).await.unwrap();
     }
 }

@@ -9,23 +9,23 @@ use proxy_header::{ParseConfig, Protocol, ProxyHeader};
 use tokio::io::AsyncReadExt as _;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-use woad_admission::{Network, Place};
+use woad_admission::{IpNetwork, ConnectionSlot};
 
-use super::socket::Accepted;
+use super::socket::AcceptedStream;
 use crate::limits::{MAX_PROXY_HEADER_BYTES, PROXY_HEADER_TIMEOUT};
 
 /// Minimum interval between log lines about invalid headers. The metrics count every occurrence.
-const TOLD_EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 /// Number of bytes peeked at a time. Most headers are shorter, and are read in one step.
-const AHEAD: usize = 256;
+const PEEK_BYTES: usize = 256;
 /// The opening bytes of versions 1 and 2.
-const STARTS: [&[u8]; 2] = [b"PROXY ", b"\r\n\r\n\0\r\nQUIT\n"];
+const SIGNATURES: [&[u8]; 2] = [b"PROXY ", b"\r\n\r\n\0\r\nQUIT\n"];
 /// Maximum length of a version 1 line in bytes.
-const MAX_LINE: usize = 107;
+const MAX_V1_LINE_BYTES: usize = 107;
 
 /// An error that closes a trusted proxy's connection before its first request.
 #[derive(Debug, thiserror::Error)]
-pub enum ProxyHeaderFault {
+pub enum ProxyHeaderError {
     /// The connection began with something else, or its header is invalid.
     #[error("it did not begin with a valid PROXY protocol header")]
     Malformed,
@@ -34,13 +34,13 @@ pub enum ProxyHeaderFault {
     TooLong,
     /// The header did not arrive within [`PROXY_HEADER_TIMEOUT`].
     #[error("its header did not arrive within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
-    Slow,
+    Timeout,
     /// The connection was closed in the middle of the header.
     #[error("it was closed in the middle of the header")]
-    Cut,
+    Truncated,
     /// The connection was closed before the first byte, as by health checks that only test whether the port is open.
     #[error("it was closed before the header")]
-    Nothing,
+    Empty,
     /// An I/O error occurred.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -48,7 +48,7 @@ pub enum ProxyHeaderFault {
 
 /// A parsed PROXY protocol header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Announced {
+pub struct ParsedProxyHeader {
     /// The client that the proxy connects for, or `None` for the proxy itself, as in a health check.
     pub client: Option<SocketAddr>,
     /// The header's length in bytes. The following bytes are the client's.
@@ -59,76 +59,76 @@ pub struct Announced {
 /// case all the bytes belong to it.
 ///
 /// # Errors
-/// [`ProxyHeaderFault::Malformed`].
-pub fn announced(bytes: &[u8]) -> Result<Option<Announced>, ProxyHeaderFault> {
-    if !STARTS.iter().any(|start| bytes.starts_with(start) || start.starts_with(bytes)) {
-        return Err(ProxyHeaderFault::Malformed);
+/// [`ProxyHeaderError::Malformed`].
+pub fn parse_proxy_header(bytes: &[u8]) -> Result<Option<ParsedProxyHeader>, ProxyHeaderError> {
+    if !SIGNATURES.iter().any(|start| bytes.starts_with(start) || start.starts_with(bytes)) {
+        return Err(ProxyHeaderError::Malformed);
     }
     // A version 1 header is one line, and must end where the line ends.
     let line =
         bytes.starts_with(b"P").then(|| bytes.iter().position(|byte| *byte == b'\n').map(|end| end + 1)).flatten();
     let config = ParseConfig { include_tlvs: false, ..ParseConfig::default() };
     match ProxyHeader::parse(bytes, config) {
-        Ok((_, length)) if line.is_some_and(|line| line != length || line > MAX_LINE) => {
-            Err(ProxyHeaderFault::Malformed)
+        Ok((_, length)) if line.is_some_and(|line| line != length || line > MAX_V1_LINE_BYTES) => {
+            Err(ProxyHeaderError::Malformed)
         }
         Ok((header, length)) => match header.proxied_address() {
-            Some(address) if address.protocol != Protocol::Stream => Err(ProxyHeaderFault::Malformed),
-            address => Ok(Some(Announced { client: address.map(|address| address.source), length })),
+            Some(address) if address.protocol != Protocol::Stream => Err(ProxyHeaderError::Malformed),
+            address => Ok(Some(ParsedProxyHeader { client: address.map(|address| address.source), length })),
         },
         Err(proxy_header::Error::BufferTooShort) if line.is_none() => Ok(None),
-        Err(_) => Err(ProxyHeaderFault::Malformed),
+        Err(_) => Err(ProxyHeaderError::Malformed),
     }
 }
 
 /// The proxies whose connections begin with a PROXY protocol header. Connections from other peers are not checked for
 /// one.
 pub struct ProxyProtocol {
-    proxies: Box<[Network]>,
-    told: Mutex<Option<Instant>>,
+    proxies: Box<[IpNetwork]>,
+    last_logged: Mutex<Option<Instant>>,
 }
 
 impl ProxyProtocol {
     /// Expects a header from addresses in these networks.
     #[must_use]
-    pub fn new(proxies: impl Into<Box<[Network]>>) -> Self {
-        Self { proxies: proxies.into(), told: Mutex::new(None) }
+    pub fn new(proxies: impl Into<Box<[IpNetwork]>>) -> Self {
+        Self { proxies: proxies.into(), last_logged: Mutex::new(None) }
     }
 
     /// Reads the header of a new connection, if one is required. Returns the connection's slot, which from then on is
     /// attributed to the client, and the client's IP address if a proxy reported one. Returns `None` if the connection
     /// must be closed.
-    pub(super) async fn admit(&self, accepted: &mut Accepted, place: Place) -> Option<(Place, Option<IpAddr>)> {
-        let Accepted::Tcp(stream, proxy) = accepted else { return Some((place, None)) };
+    pub(super) async fn admit(&self, accepted: &mut AcceptedStream, slot: ConnectionSlot) -> Option<(ConnectionSlot, Option<IpAddr>)> {
+        let AcceptedStream::Tcp(stream, proxy) = accepted else { return Some((slot, None)) };
         if !self.proxies.iter().any(|network| network.contains(proxy.ip())) {
-            return Some((place, None));
+            return Some((slot, None));
         }
-        let read = tokio::select! {
-            () = place.must_go() => return None,
-            read = timeout(PROXY_HEADER_TIMEOUT, read(stream)) => read.unwrap_or(Err(ProxyHeaderFault::Slow)),
+        let result = tokio::select! {
+            () = slot.wait_for_eviction() => return None,
+            result = timeout(PROXY_HEADER_TIMEOUT, read_header(stream)) => result.unwrap_or(Err(ProxyHeaderError::Timeout)),
         };
-        match read {
-            Ok(None) => Some((place, None)),
+        match result {
+            Ok(None) => Some((slot, None)),
             Ok(Some(client)) => {
                 let client = client.ip().to_canonical();
-                Some((place.vouched_for(client).ok()?, Some(client)))
+                Some((slot.reassign_to_client(client).ok()?, Some(client)))
             }
-            Err(ProxyHeaderFault::Nothing) => None,
-            Err(fault) => {
-                place.metrics().unannounced();
-                self.tell(*proxy, &fault);
+            Err(ProxyHeaderError::Empty) => None,
+            Err(error) => {
+                slot.metrics().record_proxy_protocol_error();
+                self.log_error(*proxy, &error);
                 None
             }
         }
     }
 
-    fn tell(&self, proxy: SocketAddr, fault: &ProxyHeaderFault) {
-        let mut told = self.told.lock();
-        if told.is_none_or(|told| told.elapsed() >= TOLD_EVERY) {
-            *told = Some(Instant::now());
+    fn log_error(&self, proxy: SocketAddr, error: &ProxyHeaderError) {
+        let mut last_logged = self.last_logged.lock();
+        if last_logged.is_none_or(|last_logged| last_logged.elapsed() >= LOG_INTERVAL) {
+            *last_logged = Some(Instant::now());
             tracing::warn!(
                 %proxy,
-                "closed a proxy's connection: {fault}; configure the proxy to send the header (HAProxy: \
+                "closed a proxy's connection: {error}; configure the proxy to send the header (HAProxy: \
                  send-proxy-v2, nginx: proxy_protocol on), or unset https.proxy_protocol"
             );
         }
@@ -136,22 +136,22 @@ impl ProxyProtocol {
 }
 
 /// Reads the header from a connection, without consuming any bytes after it.
-async fn read(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyHeaderFault> {
-    let (mut header, mut ahead) = (Vec::new(), [0; AHEAD]);
+async fn read_header(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyHeaderError> {
+    let (mut header, mut buffer) = (Vec::new(), [0; PEEK_BYTES]);
     loop {
-        let seen = stream.peek(&mut ahead).await?;
+        let peeked = stream.peek(&mut buffer).await?;
         let before = header.len();
-        header.extend_from_slice(ahead.get(..seen).unwrap_or_default());
-        let found = match (seen, before) {
-            (0, 0) => return Err(ProxyHeaderFault::Nothing),
-            (0, _) => return Err(ProxyHeaderFault::Cut),
-            _ => announced(&header)?,
+        header.extend_from_slice(buffer.get(..peeked).unwrap_or_default());
+        let parsed = match (peeked, before) {
+            (0, 0) => return Err(ProxyHeaderError::Empty),
+            (0, _) => return Err(ProxyHeaderError::Truncated),
+            _ => parse_proxy_header(&header)?,
         };
-        let taken = found.map_or(seen, |found| found.length.saturating_sub(before));
-        stream.read_exact(ahead.get_mut(..taken).unwrap_or_default()).await?;
-        match found {
-            Some(found) => return Ok(found.client),
-            None if header.len() >= MAX_PROXY_HEADER_BYTES => return Err(ProxyHeaderFault::TooLong),
+        let consumed = parsed.map_or(peeked, |parsed| parsed.length.saturating_sub(before));
+        stream.read_exact(buffer.get_mut(..consumed).unwrap_or_default()).await?;
+        match parsed {
+            Some(parsed) => return Ok(parsed.client),
+            None if header.len() >= MAX_PROXY_HEADER_BYTES => return Err(ProxyHeaderError::TooLong),
             None => {}
         }
     }
@@ -172,20 +172,20 @@ mod tests {
         bytes
     }
 
-    fn read_all(bytes: &[u8]) -> Option<Announced> {
-        announced(bytes).unwrap()
+    fn parse(bytes: &[u8]) -> Option<ParsedProxyHeader> {
+        parse_proxy_header(bytes).unwrap()
     }
 
     #[test]
     fn a_health_check_is_from_the_proxy_itself() {
         let local = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
-        assert_eq!(read_all(local), Some(Announced { client: None, length: 16 }));
-        assert_eq!(read_all(b"PROXY UNKNOWN\r\nGET"), Some(Announced { client: None, length: 15 }));
-        assert_eq!(read_all(b"PROXY UNKNOWN ::1 ::1 1 2\r\n"), Some(Announced { client: None, length: 27 }));
+        assert_eq!(parse(local), Some(ParsedProxyHeader { client: None, length: 16 }));
+        assert_eq!(parse(b"PROXY UNKNOWN\r\nGET"), Some(ParsedProxyHeader { client: None, length: 15 }));
+        assert_eq!(parse(b"PROXY UNKNOWN ::1 ::1 1 2\r\n"), Some(ParsedProxyHeader { client: None, length: 27 }));
     }
 
     #[test]
-    fn other_bytes_are_refused_as_soon_as_they_are_seen() {
+    fn other_bytes_are_rejected_immediately() {
         for bytes in [
             &b"\x16\x03\x01"[..],
             b"GET / HTTP/1.1\r\n",
@@ -203,7 +203,7 @@ mod tests {
             b"\r\n\r\n\0\r\nQUIT\n\x21\x12\0\x0c\x7f\0\0\x01\x7f\0\0\x01\0\x01\0\x02",
             b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x04\x7f\0\0\x01\x16\x03\x01\x02\0\x01\0\x01",
         ] {
-            assert!(matches!(announced(bytes), Err(ProxyHeaderFault::Malformed)), "{}", bytes.escape_ascii());
+            assert!(matches!(parse_proxy_header(bytes), Err(ProxyHeaderError::Malformed)), "{}", bytes.escape_ascii());
         }
     }
 
@@ -215,18 +215,18 @@ mod tests {
             let source = SocketAddr::new(ip, port);
             let header = header(source, version);
             for cut in 0..header.len() {
-                prop_assert_eq!(read_all(&header[..cut]), None, "{} of {}", cut, header.len());
+                prop_assert_eq!(parse(&header[..cut]), None, "{} of {}", cut, header.len());
             }
             let all = [header.clone(), rest].concat();
-            prop_assert_eq!(read_all(&all), Some(Announced { client: Some(source), length: header.len() }));
+            prop_assert_eq!(parse(&all), Some(ParsedProxyHeader { client: Some(source), length: header.len() }));
         }
 
         #[test]
         fn no_bytes_are_read_beyond_their_end(start in 0usize..3, rest in any::<Vec<u8>>()) {
             let starts = [&b""[..], b"PROXY TCP4 ", b"\r\n\r\n\0\r\nQUIT\n\x21"];
             let bytes = [starts[start], &rest].concat();
-            if let Ok(Some(found)) = announced(&bytes) {
-                prop_assert!(found.length <= bytes.len());
+            if let Ok(Some(parsed)) = parse_proxy_header(&bytes) {
+                prop_assert!(parsed.length <= bytes.len());
             }
         }
     }

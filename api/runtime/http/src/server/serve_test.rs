@@ -9,23 +9,23 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot;
-use woad_admission::{Caps, Door, DoorMetrics};
+use woad_admission::{ConnectionCaps, ConnectionLimiter, ConnectionMetrics};
 
-use super::{Limits, Socket, TlsProvider, serve};
-use crate::error::Shape;
-use crate::incoming::{Incoming, Rejection};
+use super::{ListenerConfig, ListenSocket, TlsProvider, serve};
+use crate::error::ErrorFormat;
+use crate::incoming::{IncomingRequest, Rejection};
 use crate::metrics::Metrics;
-use crate::route::{Requirement, Requires, Route, Routes};
+use crate::route::{RouteRequirement, RequirementKind, Route, Routes};
 
 /// Requires a form.
 struct FormCall;
 
-impl Requirement<()> for FormCall {
-    const REQUIRES: Requires = Requires::Public;
-    async fn admit((): &(), mut incoming: Incoming) -> Result<Self, Rejection> {
-        match incoming.form().await {
+impl RouteRequirement<()> for FormCall {
+    const KIND: RequirementKind = RequirementKind::Public;
+    async fn admit((): &(), mut incoming: IncomingRequest) -> Result<Self, Rejection> {
+        match incoming.read_form().await {
             Ok(_) => Ok(Self),
-            Err(crate::BodyError::Refused(refused)) => Err(refused.respond(Shape::OAuth).into()),
+            Err(crate::BodyError::Rejected(rejection)) => Err(rejection.respond(ErrorFormat::OAuth).into()),
             Err(_) => Err(http::StatusCode::BAD_REQUEST.into()),
         }
     }
@@ -34,9 +34,9 @@ impl Requirement<()> for FormCall {
 /// Accepts any request.
 pub(super) struct AnyCall;
 
-impl Requirement<()> for AnyCall {
-    const REQUIRES: Requires = Requires::Public;
-    async fn admit((): &(), _: Incoming) -> Result<Self, Rejection> {
+impl RouteRequirement<()> for AnyCall {
+    const KIND: RequirementKind = RequirementKind::Public;
+    async fn admit((): &(), _: IncomingRequest) -> Result<Self, Rejection> {
         Ok(Self)
     }
 }
@@ -44,12 +44,12 @@ impl Requirement<()> for AnyCall {
 /// Extracts the host by which the realm is looked up.
 struct HostCall(String);
 
-impl Requirement<()> for HostCall {
-    const REQUIRES: Requires = Requires::Public;
-    async fn admit((): &(), incoming: Incoming) -> Result<Self, Rejection> {
-        match crate::host::host(&incoming.parts) {
+impl RouteRequirement<()> for HostCall {
+    const KIND: RequirementKind = RequirementKind::Public;
+    async fn admit((): &(), incoming: IncomingRequest) -> Result<Self, Rejection> {
+        match crate::host::from_parts(&incoming.parts) {
             Ok(host) => Ok(Self(host.as_str().to_owned())),
-            Err(refused) => Err(refused.respond(Shape::OAuth).into()),
+            Err(rejection) => Err(rejection.respond(ErrorFormat::OAuth).into()),
         }
     }
 }
@@ -59,58 +59,58 @@ fn router() -> Router {
         tokio::time::sleep(Duration::from_millis(200)).await;
         "slow"
     };
-    let routes = Routes::new(Shape::OAuth)
+    let routes = Routes::new(ErrorFormat::OAuth)
         .with(Route::get("/hello", |(): (), _: AnyCall| async { "hello" }))
         .with(Route::get("/slow", slow))
         .with(Route::get("/host", |(): (), HostCall(host): HostCall| async move { host }))
         .with(Route::post("/form", |(): (), _: FormCall| async { "form" }));
     let metrics = Metrics::register(&prometheus::Registry::new()).unwrap();
-    crate::edge::wrap(routes.into_router(()), Shape::OAuth, metrics)
+    crate::middleware::wrap(routes.into_router(()), ErrorFormat::OAuth, metrics)
 }
 
-pub(super) fn limits() -> Limits {
-    let caps = Caps { total: 100, per_source: 100, fresh: 100 };
-    Limits {
-        door: Door::new(caps, [], DoorMetrics::new("test").unwrap()),
-        drain: Duration::from_secs(1),
+pub(super) fn limits() -> ListenerConfig {
+    let caps = ConnectionCaps { total: 100, per_source: 100, fresh: 100 };
+    ListenerConfig {
+        connection_limiter: ConnectionLimiter::new(caps, [], ConnectionMetrics::new("test").unwrap()),
+        drain_timeout: Duration::from_secs(1),
         load: None,
         proxies: None,
         proxy_protocol: None,
     }
 }
 
-pub(super) struct Running {
+pub(super) struct RunningServer {
     pub(super) address: std::net::SocketAddr,
     pub(super) stop: oneshot::Sender<()>,
     pub(super) done: tokio::task::JoinHandle<()>,
 }
 
-async fn start(tls: Option<TlsProvider>) -> Running {
+async fn start(tls: Option<TlsProvider>) -> RunningServer {
     start_with(tls, router(), limits()).await
 }
 
-pub(super) async fn start_with(tls: Option<TlsProvider>, router: Router, limits: Limits) -> Running {
+pub(super) async fn start_with(tls: Option<TlsProvider>, router: Router, limits: ListenerConfig) -> RunningServer {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (stop, stopped) = oneshot::channel::<()>();
     let shutdown = async move {
         let _ = stopped.await;
     };
-    let done = tokio::spawn(serve(Socket::Tcp(listener), tls, router, shutdown, limits));
-    Running { address, stop, done }
+    let done = tokio::spawn(serve(ListenSocket::Tcp(listener), tls, router, shutdown, limits));
+    RunningServer { address, stop, done }
 }
 
 /// Sends bytes and reads until the server closes the connection, or for at most a second.
 pub(super) async fn exchange(address: std::net::SocketAddr, bytes: &[u8]) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(bytes).await.unwrap();
-    let mut answer = Vec::new();
-    let _ = tokio::time::timeout(Duration::from_secs(1), stream.read_to_end(&mut answer)).await;
-    String::from_utf8_lossy(&answer).into_owned()
+    let mut response = Vec::new();
+    let _ = tokio::time::timeout(Duration::from_secs(1), stream.read_to_end(&mut response)).await;
+    String::from_utf8_lossy(&response).into_owned()
 }
 
-fn status_of(answer: &str) -> &str {
-    answer.get(9..12).unwrap_or(answer)
+fn parse_status(response: &str) -> &str {
+    response.get(9..12).unwrap_or(response)
 }
 
 #[tokio::test]
@@ -133,17 +133,17 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
     ];
     for (request, expected) in table {
         let start = Instant::now();
-        let answer = exchange(server.address, request.as_bytes()).await;
+        let response = exchange(server.address, request.as_bytes()).await;
         let shown: String = request.chars().take(200).collect();
-        assert_eq!(status_of(&answer), expected, "{shown:?}: {answer}");
-        assert!(!answer.contains("100 Continue"), "{shown:?}");
+        assert_eq!(parse_status(&response), expected, "{shown:?}: {response}");
+        assert!(!response.contains("100 Continue"), "{shown:?}");
         assert!(start.elapsed() < Duration::from_millis(900), "left open: {shown:?}");
     }
 }
 
 /// A request with a missing, invalid or conflicting host is rejected.
 #[tokio::test]
-async fn a_request_names_one_host() {
+async fn request_must_specify_exactly_one_host() {
     let server = start(None).await;
     let get = |line: &str, headers: &str| format!("{line}\r\n{headers}connection: close\r\n\r\n");
     let here = "\r\n\r\niam.example";
@@ -166,9 +166,9 @@ async fn a_request_names_one_host() {
         (get("GET /host HTTP/1.1", "host: iam.example#\r\n"), "421", "}"),
         (get("GET /host HTTP/1.1", "host: user@iam.example\r\n"), "421", "}"),
     ] {
-        let answer = exchange(server.address, request.as_bytes()).await;
-        assert_eq!(status_of(&answer), status, "{request:?}: {answer}");
-        assert!(answer.ends_with(end) && !answer.contains("evil"), "{request:?}: {answer}");
+        let response = exchange(server.address, request.as_bytes()).await;
+        assert_eq!(parse_status(&response), status, "{request:?}: {response}");
+        assert!(response.ends_with(end) && !response.contains("evil"), "{request:?}: {response}");
     }
     // Request targets that are not a path.
     for request in [
@@ -179,15 +179,15 @@ async fn a_request_names_one_host() {
         get("GET /ho st HTTP/1.1", "host: iam.example\r\n"),
         get("GET /host HTTP/9.9", "host: iam.example\r\n"),
     ] {
-        let answer = exchange(server.address, request.as_bytes()).await;
-        assert_eq!(status_of(&answer), "400", "{request:?}: {answer}");
+        let response = exchange(server.address, request.as_bytes()).await;
+        assert_eq!(parse_status(&response), "400", "{request:?}: {response}");
     }
 }
 
 /// The HTTP library ignores the length and closes the connection after the response, as RFC 9112 §6.1 allows. Bytes
 /// that another parser would treat as a second request are therefore never served.
 #[tokio::test]
-async fn a_request_framed_twice_is_the_last_on_its_connection() {
+async fn request_with_conflicting_framing_closes_the_connection() {
     let server = start(None).await;
     let smuggled = "0\r\n\r\nGET /hello HTTP/1.1\r\nhost: a\r\n\r\n";
     for framing in
@@ -196,13 +196,13 @@ async fn a_request_framed_twice_is_the_last_on_its_connection() {
         let request = format!(
             "POST /form HTTP/1.1\r\nhost: a\r\ncontent-type: application/x-www-form-urlencoded\r\n{framing}\r\n\r\n{smuggled}"
         );
-        let answer = exchange(server.address, request.as_bytes()).await;
-        assert!(answer.contains("connection: close") && !answer.contains("hello"), "{answer}");
+        let response = exchange(server.address, request.as_bytes()).await;
+        assert!(response.contains("connection: close") && !response.contains("hello"), "{response}");
     }
 }
 
 #[tokio::test]
-async fn requests_under_way_end_and_idle_connections_do_not_hold_the_stop() {
+async fn shutdown_drains_requests_and_ignores_idle_connections() {
     let server = start(None).await;
     let mut idle = TcpStream::connect(server.address).await.unwrap();
     idle.write_all(b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
@@ -215,35 +215,35 @@ async fn requests_under_way_end_and_idle_connections_do_not_hold_the_stop() {
     server.stop.send(()).unwrap();
     server.done.await.unwrap();
     assert!(start.elapsed() < Duration::from_millis(800), "{:?}", start.elapsed());
-    let answer = slow.await.unwrap();
-    assert!(answer.ends_with("slow"), "{answer}");
+    let response = slow.await.unwrap();
+    assert!(response.ends_with("slow"), "{response}");
     assert!(TcpStream::connect(server.address).await.is_err());
 }
 
 /// A client that has just connected may already have sent a request.
 #[tokio::test]
-async fn a_request_that_meets_the_stop_on_a_new_connection_is_answered() {
+async fn request_on_new_connection_is_served_during_shutdown() {
     let server = start(None).await;
     let mut queued = TcpStream::connect(server.address).await.unwrap();
     server.stop.send(()).unwrap();
     tokio::time::sleep(Duration::from_millis(70)).await;
     assert!(TcpStream::connect(server.address).await.is_err(), "nobody new comes in");
     queued.write_all(b"GET /hello HTTP/1.1\r\nhost: a\r\n\r\n").await.unwrap();
-    let mut answer = String::new();
-    queued.read_to_string(&mut answer).await.unwrap();
-    assert!(answer.ends_with("hello"), "{answer}");
+    let mut response = String::new();
+    queued.read_to_string(&mut response).await.unwrap();
+    assert!(response.ends_with("hello"), "{response}");
     server.done.await.unwrap();
 }
 
-fn certificate() -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
-    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-    let key = PrivateKeyDer::from_pem_slice(made.signing_key.serialize_pem().as_bytes()).unwrap();
-    (vec![made.cert.der().clone()], key)
+fn generate_certificate() -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
+    let generated = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
+    let key = PrivateKeyDer::from_pem_slice(generated.signing_key.serialize_pem().as_bytes()).unwrap();
+    (vec![generated.cert.der().clone()], key)
 }
 
 #[tokio::test]
-async fn both_versions_are_spoken_over_tls() {
-    let (chain, key) = certificate();
+async fn http1_and_http2_are_served_over_tls() {
+    let (chain, key) = generate_certificate();
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let versions = rustls::ServerConfig::builder_with_provider(provider.clone());
     let mut config = versions
@@ -305,8 +305,8 @@ async fn both_versions_are_spoken_over_tls() {
 }
 
 /// Starts an HTTP/2 server and connects to it.
-async fn http2() -> (Running, h2::client::SendRequest<bytes::Bytes>) {
-    let (chain, key) = certificate();
+async fn connect_http2() -> (RunningServer, h2::client::SendRequest<bytes::Bytes>) {
+    let (chain, key) = generate_certificate();
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let versions = rustls::ServerConfig::builder_with_provider(provider.clone());
     let versions = versions.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
@@ -330,22 +330,22 @@ async fn http2() -> (Running, h2::client::SendRequest<bytes::Bytes>) {
 
 /// curl drops a response whose stream is reset, even if the response was complete.
 #[tokio::test]
-async fn a_refusal_before_the_body_resets_no_stream() {
-    let (_server, mut sender) = http2().await;
+async fn rejection_before_the_body_does_not_reset_the_stream() {
+    let (_server, mut sender) = connect_http2().await;
     // Rejections by a handler, by the router and by the middleware.
     for (path, status) in [("/form", 415), ("/none", 404), ("/hello", 405), ("/hello?token=x", 400)] {
         let post = http::Request::post(format!("https://localhost{path}")).body(()).unwrap();
         sender = sender.ready().await.unwrap();
-        let (answer, mut body) = sender.send_request(post, false).unwrap();
-        let mut answer = answer.await.unwrap();
-        assert_eq!(answer.status().as_u16(), status, "{path}");
-        while let Some(data) = answer.body_mut().data().await {
+        let (response, mut body) = sender.send_request(post, false).unwrap();
+        let mut response = response.await.unwrap();
+        assert_eq!(response.status().as_u16(), status, "{path}");
+        while let Some(data) = response.body_mut().data().await {
             data.unwrap();
         }
         // Frames arrive in order, so a reset would have arrived before the next response.
         let get = http::Request::get("https://localhost/hello").body(()).unwrap();
-        let (answer, _) = sender.send_request(get, true).unwrap();
-        assert_eq!(answer.await.unwrap().status().as_u16(), 200);
+        let (response, _) = sender.send_request(get, true).unwrap();
+        assert_eq!(response.await.unwrap().status().as_u16(), 200);
         let reset = std::future::poll_fn(|context| std::task::Poll::Ready(body.poll_reset(context))).await;
         assert!(reset.is_pending(), "{path}: {reset:?}");
         body.send_data(bytes::Bytes::from_static(b"a=b"), true).unwrap();

@@ -2,24 +2,24 @@
 //! of one client.
 
 use axum::response::Response;
-use woad_authorization::policy::{self, Change, Files, VersionView};
-use woad_authorization::report::{PolicyTrial, Table};
+use woad_authorization::policy::{self, PolicyChange, PolicySetFiles, PolicyVersionView};
+use woad_authorization::report::{PolicySimulation, ReportTable};
 use woad_http::Services;
-use woad_http::aside;
+use woad_http::run_blocking;
 use woad_http::page::PageCall;
 use woad_identity::DomainError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, moment};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, time_format};
 
-use super::list::{Tab, tabs};
-use crate::panel::{self, Button, Cell, Form, Panel, Part, input, required, sent, table, tick};
+use super::list::{AccessTab, tabs};
+use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_input, required_input, field_value, build_table, checkbox_input};
 
-const AT: &str = "/access/policies";
+const PATH: &str = "/access/policies";
 /// The files that the form edits: suffix, default file name, form field, and the message keys of label and hint.
 const FILES: [(&str, &str, &str, [&str; 2]); 3] = [
     (".cedarschema", "schema.cedarschema", "lines-schema", ["app-policies-schema", "app-policies-schema-hint"]),
@@ -27,73 +27,73 @@ const FILES: [(&str, &str, &str, [&str; 2]); 3] = [
     (".json", "tests.json", "lines-tests", ["app-policies-tests", "app-policies-tests-hint"]),
 ];
 /// The maximum total size in bytes of files that a page shows and that still fit into a form once encoded.
-const MOST_EDITED: usize = 20_000;
+const MAX_EDITABLE_BYTES: usize = 20_000;
 
-fn href(application: &str) -> String {
-    address::of(AT, &[("application", application)])
+fn href(client_id: &str) -> String {
+    urls::build(PATH, &[("application", client_id)])
 }
 
 /// Returns the file whose name has the given suffix.
-fn file<'a>(stored: &'a Files, ending: &str) -> Option<(&'a String, &'a String)> {
-    stored.files.iter().find(|(name, _)| name.ends_with(ending))
+fn find_file<'a>(stored: &'a PolicySetFiles, suffix: &str) -> Option<(&'a String, &'a String)> {
+    stored.files.iter().find(|(name, _)| name.ends_with(suffix))
 }
 
 /// Returns whether all files fit into the form.
-fn is_editable(stored: &Files) -> bool {
-    let edited = FILES.iter().filter_map(|(ending, ..)| file(stored, ending)).count();
-    edited == stored.files.len() && stored.files.values().map(String::len).sum::<usize>() <= MOST_EDITED
+fn is_editable(stored: &PolicySetFiles) -> bool {
+    let edited = FILES.iter().filter_map(|(suffix, ..)| find_file(stored, suffix)).count();
+    edited == stored.files.len() && stored.files.values().map(String::len).sum::<usize>() <= MAX_EDITABLE_BYTES
 }
 
-async fn list(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
+async fn render_list(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let mut parts =
-        match panel::look(visitor, |view| policy::applications(view, visitor.realm(), &visitor.caller)).await? {
+        match panel::query(visitor, |view| policy::list_applications(view, visitor.realm(), &visitor.caller)).await? {
             Ok(all) => {
                 let rows = all
                     .iter()
-                    .map(|(id, version)| vec![Cell::link(id.as_str(), href(id.as_str())), version.to_string().into()]);
-                table(lang, &["column-client-id", "app-policies-version"], rows)
+                    .map(|(id, version)| vec![TableCell::link(id.as_str(), href(id.as_str())), version.to_string().into()]);
+                build_table(lang, &["column-client-id", "app-policies-version"], rows)
             }
-            Err(refused) => vec![Part::Warning(panel::words(lang, &refused))],
+            Err(error) => vec![Part::Warning(panel::error_message(lang, &error))],
         };
-    parts.push(Part::Form(Form::get(
+    parts.push(Part::Form(PanelForm::get(
         lang,
-        vec![required(lang, "application", ["panel-application", ""], visitor.asked("application"))],
+        vec![required_input(lang, "application", ["panel-application", ""], visitor.query_param("application"))],
         "panel-show",
     )));
     let (title, notes) = (lang.text("app-policies-title"), vec![lang.text("app-policies-intro")]);
-    Panel { title, tabs: tabs(lang, Tab::Policies), notes, action: AT.to_owned(), parts, faults, ..Panel::default() }
-        .draw(visitor, Place::Access)
+    Panel { title, tabs: tabs(lang, AccessTab::CedarPolicies), notes, action: PATH.to_owned(), parts, faults: errors, ..Panel::default() }
+        .render(visitor, MenuSection::Access)
         .await
 }
 
-async fn draw(visitor: &Visitor, id: &str, tried: Option<Table>, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, id: &str, trial_result: Option<ReportTable>, errors: FormErrors) -> Result<Response, PageError> {
     let (lang, realm, caller) = (visitor.lang(), visitor.realm(), &visitor.caller);
-    let found = panel::look(visitor, |view| {
-        Ok((Files::read(view, realm, id, None, caller)?, policy::versions(view, realm, id, caller)?))
+    let found = panel::query(visitor, |view| {
+        Ok((PolicySetFiles::read(view, realm, id, None, caller)?, policy::list_versions(view, realm, id, caller)?))
     });
     let (stored, versions) = match found.await? {
         Ok(found) => found,
-        Err(refused) => return list(visitor, Faults::one("application", panel::words(lang, &refused))).await,
+        Err(error) => return render_list(visitor, FormErrors::single("application", panel::error_message(lang, &error))).await,
     };
-    let (manages, mut parts) = (visitor.read(|view| visitor.has(view, Right::Administer)).await?, Vec::new());
-    if let Some(tried) = tried {
-        parts.extend([Part::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::shown(
+    let (can_manage, mut parts) = (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
+    if let Some(trial_result) = trial_result {
+        parts.extend([Part::Heading(lang.text("app-policies-tried"))].into_iter().chain(panel::render_table(
             lang,
-            &tried,
+            &trial_result,
             &[],
             None,
         )));
     }
     // After a dry run, the form stays based on the version that was originally edited.
     let base = visitor.form().get("version").map_or_else(|| stored.version.to_string(), str::to_owned);
-    if manages && is_editable(&stored) {
-        let texts = FILES.map(|(ending, _, field, words)| {
-            input(lang, field, words, file(&stored, ending).map_or("", |(_, text)| text))
+    if can_manage && is_editable(&stored) {
+        let texts = FILES.map(|(suffix, _, field, keys)| {
+            optional_input(lang, field, keys, find_file(&stored, suffix).map_or("", |(_, text)| text))
         });
-        let all = texts.into_iter().chain([tick(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
+        let all = texts.into_iter().chain([checkbox_input(lang, "dry-run", ["app-policies-dry-run", ""], false)]).collect();
         parts.push(Part::Form(
-            Form::post(visitor, "save", all, "panel-save").hiding("name", id).hiding("version", base),
+            PanelForm::post(visitor, "save", all, "panel-save").with_hidden("name", id).with_hidden("version", base),
         ));
     } else if is_editable(&stored) {
         parts.extend(
@@ -102,86 +102,86 @@ async fn draw(visitor: &Visitor, id: &str, tried: Option<Table>, faults: Faults)
     } else {
         parts.push(Part::Text(lang.text("app-policies-large")));
     }
-    let row = |one: &VersionView| {
-        let (number, now) = (one.version.to_string(), stored.version.to_string());
-        let back = Button::new(lang.text("app-policies-back"), "rollback", id)
-            .about(&number, &[("to", &number), ("version", &now)]);
-        let buttons = Cell::buttons((manages && one.version != stored.version).then_some(back).into_iter().collect());
+    let row = |version: &PolicyVersionView| {
+        let (number, now) = (version.version.to_string(), stored.version.to_string());
+        let back = ActionButton::new(lang.text("app-policies-back"), "rollback", id)
+            .with_target(&number, &[("to", &number), ("version", &now)]);
+        let buttons = TableCell::buttons((can_manage && version.version != stored.version).then_some(back).into_iter().collect());
         vec![
             number.into(),
-            moment::minute(lang, one.saved_ms).words.into(),
-            one.policies.to_string().into(),
-            one.tests.to_string().into(),
+            time_format::format_date_time(lang, version.saved_ms).words.into(),
+            version.policies.to_string().into(),
+            version.tests.to_string().into(),
             buttons,
         ]
     };
-    let heads = ["app-policies-version", "column-created", "app-policies-title", "app-policies-tests", "column-step"];
-    parts.extend([Part::Heading(lang.text("app-policies-versions"))].into_iter().chain(table(
+    let headers = ["app-policies-version", "column-created", "app-policies-title", "app-policies-tests", "column-step"];
+    parts.extend([Part::Heading(lang.text("app-policies-versions"))].into_iter().chain(build_table(
         lang,
-        &heads,
+        &headers,
         versions.iter().map(row),
     )));
-    let back = Some((AT, lang.text("app-policies-title")));
-    Panel { title: id.to_owned(), back, action: AT.to_owned(), parts, faults, ..Panel::default() }
-        .draw(visitor, Place::Access)
+    let back = Some((PATH, lang.text("app-policies-title")));
+    Panel { title: id.to_owned(), back, action: PATH.to_owned(), parts, faults: errors, ..Panel::default() }
+        .render(visitor, MenuSection::Access)
         .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    match visitor.asked("application") {
-        "" => list(&visitor, Faults::none()).await,
-        id => draw(&visitor, id, None, Faults::none()).await,
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    match visitor.query_param("application") {
+        "" => render_list(&visitor, FormErrors::empty()).await,
+        id => render(&visitor, id, None, FormErrors::empty()).await,
     }
 }
 
 /// Saves the submitted policies, or runs them as a dry run.
-async fn apply(visitor: &Visitor, id: &str) -> Result<Result<Option<Table>, DomainError>, PageError> {
-    let (realm, caller, number) = (visitor.realm(), &visitor.caller, |name| sent(visitor, name).parse().ok());
-    let begun = panel::look(visitor, |view| {
-        visitor.see(view, Right::Administer)?;
+async fn apply(visitor: &AuthenticatedRequest, id: &str) -> Result<Result<Option<ReportTable>, DomainError>, PageError> {
+    let (realm, caller, number) = (visitor.realm(), &visitor.caller, |name| field_value(visitor, name).parse().ok());
+    let loaded = panel::query(visitor, |view| {
+        visitor.authorize_read(view, Permission::Administer)?;
         let mut change =
-            Change { if_version: number("version").or(Some(0)), from_version: number("to"), ..Change::default() };
-        let before = Files::before(view, realm, id, &change, caller)?;
-        for (ending, usual, field, _) in FILES.iter().filter(|_| change.from_version.is_none()) {
-            let name = file(&before[0], ending).map_or(*usual, |(name, _)| name);
-            change.files.insert(name.to_owned(), panel::given(visitor, field).map(|text| text + "\n"));
+            PolicyChange { if_version: number("version").or(Some(0)), from_version: number("to"), ..PolicyChange::default() };
+        let before = PolicySetFiles::read_for_change(view, realm, id, &change, caller)?;
+        for (suffix, default_name, field, _) in FILES.iter().filter(|_| change.from_version.is_none()) {
+            let name = find_file(&before[0], suffix).map_or(*default_name, |(name, _)| name);
+            change.files.insert(name.to_owned(), panel::optional_value(visitor, field).map(|text| text + "\n"));
         }
         Ok((change, before))
     });
-    let checked = match begun.await?.and_then(|(change, before)| Ok(aside(|| change.check(before))?)) {
+    let checked = match loaded.await?.and_then(|(change, before)| Ok(run_blocking(|| change.validate(before))?)) {
         Ok(checked) => checked,
-        Err(refused) => return Ok(Err(refused)),
+        Err(error) => return Ok(Err(error)),
     };
     if !visitor.form().has("dry-run") {
-        return Ok(panel::change(visitor, |tx| policy::save(tx, realm, id, &checked, caller)).await?.map(|_| None));
+        return Ok(panel::transact(visitor, |tx| policy::save(tx, realm, id, &checked, caller)).await?.map(|_| None));
     }
-    if let Err(refused) = panel::look(visitor, |view| checked.check_entities(view, realm, id)).await? {
-        return Ok(Err(refused));
+    if let Err(error) = panel::query(visitor, |view| checked.validate_entities(view, realm, id)).await? {
+        return Ok(Err(error));
     }
-    match aside(|| PolicyTrial::new(checked, &[])) {
-        Ok(trial) => Ok(panel::fill(visitor, trial.begin(realm, id, None, caller)).await?.map(Some)),
-        Err(refused) => Ok(Err(refused.into())),
+    match run_blocking(|| PolicySimulation::new(checked, &[])) {
+        Ok(trial) => Ok(panel::complete_report(visitor, trial.start(realm, id, None, caller)).await?.map(Some)),
+        Err(error) => Ok(Err(error.into())),
     }
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id, act) = (visitor.lang(), sent(&visitor, "name"), panel::act(&visitor));
-    if !matches!(act, "save" | "rollback") {
-        return draw(&visitor, id, None, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id, action) = (visitor.lang(), field_value(&visitor, "name"), panel::submitted_action(&visitor));
+    if !matches!(action, "save" | "rollback") {
+        return render(&visitor, id, None, FormErrors::empty()).await;
     }
     match apply(&visitor, id).await? {
-        Ok(None) => visitor.tell(&href(id), Outcome::good(lang.text("panel-saved"))).await,
-        Ok(tried) => draw(&visitor, id, tried, Faults::none()).await,
-        Err(refused) if act == "rollback" => visitor.tell(&href(id), panel::outcome(lang, Err(refused))).await,
-        Err(refused) => {
+        Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
+        Ok(trial_result) => render(&visitor, id, trial_result, FormErrors::empty()).await,
+        Err(error) if action == "rollback" => visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, Err(error))).await,
+        Err(error) => {
             // An error message starts with the name of the file that caused it.
-            let text = refused.to_string();
-            let of =
-                FILES.iter().find(|(ending, ..)| text.split(':').next().is_some_and(|name| name.ends_with(ending)));
-            let field = of.map_or("lines-policies", |(_, _, field, _)| field);
-            draw(&visitor, id, None, Faults::one(field, panel::words(lang, &refused))).await
+            let text = error.to_string();
+            let matching_file =
+                FILES.iter().find(|(suffix, ..)| text.split(':').next().is_some_and(|name| name.ends_with(suffix)));
+            let field = matching_file.map_or("lines-policies", |(_, _, field, _)| field);
+            render(&visitor, id, None, FormErrors::single(field, panel::error_message(lang, &error))).await
         }
     }
 }

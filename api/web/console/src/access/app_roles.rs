@@ -1,151 +1,151 @@
 //! `/access/roles`: client roles, role grants that await approval, and the form for a new role.
 
 use axum::response::Response;
-use woad_authorization::holder;
-use woad_authorization::role::{self, ProposalView, RoleFields};
+use woad_authorization::resolve_holder;
+use woad_authorization::role::{self, RoleProposalView, RoleSettings};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, moment};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, time_format};
 
-use super::list::{Tab, tabs};
-use crate::panel::{self, Button, Cell, Form, Panel, Part, input, required, sent, table, tick};
+use super::list::{AccessTab, tabs};
+use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_input, required_input, field_value, build_table, checkbox_input};
 
-pub(super) const LIST: &str = "/access/roles";
+pub(super) const LIST_PATH: &str = "/access/roles";
 
 /// Returns the URL of a role's page.
 pub(super) fn href(role: &str) -> String {
-    address::of("/access/role", &[("name", role)])
+    urls::build("/access/role", &[("name", role)])
 }
 
 /// Builds the inputs that define a role.
-pub(super) fn inputs(lang: Lang, fields: &RoleFields) -> Vec<Input> {
+pub(super) fn build_inputs(lang: Lang, fields: &RoleSettings) -> Vec<FormInput> {
     vec![
-        input(lang, "description", ["app-roles-description", ""], &fields.description),
-        input(lang, "lines-includes", ["app-roles-includes", "app-roles-includes-hint"], fields.includes.join("\n")),
-        tick(lang, "approval", ["app-roles-approval", "app-roles-approval-hint"], fields.needs_approval),
+        optional_input(lang, "description", ["app-roles-description", ""], &fields.description),
+        optional_input(lang, "lines-includes", ["app-roles-includes", "app-roles-includes-hint"], fields.includes.join("\n")),
+        checkbox_input(lang, "approval", ["app-roles-approval", "app-roles-approval-hint"], fields.needs_approval),
     ]
 }
 
 /// Parses the role definition from the submitted form.
-pub(super) fn fields(visitor: &Visitor) -> RoleFields {
-    let (description, includes) = (sent(visitor, "description").to_owned(), panel::lines(visitor, "lines-includes"));
-    RoleFields { description, includes, needs_approval: visitor.form().has("approval") }
+pub(super) fn parse_fields(visitor: &AuthenticatedRequest) -> RoleSettings {
+    let (description, includes) = (field_value(visitor, "description").to_owned(), panel::field_lines(visitor, "lines-includes"));
+    RoleSettings { description, includes, needs_approval: visitor.form().has("approval") }
 }
 
-fn proposal(lang: Lang, one: &ProposalView, manages: bool) -> Vec<Cell> {
-    let (whom, seen) = (format!("{} {}", one.role, one.user_name), one.expires_ms.to_string());
+fn proposal_row(lang: Lang, item: &RoleProposalView, can_manage: bool) -> Vec<TableCell> {
+    let (grantee, proposal_expiry) = (format!("{} {}", item.role, item.user_name), item.expires_ms.to_string());
     let button =
-        |(key, act)| Button::new(lang.text(key), act, &one.role).about(&whom, &[("user", &one.user), ("seen", &seen)]);
+        |(key, action)| ActionButton::new(lang.text(key), action, &item.role).with_target(&grantee, &[("user", &item.user), ("seen", &proposal_expiry)]);
     let buttons = [("app-roles-approve", "approve"), ("app-roles-turn-down", "turn-down")]
         .into_iter()
-        .filter(|_| manages)
+        .filter(|_| can_manage)
         .map(button);
-    let ends = one.ends_ms.map(|ms| moment::minute(lang, ms).words).unwrap_or_default();
+    let ends = item.ends_ms.map(|ms| time_format::format_date_time(lang, ms).words).unwrap_or_default();
     vec![
-        one.role.as_str().into(),
-        one.user_name.as_str().into(),
+        item.role.as_str().into(),
+        item.user_name.as_str().into(),
         ends.into(),
-        one.proposed_by.as_str().into(),
-        Cell::buttons(buttons.collect()),
+        item.proposed_by.as_str().into(),
+        TableCell::buttons(buttons.collect()),
     ]
 }
 
-async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
-    let (lang, realm, only) = (visitor.lang(), visitor.realm(), visitor.asked("application"));
-    let found = panel::look(visitor, |view| {
-        let roles = role::list(view, realm, Some(only).filter(|id| !id.is_empty()), &visitor.caller)?;
-        Ok((roles, role::proposals(view, realm, &visitor.caller)?))
+async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let (lang, realm, client_filter) = (visitor.lang(), visitor.realm(), visitor.query_param("application"));
+    let found = panel::query(visitor, |view| {
+        let roles = role::list(view, realm, Some(client_filter).filter(|id| !id.is_empty()), &visitor.caller)?;
+        Ok((roles, role::list_proposals(view, realm, &visitor.caller)?))
     });
-    let (manages, mut parts) = (visitor.read(|view| visitor.has(view, Right::Administer)).await?, Vec::new());
+    let (can_manage, mut parts) = (visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?, Vec::new());
     match found.await? {
         Ok((roles, proposals)) => {
-            let row = |one: &role::RoleView| {
+            let row = |item: &role::ApplicationRoleView| {
                 vec![
-                    Cell::link(&one.role, href(&one.role)),
-                    one.fields.includes.join(", ").into(),
-                    one.fields.description.as_str().into(),
+                    TableCell::link(&item.role, href(&item.role)),
+                    item.fields.includes.join(", ").into(),
+                    item.fields.description.as_str().into(),
                 ]
             };
-            parts.extend(table(
+            parts.extend(build_table(
                 lang,
                 &["column-role", "app-roles-includes", "app-roles-description"],
                 roles.iter().map(row),
             ));
             if roles.len() > 10 {
-                parts.push(Part::Form(Form::get(
+                parts.push(Part::Form(PanelForm::get(
                     lang,
-                    vec![input(lang, "application", ["panel-application", ""], only)],
+                    vec![optional_input(lang, "application", ["panel-application", ""], client_filter)],
                     "panel-show",
                 )));
             }
             if !proposals.is_empty() {
-                let heads = ["column-role", "column-user-name", "column-ends", "app-roles-proposed-by", "column-step"];
+                let headers = ["column-role", "column-user-name", "column-ends", "app-roles-proposed-by", "column-step"];
                 parts.push(Part::Heading(lang.text("app-roles-waiting")));
-                parts.extend(table(lang, &heads, proposals.iter().map(|one| proposal(lang, one, manages))));
+                parts.extend(build_table(lang, &headers, proposals.iter().map(|item| proposal_row(lang, item, can_manage))));
             }
         }
-        Err(refused) => parts.push(Part::Warning(panel::words(lang, &refused))),
+        Err(error) => parts.push(Part::Warning(panel::error_message(lang, &error))),
     }
-    if manages {
-        let name = required(
+    if can_manage {
+        let name = required_input(
             lang,
             "name",
             ["column-name", "app-roles-name-hint"],
-            if only.is_empty() { String::new() } else { format!("{only}/") },
+            if client_filter.is_empty() { String::new() } else { format!("{client_filter}/") },
         );
-        let all = [name].into_iter().chain(inputs(lang, &RoleFields::default())).collect();
+        let all = [name].into_iter().chain(build_inputs(lang, &RoleSettings::default())).collect();
         parts.extend([
             Part::Heading(lang.text("app-roles-new")),
-            Part::Form(Form::post(visitor, "new", all, "panel-save")),
+            Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
         ]);
     }
     let (title, notes) = (lang.text("app-roles-title"), vec![lang.text("app-roles-intro")]);
-    Panel { title, tabs: tabs(lang, Tab::Roles), notes, action: LIST.to_owned(), parts, faults, ..Panel::default() }
-        .draw(visitor, Place::Access)
+    Panel { title, tabs: tabs(lang, AccessTab::ClientRoles), notes, action: LIST_PATH.to_owned(), parts, faults: errors, ..Panel::default() }
+        .render(visitor, MenuSection::Access)
         .await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, FormErrors::empty()).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, realm, caller, name) = (visitor.lang(), visitor.realm(), &visitor.caller, sent(&visitor, "name"));
-    let act = panel::act(&visitor);
-    if act == "new" {
-        let made = panel::change(&visitor, |tx| {
-            let named = role::named(name)?;
-            let is_new = !role::is_given(tx, realm, (&named, None), caller)?;
-            is_new.then(|| role::define(tx, realm, &named, &fields(&visitor), caller)).transpose()
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, realm, caller, name) = (visitor.lang(), visitor.realm(), &visitor.caller, field_value(&visitor, "name"));
+    let action = panel::submitted_action(&visitor);
+    if action == "new" {
+        let created = panel::transact(&visitor, |tx| {
+            let role_name = role::parse_name(name)?;
+            let is_new = !role::is_assigned(tx, realm, (&role_name, None), caller)?;
+            is_new.then(|| role::define(tx, realm, &role_name, &parse_fields(&visitor), caller)).transpose()
         });
-        return match made.await? {
-            Ok(Some(())) => visitor.tell(&href(name), Outcome::good(lang.text("panel-saved"))).await,
-            Ok(None) => draw(&visitor, Faults::one("name", lang.text("panel-exists"))).await,
-            Err(refused) => draw(&visitor, Faults::one("name", panel::words(lang, &refused))).await,
+        return match created.await? {
+            Ok(Some(())) => visitor.redirect_with_outcome(&href(name), FlashMessage::success(lang.text("panel-saved"))).await,
+            Ok(None) => render(&visitor, FormErrors::single("name", lang.text("panel-exists"))).await,
+            Err(error) => render(&visitor, FormErrors::single("name", panel::error_message(lang, &error))).await,
         };
     }
-    if !matches!(act, "approve" | "turn-down") {
-        return draw(&visitor, Faults::none()).await;
+    if !matches!(action, "approve" | "turn-down") {
+        return render(&visitor, FormErrors::empty()).await;
     }
-    let done = panel::change(&visitor, |tx| {
-        let (named, whom) = (role::named(name)?, holder(tx, realm, (Some(sent(&visitor, "user")), None), caller)?);
+    let result = panel::transact(&visitor, |tx| {
+        let (role_name, grantee) = (role::parse_name(name)?, resolve_holder(tx, realm, (Some(field_value(&visitor, "user")), None), caller)?);
         // Approve only the proposal that the approver was shown.
-        let seen = Some(sent(&visitor, "seen").parse().unwrap_or_default());
-        if act == "approve" {
-            role::approve(tx, realm, (&named, whom), seen, caller)
+        let proposal_expiry = Some(field_value(&visitor, "seen").parse().unwrap_or_default());
+        if action == "approve" {
+            role::approve(tx, realm, (&role_name, grantee), proposal_expiry, caller)
         } else {
-            role::turn_down(tx, realm, (&named, whom), caller)
+            role::reject(tx, realm, (&role_name, grantee), caller)
         }
     });
-    visitor.tell(LIST, panel::outcome(lang, done.await?)).await
+    visitor.redirect_with_outcome(LIST_PATH, panel::to_outcome(lang, result.await?)).await
 }

@@ -4,31 +4,31 @@
 use std::cmp::Reverse;
 
 use axum::response::Response;
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
-use woad_identity::access::Seen;
-use woad_identity::exchange::policy::{ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, Which};
-use woad_identity::policy::Rule;
-use woad_ui::client_words;
+use woad_identity::access::ReadAccess;
+use woad_identity::exchange::policy::{ExchangePolicies, ExchangePolicyFields, ExchangePolicyId, ScopeRule, ClientSelector};
+use woad_identity::policy::PolicyRule;
+use woad_ui::client_summary;
 use woad_ui::error::PageError;
-use woad_ui::html::{escaped, fill, isolated};
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::{escape_text, message_with_html, isolate};
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::list::{self, About, Line, Tab};
-use super::words::{code, plain, scopes, written};
+use super::list::{self, ListConfig, ListRow, AccessTab};
+use super::html::{code_html, strip_html, format_scopes, user_text_html};
 
-const ABOUT: About = About {
-    tab: Tab::Exchange,
+const LIST_CONFIG: ListConfig = ListConfig {
+    tab: AccessTab::ExchangePolicies,
     title: "rules-of-access-exchange-title",
     intro: "rules-of-access-exchange-intro",
     count: "rules-of-access-count",
     search: "rules-of-access-exchange-search",
     none: "rules-of-access-exchange-none",
     add: ("/access/exchange/new", "rules-of-access-add"),
-    file: "rules-of-access-file",
+    file_name: "rules-of-access-file",
     heads: &["rule", "from", "to", "says", "scopes", "note"],
 };
 
@@ -38,79 +38,79 @@ pub(super) fn href(id: ExchangePolicyId) -> String {
 }
 
 /// Returns a client's name as HTML, or its ID if the client was deleted.
-fn called(seen: Seen<'_, impl Read>, id: &ClientId) -> Result<String, Abort> {
-    Ok(isolated(&seen.client(id)?.map_or_else(|| id.to_string(), |client| client_words::name(&client).to_owned())))
+fn client_name_html(reader: ReadAccess<'_, impl Read>, id: &ClientId) -> Result<String, AbortError> {
+    Ok(isolate(&reader.client(id)?.map_or_else(|| id.to_string(), |client| client_summary::display_name(&client).to_owned())))
 }
 
 /// Describes a policy as an HTML sentence, without its scopes.
-pub(super) fn sentence(lang: Lang, seen: Seen<'_, impl Read>, fields: &ExchangePolicyFields) -> Result<String, Abort> {
+pub(super) fn describe(lang: Lang, reader: ReadAccess<'_, impl Read>, fields: &ExchangePolicyFields) -> Result<String, AbortError> {
     let (key, to) = match (&fields.destination, fields.rule) {
-        (Which::Any, Rule::Permit) => ("rules-of-access-exchange-all-may", String::new()),
-        (Which::Any, Rule::Deny) => ("rules-of-access-exchange-all-not", String::new()),
-        (Which::ById(id), Rule::Permit) => ("rules-of-access-exchange-one-may", called(seen, id)?),
-        (Which::ById(id), Rule::Deny) => ("rules-of-access-exchange-one-not", called(seen, id)?),
-        (Which::ByScope(scope), Rule::Permit) => ("rules-of-access-exchange-with-may", code(scope.as_str())),
-        (Which::ByScope(scope), Rule::Deny) => ("rules-of-access-exchange-with-not", code(scope.as_str())),
+        (ClientSelector::Any, PolicyRule::Permit) => ("rules-of-access-exchange-all-may", String::new()),
+        (ClientSelector::Any, PolicyRule::Deny) => ("rules-of-access-exchange-all-not", String::new()),
+        (ClientSelector::ById(id), PolicyRule::Permit) => ("rules-of-access-exchange-one-may", client_name_html(reader, id)?),
+        (ClientSelector::ById(id), PolicyRule::Deny) => ("rules-of-access-exchange-one-not", client_name_html(reader, id)?),
+        (ClientSelector::ByScope(scope), PolicyRule::Permit) => ("rules-of-access-exchange-with-may", code_html(scope.as_str())),
+        (ClientSelector::ByScope(scope), PolicyRule::Deny) => ("rules-of-access-exchange-with-not", code_html(scope.as_str())),
     };
     let from = match &fields.origin {
-        Which::Any => escaped(&lang.text("rules-of-access-exchange-any")),
-        Which::ById(id) => called(seen, id)?,
-        Which::ByScope(scope) => fill(lang, "rules-of-access-exchange-with", &[("scope", code(scope.as_str()))]).0,
+        ClientSelector::Any => escape_text(&lang.text("rules-of-access-exchange-any")),
+        ClientSelector::ById(id) => client_name_html(reader, id)?,
+        ClientSelector::ByScope(scope) => message_with_html(lang, "rules-of-access-exchange-with", &[("scope", code_html(scope.as_str()))]).0,
     };
-    Ok(fill(lang, key, &[("from", from), ("to", to)]).0)
+    Ok(message_with_html(lang, key, &[("from", from), ("to", to)]).0)
 }
 
 /// Describes the scopes to which a policy applies, as lines of HTML. Returns no lines if it applies to all scopes.
-pub(super) fn limits(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
-    let said = |rule: Rule, key: &str| {
-        let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|one| one.rule == rule).collect();
-        let what = scopes(lang, rule, rules.iter().map(|one| (one.matching, one.scope.as_str())));
-        (!rules.is_empty()).then(|| fill(lang, key, &[("what", what)]).0)
+pub(super) fn describe_scopes(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
+    let describe_rule = |rule: PolicyRule, key: &str| {
+        let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|item| item.rule == rule).collect();
+        let scope_list = format_scopes(lang, rule, rules.iter().map(|item| (item.matching, item.scope.as_str())));
+        (!rules.is_empty()).then(|| message_with_html(lang, key, &[("what", scope_list)]).0)
     };
-    let only = said(Rule::Permit, "rules-of-access-exchange-only");
+    let only = describe_rule(PolicyRule::Permit, "rules-of-access-exchange-only");
     // A scope needs at least one rule that permits it.
-    let nothing = || vec![escaped(&lang.text("rules-of-access-exchange-nothing"))];
+    let nothing = || vec![escape_text(&lang.text("rules-of-access-exchange-nothing"))];
     match (fields.scopes.is_empty(), only) {
         (true, _) => Vec::new(),
         (false, None) => nothing(),
-        (false, Some(only)) => std::iter::once(only).chain(said(Rule::Deny, "rules-of-access-exchange-but")).collect(),
+        (false, Some(only)) => std::iter::once(only).chain(describe_rule(PolicyRule::Deny, "rules-of-access-exchange-but")).collect(),
     }
 }
 
 /// Formats one side of a policy for the CSV export.
-fn side(which: &Which) -> String {
-    match which {
-        Which::Any => String::new(),
-        Which::ById(id) => id.to_string(),
-        Which::ByScope(scope) => format!("scope {}", scope.as_str()),
+fn selector_cell(selector: &ClientSelector) -> String {
+    match selector {
+        ClientSelector::Any => String::new(),
+        ClientSelector::ById(id) => id.to_string(),
+        ClientSelector::ByScope(scope) => format!("scope {}", scope.as_str()),
     }
 }
 
-fn line(
+fn build_row(
     lang: Lang,
-    seen: Seen<'_, View<'_>>,
+    reader: ReadAccess<'_, View<'_>>,
     (id, fields): (ExchangePolicyId, ExchangePolicyFields),
-) -> Result<Line, Abort> {
-    let (words, mut notes) = (sentence(lang, seen, &fields)?, limits(lang, &fields));
+) -> Result<ListRow, AbortError> {
+    let (description, mut notes) = (describe(lang, reader, &fields)?, describe_scopes(lang, &fields));
     let cells = vec![
         fields.rule.name().to_owned(),
-        side(&fields.origin),
-        side(&fields.destination),
-        plain(&words),
-        plain(&notes.join(" ")),
+        selector_cell(&fields.origin),
+        selector_cell(&fields.destination),
+        strip_html(&description),
+        strip_html(&notes.join(" ")),
         fields.description.clone(),
     ];
-    notes.push(written(&fields.description));
-    Ok(Line { words, href: Some(href(id)), notes, forbids: fields.rule == Rule::Deny, cells })
+    notes.push(user_text_html(&fields.description));
+    Ok(ListRow { words: description, href: Some(href(id)), notes, forbids: fields.rule == PolicyRule::Deny, cells })
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let entries = |_: &View<'_>, seen: Seen<'_, View<'_>>| {
-        let parsed = |stored: Stored<ExchangePolicies>| Ok((stored.key.1, stored.row.fields()?));
-        let mut all = seen.exchange_policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, Abort>>()?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
+        let parsed = |stored: StoredRecord<ExchangePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
+        let mut all = reader.exchange_policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, AbortError>>()?;
         all.sort_by_key(|(id, _)| Reverse(*id));
         Ok(all)
     };
-    list::show(&visitor, &ABOUT, entries, |seen, policy, _| line(visitor.lang(), seen, policy)).await
+    list::show(&visitor, &LIST_CONFIG, entries, |reader, policy, _| build_row(visitor.lang(), reader, policy)).await
 }

@@ -7,31 +7,31 @@ use axum::body::Body;
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
-use woad_identity::access::{Right, Seen};
+use raft_store_core::{AbortError, View};
+use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::text::fold;
 use woad_ui::error::PageError;
-use woad_ui::html::escaped;
-use woad_ui::menu::Place;
-use woad_ui::paging::{self, Paging};
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::escape_text;
+use woad_ui::menu::MenuSection;
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use woad_ui::{csv, page};
 
 /// A list offers a search once it has this many rows.
-const MANY: usize = 11;
+const SEARCH_THRESHOLD: usize = 11;
 
 /// A tab of the access section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Tab {
-    Rules,
+pub(super) enum AccessTab {
+    ScopePolicies,
     Scopes,
-    Exchange,
-    Why,
-    Roles,
-    Policies,
-    Receivers,
+    ExchangePolicies,
+    Explain,
+    ClientRoles,
+    CedarPolicies,
+    Subscriptions,
     Organisations,
 }
 
@@ -39,22 +39,22 @@ pub(super) enum Tab {
 pub(super) type TabLink = (String, String, bool);
 
 /// Returns the tabs of the access section.
-pub(super) fn tabs(lang: Lang, here: Tab) -> Vec<TabLink> {
+pub(super) fn tabs(lang: Lang, current: AccessTab) -> Vec<TabLink> {
     let all = [
-        (Tab::Rules, "/access", "rules-of-access-tab-rules"),
-        (Tab::Scopes, "/access/scopes", "rules-of-access-tab-scopes"),
-        (Tab::Exchange, "/access/exchange", "rules-of-access-tab-exchange"),
-        (Tab::Why, "/access/why", "rules-of-access-tab-why"),
-        (Tab::Roles, "/access/roles", "app-roles-title"),
-        (Tab::Policies, "/access/policies", "app-policies-title"),
-        (Tab::Receivers, "/access/receivers", "receivers-title"),
-        (Tab::Organisations, "/access/organisations", "organisations-title"),
+        (AccessTab::ScopePolicies, "/access", "rules-of-access-tab-rules"),
+        (AccessTab::Scopes, "/access/scopes", "rules-of-access-tab-scopes"),
+        (AccessTab::ExchangePolicies, "/access/exchange", "rules-of-access-tab-exchange"),
+        (AccessTab::Explain, "/access/why", "rules-of-access-tab-why"),
+        (AccessTab::ClientRoles, "/access/roles", "app-roles-title"),
+        (AccessTab::CedarPolicies, "/access/policies", "app-policies-title"),
+        (AccessTab::Subscriptions, "/access/receivers", "receivers-title"),
+        (AccessTab::Organisations, "/access/organisations", "organisations-title"),
     ];
-    all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == here)).into()
+    all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == current)).into()
 }
 
 /// A row of the list.
-pub(super) struct Line {
+pub(super) struct ListRow {
     /// The row's text, as HTML.
     pub(super) words: String,
     /// The URL of the detail page; `None` if the caller has none.
@@ -68,8 +68,8 @@ pub(super) struct Line {
 }
 
 /// The tab, message keys and CSV headers of a list page.
-pub(super) struct About {
-    pub(super) tab: Tab,
+pub(super) struct ListConfig {
+    pub(super) tab: AccessTab,
     pub(super) title: &'static str,
     pub(super) intro: &'static str,
     /// The message key for the number of rows; takes `$count` and `$number`.
@@ -81,15 +81,15 @@ pub(super) struct About {
     /// The URL for adding an entry, and the message key for its link.
     pub(super) add: (&'static str, &'static str),
     /// The message key for the CSV file's name.
-    pub(super) file: &'static str,
+    pub(super) file_name: &'static str,
     /// The header row of the CSV file.
     pub(super) heads: &'static [&'static str],
 }
 
 #[derive(Template)]
 #[template(path = "access_list.html")]
-struct ListTemplate {
-    shell: Shell,
+struct AccessListPage {
+    shell: PageLayout,
     title: String,
     intro: String,
     tabs: Vec<TabLink>,
@@ -99,22 +99,22 @@ struct ListTemplate {
     search_label: String,
     count: String,
     none: String,
-    lines: Vec<ShownLine>,
-    paging: Paging,
+    lines: Vec<ListRowView>,
+    paging: Pagination,
 }
 
-struct ShownLine {
+struct ListRowView {
     words: Safe<String>,
     href: Option<String>,
     notes: Vec<Safe<String>>,
     forbids: bool,
 }
 
-impl From<Line> for ShownLine {
-    fn from(line: Line) -> Self {
-        let Line { words, href, notes, forbids, .. } = line;
+impl From<ListRow> for ListRowView {
+    fn from(line: ListRow) -> Self {
+        let ListRow { words: text, href, notes, forbids, .. } = line;
         Self {
-            words: Safe(words),
+            words: Safe(text),
             href,
             notes: notes.into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
             forbids,
@@ -123,12 +123,12 @@ impl From<Line> for ShownLine {
 }
 
 /// Appends the last URL segment to links that have the same text but different targets.
-fn tell_apart(lines: &mut [Line]) {
+fn disambiguate_links(lines: &mut [ListRow]) {
     let all: Vec<String> = lines.iter().map(|line| line.words.clone()).collect();
     for line in lines {
         let number = line.href.as_deref().and_then(|href| href.rsplit('/').next()).unwrap_or_default();
-        if all.iter().filter(|words| **words == line.words).count() > 1 {
-            line.words = format!("{} ({})", line.words, escaped(number));
+        if all.iter().filter(|text| **text == line.words).count() > 1 {
+            line.words = format!("{} ({})", line.words, escape_text(number));
         }
     }
 }
@@ -136,64 +136,64 @@ fn tell_apart(lines: &mut [Line]) {
 /// Renders a list, or returns it as CSV. `entries` loads all entries in display order. `line` builds the row for one
 /// entry, given whether the caller may edit.
 pub(super) async fn show<T>(
-    visitor: &Visitor,
-    about: &About,
-    entries: impl Fn(&View<'_>, Seen<'_, View<'_>>) -> Result<Vec<T>, Abort> + Send + Sync,
-    line: impl Fn(Seen<'_, View<'_>>, T, bool) -> Result<Line, Abort> + Send + Sync,
+    visitor: &AuthenticatedRequest,
+    config: &ListConfig,
+    entries: impl Fn(&View<'_>, ReadAccess<'_, View<'_>>) -> Result<Vec<T>, AbortError> + Send + Sync,
+    line: impl Fn(ReadAccess<'_, View<'_>>, T, bool) -> Result<ListRow, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
-    let (lang, call) = (visitor.lang(), &visitor.visit.call);
-    let (search, as_file) = (visitor.asked("search"), visitor.asked("as") == "csv");
-    let places = if as_file { 0..usize::MAX } else { paging::places(call) };
+    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let (search, is_csv) = (visitor.query_param("search"), visitor.query_param("as") == "csv");
+    let range = if is_csv { 0..usize::MAX } else { pagination::row_range(call) };
     let read = visitor.read(|view| {
-        let seen = visitor.see(view, Right::ReadRealm)?;
-        let changes = visitor.has(view, Right::Administer)?;
-        let all = entries(view, seen)?;
-        let many = all.len() >= MANY;
-        let (mut total, shown) = (all.len(), places.clone());
-        let mut lines: Vec<Line> = Vec::new();
+        let reader = visitor.authorize_read(view, Permission::ReadRealm)?;
+        let can_edit = visitor.has_permission(view, Permission::Administer)?;
+        let all = entries(view, reader)?;
+        let is_long = all.len() >= SEARCH_THRESHOLD;
+        let (mut total, page_range) = (all.len(), range.clone());
+        let mut lines: Vec<ListRow> = Vec::new();
         if search.is_empty() {
-            for entry in all.into_iter().take(shown.end).skip(shown.start) {
-                lines.push(line(seen, entry, changes)?);
+            for entry in all.into_iter().take(page_range.end).skip(page_range.start) {
+                lines.push(line(reader, entry, can_edit)?);
             }
         } else {
-            let wanted = fold::word(search);
+            let needle = fold::word(search);
             for entry in all {
-                lines.extend(Some(line(seen, entry, changes)?).filter(|line| line.has(&wanted)));
+                lines.extend(Some(line(reader, entry, can_edit)?).filter(|line| line.contains(&needle)));
             }
             total = lines.len();
-            lines = lines.into_iter().take(shown.end).skip(shown.start).collect();
+            lines = lines.into_iter().take(page_range.end).skip(page_range.start).collect();
         }
-        Ok((visitor.shell(view, Place::Access)?, changes, many, total, lines))
+        Ok((visitor.shell(view, MenuSection::Access)?, can_edit, is_long, total, lines))
     });
-    let (shell, changes, many, total, mut lines) = read.await?;
-    if as_file {
-        let rows = lines.into_iter().map(|line| csv::row(line.cells));
-        let rows: String = std::iter::once(csv::heads(about.heads)).chain(rows).collect();
-        return Ok(csv::download(&lang.text(about.file), Body::from(rows)));
+    let (shell, can_edit, is_long, total, mut lines) = read.await?;
+    if is_csv {
+        let rows = lines.into_iter().map(|line| csv::format_row(line.cells));
+        let rows: String = std::iter::once(csv::format_header(config.heads)).chain(rows).collect();
+        return Ok(csv::download(&lang.text(config.file_name), Body::from(rows)));
     }
-    tell_apart(&mut lines);
+    disambiguate_links(&mut lines);
     let mut count = FluentArgs::new();
     count.set("count", total);
-    count.set("number", lang.number(total));
-    let paging = Paging::new(lang, call, total);
-    let template = ListTemplate {
+    count.set("number", lang.format_number(total));
+    let paging = Pagination::new(lang, call, total);
+    let template = AccessListPage {
         shell,
-        title: lang.text(about.title),
-        intro: lang.text(about.intro),
-        tabs: tabs(lang, about.tab),
-        add: changes.then(|| (about.add.0, lang.text(about.add.1))),
-        search: (many || !search.is_empty()).then(|| (call.parts.uri.path().to_owned(), search.to_owned())),
-        search_label: lang.text(about.search),
-        count: lang.format(about.count, &count),
-        none: lang.text(about.none),
-        lines: lines.into_iter().map(ShownLine::from).collect(),
+        title: lang.text(config.title),
+        intro: lang.text(config.intro),
+        tabs: tabs(lang, config.tab),
+        add: can_edit.then(|| (config.add.0, lang.text(config.add.1))),
+        search: (is_long || !search.is_empty()).then(|| (call.parts.uri.path().to_owned(), search.to_owned())),
+        search_label: lang.text(config.search),
+        count: lang.format(config.count, &count),
+        none: lang.text(config.none),
+        lines: lines.into_iter().map(ListRowView::from).collect(),
         paging: if total > 0 { paging.with_csv(call) } else { paging },
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
-impl Line {
-    fn has(&self, words: &str) -> bool {
-        self.cells.iter().any(|cell| fold::word(cell).contains(words))
+impl ListRow {
+    fn contains(&self, text: &str) -> bool {
+        self.cells.iter().any(|cell| fold::word(cell).contains(text))
     }
 }

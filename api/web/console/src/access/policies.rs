@@ -3,28 +3,28 @@
 use std::cmp::Reverse;
 
 use axum::response::Response;
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Seen;
-use woad_identity::policy::{PolicyFields, PolicyId, Rule, ScopePolicies, Selector};
+use woad_identity::access::ReadAccess;
+use woad_identity::policy::{PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
 use woad_ui::error::PageError;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::list::{self, About, Line, Tab};
-use super::sentence::{about, whom};
-use super::words::written;
+use super::list::{self, ListConfig, ListRow, AccessTab};
+use super::policy_text::{describe_with_name, subject_name};
+use super::html::user_text_html;
 
-const ABOUT: About = About {
-    tab: Tab::Rules,
+const LIST_CONFIG: ListConfig = ListConfig {
+    tab: AccessTab::ScopePolicies,
     title: "rules-of-access-title",
     intro: "rules-of-access-intro",
     count: "rules-of-access-count",
     search: "rules-of-access-search",
     none: "rules-of-access-none",
     add: ("/access/rules/new", "rules-of-access-add"),
-    file: "rules-of-access-file",
+    file_name: "rules-of-access-file",
     heads: &["rule", "for", "name", "matching", "scopes", "note"],
 };
 
@@ -34,34 +34,34 @@ pub(super) fn href(id: PolicyId) -> String {
 }
 
 /// Returns the name of a selector's kind, as used in the form and the CSV export.
-pub(super) const fn kind(selector: Selector) -> &'static str {
+pub(super) const fn selector_kind(selector: UserSelector) -> &'static str {
     match selector {
-        Selector::Everybody => "everybody",
-        Selector::Group(_) => "group",
-        Selector::Account(_) => "person",
+        UserSelector::AllUsers => "everybody",
+        UserSelector::Group(_) => "group",
+        UserSelector::Account(_) => "person",
     }
 }
 
 /// Returns the sort key in order of precedence: user policies, group policies, then policies for all users. Within each
 /// kind, the newest is listed first.
-const fn rank(selector: Selector) -> u8 {
+const fn rank(selector: UserSelector) -> u8 {
     match selector {
-        Selector::Account(_) => 0,
-        Selector::Group(_) => 1,
-        Selector::Everybody => 2,
+        UserSelector::Account(_) => 0,
+        UserSelector::Group(_) => 1,
+        UserSelector::AllUsers => 2,
     }
 }
 
-fn line(lang: Lang, seen: Seen<'_, View<'_>>, (id, fields): (PolicyId, PolicyFields)) -> Result<Line, Abort> {
-    let name = whom(lang, seen, fields.selector)?;
-    Ok(Line {
-        words: about(lang, &name, &fields),
+fn build_row(lang: Lang, reader: ReadAccess<'_, View<'_>>, (id, fields): (PolicyId, PolicyFields)) -> Result<ListRow, AbortError> {
+    let name = subject_name(lang, reader, fields.selector)?;
+    Ok(ListRow {
+        words: describe_with_name(lang, &name, &fields),
         href: Some(href(id)),
-        notes: vec![written(&fields.description)],
-        forbids: fields.rule == Rule::Deny,
+        notes: vec![user_text_html(&fields.description)],
+        forbids: fields.rule == PolicyRule::Deny,
         cells: vec![
             fields.rule.name().to_owned(),
-            kind(fields.selector).to_owned(),
+            selector_kind(fields.selector).to_owned(),
             name,
             fields.matching.name().to_owned(),
             fields.scopes.unwrap_or_default().join(" "),
@@ -71,12 +71,12 @@ fn line(lang: Lang, seen: Seen<'_, View<'_>>, (id, fields): (PolicyId, PolicyFie
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let entries = |_: &View<'_>, seen: Seen<'_, View<'_>>| {
-        let parsed = |stored: Stored<ScopePolicies>| Ok((stored.key.1, stored.row.fields()?));
-        let mut all = seen.policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, Abort>>()?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let entries = |_: &View<'_>, reader: ReadAccess<'_, View<'_>>| {
+        let parsed = |stored: StoredRecord<ScopePolicies>| Ok((stored.key.1, stored.row.to_fields()?));
+        let mut all = reader.policies()?.into_iter().map(parsed).collect::<Result<Vec<_>, AbortError>>()?;
         all.sort_by_key(|(id, fields)| (rank(fields.selector), Reverse(*id)));
         Ok(all)
     };
-    list::show(&visitor, &ABOUT, entries, |seen, policy, _| line(visitor.lang(), seen, policy)).await
+    list::show(&visitor, &LIST_CONFIG, entries, |reader, policy, _| build_row(visitor.lang(), reader, policy)).await
 }

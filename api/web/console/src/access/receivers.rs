@@ -1,33 +1,33 @@
 //! `/access/receivers`: lists the event subscriptions. With the `name` parameter, shows one subscription.
 
 use axum::response::Response;
-use woad_events::{Kind, ReceiverFields, ReceiverView, Resume};
+use woad_events::{SubscriptionKind, SetSubscriptionRequest, SubscriptionView, EnableSubscriptionRequest};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_http::page::PageFault;
-use woad_identity::access::Right;
+use woad_http::page::PageErrorKind;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, moment};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, time_format};
 
-use super::list::{Tab, tabs};
-use crate::panel::{self, Button, Cell, Form, Panel, Part, given, input, required, sent, table, tick};
+use super::list::{AccessTab, tabs};
+use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, optional_value, optional_input, required_input, field_value, build_table, checkbox_input};
 
-const AT: &str = "/access/receivers";
-const KINDS: [(Kind, &str); 3] =
-    [(Kind::Webhook, "receivers-webhook"), (Kind::Ssf, "receivers-ssf"), (Kind::Scim, "receivers-scim")];
+const PATH: &str = "/access/receivers";
+const KINDS: [(SubscriptionKind, &str); 3] =
+    [(SubscriptionKind::Webhook, "receivers-webhook"), (SubscriptionKind::Ssf, "receivers-ssf"), (SubscriptionKind::Scim, "receivers-scim")];
 
 fn href(id: &str) -> String {
-    address::of(AT, &[("name", id)])
+    urls::build(PATH, &[("name", id)])
 }
 
-fn state(lang: Lang, one: &ReceiverView) -> String {
-    lang.text(match one.state {
+fn state_label(lang: Lang, subscription: &SubscriptionView) -> String {
+    lang.text(match subscription.state {
         "on" => "receivers-on",
         "failing" => "receivers-failing",
         "restored" => "receivers-restored",
@@ -36,194 +36,194 @@ fn state(lang: Lang, one: &ReceiverView) -> String {
 }
 
 /// Builds the inputs that apply to an existing subscription's kind, or all inputs for a new subscription.
-fn inputs(lang: Lang, one: Option<&ReceiverView>) -> Vec<Input> {
-    let is = |kinds: &[Kind]| one.is_none_or(|one| kinds.contains(&one.kind));
-    let text = |of: fn(&ReceiverView) -> String| one.map(of).unwrap_or_default();
-    let secret = Input {
+fn build_inputs(lang: Lang, subscription: Option<&SubscriptionView>) -> Vec<FormInput> {
+    let is_kind = |kinds: &[SubscriptionKind]| subscription.is_none_or(|subscription| kinds.contains(&subscription.kind));
+    let text = |get: fn(&SubscriptionView) -> String| subscription.map(get).unwrap_or_default();
+    let secret = FormInput {
         complete: "new-password",
         max: 4_096,
-        ..input(lang, "secret", ["receivers-secret", "receivers-secret-hint"], "")
+        ..optional_input(lang, "secret", ["receivers-secret", "receivers-secret-hint"], "")
     };
     let all = [
-        Some(required(lang, "url", ["receivers-url", ""], text(|one| one.url.clone()))),
-        is(&[Kind::Webhook]).then(|| {
-            input(
+        Some(required_input(lang, "url", ["receivers-url", ""], text(|subscription| subscription.url.clone()))),
+        is_kind(&[SubscriptionKind::Webhook]).then(|| {
+            optional_input(
                 lang,
                 "lines-events",
                 ["receivers-events", "receivers-events-hint"],
-                text(|one| one.events.join("\n")),
+                text(|subscription| subscription.events.join("\n")),
             )
         }),
-        is(&[Kind::Ssf, Kind::Scim]).then(|| {
-            input(
+        is_kind(&[SubscriptionKind::Ssf, SubscriptionKind::Scim]).then(|| {
+            optional_input(
                 lang,
                 "application",
                 ["panel-application", "receivers-application-hint"],
-                text(|one| one.application.clone().unwrap_or_default()),
+                text(|subscription| subscription.application.clone().unwrap_or_default()),
             )
         }),
-        is(&[Kind::Scim]).then(|| {
-            input(lang, "lines-groups", ["menu-groups", "receivers-groups-hint"], text(|one| one.groups.join("\n")))
+        is_kind(&[SubscriptionKind::Scim]).then(|| {
+            optional_input(lang, "lines-groups", ["menu-groups", "receivers-groups-hint"], text(|subscription| subscription.groups.join("\n")))
         }),
         Some(secret),
-        one.filter(|one| one.kind == Kind::Webhook).map(|_| tick(lang, "new-key", ["receivers-new-key", ""], false)),
+        subscription.filter(|subscription| subscription.kind == SubscriptionKind::Webhook).map(|_| checkbox_input(lang, "new-key", ["receivers-new-key", ""], false)),
     ];
     all.into_iter().flatten().collect()
 }
 
-fn of_all(visitor: &Visitor, all: &[ReceiverView], manages: bool) -> Panel {
+fn list_panel(visitor: &AuthenticatedRequest, all: &[SubscriptionView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
-    let row = |one: &ReceiverView| {
+    let row = |subscription: &SubscriptionView| {
         vec![
-            Cell::link(&one.id, href(&one.id)),
-            one.url.as_str().into(),
-            state(lang, one).into(),
-            one.behind.to_string().into(),
+            TableCell::link(&subscription.id, href(&subscription.id)),
+            subscription.url.as_str().into(),
+            state_label(lang, subscription).into(),
+            subscription.behind.to_string().into(),
         ]
     };
     let mut parts =
-        table(lang, &["column-name", "receivers-url", "panel-state", "receivers-behind"], all.iter().map(row));
-    if manages {
-        let choices = KINDS.map(|(kind, key)| Choice::new(kind.name(), lang.text(key))).into();
+        build_table(lang, &["column-name", "receivers-url", "panel-state", "receivers-behind"], all.iter().map(row));
+    if can_manage {
+        let choices = KINDS.map(|(kind, key)| InputChoice::new(kind.name(), lang.text(key))).into();
         let kind =
-            Input { typed: Typed::Radio(choices), ..required(lang, "kind", ["column-kind", ""], Kind::Webhook.name()) };
-        let all = [required(lang, "name", ["column-name", "receivers-name-hint"], ""), kind]
+            FormInput { typed: InputKind::Radio(choices), ..required_input(lang, "kind", ["column-kind", ""], SubscriptionKind::Webhook.name()) };
+        let all = [required_input(lang, "name", ["column-name", "receivers-name-hint"], ""), kind]
             .into_iter()
-            .chain(inputs(lang, None))
+            .chain(build_inputs(lang, None))
             .collect();
         parts.extend([
             Part::Heading(lang.text("receivers-new")),
-            Part::Form(Form::post(visitor, "new", all, "panel-save")),
+            Part::Form(PanelForm::post(visitor, "new", all, "panel-save")),
         ]);
     }
     Panel {
         title: lang.text("receivers-title"),
-        tabs: tabs(lang, Tab::Receivers),
+        tabs: tabs(lang, AccessTab::Subscriptions),
         notes: vec![lang.text("receivers-intro")],
         parts,
         ..Panel::default()
     }
 }
 
-fn of_one(visitor: &Visitor, one: &ReceiverView, manages: bool) -> Panel {
-    let (lang, id) = (visitor.lang(), one.id.as_str());
-    let delivered = one.delivered_ms.map_or_else(|| lang.text("receivers-never"), |ms| moment::minute(lang, ms).words);
+fn detail_panel(visitor: &AuthenticatedRequest, subscription: &SubscriptionView, can_manage: bool) -> Panel {
+    let (lang, id) = (visitor.lang(), subscription.id.as_str());
+    let delivered = subscription.delivered_ms.map_or_else(|| lang.text("receivers-never"), |ms| time_format::format_date_time(lang, ms).words);
     let row =
-        vec![state(lang, one).into(), one.position.to_string().into(), one.behind.to_string().into(), delivered.into()];
-    let mut parts: Vec<Part> = one
+        vec![state_label(lang, subscription).into(), subscription.position.to_string().into(), subscription.behind.to_string().into(), delivered.into()];
+    let mut parts: Vec<Part> = subscription
         .answer
         .iter()
-        .map(|answer| Part::Warning(lang.with("receivers-answer", "answer", answer.as_str())))
+        .map(|response| Part::Warning(lang.with("receivers-answer", "answer", response.as_str())))
         .collect();
-    parts.extend(table(
+    parts.extend(build_table(
         lang,
         &["panel-state", "receivers-position", "receivers-behind", "receivers-delivered"],
         [row].into_iter(),
     ));
-    if one.kind == Kind::Scim {
+    if subscription.kind == SubscriptionKind::Scim {
         parts.push(Part::Links(vec![(
-            address::of("/reports/refused-people", &[("receiver", id)]),
+            urls::build("/reports/refused-people", &[("receiver", id)]),
             lang.text("report-refused-people"),
         )]));
     }
-    if manages {
-        let reconcile = (one.kind == Kind::Scim).then(|| tick(lang, "reconcile", ["receivers-reconcile", ""], false));
-        let resume = [input(lang, "after", ["receivers-after", "receivers-after-hint"], "")]
+    if can_manage {
+        let reconcile = (subscription.kind == SubscriptionKind::Scim).then(|| checkbox_input(lang, "reconcile", ["receivers-reconcile", ""], false));
+        let resume = [optional_input(lang, "after", ["receivers-after", "receivers-after-hint"], "")]
             .into_iter()
             .chain(reconcile)
             .collect();
         let off =
-            matches!(one.state, "on" | "failing").then(|| Button::new(lang.text("receivers-switch-off"), "off", id));
+            matches!(subscription.state, "on" | "failing").then(|| ActionButton::new(lang.text("receivers-switch-off"), "off", id));
         parts.extend([
-            Part::Form(Form::post(visitor, "on", resume, "receivers-go-on").hiding("name", id)),
+            Part::Form(PanelForm::post(visitor, "on", resume, "receivers-go-on").with_hidden("name", id)),
             Part::Heading(lang.text("panel-settings")),
             Part::Form(
-                Form::post(visitor, "set", inputs(lang, Some(one)), "panel-save")
-                    .hiding("name", id)
-                    .hiding("kind", one.kind.name()),
+                PanelForm::post(visitor, "set", build_inputs(lang, Some(subscription)), "panel-save")
+                    .with_hidden("name", id)
+                    .with_hidden("kind", subscription.kind.name()),
             ),
-            Part::Buttons(off.into_iter().chain([Button::new(lang.text("panel-delete"), "delete", id)]).collect()),
+            Part::Buttons(off.into_iter().chain([ActionButton::new(lang.text("panel-delete"), "delete", id)]).collect()),
         ]);
     }
-    let notes = KINDS.iter().filter(|(kind, _)| *kind == one.kind).map(|(_, key)| lang.text(key)).collect();
-    Panel { title: one.id.clone(), back: Some((AT, lang.text("receivers-title"))), notes, parts, ..Panel::default() }
+    let notes = KINDS.iter().filter(|(kind, _)| *kind == subscription.kind).map(|(_, key)| lang.text(key)).collect();
+    Panel { title: subscription.id.clone(), back: Some((PATH, lang.text("receivers-title"))), notes, parts, ..Panel::default() }
 }
 
-async fn draw(visitor: &Visitor, id: &str, key: Option<String>, faults: Faults) -> Result<Response, PageError> {
-    let all = panel::look(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
+async fn render(visitor: &AuthenticatedRequest, id: &str, key: Option<String>, errors: FormErrors) -> Result<Response, PageError> {
+    let all = panel::query(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
         .await?
         .unwrap_or_default();
-    let manages = visitor.read(|view| visitor.has(view, Right::Administer)).await?;
-    let panel = match all.iter().find(|one| one.id == id) {
-        Some(one) => of_one(visitor, one, manages),
-        None if id.is_empty() => of_all(visitor, &all, manages),
-        None => return Err(visitor.visit.fail(PageFault::NotFound)),
+    let can_manage = visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?;
+    let panel = match all.iter().find(|subscription| subscription.id == id) {
+        Some(subscription) => detail_panel(visitor, subscription, can_manage),
+        None if id.is_empty() => list_panel(visitor, &all, can_manage),
+        None => return Err(visitor.page.fail(PageErrorKind::NotFound)),
     };
     let once = key.map(|key| (visitor.lang().text("receivers-key-once"), key));
-    Panel { action: AT.to_owned(), once, faults, ..panel }.draw(visitor, Place::Access).await
+    Panel { action: PATH.to_owned(), once, faults: errors, ..panel }.render(visitor, MenuSection::Access).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, visitor.asked("name"), None, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, visitor.query_param("name"), None, FormErrors::empty()).await
 }
 
-async fn set(visitor: &Visitor, id: &str, is_new: bool) -> Result<Response, PageError> {
-    let (lang, realm, caller, random) = (visitor.lang(), visitor.realm(), &visitor.caller, visitor.visit.random()?);
-    let fields = ReceiverFields {
-        kind: Kind::by_name(sent(visitor, "kind")).unwrap_or_default(),
-        url: sent(visitor, "url").to_owned(),
-        events: panel::lines(visitor, "lines-events"),
-        application: given(visitor, "application"),
-        groups: panel::lines(visitor, "lines-groups"),
-        secret: given(visitor, "secret"),
+async fn save(visitor: &AuthenticatedRequest, id: &str, is_new: bool) -> Result<Response, PageError> {
+    let (lang, realm, caller, random) = (visitor.lang(), visitor.realm(), &visitor.caller, visitor.page.random()?);
+    let fields = SetSubscriptionRequest {
+        kind: SubscriptionKind::from_name(field_value(visitor, "kind")).unwrap_or_default(),
+        url: field_value(visitor, "url").to_owned(),
+        events: panel::field_lines(visitor, "lines-events"),
+        application: optional_value(visitor, "application"),
+        groups: panel::field_lines(visitor, "lines-groups"),
+        secret: optional_value(visitor, "secret"),
         new_key: visitor.form().has("new-key"),
     };
-    let all = panel::look(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
-    if is_new && all.iter().any(|one| one.id == id) {
-        return draw(visitor, "", None, Faults::one("name", lang.text("panel-exists"))).await;
+    let all = panel::query(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
+    if is_new && all.iter().any(|subscription| subscription.id == id) {
+        return render(visitor, "", None, FormErrors::single("name", lang.text("panel-exists"))).await;
     }
-    match panel::change(visitor, |tx| woad_events::set(tx, realm, (id, &fields), &random, caller)).await? {
-        Ok(None) => visitor.tell(&href(id), Outcome::good(lang.text("panel-saved"))).await,
-        Ok(Some(key)) => draw(visitor, id, Some(key.to_string()), Faults::none()).await,
-        Err(refused) => {
-            draw(visitor, if is_new { "" } else { id }, None, Faults::one("url", panel::words(lang, &refused))).await
+    match panel::transact(visitor, |tx| woad_events::set(tx, realm, (id, &fields), &random, caller)).await? {
+        Ok(None) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("panel-saved"))).await,
+        Ok(Some(key)) => render(visitor, id, Some(key.to_string()), FormErrors::empty()).await,
+        Err(error) => {
+            render(visitor, if is_new { "" } else { id }, None, FormErrors::single("url", panel::error_message(lang, &error))).await
         }
     }
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, realm, caller, id) = (visitor.lang(), visitor.realm(), &visitor.caller, sent(&visitor, "name"));
-    let done = match panel::act(&visitor) {
-        act @ ("new" | "set") => return set(&visitor, id, act == "new").await,
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, realm, caller, id) = (visitor.lang(), visitor.realm(), &visitor.caller, field_value(&visitor, "name"));
+    let result = match panel::submitted_action(&visitor) {
+        action @ ("new" | "set") => return save(&visitor, id, action == "new").await,
         "on" => {
-            let Ok(after) = given(&visitor, "after").map(|text| text.parse()).transpose() else {
-                return draw(&visitor, id, None, Faults::one("after", lang.text("receivers-after-hint"))).await;
+            let Ok(after) = optional_value(&visitor, "after").map(|text| text.parse()).transpose() else {
+                return render(&visitor, id, None, FormErrors::single("after", lang.text("receivers-after-hint"))).await;
             };
-            let how = Resume { after, reconcile: visitor.form().has("reconcile") };
-            panel::change(&visitor, |tx| woad_events::switch_on(tx, realm, id, how, caller)).await?
+            let options = EnableSubscriptionRequest { after, reconcile: visitor.form().has("reconcile") };
+            panel::transact(&visitor, |tx| woad_events::enable(tx, realm, id, options, caller)).await?
         }
-        "off" => panel::change(&visitor, |tx| woad_events::switch_off(tx, realm, id, caller)).await?,
-        "delete" if visitor.is_sure(id) => {
-            let done = panel::change(&visitor, |tx| woad_events::delete(tx, realm, id, caller)).await?;
-            return visitor.tell(AT, panel::outcome(lang, done)).await;
+        "off" => panel::transact(&visitor, |tx| woad_events::disable(tx, realm, id, caller)).await?,
+        "delete" if visitor.has_confirmed(id) => {
+            let result = panel::transact(&visitor, |tx| woad_events::delete(tx, realm, id, caller)).await?;
+            return visitor.redirect_with_outcome(PATH, panel::to_outcome(lang, result)).await;
         }
         "delete" => {
-            let words = [lang.with("panel-delete-title", "name", id), lang.text("panel-delete")];
+            let message = [lang.with("panel-delete-title", "name", id), lang.text("panel-delete")];
             return panel::confirm(
                 &visitor,
-                (Place::Access, AT, href(id)),
-                words,
+                (MenuSection::Access, PATH, href(id)),
+                message,
                 &[lang.text("receivers-delete-words")],
                 id,
             )
             .await;
         }
         _ => {
-            return draw(&visitor, if sent(&visitor, panel::ACT) == "new" { "" } else { id }, None, Faults::none())
+            return render(&visitor, if field_value(&visitor, panel::ACTION) == "new" { "" } else { id }, None, FormErrors::empty())
                 .await;
         }
     };
-    visitor.tell(&href(id), panel::outcome(lang, done)).await
+    visitor.redirect_with_outcome(&href(id), panel::to_outcome(lang, result)).await
 }

@@ -3,101 +3,101 @@
 use askama::filters::Safe;
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
-use raft_store_core::{Abort, Stored, View};
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::OfRealm;
-use woad_identity::policy::{self, DeletePolicyError, PolicyFields, PolicyId, Rule, ScopePolicies, Selector};
+use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::RealmLists;
+use woad_identity::policy::{self, DeletePolicyError, PolicyFields, PolicyId, PolicyRule, ScopePolicies, UserSelector};
 use woad_ui::error::PageError;
-use woad_ui::html::escaped;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::escape_text;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::policies::href;
-use super::rule::{self, gone};
-use super::sentence;
-use super::sheet::undone_by;
-use super::words::plain;
+use super::scope_policies::href;
+use super::scope_policy_edit::{self, redirect_not_found};
+use super::policy_text;
+use super::detail::with_undo_fields;
+use super::html::strip_html;
 
 /// The maximum number of group members counted. Beyond it, the confirmation page says "more than".
-const COUNTED: usize = 1_000;
+const MAX_COUNTED_MEMBERS: usize = 1_000;
 
 /// Returns the form fields that delete a policy without confirmation, provided that it is unchanged.
-pub(super) fn as_form(stored: &Stored<ScopePolicies>) -> Vec<(&'static str, String)> {
+pub(super) fn to_form_fields(stored: &StoredRecord<ScopePolicies>) -> Vec<(&'static str, String)> {
     vec![("act", "delete".to_owned()), ("sure", stored.revision.0.to_string())]
 }
 
 /// Returns the number of users that a policy affects, and that number formatted for display.
-fn people(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, selector: Selector) -> Result<(usize, String), Abort> {
+fn count_affected_users(lang: Lang, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, selector: UserSelector) -> Result<(usize, String), AbortError> {
     let count = match selector {
-        Selector::Everybody => lists.users.len(),
-        Selector::Account(_) => 1,
-        Selector::Group(group) => seen.members(group, None, COUNTED + 1)?.len(),
+        UserSelector::AllUsers => lists.users.len(),
+        UserSelector::Account(_) => 1,
+        UserSelector::Group(group) => reader.members(group, None, MAX_COUNTED_MEMBERS + 1)?.len(),
     };
-    Ok(if count > COUNTED && selector != Selector::Everybody {
-        (count, lang.with("rules-of-access-more-than", "number", lang.number(COUNTED)))
+    Ok(if count > MAX_COUNTED_MEMBERS && selector != UserSelector::AllUsers {
+        (count, lang.with("rules-of-access-more-than", "number", lang.format_number(MAX_COUNTED_MEMBERS)))
     } else {
-        (count, lang.number(count))
+        (count, lang.format_number(count))
     })
 }
 
 /// Describes the effect of deleting the policy.
-fn effect(
+fn describe_effect(
     lang: Lang,
-    seen: Seen<'_, View<'_>>,
-    lists: &OfRealm,
+    reader: ReadAccess<'_, View<'_>>,
+    lists: &RealmLists,
     (id, fields): (PolicyId, &PolicyFields),
-) -> Result<String, Abort> {
-    let permits = |other: &Stored<ScopePolicies>| -> Result<bool, Abort> {
-        Ok(other.key.1 != id && other.row.fields()?.rule == Rule::Permit)
+) -> Result<String, AbortError> {
+    let permits = |other: &StoredRecord<ScopePolicies>| -> Result<bool, AbortError> {
+        Ok(other.key.1 != id && other.row.to_fields()?.rule == PolicyRule::Permit)
     };
-    let others: Vec<bool> = seen.policies()?.iter().map(permits).collect::<Result<_, _>>()?;
-    if fields.rule == Rule::Permit && !others.contains(&true) {
+    let others: Vec<bool> = reader.policies()?.iter().map(permits).collect::<Result<_, _>>()?;
+    if fields.rule == PolicyRule::Permit && !others.contains(&true) {
         return Ok(lang.text("rules-of-access-last"));
     }
-    let (count, number) = people(lang, seen, lists, fields.selector)?;
+    let (count, number) = count_affected_users(lang, reader, lists, fields.selector)?;
     let mut args = FluentArgs::new();
     args.set("count", count);
     args.set("number", number);
-    let key = if fields.rule == Rule::Permit { "rules-of-access-loses" } else { "rules-of-access-gains" };
+    let key = if fields.rule == PolicyRule::Permit { "rules-of-access-loses" } else { "rules-of-access-gains" };
     Ok(lang.format(key, &args))
 }
 
 /// Deletes a policy after confirmation. If the policy has changed since it was confirmed, asks again.
-pub(super) async fn delete(visitor: &Visitor, id: PolicyId) -> Result<Response, PageError> {
+pub(super) async fn delete(visitor: &AuthenticatedRequest, id: PolicyId) -> Result<Response, PageError> {
     let lang = visitor.lang();
     loop {
-        let found = visitor.lists(Right::Administer, |seen, lists| {
-            let Some(stored) = seen.policy(id)? else { return Ok(None) };
-            let fields = stored.row.fields()?;
-            let effect = effect(lang, seen, lists, (id, &fields))?;
-            Ok(Some((sentence::of(lang, seen, &fields)?, effect, stored.revision, fields)))
+        let found = visitor.read_listings(Permission::Administer, |reader, lists| {
+            let Some(stored) = reader.policy(id)? else { return Ok(None) };
+            let fields = stored.row.to_fields()?;
+            let effect = describe_effect(lang, reader, lists, (id, &fields))?;
+            Ok(Some((policy_text::describe_policy(lang, reader, &fields)?, effect, stored.revision, fields)))
         });
-        let Some((says, effect, revision, fields)) = found.await? else { return gone(visitor).await };
-        let sure = revision.0.to_string();
-        if !visitor.is_sure(&sure) {
-            let question = Question {
+        let Some((sentence, effect, revision, fields)) = found.await? else { return redirect_not_found(visitor).await };
+        let confirmation = revision.0.to_string();
+        if !visitor.has_confirmed(&confirmation) {
+            let prompt = ConfirmationPrompt {
                 title: lang.text("rules-of-access-delete-title"),
-                words: vec![Safe(says), Safe(escaped(&effect))],
+                words: vec![Safe(sentence), Safe(escape_text(&effect))],
                 submit: lang.text("rules-of-access-delete"),
                 action: href(id),
                 fields: vec![("act".to_owned(), "delete".to_owned())],
-                sure,
+                sure: confirmation,
                 back: href(id),
-                ..Question::default()
+                ..ConfirmationPrompt::default()
             };
-            return visitor.ask(Place::Access, question).await;
+            return visitor.render_confirmation(MenuSection::Access, prompt).await;
         }
         let deleted = visitor.transact(|tx| policy::delete(tx, visitor.realm(), id, Some(revision), &visitor.caller));
         match deleted.await? {
             Ok(()) => {
-                let outcome = Outcome::good(lang.with("rules-of-access-done-deleted", "rule", plain(&says)));
-                return visitor.tell("/access", undone_by(outcome, "/access/rules/new", &rule::as_form(&fields))).await;
+                let outcome = FlashMessage::success(lang.with("rules-of-access-done-deleted", "rule", strip_html(&sentence)));
+                return visitor.redirect_with_outcome("/access", with_undo_fields(outcome, "/access/rules/new", &scope_policy_edit::to_form_fields(&fields))).await;
             }
-            Err(DeletePolicyError::NotFound) => return gone(visitor).await,
-            Err(DeletePolicyError::Changed) => {}
+            Err(DeletePolicyError::NotFound) => return redirect_not_found(visitor).await,
+            Err(DeletePolicyError::RevisionMismatch) => {}
         }
     }
 }

@@ -1,24 +1,24 @@
 //! The form for a scope policy.
 
 use woad_http::Form;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::policy::{
-    CreatePolicyError, InvalidPolicy, MAX_DESCRIPTION, Matching, PolicyFields, PolicyScopeFault, Rule, Selector,
+    CreatePolicyError, InvalidPolicyError, MAX_DESCRIPTION, MatchingPolicy, PolicyFields, PolicyScopeError, PolicyRule, UserSelector,
 };
-use woad_identity::scope::ScopeFault;
-use woad_identity::text::{one_line, trimmed};
+use woad_identity::scope::InvalidScopeError;
+use woad_identity::text::{to_single_line, trim};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::find::{self, Found, offering};
-use super::policies::kind;
+use super::lookup::{self, NameMatch, with_candidates};
+use super::scope_policies::selector_kind;
 
 pub(super) const RULE: &str = "rule";
 pub(super) const FOR: &str = "for";
-pub(super) const WHOM: &str = "whom";
+pub(super) const SUBJECT: &str = "whom";
 pub(super) const SCOPES: &str = "lines-scopes";
 pub(super) const MATCHING: &str = "matching";
 pub(super) const NOTE: &str = "note";
@@ -27,127 +27,127 @@ pub(super) const BLOCK_PARENTS: &str = "block-parents";
 
 /// The validation errors of a submitted policy form.
 #[derive(Default)]
-pub(super) struct Wrong {
-    pub(super) faults: Faults,
+pub(super) struct PolicyFormError {
+    pub(super) faults: FormErrors,
     /// The users or groups that an ambiguous name may refer to.
-    pub(super) choices: Vec<Choice>,
+    pub(super) choices: Vec<InputChoice>,
 }
 
-impl From<Faults> for Wrong {
-    fn from(faults: Faults) -> Self {
-        Self { faults, choices: Vec::new() }
+impl From<FormErrors> for PolicyFormError {
+    fn from(errors: FormErrors) -> Self {
+        Self { faults: errors, choices: Vec::new() }
     }
 }
 
 /// Builds a group of radio buttons.
-fn radio(id: &str, label: String, value: &str, choices: Vec<Choice>) -> Input {
-    Input { typed: Typed::Radio(choices), value: value.to_owned(), ..Input::line(id, label, "off") }
+fn radio_input(id: &str, label: String, value: &str, choices: Vec<InputChoice>) -> FormInput {
+    FormInput { typed: InputKind::Radio(choices), value: value.to_owned(), ..FormInput::single_line(id, label, "off") }
 }
 
 /// Builds the input that chooses between permit and deny.
-pub(super) fn rule(lang: Lang, value: Rule) -> Input {
+pub(super) fn rule_input(lang: Lang, value: PolicyRule) -> FormInput {
     let hint = lang.text("rules-of-access-rule-deny-hint");
     let choices = vec![
-        Choice::new(Rule::Permit.name(), lang.text("rules-of-access-rule-permit")),
-        Choice { hint, ..Choice::new(Rule::Deny.name(), lang.text("rules-of-access-rule-deny")) },
+        InputChoice::new(PolicyRule::Permit.name(), lang.text("rules-of-access-rule-permit")),
+        InputChoice { hint, ..InputChoice::new(PolicyRule::Deny.name(), lang.text("rules-of-access-rule-deny")) },
     ];
-    radio(RULE, lang.text("rules-of-access-rule"), value.name(), choices)
+    radio_input(RULE, lang.text("rules-of-access-rule"), value.name(), choices)
 }
 
 /// Builds the inputs for the scopes and their matching mode.
-pub(super) fn scopes(lang: Lang, matching: Matching, scopes: &[String]) -> [Input; 2] {
-    let choice = |matching: Matching, words: &str, hint: &str| {
+pub(super) fn scope_inputs(lang: Lang, matching: MatchingPolicy, scopes: &[String]) -> [FormInput; 2] {
+    let choice = |matching: MatchingPolicy, label: &str, hint: &str| {
         let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
-        Choice { hint, ..Choice::new(matching.name(), lang.text(words)) }
+        InputChoice { hint, ..InputChoice::new(matching.name(), lang.text(label)) }
     };
     let choices = vec![
-        choice(Matching::Equal, "rules-of-access-matching-equal", ""),
-        choice(Matching::Path, "rules-of-access-matching-path", "rules-of-access-matching-path-hint"),
-        choice(Matching::Regexp, "rules-of-access-matching-pattern", "rules-of-access-matching-pattern-hint"),
+        choice(MatchingPolicy::Equal, "rules-of-access-matching-equal", ""),
+        choice(MatchingPolicy::Path, "rules-of-access-matching-path", "rules-of-access-matching-path-hint"),
+        choice(MatchingPolicy::Regexp, "rules-of-access-matching-pattern", "rules-of-access-matching-pattern-hint"),
     ];
-    let lines = Input {
-        typed: Typed::Lines,
+    let lines = FormInput {
+        typed: InputKind::TextArea,
         value: scopes.join("\n"),
         hint: lang.text("rules-of-access-scopes-hint"),
         required: false,
         max: 40_000,
-        ..Input::line(SCOPES, lang.text("rules-of-access-scopes"), "off")
+        ..FormInput::single_line(SCOPES, lang.text("rules-of-access-scopes"), "off")
     };
-    [lines, radio(MATCHING, lang.text("rules-of-access-matching"), matching.name(), choices)]
+    [lines, radio_input(MATCHING, lang.text("rules-of-access-matching"), matching.name(), choices)]
 }
 
 /// Builds the input for the administrators' note on a policy.
-pub(super) fn note(lang: Lang, value: &str) -> Input {
+pub(super) fn note_input(lang: Lang, value: &str) -> FormInput {
     let hint = lang.text("rules-of-access-note-hint");
-    Input { hint, max: MAX_DESCRIPTION, ..Input::stored(NOTE, lang.text("rules-of-access-note"), value) }
+    FormInput { hint, max: MAX_DESCRIPTION, ..FormInput::from_stored(NOTE, lang.text("rules-of-access-note"), value) }
 }
 
 /// Builds the form's inputs from the stored policy and the name of its group or user, then applies any submitted
 /// values.
-pub(super) fn inputs(
+pub(super) fn build_inputs(
     lang: Lang,
     form: &Form,
     stored: Option<(&PolicyFields, String)>,
-    choices: &[Choice],
-) -> Vec<Input> {
-    let none = PolicyFields::permit_all();
-    let (fields, selected, named) = match stored {
-        Some((fields, named)) => (fields, kind(fields.selector), named),
+    choices: &[InputChoice],
+) -> Vec<FormInput> {
+    let fallback = PolicyFields::permit_all();
+    let (fields, selected, subject_name) = match stored {
+        Some((fields, subject_name)) => (fields, selector_kind(fields.selector), subject_name),
         // Default to a group, so that no policy applies to all users by accident.
-        None => (&none, "group", String::new()),
+        None => (&fallback, "group", String::new()),
     };
-    let people = [
+    let subject_kinds = [
         ("everybody", "rules-of-access-for-everybody"),
         ("group", "rules-of-access-for-group"),
         ("person", "rules-of-access-for-person"),
     ];
-    let people = people.map(|(value, words)| Choice::new(value, lang.text(words))).into();
-    let whom = Input {
-        value: named,
+    let subject_kinds = subject_kinds.map(|(value, label)| InputChoice::new(value, lang.text(label))).into();
+    let subject = FormInput {
+        value: subject_name,
         hint: lang.text("rules-of-access-whom-hint"),
         required: false,
         max: 512,
-        ..Input::line(WHOM, lang.text("rules-of-access-whom"), "off")
+        ..FormInput::single_line(SUBJECT, lang.text("rules-of-access-whom"), "off")
     };
-    let [scopes, matching] = scopes(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
-    let selected = radio(FOR, lang.text("rules-of-access-for"), selected, people);
-    let attribute = Input {
-        value: condition(fields),
+    let [scopes, matching] = scope_inputs(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
+    let selected = radio_input(FOR, lang.text("rules-of-access-for"), selected, subject_kinds);
+    let attribute = FormInput {
+        value: format_condition(fields),
         hint: lang.text("rules-of-access-attribute-hint"),
         required: false,
         max: 400,
-        ..Input::line(ATTRIBUTE, lang.text("rules-of-access-attribute"), "off")
+        ..FormInput::single_line(ATTRIBUTE, lang.text("rules-of-access-attribute"), "off")
     };
-    let block_parents = Input {
-        typed: Typed::Tick,
+    let block_parents = FormInput {
+        typed: InputKind::Checkbox,
         value: block_parents_value(fields),
         hint: lang.text("rules-of-access-block-parents-hint"),
         required: false,
-        ..Input::line(BLOCK_PARENTS, lang.text("rules-of-access-block-parents"), "off")
+        ..FormInput::single_line(BLOCK_PARENTS, lang.text("rules-of-access-block-parents"), "off")
     };
     let all = [
-        rule(lang, fields.rule),
+        rule_input(lang, fields.rule),
         selected,
-        whom,
+        subject,
         attribute,
         scopes,
         matching,
         block_parents,
-        note(lang, &fields.description),
+        note_input(lang, &fields.description),
     ];
-    let all = all.map(|input| input.typed_in(form));
-    let offered = |input: Input| {
-        let is_name = input.id == WHOM;
-        if is_name { offering(lang, find::typed_in(input, form), choices.to_vec()) } else { vec![input] }
+    let all = all.map(|input| input.with_submitted(form));
+    let add_candidates = |input: FormInput| {
+        let is_name = input.id == SUBJECT;
+        if is_name { with_candidates(lang, lookup::with_submitted_name(input, form), choices.to_vec()) } else { vec![input] }
     };
-    all.into_iter().flat_map(offered).collect()
+    all.into_iter().flat_map(add_candidates).collect()
 }
 
 /// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
 /// only. `None` means all scopes.
-pub(super) fn typed_scopes(form: &Form, matching: Matching) -> Option<Vec<String>> {
-    let lines = form.get(SCOPES).unwrap_or_default().lines().map(trimmed).filter(|line| !line.is_empty());
-    let scopes: Vec<String> = if matching == Matching::Regexp {
+pub(super) fn parse_scopes(form: &Form, matching: MatchingPolicy) -> Option<Vec<String>> {
+    let lines = form.get(SCOPES).unwrap_or_default().lines().map(trim).filter(|line| !line.is_empty());
+    let scopes: Vec<String> = if matching == MatchingPolicy::Regexp {
         lines.map(str::to_owned).collect()
     } else {
         lines.flat_map(str::split_whitespace).map(str::to_owned).collect()
@@ -156,55 +156,55 @@ pub(super) fn typed_scopes(form: &Form, matching: Matching) -> Option<Vec<String
 }
 
 /// Resolves the user or group to which the submitted policy applies.
-async fn selector(visitor: &Visitor) -> Result<Result<Selector, Wrong>, PageError> {
+async fn parse_selector(visitor: &AuthenticatedRequest) -> Result<Result<UserSelector, PolicyFormError>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let wrong = |field: &'static str, key: &str| Err(Faults::one(field, lang.text(key)).into());
-    let named = find::named(form, WHOM);
-    let is_group = match (form.get(FOR), named) {
-        (Some("everybody"), "") => return Ok(Ok(Selector::Everybody)),
-        (Some("everybody"), _) => return Ok(wrong(WHOM, "rules-of-access-both")),
-        (Some("group" | "person"), "") => return Ok(wrong(WHOM, "rules-of-access-nobody-named")),
+    let invalid = |field: &'static str, key: &str| Err(FormErrors::single(field, lang.text(key)).into());
+    let subject_name = lookup::submitted_name(form, SUBJECT);
+    let is_group = match (form.get(FOR), subject_name) {
+        (Some("everybody"), "") => return Ok(Ok(UserSelector::AllUsers)),
+        (Some("everybody"), _) => return Ok(invalid(SUBJECT, "rules-of-access-both")),
+        (Some("group" | "person"), "") => return Ok(invalid(SUBJECT, "rules-of-access-nobody-named")),
         (Some("group"), _) => true,
         (Some("person"), _) => false,
-        _ => return Ok(wrong(FOR, "rules-of-access-choose")),
+        _ => return Ok(invalid(FOR, "rules-of-access-choose")),
     };
-    let found = visitor.lists(Right::Administer, |seen, lists| {
+    let found = visitor.read_listings(Permission::Administer, |reader, lists| {
         Ok(if is_group {
-            match find::group(seen, lists, named)? {
-                Found::One(group) => Ok(Selector::Group(group.key.1)),
-                Found::Several(choices) => Err(choices),
+            match lookup::resolve_group(reader, lists, subject_name)? {
+                NameMatch::Unique(group) => Ok(UserSelector::Group(group.key.1)),
+                NameMatch::Candidates(choices) => Err(choices),
             }
         } else {
-            match find::user(seen, lists, named)? {
-                Found::One(user) => Ok(Selector::Account(user.key.1)),
-                Found::Several(choices) => Err(choices),
+            match lookup::resolve_user(reader, lists, subject_name)? {
+                NameMatch::Unique(user) => Ok(UserSelector::Account(user.key.1)),
+                NameMatch::Candidates(choices) => Err(choices),
             }
         })
     });
     Ok(found.await?.map_err(|choices| {
-        let none = if is_group { "rules-of-access-no-group" } else { "rules-of-access-no-person" };
-        Wrong { faults: Faults::one(WHOM, find::unclear(lang, named, &choices, none)), choices }
+        let fallback = if is_group { "rules-of-access-no-group" } else { "rules-of-access-no-person" };
+        PolicyFormError { faults: FormErrors::single(SUBJECT, lookup::unresolved_message(lang, subject_name, &choices, fallback)), choices }
     }))
 }
 
 /// Parses the policy from the submitted form.
-pub(super) async fn read(visitor: &Visitor) -> Result<Result<PolicyFields, Wrong>, PageError> {
+pub(super) async fn parse(visitor: &AuthenticatedRequest) -> Result<Result<PolicyFields, PolicyFormError>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let rule = form.get(RULE).and_then(Rule::by_name);
-    let matching = form.get(MATCHING).and_then(Matching::by_name);
-    let (selector, mut wrong) = match selector(visitor).await? {
-        Ok(selector) => (Some(selector), Wrong::default()),
-        Err(wrong) => (None, wrong),
+    let rule = form.get(RULE).and_then(PolicyRule::from_name);
+    let matching = form.get(MATCHING).and_then(MatchingPolicy::from_name);
+    let (selector, mut invalid) = match parse_selector(visitor).await? {
+        Ok(selector) => (Some(selector), PolicyFormError::default()),
+        Err(invalid) => (None, invalid),
     };
     for (field, is_missing) in [(RULE, rule.is_none()), (MATCHING, matching.is_none())] {
         if is_missing {
-            wrong.faults.add(field, lang.text("rules-of-access-choose"));
+            invalid.faults.push(field, lang.text("rules-of-access-choose"));
         }
     }
-    let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(wrong)) };
-    let description = trimmed(form.get(NOTE).unwrap_or_default()).to_owned();
-    let attribute = form.get(ATTRIBUTE).map(trimmed).filter(|text| !text.is_empty()).map(PolicyFields::condition);
-    let (scopes, block_parents) = (typed_scopes(form, matching), form.get(BLOCK_PARENTS) == Some("true"));
+    let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(invalid)) };
+    let description = trim(form.get(NOTE).unwrap_or_default()).to_owned();
+    let attribute = form.get(ATTRIBUTE).map(trim).filter(|text| !text.is_empty()).map(PolicyFields::parse_attribute_condition);
+    let (scopes, block_parents) = (parse_scopes(form, matching), form.get(BLOCK_PARENTS) == Some("true"));
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
 
@@ -214,42 +214,42 @@ pub(super) fn block_parents_value(fields: &PolicyFields) -> String {
 }
 
 /// Formats the attribute that a policy requires as `name=value`.
-pub(super) fn condition(fields: &PolicyFields) -> String {
+pub(super) fn format_condition(fields: &PolicyFields) -> String {
     fields.attribute.as_ref().map(|(name, value)| format!("{name}={value}")).unwrap_or_default()
 }
 
 /// Returns the error message for an invalid scope.
-pub(super) fn bad_scope(lang: Lang, scope: &str, fault: PolicyScopeFault) -> String {
-    let key = match fault {
-        PolicyScopeFault::NoPath | PolicyScopeFault::Scope(ScopeFault::Path) => "rules-of-access-bad-path",
-        PolicyScopeFault::Pattern(_) => "rules-of-access-bad-pattern",
-        PolicyScopeFault::TooLong | PolicyScopeFault::Empty | PolicyScopeFault::Scope(_) => "rules-of-access-bad-scope",
+pub(super) fn scope_error_message(lang: Lang, scope: &str, error: PolicyScopeError) -> String {
+    let key = match error {
+        PolicyScopeError::MissingPath | PolicyScopeError::Scope(InvalidScopeError::Path) => "rules-of-access-bad-path",
+        PolicyScopeError::Pattern(_) => "rules-of-access-bad-pattern",
+        PolicyScopeError::TooLong | PolicyScopeError::Empty | PolicyScopeError::Scope(_) => "rules-of-access-bad-scope",
     };
-    lang.with(key, "scope", one_line(scope, 80))
+    lang.with(key, "scope", to_single_line(scope, 80))
 }
 
 /// Converts a domain error to form errors.
-pub(super) fn refused(lang: Lang, fields: &PolicyFields, error: &CreatePolicyError) -> Faults {
+pub(super) fn to_form_errors(lang: Lang, fields: &PolicyFields, error: &CreatePolicyError) -> FormErrors {
     let (field, key) = match error {
-        CreatePolicyError::NoSuchAccount => (WHOM, "rules-of-access-no-person"),
-        CreatePolicyError::NoSuchGroup => (WHOM, "rules-of-access-no-group"),
+        CreatePolicyError::UserNotFound => (SUBJECT, "rules-of-access-no-person"),
+        CreatePolicyError::GroupNotFound => (SUBJECT, "rules-of-access-no-group"),
         CreatePolicyError::Duplicate(_) => (SCOPES, "rules-of-access-same"),
         CreatePolicyError::TooMany | CreatePolicyError::TooManyPatterns => (SCOPES, "rules-of-access-too-many"),
-        CreatePolicyError::Invalid(InvalidPolicy::Description(_)) => (NOTE, "rules-of-access-bad-note"),
-        CreatePolicyError::Invalid(InvalidPolicy::NoScopes | InvalidPolicy::ScopesNeeded(_)) => {
+        CreatePolicyError::Invalid(InvalidPolicyError::Description(_)) => (NOTE, "rules-of-access-bad-note"),
+        CreatePolicyError::Invalid(InvalidPolicyError::EmptyScopes | InvalidPolicyError::ScopesRequired(_)) => {
             (SCOPES, "rules-of-access-scopes-needed")
         }
-        CreatePolicyError::Invalid(InvalidPolicy::Attribute) => (ATTRIBUTE, "rules-of-access-attribute-hint"),
-        CreatePolicyError::Invalid(InvalidPolicy::AttributeTooEarly) => (ATTRIBUTE, "refused-too-early"),
-        CreatePolicyError::Invalid(InvalidPolicy::BlockParents) => {
+        CreatePolicyError::Invalid(InvalidPolicyError::Attribute) => (ATTRIBUTE, "rules-of-access-attribute-hint"),
+        CreatePolicyError::Invalid(InvalidPolicyError::AttributeNeedsUpgrade) => (ATTRIBUTE, "refused-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNotApplicable) => {
             (BLOCK_PARENTS, "rules-of-access-block-parents-unfit")
         }
-        CreatePolicyError::Invalid(InvalidPolicy::BlockParentsTooEarly) => (BLOCK_PARENTS, "refused-too-early"),
-        CreatePolicyError::Invalid(InvalidPolicy::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
-        CreatePolicyError::Invalid(InvalidPolicy::Scope { place, fault }) => {
+        CreatePolicyError::Invalid(InvalidPolicyError::BlockParentsNeedsUpgrade) => (BLOCK_PARENTS, "refused-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicyError::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
+        CreatePolicyError::Invalid(InvalidPolicyError::Scope { index: place, error: fault }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);
-            return Faults::one(SCOPES, bad_scope(lang, scope, *fault));
+            return FormErrors::single(SCOPES, scope_error_message(lang, scope, *fault));
         }
     };
-    Faults::one(field, lang.text(key))
+    FormErrors::single(field, lang.text(key))
 }

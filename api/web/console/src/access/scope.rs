@@ -5,298 +5,298 @@ use axum::response::Response;
 use raft_store_core::{TxDecision, View};
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
-use woad_identity::access::Right;
-use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeError, RealmScopeFault};
-use woad_identity::text::trimmed;
+use woad_identity::access::Permission;
+use woad_identity::realm_scope::{self, NewRealmScope, RealmScopeError, InvalidRealmScopeError};
+use woad_identity::text::trim;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::html::escaped;
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::written::Written;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::escape_text;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::field_change::FieldChange;
 
-use super::scopes::{Known, all, specialties};
-use super::sheet::{self, Sheet, typed, undone_by};
-use super::words::code;
+use super::scopes::{ScopeEntry, list_scopes, describe_flags};
+use super::detail::{self, DetailView, submitted_form, with_undo_fields};
+use super::html::code_html;
 
-const NEW: &str = "/access/scopes/new";
-const LIST: (&str, &str) = ("/access/scopes", "rules-of-access-scope-back");
+const NEW_PATH: &str = "/access/scopes/new";
+const LIST_LINK: (&str, &str) = ("/access/scopes", "rules-of-access-scope-back");
 const SCOPE: &str = "scope";
-const WORDS: &str = "words";
+const DESCRIPTION: &str = "words";
 const RESTRICTED: &str = "restricted";
 const DEFAULT: &str = "default";
 const PATH: &str = "path";
 
 /// The reason a scope was not saved.
-enum NotSaved {
-    Gone,
+enum SaveScopeError {
+    NotFound,
     /// Another user has changed the description in the meantime.
-    Clash(String),
-    Refused(RealmScopeError),
+    Conflict(String),
+    Rejected(RealmScopeError),
 }
 
-const fn ticked(is_so: bool) -> &'static str {
-    if is_so { "true" } else { "" }
+const fn checkbox_value(enabled: bool) -> &'static str {
+    if enabled { "true" } else { "" }
 }
 
 /// Returns the form fields that would create this scope.
-fn as_form(scope: &NewRealmScope) -> Vec<(&'static str, String)> {
-    let ticks = [(RESTRICTED, scope.restricted), (DEFAULT, scope.default), (PATH, scope.path)];
-    let texts = [(SCOPE, scope.value.clone()), (WORDS, scope.description.clone())];
-    texts.into_iter().chain(ticks.map(|(name, is_so)| (name, ticked(is_so).to_owned()))).collect()
+fn to_form_fields(scope: &NewRealmScope) -> Vec<(&'static str, String)> {
+    let checkboxes = [(RESTRICTED, scope.restricted), (DEFAULT, scope.default), (PATH, scope.path)];
+    let texts = [(SCOPE, scope.value.clone()), (DESCRIPTION, scope.description.clone())];
+    texts.into_iter().chain(checkboxes.map(|(name, enabled)| (name, checkbox_value(enabled).to_owned()))).collect()
 }
 
-/// Returns the form fields that would change a scope from `now` to `scope`.
-fn as_change(scope: &NewRealmScope, now: &NewRealmScope) -> Vec<(&'static str, String)> {
+/// Returns the form fields that would change a scope from `current` to `scope`.
+fn to_update_fields(scope: &NewRealmScope, current: &NewRealmScope) -> Vec<(&'static str, String)> {
     let was = [
-        ("was-words", now.description.clone()),
-        ("was-restricted", ticked(now.restricted).to_owned()),
-        ("was-default", ticked(now.default).to_owned()),
-        ("was-path", ticked(now.path).to_owned()),
+        ("was-words", current.description.clone()),
+        ("was-restricted", checkbox_value(current.restricted).to_owned()),
+        ("was-default", checkbox_value(current.default).to_owned()),
+        ("was-path", checkbox_value(current.path).to_owned()),
     ];
-    as_form(scope).into_iter().chain(was).collect()
+    to_form_fields(scope).into_iter().chain(was).collect()
 }
 
-/// Builds the form's main and collapsed inputs. `known` is the existing scope, if any.
-fn inputs(lang: Lang, form: &Form, known: Option<&Known>) -> (Vec<Input>, Vec<Input>) {
-    let now = known.map(Known::fields).unwrap_or_default();
-    let value = Input {
+/// Builds the form's main and collapsed inputs. `entry` is the existing scope, if any.
+fn build_inputs(lang: Lang, form: &Form, entry: Option<&ScopeEntry>) -> (Vec<FormInput>, Vec<FormInput>) {
+    let current = entry.map(ScopeEntry::fields).unwrap_or_default();
+    let value = FormInput {
         hint: lang.text("rules-of-access-scope-value-hint"),
         max: 128,
-        ..Input::line(SCOPE, lang.text("rules-of-access-scope-value"), "off")
+        ..FormInput::single_line(SCOPE, lang.text("rules-of-access-scope-value"), "off")
     };
-    let words = Input {
+    let description = FormInput {
         hint: lang.text("rules-of-access-scope-words-hint"),
-        ..Input::stored(WORDS, lang.text("rules-of-access-scope-words"), &now.description)
+        ..FormInput::from_stored(DESCRIPTION, lang.text("rules-of-access-scope-words"), &current.description)
     };
-    let tick = |id: &str, key: &str, is_so: bool| Input {
-        typed: Typed::Tick,
-        ..Input::stored(id, lang.text(key), ticked(is_so))
+    let checkbox = |id: &str, key: &str, enabled: bool| FormInput {
+        typed: InputKind::Checkbox,
+        ..FormInput::from_stored(id, lang.text(key), checkbox_value(enabled))
     };
-    let system = known.and_then(|known| known.system);
-    let ticks = [
+    let system = entry.and_then(|entry| entry.system);
+    let checkboxes = [
         system
             .is_none_or(|system| !system.restricted)
-            .then(|| tick(RESTRICTED, "rules-of-access-scope-restricted", now.restricted)),
-        Some(tick(DEFAULT, "rules-of-access-scope-default", now.default)),
-        system.is_none().then(|| tick(PATH, "rules-of-access-scope-path", now.path)),
+            .then(|| checkbox(RESTRICTED, "rules-of-access-scope-restricted", current.restricted)),
+        Some(checkbox(DEFAULT, "rules-of-access-scope-default", current.default)),
+        system.is_none().then(|| checkbox(PATH, "rules-of-access-scope-path", current.path)),
     ];
-    let named = known.is_none().then_some(value).into_iter().chain([words]);
-    let typed = |input: Input| input.typed_in(form);
-    (named.map(typed).collect(), ticks.into_iter().flatten().map(typed).collect())
+    let text_inputs = entry.is_none().then_some(value).into_iter().chain([description]);
+    let typed = |input: FormInput| input.with_submitted(form);
+    (text_inputs.map(typed).collect(), checkboxes.into_iter().flatten().map(typed).collect())
 }
 
 /// Converts a domain error to form errors.
-fn refused(lang: Lang, error: RealmScopeError) -> Faults {
+fn to_form_errors(lang: Lang, error: RealmScopeError) -> FormErrors {
     let (field, key) = match error {
-        RealmScopeError::Invalid(RealmScopeFault::Value) => (SCOPE, "rules-of-access-scope-bad-value"),
-        RealmScopeError::Invalid(RealmScopeFault::Power) => (SCOPE, "rules-of-access-scope-power"),
-        RealmScopeError::Invalid(RealmScopeFault::Taken) | RealmScopeError::Exists(_) => {
+        RealmScopeError::Invalid(InvalidRealmScopeError::Value) => (SCOPE, "rules-of-access-scope-bad-value"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Privileged) => (SCOPE, "rules-of-access-scope-power"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Reserved) | RealmScopeError::AlreadyExists(_) => {
             (SCOPE, "rules-of-access-scope-taken")
         }
-        RealmScopeError::Invalid(RealmScopeFault::Path) => (SCOPE, "rules-of-access-scope-bad-path"),
-        RealmScopeError::Invalid(RealmScopeFault::OpenId) => (RESTRICTED, "rules-of-access-scope-openid"),
-        RealmScopeError::Invalid(RealmScopeFault::Description) => (WORDS, "rules-of-access-scope-bad-words"),
-        RealmScopeError::Invalid(RealmScopeFault::RestrictedDefault) => (DEFAULT, "rules-of-access-scope-either"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::PathNotAllowed) => (SCOPE, "rules-of-access-scope-bad-path"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::OpenIdRestricted) => (RESTRICTED, "rules-of-access-scope-openid"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::Description) => (DESCRIPTION, "rules-of-access-scope-bad-words"),
+        RealmScopeError::Invalid(InvalidRealmScopeError::RestrictedDefault) => (DEFAULT, "rules-of-access-scope-either"),
         RealmScopeError::TooMany => (SCOPE, "rules-of-access-scope-too-many"),
-        RealmScopeError::NoSuch(_) => (SCOPE, "rules-of-access-gone"),
+        RealmScopeError::NotFound(_) => (SCOPE, "rules-of-access-gone"),
     };
-    Faults::one(field, lang.text(key))
+    FormErrors::single(field, lang.text(key))
 }
 
-fn more_now(lang: Lang, now: &NewRealmScope) -> String {
-    let special = specialties(lang, now);
-    if special.is_empty() { lang.text("rules-of-access-scope-plain") } else { special.join(" ") }
+fn summarise_flags(lang: Lang, current: &NewRealmScope) -> String {
+    let flags = describe_flags(lang, current);
+    if flags.is_empty() { lang.text("rules-of-access-scope-plain") } else { flags.join(" ") }
 }
 
-async fn draw_new(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), typed(visitor));
-    let sheet = |view: &View<'_>, _| {
-        visitor.see(view, Right::Administer)?;
-        let (inputs, more) = inputs(lang, &form, None);
-        Ok(Some(Sheet {
+async fn render_new(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let detail = |view: &View<'_>, _| {
+        visitor.authorize_read(view, Permission::Administer)?;
+        let (inputs, more) = build_inputs(lang, &form, None);
+        Ok(Some(DetailView {
             title: lang.text("rules-of-access-scope-new-title"),
-            heading: escaped(&lang.text("rules-of-access-scope-new-title")),
-            back: LIST,
-            action: NEW.to_owned(),
+            heading: escape_text(&lang.text("rules-of-access-scope-new-title")),
+            back: LIST_LINK,
+            action: NEW_PATH.to_owned(),
             inputs,
             more,
-            more_now: more_now(lang, &NewRealmScope::default()),
+            more_now: summarise_flags(lang, &NewRealmScope::default()),
             submit: "rules-of-access-scope-save",
-            ..Sheet::default()
+            ..DetailView::default()
         }))
     };
-    sheet::draw(visitor, faults, sheet).await
+    detail::render(visitor, errors, detail).await
 }
 
 /// Returns the URL of a scope's page.
-fn href(known: &Known) -> String {
-    format!("{}/{}", LIST.0, known.key())
+fn href(entry: &ScopeEntry) -> String {
+    format!("{}/{}", LIST_LINK.0, entry.key())
 }
 
 /// Renders the page of an existing scope. `theirs` is the description that another user has saved in the meantime.
-async fn draw_one(visitor: &Visitor, faults: Faults, theirs: Option<String>) -> Result<Response, PageError> {
-    let (lang, form) = (visitor.lang(), typed(visitor));
-    let sheet = |view: &View<'_>, _| {
-        visitor.see(view, Right::Administer)?;
-        let is_meant = |known: &Known| known.key() == visitor.path(0) && known.can_change();
-        let Some(known) = all(view, visitor.realm())?.into_iter().find(is_meant) else { return Ok(None) };
-        let (mut inputs, more) = inputs(lang, &form, Some(&known));
-        if let Some(words) = inputs.iter_mut().find(|input| input.id == WORDS && theirs.is_some()) {
-            words.was.clone_from(&theirs);
+async fn render_existing(visitor: &AuthenticatedRequest, errors: FormErrors, theirs: Option<String>) -> Result<Response, PageError> {
+    let (lang, form) = (visitor.lang(), submitted_form(visitor));
+    let detail = |view: &View<'_>, _| {
+        visitor.authorize_read(view, Permission::Administer)?;
+        let is_requested = |entry: &ScopeEntry| entry.key() == visitor.path_param(0) && entry.can_change();
+        let Some(entry) = list_scopes(view, visitor.realm())?.into_iter().find(is_requested) else { return Ok(None) };
+        let (mut inputs, more) = build_inputs(lang, &form, Some(&entry));
+        if let Some(description) = inputs.iter_mut().find(|input| input.id == DESCRIPTION && theirs.is_some()) {
+            description.was.clone_from(&theirs);
         }
         let delete =
-            if known.system.is_some() { "rules-of-access-scope-usual" } else { "rules-of-access-scope-delete" };
-        Ok(Some(Sheet {
-            title: known.scope.value.clone(),
-            heading: code(&known.scope.value),
-            back: LIST,
-            action: href(&known),
+            if entry.system.is_some() { "rules-of-access-scope-usual" } else { "rules-of-access-scope-delete" };
+        Ok(Some(DetailView {
+            title: entry.scope.value.clone(),
+            heading: code_html(&entry.scope.value),
+            back: LIST_LINK,
+            action: href(&entry),
             inputs,
             more,
-            more_now: more_now(lang, &known.fields()),
+            more_now: summarise_flags(lang, &entry.fields()),
             submit: "rules-of-access-scope-save",
-            delete: known.own.is_some().then_some(delete),
-            ..Sheet::default()
+            delete: entry.own.is_some().then_some(delete),
+            ..DetailView::default()
         }))
     };
-    sheet::draw(visitor, faults, sheet).await
+    detail::render(visitor, errors, detail).await
 }
 
-async fn gone(visitor: &Visitor) -> Result<Response, PageError> {
-    visitor.tell(LIST.0, Outcome::bad(visitor.lang().text("rules-of-access-gone"))).await
+async fn redirect_not_found(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
+    visitor.redirect_with_outcome(LIST_LINK.0, FlashMessage::failure(visitor.lang().text("rules-of-access-gone"))).await
 }
 
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    draw_new(&Visitor::opening(services, call).await?, Faults::none()).await
+    render_new(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
 pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw_new(&visitor, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render_new(&visitor, FormErrors::empty()).await;
     }
     let (lang, form, realm) = (visitor.lang(), visitor.form(), visitor.realm());
-    let sent = |name: &str| trimmed(form.get(name).unwrap_or_default()).to_owned();
-    let value = sent(SCOPE);
+    let field_value = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
+    let value = field_value(SCOPE);
     let before_path = value.strip_suffix(":/");
     let new = NewRealmScope {
         value: before_path.unwrap_or(&value).to_owned(),
-        description: sent(WORDS),
+        description: field_value(DESCRIPTION),
         restricted: form.has(RESTRICTED),
         default: form.has(DEFAULT),
         path: form.has(PATH) || before_path.is_some(),
     };
-    let made = visitor.transact(|tx| {
-        visitor.see(tx, Right::Administer)?;
+    let created = visitor.transact(|tx| {
+        visitor.authorize_read(tx, Permission::Administer)?;
         // An existing scope is edited on its own page.
-        if all(tx, realm)?.iter().any(|known| known.fields().value == new.value) {
-            return Ok(TxDecision::NoWrite(Err(RealmScopeFault::Taken.into())));
+        if list_scopes(tx, realm)?.iter().any(|entry| entry.fields().value == new.value) {
+            return Ok(TxDecision::NoWrite(Err(InvalidRealmScopeError::Reserved.into())));
         }
         realm_scope::create(tx, realm, &new, &visitor.caller)
     });
-    match made.await? {
+    match created.await? {
         Ok(id) => {
-            let outcome = Outcome::good(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
+            let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
             let undo = [("act", "delete".to_owned()), ("sure", new.value)];
-            visitor.tell(LIST.0, undone_by(outcome, &format!("{}/{id}", LIST.0), &undo)).await
+            visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(outcome, &format!("{}/{id}", LIST_LINK.0), &undo)).await
         }
-        Err(error) => draw_new(&visitor, refused(lang, error)).await,
+        Err(error) => render_new(&visitor, to_form_errors(lang, error)).await,
     }
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    draw_one(&Visitor::opening(services, call).await?, Faults::none(), None).await
+    render_existing(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty(), None).await
 }
 
-pub(super) async fn change(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw_one(&visitor, Faults::none(), None).await;
+pub(super) async fn update(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render_existing(&visitor, FormErrors::empty(), None).await;
     }
     if visitor.form().get("act") == Some("delete") { delete(&visitor).await } else { save(&visitor).await }
 }
 
-async fn save(visitor: &Visitor) -> Result<Response, PageError> {
+async fn save(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     let (lang, form, realm) = (visitor.lang(), visitor.form(), visitor.realm());
     let saved = visitor.transact(|tx| {
-        visitor.see(tx, Right::Administer)?;
-        let Some(known) = all(tx, realm)?.into_iter().find(|known| known.key() == visitor.path(0)) else {
-            return Ok(TxDecision::NoWrite(Err(NotSaved::Gone)));
+        visitor.authorize_read(tx, Permission::Administer)?;
+        let Some(entry) = list_scopes(tx, realm)?.into_iter().find(|entry| entry.key() == visitor.path_param(0)) else {
+            return Ok(TxDecision::NoWrite(Err(SaveScopeError::NotFound)));
         };
-        let old = known.fields();
-        let description = match Written::of(form, WORDS, &old.description) {
-            Written::Same => old.description.clone(),
-            Written::New(words) => words,
-            Written::Clash(theirs) => return Ok(TxDecision::NoWrite(Err(NotSaved::Clash(theirs)))),
+        let old = entry.fields();
+        let description = match FieldChange::from_form(form, DESCRIPTION, &old.description) {
+            FieldChange::Unchanged => old.description.clone(),
+            FieldChange::Updated(words) => words,
+            FieldChange::Conflict(theirs) => return Ok(TxDecision::NoWrite(Err(SaveScopeError::Conflict(theirs)))),
         };
-        let tick = |name: &str, now: bool| {
-            Written::of(form, name, ticked(now)).new_value().map_or(now, |value| !value.is_empty())
+        let checkbox = |name: &str, current: bool| {
+            FieldChange::from_form(form, name, checkbox_value(current)).new_value().map_or(current, |value| !value.is_empty())
         };
         let new = NewRealmScope {
             value: old.value.clone(),
             description,
-            restricted: tick(RESTRICTED, old.restricted),
-            default: tick(DEFAULT, old.default),
-            path: tick(PATH, old.path),
+            restricted: checkbox(RESTRICTED, old.restricted),
+            default: checkbox(DEFAULT, old.default),
+            path: checkbox(PATH, old.path),
         };
-        let described = realm_scope::describe(tx, realm, &new, &visitor.caller)?;
-        Ok(described.map(|described| described.map(|()| (href(&known), old, new)).map_err(NotSaved::Refused)))
+        let described = realm_scope::upsert(tx, realm, &new, &visitor.caller)?;
+        Ok(described.map(|described| described.map(|()| (href(&entry), old, new)).map_err(SaveScopeError::Rejected)))
     });
     match saved.await? {
         Ok((href, old, new)) => {
-            let outcome = Outcome::good(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
-            let outcome = if old == new { outcome } else { undone_by(outcome, &href, &as_change(&old, &new)) };
-            visitor.tell(LIST.0, outcome).await
+            let outcome = FlashMessage::success(lang.with("rules-of-access-scope-done", "scope", new.value.as_str()));
+            let outcome = if old == new { outcome } else { with_undo_fields(outcome, &href, &to_update_fields(&old, &new)) };
+            visitor.redirect_with_outcome(LIST_LINK.0, outcome).await
         }
-        Err(NotSaved::Gone) => gone(visitor).await,
-        Err(NotSaved::Clash(theirs)) => {
-            let faults = Faults::one(WORDS, lang.with("field-clash", "theirs", theirs.as_str()));
-            draw_one(visitor, faults, Some(theirs)).await
+        Err(SaveScopeError::NotFound) => redirect_not_found(visitor).await,
+        Err(SaveScopeError::Conflict(theirs)) => {
+            let errors = FormErrors::single(DESCRIPTION, lang.with("field-clash", "theirs", theirs.as_str()));
+            render_existing(visitor, errors, Some(theirs)).await
         }
-        Err(NotSaved::Refused(error)) => draw_one(visitor, refused(lang, error), None).await,
+        Err(SaveScopeError::Rejected(error)) => render_existing(visitor, to_form_errors(lang, error), None).await,
     }
 }
 
 /// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
-async fn delete(visitor: &Visitor) -> Result<Response, PageError> {
+async fn delete(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
     let (lang, realm) = (visitor.lang(), visitor.realm());
     let found = visitor.read(|view| {
-        visitor.see(view, Right::Administer)?;
-        Ok(all(view, realm)?.into_iter().find(|known| known.key() == visitor.path(0)))
+        visitor.authorize_read(view, Permission::Administer)?;
+        Ok(list_scopes(view, realm)?.into_iter().find(|entry| entry.key() == visitor.path_param(0)))
     });
-    let Some(known) = found.await? else { return gone(visitor).await };
-    let Some(own) = &known.own else { return gone(visitor).await };
-    let old = known.fields();
-    if known.system.is_none() && !visitor.is_sure(&old.value) {
-        let question = Question {
+    let Some(entry) = found.await? else { return redirect_not_found(visitor).await };
+    let Some(own) = &entry.own else { return redirect_not_found(visitor).await };
+    let old = entry.fields();
+    if entry.system.is_none() && !visitor.has_confirmed(&old.value) {
+        let prompt = ConfirmationPrompt {
             title: lang.with("rules-of-access-scope-delete-title", "scope", old.value.as_str()),
-            words: vec![Safe(escaped(&lang.text("rules-of-access-scope-delete-words")))],
+            words: vec![Safe(escape_text(&lang.text("rules-of-access-scope-delete-words")))],
             submit: lang.text("rules-of-access-scope-delete"),
-            action: href(&known),
+            action: href(&entry),
             fields: vec![("act".to_owned(), "delete".to_owned())],
             sure: old.value,
-            back: href(&known),
-            ..Question::default()
+            back: href(&entry),
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(Place::Access, question).await;
+        return visitor.render_confirmation(MenuSection::Access, prompt).await;
     }
     let deleted = visitor.transact(|tx| realm_scope::delete(tx, realm, own.key.1, &visitor.caller));
     if deleted.await?.is_err() {
-        return gone(visitor).await;
+        return redirect_not_found(visitor).await;
     }
-    let says = lang.with("rules-of-access-scope-done-deleted", "scope", old.value.as_str());
-    let (action, fields) = match known.system {
-        None => (NEW.to_owned(), as_form(&old)),
-        Some(usual) => {
-            let usual =
-                NewRealmScope { restricted: usual.restricted, default: usual.default, ..NewRealmScope::default() };
-            (href(&known), as_change(&old, &usual))
+    let message = lang.with("rules-of-access-scope-done-deleted", "scope", old.value.as_str());
+    let (action, fields) = match entry.system {
+        None => (NEW_PATH.to_owned(), to_form_fields(&old)),
+        Some(defaults) => {
+            let defaults =
+                NewRealmScope { restricted: defaults.restricted, default: defaults.default, ..NewRealmScope::default() };
+            (href(&entry), to_update_fields(&old, &defaults))
         }
     };
-    visitor.tell(LIST.0, undone_by(Outcome::good(says), &action, &fields)).await
+    visitor.redirect_with_outcome(LIST_LINK.0, with_undo_fields(FlashMessage::success(message), &action, &fields)).await
 }

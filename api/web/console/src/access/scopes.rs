@@ -1,45 +1,45 @@
 //! `GET /access/scopes`: lists the scopes that clients can request, with the descriptions that users see.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::RealmId;
-use woad_identity::access::Seen;
+use woad_identity::access::ReadAccess;
 use woad_identity::realm_scope::{self, KnownScope, NewRealmScope, RealmScopes};
-use woad_identity::scope::system::{Power, SYSTEM_SCOPES, SystemScope};
+use woad_identity::scope::system::{ScopePrivilege, SYSTEM_SCOPES, SystemScope};
 use woad_ui::error::PageError;
-use woad_ui::html::{escaped, fill};
-use woad_ui::scopes::{OwnWords, line};
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::{escape_text, message_with_html};
+use woad_ui::scopes::{CustomScopeDescriptions, describe};
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::list::{self, About, Line, Tab};
-use super::words::{code, plain};
+use super::list::{self, ListConfig, ListRow, AccessTab};
+use super::html::{code_html, strip_html};
 
-const ABOUT: About = About {
-    tab: Tab::Scopes,
+const LIST_CONFIG: ListConfig = ListConfig {
+    tab: AccessTab::Scopes,
     title: "rules-of-access-scopes-title",
     intro: "rules-of-access-scopes-intro",
     count: "rules-of-access-scopes-count",
     search: "rules-of-access-scopes-search",
     none: "rules-of-access-scopes-intro",
     add: ("/access/scopes/new", "rules-of-access-scopes-add"),
-    file: "rules-of-access-scopes-file",
+    file_name: "rules-of-access-scopes-file",
     heads: &["scope", "words", "notes"],
 };
 
 /// A built-in or realm-defined scope.
 #[derive(Clone)]
-pub(super) struct Known {
+pub(super) struct ScopeEntry {
     pub(super) scope: KnownScope,
     /// The realm's own definition of the scope, if any.
-    pub(super) own: Option<Stored<RealmScopes>>,
+    pub(super) own: Option<StoredRecord<RealmScopes>>,
     /// The built-in definition; `None` if the realm added the scope.
     pub(super) system: Option<SystemScope>,
 }
 
-impl Known {
+impl ScopeEntry {
     /// Returns the scope's URL segment: its name if it is built in, otherwise its numeric ID in the realm.
     pub(super) fn key(&self) -> String {
         let number = self.own.as_ref().filter(|_| self.system.is_none()).map(|own| own.key.1.to_string());
@@ -48,7 +48,7 @@ impl Known {
 
     /// Returns whether the scope can be edited.
     pub(super) fn can_change(&self) -> bool {
-        Power::of(&self.scope.value) == Power::None
+        ScopePrivilege::from_scope(&self.scope.value) == ScopePrivilege::None
     }
 
     /// Returns the scope's current settings.
@@ -63,50 +63,50 @@ impl Known {
 }
 
 /// Describes the flags that are set on a scope, as plain text.
-pub(super) fn specialties(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
+pub(super) fn describe_flags(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
     let all = [
         (scope.restricted, "rules-of-access-scope-restricted"),
         (scope.default, "rules-of-access-scope-default"),
         (scope.path, "rules-of-access-scope-path"),
     ];
-    all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, key)| lang.text(key)).collect()
+    all.into_iter().filter(|(enabled, _)| *enabled).map(|(_, key)| lang.text(key)).collect()
 }
 
 /// Lists all scopes of the realm, including the built-in ones.
-pub(super) fn all(read: &impl Read, realm: &RealmId) -> Result<Vec<Known>, Abort> {
+pub(super) fn list_scopes(read: &impl Read, realm: &RealmId) -> Result<Vec<ScopeEntry>, AbortError> {
     let own = realm_scope::list(read, realm)?;
-    let with_own = |scope: KnownScope| {
-        let is_meant = |own: &&Stored<RealmScopes>| {
-            let end = if own.row.path { ":/" } else { "" };
-            scope.value.strip_suffix(end) == Some(own.row.value.as_str())
+    let to_entry = |scope: KnownScope| {
+        let is_match = |own: &&StoredRecord<RealmScopes>| {
+            let suffix = if own.row.path { ":/" } else { "" };
+            scope.value.strip_suffix(suffix) == Some(own.row.value.as_str())
         };
-        let own = own.iter().find(is_meant).cloned();
+        let own = own.iter().find(is_match).cloned();
         let system = SYSTEM_SCOPES.iter().find(|system| system.value == scope.value).copied();
-        Known { scope, own, system }
+        ScopeEntry { scope, own, system }
     };
-    Ok(realm_scope::known(read, realm)?.into_iter().map(with_own).collect())
+    Ok(realm_scope::list_known(read, realm)?.into_iter().map(to_entry).collect())
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
-    let entries = |view: &View<'_>, _: Seen<'_, View<'_>>| {
-        let own = OwnWords::of(view, visitor.realm())?;
-        let with_words = |known: Known| {
-            let words = line(lang, &own, &known.scope.value).words.0;
-            (known, fill(lang, "can", &[("what", words)]).0)
+    let entries = |view: &View<'_>, _: ReadAccess<'_, View<'_>>| {
+        let own = CustomScopeDescriptions::load(view, visitor.realm())?;
+        let with_description = |entry: ScopeEntry| {
+            let description = describe(lang, &own, &entry.scope.value).words.0;
+            (entry, message_with_html(lang, "can", &[("what", description)]).0)
         };
-        Ok(all(view, visitor.realm())?.into_iter().map(with_words).collect())
+        Ok(list_scopes(view, visitor.realm())?.into_iter().map(with_description).collect())
     };
-    let line = |_: Seen<'_, View<'_>>, (known, words): (Known, String), changes: bool| {
-        let special = specialties(lang, &known.fields()).join(" ");
-        Ok(Line {
-            words: code(&known.scope.value),
-            href: (changes && known.can_change()).then(|| format!("/access/scopes/{}", known.key())),
-            cells: vec![known.scope.value, plain(&words), special.clone()],
-            notes: vec![words, escaped(&special)],
+    let line = |_: ReadAccess<'_, View<'_>>, (entry, description): (ScopeEntry, String), can_edit: bool| {
+        let flags = describe_flags(lang, &entry.fields()).join(" ");
+        Ok(ListRow {
+            words: code_html(&entry.scope.value),
+            href: (can_edit && entry.can_change()).then(|| format!("/access/scopes/{}", entry.key())),
+            cells: vec![entry.scope.value, strip_html(&description), flags.clone()],
+            notes: vec![description, escape_text(&flags)],
             forbids: false,
         })
     };
-    list::show(&visitor, &ABOUT, entries, line).await
+    list::show(&visitor, &LIST_CONFIG, entries, line).await
 }

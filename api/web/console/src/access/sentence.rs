@@ -1,62 +1,62 @@
 //! Describes a scope policy as a sentence: "Members of atlas may use storage.write below /atlas."
 
-use raft_store_core::{Abort, Read};
-use woad_enrolment::group_request::called;
-use woad_identity::access::Seen;
-use woad_identity::policy::{PolicyFields, Rule, Selector};
+use raft_store_core::{AbortError, Read};
+use woad_enrolment::group_request::display_name;
+use woad_identity::access::ReadAccess;
+use woad_identity::policy::{PolicyFields, PolicyRule, UserSelector};
 use woad_identity::user::User;
-use woad_ui::html::{fill, isolated};
-use woad_ui::text::Lang;
+use woad_ui::html::{message_with_html, isolate};
+use woad_ui::i18n::Lang;
 
-use super::words::scopes;
+use super::html::format_scopes;
 
 /// Formats a user so that they cannot be confused with a namesake: "Mira Vogt (mira)".
-pub(super) fn person(row: &User) -> String {
-    let name = called(row);
+pub(super) fn user_label(row: &User) -> String {
+    let name = display_name(row);
     if name == row.user_name { name } else { format!("{name} ({})", row.user_name) }
 }
 
 /// Returns the name of the user or group to which a policy applies; empty if it applies to all users.
-pub(super) fn whom(lang: Lang, seen: Seen<'_, impl Read>, selector: Selector) -> Result<String, Abort> {
+pub(super) fn subject_name(lang: Lang, reader: ReadAccess<'_, impl Read>, selector: UserSelector) -> Result<String, AbortError> {
     Ok(match selector {
-        Selector::Everybody => String::new(),
-        Selector::Account(id) => seen.user(id)?.map_or_else(|| id.to_string(), |user| person(&user.row)),
-        Selector::Group(id) => seen.full_name(id)?.unwrap_or_else(|| lang.text("rules-of-access-gone-group")),
+        UserSelector::AllUsers => String::new(),
+        UserSelector::Account(id) => reader.user(id)?.map_or_else(|| id.to_string(), |user| user_label(&user.row)),
+        UserSelector::Group(id) => reader.full_name(id)?.unwrap_or_else(|| lang.text("rules-of-access-gone-group")),
     })
 }
 
 /// Describes a policy as an HTML sentence.
-pub(super) fn of(lang: Lang, seen: Seen<'_, impl Read>, fields: &PolicyFields) -> Result<String, Abort> {
-    Ok(about(lang, &whom(lang, seen, fields.selector)?, fields))
+pub(super) fn describe_policy(lang: Lang, reader: ReadAccess<'_, impl Read>, fields: &PolicyFields) -> Result<String, AbortError> {
+    Ok(describe_with_name(lang, &subject_name(lang, reader, fields.selector)?, fields))
 }
 
-/// Describes a policy as an HTML sentence, given the name that [`whom`] returned.
-pub(super) fn about(lang: Lang, name: &str, fields: &PolicyFields) -> String {
+/// Describes a policy as an HTML sentence, given the name that [`subject_name`] returned.
+pub(super) fn describe_with_name(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     let key = match (fields.selector, fields.rule, &fields.scopes) {
-        (Selector::Everybody, Rule::Permit, Some(_)) => "rules-of-access-all-may",
-        (Selector::Everybody, Rule::Permit, None) => "rules-of-access-all-may-any",
-        (Selector::Everybody, Rule::Deny, Some(_)) => "rules-of-access-all-not",
-        (Selector::Everybody, Rule::Deny, None) => "rules-of-access-all-not-any",
-        (Selector::Group(_), Rule::Permit, Some(_)) => "rules-of-access-group-may",
-        (Selector::Group(_), Rule::Permit, None) => "rules-of-access-group-may-any",
-        (Selector::Group(_), Rule::Deny, Some(_)) => "rules-of-access-group-not",
-        (Selector::Group(_), Rule::Deny, None) => "rules-of-access-group-not-any",
-        (Selector::Account(_), Rule::Permit, Some(_)) => "rules-of-access-person-may",
-        (Selector::Account(_), Rule::Permit, None) => "rules-of-access-person-may-any",
-        (Selector::Account(_), Rule::Deny, Some(_)) => "rules-of-access-person-not",
-        (Selector::Account(_), Rule::Deny, None) => "rules-of-access-person-not-any",
+        (UserSelector::AllUsers, PolicyRule::Permit, Some(_)) => "rules-of-access-all-may",
+        (UserSelector::AllUsers, PolicyRule::Permit, None) => "rules-of-access-all-may-any",
+        (UserSelector::AllUsers, PolicyRule::Deny, Some(_)) => "rules-of-access-all-not",
+        (UserSelector::AllUsers, PolicyRule::Deny, None) => "rules-of-access-all-not-any",
+        (UserSelector::Group(_), PolicyRule::Permit, Some(_)) => "rules-of-access-group-may",
+        (UserSelector::Group(_), PolicyRule::Permit, None) => "rules-of-access-group-may-any",
+        (UserSelector::Group(_), PolicyRule::Deny, Some(_)) => "rules-of-access-group-not",
+        (UserSelector::Group(_), PolicyRule::Deny, None) => "rules-of-access-group-not-any",
+        (UserSelector::Account(_), PolicyRule::Permit, Some(_)) => "rules-of-access-person-may",
+        (UserSelector::Account(_), PolicyRule::Permit, None) => "rules-of-access-person-may-any",
+        (UserSelector::Account(_), PolicyRule::Deny, Some(_)) => "rules-of-access-person-not",
+        (UserSelector::Account(_), PolicyRule::Deny, None) => "rules-of-access-person-not-any",
     };
-    let named = fields.scopes.as_deref().unwrap_or_default().iter();
-    let what = scopes(lang, fields.rule, named.map(|scope| (fields.matching, scope.as_str())));
-    let mut says = fill(lang, key, &[("what", what), ("name", isolated(name))]).0;
+    let scope_names = fields.scopes.as_deref().unwrap_or_default().iter();
+    let scope_list = format_scopes(lang, fields.rule, scope_names.map(|scope| (fields.matching, scope.as_str())));
+    let mut sentence = message_with_html(lang, key, &[("what", scope_list), ("name", isolate(name))]).0;
     if fields.block_parents {
-        says = format!("{says} {}", fill(lang, "rules-of-access-parents-blocked", &[]).0);
+        sentence = format!("{sentence} {}", message_with_html(lang, "rules-of-access-parents-blocked", &[]).0);
     } else if fields.leaves_parents_open() {
-        says = format!("{says} {}", fill(lang, "weak-parents-open", &[]).0);
+        sentence = format!("{sentence} {}", message_with_html(lang, "weak-parents-open", &[]).0);
     }
-    let Some((attribute, value)) = &fields.attribute else { return says };
+    let Some((attribute, value)) = &fields.attribute else { return sentence };
     format!(
-        "{says} {}",
-        fill(lang, "rules-of-access-only-with", &[("attribute", isolated(&format!("{attribute}={value}")))]).0
+        "{sentence} {}",
+        message_with_html(lang, "rules-of-access-only-with", &[("attribute", isolate(&format!("{attribute}={value}")))]).0
     )
 }

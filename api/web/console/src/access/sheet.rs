@@ -5,24 +5,24 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use woad_http::Form;
-use woad_http::page::PageFault;
-use woad_identity::access::Right;
+use woad_http::page::PageErrorKind;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::groups;
 
 /// The content of a detail page.
 #[derive(Default)]
-pub(super) struct Sheet {
+pub(super) struct DetailView {
     /// The browser title, as plain text.
     pub(super) title: String,
     /// The heading, as HTML.
@@ -35,9 +35,9 @@ pub(super) struct Sheet {
     pub(super) action: String,
     pub(super) hidden: Vec<(&'static str, String)>,
     /// The form's inputs; empty if the page is read-only.
-    pub(super) inputs: Vec<Input>,
+    pub(super) inputs: Vec<FormInput>,
     /// The collapsed inputs. `more_now` summarises their current values.
-    pub(super) more: Vec<Input>,
+    pub(super) more: Vec<FormInput>,
     pub(super) more_now: String,
     /// The message key for the submit button.
     pub(super) submit: &'static str,
@@ -47,50 +47,50 @@ pub(super) struct Sheet {
 
 #[derive(Template)]
 #[template(path = "access_sheet.html")]
-struct SheetTemplate {
-    shell: Shell,
+struct AccessDetailPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
-    sheet: Sheet,
+    sheet: DetailView,
     heading: Safe<String>,
     notes: Vec<Safe<String>>,
-    faults: Faults,
+    faults: FormErrors,
 }
 
 /// Returns the submitted form for redisplay. It is empty if nothing was submitted or another user filled it in.
-pub(super) fn typed(visitor: &Visitor) -> Form {
+pub(super) fn submitted_form(visitor: &AuthenticatedRequest) -> Form {
     let form = visitor.form();
-    if visitor.only_shows() && !form.has("by") { Form::default() } else { form.clone() }
+    if visitor.is_redisplay() && !form.has("by") { Form::default() } else { form.clone() }
 }
 
-/// Renders the page. `sheet` builds its content, given whether the caller may edit, and returns `None` if the object
+/// Renders the page. `detail` builds its content, given whether the caller may edit, and returns `None` if the object
 /// does not exist.
-pub(super) async fn draw(
-    visitor: &Visitor,
-    faults: Faults,
-    sheet: impl Fn(&View<'_>, bool) -> Result<Option<Sheet>, Abort> + Send + Sync,
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    errors: FormErrors,
+    detail: impl Fn(&View<'_>, bool) -> Result<Option<DetailView>, AbortError> + Send + Sync,
 ) -> Result<Response, PageError> {
     let read = visitor.read(|view| {
-        let sheet = sheet(view, visitor.has(view, Right::Administer)?)?;
-        Ok((visitor.shell(view, Place::Access)?, sheet))
+        let detail = detail(view, visitor.has_permission(view, Permission::Administer)?)?;
+        Ok((visitor.shell(view, MenuSection::Access)?, detail))
     });
-    let (shell, sheet) = read.await?;
-    let mut sheet = sheet.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
-    let status = if faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = SheetTemplate {
+    let (shell, detail) = read.await?;
+    let mut detail = detail.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let template = AccessDetailPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
-        shell: Shell { failed: !faults.is_empty(), ..shell },
-        heading: Safe(std::mem::take(&mut sheet.heading)),
-        notes: std::mem::take(&mut sheet.notes).into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
-        sheet,
-        faults,
+        by: visitor.user_id().to_string(),
+        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        heading: Safe(std::mem::take(&mut detail.heading)),
+        notes: std::mem::take(&mut detail.notes).into_iter().filter(|note| !note.is_empty()).map(Safe).collect(),
+        sheet: detail,
+        faults: errors,
     };
-    Ok(page::show_console(status, &template))
+    Ok(page::render_console(status, &template))
 }
 
 /// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.
-pub(super) fn undone_by(outcome: Outcome, action: &str, fields: &[(&str, String)]) -> Outcome {
+pub(super) fn with_undo_fields(outcome: FlashMessage, action: &str, fields: &[(&str, String)]) -> FlashMessage {
     let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
-    groups::undone_by(outcome, action, &fields)
+    groups::with_undo_fields(outcome, action, &fields)
 }

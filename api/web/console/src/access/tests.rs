@@ -1,28 +1,28 @@
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::client::{ClientPatch, GrantType, NewClient};
 use woad_identity::group::{self, NewGroup};
-use woad_identity::policy::{Matching, PolicyFields, Rule, Selector};
+use woad_identity::policy::{MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
 use woad_identity::scope::ScopeList;
-use woad_identity::token::{Preview, preview};
+use woad_identity::token::{PreviewRequest, preview_scopes};
 use woad_identity::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId, realm};
-use woad_ui::text::Lang;
+use woad_ui::i18n::Lang;
 
-use super::sentence::about;
-use super::words::plain;
-use crate::testing::{Answer, BEN, Browser, MIRA, Page, World, vo};
-use woad_test_realm::controls::unclear;
+use super::policy_text::describe_with_name;
+use super::html::strip_html;
+use crate::testing::{TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
+use woad_test_realm::controls::find_ambiguous_names;
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 const SCOPES: &str = "openid storage.read:/ storage.modify:/";
 
 /// Creates a fixture in which Mira is in atlas, Ben is not, and each client may request all of [`SCOPES`].
-fn world() -> World {
-    let world = World::new();
+fn setup() -> ConsoleFixture {
+    let fixture = ConsoleFixture::new();
     let atlas = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &atlas, &Caller::system()));
+    fixture.run_operation(|tx| group::create(tx, &vo(), &atlas, &Caller::system()));
     let by = Provenance::Administrator;
-    world.decided(|tx| group::add_member(tx, &vo(), MIRA, ATLAS, None, by, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, ATLAS, None, by, &Caller::system()));
     for (id, name) in [("rucio", "Data mover"), ("portal", "Portal")] {
         let fields = ClientPatch {
             client_name: Some(name.into()),
@@ -31,40 +31,40 @@ fn world() -> World {
             grant_types: Some(vec!["authorization_code".into()]),
             ..ClientPatch::default()
         };
-        world.client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
+        fixture.insert_client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
     }
-    world
+    fixture
 }
 
 /// Returns the scopes that the domain would put into the user's token for `rucio`.
-fn token(world: &World, user: UserId, asked: &str) -> String {
-    let scopes = ScopeList::parse(asked).unwrap();
-    let given = world.memory.look(|view| {
+fn token_scopes(fixture: &ConsoleFixture, user: UserId, requested: &str) -> String {
+    let scopes = ScopeList::parse(requested).unwrap();
+    let granted = fixture.memory.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
         let caller = Caller::system();
         let client =
-            access::see(view, &vo(), &caller, Right::ReadClients)?.client(&ClientId::parse("rucio").unwrap())?;
+            access::authorize_read(view, &vo(), &caller, Permission::ReadClients)?.client(&ClientId::parse("rucio").unwrap())?;
         let grant = GrantType::AuthorizationCode;
-        let ask =
-            Preview { client: &client.unwrap(), user: Some(user), grant, scopes: Some(&scopes), expires_in: None };
-        preview(view, &realm, &ask)
+        let request =
+            PreviewRequest { client: &client.unwrap(), user: Some(user), grant, scopes: Some(&scopes), expires_in: None };
+        preview_scopes(view, &realm, &request)
     });
-    given.unwrap().unwrap().to_string()
+    granted.unwrap().unwrap().to_string()
 }
 
 /// Follows the redirect after a form submission.
-async fn after(browser: &Browser<'_>, answer: Answer) -> Answer {
-    assert_eq!(answer.status, 303, "{}", answer.text);
-    browser.get(answer.headers["location"].to_str().unwrap()).await
+async fn follow_redirect(browser: &Browser<'_>, response: TestResponse) -> TestResponse {
+    assert_eq!(response.status, 303, "{}", response.text);
+    browser.get(response.headers["location"].to_str().unwrap()).await
 }
 
 /// Returns the text of a page without its markup.
-fn text(answer: &Answer) -> String {
-    answer.page();
-    plain(&answer.text)
+fn page_text(response: &TestResponse) -> String {
+    response.elements();
+    strip_html(&response.text)
 }
 
-const FORBID: [(&str, &str); 5] = [
+const DENY_FORM: [(&str, &str); 5] = [
     ("rule", "DENY"),
     ("for", "group"),
     ("whom", "atlas"),
@@ -73,12 +73,12 @@ const FORBID: [(&str, &str); 5] = [
 ];
 
 #[test]
-fn each_kind_of_rule_is_a_sentence() {
-    let (group, person) = (Selector::Group(ATLAS), Selector::Account(MIRA));
-    let (equal, path, pattern) = (Matching::Equal, Matching::Path, Matching::Regexp);
+fn each_kind_of_scope_policy_has_a_sentence() {
+    let (group, user) = (UserSelector::Group(ATLAS), UserSelector::Account(MIRA));
+    let (equal, path, pattern) = (MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp);
     for (rule, selector, name, matching, scopes, english, german) in [
         (
-            Rule::Permit,
+            PolicyRule::Permit,
             group,
             "atlas",
             path,
@@ -87,7 +87,7 @@ fn each_kind_of_rule_is_a_sentence() {
             "Mitglieder von atlas dürfen storage.write unterhalb von /atlas nutzen.",
         ),
         (
-            Rule::Deny,
+            PolicyRule::Deny,
             group,
             "atlas",
             equal,
@@ -96,8 +96,8 @@ fn each_kind_of_rule_is_a_sentence() {
             "Niemand aus atlas darf email oder phone nutzen.",
         ),
         (
-            Rule::Permit,
-            Selector::Everybody,
+            PolicyRule::Permit,
+            UserSelector::AllUsers,
             "",
             equal,
             "a b c d e f g",
@@ -105,8 +105,8 @@ fn each_kind_of_rule_is_a_sentence() {
             "Alle dürfen a, b, c, d, e und 2 weitere nutzen.",
         ),
         (
-            Rule::Deny,
-            Selector::Everybody,
+            PolicyRule::Deny,
+            UserSelector::AllUsers,
             "",
             path,
             "storage.read:/",
@@ -114,18 +114,18 @@ fn each_kind_of_rule_is_a_sentence() {
             "Niemand darf storage.read mit jedem Pfad nutzen.",
         ),
         (
-            Rule::Permit,
-            person,
+            PolicyRule::Permit,
+            user,
             "Mira (mira)",
             pattern,
             "compute\\..*",
             "Mira (mira) may use scopes that fit compute\\..*.",
             "Mira (mira) darf Berechtigungen nach dem Muster compute\\..* nutzen.",
         ),
-        (Rule::Deny, person, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
+        (PolicyRule::Deny, user, "<b>", equal, "email", "<b> may not use email.", "<b> darf nicht email nutzen."),
         (
-            Rule::Permit,
-            Selector::Everybody,
+            PolicyRule::Permit,
+            UserSelector::AllUsers,
             "",
             equal,
             "",
@@ -133,8 +133,8 @@ fn each_kind_of_rule_is_a_sentence() {
             "Alle dürfen jede Berechtigung nutzen.",
         ),
         (
-            Rule::Deny,
-            Selector::Everybody,
+            PolicyRule::Deny,
+            UserSelector::AllUsers,
             "",
             equal,
             "",
@@ -142,7 +142,7 @@ fn each_kind_of_rule_is_a_sentence() {
             "Niemand darf irgendeine Berechtigung nutzen.",
         ),
         (
-            Rule::Permit,
+            PolicyRule::Permit,
             group,
             "atlas",
             equal,
@@ -151,7 +151,7 @@ fn each_kind_of_rule_is_a_sentence() {
             "Mitglieder von atlas dürfen jede Berechtigung nutzen.",
         ),
         (
-            Rule::Deny,
+            PolicyRule::Deny,
             group,
             "atlas",
             equal,
@@ -159,170 +159,170 @@ fn each_kind_of_rule_is_a_sentence() {
             "Members of atlas may not use any scope.",
             "Niemand aus atlas darf irgendeine Berechtigung nutzen.",
         ),
-        (Rule::Permit, person, "Mira", equal, "", "Mira may use every scope.", "Mira darf jede Berechtigung nutzen."),
-        (Rule::Deny, person, "Mira", equal, "", "Mira may not use any scope.", "Mira darf keine Berechtigung nutzen."),
+        (PolicyRule::Permit, user, "Mira", equal, "", "Mira may use every scope.", "Mira darf jede Berechtigung nutzen."),
+        (PolicyRule::Deny, user, "Mira", equal, "", "Mira may not use any scope.", "Mira darf keine Berechtigung nutzen."),
     ] {
         let scopes: Vec<String> = scopes.split_whitespace().map(str::to_owned).collect();
         let scopes = (!scopes.is_empty()).then_some(scopes);
         let fields = PolicyFields { rule, matching, selector, scopes, ..PolicyFields::permit_all() };
-        assert_eq!(plain(&about(Lang::En, name, &fields)), english);
-        assert_eq!(plain(&about(Lang::De, name, &fields)), german);
+        assert_eq!(strip_html(&describe_with_name(Lang::En, name, &fields)), english);
+        assert_eq!(strip_html(&describe_with_name(Lang::De, name, &fields)), german);
     }
 }
 
 #[tokio::test]
-async fn a_rule_made_by_the_form_decides_on_tokens_until_it_is_undone() {
-    let world = world();
-    let (ada, asked) = (world.browser("ada"), "openid storage.read:/secret/plans");
-    assert_eq!(token(&world, MIRA, asked), asked);
-    let made = ada.fill("/access/rules/new", &FORBID).await;
-    let list = after(&ada, made).await;
-    assert!(text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /secret."));
-    assert_eq!(token(&world, MIRA, asked), "openid");
-    assert_eq!(token(&world, MIRA, "storage.read:/other"), "storage.read:/other");
-    assert_eq!(token(&world, BEN, asked), asked);
-    let undone = ada.answer_to("/access", &list, "/access/rules/", &[]).await;
-    assert!(text(&after(&ada, undone).await).contains("Deleted: Members of atlas may not use"));
-    assert_eq!(token(&world, MIRA, asked), asked);
+async fn policy_created_in_form_applies_to_tokens_until_undone() {
+    let fixture = setup();
+    let (ada, requested) = (fixture.browser("ada"), "openid storage.read:/secret/plans");
+    assert_eq!(token_scopes(&fixture, MIRA, requested), requested);
+    let created = ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
+    let list = follow_redirect(&ada, created).await;
+    assert!(page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /secret."));
+    assert_eq!(token_scopes(&fixture, MIRA, requested), "openid");
+    assert_eq!(token_scopes(&fixture, MIRA, "storage.read:/other"), "storage.read:/other");
+    assert_eq!(token_scopes(&fixture, BEN, requested), requested);
+    let undone = ada.submit_form_to("/access", &list, "/access/rules/", &[]).await;
+    assert!(page_text(&follow_redirect(&ada, undone).await).contains("Deleted: Members of atlas may not use"));
+    assert_eq!(token_scopes(&fixture, MIRA, requested), requested);
 }
 
 #[tokio::test]
-async fn whom_a_name_may_mean_is_offered() {
-    let world = world();
-    let ada = world.browser("ada");
+async fn ambiguous_name_offers_candidates() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
     let again =
-        ada.fill("/access/rules/new", &[FORBID[0], ("for", "person"), ("whom", "Mir"), FORBID[3], FORBID[4]]).await;
+        ada.open_and_submit("/access/rules/new", &[DENY_FORM[0], ("for", "person"), ("whom", "Mir"), DENY_FORM[3], DENY_FORM[4]]).await;
     assert_eq!(again.status, 400);
-    assert!(again.says("Whom or what do you mean by “Mir”?") && again.says("Mira (mira)"));
+    assert!(again.contains_text("Whom or what do you mean by “Mir”?") && again.contains_text("Mira (mira)"));
     assert!(again.text.contains("storage.read:/secret"), "what was typed stays");
-    let mira = [FORBID[0], ("for", "person"), ("whom", "Mir"), ("whom-alike", "mira"), FORBID[3], FORBID[4]];
-    let made = ada.answer_to("/access/rules/new", &again, "/access", &mira).await;
-    assert!(text(&after(&ada, made).await).contains("Mira (mira) may not use storage.read below /secret."));
+    let mira = [DENY_FORM[0], ("for", "person"), ("whom", "Mir"), ("whom-alike", "mira"), DENY_FORM[3], DENY_FORM[4]];
+    let created = ada.submit_form_to("/access/rules/new", &again, "/access", &mira).await;
+    assert!(page_text(&follow_redirect(&ada, created).await).contains("Mira (mira) may not use storage.read below /secret."));
     let everybody =
-        ada.fill("/access/rules/new", &[FORBID[0], ("for", "everybody"), FORBID[2], FORBID[3], FORBID[4]]).await;
-    assert!(everybody.says("You chose everybody, and named somebody."));
+        ada.open_and_submit("/access/rules/new", &[DENY_FORM[0], ("for", "everybody"), DENY_FORM[2], DENY_FORM[3], DENY_FORM[4]]).await;
+    assert!(everybody.contains_text("You chose everybody, and named somebody."));
 }
 
 #[tokio::test]
-async fn who_deletes_a_rule_is_told_how_many_people_lose_what() {
-    let world = world();
-    let ada = world.browser("ada");
-    let permit = [("rule", "PERMIT"), FORBID[1], FORBID[2], ("lines-scopes", "storage.read:/atlas"), FORBID[4]];
-    ada.fill("/access/rules/new", &permit).await;
-    let asked = |id: u8| format!("/access/rules/{id}");
-    let question = ada.post(&asked(2), &[("act", "delete"), ("csrf", &ada.get(&asked(2)).await.field("csrf"))]).await;
-    assert!(question.says("1 person can't use that any more, unless another rule allows it."), "{}", question.text);
-    let deleted = ada.answer_to(&asked(2), &question, "/access", &[]).await;
-    after(&ada, deleted).await;
-    let first = ada.post(&asked(1), &[("act", "delete"), ("csrf", &ada.get(&asked(1)).await.field("csrf"))]).await;
-    assert!(first.says("No rule is left then that allows anything"));
-    let deleted = ada.answer_to(&asked(1), &first, "/access", &[]).await;
-    let list = after(&ada, deleted).await;
-    assert!(list.says("There is no rule yet"));
-    assert_eq!(token(&world, BEN, SCOPES), "openid");
-    let undone = ada.answer_to("/access", &list, "/access/rules/new", &[]).await;
-    after(&ada, undone).await;
-    assert_eq!(token(&world, BEN, SCOPES), SCOPES);
+async fn deleting_policy_shows_number_of_affected_users() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    let permit = [("rule", "PERMIT"), DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/atlas"), DENY_FORM[4]];
+    ada.open_and_submit("/access/rules/new", &permit).await;
+    let requested = |id: u8| format!("/access/rules/{id}");
+    let question = ada.post(&requested(2), &[("act", "delete"), ("csrf", &ada.get(&requested(2)).await.field_value("csrf"))]).await;
+    assert!(question.contains_text("1 person can't use that any more, unless another rule allows it."), "{}", question.text);
+    let deleted = ada.submit_form_to(&requested(2), &question, "/access", &[]).await;
+    follow_redirect(&ada, deleted).await;
+    let first = ada.post(&requested(1), &[("act", "delete"), ("csrf", &ada.get(&requested(1)).await.field_value("csrf"))]).await;
+    assert!(first.contains_text("No rule is left then that allows anything"));
+    let deleted = ada.submit_form_to(&requested(1), &first, "/access", &[]).await;
+    let list = follow_redirect(&ada, deleted).await;
+    assert!(list.contains_text("There is no rule yet"));
+    assert_eq!(token_scopes(&fixture, BEN, SCOPES), "openid");
+    let undone = ada.submit_form_to("/access", &list, "/access/rules/new", &[]).await;
+    follow_redirect(&ada, undone).await;
+    assert_eq!(token_scopes(&fixture, BEN, SCOPES), SCOPES);
 }
 
 #[tokio::test]
-async fn who_saves_a_rule_that_changed_meanwhile_is_asked() {
-    let world = world();
-    let (ada, other) = (world.browser("ada"), world.browser("ada"));
-    ada.fill("/access/rules/new", &FORBID).await;
+async fn saving_concurrently_changed_policy_reports_conflict() {
+    let fixture = setup();
+    let (ada, other) = (fixture.browser("ada"), fixture.browser("ada"));
+    ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     let (mine, path) = (ada.get("/access/rules/2").await, "/access/rules/2");
     let theirs =
-        [FORBID[0], FORBID[1], FORBID[2], ("lines-scopes", "storage.read:/theirs"), FORBID[4], ("note", "theirs")];
-    assert_eq!(other.fill(path, &theirs).await.status, 303);
-    let own = [FORBID[0], FORBID[1], FORBID[2], ("lines-scopes", "storage.read:/own"), FORBID[4]];
-    let clash = ada.answer_to(path, &mine, path, &own).await;
+        [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/theirs"), DENY_FORM[4], ("note", "theirs")];
+    assert_eq!(other.open_and_submit(path, &theirs).await.status, 303);
+    let own = [DENY_FORM[0], DENY_FORM[1], DENY_FORM[2], ("lines-scopes", "storage.read:/own"), DENY_FORM[4]];
+    let clash = ada.submit_form_to(path, &mine, path, &own).await;
     let rule = "Members of atlas may not use storage.read below /theirs.";
     let warning = "Access to a folder above opens the folder that this rule forbids.";
-    assert!(clash.says(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
+    assert!(clash.contains_text(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
     assert!(clash.text.contains("storage.read:/own"), "what was typed stays");
-    let note = clash.field("note");
+    let note = clash.field_value("note");
     let own = [own[0], own[1], own[2], own[3], own[4], ("note", note.as_str())];
-    let saved = ada.answer_to(path, &clash, path, &own).await;
-    let list = after(&ada, saved).await;
-    assert!(text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /own."));
-    assert!(list.says("theirs"), "the note that only the other changed stays");
+    let saved = ada.submit_form_to(path, &clash, path, &own).await;
+    let list = follow_redirect(&ada, saved).await;
+    assert!(page_text(&list).contains("It counts from now on: Members of atlas may not use storage.read below /own."));
+    assert!(list.contains_text("theirs"), "the note that only the other changed stays");
 }
 
 #[tokio::test]
-async fn the_rule_that_decides_is_named() {
-    let world = world();
-    let ada = world.browser("ada");
-    ada.fill("/access/rules/new", &FORBID).await;
-    let why = |person: &str| {
+async fn explanation_names_deciding_policy() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
+    let explain = |user: &str| {
         let scopes = "openid+storage.read:/secret/a+storage.read:/b";
-        format!("/access/why?person={person}&application=rucio&scopes={scopes}")
+        format!("/access/why?person={user}&application=rucio&scopes={scopes}")
     };
-    let mira = text(&ada.get(&why("mira")).await);
-    for says in [
+    let mira = page_text(&ada.get(&explain("mira")).await);
+    for sentence in [
         "Mira (mira) gets a part of that.",
         "openid: yes. Everybody gets it.",
         "storage.read:/secret/a: no. Members of atlas may not use storage.read below /secret.",
         "storage.read:/b: yes. Everybody may use every scope.",
     ] {
-        assert!(mira.contains(says), "{says}: {mira}");
+        assert!(mira.contains(sentence), "{sentence}: {mira}");
     }
-    assert!(text(&ada.get(&why("ben@example.org")).await).contains("Ben (ben) gets that."));
-    let refused = ada.get("/access/why?person=ben&application=rucio&scopes=compute.read").await;
-    assert!(text(&refused).contains("compute.read: no. The application may not ask for it"));
-    world.set_person_active(BEN, false);
-    assert!(text(&ada.get(&why("ben")).await).contains("The account is suspended."));
-    assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.says("Data mover (rucio)"));
+    assert!(page_text(&ada.get(&explain("ben@example.org")).await).contains("Ben (ben) gets that."));
+    let error = ada.get("/access/why?person=ben&application=rucio&scopes=compute.read").await;
+    assert!(page_text(&error).contains("compute.read: no. The application may not ask for it"));
+    fixture.set_user_active(BEN, false);
+    assert!(page_text(&ada.get(&explain("ben")).await).contains("The account is suspended."));
+    assert!(ada.get("/access/why?person=ben&application=mover&scopes=").await.contains_text("Data mover (rucio)"));
 }
 
 #[tokio::test]
-async fn people_read_the_words_that_a_realm_gives_its_scopes() {
-    let world = world();
-    let ada = world.browser("ada");
-    let made = ada.fill("/access/scopes/new", &[("scope", "beam.control"), ("words", "move the beam")]).await;
-    let list = after(&ada, made).await;
-    assert!(text(&list).contains("It can move the beam.") && text(&list).contains("It can know who you are here."));
-    let changed = ada.fill("/access/scopes/1", &[("words", "stop the beam")]).await;
-    assert!(text(&after(&ada, changed).await).contains("It can stop the beam."));
-    let usual = ada.fill("/access/scopes/email", &[("words", "write to you")]).await;
-    let list = after(&ada, usual).await;
-    assert!(text(&list).contains("It can write to you."));
-    let undone = ada.answer_to("/access/scopes", &list, "/access/scopes/email", &[]).await;
-    assert!(text(&after(&ada, undone).await).contains("It can see your e-mail address."));
-    let power = ada.fill("/access/scopes/new", &[("scope", "scim:all"), ("words", "x")]).await;
-    assert!(power.says("Scopes that begin so give power over accounts."));
+async fn users_see_realm_defined_scope_descriptions() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    let created = ada.open_and_submit("/access/scopes/new", &[("scope", "beam.control"), ("words", "move the beam")]).await;
+    let list = follow_redirect(&ada, created).await;
+    assert!(page_text(&list).contains("It can move the beam.") && page_text(&list).contains("It can know who you are here."));
+    let changed = ada.open_and_submit("/access/scopes/1", &[("words", "stop the beam")]).await;
+    assert!(page_text(&follow_redirect(&ada, changed).await).contains("It can stop the beam."));
+    let usual = ada.open_and_submit("/access/scopes/email", &[("words", "write to you")]).await;
+    let list = follow_redirect(&ada, usual).await;
+    assert!(page_text(&list).contains("It can write to you."));
+    let undone = ada.submit_form_to("/access/scopes", &list, "/access/scopes/email", &[]).await;
+    assert!(page_text(&follow_redirect(&ada, undone).await).contains("It can see your e-mail address."));
+    let power = ada.open_and_submit("/access/scopes/new", &[("scope", "scim:all"), ("words", "x")]).await;
+    assert!(power.contains_text("Scopes that begin so give power over accounts."));
     assert!(!list.text.contains("/access/scopes/scim:read"), "nothing can be said of it");
 }
 
 #[tokio::test]
-async fn an_exchange_is_a_sentence_and_can_be_brought_back() {
-    let world = world();
-    let ada = world.browser("ada");
-    let fields = [("rule", "PERMIT"), ("to", "rucio"), ("from", "portal"), FORBID[3], FORBID[4]];
-    let made = ada.fill("/access/exchange/new", &fields).await;
-    let says = "Data mover may exchange tokens of Portal.";
-    let list = after(&ada, made).await;
-    assert!(text(&list).contains(says) && text(&list).contains("Only for storage.read below /secret."));
-    let deleted = ada.answer_to("/access/exchange", &list, "/access/exchange/1", &[]).await;
-    let list = after(&ada, deleted).await;
-    assert!(list.says("There is no rule yet, so no token is exchanged."));
-    let again = ada.answer_to("/access/exchange", &list, "/access/exchange/new", &[]).await;
-    let list = after(&ada, again).await;
-    assert!(text(&list).contains(says) && text(&list).contains("Only for storage.read below /secret."));
+async fn exchange_policy_is_described_and_its_deletion_can_be_undone() {
+    let fixture = setup();
+    let ada = fixture.browser("ada");
+    let fields = [("rule", "PERMIT"), ("to", "rucio"), ("from", "portal"), DENY_FORM[3], DENY_FORM[4]];
+    let created = ada.open_and_submit("/access/exchange/new", &fields).await;
+    let sentence = "Data mover may exchange tokens of Portal.";
+    let list = follow_redirect(&ada, created).await;
+    assert!(page_text(&list).contains(sentence) && page_text(&list).contains("Only for storage.read below /secret."));
+    let deleted = ada.submit_form_to("/access/exchange", &list, "/access/exchange/1", &[]).await;
+    let list = follow_redirect(&ada, deleted).await;
+    assert!(list.contains_text("There is no rule yet, so no token is exchanged."));
+    let again = ada.submit_form_to("/access/exchange", &list, "/access/exchange/new", &[]).await;
+    let list = follow_redirect(&ada, again).await;
+    assert!(page_text(&list).contains(sentence) && page_text(&list).contains("Only for storage.read below /secret."));
     let file = ada.get("/access/exchange?as=csv").await;
     assert!(file.text.contains("PERMIT,portal,rucio,Data mover may exchange tokens of Portal.,"), "{}", file.text);
 }
 
 #[tokio::test]
-async fn readers_see_everything_and_nothing_that_they_cannot_use() {
-    let world = world();
-    world.browser("ada").fill("/access/rules/new", &FORBID).await;
-    world.decided(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &Caller::system()));
-    let (ben, mira) = (world.browser("ben"), world.browser("mira"));
+async fn readers_see_all_data_but_no_edit_controls() {
+    let fixture = setup();
+    fixture.browser("ada").open_and_submit("/access/rules/new", &DENY_FORM).await;
+    fixture.run_operation(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &Caller::system()));
+    let (ben, mira) = (fixture.browser("ben"), fixture.browser("mira"));
     for path in ["/access", "/access/scopes", "/access/exchange", "/access/why", "/access/rules/2"] {
         let page = ben.get(path).await;
         assert_eq!(page.status, 200, "{path}");
         assert!(!page.text.contains("/new\"") && !page.text.contains("value=\"delete\""), "{path}");
-        let links = page.page().into_iter().filter(|element| element.name == "a");
+        let links = page.elements().into_iter().filter(|element| element.name == "a");
         for href in links
             .filter_map(|link| link.get("href").map(str::to_owned))
             .filter(|href| href.starts_with("/access") && !href.contains("lang="))
@@ -335,16 +335,16 @@ async fn readers_see_everything_and_nothing_that_they_cannot_use() {
 }
 
 #[tokio::test]
-async fn no_two_controls_that_do_different_things_are_called_alike() {
-    let world = world();
-    world.somebody("mirabel", UserId([0x32; 16]));
-    let (ada, path) = (world.browser("ada"), "/access/exchange/new");
-    ada.fill("/access/rules/new", &FORBID).await;
+async fn different_controls_have_different_labels() {
+    let fixture = setup();
+    fixture.create_user("mirabel", UserId([0x32; 16]));
+    let (ada, path) = (fixture.browser("ada"), "/access/exchange/new");
+    ada.open_and_submit("/access/rules/new", &DENY_FORM).await;
     // Two clients have the same name.
     let portal = ClientPatch { client_name: Some("Data mover".into()), ..ClientPatch::default() };
-    world.patch_client("portal", &portal);
-    ada.fill(path, &[("rule", "PERMIT"), ("to", "rucio")]).await;
-    ada.fill(path, &[("rule", "PERMIT"), ("to", "portal")]).await;
+    fixture.patch_client("portal", &portal);
+    ada.open_and_submit(path, &[("rule", "PERMIT"), ("to", "rucio")]).await;
+    ada.open_and_submit(path, &[("rule", "PERMIT"), ("to", "portal")]).await;
     for path in [
         "/access",
         "/access/rules/new",
@@ -358,6 +358,6 @@ async fn no_two_controls_that_do_different_things_are_called_alike() {
         "/access/why?person=mira&application=rucio",
         "/access/why?person=mir&application=data",
     ] {
-        assert!(unclear(&ada.get(path).await.text).is_empty(), "{path}: {:#?}", unclear(&ada.get(path).await.text));
+        assert!(find_ambiguous_names(&ada.get(path).await.text).is_empty(), "{path}: {:#?}", find_ambiguous_names(&ada.get(path).await.text));
     }
 }

@@ -1,24 +1,24 @@
-//! Formats scopes for use in sentences. All strings here are HTML; [`plain`] converts them to plain text.
+//! Formats scopes for use in sentences. All strings here are HTML; [`strip_html`] converts them to plain text.
 
-use woad_identity::policy::{Matching, Rule};
-use woad_ui::html::{escaped, fill, isolated};
-use woad_ui::text::Lang;
+use woad_identity::policy::{MatchingPolicy, PolicyRule};
+use woad_ui::html::{escape_text, message_with_html, isolate};
+use woad_ui::i18n::Lang;
 
 /// The maximum number of scopes listed in a sentence. The policy's page shows all of them.
-const SHORT: usize = 5;
+const MAX_LISTED_SCOPES: usize = 5;
 
-/// Formats a machine-readable value, such as a scope, as a `code` element.
-pub(super) fn code(text: &str) -> String {
-    format!("<code dir=\"auto\">{}</code>", escaped(text))
+/// Formats a machine-readable value, such as a scope, as a `code_html` element.
+pub(super) fn code_html(text: &str) -> String {
+    format!("<code dir=\"auto\">{}</code>", escape_text(text))
 }
 
 /// Formats user-supplied text as HTML. Empty text stays empty.
-pub(super) fn written(text: &str) -> String {
-    if text.is_empty() { String::new() } else { isolated(text) }
+pub(super) fn user_text_html(text: &str) -> String {
+    if text.is_empty() { String::new() } else { isolate(text) }
 }
 
 /// Removes the markup from HTML that we generated, for use in CSV files, searches, titles and outcome messages.
-pub(super) fn plain(html: &str) -> String {
+pub(super) fn strip_html(html: &str) -> String {
     // All user-supplied text is escaped, so every `<` starts an element.
     let mut parts = html.split('<');
     let first = parts.next().unwrap_or_default().to_owned();
@@ -28,34 +28,34 @@ pub(super) fn plain(html: &str) -> String {
 }
 
 /// Joins items as "a, b and c" for a permit rule, or as "a, b or c" for a deny rule.
-fn list(lang: Lang, rule: Rule, items: &[String]) -> String {
+fn join_items(lang: Lang, rule: PolicyRule, items: &[String]) -> String {
     let [first @ .., last] = items else { return String::new() };
     if first.is_empty() {
         return last.clone();
     }
-    let key = if rule == Rule::Permit { "list" } else { "rules-of-access-or" };
-    fill(lang, key, &[("items", first.join(", ")), ("last", last.clone())]).0
+    let key = if rule == PolicyRule::Permit { "list" } else { "rules-of-access-or" };
+    message_with_html(lang, key, &[("items", first.join(", ")), ("last", last.clone())]).0
 }
 
 /// Formats a policy's scopes, each according to its matching mode.
-pub(super) fn scopes<'a>(lang: Lang, rule: Rule, scopes: impl ExactSizeIterator<Item = (Matching, &'a str)>) -> String {
-    let more = scopes.len().saturating_sub(SHORT);
-    let mut items: Vec<String> = scopes.take(SHORT).map(|(matching, text)| scope(lang, matching, text)).collect();
+pub(super) fn format_scopes<'a>(lang: Lang, rule: PolicyRule, scopes: impl ExactSizeIterator<Item = (MatchingPolicy, &'a str)>) -> String {
+    let more = scopes.len().saturating_sub(MAX_LISTED_SCOPES);
+    let mut items: Vec<String> = scopes.take(MAX_LISTED_SCOPES).map(|(matching, text)| format_scope(lang, matching, text)).collect();
     if more > 0 {
-        items.push(escaped(&lang.with("rules-of-access-more-scopes", "number", lang.number(more))));
+        items.push(escape_text(&lang.with("rules-of-access-more-scopes", "number", lang.format_number(more))));
     }
-    list(lang, rule, &items)
+    join_items(lang, rule, &items)
 }
 
-fn scope(lang: Lang, matching: Matching, scope: &str) -> String {
+fn format_scope(lang: Lang, matching: MatchingPolicy, scope: &str) -> String {
     match (matching, scope.split_once(":/")) {
-        (Matching::Path, Some((name, ""))) => fill(lang, "rules-of-access-any-path", &[("scope", code(name))]).0,
-        (Matching::Path, Some((name, path))) => {
-            let path = code(&format!("/{path}"));
-            fill(lang, "rules-of-access-below", &[("scope", code(name)), ("path", path)]).0
+        (MatchingPolicy::Path, Some((name, ""))) => message_with_html(lang, "rules-of-access-any-path", &[("scope", code_html(name))]).0,
+        (MatchingPolicy::Path, Some((name, path))) => {
+            let path = code_html(&format!("/{path}"));
+            message_with_html(lang, "rules-of-access-below", &[("scope", code_html(name)), ("path", path)]).0
         }
-        (Matching::Regexp, _) => fill(lang, "rules-of-access-like", &[("pattern", code(scope))]).0,
-        (Matching::Equal | Matching::Path, _) => code(scope),
+        (MatchingPolicy::Regexp, _) => message_with_html(lang, "rules-of-access-like", &[("pattern", code_html(scope))]).0,
+        (MatchingPolicy::Equal | MatchingPolicy::Path, _) => code_html(scope),
     }
 }
 
@@ -64,9 +64,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_without_its_markup_is_what_somebody_wrote() {
+    fn stripping_markup_restores_original_text() {
         for text in ["a <b> & \"c\" 'd'", "&#60;", "a<", "", ">"] {
-            assert_eq!(plain(&format!("x {} y", isolated(text))), format!("x {text} y"));
+            assert_eq!(strip_html(&format!("x {} y", isolate(text))), format!("x {text} y"));
         }
     }
 }

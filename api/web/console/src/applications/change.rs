@@ -3,28 +3,28 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Denied, Level, Read, Stored, TxDecision, View};
+use raft_store_core::{AbortError, PermissionDenial, ClusterLevel, Read, StoredRecord, TxDecision, View};
 use serde_json::Value;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::{Right, manages_client};
-use woad_identity::client::{self, ClientPatch, Clients, InvalidClient, NoSuchClientOr, is_redirect_uri, object};
-use woad_identity::token::Profile;
+use woad_identity::access::{Permission, can_manage_client};
+use woad_identity::client::{self, ClientPatch, Clients, InvalidClientError, ClientOperationError, is_redirect_uri, to_object};
+use woad_identity::token::JwtProfile;
 use woad_identity::{ClientId, realm};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::written::Written;
-use woad_ui::{client_words, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::field_change::FieldChange;
+use woad_ui::{client_summary, page};
 
-use super::setting::{Fields, Of, Setting};
-use super::settings::{Part, of_saml};
-use super::{gone, href, look, named};
+use super::setting::{ClientJson, SettingTarget, ClientSetting};
+use super::settings::{SettingsSection, saml_settings};
+use super::{not_found_error, href, find_client, path_client_id};
 use crate::client_form::FORM;
 
 /// The form field that selects the settings section.
@@ -32,8 +32,8 @@ const PART: &str = "part";
 
 #[derive(Template)]
 #[template(path = "application_change.html")]
-struct ChangeTemplate {
-    shell: Shell,
+struct EditClientPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     title: String,
@@ -41,80 +41,80 @@ struct ChangeTemplate {
     /// The URL of the client's page.
     back: String,
     part: &'static str,
-    first: Vec<Input>,
-    learns: Vec<Input>,
-    more: Vec<Input>,
+    first: Vec<FormInput>,
+    learns: Vec<FormInput>,
+    more: Vec<FormInput>,
     /// Links to the other settings sections.
     others: Vec<(String, String)>,
-    faults: Faults,
+    faults: FormErrors,
 }
 
 /// The reasons a submitted form was not saved.
 #[derive(Clone, Default)]
-struct Refused {
-    faults: Faults,
+struct ClientFormError {
+    faults: FormErrors,
     /// The fields that another user has changed in the meantime, with their stored values.
-    clashes: Vec<(String, String)>,
+    conflicts: Vec<(String, String)>,
     /// Whether the client does not exist.
-    gone: bool,
+    not_found: bool,
 }
 
 /// A client, with those settings of one section that have an effect on it.
-struct Known {
-    client: Stored<Clients>,
-    fields: Fields,
-    profile: Profile,
-    first: Vec<Setting>,
-    more: Vec<Setting>,
+struct EditableClient {
+    client: StoredRecord<Clients>,
+    fields: ClientJson,
+    profile: JwtProfile,
+    first: Vec<ClientSetting>,
+    more: Vec<ClientSetting>,
 }
 
-impl Known {
-    fn of(visitor: &Visitor, read: &impl Read, id: &ClientId, part: Part) -> Result<Option<Self>, Abort> {
-        let Some(client) = look(visitor, read, id)? else { return Ok(None) };
-        let Ok(Value::Object(fields)) = serde_json::to_value(object(id, &client.row)?) else { return Ok(None) };
-        let profile = Profile::choose(&client.row.scopes()?, visitor.visit.call.realm.row.default_profile()?);
-        let vouches = read.level() >= Level::PEOPLE && visitor.has(read, Right::Administer)?;
+impl EditableClient {
+    fn load(visitor: &AuthenticatedRequest, read: &impl Read, id: &ClientId, section: SettingsSection) -> Result<Option<Self>, AbortError> {
+        let Some(client) = find_client(visitor, read, id)? else { return Ok(None) };
+        let Ok(Value::Object(fields)) = serde_json::to_value(to_object(id, &client.row)?) else { return Ok(None) };
+        let profile = JwtProfile::choose(&client.row.scopes()?, visitor.page.call.realm.row.default_profile()?);
+        let can_preapprove = read.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(read, Permission::Administer)?;
         let (mut first, mut more) =
-            if client.row.saml.is_some() { of_saml(profile, vouches) } else { part.settings(profile, vouches) };
+            if client.row.saml.is_some() { saml_settings(profile, can_preapprove) } else { section.settings(profile, can_preapprove) };
         first.retain(|setting| (setting.counts)(&client.row));
         more.retain(|setting| (setting.counts)(&client.row));
         Ok(Some(Self { client, fields, profile, first, more }))
     }
 
-    fn settings(&self) -> impl Iterator<Item = &Setting> {
+    fn settings(&self) -> impl Iterator<Item = &ClientSetting> {
         self.first.iter().chain(&self.more)
     }
 
     /// Returns the fields that the submitted form changes.
-    fn changed(&self, visitor: &Visitor) -> Result<Fields, Refused> {
+    fn changed_fields(&self, visitor: &AuthenticatedRequest) -> Result<ClientJson, ClientFormError> {
         let (lang, form) = (visitor.lang(), visitor.form());
-        let (mut changed, mut refused) = (Fields::new(), Refused::default());
+        let (mut changed, mut form_error) = (ClientJson::new(), ClientFormError::default());
         for setting in self.settings() {
             let id = setting.id();
-            match Written::of(form, &id, &setting.value(&self.fields, self.profile)) {
-                Written::Same => {}
-                Written::New(typed) => {
+            match FieldChange::from_form(form, &id, &setting.value(&self.fields, self.profile)) {
+                FieldChange::Unchanged => {}
+                FieldChange::Updated(typed) => {
                     if setting.write(&typed, &mut changed, &self.fields, self.profile).is_none() {
-                        refused.faults.add(id, lang.text(setting.misread()));
+                        form_error.faults.push(id, lang.text(setting.parse_error_key()));
                     }
                 }
-                Written::Clash(theirs) => {
-                    refused.faults.add(id.clone(), lang.with("field-clash", "theirs", theirs.as_str()));
-                    refused.clashes.push((id, theirs));
+                FieldChange::Conflict(theirs) => {
+                    form_error.faults.push(id.clone(), lang.with("field-clash", "theirs", theirs.as_str()));
+                    form_error.conflicts.push((id, theirs));
                 }
             }
         }
-        if refused.faults.is_empty() { Ok(changed) } else { Err(refused) }
+        if form_error.faults.is_empty() { Ok(changed) } else { Err(form_error) }
     }
 
     /// Converts a domain error to a form error on the field that caused it.
-    fn fault(&self, lang: Lang, changed: &Fields, invalid: &InvalidClient) -> Refused {
-        let field = self.settings().find(|setting| setting.is_named(invalid.field)).map(Setting::id);
+    fn to_form_error(&self, lang: Lang, changed: &ClientJson, invalid: &InvalidClientError) -> ClientFormError {
+        let field = self.settings().find(|setting| setting.matches_field(invalid.field)).map(ClientSetting::id);
         let typed = changed.get(invalid.field).and_then(Value::as_array).into_iter().flatten();
-        let bad = typed.filter_map(Value::as_str).find(|uri| !is_redirect_uri(uri));
-        let words = match (invalid.field, bad) {
-            ("redirect_uris" | "post_logout_redirect_uris", Some(bad)) => {
-                lang.with("client-form-wrong-address", "address", bad)
+        let invalid_uri = typed.filter_map(Value::as_str).find(|uri| !is_redirect_uri(uri));
+        let message = match (invalid.field, invalid_uri) {
+            ("redirect_uris" | "post_logout_redirect_uris", Some(invalid_uri)) => {
+                lang.with("client-form-wrong-address", "address", invalid_uri)
             }
             ("redirect_uris", None) => lang.text("client-form-no-address"),
             ("client_name", _) => lang.text("client-form-wrong-name"),
@@ -122,98 +122,98 @@ impl Known {
             ("contacts", _) => lang.text("client-form-wrong-contacts"),
             _ => lang.with("client-form-wrong", "what", invalid.to_string()),
         };
-        Refused { faults: Faults::one(field.unwrap_or_else(|| FORM.to_owned()), words), ..Refused::default() }
+        ClientFormError { faults: FormErrors::single(field.unwrap_or_else(|| FORM.to_owned()), message), ..ClientFormError::default() }
     }
 }
 
 /// `GET /applications/{id}/change`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let part = Part::by_name(visitor.asked(PART));
-    draw(&visitor, &named(&visitor)?, part, &Refused::default()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let section = SettingsSection::from_name(visitor.query_param(PART));
+    render(&visitor, &path_client_id(&visitor)?, section, &ClientFormError::default()).await
 }
 
-async fn draw(visitor: &Visitor, id: &ClientId, part: Part, refused: &Refused) -> Result<Response, PageError> {
-    let status = if refused.faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = visitor.read(|view| template(visitor, view, id, part, refused)).await?;
-    Ok(page::show_console(status, &template.ok_or_else(|| gone(visitor))?))
+async fn render(visitor: &AuthenticatedRequest, id: &ClientId, section: SettingsSection, form_error: &ClientFormError) -> Result<Response, PageError> {
+    let status = if form_error.faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let template = visitor.read(|view| build_page(visitor, view, id, section, form_error)).await?;
+    Ok(page::render_console(status, &template.ok_or_else(|| not_found_error(visitor))?))
 }
 
-fn template(
-    visitor: &Visitor,
+fn build_page(
+    visitor: &AuthenticatedRequest,
     view: &View<'_>,
     id: &ClientId,
-    part: Part,
-    refused: &Refused,
-) -> Result<Option<ChangeTemplate>, Abort> {
-    let Some(known) = Known::of(visitor, view, id, part)? else { return Ok(None) };
-    if !manages_client(view, visitor.realm(), &visitor.caller, id)? {
-        return Err(Abort::denied(Denied::Outranked));
+    section: SettingsSection,
+    form_error: &ClientFormError,
+) -> Result<Option<EditClientPage>, AbortError> {
+    let Some(editable) = EditableClient::load(visitor, view, id, section)? else { return Ok(None) };
+    if !can_manage_client(view, visitor.realm(), &visitor.caller, id)? {
+        return Err(AbortError::denied(PermissionDenial::Outranked));
     }
     let lang = visitor.lang();
-    let input = |setting: &Setting| {
-        let mut input = setting.input(lang, &setting.value(&known.fields, known.profile)).typed_in(visitor.form());
+    let input = |setting: &ClientSetting| {
+        let mut input = setting.input(lang, &setting.value(&editable.fields, editable.profile)).with_submitted(visitor.form());
         // A user who saves again has seen the conflicting value and may overwrite it.
-        if let Some((_, theirs)) = refused.clashes.iter().find(|(field, _)| *field == input.id) {
+        if let Some((_, theirs)) = form_error.conflicts.iter().find(|(field, _)| *field == input.id) {
             input.was = Some(theirs.clone());
         }
         input
     };
-    let is_learnt = |setting: &&Setting| matches!(setting.of, Of::Scope(_));
-    let shell = Shell { failed: !refused.faults.is_empty(), ..visitor.shell(view, Place::Applications)? };
-    let others = Part::OTHERS.into_iter().filter(|_| part == Part::Itself && known.client.row.saml.is_none());
-    let other = |(_, name, words): (Part, &str, &str)| (href(id, &format!("/change?{PART}={name}")), lang.text(words));
-    Ok(Some(ChangeTemplate {
+    let is_scope = |setting: &&ClientSetting| matches!(setting.of, SettingTarget::Scope(_));
+    let shell = PageLayout { failed: !form_error.faults.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+    let others = SettingsSection::OTHERS.into_iter().filter(|_| section == SettingsSection::General && editable.client.row.saml.is_none());
+    let other = |(_, name, message): (SettingsSection, &str, &str)| (href(id, &format!("/change?{PART}={name}")), lang.text(message));
+    Ok(Some(EditClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
-        by: visitor.id().to_string(),
-        title: lang.text(part.title()),
-        name: client_words::name(&known.client).to_owned(),
+        by: visitor.user_id().to_string(),
+        title: lang.text(section.title()),
+        name: client_summary::display_name(&editable.client).to_owned(),
         back: href(id, ""),
-        part: part.name(),
-        first: known.first.iter().filter(|setting| !is_learnt(setting)).map(input).collect(),
-        learns: known.first.iter().filter(is_learnt).map(input).collect(),
-        more: known.more.iter().map(input).collect(),
+        part: section.name(),
+        first: editable.first.iter().filter(|setting| !is_scope(setting)).map(input).collect(),
+        learns: editable.first.iter().filter(is_scope).map(input).collect(),
+        more: editable.more.iter().map(input).collect(),
         others: others.map(other).collect(),
-        faults: refused.faults.clone(),
+        faults: form_error.faults.clone(),
     }))
 }
 
 /// `POST /applications/{id}/change`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id) = (visitor.lang(), named(&visitor)?);
-    let part = Part::by_name(visitor.form().get(PART).unwrap_or_default());
-    if visitor.only_shows() {
-        return draw(&visitor, &id, part, &Refused::default()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let section = SettingsSection::from_name(visitor.form().get(PART).unwrap_or_default());
+    if visitor.is_redisplay() {
+        return render(&visitor, &id, section, &ClientFormError::default()).await;
     }
-    let refuse = |refused: Refused| Ok(TxDecision::NoWrite(Err(refused)));
-    let none = || Refused { gone: true, ..Refused::default() };
-    let done = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return refuse(none()) };
-        let Some(known) = Known::of(&visitor, tx, &id, part)? else { return refuse(none()) };
-        let changed = match known.changed(&visitor) {
+    let reject = |form_error: ClientFormError| Ok(TxDecision::NoWrite(Err(form_error)));
+    let not_found = || ClientFormError { not_found: true, ..ClientFormError::default() };
+    let result = visitor.transact(|tx| {
+        let Some(realm) = realm::get(tx, visitor.realm())? else { return reject(not_found()) };
+        let Some(editable) = EditableClient::load(&visitor, tx, &id, section)? else { return reject(not_found()) };
+        let changed = match editable.changed_fields(&visitor) {
             Ok(changed) => changed,
-            Err(refused) => return refuse(refused),
+            Err(form_error) => return reject(form_error),
         };
         let patch: ClientPatch = match serde_json::from_value(Value::Object(changed.clone())) {
             Ok(patch) => patch,
             Err(error) => {
-                let words = lang.with("client-form-wrong", "what", error.to_string());
-                return refuse(Refused { faults: Faults::one(FORM, words), ..Refused::default() });
+                let message = lang.with("client-form-wrong", "what", error.to_string());
+                return reject(ClientFormError { faults: FormErrors::single(FORM, message), ..ClientFormError::default() });
             }
         };
-        let done = client::update(tx, &realm, &id, &patch, &visitor.caller)?;
-        Ok(done.map(|done| {
-            done.map(drop).map_err(|refused| match refused {
-                NoSuchClientOr::NoSuchClient => none(),
-                NoSuchClientOr::Other(invalid) => known.fault(lang, &changed, &invalid),
+        let result = client::update(tx, &realm, &id, &patch, &visitor.caller)?;
+        Ok(result.map(|result| {
+            result.map(drop).map_err(|form_error| match form_error {
+                ClientOperationError::NotFound => not_found(),
+                ClientOperationError::Other(invalid) => editable.to_form_error(lang, &changed, &invalid),
             })
         }))
     });
-    match done.await? {
-        Ok(()) => visitor.tell(&href(&id, ""), Outcome::good(lang.text("applications-saved"))).await,
-        Err(refused) if refused.gone => Err(gone(&visitor)),
-        Err(refused) => draw(&visitor, &id, part, &refused).await,
+    match result.await? {
+        Ok(()) => visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-saved"))).await,
+        Err(form_error) if form_error.not_found => Err(not_found_error(&visitor)),
+        Err(form_error) => render(&visitor, &id, section, &form_error).await,
     }
 }

@@ -3,38 +3,38 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Read, Stored};
+use raft_store_core::{Read, StoredRecord};
 use serde_json::{Value, json};
 use url::Url;
 use woad_identity::audience::Audience;
-use woad_identity::authorize::{self, Approval, Arrival, AuthorizationRequest, CodeSeed, Consented, Evaluation};
+use woad_identity::authorize::{self, ConsentApproval, AuthorizeContext, AuthorizationRequest, CodeSeed, ConsentSource, AuthorizeDecision};
 use woad_identity::client::{
-    AuthMethod, AuthenticatedClient, ClientPatch, Clients, GrantType, NewClient, Presented, Proof, ServedGrant,
-    authenticate, object,
+    AuthMethod, AuthenticatedClient, ClientPatch, Clients, GrantType, NewClient, PresentedCredentials, ClientProof, SupportedGrant,
+    authenticate, to_object,
 };
-use woad_identity::code::{self, PresentedCode, Redeemed};
-use woad_identity::consent::Remember;
+use woad_identity::code::{self, PresentedCode, RedeemedGrant};
+use woad_identity::consent::ConsentDuration;
 use woad_identity::device::{self, DeviceSeed};
 use woad_identity::keys::KeyCache;
-use woad_identity::logout::{self, LogoutAsk};
+use woad_identity::logout::{self, LogoutParams};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::refresh::{self, PresentedRefresh};
 use woad_identity::session::{self, LiveSession};
-use woad_identity::token::{self, IdTokenAsk, Preview, Profile};
+use woad_identity::token::{self, IdTokenRequest, PreviewRequest, JwtProfile};
 use woad_identity::{Caller, ClientId, realm};
-use woad_test_realm::secret;
-use woad_ui::client_words::ClientWords;
-use woad_ui::scopes::OwnWords;
-use woad_ui::text::Lang;
+use woad_test_realm::client_secret;
+use woad_ui::client_summary::ClientSummary;
+use woad_ui::scopes::CustomScopeDescriptions;
+use woad_ui::i18n::Lang;
 
-use super::setting::{Fields, Setting};
-use super::settings::Part;
+use super::setting::{ClientJson, ClientSetting};
+use super::settings::SettingsSection;
 use super::tests::save;
-use crate::testing::{MIRA, World, vo};
+use crate::testing::{MIRA, ConsoleFixture, vo};
 
 /// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
-const ELSEWHERE: [&str; 10] = [
+const TESTED_ELSEWHERE: [&str; 10] = [
     "owner_scope",
     "lines-locked_fields",
     "lines-role_audiences",
@@ -48,74 +48,74 @@ const ELSEWHERE: [&str; 10] = [
 ];
 
 /// A client under test, with the session of Mira, who signed in ten minutes ago.
-struct Gets<'a> {
-    world: &'a World,
+struct ClientProbe<'a> {
+    fixture: &'a ConsoleFixture,
     id: ClientId,
     session: TokenHash,
     keys: KeyCache,
 }
 
-impl Gets<'_> {
-    fn realm(&self) -> Stored<Realms> {
-        self.world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap()
+impl ClientProbe<'_> {
+    fn realm(&self) -> StoredRecord<Realms> {
+        self.fixture.memory.with_view(|view| realm::get(view, &vo())).unwrap().unwrap()
     }
 
-    fn client(&self) -> Stored<Clients> {
-        self.world.seen(|seen| seen.client(&self.id)).unwrap()
+    fn client(&self) -> StoredRecord<Clients> {
+        self.fixture.read_as_system(|reader| reader.client(&self.id)).unwrap()
     }
 
-    fn live(&self, read: &impl Read) -> LiveSession {
-        session::live(read, &vo(), &self.session).unwrap().unwrap()
+    fn live_session(&self, read: &impl Read) -> LiveSession {
+        session::validate(read, &vo(), &self.session).unwrap().unwrap()
     }
 
     /// Returns bytes that differ after each change to the store.
-    fn draw<const N: usize>(&self) -> [u8; N] {
+    fn unique_bytes<const N: usize>(&self) -> [u8; N] {
         let mut out = [0; N];
-        let number = self.world.revision().0.to_be_bytes();
+        let number = self.fixture.revision().0.to_be_bytes();
         out.iter_mut().zip(number.iter().cycle()).for_each(|(to, from)| *to = *from);
         out
     }
 
     /// Runs an authorization request and returns its outcome and the authorization code.
-    fn signs_in(&self, place: &str) -> (String, Option<String>) {
+    fn sign_in(&self, redirect_uri: &str) -> (String, Option<String>) {
         let text = |name: &str, value: &str| (name.to_owned(), value.to_owned());
-        let query = [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", place)];
+        let query = [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", redirect_uri)];
         let (realm, request) = (self.realm(), AuthorizationRequest::parse(&query).unwrap().request);
-        let evaluation = self.world.memory.look(|view| {
-            let live = self.live(view);
+        let evaluation = self.fixture.memory.with_view(|view| {
+            let live = self.live_session(view);
             authorize::evaluate(
                 view,
                 &realm,
-                &Arrival { request: &request, session: Some(&live), login_after_ms: None },
+                &AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None },
             )
         });
         let approval = match evaluation.unwrap() {
-            Evaluation::Consent(ask) => Some(Approval { shown: ask.scopes, remember: Remember::No }),
-            Evaluation::Grant(_) => None,
-            Evaluation::Login(_) => return ("login".into(), None),
-            Evaluation::RedirectError { error, .. } => return (error.to_string(), None),
+            AuthorizeDecision::Consent(ask) => Some(ConsentApproval { shown_scopes: ask.scopes, remember: ConsentDuration::Once }),
+            AuthorizeDecision::Grant(_) => None,
+            AuthorizeDecision::Login(_) => return ("login".into(), None),
+            AuthorizeDecision::RedirectError { error, .. } => return (error.to_string(), None),
             other => return (format!("{other:?}"), None),
         };
-        let seed = CodeSeed { code: self.draw(), grant: self.draw() };
-        let url = self.world.decided(|tx| {
-            let live = self.live(tx);
-            let arrival = Arrival { request: &request, session: Some(&live), login_after_ms: None };
-            let consented = approval.as_ref().map_or(Consented::Before, Consented::Now);
+        let seed = CodeSeed { code: self.unique_bytes(), grant: self.unique_bytes() };
+        let url = self.fixture.run_operation(|tx| {
+            let live = self.live_session(tx);
+            let arrival = AuthorizeContext { request: &request, session: Some(&live), login_after_ms: None };
+            let consented = approval.as_ref().map_or(ConsentSource::Existing, ConsentSource::JustGiven);
             authorize::approve(tx, &realm, &arrival, consented, &seed, &Caller::session(&live, None, "r"))
         });
         let url = Url::parse(url.as_str()).unwrap();
         let code = url.query_pairs().find(|(name, _)| name == "code").map(|(_, code)| code.into_owned());
-        (approval.map_or("not asked".into(), |approval| approval.shown.to_string()), code)
+        (approval.map_or("not asked".into(), |approval| approval.shown_scopes.to_string()), code)
     }
 
-    fn proves(&self, method: AuthMethod) -> Option<AuthenticatedClient> {
-        let secret = secret(self.id.as_str());
-        let presented = Presented { client_id: self.id.as_str(), proof: Proof::Secret(secret.reveal(), method) };
-        self.world.memory.look(|view| authenticate(view, &vo(), &presented)).unwrap().ok()
+    fn authenticate_with(&self, method: AuthMethod) -> Option<AuthenticatedClient> {
+        let secret = client_secret(self.id.as_str());
+        let presented = PresentedCredentials { client_id: self.id.as_str(), proof: ClientProof::Secret(secret.reveal(), method) };
+        self.fixture.memory.with_view(|view| authenticate(view, &vo(), &presented)).unwrap().ok()
     }
 
-    fn redeems(&self, client: &AuthenticatedClient, code: &str) -> Redeemed {
-        let (realm, audience, secret) = (self.realm(), Audience::default(), self.draw());
+    fn redeem_code(&self, client: &AuthenticatedClient, code: &str) -> RedeemedGrant {
+        let (realm, audience, secret) = (self.realm(), Audience::default(), self.unique_bytes());
         let redirect_uri = Some("https://sky.example/cb");
         let presented = PresentedCode {
             code,
@@ -125,37 +125,37 @@ impl Gets<'_> {
             expires_in: None,
             secret: &secret,
         };
-        self.world.decided(|tx| code::redeem(tx, &realm, client, &presented, &Caller::system()))
+        self.fixture.run_operation(|tx| code::redeem(tx, &realm, client, &presented, &Caller::system()))
     }
 
     /// Records the contents and the behaviour of a sign-in's tokens in `facts`.
-    fn tokens(&self, client: &AuthenticatedClient, code: &str, facts: &mut BTreeMap<&'static str, String>) {
-        let (realm, redeemed) = (self.realm(), self.redeems(client, code));
-        let (revision, keys, row) = (self.world.revision(), &self.keys, self.client());
-        let access = self.world.memory.look(|view| {
+    fn observe_tokens(&self, client: &AuthenticatedClient, code: &str, facts: &mut BTreeMap<&'static str, String>) {
+        let (realm, redeemed) = (self.realm(), self.redeem_code(client, code));
+        let (revision, keys, row) = (self.fixture.revision(), &self.keys, self.client());
+        let access = self.fixture.memory.with_view(|view| {
             let signer = keys.signer(view, &vo(), realm.row.access_token_alg()?)?.unwrap();
             let issued = token::issue(&redeemed.permit, &signer, [3; 16], Some(revision)).unwrap();
             let mut claims: Value = serde_json::from_slice(issued.claims()).unwrap();
             claims.as_object_mut().unwrap().remove("jti");
             facts.insert("access token", claims.to_string());
             if redeemed.permit.has_id_token() {
-                let ask = IdTokenAsk { nonce: None, auth_time: redeemed.auth_time_asked, access_token: "x" };
+                let request = IdTokenRequest { nonce: None, auth_time: redeemed.auth_time_requested, access_token: "x" };
                 let by = keys.id_token_signer(view, &realm.row, &row)?.unwrap();
-                let id_token = token::id_token(&redeemed.permit, &ask, &by, [4; 16]).unwrap();
+                let id_token = token::issue_id_token(&redeemed.permit, &request, &by, [4; 16]).unwrap();
                 facts.insert("ID token", id_token.rsplit_once('.').unwrap().0.to_owned());
             }
             Ok(issued.sign(&signer).unwrap())
         });
         let access = access.unwrap();
-        let said = self.world.memory.look(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
+        let introspection = self.fixture.memory.with_view(|view| token::introspect(view, &realm, keys, client, &access)).unwrap();
         facts.insert(
             "introspection",
-            said.map_or_else(|refused| refused.to_string(), |said| said.into_json()["active"].to_string()),
+            introspection.map_or_else(|error| error.to_string(), |introspection| introspection.into_json()["active"].to_string()),
         );
         let Some(refresh) = redeemed.refresh else { return };
-        let family = self.world.seen(|seen| seen.refresh_token(redeemed.grant_id)).unwrap().family.row;
+        let family = self.fixture.read_as_system(|reader| reader.refresh_token(redeemed.grant_id)).unwrap().family.row;
         facts.insert("refresh token lasts", (family.expires_ms - family.created_ms).to_string());
-        let (audience, seed) = (Audience::default(), self.draw());
+        let (audience, seed) = (Audience::default(), self.unique_bytes());
         let presented = PresentedRefresh {
             token: refresh.reveal(),
             scopes: None,
@@ -163,59 +163,59 @@ impl Gets<'_> {
             expires_in: None,
             seed: &seed,
         };
-        let next = self.world.memory.run(|tx| refresh::redeem(tx, &realm, client, &presented, &Caller::system()));
+        let next = self.fixture.memory.run(|tx| refresh::redeem(tx, &realm, client, &presented, &Caller::system()));
         facts.insert("refresh token stays", (next.unwrap().unwrap().token.reveal() == refresh.reveal()).to_string());
-        let alive = self.world.memory.look(|view| {
+        let alive = self.fixture.memory.with_view(|view| {
             let token = token::verify(view, &realm, keys, &access)?.unwrap();
-            Ok(token::live(view, &vo(), &token)?.is_ok())
+            Ok(token::check_active(view, &vo(), &token)?.is_ok())
         });
         facts.insert("access token after a refresh", alive.unwrap().to_string());
     }
 
     /// Collects all observable behaviour of the client.
-    fn facts(&self) -> BTreeMap<&'static str, String> {
+    fn observe(&self) -> BTreeMap<&'static str, String> {
         let (realm, client) = (self.realm(), self.client());
         let mut facts = BTreeMap::new();
         let scopes = client.row.scopes().unwrap();
-        let words = ClientWords::new(Lang::En, &OwnWords::default(), &realm.row, &client, &scopes).unwrap();
-        let links: Vec<String> = words.links.into_iter().map(|link| link.words + &link.href).collect();
+        let client_text = ClientSummary::new(Lang::En, &CustomScopeDescriptions::default(), &realm.row, &client, &scopes).unwrap();
+        let links: Vec<String> = client_text.links.into_iter().map(|link| link.words + &link.href).collect();
         facts.insert("name", client.row.client_name.clone());
-        facts.insert("about", format!("{links:?} {:?}", words.contacts.map(|contacts| contacts.0)));
-        let grants = ServedGrant::ALL.map(|served| {
+        facts.insert("about", format!("{links:?} {:?}", client_text.contacts.map(|contacts| contacts.0)));
+        let grants = SupportedGrant::ALL.map(|served| {
             let user = Some(MIRA).filter(|_| served.grant_type() != GrantType::ClientCredentials);
-            let ask = Preview { client: &client, user, grant: served.grant_type(), scopes: None, expires_in: None };
-            self.world.memory.look(|view| token::preview(view, &realm, &ask)).unwrap().is_ok()
+            let ask = PreviewRequest { client: &client, user, grant: served.grant_type(), scopes: None, expires_in: None };
+            self.fixture.memory.with_view(|view| token::preview_scopes(view, &realm, &ask)).unwrap().is_ok()
         });
         facts.insert("grants", format!("{grants:?}"));
-        facts.insert("elsewhere", self.signs_in("https://sky.example/2").0);
+        facts.insert("elsewhere", self.sign_in("https://sky.example/2").0);
         let methods = [AuthMethod::ClientSecretBasic, AuthMethod::ClientSecretPost];
-        facts.insert("proof", format!("{:?}", methods.map(|method| self.proves(method).is_some())));
-        let ask = LogoutAsk {
+        facts.insert("proof", format!("{:?}", methods.map(|method| self.authenticate_with(method).is_some())));
+        let ask = LogoutParams {
             id_token_hint: None,
             post_logout_redirect_uri: Some("https://sky.example/2"),
             client_id: Some(self.id.as_str()),
             state: None,
         };
-        let out = self.world.memory.look(|view| logout::evaluate(view, &realm, &self.keys, &ask)).unwrap();
+        let out = self.fixture.memory.with_view(|view| logout::evaluate(view, &realm, &self.keys, &ask)).unwrap();
         facts.insert("signed out", out.redirect.is_some().to_string());
-        let request = AuthorizationRequest::of_device(&self.id, &[]).unwrap();
-        let seed = DeviceSeed { device_code: self.draw(), user_codes: [self.draw(); 4] };
-        let begun = self.world.memory.run(|tx| device::begin(tx, &realm, &client, &request, &seed, &Caller::system()));
+        let request = AuthorizationRequest::parse_device_request(&self.id, &[]).unwrap();
+        let seed = DeviceSeed { device_code: self.unique_bytes(), user_codes: [self.unique_bytes(); 4] };
+        let started = self.fixture.memory.run(|tx| device::create_authorization(tx, &realm, &client, &request, &seed, &Caller::system()));
         facts.insert(
             "device",
-            begun.unwrap().map_or_else(|refused| refused.to_string(), |begun| begun.expires_in.to_string()),
+            started.unwrap().map_or_else(|error| error.to_string(), |started| started.expires_in.to_string()),
         );
-        let (asked, code) = self.signs_in("https://sky.example/cb");
-        facts.insert("sign-in", asked);
-        if let (Some(code), Some(client)) = (code, self.proves(AuthMethod::ClientSecretBasic)) {
-            self.tokens(&client, &code, &mut facts);
+        let (sign_in_result, code) = self.sign_in("https://sky.example/cb");
+        facts.insert("sign-in", sign_in_result);
+        if let (Some(code), Some(client)) = (code, self.authenticate_with(AuthMethod::ClientSecretBasic)) {
+            self.observe_tokens(&client, &code, &mut facts);
         }
         facts
     }
 }
 
 /// Returns a value that differs from the current one.
-fn other(setting: &Setting, now: &str) -> &'static str {
+fn different_value(setting: &ClientSetting, current: &str) -> &'static str {
     let id = setting.id();
     match id.as_str() {
         "client_name" => "Star atlas",
@@ -227,18 +227,18 @@ fn other(setting: &Setting, now: &str) -> &'static str {
         "id_token_signed_response_alg" => "ES256",
         _ if id.ends_with("_uri") => "https://sky.example/about",
         _ if id.ends_with("_seconds") || id.ends_with("_age") => "5m",
-        _ if now.is_empty() => "true",
+        _ if current.is_empty() => "true",
         _ => "",
     }
 }
 
 #[tokio::test]
 async fn every_setting_changes_a_token_or_a_sign_in() {
-    let world = World::new();
-    let ada = world.browser("ada");
-    let session = world.session_of("mira").hash();
-    world.pass(std::time::Duration::from_secs(600));
-    let mut grants: Vec<&str> = ServedGrant::ALL.iter().map(|served| served.grant_type().name()).collect();
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let session = fixture.sign_in_user("mira").hash();
+    fixture.advance_time(std::time::Duration::from_secs(600));
+    let mut grants: Vec<&str> = SupportedGrant::ALL.iter().map(|served| served.grant_type().name()).collect();
     grants.retain(|grant| *grant != "password");
     let fields = json!({
         "client_name": "Sky viewer", "grant_types": grants, "redirect_uris": ["https://sky.example/cb"],
@@ -246,25 +246,25 @@ async fn every_setting_changes_a_token_or_a_sign_in() {
     });
     let fields: ClientPatch = serde_json::from_value(fields).unwrap();
     let (mut number, mut idle) = (0, Vec::new());
-    for part in [Part::Itself, Part::Access, Part::Tokens, Part::Proof] {
-        let (first, more) = part.settings(Profile::Iam, true);
-        for setting in first.into_iter().chain(more).filter(|setting| !ELSEWHERE.contains(&setting.id().as_str())) {
+    for part in [SettingsSection::General, SettingsSection::Access, SettingsSection::Tokens, SettingsSection::Authentication] {
+        let (first, more) = part.settings(JwtProfile::Iam, true);
+        for setting in first.into_iter().chain(more).filter(|setting| !TESTED_ELSEWHERE.contains(&setting.id().as_str())) {
             number += 1;
             let id = ClientId::parse(&format!("s{number}")).unwrap();
-            world.client("vo", &NewClient { id: id.clone(), fields: fields.clone(), dynamically_registered: false });
-            let gets = Gets { world: &world, id, session, keys: KeyCache::new() };
+            fixture.insert_client("vo", &NewClient { id: id.clone(), fields: fields.clone(), dynamically_registered: false });
+            let gets = ClientProbe { fixture: &fixture, id, session, keys: KeyCache::new() };
             let row = gets.client().row;
             assert!((setting.counts)(&row), "{} is offered", setting.id());
-            let Ok(Value::Object(now)) = serde_json::to_value(object(&gets.id, &row).unwrap()) else {
+            let Ok(Value::Object(current)) = serde_json::to_value(to_object(&gets.id, &row).unwrap()) else {
                 panic!("no object")
             };
-            let now: Fields = now;
-            let (before, path) = (gets.facts(), format!("/applications/{}/change?part={}", gets.id, part.name()));
-            let typed = other(&setting, &setting.value(&now, Profile::Iam));
+            let current: ClientJson = current;
+            let (before, path) = (gets.observe(), format!("/applications/{}/change?part={}", gets.id, part.name()));
+            let typed = different_value(&setting, &setting.value(&current, JwtProfile::Iam));
             let page = ada.get(&path).await;
             let saved = save(&ada, &path, &page, &[(&setting.id(), typed)]).await;
             assert_eq!(saved.status, 303, "{}: {}", setting.id(), saved.text);
-            if gets.facts() == before {
+            if gets.observe() == before {
                 idle.push(setting.id());
             }
         }

@@ -1,18 +1,18 @@
 //! Infers the kind of a client from its record.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_identity::client::{AuthMethod, Client, GrantType};
-use woad_ui::text::Lang;
+use woad_ui::i18n::Lang;
 
 /// The kind of a client, as inferred from its grants, redirect URIs and authentication method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum ClientKind {
     /// A website with a server that holds a secret or a key.
     Website,
     /// A web application without such a server.
-    Page,
+    BrowserApp,
     /// An application on users' own computers or phones.
-    Program,
+    NativeApp,
     /// A service that acts without a user.
     Service,
     /// A SAML service provider.
@@ -20,35 +20,35 @@ pub(super) enum Kind {
 }
 
 /// The grant types that yield tokens for users.
-const FOR_PEOPLE: [GrantType; 4] =
+const USER_GRANTS: [GrantType; 4] =
     [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::Password, GrantType::Implicit];
 
-impl Kind {
-    pub(super) fn of(client: &Client) -> Result<Self, Abort> {
+impl ClientKind {
+    pub(super) fn from_client(client: &Client) -> Result<Self, AbortError> {
         Ok(if client.saml.is_some() {
             Self::Saml
-        } else if !FOR_PEOPLE.iter().any(|grant| client.may_use(*grant)) {
+        } else if !USER_GRANTS.iter().any(|grant| client.allows_grant(*grant)) {
             Self::Service
-        } else if client.may_use(GrantType::DeviceCode)
+        } else if client.allows_grant(GrantType::DeviceCode)
             && client.redirect_uris.iter().all(|uri| !uri.starts_with("https://"))
         {
             // For example oidc-agent, which has a secret on each computer.
-            Self::Program
+            Self::NativeApp
         } else if client.auth_method()? != AuthMethod::None {
             Self::Website
         } else if client.redirect_uris.iter().any(|uri| uri.starts_with("https://")) {
-            Self::Page
+            Self::BrowserApp
         } else {
-            Self::Program
+            Self::NativeApp
         })
     }
 
     /// Returns a short label.
-    pub(super) fn words(self, lang: Lang) -> String {
+    pub(super) fn label(self, lang: Lang) -> String {
         lang.text(match self {
             Self::Website => "applications-website",
-            Self::Page => "applications-page",
-            Self::Program => "applications-program",
+            Self::BrowserApp => "applications-page",
+            Self::NativeApp => "applications-program",
             Self::Service => "applications-service",
             Self::Saml => "applications-saml",
         })
@@ -58,8 +58,8 @@ impl Kind {
     pub(super) fn next_step(self, lang: Lang, discovery: &str) -> String {
         let key = match self {
             Self::Website => "applications-next-website",
-            Self::Page => "applications-next-page",
-            Self::Program => "applications-next-program",
+            Self::BrowserApp => "applications-next-page",
+            Self::NativeApp => "applications-next-program",
             Self::Service => "applications-next-service",
             Self::Saml => "applications-saml-made",
         };

@@ -3,127 +3,127 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Level, Read, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, Read, TxDecision, View};
 use serde_json::Value;
-use woad_admin_api::client::Template as Kinds;
+use woad_admin_api::client::ClientTemplate as Kinds;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
-use woad_identity::access::{self, Right};
-use woad_identity::client::{self, ClientPatch, ClientSecret, CreateClientError, Created, NewClient};
+use woad_identity::access::{self, Permission};
+use woad_identity::client::{self, ClientPatch, ClientSecret, CreateClientError, CreatedClient, NewClient};
 use woad_identity::discovery::DISCOVERY_PATH;
-use woad_identity::token::Profile;
+use woad_identity::token::JwtProfile;
 use woad_identity::{ClientId, realm};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::html::around;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
-use woad_ui::{moment, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::message_with_text;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{time_format, page};
 
 use super::href;
-use super::kind::Kind;
-use super::setting::{Fields, Setting};
-use super::settings::{folded, knowledge, other_scopes};
-use crate::client_form::{self, Credentials, FORM, Questions, SCOPE};
+use super::kind::ClientKind;
+use super::setting::{ClientJson, ClientSetting};
+use super::settings::{advanced_settings, claim_settings, other_scopes_setting};
+use crate::client_form::{self, ClientCredentialsPage, FORM, ClientFormInputs, SCOPE};
 
 /// The form field with the new client's ID, so that submitting the form twice creates only one client.
 const ID: &str = "id";
 const APPROVED: &str = "approved_for_everybody";
 /// The collapsed settings that are also offered at creation, by their INDIGO IAM names.
-const AT_FIRST: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
+const INITIAL_SETTINGS: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
 
 #[derive(Template)]
 #[template(path = "application_new.html")]
-struct NewTemplate {
-    shell: Shell,
+struct CreateClientPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     id: String,
-    first: Vec<Input>,
-    learns: Vec<Input>,
-    more: Vec<Input>,
+    first: Vec<FormInput>,
+    learns: Vec<FormInput>,
+    more: Vec<FormInput>,
     /// A summary of the collapsed settings' defaults.
     defaults: String,
-    faults: Faults,
+    faults: FormErrors,
 }
 
 /// `GET /applications/new`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, FormErrors::empty()).await
 }
 
-/// Returns the checkboxes and text fields that this page has in addition to the [`Questions`].
-fn settings(profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
-    let at_first = folded(vouches).into_iter().filter(|setting| AT_FIRST.contains(&setting.id().as_str()));
-    (knowledge(profile).collect(), at_first.chain([other_scopes()]).collect())
+/// Returns the checkboxes and text fields that this page has in addition to the [`ClientFormInputs`].
+fn extra_settings(profile: JwtProfile, can_preapprove: bool) -> (Vec<ClientSetting>, Vec<ClientSetting>) {
+    let initial = advanced_settings(can_preapprove).into_iter().filter(|setting| INITIAL_SETTINGS.contains(&setting.id().as_str()));
+    (claim_settings(profile).collect(), initial.chain([other_scopes_setting()]).collect())
 }
 
-async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
     let id = match visitor.form().get(ID).map(ClientId::parse) {
         Some(Ok(id)) => id,
-        _ => ClientId::from_random(visitor.visit.random()?),
+        _ => ClientId::from_random(visitor.page.random()?),
     };
-    let status = if faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let template = visitor.read(|view| template(visitor, view, &id, faults.clone())).await?;
-    Ok(page::show_console(status, &template))
+    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let template = visitor.read(|view| build_page(visitor, view, &id, errors.clone())).await?;
+    Ok(page::render_console(status, &template))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId, faults: Faults) -> Result<NewTemplate, Abort> {
-    access::may(view, visitor.realm(), &visitor.caller, Right::ManageClients)?;
-    let (lang, form, realm) = (visitor.lang(), visitor.form(), &visitor.visit.call.realm.row);
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId, errors: FormErrors) -> Result<CreateClientPage, AbortError> {
+    access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
+    let (lang, form, realm) = (visitor.lang(), visitor.form(), &visitor.page.call.realm.row);
     let profile = realm.default_profile()?;
-    let vouches = view.level() >= Level::PEOPLE && visitor.has(view, Right::Administer)?;
-    let (learns, more) = settings(profile, vouches);
-    let usual = Kinds::Web.fields();
-    let input = |setting: Setting| {
-        let input = setting.input(lang, &setting.value(&usual, profile));
-        Input { was: None, ..input }.typed_in(form)
+    let can_preapprove = view.level() >= ClusterLevel::RELEASE_0_3 && visitor.has_permission(view, Permission::Administer)?;
+    let (learns, more) = extra_settings(profile, can_preapprove);
+    let defaults = Kinds::Web.default_fields();
+    let input = |setting: ClientSetting| {
+        let input = setting.input(lang, &setting.value(&defaults, profile));
+        FormInput { was: None, ..input }.with_submitted(form)
     };
-    let questions = Questions::new(lang, form);
-    let mut more: Vec<Input> = more.into_iter().map(input).collect();
-    more.extend(questions.more.into_iter().filter(|input| input.id != SCOPE));
+    let client_form_inputs = ClientFormInputs::new(lang, form);
+    let mut more: Vec<FormInput> = more.into_iter().map(input).collect();
+    more.extend(client_form_inputs.more.into_iter().filter(|input| input.id != SCOPE));
     if form.parameters().is_empty() {
-        let own = visitor.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
+        let own_email = visitor.session.user().row.primary_email().map(|email| email.value.clone()).unwrap_or_default();
         let contacts = more.iter_mut().find(|input| input.id == client_form::CONTACTS);
         if let Some(input) = contacts {
-            input.value = own;
+            input.value = own_email;
         }
     }
-    let shell = Shell { failed: !faults.is_empty(), ..visitor.shell(view, Place::Applications)? };
-    let span = moment::span(lang, u64::from(realm.refresh_token_seconds));
-    Ok(NewTemplate {
+    let shell = PageLayout { failed: !errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
+    let lifetime = time_format::format_duration(lang, u64::from(realm.refresh_token_seconds));
+    Ok(CreateClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
-        by: visitor.id().to_string(),
+        by: visitor.user_id().to_string(),
         id: id.to_string(),
-        first: questions.first,
+        first: client_form_inputs.first,
         learns: learns.into_iter().map(input).collect(),
         more,
-        defaults: lang.with("applications-defaults", "span", span),
-        faults,
+        defaults: lang.with("applications-defaults", "span", lifetime),
+        faults: errors,
     })
 }
 
 /// Parses the new client's fields from the form.
-fn described(form: &Form, profile: Profile) -> Fields {
-    let mut fields = client_form::fields(form);
-    let (learns, more) = settings(profile, true);
-    let of_people = fields.contains_key("scope");
+fn parse_fields(form: &Form, profile: JwtProfile) -> ClientJson {
+    let mut fields = client_form::parse_client_fields(form);
+    let (learns, more) = extra_settings(profile, true);
+    let has_users = fields.contains_key("scope");
     for setting in learns.into_iter().chain(more) {
         let typed = form.get(&setting.id()).unwrap_or_default();
         // A service has no users whose information it could receive.
-        if of_people || setting.is_named("scope") && !typed.is_empty() {
+        if has_users || setting.matches_field("scope") && !typed.is_empty() {
             // Checkboxes and lists always parse, whatever they contain.
-            let _ = setting.write(typed, &mut fields, &Fields::new(), profile);
+            let _ = setting.write(typed, &mut fields, &ClientJson::new(), profile);
         }
     }
-    let places = fields.get("redirect_uris").and_then(Value::as_array).cloned().unwrap_or_default();
+    let redirect_uris = fields.get("redirect_uris").and_then(Value::as_array).cloned().unwrap_or_default();
     // A client that runs only on users' own computers can be impersonated, so it must keep asking for consent.
-    if !places.iter().filter_map(Value::as_str).any(|place| place.starts_with("https://")) {
+    if !redirect_uris.iter().filter_map(Value::as_str).any(|uri| uri.starts_with("https://")) {
         fields.remove(APPROVED);
     }
     // A cluster whose upgrade is not finalised rejects this field.
@@ -135,68 +135,68 @@ fn described(form: &Form, profile: Profile) -> Fields {
 
 /// `POST /applications/new`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (lang, form) = (visitor.lang(), visitor.form());
-    if visitor.only_shows() {
-        return draw(&visitor, Faults::none()).await;
+    if visitor.is_redisplay() {
+        return render(&visitor, FormErrors::empty()).await;
     }
-    let profile = visitor.read(|_| visitor.visit.call.realm.row.default_profile()).await?;
+    let profile = visitor.read(|_| visitor.page.call.realm.row.default_profile()).await?;
     let id = match form.get(ID).map(ClientId::parse) {
         Some(Ok(id)) => id,
-        _ => ClientId::from_random(visitor.visit.random()?),
+        _ => ClientId::from_random(visitor.page.random()?),
     };
-    let fields: ClientPatch = match serde_json::from_value(Value::Object(described(form, profile))) {
+    let fields: ClientPatch = match serde_json::from_value(Value::Object(parse_fields(form, profile))) {
         Ok(fields) => fields,
         Err(error) => {
-            let words = lang.with("client-form-wrong", "what", error.to_string());
-            return draw(&visitor, Faults::one(FORM, words)).await;
+            let message = lang.with("client-form-wrong", "what", error.to_string());
+            return render(&visitor, FormErrors::single(FORM, message)).await;
         }
     };
     let new = NewClient { id: id.clone(), fields, dynamically_registered: false };
-    let secret = ClientSecret::from_random(&visitor.visit.random()?);
-    let made = visitor.transact(|tx| {
+    let secret = ClientSecret::from_random(&visitor.page.random()?);
+    let result = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
-            return Ok(TxDecision::NoWrite(Err(CreateClientError::Exists)));
+            return Ok(TxDecision::NoWrite(Err(CreateClientError::AlreadyExists)));
         };
         client::create(tx, &realm, &new, &secret, &visitor.caller)
     });
-    match made.await? {
-        Ok(created) => show_made(&visitor, &id, &created, secret).await,
-        Err(CreateClientError::Exists | CreateClientError::IdOfUser) => {
-            visitor.tell(&href(&id, ""), Outcome::good(lang.text("applications-made-before"))).await
+    match result.await? {
+        Ok(created) => render_credentials(&visitor, &id, &created, secret).await,
+        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => {
+            visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::success(lang.text("applications-made-before"))).await
         }
         Err(CreateClientError::Invalid(invalid)) => {
-            let faults = match invalid.field {
-                "scope" => Faults::one(other_scopes().id(), lang.text("client-form-wrong-scope")),
-                _ => client_form::faults(lang, form, &invalid),
+            let errors = match invalid.field {
+                "scope" => FormErrors::single(other_scopes_setting().id(), lang.text("client-form-wrong-scope")),
+                _ => client_form::to_form_errors(lang, form, &invalid),
             };
-            draw(&visitor, faults).await
+            render(&visitor, errors).await
         }
     }
 }
 
 /// Renders the page with the new client's ID and secret.
-async fn show_made(
-    visitor: &Visitor,
+async fn render_credentials(
+    visitor: &AuthenticatedRequest,
     id: &ClientId,
-    created: &Created,
+    created: &CreatedClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
-    let (lang, realm, name) = (visitor.lang(), &visitor.visit.call.realm.row, &created.client.client_name);
+    let (lang, realm, name) = (visitor.lang(), &visitor.page.call.realm.row, &created.client.client_name);
     let next = visitor.read(|view| {
-        let next = Kind::of(&created.client)?
+        let next = ClientKind::from_client(&created.client)?
             .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));
-        Ok((next, visitor.shell(view, Place::Applications)?))
+        Ok((next, visitor.shell(view, MenuSection::Applications)?))
     });
     let (next, shell) = next.await?;
-    let credentials = Credentials {
-        shell: Shell { outcome: Some(Outcome::good(next)), languages: Vec::new(), ..shell },
+    let credentials = ClientCredentialsPage {
+        shell: PageLayout { outcome: Some(FlashMessage::success(next)), languages: Vec::new(), ..shell },
         title: lang.text("applications-made-title"),
-        heading: around(lang, "applications-made", "name", name),
+        heading: message_with_text(lang, "applications-made", "name", name),
         id: id.to_string(),
         secret: created.with_secret.then_some(secret),
         issuer: realm.issuer.clone(),
         onwards: href(id, ""),
     };
-    Ok(page::show_console(StatusCode::OK, &credentials))
+    Ok(page::render_console(StatusCode::OK, &credentials))
 }

@@ -3,116 +3,116 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use serde_json::Value;
-use woad_admin_api::client::Template as Kinds;
+use woad_admin_api::client::ClientTemplate as Kinds;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::client::{self, ClientSecret, CreateClientError, NewClient};
-use woad_identity::discovery::endpoint;
-use woad_identity::saml::METADATA_PATH;
-use woad_identity::token::Profile;
+use woad_identity::discovery::endpoint_url;
+use woad_identity::saml_idp::METADATA_PATH;
+use woad_identity::token::JwtProfile;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::href;
-use super::setting::{Fields, Of, Setting};
-use super::settings::of_saml;
+use super::setting::{ClientJson, SettingTarget, ClientSetting};
+use super::settings::saml_settings;
 use crate::client_form::FORM;
 
 #[derive(Template)]
 #[template(path = "application_new_saml.html")]
-struct NewTemplate {
-    shell: Shell,
+struct CreateSamlClientPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     id: String,
     /// The URL of the realm's own SAML metadata.
     ours: String,
-    first: Vec<Input>,
-    learns: Vec<Input>,
-    more: Vec<Input>,
-    faults: Faults,
+    first: Vec<FormInput>,
+    learns: Vec<FormInput>,
+    more: Vec<FormInput>,
+    faults: FormErrors,
 }
 
 /// Returns the new client's ID. It is carried in the form, so that submitting the form twice creates only one client.
-fn id(visitor: &Visitor) -> Result<ClientId, PageError> {
+fn new_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> {
     match visitor.form().get("id").map(ClientId::parse) {
         Some(Ok(id)) => Ok(id),
-        _ => Ok(ClientId::from_random(visitor.visit.random()?)),
+        _ => Ok(ClientId::from_random(visitor.page.random()?)),
     }
 }
 
-fn settings(visitor: &Visitor, view: &View<'_>) -> Result<(Profile, Vec<Setting>, Vec<Setting>), Abort> {
-    access::may(view, visitor.realm(), &visitor.caller, Right::ManageClients)?;
-    let profile = visitor.visit.call.realm.row.default_profile()?;
-    let (first, more) = of_saml(profile, visitor.has(view, Right::Administer)?);
+fn load_settings(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<(JwtProfile, Vec<ClientSetting>, Vec<ClientSetting>), AbortError> {
+    access::authorize(view, visitor.realm(), &visitor.caller, Permission::ManageClients)?;
+    let profile = visitor.page.call.realm.row.default_profile()?;
+    let (first, more) = saml_settings(profile, visitor.has_permission(view, Permission::Administer)?);
     Ok((profile, first, more))
 }
 
-async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
-    let (id, usual) = (id(visitor)?, Kinds::Web.fields());
+async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let (id, defaults) = (new_client_id(visitor)?, Kinds::Web.default_fields());
     let template = visitor.read(|view| {
-        let (profile, first, more) = settings(visitor, view)?;
-        let (learns, first) = first.into_iter().partition(|setting| matches!(setting.of, Of::Scope(_)));
-        let input = |setting: Setting| {
-            let input = setting.input(visitor.lang(), &setting.value(&usual, profile));
-            Input { was: None, required: input.required || setting.is_named("saml_metadata"), ..input }
-                .typed_in(visitor.form())
+        let (profile, first, more) = load_settings(visitor, view)?;
+        let (learns, first) = first.into_iter().partition(|setting| matches!(setting.of, SettingTarget::Scope(_)));
+        let input = |setting: ClientSetting| {
+            let input = setting.input(visitor.lang(), &setting.value(&defaults, profile));
+            FormInput { was: None, required: input.required || setting.matches_field("saml_metadata"), ..input }
+                .with_submitted(visitor.form())
         };
         let [first, learns, more] = [first, learns, more].map(|all: Vec<_>| all.into_iter().map(input).collect());
-        let shell = Shell { failed: !faults.is_empty(), ..visitor.shell(view, Place::Applications)? };
+        let shell = PageLayout { failed: !errors.is_empty(), ..visitor.shell(view, MenuSection::Applications)? };
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
-        let (by, ours) = (visitor.id().to_string(), endpoint(&visitor.visit.call.realm.row.issuer, METADATA_PATH));
-        Ok(NewTemplate { shell, csrf, by, id: id.to_string(), ours, first, learns, more, faults: faults.clone() })
+        let (by, metadata_url) = (visitor.user_id().to_string(), endpoint_url(&visitor.page.call.realm.row.issuer, METADATA_PATH));
+        Ok(CreateSamlClientPage { shell, csrf, by, id: id.to_string(), ours: metadata_url, first, learns, more, faults: errors.clone() })
     });
-    Ok(page::show_console(if faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template.await?))
+    Ok(page::render_console(if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST }, &template.await?))
 }
 
 /// `GET /applications/new/saml`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    draw(&Visitor::opening(services, call).await?, Faults::none()).await
+    render(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
 /// `POST /applications/new/saml`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, FormErrors::empty()).await;
     }
-    let (profile, first, more) = visitor.read(|view| settings(&visitor, view)).await?;
+    let (profile, first, more) = visitor.read(|view| load_settings(&visitor, view)).await?;
     let (lang, all, mut fields) =
-        (visitor.lang(), [first, more].concat(), Fields::from_iter([("scope".to_owned(), "openid".into())]));
+        (visitor.lang(), [first, more].concat(), ClientJson::from_iter([("scope".to_owned(), "openid".into())]));
     for setting in &all {
         if setting
-            .write(visitor.form().get(&setting.id()).unwrap_or_default(), &mut fields, &Fields::new(), profile)
+            .write(visitor.form().get(&setting.id()).unwrap_or_default(), &mut fields, &ClientJson::new(), profile)
             .is_none()
         {
-            return draw(&visitor, Faults::one(setting.id(), lang.text(setting.misread()))).await;
+            return render(&visitor, FormErrors::single(setting.id(), lang.text(setting.parse_error_key()))).await;
         }
     }
     let fields =
-        serde_json::from_value(Value::Object(fields)).map_err(|_| visitor.visit.fail(PageFault::BadRequest))?;
-    let new = NewClient { id: id(&visitor)?, fields, dynamically_registered: false };
-    let unused = ClientSecret::from_random(&visitor.visit.random()?);
-    let made = visitor.transact(|tx| client::create(tx, &visitor.visit.call.realm, &new, &unused, &visitor.caller));
-    let words = match made.await? {
+        serde_json::from_value(Value::Object(fields)).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let new = NewClient { id: new_client_id(&visitor)?, fields, dynamically_registered: false };
+    let unused = ClientSecret::from_random(&visitor.page.random()?);
+    let result = visitor.transact(|tx| client::create(tx, &visitor.page.call.realm, &new, &unused, &visitor.caller));
+    let message_key = match result.await? {
         Ok(_) => "applications-saml-made",
-        Err(CreateClientError::Exists | CreateClientError::IdOfUser) => "applications-made-before",
+        Err(CreateClientError::AlreadyExists | CreateClientError::IdTakenByUser) => "applications-made-before",
         Err(CreateClientError::Invalid(invalid)) => {
             let field =
-                all.iter().find(|setting| setting.is_named(invalid.field)).map_or_else(|| FORM.to_owned(), Setting::id);
-            return draw(&visitor, Faults::one(field, lang.with("client-form-wrong", "what", invalid.to_string())))
+                all.iter().find(|setting| setting.matches_field(invalid.field)).map_or_else(|| FORM.to_owned(), ClientSetting::id);
+            return render(&visitor, FormErrors::single(field, lang.with("client-form-wrong", "what", invalid.to_string())))
                 .await;
         }
     };
-    visitor.tell(&href(&new.id, ""), Outcome::good(lang.text(words))).await
+    visitor.redirect_with_outcome(&href(&new.id, ""), FlashMessage::success(lang.text(message_key))).await
 }

@@ -1,78 +1,78 @@
 //! `POST /applications/{id}/owners`: adds or removes an owner of a client.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity::client::registration::{self, MAX_CLIENTS_OF_PERSON, MAX_OWNERS, OwnerError};
-use woad_identity::text::trimmed;
+use woad_identity::access::Permission;
+use woad_identity::client::registration::{self, MAX_CLIENTS_PER_USER, MAX_OWNERS, OwnerError};
+use woad_identity::text::trim;
 use woad_identity::user::Users;
-use woad_identity::{Decided, UserId};
+use woad_identity::{TxResult, UserId};
 use woad_ui::error::PageError;
-use woad_ui::outcome::Outcome;
-use woad_ui::visitor::Visitor;
+use woad_ui::flash::FlashMessage;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{gone, href, named};
+use super::{not_found_error, href, path_client_id};
 
 /// The form field with a username or an email address.
-const PERSON: &str = "person";
+const USER: &str = "person";
 /// The form field with the ID of the owner to remove.
 const REMOVE: &str = "remove";
 /// The form field with the ID of a removed owner to restore.
-const AGAIN: &str = "again-id";
+const RESTORE: &str = "again-id";
 
 /// Finds a user by username, or by an email address that only one user has.
-fn somebody(visitor: &Visitor, tx: &Tx<'_>, text: &str) -> Result<Option<Stored<Users>>, Abort> {
-    let seen = visitor.see(tx, Right::ManageClients)?;
-    if let Some(found) = seen.user_by_name(text)? {
+fn resolve_user(visitor: &AuthenticatedRequest, tx: &Tx<'_>, text: &str) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    let reader = visitor.authorize_read(tx, Permission::ManageClients)?;
+    if let Some(found) = reader.user_by_name(text)? {
         return Ok(Some(found));
     }
-    let mut found = seen.users_by_email(text)?;
+    let mut found = reader.users_by_email(text)?;
     Ok(if found.len() == 1 { found.pop() } else { None })
 }
 
-fn called(person: &Stored<Users>) -> String {
-    match person.row.display_name.as_str() {
-        "" => person.row.user_name.clone(),
+fn display_name(user: &StoredRecord<Users>) -> String {
+    match user.row.display_name.as_str() {
+        "" => user.row.user_name.clone(),
         name => name.to_owned(),
     }
 }
 
 /// Adds, removes or restores an owner.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id, form) = (visitor.lang(), named(&visitor)?, visitor.form());
-    let (back, at) = (href(&id, ""), href(&id, "/owners"));
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id, form) = (visitor.lang(), path_client_id(&visitor)?, visitor.form());
+    let (back, action_url) = (href(&id, ""), href(&id, "/owners"));
     let by_id = |field: &str| form.get(field).and_then(|id| UserId::parse(id).ok());
-    if let Some(person) = by_id(REMOVE) {
-        let done = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, person, &visitor.caller));
-        done.await?.map_err(|_| gone(&visitor))?;
-        let outcome = Outcome::good(lang.text("applications-owner-removed"));
-        return visitor.tell(&back, outcome.with_undo(at, &[(AGAIN, &person.to_string())])).await;
+    if let Some(user) = by_id(REMOVE) {
+        let result = visitor.transact(|tx| registration::remove_owner(tx, visitor.realm(), &id, user, &visitor.caller));
+        result.await?.map_err(|_| not_found_error(&visitor))?;
+        let outcome = FlashMessage::success(lang.text("applications-owner-removed"));
+        return visitor.redirect_with_outcome(&back, outcome.with_undo(action_url, &[(RESTORE, &user.to_string())])).await;
     }
-    let (again, text) = (by_id(AGAIN), trimmed(form.get(PERSON).unwrap_or_default()));
-    let add = |tx: &mut Tx<'_>| -> Decided<(UserId, String), OwnerError> {
-        let found = match again {
-            Some(person) => visitor.see(tx, Right::ManageClients)?.user(person)?,
-            None => somebody(&visitor, tx, text)?,
+    let (restored_id, text) = (by_id(RESTORE), trim(form.get(USER).unwrap_or_default()));
+    let add = |tx: &mut Tx<'_>| -> TxResult<(UserId, String), OwnerError> {
+        let found = match restored_id {
+            Some(user) => visitor.authorize_read(tx, Permission::ManageClients)?.user(user)?,
+            None => resolve_user(&visitor, tx, text)?,
         };
-        let Some(person) = found else { return Ok(TxDecision::NoWrite(Err(OwnerError::NoSuchUser))) };
-        let done = registration::add_owner(tx, visitor.realm(), &id, person.key.1, &visitor.caller)?;
-        Ok(done.map(|done| done.map(|()| (person.key.1, called(&person)))))
+        let Some(user) = found else { return Ok(TxDecision::NoWrite(Err(OwnerError::UserNotFound))) };
+        let result = registration::add_owner(tx, visitor.realm(), &id, user.key.1, &visitor.caller)?;
+        Ok(result.map(|result| result.map(|()| (user.key.1, display_name(&user)))))
     };
     let outcome = match visitor.transact(add).await? {
-        Ok((person, name)) => {
-            let words = lang.with("applications-owner-added", "name", name);
-            Outcome::good(words).with_undo(at, &[(REMOVE, &person.to_string())])
+        Ok((user, name)) => {
+            let message = lang.with("applications-owner-added", "name", name);
+            FlashMessage::success(message).with_undo(action_url, &[(REMOVE, &user.to_string())])
         }
-        Err(OwnerError::NoSuchClient(_)) => return Err(gone(&visitor)),
-        Err(OwnerError::NoSuchUser) => Outcome::bad(lang.with("applications-owner-unknown", "text", text)),
-        Err(OwnerError::TooManyOwners) => Outcome::bad(lang.with("applications-owners-many", "count", MAX_OWNERS)),
+        Err(OwnerError::ClientNotFound(_)) => return Err(not_found_error(&visitor)),
+        Err(OwnerError::UserNotFound) => FlashMessage::failure(lang.with("applications-owner-unknown", "text", text)),
+        Err(OwnerError::TooManyOwners) => FlashMessage::failure(lang.with("applications-owners-many", "count", MAX_OWNERS)),
         Err(OwnerError::TooManyClients) => {
-            Outcome::bad(lang.with("applications-owner-has-many", "count", MAX_CLIENTS_OF_PERSON))
+            FlashMessage::failure(lang.with("applications-owner-has-many", "count", MAX_CLIENTS_PER_USER))
         }
-        Err(OwnerError::TooEarly) => Outcome::bad(lang.text("applications-owners-early")),
+        Err(OwnerError::UpgradeNotFinalised) => FlashMessage::failure(lang.text("applications-owners-early")),
     };
-    visitor.tell(&back, outcome).await
+    visitor.redirect_with_outcome(&back, outcome).await
 }

@@ -2,83 +2,83 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
-use woad_identity::client::{self, ClientSecret, NoSuchClientOr, SecretEnds};
+use woad_identity::client::{self, ClientSecret, ClientOperationError, RevocationScope};
 use woad_ui::error::PageError;
-use woad_ui::html::{around, plain};
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
-use woad_ui::{client_words, page};
+use woad_ui::html::{message_with_text, plain};
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{client_summary, page};
 
-use super::{gone, href, look, named};
-use crate::client_form::Credentials;
+use super::{not_found_error, href, find_client, path_client_id};
+use crate::client_form::ClientCredentialsPage;
 
 /// The checkbox that also revokes all of the client's tokens.
 const LEAKED: &str = "leaked";
 
 /// Returns the client's name and the creation time of its secret. The user confirms that time, so submitting the form
 /// twice replaces the secret only once.
-fn before(
-    visitor: &Visitor,
+fn load_name_and_secret_time(
+    visitor: &AuthenticatedRequest,
     read: &impl raft_store_core::Read,
     id: &ClientId,
-) -> Result<Option<(String, String)>, Abort> {
-    let Some(client) = look(visitor, read, id)? else { return Ok(None) };
-    let made = client.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
-    Ok(Some((client_words::name(&client).to_owned(), made.to_string())))
+) -> Result<Option<(String, String)>, AbortError> {
+    let Some(client) = find_client(visitor, read, id)? else { return Ok(None) };
+    let created_ms = client.row.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or_default();
+    Ok(Some((client_summary::display_name(&client).to_owned(), created_ms.to_string())))
 }
 
 /// Replaces the client's secret after confirmation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id) = (visitor.lang(), named(&visitor)?);
-    let found = visitor.read(|view| before(&visitor, view, &id)).await?;
-    let (name, sure) = found.ok_or_else(|| gone(&visitor))?;
-    if !visitor.is_sure(&sure) {
-        let leaked = Input {
-            typed: Typed::Tick,
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let found = visitor.read(|view| load_name_and_secret_time(&visitor, view, &id)).await?;
+    let (name, confirmation) = found.ok_or_else(|| not_found_error(&visitor))?;
+    if !visitor.has_confirmed(&confirmation) {
+        let leaked = FormInput {
+            typed: InputKind::Checkbox,
             hint: lang.text("applications-leaked-hint"),
-            ..Input::line(LEAKED, lang.text("applications-leaked"), "off")
+            ..FormInput::single_line(LEAKED, lang.text("applications-leaked"), "off")
         };
-        let question = Question {
+        let prompt = ConfirmationPrompt {
             title: lang.with("applications-secret-title", "name", name.as_str()),
             words: vec![plain(&lang.text("applications-secret-words"))],
             inputs: vec![leaked],
             submit: lang.text("applications-secret-submit"),
             action: href(&id, "/secret"),
-            sure,
+            sure: confirmation,
             back: href(&id, ""),
-            ..Question::default()
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(Place::Applications, question).await;
+        return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
-    let ends = if visitor.form().has(LEAKED) { SecretEnds::SecretAndTokens } else { SecretEnds::Secret };
-    let secret = ClientSecret::from_random(&visitor.visit.random()?);
-    let done =
-        visitor.transact(|tx| client::rotate_secret(tx, visitor.realm(), &id, &secret, ends, &visitor.caller)).await?;
-    match done {
+    let revocation = if visitor.form().has(LEAKED) { RevocationScope::IncludingTokens } else { RevocationScope::SecretOnly };
+    let secret = ClientSecret::from_random(&visitor.page.random()?);
+    let result =
+        visitor.transact(|tx| client::rotate_secret(tx, visitor.realm(), &id, &secret, revocation, &visitor.caller)).await?;
+    match result {
         Ok(_) => {}
-        Err(NoSuchClientOr::NoSuchClient) => return Err(gone(&visitor)),
-        Err(NoSuchClientOr::Other(_)) => {
-            return visitor.tell(&href(&id, ""), Outcome::bad(lang.text("applications-no-secret"))).await;
+        Err(ClientOperationError::NotFound) => return Err(not_found_error(&visitor)),
+        Err(ClientOperationError::Other(_)) => {
+            return visitor.redirect_with_outcome(&href(&id, ""), FlashMessage::failure(lang.text("applications-no-secret"))).await;
         }
     }
-    let shell = visitor.read(|view| visitor.shell(view, Place::Applications)).await?;
-    let credentials = Credentials {
-        shell: Shell { languages: Vec::new(), ..shell },
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Applications)).await?;
+    let credentials = ClientCredentialsPage {
+        shell: PageLayout { languages: Vec::new(), ..shell },
         title: lang.text("applications-secret-new"),
-        heading: around(lang, "applications-secret-of", "name", &name),
+        heading: message_with_text(lang, "applications-secret-of", "name", &name),
         id: id.to_string(),
         secret: Some(secret),
-        issuer: visitor.visit.call.realm.row.issuer.clone(),
+        issuer: visitor.page.call.realm.row.issuer.clone(),
         onwards: href(&id, ""),
     };
-    Ok(page::show_console(StatusCode::OK, &credentials))
+    Ok(page::render_console(StatusCode::OK, &credentials))
 }

@@ -2,21 +2,21 @@
 
 use serde_json::{Map, Value, json};
 use woad_identity::client::{Client, GrantType};
-use woad_identity::text::trimmed;
-use woad_identity::token::Profile;
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::text::Lang;
+use woad_identity::text::trim;
+use woad_identity::token::JwtProfile;
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::i18n::Lang;
 
-use super::learns::learns;
-use super::span::{seconds, span};
-use crate::client_form::{addresses, lines};
+use super::claim_scopes::scopes_for_profile;
+use super::duration::{parse_duration, format_duration};
+use crate::client_form::{parse_urls, non_empty_lines};
 
 /// A client's fields, by their INDIGO IAM names.
-pub(super) type Fields = Map<String, Value>;
+pub(super) type ClientJson = Map<String, Value>;
 
 /// The part of a client that a setting changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Of {
+pub(super) enum SettingTarget {
     /// A field of the record, by its INDIGO IAM name.
     Field(&'static str),
     /// Whether the client may request this scope.
@@ -29,25 +29,25 @@ pub(super) enum Of {
 
 /// The kind of input used to enter a value.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Shape {
+pub(super) enum SettingInputKind {
     /// A single line, with its input mode.
     Line(&'static str),
     Lines,
     /// A single multi-line text.
     Document,
-    Addresses,
-    Tick,
-    Span,
+    Urls,
+    Checkbox,
+    Duration,
     Number,
     /// One of these values, each with the message key for its label.
-    One(&'static [(&'static str, &'static str)]),
+    Select(&'static [(&'static str, &'static str)]),
 }
 
 /// A client setting and its form input.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Setting {
-    pub(super) of: Of,
-    pub(super) shape: Shape,
+pub(super) struct ClientSetting {
+    pub(super) of: SettingTarget,
+    pub(super) kind: SettingInputKind,
     pub(super) label: &'static str,
     /// The message key that explains the setting's effect.
     pub(super) hint: &'static str,
@@ -55,102 +55,102 @@ pub(super) struct Setting {
     pub(super) counts: fn(&Client) -> bool,
 }
 
-const MOST: usize = 8 * 1024;
+const MAX_TEXT_LENGTH: usize = 8 * 1024;
 /// The scope that lets a client keep its access while the user is away.
 const OFFLINE: &str = "offline_access";
 
-use Of::{Field, OtherScopes, Scope};
-use Shape::{Addresses, Document, Line, Lines, Number, One, Span, Tick};
+use SettingTarget::{Field, OtherScopes, Scope};
+use SettingInputKind::{Urls, Document, Line, Lines, Number, Select, Duration, Checkbox};
 
 /// Returns whether a scope has its own checkbox.
-fn has_box(scope: &str, profile: Profile) -> bool {
-    scope == OFFLINE || scope == "openid" || learns(profile).iter().any(|(known, _)| *known == scope)
+fn has_checkbox(scope: &str, profile: JwtProfile) -> bool {
+    scope == OFFLINE || scope == "openid" || scopes_for_profile(profile).iter().any(|(known, _)| *known == scope)
 }
 
-fn texts(value: Option<&Value>) -> Vec<&str> {
+fn string_items(value: Option<&Value>) -> Vec<&str> {
     value.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
 /// Returns the scopes in a client's fields.
-fn scopes(fields: &Fields) -> Vec<&str> {
+fn scopes(fields: &ClientJson) -> Vec<&str> {
     fields.get("scope").and_then(Value::as_str).unwrap_or_default().split_whitespace().collect()
 }
 
-fn set_grant(grant: GrantType, given: bool, to: &mut Fields, now: &Fields) {
-    let all = texts(to.get("grant_types").or_else(|| now.get("grant_types")));
-    let mut all: Vec<&str> = all.into_iter().filter(|one| *one != grant.name()).collect();
-    if given {
+fn set_grant(grant: GrantType, enabled: bool, to: &mut ClientJson, current: &ClientJson) {
+    let all = string_items(to.get("grant_types").or_else(|| current.get("grant_types")));
+    let mut all: Vec<&str> = all.into_iter().filter(|item| *item != grant.name()).collect();
+    if enabled {
         all.push(grant.name());
     }
     let all = json!(all);
     to.insert("grant_types".to_owned(), all);
 }
 
-impl Setting {
+impl ClientSetting {
     /// Returns the name of the form field.
     pub(super) fn id(&self) -> String {
-        match (self.of, self.shape) {
-            (Field(name), Lines | Document | Addresses) => format!("lines-{name}"),
+        match (self.of, self.kind) {
+            (Field(name), Lines | Document | Urls) => format!("lines-{name}"),
             (Field(name), _) => name.to_owned(),
             (Scope(scope), _) => format!("scope-{scope}"),
             (OtherScopes, _) => "lines-scope".to_owned(),
-            (Of::Grant(grant), _) => format!("grant-{}", grant.name()),
+            (SettingTarget::Grant(grant), _) => format!("grant-{}", grant.name()),
         }
     }
 
     /// Returns whether the field named in a domain error belongs to this setting.
-    pub(super) fn is_named(&self, field: &str) -> bool {
+    pub(super) fn matches_field(&self, field: &str) -> bool {
         match self.of {
             Field(name) => name == field,
             OtherScopes => field == "scope",
-            Of::Grant(grant) => field == "grant_types" && grant == GrantType::AuthorizationCode,
+            SettingTarget::Grant(grant) => field == "grant_types" && grant == GrantType::AuthorizationCode,
             Scope(_) => false,
         }
     }
 
     /// Returns the message key for a value that cannot be parsed.
-    pub(super) const fn misread(&self) -> &'static str {
-        match self.shape {
+    pub(super) const fn parse_error_key(&self) -> &'static str {
+        match self.kind {
             Number => "applications-wrong-number",
             _ => "applications-wrong-span",
         }
     }
 
     /// Returns the setting's value in a client's fields, formatted for the form.
-    pub(super) fn value(&self, fields: &Fields, profile: Profile) -> String {
-        let ticked = |is: bool| if is { "true".to_owned() } else { String::new() };
+    pub(super) fn value(&self, fields: &ClientJson, profile: JwtProfile) -> String {
+        let checkbox_value = |is_set: bool| if is_set { "true".to_owned() } else { String::new() };
         match self.of {
-            Scope(scope) => ticked(scopes(fields).contains(&scope)),
+            Scope(scope) => checkbox_value(scopes(fields).contains(&scope)),
             OtherScopes => {
-                let others = scopes(fields).into_iter().filter(|scope| !has_box(scope, profile));
+                let others = scopes(fields).into_iter().filter(|scope| !has_checkbox(scope, profile));
                 others.collect::<Vec<_>>().join("\n")
             }
-            Of::Grant(grant) => ticked(texts(fields.get("grant_types")).contains(&grant.name())),
-            Field(name) => match (self.shape, fields.get(name)) {
-                (Span, Some(value)) => span(value.as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or_default()),
+            SettingTarget::Grant(grant) => checkbox_value(string_items(fields.get("grant_types")).contains(&grant.name())),
+            Field(name) => match (self.kind, fields.get(name)) {
+                (Duration, Some(value)) => format_duration(value.as_u64().and_then(|it| u32::try_from(it).ok()).unwrap_or_default()),
                 (_, Some(Value::String(text))) => text.clone(),
-                (_, Some(Value::Bool(is))) => ticked(*is),
+                (_, Some(Value::Bool(is_set))) => checkbox_value(*is_set),
                 (_, Some(Value::Number(number))) => number.to_string(),
-                (_, Some(all @ Value::Array(_))) => texts(Some(all)).join("\n"),
+                (_, Some(all @ Value::Array(_))) => string_items(Some(all)).join("\n"),
                 _ => String::new(),
             },
         }
     }
 
     /// Writes the submitted value into `to`, the fields to update. Returns `None` if it cannot be parsed.
-    pub(super) fn write(&self, typed: &str, to: &mut Fields, now: &Fields, profile: Profile) -> Option<()> {
-        let typed = trimmed(typed);
-        let is = !typed.is_empty();
+    pub(super) fn write(&self, typed: &str, to: &mut ClientJson, current: &ClientJson, profile: JwtProfile) -> Option<()> {
+        let typed = trim(typed);
+        let is_set = !typed.is_empty();
         match self.of {
             Scope(_) | OtherScopes => {
-                let all = scopes(if to.contains_key("scope") { &*to } else { now });
-                let kept = |scope: &&str| match self.of {
-                    Scope(own) => is || *scope != own,
-                    _ => has_box(scope, profile),
+                let all = scopes(if to.contains_key("scope") { &*to } else { current });
+                let is_retained = |scope: &&str| match self.of {
+                    Scope(own_scope) => is_set || *scope != own_scope,
+                    _ => has_checkbox(scope, profile),
                 };
-                let mut all: Vec<&str> = all.into_iter().filter(kept).collect();
+                let mut all: Vec<&str> = all.into_iter().filter(is_retained).collect();
                 match self.of {
-                    Scope(own) if is && !all.contains(&own) => all.push(own),
+                    Scope(own_scope) if is_set && !all.contains(&own_scope) => all.push(own_scope),
                     OtherScopes => {
                         all.extend(typed.split([',', ' ', '\n', '\r', '\t']).filter(|scope| !scope.is_empty()));
                     }
@@ -158,19 +158,19 @@ impl Setting {
                 }
                 let all = all.join(" ");
                 to.insert("scope".to_owned(), all.into());
-                if is && self.of == Scope(OFFLINE) {
-                    set_grant(GrantType::RefreshToken, true, to, now);
+                if is_set && self.of == Scope(OFFLINE) {
+                    set_grant(GrantType::RefreshToken, true, to, current);
                 }
             }
-            Of::Grant(grant) => set_grant(grant, is, to, now),
+            SettingTarget::Grant(grant) => set_grant(grant, is_set, to, current),
             Field(name) => {
-                let value = match self.shape {
-                    Tick => json!(is),
-                    Addresses => json!(addresses(typed)),
-                    Lines => json!(lines(typed)),
-                    Span => json!(seconds(typed)?),
-                    Number => json!(if is { typed.parse::<u32>().ok()? } else { 0 }),
-                    Document | Line(_) | One(_) => json!(typed),
+                let value = match self.kind {
+                    Checkbox => json!(is_set),
+                    Urls => json!(parse_urls(typed)),
+                    Lines => json!(non_empty_lines(typed)),
+                    Duration => json!(parse_duration(typed)?),
+                    Number => json!(if is_set { typed.parse::<u32>().ok()? } else { 0 }),
+                    Document | Line(_) | Select(_) => json!(typed),
                 };
                 to.insert(name.to_owned(), value);
             }
@@ -179,28 +179,28 @@ impl Setting {
     }
 
     /// Builds the form input with the given value.
-    pub(super) fn input(&self, lang: Lang, value: &str) -> Input {
-        let choice = |(value, words): &(&str, &str)| Choice::new(*value, lang.text(words));
-        let (typed, max) = match self.shape {
-            Line(mode) => (Typed::Line(mode), 2048),
-            Lines | Addresses => (Typed::Lines, MOST),
-            Document => (Typed::Lines, 6 * MOST),
-            Tick => (Typed::Tick, 8),
-            Span => (Typed::Line("text"), 32),
-            Number => (Typed::Line("text"), 10),
-            One(all) => {
-                let mut all: Vec<Choice> = all.iter().map(choice).collect();
+    pub(super) fn input(&self, lang: Lang, value: &str) -> FormInput {
+        let choice = |(value, label): &(&str, &str)| InputChoice::new(*value, lang.text(label));
+        let (typed, max) = match self.kind {
+            Line(mode) => (InputKind::SingleLine(mode), 2048),
+            Lines | Urls => (InputKind::TextArea, MAX_TEXT_LENGTH),
+            Document => (InputKind::TextArea, 6 * MAX_TEXT_LENGTH),
+            Checkbox => (InputKind::Checkbox, 8),
+            Duration => (InputKind::SingleLine("text"), 32),
+            Number => (InputKind::SingleLine("text"), 10),
+            Select(all) => {
+                let mut all: Vec<InputChoice> = all.iter().map(choice).collect();
                 // Preserve a value that can only be set through the API.
                 if !all.iter().any(|choice| choice.value == value) {
-                    let words = if value.is_empty() { lang.text("applications-usual") } else { value.to_owned() };
-                    all.push(Choice::new(value, words));
+                    let label = if value.is_empty() { lang.text("applications-usual") } else { value.to_owned() };
+                    all.push(InputChoice::new(value, label));
                 }
-                (Typed::Select(all), 64)
+                (InputKind::Select(all), 64)
             }
         };
         let hint = if self.hint.is_empty() { String::new() } else { lang.text(self.hint) };
         let required = self.of == Field("client_name");
-        Input { typed, max, hint, required, ..Input::stored(&self.id(), lang.text(self.label), value) }
+        FormInput { typed, max, hint, required, ..FormInput::from_stored(&self.id(), lang.text(self.label), value) }
     }
 }
 
@@ -209,13 +209,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_box_changes_its_own_scope_and_leaves_the_others() {
-        let now = json!({"scope": "openid profile storage.read:/a"});
-        let now = now.as_object().unwrap();
-        let mut to = Fields::new();
-        let write = |of: Of, typed: &str, to: &mut Fields| {
-            let setting = Setting { of, shape: Tick, label: "", hint: "", counts: |_| true };
-            setting.write(typed, to, now, Profile::Iam).unwrap();
+    fn checkbox_changes_only_its_own_scope() {
+        let current = json!({"scope": "openid profile storage.read:/a"});
+        let current = current.as_object().unwrap();
+        let mut to = ClientJson::new();
+        let write = |target: SettingTarget, typed: &str, to: &mut ClientJson| {
+            let setting = ClientSetting { of: target, kind: Checkbox, label: "", hint: "", counts: |_| true };
+            setting.write(typed, to, current, JwtProfile::Iam).unwrap();
             to["scope"].as_str().unwrap().to_owned()
         };
         assert_eq!(write(Scope("email"), "true", &mut to), "openid profile storage.read:/a email");

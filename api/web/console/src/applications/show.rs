@@ -3,35 +3,35 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::{Right, Seen, manages_client};
+use woad_identity::access::{Permission, ReadAccess, can_manage_client};
 use woad_identity::client::registration::MAX_OWNERS;
 use woad_identity::client::{Clients, GrantType};
-use woad_identity::consent::Users;
-use woad_identity::discovery::endpoint;
-use woad_identity::saml::METADATA_PATH;
+use woad_identity::consent::ClientUserCount;
+use woad_identity::discovery::endpoint_url;
+use woad_identity::saml_idp::METADATA_PATH;
 use woad_identity::user::Users as People;
 use woad_identity::{ClientId, UserId, access};
-use woad_ui::client_words::{self, ClientWords};
+use woad_ui::client_summary::{self, ClientSummary};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::moment::{self, Moment};
+use woad_ui::menu::MenuSection;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::page;
-use woad_ui::scopes::OwnWords;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::scopes::CustomScopeDescriptions;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::kind::Kind;
-use super::{gone, href, named, users_words};
+use super::kind::ClientKind;
+use super::{not_found_error, href, path_client_id, format_user_count};
 
 #[derive(Template)]
 #[expect(clippy::struct_excessive_bools, reason = "each flag shows or hides a part of the page")]
 #[template(path = "application_page.html")]
-struct PageTemplate {
-    shell: Shell,
+struct ClientPage {
+    shell: PageLayout,
     csrf: String,
     name: String,
     description: String,
@@ -40,15 +40,15 @@ struct PageTemplate {
     kind: String,
     users: String,
     /// The day of last use; `None` if never used.
-    used: Option<Moment>,
+    used: Option<FormattedTime>,
     /// The day the client was suspended, if it is.
-    suspended: Option<Moment>,
+    suspended: Option<FormattedTime>,
     /// Whether users are not asked for consent.
     approved: bool,
     registered: bool,
     /// The day the client will be deleted unless it is used before then.
-    ends: Option<Moment>,
-    words: ClientWords,
+    ends: Option<FormattedTime>,
+    words: ClientSummary,
     id: String,
     /// The other clients whose roles this client receives.
     role_audiences: String,
@@ -57,11 +57,11 @@ struct PageTemplate {
     saml: Option<(String, String)>,
     addresses: Vec<String>,
     /// The day the secret was generated.
-    secret: Option<Moment>,
+    secret: Option<FormattedTime>,
     /// Whether the client needs a secret but has none yet.
     lacks_secret: bool,
     uses_secret: bool,
-    owners: Vec<Owner>,
+    owners: Vec<OwnerView>,
     takes_owners: bool,
     /// Whether the caller may edit the client.
     manages: bool,
@@ -70,7 +70,7 @@ struct PageTemplate {
 }
 
 /// An owner of the client.
-struct Owner {
+struct OwnerView {
     id: String,
     name: String,
     /// The URL of the owner's page, if the caller may read users.
@@ -79,54 +79,54 @@ struct Owner {
     blocks_scopes: bool,
 }
 
-impl Owner {
-    fn of(id: UserId, person: Option<&Stored<People>>, sees_people: bool, blocks_scopes: bool) -> Self {
-        let name = person.map(|person| match person.row.display_name.as_str() {
-            "" => person.row.user_name.clone(),
+impl OwnerView {
+    fn new(id: UserId, user: Option<&StoredRecord<People>>, can_read_users: bool, blocks_scopes: bool) -> Self {
+        let name = user.map(|user| match user.row.display_name.as_str() {
+            "" => user.row.user_name.clone(),
             name => name.to_owned(),
         });
-        let href = person.filter(|_| sees_people).map(|_| format!("/people/{id}"));
+        let href = user.filter(|_| can_read_users).map(|_| format!("/people/{id}"));
         Self { id: id.to_string(), name: name.unwrap_or_else(|| id.to_string()), href, blocks_scopes }
     }
 }
 
 /// Renders a client's page.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let id = named(&visitor)?;
-    let template = visitor.read(|view| template(&visitor, view, &id)).await?;
-    Ok(page::show_console(StatusCode::OK, &template.ok_or_else(|| gone(&visitor))?))
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_client_id(&visitor)?;
+    let template = visitor.read(|view| build_page(&visitor, view, &id)).await?;
+    Ok(page::render_console(StatusCode::OK, &template.ok_or_else(|| not_found_error(&visitor))?))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<PageTemplate>, Abort> {
-    let (lang, realm) = (visitor.lang(), &visitor.visit.call.realm);
-    let seen = visitor.see(view, Right::ReadClients)?;
-    let Some(client) = seen.client(id)? else { return Ok(None) };
-    let shell = visitor.shell(view, Place::Applications)?;
-    let manages = manages_client(view, &realm.key, &visitor.caller, id)?;
-    let owners = owners(visitor, view, seen, &client)?;
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Option<ClientPage>, AbortError> {
+    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let reader = visitor.authorize_read(view, Permission::ReadClients)?;
+    let Some(client) = reader.client(id)? else { return Ok(None) };
+    let shell = visitor.shell(view, MenuSection::Applications)?;
+    let can_manage = can_manage_client(view, &realm.key, &visitor.caller, id)?;
+    let owners = load_owners(visitor, view, reader, &client)?;
     let (row, method) = (&client.row, client.row.auth_method()?);
-    let registration = seen.registration(id)?;
-    let own = OwnWords::of(view, &realm.key)?;
+    let registration = reader.registration(id)?;
+    let scope_descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
     let uses_secret = method.needs_secret() && row.saml.is_none();
-    let tries = row.active && row.saml.is_none() && row.may_use(GrantType::AuthorizationCode);
-    Ok(Some(PageTemplate {
+    let can_try = row.active && row.saml.is_none() && row.allows_grant(GrantType::AuthorizationCode);
+    Ok(Some(ClientPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
-        name: client_words::name(&client).to_owned(),
+        name: client_summary::display_name(&client).to_owned(),
         description: row.client_description.clone(),
         at: href(id, ""),
-        kind: Kind::of(row)?.words(lang),
-        users: match seen.users_of(id)? {
-            Users::Some(0) => String::new(),
-            users => users_words(lang, users),
+        kind: ClientKind::from_client(row)?.label(lang),
+        users: match reader.count_client_users(id)? {
+            ClientUserCount::Some(0) => String::new(),
+            users => format_user_count(lang, users),
         },
-        used: (row.last_used_ms != 0).then(|| moment::day(lang, row.last_used_ms)),
-        suspended: (!row.active).then(|| moment::day(lang, row.status_changed_ms)),
+        used: (row.last_used_ms != 0).then(|| time_format::format_date(lang, row.last_used_ms)),
+        suspended: (!row.active).then(|| time_format::format_date(lang, row.status_changed_ms)),
         approved: row.approved_for_everybody,
         registered: row.dynamically_registered,
-        ends: registration.filter(|row| row.ends_ms != 0).map(|row| moment::day(lang, row.ends_ms)),
-        words: words(lang, &own, visitor, &client)?,
+        ends: registration.filter(|row| row.ends_ms != 0).map(|row| time_format::format_date(lang, row.ends_ms)),
+        words: describe_client(lang, &scope_descriptions, visitor, &client)?,
         id: id.to_string(),
         role_audiences: if row.has_all_role_audiences() {
             lang.text("consent-any-application")
@@ -135,30 +135,30 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<
         },
         issuer: realm.row.issuer.clone(),
         saml: (row.saml.as_ref())
-            .map(|saml| (saml.application.entity_id.clone(), endpoint(&realm.row.issuer, METADATA_PATH))),
+            .map(|saml| (saml.application.entity_id.clone(), endpoint_url(&realm.row.issuer, METADATA_PATH))),
         addresses: row.redirect_uris.clone(),
-        secret: row.secrets.iter().map(|secret| secret.created_ms).max().map(|ms| moment::day(lang, ms)),
+        secret: row.secrets.iter().map(|secret| secret.created_ms).max().map(|ms| time_format::format_date(lang, ms)),
         lacks_secret: uses_secret && row.secrets.is_empty(),
         uses_secret,
         takes_owners: owners.len() < MAX_OWNERS,
         owners,
-        manages,
-        tries: tries.then(|| woad_ui::address::of("/try", &[("client", id.as_str())])),
+        manages: can_manage,
+        tries: can_try.then(|| woad_ui::urls::build("/try", &[("client", id.as_str())])),
     }))
 }
 
-fn words(lang: Lang, own: &OwnWords, visitor: &Visitor, client: &Stored<Clients>) -> Result<ClientWords, Abort> {
-    ClientWords::new(lang, own, &visitor.visit.call.realm.row, client, &client.row.scopes()?)
+fn describe_client(lang: Lang, scope_descriptions: &CustomScopeDescriptions, visitor: &AuthenticatedRequest, client: &StoredRecord<Clients>) -> Result<ClientSummary, AbortError> {
+    ClientSummary::new(lang, scope_descriptions, &visitor.page.call.realm.row, client, &client.row.scopes()?)
 }
 
-fn owners(
-    visitor: &Visitor,
+fn load_owners(
+    visitor: &AuthenticatedRequest,
     view: &View<'_>,
-    seen: Seen<'_, View<'_>>,
-    client: &Stored<Clients>,
-) -> Result<Vec<Owner>, Abort> {
-    let sees_people = access::which(view, visitor.realm(), &visitor.caller, &[Right::ReadPeople])? == [true];
-    let blocked = seen.blocked_owners(client)?;
-    let owner = |id: UserId| Ok(Owner::of(id, seen.user(id)?.as_ref(), sees_people, blocked.contains(&id)));
-    seen.owners(&client.key.1)?.into_iter().map(owner).collect()
+    reader: ReadAccess<'_, View<'_>>,
+    client: &StoredRecord<Clients>,
+) -> Result<Vec<OwnerView>, AbortError> {
+    let can_read_users = access::check_permissions(view, visitor.realm(), &visitor.caller, &[Permission::ReadUsers])? == [true];
+    let blocked = reader.blocked_owners(client)?;
+    let owner = |id: UserId| Ok(OwnerView::new(id, reader.user(id)?.as_ref(), can_read_users, blocked.contains(&id)));
+    reader.owners(&client.key.1)?.into_iter().map(owner).collect()
 }

@@ -23,19 +23,19 @@ const DAY: u32 = 24 * HOUR;
 
 /// Parses a duration such as "1h", "30 days" or "2 Stunden" into seconds. Empty text yields zero, which means the
 /// default.
-pub(super) fn seconds(text: &str) -> Option<u32> {
+pub(super) fn parse_duration(text: &str) -> Option<u32> {
     let text = text.trim().to_lowercase();
     if text.is_empty() {
         return Some(0);
     }
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit())?);
     let unit = unit.trim();
-    let (_, length) = UNITS.into_iter().find(|(beginning, _)| unit.starts_with(beginning))?;
+    let (_, length) = UNITS.into_iter().find(|(prefix, _)| unit.starts_with(prefix))?;
     number.parse::<u32>().ok()?.checked_mul(length)
 }
 
 /// Formats a duration in the largest unit that divides it evenly. Returns an empty string for zero.
-pub(super) fn span(seconds: u32) -> String {
+pub(super) fn format_duration(seconds: u32) -> String {
     let fits = [(DAY, 'd'), (HOUR, 'h'), (MINUTE, 'm'), (1, 's')]
         .into_iter()
         .find(|(length, _)| seconds.is_multiple_of(*length));
@@ -50,8 +50,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_are_understood_and_shown_alike() {
-        for (typed, meant, shown) in [
+    fn durations_are_parsed_and_formatted() {
+        for (typed, expected, formatted) in [
             ("1h", 3600, "1h"),
             ("90 min", 5400, "90m"),
             ("30 Tage", 2_592_000, "30d"),
@@ -63,10 +63,10 @@ mod tests {
             ("", 0, ""),
             ("0s", 0, ""),
         ] {
-            assert_eq!((seconds(typed), span(meant).as_str()), (Some(meant), shown), "{typed}");
+            assert_eq!((parse_duration(typed), format_duration(expected).as_str()), (Some(expected), formatted), "{typed}");
         }
         for bad in ["soon", "5", "-1h", "99999999999d", "1 x"] {
-            assert_eq!(seconds(bad), None, "{bad}");
+            assert_eq!(parse_duration(bad), None, "{bad}");
         }
     }
 }

@@ -5,41 +5,41 @@ use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::client;
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{concerned, gone, href, named};
+use super::{load_impact, not_found_error, href, path_client_id};
 
 /// The form field that is present to resume the client and absent to suspend it.
 const ACTIVE: &str = "active";
 
 /// Suspends a client after confirmation, or resumes it.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id) = (visitor.lang(), named(&visitor)?);
-    let (active, at) = (visitor.form().has(ACTIVE), href(&id, "/status"));
-    let about = concerned(&visitor, &id).await?;
-    if !active && !visitor.is_sure(&about.sure()) {
-        let question = Question {
-            title: lang.with("applications-suspend-title", "name", about.name.as_str()),
-            words: about.words(lang, lang.text("applications-suspend-words")),
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (active, action_url) = (visitor.form().has(ACTIVE), href(&id, "/status"));
+    let impact = load_impact(&visitor, &id).await?;
+    if !active && !visitor.has_confirmed(&impact.confirmation_token()) {
+        let prompt = ConfirmationPrompt {
+            title: lang.with("applications-suspend-title", "name", impact.name.as_str()),
+            words: impact.paragraphs(lang, lang.text("applications-suspend-words")),
             submit: lang.text("applications-suspend"),
-            action: at,
-            sure: about.sure(),
+            action: action_url,
+            sure: impact.confirmation_token(),
             back: href(&id, ""),
-            ..Question::default()
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(Place::Applications, question).await;
+        return visitor.render_confirmation(MenuSection::Applications, prompt).await;
     }
-    let done = visitor.transact(|tx| client::set_active(tx, visitor.realm(), &id, active, &visitor.caller)).await?;
-    done.map_err(|_| gone(&visitor))?;
-    let name = about.name.as_str();
+    let result = visitor.transact(|tx| client::set_active(tx, visitor.realm(), &id, active, &visitor.caller)).await?;
+    result.map_err(|_| not_found_error(&visitor))?;
+    let name = impact.name.as_str();
     let outcome = if active {
-        Outcome::good(lang.with("applications-resumed", "name", name))
+        FlashMessage::success(lang.with("applications-resumed", "name", name))
     } else {
-        Outcome::good(lang.with("applications-suspended-now", "name", name)).with_undo(at, &[(ACTIVE, "true")])
+        FlashMessage::success(lang.with("applications-suspended-now", "name", name)).with_undo(action_url, &[(ACTIVE, "true")])
     };
-    visitor.tell(&href(&id, ""), outcome).await
+    visitor.redirect_with_outcome(&href(&id, ""), outcome).await
 }

@@ -1,14 +1,14 @@
 //! Lenient parsing of URLs as users type them.
 
 /// Parses any number of URLs separated by line breaks, spaces or commas, adding the scheme where it is implied.
-pub(crate) fn addresses(text: &str) -> Vec<String> {
-    let around = [',', ';', '<', '>', '"'];
+pub(crate) fn parse_urls(text: &str) -> Vec<String> {
+    let delimiters = [',', ';', '<', '>', '"'];
     let text = text.replace(",http", " http");
-    let all = text.split_whitespace().map(|one| one.trim_matches(around)).filter(|one| !one.is_empty());
-    all.map(address).collect()
+    let all = text.split_whitespace().map(|item| item.trim_matches(delimiters)).filter(|item| !item.is_empty());
+    all.map(normalize_url).collect()
 }
 
-fn address(text: &str) -> String {
+fn normalize_url(text: &str) -> String {
     if let Some((scheme, rest)) = text.split_once("://") {
         let scheme = scheme.to_ascii_lowercase();
         if !["http", "https"].contains(&scheme.as_str()) {
@@ -21,8 +21,8 @@ fn address(text: &str) -> String {
     let after = text.get(host.len()..).unwrap_or_default();
     // A native app's custom scheme is also followed by a colon, but not by a port number.
     let is_web = after.strip_prefix(':').is_none_or(|port| port.starts_with(|c: char| c.is_ascii_digit()));
-    let is_here = host == "localhost" || host.starts_with("127.");
-    match (is_web, is_here) {
+    let is_loopback = host == "localhost" || host.starts_with("127.");
+    match (is_web, is_loopback) {
         (true, true) => format!("http://{host}{after}"),
         (true, false) if host.contains('.') => format!("https://{host}{after}"),
         _ => text.to_owned(),
@@ -34,9 +34,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_understood_as_people_type_them() {
+    fn urls_are_parsed_leniently() {
         let several = "https://a.example/1 https://b.example/2 https://c.example/";
-        for (typed, meant) in [
+        for (typed, expected) in [
             ("  https://sky.example/cb ", "https://sky.example/cb"),
             ("sky.example/CB", "https://sky.example/CB"),
             ("HTTPS://Sky.Example/CB?x=1", "https://sky.example/CB?x=1"),
@@ -50,7 +50,7 @@ mod tests {
             ("http://sky.example/", "http://sky.example/"),
             (" \n ", ""),
         ] {
-            assert_eq!(addresses(typed).join(" "), meant, "{typed}");
+            assert_eq!(parse_urls(typed).join(" "), expected, "{typed}");
         }
     }
 }

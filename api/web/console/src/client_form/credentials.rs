@@ -3,14 +3,14 @@
 use askama::Template;
 use askama::filters::Safe;
 use woad_identity::client::ClientSecret;
-use woad_ui::shell::Shell;
+use woad_ui::layout::PageLayout;
 
 /// The page with a client's ID and new secret.
 #[derive(Template)]
 #[template(path = "client_credentials.html")]
-pub(crate) struct Credentials {
+pub(crate) struct ClientCredentialsPage {
     /// The page layout. Its outcome message reports what was done.
-    pub(crate) shell: Shell,
+    pub(crate) shell: PageLayout,
     /// The browser title.
     pub(crate) title: String,
     /// The page heading.

@@ -2,12 +2,12 @@
 //!
 //! The client's kind determines the other settings. The defaults are those of `woadctl client create --template`.
 
-mod addresses;
+mod urls;
 mod credentials;
-mod faults;
-mod questions;
+mod errors;
+mod inputs;
 
-pub(crate) use addresses::addresses;
-pub(crate) use credentials::Credentials;
-pub(crate) use faults::{FORM, faults};
-pub(crate) use questions::{ADDRESSES, CONTACTS, HOME, NAME, Questions, SCOPE, fields, lines};
+pub(crate) use urls::parse_urls;
+pub(crate) use credentials::ClientCredentialsPage;
+pub(crate) use errors::{FORM, to_form_errors};
+pub(crate) use inputs::{REDIRECT_URIS, CONTACTS, HOME_PAGE, NAME, ClientFormInputs, SCOPE, parse_client_fields, non_empty_lines};

@@ -2,103 +2,103 @@
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
-use raft_store_core::{Denied, Read as _, Tx, TxDecision};
-use woad_enrolment::ending_membership::{ExtendError, extend};
-use woad_enrolment::group_request::called;
+use raft_store_core::{PermissionDenial, Read as _, Tx, TxDecision};
+use woad_enrolment::membership_expiry::{ExtendMembershipError, extend};
+use woad_enrolment::group_request::display_name;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::access::Right;
-use woad_identity::group::{MemberError, Span, add_member, remove_member};
-use woad_identity::text::{one_line, trimmed};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::access::Permission;
+use woad_identity::group::{MembershipError, MembershipPeriod, add_member, remove_member};
+use woad_identity::text::{to_single_line, trim};
 use woad_identity::user::Provenance;
-use woad_identity::{Decided, UserId};
-use woad_ui::address;
+use woad_identity::{TxResult, UserId};
+use woad_ui::urls;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
-use woad_ui::last_day::end_of;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::before::{Before, Memberships, bring_back, memberships};
-use super::members::LISTED;
-use super::one::{self, Said};
-use super::{About, lines};
+use super::undo::{MembershipUndo, MembershipPeriods, restore_memberships, load_memberships};
+use super::members::PAGE_SIZE;
+use super::detail::{self, GroupFormErrors};
+use super::{GroupContext, multiline_outcome};
 
 /// The prefix of the checkbox names, which is followed by the user ID.
-pub(super) const PERSON: &str = "person-";
+pub(super) const USER_PREFIX: &str = "person-";
 /// The form field with the last day of membership.
 pub(super) const ENDS: &str = "ends";
 /// The form field that selects the action.
-const ACT: &str = "act";
-/// The form field that holds [`Before::text`].
-const WERE: &str = "were";
+const ACTION: &str = "act";
+/// The form field that holds [`MembershipUndo::encode`].
+const PREVIOUS: &str = "were";
 /// The maximum number of characters of a name shown in an outcome message.
-const NAME: usize = 40;
+const MAX_NAME_CHARS: usize = 40;
 
 /// An action on a user's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Act {
+pub(super) enum MemberAction {
     /// Adds the user, optionally until the given cluster time in ms.
     Add(Option<u64>),
     /// Sets the membership's expiry. Zero means never.
-    End(u64),
+    SetExpiry(u64),
     /// Removes the user from the group.
     Remove,
 }
 
 /// The reason a membership was left unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Why {
+enum SkipReason {
     /// The user has left the group or was deleted.
-    Gone,
+    MemberNotFound,
     /// The user is not in the parent group, and the caller may not add them to it.
-    NotAbove,
+    NotInParent,
     /// A membership cannot outlast the membership in the parent group.
-    LongerThanAbove,
+    OutlastsParent,
     /// The expiry is in the past.
-    Over,
+    AlreadyExpired,
     /// The user is in too many groups.
-    TooMany,
+    TooManyGroups,
     /// The group grants permissions that the caller does not have.
     Outranked,
     /// The membership is managed by the user's identity source.
-    Managed,
+    ManagedBySource,
 }
 
-impl From<MemberError> for Why {
-    fn from(error: MemberError) -> Self {
+impl From<MembershipError> for SkipReason {
+    fn from(error: MembershipError) -> Self {
         match error {
-            MemberError::NoSuchGroup | MemberError::NoSuchUser => Self::Gone,
-            MemberError::TooMany => Self::TooMany,
-            MemberError::Span => Self::Over,
-            MemberError::Owned => Self::Managed,
+            MembershipError::GroupNotFound | MembershipError::UserNotFound => Self::MemberNotFound,
+            MembershipError::TooMany => Self::TooManyGroups,
+            MembershipError::EmptyPeriod => Self::AlreadyExpired,
+            MembershipError::ManagedBySource => Self::ManagedBySource,
         }
     }
 }
 
-impl From<ExtendError> for Why {
-    fn from(error: ExtendError) -> Self {
+impl From<ExtendMembershipError> for SkipReason {
+    fn from(error: ExtendMembershipError) -> Self {
         match error {
-            ExtendError::NoMember => Self::Gone,
-            ExtendError::Above => Self::LongerThanAbove,
-            ExtendError::NotLater => Self::Over,
-            ExtendError::Member(error) => error.into(),
+            ExtendMembershipError::NotMember => Self::MemberNotFound,
+            ExtendMembershipError::ParentExpiresEarlier => Self::OutlastsParent,
+            ExtendMembershipError::NotLater => Self::AlreadyExpired,
+            ExtendMembershipError::Membership(error) => error.into(),
         }
     }
 }
 
-impl Why {
+impl SkipReason {
     /// Returns a message that names the user.
-    fn words(self, lang: Lang, name: String) -> String {
+    fn message(self, lang: Lang, name: String) -> String {
         match self {
-            Self::Gone => lang.with("group-page-not-gone", "name", name),
-            Self::NotAbove => lang.with("group-page-not-above", "name", name),
-            Self::LongerThanAbove => lang.with("group-page-not-longer", "name", name),
-            Self::Over => lang.with("group-page-not-over", "name", name),
-            Self::TooMany => lang.with("group-page-not-many", "name", name),
-            Self::Managed => lang.with("idm-membership", "name", name),
+            Self::MemberNotFound => lang.with("group-page-not-gone", "name", name),
+            Self::NotInParent => lang.with("group-page-not-above", "name", name),
+            Self::OutlastsParent => lang.with("group-page-not-longer", "name", name),
+            Self::AlreadyExpired => lang.with("group-page-not-over", "name", name),
+            Self::TooManyGroups => lang.with("group-page-not-many", "name", name),
+            Self::ManagedBySource => lang.with("idm-membership", "name", name),
             Self::Outranked => lang.with("group-page-not-outranked", "name", name),
         }
     }
@@ -106,208 +106,208 @@ impl Why {
 
 /// The result of an action on several users.
 #[derive(Default)]
-pub(super) struct Done {
+pub(super) struct MemberActionSummary {
     /// The names of the users whose membership changed.
     pub(super) changed: Vec<String>,
     /// The names of the users who needed no change.
-    pub(super) same: Vec<String>,
+    pub(super) unchanged: Vec<String>,
     /// A message for each user who was skipped.
     pub(super) refused: Vec<String>,
     /// The data needed to undo the action.
-    pub(super) before: Before,
+    pub(super) before: MembershipUndo,
 }
 
-impl Done {
-    /// Builds the outcome, with a line per user. `changed` and `same` are keys of messages that take `$name`.
-    pub(super) fn outcome(self, lang: Lang, about: &About, changed: &str, same: &str) -> Outcome {
+impl MemberActionSummary {
+    /// Builds the outcome, with a line per user. `changed` and `unchanged` are keys of messages that take `$name`.
+    pub(super) fn into_outcome(self, lang: Lang, context: &GroupContext, changed: &str, unchanged: &str) -> FlashMessage {
         let good = self.refused.is_empty();
-        let tell = |key: &str, name: String| {
+        let format_line = |key: &str, name: String| {
             let mut args = FluentArgs::new();
             args.set("name", name);
-            args.set("group", about.row.name.as_str());
+            args.set("group", context.row.name.as_str());
             lang.format(key, &args)
         };
-        let mut words = self.refused;
-        words.extend(self.changed.into_iter().map(|name| tell(changed, name)));
-        words.extend(self.same.into_iter().map(|name| tell(same, name)));
-        let outcome = lines(words, good);
-        match self.before.text().filter(|text| !text.is_empty()) {
-            Some(text) => outcome.with_undo(about.href(), &[(ACT, "back"), (WERE, &text)]),
+        let mut messages = self.refused;
+        messages.extend(self.changed.into_iter().map(|name| format_line(changed, name)));
+        messages.extend(self.unchanged.into_iter().map(|name| format_line(unchanged, name)));
+        let outcome = multiline_outcome(messages, good);
+        match self.before.encode().filter(|text| !text.is_empty()) {
+            Some(text) => outcome.with_undo(context.href(), &[(ACTION, "back"), (PREVIOUS, &text)]),
             None => outcome,
         }
     }
 }
 
-fn run(tx: &mut Tx<'_>, visitor: &Visitor, about: &About, person: UserId, act: Act) -> Decided<(), Why> {
-    let (realm, group, caller) = (visitor.realm(), about.id, &visitor.caller);
-    let put = |tx: &mut Tx<'_>, span| -> Decided<(), Why> {
-        let done = add_member(tx, realm, person, group, span, Provenance::Administrator, caller)?;
-        Ok(done.map(|done| done.map(drop).map_err(Why::from)))
+fn apply(tx: &mut Tx<'_>, visitor: &AuthenticatedRequest, context: &GroupContext, user: UserId, action: MemberAction) -> TxResult<(), SkipReason> {
+    let (realm, group, caller) = (visitor.realm(), context.id, &visitor.caller);
+    let add = |tx: &mut Tx<'_>, span| -> TxResult<(), SkipReason> {
+        let result = add_member(tx, realm, user, group, span, Provenance::Administrator, caller)?;
+        Ok(result.map(|result| result.map(drop).map_err(SkipReason::from)))
     };
-    let ends_ms = match act {
-        Act::Remove => {
-            return Ok(remove_member(tx, realm, person, group, caller)?.map(|done| done.map_err(Why::from)));
+    let ends_ms = match action {
+        MemberAction::Remove => {
+            return Ok(remove_member(tx, realm, user, group, caller)?.map(|result| result.map_err(SkipReason::from)));
         }
-        Act::Add(ends_ms) => return put(tx, ends_ms.map(|ends_ms| Span { starts_ms: 0, ends_ms })),
-        Act::End(ends_ms) => ends_ms,
+        MemberAction::Add(ends_ms) => return add(tx, ends_ms.map(|ends_ms| MembershipPeriod { starts_ms: 0, ends_ms })),
+        MemberAction::SetExpiry(ends_ms) => ends_ms,
     };
-    let own = visitor.see(tx, Right::ManageGroup(group))?.membership(person, group)?;
-    let Some(own) = own.map(|own| own.row) else { return Ok(TxDecision::NoWrite(Err(Why::Gone))) };
+    let membership = visitor.authorize_read(tx, Permission::ManageGroup(group))?.membership(user, group)?;
+    let Some(membership) = membership.map(|membership| membership.row) else { return Ok(TxDecision::NoWrite(Err(SkipReason::MemberNotFound))) };
     if ends_ms != 0 && ends_ms <= tx.now().0 {
-        return Ok(TxDecision::NoWrite(Err(Why::Over)));
+        return Ok(TxDecision::NoWrite(Err(SkipReason::AlreadyExpired)));
     }
-    if own.ends_ms == ends_ms {
+    if membership.ends_ms == ends_ms {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    if own.ends_ms != 0 && (ends_ms == 0 || ends_ms > own.ends_ms) {
+    if membership.ends_ms != 0 && (ends_ms == 0 || ends_ms > membership.ends_ms) {
         // This also extends the subgroup memberships that would have expired with it.
-        let done = extend(tx, realm, (person, group), ends_ms, caller)?;
-        return Ok(done.map(|done| done.map_err(Why::from)));
+        let result = extend(tx, realm, (user, group), ends_ms, caller)?;
+        return Ok(result.map(|result| result.map_err(SkipReason::from)));
     }
-    put(tx, Some(Span { starts_ms: own.starts_ms, ends_ms }))
+    add(tx, Some(MembershipPeriod { starts_ms: membership.starts_ms, ends_ms }))
 }
 
 /// Applies an action to one user, or in a dry run only computes the change. Returns the memberships before and after.
-async fn step(
-    visitor: &Visitor,
-    about: &About,
-    person: UserId,
-    act: Act,
-    only_looks: bool,
-) -> Result<Result<(Memberships, Memberships), Why>, PageError> {
+async fn apply_to_user(
+    visitor: &AuthenticatedRequest,
+    context: &GroupContext,
+    user: UserId,
+    action: MemberAction,
+    dry_run: bool,
+) -> Result<Result<(MembershipPeriods, MembershipPeriods), SkipReason>, PageError> {
     let (realm, caller) = (visitor.realm(), &visitor.caller);
-    let stepped = |tx: &mut Tx<'_>| -> Decided<(Memberships, Memberships), Why> {
-        let before = memberships(tx, realm, person, caller)?;
-        let decision = run(tx, visitor, about, person, act)?;
-        let after = memberships(tx, realm, person, caller)?;
-        let decision = decision.map(|done| done.map(|()| (before, after)));
-        Ok(if only_looks { TxDecision::NoWrite(decision.into_inner()) } else { decision })
+    let attempt = |tx: &mut Tx<'_>| -> TxResult<(MembershipPeriods, MembershipPeriods), SkipReason> {
+        let before = load_memberships(tx, realm, user, caller)?;
+        let decision = apply(tx, visitor, context, user, action)?;
+        let after = load_memberships(tx, realm, user, caller)?;
+        let decision = decision.map(|result| result.map(|()| (before, after)));
+        Ok(if dry_run { TxDecision::NoWrite(decision.into_inner()) } else { decision })
     };
-    let done = visitor.transact(|tx| match stepped(tx) {
+    let result = visitor.transact(|tx| match attempt(tx) {
         Err(abort) => match abort.denial() {
             // The denial concerns only this user: the caller's permission to manage the group was checked earlier.
-            Some(Denied::Needs(_)) => Ok(TxDecision::NoWrite(Err(Why::NotAbove))),
-            Some(Denied::Outranked) => Ok(TxDecision::NoWrite(Err(Why::Outranked))),
+            Some(PermissionDenial::MissingPermission(_)) => Ok(TxDecision::NoWrite(Err(SkipReason::NotInParent))),
+            Some(PermissionDenial::Outranked) => Ok(TxDecision::NoWrite(Err(SkipReason::Outranked))),
             _ => Err(abort),
         },
         decided => decided,
     });
-    done.await
+    result.await
 }
 
 /// Applies an action to several users independently, so that a failure for one does not block the others.
-pub(super) async fn each(visitor: &Visitor, about: &About, people: &[UserId], act: Act) -> Result<Done, PageError> {
+pub(super) async fn apply_to_all(visitor: &AuthenticatedRequest, context: &GroupContext, users: &[UserId], action: MemberAction) -> Result<MemberActionSummary, PageError> {
     let names = visitor.read(|view| {
-        let seen = visitor.see(view, Right::ManageGroup(about.id))?;
-        people.iter().map(|person| Ok(seen.user(*person)?.map(|user| one_line(&called(&user.row), NAME)))).collect()
+        let reader = visitor.authorize_read(view, Permission::ManageGroup(context.id))?;
+        users.iter().map(|person| Ok(reader.user(*person)?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))).collect()
     });
     let names: Vec<Option<String>> = names.await?;
-    let mut all = Done::default();
-    for (person, name) in people.iter().zip(names) {
+    let mut all = MemberActionSummary::default();
+    for (person, name) in users.iter().zip(names) {
         // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
-        match step(visitor, about, *person, act, false).await? {
-            Ok((before, after)) if before == after => all.same.push(name),
+        match apply_to_user(visitor, context, *person, action, false).await? {
+            Ok((before, after)) if before == after => all.unchanged.push(name),
             Ok((before, after)) => {
-                all.before.note(*person, &before, &after);
+                all.before.record(*person, &before, &after);
                 all.changed.push(name);
             }
-            Err(why) => all.refused.push(why.words(visitor.lang(), name)),
+            Err(reason) => all.refused.push(reason.message(visitor.lang(), name)),
         }
     }
     Ok(all)
 }
 
 /// Returns the URL of the list page from which the form was submitted, at the same position.
-pub(super) fn same_list(call: &PageCall) -> String {
+pub(super) fn return_url(call: &PageCall) -> String {
     let at = |name| call.query.get(name).unwrap_or_default();
-    address::with(call, &[("after", at("after"))])
+    urls::with_parameters(call, &[("after", at("after"))])
 }
 
 /// Builds the confirmation for removing users. It is needed only if the undo data does not fit into a URL.
-async fn question(visitor: &Visitor, about: &About, people: &[UserId]) -> Result<Option<Question>, PageError> {
-    let mut before = Before::default();
-    for person in people {
-        if let Ok((were, are)) = step(visitor, about, *person, Act::Remove, true).await? {
-            before.note(*person, &were, &are);
+async fn removal_prompt(visitor: &AuthenticatedRequest, context: &GroupContext, users: &[UserId]) -> Result<Option<ConfirmationPrompt>, PageError> {
+    let mut before = MembershipUndo::default();
+    for user in users {
+        if let Ok((previous, current)) = apply_to_user(visitor, context, *user, MemberAction::Remove, true).await? {
+            before.record(*user, &previous, &current);
         }
     }
-    let (lang, below) = (visitor.lang(), before.groups().saturating_sub(1));
-    let sure = format!("{} {below}", people.len());
-    if before.text().is_some() || visitor.is_sure(&sure) {
+    let (lang, subgroups) = (visitor.lang(), before.group_count().saturating_sub(1));
+    let confirmation = format!("{} {subgroups}", users.len());
+    if before.encode().is_some() || visitor.has_confirmed(&confirmation) {
         return Ok(None);
     }
-    let mut fields = vec![(ACT.to_owned(), "remove".to_owned())];
-    fields.extend(people.iter().map(|person| (format!("{PERSON}{person}"), "true".to_owned())));
-    Ok(Some(Question {
-        title: lang.counted("group-page-remove-title", people.len()),
-        words: vec![plain(&lang.counted("group-page-remove-below", below))],
-        submit: lang.with("group-page-remove", "group", about.row.name.as_str()),
-        action: same_list(&visitor.visit.call),
+    let mut fields = vec![(ACTION.to_owned(), "remove".to_owned())];
+    fields.extend(users.iter().map(|user| (format!("{USER_PREFIX}{user}"), "true".to_owned())));
+    Ok(Some(ConfirmationPrompt {
+        title: lang.format_count("group-page-remove-title", users.len()),
+        words: vec![plain(&lang.format_count("group-page-remove-below", subgroups))],
+        submit: lang.with("group-page-remove", "group", context.row.name.as_str()),
+        action: return_url(&visitor.page.call),
         fields,
-        sure,
-        back: same_list(&visitor.visit.call),
-        ..Question::default()
+        sure: confirmation,
+        back: return_url(&visitor.page.call),
+        ..ConfirmationPrompt::default()
     }))
 }
 
 /// Restores memberships to their state before an action.
-async fn back(visitor: &Visitor, about: &About) -> Result<Response, PageError> {
-    let before = Before::parse(visitor.form().get(WERE).unwrap_or_default());
-    let before = before.ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-    let (realm, caller, mut refused) = (visitor.realm(), &visitor.caller, 0);
-    for (person, were) in before.people() {
-        let done = visitor.transact(|tx| match bring_back(tx, realm, (person, &were), caller) {
-            Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => {
+async fn undo_changes(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Response, PageError> {
+    let before = MembershipUndo::parse(visitor.form().get(PREVIOUS).unwrap_or_default());
+    let before = before.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let (realm, caller, mut failures) = (visitor.realm(), &visitor.caller, 0);
+    for (user, previous) in before.by_user() {
+        let result = visitor.transact(|tx| match restore_memberships(tx, realm, (user, &previous), caller) {
+            Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
                 Ok(TxDecision::NoWrite(false))
             }
-            decided => Ok(decided?.map(|done| done.is_ok())),
+            decided => Ok(decided?.map(|result| result.is_ok())),
         });
-        refused += usize::from(!done.await?);
+        failures += usize::from(!result.await?);
     }
     let lang = visitor.lang();
-    let outcome = match refused {
-        0 => Outcome::good(lang.text("group-page-back")),
-        some => Outcome::bad(lang.counted("group-page-not-back", some)),
+    let outcome = match failures {
+        0 => FlashMessage::success(lang.text("group-page-back")),
+        count => FlashMessage::failure(lang.format_count("group-page-not-back", count)),
     };
-    visitor.tell(&about.href(), outcome).await
+    visitor.redirect_with_outcome(&context.href(), outcome).await
 }
 
 /// `POST /groups/{id}`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, Right::ManageGroup).await?;
-    if visitor.only_shows() {
-        return one::draw(&visitor, &about, Said::default()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    if visitor.is_redisplay() {
+        return detail::render(&visitor, &context, GroupFormErrors::default()).await;
     }
     let (lang, form) = (visitor.lang(), visitor.form());
-    let act = form.get(ACT).unwrap_or_default();
-    if act == "back" {
-        return back(&visitor, &about).await;
+    let action = form.get(ACTION).unwrap_or_default();
+    if action == "back" {
+        return undo_changes(&visitor, &context).await;
     }
-    let chosen = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(PERSON)?).ok());
-    let chosen: Vec<UserId> = chosen.take(LISTED).collect();
-    if chosen.is_empty() {
-        return one::draw(&visitor, &about, Said::refusal(lang.text("group-page-nobody"))).await;
+    let selected = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_PREFIX)?).ok());
+    let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
+    if selected.is_empty() {
+        return detail::render(&visitor, &context, GroupFormErrors::general(lang.text("group-page-nobody"))).await;
     }
-    let (act, changed, same) = match act {
+    let (action, changed, unchanged) = match action {
         "remove" => {
-            if let Some(question) = question(&visitor, &about, &chosen).await? {
-                return visitor.ask(about.here, question).await;
+            if let Some(prompt) = removal_prompt(&visitor, &context, &selected).await? {
+                return visitor.render_confirmation(context.here, prompt).await;
             }
-            (Act::Remove, "group-page-removed", "group-page-was-out")
+            (MemberAction::Remove, "group-page-removed", "group-page-was-out")
         }
-        "end" => match trimmed(form.get(ENDS).unwrap_or_default()) {
-            "" => (Act::End(0), "group-page-endless", "group-page-was-endless"),
-            day => match end_of(day) {
-                Some(ends_ms) => (Act::End(ends_ms), "group-page-ends", "group-page-was-ending"),
+        "end" => match trim(form.get(ENDS).unwrap_or_default()) {
+            "" => (MemberAction::SetExpiry(0), "group-page-endless", "group-page-was-endless"),
+            day => match parse_end_of_day(day) {
+                Some(ends_ms) => (MemberAction::SetExpiry(ends_ms), "group-page-ends", "group-page-was-ending"),
                 None => {
-                    return one::draw(&visitor, &about, Said::fault(ENDS, lang.text("group-requests-no-day"))).await;
+                    return detail::render(&visitor, &context, GroupFormErrors::for_field(ENDS, lang.text("group-requests-no-day"))).await;
                 }
             },
         },
-        _ => return Err(visitor.visit.fail(PageFault::BadRequest)),
+        _ => return Err(visitor.page.fail(PageErrorKind::BadRequest)),
     };
-    let outcome = each(&visitor, &about, &chosen, act).await?.outcome(lang, &about, changed, same);
-    visitor.tell(&same_list(&visitor.visit.call), outcome).await
+    let outcome = apply_to_all(&visitor, &context, &selected, action).await?.into_outcome(lang, &context, changed, unchanged);
+    visitor.redirect_with_outcome(&return_url(&visitor.page.call), outcome).await
 }

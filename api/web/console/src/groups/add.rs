@@ -6,153 +6,153 @@ use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::text::{one_line, trimmed};
+use woad_identity::access::Permission;
+use woad_identity::text::{to_single_line, trim};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::{Input, Typed};
-use woad_ui::last_day::end_of;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::About;
-use super::act::{Act, ENDS, each};
-use super::whom::{self, Whom};
+use super::GroupContext;
+use super::member_actions::{MemberAction, ENDS, apply_to_all};
+use super::user_lookup::{self, UserMatch};
 
 /// The form field with names and email addresses, one per line.
-const PEOPLE: &str = "lines-people";
+const USERS: &str = "lines-people";
 /// The prefix of the fields that select one user among several candidates.
-const WHO: &str = "who-";
+const CHOICE_PREFIX: &str = "who-";
 /// The maximum number of users added at once.
-const MOST: usize = 100;
+const MAX_USERS: usize = 100;
 /// The maximum number of ambiguous names presented at once.
-const QUESTIONS: usize = 10;
+const MAX_PROMPTS: usize = 10;
 /// The maximum number of characters of an input line repeated in a message.
-const REPEATED: usize = 60;
+const MAX_ECHO_CHARS: usize = 60;
 
 /// Splits a text into names: one per line, or several email addresses separated by commas, as email clients write them.
-fn names(text: &str) -> Vec<&str> {
+fn split_names(text: &str) -> Vec<&str> {
     let lines = text.lines().flat_map(|line| {
         let is_list = line.matches('@').count() > 1;
         line.split(move |c| c == ';' || (is_list && c == ','))
     });
-    lines.map(trimmed).filter(|name| !name.is_empty()).collect()
+    lines.map(trim).filter(|name| !name.is_empty()).collect()
 }
 
 /// The users that the form identifies, and the names that remain unresolved.
 #[derive(Default)]
-struct Meant {
-    people: BTreeSet<UserId>,
+struct ResolvedUsers {
+    users: BTreeSet<UserId>,
     /// The inputs for choosing among candidates for ambiguous names.
-    questions: Vec<Input>,
+    questions: Vec<FormInput>,
     unknown: Vec<String>,
 }
 
-async fn meant(visitor: &Visitor, names: &[&str]) -> Result<Meant, PageError> {
+async fn resolve_users(visitor: &AuthenticatedRequest, names: &[&str]) -> Result<ResolvedUsers, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let chosen = form.parameters().iter().filter(|(name, _)| name.starts_with(WHO));
-    let chosen: BTreeSet<UserId> = chosen.filter_map(|(_, id)| UserId::parse(id).ok()).collect();
-    let meant = visitor.lists(Right::FindPeople, |seen, lists| {
-        let mut meant = Meant::default();
+    let selected = form.parameters().iter().filter(|(name, _)| name.starts_with(CHOICE_PREFIX));
+    let selected: BTreeSet<UserId> = selected.filter_map(|(_, id)| UserId::parse(id).ok()).collect();
+    let resolved = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+        let mut resolved = ResolvedUsers::default();
         for name in names {
-            match whom::look(seen, lists, name)? {
-                Whom::One(person) => drop(meant.people.insert(person)),
-                Whom::Several(people) => {
-                    let answer = people.iter().map(|person| person.key.1).find(|person| chosen.contains(person));
-                    if let Some(person) = answer {
-                        meant.people.insert(person);
-                    } else if meant.questions.len() < QUESTIONS {
-                        let id = format!("{WHO}{}", meant.questions.len() + 1);
-                        meant.questions.push(whom::question(lang, &id, &one_line(name, REPEATED), &people));
+            match user_lookup::resolve(reader, lists, name)? {
+                UserMatch::Unique(user) => drop(resolved.users.insert(user)),
+                UserMatch::Candidates(users) => {
+                    let choice = users.iter().map(|user| user.key.1).find(|user| selected.contains(user));
+                    if let Some(user) = choice {
+                        resolved.users.insert(user);
+                    } else if resolved.questions.len() < MAX_PROMPTS {
+                        let id = format!("{CHOICE_PREFIX}{}", resolved.questions.len() + 1);
+                        resolved.questions.push(user_lookup::candidate_input(lang, &id, &to_single_line(name, MAX_ECHO_CHARS), &users));
                     }
                 }
-                Whom::Nobody => meant.unknown.push(one_line(name, REPEATED)),
+                UserMatch::NotFound => resolved.unknown.push(to_single_line(name, MAX_ECHO_CHARS)),
             }
         }
-        Ok(meant)
+        Ok(resolved)
     });
-    meant.await
+    resolved.await
 }
 
-async fn draw(visitor: &Visitor, about: &About, questions: Vec<Input>, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, prompts: Vec<FormInput>, errors: FormErrors) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let people = Input {
-        typed: Typed::Lines,
+    let users = FormInput {
+        typed: InputKind::TextArea,
         hint: lang.text("group-page-add-hint"),
         max: 20_000,
-        ..Input::line(PEOPLE, lang.text("group-page-add-who"), "off")
+        ..FormInput::single_line(USERS, lang.text("group-page-add-who"), "off")
     };
-    let ends = Input {
+    let ends = FormInput {
         hint: lang.text("group-requests-ends-hint"),
         required: false,
         max: 20,
-        ..Input::line(ENDS, lang.text("group-requests-ends"), "off")
+        ..FormInput::single_line(ENDS, lang.text("group-requests-ends"), "off")
     };
-    let above = about.full_name.rsplit_once('/').map(|(above, _)| lang.with("group-page-add-above", "group", above));
-    let question = Question {
-        title: lang.with("group-page-add-title", "group", about.row.name.as_str()),
-        words: above.iter().map(|words| plain(words)).collect(),
-        inputs: [people.typed_in(form)].into_iter().chain(questions).chain([ends.typed_in(form)]).collect(),
-        faults,
+    let parent_note = context.full_name.rsplit_once('/').map(|(parent_note, _)| lang.with("group-page-add-above", "group", parent_note));
+    let prompt = ConfirmationPrompt {
+        title: lang.with("group-page-add-title", "group", context.row.name.as_str()),
+        words: parent_note.iter().map(|message| plain(message)).collect(),
+        inputs: [users.with_submitted(form)].into_iter().chain(prompts).chain([ends.with_submitted(form)]).collect(),
+        faults: errors,
         submit: lang.text("group-page-add-submit"),
-        action: format!("{}/add", about.href()),
-        back: about.href(),
-        ..Question::default()
+        action: format!("{}/add", context.href()),
+        back: context.href(),
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(about.here, question).await
+    visitor.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/add`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let about = About::open(&visitor, Right::ManageGroup).await?;
-    draw(&visitor, &about, Vec::new(), Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    render(&visitor, &context, Vec::new(), FormErrors::empty()).await
 }
 
 /// `POST /groups/{id}/add`. No user is added until every name is resolved.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, Right::ManageGroup).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &about, Vec::new(), Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &context, Vec::new(), FormErrors::empty()).await;
     }
     let (lang, form) = (visitor.lang(), visitor.form());
-    let names = names(form.get(PEOPLE).unwrap_or_default());
-    let mut faults = Faults::none();
+    let names = split_names(form.get(USERS).unwrap_or_default());
+    let mut errors = FormErrors::empty();
     if names.is_empty() {
-        faults.add(PEOPLE, lang.text("group-page-add-nobody"));
+        errors.push(USERS, lang.text("group-page-add-nobody"));
     }
-    if names.len() > MOST {
-        faults.add(PEOPLE, lang.with("group-page-add-many", "count", MOST));
+    if names.len() > MAX_USERS {
+        errors.push(USERS, lang.with("group-page-add-many", "count", MAX_USERS));
     }
-    let ends_ms = match trimmed(form.get(ENDS).unwrap_or_default()) {
+    let ends_ms = match trim(form.get(ENDS).unwrap_or_default()) {
         "" => None,
         day => {
-            let ends_ms = end_of(day);
+            let ends_ms = parse_end_of_day(day);
             if ends_ms.is_none() {
-                faults.add(ENDS, lang.text("group-requests-no-day"));
+                errors.push(ENDS, lang.text("group-requests-no-day"));
             }
             ends_ms
         }
     };
-    if !faults.is_empty() {
-        return draw(&visitor, &about, Vec::new(), faults).await;
+    if !errors.is_empty() {
+        return render(&visitor, &context, Vec::new(), errors).await;
     }
-    let meant = meant(&visitor, &names).await?;
-    if !meant.unknown.is_empty() {
-        faults.add(PEOPLE, lang.with("group-page-add-unknown", "names", meant.unknown.join(", ")));
+    let resolved = resolve_users(&visitor, &names).await?;
+    if !resolved.unknown.is_empty() {
+        errors.push(USERS, lang.with("group-page-add-unknown", "names", resolved.unknown.join(", ")));
     }
-    for question in &meant.questions {
-        faults.add(question.id.clone(), question.label.clone());
+    for prompt in &resolved.questions {
+        errors.push(prompt.id.clone(), prompt.label.clone());
     }
-    if !faults.is_empty() {
-        return draw(&visitor, &about, meant.questions, faults).await;
+    if !errors.is_empty() {
+        return render(&visitor, &context, resolved.questions, errors).await;
     }
-    let people: Vec<UserId> = meant.people.into_iter().collect();
-    let done = each(&visitor, &about, &people, Act::Add(ends_ms)).await?;
-    let outcome = done.outcome(lang, &about, "group-page-added", "group-page-was-in");
-    visitor.tell(&about.href(), outcome).await
+    let users: Vec<UserId> = resolved.users.into_iter().collect();
+    let summary = apply_to_all(&visitor, &context, &users, MemberAction::Add(ends_ms)).await?;
+    let outcome = summary.into_outcome(lang, &context, "group-page-added", "group-page-was-in");
+    visitor.redirect_with_outcome(&context.href(), outcome).await
 }
 
 #[cfg(test)]
@@ -160,8 +160,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pasted_list_is_one_a_line_or_addresses_between_commas() {
-        assert_eq!(names("mira\r\n Vogt, Ben \n\n"), ["mira", "Vogt, Ben"]);
-        assert_eq!(names("Mira <m@x.example>, b@x.example; ada"), ["Mira <m@x.example>", "b@x.example", "ada"]);
+    fn pasted_list_is_split_by_line_or_by_commas_between_emails() {
+        assert_eq!(split_names("mira\r\n Vogt, Ben \n\n"), ["mira", "Vogt, Ben"]);
+        assert_eq!(split_names("Mira <m@x.example>, b@x.example; ada"), ["Mira <m@x.example>", "b@x.example", "ada"]);
     }
 }

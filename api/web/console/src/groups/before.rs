@@ -3,92 +3,92 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Tx};
-use woad_identity::access::{self, Right};
-use woad_identity::group::{Span, add_member, remove_member};
-use woad_identity::step::{self, Step};
+use raft_store_core::{AbortError, Read, Tx};
+use woad_identity::access::{self, Permission};
+use woad_identity::group::{MembershipPeriod, add_member, remove_member};
+use woad_identity::step::{self, TransactionStep};
 use woad_identity::user::Provenance;
-use woad_identity::{Caller, Decided, DomainError, GroupId, RealmId, UserId};
+use woad_identity::{Caller, TxResult, DomainError, GroupId, RealmId, UserId};
 
-use super::ROOM;
+use super::MAX_OUTCOME_BYTES;
 
-/// The start and end of a membership, as in [`Span`]; `None` if there was no membership.
-type Was = Option<(u64, u64)>;
+/// The start and end of a membership, as in [`MembershipPeriod`]; `None` if there was no membership.
+type PreviousPeriod = Option<(u64, u64)>;
 
 /// The start and end of each of a user's memberships, by group.
-pub(crate) type Memberships = BTreeMap<GroupId, (u64, u64)>;
+pub(crate) type MembershipPeriods = BTreeMap<GroupId, (u64, u64)>;
 
 /// The previous state of the memberships that an action changed.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Before(BTreeMap<(GroupId, Was), Vec<UserId>>);
+pub(crate) struct MembershipUndo(BTreeMap<(GroupId, PreviousPeriod), Vec<UserId>>);
 
 /// Loads a user's current memberships. The caller of an action may read them even if that action has just ended the
 /// caller's permission on the group.
-pub(crate) fn memberships(
+pub(crate) fn load_memberships(
     read: &impl Read,
     realm: &RealmId,
-    person: UserId,
+    user: UserId,
     caller: &Caller,
-) -> Result<Memberships, Abort> {
-    let all = access::see(read, realm, caller, Right::ReadGroupsOf(person))?.memberships_of(person)?;
-    Ok(all.into_iter().map(|one| (one.key.2, (one.row.starts_ms, one.row.ends_ms))).collect())
+) -> Result<MembershipPeriods, AbortError> {
+    let all = access::authorize_read(read, realm, caller, Permission::ReadUserGroups(user))?.user_memberships(user)?;
+    Ok(all.into_iter().map(|item| (item.key.2, (item.row.starts_ms, item.row.ends_ms))).collect())
 }
 
-impl Before {
+impl MembershipUndo {
     /// Records the changes that an action made for one user.
-    pub(crate) fn note(&mut self, person: UserId, before: &Memberships, after: &Memberships) {
-        let gone = before.iter().filter(|(group, was)| after.get(*group) != Some(*was));
+    pub(crate) fn record(&mut self, user: UserId, before: &MembershipPeriods, after: &MembershipPeriods) {
+        let altered = before.iter().filter(|(group, previous)| after.get(*group) != Some(*previous));
         let new = after.keys().filter(|group| !before.contains_key(*group));
-        let changed = gone.map(|(group, was)| (*group, Some(*was))).chain(new.map(|group| (*group, None)));
+        let changed = altered.map(|(group, previous)| (*group, Some(*previous))).chain(new.map(|group| (*group, None)));
         for key in changed {
-            self.0.entry(key).or_default().push(person);
+            self.0.entry(key).or_default().push(user);
         }
     }
 
     /// Returns the number of groups affected.
-    pub(super) fn groups(&self) -> usize {
+    pub(super) fn group_count(&self) -> usize {
         let mut groups: Vec<GroupId> = self.0.keys().map(|(group, _)| *group).collect();
         groups.dedup();
         groups.len()
     }
 
     /// Encodes the data for [`parse`](Self::parse). Returns `None` if it is too long for a URL.
-    pub(crate) fn text(&self) -> Option<String> {
+    pub(crate) fn encode(&self) -> Option<String> {
         let hex = |id: [u8; 16]| format!("{:032x}", u128::from_be_bytes(id));
-        let entry = |((group, was), people): (&(GroupId, Was), &Vec<UserId>)| {
-            let was = was.map(|(starts, ends)| format!(".{starts}.{ends}")).unwrap_or_default();
-            format!("{}{was}:{}", hex(group.0), people.iter().map(|person| hex(person.0)).collect::<String>())
+        let entry = |((group, previous), users): (&(GroupId, PreviousPeriod), &Vec<UserId>)| {
+            let previous = previous.map(|(starts, ends)| format!(".{starts}.{ends}")).unwrap_or_default();
+            format!("{}{previous}:{}", hex(group.0), users.iter().map(|user| hex(user.0)).collect::<String>())
         };
         let text = self.0.iter().map(entry).collect::<Vec<_>>().join(",");
-        (text.len() <= ROOM).then_some(text)
+        (text.len() <= MAX_OUTCOME_BYTES).then_some(text)
     }
 
-    /// Parses the output of [`text`](Self::text). Returns `None` if it is malformed.
+    /// Parses the output of [`encode`](Self::encode). Returns `None` if it is malformed.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let id = |hex: &str| Some(u128::from_str_radix(hex, 16).ok()?.to_be_bytes());
         let mut all = BTreeMap::new();
         for entry in text.split(',') {
-            let (head, people) = entry.split_once(':')?;
-            let (group, was) = match head.split('.').collect::<Vec<_>>().as_slice() {
+            let (head, users) = entry.split_once(':')?;
+            let (group, previous) = match head.split('.').collect::<Vec<_>>().as_slice() {
                 [group] => (id(group)?, None),
                 [group, starts, ends] => (id(group)?, Some((starts.parse().ok()?, ends.parse().ok()?))),
                 _ => return None,
             };
             let mut ids = Vec::new();
-            for person in people.as_bytes().chunks(32) {
-                ids.push(UserId(id(std::str::from_utf8(person).ok()?)?));
+            for user in users.as_bytes().chunks(32) {
+                ids.push(UserId(id(std::str::from_utf8(user).ok()?)?));
             }
-            all.insert((GroupId(group), was), ids);
+            all.insert((GroupId(group), previous), ids);
         }
         Some(Self(all))
     }
 
     /// Returns each affected user with their previous memberships.
-    pub(crate) fn people(&self) -> BTreeMap<UserId, Vec<(GroupId, Was)>> {
-        let mut all: BTreeMap<UserId, Vec<(GroupId, Was)>> = BTreeMap::new();
-        for (was, people) in &self.0 {
-            for person in people {
-                all.entry(*person).or_default().push(*was);
+    pub(crate) fn by_user(&self) -> BTreeMap<UserId, Vec<(GroupId, PreviousPeriod)>> {
+        let mut all: BTreeMap<UserId, Vec<(GroupId, PreviousPeriod)>> = BTreeMap::new();
+        for (previous, users) in &self.0 {
+            for user in users {
+                all.entry(*user).or_default().push(*previous);
             }
         }
         all
@@ -96,33 +96,33 @@ impl Before {
 }
 
 /// Restores a user's memberships to their previous state.
-pub(crate) fn bring_back(
+pub(crate) fn restore_memberships(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (person, were): (UserId, &[(GroupId, Was)]),
+    (user, previous_periods): (UserId, &[(GroupId, PreviousPeriod)]),
     caller: &Caller,
-) -> Decided<(), DomainError> {
+) -> TxResult<(), DomainError> {
     // Parents first: a membership cannot outlast the one in the parent group, and leaving a group also removes the user
     // from its subgroups.
-    let mut all = Vec::with_capacity(were.len());
-    for (group, was) in were {
-        let seen = access::see(tx, realm, caller, Right::ReadGroups)?;
-        let name = seen.full_name(*group)?.unwrap_or_default();
-        let parent = seen.group(*group)?.and_then(|group| group.row.parent());
-        let parent_end = were.iter().find(|(id, _)| Some(*id) == parent).and_then(|(_, was)| *was).map(|(_, end)| end);
+    let mut all = Vec::with_capacity(previous_periods.len());
+    for (group, previous) in previous_periods {
+        let reader = access::authorize_read(tx, realm, caller, Permission::ReadGroups)?;
+        let name = reader.full_name(*group)?.unwrap_or_default();
+        let parent = reader.group(*group)?.and_then(|group| group.row.parent());
+        let parent_end = previous_periods.iter().find(|(id, _)| Some(*id) == parent).and_then(|(_, previous)| *previous).map(|(_, end)| end);
         // An inherited expiry is inherited again. An explicit one would replace a date that was put on hold after a
         // restore.
-        let was = was.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
-        all.push((name.matches('/').count(), *group, was));
+        let previous = previous.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
+        all.push((name.matches('/').count(), *group, previous));
     }
     all.sort_unstable();
-    step::all(tx, |tx| {
-        for (_, group, was) in all {
-            match was {
-                None => remove_member(tx, realm, person, group, caller).step()?,
+    step::run_all(tx, |tx| {
+        for (_, group, previous) in all {
+            match previous {
+                None => remove_member(tx, realm, user, group, caller).into_result()?,
                 Some((starts_ms, ends_ms)) => {
-                    let span = Some(Span { starts_ms, ends_ms });
-                    add_member(tx, realm, person, group, span, Provenance::Administrator, caller).step()?;
+                    let span = Some(MembershipPeriod { starts_ms, ends_ms });
+                    add_member(tx, realm, user, group, span, Provenance::Administrator, caller).into_result()?;
                 }
             }
         }
@@ -135,16 +135,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_noted_is_read_again() {
+    fn encoded_undo_data_round_trips() {
         let (group, below) = (GroupId([1; 16]), GroupId([0xff; 16]));
-        let was = Memberships::from([(group, (0, 5)), (below, (0, 0))]);
-        let mut before = Before::default();
-        before.note(UserId([2; 16]), &was, &Memberships::from([(below, (0, 0))]));
-        before.note(UserId([3; 16]), &Memberships::new(), &was);
-        assert_eq!(before.groups(), 2);
-        assert_eq!(Before::parse(&before.text().unwrap()), Some(before));
+        let previous = MembershipPeriods::from([(group, (0, 5)), (below, (0, 0))]);
+        let mut before = MembershipUndo::default();
+        before.record(UserId([2; 16]), &previous, &MembershipPeriods::from([(below, (0, 0))]));
+        before.record(UserId([3; 16]), &MembershipPeriods::new(), &previous);
+        assert_eq!(before.group_count(), 2);
+        assert_eq!(MembershipUndo::parse(&before.encode().unwrap()), Some(before));
         for bad in ["", "x", "1:zz", "1.2:3", ":", "1.2.x:3"] {
-            assert_eq!(Before::parse(bad), None, "{bad}");
+            assert_eq!(MembershipUndo::parse(bad), None, "{bad}");
         }
     }
 }

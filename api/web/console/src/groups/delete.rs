@@ -4,32 +4,32 @@ use std::collections::BTreeSet;
 
 use askama::filters::Safe;
 use axum::response::Response;
-use raft_store_core::{Denied, TxDecision};
+use raft_store_core::{PermissionDenial, TxDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::delete_with_members;
-use woad_identity::policy::Selector;
-use woad_identity::references::Target;
+use woad_identity::policy::UserSelector;
+use woad_identity::references::ReferenceTarget;
 use woad_ui::error::PageError;
 use woad_ui::html::plain;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::members::SMALL;
-use super::{About, href};
+use super::members::MAX_SMALL_GROUP;
+use super::{GroupContext, href};
 use crate::referrers::DeletionNotice;
 
 /// The maximum number of subgroups deleted together with a group.
-const BELOW: usize = 100;
+const MAX_SUBGROUPS: usize = 100;
 
 /// Everything that is deleted together with a group.
 #[derive(Debug, PartialEq, Eq)]
-struct Goes {
+struct DeletionImpact {
     members: usize,
     /// All subgroups, each after its ancestors.
     below: Vec<GroupId>,
@@ -39,94 +39,94 @@ struct Goes {
     roles: usize,
 }
 
-impl Goes {
-    async fn with(visitor: &Visitor, about: &About) -> Result<Self, PageError> {
-        let goes = visitor.lists(Right::ManageGroup(about.id), |seen, lists| {
-            let below: Vec<GroupId> =
-                lists.groups_below(&about.id.0, 0..BELOW + 1).ids.into_iter().map(GroupId).collect();
-            let all: BTreeSet<GroupId> = below.iter().copied().chain([about.id]).collect();
+impl DeletionImpact {
+    async fn load(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Self, PageError> {
+        let impact = visitor.read_listings(Permission::ManageGroup(context.id), |reader, lists| {
+            let subgroups: Vec<GroupId> =
+                lists.descendant_groups(&context.id.0, 0..MAX_SUBGROUPS + 1).ids.into_iter().map(GroupId).collect();
+            let all: BTreeSet<GroupId> = subgroups.iter().copied().chain([context.id]).collect();
             let (mut policies, mut roles) = (0, 0);
-            for policy in seen.policies()? {
-                let is_theirs = matches!(policy.row.fields()?.selector, Selector::Group(group) if all.contains(&group));
-                policies += usize::from(is_theirs);
+            for policy in reader.policies()? {
+                let applies = matches!(policy.row.to_fields()?.selector, UserSelector::Group(group) if all.contains(&group));
+                policies += usize::from(applies);
             }
             for group in &all {
-                roles += seen.roles_of_group(*group)?.len();
+                roles += reader.group_roles(*group)?.len();
             }
-            Ok(Self { members: seen.members(about.id, None, SMALL + 1)?.len(), below, policies, roles })
+            Ok(Self { members: reader.members(context.id, None, MAX_SMALL_GROUP + 1)?.len(), below: subgroups, policies, roles })
         });
-        goes.await
+        impact.await
     }
 
     /// Returns a sentence for each kind of affected object.
-    fn words(&self, lang: Lang) -> Vec<Safe<String>> {
-        let members = if self.members > SMALL {
-            lang.counted("group-page-delete-many", SMALL)
+    fn paragraphs(&self, lang: Lang) -> Vec<Safe<String>> {
+        let members = if self.members > MAX_SMALL_GROUP {
+            lang.format_count("group-page-delete-many", MAX_SMALL_GROUP)
         } else {
-            lang.counted("group-page-delete-members", self.members)
+            lang.format_count("group-page-delete-members", self.members)
         };
         let more = [
             ("group-page-delete-below", self.below.len()),
             ("group-page-delete-policies", self.policies),
             ("group-page-delete-roles", self.roles),
         ];
-        let more = more.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.counted(key, count));
-        [members].into_iter().chain(more).map(|words| plain(&words)).collect()
+        let more = more.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.format_count(key, count));
+        [members].into_iter().chain(more).map(|message| plain(&message)).collect()
     }
 
     /// Returns the value that the user confirms, which identifies these counts.
-    fn sure(&self) -> String {
+    fn confirmation_token(&self) -> String {
         format!("{} {} {} {}", self.members, self.below.len(), self.policies, self.roles)
     }
 }
 
 /// `POST /groups/{id}/delete`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, Right::ManageGroup).await?;
-    let (lang, goes) = (visitor.lang(), Goes::with(&visitor, &about).await?);
-    if goes.below.len() > BELOW {
-        return visitor.tell(&about.href(), Outcome::bad(lang.counted("group-page-delete-first", BELOW))).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, Permission::ManageGroup).await?;
+    let (lang, impact) = (visitor.lang(), DeletionImpact::load(&visitor, &context).await?);
+    if impact.below.len() > MAX_SUBGROUPS {
+        return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(lang.format_count("group-page-delete-first", MAX_SUBGROUPS))).await;
     }
-    let targets: Vec<Target> = goes.below.iter().copied().chain([about.id]).map(Target::Group).collect();
-    let notice = DeletionNotice::read(&visitor, Right::ManageGroup(about.id), &targets).await?;
-    if let Some(refusal) = notice.refusal {
-        return visitor.tell(&about.href(), Outcome::bad(refusal)).await;
+    let targets: Vec<ReferenceTarget> = impact.below.iter().copied().chain([context.id]).map(ReferenceTarget::Group).collect();
+    let notice = DeletionNotice::read(&visitor, Permission::ManageGroup(context.id), &targets).await?;
+    if let Some(error) = notice.refusal {
+        return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error)).await;
     }
-    let sure = goes.sure();
-    if visitor.only_shows() || !visitor.is_sure(&sure) {
-        let question = Question {
-            title: lang.with("group-page-delete-title", "group", about.full_name.as_str()),
-            words: goes.words(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
-            submit: lang.with("group-page-delete", "group", about.row.name.as_str()),
-            action: format!("{}/delete", about.href()),
-            sure,
-            back: about.href(),
-            ..Question::default()
+    let confirmation = impact.confirmation_token();
+    if visitor.is_redisplay() || !visitor.has_confirmed(&confirmation) {
+        let prompt = ConfirmationPrompt {
+            title: lang.with("group-page-delete-title", "group", context.full_name.as_str()),
+            words: impact.paragraphs(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
+            submit: lang.with("group-page-delete", "group", context.row.name.as_str()),
+            action: format!("{}/delete", context.href()),
+            sure: confirmation,
+            back: context.href(),
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(about.here, question).await;
+        return visitor.render_confirmation(context.here, prompt).await;
     }
     // Deepest first: a group that has subgroups cannot be deleted.
-    for group in goes.below.into_iter().rev().chain([about.id]) {
+    for group in impact.below.into_iter().rev().chain([context.id]) {
         let deleted = visitor.transact(|tx| match delete_with_members(tx, visitor.realm(), group, &visitor.caller) {
-            Err(abort) if abort.denial() == Some(Denied::Outranked) => Ok(TxDecision::NoWrite(false)),
-            decided => Ok(decided?.map(|done| done.is_ok())),
+            Err(abort) if abort.denial() == Some(PermissionDenial::Outranked) => Ok(TxDecision::NoWrite(false)),
+            decided => Ok(decided?.map(|result| result.is_ok())),
         });
         if !deleted.await? {
-            return visitor.tell(&about.href(), Outcome::bad(lang.text("group-page-not-deleted"))).await;
+            return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(lang.text("group-page-not-deleted"))).await;
         }
     }
-    let outcome = Outcome::good(lang.with("group-page-deleted", "group", about.full_name.as_str()));
-    let above = about.row.parent();
-    let above = visitor.read(|view| {
-        let may_see = above.map_or(Ok(false), |above| visitor.has(view, Right::ReadGroup(above)))?;
-        Ok(above.filter(|_| may_see))
+    let outcome = FlashMessage::success(lang.with("group-page-deleted", "group", context.full_name.as_str()));
+    let parent = context.row.parent();
+    let parent = visitor.read(|view| {
+        let can_read = parent.map_or(Ok(false), |parent| visitor.has_permission(view, Permission::ReadGroup(parent)))?;
+        Ok(parent.filter(|_| can_read))
     });
-    let next = match above.await? {
-        Some(above) => href(above),
+    let next = match parent.await? {
+        Some(parent) => href(parent),
         // A caller who managed only this group may no longer see the tree.
-        _ if about.here == Place::OwnGroups => Place::OwnGroups.href().to_owned(),
-        _ => Place::Groups.href().to_owned(),
+        _ if context.here == MenuSection::OwnGroups => MenuSection::OwnGroups.href().to_owned(),
+        _ => MenuSection::Groups.href().to_owned(),
     };
-    visitor.tell(&next, outcome).await
+    visitor.redirect_with_outcome(&next, outcome).await
 }

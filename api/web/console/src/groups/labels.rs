@@ -5,121 +5,121 @@ use axum::response::Response;
 use raft_store_core::TxDecision;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{GroupPatch, update};
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 use woad_identity::user::Label;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::{Input, Typed};
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
-use woad_ui::written::Written;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::field_change::FieldChange;
 
-use super::{About, undone_by};
+use super::{GroupContext, with_undo_fields};
 
 const LABELS: &str = "lines-labels";
-const WAS: &str = "was-lines-labels";
+const PREVIOUS_LABELS: &str = "was-lines-labels";
 
 /// Formats a label as `[PREFIX/]NAME[=VALUE]`.
-pub(super) fn written(label: &Label) -> String {
+pub(super) fn format_label(label: &Label) -> String {
     let prefix = if label.prefix.is_empty() { String::new() } else { format!("{}/", label.prefix) };
     let value = if label.value.is_empty() { String::new() } else { format!("={}", label.value) };
     format!("{prefix}{}{value}", label.name)
 }
 
-fn read(text: &str) -> Vec<Label> {
+fn parse_labels(text: &str) -> Vec<Label> {
     let label = |line: &str| {
         let (key, value) = line.split_once('=').unwrap_or((line, ""));
         let (prefix, name) = key.rsplit_once('/').unwrap_or(("", key));
-        Label { prefix: trimmed(prefix).to_owned(), name: trimmed(name).to_owned(), value: trimmed(value).to_owned() }
+        Label { prefix: trim(prefix).to_owned(), name: trim(name).to_owned(), value: trim(value).to_owned() }
     };
-    text.lines().map(trimmed).filter(|line| !line.is_empty()).map(label).collect()
+    text.lines().map(trim).filter(|line| !line.is_empty()).map(label).collect()
 }
 
-fn text(labels: &[Label]) -> String {
-    labels.iter().map(written).collect::<Vec<_>>().join("\n")
+fn format_labels(labels: &[Label]) -> String {
+    labels.iter().map(format_label).collect::<Vec<_>>().join("\n")
 }
 
 /// The reason the labels were not updated.
-enum Refused {
+enum EditLabelsError {
     /// Another user has saved these labels in the meantime.
-    Clash(String),
+    Conflict(String),
     /// A label is invalid or appears twice.
     Invalid,
 }
 
-async fn draw(visitor: &Visitor, about: &About, refused: Option<Refused>) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, failure: Option<EditLabelsError>) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let mut labels = Input {
-        typed: Typed::Lines,
+    let mut labels = FormInput {
+        typed: InputKind::TextArea,
         hint: lang.text("group-page-labels-hint"),
         max: 10_000,
-        ..Input::stored(LABELS, lang.text("group-page-labels"), &text(&about.row.labels))
+        ..FormInput::from_stored(LABELS, lang.text("group-page-labels"), &format_labels(&context.row.labels))
     }
-    .typed_in(visitor.form());
-    let faults = match refused {
-        None => Faults::none(),
-        Some(Refused::Clash(theirs)) => {
+    .with_submitted(visitor.form());
+    let errors = match failure {
+        None => FormErrors::empty(),
+        Some(EditLabelsError::Conflict(theirs)) => {
             labels.was = Some(theirs.clone());
-            Faults::one(LABELS, lang.with("field-clash", "theirs", theirs.replace('\n', ", ")))
+            FormErrors::single(LABELS, lang.with("field-clash", "theirs", theirs.replace('\n', ", ")))
         }
-        Some(Refused::Invalid) => Faults::one(LABELS, lang.text("group-page-no-label")),
+        Some(EditLabelsError::Invalid) => FormErrors::single(LABELS, lang.text("group-page-no-label")),
     };
-    let question = Question {
-        title: lang.with("group-page-labels-title", "group", about.row.name.as_str()),
+    let prompt = ConfirmationPrompt {
+        title: lang.with("group-page-labels-title", "group", context.row.name.as_str()),
         words: vec![plain(&lang.text("group-page-labels-words"))],
         inputs: vec![labels],
-        faults,
+        faults: errors,
         submit: lang.text("group-page-save"),
-        action: format!("{}/labels", about.href()),
-        back: about.href(),
-        ..Question::default()
+        action: format!("{}/labels", context.href()),
+        back: context.href(),
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(about.here, question).await
+    visitor.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/labels`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Administer).await?;
-    draw(&visitor, &about, None).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    render(&visitor, &context, None).await
 }
 
 /// `POST /groups/{id}/labels`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Administer).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &about, None).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &context, None).await;
     }
-    let done = visitor.transact(|tx| {
-        let refuse = |why| Ok(TxDecision::NoWrite(Err(why)));
-        let Some(group) = visitor.see(tx, Right::Administer)?.group(about.id)? else {
-            return refuse(Refused::Invalid);
+    let result = visitor.transact(|tx| {
+        let reject = |reason| Ok(TxDecision::NoWrite(Err(reason)));
+        let Some(group) = visitor.authorize_read(tx, Permission::Administer)?.group(context.id)? else {
+            return reject(EditLabelsError::Invalid);
         };
-        let old = text(&group.row.labels);
-        let new = match Written::of(visitor.form(), LABELS, &old) {
-            Written::Same => return Ok(TxDecision::NoWrite(Ok(None))),
-            Written::Clash(theirs) => return refuse(Refused::Clash(theirs)),
-            Written::New(new) => new,
+        let old = format_labels(&group.row.labels);
+        let new = match FieldChange::from_form(visitor.form(), LABELS, &old) {
+            FieldChange::Unchanged => return Ok(TxDecision::NoWrite(Ok(None))),
+            FieldChange::Conflict(theirs) => return reject(EditLabelsError::Conflict(theirs)),
+            FieldChange::Updated(new) => new,
         };
-        let patch = GroupPatch { labels: Some(read(&new)), ..GroupPatch::default() };
-        let done = update(tx, visitor.realm(), about.id, &patch, None, &visitor.caller)?;
-        Ok(done.map(|done| match done {
-            Ok(group) => Ok(Some((old, text(&group.row.labels)))),
-            Err(_) => Err(Refused::Invalid),
+        let patch = GroupPatch { labels: Some(parse_labels(&new)), ..GroupPatch::default() };
+        let result = update(tx, visitor.realm(), context.id, &patch, None, &visitor.caller)?;
+        Ok(result.map(|result| match result {
+            Ok(group) => Ok(Some((old, format_labels(&group.row.labels)))),
+            Err(_) => Err(EditLabelsError::Invalid),
         }))
     });
-    let outcome = Outcome::good(visitor.lang().text("group-page-saved"));
-    match done.await? {
-        Ok(None) => visitor.tell(&about.href(), outcome).await,
+    let outcome = FlashMessage::success(visitor.lang().text("group-page-saved"));
+    match result.await? {
+        Ok(None) => visitor.redirect_with_outcome(&context.href(), outcome).await,
         Ok(Some((old, new))) => {
-            let action = format!("{}/labels", about.href());
-            visitor.tell(&about.href(), undone_by(outcome, &action, &[(LABELS, &old), (WAS, &new)])).await
+            let action = format!("{}/labels", context.href());
+            visitor.redirect_with_outcome(&context.href(), with_undo_fields(outcome, &action, &[(LABELS, &old), (PREVIOUS_LABELS, &new)])).await
         }
-        Err(refused) => draw(&visitor, &about, Some(refused)).await,
+        Err(failure) => render(&visitor, &context, Some(failure)).await,
     }
 }

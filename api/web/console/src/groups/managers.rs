@@ -1,148 +1,148 @@
 //! `/groups/{id}/managers`: adds and removes group managers.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Read, TxDecision};
-use woad_enrolment::group_request::called;
+use raft_store_core::{AbortError, Read, TxDecision};
+use woad_enrolment::group_request::display_name;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::access::Right;
-use woad_identity::role::{self, Holder, Role, RoleError};
-use woad_identity::text::trimmed;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::access::Permission;
+use woad_identity::role::{self, RoleHolder, Role, RoleError};
+use woad_identity::text::trim;
 use woad_identity::{GroupId, UserId};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::Input;
-use woad_ui::moment::{self, Moment};
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::input::FormInput;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::whom::{self, Whom};
-use super::{About, undone_by};
+use super::user_lookup::{self, UserMatch};
+use super::{GroupContext, with_undo_fields};
 
 /// The form field for a name or an email address.
-const WHO: &str = "who";
+const USER_QUERY: &str = "who";
 /// The form field that selects one user among several candidates.
-const PERSON: &str = "who-id";
-/// The form field with the role holder, in the format of [`written`].
+const USER_ID: &str = "who-id";
+/// The form field with the role holder, in the format of [`format_holder`].
 const HOLDER: &str = "holder";
 /// The form field with the role's expiry, as cluster time in ms.
 const ENDS: &str = "ends-ms";
 
 /// A group manager, as shown on the group's page.
-pub(super) struct Manager {
+pub(super) struct GroupManagerView {
     pub(super) name: String,
     /// The last day of the role, if it expires.
-    pub(super) until: Option<Moment>,
+    pub(super) until: Option<FormattedTime>,
     /// The holder's value for the form that revokes the role.
     pub(super) holder: String,
 }
 
 /// Formats a user or group as a form value.
-fn written(holder: Holder) -> String {
+fn format_holder(holder: RoleHolder) -> String {
     match holder {
-        Holder::Person(_) => format!("person:{holder}"),
-        Holder::Group(_) => format!("group:{holder}"),
+        RoleHolder::User(_) => format!("person:{holder}"),
+        RoleHolder::Group(_) => format!("group:{holder}"),
     }
 }
 
-fn read(text: &str) -> Option<Holder> {
+fn parse_holder(text: &str) -> Option<RoleHolder> {
     match text.split_once(':')? {
-        ("person", id) => UserId::parse(id).ok().map(Holder::Person),
-        ("group", id) => GroupId::parse(id).ok().map(Holder::Group),
+        ("person", id) => UserId::parse(id).ok().map(RoleHolder::User),
+        ("group", id) => GroupId::parse(id).ok().map(RoleHolder::Group),
         _ => None,
     }
 }
 
 /// Returns a holder's display name; for a group, a phrase for all of its members. Returns `None` if the holder was
 /// deleted.
-fn name(visitor: &Visitor, view: &impl Read, holder: Holder) -> Result<Option<String>, Abort> {
-    let seen = visitor.see(view, Right::ReadGroups)?;
+fn holder_name(visitor: &AuthenticatedRequest, view: &impl Read, holder: RoleHolder) -> Result<Option<String>, AbortError> {
+    let reader = visitor.authorize_read(view, Permission::ReadGroups)?;
     Ok(match holder {
-        Holder::Person(id) => seen.user(id)?.map(|user| called(&user.row)),
-        Holder::Group(id) => {
-            seen.full_name(id)?.map(|group| visitor.lang().with("group-page-everybody-in", "group", group))
+        RoleHolder::User(id) => reader.user(id)?.map(|user| display_name(&user.row)),
+        RoleHolder::Group(id) => {
+            reader.full_name(id)?.map(|group| visitor.lang().with("group-page-everybody-in", "group", group))
         }
     })
 }
 
 /// Lists a group's managers, sorted by name.
-pub(super) fn managers(visitor: &Visitor, view: &impl Read, group: GroupId) -> Result<Vec<Manager>, Abort> {
-    let seen = visitor.see(view, Right::ReadGroup(group))?;
-    let mut all: Vec<(Holder, u64)> =
-        seen.managers(group)?.into_iter().map(|one| (Holder::Person(one.key.2), 0)).collect();
-    all.extend(seen.given_managers(group)?.into_iter().map(|one| (one.key.1, one.row.ends_ms)));
+pub(super) fn list_managers(visitor: &AuthenticatedRequest, view: &impl Read, group: GroupId) -> Result<Vec<GroupManagerView>, AbortError> {
+    let reader = visitor.authorize_read(view, Permission::ReadGroup(group))?;
+    let mut all: Vec<(RoleHolder, u64)> =
+        reader.managers(group)?.into_iter().map(|entry| (RoleHolder::User(entry.key.2), 0)).collect();
+    all.extend(reader.assigned_managers(group)?.into_iter().map(|entry| (entry.key.1, entry.row.ends_ms)));
     let mut managers = Vec::with_capacity(all.len());
     for (holder, ends_ms) in all {
-        let until = (ends_ms != 0).then(|| moment::day(visitor.lang(), ends_ms - 1));
-        managers.extend(name(visitor, view, holder)?.map(|name| Manager { name, until, holder: written(holder) }));
+        let until = (ends_ms != 0).then(|| time_format::format_date(visitor.lang(), ends_ms - 1));
+        managers.extend(holder_name(visitor, view, holder)?.map(|name| GroupManagerView { name, until, holder: format_holder(holder) }));
     }
-    managers.sort_by(|one, other| one.name.cmp(&other.name));
+    managers.sort_by(|entry, other| entry.name.cmp(&other.name));
     Ok(managers)
 }
 
-async fn draw(visitor: &Visitor, about: &About, choice: Option<Input>, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, choice: Option<FormInput>, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let who = Input {
+    let user_input = FormInput {
         hint: lang.text("group-page-manager-hint"),
-        ..Input::line(WHO, lang.text("group-page-manager-who"), "off")
+        ..FormInput::single_line(USER_QUERY, lang.text("group-page-manager-who"), "off")
     };
-    let question = Question {
-        title: lang.with("group-page-manager-title", "group", about.row.name.as_str()),
+    let prompt = ConfirmationPrompt {
+        title: lang.with("group-page-manager-title", "group", context.row.name.as_str()),
         words: vec![plain(&lang.text("group-page-manager-words"))],
-        inputs: [who.typed_in(visitor.form())].into_iter().chain(choice).collect(),
-        faults,
+        inputs: [user_input.with_submitted(visitor.form())].into_iter().chain(choice).collect(),
+        faults: errors,
         submit: lang.text("group-page-manager-submit"),
-        action: format!("{}/managers", about.href()),
-        back: about.href(),
-        ..Question::default()
+        action: format!("{}/managers", context.href()),
+        back: context.href(),
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(about.here, question).await
+    visitor.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/managers`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Administer).await?;
-    draw(&visitor, &about, None, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    render(&visitor, &context, None, FormErrors::empty()).await
 }
 
 /// Resolves the submitted manager. The inner `Err` is the form page, shown again if the name is unknown or ambiguous.
-async fn chosen(visitor: &Visitor, about: &About) -> Result<Result<Holder, Response>, PageError> {
+async fn resolve_holder(visitor: &AuthenticatedRequest, context: &GroupContext) -> Result<Result<RoleHolder, Response>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    if let Some(holder) = form.get(HOLDER).and_then(read) {
+    if let Some(holder) = form.get(HOLDER).and_then(parse_holder) {
         return Ok(Ok(holder));
     }
-    if let Some(person) = form.get(PERSON).and_then(|id| UserId::parse(id).ok()) {
-        return Ok(Ok(Holder::Person(person)));
+    if let Some(user) = form.get(USER_ID).and_then(|id| UserId::parse(id).ok()) {
+        return Ok(Ok(RoleHolder::User(user)));
     }
-    let text = trimmed(form.get(WHO).unwrap_or_default());
-    let whom = visitor.lists(Right::FindPeople, |seen, lists| whom::look(seen, lists, text)).await?;
-    let (choice, faults) = match whom {
-        Whom::One(person) => return Ok(Ok(Holder::Person(person))),
-        Whom::Several(people) => {
-            let question = whom::question(lang, PERSON, text, &people);
-            let faults = Faults::one(PERSON, question.label.clone());
-            (Some(question), faults)
+    let text = trim(form.get(USER_QUERY).unwrap_or_default());
+    let user_match = visitor.read_listings(Permission::SearchUsers, |reader, lists| user_lookup::resolve(reader, lists, text)).await?;
+    let (choice, errors) = match user_match {
+        UserMatch::Unique(user) => return Ok(Ok(RoleHolder::User(user))),
+        UserMatch::Candidates(users) => {
+            let prompt = user_lookup::candidate_input(lang, USER_ID, text, &users);
+            let errors = FormErrors::single(USER_ID, prompt.label.clone());
+            (Some(prompt), errors)
         }
-        Whom::Nobody => (None, Faults::one(WHO, lang.with("group-page-add-unknown", "names", text))),
+        UserMatch::NotFound => (None, FormErrors::single(USER_QUERY, lang.with("group-page-add-unknown", "names", text))),
     };
-    draw(visitor, about, choice, faults).await.map(Err)
+    render(visitor, context, choice, errors).await.map(Err)
 }
 
-fn refusal(lang: Lang, error: RoleError, name: &str) -> String {
+fn error_message(lang: Lang, error: RoleError, name: &str) -> String {
     match error {
-        RoleError::TooManyOfHolder
-        | RoleError::TooManyOfGroups
-        | RoleError::TooManyOverGroup
+        RoleError::TooManyHolderRoles
+        | RoleError::TooManyGroupRoles
+        | RoleError::TooManyManagerGrants
         | RoleError::Manager(_) => lang.text("group-page-manager-many"),
-        RoleError::OwnRole => lang.text("refused-own-role"),
-        RoleError::TooEarly => lang.text("groups-too-early"),
-        RoleError::ForEver => lang.with("group-page-manager-is", "name", name),
-        RoleError::NotHeld | RoleError::ByGroup(_) => lang.with("group-page-manager-is-not", "name", name),
-        RoleError::Ended | RoleError::NoSuchUser | RoleError::NoSuchGroup | RoleError::Status(_) => {
+        RoleError::ExtendsOwnRole => lang.text("refused-own-role"),
+        RoleError::UpgradeNotFinalised => lang.text("groups-too-early"),
+        RoleError::HeldPermanently => lang.with("group-page-manager-is", "name", name),
+        RoleError::NotHeld | RoleError::HeldThroughGroup(_) => lang.with("group-page-manager-is-not", "name", name),
+        RoleError::AlreadyExpired | RoleError::UserNotFound | RoleError::GroupNotFound | RoleError::Status(_) => {
             lang.with("group-page-manager-gone", "name", name)
         }
     }
@@ -150,47 +150,47 @@ fn refusal(lang: Lang, error: RoleError, name: &str) -> String {
 
 /// `POST /groups/{id}/managers`: adds a manager, or removes one with `act=remove`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Administer).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &about, None, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Administer).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &context, None, FormErrors::empty()).await;
     }
-    let holder = match chosen(&visitor, &about).await? {
+    let holder = match resolve_holder(&visitor, &context).await? {
         Ok(holder) => holder,
         Err(page) => return Ok(page),
     };
     let (lang, form) = (visitor.lang(), visitor.form());
-    let name = visitor.read(|view| name(&visitor, view, holder)).await?;
-    let name = name.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
-    let (realm, caller, role) = (visitor.realm(), &visitor.caller, Role::Manager(about.id));
-    let is_end = form.get("act") == Some("remove");
+    let name = visitor.read(|view| holder_name(&visitor, view, holder)).await?;
+    let name = name.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let (realm, caller, role) = (visitor.realm(), &visitor.caller, Role::Manager(context.id));
+    let is_removal = form.get("act") == Some("remove");
     let ends_ms = form.get(ENDS).and_then(|ends| ends.parse().ok());
-    let done = visitor.transact(|tx| {
+    let result = visitor.transact(|tx| {
         // Read the current expiry, which undo needs.
-        let given = visitor.see(tx, Right::Administer)?.given_managers(about.id)?;
-        let ended_ms = given.iter().find(|one| one.key.1 == holder).map_or(0, |one| one.row.ends_ms);
-        let decided = if is_end {
-            role::withdraw(tx, realm, role, holder, caller)?
+        let grants = visitor.authorize_read(tx, Permission::Administer)?.assigned_managers(context.id)?;
+        let ended_ms = grants.iter().find(|entry| entry.key.1 == holder).map_or(0, |entry| entry.row.ends_ms);
+        let decided = if is_removal {
+            role::revoke(tx, realm, role, holder, caller)?
         } else {
             role::grant(tx, realm, role, holder, ends_ms, caller)?
         };
         let is_new = matches!(decided, TxDecision::Commit(_));
-        Ok(decided.map(|done| done.map(|()| (ended_ms, is_new))))
+        Ok(decided.map(|result| result.map(|()| (ended_ms, is_new))))
     });
-    let (ended_ms, is_new) = match done.await? {
-        Ok(done) => done,
-        Err(error) => return visitor.tell(&about.href(), Outcome::bad(refusal(lang, error, &name))).await,
+    let (ended_ms, is_new) = match result.await? {
+        Ok(result) => result,
+        Err(error) => return visitor.redirect_with_outcome(&context.href(), FlashMessage::failure(error_message(lang, error, &name))).await,
     };
-    let (holder, ended) = (written(holder), if ended_ms == 0 { String::new() } else { ended_ms.to_string() });
-    let action = format!("{}/managers", about.href());
-    let outcome = if is_end {
-        let words = lang.with("group-page-manager-removed", "name", name);
-        undone_by(Outcome::good(words), &action, &[(HOLDER, &holder), (ENDS, &ended)])
+    let (holder, ended) = (format_holder(holder), if ended_ms == 0 { String::new() } else { ended_ms.to_string() });
+    let action = format!("{}/managers", context.href());
+    let outcome = if is_removal {
+        let message = lang.with("group-page-manager-removed", "name", name);
+        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), (ENDS, &ended)])
     } else if is_new {
-        let words = lang.with("group-page-manager-added", "name", name);
-        undone_by(Outcome::good(words), &action, &[(HOLDER, &holder), ("act", "remove")])
+        let message = lang.with("group-page-manager-added", "name", name);
+        with_undo_fields(FlashMessage::success(message), &action, &[(HOLDER, &holder), ("act", "remove")])
     } else {
-        Outcome::good(lang.with("group-page-manager-is", "name", name))
+        FlashMessage::success(lang.with("group-page-manager-is", "name", name))
     };
-    visitor.tell(&about.href(), outcome).await
+    visitor.redirect_with_outcome(&context.href(), outcome).await
 }

@@ -9,32 +9,32 @@ use std::io;
 use axum::body::Body;
 use axum::response::Response;
 use futures::{StreamExt as _, stream};
-use raft_store_core::{Abort, Read as _, Stored, View};
-use woad_identity::access::{Right, Seen};
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
+use woad_identity::access::{Permission, ReadAccess};
 use woad_identity::group::Memberships;
-use woad_identity::listing::people::{Place, Query};
-use woad_identity::listing::{Field, Id, OfRealm};
+use woad_identity::listing::users::{PageCursor, UserListQuery};
+use woad_identity::listing::{ListField, ResourceId, RealmLists};
 use woad_identity::{GroupId, UserId};
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
-use woad_ui::{csv, last_day, paging};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{csv, expiry_date, pagination};
 
-use super::About;
+use super::GroupContext;
 
 /// The number of members per page, which is also how many can be selected at once.
-pub(super) const LISTED: usize = paging::MOST_BOXES;
+pub(super) const PAGE_SIZE: usize = pagination::MAX_SELECTABLE_ROWS;
 /// The maximum size of a group that is read completely.
-pub(super) const SMALL: usize = 1_000;
+pub(super) const MAX_SMALL_GROUP: usize = 1_000;
 /// The maximum number of members of a large group, or of users, scanned for one page.
-const LOOKED_AT: usize = 5_000;
+const MAX_SCANNED: usize = 5_000;
 /// The number of memberships read at once.
-const STEP: usize = 500;
+const BATCH_SIZE: usize = 500;
 /// How far ahead an expiry counts as soon: 60 days, as on the expiry page.
 const SOON_MS: u64 = 60 * 86_400_000;
 
 /// A filter and position in a group's member list.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wanted<'a> {
+pub(super) struct MemberQuery<'a> {
     /// Search terms for the members' names or email addresses.
     pub(super) text: &'a str,
     /// Whether to include only members whose membership expires soon.
@@ -47,78 +47,78 @@ pub(super) struct Wanted<'a> {
 
 /// One page of members.
 #[derive(Default)]
-pub(super) struct Found {
-    pub(super) rows: Vec<Stored<Memberships>>,
+pub(super) struct MemberBatch {
+    pub(super) rows: Vec<StoredRecord<Memberships>>,
     /// The cursor of the next page.
     pub(super) next: Option<String>,
     /// The number of matching members; `None` if they were not counted.
     pub(super) total: Option<usize>,
-    /// The number of members in the group; `None` if there are more than [`SMALL`].
-    pub(super) everybody: Option<usize>,
+    /// The number of members in the group; `None` if there are more than [`MAX_SMALL_GROUP`].
+    pub(super) group_size: Option<usize>,
     /// Whether any membership expires soon, or might.
     pub(super) some_end: bool,
 }
 
-impl Wanted<'_> {
-    fn has(&self, one: &Stored<Memberships>) -> bool {
-        !self.soon || self.ends_soon(one)
+impl MemberQuery<'_> {
+    fn matches(&self, membership: &StoredRecord<Memberships>) -> bool {
+        !self.soon || self.expires_soon(membership)
     }
 
-    fn ends_soon(&self, one: &Stored<Memberships>) -> bool {
-        one.row.ends_ms != 0 && one.row.ends_ms <= self.now + SOON_MS
+    fn expires_soon(&self, membership: &StoredRecord<Memberships>) -> bool {
+        membership.row.ends_ms != 0 && membership.row.ends_ms <= self.now + SOON_MS
     }
 
     /// Returns one page of matching members.
-    pub(super) fn find(&self, seen: Seen<'_, View<'_>>, lists: &OfRealm, group: GroupId) -> Result<Found, Abort> {
-        let all = seen.members(group, None, SMALL + 1)?;
-        if all.len() > SMALL {
-            let (rows, next) = self.of_many(seen, lists, group)?;
-            return Ok(Found { rows, next, some_end: true, ..Found::default() });
+    pub(super) fn find(&self, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, group: GroupId) -> Result<MemberBatch, AbortError> {
+        let all = reader.members(group, None, MAX_SMALL_GROUP + 1)?;
+        if all.len() > MAX_SMALL_GROUP {
+            let (rows, next) = self.find_in_large_group(reader, lists, group)?;
+            return Ok(MemberBatch { rows, next, some_end: true, ..MemberBatch::default() });
         }
-        let everybody = Some(all.len());
-        let some_end = all.iter().any(|one| self.ends_soon(one));
-        let mut known: BTreeMap<Id, Stored<Memberships>> =
-            all.into_iter().filter(|one| self.has(one)).map(|one| (one.key.1.0, one)).collect();
-        let query = Query { among: Some(known.keys().copied().collect()), count: LISTED, ..self.query(seen) };
-        let found = query.page(&lists.users);
-        let rows = found.ids.iter().filter_map(|id| known.remove(id)).collect();
-        Ok(Found { rows, next: found.next, total: found.total, everybody, some_end })
+        let group_size = Some(all.len());
+        let any_expiring = all.iter().any(|membership| self.expires_soon(membership));
+        let mut by_user: BTreeMap<ResourceId, StoredRecord<Memberships>> =
+            all.into_iter().filter(|membership| self.matches(membership)).map(|membership| (membership.key.1.0, membership)).collect();
+        let query = UserListQuery { only_ids: Some(by_user.keys().copied().collect()), page_size: PAGE_SIZE, ..self.user_query(reader) };
+        let found = query.fetch_page(&lists.users);
+        let rows = found.ids.iter().filter_map(|id| by_user.remove(id)).collect();
+        Ok(MemberBatch { rows, next: found.next, total: found.total, group_size, some_end: any_expiring })
     }
 
     /// Builds the query for users, ordered by username.
-    fn query(&self, seen: Seen<'_, View<'_>>) -> Query {
+    fn user_query(&self, reader: ReadAccess<'_, View<'_>>) -> UserListQuery {
         let after = Some(self.after).filter(|after| !after.is_empty());
-        let after = after.and_then(|after| Place::parse(Field::UserName, false, after));
-        Query { words: Query::words(self.text), summary_only: seen.is_summary_only(), after, ..Query::default() }
+        let after = after.and_then(|after| PageCursor::parse(ListField::UserName, false, after));
+        UserListQuery { terms: UserListQuery::parse_terms(self.text), summary_only: reader.is_summary_only(), after, ..UserListQuery::default() }
     }
 
     /// Returns one page of a large group's members, and the cursor of the next page.
-    pub(super) fn of_many(
+    pub(super) fn find_in_large_group(
         &self,
-        seen: Seen<'_, View<'_>>,
-        lists: &OfRealm,
+        reader: ReadAccess<'_, View<'_>>,
+        lists: &RealmLists,
         group: GroupId,
-    ) -> Result<(Vec<Stored<Memberships>>, Option<String>), Abort> {
-        if self.text.is_empty() { self.next_of_many(seen, group) } else { self.search_many(seen, lists, group) }
+    ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
+        if self.text.is_empty() { self.scan_large_group(reader, group) } else { self.search_large_group(reader, lists, group) }
     }
 
     /// Returns one page of a large group's members in storage order.
-    fn next_of_many(
+    fn scan_large_group(
         &self,
-        seen: Seen<'_, View<'_>>,
+        reader: ReadAccess<'_, View<'_>>,
         group: GroupId,
-    ) -> Result<(Vec<Stored<Memberships>>, Option<String>), Abort> {
+    ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
         let (mut rows, mut after) = (Vec::new(), UserId::parse(self.after).ok());
-        let step = if self.soon { STEP } else { LISTED + 1 };
-        for _ in 0..LOOKED_AT / STEP {
-            let some = seen.members(group, after, step)?;
-            let is_end = some.len() < step;
-            for one in some {
-                if rows.len() == LISTED {
+        let batch_size = if self.soon { BATCH_SIZE } else { PAGE_SIZE + 1 };
+        for _ in 0..MAX_SCANNED / BATCH_SIZE {
+            let batch = reader.members(group, after, batch_size)?;
+            let is_end = batch.len() < batch_size;
+            for membership in batch {
+                if rows.len() == PAGE_SIZE {
                     return Ok((rows, after.map(|after| after.to_string())));
                 }
-                after = Some(one.key.1);
-                rows.extend(Some(one).filter(|one| self.has(one)));
+                after = Some(membership.key.1);
+                rows.extend(Some(membership).filter(|membership| self.matches(membership)));
             }
             if is_end {
                 return Ok((rows, None));
@@ -128,29 +128,29 @@ impl Wanted<'_> {
     }
 
     /// Returns the members of a large group among the users who match the search.
-    fn search_many(
+    fn search_large_group(
         &self,
-        seen: Seen<'_, View<'_>>,
-        lists: &OfRealm,
+        reader: ReadAccess<'_, View<'_>>,
+        lists: &RealmLists,
         group: GroupId,
-    ) -> Result<(Vec<Stored<Memberships>>, Option<String>), Abort> {
-        let found = Query { count: LOOKED_AT, ..self.query(seen) }.page(&lists.users);
+    ) -> Result<(Vec<StoredRecord<Memberships>>, Option<String>), AbortError> {
+        let found = UserListQuery { page_size: MAX_SCANNED, ..self.user_query(reader) }.fetch_page(&lists.users);
         let (mut rows, mut last) = (Vec::new(), None);
         for id in found.ids.into_iter().map(UserId) {
-            if rows.len() == LISTED {
-                let last = last.map(|last| seen.user(last)).transpose()?.flatten();
+            if rows.len() == PAGE_SIZE {
+                let last = last.map(|last| reader.user(last)).transpose()?.flatten();
                 return Ok((rows, last.map(|last| last.row.user_name)));
             }
             last = Some(id);
-            rows.extend(seen.membership(id, group)?.filter(|one| self.has(one)));
+            rows.extend(reader.membership(id, group)?.filter(|membership| self.matches(membership)));
         }
         Ok((rows, found.next))
     }
 }
 
 /// The state of a CSV download in progress.
-struct File {
-    visitor: Visitor,
+struct CsvExport {
+    visitor: AuthenticatedRequest,
     group: GroupId,
     group_name: String,
     text: String,
@@ -160,25 +160,25 @@ struct File {
     is_done: bool,
 }
 
-impl File {
+impl CsvExport {
     /// Returns the next rows, and the member after whom to continue.
-    async fn rows(&self) -> Result<(String, Option<UserId>), PageError> {
+    async fn next_rows(&self) -> Result<(String, Option<UserId>), PageError> {
         let now = self.visitor.read(|view| Ok(view.now().0)).await?;
-        let wanted = Wanted { text: &self.text, soon: self.soon, after: "", now };
-        let rows = self.visitor.lists(Right::ReadGroup(self.group), |seen, lists| {
-            let some = seen.members(self.group, self.after, STEP)?;
-            let next = some.last().filter(|_| some.len() == STEP).map(|last| last.key.1);
-            let mut known: BTreeMap<Id, u64> =
-                some.iter().filter(|one| wanted.has(one)).map(|one| (one.key.1.0, one.row.ends_ms)).collect();
-            let query = Query { among: Some(known.keys().copied().collect()), count: STEP, ..wanted.query(seen) };
+        let member_query = MemberQuery { text: &self.text, soon: self.soon, after: "", now };
+        let rows = self.visitor.read_listings(Permission::ReadGroup(self.group), |reader, lists| {
+            let batch = reader.members(self.group, self.after, BATCH_SIZE)?;
+            let next = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.key.1);
+            let mut by_user: BTreeMap<ResourceId, u64> =
+                batch.iter().filter(|membership| member_query.matches(membership)).map(|membership| (membership.key.1.0, membership.row.ends_ms)).collect();
+            let query = UserListQuery { only_ids: Some(by_user.keys().copied().collect()), page_size: BATCH_SIZE, ..member_query.user_query(reader) };
             let mut rows = String::new();
-            for id in query.page(&lists.users).ids {
-                let Some(user) = seen.user(UserId(id))?.map(|user| user.row) else { continue };
+            for id in query.fetch_page(&lists.users).ids {
+                let Some(user) = reader.user(UserId(id))?.map(|user| user.row) else { continue };
                 let email = user.primary_email().map(|email| email.value.clone()).unwrap_or_default();
-                let ends = last_day::typed(known.remove(&id).unwrap_or_default());
+                let ends = expiry_date::format_last_day(by_user.remove(&id).unwrap_or_default());
                 let name = user.name.unwrap_or_default();
                 let cells = [&user.user_name, &name.given, &name.family, &user.display_name, &email];
-                rows += &csv::row(cells.into_iter().chain([&self.group_name, &ends]));
+                rows += &csv::format_row(cells.into_iter().chain([&self.group_name, &ends]));
             }
             Ok((rows, next))
         });
@@ -187,23 +187,23 @@ impl File {
 }
 
 /// Returns all members who match the search and filter as CSV, read and streamed in batches.
-pub(super) fn download(visitor: Visitor, about: About) -> Response {
-    let file = File {
-        text: visitor.asked("search").to_owned(),
-        soon: visitor.asked("only") == "soon",
+pub(super) fn download(visitor: AuthenticatedRequest, context: GroupContext) -> Response {
+    let export = CsvExport {
+        text: visitor.query_param("search").to_owned(),
+        soon: visitor.query_param("only") == "soon",
         visitor,
-        group: about.id,
-        group_name: about.full_name,
+        group: context.id,
+        group_name: context.full_name,
         after: None,
         is_done: false,
     };
-    let heads = csv::heads(["user_name", "given", "family", "display_name", "email", "groups", "group_ends"]);
-    let rows = stream::try_unfold(file, |file| async move {
-        if file.is_done {
+    let headers = csv::format_header(["user_name", "given", "family", "display_name", "email", "groups", "group_ends"]);
+    let rows = stream::try_unfold(export, |export| async move {
+        if export.is_done {
             return Ok(None);
         }
-        let (rows, next) = file.rows().await.map_err(|_| io::Error::other("failed to read the rest of the member list"))?;
-        Ok(Some((rows, File { after: next, is_done: next.is_none(), ..file })))
+        let (rows, next) = export.next_rows().await.map_err(|_| io::Error::other("failed to read the rest of the member list"))?;
+        Ok(Some((rows, CsvExport { after: next, is_done: next.is_none(), ..export })))
     });
-    csv::download("members", Body::from_stream(stream::iter([Ok::<_, io::Error>(heads)]).chain(rows)))
+    csv::download("members", Body::from_stream(stream::iter([Ok::<_, io::Error>(headers)]).chain(rows)))
 }

@@ -1,59 +1,59 @@
 //! `/groups`: the group tree and a page for each group, shared by administrators and group managers.
 
-mod act;
-mod add;
-pub(crate) mod before;
-mod change;
-pub(crate) mod choose;
+mod member_actions;
+mod add_members;
+pub(crate) mod undo;
+mod edit;
+pub(crate) mod picker;
 mod delete;
 mod labels;
 mod managers;
 mod members;
-mod new;
-mod one;
-mod place;
-pub(crate) mod reach;
+mod create;
+mod detail;
+mod move_group;
+pub(crate) mod scope;
 mod tree;
-mod whom;
+mod user_lookup;
 
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read};
-use woad_http::page::PageFault;
+use raft_store_core::{AbortError, Read};
+use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::GroupId;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::group::{Group, MAX_DEPTH};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/groups", tree::show),
-        Route::get("/groups/new", new::show),
-        Route::post("/groups/new", new::submit),
-        Route::get("/groups/{id}", one::show),
-        Route::post("/groups/{id}", act::submit),
-        Route::get("/groups/{id}/add", add::show),
-        Route::post("/groups/{id}/add", add::submit),
-        Route::get("/groups/{id}/change", change::show),
-        Route::post("/groups/{id}/change", change::submit),
+        Route::get("/groups/new", create::show),
+        Route::post("/groups/new", create::submit),
+        Route::get("/groups/{id}", detail::show),
+        Route::post("/groups/{id}", member_actions::submit),
+        Route::get("/groups/{id}/add", add_members::show),
+        Route::post("/groups/{id}/add", add_members::submit),
+        Route::get("/groups/{id}/change", edit::show),
+        Route::post("/groups/{id}/change", edit::submit),
         Route::get("/groups/{id}/labels", labels::show),
         Route::post("/groups/{id}/labels", labels::submit),
         Route::get("/groups/{id}/managers", managers::show),
         Route::post("/groups/{id}/managers", managers::submit),
-        Route::get("/groups/{id}/move", place::show),
-        Route::post("/groups/{id}/move", place::submit),
+        Route::get("/groups/{id}/move", move_group::show),
+        Route::post("/groups/{id}/move", move_group::submit),
         Route::post("/groups/{id}/delete", delete::submit),
     ]
 }
 
 /// The maximum size in bytes of the messages, or of the undo fields, that an outcome carries. They are base64-encoded
 /// into a URL, which holds about 8,000 bytes.
-const ROOM: usize = 2_400;
+const MAX_OUTCOME_BYTES: usize = 2_400;
 
 /// Returns the URL of a group's page.
 fn href(id: GroupId) -> String {
@@ -61,31 +61,31 @@ fn href(id: GroupId) -> String {
 }
 
 /// Returns the navigation entry for group pages: all groups, or "own groups" for a caller who sees only those.
-fn here(visitor: &Visitor, read: &impl Read) -> Result<Place, Abort> {
-    Ok(if visitor.has(read, Right::ReadPeople)? { Place::Groups } else { Place::OwnGroups })
+fn nav_entry(visitor: &AuthenticatedRequest, read: &impl Read) -> Result<MenuSection, AbortError> {
+    Ok(if visitor.has_permission(read, Permission::ReadUsers)? { MenuSection::Groups } else { MenuSection::OwnGroups })
 }
 
 /// The group that a page concerns.
-struct About {
+struct GroupContext {
     id: GroupId,
     row: Group,
     /// The full path, such as `a/b/c`.
     full_name: String,
-    here: Place,
+    here: MenuSection,
 }
 
-impl About {
+impl GroupContext {
     /// Loads the group named in the path, checking that the caller has the given permission on it.
-    async fn open(visitor: &Visitor, right: fn(GroupId) -> Right) -> Result<Self, PageError> {
-        let gone = || visitor.visit.fail(PageFault::NotFound);
-        let id = GroupId::parse(visitor.path(0)).map_err(|_| gone())?;
+    async fn load(visitor: &AuthenticatedRequest, permission: fn(GroupId) -> Permission) -> Result<Self, PageError> {
+        let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+        let id = GroupId::parse(visitor.path_param(0)).map_err(|_| not_found())?;
         let found = visitor.read(|view| {
-            let seen = visitor.see(view, right(id))?;
-            let Some(group) = seen.group(id)? else { return Ok(None) };
-            let full_name = seen.full_name(id)?.unwrap_or_default();
-            Ok(Some(Self { id, row: group.row, full_name, here: here(visitor, view)? }))
+            let reader = visitor.authorize_read(view, permission(id))?;
+            let Some(group) = reader.group(id)? else { return Ok(None) };
+            let full_name = reader.full_name(id)?.unwrap_or_default();
+            Ok(Some(Self { id, row: group.row, full_name, here: nav_entry(visitor, view)? }))
         });
-        found.await?.ok_or_else(gone)
+        found.await?.ok_or_else(not_found)
     }
 
     fn href(&self) -> String {
@@ -94,47 +94,47 @@ impl About {
 }
 
 /// An ancestor of a group.
-struct Above {
+struct AncestorLink {
     /// The URL of its page; `None` if the caller may not see it.
     href: Option<String>,
     name: String,
 }
 
 /// Loads a group's ancestors, starting at the root.
-fn above(visitor: &Visitor, read: &impl Read, parent: Option<GroupId>) -> Result<Vec<Above>, Abort> {
-    let seen = visitor.see(read, Right::ReadGroups)?;
+fn load_ancestors(visitor: &AuthenticatedRequest, read: &impl Read, parent: Option<GroupId>) -> Result<Vec<AncestorLink>, AbortError> {
+    let reader = visitor.authorize_read(read, Permission::ReadGroups)?;
     let (mut all, mut next) = (Vec::new(), parent);
     while let Some(id) = next.filter(|_| all.len() < MAX_DEPTH) {
-        let Some(group) = seen.group(id)? else { break };
+        let Some(group) = reader.group(id)? else { break };
         next = group.row.parent();
         all.push((id, group.row.name));
     }
     all.reverse();
-    let rights: Vec<Right> = all.iter().map(|(id, _)| Right::ReadGroup(*id)).collect();
-    let may = access::which(read, visitor.realm(), &visitor.caller, &rights)?;
-    let all = all.into_iter().zip(may);
-    Ok(all.map(|((id, name), may)| Above { href: may.then(|| href(id)), name }).collect())
+    let permissions: Vec<Permission> = all.iter().map(|(id, _)| Permission::ReadGroup(*id)).collect();
+    let allowed = access::check_permissions(read, visitor.realm(), &visitor.caller, &permissions)?;
+    let all = all.into_iter().zip(allowed);
+    Ok(all.map(|((id, name), allowed)| AncestorLink { href: allowed.then(|| href(id)), name }).collect())
 }
 
 /// Builds an outcome with one line per message, truncated to fit into a URL.
-pub(crate) fn lines(words: Vec<String>, good: bool) -> Outcome {
-    let (mut room, all) = (ROOM, words.len());
-    let mut words: Vec<String> = words
+pub(crate) fn multiline_outcome(messages: Vec<String>, success: bool) -> FlashMessage {
+    let (mut remaining, all) = (MAX_OUTCOME_BYTES, messages.len());
+    let mut messages: Vec<String> = messages
         .into_iter()
         .take_while(|line| {
-            let fits = line.len() <= room;
-            room = room.saturating_sub(line.len());
+            let fits = line.len() <= remaining;
+            remaining = remaining.saturating_sub(line.len());
             fits
         })
         .collect();
-    if words.len() < all {
-        words.push(format!("… +{}", all - words.len()));
+    if messages.len() < all {
+        messages.push(format!("… +{}", all - messages.len()));
     }
-    Outcome { words, good, undo: None }
+    FlashMessage { words: messages, good: success, undo: None }
 }
 
 /// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.
-pub(crate) fn undone_by(outcome: Outcome, action: &str, fields: &[(&str, &str)]) -> Outcome {
+pub(crate) fn with_undo_fields(outcome: FlashMessage, action: &str, fields: &[(&str, &str)]) -> FlashMessage {
     let length: usize = fields.iter().map(|(name, value)| name.len() + value.len()).sum();
-    if length > ROOM { outcome } else { outcome.with_undo(action, fields) }
+    if length > MAX_OUTCOME_BYTES { outcome } else { outcome.with_undo(action, fields) }
 }

@@ -5,64 +5,64 @@ use fluent_bundle::FluentArgs;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::Input;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_ui::input::FormInput;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::choose::{self, Chosen, Reach};
-use super::{About, undone_by};
+use super::picker::{self, GroupSelection, GroupScope};
+use super::{GroupContext, with_undo_fields};
 use crate::referrers::name_error_key;
 
 /// The form field for the new parent group.
 const PARENT: &str = "parent";
 
-fn path(about: &About) -> String {
-    format!("{}/move", about.href())
+fn form_url(context: &GroupContext) -> String {
+    format!("{}/move", context.href())
 }
 
-async fn draw(visitor: &Visitor, about: &About, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, context: &GroupContext, errors: FormErrors) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let above = about.full_name.rsplit_once('/').map_or("", |(above, _)| above);
-    let parent = Input {
-        value: above.to_owned(),
+    let current_parent = context.full_name.rsplit_once('/').map_or("", |(current_parent, _)| current_parent);
+    let parent = FormInput {
+        value: current_parent.to_owned(),
         required: false,
-        ..Input::line(PARENT, lang.text("group-page-parent"), "off")
+        ..FormInput::single_line(PARENT, lang.text("group-page-parent"), "off")
     };
-    let question = Question {
-        title: lang.with("group-page-move-title", "group", about.row.name.as_str()),
+    let prompt = ConfirmationPrompt {
+        title: lang.with("group-page-move-title", "group", context.row.name.as_str()),
         words: vec![plain(&lang.text("group-page-move-words"))],
-        inputs: choose::inputs(visitor, parent, &Reach::All).await?,
-        faults,
+        inputs: picker::build_inputs(visitor, parent, &GroupScope::All).await?,
+        faults: errors,
         submit: lang.text("group-page-move"),
-        action: path(about),
-        back: about.href(),
-        ..Question::default()
+        action: form_url(context),
+        back: context.href(),
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(about.here, question).await
+    visitor.render_confirmation(context.here, prompt).await
 }
 
 /// `GET /groups/{id}/move`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Provision).await?;
-    draw(&visitor, &about, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Provision).await?;
+    render(&visitor, &context, FormErrors::empty()).await
 }
 
-fn fault(error: MoveGroupError) -> &'static str {
+fn error_key(error: MoveGroupError) -> &'static str {
     match error {
-        MoveGroupError::NotFound | MoveGroupError::NoSuchParent => "tree-unknown",
+        MoveGroupError::NotFound | MoveGroupError::ParentNotFound => "tree-unknown",
         MoveGroupError::Cycle => "group-page-move-cycle",
         MoveGroupError::NameTaken => "group-page-name-taken",
-        MoveGroupError::Name(error) => name_error_key(&error),
+        MoveGroupError::NameConflict(error) => name_error_key(&error),
         MoveGroupError::TooDeep | MoveGroupError::NameTooLong => "group-page-name-long",
-        MoveGroupError::TooManyBelow => "group-page-move-below",
-        MoveGroupError::TooManyMembers | MoveGroupError::TooManyMemberships | MoveGroupError::Member(_) => {
+        MoveGroupError::TooManyDescendants => "group-page-move-below",
+        MoveGroupError::TooManyMembers | MoveGroupError::TooManyMemberships | MoveGroupError::Membership(_) => {
             "group-page-move-members"
         }
     }
@@ -70,55 +70,55 @@ fn fault(error: MoveGroupError) -> &'static str {
 
 /// `POST /groups/{id}/move`. Asks for confirmation if the move adds members to other groups.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let about = About::open(&visitor, |_| Right::Provision).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &about, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let context = GroupContext::load(&visitor, |_| Permission::Provision).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &context, FormErrors::empty()).await;
     }
-    let (lang, above) = (visitor.lang(), about.row.parent());
-    let (parent, name): (Option<GroupId>, String) = match choose::chosen(&visitor, PARENT, &Reach::All).await? {
-        Chosen::Nothing => (None, String::new()),
-        Chosen::Group { id, full_name } => (Some(id), full_name),
-        Chosen::Unknown => return draw(&visitor, &about, Faults::one(PARENT, lang.text("tree-unknown"))).await,
+    let (lang, current_parent) = (visitor.lang(), context.row.parent());
+    let (parent, name): (Option<GroupId>, String) = match picker::parse_selection(&visitor, PARENT, &GroupScope::All).await? {
+        GroupSelection::Empty => (None, String::new()),
+        GroupSelection::Group { id, full_name } => (Some(id), full_name),
+        GroupSelection::Unknown => return render(&visitor, &context, FormErrors::single(PARENT, lang.text("tree-unknown"))).await,
     };
-    if parent == above {
-        return visitor.tell(&about.href(), Outcome::good(lang.text("group-page-move-is"))).await;
+    if parent == current_parent {
+        return visitor.redirect_with_outcome(&context.href(), FlashMessage::success(lang.text("group-page-move-is"))).await;
     }
     let members = visitor.read(|view| {
-        let members = visitor.see(view, Right::ReadGroup(about.id))?.members(about.id, None, MAX_MOVED_MEMBERS + 1)?;
+        let members = visitor.authorize_read(view, Permission::ReadGroup(context.id))?.members(context.id, None, MAX_MOVED_MEMBERS + 1)?;
         Ok(members.len())
     });
     let members = if parent.is_some() { members.await? } else { 0 };
-    let sure = format!("{name}:{members}");
-    if members > 0 && members <= MAX_MOVED_MEMBERS && !visitor.is_sure(&sure) {
+    let confirmation = format!("{name}:{members}");
+    if members > 0 && members <= MAX_MOVED_MEMBERS && !visitor.has_confirmed(&confirmation) {
         let mut args = FluentArgs::new();
         args.set("count", members);
         args.set("group", name.as_str());
-        let question = Question {
-            title: lang.with("group-page-move-sure", "group", about.row.name.as_str()),
+        let prompt = ConfirmationPrompt {
+            title: lang.with("group-page-move-sure", "group", context.row.name.as_str()),
             words: vec![plain(&lang.format("group-page-move-joins", &args))],
             submit: lang.text("group-page-move"),
-            action: path(&about),
+            action: form_url(&context),
             fields: vec![(PARENT.to_owned(), name)],
-            sure,
-            back: about.href(),
-            ..Question::default()
+            sure: confirmation,
+            back: context.href(),
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(about.here, question).await;
+        return visitor.render_confirmation(context.here, prompt).await;
     }
     let moved = visitor.transact(|tx| {
-        Ok(set_parent(tx, visitor.realm(), about.id, parent, &visitor.caller)?.map(|done| done.map(drop)))
+        Ok(set_parent(tx, visitor.realm(), context.id, parent, &visitor.caller)?.map(|result| result.map(drop)))
     });
     if let Err(error) = moved.await? {
-        return draw(&visitor, &about, Faults::one(PARENT, lang.text(fault(error)))).await;
+        return render(&visitor, &context, FormErrors::single(PARENT, lang.text(error_key(error)))).await;
     }
-    let outcome = Outcome::good(lang.text("group-page-moved"));
+    let outcome = FlashMessage::success(lang.text("group-page-moved"));
     // Offer undo only if no members were added to new ancestors, because they would stay there.
     let outcome = if members == 0 {
-        let above = about.full_name.rsplit_once('/').map_or("", |(above, _)| above);
-        undone_by(outcome, &path(&about), &[(PARENT, above)])
+        let current_parent = context.full_name.rsplit_once('/').map_or("", |(current_parent, _)| current_parent);
+        with_undo_fields(outcome, &form_url(&context), &[(PARENT, current_parent)])
     } else {
         outcome
     };
-    visitor.tell(&about.href(), outcome).await
+    visitor.redirect_with_outcome(&context.href(), outcome).await
 }

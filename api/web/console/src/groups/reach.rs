@@ -3,72 +3,72 @@
 use std::ops::Range;
 
 use woad_identity::GroupId;
-use woad_identity::access::Right;
-use woad_identity::listing::{Found, Id, OfRealm};
+use woad_identity::access::Permission;
+use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// The set of groups that a user may read or manage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Reach {
+pub(crate) enum GroupScope {
     /// Every group of the realm.
     All,
     /// These groups and their subgroups.
-    Below(Vec<Id>),
+    Subtrees(Vec<ResourceId>),
 }
 
-impl Reach {
+impl GroupScope {
     /// Returns the groups whose pages the caller may open.
-    pub(crate) async fn seen(visitor: &Visitor) -> Result<Self, PageError> {
-        Self::by(visitor, Right::ReadPeople).await
+    pub(crate) async fn readable(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
+        Self::for_permission(visitor, Permission::ReadUsers).await
     }
 
     /// Returns the groups whose members the caller may change and in which they may create subgroups.
-    pub(crate) async fn managed(visitor: &Visitor) -> Result<Self, PageError> {
-        Self::by(visitor, Right::Provision).await
+    pub(crate) async fn managed(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
+        Self::for_permission(visitor, Permission::Provision).await
     }
 
     /// Returns all groups if the caller has the given permission, otherwise those that they manage.
-    async fn by(visitor: &Visitor, all: Right) -> Result<Self, PageError> {
-        let reach = visitor.read(|view| {
-            if visitor.has(view, all)? {
+    async fn for_permission(visitor: &AuthenticatedRequest, global_permission: Permission) -> Result<Self, PageError> {
+        let scope = visitor.read(|view| {
+            if visitor.has_permission(view, global_permission)? {
                 return Ok(Self::All);
             }
-            let managed = visitor.see(view, Right::ReadGroupsOf(visitor.id()))?.managed_by(visitor.id())?;
-            Ok(Self::Below(managed.into_iter().map(|GroupId(id)| id).collect()))
+            let managed = visitor.authorize_read(view, Permission::ReadUserGroups(visitor.user_id()))?.managed_groups(visitor.user_id())?;
+            Ok(Self::Subtrees(managed.into_iter().map(|GroupId(id)| id).collect()))
         });
-        reach.await
+        scope.await
     }
 
     /// Returns the permission needed to list these groups. For an empty set it is one that the caller lacks, so access
     /// is denied.
-    pub(crate) fn right(&self) -> Right {
-        if *self == Self::Below(Vec::new()) { Right::ReadPeople } else { Right::ReadGroups }
+    pub(crate) fn permission(&self) -> Permission {
+        if *self == Self::Subtrees(Vec::new()) { Permission::ReadUsers } else { Permission::ReadGroups }
     }
 
     /// Returns the groups whose full name contains `text`, ordered by full name. Empty text matches all.
-    pub(crate) fn search(&self, lists: &OfRealm, text: &str, places: Range<usize>) -> Found {
+    pub(crate) fn search(&self, lists: &RealmLists, text: &str, range: Range<usize>) -> SearchResults {
         match self {
-            Self::All => lists.search_groups(text, places),
-            Self::Below(tops) => lists.search_groups_among(tops, text, places),
+            Self::All => lists.search_groups(text, range),
+            Self::Subtrees(roots) => lists.search_groups_among(roots, text, range),
         }
     }
 
     /// Returns the groups at the top of the visible tree.
-    pub(super) fn tops(&self, lists: &OfRealm, places: Range<usize>) -> Found {
-        let Self::Below(tops) = self else { return lists.groups_right_below(None, places) };
-        let mut named: Vec<(String, Id)> = tops.iter().filter_map(|top| Some((lists.group_name(top)?, *top))).collect();
-        named.sort_unstable();
-        let total = named.len();
-        Found { total, ids: named.into_iter().map(|(_, id)| id).skip(places.start).take(places.len()).collect() }
+    pub(super) fn roots(&self, lists: &RealmLists, range: Range<usize>) -> SearchResults {
+        let Self::Subtrees(roots) = self else { return lists.child_groups(None, range) };
+        let mut by_name: Vec<(String, ResourceId)> = roots.iter().filter_map(|root| Some((lists.group_name(root)?, *root))).collect();
+        by_name.sort_unstable();
+        let total = by_name.len();
+        SearchResults { total, ids: by_name.into_iter().map(|(_, id)| id).skip(range.start).take(range.len()).collect() }
     }
 
     /// Returns whether a group is in this set.
-    pub(super) fn has(&self, lists: &OfRealm, id: GroupId) -> bool {
+    pub(super) fn contains(&self, lists: &RealmLists, id: GroupId) -> bool {
         match self {
             Self::All => true,
-            Self::Below(tops) => {
-                tops.iter().any(|top| *top == id.0 || lists.groups_below(top, 0..usize::MAX).ids.contains(&id.0))
+            Self::Subtrees(roots) => {
+                roots.iter().any(|root| *root == id.0 || lists.descendant_groups(root, 0..usize::MAX).ids.contains(&id.0))
             }
         }
     }

@@ -6,46 +6,46 @@ use askama::Template;
 use axum::body::Body;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{AbortError, View};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::GroupId;
-use woad_identity::access::{Right, Seen};
-use woad_identity::listing::{Found, Id, OfRealm};
-use woad_identity::text::one_line;
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::listing::{SearchResults, ResourceId, RealmLists};
+use woad_identity::text::to_single_line;
 use woad_ui::error::PageError;
-use woad_ui::paging::{self, Paging};
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, csv, page};
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, csv, page};
 
-use super::reach::Reach;
-use super::{Above, above, here, href};
+use super::scope::GroupScope;
+use super::{AncestorLink, load_ancestors, nav_entry, href};
 
 /// The number of groups per page, unless the user chooses another.
-const LISTED: &str = "100";
+const DEFAULT_PAGE_SIZE: &str = "100";
 /// The maximum number of characters of a description shown in the list.
-const NOTES: usize = 80;
+const MAX_DESCRIPTION_CHARS: usize = 80;
 /// The list offers a search once it has this many groups.
-const MANY: usize = 11;
+const SEARCH_THRESHOLD: usize = 11;
 
 #[derive(Template)]
 #[template(path = "group_tree.html")]
-struct TreeTemplate {
-    shell: Shell,
+struct GroupTreePage {
+    shell: PageLayout,
     title: String,
-    above: Vec<Above>,
+    above: Vec<AncestorLink>,
     /// The URL for creating a group; `None` if the caller may not create one here.
     add: Option<String>,
     search: Option<String>,
     count: String,
-    lines: Vec<Line>,
-    paging: Paging,
+    lines: Vec<GroupRow>,
+    paging: Pagination,
 }
 
 /// A row of the group list.
-struct Line {
+struct GroupRow {
     href: String,
     /// The group's name, or its full name in a flat list.
     name: String,
@@ -54,7 +54,7 @@ struct Line {
     notes: String,
 }
 
-impl TreeTemplate {
+impl GroupTreePage {
     fn has_below(&self) -> bool {
         self.lines.iter().any(|line| line.below.is_some())
     }
@@ -65,106 +65,106 @@ impl TreeTemplate {
 }
 
 /// The part of the tree, or the search, to show.
-struct Wanted<'a> {
-    reach: Reach,
+struct GroupTreeQuery<'a> {
+    scope: GroupScope,
     /// The group whose children are shown; `None` for the top level.
-    level: Option<GroupId>,
+    parent: Option<GroupId>,
     text: &'a str,
 }
 
-impl Wanted<'_> {
-    fn right(&self) -> Right {
-        self.level.map_or_else(|| self.reach.right(), Right::ReadGroup)
+impl GroupTreeQuery<'_> {
+    fn permission(&self) -> Permission {
+        self.parent.map_or_else(|| self.scope.permission(), Permission::ReadGroup)
     }
 
-    fn find(&self, lists: &OfRealm, places: Range<usize>) -> Found {
-        match self.level {
-            _ if !self.text.is_empty() => self.reach.search(lists, self.text, places),
-            Some(level) => lists.groups_right_below(Some(&level.0), places),
-            None => self.reach.tops(lists, places),
+    fn find(&self, lists: &RealmLists, range: Range<usize>) -> SearchResults {
+        match self.parent {
+            _ if !self.text.is_empty() => self.scope.search(lists, self.text, range),
+            Some(level) => lists.child_groups(Some(&level.0), range),
+            None => self.scope.roots(lists, range),
         }
     }
 
     /// Returns whether rows show full names.
     fn is_flat(&self) -> bool {
-        !self.text.is_empty() || (self.level.is_none() && self.reach != Reach::All)
+        !self.text.is_empty() || (self.parent.is_none() && self.scope != GroupScope::All)
     }
 }
 
 /// Returns the URL of the list of a group's children.
 pub(super) fn level_href(id: GroupId) -> String {
-    address::of("/groups", &[("below", &id.to_string())])
+    urls::build("/groups", &[("below", &id.to_string())])
 }
 
-fn line(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, id: Id, is_flat: bool) -> Result<Option<Line>, Abort> {
-    let Some(group) = seen.group(GroupId(id))? else { return Ok(None) };
+fn build_row(lang: Lang, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, id: ResourceId, is_flat: bool) -> Result<Option<GroupRow>, AbortError> {
+    let Some(group) = reader.group(GroupId(id))? else { return Ok(None) };
     let full_name = if is_flat { lists.group_name(&id) } else { None };
-    let below = lists.groups_below(&id, 0..0).total;
-    Ok(Some(Line {
+    let below = lists.descendant_groups(&id, 0..0).total;
+    Ok(Some(GroupRow {
         href: href(GroupId(id)),
         name: full_name.unwrap_or(group.row.name),
-        below: (below > 0).then(|| (level_href(GroupId(id)), lang.counted("tree-below", below))),
-        notes: one_line(&group.row.description, NOTES),
+        below: (below > 0).then(|| (level_href(GroupId(id)), lang.format_count("tree-below", below))),
+        notes: to_single_line(&group.row.description, MAX_DESCRIPTION_CHARS),
     }))
 }
 
 /// `GET /groups`. The `below` parameter selects the group whose children are shown.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visitor = Visitor::opening(services, call).await?;
-    if !visitor.visit.call.query.has("rows") {
-        let mut query = visitor.visit.call.query.parameters().to_vec();
-        query.push(("rows".to_owned(), LISTED.to_owned()));
-        visitor.visit.call.query = Form::of(query);
+    let mut visitor = AuthenticatedRequest::for_page(services, call).await?;
+    if !visitor.page.call.query.has("rows") {
+        let mut query = visitor.page.call.query.parameters().to_vec();
+        query.push(("rows".to_owned(), DEFAULT_PAGE_SIZE.to_owned()));
+        visitor.page.call.query = Form::from_pairs_unchecked(query);
     }
-    let level = match visitor.asked("below") {
+    let level = match visitor.query_param("below") {
         "" => None,
-        id => Some(GroupId::parse(id).map_err(|_| visitor.visit.fail(PageFault::NotFound))?),
+        id => Some(GroupId::parse(id).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?),
     };
-    let wanted = Wanted { reach: Reach::seen(&visitor).await?, level, text: visitor.asked("search") };
-    if visitor.asked("as") == "csv" {
-        return download(&visitor, &wanted).await;
+    let tree_query = GroupTreeQuery { scope: GroupScope::readable(&visitor).await?, parent: level, text: visitor.query_param("search") };
+    if visitor.query_param("as") == "csv" {
+        return download(&visitor, &tree_query).await;
     }
-    let (lang, call) = (visitor.lang(), &visitor.visit.call);
-    let found = visitor.lists(wanted.right(), |seen, lists| {
-        let found = wanted.find(lists, paging::places(call));
+    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let found = visitor.read_listings(tree_query.permission(), |reader, lists| {
+        let found = tree_query.find(lists, pagination::row_range(call));
         let mut lines = Vec::with_capacity(found.ids.len());
         for id in found.ids {
-            lines.extend(line(lang, seen, lists, id, wanted.is_flat())?);
+            lines.extend(build_row(lang, reader, lists, id, tree_query.is_flat())?);
         }
-        let title = wanted.level.and_then(|level| lists.group_name(&level.0));
+        let title = tree_query.parent.and_then(|level| lists.group_name(&level.0));
         Ok((found.total, lines, title))
     });
     let (total, lines, title) = found.await?;
     let frame = visitor.read(|view| {
-        let may_add = visitor.has(view, wanted.level.map_or(Right::MakeSubgroups, Right::ManageGroup))?;
-        Ok((visitor.shell(view, here(&visitor, view)?)?, above(&visitor, view, wanted.level)?, may_add))
+        let can_add = visitor.has_permission(view, tree_query.parent.map_or(Permission::CreateSubgroups, Permission::ManageGroup))?;
+        Ok((visitor.shell(view, nav_entry(&visitor, view)?)?, load_ancestors(&visitor, view, tree_query.parent)?, can_add))
     });
-    let (shell, above, may_add) = frame.await?;
-    let is_search = !wanted.text.is_empty();
-    let can_search = is_search || total >= MANY || lines.iter().any(|line| line.below.is_some());
-    let paging = Paging::new(lang, call, total).with_sizes(call, lines.len());
-    let template = TreeTemplate {
+    let (shell, ancestors, can_add) = frame.await?;
+    let is_search = !tree_query.text.is_empty();
+    let can_search = is_search || total >= SEARCH_THRESHOLD || lines.iter().any(|line| line.below.is_some());
+    let paging = Pagination::new(lang, call, total).with_sizes(call, lines.len());
+    let template = GroupTreePage {
         shell,
         title: match title {
             Some(name) if !is_search => lang.with("tree-below-title", "group", name),
             _ => lang.text("tree-title"),
         },
-        above,
-        add: may_add.then(|| address::of("/groups/new", &[("below", visitor.asked("below"))])),
-        search: can_search.then(|| wanted.text.to_owned()),
-        count: lang.counted(if is_search { "tree-found" } else { "tree-count" }, total),
+        above: ancestors,
+        add: can_add.then(|| urls::build("/groups/new", &[("below", visitor.query_param("below"))])),
+        search: can_search.then(|| tree_query.text.to_owned()),
+        count: lang.format_count(if is_search { "tree-found" } else { "tree-count" }, total),
         lines,
         paging: if total == 0 { paging } else { paging.with_csv(call) },
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
 /// Returns the whole list as CSV.
-async fn download(visitor: &Visitor, wanted: &Wanted<'_>) -> Result<Response, PageError> {
-    let rows = visitor.lists(wanted.right(), |_, lists| {
-        let found = wanted.find(lists, 0..usize::MAX).ids;
-        Ok(found.iter().filter_map(|id| Some(csv::row([lists.group_name(id)?, GroupId(*id).to_string()]))).collect())
+async fn download(visitor: &AuthenticatedRequest, tree_query: &GroupTreeQuery<'_>) -> Result<Response, PageError> {
+    let rows = visitor.read_listings(tree_query.permission(), |_, lists| {
+        let found = tree_query.find(lists, 0..usize::MAX).ids;
+        Ok(found.iter().filter_map(|id| Some(csv::format_row([lists.group_name(id)?, GroupId(*id).to_string()]))).collect())
     });
     let rows: String = rows.await?;
-    Ok(csv::download("groups", Body::from(csv::heads(["full_name", "id"]) + &rows)))
+    Ok(csv::download("groups", Body::from(csv::format_header(["full_name", "id"]) + &rows)))
 }

@@ -6,46 +6,46 @@ use std::io;
 use axum::body::Body;
 use axum::response::Response;
 use futures::stream::{self, StreamExt as _};
-use raft_store_core::Abort;
-use woad_identity::audit::Said;
+use raft_store_core::AbortError;
+use woad_identity::audit::AuditEventBody;
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
-use woad_ui::{csv, moment};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{csv, time_format};
 
-use super::filter::Filter;
-use super::look::{Look, look};
-use super::words::Words;
+use super::filter::AuditFilter;
+use super::scan::{EventBatch, scan_events};
+use super::formatter::EventFormatter;
 
 /// The number of events per batch.
-const PIECE: usize = 1000;
+const BATCH_SIZE: usize = 1000;
 /// The CSV columns. The first and the last two are machine-readable.
-const HEADS: [&str; 6] = ["time", "what", "by", "address", "event", "object"];
+const CSV_HEADERS: [&str; 6] = ["time", "what", "by", "address", "event", "object"];
 
-fn row(words: &Words<'_, '_>, at_ms: u64, said: Option<&Said<'_>>) -> Result<String, Abort> {
-    let address = said.and_then(|said| said.address).map(|address| address.to_string()).unwrap_or_default();
-    let (event, object) = said.map_or(("", ""), |said| (&said.what, &said.object));
-    Ok(csv::row([
-        &*moment::minute(words.lang, at_ms).datetime,
-        &words.what(said)?.text(words.lang),
-        &words.by(said)?.text(words.lang),
-        &address,
+fn csv_row(formatter: &EventFormatter<'_, '_>, at_ms: u64, body: Option<&AuditEventBody<'_>>) -> Result<String, AbortError> {
+    let ip = body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default();
+    let (event, object) = body.map_or(("", ""), |body| (&body.what, &body.object));
+    Ok(csv::format_row([
+        &*time_format::format_date_time(formatter.lang, at_ms).datetime,
+        &formatter.describe_event(body)?.text(formatter.lang),
+        &formatter.describe_actor(body)?.text(formatter.lang),
+        &ip,
         event,
         object,
     ]))
 }
 
 /// Streams all events that match the filter.
-pub(super) async fn send(visitor: Visitor, filter: Filter) -> Result<Response, PageError> {
+pub(super) async fn download(visitor: AuthenticatedRequest, filter: AuditFilter) -> Result<Response, PageError> {
     // Read the first batch now, so that a storage failure yields an error page instead of a broken file.
-    let Look { rows, next } = look(&visitor, &filter, (None, PIECE), row).await?;
+    let EventBatch { rows, next } = scan_events(&visitor, &filter, (None, BATCH_SIZE), csv_row).await?;
     let rest = stream::try_unfold((visitor, filter, next), |(visitor, filter, next)| async move {
         if next.is_none() {
             return Ok(None);
         }
-        let found = look(&visitor, &filter, (next, PIECE), row).await;
-        let Look { rows, next } = found.map_err(|_| io::Error::other("the store is unavailable"))?;
+        let found = scan_events(&visitor, &filter, (next, BATCH_SIZE), csv_row).await;
+        let EventBatch { rows, next } = found.map_err(|_| io::Error::other("the store is unavailable"))?;
         Ok(Some((rows.concat(), (visitor, filter, next))))
     });
-    let first = stream::once(ready(Ok::<_, io::Error>(csv::heads(HEADS) + &rows.concat())));
+    let first = stream::once(ready(Ok::<_, io::Error>(csv::format_header(CSV_HEADERS) + &rows.concat())));
     Ok(csv::download("history", Body::from_stream(first.chain(rest))))
 }

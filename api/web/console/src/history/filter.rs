@@ -1,23 +1,23 @@
 //! The audit log filter, parsed from the query string.
 
-use raft_store_core::{Abort, Timestamp, View};
-use woad_http::page::PageFault;
+use raft_store_core::{AbortError, Timestamp, View};
+use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
-use woad_identity::access::{Right, Seen};
-use woad_identity::audit::{EventName, Search};
+use woad_identity::access::{Permission, ReadAccess};
+use woad_identity::audit::{EventName, AuditFilter};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::last_day::end_of;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
 /// The parameter for the user that an event concerns.
-const PERSON: &str = "person";
+const USER: &str = "person";
 /// The parameter for the actor.
-const BY: &str = "by";
+const ACTOR: &str = "by";
 const SINCE: &str = "since";
 const UNTIL: &str = "until";
 /// The parameter for an event name or a name prefix.
@@ -25,63 +25,63 @@ pub(super) const KIND: &str = "kind";
 
 /// The criteria that select audit events.
 #[derive(Default)]
-pub(super) struct Filter {
+pub(super) struct AuditFilter {
     person: Option<UserId>,
     actor: Option<String>,
     event: Option<EventName>,
     since: Option<Timestamp>,
     until: Option<Timestamp>,
     /// The errors for criteria that could not be parsed or resolved.
-    pub(super) faults: Faults,
+    pub(super) faults: FormErrors,
 }
 
 /// Finds a user by ID, username or email address. A deleted user can be found only by ID.
-fn who(seen: Seen<'_, View<'_>>, text: &str) -> Result<Option<UserId>, Abort> {
+fn resolve_user(reader: ReadAccess<'_, View<'_>>, text: &str) -> Result<Option<UserId>, AbortError> {
     if let Ok(id) = UserId::parse(text) {
         return Ok(Some(id));
     }
-    if let Some(user) = seen.user_by_name(text)? {
+    if let Some(user) = reader.user_by_name(text)? {
         return Ok(Some(user.key.1));
     }
-    Ok(match seen.users_by_email(text)?.as_slice() {
+    Ok(match reader.users_by_email(text)?.as_slice() {
         [user] => Some(user.key.1),
         _ => None,
     })
 }
 
-impl Filter {
+impl AuditFilter {
     /// Parses the filter from the query string.
     ///
     /// # Errors
     /// Returns an error page if the caller may not read the audit log or the event name is invalid.
-    pub(super) async fn of(visitor: &Visitor) -> Result<Self, PageError> {
+    pub(super) async fn from_query(visitor: &AuthenticatedRequest) -> Result<Self, PageError> {
         let lang = visitor.lang();
-        let event = match visitor.asked(KIND) {
+        let event = match visitor.query_param(KIND) {
             "" => None,
-            name => Some(EventName::parse(name).map_err(|_| visitor.visit.fail(PageFault::BadRequest))?),
+            name => Some(EventName::parse(name).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?),
         };
         let filter = visitor.read(|view| {
-            let seen = visitor.see(view, Right::ReadHistory)?;
+            let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
             let mut filter = Self { event: event.clone(), ..Self::default() };
-            let (person, by) = (visitor.asked(PERSON), visitor.asked(BY));
-            if !person.is_empty() {
-                filter.person = who(seen, person)?;
+            let (user, actor) = (visitor.query_param(USER), visitor.query_param(ACTOR));
+            if !user.is_empty() {
+                filter.person = resolve_user(reader, user)?;
                 if filter.person.is_none() {
-                    filter.faults.add(PERSON, lang.text("history-nobody"));
+                    filter.faults.push(USER, lang.text("history-nobody"));
                 }
             }
-            if !by.is_empty() {
+            if !actor.is_empty() {
                 // Actors are not always users.
-                filter.actor = Some(who(seen, by)?.map_or_else(|| by.to_owned(), |id| id.to_string()));
+                filter.actor = Some(resolve_user(reader, actor)?.map_or_else(|| actor.to_owned(), |id| id.to_string()));
             }
             Ok(filter)
         });
         let mut filter = filter.await?;
         let mut day = |name: &'static str, before: u64| {
-            let text = visitor.asked(name);
-            let end = end_of(text);
+            let text = visitor.query_param(name);
+            let end = parse_end_of_day(text);
             if end.is_none() && !text.is_empty() {
-                filter.faults.add(name, lang.text("history-no-day"));
+                filter.faults.push(name, lang.text("history-no-day"));
             }
             end.map(|end| Timestamp(end.saturating_sub(before)))
         };
@@ -90,31 +90,31 @@ impl Filter {
     }
 
     /// Builds the search for events older than `before`.
-    pub(super) fn search(&self, before: Option<u64>, limit: usize) -> Search<'static> {
-        Search {
-            person: self.person,
+    pub(super) fn to_search(&self, before: Option<u64>, limit: usize) -> AuditFilter<'static> {
+        AuditFilter {
+            user: self.person,
             actor: self.actor.clone(),
             event: self.event.clone(),
             since: self.since,
             until: self.until,
             before,
             limit,
-            ..Search::default()
+            ..AuditFilter::default()
         }
     }
 }
 
 /// Builds the inputs of the filter form.
-pub(super) fn inputs(lang: Lang, visitor: &Visitor) -> Vec<Input> {
-    let input = |id: &str, label: &str, hint: &str| Input {
-        value: visitor.asked(id).to_owned(),
+pub(super) fn build_inputs(lang: Lang, visitor: &AuthenticatedRequest) -> Vec<FormInput> {
+    let input = |id: &str, label: &str, hint: &str| FormInput {
+        value: visitor.query_param(id).to_owned(),
         hint: if hint.is_empty() { String::new() } else { lang.text(hint) },
         required: false,
-        ..Input::line(id, lang.text(label), "off")
+        ..FormInput::single_line(id, lang.text(label), "off")
     };
     vec![
-        input(PERSON, "history-person", "history-person-hint"),
-        input(BY, "history-actor", "history-actor-hint"),
+        input(USER, "history-person", "history-person-hint"),
+        input(ACTOR, "history-actor", "history-actor-hint"),
         input(SINCE, "history-since", "history-day-hint"),
         input(UNTIL, "history-until", ""),
     ]

@@ -1,23 +1,23 @@
 //! The list of recent changes on the admin dashboard.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, View};
-use woad_identity::access::Right;
-use woad_identity::audit::Search;
-use woad_ui::moment::{self, Moment};
-use woad_ui::visitor::Visitor;
+use raft_store_core::{AbortError, View};
+use woad_identity::access::Permission;
+use woad_identity::audit::AuditFilter;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::words::{Words, is_change, said};
+use super::formatter::{EventFormatter, is_change, parse_body};
 
 /// The number of events read at once.
-const STEP: usize = 250;
+const BATCH_SIZE: usize = 250;
 /// The maximum number of events scanned: thousands of users may have signed in since the last change.
-const MOST: usize = 5_000;
+const MAX_SCANNED: usize = 5_000;
 
 /// An audit event that changed something.
-pub(crate) struct Line {
+pub(crate) struct RecentChange {
     /// The time of the event, formatted for display.
-    pub(crate) when: Moment,
+    pub(crate) when: FormattedTime,
     /// The time of the event, as cluster time in ms.
     pub(crate) at_ms: u64,
     /// The description with links, such as "Mira Vogt joined atlas".
@@ -28,25 +28,25 @@ pub(crate) struct Line {
 
 /// Returns at most `count` changes, newest first. Sign-ins and similar events do not count as changes. Returns nothing
 /// if the caller may not read the audit log.
-pub(crate) fn latest(view: &View<'_>, visitor: &Visitor, count: usize) -> Result<Vec<Line>, Abort> {
-    if !visitor.has(view, Right::ReadHistory)? {
+pub(crate) fn recent_changes(view: &View<'_>, visitor: &AuthenticatedRequest, count: usize) -> Result<Vec<RecentChange>, AbortError> {
+    if !visitor.has_permission(view, Permission::ReadAudit)? {
         return Ok(Vec::new());
     }
     let lang = visitor.lang();
-    let words = Words { seen: visitor.see(view, Right::ReadHistory)?, lang, reader: visitor.id() };
-    let (mut lines, mut before) = (Vec::new(), None);
-    for _ in 0..MOST / STEP {
-        let found = words.seen.events(&Search { before, limit: STEP, ..Search::default() })?;
+    let formatter = EventFormatter { seen: visitor.authorize_read(view, Permission::ReadAudit)?, lang, viewer: visitor.user_id() };
+    let (mut changes, mut before) = (Vec::new(), None);
+    for _ in 0..MAX_SCANNED / BATCH_SIZE {
+        let found = formatter.seen.audit_events(&AuditFilter { before, limit: BATCH_SIZE, ..AuditFilter::default() })?;
         for event in &found.events {
-            let Some(said) = said(event).filter(|said| is_change(&said.what)) else { continue };
-            lines.push(Line {
-                when: moment::minute(lang, event.stamp.0),
+            let Some(body) = parse_body(event).filter(|body| is_change(&body.what)) else { continue };
+            changes.push(RecentChange {
+                when: time_format::format_date_time(lang, event.stamp.0),
                 at_ms: event.stamp.0,
-                what: words.what(Some(&said))?.html(lang),
-                by: words.by(Some(&said))?.html(lang),
+                what: formatter.describe_event(Some(&body))?.html(lang),
+                by: formatter.describe_actor(Some(&body))?.html(lang),
             });
-            if lines.len() >= count {
-                return Ok(lines);
+            if changes.len() >= count {
+                return Ok(changes);
             }
         }
         before = found.next;
@@ -54,5 +54,5 @@ pub(crate) fn latest(view: &View<'_>, visitor: &Visitor, count: usize) -> Result
             break;
         }
     }
-    Ok(lines)
+    Ok(changes)
 }

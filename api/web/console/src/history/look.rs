@@ -1,34 +1,34 @@
 //! Searches the audit log in successive scans. Each covers a few thousand events, so that no search keeps a node busy.
 
-use raft_store_core::{Abort, View};
-use woad_identity::access::Right;
-use woad_identity::audit::Said;
+use raft_store_core::{AbortError, View};
+use woad_identity::access::Permission;
+use woad_identity::audit::AuditEventBody;
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::filter::Filter;
-use super::words::{Words, said};
+use super::filter::AuditFilter;
+use super::formatter::{EventFormatter, parse_body};
 
 /// The rows that one scan found, and the position to continue from (`None` at the end of the log).
-pub(super) struct Look<T> {
+pub(super) struct EventBatch<T> {
     pub(super) rows: Vec<T>,
     pub(super) next: Option<u64>,
 }
 
 /// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the timestamp and the event
 /// body.
-pub(super) async fn look<T: Send>(
-    visitor: &Visitor,
-    filter: &Filter,
+pub(super) async fn scan_events<T: Send>(
+    visitor: &AuthenticatedRequest,
+    filter: &AuditFilter,
     (before, limit): (Option<u64>, usize),
-    row: impl Fn(&Words<'_, '_>, u64, Option<&Said<'_>>) -> Result<T, Abort> + Send + Sync,
-) -> Result<Look<T>, PageError> {
-    let look = |view: &View<'_>| {
-        let seen = visitor.see(view, Right::ReadHistory)?;
-        let words = Words { seen, lang: visitor.lang(), reader: visitor.id() };
-        let found = seen.events(&filter.search(before, limit))?;
-        let rows = found.events.iter().map(|event| row(&words, event.stamp.0, said(event).as_ref()));
-        Ok(Look { rows: rows.collect::<Result<_, _>>()?, next: found.next })
+    row: impl Fn(&EventFormatter<'_, '_>, u64, Option<&AuditEventBody<'_>>) -> Result<T, AbortError> + Send + Sync,
+) -> Result<EventBatch<T>, PageError> {
+    let read_batch = |view: &View<'_>| {
+        let reader = visitor.authorize_read(view, Permission::ReadAudit)?;
+        let formatter = EventFormatter { seen: reader, lang: visitor.lang(), viewer: visitor.user_id() };
+        let found = reader.audit_events(&filter.to_search(before, limit))?;
+        let rows = found.events.iter().map(|event| row(&formatter, event.stamp.0, parse_body(event).as_ref()));
+        Ok(EventBatch { rows: rows.collect::<Result<_, _>>()?, next: found.next })
     };
-    visitor.read(look).await
+    visitor.read(read_batch).await
 }

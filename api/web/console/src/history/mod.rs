@@ -1,19 +1,19 @@
 //! `/history`: the organisation's audit log, showing what happened, who did it, when and from where.
 
-mod file;
+mod export;
 mod filter;
-mod latest;
-mod look;
-mod sentences;
+mod recent;
+mod scan;
+mod messages;
 mod show;
-mod words;
+mod formatter;
 
 #[cfg(test)]
 mod tests;
 
 use woad_http::{Route, Services};
 
-pub(crate) use latest::latest;
+pub(crate) use recent::recent_changes;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![Route::get("/history", show::show)]

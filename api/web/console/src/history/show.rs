@@ -4,27 +4,27 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::audit::Said;
+use woad_identity::audit::AuditEventBody;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::moment::{self, Moment};
-use woad_ui::paging::{self, Paging};
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, page};
 
-use super::file;
-use super::filter::{Filter, KIND, inputs};
-use super::look::look;
-use super::words::Words;
+use super::export;
+use super::filter::{AuditFilter, KIND, build_inputs};
+use super::scan::scan_events;
+use super::formatter::EventFormatter;
 
 /// The maximum number of scans for one page.
-const MOST_LOOKS: usize = 10;
+const MAX_SCANS: usize = 10;
 
 /// The event categories: name prefix and the message key for the label.
 const KINDS: [(&str, &str); 6] = [
@@ -38,55 +38,55 @@ const KINDS: [(&str, &str); 6] = [
 
 #[derive(Template)]
 #[template(path = "history.html")]
-struct HistoryTemplate {
-    shell: Shell,
+struct AuditLogPage {
+    shell: PageLayout,
     kinds: Vec<(String, String, bool)>,
     /// The inputs for the other filter criteria.
-    inputs: Vec<Input>,
-    faults: Faults,
+    inputs: Vec<FormInput>,
+    faults: FormErrors,
     kind: String,
-    rows: Vec<Row>,
+    rows: Vec<AuditEventRow>,
     /// The message to show if the search found nothing.
     nothing: Option<String>,
-    paging: Paging,
+    paging: Pagination,
 }
 
 /// A row of the audit log.
-struct Row {
+struct AuditEventRow {
     what: Safe<String>,
     by: Safe<String>,
-    when: Moment,
+    when: FormattedTime,
     /// The actor's IP address; empty if unknown.
     from: String,
 }
 
-impl Row {
-    fn of(words: &Words<'_, '_>, at_ms: u64, said: Option<&Said<'_>>) -> Result<Self, Abort> {
+impl AuditEventRow {
+    fn from_event(formatter: &EventFormatter<'_, '_>, at_ms: u64, body: Option<&AuditEventBody<'_>>) -> Result<Self, AbortError> {
         Ok(Self {
-            what: words.what(said)?.html(words.lang),
-            by: words.by(said)?.html(words.lang),
-            when: moment::minute(words.lang, at_ms),
-            from: said.and_then(|said| said.address).map(|address| address.to_string()).unwrap_or_default(),
+            what: formatter.describe_event(body)?.html(formatter.lang),
+            by: formatter.describe_actor(body)?.html(formatter.lang),
+            when: time_format::format_date_time(formatter.lang, at_ms),
+            from: body.and_then(|body| body.address).map(|ip| ip.to_string()).unwrap_or_default(),
         })
     }
 }
 
 /// Renders one page of the audit log, or returns all matching events as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let filter = Filter::of(&visitor).await?;
-    if visitor.asked("as") == "csv" && filter.faults.is_empty() {
-        return file::send(visitor, filter).await;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let filter = AuditFilter::from_query(&visitor).await?;
+    if visitor.query_param("as") == "csv" && filter.faults.is_empty() {
+        return export::download(visitor, filter).await;
     }
-    let (lang, call) = (visitor.lang(), &visitor.visit.call);
-    let (wanted, mut rows) = (paging::rows(call), Vec::new());
-    let mut next = visitor.asked("after").parse().ok();
+    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    let (page_size, mut rows) = (pagination::page_size(call), Vec::new());
+    let mut next = visitor.query_param("after").parse().ok();
     if filter.faults.is_empty() {
-        for _ in 0..MOST_LOOKS {
-            let found = look(&visitor, &filter, (next, wanted.saturating_sub(rows.len())), Row::of).await?;
+        for _ in 0..MAX_SCANS {
+            let found = scan_events(&visitor, &filter, (next, page_size.saturating_sub(rows.len())), AuditEventRow::from_event).await?;
             rows.extend(found.rows);
             next = found.next;
-            if next.is_none() || rows.len() >= wanted {
+            if next.is_none() || rows.len() >= page_size {
                 break;
             }
         }
@@ -98,22 +98,22 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         Some(_) => Some(lang.text("history-not-yet")),
         None => Some(lang.text("history-nothing")),
     };
-    let kind = visitor.asked(KIND);
-    let paging = Paging::after(call, next.map(|next| next.to_string()).as_deref());
-    let template = HistoryTemplate {
-        shell: visitor.read(|view| visitor.shell(view, Place::History)).await?,
-        kinds: KINDS.map(|(name, key)| (address::with(call, &[(KIND, name)]), lang.text(key), kind == name)).into(),
-        inputs: inputs(lang, &visitor),
+    let kind = visitor.query_param(KIND);
+    let paging = Pagination::from_cursor(call, next.map(|next| next.to_string()).as_deref());
+    let template = AuditLogPage {
+        shell: visitor.read(|view| visitor.shell(view, MenuSection::Audit)).await?,
+        kinds: KINDS.map(|(name, key)| (urls::with_parameters(call, &[(KIND, name)]), lang.text(key), kind == name)).into(),
+        inputs: build_inputs(lang, &visitor),
         kind: kind.to_owned(),
         paging: if rows.is_empty() { paging } else { paging.with_sizes(call, rows.len()).with_csv(call) },
         faults: filter.faults,
         nothing,
         rows,
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
-impl HistoryTemplate {
+impl AuditLogPage {
     /// Returns whether any filter field has a value, in which case the fields are shown expanded.
     fn narrows(&self) -> bool {
         self.inputs.iter().any(|input| !input.value.is_empty())

@@ -9,7 +9,7 @@ use woad_http::page::PageCall;
 use woad_ui::page;
 
 /// The URL prefixes, longest first, and their redirect targets.
-const PAGES: [(&str, &str); 9] = [
+const REDIRECTS: [(&str, &str); 9] = [
     ("/manage/admin/client", "/applications"),
     ("/manage/admin/whitelist", "/applications"),
     ("/manage/admin/scope", "/access/scopes"),
@@ -21,10 +21,10 @@ const PAGES: [(&str, &str); 9] = [
     ("/", "/home"),
 ];
 
-fn there(path: &str) -> &'static str {
-    PAGES.into_iter().find(|(before, _)| path.starts_with(before)).map_or("/home", |(_, now)| now)
+fn redirect_target(path: &str) -> &'static str {
+    REDIRECTS.into_iter().find(|(prefix, _)| path.starts_with(prefix)).map_or("/home", |(_, target)| target)
 }
 
-pub(super) async fn lead_on(_: Services, call: PageCall) -> Response {
-    page::see_other(there(call.parts.uri.path()))
+pub(super) async fn redirect(_: Services, call: PageCall) -> Response {
+    page::see_other(redirect_target(call.parts.uri.path()))
 }

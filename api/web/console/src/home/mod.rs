@@ -1,8 +1,8 @@
 //! `/home`: the start page, with the user's pending tasks and the clients that they can open.
 
-mod applications;
-mod before;
-mod needs;
+mod clients;
+mod indigo_redirects;
+mod tasks;
 mod show;
 
 #[cfg(test)]
@@ -14,9 +14,9 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/home", show::show),
         // INDIGO IAM's URLs, which are in users' bookmarks and in emails that it sent.
-        Route::get("/dashboard", before::lead_on),
-        Route::get("/index", before::lead_on),
-        Route::get("/manage", before::lead_on),
-        Route::get("/manage/{*page}", before::lead_on),
+        Route::get("/dashboard", indigo_redirects::redirect),
+        Route::get("/index", indigo_redirects::redirect),
+        Route::get("/manage", indigo_redirects::redirect),
+        Route::get("/manage/{*page}", indigo_redirects::redirect),
     ]
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use woad_http::Form;
-use woad_identity_sources::setting::{self, Kind, SETTINGS, Setting, Type};
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::text::Lang;
+use woad_identity_sources::setting::{self, SourceKind, SETTINGS, SourceSetting, SettingType};
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::i18n::Lang;
 use zeroize::Zeroizing;
 
 /// The message keys for the labels of settings and their choices.
-const WORDS: &[&str] = &[
+const LABEL_KEYS: &[&str] = &[
     "idm-set-name",
     "idm-set-enabled",
     "idm-set-servers",
@@ -105,8 +105,8 @@ const WORDS: &[&str] = &[
 ];
 
 /// The settings with which a form starts.
-pub(super) struct Stored {
-    pub(super) kind: Kind,
+pub(super) struct InitialSettings {
+    pub(super) kind: SourceKind,
     /// The values that are not secret. A missing setting has its default.
     pub(super) values: BTreeMap<&'static str, String>,
     /// The names of the secrets that are set.
@@ -114,74 +114,74 @@ pub(super) struct Stored {
 }
 
 /// Returns the label of a setting or a choice. Protocol terms are not translated.
-pub(super) fn words(lang: Lang, prefix: &str, name: &str) -> String {
+pub(super) fn label(lang: Lang, prefix: &str, name: &str) -> String {
     let key = format!("{prefix}{}", name.replace('_', "-"));
-    if WORDS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
+    if LABEL_KEYS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
 }
 
-fn has_lines(one: &Setting) -> bool {
-    matches!(one.value, Type::Lines | Type::Pem | Type::Xml)
-        || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&one)
+fn is_multiline(item: &SourceSetting) -> bool {
+    matches!(item.value_type, SettingType::Lines | SettingType::Pem | SettingType::Xml)
+        || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&item)
 }
 
 /// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
 /// their name.
-pub(super) fn id(setting: &Setting) -> String {
+pub(super) fn field_name(setting: &SourceSetting) -> String {
     let (lines, secret) =
-        (if has_lines(setting) { "lines-" } else { "" }, if setting.value == Type::Secret { "secret-" } else { "" });
+        (if is_multiline(setting) { "lines-" } else { "" }, if setting.value_type == SettingType::Secret { "secret-" } else { "" });
     format!("{lines}{secret}{}", setting.name)
 }
 
 /// Returns the message key for the collapsed section that contains a setting.
-pub(super) fn fold(one: &Setting) -> &'static str {
-    let of_people = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == one);
-    if one.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&one) {
+pub(super) fn section_key(item: &SourceSetting) -> &'static str {
+    let is_user_setting = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == item);
+    if item.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&item) {
         "idm-its-groups"
-    } else if of_people || [setting::NEWCOMERS, setting::LOCAL_PASSWORDS].contains(&one) {
+    } else if is_user_setting || [setting::NEWCOMERS, setting::LOCAL_PASSWORDS].contains(&item) {
         "idm-its-people"
     } else {
         "idm-connection"
     }
 }
 
-impl Stored {
+impl InitialSettings {
     /// Returns the settings that apply to this kind of source.
-    pub(super) fn settings(&self) -> impl Iterator<Item = &'static Setting> {
+    pub(super) fn settings(&self) -> impl Iterator<Item = &'static SourceSetting> {
         SETTINGS.iter().copied().filter(|setting| setting.kinds.contains(&self.kind))
     }
 
     /// Returns a setting's form value. An unchecked checkbox is empty.
-    fn value(&self, setting: &Setting) -> &str {
+    fn value(&self, setting: &SourceSetting) -> &str {
         let value = self.values.get(setting.name).map_or(setting.default, String::as_str);
-        if setting.value == Type::Switch && value != "true" { "" } else { value }
+        if setting.value_type == SettingType::Switch && value != "true" { "" } else { value }
     }
 
     /// Builds a setting's input, with the submitted value if there is one. Secrets are never written into a page.
-    pub(super) fn input(&self, lang: Lang, setting: &Setting, form: &Form) -> Input {
-        let (id, label) = (id(setting), words(lang, "idm-set-", setting.name));
-        let line = Input {
+    pub(super) fn input(&self, lang: Lang, setting: &SourceSetting, form: &Form) -> FormInput {
+        let (id, label) = (field_name(setting), label(lang, "idm-set-", setting.name));
+        let line = FormInput {
             required: false,
-            max: if setting.value == Type::Xml { 131_072 } else { 32_768 },
-            ..Input::line(&id, label, "off")
+            max: if setting.value_type == SettingType::Xml { 131_072 } else { 32_768 },
+            ..FormInput::single_line(&id, label, "off")
         };
-        let typed = match setting.value {
-            _ if has_lines(setting) => Typed::Lines,
-            Type::Switch => Typed::Tick,
-            Type::Choice(all) => {
-                Typed::Select(all.iter().map(|one| Choice::new(*one, words(lang, "idm-choice-", one))).collect())
+        let typed = match setting.value_type {
+            _ if is_multiline(setting) => InputKind::TextArea,
+            SettingType::Switch => InputKind::Checkbox,
+            SettingType::Choice(all) => {
+                InputKind::Select(all.iter().map(|item| InputChoice::new(*item, label(lang, "idm-choice-", item))).collect())
             }
-            Type::Number(..) => Typed::Line("numeric"),
+            SettingType::Number(..) => InputKind::SingleLine("numeric"),
             // Use the URL input mode, so that machine-readable names are not autocorrected.
-            _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => Typed::Line("url"),
-            _ => Typed::Line("text"),
+            _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => InputKind::SingleLine("url"),
+            _ => InputKind::SingleLine("text"),
         };
-        if setting.value == Type::Secret {
+        if setting.value_type == SettingType::Secret {
             let hint = if self.secrets.iter().any(|name| name == setting.name) {
                 lang.text("idm-secret-set")
             } else {
                 String::new()
             };
-            return Input { typed, hint, complete: "new-password", ..line };
+            return FormInput { typed, hint, complete: "new-password", ..line };
         }
         let hint = match setting.name {
             "servers" => "ldaps://dc1.example.org ldaps://dc2.example.org",
@@ -191,16 +191,16 @@ impl Stored {
             _ => "",
         };
         let hint = if hint.is_empty() { String::new() } else { lang.with("idm-example", "text", hint) };
-        Input { typed, hint, value: self.value(setting).to_owned(), ..line }.typed_in(form)
+        FormInput { typed, hint, value: self.value(setting).to_owned(), ..line }.with_submitted(form)
     }
 
     /// Returns the settings that the form changes. A secret that is left empty keeps its value.
     pub(super) fn changes(&self, form: &Form) -> BTreeMap<String, Option<Zeroizing<String>>> {
-        let changed = |setting: &Setting| {
-            let sent = Zeroizing::new(form.get(&id(setting)).unwrap_or_default().replace("\r\n", "\n"));
-            let is_off = setting.value == Type::Switch && sent.is_empty();
-            (*sent != self.value(setting))
-                .then(|| (setting.name.to_owned(), Some(if is_off { "false".to_owned().into() } else { sent })))
+        let changed = |setting: &SourceSetting| {
+            let submitted = Zeroizing::new(form.get(&field_name(setting)).unwrap_or_default().replace("\r\n", "\n"));
+            let is_off = setting.value_type == SettingType::Switch && submitted.is_empty();
+            (*submitted != self.value(setting))
+                .then(|| (setting.name.to_owned(), Some(if is_off { "false".to_owned().into() } else { submitted })))
         };
         self.settings().filter_map(changed).collect()
     }

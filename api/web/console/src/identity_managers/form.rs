@@ -5,26 +5,26 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::Revision;
-use woad_connectors::trial::{self, Failure};
-use woad_connectors::with_key;
-use woad_http::page::{PageCall, PageFault, UploadCall};
+use woad_connectors::connection_test::{self, ConnectionTestError};
+use woad_connectors::with_generated_key;
+use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Form, Services};
-use woad_identity::access::Right;
-use woad_identity::text::trimmed;
-use woad_identity::{ManagerId, discovery};
-use woad_identity_sources::setting::{self, Kind, PRESETS, Preset, SETTINGS, Setting};
-use woad_identity_sources::{Change, NotChanged, Status};
+use woad_identity::access::Permission;
+use woad_identity::text::trim;
+use woad_identity::{SourceId, discovery};
+use woad_identity_sources::setting::{self, SourceKind, PRESETS, SourcePreset, SETTINGS, SourceSetting};
+use woad_identity_sources::{SourceChange, SourceChangeError, SourceView};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::fields::{self, Stored};
-use super::{LIST, asker, href, kind, named};
+use super::fields::{self, InitialSettings};
+use super::{LIST_PATH, request_context, href, kind_label, load_source};
 
 const ID: &str = "id";
 const PRESET: &str = "preset";
@@ -33,93 +33,93 @@ const UNTESTED: &str = "untested";
 
 #[derive(Template)]
 #[template(path = "identity_manager_kinds.html")]
-struct KindsTemplate {
-    shell: Shell,
+struct SourcePresetsPage {
+    shell: PageLayout,
     /// The presets, grouped by heading.
-    kinds: Vec<(String, Vec<&'static Preset>)>,
+    kinds: Vec<(String, Vec<&'static SourcePreset>)>,
 }
 
 #[derive(Template)]
 #[template(path = "identity_manager_form.html")]
-struct FormTemplate {
-    shell: Shell,
+struct SourceFormPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
-    sheet: Sheet,
-    inputs: Vec<Input>,
-    folds: Vec<(String, Vec<Input>)>,
-    untested: Input,
-    said: Said,
+    sheet: SourceFormView,
+    inputs: Vec<FormInput>,
+    folds: Vec<(String, Vec<FormInput>)>,
+    untested: FormInput,
+    said: SourceFormErrors,
 }
 
 /// The content of the form for a new or existing identity source.
-struct Sheet {
+struct SourceFormView {
     title: String,
     action: String,
     back: String,
     hidden: (&'static str, String),
     /// The redirect URI to register with the provider.
     redirect_uri: Option<String>,
-    stored: Stored,
+    initial: InitialSettings,
     /// The settings that are shown expanded. They are required unless optional by nature.
-    asks: Vec<&'static Setting>,
+    asks: Vec<&'static SourceSetting>,
     is_new: bool,
 }
 
 #[derive(Default)]
-struct Said {
+struct SourceFormErrors {
     /// The reason nothing was saved, and the technical detail.
     refusal: Option<(String, String)>,
-    faults: Faults,
+    faults: FormErrors,
 }
 
-impl Sheet {
-    fn of_preset(visitor: &Visitor, name: &str) -> Option<Self> {
+impl SourceFormView {
+    fn from_preset(visitor: &AuthenticatedRequest, name: &str) -> Option<Self> {
         let preset = PRESETS.iter().find(|preset| preset.id == name)?;
         let mut values: std::collections::BTreeMap<_, _> =
             preset.values.iter().map(|(setting, value)| (setting.name, (*value).to_owned())).collect();
-        values.extend(preset.name().map(|name| (setting::NAME.name, name.to_owned())));
-        let issuer = &visitor.visit.call.realm.row.issuer;
+        values.extend(preset.display_name().map(|name| (setting::NAME.name, name.to_owned())));
+        let issuer = &visitor.page.call.realm.row.issuer;
         Some(Self {
             title: visitor.lang().with("idm-connect-one", "name", preset.title),
-            action: format!("{LIST}/new"),
-            back: LIST.to_owned(),
+            action: format!("{LIST_PATH}/new"),
+            back: LIST_PATH.to_owned(),
             hidden: (PRESET, preset.id.to_owned()),
-            redirect_uri: preset.kind.is_oauth().then(|| discovery::endpoint(issuer, "/login/with/ID/back")),
-            stored: Stored { kind: preset.kind, values, secrets: Vec::new() },
-            asks: [setting::NAME].iter().chain(preset.asks).copied().collect(),
+            redirect_uri: preset.kind.is_oauth().then(|| discovery::endpoint_url(issuer, "/login/with/ID/back")),
+            initial: InitialSettings { kind: preset.kind, values, secrets: Vec::new() },
+            asks: [setting::NAME].iter().chain(preset.prompts).copied().collect(),
             is_new: true,
         })
     }
 
-    fn of_manager(visitor: &Visitor, manager: Status) -> Self {
-        let kind = Kind::ALL.into_iter().find(|kind| kind.name() == manager.kind).unwrap_or(Kind::Scim);
-        let usual = PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.asks);
+    fn from_source(visitor: &AuthenticatedRequest, source: SourceView) -> Self {
+        let kind = SourceKind::ALL.into_iter().find(|kind| kind.name() == source.kind).unwrap_or(SourceKind::Scim);
+        let preset_settings = PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.prompts);
         // A rejected form keeps the revision on which it was based.
-        let revision = visitor.form().get(REVISION).map_or_else(|| manager.revision.to_string(), str::to_owned);
+        let revision = visitor.form().get(REVISION).map_or_else(|| source.revision.to_string(), str::to_owned);
         Self {
-            title: visitor.lang().with("idm-change-one", "name", manager.name.as_str()),
-            action: format!("{}/change", href(&manager.id)),
-            back: href(&manager.id),
+            title: visitor.lang().with("idm-change-one", "name", source.name.as_str()),
+            action: format!("{}/change", href(&source.id)),
+            back: href(&source.id),
             hidden: (REVISION, revision),
             redirect_uri: None,
-            stored: Stored { kind, values: manager.settings, secrets: manager.secrets },
-            asks: [setting::NAME, setting::ENABLED].iter().chain(usual).copied().collect(),
+            initial: InitialSettings { kind, values: source.settings, secrets: source.secrets },
+            asks: [setting::NAME, setting::ENABLED].iter().chain(preset_settings).copied().collect(),
             is_new: false,
         }
     }
 
-    async fn draw(self, visitor: &Visitor, said: Said) -> Result<Response, PageError> {
+    async fn render(self, visitor: &AuthenticatedRequest, form_errors: SourceFormErrors) -> Result<Response, PageError> {
         let shell = visitor.read(|view| {
-            visitor.see(view, Right::Administer).and_then(|_| visitor.shell(view, Place::IdentityManagers))
+            visitor.authorize_read(view, Permission::Administer).and_then(|_| visitor.shell(view, MenuSection::IdentitySources))
         });
-        let (shell, lang, none) = (shell.await?, visitor.lang(), Form::default());
-        let form = if visitor.form().has("by") { visitor.form() } else { &none };
-        let id = Input {
+        let (shell, lang, empty) = (shell.await?, visitor.lang(), Form::default());
+        let form = if visitor.form().has("by") { visitor.form() } else { &empty };
+        let id = FormInput {
             hint: lang.text("idm-id-hint"),
             max: 32,
-            typed: Typed::Line("url"),
-            ..Input::line(ID, lang.text("idm-id"), "off")
+            typed: InputKind::SingleLine("url"),
+            ..FormInput::single_line(ID, lang.text("idm-id"), "off")
         };
         let optional = [
             setting::NAME,
@@ -130,115 +130,115 @@ impl Sheet {
             setting::ENDPOINT_USER,
             setting::ENDPOINT_PASSWORD,
         ];
-        let asked = |setting: &&Setting| {
+        let primary_input = |setting: &&SourceSetting| {
             let is_alternative = self.asks.contains(&setting::METADATA);
             let required = !optional.contains(setting)
                 && !is_alternative
-                && (self.is_new || setting.value != setting::Type::Secret);
-            Input { required, ..self.stored.input(lang, setting, form) }
+                && (self.is_new || setting.value_type != setting::SettingType::Secret);
+            FormInput { required, ..self.initial.input(lang, setting, form) }
         };
-        let inputs = self.is_new.then(|| id.typed_in(form)).into_iter().chain(self.asks.iter().map(asked)).collect();
+        let inputs = self.is_new.then(|| id.with_submitted(form)).into_iter().chain(self.asks.iter().map(primary_input)).collect();
         let fold = |key: &str| {
             let folded =
-                self.stored.settings().filter(|setting| fields::fold(setting) == key && !self.asks.contains(setting));
-            (lang.text(key), folded.map(|setting| self.stored.input(lang, setting, form)).collect::<Vec<_>>())
+                self.initial.settings().filter(|setting| fields::section_key(setting) == key && !self.asks.contains(setting));
+            (lang.text(key), folded.map(|setting| self.initial.input(lang, setting, form)).collect::<Vec<_>>())
         };
-        let failed = said.refusal.is_some() || !said.faults.is_empty();
-        let template = FormTemplate {
+        let failed = form_errors.refusal.is_some() || !form_errors.faults.is_empty();
+        let template = SourceFormPage {
             csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-            by: visitor.id().to_string(),
-            shell: Shell { failed, ..shell },
+            by: visitor.user_id().to_string(),
+            shell: PageLayout { failed, ..shell },
             inputs,
             folds: ["idm-connection", "idm-its-people", "idm-its-groups"]
                 .map(fold)
                 .into_iter()
                 .filter(|fold| !fold.1.is_empty())
                 .collect(),
-            untested: Input { typed: Typed::Tick, ..Input::line(UNTESTED, lang.text("idm-untested"), "off") },
+            untested: FormInput { typed: InputKind::Checkbox, ..FormInput::single_line(UNTESTED, lang.text("idm-untested"), "off") },
             sheet: self,
-            said,
+            said: form_errors,
         };
-        Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
+        Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    async fn save(self, visitor: &Visitor, id: &ManagerId, change: &Change) -> Result<Response, PageError> {
-        let (lang, at) = (visitor.lang(), (visitor.realm(), id));
-        let mut done = Ok(());
+    async fn save(self, visitor: &AuthenticatedRequest, id: &SourceId, change: &SourceChange) -> Result<Response, PageError> {
+        let (lang, source_key) = (visitor.lang(), (visitor.realm(), id));
+        let mut result = Ok(());
         if !visitor.form().has(UNTESTED) {
-            done =
-                trial::before_saving(&asker(visitor), at, change).await.map_err(|error| visitor.visit.store(error))?;
+            result =
+                connection_test::run_before_saving(&request_context(visitor), source_key, change).await.map_err(|error| visitor.page.store_error(error))?;
         }
-        if done.is_ok() {
-            done = visitor
-                .transact(|tx| woad_identity_sources::save(tx, at, change, &visitor.caller))
+        if result.is_ok() {
+            result = visitor
+                .transact(|tx| woad_identity_sources::save(tx, source_key, change, &visitor.caller))
                 .await?
-                .map_err(Failure::from);
+                .map_err(ConnectionTestError::from);
         }
-        let refusal = |key, detail| Said { refusal: Some((lang.text(key), detail)), faults: Faults::none() };
-        let at_field = |field: String, words| Said { refusal: None, faults: Faults::one(field, words) };
-        let said = match done {
-            Ok(()) => return visitor.tell(&href(id.as_str()), Outcome::good(lang.text("idm-saved"))).await,
-            Err(Failure::Settings(NotChanged::Exists)) => at_field(ID.to_owned(), lang.text("idm-id-taken")),
-            Err(Failure::Settings(NotChanged::Changed)) => refusal("idm-changed", String::new()),
-            Err(Failure::Settings(NotChanged::Invalid(invalid))) => {
+        let general_error = |key, detail| SourceFormErrors { refusal: Some((lang.text(key), detail)), faults: FormErrors::empty() };
+        let field_error = |field: String, message| SourceFormErrors { refusal: None, faults: FormErrors::single(field, message) };
+        let form_errors = match result {
+            Ok(()) => return visitor.redirect_with_outcome(&href(id.as_str()), FlashMessage::success(lang.text("idm-saved"))).await,
+            Err(ConnectionTestError::InvalidSettings(SourceChangeError::AlreadyExists)) => field_error(ID.to_owned(), lang.text("idm-id-taken")),
+            Err(ConnectionTestError::InvalidSettings(SourceChangeError::RevisionMismatch)) => general_error("idm-changed", String::new()),
+            Err(ConnectionTestError::InvalidSettings(SourceChangeError::InvalidSetting(invalid))) => {
                 let field =
-                    SETTINGS.iter().find(|setting| setting.name == invalid.setting).map(|setting| fields::id(setting));
-                at_field(
+                    SETTINGS.iter().find(|setting| setting.name == invalid.setting).map(|setting| fields::field_name(setting));
+                field_error(
                     field.unwrap_or_default(),
-                    format!("{}: {}", fields::words(lang, "idm-set-", invalid.setting), invalid.why),
+                    format!("{}: {}", fields::label(lang, "idm-set-", invalid.setting), invalid.reason),
                 )
             }
-            Err(Failure::Test(why)) => refusal("idm-test-failed", why),
-            Err(other) => refusal("idm-not-saved", other.to_string()),
+            Err(ConnectionTestError::Failed(reason)) => general_error("idm-test-failed", reason),
+            Err(other) => general_error("idm-not-saved", other.to_string()),
         };
-        self.draw(visitor, said).await
+        self.render(visitor, form_errors).await
     }
 }
 
 /// Shows the available presets or, if one is selected, its form.
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    if let Some(sheet) = Sheet::of_preset(&visitor, visitor.asked(PRESET)) {
-        return sheet.draw(&visitor, Said::default()).await;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    if let Some(form_view) = SourceFormView::from_preset(&visitor, visitor.query_param(PRESET)) {
+        return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
     let shell = visitor
-        .read(|view| visitor.see(view, Right::Administer).and_then(|_| visitor.shell(view, Place::IdentityManagers)));
-    let of =
-        |one: Kind| (kind(visitor.lang(), one.name()), PRESETS.iter().filter(|preset| preset.kind == one).collect());
-    Ok(page::show_console(StatusCode::OK, &KindsTemplate { shell: shell.await?, kinds: Kind::ALL.map(of).into() }))
+        .read(|view| visitor.authorize_read(view, Permission::Administer).and_then(|_| visitor.shell(view, MenuSection::IdentitySources)));
+    let presets_for =
+        |source_kind: SourceKind| (kind_label(visitor.lang(), source_kind.name()), PRESETS.iter().filter(|preset| preset.kind == source_kind).collect());
+    Ok(page::render_console(StatusCode::OK, &SourcePresetsPage { shell: shell.await?, kinds: SourceKind::ALL.map(presets_for).into() }))
 }
 
 pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call.page).await?;
+    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
     let (form, preset) = (visitor.form(), visitor.form().get(PRESET).unwrap_or_default());
-    let sheet = Sheet::of_preset(&visitor, preset).ok_or_else(|| visitor.visit.fail(PageFault::Stale))?;
-    if visitor.only_shows() {
-        return sheet.draw(&visitor, Said::default()).await;
+    let form_view = SourceFormView::from_preset(&visitor, preset).ok_or_else(|| visitor.page.fail(PageErrorKind::Stale))?;
+    if visitor.is_redisplay() {
+        return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
-    let Ok(id) = ManagerId::parse(&trimmed(form.get(ID).unwrap_or_default()).to_ascii_lowercase()) else {
-        return sheet
-            .draw(&visitor, Said { refusal: None, faults: Faults::one(ID, visitor.lang().text("idm-id-wrong")) })
+    let Ok(id) = SourceId::parse(&trim(form.get(ID).unwrap_or_default()).to_ascii_lowercase()) else {
+        return form_view
+            .render(&visitor, SourceFormErrors { refusal: None, faults: FormErrors::single(ID, visitor.lang().text("idm-id-wrong")) })
             .await;
     };
-    let change = Change { preset: Some(preset.to_owned()), values: sheet.stored.changes(form), if_revision: None };
+    let change = SourceChange { preset: Some(preset.to_owned()), values: form_view.initial.changes(form), if_revision: None };
     let change =
-        with_key(&asker(&visitor), visitor.realm(), change).await.map_err(|error| visitor.visit.store(error))?;
-    sheet.save(&visitor, &id, &change).await
+        with_generated_key(&request_context(&visitor), visitor.realm(), change).await.map_err(|error| visitor.page.store_error(error))?;
+    form_view.save(&visitor, &id, &change).await
 }
 
-pub(super) async fn show_change(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    Sheet::of_manager(&visitor, named(&visitor).await?.1).draw(&visitor, Said::default()).await
+pub(super) async fn show_edit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    SourceFormView::from_source(&visitor, load_source(&visitor).await?.1).render(&visitor, SourceFormErrors::default()).await
 }
 
-pub(super) async fn change(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call.page).await?;
-    let (id, manager) = named(&visitor).await?;
-    let (sheet, form) = (Sheet::of_manager(&visitor, manager), visitor.form());
-    if visitor.only_shows() {
-        return sheet.draw(&visitor, Said::default()).await;
+pub(super) async fn update(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_form(services, call.page).await?;
+    let (id, source) = load_source(&visitor).await?;
+    let (form_view, form) = (SourceFormView::from_source(&visitor, source), visitor.form());
+    if visitor.is_redisplay() {
+        return form_view.render(&visitor, SourceFormErrors::default()).await;
     }
-    let read = Revision(form.get(REVISION).and_then(|text| text.parse().ok()).unwrap_or_default());
-    let change = Change { preset: None, values: sheet.stored.changes(form), if_revision: Some(read) };
-    sheet.save(&visitor, &id, &change).await
+    let base_revision = Revision(form.get(REVISION).and_then(|text| text.parse().ok()).unwrap_or_default());
+    let change = SourceChange { preset: None, values: form_view.initial.changes(form), if_revision: Some(base_revision) };
+    form_view.save(&visitor, &id, &change).await
 }

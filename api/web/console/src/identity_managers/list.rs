@@ -5,17 +5,17 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity_sources::Status;
+use woad_identity::access::Permission;
+use woad_identity_sources::SourceView;
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
+use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{href, kind, warnings};
+use super::{href, kind_label, format_warnings};
 
-struct Line {
+struct SourceRow {
     href: String,
     name: String,
     kind: String,
@@ -25,32 +25,32 @@ struct Line {
 
 #[derive(Template)]
 #[template(path = "identity_managers.html")]
-struct ListTemplate {
-    shell: Shell,
+struct SourceListPage {
+    shell: PageLayout,
     manages: bool,
-    lines: Vec<Line>,
+    lines: Vec<SourceRow>,
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
-    let line = |one: Status| Line {
-        href: href(&one.id),
-        kind: kind(lang, one.kind),
-        enabled: one.enabled,
-        warnings: warnings(lang, &one).join(" "),
-        name: one.name,
+    let line = |source: SourceView| SourceRow {
+        href: href(&source.id),
+        kind: kind_label(lang, source.kind),
+        enabled: source.enabled,
+        warnings: format_warnings(lang, &source).join(" "),
+        name: source.name,
     };
     let template = visitor.read(|view| {
-        let lines = woad_identity_sources::statuses(view, &visitor.visit.call.realm, &visitor.caller)?
+        let lines = woad_identity_sources::list_source_views(view, &visitor.page.call.realm, &visitor.caller)?
             .into_iter()
             .map(line)
             .collect();
-        Ok(ListTemplate {
-            shell: visitor.shell(view, Place::IdentityManagers)?,
-            manages: visitor.has(view, Right::Administer)?,
+        Ok(SourceListPage {
+            shell: visitor.shell(view, MenuSection::IdentitySources)?,
+            manages: visitor.has_permission(view, Permission::Administer)?,
             lines,
         })
     });
-    Ok(page::show_console(StatusCode::OK, &template.await?))
+    Ok(page::render_console(StatusCode::OK, &template.await?))
 }

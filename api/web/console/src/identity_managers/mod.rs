@@ -1,6 +1,6 @@
 //! Identity sources: connecting a directory or a provider, checking its status, and previewing its settings for a user.
 
-mod act;
+mod actions;
 mod fields;
 mod form;
 mod list;
@@ -9,17 +9,17 @@ mod show;
 #[cfg(test)]
 mod tests;
 
-use woad_connectors::Asker;
-use woad_http::page::PageFault;
+use woad_connectors::SourceRequestContext;
+use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
-use woad_identity::ManagerId;
-use woad_identity_sources::{Attention, Status};
+use woad_identity::SourceId;
+use woad_identity_sources::{SourceWarning, SourceView};
 use woad_ui::error::PageError;
-use woad_ui::moment;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::time_format;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-const LIST: &str = "/identity-managers";
+const LIST_PATH: &str = "/identity-managers";
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
@@ -27,47 +27,47 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/identity-managers/new", form::show_new),
         Route::post("/identity-managers/new", form::create),
         Route::get("/identity-managers/{id}", show::show),
-        Route::post("/identity-managers/{id}", act::act),
-        Route::get("/identity-managers/{id}/change", form::show_change),
-        Route::post("/identity-managers/{id}/change", form::change),
+        Route::post("/identity-managers/{id}", actions::submit),
+        Route::get("/identity-managers/{id}/change", form::show_edit),
+        Route::post("/identity-managers/{id}/change", form::update),
     ]
 }
 
 /// Returns the URL of an identity source's page.
 pub(crate) fn href(id: &str) -> String {
-    format!("{LIST}/{id}")
+    format!("{LIST_PATH}/{id}")
 }
 
 /// Returns a sentence for each problem that needs an administrator's attention.
-pub(crate) fn warnings(lang: Lang, manager: &Status) -> Vec<String> {
-    let on = |key, ms| lang.with(key, "day", moment::day(lang, ms).words);
-    let words = |attention: &Attention| match *attention {
-        Attention::SecretEnds { ends_ms } => on("idm-secret-ends", ends_ms.saturating_sub(1)),
-        Attention::CertificateEnds { ends_ms } => on("idm-certificate-ends", ends_ms),
-        Attention::KeyEnds { ends_ms } => on("idm-key-ends", ends_ms),
-        Attention::NoKey => lang.text("idm-no-key"),
-        Attention::Waiting { people } => lang.with("idm-waiting", "count", people),
-        Attention::SyncFailed => lang.text("idm-sync-failed"),
-        Attention::MetadataFailed => lang.text("idm-metadata-failed"),
+pub(crate) fn format_warnings(lang: Lang, source: &SourceView) -> Vec<String> {
+    let with_day = |key, ms| lang.with(key, "day", time_format::format_date(lang, ms).words);
+    let describe = |warning: &SourceWarning| match *warning {
+        SourceWarning::SecretEnds { ends_ms } => with_day("idm-secret-ends", ends_ms.saturating_sub(1)),
+        SourceWarning::CertificateEnds { ends_ms } => with_day("idm-certificate-ends", ends_ms),
+        SourceWarning::KeyEnds { ends_ms } => with_day("idm-key-ends", ends_ms),
+        SourceWarning::NoKey => lang.text("idm-no-key"),
+        SourceWarning::Waiting { people: users } => lang.with("idm-waiting", "count", users),
+        SourceWarning::SyncFailed => lang.text("idm-sync-failed"),
+        SourceWarning::MetadataFailed => lang.text("idm-metadata-failed"),
     };
-    manager.attention.iter().map(words).collect()
+    source.attention.iter().map(describe).collect()
 }
 
 /// Loads the status of the identity source named in the path.
-async fn named(visitor: &Visitor) -> Result<(ManagerId, Status), PageError> {
-    let id = ManagerId::parse(visitor.path(0)).map_err(|_| visitor.visit.fail(PageFault::NotFound))?;
+async fn load_source(visitor: &AuthenticatedRequest) -> Result<(SourceId, SourceView), PageError> {
+    let id = SourceId::parse(visitor.path_param(0)).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))?;
     let status = visitor
-        .read(|view| woad_identity_sources::status(view, &visitor.visit.call.realm, &id, &visitor.caller))
+        .read(|view| woad_identity_sources::find_source_view(view, &visitor.page.call.realm, &id, &visitor.caller))
         .await?;
-    Ok((id, status.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?))
+    Ok((id, status.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?))
 }
 
-fn asker(visitor: &Visitor) -> Asker<'_> {
-    Asker { caller: visitor.caller.clone(), ..Asker::of(&visitor.visit.services, &visitor.visit.call.context) }
+fn request_context(visitor: &AuthenticatedRequest) -> SourceRequestContext<'_> {
+    SourceRequestContext { caller: visitor.caller.clone(), ..SourceRequestContext::anonymous(&visitor.page.services, &visitor.page.call.context) }
 }
 
 /// Returns the display name of a kind of identity source.
-fn kind(lang: Lang, name: &str) -> String {
+fn kind_label(lang: Lang, name: &str) -> String {
     match name {
         "ldap" => lang.text("idm-kind-directory"),
         "endpoint" => lang.text("idm-kind-endpoint"),

@@ -5,34 +5,34 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity::idm::{Feed, Report};
-use woad_identity_sources::setting::{self, Setting};
-use woad_identity_sources::{Key, Preview, Snapshot, Status};
+use woad_identity::access::Permission;
+use woad_identity::identity_source::{MetadataFeed, SyncReport};
+use woad_identity_sources::setting::{self, SourceSetting};
+use woad_identity_sources::{ScimKeyView, MappingPreview, AccountSnapshot, SourceView};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{moment, page};
+use woad_ui::menu::MenuSection;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{time_format, page};
 
-use super::{fields, href, kind, named, warnings};
+use super::{fields, href, kind_label, load_source, format_warnings};
 
 /// The output of an action, which is shown only in its response.
 #[derive(Default)]
-pub(super) struct Brought {
+pub(super) struct ActionOutput {
     /// A newly generated key for the SCIM endpoint.
     pub(super) key: Option<String>,
     /// The user for whom a preview was requested.
     pub(super) person: String,
     /// The preview, or the reason it failed.
-    pub(super) preview: Option<Result<Preview, String>>,
+    pub(super) preview: Option<Result<MappingPreview, String>>,
 }
 
 #[derive(Template)]
 #[template(path = "identity_manager.html")]
-struct ManagerTemplate {
-    shell: Shell,
+struct SourcePage {
+    shell: PageLayout,
     csrf: String,
     at: String,
     manages: bool,
@@ -45,13 +45,13 @@ struct ManagerTemplate {
     keys: Vec<(String, String)>,
     /// For each part of an account: its label, its current value and its previewed value.
     account: Vec<[String; 3]>,
-    manager: Status,
-    brought: Brought,
+    manager: SourceView,
+    brought: ActionOutput,
 }
 
 /// Summarises a metadata load. A load is recorded only if it was requested manually or found changes.
-fn last_load(lang: Lang, report: &Report, feeds: &[Feed]) -> (String, Vec<(String, String)>) {
-    let number = |count: u64| lang.number(usize::try_from(count).unwrap_or(usize::MAX));
+fn summarise_metadata_load(lang: Lang, report: &SyncReport, feeds: &[MetadataFeed]) -> (String, Vec<(String, String)>) {
+    let number = |count: u64| lang.format_number(usize::try_from(count).unwrap_or(usize::MAX));
     let counts = [
         ("idm-count-institutes", report.read),
         ("idm-count-added", report.created),
@@ -62,13 +62,13 @@ fn last_load(lang: Lang, report: &Report, feeds: &[Feed]) -> (String, Vec<(Strin
     let counts =
         counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), number(count)));
     let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
-        (feed.url.clone(), lang.with("idm-feed-until", "time", moment::minute(lang, feed.valid_until_ms).words))
+        (feed.url.clone(), lang.with("idm-feed-until", "time", time_format::format_date_time(lang, feed.valid_until_ms).words))
     });
     let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-change" };
-    (lang.with(key, "time", moment::minute(lang, report.ended_ms).words), counts.chain(ends).collect())
+    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.chain(ends).collect())
 }
 
-fn last(lang: Lang, report: &Report) -> (String, Vec<(String, String)>) {
+fn summarise_sync(lang: Lang, report: &SyncReport) -> (String, Vec<(String, String)>) {
     let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-read" };
     let counts = [
         ("idm-count-read", report.read),
@@ -80,19 +80,19 @@ fn last(lang: Lang, report: &Report) -> (String, Vec<(String, String)>) {
         ("idm-count-waiting", report.waiting),
     ];
     let counts = counts.into_iter().filter(|(key, count)| *count != 0 || *key == "idm-count-read");
-    let counts = counts.map(|(key, count)| (lang.text(key), lang.number(usize::try_from(count).unwrap_or(usize::MAX))));
-    (lang.with(key, "time", moment::minute(lang, report.ended_ms).words), counts.collect())
+    let counts = counts.map(|(key, count)| (lang.text(key), lang.format_number(usize::try_from(count).unwrap_or(usize::MAX))));
+    (lang.with(key, "time", time_format::format_date_time(lang, report.ended_ms).words), counts.collect())
 }
 
-fn key(lang: Lang, key: &Key) -> (String, String) {
+fn describe_key(lang: Lang, key: &ScimKeyView) -> (String, String) {
     let days = [("idm-key-made", key.created_ms), ("idm-key-used", key.used_ms), ("idm-key-until", key.ends_ms)];
     let days =
-        days.into_iter().filter(|(_, ms)| *ms != 0).map(|(key, ms)| lang.with(key, "day", moment::day(lang, ms).words));
+        days.into_iter().filter(|(_, ms)| *ms != 0).map(|(key, ms)| lang.with(key, "day", time_format::format_date(lang, ms).words));
     (key.id.clone(), days.collect::<Vec<_>>().join(" · "))
 }
 
-fn account(lang: Lang, preview: &Preview) -> Vec<[String; 3]> {
-    let parts = |account: &Snapshot| {
+fn account_comparison(lang: Lang, preview: &MappingPreview) -> Vec<[String; 3]> {
+    let parts = |account: &AccountSnapshot| {
         let attributes: Vec<String> =
             account.attributes.iter().map(|(name, value)| format!("{name}={value}")).collect();
         let status = lang.text(if account.active { "idm-active" } else { "idm-count-suspended" });
@@ -115,12 +115,12 @@ fn account(lang: Lang, preview: &Preview) -> Vec<[String; 3]> {
     rows.map(|(key, (before, after))| [lang.text(key), before, after]).collect()
 }
 
-pub(super) async fn draw(visitor: &Visitor, manager: Status, brought: Brought) -> Result<Response, PageError> {
+pub(super) async fn render(visitor: &AuthenticatedRequest, source: SourceView, output: ActionOutput) -> Result<Response, PageError> {
     let read =
-        visitor.read(|view| Ok((visitor.shell(view, Place::IdentityManagers)?, visitor.has(view, Right::Administer)?)));
-    let ((shell, manages), lang) = (read.await?, visitor.lang());
+        visitor.read(|view| Ok((visitor.shell(view, MenuSection::IdentitySources)?, visitor.has_permission(view, Permission::Administer)?)));
+    let ((shell, can_manage), lang) = (read.await?, visitor.lang());
     let fact =
-        |one: &Setting| Some((fields::words(lang, "idm-set-", one.name), manager.settings.get(one.name)?.clone()));
+        |item: &SourceSetting| Some((fields::label(lang, "idm-set-", item.name), source.settings.get(item.name)?.clone()));
     let facts = [
         setting::SERVERS,
         setting::BASE,
@@ -133,33 +133,33 @@ pub(super) async fn draw(visitor: &Visitor, manager: Status, brought: Brought) -
         setting::GROUP_PARENT,
     ];
     let own = [
-        ("idm-id", Some(&manager.id)),
-        ("idm-redirect-uri", manager.redirect_uri.as_ref().filter(|_| manager.metadata_url.is_none())),
-        ("idm-metadata-url", manager.metadata_url.as_ref()),
-        ("idm-scim-url", manager.scim_url.as_ref()),
+        ("idm-id", Some(&source.id)),
+        ("idm-redirect-uri", source.redirect_uri.as_ref().filter(|_| source.metadata_url.is_none())),
+        ("idm-metadata-url", source.metadata_url.as_ref()),
+        ("idm-scim-url", source.scim_url.as_ref()),
     ];
     let own = own.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
-    let template = ManagerTemplate {
+    let template = SourcePage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
-        at: href(&manager.id),
-        manages,
-        kind: kind(lang, manager.kind),
-        warnings: warnings(lang, &manager),
+        at: href(&source.id),
+        manages: can_manage,
+        kind: kind_label(lang, source.kind),
+        warnings: format_warnings(lang, &source),
         facts: own.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
-        last: manager.sync.as_ref().and_then(|sync| {
+        last: source.sync.as_ref().and_then(|sync| {
             let report = sync.last.as_ref()?;
-            Some(if manager.metadata_url.is_some() { last_load(lang, report, &sync.feeds) } else { last(lang, report) })
+            Some(if source.metadata_url.is_some() { summarise_metadata_load(lang, report, &sync.feeds) } else { summarise_sync(lang, report) })
         }),
-        keys: manager.keys.iter().map(|one| key(lang, one)).collect(),
-        account: brought.preview.iter().flatten().flat_map(|preview| account(lang, preview)).collect(),
-        manager,
-        brought,
+        keys: source.keys.iter().map(|item| describe_key(lang, item)).collect(),
+        account: output.preview.iter().flatten().flat_map(|preview| account_comparison(lang, preview)).collect(),
+        manager: source,
+        brought: output,
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, named(&visitor).await?.1, Brought::default()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, load_source(&visitor).await?.1, ActionOutput::default()).await
 }

@@ -1,41 +1,41 @@
 //! Tests of the identity source pages that need no external server.
 
 use woad_identity_sources::setting::{PRESETS, SETTINGS};
-use woad_ui::text::Lang;
+use woad_ui::i18n::Lang;
 
 use super::fields;
-use crate::testing::{Page, World};
+use crate::testing::{PageExt, ConsoleFixture};
 
-const NEW: &str = "/identity-managers/new";
+const NEW_PATH: &str = "/identity-managers/new";
 
 #[test]
 fn every_setting_has_a_label() {
     for setting in SETTINGS {
-        assert_ne!(fields::words(Lang::De, "idm-set-", setting.name), setting.name);
+        assert_ne!(fields::label(Lang::De, "idm-set-", setting.name), setting.name);
     }
 }
 
 #[tokio::test]
-async fn every_preset_has_a_form_that_can_be_sent() {
-    let world = World::new();
-    let ada = world.browser("ada");
-    let kinds = ada.get(NEW).await;
+async fn every_preset_has_a_submittable_form() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let kinds = ada.get(NEW_PATH).await;
     for preset in PRESETS {
-        let path = format!("{NEW}?preset={}", preset.id);
-        assert!(kinds.says(&path));
-        let answer = ada.answer_to(&path, &ada.get(&path).await, NEW, &[("id", "not an id")]).await;
-        assert!(answer.status == 400 && answer.says("lower-case letters"), "{}: {}", preset.id, answer.text);
+        let path = format!("{NEW_PATH}?preset={}", preset.id);
+        assert!(kinds.contains_text(&path));
+        let response = ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "not an id")]).await;
+        assert!(response.status == 400 && response.contains_text("lower-case letters"), "{}: {}", preset.id, response.text);
     }
 }
 
 #[tokio::test]
-async fn settings_that_fail_their_test_are_saved_only_on_purpose_and_no_secret_comes_back() {
-    let world = World::new();
-    let (ada, path) = (world.browser("ada"), format!("{NEW}?preset=google"));
+async fn failing_settings_are_saved_only_on_request_and_secrets_are_not_echoed() {
+    let fixture = ConsoleFixture::new();
+    let (ada, path) = (fixture.browser("ada"), format!("{NEW_PATH}?preset=google"));
     let defaults: Vec<(String, &str)> = woad_identity_sources::setting::SETTINGS
         .iter()
         .filter(|setting| !["", "false"].contains(&setting.default))
-        .map(|setting| (super::fields::id(setting), setting.default))
+        .map(|setting| (super::fields::field_name(setting), setting.default))
         .collect();
     let typed = [
         ("id", "Google"),
@@ -44,33 +44,33 @@ async fn settings_that_fail_their_test_are_saved_only_on_purpose_and_no_secret_c
         ("secret-client_secret", "s3cret-value"),
     ];
     let fields: Vec<_> = defaults.iter().map(|(id, value)| (id.as_str(), *value)).chain(typed).collect();
-    let refused = ada.answer_to(&path, &ada.get(&path).await, NEW, &fields).await;
+    let error = ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &fields).await;
     assert!(
-        refused.says("The test failed") && refused.says("1234") && !refused.says("s3cret-value"),
+        error.contains_text("The test failed") && error.contains_text("1234") && !error.contains_text("s3cret-value"),
         "{}",
-        refused.text
+        error.text
     );
     assert_eq!(ada.get("/identity-managers/google").await.status, 404);
 
-    let saved = ada.answer_to(NEW, &refused, NEW, &[fields.as_slice(), &[("untested", "true")]].concat()).await;
+    let saved = ada.submit_form_to(NEW_PATH, &error, NEW_PATH, &[fields.as_slice(), &[("untested", "true")]].concat()).await;
     assert!(saved.location().starts_with("/identity-managers/google?"), "{}", saved.text);
-    assert!(ada.get("/identity-managers/google").await.says("/login/with/google/back"));
+    assert!(ada.get("/identity-managers/google").await.contains_text("/login/with/google/back"));
     let form = ada.get("/identity-managers/google/change").await;
-    assert!(form.says("It is set") && !form.says("s3cret-value"));
-    assert_eq!(world.browser("mira").get("/identity-managers/google/change").await.status, 403);
+    assert!(form.contains_text("It is set") && !form.contains_text("s3cret-value"));
+    assert_eq!(fixture.browser("mira").get("/identity-managers/google/change").await.status, 403);
 }
 
 #[tokio::test]
-async fn a_scim_key_is_asked_for_on_the_overview_and_shown_once() {
-    let world = World::new();
-    let (ada, path, at) = (world.browser("ada"), format!("{NEW}?preset=scim"), "/identity-managers/hr");
-    ada.answer_to(&path, &ada.get(&path).await, NEW, &[("id", "hr"), ("enabled", "true"), ("scim", "true")]).await;
-    assert!(ada.get("/overview").await.says("has no SCIM key"));
-    let csrf = ada.get(at).await.field("csrf");
-    assert!(ada.post(at, &[("csrf", &csrf), ("act", "add-key")]).await.says("id=\"scim-key\""));
-    assert!(!ada.get(at).await.says("id=\"scim-key\"") && !ada.get("/overview").await.says("has no SCIM key"));
+async fn missing_scim_key_is_flagged_on_dashboard_and_new_key_is_shown_once() {
+    let fixture = ConsoleFixture::new();
+    let (ada, path, at) = (fixture.browser("ada"), format!("{NEW_PATH}?preset=scim"), "/identity-managers/hr");
+    ada.submit_form_to(&path, &ada.get(&path).await, NEW_PATH, &[("id", "hr"), ("enabled", "true"), ("scim", "true")]).await;
+    assert!(ada.get("/overview").await.contains_text("has no SCIM key"));
+    let csrf = ada.get(at).await.field_value("csrf");
+    assert!(ada.post(at, &[("csrf", &csrf), ("act", "add-key")]).await.contains_text("id=\"scim-key\""));
+    assert!(!ada.get(at).await.contains_text("id=\"scim-key\"") && !ada.get("/overview").await.contains_text("has no SCIM key"));
 
-    assert!(ada.post(at, &[("csrf", &csrf), ("act", "delete")]).await.says("Delete hr?"));
+    assert!(ada.post(at, &[("csrf", &csrf), ("act", "delete")]).await.contains_text("Delete hr?"));
     ada.post(at, &[("csrf", &csrf), ("act", "delete"), ("sure", "hr")]).await;
     assert_eq!(ada.get(at).await.status, 404);
 }

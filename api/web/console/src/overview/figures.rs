@@ -1,19 +1,19 @@
 //! Usage statistics for the last two weeks. Each has a number, a description with a comparison, and a sparkline.
 
 use fluent_bundle::FluentArgs;
-use woad_identity::figures::{Course, Fortnight};
-use woad_ui::text::Lang;
+use woad_identity::stats::{DailySeries, UsageStats};
+use woad_ui::i18n::Lang;
 
 /// The width of one day in SVG units. `HEIGHT` is the height of the sparkline.
-const DAY: usize = 10;
+const DAY_WIDTH: usize = 10;
 const HEIGHT: u64 = 26;
 /// The margin above and below the sparkline, so that it is not clipped.
 const MARGIN: u64 = 2;
 /// Differences below this percentage are reported as no change.
-const SAME: u64 = 5;
+const UNCHANGED_PERCENT: u64 = 5;
 
 /// One statistic on the dashboard.
-pub(super) struct Figure {
+pub(super) struct StatView {
     /// The formatted total.
     pub(super) number: String,
     /// The description, with a comparison to the previous two weeks.
@@ -22,46 +22,46 @@ pub(super) struct Figure {
     pub(super) points: String,
 }
 
-/// Builds the statistics that the caller may see; empty if nothing has been counted yet. `people` is the total number
+/// Builds the statistics that the caller may see; empty if nothing has been counted yet. `user_count` is the total number
 /// of users.
-pub(super) fn of(lang: Lang, fortnight: &Fortnight, people: Option<usize>) -> Vec<Figure> {
-    let Fortnight { sign_ins, people: signed_in, tokens } = fortnight;
+pub(super) fn build(lang: Lang, usage: &UsageStats, user_count: Option<usize>) -> Vec<StatView> {
+    let UsageStats { sign_ins, users: signed_in, tokens } = usage;
     let all = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
-    let known: Vec<(&str, &Course)> = all.into_iter().filter_map(|(key, of)| Some((key, of.as_ref()?))).collect();
-    if known.iter().all(|(_, course)| course.total == 0) {
+    let known: Vec<(&str, &DailySeries)> = all.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
+    if known.iter().all(|(_, series)| series.total == 0) {
         return Vec::new();
     }
-    let figure = |(key, course): (&str, &Course)| {
+    let to_stat = |(key, series): (&str, &DailySeries)| {
         let mut args = FluentArgs::new();
-        args.set("count", course.total);
-        args.set("all", lang.number(people.unwrap_or_default()));
-        let what = lang.format(key, &args);
-        let words = match compared(lang, course) {
-            Some(how) => with(lang, what, how),
-            None => what,
+        args.set("count", series.total);
+        args.set("all", lang.format_number(user_count.unwrap_or_default()));
+        let label = lang.format(key, &args);
+        let message = match describe_trend(lang, series) {
+            Some(trend) => join_comparison(lang, label, trend),
+            None => label,
         };
-        Figure {
-            number: lang.number(usize::try_from(course.total).unwrap_or(usize::MAX)),
-            words,
-            points: points(&course.days),
+        StatView {
+            number: lang.format_number(usize::try_from(series.total).unwrap_or(usize::MAX)),
+            words: message,
+            points: sparkline_points(&series.days),
         }
     };
-    known.into_iter().map(figure).collect()
+    known.into_iter().map(to_stat).collect()
 }
 
-fn with(lang: Lang, what: String, how: String) -> String {
+fn join_comparison(lang: Lang, label: String, trend: String) -> String {
     let mut args = FluentArgs::new();
-    args.set("what", what);
-    args.set("how", how);
+    args.set("what", label);
+    args.set("how", trend);
     lang.format("overview-compared", &args)
 }
 
 /// Describes the change from the previous period. Returns `None` if there is nothing to compare with.
-fn compared(lang: Lang, course: &Course) -> Option<String> {
-    let before = course.before.filter(|before| *before != 0)?;
-    let percent = course.total.abs_diff(before).saturating_mul(100) / before;
-    Some(match course.total / before {
-        _ if percent < SAME => lang.text("overview-same"),
+fn describe_trend(lang: Lang, series: &DailySeries) -> Option<String> {
+    let before = series.previous_total.filter(|before| *before != 0)?;
+    let percent = series.total.abs_diff(before).saturating_mul(100) / before;
+    Some(match series.total / before {
+        _ if percent < UNCHANGED_PERCENT => lang.text("overview-same"),
         0 => lang.with("overview-fewer", "percent", percent),
         1 => lang.with("overview-more", "percent", percent),
         times => lang.with("overview-times", "times", times),
@@ -69,11 +69,11 @@ fn compared(lang: Lang, course: &Course) -> Option<String> {
 }
 
 /// Returns the sparkline's points from left to right, with the highest value at the top.
-fn points(days: &[u64]) -> String {
+fn sparkline_points(days: &[u64]) -> String {
     let highest = days.iter().copied().max().unwrap_or_default().max(1);
-    let point = |(place, number): (usize, &u64)| {
-        let above = HEIGHT.saturating_mul(*number) / highest;
-        format!("{},{}", place * DAY, MARGIN + HEIGHT - above.min(HEIGHT))
+    let point = |(index, number): (usize, &u64)| {
+        let height = HEIGHT.saturating_mul(*number) / highest;
+        format!("{},{}", index * DAY_WIDTH, MARGIN + HEIGHT - height.min(HEIGHT))
     };
     days.iter().enumerate().map(point).collect::<Vec<_>>().join(" ")
 }

@@ -1,21 +1,21 @@
 //! A one-line summary of cluster health, for realms whose operators allow it.
 
 use fluent_bundle::FluentArgs;
-use woad_http::{Fares, Services};
+use woad_http::{ClusterHealthSummary, Services};
 use woad_identity::realm::Realm;
-use woad_ui::moment;
-use woad_ui::text::Lang;
+use woad_ui::time_format;
+use woad_ui::i18n::Lang;
 
 /// Returns a summary such as "All three nodes are up. The last backup is 40 minutes old."
-pub(super) fn line(lang: Lang, realm: &Realm, services: &Services, now: u64) -> Option<String> {
-    let fares = services.cluster.as_ref().filter(|_| realm.cluster_health)?.fares()?;
-    let Fares { nodes, answering, saved_ms } = fares;
+pub(super) fn summarise(lang: Lang, realm: &Realm, services: &Services, now: u64) -> Option<String> {
+    let health = services.cluster.as_ref().filter(|_| realm.cluster_health)?.health_summary()?;
+    let ClusterHealthSummary { nodes, reachable: answering, last_backup_ms: saved_ms } = health;
     let mut args = FluentArgs::new();
     args.set("count", nodes);
     args.set("answering", answering);
     let nodes = lang.format(if answering == nodes { "overview-nodes" } else { "overview-nodes-some" }, &args);
     let backup = match saved_ms {
-        Some(at) => lang.with("overview-backup", "span", moment::span(lang, now.saturating_sub(at) / 1000)),
+        Some(at) => lang.with("overview-backup", "span", time_format::format_duration(lang, now.saturating_sub(at) / 1000)),
         None => lang.text("overview-no-backup"),
     };
     Some(format!("{nodes} {backup}"))

@@ -1,9 +1,9 @@
 //! `/overview`: the admin dashboard, with pending tasks, usage statistics and recent changes.
 
-mod figures;
+mod stats;
 mod health;
-mod needs;
-mod run;
+mod tasks;
+mod expiry_approval;
 mod show;
 
 #[cfg(test)]
@@ -14,7 +14,7 @@ use woad_http::{Route, Services};
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/overview", show::show),
-        Route::get("/overview/ends", run::show),
-        Route::post("/overview/ends", run::submit),
+        Route::get("/overview/ends", expiry_approval::show),
+        Route::post("/overview/ends", expiry_approval::submit),
     ]
 }

@@ -7,49 +7,49 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::lifecycle::{self, Shown, SpareError};
+use woad_enrolment::lifecycle::{self, ExpiryListEntry, ExemptError};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity::ending::{Cause, Stage, Whose};
+use woad_identity::access::Permission;
+use woad_identity::expiry::{ExpiryCause, ExpiryStage, LifecycleSubject};
 use woad_identity::{ClientId, UserId, realm};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::applications;
+use crate::clients;
 
 const PATH: &str = "/overview/ends";
 /// The form field with the account or client to exempt.
 const KEEP: &str = "keep";
 /// The number of expiries read, or approved, at once.
-const PIECE: usize = 500;
+const BATCH_SIZE: usize = 500;
 /// The maximum number of batches read for one page.
-const PIECES: usize = 40;
+const MAX_BATCHES: usize = 40;
 /// The maximum number of entries listed on the page.
-const NAMED: usize = 100;
+const MAX_LISTED: usize = 100;
 
 #[derive(Template)]
 #[template(path = "overview_ends.html")]
-struct EndsTemplate {
-    shell: Shell,
+struct ExpiryApprovalPage {
+    shell: PageLayout,
     csrf: String,
     title: String,
     /// The fingerprint of the list that the user confirms.
     sure: String,
     /// Whether the list has changed since the page was last shown.
     changed: bool,
-    lines: Vec<Line>,
+    lines: Vec<PendingExpiryRow>,
     /// Text such as "And 12 more"; empty if all entries are listed.
     more: String,
 }
 
 /// An account or a client whose expiry awaits approval.
-struct Line {
+struct PendingExpiryRow {
     name: String,
     href: String,
     /// The pending action. `why` is its cause.
@@ -59,17 +59,17 @@ struct Line {
     keep: (String, String),
 }
 
-impl Line {
-    fn of(lang: Lang, one: &Shown) -> Self {
-        let (href, value) = match &one.whose {
-            Whose::Person(id) => (format!("/people/{id}"), format!("account/{id}")),
-            Whose::Client(id) => (applications::href(id, ""), format!("client/{id}")),
+impl PendingExpiryRow {
+    fn from_entry(lang: Lang, entry: &ExpiryListEntry) -> Self {
+        let (href, value) = match &entry.subject {
+            LifecycleSubject::User(id) => (format!("/people/{id}"), format!("account/{id}")),
+            LifecycleSubject::Client(id) => (clients::href(id, ""), format!("client/{id}")),
         };
-        let name = if one.name.is_empty() { one.whose.to_string() } else { one.name.clone() };
+        let name = if entry.name.is_empty() { entry.subject.to_string() } else { entry.name.clone() };
         Self {
             href,
-            what: lang.text(if one.stage == Stage::PendingRemoval { "overview-removed" } else { "overview-suspended" }),
-            why: lang.text(if one.cause == Cause::Unused { "overview-unused" } else { "overview-ended" }),
+            what: lang.text(if entry.stage == ExpiryStage::PendingRemoval { "overview-removed" } else { "overview-suspended" }),
+            why: lang.text(if entry.cause == ExpiryCause::Unused { "overview-unused" } else { "overview-ended" }),
             keep: (value, lang.with("overview-keep", "name", name.as_str())),
             name,
         }
@@ -77,25 +77,25 @@ impl Line {
 }
 
 /// Parses the account or client from a button's value.
-fn named(value: &str) -> Option<Whose> {
+fn parse_subject(value: &str) -> Option<LifecycleSubject> {
     match value.split_once('/')? {
-        ("account", id) => UserId::parse(id).ok().map(Whose::Person),
-        ("client", id) => ClientId::parse(id).ok().map(Whose::Client),
+        ("account", id) => UserId::parse(id).ok().map(LifecycleSubject::User),
+        ("client", id) => ClientId::parse(id).ok().map(LifecycleSubject::Client),
         _ => None,
     }
 }
 
 /// Lists all expiries that await approval.
-async fn waiting(visitor: &Visitor) -> Result<Vec<Shown>, PageError> {
+async fn list_pending(visitor: &AuthenticatedRequest) -> Result<Vec<ExpiryListEntry>, PageError> {
     let (mut all, mut after) = (Vec::new(), None);
-    for _ in 0..PIECES {
-        let look = visitor.read(|view| {
-            visitor.see(view, Right::Administer)?;
-            lifecycle::list(view, visitor.realm(), after.as_ref(), PIECE, &visitor.caller)
+    for _ in 0..MAX_BATCHES {
+        let read = visitor.read(|view| {
+            visitor.authorize_read(view, Permission::Administer)?;
+            lifecycle::list(view, visitor.realm(), after.as_ref(), BATCH_SIZE, &visitor.caller)
         });
-        let some = look.await?;
-        after = some.last().filter(|_| some.len() == PIECE).map(|last| last.whose.clone());
-        all.extend(some.into_iter().filter(|one| one.waits));
+        let batch = read.await?;
+        after = batch.last().filter(|_| batch.len() == BATCH_SIZE).map(|last| last.subject.clone());
+        all.extend(batch.into_iter().filter(|entry| entry.awaits_approval));
         if after.is_none() {
             break;
         }
@@ -104,68 +104,68 @@ async fn waiting(visitor: &Visitor) -> Result<Vec<Shown>, PageError> {
 }
 
 /// Returns a value that identifies exactly these expiries.
-fn fingerprint(all: &[Shown]) -> String {
+fn fingerprint(all: &[ExpiryListEntry]) -> String {
     let mut hasher = DefaultHasher::new();
-    for one in all {
-        (&one.whose, one.stage.name()).hash(&mut hasher);
+    for entry in all {
+        (&entry.subject, entry.stage.name()).hash(&mut hasher);
     }
     format!("{} {:x}", all.len(), hasher.finish())
 }
 
-async fn draw(visitor: &Visitor, all: &[Shown], changed: bool) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], changed: bool) -> Result<Response, PageError> {
     let lang = visitor.lang();
-    let shell = visitor.read(|view| visitor.shell(view, Place::Overview)).await?;
-    let more = all.len().saturating_sub(NAMED);
-    let template = EndsTemplate {
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Overview)).await?;
+    let more = all.len().saturating_sub(MAX_LISTED);
+    let template = ExpiryApprovalPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
         title: lang.with("overview-ends-title", "count", all.len()),
         sure: fingerprint(all),
         changed,
-        lines: all.iter().take(NAMED).map(|one| Line::of(lang, one)).collect(),
+        lines: all.iter().take(MAX_LISTED).map(|entry| PendingExpiryRow::from_entry(lang, entry)).collect(),
         more: if more == 0 { String::new() } else { lang.with("overview-ends-more", "count", more) },
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let all = waiting(&visitor).await?;
-    draw(&visitor, &all, false).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let all = list_pending(&visitor).await?;
+    render(&visitor, &all, false).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let all = waiting(&visitor).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &all, false).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let all = list_pending(&visitor).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &all, false).await;
     }
-    if let Some(whose) = visitor.form().get(KEEP).and_then(named) {
-        return keep(&visitor, &all, &whose).await;
+    if let Some(subject) = visitor.form().get(KEEP).and_then(parse_subject) {
+        return exempt(&visitor, &all, &subject).await;
     }
-    if !visitor.is_sure(&fingerprint(&all)) {
-        return draw(&visitor, &all, true).await;
+    if !visitor.has_confirmed(&fingerprint(&all)) {
+        return render(&visitor, &all, true).await;
     }
-    let ends: Vec<(Whose, Stage)> = all.into_iter().map(|one| (one.whose, one.stage)).collect();
-    let mut agreed = 0;
-    for some in ends.chunks(PIECE) {
-        agreed += visitor.transact(|tx| lifecycle::approve(tx, visitor.realm(), some, &visitor.caller)).await?;
+    let expiries: Vec<(LifecycleSubject, ExpiryStage)> = all.into_iter().map(|entry| (entry.subject, entry.stage)).collect();
+    let mut approved = 0;
+    for batch in expiries.chunks(BATCH_SIZE) {
+        approved += visitor.transact(|tx| lifecycle::approve(tx, visitor.realm(), batch, &visitor.caller)).await?;
     }
-    visitor.tell("/overview", Outcome::good(visitor.lang().with("overview-agreed", "count", agreed))).await
+    visitor.redirect_with_outcome("/overview", FlashMessage::success(visitor.lang().with("overview-agreed", "count", approved))).await
 }
 
 /// Exempts an account or a client from the pending expiry.
-async fn keep(visitor: &Visitor, all: &[Shown], whose: &Whose) -> Result<Response, PageError> {
-    let done = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
-        Some(realm) => lifecycle::spare(tx, &realm, whose, &visitor.caller),
-        None => Ok(TxDecision::NoWrite(Err(SpareError::NoSuchClient))),
+async fn exempt(visitor: &AuthenticatedRequest, all: &[ExpiryListEntry], subject: &LifecycleSubject) -> Result<Response, PageError> {
+    let result = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
+        Some(realm) => lifecycle::exempt(tx, &realm, subject, &visitor.caller),
+        None => Ok(TxDecision::NoWrite(Err(ExemptError::ClientNotFound))),
     });
-    let (lang, one) = (visitor.lang(), all.iter().find(|one| one.whose == *whose));
-    let name = one.map_or_else(|| whose.to_string(), |one| one.name.clone());
-    let outcome = match done.await? {
-        Ok(()) => Outcome::good(lang.with("overview-kept", "name", name)),
-        Err(SpareError::EndDate) => Outcome::bad(lang.with("overview-not-kept-ended", "name", name)),
-        Err(_) => Outcome::bad(lang.with("overview-not-kept", "name", name)),
+    let (lang, entry) = (visitor.lang(), all.iter().find(|entry| entry.subject == *subject));
+    let name = entry.map_or_else(|| subject.to_string(), |entry| entry.name.clone());
+    let outcome = match result.await? {
+        Ok(()) => FlashMessage::success(lang.with("overview-kept", "name", name)),
+        Err(ExemptError::EndTimePassed) => FlashMessage::failure(lang.with("overview-not-kept-ended", "name", name)),
+        Err(_) => FlashMessage::failure(lang.with("overview-not-kept", "name", name)),
     };
-    visitor.tell(PATH, outcome).await
+    visitor.redirect_with_outcome(PATH, outcome).await
 }

@@ -4,114 +4,114 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Read as _, View};
+use raft_store_core::{AbortError, Read as _, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::{self, Right};
-use woad_identity::figures::{Fortnight, fortnight};
+use woad_identity::access::{self, Permission};
+use woad_identity::stats::{UsageStats, load_usage};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::moment::{self, Moment};
+use woad_ui::menu::MenuSection;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::figures::{self, Figure};
+use super::stats::{self, StatView};
 use super::health;
-use super::needs::{self, Need};
-use crate::history::latest;
+use super::tasks::{self, AdminTask};
+use crate::audit::recent_changes;
 
 /// The number of recent changes shown.
-const CHANGES: usize = 6;
+const MAX_CHANGES: usize = 6;
 /// Events up to this age, in ms, are shown with a relative time; older ones with their date.
-const AGO_MS: u64 = 36 * 3_600_000;
+const RELATIVE_TIME_MS: u64 = 36 * 3_600_000;
 
 #[derive(Template)]
 #[template(path = "overview.html")]
-struct OverviewTemplate {
-    shell: Shell,
+struct DashboardPage {
+    shell: PageLayout,
     title: String,
-    needs: Vec<Need>,
-    figures: Vec<Figure>,
-    changes: Vec<Change>,
+    needs: Vec<AdminTask>,
+    figures: Vec<StatView>,
+    changes: Vec<ChangeRow>,
     /// The cluster health summary.
     health: Option<String>,
 }
 
 /// A recent change.
-struct Change {
+struct ChangeRow {
     what: Safe<String>,
     by: Safe<String>,
-    when: Moment,
+    when: FormattedTime,
 }
 
 /// The dashboard's data, read from one view.
-struct Known {
-    shell: Shell,
+struct DashboardData {
+    shell: PageLayout,
     now: u64,
-    needs: Vec<Need>,
-    fortnight: Fortnight,
-    changes: Vec<Change>,
+    needs: Vec<AdminTask>,
+    usage: UsageStats,
+    changes: Vec<ChangeRow>,
     health: Option<String>,
     /// Whether the caller may read other users, and whether they may manage their accounts.
-    people: (bool, bool),
+    user_permissions: (bool, bool),
 }
 
-fn known(view: &View<'_>, visitor: &Visitor) -> Result<Known, Abort> {
-    let (lang, now, realm) = (visitor.lang(), view.now().0, &visitor.visit.call.realm);
-    if !access::which(view, &realm.key, &visitor.caller, Place::Overview.rights())?.contains(&true) {
-        visitor.see(view, Right::ReadRegistrations)?;
+fn load_dashboard(view: &View<'_>, visitor: &AuthenticatedRequest) -> Result<DashboardData, AbortError> {
+    let (lang, now, realm) = (visitor.lang(), view.now().0, &visitor.page.call.realm);
+    if !access::check_permissions(view, &realm.key, &visitor.caller, MenuSection::Overview.permissions())?.contains(&true) {
+        visitor.authorize_read(view, Permission::ReadRegistrations)?;
     }
-    let mut needs = needs::decisions(view, visitor)?;
-    needs.extend(needs::affairs(view, visitor)?);
-    let changes = latest(view, visitor, CHANGES)?.into_iter().map(|line| Change {
+    let mut tasks = tasks::pending_decisions(view, visitor)?;
+    tasks.extend(tasks::administrator_tasks(view, visitor)?);
+    let changes = recent_changes(view, visitor, MAX_CHANGES)?.into_iter().map(|line| ChangeRow {
         what: line.what,
         by: line.by,
-        when: Moment { words: ago(lang, now, line.at_ms), ..line.when },
+        when: FormattedTime { words: format_relative_time(lang, now, line.at_ms), ..line.when },
     });
-    Ok(Known {
-        shell: visitor.shell(view, Place::Overview)?,
+    Ok(DashboardData {
+        shell: visitor.shell(view, MenuSection::Overview)?,
         now,
-        needs,
-        fortnight: fortnight(view, &realm.key, &visitor.caller)?,
+        needs: tasks,
+        usage: load_usage(view, &realm.key, &visitor.caller)?,
         changes: changes.collect(),
-        health: health::line(lang, &realm.row, &visitor.visit.services, now),
-        people: (visitor.has(view, Right::ReadPeople)?, visitor.has(view, Right::Provision)?),
+        health: health::summarise(lang, &realm.row, &visitor.page.services, now),
+        user_permissions: (visitor.has_permission(view, Permission::ReadUsers)?, visitor.has_permission(view, Permission::Provision)?),
     })
 }
 
 /// Formats a time as "10 minutes ago", or as a date if it is older.
-fn ago(lang: Lang, now: u64, at: u64) -> String {
-    let past = now.saturating_sub(at);
-    if past > AGO_MS {
-        moment::day(lang, at).words
+fn format_relative_time(lang: Lang, now: u64, at: u64) -> String {
+    let elapsed = now.saturating_sub(at);
+    if elapsed > RELATIVE_TIME_MS {
+        time_format::format_date(lang, at).words
     } else {
-        lang.with("overview-ago", "span", moment::span(lang, past / 1000))
+        lang.with("overview-ago", "span", time_format::format_duration(lang, elapsed / 1000))
     }
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let known = visitor.read(|view| known(view, &visitor)).await?;
-    let (lang, (sees_people, looks_after)) = (visitor.lang(), known.people);
-    let (people, ending) = if sees_people {
-        let look = visitor.lists(Right::ReadPeople, |seen, lists| {
-            let ending = if looks_after { needs::ending(lang, known.now, seen, lists)? } else { None };
-            Ok((Some(lists.users.len()), ending))
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let data = visitor.read(|view| load_dashboard(view, &visitor)).await?;
+    let (lang, (can_read_users, can_provision)) = (visitor.lang(), data.user_permissions);
+    let (user_count, expiring) = if can_read_users {
+        let read = visitor.read_listings(Permission::ReadUsers, |reader, lists| {
+            let expiring = if can_provision { tasks::expiring_accounts(lang, data.now, reader, lists)? } else { None };
+            Ok((Some(lists.users.len()), expiring))
         });
-        look.await?
+        read.await?
     } else {
         (None, None)
     };
-    let needs: Vec<Need> = known.needs.into_iter().chain(ending).collect();
-    let template = OverviewTemplate {
-        shell: known.shell,
-        title: lang.with("overview-title", "count", needs.len()),
-        needs,
-        figures: figures::of(lang, &known.fortnight, people),
-        changes: known.changes,
-        health: known.health,
+    let tasks: Vec<AdminTask> = data.needs.into_iter().chain(expiring).collect();
+    let template = DashboardPage {
+        shell: data.shell,
+        title: lang.with("overview-title", "count", tasks.len()),
+        needs: tasks,
+        figures: stats::build(lang, &data.usage, user_count),
+        changes: data.changes,
+        health: data.health,
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }

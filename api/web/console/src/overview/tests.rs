@@ -4,212 +4,212 @@ use std::time::Duration;
 use prometheus::Registry;
 use raft_store_core::{Read as _, Timestamp};
 use woad_enrolment::{group_request, lifecycle};
-use woad_http::{ClusterNews, Fares, Metrics, Services};
-use woad_identity::figures::{self, Counted, DAYS, Figures};
+use woad_http::{ClusterHealthProvider, ClusterHealthSummary, Metrics, Services};
+use woad_identity::stats::{self, UsageCounts, WINDOW_DAYS, UsageCounter};
 use woad_identity::group::{self, NewGroup};
-use woad_identity::last_use::{self, Moment};
+use woad_identity::last_use::{self, TimestampKey};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::{Realm, RealmPatch, SettingsPatch};
 use woad_identity::role::{self, Role};
-use woad_identity::session::{self, Amr, SessionSeed};
-use woad_identity::signin::{self, NewSession, Progress, Proof};
+use woad_identity::session::{self, Amr, SessionParams};
+use woad_identity::signin::{self, NewSession, SignInProgress, PasswordProof};
 use woad_identity::{Caller, GroupId, RequestId, UserId, realm, user};
 use woad_test_realm::NOW_MS;
-use woad_ui::text::Lang;
+use woad_ui::i18n::Lang;
 
 use super::health;
-use crate::testing::{BEN, MIRA, Page, World, vo};
+use crate::testing::{BEN, MIRA, PageExt, ConsoleFixture, vo};
 
 const DAY_MS: u64 = 86_400_000;
 const CLEO: UserId = UserId([0xc1; 16]);
 
 #[tokio::test]
-async fn nothing_waits_and_there_is_no_list() {
-    let world = World::new();
-    let page = world.browser("ada").get("/overview").await;
-    assert!(page.says("<h1>Nothing needs you today</h1>"), "{}", page.text);
-    assert!(!page.says("class=\"needs\"") && !page.says("class=\"figures\""), "no zeros: {}", page.text);
-    assert!(page.says("What changed"));
+async fn dashboard_without_tasks_has_no_list() {
+    let fixture = ConsoleFixture::new();
+    let page = fixture.browser("ada").get("/overview").await;
+    assert!(page.contains_text("<h1>Nothing needs you today</h1>"), "{}", page.text);
+    assert!(!page.contains_text("class=\"needs\"") && !page.contains_text("class=\"figures\""), "no zeros: {}", page.text);
+    assert!(page.contains_text("What changed"));
 }
 
 /// Makes Ben request to join a group, and sets his account to expire in a week.
-fn busy(world: &World) {
+fn add_pending_tasks(fixture: &ConsoleFixture) {
     let (atlas, system) = (GroupId([1; 16]), Caller::system());
     let new = NewGroup { id: atlas, name: "atlas".into(), ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &new, &system));
-    world.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(NOW_MS + 7 * DAY_MS), &system));
-    let token = world.session_of("ben");
-    let session = world.memory.look(|view| session::live(view, &vo(), &token.hash())).unwrap().unwrap();
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), BEN, Some(NOW_MS + 7 * DAY_MS), &system));
+    let token = fixture.sign_in_user("ben");
+    let session = fixture.memory.with_view(|view| session::validate(view, &vo(), &token.hash())).unwrap().unwrap();
     let ben = Caller::session(&session, None, "r1");
-    world.decided(|tx| {
+    fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
-        group_request::ask(tx, &realm, atlas, "I analyse its data", RequestId([1; 16]), &ben)
+        group_request::create_request(tx, &realm, atlas, "I analyse its data", RequestId([1; 16]), &ben)
     });
-    world.commit(|tx| last_use::note(tx, &vo(), Moment::Asked).unwrap());
+    fixture.commit(|tx| last_use::record(tx, &vo(), TimestampKey::ApprovalRequested).unwrap());
 }
 
 #[tokio::test]
 async fn each_role_sees_what_it_can_act_on() {
-    let world = World::new();
-    busy(&world);
-    world.pass(Duration::from_secs(3 * 86_400));
-    world.somebody("cleo", CLEO);
-    for (role, person) in [(Role::PeopleAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
-        world.decided(|tx| role::give(tx, &vo(), role, person, &Caller::system()));
+    let fixture = ConsoleFixture::new();
+    add_pending_tasks(&fixture);
+    fixture.advance_time(Duration::from_secs(3 * 86_400));
+    fixture.create_user("cleo", CLEO);
+    for (role, user) in [(Role::UserAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
+        fixture.run_operation(|tx| role::grant_permanently(tx, &vo(), role, user, &Caller::system()));
     }
     let (request, account) = ("One member wants to join a group", "One account ends within two weeks");
     let run = "Many accounts or applications are about to end at once";
-    for (name, title, seen) in [
+    for (name, title, reader) in [
         ("ada", "Three things need you", &[request, run, account][..]),
         ("mira", "Two things need you", &[request, account]),
         ("cleo", "Nothing needs you today", &[]),
     ] {
-        let page = world.browser(name).get("/overview").await;
-        assert!(page.says(&format!("<h1>{title}</h1>")), "{name}: {}", page.text);
-        for words in [request, run, account] {
-            assert_eq!(page.says(words), seen.contains(&words), "{name}: {words}");
+        let page = fixture.browser(name).get("/overview").await;
+        assert!(page.contains_text(&format!("<h1>{title}</h1>")), "{name}: {}", page.text);
+        for message in [request, run, account] {
+            assert_eq!(page.contains_text(message), reader.contains(&message), "{name}: {message}");
         }
     }
-    assert!(world.browser("ada").get("/overview").await.says("Waiting for 3 days."));
-    assert!(world.browser("ada").get("/people?only=ending").await.says("1 person"), "the list to which it leads");
-    assert_eq!(world.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
+    assert!(fixture.browser("ada").get("/overview").await.contains_text("Waiting for 3 days."));
+    assert!(fixture.browser("ada").get("/people?only=ending").await.contains_text("1 person"), "the list to which it leads");
+    assert_eq!(fixture.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
 }
 
 /// Records the counts of one node for a past day.
-fn counted(world: &World, node: u64, days_ago: u64, sign_ins: u64, tokens: u64) {
-    let mut counted = Counted { sign_ins, tokens, ..Counted::default() };
+fn record_usage(fixture: &ConsoleFixture, node: u64, days_ago: u64, sign_ins: u64, tokens: u64) {
+    let mut counted = UsageCounts { sign_ins, tokens, ..UsageCounts::default() };
     // Each sign-in is by a user who had not signed in for a long time.
-    counted.people[DAYS - 1] = sign_ins;
-    let day = figures::day(Timestamp(NOW_MS - days_ago * DAY_MS));
-    world.memory.run(|tx| figures::write(tx, node, day, &[(vo(), counted.clone())])).unwrap();
+    counted.users[WINDOW_DAYS - 1] = sign_ins;
+    let day = stats::day_number(Timestamp(NOW_MS - days_ago * DAY_MS));
+    fixture.memory.run(|tx| stats::write_counts(tx, node, day, &[(vo(), counted.clone())])).unwrap();
 }
 
 #[tokio::test]
-async fn figures_of_two_nodes_add_up_and_are_compared_with_the_weeks_before() {
-    let world = World::new();
+async fn stats_of_two_nodes_are_summed_and_compared_with_previous_period() {
+    let fixture = ConsoleFixture::new();
     for (node, days_ago, sign_ins, tokens) in [(1, 1, 3, 1_000), (2, 1, 4, 200), (2, 3, 2, 34)] {
-        counted(&world, node, days_ago, sign_ins, tokens);
+        record_usage(&fixture, node, days_ago, sign_ins, tokens);
     }
-    let ada = world.browser("ada");
+    let ada = fixture.browser("ada");
     let page = ada.get("/overview").await;
-    assert!(page.says("<strong>9</strong> <span class=\"quiet small\">sign-ins</span>"), "{}", page.text);
-    assert!(page.says("of 3 people signed in") && page.says("<strong>1,234</strong>"), "{}", page.text);
-    counted(&world, 1, 28, 18, 1_234);
+    assert!(page.contains_text("<strong>9</strong> <span class=\"quiet small\">sign-ins</span>"), "{}", page.text);
+    assert!(page.contains_text("of 3 people signed in") && page.contains_text("<strong>1,234</strong>"), "{}", page.text);
+    record_usage(&fixture, 1, 28, 18, 1_234);
     let page = ada.get("/overview").await;
-    assert!(page.says("sign-ins, 50% fewer than before") && page.says("about as many as before"), "{}", page.text);
+    assert!(page.contains_text("sign-ins, 50% fewer than before") && page.contains_text("about as many as before"), "{}", page.text);
 }
 
 #[tokio::test]
 async fn a_day_counts_once_it_is_over() {
-    let (world, midnight) = (World::new(), Timestamp(NOW_MS - NOW_MS % DAY_MS));
+    let (fixture, midnight) = (ConsoleFixture::new(), Timestamp(NOW_MS - NOW_MS % DAY_MS));
     let before = Timestamp(midnight.0 - 1_000);
-    assert_eq!(figures::day(before) + 1, figures::day(midnight));
-    assert_eq!(figures::pause(before), Duration::from_secs(1), "a node writes at the end of the day");
-    assert_eq!(figures::pause(midnight), Duration::from_secs(300));
-    counted(&world, 1, 0, 5, 5);
-    let ada = world.browser("ada");
-    assert!(!ada.get("/overview").await.says("sign-ins"));
-    world.pass(Duration::from_millis(DAY_MS - NOW_MS % DAY_MS));
-    let ada = world.browser("ada");
-    assert!(ada.get("/overview").await.says("<strong>5</strong> <span class=\"quiet small\">sign-ins"));
+    assert_eq!(stats::day_number(before) + 1, stats::day_number(midnight));
+    assert_eq!(stats::flush_delay(before), Duration::from_secs(1), "a node writes at the end of the day");
+    assert_eq!(stats::flush_delay(midnight), Duration::from_secs(300));
+    record_usage(&fixture, 1, 0, 5, 5);
+    let ada = fixture.browser("ada");
+    assert!(!ada.get("/overview").await.contains_text("sign-ins"));
+    fixture.advance_time(Duration::from_millis(DAY_MS - NOW_MS % DAY_MS));
+    let ada = fixture.browser("ada");
+    assert!(ada.get("/overview").await.contains_text("<strong>5</strong> <span class=\"quiet small\">sign-ins"));
 }
 
 /// Signs a user in, as the login page does.
-fn signs_in(world: &World, figures: &Figures, name: &str) {
-    let (nobody, random) = (Caller::anonymous(None, "r1"), [world.revision().0.to_be_bytes(); 4].concat());
-    let attempt = world.decided(|tx| signin::begin(tx, &vo(), name, None, &nobody));
+fn sign_in(fixture: &ConsoleFixture, stats: &UsageCounter, name: &str) {
+    let (anonymous, random) = (Caller::anonymous(None, "r1"), [fixture.revision().0.to_be_bytes(); 4].concat());
+    let attempt = fixture.run_operation(|tx| signin::begin(tx, &vo(), name, None, &anonymous));
     let (hash, amr) = (OpaqueToken::from_random(&random.try_into().unwrap()).hash(), vec![Amr::Password]);
-    let seed = SessionSeed { hash, amr, address: None, user_agent: String::new() };
-    let new = NewSession { seed, old: None, device: [0; 16], going: String::new() };
-    let proof = Proof { verified: true, rehash: None };
-    let done = world.decided(|tx| {
+    let seed = SessionParams { hash, amr, ip: None, user_agent: String::new() };
+    let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+    let proof = PasswordProof { verified: true, rehash: None };
+    let result = fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
-        signin::complete(tx, &realm, &attempt, &proof, &new, &nobody)
+        signin::complete(tx, &realm, &attempt, &proof, &new, &anonymous)
     });
-    let Progress::SignedIn(signed_in) = done else { panic!("{done:?}") };
-    figures.sign_in(&vo(), &signed_in);
+    let SignInProgress::SignedIn(signed_in) = result else { panic!("{result:?}") };
+    stats.record_login(&vo(), &signed_in);
 }
 
 #[tokio::test]
-async fn whoever_signs_in_on_several_days_is_one_person() {
-    let (world, figures) = (World::new(), Figures::default());
+async fn user_who_signs_in_on_several_days_is_counted_once() {
+    let (fixture, stats) = (ConsoleFixture::new(), UsageCounter::default());
     for names in [&["mira", "ben", "mira"][..], &["mira"], &["ben", "mira"]] {
         for name in names {
-            signs_in(&world, &figures, name);
+            sign_in(&fixture, &stats, name);
         }
-        let day = figures::day(world.memory.look(|view| Ok(view.now())).unwrap());
-        let counted = figures.take();
-        world.memory.run(|tx| figures::write(tx, 1, day, &counted)).unwrap();
-        world.pass(Duration::from_millis(DAY_MS));
+        let day = stats::day_number(fixture.memory.with_view(|view| Ok(view.now())).unwrap());
+        let counted = stats.drain();
+        fixture.memory.run(|tx| stats::write_counts(tx, 1, day, &counted)).unwrap();
+        fixture.advance_time(Duration::from_millis(DAY_MS));
     }
-    let found = world.memory.look(|view| figures::fortnight(view, &vo(), &Caller::system())).unwrap();
-    let (sign_ins, people) = (found.sign_ins.unwrap(), found.people.unwrap());
-    assert_eq!((sign_ins.total, &sign_ins.days[DAYS - 3..]), (6, &[3, 1, 2][..]));
-    assert_eq!((people.total, &people.days[DAYS - 3..]), (2, &[2, 1, 2][..]));
-    assert_eq!(people.before, None, "nobody counted then");
+    let found = fixture.memory.with_view(|view| stats::load_usage(view, &vo(), &Caller::system())).unwrap();
+    let (sign_ins, users) = (found.sign_ins.unwrap(), found.users.unwrap());
+    assert_eq!((sign_ins.total, &sign_ins.days[WINDOW_DAYS - 3..]), (6, &[3, 1, 2][..]));
+    assert_eq!((users.total, &users.days[WINDOW_DAYS - 3..]), (2, &[2, 1, 2][..]));
+    assert_eq!(users.previous_total, None, "nobody counted then");
 }
 
 /// Expires the accounts of Mira and Ben, so that they are due for suspension today.
-fn ended(world: &World) {
+fn expire_accounts(fixture: &ConsoleFixture) {
     let system = Caller::system();
     let settings = SettingsPatch { end_grace_days: Some(7), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &system));
-    for person in [MIRA, BEN] {
-        world.decided(|tx| user::set_end_time(tx, &vo(), person, Some(NOW_MS + DAY_MS), &system));
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &system));
+    for user in [MIRA, BEN] {
+        fixture.run_operation(|tx| user::set_end_time(tx, &vo(), user, Some(NOW_MS + DAY_MS), &system));
     }
-    world.pass(Duration::from_millis(2 * DAY_MS));
-    let look = world.memory.look(|view| {
+    fixture.advance_time(Duration::from_millis(2 * DAY_MS));
+    let due_entries = fixture.memory.with_view(|view| {
         let realm = realm::get(view, &vo())?.unwrap();
-        Ok(lifecycle::people(view, &realm, None, 99, &system)?.due)
+        Ok(lifecycle::scan_users(view, &realm, None, 99, &system)?.due)
     });
-    for (number, due) in (0..).zip(&look.unwrap()) {
-        world.decided(|tx| {
+    for (number, due) in (0..).zip(&due_entries.unwrap()) {
+        fixture.run_operation(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            lifecycle::take(tx, &realm, due, [number; 10], &system)
+            lifecycle::apply_action(tx, &realm, due, [number; 10], &system)
         });
     }
-    world.pass(Duration::from_millis(7 * DAY_MS));
-    world.commit(|tx| last_use::note(tx, &vo(), Moment::Asked).unwrap());
+    fixture.advance_time(Duration::from_millis(7 * DAY_MS));
+    fixture.commit(|tx| last_use::record(tx, &vo(), TimestampKey::ApprovalRequested).unwrap());
 }
 
 /// Guards against an approval of "all" that covers more entries than the administrator saw.
 #[tokio::test]
-async fn ends_are_agreed_to_as_they_were_shown() {
-    let world = World::new();
-    assert!(world.browser("ada").get("/overview/ends").await.says("Nobody waits for your agreement"));
-    ended(&world);
-    let ada = world.browser("ada");
+async fn approval_covers_only_the_expiries_shown() {
+    let fixture = ConsoleFixture::new();
+    assert!(fixture.browser("ada").get("/overview/ends").await.contains_text("Nobody waits for your agreement"));
+    expire_accounts(&fixture);
+    let ada = fixture.browser("ada");
     let first = ada.get("/overview/ends").await;
-    assert!(first.says("2 accounts and applications are about to end"), "{}", first.text);
-    let kept = ada.answer("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
+    assert!(first.contains_text("2 accounts and applications are about to end"), "{}", first.text);
+    let kept = ada.submit_form("/overview/ends", &first, &[("keep", &format!("account/{MIRA}"))]).await;
     let kept = ada.get(kept.headers["location"].to_str().unwrap()).await;
-    assert!(kept.says("mira stays.") && !kept.says("Keep mira") && kept.says("Keep ben"), "{}", kept.text);
-    let again = ada.answer("/overview/ends", &first, &[]).await;
-    assert!(again.says("The list has changed meanwhile."), "{}", again.text);
-    let agreed = ada.answer("/overview/ends", &again, &[]).await;
-    let overview = ada.get(agreed.headers["location"].to_str().unwrap()).await;
-    assert!(overview.says("One account or application ends now."), "{}", overview.text);
-    assert!(ada.get("/overview/ends").await.says("Nobody waits for your agreement"));
+    assert!(kept.contains_text("mira stays.") && !kept.contains_text("Keep mira") && kept.contains_text("Keep ben"), "{}", kept.text);
+    let again = ada.submit_form("/overview/ends", &first, &[]).await;
+    assert!(again.contains_text("The list has changed meanwhile."), "{}", again.text);
+    let approved = ada.submit_form("/overview/ends", &again, &[]).await;
+    let overview = ada.get(approved.headers["location"].to_str().unwrap()).await;
+    assert!(overview.contains_text("One account or application ends now."), "{}", overview.text);
+    assert!(ada.get("/overview/ends").await.contains_text("Nobody waits for your agreement"));
 }
 
-struct Three(usize);
+struct ThreeNodeCluster(usize);
 
-impl ClusterNews for Three {
-    fn fares(&self) -> Option<Fares> {
-        Some(Fares { nodes: 3, answering: self.0, saved_ms: Some(NOW_MS - 40 * 60_000) })
+impl ClusterHealthProvider for ThreeNodeCluster {
+    fn health_summary(&self) -> Option<ClusterHealthSummary> {
+        Some(ClusterHealthSummary { nodes: 3, reachable: self.0, last_backup_ms: Some(NOW_MS - 40 * 60_000) })
     }
 }
 
 #[test]
-fn the_clusters_health_is_told_where_its_operators_allow_it() {
-    let world = World::new();
+fn cluster_health_is_shown_only_if_operators_allow_it() {
+    let fixture = ConsoleFixture::new();
     let services = |answering| {
-        let services = Services::new(world.store(), Metrics::register(&Registry::new()).unwrap());
-        services.with_cluster(Arc::new(Three(answering)))
+        let services = Services::new(fixture.store(), Metrics::register(&Registry::new()).unwrap());
+        services.with_cluster(Arc::new(ThreeNodeCluster(answering)))
     };
     let allowed = Realm { cluster_health: true, ..Realm::default() };
-    let line = |realm: &Realm, answering| health::line(Lang::En, realm, &services(answering), NOW_MS);
+    let line = |realm: &Realm, answering| health::summarise(Lang::En, realm, &services(answering), NOW_MS);
     assert_eq!(line(&Realm::default(), 3), None);
     assert_eq!(line(&allowed, 3).unwrap(), "All 3 nodes are up. The last backup is 40 minutes old.");
     assert_eq!(line(&allowed, 2).unwrap(), "2 of 3 nodes are up. The last backup is 40 minutes old.");

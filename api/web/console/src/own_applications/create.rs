@@ -3,155 +3,155 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::Value;
 use woad_http::page::PageCall;
 use woad_http::{RegistrationOutcome, Services};
 use woad_identity::client::ClientSecret;
-use woad_identity::client::registration::{self, Fresh, Metadata, Registered, RegistrationError};
+use woad_identity::client::registration::{self, NewCredentials, ClientMetadata, RegisteredClient, RegistrationError};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::{ClientId, UserId, realm};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::html::around;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::message_with_text;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{csrf, href, look, refused, unchanged};
-use crate::client_form::{Credentials, FORM, NAME, Questions, faults, fields};
+use super::{csrf_token, href, find_own_client, to_page_error, no_write};
+use crate::client_form::{ClientCredentialsPage, FORM, NAME, ClientFormInputs, to_form_errors, parse_client_fields};
 
 pub(super) const PATH: &str = "/account/applications/new";
 /// The form field that makes a form create only one client, however often it is submitted.
-const ONCE: &str = "once";
+const IDEMPOTENCY_KEY: &str = "once";
 
 #[derive(Template)]
 #[template(path = "own_application_new.html")]
-struct NewTemplate {
-    shell: Shell,
+struct RegisterClientPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     once: String,
-    questions: Questions,
-    faults: Faults,
+    questions: ClientFormInputs,
+    faults: FormErrors,
 }
 
 /// The outcome of a submitted registration form.
-enum Made {
-    New(Box<Registered>),
+enum RegisterOutcome {
+    Created(Box<RegisteredClient>),
     /// The same form was submitted before.
-    Before,
-    Refused(RegistrationError),
+    AlreadyCreated,
+    Rejected(RegistrationError),
 }
 
-async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
-    let shell = visitor.read(|view| visitor.shell(view, Place::OwnApplications)).await?;
-    let status = if faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    let once = match visitor.form().get(ONCE) {
-        Some(once) => once.to_owned(),
-        None => OpaqueToken::from_random(&visitor.visit.random()?).reveal().to_owned(),
+async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    let idempotency_key = match visitor.form().get(IDEMPOTENCY_KEY) {
+        Some(idempotency_key) => idempotency_key.to_owned(),
+        None => OpaqueToken::from_random(&visitor.page.random()?).reveal().to_owned(),
     };
-    let template = NewTemplate {
-        csrf: csrf(&shell),
-        by: visitor.id().to_string(),
-        once,
-        questions: Questions::new(visitor.lang(), visitor.form()),
-        shell: Shell { failed: !faults.is_empty(), ..shell },
-        faults,
+    let template = RegisterClientPage {
+        csrf: csrf_token(&shell),
+        by: visitor.user_id().to_string(),
+        once: idempotency_key,
+        questions: ClientFormInputs::new(visitor.lang(), visitor.form()),
+        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        faults: errors,
     };
-    Ok(page::show_console(status, &template))
+    Ok(page::render_console(status, &template))
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    draw(&Visitor::opening(services, call).await?, Faults::none()).await
+    render(&AuthenticatedRequest::for_page(services, call).await?, FormErrors::empty()).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let once = visitor.form().get(ONCE).and_then(TokenHash::of_presented);
-    let Some(once) = once.filter(|_| !visitor.only_shows()) else { return draw(&visitor, Faults::none()).await };
-    let id = id_of(&once, visitor.id());
-    let fields = fields(visitor.form());
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let idempotency_key = visitor.form().get(IDEMPOTENCY_KEY).and_then(TokenHash::from_presented);
+    let Some(idempotency_key) = idempotency_key.filter(|_| !visitor.is_redisplay()) else { return render(&visitor, FormErrors::empty()).await };
+    let id = derive_client_id(&idempotency_key, visitor.user_id());
+    let fields = parse_client_fields(visitor.form());
     if fields.get("client_name").is_none_or(|name| name == "") {
-        return draw(&visitor, Faults::one(NAME, visitor.lang().text("client-form-wrong-name"))).await;
+        return render(&visitor, FormErrors::single(NAME, visitor.lang().text("client-form-wrong-name"))).await;
     }
-    // The form fields and `Metadata` use the same names.
-    let metadata: Metadata = serde_json::from_value(Value::Object(fields)).unwrap_or_default();
-    let secret = ClientSecret::from_random(&visitor.visit.random()?);
-    let fresh = Fresh { secret, token: OpaqueToken::from_random(&visitor.visit.random()?) };
-    let made = visitor.transact(|tx| register(&visitor, tx, &id, &metadata, &fresh)).await?;
-    let (lang, metrics) = (visitor.lang(), &visitor.visit.services.metrics);
-    match made {
-        Made::New(registered) => {
-            metrics.registration(RegistrationOutcome::Registered);
-            ready(&visitor, &id, &registered, fresh.secret).await
+    // The form fields and `ClientMetadata` use the same names.
+    let metadata: ClientMetadata = serde_json::from_value(Value::Object(fields)).unwrap_or_default();
+    let secret = ClientSecret::from_random(&visitor.page.random()?);
+    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&visitor.page.random()?) };
+    let outcome = visitor.transact(|tx| register(&visitor, tx, &id, &metadata, &fresh)).await?;
+    let (lang, metrics) = (visitor.lang(), &visitor.page.services.metrics);
+    match outcome {
+        RegisterOutcome::Created(registered) => {
+            metrics.record_registration(RegistrationOutcome::Registered);
+            render_credentials(&visitor, &id, &registered, fresh.secret).await
         }
-        Made::Before => visitor.tell(&href(&id), Outcome::good(lang.text("own-applications-made-before"))).await,
-        Made::Refused(error) => {
-            metrics.registration(RegistrationOutcome::Refused);
-            let faults = match &error {
-                RegistrationError::Invalid(invalid) => faults(lang, visitor.form(), invalid),
-                RegistrationError::TooManyClients => Faults::one(FORM, lang.text("own-applications-full")),
-                RegistrationError::Closed => Faults::one(FORM, lang.text("own-applications-closed")),
-                other => return Err(refused(&visitor, other)),
+        RegisterOutcome::AlreadyCreated => visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-made-before"))).await,
+        RegisterOutcome::Rejected(error) => {
+            metrics.record_registration(RegistrationOutcome::Rejected);
+            let errors = match &error {
+                RegistrationError::Invalid(invalid) => to_form_errors(lang, visitor.form(), invalid),
+                RegistrationError::TooManyClients => FormErrors::single(FORM, lang.text("own-applications-full")),
+                RegistrationError::Closed => FormErrors::single(FORM, lang.text("own-applications-closed")),
+                other => return Err(to_page_error(&visitor, other)),
             };
-            draw(&visitor, faults).await
+            render(&visitor, errors).await
         }
     }
 }
 
 /// Derives the ID of the client that a form creates. The user cannot choose it, and no other user's form yields the
 /// same ID.
-fn id_of(once: &TokenHash, person: UserId) -> ClientId {
-    let mut id = person.0;
-    for (byte, random) in id.iter_mut().zip(once.as_bytes()) {
+fn derive_client_id(idempotency_key: &TokenHash, user: UserId) -> ClientId {
+    let mut id = user.0;
+    for (byte, random) in id.iter_mut().zip(idempotency_key.as_bytes()) {
         *byte ^= random;
     }
     ClientId::from_random(id)
 }
 
 fn register(
-    visitor: &Visitor,
+    visitor: &AuthenticatedRequest,
     tx: &mut Tx<'_>,
     id: &ClientId,
-    metadata: &Metadata,
-    fresh: &Fresh,
-) -> Result<TxDecision<Made>, Abort> {
-    if look(visitor, tx, id)?.is_ok() {
-        return unchanged(Made::Before);
+    metadata: &ClientMetadata,
+    fresh: &NewCredentials,
+) -> Result<TxDecision<RegisterOutcome>, AbortError> {
+    if find_own_client(visitor, tx, id)?.is_ok() {
+        return no_write(RegisterOutcome::AlreadyCreated);
     }
     let Some(realm) = realm::get(tx, visitor.realm())? else {
-        return unchanged(Made::Refused(RegistrationError::Closed));
+        return no_write(RegisterOutcome::Rejected(RegistrationError::Closed));
     };
     let registered = registration::register(tx, &realm, id, metadata, fresh, &visitor.caller)?;
     Ok(registered.map(|registered| match registered {
-        Ok(registered) => Made::New(Box::new(registered)),
-        Err(error) => Made::Refused(error),
+        Ok(registered) => RegisterOutcome::Created(Box::new(registered)),
+        Err(error) => RegisterOutcome::Rejected(error),
     }))
 }
 
 /// Renders the page with the new client's credentials.
-async fn ready(
-    visitor: &Visitor,
+async fn render_credentials(
+    visitor: &AuthenticatedRequest,
     id: &ClientId,
-    registered: &Registered,
+    registered: &RegisteredClient,
     secret: ClientSecret,
 ) -> Result<Response, PageError> {
     let (lang, name) = (visitor.lang(), registered.client.client_name.as_str());
-    let shell = visitor.read(|view| visitor.shell(view, Place::OwnApplications)).await?;
-    let left_out = &registered.refused_scopes;
-    let said = (!left_out.is_empty())
-        .then(|| Outcome::bad(lang.with("own-applications-left-out", "scopes", left_out.to_string())));
-    let template = Credentials {
-        shell: Shell { outcome: said, languages: Vec::new(), ..shell },
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let dropped_scopes = &registered.rejected_scopes;
+    let warning = (!dropped_scopes.is_empty())
+        .then(|| FlashMessage::failure(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string())));
+    let template = ClientCredentialsPage {
+        shell: PageLayout { outcome: warning, languages: Vec::new(), ..shell },
         title: lang.with("own-applications-made", "name", name),
-        heading: around(lang, "own-applications-made", "name", name),
+        heading: message_with_text(lang, "own-applications-made", "name", name),
         id: id.to_string(),
         secret: registered.with_secret.then_some(secret),
-        issuer: visitor.visit.call.realm.row.issuer.clone(),
+        issuer: visitor.page.call.realm.row.issuer.clone(),
         onwards: href(id),
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -1,65 +1,65 @@
 //! `POST /account/applications/own/{id}/delete`.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ClientId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::client::Clients;
-use woad_identity::client::registration::{self, Managed, RegistrationError};
-use woad_identity::consent::Users;
-use woad_ui::client_words;
+use woad_identity::client::registration::{self, ManagementRequest, RegistrationError};
+use woad_identity::consent::ClientUserCount;
+use woad_ui::client_summary;
 use woad_ui::error::PageError;
-use woad_ui::html::{around, plain};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::{message_with_text, plain};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::{PATH, href, look, named, refused};
+use super::{PATH, href, find_own_client, path_client_id, to_page_error};
 
 /// A client, with the number of its users.
-type Used = (Stored<Clients>, Users);
+type ClientWithUserCount = (StoredRecord<Clients>, ClientUserCount);
 
-fn used(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Result<Used, RegistrationError>, Abort> {
-    Ok(match look(visitor, view, id)? {
-        Ok(client) => Ok((client, visitor.see(view, Right::OwnClients)?.users_of(id)?)),
+fn load_usage(visitor: &AuthenticatedRequest, view: &View<'_>, id: &ClientId) -> Result<Result<ClientWithUserCount, RegistrationError>, AbortError> {
+    Ok(match find_own_client(visitor, view, id)? {
+        Ok(client) => Ok((client, visitor.authorize_read(view, Permission::OwnClients)?.count_client_users(id)?)),
         Err(error) => Err(error),
     })
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id) = (visitor.lang(), named(&visitor)?);
-    let (client, users) = match visitor.read(|view| used(&visitor, view, &id)).await? {
-        Ok(used) => used,
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let (client, users) = match visitor.read(|view| load_usage(&visitor, view, &id)).await? {
+        Ok(usage) => usage,
         // On a repeated submission the client is already gone, which counts as success.
         Err(RegistrationError::NotOwner) => {
-            return visitor.tell(PATH, Outcome::good(lang.text("own-applications-gone"))).await;
+            return visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-gone"))).await;
         }
-        Err(error) => return Err(refused(&visitor, &error)),
+        Err(error) => return Err(to_page_error(&visitor, &error)),
     };
-    let name = client_words::name(&client);
-    let (sure, words) = match users {
-        Users::Some(count) => (count.to_string(), lang.with("own-applications-delete-users", "count", count)),
-        Users::Many => ("many".to_owned(), lang.text("own-applications-delete-many")),
-        Users::Unknown => ("unknown".to_owned(), lang.text("own-applications-delete-unknown")),
+    let name = client_summary::display_name(&client);
+    let (confirmation, message) = match users {
+        ClientUserCount::Some(count) => (count.to_string(), lang.with("own-applications-delete-users", "count", count)),
+        ClientUserCount::Many => ("many".to_owned(), lang.text("own-applications-delete-many")),
+        ClientUserCount::Unknown => ("unknown".to_owned(), lang.text("own-applications-delete-unknown")),
     };
-    if !visitor.is_sure(&sure) {
-        let question = Question {
+    if !visitor.has_confirmed(&confirmation) {
+        let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-delete-title", "name", name),
-            words: vec![plain(&words), around(lang, "own-applications-delete-words", "name", name)],
+            words: vec![plain(&message), message_with_text(lang, "own-applications-delete-words", "name", name)],
             submit: lang.text("own-applications-delete"),
             action: format!("{}/delete", href(&id)),
-            sure,
+            sure: confirmation,
             back: href(&id),
-            ..Question::default()
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(Place::OwnApplications, question).await;
+        return visitor.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
-    let managed = Managed { id: &id, token: None };
-    let gone = visitor.transact(|tx| registration::remove(tx, visitor.realm(), managed, &visitor.caller)).await?;
-    gone.map_err(|error| refused(&visitor, &error))?;
-    visitor.tell(PATH, Outcome::good(lang.with("own-applications-deleted", "name", name))).await
+    let managed = ManagementRequest { id: &id, token: None };
+    let removed = visitor.transact(|tx| registration::remove(tx, visitor.realm(), managed, &visitor.caller)).await?;
+    removed.map_err(|error| to_page_error(&visitor, &error))?;
+    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-deleted", "name", name))).await
 }

@@ -1,77 +1,77 @@
 //! Converts a user's edits of their own client to client registration metadata.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use woad_http::Form;
 use woad_identity::ClientId;
-use woad_identity::client::registration::Metadata;
-use woad_identity::client::{Client, object};
+use woad_identity::client::registration::ClientMetadata;
+use woad_identity::client::{Client, to_object};
 use woad_identity::realm::Realm;
-use woad_ui::written::Written;
+use woad_ui::field_change::FieldChange;
 
-use crate::client_form::{ADDRESSES, CONTACTS, HOME, NAME, SCOPE, addresses, lines};
+use crate::client_form::{REDIRECT_URIS, CONTACTS, HOME_PAGE, NAME, SCOPE, parse_urls, non_empty_lines};
 
 /// The maximum size of the undo fields, which are carried in a URL.
-const ROOM: usize = 1024;
+const MAX_UNDO_BYTES: usize = 1024;
 
 /// The changes that a form makes to a client's metadata.
-pub(super) struct Changes {
+pub(super) struct MetadataChanges {
     /// The client's complete new metadata.
-    pub(super) metadata: Metadata,
+    pub(super) metadata: ClientMetadata,
     /// The values that other users have saved in the meantime, by field.
-    pub(super) clashes: Vec<(&'static str, String)>,
+    pub(super) conflicts: Vec<(&'static str, String)>,
     /// The form fields that restore the previous values; empty if nothing changed.
     pub(super) undo: Vec<(String, String)>,
 }
 
 /// Returns the client's current registration metadata.
-fn said(id: &ClientId, client: &Client, realm: &Realm) -> Result<Metadata, Abort> {
-    let corrupt = |_| Abort::corrupt("client");
-    let said: Metadata = serde_json::to_value(object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
-    Ok(Metadata {
+fn current_metadata(id: &ClientId, client: &Client, realm: &Realm) -> Result<ClientMetadata, AbortError> {
+    let corrupt = |_| AbortError::corrupt("client");
+    let metadata: ClientMetadata = serde_json::to_value(to_object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
+    Ok(ClientMetadata {
         // Omitting the method keeps it unchanged. It may be one that only an operator can choose.
         token_endpoint_auth_method: None,
         id_token_signed_response_alg: Some(client.id_token_alg(realm)?.name().to_owned()),
-        ..said
+        ..metadata
     })
 }
 
-impl Changes {
-    pub(super) fn of(form: &Form, id: &ClientId, client: &Client, realm: &Realm) -> Result<Self, Abort> {
-        let mut all = Self { metadata: said(id, client, realm)?, clashes: Vec::new(), undo: Vec::new() };
+impl MetadataChanges {
+    pub(super) fn from_form(form: &Form, id: &ClientId, client: &Client, realm: &Realm) -> Result<Self, AbortError> {
+        let mut changes = Self { metadata: current_metadata(id, client, realm)?, conflicts: Vec::new(), undo: Vec::new() };
         let fields = [
             (NAME, client.client_name.clone()),
-            (ADDRESSES, client.redirect_uris.join("\n")),
+            (REDIRECT_URIS, client.redirect_uris.join("\n")),
             (SCOPE, client.scope.clone()),
-            (HOME, client.client_uri.clone()),
+            (HOME_PAGE, client.client_uri.clone()),
             (CONTACTS, client.contacts.join("\n")),
         ];
-        for (field, now) in fields {
-            match Written::of(form, field, &now) {
-                Written::Same => {}
-                Written::Clash(theirs) => all.clashes.push((field, theirs)),
-                Written::New(text) => {
-                    all.undo.extend([(field.to_owned(), now), (format!("was-{field}"), text.clone())]);
-                    all.say(field, text);
+        for (field, current) in fields {
+            match FieldChange::from_form(form, field, &current) {
+                FieldChange::Unchanged => {}
+                FieldChange::Conflict(theirs) => changes.conflicts.push((field, theirs)),
+                FieldChange::Updated(text) => {
+                    changes.undo.extend([(field.to_owned(), current), (format!("was-{field}"), text.clone())]);
+                    changes.set_field(field, text);
                 }
             }
         }
-        Ok(all)
+        Ok(changes)
     }
 
-    fn say(&mut self, field: &str, text: String) {
-        let said = &mut self.metadata;
+    fn set_field(&mut self, field: &str, text: String) {
+        let metadata = &mut self.metadata;
         match field {
-            NAME => said.client_name = Some(text),
-            ADDRESSES => said.redirect_uris = Some(addresses(&text)),
-            SCOPE => said.scope = Some(text),
-            HOME => said.client_uri = Some(addresses(&text).join(" ")),
-            _ => said.contacts = Some(lines(&text)),
+            NAME => metadata.client_name = Some(text),
+            REDIRECT_URIS => metadata.redirect_uris = Some(parse_urls(&text)),
+            SCOPE => metadata.scope = Some(text),
+            HOME_PAGE => metadata.client_uri = Some(parse_urls(&text).join(" ")),
+            _ => metadata.contacts = Some(non_empty_lines(&text)),
         }
     }
 
     /// Returns the undo fields, if they are short enough for a URL.
-    pub(super) fn way_back(&self) -> Option<Vec<(&str, &str)>> {
+    pub(super) fn undo_fields(&self) -> Option<Vec<(&str, &str)>> {
         let length: usize = self.undo.iter().map(|(name, value)| name.len() + value.len()).sum();
-        (length <= ROOM).then(|| self.undo.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect())
+        (length <= MAX_UNDO_BYTES).then(|| self.undo.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect())
     }
 }

@@ -1,26 +1,26 @@
 //! `/account/applications`: the clients that have access to a user's account, and the clients that the user registered.
 
 mod create;
-mod end;
+mod delete;
 mod metadata;
-mod one;
-mod renew;
+mod edit;
+mod rotate_secret;
 mod show;
-mod withdraw;
+mod revoke_consent;
 
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, TxDecision};
-use woad_http::page::PageFault;
+use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
+use woad_http::page::PageErrorKind;
 use woad_http::{Route, Services};
 use woad_identity::ClientId;
 use woad_identity::client::Clients;
-use woad_identity::client::registration::{self, Managed, RegistrationError};
-use woad_ui::address;
+use woad_identity::client::registration::{self, ManagementRequest, RegistrationError};
+use woad_ui::urls;
 use woad_ui::error::PageError;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";
@@ -28,52 +28,52 @@ const PATH: &str = "/account/applications";
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get(PATH, show::show),
-        Route::post("/account/applications/withdraw", withdraw::submit),
+        Route::post("/account/applications/withdraw", revoke_consent::submit),
         Route::get(create::PATH, create::show),
         Route::post(create::PATH, create::submit),
-        Route::get("/account/applications/own/{id}", one::show),
-        Route::post("/account/applications/own/{id}", one::submit),
-        Route::post("/account/applications/own/{id}/secret", renew::submit),
-        Route::post("/account/applications/own/{id}/delete", end::submit),
+        Route::get("/account/applications/own/{id}", edit::show),
+        Route::post("/account/applications/own/{id}", edit::submit),
+        Route::post("/account/applications/own/{id}/secret", rotate_secret::submit),
+        Route::post("/account/applications/own/{id}/delete", delete::submit),
     ]
 }
 
 /// Returns the URL of the page for one of the user's own clients.
 fn href(id: &ClientId) -> String {
-    address::below("/account/applications/own", id.as_str())
+    urls::with_segment("/account/applications/own", id.as_str())
 }
 
 /// Returns the CSRF token for a page's forms.
-fn csrf(shell: &Shell) -> String {
+fn csrf_token(shell: &PageLayout) -> String {
     shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default()
 }
 
 /// Parses the client ID from the path.
-fn named(visitor: &Visitor) -> Result<ClientId, PageError> {
-    ClientId::parse(visitor.path(0)).map_err(|_| visitor.visit.fail(PageFault::NotFound))
+fn path_client_id(visitor: &AuthenticatedRequest) -> Result<ClientId, PageError> {
+    ClientId::parse(visitor.path_param(0)).map_err(|_| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads a client, provided that the caller may manage it.
-fn look(
-    visitor: &Visitor,
+fn find_own_client(
+    visitor: &AuthenticatedRequest,
     read: &impl Read,
     id: &ClientId,
-) -> Result<Result<Stored<Clients>, RegistrationError>, Abort> {
-    registration::look(read, visitor.realm(), Managed { id, token: None }, &visitor.caller)
+) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
+    registration::load_authorized(read, visitor.realm(), ManagementRequest { id, token: None }, &visitor.caller)
 }
 
 /// Converts an error that was not caused by form input to an error page.
-fn refused(visitor: &Visitor, error: &RegistrationError) -> PageError {
-    let fault = match error {
-        RegistrationError::NotOwner | RegistrationError::Unproved => PageFault::NotFound,
-        RegistrationError::TooOften { .. } => PageFault::Throttled,
-        _ => PageFault::Forbidden,
+fn to_page_error(visitor: &AuthenticatedRequest, error: &RegistrationError) -> PageError {
+    let page_error = match error {
+        RegistrationError::NotOwner | RegistrationError::InvalidToken => PageErrorKind::NotFound,
+        RegistrationError::RateLimited { .. } => PageErrorKind::Throttled,
+        _ => PageErrorKind::Forbidden,
     };
-    visitor.visit.fail(fault)
+    visitor.page.fail(page_error)
 }
 
-/// Ends a transaction with `answer`, without writing.
+/// Ends a transaction with `value`, without writing.
 #[expect(clippy::unnecessary_wraps, reason = "returns the result type that a transaction closure needs")]
-fn unchanged<T>(answer: T) -> Result<TxDecision<T>, Abort> {
-    Ok(TxDecision::NoWrite(answer))
+fn no_write<T>(value: T) -> Result<TxDecision<T>, AbortError> {
+    Ok(TxDecision::NoWrite(value))
 }

@@ -3,30 +3,30 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::client::registration::{self, Fresh, Managed, RegistrationError};
+use woad_identity::client::registration::{self, NewCredentials, ManagementRequest, RegistrationError};
 use woad_identity::client::{ClientSecret, Clients};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm;
 use woad_identity::scope::ScopeList;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, client_words, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, client_summary, page};
 
-use super::metadata::Changes;
-use super::{csrf, href, look, named, refused, unchanged};
-use crate::client_form::{FORM, NAME, Questions, faults};
+use super::metadata::MetadataChanges;
+use super::{csrf_token, href, find_own_client, path_client_id, to_page_error, no_write};
+use crate::client_form::{FORM, NAME, ClientFormInputs, to_form_errors};
 
 #[derive(Template)]
 #[template(path = "own_application.html")]
-struct ApplicationTemplate {
-    shell: Shell,
+struct OwnClientPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     href: String,
@@ -37,122 +37,122 @@ struct ApplicationTemplate {
     has_secret: bool,
     /// The URL of the page that previews the claims that the client receives.
     try_it: String,
-    questions: Questions,
-    faults: Faults,
+    questions: ClientFormInputs,
+    faults: FormErrors,
 }
 
 /// The outcome of a submitted form.
 #[expect(clippy::large_enum_variant, reason = "only one value exists per request")]
-enum Saved {
+enum SaveOutcome {
     /// The client was updated. Also holds the scopes that it was not granted.
-    Now(Changes, ScopeList),
-    Same,
-    Clash(Vec<(&'static str, String)>),
-    Refused(RegistrationError),
+    Updated(MetadataChanges, ScopeList),
+    Unchanged,
+    Conflict(Vec<(&'static str, String)>),
+    Rejected(RegistrationError),
 }
 
 /// Renders the page. Conflicting values from other users are shown beside the submitted ones; saving again overwrites
 /// them.
-async fn draw(
-    visitor: &Visitor,
-    client: &Stored<Clients>,
-    clashes: Vec<(&'static str, String)>,
-    mut faults: Faults,
+async fn render(
+    visitor: &AuthenticatedRequest,
+    client: &StoredRecord<Clients>,
+    conflicts: Vec<(&'static str, String)>,
+    mut errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, id) = (visitor.lang(), &client.key.1);
-    let shell = visitor.read(|view| visitor.shell(view, Place::OwnApplications)).await?;
-    let mut questions = Questions::of(lang, &client.row, visitor.form());
-    let status = match (clashes.is_empty(), faults.is_empty()) {
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::OwnApplications)).await?;
+    let mut inputs = ClientFormInputs::for_client(lang, &client.row, visitor.form());
+    let status = match (conflicts.is_empty(), errors.is_empty()) {
         (false, _) => StatusCode::CONFLICT,
         (true, false) => StatusCode::BAD_REQUEST,
         (true, true) => StatusCode::OK,
     };
-    for (field, theirs) in clashes {
-        faults.add(field, lang.with("field-clash", "theirs", theirs.as_str()));
-        for input in questions.first.iter_mut().chain(&mut questions.more).filter(|input| input.id == field) {
+    for (field, theirs) in conflicts {
+        errors.push(field, lang.with("field-clash", "theirs", theirs.as_str()));
+        for input in inputs.first.iter_mut().chain(&mut inputs.more).filter(|input| input.id == field) {
             input.was = Some(theirs.clone());
         }
     }
-    let template = ApplicationTemplate {
-        csrf: csrf(&shell),
-        by: visitor.id().to_string(),
+    let template = OwnClientPage {
+        csrf: csrf_token(&shell),
+        by: visitor.user_id().to_string(),
         href: href(id),
-        name: client_words::name(client).to_owned(),
+        name: client_summary::display_name(client).to_owned(),
         id: id.to_string(),
-        issuer: visitor.visit.call.realm.row.issuer.clone(),
+        issuer: visitor.page.call.realm.row.issuer.clone(),
         has_secret: !client.row.secrets.is_empty(),
-        try_it: address::of("/try", &[("client", id.as_str())]),
-        questions,
-        shell: Shell { failed: !faults.is_empty(), ..shell },
-        faults,
+        try_it: urls::build("/try", &[("client", id.as_str())]),
+        questions: inputs,
+        shell: PageLayout { failed: !errors.is_empty(), ..shell },
+        faults: errors,
     };
-    Ok(page::show_console(status, &template))
+    Ok(page::render_console(status, &template))
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let id = named(&visitor)?;
-    let client = visitor.read(|view| look(&visitor, view, &id)).await?;
-    draw(&visitor, &client.map_err(|error| refused(&visitor, &error))?, Vec::new(), Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let id = path_client_id(&visitor)?;
+    let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
+    render(&visitor, &client.map_err(|error| to_page_error(&visitor, &error))?, Vec::new(), FormErrors::empty()).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, id) = (visitor.lang(), named(&visitor)?);
-    let client = visitor.read(|view| look(&visitor, view, &id)).await?;
-    let client = client.map_err(|error| refused(&visitor, &error))?;
-    if visitor.only_shows() {
-        return draw(&visitor, &client, Vec::new(), Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, id) = (visitor.lang(), path_client_id(&visitor)?);
+    let client = visitor.read(|view| find_own_client(&visitor, view, &id)).await?;
+    let client = client.map_err(|error| to_page_error(&visitor, &error))?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &client, Vec::new(), FormErrors::empty()).await;
     }
     if visitor.form().get(&format!("was-{NAME}")).is_some() && !visitor.form().has(NAME) {
-        return draw(&visitor, &client, Vec::new(), Faults::one(NAME, lang.text("client-form-wrong-name"))).await;
+        return render(&visitor, &client, Vec::new(), FormErrors::single(NAME, lang.text("client-form-wrong-name"))).await;
     }
     // Neither credential is issued to a client that already has what it needs.
-    let secret = ClientSecret::from_random(&visitor.visit.random()?);
-    let fresh = Fresh { secret, token: OpaqueToken::from_random(&visitor.visit.random()?) };
+    let secret = ClientSecret::from_random(&visitor.page.random()?);
+    let fresh = NewCredentials { secret, token: OpaqueToken::from_random(&visitor.page.random()?) };
     let saved = visitor.transact(|tx| {
-        let client = match look(&visitor, tx, &id)? {
+        let client = match find_own_client(&visitor, tx, &id)? {
             Ok(client) => client,
-            Err(error) => return unchanged(Saved::Refused(error)),
+            Err(error) => return no_write(SaveOutcome::Rejected(error)),
         };
         let Some(realm) = realm::get(tx, visitor.realm())? else {
-            return unchanged(Saved::Refused(RegistrationError::NotOwner));
+            return no_write(SaveOutcome::Rejected(RegistrationError::NotOwner));
         };
-        let changes = Changes::of(visitor.form(), &id, &client.row, &realm.row)?;
-        if !changes.clashes.is_empty() {
-            return unchanged(Saved::Clash(changes.clashes));
+        let changes = MetadataChanges::from_form(visitor.form(), &id, &client.row, &realm.row)?;
+        if !changes.conflicts.is_empty() {
+            return no_write(SaveOutcome::Conflict(changes.conflicts));
         }
         if changes.undo.is_empty() {
-            return unchanged(Saved::Same);
+            return no_write(SaveOutcome::Unchanged);
         }
-        let managed = Managed { id: &id, token: None };
-        let done = registration::replace(tx, &realm, managed, &changes.metadata, &fresh, &visitor.caller)?;
-        Ok(done.map(|done| match done {
-            Ok(done) => Saved::Now(changes, done.refused_scopes),
-            Err(error) => Saved::Refused(error),
+        let managed = ManagementRequest { id: &id, token: None };
+        let result = registration::replace(tx, &realm, managed, &changes.metadata, &fresh, &visitor.caller)?;
+        Ok(result.map(|result| match result {
+            Ok(result) => SaveOutcome::Updated(changes, result.rejected_scopes),
+            Err(error) => SaveOutcome::Rejected(error),
         }))
     });
     match saved.await? {
-        Saved::Same => visitor.tell(&href(&id), Outcome::good(lang.text("own-applications-saved"))).await,
-        Saved::Now(changes, left_out) => {
-            let mut outcome = Outcome::good(lang.text("own-applications-saved"));
-            if !left_out.is_empty() {
+        SaveOutcome::Unchanged => visitor.redirect_with_outcome(&href(&id), FlashMessage::success(lang.text("own-applications-saved"))).await,
+        SaveOutcome::Updated(changes, dropped_scopes) => {
+            let mut outcome = FlashMessage::success(lang.text("own-applications-saved"));
+            if !dropped_scopes.is_empty() {
                 outcome.good = false;
-                outcome.words.push(lang.with("own-applications-left-out", "scopes", left_out.to_string()));
+                outcome.words.push(lang.with("own-applications-left-out", "scopes", dropped_scopes.to_string()));
             }
-            if let Some(fields) = changes.way_back() {
+            if let Some(fields) = changes.undo_fields() {
                 outcome = outcome.with_undo(href(&id), &fields);
             }
-            visitor.tell(&href(&id), outcome).await
+            visitor.redirect_with_outcome(&href(&id), outcome).await
         }
-        Saved::Clash(clashes) => draw(&visitor, &client, clashes, Faults::none()).await,
-        Saved::Refused(RegistrationError::Invalid(invalid)) => {
-            draw(&visitor, &client, Vec::new(), faults(lang, visitor.form(), &invalid)).await
+        SaveOutcome::Conflict(conflicts) => render(&visitor, &client, conflicts, FormErrors::empty()).await,
+        SaveOutcome::Rejected(RegistrationError::Invalid(invalid)) => {
+            render(&visitor, &client, Vec::new(), to_form_errors(lang, visitor.form(), &invalid)).await
         }
-        Saved::Refused(RegistrationError::Grant(grant)) => {
-            let faults = Faults::one(FORM, lang.with("client-form-wrong", "what", grant));
-            draw(&visitor, &client, Vec::new(), faults).await
+        SaveOutcome::Rejected(RegistrationError::GrantNotAllowed(grant)) => {
+            let errors = FormErrors::single(FORM, lang.with("client-form-wrong", "what", grant));
+            render(&visitor, &client, Vec::new(), errors).await
         }
-        Saved::Refused(error) => Err(refused(&visitor, &error)),
+        SaveOutcome::Rejected(error) => Err(to_page_error(&visitor, &error)),
     }
 }

@@ -5,140 +5,140 @@ use woad_identity::{ClientId, UserId};
 
 use super::PATH;
 use super::create::PATH as NEW;
-use crate::testing::{Answer, BEN, Browser, MIRA, Page, World};
+use crate::testing::{TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture};
 
 const SKY: [(&str, &str); 3] = [("name", "Sky viewer"), ("kind", "web"), ("lines-back", "https://sky.example/cb")];
 
-fn own(world: &World, person: UserId) -> Vec<ClientId> {
-    world.seen(|seen| seen.clients_of(person))
+fn owned_clients(fixture: &ConsoleFixture, user: UserId) -> Vec<ClientId> {
+    fixture.read_as_system(|reader| reader.owned_clients(user))
 }
 
 /// Registers the client and returns the URL of its page.
-async fn registered(world: &World, mira: &Browser<'_>) -> String {
-    let made = mira.fill(NEW, &SKY).await;
-    assert_eq!(made.status, 200, "{}", made.text);
-    super::href(&own(world, MIRA)[0])
+async fn register_client(fixture: &ConsoleFixture, mira: &Browser<'_>) -> String {
+    let created = mira.open_and_submit(NEW, &SKY).await;
+    assert_eq!(created.status, 200, "{}", created.text);
+    super::href(&owned_clients(fixture, MIRA)[0])
 }
 
-fn secret(page: &Answer) -> Option<&str> {
+fn shown_secret(page: &TestResponse) -> Option<&str> {
     page.text.split_once("id=\"client-secret\">")?.1.split('<').next()
 }
 
 #[tokio::test]
-async fn a_form_makes_one_application_and_its_secret_is_shown_once() {
-    let world = World::new();
-    let mira = world.browser("mira");
+async fn form_creates_one_client_and_shows_its_secret_once() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
     let form = mira.get(NEW).await;
-    let made = mira.answer_to(NEW, &form, NEW, &SKY).await;
-    assert!(made.says("Sky viewer is ready") && secret(&made).is_some_and(|secret| secret.len() > 40));
+    let created = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
+    assert!(created.contains_text("Sky viewer is ready") && shown_secret(&created).is_some_and(|secret| secret.len() > 40));
     // Going back and submitting the form again creates no second client.
-    let again = mira.answer_to(NEW, &form, NEW, &SKY).await;
+    let again = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
     let page = mira.get(again.location()).await;
-    assert!(page.says("This application was made already") && secret(&page).is_none());
-    assert_eq!(own(&world, MIRA).len(), 1);
-    assert!(mira.get(PATH).await.says("Sky viewer"));
+    assert!(page.contains_text("This application was made already") && shown_secret(&page).is_none());
+    assert_eq!(owned_clients(&fixture, MIRA).len(), 1);
+    assert!(mira.get(PATH).await.contains_text("Sky viewer"));
     // Every link on the page works for the user who sees it.
-    let page = mira.get(&super::href(&own(&world, MIRA)[0])).await;
-    let elements = page.page();
+    let page = mira.get(&super::href(&owned_clients(&fixture, MIRA)[0])).await;
+    let elements = page.elements();
     let try_it =
         elements.iter().filter_map(|element| element.get("href")).find(|href| href.starts_with("/try")).unwrap();
-    assert!(mira.get(try_it).await.says("What Sky viewer learns when you sign in"));
-    assert_eq!(world.browser("ben").get(&super::href(&own(&world, MIRA)[0])).await.status, 404);
+    assert!(mira.get(try_it).await.contains_text("What Sky viewer learns when you sign in"));
+    assert_eq!(fixture.browser("ben").get(&super::href(&owned_clients(&fixture, MIRA)[0])).await.status, 404);
 }
 
 #[tokio::test]
-async fn a_wrong_address_is_named_beside_its_field() {
-    let world = World::new();
-    let mira = world.browser("mira");
-    let refused = mira.fill(NEW, &[("name", "Sky"), ("kind", "web"), ("lines-back", "http://sky.example/cb")]).await;
-    assert_eq!(refused.status, 400);
-    assert!(refused.says("People can't be sent to “http://sky.example/cb”"));
-    assert_eq!(refused.field("name"), "Sky");
-    let without = mira.fill(NEW, &[("name", "Sky"), ("kind", "web")]).await;
-    assert!(without.says("Write the address to which people return."));
-    assert!(mira.fill(NEW, &[("kind", "service")]).await.says("Write a name"));
-    assert!(own(&world, MIRA).is_empty());
+async fn invalid_redirect_uri_is_reported_at_its_field() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let rejected = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web"), ("lines-back", "http://sky.example/cb")]).await;
+    assert_eq!(rejected.status, 400);
+    assert!(rejected.contains_text("People can't be sent to “http://sky.example/cb”"));
+    assert_eq!(rejected.field_value("name"), "Sky");
+    let without = mira.open_and_submit(NEW, &[("name", "Sky"), ("kind", "web")]).await;
+    assert!(without.contains_text("Write the address to which people return."));
+    assert!(mira.open_and_submit(NEW, &[("kind", "service")]).await.contains_text("Write a name"));
+    assert!(owned_clients(&fixture, MIRA).is_empty());
 }
 
 /// The session ends while a form is being filled in.
 #[tokio::test]
-async fn what_was_typed_comes_back_to_whoever_typed_it() {
-    let world = World::new();
-    let mira = world.browser("mira");
+async fn form_input_is_restored_for_the_user_who_typed_it() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
     let form = mira.get(NEW).await;
     mira.jar.borrow_mut().clear();
-    let kept = mira.answer_to(NEW, &form, NEW, &SKY).await;
+    let kept = mira.submit_form_to(NEW, &form, NEW, &SKY).await;
     assert_eq!(kept.status, 403);
-    let back = world.browser("mira").answer_to(NEW, &kept, NEW, &[]).await;
-    assert_eq!((back.status, back.field("name")), (200, "Sky viewer".to_owned()));
-    assert!(back.says("https://sky.example/cb"));
-    assert_eq!(world.browser("ben").answer_to(NEW, &kept, NEW, &[]).await.field("name"), "");
-    assert!(own(&world, MIRA).is_empty() && own(&world, BEN).is_empty(), "nothing is saved yet");
+    let back = fixture.browser("mira").submit_form_to(NEW, &kept, NEW, &[]).await;
+    assert_eq!((back.status, back.field_value("name")), (200, "Sky viewer".to_owned()));
+    assert!(back.contains_text("https://sky.example/cb"));
+    assert_eq!(fixture.browser("ben").submit_form_to(NEW, &kept, NEW, &[]).await.field_value("name"), "");
+    assert!(owned_clients(&fixture, MIRA).is_empty() && owned_clients(&fixture, BEN).is_empty(), "nothing is saved yet");
 }
 
 /// Guards against one saved form reverting another.
 #[tokio::test]
-async fn a_change_undoes_no_other_and_can_be_taken_back() {
-    let world = World::new();
-    let mira = world.browser("mira");
-    let href = registered(&world, &mira).await;
+async fn edit_preserves_concurrent_changes_and_can_be_undone() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let href = register_client(&fixture, &mira).await;
     let page = mira.get(&href).await;
-    let scope = page.field("scope");
+    let scope = page.field_value("scope");
     let typed = |name, back| [("name", name), ("lines-back", back), ("scope", scope.as_str())];
     let (here, there) = ("https://sky.example/cb", "https://sky.example/other");
-    let renamed = mira.answer_to(&href, &page, &href, &typed("Stars", here)).await;
-    let moved = mira.answer_to(&href, &page, &href, &typed("Sky viewer", there)).await;
-    assert!(mira.get(moved.location()).await.says("Saved."));
+    let renamed = mira.submit_form_to(&href, &page, &href, &typed("Stars", here)).await;
+    let moved = mira.submit_form_to(&href, &page, &href, &typed("Sky viewer", there)).await;
+    assert!(mira.get(moved.location()).await.contains_text("Saved."));
     let now = mira.get(&href).await;
-    assert!(now.field("name") == "Stars" && now.says(there), "both stay");
-    let clash = mira.answer_to(&href, &page, &href, &typed("Clouds", there)).await;
-    assert_eq!(clash.status, 409);
-    assert!(clash.says("Somebody else wrote “Stars” here meanwhile."));
-    let replaced = mira.answer_to(&href, &clash, &href, &typed("Clouds", there)).await;
-    assert_eq!(mira.get(&href).await.field("name"), "Clouds");
+    assert!(now.field_value("name") == "Stars" && now.contains_text(there), "both stay");
+    let conflict = mira.submit_form_to(&href, &page, &href, &typed("Clouds", there)).await;
+    assert_eq!(conflict.status, 409);
+    assert!(conflict.contains_text("Somebody else wrote “Stars” here meanwhile."));
+    let replaced = mira.submit_form_to(&href, &conflict, &href, &typed("Clouds", there)).await;
+    assert_eq!(mira.get(&href).await.field_value("name"), "Clouds");
     // Undoing the first change is no longer possible, and reports a conflict.
-    let told = mira.get(renamed.location()).await;
-    assert_eq!(mira.answer_to(&href, &told, &href, &[]).await.status, 409);
-    let told = mira.get(replaced.location()).await;
-    mira.answer_to(&href, &told, &href, &[]).await;
-    assert_eq!(mira.get(&href).await.field("name"), "Stars");
+    let result_page = mira.get(renamed.location()).await;
+    assert_eq!(mira.submit_form_to(&href, &result_page, &href, &[]).await.status, 409);
+    let result_page = mira.get(replaced.location()).await;
+    mira.submit_form_to(&href, &result_page, &href, &[]).await;
+    assert_eq!(mira.get(&href).await.field_value("name"), "Stars");
 }
 
 /// Reloading a page does not repeat its action.
 #[tokio::test]
-async fn a_new_secret_is_made_once_and_for_whoever_agrees() {
-    let world = World::new();
-    let mira = world.browser("mira");
-    let href = registered(&world, &mira).await;
-    world.pass(std::time::Duration::from_secs(1));
+async fn new_secret_is_generated_once_and_only_after_confirmation() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let href = register_client(&fixture, &mira).await;
+    fixture.advance_time(std::time::Duration::from_secs(1));
     let renew = format!("{href}/secret");
-    let question = mira.answer_to(&href, &mira.get(&href).await, &renew, &[]).await;
-    assert!(question.says("ceases to work at once") && secret(&question).is_none());
-    let renewed = mira.answer_to(&renew, &question, &renew, &[]).await;
-    assert!(secret(&renewed).is_some());
-    let again = mira.answer_to(&renew, &question, &renew, &[]).await;
-    assert!(secret(&again).is_none() && again.says("A new secret for Sky viewer?"));
+    let question = mira.submit_form_to(&href, &mira.get(&href).await, &renew, &[]).await;
+    assert!(question.contains_text("ceases to work at once") && shown_secret(&question).is_none());
+    let renewed = mira.submit_form_to(&renew, &question, &renew, &[]).await;
+    assert!(shown_secret(&renewed).is_some());
+    let again = mira.submit_form_to(&renew, &question, &renew, &[]).await;
+    assert!(shown_secret(&again).is_none() && again.contains_text("A new secret for Sky viewer?"));
 }
 
 #[tokio::test]
-async fn whoever_deletes_an_application_knows_who_uses_it() {
-    let world = World::new();
-    let mira = world.browser("mira");
-    let href = registered(&world, &mira).await;
-    world.allow_profile(BEN, &own(&world, MIRA)[0]);
+async fn deleting_client_shows_its_number_of_users() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
+    let href = register_client(&fixture, &mira).await;
+    fixture.grant_profile_consent(BEN, &owned_clients(&fixture, MIRA)[0]);
     let delete = format!("{href}/delete");
-    let question = mira.answer_to(&href, &mira.get(&href).await, &delete, &[]).await;
-    assert!(question.says("1 person uses it"));
-    let gone = mira.answer_to(&delete, &question, &delete, &[]).await;
-    assert!(mira.get(gone.location()).await.says("Sky viewer is deleted."));
-    let again = mira.answer_to(&delete, &question, &delete, &[]).await;
-    assert!(mira.get(again.location()).await.says("This application is deleted."));
-    assert!(own(&world, MIRA).is_empty());
+    let question = mira.submit_form_to(&href, &mira.get(&href).await, &delete, &[]).await;
+    assert!(question.contains_text("1 person uses it"));
+    let not_found = mira.submit_form_to(&delete, &question, &delete, &[]).await;
+    assert!(mira.get(not_found.location()).await.contains_text("Sky viewer is deleted."));
+    let again = mira.submit_form_to(&delete, &question, &delete, &[]).await;
+    assert!(mira.get(again.location()).await.contains_text("This application is deleted."));
+    assert!(owned_clients(&fixture, MIRA).is_empty());
 }
 
 #[tokio::test]
-async fn access_is_withdrawn_by_whoever_knows_what_follows() {
-    let world = World::new();
+async fn revoking_access_requires_confirmation_of_its_effects() {
+    let fixture = ConsoleFixture::new();
     let id = ClientId::parse("maps").unwrap();
     let fields = ClientPatch {
         client_name: Some("Maps".into()),
@@ -147,18 +147,18 @@ async fn access_is_withdrawn_by_whoever_knows_what_follows() {
         redirect_uris: Some(vec!["https://sky.example/cb".into()]),
         ..ClientPatch::default()
     };
-    world.client("vo", &NewClient { id: id.clone(), fields, dynamically_registered: false });
-    let mira = world.browser("mira");
-    assert!(mira.get(PATH).await.says("No application can use your account"));
-    world.allow_profile(MIRA, &id);
+    fixture.insert_client("vo", &NewClient { id: id.clone(), fields, dynamically_registered: false });
+    let mira = fixture.browser("mira");
+    assert!(mira.get(PATH).await.contains_text("No application can use your account"));
+    fixture.grant_profile_consent(MIRA, &id);
     let page = mira.get(PATH).await;
-    assert!(page.says("1 application can use your account") && page.says("Withdraw access of Maps"));
+    assert!(page.contains_text("1 application can use your account") && page.contains_text("Withdraw access of Maps"));
     let withdraw = "/account/applications/withdraw";
-    let question = mira.answer_to(PATH, &page, withdraw, &[]).await;
-    assert!(question.says("has to ask you first"));
+    let question = mira.submit_form_to(PATH, &page, withdraw, &[]).await;
+    assert!(question.contains_text("has to ask you first"));
     for _ in 0..2 {
-        let done = mira.answer_to(withdraw, &question, withdraw, &[]).await;
-        assert!(mira.get(done.location()).await.says("has no access to your account any more."));
+        let result = mira.submit_form_to(withdraw, &question, withdraw, &[]).await;
+        assert!(mira.get(result.location()).await.contains_text("has no access to your account any more."));
     }
-    assert!(mira.get(PATH).await.says("No application can use your account"));
+    assert!(mira.get(PATH).await.contains_text("No application can use your account"));
 }

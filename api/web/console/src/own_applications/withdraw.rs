@@ -2,55 +2,55 @@
 
 use axum::response::Response;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::access::Right;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::access::Permission;
 use woad_identity::{ClientId, consent};
-use woad_ui::client_words;
+use woad_ui::client_summary;
 use woad_ui::error::PageError;
-use woad_ui::html::{around, around_two};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::shell::organisation;
-use woad_ui::visitor::Visitor;
+use woad_ui::html::{message_with_text, message_with_two_texts};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::layout::organisation_name;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::PATH;
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, me) = (visitor.lang(), visitor.id());
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, user_id) = (visitor.lang(), visitor.user_id());
     let id = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
-    let id = id.ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
+    let id = id.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
     let access = visitor.read(|view| {
-        let all = visitor.see(view, Right::ActFor(me))?.accesses(me)?;
+        let all = visitor.authorize_read(view, Permission::ManageSessions(user_id))?.client_access(user_id)?;
         Ok(all.clients.into_iter().find(|access| access.client.key.1 == id))
     });
     // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {
-        return visitor.tell(PATH, Outcome::good(lang.text("own-applications-withdrawn-all"))).await;
+        return visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.text("own-applications-withdrawn-all"))).await;
     };
-    let name = client_words::name(&access.client);
-    let sure = access.since_ms.to_string();
-    if !visitor.is_sure(&sure) {
-        let organisation = organisation(&visitor.visit.call.realm);
+    let name = client_summary::display_name(&access.client);
+    let confirmation = access.since_ms.to_string();
+    if !visitor.has_confirmed(&confirmation) {
+        let organisation = organisation_name(&visitor.page.call.realm);
         let later = if access.client.row.approved_for_everybody {
             let (name, organisation) = (("name", name), ("organisation", organisation.as_str()));
-            around_two(lang, "own-applications-withdraw-vouched", name, organisation)
+            message_with_two_texts(lang, "own-applications-withdraw-vouched", name, organisation)
         } else {
-            around(lang, "own-applications-withdraw-later", "name", name)
+            message_with_text(lang, "own-applications-withdraw-later", "name", name)
         };
-        let question = Question {
+        let prompt = ConfirmationPrompt {
             title: lang.with("own-applications-withdraw-title", "name", name),
-            words: vec![around(lang, "own-applications-withdraw-now", "name", name), later],
+            words: vec![message_with_text(lang, "own-applications-withdraw-now", "name", name), later],
             submit: lang.text("own-applications-withdraw"),
             action: "/account/applications/withdraw".to_owned(),
             fields: vec![("client".to_owned(), id.to_string())],
-            sure,
+            sure: confirmation,
             back: PATH.to_owned(),
-            ..Question::default()
+            ..ConfirmationPrompt::default()
         };
-        return visitor.ask(Place::OwnApplications, question).await;
+        return visitor.render_confirmation(MenuSection::OwnApplications, prompt).await;
     }
-    let _already_gone = visitor.transact(|tx| consent::remove(tx, visitor.realm(), me, &id, &visitor.caller)).await?;
-    visitor.tell(PATH, Outcome::good(lang.with("own-applications-withdrawn", "name", name))).await
+    let _already_gone = visitor.transact(|tx| consent::revoke(tx, visitor.realm(), user_id, &id, &visitor.caller)).await?;
+    visitor.redirect_with_outcome(PATH, FlashMessage::success(lang.with("own-applications-withdrawn", "name", name))).await
 }

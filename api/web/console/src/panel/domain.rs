@@ -1,41 +1,41 @@
 //! Calls domain functions from a panel and translates their errors.
 
-use raft_store_core::{Abort, Tx, View};
-use woad_authorization::Done;
+use raft_store_core::{AbortError, Tx, View};
+use woad_authorization::AuthorizationResult;
 use woad_identity::DomainError;
-use woad_identity::step::{self, NoStep};
+use woad_identity::step::{self, OperationError};
 use woad_ui::error::PageError;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// Runs a read, separating domain errors from storage failures.
-pub(crate) async fn look<T: Send>(
-    visitor: &Visitor,
-    read: impl Fn(&View<'_>) -> Done<T> + Send + Sync,
+pub(crate) async fn query<T: Send>(
+    visitor: &AuthenticatedRequest,
+    read: impl Fn(&View<'_>) -> AuthorizationResult<T> + Send + Sync,
 ) -> Result<Result<T, DomainError>, PageError> {
-    let answer = |view: &View<'_>| -> Result<_, Abort> {
+    let run = |view: &View<'_>| -> Result<_, AbortError> {
         match read(view) {
             Ok(found) => Ok(Ok(found)),
-            Err(NoStep::Refused(refused)) => Ok(Err(refused)),
-            Err(NoStep::Abort(abort)) => Err(abort),
+            Err(OperationError::Rejected(error)) => Ok(Err(error)),
+            Err(OperationError::Abort(abort)) => Err(abort),
         }
     };
-    visitor.read(answer).await
+    visitor.read(run).await
 }
 
 /// Runs a write in a transaction, separating domain errors from storage failures.
-pub(crate) async fn change<T: Send>(
-    visitor: &Visitor,
-    act: impl Fn(&mut Tx<'_>) -> Done<T> + Send + Sync,
+pub(crate) async fn transact<T: Send>(
+    visitor: &AuthenticatedRequest,
+    write: impl Fn(&mut Tx<'_>) -> AuthorizationResult<T> + Send + Sync,
 ) -> Result<Result<T, DomainError>, PageError> {
-    visitor.transact(|tx| step::all(tx, |tx| Ok(act(tx)?))).await
+    visitor.transact(|tx| step::run_all(tx, |tx| Ok(write(tx)?))).await
 }
 
 /// Returns an error's message in the user's language. Rare errors and Cedar's policy errors stay in English after a
 /// short introduction.
-pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
-    let key = match refused.code {
+pub(crate) fn error_message(lang: Lang, error: &DomainError) -> String {
+    let key = match error.code {
         "no-such-user" => "refused-no-user",
         "no-such-group" => "refused-no-group",
         "no-such-client" => "refused-no-client",
@@ -49,12 +49,12 @@ pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
         "review-not-held" => "refused-review-not-held",
         "changed" => "refused-changed",
         "upgrade-not-finalised" => "refused-too-early",
-        _ => return lang.with("refused-because", "why", refused.to_string()),
+        _ => return lang.with("refused-because", "why", error.to_string()),
     };
     lang.text(key)
 }
 
 /// Converts the result of a button's action to an outcome message.
-pub(crate) fn outcome(lang: Lang, done: Result<(), DomainError>) -> Outcome {
-    done.map_or_else(|refused| Outcome::bad(words(lang, &refused)), |()| Outcome::good(lang.text("panel-done")))
+pub(crate) fn to_outcome(lang: Lang, result: Result<(), DomainError>) -> FlashMessage {
+    result.map_or_else(|error| FlashMessage::failure(error_message(lang, &error)), |()| FlashMessage::success(lang.text("panel-done")))
 }

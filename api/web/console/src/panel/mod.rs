@@ -7,24 +7,24 @@ mod report;
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::html::plain;
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::question::Question;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{last_day, page};
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{expiry_date, page};
 
-pub(crate) use domain::{change, look, outcome, words};
-pub(crate) use parts::{Button, Cell, Form, Part, table};
-pub(crate) use report::{cell_of, fill, report, shown};
+pub(crate) use domain::{transact, query, to_outcome, error_message};
+pub(crate) use parts::{ActionButton, TableCell, PanelForm, Part, build_table};
+pub(crate) use report::{cell_text, complete_report, run_report, render_table};
 
 /// The form field that identifies which of a page's forms was submitted.
-pub(crate) const ACT: &str = "act";
+pub(crate) const ACTION: &str = "act";
 
 /// The content of a generic page.
 #[derive(Default)]
@@ -39,93 +39,93 @@ pub(crate) struct Panel {
     /// The URL to which the page's forms are submitted.
     pub(crate) action: String,
     pub(crate) parts: Vec<Part>,
-    pub(crate) faults: Faults,
+    pub(crate) faults: FormErrors,
 }
 
 #[derive(Template)]
 #[template(path = "panel.html")]
-struct PanelTemplate {
-    shell: Shell,
+struct PanelPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     panel: Panel,
 }
 
 impl Panel {
-    pub(crate) async fn draw(self, visitor: &Visitor, here: Place) -> Result<Response, PageError> {
-        let (shell, failed) = (visitor.read(|view| visitor.shell(view, here)).await?, !self.faults.is_empty());
+    pub(crate) async fn render(self, visitor: &AuthenticatedRequest, nav: MenuSection) -> Result<Response, PageError> {
+        let (shell, failed) = (visitor.read(|view| visitor.shell(view, nav)).await?, !self.faults.is_empty());
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
         let template =
-            PanelTemplate { shell: Shell { failed, ..shell }, csrf, by: visitor.id().to_string(), panel: self };
-        Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
+            PanelPage { shell: PageLayout { failed, ..shell }, csrf, by: visitor.user_id().to_string(), panel: self };
+        Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 }
 
 /// Returns the submitted value of a field, trimmed.
-pub(crate) fn sent<'a>(visitor: &'a Visitor, name: &str) -> &'a str {
-    trimmed(visitor.form().get(name).unwrap_or_default())
+pub(crate) fn field_value<'a>(visitor: &'a AuthenticatedRequest, name: &str) -> &'a str {
+    trim(visitor.form().get(name).unwrap_or_default())
 }
 
 /// Returns the submitted value of a field, or `None` if it is empty.
-pub(crate) fn given(visitor: &Visitor, name: &str) -> Option<String> {
-    Some(sent(visitor, name).to_owned()).filter(|text| !text.is_empty())
+pub(crate) fn optional_value(visitor: &AuthenticatedRequest, name: &str) -> Option<String> {
+    Some(field_value(visitor, name).to_owned()).filter(|text| !text.is_empty())
 }
 
 /// Returns the non-empty lines of a field.
-pub(crate) fn lines(visitor: &Visitor, name: &str) -> Vec<String> {
-    sent(visitor, name).lines().map(trimmed).filter(|line| !line.is_empty()).map(str::to_owned).collect()
+pub(crate) fn field_lines(visitor: &AuthenticatedRequest, name: &str) -> Vec<String> {
+    field_value(visitor, name).lines().map(trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
 }
 
 /// Returns the action of the submitted form; empty if the form is only to be shown again.
-pub(crate) fn act(visitor: &Visitor) -> &str {
-    if visitor.only_shows() { "" } else { sent(visitor, ACT) }
+pub(crate) fn submitted_action(visitor: &AuthenticatedRequest) -> &str {
+    if visitor.is_redisplay() { "" } else { field_value(visitor, ACTION) }
 }
 
 /// Returns the end of the day given in a field, as cluster time in ms. Returns zero if the field is empty.
-pub(crate) fn day(visitor: &Visitor, name: &'static str) -> Result<u64, Faults> {
-    let wrong = || Faults::one(name, visitor.lang().text("panel-day-hint"));
-    given(visitor, name).map_or(Ok(0), |text| last_day::end_of(&text).ok_or_else(wrong))
+pub(crate) fn parse_day_end(visitor: &AuthenticatedRequest, name: &'static str) -> Result<u64, FormErrors> {
+    let invalid = || FormErrors::single(name, visitor.lang().text("panel-day-hint"));
+    optional_value(visitor, name).map_or(Ok(0), |text| expiry_date::parse_end_of_day(&text).ok_or_else(invalid))
 }
 
 /// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
 /// `hint` may be empty.
-pub(crate) fn input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> Input {
-    let (typed, max) = if id.starts_with("lines-") { (Typed::Lines, 40_000) } else { (Typed::Line("text"), 2_048) };
+pub(crate) fn optional_input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> FormInput {
+    let (typed, max) = if id.starts_with("lines-") { (InputKind::TextArea, 40_000) } else { (InputKind::SingleLine("text"), 2_048) };
     let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
-    Input { typed, max, hint, value: value.into(), required: false, ..Input::line(id, lang.text(label), "off") }
+    FormInput { typed, max, hint, value: value.into(), required: false, ..FormInput::single_line(id, lang.text(label), "off") }
 }
 
 /// Builds a required input.
-pub(crate) fn required(lang: Lang, id: &str, words: [&str; 2], value: impl Into<String>) -> Input {
-    Input { required: true, ..input(lang, id, words, value) }
+pub(crate) fn required_input(lang: Lang, id: &str, texts: [&str; 2], value: impl Into<String>) -> FormInput {
+    FormInput { required: true, ..optional_input(lang, id, texts, value) }
 }
 
 /// Builds a checkbox.
-pub(crate) fn tick(lang: Lang, id: &str, words: [&str; 2], is_ticked: bool) -> Input {
-    Input { typed: Typed::Tick, ..input(lang, id, words, if is_ticked { "true" } else { "" }) }
+pub(crate) fn checkbox_input(lang: Lang, id: &str, texts: [&str; 2], is_checked: bool) -> FormInput {
+    FormInput { typed: InputKind::Checkbox, ..optional_input(lang, id, texts, if is_checked { "true" } else { "" }) }
 }
 
-/// Shows a confirmation page before a deletion, which submits the same form again. `sure` is the value that the user
+/// Shows a confirmation page before a deletion, which submits the same form again. `confirmation` is the value that the user
 /// confirms.
 pub(crate) async fn confirm(
-    visitor: &Visitor,
-    (place, action, back): (Place, &str, String),
+    visitor: &AuthenticatedRequest,
+    (nav, action, back): (MenuSection, &str, String),
     [title, submit]: [String; 2],
-    words: &[String],
-    sure: &str,
+    texts: &[String],
+    confirmation: &str,
 ) -> Result<Response, PageError> {
-    visitor.read(|view| visitor.see(view, woad_identity::access::Right::Administer).map(drop)).await?;
-    let fields = [ACT, "name"].map(|name| (name.to_owned(), sent(visitor, name).to_owned())).into();
-    let words = words.iter().map(|words| plain(words)).collect();
-    let question = Question {
+    visitor.read(|view| visitor.authorize_read(view, woad_identity::access::Permission::Administer).map(drop)).await?;
+    let fields = [ACTION, "name"].map(|name| (name.to_owned(), field_value(visitor, name).to_owned())).into();
+    let texts = texts.iter().map(|texts| plain(texts)).collect();
+    let prompt = ConfirmationPrompt {
         title,
-        words,
+        words: texts,
         submit,
         action: action.to_owned(),
         fields,
-        sure: sure.to_owned(),
+        sure: confirmation.to_owned(),
         back,
-        ..Question::default()
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(place, question).await
+    visitor.render_confirmation(nav, prompt).await
 }

@@ -5,20 +5,20 @@ use std::time::Duration;
 use raft_store_core::StoreError;
 use serde_json::Value;
 use woad_admin_api::csv;
-use woad_authorization::report::{self, Parameters, Report, Table};
-use woad_http::in_steps;
+use woad_authorization::report::{self, ReportParameters, RunningReport, ReportTable};
+use woad_http::run_in_steps;
 use woad_identity::DomainError;
 use woad_ui::error::PageError;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::domain::look;
-use super::parts::{Cell, Part, table};
+use super::domain::query;
+use super::parts::{TableCell, Part, build_table};
 
 /// How long a page waits for a report. Whatever is ready by then is marked as partial.
-const LONGEST: Duration = Duration::from_secs(50);
+const TIMEOUT: Duration = Duration::from_secs(50);
 /// The maximum number of rows held in memory for a page or a download.
-const MOST_ROWS: usize = 500_000;
+const MAX_ROWS: usize = 500_000;
 
 /// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
@@ -49,7 +49,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("loses", "column-loses"),
 ];
 /// The message keys for the values of the columns `kind`, `holder`, `answer` and `active`.
-const WORDS: &[(&str, &str)] = &[
+const VALUE_LABELS: &[(&str, &str)] = &[
     ("user", "word-user"),
     ("group", "word-group"),
     ("role", "word-role"),
@@ -79,65 +79,65 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("local-password", ["weak-local-password", "weak-local-password-cure"]),
 ];
 
-enum Halt {
+enum RunReportError {
     Store(StoreError),
-    Refused(DomainError),
+    Domain(DomainError),
 }
 
-impl From<StoreError> for Halt {
+impl From<StoreError> for RunReportError {
     fn from(error: StoreError) -> Self {
         Self::Store(error)
     }
 }
 
-impl From<DomainError> for Halt {
-    fn from(refused: DomainError) -> Self {
-        Self::Refused(refused)
+impl From<DomainError> for RunReportError {
+    fn from(error: DomainError) -> Self {
+        Self::Domain(error)
     }
 }
 
 /// Runs a report to completion, or until the time limit.
-pub(crate) async fn fill(visitor: &Visitor, mut report: Report) -> Result<Result<Table, DomainError>, PageError> {
-    let request = visitor.visit.call.context.request();
-    match in_steps(&visitor.visit.services.store, &request, LONGEST, |view| Ok(report.step(view, MOST_ROWS)?)).await {
+pub(crate) async fn complete_report(visitor: &AuthenticatedRequest, mut report: RunningReport) -> Result<Result<ReportTable, DomainError>, PageError> {
+    let request = visitor.page.call.context.store_request();
+    match run_in_steps(&visitor.page.services.store, &request, TIMEOUT, |view| Ok(report.step(view, MAX_ROWS)?)).await {
         Ok(()) => Ok(Ok(report.into_table())),
-        Err(Halt::Refused(refused)) => Ok(Err(refused)),
-        Err(Halt::Store(error)) => Err(visitor.visit.store(error)),
+        Err(RunReportError::Domain(refused)) => Ok(Err(refused)),
+        Err(RunReportError::Store(error)) => Err(visitor.page.store_error(error)),
     }
 }
 
 /// Runs the report with the given name.
-pub(crate) async fn report(
-    visitor: &Visitor,
+pub(crate) async fn run_report(
+    visitor: &AuthenticatedRequest,
     name: &str,
-    asked: &Parameters,
-) -> Result<Result<Table, DomainError>, PageError> {
-    match look(visitor, |view| report::begin(view, visitor.realm(), name, asked, &visitor.caller)).await? {
-        Ok(begun) => fill(visitor, begun).await,
-        Err(refused) => Ok(Err(refused)),
+    parameters: &ReportParameters,
+) -> Result<Result<ReportTable, DomainError>, PageError> {
+    match query(visitor, |view| report::start(view, visitor.realm(), name, parameters, &visitor.caller)).await? {
+        Ok(started) => complete_report(visitor, started).await,
+        Err(error) => Ok(Err(error)),
     }
 }
 
 /// Returns a cell's text as it appears in a CSV file.
-pub(crate) fn cell_of(table: &Table, row: &[Value], column: &str) -> String {
+pub(crate) fn cell_text(table: &ReportTable, row: &[Value], column: &str) -> String {
     table
         .columns
         .iter()
         .zip(row)
         .find(|(name, _)| **name == column)
-        .map(|(_, value)| csv::text(value))
+        .map(|(_, value)| csv::value_to_text(value))
         .unwrap_or_default()
 }
 
-fn cell(lang: Lang, table: &Table, row: &[Value], column: &str) -> Cell {
-    let (text, code) = (cell_of(table, row, column), cell_of(table, row, "code"));
+fn display_cell(lang: Lang, table: &ReportTable, row: &[Value], column: &str) -> TableCell {
+    let (text, code) = (cell_text(table, row, column), cell_text(table, row, "code"));
     let weakness = WEAKNESSES.iter().find(|(known, _)| *known == code).map(|(_, keys)| keys);
     match (column, weakness) {
         ("finding", Some([key, _])) | ("cure", Some([_, key])) => lang.text(key).into(),
         ("kind" | "holder" | "answer" | "active", _) => {
-            WORDS.iter().find(|(word, _)| *word == text).map_or(text, |(_, key)| lang.text(key)).into()
+            VALUE_LABELS.iter().find(|(value, _)| *value == text).map_or(text, |(_, key)| lang.text(key)).into()
         }
-        ("user_name", _) if text.is_empty() => cell_of(table, row, "user_id").into(),
+        ("user_name", _) if text.is_empty() => cell_text(table, row, "user_id").into(),
         ("starts" | "ends" | "created" | "last_used" | "answered", _) => {
             text.replace('T', " ").replace('Z', " UTC").into()
         }
@@ -146,29 +146,29 @@ fn cell(lang: Lang, table: &Table, row: &[Value], column: &str) -> Cell {
 }
 
 /// Builds the last cell of a row.
-type Buttons<'a> = &'a dyn Fn(&[Value]) -> Cell;
+type ButtonCellFn<'a> = &'a dyn Fn(&[Value]) -> TableCell;
 
-/// Builds a report's table, preceded by its row count and a warning if it is partial. `leaves` lists the columns to
-/// omit; `last` adds a cell with buttons to each row.
-pub(crate) fn shown(lang: Lang, found: &Table, leaves: &[&str], last: Option<Buttons<'_>>) -> Vec<Part> {
-    let is_shown = |name: &&str| !leaves.contains(name);
-    let columns: Vec<_> = found
+/// Builds a report's table, preceded by its row count and a warning if it is partial. `hidden_columns` lists the columns to
+/// omit; `button_cell` adds a cell with buttons to each row.
+pub(crate) fn render_table(lang: Lang, data: &ReportTable, hidden_columns: &[&str], button_cell: Option<ButtonCellFn<'_>>) -> Vec<Part> {
+    let is_shown = |name: &&str| !hidden_columns.contains(name);
+    let columns: Vec<_> = data
         .columns
         .iter()
         .copied()
         .filter(is_shown)
         .filter_map(|name| COLUMNS.iter().find(|(known, _)| *known == name))
         .collect();
-    let heads: Vec<&str> = columns.iter().map(|(_, key)| *key).chain(last.map(|_| "column-step")).collect();
-    let rows = found.rows.iter().map(|row| {
-        columns.iter().map(|(name, _)| cell(lang, found, row, name)).chain(last.map(|last| last(row))).collect()
+    let headers: Vec<&str> = columns.iter().map(|(_, key)| *key).chain(button_cell.map(|_| "column-step")).collect();
+    let rows = data.rows.iter().map(|row| {
+        columns.iter().map(|(name, _)| display_cell(lang, data, row, name)).chain(button_cell.map(|button_cell| button_cell(row))).collect()
     });
-    let total = lang.number(found.rows.len());
-    let count = if found.complete {
+    let total = lang.format_number(data.rows.len());
+    let count = if data.complete {
         Part::Text(lang.with("report-count", "total", total))
     } else {
         Part::Warning(lang.with("report-partial", "total", total))
     };
-    let count = (!found.complete || !found.rows.is_empty()).then_some(count);
-    count.into_iter().chain(table(lang, &heads, rows)).collect()
+    let count = (!data.complete || !data.rows.is_empty()).then_some(count);
+    count.into_iter().chain(build_table(lang, &headers, rows)).collect()
 }

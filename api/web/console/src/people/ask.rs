@@ -3,146 +3,146 @@
 use askama::filters::Safe;
 use axum::response::Response;
 use woad_identity::UserId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::html::{fill, isolated, plain};
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::{message_with_html, isolate, plain};
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::act::Kind;
-use super::several::{Back, Found, NAMED, Whom};
+use super::bulk_action::BulkActionKind;
+use super::bulk::{ReturnTarget, BulkTargets, MAX_LISTED_NAMES, UserSelection};
 
 /// The content of a confirmation page.
-pub(super) struct Asked {
-    pub(super) kind: Kind,
-    pub(super) whom: Whom,
-    pub(super) back: Back,
-    pub(super) found: Found,
+pub(super) struct BulkPrompt {
+    pub(super) kind: BulkActionKind,
+    pub(super) selection: UserSelection,
+    pub(super) back: ReturnTarget,
+    pub(super) found: BulkTargets,
     /// The last user already processed.
     pub(super) after: Option<UserId>,
-    /// The value of [`Act::about`](super::act::Act::about); `None` if the page asks for it.
+    /// The value of [`Act::argument`](super::bulk_action::Act::argument); `None` if the page asks for it.
     pub(super) about: Option<String>,
-    pub(super) inputs: Vec<Input>,
-    pub(super) faults: Faults,
+    pub(super) inputs: Vec<FormInput>,
+    pub(super) faults: FormErrors,
     /// The outcome messages for the users already processed.
-    pub(super) done: Vec<String>,
+    pub(super) progress: Vec<String>,
 }
 
 /// Returns whether an action needs confirmation even though it can be undone and needs no further input.
-pub(super) const fn is_needed(kind: Kind, people: usize) -> bool {
+pub(super) const fn is_needed(kind: BulkActionKind, user_count: usize) -> bool {
     match kind {
-        Kind::LetIn | Kind::Leave => people > 1,
-        Kind::Suspend | Kind::Join | Kind::End => true,
+        BulkActionKind::Resume | BulkActionKind::RemoveFromGroup => user_count > 1,
+        BulkActionKind::Suspend | BulkActionKind::AddToGroup | BulkActionKind::SetExpiry => true,
     }
 }
 
 /// Formats a message about users: with the name for one user, otherwise with `$count` and `$number`.
-pub(super) fn about(lang: Lang, (one, several): (&str, &str), names: &[String], count: usize) -> String {
+pub(super) fn format_for_users(lang: Lang, (one, several): (&str, &str), names: &[String], count: usize) -> String {
     if let ([name], 1) = (names, count) {
         return lang.with(one, "name", name.as_str());
     }
-    lang.counted(several, count)
+    lang.format_count(several, count)
 }
 
-const fn title(kind: Kind) -> (&'static str, &'static str) {
+const fn title_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
     match kind {
-        Kind::Suspend => ("people-ask-suspend-one", "people-ask-suspend"),
-        Kind::LetIn => ("people-ask-let-in-one", "people-ask-let-in"),
-        Kind::Join => ("people-ask-join-one", "people-ask-join"),
-        Kind::Leave => ("people-ask-leave-one", "people-ask-leave"),
-        Kind::End => ("people-ask-end-one", "people-ask-end"),
+        BulkActionKind::Suspend => ("people-ask-suspend-one", "people-ask-suspend"),
+        BulkActionKind::Resume => ("people-ask-let-in-one", "people-ask-let-in"),
+        BulkActionKind::AddToGroup => ("people-ask-join-one", "people-ask-join"),
+        BulkActionKind::RemoveFromGroup => ("people-ask-leave-one", "people-ask-leave"),
+        BulkActionKind::SetExpiry => ("people-ask-end-one", "people-ask-end"),
     }
 }
 
 /// Returns the message key for an action's button.
-pub(super) const fn name(kind: Kind) -> &'static str {
+pub(super) const fn label_key(kind: BulkActionKind) -> &'static str {
     match kind {
-        Kind::Suspend => "people-suspend",
-        Kind::LetIn => "people-let-in",
-        Kind::Join => "people-join",
-        Kind::Leave => "people-leave",
-        Kind::End => "people-end",
+        BulkActionKind::Suspend => "people-suspend",
+        BulkActionKind::Resume => "people-let-in",
+        BulkActionKind::AddToGroup => "people-join",
+        BulkActionKind::RemoveFromGroup => "people-leave",
+        BulkActionKind::SetExpiry => "people-end",
     }
 }
 
 /// Describes the affected users, by name or by the list's filter.
-fn who(lang: Lang, asked: &Asked) -> Option<Safe<String>> {
-    let Found { ids, names } = &asked.found;
-    match &asked.whom {
+fn describe_selection(lang: Lang, prompt: &BulkPrompt) -> Option<Safe<String>> {
+    let BulkTargets { ids, names } = &prompt.found;
+    match &prompt.selection {
         _ if ids.len() == 1 => None,
-        Whom::All(filter) => Some(plain(&lang.with("people-ask-all", "people", filter.count(lang, Some(ids.len()))))),
-        Whom::These(_) if ids.len() > NAMED => None,
-        Whom::These(_) => {
-            let names: Vec<String> = names.iter().map(|name| isolated(name)).collect();
-            Some(fill(lang, "people-ask-these", &[("names", names.join(", "))]))
+        UserSelection::Matching(filter) => Some(plain(&lang.with("people-ask-all", "people", filter.describe_count(lang, Some(ids.len()))))),
+        UserSelection::Ids(_) if ids.len() > MAX_LISTED_NAMES => None,
+        UserSelection::Ids(_) => {
+            let names: Vec<String> = names.iter().map(|name| isolate(name)).collect();
+            Some(message_with_html(lang, "people-ask-these", &[("names", names.join(", "))]))
         }
     }
 }
 
 /// Describes the action's effects on the users.
-async fn meaning(visitor: &Visitor, asked: &Asked) -> Result<Vec<String>, PageError> {
+async fn describe_effects(visitor: &AuthenticatedRequest, prompt: &BulkPrompt) -> Result<Vec<String>, PageError> {
     let lang = visitor.lang();
-    let one = match asked.found.ids.as_slice() {
+    let one = match prompt.found.ids.as_slice() {
         [id] => Some(UserId(*id)),
         _ => None,
     };
-    Ok(match (asked.kind, one) {
-        (Kind::Suspend, Some(id)) => {
+    Ok(match (prompt.kind, one) {
+        (BulkActionKind::Suspend, Some(id)) => {
             let counts = visitor.read(|view| {
                 // Help desk staff may lack the permission to see a user's sessions and clients.
-                if !visitor.has(view, Right::ReadOwned(id))? {
+                if !visitor.has_permission(view, Permission::ReadOwned(id))? {
                     return Ok(None);
                 }
-                let seen = visitor.see(view, Right::ReadOwned(id))?;
-                Ok(Some((seen.sessions(id)?.len(), seen.accesses(id)?.clients.len())))
+                let reader = visitor.authorize_read(view, Permission::ReadOwned(id))?;
+                Ok(Some((reader.sessions(id)?.len(), reader.client_access(id)?.clients.len())))
             });
-            let Some((sessions, applications)) = counts.await? else {
+            let Some((sessions, clients)) = counts.await? else {
                 return Ok(vec![lang.text("people-ask-suspended")]);
             };
-            let counted = [("people-ask-sessions", sessions), ("people-ask-applications", applications)];
+            let counted = [("people-ask-sessions", sessions), ("people-ask-applications", clients)];
             let mut all = vec![lang.text("people-ask-suspended-one")];
             all.extend(
                 counted.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.with(key, "count", count)),
             );
             all
         }
-        (Kind::Suspend, None) => vec![lang.text("people-ask-suspended")],
-        (Kind::LetIn, _) => vec![lang.text("people-ask-let-in-means")],
-        (Kind::End, _) => vec![lang.text("people-ask-end-means")],
-        (Kind::Join | Kind::Leave, _) => Vec::new(),
+        (BulkActionKind::Suspend, None) => vec![lang.text("people-ask-suspended")],
+        (BulkActionKind::Resume, _) => vec![lang.text("people-ask-let-in-means")],
+        (BulkActionKind::SetExpiry, _) => vec![lang.text("people-ask-end-means")],
+        (BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup, _) => Vec::new(),
     })
 }
 
 /// Renders the confirmation page.
-pub(super) async fn ask(visitor: &Visitor, asked: Asked) -> Result<Response, PageError> {
-    let (lang, count) = (visitor.lang(), asked.found.ids.len());
-    let mut words: Vec<Safe<String>> = asked.done.iter().map(|line| plain(line)).collect();
-    if !asked.done.is_empty() {
-        words.push(plain(&lang.text("people-ask-left")));
-    } else if visitor.form().has("sure") && asked.faults.is_empty() {
-        words.push(plain(&lang.text("people-ask-changed")));
+pub(super) async fn render(visitor: &AuthenticatedRequest, prompt: BulkPrompt) -> Result<Response, PageError> {
+    let (lang, count) = (visitor.lang(), prompt.found.ids.len());
+    let mut paragraphs: Vec<Safe<String>> = prompt.progress.iter().map(|line| plain(line)).collect();
+    if !prompt.progress.is_empty() {
+        paragraphs.push(plain(&lang.text("people-ask-left")));
+    } else if visitor.form().has("sure") && prompt.faults.is_empty() {
+        paragraphs.push(plain(&lang.text("people-ask-changed")));
     }
-    words.extend(who(lang, &asked));
-    words.extend(meaning(visitor, &asked).await?.iter().map(|line| plain(line)));
-    let mut fields = vec![("act".to_owned(), asked.kind.name().to_owned())];
-    fields.extend(asked.whom.fields());
-    fields.extend(asked.back.fields());
-    fields.extend(asked.after.map(|id| ("from".to_owned(), id.to_string())));
-    fields.extend(asked.about.map(|about| ("about".to_owned(), about)).filter(|(_, about)| !about.is_empty()));
-    let question = Question {
-        title: about(lang, title(asked.kind), &asked.found.names, count),
-        words,
-        inputs: asked.inputs,
-        faults: asked.faults,
-        submit: lang.text(name(asked.kind)),
+    paragraphs.extend(describe_selection(lang, &prompt));
+    paragraphs.extend(describe_effects(visitor, &prompt).await?.iter().map(|line| plain(line)));
+    let mut fields = vec![("act".to_owned(), prompt.kind.name().to_owned())];
+    fields.extend(prompt.selection.fields());
+    fields.extend(prompt.back.fields());
+    fields.extend(prompt.after.map(|id| ("from".to_owned(), id.to_string())));
+    fields.extend(prompt.about.map(|argument| ("about".to_owned(), argument)).filter(|(_, argument)| !argument.is_empty()));
+    let page = ConfirmationPrompt {
+        title: format_for_users(lang, title_keys(prompt.kind), &prompt.found.names, count),
+        words: paragraphs,
+        inputs: prompt.inputs,
+        faults: prompt.faults,
+        submit: lang.text(label_key(prompt.kind)),
         action: "/people".to_owned(),
         fields,
-        sure: asked.found.sure(asked.kind),
-        back: asked.back.href(),
+        sure: prompt.found.confirmation_token(prompt.kind),
+        back: prompt.back.href(),
     };
-    visitor.ask(Place::People, question).await
+    visitor.render_confirmation(MenuSection::Users, page).await
 }

@@ -2,99 +2,99 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use woad_enrolment::lifecycle;
 use woad_http::Form;
-use woad_identity::access::Seen;
-use woad_identity::listing::people::{COUNTED, Query};
-use woad_identity::listing::{Field, Id, OfRealm};
-use woad_identity::role::{Holder, Role};
-use woad_identity::text::trimmed;
+use woad_identity::access::ReadAccess;
+use woad_identity::listing::users::{MAX_COUNTED, UserListQuery};
+use woad_identity::listing::{ListField, ResourceId, RealmLists};
+use woad_identity::role::{RoleHolder, Role};
+use woad_identity::text::trim;
 use woad_identity::user::Authority;
-use woad_ui::address;
-use woad_ui::text::Lang;
+use woad_ui::urls;
+use woad_ui::i18n::Lang;
 
 /// The number of role records read at once.
-const PIECE: usize = 500;
+const BATCH_SIZE: usize = 500;
 
 /// A predefined subset of users.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Only {
+pub(super) enum UserCategory {
     #[default]
     All,
     Suspended,
     /// Users with a role for the whole organisation.
     WithRole,
     /// Users whose account expires so soon that they have been notified.
-    Ending,
+    Expiring,
 }
 
-impl Only {
+impl UserCategory {
     /// Each category, with its name in the query string and the message key for its label.
     pub(super) const ALL: [(Self, &'static str, &'static str); 4] = [
         (Self::All, "", "people-only-all"),
         (Self::Suspended, "suspended", "people-only-suspended"),
         (Self::WithRole, "role", "people-only-role"),
-        (Self::Ending, "ending", "people-only-ending"),
+        (Self::Expiring, "ending", "people-only-ending"),
     ];
 
     fn name(self) -> &'static str {
-        Self::ALL.into_iter().find(|(only, ..)| *only == self).map_or("", |(_, name, _)| name)
+        Self::ALL.into_iter().find(|(category, ..)| *category == self).map_or("", |(_, name, _)| name)
     }
 }
 
 /// The criteria that select users.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Filter {
+pub(super) struct UserFilter {
     /// Part of a name, an email address or a certificate subject.
     pub(super) search: String,
-    pub(super) only: Only,
+    pub(super) category: UserCategory,
 }
 
-impl Filter {
+impl UserFilter {
     /// Parses the filter from a query string or a form.
-    pub(super) fn of(form: &Form) -> Self {
-        let only = form.get("only").unwrap_or_default();
-        let only = Only::ALL.into_iter().find(|(_, name, _)| *name == only);
+    pub(super) fn from_form(form: &Form) -> Self {
+        let category = form.get("only").unwrap_or_default();
+        let category = UserCategory::ALL.into_iter().find(|(_, name, _)| *name == category);
         Self {
-            search: trimmed(form.get("search").unwrap_or_default()).to_owned(),
-            only: only.map(|(only, ..)| only).unwrap_or_default(),
+            search: trim(form.get("search").unwrap_or_default()).to_owned(),
+            category: category.map(|(category, ..)| category).unwrap_or_default(),
         }
     }
 
-    /// Returns the fields that [`of`](Self::of) parses.
+    /// Returns the fields that [`from_form`](Self::from_form) parses.
     pub(super) fn fields(&self) -> [(&'static str, &str); 2] {
-        [("search", &self.search), ("only", self.only.name())]
+        [("search", &self.search), ("only", self.category.name())]
     }
 
     /// Returns the URL of the list with this filter.
     pub(super) fn href(&self) -> String {
-        address::of("/people", &self.fields())
+        urls::build("/people", &self.fields())
     }
 
     /// Converts the filter to a query on the in-memory lists. `now_ms` is cluster time.
-    pub(super) fn query(&self, seen: Seen<'_, View<'_>>, lists: &OfRealm, now_ms: u64) -> Result<Query, Abort> {
-        let mut query = Query { words: Query::words(&self.search), certificates: true, ..Query::default() };
-        match self.only {
-            Only::All => {}
-            Only::Suspended => query.active = Some(false),
-            Only::WithRole => query.among = Some(with_role(seen, lists)?),
-            Only::Ending => query = Query { words: query.words, certificates: true, ..ending(now_ms) },
+    pub(super) fn to_query(&self, reader: ReadAccess<'_, View<'_>>, lists: &RealmLists, now_ms: u64) -> Result<UserListQuery, AbortError> {
+        let mut query = UserListQuery { terms: UserListQuery::parse_terms(&self.search), search_certificates: true, ..UserListQuery::default() };
+        match self.category {
+            UserCategory::All => {}
+            UserCategory::Suspended => query.active = Some(false),
+            UserCategory::WithRole => query.only_ids = Some(users_with_role(reader, lists)?),
+            UserCategory::Expiring => query = UserListQuery { terms: query.terms, search_certificates: true, ..expiring_query(now_ms) },
         }
         Ok(query)
     }
 
     /// Describes the result, such as "12 people, suspended, with “vogt”". `number` is `None` if there are more users
     /// than are counted.
-    pub(super) fn count(&self, lang: Lang, number: Option<usize>) -> String {
-        let only = match self.only {
-            Only::All => None,
-            Only::Suspended => Some("people-count-suspended"),
-            Only::WithRole => Some("people-count-role"),
-            Only::Ending => Some("people-count-ending"),
+    pub(super) fn describe_count(&self, lang: Lang, number: Option<usize>) -> String {
+        let category = match self.category {
+            UserCategory::All => None,
+            UserCategory::Suspended => Some("people-count-suspended"),
+            UserCategory::WithRole => Some("people-count-role"),
+            UserCategory::Expiring => Some("people-count-ending"),
         };
-        let mut parts = vec![counted(lang, number)];
-        parts.extend(only.map(|key| lang.text(key)));
+        let mut parts = vec![format_count(lang, number)];
+        parts.extend(category.map(|key| lang.text(key)));
         if !self.search.is_empty() {
             parts.push(lang.with("people-count-search", "search", self.search.as_str()));
         }
@@ -103,34 +103,34 @@ impl Filter {
 }
 
 /// Returns the query for users whose account expires so soon that they have been notified, earliest first.
-pub(crate) fn ending(now_ms: u64) -> Query {
-    let soon = u64::try_from(lifecycle::NOTICE.as_millis()).unwrap_or(u64::MAX);
-    Query { ends: Some(now_ms..now_ms.saturating_add(soon)), active: Some(true), by: Field::Ends, ..Query::default() }
+pub(crate) fn expiring_query(now_ms: u64) -> UserListQuery {
+    let soon = u64::try_from(lifecycle::NOTICE_PERIOD.as_millis()).unwrap_or(u64::MAX);
+    UserListQuery { end_time_range: Some(now_ms..now_ms.saturating_add(soon)), active: Some(true), sort_by: ListField::EndTime, ..UserListQuery::default() }
 }
 
 /// Formats a number of users. `number` is `None` if there are more than are counted.
-pub(crate) fn counted(lang: Lang, number: Option<usize>) -> String {
+pub(crate) fn format_count(lang: Lang, number: Option<usize>) -> String {
     match number {
-        Some(number) => lang.counted("people-count", number),
-        None => lang.with("people-count-many", "number", lang.number(COUNTED)),
+        Some(number) => lang.format_count("people-count", number),
+        None => lang.with("people-count-many", "number", lang.format_number(MAX_COUNTED)),
     }
 }
 
 /// Returns the users who were directly granted a role for the whole organisation. Those who hold one through a group
 /// are listed on that group's page.
-fn with_role(seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<BTreeSet<Id>, Abort> {
+fn users_with_role(reader: ReadAccess<'_, View<'_>>, lists: &RealmLists) -> Result<BTreeSet<ResourceId>, AbortError> {
     let mut all = BTreeSet::new();
     for authority in [Authority::Administrator, Authority::Reader] {
-        all.extend(lists.people_with(authority, 0..usize::MAX).ids);
+        all.extend(lists.users_with_authority(authority, 0..usize::MAX).ids);
     }
     let mut after = None;
     loop {
-        let some = seen.given_roles(after, PIECE)?;
-        let Some(last) = some.last() else { return Ok(all) };
+        let batch = reader.role_assignments(after, BATCH_SIZE)?;
+        let Some(last) = batch.last() else { return Ok(all) };
         after = Some((last.key.1, last.key.2));
-        all.extend(some.iter().filter_map(|one| match (one.key.1, one.key.2) {
-            (_, Role::Manager(_)) | (Holder::Group(_), _) => None,
-            (Holder::Person(id), _) => Some(id.0),
+        all.extend(batch.iter().filter_map(|item| match (item.key.1, item.key.2) {
+            (_, Role::Manager(_)) | (RoleHolder::Group(_), _) => None,
+            (RoleHolder::User(id), _) => Some(id.0),
         }));
     }
 }

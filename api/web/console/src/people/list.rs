@@ -3,38 +3,38 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Read, Stored};
-use woad_enrolment::group_request::called;
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_enrolment::group_request::display_name;
 use woad_http::page::PageCall;
 use woad_http::{Form, Services};
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::listing::Field;
-use woad_identity::listing::people::{self, Query};
+use woad_identity::access::Permission;
+use woad_identity::listing::ListField;
+use woad_identity::listing::users::{self, UserListQuery};
 use woad_identity::user::{self, Users};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::moment::{self, Moment};
-use woad_ui::paging::{self, Paging};
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, page};
+use woad_ui::menu::MenuSection;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::pagination::{self, Pagination};
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, page};
 
-use super::act::Kind;
-use super::filter::{Filter, Only};
-use super::{ask, file, roles};
+use super::bulk_action::BulkActionKind;
+use super::filter::{UserFilter, UserCategory};
+use super::{bulk_confirm, export, roles};
 
 /// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
-const ORDERS: [(&str, Field, bool, &str); 3] = [
+const ORDERS: [(&str, ListField, bool, &str); 3] = [
     // The default, because every user has a username.
-    ("", Field::UserName, false, "people-by-user-name"),
-    ("name", Field::FamilyName, false, "people-by-name"),
-    ("newest", Field::Created, true, "people-by-newest"),
+    ("", ListField::UserName, false, "people-by-user-name"),
+    ("name", ListField::FamilyName, false, "people-by-name"),
+    ("newest", ListField::Created, true, "people-by-newest"),
 ];
 
 /// The caller's permissions on users.
-struct Rights {
+struct UserListPermissions {
     /// May see more than names.
     reads: bool,
     /// May create and suspend accounts.
@@ -45,24 +45,24 @@ struct Rights {
 
 #[derive(Template)]
 #[template(path = "people.html")]
-struct ListTemplate {
-    shell: Shell,
-    rights: Rights,
+struct UserListPage {
+    shell: PageLayout,
+    rights: UserListPermissions,
     search: String,
     /// The hidden fields of the search form.
     kept: Vec<(String, String)>,
     filters: Vec<(String, String, bool)>,
     orders: Vec<(String, String, bool)>,
     count: String,
-    rows: Vec<Row>,
-    paging: Paging,
+    rows: Vec<UserRow>,
+    paging: Pagination,
     /// The URL that enables bulk selection; `None` if it is already enabled or no action is available.
     choose: Option<String>,
-    boxes: Option<Boxes>,
+    boxes: Option<BulkSelectionForm>,
 }
 
 /// The form for a bulk action on the selected users.
-struct Boxes {
+struct BulkSelectionForm {
     csrf: String,
     fields: Vec<(String, String)>,
     /// The available actions, each a button value and a label.
@@ -74,131 +74,131 @@ struct Boxes {
 }
 
 /// A row of the user list.
-struct Row {
+struct UserRow {
     id: String,
     name: String,
     user_name: String,
     email: String,
-    since: Moment,
+    since: FormattedTime,
     /// Notes on anything unusual, such as a suspension or an expiry.
     notes: Vec<String>,
 }
 
-impl Row {
-    fn of(lang: Lang, person: &Stored<Users>, (only, now_ms): (Only, u64), roles: Vec<String>) -> Self {
-        let row = &person.row;
-        let is_suspended = row.status().is_ok_and(|status| status == user::Status::Suspended);
+impl UserRow {
+    fn from_user(lang: Lang, user: &StoredRecord<Users>, (category, now_ms): (UserCategory, u64), roles: Vec<String>) -> Self {
+        let row = &user.row;
+        let is_suspended = row.status().is_ok_and(|status| status == user::UserStatus::Suspended);
         let mut notes = roles;
-        notes.extend((is_suspended && only != Only::Suspended).then(|| lang.text("people-note-suspended")));
+        notes.extend((is_suspended && category != UserCategory::Suspended).then(|| lang.text("people-note-suspended")));
         if row.end_time_ms != 0 {
             let has_ended = row.end_time_ms <= now_ms;
             let key = if has_ended { "people-note-ended" } else { "people-note-ends" };
-            notes.push(lang.with(key, "day", moment::day(lang, row.end_time_ms.saturating_sub(1)).words));
+            notes.push(lang.with(key, "day", time_format::format_date(lang, row.end_time_ms.saturating_sub(1)).words));
         }
         Self {
-            id: person.key.1.to_string(),
-            name: called(row),
+            id: user.key.1.to_string(),
+            name: display_name(row),
             user_name: row.user_name.clone(),
             email: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
-            since: moment::day(lang, row.created_ms),
+            since: time_format::format_date(lang, row.created_ms),
             notes,
         }
     }
 }
 
 /// Applies the sort order and the cursor from the query string to a query.
-pub(super) fn ordered(query: Query, form: &Form) -> Query {
+pub(super) fn apply_order(query: UserListQuery, form: &Form) -> UserListQuery {
     let sort = form.get("sort").unwrap_or_default();
     let order = ORDERS.into_iter().find(|(name, ..)| *name == sort);
     let (_, by, is_reverse, _) = order.unwrap_or(ORDERS[0]);
     // Expiring accounts are sorted by earliest expiry, unless the user chose another order.
-    let by = if query.by == Field::Ends && sort.is_empty() { Field::Ends } else { by };
-    let after = form.get("after").and_then(|after| people::Place::parse(by, is_reverse, after));
-    Query { by, is_reverse, after, ..query }
+    let by = if query.sort_by == ListField::EndTime && sort.is_empty() { ListField::EndTime } else { by };
+    let after = form.get("after").and_then(|after| users::PageCursor::parse(by, is_reverse, after));
+    UserListQuery { sort_by: by, is_reverse, after, ..query }
 }
 
-fn acts(lang: Lang, rights: &Rights) -> Vec<(&'static str, String)> {
+fn available_actions(lang: Lang, permissions: &UserListPermissions) -> Vec<(&'static str, String)> {
     let all = [
-        (Kind::Join, rights.joins),
-        (Kind::End, rights.changes),
-        (Kind::Suspend, rights.changes),
-        (Kind::LetIn, rights.changes),
+        (BulkActionKind::AddToGroup, permissions.joins),
+        (BulkActionKind::SetExpiry, permissions.changes),
+        (BulkActionKind::Suspend, permissions.changes),
+        (BulkActionKind::Resume, permissions.changes),
     ];
-    all.into_iter().filter(|(_, may)| *may).map(|(kind, _)| (kind.name(), lang.text(ask::name(kind)))).collect()
+    all.into_iter().filter(|(_, allowed)| *allowed).map(|(kind, _)| (kind.name(), lang.text(bulk_confirm::label_key(kind)))).collect()
 }
 
 /// Renders the user list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let (lang, call) = (visitor.lang(), &visitor.visit.call);
-    if visitor.asked("as") == "csv" {
-        return file::send(visitor).await;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let (lang, call) = (visitor.lang(), &visitor.page.call);
+    if visitor.query_param("as") == "csv" {
+        return export::download(visitor).await;
     }
-    let begun = visitor.read(|view| {
-        let rights = Rights {
-            reads: visitor.has(view, Right::ReadPeople)?,
-            changes: visitor.has(view, Right::Provision)?,
-            joins: visitor.has(view, Right::MakeSubgroups)?,
+    let loaded = visitor.read(|view| {
+        let permissions = UserListPermissions {
+            reads: visitor.has_permission(view, Permission::ReadUsers)?,
+            changes: visitor.has_permission(view, Permission::Provision)?,
+            joins: visitor.has_permission(view, Permission::CreateSubgroups)?,
         };
-        Ok((visitor.shell(view, Place::People)?, rights, view.now().0))
+        Ok((visitor.shell(view, MenuSection::Users)?, permissions, view.now().0))
     });
-    let (shell, rights, now_ms) = begun.await?;
-    let mut filter = Filter::of(&call.query);
-    if !rights.reads {
+    let (shell, permissions, now_ms) = loaded.await?;
+    let mut filter = UserFilter::from_form(&call.query);
+    if !permissions.reads {
         // A caller who sees only names must not learn through a filter who is suspended.
-        filter.only = Only::All;
+        filter.category = UserCategory::All;
     }
-    let acts = acts(lang, &rights);
-    let chooses = call.query.has("choose") && !acts.is_empty();
-    let rows = if chooses { paging::rows(call).min(paging::MOST_BOXES) } else { paging::rows(call) };
-    let found = visitor.lists(Right::FindPeople, |seen, lists| {
-        let query = ordered(filter.query(seen, lists, now_ms)?, &call.query);
-        let query = Query { certificates: rights.reads, summary_only: seen.is_summary_only(), count: rows, ..query };
-        let page = query.page(&lists.users);
-        let mut shown = Vec::with_capacity(page.ids.len());
+    let actions = available_actions(lang, &permissions);
+    let is_selecting = call.query.has("choose") && !actions.is_empty();
+    let rows = if is_selecting { pagination::page_size(call).min(pagination::MAX_SELECTABLE_ROWS) } else { pagination::page_size(call) };
+    let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+        let query = apply_order(filter.to_query(reader, lists, now_ms)?, &call.query);
+        let query = UserListQuery { search_certificates: permissions.reads, summary_only: reader.is_summary_only(), page_size: rows, ..query };
+        let page = query.fetch_page(&lists.users);
+        let mut page_rows = Vec::with_capacity(page.ids.len());
         for id in &page.ids {
-            let Some(person) = seen.user(UserId(*id))? else { continue };
-            let roles = if filter.only == Only::WithRole {
-                roles::of_realm(lang, &seen.roles_of(&person)?)
+            let Some(user) = reader.user(UserId(*id))? else { continue };
+            let roles = if filter.category == UserCategory::WithRole {
+                roles::realm_role_labels(lang, &reader.user_roles(&user)?)
             } else {
                 Vec::new()
             };
-            shown.push(Row::of(lang, &person, (filter.only, now_ms), roles));
+            page_rows.push(UserRow::from_user(lang, &user, (filter.category, now_ms), roles));
         }
-        Ok::<_, Abort>((shown, page.next, page.total))
+        Ok::<_, AbortError>((page_rows, page.next, page.total))
     });
-    let (shown, next, number) = found.await?;
-    let paging = Paging::after(call, next.as_deref());
-    let paging = if chooses { paging } else { paging.with_sizes(call, shown.len()) };
+    let (page_rows, next, number) = found.await?;
+    let paging = Pagination::from_cursor(call, next.as_deref());
+    let paging = if is_selecting { paging } else { paging.with_sizes(call, page_rows.len()) };
     let sort = call.query.get("sort").unwrap_or_default();
-    let tab = |(name, .., key): (&str, Field, bool, &str)| {
-        (address::with(call, &[("sort", name)]), lang.text(key), name == sort)
+    let tab = |(name, .., key): (&str, ListField, bool, &str)| {
+        (urls::with_parameters(call, &[("sort", name)]), lang.text(key), name == sort)
     };
     let kept = ["only", "sort", "rows", "choose"].into_iter();
-    let boxes = chooses.then(|| Boxes {
+    let selection_form = is_selecting.then(|| BulkSelectionForm {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
-        all: (rights.reads && number.is_none_or(|number| number > shown.len()))
-            .then(|| lang.with("people-all", "people", filter.count(lang, number))),
-        acts: acts.clone(),
-        end: address::with(call, &[("choose", "")]),
+        all: (permissions.reads && number.is_none_or(|number| number > page_rows.len()))
+            .then(|| lang.with("people-all", "people", filter.describe_count(lang, number))),
+        acts: actions.clone(),
+        end: urls::with_parameters(call, &[("choose", "")]),
     });
-    let template = ListTemplate {
+    let template = UserListPage {
         search: filter.search.clone(),
         kept: kept.filter_map(|name| Some((name.to_owned(), call.query.get(name)?.to_owned()))).collect(),
-        filters: Only::ALL
+        filters: UserCategory::ALL
             .into_iter()
-            .filter(|_| rights.reads)
-            .map(|(only, name, key)| (address::with(call, &[("only", name)]), lang.text(key), only == filter.only))
+            .filter(|_| permissions.reads)
+            .map(|(category, name, key)| (urls::with_parameters(call, &[("only", name)]), lang.text(key), category == filter.category))
             .collect(),
-        orders: ORDERS.into_iter().filter(|_| shown.len() > 1).map(tab).collect(),
-        count: filter.count(lang, number),
-        choose: (!chooses && !acts.is_empty() && !shown.is_empty()).then(|| address::with(call, &[("choose", "true")])),
-        paging: if rights.reads && !shown.is_empty() { paging.with_csv(call) } else { paging },
-        rows: shown,
-        boxes,
-        rights,
+        orders: ORDERS.into_iter().filter(|_| page_rows.len() > 1).map(tab).collect(),
+        count: filter.describe_count(lang, number),
+        choose: (!is_selecting && !actions.is_empty() && !page_rows.is_empty()).then(|| urls::with_parameters(call, &[("choose", "true")])),
+        paging: if permissions.reads && !page_rows.is_empty() { paging.with_csv(call) } else { paging },
+        rows: page_rows,
+        boxes: selection_form,
+        rights: permissions,
         shell,
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -1,16 +1,16 @@
 //! `/people`: the user list, bulk actions, and a page for each user.
 
-mod act;
-mod ask;
-mod file;
+mod bulk_action;
+mod bulk_confirm;
+mod export;
 pub(crate) mod filter;
 mod list;
-mod new;
-mod person;
+mod create;
+mod detail;
 mod profile;
 mod roles;
-mod run;
-mod several;
+mod bulk_run;
+mod bulk;
 
 #[cfg(test)]
 mod tests;
@@ -18,22 +18,22 @@ mod tests;
 use raft_store_core::Read as _;
 use woad_http::{Route, Services};
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/people", list::show),
-        Route::post("/people", several::submit),
-        Route::get("/people/new", new::show),
-        Route::post("/people/new", new::submit),
-        Route::get("/people/{id}", person::show),
-        Route::post("/people/{id}", person::submit),
+        Route::post("/people", bulk::submit),
+        Route::get("/people/new", create::show),
+        Route::post("/people/new", create::submit),
+        Route::get("/people/{id}", detail::show),
+        Route::post("/people/{id}", detail::submit),
         Route::get("/people/{id}/profile", profile::show),
         Route::post("/people/{id}/profile", profile::submit),
     ]
 }
 
 /// Returns the cluster time in ms.
-async fn now(visitor: &Visitor) -> Result<u64, PageError> {
+async fn cluster_time_ms(visitor: &AuthenticatedRequest) -> Result<u64, PageError> {
     visitor.read(|view| Ok(view.now().0)).await
 }

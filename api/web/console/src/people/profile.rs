@@ -6,43 +6,43 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Stored, TxDecision};
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{StoredRecord, TxDecision};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::realm::{self, ProfileField, ProfileFields};
 use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::written::Written;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::field_change::FieldChange;
 
-use super::person::{href, name, open};
+use super::detail::{href, user_label, load_user};
 
 /// A field of the profile form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Field {
-    Given,
-    Family,
-    Shown,
+enum ProfileInput {
+    GivenName,
+    FamilyName,
+    DisplayName,
     Email,
     UserName,
-    Asked(Asked),
+    Extra(ExtraField),
     Language,
     ExternalId,
     /// Whether the account is a service account.
-    Program,
+    ServiceAccount,
 }
 
 /// The form's fields that map to a [`ProfileField`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asked {
+enum ExtraField {
     Affiliation,
     Title,
     Phone,
@@ -50,7 +50,7 @@ enum Asked {
     Website,
 }
 
-impl Asked {
+impl ExtraField {
     const fn field(self) -> ProfileField {
         match self {
             Self::Affiliation => ProfileField::Affiliation,
@@ -62,40 +62,40 @@ impl Asked {
     }
 }
 
-/// The fields that are always shown; `MORE` has the collapsed ones. Each comes with its form name and the message key
+/// The fields that are always shown; `COLLAPSED_FIELDS` has the collapsed ones. Each comes with its form name and the message key
 /// for its label.
-const SEEN: [(Field, &str, &str); 6] = [
-    (Field::Given, "given", "register-given-name"),
-    (Field::Family, "family", "register-family-name"),
-    (Field::Shown, "shown", "person-shown-name"),
-    (Field::Email, "email", "account-email"),
-    (Field::UserName, "user-name", "account-user-name"),
-    (Field::Asked(Asked::Affiliation), "affiliation", "field-affiliation"),
+const PRIMARY_FIELDS: [(ProfileInput, &str, &str); 6] = [
+    (ProfileInput::GivenName, "given", "register-given-name"),
+    (ProfileInput::FamilyName, "family", "register-family-name"),
+    (ProfileInput::DisplayName, "shown", "person-shown-name"),
+    (ProfileInput::Email, "email", "account-email"),
+    (ProfileInput::UserName, "user-name", "account-user-name"),
+    (ProfileInput::Extra(ExtraField::Affiliation), "affiliation", "field-affiliation"),
 ];
-const MORE: [(Field, &str, &str); 7] = [
-    (Field::Asked(Asked::Title), "title", "field-title"),
-    (Field::Asked(Asked::Phone), "phone", "field-phone"),
-    (Field::Asked(Asked::Address), "address", "field-address"),
-    (Field::Asked(Asked::Website), "website", "field-website"),
-    (Field::Language, "language", "person-language"),
-    (Field::ExternalId, "external-id", "person-external-id"),
-    (Field::Program, "program", "person-program"),
+const COLLAPSED_FIELDS: [(ProfileInput, &str, &str); 7] = [
+    (ProfileInput::Extra(ExtraField::Title), "title", "field-title"),
+    (ProfileInput::Extra(ExtraField::Phone), "phone", "field-phone"),
+    (ProfileInput::Extra(ExtraField::Address), "address", "field-address"),
+    (ProfileInput::Extra(ExtraField::Website), "website", "field-website"),
+    (ProfileInput::Language, "language", "person-language"),
+    (ProfileInput::ExternalId, "external-id", "person-external-id"),
+    (ProfileInput::ServiceAccount, "program", "person-program"),
 ];
 
-impl Field {
-    fn value(self, person: &User) -> String {
-        let parts = person.name.clone().unwrap_or_default();
+impl ProfileInput {
+    fn value(self, user: &User) -> String {
+        let parts = user.name.clone().unwrap_or_default();
         match self {
-            Self::Given => parts.given,
-            Self::Family => parts.family,
-            Self::Shown => person.display_name.clone(),
-            Self::Email => person.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
-            Self::UserName => person.user_name.clone(),
-            Self::Asked(asked) => asked.field().value(person).to_owned(),
-            Self::Language => person.preferred_language.clone(),
-            Self::ExternalId => person.external_id.clone(),
-            Self::Program => {
-                if person.service_account {
+            Self::GivenName => parts.given,
+            Self::FamilyName => parts.family,
+            Self::DisplayName => user.display_name.clone(),
+            Self::Email => user.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
+            Self::UserName => user.user_name.clone(),
+            Self::Extra(extra) => extra.field().value(user).to_owned(),
+            Self::Language => user.preferred_language.clone(),
+            Self::ExternalId => user.external_id.clone(),
+            Self::ServiceAccount => {
+                if user.service_account {
                     "true".to_owned()
                 } else {
                     String::new()
@@ -105,35 +105,35 @@ impl Field {
     }
 
     /// Writes a new value into a patch. Returns `false` if the value is invalid.
-    fn set(self, value: &str, person: &User, patch: &mut UserPatch) -> bool {
+    fn set(self, value: &str, user: &User, patch: &mut UserPatch) -> bool {
         let text = || Some(value.to_owned());
         match self {
-            Self::Given | Self::Family => {
-                let mut parts = patch.name.clone().or_else(|| person.name.clone()).unwrap_or_default();
+            Self::GivenName | Self::FamilyName => {
+                let mut parts = patch.name.clone().or_else(|| user.name.clone()).unwrap_or_default();
                 // The formatted name was built from the previous parts.
                 parts.formatted.clear();
-                value.clone_into(if self == Self::Given { &mut parts.given } else { &mut parts.family });
+                value.clone_into(if self == Self::GivenName { &mut parts.given } else { &mut parts.family });
                 patch.name = Some(parts);
             }
-            Self::Shown => patch.display_name = text(),
-            Self::Email => patch.emails = Some(with_address(person, value)),
+            Self::DisplayName => patch.display_name = text(),
+            Self::Email => patch.emails = Some(with_primary_email(user, value)),
             Self::UserName => patch.user_name = text(),
-            Self::Asked(asked) => return ProfileFields::set(&asked.field(), value, patch).is_ok(),
+            Self::Extra(extra) => return ProfileFields::set(&extra.field(), value, patch).is_ok(),
             Self::Language => patch.preferred_language = text(),
             Self::ExternalId => patch.external_id = text(),
-            Self::Program => patch.service_account = Some(!value.is_empty()),
+            Self::ServiceAccount => patch.service_account = Some(!value.is_empty()),
         }
         true
     }
 
     /// Returns the SCIM attribute name, which domain errors use to identify the field.
-    const fn of_scim(self) -> &'static str {
+    const fn scim_name(self) -> &'static str {
         match self {
-            Self::Given | Self::Family => "name",
-            Self::Shown => "displayName",
+            Self::GivenName | Self::FamilyName => "name",
+            Self::DisplayName => "displayName",
             Self::Email => "emails",
             Self::UserName => "userName",
-            Self::Asked(_) | Self::Program => "",
+            Self::Extra(_) | Self::ServiceAccount => "",
             Self::Language => "preferredLanguage",
             Self::ExternalId => "externalId",
         }
@@ -142,9 +142,9 @@ impl Field {
 
 /// Returns the user's email addresses with the primary one replaced. The new address counts as verified, because the
 /// administrator vouches for it.
-fn with_address(person: &User, value: &str) -> Vec<Email> {
-    let first = person.primary_email().map(|email| email.value.clone());
-    let mut all: Vec<Email> = person.emails.clone();
+fn with_primary_email(user: &User, value: &str) -> Vec<Email> {
+    let first = user.primary_email().map(|email| email.value.clone());
+    let mut all: Vec<Email> = user.emails.clone();
     all.retain(|email| Some(&email.value) != first.as_ref() && email.value != value);
     if !value.is_empty() {
         all.insert(0, Email { value: value.to_owned(), primary: true, verified: true, ..Email::default() });
@@ -154,137 +154,137 @@ fn with_address(person: &User, value: &str) -> Vec<Email> {
 
 #[derive(Template)]
 #[template(path = "person_profile.html")]
-struct ProfileTemplate {
-    shell: Shell,
+struct EditProfilePage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     name: String,
     href: String,
-    seen: Vec<Input>,
-    more: Vec<Input>,
+    seen: Vec<FormInput>,
+    more: Vec<FormInput>,
     /// Whether the collapsed fields are expanded because they need attention.
     opened: bool,
-    faults: Faults,
+    faults: FormErrors,
 }
 
-fn input(lang: Lang, (field, id, key): (Field, &str, &str), person: &User, form: &Form, faults: &Faults) -> Input {
-    let now = field.value(person);
-    let stored = Input { max: 1024, ..Input::stored(id, lang.text(key), &now) };
+fn build_input(lang: Lang, (field, id, key): (ProfileInput, &str, &str), user: &User, form: &Form, errors: &FormErrors) -> FormInput {
+    let current = field.value(user);
+    let stored = FormInput { max: 1024, ..FormInput::from_stored(id, lang.text(key), &current) };
     let typed = match field {
-        Field::Asked(Asked::Address) => Typed::Lines,
-        Field::Program => Typed::Tick,
-        Field::Email => Typed::Line("email"),
-        Field::Asked(Asked::Phone) => Typed::Line("tel"),
-        Field::Asked(Asked::Website) => Typed::Line("url"),
-        _ => Typed::Line("text"),
+        ProfileInput::Extra(ExtraField::Address) => InputKind::TextArea,
+        ProfileInput::ServiceAccount => InputKind::Checkbox,
+        ProfileInput::Email => InputKind::SingleLine("email"),
+        ProfileInput::Extra(ExtraField::Phone) => InputKind::SingleLine("tel"),
+        ProfileInput::Extra(ExtraField::Website) => InputKind::SingleLine("url"),
+        _ => InputKind::SingleLine("text"),
     };
-    let mut input = Input { typed, required: field == Field::UserName, ..stored }.typed_in(form);
-    if faults.has(id) {
+    let mut input = FormInput { typed, required: field == ProfileInput::UserName, ..stored }.with_submitted(form);
+    if errors.has(id) {
         // A user who has seen the conflicting value may overwrite it.
-        input.was = Some(now);
+        input.was = Some(current);
     }
     input
 }
 
-async fn draw(visitor: &Visitor, person: &Stored<Users>, faults: Faults) -> Result<Response, PageError> {
+async fn render(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, errors: FormErrors) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let shell = visitor.read(|view| visitor.shell(view, Place::People)).await?;
-    let inputs = |fields: &[(Field, &str, &str)]| {
-        fields.iter().map(|field| input(lang, *field, &person.row, form, &faults)).collect::<Vec<Input>>()
+    let shell = visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?;
+    let inputs = |fields: &[(ProfileInput, &str, &str)]| {
+        fields.iter().map(|field| build_input(lang, *field, &user.row, form, &errors)).collect::<Vec<FormInput>>()
     };
-    let failed = !faults.is_empty();
-    let template = ProfileTemplate {
+    let failed = !errors.is_empty();
+    let template = EditProfilePage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
-        name: name(person),
-        href: href(person.key.1),
-        seen: inputs(&SEEN),
-        more: inputs(&MORE),
-        opened: visitor.only_shows() || MORE.iter().any(|(_, id, _)| faults.has(id)),
-        shell: Shell { failed, ..shell },
-        faults,
+        by: visitor.user_id().to_string(),
+        name: user_label(user),
+        href: href(user.key.1),
+        seen: inputs(&PRIMARY_FIELDS),
+        more: inputs(&COLLAPSED_FIELDS),
+        opened: visitor.is_redisplay() || COLLAPSED_FIELDS.iter().any(|(_, id, _)| errors.has(id)),
+        shell: PageLayout { failed, ..shell },
+        faults: errors,
     };
-    Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
+    Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
 /// Builds the patch from the fields that the form changes.
-fn changes(lang: Lang, form: &Form, person: &User) -> Result<UserPatch, Faults> {
-    let (mut patch, mut faults) = (UserPatch::default(), Faults::none());
-    for (field, id, _) in SEEN.into_iter().chain(MORE) {
-        match Written::of(form, id, &field.value(person)) {
-            Written::Same => {}
-            Written::Clash(theirs) => faults.add(id, lang.with("field-clash", "theirs", theirs)),
-            Written::New(value) if field.set(&value, person, &mut patch) => {}
-            Written::New(_) => faults.add(id, lang.text("register-wrong")),
+fn build_patch(lang: Lang, form: &Form, user: &User) -> Result<UserPatch, FormErrors> {
+    let (mut patch, mut errors) = (UserPatch::default(), FormErrors::empty());
+    for (field, id, _) in PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS) {
+        match FieldChange::from_form(form, id, &field.value(user)) {
+            FieldChange::Unchanged => {}
+            FieldChange::Conflict(theirs) => errors.push(id, lang.with("field-clash", "theirs", theirs)),
+            FieldChange::Updated(value) if field.set(&value, user, &mut patch) => {}
+            FieldChange::Updated(_) => errors.push(id, lang.text("register-wrong")),
         }
     }
     // If the display name was the full name, keep it in step.
-    let whole = |name: &user::Name| format!("{} {}", name.given, name.family).trim().to_owned();
-    if let (Some(new), Some(old), None) = (&patch.name, &person.name, &patch.display_name)
-        && person.display_name == whole(old)
+    let full_name = |name: &user::NameParts| format!("{} {}", name.given, name.family).trim().to_owned();
+    if let (Some(new), Some(old), None) = (&patch.name, &user.name, &patch.display_name)
+        && user.display_name == full_name(old)
     {
-        patch.display_name = Some(whole(new));
+        patch.display_name = Some(full_name(new));
     }
-    if faults.is_empty() { Ok(patch) } else { Err(faults) }
+    if errors.is_empty() { Ok(patch) } else { Err(errors) }
 }
 
 /// Converts a domain error to a form error on the field that caused it.
-fn refused(lang: Lang, error: UpdateUserError) -> Faults {
+fn to_form_errors(lang: Lang, error: UpdateUserError) -> FormErrors {
     let (field, key) = match error {
         UpdateUserError::NameTaken => ("user-name", "person-name-taken"),
-        UpdateUserError::Owned(owned) => {
-            let found = SEEN.into_iter().chain(MORE).find(|(field, ..)| field.of_scim() == owned.0);
+        UpdateUserError::ManagedBySource(owned) => {
+            let found = PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == owned.0);
             (found.map_or("user-name", |(_, id, _)| id), "idm-owned")
         }
         UpdateUserError::Erased => ("user-name", "person-not-erased"),
         UpdateUserError::EmailTaken => ("email", "person-email-taken"),
         UpdateUserError::Invalid(invalid) => {
-            let found = SEEN.into_iter().chain(MORE).find(|(field, ..)| field.of_scim() == invalid.field);
+            let found = PRIMARY_FIELDS.into_iter().chain(COLLAPSED_FIELDS).find(|(field, ..)| field.scim_name() == invalid.field);
             (found.map_or("user-name", |(_, id, _)| id), "register-wrong")
         }
-        UpdateUserError::NotFound | UpdateUserError::Changed | UpdateUserError::LastAdministrator => {
+        UpdateUserError::NotFound | UpdateUserError::RevisionMismatch | UpdateUserError::LastAdministrator => {
             ("user-name", "person-not-possible")
         }
     };
-    Faults::one(field, lang.text(key))
+    FormErrors::single(field, lang.text(key))
 }
 
 /// `GET /people/{id}/profile`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let person = open(&visitor).await?;
-    visitor.read(|view| visitor.see(view, Right::ChangePerson(person.key.1)).map(|_| ())).await?;
-    draw(&visitor, &person, Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let user = load_user(&visitor).await?;
+    visitor.read(|view| visitor.authorize_read(view, Permission::UpdateUser(user.key.1)).map(|_| ())).await?;
+    render(&visitor, &user, FormErrors::empty()).await
 }
 
 /// `POST /people/{id}/profile`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let person = open(&visitor).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, &person, Faults::none()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let user = load_user(&visitor).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, &user, FormErrors::empty()).await;
     }
-    let (lang, id) = (visitor.lang(), person.key.1);
-    let done = visitor.transact(|tx| {
-        let refuse = |faults| Ok(TxDecision::NoWrite(Err(faults)));
-        let now = visitor.see(tx, Right::ReadPerson(id))?.user(id)?;
-        let (Some(realm), Some(now)) = (realm::get(tx, visitor.realm())?, now) else {
-            return refuse(refused(lang, UpdateUserError::NotFound));
+    let (lang, id) = (visitor.lang(), user.key.1);
+    let result = visitor.transact(|tx| {
+        let reject = |errors| Ok(TxDecision::NoWrite(Err(errors)));
+        let current = visitor.authorize_read(tx, Permission::ReadUser(id))?.user(id)?;
+        let (Some(realm), Some(current)) = (realm::get(tx, visitor.realm())?, current) else {
+            return reject(to_form_errors(lang, UpdateUserError::NotFound));
         };
-        let patch = match changes(lang, visitor.form(), &now.row) {
+        let patch = match build_patch(lang, visitor.form(), &current.row) {
             Ok(patch) => patch,
-            Err(faults) => return refuse(faults),
+            Err(errors) => return reject(errors),
         };
-        let done = user::update(tx, &realm, id, &patch, None, Provenance::Administrator, &visitor.caller)?;
-        Ok(done.map(|done| done.map(drop).map_err(|error| refused(lang, error))))
+        let result = user::update(tx, &realm, id, &patch, None, Provenance::Administrator, &visitor.caller)?;
+        Ok(result.map(|result| result.map(drop).map_err(|error| to_form_errors(lang, error))))
     });
-    match done.await? {
-        Ok(()) => visitor.tell(&href(id), Outcome::good(lang.text("person-done-profile"))).await,
-        Err(faults) => {
+    match result.await? {
+        Ok(()) => visitor.redirect_with_outcome(&href(id), FlashMessage::success(lang.text("person-done-profile"))).await,
+        Err(errors) => {
             // Reload the user, whom another administrator may have changed.
-            let now = visitor.read(|view| visitor.see(view, Right::ReadPerson(id))?.user(id)).await?;
-            let now = now.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
-            draw(&visitor, &now, faults).await
+            let current = visitor.read(|view| visitor.authorize_read(view, Permission::ReadUser(id))?.user(id)).await?;
+            let current = current.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+            render(&visitor, &current, errors).await
         }
     }
 }

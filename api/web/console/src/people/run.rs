@@ -3,132 +3,132 @@
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
-use raft_store_core::{Abort, Denied, StoreError, TxDecision};
-use woad_enrolment::group_request::called;
-use woad_http::page::PageFault;
-use woad_identity::access::Right;
-use woad_identity::listing::Id;
-use woad_identity::text::one_line;
+use raft_store_core::{AbortError, PermissionDenial, StoreError, TxDecision};
+use woad_enrolment::group_request::display_name;
+use woad_http::page::PageErrorKind;
+use woad_identity::access::Permission;
+use woad_identity::listing::ResourceId;
+use woad_identity::text::to_single_line;
 use woad_identity::{UserId, realm};
 use woad_ui::error::PageError;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::act::{Act, Changed, Kind};
-use super::ask;
-use super::several::{Back, NAME, NAMED, sure};
-use crate::groups::before::{self, Before};
-use crate::groups::{lines, undone_by};
+use super::bulk_action::{BulkAction, ActionEffect, BulkActionKind};
+use super::bulk_confirm;
+use super::bulk::{ReturnTarget, MAX_NAME_CHARS, MAX_LISTED_NAMES, confirmation_token};
+use crate::groups::undo::{self, MembershipUndo};
+use crate::groups::{multiline_outcome, with_undo_fields};
 
 /// The number of users processed concurrently. The store writes their changes together.
-const AT_ONCE: usize = 64;
+const CONCURRENCY: usize = 64;
 /// The time limit for one request, because browsers and proxies wait for only a minute. It is zero in tests, so that
 /// they see unfinished work.
-const TIME: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(20) };
+const TIME_LIMIT: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(20) };
 
 /// The reason a user was skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Why {
+enum SkipReason {
     /// The user has permissions that the caller lacks, or the caller does not manage the group.
     Denied,
     /// The domain rejected the action with this error code.
-    Refused(&'static str),
+    Rejected(&'static str),
     /// The store did not respond, so the outcome is unknown.
-    Unknown,
+    OutcomeUnknown,
     /// The store is temporarily unavailable.
-    NotNow,
+    Unavailable,
 }
 
-impl Why {
-    fn words(self, lang: Lang, name: &str) -> String {
-        let why = match self {
+impl SkipReason {
+    fn message(self, lang: Lang, name: &str) -> String {
+        let reason = match self {
             Self::Denied => "people-not-allowed",
-            Self::Refused("last-administrator") => "people-not-last",
-            Self::Refused("too-many-groups") => "people-not-many",
-            Self::Refused("no-such-user" | "no-such-group") => "people-not-gone",
-            Self::Refused(_) => "people-not-possible",
-            Self::Unknown => "people-not-known",
-            Self::NotNow => "people-not-now",
+            Self::Rejected("last-administrator") => "people-not-last",
+            Self::Rejected("too-many-groups") => "people-not-many",
+            Self::Rejected("no-such-user" | "no-such-group") => "people-not-gone",
+            Self::Rejected(_) => "people-not-possible",
+            Self::OutcomeUnknown => "people-not-known",
+            Self::Unavailable => "people-not-now",
         };
-        lang.with(why, "name", name)
+        lang.with(reason, "name", name)
     }
 }
 
 /// The result of a bulk action.
 #[derive(Default)]
-pub(super) struct Done {
+pub(super) struct BulkActionSummary {
     /// The users who were changed, each with the action that undoes the change. Group changes have none.
-    changed: Vec<(Id, Option<Act>)>,
+    changed: Vec<(ResourceId, Option<BulkAction>)>,
     /// The users' previous memberships.
-    before: Before,
-    refused: Vec<(Id, Why)>,
+    before: MembershipUndo,
+    refused: Vec<(ResourceId, SkipReason)>,
     last: Option<UserId>,
 }
 
-async fn one(visitor: &Visitor, id: Id, act: Act) -> Result<Result<Changed, Why>, PageError> {
-    let request = visitor.visit.call.context.request();
-    let done = visitor.visit.services.store.transact(&request, |tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(Abort::denied(Denied::Ended)) };
-        act.take(tx, &realm, UserId(id), &visitor.caller)
+async fn apply_to_user(visitor: &AuthenticatedRequest, id: ResourceId, action: BulkAction) -> Result<Result<ActionEffect, SkipReason>, PageError> {
+    let request = visitor.page.call.context.store_request();
+    let done = visitor.page.services.store.transact(&request, |tx| {
+        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(AbortError::denied(PermissionDenial::CredentialInvalid)) };
+        action.apply(tx, &realm, UserId(id), &visitor.caller)
     });
-    match done.await.map(|done| done.answer) {
-        Ok(done) => Ok(done.map_err(|refused| Why::Refused(refused.code))),
-        Err(StoreError::Denied(Denied::Needs(_) | Denied::Outranked)) => Ok(Err(Why::Denied)),
-        Err(error @ StoreError::Denied(Denied::Ended)) => Err(visitor.visit.store(error)),
-        Err(StoreError::Unknown { .. }) => Ok(Err(Why::Unknown)),
-        Err(_) => Ok(Err(Why::NotNow)),
+    match done.await.map(|done| done.value) {
+        Ok(done) => Ok(done.map_err(|failure| SkipReason::Rejected(failure.code))),
+        Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(Err(SkipReason::Denied)),
+        Err(error @ StoreError::Denied(PermissionDenial::CredentialInvalid)) => Err(visitor.page.store_error(error)),
+        Err(StoreError::OutcomeUnknown { .. }) => Ok(Err(SkipReason::OutcomeUnknown)),
+        Err(_) => Ok(Err(SkipReason::Unavailable)),
     }
 }
 
 /// Loads the display names of users.
-async fn named(visitor: &Visitor, ids: &[Id]) -> Result<Vec<String>, PageError> {
+async fn load_names(visitor: &AuthenticatedRequest, ids: &[ResourceId]) -> Result<Vec<String>, PageError> {
     let names = visitor.read(|view| {
-        let seen = visitor.see(view, Right::FindPeople)?;
-        let name = |id: &Id| {
-            let person = seen.user(UserId(*id))?;
-            Ok(person.map_or_else(|| UserId(*id).to_string(), |person| one_line(&called(&person.row), NAME)))
+        let reader = visitor.authorize_read(view, Permission::SearchUsers)?;
+        let name = |id: &ResourceId| {
+            let user = reader.user(UserId(*id))?;
+            Ok(user.map_or_else(|| UserId(*id).to_string(), |user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)))
         };
-        ids.iter().map(name).collect::<Result<Vec<String>, Abort>>()
+        ids.iter().map(name).collect::<Result<Vec<String>, AbortError>>()
     });
     names.await
 }
 
 /// Applies the action to these users until the time limit is reached.
-pub(super) async fn all(visitor: &Visitor, ids: &[Id], act: Act) -> Result<Done, PageError> {
-    let (begun, mut done) = (Instant::now(), Done::default());
-    for some in ids.chunks(AT_ONCE) {
-        let outcomes = join_all(some.iter().map(|id| one(visitor, *id, act))).await;
+pub(super) async fn apply_to_all(visitor: &AuthenticatedRequest, ids: &[ResourceId], action: BulkAction) -> Result<BulkActionSummary, PageError> {
+    let (started, mut done) = (Instant::now(), BulkActionSummary::default());
+    for some in ids.chunks(CONCURRENCY) {
+        let outcomes = join_all(some.iter().map(|id| apply_to_user(visitor, *id, action))).await;
         for (id, outcome) in some.iter().zip(outcomes) {
             match outcome? {
-                Ok(Changed::Nothing) => {}
-                Ok(Changed::Person(back)) => done.changed.push((*id, Some(back))),
-                Ok(Changed::Groups(before, after)) => {
-                    done.before.note(UserId(*id), &before, &after);
+                Ok(ActionEffect::Unchanged) => {}
+                Ok(ActionEffect::Account(return_to)) => done.changed.push((*id, Some(return_to))),
+                Ok(ActionEffect::Groups(before, after)) => {
+                    done.before.record(UserId(*id), &before, &after);
                     done.changed.push((*id, None));
                 }
-                Err(why) => done.refused.push((*id, why)),
+                Err(reason) => done.refused.push((*id, reason)),
             }
         }
         done.last = some.last().copied().map(UserId);
-        if begun.elapsed() >= TIME {
+        if started.elapsed() >= TIME_LIMIT {
             break;
         }
     }
     Ok(done)
 }
 
-const fn words(kind: Kind) -> (&'static str, &'static str) {
+const fn result_keys(kind: BulkActionKind) -> (&'static str, &'static str) {
     match kind {
-        Kind::Suspend => ("people-done-suspend-one", "people-done-suspend"),
-        Kind::LetIn => ("people-done-let-in-one", "people-done-let-in"),
-        Kind::Join => ("people-done-join-one", "people-done-join"),
-        Kind::Leave => ("people-done-leave-one", "people-done-leave"),
-        Kind::End => ("people-done-end-one", "people-done-end"),
+        BulkActionKind::Suspend => ("people-done-suspend-one", "people-done-suspend"),
+        BulkActionKind::Resume => ("people-done-let-in-one", "people-done-let-in"),
+        BulkActionKind::AddToGroup => ("people-done-join-one", "people-done-join"),
+        BulkActionKind::RemoveFromGroup => ("people-done-leave-one", "people-done-leave"),
+        BulkActionKind::SetExpiry => ("people-done-end-one", "people-done-end"),
     }
 }
 
-impl Done {
+impl BulkActionSummary {
     /// Returns the last user for whom the action was attempted.
     pub(super) const fn last(&self) -> Option<UserId> {
         self.last
@@ -136,65 +136,65 @@ impl Done {
 
     /// Builds the outcome: the number of changed users and the names of the skipped ones. It has an undo button if the
     /// undo data fits into a URL.
-    pub(super) async fn outcome(self, visitor: &Visitor, act: Act, back: &Back) -> Result<Outcome, PageError> {
-        let (lang, changed, refused) = (visitor.lang(), self.changed.len(), self.refused.len());
+    pub(super) async fn into_outcome(self, visitor: &AuthenticatedRequest, action: BulkAction, return_to: &ReturnTarget) -> Result<FlashMessage, PageError> {
+        let (lang, changed, failure) = (visitor.lang(), self.changed.len(), self.refused.len());
         let mut all = Vec::new();
         if changed > 0 {
-            let one: Vec<Id> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
-            all.push(ask::about(lang, words(act.kind()), &named(visitor, &one).await?, changed));
-        } else if refused == 0 {
+            let single: Vec<ResourceId> = self.changed.iter().filter(|_| changed == 1).map(|(id, _)| *id).collect();
+            all.push(bulk_confirm::format_for_users(lang, result_keys(action.kind()), &load_names(visitor, &single).await?, changed));
+        } else if failure == 0 {
             all.push(lang.text("people-was-so"));
         }
-        let told: Vec<(Id, Why)> = self.refused.iter().copied().take(NAMED).collect();
-        let names = named(visitor, &told.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
-        all.extend(names.iter().zip(told).map(|(name, (_, why))| why.words(lang, name)));
-        if refused > NAMED {
-            all.push(lang.with("people-not-more", "number", lang.number(refused - NAMED)));
+        let listed: Vec<(ResourceId, SkipReason)> = self.refused.iter().copied().take(MAX_LISTED_NAMES).collect();
+        let names = load_names(visitor, &listed.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await?;
+        all.extend(names.iter().zip(listed).map(|(name, (_, reason))| reason.message(lang, name)));
+        if failure > MAX_LISTED_NAMES {
+            all.push(lang.with("people-not-more", "number", lang.format_number(failure - MAX_LISTED_NAMES)));
         }
-        Ok(self.with_undo(lines(all, refused == 0), back))
+        Ok(self.with_undo(multiline_outcome(all, failure == 0), return_to))
     }
 
-    fn with_undo(&self, outcome: Outcome, back: &Back) -> Outcome {
-        let mut fields = back.fields();
-        let were = self.before.text().filter(|text| !text.is_empty());
-        if let Some(were) = were {
-            fields.push(("were".to_owned(), were));
+    fn with_undo(&self, outcome: FlashMessage, return_to: &ReturnTarget) -> FlashMessage {
+        let mut fields = return_to.fields();
+        let previous = self.before.encode().filter(|text| !text.is_empty());
+        if let Some(previous) = previous {
+            fields.push(("were".to_owned(), previous));
         } else {
             // A single undo form can only apply the same action to all users.
             let Some((_, Some(undo))) = self.changed.first().copied() else { return outcome };
             if self.changed.iter().any(|(_, other)| *other != Some(undo)) {
                 return outcome;
             }
-            let ids: Vec<Id> = self.changed.iter().map(|(id, _)| *id).collect();
-            let people: Vec<String> = ids.iter().map(|id| UserId(*id).to_string()).collect();
+            let ids: Vec<ResourceId> = self.changed.iter().map(|(id, _)| *id).collect();
+            let users: Vec<String> = ids.iter().map(|id| UserId(*id).to_string()).collect();
             fields.extend([
                 ("act".to_owned(), undo.kind().name().to_owned()),
-                ("about".to_owned(), undo.about()),
-                ("people".to_owned(), people.join(",")),
-                ("sure".to_owned(), sure(undo.kind(), &ids)),
+                ("about".to_owned(), undo.argument()),
+                ("people".to_owned(), users.join(",")),
+                ("sure".to_owned(), confirmation_token(undo.kind(), &ids)),
             ]);
         }
         let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
-        undone_by(outcome, "/people", &fields)
+        with_undo_fields(outcome, "/people", &fields)
     }
 }
 
 /// Restores users' previous memberships, adding and removing them as needed.
-pub(super) async fn bring_back(visitor: &Visitor, were: &str) -> Result<Outcome, PageError> {
-    let before = Before::parse(were).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-    let (lang, mut refused) = (visitor.lang(), 0_usize);
-    for (person, were) in before.people() {
+pub(super) async fn undo_memberships(visitor: &AuthenticatedRequest, previous: &str) -> Result<FlashMessage, PageError> {
+    let before = MembershipUndo::parse(previous).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let (lang, mut failure) = (visitor.lang(), 0_usize);
+    for (user, previous) in before.by_user() {
         let done =
-            visitor.transact(|tx| match before::bring_back(tx, visitor.realm(), (person, &were), &visitor.caller) {
-                Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => {
+            visitor.transact(|tx| match undo::restore_memberships(tx, visitor.realm(), (user, &previous), &visitor.caller) {
+                Err(abort) if matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
                     Ok(TxDecision::NoWrite(false))
                 }
                 decided => Ok(decided?.map(|done| done.is_ok())),
             });
-        refused += usize::from(!done.await?);
+        failure += usize::from(!done.await?);
     }
-    Ok(match refused {
-        0 => Outcome::good(lang.text("people-back")),
-        some => Outcome::bad(lang.with("people-not-back", "count", some)),
+    Ok(match failure {
+        0 => FlashMessage::success(lang.text("people-back")),
+        some => FlashMessage::failure(lang.with("people-not-back", "count", some)),
     })
 }

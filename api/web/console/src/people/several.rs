@@ -6,78 +6,78 @@
 use std::collections::BTreeSet;
 
 use axum::response::Response;
-use woad_enrolment::group_request::called;
-use woad_http::page::{PageCall, PageFault};
+use woad_enrolment::group_request::display_name;
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
-use woad_identity::access::Right;
-use woad_identity::listing::Id;
-use woad_identity::listing::people::Query;
-use woad_identity::text::{one_line, trimmed};
+use woad_identity::access::Permission;
+use woad_identity::listing::ResourceId;
+use woad_identity::listing::users::UserListQuery;
+use woad_identity::text::{to_single_line, trim};
 use woad_identity::{GroupId, UserId};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::last_day::end_of;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::act::{Act, Kind};
-use super::ask::{self, Asked};
-use super::filter::Filter;
-use super::run::{self, bring_back};
-use crate::groups::choose::{self, Chosen, Reach};
+use super::bulk_action::{BulkAction, BulkActionKind};
+use super::bulk_confirm::{self, BulkPrompt};
+use super::filter::UserFilter;
+use super::bulk_run::{self, undo_memberships};
+use crate::groups::picker::{self, GroupSelection, GroupScope};
 
 /// The prefix of the checkbox names, which is followed by the user ID.
-const PERSON: &str = "person-";
+const USER_PREFIX: &str = "person-";
 /// The form field that selects a group. `DAY` is the field for a date.
 pub(super) const GROUP: &str = "group";
 pub(super) const DAY: &str = "day";
 /// Users are listed by name if there are at most this many.
-pub(super) const NAMED: usize = 10;
+pub(super) const MAX_LISTED_NAMES: usize = 10;
 /// The maximum number of characters of a name in a list.
-pub(super) const NAME: usize = 40;
+pub(super) const MAX_NAME_CHARS: usize = 40;
 
 /// The users that a form selects.
 #[derive(Clone, Debug)]
-pub(super) enum Whom {
-    These(BTreeSet<Id>),
+pub(super) enum UserSelection {
+    Ids(BTreeSet<ResourceId>),
     /// All users who match the filter, on any page of the list.
-    All(Filter),
+    Matching(UserFilter),
 }
 
-impl Whom {
-    fn of(form: &Form) -> Self {
+impl UserSelection {
+    fn from_form(form: &Form) -> Self {
         if form.has("all") {
-            return Self::All(Filter::of(form));
+            return Self::Matching(UserFilter::from_form(form));
         }
-        let ticked = form.parameters().iter().filter_map(|(name, _)| name.strip_prefix(PERSON));
-        let named = form.get("people").unwrap_or_default().split(',');
-        Self::These(ticked.chain(named).filter_map(|id| UserId::parse(id).ok()).map(|id| id.0).collect())
+        let checked = form.parameters().iter().filter_map(|(name, _)| name.strip_prefix(USER_PREFIX));
+        let listed = form.get("people").unwrap_or_default().split(',');
+        Self::Ids(checked.chain(listed).filter_map(|id| UserId::parse(id).ok()).map(|id| id.0).collect())
     }
 
-    /// Returns the fields that [`of`](Self::of) parses.
+    /// Returns the fields that [`from_form`](Self::from_form) parses.
     pub(super) fn fields(&self) -> Vec<(String, String)> {
         match self {
-            Self::These(ids) => {
+            Self::Ids(ids) => {
                 let ids: Vec<String> = ids.iter().map(|id| UserId(*id).to_string()).collect();
                 vec![("people".to_owned(), ids.join(","))]
             }
-            Self::All(_) => vec![("all".to_owned(), "true".to_owned())],
+            Self::Matching(_) => vec![("all".to_owned(), "true".to_owned())],
         }
     }
 }
 
 /// The page to return to after the action, as given in the form.
-pub(super) struct Back {
-    filter: Filter,
+pub(super) struct ReturnTarget {
+    filter: UserFilter,
     /// The user whose page to return to, if the form came from there.
     person: Option<UserId>,
 }
 
-impl Back {
-    fn of(form: &Form) -> Self {
-        Self { filter: Filter::of(form), person: form.get("page").and_then(|id| UserId::parse(id).ok()) }
+impl ReturnTarget {
+    fn from_form(form: &Form) -> Self {
+        Self { filter: UserFilter::from_form(form), person: form.get("page").and_then(|id| UserId::parse(id).ok()) }
     }
 
     pub(super) fn href(&self) -> String {
@@ -85,148 +85,148 @@ impl Back {
     }
 
     pub(super) fn fields(&self) -> Vec<(String, String)> {
-        let person = self.person.map(|id| id.to_string()).unwrap_or_default();
-        let all = self.filter.fields().into_iter().chain([("page", person.as_str())]);
+        let user = self.person.map(|id| id.to_string()).unwrap_or_default();
+        let all = self.filter.fields().into_iter().chain([("page", user.as_str())]);
         all.filter(|(_, value)| !value.is_empty()).map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 }
 
 /// The users to whom an action applies.
-pub(super) struct Found {
+pub(super) struct BulkTargets {
     /// The user IDs, sorted.
-    pub(super) ids: Vec<Id>,
+    pub(super) ids: Vec<ResourceId>,
     /// The names of the first few users.
     pub(super) names: Vec<String>,
 }
 
-impl Found {
+impl BulkTargets {
     /// Returns the value that confirms an action for exactly these users.
-    pub(super) fn sure(&self, kind: Kind) -> String {
-        sure(kind, &self.ids)
+    pub(super) fn confirmation_token(&self, kind: BulkActionKind) -> String {
+        confirmation_token(kind, &self.ids)
     }
 }
 
-/// Computes the value for [`Found::sure`].
-pub(super) fn sure(kind: Kind, ids: &[Id]) -> String {
+/// Computes the value for [`BulkTargets::confirmation_token`].
+pub(super) fn confirmation_token(kind: BulkActionKind, ids: &[ResourceId]) -> String {
     let sum = ids.iter().fold(0_u128, |sum, id| sum.wrapping_add(u128::from_be_bytes(*id)));
     format!("{} {} {sum:x}", kind.name(), ids.len())
 }
 
 /// Finds the selected users on whom the action would have an effect, starting after the ID `after`. Callers cannot
 /// suspend themselves.
-async fn find(visitor: &Visitor, whom: &Whom, kind: Kind, after: Option<UserId>) -> Result<Found, PageError> {
-    let now_ms = super::now(visitor).await?;
-    let right = if matches!(whom, Whom::All(_)) { Right::ReadPeople } else { Right::FindPeople };
-    let found = visitor.lists(right, |seen, lists| {
-        let mut query = match whom {
-            Whom::These(ids) => Query { among: Some(ids.clone()), ..Query::default() },
-            Whom::All(filter) => filter.query(seen, lists, now_ms)?,
+async fn find_targets(visitor: &AuthenticatedRequest, selection: &UserSelection, kind: BulkActionKind, after: Option<UserId>) -> Result<BulkTargets, PageError> {
+    let now_ms = super::cluster_time_ms(visitor).await?;
+    let permission = if matches!(selection, UserSelection::Matching(_)) { Permission::ReadUsers } else { Permission::SearchUsers };
+    let targets = visitor.read_listings(permission, |reader, lists| {
+        let mut query = match selection {
+            UserSelection::Ids(ids) => UserListQuery { only_ids: Some(ids.clone()), ..UserListQuery::default() },
+            UserSelection::Matching(filter) => filter.to_query(reader, lists, now_ms)?,
         };
-        let fits = |active| query.active.is_none_or(|wanted| wanted == active);
-        let mut ids: Vec<Id> = Vec::new();
-        if kind.active().is_none_or(fits) {
-            query.active = kind.active().or(query.active);
-            let everybody = query.everybody(&lists.users);
-            ids.extend(lists.users.rows(Some(&everybody)).map(|(id, _)| id));
+        let fits = |active| query.active.is_none_or(|required| required == active);
+        let mut ids: Vec<ResourceId> = Vec::new();
+        if kind.required_active_state().is_none_or(fits) {
+            query.active = kind.required_active_state().or(query.active);
+            let matching = query.select_all(&lists.users);
+            ids.extend(lists.users.rows(Some(&matching)).map(|(id, _)| id));
         }
-        ids.retain(|id| after.is_none_or(|after| *id > after.0) && (kind != Kind::Suspend || *id != visitor.id().0));
+        ids.retain(|id| after.is_none_or(|after| *id > after.0) && (kind != BulkActionKind::Suspend || *id != visitor.user_id().0));
         ids.sort_unstable();
         let mut names = Vec::new();
-        for id in ids.iter().take(NAMED) {
-            names.extend(seen.user(UserId(*id))?.map(|person| one_line(&called(&person.row), NAME)));
+        for id in ids.iter().take(MAX_LISTED_NAMES) {
+            names.extend(reader.user(UserId(*id))?.map(|user| to_single_line(&display_name(&user.row), MAX_NAME_CHARS)));
         }
-        Ok(Found { ids, names })
+        Ok(BulkTargets { ids, names })
     });
-    found.await
+    targets.await
 }
 
 /// Parses the action and its argument from the form. The inner `Err` means that the argument still has to be asked for.
-async fn act(visitor: &Visitor, kind: Kind, agreed: bool) -> Result<Result<Act, Faults>, PageError> {
+async fn parse_action(visitor: &AuthenticatedRequest, kind: BulkActionKind, confirmed: bool) -> Result<Result<BulkAction, FormErrors>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let about = form.get("about");
-    let group = about.and_then(|id| GroupId::parse(id).ok());
-    let with_group = if kind == Kind::Join { Act::Join } else { Act::Leave };
+    let argument = form.get("about");
+    let group = argument.and_then(|id| GroupId::parse(id).ok());
+    let with_group = if kind == BulkActionKind::AddToGroup { BulkAction::AddToGroup } else { BulkAction::RemoveFromGroup };
     Ok(match kind {
-        Kind::Suspend => Ok(Act::Suspend),
-        Kind::LetIn => Ok(Act::LetIn),
-        Kind::Join | Kind::Leave if group.is_some() => group.map(with_group).ok_or_else(Faults::none),
-        Kind::End if about.is_some() => about.and_then(|ms| ms.parse().ok()).map(Act::End).ok_or_else(Faults::none),
-        Kind::Join | Kind::Leave | Kind::End if !agreed => Err(Faults::none()),
-        Kind::Join | Kind::Leave => match choose::chosen(visitor, GROUP, &Reach::managed(visitor).await?).await? {
-            Chosen::Group { id, .. } => Ok(with_group(id)),
-            Chosen::Nothing => Err(Faults::one(GROUP, lang.text("people-need-group"))),
-            Chosen::Unknown => Err(Faults::one(GROUP, lang.text("tree-unknown"))),
+        BulkActionKind::Suspend => Ok(BulkAction::Suspend),
+        BulkActionKind::Resume => Ok(BulkAction::Resume),
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup if group.is_some() => group.map(with_group).ok_or_else(FormErrors::empty),
+        BulkActionKind::SetExpiry if argument.is_some() => argument.and_then(|ms| ms.parse().ok()).map(BulkAction::SetExpiry).ok_or_else(FormErrors::empty),
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup | BulkActionKind::SetExpiry if !confirmed => Err(FormErrors::empty()),
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
+            GroupSelection::Group { id, .. } => Ok(with_group(id)),
+            GroupSelection::Empty => Err(FormErrors::single(GROUP, lang.text("people-need-group"))),
+            GroupSelection::Unknown => Err(FormErrors::single(GROUP, lang.text("tree-unknown"))),
         },
-        Kind::End => match trimmed(form.get(DAY).unwrap_or_default()) {
-            "" => Ok(Act::End(0)),
-            day => end_of(day).map(Act::End).ok_or_else(|| Faults::one(DAY, lang.text("group-requests-no-day"))),
+        BulkActionKind::SetExpiry => match trim(form.get(DAY).unwrap_or_default()) {
+            "" => Ok(BulkAction::SetExpiry(0)),
+            day => parse_end_of_day(day).map(BulkAction::SetExpiry).ok_or_else(|| FormErrors::single(DAY, lang.text("group-requests-no-day"))),
         },
     })
 }
 
 /// Builds the inputs for the action's argument on the confirmation page.
-async fn inputs(visitor: &Visitor, kind: Kind) -> Result<Vec<Input>, PageError> {
+async fn build_inputs(visitor: &AuthenticatedRequest, kind: BulkActionKind) -> Result<Vec<FormInput>, PageError> {
     let lang = visitor.lang();
     match kind {
-        Kind::Join | Kind::Leave => {
-            let field = Input::line(GROUP, lang.text("people-group"), "off");
-            choose::inputs(visitor, field, &Reach::managed(visitor).await?).await
+        BulkActionKind::AddToGroup | BulkActionKind::RemoveFromGroup => {
+            let field = FormInput::single_line(GROUP, lang.text("people-group"), "off");
+            picker::build_inputs(visitor, field, &GroupScope::managed(visitor).await?).await
         }
-        Kind::End => {
-            let field = Input::line(DAY, lang.text("people-last-day"), "off");
+        BulkActionKind::SetExpiry => {
+            let field = FormInput::single_line(DAY, lang.text("people-last-day"), "off");
             let hint = lang.text("people-last-day-hint");
-            Ok(vec![Input { hint, required: false, max: 32, ..field }.typed_in(visitor.form())])
+            Ok(vec![FormInput { hint, required: false, max: 32, ..field }.with_submitted(visitor.form())])
         }
-        Kind::Suspend | Kind::LetIn => Ok(Vec::new()),
+        BulkActionKind::Suspend | BulkActionKind::Resume => Ok(Vec::new()),
     }
 }
 
 /// Returns the outcome for an action that would affect no user.
-fn nobody(lang: Lang, kind: Kind, whom: &Whom) -> Outcome {
-    Outcome::bad(match (kind, whom) {
-        (_, Whom::These(ids)) if ids.is_empty() => lang.text("people-none-chosen"),
-        (Kind::Suspend, _) => lang.text("people-none-to-suspend"),
-        (Kind::LetIn, _) => lang.text("people-none-to-let-in"),
+fn no_targets_outcome(lang: Lang, kind: BulkActionKind, selection: &UserSelection) -> FlashMessage {
+    FlashMessage::failure(match (kind, selection) {
+        (_, UserSelection::Ids(ids)) if ids.is_empty() => lang.text("people-none-chosen"),
+        (BulkActionKind::Suspend, _) => lang.text("people-none-to-suspend"),
+        (BulkActionKind::Resume, _) => lang.text("people-none-to-let-in"),
         _ => lang.text("people-gone"),
     })
 }
 
 /// Confirms, applies or undoes a bulk action.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let (lang, form) = (visitor.lang(), visitor.form());
-    let back = Back::of(form);
-    if let Some(were) = form.get("were") {
-        let outcome = bring_back(&visitor, were).await?;
-        return visitor.tell(&back.href(), outcome).await;
+    let return_target = ReturnTarget::from_form(form);
+    if let Some(previous) = form.get("were") {
+        let outcome = undo_memberships(&visitor, previous).await?;
+        return visitor.redirect_with_outcome(&return_target.href(), outcome).await;
     }
-    let (whom, kind) = (Whom::of(form), Kind::of(form).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?);
+    let (selection, kind) = (UserSelection::from_form(form), BulkActionKind::from_form(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?);
     let after = form.get("from").and_then(|id| UserId::parse(id).ok());
-    let found = find(&visitor, &whom, kind, after).await?;
-    if found.ids.is_empty() {
-        return visitor.tell(&back.href(), nobody(lang, kind, &whom)).await;
+    let targets = find_targets(&visitor, &selection, kind, after).await?;
+    if targets.ids.is_empty() {
+        return visitor.redirect_with_outcome(&return_target.href(), no_targets_outcome(lang, kind, &selection)).await;
     }
-    let agreed = !visitor.only_shows() && visitor.is_sure(&found.sure(kind));
-    let act = match act(&visitor, kind, agreed).await? {
-        Ok(act) if agreed || (!visitor.only_shows() && !ask::is_needed(kind, found.ids.len())) => act,
+    let confirmed = !visitor.is_redisplay() && visitor.has_confirmed(&targets.confirmation_token(kind));
+    let action = match parse_action(&visitor, kind, confirmed).await? {
+        Ok(action) if confirmed || (!visitor.is_redisplay() && !bulk_confirm::is_needed(kind, targets.ids.len())) => action,
         other => {
-            let about = form.get("about").map(str::to_owned);
-            let inputs = if about.is_some() { Vec::new() } else { inputs(&visitor, kind).await? };
-            let faults = other.err().unwrap_or_default();
-            let done = Vec::new();
-            return ask::ask(&visitor, Asked { kind, whom, back, found, after, about, inputs, faults, done }).await;
+            let argument = form.get("about").map(str::to_owned);
+            let inputs = if argument.is_some() { Vec::new() } else { build_inputs(&visitor, kind).await? };
+            let errors = other.err().unwrap_or_default();
+            let result = Vec::new();
+            return bulk_confirm::render(&visitor, BulkPrompt { kind, selection, back: return_target, found: targets, after, about: argument, inputs, faults: errors, progress: result }).await;
         }
     };
-    let done = run::all(&visitor, &found.ids, act).await?;
-    let (last, outcome) = (done.last(), done.outcome(&visitor, act, &back).await?);
+    let result = bulk_run::apply_to_all(&visitor, &targets.ids, action).await?;
+    let (last, outcome) = (result.last(), result.into_outcome(&visitor, action, &return_target).await?);
     // The time limit may have been reached: offer to continue with the remaining users.
-    if last.map(|id| id.0) != found.ids.last().copied() {
-        let found = find(&visitor, &whom, kind, last).await?;
-        if !found.ids.is_empty() {
-            let (about, inputs, faults, done) = (Some(act.about()), Vec::new(), Faults::none(), outcome.words);
-            let asked = Asked { kind, whom, back, found, after: last, about, inputs, faults, done };
-            return ask::ask(&visitor, asked).await;
+    if last.map(|id| id.0) != targets.ids.last().copied() {
+        let targets = find_targets(&visitor, &selection, kind, last).await?;
+        if !targets.ids.is_empty() {
+            let (argument, inputs, errors, result) = (Some(action.argument()), Vec::new(), FormErrors::empty(), outcome.words);
+            let prompt = BulkPrompt { kind, selection, back: return_target, found: targets, after: last, about: argument, inputs, faults: errors, progress: result };
+            return bulk_confirm::render(&visitor, prompt).await;
         }
     }
-    visitor.tell(&back.href(), outcome).await
+    visitor.redirect_with_outcome(&return_target.href(), outcome).await
 }

@@ -2,209 +2,209 @@
 
 use std::time::Duration;
 
-use woad_identity::group::{self, NewGroup, Span};
-use woad_identity::outbox::{self, Kind, State};
+use woad_identity::group::{self, NewGroup, MembershipPeriod};
+use woad_identity::outbox::{self, MessageKind, MessageState};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
-use woad_identity::role::{self, Holder, Role};
-use woad_identity::user::{self, Provenance, Status, User, UserPatch};
+use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::user::{self, Provenance, UserStatus, User, UserPatch};
 use woad_identity::{Caller, GroupId, UserId};
 
-use crate::testing::{ADA, Answer, BEN, Browser, MIRA, Page, World, vo};
+use crate::testing::{ADA, TestResponse, BEN, Browser, MIRA, PageExt, ConsoleFixture, vo};
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 /// A day in 2028.
-const END: u64 = 1_850_000_000_000;
+const END_MS: u64 = 1_850_000_000_000;
 
-fn world_with_atlas() -> World {
-    let world = World::new();
+fn fixture_with_atlas() -> ConsoleFixture {
+    let fixture = ConsoleFixture::new();
     let new = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &new, &Caller::system()));
-    world
+    fixture.run_operation(|tx| group::create(tx, &vo(), &new, &Caller::system()));
+    fixture
 }
 
-fn join(world: &World, person: UserId, span: Option<Span>) {
+fn join_atlas(fixture: &ConsoleFixture, user: UserId, span: Option<MembershipPeriod>) {
     let by = Provenance::Administrator;
-    world.decided(|tx| group::add_member(tx, &vo(), person, ATLAS, span, by, &Caller::system()));
+    fixture.run_operation(|tx| group::add_member(tx, &vo(), user, ATLAS, span, by, &Caller::system()));
 }
 
 /// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
-fn ends(world: &World, person: UserId) -> Option<u64> {
-    world.seen(|seen| Ok(seen.membership(person, ATLAS)?.map(|one| one.row.ends_ms)))
+fn membership_expiry(fixture: &ConsoleFixture, user: UserId) -> Option<u64> {
+    fixture.read_as_system(|reader| Ok(reader.membership(user, ATLAS)?.map(|one| one.row.ends_ms)))
 }
 
-fn person(world: &World, id: UserId) -> User {
-    world.seen(|seen| seen.user(id)).unwrap().row
+fn load_user(fixture: &ConsoleFixture, id: UserId) -> User {
+    fixture.read_as_system(|reader| reader.user(id)).unwrap().row
 }
 
-fn is_active(world: &World, id: UserId) -> bool {
-    person(world, id).status().unwrap() == Status::Active
+fn is_active(fixture: &ConsoleFixture, id: UserId) -> bool {
+    load_user(fixture, id).status().unwrap() == UserStatus::Active
 }
 
 /// Follows the redirect after an action.
-async fn next(browser: &Browser<'_>, answer: &Answer) -> Answer {
-    assert_eq!(answer.status, 303, "{}", answer.text);
-    browser.get(answer.location()).await
+async fn follow_redirect(browser: &Browser<'_>, response: &TestResponse) -> TestResponse {
+    assert_eq!(response.status, 303, "{}", response.text);
+    browser.get(response.location()).await
 }
 
-fn page(id: UserId) -> String {
+fn user_url(id: UserId) -> String {
     format!("/people/{id}")
 }
 
 /// Creates users named `kai00`, `kai01`…
-fn crowd(world: &World, numbers: std::ops::Range<u8>) {
+fn create_users(fixture: &ConsoleFixture, numbers: std::ops::Range<u8>) {
     for number in numbers {
-        world.person(UserId([number; 16]), &format!("kai{number:02}"), &format!("Kai {number:02}"), None);
+        fixture.insert_user(UserId([number; 16]), &format!("kai{number:02}"), &format!("Kai {number:02}"), None);
     }
 }
 
 /// The fields that a form submits.
-type Fields<'a> = &'a [(&'a str, &'a str)];
+type FormFields<'a> = &'a [(&'a str, &'a str)];
 
 /// Removing a user from a group deletes neither the user nor the group.
 #[tokio::test]
-async fn whoever_leaves_a_group_stays_and_so_does_the_group_and_undo_brings_the_old_end_back() {
-    let world = world_with_atlas();
-    join(&world, MIRA, Some(Span { starts_ms: 0, ends_ms: END }));
-    let ada = world.browser("ada");
-    let shown = ada.get(&page(MIRA)).await;
-    assert!(shown.says("Remove from atlas") && !shown.says("Delete atlas"), "{}", shown.text);
-    let left = ada.answer_to(&page(MIRA), &shown, "/people", &[]).await;
-    let told = next(&ada, &left).await;
-    assert!(told.says("Mira has left the group.") && told.says("In no group."), "{}", told.text);
-    assert_eq!(ends(&world, MIRA), None);
-    assert!(is_active(&world, MIRA) && world.seen(|seen| seen.group(ATLAS)).is_some());
-    let back = ada.answer_to(left.location(), &told, "/people", &[]).await;
-    assert!(next(&ada, &back).await.says("All is as it was before."));
-    assert_eq!(ends(&world, MIRA), Some(END));
+async fn removing_member_keeps_user_and_group_and_undo_restores_expiry() {
+    let fixture = fixture_with_atlas();
+    join_atlas(&fixture, MIRA, Some(MembershipPeriod { starts_ms: 0, ends_ms: END_MS }));
+    let ada = fixture.browser("ada");
+    let user_page = ada.get(&user_url(MIRA)).await;
+    assert!(user_page.contains_text("Remove from atlas") && !user_page.contains_text("Delete atlas"), "{}", user_page.text);
+    let left = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
+    let result_page = follow_redirect(&ada, &left).await;
+    assert!(result_page.contains_text("Mira has left the group.") && result_page.contains_text("In no group."), "{}", result_page.text);
+    assert_eq!(membership_expiry(&fixture, MIRA), None);
+    assert!(is_active(&fixture, MIRA) && fixture.read_as_system(|reader| reader.group(ATLAS)).is_some());
+    let back = ada.submit_form_to(left.location(), &result_page, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &back).await.contains_text("All is as it was before."));
+    assert_eq!(membership_expiry(&fixture, MIRA), Some(END_MS));
 }
 
 #[tokio::test]
-async fn the_page_of_somebody_in_very_many_groups_has_one_button_that_asks_which_one_they_leave() {
-    let world = world_with_atlas();
-    join(&world, MIRA, None);
+async fn user_in_many_groups_gets_one_remove_button_that_asks_for_the_group() {
+    let fixture = fixture_with_atlas();
+    join_atlas(&fixture, MIRA, None);
     let (by, system) = (Provenance::Administrator, Caller::system());
     for number in 100..150 {
         let new = NewGroup { id: GroupId([number; 16]), name: format!("shift-{number}"), ..NewGroup::default() };
-        world.decided(|tx| group::create(tx, &vo(), &new, &system));
-        world.decided(|tx| group::add_member(tx, &vo(), MIRA, new.id, None, by, &system));
+        fixture.run_operation(|tx| group::create(tx, &vo(), &new, &system));
+        fixture.run_operation(|tx| group::add_member(tx, &vo(), MIRA, new.id, None, by, &system));
     }
-    let ada = world.browser("ada");
-    let shown = ada.get(&page(MIRA)).await;
-    assert!(shown.says("shift-149") && !shown.says("Remove from atlas"), "{}", shown.text);
-    let asked = ada.answer_to(&page(MIRA), &shown, "/people", &[("act", "leave")]).await;
-    assert!(asked.says("Take Mira out of a group?") && ends(&world, MIRA).is_some(), "{}", asked.text);
-    let left = ada.answer_to("/people", &asked, "/people", &[("group", "atlas")]).await;
-    assert!(next(&ada, &left).await.says("Mira has left the group."));
-    assert_eq!(ends(&world, MIRA), None);
+    let ada = fixture.browser("ada");
+    let user_page = ada.get(&user_url(MIRA)).await;
+    assert!(user_page.contains_text("shift-149") && !user_page.contains_text("Remove from atlas"), "{}", user_page.text);
+    let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[("act", "leave")]).await;
+    assert!(prompt.contains_text("Take Mira out of a group?") && membership_expiry(&fixture, MIRA).is_some(), "{}", prompt.text);
+    let left = ada.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
+    assert!(follow_redirect(&ada, &left).await.contains_text("Mira has left the group."));
+    assert_eq!(membership_expiry(&fixture, MIRA), None);
 }
 
 #[tokio::test]
-async fn a_search_counts_up_to_a_thousand_and_the_question_about_all_names_their_number() {
-    let world = World::new();
+async fn search_counts_up_to_a_thousand_and_confirmation_has_exact_number() {
+    let fixture = ConsoleFixture::new();
     for number in 0..1_003_u128 {
-        world.person(UserId(number.to_be_bytes()), &format!("kai{number}"), "Kai", None);
+        fixture.insert_user(UserId(number.to_be_bytes()), &format!("kai{number}"), "Kai", None);
     }
-    let (ada, address) = (world.browser("ada"), "/people?search=k&choose=true");
-    let list = ada.get(address).await;
-    assert!(list.says("All that the list finds: More than 1,000 people"), "{}", list.text);
-    let asked = ada.answer_to(address, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
-    assert!(asked.says("Suspend 1,003 people?"), "{}", asked.text);
+    let (ada, url) = (fixture.browser("ada"), "/people?search=k&choose=true");
+    let list = ada.get(url).await;
+    assert!(list.contains_text("All that the list finds: More than 1,000 people"), "{}", list.text);
+    let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
+    assert!(prompt.contains_text("Suspend 1,003 people?"), "{}", prompt.text);
 }
 
 /// "All" means the users that the confirmation page counted, and no others.
 #[tokio::test]
-async fn all_are_those_that_the_list_finds_and_another_one_is_asked_about() {
-    let world = World::new();
-    crowd(&world, 1..13);
-    let ada = world.browser("ada");
-    let address = "/people?search=KAI&rows=10&choose=true";
-    let list = ada.get(address).await;
-    assert!(list.says("12 people, with “KAI”") && list.says("All that the list finds: 12 people"), "{}", list.text);
-    let nobody = ada.answer_to(address, &list, "/people", &[("act", "suspend")]).await;
-    assert!(next(&ada, &nobody).await.says("Nobody was chosen, and nothing was done."));
-    let asked = ada.answer_to(address, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
-    assert!(asked.says("Suspend 12 people?") && asked.says("with “KAI”"), "{}", asked.text);
-    assert!(is_active(&world, UserId([1; 16])), "nothing happens before the answer");
-    crowd(&world, 13..14);
-    let again = ada.answer_to("/people", &asked, "/people", &[]).await;
-    assert!(again.says("Suspend 13 people?") && again.says("The list has changed"), "{}", again.text);
-    assert!(is_active(&world, UserId([1; 16])));
-    let done = ada.answer_to("/people", &again, "/people", &[]).await;
-    assert!(next(&ada, &done).await.says("13 people are suspended."));
-    assert!((1..14).all(|number| !is_active(&world, UserId([number; 16]))));
-    assert!([ADA, MIRA, BEN].into_iter().all(|id| is_active(&world, id)));
+async fn bulk_action_on_all_matches_is_confirmed_again_when_they_change() {
+    let fixture = ConsoleFixture::new();
+    create_users(&fixture, 1..13);
+    let ada = fixture.browser("ada");
+    let url = "/people?search=KAI&rows=10&choose=true";
+    let list = ada.get(url).await;
+    assert!(list.contains_text("12 people, with “KAI”") && list.contains_text("All that the list finds: 12 people"), "{}", list.text);
+    let nobody = ada.submit_form_to(url, &list, "/people", &[("act", "suspend")]).await;
+    assert!(follow_redirect(&ada, &nobody).await.contains_text("Nobody was chosen, and nothing was done."));
+    let prompt = ada.submit_form_to(url, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
+    assert!(prompt.contains_text("Suspend 12 people?") && prompt.contains_text("with “KAI”"), "{}", prompt.text);
+    assert!(is_active(&fixture, UserId([1; 16])), "nothing happens before the answer");
+    create_users(&fixture, 13..14);
+    let again = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
+    assert!(again.contains_text("Suspend 13 people?") && again.contains_text("The list has changed"), "{}", again.text);
+    assert!(is_active(&fixture, UserId([1; 16])));
+    let result = ada.submit_form_to("/people", &again, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &result).await.contains_text("13 people are suspended."));
+    assert!((1..14).all(|number| !is_active(&fixture, UserId([number; 16]))));
+    assert!([ADA, MIRA, BEN].into_iter().all(|id| is_active(&fixture, id)));
 }
 
 #[tokio::test]
-async fn what_there_was_no_time_for_is_told_and_can_go_on() {
-    let world = World::new();
-    crowd(&world, 100..170);
-    let ada = world.browser("ada");
+async fn timed_out_bulk_action_is_reported_and_can_continue() {
+    let fixture = ConsoleFixture::new();
+    create_users(&fixture, 100..170);
+    let ada = fixture.browser("ada");
     let form = [("act", "suspend"), ("all", "true")];
-    let asked = ada.fill("/people?search=kai&choose=true", &form).await;
-    let rest = ada.answer_to("/people", &asked, "/people", &[]).await;
-    assert!(rest.says("64 people are suspended.") && rest.says("Suspend 6 people?"), "{}", rest.text);
-    let done = ada.answer_to("/people", &rest, "/people", &[]).await;
-    assert!(next(&ada, &done).await.says("6 people are suspended."));
-    assert!((100..170).all(|number| !is_active(&world, UserId([number; 16]))));
+    let prompt = ada.open_and_submit("/people?search=kai&choose=true", &form).await;
+    let rest = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
+    assert!(rest.contains_text("64 people are suspended.") && rest.contains_text("Suspend 6 people?"), "{}", rest.text);
+    let result = ada.submit_form_to("/people", &rest, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &result).await.contains_text("6 people are suspended."));
+    assert!((100..170).all(|number| !is_active(&fixture, UserId([number; 16]))));
 }
 
 #[tokio::test]
-async fn a_form_changes_only_what_was_changed_in_it() {
-    let world = World::new();
-    let (one, other, form) = (world.browser("ada"), world.browser("ada"), format!("{}/profile", page(MIRA)));
+async fn profile_form_updates_only_changed_fields() {
+    let fixture = ConsoleFixture::new();
+    let (one, other, form) = (fixture.browser("ada"), fixture.browser("ada"), format!("{}/profile", user_url(MIRA)));
     let [first, second, third] = [one.get(&form).await, other.get(&form).await, other.get(&form).await];
     let all = |given: &'static str, email: &'static str| {
         [("given", given), ("shown", "Mira"), ("email", email), ("user-name", "mira")]
     };
-    let named = one.answer(&form, &first, &all("Mirabel", "mira@example.org")).await;
-    assert!(next(&one, &named).await.says("The details are saved."));
-    let moved = other.answer(&form, &second, &all("", "mira@lab.example")).await;
+    let named = one.submit_form(&form, &first, &all("Mirabel", "mira@example.org")).await;
+    assert!(follow_redirect(&one, &named).await.contains_text("The details are saved."));
+    let moved = other.submit_form(&form, &second, &all("", "mira@lab.example")).await;
     assert_eq!(moved.status, 303, "{}", moved.text);
-    let row = person(&world, MIRA);
+    let row = load_user(&fixture, MIRA);
     assert_eq!((row.name.unwrap().given.as_str(), row.emails[0].value.as_str()), ("Mirabel", "mira@lab.example"));
-    let clash = other.answer(&form, &third, &all("Miriam", "mira@example.org")).await;
-    assert!(clash.status == 400 && clash.says("Somebody else wrote “Mirabel” here meanwhile."), "{}", clash.text);
-    assert_eq!(clash.field("given"), "Miriam");
-    let kept = other.answer(&form, &clash, &all("Miriam", "mira@lab.example")).await;
+    let clash = other.submit_form(&form, &third, &all("Miriam", "mira@example.org")).await;
+    assert!(clash.status == 400 && clash.contains_text("Somebody else wrote “Mirabel” here meanwhile."), "{}", clash.text);
+    assert_eq!(clash.field_value("given"), "Miriam");
+    let kept = other.submit_form(&form, &clash, &all("Miriam", "mira@lab.example")).await;
     assert_eq!(kept.status, 303, "{}", kept.text);
-    assert_eq!(person(&world, MIRA).name.unwrap().given, "Miriam");
+    assert_eq!(load_user(&fixture, MIRA).name.unwrap().given, "Miriam");
 }
 
 /// The outcome reports the result for each user.
 #[tokio::test]
-async fn each_for_whom_it_was_not_done_is_named_and_pressing_twice_repeats_nothing() {
-    let world = World::new();
-    let (role, whose) = (Role::PeopleAdministrator, Holder::Person(BEN));
-    world.decided(|tx| role::grant(tx, &vo(), role, whose, None, &Caller::system()));
-    let ben = world.browser("ben");
+async fn skipped_users_are_named_and_resubmitting_repeats_nothing() {
+    let fixture = ConsoleFixture::new();
+    let (role, holder) = (Role::UserAdministrator, RoleHolder::User(BEN));
+    fixture.run_operation(|tx| role::grant(tx, &vo(), role, holder, None, &Caller::system()));
+    let ben = fixture.browser("ben");
     let (mira, ada) = (format!("person-{MIRA}"), format!("person-{ADA}"));
     let chosen = [("act", "suspend"), (mira.as_str(), "true"), (ada.as_str(), "true")];
-    let asked = ben.fill("/people?choose=true", &chosen).await;
-    assert!(asked.says("Suspend 2 people?") && asked.says("Mira"), "{}", asked.text);
-    let done = ben.answer_to("/people", &asked, "/people", &[]).await;
-    let told = next(&ben, &done).await;
-    assert!(told.says("Mira is suspended.") && told.says("Ada: you may not do this for them."), "{}", told.text);
-    assert!(!is_active(&world, MIRA) && is_active(&world, ADA));
-    let revision = world.revision();
-    let twice = ben.answer_to("/people", &asked, "/people", &[]).await;
-    assert!(twice.says("Suspend Ada?") && twice.says("The list has changed"), "{}", twice.text);
-    assert_eq!(world.revision(), revision);
+    let prompt = ben.open_and_submit("/people?choose=true", &chosen).await;
+    assert!(prompt.contains_text("Suspend 2 people?") && prompt.contains_text("Mira"), "{}", prompt.text);
+    let result = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
+    let result_page = follow_redirect(&ben, &result).await;
+    assert!(result_page.contains_text("Mira is suspended.") && result_page.contains_text("Ada: you may not do this for them."), "{}", result_page.text);
+    assert!(!is_active(&fixture, MIRA) && is_active(&fixture, ADA));
+    let revision = fixture.revision();
+    let twice = ben.submit_form_to("/people", &prompt, "/people", &[]).await;
+    assert!(twice.contains_text("Suspend Ada?") && twice.contains_text("The list has changed"), "{}", twice.text);
+    assert_eq!(fixture.revision(), revision);
 }
 
 #[tokio::test]
-async fn a_persons_page_shows_what_is_theirs() {
-    let world = world_with_atlas();
-    join(&world, ADA, None);
-    let ada = world.browser("ada");
-    let (mira, own) = (ada.get(&page(MIRA)).await, ada.get(&page(ADA)).await);
+async fn user_page_shows_only_that_users_data() {
+    let fixture = fixture_with_atlas();
+    join_atlas(&fixture, ADA, None);
+    let ada = fixture.browser("ada");
+    let (mira, own) = (ada.get(&user_url(MIRA)).await, ada.get(&user_url(ADA)).await);
     assert!(
-        mira.says("mira@example.org") && mira.says("In no group.") && !mira.says("Administrator</bdi>"),
+        mira.contains_text("mira@example.org") && mira.contains_text("In no group.") && !mira.contains_text("Administrator</bdi>"),
         "{}",
         mira.text
     );
     assert!(
-        own.says("ada@example.org") && own.says("Remove from atlas") && own.says("Administrator</bdi>"),
+        own.contains_text("ada@example.org") && own.contains_text("Remove from atlas") && own.contains_text("Administrator</bdi>"),
         "{}",
         own.text
     );
@@ -212,122 +212,122 @@ async fn a_persons_page_shows_what_is_theirs() {
 
 /// An action's outcome can be read and undone until the user leaves the page.
 #[tokio::test]
-async fn what_became_of_a_step_stays_and_can_be_undone_after_a_while() {
-    let world = World::new();
-    world.session_of("mira");
-    let ada = world.browser("ada");
-    let shown = ada.get(&page(MIRA)).await;
-    let asked = ada.answer_to(&page(MIRA), &shown, "/people", &[("act", "suspend")]).await;
-    assert!(asked.says("Suspend Mira?") && asked.says("1 session ends."), "{}", asked.text);
-    let done = ada.answer_to("/people", &asked, "/people", &[]).await;
-    assert!(!is_active(&world, MIRA));
-    world.pass(Duration::from_secs(300));
-    let told = next(&ada, &done).await;
-    assert!(told.says("Mira is suspended.") && told.says("Undo") && told.says("Suspended since"), "{}", told.text);
-    let back = ada.answer_to(done.location(), &told, "/people", &[]).await;
-    assert!(next(&ada, &back).await.says("Mira can sign in again."));
-    assert!(is_active(&world, MIRA));
+async fn outcome_persists_and_can_be_undone_later() {
+    let fixture = ConsoleFixture::new();
+    fixture.sign_in_user("mira");
+    let ada = fixture.browser("ada");
+    let user_page = ada.get(&user_url(MIRA)).await;
+    let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, "/people", &[("act", "suspend")]).await;
+    assert!(prompt.contains_text("Suspend Mira?") && prompt.contains_text("1 session ends."), "{}", prompt.text);
+    let result = ada.submit_form_to("/people", &prompt, "/people", &[]).await;
+    assert!(!is_active(&fixture, MIRA));
+    fixture.advance_time(Duration::from_secs(300));
+    let result_page = follow_redirect(&ada, &result).await;
+    assert!(result_page.contains_text("Mira is suspended.") && result_page.contains_text("Undo") && result_page.contains_text("Suspended since"), "{}", result_page.text);
+    let back = ada.submit_form_to(result.location(), &result_page, "/people", &[]).await;
+    assert!(follow_redirect(&ada, &back).await.contains_text("Mira can sign in again."));
+    assert!(is_active(&fixture, MIRA));
 }
 
 #[tokio::test]
-async fn the_list_is_a_file_too_whose_texts_are_no_formulas() {
-    let world = World::new();
+async fn csv_export_escapes_spreadsheet_formulas() {
+    let fixture = ConsoleFixture::new();
     let patch =
         UserPatch { affiliation: Some("=1+1".into()), display_name: Some("'t Hooft".into()), ..UserPatch::default() };
-    world.decided(|tx| {
+    fixture.run_operation(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
         user::update(tx, &realm, MIRA, &patch, None, Provenance::Administrator, &Caller::system())
     });
-    world.decided(|tx| user::set_end_time(tx, &vo(), MIRA, Some(END), &Caller::system()));
-    world.set_person_active(MIRA, false);
-    let file = world.browser("ada").get("/people?only=suspended&as=csv").await;
+    fixture.run_operation(|tx| user::set_end_time(tx, &vo(), MIRA, Some(END_MS), &Caller::system()));
+    fixture.set_user_active(MIRA, false);
+    let file = fixture.browser("ada").get("/people?only=suspended&as=csv").await;
     assert_eq!(file.header("content-disposition"), "attachment; filename=\"people.csv\"");
-    let heads = "\u{feff}user_name,given_name,family_name,display_name,email,affiliation,end_time,active";
+    let headers = "\u{feff}user_name,given_name,family_name,display_name,email,affiliation,end_time,active";
     let mira = "mira,,,''t Hooft,mira@example.org,'=1+1,2028-08-16T00:53:20Z,false";
-    assert_eq!(file.text, format!("{heads}\r\n{mira}\r\n"));
+    assert_eq!(file.text, format!("{headers}\r\n{mira}\r\n"));
 }
 
 #[tokio::test]
-async fn whoever_looks_after_a_group_sees_names_and_adds_people_to_it() {
-    let world = world_with_atlas();
-    world.decided(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
-    let ben = world.browser("ben");
+async fn group_manager_sees_names_and_adds_users_to_group() {
+    let fixture = fixture_with_atlas();
+    fixture.run_operation(|tx| group::add_manager(tx, &vo(), ATLAS, BEN, &Caller::system()));
+    let ben = fixture.browser("ben");
     let list = ben.get("/people?only=suspended").await;
-    assert!(list.says("3 people") && list.says("Mira") && !list.says("mira@example.org"), "{}", list.text);
+    assert!(list.contains_text("3 people") && list.contains_text("Mira") && !list.contains_text("mira@example.org"), "{}", list.text);
     assert_eq!(ben.get("/people?as=csv").await.status, 403);
-    let shown = ben.get(&page(MIRA)).await;
-    assert!(shown.says("Mira") && !shown.says("mira@example.org") && !shown.says("Suspend"), "{}", shown.text);
-    let asked = ben.answer_to(&page(MIRA), &shown, "/people", &[]).await;
-    assert!(asked.says("Which group does Mira join?") && asked.says("atlas"), "{}", asked.text);
-    let done = ben.answer_to("/people", &asked, "/people", &[("group", "atlas")]).await;
-    assert!(next(&ben, &done).await.says("Mira is in the group."));
-    assert_eq!(ends(&world, MIRA), Some(0));
-    assert_eq!(world.browser("mira").get("/people").await.status, 403);
+    let user_page = ben.get(&user_url(MIRA)).await;
+    assert!(user_page.contains_text("Mira") && !user_page.contains_text("mira@example.org") && !user_page.contains_text("Suspend"), "{}", user_page.text);
+    let prompt = ben.submit_form_to(&user_url(MIRA), &user_page, "/people", &[]).await;
+    assert!(prompt.contains_text("Which group does Mira join?") && prompt.contains_text("atlas"), "{}", prompt.text);
+    let result = ben.submit_form_to("/people", &prompt, "/people", &[("group", "atlas")]).await;
+    assert!(follow_redirect(&ben, &result).await.contains_text("Mira is in the group."));
+    assert_eq!(membership_expiry(&fixture, MIRA), Some(0));
+    assert_eq!(fixture.browser("mira").get("/people").await.status, 403);
 }
 
 #[tokio::test]
-async fn a_new_person_gets_a_link_and_the_form_makes_one_account() {
-    let world = World::new();
-    let ada = world.browser("ada");
+async fn new_user_gets_password_link_and_form_creates_one_account() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
     let form = ada.get("/people/new").await;
     let fields = [("given", "Eva"), ("family", "Lund"), ("email", "mira@lab.example"), ("link", "show")];
-    let wrong = ada.answer("/people/new", &form, &[("given", "Eva"), ("email", "nowhere")]).await;
-    assert!(wrong.status == 400 && wrong.says("This is not an e-mail address."), "{}", wrong.text);
-    let made = ada.answer("/people/new", &form, &fields).await;
-    assert!(made.status == 200 && made.says("https://iam.example.org/link/"), "{}", made.text);
+    let wrong = ada.submit_form("/people/new", &form, &[("given", "Eva"), ("email", "nowhere")]).await;
+    assert!(wrong.status == 400 && wrong.contains_text("This is not an e-mail address."), "{}", wrong.text);
+    let created = ada.submit_form("/people/new", &form, &fields).await;
+    assert!(created.status == 200 && created.contains_text("https://iam.example.org/link/"), "{}", created.text);
     // The username derived from the email address is taken.
-    let eva = world.seen(|seen| seen.user_by_name("mira2")).unwrap();
+    let eva = fixture.read_as_system(|reader| reader.user_by_name("mira2")).unwrap();
     assert_eq!(eva.row.display_name, "Eva Lund");
-    let twice = ada.answer("/people/new", &form, &fields).await;
+    let twice = ada.submit_form("/people/new", &form, &fields).await;
     assert_eq!(twice.status, 303, "{}", twice.text);
-    assert!(world.seen(|seen| seen.user_by_name("mira3")).is_none());
+    assert!(fixture.read_as_system(|reader| reader.user_by_name("mira3")).is_none());
 }
 
 #[tokio::test]
-async fn whatever_belongs_to_somebody_is_added_and_removed_on_their_page() {
-    let world = World::new();
-    let ada = world.browser("ada");
-    let shown = ada.get(&page(MIRA)).await;
-    let steps: [(&str, Fields<'_>, &str); 5] = [
+async fn user_details_are_added_and_removed_on_user_page() {
+    let fixture = ConsoleFixture::new();
+    let ada = fixture.browser("ada");
+    let user_page = ada.get(&user_url(MIRA)).await;
+    let steps: [(&str, FormFields<'_>, &str); 5] = [
         ("add-certificate", &[("subject", "/C=IT/O=Lab/CN=Mira"), ("issuer", "/C=IT/O=Lab/CN=CA")], "Unlink Mira"),
         ("add-login", &[("kind", "1"), ("issuer", "https://idp.example"), ("subject", "m1")], "Unlink m1"),
         ("give-role", &[("role", "auditor")], "Withdraw: Auditor"),
         ("set-attribute", &[("name", "orcid"), ("value", "0000-0001")], "Remove orcid"),
         ("set-label", &[("name", "example.org/site"), ("value", "CNAF")], "Remove example.org/site"),
     ];
-    for (act, fields, shows) in steps {
-        let asked = ada.answer_to(&page(MIRA), &shown, &page(MIRA), &[("act", act)]).await;
-        assert_eq!(asked.status, 200, "{act}: {}", asked.text);
-        let done = ada.answer_to(&page(MIRA), &asked, &page(MIRA), fields).await;
-        assert!(next(&ada, &done).await.says(shows), "{act}");
+    for (action, fields, shows) in steps {
+        let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", action)]).await;
+        assert_eq!(prompt.status, 200, "{action}: {}", prompt.text);
+        let result = ada.submit_form_to(&user_url(MIRA), &prompt, &user_url(MIRA), fields).await;
+        assert!(follow_redirect(&ada, &result).await.contains_text(shows), "{action}");
     }
-    let asked = ada.answer_to(&page(MIRA), &shown, &page(MIRA), &[("act", "delete")]).await;
+    let prompt = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", "delete")]).await;
     assert!(
-        asked.says("Delete the account of Mira?") && asked.says("2 certificates, keys and logins go."),
+        prompt.contains_text("Delete the account of Mira?") && prompt.contains_text("2 certificates, keys and logins go."),
         "{}",
-        asked.text
+        prompt.text
     );
-    let done = ada.answer_to(&page(MIRA), &asked, &page(MIRA), &[]).await;
-    assert!(next(&ada, &done).await.says("The account of Mira is deleted."));
-    assert_eq!(ada.get(&page(MIRA)).await.status, 404);
+    let result = ada.submit_form_to(&user_url(MIRA), &prompt, &user_url(MIRA), &[]).await;
+    assert!(follow_redirect(&ada, &result).await.contains_text("The account of Mira is deleted."));
+    assert_eq!(ada.get(&user_url(MIRA)).await.status, 404);
 }
 
 #[tokio::test]
-async fn where_mails_are_sent_people_get_their_links_by_mail() {
-    let world = World::new();
+async fn password_links_are_emailed_if_realm_sends_email() {
+    let fixture = ConsoleFixture::new();
     let settings = SettingsPatch { mail_language: Some("en".into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
-    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    let ada = world.browser("ada");
+    fixture.run_operation(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let ada = fixture.browser("ada");
     let fields = [("given", "Eva"), ("family", "Lund"), ("email", "eva@lab.example"), ("link", "mail")];
-    let made = ada.fill("/people/new", &fields).await;
-    assert!(next(&ada, &made).await.says("The link for a password was sent to eva@lab.example."));
-    let shown = ada.get(&page(MIRA)).await;
-    let mailed = ada.answer_to(&page(MIRA), &shown, &page(MIRA), &[("act", "mail-link")]).await;
-    assert!(next(&ada, &mailed).await.says("A link for a new password was sent to mira@example.org."));
-    let waiting = world.memory.look(|view| outbox::list(view, Kind::Mail, &[State::Waiting], 9, &Caller::system()));
+    let created = ada.open_and_submit("/people/new", &fields).await;
+    assert!(follow_redirect(&ada, &created).await.contains_text("The link for a password was sent to eva@lab.example."));
+    let user_page = ada.get(&user_url(MIRA)).await;
+    let mailed = ada.submit_form_to(&user_url(MIRA), &user_page, &user_url(MIRA), &[("act", "mail-link")]).await;
+    assert!(follow_redirect(&ada, &mailed).await.contains_text("A link for a new password was sent to mira@example.org."));
+    let waiting = fixture.memory.with_view(|view| outbox::list(view, MessageKind::Mail, &[MessageState::Waiting], 9, &Caller::system()));
     let mut about: Vec<(String, String)> =
-        waiting.unwrap().into_iter().map(|mail| (mail.row.to, mail.row.about)).collect();
+        waiting.unwrap().into_iter().map(|email| (email.row.to, email.row.about)).collect();
     about.sort();
     let expected = [("eva@lab.example", "account-created"), ("mira@example.org", "forgotten-password")];
     assert_eq!(about, expected.map(|(to, about)| (to.to_owned(), about.to_owned())));

@@ -3,25 +3,25 @@
 use axum::Json;
 use axum::response::{IntoResponse as _, Response};
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION};
-use woad_admin_api::csv::text;
-use woad_authorization::report::Table;
-use woad_ui::text::Lang;
-use woad_ui::{address, csv};
+use woad_admin_api::csv::value_to_text;
+use woad_authorization::report::ReportTable;
+use woad_ui::i18n::Lang;
+use woad_ui::{urls, csv};
 
 use crate::panel::Part;
 
 /// Returns the report in the format given by the `as` parameter. A partial report is marked in the file name and, for
 /// CSV, in the last row.
-pub(super) fn download(format: &str, name: &str, table: &Table) -> Option<Response> {
+pub(super) fn download(format: &str, name: &str, table: &ReportTable) -> Option<Response> {
     let name = if table.complete { name.to_owned() } else { format!("{name}-partial") };
     match format {
         "csv" => {
-            let rows = table.rows.iter().map(|row| csv::row(row.iter().map(text)));
+            let rows = table.rows.iter().map(|row| csv::format_row(row.iter().map(value_to_text)));
             let partial = (!table.complete)
-                .then(|| csv::row([format!("PARTIAL: {}", table.missing.unwrap_or("more rows follow"))]));
+                .then(|| csv::format_row([format!("PARTIAL: {}", table.missing.unwrap_or("more rows follow"))]));
             Some(csv::download(
                 &name,
-                std::iter::once(csv::heads(table.columns)).chain(rows).chain(partial).collect::<String>().into(),
+                std::iter::once(csv::format_header(table.columns)).chain(rows).chain(partial).collect::<String>().into(),
             ))
         }
         "json" => {
@@ -36,7 +36,7 @@ pub(super) fn download(format: &str, name: &str, table: &Table) -> Option<Respon
 }
 
 /// Builds the CSV and JSON download links for the page at this path and query.
-pub(super) fn links(lang: Lang, path: &str, query: &[(&str, &str)]) -> Part {
-    let link = |(format, key)| (address::of(path, &[query, &[("as", format)]].concat()), lang.text(key));
+pub(super) fn download_links(lang: Lang, path: &str, query: &[(&str, &str)]) -> Part {
+    let link = |(format, key)| (urls::build(path, &[query, &[("as", format)]].concat()), lang.text(key));
     Part::Links([("csv", "paging-csv"), ("json", "report-json")].map(link).into())
 }

@@ -1,7 +1,7 @@
 //! Reports on access, usage and security weaknesses, and access review campaigns.
 
-mod file;
-mod one;
+mod export;
+mod report;
 mod reviews;
 
 #[cfg(test)]
@@ -13,8 +13,8 @@ pub(crate) use reviews::held_counts;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
-        Route::get("/reports", one::index),
-        Route::get("/reports/{name}", one::show),
+        Route::get("/reports", report::index),
+        Route::get("/reports/{name}", report::show),
         Route::get("/reviews", reviews::show),
         Route::post("/reviews", reviews::submit),
     ]

@@ -3,22 +3,22 @@
 use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_http::page::PageFault;
-use woad_identity::access::Right;
+use woad_http::page::PageErrorKind;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::last_day;
-use woad_ui::menu::Place;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::expiry_date;
+use woad_ui::menu::MenuSection;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::file;
-use crate::panel::{self, Cell, Form, Panel, Part, input, table};
+use super::export;
+use crate::panel::{self, TableCell, PanelForm, Panel, Part, optional_input, build_table};
 
 /// The fields of a report's form, each with the message keys for its label and hint.
-type Fields = &'static [(&'static str, [&'static str; 2])];
+type ReportFormFields = &'static [(&'static str, [&'static str; 2])];
 
-const DAYS: Fields = &[("days", ["report-days", ""])];
-const ACCESS: Fields = &[
+const DAYS: ReportFormFields = &[("days", ["report-days", ""])];
+const ACCESS: ReportFormFields = &[
     ("user", ["panel-user", "report-one-hint"]),
     ("group", ["panel-group", ""]),
     ("application", ["panel-application", ""]),
@@ -27,7 +27,7 @@ const ACCESS: Fields = &[
     ("on", ["report-on", "panel-day-hint"]),
 ];
 /// Each report's name, title, explanation and form fields. The last one is linked only from a subscription's page.
-const REPORTS: [(&str, &str, &str, Fields); 7] = [
+const REPORTS: [(&str, &str, &str, ReportFormFields); 7] = [
     ("access", "report-access", "report-access-intro", ACCESS),
     ("weak", "report-weak", "report-weak-intro", &[]),
     ("usage", "report-usage", "report-usage-intro", DAYS),
@@ -38,57 +38,57 @@ const REPORTS: [(&str, &str, &str, Fields); 7] = [
 ];
 
 pub(super) async fn index(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    visitor.read(|view| visitor.see(view, Right::ReadRealm).map(drop)).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let lang = visitor.lang();
-    let row = |href: String, title, intro| vec![Cell::link(lang.text(title), href), lang.text(intro).into()];
+    let row = |href: String, title, intro| vec![TableCell::link(lang.text(title), href), lang.text(intro).into()];
     let mut rows: Vec<_> = REPORTS
         .iter()
         .take(REPORTS.len() - 1)
         .map(|(name, title, intro, _)| row(format!("/reports/{name}"), title, intro))
         .collect();
     rows.insert(1, row("/reviews".to_owned(), "reviews-title", "reviews-intro"));
-    let parts = table(lang, &["column-name", "app-roles-description"], rows.into_iter());
-    Panel { title: lang.text("report-title"), parts, ..Panel::default() }.draw(&visitor, Place::Reports).await
+    let parts = build_table(lang, &["column-name", "app-roles-description"], rows.into_iter());
+    Panel { title: lang.text("report-title"), parts, ..Panel::default() }.render(&visitor, MenuSection::Reports).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    visitor.read(|view| visitor.see(view, Right::ReadRealm).map(drop)).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    visitor.read(|view| visitor.authorize_read(view, Permission::ReadRealm).map(drop)).await?;
     let (name, title, intro, fields) = REPORTS
         .into_iter()
-        .find(|(name, ..)| *name == visitor.path(0))
-        .ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
+        .find(|(name, ..)| *name == visitor.path_param(0))
+        .ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     let (lang, path) = (visitor.lang(), format!("/reports/{name}"));
     let query: Vec<(&str, &str)> =
-        fields.iter().map(|(field, _)| (*field, visitor.asked(field))).filter(|(_, value)| !value.is_empty()).collect();
+        fields.iter().map(|(field, _)| (*field, visitor.query_param(field))).filter(|(_, value)| !value.is_empty()).collect();
     let parameter = |(field, value): &(&str, &str)| match *field {
-        "on" => last_day::end_of(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
+        "on" => expiry_date::parse_end_of_day(value).map(|end| ("at_ms".to_owned(), end.saturating_sub(1).to_string())),
         _ => Some(((*field).to_owned(), (*value).to_owned())),
     };
-    let (mut parts, mut faults) = (Vec::new(), Faults::none());
+    let (mut parts, mut errors) = (Vec::new(), FormErrors::empty());
     match query.iter().map(parameter).collect() {
-        None => faults.add("on", lang.text("panel-day-hint")),
+        None => errors.push("on", lang.text("panel-day-hint")),
         // These reports need at least one parameter.
         Some(_) if query.is_empty() && matches!(name, "access" | "refused-people") => {}
-        Some(asked) => match (panel::report(&visitor, name, &asked).await?, query.first()) {
-            (Ok(found), _) => {
-                if let Some(download) = file::download(visitor.asked("as"), name, &found) {
+        Some(parameters) => match (panel::run_report(&visitor, name, &parameters).await?, query.first()) {
+            (Ok(data), _) => {
+                if let Some(download) = export::download(visitor.query_param("as"), name, &data) {
                     return Ok(download);
                 }
-                let same: &[&str] = if visitor.asked("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
+                let hidden_columns: &[&str] = if visitor.query_param("user").is_empty() { &["kind"] } else { &["user_name", "active"] };
                 parts.extend(
-                    panel::shown(lang, &found, same, None).into_iter().chain([file::links(lang, &path, &query)]),
+                    panel::render_table(lang, &data, hidden_columns, None).into_iter().chain([export::download_links(lang, &path, &query)]),
                 );
             }
-            (Err(refused), Some((field, _))) => faults.add((*field).to_owned(), panel::words(lang, &refused)),
-            (Err(refused), None) => parts.push(Part::Warning(panel::words(lang, &refused))),
+            (Err(error), Some((field, _))) => errors.push((*field).to_owned(), panel::error_message(lang, &error)),
+            (Err(error), None) => parts.push(Part::Warning(panel::error_message(lang, &error))),
         },
     }
-    let inputs: Vec<_> = fields.iter().map(|(field, words)| input(lang, field, *words, visitor.asked(field))).collect();
-    parts.extend((!inputs.is_empty()).then(|| Part::Form(Form::get(lang, inputs, "panel-show"))));
+    let inputs: Vec<_> = fields.iter().map(|(field, keys)| optional_input(lang, field, *keys, visitor.query_param(field))).collect();
+    parts.extend((!inputs.is_empty()).then(|| Part::Form(PanelForm::get(lang, inputs, "panel-show"))));
     let (back, notes) = (Some(("/reports", lang.text("report-title"))), vec![lang.text(intro)]);
-    Panel { title: lang.text(title), back, notes, action: path, parts, faults, ..Panel::default() }
-        .draw(&visitor, Place::Reports)
+    Panel { title: lang.text(title), back, notes, action: path, parts, faults: errors, ..Panel::default() }
+        .render(&visitor, MenuSection::Reports)
         .await
 }

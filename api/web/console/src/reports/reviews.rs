@@ -4,35 +4,35 @@
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
 use serde_json::Value;
-use woad_authorization::review::{self, NewReview, ReviewView};
+use woad_authorization::review::{self, CreateAccessReviewRequest, AccessReviewView};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_http::page::PageFault;
-use woad_identity::access::Right;
-use woad_identity::role::Holder;
+use woad_http::page::PageErrorKind;
+use woad_identity::access::Permission;
+use woad_identity::role::RoleHolder;
 use woad_identity::{GroupId, UserId};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, moment};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, time_format};
 
-use super::file;
-use crate::panel::{self, Button, Cell, Form, Panel, Part, cell_of, given, input, required, sent, table, tick};
+use super::export;
+use crate::panel::{self, ActionButton, TableCell, PanelForm, Panel, Part, cell_text, optional_value, optional_input, required_input, field_value, build_table, checkbox_input};
 
-const AT: &str = "/reviews";
+const PATH: &str = "/reviews";
 
 fn href(id: &str) -> String {
-    address::of(AT, &[("name", id)])
+    urls::build(PATH, &[("name", id)])
 }
 
-fn state(lang: Lang, one: &ReviewView) -> String {
-    match one.state {
+fn state_label(lang: Lang, campaign: &AccessReviewView) -> String {
+    match campaign.state {
         "collecting" => lang.text("reviews-collecting"),
-        "open" => lang.with("reviews-open", "time", moment::minute(lang, one.ends_ms).words),
-        "held" => lang.with("reviews-held", "time", moment::minute(lang, one.ends_ms).words),
+        "open" => lang.with("reviews-open", "time", time_format::format_date_time(lang, campaign.ends_ms).words),
+        "held" => lang.with("reviews-held", "time", time_format::format_date_time(lang, campaign.ends_ms).words),
         "closing" => lang.text("reviews-closing"),
         "cancelled" => lang.text("reviews-cancelled"),
         _ => lang.text("reviews-closed"),
@@ -40,191 +40,191 @@ fn state(lang: Lang, one: &ReviewView) -> String {
 }
 
 /// Returns the group or client under review.
-fn subject(lang: Lang, one: &ReviewView) -> String {
-    one.group.as_ref().or(one.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
+fn subject_label(lang: Lang, campaign: &AccessReviewView) -> String {
+    campaign.group.as_ref().or(campaign.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
 }
 
-fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
+fn list_panel(visitor: &AuthenticatedRequest, all: &[AccessReviewView], can_manage: bool) -> Panel {
     let lang = visitor.lang();
-    let row = |one: &ReviewView| {
+    let row = |campaign: &AccessReviewView| {
         vec![
-            Cell::link(format!("{} ({})", one.name, one.id), href(&one.id.to_string())),
-            subject(lang, one).into(),
-            state(lang, one).into(),
+            TableCell::link(format!("{} ({})", campaign.name, campaign.id), href(&campaign.id.to_string())),
+            subject_label(lang, campaign).into(),
+            state_label(lang, campaign).into(),
         ]
     };
-    let mut parts = table(lang, &["column-name", "column-access", "panel-state"], all.iter().map(row));
-    if manages {
+    let mut parts = build_table(lang, &["column-name", "column-access", "panel-state"], all.iter().map(row));
+    if can_manage {
         let inputs = vec![
-            required(lang, "called", ["column-name", ""], ""),
-            input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
-            input(lang, "group", ["panel-group", ""], ""),
-            required(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
-            tick(lang, "withdraw", ["reviews-withdraws", ""], false),
+            required_input(lang, "called", ["column-name", ""], ""),
+            optional_input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
+            optional_input(lang, "group", ["panel-group", ""], ""),
+            required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
+            checkbox_input(lang, "withdraw", ["reviews-withdraws", ""], false),
         ];
         parts.extend([
             Part::Heading(lang.text("reviews-new")),
-            Part::Form(Form::post(visitor, "new", inputs, "reviews-begin")),
+            Part::Form(PanelForm::post(visitor, "new", inputs, "reviews-begin")),
         ]);
     }
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
 }
 
 /// Returns the message arguments for a held campaign.
-pub(crate) fn held_counts(review: &ReviewView) -> FluentArgs<'static> {
+pub(crate) fn held_counts(review: &AccessReviewView) -> FluentArgs<'static> {
     FluentArgs::from_iter([("count", review.held), ("users", review.held_users)])
 }
 
 /// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
 /// extends or cancels it.
-fn controls(visitor: &Visitor, one: &ReviewView) -> Vec<Part> {
-    let (lang, id, mut parts) = (visitor.lang(), one.id.to_string(), Vec::new());
-    if one.held != 0 {
-        parts.push(Part::Warning(lang.format("reviews-held-count", &held_counts(one))));
+fn build_controls(visitor: &AuthenticatedRequest, campaign: &AccessReviewView) -> Vec<Part> {
+    let (lang, id, mut parts) = (visitor.lang(), campaign.id.to_string(), Vec::new());
+    if campaign.held != 0 {
+        parts.push(Part::Warning(lang.format("reviews-held-count", &held_counts(campaign))));
     }
-    if one.restored && matches!(one.state, "open" | "held") {
+    if campaign.restored && matches!(campaign.state, "open" | "held") {
         parts.push(Part::Warning(lang.text("reviews-restored")));
     }
-    if one.can_control {
-        let ends = vec![required(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
-        parts.push(Part::Form(Form::post(visitor, "extend", ends, "reviews-extend").hiding("name", &id)));
-        let approve = (one.held != 0).then(|| Button::new(lang.text("reviews-approve"), "approve", &id));
-        let cancel = Button::new(lang.text("reviews-cancel"), "cancel", &id);
+    if campaign.can_control {
+        let ends = vec![required_input(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
+        parts.push(Part::Form(PanelForm::post(visitor, "extend", ends, "reviews-extend").with_hidden("name", &id)));
+        let approve = (campaign.held != 0).then(|| ActionButton::new(lang.text("reviews-approve"), "approve", &id));
+        let cancel = ActionButton::new(lang.text("reviews-cancel"), "cancel", &id);
         parts.push(Part::Buttons(approve.into_iter().chain([cancel]).collect()));
     }
     parts
 }
 
-async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, PageError> {
-    let (lang, gone) = (visitor.lang(), || visitor.visit.fail(PageFault::NotFound));
+async fn render(visitor: &AuthenticatedRequest, id: &str, errors: FormErrors) -> Result<Response, PageError> {
+    let (lang, not_found) = (visitor.lang(), || visitor.page.fail(PageErrorKind::NotFound));
     let all =
-        panel::look(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
+        panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
     let panel = if id.is_empty() {
-        of_all(visitor, &all, visitor.read(|view| visitor.has(view, Right::Administer)).await?)
+        list_panel(visitor, &all, visitor.read(|view| visitor.has_permission(view, Permission::Administer)).await?)
     } else {
-        let one = all.iter().find(|one| one.id.to_string() == id).ok_or_else(gone)?;
+        let campaign = all.iter().find(|campaign| campaign.id.to_string() == id).ok_or_else(not_found)?;
         let mut items =
-            panel::report(visitor, "review", &[("review", id)].into_iter().collect()).await?.map_err(|_| gone())?;
-        if let Some(download) = file::download(visitor.asked("as"), &format!("review-{id}"), &items) {
+            panel::run_report(visitor, "review", &[("review", id)].into_iter().collect()).await?.map_err(|_| not_found())?;
+        if let Some(download) = export::download(visitor.query_param("as"), &format!("review-{id}"), &items) {
             return Ok(download);
         }
         // Unanswered items come first, because a page shows only some of the rows.
         let mut rows = std::mem::take(&mut items.rows);
-        rows.sort_by_cached_key(|row| (cell_of(&items, row, "answer"), cell_of(&items, row, "name")));
+        rows.sort_by_cached_key(|row| (cell_text(&items, row, "answer"), cell_text(&items, row, "name")));
         items.rows = rows;
         let buttons = |row: &[Value]| {
-            let [kind, holder, whom, role, answer] =
-                ["holder", "id", "name", "role", "answer"].map(|column| cell_of(&items, row, column));
+            let [kind, holder, holder_name, role, decision] =
+                ["holder", "id", "name", "role", "answer"].map(|column| cell_text(&items, row, column));
             let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
-            let is_own = visitor.caller.person().is_some_and(|visitor| visitor.to_string() == holder);
+            let is_own = visitor.caller.user_id().is_some_and(|visitor| visitor.to_string() == holder);
             let offered = [
-                ("reviews-keep", "keep", answer.is_empty() && !is_own),
-                ("app-roles-withdraw", "withdraw", answer != "withdrawn"),
+                ("reviews-keep", "keep", decision.is_empty() && !is_own),
+                ("app-roles-withdraw", "withdraw", decision != "withdrawn"),
             ];
             let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
-            Cell::buttons(
+            TableCell::buttons(
                 offered
-                    .map(|(key, act, _)| Button::new(lang.text(key), act, id).about(&format!("{whom} {role}"), &fields))
+                    .map(|(key, action, _)| ActionButton::new(lang.text(key), action, id).with_target(&format!("{holder_name} {role}"), &fields))
                     .collect(),
             )
         };
-        let same: &[&str] = if one.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
-        let mut parts = panel::shown(lang, &items, same, one.answers.then_some(&buttons));
-        parts.push(file::links(lang, AT, &[("name", id)]));
-        parts.splice(0..0, controls(visitor, one));
-        let will_revoke = one.withdraw_unanswered && matches!(one.state, "collecting" | "open");
-        let notes = [subject(lang, one), state(lang, one)]
+        let hidden_columns: &[&str] = if campaign.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
+        let mut parts = panel::render_table(lang, &items, hidden_columns, campaign.answers.then_some(&buttons));
+        parts.push(export::download_links(lang, PATH, &[("name", id)]));
+        parts.splice(0..0, build_controls(visitor, campaign));
+        let will_revoke = campaign.withdraw_unanswered && matches!(campaign.state, "collecting" | "open");
+        let notes = [subject_label(lang, campaign), state_label(lang, campaign)]
             .into_iter()
             .chain(will_revoke.then(|| lang.text("reviews-withdraws")))
             .collect();
         Panel {
-            title: one.name.clone(),
-            back: Some((AT, lang.text("reviews-title"))),
+            title: campaign.name.clone(),
+            back: Some((PATH, lang.text("reviews-title"))),
             notes,
             parts,
             ..Panel::default()
         }
     };
-    Panel { action: AT.to_owned(), faults, ..panel }.draw(visitor, Place::Reports).await
+    Panel { action: PATH.to_owned(), faults: errors, ..panel }.render(visitor, MenuSection::Reports).await
 }
 
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, visitor.asked("name"), Faults::none()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, visitor.query_param("name"), FormErrors::empty()).await
 }
 
-async fn begin(visitor: &Visitor) -> Result<Response, PageError> {
-    let ends_ms = match panel::day(visitor, "ends") {
+async fn create(visitor: &AuthenticatedRequest) -> Result<Response, PageError> {
+    let ends_ms = match panel::parse_day_end(visitor, "ends") {
         Ok(ends_ms) => ends_ms,
-        Err(faults) => return draw(visitor, "", faults).await,
+        Err(errors) => return render(visitor, "", errors).await,
     };
     let (name, application, group) =
-        (sent(visitor, "called").to_owned(), given(visitor, "application"), given(visitor, "group"));
-    let new = NewReview { name, application, group, ends_ms, withdraw_unanswered: visitor.form().has("withdraw") };
-    match panel::change(visitor, |tx| review::create(tx, visitor.realm(), &new, &visitor.caller)).await? {
-        Ok(id) => visitor.tell(&href(&id.to_string()), Outcome::good(visitor.lang().text("panel-saved"))).await,
-        Err(refused) => {
-            let field = match refused.code {
+        (field_value(visitor, "called").to_owned(), optional_value(visitor, "application"), optional_value(visitor, "group"));
+    let new = CreateAccessReviewRequest { name, application, group, ends_ms, withdraw_unanswered: visitor.form().has("withdraw") };
+    match panel::transact(visitor, |tx| review::create(tx, visitor.realm(), &new, &visitor.caller)).await? {
+        Ok(id) => visitor.redirect_with_outcome(&href(&id.to_string()), FlashMessage::success(visitor.lang().text("panel-saved"))).await,
+        Err(error) => {
+            let field = match error.code {
                 "no-such-group" => "group",
                 "no-such-client" => "application",
                 _ => "ends",
             };
-            draw(visitor, "", Faults::one(field, panel::words(visitor.lang(), &refused))).await
+            render(visitor, "", FormErrors::single(field, panel::error_message(visitor.lang(), &error))).await
         }
     }
 }
 
-async fn extend(visitor: &Visitor, number: u64) -> Result<Response, PageError> {
+async fn extend(visitor: &AuthenticatedRequest, number: u64) -> Result<Response, PageError> {
     let (id, lang) = (number.to_string(), visitor.lang());
-    let ends_ms = match panel::day(visitor, "ends") {
+    let ends_ms = match panel::parse_day_end(visitor, "ends") {
         Ok(ends_ms) => ends_ms,
-        Err(faults) => return draw(visitor, &id, faults).await,
+        Err(errors) => return render(visitor, &id, errors).await,
     };
-    match panel::change(visitor, |tx| review::extend(tx, visitor.realm(), number, ends_ms, &visitor.caller)).await? {
-        Err(refused) if refused.code == "invalid-request" => {
-            draw(visitor, &id, Faults::one("ends", lang.text("reviews-extend-fault"))).await
+    match panel::transact(visitor, |tx| review::extend(tx, visitor.realm(), number, ends_ms, &visitor.caller)).await? {
+        Err(error) if error.code == "invalid-request" => {
+            render(visitor, &id, FormErrors::single("ends", lang.text("reviews-extend-fault"))).await
         }
-        done => visitor.tell(&href(&id), panel::outcome(lang, done)).await,
+        result => visitor.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await,
     }
 }
 
 /// Cancels or approves a campaign after a confirmation: neither can be undone.
-async fn conclude(visitor: &Visitor, number: u64, approves: bool) -> Result<Response, PageError> {
+async fn conclude(visitor: &AuthenticatedRequest, number: u64, approves: bool) -> Result<Response, PageError> {
     let (id, lang) = (number.to_string(), visitor.lang());
-    if !visitor.is_sure(&id) {
-        let all = panel::look(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
-        let one = all.unwrap_or_default().into_iter().find(|one| one.id == number);
-        let one = one.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
+    if !visitor.has_confirmed(&id) {
+        let all = panel::query(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
+        let campaign = all.unwrap_or_default().into_iter().find(|campaign| campaign.id == number);
+        let campaign = campaign.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
         let (title, effect) = if approves {
-            (lang.text("reviews-approve"), lang.format("reviews-approve-words", &held_counts(&one)))
+            (lang.text("reviews-approve"), lang.format("reviews-approve-words", &held_counts(&campaign)))
         } else {
             (lang.text("reviews-cancel"), lang.text("reviews-cancel-words"))
         };
-        let words = [format!("{} ({})", one.name, subject(lang, &one)), effect];
-        return panel::confirm(visitor, (Place::Reports, AT, href(&id)), [title.clone(), title], &words, &id).await;
+        let paragraphs = [format!("{} ({})", campaign.name, subject_label(lang, &campaign)), effect];
+        return panel::confirm(visitor, (MenuSection::Reports, PATH, href(&id)), [title.clone(), title], &paragraphs, &id).await;
     }
-    let act = if approves { review::approve } else { review::cancel };
-    let done = panel::change(visitor, |tx| act(tx, visitor.realm(), number, &visitor.caller)).await?;
-    visitor.tell(&href(&id), panel::outcome(lang, done)).await
+    let action = if approves { review::approve } else { review::cancel };
+    let result = panel::transact(visitor, |tx| action(tx, visitor.realm(), number, &visitor.caller)).await?;
+    visitor.redirect_with_outcome(&href(&id), panel::to_outcome(lang, result)).await
 }
 
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (id, act) = (sent(&visitor, "name"), panel::act(&visitor));
-    let holder = UserId::parse(sent(&visitor, "user"))
-        .map(Holder::Person)
-        .or_else(|_| GroupId::parse(sent(&visitor, "group")).map(Holder::Group));
-    match (act, id.parse(), holder) {
-        ("new", ..) => begin(&visitor).await,
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (id, action) = (field_value(&visitor, "name"), panel::submitted_action(&visitor));
+    let holder = UserId::parse(field_value(&visitor, "user"))
+        .map(RoleHolder::User)
+        .or_else(|_| GroupId::parse(field_value(&visitor, "group")).map(RoleHolder::Group));
+    match (action, id.parse(), holder) {
+        ("new", ..) => create(&visitor).await,
         ("extend", Ok(number), _) => extend(&visitor, number).await,
-        ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, act == "approve").await,
+        ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, action == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
-            let item = (number, holder, sent(&visitor, "role"));
-            let done =
-                panel::change(&visitor, |tx| review::answer(tx, visitor.realm(), item, act == "keep", &visitor.caller))
+            let item = (number, holder, field_value(&visitor, "role"));
+            let result =
+                panel::transact(&visitor, |tx| review::submit_decision(tx, visitor.realm(), item, action == "keep", &visitor.caller))
                     .await?;
-            visitor.tell(&href(&number.to_string()), panel::outcome(visitor.lang(), done)).await
+            visitor.redirect_with_outcome(&href(&number.to_string()), panel::to_outcome(visitor.lang(), result)).await
         }
-        _ => draw(&visitor, id, Faults::none()).await,
+        _ => render(&visitor, id, FormErrors::empty()).await,
     }
 }

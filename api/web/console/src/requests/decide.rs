@@ -3,67 +3,67 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::letter::Fresh;
-use woad_enrolment::registration::{self, DecideError, Decision, NoSuchRequest};
-use woad_http::page::{PageCall, PageFault};
+use woad_enrolment::email::LinkRandomness;
+use woad_enrolment::registration::{self, DecideRegistrationError, RegistrationDecision, RegistrationNotFoundError};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::{RequestId, realm};
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::LISTED;
-use super::line::REQUEST;
-use super::outcome::{Settled, address};
-use super::show::draw;
+use super::PAGE_SIZE;
+use super::row::REQUEST_FIELD_PREFIX;
+use super::outcome::{DecisionOutcome, outcomes_url};
+use super::show::render;
 use woad_ui::error::PageError;
 use woad_ui::page;
 
 /// Parses the decision in a form; `None` if the form has none.
-pub(super) fn decision(form: &Form) -> Option<Decision> {
+pub(super) fn parse_decision(form: &Form) -> Option<RegistrationDecision> {
     match form.get("act")? {
-        "approve" => Some(Decision::Approve { labels: Vec::new() }),
+        "approve" => Some(RegistrationDecision::Approve { labels: Vec::new() }),
         "refuse" => {
             let reason = form.get("reason").unwrap_or_default().to_owned();
-            Some(Decision::Refuse { reason, tell: form.has("tell") })
+            Some(RegistrationDecision::Reject { reason, notify: form.has("tell") })
         }
         _ => None,
     }
 }
 
 /// Decides one registration request.
-pub(super) async fn settle(visitor: &Visitor, id: RequestId, decision: &Decision) -> Result<Settled, PageError> {
-    let (visit, caller) = (&visitor.visit, &visitor.caller);
-    let fresh = Fresh::new(visit.random()?, visit.random()?);
-    let gone = || Ok(TxDecision::NoWrite(Err(DecideError::from(NoSuchRequest))));
-    let done = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return gone() };
+pub(super) async fn decide_one(visitor: &AuthenticatedRequest, id: RequestId, decision: &RegistrationDecision) -> Result<DecisionOutcome, PageError> {
+    let (visit, caller) = (&visitor.page, &visitor.caller);
+    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
+    let not_found = || Ok(TxDecision::NoWrite(Err(DecideRegistrationError::from(RegistrationNotFoundError))));
+    let result = visitor.transact(|tx| {
+        let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return not_found() };
         // The request has since lapsed, or is now for others to decide. That must not block the other selected
         // requests.
-        if registration::one(tx, &realm.key, id, caller)?.is_none() {
-            return gone();
+        if registration::find_request(tx, &realm.key, id, caller)?.is_none() {
+            return not_found();
         }
-        Ok(registration::decide(tx, &realm, id, decision, &fresh, caller)?.map(|done| done.map(drop)))
+        Ok(registration::decide(tx, &realm, id, decision, &randomness, caller)?.map(|result| result.map(drop)))
     });
-    Ok(Settled::new(id, &done.await?))
+    Ok(DecisionOutcome::new(id, &result.await?))
 }
 
 /// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
 /// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, (StatusCode::OK, None)).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, (StatusCode::OK, None)).await;
     }
     let form = visitor.form();
-    let decision = decision(form).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-    let chosen = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST)?).ok());
-    let chosen: Vec<RequestId> = chosen.take(LISTED).collect();
-    if chosen.is_empty() {
-        let refusal = Some(visitor.lang().text("requests-none-chosen"));
-        return draw(&visitor, (StatusCode::BAD_REQUEST, refusal)).await;
+    let decision = parse_decision(form).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let selected = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
+    let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
+    if selected.is_empty() {
+        let error = Some(visitor.lang().text("requests-none-chosen"));
+        return render(&visitor, (StatusCode::BAD_REQUEST, error)).await;
     }
-    let mut all = Vec::with_capacity(chosen.len());
-    for id in chosen {
-        all.push(settle(&visitor, id, &decision).await?);
+    let mut outcomes = Vec::with_capacity(selected.len());
+    for id in selected {
+        outcomes.push(decide_one(&visitor, id, &decision).await?);
     }
-    Ok(page::see_other(&address("/requests", &decision, &all)))
+    Ok(page::see_other(&outcomes_url("/requests", &decision, &outcomes)))
 }

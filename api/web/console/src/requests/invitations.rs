@@ -4,63 +4,63 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
-use woad_enrolment::group_request::called;
-use woad_enrolment::invitation::{self, Open};
+use raft_store_core::{AbortError, View};
+use woad_enrolment::group_request::display_name;
+use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_ui::menu::Place;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::invite::InviteForm;
-use super::tabs::{Tab, tabs};
+use super::tabs::{RequestsTab, build_tabs};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::html::around;
-use woad_ui::moment::{self, Moment};
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::{mail_words, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::html::message_with_text;
+use woad_ui::time_format::{self, FormattedTime};
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::{email_status, page};
 
 #[derive(Template)]
 #[template(path = "requests_invitations.html")]
-struct InvitationsTemplate {
-    shell: Shell,
+struct InvitationsPage {
+    shell: PageLayout,
     notice: Option<String>,
     refusal: Option<String>,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
     /// The invitations with a claim that awaits a decision.
-    claims: Vec<InvitationLine>,
-    open: Vec<InvitationLine>,
+    claims: Vec<InvitationRow>,
+    open: Vec<InvitationRow>,
     /// The invitation form; `None` if the visitor may not invite anyone.
     form: Option<InviteForm>,
 }
 
-impl InvitationsTemplate {
-    fn faults(&self) -> Faults {
+impl InvitationsPage {
+    fn errors(&self) -> FormErrors {
         self.form.as_ref().map(|form| form.faults.clone()).unwrap_or_default()
     }
 }
 
 /// An invitation, as the page shows it.
-struct InvitationLine {
+struct InvitationRow {
     id: String,
     email: String,
     name: String,
     groups: Vec<String>,
     /// The inviter's name; `None` for an operator or a deleted user.
     inviter: Option<String>,
-    sent: Moment,
-    ends: Moment,
+    sent: FormattedTime,
+    ends: FormattedTime,
     /// The email's delivery problem, if any.
     trouble: Option<String>,
-    claim: Option<Claim>,
+    claim: Option<InvitationClaim>,
 }
 
 /// A member's claim on an invitation, which awaits approval.
-struct Claim {
+struct InvitationClaim {
     name: String,
     address: String,
     words: Safe<String>,
@@ -68,22 +68,22 @@ struct Claim {
     approvable_groups: Option<Vec<String>>,
 }
 
-impl InvitationLine {
-    fn of(lang: Lang, open: Open) -> Self {
-        let Open { invitation, groups, inviter, claimant, approvable_groups, mail } = open;
-        let claim = claimant.map(|row| Claim {
-            name: called(&row),
+impl InvitationRow {
+    fn new(lang: Lang, open: ResolvedInvitation) -> Self {
+        let ResolvedInvitation { invitation, groups, inviter, claimant, approvable_groups, email_message: mail } = open;
+        let claim = claimant.map(|row| InvitationClaim {
+            name: display_name(&row),
             address: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
-            words: around(lang, "invite-claim", "address", &invitation.row.email),
+            words: message_with_text(lang, "invite-claim", "address", &invitation.row.email),
             approvable_groups,
         });
         Self {
             id: invitation.key.1.to_string(),
             groups,
-            inviter: inviter.as_ref().map(called),
-            sent: moment::day(lang, invitation.row.created_ms),
-            ends: moment::day(lang, invitation.row.link_ends_ms),
-            trouble: mail.and_then(|mail| mail_words::trouble(lang, &mail)),
+            inviter: inviter.as_ref().map(display_name),
+            sent: time_format::format_date(lang, invitation.row.created_ms),
+            ends: time_format::format_date(lang, invitation.row.link_ends_ms),
+            trouble: mail.and_then(|mail| email_status::describe_problem(lang, &mail)),
             claim,
             email: invitation.row.email,
             name: invitation.row.name,
@@ -93,48 +93,48 @@ impl InvitationLine {
 
 /// The HTTP status and the messages shown with the lists.
 #[derive(Default)]
-pub(super) struct Said {
+pub(super) struct InvitationsPageState {
     pub(super) status: StatusCode,
     pub(super) notice: Option<String>,
     pub(super) refusal: Option<String>,
-    pub(super) faults: Faults,
+    pub(super) faults: FormErrors,
 }
 
 /// Renders the page.
-pub(super) async fn draw(visitor: &Visitor, said: Said) -> Result<Response, PageError> {
-    let once = visitor.visit.random()?;
-    let template = visitor.read(|view| template(visitor, view, once)).await?;
-    let Said { status, notice, refusal, faults } = said;
-    let shell = Shell { failed: status.is_client_error(), ..template.shell };
-    let form = template.form.map(|form| InviteForm { faults, ..form });
-    Ok(page::show_console(status, &InvitationsTemplate { shell, notice, refusal, form, ..template }))
+pub(super) async fn render(visitor: &AuthenticatedRequest, state: InvitationsPageState) -> Result<Response, PageError> {
+    let nonce = visitor.page.random()?;
+    let template = visitor.read(|view| build_page(visitor, view, nonce)).await?;
+    let InvitationsPageState { status, notice, refusal: error, faults: errors } = state;
+    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
+    let form = template.form.map(|form| InviteForm { faults: errors, ..form });
+    Ok(page::render_console(status, &InvitationsPage { shell, notice, refusal: error, form, ..template }))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>, once: [u8; 16]) -> Result<InvitationsTemplate, Abort> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.visit, &visitor.caller);
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, nonce: [u8; 16]) -> Result<InvitationsPage, AbortError> {
+    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
     let realm = &visit.call.realm;
-    let all = invitation::invites_all(view, &realm.key, caller)?;
-    let groups = invitation::invitable_groups(view, realm, caller)?;
-    let listed = invitation::list(view, realm, caller)?.into_iter().map(|open| InvitationLine::of(lang, open));
-    let (claims, open) = listed.partition(|line| line.claim.is_some());
-    let shell = visitor.shell(view, Place::Requests)?;
-    Ok(InvitationsTemplate {
-        tabs: tabs(visitor, view, Some(Tab::Invitations))?,
+    let can_invite_to_all = invitation::can_invite_to_any_group(view, &realm.key, caller)?;
+    let groups = invitation::list_invitable_groups(view, realm, caller)?;
+    let rows = invitation::list(view, realm, caller)?.into_iter().map(|open| InvitationRow::new(lang, open));
+    let (claims, open) = rows.partition(|row| row.claim.is_some());
+    let shell = visitor.shell(view, MenuSection::Requests)?;
+    Ok(InvitationsPage {
+        tabs: build_tabs(visitor, view, Some(RequestsTab::Invitations))?,
         notice: None,
         refusal: None,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
+        by: visitor.user_id().to_string(),
         shell,
         claims,
         open,
-        form: (all || !groups.is_empty()).then(|| InviteForm::new(visit, groups, all, once)),
+        form: (can_invite_to_all || !groups.is_empty()).then(|| InviteForm::new(visit, groups, can_invite_to_all, nonce)),
     })
 }
 
 /// Handles `GET /requests/invitations`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let notice = match visitor.asked("done") {
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let notice = match visitor.query_param("done") {
         "invited" => Some("invite-done"),
         "again" => Some("invite-done-again"),
         "withdrawn" => Some("invite-done-withdrawn"),
@@ -142,5 +142,5 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         "turned-down" => Some("invite-done-turned-down"),
         _ => None,
     };
-    draw(&visitor, Said { notice: notice.map(|key| visitor.lang().text(key)), ..Said::default() }).await
+    render(&visitor, InvitationsPageState { notice: notice.map(|key| visitor.lang().text(key)), ..InvitationsPageState::default() }).await
 }

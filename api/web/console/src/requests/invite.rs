@@ -5,107 +5,107 @@ use axum::response::Response;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::StatusCode;
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use woad_enrolment::OfferedGroup;
 use woad_enrolment::invitation::{self, InviteError, NewInvitation};
-use woad_enrolment::letter::Fresh;
-use woad_http::page::{PageCall, PageFault};
+use woad_enrolment::email::LinkRandomness;
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
-use woad_identity::access::{self, Caller, Right};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::{self, Realms};
-use woad_identity::text::{fold, trimmed};
+use woad_identity::text::{fold, trim};
 use woad_identity::{GroupId, InvitationId};
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::invitations::{Said, draw};
+use super::invitations::{InvitationsPageState, render};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Input, Typed};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{FormInput, InputKind};
 use woad_ui::page;
-use woad_ui::text::Lang;
-use woad_ui::visit::Visit;
+use woad_ui::i18n::Lang;
+use woad_ui::page_request::PageRequest;
 
 const EMAIL: &str = "email";
 const NAME: &str = "name";
 /// The field with comma-separated full group names.
 const GROUPS: &str = "groups";
 /// The prefix of the checkbox names for individual groups; the group's ID follows.
-const GROUP: &str = "group-";
+const GROUP_FIELD_PREFIX: &str = "group-";
 const LANGUAGE: &str = "language";
 /// The field with a nonce that identifies the page, so that submitting its form twice creates only one invitation.
-const ONCE: &str = "once";
+const NONCE_FIELD: &str = "once";
 
 /// The form for inviting a user.
 pub(super) struct InviteForm {
     pub(super) once: String,
-    pub(super) email: Input,
-    pub(super) name: Input,
+    pub(super) email: FormInput,
+    pub(super) name: FormInput,
     /// The group checkboxes: the field name, the group name, and whether it is checked.
     pub(super) groups: Vec<(String, String, bool)>,
     /// The input for additional groups; `None` if this user may invite only to the groups above.
-    pub(super) further: Option<Input>,
+    pub(super) further: Option<FormInput>,
     /// The language options: the tag, the name, and whether it is selected.
     pub(super) languages: Vec<(&'static str, &'static str, bool)>,
-    pub(super) faults: Faults,
+    pub(super) faults: FormErrors,
 }
 
 impl InviteForm {
-    pub(super) fn new(visit: &Visit, groups: Vec<OfferedGroup>, all: bool, once: [u8; 16]) -> Self {
+    pub(super) fn new(visit: &PageRequest, groups: Vec<OfferedGroup>, all: bool, nonce: [u8; 16]) -> Self {
         let (lang, form) = (visit.lang, &visit.call.form);
-        let sent = |name: &str| form.get(name).unwrap_or_default().to_owned();
-        let chosen = form.get(LANGUAGE).unwrap_or(lang.tag());
-        let tick = |group: OfferedGroup| {
-            let field = format!("{GROUP}{}", group.id);
-            let ticked = form.has(&field);
-            (field, group.full_name, ticked)
+        let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
+        let selected = form.get(LANGUAGE).unwrap_or(lang.tag());
+        let to_checkbox = |group: OfferedGroup| {
+            let field = format!("{GROUP_FIELD_PREFIX}{}", group.id);
+            let checked = form.has(&field);
+            (field, group.full_name, checked)
         };
         Self {
-            once: form.get(ONCE).map_or_else(|| BASE64_URL_SAFE_NO_PAD.encode(once), str::to_owned),
-            email: Input {
-                value: sent(EMAIL),
-                typed: Typed::Line("email"),
-                ..Input::line(EMAIL, lang.text("register-email"), "off")
+            once: form.get(NONCE_FIELD).map_or_else(|| BASE64_URL_SAFE_NO_PAD.encode(nonce), str::to_owned),
+            email: FormInput {
+                value: submitted(EMAIL),
+                typed: InputKind::SingleLine("email"),
+                ..FormInput::single_line(EMAIL, lang.text("register-email"), "off")
             },
-            name: Input {
-                value: sent(NAME),
+            name: FormInput {
+                value: submitted(NAME),
                 hint: lang.text("invite-name-hint"),
                 required: false,
                 max: 100,
-                ..Input::line(NAME, lang.text("account-name"), "off")
+                ..FormInput::single_line(NAME, lang.text("account-name"), "off")
             },
-            groups: groups.into_iter().map(tick).collect(),
-            further: all.then(|| Input {
-                value: sent(GROUPS),
+            groups: groups.into_iter().map(to_checkbox).collect(),
+            further: all.then(|| FormInput {
+                value: submitted(GROUPS),
                 hint: lang.text("invite-groups-hint"),
                 required: false,
                 max: 2048,
-                ..Input::line(GROUPS, lang.text("invite-groups"), "off")
+                ..FormInput::single_line(GROUPS, lang.text("invite-groups"), "off")
             }),
-            languages: Lang::ALL.map(|one| (one.tag(), one.name(), one.tag() == chosen)).into(),
-            faults: Faults::none(),
+            languages: Lang::ALL.map(|language| (language.tag(), language.native_name(), language.tag() == selected)).into(),
+            faults: FormErrors::empty(),
         }
     }
 }
 
 /// The action that the form requests.
-enum Act {
+enum InvitationAction {
     Invite,
-    Again(InvitationId),
-    Withdraw(InvitationId),
-    Allow(InvitationId),
-    TurnDown(InvitationId),
+    Resend(InvitationId),
+    Revoke(InvitationId),
+    ApproveClaim(InvitationId),
+    RejectClaim(InvitationId),
 }
 
-impl Act {
-    fn of(form: &Form) -> Option<Self> {
+impl InvitationAction {
+    fn from_form(form: &Form) -> Option<Self> {
         let id = || form.get("invitation").and_then(|id| InvitationId::parse(id).ok());
         match form.get("act")? {
             "invite" => Some(Self::Invite),
-            "again" => id().map(Self::Again),
-            "withdraw" => id().map(Self::Withdraw),
-            "allow" => id().map(Self::Allow),
-            "turn-down" => id().map(Self::TurnDown),
+            "again" => id().map(Self::Resend),
+            "withdraw" => id().map(Self::Revoke),
+            "allow" => id().map(Self::ApproveClaim),
+            "turn-down" => id().map(Self::RejectClaim),
             _ => None,
         }
     }
@@ -113,25 +113,25 @@ impl Act {
 
 /// Derives the invitation ID from the page's nonce and the email address, so that resubmitting the form refers to the
 /// same invitation.
-fn id(once: &str, email: &str) -> InvitationId {
-    let hash = digest(&SHA256, format!("{once} {}", fold::email(email)).as_bytes());
+fn derive_invitation_id(nonce: &str, email: &str) -> InvitationId {
+    let hash = digest(&SHA256, format!("{nonce} {}", fold::email(email)).as_bytes());
     let mut first = [0; 16];
     first.iter_mut().zip(hash.as_ref()).for_each(|(to, from)| *to = *from);
     InvitationId::from_random(first)
 }
 
 /// Resolves the groups in the form, or returns a name that matches no group.
-fn groups(
+fn resolve_groups(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     form: &Form,
     caller: &Caller,
-) -> Result<Result<Vec<GroupId>, String>, Abort> {
-    let ticked = form.parameters().iter().filter_map(|(name, _)| GroupId::parse(name.strip_prefix(GROUP)?).ok());
-    let mut all: Vec<GroupId> = ticked.collect();
-    let seen = access::see(read, &realm.key, caller, Right::ReadGroups)?;
-    for name in form.get(GROUPS).unwrap_or_default().split(',').map(trimmed).filter(|name| !name.is_empty()) {
-        match seen.group_by_full_name(name.trim_matches('/'))? {
+) -> Result<Result<Vec<GroupId>, String>, AbortError> {
+    let checked = form.parameters().iter().filter_map(|(name, _)| GroupId::parse(name.strip_prefix(GROUP_FIELD_PREFIX)?).ok());
+    let mut all: Vec<GroupId> = checked.collect();
+    let access = access::authorize_read(read, &realm.key, caller, Permission::ReadGroups)?;
+    for name in form.get(GROUPS).unwrap_or_default().split(',').map(trim).filter(|name| !name.is_empty()) {
+        match access.group_by_full_name(name.trim_matches('/'))? {
             Some(group) => all.push(group.key.1),
             None => return Ok(Err(name.to_owned())),
         }
@@ -140,72 +140,72 @@ fn groups(
 }
 
 /// The reason why an invitation action failed, shown for the whole form or beside the invalid field.
-enum Refused {
-    Group(String),
+enum InvitationActionError {
+    GroupNotFound(String),
     Domain(InviteError),
 }
 
-fn said(lang: Lang, refused: Refused) -> Said {
-    let said = Said { status: StatusCode::BAD_REQUEST, ..Said::default() };
-    let of = |field: &'static str, words: String| Faults::one(field, words);
-    match refused {
-        Refused::Group(name) => Said { faults: of(GROUPS, lang.with("invite-no-group", "name", name)), ..said },
-        Refused::Domain(InviteError::Mail(OutboxError::Address)) => {
-            Said { faults: of(EMAIL, lang.text("register-no-email")), ..said }
+fn error_page_state(lang: Lang, error: InvitationActionError) -> InvitationsPageState {
+    let state = InvitationsPageState { status: StatusCode::BAD_REQUEST, ..InvitationsPageState::default() };
+    let field_error = |field: &'static str, message: String| FormErrors::single(field, message);
+    match error {
+        InvitationActionError::GroupNotFound(name) => InvitationsPageState { faults: field_error(GROUPS, lang.with("invite-no-group", "name", name)), ..state },
+        InvitationActionError::Domain(InviteError::Outbox(OutboxError::InvalidEmailAddress)) => {
+            InvitationsPageState { faults: field_error(EMAIL, lang.text("register-no-email")), ..state }
         }
-        Refused::Domain(InviteError::TooManyGroups) => {
-            Said { refusal: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)), ..said }
+        InvitationActionError::Domain(InviteError::TooManyGroups) => {
+            InvitationsPageState { refusal: Some(lang.with("invite-too-many", "count", invitation::MAX_GROUPS)), ..state }
         }
-        Refused::Domain(InviteError::NoSuchGroup | InviteError::Gone(_)) => {
-            Said { refusal: Some(lang.text("invite-gone")), ..said }
+        InvitationActionError::Domain(InviteError::GroupNotFound | InviteError::InvitationNotFound(_)) => {
+            InvitationsPageState { refusal: Some(lang.text("invite-gone")), ..state }
         }
-        Refused::Domain(InviteError::Mail(_)) => Said { refusal: Some(lang.text("invite-no-mail")), ..said },
+        InvitationActionError::Domain(InviteError::Outbox(_)) => InvitationsPageState { refusal: Some(lang.text("invite-no-mail")), ..state },
     }
 }
 
-fn run(
+fn run_action(
     tx: &mut Tx<'_>,
-    visit: &Visit,
-    act: &Act,
-    fresh: &Fresh,
+    visit: &PageRequest,
+    action: &InvitationAction,
+    randomness: &LinkRandomness,
     caller: &Caller,
-) -> Result<TxDecision<Result<&'static str, Refused>>, Abort> {
-    let gone = || Refused::Domain(InviteError::Gone(invitation::NoInvitation));
-    let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Err(gone()))) };
-    let decided = match act {
-        Act::Invite => {
+) -> Result<TxDecision<Result<&'static str, InvitationActionError>>, AbortError> {
+    let not_found = || InvitationActionError::Domain(InviteError::InvitationNotFound(invitation::InvitationNotFoundError));
+    let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Err(not_found()))) };
+    let decision = match action {
+        InvitationAction::Invite => {
             let form = &visit.call.form;
-            let groups = match groups(tx, &realm, form, caller)? {
+            let groups = match resolve_groups(tx, &realm, form, caller)? {
                 Ok(groups) => groups,
-                Err(name) => return Ok(TxDecision::NoWrite(Err(Refused::Group(name)))),
+                Err(name) => return Ok(TxDecision::NoWrite(Err(InvitationActionError::GroupNotFound(name)))),
             };
-            let sent = |name: &str| form.get(name).unwrap_or_default().to_owned();
-            let new = NewInvitation { email: sent(EMAIL), name: sent(NAME), language: sent(LANGUAGE), groups };
-            let id = id(&sent(ONCE), trimmed(&new.email));
-            invitation::create(tx, &realm, &new, id, fresh, caller)?.map(|done| done.map(|_| "invited"))
+            let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
+            let new = NewInvitation { email: submitted(EMAIL), name: submitted(NAME), language: submitted(LANGUAGE), groups };
+            let id = derive_invitation_id(&submitted(NONCE_FIELD), trim(&new.email));
+            invitation::create(tx, &realm, &new, id, randomness, caller)?.map(|result| result.map(|_| "invited"))
         }
-        Act::Again(id) => invitation::send_again(tx, &realm, *id, fresh, caller)?.map(|done| done.map(|_| "again")),
-        Act::Withdraw(id) => invitation::withdraw(tx, &realm.key, *id, caller)?
-            .map(|done| done.map(|()| "withdrawn").map_err(InviteError::from)),
-        Act::Allow(id) => invitation::allow(tx, &realm, *id, fresh.message, caller)?
-            .map(|done| done.map(|()| "allowed").map_err(InviteError::from)),
-        Act::TurnDown(id) => invitation::turn_down(tx, &realm.key, *id, caller)?
-            .map(|done| done.map(|()| "turned-down").map_err(InviteError::from)),
+        InvitationAction::Resend(id) => invitation::resend(tx, &realm, *id, randomness, caller)?.map(|result| result.map(|_| "again")),
+        InvitationAction::Revoke(id) => invitation::revoke(tx, &realm.key, *id, caller)?
+            .map(|result| result.map(|()| "withdrawn").map_err(InviteError::from)),
+        InvitationAction::ApproveClaim(id) => invitation::approve_claim(tx, &realm, *id, randomness.message, caller)?
+            .map(|result| result.map(|()| "allowed").map_err(InviteError::from)),
+        InvitationAction::RejectClaim(id) => invitation::reject_claim(tx, &realm.key, *id, caller)?
+            .map(|result| result.map(|()| "turned-down").map_err(InviteError::from)),
     };
-    Ok(decided.map(|done| done.map_err(Refused::Domain)))
+    Ok(decision.map(|result| result.map_err(InvitationActionError::Domain)))
 }
 
 /// Creates, resends or revokes an invitation, or approves or rejects a claim on it.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, Said::default()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, InvitationsPageState::default()).await;
     }
-    let visit = &visitor.visit;
-    let act = Act::of(&visit.call.form).ok_or_else(|| visit.fail(PageFault::BadRequest))?;
-    let fresh = Fresh::new(visit.random()?, visit.random()?);
-    match visitor.transact(|tx| run(tx, visit, &act, &fresh, &visitor.caller)).await? {
-        Ok(done) => Ok(page::see_other(&format!("/requests/invitations?done={done}"))),
-        Err(refused) => draw(&visitor, said(visit.lang, refused)).await,
+    let visit = &visitor.page;
+    let action = InvitationAction::from_form(&visit.call.form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
+    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
+    match visitor.transact(|tx| run_action(tx, visit, &action, &randomness, &visitor.caller)).await? {
+        Ok(result) => Ok(page::see_other(&format!("/requests/invitations?done={result}"))),
+        Err(error) => render(&visitor, error_page_state(visit.lang, error)).await,
     }
 }

@@ -1,25 +1,25 @@
 //! A registration request, as approvers see it in a list.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, Read as _, View};
-use woad_enrolment::group_request::called;
-use woad_enrolment::registration::{Application, Likeness, similar};
-use woad_identity::access::{self, Caller, Right};
+use raft_store_core::{AbortError, Read as _, View};
+use woad_enrolment::group_request::display_name;
+use woad_enrolment::registration::{ResolvedRegistration, DuplicateMatch, find_duplicates};
+use woad_identity::access::{self, Caller, Permission};
 use woad_identity::registration::RegistrationRequest;
 use woad_identity::text::{fold, mailbox};
 use woad_identity::user::User;
 use woad_identity::{UserId, invitation};
 
-use woad_ui::html::{around, fill, isolated, plain};
-use woad_ui::text::Lang;
-use woad_ui::visit::Visit;
-use woad_ui::{mail_words, moment};
+use woad_ui::html::{message_with_text, message_with_html, isolate, plain};
+use woad_ui::i18n::Lang;
+use woad_ui::page_request::PageRequest;
+use woad_ui::{email_status, time_format};
 
 /// The prefix of the checkbox names; the request's ID follows.
-pub(super) const REQUEST: &str = "request-";
+pub(super) const REQUEST_FIELD_PREFIX: &str = "request-";
 
 /// One registration request in the list.
-pub(super) struct RequestLine {
+pub(super) struct RegistrationRow {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) email: String,
@@ -36,86 +36,86 @@ pub(super) struct RequestLine {
 }
 
 /// An existing member who may be the same user as the applicant.
-pub(super) struct Alike {
+pub(super) struct PossibleDuplicate {
     pub(super) id: UserId,
     pub(super) row: User,
-    pub(super) why: Vec<Likeness>,
+    pub(super) why: Vec<DuplicateMatch>,
 }
 
 /// Returns whether the applicant's name, username or email address contains the search text, which must be folded.
-pub(super) fn holds(row: &RegistrationRequest, words: &str) -> bool {
+pub(super) fn matches_search(row: &RegistrationRequest, words: &str) -> bool {
     [&row.full_name(), &row.user_name, &row.email].into_iter().any(|text| fold::word(text).contains(words))
 }
 
 /// Finds the members who may be the applicant, as far as the caller is allowed to see members.
-pub(super) fn alike(
-    visit: &Visit,
+pub(super) fn list_possible_duplicates(
+    visit: &PageRequest,
     view: &View<'_>,
     row: &RegistrationRequest,
     caller: &Caller,
-) -> Result<Vec<Alike>, Abort> {
+) -> Result<Vec<PossibleDuplicate>, AbortError> {
     let realm = &visit.call.realm.key;
-    let seen = match access::see(view, realm, caller, Right::FindPeople) {
-        Ok(seen) => seen,
+    let access = match access::authorize_read(view, realm, caller, Permission::SearchUsers) {
+        Ok(access) => access,
         Err(abort) if abort.denial().is_some() => return Ok(Vec::new()),
         Err(abort) => return Err(abort),
     };
-    let mut all: Vec<Alike> = Vec::new();
-    for (id, why) in similar(view, realm, row)? {
-        match all.iter_mut().find(|known| known.id == id) {
-            Some(known) => known.why.push(why),
-            None => all.extend(seen.user(id)?.map(|person| Alike { id, row: person.row, why: vec![why] })),
+    let mut duplicates: Vec<PossibleDuplicate> = Vec::new();
+    for (id, reason) in find_duplicates(view, realm, row)? {
+        match duplicates.iter_mut().find(|existing| existing.id == id) {
+            Some(existing) => existing.why.push(reason),
+            None => duplicates.extend(access.user(id)?.map(|user| PossibleDuplicate { id, row: user.row, why: vec![reason] })),
         }
     }
-    Ok(all)
+    Ok(duplicates)
 }
 
 /// Describes a possible duplicate, such as "May be Mira Vogt (mvogt): same certificate and similar name."
-pub(super) fn alike_words(lang: Lang, one: &Alike) -> Safe<String> {
-    let why = one.why.iter().map(|why| {
-        lang.text(match why {
-            Likeness::Certificate => "requests-alike-certificate",
-            Likeness::CertificateName => "requests-alike-certificate-name",
-            Likeness::Address => "requests-alike-address",
-            Likeness::Name => "requests-alike-name",
+pub(super) fn describe_duplicate(lang: Lang, item: &PossibleDuplicate) -> Safe<String> {
+    let reason = item.why.iter().map(|reason| {
+        lang.text(match reason {
+            DuplicateMatch::Certificate => "requests-alike-certificate",
+            DuplicateMatch::CertificateSubject => "requests-alike-certificate-name",
+            DuplicateMatch::Email => "requests-alike-address",
+            DuplicateMatch::Name => "requests-alike-name",
         })
     });
-    let why = lang.list(&why.collect::<Vec<_>>());
-    let name = format!("{} ({})", isolated(&called(&one.row)), isolated(&one.row.user_name));
-    fill(lang, "requests-alike", &[("name", name), ("why", plain(&why).0)])
+    let reason = lang.format_list(&reason.collect::<Vec<_>>());
+    let name = format!("{} ({})", isolate(&display_name(&item.row)), isolate(&item.row.user_name));
+    message_with_html(lang, "requests-alike", &[("name", name), ("why", plain(&reason).0)])
 }
 
 /// Describes the invitation of an applicant who responded to one but still needs approval.
-pub(super) fn invited(
-    visit: &Visit,
+pub(super) fn describe_invitation(
+    visit: &PageRequest,
     view: &View<'_>,
     row: &RegistrationRequest,
-) -> Result<Option<Safe<String>>, Abort> {
+) -> Result<Option<Safe<String>>, AbortError> {
     let (lang, Some(id)) = (visit.lang, row.invitation()?) else { return Ok(None) };
     Ok(Some(match invitation::get(view, &visit.call.realm.key, id)? {
         None => plain(&lang.text("requests-invited-gone")),
         Some(found) if mailbox::is_same(&found.row.email, &row.email) => plain(&lang.text("requests-invited-lapsed")),
-        Some(found) => around(lang, "requests-invited", "address", &found.row.email),
+        Some(found) => message_with_text(lang, "requests-invited", "address", &found.row.email),
     }))
 }
 
-impl RequestLine {
-    pub(super) fn new(visit: &Visit, view: &View<'_>, one: Application, caller: &Caller) -> Result<Self, Abort> {
-        let (lang, row) = (visit.lang, one.request.row);
+impl RegistrationRow {
+    pub(super) fn new(visit: &PageRequest, view: &View<'_>, item: ResolvedRegistration, caller: &Caller) -> Result<Self, AbortError> {
+        let (lang, row) = (visit.lang, item.request.row);
         let mut warnings: Vec<Safe<String>> =
-            alike(visit, view, &row, caller)?.iter().map(|one| alike_words(lang, one)).collect();
-        warnings.extend(invited(visit, view, &row)?);
+            list_possible_duplicates(visit, view, &row, caller)?.iter().map(|item| describe_duplicate(lang, item)).collect();
+        warnings.extend(describe_invitation(visit, view, &row)?);
         // An applicant who has verified the address did receive the email, whatever its status says.
-        let lost = one.mail.filter(|mail| !row.proved && mail_words::is_lost(mail));
-        warnings.extend(lost.and_then(|mail| mail_words::trouble(lang, &mail)).map(|words| plain(&words)));
-        let span = moment::span(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
+        let undelivered = item.last_email.filter(|email| !row.proved && email_status::is_undelivered(email));
+        warnings.extend(undelivered.and_then(|email| email_status::describe_problem(lang, &email)).map(|text| plain(&text)));
+        let duration = time_format::format_duration(lang, view.now().0.saturating_sub(row.created_ms) / 1000);
         Ok(Self {
-            id: one.request.key.1.to_string(),
-            ticked: visit.call.form.has(&format!("{REQUEST}{}", one.request.key.1)),
+            id: item.request.key.1.to_string(),
+            ticked: visit.call.form.has(&format!("{REQUEST_FIELD_PREFIX}{}", item.request.key.1)),
             name: row.full_name(),
             proved: row.proved,
-            waits: lang.with("requests-waits", "span", span),
-            groups: one.groups,
+            waits: lang.with("requests-waits", "span", duration),
+            groups: item.groups,
             warnings,
             email: row.email,
             notes: row.notes,

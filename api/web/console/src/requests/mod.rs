@@ -4,8 +4,8 @@ mod decide;
 mod groups;
 mod invitations;
 mod invite;
-mod line;
-mod one;
+mod row;
+mod detail;
 mod outcome;
 mod show;
 mod tabs;
@@ -13,14 +13,14 @@ mod tabs;
 use woad_http::{Route, Services};
 
 /// The number of registration requests on a page, which is also how many can be decided at once.
-const LISTED: usize = 50;
+const PAGE_SIZE: usize = 50;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/requests", show::show),
         Route::post("/requests", decide::submit),
-        Route::get("/requests/{id}", one::show),
-        Route::post("/requests/{id}", one::submit),
+        Route::get("/requests/{id}", detail::show),
+        Route::post("/requests/{id}", detail::submit),
         Route::get("/requests/groups", groups::show),
         Route::post("/requests/groups", groups::decide),
         Route::get("/requests/groups/{group}", groups::show_ends),

@@ -4,32 +4,32 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use url::form_urlencoded::Serializer;
 use woad_enrolment::registration;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::text::fold;
-use woad_ui::menu::Place;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::line::{RequestLine, holds};
-use super::tabs::{Tab, tabs};
-use super::{LISTED, outcome};
+use super::row::{RegistrationRow, matches_search};
+use super::tabs::{RequestsTab, build_tabs};
+use super::{PAGE_SIZE, outcome};
 use woad_ui::error::PageError;
 use woad_ui::page;
-use woad_ui::shell::Shell;
+use woad_ui::layout::PageLayout;
 
 const SEARCH: &str = "search";
 /// The query parameter with the number of requests to skip, because earlier pages showed them.
 const AFTER: &str = "after";
 /// The search field is shown only if there are more requests than this.
-const MANY: usize = 10;
+const SEARCH_THRESHOLD: usize = 10;
 
 #[derive(Template)]
 #[template(path = "requests.html")]
-struct RequestsTemplate {
-    shell: Shell,
+struct RegistrationListPage {
+    shell: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -39,7 +39,7 @@ struct RequestsTemplate {
     count: String,
     /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
-    lines: Vec<RequestLine>,
+    lines: Vec<RegistrationRow>,
     /// The rejection reason that was entered.
     reason: String,
     /// The URL of the next page.
@@ -47,31 +47,31 @@ struct RequestsTemplate {
 }
 
 /// Renders the page, with the errors of the previous submission.
-pub(super) async fn draw(
-    visitor: &Visitor,
-    (status, refusal): (StatusCode, Option<String>),
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    (status, error): (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let template = visitor.read(|view| template(visitor, view)).await?;
-    let shell = Shell { failed: status.is_client_error(), ..template.shell };
-    Ok(page::show_console(status, &RequestsTemplate { shell, refusal, ..template }))
+    let template = visitor.read(|view| build_page(visitor, view)).await?;
+    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
+    Ok(page::render_console(status, &RegistrationListPage { shell, refusal: error, ..template }))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abort> {
-    let (lang, visit, caller) = (visitor.lang(), &visitor.visit, &visitor.caller);
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<RegistrationListPage, AbortError> {
+    let (lang, visit, caller) = (visitor.lang(), &visitor.page, &visitor.caller);
     let realm = &visit.call.realm;
-    let (outcomes, went_well) = outcome::told(visit, view, caller)?;
-    let mut waiting = registration::waiting(view, realm, caller)?;
-    let all = waiting.len();
-    let search = visitor.asked(SEARCH).to_owned();
+    let (outcomes, went_well) = outcome::describe_outcomes(visit, view, caller)?;
+    let mut pending = registration::list_pending(view, realm, caller)?;
+    let total = pending.len();
+    let search = visitor.query_param(SEARCH).to_owned();
     if !search.is_empty() {
-        let words = fold::word(&search);
-        waiting.retain(|request| holds(&request.row, &words));
+        let needle = fold::word(&search);
+        pending.retain(|request| matches_search(&request.row, &needle));
     }
     let key = if search.is_empty() { "requests-count" } else { "requests-found" };
-    let count = lang.with(key, "count", waiting.len());
-    let after = visitor.asked(AFTER).parse::<usize>().unwrap_or_default();
-    let end = after.saturating_add(LISTED);
-    let next = (waiting.len() > end).then(|| {
+    let count = lang.with(key, "count", pending.len());
+    let offset = visitor.query_param(AFTER).parse::<usize>().unwrap_or_default();
+    let end = offset.saturating_add(PAGE_SIZE);
+    let next = (pending.len() > end).then(|| {
         let mut query = Serializer::new(String::new());
         query.append_pair(AFTER, &end.to_string());
         if !search.is_empty() {
@@ -79,20 +79,20 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
         }
         format!("/requests?{}", query.finish())
     });
-    let shown = waiting.into_iter().skip(after).take(LISTED);
-    let lines = shown.map(|request| RequestLine::new(visit, view, registration::show(view, request)?, caller));
-    let shell = visitor.shell(view, Place::Requests)?;
-    Ok(RequestsTemplate {
-        lines: lines.collect::<Result<_, _>>()?,
-        tabs: tabs(visitor, view, Some(Tab::Registrations))?,
+    let visible = pending.into_iter().skip(offset).take(PAGE_SIZE);
+    let rows = visible.map(|request| RegistrationRow::new(visit, view, registration::build_view(view, request)?, caller));
+    let shell = visitor.shell(view, MenuSection::Requests)?;
+    Ok(RegistrationListPage {
+        lines: rows.collect::<Result<_, _>>()?,
+        tabs: build_tabs(visitor, view, Some(RequestsTab::Registrations))?,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
+        by: visitor.user_id().to_string(),
         shell,
         outcomes,
         went_well,
         refusal: None,
         count,
-        search: (all > MANY || !search.is_empty()).then_some(search),
+        search: (total > SEARCH_THRESHOLD || !search.is_empty()).then_some(search),
         reason: visitor.form().get("reason").unwrap_or_default().to_owned(),
         next,
     })
@@ -100,6 +100,6 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
 
 /// Lists the pending registration requests.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, (StatusCode::OK, None)).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, (StatusCode::OK, None)).await
 }

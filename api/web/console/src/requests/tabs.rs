@@ -1,48 +1,48 @@
 //! The tabs of the approval pages, each with its number of pending items.
 
 use fluent_bundle::FluentArgs;
-use raft_store_core::{Abort, View};
-use woad_enrolment::Waiting;
-use woad_ui::visitor::Visitor;
+use raft_store_core::{AbortError, View};
+use woad_enrolment::PendingCounts;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 /// One of the approval pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Tab {
+pub(crate) enum RequestsTab {
     Registrations,
     Groups,
     Invitations,
 }
 
-impl Tab {
+impl RequestsTab {
     const ALL: [(Self, &'static str, &'static str); 3] = [
         (Self::Registrations, "/requests", "requests-registrations"),
         (Self::Groups, "/requests/groups", "requests-groups"),
         (Self::Invitations, "/requests/invitations", "requests-invitations"),
     ];
 
-    const fn waiting(self, of: &Waiting) -> usize {
+    const fn pending_count(self, counts: &PendingCounts) -> usize {
         match self {
-            Self::Registrations => of.registrations,
-            Self::Groups => of.group_requests,
-            Self::Invitations => of.claims,
+            Self::Registrations => counts.registrations,
+            Self::Groups => counts.group_requests,
+            Self::Invitations => counts.claims,
         }
     }
 }
 
-/// Returns all tabs, for `lists::filter`: the URL, the label, and whether it is the current one.
-pub(crate) fn tabs(
-    visitor: &Visitor,
+/// Returns all tabs, for `lists::filter_path`: the URL, the label, and whether it is the current one.
+pub(crate) fn build_tabs(
+    visitor: &AuthenticatedRequest,
     view: &View<'_>,
-    here: Option<Tab>,
-) -> Result<Vec<(String, String, bool)>, Abort> {
-    let (lang, waiting) = (visitor.lang(), Waiting::of(view, &visitor.visit.call.realm, &visitor.caller)?);
-    let one = |(tab, href, key): (Tab, &str, &str)| {
-        let (name, count) = (lang.text(key), tab.waiting(&waiting));
+    current: Option<RequestsTab>,
+) -> Result<Vec<(String, String, bool)>, AbortError> {
+    let (lang, counts) = (visitor.lang(), PendingCounts::count(view, &visitor.page.call.realm, &visitor.caller)?);
+    let to_tab = |(tab, href, key): (RequestsTab, &str, &str)| {
+        let (name, count) = (lang.text(key), tab.pending_count(&counts));
         let mut args = FluentArgs::new();
         args.set("name", name.as_str());
-        args.set("count", lang.number(count));
-        let words = if count == 0 { name.clone() } else { lang.format("requests-tab", &args) };
-        (href.to_owned(), words, here == Some(tab))
+        args.set("count", lang.format_number(count));
+        let label = if count == 0 { name.clone() } else { lang.format("requests-tab", &args) };
+        (href.to_owned(), label, current == Some(tab))
     };
-    Ok(Tab::ALL.map(one).into())
+    Ok(RequestsTab::ALL.map(to_tab).into())
 }

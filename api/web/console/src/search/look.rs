@@ -1,25 +1,25 @@
 //! Searches everything that the caller may see.
 
-use raft_store_core::Abort;
-use woad_enrolment::group_request::called;
-use woad_identity::access::Right;
-use woad_identity::listing::Field;
-use woad_identity::listing::people::Query;
+use raft_store_core::AbortError;
+use woad_enrolment::group_request::display_name;
+use woad_identity::access::Permission;
+use woad_identity::listing::ListField;
+use woad_identity::listing::users::UserListQuery;
 use woad_identity::{GroupId, UserId};
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, client_words};
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, client_summary};
 
-use crate::applications::find::{Only, find};
-use crate::applications::href;
-use crate::groups::reach::Reach;
-use crate::people::filter::counted;
+use crate::clients::search::{ClientFilter, search_clients};
+use crate::clients::href;
+use crate::groups::scope::GroupScope;
+use crate::users::filter::format_count;
 
 /// The maximum number of results shown per kind.
-const SHOWN: usize = 10;
+const MAX_RESULTS: usize = 10;
 
 /// A link to a search result.
-pub(super) struct Link {
+pub(super) struct ResultLink {
     pub(super) href: String,
     pub(super) name: String,
     /// Text that distinguishes results with the same name; may be empty.
@@ -27,98 +27,98 @@ pub(super) struct Link {
 }
 
 /// The message keys for one kind of result.
-pub(super) struct Words {
+pub(super) struct SectionKeys {
     pub(super) heading: &'static str,
     pub(super) all: &'static str,
 }
 
 /// The results of one kind.
-pub(super) struct Found {
-    pub(super) words: Words,
+pub(super) struct SectionResults {
+    pub(super) words: SectionKeys,
     /// The formatted count, such as "12 people".
     pub(super) count: String,
     /// Whether there are more results than are shown.
     pub(super) has_more: bool,
     /// The first results.
-    pub(super) links: Vec<Link>,
+    pub(super) links: Vec<ResultLink>,
     /// The URL of the full list.
     pub(super) all: String,
 }
 
 /// Searches each kind of object that the caller may see, in display order.
-pub(super) async fn look(visitor: &Visitor, search: &str) -> Result<Vec<Found>, PageError> {
-    let rights = [Right::FindPeople, Right::ReadClients];
-    let may = visitor.read(|view| {
-        let [people, clients] = rights;
-        Ok((visitor.has(view, people)?, visitor.has(view, clients)?))
+pub(super) async fn search_all(visitor: &AuthenticatedRequest, search: &str) -> Result<Vec<SectionResults>, PageError> {
+    let permissions = [Permission::SearchUsers, Permission::ReadClients];
+    let allowed = visitor.read(|view| {
+        let [find_users, read_clients] = permissions;
+        Ok((visitor.has_permission(view, find_users)?, visitor.has_permission(view, read_clients)?))
     });
-    let (sees_people, sees_clients) = may.await?;
+    let (can_find_users, can_read_clients) = allowed.await?;
     let mut all = Vec::new();
-    if sees_people {
-        all.push(people(visitor, search).await?);
+    if can_find_users {
+        all.push(search_users(visitor, search).await?);
     }
-    let reach = Reach::seen(visitor).await?;
-    if reach != Reach::Below(Vec::new()) {
-        all.push(groups(visitor, &reach, search).await?);
+    let scope = GroupScope::readable(visitor).await?;
+    if scope != GroupScope::Subtrees(Vec::new()) {
+        all.push(search_groups(visitor, &scope, search).await?);
     }
-    if sees_clients {
-        all.extend(applications(visitor, search).await?);
+    if can_read_clients {
+        all.extend(search_client_section(visitor, search).await?);
     }
     Ok(all)
 }
 
-async fn people(visitor: &Visitor, search: &str) -> Result<Found, PageError> {
-    let certificates = visitor.read(|view| visitor.has(view, Right::ReadPeople)).await?;
-    let words = Query::words(search);
-    let query = Query { words, certificates, by: Field::FamilyName, count: SHOWN, ..Query::default() };
-    let found = visitor.lists(Right::FindPeople, |seen, lists| {
-        let query = Query { summary_only: seen.is_summary_only(), ..query.clone() };
-        let (page, mut links) = (query.page(&lists.users), Vec::new());
+async fn search_users(visitor: &AuthenticatedRequest, search: &str) -> Result<SectionResults, PageError> {
+    let certificates = visitor.read(|view| visitor.has_permission(view, Permission::ReadUsers)).await?;
+    let keys = UserListQuery::parse_terms(search);
+    let query = UserListQuery { terms: keys, search_certificates: certificates, sort_by: ListField::FamilyName, page_size: MAX_RESULTS, ..UserListQuery::default() };
+    let found = visitor.read_listings(Permission::SearchUsers, |reader, lists| {
+        let query = UserListQuery { summary_only: reader.is_summary_only(), ..query.clone() };
+        let (page, mut links) = (query.fetch_page(&lists.users), Vec::new());
         for id in page.ids {
-            let Some(person) = seen.user(UserId(id))? else { continue };
-            let email = person.row.primary_email().map(|email| email.value.clone());
-            links.push(Link {
-                href: format!("/people/{}", person.key.1),
-                name: called(&person.row),
-                words: email.unwrap_or_else(|| person.row.user_name.clone()),
+            let Some(user) = reader.user(UserId(id))? else { continue };
+            let email = user.row.primary_email().map(|email| email.value.clone());
+            links.push(ResultLink {
+                href: format!("/people/{}", user.key.1),
+                name: display_name(&user.row),
+                words: email.unwrap_or_else(|| user.row.user_name.clone()),
             });
         }
-        Ok::<_, Abort>((page.total, links))
+        Ok::<_, AbortError>((page.total, links))
     });
     let (total, links) = found.await?;
-    let words = Words { heading: "menu-people", all: "search-all-people" };
-    let (count, has_more) = (counted(visitor.lang(), total), total.is_none_or(|total| total > SHOWN));
-    Ok(Found { words, count, has_more, links, all: address::of("/people", &[("search", search)]) })
+    let keys = SectionKeys { heading: "menu-people", all: "search-all-people" };
+    let (count, has_more) = (format_count(visitor.lang(), total), total.is_none_or(|total| total > MAX_RESULTS));
+    Ok(SectionResults { words: keys, count, has_more, links, all: urls::build("/people", &[("search", search)]) })
 }
 
-async fn groups(visitor: &Visitor, reach: &Reach, search: &str) -> Result<Found, PageError> {
-    let found = visitor.lists(reach.right(), |_, lists| {
-        let found = reach.search(lists, search, 0..SHOWN);
+async fn search_groups(visitor: &AuthenticatedRequest, scope: &GroupScope, search: &str) -> Result<SectionResults, PageError> {
+    let found = visitor.read_listings(scope.permission(), |_, lists| {
+        let found = scope.search(lists, search, 0..MAX_RESULTS);
         let link = |id: &[u8; 16]| {
             let name = lists.group_name(id)?;
-            Some(Link { href: format!("/groups/{}", GroupId(*id)), name, words: String::new() })
+            Some(ResultLink { href: format!("/groups/{}", GroupId(*id)), name, words: String::new() })
         };
-        Ok::<_, Abort>((found.total, found.ids.iter().filter_map(link).collect()))
+        Ok::<_, AbortError>((found.total, found.ids.iter().filter_map(link).collect()))
     });
     let (total, links) = found.await?;
-    let words = Words { heading: "menu-groups", all: "search-all-groups" };
-    let count = visitor.lang().counted("search-groups", total);
-    Ok(Found { words, count, has_more: total > SHOWN, links, all: address::of("/groups", &[("search", search)]) })
+    let keys = SectionKeys { heading: "menu-groups", all: "search-all-groups" };
+    let count = visitor.lang().format_count("search-groups", total);
+    Ok(SectionResults { words: keys, count, has_more: total > MAX_RESULTS, links, all: urls::build("/groups", &[("search", search)]) })
 }
 
 /// Searches clients. Returns `None` if there are too many to scan, which the client list page reports.
-async fn applications(visitor: &Visitor, search: &str) -> Result<Option<Found>, PageError> {
-    let found = find(visitor, search, Only::All, |client| Ok(client_words::name(client).to_owned())).await?;
-    let words = Words { heading: "menu-applications", all: "search-all-applications" };
-    Ok(found.map(|found| Found {
-        words,
-        count: visitor.lang().counted("search-applications", found.len()),
-        has_more: found.len() > SHOWN,
+async fn search_client_section(visitor: &AuthenticatedRequest, search: &str) -> Result<Option<SectionResults>, PageError> {
+    let found = search_clients(visitor, search, ClientFilter::All, |client| Ok(client_summary::display_name(client).to_owned())).await?;
+    let keys = SectionKeys { heading: "menu-applications", all: "search-all-applications" };
+    Ok(found.map(|found| SectionResults {
+        words: keys,
+        count: visitor.lang().format_count("search-applications", found.len()),
+        has_more: found.len() > MAX_RESULTS,
         links: found
             .into_iter()
-            .take(SHOWN)
-            .map(|one| Link { href: href(&one.place.1, ""), name: one.shown, words: one.place.1.to_string() })
+            .take(MAX_RESULTS)
+            .map(|item| ResultLink { href: href(&item.place.1, ""), name: item.shown, words: item.place.1.to_string() })
             .collect(),
-        all: address::of("/applications", &[("search", search)]),
+        all: urls::build("/applications", &[("search", search)]),
     }))
 }

@@ -1,6 +1,6 @@
 //! `GET /search`: finds users, groups and clients that match the search field in every page's header.
 
-mod look;
+mod query;
 
 #[cfg(test)]
 mod tests;
@@ -11,13 +11,13 @@ use http::StatusCode;
 use woad_http::page::PageCall;
 use woad_http::{Route, Services};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
+use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use look::{Found, Link};
+use query::{SectionResults, ResultLink};
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![Route::get("/search", show)]
@@ -25,48 +25,48 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 
 #[derive(Template)]
 #[template(path = "search.html")]
-struct SearchTemplate {
-    shell: Shell,
+struct SearchPage {
+    shell: PageLayout,
     search: String,
     /// The number of results of each kind, as a sentence.
     count: String,
-    kinds: Vec<Kind>,
+    kinds: Vec<ResultSection>,
 }
 
 /// The results of one kind.
-struct Kind {
+struct ResultSection {
     heading: String,
-    links: Vec<Link>,
+    links: Vec<ResultLink>,
     /// The URL and label of the full list, if there are more results.
     all: Option<(String, String)>,
 }
 
-fn kind(lang: Lang, found: Found) -> Kind {
+fn build_section(lang: Lang, found: SectionResults) -> ResultSection {
     let all = found.has_more.then(|| (found.all, lang.text(found.words.all)));
-    Kind { heading: lang.text(found.words.heading), links: found.links, all }
+    ResultSection { heading: lang.text(found.words.heading), links: found.links, all }
 }
 
 /// Renders the search results.
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let (lang, search) = (visitor.lang(), visitor.asked("search"));
-    let mut shell = visitor.read(|view| visitor.shell(view, Place::Home)).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let (lang, search) = (visitor.lang(), visitor.query_param("search"));
+    let mut shell = visitor.read(|view| visitor.shell(view, MenuSection::Home)).await?;
     // This page has no navigation entry.
     for entry in shell.menu.iter_mut().flat_map(|menu| menu.own.iter_mut()) {
         entry.here = false;
     }
-    let found = if search.is_empty() { Vec::new() } else { look::look(&visitor, search).await? };
-    let found: Vec<Found> = found.into_iter().filter(|found| !found.links.is_empty()).collect();
+    let found = if search.is_empty() { Vec::new() } else { query::search_all(&visitor, search).await? };
+    let found: Vec<SectionResults> = found.into_iter().filter(|found| !found.links.is_empty()).collect();
     let counts: Vec<String> = found.iter().map(|found| found.count.clone()).collect();
-    let template = SearchTemplate {
+    let template = SearchPage {
         shell,
         search: search.to_owned(),
         count: match (search, counts.as_slice()) {
             ("", _) => String::new(),
             (_, []) => lang.text("search-none"),
-            (_, counts) => lang.list(counts),
+            (_, counts) => lang.format_list(counts),
         },
-        kinds: found.into_iter().map(|found| kind(lang, found)).collect(),
+        kinds: found.into_iter().map(|found| build_section(lang, found)).collect(),
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }

@@ -4,160 +4,160 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Read, Stored, TxDecision};
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{AbortError, Read, StoredRecord, TxDecision};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::realm::{self, Realms, UpdateRealmError};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
-use woad_ui::written::Written;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::field_change::FieldChange;
 
-use super::logo::Picture;
-use super::sheet::{Change, Refused, Sheet};
+use super::logo::LogoView;
+use super::section::{SettingChange, SettingFormError, SettingsSection};
 
 #[derive(Template)]
 #[template(path = "settings_change.html")]
-struct ChangeTemplate {
-    shell: Shell,
+struct EditSettingsPage {
+    shell: PageLayout,
     csrf: String,
     by: String,
     title: String,
     action: String,
-    inputs: Vec<Input>,
-    faults: Faults,
+    inputs: Vec<FormInput>,
+    faults: FormErrors,
     /// The logo, shown on the page for the organisation's name.
-    picture: Option<Picture>,
+    picture: Option<LogoView>,
 }
 
-fn sheet(visitor: &Visitor) -> Result<&'static Sheet, PageError> {
-    Sheet::by_name(visitor.path(0)).ok_or_else(|| visitor.visit.fail(PageFault::NotFound))
+fn path_section(visitor: &AuthenticatedRequest) -> Result<&'static SettingsSection, PageError> {
+    SettingsSection::find(visitor.path_param(0)).ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))
 }
 
 /// Loads the stored realm.
-pub(super) fn here(read: &impl Read, visitor: &Visitor) -> Result<Stored<Realms>, Abort> {
-    realm::get(read, visitor.realm())?.ok_or_else(|| Abort::corrupt("realm"))
+pub(super) fn load_realm(read: &impl Read, visitor: &AuthenticatedRequest) -> Result<StoredRecord<Realms>, AbortError> {
+    realm::get(read, visitor.realm())?.ok_or_else(|| AbortError::corrupt("realm"))
 }
 
-/// Renders the form with the stored and the submitted values. `picture` is the error message for a rejected logo.
-pub(super) async fn draw(
-    visitor: &Visitor,
-    sheet: &Sheet,
-    faults: Faults,
-    picture: Option<String>,
+/// Renders the form with the stored and the submitted values. `logo_error` is the error message for a rejected logo.
+pub(super) async fn render(
+    visitor: &AuthenticatedRequest,
+    section: &SettingsSection,
+    errors: FormErrors,
+    logo_error: Option<String>,
 ) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let found = visitor.read(|view| {
-        let realm = here(view, visitor)?;
+        let realm = load_realm(view, visitor)?;
         // A caller who may not change these settings gets no form.
-        visitor.see(view, sheet.right(&realm)?)?;
-        let logo = realm::logo(view, &realm.key)?.map(|logo| logo.revision);
-        Ok((visitor.shell(view, Place::Settings)?, sheet.inputs(lang, view, &realm)?, logo))
+        visitor.authorize_read(view, section.required_permission(&realm)?)?;
+        let logo = realm::get_logo(view, &realm.key)?.map(|logo| logo.revision);
+        Ok((visitor.shell(view, MenuSection::Settings)?, section.build_inputs(lang, view, &realm)?, logo))
     });
     let (shell, stored, logo) = found.await?;
     let inputs = stored.into_iter().map(|input| {
-        let now = input.was.clone();
-        let typed = input.typed_in(visitor.form());
+        let current = input.was.clone();
+        let typed = input.with_submitted(visitor.form());
         // A user who has seen the conflicting value may overwrite it.
-        if faults.has(&typed.id) { Input { was: now, ..typed } } else { typed }
+        if errors.has(&typed.id) { FormInput { was: current, ..typed } } else { typed }
     });
-    let failed = !faults.is_empty() || picture.is_some();
-    let template = ChangeTemplate {
+    let failed = !errors.is_empty() || logo_error.is_some();
+    let template = EditSettingsPage {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
-        title: lang.text(sheet.title),
-        action: sheet.href(),
+        by: visitor.user_id().to_string(),
+        title: lang.text(section.title),
+        action: section.href(),
         inputs: inputs.collect(),
-        picture: (sheet.name == "name").then(|| Picture::new(logo, picture)),
-        shell: Shell { failed, ..shell },
-        faults,
+        picture: (section.name == "name").then(|| LogoView::new(logo, logo_error)),
+        shell: PageLayout { failed, ..shell },
+        faults: errors,
     };
-    Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
+    Ok(page::render_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
 /// `GET /settings/{sheet}`.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let sheet = sheet(&visitor)?;
-    draw(&visitor, sheet, Faults::none(), None).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let section = path_section(&visitor)?;
+    render(&visitor, section, FormErrors::empty(), None).await
 }
 
 /// Collects the fields that the form changes.
-fn changes(lang: Lang, form: &Form, stored: Vec<Input>) -> Result<Vec<Change>, Faults> {
-    let (mut changes, mut faults) = (Vec::new(), Faults::none());
+fn collect_changes(lang: Lang, form: &Form, stored: Vec<FormInput>) -> Result<Vec<SettingChange>, FormErrors> {
+    let (mut changes, mut errors) = (Vec::new(), FormErrors::empty());
     for input in stored {
         // A required choice always has a value, so a form that omits it leaves it unchanged.
-        let is_chosen =
+        let is_required_choice =
             input.choices().is_some_and(|(choices, _)| choices.iter().all(|choice| !choice.value.is_empty()));
-        let Input { id: field, value: from, .. } = input;
-        if is_chosen && !form.has(&field) {
+        let FormInput { id: field, value: from, .. } = input;
+        if is_required_choice && !form.has(&field) {
             continue;
         }
-        match Written::of(form, &field, &from) {
-            Written::Same => {}
-            Written::New(to) => changes.push(Change { field, from, to }),
-            Written::Clash(theirs) => faults.add(field, lang.with("field-clash", "theirs", theirs)),
+        match FieldChange::from_form(form, &field, &from) {
+            FieldChange::Unchanged => {}
+            FieldChange::Updated(to) => changes.push(SettingChange { field, from, to }),
+            FieldChange::Conflict(theirs) => errors.push(field, lang.with("field-clash", "theirs", theirs)),
         }
     }
-    if faults.is_empty() { Ok(changes) } else { Err(faults) }
+    if errors.is_empty() { Ok(changes) } else { Err(errors) }
 }
 
 /// Converts a domain error to an error on a form field.
-fn refused(sheet: &Sheet, changes: &[Change], error: &UpdateRealmError) -> Refused {
-    let named = match error {
-        UpdateRealmError::Setting(fault) => sheet.fault(fault.name),
+fn to_setting_error(section: &SettingsSection, changes: &[SettingChange], error: &UpdateRealmError) -> SettingFormError {
+    let field_error = match error {
+        UpdateRealmError::InvalidSetting(fault) => section.find_error(fault.name),
         _ => None,
     };
     let first = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
     let message = match error {
-        UpdateRealmError::ShutsOutAdministrators => "settings-factor-shuts-out",
+        UpdateRealmError::LocksOutAdministrators => "settings-factor-shuts-out",
         _ => "register-wrong",
     };
-    named.unwrap_or_else(|| Refused { field: first(), message })
+    field_error.unwrap_or_else(|| SettingFormError { field: first(), message })
 }
 
 /// `POST /settings/{sheet}`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let sheet = sheet(&visitor)?;
-    if visitor.only_shows() {
-        return draw(&visitor, sheet, Faults::none(), None).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let section = path_section(&visitor)?;
+    if visitor.is_redisplay() {
+        return render(&visitor, section, FormErrors::empty(), None).await;
     }
     let lang = visitor.lang();
-    let said = |refused: Refused| Faults::one(refused.field, lang.text(refused.message));
-    let done = visitor.transact(|tx| {
-        let realm = here(tx, &visitor)?;
-        let changes = match changes(lang, visitor.form(), sheet.inputs(lang, tx, &realm)?) {
+    let to_errors = |refused: SettingFormError| FormErrors::single(refused.field, lang.text(refused.message));
+    let result = visitor.transact(|tx| {
+        let realm = load_realm(tx, &visitor)?;
+        let changes = match collect_changes(lang, visitor.form(), section.build_inputs(lang, tx, &realm)?) {
             Ok(changes) => changes,
-            Err(faults) => return Ok(TxDecision::NoWrite(Err(faults))),
+            Err(errors) => return Ok(TxDecision::NoWrite(Err(errors))),
         };
-        let patch = match sheet.patch(tx, &realm, &changes)? {
+        let patch = match section.build_patch(tx, &realm, &changes)? {
             Ok(patch) => patch,
-            Err(refused) => return Ok(TxDecision::NoWrite(Err(said(refused)))),
+            Err(refused) => return Ok(TxDecision::NoWrite(Err(to_errors(refused)))),
         };
-        let done = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
-        Ok(done.map(|done| match done {
+        let result = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
+        Ok(result.map(|result| match result {
             Ok(_) => Ok(changes),
-            Err(error) => Err(said(refused(sheet, &changes, &error))),
+            Err(error) => Err(to_errors(to_setting_error(section, &changes, &error))),
         }))
     });
-    match done.await? {
-        Ok(changes) if changes.is_empty() => Ok(page::see_other(Place::Settings.href())),
+    match result.await? {
+        Ok(changes) if changes.is_empty() => Ok(page::see_other(MenuSection::Settings.href())),
         Ok(changes) => {
-            let back = changes.iter().flat_map(|Change { field, from, to }| {
+            let undo_fields = changes.iter().flat_map(|SettingChange { field, from, to }| {
                 [(field.clone(), from.as_str()), (format!("was-{field}"), to.as_str())]
             });
-            let back: Vec<(String, &str)> = back.collect();
-            let back: Vec<(&str, &str)> = back.iter().map(|(name, value)| (name.as_str(), *value)).collect();
-            let outcome = Outcome::good(lang.with("settings-saved", "title", lang.text(sheet.title)));
-            visitor.tell(Place::Settings.href(), outcome.with_undo(sheet.href(), &back)).await
+            let undo_fields: Vec<(String, &str)> = undo_fields.collect();
+            let undo_fields: Vec<(&str, &str)> = undo_fields.iter().map(|(name, value)| (name.as_str(), *value)).collect();
+            let outcome = FlashMessage::success(lang.with("settings-saved", "title", lang.text(section.title)));
+            visitor.redirect_with_outcome(MenuSection::Settings.href(), outcome.with_undo(section.href(), &undo_fields)).await
         }
-        Err(faults) => draw(&visitor, sheet, faults, None).await,
+        Err(errors) => render(&visitor, section, errors, None).await,
     }
 }

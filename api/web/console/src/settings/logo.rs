@@ -3,32 +3,32 @@
 use axum::response::Response;
 use raft_store_core::Revision;
 use woad_http::Services;
-use woad_http::page::{PageFault, UploadCall};
-use woad_identity::realm::{self, LogoFault, RealmPatch, UpdateRealmError};
+use woad_http::page::{PageErrorKind, UploadCall};
+use woad_identity::realm::{self, LogoError, RealmPatch, UpdateRealmError};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::outcome::Outcome;
-use woad_ui::visitor::Visitor;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::flash::FlashMessage;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::change::draw;
-use super::sheet::Sheet;
+use super::edit::render;
+use super::section::SettingsSection;
 
 /// The form field with the file.
 const LOGO: &str = "logo";
 
 /// The logo, as shown on its settings page.
-pub(super) struct Picture {
+pub(super) struct LogoView {
     /// The logo's URL; `None` if there is no logo.
     pub(super) href: Option<String>,
     /// The errors for a rejected upload.
-    pub(super) faults: Faults,
+    pub(super) faults: FormErrors,
 }
 
-impl Picture {
-    pub(super) fn new(logo: Option<Revision>, fault: Option<String>) -> Self {
+impl LogoView {
+    pub(super) fn new(logo: Option<Revision>, error_key: Option<String>) -> Self {
         Self {
             href: logo.map(|revision| format!("/woad/logo?v={}", revision.0)),
-            faults: fault.map_or_else(Faults::none, |words| Faults::one(LOGO, words)),
+            faults: error_key.map_or_else(FormErrors::empty, |message| FormErrors::single(LOGO, message)),
         }
     }
 }
@@ -36,31 +36,31 @@ impl Picture {
 /// Saves the uploaded logo or removes the current one. The "Remove" button submits no file.
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let UploadCall { page, files } = call;
-    let visitor = Visitor::sending(services, page).await?;
-    let sheet = Sheet::by_name("name").ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
+    let visitor = AuthenticatedRequest::for_form(services, page).await?;
+    let section = SettingsSection::find("name").ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
     // Uploaded files are not preserved when a session expires.
-    if visitor.only_shows() {
-        return draw(&visitor, sheet, Faults::none(), None).await;
+    if visitor.is_redisplay() {
+        return render(&visitor, section, FormErrors::empty(), None).await;
     }
     let lang = visitor.lang();
-    let removes = visitor.form().has("remove");
+    let is_removal = visitor.form().has("remove");
     let file = files.into_iter().find(|(name, _)| name == LOGO).map(|(_, file)| file.to_vec()).unwrap_or_default();
-    if file.is_empty() && !removes {
-        return draw(&visitor, sheet, Faults::none(), Some(lang.text("settings-logo-none"))).await;
+    if file.is_empty() && !is_removal {
+        return render(&visitor, section, FormErrors::empty(), Some(lang.text("settings-logo-none"))).await;
     }
-    let patch = RealmPatch { logo: Some(if removes { Vec::new() } else { file }), ..RealmPatch::default() };
-    let done = visitor.transact(|tx| {
-        let done = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
-        Ok(done.map(|done| done.map(drop)))
+    let patch = RealmPatch { logo: Some(if is_removal { Vec::new() } else { file }), ..RealmPatch::default() };
+    let result = visitor.transact(|tx| {
+        let result = realm::update(tx, visitor.realm(), &patch, None, &visitor.caller)?;
+        Ok(result.map(|result| result.map(drop)))
     });
-    let fault = match done.await? {
+    let error_key = match result.await? {
         Ok(()) => {
-            let key = if removes { "settings-logo-removed" } else { "settings-logo-saved" };
-            return visitor.tell(&sheet.href(), Outcome::good(lang.text(key))).await;
+            let key = if is_removal { "settings-logo-removed" } else { "settings-logo-saved" };
+            return visitor.redirect_with_outcome(&section.href(), FlashMessage::success(lang.text(key))).await;
         }
-        Err(UpdateRealmError::Logo(LogoFault::TooLarge)) => "settings-logo-large",
-        Err(UpdateRealmError::Logo(LogoFault::Side)) => "settings-logo-side",
+        Err(UpdateRealmError::InvalidLogo(LogoError::TooLarge)) => "settings-logo-large",
+        Err(UpdateRealmError::InvalidLogo(LogoError::InvalidDimensions)) => "settings-logo-side",
         Err(_) => "settings-logo-no-png",
     };
-    draw(&visitor, sheet, Faults::none(), Some(lang.text(fault))).await
+    render(&visitor, section, FormErrors::empty(), Some(lang.text(error_key))).await
 }

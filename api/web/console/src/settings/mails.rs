@@ -3,23 +3,23 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use woad_enrolment::letter::{Letter, own};
+use woad_enrolment::email::{EmailKind, overrides};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
+use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::change::here;
-use super::{letters, now};
+use super::edit::load_realm;
+use super::{email_kinds, summary};
 
 #[derive(Template)]
 #[template(path = "settings_mails.html")]
-struct MailsTemplate {
-    shell: Shell,
+struct EmailTemplateListPage {
+    shell: PageLayout,
     /// A sentence that states the language of emails.
     language: String,
     /// For each kind of email: its URL, its name, and whether the organisation has customised it.
@@ -28,20 +28,20 @@ struct MailsTemplate {
 
 /// Renders the list of email templates.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
     let template = visitor.read(|view| {
-        visitor.see(view, Right::Administer)?;
-        let texts = own::list(view, visitor.realm(), &visitor.caller)?;
-        let mail = |letter: &Letter| {
-            let has_own = texts.iter().any(|text| text.letter == *letter && text.replaced);
-            (format!("/settings/mails/{}/{}", letter.name(), lang.tag()), letters::name(lang, *letter), has_own)
+        visitor.authorize_read(view, Permission::Administer)?;
+        let templates = overrides::list(view, visitor.realm(), &visitor.caller)?;
+        let to_row = |kind: &EmailKind| {
+            let is_customised = templates.iter().any(|text| text.kind == *kind && text.is_custom);
+            (format!("/settings/mails/{}/{}", kind.name(), lang.tag()), email_kinds::label(lang, *kind), is_customised)
         };
-        Ok(MailsTemplate {
-            shell: visitor.shell(view, Place::Settings)?,
-            language: now::language(lang, &here(view, &visitor)?.row),
-            mails: Letter::ALL.iter().map(mail).collect(),
+        Ok(EmailTemplateListPage {
+            shell: visitor.shell(view, MenuSection::Settings)?,
+            language: summary::describe_language(lang, &load_realm(view, &visitor)?.row),
+            mails: EmailKind::ALL.iter().map(to_row).collect(),
         })
     });
-    Ok(page::show_console(StatusCode::OK, &template.await?))
+    Ok(page::render_console(StatusCode::OK, &template.await?))
 }

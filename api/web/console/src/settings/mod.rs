@@ -1,19 +1,19 @@
 //! `/settings`: the organisation's name and logo, registration, account lifecycle, the AUP and email templates.
 //!
 //! Each group of settings is summarised in a sentence and edited on its own page. The domain decides who may change a
-//! setting (`RealmPatch::right`); administrators can only read the operator's settings here.
+//! setting (`RealmPatch::required_permission`); administrators can only read the operator's settings here.
 
-mod change;
-mod letters;
+mod edit;
+mod email_kinds;
 mod logo;
-mod mail;
-mod mails;
-mod now;
+mod email_template;
+mod email_templates;
+mod summary;
 mod profile;
-mod rules;
-mod rules_form;
+mod aup;
+mod aup_form;
 mod setting;
-mod sheet;
+mod section;
 mod show;
 
 #[cfg(test)]
@@ -25,12 +25,12 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/settings", show::show),
         Route::post("/settings/logo", logo::submit),
-        Route::get("/settings/rules", rules::show),
-        Route::post("/settings/rules", rules::submit),
-        Route::get("/settings/mails", mails::show),
-        Route::get("/settings/mails/{letter}/{language}", mail::show),
-        Route::post("/settings/mails/{letter}/{language}", mail::submit),
-        Route::get("/settings/{sheet}", change::show),
-        Route::post("/settings/{sheet}", change::submit),
+        Route::get("/settings/rules", aup::show),
+        Route::post("/settings/rules", aup::submit),
+        Route::get("/settings/mails", email_templates::show),
+        Route::get("/settings/mails/{letter}/{language}", email_template::show),
+        Route::post("/settings/mails/{letter}/{language}", email_template::submit),
+        Route::get("/settings/{sheet}", edit::show),
+        Route::post("/settings/{sheet}", edit::submit),
     ]
 }

@@ -1,104 +1,104 @@
 //! Summarises the current settings in a sentence or two per group.
 
-use raft_store_core::{Abort, Stored, View};
-use woad_identity::realm::{Admission, Realm, Realms, Registrants, SecondFactorFor};
-use woad_identity::rules::Rules;
+use raft_store_core::{AbortError, StoredRecord, View};
+use woad_identity::realm::{RegistrationMode, Realm, Realms, ClientRegistrationPolicy, MfaRequirement};
+use woad_identity::aup::AcceptableUsePolicy;
 use woad_identity::voms;
-use woad_ui::moment::{day, span};
-use woad_ui::shell::organisation;
-use woad_ui::text::Lang;
+use woad_ui::time_format::{format_date, format_duration};
+use woad_ui::layout::organisation_name;
+use woad_ui::i18n::Lang;
 
-use super::profile::{asked_words, own_words};
+use super::profile::{requested_field_labels, editable_field_labels};
 
 /// Summarises the settings of one section.
-pub(super) fn of_sheet(lang: Lang, sheet: &str, realm: &Stored<Realms>) -> Result<String, Abort> {
+pub(super) fn describe_section(lang: Lang, section: &str, realm: &StoredRecord<Realms>) -> Result<String, AbortError> {
     let row = &realm.row;
-    Ok(match sheet {
-        "name" => lang.with("settings-name-now", "name", organisation(realm)),
+    Ok(match section {
+        "name" => lang.with("settings-name-now", "name", organisation_name(realm)),
         "help" => match [&row.support_mail, &row.support_url].into_iter().find(|to| !to.is_empty()) {
             Some(to) => lang.with("settings-help-now", "to", to.as_str()),
             None => lang.text("settings-help-none"),
         },
         "joining" => lang.text(match row.registration()? {
-            Admission::Off => "settings-registration-off-hint",
-            Admission::Approval => "settings-registration-approval-hint",
-            Admission::Open => "settings-registration-open-hint",
+            RegistrationMode::Off => "settings-registration-off-hint",
+            RegistrationMode::Approval => "settings-registration-approval-hint",
+            RegistrationMode::Open => "settings-registration-open-hint",
         }),
-        "second-factor" => second_factor(lang, row)?,
+        "second-factor" => describe_second_factor(lang, row)?,
         "passwords" if row.passwords_for_administrators_only => lang.text("settings-passwords-administrators-now"),
         "passwords" => lang.text("settings-passwords-everybody-now"),
-        "fields" => match asked_words(lang, row).as_slice() {
+        "fields" => match requested_field_labels(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
-            asked => lang.with("settings-fields-now", "fields", lang.list(asked)),
+            requested => lang.with("settings-fields-now", "fields", lang.format_list(requested)),
         },
-        "own-profile" => match own_words(lang, row).as_slice() {
+        "own-profile" => match editable_field_labels(lang, row).as_slice() {
             [] => lang.text("settings-own-none"),
-            own => lang.with("settings-own-now", "fields", lang.list(own)),
+            editable => lang.with("settings-own-now", "fields", lang.format_list(editable)),
         },
-        "leaving" => leaving(lang, row),
-        _ => language(lang, row),
+        "leaving" => describe_lifecycle(lang, row),
+        _ => describe_language(lang, row),
     })
 }
 
-fn second_factor(lang: Lang, row: &Realm) -> Result<String, Abort> {
+fn describe_second_factor(lang: Lang, row: &Realm) -> Result<String, AbortError> {
     let groups = (!row.second_factor_groups.is_empty()).then_some("settings-factor-groups-now");
     let others = match row.second_factor_for()? {
-        SecondFactorFor::Nobody => groups.is_none().then_some("settings-factor-nobody-hint"),
-        SecondFactorFor::Administrators => Some("settings-factor-administrators-hint"),
-        SecondFactorFor::Roles => Some("settings-factor-roles-hint"),
-        SecondFactorFor::Everybody => Some("settings-factor-everybody-hint"),
+        MfaRequirement::Nobody => groups.is_none().then_some("settings-factor-nobody-hint"),
+        MfaRequirement::Administrators => Some("settings-factor-administrators-hint"),
+        MfaRequirement::RoleHolders => Some("settings-factor-roles-hint"),
+        MfaRequirement::AllUsers => Some("settings-factor-everybody-hint"),
     };
     Ok(others.into_iter().chain(groups).map(|key| lang.text(key)).collect::<Vec<_>>().join(" "))
 }
 
-fn leaving(lang: Lang, row: &Realm) -> String {
+fn describe_lifecycle(lang: Lang, row: &Realm) -> String {
     let all = [
         (row.membership_days, "settings-membership-now"),
         (row.unused_account_days, "settings-unused-now"),
         (row.removal_days, "settings-removal-now"),
     ];
     let set = all.into_iter().filter(|(days, _)| *days != 0).map(|(days, key)| lang.with(key, "days", days));
-    let said: Vec<String> = set.collect();
-    if said.is_empty() { lang.text("settings-leaving-none") } else { said.join(" ") }
+    let sentences: Vec<String> = set.collect();
+    if sentences.is_empty() { lang.text("settings-leaving-none") } else { sentences.join(" ") }
 }
 
 /// Describes the language of emails.
-pub(super) fn language(lang: Lang, row: &Realm) -> String {
+pub(super) fn describe_language(lang: Lang, row: &Realm) -> String {
     let tag = row.mail_language.as_str();
     let known = Lang::ALL.into_iter().find(|known| known.tag() == tag);
-    match known.map_or(tag, |known| known.name()) {
+    match known.map_or(tag, |known| known.native_name()) {
         "" => lang.text("settings-language-none"),
         name => lang.with("settings-language-now", "language", name),
     }
 }
 
 /// Describes the current state of the AUP.
-pub(super) fn rules(lang: Lang, rules: Option<&Rules>) -> String {
-    rules.map_or_else(
+pub(super) fn describe_aup(lang: Lang, aup: Option<&AcceptableUsePolicy>) -> String {
+    aup.map_or_else(
         || lang.text("settings-rules-none"),
-        |rules| lang.with("rules-since", "day", day(lang, rules.terms.since_ms).words),
+        |aup| lang.with("rules-since", "day", format_date(lang, aup.terms.since_ms).words),
     )
 }
 
 /// Summarises the settings that the operator controls, as titles with their sentences.
-pub(super) fn of_operator(
+pub(super) fn describe_operator_settings(
     lang: Lang,
     view: &View<'_>,
-    realm: &Stored<Realms>,
-) -> Result<Vec<(String, Vec<String>)>, Abort> {
+    realm: &StoredRecord<Realms>,
+) -> Result<Vec<(String, Vec<String>)>, AbortError> {
     let row = &realm.row;
-    let registrants = match row.registrants()? {
-        Registrants::Nobody => "settings-clients-nobody",
-        Registrants::People => "settings-clients-people",
-        Registrants::Anyone => "settings-clients-anyone",
+    let registrants = match row.client_registration_policy()? {
+        ClientRegistrationPolicy::Nobody => "settings-clients-nobody",
+        ClientRegistrationPolicy::Users => "settings-clients-people",
+        ClientRegistrationPolicy::Anyone => "settings-clients-anyone",
     };
-    let away = span(lang, row.session_idle_seconds.into());
+    let idle_timeout = format_duration(lang, row.session_idle_seconds.into());
     let mut all = vec![
         (
             "settings-signing-in",
             vec![
                 lang.with("settings-password-now", "length", row.password_min_length),
-                lang.with("settings-session-now", "span", away),
+                lang.with("settings-session-now", "span", idle_timeout),
             ],
         ),
         ("settings-clients", vec![lang.text(registrants)]),
@@ -109,5 +109,5 @@ pub(super) fn of_operator(
     if !vos.is_empty() {
         all.push(("settings-voms", vos));
     }
-    Ok(all.into_iter().map(|(key, words)| (lang.text(key), words)).collect())
+    Ok(all.into_iter().map(|(key, sentences)| (lang.text(key), sentences)).collect())
 }

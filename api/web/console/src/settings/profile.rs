@@ -1,19 +1,19 @@
 //! The settings for which profile fields users are asked for and which they may edit. Both are stored as lists of words
 //! and shown as one input per word.
 
-use woad_identity::realm::{EditableField, Need, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch};
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::text::Lang;
+use woad_identity::realm::{EditableField, FieldRequirement, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch};
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::i18n::Lang;
 
-use super::sheet::{Change, Refused};
+use super::section::{SettingChange, SettingFormError};
 
 /// The reason for joining, and the certificate. Both are asked for only at registration.
 const NOTES: &str = "notes";
 const CERTIFICATE: &str = "certificate";
 /// The form field for adding a custom attribute.
-const NEW: &str = "attribute";
+const NEW_ATTRIBUTE: &str = "attribute";
 /// The prefix of attributes in the list of words.
-const ATTRIBUTE: &str = "attribute:";
+const ATTRIBUTE_PREFIX: &str = "attribute:";
 
 /// Returns a field's label. Custom attributes are shown by their own name.
 fn label(lang: Lang, name: &str) -> String {
@@ -32,18 +32,18 @@ fn label(lang: Lang, name: &str) -> String {
         "email" => "account-email",
         NOTES => "settings-notes",
         CERTIFICATE => "settings-certificate",
-        other => return other.strip_prefix(ATTRIBUTE).unwrap_or(other).to_owned(),
+        other => return other.strip_prefix(ATTRIBUTE_PREFIX).unwrap_or(other).to_owned(),
     };
     lang.text(message)
 }
 
 /// Returns each built-in field and custom attribute with its requirement: hidden, optional or mandatory.
-fn asked(realm: &Realm) -> Vec<(String, Need)> {
+fn field_requirements(realm: &Realm) -> Vec<(String, FieldRequirement)> {
     let fields = realm.profile_fields();
-    let mut all: Vec<(String, Need)> = fields.iter().map(|(field, need)| (field.name().to_owned(), need)).collect();
+    let mut all: Vec<(String, FieldRequirement)> = fields.iter().map(|(field, requirement)| (field.name().to_owned(), requirement)).collect();
     for field in ProfileField::USUAL {
         if !all.iter().any(|(name, _)| name == field.name()) {
-            all.push((field.name().to_owned(), Need::Hidden));
+            all.push((field.name().to_owned(), FieldRequirement::Hidden));
         }
     }
     all.push((NOTES.to_owned(), fields.notes()));
@@ -52,51 +52,51 @@ fn asked(realm: &Realm) -> Vec<(String, Need)> {
 }
 
 /// Builds a selector for each field that users can be asked for.
-pub(super) fn needs(lang: Lang, realm: &Realm) -> Vec<Input> {
+pub(super) fn requirement_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
     let choices = [
-        (Need::Hidden, "settings-need-hidden"),
-        (Need::Optional, "settings-need-optional"),
-        (Need::Mandatory, "settings-need-mandatory"),
+        (FieldRequirement::Hidden, "settings-need-hidden"),
+        (FieldRequirement::Optional, "settings-need-optional"),
+        (FieldRequirement::Mandatory, "settings-need-mandatory"),
     ];
-    let choices = choices.map(|(need, key)| Choice::new(need.name(), lang.text(key)));
-    let input = |(name, need): (String, Need)| Input {
-        typed: Typed::Select(choices.to_vec()),
-        ..Input::stored(&name, label(lang, &name), need.name())
+    let choices = choices.map(|(requirement, key)| InputChoice::new(requirement.name(), lang.text(key)));
+    let input = |(name, requirement): (String, FieldRequirement)| FormInput {
+        typed: InputKind::Select(choices.to_vec()),
+        ..FormInput::from_stored(&name, label(lang, &name), requirement.name())
     };
     let new =
-        Input { hint: lang.text("settings-attribute-hint"), ..Input::stored(NEW, lang.text("settings-attribute"), "") };
-    asked(realm).into_iter().map(input).chain([new]).collect()
+        FormInput { hint: lang.text("settings-attribute-hint"), ..FormInput::from_stored(NEW_ATTRIBUTE, lang.text("settings-attribute"), "") };
+    field_requirements(realm).into_iter().map(input).chain([new]).collect()
 }
 
 /// Builds the patch that applies these changes to the `profile_fields` setting.
-pub(super) fn with_needs(realm: &Realm, changes: &[Change]) -> Result<RealmPatch, Refused> {
-    let mut all = asked(realm);
-    for Change { field, to, .. } in changes {
-        if field == NEW {
-            all.push((format!("{ATTRIBUTE}{to}"), Need::Optional));
-        } else if let Some((_, need)) = all.iter_mut().find(|(name, _)| name == field) {
-            *need = Need::ALL.into_iter().find(|need| need.name() == to).unwrap_or(*need);
+pub(super) fn requirements_patch(realm: &Realm, changes: &[SettingChange]) -> Result<RealmPatch, SettingFormError> {
+    let mut all = field_requirements(realm);
+    for SettingChange { field, to, .. } in changes {
+        if field == NEW_ATTRIBUTE {
+            all.push((format!("{ATTRIBUTE_PREFIX}{to}"), FieldRequirement::Optional));
+        } else if let Some((_, requirement)) = all.iter_mut().find(|(name, _)| name == field) {
+            *requirement = FieldRequirement::ALL.into_iter().find(|requirement| requirement.name() == to).unwrap_or(*requirement);
         }
     }
-    let usual = ProfileFields::default();
-    let says_something = |(name, need): &&(String, Need)| match name.as_str() {
-        NOTES => *need != usual.notes(),
-        _ => *need != Need::Hidden,
+    let defaults = ProfileFields::default();
+    let differs_from_default = |(name, requirement): &&(String, FieldRequirement)| match name.as_str() {
+        NOTES => *requirement != defaults.notes(),
+        _ => *requirement != FieldRequirement::Hidden,
     };
-    let words: Vec<String> =
-        all.iter().filter(says_something).map(|(name, need)| format!("{name}={}", need.name())).collect();
-    let words = words.join(" ");
-    if ProfileFields::parse(&words).is_err() {
+    let entries: Vec<String> =
+        all.iter().filter(differs_from_default).map(|(name, requirement)| format!("{name}={}", requirement.name())).collect();
+    let entries = entries.join(" ");
+    if ProfileFields::parse(&entries).is_err() {
         // Only the new attribute can be invalid: all other values are chosen from a list.
-        return Err(Refused { field: NEW.to_owned(), message: "settings-no-attribute" });
+        return Err(SettingFormError { field: NEW_ATTRIBUTE.to_owned(), message: "settings-no-attribute" });
     }
-    let settings = SettingsPatch { profile_fields: Some(words), ..SettingsPatch::default() };
+    let settings = SettingsPatch { profile_fields: Some(entries), ..SettingsPatch::default() };
     Ok(RealmPatch { settings, ..RealmPatch::default() })
 }
 
 /// Returns each profile field with whether users may edit it themselves.
-fn editable(realm: &Realm) -> Vec<(String, bool)> {
-    let now = realm.editable_fields();
+fn editable_flags(realm: &Realm) -> Vec<(String, bool)> {
+    let current = realm.editable_fields();
     let parts = [
         ("name", EditableField::Name),
         ("email", EditableField::Email),
@@ -104,49 +104,49 @@ fn editable(realm: &Realm) -> Vec<(String, bool)> {
         ("language", EditableField::Language),
         ("gender", EditableField::Gender),
     ];
-    let mut all: Vec<(String, bool)> = parts.iter().map(|(name, part)| ((*name).to_owned(), now.has(part))).collect();
+    let mut all: Vec<(String, bool)> = parts.iter().map(|(name, part)| ((*name).to_owned(), current.contains(part))).collect();
     let fields = realm.profile_fields();
-    for field in ProfileField::USUAL.iter().chain(now.asked()).chain(fields.iter().map(|(field, _)| field)) {
+    for field in ProfileField::USUAL.iter().chain(current.profile_fields()).chain(fields.iter().map(|(field, _)| field)) {
         if !all.iter().any(|(name, _)| name == field.name()) {
-            all.push((field.name().to_owned(), now.has(&EditableField::Asked(field.clone()))));
+            all.push((field.name().to_owned(), current.contains(&EditableField::Asked(field.clone()))));
         }
     }
     all
 }
 
-const fn ticked(is: bool) -> &'static str {
-    if is { "true" } else { "" }
+const fn checkbox_value(enabled: bool) -> &'static str {
+    if enabled { "true" } else { "" }
 }
 
 /// Builds a checkbox for each profile field.
-pub(super) fn own(lang: Lang, realm: &Realm) -> Vec<Input> {
-    let input = |(name, is): (String, bool)| Input {
-        typed: Typed::Tick,
-        ..Input::stored(&name, label(lang, &name), ticked(is))
+pub(super) fn editable_inputs(lang: Lang, realm: &Realm) -> Vec<FormInput> {
+    let input = |(name, enabled): (String, bool)| FormInput {
+        typed: InputKind::Checkbox,
+        ..FormInput::from_stored(&name, label(lang, &name), checkbox_value(enabled))
     };
-    editable(realm).into_iter().map(input).collect()
+    editable_flags(realm).into_iter().map(input).collect()
 }
 
 /// Builds the patch that applies these changes to the `editable_fields` setting.
-pub(super) fn with_own(realm: &Realm, changes: &[Change]) -> RealmPatch {
-    let is_theirs = |(name, is): &(String, bool)| {
-        changes.iter().find(|change| change.field == *name).map_or(*is, |change| !change.to.is_empty())
+pub(super) fn editable_patch(realm: &Realm, changes: &[SettingChange]) -> RealmPatch {
+    let is_editable = |(name, enabled): &(String, bool)| {
+        changes.iter().find(|change| change.field == *name).map_or(*enabled, |change| !change.to.is_empty())
     };
-    let words: Vec<String> = editable(realm).into_iter().filter(is_theirs).map(|(name, _)| name).collect();
+    let entries: Vec<String> = editable_flags(realm).into_iter().filter(is_editable).map(|(name, _)| name).collect();
     // An empty list would mean the default fields.
-    let words = if words.is_empty() { "none".to_owned() } else { words.join(" ") };
-    let settings = SettingsPatch { editable_fields: Some(words), ..SettingsPatch::default() };
+    let entries = if entries.is_empty() { "none".to_owned() } else { entries.join(" ") };
+    let settings = SettingsPatch { editable_fields: Some(entries), ..SettingsPatch::default() };
     RealmPatch { settings, ..RealmPatch::default() }
 }
 
 /// Returns the labels of the fields that users are asked for, besides their names and email address.
-pub(super) fn asked_words(lang: Lang, realm: &Realm) -> Vec<String> {
+pub(super) fn requested_field_labels(lang: Lang, realm: &Realm) -> Vec<String> {
     realm.profile_fields().iter().map(|(field, _)| label(lang, field.name())).collect()
 }
 
 /// Returns the labels of the fields that users may edit themselves.
-pub(super) fn own_words(lang: Lang, realm: &Realm) -> Vec<String> {
-    editable(realm).into_iter().filter(|(_, is)| *is).map(|(name, _)| label(lang, &name)).collect()
+pub(super) fn editable_field_labels(lang: Lang, realm: &Realm) -> Vec<String> {
+    editable_flags(realm).into_iter().filter(|(_, enabled)| *enabled).map(|(name, _)| label(lang, &name)).collect()
 }
 
 #[cfg(test)]
@@ -159,20 +159,20 @@ mod tests {
         Realm { profile_fields: profile.into(), editable_fields: editable.into(), ..Realm::default() }
     }
 
-    fn change(field: &str, to: &str) -> Change {
-        Change { field: field.into(), from: String::new(), to: to.into() }
+    fn change(field: &str, to: &str) -> SettingChange {
+        SettingChange { field: field.into(), from: String::new(), to: to.into() }
     }
 
     #[test]
-    fn one_changed_field_leaves_the_others_as_they_were() {
+    fn changing_one_field_preserves_the_others() {
         let before = realm("phone=optional attribute:orcid=mandatory notes=hidden", "attribute:orcid name");
-        let words = |changes: &[Change]| with_needs(&before, changes).unwrap().settings.profile_fields.unwrap();
-        assert_eq!(words(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
-        let changed = words(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
+        let entries = |changes: &[SettingChange]| requirements_patch(&before, changes).unwrap().settings.profile_fields.unwrap();
+        assert_eq!(entries(&[]), "phone=optional attribute:orcid=mandatory notes=hidden");
+        let changed = entries(&[change("phone", "hidden"), change("title", "optional"), change("attribute", "badge")]);
         assert_eq!(changed, "attribute:orcid=mandatory title=optional notes=hidden attribute:badge=optional");
-        assert!(with_needs(&before, &[change("attribute", "orcid")]).is_err(), "it is there already");
-        let own = |changes: &[Change]| {
-            let text = with_own(&before, changes).settings.editable_fields.unwrap();
+        assert!(requirements_patch(&before, &[change("attribute", "orcid")]).is_err(), "it is there already");
+        let own = |changes: &[SettingChange]| {
+            let text = editable_patch(&before, changes).settings.editable_fields.unwrap();
             (EditableFields::parse(&text).unwrap(), text)
         };
         assert_eq!(own(&[]).0, EditableFields::parse("name attribute:orcid").unwrap());

@@ -1,21 +1,21 @@
 //! Realm settings that map directly to a form input.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
-use woad_identity::access::Right;
-use woad_identity::group::GroupWords;
+use woad_identity::access::Permission;
+use woad_identity::group::GroupList;
 use woad_identity::realm::{Realm, RealmPatch, Realms, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_ui::input::{Choice, Input, Typed};
-use woad_ui::text::Lang;
+use woad_ui::input::{InputChoice, FormInput, InputKind};
+use woad_ui::i18n::Lang;
 
-use super::sheet::{Change, Refused};
+use super::section::{SettingChange, SettingFormError};
 
 /// The organisation's name, which is not a setting but is edited like one.
-pub(super) const NAME: &str = "display_name";
+pub(super) const DISPLAY_NAME: &str = "display_name";
 
 /// A realm setting and its form input.
-pub(super) struct Setting {
+pub(super) struct RealmSetting {
     /// The setting's name, both in the domain and in the form.
     pub(super) name: &'static str,
     /// The message key for the label.
@@ -23,12 +23,12 @@ pub(super) struct Setting {
     /// The message key for the hint; empty if there is none.
     pub(super) hint: &'static str,
     /// The kind of input.
-    pub(super) kind: Kind,
+    pub(super) kind: SettingKind,
 }
 
 /// The kind of input used to enter a setting.
 #[derive(Clone, Copy)]
-pub(super) enum Kind {
+pub(super) enum SettingKind {
     /// A single line, with its input mode.
     Line(&'static str),
     /// A number of days. Empty means zero.
@@ -36,22 +36,22 @@ pub(super) enum Kind {
     /// A comma-separated list of full group names.
     Groups,
     /// One of these values, each with the message keys for its label and hint.
-    One(&'static [(&'static str, &'static str, &'static str)]),
+    Radio(&'static [(&'static str, &'static str, &'static str)]),
     /// A language for emails.
     Language,
     /// A checkbox.
-    Tick,
+    Checkbox,
 }
 
 /// Returns all settings of a realm, keyed by their form names.
-fn stored(realm: &Realm) -> Result<Map<String, Value>, Abort> {
+fn stored_values(realm: &Realm) -> Result<Map<String, Value>, AbortError> {
     let all = serde_json::to_value(SettingsPatch::from(&realm.settings()?));
-    let Ok(Value::Object(mut all)) = all else { return Err(Abort::corrupt("settings")) };
-    all.insert(NAME.to_owned(), realm.display_name.clone().into());
+    let Ok(Value::Object(mut all)) = all else { return Err(AbortError::corrupt("settings")) };
+    all.insert(DISPLAY_NAME.to_owned(), realm.display_name.clone().into());
     Ok(all)
 }
 
-fn text(value: Option<&Value>) -> String {
+fn to_form_value(value: Option<&Value>) -> String {
     match value {
         Some(Value::String(text)) => text.clone(),
         Some(Value::Bool(true)) => "true".to_owned(),
@@ -61,66 +61,66 @@ fn text(value: Option<&Value>) -> String {
     }
 }
 
-impl Setting {
+impl RealmSetting {
     /// Returns the message key for a value that the domain rejects.
-    fn fault(&self) -> &'static str {
+    fn error_key(&self) -> &'static str {
         match self.kind {
-            Kind::Line("email") => "settings-no-mail",
-            Kind::Line("url") => "settings-no-page",
-            Kind::Days => "settings-no-days",
-            Kind::Groups => "settings-no-groups",
-            Kind::Line(_) | Kind::One(_) | Kind::Language | Kind::Tick => "register-wrong",
+            SettingKind::Line("email") => "settings-no-mail",
+            SettingKind::Line("url") => "settings-no-page",
+            SettingKind::Days => "settings-no-days",
+            SettingKind::Groups => "settings-no-groups",
+            SettingKind::Line(_) | SettingKind::Radio(_) | SettingKind::Language | SettingKind::Checkbox => "register-wrong",
         }
     }
 
-    fn typed(&self, lang: Lang, now: &str) -> Typed {
+    fn input_type(&self, lang: Lang, current: &str) -> InputKind {
         match self.kind {
-            Kind::Line(mode) => Typed::Line(mode),
-            Kind::Tick => Typed::Tick,
-            Kind::Days => Typed::Line("numeric"),
-            Kind::Groups => Typed::Line("text"),
-            Kind::One(all) => {
-                let choice = |(value, words, hint): &(&str, &str, &str)| Choice {
+            SettingKind::Line(mode) => InputKind::SingleLine(mode),
+            SettingKind::Checkbox => InputKind::Checkbox,
+            SettingKind::Days => InputKind::SingleLine("numeric"),
+            SettingKind::Groups => InputKind::SingleLine("text"),
+            SettingKind::Radio(all) => {
+                let choice = |(value, parsed, hint): &(&str, &str, &str)| InputChoice {
                     hint: lang.text(hint),
-                    ..Choice::new(*value, lang.text(words))
+                    ..InputChoice::new(*value, lang.text(parsed))
                 };
-                Typed::Radio(all.iter().map(choice).collect())
+                InputKind::Radio(all.iter().map(choice).collect())
             }
-            Kind::Language => {
-                let known = Lang::ALL.map(|known| Choice::new(known.tag(), known.name()));
+            SettingKind::Language => {
+                let known = Lang::ALL.map(|known| InputChoice::new(known.tag(), known.native_name()));
                 // Keep a language for which the organisation has its own templates.
                 let other =
-                    (!now.is_empty() && !known.iter().any(|known| known.value == now)).then(|| Choice::new(now, now));
-                let none = Choice::new("", lang.text("settings-no-language"));
-                Typed::Select([none].into_iter().chain(known).chain(other).collect())
+                    (!current.is_empty() && !known.iter().any(|known| known.value == current)).then(|| InputChoice::new(current, current));
+                let none = InputChoice::new("", lang.text("settings-no-language"));
+                InputKind::Select([none].into_iter().chain(known).chain(other).collect())
             }
         }
     }
 }
 
 /// Returns the permission needed to change these settings.
-pub(super) fn right(realm: &Stored<Realms>, settings: &[Setting]) -> Result<Right, Abort> {
-    let mut all = stored(&realm.row)?;
-    all.retain(|name, _| name != NAME && settings.iter().any(|setting| setting.name == name));
-    let named: SettingsPatch = serde_json::from_value(Value::Object(all)).map_err(|_| Abort::corrupt("settings"))?;
-    Ok(named.right())
+pub(super) fn required_permission(realm: &StoredRecord<Realms>, settings: &[RealmSetting]) -> Result<Permission, AbortError> {
+    let mut all = stored_values(&realm.row)?;
+    all.retain(|name, _| name != DISPLAY_NAME && settings.iter().any(|setting| setting.name == name));
+    let selected: SettingsPatch = serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
+    Ok(selected.right())
 }
 
 /// Builds the inputs for these settings, with their stored values.
-pub(super) fn inputs(
+pub(super) fn build_inputs(
     lang: Lang,
     read: &impl Read,
-    realm: &Stored<Realms>,
-    settings: &[Setting],
-) -> Result<Vec<Input>, Abort> {
-    let all = stored(&with_group_names(read, realm)?)?;
-    let input = |setting: &Setting| {
-        let now = text(all.get(setting.name));
-        Input {
-            typed: setting.typed(lang, &now),
+    realm: &StoredRecord<Realms>,
+    settings: &[RealmSetting],
+) -> Result<Vec<FormInput>, AbortError> {
+    let all = stored_values(&with_group_names(read, realm)?)?;
+    let input = |setting: &RealmSetting| {
+        let current = to_form_value(all.get(setting.name));
+        FormInput {
+            typed: setting.input_type(lang, &current),
             hint: if setting.hint.is_empty() { String::new() } else { lang.text(setting.hint) },
             max: 4096,
-            ..Input::stored(setting.name, lang.text(setting.label), &now)
+            ..FormInput::from_stored(setting.name, lang.text(setting.label), &current)
         }
     };
     Ok(settings.iter().map(input).collect())
@@ -130,34 +130,34 @@ pub(super) fn inputs(
 ///
 /// # Errors
 /// The inner error names the field with an invalid value, and the message key.
-pub(super) fn patch(
+pub(super) fn build_patch(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    settings: &[Setting],
-    changes: &[Change],
-) -> Result<Result<RealmPatch, Refused>, Abort> {
+    realm: &StoredRecord<Realms>,
+    settings: &[RealmSetting],
+    changes: &[SettingChange],
+) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
     let (mut patch, mut all) = (RealmPatch::default(), Map::new());
-    for Change { field, to, .. } in changes {
+    for SettingChange { field, to, .. } in changes {
         let Some(setting) = settings.iter().find(|setting| setting.name == field) else { continue };
-        let refused = Refused { field: field.clone(), message: setting.fault() };
+        let error = SettingFormError { field: field.clone(), message: setting.error_key() };
         let value = match setting.kind {
-            _ if setting.name == NAME => {
+            _ if setting.name == DISPLAY_NAME => {
                 patch.display_name = Some(to.clone());
                 continue;
             }
-            Kind::Tick => (!to.is_empty()).into(),
-            Kind::Days if to.is_empty() => 0.into(),
-            Kind::Days => match to.parse::<u32>() {
+            SettingKind::Checkbox => (!to.is_empty()).into(),
+            SettingKind::Days if to.is_empty() => 0.into(),
+            SettingKind::Days => match to.parse::<u32>() {
                 Ok(days) => days.into(),
-                Err(_) => return Ok(Err(refused)),
+                Err(_) => return Ok(Err(error)),
             },
-            Kind::Groups => {
-                let missing = match GroupWords::parse(to) {
-                    Ok(words) => !words.find(read, &realm.key)?.1.is_empty(),
+            SettingKind::Groups => {
+                let missing = match GroupList::parse(to) {
+                    Ok(parsed) => !parsed.resolve(read, &realm.key)?.1.is_empty(),
                     Err(_) => true,
                 };
                 if missing {
-                    return Ok(Err(refused));
+                    return Ok(Err(error));
                 }
                 to.clone().into()
             }
@@ -165,12 +165,12 @@ pub(super) fn patch(
         };
         all.insert(field.clone(), value);
     }
-    patch.settings = serde_json::from_value(Value::Object(all)).map_err(|_| Abort::corrupt("settings"))?;
+    patch.settings = serde_json::from_value(Value::Object(all)).map_err(|_| AbortError::corrupt("settings"))?;
     Ok(Ok(patch))
 }
 
 /// Returns the form error for a setting that the domain rejects.
-pub(super) fn fault(settings: &[Setting], name: &str) -> Option<Refused> {
+pub(super) fn find_error(settings: &[RealmSetting], name: &str) -> Option<SettingFormError> {
     let setting = settings.iter().find(|setting| setting.name == name)?;
-    Some(Refused { field: name.to_owned(), message: setting.fault() })
+    Some(SettingFormError { field: name.to_owned(), message: setting.error_key() })
 }

@@ -1,17 +1,17 @@
 //! The settings pages and the inputs that each contains.
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_identity::access::Right;
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_identity::access::Permission;
 use woad_identity::realm::{RealmPatch, Realms};
-use woad_ui::input::Input;
-use woad_ui::text::Lang;
+use woad_ui::input::FormInput;
+use woad_ui::i18n::Lang;
 
 use super::profile;
-use super::setting::{self, Kind, NAME, Setting};
+use super::setting::{self, SettingKind, DISPLAY_NAME, RealmSetting};
 
 /// A field that the user changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Change {
+pub(super) struct SettingChange {
     pub(super) field: String,
     pub(super) from: String,
     pub(super) to: String,
@@ -19,137 +19,137 @@ pub(super) struct Change {
 
 /// An invalid field, and the message key for its error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Refused {
+pub(super) struct SettingFormError {
     pub(super) field: String,
     pub(super) message: &'static str,
 }
 
 /// A group of settings that is edited on one page.
-pub(super) struct Sheet {
+pub(super) struct SettingsSection {
     /// The last segment of the page's URL.
     pub(super) name: &'static str,
     /// The message key for the heading, which the settings overview also uses.
     pub(super) title: &'static str,
-    asks: Asks,
+    asks: SectionContent,
 }
 
-enum Asks {
-    Settings(&'static [Setting]),
+enum SectionContent {
+    Settings(&'static [RealmSetting]),
     /// For each profile field, whether users are asked for it.
-    Needs,
+    ProfileRequirements,
     /// The profile fields that users may edit themselves.
-    Own,
+    EditableFields,
 }
 
-const fn setting(name: &'static str, label: &'static str, hint: &'static str, kind: Kind) -> Setting {
-    Setting { name, label, hint, kind }
+const fn setting(name: &'static str, label: &'static str, hint: &'static str, kind: SettingKind) -> RealmSetting {
+    RealmSetting { name, label, hint, kind }
 }
 
 /// All settings sections.
-pub(super) const SHEETS: &[Sheet] = &[
-    Sheet {
+pub(super) const SECTIONS: &[SettingsSection] = &[
+    SettingsSection {
         name: "name",
         title: "settings-name",
-        asks: Asks::Settings(&[setting(
-            NAME,
+        asks: SectionContent::Settings(&[setting(
+            DISPLAY_NAME,
             "settings-display-name",
             "settings-display-name-hint",
-            Kind::Line("text"),
+            SettingKind::Line("text"),
         )]),
     },
-    Sheet {
+    SettingsSection {
         name: "help",
         title: "settings-help",
-        asks: Asks::Settings(&[
-            setting("support_mail", "settings-support-mail", "", Kind::Line("email")),
-            setting("support_url", "settings-support-url", "settings-support-url-hint", Kind::Line("url")),
-            setting("privacy_url", "settings-privacy-url", "settings-privacy-url-hint", Kind::Line("url")),
+        asks: SectionContent::Settings(&[
+            setting("support_mail", "settings-support-mail", "", SettingKind::Line("email")),
+            setting("support_url", "settings-support-url", "settings-support-url-hint", SettingKind::Line("url")),
+            setting("privacy_url", "settings-privacy-url", "settings-privacy-url-hint", SettingKind::Line("url")),
         ]),
     },
-    Sheet {
+    SettingsSection {
         name: "joining",
         title: "settings-joining",
-        asks: Asks::Settings(&[
+        asks: SectionContent::Settings(&[
             setting(
                 "registration",
                 "settings-registration",
                 "",
-                Kind::One(&[
+                SettingKind::Radio(&[
                     ("off", "settings-registration-off", "settings-registration-off-hint"),
                     ("approval", "settings-registration-approval", "settings-registration-approval-hint"),
                     ("open", "settings-registration-open", "settings-registration-open-hint"),
                 ]),
             ),
-            setting("requests_mail", "settings-requests-mail", "settings-requests-mail-hint", Kind::Line("email")),
+            setting("requests_mail", "settings-requests-mail", "settings-requests-mail-hint", SettingKind::Line("email")),
             setting(
                 "registration_groups",
                 "settings-registration-groups",
                 "settings-registration-groups-hint",
-                Kind::Groups,
+                SettingKind::Groups,
             ),
-            setting("default_groups", "settings-default-groups", "settings-groups-hint", Kind::Groups),
+            setting("default_groups", "settings-default-groups", "settings-groups-hint", SettingKind::Groups),
         ]),
     },
-    Sheet {
+    SettingsSection {
         name: "second-factor",
         title: "factor-heading",
-        asks: Asks::Settings(&[
+        asks: SectionContent::Settings(&[
             setting(
                 "second_factor_for",
                 "settings-factor-for",
                 "",
-                Kind::One(&[
+                SettingKind::Radio(&[
                     ("nobody", "settings-factor-nobody", "settings-factor-nobody-hint"),
                     ("administrators", "settings-factor-administrators", "settings-factor-administrators-hint"),
                     ("roles", "settings-factor-roles", "settings-factor-roles-hint"),
                     ("everybody", "settings-factor-everybody", "settings-factor-everybody-hint"),
                 ]),
             ),
-            setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", Kind::Groups),
+            setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", SettingKind::Groups),
         ]),
     },
-    Sheet {
+    SettingsSection {
         name: "passwords",
         title: "settings-passwords",
-        asks: Asks::Settings(&[
+        asks: SectionContent::Settings(&[
             setting(
                 "passwords_for_administrators_only",
                 "settings-passwords-administrators",
                 "settings-passwords-administrators-hint",
-                Kind::Tick,
+                SettingKind::Checkbox,
             ),
-            setting("hide_password_form", "settings-passwords-hidden", "settings-passwords-hidden-hint", Kind::Tick),
+            setting("hide_password_form", "settings-passwords-hidden", "settings-passwords-hidden-hint", SettingKind::Checkbox),
         ]),
     },
-    Sheet { name: "fields", title: "settings-fields", asks: Asks::Needs },
-    Sheet { name: "own-profile", title: "settings-own", asks: Asks::Own },
-    Sheet {
+    SettingsSection { name: "fields", title: "settings-fields", asks: SectionContent::ProfileRequirements },
+    SettingsSection { name: "own-profile", title: "settings-own", asks: SectionContent::EditableFields },
+    SettingsSection {
         name: "mail-language",
         title: "settings-language",
-        asks: Asks::Settings(&[setting(
+        asks: SectionContent::Settings(&[setting(
             "mail_language",
             "settings-mail-language",
             "settings-mail-language-hint",
-            Kind::Language,
+            SettingKind::Language,
         )]),
     },
-    Sheet {
+    SettingsSection {
         name: "leaving",
         title: "settings-leaving",
-        asks: Asks::Settings(&[
-            setting("membership_days", "settings-membership-days", "settings-never", Kind::Days),
-            setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", Kind::Days),
-            setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", Kind::Days),
-            setting("removal_days", "settings-removal-days", "settings-removal-days-hint", Kind::Days),
-            setting("unused_client_days", "settings-unused-client-days", "settings-unused-days-hint", Kind::Days),
+        asks: SectionContent::Settings(&[
+            setting("membership_days", "settings-membership-days", "settings-never", SettingKind::Days),
+            setting("end_grace_days", "settings-grace-days", "settings-grace-days-hint", SettingKind::Days),
+            setting("unused_account_days", "settings-unused-days", "settings-unused-days-hint", SettingKind::Days),
+            setting("removal_days", "settings-removal-days", "settings-removal-days-hint", SettingKind::Days),
+            setting("unused_client_days", "settings-unused-client-days", "settings-unused-days-hint", SettingKind::Days),
         ]),
     },
 ];
 
-impl Sheet {
+impl SettingsSection {
     /// Finds the section with this name.
-    pub(super) fn by_name(name: &str) -> Option<&'static Self> {
-        SHEETS.iter().find(|sheet| sheet.name == name)
+    pub(super) fn find(name: &str) -> Option<&'static Self> {
+        SECTIONS.iter().find(|section| section.name == name)
     }
 
     /// Returns the URL of the section's page.
@@ -158,20 +158,20 @@ impl Sheet {
     }
 
     /// Returns the permission needed to change the section's settings.
-    pub(super) fn right(&self, realm: &Stored<Realms>) -> Result<Right, Abort> {
+    pub(super) fn required_permission(&self, realm: &StoredRecord<Realms>) -> Result<Permission, AbortError> {
         match self.asks {
-            Asks::Settings(settings) => setting::right(realm, settings),
-            Asks::Needs => Ok(profile::with_needs(&realm.row, &[]).map_or(Right::Administer, |patch| patch.right())),
-            Asks::Own => Ok(profile::with_own(&realm.row, &[]).right()),
+            SectionContent::Settings(settings) => setting::required_permission(realm, settings),
+            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, &[]).map_or(Permission::Administer, |patch| patch.required_permission())),
+            SectionContent::EditableFields => Ok(profile::editable_patch(&realm.row, &[]).required_permission()),
         }
     }
 
     /// Builds the section's inputs, with their stored values.
-    pub(super) fn inputs(&self, lang: Lang, read: &impl Read, realm: &Stored<Realms>) -> Result<Vec<Input>, Abort> {
+    pub(super) fn build_inputs(&self, lang: Lang, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Vec<FormInput>, AbortError> {
         match self.asks {
-            Asks::Settings(settings) => setting::inputs(lang, read, realm, settings),
-            Asks::Needs => Ok(profile::needs(lang, &realm.row)),
-            Asks::Own => Ok(profile::own(lang, &realm.row)),
+            SectionContent::Settings(settings) => setting::build_inputs(lang, read, realm, settings),
+            SectionContent::ProfileRequirements => Ok(profile::requirement_inputs(lang, &realm.row)),
+            SectionContent::EditableFields => Ok(profile::editable_inputs(lang, &realm.row)),
         }
     }
 
@@ -179,24 +179,24 @@ impl Sheet {
     ///
     /// # Errors
     /// The inner error reports an invalid value.
-    pub(super) fn patch(
+    pub(super) fn build_patch(
         &self,
         read: &impl Read,
-        realm: &Stored<Realms>,
-        changes: &[Change],
-    ) -> Result<Result<RealmPatch, Refused>, Abort> {
+        realm: &StoredRecord<Realms>,
+        changes: &[SettingChange],
+    ) -> Result<Result<RealmPatch, SettingFormError>, AbortError> {
         match self.asks {
-            Asks::Settings(settings) => setting::patch(read, realm, settings, changes),
-            Asks::Needs => Ok(profile::with_needs(&realm.row, changes)),
-            Asks::Own => Ok(Ok(profile::with_own(&realm.row, changes))),
+            SectionContent::Settings(settings) => setting::build_patch(read, realm, settings, changes),
+            SectionContent::ProfileRequirements => Ok(profile::requirements_patch(&realm.row, changes)),
+            SectionContent::EditableFields => Ok(Ok(profile::editable_patch(&realm.row, changes))),
         }
     }
 
     /// Returns the form error for a setting that the domain rejects.
-    pub(super) fn fault(&self, name: &str) -> Option<Refused> {
+    pub(super) fn find_error(&self, name: &str) -> Option<SettingFormError> {
         match self.asks {
-            Asks::Settings(settings) => setting::fault(settings, name),
-            Asks::Needs | Asks::Own => None,
+            SectionContent::Settings(settings) => setting::find_error(settings, name),
+            SectionContent::ProfileRequirements | SectionContent::EditableFields => None,
         }
     }
 }

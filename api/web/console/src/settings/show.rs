@@ -5,29 +5,29 @@ use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity::rules;
+use woad_identity::access::Permission;
+use woad_identity::aup;
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
+use woad_ui::menu::MenuSection;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::change::here;
-use super::now;
-use super::sheet::SHEETS;
+use super::edit::load_realm;
+use super::summary;
+use super::section::SECTIONS;
 
 #[derive(Template)]
 #[template(path = "settings.html")]
-struct SettingsTemplate {
-    shell: Shell,
-    groups: Vec<Group>,
+struct SettingsPage {
+    shell: PageLayout,
+    groups: Vec<SectionSummary>,
     /// The settings that only the operator can change.
     others: Vec<(String, Vec<String>)>,
 }
 
 /// The summary of one group of settings.
-struct Group {
+struct SectionSummary {
     title: String,
     /// The URL for editing the group; `None` if the caller may not.
     href: Option<String>,
@@ -37,28 +37,28 @@ struct Group {
 
 /// Renders the settings overview.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
     let lang = visitor.lang();
     let template = visitor.read(|view| {
-        visitor.see(view, Right::ReadRealm)?;
-        let (realm, changes) = (here(view, &visitor)?, visitor.has(view, Right::Administer)?);
+        visitor.authorize_read(view, Permission::ReadRealm)?;
+        let (realm, can_edit) = (load_realm(view, &visitor)?, visitor.has_permission(view, Permission::Administer)?);
         let group =
-            |title: &str, href: String, words| Group { title: lang.text(title), href: changes.then_some(href), words };
-        let (mut groups, mut others) = (Vec::new(), now::of_operator(lang, view, &realm)?);
-        for sheet in SHEETS {
-            if sheet.right(&realm)? == Right::Operate {
-                others.push((lang.text(sheet.title), vec![now::of_sheet(lang, sheet.name, &realm)?]));
+            |title: &str, href: String, summary| SectionSummary { title: lang.text(title), href: can_edit.then_some(href), words: summary };
+        let (mut groups, mut operator_settings) = (Vec::new(), summary::describe_operator_settings(lang, view, &realm)?);
+        for section in SECTIONS {
+            if section.required_permission(&realm)? == Permission::Operate {
+                operator_settings.push((lang.text(section.title), vec![summary::describe_section(lang, section.name, &realm)?]));
                 continue;
             }
-            groups.push(match sheet.name {
+            groups.push(match section.name {
                 // The email language shares a page with the email templates.
-                "mail-language" => group("settings-mails", "/settings/mails".into(), now::language(lang, &realm.row)),
-                name => group(sheet.title, sheet.href(), now::of_sheet(lang, name, &realm)?),
+                "mail-language" => group("settings-mails", "/settings/mails".into(), summary::describe_language(lang, &realm.row)),
+                name => group(section.title, section.href(), summary::describe_section(lang, name, &realm)?),
             });
         }
-        let rules = rules::get(view, &realm.key)?;
-        groups.push(group("settings-rules", "/settings/rules".into(), now::rules(lang, rules.as_ref())));
-        Ok(SettingsTemplate { shell: visitor.shell(view, Place::Settings)?, groups, others })
+        let aup = aup::get(view, &realm.key)?;
+        groups.push(group("settings-rules", "/settings/rules".into(), summary::describe_aup(lang, aup.as_ref())));
+        Ok(SettingsPage { shell: visitor.shell(view, MenuSection::Settings)?, groups, others: operator_settings })
     });
-    Ok(page::show_console(StatusCode::OK, &template.await?))
+    Ok(page::render_console(StatusCode::OK, &template.await?))
 }

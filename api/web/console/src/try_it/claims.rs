@@ -1,14 +1,14 @@
 //! Formats claims for display, each with its value and meaning.
 
 use serde_json::{Map, Value};
-use woad_ui::moment;
-use woad_ui::text::Lang;
+use woad_ui::time_format;
+use woad_ui::i18n::Lang;
 
 /// The claims whose value is a timestamp in seconds.
-const TIMES: [&str; 5] = ["exp", "iat", "nbf", "auth_time", "updated_at"];
+const TIME_CLAIMS: [&str; 5] = ["exp", "iat", "nbf", "auth_time", "updated_at"];
 
 /// A row of the claims table.
-pub(super) struct Claim {
+pub(super) struct ClaimRow {
     pub(super) name: String,
     pub(super) value: String,
     /// The claim's meaning; empty if its name is self-explanatory.
@@ -16,10 +16,10 @@ pub(super) struct Claim {
 }
 
 /// One set of claims that a client receives: the ID token, the access token or the userinfo response.
-pub(super) struct Told {
+pub(super) struct ClaimSetView {
     pub(super) title: String,
     pub(super) words: String,
-    pub(super) claims: Vec<Claim>,
+    pub(super) claims: Vec<ClaimRow>,
     /// The HTML ID of the element with the raw JSON.
     pub(super) id: &'static str,
     /// The claims as JSON.
@@ -27,7 +27,7 @@ pub(super) struct Told {
 }
 
 /// Returns the message key that describes a claim.
-fn meaning(name: &str) -> Option<&'static str> {
+fn description_key(name: &str) -> Option<&'static str> {
     Some(match name {
         "iss" => "try-it-iss",
         "sub" => "try-it-sub",
@@ -52,33 +52,33 @@ fn meaning(name: &str) -> Option<&'static str> {
     })
 }
 
-fn read_out(lang: Lang, name: &str, value: &Value) -> String {
+fn format_value(lang: Lang, name: &str, value: &Value) -> String {
     match value {
-        Value::Number(seconds) if TIMES.contains(&name) => {
-            moment::minute(lang, seconds.as_u64().unwrap_or_default().saturating_mul(1000)).words
+        Value::Number(seconds) if TIME_CLAIMS.contains(&name) => {
+            time_format::format_date_time(lang, seconds.as_u64().unwrap_or_default().saturating_mul(1000)).words
         }
         Value::String(text) => text.clone(),
-        Value::Array(all) => all.iter().map(|one| read_out(lang, "", one)).collect::<Vec<_>>().join(", "),
+        Value::Array(all) => all.iter().map(|item| format_value(lang, "", item)).collect::<Vec<_>>().join(", "),
         other => other.to_string(),
     }
 }
 
-impl Told {
+impl ClaimSetView {
     /// Builds the view of a set of claims. Returns `None` if the client receives no such claims.
-    pub(super) fn of(
+    pub(super) fn from_claims(
         lang: Lang,
         id: &'static str,
-        (title, words): (&str, &str),
+        (title, description): (&str, &str),
         claims: &Map<String, Value>,
     ) -> Option<Self> {
-        let claim = |(name, said): (&String, &Value)| Claim {
+        let claim = |(name, claim_value): (&String, &Value)| ClaimRow {
             name: name.clone(),
-            value: read_out(lang, name, said),
-            words: meaning(name).map(|key| lang.text(key)).unwrap_or_default(),
+            value: format_value(lang, name, claim_value),
+            words: description_key(name).map(|key| lang.text(key)).unwrap_or_default(),
         };
         (!claims.is_empty()).then(|| Self {
             title: lang.text(title),
-            words: lang.text(words),
+            words: lang.text(description),
             claims: claims.iter().map(claim).collect(),
             id,
             raw: serde_json::to_string_pretty(claims).unwrap_or_default(),

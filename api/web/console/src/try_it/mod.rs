@@ -16,11 +16,11 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/try", show::show),
         // The URL of INDIGO IAM's test client.
-        Route::get("/iam-test-client", from_before),
-        Route::get("/iam-test-client/", from_before),
+        Route::get("/iam-test-client", redirect_test_client),
+        Route::get("/iam-test-client/", redirect_test_client),
     ]
 }
 
-async fn from_before(_: Services, _: PageCall) -> Response {
+async fn redirect_test_client(_: Services, _: PageCall) -> Response {
     page::see_other("/try")
 }

@@ -3,36 +3,36 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::client::GrantType;
 use woad_identity::scope::ScopeList;
-use woad_identity::token::{Rehearsal, Verdict, rehearse};
-use woad_ui::access_words::AccessWords;
+use woad_identity::token::{TokenPreview, ScopeVerdict, preview_tokens};
+use woad_ui::access_summary::AccessSummary;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::{Input, Typed};
-use woad_ui::menu::Place;
-use woad_ui::scopes::OwnWords;
-use woad_ui::shell::Shell;
-use woad_ui::visitor::Visitor;
-use woad_ui::{address, client_words, page};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::{FormInput, InputKind};
+use woad_ui::menu::MenuSection;
+use woad_ui::scopes::CustomScopeDescriptions;
+use woad_ui::layout::PageLayout;
+use woad_ui::authenticated_request::AuthenticatedRequest;
+use woad_ui::{urls, client_summary, page};
 
-use super::claims::Told;
-use crate::applications;
+use super::claims::ClaimSetView;
+use crate::clients;
 
 /// The form field with the scopes that the client requests.
 const SCOPE: &str = "scope";
 /// The maximum length of the scope field, in characters.
-const MAX_SCOPE: usize = 4096;
+const MAX_SCOPE_CHARS: usize = 4096;
 
 #[derive(Template)]
 #[template(path = "try_it.html")]
-struct TryTemplate {
-    shell: Shell,
+struct TokenPreviewPage {
+    shell: PageLayout,
     heading: String,
     /// The URL and name of the client's page.
     back: Option<(String, String)>,
@@ -42,93 +42,93 @@ struct TryTemplate {
     refused: Option<String>,
     /// The scopes that the client would not get.
     left_out: Option<String>,
-    access: Option<AccessWords>,
-    told: Vec<Told>,
-    scope: Input,
-    faults: Faults,
+    access: Option<AccessSummary>,
+    told: Vec<ClaimSetView>,
+    scope: FormInput,
+    faults: FormErrors,
 }
 
 /// The parameters of the query string.
-struct Asked {
+struct TokenPreviewQuery {
     client: Option<ClientId>,
     scopes: Option<ScopeList>,
 }
 
-fn template(visitor: &Visitor, view: &View<'_>, asked: &Asked, faults: &Faults) -> Result<Option<TryTemplate>, Abort> {
-    let (lang, realm) = (visitor.lang(), &visitor.visit.call.realm);
-    let who = (&visitor.session, &visitor.caller);
-    let told = match rehearse(view, realm, asked.client.as_ref(), asked.scopes.as_ref(), who)? {
-        Ok(told) => told,
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, query: &TokenPreviewQuery, errors: &FormErrors) -> Result<Option<TokenPreviewPage>, AbortError> {
+    let (lang, realm) = (visitor.lang(), &visitor.page.call.realm);
+    let principal = (&visitor.session, &visitor.caller);
+    let preview = match preview_tokens(view, realm, query.client.as_ref(), query.scopes.as_ref(), principal)? {
+        Ok(preview) => preview,
         Err(_none) => return Ok(None),
     };
-    let Rehearsal { client, explained, access_token, id_token, userinfo } = &told;
-    let sees_all = visitor.has(view, Right::ReadClients)?;
-    let name = client_words::name(client);
-    let (heading, back) = match &asked.client {
+    let TokenPreview { client, explanation: explained, access_token, id_token, userinfo } = &preview;
+    let can_read_clients = visitor.has_permission(view, Permission::ReadClients)?;
+    let name = client_summary::display_name(client);
+    let (heading, back) = match &query.client {
         None => (lang.text("try-it-heading"), None),
         Some(id) => {
-            let own = || address::below("/account/applications/own", id.as_str());
-            let href = if sees_all { applications::href(id, "") } else { own() };
-            let signs_in =
-                [GrantType::AuthorizationCode, GrantType::DeviceCode].iter().any(|one| client.row.may_use(*one));
-            let key = if signs_in { "try-it-heading-of" } else { "try-it-heading-service" };
+            let own_url = || urls::with_segment("/account/applications/own", id.as_str());
+            let href = if can_read_clients { clients::href(id, "") } else { own_url() };
+            let has_users =
+                [GrantType::AuthorizationCode, GrantType::DeviceCode].iter().any(|item| client.row.allows_grant(*item));
+            let key = if has_users { "try-it-heading-of" } else { "try-it-heading-service" };
             (lang.with(key, "name", name), Some((href, name.to_owned())))
         }
     };
-    let left_out = explained.scopes.iter().filter(|one| matches!(one.verdict, Verdict::Dropped(_)));
-    let left_out: Vec<&str> = left_out.map(|one| one.scope.as_str()).collect();
+    let dropped = explained.scopes.iter().filter(|item| matches!(item.verdict, ScopeVerdict::Dropped(_)));
+    let dropped: Vec<&str> = dropped.map(|item| item.scope.as_str()).collect();
     let access = match &explained.outcome {
-        Ok(scopes) => Some(AccessWords::of(lang, &OwnWords::of(view, &realm.key)?, &realm.row, &client.row, scopes)?),
+        Ok(scopes) => Some(AccessSummary::for_client(lang, &CustomScopeDescriptions::load(view, &realm.key)?, &realm.row, &client.row, scopes)?),
         Err(_) => None,
     };
     let all = [
-        Told::of(lang, "id-token", ("try-it-id-token", "try-it-id-token-words"), id_token),
-        Told::of(lang, "userinfo", ("try-it-userinfo", "try-it-userinfo-words"), userinfo),
-        Told::of(lang, "access-token", ("try-it-access-token", "try-it-access-token-words"), access_token),
+        ClaimSetView::from_claims(lang, "id-token", ("try-it-id-token", "try-it-id-token-words"), id_token),
+        ClaimSetView::from_claims(lang, "userinfo", ("try-it-userinfo", "try-it-userinfo-words"), userinfo),
+        ClaimSetView::from_claims(lang, "access-token", ("try-it-access-token", "try-it-access-token-words"), access_token),
     ];
-    let named = asked.scopes.as_ref().map(ToString::to_string);
-    let is_own = asked.client.is_none() || !sees_all;
-    Ok(Some(TryTemplate {
-        shell: visitor.shell(view, if is_own { Place::OwnApplications } else { Place::Applications })?,
+    let requested = query.scopes.as_ref().map(ToString::to_string);
+    let is_own = query.client.is_none() || !can_read_clients;
+    Ok(Some(TokenPreviewPage {
+        shell: visitor.shell(view, if is_own { MenuSection::OwnApplications } else { MenuSection::Applications })?,
         heading,
         back,
-        client: asked.client.as_ref().map(ToString::to_string).unwrap_or_default(),
-        refused: told.refused().map(|why| lang.with("try-it-refused", "why", why.to_string())),
-        left_out: (!left_out.is_empty()).then(|| lang.with("try-it-left-out", "scopes", left_out.join(" "))),
+        client: query.client.as_ref().map(ToString::to_string).unwrap_or_default(),
+        refused: preview.error().map(|error| lang.with("try-it-refused", "why", error.to_string())),
+        left_out: (!dropped.is_empty()).then(|| lang.with("try-it-left-out", "scopes", dropped.join(" "))),
         access,
         told: all.into_iter().flatten().collect(),
-        scope: Input {
-            typed: Typed::Line("url"),
-            value: if faults.is_empty() {
-                named.unwrap_or_else(|| client.row.scope.clone())
+        scope: FormInput {
+            typed: InputKind::SingleLine("url"),
+            value: if errors.is_empty() {
+                requested.unwrap_or_else(|| client.row.scope.clone())
             } else {
-                visitor.asked(SCOPE).to_owned()
+                visitor.query_param(SCOPE).to_owned()
             },
             hint: lang.text("try-it-scope-hint"),
-            max: MAX_SCOPE,
-            ..Input::line(SCOPE, lang.text("try-it-scope-label"), "off")
+            max: MAX_SCOPE_CHARS,
+            ..FormInput::single_line(SCOPE, lang.text("try-it-scope-label"), "off")
         },
-        faults: faults.clone(),
+        faults: errors.clone(),
     }))
 }
 
 /// Renders the token preview page.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let none = || visitor.visit.fail(PageFault::NotFound);
-    let client = match visitor.asked("client") {
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+    let client = match visitor.query_param("client") {
         "" => None,
-        id => Some(ClientId::parse(id).map_err(|_| none())?),
+        id => Some(ClientId::parse(id).map_err(|_| not_found())?),
     };
-    let (scopes, faults) = match visitor.asked(SCOPE) {
-        "" => (None, Faults::none()),
+    let (scopes, errors) = match visitor.query_param(SCOPE) {
+        "" => (None, FormErrors::empty()),
         text => match ScopeList::parse(text) {
-            Ok(scopes) => (Some(scopes), Faults::none()),
-            Err(_) => (None, Faults::one(SCOPE, visitor.lang().text("try-it-no-scopes"))),
+            Ok(scopes) => (Some(scopes), FormErrors::empty()),
+            Err(_) => (None, FormErrors::single(SCOPE, visitor.lang().text("try-it-no-scopes"))),
         },
     };
-    let asked = Asked { client, scopes };
-    let template = visitor.read(|view| template(&visitor, view, &asked, &faults)).await?.ok_or_else(none)?;
-    let status = if faults.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
-    Ok(page::show_console(status, &template))
+    let query = TokenPreviewQuery { client, scopes };
+    let template = visitor.read(|view| build_page(&visitor, view, &query, &errors)).await?.ok_or_else(not_found)?;
+    let status = if errors.is_empty() { StatusCode::OK } else { StatusCode::BAD_REQUEST };
+    Ok(page::render_console(status, &template))
 }

@@ -3,29 +3,29 @@
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
 
-use crate::testing::{Page, World};
+use crate::testing::{PageExt, ConsoleFixture};
 
 /// The prefix of every JWT's first segment.
-const TOKEN: &str = "eyJ";
+const JWT_PREFIX: &str = "eyJ";
 
 #[tokio::test]
-async fn everybody_sees_what_an_application_learns_without_one_and_without_a_token() {
-    let world = World::new();
-    let mira = world.browser("mira");
+async fn any_user_previews_claims_without_a_client_and_no_token_is_shown() {
+    let fixture = ConsoleFixture::new();
+    let mira = fixture.browser("mira");
     let page = mira.get("/try").await;
-    assert!(page.says("What an application learns when you sign in"));
-    assert!(page.says("mira@example.org") && page.says("your e-mail address"));
-    assert!(!page.text.contains(TOKEN), "{}", page.text);
+    assert!(page.contains_text("What an application learns when you sign in"));
+    assert!(page.contains_text("mira@example.org") && page.contains_text("your e-mail address"));
+    assert!(!page.text.contains(JWT_PREFIX), "{}", page.text);
     let less = mira.get("/try?scope=openid").await;
-    assert!(!less.says("mira@example.org") && less.field("scope") == "openid");
+    assert!(!less.contains_text("mira@example.org") && less.field_value("scope") == "openid");
     // She cannot grant a scope that gives administrative access to the organisation.
-    assert!(mira.get("/try?scope=openid+iam:admin.write").await.says("It would not get this for you: iam:admin.write"));
+    assert!(mira.get("/try?scope=openid+iam:admin.write").await.contains_text("It would not get this for you: iam:admin.write"));
     assert_eq!(mira.get("/try?scope=%22").await.status, 400);
 }
 
 #[tokio::test]
-async fn an_applications_own_page_is_for_those_who_look_after_it() {
-    let world = World::new();
+async fn client_preview_is_restricted_to_those_who_manage_the_client() {
+    let fixture = ConsoleFixture::new();
     let fields = ClientPatch {
         client_name: Some("Sky viewer".into()),
         scope: Some("openid profile".into()),
@@ -33,11 +33,11 @@ async fn an_applications_own_page_is_for_those_who_look_after_it() {
         redirect_uris: Some(vec!["https://sky.example/cb".into()]),
         ..ClientPatch::default()
     };
-    world.client("vo", &NewClient { id: ClientId::parse("sky").unwrap(), fields, dynamically_registered: false });
-    let ada = world.browser("ada");
+    fixture.insert_client("vo", &NewClient { id: ClientId::parse("sky").unwrap(), fields, dynamically_registered: false });
+    let ada = fixture.browser("ada");
     let page = ada.get("/try?client=sky").await;
-    assert!(page.says("What Sky viewer learns when you sign in") && !page.text.contains(TOKEN));
-    assert!(ada.get("/try?client=sky&scope=email").await.says("It would get nothing"));
+    assert!(page.contains_text("What Sky viewer learns when you sign in") && !page.text.contains(JWT_PREFIX));
+    assert!(ada.get("/try?client=sky&scope=email").await.contains_text("It would get nothing"));
     assert_eq!(ada.get("/try?client=nothing").await.status, 404);
-    assert_eq!(world.browser("mira").get("/try?client=sky").await.status, 403);
+    assert_eq!(fixture.browser("mira").get("/try?client=sky").await.status, 403);
 }

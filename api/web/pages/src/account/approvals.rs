@@ -3,23 +3,23 @@
 
 use axum::response::Response;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::ClientId;
 use woad_identity::consent;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use crate::error::PageError;
 use crate::page;
 
 /// Revokes all consent that the user gave a client, remembered or not. Also succeeds if there is nothing to revoke.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
     let client = visitor.form().get("client").and_then(|id| ClientId::parse(id).ok());
-    let client = client.ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-    let (realm, user) = (visitor.realm(), visitor.id());
-    let _already_gone = visitor.transact(|tx| consent::remove(tx, realm, user, &client, &visitor.caller)).await?;
+    let client = client.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let (realm, user) = (visitor.realm(), visitor.user_id());
+    let _already_gone = visitor.transact(|tx| consent::revoke(tx, realm, user, &client, &visitor.caller)).await?;
     Ok(page::see_other("/account?done=approval"))
 }

@@ -3,159 +3,159 @@
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
-use woad_enrolment::new_address::{self, AskError, ConfirmError, Wish};
+use woad_enrolment::email_change::{self, RequestEmailChangeError, ConfirmEmailChangeError, PendingEmailChange};
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm;
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 use woad_identity::user::limits;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::recent;
+use super::recent_login;
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::{around, plain};
-use crate::input::{Input, Typed};
+use crate::form_errors::FormErrors;
+use crate::html::{message_with_text, plain};
+use crate::input::{FormInput, InputKind};
 use crate::page;
 
 const EMAIL: &str = "email";
 
-async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
-    let (lang, now) = (visitor.lang(), visitor.session.user().row.primary_email());
-    let email = Input {
-        typed: Typed::Line("email"),
+async fn render(visitor: &AuthenticatedRequest, errors: FormErrors) -> Result<Response, PageError> {
+    let (lang, current) = (visitor.lang(), visitor.session.user().row.primary_email());
+    let email = FormInput {
+        typed: InputKind::SingleLine("email"),
         value: visitor.form().get(EMAIL).unwrap_or_default().to_owned(),
         max: limits::EMAIL,
-        ..Input::line(EMAIL, lang.text("account-email-new"), "email")
+        ..FormInput::single_line(EMAIL, lang.text("account-email-new"), "email")
     };
-    let question = Question {
+    let prompt = ConfirmationPrompt {
         title: lang.text("account-email-change"),
-        words: vec![match now {
-            Some(now) => around(lang, "account-email-words", "address", &now.value),
+        words: vec![match current {
+            Some(current) => message_with_text(lang, "account-email-words", "address", &current.value),
             None => plain(&lang.text("account-email-first")),
         }],
         inputs: vec![email],
-        faults,
+        faults: errors,
         submit: lang.text("account-email-submit"),
         action: "/account/email".to_owned(),
         back: "/account".to_owned(),
-        ..Question::default()
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(Place::Account, question).await
+    visitor.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Checks that the realm lets users change their email address and that this user signed in recently, because password
 /// reset emails go to this address.
-async fn entered(visitor: Visitor) -> Result<Visitor, PageError> {
-    if !new_address::is_offered(&visitor.visit.call.realm.row) {
-        return Err(visitor.visit.fail(PageFault::Forbidden));
+async fn require_change_allowed(visitor: AuthenticatedRequest) -> Result<AuthenticatedRequest, PageError> {
+    if !email_change::is_available(&visitor.page.call.realm.row) {
+        return Err(visitor.page.fail(PageErrorKind::Forbidden));
     }
-    recent::or_again(&visitor).await?;
+    recent_login::require(&visitor).await?;
     Ok(visitor)
 }
 
 /// Handles `GET /account/email`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = entered(Visitor::opening(services, call).await?).await?;
-    draw(&visitor, Faults::none()).await
+    let visitor = require_change_allowed(AuthenticatedRequest::for_page(services, call).await?).await?;
+    render(&visitor, FormErrors::empty()).await
 }
 
 /// Handles `POST /account/email`. The response is the same whether or not another user has the address.
-pub(crate) async fn ask(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = entered(Visitor::sending(services, call).await?).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, Faults::none()).await;
+pub(crate) async fn request_change(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = require_change_allowed(AuthenticatedRequest::for_form(services, call).await?).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, FormErrors::empty()).await;
     }
-    let (lang, random) = (visitor.lang(), visitor.visit.random()?);
-    let address = trimmed(visitor.form().get(EMAIL).unwrap_or_default());
-    let asked = visitor.transact(|tx| {
+    let (lang, random) = (visitor.lang(), visitor.page.random()?);
+    let address = trim(visitor.form().get(EMAIL).unwrap_or_default());
+    let requested = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
-            return Ok(TxDecision::NoWrite(Err(AskError::Closed)));
+            return Ok(TxDecision::NoWrite(Err(RequestEmailChangeError::NotAllowed)));
         };
-        new_address::ask(tx, &realm, address, random, &visitor.caller)
+        email_change::request_change(tx, &realm, address, random, &visitor.caller)
     });
-    let key = match asked.await? {
+    let key = match requested.await? {
         Ok(()) => {
-            let sent = lang.with("account-email-sent", "address", address);
-            return visitor.tell("/account", Outcome::good(sent)).await;
+            let message = lang.with("account-email-sent", "address", address);
+            return visitor.redirect_with_outcome("/account", FlashMessage::success(message)).await;
         }
-        Err(AskError::Closed) => return Err(visitor.visit.fail(PageFault::Forbidden)),
-        Err(AskError::Invalid) => "register-no-email",
-        Err(AskError::Same) => "account-email-same",
-        Err(AskError::TooMany) => "account-email-too-many",
-        Err(AskError::TryLater) => "requests-no-mail",
+        Err(RequestEmailChangeError::NotAllowed) => return Err(visitor.page.fail(PageErrorKind::Forbidden)),
+        Err(RequestEmailChangeError::InvalidAddress) => "register-no-email",
+        Err(RequestEmailChangeError::Unchanged) => "account-email-same",
+        Err(RequestEmailChangeError::RateLimited) => "account-email-too-many",
+        Err(RequestEmailChangeError::EmailUnavailable) => "requests-no-mail",
     };
-    draw(&visitor, Faults::one(EMAIL, lang.text(key))).await
+    render(&visitor, FormErrors::single(EMAIL, lang.text(key))).await
 }
 
-fn secret(visitor: &Visitor) -> &str {
-    visitor.path(0)
+fn link_secret(visitor: &AuthenticatedRequest) -> &str {
+    visitor.path_param(0)
 }
 
 /// Loads the email change that the link refers to, if the link is valid. A user who is signed in to another account is
 /// redirected with a message.
-async fn wish(visitor: &Visitor) -> Result<Result<Wish, Response>, PageError> {
-    let found = visitor.read(|view| new_address::look(view, visitor.realm(), secret(visitor))).await?;
-    let wish = found.ok_or_else(|| visitor.visit.fail(PageFault::LinkGone))?;
-    if wish.person == visitor.id() {
-        return Ok(Ok(wish));
+async fn load_pending_change(visitor: &AuthenticatedRequest) -> Result<Result<PendingEmailChange, Response>, PageError> {
+    let found = visitor.read(|view| email_change::validate_link(view, visitor.realm(), link_secret(visitor))).await?;
+    let change = found.ok_or_else(|| visitor.page.fail(PageErrorKind::InvalidLink))?;
+    if change.user_id == visitor.user_id() {
+        return Ok(Ok(change));
     }
     let user = visitor.session.user().row.user_name.as_str();
-    let words = visitor.lang().with("account-email-other", "user", user);
-    Ok(Err(visitor.tell("/account", Outcome::bad(words)).await?))
+    let message = visitor.lang().with("account-email-other", "user", user);
+    Ok(Err(visitor.redirect_with_outcome("/account", FlashMessage::failure(message)).await?))
 }
 
 /// Handles `GET /account/email/{secret}`. Opening the link changes nothing, because email filters open links too.
 pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let wish = match wish(&visitor).await? {
-        Ok(wish) => wish,
-        Err(elsewhere) => return Ok(elsewhere),
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let change = match load_pending_change(&visitor).await? {
+        Ok(change) => change,
+        Err(redirect) => return Ok(redirect),
     };
     let lang = visitor.lang();
-    let old = visitor.session.user().row.primary_email().filter(|old| old.value != wish.address);
-    let question = Question {
+    let old = visitor.session.user().row.primary_email().filter(|old| old.value != change.address);
+    let prompt = ConfirmationPrompt {
         title: lang.text("account-email-confirm-title"),
         words: [
-            Some(around(lang, "account-email-confirm", "address", &wish.address)),
-            old.map(|old| around(lang, "account-email-old", "address", &old.value)),
+            Some(message_with_text(lang, "account-email-confirm", "address", &change.address)),
+            old.map(|old| message_with_text(lang, "account-email-old", "address", &old.value)),
         ]
         .into_iter()
         .flatten()
         .collect(),
         submit: lang.text("account-email-confirm-submit"),
-        action: format!("/account/email/{}", secret(&visitor)),
+        action: format!("/account/email/{}", link_secret(&visitor)),
         back: "/account".to_owned(),
-        ..Question::default()
+        ..ConfirmationPrompt::default()
     };
-    visitor.ask(Place::Account, question).await
+    visitor.render_confirmation(MenuSection::Account, prompt).await
 }
 
 /// Handles `POST /account/email/{secret}`.
 pub(crate) async fn confirm(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return Ok(page::see_other(&format!("/account/email/{}", secret(&visitor))));
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return Ok(page::see_other(&format!("/account/email/{}", link_secret(&visitor))));
     }
-    let (lang, random) = (visitor.lang(), visitor.visit.random()?);
+    let (lang, random) = (visitor.lang(), visitor.page.random()?);
     let confirmed = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
-            return Ok(TxDecision::NoWrite(Err(ConfirmError::NoLink)));
+            return Ok(TxDecision::NoWrite(Err(ConfirmEmailChangeError::InvalidLink)));
         };
-        new_address::confirm(tx, &realm, secret(&visitor), random, &visitor.caller)
+        email_change::confirm(tx, &realm, link_secret(&visitor), random, &visitor.caller)
     });
     let outcome = match confirmed.await? {
-        Ok(person) => {
-            let address = person.row.primary_email().map(|email| email.value.as_str()).unwrap_or_default();
-            Outcome::good(lang.with("account-email-done", "address", address))
+        Ok(user) => {
+            let address = user.row.primary_email().map(|email| email.value.as_str()).unwrap_or_default();
+            FlashMessage::success(lang.with("account-email-done", "address", address))
         }
-        Err(ConfirmError::NoLink) => return Err(visitor.visit.fail(PageFault::LinkGone)),
-        Err(ConfirmError::Taken) => Outcome::bad(lang.text("account-email-taken")),
-        Err(ConfirmError::Unfit(_)) => Outcome::bad(lang.text("confirm-not-merged")),
-        Err(ConfirmError::TryLater) => Outcome::bad(lang.text("requests-no-mail")),
+        Err(ConfirmEmailChangeError::InvalidLink) => return Err(visitor.page.fail(PageErrorKind::InvalidLink)),
+        Err(ConfirmEmailChangeError::AddressTaken) => FlashMessage::failure(lang.text("account-email-taken")),
+        Err(ConfirmEmailChangeError::Update(_)) => FlashMessage::failure(lang.text("confirm-not-merged")),
+        Err(ConfirmEmailChangeError::EmailUnavailable) => FlashMessage::failure(lang.text("requests-no-mail")),
     };
-    visitor.tell("/account", outcome).await
+    visitor.redirect_with_outcome("/account", outcome).await
 }

@@ -3,14 +3,14 @@
 use raft_store_core::Timestamp;
 use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
 
-use crate::moment::{self, Moment};
-use crate::text::Lang;
+use crate::time_format::{self, FormattedTime};
+use crate::i18n::Lang;
 
 /// How long before a certificate expires its owner is warned, in seconds.
-const WARNING: u64 = 30 * 24 * 3600;
+const EXPIRY_WARNING_SECONDS: u64 = 30 * 24 * 3600;
 
 /// One identity, as the account page shows it.
-pub(super) struct IdentityLine {
+pub(super) struct IdentityRow {
     /// The localised type, such as "Certificate".
     pub(super) kind: String,
     /// A short distinguishing name: the label that the user or an administrator gave it, or else its own name.
@@ -19,8 +19,8 @@ pub(super) struct IdentityLine {
     pub(super) primary: bool,
     /// The details, as pairs of label and value.
     pub(super) facts: Vec<(String, String)>,
-    pub(super) since: Moment,
-    pub(super) ends: Option<Moment>,
+    pub(super) since: FormattedTime,
+    pub(super) ends: Option<FormattedTime>,
     /// A warning that it expires soon or has expired.
     pub(super) warning: Option<String>,
     /// The path to which the removal form posts.
@@ -30,74 +30,74 @@ pub(super) struct IdentityLine {
 }
 
 /// Lists all of the user's identities, grouped by type.
-pub(super) fn lines(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityLine> {
-    let linked = user.linked.iter().map(|one| linked(lang, one));
-    let several = user.certificates.len() > 1;
-    let certificates = user.certificates.iter().map(|one| certificate(lang, one, several, now));
-    let several = user.ssh_keys.len() > 1;
-    let keys = user.ssh_keys.iter().map(|one| ssh_key(lang, one, several));
+pub(super) fn list_rows(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityRow> {
+    let linked = user.linked.iter().map(|identity| linked_identity_row(lang, identity));
+    let has_several = user.certificates.len() > 1;
+    let certificates = user.certificates.iter().map(|identity| certificate_row(lang, identity, has_several, now));
+    let has_several = user.ssh_keys.len() > 1;
+    let keys = user.ssh_keys.iter().map(|identity| ssh_key_row(lang, identity, has_several));
     linked.chain(certificates).chain(keys).collect()
 }
 
 /// Returns the label, or the fallback if the label is empty.
-fn called(label: &str, otherwise: &str) -> String {
-    if label.is_empty() { otherwise.to_owned() } else { label.to_owned() }
+fn label_or(label: &str, fallback: &str) -> String {
+    if label.is_empty() { fallback.to_owned() } else { label.to_owned() }
 }
 
-fn linked(lang: Lang, one: &LinkedIdentity) -> IdentityLine {
-    IdentityLine {
+fn linked_identity_row(lang: Lang, identity: &LinkedIdentity) -> IdentityRow {
+    IdentityRow {
         kind: lang.text("account-identity-linked"),
-        name: one.subject.clone(),
+        name: identity.subject.clone(),
         primary: false,
-        facts: vec![(lang.text("certificate-issuer"), one.issuer.clone())],
-        since: moment::day(lang, one.created_ms),
+        facts: vec![(lang.text("certificate-issuer"), identity.issuer.clone())],
+        since: time_format::format_date(lang, identity.created_ms),
         ends: None,
         warning: None,
         remove: "/account/logins/remove",
-        fields: vec![("issuer", one.issuer.clone()), ("subject", one.subject.clone())],
+        fields: vec![("issuer", identity.issuer.clone()), ("subject", identity.subject.clone())],
     }
 }
 
-fn certificate(lang: Lang, one: &Certificate, several: bool, now: Timestamp) -> IdentityLine {
-    let ends = one.ends();
-    let warning = ends.and_then(|at| match at.checked_sub(now.seconds()) {
+fn certificate_row(lang: Lang, identity: &Certificate, has_several: bool, now: Timestamp) -> IdentityRow {
+    let expires_at = identity.not_after();
+    let warning = expires_at.and_then(|at| match at.checked_sub(now.seconds()) {
         None => Some(lang.text("account-certificate-ended")),
-        Some(left) if left <= WARNING => {
-            Some(lang.with("account-certificate-ends-soon", "span", moment::span(lang, left)))
+        Some(remaining) if remaining <= EXPIRY_WARNING_SECONDS => {
+            Some(lang.with("account-certificate-ends-soon", "span", time_format::format_duration(lang, remaining)))
         }
         Some(_) => None,
     });
     // Use the slash-separated form that grid tools print.
-    let readable = |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.readable());
-    let subject = readable(&one.subject);
-    IdentityLine {
+    let readable = |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.to_openssl_form());
+    let subject = readable(&identity.subject);
+    IdentityRow {
         kind: lang.text("account-identity-certificate"),
-        name: called(&one.label, subject.rsplit("/CN=").next().unwrap_or_default()),
-        primary: several && one.primary,
+        name: label_or(&identity.label, subject.rsplit("/CN=").next().unwrap_or_default()),
+        primary: has_several && identity.primary,
         facts: vec![
             (lang.text("certificate-subject"), subject),
-            (lang.text("certificate-issuer"), readable(&one.issuer)),
+            (lang.text("certificate-issuer"), readable(&identity.issuer)),
         ],
-        since: moment::day(lang, one.created_ms),
-        ends: ends.map(|at| moment::day(lang, at.saturating_mul(1000))),
+        since: time_format::format_date(lang, identity.created_ms),
+        ends: expires_at.map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
         warning,
         remove: "/account/certificates/remove",
-        fields: vec![("subject", one.subject.clone()), ("issuer", one.issuer.clone())],
+        fields: vec![("subject", identity.subject.clone()), ("issuer", identity.issuer.clone())],
     }
 }
 
 /// Builds the row for an SSH key, with its fingerprint as `ssh-keygen -l` prints it.
-fn ssh_key(lang: Lang, one: &SshKey, several: bool) -> IdentityLine {
-    let algorithm = one.value.split(' ').next().unwrap_or_default();
-    IdentityLine {
+fn ssh_key_row(lang: Lang, identity: &SshKey, has_several: bool) -> IdentityRow {
+    let algorithm = identity.value.split(' ').next().unwrap_or_default();
+    IdentityRow {
         kind: lang.text("account-identity-ssh-key"),
-        name: called(&one.label, algorithm),
-        primary: several && one.primary,
-        facts: vec![(lang.text("account-identity-fingerprint"), format!("{algorithm} SHA256:{}", one.fingerprint))],
-        since: moment::day(lang, one.created_ms),
+        name: label_or(&identity.label, algorithm),
+        primary: has_several && identity.primary,
+        facts: vec![(lang.text("account-identity-fingerprint"), format!("{algorithm} SHA256:{}", identity.fingerprint))],
+        since: time_format::format_date(lang, identity.created_ms),
         ends: None,
         warning: None,
         remove: "/account/ssh-keys/remove",
-        fields: vec![("fingerprint", one.fingerprint.clone())],
+        fields: vec![("fingerprint", identity.fingerprint.clone())],
     }
 }

@@ -7,57 +7,57 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::refusal::RefusalKind;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::rejection::RejectionKind;
 use woad_identity::{realm, signin};
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 use zeroize::Zeroizing;
 
-use super::show::{Said, draw};
+use super::show::{AccountPageState, render};
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::{login, logout, moment, new_password, page};
+use crate::form_errors::FormErrors;
+use crate::{login, logout, time_format, new_password, page};
 
 const CURRENT: &str = "current";
 
 /// Changes the user's password. This terminates all their sessions, so they sign in again with the new one.
-pub(crate) async fn change(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, Said::default()).await;
+pub(crate) async fn change_password(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, AccountPageState::default()).await;
     }
-    let (visit, person) = (&visitor.visit, visitor.session.user());
+    let (visit, user) = (&visitor.page, visitor.session.user());
     let current = Zeroizing::new(visit.call.form.get(CURRENT).unwrap_or_default().to_owned());
-    let mut faults = Faults::none();
+    let mut errors = FormErrors::empty();
     if current.is_empty() {
-        faults.add(CURRENT, visit.lang.text("password-need-current"));
+        errors.push(CURRENT, visit.lang.text("password-need-current"));
     }
-    let new = match new_password::of_form(visit, &person.row, faults) {
+    let new = match new_password::validate_form(visit, &user.row, errors) {
         Ok(new) => new,
-        Err(faults) => {
-            return draw(&visitor, Said { status: StatusCode::BAD_REQUEST, faults, ..Said::default() }).await;
+        Err(errors) => {
+            return render(&visitor, AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() }).await;
         }
     };
-    let attempt = match login::begin(visit, &person.row.user_name).await? {
+    let attempt = match login::begin_attempt(visit, &user.row.user_name).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
-            login::note(visit, RefusalKind::SignInDelayed, Some(person.key.1));
-            let refusal = Some(moment::try_later(visit.lang, throttled.retry_after));
-            let said = Said { status: StatusCode::TOO_MANY_REQUESTS, refusal, ..Said::default() };
-            let mut response = draw(&visitor, said).await?;
-            page::retry_after(&mut response, throttled.retry_after);
+            login::record_rejection(visit, RejectionKind::SignInDelayed, Some(user.key.1));
+            let error = Some(time_format::try_later_message(visit.lang, throttled.retry_after));
+            let state = AccountPageState { status: StatusCode::TOO_MANY_REQUESTS, refusal: error, ..AccountPageState::default() };
+            let mut response = render(&visitor, state).await?;
+            page::set_retry_after(&mut response, throttled.retry_after);
             return Ok(response);
         }
     };
-    let proof = login::prove(visit, &attempt, current.clone()).await?;
+    let proof = login::verify_password(visit, &attempt, current.clone()).await?;
     if !proof.verified {
-        login::note(visit, RefusalKind::SignIn, Some(person.key.1));
-        let faults = Faults::one(CURRENT, visit.lang.text("account-wrong-password"));
-        return draw(&visitor, Said { status: StatusCode::FORBIDDEN, faults, ..Said::default() }).await;
+        login::record_rejection(visit, RejectionKind::SignIn, Some(user.key.1));
+        let errors = FormErrors::single(CURRENT, visit.lang.text("account-wrong-password"));
+        return render(&visitor, AccountPageState { status: StatusCode::FORBIDDEN, faults: errors, ..AccountPageState::default() }).await;
     }
-    if !attempt.may_become(&current, &new) {
-        let faults = Faults::one("password", visit.lang.text("password-temporary"));
-        return draw(&visitor, Said { status: StatusCode::BAD_REQUEST, faults, ..Said::default() }).await;
+    if !attempt.can_replace_password(&current, &new) {
+        let errors = FormErrors::single("password", visit.lang.text("password-temporary"));
+        return render(&visitor, AccountPageState { status: StatusCode::BAD_REQUEST, faults: errors, ..AccountPageState::default() }).await;
     }
     let new = new_password::hash(visit, new).await?;
     let changed = visitor.transact(|tx| {
@@ -65,7 +65,7 @@ pub(crate) async fn change(services: Services, call: PageCall) -> Result<Respons
         Ok(signin::change_password(tx, &realm, &attempt, &proof, &new, &visitor.caller)?.map(|changed| changed.is_ok()))
     });
     if !changed.await? {
-        return Err(visit.fail(PageFault::Stale));
+        return Err(visit.fail(PageErrorKind::Stale));
     }
-    Ok(logout::cleared(page::see_other(&login::with_new_password(&person.row.user_name))))
+    Ok(logout::clear_session_cookie(page::see_other(&login::url_after_password_change(&user.row.user_name))))
 }

@@ -3,17 +3,17 @@
 
 use raft_store_core::Read as _;
 use woad_identity::access;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::come_back;
+use crate::login_redirect;
 use crate::error::PageError;
 
 /// Sends a user who has not signed in recently to sign in again and return. For filling in the form, they get the same
 /// amount of time again.
-pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {
+pub(super) async fn require(visitor: &AuthenticatedRequest) -> Result<(), PageError> {
     let now = visitor.read(|view| Ok(view.now())).await?;
     if access::can_add_credential(&visitor.session, now, !visitor.form().parameters().is_empty()) {
         return Ok(());
     }
-    Err(PageError::instead(come_back::reauthenticate(&visitor.visit).await?))
+    Err(PageError::from_response(login_redirect::reauthenticate(&visitor.page).await?))
 }

@@ -4,39 +4,39 @@ use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Read as _, View};
-use woad_enrolment::new_address;
+use raft_store_core::{AbortError, Read as _, View};
+use woad_enrolment::email_change;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
-use woad_identity::{factor, rules, signin};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::visitor::Visitor;
+use woad_identity::access::Permission;
+use woad_identity::{factor, aup, signin};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::identities::{self, IdentityLine};
-use super::person::Person;
+use super::identities::{self, IdentityRow};
+use super::summary::UserSummary;
 use super::profile;
-use super::sessions::SessionLine;
+use super::sessions::SessionRow;
 use crate::error::PageError;
-use crate::factor::OwnFactors;
-use crate::faults::Faults;
+use crate::factor::FactorsView;
+use crate::form_errors::FormErrors;
 use crate::html::plain;
-use crate::login::provider::{self, Button};
-use crate::rules::standing;
-use crate::shell::Shell;
+use crate::login::provider::{self, ProviderButton};
+use crate::aup::signature_status;
+use crate::layout::PageLayout;
 use crate::{certificate, new_password, page, support};
 
 #[derive(Template)]
 #[template(path = "account.html")]
-struct AccountTemplate {
-    shell: Shell,
+struct AccountPage {
+    shell: PageLayout,
     /// An error that does not concern the new password.
     wrong: Option<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
-    person: Person,
+    person: UserSummary,
     /// The user's status regarding the acceptable use policy, if the realm has one.
     rules: Option<String>,
     /// That status, if the user has to sign soon.
@@ -46,39 +46,39 @@ struct AccountTemplate {
     /// Whether the user may change their email address.
     can_move: bool,
     /// The user's second factors; `None` if second factors are not available yet.
-    factors: Option<OwnFactors>,
-    identities: Vec<IdentityLine>,
+    factors: Option<FactorsView>,
+    identities: Vec<IdentityRow>,
     /// Whether this browser's certificate can be linked.
     can_link: bool,
     /// The providers at which an account can be linked.
-    providers: Vec<Button>,
-    sessions: Vec<SessionLine>,
+    providers: Vec<ProviderButton>,
+    sessions: Vec<SessionRow>,
     hint: String,
     /// Tells a user without a password whom to ask for one.
     ask: Safe<String>,
 }
 
-impl AccountTemplate {
+impl AccountPage {
     /// Returns whether the password form is expanded, which it is when it has errors.
-    const fn at_password(&self) -> bool {
+    const fn should_focus_password(&self) -> bool {
         self.refusal.is_some() || !self.faults.is_empty()
     }
 }
 
 /// The HTTP status and the messages of the account page.
 #[derive(Default)]
-pub(crate) struct Said {
+pub(crate) struct AccountPageState {
     pub(crate) status: StatusCode,
     /// An error that does not concern the new password.
     pub(crate) wrong: Option<String>,
     /// The reason why a new password was rejected.
     pub(crate) refusal: Option<String>,
-    pub(crate) faults: Faults,
+    pub(crate) faults: FormErrors,
 }
 
-/// Returns the success message for the action in the `done` query parameter.
-fn done(visitor: &Visitor) -> Option<Outcome> {
-    let key = match visitor.asked("done") {
+/// Returns the success message for the action in the `success_message` query parameter.
+fn success_message(visitor: &AuthenticatedRequest) -> Option<FlashMessage> {
+    let key = match visitor.query_param("done") {
         "session" => "account-done-session",
         "approval" => "account-done-approval",
         "certificate" => "account-done-certificate",
@@ -91,49 +91,49 @@ fn done(visitor: &Visitor) -> Option<Outcome> {
         "rules" => "account-done-rules",
         _ => return None,
     };
-    Some(Outcome::good(visitor.lang().text(key)))
+    Some(FlashMessage::success(visitor.lang().text(key)))
 }
 
 /// Handles `GET /account`: shows the signed-in user's account page.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    draw(&visitor, Said::default()).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    render(&visitor, AccountPageState::default()).await
 }
 
 /// Renders the page from a single view.
-pub(crate) async fn draw(visitor: &Visitor, said: Said) -> Result<Response, PageError> {
-    let template = visitor.read(|view| template(visitor, view)).await?;
-    let shell = Shell { failed: said.status.is_client_error(), ..template.shell };
-    let Said { status, wrong, refusal, faults } = said;
-    Ok(page::show_console(status, &AccountTemplate { shell, wrong, refusal, faults, ..template }))
+pub(crate) async fn render(visitor: &AuthenticatedRequest, state: AccountPageState) -> Result<Response, PageError> {
+    let template = visitor.read(|view| build_page(visitor, view)).await?;
+    let shell = PageLayout { failed: state.status.is_client_error(), ..template.shell };
+    let AccountPageState { status, wrong: general_error, refusal: error, faults: errors } = state;
+    Ok(page::render_console(status, &AccountPage { shell, wrong: general_error, refusal: error, faults: errors, ..template }))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>) -> Result<AccountTemplate, Abort> {
-    let (lang, visit, session) = (visitor.lang(), &visitor.visit, &visitor.session);
-    let (realm, user, id) = (&visit.call.realm, session.user(), visitor.id());
-    let seen = visitor.see(view, Right::ActFor(id))?;
-    let shell = visitor.shell(view, Place::Account)?;
-    let rules = rules::get(view, &realm.key)?.map(|rules| standing(lang, &rules, &user.row, view.now()));
-    Ok(AccountTemplate {
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>) -> Result<AccountPage, AbortError> {
+    let (lang, visit, session) = (visitor.lang(), &visitor.page, &visitor.session);
+    let (realm, user, id) = (&visit.call.realm, session.user(), visitor.user_id());
+    let access = visitor.authorize_read(view, Permission::ManageSessions(id))?;
+    let shell = visitor.shell(view, MenuSection::Account)?;
+    let aup = aup::get(view, &realm.key)?.map(|aup| signature_status(lang, &aup, &user.row, view.now()));
+    Ok(AccountPage {
         wrong: None,
         refusal: None,
-        faults: Faults::none(),
+        faults: FormErrors::empty(),
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        person: Person::of(lang, &user.row, &seen.roles_of(user)?, seen.has_password(id)?),
-        rules_due: rules.as_ref().filter(|rules| rules.is_due).map(|rules| rules.words.clone()),
-        rules: rules.filter(|rules| !rules.is_due).map(|rules| rules.words),
-        can_edit: profile::is_offered(&realm.row),
-        can_move: new_address::is_offered(&realm.row),
-        factors: factor::are_available(view).then_some(OwnFactors::of(lang, &seen.factors(id)?)),
-        identities: identities::lines(lang, &user.row, view.now()),
-        providers: provider::buttons(&visitor.visit, view, None, None)?,
-        can_link: signin::takes_certificates(view) && certificate::offered(visit).is_some(),
-        sessions: seen.sessions(id)?.iter().map(|stored| SessionLine::of(lang, stored, session, view.now())).collect(),
+        person: UserSummary::new(lang, &user.row, &access.user_roles(user)?, access.has_password(id)?),
+        rules_due: aup.as_ref().filter(|aup| aup.is_due).map(|aup| aup.words.clone()),
+        rules: aup.filter(|aup| !aup.is_due).map(|aup| aup.words),
+        can_edit: profile::is_editable(&realm.row),
+        can_move: email_change::is_available(&realm.row),
+        factors: factor::is_available(view).then_some(FactorsView::new(lang, &access.factors(id)?)),
+        identities: identities::list_rows(lang, &user.row, view.now()),
+        providers: provider::list_buttons(&visitor.page, view, None, None)?,
+        can_link: signin::accepts_certificates(view) && certificate::certificate_host(visit).is_some(),
+        sessions: access.sessions(id)?.iter().map(|stored| SessionRow::new(lang, stored, session, view.now())).collect(),
         hint: new_password::hint(lang, &realm.row),
         ask: if session.user().row.managed.is_some() {
             plain(&lang.text("provider-password"))
         } else {
-            support::ask(
+            support::contact_message(
                 lang,
                 &realm.row,
                 &shell.organisation,
@@ -141,6 +141,6 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<AccountTemplate, Abort
                 "account-password-none-general",
             )
         },
-        shell: Shell { outcome: shell.outcome.or_else(|| done(visitor)), ..shell },
+        shell: PageLayout { outcome: shell.outcome.or_else(|| success_message(visitor)), ..shell },
     })
 }

@@ -3,57 +3,57 @@
 use axum::response::Response;
 use url::form_urlencoded::Serializer;
 use woad_http::host;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::realm::HostName;
 
 use crate::error::PageError;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 /// The parameter with the host and port that the user came from.
 const FROM: &str = "from";
 
 /// The origin of a request on the port where browsers are asked for a certificate.
-pub(super) struct Place {
+pub(super) struct ReturnHost {
     /// The host that the user came from, if that is another port or host name of the realm.
     pub(super) from: Option<HostName>,
 }
 
-impl Place {
+impl ReturnHost {
     /// Returns the URL of one of our pages on the host that the user came from.
-    pub(super) fn back(&self, path: &str) -> String {
+    pub(super) fn url_for(&self, path: &str) -> String {
         self.from.as_ref().map_or_else(|| path.to_owned(), |from| format!("https://{}{path}", from.as_str()))
     }
 }
 
 /// Returns the host at which this user can present a certificate, if that is possible at all.
-pub(crate) fn offered(visit: &Visit) -> Option<HostName> {
-    let here = host::host(&visit.call.parts).ok()?;
-    visit.services.certificates.as_ref()?.entrance(&visit.call.realm.row, &here)
+pub(crate) fn certificate_host(visit: &PageRequest) -> Option<HostName> {
+    let current_host = host::from_parts(&visit.call.parts).ok()?;
+    visit.services.certificates.as_ref()?.login_host(&visit.call.realm.row, &current_host)
 }
 
 /// Returns the request's origin, or a redirect to the port where browsers are asked for a certificate if the page was
 /// opened on another port.
-pub(super) fn arrive(visit: &Visit) -> Result<Result<Place, Response>, PageError> {
-    let nowhere = || visit.fail(PageFault::NotFound);
-    let here = host::host(&visit.call.parts).map_err(|_| nowhere())?;
-    let there = offered(visit).ok_or_else(nowhere)?;
-    if here == there {
-        return Ok(Ok(Place { from: from(&visit.call, &here) }));
+pub(super) fn require_certificate_port(visit: &PageRequest) -> Result<Result<ReturnHost, Response>, PageError> {
+    let not_found = || visit.fail(PageErrorKind::NotFound);
+    let current_host = host::from_parts(&visit.call.parts).map_err(|_| not_found())?;
+    let target_host = certificate_host(visit).ok_or_else(not_found)?;
+    if current_host == target_host {
+        return Ok(Ok(ReturnHost { from: parse_return_host(&visit.call, &current_host) }));
     }
     let mut query = Serializer::new(String::new());
-    query.append_pair(FROM, here.as_str());
+    query.append_pair(FROM, current_host.as_str());
     if let Some(text) = visit.call.query.get("continue") {
         query.append_pair("continue", text);
     }
     let path = visit.call.parts.uri.path();
-    Ok(Err(page::see_other(&format!("https://{}{path}?{}", there.as_str(), query.finish()))))
+    Ok(Err(page::see_other(&format!("https://{}{path}?{}", target_host.as_str(), query.finish()))))
 }
 
 /// Parses the `from` parameter. Only the realm's own hosts are accepted, so that no link can redirect users from here
 /// to another site.
-fn from(call: &PageCall, here: &HostName) -> Option<HostName> {
+fn parse_return_host(call: &PageCall, current_host: &HostName) -> Option<HostName> {
     let text = call.form.get(FROM).or_else(|| call.query.get(FROM))?;
-    let from = HostName::parse(text).ok().filter(|from| from != here)?;
+    let from = HostName::parse(text).ok().filter(|from| from != current_host)?;
     call.realm.row.hosts.iter().any(|own| own == from.as_str()).then_some(from)
 }

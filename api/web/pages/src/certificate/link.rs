@@ -4,86 +4,86 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, Read as _};
 use woad_http::Services;
-use woad_http::page::{OwnFormCall, PageCall};
+use woad_http::page::{CsrfCheckedCall, PageCall};
 use woad_identity::access;
 use woad_identity::session::LiveSession;
-use woad_identity::user::{self, CertificateIdentity, LinkError};
-use woad_ui::menu::{Menu, Place as Here};
+use woad_identity::user::{self, CertificateIdentity, LinkIdentityError};
+use woad_ui::menu::{Menu, MenuSection as Here};
 
-use super::entrance::{Place, arrive};
-use super::presented::{Refusal, presented};
-use super::{Words, draw};
+use super::tls_port::{ReturnHost, require_certificate_port};
+use super::presented::{CertificateRejection, validate_presented};
+use super::{CertificatePageText, render};
 use crate::error::PageError;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// Handles `GET /account/certificate`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
-    match enter(&visit).await? {
-        Ok((place, session)) => answer(&visit, &place, &session, presented(&visit)?).await,
-        Err(elsewhere) => Ok(elsewhere),
+    let visit = PageRequest::new(services, call);
+    match require_recent_session(&visit).await? {
+        Ok((origin, session)) => render_link_page(&visit, &origin, &session, validate_presented(&visit)?).await,
+        Err(redirect) => Ok(redirect),
     }
 }
 
 /// Handles `POST /account/certificate`.
-pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (place, session) = match enter(&visit).await? {
-        Ok(entered) => entered,
-        Err(elsewhere) => return Ok(elsewhere),
+pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (origin, session) = match require_recent_session(&visit).await? {
+        Ok(context) => context,
+        Err(redirect) => return Ok(redirect),
     };
-    let certificate = match presented(&visit)? {
+    let certificate = match validate_presented(&visit)? {
         Ok(certificate) => certificate,
-        refused => return answer(&visit, &place, &session, refused).await,
+        rejected => return render_link_page(&visit, &origin, &session, rejected).await,
     };
     let (realm, user, caller) = (&visit.call.realm.key, session.user().key.1, visit.call.caller(Some(&session)));
     let linked = visit.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
     let key = match linked {
-        Ok(_) => return Ok(page::see_other(&place.back("/account?done=certificate"))),
+        Ok(_) => return Ok(page::see_other(&origin.url_for("/account?done=certificate"))),
         // The page does not reveal which user has linked it.
-        Err(LinkError::Taken(_)) => "certificate-taken",
-        Err(LinkError::TooMany(_)) => "certificate-too-many",
+        Err(LinkIdentityError::Taken(_)) => "certificate-taken",
+        Err(LinkIdentityError::TooMany(_)) => "certificate-too-many",
         Err(_) => "certificate-refused",
     };
-    let refusal = Refusal::new(visit.lang, key, "not_linked");
-    answer(&visit, &place, &session, Err((StatusCode::CONFLICT, refusal))).await
+    let rejection = CertificateRejection::new(visit.lang, key, "not_linked");
+    render_link_page(&visit, &origin, &session, Err((StatusCode::CONFLICT, rejection))).await
 }
 
 /// Returns the session of a user who signed in recently. Other users are redirected to sign in.
-async fn enter(visit: &Visit) -> Result<Result<(Place, LiveSession), Response>, PageError> {
-    let place = match arrive(visit)? {
-        Ok(place) => place,
-        Err(elsewhere) => return Ok(Err(elsewhere)),
+async fn require_recent_session(visit: &PageRequest) -> Result<Result<(ReturnHost, LiveSession), Response>, PageError> {
+    let origin = match require_certificate_port(visit)? {
+        Ok(origin) => origin,
+        Err(redirect) => return Ok(Err(redirect)),
     };
     let session = visit.view(Freshness::Linearizable, |view| Ok((visit.session(view)?, view.now()))).await?;
     Ok(match session {
-        (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((place, session)),
-        (Some(_), _) => Err(page::see_other(&place.back("/login?done=again"))),
-        (None, _) => Err(page::see_other(&place.back("/login"))),
+        (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((origin, session)),
+        (Some(_), _) => Err(page::see_other(&origin.url_for("/login?done=again"))),
+        (None, _) => Err(page::see_other(&origin.url_for("/login"))),
     })
 }
 
-async fn answer(
-    visit: &Visit,
-    place: &Place,
+async fn render_link_page(
+    visit: &PageRequest,
+    origin: &ReturnHost,
     session: &LiveSession,
-    found: Result<CertificateIdentity, (StatusCode, Refusal)>,
+    found: Result<CertificateIdentity, (StatusCode, CertificateRejection)>,
 ) -> Result<Response, PageError> {
-    let words = Words {
+    let text = CertificatePageText {
         title: "certificate-link-title",
         question: visit.lang.with("certificate-link-words", "user", session.user().row.user_name.as_str()),
         submit: "certificate-link-submit",
-        other: (place.back("/account"), "certificate-link-other"),
+        other: (origin.url_for("/account"), "certificate-link-other"),
     };
     let (realm, caller) = ((&visit.call.realm.key, visit.lang), visit.call.caller(Some(session)));
     let menu = visit.view(Freshness::Linearizable, |view| {
-        let beside = place.from.is_none();
-        beside.then(|| Menu::of(view, realm, (session, &caller), Some(Here::Account))).transpose()
+        let is_same_host = origin.from.is_none();
+        is_same_host.then(|| Menu::for_session(view, realm, (session, &caller), Some(Here::Account))).transpose()
     });
     let menu = menu.await?;
-    draw(visit, place, menu, None, found.as_ref().map_err(Clone::clone), words).await
+    render(visit, origin, menu, None, found.as_ref().map_err(Clone::clone), text).await
 }

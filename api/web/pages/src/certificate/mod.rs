@@ -6,15 +6,15 @@
 //! it. Afterwards the user returns to the port they came from. Cookies apply to all ports of a host, so the session is
 //! the same.
 
-mod entrance;
+mod tls_port;
 mod link;
 mod presented;
 mod sign_in;
 mod unlink;
 
-pub(crate) use entrance::offered;
+pub(crate) use tls_port::certificate_host;
 pub(crate) use link::{show as show_link, submit as link};
-pub(crate) use presented::own;
+pub(crate) use presented::browser_certificate;
 pub(crate) use sign_in::{show as show_sign_in, submit as sign_in};
 pub(crate) use unlink::unlink;
 
@@ -27,20 +27,20 @@ use woad_identity::user::CertificateIdentity;
 use woad_ui::menu::Menu;
 
 use crate::error::PageError;
-use crate::moment::{self, Moment};
+use crate::time_format::{self, FormattedTime};
 use crate::page;
-use crate::shell::Shell;
-use crate::visit::Visit;
-use entrance::Place;
-use presented::Refusal;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use tls_port::ReturnHost;
+use presented::CertificateRejection;
 
 #[derive(Template)]
 #[template(path = "certificate.html")]
-struct CertificateTemplate {
-    shell: Shell,
+struct CertificatePage {
+    shell: PageLayout,
     title: String,
-    refusal: Option<Refusal>,
-    certificate: Option<Shown>,
+    refusal: Option<CertificateRejection>,
+    certificate: Option<CertificateView>,
     question: String,
     submit: String,
     csrf: String,
@@ -51,14 +51,14 @@ struct CertificateTemplate {
 }
 
 /// A certificate in human-readable form.
-struct Shown {
+struct CertificateView {
     subject: String,
     issuer: String,
-    ends: Option<Moment>,
+    ends: Option<FormattedTime>,
 }
 
 /// The texts that a page shows along with the certificate.
-struct Words {
+struct CertificatePageText {
     title: &'static str,
     /// The description of what the form does.
     question: String,
@@ -69,42 +69,42 @@ struct Words {
 /// Renders the page, with a form unless there is an error. It has the navigation menu if a user is signed in, unless
 /// they came from another port: the menu's links would keep them on this port, where their browser presents its
 /// certificate every time.
-async fn draw(
-    visit: &Visit,
-    place: &Place,
+async fn render(
+    visit: &PageRequest,
+    origin: &ReturnHost,
     menu: Option<Menu>,
     continuation: Option<&str>,
-    found: Result<&CertificateIdentity, (StatusCode, Refusal)>,
-    words: Words,
+    found: Result<&CertificateIdentity, (StatusCode, CertificateRejection)>,
+    text: CertificatePageText,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
-    let binding = visit.bind().await?;
+    let binding = visit.bind_csrf().await?;
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let (status, certificate, refusal) = match found {
+    let (status, certificate, rejection) = match found {
         Ok(certificate) => (StatusCode::OK, Some(certificate), None),
-        Err((status, refusal)) => (status, None, Some(refusal)),
+        Err((status, rejection)) => (status, None, Some(rejection)),
     };
-    let template = CertificateTemplate {
-        shell: Shell { failed: refusal.is_some(), menu, ..shell },
-        title: lang.text(words.title),
-        refusal,
-        certificate: certificate.map(|certificate| Shown {
-            subject: certificate.subject.readable(),
-            issuer: certificate.issuer.readable(),
-            ends: certificate.ends().map(|at| moment::day(lang, at.saturating_mul(1000))),
+    let template = CertificatePage {
+        shell: PageLayout { failed: rejection.is_some(), menu, ..shell },
+        title: lang.text(text.title),
+        refusal: rejection,
+        certificate: certificate.map(|certificate| CertificateView {
+            subject: certificate.subject.to_openssl_form(),
+            issuer: certificate.issuer.to_openssl_form(),
+            ends: certificate.not_after().map(|at| time_format::format_date(lang, at.saturating_mul(1000))),
         }),
-        question: words.question,
-        submit: lang.text(words.submit),
+        question: text.question,
+        submit: lang.text(text.submit),
         csrf: binding.proof,
-        from: place.from.as_ref().map(|from| from.as_str().to_owned()),
+        from: origin.from.as_ref().map(|from| from.as_str().to_owned()),
         continuation: continuation.map(str::to_owned),
-        other: (words.other.0, lang.text(words.other.1)),
+        other: (text.other.0, lang.text(text.other.1)),
     };
     if template.shell.menu.is_some() {
-        return Ok(page::show_console(status, &template));
+        return Ok(page::render_console(status, &template));
     }
     // The response to the form redirects to another port, which browsers treat as another site here.
-    let mut response = page::show_leading(status, &template, place.from.is_some() || continuation.is_some());
+    let mut response = page::render_redirecting(status, &template, origin.from.is_some() || continuation.is_some());
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

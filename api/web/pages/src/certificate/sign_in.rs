@@ -3,141 +3,141 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
-use woad_http::page::{OwnFormCall, PageCall, PageFault};
-use woad_http::{REFUSED_SIGN_IN, Services, cookie};
-use woad_identity::obstacle::Obstacle;
-use woad_identity::presented::Presented;
-use woad_identity::refusal::RefusalKind;
+use woad_http::page::{CsrfCheckedCall, PageCall, PageErrorKind};
+use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
+use woad_identity::access_blocker::AccessBlocker;
+use woad_identity::credential::PresentedCredential;
+use woad_identity::rejection::RejectionKind;
 use woad_identity::session::Amr;
-use woad_identity::signin::{CertificateRefused, Progress};
+use woad_identity::signin::{CertificateSignInError, SignInProgress};
 use woad_identity::user::CertificateIdentity;
 use woad_identity::{realm, signin};
 
-use super::entrance::{Place, arrive};
-use super::presented::{Refusal, presented};
-use super::{Words, draw};
+use super::tls_port::{ReturnHost, require_certificate_port};
+use super::presented::{CertificateRejection, validate_presented};
+use super::{CertificatePageText, render};
 use crate::error::PageError;
 use crate::identity_source::confirm_user;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 use crate::{language, login};
 
-type Found = Result<CertificateIdentity, (StatusCode, Refusal)>;
+type CertificateResult = Result<CertificateIdentity, (StatusCode, CertificateRejection)>;
 
 /// Returns the connection's certificate, unless the user's identity source no longer lists the user.
-async fn confirmed_certificate(visit: &Visit) -> Result<Found, PageError> {
-    let found = presented(visit)?;
+async fn confirmed_certificate(visit: &PageRequest) -> Result<CertificateResult, PageError> {
+    let found = validate_presented(visit)?;
     if let Ok(certificate) = &found
-        && !confirm_user(visit, Presented::Certificate(certificate)).await?
+        && !confirm_user(visit, PresentedCredential::Certificate(certificate)).await?
     {
-        let reason = CertificateRefused::Stopped(Obstacle::Unconfirmed);
-        return Ok(Err((StatusCode::FORBIDDEN, Refusal::of_sign_in(visit.lang, reason, certificate))));
+        let reason = CertificateSignInError::UserBlocked(AccessBlocker::Unconfirmed);
+        return Ok(Err((StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, reason, certificate))));
     }
     Ok(found)
 }
 
 /// Handles `GET /login/certificate`: shows which user the certificate would sign in.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let place = match arrive(&visit)? {
-        Ok(place) => place,
-        Err(elsewhere) => return Ok(elsewhere),
+    let mut visit = PageRequest::new(services, call);
+    let origin = match require_certificate_port(&visit)? {
+        Ok(origin) => origin,
+        Err(redirect) => return Ok(redirect),
     };
-    let onwards = onwards(&mut visit, |call| call.query.get("continue")).await?;
+    let return_target = load_return_target(&mut visit, |call| call.query.get("continue")).await?;
     let (found, user_name) = match confirmed_certificate(&visit).await? {
         Ok(certificate) => {
             let realm = &visit.call.realm.key;
             let owner = visit
-                .view(Freshness::Linearizable, |view| signin::owner_of_certificate(view, realm, &certificate))
+                .view(Freshness::Linearizable, |view| signin::certificate_owner_name(view, realm, &certificate))
                 .await?;
             match owner {
                 Ok(user_name) => (Ok(certificate), user_name),
-                Err(refused) => (
-                    Err((StatusCode::FORBIDDEN, Refusal::of_sign_in(visit.lang, refused, &certificate))),
+                Err(rejected) => (
+                    Err((StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate))),
                     String::new(),
                 ),
             }
         }
-        Err(refused) => (Err(refused), String::new()),
+        Err(rejected) => (Err(rejected), String::new()),
     };
-    answer(&visit, &place, onwards.as_ref(), found, &user_name).await
+    render_sign_in_page(&visit, &origin, return_target.as_ref(), found, &user_name).await
 }
 
 /// Handles `POST /login/certificate`: creates a session.
-pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let place = match arrive(&visit)? {
-        Ok(place) => place,
-        Err(elsewhere) => return Ok(elsewhere),
+pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
+    let mut visit = PageRequest::new(services, call);
+    let origin = match require_certificate_port(&visit)? {
+        Ok(origin) => origin,
+        Err(redirect) => return Ok(redirect),
     };
-    let onwards = onwards(&mut visit, |call| call.form.get("continue")).await?;
+    let return_target = load_return_target(&mut visit, |call| call.form.get("continue")).await?;
     let certificate = match confirmed_certificate(&visit).await? {
         Ok(certificate) => certificate,
-        refused => return answer(&visit, &place, onwards.as_ref(), refused, "").await,
+        rejected => return render_sign_in_page(&visit, &origin, return_target.as_ref(), rejected, "").await,
     };
-    let (token, new) = login::new_session(&visit, vec![Amr::Certificate], onwards.as_ref().map(Onwards::text))?;
+    let (token, session) = login::new_session(&visit, vec![Amr::Certificate], return_target.as_ref().map(ReturnTarget::continuation))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
-    let done = visit
+    let result = visit
         .transact(|tx| {
             let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
-            Ok(signin::with_certificate(tx, &realm, &certificate, &new, device, &caller)?.map(Some))
+            Ok(signin::with_certificate(tx, &realm, &certificate, &session, device, &caller)?.map(Some))
         })
         .await?;
-    match done.ok_or_else(|| visit.fail(PageFault::Stale))? {
+    match result.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(progress) => {
-            visit.services.metrics.certificate_sign_in(match progress {
-                Progress::SignedIn(_) => "signed_in",
-                Progress::Missing(_) => "incomplete",
+            visit.services.metrics.record_certificate_sign_in(match progress {
+                SignInProgress::SignedIn(_) => "signed_in",
+                SignInProgress::ActionRequired(_) => "incomplete",
             });
-            Ok(login::go_on(&visit, &token, &progress, onwards.as_ref(), |path| place.back(path)))
+            Ok(login::redirect_after_login(&visit, &token, &progress, return_target.as_ref(), |path| origin.url_for(path)))
         }
-        Err(refused) => {
-            let refusal = (StatusCode::FORBIDDEN, Refusal::of_sign_in(visit.lang, refused, &certificate));
-            answer(&visit, &place, onwards.as_ref(), Err(refusal), "").await
+        Err(rejected) => {
+            let rejection = (StatusCode::FORBIDDEN, CertificateRejection::from_sign_in_denial(visit.lang, rejected, &certificate));
+            render_sign_in_page(&visit, &origin, return_target.as_ref(), Err(rejection), "").await
         }
     }
 }
 
 /// Opens the return target that waits for the sign-in, if there is one.
-async fn onwards(
-    visit: &mut Visit,
+async fn load_return_target(
+    visit: &mut PageRequest,
     text: impl Fn(&PageCall) -> Option<&str> + Send + Sync,
-) -> Result<Option<Onwards>, PageError> {
+) -> Result<Option<ReturnTarget>, PageError> {
     let Some(text) = text(&visit.call) else { return Ok(None) };
-    let found = visit.view(Freshness::Local, |view| Onwards::open(view, &visit.call.realm, text)).await?;
-    let onwards = found.ok_or_else(|| visit.fail(PageFault::Stale))?;
-    visit.speak(onwards.ui_locales());
-    Ok(Some(onwards))
+    let found = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, text)).await?;
+    let return_target = found.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    visit.set_language(return_target.ui_locales());
+    Ok(Some(return_target))
 }
 
-async fn answer(
-    visit: &Visit,
-    place: &Place,
-    onwards: Option<&Onwards>,
-    found: Found,
+async fn render_sign_in_page(
+    visit: &PageRequest,
+    origin: &ReturnHost,
+    return_target: Option<&ReturnTarget>,
+    found: CertificateResult,
     user_name: &str,
 ) -> Result<Response, PageError> {
-    if let Err((_, refusal)) = &found {
+    if let Err((_, rejection)) = &found {
         tracing::info!(
-            "@type" = REFUSED_SIGN_IN,
+            "@type" = AUTH_FAILURE_EVENT,
             category = "AUTHENTICATION",
-            reason = refusal.reason,
-            detail = refusal.detail,
+            reason = rejection.reason,
+            detail = rejection.detail,
             "certificate sign-in rejected"
         );
-        visit.services.metrics.certificate_sign_in(refusal.reason);
-        login::note(visit, RefusalKind::SignIn, None);
+        visit.services.metrics.record_certificate_sign_in(rejection.reason);
+        login::record_rejection(visit, RejectionKind::SignIn, None);
     }
-    let login = place.back(&onwards.map_or_else(|| "/login".to_owned(), Onwards::login));
-    let words = Words {
+    let login = origin.url_for(&return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url));
+    let words = CertificatePageText {
         title: "certificate-sign-in-title",
         question: visit.lang.with("certificate-sign-in-words", "user", user_name),
         submit: "login-submit",
         other: (login, "certificate-sign-in-other"),
     };
-    let text = onwards.map(Onwards::text);
-    draw(visit, place, None, text, found.as_ref().map_err(Clone::clone), words).await
+    let text = return_target.map(ReturnTarget::continuation);
+    render(visit, origin, None, text, found.as_ref().map_err(Clone::clone), words).await
 }

@@ -3,28 +3,28 @@
 use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::user::{self, CertificateIdentity, UnlinkOwnError};
-use woad_ui::visitor::Visitor;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::user::{self, CertificateIdentity, UnlinkOwnIdentityError};
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::account::{Said, draw};
+use crate::account::{AccountPageState, render};
 use crate::error::PageError;
 use crate::page;
 
 /// Unlinks one of the user's certificates. If it is not theirs, nothing happens and the response is the same.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
         return Ok(page::see_other("/account"));
     }
     let field = |name| visitor.form().get(name).unwrap_or_default();
     let identity = CertificateIdentity::from_names(field("subject"), field("issuer"));
-    let identity = identity.map_err(|_| visitor.visit.fail(PageFault::BadRequest))?;
-    let (realm, user, caller) = (visitor.realm(), visitor.id(), &visitor.caller);
-    let gone = visitor.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
-    if gone == Err(UnlinkOwnError::LastWayIn) {
-        let wrong = Some(visitor.lang().text("account-certificate-last"));
-        return draw(&visitor, Said { status: StatusCode::CONFLICT, wrong, ..Said::default() }).await;
+    let identity = identity.map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let (realm, user, caller) = (visitor.realm(), visitor.user_id(), &visitor.caller);
+    let result = visitor.transact(|tx| user::unlink_own_certificate(tx, realm, user, &identity, caller)).await?;
+    if result == Err(UnlinkOwnIdentityError::LastSignInMethod) {
+        let general_error = Some(visitor.lang().text("account-certificate-last"));
+        return render(&visitor, AccountPageState { status: StatusCode::CONFLICT, wrong: general_error, ..AccountPageState::default() }).await;
     }
     Ok(page::see_other("/account?done=unlinked"))
 }

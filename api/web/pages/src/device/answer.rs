@@ -2,39 +2,39 @@
 //! `user_oauth_approval=false`.
 
 use axum::response::Response;
-use woad_http::page::{OwnFormCall, PageFault};
+use woad_http::page::{CsrfCheckedCall, PageErrorKind};
 use woad_http::{DeviceCodeStep, Services};
 use woad_identity::device::{self, UserCode};
 use woad_identity::scope::ScopeList;
 
-use super::{decide, kept, not_asked};
+use super::{transact_as_user, truncate_code, handle_user_code_error};
 use crate::error::PageError;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
-pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
     let form = &visit.call.form;
-    let typed = kept(form.get("user_code").unwrap_or_default());
-    let code = UserCode::parse(&typed).ok_or_else(|| visit.fail(PageFault::BadRequest))?;
-    let denies = form.has("abort") || form.get("user_oauth_approval") == Some("false");
-    let (step, there, answered) = if denies {
-        let answered = decide(&visit, |tx, realm, session, caller| device::deny(tx, realm, session, code, caller));
-        (DeviceCodeStep::Denied, "/device?done=denied", answered.await?)
+    let entered = truncate_code(form.get("user_code").unwrap_or_default());
+    let code = UserCode::parse(&entered).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))?;
+    let is_denied = form.has("abort") || form.get("user_oauth_approval") == Some("false");
+    let (step, location, result) = if is_denied {
+        let result = transact_as_user(&visit, |tx, realm, session, caller| device::deny(tx, realm, session, code, caller));
+        (DeviceCodeStep::Denied, "/device?done=denied", result.await?)
     } else {
-        let shown = ScopeList::parse(form.get("scope").unwrap_or_default());
-        let shown = shown.map_err(|_| visit.fail(PageFault::BadRequest))?;
+        let displayed_scopes = ScopeList::parse(form.get("scope").unwrap_or_default());
+        let displayed_scopes = displayed_scopes.map_err(|_| visit.fail(PageErrorKind::BadRequest))?;
         let grant = visit.random()?;
-        let answered = decide(&visit, |tx, realm, session, caller| {
-            device::approve(tx, realm, session, (code, &shown), &grant, caller)
+        let result = transact_as_user(&visit, |tx, realm, session, caller| {
+            device::approve(tx, realm, session, (code, &displayed_scopes), &grant, caller)
         });
-        (DeviceCodeStep::Approved, "/device?done=allowed", answered.await?)
+        (DeviceCodeStep::Approved, "/device?done=allowed", result.await?)
     };
-    match answered {
+    match result {
         Ok(()) => {
-            visit.services.metrics.device_code(step);
-            Ok(page::see_other(there))
+            visit.services.metrics.record_device_code(step);
+            Ok(page::see_other(location))
         }
-        Err(why) => not_asked(&visit, &typed, why).await,
+        Err(error) => handle_user_code_error(&visit, &entered, error).await,
     }
 }

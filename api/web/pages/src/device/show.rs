@@ -7,125 +7,125 @@ use http::StatusCode;
 use raft_store_core::{Freshness, Read, Timestamp, TxDecision};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::device::{self, DeviceAsk, UserCode};
+use woad_identity::device::{self, DeviceConsentPrompt, UserCode};
 use woad_identity::session::LiveSession;
 
-use super::{decide, enter, kept, not_asked, somebody_else};
-use crate::client_words::{self, ClientWords};
+use super::{transact_as_user, render_code_entry, truncate_code, handle_user_code_error, switch_user_form};
+use crate::client_summary::{self, ClientSummary};
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::{around, around_two};
-use crate::moment::span;
-use crate::scopes::OwnWords;
-use crate::shell::Shell;
-use crate::somebody_else::SomebodyElse;
-use crate::visit::Visit;
+use crate::form_errors::FormErrors;
+use crate::html::{message_with_text, message_with_two_texts};
+use crate::time_format::format_duration;
+use crate::scopes::CustomScopeDescriptions;
+use crate::layout::PageLayout;
+use crate::switch_user::SwitchUserForm;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 #[derive(Template)]
 #[template(path = "device_ask.html")]
-struct AskTemplate {
-    shell: Shell,
+struct DeviceConsentPage {
+    shell: PageLayout,
     csrf: String,
     code: String,
     shown: String,
     asks: Safe<String>,
     came: Safe<String>,
     warnings: Vec<Safe<String>>,
-    client: ClientWords,
+    client: ClientSummary,
     audiences: Option<Safe<String>>,
-    other: SomebodyElse,
+    other: SwitchUserForm,
 }
 
 #[derive(Template)]
 #[template(path = "device_done.html")]
-struct DoneTemplate {
-    shell: Shell,
+struct DeviceResultPage {
+    shell: PageLayout,
     title: String,
     words: String,
 }
 
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     if let Some(done) = visit.call.query.get("done") {
-        return self::done(&visit, done == "allowed").await;
+        return self::render_result(&visit, done == "allowed").await;
     }
-    let typed = kept(visit.call.query.get("user_code").unwrap_or_default());
-    if typed.is_empty() {
-        return enter(&visit, StatusCode::OK, "", None, Faults::none()).await;
+    let entered = truncate_code(visit.call.query.get("user_code").unwrap_or_default());
+    if entered.is_empty() {
+        return render_code_entry(&visit, StatusCode::OK, "", None, FormErrors::empty()).await;
     }
-    let Some(code) = UserCode::parse(&typed) else {
-        let faults = Faults::one("user_code", visit.lang.text("device-malformed"));
-        return enter(&visit, StatusCode::BAD_REQUEST, &typed, None, faults).await;
+    let Some(code) = UserCode::parse(&entered) else {
+        let errors = FormErrors::single("user_code", visit.lang.text("device-malformed"));
+        return render_code_entry(&visit, StatusCode::BAD_REQUEST, &entered, None, errors).await;
     };
-    let looked = decide(&visit, |tx, realm, session, caller| {
+    let lookup = transact_as_user(&visit, |tx, realm, session, caller| {
         let now = tx.now();
-        let looked = device::look(tx, realm, session, code, caller)?;
-        Ok(match looked {
-            TxDecision::Commit(looked) => TxDecision::Commit(looked.map(|ask| (ask, session.clone(), now))),
-            TxDecision::NoWrite(looked) => TxDecision::NoWrite(looked.map(|ask| (ask, session.clone(), now))),
+        let lookup = device::lookup(tx, realm, session, code, caller)?;
+        Ok(match lookup {
+            TxDecision::Commit(lookup) => TxDecision::Commit(lookup.map(|prompt| (prompt, session.clone(), now))),
+            TxDecision::NoWrite(lookup) => TxDecision::NoWrite(lookup.map(|prompt| (prompt, session.clone(), now))),
         })
     });
-    match looked.await? {
-        Ok((ask, session, now)) => self::ask(&visit, code, &ask, &session, now).await,
-        Err(why) => not_asked(&visit, &typed, why).await,
+    match lookup.await? {
+        Ok((prompt, session, now)) => self::render_consent(&visit, code, &prompt, &session, now).await,
+        Err(error) => handle_user_code_error(&visit, &entered, error).await,
     }
 }
 
-async fn ask(
-    visit: &Visit,
+async fn render_consent(
+    visit: &PageRequest,
     code: UserCode,
-    ask: &DeviceAsk,
+    prompt: &DeviceConsentPrompt,
     session: &LiveSession,
     now: Timestamp,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
     let realm = &visit.call.realm;
-    let read = visit.view(Freshness::Local, |view| {
-        let own = OwnWords::of(view, &realm.key)?;
+    let loaded = visit.view(Freshness::Local, |view| {
+        let descriptions = CustomScopeDescriptions::load(view, &realm.key)?;
         let audiences =
-            client_words::audiences(view, &realm.key, lang, (&ask.audiences, &ask.client.row.role_audiences))?;
-        Ok((visit.shell(view)?, audiences, ClientWords::new(lang, &own, &realm.row, &ask.client, &ask.scopes)?))
+            client_summary::render_audiences(view, &realm.key, lang, (&prompt.audiences, &prompt.client.row.role_audiences))?;
+        Ok((visit.shell(view)?, audiences, ClientSummary::new(lang, &descriptions, &realm.row, &prompt.client, &prompt.scopes)?))
     });
-    let (shell, audiences, client) = read.await?;
-    let template = AskTemplate {
-        csrf: visit.bind().await?.proof,
+    let (shell, audiences, client) = loaded.await?;
+    let template = DeviceConsentPage {
+        csrf: visit.bind_csrf().await?.proof,
         code: code.to_string(),
-        shown: ask.scopes.to_string(),
-        asks: around(lang, "device-asks", "client", client_words::name(&ask.client)),
-        came: came(visit, ask, now),
-        warnings: client_words::warning(lang, &ask.client, &shell.organisation).into_iter().collect(),
+        shown: prompt.scopes.to_string(),
+        asks: message_with_text(lang, "device-asks", "client", client_summary::display_name(&prompt.client)),
+        came: describe_origin(visit, prompt, now),
+        warnings: client_summary::render_warning(lang, &prompt.client, &shell.organisation).into_iter().collect(),
         client,
         audiences,
-        other: somebody_else(visit, session, &code.to_string()).await?,
+        other: switch_user_form(visit, session, &code.to_string()).await?,
         shell,
     };
-    Ok(page::show(StatusCode::OK, &template))
+    Ok(page::render(StatusCode::OK, &template))
 }
 
 /// Describes when and from where the request was made, so that a user who was sent a link can notice that the request
 /// is not their own.
-fn came(visit: &Visit, ask: &DeviceAsk, now: Timestamp) -> Safe<String> {
+fn describe_origin(visit: &PageRequest, prompt: &DeviceConsentPrompt, now: Timestamp) -> Safe<String> {
     let lang = visit.lang;
-    let ago = span(lang, (now.0.saturating_sub(ask.asked_ms) / 1000).max(1));
-    match ask.address.map(|address| (address.to_canonical(), visit.call.context.client())) {
-        None => around(lang, "device-came", "span", &ago),
-        Some((address, here)) => {
-            let same = here.is_some_and(|here| here.to_canonical() == address);
-            let key = if same { "device-came-from-here" } else { "device-came-from-elsewhere" };
-            around_two(lang, key, ("span", &ago), ("address", &address.to_string()))
+    let ago = format_duration(lang, (now.0.saturating_sub(prompt.requested_ms) / 1000).max(1));
+    match prompt.address.map(|ip| (ip.to_canonical(), visit.call.context.client_ip())) {
+        None => message_with_text(lang, "device-came", "span", &ago),
+        Some((ip, browser_ip)) => {
+            let is_same_ip = browser_ip.is_some_and(|browser_ip| browser_ip.to_canonical() == ip);
+            let key = if is_same_ip { "device-came-from-here" } else { "device-came-from-elsewhere" };
+            message_with_two_texts(lang, key, ("span", &ago), ("address", &ip.to_string()))
         }
     }
 }
 
-async fn done(visit: &Visit, allowed: bool) -> Result<Response, PageError> {
+async fn render_result(visit: &PageRequest, allowed: bool) -> Result<Response, PageError> {
     let lang = visit.lang;
-    let (title, words) =
+    let (title, message_key) =
         if allowed { ("device-allowed-title", "device-allowed") } else { ("device-denied-title", "device-denied") };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = DoneTemplate { title: lang.text(title), words: lang.text(words), shell };
-    Ok(page::show(StatusCode::OK, &template))
+    let template = DeviceResultPage { title: lang.text(title), words: lang.text(message_key), shell };
+    Ok(page::render(StatusCode::OK, &template))
 }

@@ -3,20 +3,20 @@
 use axum::response::Response;
 use http::StatusCode;
 use woad_http::Services;
-use woad_http::page::OwnFormCall;
+use woad_http::page::CsrfCheckedCall;
 
-use super::{address, enter, kept};
+use super::{address, render_code_entry, truncate_code};
 use crate::error::PageError;
-use crate::faults::Faults;
+use crate::form_errors::FormErrors;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
-pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let typed = kept(visit.call.form.get("user_code").unwrap_or_default());
-    if typed.is_empty() {
-        let faults = Faults::one("user_code", visit.lang.text("device-need-code"));
-        return enter(&visit, StatusCode::BAD_REQUEST, "", None, faults).await;
+pub(crate) async fn submit(services: Services, CsrfCheckedCall(call): CsrfCheckedCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let entered = truncate_code(visit.call.form.get("user_code").unwrap_or_default());
+    if entered.is_empty() {
+        let errors = FormErrors::single("user_code", visit.lang.text("device-need-code"));
+        return render_code_entry(&visit, StatusCode::BAD_REQUEST, "", None, errors).await;
     }
-    Ok(page::see_other(&address(&typed)))
+    Ok(page::see_other(&address(&entered)))
 }

@@ -9,33 +9,33 @@ use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::qr_code::QrCode;
-use woad_identity::factor::{MAX_PASSKEYS, NewPasskey, NotAdded, RecoveryCodes, Seed};
-use woad_identity::obstacle::Obstacle;
+use woad_identity::factor::{MAX_PASSKEYS, NewPasskey, AddFactorError, RecoveryCodes, TotpSecret};
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, FactorNotAdded, NewFactor, Purpose};
-use woad_identity::text::trimmed;
+use woad_identity::pending::{self, AddFactorStepError, NewFactor, SignInPurpose};
+use woad_identity::text::trim;
 
-use super::passkey_form::{self, Ceremony, Passkeys};
-use super::waiting::{Waiting, over, realm_of};
-use super::{mail, recovery_codes};
+use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
+use super::pending_sign_in::{PendingFactorStep, sign_in_expired, reload_realm};
+use super::{email_link, recovery_codes};
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::around;
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::form_errors::FormErrors;
+use crate::html::message_with_text;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::{language, login, page};
 
 const CODE: &str = "code";
 
 #[derive(Template)]
 #[template(path = "factor_new.html")]
-struct NewTemplate {
-    shell: Shell,
+struct AddFactorPage {
+    shell: PageLayout,
     words: Safe<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
-    passkeys: Passkeys,
+    passkeys: PasskeyOffer,
     qr: Option<QrCode>,
     /// The app's secret in groups of four characters, for users who cannot scan the QR code.
     seed: String,
@@ -43,103 +43,103 @@ struct NewTemplate {
     is_voluntary: bool,
 }
 
-async fn draw(
-    visit: &Visit,
-    waiting: &Waiting,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    sign_in: &PendingFactorStep,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let fresh = Seed::from_random(&visit.random()?);
+    let new_seed = TotpSecret::from_random(&visit.random()?);
     let seed = visit.transact(|tx| {
-        let realm = realm_of(visit, tx)?;
-        pending::app_seed(tx, &realm, &waiting.token, &fresh)
+        let realm = reload_realm(visit, tx)?;
+        pending::get_or_store_app_secret(tx, &realm, &sign_in.token, &new_seed)
     });
-    let Ok(seed) = seed.await? else { return Ok(over()) };
-    let (person, known) = (&waiting.pending.user, &waiting.factors.passkeys);
-    let passkeys = if known.len() < MAX_PASSKEYS {
-        let ceremony = Ceremony { browser: &waiting.token, known, new_for: Some(person) };
-        Passkeys::of(visit, ceremony, waiting.onwards.as_ref()).await?
+    let Ok(seed) = seed.await? else { return Ok(sign_in_expired()) };
+    let (user, existing) = (&sign_in.pending.user, &sign_in.factors.passkeys);
+    let passkeys = if existing.len() < MAX_PASSKEYS {
+        let ceremony = PasskeyCeremony { browser: &sign_in.token, existing, new_for: Some(user) };
+        PasskeyOffer::prepare(visit, ceremony, sign_in.onwards.as_ref()).await?
     } else {
-        Passkeys::None
+        PasskeyOffer::None
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let is_voluntary = matches!(waiting.pending.record.purpose(), Ok(Purpose::NewFactor));
-    let why = if is_voluntary { "factor-add-words" } else { "factor-required-words" };
-    let letters: Vec<char> = seed.reveal().chars().collect();
-    let template = NewTemplate {
-        words: around(visit.lang, why, "user", &person.row.user_name),
-        refusal,
-        faults,
-        csrf: visit.bind_to(&waiting.token).await?.proof,
+    let is_voluntary = matches!(sign_in.pending.record.purpose(), Ok(SignInPurpose::NewFactor));
+    let message_key = if is_voluntary { "factor-add-words" } else { "factor-required-words" };
+    let chars: Vec<char> = seed.reveal().chars().collect();
+    let template = AddFactorPage {
+        words: message_with_text(visit.lang, message_key, "user", &user.row.user_name),
+        refusal: error,
+        faults: errors,
+        csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
         passkeys,
-        qr: QrCode::of(&seed.uri(&shell.organisation, &person.row.user_name)),
-        seed: letters.chunks(4).map(String::from_iter).collect::<Vec<_>>().join(" "),
-        replaces_app: waiting.factors.app.is_some(),
+        qr: QrCode::encode(&seed.provisioning_uri(&shell.organisation, &user.row.user_name)),
+        seed: chars.chunks(4).map(String::from_iter).collect::<Vec<_>>().join(" "),
+        replaces_app: sign_in.factors.app.is_some(),
         is_voluntary,
-        shell: Shell { failed: status.is_client_error(), ..shell },
+        shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
-    Ok(page::show_with_script(status, &template, waiting.leads_on()))
+    Ok(page::render_with_script(status, &template, sign_in.redirects_to_client()))
 }
 
 /// Handles `GET /login/factor/new`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let waiting = Waiting::at(&mut visit, Obstacle::FactorMissing).await?;
-    if waiting.for_mail {
-        return mail::draw(&visit, &waiting, (StatusCode::OK, None)).await;
+    let mut visit = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
+    if sign_in.needs_email_link {
+        return email_link::render(&visit, &sign_in, (StatusCode::OK, None)).await;
     }
-    draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await
+    render(&visit, &sign_in, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor/new`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let waiting = Waiting::at(&mut visit, Obstacle::FactorMissing).await?;
-    if !waiting.is_own_form(&visit).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return draw(&visit, &waiting, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let mut visit = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorMissing).await?;
+    if !sign_in.has_valid_csrf(&visit).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render(&visit, &sign_in, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
     let form = &visit.call.form;
-    let passkey = passkey_form::is_answered(form).then(|| NewPasskey {
-        attestation: passkey_form::attestation(form),
-        label: trimmed(form.get("label").unwrap_or_default()).to_owned(),
-        signs_in_alone: form.has("alone"),
+    let passkey = passkey_form::has_response(form).then(|| NewPasskey {
+        attestation: passkey_form::parse_attestation(form),
+        label: trim(form.get("label").unwrap_or_default()).to_owned(),
+        passwordless: form.has("alone"),
     });
     let new = passkey.as_ref().map_or(NewFactor::App(form.get(CODE).unwrap_or_default()), NewFactor::Passkey);
-    let (next, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let codes = RecoveryCodes::from_random(&visit.random()?);
-    let done = visit.transact(|tx| {
-        let realm = realm_of(&visit, tx)?;
-        pending::add_factor(tx, &realm, (&waiting.token, next.hash()), new, &codes, &caller)
+    let result = visit.transact(|tx| {
+        let realm = reload_realm(&visit, tx)?;
+        pending::add_factor(tx, &realm, (&sign_in.token, next_token.hash()), new, &codes, &caller)
     });
-    let is_first = match done.await? {
+    let is_first = match result.await? {
         Ok(is_first) => is_first,
-        Err(FactorNotAdded::NoPending(_)) => return Ok(over()),
-        Err(FactorNotAdded::NotAdded(reason)) => return refuse(&visit, &waiting, reason).await,
+        Err(AddFactorStepError::InvalidSignIn(_)) => return Ok(sign_in_expired()),
+        Err(AddFactorStepError::AddFailed(reason)) => return reject(&visit, &sign_in, reason).await,
     };
-    let finished = login::finish(&visit, &next, waiting.onwards.as_ref()).await;
+    let finished = login::finish(&visit, &next_token, sign_in.onwards.as_ref()).await;
     if !is_first {
         return finished;
     }
     // This is the only time the codes are shown, so show them even if the session could not be created.
-    recovery_codes::show_before(&visit, &codes, finished.unwrap_or_else(|_| over())).await
+    recovery_codes::render_before_redirect(&visit, &codes, finished.unwrap_or_else(|_| sign_in_expired())).await
 }
 
-async fn refuse(visit: &Visit, waiting: &Waiting, reason: NotAdded) -> Result<Response, PageError> {
+async fn reject(visit: &PageRequest, sign_in: &PendingFactorStep, reason: AddFactorError) -> Result<Response, PageError> {
     tracing::info!(%reason, "second factor not added");
-    let words = visit.lang.text(match reason {
-        NotAdded::WrongCode => "factor-code-wrong",
-        NotAdded::NoSeed => "shell-expired",
-        NotAdded::Passkey(fault) => passkey_form::message(fault),
-        NotAdded::Known => "factor-passkey-known",
-        NotAdded::TooMany => "factor-passkey-too-many",
-        NotAdded::Label => "factor-passkey-bad-label",
+    let message = visit.lang.text(match reason {
+        AddFactorError::WrongCode => "factor-code-wrong",
+        AddFactorError::NoPendingSecret => "shell-expired",
+        AddFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
+        AddFactorError::AlreadyRegistered => "factor-passkey-known",
+        AddFactorError::TooManyPasskeys => "factor-passkey-too-many",
+        AddFactorError::InvalidLabel => "factor-passkey-bad-label",
     });
-    if reason == NotAdded::WrongCode {
-        return draw(visit, waiting, (StatusCode::BAD_REQUEST, None), Faults::one(CODE, words)).await;
+    if reason == AddFactorError::WrongCode {
+        return render(visit, sign_in, (StatusCode::BAD_REQUEST, None), FormErrors::single(CODE, message)).await;
     }
-    draw(visit, waiting, (StatusCode::BAD_REQUEST, Some(words)), Faults::none()).await
+    render(visit, sign_in, (StatusCode::BAD_REQUEST, Some(message)), FormErrors::empty()).await
 }

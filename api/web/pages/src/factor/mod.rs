@@ -2,18 +2,18 @@
 //! account page.
 
 mod add;
-mod mail;
-mod own;
+mod email_link;
+mod manage;
 mod passkey;
 mod passkey_form;
 mod recovery_codes;
-mod show;
+mod verify;
 mod step_up;
-mod waiting;
+mod pending_sign_in;
 
 pub(crate) use add::{show as show_new, submit as add};
-pub(crate) use mail::{open as open_mail, send as send_mail};
-pub(crate) use own::{OwnFactors, remove, renew_recovery_codes};
-pub(crate) use passkey::{offered as passkey_offered, show as show_passkey, submit as sign_in_with_passkey};
-pub(crate) use show::{show, submit};
-pub(crate) use step_up::{address as step_up_address, begin as step_up, begin_adding};
+pub(crate) use email_link::{open as open_mail, send as send_mail};
+pub(crate) use manage::{FactorsView, remove, renew_recovery_codes};
+pub(crate) use passkey::{is_available as passkey_offered, show as show_passkey, submit as sign_in_with_passkey};
+pub(crate) use verify::{show, submit};
+pub(crate) use step_up::{page_url as step_up_address, step_up, begin_adding};

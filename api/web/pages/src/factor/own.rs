@@ -5,57 +5,57 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::factor::{self, Factors, NotChanged, RecoveryCodes, Which};
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
-use woad_ui::question::Question;
-use woad_ui::visitor::Visitor;
+use woad_identity::factor::{self, UserFactors, ChangeFactorError, RecoveryCodes, FactorSelector};
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::waiting::realm_of;
+use super::pending_sign_in::reload_realm;
 use super::{recovery_codes, step_up};
 use crate::error::PageError;
 use crate::html::plain;
-use crate::moment::{self, Moment};
-use crate::text::Lang;
-use crate::{come_back, page};
+use crate::time_format::{self, FormattedTime};
+use crate::i18n::Lang;
+use crate::{login_redirect, page};
 
 /// The form field that identifies a factor: [`APP`], or a passkey's ID.
-const WHICH: &str = "factor";
+const FACTOR_FIELD: &str = "factor";
 const APP: &str = "app";
 
 /// The user's second factors, as the account page shows them.
-pub(crate) struct OwnFactors {
-    pub(crate) lines: Vec<FactorLine>,
+pub(crate) struct FactorsView {
+    pub(crate) lines: Vec<FactorRow>,
     pub(crate) recovery_codes: usize,
 }
 
 /// One second factor in the list.
-pub(crate) struct FactorLine {
+pub(crate) struct FactorRow {
     /// The identifier that [`remove`] expects.
     pub(crate) id: String,
     pub(crate) kind: String,
     /// The user's label for the factor; may be empty.
     pub(crate) name: String,
     pub(crate) signs_in_alone: bool,
-    pub(crate) since: Moment,
-    pub(crate) used: Option<Moment>,
+    pub(crate) since: FormattedTime,
+    pub(crate) used: Option<FormattedTime>,
 }
 
-impl OwnFactors {
-    pub(crate) fn of(lang: Lang, factors: &Factors) -> Self {
-        let line = |id: String, kind: &str, created_ms: u64, used_ms: u64| FactorLine {
+impl FactorsView {
+    pub(crate) fn new(lang: Lang, factors: &UserFactors) -> Self {
+        let row = |id: String, kind: &str, created_ms: u64, used_ms: u64| FactorRow {
             id,
             kind: lang.text(kind),
             name: String::new(),
             signs_in_alone: false,
-            since: moment::day(lang, created_ms),
-            used: (used_ms != 0).then(|| moment::minute(lang, used_ms)),
+            since: time_format::format_date(lang, created_ms),
+            used: (used_ms != 0).then(|| time_format::format_date_time(lang, used_ms)),
         };
-        let app = factors.app.iter().map(|app| line(APP.to_owned(), "factor-app", app.created_ms, app.used_ms));
-        let passkeys = factors.passkeys.iter().map(|one| FactorLine {
-            name: one.label.clone(),
-            signs_in_alone: one.signs_in_alone,
-            ..line(BASE64_URL_SAFE_NO_PAD.encode(&one.id), "factor-passkey", one.created_ms, one.used_ms)
+        let app = factors.app.iter().map(|app| row(APP.to_owned(), "factor-app", app.created_ms, app.used_ms));
+        let passkeys = factors.passkeys.iter().map(|passkey| FactorRow {
+            name: passkey.label.clone(),
+            signs_in_alone: passkey.signs_in_alone,
+            ..row(BASE64_URL_SAFE_NO_PAD.encode(&passkey.id), "factor-passkey", passkey.created_ms, passkey.used_ms)
         });
         Self { lines: app.chain(passkeys).collect(), recovery_codes: factors.recovery_codes.len() }
     }
@@ -63,36 +63,36 @@ impl OwnFactors {
 
 /// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
 /// description and the button.
-async fn ask(visitor: &Visitor, action: &str, [title, words, submit]: [&str; 3]) -> Result<(), PageError> {
-    if visitor.is_sure(action) && !visitor.only_shows() {
+async fn require_confirmation(visitor: &AuthenticatedRequest, action: &str, [title, description, submit]: [&str; 3]) -> Result<(), PageError> {
+    if visitor.has_confirmed(action) && !visitor.is_redisplay() {
         return Ok(());
     }
     let lang = visitor.lang();
-    let question = Question {
+    let prompt = ConfirmationPrompt {
         title: lang.text(title),
-        words: vec![plain(&lang.text(words))],
+        words: vec![plain(&lang.text(description))],
         submit: lang.text(submit),
         action: action.to_owned(),
-        fields: visitor.form().get(WHICH).map(|which| (WHICH.to_owned(), which.to_owned())).into_iter().collect(),
+        fields: visitor.form().get(FACTOR_FIELD).map(|selector| (FACTOR_FIELD.to_owned(), selector.to_owned())).into_iter().collect(),
         sure: action.to_owned(),
         back: "/account".to_owned(),
-        ..Question::default()
+        ..ConfirmationPrompt::default()
     };
-    Err(PageError::instead(visitor.ask(Place::Account, question).await?))
+    Err(PageError::from_response(visitor.render_confirmation(MenuSection::Account, prompt).await?))
 }
 
-async fn refused(visitor: &Visitor, reason: NotChanged) -> Result<Response, PageError> {
+async fn handle_rejection(visitor: &AuthenticatedRequest, reason: ChangeFactorError) -> Result<Response, PageError> {
     match reason {
-        NotChanged::SignInAgain => {
-            let back = come_back::continuation(&visitor.visit, "/account?done=again").await?;
-            let has_all = visitor.session.has_second_factor();
-            Ok(page::see_other(&if has_all {
-                format!("/login?done=again&continue={back}")
+        ChangeFactorError::ReauthenticationRequired => {
+            let continuation = login_redirect::create_continuation(&visitor.page, "/account?done=again").await?;
+            let has_second_factor = visitor.session.has_second_factor();
+            Ok(page::see_other(&if has_second_factor {
+                format!("/login?done=again&continue={continuation}")
             } else {
-                step_up::address(&back)
+                step_up::page_url(&continuation)
             }))
         }
-        NotChanged::Required => visitor.tell("/account", Outcome::bad(visitor.lang().text("factor-last"))).await,
+        ChangeFactorError::LastRequiredFactor => visitor.redirect_with_outcome("/account", FlashMessage::failure(visitor.lang().text("factor-last"))).await,
         // The factor has already been removed.
         _ => Ok(page::see_other("/account")),
     }
@@ -100,35 +100,35 @@ async fn refused(visitor: &Visitor, reason: NotChanged) -> Result<Response, Page
 
 /// Handles `POST /account/factors/remove`.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-remove-title", "factor-remove-words", "account-identity-remove"];
-    ask(&visitor, "/account/factors/remove", messages).await?;
-    let which = match visitor.form().get(WHICH).unwrap_or_default() {
-        APP => Which::App,
-        id => Which::Passkey(BASE64_URL_SAFE_NO_PAD.decode(id).unwrap_or_default()),
+    require_confirmation(&visitor, "/account/factors/remove", messages).await?;
+    let selector = match visitor.form().get(FACTOR_FIELD).unwrap_or_default() {
+        APP => FactorSelector::App,
+        id => FactorSelector::Passkey(BASE64_URL_SAFE_NO_PAD.decode(id).unwrap_or_default()),
     };
-    let done = visitor.transact(|tx| {
-        let realm = realm_of(&visitor.visit, tx)?;
-        factor::remove(tx, &realm, &which, &visitor.caller)
+    let result = visitor.transact(|tx| {
+        let realm = reload_realm(&visitor.page, tx)?;
+        factor::remove(tx, &realm, &selector, &visitor.caller)
     });
-    match done.await? {
-        Ok(()) => visitor.tell("/account", Outcome::good(visitor.lang().text("factor-removed"))).await,
-        Err(reason) => refused(&visitor, reason).await,
+    match result.await? {
+        Ok(()) => visitor.redirect_with_outcome("/account", FlashMessage::success(visitor.lang().text("factor-removed"))).await,
+        Err(reason) => handle_rejection(&visitor, reason).await,
     }
 }
 
 /// Handles `POST /account/recovery-codes`.
 pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
     let messages = ["factor-renew-title", "factor-renew-words", "factor-renew"];
-    ask(&visitor, "/account/recovery-codes", messages).await?;
-    let codes = RecoveryCodes::from_random(&visitor.visit.random()?);
-    let done = visitor.transact(|tx| {
-        let realm = realm_of(&visitor.visit, tx)?;
+    require_confirmation(&visitor, "/account/recovery-codes", messages).await?;
+    let codes = RecoveryCodes::from_random(&visitor.page.random()?);
+    let result = visitor.transact(|tx| {
+        let realm = reload_realm(&visitor.page, tx)?;
         factor::renew_recovery_codes(tx, &realm, &codes, &visitor.caller)
     });
-    match done.await? {
-        Ok(()) => recovery_codes::show_before(&visitor.visit, &codes, page::see_other("/account")).await,
-        Err(reason) => refused(&visitor, reason).await,
+    match result.await? {
+        Ok(()) => recovery_codes::render_before_redirect(&visitor.page, &codes, page::see_other("/account")).await,
+        Err(reason) => handle_rejection(&visitor, reason).await,
     }
 }

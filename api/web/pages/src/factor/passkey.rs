@@ -6,28 +6,28 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, Read};
 use woad_http::metrics::SignInOutcome;
-use woad_http::page::{PageCall, PageFault};
-use woad_http::{REFUSED_SIGN_IN, Services, cookie};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
 use woad_identity::factor::{self, RelyingParty};
-use woad_identity::obstacle::Obstacle;
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::presented::Presented;
-use woad_identity::refusal::RefusalKind;
-use woad_identity::signin::{self, PasskeyRefused, Progress};
+use woad_identity::credential::PresentedCredential;
+use woad_identity::rejection::RejectionKind;
+use woad_identity::signin::{self, PasskeySignInError, SignInProgress};
 
-use super::passkey_form::{self, Ceremony, Passkeys};
-use super::waiting::realm_of;
+use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
+use super::pending_sign_in::reload_realm;
 use crate::error::PageError;
 use crate::identity_source::confirm_user;
-use crate::pending::Onwards;
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::{language, login, page};
 
 #[derive(Template)]
 #[template(path = "passkey.html")]
-struct PasskeyTemplate {
-    shell: Shell,
+struct PasskeyLoginPage {
+    shell: PageLayout,
     refusal: Option<String>,
     csrf: String,
     options: String,
@@ -37,56 +37,56 @@ struct PasskeyTemplate {
 }
 
 /// Returns whether users of this realm can have passkeys.
-pub(crate) fn offered(visit: &Visit, read: &impl Read) -> bool {
-    factor::are_available(read) && RelyingParty::of(&visit.call.realm.row).is_some()
+pub(crate) fn is_available(visit: &PageRequest, read: &impl Read) -> bool {
+    factor::is_available(read) && RelyingParty::from_realm(&visit.call.realm.row).is_some()
 }
 
 /// Opens the return target from the query or the form.
-async fn onwards(visit: &mut Visit) -> Result<Option<Onwards>, PageError> {
-    let (is_offered, onwards) = visit
+async fn load_return_target(visit: &mut PageRequest) -> Result<Option<ReturnTarget>, PageError> {
+    let (is_offered, return_target) = visit
         .view(Freshness::Local, |view| {
             let text = visit.call.form.get("continue").or_else(|| visit.call.query.get("continue"));
-            Ok((offered(visit, view), text.map(|text| Onwards::open(view, &visit.call.realm, text)).transpose()?))
+            Ok((is_available(visit, view), text.map(|text| ReturnTarget::open(view, &visit.call.realm, text)).transpose()?))
         })
         .await?;
-    match onwards {
-        _ if !is_offered => Err(visit.fail(PageFault::NotFound)),
-        Some(None) => Err(visit.fail(PageFault::Stale)),
-        Some(Some(onwards)) => {
-            visit.speak(onwards.ui_locales());
-            Ok(Some(onwards))
+    match return_target {
+        _ if !is_offered => Err(visit.fail(PageErrorKind::NotFound)),
+        Some(None) => Err(visit.fail(PageErrorKind::Stale)),
+        Some(Some(return_target)) => {
+            visit.set_language(return_target.ui_locales());
+            Ok(Some(return_target))
         }
         None => Ok(None),
     }
 }
 
-async fn draw(
-    visit: &Visit,
-    onwards: Option<&Onwards>,
-    (status, refusal): (StatusCode, Option<String>),
+async fn render(
+    visit: &PageRequest,
+    return_target: Option<&ReturnTarget>,
+    (status, error): (StatusCode, Option<String>),
 ) -> Result<Response, PageError> {
-    let (browser, cookie) = if let Some(browser) = visit.call.browser() {
+    let (browser, cookie) = if let Some(browser) = visit.call.csrf_binding() {
         (browser, None)
     } else {
         let token = OpaqueToken::from_random(&visit.random()?);
         (token.hash(), cookie::PRE_LOGIN.set(token.reveal(), None))
     };
-    let options = match Passkeys::of(visit, Ceremony { browser: &browser, known: &[], new_for: None }, onwards).await? {
-        Passkeys::Here(options) => options,
-        Passkeys::Elsewhere(login) => return Ok(page::see_other(&login)),
-        Passkeys::None => return Err(visit.fail(PageFault::NotFound)),
+    let options = match PasskeyOffer::prepare(visit, PasskeyCeremony { browser: &browser, existing: &[], new_for: None }, return_target).await? {
+        PasskeyOffer::Available(options) => options,
+        PasskeyOffer::OtherHost(login) => return Ok(page::see_other(&login)),
+        PasskeyOffer::None => return Err(visit.fail(PageErrorKind::NotFound)),
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = PasskeyTemplate {
-        refusal,
-        csrf: visit.bind_to(&browser).await?.proof,
+    let template = PasskeyLoginPage {
+        refusal: error,
+        csrf: visit.bind_csrf_to(&browser).await?.proof,
         options,
-        continuation: onwards.map(|onwards| onwards.text().to_owned()),
-        login: onwards.map_or_else(|| "/login".to_owned(), Onwards::login),
-        shell: Shell { failed: status.is_client_error(), ..shell },
+        continuation: return_target.map(|return_target| return_target.continuation().to_owned()),
+        login: return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url),
+        shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
-    let leads_on = onwards.and_then(Onwards::request).is_some_and(|request| request.leads_on);
-    let mut response = page::show_with_script(status, &template, leads_on);
+    let redirects_to_client = return_target.and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client);
+    let mut response = page::render_with_script(status, &template, redirects_to_client);
     if let Some(cookie) = cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -96,49 +96,49 @@ async fn draw(
 /// Handles `GET /login/passkey`. On another of the realm's host names it redirects to the issuer's sign-in page, not to
 /// this page there: behind a proxy that rewrites `Host`, that would loop forever.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let onwards = onwards(&mut visit).await?;
-    draw(&visit, onwards.as_ref(), (StatusCode::OK, None)).await
+    let mut visit = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut visit).await?;
+    render(&visit, return_target.as_ref(), (StatusCode::OK, None)).await
 }
 
 /// Handles `POST /login/passkey`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let onwards = onwards(&mut visit).await?;
-    let onwards = onwards.as_ref();
-    let is_own = visit.view(Freshness::Local, |view| visit.call.is_own_form(view)).await?;
-    let Some(browser) = visit.call.browser().filter(|_| is_own) else {
-        return draw(&visit, onwards, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
+    let mut visit = PageRequest::new(services, call);
+    let return_target = load_return_target(&mut visit).await?;
+    let return_target = return_target.as_ref();
+    let has_valid_csrf = visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await?;
+    let Some(browser) = visit.call.csrf_binding().filter(|_| has_valid_csrf) else {
+        return render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text("shell-expired")))).await;
     };
-    let assertion = passkey_form::assertion(&visit.call.form);
-    let (token, new) = login::new_session(&visit, Vec::new(), onwards.map(Onwards::text))?;
+    let assertion = passkey_form::parse_assertion(&visit.call.form);
+    let (token, session) = login::new_session(&visit, Vec::new(), return_target.map(ReturnTarget::continuation))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
     let sign_in = visit.transact(|tx| {
-        let realm = realm_of(&visit, tx)?;
-        signin::with_passkey(tx, &realm, (&assertion, &browser), &new, device, &caller)
+        let realm = reload_realm(&visit, tx)?;
+        signin::with_passkey(tx, &realm, (&assertion, &browser), &session, device, &caller)
     });
-    let is_listed = confirm_user(&visit, Presented::Passkey(&assertion)).await?;
-    let outcome = if is_listed { sign_in.await? } else { Err(PasskeyRefused::Stopped(Obstacle::Unconfirmed)) };
+    let is_listed = confirm_user(&visit, PresentedCredential::Passkey(&assertion)).await?;
+    let outcome = if is_listed { sign_in.await? } else { Err(PasskeySignInError::UserBlocked(AccessBlocker::Unconfirmed)) };
     match outcome {
         Ok(progress) => {
-            visit.services.metrics.sign_in(match progress {
-                Progress::SignedIn(_) => SignInOutcome::SignedIn,
-                Progress::Missing(_) => SignInOutcome::Incomplete,
+            visit.services.metrics.record_sign_in(match progress {
+                SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
+                SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
             });
-            Ok(login::go_on(&visit, &token, &progress, onwards, str::to_owned))
+            Ok(login::redirect_after_login(&visit, &token, &progress, return_target, str::to_owned))
         }
         Err(reason) => {
-            tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "sign-in rejected");
-            visit.services.metrics.sign_in(SignInOutcome::Refused);
-            login::note(&visit, RefusalKind::SignIn, None);
+            tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "sign-in rejected");
+            visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
+            login::record_rejection(&visit, RejectionKind::SignIn, None);
             let key = match reason {
-                PasskeyRefused::Passkey(fault) => passkey_form::message(fault),
-                PasskeyRefused::Stopped(_) => "factor-passkey-refused",
+                PasskeySignInError::InvalidResponse(error) => passkey_form::error_message_key(error),
+                PasskeySignInError::UserBlocked(_) => "factor-passkey-refused",
             };
-            draw(&visit, onwards, (StatusCode::FORBIDDEN, Some(visit.lang.text(key)))).await
+            render(&visit, return_target, (StatusCode::FORBIDDEN, Some(visit.lang.text(key)))).await
         }
     }
 }

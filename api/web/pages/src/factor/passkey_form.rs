@@ -2,106 +2,106 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Freshness, Stored};
+use raft_store_core::{Freshness, StoredRecord};
 use serde_json::json;
 use woad_http::{Form, host};
-use woad_identity::factor::{self, ALGORITHMS, Assertion, Attestation, Passkey, PasskeyFault, RelyingParty};
+use woad_identity::factor::{self, ALGORITHMS, Assertion, Attestation, Passkey, PasskeyError, RelyingParty};
 use woad_identity::opaque::TokenHash;
 use woad_identity::user::Users;
 
 use crate::error::PageError;
-use crate::pending::Onwards;
-use crate::shell;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::layout;
+use crate::page_request::PageRequest;
 
 /// Whether a page offers passkeys.
-pub(super) enum Passkeys {
+pub(super) enum PasskeyOffer {
     /// Passkeys are not offered.
     None,
     /// Passkeys are offered, with these options for the script.
-    Here(String),
+    Available(String),
     /// Passkeys work only on the issuer's host name; this is the URL of the sign-in page there.
-    Elsewhere(String),
+    OtherHost(String),
 }
 
 /// The parameters of a passkey registration or authentication ceremony.
-pub(super) struct Ceremony<'a> {
+pub(super) struct PasskeyCeremony<'a> {
     /// The token of the browser that the challenge is for.
     pub(super) browser: &'a TokenHash,
     /// The user's existing passkeys, if the user is known.
-    pub(super) known: &'a [Passkey],
+    pub(super) existing: &'a [Passkey],
     /// The user for whom a new passkey is created; `None` if an existing passkey is used.
-    pub(super) new_for: Option<&'a Stored<Users>>,
+    pub(super) new_for: Option<&'a StoredRecord<Users>>,
 }
 
-impl Passkeys {
-    pub(super) async fn of(
-        visit: &Visit,
-        ceremony: Ceremony<'_>,
-        onwards: Option<&Onwards>,
+impl PasskeyOffer {
+    pub(super) async fn prepare(
+        visit: &PageRequest,
+        ceremony: PasskeyCeremony<'_>,
+        return_target: Option<&ReturnTarget>,
     ) -> Result<Self, PageError> {
         let realm = &visit.call.realm;
-        let Some(party) = RelyingParty::of(&realm.row) else { return Ok(Self::None) };
-        if !is_here(visit, &party) {
-            return Ok(Self::Elsewhere(party.origin + &onwards.map_or_else(|| "/login".to_owned(), Onwards::login)));
+        let Some(party) = RelyingParty::from_realm(&realm.row) else { return Ok(Self::None) };
+        if !is_relying_party_host(visit, &party) {
+            return Ok(Self::OtherHost(party.origin + &return_target.map_or_else(|| "/login".to_owned(), ReturnTarget::login_url)));
         }
         let random = visit.random()?;
         let challenge =
-            visit.view(Freshness::Local, |view| factor::challenge(view, &realm.key, ceremony.browser, &random));
-        let user = ceremony.new_for.map(|Stored { key, row, .. }| {
+            visit.view(Freshness::Local, |view| factor::issue_challenge(view, &realm.key, ceremony.browser, &random));
+        let user = ceremony.new_for.map(|StoredRecord { key, row, .. }| {
             json!({ "id": BASE64_URL_SAFE_NO_PAD.encode(key.1.0), "name": row.user_name, "displayName": row.user_name })
         });
-        let known: Vec<String> = ceremony.known.iter().map(|one| BASE64_URL_SAFE_NO_PAD.encode(&one.id)).collect();
+        let existing: Vec<String> = ceremony.existing.iter().map(|passkey| BASE64_URL_SAFE_NO_PAD.encode(&passkey.id)).collect();
         let options = json!({
             "challenge": challenge.await?,
-            "rp": { "id": party.id, "name": shell::organisation(realm) },
+            "rp": { "id": party.id, "name": layout::organisation_name(realm) },
             "user": user,
             "algorithms": ALGORITHMS,
-            "known": known,
+            "known": existing,
         });
-        Ok(Self::Here(options.to_string()))
+        Ok(Self::Available(options.to_string()))
     }
 }
 
 /// Returns whether the request arrived at the only host name on which passkeys work.
-fn is_here(visit: &Visit, party: &RelyingParty) -> bool {
-    host::host(&visit.call.parts).is_ok_and(|here| party.is_at(here.as_str()))
+fn is_relying_party_host(visit: &PageRequest, party: &RelyingParty) -> bool {
+    host::from_parts(&visit.call.parts).is_ok_and(|current_host| party.matches_host(current_host.as_str()))
 }
 
 /// Returns whether the form contains an authenticator's response.
-pub(super) fn is_answered(form: &Form) -> bool {
+pub(super) fn has_response(form: &Form) -> bool {
     form.has("client_data")
 }
 
 /// Decodes a base64url field. An undecodable value becomes empty, which fails every check.
-fn bytes(form: &Form, name: &str) -> Vec<u8> {
+fn decode_field(form: &Form, name: &str) -> Vec<u8> {
     BASE64_URL_SAFE_NO_PAD.decode(form.get(name).unwrap_or_default()).unwrap_or_default()
 }
 
-pub(super) fn assertion(form: &Form) -> Assertion {
+pub(super) fn parse_assertion(form: &Form) -> Assertion {
     Assertion {
-        id: bytes(form, "credential"),
-        client_data: bytes(form, "client_data"),
-        authenticator_data: bytes(form, "authenticator_data"),
-        signature: bytes(form, "signature"),
-        user: bytes(form, "user_handle"),
+        id: decode_field(form, "credential"),
+        client_data: decode_field(form, "client_data"),
+        authenticator_data: decode_field(form, "authenticator_data"),
+        signature: decode_field(form, "signature"),
+        user_handle: decode_field(form, "user_handle"),
     }
 }
 
-pub(super) fn attestation(form: &Form) -> Attestation {
-    Attestation { client_data: bytes(form, "client_data"), object: bytes(form, "attestation") }
+pub(super) fn parse_attestation(form: &Form) -> Attestation {
+    Attestation { client_data: decode_field(form, "client_data"), object: decode_field(form, "attestation") }
 }
 
 /// Returns the message key for a rejected passkey response.
-pub(super) const fn message(fault: PasskeyFault) -> &'static str {
-    match fault {
-        PasskeyFault::Challenge => "shell-expired",
-        PasskeyFault::NotAlone => "factor-passkey-not-alone",
-        PasskeyFault::Key => "factor-passkey-key",
-        PasskeyFault::Malformed
-        | PasskeyFault::OtherSite
-        | PasskeyFault::NotPresent
-        | PasskeyFault::Signature
-        | PasskeyFault::Unknown => "factor-passkey-refused",
+pub(super) const fn error_message_key(error: PasskeyError) -> &'static str {
+    match error {
+        PasskeyError::InvalidChallenge => "shell-expired",
+        PasskeyError::PasswordlessNotAllowed => "factor-passkey-not-alone",
+        PasskeyError::UnsupportedKey => "factor-passkey-key",
+        PasskeyError::Malformed
+        | PasskeyError::WrongOrigin
+        | PasskeyError::UserNotPresent
+        | PasskeyError::InvalidSignature
+        | PasskeyError::UnknownCredential => "factor-passkey-refused",
     }
 }

@@ -7,21 +7,21 @@ use http::StatusCode;
 use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::PageCall;
-use woad_http::{REFUSED_SIGN_IN, Services};
-use woad_identity::factor::NotProved;
-use woad_identity::obstacle::Obstacle;
+use woad_http::{AUTH_FAILURE_EVENT, Services};
+use woad_identity::factor::VerifyFactorError;
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, FactorRefused, ShownFactor};
-use woad_identity::refusal::RefusalKind;
+use woad_identity::pending::{self, VerifyFactorStepError, PresentedFactor};
+use woad_identity::rejection::RejectionKind;
 
-use super::passkey_form::{self, Ceremony, Passkeys};
-use super::waiting::{Waiting, over, realm_of};
+use super::passkey_form::{self, PasskeyCeremony, PasskeyOffer};
+use super::pending_sign_in::{PendingFactorStep, sign_in_expired, reload_realm};
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::around;
-use crate::shell::Shell;
-use crate::visit::Visit;
-use crate::{language, login, moment, page, support};
+use crate::form_errors::FormErrors;
+use crate::html::message_with_text;
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::{language, login, time_format, page, support};
 
 /// The form fields for an authenticator app's code and for a recovery code.
 const CODE: &str = "code";
@@ -29,113 +29,113 @@ const RECOVERY: &str = "recovery";
 
 #[derive(Template)]
 #[template(path = "factor.html")]
-struct FactorTemplate {
-    shell: Shell,
+struct VerifyFactorPage {
+    shell: PageLayout,
     words: Safe<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
     has_app: bool,
     has_recovery_codes: bool,
-    passkeys: Passkeys,
+    passkeys: PasskeyOffer,
     /// Tells a user who has lost all factors whom to contact.
     ask: Safe<String>,
 }
 
-async fn draw(
-    visit: &Visit,
-    waiting: &Waiting,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    sign_in: &PendingFactorStep,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (lang, factors) = (visit.lang, &waiting.factors);
+    let (lang, factors) = (visit.lang, &sign_in.factors);
     let passkeys = if factors.passkeys.is_empty() {
-        Passkeys::None
+        PasskeyOffer::None
     } else {
-        let ceremony = Ceremony { browser: &waiting.token, known: &factors.passkeys, new_for: None };
-        Passkeys::of(visit, ceremony, waiting.onwards.as_ref()).await?
+        let ceremony = PasskeyCeremony { browser: &sign_in.token, existing: &factors.passkeys, new_for: None };
+        PasskeyOffer::prepare(visit, ceremony, sign_in.onwards.as_ref()).await?
     };
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
-    let template = FactorTemplate {
-        words: around(lang, "factor-words", "user", &waiting.pending.user.row.user_name),
-        refusal,
-        faults,
-        csrf: visit.bind_to(&waiting.token).await?.proof,
+    let template = VerifyFactorPage {
+        words: message_with_text(lang, "factor-words", "user", &sign_in.pending.user.row.user_name),
+        refusal: error,
+        faults: errors,
+        csrf: visit.bind_csrf_to(&sign_in.token).await?.proof,
         has_app: factors.app.is_some(),
         has_recovery_codes: !factors.recovery_codes.is_empty(),
         passkeys,
-        ask: support::ask(lang, &visit.call.realm.row, &shell.organisation, "factor-ask", "factor-ask-general"),
-        shell: Shell { failed: status.is_client_error(), ..shell },
+        ask: support::contact_message(lang, &visit.call.realm.row, &shell.organisation, "factor-ask", "factor-ask-general"),
+        shell: PageLayout { failed: status.is_client_error(), ..shell },
     };
     Ok(match template.passkeys {
-        Passkeys::Here(_) => page::show_with_script(status, &template, waiting.leads_on()),
-        Passkeys::None | Passkeys::Elsewhere(_) => page::show_leading(status, &template, waiting.leads_on()),
+        PasskeyOffer::Available(_) => page::render_with_script(status, &template, sign_in.redirects_to_client()),
+        PasskeyOffer::None | PasskeyOffer::OtherHost(_) => page::render_redirecting(status, &template, sign_in.redirects_to_client()),
     })
 }
 
 /// Handles `GET /login/factor`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let waiting = Waiting::at(&mut visit, Obstacle::FactorNotShown).await?;
-    draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await
+    let mut visit = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotShown).await?;
+    render(&visit, &sign_in, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /login/factor`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let waiting = Waiting::at(&mut visit, Obstacle::FactorNotShown).await?;
-    if !waiting.is_own_form(&visit).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return draw(&visit, &waiting, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let mut visit = PageRequest::new(services, call);
+    let sign_in = PendingFactorStep::load(&mut visit, AccessBlocker::FactorNotShown).await?;
+    if !sign_in.has_valid_csrf(&visit).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render(&visit, &sign_in, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
     let form = &visit.call.form;
     let field = if form.has(RECOVERY) { RECOVERY } else { CODE };
-    let assertion = passkey_form::is_answered(form).then(|| passkey_form::assertion(form));
-    let shown = assertion.as_ref().map_or(ShownFactor::Code(form.get(field).unwrap_or_default()), ShownFactor::Passkey);
-    let (next, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
-    let done = visit.transact(|tx| {
-        let realm = realm_of(&visit, tx)?;
-        pending::show_factor(tx, &realm, &waiting.token, shown, next.hash(), &caller)
+    let assertion = passkey_form::has_response(form).then(|| passkey_form::parse_assertion(form));
+    let presented = assertion.as_ref().map_or(PresentedFactor::Code(form.get(field).unwrap_or_default()), PresentedFactor::Passkey);
+    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let result = visit.transact(|tx| {
+        let realm = reload_realm(&visit, tx)?;
+        pending::verify_factor(tx, &realm, &sign_in.token, presented, next_token.hash(), &caller)
     });
-    match done.await? {
-        Ok(()) => login::finish(&visit, &next, waiting.onwards.as_ref()).await,
-        Err(FactorRefused::NoPending(_)) => Ok(over()),
-        Err(FactorRefused::NotProved(reason)) => refuse(&visit, &waiting, field, reason).await,
+    match result.await? {
+        Ok(()) => login::finish(&visit, &next_token, sign_in.onwards.as_ref()).await,
+        Err(VerifyFactorStepError::InvalidSignIn(_)) => Ok(sign_in_expired()),
+        Err(VerifyFactorStepError::VerificationFailed(reason)) => reject(&visit, &sign_in, field, reason).await,
     }
 }
 
-async fn refuse(
-    visit: &Visit,
-    waiting: &Waiting,
+async fn reject(
+    visit: &PageRequest,
+    sign_in: &PendingFactorStep,
     field: &'static str,
-    reason: NotProved,
+    reason: VerifyFactorError,
 ) -> Result<Response, PageError> {
-    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "second factor rejected");
-    let (lang, user) = (visit.lang, Some(waiting.pending.user.key.1));
-    if let NotProved::Throttled(throttled) = reason {
-        visit.services.metrics.sign_in(SignInOutcome::Throttled);
-        login::note(visit, RefusalKind::SignInDelayed, user);
-        let said = (StatusCode::TOO_MANY_REQUESTS, Some(moment::try_later(lang, throttled.retry_after)));
-        let mut response = draw(visit, waiting, said, Faults::none()).await?;
-        page::retry_after(&mut response, throttled.retry_after);
+    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %reason, "second factor rejected");
+    let (lang, user) = (visit.lang, Some(sign_in.pending.user.key.1));
+    if let VerifyFactorError::Throttled(throttled) = reason {
+        visit.services.metrics.record_sign_in(SignInOutcome::Throttled);
+        login::record_rejection(visit, RejectionKind::SignInDelayed, user);
+        let status_and_error = (StatusCode::TOO_MANY_REQUESTS, Some(time_format::try_later_message(lang, throttled.retry_after)));
+        let mut response = render(visit, sign_in, status_and_error, FormErrors::empty()).await?;
+        page::set_retry_after(&mut response, throttled.retry_after);
         return Ok(response);
     }
-    visit.services.metrics.sign_in(SignInOutcome::Refused);
-    login::note(visit, RefusalKind::SignIn, user);
-    let words = lang.text(match reason {
-        NotProved::Passkey(fault) => passkey_form::message(fault),
-        NotProved::UsedCode => "factor-code-used",
-        NotProved::Blocked => "factor-code-blocked",
+    visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
+    login::record_rejection(visit, RejectionKind::SignIn, user);
+    let message = lang.text(match reason {
+        VerifyFactorError::InvalidPasskey(error) => passkey_form::error_message_key(error),
+        VerifyFactorError::CodeAlreadyUsed => "factor-code-used",
+        VerifyFactorError::AppBlocked => "factor-code-blocked",
         _ if field == RECOVERY => "factor-recovery-wrong",
-        NotProved::NoCode | NotProved::WrongCode | NotProved::Throttled(_) => "factor-code-wrong",
+        VerifyFactorError::MalformedCode | VerifyFactorError::WrongCode | VerifyFactorError::Throttled(_) => "factor-code-wrong",
     });
     let has_field =
-        if field == RECOVERY { !waiting.factors.recovery_codes.is_empty() } else { waiting.factors.app.is_some() };
-    if has_field && !matches!(reason, NotProved::Passkey(_)) {
-        return draw(visit, waiting, (StatusCode::FORBIDDEN, None), Faults::one(field, words)).await;
+        if field == RECOVERY { !sign_in.factors.recovery_codes.is_empty() } else { sign_in.factors.app.is_some() };
+    if has_field && !matches!(reason, VerifyFactorError::InvalidPasskey(_)) {
+        return render(visit, sign_in, (StatusCode::FORBIDDEN, None), FormErrors::single(field, message)).await;
     }
-    draw(visit, waiting, (StatusCode::FORBIDDEN, Some(words)), Faults::none()).await
+    render(visit, sign_in, (StatusCode::FORBIDDEN, Some(message)), FormErrors::empty()).await
 }

@@ -4,60 +4,60 @@
 use axum::response::Response;
 use raft_store_core::Freshness;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::pending::{self, NoStepUp, Purpose};
-use woad_identity::signin::Progress;
+use woad_identity::pending::{self, StepUpError, SignInPurpose};
+use woad_identity::signin::SignInProgress;
 
 use crate::error::PageError;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 use crate::{login, page};
 
 /// Returns the URL at which the user presents a second factor before continuing to this continuation's target.
-pub(crate) fn address(continuation: &str) -> String {
+pub(crate) fn page_url(continuation: &str) -> String {
     format!("/login/step-up?continue={continuation}")
 }
 
 /// Handles `GET /login/step-up`.
-pub(crate) async fn begin(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let text = visit.call.query.get("continue").unwrap_or_default();
-    go(&visit, text, Purpose::SecondFactor).await
+pub(crate) async fn step_up(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let continuation = visit.call.query.get("continue").unwrap_or_default();
+    start_sign_in(&visit, continuation, SignInPurpose::SecondFactor).await
 }
 
 /// Handles `GET /account/factors/add`.
 pub(crate) async fn begin_adding(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let text = continuation(&visit, "/account?done=factor").await?;
-    go(&visit, &text, Purpose::NewFactor).await
+    let visit = PageRequest::new(services, call);
+    let continuation = create_continuation(&visit, "/account?done=factor").await?;
+    start_sign_in(&visit, &continuation, SignInPurpose::NewFactor).await
 }
 
-async fn continuation(visit: &Visit, address: &str) -> Result<String, PageError> {
-    visit.view(Freshness::Local, |view| Onwards::to_page(view, &visit.call.realm.key, address)).await
+async fn create_continuation(visit: &PageRequest, path: &str) -> Result<String, PageError> {
+    visit.view(Freshness::Local, |view| ReturnTarget::create_page_continuation(view, &visit.call.realm.key, path)).await
 }
 
-async fn go(visit: &Visit, going: &str, purpose: Purpose) -> Result<Response, PageError> {
+async fn start_sign_in(visit: &PageRequest, continuation: &str, purpose: SignInPurpose) -> Result<Response, PageError> {
     let realm = &visit.call.realm;
-    let onwards = visit.view(Freshness::Local, |view| Onwards::open(view, realm, going)).await?;
-    let onwards = onwards.ok_or_else(|| visit.fail(PageFault::Stale))?;
+    let return_target = visit.view(Freshness::Local, |view| ReturnTarget::open(view, realm, continuation)).await?;
+    let return_target = return_target.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     let token = OpaqueToken::from_random(&visit.random()?);
-    let begun = match &visit.call.session {
+    let result = match &visit.call.session {
         Some(session) => {
-            visit.transact(|tx| pending::step_up(tx, &realm.key, session, (purpose, going), token.hash())).await?
+            visit.transact(|tx| pending::step_up(tx, &realm.key, session, (purpose, continuation), token.hash())).await?
         }
-        None => Err(NoStepUp::SignInAgain),
+        None => Err(StepUpError::ReauthenticationRequired),
     };
-    match begun {
-        Ok(missing) => Ok(login::go_on(visit, &token, &Progress::Missing(missing), None, str::to_owned)),
-        Err(NoStepUp::Nothing) => Ok(page::see_other(&onwards.there())),
-        Err(NoStepUp::TooEarly) => Err(visit.fail(PageFault::NotFound)),
-        Err(NoStepUp::SignInAgain) => {
-            let back = match purpose {
-                Purpose::NewFactor => continuation(visit, "/account/factors/add").await?,
-                Purpose::Session | Purpose::SecondFactor => going.to_owned(),
+    match result {
+        Ok(missing) => Ok(login::redirect_after_login(visit, &token, &SignInProgress::ActionRequired(missing), None, str::to_owned)),
+        Err(StepUpError::AlreadyMultiFactor) => Ok(page::see_other(&return_target.url())),
+        Err(StepUpError::UpgradeNotFinalised) => Err(visit.fail(PageErrorKind::NotFound)),
+        Err(StepUpError::ReauthenticationRequired) => {
+            let return_to = match purpose {
+                SignInPurpose::NewFactor => create_continuation(visit, "/account/factors/add").await?,
+                SignInPurpose::Session | SignInPurpose::SecondFactor => continuation.to_owned(),
             };
-            Ok(page::see_other(&format!("/login?done=again&continue={back}")))
+            Ok(page::see_other(&format!("/login?done=again&continue={return_to}")))
         }
     }
 }

@@ -1,77 +1,77 @@
 //! The pending sign-in in this browser that waits for a second factor to be presented or added.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Denied, Freshness, Read, Stored};
+use raft_store_core::{AbortError, PermissionDenial, Freshness, Read, StoredRecord};
 use woad_http::cookie;
-use woad_identity::factor::Factors;
-use woad_identity::obstacle::Obstacle;
+use woad_identity::factor::UserFactors;
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::TokenHash;
-use woad_identity::pending::{self, LivePending};
+use woad_identity::pending::{self, LivePendingSignIn};
 use woad_identity::realm::{self, Realms};
 
 use crate::error::PageError;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 use crate::{login, page};
 
 /// A pending sign-in at a second-factor step, with the user's factors and return target.
-pub(super) struct Waiting {
+pub(super) struct PendingFactorStep {
     pub(super) token: TokenHash,
-    pub(super) pending: LivePending,
-    pub(super) factors: Factors,
+    pub(super) pending: LivePendingSignIn,
+    pub(super) factors: UserFactors,
     /// Whether the user must first open a link sent by email.
-    pub(super) for_mail: bool,
-    pub(super) onwards: Option<Onwards>,
+    pub(super) needs_email_link: bool,
+    pub(super) onwards: Option<ReturnTarget>,
 }
 
-impl Waiting {
+impl PendingFactorStep {
     /// Loads the sign-in that is waiting at this step. Otherwise, redirects the browser to the step that its sign-in is
     /// waiting at, or to a new sign-in.
-    pub(super) async fn at(visit: &mut Visit, step: Obstacle) -> Result<Self, PageError> {
-        let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::of_presented) else {
-            return Err(PageError::instead(over()));
+    pub(super) async fn load(visit: &mut PageRequest, step: AccessBlocker) -> Result<Self, PageError> {
+        let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented) else {
+            return Err(PageError::from_response(sign_in_expired()));
         };
         let found = visit.view(Freshness::Linearizable, |view| {
-            let realm = realm_of(visit, view)?;
-            let Ok(pending) = pending::look(view, &realm.key, &token)? else { return Ok(None) };
+            let realm = reload_realm(visit, view)?;
+            let Ok(pending) = pending::validate(view, &realm.key, &token)? else { return Ok(None) };
             Ok(Some(Self {
                 token,
                 factors: pending.factors(view)?,
-                for_mail: pending::waits_for_mail(view, &realm, &pending)?,
+                needs_email_link: pending::needs_email_confirmation(view, &realm, &pending)?,
                 // An expired return target does not invalidate the sign-in.
-                onwards: Onwards::open(view, &realm, &pending.record.going)?,
+                onwards: ReturnTarget::open(view, &realm, &pending.record.return_to)?,
                 pending,
             }))
         });
-        let waiting = found.await?.ok_or_else(|| PageError::instead(over()))?;
-        match waiting.pending.missing {
+        let sign_in = found.await?.ok_or_else(|| PageError::from_response(sign_in_expired()))?;
+        match sign_in.pending.required_action {
             Some(missing) if missing == step => {}
-            Some(other) => return Err(PageError::instead(page::see_other(login::page_of(other)))),
-            None => return Err(PageError::instead(over())),
+            Some(other) => return Err(PageError::from_response(page::see_other(login::required_action_path(other)))),
+            None => return Err(PageError::from_response(sign_in_expired())),
         }
-        if let Some(onwards) = &waiting.onwards {
-            visit.speak(onwards.ui_locales());
+        if let Some(return_target) = &sign_in.onwards {
+            visit.set_language(return_target.ui_locales());
         }
-        Ok(waiting)
+        Ok(sign_in)
     }
 
     /// Returns whether the submitted form's CSRF token belongs to this sign-in.
-    pub(super) async fn is_own_form(&self, visit: &Visit) -> Result<bool, PageError> {
-        visit.view(Freshness::Local, |view| visit.call.is_own_form_of(view, &self.token)).await
+    pub(super) async fn has_valid_csrf(&self, visit: &PageRequest) -> Result<bool, PageError> {
+        visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &self.token)).await
     }
 
     /// Returns whether this sign-in's forms may redirect to a client.
-    pub(super) fn leads_on(&self) -> bool {
-        self.onwards.as_ref().and_then(Onwards::request).is_some_and(|request| request.leads_on)
+    pub(super) fn redirects_to_client(&self) -> bool {
+        self.onwards.as_ref().and_then(ReturnTarget::request).is_some_and(|request| request.redirects_to_client)
     }
 }
 
 /// Returns the redirect for a user whose sign-in has expired.
-pub(super) fn over() -> Response {
+pub(super) fn sign_in_expired() -> Response {
     page::see_other("/login?done=over")
 }
 
 /// Reloads the realm from this state, since its settings may have changed after the request arrived.
-pub(super) fn realm_of(visit: &Visit, read: &impl Read) -> Result<Stored<Realms>, Abort> {
-    realm::get(read, &visit.call.realm.key)?.ok_or_else(|| Abort::denied(Denied::Ended))
+pub(super) fn reload_realm(visit: &PageRequest, read: &impl Read) -> Result<StoredRecord<Realms>, AbortError> {
+    realm::get(read, &visit.call.realm.key)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))
 }

@@ -2,26 +2,26 @@
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
-use woad_enrolment::invitation::{self, Accepted};
-use woad_http::page::PageFault;
+use woad_enrolment::invitation::{self, AcceptOutcome};
+use woad_http::page::PageErrorKind;
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm;
 use woad_identity::session::LiveSession;
 
 use crate::error::PageError;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
-pub(super) async fn accept(visit: &Visit, token: &TokenHash, session: &LiveSession) -> Result<Response, PageError> {
+pub(super) async fn accept(visit: &PageRequest, token: &TokenHash, session: &LiveSession) -> Result<Response, PageError> {
     let (random, caller) = (visit.random()?, visit.call.caller(Some(session)));
     let accepted = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(invitation::accept(tx, &realm, token, random, &caller)?.map(Result::ok))
     });
     match accepted.await? {
-        Some(Accepted::Joined) => Ok(page::see_other("/account?done=joined")),
+        Some(AcceptOutcome::Joined) => Ok(page::see_other("/account?done=joined")),
         // The same page now says that a decision is pending.
-        Some(Accepted::Asked | Accepted::Later) => Ok(page::see_other(visit.call.parts.uri.path())),
-        None => Err(visit.fail(PageFault::LinkGone)),
+        Some(AcceptOutcome::ApprovalRequested | AcceptOutcome::ClaimedByOther) => Ok(page::see_other(visit.call.parts.uri.path())),
+        None => Err(visit.fail(PageErrorKind::InvalidLink)),
     }
 }

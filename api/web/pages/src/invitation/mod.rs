@@ -12,37 +12,37 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_enrolment::group_request::called;
-use woad_enrolment::invitation::{self, Open};
+use woad_enrolment::group_request::display_name;
+use woad_enrolment::invitation::{self, ResolvedInvitation};
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_identity::opaque::TokenHash;
 use woad_identity::session::LiveSession;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::{around, around_two};
-use crate::register::{ApplicationForm, Asked, Expected};
-use crate::shell::Shell;
-use crate::somebody_else::SomebodyElse;
-use crate::text::Lang;
-use crate::visit::Visit;
-use crate::{come_back, language, mailed_link, page};
+use crate::form_errors::FormErrors;
+use crate::html::{message_with_text, message_with_two_texts};
+use crate::register::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
+use crate::layout::PageLayout;
+use crate::switch_user::SwitchUserForm;
+use crate::i18n::Lang;
+use crate::page_request::PageRequest;
+use crate::{login_redirect, language, emailed_link, page};
 
 #[derive(Template)]
 #[template(path = "invitation.html")]
-struct InvitationTemplate {
-    shell: Shell,
+struct InvitationPage {
+    shell: PageLayout,
     words: Safe<String>,
     groups: Vec<String>,
     refusal: Option<String>,
     csrf: String,
     action: String,
-    visitor: Visitor,
+    visitor: Invitee,
 }
 
 /// The kind of visitor who opened the link.
-enum Visitor {
+enum Invitee {
     /// A signed-in user.
     Member {
         /// The label of the join button.
@@ -51,96 +51,96 @@ enum Visitor {
         asks: Option<Safe<String>>,
         /// Whether the join button is still offered.
         may_accept: bool,
-        other: SomebodyElse,
+        other: SwitchUserForm,
     },
     /// An anonymous visitor.
-    Stranger {
-        form: Box<ApplicationForm>,
+    Anonymous {
+        form: Box<RegistrationForm>,
         /// The sign-in URL, for a visitor who has an account.
         login: String,
     },
 }
 
-impl InvitationTemplate {
+impl InvitationPage {
     /// Returns the switch-user form, for the template that shows who is signed in.
-    const fn member(&self) -> Option<&SomebodyElse> {
+    const fn member(&self) -> Option<&SwitchUserForm> {
         match &self.visitor {
-            Visitor::Member { other, .. } => Some(other),
-            Visitor::Stranger { .. } => None,
+            Invitee::Member { other, .. } => Some(other),
+            Invitee::Anonymous { .. } => None,
         }
     }
 }
 
-async fn look(visit: &Visit) -> Result<(TokenHash, Open), PageError> {
-    let hash = mailed_link::token(visit)?;
+async fn load_invitation(visit: &PageRequest) -> Result<(TokenHash, ResolvedInvitation), PageError> {
+    let hash = emailed_link::token_hash(visit)?;
     let realm = &visit.call.realm.key;
-    let found = visit.view(Freshness::Linearizable, |view| invitation::open(view, realm, &hash)).await?;
-    found.map(|open| (hash, open)).ok_or_else(|| visit.fail(PageFault::LinkGone))
+    let found = visit.view(Freshness::Linearizable, |view| invitation::find_by_token(view, realm, &hash)).await?;
+    found.map(|invite| (hash, invite)).ok_or_else(|| visit.fail(PageErrorKind::InvalidLink))
 }
 
 /// Renders the introduction, such as "Ines Falk invites you to join Halden Array."
-fn invites(lang: Lang, open: &Open, organisation: &str) -> Safe<String> {
-    match &open.inviter {
+fn render_introduction(lang: Lang, invite: &ResolvedInvitation, organisation: &str) -> Safe<String> {
+    match &invite.inviter {
         Some(inviter) => {
-            let name = called(inviter);
-            around_two(lang, "invitation-from", ("inviter", &name), ("organisation", organisation))
+            let name = display_name(inviter);
+            message_with_two_texts(lang, "invitation-from", ("inviter", &name), ("organisation", organisation))
         }
-        None => around(lang, "invitation-words", "organisation", organisation),
+        None => message_with_text(lang, "invitation-words", "organisation", organisation),
     }
 }
 
 /// Returns the notice for a signed-in user to whom the invitation was not addressed, and whether the user may accept.
-fn asks(lang: Lang, open: &Open, session: &LiveSession) -> (Option<Safe<String>>, bool) {
-    let (user, row) = (session.user(), &open.invitation.row);
-    let words = |key| Some(around(lang, key, "address", &row.email));
+fn member_notice(lang: Lang, invite: &ResolvedInvitation, session: &LiveSession) -> (Option<Safe<String>>, bool) {
+    let (user, row) = (session.user(), &invite.invitation.row);
+    let notice = |key| Some(message_with_text(lang, key, "address", &row.email));
     if row.claimant == user.key.1.0 {
-        (words("invitation-asked"), false)
-    } else if invitation::has_address(&user.row, &row.email) {
+        (notice("invitation-asked"), false)
+    } else if invitation::has_email(&user.row, &row.email) {
         (None, true)
-    } else if open.claimant.is_some() {
-        (words("invitation-others-first"), false)
+    } else if invite.claimant.is_some() {
+        (notice("invitation-others-first"), false)
     } else {
-        (words("invitation-other-address"), true)
+        (notice("invitation-other-address"), true)
     }
 }
 
 /// Renders the page, with the errors of the previous submission.
-async fn draw(
-    visit: &Visit,
-    open: &Open,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    invite: &ResolvedInvitation,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
-    let (binding, action) = (visit.bind().await?, visit.call.parts.uri.path().to_owned());
-    let back = come_back::continuation(visit, &action).await?;
+    let (binding, action) = (visit.bind_csrf().await?, visit.call.parts.uri.path().to_owned());
+    let continuation = login_redirect::create_continuation(visit, &action).await?;
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.shell(view)?;
-        let visitor = if let Some(session) = visit.session(view)? {
-            let (asks, may_accept) = asks(lang, open, &session);
-            Visitor::Member {
-                submit: around(lang, "invitation-accept", "user", &session.user().row.user_name),
+        let invitee = if let Some(session) = visit.session(view)? {
+            let (asks, may_accept) = member_notice(lang, invite, &session);
+            Invitee::Member {
+                submit: message_with_text(lang, "invitation-accept", "user", &session.user().row.user_name),
                 asks,
                 may_accept,
-                other: SomebodyElse::new(lang, &session, back.clone()),
+                other: SwitchUserForm::new(lang, &session, continuation.clone()),
             }
         } else {
-            let row = &open.invitation.row;
-            let asked = (&Asked::of_invited(visit), &Expected { email: row.email.clone(), name: row.name.clone() });
-            let form = ApplicationForm::new(visit, view, asked, binding.proof.clone(), faults.clone())?;
-            Visitor::Stranger { form: Box::new(form), login: format!("/login?continue={back}") }
+            let row = &invite.invitation.row;
+            let form_spec = (&RegistrationFormSpec::for_invitation(visit), &RegistrationPrefill { email: row.email.clone(), name: row.name.clone() });
+            let form = RegistrationForm::new(visit, view, form_spec, binding.proof.clone(), errors.clone())?;
+            Invitee::Anonymous { form: Box::new(form), login: format!("/login?continue={continuation}") }
         };
-        Ok(InvitationTemplate {
-            words: invites(lang, open, &shell.organisation),
-            groups: open.groups.clone(),
-            refusal: refusal.clone(),
+        Ok(InvitationPage {
+            words: render_introduction(lang, invite, &shell.organisation),
+            groups: invite.groups.clone(),
+            refusal: error.clone(),
             csrf: binding.proof.clone(),
             action: action.clone(),
-            visitor,
-            shell: Shell { failed: status.is_client_error(), ..shell },
+            visitor: invitee,
+            shell: PageLayout { failed: status.is_client_error(), ..shell },
         })
     });
-    let mut response = page::show(status, &template.await?);
+    let mut response = page::render(status, &template.await?);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -149,27 +149,27 @@ async fn draw(
 
 /// Handles `GET /invitation/{token}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
-    let (_, open) = look(&visit).await?;
-    draw(&visit, &open, (StatusCode::OK, None), Faults::none()).await
+    let visit = PageRequest::new(services, call);
+    let (_, invite) = load_invitation(&visit).await?;
+    render(&visit, &invite, (StatusCode::OK, None), FormErrors::empty()).await
 }
 
 /// Handles `POST /invitation/{token}`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (hash, open) = look(&visit).await?;
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form(view)).await? {
-        let refusal = Some(visit.lang.text("register-expired"));
-        return draw(&visit, &open, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let visit = PageRequest::new(services, call);
+    let (hash, invite) = load_invitation(&visit).await?;
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf(view)).await? {
+        let error = Some(visit.lang.text("register-expired"));
+        return render(&visit, &invite, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     match session {
         Some(session) if visit.call.form.has("accept") => accept::accept(&visit, &hash, &session).await,
         // A user has since signed in in another window, so they must decide again.
-        Some(_) => draw(&visit, &open, (StatusCode::OK, None), Faults::none()).await,
-        None => register::register(&visit, &hash, &open).await,
+        Some(_) => render(&visit, &invite, (StatusCode::OK, None), FormErrors::empty()).await,
+        None => register::register(&visit, &hash, &invite).await,
     }
 }

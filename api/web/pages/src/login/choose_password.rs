@@ -4,135 +4,135 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, Revision, TxDecision};
 use woad_http::metrics::SignInOutcome;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
 use woad_identity::password::PasswordHash;
-use woad_identity::pending::{self, ChosenPassword, LivePending};
+use woad_identity::pending::{self, ChosenPassword, LivePendingSignIn};
 use woad_identity::realm;
-use woad_identity::signin::Progress;
+use woad_identity::signin::SignInProgress;
 
-use super::{go_on, new_session, with_new_password};
+use super::{redirect, new_session, url_after_password_change};
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::around_two;
-use crate::new_password::Chooser;
-use crate::pending::Onwards;
-use crate::visit::Visit;
-use crate::{language, new_password, page, shell};
+use crate::form_errors::FormErrors;
+use crate::html::message_with_two_texts;
+use crate::new_password::PasswordPrompt;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
+use crate::{language, new_password, page, layout};
 
 /// The pending sign-in in this browser that waits for a new password.
-struct Waiting {
+struct PendingPasswordStep {
     token: TokenHash,
-    pending: LivePending,
+    pending: LivePendingSignIn,
     /// The temporary password.
     temporary: (PasswordHash, Revision),
-    onwards: Option<Onwards>,
+    onwards: Option<ReturnTarget>,
 }
 
-async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::of_presented);
+async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingPasswordStep>, PageError> {
+    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
     let Some(token) = presented else { return Ok(None) };
     let found = visit
         .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let Some(temporary) = pending::temporary_password(view, &pending)? else { return Ok(None) };
+            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
+            let Some(temporary) = pending::load_temporary_password(view, &pending)? else { return Ok(None) };
             // An expired return target does not invalidate the sign-in.
-            let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
-            Ok(Some(Waiting { token, pending, temporary, onwards }))
+            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
+            Ok(Some(PendingPasswordStep { token, pending, temporary, onwards: return_target }))
         })
         .await?;
-    if let Some(onwards) = found.as_ref().and_then(|waiting| waiting.onwards.as_ref()) {
-        visit.speak(onwards.ui_locales());
+    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
+        visit.set_language(return_target.ui_locales());
     }
     Ok(found)
 }
 
-async fn draw(
-    visit: &Visit,
-    waiting: &Waiting,
-    said: (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    step: &PendingPasswordStep,
+    status_and_error: (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let (user_name, organisation) = (&waiting.pending.user.row.user_name, shell::organisation(&visit.call.realm));
-    let request = waiting.onwards.as_ref().and_then(Onwards::request);
-    let chooser = Chooser {
+    let (user_name, organisation) = (&step.pending.user.row.user_name, layout::organisation_name(&visit.call.realm));
+    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let prompt = PasswordPrompt {
         title: "login-choose-title",
-        words: around_two(visit.lang, "login-choose-words", ("user", user_name), ("organisation", &organisation)),
+        words: message_with_two_texts(visit.lang, "login-choose-words", ("user", user_name), ("organisation", &organisation)),
         user_name,
-        leads_on: request.is_some_and(|request| request.leads_on),
-        sign_in: Some(&waiting.token),
+        redirects_to_client: request.is_some_and(|request| request.redirects_to_client),
+        sign_in: Some(&step.token),
     };
-    new_password::draw(visit, chooser, said, faults).await
+    new_password::render(visit, prompt, status_and_error, errors).await
 }
 
 /// Handles `GET /login/password`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    match waiting(&mut visit).await? {
-        Some(waiting) => draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await,
+    let mut visit = PageRequest::new(services, call);
+    match load_pending_step(&mut visit).await? {
+        Some(step) => render(&visit, &step, (StatusCode::OK, None), FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/password`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form_of(view, &waiting.token)).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return draw(&visit, &waiting, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let mut visit = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render(&visit, &step, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
-    let refused = async |faults| draw(&visit, &waiting, (StatusCode::BAD_REQUEST, None), faults).await;
-    let new = match new_password::of_form(&visit, &waiting.pending.user.row, Faults::none()) {
+    let reject = async |errors| render(&visit, &step, (StatusCode::BAD_REQUEST, None), errors).await;
+    let new = match new_password::validate_form(&visit, &step.pending.user.row, FormErrors::empty()) {
         Ok(new) => new,
-        Err(faults) => return refused(faults).await,
+        Err(errors) => return reject(errors).await,
     };
-    let (temporary, instead_of) = waiting.temporary.clone();
-    if let Some(faults) = new_password::stays(&visit, temporary, &new).await? {
-        return refused(faults).await;
+    let (temporary, replaced_revision) = step.temporary.clone();
+    if let Some(errors) = new_password::check_differs_from_temporary(&visit, temporary, &new).await? {
+        return reject(errors).await;
     }
-    let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, instead_of };
-    let (next, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
-    let (realm, token) = (&visit.call.realm.key, &waiting.token);
-    let set = visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next.hash(), &caller)).await?;
-    set.map_err(|_| visit.fail(PageFault::Stale))?;
-    let finished = finish(&visit, &next, waiting.onwards.as_ref()).await;
-    Ok(finished.unwrap_or_else(|_| sign_in_again(&waiting)))
+    let chosen = ChosenPassword { hash: new_password::hash(&visit, new).await?, replaces_revision: replaced_revision };
+    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let (realm, token) = (&visit.call.realm.key, &step.token);
+    let set = visit.transact(|tx| pending::choose_password(tx, realm, token, &chosen, next_token.hash(), &caller)).await?;
+    set.map_err(|_| visit.fail(PageErrorKind::Stale))?;
+    let finished = finish(&visit, &next_token, step.onwards.as_ref()).await;
+    Ok(finished.unwrap_or_else(|_| sign_in_again(&step)))
 }
 
 /// Redirects to the sign-in page when the new password is set but there is no session. The user signs in with it and
 /// continues from there.
-fn sign_in_again(waiting: &Waiting) -> Response {
-    let login = with_new_password(&waiting.pending.user.row.user_name);
-    page::see_other(&match &waiting.onwards {
-        Some(onwards) => format!("{login}&continue={}", onwards.text()),
+fn sign_in_again(step: &PendingPasswordStep) -> Response {
+    let login = url_after_password_change(&step.pending.user.row.user_name);
+    page::see_other(&match &step.onwards {
+        Some(return_target) => format!("{login}&continue={}", return_target.continuation()),
         None => login,
     })
 }
 
 /// Signs the user in, or redirects them to the next step.
 pub(crate) async fn finish(
-    visit: &Visit,
+    visit: &PageRequest,
     pending: &OpaqueToken,
-    onwards: Option<&Onwards>,
+    return_target: Option<&ReturnTarget>,
 ) -> Result<Response, PageError> {
     let (token, new) = new_session(visit, Vec::new(), None)?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
-    let done = visit.transact(|tx| {
+    let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(pending::finish(tx, &realm, &pending.hash(), &new, device, &caller)?.map(Result::ok))
     });
-    let progress = done.await?.ok_or_else(|| visit.fail(PageFault::Stale))?;
+    let progress = result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
     let token = match progress {
-        Progress::SignedIn(_) => {
-            visit.services.metrics.sign_in(SignInOutcome::SignedIn);
+        SignInProgress::SignedIn(_) => {
+            visit.services.metrics.record_sign_in(SignInOutcome::SignedIn);
             &token
         }
-        Progress::Missing(_) => pending,
+        SignInProgress::ActionRequired(_) => pending,
     };
-    Ok(go_on(visit, token, &progress, onwards, str::to_owned))
+    Ok(redirect_after_login(visit, token, &progress, return_target, str::to_owned))
 }

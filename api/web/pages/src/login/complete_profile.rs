@@ -4,106 +4,106 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::pending::{self, ProfileNotComplete};
-use woad_identity::realm::{self, Need, ProfileField};
+use woad_identity::pending::{self, CompleteProfileError};
+use woad_identity::realm::{self, FieldRequirement, ProfileField};
 
 use super::choose_password::finish;
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::around;
-use crate::pending::Onwards;
-use crate::profile_page::{self, ProfilePage};
-use crate::visit::Visit;
-use crate::{language, page, profile_inputs, shell};
+use crate::form_errors::FormErrors;
+use crate::html::message_with_text;
+use crate::return_target::ReturnTarget;
+use crate::profile_page::{self, ProfilePageContent};
+use crate::page_request::PageRequest;
+use crate::{language, page, profile_inputs, layout};
 
 /// The pending sign-in in this browser that waits for a complete profile.
-struct Waiting {
+struct PendingProfileStep {
     token: TokenHash,
     missing: Vec<ProfileField>,
-    onwards: Option<Onwards>,
+    onwards: Option<ReturnTarget>,
 }
 
-async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::of_presented);
+async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingProfileStep>, PageError> {
+    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
     let Some(token) = presented else { return Ok(None) };
     let found = visit
         .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
+            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
             let missing = pending::missing_fields(view, &pending)?;
             // An expired return target does not invalidate the sign-in.
-            let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
-            Ok((!missing.is_empty()).then_some(Waiting { token, missing, onwards }))
+            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
+            Ok((!missing.is_empty()).then_some(PendingProfileStep { token, missing, onwards: return_target }))
         })
         .await?;
-    if let Some(onwards) = found.as_ref().and_then(|waiting| waiting.onwards.as_ref()) {
-        visit.speak(onwards.ui_locales());
+    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
+        visit.set_language(return_target.ui_locales());
     }
     Ok(found)
 }
 
-async fn draw(
-    visit: &Visit,
-    waiting: &Waiting,
-    said: (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    step: &PendingProfileStep,
+    status_and_error: (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
     let (lang, form) = (visit.lang, &visit.call.form);
     let input = |field: &ProfileField| {
         let value = form.get(field.name()).unwrap_or_default().to_owned();
-        profile_inputs::input(lang, field, Need::Mandatory, value)
+        profile_inputs::build_input(lang, field, FieldRequirement::Mandatory, value)
     };
-    let request = waiting.onwards.as_ref().and_then(Onwards::request);
-    let page = ProfilePage {
+    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let page = ProfilePageContent {
         title: "profile-missing-title",
         submit: "profile-go-on",
-        words: around(lang, "profile-missing-words", "organisation", &shell::organisation(&visit.call.realm)),
-        inputs: waiting.missing.iter().map(input).collect(),
+        words: message_with_text(lang, "profile-missing-words", "organisation", &layout::organisation_name(&visit.call.realm)),
+        inputs: step.missing.iter().map(input).collect(),
     };
-    let binding = (visit.bind_to(&waiting.token).await?, request.is_some_and(|request| request.leads_on));
-    profile_page::draw(visit, page, binding, said, faults).await
+    let binding = (visit.bind_csrf_to(&step.token).await?, request.is_some_and(|request| request.redirects_to_client));
+    profile_page::render(visit, page, binding, status_and_error, errors).await
 }
 
 /// Handles `GET /login/profile`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    match waiting(&mut visit).await? {
-        Some(waiting) => draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await,
+    let mut visit = PageRequest::new(services, call);
+    match load_pending_step(&mut visit).await? {
+        Some(step) => render(&visit, &step, (StatusCode::OK, None), FormErrors::empty()).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/profile`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form_of(view, &waiting.token)).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return draw(&visit, &waiting, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    let mut visit = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render(&visit, &step, (StatusCode::FORBIDDEN, error), FormErrors::empty()).await;
     }
-    let (next, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
     let value = |field: &ProfileField| visit.call.form.get(field.name()).unwrap_or_default().to_owned();
-    let done = visit.transact(|tx| {
+    let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
-            return Ok(TxDecision::NoWrite(Err(pending::NoPending.into())));
+            return Ok(TxDecision::NoWrite(Err(pending::InvalidPendingSignInError.into())));
         };
-        pending::complete_profile(tx, &realm, &waiting.token, value, next.hash(), &caller)
+        pending::complete_profile(tx, &realm, &step.token, value, next_token.hash(), &caller)
     });
-    match done.await? {
-        Ok(()) => finish(&visit, &next, waiting.onwards.as_ref()).await,
-        Err(ProfileNotComplete::NoPending(_)) => Err(visit.fail(PageFault::Stale)),
-        Err(ProfileNotComplete::Fields(fields)) => {
-            let mut faults = Faults::none();
+    match result.await? {
+        Ok(()) => finish(&visit, &next_token, step.onwards.as_ref()).await,
+        Err(CompleteProfileError::InvalidSignIn(_)) => Err(visit.fail(PageErrorKind::Stale)),
+        Err(CompleteProfileError::InvalidFields(fields)) => {
+            let mut errors = FormErrors::empty();
             for (field, invalid) in fields {
                 let key = if invalid.is_some() { "register-wrong" } else { "register-needed" };
-                faults.add(field.name().to_owned(), visit.lang.text(key));
+                errors.push(field.name().to_owned(), visit.lang.text(key));
             }
-            draw(&visit, &waiting, (StatusCode::BAD_REQUEST, None), faults).await
+            render(&visit, &step, (StatusCode::BAD_REQUEST, None), errors).await
         }
     }
 }

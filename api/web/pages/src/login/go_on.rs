@@ -3,44 +3,44 @@
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use woad_http::{cookie, session_cookie};
-use woad_identity::obstacle::Obstacle;
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::OpaqueToken;
-use woad_identity::signin::{DEVICE_REMEMBERED, Progress, SignedIn};
+use woad_identity::signin::{DEVICE_COOKIE_LIFETIME, SignInProgress, CompletedSignIn};
 
 use crate::page;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 
 /// Returns the path of the page on which the user completes a required action.
-pub(crate) const fn page_of(missing: Obstacle) -> &'static str {
-    match missing {
-        Obstacle::FactorNotShown => "/login/factor",
-        Obstacle::FactorMissing => "/login/factor/new",
-        Obstacle::TemporaryPassword => "/login/password",
-        Obstacle::RulesUnsigned => "/login/rules",
-        Obstacle::ProfileIncomplete => "/login/profile",
+pub(crate) const fn required_action_path(blocker: AccessBlocker) -> &'static str {
+    match blocker {
+        AccessBlocker::FactorNotShown => "/login/factor",
+        AccessBlocker::FactorMissing => "/login/factor/new",
+        AccessBlocker::TemporaryPassword => "/login/password",
+        AccessBlocker::RulesUnsigned => "/login/rules",
+        AccessBlocker::ProfileIncomplete => "/login/profile",
         // The user can do nothing about these, and no sign-in is left pending for them.
-        Obstacle::Suspended | Obstacle::Ended | Obstacle::Unconfirmed => "/login",
+        AccessBlocker::Suspended | AccessBlocker::Ended | AccessBlocker::Unconfirmed => "/login",
     }
 }
 
-/// Redirects the browser, setting the cookies of its new session or the cookie of a pending sign-in. `address` turns
+/// Redirects the browser, setting the cookies of its new session or the cookie of a pending sign-in. `to_url` turns
 /// one of our paths into a URL on the host that the user came from. The token is the session's or the pending
 /// sign-in's.
-pub(crate) fn go_on(
-    visit: &Visit,
+pub(crate) fn redirect_after_login(
+    visit: &PageRequest,
     token: &OpaqueToken,
-    progress: &Progress,
-    onwards: Option<&Onwards>,
-    address: impl Fn(&str) -> String,
+    progress: &SignInProgress,
+    return_target: Option<&ReturnTarget>,
+    to_url: impl Fn(&str) -> String,
 ) -> Response {
     match progress {
-        Progress::SignedIn(signed_in) => {
-            let there = onwards.map_or_else(|| "/home".to_owned(), Onwards::there);
-            enter(visit, &address(&there), token, signed_in)
+        SignInProgress::SignedIn(signed_in) => {
+            let destination = return_target.map_or_else(|| "/home".to_owned(), ReturnTarget::url);
+            redirect_with_session(visit, &to_url(&destination), token, signed_in)
         }
-        Progress::Missing(missing) => {
-            let mut response = page::see_other(&address(page_of(*missing)));
+        SignInProgress::ActionRequired(blocker) => {
+            let mut response = page::see_other(&to_url(required_action_path(*blocker)));
             if let Some(cookie) = cookie::SIGN_IN.set(token.reveal(), None) {
                 response.headers_mut().append(SET_COOKIE, cookie);
             }
@@ -49,11 +49,11 @@ pub(crate) fn go_on(
     }
 }
 
-fn enter(visit: &Visit, location: &str, token: &OpaqueToken, signed_in: &SignedIn) -> Response {
-    visit.services.figures.sign_in(&visit.call.realm.key, signed_in);
+fn redirect_with_session(visit: &PageRequest, location: &str, token: &OpaqueToken, signed_in: &CompletedSignIn) -> Response {
+    visit.services.stats.record_login(&visit.call.realm.key, signed_in);
     let mut response = page::see_other(location);
     let pending = visit.call.cookie(cookie::SIGN_IN).and_then(|_| cookie::SIGN_IN.clear());
-    let device = cookie::DEVICE.set(signed_in.device.as_str(), Some(DEVICE_REMEMBERED));
+    let device = cookie::DEVICE.set(signed_in.device.as_str(), Some(DEVICE_COOKIE_LIFETIME));
     let session = session_cookie::set(token, &visit.call.realm.row);
     for cookie in session.chain([device, cookie::PRE_LOGIN.clear(), pending].into_iter().flatten()) {
         response.headers_mut().append(SET_COOKIE, cookie);

@@ -3,18 +3,18 @@
 mod attempt;
 mod choose_password;
 mod complete_profile;
-mod go_on;
+mod redirect;
 pub(crate) mod provider;
-mod rules;
+mod aup;
 mod show;
 mod submit;
 
-pub(crate) use attempt::{begin, new_session, note, prove};
+pub(crate) use attempt::{begin_attempt, new_session, record_rejection, verify_password};
 pub(crate) use choose_password::{finish, show as show_choice, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};
-pub(crate) use go_on::{go_on, page_of};
-pub(crate) use rules::{show as show_rules, submit as sign_rules};
-pub(crate) use show::{show, with_new_password};
+pub(crate) use redirect::{redirect_after_login, required_action_path};
+pub(crate) use aup::{show as show_rules, submit as sign_rules};
+pub(crate) use show::{show, url_after_password_change};
 pub(crate) use submit::submit;
 
 use askama::Template;
@@ -23,26 +23,26 @@ use axum::response::Response;
 use http::header::SET_COOKIE;
 use http::{Method, StatusCode};
 use raft_store_core::Freshness;
-use woad_identity::realm::Admission;
+use woad_identity::realm::RegistrationMode;
 use woad_identity::{organisation, signin};
-use woad_ui::address;
+use woad_ui::urls;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::{around, inner_link};
-use crate::pending::{Onwards, Pending};
-use crate::shell::Shell;
-use crate::visit::Visit;
-use crate::{certificate, factor, forgotten, page, support};
+use crate::form_errors::FormErrors;
+use crate::html::{message_with_text, internal_link};
+use crate::return_target::{ReturnTarget, PendingAuthorization};
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
+use crate::{certificate, factor, forgot_password, page, support};
 
 #[derive(Template)]
 #[template(path = "login.html")]
-struct LoginTemplate {
-    shell: Shell,
+struct LoginPage {
+    shell: PageLayout,
     client: Option<Safe<String>>,
     notice: Option<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     csrf: String,
     continuation: Option<String>,
     username: String,
@@ -53,79 +53,79 @@ struct LoginTemplate {
     certificate: Option<String>,
     /// The URL for signing in with a passkey, if that is possible.
     passkey: Option<String>,
-    providers: Vec<provider::Button>,
+    providers: Vec<provider::ProviderButton>,
     /// Whether entering only an email address leads to the sign-in page of its organisation.
     finds_organisation: bool,
     /// The URL of the password form, if this page hides it.
     password_form: Option<String>,
 }
 
-impl LoginTemplate {
+impl LoginPage {
     /// Returns whether the password field gets the focus, because the username is known.
-    fn at_password(&self) -> bool {
+    fn should_focus_password(&self) -> bool {
         !self.username.is_empty() && !self.faults.has("username")
     }
 }
 
 /// The HTTP status, the messages and the prefilled username of the sign-in page.
 #[derive(Default)]
-struct Said {
+struct LoginPageState {
     status: StatusCode,
     notice: Option<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     username: String,
 }
 
-async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Response, PageError> {
-    let binding = visit.bind().await?;
-    let read = visit.view(Freshness::Local, |view| {
-        let (realm, named) = (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
-        let own =
-            organisation::by_domain(view, realm, if said.username.contains('@') { &said.username } else { named })?;
-        let manager = own.as_ref().map(|own| own.row.manager.as_str());
-        let providers = provider::buttons(visit, view, Some(onwards.as_ref().map_or("", Onwards::text)), manager)?;
+async fn render(visit: &PageRequest, return_target: Option<ReturnTarget>, state: LoginPageState) -> Result<Response, PageError> {
+    let binding = visit.bind_csrf().await?;
+    let loaded = visit.view(Freshness::Local, |view| {
+        let (realm, requested_domain) = (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
+        let user_organisation =
+            organisation::find_by_domain(view, realm, if state.username.contains('@') { &state.username } else { requested_domain })?;
+        let source_id = user_organisation.as_ref().map(|user_organisation| user_organisation.row.source.as_str());
+        let providers = provider::list_buttons(visit, view, Some(return_target.as_ref().map_or("", ReturnTarget::continuation)), source_id)?;
         let (finds, shell) =
-            (own.is_none() && organisation::any(view, realm)?, visit.shell(view)?.of_organisation(own));
-        Ok((shell, signin::takes_certificates(view), factor::passkey_offered(visit, view), providers, finds))
+            (user_organisation.is_none() && organisation::has_any(view, realm)?, visit.shell(view)?.with_organisation(user_organisation));
+        Ok((shell, signin::accepts_certificates(view), factor::passkey_offered(visit, view), providers, finds))
     });
-    let (shell, certificates, passkeys, providers, finds_organisation) = read.await?;
-    let query = onwards.as_ref().map(|onwards| format!("?continue={}", onwards.text())).unwrap_or_default();
+    let (shell, certificates, passkeys, providers, finds_organisation) = loaded.await?;
+    let query = return_target.as_ref().map(|return_target| format!("?continue={}", return_target.continuation())).unwrap_or_default();
     let certificate =
-        (certificates && certificate::offered(visit).is_some()).then(|| format!("/login/certificate{query}"));
-    let pending: Option<&Pending> = onwards.as_ref().and_then(Onwards::request);
-    let leads_on = pending.is_some_and(|pending| pending.leads_on);
+        (certificates && certificate::certificate_host(visit).is_some()).then(|| format!("/login/certificate{query}"));
+    let pending: Option<&PendingAuthorization> = return_target.as_ref().and_then(ReturnTarget::request);
+    let redirects_to_client = pending.is_some_and(|pending| pending.redirects_to_client);
     let client = pending.and_then(|pending| pending.client_name.as_deref());
     let realm = &visit.call.realm.row;
-    let by_mail = forgotten::offered(realm, &said.username);
+    let reset_url = forgot_password::page_url(realm, &state.username);
     // The forgotten-password text may already link to the help page.
-    let help = shell.help.clone().filter(|help| by_mail.is_some() || support::asked(realm).as_ref() != Some(help));
-    let forgot = match by_mail {
-        Some(href) => inner_link(&href, &visit.lang.text("forgotten-link")),
-        None => support::ask(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general"),
+    let help = shell.help.clone().filter(|help| reset_url.is_some() || support::contact_href(realm).as_ref() != Some(help));
+    let forgot = match reset_url {
+        Some(href) => internal_link(&href, &visit.lang.text("forgotten-link")),
+        None => support::contact_message(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general"),
     };
     // INDIGO IAM's parameter.
-    let is_asked_for = visit.call.query.get("sll") == Some("y") || visit.call.parts.method == Method::POST;
-    let hides_form = realm.hide_password_form && !providers.is_empty() && !is_asked_for;
-    let going = onwards.as_ref().map_or("", Onwards::text);
-    let template = LoginTemplate {
+    let is_form_requested = visit.call.query.get("sll") == Some("y") || visit.call.parts.method == Method::POST;
+    let hides_form = realm.hide_password_form && !providers.is_empty() && !is_form_requested;
+    let continuation = return_target.as_ref().map_or("", ReturnTarget::continuation);
+    let template = LoginPage {
         providers,
         finds_organisation,
-        password_form: hides_form.then(|| address::of("/login", &[("continue", going), ("sll", "y")])),
-        client: client.map(|name| around(visit.lang, "login-for", "client", name)),
-        notice: said.notice,
-        refusal: said.refusal,
-        faults: said.faults,
+        password_form: hides_form.then(|| urls::build("/login", &[("continue", continuation), ("sll", "y")])),
+        client: client.map(|name| message_with_text(visit.lang, "login-for", "client", name)),
+        notice: state.notice,
+        refusal: state.refusal,
+        faults: state.faults,
         csrf: binding.proof,
-        continuation: onwards.as_ref().map(|onwards| onwards.text().to_owned()),
-        username: said.username,
+        continuation: return_target.as_ref().map(|return_target| return_target.continuation().to_owned()),
+        username: state.username,
         forgot,
-        register: !matches!(visit.call.realm.row.registration(), Ok(Admission::Off) | Err(_)),
+        register: !matches!(visit.call.realm.row.registration(), Ok(RegistrationMode::Off) | Err(_)),
         certificate,
         passkey: passkeys.then(|| format!("/login/passkey{query}")),
-        shell: Shell { failed: said.status.is_client_error(), help, ..shell },
+        shell: PageLayout { failed: state.status.is_client_error(), help, ..shell },
     };
-    let mut response = page::show_leading(said.status, &template, leads_on);
+    let mut response = page::render_redirecting(state.status, &template, redirects_to_client);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

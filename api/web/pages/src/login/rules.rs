@@ -3,90 +3,90 @@
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, Timestamp};
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity::obstacle::Obstacle;
+use woad_identity::access_blocker::AccessBlocker;
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity::pending::{self, LivePending, NotAccepted};
-use woad_identity::rules::{Rules, SignError};
+use woad_identity::pending::{self, LivePendingSignIn, SignAupStepError};
+use woad_identity::aup::{AcceptableUsePolicy, SignAupError};
 
 use super::choose_password::finish;
 use crate::error::PageError;
-use crate::pending::Onwards;
-use crate::rules::{Form, current, draw, version};
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::aup::{SignAupForm, load_current, render, parse_version};
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 const PATH: &str = "/login/rules";
 
 /// The pending sign-in in this browser that waits for a signature.
-struct Waiting {
+struct PendingAupStep {
     token: TokenHash,
-    pending: LivePending,
-    rules: Rules,
-    onwards: Option<Onwards>,
+    pending: LivePendingSignIn,
+    rules: AcceptableUsePolicy,
+    onwards: Option<ReturnTarget>,
     now: Timestamp,
 }
 
-async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
-    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::of_presented);
+async fn load_pending_step(visit: &mut PageRequest) -> Result<Option<PendingAupStep>, PageError> {
+    let presented = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::from_presented);
     let Some(token) = presented else { return Ok(None) };
     let found = visit
         .view(Freshness::Linearizable, |view| {
-            let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
-            let rules = current(view, visit)?.filter(|_| pending.missing == Some(Obstacle::RulesUnsigned));
-            let Some(rules) = rules else { return Ok(None) };
+            let Ok(pending) = pending::validate(view, &visit.call.realm.key, &token)? else { return Ok(None) };
+            let aup = load_current(view, visit)?.filter(|_| pending.required_action == Some(AccessBlocker::RulesUnsigned));
+            let Some(aup) = aup else { return Ok(None) };
             // An expired return target does not invalidate the sign-in.
-            let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
-            Ok(Some(Waiting { token, pending, rules, onwards, now: raft_store_core::Read::now(view) }))
+            let return_target = ReturnTarget::open(view, &visit.call.realm, &pending.record.return_to)?;
+            Ok(Some(PendingAupStep { token, pending, rules: aup, onwards: return_target, now: raft_store_core::Read::now(view) }))
         })
         .await?;
-    if let Some(onwards) = found.as_ref().and_then(|waiting| waiting.onwards.as_ref()) {
-        visit.speak(onwards.ui_locales());
+    if let Some(return_target) = found.as_ref().and_then(|step| step.onwards.as_ref()) {
+        visit.set_language(return_target.ui_locales());
     }
     Ok(found)
 }
 
-async fn ask(visit: &Visit, waiting: &Waiting, said: (StatusCode, Option<String>)) -> Result<Response, PageError> {
-    let request = waiting.onwards.as_ref().and_then(Onwards::request);
-    let form = Form {
+async fn render_form(visit: &PageRequest, step: &PendingAupStep, status_and_error: (StatusCode, Option<String>)) -> Result<Response, PageError> {
+    let request = step.onwards.as_ref().and_then(ReturnTarget::request);
+    let form = SignAupForm {
         // The form is bound to this sign-in, because another user may start one in the same browser.
-        csrf: visit.bind_to(&waiting.token).await?.proof,
-        ..Form::new(visit.lang, PATH, &waiting.pending.user.row, &waiting.rules, waiting.now)
+        csrf: visit.bind_csrf_to(&step.token).await?.proof,
+        ..SignAupForm::new(visit.lang, PATH, &step.pending.user.row, &step.rules, step.now)
     };
-    draw(visit, &waiting.rules, Ok(form), said, request.is_some_and(|request| request.leads_on)).await
+    render(visit, &step.rules, Ok(form), status_and_error, request.is_some_and(|request| request.redirects_to_client)).await
 }
 
 /// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    match waiting(&mut visit).await? {
-        Some(waiting) => ask(&visit, &waiting, (StatusCode::OK, None)).await,
+    let mut visit = PageRequest::new(services, call);
+    match load_pending_step(&mut visit).await? {
+        Some(step) => render_form(&visit, &step, (StatusCode::OK, None)).await,
         None => Ok(page::see_other("/login")),
     }
 }
 
 /// Handles `POST /login/rules`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let mut visit = Visit::new(services, call);
-    let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };
-    if !visit.view(Freshness::Local, |view| visit.call.is_own_form_of(view, &waiting.token)).await? {
-        let refusal = Some(visit.lang.text("shell-expired"));
-        return ask(&visit, &waiting, (StatusCode::FORBIDDEN, refusal)).await;
+    let mut visit = PageRequest::new(services, call);
+    let Some(step) = load_pending_step(&mut visit).await? else { return Err(visit.fail(PageErrorKind::Stale)) };
+    if !visit.view(Freshness::Local, |view| visit.call.has_valid_csrf_for(view, &step.token)).await? {
+        let error = Some(visit.lang.text("shell-expired"));
+        return render_form(&visit, &step, (StatusCode::FORBIDDEN, error)).await;
     }
-    let version = version(&visit)?;
-    let (next, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
-    let (realm, token) = (&visit.call.realm.key, &waiting.token);
-    let signed = visit.transact(|tx| pending::sign_rules(tx, realm, token, version, next.hash(), &caller)).await?;
+    let version = parse_version(&visit)?;
+    let (next_token, caller) = (OpaqueToken::from_random(&visit.random()?), visit.call.caller(None));
+    let (realm, token) = (&visit.call.realm.key, &step.token);
+    let signed = visit.transact(|tx| pending::sign_aup(tx, realm, token, version, next_token.hash(), &caller)).await?;
     match signed {
-        Ok(()) => finish(&visit, &next, waiting.onwards.as_ref()).await,
-        Err(NotAccepted::Rules(SignError::Changed)) => {
-            let refusal = Some(visit.lang.text("rules-changed"));
-            ask(&visit, &waiting, (StatusCode::CONFLICT, refusal)).await
+        Ok(()) => finish(&visit, &next_token, step.onwards.as_ref()).await,
+        Err(SignAupStepError::SigningFailed(SignAupError::VersionChanged)) => {
+            let error = Some(visit.lang.text("rules-changed"));
+            render_form(&visit, &step, (StatusCode::CONFLICT, error)).await
         }
-        Err(_) => Err(visit.fail(PageFault::Stale)),
+        Err(_) => Err(visit.fail(PageErrorKind::Stale)),
     }
 }

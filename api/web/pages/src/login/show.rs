@@ -4,49 +4,49 @@ use axum::response::Response;
 use raft_store_core::{Freshness, View};
 use url::form_urlencoded::Serializer;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 
-use super::{Said, draw, provider};
+use super::{LoginPageState, render, provider};
 use crate::error::PageError;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// The parameter that prefills the username, as in OpenID Connect.
-const HINT: &str = "login_hint";
+const LOGIN_HINT: &str = "login_hint";
 
 /// Returns the URL at which a user signs in with the password that they have just set.
-pub(crate) fn with_new_password(user_name: &str) -> String {
+pub(crate) fn url_after_password_change(user_name: &str) -> String {
     format!(
         "/login?{}",
-        Serializer::new(String::new()).append_pair("done", "password").append_pair(HINT, user_name).finish()
+        Serializer::new(String::new()).append_pair("done", "password").append_pair(LOGIN_HINT, user_name).finish()
     )
 }
 
 /// Shows the sign-in page. A user who is already signed in and was not sent by a client is redirected to their account.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let mut visit = Visit::new(services, call);
-    let onwards = match visit.call.query.get("continue") {
+    let mut visit = PageRequest::new(services, call);
+    let return_target = match visit.call.query.get("continue") {
         Some(text) => {
-            let found = visit.view(Freshness::Local, |view| Onwards::open(view, &visit.call.realm, text)).await?;
-            Some(found.ok_or_else(|| visit.fail(PageFault::Stale))?)
+            let found = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, text)).await?;
+            Some(found.ok_or_else(|| visit.fail(PageErrorKind::Stale))?)
         }
         None => None,
     };
     let done = visit.call.query.get("done").map(str::to_owned);
-    if let Some(onwards) = &onwards {
-        visit.speak(onwards.ui_locales());
+    if let Some(return_target) = &return_target {
+        visit.set_language(return_target.ui_locales());
     }
-    let (issuer, going) = (visit.call.query.get("aarc_idp_hint"), onwards.as_ref().map_or("", Onwards::text));
-    let look = |view: &View<'_>| Ok((provider::hinted(&visit, view, issuer, going)?, provider::told(&visit, view)?));
-    let refusal = match visit.view(Freshness::Local, look).await? {
+    let (issuer, continuation) = (visit.call.query.get("aarc_idp_hint"), return_target.as_ref().map_or("", ReturnTarget::continuation));
+    let load = |view: &View<'_>| Ok((provider::redirect_to_hinted(&visit, view, issuer, continuation)?, provider::failure_message(&visit, view)?));
+    let error = match visit.view(Freshness::Local, load).await? {
         (Some(to_provider), _) => return Ok(to_provider),
-        (None, refusal) => refusal,
+        (None, error) => error,
     };
-    if onwards.is_none() && done.is_none() && refusal.is_none() {
+    if return_target.is_none() && done.is_none() && error.is_none() {
         let session = visit.view(Freshness::Local, |view| visit.session(view)).await?;
         if session.is_some() {
             return Ok(page::see_other("/home"));
@@ -59,8 +59,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         Some("over") => Some("login-over"),
         _ => None,
     };
-    let hint = onwards.as_ref().and_then(Onwards::request).and_then(|pending| pending.request.login_hint());
-    let username = hint.or_else(|| visit.call.query.get(HINT)).unwrap_or_default().to_owned();
-    let said = Said { notice: notice.map(|key| visit.lang.text(key)), refusal, username, ..Said::default() };
-    draw(&visit, onwards, said).await
+    let hint = return_target.as_ref().and_then(ReturnTarget::request).and_then(|pending| pending.request.login_hint());
+    let username = hint.or_else(|| visit.call.query.get(LOGIN_HINT)).unwrap_or_default().to_owned();
+    let state = LoginPageState { notice: notice.map(|key| visit.lang.text(key)), refusal: error, username, ..LoginPageState::default() };
+    render(&visit, return_target, state).await
 }

@@ -2,21 +2,21 @@
 //! form.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, Read};
-use woad_enrolment::{OfferedGroup, offered_groups};
+use raft_store_core::{AbortError, Read};
+use woad_enrolment::{OfferedGroup, list_offered_groups};
 use woad_http::Form;
-use woad_identity::realm::{Need, ProfileField, ProfileFields};
-use woad_identity::rules;
+use woad_identity::realm::{FieldRequirement, ProfileField, ProfileFields};
+use woad_identity::aup;
 use woad_identity::user::CertificateIdentity;
 
-use super::pace;
+use super::bot_check;
 use crate::certificate;
-use crate::faults::Faults;
-use crate::html::rules_link;
-use crate::input::{Input, Typed};
+use crate::form_errors::FormErrors;
+use crate::html::aup_acceptance;
+use crate::input::{FormInput, InputKind};
 use crate::profile_inputs;
-use crate::text::Lang;
-use crate::visit::Visit;
+use crate::i18n::Lang;
+use crate::page_request::PageRequest;
 
 /// The names of the fields that every realm has.
 pub(super) const GIVEN_NAME: &str = "given_name";
@@ -29,153 +29,153 @@ pub(super) const GROUP: &str = "group";
 pub(super) const CERTIFICATE: &str = "certificate";
 
 /// The fields and groups that this realm's registration form has.
-pub(crate) struct Asked {
+pub(crate) struct RegistrationFormSpec {
     pub(super) fields: ProfileFields,
     /// Whether applicants state why they want to join.
-    pub(super) notes: Need,
+    pub(super) notes: FieldRequirement,
     /// The groups to choose from; an invitation offers no choice.
     pub(super) groups: Vec<OfferedGroup>,
 }
 
-impl Asked {
+impl RegistrationFormSpec {
     /// Returns the configuration for public registration.
-    pub(crate) fn of_all(visit: &Visit, read: &impl Read) -> Result<Self, Abort> {
+    pub(crate) fn for_public(visit: &PageRequest, read: &impl Read) -> Result<Self, AbortError> {
         let realm = &visit.call.realm;
         let fields = realm.row.profile_fields();
-        Ok(Self { notes: fields.notes(), fields, groups: offered_groups(read, realm)? })
+        Ok(Self { notes: fields.notes(), fields, groups: list_offered_groups(read, realm)? })
     }
 
     /// Returns the configuration for an invited user.
-    pub(crate) fn of_invited(visit: &Visit) -> Self {
-        Self { fields: visit.call.realm.row.profile_fields(), notes: Need::Hidden, groups: Vec::new() }
+    pub(crate) fn for_invitation(visit: &PageRequest) -> Self {
+        Self { fields: visit.call.realm.row.profile_fields(), notes: FieldRequirement::Hidden, groups: Vec::new() }
     }
 }
 
 /// A selectable group.
-pub(crate) struct Choice {
+pub(crate) struct GroupOption {
     pub(crate) value: String,
     pub(crate) words: String,
     pub(crate) chosen: bool,
 }
 
 /// The registration form's inputs, state and errors, for the template.
-pub(crate) struct ApplicationForm {
+pub(crate) struct RegistrationForm {
     pub(crate) csrf: String,
     pub(crate) begun: String,
-    pub(crate) inputs: Vec<Input>,
-    pub(crate) groups: Vec<Choice>,
-    pub(crate) notes: Option<Input>,
+    pub(crate) inputs: Vec<FormInput>,
+    pub(crate) groups: Vec<GroupOption>,
+    pub(crate) notes: Option<FormInput>,
     /// The subject of the certificate that the user chose to present, or the reason why it is rejected.
     pub(crate) certificate: Option<Result<String, String>>,
     /// The URL at which the browser is asked for a certificate.
     pub(crate) show_certificate: Option<String>,
     /// The notice that submitting the form accepts the acceptable use policy, if the realm has one.
     pub(crate) rules: Option<Safe<String>>,
-    pub(crate) faults: Faults,
+    pub(crate) faults: FormErrors,
 }
 
 /// The known details of the expected applicant, which prefill the form.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Expected {
+pub(crate) struct RegistrationPrefill {
     pub(crate) email: String,
     pub(crate) name: String,
 }
 
-impl ApplicationForm {
+impl RegistrationForm {
     /// Builds the form, with the values that have already been entered.
     pub(crate) fn new(
-        visit: &Visit,
+        visit: &PageRequest,
         read: &impl Read,
-        (asked, expected): (&Asked, &Expected),
+        (spec, prefill): (&RegistrationFormSpec, &RegistrationPrefill),
         csrf: String,
-        faults: Faults,
-    ) -> Result<Self, Abort> {
+        errors: FormErrors,
+    ) -> Result<Self, AbortError> {
         let (lang, form) = (visit.lang, &visit.call.form);
-        let sent = |name: &str| form.get(name).unwrap_or_default().to_owned();
-        let certificate = taken_along(visit);
+        let submitted = |name: &str| form.get(name).unwrap_or_default().to_owned();
+        let certificate = attached_certificate(visit);
         Ok(Self {
             csrf,
-            begun: pace::begun(visit, read)?,
-            inputs: inputs(lang, form, asked, expected),
-            groups: choices(lang, &asked.groups, &sent(GROUP)),
-            notes: notes(lang, asked, sent(NOTES)),
-            show_certificate: match (&certificate, asked.fields.certificate()) {
-                (Some(_), _) | (None, Need::Hidden) => None,
-                (None, Need::Mandatory | Need::Optional) => certificate::offered(visit).map(|there| {
-                    format!("https://{}{}?{CERTIFICATE}=true", there.as_str(), visit.call.parts.uri.path())
+            begun: bot_check::sealed_start_time(visit, read)?,
+            inputs: build_inputs(lang, form, spec, prefill),
+            groups: group_options(lang, &spec.groups, &submitted(GROUP)),
+            notes: build_notes_input(lang, spec, submitted(NOTES)),
+            show_certificate: match (&certificate, spec.fields.certificate()) {
+                (Some(_), _) | (None, FieldRequirement::Hidden) => None,
+                (None, FieldRequirement::Mandatory | FieldRequirement::Optional) => certificate::certificate_host(visit).map(|host| {
+                    format!("https://{}{}?{CERTIFICATE}=true", host.as_str(), visit.call.parts.uri.path())
                 }),
             },
-            rules: rules::get(read, &visit.call.realm.key)?.map(|_| rules_link(lang)),
-            certificate: certificate.map(|found| found.map(|found| found.subject.readable())),
-            faults,
+            rules: aup::get(read, &visit.call.realm.key)?.map(|_| aup_acceptance(lang)),
+            certificate: certificate.map(|result| result.map(|result| result.subject.to_openssl_form())),
+            faults: errors,
         })
     }
 
     /// Returns whether this input gets the focus: the first field with an error, or else the very first field. If that
     /// one is prefilled, nothing is focused, so that users read first.
-    pub(crate) fn begins_with(&self, input: &Input) -> bool {
+    pub(crate) fn should_autofocus(&self, input: &FormInput) -> bool {
         let first = match self.faults.iter().next() {
-            Some(fault) => self.inputs.iter().find(|input| input.id == fault.field),
+            Some(error) => self.inputs.iter().find(|input| input.id == error.field),
             None => self.inputs.first().filter(|input| input.value.is_empty()),
         };
         first.is_some_and(|first| first.id == input.id)
     }
 }
 
-pub(super) fn inputs(lang: Lang, form: &Form, asked: &Asked, expected: &Expected) -> Vec<Input> {
-    let value = |name: &str, otherwise: &str| form.get(name).unwrap_or(otherwise).to_owned();
-    let (given, family) = expected.name.rsplit_once(' ').unwrap_or((&expected.name, ""));
+pub(super) fn build_inputs(lang: Lang, form: &Form, spec: &RegistrationFormSpec, prefill: &RegistrationPrefill) -> Vec<FormInput> {
+    let value = |name: &str, default: &str| form.get(name).unwrap_or(default).to_owned();
+    let (given, family) = prefill.name.rsplit_once(' ').unwrap_or((&prefill.name, ""));
     let mut all = vec![
-        Input {
+        FormInput {
             value: value(GIVEN_NAME, given),
-            ..Input::line(GIVEN_NAME, lang.text("register-given-name"), "given-name")
+            ..FormInput::single_line(GIVEN_NAME, lang.text("register-given-name"), "given-name")
         },
-        Input {
+        FormInput {
             value: value(FAMILY_NAME, family),
-            ..Input::line(FAMILY_NAME, lang.text("register-family-name"), "family-name")
+            ..FormInput::single_line(FAMILY_NAME, lang.text("register-family-name"), "family-name")
         },
-        Input {
-            value: value(EMAIL, &expected.email),
-            typed: Typed::Line("email"),
-            ..Input::line(EMAIL, lang.text("register-email"), "email")
+        FormInput {
+            value: value(EMAIL, &prefill.email),
+            typed: InputKind::SingleLine("email"),
+            ..FormInput::single_line(EMAIL, lang.text("register-email"), "email")
         },
-        Input {
+        FormInput {
             value: value(USER_NAME, ""),
             hint: lang.text("register-username-hint"),
             max: 128,
-            ..Input::line(USER_NAME, lang.text("register-username"), "username")
+            ..FormInput::single_line(USER_NAME, lang.text("register-username"), "username")
         },
     ];
-    let sent = |field: &ProfileField| form.get(field.name()).unwrap_or_default().to_owned();
-    all.extend(profile_inputs::inputs(lang, &asked.fields, sent));
+    let submitted = |field: &ProfileField| form.get(field.name()).unwrap_or_default().to_owned();
+    all.extend(profile_inputs::build_inputs(lang, &spec.fields, submitted));
     all
 }
 
-pub(super) fn notes(lang: Lang, asked: &Asked, value: String) -> Option<Input> {
-    (asked.notes != Need::Hidden).then(|| Input {
-        typed: Typed::Lines,
+pub(super) fn build_notes_input(lang: Lang, spec: &RegistrationFormSpec, value: String) -> Option<FormInput> {
+    (spec.notes != FieldRequirement::Hidden).then(|| FormInput {
+        typed: InputKind::TextArea,
         value,
         hint: lang.text("register-notes-hint"),
         max: 2000,
-        required: asked.notes == Need::Mandatory,
-        ..Input::line(NOTES, lang.text("register-notes"), "off")
+        required: spec.notes == FieldRequirement::Mandatory,
+        ..FormInput::single_line(NOTES, lang.text("register-notes"), "off")
     })
 }
 
-fn choices(lang: Lang, groups: &[OfferedGroup], chosen: &str) -> Vec<Choice> {
+fn group_options(lang: Lang, groups: &[OfferedGroup], selected: &str) -> Vec<GroupOption> {
     if groups.is_empty() {
         return Vec::new();
     }
-    let none = Choice { value: String::new(), words: lang.text("register-group-none"), chosen: chosen.is_empty() };
-    let choice = |group: &OfferedGroup| {
+    let none = GroupOption { value: String::new(), words: lang.text("register-group-none"), chosen: selected.is_empty() };
+    let to_option = |group: &OfferedGroup| {
         let value = group.id.to_string();
-        Choice { chosen: value == chosen, words: group.full_name.clone(), value }
+        GroupOption { chosen: value == selected, words: group.full_name.clone(), value }
     };
-    std::iter::once(none).chain(groups.iter().map(choice)).collect()
+    std::iter::once(none).chain(groups.iter().map(to_option)).collect()
 }
 
 /// Returns the certificate that the user chose to present, or the reason why it is rejected.
-pub(super) fn taken_along(visit: &Visit) -> Option<Result<CertificateIdentity, String>> {
-    let asked = visit.call.query.has(CERTIFICATE) || visit.call.form.has(CERTIFICATE);
-    asked.then(|| certificate::own(visit))
+pub(super) fn attached_certificate(visit: &PageRequest) -> Option<Result<CertificateIdentity, String>> {
+    let spec = visit.call.query.has(CERTIFICATE) || visit.call.form.has(CERTIFICATE);
+    spec.then(|| certificate::browser_certificate(visit))
 }

@@ -1,18 +1,18 @@
 //! `/register`: users request an account. No response reveals whether a member already has the email address; only the
 //! email does.
 
-mod answers;
+mod submission;
 mod confirm;
 mod form;
-mod pace;
+mod bot_check;
 mod show;
-mod state;
+mod status;
 mod submit;
 
-pub(crate) use answers::{Answers, faults_of};
+pub(crate) use submission::{RegistrationSubmission, to_form_errors};
 pub(crate) use confirm::{show as show_confirmation, submit as confirm};
-pub(crate) use form::{ApplicationForm, Asked, Expected};
-pub(crate) use pace::seems_automatic;
+pub(crate) use form::{RegistrationForm, RegistrationFormSpec, RegistrationPrefill};
+pub(crate) use bot_check::is_suspected_bot;
 pub(crate) use show::show;
 pub(crate) use submit::submit;
 
@@ -22,21 +22,21 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::Freshness;
-use woad_identity::realm::Admission;
+use woad_identity::realm::RegistrationMode;
 
 use crate::error::PageError;
-use crate::faults::Faults;
-use crate::html::{around, around_two};
+use crate::form_errors::FormErrors;
+use crate::html::{message_with_text, message_with_two_texts};
 use crate::login::provider;
-use crate::message::{self, Message};
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::message::{self, PageMessage};
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::{page, support};
 
 #[derive(Template)]
 #[template(path = "register.html")]
-struct RegisterTemplate {
-    shell: Shell,
+struct RegisterPage {
+    shell: PageLayout,
     title: String,
     /// The key of the message that explains what happens after the form is submitted.
     course: &'static str,
@@ -45,43 +45,43 @@ struct RegisterTemplate {
     /// The provider account to which the new account will be linked.
     arrival: Option<Safe<String>>,
     refusal: Option<String>,
-    form: ApplicationForm,
+    form: RegistrationForm,
 }
 
 /// Renders the form, with the errors of the previous submission.
-async fn draw(
-    visit: &Visit,
-    (status, refusal): (StatusCode, Option<String>),
-    faults: Faults,
+async fn render(
+    visit: &PageRequest,
+    (status, error): (StatusCode, Option<String>),
+    errors: FormErrors,
 ) -> Result<Response, PageError> {
-    let course = match visit.call.realm.row.registration() {
-        Ok(Admission::Approval) => "register-course-approval",
-        Ok(Admission::Open) => "register-course-open",
-        Ok(Admission::Off) | Err(_) => return closed(visit).await,
+    let next_steps_key = match visit.call.realm.row.registration() {
+        Ok(RegistrationMode::Approval) => "register-course-approval",
+        Ok(RegistrationMode::Open) => "register-course-open",
+        Ok(RegistrationMode::Off) | Err(_) => return render_closed(visit).await,
     };
-    let binding = visit.bind().await?;
+    let binding = visit.bind_csrf().await?;
     let (lang, proof) = (visit.lang, &binding.proof);
     let template = visit.view(Freshness::Local, |view| {
         let shell = visit.shell(view)?;
         let member = visit
             .session(view)?
-            .map(|session| around(lang, "register-signed-in", "user", &session.user().row.user_name));
-        let arrival = provider::arrival(visit, view)?.filter(|arrival| arrival.may_apply);
-        let expected =
-            arrival.as_ref().map(|arrival| Expected { email: arrival.email.clone(), name: arrival.name.clone() });
-        let asked = (&Asked::of_all(visit, view)?, &expected.unwrap_or_default());
-        Ok(RegisterTemplate {
-            arrival: arrival
-                .map(|it| around_two(lang, "provider-register", ("provider", &it.provider), ("name", it.called()))),
+            .map(|session| message_with_text(lang, "register-signed-in", "user", &session.user().row.user_name));
+        let identity = provider::read_unlinked_identity(visit, view)?.filter(|identity| identity.may_apply);
+        let prefill =
+            identity.as_ref().map(|identity| RegistrationPrefill { email: identity.email.clone(), name: identity.name.clone() });
+        let form_spec = (&RegistrationFormSpec::for_public(visit, view)?, &prefill.unwrap_or_default());
+        Ok(RegisterPage {
+            arrival: identity
+                .map(|it| message_with_two_texts(lang, "provider-register", ("provider", &it.provider), ("name", it.display_label()))),
             title: lang.with("register-title", "organisation", shell.organisation.as_str()),
-            course,
+            course: next_steps_key,
             member,
-            refusal: refusal.clone(),
-            form: ApplicationForm::new(visit, view, asked, proof.clone(), faults.clone())?,
-            shell: Shell { failed: status.is_client_error(), ..shell },
+            refusal: error.clone(),
+            form: RegistrationForm::new(visit, view, form_spec, proof.clone(), errors.clone())?,
+            shell: PageLayout { failed: status.is_client_error(), ..shell },
         })
     });
-    let mut response = page::show(status, &template.await?);
+    let mut response = page::render(status, &template.await?);
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -89,14 +89,14 @@ async fn draw(
 }
 
 /// Renders the page for realms in which registration is closed.
-async fn closed(visit: &Visit) -> Result<Response, PageError> {
+async fn render_closed(visit: &PageRequest) -> Result<Response, PageError> {
     let (lang, realm) = (visit.lang, &visit.call.realm);
-    let organisation = crate::shell::organisation(realm);
-    let ask = support::ask(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
-    let message = Message {
+    let organisation = crate::layout::organisation_name(realm);
+    let contact = support::contact_message(lang, &realm.row, &organisation, "register-closed", "register-closed-general");
+    let message = PageMessage {
         title: lang.text("register-closed-title"),
-        words: vec![ask],
+        words: vec![contact],
         onwards: Some(("/login".to_owned(), lang.text("login-title"))),
     };
-    message::show(visit, StatusCode::NOT_FOUND, message).await
+    message::render(visit, StatusCode::NOT_FOUND, message).await
 }

@@ -4,33 +4,33 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read};
-use woad_identity::continuation::{self, Kind};
+use raft_store_core::{AbortError, Read};
+use woad_identity::continuation::{self, ContinuationKind};
 
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 /// The honeypot field, which users do not see.
-pub(crate) const TRAP: &str = "fax";
+pub(crate) const HONEYPOT_FIELD: &str = "fax";
 /// The field with the sealed time at which the form was first shown.
-pub(crate) const BEGUN: &str = "begun";
+pub(crate) const START_TIME_FIELD: &str = "begun";
 /// The minimum time for filling in the form. No user is faster, even with browser autofill.
-const LEAST_MS: u64 = 3_000;
+const MIN_FILL_TIME_MS: u64 = 3_000;
 /// The maximum age of the sealed time, which equals the lifetime of a form's CSRF token.
-const LONGEST: Duration = woad_identity::csrf::MAX_FORM_AGE;
+const MAX_AGE: Duration = woad_identity::csrf::MAX_FORM_AGE;
 
 /// Returns the sealed time at which the form was first shown to this user.
-pub(crate) fn begun(visit: &Visit, read: &impl Read) -> Result<String, Abort> {
+pub(crate) fn sealed_start_time(visit: &PageRequest, read: &impl Read) -> Result<String, AbortError> {
     let realm = &visit.call.realm.key;
-    match visit.call.form.get(BEGUN) {
-        Some(text) if continuation::open(read, realm, Kind::Form, text, LONGEST)?.is_some() => Ok(text.to_owned()),
-        _ => continuation::write(read, realm, Kind::Form, &[]),
+    match visit.call.form.get(START_TIME_FIELD) {
+        Some(text) if continuation::verify(read, realm, ContinuationKind::PublicForm, text, MAX_AGE)?.is_some() => Ok(text.to_owned()),
+        _ => continuation::sign(read, realm, ContinuationKind::PublicForm, &[]),
     }
 }
 
 /// Returns whether the posted form appears to have been filled in by a bot.
-pub(crate) fn seems_automatic(visit: &Visit, read: &impl Read) -> Result<bool, Abort> {
-    let text = visit.call.form.get(BEGUN).unwrap_or_default();
-    let opened = continuation::open(read, &visit.call.realm.key, Kind::Form, text, LONGEST)?;
-    let slow = opened.is_some_and(|opened| read.now().0.saturating_sub(opened.issued_ms) >= LEAST_MS);
-    Ok(!slow || visit.call.form.has(TRAP))
+pub(crate) fn is_suspected_bot(visit: &PageRequest, read: &impl Read) -> Result<bool, AbortError> {
+    let text = visit.call.form.get(START_TIME_FIELD).unwrap_or_default();
+    let opened = continuation::verify(read, &visit.call.realm.key, ContinuationKind::PublicForm, text, MAX_AGE)?;
+    let is_slow_enough = opened.is_some_and(|opened| read.now().0.saturating_sub(opened.issued_ms) >= MIN_FILL_TIME_MS);
+    Ok(!is_slow_enough || visit.call.form.has(HONEYPOT_FIELD))
 }

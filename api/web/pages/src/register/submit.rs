@@ -4,60 +4,60 @@ use axum::response::Response;
 use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
-use woad_enrolment::letter::Fresh;
+use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::registration::{self, NewRegistration};
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
 use woad_identity::ids::{RequestId, UserId};
 use woad_identity::realm;
 
-use super::{Answers, Asked, draw, faults_of, pace};
+use super::{RegistrationSubmission, RegistrationFormSpec, render, to_form_errors, bot_check};
 use crate::error::PageError;
-use crate::faults::Faults;
+use crate::form_errors::FormErrors;
 use crate::login::provider;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 /// Submits the registration request. The form keeps the entered values until that succeeds.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (own, automatic, asked) = visit
+    let visit = PageRequest::new(services, call);
+    let (has_valid_csrf, is_bot, form_spec) = visit
         .view(Freshness::Local, |view| {
-            Ok((visit.call.is_own_form(view)?, pace::seems_automatic(&visit, view)?, Asked::of_all(&visit, view)?))
+            Ok((visit.call.has_valid_csrf(view)?, bot_check::is_suspected_bot(&visit, view)?, RegistrationFormSpec::for_public(&visit, view)?))
         })
         .await?;
-    if !own {
-        let refusal = Some(visit.lang.text("register-expired"));
-        return draw(&visit, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
+    if !has_valid_csrf {
+        let form_error = Some(visit.lang.text("register-expired"));
+        return render(&visit, (StatusCode::FORBIDDEN, form_error), FormErrors::empty()).await;
     }
-    let arrival = visit.view(Freshness::Local, |view| provider::arrival(&visit, view)).await?;
-    let account_elsewhere = arrival.filter(|arrival| arrival.may_apply).map(|arrival| arrival.account());
-    let new = match Answers::of(&visit, &asked) {
-        Ok(Answers(new)) => NewRegistration { account_elsewhere, ..new },
-        Err(faults) => return draw(&visit, (StatusCode::BAD_REQUEST, None), faults).await,
+    let identity = visit.view(Freshness::Local, |view| provider::read_unlinked_identity(&visit, view)).await?;
+    let account_elsewhere = identity.filter(|identity| identity.may_apply).map(|identity| identity.to_linked_identity());
+    let new = match RegistrationSubmission::parse(&visit, &form_spec) {
+        Ok(RegistrationSubmission(new)) => NewRegistration { upstream_account: account_elsewhere, ..new },
+        Err(errors) => return render(&visit, (StatusCode::BAD_REQUEST, None), errors).await,
     };
-    if automatic {
-        let refusal = Some(visit.lang.text("register-once-more"));
-        return draw(&visit, (StatusCode::BAD_REQUEST, refusal), Faults::none()).await;
+    if is_bot {
+        let form_error = Some(visit.lang.text("register-once-more"));
+        return render(&visit, (StatusCode::BAD_REQUEST, form_error), FormErrors::empty()).await;
     }
-    let (id, person) = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
-    let fresh = Fresh::new(visit.random()?, visit.random()?);
+    let (id, user_id) = (RequestId::from_random(visit.random()?), UserId::from_random(visit.random()?));
+    let randomness = LinkRandomness::new(visit.random()?, visit.random()?);
     let caller = visit.call.caller(None);
-    let applied = visit.transact(|tx| {
+    let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
-        Ok(registration::apply(tx, &realm, &new, id, person, &fresh, &caller)?.map(Some))
+        Ok(registration::submit(tx, &realm, &new, id, user_id, &randomness, &caller)?.map(Some))
     });
-    match applied.await?.ok_or_else(|| visit.fail(PageFault::Stale))? {
+    match result.await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))? {
         Ok(_) => {
             let mut response = page::see_other("/register?done=sent");
             // The next user of this browser must not inherit the external identity.
-            let cleared = new.account_elsewhere.as_ref().and_then(|_| cookie::ARRIVAL.clear());
+            let cleared = new.upstream_account.as_ref().and_then(|_| cookie::UNLINKED_IDENTITY.clear());
             response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));
             Ok(response)
         }
         Err(error) => {
-            let (refusal, faults) = faults_of(visit.lang, &asked, &error);
-            draw(&visit, (StatusCode::BAD_REQUEST, refusal), faults).await
+            let (form_error, errors) = to_form_errors(visit.lang, &form_spec, &error);
+            render(&visit, (StatusCode::BAD_REQUEST, form_error), errors).await
         }
     }
 }

@@ -2,41 +2,41 @@
 //! prints the results.
 
 mod files;
-mod node;
-mod shown;
+mod client;
+mod view;
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_admin_api::configuration::{Action, Plan, Step};
+use woad_admin_api::configuration::{PlanAction, ConfigPlan, PlanStep};
 
-use crate::commands::Operator;
-use crate::failure::Failure;
-use crate::output::write;
-use files::Files;
-use node::Node;
+use crate::commands::OperatorContext;
+use crate::error::CliError;
+use crate::output::write_stdout;
+use files::ConfigFiles;
+use client::ConfigClient;
 
 #[derive(Subcommand)]
-pub(crate) enum Command {
+pub(crate) enum AsCodeCommand {
     /// Print a realm's configuration as YAML, without users, memberships or secrets.
-    Export(ExportArgs),
+    Export(ExportConfigArgs),
     /// Show what applying the files would change.
-    Plan(PlanArgs),
+    Plan(PlanConfigArgs),
     /// Apply the files to a realm. After an interruption, run it again.
-    Apply(ApplyArgs),
+    Apply(ApplyConfigArgs),
     /// Show the manual changes that differ from the files, and who made them. Exits with code 1 if there are any.
-    Drift(FileArgs),
+    Drift(ConfigFilesArgs),
 }
 
 #[derive(Args)]
-pub(crate) struct ExportArgs {
+pub(crate) struct ExportConfigArgs {
     /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
-pub(crate) struct FileArgs {
+pub(crate) struct ConfigFilesArgs {
     /// Realm ID.
     realm: String,
     /// YAML file; can be repeated. A section that is in no file is left unchanged, and an empty section means "none".
@@ -45,18 +45,18 @@ pub(crate) struct FileArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct PlanArgs {
+pub(crate) struct PlanConfigArgs {
     #[command(flatten)]
-    of: FileArgs,
+    of: ConfigFilesArgs,
     /// Check each step separately, for a change that is too large to simulate. Applying it can then stop halfway.
     #[arg(long)]
     no_simulation: bool,
 }
 
 #[derive(Args)]
-pub(crate) struct ApplyArgs {
+pub(crate) struct ApplyConfigArgs {
     #[command(flatten)]
-    planning: PlanArgs,
+    planning: PlanConfigArgs,
     /// Fail unless the plan still has this ID.
     #[arg(long, value_name = "ID")]
     plan: Option<String>,
@@ -68,73 +68,73 @@ pub(crate) struct ApplyArgs {
     overwrite: bool,
 }
 
-fn show(operator: &Operator, steps: &[Step], warnings: &[String], id: &str) -> Result<(), Failure> {
+fn show_plan(operator: &OperatorContext, steps: &[PlanStep], warnings: &[String], id: &str) -> Result<(), CliError> {
     operator
         .output
-        .show(&json!({ "id": id, "steps": steps, "warnings": warnings }), |_| shown::plan(steps, warnings, id))
+        .print(&json!({ "id": id, "steps": steps, "warnings": warnings }), |_| view::render_plan(steps, warnings, id))
 }
 
 /// Fails if a step is rejected, unless another step may remove the cause.
-fn is_possible(steps: &[Step]) -> Result<(), Failure> {
-    let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != Action::Compare);
-    let refused =
-        steps.iter().find_map(|step| Some((step, step.refusal.as_ref().filter(|why| !(why.may_pass && has_others))?)));
-    refused.map_or(Ok(()), |(step, why)| {
-        Err(Failure::Stopped(format!("{}: {}; nothing was done", shown::place(step.section, &step.name), why.detail)))
+fn ensure_applicable(steps: &[PlanStep]) -> Result<(), CliError> {
+    let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != PlanAction::Compare);
+    let rejected =
+        steps.iter().find_map(|step| Some((step, step.refusal.as_ref().filter(|cause| !(cause.may_pass && has_others))?)));
+    rejected.map_or(Ok(()), |(step, cause)| {
+        Err(CliError::Aborted(format!("{}: {}; nothing was done", view::format_item_name(step.section, &step.name), cause.detail)))
     })
 }
 
-fn is_allowed(steps: &[Step], id: &str, args: &ApplyArgs) -> Result<(), Failure> {
-    let (deletions, by_hand) =
+fn ensure_confirmed(steps: &[PlanStep], id: &str, args: &ApplyConfigArgs) -> Result<(), CliError> {
+    let (deletions, manual_changes) =
         (steps.iter().map(|step| step.deletions).sum::<usize>(), steps.iter().filter(|step| step.by_hand).count());
-    let why = if args.plan.as_ref().is_some_and(|read| read.trim() != id) {
+    let cause = if args.plan.as_ref().is_some_and(|expected_id| expected_id.trim() != id) {
         "the realm or the files have changed since that plan was created: review this plan".to_owned()
-    } else if by_hand != 0 && !args.overwrite {
-        format!("manual changes would be undone ({by_hand}): copy them into the files, or add --overwrite")
+    } else if manual_changes != 0 && !args.overwrite {
+        format!("manual changes would be undone ({manual_changes}): copy them into the files, or add --overwrite")
     } else if deletions != 0 && !args.delete {
         format!("the plan deletes items ({deletions}): add --delete if that is intended")
     } else {
-        return is_possible(steps);
+        return ensure_applicable(steps);
     };
-    Err(Failure::Stopped(format!("{why}; nothing was done")))
+    Err(CliError::Aborted(format!("{cause}; nothing was done")))
 }
 
-pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
-    let (of, simulates) = match &command {
-        Command::Export(ExportArgs { realm }) => {
-            let document = Node { operator, realm }.export().await?;
+pub(crate) async fn run(operator: &OperatorContext, command: AsCodeCommand) -> Result<(), CliError> {
+    let (target, simulates) = match &command {
+        AsCodeCommand::Export(ExportConfigArgs { realm }) => {
+            let document = ConfigClient { operator, realm }.export().await?;
             return if operator.output.is_table() {
-                write(&files::text(&document)?)
+                write_stdout(&files::to_yaml(&document)?)
             } else {
-                operator.output.show(&document, |_| String::new())
+                operator.output.print(&document, |_| String::new())
             };
         }
-        Command::Plan(args) | Command::Apply(ApplyArgs { planning: args, .. }) => (&args.of, !args.no_simulation),
-        Command::Drift(of) => (of, false),
+        AsCodeCommand::Plan(args) | AsCodeCommand::Apply(ApplyConfigArgs { planning: args, .. }) => (&args.of, !args.no_simulation),
+        AsCodeCommand::Drift(target) => (target, false),
     };
-    let (node, files) = (Node { operator, realm: &of.realm }, Files::read(&of.files)?);
-    let items = node.with_deletions(&files).await?;
-    let mut plan = node.plan(&items, files.exported_at).await?;
+    let (client, files) = (ConfigClient { operator, realm: &target.realm }, ConfigFiles::read(&target.files)?);
+    let items = client.list_items_with_deletions(&files).await?;
+    let mut plan = client.plan(&items, files.exported_at).await?;
     if simulates {
-        node.simulate(&mut plan, &items, files.exported_at).await?;
+        client.simulate(&mut plan, &items, files.exported_at).await?;
     }
-    let Plan { mut steps, warnings } = plan;
-    let id = shown::id(&steps);
+    let ConfigPlan { mut steps, warnings } = plan;
+    let id = view::plan_id(&steps);
     match &command {
-        Command::Apply(args) => {
-            show(operator, &steps, &warnings, &id)?;
-            is_allowed(&steps, &id, args)?;
-            node.apply(items, &steps).await
+        AsCodeCommand::Apply(args) => {
+            show_plan(operator, &steps, &warnings, &id)?;
+            ensure_confirmed(&steps, &id, args)?;
+            client.apply(items, &steps).await
         }
-        Command::Drift(_) => {
+        AsCodeCommand::Drift(_) => {
             steps.retain(|step| {
-                step.by_hand || !step.compared.is_empty() || (step.action == Action::Delete && !step.applied)
+                step.by_hand || !step.compared.is_empty() || (step.action == PlanAction::Delete && !step.applied)
             });
-            operator.output.show(&json!({ "steps": steps }), |_| shown::drift(&steps))?;
-            if steps.is_empty() { Ok(()) } else { Err(Failure::Findings(steps.len())) }
+            operator.output.print(&json!({ "steps": steps }), |_| view::render_drift(&steps))?;
+            if steps.is_empty() { Ok(()) } else { Err(CliError::Findings(steps.len())) }
         }
-        Command::Plan(_) | Command::Export(_) => {
-            show(operator, &steps, &warnings, &id).and_then(|()| is_possible(&steps))
+        AsCodeCommand::Plan(_) | AsCodeCommand::Export(_) => {
+            show_plan(operator, &steps, &warnings, &id).and_then(|()| ensure_applicable(&steps))
         }
     }
 }

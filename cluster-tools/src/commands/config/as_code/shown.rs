@@ -2,16 +2,16 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Value, json};
-use woad_admin_api::configuration::{Action, Difference, Form, Section, Step};
+use woad_admin_api::configuration::{PlanAction, FieldDifference, SectionFormat, ConfigSection, PlanStep};
 
-use crate::table::{cell, printable};
+use crate::table::{format_cell, sanitise_text};
 
-pub(super) fn place(section: Section, name: &str) -> String {
-    printable(format!("{} {name}", section.name()).trim_end())
+pub(super) fn format_item_name(section: ConfigSection, name: &str) -> String {
+    sanitise_text(format!("{} {name}", section.name()).trim_end())
 }
 
 /// Returns a digest of a plan's changes and of the state that it starts from.
-pub(super) fn id(steps: &[Step]) -> String {
+pub(super) fn plan_id(steps: &[PlanStep]) -> String {
     let all: Vec<_> = steps
         .iter()
         .map(|step| json!([step.section, step.name, step.action, step.changes, step.secrets, step.seen]))
@@ -20,17 +20,17 @@ pub(super) fn id(steps: &[Step]) -> String {
     format!("{:016x}", hash.as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes))
 }
 
-fn difference(form: Form, Difference { field, from, to }: &Difference) -> Vec<String> {
+fn render_difference(form: SectionFormat, FieldDifference { field, from, to }: &FieldDifference) -> Vec<String> {
     let lines = |value: &Value| value.as_str().unwrap_or_default().lines().map(str::to_owned).collect::<Vec<_>>();
     let (old, new) = (lines(from), lines(to));
-    let only = |sign, all: &[String], other: &[String]| -> Vec<String> {
+    let missing_from = |sign, all: &[String], other: &[String]| -> Vec<String> {
         all.iter().filter(|line| !other.contains(line)).map(|line| format!("  {sign} {line}")).collect()
     };
     match (from, to) {
-        (Value::Null, entry) if form == Form::List => vec![format!("+ {entry}")],
-        (entry, _) if form == Form::List => vec![format!("- {entry}")],
+        (Value::Null, entry) if form == SectionFormat::List => vec![format!("+ {entry}")],
+        (entry, _) if form == SectionFormat::List => vec![format!("- {entry}")],
         _ if old.len().max(new.len()) > 1 => {
-            [vec![format!("{field}:")], only('-', &old, &new), only('+', &new, &old)].concat()
+            [vec![format!("{field}:")], missing_from('-', &old, &new), missing_from('+', &new, &old)].concat()
         }
         (Value::Null, _) => vec![format!("{field}: {to}")],
         (_, Value::Null) => vec![format!("{field}: {from} -> unset")],
@@ -38,54 +38,54 @@ fn difference(form: Form, Difference { field, from, to }: &Difference) -> Vec<St
     }
 }
 
-fn step(step: &Step) -> String {
+fn render_step(step: &PlanStep) -> String {
     let sign = match step.action {
-        Action::Create => '+',
-        Action::Update => '~',
-        Action::Delete => '-',
-        Action::Compare => '=',
+        PlanAction::Create => '+',
+        PlanAction::Update => '~',
+        PlanAction::Delete => '-',
+        PlanAction::Compare => '=',
     };
-    let changes = step.changes.iter().filter(|_| step.action != Action::Delete);
-    let mut lines: Vec<String> = changes.flat_map(|one| difference(step.section.form(), one)).collect();
+    let changes = step.changes.iter().filter(|_| step.action != PlanAction::Delete);
+    let mut lines: Vec<String> = changes.flat_map(|item| render_difference(step.section.format(), item)).collect();
     lines.extend(step.secrets.iter().map(|name| format!("{name}: will be written")));
     lines.extend(
         step.compared
             .iter()
-            .map(|one| format!("{}: stays {}, not {}; only operators can change it", one.field, one.from, one.to)),
+            .map(|item| format!("{}: stays {}, not {}; only operators can change it", item.field, item.from, item.to)),
     );
     lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
-    let by =
-        step.author.as_ref().map(|(who, at_ms)| format!("by {who} at {}", cell(&json!({ "at_ms": at_ms }), "at_ms")));
-    lines.extend(match by {
-        Some(by) => Some(format!("! {} {by}", if step.by_hand { "changed manually, last" } else { "last changed" })),
+    let attribution =
+        step.author.as_ref().map(|(author, at_ms)| format!("by {author} at {}", format_cell(&json!({ "at_ms": at_ms }), "at_ms")));
+    lines.extend(match attribution {
+        Some(attribution) => Some(format!("! {} {attribution}", if step.by_hand { "changed manually, last" } else { "last changed" })),
         None => step.by_hand.then(|| "! changed manually, before the last 100,000 audit events".to_owned()),
     });
     lines.extend(
-        step.refusal.as_ref().map(|why| {
-            format!("! {}: {}", if why.may_pass { "depends on another step" } else { "refused" }, why.detail)
+        step.refusal.as_ref().map(|cause| {
+            format!("! {}: {}", if cause.may_pass { "depends on another step" } else { "refused" }, cause.detail)
         }),
     );
-    lines.iter().fold(format!("{sign} {}\n", place(step.section, &step.name)), |text, line| {
-        text + "    " + &printable(line) + "\n"
+    lines.iter().fold(format!("{sign} {}\n", format_item_name(step.section, &step.name)), |text, line| {
+        text + "    " + &sanitise_text(line) + "\n"
     })
 }
 
-pub(super) fn plan(steps: &[Step], warnings: &[String], id: &str) -> String {
+pub(super) fn render_plan(steps: &[PlanStep], warnings: &[String], id: &str) -> String {
     let count = |action| steps.iter().filter(|step| step.action == action).count();
-    let (made, changed, deleted) =
-        (count(Action::Create), count(Action::Update), steps.iter().map(|step| step.deletions).sum::<usize>());
-    let last = if made + changed + deleted == 0 {
+    let (created, changed, deleted) =
+        (count(PlanAction::Create), count(PlanAction::Update), steps.iter().map(|step| step.deletions).sum::<usize>());
+    let summary = if created + changed + deleted == 0 {
         "nothing to change\n".to_owned()
     } else {
-        format!("plan {id}: {made} to create, {changed} to change, {deleted} to delete\n")
+        format!("plan {id}: {created} to create, {changed} to change, {deleted} to delete\n")
     };
-    let warnings = warnings.iter().map(|warning| format!("warning: {}\n", printable(warning)));
-    steps.iter().map(step).chain(warnings).chain([last]).collect()
+    let warnings = warnings.iter().map(|warning| format!("warning: {}\n", sanitise_text(warning)));
+    steps.iter().map(render_step).chain(warnings).chain([summary]).collect()
 }
 
-pub(super) fn drift(steps: &[Step]) -> String {
-    // Only `plan` finds out whether another step removes the cause of a rejection.
+pub(super) fn render_drift(steps: &[PlanStep]) -> String {
+    // Only `render_plan` finds out whether another step removes the cause of a rejection.
     let describe =
-        |one: &Step| step(&Step { refusal: one.refusal.clone().filter(|refusal| !refusal.may_pass), ..one.clone() });
+        |item: &PlanStep| render_step(&PlanStep { refusal: item.refusal.clone().filter(|rejection| !rejection.may_pass), ..item.clone() });
     if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
 }

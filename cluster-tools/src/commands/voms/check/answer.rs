@@ -4,48 +4,48 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use quick_xml::escape::unescape;
 
-use crate::table::printable;
+use crate::table::sanitise_text;
 
 /// The response to a request for an attribute certificate.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(super) enum VomsResponse {
     /// The attribute certificate in DER, with the server's warnings.
     Certificate { der: Vec<u8>, warnings: Vec<String> },
     /// The server's error code and message.
-    Refusal { code: String, message: String },
+    Rejected { code: String, message: String },
     /// Any other response. Holds its first line, if it has one.
-    Other(String),
+    Unrecognised(String),
 }
 
-impl Answer {
-    pub(super) fn read(bytes: &[u8]) -> Self {
+impl VomsResponse {
+    pub(super) fn parse(bytes: &[u8]) -> Self {
         let text = String::from_utf8_lossy(bytes);
-        let first = || Self::Other(printable(text.lines().next().unwrap_or_default()).chars().take(80).collect());
-        let Some((_, body)) = text.split_once("\r\n\r\n") else { return first() };
-        if let Some(message) = elements(body, "message").next() {
-            let code = elements(body, "code").chain(elements(body, "number")).next().unwrap_or_default();
-            return Self::Refusal { code, message: printable(&message) };
+        let unrecognised = || Self::Unrecognised(sanitise_text(text.lines().next().unwrap_or_default()).chars().take(80).collect());
+        let Some((_, body)) = text.split_once("\r\n\r\n") else { return unrecognised() };
+        if let Some(message) = find_elements(body, "message").next() {
+            let code = find_elements(body, "code").chain(find_elements(body, "number")).next().unwrap_or_default();
+            return Self::Rejected { code, message: sanitise_text(&message) };
         }
-        let ac: Option<String> = elements(body, "ac").next().map(|ac| ac.split_whitespace().collect());
+        let ac: Option<String> = find_elements(body, "ac").next().map(|ac| ac.split_whitespace().collect());
         match ac.and_then(|ac| BASE64_STANDARD.decode(ac).ok()) {
             Some(der) => {
-                Self::Certificate { der, warnings: elements(body, "warning").map(|text| printable(&text)).collect() }
+                Self::Certificate { der, warnings: find_elements(body, "warning").map(|text| sanitise_text(&text)).collect() }
             }
-            None => first(),
+            None => unrecognised(),
         }
     }
 }
 
 /// Returns the text of every XML element with this name. Elements in VOMS responses have no attributes and are never
 /// nested in themselves.
-fn elements<'a>(body: &'a str, name: &str) -> impl Iterator<Item = String> + use<'a> {
-    let (begin, end) = (format!("<{name}>"), format!("</{name}>"));
+fn find_elements<'a>(body: &'a str, name: &str) -> impl Iterator<Item = String> + use<'a> {
+    let (open_tag, close_tag) = (format!("<{name}>"), format!("</{name}>"));
     let mut rest = body;
     std::iter::from_fn(move || {
-        let (_, after) = rest.split_once(&begin)?;
-        let (inside, after) = after.split_once(&end)?;
+        let (_, after) = rest.split_once(&open_tag)?;
+        let (content, after) = after.split_once(&close_tag)?;
         rest = after;
-        Some(unescape(inside).map_or_else(|_| inside.to_owned(), std::borrow::Cow::into_owned))
+        Some(unescape(content).map_or_else(|_| content.to_owned(), std::borrow::Cow::into_owned))
     })
 }
 
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn answers_of_servers_are_told_apart() {
+    fn server_responses_are_classified() {
         let http = |body: &str| format!("HTTP/1.1 200 OK\r\nContent-Type: text/xml\r\n\r\n{body}").into_bytes();
         let texts = |texts: &[&str]| texts.iter().map(|text| (*text).to_owned()).collect();
         for (bytes, expected) in [
@@ -62,24 +62,24 @@ mod tests {
                 http(
                     "<?xml version=\"1.0\"?>\n<voms><ac>QU\nM=\n</ac><warning>a &lt; b</warning><warning>c</warning></voms>",
                 ),
-                Answer::Certificate { der: b"AC".to_vec(), warnings: texts(&["a < b", "c"]) },
+                VomsResponse::Certificate { der: b"AC".to_vec(), warnings: texts(&["a < b", "c"]) },
             ),
             (
                 http("<voms><error><code>NoSuchUser</code><message>User &#269;</message></error></voms>"),
-                Answer::Refusal { code: "NoSuchUser".to_owned(), message: "User č".to_owned() },
+                VomsResponse::Rejected { code: "NoSuchUser".to_owned(), message: "User č".to_owned() },
             ),
             (
                 http(
                     "<vomsans><error><item><number>1001</number><message>x</message></item></error><ac>QQ==</ac></vomsans>",
                 ),
-                Answer::Refusal { code: "1001".to_owned(), message: "x".to_owned() },
+                VomsResponse::Rejected { code: "1001".to_owned(), message: "x".to_owned() },
             ),
-            (http("<html>"), Answer::Other("HTTP/1.1 200 OK".to_owned())),
-            (http("<ac>?</ac>"), Answer::Other("HTTP/1.1 200 OK".to_owned())),
-            (b"SSH-2.0".to_vec(), Answer::Other("SSH-2.0".to_owned())),
-            (Vec::new(), Answer::Other(String::new())),
+            (http("<html>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
+            (http("<ac>?</ac>"), VomsResponse::Unrecognised("HTTP/1.1 200 OK".to_owned())),
+            (b"SSH-2.0".to_vec(), VomsResponse::Unrecognised("SSH-2.0".to_owned())),
+            (Vec::new(), VomsResponse::Unrecognised(String::new())),
         ] {
-            assert_eq!(Answer::read(&bytes), expected);
+            assert_eq!(VomsResponse::parse(&bytes), expected);
         }
     }
 }

@@ -12,8 +12,8 @@ use base64::prelude::BASE64_STANDARD;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
-use woad_attribute_certificates::{Content, SerialNumber, Signer};
-use woad_grid_certificates::{ProvenKey, crypto_provider};
+use woad_attribute_certificates::{AttributeCertificateContent, SerialNumber, AttributeCertificateSigner};
+use woad_grid_certificates::{KeyPossessionVerifier, crypto_provider};
 
 use super::*;
 use crate::private_file;
@@ -21,23 +21,23 @@ use crate::private_file;
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/voms");
 const LSC: &str = "/C=IT/O=Test Grid/CN=voms.test.example\n/C=IT/O=Test Grid/CN=Test Grid CA\n";
 
-fn data(name: &str) -> String {
+fn read_test_file(name: &str) -> String {
     fs::read_to_string(format!("{DATA}/{name}")).unwrap()
 }
 
-fn certificate(name: &str) -> CertificateDer<'static> {
-    CertificateDer::from_pem_slice(data(name).as_bytes()).unwrap()
+fn read_certificate(name: &str) -> CertificateDer<'static> {
+    CertificateDer::from_pem_slice(read_test_file(name).as_bytes()).unwrap()
 }
 
 /// Starts a server that responds to one client, and returns its address.
-fn server(answer: Vec<u8>) -> Place {
+fn start_server(response: Vec<u8>) -> ServerAddress {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let port = listener.local_addr().unwrap().port();
     let provider = crypto_provider();
-    let key = PrivateKeyDer::from_pem_slice(data("pki/host.key.pem").as_bytes()).unwrap();
+    let key = PrivateKeyDer::from_pem_slice(read_test_file("pki/host.key.pem").as_bytes()).unwrap();
     let config = ServerConfig::builder_with_provider(Arc::new(provider.clone())).with_safe_default_protocol_versions();
-    let config = config.unwrap().with_client_cert_verifier(ProvenKey::mandatory(&provider));
-    let config = Arc::new(config.with_single_cert(vec![certificate("pki/host.cert.pem")], key).unwrap());
+    let config = config.unwrap().with_client_cert_verifier(KeyPossessionVerifier::mandatory(&provider));
+    let config = Arc::new(config.with_single_cert(vec![read_certificate("pki/host.cert.pem")], key).unwrap());
     thread::spawn(move || {
         let (stream, _) = listener.accept().unwrap();
         let mut tls = StreamOwned::new(ServerConnection::new(config).unwrap(), stream);
@@ -47,24 +47,24 @@ fn server(answer: Vec<u8>) -> Place {
             tls.read_exact(&mut byte).unwrap();
             request.extend(byte);
         }
-        tls.write_all(&answer).unwrap();
+        tls.write_all(&response).unwrap();
         tls.conn.send_close_notify();
         tls.flush().unwrap();
     });
-    Place { host: Ipv4Addr::LOCALHOST.to_string(), port }
+    ServerAddress { host: Ipv4Addr::LOCALHOST.to_string(), port }
 }
 
 /// Builds a response with an attribute certificate for Alice.
-fn issued() -> Vec<u8> {
-    let signer = Signer::new(data("pki/host.cert.pem").as_bytes(), data("pki/host.key.pem").as_bytes()).unwrap();
-    let authorities =
-        Authorities::load(Path::new(&format!("{DATA}/pki/certificates")), EndedLists::Refuse, now()).unwrap();
-    let alice = authorities.judge(&[certificate("pki/user.cert.pem")], now()).unwrap();
+fn build_issued_response() -> Vec<u8> {
+    let signer = AttributeCertificateSigner::new(read_test_file("pki/host.cert.pem").as_bytes(), read_test_file("pki/host.key.pem").as_bytes()).unwrap();
+    let ca_store =
+        TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, now()).unwrap();
+    let alice = ca_store.validate_client(&[read_certificate("pki/user.cert.pem")], now()).unwrap();
     let now = i64::try_from(now().as_secs()).unwrap();
-    let issued = signer.issue(&Content {
+    let issued = signer.issue(&AttributeCertificateContent {
         holder: alice.subject.der(),
         holder_serial: &alice.serial,
-        authority: "test.vo://voms.test.example:15000",
+        policy_authority: "test.vo://voms.test.example:15000",
         fqans: &["/test.vo/Role=pilot".to_owned(), "/test.vo".to_owned()],
         attributes: &[],
         targets: &[],
@@ -76,66 +76,66 @@ fn issued() -> Vec<u8> {
     format!("HTTP/1.1 200 OK\r\n\r\n<voms><ac>{ac}\n</ac><warning>short</warning></voms>").into_bytes()
 }
 
-/// Builds the arguments for a site whose directories are in `place`.
-fn args(server: Place, place: &Path, person: &str) -> CheckArgs {
+/// Builds the arguments for a site whose directories are in `dir`.
+fn build_args(server: ServerAddress, dir: &Path, user: &str) -> CheckVomsArgs {
     let file = |kind: &str| {
-        let path = place.join(format!("{person}.{kind}.pem"));
-        private_file::replace(&path, &data(&format!("pki/{person}.{kind}.pem"))).unwrap();
+        let path = dir.join(format!("{user}.{kind}.pem"));
+        private_file::replace(&path, &read_test_file(&format!("pki/{user}.{kind}.pem"))).unwrap();
         Some(path)
     };
-    CheckArgs {
+    CheckVomsArgs {
         server,
         fqans: vec!["/test.vo/Role=pilot".to_owned()],
         credential: CredentialArgs { cert: file("cert"), key: file("key"), proxy: None },
         ca_dir: format!("{DATA}/pki/certificates").into(),
-        vomsdir: place.to_owned(),
-        to: Some(place.join("proxy.pem")),
+        vomsdir: dir.to_owned(),
+        to: Some(dir.join("proxy.pem")),
     }
 }
 
 #[test]
-fn a_certificate_that_sites_accept_is_put_into_a_proxy() {
-    let place = tempfile::tempdir().unwrap();
-    fs::create_dir(place.path().join("test.vo")).unwrap();
-    fs::write(place.path().join("test.vo/voms.test.example.lsc"), LSC).unwrap();
-    let report = check(&args(server(issued()), place.path(), "user")).unwrap();
+fn valid_attribute_certificate_is_written_to_a_proxy() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::create_dir(dir.path().join("test.vo")).unwrap();
+    fs::write(dir.path().join("test.vo/voms.test.example.lsc"), LSC).unwrap();
+    let report = check(&build_args(start_server(build_issued_response()), dir.path(), "user")).unwrap();
     assert_eq!(report.findings, Vec::<String>::new());
-    let shown = report.to_json();
+    let output = report.to_json();
     let warnings =
         ["short", "dCache ignores /test.vo, since it is no long FQAN: `woadctl voms set test.vo --short-fqans false`"];
     assert!(report.warnings.ends_with(&warnings.map(str::to_owned)), "{:?}", report.warnings);
-    assert_eq!(shown.pointer("/certificate/fqans/0"), Some(&"/test.vo/Role=pilot".into()));
-    assert_eq!(shown.pointer("/person"), Some(&"/C=IT/O=Test Grid/CN=Alice Example".into()));
+    assert_eq!(output.pointer("/certificate/fqans/0"), Some(&"/test.vo/Role=pilot".into()));
+    assert_eq!(output.pointer("/person"), Some(&"/C=IT/O=Test Grid/CN=Alice Example".into()));
 
-    let proxy = fs::read(place.path().join("proxy.pem")).unwrap();
+    let proxy = fs::read(dir.path().join("proxy.pem")).unwrap();
     let chain: Vec<_> = CertificateDer::pem_slice_iter(&proxy).collect::<Result<_, _>>().unwrap();
-    let authorities =
-        Authorities::load(Path::new(&format!("{DATA}/pki/certificates")), EndedLists::Refuse, now()).unwrap();
-    let presented = authorities.judge(&chain, now()).unwrap();
+    let ca_store =
+        TrustedCas::load(Path::new(&format!("{DATA}/pki/certificates")), ExpiredCrlPolicy::Reject, now()).unwrap();
+    let presented = ca_store.validate_client(&chain, now()).unwrap();
     assert_eq!((presented.proxies, presented.attribute_certificates.len()), (1, 1));
 
     // When the proxy is presented in turn, the report names it and warns that it may get fewer groups than its owner.
-    let mut again = args(server(issued()), place.path(), "user");
+    let mut again = build_args(start_server(build_issued_response()), dir.path(), "user");
     again.credential = CredentialArgs { cert: None, key: None, proxy: again.to.take() };
     let report = check(&again).unwrap();
-    let proxy = place.path().join("proxy.pem").display().to_string();
+    let proxy = dir.path().join("proxy.pem").display().to_string();
     assert_eq!(report.to_json().pointer("/shown"), Some(&proxy.into()));
     assert!(report.warnings.iter().any(|warning| warning.contains("--cert and --key")), "{:?}", report.warnings);
 }
 
 #[test]
-fn what_a_site_misses_is_named_and_no_proxy_is_written() {
-    let place = tempfile::tempdir().unwrap();
-    let refused = b"HTTP/1.1 403 Forbidden\r\n\r\n<voms><error><code>NoSuchUser</code><message>User unknown</message></error></voms>";
-    for (answer, finding) in [
+fn problems_are_reported_and_no_proxy_is_written() {
+    let dir = tempfile::tempdir().unwrap();
+    let rejection = b"HTTP/1.1 403 Forbidden\r\n\r\n<voms><error><code>NoSuchUser</code><message>User unknown</message></error></voms>";
+    for (response, finding) in [
         (
-            issued(),
+            build_issued_response(),
             format!(
                 "sites refuse the attribute certificate: the file test.vo/voms.test.example.lsc is missing: write it into the vomsdir folder, with these lines:\n{LSC}"
             ),
         ),
         (
-            refused.to_vec(),
+            rejection.to_vec(),
             "the server refuses: User unknown; is the certificate linked to a member (`woadctl user certificate add`)?"
                 .to_owned(),
         ),
@@ -144,19 +144,19 @@ fn what_a_site_misses_is_named_and_no_proxy_is_written() {
             "the server doesn't answer as a VOMS server: \"HTTP/1.1 404 Not Found\"; is this its port?".to_owned(),
         ),
     ] {
-        let report = check(&args(server(answer), place.path(), "user")).unwrap();
+        let report = check(&build_args(start_server(response), dir.path(), "user")).unwrap();
         assert_eq!(report.findings, [finding]);
-        assert!(!place.path().join("proxy.pem").exists());
+        assert!(!dir.path().join("proxy.pem").exists());
     }
 }
 
 #[test]
-fn files_named_by_a_server_stay_in_the_folder() {
-    let place = tempfile::tempdir().unwrap();
-    fs::create_dir(place.path().join("vomsdir")).unwrap();
-    fs::write(place.path().join("secret.lsc"), "x").unwrap();
-    let args = args(Place { host: "unused.example".to_owned(), port: 1 }, &place.path().join("vomsdir"), "user");
+fn lsc_path_from_server_cannot_escape_the_directory() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::create_dir(dir.path().join("vomsdir")).unwrap();
+    fs::write(dir.path().join("secret.lsc"), "x").unwrap();
+    let args = build_args(ServerAddress { host: "unused.example".to_owned(), port: 1 }, &dir.path().join("vomsdir"), "user");
     for (vo, host) in [("..", "secret"), ("../vomsdir/..", "secret"), (".", "../secret"), ("", "secret")] {
-        assert_eq!(lsc(&args, vo, host), None, "{vo} {host}");
+        assert_eq!(read_lsc(&args, vo, host), None, "{vo} {host}");
     }
 }

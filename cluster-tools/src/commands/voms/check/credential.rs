@@ -8,7 +8,7 @@ use clap::Args;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use crate::failure::Failure;
+use crate::error::CliError;
 use crate::input;
 
 /// Without these options, the first of the following is used: `X509_USER_PROXY`; `X509_USER_CERT` and `X509_USER_KEY`;
@@ -28,28 +28,28 @@ pub(crate) struct CredentialArgs {
 }
 
 /// A certificate chain and private key that authenticate a user.
-pub(super) struct Credential {
+pub(super) struct GridCredential {
     /// The certificate file, and the environment variable that pointed to it, if any.
-    pub(super) place: String,
+    pub(super) origin: String,
     /// The chain, starting with the user's own certificate or proxy.
     pub(super) chain: Vec<CertificateDer<'static>>,
     pub(super) key: PrivateKeyDer<'static>,
     /// The key file, if other users on this machine can read it. Clients reject such a key.
-    pub(super) open_key: Option<PathBuf>,
+    pub(super) exposed_key_file: Option<PathBuf>,
 }
 
 impl CredentialArgs {
-    pub(super) fn read(&self) -> Result<Credential, Failure> {
-        let (certificates, key, variable) = self.files()?;
-        let by = variable.map(|name| format!(", from {name}")).unwrap_or_default();
-        let place = format!("{}{by}", certificates.display());
-        let text = input::text(&certificates)?;
+    pub(super) fn read(&self) -> Result<GridCredential, CliError> {
+        let (certificates, key, variable) = self.locate_files()?;
+        let from_variable = variable.map(|name| format!(", from {name}")).unwrap_or_default();
+        let origin = format!("{}{from_variable}", certificates.display());
+        let text = input::read_text(&certificates)?;
         let chain = CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>();
         let chain = chain.ok().filter(|chain| !chain.is_empty());
-        let chain = chain.ok_or_else(|| wrong(&certificates, "contains no PEM certificate"))?;
-        let text = input::text(&key)?;
-        let read = PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|_| {
-            wrong(
+        let chain = chain.ok_or_else(|| file_usage_error(&certificates, "contains no PEM certificate"))?;
+        let text = input::read_text(&key)?;
+        let private_key = PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|_| {
+            file_usage_error(
                 &key,
                 if text.contains("ENCRYPTED") {
                     "is encrypted: create a proxy (voms-proxy-init), and pass it with --proxy"
@@ -59,31 +59,31 @@ impl CredentialArgs {
             )
         })?;
         let mode = fs::metadata(&key).map_or(0, |data| data.permissions().mode());
-        Ok(Credential { place, chain, key: read, open_key: (mode & 0o077 != 0).then_some(key) })
+        Ok(GridCredential { origin, chain, key: private_key, exposed_key_file: (mode & 0o077 != 0).then_some(key) })
     }
 
     /// Returns the certificate file, the key file, and the environment variable that points to them, if any.
-    fn files(&self) -> Result<(PathBuf, PathBuf, Option<&'static str>), Failure> {
-        let named = |name| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
-        let both = |file: PathBuf| (file.clone(), file);
-        let by = |name| move |(certificates, key)| (certificates, key, name);
-        let usual = PathBuf::from(format!("/tmp/x509up_u{}", rustix::process::getuid().as_raw()));
-        let folder = std::env::home_dir().unwrap_or_default().join(".globus");
-        let places = [
-            self.cert.clone().zip(self.key.clone()).map(by(None)),
-            self.proxy.clone().map(both).map(by(None)),
-            named("X509_USER_PROXY").map(both).map(by(Some("X509_USER_PROXY"))),
-            named("X509_USER_CERT").zip(named("X509_USER_KEY")).map(by(Some("X509_USER_CERT"))),
-            usual.exists().then(|| both(usual)).map(by(None)),
-            Some((folder.join("usercert.pem"), folder.join("userkey.pem")))
+    fn locate_files(&self) -> Result<(PathBuf, PathBuf, Option<&'static str>), CliError> {
+        let path_from_env = |name| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
+        let same_file = |file: PathBuf| (file.clone(), file);
+        let from_variable = |name| move |(certificates, key)| (certificates, key, name);
+        let default_proxy = PathBuf::from(format!("/tmp/x509up_u{}", rustix::process::getuid().as_raw()));
+        let dir = std::env::home_dir().unwrap_or_default().join(".globus");
+        let candidates = [
+            self.cert.clone().zip(self.key.clone()).map(from_variable(None)),
+            self.proxy.clone().map(same_file).map(from_variable(None)),
+            path_from_env("X509_USER_PROXY").map(same_file).map(from_variable(Some("X509_USER_PROXY"))),
+            path_from_env("X509_USER_CERT").zip(path_from_env("X509_USER_KEY")).map(from_variable(Some("X509_USER_CERT"))),
+            default_proxy.exists().then(|| same_file(default_proxy)).map(from_variable(None)),
+            Some((dir.join("usercert.pem"), dir.join("userkey.pem")))
                 .filter(|(certificate, _)| certificate.exists())
-                .map(by(None)),
+                .map(from_variable(None)),
         ];
-        let none = "no certificate found: pass one with --cert and --key, or a proxy with --proxy";
-        places.into_iter().flatten().next().ok_or_else(|| Failure::Usage(none.to_owned()))
+        let message = "no certificate found: pass one with --cert and --key, or a proxy with --proxy";
+        candidates.into_iter().flatten().next().ok_or_else(|| CliError::Usage(message.to_owned()))
     }
 }
 
-fn wrong(path: &Path, why: &str) -> Failure {
-    Failure::Usage(format!("{} {why}", path.display()))
+fn file_usage_error(path: &Path, reason: &str) -> CliError {
+    CliError::Usage(format!("{} {reason}", path.display()))
 }

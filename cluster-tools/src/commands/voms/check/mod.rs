@@ -1,10 +1,10 @@
 //! `woadctl voms check HOST`: requests an attribute certificate as a client does, then verifies it as a site does.
 
-mod answer;
+mod response;
 mod credential;
 mod proxy;
 mod report;
-mod server;
+mod client;
 
 use std::path::PathBuf;
 use std::time::SystemTime;
@@ -13,27 +13,27 @@ use clap::Args;
 use rustls::client::verify_server_name;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
-use woad_attribute_certificates::{AttributeCertificate, Program, Site, SiteFault};
-use woad_grid_certificates::{Authorities, EndedLists, Presented};
+use woad_attribute_certificates::{AttributeCertificate, VomsLibrary, SiteContext, SiteVerificationError};
+use woad_grid_certificates::{TrustedCas, ExpiredCrlPolicy, ValidatedChain};
 
-use self::answer::Answer;
-use self::credential::Credential;
+use self::response::VomsResponse;
+use self::credential::GridCredential;
 pub(crate) use self::credential::CredentialArgs;
-use self::report::Report;
-pub(crate) use self::server::Place;
-use super::Operator;
-use crate::failure::Failure;
+use self::report::CheckReport;
+pub(crate) use self::client::ServerAddress;
+use super::OperatorContext;
+use crate::error::CliError;
 
 /// Maximum number of warnings about CA files. A directory may hold hundreds of them.
-const MAX_FINDINGS: usize = 10;
+const MAX_CA_WARNINGS: usize = 10;
 
 #[derive(Args)]
-pub(crate) struct CheckArgs {
+pub(crate) struct CheckVomsArgs {
     /// VOMS server, as in a vomses line. Default port: 15000.
     #[arg(value_name = "HOST[:PORT]")]
-    pub(crate) server: Place,
+    pub(crate) server: ServerAddress,
     /// Group or role to request, such as /vo/group/Role=name. The first becomes the primary FQAN.
-    #[arg(long = "fqan", value_name = "FQAN", value_parser = fqan)]
+    #[arg(long = "fqan", value_name = "FQAN", value_parser = parse_fqan)]
     pub(crate) fqans: Vec<String>,
     #[command(flatten)]
     pub(crate) credential: CredentialArgs,
@@ -62,56 +62,56 @@ pub(crate) struct CheckArgs {
 }
 
 /// Accepts an FQAN only if it can appear in a request unchanged, because clients do not encode it.
-fn fqan(text: &str) -> Result<String, &'static str> {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/=._-".contains(&byte);
-    let is_fqan = text.starts_with('/') && text.bytes().all(plain);
+fn parse_fqan(text: &str) -> Result<String, &'static str> {
+    let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"/=._-".contains(&byte);
+    let is_fqan = text.starts_with('/') && text.bytes().all(is_safe);
     if is_fqan { Ok(text.to_owned()) } else { Err("not an FQAN, such as /vo/group or /vo/group/Role=name") }
 }
 
-pub(crate) async fn run(operator: &Operator, args: CheckArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &OperatorContext, args: CheckVomsArgs) -> Result<(), CliError> {
     let format = operator.output;
-    let checked = tokio::task::spawn_blocking(move || check(&args)).await;
-    let report = checked.map_err(|error| Failure::Machine(std::io::Error::other(error)))??;
-    format.show(&report.to_json(), |_| report.to_string())?;
+    let result = tokio::task::spawn_blocking(move || check(&args)).await;
+    let report = result.map_err(|error| CliError::Io(std::io::Error::other(error)))??;
+    format.print(&report.to_json(), |_| report.to_string())?;
     match report.findings.len() {
         0 => Ok(()),
-        count => Err(Failure::Findings(count)),
+        count => Err(CliError::Findings(count)),
     }
 }
 
 /// Runs the check and returns only the problems found.
-pub(crate) fn findings(args: &CheckArgs) -> Result<Vec<String>, Failure> {
+pub(crate) fn collect_findings(args: &CheckVomsArgs) -> Result<Vec<String>, CliError> {
     check(args).map(|report| report.findings)
 }
 
-fn check(args: &CheckArgs) -> Result<Report, Failure> {
-    let mut report = Report::new(&args.server);
+fn check(args: &CheckVomsArgs) -> Result<CheckReport, CliError> {
+    let mut report = CheckReport::new(&args.server);
     let credential = args.credential.read()?;
-    report.shown = Some(credential.place.clone());
-    if let Some(file) = &credential.open_key {
-        report.find(format!("clients reject a key that other users can read: chmod 600 {}", file.display()));
+    report.credential_origin = Some(credential.origin.clone());
+    if let Some(file) = &credential.exposed_key_file {
+        report.add_finding(format!("clients reject a key that other users can read: chmod 600 {}", file.display()));
     }
     let now = now();
-    let authorities = Authorities::load(&args.ca_dir, EndedLists::Refuse, now)
-        .map_err(|source| Failure::File { path: args.ca_dir.clone(), source })?;
-    for finding in authorities.findings().iter().take(MAX_FINDINGS) {
+    let ca_store = TrustedCas::load(&args.ca_dir, ExpiredCrlPolicy::Reject, now)
+        .map_err(|source| CliError::File { path: args.ca_dir.clone(), source })?;
+    for finding in ca_store.findings().iter().take(MAX_CA_WARNINGS) {
         report.warnings.push(format!("{}: {}", args.ca_dir.join(&finding.file).display(), finding.text));
     }
-    let person = authorities.judge(&credential.chain, now);
-    match &person {
-        Ok(person) => {
-            report.person = Some(person.subject.to_string());
-            if !person.attribute_certificates.is_empty() {
-                let fewer = "most servers add no groups to a proxy that already has some: to see all your groups, \
+    let user = ca_store.validate_client(&credential.chain, now);
+    match &user {
+        Ok(user) => {
+            report.user = Some(user.subject.to_string());
+            if !user.attribute_certificates.is_empty() {
+                let warning = "most servers add no groups to a proxy that already has some: to see all your groups, \
                     pass your own certificate with --cert and --key";
-                report.warnings.push(fewer.to_owned());
+                report.warnings.push(warning.to_owned());
             }
         }
-        Err(refused) => report.find(format!("your certificate: {refused}")),
+        Err(rejection) => report.add_finding(format!("your certificate: {rejection}")),
     }
-    let Some(der) = ask(args, &credential, &authorities, now, &mut report)? else { return Ok(report) };
-    if let Ok(person) = &person {
-        verify(args, &der, person, &authorities, now, &mut report);
+    let Some(der) = request_attribute_certificate(args, &credential, &ca_store, now, &mut report)? else { return Ok(report) };
+    if let Ok(user) = &user {
+        verify_attribute_certificate(args, &der, user, &ca_store, now, &mut report);
     }
     if let Some(path) = args.to.as_ref().filter(|_| report.findings.is_empty()) {
         proxy::write(path, &credential, &der, now)?;
@@ -125,106 +125,106 @@ fn now() -> UnixTime {
 }
 
 /// Requests an attribute certificate from the server.
-fn ask(
-    args: &CheckArgs,
-    credential: &Credential,
-    authorities: &Authorities,
+fn request_attribute_certificate(
+    args: &CheckVomsArgs,
+    credential: &GridCredential,
+    ca_store: &TrustedCas,
     now: UnixTime,
-    report: &mut Report,
-) -> Result<Option<Vec<u8>>, Failure> {
+    report: &mut CheckReport,
+) -> Result<Option<Vec<u8>>, CliError> {
     let fqans = if args.fqans.is_empty() { String::new() } else { format!("?fqans={}", args.fqans.join(",")) };
-    let conversation = server::ask(&args.server, credential, &format!("/generate-ac{fqans}"))?;
-    judge_server(&args.server, &conversation.chain, authorities, now, report);
-    match conversation.answer.map(|answer| Answer::read(&answer)) {
-        Ok(Answer::Certificate { der, warnings }) => {
+    let exchange = client::send_request(&args.server, credential, &format!("/generate-ac{fqans}"))?;
+    validate_server_certificate(&args.server, &exchange.chain, ca_store, now, report);
+    match exchange.response.map(|response| VomsResponse::parse(&response)) {
+        Ok(VomsResponse::Certificate { der, warnings }) => {
             report.warnings.extend(warnings);
             return Ok(Some(der));
         }
-        Ok(Answer::Refusal { code, message }) => report.find(refusal(&code, &message)),
-        Ok(Answer::Other(first)) => {
-            report.find(format!("the response is not from a VOMS server: \"{first}\"; is the port correct?"));
+        Ok(VomsResponse::Rejected { code, message }) => report.add_finding(format_server_error(&code, &message)),
+        Ok(VomsResponse::Unrecognised(first_line)) => {
+            report.add_finding(format!("the response is not from a VOMS server: \"{first_line}\"; is the port correct?"));
         }
-        Err(error) => report.find(format!("the connection closed before a response was received: {error}")),
+        Err(error) => report.add_finding(format!("the connection closed before a response was received: {error}")),
     }
     Ok(None)
 }
 
 /// Formats the server's error message, with a hint for known error codes.
-fn refusal(code: &str, message: &str) -> String {
-    let way_out = match code {
+fn format_server_error(code: &str, message: &str) -> String {
+    let hint = match code {
         "NoSuchUser" | "1001" => "; is the certificate linked to a member (`woadctl user certificate add`)?",
         "NoSuchAttribute" | "1007" => "; `woadctl user show` lists the groups",
         _ => "",
     };
-    format!("the server rejected the request: {message}{way_out}")
+    format!("the server rejected the request: {message}{hint}")
 }
 
 /// Validates the server's TLS certificate as Java clients do.
-fn judge_server(
-    place: &Place,
+fn validate_server_certificate(
+    server: &ServerAddress,
     chain: &[CertificateDer<'static>],
-    authorities: &Authorities,
+    ca_store: &TrustedCas,
     now: UnixTime,
-    report: &mut Report,
+    report: &mut CheckReport,
 ) {
     if chain.is_empty() {
         return;
     }
-    if let Err(refused) = authorities.judge_host(chain, now) {
-        report.find(format!("the server's TLS certificate: {refused}"));
+    if let Err(rejection) = ca_store.validate_host(chain, now) {
+        report.add_finding(format!("the server's TLS certificate: {rejection}"));
     }
-    let name = ServerName::try_from(place.host.as_str()).ok();
+    let name = ServerName::try_from(server.host.as_str()).ok();
     let parsed = chain.first().and_then(|der| ParsedCertificate::try_from(der).ok());
     if let Some((name, parsed)) = name.zip(parsed)
         && verify_server_name(&parsed, &name).is_err()
     {
-        report.find(format!("the server's TLS certificate is not valid for {}: Java clients reject it", place.host));
+        report.add_finding(format!("the server's TLS certificate is not valid for {}: Java clients reject it", server.host));
     }
 }
 
 /// Verifies the attribute certificate as sites with C++ and with Java software do.
-fn verify(
-    args: &CheckArgs,
+fn verify_attribute_certificate(
+    args: &CheckVomsArgs,
     der: &[u8],
-    person: &Presented,
-    authorities: &Authorities,
+    user: &ValidatedChain,
+    ca_store: &TrustedCas,
     now: UnixTime,
-    report: &mut Report,
+    report: &mut CheckReport,
 ) {
-    let Ok(read) = AttributeCertificate::read(der) else {
-        report.find("the attribute certificate can't be read".to_owned());
+    let Ok(certificate) = AttributeCertificate::from_der(der) else {
+        report.add_finding("the attribute certificate can't be read".to_owned());
         return;
     };
-    let lsc = read.vo_and_host().and_then(|(vo, host)| lsc(args, vo, host));
-    let now_s = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
-    let site = Site { now: now_s, holder: &person.certificate, lsc: lsc.as_deref(), host: None };
-    let faults = |program| read.faults(program, &site);
-    match (faults(Program::Cpp), faults(Program::Java)) {
+    let lsc = certificate.vo_and_host().and_then(|(vo, host)| read_lsc(args, vo, host));
+    let now_seconds = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
+    let site = SiteContext { now: now_seconds, holder: &user.certificate, lsc: lsc.as_deref(), host: None };
+    let find_errors = |program| certificate.list_site_errors(program, &site);
+    match (find_errors(VomsLibrary::Cpp), find_errors(VomsLibrary::Java)) {
         (Ok(cpp), Ok(java)) => {
-            for fault in cpp.iter().chain(java.iter().filter(|fault| !cpp.contains(fault))) {
-                report.find(format!("{} reject the attribute certificate: {fault}", who(fault, &cpp, &java)));
+            for error in cpp.iter().chain(java.iter().filter(|error| !cpp.contains(error))) {
+                report.add_finding(format!("{} reject the attribute certificate: {error}", affected_sites(error, &cpp, &java)));
             }
         }
-        _ => report.find("the signer's certificate in the attribute certificate can't be read".to_owned()),
+        _ => report.add_finding("the signer's certificate in the attribute certificate can't be read".to_owned()),
     }
-    let signers: Vec<_> = read.signers.iter().map(|der| CertificateDer::from(*der)).collect();
-    if let Err(refused) = authorities.judge_host(&signers, now) {
-        report.find(format!("sites don't trust the VO's signer: {refused}"));
+    let signers: Vec<_> = certificate.signers.iter().map(|der| CertificateDer::from(*der)).collect();
+    if let Err(rejection) = ca_store.validate_host(&signers, now) {
+        report.add_finding(format!("sites don't trust the VO's signer: {rejection}"));
     }
-    if let Some((vo, _)) = read.vo_and_host()
-        && read.fqans.iter().any(|fqan| fqan.strip_prefix('/') == Some(vo))
+    if let Some((vo, _)) = certificate.vo_and_host()
+        && certificate.fqans.iter().any(|fqan| fqan.strip_prefix('/') == Some(vo))
     {
         // Since 2025, dCache accepts only FQANs that start with the VO name followed by a slash.
         report.warnings.push(format!(
             "dCache ignores /{vo}, because it is not a long FQAN: `woadctl voms set {vo} --short-fqans false`"
         ));
     }
-    report.take(&read, now_s);
+    report.set_certificate(&certificate, now_seconds);
 }
 
 /// Describes the sites whose software reports this error.
-fn who(fault: &SiteFault, cpp: &[SiteFault], java: &[SiteFault]) -> &'static str {
-    match (cpp.contains(fault), java.contains(fault)) {
+fn affected_sites(error: &SiteVerificationError, cpp: &[SiteVerificationError], java: &[SiteVerificationError]) -> &'static str {
+    match (cpp.contains(error), java.contains(error)) {
         (true, false) => "sites with C++ software (XRootD, HTCondor)",
         (false, true) => "sites with Java software (dCache, StoRM)",
         _ => "sites",
@@ -233,10 +233,10 @@ fn who(fault: &SiteFault, cpp: &[SiteFault], java: &[SiteFault]) -> &'static str
 
 /// Reads the `.lsc` file that identifies the VO's signer to a site. The names come from the server, so they must not
 /// escape the directory.
-fn lsc(args: &CheckArgs, vo: &str, host: &str) -> Option<String> {
-    let plain = |name: &str| !name.is_empty() && !name.starts_with('.') && !name.contains('/');
+fn read_lsc(args: &CheckVomsArgs, vo: &str, host: &str) -> Option<String> {
+    let is_safe = |name: &str| !name.is_empty() && !name.starts_with('.') && !name.contains('/');
     let path = args.vomsdir.join(vo).join(format!("{host}.lsc"));
-    if plain(vo) && plain(host) { std::fs::read_to_string(path).ok() } else { None }
+    if is_safe(vo) && is_safe(host) { std::fs::read_to_string(path).ok() } else { None }
 }
 
 #[cfg(test)]

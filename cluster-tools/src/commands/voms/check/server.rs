@@ -12,45 +12,45 @@ use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned};
 
-use super::credential::Credential;
-use crate::failure::Failure;
+use super::credential::GridCredential;
+use crate::error::CliError;
 
 /// The usual port of VOMS servers.
-const PORT: u16 = 15000;
-const PATIENCE: Duration = Duration::from_secs(15);
+const DEFAULT_PORT: u16 = 15000;
+const IO_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long to wait for the first byte from each of a server's addresses.
-const GREETING: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum response size in bytes. Attribute certificates are about 10 KiB.
-const MAX_ANSWER: u64 = 1024 * 1024;
+const MAX_RESPONSE_BYTES: u64 = 1024 * 1024;
 
 /// The host and port of a VOMS server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct ServerAddress {
     pub(crate) host: String,
     pub(crate) port: u16,
 }
 
-impl FromStr for Place {
+impl FromStr for ServerAddress {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let bad = "expected HOST or HOST:PORT";
+        let invalid = "expected HOST or HOST:PORT";
         // An IPv6 address contains colons too, so it is in brackets if a port follows.
         let (host, port) = match text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             Some((host, "")) => (host, None),
-            Some((host, rest)) => (host, Some(rest.strip_prefix(':').ok_or(bad)?)),
+            Some((host, rest)) => (host, Some(rest.strip_prefix(':').ok_or(invalid)?)),
             None if text.matches(':').count() == 1 => {
-                text.split_once(':').map(|(host, port)| (host, Some(port))).ok_or(bad)?
+                text.split_once(':').map(|(host, port)| (host, Some(port))).ok_or(invalid)?
             }
             None => (text, None),
         };
-        let port = port.map_or(Ok(PORT), |port| port.parse().map_err(|_| bad))?;
-        ServerName::try_from(host).map_err(|_| bad)?;
+        let port = port.map_or(Ok(DEFAULT_PORT), |port| port.parse().map_err(|_| invalid))?;
+        ServerName::try_from(host).map_err(|_| invalid)?;
         Ok(Self { host: host.to_owned(), port })
     }
 }
 
-impl std::fmt::Display for Place {
+impl std::fmt::Display for ServerAddress {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if self.host.contains(':') {
             write!(f, "[{}]:{}", self.host, self.port)
@@ -61,52 +61,52 @@ impl std::fmt::Display for Place {
 }
 
 /// The certificates and response received from a server.
-pub(super) struct Conversation {
+pub(super) struct ServerExchange {
     /// The server's certificate, followed by the rest of the chain that it sent.
     pub(super) chain: Vec<CertificateDer<'static>>,
     /// The response, or the error that ended the TLS connection before it.
-    pub(super) answer: Result<Vec<u8>, String>,
+    pub(super) response: Result<Vec<u8>, String>,
 }
 
 /// Connects, presents the client certificate and sends the request. The server's certificate is returned without
 /// validation, so that the caller can report every problem with it.
-pub(super) fn ask(place: &Place, credential: &Credential, target: &str) -> Result<Conversation, Failure> {
-    let unreachable = |why: String| Failure::Unreachable { place: place.to_string(), why };
-    let in_words = |error: io::Error| unreachable(crate::failure::in_words(&error));
-    let addresses = (place.host.as_str(), place.port).to_socket_addrs().map_err(in_words)?;
-    let name = ServerName::try_from(place.host.clone()).map_err(|error| unreachable(error.to_string()))?;
+pub(super) fn send_request(server: &ServerAddress, credential: &GridCredential, target: &str) -> Result<ServerExchange, CliError> {
+    let unreachable = |reason: String| CliError::Unreachable { endpoint: server.to_string(), reason };
+    let map_io_error = |error: io::Error| unreachable(crate::error::describe_io_error(&error));
+    let addresses = (server.host.as_str(), server.port).to_socket_addrs().map_err(map_io_error)?;
+    let name = ServerName::try_from(server.host.clone()).map_err(|error| unreachable(error.to_string()))?;
     let config =
-        config(credential).map_err(|error| Failure::Usage(format!("the certificate can't be used for TLS client authentication: {error}")))?;
-    let tls = reach(addresses, &name, &Arc::new(config), GREETING).map_err(in_words)?;
-    tls.sock.set_read_timeout(Some(PATIENCE)).map_err(in_words)?;
-    let request = format!("GET {target} HTTP/1.1\r\nHost: {place}\r\nUser-Agent: woadctl\r\nConnection: close\r\n\r\n");
-    Ok(converse(tls, &request))
+        build_tls_config(credential).map_err(|error| CliError::Usage(format!("the certificate can't be used for TLS client authentication: {error}")))?;
+    let tls = connect_to_first_responsive(addresses, &name, &Arc::new(config), CONNECT_TIMEOUT).map_err(map_io_error)?;
+    tls.sock.set_read_timeout(Some(IO_TIMEOUT)).map_err(map_io_error)?;
+    let request = format!("GET {target} HTTP/1.1\r\nHost: {server}\r\nUser-Agent: woadctl\r\nConnection: close\r\n\r\n");
+    Ok(exchange_over_tls(tls, &request))
 }
 
 /// Connects to the first address that responds to the TLS handshake. Connecting is not enough, because a hung machine
 /// still accepts connections.
-fn reach(
+fn connect_to_first_responsive(
     addresses: impl IntoIterator<Item = SocketAddr>,
     name: &ServerName<'static>,
     config: &Arc<ClientConfig>,
-    patience: Duration,
+    timeout: Duration,
 ) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-    let mut failed = io::Error::other("the host name resolves to no address");
+    let mut last_error = io::Error::other("the host name resolves to no address");
     for address in addresses {
         let mut connection = ClientConnection::new(Arc::clone(config), name.clone()).map_err(io::Error::other)?;
-        match greet(address, &mut connection, patience) {
+        match start_handshake(address, &mut connection, timeout) {
             Ok(stream) => return Ok(StreamOwned::new(connection, stream)),
-            Err(error) => failed = error,
+            Err(error) => last_error = error,
         }
     }
-    Err(failed)
+    Err(last_error)
 }
 
 /// Connects, starts the TLS handshake, and waits for the first byte from the server.
-fn greet(address: SocketAddr, connection: &mut ClientConnection, patience: Duration) -> io::Result<TcpStream> {
-    let mut stream = TcpStream::connect_timeout(&address, patience)?;
-    stream.set_read_timeout(Some(patience))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+fn start_handshake(address: SocketAddr, connection: &mut ClientConnection, timeout: Duration) -> io::Result<TcpStream> {
+    let mut stream = TcpStream::connect_timeout(&address, timeout)?;
+    stream.set_read_timeout(Some(timeout))?;
+    stream.set_write_timeout(Some(IO_TIMEOUT))?;
     while connection.wants_write() {
         connection.write_tls(&mut stream)?;
     }
@@ -119,33 +119,33 @@ fn greet(address: SocketAddr, connection: &mut ClientConnection, patience: Durat
     }
 }
 
-fn converse(mut tls: StreamOwned<ClientConnection, TcpStream>, request: &str) -> Conversation {
-    let mut answer = Vec::new();
-    let read = tls.write_all(request.as_bytes()).and_then(|()| (&mut tls).take(MAX_ANSWER).read_to_end(&mut answer));
+fn exchange_over_tls(mut tls: StreamOwned<ClientConnection, TcpStream>, request: &str) -> ServerExchange {
+    let mut response = Vec::new();
+    let result = tls.write_all(request.as_bytes()).and_then(|()| (&mut tls).take(MAX_RESPONSE_BYTES).read_to_end(&mut response));
     let chain = tls.conn.peer_certificates().unwrap_or_default().iter().map(|der| der.clone().into_owned()).collect();
-    let answer = match read {
+    let response = match result {
         // Some servers close the connection without a TLS `close_notify`.
-        Err(error) if answer.is_empty() => Err(error.to_string()),
-        _ => Ok(answer),
+        Err(error) if response.is_empty() => Err(error.to_string()),
+        _ => Ok(response),
     };
-    Conversation { chain, answer }
+    ServerExchange { chain, response }
 }
 
-fn config(credential: &Credential) -> Result<ClientConfig, rustls::Error> {
+fn build_tls_config(credential: &GridCredential) -> Result<ClientConfig, rustls::Error> {
     let provider = Arc::new(woad_grid_certificates::crypto_provider());
     let key = provider.key_provider.load_private_key(credential.key.clone_key())?;
     // The usual way to configure a client certificate rejects proxies.
-    let shown = SingleCertAndKey::from(CertifiedKey::new(credential.chain.clone(), key));
+    let resolver = SingleCertAndKey::from(CertifiedKey::new(credential.chain.clone(), key));
     let config = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions()?;
-    let config = config.dangerous().with_custom_certificate_verifier(Arc::new(KeyAlone(provider)));
-    Ok(config.with_client_cert_resolver(Arc::new(shown)))
+    let config = config.dangerous().with_custom_certificate_verifier(Arc::new(SignatureOnlyVerifier(provider)));
+    Ok(config.with_client_cert_resolver(Arc::new(resolver)))
 }
 
 /// Verifies only that the server holds the key of its certificate. The caller validates the certificate itself.
 #[derive(Debug)]
-struct KeyAlone(Arc<CryptoProvider>);
+struct SignatureOnlyVerifier(Arc<CryptoProvider>);
 
-impl ServerCertVerifier for KeyAlone {
+impl ServerCertVerifier for SignatureOnlyVerifier {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,
@@ -187,28 +187,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_where_nobody_speaks_is_not_the_last_one() {
-        let [silent, speaks] = [0, 1].map(|_| TcpListener::bind("127.0.0.1:0").unwrap());
-        let [first, second] = [&silent, &speaks].map(|listener| listener.local_addr().unwrap());
-        let speaking = std::thread::spawn(move || {
-            let mut stream = speaks.accept().unwrap().0;
+    fn unresponsive_address_is_skipped() {
+        let [silent, responsive] = [0, 1].map(|_| TcpListener::bind("127.0.0.1:0").unwrap());
+        let [first, second] = [&silent, &responsive].map(|listener| listener.local_addr().unwrap());
+        let server_thread = std::thread::spawn(move || {
+            let mut stream = responsive.accept().unwrap().0;
             stream.write_all(b"x").unwrap();
             stream
         });
         let provider = Arc::new(woad_grid_certificates::crypto_provider());
         let config = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions();
-        let config = config.unwrap().dangerous().with_custom_certificate_verifier(Arc::new(KeyAlone(provider)));
+        let config = config.unwrap().dangerous().with_custom_certificate_verifier(Arc::new(SignatureOnlyVerifier(provider)));
         let (config, name) = (Arc::new(config.with_no_client_auth()), ServerName::try_from("voms.example").unwrap());
-        let patience = Duration::from_millis(200);
-        let reached = reach([first, second], &name, &config, patience).unwrap();
+        let timeout = Duration::from_millis(200);
+        let reached = connect_to_first_responsive([first, second], &name, &config, timeout).unwrap();
         assert_eq!(reached.sock.peer_addr().unwrap(), second);
-        drop(speaking.join());
-        let told = reach([first], &name, &config, patience).err().unwrap().to_string();
-        assert_eq!(told, "the server accepts connections but does not respond");
+        drop(server_thread.join());
+        let message = connect_to_first_responsive([first], &name, &config, timeout).err().unwrap().to_string();
+        assert_eq!(message, "the server accepts connections but does not respond");
     }
 
     #[test]
-    fn places_are_read_as_people_write_them() {
+    fn server_address_is_parsed_with_or_without_port() {
         for (text, host, port) in [
             ("voms.lab.example", "voms.lab.example", 15000),
             ("voms.lab.example:15001", "voms.lab.example", 15001),
@@ -216,11 +216,11 @@ mod tests {
             ("[::1]:15001", "::1", 15001),
             ("127.0.0.1:1", "127.0.0.1", 1),
         ] {
-            let place = Place { host: host.to_owned(), port };
-            assert_eq!((text.parse(), place.to_string().parse()), (Ok(place.clone()), Ok(place)));
+            let server = ServerAddress { host: host.to_owned(), port };
+            assert_eq!((text.parse(), server.to_string().parse()), (Ok(server.clone()), Ok(server)));
         }
-        for bad in ["", "a:b", "a:70000", "https://a", "[::1]x", "a b"] {
-            assert!(bad.parse::<Place>().is_err(), "{bad}");
+        for invalid in ["", "a:b", "a:70000", "https://a", "[::1]x", "a b"] {
+            assert!(invalid.parse::<ServerAddress>().is_err(), "{invalid}");
         }
     }
 }

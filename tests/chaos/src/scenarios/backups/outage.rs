@@ -9,91 +9,91 @@ use anyhow::{Context as _, Result};
 use serde_json::Value;
 use woad_tests::eventually;
 
-use super::{SAVED, restore};
-use crate::act::Act;
-use crate::verdict::{Must as _, Violation};
+use super::{BACKUP_TIMEOUT, run_restore};
+use crate::scenario_run::ScenarioRun;
+use crate::verdict::{OrViolation as _, Violation};
 
-impl Act {
+impl ScenarioRun {
     /// Waits until the node has the snapshots it needs to purge its log up to the current index, unless something else
     /// retains the log.
-    async fn compacts(&self, place: usize) -> Result<()> {
-        let node = self.node(place)?;
+    async fn wait_for_compaction(&self, target: usize) -> Result<()> {
+        let node = self.node(target)?;
         // The log is purged shortly after a snapshot, so the purge precedes the second snapshot.
         for _ in 0..2 {
-            let applied = node.figure("applied").await?;
-            let look = async || node.figure("snapshot").await.ok().filter(|snapshot| *snapshot > applied);
-            eventually("another snapshot is built", SAVED, look).await?;
+            let applied = node.status_number("applied").await?;
+            let poll = async || node.status_number("snapshot").await.ok().filter(|snapshot| *snapshot > applied);
+            eventually("another snapshot is built", BACKUP_TIMEOUT, poll).await?;
         }
         Ok(())
     }
 
     /// Waits until a field of the node's backup status satisfies the predicate.
-    async fn hears(&self, place: usize, what: &str, field: &str, holds: fn(&Value) -> bool) -> Result<()> {
-        let node = self.node(place)?;
-        let look = async || node.status().await.ok()?.get("backups")?.get(field).is_some_and(holds).then_some(());
-        eventually(what, SAVED, look).await.map(drop)
+    async fn wait_for_backup_status(&self, target: usize, description: &str, field: &str, predicate: fn(&Value) -> bool) -> Result<()> {
+        let node = self.node(target)?;
+        let poll = async || node.status().await.ok()?.get("backups")?.get(field).is_some_and(predicate).then_some(());
+        eventually(description, BACKUP_TIMEOUT, poll).await.map(drop)
     }
 
     /// Restores a backup into a separate directory while the cluster keeps running. Returns the restore report.
-    fn restored_beside(
+    fn restore_to_scratch_dir(
         &self,
-        place: usize,
+        target: usize,
         into: &Path,
         (from, bundle): (&Path, &Path),
-        how: &[&str],
+        options: &[&str],
     ) -> Result<Value> {
         let report = into.with_extension("json");
-        let mut words: Vec<&OsStr> = vec!["--report".as_ref(), report.as_os_str()];
-        words.extend(how.iter().map(OsStr::new));
-        let done = restore(self.node(place)?, Some(into), from, bundle, &words)?;
-        if !done.status.success() {
-            let said = String::from_utf8_lossy(&done.stderr);
-            return Err(Violation::new("I19", format!("restore {}: {said}", how.join(" "))).into());
+        let mut args: Vec<&OsStr> = vec!["--report".as_ref(), report.as_os_str()];
+        args.extend(options.iter().map(OsStr::new));
+        let output = run_restore(self.node(target)?, Some(into), from, bundle, &args)?;
+        if !output.status.success() {
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            return Err(Violation::new("I19", format!("restore {}: {stderr}", options.join(" "))).into());
         }
         Ok(serde_json::from_slice(&fs::read(report)?)?)
     }
 }
 
-pub(super) async fn outage(act: &mut Act) -> Result<()> {
-    let all = act.new_folder()?;
-    let [folder, away, between, end, bundle] =
-        ["place", "away", "between", "end", "bundle"].map(|name| -> PathBuf { all.path().join(name) });
-    fs::write(&bundle, &act.world.cluster.bundle)?;
-    fs::create_dir(&folder)?;
-    let leader = act.world.leader().await?;
-    let asked = *act.others(leader).first().context("no other node")?;
-    act.schedule(asked, &folder)?;
-    let listed = act.backups(asked, &folder).await?;
-    let first = listed.pointer("/cluster/backups/0/name").cloned();
-    act.hears(asked, "the backup is verified", "verified_ms", Value::is_u64).await?;
+pub(super) async fn target_outage(ctx: &mut ScenarioRun) -> Result<()> {
+    let temp_dir = ctx.create_temp_dir()?;
+    let [dir, moved_dir, partial_dir, full_dir, bundle] =
+        ["place", "away", "between", "end", "bundle"].map(|name| -> PathBuf { temp_dir.path().join(name) });
+    fs::write(&bundle, &ctx.fixture.cluster.recovery_bundle)?;
+    fs::create_dir(&dir)?;
+    let leader = ctx.fixture.leader().await?;
+    let follower = *ctx.other_nodes(leader).first().context("no other node")?;
+    ctx.schedule_backups(follower, &dir)?;
+    let listing = ctx.wait_for_backup(follower, &dir).await?;
+    let first_backup = listing.pointer("/cluster/backups/0/name").cloned();
+    ctx.wait_for_backup_status(follower, "the backup is verified", "verified_ms", Value::is_u64).await?;
 
-    fs::rename(&folder, &away)?;
-    act.hears(asked, "log shipping fails", "log_fault", |fault| fault != "").await?;
-    let begun = act.node(asked)?.figure("applied").await?;
-    act.compacts(asked).await?;
-    act.node_mut(leader)?.kill().await?;
-    let survivors = act.world.running();
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
-    let moment = act.node(next)?.figure("applied").await?;
-    act.compacts(next).await?;
-    act.restart(leader).await?;
-    fs::rename(&away, &folder)?;
-    act.activated(1);
+    fs::rename(&dir, &moved_dir)?;
+    ctx.wait_for_backup_status(follower, "log shipping fails", "log_fault", |error| error != "").await?;
+    let outage_index = ctx.node(follower)?.status_number("applied").await?;
+    ctx.wait_for_compaction(follower).await?;
+    ctx.node_mut(leader)?.kill().await?;
+    let survivors = ctx.fixture.running_nodes();
+    let new_leader = ctx.fixture.cluster.wait_for_leader(&survivors).await.or_violation("I14", "electing a new leader")?;
+    let until_index = ctx.node(new_leader)?.status_number("applied").await?;
+    ctx.wait_for_compaction(new_leader).await?;
+    ctx.restart_node(leader).await?;
+    fs::rename(&moved_dir, &dir)?;
+    ctx.record_activations(1);
 
-    let to = folder.to_str().context("the path is not UTF-8")?;
-    act.operate(next, &["backup", "create", "--to", to])?;
-    act.all_saved(next, &folder).await?;
-    let place = (folder.as_path(), bundle.as_path());
-    let state = act.restored_beside(next, &between, place, &["--until", &moment.to_string()])?;
+    let to = dir.to_str().context("the path is not UTF-8")?;
+    ctx.run_woadctl(new_leader, &["backup", "create", "--to", to])?;
+    ctx.wait_until_log_shipped(new_leader, &dir).await?;
+    let target = (dir.as_path(), bundle.as_path());
+    let state = ctx.restore_to_scratch_dir(new_leader, &partial_dir, target, &["--until", &until_index.to_string()])?;
     let reached = state.get("index").and_then(Value::as_u64);
-    if reached.is_none_or(|index| index <= begun) {
-        act.found.push(Violation::new("I19", format!("restored to index {reached:?} instead of {moment}")));
+    if reached.is_none_or(|index| index <= outage_index) {
+        ctx.violations.push(Violation::new("I19", format!("restored to index {reached:?} instead of {until_index}")));
     }
     // From the first backup to the last one, the log leads to the very same state.
-    let whole = act.restored_beside(next, &end, place, &["--prove"])?;
-    let from = whole.pointer("/proven/from");
-    if from != first.as_ref() {
-        act.found.push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
+    let proof = ctx.restore_to_scratch_dir(new_leader, &full_dir, target, &["--prove"])?;
+    let from = proof.pointer("/proven/from");
+    if from != first_backup.as_ref() {
+        ctx.violations.push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
     }
-    act.operate(next, &["settings", "unset", "backup", "--yes"]).map(drop)
+    ctx.run_woadctl(new_leader, &["settings", "unset", "backup", "--yes"]).map(drop)
 }

@@ -1,6 +1,6 @@
 //! The clients to notify when a user's sessions end.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 use woad_saml::NameId;
 
 use crate::ids::{ClientId, RealmId, UserId};
@@ -8,14 +8,14 @@ use crate::tables;
 
 /// How long after a sign-in its client is notified of a logout, in ms. This is longer than clients keep users signed in
 /// without contacting Woad again.
-const KEPT_MS: u64 = 14 * 86_400_000;
+const RETENTION_MS: u64 = 14 * 86_400_000;
 /// Maximum number of entries per user; a new entry evicts the oldest. The record is read whenever the user's access is
 /// revoked.
 const MAX_ENTRIES: usize = 200;
 
 /// A client that a session signed in to.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Participant {
+pub struct SessionParticipant {
     /// The session's own `sid`.
     #[prost(string, tag = "1")]
     pub sid: String,
@@ -36,7 +36,7 @@ pub struct Participant {
     pub pairwise_sid: String,
 }
 
-impl Participant {
+impl SessionParticipant {
     /// Returns the `sid` by which the client knows the session.
     pub(crate) fn client_sid(&self) -> &str {
         if self.pairwise_sid.is_empty() { &self.sid } else { &self.pairwise_sid }
@@ -45,10 +45,10 @@ impl Participant {
 
 /// The session participants of one user, oldest first.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Participants {
+pub struct SessionParticipants {
     /// The entries; never empty.
     #[prost(message, repeated, tag = "1")]
-    pub all: Vec<Participant>,
+    pub all: Vec<SessionParticipant>,
 }
 
 /// Session participants by realm and user. A record outlives the deletion of its user until the clients have been
@@ -58,14 +58,14 @@ pub struct SessionClients;
 
 impl Table for SessionClients {
     type Key = (RealmId, UserId);
-    type Row = Participants;
+    type Row = SessionParticipants;
     type Indexes = (LogoutsDue,);
     type Sets = ();
     const ID: TableId = tables::SESSION_CLIENTS;
     const NAME: &'static str = "clients of sessions";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &Participants) -> Option<Timestamp> {
-        row.all.iter().map(|one| Timestamp(one.until_ms)).max()
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &SessionParticipants) -> Option<Timestamp> {
+        row.all.iter().map(|entry| Timestamp(entry.until_ms)).max()
     }
 }
 
@@ -74,51 +74,51 @@ impl Table for SessionClients {
 pub struct LogoutsDue;
 
 impl Index for LogoutsDue {
-    type Of = SessionClients;
+    type Table = SessionClients;
     type Key = RealmId;
     const ID: IndexId = tables::LOGOUTS_DUE;
     const NAME: &'static str = "logouts due";
     const UNIQUE: bool = false;
-    fn keys((realm, _): &(RealmId, UserId), row: &Participants) -> Vec<RealmId> {
-        row.all.iter().any(|one| one.ended).then(|| realm.clone()).into_iter().collect()
+    fn keys((realm, _): &(RealmId, UserId), row: &SessionParticipants) -> Vec<RealmId> {
+        row.all.iter().any(|entry| entry.ended).then(|| realm.clone()).into_iter().collect()
     }
 }
 
 /// Returns a user's entries that have not expired.
-pub(crate) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Participant>, Abort> {
+pub(crate) fn get(read: &impl Read, key: &(RealmId, UserId)) -> Result<Vec<SessionParticipant>, AbortError> {
     if read.level() < SessionClients::SINCE {
         return Ok(Vec::new());
     }
-    let mut all = read.get::<SessionClients>(at)?.map(|stored| stored.row.all).unwrap_or_default();
-    all.retain(|one| one.until_ms > read.now().0);
-    Ok(all)
+    let mut entries = read.get::<SessionClients>(key)?.map(|stored| stored.row.all).unwrap_or_default();
+    entries.retain(|entry| entry.until_ms > read.now().0);
+    Ok(entries)
 }
 
-pub(crate) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>) -> Result<(), Abort> {
-    if all.is_empty() {
-        tx.delete::<SessionClients>(at)?;
+pub(crate) fn put(tx: &mut Tx<'_>, key: &(RealmId, UserId), entries: Vec<SessionParticipant>) -> Result<(), AbortError> {
+    if entries.is_empty() {
+        tx.delete::<SessionClients>(key)?;
     } else {
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<SessionClients>(at.clone(), Participants { all })?;
+        let _ = tx.put::<SessionClients>(key.clone(), SessionParticipants { all: entries })?;
     }
     Ok(())
 }
 
 /// Records that a session has signed in to a client that wants logout notifications.
-pub(crate) fn note(
+pub(crate) fn add_participant(
     tx: &mut Tx<'_>,
-    at: &(RealmId, UserId),
+    key: &(RealmId, UserId),
     (sid, client_sid): (&str, &str),
     client: &ClientId,
     name_id: Option<NameId>,
-) -> Result<(), Abort> {
-    let mut all = get(tx, at)?;
-    let before = all.iter().position(|one| one.sid == sid && one.client == client.as_str());
-    let name_id = name_id.or_else(|| all.get(before?)?.name_id.clone());
-    all.retain(|one| one.sid != sid || one.client != client.as_str());
-    let until_ms = tx.now().plus_ms(KEPT_MS).0;
+) -> Result<(), AbortError> {
+    let mut entries = get(tx, key)?;
+    let before = entries.iter().position(|entry| entry.sid == sid && entry.client == client.as_str());
+    let name_id = name_id.or_else(|| entries.get(before?)?.name_id.clone());
+    entries.retain(|entry| entry.sid != sid || entry.client != client.as_str());
+    let until_ms = tx.now().plus_ms(RETENTION_MS).0;
     let pairwise_sid = if client_sid == sid { String::new() } else { client_sid.to_owned() };
-    all.push(Participant {
+    entries.push(SessionParticipant {
         sid: sid.to_owned(),
         client: client.to_string(),
         until_ms,
@@ -126,16 +126,16 @@ pub(crate) fn note(
         name_id,
         pairwise_sid,
     });
-    let surplus = all.len().saturating_sub(MAX_ENTRIES);
-    put(tx, at, all.split_off(surplus))
+    let surplus = entries.len().saturating_sub(MAX_ENTRIES);
+    put(tx, key, entries.split_off(surplus))
 }
 
 /// Marks the entries of a user's sessions whose `sid` matches as ended. Writes nothing if there are none.
-pub(crate) fn end(tx: &mut Tx<'_>, at: &(RealmId, UserId), is_meant: impl Fn(&str) -> bool) -> Result<(), Abort> {
-    let mut all = get(tx, at)?;
+pub(crate) fn mark_ended(tx: &mut Tx<'_>, key: &(RealmId, UserId), matches_sid: impl Fn(&str) -> bool) -> Result<(), AbortError> {
+    let mut entries = get(tx, key)?;
     let mut changed = false;
-    for one in all.iter_mut().filter(|one| !one.ended && is_meant(&one.sid)) {
-        (one.ended, changed) = (true, true);
+    for entry in entries.iter_mut().filter(|entry| !entry.ended && matches_sid(&entry.sid)) {
+        (entry.ended, changed) = (true, true);
     }
-    if changed { put(tx, at, all) } else { Ok(()) }
+    if changed { put(tx, key, entries) } else { Ok(()) }
 }

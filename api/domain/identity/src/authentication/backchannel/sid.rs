@@ -1,6 +1,6 @@
 //! Session ids by sector. With a shared `sid`, clients could match users despite pairwise subjects (OpenID Connect Core §8).
 
-use raft_store_core::{Abort, Level, Read, Stored};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
 use super::record::get;
 use crate::client::Clients;
@@ -11,7 +11,7 @@ use crate::token::pairwise;
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn client_sid(read: &impl Read, client: &Stored<Clients>, user: UserId, sid: &str) -> Result<String, Abort> {
+pub fn client_sid(read: &impl Read, client: &StoredRecord<Clients>, user: UserId, sid: &str) -> Result<String, AbortError> {
     let (realm, id) = &client.key;
     let participants = get(read, &(realm.clone(), user))?;
     if let Some(known) = participants.iter().find(|known| known.sid == sid && known.client == id.as_str()) {
@@ -19,8 +19,8 @@ pub fn client_sid(read: &impl Read, client: &Stored<Clients>, user: UserId, sid:
     }
     let sector = if client.row.saml.is_some() { format!("saml {id}") } else { client.row.pairwise_sector.clone() };
     // Nodes of release 0.3 would put the session's own `sid` into logout messages.
-    if sector.is_empty() || read.level() < Level::RELEASE_0_4 {
+    if sector.is_empty() || read.level() < ClusterLevel::RELEASE_0_4 {
         return Ok(sid.to_owned());
     }
-    Ok(pairwise::subject(read, realm, &format!("sid {sid} {sector}"), user)?.to_string())
+    Ok(pairwise::to_subject(read, realm, &format!("sid {sid} {sector}"), user)?.to_string())
 }

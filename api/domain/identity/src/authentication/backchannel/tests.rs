@@ -2,174 +2,174 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, Flow, WEB, claims};
+use crate::authorize::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, decode_claims};
 use crate::client::ClientPatch;
 use crate::opaque::TokenHash;
-use crate::outbox::{self, Content, Kind, Logout, State};
-use crate::session::{self, Amr, SessionSeed};
-use crate::signin::testing::right_hash;
+use crate::outbox::{self, MessageContent, MessageKind, LogoutContent, MessageState};
+use crate::session::{self, Amr, SessionParams};
+use crate::signin::testing::correct_password_hash;
 use crate::testing::{root, vo};
-use crate::token::{IdTokenAsk, id_token, verify_id_token};
+use crate::token::{IdTokenRequest, issue_id_token, verify_id_token};
 use crate::{password, user};
 
 /// Creates a flow in which `web` and `other` want logout notifications.
-fn flow() -> Flow {
-    let flow = Flow::new();
+fn setup() -> FlowFixture {
+    let flow = FlowFixture::new();
     for client in ["web", "other"] {
         let backchannel_logout_uri = Some(format!("https://{client}.example/out"));
-        flow.patch(client, &ClientPatch { backchannel_logout_uri, ..ClientPatch::default() });
+        flow.patch_client(client, &ClientPatch { backchannel_logout_uri, ..ClientPatch::default() });
     }
     flow
 }
 
-/// Signs in to `web`, and returns the `sid` of its ID token.
-fn sid(flow: &Flow) -> String {
-    let (permit, realm) = (flow.redeem(&flow.code(WEB)).unwrap().permit, flow.world.realm());
-    let client = flow.client("web");
-    let signer = flow.world.store.look(|view| flow.world.keys.id_token_signer(view, &realm.row, client.stored()));
-    let ask = IdTokenAsk { nonce: None, auth_time: false, access_token: "a" };
-    claims(&id_token(&permit, &ask, &signer.unwrap().unwrap(), [0; 16]).unwrap())["sid"].as_str().unwrap().to_owned()
+/// Signs in to `web`, and returns the `sign_in_for_sid` of its ID token.
+fn sign_in_for_sid(flow: &FlowFixture) -> String {
+    let (permit, realm) = (flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().permit, flow.fixture.realm());
+    let client = flow.authenticate_client("web");
+    let signer = flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
+    let request = IdTokenRequest { nonce: None, auth_time: false, access_token: "a" };
+    decode_claims(&issue_id_token(&permit, &request, &signer.unwrap().unwrap(), [0; 16]).unwrap())["sid"].as_str().unwrap().to_owned()
 }
 
-/// Runs the notification job and returns all messages, sorted by client and `sid`.
-fn messages(flow: &Flow) -> Vec<Logout> {
-    let store = &flow.world.store;
-    while let Some(at) = store.look(|view| due(view, 1)).unwrap().pop() {
-        let random = flow.draw();
-        store.run(|tx| tell(tx, &at, random)).unwrap();
+/// Runs the notification job and returns all messages, sorted by client and `sign_in_for_sid`.
+fn enqueue_and_list_messages(flow: &FlowFixture) -> Vec<LogoutContent> {
+    let store = &flow.fixture.store;
+    while let Some(key) = store.with_view(|view| list_due(view, 1)).unwrap().pop() {
+        let random = flow.unique_bytes();
+        store.run(|tx| enqueue_notifications(tx, &key, random)).unwrap();
     }
-    let all = store.look(|view| {
-        let waiting = outbox::list(view, Kind::Webhook, &[State::Waiting], 99, &root())?;
-        waiting.iter().map(|one| Ok(outbox::show(view, &one.key, &root())?.unwrap().content)).collect()
+    let all = store.with_view(|view| {
+        let waiting = outbox::list(view, MessageKind::Webhook, &[MessageState::Waiting], 99, &root())?;
+        waiting.iter().map(|message| Ok(outbox::load_entry(view, &message.key, &root())?.unwrap().content)).collect()
     });
-    let all: Vec<Option<Content>> = all.unwrap();
-    let logout = |content| if let Some(Content::Logout(logout)) = content { logout } else { panic!("no logout") };
-    let mut all: Vec<Logout> = all.into_iter().map(logout).collect();
-    all.sort_by(|one, other| (&one.client, &one.sid).cmp(&(&other.client, &other.sid)));
+    let all: Vec<Option<MessageContent>> = all.unwrap();
+    let logout = |content| if let Some(MessageContent::Logout(logout)) = content { logout } else { panic!("no logout") };
+    let mut all: Vec<LogoutContent> = all.into_iter().map(logout).collect();
+    all.sort_by(|message, other| (&message.client, &message.sid).cmp(&(&other.client, &other.sid)));
     all
 }
 
-fn told(flow: &Flow) -> Vec<String> {
-    messages(flow).iter().map(|one| format!("{} {}", one.client, one.sid)).collect()
+fn notified_clients(flow: &FlowFixture) -> Vec<String> {
+    enqueue_and_list_messages(flow).iter().map(|message| format!("{} {}", message.client, message.sid)).collect()
 }
 
-fn sign_out(flow: &Flow) {
-    flow.world.decided(|tx| session::sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
+fn sign_out(flow: &FlowFixture) {
+    flow.fixture.transact(|tx| session::sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
 }
 
 /// Signs a user in, using the browser that has the flow's session.
-fn sign_in_over(flow: &Flow, who: crate::UserId) {
-    let (realm, hash) = (flow.world.realm(), TokenHash::of(&flow.draw::<8>()));
-    let seed = SessionSeed { hash, amr: vec![Amr::Password], address: None, user_agent: String::new() };
-    flow.world.commit(|tx| {
-        let person = user::get(tx, &vo(), who).unwrap().unwrap();
-        session::begin(tx, &realm, person, &seed, Some(&flow.session.get()), &[]).unwrap();
+fn sign_in_in_same_browser(flow: &FlowFixture, user_id: crate::UserId) {
+    let (realm, hash) = (flow.fixture.realm(), TokenHash::digest(&flow.unique_bytes::<8>()));
+    let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
+    flow.fixture.commit(|tx| {
+        let user = user::get(tx, &vo(), user_id).unwrap().unwrap();
+        session::create(tx, &realm, user, &seed, Some(&flow.session.get()), &[]).unwrap();
     });
     flow.session.set(hash);
 }
 
 #[test]
-fn c8_signing_out_everywhere_gives_one_message_a_session_also_for_those_that_ended_as_idle() {
-    let flow = flow();
-    let idle = sid(&flow);
-    flow.world.pass(86_400);
+fn c8_signing_out_everywhere_sends_one_message_per_session_including_timed_out_ones() {
+    let flow = setup();
+    let idle = sign_in_for_sid(&flow);
+    flow.fixture.advance_seconds(86_400);
     flow.sign_in(ANNA);
-    let live = sid(&flow);
-    assert_eq!(sid(&flow), live);
-    assert!(told(&flow).is_empty());
-    flow.world.store.run(|tx| session::end_all_access(tx, &vo(), ANNA, &root())).unwrap();
+    let live = sign_in_for_sid(&flow);
+    assert_eq!(sign_in_for_sid(&flow), live);
+    assert!(notified_clients(&flow).is_empty());
+    flow.fixture.store.run(|tx| session::revoke_all_access(tx, &vo(), ANNA, &root())).unwrap();
     let mut expected = [idle, live].map(|sid| format!("web {sid}"));
     expected.sort();
-    assert_eq!(told(&flow), expected);
+    assert_eq!(notified_clients(&flow), expected);
 }
 
 #[test]
-fn c9_a_revocation_leaves_the_session_and_its_clients_to_the_logout() {
-    let flow = flow();
-    let (sid, code) = (sid(&flow), flow.code(&WEB.replace("=web", "=other")));
+fn c9_token_revocation_does_not_end_the_session_or_notify_clients() {
+    let flow = setup();
+    let (sid, code) = (sign_in_for_sid(&flow), flow.issue_code(&WEB_QUERY.replace("=web", "=other")));
     let token = flow.redeem_with("other", &code, |_| {}).unwrap().refresh.unwrap().reveal().to_owned();
-    let client = flow.client("other");
-    flow.world
-        .decided(|tx| {
+    let client = flow.authenticate_client("other");
+    flow.fixture
+        .transact(|tx| {
             let realm = crate::realm::get(tx, &vo())?.unwrap();
-            Ok(crate::token::revoke(tx, &realm, &flow.world.keys, &client, &token, &root())?.map(Ok::<_, ()>))
+            Ok(crate::token::revoke(tx, &realm, &flow.fixture.keys, &client, &token, &root())?.map(Ok::<_, ()>))
         })
         .unwrap();
-    assert!(flow.refresh("other", &token).is_err() && told(&flow).is_empty());
+    assert!(flow.refresh("other", &token).is_err() && notified_clients(&flow).is_empty());
     sign_out(&flow);
-    assert_eq!(told(&flow), [format!("other {sid}"), format!("web {sid}")]);
+    assert_eq!(notified_clients(&flow), [format!("other {sid}"), format!("web {sid}")]);
 }
 
 #[test]
-fn a_sid_outlasts_a_new_sign_in_of_its_person_and_ends_with_that_of_another() {
-    let flow = flow();
-    let first = sid(&flow);
-    sign_in_over(&flow, ANNA);
-    assert_eq!((sid(&flow), told(&flow)), (first.clone(), vec![]));
-    sign_in_over(&flow, BEN);
-    assert_ne!(sid(&flow), first);
-    assert_eq!(told(&flow), [format!("web {first}")]);
+fn sid_survives_a_new_sign_in_of_the_same_user_but_not_of_another() {
+    let flow = setup();
+    let first = sign_in_for_sid(&flow);
+    sign_in_in_same_browser(&flow, ANNA);
+    assert_eq!((sign_in_for_sid(&flow), notified_clients(&flow)), (first.clone(), vec![]));
+    sign_in_in_same_browser(&flow, BEN);
+    assert_ne!(sign_in_for_sid(&flow), first);
+    assert_eq!(notified_clients(&flow), [format!("web {first}")]);
 }
 
 #[test]
-fn a_new_password_a_suspension_and_a_deletion_are_told() {
-    let ends: [fn(&Flow); 3] = [
-        |flow| flow.world.decided(|tx| password::set(tx, &vo(), ANNA, &right_hash(), &root())).unwrap(),
-        |flow| session::testing::set_active(&flow.world, ANNA, false),
-        |flow| flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(),
+fn clients_are_notified_of_a_new_password_suspension_or_deletion() {
+    let ends: [fn(&FlowFixture); 3] = [
+        |flow| flow.fixture.transact(|tx| password::set(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap(),
+        |flow| session::testing::set_active(&flow.fixture, ANNA, false),
+        |flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(),
     ];
     for end in ends {
-        let flow = flow();
-        let sid = sid(&flow);
+        let flow = setup();
+        let sid = sign_in_for_sid(&flow);
         end(&flow);
-        assert_eq!(told(&flow), [format!("web {sid}")]);
+        assert_eq!(notified_clients(&flow), [format!("web {sid}")]);
     }
 }
 
 #[test]
-fn ir11_jw09_each_attempt_has_a_short_token_of_its_own_that_is_no_other_token() {
-    let flow = flow();
-    let sid = sid(&flow);
+fn ir11_jw09_each_attempt_gets_a_fresh_short_lived_token_valid_only_for_logout() {
+    let flow = setup();
+    let sid = sign_in_for_sid(&flow);
     sign_out(&flow);
-    let (message, world) = (messages(&flow).remove(0), &flow.world);
-    let attempt = |random| world.store.look(|view| token(view, "vo", &world.keys, &message, [random; 16])).unwrap();
+    let (message, fixture) = (enqueue_and_list_messages(&flow).remove(0), &flow.fixture);
+    let attempt = |random| fixture.store.with_view(|view| sign_logout_token(view, "vo", &fixture.keys, &message, [random; 16])).unwrap();
     let (one, other) = (attempt(1).unwrap(), attempt(2).unwrap());
     let header = BASE64_URL_SAFE_NO_PAD.decode(one.split('.').next().unwrap()).unwrap();
     assert_eq!(serde_json::from_slice::<Value>(&header).unwrap()["typ"], "logout+jwt");
-    let said = claims(&one);
+    let said = decode_claims(&one);
     assert_eq!((&said["sid"], &said["sub"], &said["aud"]), (&json!(sid), &json!(ANNA.to_string()), &json!("web")));
     assert_eq!(said["exp"].as_u64().unwrap() - said["iat"].as_u64().unwrap(), 120);
-    assert!(said.get("nonce").is_none() && said["jti"] != claims(&other)["jti"]);
-    let realm = world.realm();
-    assert!(world.store.look(|view| verify_id_token(view, &realm, &world.keys, &one)).unwrap().is_err());
-    assert!(!world.active(&one));
+    assert!(said.get("nonce").is_none() && said["jti"] != decode_claims(&other)["jti"]);
+    let realm = fixture.realm();
+    assert!(fixture.store.with_view(|view| verify_id_token(view, &realm, &fixture.keys, &one)).unwrap().is_err());
+    assert!(!fixture.is_active(&one));
 
-    flow.patch("web", &ClientPatch { backchannel_logout_uri: Some(String::new()), ..ClientPatch::default() });
+    flow.patch_client("web", &ClientPatch { backchannel_logout_uri: Some(String::new()), ..ClientPatch::default() });
     assert_eq!(attempt(3), None);
 }
 
 #[test]
 fn each_sector_has_its_own_sid_and_a_client_keeps_the_one_from_before_the_upgrade() {
-    for level in [Level::PEOPLE, Level::RELEASE_0_4] {
-        let flow = flow();
+    for level in [ClusterLevel::RELEASE_0_3, ClusterLevel::RELEASE_0_4] {
+        let flow = setup();
         for client in ["web", "other"] {
-            flow.patch(
+            flow.patch_client(
                 client,
                 &ClientPatch { pairwise_sector: Some(format!("{client}.example")), ..ClientPatch::default() },
             );
         }
-        flow.world.store.set_level(level);
-        let first = sid(&flow);
-        flow.code(&WEB.replace("client_id=web", "client_id=other"));
-        flow.world.store.set_level(Level::RELEASE_0_4);
-        assert_eq!(sid(&flow), first);
+        flow.fixture.store.set_level(level);
+        let first = sign_in_for_sid(&flow);
+        flow.issue_code(&WEB_QUERY.replace("client_id=web", "client_id=other"));
+        flow.fixture.store.set_level(ClusterLevel::RELEASE_0_4);
+        assert_eq!(sign_in_for_sid(&flow), first);
         sign_out(&flow);
-        let sent = messages(&flow);
+        let sent = enqueue_and_list_messages(&flow);
         assert_eq!(sent[1].sid, first);
-        assert_eq!(sent[0].sid == first, level == Level::PEOPLE);
+        assert_eq!(sent[0].sid == first, level == ClusterLevel::RELEASE_0_3);
     }
 }

@@ -1,17 +1,17 @@
 //! Adds second factors. Callers must have authorized the request.
 
-use raft_store_core::{Abort, Read as _, Sealed, Stored, Table, Tx};
+use raft_store_core::{AbortError, Read as _, SealedValue, StoredRecord, Table, Tx};
 use serde_json::json;
 
 use super::challenge;
-use super::check::plain;
+use super::verify::normalise_code;
 use super::credential_index::is_registered;
-use super::new_app::{NewApps, new_seed};
-use super::record::{App, Factors, Passkey, SecondFactors, get, put};
+use super::pending_app::{PendingAuthenticatorApps, load_pending_secret};
+use super::record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, get, put};
 use super::recovery::RecoveryCodes;
 use super::relying_party::RelyingParty;
-use super::webauthn::{Attestation, PasskeyFault};
-use crate::access::Allowed;
+use super::webauthn::{Attestation, PasskeyError};
+use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
@@ -24,25 +24,25 @@ pub const MAX_LABEL: usize = 64;
 
 /// An error from adding a second factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotAdded {
+pub enum AddFactorError {
     /// No secret is awaiting its first code: none was shown, or it has expired.
     #[error("no authenticator secret is awaiting its first code")]
-    NoSeed,
+    NoPendingSecret,
     /// The code does not match the secret that was shown.
     #[error("the code is wrong")]
     WrongCode,
     /// The browser's WebAuthn response is invalid.
     #[error(transparent)]
-    Passkey(#[from] PasskeyFault),
+    InvalidPasskey(#[from] PasskeyError),
     /// The passkey is already registered.
     #[error("the passkey is already registered")]
-    Known,
+    AlreadyRegistered,
     /// The user already has [`MAX_PASSKEYS`] passkeys.
     #[error("a user can have at most {MAX_PASSKEYS} passkeys")]
-    TooMany,
+    TooManyPasskeys,
     /// The passkey's label is too long or contains control characters.
     #[error("the name of a passkey must be plain text of at most {MAX_LABEL} characters")]
-    Label,
+    InvalidLabel,
 }
 
 /// A passkey that a browser has just created.
@@ -53,86 +53,86 @@ pub struct NewPasskey {
     /// The user's label for the passkey; may be empty.
     pub label: String,
     /// Whether the passkey may sign the user in without a password.
-    pub signs_in_alone: bool,
+    pub passwordless: bool,
 }
 
 /// Options that apply when a user adds their first factor.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct WithFirst<'a> {
+pub(crate) struct FirstFactorOptions<'a> {
     /// The recovery codes that the user receives.
-    pub(crate) codes: Option<&'a RecoveryCodes>,
+    pub(crate) recovery_codes: Option<&'a RecoveryCodes>,
     /// The session to keep. All other sessions are terminated, because they were authenticated only by the password.
-    pub(crate) session: Option<&'a TokenHash>,
+    pub(crate) keep_session: Option<&'a TokenHash>,
 }
 
-/// Adds the authenticator app whose secret is pending under `at`, if `code` matches it. Replaces the user's previous
+/// Adds the authenticator app whose secret is pending under `key`, if `code` matches it. Replaces the user's previous
 /// app in the same transaction. Returns whether this is the user's first factor. Nothing is written on error.
 pub(crate) fn add_app(
     tx: &mut Tx<'_>,
-    at: &<NewApps as Table>::Key,
+    key: &<PendingAuthenticatorApps as Table>::Key,
     code: &str,
-    first: WithFirst<'_>,
-    allowed: &Allowed<'_>,
-) -> Result<Result<bool, NotAdded>, Abort> {
-    let (realm, user, now) = (&at.0, at.1, tx.now());
-    let Some(seed) = new_seed(tx, at)? else { return Ok(Err(NotAdded::NoSeed)) };
-    let Some(last_step) = seed.step_of(&plain(code), now) else { return Ok(Err(NotAdded::WrongCode)) };
-    tx.delete::<NewApps>(at)?;
-    let Sealed(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
-    let app = App { seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
-    store(tx, (realm, user), ("app", |all: &mut Factors| all.app = Some(app)), first, allowed).map(Ok)
+    options: FirstFactorOptions<'_>,
+    allowed: &WriteAccess<'_>,
+) -> Result<Result<bool, AddFactorError>, AbortError> {
+    let (realm, user, now) = (&key.0, key.1, tx.now());
+    let Some(seed) = load_pending_secret(tx, key)? else { return Ok(Err(AddFactorError::NoPendingSecret)) };
+    let Some(last_step) = seed.find_step(&normalise_code(code), now) else { return Ok(Err(AddFactorError::WrongCode)) };
+    tx.delete::<PendingAuthenticatorApps>(key)?;
+    let SealedValue(seed) = tx.seal::<SecondFactors>(&(realm.clone(), user), &seed.0)?;
+    let app = AuthenticatorApp { seed, created_ms: now.0, used_ms: now.0, last_step, failures: 0 };
+    store_factor(tx, (realm, user), ("app", |factors: &mut UserFactors| factors.app = Some(app)), options, allowed).map(Ok)
 }
 
 /// Adds a passkey that was created for a challenge of the browser with this token. Returns whether this is the user's
 /// first factor. Nothing is written on error.
 pub(crate) fn add_passkey(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (user, browser): (UserId, &TokenHash),
     new: &NewPasskey,
-    first: WithFirst<'_>,
-    allowed: &Allowed<'_>,
-) -> Result<Result<bool, NotAdded>, Abort> {
-    let party = RelyingParty::of(&realm.row).ok_or(PasskeyFault::OtherSite);
-    let (answered, passkey) = match party.and_then(|party| new.attestation.check(&party)) {
+    options: FirstFactorOptions<'_>,
+    allowed: &WriteAccess<'_>,
+) -> Result<Result<bool, AddFactorError>, AbortError> {
+    let party = RelyingParty::from_realm(&realm.row).ok_or(PasskeyError::WrongOrigin);
+    let (authenticator_response, passkey) = match party.and_then(|party| new.attestation.verify(&party)) {
         Ok(checked) => checked,
-        Err(fault) => return Ok(Err(fault.into())),
+        Err(error) => return Ok(Err(error.into())),
     };
-    let known = get(tx, &realm.key, user)?.passkeys;
-    if text::check(&new.label, 0, MAX_LABEL).is_err() {
-        return Ok(Err(NotAdded::Label));
+    let existing = get(tx, &realm.key, user)?.passkeys;
+    if text::validate(&new.label, 0, MAX_LABEL).is_err() {
+        return Ok(Err(AddFactorError::InvalidLabel));
     }
-    if known.iter().any(|one| one.id == passkey.id) || is_registered(tx, &realm.key, &passkey.id)? {
-        return Ok(Err(NotAdded::Known));
+    if existing.iter().any(|registered| registered.id == passkey.id) || is_registered(tx, &realm.key, &passkey.id)? {
+        return Ok(Err(AddFactorError::AlreadyRegistered));
     }
-    if known.len() >= MAX_PASSKEYS {
-        return Ok(Err(NotAdded::TooMany));
+    if existing.len() >= MAX_PASSKEYS {
+        return Ok(Err(AddFactorError::TooManyPasskeys));
     }
-    if !challenge::take(tx, &realm.key, browser, &answered.challenge)? {
-        return Ok(Err(PasskeyFault::Challenge.into()));
+    if !challenge::consume(tx, &realm.key, browser, &authenticator_response.challenge)? {
+        return Ok(Err(PasskeyError::InvalidChallenge.into()));
     }
-    let (label, signs_in_alone) = (new.label.clone(), new.signs_in_alone);
-    let passkey = Passkey { label, signs_in_alone, created_ms: tx.now().0, ..passkey };
-    store(tx, (&realm.key, user), ("passkey", |all: &mut Factors| all.passkeys.push(passkey)), first, allowed).map(Ok)
+    let (label, passwordless) = (new.label.clone(), new.passwordless);
+    let passkey = Passkey { label, signs_in_alone: passwordless, created_ms: tx.now().0, ..passkey };
+    store_factor(tx, (&realm.key, user), ("passkey", |factors: &mut UserFactors| factors.passkeys.push(passkey)), options, allowed).map(Ok)
 }
 
-fn store(
+fn store_factor(
     tx: &mut Tx<'_>,
     (realm, user): (&RealmId, UserId),
-    (kind, add): (&str, impl FnOnce(&mut Factors)),
-    first: WithFirst<'_>,
-    allowed: &Allowed<'_>,
-) -> Result<bool, Abort> {
+    (kind, add): (&str, impl FnOnce(&mut UserFactors)),
+    options: FirstFactorOptions<'_>,
+    allowed: &WriteAccess<'_>,
+) -> Result<bool, AbortError> {
     let mut factors = get(tx, realm, user)?;
     let is_first = factors.is_empty();
     if is_first {
-        if let Some(codes) = first.codes {
+        if let Some(codes) = options.recovery_codes {
             factors.recovery_codes = codes.hashes(tx, realm, user)?;
         }
-        session::end_others(tx, realm, user, first.session)?;
+        session::terminate_others(tx, realm, user, options.keep_session)?;
     }
     add(&mut factors);
     put(tx, realm, user, factors)?;
-    allowed.record(tx, "user.add_factor", &user.to_string(), json!({ "kind": kind }))?;
+    allowed.record_event(tx, "user.add_factor", &user.to_string(), json!({ "kind": kind }))?;
     Ok(is_first)
 }

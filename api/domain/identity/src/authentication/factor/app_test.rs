@@ -1,97 +1,97 @@
 //! Tests that TOTP codes and recovery codes are accepted only once, and that guessing is limited.
 
-use raft_store_core::{Abort, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 
-use super::testing::{codes, give_app, shown};
+use super::testing::{test_recovery_codes, enrol_app, current_code};
 use super::*;
-use crate::Decided;
-use crate::access::Allowed;
-use crate::restore::testing::{begin, found, point, repeat_all};
-use crate::signin::testing::{ANNA, world};
-use crate::signin::{CODES_FREE, LONGEST_DELAY_MS};
-use crate::testing::{World, root, vo};
+use crate::TxResult;
+use crate::access::WriteAccess;
+use crate::restore::testing::{begin_restore, find_revocations, fork_restore_point, repeat_all};
+use crate::signin::testing::{ANNA, setup};
+use crate::signin::{FREE_FACTOR_CODE_ATTEMPTS, MAX_DELAY_MS};
+use crate::testing::{TestRealm, root, vo};
 
-fn check(tx: &mut Tx<'_>, code: &str) -> Decided<(), NotProved> {
-    let verdict = check_code(tx, &vo(), ANNA, code, &Allowed::proven(&vo(), &root()))?;
-    Ok::<_, Abort>(if tx.has_written() { TxDecision::Commit(verdict) } else { TxDecision::NoWrite(verdict) })
+fn check_in_tx(tx: &mut Tx<'_>, code: &str) -> TxResult<(), VerifyFactorError> {
+    let verdict = verify_code(tx, &vo(), ANNA, code, &WriteAccess::from_verified_secret(&vo(), &root()))?;
+    Ok::<_, AbortError>(if tx.has_written() { TxDecision::Commit(verdict) } else { TxDecision::NoWrite(verdict) })
 }
 
-fn typed(world: &World, code: &str) -> Result<(), NotProved> {
-    world.decided(|tx| check(tx, code))
+fn enter_code(fixture: &TestRealm, code: &str) -> Result<(), VerifyFactorError> {
+    fixture.transact(|tx| check_in_tx(tx, code))
 }
 
 #[test]
-fn lg11_a_step_is_accepted_once_and_no_earlier_one_after_it() {
-    let world = world();
-    let app = give_app(&world, ANNA, None);
-    let earlier = shown(&world, &app);
-    world.pass(30);
-    let code = shown(&world, &app);
-    assert!(world.race(|tx| check(tx, &code), |tx| check(tx, &code)), "two nodes can't both accept it");
-    assert_eq!(typed(&world, &code), Ok(()));
-    assert_eq!([typed(&world, &code), typed(&world, &earlier)], [Err(NotProved::UsedCode); 2]);
+fn lg11_time_step_is_accepted_once_and_earlier_steps_are_then_rejected() {
+    let fixture = setup();
+    let app = enrol_app(&fixture, ANNA, None);
+    let earlier = current_code(&fixture, &app);
+    fixture.advance_seconds(30);
+    let code = current_code(&fixture, &app);
+    assert!(fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)), "two nodes can't both accept it");
+    assert_eq!(enter_code(&fixture, &code), Ok(()));
+    assert_eq!([enter_code(&fixture, &code), enter_code(&fixture, &earlier)], [Err(VerifyFactorError::CodeAlreadyUsed); 2]);
 }
 
 #[test]
 fn lg12_a_recovery_code_is_accepted_once_and_is_not_stored() {
-    let world = world();
-    give_app(&world, ANNA, None);
-    let code = codes().reveal().swap_remove(3);
-    assert!(!world.holds(code.replace('-', "").as_bytes()));
-    assert!(world.race(|tx| check(tx, &code), |tx| check(tx, &code)), "two nodes can't both accept it");
-    assert_eq!([typed(&world, &code), typed(&world, &code)], [Ok(()), Err(NotProved::WrongCode)]);
+    let fixture = setup();
+    enrol_app(&fixture, ANNA, None);
+    let code = test_recovery_codes().reveal().swap_remove(3);
+    assert!(!fixture.state_contains(code.replace('-', "").as_bytes()));
+    assert!(fixture.has_conflict(|tx| check_in_tx(tx, &code), |tx| check_in_tx(tx, &code)), "two nodes can't both accept it");
+    assert_eq!([enter_code(&fixture, &code), enter_code(&fixture, &code)], [Ok(()), Err(VerifyFactorError::WrongCode)]);
 }
 
 #[test]
-fn codes_are_read_as_people_type_them() {
-    let world = world();
-    let app = give_app(&world, ANNA, None);
+fn codes_are_normalised_before_verification() {
+    let fixture = setup();
+    let app = enrol_app(&fixture, ANNA, None);
     let wide = |digit: char| char::from_u32(u32::from(digit) + 0xfee0).unwrap();
     let forms: [&dyn Fn(String) -> String; 2] =
         [&|code| format!(" {}\u{a0}{}\n", &code[..3], &code[3..]), &|code| code.chars().map(wide).collect()];
     for form in forms {
-        assert_eq!(typed(&world, &form(shown(&world, &app))), Ok(()));
-        world.pass(30);
+        assert_eq!(enter_code(&fixture, &form(current_code(&fixture, &app))), Ok(()));
+        fixture.advance_seconds(30);
     }
-    for code in codes().reveal() {
-        assert_eq!(typed(&world, &code.replace('0', "o").replace('1', "l").replace('-', " ").to_uppercase()), Ok(()));
+    for code in test_recovery_codes().reveal() {
+        assert_eq!(enter_code(&fixture, &code.replace('0', "o").replace('1', "l").replace('-', " ").to_uppercase()), Ok(()));
     }
     for none in ["", "12345", "1234567", "abcdef", &"9".repeat(10_000)] {
-        assert_eq!(typed(&world, none), Err(NotProved::NoCode), "{none:.20}");
+        assert_eq!(enter_code(&fixture, none), Err(VerifyFactorError::MalformedCode), "{none:.20}");
     }
 }
 
 #[test]
-fn wrong_codes_are_delayed_and_a_hundred_block_the_app_until_another_factor_is_shown() {
-    let world = world();
-    let app = give_app(&world, ANNA, None);
-    for _ in 0..=CODES_FREE {
-        assert_eq!(typed(&world, "000000"), Err(NotProved::WrongCode));
+fn wrong_codes_are_throttled_and_a_hundred_block_the_app_until_another_factor_is_used() {
+    let fixture = setup();
+    let app = enrol_app(&fixture, ANNA, None);
+    for _ in 0..=FREE_FACTOR_CODE_ATTEMPTS {
+        assert_eq!(enter_code(&fixture, "000000"), Err(VerifyFactorError::WrongCode));
     }
-    assert!(matches!(typed(&world, &shown(&world, &app)), Err(NotProved::Throttled(_))));
-    for _ in CODES_FREE + 1..MAX_FAILURES {
-        world.pass(LONGEST_DELAY_MS / 1000);
-        assert_eq!(typed(&world, "000000"), Err(NotProved::WrongCode));
+    assert!(matches!(enter_code(&fixture, &current_code(&fixture, &app)), Err(VerifyFactorError::Throttled(_))));
+    for _ in FREE_FACTOR_CODE_ATTEMPTS + 1..MAX_FAILURES {
+        fixture.advance_seconds(MAX_DELAY_MS / 1000);
+        assert_eq!(enter_code(&fixture, "000000"), Err(VerifyFactorError::WrongCode));
     }
-    world.pass(30 * 86_400);
-    assert_eq!(typed(&world, &shown(&world, &app)), Err(NotProved::Blocked));
-    assert_eq!(typed(&world, &codes().reveal()[0]), Ok(()));
-    assert_eq!(typed(&world, &shown(&world, &app)), Ok(()));
+    fixture.advance_seconds(30 * 86_400);
+    assert_eq!(enter_code(&fixture, &current_code(&fixture, &app)), Err(VerifyFactorError::AppBlocked));
+    assert_eq!(enter_code(&fixture, &test_recovery_codes().reveal()[0]), Ok(()));
+    assert_eq!(enter_code(&fixture, &current_code(&fixture, &app)), Ok(()));
 }
 
 #[test]
 fn after_a_restore_a_new_factor_stays_and_a_used_recovery_code_is_still_used() {
-    let last = world();
-    let without = point(&last);
-    let app = give_app(&last, ANNA, None);
-    let with = point(&last);
-    let [used, unused, ..] = &codes().reveal()[..] else { panic!() };
-    typed(&last, used).unwrap();
+    let last = setup();
+    let without = fork_restore_point(&last);
+    let app = enrol_app(&last, ANNA, None);
+    let with = fork_restore_point(&last);
+    let [used, unused, ..] = &test_recovery_codes().reveal()[..] else { panic!() };
+    enter_code(&last, used).unwrap();
     for past in [without, with] {
-        let new = begin(&past, 1);
-        repeat_all(&new, &last, &found(&past, &last));
-        new.pass(3600);
-        assert_eq!([typed(&new, used), typed(&new, unused)], [Err(NotProved::WrongCode), Ok(())]);
-        assert_eq!(typed(&new, &shown(&new, &app)), Ok(()));
+        let new = begin_restore(&past, 1);
+        repeat_all(&new, &last, &find_revocations(&past, &last));
+        new.advance_seconds(3600);
+        assert_eq!([enter_code(&new, used), enter_code(&new, unused)], [Err(VerifyFactorError::WrongCode), Ok(())]);
+        assert_eq!(enter_code(&new, &current_code(&new, &app)), Ok(()));
     }
 }

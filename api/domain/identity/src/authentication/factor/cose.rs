@@ -27,13 +27,13 @@ impl PublicKey {
         };
         let value = |label| key.params.iter().find(|(known, _)| *known == Label::Int(label)).map(|(_, value)| value);
         let bytes = |label| value(label)?.as_bytes().map(Vec::as_slice);
-        let is_on = |curve: EllipticCurve| value(-1) == Some(&Value::from(curve as i64));
+        let has_curve = |curve: EllipticCurve| value(-1) == Some(&Value::from(curve as i64));
         match (kind, algorithm) {
-            (iana::KeyType::EC2, Algorithm::ES256) if is_on(EllipticCurve::P_256) => {
+            (iana::KeyType::EC2, Algorithm::ES256) if has_curve(EllipticCurve::P_256) => {
                 let point = [&[4], bytes(-2)?, bytes(-3)?].concat();
                 ParsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).ok().map(Self::Curve)
             }
-            (iana::KeyType::OKP, Algorithm::EdDSA) if is_on(EllipticCurve::Ed25519) => {
+            (iana::KeyType::OKP, Algorithm::EdDSA) if has_curve(EllipticCurve::Ed25519) => {
                 ParsedPublicKey::new(&ED25519, bytes(-2).filter(|point| point.len() == 32)?).ok().map(Self::Curve)
             }
             (iana::KeyType::RSA, Algorithm::RS256) => {
@@ -46,7 +46,7 @@ impl PublicKey {
     }
 
     /// Returns whether this key signed the message.
-    pub(super) fn signed(&self, message: &[u8], signature: &[u8]) -> bool {
+    pub(super) fn verify_signature(&self, message: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Curve(key) => key.verify_sig(message, signature).is_ok(),
             Self::Rsa(key) => key.verify(&RSA_PKCS1_2048_8192_SHA256, message, signature).is_ok(),

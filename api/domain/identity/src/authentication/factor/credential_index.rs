@@ -1,9 +1,9 @@
 //! Finds the user of a passkey's credential id, which must not be registered twice (Web Authentication Level 3, §7.1).
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{Abort, Index, IndexId, Level, Read};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read};
 
-use super::record::{Factors, SecondFactors};
+use super::record::{UserFactors, SecondFactors};
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
@@ -11,27 +11,27 @@ use crate::tables;
 #[derive(Clone, Copy, Debug)]
 pub struct FactorsByCredential;
 
-fn key(realm: &RealmId, credential: &[u8]) -> (RealmId, u64) {
+fn index_key(realm: &RealmId, credential: &[u8]) -> (RealmId, u64) {
     (realm.clone(), digest(&SHA256, credential).as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes))
 }
 
 impl Index for FactorsByCredential {
-    type Of = SecondFactors;
+    type Table = SecondFactors;
     type Key = (RealmId, u64);
     const ID: IndexId = tables::FACTORS_BY_CREDENTIAL;
     const NAME: &'static str = "factors by credential id";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::RELEASE_0_4;
-    fn keys((realm, _): &(RealmId, UserId), row: &Factors) -> Vec<Self::Key> {
-        row.passkeys.iter().map(|passkey| key(realm, &passkey.id)).collect()
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn keys((realm, _): &(RealmId, UserId), row: &UserFactors) -> Vec<Self::Key> {
+        row.passkeys.iter().map(|passkey| index_key(realm, &passkey.id)).collect()
     }
 }
 
 /// Returns whether any user has this credential id; always `false` until the index is filled. Sign-in finds the user by
 /// the user handle, so a duplicate gives no access to another account.
-pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, Abort> {
-    match read.unguarded().scan_index::<FactorsByCredential>(&key(realm, credential)) {
-        Err(abort) if abort.is_filling() || abort.needs_level().is_some() => Ok(false),
+pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, AbortError> {
+    match read.unguarded().scan_index::<FactorsByCredential>(&index_key(realm, credential)) {
+        Err(abort) if abort.is_backfilling() || abort.needs_level().is_some() => Ok(false),
         found => Ok(found?.iter().flat_map(|factors| &factors.row.passkeys).any(|passkey| passkey.id == credential)),
     }
 }

@@ -1,44 +1,44 @@
 //! Second factors that are imported from another server.
 
-use raft_store_core::{Abort, Read as _, Sealed, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, SealedValue, StoredRecord, Tx};
 use zeroize::Zeroizing;
 
 use super::add::{MAX_LABEL, MAX_PASSKEYS};
 use super::cose::PublicKey;
-use super::record::{App, Factors, Passkey, SecondFactors, put};
+use super::record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, put};
 use super::relying_party::RelyingParty;
-use super::totp::{Seed, step_at};
+use super::totp::{TotpSecret, step_at};
 use crate::ids::UserId;
 use crate::realm::{Realm, Realms};
 use crate::text;
 
 /// The second factors of a user that can be imported.
 #[derive(Clone, Debug, Default)]
-pub struct FormerFactors {
+pub struct ImportedFactors {
     /// Whether the user has any factor at the other server, including one that cannot be imported.
     pub required: bool,
     /// The secret of the user's authenticator app: SHA-1, six digits, 30 seconds.
-    pub app: Option<Seed>,
+    pub app: Option<TotpSecret>,
     /// The user's passkeys.
     pub passkeys: Vec<Passkey>,
 }
 
-impl Seed {
+impl TotpSecret {
     /// Wraps a secret that another server generated.
     #[must_use]
-    pub fn former(bytes: Vec<u8>) -> Self {
+    pub fn from_imported(bytes: Vec<u8>) -> Self {
         Self(Zeroizing::new(bytes))
     }
 }
 
-impl FormerFactors {
+impl ImportedFactors {
     /// Returns the factors that work in this realm. A passkey works only at the host name that it was created for.
-    pub(crate) fn usable(&self, realm: &Realm) -> Self {
-        let party = RelyingParty::of(realm);
-        let works = |one: &&Passkey| {
-            party.as_ref().is_some_and(|party| party.id == one.rp_id) && PublicKey::parse(&one.key).is_some()
+    pub(crate) fn filter_usable(&self, realm: &Realm) -> Self {
+        let party = RelyingParty::from_realm(realm);
+        let is_usable = |imported: &&Passkey| {
+            party.as_ref().is_some_and(|party| party.id == imported.rp_id) && PublicKey::parse(&imported.key).is_some()
         };
-        let passkeys = self.passkeys.iter().filter(works).take(MAX_PASSKEYS).cloned().collect();
+        let passkeys = self.passkeys.iter().filter(is_usable).take(MAX_PASSKEYS).cloned().collect();
         Self { required: self.required, app: self.app.clone().filter(|seed| !seed.0.is_empty()), passkeys }
     }
 
@@ -47,14 +47,14 @@ impl FormerFactors {
     }
 
     /// Stores these factors for a user who has none.
-    pub(crate) fn write(self, tx: &mut Tx<'_>, realm: &Stored<Realms>, user: UserId) -> Result<(), Abort> {
+    pub(crate) fn write(self, tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, user: UserId) -> Result<(), AbortError> {
         let now = tx.now();
         let sealed = self.app.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;
         // Codes of earlier steps may have been used at the other server.
         let last_step = step_at(now).saturating_sub(1);
-        let app = sealed.map(|Sealed(seed)| App { seed, created_ms: now.0, used_ms: 0, last_step, failures: 0 });
-        let passkey = |one: Passkey| Passkey { label: text::one_line(&one.label, MAX_LABEL), created_ms: now.0, ..one };
+        let app = sealed.map(|SealedValue(seed)| AuthenticatorApp { seed, created_ms: now.0, used_ms: 0, last_step, failures: 0 });
+        let passkey = |imported: Passkey| Passkey { label: text::to_single_line(&imported.label, MAX_LABEL), created_ms: now.0, ..imported };
         let passkeys = self.passkeys.into_iter().map(passkey).collect();
-        put(tx, &realm.key, user, Factors { app, passkeys, recovery_codes: Vec::new() })
+        put(tx, &realm.key, user, UserFactors { app, passkeys, recovery_codes: Vec::new() })
     }
 }

@@ -7,17 +7,17 @@
 
 mod add;
 mod challenge;
-mod check;
+mod verify;
 mod cose;
 mod credential_index;
-mod former;
-mod new_app;
-mod own;
+mod import;
+mod pending_app;
+mod self_service;
 mod record;
 mod recovery;
 mod relying_party;
 mod reset;
-mod rule;
+mod requirement;
 mod totp;
 mod webauthn;
 
@@ -26,29 +26,29 @@ mod app_test;
 #[cfg(test)]
 mod passkey_test;
 #[cfg(test)]
-mod rule_test;
+mod requirement_test;
 #[cfg(test)]
 pub(crate) mod testing;
 
-pub use add::{MAX_LABEL, MAX_PASSKEYS, NewPasskey, NotAdded};
-pub use challenge::{UsedChallenge, UsedChallenges, challenge};
-pub(crate) use check::signer_of;
-pub use check::{MAX_FAILURES, NotProved};
+pub use add::{MAX_LABEL, MAX_PASSKEYS, NewPasskey, AddFactorError};
+pub use challenge::{UsedChallenge, UsedChallenges, issue_challenge};
+pub(crate) use verify::find_signer;
+pub use verify::{MAX_FAILURES, VerifyFactorError};
 pub use cose::ALGORITHMS;
 pub(crate) use credential_index::FactorsByCredential;
-pub use former::FormerFactors;
-pub use new_app::{NewApp, NewApps};
-pub use own::{NotChanged, Which, disable_app, enable_app, offer_app, remove, renew_recovery_codes};
-pub use record::{App, Factors, Passkey, SecondFactors, are_available};
+pub use import::ImportedFactors;
+pub use pending_app::{PendingAuthenticatorApp, PendingAuthenticatorApps};
+pub use self_service::{ChangeFactorError, FactorSelector, disable_app, enable_app, begin_app_setup, remove, renew_recovery_codes};
+pub use record::{AuthenticatorApp, UserFactors, Passkey, SecondFactors, is_available};
 pub use recovery::RecoveryCodes;
 pub use relying_party::RelyingParty;
-pub use reset::{NoFactor, reset};
-pub use rule::{first_takes_mail, is_required};
-pub use totp::Seed;
-pub use webauthn::{Assertion, Attestation, PasskeyFault};
+pub use reset::{NoFactorError, reset};
+pub use requirement::{first_factor_needs_email, is_required};
+pub use totp::TotpSecret;
+pub use webauthn::{Assertion, Attestation, PasskeyError};
 
-pub(crate) use add::{WithFirst, add_app, add_passkey};
-pub(crate) use check::{check_code, check_passkey};
-pub(crate) use new_app::{begin_app, new_seed};
+pub(crate) use add::{FirstFactorOptions, add_app, add_passkey};
+pub(crate) use verify::{verify_code, verify_passkey};
+pub(crate) use pending_app::{store_pending_secret, load_pending_secret};
 pub(crate) use record::{get, purge};
-pub(crate) use rule::shuts_out_administrators;
+pub(crate) use requirement::locks_out_administrators;

@@ -3,63 +3,63 @@
 //! A secret belongs to the browser or client that it was shown to, not to the user. Otherwise an attacker with a stolen
 //! password could see the secret that the owner is about to scan.
 
-use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, Table, TableId, Timestamp, Tx};
 use zeroize::Zeroizing;
 
-use super::totp::Seed;
+use super::totp::TotpSecret;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::tables;
 
 /// How long a secret waits for its first code, in ms.
-const LIFE_MS: u64 = 10 * 60 * 1000;
+const LIFETIME_MS: u64 = 10 * 60 * 1000;
 
 /// An authenticator app whose secret awaits its first code.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct NewApp {
+pub struct PendingAuthenticatorApp {
     /// The TOTP secret, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub seed: Vec<u8>,
     /// When the record expires, cluster time in ms.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
 }
 
-impl std::fmt::Debug for NewApp {
+impl std::fmt::Debug for PendingAuthenticatorApp {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("NewApp").field("ends_ms", &self.ends_ms).finish_non_exhaustive()
+        f.debug_struct("NewApp").field("ends_ms", &self.expires_ms).finish_non_exhaustive()
     }
 }
 
 /// Pending authenticator apps by realm, user, and the token hash of the browser or client that was shown the secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NewApps;
+pub struct PendingAuthenticatorApps;
 
-impl Table for NewApps {
+impl Table for PendingAuthenticatorApps {
     type Key = (RealmId, UserId, TokenHash);
-    type Row = NewApp;
+    type Row = PendingAuthenticatorApp;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::NEW_APPS;
+    const ID: TableId = tables::PENDING_AUTHENTICATOR_APPS;
     const NAME: &'static str = "new authenticator apps";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &NewApp) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms))
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &PendingAuthenticatorApp) -> Option<Timestamp> {
+        Some(Timestamp(row.expires_ms))
     }
 }
 
 /// Returns the secret that awaits its first code.
-pub(crate) fn new_seed(read: &impl Read, at: &<NewApps as Table>::Key) -> Result<Option<Seed>, Abort> {
-    let Some(stored) = read.get::<NewApps>(at)? else { return Ok(None) };
-    Ok(Some(Seed(Zeroizing::new(read.open::<NewApps>(at, &Sealed(stored.row.seed))?.to_vec()))))
+pub(crate) fn load_pending_secret(read: &impl Read, key: &<PendingAuthenticatorApps as Table>::Key) -> Result<Option<TotpSecret>, AbortError> {
+    let Some(stored) = read.get::<PendingAuthenticatorApps>(key)? else { return Ok(None) };
+    Ok(Some(TotpSecret(Zeroizing::new(read.open::<PendingAuthenticatorApps>(key, &SealedValue(stored.row.seed))?.to_vec()))))
 }
 
 /// Stores a secret until its first code arrives, replacing any earlier secret.
-pub(crate) fn begin_app(tx: &mut Tx<'_>, at: <NewApps as Table>::Key, seed: &Seed) -> Result<(), Abort> {
-    let Sealed(seed) = tx.seal::<NewApps>(&at, &seed.0)?;
-    let row = NewApp { seed, ends_ms: tx.now().plus_ms(LIFE_MS).0 };
+pub(crate) fn store_pending_secret(tx: &mut Tx<'_>, key: <PendingAuthenticatorApps as Table>::Key, seed: &TotpSecret) -> Result<(), AbortError> {
+    let SealedValue(seed) = tx.seal::<PendingAuthenticatorApps>(&key, &seed.0)?;
+    let row = PendingAuthenticatorApp { seed, expires_ms: tx.now().plus_ms(LIFETIME_MS).0 };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<NewApps>(at, row)?;
+    let _ = tx.put::<PendingAuthenticatorApps>(key, row)?;
     Ok(())
 }

@@ -1,26 +1,26 @@
 //! Self-service management of second factors by a signed-in user. In a browser, users add a factor through
 //! [`pending::step_up`](crate::pending::step_up). The functions for authenticator apps here serve INDIGO IAM's API.
 
-use raft_store_core::{Abort, Denied, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::add::{NotAdded, WithFirst, add_app};
-use super::check::{NotProved, check_code};
-use super::new_app::begin_app;
-use super::record::{Factors, are_available, get, put};
+use super::add::{AddFactorError, FirstFactorOptions, add_app};
+use super::verify::{VerifyFactorError, verify_code};
+use super::pending_app::store_pending_secret;
+use super::record::{UserFactors, is_available, get, put};
 use super::recovery::RecoveryCodes;
-use super::rule::{first_takes_mail, is_required};
-use super::totp::Seed;
-use crate::access::{self, Allowed, Caller, Right};
+use super::requirement::{first_factor_needs_email, is_required};
+use super::totp::TotpSecret;
+use crate::access::{self, WriteAccess, Caller, Permission};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::{self, LiveSession};
 use crate::user::{self, Users};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// A selector for one of a user's factors.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Which {
+pub enum FactorSelector {
     /// The user's authenticator app.
     App,
     /// The passkey with this credential id.
@@ -29,53 +29,53 @@ pub enum Which {
 
 /// An error from changing one's own factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotChanged {
+pub enum ChangeFactorError {
     /// The upgrade is not finalised, and nodes of the previous release would not ask for the factor.
     #[error("second factors can be added once the cluster's upgrade is finalised")]
-    TooEarly,
+    UpgradeNotFinalised,
     /// The change requires a recent sign-in with every factor that the user needs.
     #[error("sign in again first")]
-    SignInAgain,
+    ReauthenticationRequired,
     /// The API proves too little to add this factor: the user already has one, or the first one requires an emailed
     /// link.
     #[error("add this factor on the account page")]
-    OnlyInBrowser,
+    BrowserRequired,
     /// The user already has an authenticator app.
     #[error("an authenticator app is already set up")]
-    HasApp,
+    AppAlreadyExists,
     /// The user has no such factor.
     #[error("there is no such factor")]
-    NoSuchFactor,
+    FactorNotFound,
     /// This is the user's last factor, and the realm requires one.
     #[error("a second factor is required: add another one first")]
-    Required,
+    LastRequiredFactor,
     /// The new app could not be added with its first code.
     #[error(transparent)]
-    NotAdded(#[from] NotAdded),
+    AddFailed(#[from] AddFactorError),
     /// The code that should confirm the change was rejected.
     #[error(transparent)]
-    NotProved(#[from] NotProved),
+    VerificationFailed(#[from] VerifyFactorError),
 }
 
 /// The caller, acting on their own account.
-struct Own<'a> {
-    allowed: Allowed<'a>,
-    person: Stored<Users>,
-    factors: Factors,
+struct FactorOwner<'a> {
+    allowed: WriteAccess<'a>,
+    user: StoredRecord<Users>,
+    factors: UserFactors,
     /// The caller's session; `None` if they present a token.
     session: Option<LiveSession>,
     has_recent_login: bool,
 }
 
-impl<'a> Own<'a> {
-    fn of(read: &impl Read, realm: &'a Stored<Realms>, caller: &'a Caller) -> Result<Self, Abort> {
-        let id = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a person's session or token")))?;
-        let allowed = access::may(read, &realm.key, caller, Right::ActFor(id))?;
-        let person = user::get(read, &realm.key, id)?.ok_or_else(|| Abort::denied(Denied::Ended))?;
-        let session = caller.browser().map(|hash| session::live(read, &realm.key, hash)).transpose()?;
+impl<'a> FactorOwner<'a> {
+    fn load(read: &impl Read, realm: &'a StoredRecord<Realms>, caller: &'a Caller) -> Result<Self, AbortError> {
+        let id = caller.user_id().ok_or_else(|| AbortError::denied(PermissionDenial::MissingPermission("a person's session or token")))?;
+        let allowed = access::authorize(read, &realm.key, caller, Permission::ManageSessions(id))?;
+        let user = user::get(read, &realm.key, id)?.ok_or_else(|| AbortError::denied(PermissionDenial::CredentialInvalid))?;
+        let session = caller.session_hash().map(|hash| session::validate(read, &realm.key, hash)).transpose()?;
         Ok(Self {
             allowed,
-            person,
+            user,
             factors: get(read, &realm.key, id)?,
             session: session.and_then(Result::ok),
             has_recent_login: access::has_recent_login(read, &realm.key, caller)?,
@@ -83,60 +83,60 @@ impl<'a> Own<'a> {
     }
 
     /// Returns whether the user recently signed in with a second factor in this browser.
-    fn has_proved_all(&self) -> bool {
+    fn has_recent_mfa(&self) -> bool {
         self.has_recent_login && self.session.as_ref().is_some_and(LiveSession::has_second_factor)
     }
 
     /// Returns the reason why the user may not add an app through the API, if any. The API adds only a first factor,
     /// because nothing shows that the caller holds an existing one.
-    fn bars_app(&self, read: &impl Read, realm: &Stored<Realms>) -> Result<Option<NotChanged>, Abort> {
-        let takes_mail = first_takes_mail(&realm.row, &self.person) && is_required(read, &realm.row, &self.person)?;
+    fn check_can_add_app(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<ChangeFactorError>, AbortError> {
+        let needs_email = first_factor_needs_email(&realm.row, &self.user) && is_required(read, &realm.row, &self.user)?;
         let reasons = [
-            (!are_available(read), NotChanged::TooEarly),
-            (self.factors.app.is_some(), NotChanged::HasApp),
-            (!self.factors.is_empty() || takes_mail, NotChanged::OnlyInBrowser),
-            (!self.has_recent_login, NotChanged::SignInAgain),
+            (!is_available(read), ChangeFactorError::UpgradeNotFinalised),
+            (self.factors.app.is_some(), ChangeFactorError::AppAlreadyExists),
+            (!self.factors.is_empty() || needs_email, ChangeFactorError::BrowserRequired),
+            (!self.has_recent_login, ChangeFactorError::ReauthenticationRequired),
         ];
-        Ok(reasons.into_iter().find_map(|(holds, reason)| holds.then_some(reason)))
+        Ok(reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason)))
     }
 
     /// Returns the hash under which the caller's pending secret is stored. All of a user's tokens share one slot, in
     /// which each new secret replaces the last.
-    fn holder(&self) -> TokenHash {
-        self.session.as_ref().map_or_else(|| TokenHash::of(&self.person.key.1.0), |session| *session.hash())
+    fn pending_secret_key(&self) -> TokenHash {
+        self.session.as_ref().map_or_else(|| TokenHash::digest(&self.user.key.1.0), |session| *session.hash())
     }
 
     /// Returns the user's factors without the selected one, and that factor's kind for the audit log.
     fn without(
         &self,
         read: &impl Read,
-        realm: &Stored<Realms>,
-        which: &Which,
-    ) -> Result<Result<(Factors, &'static str), NotChanged>, Abort> {
-        let mut rest = self.factors.clone();
-        let kind = match which {
-            Which::App => {
-                rest.app = None;
+        realm: &StoredRecord<Realms>,
+        selector: &FactorSelector,
+    ) -> Result<Result<(UserFactors, &'static str), ChangeFactorError>, AbortError> {
+        let mut remaining = self.factors.clone();
+        let kind = match selector {
+            FactorSelector::App => {
+                remaining.app = None;
                 "app"
             }
-            Which::Passkey(id) => {
-                rest.passkeys.retain(|one| one.id != *id);
+            FactorSelector::Passkey(id) => {
+                remaining.passkeys.retain(|passkey| passkey.id != *id);
                 "passkey"
             }
         };
-        Ok(if rest == self.factors {
-            Err(NotChanged::NoSuchFactor)
-        } else if rest.is_empty() && is_required(read, &realm.row, &self.person)? {
-            Err(NotChanged::Required)
+        Ok(if remaining == self.factors {
+            Err(ChangeFactorError::FactorNotFound)
+        } else if remaining.is_empty() && is_required(read, &realm.row, &self.user)? {
+            Err(ChangeFactorError::LastRequiredFactor)
         } else {
-            Ok((rest, kind))
+            Ok((remaining, kind))
         })
     }
 
-    fn keep(&self, tx: &mut Tx<'_>, (rest, kind): (Factors, &str)) -> Decided<(), NotChanged> {
-        let (realm, id) = &self.person.key;
-        put(tx, realm, *id, rest)?;
-        self.allowed.record(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
+    fn save_remaining(&self, tx: &mut Tx<'_>, (remaining, kind): (UserFactors, &str)) -> TxResult<(), ChangeFactorError> {
+        let (realm, id) = &self.user.key;
+        put(tx, realm, *id, remaining)?;
+        self.allowed.record_event(tx, "user.remove_factor", &id.to_string(), json!({ "kind": kind }))?;
         Ok(TxDecision::Commit(Ok(())))
     }
 }
@@ -144,37 +144,37 @@ impl<'a> Own<'a> {
 /// Removes one of the caller's factors.
 ///
 /// # Errors
-/// Inner error: see [`NotChanged`].
-pub fn remove(tx: &mut Tx<'_>, realm: &Stored<Realms>, which: &Which, caller: &Caller) -> Decided<(), NotChanged> {
-    let own = Own::of(tx, realm, caller)?;
-    match own.without(tx, realm, which)? {
-        Ok(_) if !own.has_proved_all() => refuse(NotChanged::SignInAgain),
-        Ok(rest) => own.keep(tx, rest),
-        Err(reason) => refuse(reason),
+/// Inner error: see [`ChangeFactorError`].
+pub fn remove(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, selector: &FactorSelector, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+    let owner = FactorOwner::load(tx, realm, caller)?;
+    match owner.without(tx, realm, selector)? {
+        Ok(_) if !owner.has_recent_mfa() => reject(ChangeFactorError::ReauthenticationRequired),
+        Ok(remaining) => owner.save_remaining(tx, remaining),
+        Err(reason) => reject(reason),
     }
 }
 
 /// Replaces all of the caller's recovery codes with these.
 ///
 /// # Errors
-/// Inner error: see [`NotChanged`].
+/// Inner error: see [`ChangeFactorError`].
 pub fn renew_recovery_codes(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     codes: &RecoveryCodes,
     caller: &Caller,
-) -> Decided<(), NotChanged> {
-    let own = Own::of(tx, realm, caller)?;
-    if own.factors.is_empty() {
-        return refuse(NotChanged::NoSuchFactor);
+) -> TxResult<(), ChangeFactorError> {
+    let owner = FactorOwner::load(tx, realm, caller)?;
+    if owner.factors.is_empty() {
+        return reject(ChangeFactorError::FactorNotFound);
     }
-    if !own.has_proved_all() {
-        return refuse(NotChanged::SignInAgain);
+    if !owner.has_recent_mfa() {
+        return reject(ChangeFactorError::ReauthenticationRequired);
     }
-    let id = own.person.key.1;
+    let id = owner.user.key.1;
     let recovery_codes = codes.hashes(tx, &realm.key, id)?;
-    put(tx, &realm.key, id, Factors { recovery_codes, ..own.factors })?;
-    own.allowed.record(tx, "user.add_factor", &id.to_string(), json!({ "kind": "recovery_codes" }))?;
+    put(tx, &realm.key, id, UserFactors { recovery_codes, ..owner.factors })?;
+    owner.allowed.record_event(tx, "user.add_factor", &id.to_string(), json!({ "kind": "recovery_codes" }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -182,51 +182,51 @@ pub fn renew_recovery_codes(
 /// caller's user name.
 ///
 /// # Errors
-/// Inner error: see [`NotChanged`].
-pub fn offer_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, seed: &Seed, caller: &Caller) -> Decided<String, NotChanged> {
-    let own = Own::of(tx, realm, caller)?;
-    if let Some(reason) = own.bars_app(tx, realm)? {
-        return refuse(reason);
+/// Inner error: see [`ChangeFactorError`].
+pub fn begin_app_setup(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, seed: &TotpSecret, caller: &Caller) -> TxResult<String, ChangeFactorError> {
+    let owner = FactorOwner::load(tx, realm, caller)?;
+    if let Some(reason) = owner.check_can_add_app(tx, realm)? {
+        return reject(reason);
     }
-    begin_app(tx, (realm.key.clone(), own.person.key.1, own.holder()), seed)?;
-    Ok(TxDecision::Commit(Ok(own.person.row.user_name)))
+    store_pending_secret(tx, (realm.key.clone(), owner.user.key.1, owner.pending_secret_key()), seed)?;
+    Ok(TxDecision::Commit(Ok(owner.user.row.user_name)))
 }
 
-/// Adds the app that [`offer_app`] began to set up. It comes without recovery codes, because the API cannot return
+/// Adds the app that [`begin_app_setup`] began to set up. It comes without recovery codes, because the API cannot return
 /// them.
 ///
 /// # Errors
-/// Inner error: see [`NotChanged`].
-pub fn enable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: &Caller) -> Decided<(), NotChanged> {
-    let own = Own::of(tx, realm, caller)?;
-    if let Some(reason) = own.bars_app(tx, realm)? {
-        return refuse(reason);
+/// Inner error: see [`ChangeFactorError`].
+pub fn enable_app(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, code: &str, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+    let owner = FactorOwner::load(tx, realm, caller)?;
+    if let Some(reason) = owner.check_can_add_app(tx, realm)? {
+        return reject(reason);
     }
-    let at = (realm.key.clone(), own.person.key.1, own.holder());
-    match add_app(tx, &at, code, WithFirst { codes: None, session: caller.browser() }, &own.allowed)? {
+    let key = (realm.key.clone(), owner.user.key.1, owner.pending_secret_key());
+    match add_app(tx, &key, code, FirstFactorOptions { recovery_codes: None, keep_session: caller.session_hash() }, &owner.allowed)? {
         Ok(_) => Ok(TxDecision::Commit(Ok(()))),
-        Err(reason) => refuse(reason.into()),
+        Err(reason) => reject(reason.into()),
     }
 }
 
 /// Removes the caller's app after verifying one of its codes or a recovery code.
 ///
 /// # Errors
-/// Inner error: see [`NotChanged`]. A wrong code is counted.
-pub fn disable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: &Caller) -> Decided<(), NotChanged> {
-    let own = Own::of(tx, realm, caller)?;
-    let (rest, kind) = match own.without(tx, realm, &Which::App)? {
-        Ok(rest) => rest,
-        Err(reason) => return refuse(reason),
+/// Inner error: see [`ChangeFactorError`]. A wrong code is counted.
+pub fn disable_app(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, code: &str, caller: &Caller) -> TxResult<(), ChangeFactorError> {
+    let owner = FactorOwner::load(tx, realm, caller)?;
+    let (remaining, kind) = match owner.without(tx, realm, &FactorSelector::App)? {
+        Ok(remaining) => remaining,
+        Err(reason) => return reject(reason),
     };
-    let id = own.person.key.1;
-    match check_code(tx, &realm.key, id, code, &own.allowed)? {
+    let id = owner.user.key.1;
+    match verify_code(tx, &realm.key, id, code, &owner.allowed)? {
         Ok(()) => {
             // The code may have been a recovery code, which is now consumed.
             let recovery_codes = get(tx, &realm.key, id)?.recovery_codes;
-            own.keep(tx, (Factors { recovery_codes, ..rest }, kind))
+            owner.save_remaining(tx, (UserFactors { recovery_codes, ..remaining }, kind))
         }
         Err(reason) if tx.has_written() => Ok(TxDecision::Commit(Err(reason.into()))),
-        Err(reason) => refuse(reason.into()),
+        Err(reason) => reject(reason.into()),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
 use super::credential_index::FactorsByCredential;
 use crate::ids::{RealmId, UserId};
@@ -11,10 +11,10 @@ use crate::tables;
 /// All second factors of one user. The record exists only while the user has an app or a passkey.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Factors {
+pub struct UserFactors {
     /// The user's authenticator app.
     #[prost(message, optional, tag = "1")]
-    pub app: Option<App>,
+    pub app: Option<AuthenticatorApp>,
     /// The user's passkeys, oldest first.
     #[prost(message, repeated, tag = "2")]
     pub passkeys: Vec<Passkey>,
@@ -26,7 +26,7 @@ pub struct Factors {
 /// An authenticator app.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct App {
+pub struct AuthenticatorApp {
     /// The shared TOTP secret, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub seed: Vec<u8>,
@@ -76,19 +76,19 @@ pub struct Passkey {
     pub signs_in_alone: bool,
 }
 
-impl fmt::Debug for Factors {
+impl fmt::Debug for UserFactors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Factors").field("app", &self.app).field("passkeys", &self.passkeys).finish_non_exhaustive()
     }
 }
 
-impl fmt::Debug for App {
+impl fmt::Debug for AuthenticatorApp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("App").field("created_ms", &self.created_ms).finish_non_exhaustive()
     }
 }
 
-impl Factors {
+impl UserFactors {
     /// Returns whether the user has neither an app nor a passkey. Recovery codes by themselves are not a factor.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
@@ -96,10 +96,10 @@ impl Factors {
     }
 
     /// Returns whether both records have the same app, passkeys and recovery codes, ignoring usage data.
-    pub(crate) fn opens_like(&self, other: &Self) -> bool {
-        let seed = |all: &Self| all.app.as_ref().map(|app| app.seed.clone());
+    pub(crate) fn has_same_credentials(&self, other: &Self) -> bool {
+        let seed = |factors: &Self| factors.app.as_ref().map(|app| app.seed.clone());
         seed(self) == seed(other)
-            && self.passkeys.iter().map(|one| &one.key).eq(other.passkeys.iter().map(|one| &one.key))
+            && self.passkeys.iter().map(|passkey| &passkey.key).eq(other.passkeys.iter().map(|passkey| &passkey.key))
             && self.recovery_codes == other.recovery_codes
     }
 }
@@ -110,42 +110,42 @@ pub struct SecondFactors;
 
 impl Table for SecondFactors {
     type Key = (RealmId, UserId);
-    type Row = Factors;
+    type Row = UserFactors;
     type Indexes = (FactorsByCredential,);
     type Sets = ();
     const ID: TableId = tables::SECOND_FACTORS;
     const NAME: &'static str = "second factors";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// Returns whether users can have second factors. They cannot before the upgrade is finalised, since nodes of release
 /// 0.2 would not ask for them.
 #[must_use]
-pub fn are_available(read: &impl Read) -> bool {
+pub fn is_available(read: &impl Read) -> bool {
     read.level() >= SecondFactors::SINCE
 }
 
 /// Returns a user's factors, or an empty record if they have none.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Factors, Abort> {
-    if !are_available(read) {
-        return Ok(Factors::default());
+pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<UserFactors, AbortError> {
+    if !is_available(read) {
+        return Ok(UserFactors::default());
     }
     Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map(|stored| stored.row).unwrap_or_default())
 }
 
 /// Writes a user's factors. Removing the last factor deletes the record, including its recovery codes.
-pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: Factors) -> Result<(), Abort> {
-    let at = (realm.clone(), user);
+pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: UserFactors) -> Result<(), AbortError> {
+    let key = (realm.clone(), user);
     if factors.is_empty() {
-        tx.delete::<SecondFactors>(&at)?;
+        tx.delete::<SecondFactors>(&key)?;
     } else {
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<SecondFactors>(at, factors)?;
+        let _ = tx.put::<SecondFactors>(key, factors)?;
     }
     Ok(())
 }
 
 /// Removes the factors of a user who is being deleted, and returns the number of rows removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, Abort> {
-    Ok(usize::from(are_available(tx) && tx.delete::<SecondFactors>(&(realm.clone(), user))?))
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, AbortError> {
+    Ok(usize::from(is_available(tx) && tx.delete::<SecondFactors>(&(realm.clone(), user))?))
 }

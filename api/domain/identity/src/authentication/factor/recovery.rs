@@ -3,11 +3,11 @@
 use std::fmt;
 
 use aws_lc_rs::hmac;
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use zeroize::Zeroizing;
 
 use crate::ids::{RealmId, UserId};
-use crate::realm::secrets::client_secret_key;
+use crate::realm::secrets::load_client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad recovery codes v1";
@@ -32,8 +32,8 @@ impl RecoveryCodes {
     /// Generates the codes from fresh random bytes.
     #[must_use]
     pub fn from_random(random: &[u8; COUNT * LENGTH]) -> Self {
-        let letter = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
-        Self(Zeroizing::new(random.chunks(LENGTH).map(|bytes| bytes.iter().filter_map(letter).collect()).collect()))
+        let to_char = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
+        Self(Zeroizing::new(random.chunks(LENGTH).map(|bytes| bytes.iter().filter_map(to_char).collect()).collect()))
     }
 
     /// Returns the codes formatted for display, in groups of four characters.
@@ -45,20 +45,20 @@ impl RecoveryCodes {
     }
 
     /// Returns the hashes of the codes, as they are stored.
-    pub(super) fn hashes(&self, read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, Abort> {
-        self.0.iter().map(|code| hash(read, realm, user, code)).collect()
+    pub(super) fn hashes(&self, read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, AbortError> {
+        self.0.iter().map(|code| hash_code(read, realm, user, code)).collect()
     }
 }
 
 /// Returns the stored form of a code that is in lower case and has no hyphens. The HMAC key is sealed, so a copy of the
 /// data cannot be used to test guesses.
-pub(super) fn hash(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, Abort> {
-    let meant = |c| match c {
+pub(super) fn hash_code(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, AbortError> {
+    let canonical = |c| match c {
         'o' => '0',
         'i' | 'l' => '1',
         other => other,
     };
-    let code: String = code.chars().map(meant).collect();
-    let key = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
+    let code: String = code.chars().map(canonical).collect();
+    let key = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
     Ok(hmac::sign(&key, &[PURPOSE, &user.0, code.as_bytes()].concat()).as_ref().to_vec())
 }

@@ -18,7 +18,7 @@ impl RelyingParty {
     /// Returns the realm's relying party, or `None` if the issuer's host is an IP address, for which browsers create no
     /// passkeys.
     #[must_use]
-    pub fn of(realm: &Realm) -> Option<Self> {
+    pub fn from_realm(realm: &Realm) -> Option<Self> {
         let issuer = Url::parse(&realm.issuer).ok()?;
         let Host::Domain(id) = issuer.host()? else { return None };
         Some(Self { id: id.to_owned(), origin: issuer.origin().ascii_serialization() })
@@ -27,7 +27,7 @@ impl RelyingParty {
     /// Returns whether a request for this host, with its port if it has one, is at the relying party's origin. Proxies
     /// often omit the port.
     #[must_use]
-    pub fn is_at(&self, host: &str) -> bool {
-        host == self.id || self.origin.split_once("://").is_some_and(|(_, own)| own == host)
+    pub fn matches_host(&self, host: &str) -> bool {
+        host == self.id || self.origin.split_once("://").is_some_and(|(_, authority)| authority == host)
     }
 }

@@ -3,21 +3,21 @@
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
-use super::record::{Factors, get, put};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::record::{UserFactors, get, put};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{Account, Counter, Kind};
-use crate::{Decided, refuse, session};
+use crate::signin::{AttemptTarget, ThrottleCounter, CounterKind};
+use crate::{TxResult, reject, session};
 
 /// The user has no second factor to reset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the user has no second factor")]
-pub struct NoFactor;
+pub struct NoFactorError;
 
-impl Refusal for NoFactor {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-second-factor")
+impl ClassifiedError for NoFactorError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-second-factor")
     }
 }
 
@@ -25,15 +25,15 @@ impl Refusal for NoFactor {
 /// device. The user's password and the tokens of their jobs stay valid.
 ///
 /// # Errors
-/// Inner error: [`NoFactor`].
-pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> Decided<(), NoFactor> {
-    let allowed = access::may(tx, realm, caller, Right::ResetFactors(user))?;
+/// Inner error: [`NoFactorError`].
+pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), NoFactorError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ResetFactors(user))?;
     if get(tx, realm, user)?.is_empty() {
-        return refuse(NoFactor);
+        return reject(NoFactorError);
     }
-    put(tx, realm, user, Factors::default())?;
-    Counter::load(tx, realm, Kind::Codes, Some(&Account::Person(user)), &[])?.clear(tx)?;
-    session::end_others(tx, realm, user, None)?;
-    allowed.record(tx, "user.remove_factor", &user.to_string(), json!({ "kind": "all" }))?;
+    put(tx, realm, user, UserFactors::default())?;
+    ThrottleCounter::load(tx, realm, CounterKind::FactorCodes, Some(&AttemptTarget::User(user)), &[])?.clear(tx)?;
+    session::terminate_others(tx, realm, user, None)?;
+    allowed.record_event(tx, "user.remove_factor", &user.to_string(), json!({ "kind": "all" }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,13 +1,13 @@
 //! Decides who must have a second factor under their realm's settings. Clients have their own requirement in their
 //! record.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::record::get;
 use crate::access;
 use crate::group::Memberships;
 use crate::ids::RealmId;
-use crate::realm::{Realm, SecondFactorFor};
+use crate::realm::{Realm, MfaRequirement};
 use crate::role::Role;
 use crate::user::{self, Users};
 
@@ -15,23 +15,23 @@ use crate::user::{self, Users};
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_required(read: &impl Read, realm: &Realm, person: &Stored<Users>) -> Result<bool, Abort> {
-    let (id, user) = &person.key;
-    let roles = || access::privileges(read, person);
-    let administers =
-        |role| matches!(role, Role::Administrator | Role::PeopleAdministrator | Role::ClientAdministrator);
+pub fn is_required(read: &impl Read, realm: &Realm, account: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    let (id, user_id) = &account.key;
+    let roles = || access::user_privileges(read, account);
+    let is_admin_role =
+        |role| matches!(role, Role::Administrator | Role::UserAdministrator | Role::ClientAdministrator);
     let by_role = match realm.second_factor_for()? {
-        SecondFactorFor::Nobody => false,
-        SecondFactorFor::Administrators => roles()?.into_iter().any(administers),
-        SecondFactorFor::Roles => !roles()?.is_empty(),
+        MfaRequirement::Nobody => false,
+        MfaRequirement::Administrators => roles()?.into_iter().any(is_admin_role),
+        MfaRequirement::RoleHolders => !roles()?.is_empty(),
         // A service account has no phone. With a role, however, it is as valuable as a human user's account.
-        SecondFactorFor::Everybody => !person.row.service_account || !roles()?.is_empty(),
+        MfaRequirement::AllUsers => !account.row.service_account || !roles()?.is_empty(),
     };
     if by_role {
         return Ok(true);
     }
-    for group in realm.second_factor_groups().find(read, id)?.0 {
-        if read.get::<Memberships>(&(id.clone(), *user, group.key.1))?.is_some() {
+    for group in realm.second_factor_groups().resolve(read, id)?.0 {
+        if read.get::<Memberships>(&(id.clone(), *user_id, group.key.1))?.is_some() {
             return Ok(true);
         }
     }
@@ -42,18 +42,18 @@ pub fn is_required(read: &impl Read, realm: &Realm, person: &Stored<Users>) -> R
 /// Otherwise a stolen password would be enough to add it, as it is when the realm sends no email or the user has no
 /// address.
 #[must_use]
-pub fn first_takes_mail(realm: &Realm, person: &Stored<Users>) -> bool {
-    !realm.mail_language.is_empty() && person.row.primary_email().is_some()
+pub fn first_factor_needs_email(realm: &Realm, account: &StoredRecord<Users>) -> bool {
+    !realm.mail_language.is_empty() && account.row.primary_email().is_some()
 }
 
 /// Returns whether these settings would require a factor of every administrator while none of them has one. Adding a
 /// factor may need an email, and no administrator would be left to fix the settings if it does not arrive.
-pub(crate) fn shuts_out_administrators(read: &impl Read, id: &RealmId, realm: &Realm) -> Result<bool, Abort> {
-    let all = user::active_administrators(read, id)?;
-    for one in &all {
-        if !is_required(read, realm, one)? || !get(read, id, one.key.1)?.is_empty() {
+pub(crate) fn locks_out_administrators(read: &impl Read, id: &RealmId, realm: &Realm) -> Result<bool, AbortError> {
+    let administrators = user::active_administrators(read, id)?;
+    for administrator in &administrators {
+        if !is_required(read, realm, administrator)? || !get(read, id, administrator.key.1)?.is_empty() {
             return Ok(false);
         }
     }
-    Ok(!all.is_empty())
+    Ok(!administrators.is_empty())
 }

@@ -15,19 +15,19 @@ pub(super) const DIGITS: usize = 6;
 /// The length of a time step, in ms.
 const STEP_MS: u64 = 30_000;
 /// Maximum length of each name in a QR code, in characters. Longer names make the image too dense for a camera.
-const MAX_NAME: usize = 48;
+const MAX_NAME_CHARS: usize = 48;
 
 /// The secret that is shared with an authenticator app. `Debug` does not reveal it.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Seed(pub(super) Zeroizing<Vec<u8>>);
+pub struct TotpSecret(pub(super) Zeroizing<Vec<u8>>);
 
-impl fmt::Debug for Seed {
+impl fmt::Debug for TotpSecret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Seed")
     }
 }
 
-impl Seed {
+impl TotpSecret {
     /// Creates a secret from fresh random bytes, of the length that RFC 4226 §4 recommends.
     #[must_use]
     pub fn from_random(random: &[u8; 20]) -> Self {
@@ -42,10 +42,10 @@ impl Seed {
 
     /// Returns the `otpauth` URI for the QR code. Apps list the entry under `issuer` and `account`.
     #[must_use]
-    pub fn uri(&self, issuer: &str, account: &str) -> String {
+    pub fn provisioning_uri(&self, issuer: &str, account: &str) -> String {
         // A colon separates the two names, even when it is encoded. Some apps show a `+` literally.
         let encoded = |name: &str| {
-            let name: String = name.chars().take(MAX_NAME).map(|c| if c == ':' { ' ' } else { c }).collect();
+            let name: String = name.chars().take(MAX_NAME_CHARS).map(|c| if c == ':' { ' ' } else { c }).collect();
             byte_serialize(name.as_bytes()).collect::<String>().replace('+', "%20")
         };
         let issuer = encoded(issuer);
@@ -63,9 +63,9 @@ impl Seed {
 
     /// Returns the latest time step that has this code, among the current step and its two neighbours. The window
     /// allows for clock skew and typing time.
-    pub(super) fn step_of(&self, code: &str, now: Timestamp) -> Option<u64> {
-        let present = step_at(now);
-        let steps = present.saturating_sub(1)..=present.saturating_add(1);
+    pub(super) fn find_step(&self, code: &str, now: Timestamp) -> Option<u64> {
+        let current = step_at(now);
+        let steps = current.saturating_sub(1)..=current.saturating_add(1);
         steps.filter(|step| self.code(*step).as_bytes().ct_eq(code.as_bytes()).into()).max()
     }
 }
@@ -81,25 +81,25 @@ mod tests {
 
     /// The last six digits of the values for SHA-1 in RFC 6238, appendix B.
     #[test]
-    fn codes_are_those_of_the_standard() {
-        let seed = Seed::from_random(b"12345678901234567890");
+    fn codes_match_the_rfc_6238_test_vectors() {
+        let secret = TotpSecret::from_random(b"12345678901234567890");
         for (seconds, code) in
             [(59, "287082"), (1_111_111_109, "081804"), (1_234_567_890, "005924"), (20_000_000_000, "353130")]
         {
-            assert_eq!(seed.code(step_at(Timestamp(seconds * 1000))), code);
+            assert_eq!(secret.code(step_at(Timestamp(seconds * 1000))), code);
         }
     }
 
     #[test]
-    fn a_code_counts_one_step_before_and_after_its_own() {
-        let seed = Seed::from_random(&[7; 20]);
-        let found = [98, 99, 100, 101, 102].map(|step| seed.step_of(&seed.code(step), Timestamp(100 * STEP_MS)));
+    fn code_is_accepted_one_step_before_and_after_its_own() {
+        let secret = TotpSecret::from_random(&[7; 20]);
+        let found = [98, 99, 100, 101, 102].map(|step| secret.find_step(&secret.code(step), Timestamp(100 * STEP_MS)));
         assert_eq!(found, [None, Some(99), Some(100), Some(101), None]);
     }
 
     #[test]
     fn c15_the_qr_code_names_the_organisation_and_no_algorithm() {
-        let uri = Seed::from_random(&[0; 20]).uri("CMS: Genève & co", "a+b@c");
+        let uri = TotpSecret::from_random(&[0; 20]).provisioning_uri("CMS: Genève & co", "a+b@c");
         let (issuer, secret) = ("CMS%20%20Gen%C3%A8ve%20%26%20co", "A".repeat(32));
         assert_eq!(uri, format!("otpauth://totp/{issuer}:a%2Bb%40c?secret={secret}&issuer={issuer}"));
     }

@@ -2,20 +2,20 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{LinkKind, OneTimeLink, OneTimeLinks};
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::obstacle::{self, Way};
+use crate::access_blocker::{self, AccessMethod};
 use crate::opaque::TokenHash;
 use crate::password::{self, LocalPasswordError};
 use crate::text::mailbox;
-use crate::{Decided, refuse, user};
+use crate::{TxResult, reject, user};
 
-/// The maximum lifetime of a link for a user who has a password. See [`LinkKind::longest`].
+/// The maximum lifetime of a link for a user who has a password. See [`LinkKind::max_lifetime`].
 pub const MAX_LIFETIME: Duration = Duration::from_secs(3600);
 
 /// An error from creating a one-time link.
@@ -23,36 +23,36 @@ pub const MAX_LIFETIME: Duration = Duration::from_secs(3600);
 pub enum CreateLinkError {
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The user is not active, so no link would work.
     #[error("the user is not active")]
-    Inactive,
+    UserInactive,
     /// The user's identity source allows no local password.
     #[error(transparent)]
-    Forbidden(#[from] LocalPasswordError),
+    LocalPasswordForbidden(#[from] LocalPasswordError),
     /// The lifetime is too long or too short.
     #[error("the lifetime of a link must be between one second and one hour, or up to seven days for a new account")]
-    Lifetime,
+    InvalidLifetime,
     /// A link with this token already exists.
     #[error("a link with this token already exists")]
-    Exists,
+    AlreadyExists,
 }
 
-impl Refusal for CreateLinkError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateLinkError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::Inactive => (Class::Conflict, "inactive"),
-            Self::Forbidden(error) => error.kind(),
-            Self::Lifetime => (Class::Invalid, "invalid-lifetime"),
-            Self::Exists => (Class::Taken, "exists"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::UserInactive => (ErrorClass::Conflict, "inactive"),
+            Self::LocalPasswordForbidden(error) => error.kind(),
+            Self::InvalidLifetime => (ErrorClass::Invalid, "invalid-lifetime"),
+            Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
         }
     }
 }
 
 /// A newly created link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LinkMade {
+pub struct CreatedLink {
     /// When the link expires.
     pub expires: Timestamp,
 }
@@ -70,17 +70,17 @@ pub fn create(
     kind: LinkKind,
     (hash, lifetime): (TokenHash, Duration),
     caller: &Caller,
-) -> Decided<LinkMade, CreateLinkError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
-    if lifetime > kind.longest() || lifetime < Duration::from_secs(1) {
-        return refuse(CreateLinkError::Lifetime);
+) -> TxResult<CreatedLink, CreateLinkError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    if lifetime > kind.max_lifetime() || lifetime < Duration::from_secs(1) {
+        return reject(CreateLinkError::InvalidLifetime);
     }
-    let Some(person) = user::get(tx, realm, user)? else { return refuse(CreateLinkError::NoSuchUser) };
-    if obstacle::between(tx, &person, Way::OneTimeLink)?.is_some() {
-        return refuse(CreateLinkError::Inactive);
+    let Some(account) = user::get(tx, realm, user)? else { return reject(CreateLinkError::UserNotFound) };
+    if access_blocker::find(tx, &account, AccessMethod::OneTimeLink)?.is_some() {
+        return reject(CreateLinkError::UserInactive);
     }
-    if password::forbidden_by(tx, &person)?.is_some() {
-        return refuse(LocalPasswordError.into());
+    if password::find_forbidding_source(tx, &account)?.is_some() {
+        return reject(LocalPasswordError.into());
     }
     let expires = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
     let row = OneTimeLink {
@@ -89,19 +89,19 @@ pub fn create(
         created_ms: tx.now().0,
         expires_ms: expires.0,
         born_revision: tx.revision().0,
-        proves: match kind {
+        mailbox_digest: match kind {
             LinkKind::NewAccount | LinkKind::ForgottenPassword => {
-                person.row.primary_email().map_or_else(Vec::new, |to| mailbox::digest(&to.value))
+                account.row.primary_email().map_or_else(Vec::new, |email| mailbox::digest(&email.value))
             }
             LinkKind::FirstAdministrator | LinkKind::SetPassword => Vec::new(),
         },
     };
     if tx.insert::<OneTimeLinks>((realm.clone(), hash), row)?.is_err() {
-        return refuse(CreateLinkError::Exists);
+        return reject(CreateLinkError::AlreadyExists);
     }
     let changes = json!({"kind": kind.name(), "expires_ms": expires.0});
-    allowed.record(tx, "link.create", &user.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(LinkMade { expires })))
+    allowed.record_event(tx, "link.create", &user.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(CreatedLink { expires })))
 }
 
 /// Writes as much as [`create`] does, but for no user, so the link never works. This keeps the duration of a request
@@ -109,16 +109,16 @@ pub fn create(
 ///
 /// # Errors
 /// When storage fails.
-pub fn pretend(
+pub fn create_decoy(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     kind: LinkKind,
     (hash, lifetime): (TokenHash, Duration),
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let expires_ms = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
     let row = OneTimeLink { user: vec![0; 16], kind: kind.stored(), expires_ms, ..OneTimeLink::default() };
     // If the key is taken, there is nothing to hide.
     let _ = tx.insert::<OneTimeLinks>((realm.clone(), hash), row)?;
-    Allowed::proven(realm, caller).record(tx, "link.create", "unknown", json!({"kind": kind.name()}))
+    WriteAccess::from_verified_secret(realm, caller).record_event(tx, "link.create", "unknown", json!({"kind": kind.name()}))
 }

@@ -8,6 +8,6 @@ mod redeem;
 #[cfg(test)]
 mod tests;
 
-pub use create::{CreateLinkError, LinkMade, MAX_LIFETIME, create, pretend};
+pub use create::{CreateLinkError, CreatedLink, MAX_LIFETIME, create, create_decoy};
 pub use record::{LinkKind, OneTimeLink, OneTimeLinks};
-pub use redeem::{LiveLink, NoLink, look, redeem};
+pub use redeem::{LiveLink, InvalidLinkError, validate, redeem};

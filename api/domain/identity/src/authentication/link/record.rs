@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, Table, TableId, Timestamp};
 
 use super::create::MAX_LIFETIME;
 use crate::ids::{RealmId, UserId};
@@ -38,7 +38,7 @@ impl LinkKind {
     /// password, and sits in a mailbox. A new account has nothing of value to others yet, and its owner may be on
     /// holiday.
     #[must_use]
-    pub const fn longest(self) -> Duration {
+    pub const fn max_lifetime(self) -> Duration {
         match self {
             Self::FirstAdministrator | Self::SetPassword | Self::ForgottenPassword => MAX_LIFETIME,
             Self::NewAccount => Duration::from_secs(7 * 86_400),
@@ -54,11 +54,11 @@ impl LinkKind {
         }
     }
 
-    fn from_stored(value: i32) -> Result<Self, Abort> {
+    fn from_stored(value: i32) -> Result<Self, AbortError> {
         [Self::FirstAdministrator, Self::SetPassword, Self::NewAccount, Self::ForgottenPassword]
             .into_iter()
             .find(|kind| kind.stored() == value)
-            .ok_or_else(|| Abort::corrupt("link kind"))
+            .ok_or_else(|| AbortError::corrupt("link kind"))
     }
 }
 
@@ -83,7 +83,7 @@ pub struct OneTimeLink {
     /// The digest of the mailbox to which the link was sent; empty if it was not emailed. The link verifies that
     /// address, and is valid only while the account has it.
     #[prost(bytes = "vec", tag = "6")]
-    pub proves: Vec<u8>,
+    pub mailbox_digest: Vec<u8>,
 }
 
 impl OneTimeLink {
@@ -91,15 +91,15 @@ impl OneTimeLink {
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn user(&self) -> Result<UserId, Abort> {
-        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("link user"))
+    pub fn user(&self) -> Result<UserId, AbortError> {
+        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("link user"))
     }
 
     /// Returns the link's purpose.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn kind(&self) -> Result<LinkKind, Abort> {
+    pub fn kind(&self) -> Result<LinkKind, AbortError> {
         LinkKind::from_stored(self.kind)
     }
 }

@@ -9,7 +9,7 @@ const TEXT: &str = include_str!("blocked.txt");
 static LIST: LazyLock<BTreeSet<&str>> = LazyLock::new(|| TEXT.lines().collect());
 
 /// Returns whether a folded password is on the block list.
-pub(super) fn holds(folded: &str) -> bool {
+pub(super) fn contains(folded: &str) -> bool {
     LIST.contains(folded)
 }
 

@@ -1,9 +1,9 @@
 //! Users of an identity provider get no first local password: it would bypass the provider's MFA and account locks.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use crate::domain_error::{Class, Refusal};
-use crate::idm::{self, IdentityManagers};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::identity_source::{self, IdentitySources};
 use crate::user::Users;
 
 /// The user may not get a first local password.
@@ -13,9 +13,9 @@ use crate::user::Users;
 )]
 pub struct LocalPasswordError;
 
-impl Refusal for LocalPasswordError {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Conflict, "no-local-password")
+impl ClassifiedError for LocalPasswordError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Conflict, "no-local-password")
     }
 }
 
@@ -24,11 +24,11 @@ impl Refusal for LocalPasswordError {
 ///
 /// # Errors
 /// When storage fails.
-pub fn forbidden_by(read: &impl Read, user: &Stored<Users>) -> Result<Option<Stored<IdentityManagers>>, Abort> {
+pub fn find_forbidding_source(read: &impl Read, user: &StoredRecord<Users>) -> Result<Option<StoredRecord<IdentitySources>>, AbortError> {
     let (realm, id) = &user.key;
-    let Some(source) = user.row.manager()? else { return Ok(None) };
-    if super::stored(read, realm, *id)?.is_some() {
+    let Some(source) = user.row.source_id()? else { return Ok(None) };
+    if super::load_hash(read, realm, *id)?.is_some() {
         return Ok(None);
     }
-    Ok(idm::get(read, realm, &source)?.filter(|source| source.row.forbids_local_passwords()))
+    Ok(identity_source::get(read, realm, &source)?.filter(|source| source.row.forbids_local_passwords()))
 }

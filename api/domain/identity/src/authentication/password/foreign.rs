@@ -28,10 +28,10 @@ const MAX_CRYPT_ROUNDS: u32 = 700_000;
 const BCRYPT_BYTES: usize = 72;
 /// The minimum and maximum number of bytes of PBKDF2's output that are compared. Each block after the first costs as
 /// much again and proves nothing more.
-const COMPARED: (usize, usize) = (16, 20);
+const COMPARED_BYTES: (usize, usize) = (16, 20);
 
 /// A parsed password hash from another server.
-pub(super) enum Foreign<'a> {
+pub(super) enum ForeignHash<'a> {
     Bcrypt {
         cost: u32,
         salt: [u8; 16],
@@ -54,21 +54,21 @@ pub(super) enum Foreign<'a> {
 
 /// Splits off the scheme that LDAP writes before a hash, such as `{SSHA}`. Returns the scheme in upper case, and the
 /// rest.
-pub(super) fn scheme(text: &str) -> (String, &str) {
+pub(super) fn split_scheme(text: &str) -> (String, &str) {
     let split = text.strip_prefix('{').and_then(|rest| rest.split_once('}'));
     split.map_or((String::new(), text), |(scheme, rest)| (scheme.to_ascii_uppercase().replace('_', "-"), rest))
 }
 
-impl<'a> Foreign<'a> {
+impl<'a> ForeignHash<'a> {
     /// Parses a hash. Returns `None` if it is of an unsupported kind, malformed, or too expensive.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
-        let (scheme, rest) = scheme(text);
+        let (scheme, rest) = split_scheme(text);
         let parts: Vec<&str> = rest.split('$').collect();
         match (scheme.as_str(), parts.as_slice()) {
-            ("" | "CRYPT" | "BCRYPT", ["", "2a" | "2b" | "2y", cost, both]) if both.len() == 53 => Some(Self::Bcrypt {
+            ("" | "CRYPT" | "BCRYPT", ["", "2a" | "2b" | "2y", cost, combined]) if combined.len() == 53 => Some(Self::Bcrypt {
                 cost: cost.parse().ok().filter(|cost| (4..=MAX_BCRYPT_COST).contains(cost))?,
-                salt: BCRYPT_BASE64.decode(both.get(..22)?).ok()?.try_into().ok()?,
-                hash: BCRYPT_BASE64.decode(both.get(22..)?).ok().filter(|hash| hash.len() == 23)?,
+                salt: BCRYPT_BASE64.decode(combined.get(..22)?).ok()?.try_into().ok()?,
+                hash: BCRYPT_BASE64.decode(combined.get(22..)?).ok().filter(|hash| hash.len() == 23)?,
             }),
             ("" | "CRYPT", ["", kind @ ("5" | "6"), middle @ .., hash]) => {
                 let rounds = match middle {
@@ -80,16 +80,16 @@ impl<'a> Foreign<'a> {
                     .then_some(Self::ShaCrypt(rest))
             }
             ("", ["", name, iterations, salt, hash]) => {
-                Self::pbkdf2(&name.to_ascii_uppercase(), iterations.trim_start_matches("i="), salt, hash)
+                Self::parse_pbkdf2(&name.to_ascii_uppercase(), iterations.trim_start_matches("i="), salt, hash)
             }
-            (name, [iterations, salt, hash]) => Self::pbkdf2(name, iterations, salt, hash),
-            (name, [both]) => Self::digest(name, both),
+            (name, [iterations, salt, hash]) => Self::parse_pbkdf2(name, iterations, salt, hash),
+            (name, [combined]) => Self::parse_digest(name, combined),
             _ => None,
         }
     }
 
-    fn pbkdf2(name: &str, iterations: &str, salt: &str, hash: &str) -> Option<Self> {
-        let (algorithm, most) = match name {
+    fn parse_pbkdf2(name: &str, iterations: &str, salt: &str, hash: &str) -> Option<Self> {
+        let (algorithm, max_iterations) = match name {
             "PBKDF2" | "PBKDF2-SHA1" => (pbkdf2::PBKDF2_HMAC_SHA1, MAX_ITERATIONS),
             "PBKDF2-SHA256" => (pbkdf2::PBKDF2_HMAC_SHA256, MAX_ITERATIONS),
             "PBKDF2-SHA512" => (pbkdf2::PBKDF2_HMAC_SHA512, MAX_SHA512_ITERATIONS),
@@ -97,13 +97,13 @@ impl<'a> Foreign<'a> {
         };
         // OpenLDAP writes a dot for the plus sign.
         let bytes = |text: &str| BASE64.decode(text.replace('.', "+")).ok();
-        let mut hash = bytes(hash).filter(|hash| hash.len() >= COMPARED.0)?;
-        hash.truncate(COMPARED.1);
-        let iterations = iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= most)?;
+        let mut hash = bytes(hash).filter(|hash| hash.len() >= COMPARED_BYTES.0)?;
+        hash.truncate(COMPARED_BYTES.1);
+        let iterations = iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= max_iterations)?;
         Some(Self::Pbkdf2 { algorithm, iterations, salt: bytes(salt)?, hash })
     }
 
-    fn digest(name: &str, both: &str) -> Option<Self> {
+    fn parse_digest(name: &str, combined: &str) -> Option<Self> {
         let algorithm = match name {
             "MD5" | "SMD5" => None,
             "SHA" | "SSHA" => Some(&digest::SHA1_FOR_LEGACY_USE_ONLY),
@@ -112,23 +112,23 @@ impl<'a> Foreign<'a> {
             "SHA512" | "SSHA512" => Some(&digest::SHA512),
             _ => return None,
         };
-        let both = BASE64.decode(both).ok()?;
-        let (hash, salt) = both.split_at_checked(algorithm.map_or(16, digest::Algorithm::output_len))?;
+        let combined = BASE64.decode(combined).ok()?;
+        let (hash, salt) = combined.split_at_checked(algorithm.map_or(16, digest::Algorithm::output_len))?;
         Some(Self::Digest { algorithm, salt: salt.to_vec(), hash: hash.to_vec() })
     }
 
     /// Returns whether verification is so fast that the response time would reveal that the account exists.
-    pub(super) const fn is_quick(&self) -> bool {
+    pub(super) const fn is_fast(&self) -> bool {
         matches!(self, Self::Digest { .. } | Self::ShaCrypt(_))
     }
 
     /// Returns whether this is the hash of the password, exactly as it was typed.
-    pub(super) fn is_of(&self, password: &[u8]) -> bool {
+    pub(super) fn verify(&self, password: &[u8]) -> bool {
         match self {
             Self::Bcrypt { cost, salt, hash } => {
-                let ended = Zeroizing::new(password.iter().copied().chain([0]).take(BCRYPT_BYTES).collect::<Vec<u8>>());
-                let [made @ .., _] = bcrypt::bcrypt(*cost, *salt, &ended);
-                made.ct_eq(hash).into()
+                let terminated = Zeroizing::new(password.iter().copied().chain([0]).take(BCRYPT_BYTES).collect::<Vec<u8>>());
+                let [computed @ .., _] = bcrypt::bcrypt(*cost, *salt, &terminated);
+                computed.ct_eq(hash).into()
             }
             Self::Pbkdf2 { algorithm, iterations, salt, hash } => {
                 pbkdf2::verify(*algorithm, *iterations, salt, password, hash).is_ok()
@@ -149,10 +149,10 @@ impl<'a> Foreign<'a> {
 mod tests {
     use proptest::prelude::*;
 
-    use crate::password::{PasswordHash, Verified, verify};
+    use crate::password::{PasswordHash, PasswordVerification, verify};
 
     /// Hashes of `pässword`, created by libxcrypt and Python's hashlib.
-    const MADE_ELSEWHERE: &[&str] = &[
+    const FOREIGN_HASHES: &[&str] = &[
         "$2a$04$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG",
         "{CRYPT}$5$saltsalt$rQBvFGQx3u6doxkk7cvWbhhnhS2qa1.FI.tt6NGFH66",
         "{crypt}$6$rounds=1000$saltsalt$GRg0cJEHso4LJZYmvs6cl1YziCrkl3pvdLeF58R.fERGV/fOgD8w6F4Ljko0wttVnHPN.v.Sy4JUmYierjxw6/",
@@ -166,22 +166,22 @@ mod tests {
     ];
 
     #[test]
-    fn hashes_of_other_servers_take_their_password_and_are_renewed() {
-        for text in MADE_ELSEWHERE {
+    fn foreign_hashes_verify_their_password_and_need_a_rehash() {
+        for text in FOREIGN_HASHES {
             let hash = PasswordHash::parse(text).unwrap();
-            assert_eq!(verify(&hash, "pässword"), Verified { ok: true, needs_rehash: true }, "{text}");
+            assert_eq!(verify(&hash, "pässword"), PasswordVerification { ok: true, needs_rehash: true }, "{text}");
             assert!(!verify(&hash, "password").ok, "{text}");
         }
     }
 
     #[test]
-    fn keycloaks_dearest_default_is_taken_and_nothing_dearer() {
-        let of = |kind: &str, iterations: u32| format!("${kind}$i={iterations}$c2FsdA${}", "A".repeat(86));
-        assert!(PasswordHash::parse(&of("pbkdf2-sha1", 1_300_000)).is_ok());
+    fn keycloaks_costliest_default_is_accepted_and_nothing_costlier() {
+        let build_hash = |kind: &str, iterations: u32| format!("${kind}$i={iterations}$c2FsdA${}", "A".repeat(86));
+        assert!(PasswordHash::parse(&build_hash("pbkdf2-sha1", 1_300_000)).is_ok());
         for bad in [
-            of("pbkdf2-sha1", 1_300_001),
-            of("pbkdf2-sha512", 600_001),
-            of("pbkdf2-sha256", 0),
+            build_hash("pbkdf2-sha1", 1_300_001),
+            build_hash("pbkdf2-sha512", 600_001),
+            build_hash("pbkdf2-sha256", 0),
             format!("$2a$14${}", ".".repeat(53)),
             format!("$6$rounds=700001$salt${}", ".".repeat(86)),
             "$pbkdf2-sha256$i=1$c2FsdA$".to_owned(),
@@ -196,8 +196,8 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_text_panics(text in "(\\{SSHA\\}|\\{CRYPT\\}|\\$2a\\$04\\$|\\$6\\$)[ä$./A-Z]{0,90}") {
-            let _ = super::Foreign::parse(&text).map(|hash| hash.is_of(b""));
+        fn parsing_never_panics(text in "(\\{SSHA\\}|\\{CRYPT\\}|\\$2a\\$04\\$|\\$6\\$)[ä$./A-Z]{0,90}") {
+            let _ = super::ForeignHash::parse(&text).map(|hash| hash.verify(b""));
         }
     }
 }

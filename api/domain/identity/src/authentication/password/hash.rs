@@ -6,8 +6,8 @@ use subtle::ConstantTimeEq;
 use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
-use super::foreign::{self, Foreign};
-use super::policy::PasswordFault;
+use super::foreign::{self, ForeignHash};
+use super::policy::PasswordError;
 
 /// Maximum length of a password in bytes. A longer password is rejected before it is hashed, never truncated.
 pub const MAX_PASSWORD_BYTES: usize = 1024;
@@ -19,7 +19,7 @@ const MAX_PASSES: u32 = 10;
 const MAX_LANES: u32 = 4;
 /// The hash that is verified when there is no real one, with the cost of [`HashParams::default`]. No password is known
 /// to match it.
-const DUMMY: &str =
+const DUMMY_HASH: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$d29hZC1uby1zdWNoLXVzZXI$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// The cost parameters of a hash.
@@ -43,7 +43,7 @@ impl Default for HashParams {
 /// The input is not a hash that Woad can verify. The error does not echo it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the password hash is of an unsupported kind, or too expensive to verify at sign-in")]
-pub struct InvalidHash;
+pub struct InvalidHashError;
 
 /// A password hash in the PHC string format, or in another server's format. `Debug` does not reveal it.
 #[derive(Clone, PartialEq, Eq)]
@@ -60,20 +60,20 @@ impl PasswordHash {
     ///
     /// # Errors
     /// When the input is not a supported hash, or costs more than a sign-in may.
-    pub fn parse(text: &str) -> Result<Self, InvalidHash> {
-        if Foreign::parse(text).is_some() {
+    pub fn parse(text: &str) -> Result<Self, InvalidHashError> {
+        if ForeignHash::parse(text).is_some() {
             return Ok(Self(Zeroizing::new(text.to_owned())));
         }
-        let phc = match foreign::scheme(text) {
+        let phc = match foreign::split_scheme(text) {
             (scheme, rest) if scheme == "ARGON2" => rest,
             _ => text,
         };
-        let parsed = phc::PasswordHash::new(phc).map_err(|_| InvalidHash)?;
-        Algorithm::try_from(parsed.algorithm.as_str()).map_err(|_| InvalidHash)?;
-        let params = argon2::Params::try_from(&parsed).map_err(|_| InvalidHash)?;
-        let cheap = params.m_cost() <= MAX_MEMORY_KIB && params.t_cost() <= MAX_PASSES && params.p_cost() <= MAX_LANES;
-        let whole = parsed.salt.is_some() && parsed.hash.is_some();
-        if cheap && whole { Ok(Self(Zeroizing::new(phc.to_owned()))) } else { Err(InvalidHash) }
+        let parsed = phc::PasswordHash::new(phc).map_err(|_| InvalidHashError)?;
+        Algorithm::try_from(parsed.algorithm.as_str()).map_err(|_| InvalidHashError)?;
+        let params = argon2::Params::try_from(&parsed).map_err(|_| InvalidHashError)?;
+        let is_affordable = params.m_cost() <= MAX_MEMORY_KIB && params.t_cost() <= MAX_PASSES && params.p_cost() <= MAX_LANES;
+        let is_complete = parsed.salt.is_some() && parsed.hash.is_some();
+        if is_affordable && is_complete { Ok(Self(Zeroizing::new(phc.to_owned()))) } else { Err(InvalidHashError) }
     }
 
     /// Returns the hash as text, for sealing.
@@ -83,24 +83,24 @@ impl PasswordHash {
 
     /// Returns whether the hash is of a kind that only other servers create.
     pub(crate) fn is_foreign(&self) -> bool {
-        Foreign::parse(&self.0).is_some()
+        ForeignHash::parse(&self.0).is_some()
     }
 
     /// Returns whether the hash is weaker than one with [`HashParams::default`].
     fn is_weak(&self) -> bool {
         let Ok(parsed) = phc::PasswordHash::new(&self.0) else { return true };
         let Ok(params) = argon2::Params::try_from(&parsed) else { return true };
-        let wanted = HashParams::default();
+        let required = HashParams::default();
         parsed.algorithm.as_str() != Algorithm::Argon2id.as_str()
             || parsed.version != Some(Version::V0x13.into())
-            || params.m_cost() < wanted.memory_kib
-            || params.t_cost() < wanted.passes
+            || params.m_cost() < required.memory_kib
+            || params.t_cost() < required.passes
     }
 }
 
 /// The result of verifying a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Verified {
+pub struct PasswordVerification {
     /// Whether the password matches.
     pub ok: bool,
     /// Whether the password matches and its hash is weaker than the current default.
@@ -112,13 +112,13 @@ pub struct Verified {
 /// them on their keyboards.
 ///
 /// # Errors
-/// [`PasswordFault::TooLong`], [`PasswordFault::Character`].
-pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordFault> {
+/// [`PasswordError::TooLong`], [`PasswordError::InvalidCharacter`].
+pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordError> {
     if password.len() > MAX_PASSWORD_BYTES {
-        return Err(PasswordFault::TooLong);
+        return Err(PasswordError::TooLong);
     }
     if password.chars().any(|c| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}')) {
-        return Err(PasswordFault::Character);
+        return Err(PasswordError::InvalidCharacter);
     }
     let spaced = password.chars().map(|c| if c.is_whitespace() { ' ' } else { c });
     Ok(Zeroizing::new(spaced.nfc().collect()))
@@ -133,16 +133,16 @@ pub fn is_same(one: &str, other: &str) -> bool {
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.
 ///
 /// # Errors
-/// [`PasswordFault::TooLong`] or [`PasswordFault::Character`]; [`PasswordFault::NotHashed`] if the memory cannot be
+/// [`PasswordError::TooLong`] or [`PasswordError::InvalidCharacter`]; [`PasswordError::HashingFailed`] if the memory cannot be
 /// allocated.
 pub fn hash_in(
     memory: &mut HashMemory,
     params: HashParams,
     salt: [u8; 16],
     password: &str,
-) -> Result<PasswordHash, PasswordFault> {
+) -> Result<PasswordHash, PasswordError> {
     let prepared = prepare(password)?;
-    let mut made = || {
+    let mut computed = || {
         let params = argon2::Params::new(params.memory_kib, params.passes, params.lanes, None).ok()?;
         let mut out = Zeroizing::new([0; argon2::Params::DEFAULT_OUTPUT_LEN]);
         let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params.clone());
@@ -156,42 +156,42 @@ pub fn hash_in(
         };
         Some(PasswordHash(Zeroizing::new(hash.to_string())))
     };
-    made().ok_or(PasswordFault::NotHashed)
+    computed().ok_or(PasswordError::HashingFailed)
 }
 
 /// Verifies `password` against the hash. Takes as long as [`hash_in`], except that a password which no user can have is
 /// rejected immediately, regardless of the hash.
 #[must_use]
-pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -> Verified {
+pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -> PasswordVerification {
     let ok = prepare(password).is_ok_and(|prepared| {
         // Other servers hash the password as it was typed, without normalisation.
-        if let Some(foreign) = Foreign::parse(&hash.0) {
-            if foreign.is_quick() {
-                compares(memory, &dummy(), prepared.as_bytes());
+        if let Some(foreign) = ForeignHash::parse(&hash.0) {
+            if foreign.is_fast() {
+                verify_argon2(memory, &dummy_hash(), prepared.as_bytes());
             }
-            return foreign.is_of(password.as_bytes());
+            return foreign.verify(password.as_bytes());
         }
-        let mut is = |password: &str| compares(memory, hash, password.as_bytes()).unwrap_or(false);
-        is(&prepared) || (*prepared != password && hash.is_weak() && is(password))
+        let mut is_match = |password: &str| verify_argon2(memory, hash, password.as_bytes()).unwrap_or(false);
+        is_match(&prepared) || (*prepared != password && hash.is_weak() && is_match(password))
     });
-    Verified { ok, needs_rehash: ok && hash.is_weak() }
+    PasswordVerification { ok, needs_rehash: ok && hash.is_weak() }
 }
 
 /// Like [`hash_in`], but allocates its own memory. Meant for occasional use.
 ///
 /// # Errors
 /// See [`hash_in`].
-pub fn hash(params: HashParams, salt: [u8; 16], password: &str) -> Result<PasswordHash, PasswordFault> {
+pub fn hash(params: HashParams, salt: [u8; 16], password: &str) -> Result<PasswordHash, PasswordError> {
     hash_in(&mut HashMemory::default(), params, salt, password)
 }
 
 /// Like [`verify_in`], but allocates its own memory.
 #[must_use]
-pub fn verify(hash: &PasswordHash, password: &str) -> Verified {
+pub fn verify(hash: &PasswordHash, password: &str) -> PasswordVerification {
     verify_in(&mut HashMemory::default(), hash, password)
 }
 
-fn compares(memory: &mut HashMemory, hash: &PasswordHash, password: &[u8]) -> Option<bool> {
+fn verify_argon2(memory: &mut HashMemory, hash: &PasswordHash, password: &[u8]) -> Option<bool> {
     let parsed = phc::PasswordHash::new(&hash.0).ok()?;
     let (salt, expected) = (parsed.salt?, parsed.hash?);
     let algorithm = Algorithm::try_from(parsed.algorithm.as_str()).ok()?;
@@ -217,25 +217,25 @@ impl std::fmt::Debug for HashMemory {
 impl HashMemory {
     /// Computes a hash into `out`. Returns `None` if the memory cannot be allocated, or if argon2 rejects the inputs.
     fn compute(&mut self, argon2: &Argon2<'_>, password: &[u8], salt: &[u8], out: &mut [u8]) -> Option<()> {
-        let wanted = argon2.params().block_count();
-        let missing = wanted.saturating_sub(self.0.len());
+        let required = argon2.params().block_count();
+        let missing = required.saturating_sub(self.0.len());
         self.0.try_reserve_exact(missing).ok()?;
-        self.0.resize(wanted.max(self.0.len()), Block::new());
-        let done = argon2.hash_password_into_with_memory(password, salt, out, self.0.get_mut(..wanted)?);
-        let kept = usize::try_from(HashParams::default().memory_kib).unwrap_or(usize::MAX);
-        if wanted > kept {
+        self.0.resize(required.max(self.0.len()), Block::new());
+        let result = argon2.hash_password_into_with_memory(password, salt, out, self.0.get_mut(..required)?);
+        let max_kept = usize::try_from(HashParams::default().memory_kib).unwrap_or(usize::MAX);
+        if required > max_kept {
             // Free the memory after a hash with higher costs, such as an imported one.
             self.0 = Vec::new();
         }
-        done.ok()
+        result.ok()
     }
 }
 
 /// Returns a hash that no password matches. Use it when there is no user, no password, or a user who may not sign in,
 /// so that verification takes the same time.
 #[must_use]
-pub fn dummy() -> PasswordHash {
-    PasswordHash(Zeroizing::new(DUMMY.to_owned()))
+pub fn dummy_hash() -> PasswordHash {
+    PasswordHash(Zeroizing::new(DUMMY_HASH.to_owned()))
 }
 
 #[cfg(test)]
@@ -247,76 +247,76 @@ mod tests {
     /// The cheapest possible parameters, for tests.
     const CHEAP: HashParams = HashParams { memory_kib: 8, passes: 1, lanes: 1 };
 
-    fn hashed(password: &str) -> PasswordHash {
+    fn cheap_hash(password: &str) -> PasswordHash {
         hash(CHEAP, [7; 16], password).unwrap()
     }
 
     #[test]
-    fn a_hash_says_how_it_was_made() {
+    fn hash_encodes_its_parameters() {
         let hash = hash(HashParams::default(), [7; 16], "correct horse").unwrap();
         assert!(hash.reveal().starts_with("$argon2id$v=19$m=19456,t=2,p=1$BwcHBwcHBwcHBwcHBwcHBw$"));
-        assert_eq!(verify(&hash, "correct horse"), Verified { ok: true, needs_rehash: false });
-        assert_eq!(verify(&hash, "correct horsf"), Verified { ok: false, needs_rehash: false });
+        assert_eq!(verify(&hash, "correct horse"), PasswordVerification { ok: true, needs_rehash: false });
+        assert_eq!(verify(&hash, "correct horsf"), PasswordVerification { ok: false, needs_rehash: false });
         assert_eq!(format!("{hash:?}"), "PasswordHash");
     }
 
     #[test]
-    fn memory_of_earlier_hashes_changes_nothing() {
+    fn reused_memory_does_not_affect_the_hash() {
         let mut memory = HashMemory::default();
         let costs = [(64, 2, 1), (8, 1, 1), (32, 3, 2), (64, 2, 1), (20 * 1024, 1, 1), (8, 1, 1)];
         for (memory_kib, passes, lanes) in costs {
             let params = HashParams { memory_kib, passes, lanes };
-            let made = hash_in(&mut memory, params, [7; 16], "correct horse").unwrap();
-            assert_eq!(made, hash(params, [7; 16], "correct horse").unwrap());
+            let computed = hash_in(&mut memory, params, [7; 16], "correct horse").unwrap();
+            assert_eq!(computed, hash(params, [7; 16], "correct horse").unwrap());
             // The argon2 crate's own verification agrees.
-            let parsed = phc::PasswordHash::new(made.reveal()).unwrap();
+            let parsed = phc::PasswordHash::new(computed.reveal()).unwrap();
             argon2::PasswordVerifier::verify_password(&Argon2::default(), b"correct horse", &parsed).unwrap();
-            assert!(verify_in(&mut memory, &made, "correct horse").ok);
-            assert!(!verify_in(&mut memory, &made, "correct horsf").ok);
+            assert!(verify_in(&mut memory, &computed, "correct horse").ok);
+            assert!(!verify_in(&mut memory, &computed, "correct horsf").ok);
         }
         assert!(memory.0.len() <= 19 * 1024);
     }
 
     #[test]
-    fn weaker_hashes_are_made_again() {
-        assert_eq!(verify(&hashed("correct horse"), "correct horse"), Verified { ok: true, needs_rehash: true });
-        assert_eq!(verify(&hashed("correct horse"), "wrong"), Verified { ok: false, needs_rehash: false });
+    fn weaker_hashes_need_a_rehash() {
+        assert_eq!(verify(&cheap_hash("correct horse"), "correct horse"), PasswordVerification { ok: true, needs_rehash: true });
+        assert_eq!(verify(&cheap_hash("correct horse"), "wrong"), PasswordVerification { ok: false, needs_rehash: false });
     }
 
     #[test]
-    fn nothing_is_cut_off() {
+    fn long_passwords_are_not_truncated() {
         // bcrypt would stop at 72 bytes.
         let long = "x".repeat(72);
-        assert!(!verify(&hashed(&format!("{long}1")), &format!("{long}2")).ok);
+        assert!(!verify(&cheap_hash(&format!("{long}1")), &format!("{long}2")).ok);
         let longest = "x".repeat(MAX_PASSWORD_BYTES);
-        assert!(verify(&hashed(&longest), &longest).ok);
+        assert!(verify(&cheap_hash(&longest), &longest).ok);
         let longer = "x".repeat(MAX_PASSWORD_BYTES + 1);
-        assert_eq!(hash(CHEAP, [7; 16], &longer), Err(PasswordFault::TooLong));
-        assert!(!verify(&hashed(&longest), &longer).ok);
+        assert_eq!(hash(CHEAP, [7; 16], &longer), Err(PasswordError::TooLong));
+        assert!(!verify(&cheap_hash(&longest), &longer).ok);
     }
 
     #[test]
-    fn one_password_typed_on_two_keyboards_is_one_password() {
+    fn equivalent_unicode_forms_are_the_same_password() {
         for (one, other) in [("caf\u{e9} au lait", "cafe\u{301} au lait"), ("a b c d e", "a\u{a0}b\u{3000}c d e")] {
-            assert!(verify(&hashed(one), other).ok, "{one}");
+            assert!(verify(&cheap_hash(one), other).ok, "{one}");
         }
         for (one, other) in [("Password", "password"), ("ａbcdefgh", "abcdefgh"), ("a b", "a  b"), ("🫠🤔", "🫠")]
         {
-            assert!(!verify(&hashed(one), other).ok, "{one}");
+            assert!(!verify(&cheap_hash(one), other).ok, "{one}");
         }
-        assert_eq!(hash(CHEAP, [7; 16], "a\0b"), Err(PasswordFault::Character));
+        assert_eq!(hash(CHEAP, [7; 16], "a\0b"), Err(PasswordError::InvalidCharacter));
     }
 
     #[test]
-    fn the_dummy_costs_what_a_hash_costs_and_is_nobodys() {
-        let dummy = PasswordHash::parse(dummy().reveal()).unwrap();
+    fn dummy_hash_has_the_default_cost_and_matches_no_password() {
+        let dummy = PasswordHash::parse(dummy_hash().reveal()).unwrap();
         assert!(!dummy.is_weak());
         assert!(!verify(&dummy, "").ok);
     }
 
     #[test]
-    fn argon2_from_elsewhere_is_not_too_dear() {
-        let good = hashed("x").reveal().to_owned();
+    fn imported_argon2_cost_is_limited() {
+        let good = cheap_hash("x").reveal().to_owned();
         assert!(PasswordHash::parse(&good).is_ok());
         assert!(PasswordHash::parse(&good.replace("argon2id", "argon2i")).is_ok());
         for bad in [
@@ -327,14 +327,14 @@ mod tests {
             &good.replace("p=1", "p=5"),
             &good.replace("argon2id", "scrypt"),
         ] {
-            assert_eq!(PasswordHash::parse(bad), Err(InvalidHash), "{bad}");
+            assert_eq!(PasswordHash::parse(bad), Err(InvalidHashError), "{bad}");
         }
     }
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(64))]
         #[test]
-        fn a_password_is_its_own_and_no_other(one in ".{0,40}", other in ".{0,40}") {
+        fn hash_matches_only_its_own_password(one in ".{0,40}", other in ".{0,40}") {
             if let Ok(hash) = hash(CHEAP, [7; 16], &one) {
                 prop_assert!(verify(&hash, &one).ok);
                 let same = prepare(&other).is_ok_and(|other| *other == *prepare(&one).unwrap());

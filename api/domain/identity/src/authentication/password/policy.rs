@@ -2,9 +2,9 @@
 
 use super::block_list;
 use super::hash::prepare;
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::realm::Realm;
-use crate::realm::limits::pattern;
+use crate::realm::limits::compile_pattern;
 use crate::text::fold;
 use crate::user::User;
 
@@ -12,11 +12,11 @@ use crate::user::User;
 /// password that contains it.
 const BYTE_ORDER_MARK: char = '\u{feff}';
 /// Names with fewer letters than this may be the basis of a password: `al` says little about the user.
-const MIN_PERSONAL: usize = 3;
+const MIN_PERSONAL_LETTERS: usize = 3;
 
 /// The reason why a password was rejected. It never contains the password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PasswordFault {
+pub enum PasswordError {
     /// The password has fewer characters than the realm requires.
     #[error("the password is shorter than {0} characters")]
     TooShort(u32),
@@ -25,97 +25,97 @@ pub enum PasswordFault {
     TooLong,
     /// The password contains a control character or a byte order mark.
     #[error("the password contains a control character or a byte order mark")]
-    Character,
+    InvalidCharacter,
     /// The password is one of the common ones that attackers try first.
     #[error("the password is too common")]
-    Common,
+    TooCommon,
     /// The password is the user's own name or email address.
     #[error("the password is based on the user's own name or email address")]
-    Personal,
+    BasedOnPersonalData,
     /// The password does not match the realm's pattern.
     #[error("the password does not match the organisation's password pattern")]
-    Pattern,
+    PatternMismatch,
     /// There was not enough memory to hash the password.
     #[error("the password could not be hashed")]
-    NotHashed,
+    HashingFailed,
 }
 
-impl Refusal for PasswordFault {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for PasswordError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotHashed => (Class::Unavailable, "unavailable"),
-            _ => (Class::Invalid, "password-refused"),
+            Self::HashingFailed => (ErrorClass::Unavailable, "unavailable"),
+            _ => (ErrorClass::Invalid, "password-refused"),
         }
     }
 }
 
-/// Checks a new password. `person` is the user's record as it will be when the password is set.
+/// Checks a new password. `user` is the user's record as it will be when the password is set.
 ///
 /// # Errors
-/// See [`PasswordFault`].
-pub fn check_policy(realm: &Realm, person: &User, password: &str) -> Result<(), PasswordFault> {
+/// See [`PasswordError`].
+pub fn check_policy(realm: &Realm, user: &User, password: &str) -> Result<(), PasswordError> {
     if password.contains(BYTE_ORDER_MARK) {
-        return Err(PasswordFault::Character);
+        return Err(PasswordError::InvalidCharacter);
     }
     let prepared = prepare(password)?;
     let characters = prepared.chars().count();
-    if usize::try_from(realm.password_min_length).is_ok_and(|least| characters < least) {
-        return Err(PasswordFault::TooShort(realm.password_min_length));
+    if usize::try_from(realm.password_min_length).is_ok_and(|min_length| characters < min_length) {
+        return Err(PasswordError::TooShort(realm.password_min_length));
     }
     let folded = fold::word(&prepared);
-    if block_list::holds(&folded) {
-        return Err(PasswordFault::Common);
+    if block_list::contains(&folded) {
+        return Err(PasswordError::TooCommon);
     }
-    if is_personal(person, &folded) {
-        return Err(PasswordFault::Personal);
+    if is_personal(user, &folded) {
+        return Err(PasswordError::BasedOnPersonalData);
     }
     if !realm.password_pattern.is_empty() {
         // A pattern that does not compile is rejected when it is set.
-        let matches = pattern(&realm.password_pattern).is_some_and(|pattern| pattern.is_match(&prepared));
-        return if matches { Ok(()) } else { Err(PasswordFault::Pattern) };
+        let matches = compile_pattern(&realm.password_pattern).is_some_and(|pattern| pattern.is_match(&prepared));
+        return if matches { Ok(()) } else { Err(PasswordError::PatternMismatch) };
     }
     Ok(())
 }
 
 /// Returns whether the password is a name or email address of the user, with only digits and symbols around it.
-fn is_personal(person: &User, folded: &str) -> bool {
-    let name = person.name.clone().unwrap_or_default();
-    let mut words = vec![person.user_name.clone(), person.display_name.clone(), person.nick_name.clone()];
-    words.extend([name.given.clone(), name.family.clone(), format!("{}{}", name.given, name.family)]);
-    words.extend([format!("{}{}", name.family, name.given), format!("{} {}", name.given, name.family)]);
-    for email in &person.emails {
-        words.extend(email.value.split('@').map(str::to_owned));
-        words.push(email.value.clone());
+fn is_personal(user: &User, folded: &str) -> bool {
+    let name = user.name.clone().unwrap_or_default();
+    let mut personal_values = vec![user.user_name.clone(), user.display_name.clone(), user.nick_name.clone()];
+    personal_values.extend([name.given.clone(), name.family.clone(), format!("{}{}", name.given, name.family)]);
+    personal_values.extend([format!("{}{}", name.family, name.given), format!("{} {}", name.given, name.family)]);
+    for email in &user.emails {
+        personal_values.extend(email.value.split('@').map(str::to_owned));
+        personal_values.push(email.value.clone());
     }
-    let core = letters_within(folded);
-    words.iter().map(|word| fold::word(word)).any(|word| {
+    let core = trim_non_letters(folded);
+    personal_values.iter().map(|word| fold::word(word)).any(|word| {
         word == folded || {
-            let word = letters_within(&word);
-            word.chars().count() >= MIN_PERSONAL && word == core
+            let word = trim_non_letters(&word);
+            word.chars().count() >= MIN_PERSONAL_LETTERS && word == core
         }
     })
 }
 
 /// Returns the text from its first letter to its last.
-fn letters_within(text: &str) -> &str {
+fn trim_non_letters(text: &str) -> &str {
     text.trim_matches(|c: char| !c.is_alphabetic())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::user::{Email, Name};
+    use crate::user::{Email, NameParts};
 
     fn alice() -> User {
         User {
             user_name: "alice".into(),
             emails: vec![Email { value: "al.liddell@example.org".into(), ..Email::default() }],
-            name: Some(Name { given: "Alice".into(), family: "Liddell".into(), ..Name::default() }),
+            name: Some(NameParts { given: "Alice".into(), family: "Liddell".into(), ..NameParts::default() }),
             ..User::default()
         }
     }
 
-    fn checked(realm: &Realm, password: &str) -> Result<(), PasswordFault> {
+    fn check_for_alice(realm: &Realm, password: &str) -> Result<(), PasswordError> {
         check_policy(realm, &alice(), password)
     }
 
@@ -127,48 +127,48 @@ mod tests {
     fn passwords_need_length_and_nothing_else() {
         for good in ["tea-pot at 5", "jabberwocky", "ｐaßwörter", "🫠🤔🐒🫠🤔🐒🫠🤔", &"x y".repeat(341)]
         {
-            assert_eq!(checked(&realm(), good), Ok(()), "{good}");
+            assert_eq!(check_for_alice(&realm(), good), Ok(()), "{good}");
         }
-        for (bad, why) in [
-            ("", PasswordFault::TooShort(8)),
-            ("1234567", PasswordFault::TooShort(8)),
-            ("ääääää\u{308}", PasswordFault::TooShort(8)),
-            (&"x".repeat(1025), PasswordFault::TooLong),
-            ("tea-pot\nat 5", PasswordFault::Character),
-            ("\u{feff}tea-pot at 5", PasswordFault::Character),
+        for (bad, reason) in [
+            ("", PasswordError::TooShort(8)),
+            ("1234567", PasswordError::TooShort(8)),
+            ("ääääää\u{308}", PasswordError::TooShort(8)),
+            (&"x".repeat(1025), PasswordError::TooLong),
+            ("tea-pot\nat 5", PasswordError::InvalidCharacter),
+            ("\u{feff}tea-pot at 5", PasswordError::InvalidCharacter),
         ] {
-            assert_eq!(checked(&realm(), bad), Err(why), "{bad:?}");
+            assert_eq!(check_for_alice(&realm(), bad), Err(reason), "{bad:?}");
         }
         let strict = Realm { password_min_length: 15, ..Realm::default() };
-        assert_eq!(checked(&strict, "fourteen chars"), Err(PasswordFault::TooShort(15)));
+        assert_eq!(check_for_alice(&strict, "fourteen chars"), Err(PasswordError::TooShort(15)));
     }
 
     #[test]
-    fn passwords_that_are_tried_first_are_refused_in_any_case_and_width() {
+    fn common_passwords_are_rejected_in_any_case_and_width() {
         for bad in ["password", "PassWord1", "12345678", "qwertyuiop", "ｐａｓｓｗｏｒｄ", "Iloveyou", "aaaaaaaa"]
         {
-            assert_eq!(checked(&realm(), bad), Err(PasswordFault::Common), "{bad}");
+            assert_eq!(check_for_alice(&realm(), bad), Err(PasswordError::TooCommon), "{bad}");
         }
     }
 
     #[test]
-    fn ones_own_name_is_no_password() {
+    fn own_name_is_rejected_as_a_password() {
         for bad in
             ["alice1984!", "AL.Liddell", "al.liddell@example.org", "Alice Liddell", "42liddellalice", "ａｌｉｃｅ!!!!!"]
         {
-            assert_eq!(checked(&realm(), bad), Err(PasswordFault::Personal), "{bad}");
+            assert_eq!(check_for_alice(&realm(), bad), Err(PasswordError::BasedOnPersonalData), "{bad}");
         }
-        assert_eq!(checked(&realm(), "alice in wonderland"), Ok(()));
+        assert_eq!(check_for_alice(&realm(), "alice in wonderland"), Ok(()));
         let nameless = User { nick_name: "al".into(), ..User::default() };
         assert_eq!(check_policy(&realm(), &nameless, "0000al0000al"), Ok(()));
     }
 
     #[test]
-    fn a_realm_may_want_a_form() {
+    fn realm_can_require_a_pattern() {
         let realm = Realm { password_pattern: ".*[0-9].*".into(), ..realm() };
-        assert_eq!(checked(&realm, "tea-pot at five"), Err(PasswordFault::Pattern));
-        assert_eq!(checked(&realm, "tea-pot at 5"), Ok(()));
+        assert_eq!(check_for_alice(&realm, "tea-pot at five"), Err(PasswordError::PatternMismatch));
+        assert_eq!(check_for_alice(&realm, "tea-pot at 5"), Ok(()));
         let anchored = Realm { password_pattern: "a|[a-z -]+".into(), ..realm };
-        assert_eq!(checked(&anchored, "tea-pot at 5"), Err(PasswordFault::Pattern), "the whole must match");
+        assert_eq!(check_for_alice(&anchored, "tea-pot at 5"), Err(PasswordError::PatternMismatch), "the whole must match");
     }
 }

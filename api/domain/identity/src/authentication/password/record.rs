@@ -1,6 +1,6 @@
 //! The stored record of a password: its hash, sealed.
 
-use raft_store_core::{Abort, Read, Revision, Sealed, Stored, Table, TableId, Tx};
+use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord, Table, TableId, Tx};
 
 use super::hash::PasswordHash;
 use crate::ids::{RealmId, UserId};
@@ -9,7 +9,7 @@ use crate::tables;
 /// The stored record of a password.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Password {
+pub struct PasswordRecord {
     /// The hash in the PHC string format, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub hash: Vec<u8>,
@@ -21,7 +21,7 @@ pub struct Password {
     pub temporary: bool,
 }
 
-impl std::fmt::Debug for Password {
+impl std::fmt::Debug for PasswordRecord {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Password").field("changed_ms", &self.changed_ms).finish_non_exhaustive()
     }
@@ -33,7 +33,7 @@ pub struct Passwords;
 
 impl Table for Passwords {
     type Key = (RealmId, UserId);
-    type Row = Password;
+    type Row = PasswordRecord;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::PASSWORDS;
@@ -44,16 +44,16 @@ impl Table for Passwords {
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
-pub(crate) fn stored(
+pub(crate) fn load_hash(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,
-) -> Result<Option<(PasswordHash, Revision)>, Abort> {
-    let at = (realm.clone(), user);
-    let Some(Stored { row, revision, .. }) = read.get::<Passwords>(&at)? else { return Ok(None) };
-    let plain = read.open::<Passwords>(&at, &Sealed(row.hash))?;
-    let text = std::str::from_utf8(&plain).map_err(|_| Abort::corrupt("password"))?;
-    let hash = PasswordHash::parse(text).map_err(|_| Abort::corrupt("password"))?;
+) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
+    let key = (realm.clone(), user);
+    let Some(StoredRecord { row, revision, .. }) = read.get::<Passwords>(&key)? else { return Ok(None) };
+    let plaintext = read.open::<Passwords>(&key, &SealedValue(row.hash))?;
+    let text = std::str::from_utf8(&plaintext).map_err(|_| AbortError::corrupt("password"))?;
+    let hash = PasswordHash::parse(text).map_err(|_| AbortError::corrupt("password"))?;
     Ok(Some((hash, revision)))
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn stored(
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, Abort> {
+pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     Ok(read.get::<Passwords>(&(realm.clone(), user))?.is_some_and(|stored| stored.row.temporary))
 }
 
@@ -69,15 +69,15 @@ pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> R
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
-pub fn temporary(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<PasswordHash>, Abort> {
-    let hash = if is_temporary(read, realm, user)? { stored(read, realm, user)? } else { None };
+pub fn load_temporary_hash(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<PasswordHash>, AbortError> {
+    let hash = if is_temporary(read, realm, user)? { load_hash(read, realm, user)? } else { None };
     Ok(hash.map(|(hash, _)| hash))
 }
 
 /// Stores a stronger hash of the same password, which revokes nothing. Does nothing if the user has no password.
-pub(crate) fn rehash(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, hash: &PasswordHash) -> Result<(), Abort> {
+pub(crate) fn rehash(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, hash: &PasswordHash) -> Result<(), AbortError> {
     match tx.get::<Passwords>(&(realm.clone(), user))? {
-        Some(stored) => write(tx, realm, user, hash, (stored.row.changed_ms, stored.row.temporary)),
+        Some(stored) => put_with(tx, realm, user, hash, (stored.row.changed_ms, stored.row.temporary)),
         None => Ok(()),
     }
 }
@@ -89,26 +89,26 @@ pub(crate) fn put(
     user: UserId,
     hash: &PasswordHash,
     changed_ms: u64,
-) -> Result<(), Abort> {
-    write(tx, realm, user, hash, (changed_ms, false))
+) -> Result<(), AbortError> {
+    put_with(tx, realm, user, hash, (changed_ms, false))
 }
 
 /// Like [`put`]. If `temporary` is `true`, the user must replace the password.
-pub(crate) fn write(
+pub(crate) fn put_with(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
     (changed_ms, temporary): (u64, bool),
-) -> Result<(), Abort> {
-    let at = (realm.clone(), user);
-    let Sealed(hash) = tx.seal::<Passwords>(&at, hash.reveal().as_bytes())?;
+) -> Result<(), AbortError> {
+    let key = (realm.clone(), user);
+    let SealedValue(hash) = tx.seal::<Passwords>(&key, hash.reveal().as_bytes())?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Passwords>(at, Password { hash, changed_ms, temporary })?;
+    let _ = tx.put::<Passwords>(key, PasswordRecord { hash, changed_ms, temporary })?;
     Ok(())
 }
 
 /// Removes the password of a user who is being deleted, and returns the number of rows removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, Abort> {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, AbortError> {
     Ok(usize::from(tx.delete::<Passwords>(&(realm.clone(), user))?))
 }

@@ -1,65 +1,65 @@
 //! Sets and removes passwords.
 
-use raft_store_core::{Abort, Level, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::first::{LocalPasswordError, forbidden_by};
+use super::source_restriction::{LocalPasswordError, find_forbidding_source};
 use super::hash::PasswordHash;
-use super::record::{Passwords, put, write};
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::record::{Passwords, put, put_with};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
 use crate::user;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// An error from setting a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SetPasswordError {
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The user's identity source allows no local password.
     #[error(transparent)]
-    Forbidden(#[from] LocalPasswordError),
+    LocalPasswordForbidden(#[from] LocalPasswordError),
     /// The upgrade is not finalised, and nodes of release 0.2 would accept a temporary password like any other.
     #[error("passwords can be temporary once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
-    TooEarly,
+    UpgradeNotFinalised,
 }
 
-impl Refusal for SetPasswordError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SetPasswordError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::Forbidden(error) => error.kind(),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::LocalPasswordForbidden(error) => error.kind(),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }
 }
 
 /// An error from removing a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoPassword {
+pub enum RemovePasswordError {
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The user has no password.
     #[error("the user has no password")]
-    None,
+    PasswordNotSet,
 }
 
-impl Refusal for NoPassword {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RemovePasswordError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::None => (Class::NotFound, "no-password"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::PasswordNotSet => (ErrorClass::NotFound, "no-password"),
         }
     }
 }
 
 /// Checks that the user exists and may have a password.
-fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<(), SetPasswordError>, Abort> {
-    let Some(user) = user::get(read, realm, user)? else { return Ok(Err(SetPasswordError::NoSuchUser)) };
-    Ok(if forbidden_by(read, &user)?.is_some() { Err(LocalPasswordError.into()) } else { Ok(()) })
+fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<(), SetPasswordError>, AbortError> {
+    let Some(user) = user::get(read, realm, user)? else { return Ok(Err(SetPasswordError::UserNotFound)) };
+    Ok(if find_forbidding_source(read, &user)?.is_some() { Err(LocalPasswordError.into()) } else { Ok(()) })
 }
 
 /// Sets a user's password. Revokes all of the user's sessions, refresh families and tokens, on every replica once this
@@ -73,10 +73,10 @@ pub fn set(
     user: UserId,
     hash: &PasswordHash,
     caller: &Caller,
-) -> Decided<(), SetPasswordError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
+) -> TxResult<(), SetPasswordError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if let Err(error) = check_user(tx, realm, user)? {
-        return refuse(error);
+        return reject(error);
     }
     change(tx, realm, user, hash, &allowed)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -92,18 +92,18 @@ pub fn set_temporary(
     user: UserId,
     hash: &PasswordHash,
     caller: &Caller,
-) -> Decided<(), SetPasswordError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
-    if tx.level() < Level::PEOPLE {
-        return refuse(SetPasswordError::TooEarly);
+) -> TxResult<(), SetPasswordError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
+    if tx.level() < ClusterLevel::RELEASE_0_3 {
+        return reject(SetPasswordError::UpgradeNotFinalised);
     }
     if let Err(error) = check_user(tx, realm, user)? {
-        return refuse(error);
+        return reject(error);
     }
     let now = tx.now().0;
-    write(tx, realm, user, hash, (now, true))?;
-    user::end_access(tx, &(realm.clone(), user))?;
-    allowed.record(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
+    put_with(tx, realm, user, hash, (now, true))?;
+    user::revoke_access(tx, &(realm.clone(), user))?;
+    allowed.record_event(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -113,27 +113,27 @@ pub(crate) fn change(
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
-    allowed: &Allowed<'_>,
-) -> Result<(), Abort> {
+    allowed: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
     put(tx, realm, user, hash, tx.now().0)?;
-    user::end_access(tx, &(realm.clone(), user))?;
-    allowed.record(tx, "user.set_password", &user.to_string(), Value::Null)
+    user::revoke_access(tx, &(realm.clone(), user))?;
+    allowed.record_event(tx, "user.set_password", &user.to_string(), Value::Null)
 }
 
 /// Removes a user's password, and revokes the same access as [`set`].
 ///
 /// # Errors
 /// Inner error: the user does not exist, or has no password.
-pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> Decided<(), NoPassword> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
+pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> TxResult<(), RemovePasswordError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(user))?;
     if user::get(tx, realm, user)?.is_none() {
-        return refuse(NoPassword::NoSuchUser);
+        return reject(RemovePasswordError::UserNotFound);
     }
-    let at = (realm.clone(), user);
-    if !tx.delete::<Passwords>(&at)? {
-        return refuse(NoPassword::None);
+    let key = (realm.clone(), user);
+    if !tx.delete::<Passwords>(&key)? {
+        return reject(RemovePasswordError::PasswordNotSet);
     }
-    user::end_access(tx, &at)?;
-    allowed.record(tx, "user.remove_password", &user.to_string(), Value::Null)?;
+    user::revoke_access(tx, &key)?;
+    allowed.record_event(tx, "user.remove_password", &user.to_string(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -5,25 +5,25 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::STEP_MS;
-use super::live::{LivePending, NoPending, look};
-use super::record::{PendingSignIn, Purpose, advance};
-use crate::access::{Allowed, Caller};
-use crate::continuation::{self, Kind};
-use crate::factor::{self, NewPasskey, NotAdded, RecoveryCodes, Seed, WithFirst};
-use crate::obstacle::Obstacle;
+use super::STEP_TIMEOUT_MS;
+use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
+use super::record::{PendingSignIn, SignInPurpose, advance};
+use crate::access::{WriteAccess, Caller};
+use crate::continuation::{self, ContinuationKind};
+use crate::factor::{self, NewPasskey, AddFactorError, RecoveryCodes, TotpSecret, FirstFactorOptions};
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::Amr;
 use crate::text::mailbox;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The factor that a user adds.
 #[derive(Clone, Copy)]
 pub enum NewFactor<'a> {
-    /// The authenticator app that has the secret from [`app_seed`], confirmed by one of its codes.
+    /// The authenticator app that has the secret from [`get_or_store_app_secret`], confirmed by one of its codes.
     App(&'a str),
     /// A passkey that was created for a [challenge](factor::challenge) of this sign-in.
     Passkey(&'a NewPasskey),
@@ -37,33 +37,33 @@ impl std::fmt::Debug for NewFactor<'_> {
 
 /// An error from the step that adds a factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum FactorNotAdded {
-    /// No sign-in is waiting for a new factor, or it [needs an email confirmation](waits_for_mail) first.
+pub enum AddFactorStepError {
+    /// No sign-in is waiting for a new factor, or it [needs an email confirmation](needs_email_confirmation) first.
     #[error(transparent)]
-    NoPending(#[from] NoPending),
+    InvalidSignIn(#[from] InvalidPendingSignInError),
     /// The factor could not be added.
     #[error(transparent)]
-    NotAdded(#[from] NotAdded),
+    AddFailed(#[from] AddFactorError),
 }
 
 /// Returns whether this sign-in may add a factor only after its user has opened the link with the secret from
-/// [`mail_secret`].
+/// [`create_email_secret`].
 ///
 /// # Errors
 /// When storage fails.
-pub fn waits_for_mail(read: &impl Read, realm: &Stored<Realms>, pending: &LivePending) -> Result<bool, Abort> {
-    let (person, record) = (&pending.user, &pending.record);
-    Ok(pending.missing == Some(Obstacle::FactorMissing)
-        && !record.mail_opened
-        && factor::first_takes_mail(&realm.row, person)
-        && factor::get(read, &realm.key, person.key.1)?.is_empty()
-        && factor::is_required(read, &realm.row, person)?)
+pub fn needs_email_confirmation(read: &impl Read, realm: &StoredRecord<Realms>, pending: &LivePendingSignIn) -> Result<bool, AbortError> {
+    let (user, record) = (&pending.user, &pending.record);
+    Ok(pending.required_action == Some(AccessBlocker::FactorMissing)
+        && !record.email_confirmed
+        && factor::first_factor_needs_email(&realm.row, user)
+        && factor::get(read, &realm.key, user.key.1)?.is_empty()
+        && factor::is_required(read, &realm.row, user)?)
 }
 
 /// Returns the sign-in with this token, if it may add a factor now.
-fn adding(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result<Option<LivePending>, Abort> {
-    Ok(match look(read, &realm.key, token)? {
-        Ok(pending) if pending.missing == Some(Obstacle::FactorMissing) && !waits_for_mail(read, realm, &pending)? => {
+fn find_ready_to_add(read: &impl Read, realm: &StoredRecord<Realms>, token: &TokenHash) -> Result<Option<LivePendingSignIn>, AbortError> {
+    Ok(match validate(read, &realm.key, token)? {
+        Ok(pending) if pending.required_action == Some(AccessBlocker::FactorMissing) && !needs_email_confirmation(read, realm, &pending)? => {
             Some(pending)
         }
         _ => None,
@@ -76,45 +76,45 @@ fn adding(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn mail_secret(
+pub fn create_email_secret(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     address: &str,
-) -> Result<String, Abort> {
-    let mut payload = TokenHash::of(token.as_bytes()).as_bytes().to_vec();
+) -> Result<String, AbortError> {
+    let mut payload = TokenHash::digest(token.as_bytes()).as_bytes().to_vec();
     // Nodes of release 0.3 reject a link that includes its mailbox.
-    if read.level() >= raft_store_core::Level::RELEASE_0_4 {
+    if read.level() >= raft_store_core::ClusterLevel::RELEASE_0_4 {
         payload.extend(mailbox::digest(address));
     }
-    continuation::write(read, &realm.key, Kind::FirstFactor, &payload)
+    continuation::sign(read, &realm.key, ContinuationKind::FirstFactor, &payload)
 }
 
 /// Records that the emailed link was opened. The sign-in continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: [`NoPending`], also when the link belongs to another sign-in.
-pub fn open_mail(
+/// Inner error: [`InvalidSignIn`], also when the link belongs to another sign-in.
+pub fn confirm_email(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     secret: &str,
     next: TokenHash,
-) -> Decided<(), NoPending> {
-    let opened = continuation::open(tx, &realm.key, Kind::FirstFactor, secret, Duration::from_millis(STEP_MS))?;
-    let browser = TokenHash::of(token.as_bytes());
-    let Some(sent_to) = opened.as_ref().and_then(|opened| opened.payload.strip_prefix(browser.as_bytes())) else {
-        return refuse(NoPending);
+) -> TxResult<(), InvalidPendingSignInError> {
+    let verified = continuation::verify(tx, &realm.key, ContinuationKind::FirstFactor, secret, Duration::from_millis(STEP_TIMEOUT_MS))?;
+    let browser = TokenHash::digest(token.as_bytes());
+    let Some(sent_to) = verified.as_ref().and_then(|verified| verified.payload.strip_prefix(browser.as_bytes())) else {
+        return reject(InvalidPendingSignInError);
     };
-    let has_mailbox = |pending: &LivePending| {
+    let has_mailbox = |pending: &LivePendingSignIn| {
         sent_to.is_empty() || pending.user.row.emails.iter().any(|email| mailbox::digest(&email.value) == sent_to)
     };
-    match look(tx, &realm.key, token)? {
-        Ok(pending) if has_mailbox(&pending) && waits_for_mail(tx, realm, &pending)? => {
-            advance(tx, &realm.key, (token, next), PendingSignIn { mail_opened: true, ..pending.record }, &[])?;
+    match validate(tx, &realm.key, token)? {
+        Ok(pending) if has_mailbox(&pending) && needs_email_confirmation(tx, realm, &pending)? => {
+            advance(tx, &realm.key, (token, next), PendingSignIn { email_confirmed: true, ..pending.record }, &[])?;
             Ok(TxDecision::Commit(Ok(())))
         }
-        _ => refuse(NoPending),
+        _ => reject(InvalidPendingSignInError),
     }
 }
 
@@ -122,14 +122,14 @@ pub fn open_mail(
 /// secret on every node, whatever codes are entered.
 ///
 /// # Errors
-/// Inner error: [`NoPending`].
-pub fn app_seed(tx: &mut Tx<'_>, realm: &Stored<Realms>, token: &TokenHash, fresh: &Seed) -> Decided<Seed, NoPending> {
-    let Some(pending) = adding(tx, realm, token)? else { return refuse(NoPending) };
-    let at = (realm.key.clone(), pending.user.key.1, *token);
-    if let Some(seed) = factor::new_seed(tx, &at)? {
-        return Ok(TxDecision::NoWrite(Ok(seed)));
+/// Inner error: [`InvalidSignIn`].
+pub fn get_or_store_app_secret(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, token: &TokenHash, fresh: &TotpSecret) -> TxResult<TotpSecret, InvalidPendingSignInError> {
+    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError) };
+    let key = (realm.key.clone(), pending.user.key.1, *token);
+    if let Some(secret) = factor::load_pending_secret(tx, &key)? {
+        return Ok(TxDecision::NoWrite(Ok(secret)));
     }
-    factor::begin_app(tx, at, fresh)?;
+    factor::store_pending_secret(tx, key, fresh)?;
     Ok(TxDecision::Commit(Ok(fresh.clone())))
 }
 
@@ -138,33 +138,33 @@ pub fn app_seed(tx: &mut Tx<'_>, realm: &Stored<Realms>, token: &TokenHash, fres
 /// hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: see [`FactorNotAdded`]. Nothing is written in that case.
+/// Inner error: see [`AddFactorStepError`]. Nothing is written in that case.
 pub fn add_factor(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (token, next): (&TokenHash, TokenHash),
     new: NewFactor<'_>,
     codes: &RecoveryCodes,
     caller: &Caller,
-) -> Decided<bool, FactorNotAdded> {
-    let Some(pending) = adding(tx, realm, token)? else { return refuse(NoPending.into()) };
+) -> TxResult<bool, AddFactorStepError> {
+    let Some(pending) = find_ready_to_add(tx, realm, token)? else { return reject(InvalidPendingSignInError.into()) };
     let (user, session) = (pending.user.key.1, TokenHash::from_stored(&pending.record.session));
     let caller = caller.as_user(user);
-    let allowed = Allowed::proven(&realm.key, &caller);
-    let first = WithFirst { codes: Some(codes), session: session.as_ref() };
+    let allowed = WriteAccess::from_verified_secret(&realm.key, &caller);
+    let options = FirstFactorOptions { recovery_codes: Some(codes), keep_session: session.as_ref() };
     let (added, method) = match new {
         NewFactor::App(code) => {
-            (factor::add_app(tx, &(realm.key.clone(), user, *token), code, first, &allowed)?, Amr::OneTimePassword)
+            (factor::add_app(tx, &(realm.key.clone(), user, *token), code, options, &allowed)?, Amr::OneTimePassword)
         }
-        NewFactor::Passkey(new) => (factor::add_passkey(tx, realm, (user, token), new, first, &allowed)?, Amr::Passkey),
+        NewFactor::Passkey(new) => (factor::add_passkey(tx, realm, (user, token), new, options, &allowed)?, Amr::Passkey),
     };
     let is_first = match added {
         Ok(is_first) => is_first,
-        Err(reason) => return refuse(reason.into()),
+        Err(reason) => return reject(reason.into()),
     };
     // An additional factor proves nothing new, and must not make an old sign-in look recent.
-    let proved = if Amr::are_two_factors(&pending.record.methods()?) { &[][..] } else { &[method] };
-    let record = PendingSignIn { purpose: Purpose::Session.stored(), ..pending.record };
-    advance(tx, &realm.key, (token, next), record, proved)?;
+    let methods = if Amr::is_multi_factor(&pending.record.methods()?) { &[][..] } else { &[method] };
+    let record = PendingSignIn { purpose: SignInPurpose::Session.stored(), ..pending.record };
+    advance(tx, &realm.key, (token, next), record, methods)?;
     Ok(TxDecision::Commit(Ok(is_first)))
 }

@@ -1,15 +1,15 @@
 //! The sign-in step in which a user replaces a temporary password.
 
-use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 
-use super::live::{LivePending, NoPending, look};
+use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 use super::record::advance;
-use crate::access::{Allowed, Caller};
+use crate::access::{WriteAccess, Caller};
 use crate::ids::RealmId;
-use crate::obstacle::Obstacle;
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
 use crate::password::{self, PasswordHash};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// A password that was chosen to replace a temporary one.
 #[derive(Clone, Debug)]
@@ -17,8 +17,8 @@ pub struct ChosenPassword {
     /// The hash of the new password. The caller has checked the password against the realm's policy.
     pub hash: PasswordHash,
     /// The revision of the temporary password that the new one was compared with and differs from, as returned by
-    /// [`temporary_password`].
-    pub instead_of: Revision,
+    /// [`load_temporary_password`].
+    pub replaces_revision: Revision,
 }
 
 /// Returns the hash and revision of the temporary password that a pending sign-in must replace, for comparison with the
@@ -26,9 +26,9 @@ pub struct ChosenPassword {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn temporary_password(read: &impl Read, pending: &LivePending) -> Result<Option<(PasswordHash, Revision)>, Abort> {
-    match pending.missing {
-        Some(Obstacle::TemporaryPassword) => password::stored(read, &pending.user.key.0, pending.user.key.1),
+pub fn load_temporary_password(read: &impl Read, pending: &LivePendingSignIn) -> Result<Option<(PasswordHash, Revision)>, AbortError> {
+    match pending.required_action {
+        Some(AccessBlocker::TemporaryPassword) => password::load_hash(read, &pending.user.key.0, pending.user.key.1),
         _ => Ok(None),
     }
 }
@@ -37,7 +37,7 @@ pub fn temporary_password(read: &impl Read, pending: &LivePending) -> Result<Opt
 /// `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: [`NoPending`], also when the temporary password has changed in the meantime. Nothing is written in that
+/// Inner error: [`InvalidPendingSignInError`], also when the temporary password has changed in the meantime. Nothing is written in that
 /// case.
 pub fn choose_password(
     tx: &mut Tx<'_>,
@@ -46,18 +46,18 @@ pub fn choose_password(
     chosen: &ChosenPassword,
     next: TokenHash,
     caller: &Caller,
-) -> Decided<(), NoPending> {
-    let pending = match look(tx, realm, token)? {
+) -> TxResult<(), InvalidPendingSignInError> {
+    let pending = match validate(tx, realm, token)? {
         Ok(pending) => pending,
-        Err(none) => return refuse(none),
+        Err(error) => return reject(error),
     };
-    match temporary_password(tx, &pending)? {
-        Some((_, revision)) if revision == chosen.instead_of => {}
-        _ => return refuse(NoPending),
+    match load_temporary_password(tx, &pending)? {
+        Some((_, revision)) if revision == chosen.replaces_revision => {}
+        _ => return reject(InvalidPendingSignInError),
     }
     let user = pending.user.key.1;
     let caller = caller.as_user(user);
-    password::change(tx, realm, user, &chosen.hash, &Allowed::proven(realm, &caller))?;
+    password::change(tx, realm, user, &chosen.hash, &WriteAccess::from_verified_secret(realm, &caller))?;
     advance(tx, realm, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,33 +1,33 @@
 //! The sign-in step in which a user fills in profile fields that the realm has started to require.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::live::{LivePending, NoPending, look};
+use super::validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
 use super::record::advance;
 use crate::access::Caller;
-use crate::obstacle::Obstacle;
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
 use crate::realm::{self, ProfileField, ProfileFields, Realms};
-use crate::user::{self, InvalidUser, Provenance, UserPatch};
-use crate::{Decided, refuse};
+use crate::user::{self, InvalidUserError, Provenance, UserPatch};
+use crate::{TxResult, reject};
 
 /// An error from the step that completes the profile.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ProfileNotComplete {
+pub enum CompleteProfileError {
     /// The sign-in is waiting for another action, or is no longer valid.
     #[error(transparent)]
-    NoPending(#[from] NoPending),
+    InvalidSignIn(#[from] InvalidPendingSignInError),
     /// These fields are empty or invalid.
     #[error("{} fields are missing or invalid", .0.len())]
-    Fields(Vec<(ProfileField, Option<InvalidUser>)>),
+    InvalidFields(Vec<(ProfileField, Option<InvalidUserError>)>),
 }
 
 /// Returns the fields that a pending sign-in is waiting for; empty if it is waiting for another action.
 ///
 /// # Errors
 /// When storage fails.
-pub fn missing_fields(read: &impl Read, pending: &LivePending) -> Result<Vec<ProfileField>, Abort> {
-    if pending.missing != Some(Obstacle::ProfileIncomplete) {
+pub fn missing_fields(read: &impl Read, pending: &LivePendingSignIn) -> Result<Vec<ProfileField>, AbortError> {
+    if pending.required_action != Some(AccessBlocker::ProfileIncomplete) {
         return Ok(Vec::new());
     }
     let realm = realm::get(read, &pending.user.key.0)?;
@@ -38,46 +38,46 @@ pub fn missing_fields(read: &impl Read, pending: &LivePending) -> Result<Vec<Pro
 /// `next`, the hash of a fresh token. `realm` must be read in the same transaction.
 ///
 /// # Errors
-/// Inner error: see [`ProfileNotComplete`]. Nothing is written in that case.
+/// Inner error: see [`CompleteProfileError`]. Nothing is written in that case.
 pub fn complete_profile(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     value: impl Fn(&ProfileField) -> String,
     next: TokenHash,
     caller: &Caller,
-) -> Decided<(), ProfileNotComplete> {
-    let pending = match look(tx, &realm.key, token)? {
+) -> TxResult<(), CompleteProfileError> {
+    let pending = match validate(tx, &realm.key, token)? {
         Ok(pending) => pending,
-        Err(none) => return refuse(none.into()),
+        Err(error) => return reject(error.into()),
     };
     let missing = missing_fields(tx, &pending)?;
     if missing.is_empty() {
-        return refuse(NoPending.into());
+        return reject(InvalidPendingSignInError.into());
     }
     let id = pending.user.key.1;
     // A patch replaces all attributes at once.
     let attributes = missing.iter().any(|field| field.attribute().is_some());
     let attributes = attributes.then(|| pending.user.row.attributes.clone());
     let mut patch = UserPatch { attributes, ..UserPatch::default() };
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     for field in missing {
         let value = value(&field);
         match ProfileFields::set(&field, &value, &mut patch) {
             Ok(()) if !value.trim().is_empty() => {}
-            Ok(()) => faults.push((field, None)),
-            Err(invalid) => faults.push((field, Some(invalid))),
+            Ok(()) => errors.push((field, None)),
+            Err(invalid) => errors.push((field, Some(invalid))),
         }
     }
-    if !faults.is_empty() {
-        return refuse(ProfileNotComplete::Fields(faults));
+    if !errors.is_empty() {
+        return reject(CompleteProfileError::InvalidFields(errors));
     }
     // An authenticated user may fill in the required fields, even in a realm where users cannot edit their own profile.
-    let caller = caller.as_user(id).entrusted();
-    let changed = user::update(tx, realm, id, &patch, None, Provenance::Themselves, &caller)?;
+    let caller = caller.as_user(id).elevated();
+    let changed = user::update(tx, realm, id, &patch, None, Provenance::SelfService, &caller)?;
     if changed.into_inner().is_err() {
         // Cannot happen: each value was validated, and none of them can conflict with another user's.
-        return refuse(NoPending.into());
+        return reject(InvalidPendingSignInError.into());
     }
     advance(tx, &realm.key, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))

@@ -1,40 +1,40 @@
 //! Turns a pending sign-in into a session.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::live::{NoPending, look};
+use super::validation::{InvalidPendingSignInError, validate};
 use super::record::PendingSignIns;
 use crate::access::Caller;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
-use crate::signin::{self, NewSession, Progress};
-use crate::{Decided, refuse, session};
+use crate::signin::{self, NewSession, SignInProgress};
+use crate::{TxResult, reject, session};
 
 /// Creates the session and consumes the pending sign-in if no action is required any more. Otherwise returns the
 /// required action and writes nothing. The session carries the authentication evidence of all steps. `realm` must be
 /// read in the same transaction.
 ///
 /// # Errors
-/// Inner error: [`NoPending`].
+/// Inner error: [`InvalidPendingSignInError`].
 pub fn finish(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     token: &TokenHash,
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Progress, NoPending> {
-    let pending = match look(tx, &realm.key, token)? {
+) -> TxResult<SignInProgress, InvalidPendingSignInError> {
+    let pending = match validate(tx, &realm.key, token)? {
         Ok(pending) => pending,
-        Err(none) => return refuse(none),
+        Err(error) => return reject(error),
     };
-    if let Some(missing) = pending.missing {
-        return Ok(TxDecision::NoWrite(Ok(Progress::Missing(missing))));
+    if let Some(required_action) = pending.required_action {
+        return Ok(TxDecision::NoWrite(Ok(SignInProgress::ActionRequired(required_action))));
     }
     tx.delete::<PendingSignIns>(&(realm.key.clone(), *token))?;
-    let signed_in = signin::resume(tx, realm, pending.user, (new, &pending.record.evidence), device, caller)?;
-    if let Some(there) = &pending.record.institute {
-        session::began_at(tx, &realm.key, &new.seed.hash, there)?;
+    let completed = signin::complete_pending(tx, realm, pending.user, (new, &pending.record.evidence), device, caller)?;
+    if let Some(idp_session) = &pending.record.institute {
+        session::set_idp_session(tx, &realm.key, &new.params.hash, idp_session)?;
     }
-    Ok(TxDecision::Commit(Ok(Progress::SignedIn(Box::new(signed_in)))))
+    Ok(TxDecision::Commit(Ok(SignInProgress::SignedIn(Box::new(completed)))))
 }

@@ -1,11 +1,11 @@
 //! Validates a pending sign-in, and determines its next required action.
 
-use raft_store_core::{Abort, Read, Revision, Stored};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
-use super::record::{PendingSignIn, PendingSignIns, Purpose};
-use crate::factor::{self, Factors};
+use super::record::{PendingSignIn, PendingSignIns, SignInPurpose};
+use crate::factor::{self, UserFactors};
 use crate::ids::RealmId;
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::opaque::TokenHash;
 use crate::realm::RealmNotBefore;
 use crate::restore;
@@ -15,25 +15,25 @@ use crate::user::{self, UserNotBefore, Users};
 /// The pending sign-in does not exist or is no longer valid. Callers cannot tell which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the sign-in is unknown, already complete or expired")]
-pub struct NoPending;
+pub struct InvalidPendingSignInError;
 
 /// A pending sign-in that is valid in the state from which it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LivePending {
+pub struct LivePendingSignIn {
     /// The user who is signing in.
-    pub user: Stored<Users>,
+    pub user: StoredRecord<Users>,
     /// The action that the user must complete next; `None` if they can get their session.
-    pub missing: Option<Obstacle>,
+    pub required_action: Option<AccessBlocker>,
     /// The stored record.
     pub record: PendingSignIn,
 }
 
-impl LivePending {
+impl LivePendingSignIn {
     /// Returns the user's second factors, so that they can be asked for one.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn factors(&self, read: &impl Read) -> Result<Factors, Abort> {
+    pub fn factors(&self, read: &impl Read) -> Result<UserFactors, AbortError> {
         factor::get(read, &self.user.key.0, self.user.key.1)
     }
 }
@@ -42,38 +42,38 @@ impl LivePending {
 /// transaction.
 ///
 /// # Errors
-/// Inner error: [`NoPending`]. Outer error: when storage fails.
-pub fn look(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Result<LivePending, NoPending>, Abort> {
-    let Some(Stored { row: record, revision, .. }) = read.get::<PendingSignIns>(&(realm.clone(), *token))? else {
-        return Ok(Err(NoPending));
+/// Inner error: [`InvalidPendingSignInError`]. Outer error: when storage fails.
+pub fn validate(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Result<LivePendingSignIn, InvalidPendingSignInError>, AbortError> {
+    let Some(StoredRecord { row: record, revision, .. }) = read.get::<PendingSignIns>(&(realm.clone(), *token))? else {
+        return Ok(Err(InvalidPendingSignInError));
     };
     let id = record.user()?;
-    if restore::is_of_past_life(read, revision)? {
-        return Ok(Err(NoPending));
+    if restore::is_pre_restore(read, revision)? {
+        return Ok(Err(InvalidPendingSignInError));
     }
     // A step that sets a password revokes all of the user's existing access, but not the sign-in that the step belongs
     // to.
-    let ended = |marker: Option<Revision>| marker.is_some_and(|at| revision < at);
-    if ended(read.marker::<RealmNotBefore>(realm)?) || ended(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
-        return Ok(Err(NoPending));
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| revision < at);
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?) || is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
+        return Ok(Err(InvalidPendingSignInError));
     }
-    let Some(user) = user::get(read, realm, id)? else { return Ok(Err(NoPending)) };
-    if obstacle::between(read, &user, Way::PendingSignIn)?.is_some() {
-        return Ok(Err(NoPending));
+    let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InvalidPendingSignInError)) };
+    if access_blocker::find(read, &user, AccessMethod::PendingSignIn)?.is_some() {
+        return Ok(Err(InvalidPendingSignInError));
     }
     if let Some(session) = TokenHash::from_stored(&record.session)
-        && session::live(read, realm, &session)?.is_err()
+        && session::validate(read, realm, &session)?.is_err()
     {
-        return Ok(Err(NoPending));
+        return Ok(Err(InvalidPendingSignInError));
     }
-    let proved = record.methods()?;
-    let wants_one = match record.purpose()? {
-        Purpose::Session => false,
-        Purpose::SecondFactor => !Amr::are_two_factors(&proved),
-        Purpose::NewFactor => true,
+    let methods = record.methods()?;
+    let needs_factor = match record.purpose()? {
+        SignInPurpose::Session => false,
+        SignInPurpose::SecondFactor => !Amr::is_multi_factor(&methods),
+        SignInPurpose::NewFactor => true,
     };
     // An existing factor that has not been verified is an access blocker, so it is requested before another one can be
     // added.
-    let missing = obstacle::after(read, &user, &proved)?.or(wants_one.then_some(Obstacle::FactorMissing));
-    Ok(Ok(LivePending { user, missing, record }))
+    let required_action = access_blocker::find_after_proof(read, &user, &methods)?.or(needs_factor.then_some(AccessBlocker::FactorMissing));
+    Ok(Ok(LivePendingSignIn { user, required_action, record }))
 }

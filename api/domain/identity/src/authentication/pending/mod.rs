@@ -11,26 +11,26 @@ mod add_factor;
 mod choose_password;
 mod complete_profile;
 mod finish;
-mod live;
+mod validation;
 mod record;
-mod show_factor;
-mod sign_rules;
+mod verify_factor;
+mod sign_aup;
 mod step_up;
 
 #[cfg(test)]
 mod tests;
 
-pub use add_factor::{FactorNotAdded, NewFactor, add_factor, app_seed, mail_secret, open_mail, waits_for_mail};
-pub use choose_password::{ChosenPassword, choose_password, temporary_password};
-pub use complete_profile::{ProfileNotComplete, complete_profile, missing_fields};
+pub use add_factor::{AddFactorStepError, NewFactor, add_factor, get_or_store_app_secret, create_email_secret, confirm_email, needs_email_confirmation};
+pub use choose_password::{ChosenPassword, choose_password, load_temporary_password};
+pub use complete_profile::{CompleteProfileError, complete_profile, missing_fields};
 pub use finish::finish;
-pub use live::{LivePending, NoPending, look};
-pub use record::{PendingSignIn, PendingSignIns, Purpose};
-pub use show_factor::{FactorRefused, ShownFactor, show_factor};
-pub use sign_rules::{NotAccepted, sign_rules};
-pub use step_up::{NoStepUp, step_up};
+pub use validation::{LivePendingSignIn, InvalidPendingSignInError, validate};
+pub use record::{PendingSignIn, PendingSignIns, SignInPurpose};
+pub use verify_factor::{VerifyFactorStepError, PresentedFactor, verify_factor};
+pub use sign_aup::{SignAupStepError, sign_aup};
+pub use step_up::{StepUpError, step_up};
 
-pub(crate) use record::begin;
+pub(crate) use record::create;
 
 /// How long a user has for each step, in ms: enough to think of a password or to fetch a phone.
-pub const STEP_MS: u64 = 10 * 60 * 1000;
+pub const STEP_TIMEOUT_MS: u64 = 10 * 60 * 1000;

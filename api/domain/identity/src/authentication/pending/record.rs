@@ -1,11 +1,11 @@
 //! The stored record of a pending sign-in.
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
-use super::STEP_MS;
+use super::STEP_TIMEOUT_MS;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
-use crate::session::{Amr, Evidence, InstituteSession};
+use crate::session::{Amr, AuthenticationEvidence, SamlIdpSession};
 use crate::tables;
 
 /// The record of a pending sign-in. It is never modified: each step replaces it with a record under another token, so
@@ -17,31 +17,31 @@ pub struct PendingSignIn {
     pub user: Vec<u8>,
     /// When the sign-in expires, cluster time in ms.
     #[prost(uint64, tag = "2")]
-    pub ends_ms: u64,
+    pub expires_ms: u64,
     /// The authentication evidence so far, in order; never empty.
     #[prost(message, repeated, tag = "3")]
-    pub evidence: Vec<Evidence>,
+    pub evidence: Vec<AuthenticationEvidence>,
     /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
     #[prost(string, tag = "4")]
-    pub going: String,
-    /// A [`Purpose`].
+    pub return_to: String,
+    /// A [`SignInPurpose`].
     #[prost(int32, tag = "5")]
     pub purpose: i32,
     /// The hash of the session that the sign-in [steps up from](super::step_up) and cannot outlive; empty if there is
     /// none.
     #[prost(bytes = "vec", tag = "6")]
     pub session: Vec<u8>,
-    /// Whether the user has [opened the emailed link](super::open_mail).
+    /// Whether the user has [opened the emailed link](super::confirm_email).
     #[prost(bool, tag = "7")]
-    pub mail_opened: bool,
+    pub email_confirmed: bool,
     /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "8")]
-    pub institute: Option<Box<InstituteSession>>,
+    pub institute: Option<Box<SamlIdpSession>>,
 }
 
 /// The result that a pending sign-in must achieve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
+pub enum SignInPurpose {
     /// Any session that the user may have.
     Session,
     /// A session that is authenticated with two factors.
@@ -50,7 +50,7 @@ pub enum Purpose {
     NewFactor,
 }
 
-impl Purpose {
+impl SignInPurpose {
     pub(super) const fn stored(self) -> i32 {
         match self {
             Self::Session => 0,
@@ -65,22 +65,22 @@ impl PendingSignIn {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn purpose(&self) -> Result<Purpose, Abort> {
-        let all = [Purpose::Session, Purpose::SecondFactor, Purpose::NewFactor];
-        all.into_iter().find(|one| one.stored() == self.purpose).ok_or_else(|| Abort::corrupt("pending sign-in"))
+    pub fn purpose(&self) -> Result<SignInPurpose, AbortError> {
+        let all = [SignInPurpose::Session, SignInPurpose::SecondFactor, SignInPurpose::NewFactor];
+        all.into_iter().find(|purpose| purpose.stored() == self.purpose).ok_or_else(|| AbortError::corrupt("pending sign-in"))
     }
 
     /// Returns the authentication methods that the user has passed so far.
-    pub(super) fn methods(&self) -> Result<Vec<Amr>, Abort> {
-        self.evidence.iter().map(Evidence::amr).collect()
+    pub(super) fn methods(&self) -> Result<Vec<Amr>, AbortError> {
+        self.evidence.iter().map(AuthenticationEvidence::amr).collect()
     }
 
     /// Returns the user's id.
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn user(&self) -> Result<UserId, Abort> {
-        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("pending sign-in"))
+    pub fn user(&self) -> Result<UserId, AbortError> {
+        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("pending sign-in"))
     }
 }
 
@@ -95,15 +95,15 @@ impl Table for PendingSignIns {
     type Sets = ();
     const ID: TableId = tables::PENDING_SIGN_INS;
     const NAME: &'static str = "pending sign-ins";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &PendingSignIn) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms))
+        Some(Timestamp(row.expires_ms))
     }
 }
 
 /// Stores a pending sign-in under the hash of a fresh token, with the full timeout for its next step.
-pub(crate) fn begin(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: PendingSignIn) -> Result<(), Abort> {
-    let row = PendingSignIn { ends_ms: tx.now().plus_ms(STEP_MS).0, ..row };
+pub(crate) fn create(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: PendingSignIn) -> Result<(), AbortError> {
+    let row = PendingSignIn { expires_ms: tx.now().plus_ms(STEP_TIMEOUT_MS).0, ..row };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<PendingSignIns>((realm.clone(), token), row)?;
     Ok(())
@@ -115,9 +115,9 @@ pub(super) fn advance(
     realm: &RealmId,
     (token, next): (&TokenHash, TokenHash),
     mut row: PendingSignIn,
-    proved: &[Amr],
-) -> Result<(), Abort> {
-    row.evidence.extend(proved.iter().map(|amr| Evidence::new(*amr, tx.now())));
+    methods: &[Amr],
+) -> Result<(), AbortError> {
+    row.evidence.extend(methods.iter().map(|amr| AuthenticationEvidence::new(*amr, tx.now())));
     tx.delete::<PendingSignIns>(&(realm.clone(), *token))?;
-    begin(tx, realm, next, row)
+    create(tx, realm, next, row)
 }

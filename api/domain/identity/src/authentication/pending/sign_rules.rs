@@ -2,47 +2,47 @@
 
 use raft_store_core::{Tx, TxDecision};
 
-use super::live::{NoPending, look};
+use super::validation::{InvalidPendingSignInError, validate};
 use super::record::advance;
-use crate::access::{Allowed, Caller};
+use crate::access::{WriteAccess, Caller};
 use crate::ids::RealmId;
-use crate::obstacle::Obstacle;
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
-use crate::rules::{self, SignError};
-use crate::{Decided, refuse};
+use crate::aup::{self, SignAupError};
+use crate::{TxResult, reject};
 
 /// An error from the step that signs the AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotAccepted {
+pub enum SignAupStepError {
     /// No sign-in is waiting for a signature.
     #[error(transparent)]
-    NoPending(#[from] NoPending),
+    InvalidSignIn(#[from] InvalidPendingSignInError),
     /// The AUP is not the version that the user has read, or the realm has none.
     #[error(transparent)]
-    Rules(#[from] SignError),
+    SigningFailed(#[from] SignAupError),
 }
 
-/// Signs the AUP version that took effect at `shown` (see [`Terms::since_ms`](rules::Terms::since_ms)). The sign-in
+/// Signs the AUP version that took effect at `shown_version_ms` (see [`Terms::since_ms`](aup::AupTerms::since_ms)). The sign-in
 /// continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner error: see [`NotAccepted`]. Nothing is written in that case.
-pub fn sign_rules(
+/// Inner error: see [`SignAupStepError`]. Nothing is written in that case.
+pub fn sign_aup(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     token: &TokenHash,
-    shown: u64,
+    shown_version_ms: u64,
     next: TokenHash,
     caller: &Caller,
-) -> Decided<(), NotAccepted> {
-    let pending = match look(tx, realm, token)? {
-        Ok(pending) if pending.missing == Some(Obstacle::RulesUnsigned) => pending,
-        Ok(_) => return refuse(NoPending.into()),
-        Err(none) => return refuse(none.into()),
+) -> TxResult<(), SignAupStepError> {
+    let pending = match validate(tx, realm, token)? {
+        Ok(pending) if pending.required_action == Some(AccessBlocker::RulesUnsigned) => pending,
+        Ok(_) => return reject(InvalidPendingSignInError.into()),
+        Err(invalid) => return reject(invalid.into()),
     };
     let caller = caller.as_user(pending.user.key.1);
-    if let Err(error) = rules::accept(tx, pending.user, Some(shown), &Allowed::proven(realm, &caller))? {
-        return refuse(error.into());
+    if let Err(error) = aup::accept(tx, pending.user, Some(shown_version_ms), &WriteAccess::from_verified_secret(realm, &caller))? {
+        return reject(error.into());
     }
     advance(tx, realm, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))

@@ -28,18 +28,18 @@ impl Acr {
     }
 
     /// Returns the class with this name.
-    pub(crate) fn by_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|acr| acr.name() == name)
     }
 
     /// Returns the class of a sign-in with these methods, or `None` if no class fits their combination or no method is
     /// known.
     #[must_use]
-    pub fn of(methods: &[Amr]) -> Option<Self> {
+    pub fn from_methods(methods: &[Amr]) -> Option<Self> {
         match methods {
             [Amr::Password] => Some(Self::Password),
             [Amr::Certificate] => Some(Self::Certificate),
-            _ => Amr::are_two_factors(methods).then_some(Self::MultiFactor),
+            _ => Amr::is_multi_factor(methods).then_some(Self::MultiFactor),
         }
     }
 }

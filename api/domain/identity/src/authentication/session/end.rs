@@ -1,25 +1,25 @@
 //! Terminates sessions.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::list::{SessionId, list, records};
+use super::list::{SessionId, list, list_records};
 use super::record::Sessions;
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::user;
-use crate::{Decided, backchannel, refuse};
+use crate::{TxResult, backchannel, reject};
 
 /// The session does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such session")]
-pub struct NoSuchSession;
+pub struct SessionNotFoundError;
 
-impl Refusal for NoSuchSession {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-session")
+impl ClassifiedError for SessionNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-session")
     }
 }
 
@@ -28,24 +28,24 @@ impl Refusal for NoSuchSession {
 ///
 /// # Errors
 /// Inner error: the session does not exist.
-pub fn sign_out(tx: &mut Tx<'_>, realm: &RealmId, hash: &TokenHash, caller: &Caller) -> Decided<(), NoSuchSession> {
-    let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return refuse(NoSuchSession) };
-    remove(tx, &session, "session.sign_out", &Allowed::proven(realm, caller))
+pub fn sign_out(tx: &mut Tx<'_>, realm: &RealmId, hash: &TokenHash, caller: &Caller) -> TxResult<(), SessionNotFoundError> {
+    let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return reject(SessionNotFoundError) };
+    remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(realm, caller))
 }
 
 fn remove(
     tx: &mut Tx<'_>,
-    session: &Stored<Sessions>,
-    what: &str,
-    allowed: &Allowed<'_>,
-) -> Decided<(), NoSuchSession> {
+    session: &StoredRecord<Sessions>,
+    event_name: &str,
+    allowed: &WriteAccess<'_>,
+) -> TxResult<(), SessionNotFoundError> {
     tx.delete::<Sessions>(&session.key)?;
-    let own = session.row.sid(&session.key.1);
-    backchannel::end(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own)?;
-    let id = SessionId::of(&session.key.1).to_string();
+    let own_sid = session.row.sid(&session.key.1);
+    backchannel::mark_ended(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own_sid)?;
+    let id = SessionId::from_hash(&session.key.1).to_string();
     // Clients know a session that has replaced another by the `sid` of the first one.
-    let changes = if id == own { json!({"session": id}) } else { json!({"session": id, "sid": own}) };
-    allowed.record(tx, what, &session.row.user()?.to_string(), changes)?;
+    let changes = if id == own_sid { json!({"session": id}) } else { json!({"session": id, "sid": own_sid}) };
+    allowed.record_event(tx, event_name, &session.row.user()?.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -53,32 +53,32 @@ fn remove(
 ///
 /// # Errors
 /// Inner error: the user has no session with that id.
-pub fn end(
+pub fn terminate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     id: SessionId,
     caller: &Caller,
-) -> Decided<(), NoSuchSession> {
-    let allowed = access::may(tx, realm, caller, Right::ActFor(user))?;
-    let found = list(tx, realm, user)?.into_iter().find(|session| SessionId::of(&session.key.1) == id);
+) -> TxResult<(), SessionNotFoundError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let found = list(tx, realm, user)?.into_iter().find(|session| SessionId::from_hash(&session.key.1) == id);
     match found {
         Some(session) => remove(tx, &session, "session.end", &allowed),
-        None => refuse(NoSuchSession),
+        None => reject(SessionNotFoundError),
     }
 }
 
 /// Terminates the session that clients know by this `sid`, at the verified request of one of them. The other clients
 /// are notified even if the session has already timed out.
-pub(crate) fn end_from_client(
+pub(crate) fn terminate_for_client(
     tx: &mut Tx<'_>,
-    person: &(RealmId, UserId),
+    user_key: &(RealmId, UserId),
     sid: &str,
     caller: &Caller,
-) -> Result<(), Abort> {
-    match records(tx, &person.0, person.1)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid) {
-        Some(session) => remove(tx, &session, "session.sign_out", &Allowed::proven(&person.0, caller)).map(drop),
-        None => backchannel::end(tx, person, |other| other == sid),
+) -> Result<(), AbortError> {
+    match list_records(tx, &user_key.0, user_key.1)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid) {
+        Some(session) => remove(tx, &session, "session.sign_out", &WriteAccess::from_verified_secret(&user_key.0, caller)).map(drop),
+        None => backchannel::mark_ended(tx, user_key, |other| other == sid),
     }
 }
 
@@ -88,41 +88,41 @@ pub(crate) fn end_from_client(
 ///
 /// # Errors
 /// Only when storage fails.
-pub fn end_all_access(
+pub fn revoke_all_access(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     caller: &Caller,
-) -> Result<TxDecision<usize>, Abort> {
-    let allowed = access::may(tx, realm, caller, Right::ActFor(user))?;
-    let counted = list(tx, realm, user)?.len();
-    for session in records(tx, realm, user)? {
+) -> Result<TxDecision<usize>, AbortError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let valid_count = list(tx, realm, user)?.len();
+    for session in list_records(tx, realm, user)? {
         tx.delete::<Sessions>(&session.key)?;
     }
     // This is needed even without a session, because clients keep their access without one.
-    user::end_access(tx, &(realm.clone(), user))?;
-    allowed.record(tx, "user.end_access", &user.to_string(), json!({"sessions": counted}))?;
-    Ok(TxDecision::Commit(counted))
+    user::revoke_access(tx, &(realm.clone(), user))?;
+    allowed.record_event(tx, "user.end_access", &user.to_string(), json!({"sessions": valid_count}))?;
+    Ok(TxDecision::Commit(valid_count))
 }
 
-/// Terminates all of a user's sessions except `but`, if given. The tokens that clients hold stay valid.
-pub(crate) fn end_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, but: Option<&TokenHash>) -> Result<(), Abort> {
-    let mut stays = None;
-    for session in records(tx, realm, user)? {
-        if Some(&session.key.1) == but {
-            stays = Some(session.row.sid(&session.key.1));
+/// Terminates all of a user's sessions except `keep`, if given. The tokens that clients hold stay valid.
+pub(crate) fn terminate_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, keep: Option<&TokenHash>) -> Result<(), AbortError> {
+    let mut kept_sid = None;
+    for session in list_records(tx, realm, user)? {
+        if Some(&session.key.1) == keep {
+            kept_sid = Some(session.row.sid(&session.key.1));
         } else {
             tx.delete::<Sessions>(&session.key)?;
         }
     }
-    backchannel::end(tx, &(realm.clone(), user), |sid| Some(sid) != stays.as_deref())
+    backchannel::mark_ended(tx, &(realm.clone(), user), |sid| Some(sid) != kept_sid.as_deref())
 }
 
 /// Removes at most `limit` sessions of a user who is being deleted, and returns the number removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    let all = records(tx, realm, user)?;
-    for session in all.iter().take(limit) {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let sessions = list_records(tx, realm, user)?;
+    for session in sessions.iter().take(limit) {
         tx.delete::<Sessions>(&session.key)?;
     }
-    Ok(all.len().min(limit))
+    Ok(sessions.len().min(limit))
 }

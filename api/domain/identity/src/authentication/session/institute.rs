@@ -1,11 +1,11 @@
 //! Sessions that began at a SAML identity provider, which can terminate them by its own `NameID` and `SessionIndex`.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{Abort, Evaluated, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, EvaluatedTx, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
-use super::end::sign_out;
-use super::list::records;
-use super::record::{InstituteSession, Session, Sessions};
+use super::terminate::sign_out;
+use super::list::list_records;
+use super::record::{SamlIdpSession, Session, Sessions};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -14,45 +14,45 @@ use crate::tables;
 
 /// Maximum number of users with the same `NameID` at an identity provider whose sessions are terminated. Only a
 /// `NameID` that is not a unique identifier has more than one user.
-const MAX_NAMESAKES: usize = 4;
+const MAX_USERS_PER_NAME_ID: usize = 4;
 
 /// The record that a user has sessions under a `NameID`.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(crate) struct NameInUse {
+pub(crate) struct NameIdUsage {
     /// When the last of these sessions expires, cluster time in ms.
     #[prost(uint64, tag = "1")]
-    pub(crate) ends_ms: u64,
+    pub(crate) expires_ms: u64,
 }
 
 /// `NameID`s in use, by realm, the SHA-256 of the entity id and `NameID`, and user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct InstituteNames;
+pub(crate) struct SamlNameIds;
 
-impl Table for InstituteNames {
+impl Table for SamlNameIds {
     type Key = (RealmId, [u8; 32], UserId);
-    type Row = NameInUse;
+    type Row = NameIdUsage;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::INSTITUTE_NAMES;
+    const ID: TableId = tables::SAML_NAME_IDS;
     const NAME: &'static str = "names at institutes";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &NameInUse) -> Option<Timestamp> {
-        Some(Timestamp(row.ends_ms))
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &NameIdUsage) -> Option<Timestamp> {
+        Some(Timestamp(row.expires_ms))
     }
 }
 
-fn hashed(institute: &str, name: &str) -> [u8; 32] {
+fn hash_name_id(idp: &str, name: &str) -> [u8; 32] {
     // An entity id cannot contain a newline.
-    digest(&SHA256, format!("{institute}\n{name}").as_bytes()).as_ref().try_into().unwrap_or_default()
+    digest(&SHA256, format!("{idp}\n{name}").as_bytes()).as_ref().try_into().unwrap_or_default()
 }
 
 /// Indexes a session by its `NameID` at its identity provider, if it has one.
-pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> Result<(), Abort> {
-    let Some(there) = &session.institute else { return Ok(()) };
-    let key = (realm.clone(), hashed(&there.institute, &there.name), session.user()?);
-    let ends_ms = tx.get::<InstituteNames>(&key)?.map_or(0, |old| old.row.ends_ms).max(session.absolute_end_ms);
+pub(super) fn index_session(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> Result<(), AbortError> {
+    let Some(idp_session) = &session.institute else { return Ok(()) };
+    let key = (realm.clone(), hash_name_id(&idp_session.institute, &idp_session.name), session.user()?);
+    let expires_ms = tx.get::<SamlNameIds>(&key)?.map_or(0, |old| old.row.expires_ms).max(session.absolute_end_ms);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<InstituteNames>(key, NameInUse { ends_ms })?;
+    let _ = tx.put::<SamlNameIds>(key, NameIdUsage { expires_ms })?;
     Ok(())
 }
 
@@ -61,15 +61,15 @@ pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> R
 ///
 /// # Errors
 /// When storage fails.
-pub fn began_at(tx: &mut Tx<'_>, realm: &RealmId, token: &TokenHash, there: &InstituteSession) -> Result<(), Abort> {
-    let (key, institute) = ((realm.clone(), *token), Some(Box::new(there.clone())));
+pub fn set_idp_session(tx: &mut Tx<'_>, realm: &RealmId, token: &TokenHash, idp_session: &SamlIdpSession) -> Result<(), AbortError> {
+    let (key, idp) = ((realm.clone(), *token), Some(Box::new(idp_session.clone())));
     // Cannot fail with `Taken`: neither table has a unique index.
     if let Some(session) = tx.get::<Sessions>(&key)? {
-        let row = Session { institute, ..session.row };
-        remember(tx, realm, &row)?;
+        let row = Session { institute: idp, ..session.row };
+        index_session(tx, realm, &row)?;
         let _ = tx.put::<Sessions>(key, row)?;
     } else if let Some(mut pending) = tx.get::<PendingSignIns>(&key)? {
-        pending.row.institute = institute;
+        pending.row.institute = idp;
         let _ = tx.put::<PendingSignIns>(key, pending.row)?;
     }
     Ok(())
@@ -80,19 +80,19 @@ pub fn began_at(tx: &mut Tx<'_>, realm: &RealmId, token: &TokenHash, there: &Ins
 ///
 /// # Errors
 /// When storage fails.
-pub fn end_from_institute(
+pub fn terminate_for_idp(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    (institute, name, indexes): (&str, &str, &[String]),
+    (idp, name, indexes): (&str, &str, &[String]),
     caller: &Caller,
-) -> Result<(), Abort> {
-    let prefix = (realm.clone(), hashed(institute, name));
-    let is_meant = |there: &InstituteSession| {
-        there.institute == institute && there.name == name && (indexes.is_empty() || indexes.contains(&there.index))
+) -> Result<(), AbortError> {
+    let prefix = (realm.clone(), hash_name_id(idp, name));
+    let is_requested = |idp_session: &SamlIdpSession| {
+        idp_session.institute == idp && idp_session.name == name && (indexes.is_empty() || indexes.contains(&idp_session.session_index))
     };
-    for named in Evaluated::of(tx).before().scan::<InstituteNames>(&prefix, None, MAX_NAMESAKES)? {
-        for session in records(tx, realm, named.key.2)? {
-            if session.row.institute.as_deref().is_some_and(is_meant) {
+    for entry in EvaluatedTx::new(tx).before().scan::<SamlNameIds>(&prefix, None, MAX_USERS_PER_NAME_ID)? {
+        for session in list_records(tx, realm, entry.key.2)? {
+            if session.row.institute.as_deref().is_some_and(is_requested) {
                 let _ = sign_out(tx, realm, &session.key.1, caller)?;
             }
         }

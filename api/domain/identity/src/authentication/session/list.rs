@@ -4,7 +4,7 @@ use std::fmt;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read, Revision, Stored};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::record::{Sessions, SessionsOfUser};
 use crate::ids::{RealmId, UserId};
@@ -23,7 +23,7 @@ pub struct SessionId([u8; ID_LEN]);
 impl SessionId {
     /// Returns the id of the session that is stored under this hash.
     #[must_use]
-    pub fn of(hash: &TokenHash) -> Self {
+    pub fn from_hash(hash: &TokenHash) -> Self {
         let mut out = [0; ID_LEN];
         out.iter_mut().zip(hash.as_bytes()).for_each(|(to, from)| *to = *from);
         Self(out)
@@ -46,13 +46,13 @@ impl fmt::Display for SessionId {
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Stored<Sessions>>, Abort> {
-    let of_realm = read.marker::<RealmNotBefore>(realm)?;
-    let not_before = read.marker::<UserNotBefore>(&(realm.clone(), user))?.max(of_realm);
+pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
+    let realm_not_before = read.marker::<RealmNotBefore>(realm)?;
+    let not_before = read.marker::<UserNotBefore>(&(realm.clone(), user))?.max(realm_not_before);
     let mut valid = Vec::new();
-    for session in records(read, realm, user)? {
+    for session in list_records(read, realm, user)? {
         let born = Revision(session.row.born_revision);
-        if not_before.is_none_or(|at| at <= born) && restore::session_counts(read, born)? {
+        if not_before.is_none_or(|at| at <= born) && restore::is_session_retained(read, born)? {
             valid.push(session);
         }
     }
@@ -60,8 +60,8 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
 }
 
 /// Lists all session records of a user, including those that are no longer valid, most recently used first.
-pub(super) fn records(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Stored<Sessions>>, Abort> {
-    let mut all = read.all::<SessionsOfUser>(&(realm.clone(), user))?;
-    all.sort_by(|one, other| other.row.last_seen_ms.cmp(&one.row.last_seen_ms).then(one.key.1.cmp(&other.key.1)));
-    Ok(all)
+pub(super) fn list_records(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Sessions>>, AbortError> {
+    let mut sessions = read.all::<SessionsOfUser>(&(realm.clone(), user))?;
+    sessions.sort_by(|one, other| other.row.last_seen_ms.cmp(&one.row.last_seen_ms).then(one.key.1.cmp(&other.key.1)));
+    Ok(sessions)
 }

@@ -1,52 +1,52 @@
 //! Validates sessions and records their use.
 
-use raft_store_core::{Abort, Read, Revision, Stored, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp, Tx, TxDecision};
 
-use super::TOUCH_EVERY_MS;
+use super::TOUCH_INTERVAL_MS;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
 use crate::ids::RealmId;
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::opaque::TokenHash;
 use crate::realm::{RealmNotBefore, Realms};
 use crate::user::{self, UserNotBefore, Users};
-use crate::{Decided, refuse, restore};
+use crate::{TxResult, reject, restore};
 
 /// The reason why a session is not valid. It is only for logs: the user is asked to sign in, whatever the reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoSession {
+pub enum InvalidSessionError {
     /// The session never existed, was terminated, or has expired.
     #[error("no such session")]
-    Unknown,
+    NotFound,
     /// The cluster was restored after the session began.
     #[error("the cluster was restored")]
-    Restored,
+    ClusterRestored,
     /// All access to the realm was revoked after the session began.
     #[error("the realm's sessions were revoked")]
-    RealmEnded,
+    RealmAccessRevoked,
     /// All of the user's access was revoked after the session began, for example by a suspension, a deletion or a new
     /// password.
     #[error("the user's sessions were revoked")]
-    UserEnded,
+    UserAccessRevoked,
     /// The user no longer exists.
     #[error("the session's user no longer exists")]
-    UserGone,
+    UserNotFound,
     /// An access blocker prevents the user from using their sessions.
     #[error("the session's user is blocked: {0}")]
-    Stopped(Obstacle),
+    UserBlocked(AccessBlocker),
 }
 
-/// A valid session and its user, as read from one state. Created only by [`live`], [`live_or_blocked`] and by signing in.
+/// A valid session and its user, as read from one state. Created only by [`validate`], [`validate_ignoring_blockers`] and by signing in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveSession {
     hash: TokenHash,
     row: Session,
-    user: Stored<Users>,
+    user: StoredRecord<Users>,
     amr: Vec<Amr>,
 }
 
 impl LiveSession {
-    pub(super) fn new(hash: TokenHash, row: Session, user: Stored<Users>) -> Result<Self, Abort> {
+    pub(super) fn new(hash: TokenHash, row: Session, user: StoredRecord<Users>) -> Result<Self, AbortError> {
         let amr = row.amr()?;
         Ok(Self { hash, row, user, amr })
     }
@@ -54,7 +54,7 @@ impl LiveSession {
     /// Returns the session's public id.
     #[must_use]
     pub fn id(&self) -> SessionId {
-        SessionId::of(&self.hash)
+        SessionId::from_hash(&self.hash)
     }
 
     /// Returns the `sid` by which clients know the session. It stays the same when the user signs in again in the same
@@ -72,7 +72,7 @@ impl LiveSession {
 
     /// Returns the session's user.
     #[must_use]
-    pub const fn user(&self) -> &Stored<Users> {
+    pub const fn user(&self) -> &StoredRecord<Users> {
         &self.user
     }
 
@@ -91,12 +91,12 @@ impl LiveSession {
     /// Returns whether the session is authenticated with two factors.
     #[must_use]
     pub fn has_second_factor(&self) -> bool {
-        Amr::are_two_factors(&self.amr)
+        Amr::is_multi_factor(&self.amr)
     }
 
     /// Returns the revision of the state at which the session was created.
     #[must_use]
-    pub const fn born(&self) -> Revision {
+    pub const fn born_revision(&self) -> Revision {
         Revision(self.row.born_revision)
     }
 
@@ -111,65 +111,65 @@ impl LiveSession {
 /// transaction.
 ///
 /// # Errors
-/// Inner error: see [`NoSession`]. Outer error: when storage fails.
-pub fn live(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveSession, NoSession>, Abort> {
-    let session = live_or_blocked(read, realm, hash)?;
+/// Inner error: see [`InvalidSessionError`]. Outer error: when storage fails.
+pub fn validate(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
+    let session = validate_ignoring_blockers(read, realm, hash)?;
     if let Ok(session) = &session
-        && let Some(obstacle) = obstacle::between(read, &session.user, Way::Session)?
+        && let Some(blocker) = access_blocker::find(read, &session.user, AccessMethod::Session)?
     {
-        return Ok(Err(NoSession::Stopped(obstacle)));
+        return Ok(Err(InvalidSessionError::UserBlocked(blocker)));
     }
     Ok(session)
 }
 
-/// Like [`live`], but also returns a session that becomes valid again when its user is no longer blocked. Use it only
+/// Like [`validate`], but also returns a session that becomes valid again when its user is no longer blocked. Use it only
 /// to terminate the session, or to query the user's identity source.
 ///
 /// # Errors
-/// See [`live`].
-pub fn live_or_blocked(
+/// See [`validate`].
+pub fn validate_ignoring_blockers(
     read: &impl Read,
     realm: &RealmId,
     hash: &TokenHash,
-) -> Result<Result<LiveSession, NoSession>, Abort> {
-    let Some(Stored { row, .. }) = read.get::<Sessions>(&(realm.clone(), *hash))? else {
-        return Ok(Err(NoSession::Unknown));
+) -> Result<Result<LiveSession, InvalidSessionError>, AbortError> {
+    let Some(StoredRecord { row, .. }) = read.get::<Sessions>(&(realm.clone(), *hash))? else {
+        return Ok(Err(InvalidSessionError::NotFound));
     };
-    if !restore::session_counts(read, Revision(row.born_revision))? {
-        return Ok(Err(NoSession::Restored));
+    if !restore::is_session_retained(read, Revision(row.born_revision))? {
+        return Ok(Err(InvalidSessionError::ClusterRestored));
     }
-    let ended = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.born_revision) < at);
-    if ended(read.marker::<RealmNotBefore>(realm)?) {
-        return Ok(Err(NoSession::RealmEnded));
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| Revision(row.born_revision) < at);
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
+        return Ok(Err(InvalidSessionError::RealmAccessRevoked));
     }
     let id = row.user()?;
-    if ended(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
-        return Ok(Err(NoSession::UserEnded));
+    if is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
+        return Ok(Err(InvalidSessionError::UserAccessRevoked));
     }
-    let Some(user) = user::get(read, realm, id)? else { return Ok(Err(NoSession::UserGone)) };
+    let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InvalidSessionError::UserNotFound)) };
     LiveSession::new(*hash, row, user).map(Ok)
 }
 
-/// Returns whether the session's use should be recorded again: [`TOUCH_EVERY_MS`] after the last time, or after a
+/// Returns whether the session's use should be recorded again: [`TOUCH_INTERVAL_MS`] after the last time, or after a
 /// quarter of the idle timeout if that is shorter.
 #[must_use]
-pub fn touch_is_due(session: &LiveSession, realm: &Stored<Realms>, now: Timestamp) -> bool {
+pub fn is_touch_due(session: &LiveSession, realm: &StoredRecord<Realms>, now: Timestamp) -> bool {
     let row = &session.row;
-    let every = TOUCH_EVERY_MS.min(u64::from(realm.row.session_idle_seconds) * 1000 / 4);
-    now.0 >= row.last_seen_ms.saturating_add(every)
+    let interval = TOUCH_INTERVAL_MS.min(u64::from(realm.row.session_idle_seconds) * 1000 / 4);
+    now.0 >= row.last_seen_ms.saturating_add(interval)
 }
 
-/// Records that a session is in use, if that [is due](touch_is_due), so that it does not time out. Returns whether
+/// Records that a session is in use, if that [is due](is_touch_due), so that it does not time out. Returns whether
 /// anything was written.
 ///
 /// # Errors
-/// Inner error: see [`NoSession`].
-pub fn touch(tx: &mut Tx<'_>, realm: &Stored<Realms>, hash: &TokenHash) -> Decided<bool, NoSession> {
-    let session = match live(tx, &realm.key, hash)? {
+/// Inner error: see [`InvalidSessionError`].
+pub fn touch(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, hash: &TokenHash) -> TxResult<bool, InvalidSessionError> {
+    let session = match validate(tx, &realm.key, hash)? {
         Ok(session) => session,
-        Err(none) => return refuse(none),
+        Err(error) => return reject(error),
     };
-    if !touch_is_due(&session, realm, tx.now()) {
+    if !is_touch_due(&session, realm, tx.now()) {
         return Ok(TxDecision::NoWrite(Ok(false)));
     }
     let row = Session {

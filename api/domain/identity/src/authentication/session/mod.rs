@@ -5,12 +5,12 @@
 //! deletion or a new password.
 
 mod acr;
-mod end;
-mod institute;
+mod terminate;
+mod saml_idp;
 mod list;
-mod live;
+mod validation;
 mod record;
-mod start;
+mod create;
 
 #[cfg(test)]
 pub(crate) mod testing;
@@ -18,22 +18,22 @@ pub(crate) mod testing;
 mod tests;
 
 pub use acr::Acr;
-pub use end::{NoSuchSession, end, end_all_access, sign_out};
-pub(crate) use institute::InstituteNames;
-pub use institute::{began_at, end_from_institute};
+pub use terminate::{SessionNotFoundError, terminate, revoke_all_access, sign_out};
+pub(crate) use saml_idp::SamlNameIds;
+pub use saml_idp::{set_idp_session, terminate_for_idp};
 pub use list::SessionId;
 pub(crate) use list::list;
-pub use live::{LiveSession, NoSession, live, live_or_blocked, touch, touch_is_due};
-pub use record::{Amr, Evidence, InstituteSession, Session, Sessions, SessionsByUser, SessionsOfUser};
-pub use start::{MAX_SESSIONS, SessionSeed};
+pub use validation::{LiveSession, InvalidSessionError, validate, validate_ignoring_blockers, touch, is_touch_due};
+pub use record::{Amr, AuthenticationEvidence, SamlIdpSession, Session, Sessions, SessionsByUser, SessionsOfUser};
+pub use create::{MAX_SESSIONS, SessionParams};
 
-pub(crate) use end::{end_others, purge};
-pub(crate) use start::begin;
+pub(crate) use terminate::{terminate_others, purge};
+pub(crate) use create::create;
 #[cfg(test)]
-pub(crate) use testing::start;
+pub(crate) use testing::start_session;
 
 /// How long after a sign-in the session may change its user's credentials, in ms.
-pub const RECENT_MS: u64 = 15 * 60 * 1000;
+pub const RECENT_SIGN_IN_MS: u64 = 15 * 60 * 1000;
 /// How often the use of a session is recorded, in ms: rarely enough that browsing causes few writes.
-pub const TOUCH_EVERY_MS: u64 = 5 * 60 * 1000;
-pub(crate) use end::end_from_client;
+pub const TOUCH_INTERVAL_MS: u64 = 5 * 60 * 1000;
+pub(crate) use terminate::terminate_for_client;

@@ -1,6 +1,6 @@
 //! The stored record of a session.
 
-use raft_store_core::{Abort, Index, IndexId, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{AbortError, Index, IndexId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
 use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
@@ -34,8 +34,8 @@ impl Amr {
 
     /// Returns whether these methods together amount to two factors.
     #[must_use]
-    pub fn are_two_factors(methods: &[Self]) -> bool {
-        let has = |some: &[Self]| some.iter().any(|one| methods.contains(one));
+    pub fn is_multi_factor(methods: &[Self]) -> bool {
+        let has = |candidates: &[Self]| candidates.iter().any(|item| methods.contains(item));
         let first = has(&[Self::Password, Self::Certificate, Self::UserVerified, Self::External]);
         (first && has(&[Self::OneTimePassword, Self::Passkey]))
             || (has(&[Self::External]) && has(&[Self::UserVerified]))
@@ -65,19 +65,19 @@ impl Amr {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|amr| amr.stored() == value).ok_or_else(|| Abort::corrupt("amr"))
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|amr| amr.stored() == value).ok_or_else(|| AbortError::corrupt("amr"))
     }
 
     /// Returns the method with this name in the `amr` claim.
-    pub(crate) fn by_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|amr| amr.name() == name)
     }
 }
 
 /// The method and time of one successful authentication.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct Evidence {
+pub struct AuthenticationEvidence {
     /// An [`Amr`].
     #[prost(int32, tag = "1")]
     pub method: i32,
@@ -86,7 +86,7 @@ pub struct Evidence {
     pub at_ms: u64,
 }
 
-impl Evidence {
+impl AuthenticationEvidence {
     /// Creates the evidence for a method at a given time.
     #[must_use]
     pub const fn new(amr: Amr, at: Timestamp) -> Self {
@@ -97,17 +97,17 @@ impl Evidence {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn amr(&self) -> Result<Amr, Abort> {
+    pub fn amr(&self) -> Result<Amr, AbortError> {
         Amr::from_stored(self.method)
     }
 }
 
 /// A session at a SAML identity provider. Values that the provider did not send are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct InstituteSession {
+pub struct SamlIdpSession {
     /// The id of the identity source.
     #[prost(string, tag = "1")]
-    pub manager: String,
+    pub source: String,
     /// The identity provider's entity id.
     #[prost(string, tag = "2")]
     pub institute: String,
@@ -125,7 +125,7 @@ pub struct InstituteSession {
     pub sp_name_qualifier: String,
     /// The `SessionIndex`.
     #[prost(string, tag = "7")]
-    pub index: String,
+    pub session_index: String,
 }
 
 /// The stored record of a browser session.
@@ -140,7 +140,7 @@ pub struct Session {
     /// When the user last authenticated, cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub auth_time_ms: u64,
-    /// When the session was last used, to within [`super::TOUCH_EVERY_MS`]; cluster time in ms.
+    /// When the session was last used, to within [`super::TOUCH_INTERVAL_MS`]; cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub last_seen_ms: u64,
     /// When the session expires unless it is used, cluster time in ms.
@@ -163,14 +163,14 @@ pub struct Session {
     pub user_agent: String,
     /// The individual authentications, if they did not all happen at `auth_time_ms`. See [`Self::evidence`].
     #[prost(message, repeated, tag = "11")]
-    pub separate: Vec<Evidence>,
+    pub separate: Vec<AuthenticationEvidence>,
     /// The `sid` of the session that this one replaced when its user signed in again; empty if the `sid` is the
     /// session's own public id.
     #[prost(string, tag = "12")]
     pub inherited_sid: String,
     /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "13")]
-    pub institute: Option<Box<InstituteSession>>,
+    pub institute: Option<Box<SamlIdpSession>>,
 }
 
 impl Session {
@@ -178,43 +178,43 @@ impl Session {
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn user(&self) -> Result<UserId, Abort> {
-        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("session user"))
+    pub fn user(&self) -> Result<UserId, AbortError> {
+        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("session user"))
     }
 
     /// Returns the `sid` by which clients know the session that is stored under this hash.
     pub(super) fn sid(&self, hash: &TokenHash) -> String {
-        if self.inherited_sid.is_empty() { SessionId::of(hash).to_string() } else { self.inherited_sid.clone() }
+        if self.inherited_sid.is_empty() { SessionId::from_hash(hash).to_string() } else { self.inherited_sid.clone() }
     }
 
     /// Returns the authentication methods that the user passed.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn amr(&self) -> Result<Vec<Amr>, Abort> {
+    pub fn amr(&self) -> Result<Vec<Amr>, AbortError> {
         self.amr.iter().map(|value| Amr::from_stored(*value)).collect()
     }
 
     /// Returns the session's authentication evidence, in order.
     #[must_use]
-    pub fn evidence(&self) -> Vec<Evidence> {
+    pub fn evidence(&self) -> Vec<AuthenticationEvidence> {
         if !self.separate.is_empty() {
             return self.separate.clone();
         }
-        self.amr.iter().map(|method| Evidence { method: *method, at_ms: self.auth_time_ms }).collect()
+        self.amr.iter().map(|method| AuthenticationEvidence { method: *method, at_ms: self.auth_time_ms }).collect()
     }
 
     /// Replaces the session's authentication evidence, and updates its methods and authentication time.
-    pub(super) fn rest_on(&mut self, evidence: Vec<Evidence>) {
-        self.auth_time_ms = evidence.iter().map(|one| one.at_ms).max().unwrap_or_default();
+    pub(super) fn set_evidence(&mut self, evidence: Vec<AuthenticationEvidence>) {
+        self.auth_time_ms = evidence.iter().map(|item| item.at_ms).max().unwrap_or_default();
         self.amr.clear();
-        for one in &evidence {
-            if !self.amr.contains(&one.method) {
-                self.amr.push(one.method);
+        for item in &evidence {
+            if !self.amr.contains(&item.method) {
+                self.amr.push(item.method);
             }
         }
-        let at_once = evidence.len() == self.amr.len() && evidence.iter().all(|one| one.at_ms == self.auth_time_ms);
-        self.separate = if at_once { Vec::new() } else { evidence };
+        let is_simultaneous = evidence.len() == self.amr.len() && evidence.iter().all(|item| item.at_ms == self.auth_time_ms);
+        self.separate = if is_simultaneous { Vec::new() } else { evidence };
     }
 
     /// Returns the earlier of the idle and the absolute expiry, cluster time in ms.
@@ -245,7 +245,7 @@ impl Table for Sessions {
 pub struct SessionsByUser;
 
 impl Index for SessionsByUser {
-    type Of = Sessions;
+    type Table = Sessions;
     type Key = (RealmId, UserId);
     const ID: IndexId = tables::SESSIONS_BY_USER;
     const NAME: &'static str = "sessions by user";
@@ -259,11 +259,11 @@ impl Index for SessionsByUser {
 #[derive(Clone, Copy, Debug)]
 pub struct SessionsOfUser;
 
-impl Set for SessionsOfUser {
-    type Of = Sessions;
+impl RecordSet for SessionsOfUser {
+    type Table = Sessions;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::SESSIONS_OF_USER;
-    const THROUGH: Through = Through::Index(tables::SESSIONS_BY_USER);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::SESSIONS_BY_USER);
     fn prefixes(key: &(RealmId, TokenHash), row: &Session) -> Vec<(RealmId, UserId)> {
         SessionsByUser::keys(key, row)
     }

@@ -2,11 +2,11 @@
 
 use std::net::IpAddr;
 
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
-use super::list::records;
-use super::live::{LiveSession, live_or_blocked};
-use super::record::{Amr, Evidence, Session, Sessions};
+use super::list::list_records;
+use super::validation::{LiveSession, validate_ignoring_blockers};
+use super::record::{Amr, AuthenticationEvidence, Session, Sessions};
 use crate::backchannel;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
@@ -20,41 +20,41 @@ const MAX_USER_AGENT: usize = 200;
 
 /// The parameters of a new session.
 #[derive(Clone, Debug)]
-pub struct SessionSeed {
+pub struct SessionParams {
     /// The hash of a fresh token.
     pub hash: TokenHash,
     /// The authentication methods that the user has just passed.
     pub amr: Vec<Amr>,
     /// The user's IP address.
-    pub address: Option<IpAddr>,
+    pub ip: Option<IpAddr>,
     /// The browser's user agent.
     pub user_agent: String,
 }
 
-/// Creates a session for a user who has authenticated with the methods in `seed` just now, and before that as `earlier`
+/// Creates a session for a user who has authenticated with the methods in `params` just now, and before that as `earlier`
 /// records. The browser's previous session is terminated.
-pub(crate) fn begin(
+pub(crate) fn create(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    user: Stored<Users>,
-    seed: &SessionSeed,
+    realm: &StoredRecord<Realms>,
+    user: StoredRecord<Users>,
+    params: &SessionParams,
     old: Option<&TokenHash>,
-    earlier: &[Evidence],
-) -> Result<LiveSession, Abort> {
+    earlier: &[AuthenticationEvidence],
+) -> Result<LiveSession, AbortError> {
     let now = tx.now();
-    let (mut inherited_sid, mut institute) = (String::new(), None);
+    let (mut inherited_sid, mut idp_session) = (String::new(), None);
     if let Some(old) = old {
-        match live_or_blocked(tx, &realm.key, old)? {
-            Ok(before) if before.user().key == user.key => {
-                (inherited_sid, institute) = (before.sid(), before.record().institute.clone());
+        match validate_ignoring_blockers(tx, &realm.key, old)? {
+            Ok(previous) if previous.user().key == user.key => {
+                (inherited_sid, idp_session) = (previous.sid(), previous.record().institute.clone());
             }
-            Ok(before) => backchannel::end(tx, &before.user().key, |sid| sid == before.sid())?,
+            Ok(previous) => backchannel::mark_ended(tx, &previous.user().key, |sid| sid == previous.sid())?,
             Err(_) => {}
         }
         tx.delete::<Sessions>(&(realm.key.clone(), *old))?;
     }
-    let held = records(tx, &realm.key, user.key.1)?;
-    for surplus in held.iter().skip(MAX_SESSIONS - 1) {
+    let existing = list_records(tx, &realm.key, user.key.1)?;
+    for surplus in existing.iter().skip(MAX_SESSIONS - 1) {
         tx.delete::<Sessions>(&surplus.key)?;
     }
     let mut row = Session {
@@ -64,21 +64,21 @@ pub(crate) fn begin(
         idle_end_ms: now.plus_ms(u64::from(realm.row.session_idle_seconds) * 1000).0,
         absolute_end_ms: now.plus_ms(u64::from(realm.row.session_absolute_seconds) * 1000).0,
         born_revision: tx.revision().0,
-        address: seed.address.map(|address| address.to_string()).unwrap_or_default(),
-        user_agent: printable(&seed.user_agent),
+        address: params.ip.map(|address| address.to_string()).unwrap_or_default(),
+        user_agent: sanitise_user_agent(&params.user_agent),
         inherited_sid,
-        institute,
+        institute: idp_session,
         ..Session::default()
     };
-    let fresh = seed.amr.iter().map(|amr| Evidence::new(*amr, now));
-    row.rest_on(earlier.iter().copied().chain(fresh).collect());
-    super::institute::remember(tx, &realm.key, &row)?;
+    let fresh = params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now));
+    row.set_evidence(earlier.iter().copied().chain(fresh).collect());
+    super::saml_idp::index_session(tx, &realm.key, &row)?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Sessions>((realm.key.clone(), seed.hash), row.clone())?;
-    LiveSession::new(seed.hash, row, user)
+    let _ = tx.put::<Sessions>((realm.key.clone(), params.hash), row.clone())?;
+    LiveSession::new(params.hash, row, user)
 }
 
 /// Truncates a user agent, and removes characters that could mislead a reader.
-fn printable(user_agent: &str) -> String {
+fn sanitise_user_agent(user_agent: &str) -> String {
     user_agent.chars().filter(|c| c.is_ascii_graphic() || *c == ' ').take(MAX_USER_AGENT).collect()
 }

@@ -1,18 +1,18 @@
 //! Users for this crate's tests of sessions, sign-ins and links.
 
-use raft_store_core::{Abort, Stored, Tx};
+use raft_store_core::{AbortError, StoredRecord, Tx};
 
-use super::{LiveSession, SessionSeed};
+use super::{LiveSession, SessionParams};
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::password::PasswordHash;
 use crate::realm::Realms;
-use crate::testing::{World, root, vo};
+use crate::testing::{TestRealm, root, vo};
 use crate::user::{self, NewUser, Provenance, UserPatch, Users};
 
 /// Creates an active user with this name and the email address `<name>@example.org`.
-pub(crate) fn person(world: &World, id: UserId, name: &str, password: Option<&PasswordHash>) {
-    let realm = world.realm();
+pub(crate) fn create_user(fixture: &TestRealm, id: UserId, name: &str, password: Option<&PasswordHash>) {
+    let realm = fixture.realm();
     let email = user::Email { value: format!("{name}@example.org"), primary: true, ..user::Email::default() };
     let fields = UserPatch {
         user_name: Some(name.into()),
@@ -21,21 +21,21 @@ pub(crate) fn person(world: &World, id: UserId, name: &str, password: Option<&Pa
         ..UserPatch::default()
     };
     let new = NewUser { id, fields, provenance: Provenance::Administrator };
-    world.decided(|tx| user::create(tx, &realm, &new, password, &root())).unwrap();
+    fixture.transact(|tx| user::create(tx, &realm, &new, password, &root())).unwrap();
 }
 
 /// Suspends or resumes a user.
-pub(crate) fn set_active(world: &World, id: UserId, active: bool) {
-    world.decided(|tx| user::set_status(tx, &vo(), id, active, &root())).unwrap();
+pub(crate) fn set_active(fixture: &TestRealm, id: UserId, active: bool) {
+    fixture.transact(|tx| user::set_status(tx, &vo(), id, active, &root())).unwrap();
 }
 
 /// Creates a session for a user who has just authenticated.
-pub(crate) fn start(
+pub(crate) fn start_session(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    user: Stored<Users>,
-    seed: &SessionSeed,
+    realm: &StoredRecord<Realms>,
+    user: StoredRecord<Users>,
+    params: &SessionParams,
     old: Option<&TokenHash>,
-) -> Result<LiveSession, Abort> {
-    super::begin(tx, realm, user, seed, old, &[])
+) -> Result<LiveSession, AbortError> {
+    super::create(tx, realm, user, params, old, &[])
 }

@@ -1,246 +1,246 @@
 //! Tests which events invalidate a session, and which do not.
 
-use raft_store_core::{Stored, Timestamp, TxDecision};
+use raft_store_core::{StoredRecord, Timestamp, TxDecision};
 
-use super::testing::{person, set_active};
+use super::testing::{create_user, set_active};
 use super::*;
-use crate::authorize::testing::{Flow, WEB};
+use crate::authorize::testing::{FlowFixture, WEB_QUERY};
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::password;
 use crate::realm::{RealmNotBefore, Settings};
-use crate::testing::{World, new_realm, root, vo};
+use crate::testing::{TestRealm, new_realm, root, vo};
 use crate::user;
 
 const ANNA: UserId = UserId([1; 16]);
 const BEN: UserId = UserId([2; 16]);
-const IDLE: u64 = 1_800;
-const ABSOLUTE: u64 = 43_200;
+const IDLE_SECONDS: u64 = 1_800;
+const ABSOLUTE_SECONDS: u64 = 43_200;
 
-fn world() -> World {
+fn setup() -> TestRealm {
     let mut realm = new_realm("vo");
     realm.settings = Settings {
-        session_idle_seconds: u32::try_from(IDLE).unwrap(),
-        session_absolute_seconds: u32::try_from(ABSOLUTE).unwrap(),
+        session_idle_seconds: u32::try_from(IDLE_SECONDS).unwrap(),
+        session_absolute_seconds: u32::try_from(ABSOLUTE_SECONDS).unwrap(),
         ..Settings::default()
     };
-    let world = World::with(&realm);
-    person(&world, ANNA, "anna", None);
-    person(&world, BEN, "ben", None);
-    world
+    let fixture = TestRealm::from_realm(&realm);
+    create_user(&fixture, ANNA, "anna", None);
+    create_user(&fixture, BEN, "ben", None);
+    fixture
 }
 
-fn hash(of: u32) -> TokenHash {
-    TokenHash::of(&of.to_be_bytes())
+fn token_hash(number: u32) -> TokenHash {
+    TokenHash::digest(&number.to_be_bytes())
 }
 
-fn seed(of: u32) -> SessionSeed {
-    SessionSeed {
-        hash: hash(of),
+fn session_params(number: u32) -> SessionParams {
+    SessionParams {
+        hash: token_hash(number),
         amr: vec![Amr::Password],
-        address: "192.0.2.1".parse().ok(),
+        ip: "192.0.2.1".parse().ok(),
         user_agent: "Browser\u{202e}/1\n".into(),
     }
 }
 
-fn begin(world: &World, user: UserId, of: u32, old: Option<u32>) -> LiveSession {
-    let old = old.map(hash);
-    let started = world.store.run(|tx| {
+fn begin_session(fixture: &TestRealm, user: UserId, number: u32, old: Option<u32>) -> LiveSession {
+    let old = old.map(token_hash);
+    let started = fixture.store.run(|tx| {
         let realm = crate::realm::get(tx, &vo())?.unwrap();
-        let person = user::get(tx, &vo(), user)?.unwrap();
-        start(tx, &realm, person, &seed(of), old.as_ref()).map(TxDecision::Commit)
+        let account = user::get(tx, &vo(), user)?.unwrap();
+        start_session(tx, &realm, account, &session_params(number), old.as_ref()).map(TxDecision::Commit)
     });
     started.unwrap()
 }
 
-fn why(world: &World, of: u32) -> Option<NoSession> {
-    world.store.look(|view| live(view, &vo(), &hash(of))).unwrap().err()
+fn invalid_reason(fixture: &TestRealm, number: u32) -> Option<InvalidSessionError> {
+    fixture.store.with_view(|view| validate(view, &vo(), &token_hash(number))).unwrap().err()
 }
 
-fn touched(world: &World, of: u32) -> bool {
-    let realm = world.realm();
-    world.decided(|tx| touch(tx, &realm, &hash(of))).unwrap()
+fn touch_session(fixture: &TestRealm, number: u32) -> bool {
+    let realm = fixture.realm();
+    fixture.transact(|tx| touch(tx, &realm, &token_hash(number))).unwrap()
 }
 
-fn names(world: &World, user: UserId) -> Vec<TokenHash> {
-    let all = world.store.look(|view| list(view, &vo(), user)).unwrap();
-    all.iter().map(|Stored { key, .. }| key.1).collect()
+fn list_hashes(fixture: &TestRealm, user: UserId) -> Vec<TokenHash> {
+    let all = fixture.store.with_view(|view| list(view, &vo(), user)).unwrap();
+    all.iter().map(|StoredRecord { key, .. }| key.1).collect()
 }
 
 #[test]
-fn a_session_knows_its_person_and_how_they_proved_it() {
-    let world = world();
-    begin(&world, ANNA, 1, None);
-    let session = world.store.look(|view| live(view, &vo(), &hash(1))).unwrap().unwrap();
+fn session_records_its_user_and_authentication_methods() {
+    let fixture = setup();
+    begin_session(&fixture, ANNA, 1, None);
+    let session = fixture.store.with_view(|view| validate(view, &vo(), &token_hash(1))).unwrap().unwrap();
     assert_eq!(session.user().key.1, ANNA);
     assert_eq!(session.amr(), [Amr::Password]);
     assert_eq!(session.auth_time_ms(), crate::testing::START.0);
     assert_eq!((session.record().address.as_str(), session.record().user_agent.as_str()), ("192.0.2.1", "Browser/1"));
     assert_eq!(SessionId::parse(&session.id().to_string()), Some(session.id()));
-    assert_eq!(why(&world, 2), Some(NoSession::Unknown));
+    assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound));
 }
 
 /// After a sign-in, the session token that the browser had before is invalid.
 #[test]
-fn a_new_session_ends_the_one_the_browser_had() {
-    let world = world();
-    begin(&world, ANNA, 1, None);
-    begin(&world, BEN, 2, Some(1));
-    assert_eq!(why(&world, 1), Some(NoSession::Unknown));
-    assert_eq!(why(&world, 2), None);
+fn new_session_terminates_the_browsers_previous_one() {
+    let fixture = setup();
+    begin_session(&fixture, ANNA, 1, None);
+    begin_session(&fixture, BEN, 2, Some(1));
+    assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::NotFound));
+    assert_eq!(invalid_reason(&fixture, 2), None);
 }
 
 #[test]
-fn a_session_ends_when_idle_and_when_old_however_it_is_used() {
-    let world = world();
-    begin(&world, ANNA, 1, None);
-    begin(&world, ANNA, 2, None);
-    world.pass(IDLE - 1);
-    assert!(touched(&world, 2));
-    world.pass(1);
-    assert_eq!(why(&world, 1), Some(NoSession::Unknown), "idle");
-    assert_eq!(why(&world, 2), None, "used");
-    for _ in 0..ABSOLUTE / IDLE {
-        world.pass(IDLE - 10);
-        if why(&world, 2).is_none() {
-            touched(&world, 2);
+fn session_expires_at_its_idle_and_absolute_timeouts() {
+    let fixture = setup();
+    begin_session(&fixture, ANNA, 1, None);
+    begin_session(&fixture, ANNA, 2, None);
+    fixture.advance_seconds(IDLE_SECONDS - 1);
+    assert!(touch_session(&fixture, 2));
+    fixture.advance_seconds(1);
+    assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::NotFound), "idle");
+    assert_eq!(invalid_reason(&fixture, 2), None, "used");
+    for _ in 0..ABSOLUTE_SECONDS / IDLE_SECONDS {
+        fixture.advance_seconds(IDLE_SECONDS - 10);
+        if invalid_reason(&fixture, 2).is_none() {
+            touch_session(&fixture, 2);
         }
     }
-    assert_eq!(why(&world, 2), Some(NoSession::Unknown), "old");
+    assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound), "old");
 }
 
 #[test]
-fn use_is_written_down_rarely() {
-    let world = world();
-    begin(&world, ANNA, 1, None);
-    world.pass(TOUCH_EVERY_MS / 1000 - 1);
-    assert!(!touched(&world, 1));
-    world.pass(1);
-    assert!(touched(&world, 1));
-    assert!(!touched(&world, 1));
-    let realm = world.realm();
-    let done = world.decided(|tx| touch(tx, &realm, &hash(9)));
-    assert_eq!(done, Err(NoSession::Unknown));
+fn session_use_is_recorded_only_at_intervals() {
+    let fixture = setup();
+    begin_session(&fixture, ANNA, 1, None);
+    fixture.advance_seconds(TOUCH_INTERVAL_MS / 1000 - 1);
+    assert!(!touch_session(&fixture, 1));
+    fixture.advance_seconds(1);
+    assert!(touch_session(&fixture, 1));
+    assert!(!touch_session(&fixture, 1));
+    let realm = fixture.realm();
+    let done = fixture.transact(|tx| touch(tx, &realm, &token_hash(9)));
+    assert_eq!(done, Err(InvalidSessionError::NotFound));
 }
 
 #[test]
-fn a_session_dies_with_what_ends_its_person() {
-    let world = world();
-    for (of, user) in [(1, ANNA), (2, BEN)] {
-        begin(&world, user, of, None);
+fn session_is_invalidated_when_its_users_access_is_revoked() {
+    let fixture = setup();
+    for (number, user) in [(1, ANNA), (2, BEN)] {
+        begin_session(&fixture, user, number, None);
     }
-    set_active(&world, ANNA, false);
-    assert!(matches!(why(&world, 1), Some(NoSession::UserEnded | NoSession::Stopped(_))));
-    set_active(&world, ANNA, true);
-    assert_eq!(why(&world, 1), Some(NoSession::UserEnded), "restoring revives nothing");
+    set_active(&fixture, ANNA, false);
+    assert!(matches!(invalid_reason(&fixture, 1), Some(InvalidSessionError::UserAccessRevoked | InvalidSessionError::UserBlocked(_))));
+    set_active(&fixture, ANNA, true);
+    assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::UserAccessRevoked), "restoring revives nothing");
 
-    let hash = password::dummy();
-    world.decided(|tx| password::set(tx, &vo(), BEN, &hash, &root())).unwrap();
-    assert_eq!(why(&world, 2), Some(NoSession::UserEnded), "another password");
-    assert_eq!(names(&world, BEN), [], "what is dead is not listed");
+    let hash = password::dummy_hash();
+    fixture.transact(|tx| password::set(tx, &vo(), BEN, &hash, &root())).unwrap();
+    assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::UserAccessRevoked), "another password");
+    assert_eq!(list_hashes(&fixture, BEN), [], "what is dead is not listed");
 
-    begin(&world, BEN, 3, None);
-    assert_eq!(why(&world, 3), None);
-    world.commit(|tx| tx.touch::<RealmNotBefore>(&vo()));
-    assert_eq!(why(&world, 3), Some(NoSession::RealmEnded));
+    begin_session(&fixture, BEN, 3, None);
+    assert_eq!(invalid_reason(&fixture, 3), None);
+    fixture.commit(|tx| tx.touch::<RealmNotBefore>(&vo()));
+    assert_eq!(invalid_reason(&fixture, 3), Some(InvalidSessionError::RealmAccessRevoked));
 }
 
 #[test]
-fn sessions_are_ended_by_token_by_name_and_all() {
-    let world = world();
-    for of in 1..=4 {
-        begin(&world, ANNA, of, None);
+fn sessions_are_terminated_by_token_by_id_or_all_at_once() {
+    let fixture = setup();
+    for number in 1..=4 {
+        begin_session(&fixture, ANNA, number, None);
     }
-    begin(&world, BEN, 5, None);
-    world.decided(|tx| sign_out(tx, &vo(), &hash(1), &root().as_user(ANNA))).unwrap();
-    assert_eq!(why(&world, 1), Some(NoSession::Unknown));
-    let again = world.decided(|tx| sign_out(tx, &vo(), &hash(1), &root()));
-    assert_eq!(again, Err(NoSuchSession));
+    begin_session(&fixture, BEN, 5, None);
+    fixture.transact(|tx| sign_out(tx, &vo(), &token_hash(1), &root().as_user(ANNA))).unwrap();
+    assert_eq!(invalid_reason(&fixture, 1), Some(InvalidSessionError::NotFound));
+    let again = fixture.transact(|tx| sign_out(tx, &vo(), &token_hash(1), &root()));
+    assert_eq!(again, Err(SessionNotFoundError));
 
-    let other = SessionId::of(&hash(5));
-    assert_eq!(world.decided(|tx| end(tx, &vo(), ANNA, other, &root())), Err(NoSuchSession), "not theirs");
-    world.decided(|tx| end(tx, &vo(), ANNA, SessionId::of(&hash(2)), &root())).unwrap();
-    assert_eq!(why(&world, 2), Some(NoSession::Unknown));
+    let other = SessionId::from_hash(&token_hash(5));
+    assert_eq!(fixture.transact(|tx| terminate(tx, &vo(), ANNA, other, &root())), Err(SessionNotFoundError), "not theirs");
+    fixture.transact(|tx| terminate(tx, &vo(), ANNA, SessionId::from_hash(&token_hash(2)), &root())).unwrap();
+    assert_eq!(invalid_reason(&fixture, 2), Some(InvalidSessionError::NotFound));
 
-    assert_eq!(world.store.run(|tx| end_all_access(tx, &vo(), ANNA, &root())).unwrap(), 2);
-    assert_eq!(names(&world, ANNA), []);
-    assert_eq!(why(&world, 3), Some(NoSession::Unknown));
-    assert_eq!(why(&world, 5), None);
-    let told: Vec<_> = world.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(fixture.store.run(|tx| revoke_all_access(tx, &vo(), ANNA, &root())).unwrap(), 2);
+    assert_eq!(list_hashes(&fixture, ANNA), []);
+    assert_eq!(invalid_reason(&fixture, 3), Some(InvalidSessionError::NotFound));
+    assert_eq!(invalid_reason(&fixture, 5), None);
+    let told: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     assert_eq!(told[told.len() - 3..], ["session.sign_out", "session.end", "user.end_access"]);
 }
 
 /// Clients keep their access without a session, so their refresh families and tokens must be revoked as well.
 #[test]
-fn ending_all_access_ends_what_applications_hold() {
+fn revoking_all_access_revokes_the_tokens_of_clients() {
     for signed_in in [true, false] {
-        let flow = Flow::new();
-        let redeemed = flow.redeem(&flow.code(WEB)).unwrap();
-        let (access, token) = (flow.access_token(&redeemed.permit), redeemed.refresh.unwrap());
-        let code = flow.code(WEB);
+        let flow = FlowFixture::new();
+        let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+        let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+        let code = flow.issue_code(WEB_QUERY);
         if !signed_in {
-            flow.world.decided(|tx| sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
+            flow.fixture.transact(|tx| sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
         }
-        assert!(flow.world.active(&access));
-        let ended = flow.world.store.run(|tx| end_all_access(tx, &vo(), ANNA, &root())).unwrap();
+        assert!(flow.fixture.is_active(&access));
+        let ended = flow.fixture.store.run(|tx| revoke_all_access(tx, &vo(), ANNA, &root())).unwrap();
         assert_eq!(ended, usize::from(signed_in));
         assert_eq!(flow.last_event(), "user.end_access");
-        assert!(!flow.world.active(&access));
+        assert!(!flow.fixture.is_active(&access));
         assert!(flow.refresh("web", token.reveal()).is_err() && flow.redeem(&code).is_err());
         flow.sign_in(ANNA);
-        assert!(flow.redeem(&flow.code(WEB)).is_ok(), "what is begun anew counts");
+        assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "what is begun anew counts");
     }
 }
 
 #[test]
-fn one_person_has_a_bounded_number_of_sessions_and_the_oldest_go() {
-    let world = world();
-    let most = u32::try_from(MAX_SESSIONS).unwrap();
-    for of in 0..most + 2 {
-        begin(&world, ANNA, of, None);
-        world.pass(1);
+fn sessions_per_user_are_bounded_and_the_oldest_are_evicted() {
+    let fixture = setup();
+    let max = u32::try_from(MAX_SESSIONS).unwrap();
+    for number in 0..max + 2 {
+        begin_session(&fixture, ANNA, number, None);
+        fixture.advance_seconds(1);
     }
-    assert_eq!(names(&world, ANNA).len(), MAX_SESSIONS);
-    assert_eq!((why(&world, 0), why(&world, 1)), (Some(NoSession::Unknown), Some(NoSession::Unknown)));
-    assert_eq!((why(&world, 2), why(&world, most + 1)), (None, None));
+    assert_eq!(list_hashes(&fixture, ANNA).len(), MAX_SESSIONS);
+    assert_eq!((invalid_reason(&fixture, 0), invalid_reason(&fixture, 1)), (Some(InvalidSessionError::NotFound), Some(InvalidSessionError::NotFound)));
+    assert_eq!((invalid_reason(&fixture, 2), invalid_reason(&fixture, max + 1)), (None, None));
 }
 
 #[test]
-fn the_remains_of_a_person_are_removed_in_steps() {
-    let world = world();
-    for of in 0..5 {
-        begin(&world, ANNA, of, None);
+fn sessions_of_a_deleted_user_are_purged_in_steps() {
+    let fixture = setup();
+    for number in 0..5 {
+        begin_session(&fixture, ANNA, number, None);
     }
-    let step = || world.store.run(|tx| purge(tx, &vo(), ANNA, 3).map(TxDecision::Commit)).unwrap();
+    let step = || fixture.store.run(|tx| purge(tx, &vo(), ANNA, 3).map(TxDecision::Commit)).unwrap();
     assert_eq!((step(), step(), step()), (3, 2, 0));
 }
 
 #[test]
-fn a_token_is_not_in_the_state() {
-    let world = world();
+fn session_token_is_not_stored() {
+    let fixture = setup();
     let token = crate::opaque::OpaqueToken::from_random(&[9; 32]);
-    let seed = SessionSeed { hash: token.hash(), ..seed(1) };
-    let realm = world.realm();
-    world
+    let seed = SessionParams { hash: token.hash(), ..session_params(1) };
+    let realm = fixture.realm();
+    fixture
         .store
         .run(|tx| {
-            let person = user::get(tx, &vo(), ANNA)?.unwrap();
-            start(tx, &realm, person, &seed, None).map(TxDecision::Commit)
+            let account = user::get(tx, &vo(), ANNA)?.unwrap();
+            start_session(tx, &realm, account, &seed, None).map(TxDecision::Commit)
         })
         .unwrap();
-    assert!(!world.holds(token.reveal().as_bytes()));
-    assert!(world.holds(token.hash().as_bytes()));
+    assert!(!fixture.state_contains(token.reveal().as_bytes()));
+    assert!(fixture.state_contains(token.hash().as_bytes()));
 }
 
 #[test]
-fn a_session_tells_the_latest_proof_and_keeps_each() {
+fn session_reports_the_latest_authentication_and_keeps_all_evidence() {
     let mut row = Session::default();
-    let at = |seconds: u64| Evidence::new(Amr::Password, Timestamp(seconds * 1000));
-    row.rest_on(vec![at(5)]);
+    let at = |seconds: u64| AuthenticationEvidence::new(Amr::Password, Timestamp(seconds * 1000));
+    row.set_evidence(vec![at(5)]);
     assert_eq!((row.auth_time_ms, row.amr.len(), row.separate.len()), (5_000, 1, 0), "as release 0.2 writes it");
-    let both = vec![at(5), Evidence::new(Amr::Certificate, Timestamp(9_000))];
-    row.rest_on(both.clone());
+    let both = vec![at(5), AuthenticationEvidence::new(Amr::Certificate, Timestamp(9_000))];
+    row.set_evidence(both.clone());
     assert_eq!((row.auth_time_ms, row.amr().unwrap()), (9_000, vec![Amr::Password, Amr::Certificate]));
     assert_eq!(row.evidence(), both);
-    assert_eq!(Acr::of(&row.amr().unwrap()), None, "no class says more than was proved");
+    assert_eq!(Acr::from_methods(&row.amr().unwrap()), None, "no class says more than was proved");
 }

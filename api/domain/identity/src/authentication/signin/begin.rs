@@ -2,87 +2,87 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
-use super::complete::SignInRefused;
-use super::counter::{ACCOUNT_FRESH, Kind, PAIR_FREE};
-use super::counters::{Account, Counter, network};
+use super::complete::PasswordSignInError;
+use super::throttle::{EXEMPT_ATTEMPTS_PER_ACCOUNT, CounterKind, FREE_ATTEMPTS_PER_NAME_AND_NETWORK};
+use super::counters::{AttemptTarget, ThrottleCounter, network_prefix};
 use super::device::{DeviceId, DeviceToken};
-use crate::access::{Allowed, Caller};
-use crate::ids::{ManagerId, RealmId, UserId};
-use crate::obstacle::{self, Way};
+use crate::access::{WriteAccess, Caller};
+use crate::ids::{SourceId, RealmId, UserId};
+use crate::access_blocker::{self, AccessMethod};
 use crate::password::{self, PasswordHash};
-use crate::{Decided, idm, refuse, user};
+use crate::{TxResult, identity_source, reject, user};
 
 /// There were too many attempts. This one was not counted, and its password must not be verified. The response is the
 /// same whether or not the account exists and the password is correct.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("too many sign-in attempts")]
-pub struct Throttled {
+pub struct ThrottledError {
     /// How long to wait before the next attempt.
     pub retry_after: Duration,
 }
 
 /// A sign-in attempt that has been counted. Only [`begin()`] creates one.
 #[derive(Clone, Debug)]
-pub struct Attempt {
+pub struct SignInAttempt {
     pub(super) realm: RealmId,
-    pub(super) account: Account,
-    pub(super) name: Account,
+    pub(super) account: AttemptTarget,
+    pub(super) name: AttemptTarget,
     pub(super) network: Vec<u8>,
     pub(super) device: Option<DeviceId>,
-    /// Whether the account's delay did not apply, because this was one of the first [`PAIR_FREE`] attempts from its
+    /// Whether the account's delay did not apply, because this was one of the first [`FREE_ATTEMPTS_PER_NAME_AND_NETWORK`] attempts from its
     /// network.
-    pub(super) fresh: bool,
-    pub(super) candidate: Result<Candidate, SignInRefused>,
+    pub(super) exempt_from_account_delay: bool,
+    pub(super) candidate: Result<SignInCandidate, PasswordSignInError>,
 }
 
 /// The user whom the correct password would sign in.
 #[derive(Clone, Debug)]
-pub(super) struct Candidate {
+pub(super) struct SignInCandidate {
     pub(super) user: UserId,
-    pub(super) password: Password,
+    pub(super) password: PasswordLocation,
 }
 
 /// The location of a candidate's password.
 #[derive(Clone, Debug)]
-pub(super) enum Password {
-    Here { hash: PasswordHash, revision: Revision, temporary: bool },
-    Elsewhere(ManagerId),
+pub(super) enum PasswordLocation {
+    Local { hash: PasswordHash, revision: Revision, temporary: bool },
+    External(SourceId),
 }
 
 /// The party that can verify the password of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Checker<'a> {
-    /// The password is verified against [`Attempt::hash`].
-    Hash,
+pub enum PasswordChecker<'a> {
+    /// The password is verified against [`SignInAttempt::hash`].
+    LocalHash,
     /// This user's identity source verifies the password.
-    Manager(&'a ManagerId, UserId),
+    Source(&'a SourceId, UserId),
     /// No local user has this name, but a directory may know it.
-    AnyManager,
+    AnySource,
 }
 
-impl Attempt {
+impl SignInAttempt {
     /// Returns the party that can verify this attempt's password.
     #[must_use]
-    pub const fn checker(&self) -> Checker<'_> {
+    pub const fn checker(&self) -> PasswordChecker<'_> {
         match &self.candidate {
-            Ok(Candidate { user, password: Password::Elsewhere(manager) }) => Checker::Manager(manager, *user),
-            Err(SignInRefused::UnknownUser) => Checker::AnyManager,
-            _ => Checker::Hash,
+            Ok(SignInCandidate { user, password: PasswordLocation::External(source) }) => PasswordChecker::Source(source, *user),
+            Err(PasswordSignInError::UserNotFound) => PasswordChecker::AnySource,
+            _ => PasswordChecker::LocalHash,
         }
     }
 
     /// Records the user whom an identity source has found under this attempt's name. The attempt succeeds only if the
     /// user belongs to that source.
-    pub fn is_of(&mut self, manager: &ManagerId, user: UserId) {
-        self.candidate = Ok(Candidate { user, password: Password::Elsewhere(manager.clone()) });
+    pub fn set_source_user(&mut self, source: &SourceId, user: UserId) {
+        self.candidate = Ok(SignInCandidate { user, password: PasswordLocation::External(source.clone()) });
     }
 
     /// Returns the identity source that verifies the password, if any.
-    pub(super) const fn manager(&self) -> Option<&ManagerId> {
-        if let Checker::Manager(manager, _) = self.checker() { Some(manager) } else { None }
+    pub(super) const fn source(&self) -> Option<&SourceId> {
+        if let PasswordChecker::Source(source, _) = self.checker() { Some(source) } else { None }
     }
 
     /// Returns the user whom the login identifies, if they can sign in with a password. Rejected attempts are counted
@@ -95,10 +95,10 @@ impl Attempt {
     /// Returns whether the new password may replace the current one, once that has been verified. A temporary password
     /// must not be reused.
     #[must_use]
-    pub fn may_become(&self, present: &str, new: &str) -> bool {
+    pub fn can_replace_password(&self, current: &str, new: &str) -> bool {
         let temporary =
-            matches!(self.candidate, Ok(Candidate { password: Password::Here { temporary: true, .. }, .. }));
-        !temporary || !password::is_same(present, new)
+            matches!(self.candidate, Ok(SignInCandidate { password: PasswordLocation::Local { temporary: true, .. }, .. }));
+        !temporary || !password::is_same(current, new)
     }
 
     /// Returns the hash to verify the password against. If none is stored for this login, it is a dummy of the same
@@ -106,8 +106,8 @@ impl Attempt {
     #[must_use]
     pub fn hash(&self) -> PasswordHash {
         match &self.candidate {
-            Ok(Candidate { password: Password::Here { hash, .. }, .. }) => hash.clone(),
-            _ => password::dummy(),
+            Ok(SignInCandidate { password: PasswordLocation::Local { hash, .. }, .. }) => hash.clone(),
+            _ => password::dummy_hash(),
         }
     }
 }
@@ -116,44 +116,44 @@ impl Attempt {
 /// this device cookie. During a delay, the attempt is rejected and nothing is written.
 ///
 /// # Errors
-/// Inner error: [`Throttled`].
+/// Inner error: [`ThrottledError`].
 pub fn begin(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     login: &str,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Attempt, Throttled> {
-    let user = who(tx, realm, login)?;
-    let name = Account::named(login);
-    let account = user.map_or_else(|| name.clone(), Account::Person);
+) -> TxResult<SignInAttempt, ThrottledError> {
+    let user = find_user_by_login(tx, realm, login)?;
+    let name = AttemptTarget::from_login(login);
+    let account = user.map_or_else(|| name.clone(), AttemptTarget::User);
     let device = match (user, device) {
-        (Some(user), Some(text)) => DeviceToken::open(tx, realm, user, text)?,
+        (Some(user), Some(text)) => DeviceToken::verify(tx, realm, user, text)?,
         _ => None,
     };
-    let network = network(caller.address);
+    let network = network_prefix(caller.ip);
     let load =
-        |tx: &Tx<'_>, kind, account: Option<&Account>, rest: &[u8]| Counter::load(tx, realm, kind, account, rest);
-    let (mut counters, fresh) = if let Some(device) = &device {
-        (vec![load(tx, Kind::Device, Some(&account), device)?], false)
+        |tx: &Tx<'_>, kind, account: Option<&AttemptTarget>, rest: &[u8]| ThrottleCounter::load(tx, realm, kind, account, rest);
+    let (mut counters, exempt_from_account_delay) = if let Some(device) = &device {
+        (vec![load(tx, CounterKind::Device, Some(&account), device)?], false)
     } else {
-        let pair = load(tx, Kind::Pair, Some(&name), &network)?;
-        let mut all = load(tx, Kind::Account, Some(&account), &[])?;
-        let fresh = pair.row.count < PAIR_FREE && all.row.fresh < ACCOUNT_FRESH;
-        all.row.fresh += u32::from(fresh);
-        (vec![pair, all, load(tx, Kind::Source, None, &network)?], fresh)
+        let pair = load(tx, CounterKind::NameAndNetwork, Some(&name), &network)?;
+        let mut account_counter = load(tx, CounterKind::Account, Some(&account), &[])?;
+        let exempt_from_account_delay = pair.row.count < FREE_ATTEMPTS_PER_NAME_AND_NETWORK && account_counter.row.exempt_count < EXEMPT_ATTEMPTS_PER_ACCOUNT;
+        account_counter.row.exempt_count += u32::from(exempt_from_account_delay);
+        (vec![pair, account_counter, load(tx, CounterKind::Network, None, &network)?], exempt_from_account_delay)
     };
 
     let now = tx.now().0;
-    let waits = counters.iter().filter(|counter| !(fresh && counter.kind == Kind::Account));
-    let wait = waits.map(|counter| counter.row.next_ms.saturating_sub(now)).max().unwrap_or_default();
+    let delaying = counters.iter().filter(|counter| !(exempt_from_account_delay && counter.kind == CounterKind::Account));
+    let wait = delaying.map(|counter| counter.row.blocked_until_ms.saturating_sub(now)).max().unwrap_or_default();
     if wait > 0 {
-        return refuse(Throttled { retry_after: Duration::from_millis(wait) });
+        return reject(ThrottledError { retry_after: Duration::from_millis(wait) });
     }
     for counter in &mut counters {
-        if counter.kind.count(&mut counter.row, now) {
+        if counter.kind.count_attempt(&mut counter.row, now) {
             let object = user.map_or_else(|| "unknown".to_owned(), |user| user.to_string());
-            Allowed::proven(realm, caller).record(
+            WriteAccess::from_verified_secret(realm, caller).record_event(
                 tx,
                 "sign_in.delayed",
                 &object,
@@ -162,43 +162,43 @@ pub fn begin(
         }
         counter.save(tx)?;
     }
-    let candidate = candidate(tx, realm, user)?;
-    Ok(TxDecision::Commit(Ok(Attempt { realm: realm.clone(), account, name, network, device, fresh, candidate })))
+    let candidate = load_candidate(tx, realm, user)?;
+    Ok(TxDecision::Commit(Ok(SignInAttempt { realm: realm.clone(), account, name, network, device, exempt_from_account_delay, candidate })))
 }
 
 /// Returns the user whom a login identifies. User names are tried before email addresses; an address that several users
 /// share identifies none of them.
-fn who(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, Abort> {
-    if let Some(user) = user::by_name(read, realm, login)? {
+fn find_user_by_login(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, AbortError> {
+    if let Some(user) = user::find_by_name(read, realm, login)? {
         return Ok(Some(user.key.1));
     }
-    Ok(match user::by_email(read, realm, login)?.as_slice() {
+    Ok(match user::find_by_email(read, realm, login)?.as_slice() {
         [user] => Some(user.key.1),
         _ => None,
     })
 }
 
-fn candidate(
+fn load_candidate(
     read: &impl Read,
     realm: &RealmId,
     user: Option<UserId>,
-) -> Result<Result<Candidate, SignInRefused>, Abort> {
+) -> Result<Result<SignInCandidate, PasswordSignInError>, AbortError> {
     let Some(stored) = user.map(|id| user::get(read, realm, id)).transpose()?.flatten() else {
-        return Ok(Err(SignInRefused::UnknownUser));
+        return Ok(Err(PasswordSignInError::UserNotFound));
     };
     let user = stored.key.1;
     // The source is queried even for a user whom it has suspended, because it may have resumed them since.
-    if let Some(manager) = idm::checker_of(read, &stored)? {
-        return Ok(Ok(Candidate { user, password: Password::Elsewhere(manager) }));
+    if let Some(source) = identity_source::password_source(read, &stored)? {
+        return Ok(Ok(SignInCandidate { user, password: PasswordLocation::External(source) }));
     }
-    if let Some(obstacle) = obstacle::between(read, &stored, Way::PendingSignIn)? {
-        return Ok(Err(SignInRefused::Stopped(obstacle)));
+    if let Some(blocker) = access_blocker::find(read, &stored, AccessMethod::PendingSignIn)? {
+        return Ok(Err(PasswordSignInError::UserBlocked(blocker)));
     }
-    Ok(match password::stored(read, realm, user)? {
+    Ok(match password::load_hash(read, realm, user)? {
         Some((hash, revision)) => {
             let temporary = password::is_temporary(read, realm, user)?;
-            Ok(Candidate { user, password: Password::Here { hash, revision, temporary } })
+            Ok(SignInCandidate { user, password: PasswordLocation::Local { hash, revision, temporary } })
         }
-        None => Err(SignInRefused::NoPassword),
+        None => Err(PasswordSignInError::PasswordNotSet),
     })
 }

@@ -1,69 +1,69 @@
 //! Sign-in with a client certificate.
 
-use raft_store_core::{Abort, Level, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::enter::{Arrived, NewSession, Progress, enter};
+use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
 use crate::access::Caller;
 use crate::ids::RealmId;
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::realm::Realms;
 use crate::user::{self, CertificateIdentity, Users};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The reason why a certificate cannot sign a user in. It is safe to reveal, because the presenter has proved
 /// possession of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum CertificateRefused {
+pub enum CertificateSignInError {
     /// The certificate is not linked to any account.
     #[error("certificate not linked")]
     NotLinked,
     /// The user has an access blocker that they cannot resolve themselves.
     #[error("user blocked: {0}")]
-    Stopped(Obstacle),
+    UserBlocked(AccessBlocker),
     /// The upgrade is not finalised, and nodes of the previous release could not read such a session.
     #[error("the cluster's upgrade is not finalised")]
-    NotYet,
+    UpgradeNotFinalised,
 }
 
-impl CertificateRefused {
+impl CertificateSignInError {
     /// Returns the reason as a single word, for metrics.
     #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
             Self::NotLinked => "not_linked",
-            Self::Stopped(Obstacle::Suspended | Obstacle::Ended) => "inactive",
-            Self::Stopped(obstacle) => obstacle.name(),
-            Self::NotYet => "not_yet",
+            Self::UserBlocked(AccessBlocker::Suspended | AccessBlocker::Ended) => "inactive",
+            Self::UserBlocked(blocker) => blocker.name(),
+            Self::UpgradeNotFinalised => "not_yet",
         }
     }
 }
 
 /// Returns whether users can sign in with certificates, which requires cluster level 2.
 #[must_use]
-pub fn takes_certificates(read: &impl Read) -> bool {
-    read.level() >= Level::CERTIFICATE_SESSIONS
+pub fn accepts_certificates(read: &impl Read) -> bool {
+    read.level() >= ClusterLevel::CERTIFICATE_SESSIONS
 }
 
-/// Returns the user who owns a certificate. `way` is the access method that they first want to use it for.
-pub(crate) fn owner(
+/// Returns the user who owns a certificate. `access_method` is the access method that they first want to use it for.
+pub(crate) fn find_certificate_owner(
     read: &impl Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
-    way: Way,
-) -> Result<Result<Stored<Users>, CertificateRefused>, Abort> {
-    if !takes_certificates(read) {
-        return Ok(Err(CertificateRefused::NotYet));
+    access_method: AccessMethod,
+) -> Result<Result<StoredRecord<Users>, CertificateSignInError>, AbortError> {
+    if !accepts_certificates(read) {
+        return Ok(Err(CertificateSignInError::UpgradeNotFinalised));
     }
-    let Some(person) = user::by_certificate(read, realm, certificate)? else {
-        return Ok(Err(CertificateRefused::NotLinked));
+    let Some(user) = user::find_by_certificate(read, realm, certificate)? else {
+        return Ok(Err(CertificateSignInError::NotLinked));
     };
     // A blocker that only prevents new sessions and tokens, such as an unsigned AUP, is ignored here. It is checked
     // before one is issued.
-    Ok(match obstacle::before_what_is_there(read, &person, way)? {
-        None => Ok(person),
-        Some(obstacle) => Err(CertificateRefused::Stopped(obstacle)),
+    Ok(match access_blocker::find_for_existing_grant(read, &user, access_method)? {
+        None => Ok(user),
+        Some(blocker) => Err(CertificateSignInError::UserBlocked(blocker)),
     })
 }
 
@@ -71,13 +71,13 @@ pub(crate) fn owner(
 /// possession of its key.
 ///
 /// # Errors
-/// When storage fails. Inner error: see [`CertificateRefused`].
-pub fn owner_of_certificate(
+/// When storage fails. Inner error: see [`CertificateSignInError`].
+pub fn certificate_owner_name(
     read: &impl Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
-) -> Result<Result<String, CertificateRefused>, Abort> {
-    Ok(owner(read, realm, certificate, Way::PendingSignIn)?.map(|person| person.row.user_name))
+) -> Result<Result<String, CertificateSignInError>, AbortError> {
+    Ok(find_certificate_owner(read, realm, certificate, AccessMethod::PendingSignIn)?.map(|user| user.row.user_name))
 }
 
 /// Creates a session for the owner of this certificate, or a pending sign-in if an action is required. Stores the
@@ -85,26 +85,26 @@ pub fn owner_of_certificate(
 /// `device` is the cookie of a browser that may have signed in before.
 ///
 /// # Errors
-/// Inner error: see [`CertificateRefused`]. Nothing is written in that case.
+/// Inner error: see [`CertificateSignInError`]. Nothing is written in that case.
 pub fn with_certificate(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     certificate: &CertificateIdentity,
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Progress, CertificateRefused> {
-    let person = match owner(tx, &realm.key, certificate, Way::PendingSignIn)? {
-        Ok(person) => user::renewed(tx, person, certificate)?,
-        Err(refused) => return refuse(refused),
+) -> TxResult<SignInProgress, CertificateSignInError> {
+    let user = match find_certificate_owner(tx, &realm.key, certificate, AccessMethod::PendingSignIn)? {
+        Ok(user) => user::record_renewal(tx, user, certificate)?,
+        Err(error) => return reject(error),
     };
-    let id = person.key.1;
-    let before = last_login::last_login(tx, &realm.key, id)?;
-    let missing = obstacle::between_in(tx, &realm.row, &person, Way::Certificate)?;
-    if missing.is_none() {
-        last_login::remember(tx, &realm.key, id)?;
+    let id = user.key.1;
+    let previous_login = last_login::last_login(tx, &realm.key, id)?;
+    let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, AccessMethod::Certificate)?;
+    if required_action.is_none() {
+        last_login::record_login(tx, &realm.key, id)?;
     }
-    let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let arrived = Arrived { person, before, missing, device, certificate: Some(certificate), manager: None };
-    Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, new, caller)?)))
+    let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
+    let context = SignInContext { user, previous_login, required_action, device, certificate: Some(certificate), source: None };
+    Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

@@ -1,33 +1,33 @@
 //! Changes a user's own password, authorized only by the current password.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::begin::Attempt;
-use super::complete::{Proof, Proved, SignInRefused, prove};
-use crate::access::{Allowed, Caller};
-use crate::domain_error::{Class, Refusal};
-use crate::obstacle::Way;
+use super::begin::SignInAttempt;
+use super::complete::{PasswordProof, AuthenticatedUser, PasswordSignInError, authenticate};
+use crate::access::{WriteAccess, Caller};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::access_blocker::AccessMethod;
 use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// An error from changing one's own password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PasswordNotChanged {
+pub enum ChangePasswordError {
     /// The current password could not be verified.
     #[error(transparent)]
-    Refused(#[from] SignInRefused),
+    AuthenticationFailed(#[from] PasswordSignInError),
     /// The password belongs to a user other than the caller.
     #[error("the password belongs to another user")]
-    SomebodyElse,
+    DifferentUser,
 }
 
-impl Refusal for PasswordNotChanged {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ChangePasswordError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Refused(SignInRefused::Changed) => (Class::Conflict, "changed"),
-            Self::Refused(SignInRefused::Stopped(_)) => (Class::Conflict, "not-active"),
-            Self::Refused(_) | Self::SomebodyElse => (Class::Unfit, "password-wrong"),
+            Self::AuthenticationFailed(PasswordSignInError::PasswordChanged) => (ErrorClass::Conflict, "changed"),
+            Self::AuthenticationFailed(PasswordSignInError::UserBlocked(_)) => (ErrorClass::Conflict, "not-active"),
+            Self::AuthenticationFailed(_) | Self::DifferentUser => (ErrorClass::Unprocessable, "password-wrong"),
         }
     }
 }
@@ -35,29 +35,29 @@ impl Refusal for PasswordNotChanged {
 /// Changes the password of a caller whose current password has just been verified. Revokes the same access as
 /// [`password::set`].
 ///
-/// The caller must have checked the new password with [`Attempt::may_become`].
+/// The caller must have checked the new password with [`SignInAttempt::can_replace_password`].
 ///
 /// No other permission is needed: anyone who knows the current password can sign in and change it. `realm` must be read
 /// in the same transaction.
 ///
 /// # Errors
-/// Inner error: see [`PasswordNotChanged`]. Nothing is written in that case.
+/// Inner error: see [`ChangePasswordError`]. Nothing is written in that case.
 pub fn change_password(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    attempt: &Attempt,
-    proof: &Proof,
-    new: &PasswordHash,
+    realm: &StoredRecord<Realms>,
+    attempt: &SignInAttempt,
+    proof: &PasswordProof,
+    new_hash: &PasswordHash,
     caller: &Caller,
-) -> Decided<(), PasswordNotChanged> {
-    if attempt.user().is_some() && attempt.user() != caller.person() {
-        return refuse(PasswordNotChanged::SomebodyElse);
+) -> TxResult<(), ChangePasswordError> {
+    if attempt.user().is_some() && attempt.user() != caller.user_id() {
+        return reject(ChangePasswordError::DifferentUser);
     }
-    let person = match prove(tx, realm, attempt, proof, Way::PasswordChange)? {
-        Ok(Proved { person, missing: None }) => person.key.1,
-        Ok(Proved { missing: Some(obstacle), .. }) => return refuse(SignInRefused::Stopped(obstacle).into()),
-        Err(refused) => return refuse(refused.into()),
+    let user = match authenticate(tx, realm, attempt, proof, AccessMethod::PasswordChange)? {
+        Ok(AuthenticatedUser { user, required_action: None }) => user.key.1,
+        Ok(AuthenticatedUser { required_action: Some(blocker), .. }) => return reject(PasswordSignInError::UserBlocked(blocker).into()),
+        Err(error) => return reject(error.into()),
     };
-    password::change(tx, &realm.key, person, new, &Allowed::proven(&realm.key, caller))?;
+    password::change(tx, &realm.key, user, new_hash, &WriteAccess::from_verified_secret(&realm.key, caller))?;
     Ok(TxDecision::Commit(Ok(())))
 }

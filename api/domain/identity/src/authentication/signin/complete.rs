@@ -1,44 +1,44 @@
 //! Creates a session after the password has been verified.
 
-use raft_store_core::{Abort, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, StoredRecord, Tx, TxDecision};
 
-use super::begin::{Attempt, Candidate, Password};
-use super::enter::{Arrived, NewSession, Progress, enter};
+use super::begin::{SignInAttempt, SignInCandidate, PasswordLocation};
+use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::{counters, last_login};
 use crate::access::Caller;
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
 use crate::role::{self, Role};
 use crate::user::{self, Users};
-use crate::{Decided, idm, refuse};
+use crate::{TxResult, identity_source, reject};
 
 /// The reason why a password sign-in failed. It is only for logs: the user gets the same response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SignInRefused {
+pub enum PasswordSignInError {
     /// The user does not exist.
     #[error("unknown user")]
-    UnknownUser,
+    UserNotFound,
     /// The user has an access blocker that they cannot resolve themselves.
     #[error("user blocked: {0}")]
-    Stopped(Obstacle),
+    UserBlocked(AccessBlocker),
     /// The user has no password.
     #[error("user has no password")]
-    NoPassword,
+    PasswordNotSet,
     /// Only administrators may sign in with a local password.
     #[error("passwords are for administrators only")]
-    OnlyAdministrators,
+    AdministratorsOnly,
     /// The password is wrong.
     #[error("wrong password")]
     WrongPassword,
     /// The user's password was changed while it was being verified.
     #[error("password changed during verification")]
-    Changed,
+    PasswordChanged,
 }
 
-/// The result of verifying the password against [`Attempt::hash`].
+/// The result of verifying the password against [`SignInAttempt::hash`].
 #[derive(Clone, Debug)]
-pub struct Proof {
+pub struct PasswordProof {
     /// Whether the password is correct.
     pub verified: bool,
     /// A stronger hash of the same password, if the stored hash is weak.
@@ -46,79 +46,79 @@ pub struct Proof {
 }
 
 /// A user whose password has just been verified.
-pub(crate) struct Proved {
-    pub(crate) person: Stored<Users>,
+pub(crate) struct AuthenticatedUser {
+    pub(crate) user: StoredRecord<Users>,
     /// The action that the user must complete before they get the requested access.
-    pub(crate) missing: Option<Obstacle>,
+    pub(crate) required_action: Option<AccessBlocker>,
 }
 
-/// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime. `way`
+/// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime. `access_method`
 /// is the requested access method. Clears the attempts that were counted against this browser. Nothing is written on
 /// error.
-pub(crate) fn prove(
+pub(crate) fn authenticate(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    attempt: &Attempt,
-    proof: &Proof,
-    way: Way,
-) -> Result<Result<Proved, SignInRefused>, Abort> {
-    let Candidate { user: id, password: kept } = match &attempt.candidate {
+    realm: &StoredRecord<Realms>,
+    attempt: &SignInAttempt,
+    proof: &PasswordProof,
+    access_method: AccessMethod,
+) -> Result<Result<AuthenticatedUser, PasswordSignInError>, AbortError> {
+    let SignInCandidate { user: id, password: location } = match &attempt.candidate {
         Ok(candidate) => candidate,
-        Err(refused) => return Ok(Err(*refused)),
+        Err(error) => return Ok(Err(*error)),
     };
     let id = *id;
     if !proof.verified || attempt.realm != realm.key {
-        return Ok(Err(SignInRefused::WrongPassword));
+        return Ok(Err(PasswordSignInError::WrongPassword));
     }
-    let Some(person) = user::get(tx, &realm.key, id)? else { return Ok(Err(SignInRefused::UnknownUser)) };
-    if let Some(obstacle) = obstacle::between(tx, &person, Way::PendingSignIn)? {
-        return Ok(Err(SignInRefused::Stopped(obstacle)));
+    let Some(user) = user::get(tx, &realm.key, id)? else { return Ok(Err(PasswordSignInError::UserNotFound)) };
+    if let Some(blocker) = access_blocker::find(tx, &user, AccessMethod::PendingSignIn)? {
+        return Ok(Err(PasswordSignInError::UserBlocked(blocker)));
     }
-    if idm::checker_of(tx, &person)?.as_ref() != attempt.manager() {
-        return Ok(Err(SignInRefused::Changed));
+    if identity_source::password_source(tx, &user)?.as_ref() != attempt.source() {
+        return Ok(Err(PasswordSignInError::PasswordChanged));
     }
-    if let Password::Here { revision, .. } = kept {
-        match password::stored(tx, &realm.key, id)? {
+    if let PasswordLocation::Local { revision, .. } = location {
+        match password::load_hash(tx, &realm.key, id)? {
             Some((_, now)) if now == *revision => {}
-            Some(_) => return Ok(Err(SignInRefused::Changed)),
-            None => return Ok(Err(SignInRefused::NoPassword)),
+            Some(_) => return Ok(Err(PasswordSignInError::PasswordChanged)),
+            None => return Ok(Err(PasswordSignInError::PasswordNotSet)),
         }
         if realm.row.passwords_for_administrators_only
-            && !role::of_person(tx, &realm.key, &person)?.iter().any(|held| held.role == Role::Administrator)
+            && !role::list_for_user(tx, &realm.key, &user)?.iter().any(|held| held.role == Role::Administrator)
         {
-            return Ok(Err(SignInRefused::OnlyAdministrators));
+            return Ok(Err(PasswordSignInError::AdministratorsOnly));
         }
     }
-    let missing = obstacle::between_in(tx, &realm.row, &person, way)?;
+    let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, access_method)?;
     if let Some(hash) = &proof.rehash {
         password::rehash(tx, &realm.key, id, hash)?;
     }
-    counters::settle(tx, attempt)?;
-    if missing.is_none() {
-        last_login::remember(tx, &realm.key, id)?;
+    counters::record_success(tx, attempt)?;
+    if required_action.is_none() {
+        last_login::record_login(tx, &realm.key, id)?;
     }
-    Ok(Ok(Proved { person, missing }))
+    Ok(Ok(AuthenticatedUser { user, required_action }))
 }
 
 /// Creates a session for a user whose password has been verified, or a pending sign-in if an action is required.
 /// `realm` must be read in the same transaction; `caller` is not authenticated yet.
 ///
 /// # Errors
-/// Inner error: see [`SignInRefused`]. Nothing is written in that case.
+/// Inner error: see [`PasswordSignInError`]. Nothing is written in that case.
 pub fn complete(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    attempt: &Attempt,
-    proof: &Proof,
+    realm: &StoredRecord<Realms>,
+    attempt: &SignInAttempt,
+    proof: &PasswordProof,
     new: &NewSession,
     caller: &Caller,
-) -> Decided<Progress, SignInRefused> {
-    let before = attempt.user().map(|user| last_login::last_login(tx, &realm.key, user)).transpose()?.flatten();
-    let Proved { person, missing } = match prove(tx, realm, attempt, proof, Way::Password)? {
-        Ok(proved) => proved,
-        Err(refused) => return refuse(refused),
+) -> TxResult<SignInProgress, PasswordSignInError> {
+    let previous_login = attempt.user().map(|user| last_login::last_login(tx, &realm.key, user)).transpose()?.flatten();
+    let AuthenticatedUser { user: person, required_action } = match authenticate(tx, realm, attempt, proof, AccessMethod::Password)? {
+        Ok(authenticated) => authenticated,
+        Err(error) => return reject(error),
     };
-    let (device, manager) = (attempt.device, attempt.manager());
-    let arrived = Arrived { person, before, missing, device, certificate: None, manager };
-    Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, new, caller)?)))
+    let (device, source) = (attempt.device, attempt.source());
+    let context = SignInContext { user: person, previous_login, required_action, device, certificate: None, source };
+    Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

@@ -4,12 +4,12 @@ use std::fmt;
 use std::net::IpAddr;
 
 use aws_lc_rs::hmac;
-use raft_store_core::{Abort, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, Read, Table, TableId, Timestamp, Tx};
 
-use super::begin::Attempt;
-use super::counter::Kind;
+use super::begin::SignInAttempt;
+use super::throttle::CounterKind;
 use crate::ids::{RealmId, UserId};
-use crate::realm::secrets::client_secret_key;
+use crate::realm::secrets::load_client_secret_key;
 use crate::tables;
 use crate::text::fold;
 
@@ -19,16 +19,16 @@ const PURPOSE: &[u8] = b"woad login attempts v1";
 /// A counter of sign-in attempts. Its subject is hashed in the key, because users sometimes type passwords into the
 /// name field.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct LoginAttempt {
+pub struct AttemptCounter {
     /// The number of attempts.
     #[prost(uint32, tag = "1")]
     pub count: u32,
     /// For accounts, the number of attempts that came from networks which had not used up their own free attempts.
     #[prost(uint32, tag = "2")]
-    pub fresh: u32,
+    pub exempt_count: u32,
     /// The time before which no attempt is accepted, cluster time in ms; zero if there is no delay.
     #[prost(uint64, tag = "3")]
-    pub next_ms: u64,
+    pub blocked_until_ms: u64,
     /// For a counter that decays, the time up to which decay has been applied; otherwise the time of the last attempt.
     /// Cluster time in ms.
     #[prost(uint64, tag = "4")]
@@ -43,46 +43,46 @@ pub struct LoginAttempt {
 
 /// Attempt counters by realm and the hash of their subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LoginAttempts;
+pub struct AttemptCounters;
 
-impl Table for LoginAttempts {
+impl Table for AttemptCounters {
     type Key = (RealmId, [u8; 32]);
-    type Row = LoginAttempt;
+    type Row = AttemptCounter;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::LOGIN_FAILURES;
     const NAME: &'static str = "login attempts";
-    fn expires(row: &LoginAttempt) -> Option<Timestamp> {
+    fn expires(row: &AttemptCounter) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
 }
 
 /// The target of an attempt: a user, or a name as it was typed, whether or not a user has it.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) enum Account {
-    Person(UserId),
+pub(crate) enum AttemptTarget {
+    User(UserId),
     Name(String),
 }
 
-impl fmt::Debug for Account {
+impl fmt::Debug for AttemptTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Person(user) => write!(f, "{user}"),
+            Self::User(user) => write!(f, "{user}"),
             // The name may be a password that was typed into the wrong field.
             Self::Name(_) => f.write_str("name"),
         }
     }
 }
 
-impl Account {
+impl AttemptTarget {
     /// Creates the target for a typed name, folded so that all its spellings are equal.
-    pub(super) fn named(login: &str) -> Self {
+    pub(super) fn from_login(login: &str) -> Self {
         Self::Name(fold::user_name(login))
     }
 
     fn parts(&self) -> [&[u8]; 2] {
         match self {
-            Self::Person(id) => [b"user", &id.0],
+            Self::User(id) => [b"user", &id.0],
             Self::Name(name) => [b"name", name.as_bytes()],
         }
     }
@@ -90,35 +90,35 @@ impl Account {
 
 /// Returns the network of an IP address: for IPv6 the prefix that one customer is assigned, and for IPv4 the address
 /// itself, which many users may share. All connections without an address share one network.
-pub(crate) fn network(address: Option<IpAddr>) -> Vec<u8> {
+pub(crate) fn network_prefix(address: Option<IpAddr>) -> Vec<u8> {
     /// The number of leading bytes of an IPv6 address that a customer cannot choose (a /56).
-    const CUSTOMER: usize = 7;
+    const IPV6_PREFIX_BYTES: usize = 7;
     match address.map(|address| address.to_canonical()) {
         None => Vec::new(),
         Some(IpAddr::V4(address)) => address.octets().to_vec(),
-        Some(IpAddr::V6(address)) => address.octets().into_iter().take(CUSTOMER).collect(),
+        Some(IpAddr::V6(address)) => address.octets().into_iter().take(IPV6_PREFIX_BYTES).collect(),
     }
 }
 
 /// A loaded counter, with its kind and key.
-pub(crate) struct Counter {
-    pub(crate) kind: Kind,
+pub(crate) struct ThrottleCounter {
+    pub(crate) kind: CounterKind,
     key: (RealmId, [u8; 32]),
-    pub(crate) row: LoginAttempt,
+    pub(crate) row: AttemptCounter,
 }
 
-impl Counter {
+impl ThrottleCounter {
     pub(crate) fn load(
         read: &impl Read,
         realm: &RealmId,
-        kind: Kind,
-        account: Option<&Account>,
-        rest: &[u8],
-    ) -> Result<Self, Abort> {
-        let hash_key = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
+        kind: CounterKind,
+        account: Option<&AttemptTarget>,
+        key_suffix: &[u8],
+    ) -> Result<Self, AbortError> {
+        let hash_key = hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?);
         let mut context = hmac::Context::with_key(&hash_key);
-        let [of, name] = account.map_or([&b""[..], b""], Account::parts);
-        for part in [PURPOSE, kind.name().as_bytes(), of, name, rest] {
+        let [target_kind, name] = account.map_or([&b""[..], b""], AttemptTarget::parts);
+        for part in [PURPOSE, kind.name().as_bytes(), target_kind, name, key_suffix] {
             // Each part is preceded by its length, so that no two lists of parts have the same hash input.
             context.update(&(part.len() as u64).to_be_bytes());
             context.update(part);
@@ -126,53 +126,53 @@ impl Counter {
         let mut hash = [0; 32];
         hash.copy_from_slice(context.sign().as_ref());
         let key = (realm.clone(), hash);
-        let row = read.get::<LoginAttempts>(&key)?.map(|stored| stored.row).unwrap_or_default();
-        Ok(Self { kind, key, row: kind.at(row, read.now().0) })
+        let row = read.get::<AttemptCounters>(&key)?.map(|stored| stored.row).unwrap_or_default();
+        Ok(Self { kind, key, row: kind.apply_decay(row, read.now().0) })
     }
 
-    pub(crate) fn save(&self, tx: &mut Tx<'_>) -> Result<(), Abort> {
+    pub(crate) fn save(&self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<LoginAttempts>(self.key.clone(), self.row.clone())?;
+        let _ = tx.put::<AttemptCounters>(self.key.clone(), self.row.clone())?;
         Ok(())
     }
 
     /// Refunds one attempt. A counter that reaches zero is deleted.
-    fn take_back(&mut self, tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
-        self.kind.take_back(&mut self.row);
-        if self.kind == Kind::Account && attempt.fresh {
-            self.row.fresh = self.row.fresh.saturating_sub(1);
+    fn refund_attempt(&mut self, tx: &mut Tx<'_>, attempt: &SignInAttempt) -> Result<(), AbortError> {
+        self.kind.refund_attempt(&mut self.row);
+        if self.kind == CounterKind::Account && attempt.exempt_from_account_delay {
+            self.row.exempt_count = self.row.exempt_count.saturating_sub(1);
         }
         if self.row.count == 0 { self.clear(tx) } else { self.save(tx) }
     }
 
-    pub(crate) fn clear(&self, tx: &mut Tx<'_>) -> Result<(), Abort> {
-        tx.delete::<LoginAttempts>(&self.key)?;
+    pub(crate) fn clear(&self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
+        tx.delete::<AttemptCounters>(&self.key)?;
         Ok(())
     }
 }
 
 /// Loads the counters that counted an attempt.
-fn of(read: &impl Read, attempt: &Attempt) -> Result<Vec<Counter>, Abort> {
-    let Attempt { realm, account, name, network, device, .. } = attempt;
-    let load = |kind, account, rest: &[u8]| Counter::load(read, realm, kind, account, rest);
+fn load_counters(read: &impl Read, attempt: &SignInAttempt) -> Result<Vec<ThrottleCounter>, AbortError> {
+    let SignInAttempt { realm, account, name, network, device, .. } = attempt;
+    let load = |kind, account, key_suffix: &[u8]| ThrottleCounter::load(read, realm, kind, account, key_suffix);
     Ok(match device {
-        Some(device) => vec![load(Kind::Device, Some(account), device)?],
+        Some(device) => vec![load(CounterKind::Device, Some(account), device)?],
         None => vec![
-            load(Kind::Pair, Some(name), network)?,
-            load(Kind::Account, Some(account), &[])?,
-            load(Kind::Source, None, network)?,
+            load(CounterKind::NameAndNetwork, Some(name), network)?,
+            load(CounterKind::Account, Some(account), &[])?,
+            load(CounterKind::Network, None, network)?,
         ],
     })
 }
 
 /// Updates the counters after the owner has authenticated. The counters of their own browser and of their name on this
 /// network are cleared. Counters that are shared with other clients only get this attempt refunded.
-pub(super) fn settle(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
-    for mut counter in of(tx, attempt)? {
+pub(super) fn record_success(tx: &mut Tx<'_>, attempt: &SignInAttempt) -> Result<(), AbortError> {
+    for mut counter in load_counters(tx, attempt)? {
         match counter.kind {
-            Kind::Device | Kind::Pair => counter.clear(tx)?,
-            Kind::Account | Kind::Source | Kind::UserCodes | Kind::UserCodesOfSource | Kind::Codes => {
-                counter.take_back(tx, attempt)?;
+            CounterKind::Device | CounterKind::NameAndNetwork => counter.clear(tx)?,
+            CounterKind::Account | CounterKind::Network | CounterKind::UserCodes | CounterKind::UserCodesByNetwork | CounterKind::FactorCodes => {
+                counter.refund_attempt(tx, attempt)?;
             }
         }
     }
@@ -184,14 +184,14 @@ pub(super) fn settle(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn withdraw(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
-    of(tx, attempt)?.iter_mut().try_for_each(|counter| counter.take_back(tx, attempt))
+pub fn cancel_attempt(tx: &mut Tx<'_>, attempt: &SignInAttempt) -> Result<(), AbortError> {
+    load_counters(tx, attempt)?.iter_mut().try_for_each(|counter| counter.refund_attempt(tx, attempt))
 }
 
 /// Clears the attempts that were counted for an account across all networks, because its owner has authenticated in
 /// another way.
-pub(crate) fn forgive(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), Abort> {
-    Counter::load(tx, realm, Kind::Account, Some(&Account::Person(user)), &[])?.clear(tx)
+pub(crate) fn reset_account_counter(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
+    ThrottleCounter::load(tx, realm, CounterKind::Account, Some(&AttemptTarget::User(user)), &[])?.clear(tx)
 }
 
 #[cfg(test)]
@@ -199,8 +199,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_network_is_what_one_customer_has() {
-        let network = |text: &str| network(Some(text.parse().unwrap()));
+    fn network_is_an_ipv4_address_or_an_ipv6_customer_prefix() {
+        let network = |text: &str| network_prefix(Some(text.parse().unwrap()));
         assert_eq!(network("192.0.2.1"), network("::ffff:192.0.2.1"));
         assert_ne!(network("192.0.2.1"), network("192.0.2.2"));
         assert_eq!(network("2001:db8:0:1::1"), network("2001:db8:0:ff:ffff::2"));

@@ -4,13 +4,13 @@
 use std::fmt;
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
-use crate::continuation::{self, Kind};
+use crate::continuation::{self, ContinuationKind};
 use crate::ids::{RealmId, UserId};
 
 /// How long a browser is recognised after its last sign-in.
-pub const DEVICE_REMEMBERED: Duration = Duration::from_secs(180 * 24 * 3600);
+pub const DEVICE_COOKIE_LIFETIME: Duration = Duration::from_secs(180 * 24 * 3600);
 
 /// A browser's id.
 pub(super) type DeviceId = [u8; 16];
@@ -20,14 +20,14 @@ pub(super) type DeviceId = [u8; 16];
 pub struct DeviceToken(String);
 
 impl DeviceToken {
-    pub(super) fn write(read: &impl Read, realm: &RealmId, user: UserId, device: &DeviceId) -> Result<Self, Abort> {
-        continuation::write(read, realm, Kind::Device, &[user.0, *device].concat()).map(Self)
+    pub(super) fn issue(read: &impl Read, realm: &RealmId, user: UserId, device: &DeviceId) -> Result<Self, AbortError> {
+        continuation::sign(read, realm, ContinuationKind::Device, &[user.0, *device].concat()).map(Self)
     }
 
     /// Returns the device id in a cookie, if that browser has signed in to this account.
-    pub(super) fn open(read: &impl Read, realm: &RealmId, user: UserId, text: &str) -> Result<Option<DeviceId>, Abort> {
-        let opened = continuation::open(read, realm, Kind::Device, text, DEVICE_REMEMBERED)?;
-        Ok(opened.and_then(|opened| opened.payload.strip_prefix(&user.0)?.try_into().ok()))
+    pub(super) fn verify(read: &impl Read, realm: &RealmId, user: UserId, text: &str) -> Result<Option<DeviceId>, AbortError> {
+        let verified = continuation::verify(read, realm, ContinuationKind::Device, text, DEVICE_COOKIE_LIFETIME)?;
+        Ok(verified.and_then(|verified| verified.payload.strip_prefix(&user.0)?.try_into().ok()))
     }
 
     /// Returns the cookie's value.

@@ -1,140 +1,140 @@
 //! The outcome of a successful authentication: a session, or a pending sign-in if an action is required.
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx};
 use serde_json::{Map, Value, json};
 
 use super::device::{DeviceId, DeviceToken};
 use super::last_login;
-use crate::access::{Allowed, Caller};
-use crate::ids::ManagerId;
-use crate::obstacle::Obstacle;
+use crate::access::{WriteAccess, Caller};
+use crate::ids::SourceId;
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
 use crate::pending::{self, PendingSignIn};
 use crate::realm::Realms;
-use crate::session::{self, Amr, Evidence, LiveSession, SessionSeed};
+use crate::session::{self, Amr, AuthenticationEvidence, LiveSession, SessionParams};
 use crate::user::{CertificateIdentity, Users};
 
 /// The parameters of the session that a sign-in creates.
 #[derive(Clone, Debug)]
 pub struct NewSession {
     /// The session's parameters. If an action is required, the pending sign-in gets this token instead.
-    pub seed: SessionSeed,
+    pub params: SessionParams,
     /// The browser's previous session, which is terminated.
-    pub old: Option<TokenHash>,
+    pub previous_session: Option<TokenHash>,
     /// Fresh random bytes: the id for a browser without a valid device cookie.
     pub device: [u8; 16],
     /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
-    pub going: String,
+    pub return_to: String,
 }
 
 /// A completed sign-in.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SignedIn {
+pub struct CompletedSignIn {
     /// The new session.
     pub session: LiveSession,
-    /// The cookie that identifies the browser at later sign-ins, for [`super::DEVICE_REMEMBERED`].
+    /// The cookie that identifies the browser at later sign-ins, for [`super::DEVICE_COOKIE_LIFETIME`].
     pub device: DeviceToken,
     /// The time of the user's previous sign-in, if any.
-    pub before: Option<Timestamp>,
+    pub previous_login: Option<Timestamp>,
 }
 
 /// The state of a sign-in after authentication.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Progress {
+pub enum SignInProgress {
     /// The user is signed in.
-    SignedIn(Box<SignedIn>),
-    /// The user must complete this action first, in the pending sign-in that has the token of [`NewSession::seed`].
-    Missing(Obstacle),
+    SignedIn(Box<CompletedSignIn>),
+    /// The user must complete this action first, in the pending sign-in that has the token of [`NewSession::params`].
+    ActionRequired(AccessBlocker),
 }
 
 /// A user who has just authenticated, and the circumstances of the sign-in.
-pub(super) struct Arrived<'a> {
-    pub(super) person: Stored<Users>,
+pub(super) struct SignInContext<'a> {
+    pub(super) user: StoredRecord<Users>,
     /// The time of the user's previous sign-in, if any.
-    pub(super) before: Option<Timestamp>,
+    pub(super) previous_login: Option<Timestamp>,
     /// The action that the user must complete before they get a session.
-    pub(super) missing: Option<Obstacle>,
+    pub(super) required_action: Option<AccessBlocker>,
     /// The user's browser, if they have signed in with it before.
     pub(super) device: Option<DeviceId>,
     /// The certificate that authenticated the user.
     pub(super) certificate: Option<&'a CertificateIdentity>,
     /// The identity source that authenticated the user.
-    pub(super) manager: Option<&'a ManagerId>,
+    pub(super) source: Option<&'a SourceId>,
 }
 
-fn names(methods: &[Amr]) -> Value {
+fn amr_names(methods: &[Amr]) -> Value {
     methods.iter().map(|amr| amr.name()).collect()
 }
 
 /// Creates the user's session, or a pending sign-in if an action is required.
-pub(super) fn enter(
+pub(super) fn start_session_or_pending(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    arrived: Arrived<'_>,
+    realm: &StoredRecord<Realms>,
+    context: SignInContext<'_>,
     new: &NewSession,
     caller: &Caller,
-) -> Result<Progress, Abort> {
-    let Some(missing) = arrived.missing else {
-        let signed_in = begin_session(tx, realm, arrived, (new, &[]), caller)?;
-        return Ok(Progress::SignedIn(Box::new(signed_in)));
+) -> Result<SignInProgress, AbortError> {
+    let Some(required_action) = context.required_action else {
+        let completed = begin_session(tx, realm, context, (new, &[]), caller)?;
+        return Ok(SignInProgress::SignedIn(Box::new(completed)));
     };
-    let (user, now) = (arrived.person.key.1, tx.now());
+    let (user, now) = (context.user.key.1, tx.now());
     let row = PendingSignIn {
         user: user.0.to_vec(),
-        evidence: new.seed.amr.iter().map(|amr| Evidence::new(*amr, now)).collect(),
-        going: new.going.clone(),
+        evidence: new.params.amr.iter().map(|amr| AuthenticationEvidence::new(*amr, now)).collect(),
+        return_to: new.return_to.clone(),
         ..PendingSignIn::default()
     };
-    pending::begin(tx, &realm.key, new.seed.hash, row)?;
+    pending::create(tx, &realm.key, new.params.hash, row)?;
     let mut changes = Map::new();
-    changes.insert("missing".into(), missing.name().into());
-    changes.insert("amr".into(), names(&new.seed.amr));
-    changes.extend(arrived.manager.map(|id| ("identity_manager".into(), id.as_str().into())));
+    changes.insert("missing".into(), required_action.name().into());
+    changes.insert("amr".into(), amr_names(&new.params.amr));
+    changes.extend(context.source.map(|id| ("identity_manager".into(), id.as_str().into())));
     let changes = Value::Object(changes);
-    Allowed::proven(&realm.key, &caller.as_user(user)).record(tx, "sign_in.incomplete", &user.to_string(), changes)?;
-    Ok(Progress::Missing(missing))
+    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(user)).record_event(tx, "sign_in.incomplete", &user.to_string(), changes)?;
+    Ok(SignInProgress::ActionRequired(required_action))
 }
 
 /// Creates the session of a user who has completed all required actions. `device` is the cookie of a browser that may
 /// have signed in before.
-pub(crate) fn resume(
+pub(crate) fn complete_pending(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    person: Stored<Users>,
-    (new, evidence): (&NewSession, &[Evidence]),
+    realm: &StoredRecord<Realms>,
+    user: StoredRecord<Users>,
+    (new, evidence): (&NewSession, &[AuthenticationEvidence]),
     device: Option<&str>,
     caller: &Caller,
-) -> Result<SignedIn, Abort> {
-    let id = person.key.1;
-    let before = last_login::last_login(tx, &realm.key, id)?;
-    last_login::remember(tx, &realm.key, id)?;
-    let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let arrived = Arrived { person, before, missing: None, device, certificate: None, manager: None };
-    begin_session(tx, realm, arrived, (new, evidence), caller)
+) -> Result<CompletedSignIn, AbortError> {
+    let id = user.key.1;
+    let previous_login = last_login::last_login(tx, &realm.key, id)?;
+    last_login::record_login(tx, &realm.key, id)?;
+    let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
+    let context = SignInContext { user, previous_login, required_action: None, device, certificate: None, source: None };
+    begin_session(tx, realm, context, (new, evidence), caller)
 }
 
 fn begin_session(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    arrived: Arrived<'_>,
-    (new, earlier): (&NewSession, &[Evidence]),
+    realm: &StoredRecord<Realms>,
+    context: SignInContext<'_>,
+    (new, earlier): (&NewSession, &[AuthenticationEvidence]),
     caller: &Caller,
-) -> Result<SignedIn, Abort> {
-    let (id, before) = (arrived.person.key.1, arrived.before);
-    let device = DeviceToken::write(tx, &realm.key, id, &arrived.device.unwrap_or(new.device))?;
-    let session = session::begin(tx, realm, arrived.person, &new.seed, new.old.as_ref(), earlier)?;
+) -> Result<CompletedSignIn, AbortError> {
+    let (id, previous_login) = (context.user.key.1, context.previous_login);
+    let device = DeviceToken::issue(tx, &realm.key, id, &context.device.unwrap_or(new.device))?;
+    let session = session::create(tx, realm, context.user, &new.params, new.previous_session.as_ref(), earlier)?;
     let mut changes = Map::new();
     changes.insert("session".into(), session.id().to_string().into());
-    changes.insert("amr".into(), names(session.amr()));
+    changes.insert("amr".into(), amr_names(session.amr()));
     // At a first sign-in every browser is new.
-    if arrived.device.is_none() && before.is_some() {
+    if context.device.is_none() && previous_login.is_some() {
         changes.insert("new_browser".into(), true.into());
     }
-    changes.extend(arrived.manager.map(|id| ("identity_manager".into(), id.as_str().into())));
-    if let Some(certificate) = arrived.certificate {
+    changes.extend(context.source.map(|id| ("identity_manager".into(), id.as_str().into())));
+    if let Some(certificate) = context.certificate {
         let names = json!({ "subject": certificate.subject.as_str(), "issuer": certificate.issuer.as_str() });
         changes.insert("certificate".into(), names);
     }
-    Allowed::proven(&realm.key, &caller.as_user(id)).record(tx, "session.start", &id.to_string(), changes.into())?;
-    Ok(SignedIn { session, device, before })
+    WriteAccess::from_verified_secret(&realm.key, &caller.as_user(id)).record_event(tx, "session.start", &id.to_string(), changes.into())?;
+    Ok(CompletedSignIn { session, device, previous_login })
 }

@@ -2,15 +2,15 @@
 
 use prost::Message;
 
-use super::{LastLogin, LoginAttempt};
-use crate::factor::{App, Factors, Passkey};
+use super::{LastLogin, AttemptCounter};
+use crate::factor::{AuthenticatorApp, UserFactors, Passkey};
 use crate::golden::{compare, hex};
 use crate::link::OneTimeLink;
 use crate::pending::PendingSignIn;
-use crate::session::{Evidence, Session};
+use crate::session::{AuthenticationEvidence, Session};
 
 #[test]
-fn bytes_of_each_record() {
+fn record_encodings_are_stable() {
     let session = Session {
         user: vec![1; 16],
         created_ms: 1,
@@ -22,24 +22,24 @@ fn bytes_of_each_record() {
         born_revision: 6,
         address: "192.0.2.1".into(),
         user_agent: "Browser/1".into(),
-        separate: vec![Evidence { method: 1, at_ms: 7 }],
+        separate: vec![AuthenticationEvidence { method: 1, at_ms: 7 }],
         inherited_sid: "before".into(),
         institute: None,
     };
-    let attempt = LoginAttempt { count: 1, fresh: 2, next_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
+    let attempt = AttemptCounter { count: 1, exempt_count: 2, blocked_until_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
     let link =
-        OneTimeLink { user: vec![1; 16], kind: 2, created_ms: 1, expires_ms: 2, born_revision: 3, proves: Vec::new() };
+        OneTimeLink { user: vec![1; 16], kind: 2, created_ms: 1, expires_ms: 2, born_revision: 3, mailbox_digest: Vec::new() };
     let usual = Session { separate: Vec::new(), inherited_sid: String::new(), ..session.clone() };
     let pending = PendingSignIn {
         user: vec![1; 16],
-        ends_ms: 1,
-        evidence: vec![Evidence { method: 1, at_ms: 2 }],
-        going: "continuation".into(),
+        expires_ms: 1,
+        evidence: vec![AuthenticationEvidence { method: 1, at_ms: 2 }],
+        return_to: "continuation".into(),
         ..PendingSignIn::default()
     };
-    let step_up = PendingSignIn { purpose: 2, session: vec![3; 32], mail_opened: true, ..pending.clone() };
-    let factors = Factors {
-        app: Some(App { seed: vec![1], created_ms: 2, used_ms: 3, last_step: 4, failures: 5 }),
+    let step_up = PendingSignIn { purpose: 2, session: vec![3; 32], email_confirmed: true, ..pending.clone() };
+    let factors = UserFactors {
+        app: Some(AuthenticatorApp { seed: vec![1], created_ms: 2, used_ms: 3, last_step: 4, failures: 5 }),
         passkeys: vec![Passkey {
             id: vec![1],
             key: vec![2],

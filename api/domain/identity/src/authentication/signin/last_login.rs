@@ -1,6 +1,6 @@
 //! The time of each user's last sign-in.
 
-use raft_store_core::{Abort, Blind, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, BlindWriteTable, Read, Table, TableId, Timestamp, Tx};
 
 use crate::ids::{RealmId, UserId};
 use crate::tables;
@@ -27,23 +27,23 @@ impl Table for LastLogins {
     const NAME: &'static str = "last logins";
 }
 
-impl Blind for LastLogins {}
+impl BlindWriteTable for LastLogins {}
 
 /// Returns when a user last signed in, if ever.
 ///
 /// # Errors
 /// When storage fails.
-pub fn last_login(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<Timestamp>, Abort> {
+pub fn last_login(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Option<Timestamp>, AbortError> {
     let stored = read.get::<LastLogins>(&(realm.clone(), user))?;
     Ok(stored.map(|stored| Timestamp(stored.row.at_ms)))
 }
 
-pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), Abort> {
+pub(super) fn record_login(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), AbortError> {
     let row = LastLogin { at_ms: tx.now().0 };
     tx.put_blind::<LastLogins>(&(realm.clone(), user), &row)
 }
 
 /// Removes the record of a user who is being deleted, and returns whether there was one.
-pub(crate) fn forget(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<bool, Abort> {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
     tx.delete::<LastLogins>(&(realm.clone(), user))
 }

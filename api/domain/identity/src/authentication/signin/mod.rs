@@ -2,19 +2,19 @@
 //! provider](with_provider).
 //!
 //! [`begin()`] counts or rejects the attempt before the password is verified, so that parallel guesses on all replicas
-//! are counted. The caller then verifies the password against [`Attempt::hash`], and [`complete()`] creates the
+//! are counted. The caller then verifies the password against [`SignInAttempt::hash`], and [`complete()`] creates the
 //! session, or a [pending sign-in](crate::pending) if the user has a required action. If there was no capacity to
-//! verify the password, the attempt was not a guess, and [`withdraw`] cancels it. See
+//! verify the password, the attempt was not a guess, and [`cancel_attempt`] cancels it. See
 //! `docs/adr/0012-attempts-count-before-passwords.md`.
 
 mod begin;
 mod certificate;
 mod change_password;
 mod complete;
-mod counter;
+mod throttle;
 mod counters;
 mod device;
-mod enter;
+mod outcome;
 pub(crate) mod last_login;
 mod passkey;
 mod provider;
@@ -30,24 +30,24 @@ mod tests;
 #[cfg(test)]
 mod throttle_test;
 
-pub use begin::{Attempt, Checker, Throttled, begin};
-pub use certificate::{CertificateRefused, owner_of_certificate, takes_certificates, with_certificate};
-pub use change_password::{PasswordNotChanged, change_password};
-pub use complete::{Proof, SignInRefused, complete};
-pub use counter::{
-    ACCOUNT_FREE, ACCOUNT_FRESH, CODES_FREE, DEVICE_FREE, LONGEST_DELAY_MS, PAIR_FREE, REMEMBERED_MS,
-    SOURCE_FORGIVES_MS, SOURCE_FREE, USER_CODES_FREE,
+pub use begin::{SignInAttempt, PasswordChecker, ThrottledError, begin};
+pub use certificate::{CertificateSignInError, certificate_owner_name, accepts_certificates, with_certificate};
+pub use change_password::{ChangePasswordError, change_password};
+pub use complete::{PasswordProof, PasswordSignInError, complete};
+pub use throttle::{
+    FREE_ATTEMPTS_PER_ACCOUNT, EXEMPT_ATTEMPTS_PER_ACCOUNT, FREE_FACTOR_CODE_ATTEMPTS, FREE_ATTEMPTS_PER_DEVICE, MAX_DELAY_MS, FREE_ATTEMPTS_PER_NAME_AND_NETWORK, COUNTER_LIFETIME_MS,
+    NETWORK_DECAY_MS, FREE_ATTEMPTS_PER_NETWORK, FREE_USER_CODE_ATTEMPTS,
 };
-pub use counters::{LoginAttempt, LoginAttempts, withdraw};
-pub use device::{DEVICE_REMEMBERED, DeviceToken};
-pub use enter::{NewSession, Progress, SignedIn};
+pub use counters::{AttemptCounter, AttemptCounters, cancel_attempt};
+pub use device::{DEVICE_COOKIE_LIFETIME, DeviceToken};
+pub use outcome::{NewSession, SignInProgress, CompletedSignIn};
 pub use last_login::{LastLogin, LastLogins};
-pub use passkey::{PasskeyRefused, with_passkey};
+pub use passkey::{PasskeySignInError, with_passkey};
 pub use provider::with_provider;
 
-pub(crate) use certificate::owner;
-pub(crate) use complete::{Proved, prove};
-pub(crate) use counter::Kind;
-pub(crate) use counters::{Account, Counter, forgive, network};
-pub(crate) use enter::resume;
-pub(crate) use last_login::{forget, last_login};
+pub(crate) use certificate::find_certificate_owner;
+pub(crate) use complete::{AuthenticatedUser, authenticate};
+pub(crate) use throttle::CounterKind;
+pub(crate) use counters::{AttemptTarget, ThrottleCounter, reset_account_counter, network_prefix};
+pub(crate) use outcome::complete_pending;
+pub(crate) use last_login::{purge, last_login};

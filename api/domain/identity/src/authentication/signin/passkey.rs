@@ -1,27 +1,27 @@
 //! Passwordless sign-in with a passkey.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::enter::{Arrived, NewSession, Progress, enter};
+use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
-use crate::access::{Allowed, Caller};
-use crate::factor::{self, Assertion, PasskeyFault};
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access::{WriteAccess, Caller};
+use crate::factor::{self, Assertion, PasskeyError};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
-use crate::session::SessionSeed;
-use crate::{Decided, refuse, user};
+use crate::session::SessionParams;
+use crate::{TxResult, reject, user};
 
 /// The reason why a passkey cannot sign a user in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PasskeyRefused {
+pub enum PasskeySignInError {
     /// The browser's WebAuthn response is invalid.
     #[error(transparent)]
-    Passkey(#[from] PasskeyFault),
+    InvalidResponse(#[from] PasskeyError),
     /// The user has an access blocker that they cannot resolve themselves.
     #[error("user blocked: {0}")]
-    Stopped(Obstacle),
+    UserBlocked(AccessBlocker),
 }
 
 /// Creates a session for the owner of this passkey, or a pending sign-in if an action is required. The passkey must
@@ -29,36 +29,36 @@ pub enum PasskeyRefused {
 /// is the cookie of a browser that may have signed in before. The authentication methods in `new` are ignored.
 ///
 /// # Errors
-/// Inner error: see [`PasskeyRefused`].
+/// Inner error: see [`PasskeySignInError`].
 pub fn with_passkey(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     (assertion, browser): (&Assertion, &TokenHash),
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Progress, PasskeyRefused> {
-    let id = assertion.person();
-    let Some(person) = id.map(|id| user::get(tx, &realm.key, id)).transpose()?.flatten() else {
-        return refuse(PasskeyFault::Unknown.into());
+) -> TxResult<SignInProgress, PasskeySignInError> {
+    let id = assertion.user_id();
+    let Some(user) = id.map(|id| user::get(tx, &realm.key, id)).transpose()?.flatten() else {
+        return reject(PasskeyError::UnknownCredential.into());
     };
-    let (id, as_user) = (person.key.1, caller.as_user(person.key.1));
-    let allowed = Allowed::proven(&realm.key, &as_user);
-    let amr = match factor::check_passkey(tx, realm, (id, browser), (assertion, true), &allowed)? {
+    let (id, user_caller) = (user.key.1, caller.as_user(user.key.1));
+    let allowed = WriteAccess::from_verified_secret(&realm.key, &user_caller);
+    let amr = match factor::verify_passkey(tx, realm, (id, browser), (assertion, true), &allowed)? {
         Ok(amr) => amr,
-        Err(fault) => return refuse(fault.into()),
+        Err(error) => return reject(error.into()),
     };
-    if let Some(obstacle) = obstacle::between(tx, &person, Way::PendingSignIn)? {
+    if let Some(blocker) = access_blocker::find(tx, &user, AccessMethod::PendingSignIn)? {
         // The challenge is consumed nevertheless.
-        return Ok(TxDecision::Commit(Err(PasskeyRefused::Stopped(obstacle))));
+        return Ok(TxDecision::Commit(Err(PasskeySignInError::UserBlocked(blocker))));
     }
-    let before = last_login::last_login(tx, &realm.key, id)?;
-    let missing = obstacle::between_in(tx, &realm.row, &person, Way::Passkey)?;
-    if missing.is_none() {
-        last_login::remember(tx, &realm.key, id)?;
+    let previous_login = last_login::last_login(tx, &realm.key, id)?;
+    let required_action = access_blocker::find_in_realm(tx, &realm.row, &user, AccessMethod::Passkey)?;
+    if required_action.is_none() {
+        last_login::record_login(tx, &realm.key, id)?;
     }
-    let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let new = NewSession { seed: SessionSeed { amr, ..new.seed.clone() }, ..new.clone() };
-    let arrived = Arrived { person, before, missing, device, certificate: None, manager: None };
-    Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, &new, caller)?)))
+    let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
+    let new = NewSession { params: SessionParams { amr, ..new.params.clone() }, ..new.clone() };
+    let context = SignInContext { user, previous_login, required_action, device, certificate: None, source: None };
+    Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, &new, caller)?)))
 }

@@ -1,16 +1,16 @@
 //! Sign-in at an upstream identity provider.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 
 use super::device::DeviceToken;
-use super::enter::{Arrived, NewSession, Progress, enter};
+use super::outcome::{SignInContext, NewSession, SignInProgress, start_session_or_pending};
 use super::last_login;
 use crate::access::Caller;
-use crate::ids::ManagerId;
-use crate::obstacle::{self, Obstacle, Way};
+use crate::ids::SourceId;
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::realm::Realms;
 use crate::user::Users;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Creates a session for a user whom a provider has just authenticated, or a pending sign-in if an action is required.
 /// The caller has verified the provider's response, and has read the user in this transaction. `device` is the cookie
@@ -20,22 +20,22 @@ use crate::{Decided, refuse};
 /// Inner error: an access blocker that the user cannot resolve themselves. Nothing is written in that case.
 pub fn with_provider(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    (person, manager): (Stored<Users>, &ManagerId),
+    realm: &StoredRecord<Realms>,
+    (user, source): (StoredRecord<Users>, &SourceId),
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
-) -> Decided<Progress, Obstacle> {
-    if let Some(obstacle) = obstacle::between(tx, &person, Way::PendingSignIn)? {
-        return refuse(obstacle);
+) -> TxResult<SignInProgress, AccessBlocker> {
+    if let Some(blocker) = access_blocker::find(tx, &user, AccessMethod::PendingSignIn)? {
+        return reject(blocker);
     }
-    let id = person.key.1;
-    let before = last_login::last_login(tx, &realm.key, id)?;
-    let missing = obstacle::after(tx, &person, &new.seed.amr)?;
-    if missing.is_none() {
-        last_login::remember(tx, &realm.key, id)?;
+    let id = user.key.1;
+    let previous_login = last_login::last_login(tx, &realm.key, id)?;
+    let required_action = access_blocker::find_after_proof(tx, &user, &new.params.amr)?;
+    if required_action.is_none() {
+        last_login::record_login(tx, &realm.key, id)?;
     }
-    let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let arrived = Arrived { person, before, missing, device, certificate: None, manager: Some(manager) };
-    Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, new, caller)?)))
+    let device = device.map(|text| DeviceToken::verify(tx, &realm.key, id, text)).transpose()?.flatten();
+    let context = SignInContext { user, previous_login, required_action, device, certificate: None, source: Some(source) };
+    Ok(TxDecision::Commit(Ok(start_session_or_pending(tx, realm, context, new, caller)?)))
 }

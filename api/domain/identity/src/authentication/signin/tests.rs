@@ -2,128 +2,128 @@
 
 use raft_store_core::Timestamp;
 
-use super::testing::{ANNA, HOME, RIGHT, ended, from, right_hash, sign_in, tried, world};
+use super::testing::{ANNA, HOME_IP, CORRECT_PASSWORD, complete_to_session, caller_from, correct_password_hash, sign_in, begin_attempt, setup};
 use super::*;
-use crate::obstacle::Obstacle;
+use crate::access_blocker::AccessBlocker;
 use crate::opaque::TokenHash;
 use crate::password;
 use crate::session::testing::set_active;
-use crate::session::{Amr, SessionSeed, live};
-use crate::testing::{START, World, root, vo};
+use crate::session::{Amr, SessionParams, validate};
+use crate::testing::{START, TestRealm, root, vo};
 
-fn session_of(world: &World, hash: &TokenHash) -> bool {
-    world.store.look(|view| live(view, &vo(), hash)).unwrap().is_ok()
+fn has_valid_session(fixture: &TestRealm, hash: &TokenHash) -> bool {
+    fixture.store.with_view(|view| validate(view, &vo(), hash)).unwrap().is_ok()
 }
 
 #[test]
-fn a_right_password_begins_a_session_and_ends_the_one_before() {
-    let world = world();
+fn correct_password_creates_a_session_and_terminates_the_previous_one() {
+    let fixture = setup();
     for login in ["anna", "ANNA", "\u{ff41}nna", "anna@example.org", "Anna@Example.ORG"] {
-        let attempt = tried(&world, login, HOME, None).unwrap();
-        assert!(password::verify(&attempt.hash(), RIGHT).ok, "{login}");
-        let first = ended(&world, &attempt, true, None).unwrap();
+        let attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
+        assert!(password::verify(&attempt.hash(), CORRECT_PASSWORD).ok, "{login}");
+        let first = complete_to_session(&fixture, &attempt, true, None).unwrap();
         assert_eq!(first.session.user().key.1, ANNA);
         assert_eq!(first.session.amr(), [Amr::Password]);
-        let again = tried(&world, login, HOME, None).unwrap();
-        let second = ended(&world, &again, true, Some(*first.session.hash())).unwrap();
-        assert!(!session_of(&world, first.session.hash()));
-        assert!(session_of(&world, second.session.hash()));
+        let again = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
+        let second = complete_to_session(&fixture, &again, true, Some(*first.session.hash())).unwrap();
+        assert!(!has_valid_session(&fixture, first.session.hash()));
+        assert!(has_valid_session(&fixture, second.session.hash()));
     }
-    let last = world.store.look(|view| last_login(view, &vo(), ANNA)).unwrap();
+    let last = fixture.store.with_view(|view| last_login(view, &vo(), ANNA)).unwrap();
     assert_eq!(last, Some(Timestamp(START.0)));
-    let event = world.events().pop().unwrap();
+    let event = fixture.events().pop().unwrap();
     assert_eq!(event["what"], "session.start");
     assert_eq!(event["actor"], serde_json::json!({"kind": "user", "id": ANNA.to_string()}));
-    assert_eq!(event["address"], HOME);
+    assert_eq!(event["address"], HOME_IP);
     assert_eq!(event["changes"]["amr"], serde_json::json!(["pwd"]));
 }
 
 /// Each login is verified against a hash of the same cost, and is rejected regardless of the result.
 #[test]
-fn nobody_else_is_signed_in_and_all_cost_the_same() {
-    let world = world();
-    let dummy = password::dummy();
-    for (login, why) in [
-        ("nobody", SignInRefused::UnknownUser),
-        ("", SignInRefused::UnknownUser),
-        ("anna@example.com", SignInRefused::UnknownUser),
-        ("idle", SignInRefused::NoPassword),
+fn invalid_logins_are_rejected_at_the_same_hashing_cost() {
+    let fixture = setup();
+    let dummy = password::dummy_hash();
+    for (login, reason) in [
+        ("nobody", PasswordSignInError::UserNotFound),
+        ("", PasswordSignInError::UserNotFound),
+        ("anna@example.com", PasswordSignInError::UserNotFound),
+        ("idle", PasswordSignInError::PasswordNotSet),
     ] {
-        let attempt = tried(&world, login, HOME, None).unwrap();
+        let attempt = begin_attempt(&fixture, login, HOME_IP, None).unwrap();
         assert_eq!(attempt.hash(), dummy, "{login}");
-        assert_eq!(ended(&world, &attempt, true, None), Err(why), "{login}");
-        assert_eq!(ended(&world, &attempt, false, None), Err(why), "{login}");
+        assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(reason), "{login}");
+        assert_eq!(complete_to_session(&fixture, &attempt, false, None), Err(reason), "{login}");
     }
-    let attempt = tried(&world, "anna", HOME, None).unwrap();
-    assert_eq!(ended(&world, &attempt, false, None), Err(SignInRefused::WrongPassword));
-    set_active(&world, ANNA, false);
-    let suspended = tried(&world, "anna", HOME, None).unwrap();
+    let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
+    assert_eq!(complete_to_session(&fixture, &attempt, false, None), Err(PasswordSignInError::WrongPassword));
+    set_active(&fixture, ANNA, false);
+    let suspended = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
     assert_eq!(suspended.hash(), dummy);
-    assert_eq!(ended(&world, &suspended, true, None), Err(SignInRefused::Stopped(Obstacle::Suspended)));
+    assert_eq!(complete_to_session(&fixture, &suspended, true, None), Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended)));
 }
 
 #[test]
-fn what_changed_while_the_password_was_verified_counts() {
-    let world = world();
-    let attempt = tried(&world, "anna", HOME, None).unwrap();
-    set_active(&world, ANNA, false);
-    assert_eq!(ended(&world, &attempt, true, None), Err(SignInRefused::Stopped(Obstacle::Suspended)));
-    set_active(&world, ANNA, true);
-    world.decided(|tx| password::set(tx, &vo(), ANNA, &right_hash(), &root())).unwrap();
-    assert_eq!(ended(&world, &attempt, true, None), Err(SignInRefused::Changed));
-    world.decided(|tx| password::remove(tx, &vo(), ANNA, &root())).unwrap();
-    assert_eq!(ended(&world, &attempt, true, None), Err(SignInRefused::NoPassword));
+fn changes_during_password_verification_take_effect() {
+    let fixture = setup();
+    let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
+    set_active(&fixture, ANNA, false);
+    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::UserBlocked(AccessBlocker::Suspended)));
+    set_active(&fixture, ANNA, true);
+    fixture.transact(|tx| password::set(tx, &vo(), ANNA, &correct_password_hash(), &root())).unwrap();
+    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::PasswordChanged));
+    fixture.transact(|tx| password::remove(tx, &vo(), ANNA, &root())).unwrap();
+    assert_eq!(complete_to_session(&fixture, &attempt, true, None), Err(PasswordSignInError::PasswordNotSet));
 }
 
 #[test]
-fn a_weak_hash_is_replaced_and_nothing_ends() {
-    let world = world();
-    let before = tried(&world, "anna", HOME, None).unwrap();
-    let session = ended(&world, &before, true, None).unwrap().session;
-    let attempt = tried(&world, "anna", HOME, None).unwrap();
-    let stronger = password::dummy();
-    let realm = world.realm();
-    let seed = SessionSeed {
-        hash: TokenHash::of(b"another"),
+fn weak_hash_is_replaced_without_revoking_access() {
+    let fixture = setup();
+    let before = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
+    let session = complete_to_session(&fixture, &before, true, None).unwrap().session;
+    let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
+    let stronger = password::dummy_hash();
+    let realm = fixture.realm();
+    let seed = SessionParams {
+        hash: TokenHash::digest(b"another"),
         amr: vec![Amr::Password],
-        address: None,
+        ip: None,
         user_agent: String::new(),
     };
-    let new = NewSession { seed, old: None, device: [0; 16], going: String::new() };
-    let proof = Proof { verified: true, rehash: Some(stronger.clone()) };
-    world.decided(|tx| complete(tx, &realm, &attempt, &proof, &new, &from(HOME))).unwrap();
-    assert_eq!(tried(&world, "anna", HOME, None).unwrap().hash(), stronger);
-    assert!(session_of(&world, session.hash()));
+    let new = NewSession { params: seed, previous_session: None, device: [0; 16], return_to: String::new() };
+    let proof = PasswordProof { verified: true, rehash: Some(stronger.clone()) };
+    fixture.transact(|tx| complete(tx, &realm, &attempt, &proof, &new, &caller_from(HOME_IP))).unwrap();
+    assert_eq!(begin_attempt(&fixture, "anna", HOME_IP, None).unwrap().hash(), stronger);
+    assert!(has_valid_session(&fixture, session.hash()));
 }
 
 #[test]
-fn names_that_are_tried_are_not_in_the_state() {
-    let world = world();
+fn attempted_names_are_not_stored() {
+    let fixture = setup();
     let typed = "my-secret-in-the-wrong-field";
-    tried(&world, typed, HOME, None).unwrap();
-    assert!(!world.holds(typed.as_bytes()));
+    begin_attempt(&fixture, typed, HOME_IP, None).unwrap();
+    assert!(!fixture.state_contains(typed.as_bytes()));
 }
 
 #[test]
-fn a_session_can_be_asked_for_in_the_same_realm_only() {
-    let world = world();
-    let attempt = tried(&world, "anna", HOME, None).unwrap();
-    let elsewhere = Attempt { realm: crate::RealmId::parse("other").unwrap(), ..attempt };
-    assert_eq!(ended(&world, &elsewhere, true, None), Err(SignInRefused::WrongPassword));
+fn attempt_can_be_completed_only_in_its_own_realm() {
+    let fixture = setup();
+    let attempt = begin_attempt(&fixture, "anna", HOME_IP, None).unwrap();
+    let elsewhere = SignInAttempt { realm: crate::RealmId::parse("other").unwrap(), ..attempt };
+    assert_eq!(complete_to_session(&fixture, &elsewhere, true, None), Err(PasswordSignInError::WrongPassword));
 }
 
 #[test]
-fn a_device_is_known_for_its_own_person_and_for_its_time() {
-    let world = world();
-    let device = sign_in(&world, HOME, None).unwrap();
-    let known = |text: &str| world.store.look(|view| device::DeviceToken::open(view, &vo(), ANNA, text)).unwrap();
+fn device_cookie_is_valid_only_for_its_user_and_until_it_expires() {
+    let fixture = setup();
+    let device = sign_in(&fixture, HOME_IP, None).unwrap();
+    let known = |text: &str| fixture.store.with_view(|view| device::DeviceToken::verify(view, &vo(), ANNA, text)).unwrap();
     let other = crate::ids::UserId([2; 16]);
     assert!(known(&device).is_some());
-    assert_eq!(world.store.look(|view| DeviceToken::open(view, &vo(), other, &device)).unwrap(), None);
+    assert_eq!(fixture.store.with_view(|view| DeviceToken::verify(view, &vo(), other, &device)).unwrap(), None);
     assert_eq!(known("x"), None);
-    world.pass(DEVICE_REMEMBERED.as_secs() / 2);
-    let renewed = sign_in(&world, HOME, Some(&device)).unwrap();
-    world.pass(DEVICE_REMEMBERED.as_secs() / 2 + 1);
+    fixture.advance_seconds(DEVICE_COOKIE_LIFETIME.as_secs() / 2);
+    let renewed = sign_in(&fixture, HOME_IP, Some(&device)).unwrap();
+    fixture.advance_seconds(DEVICE_COOKIE_LIFETIME.as_secs() / 2 + 1);
     assert_eq!(known(&device), None);
     assert!(known(&renewed).is_some());
 }

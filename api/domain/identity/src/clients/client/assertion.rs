@@ -3,31 +3,31 @@
 use raft_store_core::Timestamp;
 use serde::Deserialize;
 
-use super::jws::{Jws, JwsFault, NumericDate, given};
+use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
 use super::kinds::AssertionAlg;
 use crate::ids::ClientId;
 use crate::token::OneOrMany;
-use crate::tokens::endpoints::{PUSH_PATH, TOKEN_PATH, is_endpoint};
+use crate::tokens::endpoints::{PAR_PATH, TOKEN_PATH, is_endpoint};
 
 /// The only supported `client_assertion_type`.
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
 /// Maximum size of an assertion in bytes, the same as for an access token.
 pub const MAX_ASSERTION_BYTES: usize = 8 * 1024;
 /// Maximum time until an assertion expires, in seconds. Its id is remembered for that long.
-pub const MAX_LIFE_SECONDS: u64 = 3600;
+pub const MAX_LIFETIME_SECONDS: u64 = 3600;
 /// Allowed clock skew between a client and the cluster, in seconds.
 pub const LEEWAY_SECONDS: u64 = 60;
-const MAX_JTI: usize = 1024;
+const MAX_JTI_BYTES: usize = 1024;
 /// Accepted `typ` values. Other kinds of token cannot authenticate a client.
-const TYPES: [&str; 3] = ["", "jwt", "client-authentication+jwt"];
+const ACCEPTED_TYPES: [&str; 3] = ["", "jwt", "client-authentication+jwt"];
 
 /// An error in the assertion itself. It reveals nothing about the named client, so it is safe to return to the sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AssertionFault {
+pub enum AssertionError {
     /// `client_assertion_type` has an unsupported value.
     #[error("client_assertion_type must be {ASSERTION_TYPE}")]
-    Type,
+    WrongType,
     /// The assertion is longer than [`MAX_ASSERTION_BYTES`].
     #[error("client_assertion is larger than 8 KiB")]
     TooLarge,
@@ -36,35 +36,35 @@ pub enum AssertionFault {
     Malformed,
     /// The header specifies an unsupported algorithm, such as `none`.
     #[error("client_assertion is signed with an algorithm that is not supported")]
-    Algorithm,
+    UnsupportedAlgorithm,
     /// A claim is missing or has the wrong type.
     #[error("client_assertion needs iss, sub, aud, exp and jti, and times as numbers")]
-    Claims,
+    InvalidClaims,
     /// `iss` and `sub` are not both the client's id.
     #[error("client_assertion: iss and sub must both be the client's id")]
-    Subject,
+    InvalidSubject,
     /// `aud` is empty or includes a party other than this server.
     #[error("client_assertion: aud must be this server's issuer or its token endpoint, and nothing else")]
-    Audience,
+    WrongAudience,
     /// The assertion has expired.
     #[error("client_assertion has expired")]
     Expired,
-    /// The assertion expires more than [`MAX_LIFE_SECONDS`] from now.
+    /// The assertion expires more than [`MAX_LIFETIME_SECONDS`] from now.
     #[error("client_assertion: exp is more than an hour ahead")]
-    TooLong,
+    LifetimeTooLong,
     /// The assertion is not valid yet.
     #[error("client_assertion: nbf or iat is in the future")]
-    Early,
+    NotYetValid,
     /// The assertion may have been used before a restore, which lost the record of its use.
     #[error("client_assertion may be from before this server was restored; create a new one")]
     BeforeRestore,
     /// The assertion has already been used.
     #[error("client_assertion was used before; create a new one for each request")]
-    Used,
+    Replayed,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-struct Claims {
+struct AssertionClaims {
     iss: String,
     sub: String,
     aud: OneOrMany,
@@ -80,7 +80,7 @@ struct Claims {
 #[derive(Clone, PartialEq, Eq)]
 pub struct Assertion {
     jws: Jws,
-    claims: Claims,
+    claims: AssertionClaims,
 }
 
 impl std::fmt::Debug for Assertion {
@@ -93,21 +93,21 @@ impl Assertion {
     /// Parses an assertion.
     ///
     /// # Errors
-    /// See [`AssertionFault`].
-    pub fn parse(text: &str) -> Result<Self, AssertionFault> {
+    /// See [`AssertionError`].
+    pub fn parse(text: &str) -> Result<Self, AssertionError> {
         if text.len() > MAX_ASSERTION_BYTES {
-            return Err(AssertionFault::TooLarge);
+            return Err(AssertionError::TooLarge);
         }
-        let (jws, claims) = Jws::parse(text, &TYPES).map_err(|fault| match fault {
-            JwsFault::Malformed => AssertionFault::Malformed,
-            JwsFault::Algorithm => AssertionFault::Algorithm,
+        let (jws, claims) = Jws::parse(text, &ACCEPTED_TYPES).map_err(|error| match error {
+            JwsError::Malformed => AssertionError::Malformed,
+            JwsError::UnsupportedAlgorithm => AssertionError::UnsupportedAlgorithm,
         })?;
-        let claims: Claims = serde_json::from_slice(&claims).map_err(|_| AssertionFault::Claims)?;
-        if claims.jti.is_empty() || claims.jti.len() > MAX_JTI {
-            return Err(AssertionFault::Claims);
+        let claims: AssertionClaims = serde_json::from_slice(&claims).map_err(|_| AssertionError::InvalidClaims)?;
+        if claims.jti.is_empty() || claims.jti.len() > MAX_JTI_BYTES {
+            return Err(AssertionError::InvalidClaims);
         }
         if claims.iss != claims.sub || ClientId::parse(&claims.sub).is_err() {
-            return Err(AssertionFault::Subject);
+            return Err(AssertionError::InvalidSubject);
         }
         Ok(Self { jws, claims })
     }
@@ -129,38 +129,38 @@ impl Assertion {
     }
 
     /// The time from which the assertion is no longer accepted, including the leeway.
-    pub(super) const fn ends(&self) -> Timestamp {
+    pub(super) const fn expires_at(&self) -> Timestamp {
         Timestamp(self.claims.exp.0.saturating_add(LEEWAY_SECONDS).saturating_mul(1000))
     }
 
     /// The earliest time at which the assertion could have been used.
-    pub(super) fn made(&self) -> Timestamp {
-        let made = self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFE_SECONDS), |iat| iat.0);
-        Timestamp(made.saturating_mul(1000))
+    pub(super) fn earliest_use(&self) -> Timestamp {
+        let issued_at = self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFETIME_SECONDS), |iat| iat.0);
+        Timestamp(issued_at.saturating_mul(1000))
     }
 
     /// Validates the audience and the validity period.
     ///
     /// # Errors
-    /// See [`AssertionFault`].
-    pub fn check(&self, issuer: &str, now: Timestamp) -> Result<(), AssertionFault> {
-        let bare = |url: &str| url.strip_suffix('/').unwrap_or(url).to_owned();
-        let is_here = |url: &str| {
-            url == bare(issuer) || [TOKEN_PATH, PUSH_PATH].iter().any(|path| is_endpoint(issuer, url, path))
+    /// See [`AssertionError`].
+    pub fn validate(&self, issuer: &str, now: Timestamp) -> Result<(), AssertionError> {
+        let trim_slash = |url: &str| url.strip_suffix('/').unwrap_or(url).to_owned();
+        let is_this_server = |url: &str| {
+            url == trim_slash(issuer) || [TOKEN_PATH, PAR_PATH].iter().any(|path| is_endpoint(issuer, url, path))
         };
         let audience = self.claims.aud.values();
-        if audience.is_empty() || !audience.iter().all(|member| is_here(&bare(member))) {
-            return Err(AssertionFault::Audience);
+        if audience.is_empty() || !audience.iter().all(|member| is_this_server(&trim_slash(member))) {
+            return Err(AssertionError::WrongAudience);
         }
-        if now >= self.ends() {
-            return Err(AssertionFault::Expired);
+        if now >= self.expires_at() {
+            return Err(AssertionError::Expired);
         }
-        if self.claims.exp.0 > now.seconds() + MAX_LIFE_SECONDS + LEEWAY_SECONDS {
-            return Err(AssertionFault::TooLong);
+        if self.claims.exp.0 > now.seconds() + MAX_LIFETIME_SECONDS + LEEWAY_SECONDS {
+            return Err(AssertionError::LifetimeTooLong);
         }
-        let begins = [self.claims.iat, self.claims.nbf].into_iter().flatten().map(|date| date.0).max();
-        if begins.is_some_and(|begins| begins > now.seconds() + LEEWAY_SECONDS) {
-            return Err(AssertionFault::Early);
+        let not_before = [self.claims.iat, self.claims.nbf].into_iter().flatten().map(|date| date.0).max();
+        if not_before.is_some_and(|not_before| not_before > now.seconds() + LEEWAY_SECONDS) {
+            return Err(AssertionError::NotYetValid);
         }
         Ok(())
     }

@@ -1,31 +1,31 @@
 //! Client authentication.
 
-use raft_store_core::{Abort, Read, Sealed, Stored, Table as _, Tx};
+use raft_store_core::{AbortError, Read, SealedValue, StoredRecord, Table as _, Tx};
 
-use super::assertion::{Assertion, AssertionFault};
+use super::assertion::{Assertion, AssertionError};
 use super::certificate::ClientCertificate;
 use super::key_set::KeySet;
 use super::kinds::AuthMethod;
 use super::record::{Client, Clients};
-use super::secret::{MAX_SECRET, SecretKey};
+use super::secret::{MAX_SECRET_BYTES, SecretKey};
 use super::used_assertion::{self, UsedAssertions};
-use crate::binding::{Confirmation, Possession};
+use crate::binding::{Confirmation, ProofOfPossession};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 use crate::restore;
 
 /// The client's credentials in a request.
 #[derive(Clone, Copy)]
-pub struct Presented<'a> {
+pub struct PresentedCredentials<'a> {
     /// The client id as sent, which may be malformed.
     pub client_id: &'a str,
     /// The credential that was sent with the id.
-    pub proof: Proof<'a>,
+    pub proof: ClientProof<'a>,
 }
 
 /// The credential with which a client authenticates.
 #[derive(Clone, Copy)]
-pub enum Proof<'a> {
+pub enum ClientProof<'a> {
     /// No credential, as for a public client.
     None,
     /// The secret as sent, in the header or in the form.
@@ -45,14 +45,14 @@ pub struct FetchedKeys {
     pub keys: std::sync::Arc<KeySet>,
 }
 
-impl std::fmt::Debug for Presented<'_> {
+impl std::fmt::Debug for PresentedCredentials<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Presented").finish_non_exhaustive()
     }
 }
 
 /// A client authentication failure. Protocol callers are told only of [`ClientAuthError::Suspended`] and of errors in
-/// the assertion itself ([`AssertionFault`]); the other variants are for logs.
+/// the assertion itself ([`AssertionError`]); the other variants are for logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClientAuthError {
     /// The client does not exist.
@@ -72,13 +72,13 @@ pub enum ClientAuthError {
     WrongCertificate,
     /// The assertion is invalid, regardless of the client.
     #[error(transparent)]
-    Assertion(#[from] AssertionFault),
+    Assertion(#[from] AssertionError),
     /// An assertion was presented where its use cannot be recorded.
     #[error("client assertions are not accepted here")]
-    NotOnce,
+    AssertionNotAccepted,
     /// Nodes of the previous release do not support assertions.
     #[error("client assertions are not accepted until the cluster's upgrade is finalised")]
-    NotYet,
+    UpgradeNotFinalised,
     /// The client authenticated successfully but is suspended.
     #[error("client suspended")]
     Suspended,
@@ -87,26 +87,26 @@ pub enum ClientAuthError {
 /// An authenticated, active client. Obtained only from [`authenticate`] and [`authenticate_once`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthenticatedClient {
-    stored: Stored<Clients>,
+    stored: StoredRecord<Clients>,
     method: AuthMethod,
-    possession: Possession,
+    possession: ProofOfPossession,
 }
 
 impl AuthenticatedClient {
     /// Attaches the proof of possession that the request has presented.
     #[must_use]
-    pub fn holding(self, possession: Possession) -> Self {
+    pub fn with_possession(self, possession: ProofOfPossession) -> Self {
         Self { possession, ..self }
     }
 
-    pub(crate) const fn possession(&self) -> &Possession {
+    pub(crate) const fn possession(&self) -> &ProofOfPossession {
         &self.possession
     }
 
     /// Returns the thumbprint to which a refresh token issued now is bound, or an empty string if it is unbound. Only
     /// public clients' tokens are bound: other clients authenticate at each refresh, and may change their keys.
     pub(crate) fn refresh_binding(&self) -> String {
-        let bound = self.possession.binds(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
+        let bound = self.possession.binding_for(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
         bound.map(Confirmation::into_thumbprint).unwrap_or_default()
     }
 
@@ -124,7 +124,7 @@ impl AuthenticatedClient {
 
     /// The client's record, with its key and revision.
     #[must_use]
-    pub const fn stored(&self) -> &Stored<Clients> {
+    pub const fn stored(&self) -> &StoredRecord<Clients> {
         &self.stored
     }
 
@@ -145,16 +145,16 @@ impl AuthenticatedClient {
     ///
     /// # Errors
     /// Inner: the client was deleted or suspended. Outer: when storage fails.
-    pub fn again(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, Abort> {
+    pub fn reload(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, AbortError> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => active(read, stored, self.method).map(|again| again.holding(self.possession.clone())),
+            Some(stored) => require_active(read, stored, self.method).map(|reloaded| reloaded.with_possession(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
     }
 }
 
-fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<Stored<Clients>>, Abort> {
+fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     match ClientId::parse(id) {
         Ok(id) => super::get(read, realm, &id),
         Err(_) => Ok(None),
@@ -170,39 +170,39 @@ fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<Stored<Cli
 pub fn authenticate(
     read: &impl Read,
     realm: &RealmId,
-    presented: &Presented<'_>,
-) -> Result<Result<AuthenticatedClient, ClientAuthError>, Abort> {
+    presented: &PresentedCredentials<'_>,
+) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
     use AuthMethod::{ClientSecretBasic, ClientSecretPost, SelfSignedTlsClientAuth, TlsClientAuth};
-    if matches!(presented.proof, Proof::Assertion(..)) {
-        return Ok(Err(ClientAuthError::NotOnce));
+    if matches!(presented.proof, ClientProof::Assertion(..)) {
+        return Ok(Err(ClientAuthError::AssertionNotAccepted));
     }
     let Some(stored) = find(read, realm, presented.client_id)? else { return Ok(Err(ClientAuthError::UnknownClient)) };
     let registered = stored.row.auth_method()?;
-    let (method, fault) = match presented.proof {
-        Proof::Assertion(..) | Proof::None => (AuthMethod::None, None),
-        Proof::Secret(secret, method) => {
-            let proven = secret.len() <= MAX_SECRET
-                && SecretKey::load(read, realm)?.proves(presented.client_id, secret, &stored.row.secrets)
-                && has_secret(read, &stored.row);
-            (method, (!proven).then_some(ClientAuthError::WrongSecret))
+    let (method, error) = match presented.proof {
+        ClientProof::Assertion(..) | ClientProof::None => (AuthMethod::None, None),
+        ClientProof::Secret(secret, method) => {
+            let is_valid = secret.len() <= MAX_SECRET_BYTES
+                && SecretKey::load(read, realm)?.verify(presented.client_id, secret, &stored.row.secrets)
+                && has_unexpired_secret(read, &stored.row);
+            (method, (!is_valid).then_some(ClientAuthError::WrongSecret))
         }
-        Proof::Certificate(ClientCertificate::Own(own), fetched) => {
-            let proven = keys(&stored.row, fetched).is_some_and(|keys| keys.has(own.key()));
-            (SelfSignedTlsClientAuth, (!proven).then_some(ClientAuthError::WrongKey))
+        ClientProof::Certificate(ClientCertificate::SelfSigned(self_signed), fetched) => {
+            let is_valid = resolve_keys(&stored.row, fetched).is_some_and(|keys| keys.contains(self_signed.key()));
+            (SelfSignedTlsClientAuth, (!is_valid).then_some(ClientAuthError::WrongKey))
         }
-        Proof::Certificate(ClientCertificate::Vouched(names), _) => {
-            let proven = names.are_of(&stored.row)?;
-            (TlsClientAuth, (!proven).then_some(ClientAuthError::WrongCertificate))
+        ClientProof::Certificate(ClientCertificate::CaIssued(names), _) => {
+            let is_valid = names.matches_client(&stored.row)?;
+            (TlsClientAuth, (!is_valid).then_some(ClientAuthError::WrongCertificate))
         }
     };
-    let fits = match registered {
+    let method_matches = match registered {
         ClientSecretBasic | ClientSecretPost => matches!(method, ClientSecretBasic | ClientSecretPost),
         registered => registered == method,
     };
-    Ok(match fault {
-        Some(fault) => Err(fault),
-        None if !fits => Err(ClientAuthError::WrongMethod),
-        None => active(read, stored, method),
+    Ok(match error {
+        Some(error) => Err(error),
+        None if !method_matches => Err(ClientAuthError::WrongMethod),
+        None => require_active(read, stored, method),
     })
 }
 
@@ -213,15 +213,15 @@ pub fn authenticate(
 /// As [`authenticate`].
 pub fn authenticate_once(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    presented: &Presented<'_>,
-) -> Result<Result<AuthenticatedClient, ClientAuthError>, Abort> {
-    let Proof::Assertion(assertion, fetched) = presented.proof else { return authenticate(tx, &realm.key, presented) };
+    realm: &StoredRecord<Realms>,
+    presented: &PresentedCredentials<'_>,
+) -> Result<Result<AuthenticatedClient, ClientAuthError>, AbortError> {
+    let ClientProof::Assertion(assertion, fetched) = presented.proof else { return authenticate(tx, &realm.key, presented) };
     if tx.level() < UsedAssertions::SINCE {
-        return Ok(Err(ClientAuthError::NotYet));
+        return Ok(Err(ClientAuthError::UpgradeNotFinalised));
     }
-    if let Err(fault) = assertion.check(&realm.row.issuer, tx.now()) {
-        return Ok(Err(fault.into()));
+    if let Err(error) = assertion.validate(&realm.row.issuer, tx.now()) {
+        return Ok(Err(error.into()));
     }
     let Some(stored) = find(tx, &realm.key, presented.client_id)? else {
         return Ok(Err(ClientAuthError::UnknownClient));
@@ -232,45 +232,45 @@ pub fn authenticate_once(
         return Ok(Err(ClientAuthError::WrongMethod));
     }
     if method == AuthMethod::ClientSecretJwt {
-        let proven = !row.sealed_secret.is_empty() && has_secret(tx, row) && {
-            let secret = tx.open::<Clients>(&stored.key, &Sealed(row.sealed_secret.clone()))?;
+        let is_valid = !row.sealed_secret.is_empty() && has_unexpired_secret(tx, row) && {
+            let secret = tx.open::<Clients>(&stored.key, &SealedValue(row.sealed_secret.clone()))?;
             assertion.is_signed_with(&secret)
         };
-        if !proven {
+        if !is_valid {
             return Ok(Err(ClientAuthError::WrongSecret));
         }
-    } else if !keys(row, fetched).is_some_and(|keys| assertion.is_signed_by(&keys)) {
+    } else if !resolve_keys(row, fetched).is_some_and(|keys| assertion.is_signed_by(&keys)) {
         return Ok(Err(ClientAuthError::WrongKey));
     }
     // Assertions from before a restore are rejected, because the record of their use may have been lost.
-    if restore::began(tx)?.is_some_and(|began| assertion.made() < began) {
-        return Ok(Err(AssertionFault::BeforeRestore.into()));
+    if restore::restored_at(tx)?.is_some_and(|restored_at| assertion.earliest_use() < restored_at) {
+        return Ok(Err(AssertionError::BeforeRestore.into()));
     }
-    if !used_assertion::note(tx, &realm.key, stored.key.1.as_str(), assertion.jti(), assertion.ends())? {
-        return Ok(Err(AssertionFault::Used.into()));
+    if !used_assertion::mark_used(tx, &realm.key, stored.key.1.as_str(), assertion.jti(), assertion.expires_at())? {
+        return Ok(Err(AssertionError::Replayed.into()));
     }
-    Ok(active(tx, stored, method))
+    Ok(require_active(tx, stored, method))
 }
 
-fn active(
+fn require_active(
     read: &impl Read,
-    stored: Stored<Clients>,
+    stored: StoredRecord<Clients>,
     method: AuthMethod,
 ) -> Result<AuthenticatedClient, ClientAuthError> {
     if stored.row.is_active_at(read.now()) {
-        Ok(AuthenticatedClient { stored, method, possession: Possession::default() })
+        Ok(AuthenticatedClient { stored, method, possession: ProofOfPossession::default() })
     } else {
         Err(ClientAuthError::Suspended)
     }
 }
 
-fn has_secret(read: &impl Read, client: &Client) -> bool {
+fn has_unexpired_secret(read: &impl Read, client: &Client) -> bool {
     let expires = client.client_secret_expires_ms;
     expires == 0 || read.now().0 < expires
 }
 
 /// Returns the client's registered keys, or the fetched keys if they came from its current `jwks_uri`.
-pub(super) fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std::sync::Arc<KeySet>> {
+pub(super) fn resolve_keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std::sync::Arc<KeySet>> {
     if client.jwks_uri.is_empty() {
         return KeySet::parse(&client.jwk).ok().map(Into::into);
     }
@@ -279,7 +279,7 @@ pub(super) fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std
 
 /// A client's registered authentication method, and the location of its keys if they must be fetched.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Registered {
+pub struct RegisteredAuthMethod {
     /// The registered authentication method.
     pub method: AuthMethod,
     /// The client's `jwks_uri`, if it has one.
@@ -290,8 +290,8 @@ pub struct Registered {
 ///
 /// # Errors
 /// When storage fails.
-pub fn registered(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<Registered>, Abort> {
+pub fn load_auth_method(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<RegisteredAuthMethod>, AbortError> {
     let Some(stored) = find(read, realm, id)? else { return Ok(None) };
     let jwks_uri = Some(stored.row.jwks_uri.clone()).filter(|uri| !uri.is_empty());
-    Ok(Some(Registered { method: stored.row.auth_method()?, jwks_uri }))
+    Ok(Some(RegisteredAuthMethod { method: stored.row.auth_method()?, jwks_uri }))
 }

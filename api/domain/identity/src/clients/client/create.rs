@@ -1,21 +1,21 @@
 //! Client creation.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::kinds::{AuthMethod, IdTokenAlg};
-use super::patch::{ClientPatch, InvalidClient};
+use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use super::role_audiences;
 use super::secret::{self, ClientSecret};
-use crate::access::{self, Caller, Right, Whose};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission, PrivilegeHolder};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realm::Realms;
-use crate::references::Target;
-use crate::references::cascade::cascade;
+use crate::references::ReferenceTarget;
+use crate::references::cascade::remove_references;
 use crate::user::Users;
-use crate::{Decided, realm_scope, refuse};
+use crate::{TxResult, realm_scope, reject};
 
 /// A client to create.
 #[derive(Clone, Debug)]
@@ -34,19 +34,19 @@ pub struct NewClient {
 pub enum CreateClientError {
     /// A client with this id already exists.
     #[error("the client exists")]
-    Exists,
+    AlreadyExists,
     /// A user has this id, so tokens of both would have the same `sub`.
     #[error("the id is in use")]
-    IdOfUser,
+    IdTakenByUser,
     /// A field is invalid.
     #[error(transparent)]
-    Invalid(#[from] InvalidClient),
+    Invalid(#[from] InvalidClientError),
 }
 
-impl Refusal for CreateClientError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateClientError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Exists | Self::IdOfUser => (Class::Taken, "exists"),
+            Self::AlreadyExists | Self::IdTakenByUser => (ErrorClass::AlreadyExists, "exists"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -58,7 +58,7 @@ impl Refusal for CreateClientError {
 
 /// A newly created client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Created {
+pub struct CreatedClient {
     /// The client's record.
     pub client: Client,
     /// Whether the client uses the secret that was passed to [`create`]. Show the secret only if it does.
@@ -71,38 +71,38 @@ pub struct Created {
 /// Inner: see [`CreateClientError`]; nothing is written then.
 pub fn create(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     new: &NewClient,
     secret: &ClientSecret,
     caller: &Caller,
-) -> Decided<Created, CreateClientError> {
-    let allowed = access::may(tx, &realm.key, caller, Right::ManageClients)?;
-    let created = match make(tx, realm, new, secret)? {
+) -> TxResult<CreatedClient, CreateClientError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::ManageClients)?;
+    let created = match create_unchecked(tx, realm, new, secret)? {
         Ok(created) => created,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let row = &created.client;
-    access::at_least(tx, &realm.key, caller, Whose::Client(row))?;
-    access::may_extend_client(tx, &realm.key, caller, None, row)?;
-    cascade(tx, &realm.key, &Target::Client(new.id.to_string()), caller)?;
+    access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(row))?;
+    access::authorize_client_extension(tx, &realm.key, caller, None, row)?;
+    remove_references(tx, &realm.key, &ReferenceTarget::Client(new.id.to_string()), caller)?;
     let changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
-    allowed.record(tx, "client.create", new.id.as_str(), changes)?;
+    write_access.record_event(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))
 }
 
 /// Creates a client without an access check, for callers that have already done one. Writes nothing on error.
-pub(super) fn make(
+pub(super) fn create_unchecked(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     new: &NewClient,
     secret: &ClientSecret,
-) -> Result<Result<Created, CreateClientError>, Abort> {
-    let at = (realm.key.clone(), new.id.clone());
-    if tx.get::<Clients>(&at)?.is_some() {
-        return Ok(Err(CreateClientError::Exists));
+) -> Result<Result<CreatedClient, CreateClientError>, AbortError> {
+    let key = (realm.key.clone(), new.id.clone());
+    if tx.get::<Clients>(&key)?.is_some() {
+        return Ok(Err(CreateClientError::AlreadyExists));
     }
     if is_user_id(tx, &realm.key, &new.id)? {
-        return Ok(Err(CreateClientError::IdOfUser));
+        return Ok(Err(CreateClientError::IdTakenByUser));
     }
     let now = tx.now().0;
     let mut row = Client {
@@ -121,7 +121,7 @@ pub(super) fn make(
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));
     }
-    if let Err(invalid) = super::saml::follow(tx, (&realm.key, &new.id), [None, Some(&row)])? {
+    if let Err(invalid) = super::saml::sync_entity_id(tx, (&realm.key, &new.id), [None, Some(&row)])? {
         return Ok(Err(invalid.into()));
     }
     let with_secret = row.auth_method()?.needs_secret() && row.saml.is_none();
@@ -129,18 +129,18 @@ pub(super) fn make(
         secret::set(tx, &realm.key, &new.id, &mut row, secret)?;
     }
     super::put(tx, &realm.key, &new.id, &row)?;
-    Ok(Ok(Created { client: row, with_secret }))
+    Ok(Ok(CreatedClient { client: row, with_secret }))
 }
 
-fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
-    let known = realm_scope::known(read, realm)?;
+fn default_scopes(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+    let known = realm_scope::list_known(read, realm)?;
     let values: Vec<String> = known.into_iter().filter(|scope| scope.default).map(|scope| scope.value).collect();
     Ok(values.join(" "))
 }
 
 /// Whether a user has this id, including one who is being deleted. The client's id may spell the same UUID in another
 /// case.
-fn is_user_id(tx: &Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
+fn is_user_id(tx: &Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
     let Ok(user) = UserId::parse(id.as_str()) else { return Ok(false) };
     Ok(tx.get::<Users>(&(realm.clone(), user))?.is_some())
 }

@@ -3,24 +3,24 @@
 use raft_store_core::{Read, Revision, Tx, TxDecision};
 use serde_json::json;
 
-use super::lifecycle::NoSuchClient;
+use super::lifecycle::ClientNotFoundError;
 use super::record::ClientNotBefore;
 use crate::access::{self, Caller};
 use crate::ids::{ClientId, RealmId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Revokes every refresh token of a client, along with its access tokens and codes (RFC 7009 §2.1). No replica accepts
 /// them once this is committed.
 ///
 /// # Errors
 /// Inner: the client does not exist.
-pub fn end_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
+pub fn revoke_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if super::get(tx, realm, id)?.is_none() {
-        return refuse(NoSuchClient);
+        return reject(ClientNotFoundError);
     }
     tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
-    allowed.record(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": true}))?;
+    write_access.record_event(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": true}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -30,18 +30,18 @@ pub fn end_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Call
 ///
 /// # Errors
 /// Inner: the client does not exist.
-pub fn end_access_tokens(
+pub fn revoke_access_tokens(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: &ClientId,
     until: Revision,
     caller: &Caller,
-) -> Decided<(), NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    let Some(stored) = super::get(tx, realm, id)? else { return refuse(NoSuchClient) };
+) -> TxResult<(), ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    let Some(stored) = super::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
     let mut row = stored.row;
     row.status_changed_revision = row.status_changed_revision.max(until.0).max(tx.revision().0);
     super::put(tx, realm, id, &row)?;
-    allowed.record(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": false}))?;
+    write_access.record_event(tx, "client.end_tokens", id.as_str(), json!({"tokens_ended": true, "refresh": false}))?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,6 +1,6 @@
 //! The organisation's own clients that users can open from their start page.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read as _, Stored, View};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, StoredRecord, View};
 
 use super::kinds::GrantType;
 use super::record::{Client, Clients};
@@ -8,29 +8,29 @@ use crate::ids::{ClientId, RealmId};
 use crate::tables;
 
 /// Number of leading bytes of a client's name that determine its sort order.
-const MAX_ORDER: usize = 64;
+const MAX_SORT_KEY_BYTES: usize = 64;
 
 /// Index of the clients that sign users in and have a home page, excluding dynamically registered ones.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsWithHomePage;
 
 impl Index for ClientsWithHomePage {
-    type Of = Clients;
+    type Table = Clients;
     type Key = (RealmId, String);
     const ID: IndexId = tables::CLIENTS_WITH_HOME_PAGE;
     const NAME: &'static str = "clients with a home page";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn keys((realm, _): &(RealmId, ClientId), row: &Client) -> Vec<(RealmId, String)> {
-        let opens = row.active && !row.client_uri.is_empty() && row.may_use(GrantType::AuthorizationCode);
-        (opens && !row.dynamically_registered).then(|| (realm.clone(), place(row))).into_iter().collect()
+        let can_be_opened = row.active && !row.client_uri.is_empty() && row.allows_grant(GrantType::AuthorizationCode);
+        (can_be_opened && !row.dynamically_registered).then(|| (realm.clone(), sort_key(row))).into_iter().collect()
     }
 }
 
 /// Returns a client's sort key. Only ASCII letters are case-folded: the folding of other letters may change with the
 /// Unicode version, which would change the index.
-fn place(row: &Client) -> String {
-    let mut end = row.client_name.len().min(MAX_ORDER);
+fn sort_key(row: &Client) -> String {
+    let mut end = row.client_name.len().min(MAX_SORT_KEY_BYTES);
     while !row.client_name.is_char_boundary(end) {
         end -= 1;
     }
@@ -39,21 +39,21 @@ fn place(row: &Client) -> String {
 
 /// Lists at most `limit` of these clients after `after`, ordered by name. Returns nothing while the index is being
 /// filled after an upgrade.
-pub(crate) fn with_home_page(
+pub(crate) fn list_with_home_page(
     view: &View<'_>,
     realm: &RealmId,
     after: Option<&ClientId>,
     limit: usize,
-) -> Result<Vec<Stored<Clients>>, Abort> {
+) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
     if view.level() < ClientsWithHomePage::SINCE {
         return Ok(Vec::new());
     }
     let after = match after {
-        Some(id) => super::get(view, realm, id)?.map(|last| ((realm.clone(), place(&last.row)), last.key)),
+        Some(id) => super::get(view, realm, id)?.map(|last| ((realm.clone(), sort_key(&last.row)), last.key)),
         None => None,
     };
-    match view.page_index::<ClientsWithHomePage>(realm, after.as_ref().map(|(found_by, key)| (found_by, key)), limit) {
-        Err(abort) if abort.is_filling() => Ok(Vec::new()),
+    match view.page_index::<ClientsWithHomePage>(realm, after.as_ref().map(|(index_key, key)| (index_key, key)), limit) {
+        Err(abort) if abort.is_backfilling() => Ok(Vec::new()),
         found => found,
     }
 }
@@ -62,11 +62,11 @@ pub(crate) fn with_home_page(
 mod tests {
     use super::*;
     use crate::client::{self, ClientPatch};
-    use crate::testing::{World, id, new_realm, root, vo};
+    use crate::testing::{TestRealm, id, new_realm, root, vo};
 
     #[test]
-    fn people_find_the_applications_of_their_organisation() {
-        let world = World::with(&new_realm("vo"));
+    fn the_organisations_clients_with_a_home_page_are_listed() {
+        let fixture = TestRealm::from_realm(&new_realm("vo"));
         let page = |name: &str, grant: GrantType| ClientPatch {
             client_name: Some(name.into()),
             scope: Some("openid".into()),
@@ -75,18 +75,18 @@ mod tests {
             redirect_uris: Some(vec!["https://a.example/cb".into()]),
             ..ClientPatch::default()
         };
-        world.create("b", page("Ünal", GrantType::AuthorizationCode)).unwrap();
-        world.create("a", page("sky", GrantType::AuthorizationCode)).unwrap();
-        world.create("c", page("Robot", GrantType::ClientCredentials)).unwrap();
-        world.create("d", page("Data", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("b", page("Ünal", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("a", page("sky", GrantType::AuthorizationCode)).unwrap();
+        fixture.create_client("c", page("Robot", GrantType::ClientCredentials)).unwrap();
+        fixture.create_client("d", page("Data", GrantType::AuthorizationCode)).unwrap();
         let found = |after: Option<&str>| {
             let after = after.map(id);
-            let found = world.store.look(|view| with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();
+            let found = fixture.store.with_view(|view| list_with_home_page(view, &vo(), after.as_ref(), 10)).unwrap();
             found.iter().map(|client| client.key.1.to_string()).collect::<Vec<_>>().join(" ")
         };
         assert_eq!(found(None), "d a b");
         assert_eq!(found(Some("d")), "a b");
-        world.decided(|tx| client::set_active(tx, &vo(), &id("a"), false, &root())).unwrap();
+        fixture.transact(|tx| client::set_active(tx, &vo(), &id("a"), false, &root())).unwrap();
         assert_eq!(found(None), "d b");
     }
 }

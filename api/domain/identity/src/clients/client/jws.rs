@@ -13,15 +13,15 @@ use super::public_key::PublicKey;
 
 /// An error from parsing a JWS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum JwsFault {
+pub(crate) enum JwsError {
     /// The JWS does not have three parts, or its header is invalid or belongs to another type of token.
     Malformed,
     /// The header specifies an unsupported algorithm, such as `none`.
-    Algorithm,
+    UnsupportedAlgorithm,
 }
 
 #[derive(Deserialize)]
-struct Header {
+struct JwsHeader {
     alg: String,
     #[serde(default)]
     kid: Option<String>,
@@ -38,7 +38,7 @@ struct Header {
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Jws {
     /// The encoded header and claims, exactly as they were signed.
-    signed: String,
+    signing_input: String,
     signature: Vec<u8>,
     alg: AssertionAlg,
     kid: Option<String>,
@@ -48,19 +48,19 @@ pub(crate) struct Jws {
 impl Jws {
     /// Parses a JWS whose `typ` is in `types`, where the empty string stands for a missing `typ`. Also returns its
     /// claims as JSON.
-    pub(crate) fn parse(text: &str, types: &[&str]) -> Result<(Self, Vec<u8>), JwsFault> {
-        let malformed = JwsFault::Malformed;
-        let (signed, signature) = text.rsplit_once('.').ok_or(malformed)?;
-        let (header, claims) = signed.split_once('.').ok_or(malformed)?;
+    pub(crate) fn parse(text: &str, types: &[&str]) -> Result<(Self, Vec<u8>), JwsError> {
+        let malformed = JwsError::Malformed;
+        let (signing_input, signature) = text.rsplit_once('.').ok_or(malformed)?;
+        let (header, claims) = signing_input.split_once('.').ok_or(malformed)?;
         let decode = |part: &str| BASE64_URL_SAFE_NO_PAD.decode(part).map_err(|_| malformed);
-        let header: Header = serde_json::from_slice(&decode(header)?).map_err(|_| malformed)?;
+        let header: JwsHeader = serde_json::from_slice(&decode(header)?).map_err(|_| malformed)?;
         let kind = header.typ.as_deref().unwrap_or_default();
         if header.crit.is_some() || !types.iter().any(|known| known.eq_ignore_ascii_case(kind)) {
             return Err(malformed);
         }
-        let alg = AssertionAlg::by_name(&header.alg).ok_or(JwsFault::Algorithm)?;
+        let alg = AssertionAlg::by_name(&header.alg).ok_or(JwsError::UnsupportedAlgorithm)?;
         let (claims, signature) = (decode(claims)?, decode(signature)?);
-        Ok((Self { signed: signed.to_owned(), signature, alg, kid: header.kid, jwk: header.jwk }, claims))
+        Ok((Self { signing_input: signing_input.to_owned(), signature, alg, kid: header.kid, jwk: header.jwk }, claims))
     }
 
     pub(crate) const fn alg(&self) -> AssertionAlg {
@@ -69,27 +69,27 @@ impl Jws {
 
     /// Whether the JWS is signed by one of these keys. A key embedded in its header is ignored.
     pub(crate) fn is_signed_by(&self, keys: &KeySet) -> bool {
-        let signed = self.signed.as_bytes();
-        keys.fitting(self.alg, self.kid.as_deref()).any(|key| key.has_signed(self.alg, signed, &self.signature))
+        let signing_input = self.signing_input.as_bytes();
+        keys.candidates(self.alg, self.kid.as_deref()).any(|key| key.verify(self.alg, signing_input, &self.signature))
     }
 
     /// Whether the JWS is signed with this secret.
     pub(super) fn is_signed_with(&self, secret: &[u8]) -> bool {
         use aws_lc_rs::hmac::{HMAC_SHA256, HMAC_SHA384, HMAC_SHA512, Key, verify};
-        let by = match self.alg {
+        let algorithm = match self.alg {
             AssertionAlg::Hs256 => HMAC_SHA256,
             AssertionAlg::Hs384 => HMAC_SHA384,
             AssertionAlg::Hs512 => HMAC_SHA512,
             _ => return false,
         };
-        verify(&Key::new(by, secret), self.signed.as_bytes(), &self.signature).is_ok()
+        verify(&Key::new(algorithm, secret), self.signing_input.as_bytes(), &self.signature).is_ok()
     }
 
     /// Returns the thumbprint (RFC 7638) of the public key in the header, if that key signed the JWS.
-    pub(crate) fn own_key(&self) -> Option<String> {
+    pub(crate) fn embedded_key_thumbprint(&self) -> Option<String> {
         let jwk = self.jwk.as_ref().filter(|jwk| !key_set::is_private(jwk))?;
-        let key = PublicKey::of_jwk(jwk).ok()?;
-        key.has_signed(self.alg, self.signed.as_bytes(), &self.signature).then(|| thumbprint(&key))
+        let key = PublicKey::from_jwk(jwk).ok()?;
+        key.verify(self.alg, self.signing_input.as_bytes(), &self.signature).then(|| thumbprint(&key))
     }
 }
 
@@ -97,13 +97,13 @@ impl Jws {
 /// algorithms. Its `typ` must be in `types`, where the empty string stands for a missing `typ`. The claims themselves
 /// are not validated.
 #[must_use]
-pub fn signed_claims(text: &str, types: &[&str], algorithms: &[AssertionAlg], keys: &KeySet) -> Option<Vec<u8>> {
+pub fn verify_jwt_signature(text: &str, types: &[&str], algorithms: &[AssertionAlg], keys: &KeySet) -> Option<Vec<u8>> {
     let (jws, claims) = Jws::parse(text, types).ok()?;
     (algorithms.contains(&jws.alg) && jws.is_signed_by(keys)).then_some(claims)
 }
 
 fn thumbprint(key: &PublicKey) -> String {
-    let mut members = key.jwk();
+    let mut members = key.to_jwk();
     members.sort_all_objects();
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.to_string().as_bytes()))
 }
@@ -114,8 +114,8 @@ pub(crate) struct NumericDate(pub(crate) u64);
 
 impl<'de> Deserialize<'de> for NumericDate {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the range is checked first")]
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let number = serde_json::Number::deserialize(from)?;
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let number = serde_json::Number::deserialize(deserializer)?;
         let whole = number.as_u64().or_else(|| {
             let seconds = number.as_f64().filter(|seconds| (0.0..1e15).contains(seconds))?;
             Some(seconds as u64)
@@ -125,6 +125,6 @@ impl<'de> Deserialize<'de> for NumericDate {
 }
 
 /// Deserializes a time that may be missing but must not be null.
-pub(super) fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<NumericDate>, D::Error> {
-    NumericDate::deserialize(from).map(Some)
+pub(super) fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<NumericDate>, D::Error> {
+    NumericDate::deserialize(deserializer).map(Some)
 }

@@ -1,6 +1,6 @@
 //! The enumerated fields of a client's record.
 
-use raft_store_core::{Abort, Level};
+use raft_store_core::{AbortError, ClusterLevel};
 
 macro_rules! kinds {
     ($(#[$doc:meta])* $name:ident, $what:literal, $($(#[$vdoc:meta])* $variant:ident = $stored:literal, $text:literal;)*) => {
@@ -37,10 +37,10 @@ macro_rules! kinds {
                 }
             }
 
-            pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
+            pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
                 match value {
                     $($stored => Ok(Self::$variant),)*
-                    _ => Err(Abort::corrupt($what)),
+                    _ => Err(AbortError::corrupt($what)),
                 }
             }
         }
@@ -72,7 +72,7 @@ kinds!(
 
 /// A grant type that the token endpoint supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ServedGrant {
+pub enum SupportedGrant {
     /// RFC 6749 §4.1.
     AuthorizationCode,
     /// RFC 6749 §6.
@@ -87,7 +87,7 @@ pub enum ServedGrant {
     DeviceCode,
 }
 
-impl ServedGrant {
+impl SupportedGrant {
     /// All supported grant types.
     pub const ALL: [Self; 6] = [
         Self::AuthorizationCode,
@@ -114,24 +114,24 @@ impl ServedGrant {
     /// Whether the discovery document lists this grant type. Self-registering clients request everything that is
     /// listed, and only an administrator can give a client the password grant.
     #[must_use]
-    pub const fn is_listed(self) -> bool {
+    pub const fn is_advertised(self) -> bool {
         !matches!(self, Self::Password)
     }
 
     /// The cluster level from which this grant type is supported.
     #[must_use]
-    pub const fn since(self) -> Level {
+    pub const fn since(self) -> ClusterLevel {
         match self {
-            Self::AuthorizationCode | Self::RefreshToken | Self::ClientCredentials | Self::Password => Level::FIRST,
+            Self::AuthorizationCode | Self::RefreshToken | Self::ClientCredentials | Self::Password => ClusterLevel::FIRST,
             // The level that introduced their tables.
-            Self::TokenExchange | Self::DeviceCode => Level(2),
+            Self::TokenExchange | Self::DeviceCode => ClusterLevel(2),
         }
     }
 
     /// Parses a protocol name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|served| served.grant_type().name() == name)
+        Self::ALL.into_iter().find(|supported| supported.grant_type().name() == name)
     }
 }
 
@@ -157,7 +157,7 @@ kinds!(
 impl AuthMethod {
     /// Whether the client authenticates with a signed assertion.
     #[must_use]
-    pub const fn signs(self) -> bool {
+    pub const fn uses_assertion(self) -> bool {
         matches!(self, Self::ClientSecretJwt | Self::PrivateKeyJwt)
     }
 

@@ -1,49 +1,49 @@
 //! Updating, disabling and deleting a client, and rotating its secret.
 
-use raft_store_core::{Abort, Read, Stored, Table as _, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::object::object;
-use super::patch::{ClientPatch, InvalidClient};
+use super::object::to_object;
+use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, ClientNotBefore, Clients};
 use super::secret::{self, ClientSecret};
 use super::{put, registration, role_audiences};
-use crate::access::{self, Caller, Whose};
+use crate::access::{self, Caller, PrivilegeHolder};
 use crate::app_role::RoleCatalogues;
-use crate::domain_error::{Class, Refusal};
-use crate::ending;
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::expiry;
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
-use crate::references::Target;
-use crate::references::cascade::cascade;
-use crate::{Decided, policy_set, refuse};
+use crate::references::ReferenceTarget;
+use crate::references::cascade::remove_references;
+use crate::{TxResult, policy_set, reject};
 
 /// The client does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such client")]
-pub struct NoSuchClient;
+pub struct ClientNotFoundError;
 
-impl Refusal for NoSuchClient {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-client")
+impl ClassifiedError for ClientNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-client")
     }
 }
 
 /// An error from an operation on a client: either the client does not exist, or the operation failed with `E`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoSuchClientOr<E> {
+pub enum ClientOperationError<E> {
     /// The client does not exist.
     #[error("no such client")]
-    NoSuchClient,
+    NotFound,
     /// An error that is specific to the operation.
     #[error(transparent)]
     Other(E),
 }
 
-impl<E: Refusal> Refusal for NoSuchClientOr<E> {
-    fn kind(&self) -> (Class, &'static str) {
+impl<E: ClassifiedError> ClassifiedError for ClientOperationError<E> {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchClient => NoSuchClient.kind(),
+            Self::NotFound => ClientNotFoundError.kind(),
             Self::Other(error) => error.kind(),
         }
     }
@@ -56,21 +56,21 @@ impl<E: Refusal> Refusal for NoSuchClientOr<E> {
 /// The secret cannot be rotated because the client's authentication method uses none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the client's authentication method uses no secret")]
-pub struct NoSecretUsed;
+pub struct SecretNotUsedError;
 
-impl Refusal for NoSecretUsed {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Conflict, "no-secret-used")
+impl ClassifiedError for SecretNotUsedError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Conflict, "no-secret-used")
     }
 }
 
 /// The credentials that rotating a secret revokes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SecretEnds {
+pub enum RevocationScope {
     /// Only the old secret.
-    Secret,
+    SecretOnly,
     /// The old secret, and every token issued so far.
-    SecretAndTokens,
+    IncludingTokens,
 }
 
 /// Updates a client's fields. If the new authentication method needs a secret and the old one did not, the client has
@@ -80,36 +80,36 @@ pub enum SecretEnds {
 /// Inner: the client does not exist, or the first invalid field; nothing is written then.
 pub fn update(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: &ClientId,
     patch: &ClientPatch,
     caller: &Caller,
-) -> Decided<Client, NoSuchClientOr<InvalidClient>> {
-    let allowed = access::may_manage(tx, &realm.key, caller, id)?;
-    let Some(stored) = super::get(tx, &realm.key, id)? else { return refuse(NoSuchClientOr::NoSuchClient) };
+) -> TxResult<Client, ClientOperationError<InvalidClientError>> {
+    let write_access = access::authorize_client_management(tx, &realm.key, caller, id)?;
+    let Some(stored) = super::get(tx, &realm.key, id)? else { return reject(ClientOperationError::NotFound) };
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, &realm.row, tx.level())? {
-        return refuse(NoSuchClientOr::Other(invalid));
+        return reject(ClientOperationError::Other(invalid));
     }
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
-    access::at_least(tx, &realm.key, caller, Whose::Client(&row))?;
-    access::may_extend_client(tx, &realm.key, caller, Some(&stored.row), &row)?;
+    access::require_rank(tx, &realm.key, caller, PrivilegeHolder::Client(&row))?;
+    access::authorize_client_extension(tx, &realm.key, caller, Some(&stored.row), &row)?;
     if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
-        return refuse(NoSuchClientOr::Other(invalid));
+        return reject(ClientOperationError::Other(invalid));
     }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
         // Owners may not do this: assertions for another service provider's entity id would give access to that
         // provider.
-        let _ = access::may(tx, &realm.key, caller, access::Right::ManageClients)?;
+        let _ = access::authorize(tx, &realm.key, caller, access::Permission::ManageClients)?;
     }
-    if let Err(invalid) = super::saml::follow(tx, (&realm.key, id), [Some(&stored.row), Some(&row)])? {
-        return refuse(NoSuchClientOr::Other(invalid));
+    if let Err(invalid) = super::saml::sync_entity_id(tx, (&realm.key, id), [Some(&stored.row), Some(&row)])? {
+        return reject(ClientOperationError::Other(invalid));
     }
     put(tx, &realm.key, id, &row)?;
-    allowed.record(tx, "client.update", id.as_str(), difference(id, &stored.row, &row)?)?;
+    write_access.record_event(tx, "client.update", id.as_str(), diff_fields(id, &stored.row, &row)?)?;
     Ok(TxDecision::Commit(Ok(row)))
 }
 
@@ -125,9 +125,9 @@ pub fn set_active(
     id: &ClientId,
     active: bool,
     caller: &Caller,
-) -> Decided<Client, NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    let Some(Stored { mut row, .. }) = super::get(tx, realm, id)? else { return refuse(NoSuchClient) };
+) -> TxResult<Client, ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
     if row.active == active {
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
@@ -136,8 +136,8 @@ pub fn set_active(
     row.status_changed_revision = tx.revision().0;
     caller.name().clone_into(&mut row.status_changed_by);
     put(tx, realm, id, &row)?;
-    let what = if active { "client.enable" } else { "client.disable" };
-    allowed.record(tx, what, id.as_str(), Value::Null)?;
+    let action = if active { "client.enable" } else { "client.disable" };
+    write_access.record_event(tx, action, id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(row)))
 }
 
@@ -145,13 +145,13 @@ pub fn set_active(
 ///
 /// # Errors
 /// Inner: the client does not exist.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    access::may_delete_dependants_of(tx, realm, caller, id)?;
-    if !drop_client(tx, realm, id, caller)? {
-        return refuse(NoSuchClient);
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> TxResult<(), ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    access::authorize_dependant_deletion(tx, realm, caller, id)?;
+    if !delete_unchecked(tx, realm, id, caller)? {
+        return reject(ClientNotFoundError);
     }
-    allowed.record(tx, "client.delete", id.as_str(), Value::Null)?;
+    write_access.record_event(tx, "client.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -159,16 +159,16 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) 
 ///
 /// # Errors
 /// When the caller may not manage the client, or storage fails.
-pub fn has_secret(
+pub fn is_current_secret(
     read: &impl Read,
     realm: &RealmId,
     id: &ClientId,
     secret: &ClientSecret,
     caller: &Caller,
-) -> Result<bool, Abort> {
-    access::may_manage(read, realm, caller, id)?;
-    let kept = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
-    Ok(secret::SecretKey::load(read, realm)?.proves(id.as_str(), secret.reveal(), &kept))
+) -> Result<bool, AbortError> {
+    access::authorize_client_management(read, realm, caller, id)?;
+    let hashes = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
+    Ok(secret::SecretKey::load(read, realm)?.verify(id.as_str(), secret.reveal(), &hashes))
 }
 
 /// Replaces the client's secret with `secret`, which must be fresh. The old secret stops working immediately.
@@ -180,52 +180,52 @@ pub fn rotate_secret(
     realm: &RealmId,
     id: &ClientId,
     secret: &ClientSecret,
-    ends: SecretEnds,
+    revocation: RevocationScope,
     caller: &Caller,
-) -> Decided<Client, NoSuchClientOr<NoSecretUsed>> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    let Some(Stored { mut row, .. }) = super::get(tx, realm, id)? else {
-        return refuse(NoSuchClientOr::NoSuchClient);
+) -> TxResult<Client, ClientOperationError<SecretNotUsedError>> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    let Some(StoredRecord { mut row, .. }) = super::get(tx, realm, id)? else {
+        return reject(ClientOperationError::NotFound);
     };
     if !row.auth_method()?.needs_secret() {
-        return refuse(NoSuchClientOr::Other(NoSecretUsed));
+        return reject(ClientOperationError::Other(SecretNotUsedError));
     }
     secret::set(tx, realm, id, &mut row, secret)?;
     put(tx, realm, id, &row)?;
-    let tokens = ends == SecretEnds::SecretAndTokens;
-    if tokens {
+    let revokes_tokens = revocation == RevocationScope::IncludingTokens;
+    if revokes_tokens {
         tx.touch::<ClientNotBefore>(&(realm.clone(), id.clone()));
     }
-    allowed.record(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": tokens}))?;
+    write_access.record_event(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": revokes_tokens}))?;
     Ok(TxDecision::Commit(Ok(row)))
 }
 
 /// Deletes a client and its owners without an access check, and revokes every token issued to it. Returns whether the
 /// client existed.
-pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<bool, Abort> {
-    let at = (realm.clone(), id.clone());
-    let Some(old) = tx.get::<Clients>(&at)? else { return Ok(false) };
-    tx.delete::<Clients>(&at)?;
+pub(crate) fn delete_unchecked(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<bool, AbortError> {
+    let key = (realm.clone(), id.clone());
+    let Some(old) = tx.get::<Clients>(&key)? else { return Ok(false) };
+    tx.delete::<Clients>(&key)?;
     // Cannot fail: deleting a client claims no entity id.
-    let _ = super::saml::follow(tx, (realm, id), [Some(&old.row), None])?;
-    tx.touch::<ClientNotBefore>(&at);
-    registration::forget(tx, realm, id)?;
+    let _ = super::saml::sync_entity_id(tx, (realm, id), [Some(&old.row), None])?;
+    tx.touch::<ClientNotBefore>(&key);
+    registration::delete_registration(tx, realm, id)?;
     // A later client with this id must inherit neither roles nor policies.
-    cascade(tx, realm, &Target::Client(id.to_string()), caller)?;
-    policy_set::forget(tx, realm, id)?;
+    remove_references(tx, realm, &ReferenceTarget::Client(id.to_string()), caller)?;
+    policy_set::delete_policy_set(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;
     if tx.level() >= RoleCatalogues::SINCE {
         tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
     }
-    ending::forget(tx, realm, ending::Whose::Client(id.clone()))?;
+    expiry::delete(tx, realm, expiry::LifecycleSubject::Client(id.clone()))?;
     Ok(true)
 }
 
 /// Returns the fields that differ, with their new values (null if unset). The object contains no secret.
-pub(super) fn difference(id: &ClientId, old: &Client, new: &Client) -> Result<Value, Abort> {
-    let fields = |row: &Client| match serde_json::to_value(object(id, row)?) {
+pub(super) fn diff_fields(id: &ClientId, old: &Client, new: &Client) -> Result<Value, AbortError> {
+    let fields = |row: &Client| match serde_json::to_value(to_object(id, row)?) {
         Ok(Value::Object(fields)) => Ok(fields),
-        _ => Err(Abort::corrupt("client")),
+        _ => Err(AbortError::corrupt("client")),
     };
     let (old, new) = (fields(old)?, fields(new)?);
     let mut changes: serde_json::Map<String, Value> =

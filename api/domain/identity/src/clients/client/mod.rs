@@ -4,8 +4,8 @@ mod assertion;
 mod authenticate;
 mod certificate;
 mod create;
-mod end_tokens;
-pub(crate) mod former;
+mod revoke_tokens;
+pub(crate) mod import;
 mod home_page;
 pub(crate) mod jws;
 mod key_set;
@@ -15,7 +15,7 @@ mod limits;
 pub(crate) mod locks;
 mod object;
 mod patch;
-mod proof_patch;
+mod auth_patch;
 mod public_key;
 mod record;
 pub mod registration;
@@ -24,51 +24,51 @@ mod role_audiences;
 pub(crate) mod saml;
 mod search;
 mod secret;
-mod start_afresh;
+mod reset_credentials;
 mod uris;
 pub(crate) mod used_assertion;
 
 #[cfg(test)]
 mod certificate_test;
 #[cfg(test)]
-mod proof_test;
+mod assertion_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, Tx, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 
-pub use assertion::{ASSERTION_TYPE, Assertion, AssertionFault, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFE_SECONDS};
+pub use assertion::{ASSERTION_TYPE, Assertion, AssertionError, LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_LIFETIME_SECONDS};
 pub use authenticate::{
-    AuthenticatedClient, ClientAuthError, FetchedKeys, Presented, Proof, Registered, authenticate, authenticate_once,
-    registered,
+    AuthenticatedClient, ClientAuthError, FetchedKeys, PresentedCredentials, ClientProof, RegisteredAuthMethod, authenticate, authenticate_once,
+    load_auth_method,
 };
 pub use certificate::ClientCertificate;
-pub use create::{CreateClientError, Created, NewClient, create};
-pub use end_tokens::{end_access_tokens, end_tokens};
+pub use create::{CreateClientError, CreatedClient, NewClient, create};
+pub use revoke_tokens::{revoke_access_tokens, revoke_tokens};
 pub use home_page::ClientsWithHomePage;
-pub(crate) use home_page::with_home_page;
-pub use jws::signed_claims;
-pub use key_set::{KeySet, KeySetFault, MAX_KEYS};
+pub(crate) use home_page::list_with_home_page;
+pub use jws::verify_jwt_signature;
+pub use key_set::{KeySet, KeySetError, MAX_KEYS};
 pub use kinds::{
-    AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, ServedGrant,
+    AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, SupportedGrant,
 };
 pub use lifecycle::{
-    NoSecretUsed, NoSuchClient, NoSuchClientOr, SecretEnds, delete, has_secret, rotate_secret, set_active, update,
+    SecretNotUsedError, ClientNotFoundError, ClientOperationError, RevocationScope, delete, is_current_secret, rotate_secret, set_active, update,
 };
-pub use object::{ClientObject, object};
-pub use patch::{ClientPatch, InvalidClient};
+pub use object::{ClientObject, to_object};
+pub use patch::{ClientPatch, InvalidClientError};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
-pub use record::{Client, ClientNotBefore, Clients, Trust};
-pub use request_object::{RequestObject, RequestObjectFault};
+pub use record::{Client, ClientNotBefore, Clients, FederationTrust};
+pub use request_object::{RequestObject, RequestObjectError};
 pub(crate) use role_audiences::ClientsWithRoleAudience;
 pub use role_audiences::has_unknown_role_audience;
 pub use saml::SamlSettings;
-pub use search::{ClientOrder, ClientSearch, FoundClient, SearchField};
-pub use secret::{ClientSecret, FEWEST_CHOSEN};
-pub use start_afresh::start_afresh;
+pub use search::{ClientOrder, ClientSearch, ClientMatch, SearchField};
+pub use secret::{ClientSecret, MIN_SECRET_CHARS};
+pub use reset_credentials::reset_credentials;
 pub use uris::is_redirect as is_redirect_uri;
 
-pub(crate) use lifecycle::drop_client;
+pub(crate) use lifecycle::delete_unchecked;
 
 use crate::ids::{ClientId, RealmId};
 use crate::realm;
@@ -80,14 +80,14 @@ pub const MAX_PAGE: usize = 100;
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<Stored<Clients>>, Abort> {
+pub(crate) fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     read.get::<Clients>(&(realm.clone(), id.clone()))
 }
 
 /// Writes a client's record, and ensures that the key set includes a key for each algorithm that the client uses.
-fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<(), Abort> {
-    for alg in row.chosen_algs()? {
-        realm::note_id_token_alg(tx, realm, alg)?;
+fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<(), AbortError> {
+    for alg in row.configured_algs()? {
+        realm::record_id_token_alg(tx, realm, alg)?;
     }
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Clients>((realm.clone(), id.clone()), row.clone())?;
@@ -99,7 +99,7 @@ fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<
 ///
 /// # Errors
 /// When storage fails.
-pub fn name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, Abort> {
+pub fn load_name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, AbortError> {
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
 }
 
@@ -112,7 +112,7 @@ pub(crate) fn list(
     realm: &RealmId,
     after: Option<&ClientId>,
     limit: usize,
-) -> Result<Vec<Stored<Clients>>, Abort> {
+) -> Result<Vec<StoredRecord<Clients>>, AbortError> {
     let after = after.map(|id| (realm.clone(), id.clone()));
     view.scan::<Clients>(realm, after.as_ref(), limit.min(MAX_PAGE))
 }

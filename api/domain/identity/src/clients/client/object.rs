@@ -1,7 +1,7 @@
 //! A client in the format of INDIGO IAM's API, without its secret.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use schemars::JsonSchema;
 use serde::Serialize;
 use time::OffsetDateTime;
@@ -135,7 +135,7 @@ struct SamlObject {
     saml_certificates: Vec<String>,
 }
 
-fn saml_object(saml: &SamlSettings) -> SamlObject {
+fn to_saml_object(saml: &SamlSettings) -> SamlObject {
     let application = &saml.application;
     let all =
         application.certificates.iter().chain([&application.encryption_certificate]).filter(|der| !der.is_empty());
@@ -156,16 +156,16 @@ fn non_zero(value: u32) -> Option<u32> {
 }
 
 /// Formats a time in milliseconds as `YYYY-MM-DD`.
-fn day(ms: u64) -> Option<String> {
-    let moment = OffsetDateTime::from_unix_timestamp(i64::try_from(ms / 1000).ok()?).ok()?;
-    Some(format!("{:04}-{:02}-{:02}", moment.year(), u8::from(moment.month()), moment.day()))
+fn format_date(ms: u64) -> Option<String> {
+    let timestamp = OffsetDateTime::from_unix_timestamp(i64::try_from(ms / 1000).ok()?).ok()?;
+    Some(format!("{:04}-{:02}-{:02}", timestamp.year(), u8::from(timestamp.month()), timestamp.day()))
 }
 
 /// Converts a client's record to INDIGO IAM's client object.
 ///
 /// # Errors
 /// When the record holds a value this version does not know.
-pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
+pub fn to_object(id: &ClientId, row: &Client) -> Result<ClientObject, AbortError> {
     let grants = row.grant_types.iter().map(|kind| GrantType::from_stored(*kind).map(GrantType::name));
     let responses = row.response_types.iter().map(|kind| ResponseType::from_stored(*kind).map(ResponseType::name));
     let challenge = match row.code_challenge_method {
@@ -177,7 +177,7 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         alg => Some(IdTokenAlg::from_stored(alg)?.name()),
     };
     let name = row.certificate_name()?;
-    let named = |kind| name.filter(|(of, _)| *of == kind).map(|(_, name)| name.to_owned());
+    let name_of_kind = |kind| name.filter(|(name_kind, _)| *name_kind == kind).map(|(_, name)| name.to_owned());
     Ok(ClientObject {
         client_id: id.to_string(),
         client_name: row.client_name.clone(),
@@ -205,7 +205,7 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         code_challenge_method: challenge,
         dynamically_registered: row.dynamically_registered,
         created_at: row.created_ms,
-        last_used: Some(row.last_used_ms).filter(|ms| *ms != 0).and_then(day),
+        last_used: Some(row.last_used_ms).filter(|ms| *ms != 0).and_then(format_date),
         active: row.active,
         status_changed_on: Some(row.status_changed_ms).filter(|ms| *ms != 0),
         status_changed_by: row.status_changed_by.clone(),
@@ -229,13 +229,13 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         id_token_signed_response_alg: id_token_alg,
         userinfo_signed_response_alg: row.userinfo_alg()?.map(IdTokenAlg::name),
         token_endpoint_auth_signing_alg: row.assertion_alg()?.map(AssertionAlg::name),
-        tls_client_auth_subject_dn: named(CertificateName::Subject),
-        tls_client_auth_san_dns: named(CertificateName::Dns),
-        tls_client_auth_san_uri: named(CertificateName::Uri),
-        tls_client_auth_san_ip: named(CertificateName::Ip),
-        tls_client_auth_san_email: named(CertificateName::Email),
+        tls_client_auth_subject_dn: name_of_kind(CertificateName::Subject),
+        tls_client_auth_san_dns: name_of_kind(CertificateName::Dns),
+        tls_client_auth_san_uri: name_of_kind(CertificateName::Uri),
+        tls_client_auth_san_ip: name_of_kind(CertificateName::Ip),
+        tls_client_auth_san_email: name_of_kind(CertificateName::Email),
         trust_anchor: row.trust.as_ref().map(|trust| trust.anchor.clone()),
         trust_chain_ends_ms: row.trust.as_ref().map(|trust| trust.ends_ms),
-        saml: row.saml.as_deref().map(saml_object),
+        saml: row.saml.as_deref().map(to_saml_object),
     })
 }

@@ -1,6 +1,6 @@
 //! The fields that can be set when a client is created or updated, and their validation.
 
-use raft_store_core::{Abort, Level};
+use raft_store_core::{AbortError, ClusterLevel};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -8,24 +8,24 @@ use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, Respo
 use super::limits::{MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server};
 use super::record::Client;
 use super::{key_set, role_audiences, secret, uris};
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::json::given;
 use crate::realm::Realm;
-use crate::scope::{ScopeList, canonical};
+use crate::scope::{ScopeList, canonicalise};
 use crate::text;
 
 /// The cluster level from which ID tokens can be signed with algorithms other than RS256 and ES256. Older nodes cannot
 /// read such a client.
-pub(crate) const ID_TOKEN_ALGS_SINCE: Level = Level(2);
+pub(crate) const ID_TOKEN_ALGS_SINCE: ClusterLevel = ClusterLevel(2);
 /// The cluster level from which userinfo responses can be signed. Clients that expect a signature reject an older
 /// node's plain response.
-pub(crate) const SIGNED_USERINFO_SINCE: Level = Level::PEOPLE;
+pub(crate) const SIGNED_USERINFO_SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 /// Maximum length of a client's name.
-const MAX_NAME: usize = 256;
+const MAX_NAME_CHARS: usize = 256;
 /// Maximum size of an inline key set.
-const MAX_JWK: usize = 8 * 1024;
+const MAX_JWK_BYTES: usize = 8 * 1024;
 /// Maximum length of a contact, which is that of an email address (RFC 5321).
-const MAX_CONTACT: usize = 254;
+const MAX_CONTACT_CHARS: usize = 254;
 /// Maximum total size of a client's scopes, which are read on every token request.
 const MAX_SCOPE_BYTES: usize = 64 * 1024;
 const ID_TOKEN_ALG: &str = "id_token_signed_response_alg";
@@ -34,28 +34,28 @@ const FINALISE_FIRST: &str = "it can be set once the cluster's upgrade is finali
 
 /// A field has an invalid value. The error names the field and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid {field}: {why}")]
-pub struct InvalidClient {
+#[error("invalid {field}: {reason}")]
+pub struct InvalidClientError {
     /// INDIGO IAM's name for the field.
     pub field: &'static str,
     /// A description of the expected value.
-    pub why: &'static str,
+    pub reason: &'static str,
 }
 
-impl InvalidClient {
+impl InvalidClientError {
     pub(crate) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
     pub(crate) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]
     pub fn needs_administrator(&self) -> bool {
-        [Self::LOCKED, Self::OUTSIDE_SECTOR].contains(&self.why)
+        [Self::LOCKED, Self::OUTSIDE_SECTOR].contains(&self.reason)
     }
 }
 
-impl Refusal for InvalidClient {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Invalid, "invalid-client")
+impl ClassifiedError for InvalidClientError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Invalid, "invalid-client")
     }
 
     fn field(&self) -> Option<&'static str> {
@@ -137,11 +137,11 @@ macro_rules! declare {
         }
 
         /// Checks the fields that are stored as they are sent.
-        fn check_declared(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
+        fn check_declared(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
             $(
                 $limits(&row.$name, realm).or_else(|why| invalid(stringify!($name), why))?;
                 // Older nodes would treat the client as if the field were not set.
-                if level < Level($since) && row.$name != <$type>::default() {
+                if level < ClusterLevel($since) && row.$name != <$type>::default() {
                     return invalid(stringify!($name), FINALISE_FIRST);
                 }
             )*
@@ -151,8 +151,8 @@ macro_rules! declare {
 }
 woad_settings::client_fields!(declare);
 
-const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, InvalidClient> {
-    Err(InvalidClient { field, why })
+const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, InvalidClientError> {
+    Err(InvalidClientError { field, reason })
 }
 
 fn set<T: Clone>(to: &mut T, from: Option<&T>) {
@@ -170,28 +170,28 @@ impl ClientPatch {
         &self,
         row: &mut Client,
         realm: &Realm,
-        level: Level,
-    ) -> Result<Result<(), InvalidClient>, Abort> {
-        let known_source = row.jwks_uri.clone();
+        level: ClusterLevel,
+    ) -> Result<Result<(), InvalidClientError>, AbortError> {
+        let previous_jwks_uri = row.jwks_uri.clone();
         self.copy_plain(row);
         // Earlier releases accepted URIs that no node fetches from. A client that has one can still change its other
         // fields.
-        if row.jwks_uri != known_source && !row.jwks_uri.is_empty() && !uris::is_key_source(&row.jwks_uri) {
-            return Ok(Err(InvalidClient { field: "jwks_uri", why: "an https URL of at most 2048 bytes" }));
+        if row.jwks_uri != previous_jwks_uri && !row.jwks_uri.is_empty() && !uris::is_fetchable(&row.jwks_uri) {
+            return Ok(Err(InvalidClientError { field: "jwks_uri", reason: "an https URL of at most 2048 bytes" }));
         }
         if let Err(error) = self
             .set_kinds(row)
             .and_then(|()| self.set_saml(row, level))
             .and_then(|()| self.set_scope(row, realm))
             .and_then(|()| self.end_legacy_role_access(row, level))
-            .and_then(|()| check(row, realm, level))
+            .and_then(|()| validate_record(row, realm, level))
         {
             return Ok(Err(error));
         }
         if level < SIGNED_USERINFO_SINCE && row.userinfo_signed_response_alg != 0 {
             return Ok(invalid(USERINFO_ALG, FINALISE_FIRST));
         }
-        if let Err(error) = self.set_proof(row, realm, level)? {
+        if let Err(error) = self.set_authentication(row, realm, level)? {
             return Ok(Err(error));
         }
         let algs = [
@@ -211,23 +211,23 @@ impl ClientPatch {
         self.copy_declared(row);
         set(&mut row.client_name, self.client_name.as_ref());
         set(&mut row.jwks_uri, self.jwks_uri.as_ref());
-        set(&mut row.jwk, self.jwk.as_deref().map(key_set::as_read).as_ref());
+        set(&mut row.jwk, self.jwk.as_deref().map(key_set::normalise).as_ref());
         self.replace_keys(row);
-        let contacts = self.contacts.as_ref().map(|all| all.iter().map(|way| text::trimmed(way)));
+        let contacts = self.contacts.as_ref().map(|all| all.iter().map(|contact| text::trim(contact)));
         set(
             &mut row.contacts,
-            contacts.map(|all| all.filter(|way| !way.is_empty()).map(str::to_owned).collect()).as_ref(),
+            contacts.map(|all| all.filter(|contact| !contact.is_empty()).map(str::to_owned).collect()).as_ref(),
         );
     }
 
-    fn set_kinds(&self, row: &mut Client) -> Result<(), InvalidClient> {
+    fn set_kinds(&self, row: &mut Client) -> Result<(), InvalidClientError> {
         if let Some(names) = &self.grant_types {
             let kinds = names.iter().map(|name| GrantType::by_name(name).map(GrantType::stored)).collect();
-            row.grant_types = distinct(kinds, "grant_types")?;
+            row.grant_types = deduplicate(kinds, "grant_types")?;
         }
         if let Some(names) = &self.response_types {
             let kinds = names.iter().map(|name| ResponseType::by_name(name).map(ResponseType::stored)).collect();
-            row.response_types = distinct(kinds, "response_types")?;
+            row.response_types = deduplicate(kinds, "response_types")?;
         }
         if let Some(name) = &self.token_endpoint_auth_method {
             let Some(method) = AuthMethod::by_name(name) else {
@@ -237,10 +237,10 @@ impl ClientPatch {
         }
         if let Some(name) = &self.id_token_signed_response_alg {
             // The default for clients that register none (OpenID Connect Dynamic Client Registration §2).
-            row.id_token_signed_response_alg = alg(ID_TOKEN_ALG, name)?.unwrap_or(IdTokenAlg::Rs256).stored();
+            row.id_token_signed_response_alg = parse_alg(ID_TOKEN_ALG, name)?.unwrap_or(IdTokenAlg::Rs256).stored();
         }
         if let Some(name) = &self.userinfo_signed_response_alg {
-            row.userinfo_signed_response_alg = alg(USERINFO_ALG, name)?.map_or(0, IdTokenAlg::stored);
+            row.userinfo_signed_response_alg = parse_alg(USERINFO_ALG, name)?.map_or(0, IdTokenAlg::stored);
         }
         if let Some(name) = &self.code_challenge_method {
             row.code_challenge_method = match (name.as_str(), CodeChallengeMethod::by_name(name)) {
@@ -254,7 +254,7 @@ impl ClientPatch {
 
     /// Applies a new list of role audiences. Sending back the list that is displayed for a legacy client changes
     /// nothing.
-    fn end_legacy_role_access(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
+    fn end_legacy_role_access(&self, row: &mut Client, level: ClusterLevel) -> Result<(), InvalidClientError> {
         match self.role_audiences.as_deref().filter(|_| row.has_legacy_role_access()) {
             None => {}
             Some([only]) if only == role_audiences::ANY => row.role_audiences.clear(),
@@ -264,13 +264,13 @@ impl ClientPatch {
         Ok(())
     }
 
-    fn set_scope(&self, row: &mut Client, realm: &Realm) -> Result<(), InvalidClient> {
+    fn set_scope(&self, row: &mut Client, realm: &Realm) -> Result<(), InvalidClientError> {
         if let Some(scope) = &self.scope {
-            row.scope = scope_list(scope, &realm.path_scopes)?.to_string();
+            row.scope = parse_scope_list(scope, &realm.path_scopes)?.to_string();
         }
         if let Some(scope) = &self.owner_scope {
             let is_held =
-                |list: &ScopeList| list.iter().all(|one| row.scope.split(' ').any(|held| held == one.as_str()));
+                |list: &ScopeList| list.iter().all(|entry| row.scope.split(' ').any(|held| held == entry.as_str()));
             let Some(list) = ScopeList::parse(scope).ok().filter(is_held) else {
                 return invalid("owner_scope", "some of the client's scopes, separated by spaces");
             };
@@ -281,7 +281,7 @@ impl ClientPatch {
 }
 
 /// Parses an algorithm name. Returns `None` if the name is empty.
-fn alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClient> {
+fn parse_alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClientError> {
     match IdTokenAlg::by_name(name) {
         None if !name.is_empty() => invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256"),
         alg => Ok(alg),
@@ -294,8 +294,8 @@ fn check_alg(
     alg: IdTokenAlg,
     row: &Client,
     realm: &Realm,
-    level: Level,
-) -> Result<Result<(), InvalidClient>, Abort> {
+    level: ClusterLevel,
+) -> Result<Result<(), InvalidClientError>, AbortError> {
     Ok(if matches!(alg, IdTokenAlg::Rs256 | IdTokenAlg::Es256) {
         Ok(())
     } else if level < ID_TOKEN_ALGS_SINCE {
@@ -309,30 +309,30 @@ fn check_alg(
     })
 }
 
-/// Parses a client's `scope` field into scopes in canonical form. `own` lists the realm's own scopes that take a path.
-pub(super) fn scope_list(scope: &str, own: &[String]) -> Result<ScopeList, InvalidClient> {
+/// Parses a client's `scope` field into scopes in canonical form. `path_scopes` lists the realm's own scopes that take a path.
+pub(super) fn parse_scope_list(scope: &str, path_scopes: &[String]) -> Result<ScopeList, InvalidClientError> {
     if scope.len() > MAX_SCOPE_BYTES {
         return invalid("scope", "at most 64 KiB");
     }
     let Ok(list) = ScopeList::parse(scope) else { return invalid("scope", "not a list of scopes") };
-    let canonical = list.iter().map(|scope| canonical(scope, own)).collect::<Result<ScopeList, _>>();
+    let canonical = list.iter().map(|scope| canonicalise(scope, path_scopes)).collect::<Result<ScopeList, _>>();
     canonical.or_else(|_| invalid("scope", "a scope is not well-formed"))
 }
 
-fn distinct(kinds: Option<Vec<i32>>, field: &'static str) -> Result<Vec<i32>, InvalidClient> {
+fn deduplicate(kinds: Option<Vec<i32>>, field: &'static str) -> Result<Vec<i32>, InvalidClientError> {
     let Some(kinds) = kinds else { return invalid(field, "unknown value") };
     let mut seen = std::collections::BTreeSet::new();
     Ok(kinds.into_iter().filter(|kind| seen.insert(*kind)).collect())
 }
 
-fn check(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
-    if text::check(&row.client_name, 1, MAX_NAME).is_err() {
+fn validate_record(row: &Client, realm: &Realm, level: ClusterLevel) -> Result<(), InvalidClientError> {
+    if text::validate(&row.client_name, 1, MAX_NAME_CHARS).is_err() {
         return invalid("client_name", "1 to 256 visible characters");
     }
     check_declared(row, realm, level)?;
     check_key(row)?;
     // Most contacts are email addresses, but any way to reach someone is allowed (RFC 7591 §2).
-    if row.contacts.len() > MAX_LIST || !row.contacts.iter().all(|way| text::check(way, 1, MAX_CONTACT).is_ok()) {
+    if row.contacts.len() > MAX_LIST || !row.contacts.iter().all(|contact| text::validate(contact, 1, MAX_CONTACT_CHARS).is_ok()) {
         return invalid("contacts", "at most 100, each of at most 254 visible characters");
     }
     if row.grant_types.is_empty() {
@@ -346,23 +346,23 @@ fn check(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient>
         );
     }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
-    if redirects.iter().any(|grant| row.may_use(*grant)) && row.redirect_uris.is_empty() {
+    if redirects.iter().any(|grant| row.allows_grant(*grant)) && row.redirect_uris.is_empty() {
         return invalid("redirect_uris", "at least one for this grant");
     }
     Ok(())
 }
 
 /// Checks that an inline key set is a JWKS, or a single JWK, of public keys.
-fn check_key(row: &Client) -> Result<(), InvalidClient> {
+fn check_key(row: &Client) -> Result<(), InvalidClientError> {
     if row.jwk.is_empty() {
         return Ok(());
     }
     if !row.jwks_uri.is_empty() {
         return invalid("jwk", "cannot be combined with jwks_uri");
     }
-    if row.jwk.len() > MAX_JWK {
+    if row.jwk.len() > MAX_JWK_BYTES {
         return invalid("jwk", "at most 8 KiB");
     }
-    let fault = key_set::pem_fault(&row.jwk).or_else(|| key_set::check(&row.jwk).err());
-    fault.map_or(Ok(()), |fault| invalid("jwk", fault.why()))
+    let error = key_set::pem_error(&row.jwk).or_else(|| key_set::validate(&row.jwk).err());
+    error.map_or(Ok(()), |error| invalid("jwk", error.expected()))
 }

@@ -15,13 +15,13 @@ use serde_json::{Value, json};
 use super::public_key::PublicKey;
 use super::*;
 use crate::realm::{RealmPatch, SettingsPatch};
-use crate::restore::testing::{begin, point};
-use crate::testing::{SECRET, START, World, id, root, vo};
+use crate::restore::testing::{begin_restore, fork_restore_point};
+use crate::testing::{SECRET, START, TestRealm, id, root, vo};
 
 const ISSUER: &str = "https://vo.example.org/";
 
 /// One key of each type, generated once.
-struct Keys {
+struct TestKeys {
     rsa: RsaKeyPair,
     p256: EcdsaKeyPair,
     p384: EcdsaKeyPair,
@@ -29,9 +29,9 @@ struct Keys {
     ed25519: Ed25519KeyPair,
 }
 
-fn keys() -> &'static Keys {
-    static KEYS: OnceLock<Keys> = OnceLock::new();
-    KEYS.get_or_init(|| Keys {
+fn keys() -> &'static TestKeys {
+    static KEYS: OnceLock<TestKeys> = OnceLock::new();
+    KEYS.get_or_init(|| TestKeys {
         rsa: RsaKeyPair::generate(KeySize::Rsa2048).unwrap(),
         p256: EcdsaKeyPair::generate(&signature::ECDSA_P256_SHA256_FIXED_SIGNING).unwrap(),
         p384: EcdsaKeyPair::generate(&signature::ECDSA_P384_SHA384_FIXED_SIGNING).unwrap(),
@@ -40,7 +40,7 @@ fn keys() -> &'static Keys {
     })
 }
 
-fn text(bytes: &[u8]) -> String {
+fn base64url(bytes: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(bytes)
 }
 
@@ -52,30 +52,30 @@ fn jwks() -> Vec<Value> {
     let ec = |crv: &str, pair: &EcdsaKeyPair| {
         let point = &pair.public_key().as_ref()[1..];
         let (x, y) = point.split_at(point.len() / 2);
-        json!({"kty": "EC", "crv": crv, "x": text(x), "y": text(y)})
+        json!({"kty": "EC", "crv": crv, "x": base64url(x), "y": base64url(y)})
     };
     vec![
-        json!({"kty": "RSA", "n": text(n.big_endian_without_leading_zero()), "e": text(e.big_endian_without_leading_zero())}),
+        json!({"kty": "RSA", "n": base64url(n.big_endian_without_leading_zero()), "e": base64url(e.big_endian_without_leading_zero())}),
         ec("P-256", &keys.p256),
         ec("P-384", &keys.p384),
         ec("P-521", &keys.p521),
-        json!({"kty": "OKP", "crv": "Ed25519", "x": text(keys.ed25519.public_key().as_ref())}),
+        json!({"kty": "OKP", "crv": "Ed25519", "x": base64url(keys.ed25519.public_key().as_ref())}),
     ]
 }
 
-pub(super) fn set() -> String {
+pub(super) fn key_set_json() -> String {
     json!({ "keys": jwks() }).to_string()
 }
 
-fn signed(alg: AssertionAlg, message: &[u8]) -> Vec<u8> {
+fn sign_message(alg: AssertionAlg, message: &[u8]) -> Vec<u8> {
     let (keys, random) = (keys(), SystemRandom::new());
-    let rsa = |by: &'static dyn signature::RsaEncoding| {
+    let rsa = |algorithm: &'static dyn signature::RsaEncoding| {
         let mut out = vec![0; keys.rsa.public_modulus_len()];
-        keys.rsa.sign(by, &random, message, &mut out).unwrap();
+        keys.rsa.sign(algorithm, &random, message, &mut out).unwrap();
         out
     };
     let ec = |pair: &EcdsaKeyPair| pair.sign(&random, message).unwrap().as_ref().to_vec();
-    let mac = |by| hmac::sign(&hmac::Key::new(by, SECRET.as_bytes()), message).as_ref().to_vec();
+    let mac = |algorithm| hmac::sign(&hmac::Key::new(algorithm, SECRET.as_bytes()), message).as_ref().to_vec();
     match alg {
         AssertionAlg::Hs256 => mac(hmac::HMAC_SHA256),
         AssertionAlg::Hs384 => mac(hmac::HMAC_SHA384),
@@ -110,8 +110,8 @@ fn claims(changes: &Value) -> String {
 }
 
 fn jwt(alg: AssertionAlg, header: &str, claims: &str) -> String {
-    let signing = format!("{}.{}", text(header.as_bytes()), text(claims.as_bytes()));
-    let signature = text(&signed(alg, signing.as_bytes()));
+    let signing = format!("{}.{}", base64url(header.as_bytes()), base64url(claims.as_bytes()));
+    let signature = base64url(&sign_message(alg, signing.as_bytes()));
     format!("{signing}.{signature}")
 }
 
@@ -123,160 +123,160 @@ fn es256(changes: &Value) -> String {
     assertion(AssertionAlg::Es256, changes)
 }
 
-impl World {
+impl TestRealm {
     /// Authenticates with an assertion and returns the method that was used.
-    fn asserts(&self, text: &str) -> Result<AuthMethod, ClientAuthError> {
+    fn authenticate_with_assertion(&self, text: &str) -> Result<AuthMethod, ClientAuthError> {
         let assertion = Assertion::parse(text)?;
-        let presented = Presented { client_id: assertion.client_id(), proof: Proof::Assertion(&assertion, None) };
+        let presented = PresentedCredentials { client_id: assertion.client_id(), proof: ClientProof::Assertion(&assertion, None) };
         let realm = self.realm();
-        let client = self.decided(|tx| {
-            let proved = authenticate_once(tx, &realm, &presented)?;
-            Ok(if proved.is_ok() { TxDecision::Commit(proved) } else { TxDecision::NoWrite(proved) })
+        let client = self.transact(|tx| {
+            let result = authenticate_once(tx, &realm, &presented)?;
+            Ok(if result.is_ok() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
         });
         client.map(|client| client.method())
     }
 
     /// Creates a fixture with a client `robot` that has a key of each type.
     pub(super) fn with_keys(fields: &Value) -> Self {
-        let world = Self::new();
-        let mut patch = json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": set()});
+        let fixture = Self::new();
+        let mut patch = json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": key_set_json()});
         patch.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
-        world.client("robot", "openid", serde_json::from_value(patch).unwrap());
-        world
+        fixture.add_client("robot", "openid", serde_json::from_value(patch).unwrap());
+        fixture
     }
 
-    pub(super) fn change(&self, fields: Value) -> Result<Client, NoSuchClientOr<InvalidClient>> {
+    pub(super) fn update_robot(&self, fields: Value) -> Result<Client, ClientOperationError<InvalidClientError>> {
         let (realm, patch) = (self.realm(), serde_json::from_value(fields).unwrap());
-        self.decided(|tx| update(tx, &realm, &id("robot"), &patch, &root()))
+        self.transact(|tx| update(tx, &realm, &id("robot"), &patch, &root()))
     }
 
-    pub(super) fn takes_certificates(&self) {
+    pub(super) fn enable_certificates(&self) {
         let settings = SettingsPatch { certificate_host: Some("vo.example.org".into()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
-        self.decided(|tx| crate::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+        self.transact(|tx| crate::realm::update(tx, &vo(), &patch, None, &root())).unwrap();
     }
 }
 
 #[test]
-fn each_algorithm_proves_a_client_once() {
+fn an_assertion_of_each_algorithm_authenticates_only_once() {
     for alg in AssertionAlg::ALL {
-        let world = World::with_keys(&json!({"token_endpoint_auth_method": alg.method().name()}));
+        let fixture = TestRealm::with_keys(&json!({"token_endpoint_auth_method": alg.method().name()}));
         let text = assertion(*alg, &json!({}));
-        assert_eq!(world.asserts(&text), Ok(alg.method()), "{alg:?}");
-        assert_eq!(world.asserts(&text), Err(AssertionFault::Used.into()), "{alg:?}");
-        assert_eq!(world.asserts(&assertion(*alg, &json!({"jti": "two"}))), Ok(alg.method()), "{alg:?}");
-        assert!(world.login("robot").is_err(), "a secret is no assertion");
+        assert_eq!(fixture.authenticate_with_assertion(&text), Ok(alg.method()), "{alg:?}");
+        assert_eq!(fixture.authenticate_with_assertion(&text), Err(AssertionError::Replayed.into()), "{alg:?}");
+        assert_eq!(fixture.authenticate_with_assertion(&assertion(*alg, &json!({"jti": "two"}))), Ok(alg.method()), "{alg:?}");
+        assert!(fixture.login("robot").is_err(), "a secret is no assertion");
         // An algorithm other than the registered one.
         let other = AssertionAlg::ALL.iter().find(|other| *other != alg && other.method() == alg.method()).unwrap();
-        world.change(json!({"token_endpoint_auth_signing_alg": other.name()})).unwrap();
+        fixture.update_robot(json!({"token_endpoint_auth_signing_alg": other.name()})).unwrap();
         let third = assertion(*alg, &json!({"jti": "three"}));
-        assert_eq!(world.asserts(&third), Err(ClientAuthError::WrongMethod), "{alg:?}");
+        assert_eq!(fixture.authenticate_with_assertion(&third), Err(ClientAuthError::WrongMethod), "{alg:?}");
     }
 }
 
 #[test]
-fn an_assertion_is_for_this_server_and_for_now() {
-    use AssertionFault::{Audience, Claims, Early, Expired, Subject, TooLong};
-    let world = World::with_keys(&json!({}));
+fn an_assertion_needs_this_audience_and_valid_times() {
+    use AssertionError::{WrongAudience, InvalidClaims, NotYetValid, Expired, InvalidSubject, LifetimeTooLong};
+    let fixture = TestRealm::with_keys(&json!({}));
     let now = START.seconds();
     let token = "https://vo.example.org/token";
     let long = "x".repeat(1_025);
-    let table: Vec<(Value, Option<AssertionFault>)> = vec![
+    let table: Vec<(Value, Option<AssertionError>)> = vec![
         (json!({"aud": ISSUER}), None),
         (json!({"aud": "https://vo.example.org"}), None),
         (json!({"aud": token}), None),
         (json!({"aud": "https://vo.example.org/token/"}), None),
         (json!({"aud": [ISSUER, token]}), None),
-        (json!({"aud": [ISSUER, "https://other.example"]}), Some(Audience)),
-        (json!({"aud": "https://other.example"}), Some(Audience)),
-        (json!({"aud": "https://vo.example.org.evil.example/"}), Some(Audience)),
-        (json!({"aud": "https://vo.example.org//"}), Some(Audience)),
-        (json!({"aud": "https://vo.example.org/introspect"}), Some(Audience)),
-        (json!({"aud": []}), Some(Audience)),
-        (json!({"aud": ""}), Some(Audience)),
-        (json!({"aud": null}), Some(Claims)),
-        (json!({"aud": {"a": 1}}), Some(Claims)),
-        (json!({"sub": "other"}), Some(Subject)),
-        (json!({"iss": ISSUER}), Some(Subject)),
-        (json!({"sub": null}), Some(Claims)),
-        (json!({"jti": null}), Some(Claims)),
-        (json!({"jti": ""}), Some(Claims)),
-        (json!({"jti": 5}), Some(Claims)),
-        (json!({"jti": long}), Some(Claims)),
+        (json!({"aud": [ISSUER, "https://other.example"]}), Some(WrongAudience)),
+        (json!({"aud": "https://other.example"}), Some(WrongAudience)),
+        (json!({"aud": "https://vo.example.org.evil.example/"}), Some(WrongAudience)),
+        (json!({"aud": "https://vo.example.org//"}), Some(WrongAudience)),
+        (json!({"aud": "https://vo.example.org/introspect"}), Some(WrongAudience)),
+        (json!({"aud": []}), Some(WrongAudience)),
+        (json!({"aud": ""}), Some(WrongAudience)),
+        (json!({"aud": null}), Some(InvalidClaims)),
+        (json!({"aud": {"a": 1}}), Some(InvalidClaims)),
+        (json!({"sub": "other"}), Some(InvalidSubject)),
+        (json!({"iss": ISSUER}), Some(InvalidSubject)),
+        (json!({"sub": null}), Some(InvalidClaims)),
+        (json!({"jti": null}), Some(InvalidClaims)),
+        (json!({"jti": ""}), Some(InvalidClaims)),
+        (json!({"jti": 5}), Some(InvalidClaims)),
+        (json!({"jti": long}), Some(InvalidClaims)),
         (json!({"exp": now - 59}), None),
         (json!({"exp": now - 60}), Some(Expired)),
         (json!({"exp": 0}), Some(Expired)),
         (json!({"exp": now + 3660}), None),
-        (json!({"exp": now + 3661}), Some(TooLong)),
-        (json!({"exp": now + 315_360_000}), Some(TooLong)),
+        (json!({"exp": now + 3661}), Some(LifetimeTooLong)),
+        (json!({"exp": now + 315_360_000}), Some(LifetimeTooLong)),
         (json!({"exp": f64::from(u32::try_from(now).unwrap()) + 30.5}), None),
-        (json!({"exp": null}), Some(Claims)),
-        (json!({"exp": -5}), Some(Claims)),
-        (json!({"exp": "2030"}), Some(Claims)),
-        (json!({"exp": [now + 30]}), Some(Claims)),
-        (json!({"exp": 1e300}), Some(Claims)),
+        (json!({"exp": null}), Some(InvalidClaims)),
+        (json!({"exp": -5}), Some(InvalidClaims)),
+        (json!({"exp": "2030"}), Some(InvalidClaims)),
+        (json!({"exp": [now + 30]}), Some(InvalidClaims)),
+        (json!({"exp": 1e300}), Some(InvalidClaims)),
         (json!({"iat": null}), None),
         (json!({"iat": now + 60}), None),
-        (json!({"iat": now + 61}), Some(Early)),
-        (json!({"nbf": now + 61}), Some(Early)),
-        (json!({"nbf": "now"}), Some(Claims)),
+        (json!({"iat": now + 61}), Some(NotYetValid)),
+        (json!({"nbf": now + 61}), Some(NotYetValid)),
+        (json!({"nbf": "now"}), Some(InvalidClaims)),
     ];
-    for (place, (mut changes, fault)) in table.into_iter().enumerate() {
+    for (position, (mut changes, error)) in table.into_iter().enumerate() {
         if changes.get("jti").is_none() {
-            changes["jti"] = format!("{place}").into();
+            changes["jti"] = format!("{position}").into();
         }
-        let expected = fault.map_or(Ok(AuthMethod::PrivateKeyJwt), |fault| Err(fault.into()));
-        assert_eq!(world.asserts(&es256(&changes)), expected, "{changes:.80}");
+        let expected = error.map_or(Ok(AuthMethod::PrivateKeyJwt), |error| Err(error.into()));
+        assert_eq!(fixture.authenticate_with_assertion(&es256(&changes)), expected, "{changes:.80}");
     }
     for claims in
         ["{}", "[]", "null", r#"{"exp":1e999}"#, &claims(&json!({})).replace("\"jti\"", "\"sub\":\"x\",\"jti\"")]
     {
         let text = jwt(AssertionAlg::Es256, r#"{"alg":"ES256"}"#, claims);
-        assert_eq!(world.asserts(&text), Err(Claims.into()), "{claims}");
+        assert_eq!(fixture.authenticate_with_assertion(&text), Err(InvalidClaims.into()), "{claims}");
     }
     let null = claims(&json!({})).replace(&format!("\"iat\":{now}"), "\"iat\":null");
-    assert_eq!(world.asserts(&jwt(AssertionAlg::Es256, r#"{"alg":"ES256"}"#, &null)), Err(Claims.into()));
+    assert_eq!(fixture.authenticate_with_assertion(&jwt(AssertionAlg::Es256, r#"{"alg":"ES256"}"#, &null)), Err(InvalidClaims.into()));
 }
 
 #[test]
-fn what_the_clients_key_has_not_signed_proves_nothing() {
-    let world = World::with_keys(&json!({}));
+fn an_assertion_not_signed_by_the_clients_key_is_rejected() {
+    let fixture = TestRealm::with_keys(&json!({}));
     let good = es256(&json!({}));
     let (signing, signature) = good.rsplit_once('.').unwrap();
     let header = |header: &str| jwt(AssertionAlg::Es256, header, &claims(&json!({})));
     let public = jwks()[1].to_string();
     let forged = |key: &str| {
-        let signing = format!("{}.{}", text(br#"{"alg":"HS256"}"#), text(claims(&json!({})).as_bytes()));
+        let signing = format!("{}.{}", base64url(br#"{"alg":"HS256"}"#), base64url(claims(&json!({})).as_bytes()));
         let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), signing.as_bytes());
-        format!("{signing}.{}", text(tag.as_ref()))
+        format!("{signing}.{}", base64url(tag.as_ref()))
     };
     let table: Vec<(&str, String, ClientAuthError)> = vec![
         ("no signature", format!("{signing}."), ClientAuthError::WrongKey),
-        ("zeros", format!("{signing}.{}", text(&[0; 64])), ClientAuthError::WrongKey),
+        ("zeros", format!("{signing}.{}", base64url(&[0; 64])), ClientAuthError::WrongKey),
         ("cut", format!("{signing}.{}", &signature[..84]), ClientAuthError::WrongKey),
         ("another kind of key", header(r#"{"alg":"RS256"}"#), ClientAuthError::WrongKey),
         ("another curve", header(r#"{"alg":"ES384"}"#), ClientAuthError::WrongKey),
         ("the public key as a secret", forged(&public), ClientAuthError::WrongMethod),
-        ("none", header(r#"{"alg":"none"}"#), AssertionFault::Algorithm.into()),
-        ("nOnE", header(r#"{"alg":"nOnE"}"#), AssertionFault::Algorithm.into()),
-        ("no algorithm", header("{}"), AssertionFault::Malformed.into()),
-        ("two algorithms", header(r#"{"alg":"RS256","alg":"ES256"}"#), AssertionFault::Malformed.into()),
-        ("crit", header(r#"{"alg":"ES256","crit":["b64"],"b64":false}"#), AssertionFault::Malformed.into()),
-        ("an access token", header(r#"{"alg":"ES256","typ":"at+jwt"}"#), AssertionFault::Malformed.into()),
-        ("two parts", signing.to_owned(), AssertionFault::Malformed.into()),
-        ("five parts", format!("{good}.a.b"), AssertionFault::Malformed.into()),
-        ("padded", format!("{good}="), AssertionFault::Malformed.into()),
-        ("empty", String::new(), AssertionFault::Malformed.into()),
-        ("9 KiB", format!("{}.{signing}.{signature}", "a".repeat(9 * 1024)), AssertionFault::TooLarge.into()),
+        ("none", header(r#"{"alg":"none"}"#), AssertionError::UnsupportedAlgorithm.into()),
+        ("nOnE", header(r#"{"alg":"nOnE"}"#), AssertionError::UnsupportedAlgorithm.into()),
+        ("no algorithm", header("{}"), AssertionError::Malformed.into()),
+        ("two algorithms", header(r#"{"alg":"RS256","alg":"ES256"}"#), AssertionError::Malformed.into()),
+        ("crit", header(r#"{"alg":"ES256","crit":["b64"],"b64":false}"#), AssertionError::Malformed.into()),
+        ("an access token", header(r#"{"alg":"ES256","typ":"at+jwt"}"#), AssertionError::Malformed.into()),
+        ("two parts", signing.to_owned(), AssertionError::Malformed.into()),
+        ("five parts", format!("{good}.a.b"), AssertionError::Malformed.into()),
+        ("padded", format!("{good}="), AssertionError::Malformed.into()),
+        ("empty", String::new(), AssertionError::Malformed.into()),
+        ("9 KiB", format!("{}.{signing}.{signature}", "a".repeat(9 * 1024)), AssertionError::TooLarge.into()),
         ("an unknown client", es256(&json!({"iss": "ghost", "sub": "ghost"})), ClientAuthError::UnknownClient),
     ];
     for (name, text, error) in table {
-        assert_eq!(world.asserts(&text), Err(error), "{name}");
+        assert_eq!(fixture.authenticate_with_assertion(&text), Err(error), "{name}");
     }
     // References to external keys are not followed.
     let header = r#"{"alg":"ES256","jku":"https://a.example/","jwk":{"kty":"oct"},"x5u":"x","typ":"JWT"}"#;
     let text = jwt(AssertionAlg::Es256, header, &claims(&json!({})));
-    assert_eq!(world.asserts(&text), Ok(AuthMethod::PrivateKeyJwt));
+    assert_eq!(fixture.authenticate_with_assertion(&text), Ok(AuthMethod::PrivateKeyJwt));
 }
 
 #[test]
@@ -286,10 +286,10 @@ fn a_key_is_found_by_its_id() {
         key["kid"] = kid.into();
         key
     };
-    let other = json!({"kty": "EC", "crv": "P-256", "x": text(&[1; 32]), "y": text(&[2; 32])});
+    let other = json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[2; 32])});
     let (mine, unnamed) = (named("mine", 1), jwks()[1].clone());
     let wrong = Err(ClientAuthError::WrongKey);
-    let right = Ok(AuthMethod::PrivateKeyJwt);
+    let correct = Ok(AuthMethod::PrivateKeyJwt);
     let set_alg = |mut key: Value, alg: &str| {
         key["alg"] = alg.into();
         key
@@ -298,91 +298,91 @@ fn a_key_is_found_by_its_id() {
         key["use"] = purpose.into();
         key
     };
-    for (place, (keys, kid, expected)) in [
-        (vec![mine.clone()], Some("mine"), right),
+    for (position, (keys, kid, expected)) in [
+        (vec![mine.clone()], Some("mine"), correct),
         (vec![mine.clone()], Some("../../dev/null"), wrong),
-        (vec![mine.clone()], None, right),
-        (vec![unnamed.clone()], Some("mine"), right),
+        (vec![mine.clone()], None, correct),
+        (vec![unnamed.clone()], Some("mine"), correct),
         (vec![named("mine", 4), named("new", 1)], Some("mine"), wrong),
-        (vec![other, mine.clone()], None, right),
-        (vec![set_alg(mine.clone(), "ES256")], None, right),
+        (vec![other, mine.clone()], None, correct),
+        (vec![set_alg(mine.clone(), "ES256")], None, correct),
         (vec![set_alg(mine.clone(), "ES384"), jwks()[0].clone()], None, wrong),
         (vec![set_use(mine, "enc"), jwks()[0].clone()], None, wrong),
     ]
     .into_iter()
     .enumerate()
     {
-        let world = World::with_keys(&json!({"jwk": json!({"keys": keys}).to_string()}));
+        let fixture = TestRealm::with_keys(&json!({"jwk": json!({"keys": keys}).to_string()}));
         let header = kid.map_or(json!({"alg": "ES256"}), |kid| json!({"alg": "ES256", "kid": kid}));
         let text = jwt(AssertionAlg::Es256, &header.to_string(), &claims(&json!({})));
-        assert_eq!(world.asserts(&text), expected, "{place}");
+        assert_eq!(fixture.authenticate_with_assertion(&text), expected, "{position}");
     }
 }
 
 #[test]
-fn of_two_replicas_one_takes_an_assertion() {
-    let world = World::with_keys(&json!({}));
+fn only_one_of_two_replicas_accepts_an_assertion() {
+    let fixture = TestRealm::with_keys(&json!({}));
     let assertion = Assertion::parse(&es256(&json!({}))).unwrap();
-    let presented = Presented { client_id: "robot", proof: Proof::Assertion(&assertion, None) };
-    let realm = world.realm();
+    let presented = PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, None) };
+    let realm = fixture.realm();
     let takes =
         |tx: &mut raft_store_core::Tx<'_>| Ok(TxDecision::Commit(authenticate_once(tx, &realm, &presented)?.unwrap()));
-    assert!(world.race(takes, takes), "the second one is evaluated again, and finds it used");
-    let seen = world.store.look(|view| authenticate(view, &vo(), &presented)).unwrap();
-    assert_eq!(seen, Err(ClientAuthError::NotOnce), "nobody would note it");
+    assert!(fixture.has_conflict(takes, takes), "the second one is evaluated again, and finds it used");
+    let seen = fixture.store.with_view(|view| authenticate(view, &vo(), &presented)).unwrap();
+    assert_eq!(seen, Err(ClientAuthError::AssertionNotAccepted), "nobody would note it");
 }
 
 /// The record is deleted when the assertion expires, and not earlier.
 #[test]
-fn an_assertion_is_remembered_until_it_ends() {
-    let world = World::with_keys(&json!({}));
+fn an_assertion_is_remembered_until_it_expires() {
+    let fixture = TestRealm::with_keys(&json!({}));
     let text = es256(&json!({}));
-    world.asserts(&text).unwrap();
-    world.pass(300 + 59);
-    assert_eq!(world.asserts(&text), Err(AssertionFault::Used.into()));
-    world.pass(1);
-    assert_eq!(world.asserts(&text), Err(AssertionFault::Expired.into()));
+    fixture.authenticate_with_assertion(&text).unwrap();
+    fixture.advance_seconds(300 + 59);
+    assert_eq!(fixture.authenticate_with_assertion(&text), Err(AssertionError::Replayed.into()));
+    fixture.advance_seconds(1);
+    assert_eq!(fixture.authenticate_with_assertion(&text), Err(AssertionError::Expired.into()));
 }
 
 #[test]
-fn a_restore_brings_no_assertion_back() {
-    let old = World::with_keys(&json!({}));
-    old.pass(10);
-    let at_the_point = point(&old);
+fn an_assertion_cannot_be_replayed_after_a_restore() {
+    let old = TestRealm::with_keys(&json!({}));
+    old.advance_seconds(10);
+    let at_the_point = fork_restore_point(&old);
     let text = es256(&json!({}));
-    old.asserts(&text).unwrap();
-    let new = begin(&at_the_point, 1);
-    let forgotten = Err(AssertionFault::BeforeRestore.into());
-    assert_eq!(new.asserts(&text), forgotten);
-    assert_eq!(new.asserts(&es256(&json!({"iat": null}))), forgotten, "nobody knows when it was made");
-    let now = new.store.look(|view| Ok(view.now())).unwrap().seconds();
-    assert!(new.asserts(&es256(&json!({"iat": now}))).is_ok());
+    old.authenticate_with_assertion(&text).unwrap();
+    let new = begin_restore(&at_the_point, 1);
+    let forgotten = Err(AssertionError::BeforeRestore.into());
+    assert_eq!(new.authenticate_with_assertion(&text), forgotten);
+    assert_eq!(new.authenticate_with_assertion(&es256(&json!({"iat": null}))), forgotten, "nobody knows when it was made");
+    let now = new.store.with_view(|view| Ok(view.now())).unwrap().seconds();
+    assert!(new.authenticate_with_assertion(&es256(&json!({"iat": now}))).is_ok());
 }
 
 #[test]
-fn keys_are_given_as_people_have_them() {
-    let world = World::new();
+fn keys_are_accepted_in_pem_and_jwk_form() {
+    let fixture = TestRealm::new();
     let pem = |label: &str, der: &[u8]| {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", BASE64_STANDARD.encode(der))
     };
     let pair = KeyPair::generate().unwrap();
     let certificate = CertificateParams::default().self_signed(&pair).unwrap();
     let public = pem("PUBLIC KEY", &pair.subject_public_key_info());
-    for keys in [public.clone(), certificate.pem(), format!("{public}\n{}", certificate.pem()), set()] {
-        world.client("robot", "openid", ClientPatch { jwk: Some(keys.clone()), ..ClientPatch::default() });
-        let stored = world.change(json!({"token_endpoint_auth_method": "private_key_jwt"})).unwrap().jwk;
+    for keys in [public.clone(), certificate.pem(), format!("{public}\n{}", certificate.pem()), key_set_json()] {
+        fixture.add_client("robot", "openid", ClientPatch { jwk: Some(keys.clone()), ..ClientPatch::default() });
+        let stored = fixture.update_robot(json!({"token_endpoint_auth_method": "private_key_jwt"})).unwrap().jwk;
         assert!(KeySet::parse(&stored).is_ok(), "{stored}");
         assert!(!keys.starts_with("---") || stored.starts_with(r#"{"keys":[{"kty":"EC","crv":"P-256""#), "{stored}");
-        world.decided(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
+        fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
     }
-    for (bad, why) in [
+    for (bad, reason) in [
         (pem("PRIVATE KEY", &pair.serialize_der()), "public keys only"),
         (pem("RSA PUBLIC KEY", b"x"), "a JSON Web Key Set, or public keys or certificates in PEM"),
         ("-----BEGIN PUBLIC KEY-----\n".to_owned(), "a JSON Web Key Set, or public keys or certificates in PEM"),
     ] {
         let fields = json!({"client_name": "robot", "grant_types": ["client_credentials"], "jwk": bad});
-        match world.create("robot", serde_json::from_value(fields).unwrap()) {
-            Err(CreateClientError::Invalid(error)) => assert_eq!((error.field, error.why), ("jwk", why), "{bad:.40}"),
+        match fixture.create_client("robot", serde_json::from_value(fields).unwrap()) {
+            Err(CreateClientError::Invalid(error)) => assert_eq!((error.field, error.reason), ("jwk", reason), "{bad:.40}"),
             other => panic!("{bad:.40}: {other:?}"),
         }
     }
@@ -390,8 +390,8 @@ fn keys_are_given_as_people_have_them() {
 
 /// Covers keys that are weak, oversized or missing.
 #[test]
-fn keys_that_prove_nothing_are_refused() {
-    let rsa = |bytes: usize, e: &[u8]| json!({"kty": "RSA", "n": text(&vec![0xff; bytes]), "e": text(e)});
+fn unusable_keys_are_rejected() {
+    let rsa = |bytes: usize, e: &[u8]| json!({"kty": "RSA", "n": base64url(&vec![0xff; bytes]), "e": base64url(e)});
     for key in [
         rsa(128, &[1, 0, 1]),
         rsa(2048, &[1, 0, 1]),
@@ -399,71 +399,71 @@ fn keys_that_prove_nothing_are_refused() {
         rsa(256, &[2]),
         rsa(256, &[1, 0, 0, 0, 0, 0, 0, 0, 1]),
         json!({"kty": "RSA", "n": 5, "e": "AQAB"}),
-        json!({"kty": "EC", "crv": "P-256", "x": text(&[1; 32]), "y": text(&[1; 32])}),
-        json!({"kty": "EC", "crv": "P-256", "x": text(&[1; 33]), "y": text(&[1; 32])}),
-        json!({"kty": "EC", "crv": "secp256k1", "x": text(&[1; 32]), "y": text(&[1; 32])}),
-        json!({"kty": "OKP", "crv": "X25519", "x": text(&[1; 32])}),
+        json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 32]), "y": base64url(&[1; 32])}),
+        json!({"kty": "EC", "crv": "P-256", "x": base64url(&[1; 33]), "y": base64url(&[1; 32])}),
+        json!({"kty": "EC", "crv": "secp256k1", "x": base64url(&[1; 32]), "y": base64url(&[1; 32])}),
+        json!({"kty": "OKP", "crv": "X25519", "x": base64url(&[1; 32])}),
     ] {
-        assert!(PublicKey::of_jwk(key.as_object().unwrap()).is_err(), "{key:.80}");
-        assert_eq!(KeySet::parse(&key.to_string()), Err(KeySetFault::Useless), "{key:.80}");
+        assert!(PublicKey::from_jwk(key.as_object().unwrap()).is_err(), "{key:.80}");
+        assert_eq!(KeySet::parse(&key.to_string()), Err(KeySetError::NoSigningKey), "{key:.80}");
     }
     let many = json!({"keys": vec![jwks()[1].clone(); 33]}).to_string();
-    assert_eq!(KeySet::parse(&many), Err(KeySetFault::TooMany));
+    assert_eq!(KeySet::parse(&many), Err(KeySetError::TooManyKeys));
 }
 
 #[test]
-fn a_method_comes_with_what_it_needs() {
-    let world = World::with_keys(&json!({}));
-    let refused = |fields: Value| match world.change(fields.clone()) {
-        Err(NoSuchClientOr::Other(invalid)) => invalid.field,
+fn an_authentication_method_requires_its_credentials() {
+    let fixture = TestRealm::with_keys(&json!({}));
+    let rejected_field = |fields: Value| match fixture.update_robot(fields.clone()) {
+        Err(ClientOperationError::Other(invalid)) => invalid.field,
         other => panic!("{fields}: {other:?}"),
     };
     let method = "token_endpoint_auth_method";
-    assert_eq!(refused(json!({"jwk": ""})), method);
-    assert_eq!(refused(json!({"jwk": r#"{"keys":[]}"#})), "jwk");
-    assert_eq!(refused(json!({method: "tls_client_auth"})), method);
+    assert_eq!(rejected_field(json!({"jwk": ""})), method);
+    assert_eq!(rejected_field(json!({"jwk": r#"{"keys":[]}"#})), "jwk");
+    assert_eq!(rejected_field(json!({method: "tls_client_auth"})), method);
     assert_eq!(
-        refused(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "a.example"})),
+        rejected_field(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "a.example"})),
         method,
         "the realm"
     );
-    world.takes_certificates();
-    assert_eq!(refused(json!({"tls_client_auth_subject_dn": "x"})), "tls_client_auth_subject_dn");
-    assert_eq!(refused(json!({"tls_client_auth_san_ip": "x"})), "tls_client_auth_san_ip");
+    fixture.enable_certificates();
+    assert_eq!(rejected_field(json!({"tls_client_auth_subject_dn": "x"})), "tls_client_auth_subject_dn");
+    assert_eq!(rejected_field(json!({"tls_client_auth_san_ip": "x"})), "tls_client_auth_san_ip");
     let two = json!({"tls_client_auth_subject_dn": "CN=a", "tls_client_auth_san_dns": "a.example"});
-    assert_eq!(refused(two), "tls_client_auth_san_dns");
+    assert_eq!(rejected_field(two), "tls_client_auth_san_dns");
     let alg = "token_endpoint_auth_signing_alg";
     for name in ["none", "HS256", "es256"] {
-        assert_eq!(refused(json!({alg: name})), alg, "{name}");
+        assert_eq!(rejected_field(json!({alg: name})), alg, "{name}");
     }
     // Each key source, and each certificate name, replaces the previous one.
-    let row = world.change(json!({alg: "ES256", "jwks_uri": "https://a.example/jwks"})).unwrap();
+    let row = fixture.update_robot(json!({alg: "ES256", "jwks_uri": "https://a.example/jwks"})).unwrap();
     assert_eq!((row.jwk.as_str(), row.assertion_alg().unwrap()), ("", Some(AssertionAlg::Es256)));
-    let row = world.change(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "A.example"})).unwrap();
+    let row = fixture.update_robot(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "A.example"})).unwrap();
     assert_eq!(row.assertion_alg().unwrap(), None, "there are no assertions any more");
     assert_eq!(row.certificate_name().unwrap(), Some((CertificateName::Dns, "a.example")));
-    let row = world.change(json!({"tls_client_auth_subject_dn": "/C=IT/CN=a"})).unwrap();
+    let row = fixture.update_robot(json!({"tls_client_auth_subject_dn": "/C=IT/CN=a"})).unwrap();
     assert_eq!(row.certificate_name().unwrap(), Some((CertificateName::Subject, "CN=a,C=IT")));
-    let shown = serde_json::to_value(object(&id("robot"), &row).unwrap()).unwrap();
-    assert_eq!(shown["tls_client_auth_subject_dn"], "CN=a,C=IT");
-    assert!(shown.get("tls_client_auth_san_dns").is_none());
-    let events = world.events();
+    let displayed = serde_json::to_value(to_object(&id("robot"), &row).unwrap()).unwrap();
+    assert_eq!(displayed["tls_client_auth_subject_dn"], "CN=a,C=IT");
+    assert!(displayed.get("tls_client_auth_san_dns").is_none());
+    let events = fixture.events();
     assert_eq!(events.last().unwrap()["changes"]["tls_client_auth_subject_dn"], "CN=a,C=IT", "a change is on record");
 }
 
 #[test]
-fn fetched_keys_count_where_they_were_fetched_from() {
-    let world = World::with_keys(&json!({"jwk": "", "jwks_uri": "https://a.example/jwks"}));
-    let keys = Arc::new(KeySet::parse(&set()).unwrap());
-    let realm = world.realm();
-    let found = world.store.look(|view| registered(view, &vo(), "robot")).unwrap().unwrap();
+fn fetched_keys_are_valid_only_for_the_uri_they_came_from() {
+    let fixture = TestRealm::with_keys(&json!({"jwk": "", "jwks_uri": "https://a.example/jwks"}));
+    let keys = Arc::new(KeySet::parse(&key_set_json()).unwrap());
+    let realm = fixture.realm();
+    let found = fixture.store.with_view(|view| load_auth_method(view, &vo(), "robot")).unwrap().unwrap();
     assert_eq!(found.jwks_uri.as_deref(), Some("https://a.example/jwks"));
     let text = es256(&json!({}));
     let assertion = Assertion::parse(&text).unwrap();
     let takes = |uri: Option<&str>| {
         let fetched = uri.map(|uri| FetchedKeys { uri: uri.into(), keys: Arc::clone(&keys) });
-        let presented = Presented { client_id: "robot", proof: Proof::Assertion(&assertion, fetched.as_ref()) };
-        world.decided(|tx| Ok(TxDecision::NoWrite(authenticate_once(tx, &realm, &presented)?))).is_ok()
+        let presented = PresentedCredentials { client_id: "robot", proof: ClientProof::Assertion(&assertion, fetched.as_ref()) };
+        fixture.transact(|tx| Ok(TxDecision::NoWrite(authenticate_once(tx, &realm, &presented)?))).is_ok()
     };
     assert!(takes(Some("https://a.example/jwks")));
     assert!(!takes(Some("https://b.example/jwks")) && !takes(None));

@@ -16,13 +16,13 @@ use super::kinds::AssertionAlg;
 
 /// Accepted size of an RSA modulus: 2048 to 8192 bits. Smaller keys are too weak, and larger ones could be used to
 /// waste CPU time.
-const MODULUS: std::ops::RangeInclusive<usize> = 256..=1024;
+const MODULUS_BYTES: std::ops::RangeInclusive<usize> = 256..=1024;
 /// Maximum size of an RSA exponent. 65537 takes three bytes.
-const MAX_EXPONENT: usize = 4;
+const MAX_EXPONENT_BYTES: usize = 4;
 /// The object id of Ed25519 keys (RFC 8410).
-const ED25519_KEY: &str = "1.3.101.112";
+const ED25519_OID: &str = "1.3.101.112";
 /// The first byte of an uncompressed point (SEC 1, §2.3.3).
-const UNCOMPRESSED: u8 = 4;
+const UNCOMPRESSED_PREFIX: u8 = 4;
 
 /// An elliptic curve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,95 +63,95 @@ pub(super) enum PublicKey {
 
 /// An error from parsing a public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum KeyFault {
+pub(super) enum PublicKeyError {
     #[error("a key is neither RSA nor on P-256, P-384, P-521 or Ed25519")]
-    Kind,
+    UnsupportedType,
     #[error("an RSA key must have 2048 to 8192 bits")]
-    Size,
+    UnsupportedSize,
     #[error("a key's parameters are malformed")]
     Malformed,
 }
 
-fn decode(key: &Map<String, Value>, member: &str) -> Result<Vec<u8>, KeyFault> {
-    let text = key.get(member).and_then(Value::as_str).ok_or(KeyFault::Malformed)?;
-    BASE64_URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).map_err(|_| KeyFault::Malformed)
+fn decode_member(key: &Map<String, Value>, member: &str) -> Result<Vec<u8>, PublicKeyError> {
+    let text = key.get(member).and_then(Value::as_str).ok_or(PublicKeyError::Malformed)?;
+    BASE64_URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).map_err(|_| PublicKeyError::Malformed)
 }
 
 /// Removes the leading zero bytes that some implementations add.
-fn number(bytes: &[u8]) -> Vec<u8> {
+fn strip_leading_zeros(bytes: &[u8]) -> Vec<u8> {
     bytes.iter().copied().skip_while(|byte| *byte == 0).collect()
 }
 
 impl PublicKey {
     /// Parses a JSON Web Key (RFC 7518 §6).
-    pub(super) fn of_jwk(key: &Map<String, Value>) -> Result<Self, KeyFault> {
+    pub(super) fn from_jwk(key: &Map<String, Value>) -> Result<Self, PublicKeyError> {
         let text = |member| key.get(member).and_then(Value::as_str);
-        let read = match (text("kty"), text("crv")) {
-            (Some("RSA"), _) => Self::Rsa { modulus: number(&decode(key, "n")?), exponent: number(&decode(key, "e")?) },
+        let parsed = match (text("kty"), text("crv")) {
+            (Some("RSA"), _) => Self::Rsa { modulus: strip_leading_zeros(&decode_member(key, "n")?), exponent: strip_leading_zeros(&decode_member(key, "e")?) },
             (Some("EC"), Some(name)) => {
-                let (curve, .., length) = Curve::ALL.into_iter().find(|curve| curve.1 == name).ok_or(KeyFault::Kind)?;
-                let mut point = vec![UNCOMPRESSED];
+                let (curve, .., length) = Curve::ALL.into_iter().find(|curve| curve.1 == name).ok_or(PublicKeyError::UnsupportedType)?;
+                let mut point = vec![UNCOMPRESSED_PREFIX];
                 for member in ["x", "y"] {
-                    let coordinate = number(&decode(key, member)?);
-                    let missing = length.checked_sub(coordinate.len()).ok_or(KeyFault::Malformed)?;
+                    let coordinate = strip_leading_zeros(&decode_member(key, member)?);
+                    let missing = length.checked_sub(coordinate.len()).ok_or(PublicKeyError::Malformed)?;
                     point.extend(std::iter::repeat_n(0, missing).chain(coordinate));
                 }
                 Self::Ec(curve, point)
             }
-            (Some("OKP"), Some("Ed25519")) => Self::Ed25519(decode(key, "x")?),
-            _ => return Err(KeyFault::Kind),
+            (Some("OKP"), Some("Ed25519")) => Self::Ed25519(decode_member(key, "x")?),
+            _ => return Err(PublicKeyError::UnsupportedType),
         };
-        read.checked()
+        parsed.validate()
     }
 
     /// Extracts the key from a certificate's `SubjectPublicKeyInfo`.
-    pub(super) fn of_info(info: &SubjectPublicKeyInfo<'_>) -> Result<Self, KeyFault> {
+    pub(super) fn from_spki(info: &SubjectPublicKeyInfo<'_>) -> Result<Self, PublicKeyError> {
         let algorithm = info.algorithm.algorithm.to_id_string();
-        let read = match info.parsed() {
-            Ok(Parsed::RSA(key)) => Self::Rsa { modulus: number(key.modulus), exponent: number(key.exponent) },
+        let parsed = match info.parsed() {
+            Ok(Parsed::RSA(key)) => Self::Rsa { modulus: strip_leading_zeros(key.modulus), exponent: strip_leading_zeros(key.exponent) },
             Ok(Parsed::EC(point)) => {
-                let named = info.algorithm.parameters.as_ref().and_then(|named| named.as_oid().ok());
-                let named = named.ok_or(KeyFault::Kind)?.to_id_string();
-                let (curve, ..) = Curve::ALL.into_iter().find(|curve| curve.2 == named).ok_or(KeyFault::Kind)?;
+                let curve_oid = info.algorithm.parameters.as_ref().and_then(|curve_oid| curve_oid.as_oid().ok());
+                let curve_oid = curve_oid.ok_or(PublicKeyError::UnsupportedType)?.to_id_string();
+                let (curve, ..) = Curve::ALL.into_iter().find(|curve| curve.2 == curve_oid).ok_or(PublicKeyError::UnsupportedType)?;
                 Self::Ec(curve, point.data().to_vec())
             }
-            _ if algorithm == ED25519_KEY => Self::Ed25519(info.subject_public_key.data.to_vec()),
-            _ => return Err(KeyFault::Kind),
+            _ if algorithm == ED25519_OID => Self::Ed25519(info.subject_public_key.data.to_vec()),
+            _ => return Err(PublicKeyError::UnsupportedType),
         };
-        read.checked()
+        parsed.validate()
     }
 
     /// Parses a `SubjectPublicKeyInfo` in DER, as `openssl pkey -pubout` writes it.
-    pub(super) fn of_der(der: &[u8]) -> Result<Self, KeyFault> {
+    pub(super) fn from_der(der: &[u8]) -> Result<Self, PublicKeyError> {
         match SubjectPublicKeyInfo::from_der(der) {
-            Ok(([], info)) => Self::of_info(&info),
-            _ => Err(KeyFault::Malformed),
+            Ok(([], info)) => Self::from_spki(&info),
+            _ => Err(PublicKeyError::Malformed),
         }
     }
 
-    fn checked(self) -> Result<Self, KeyFault> {
+    fn validate(self) -> Result<Self, PublicKeyError> {
         match &self {
             Self::Rsa { modulus, exponent } => {
-                if !MODULUS.contains(&modulus.len()) {
-                    return Err(KeyFault::Size);
+                if !MODULUS_BYTES.contains(&modulus.len()) {
+                    return Err(PublicKeyError::UnsupportedSize);
                 }
                 let odd = |number: &[u8]| number.last().is_some_and(|last| last % 2 == 1);
                 let usable =
-                    odd(modulus) && odd(exponent) && exponent.len() <= MAX_EXPONENT && exponent.as_slice() != [1];
-                usable.then_some(()).ok_or(KeyFault::Malformed)?;
+                    odd(modulus) && odd(exponent) && exponent.len() <= MAX_EXPONENT_BYTES && exponent.as_slice() != [1];
+                usable.then_some(()).ok_or(PublicKeyError::Malformed)?;
             }
             Self::Ec(curve, point) => {
-                ParsedPublicKey::new(curve.verification(), point).map_err(|_| KeyFault::Malformed)?;
+                ParsedPublicKey::new(curve.verification(), point).map_err(|_| PublicKeyError::Malformed)?;
             }
             Self::Ed25519(point) => {
-                ParsedPublicKey::new(&ED25519, point).map_err(|_| KeyFault::Malformed)?;
+                ParsedPublicKey::new(&ED25519, point).map_err(|_| PublicKeyError::Malformed)?;
             }
         }
         Ok(self)
     }
 
     /// Converts the key to a JSON Web Key.
-    pub(super) fn jwk(&self) -> Value {
+    pub(super) fn to_jwk(&self) -> Value {
         let text = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
         match self {
             Self::Rsa { modulus, exponent } => json!({"kty": "RSA", "n": text(modulus), "e": text(exponent)}),
@@ -165,9 +165,9 @@ impl PublicKey {
     }
 
     /// Whether keys of this type can be used with the algorithm.
-    pub(super) fn signs_by(&self, alg: AssertionAlg) -> bool {
+    pub(super) fn supports_alg(&self, alg: AssertionAlg) -> bool {
         match self {
-            Self::Rsa { .. } => rsa(alg).is_some(),
+            Self::Rsa { .. } => rsa_parameters(alg).is_some(),
             Self::Ec(curve, _) => matches!(
                 (curve, alg),
                 (Curve::P256, AssertionAlg::Es256)
@@ -179,13 +179,13 @@ impl PublicKey {
     }
 
     /// Whether `signature` is this key's signature of the message with the algorithm.
-    pub(super) fn has_signed(&self, alg: AssertionAlg, message: &[u8], signature: &[u8]) -> bool {
-        if !self.signs_by(alg) {
+    pub(super) fn verify(&self, alg: AssertionAlg, message: &[u8], signature: &[u8]) -> bool {
+        if !self.supports_alg(alg) {
             return false;
         }
         match self {
             Self::Rsa { modulus: n, exponent: e } => {
-                rsa(alg).is_some_and(|by| RsaPublicKeyComponents { n, e }.verify(by, message, signature).is_ok())
+                rsa_parameters(alg).is_some_and(|parameters| RsaPublicKeyComponents { n, e }.verify(parameters, message, signature).is_ok())
             }
             Self::Ec(curve, point) => {
                 UnparsedPublicKey::new(curve.verification(), point).verify(message, signature).is_ok()
@@ -195,7 +195,7 @@ impl PublicKey {
     }
 }
 
-fn rsa(alg: AssertionAlg) -> Option<&'static RsaParameters> {
+fn rsa_parameters(alg: AssertionAlg) -> Option<&'static RsaParameters> {
     Some(match alg {
         AssertionAlg::Rs256 => &RSA_PKCS1_2048_8192_SHA256,
         AssertionAlg::Rs384 => &RSA_PKCS1_2048_8192_SHA384,

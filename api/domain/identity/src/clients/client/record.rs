@@ -1,6 +1,6 @@
 //! The stored record of a client.
 
-use raft_store_core::{Abort, Marker, MarkerId, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, Marker, MarkerId, Table, TableId, Timestamp};
 
 use super::home_page::ClientsWithHomePage;
 use super::kinds::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
@@ -24,7 +24,7 @@ pub struct SecretHash {
     pub created_ms: u64,
     /// Whether the input was the secret's SHA-256, because the server that it was imported from stored only that.
     #[prost(bool, tag = "3")]
-    pub of_digest: bool,
+    pub is_prehashed: bool,
 }
 
 impl std::fmt::Debug for SecretHash {
@@ -35,7 +35,7 @@ impl std::fmt::Debug for SecretHash {
 
 /// The stored summary of a client's trust chain (OpenID Federation).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Trust {
+pub struct FederationTrust {
     /// The entity id of the trust anchor.
     #[prost(string, tag = "1")]
     pub anchor: String,
@@ -78,7 +78,7 @@ macro_rules! declare {
             /// The [`GrantType`]s that the client may use.
             #[prost(int32, repeated, tag = "10")]
             pub grant_types: Vec<i32>,
-            /// The [`super::ResponseType`]s that the client may use.
+            /// The [`super::UnsupportedResponseType`]s that the client may use.
             #[prost(int32, repeated, tag = "11")]
             pub response_types: Vec<i32>,
             /// The client's [`AuthMethod`].
@@ -146,7 +146,7 @@ macro_rules! declare {
             pub saml: Option<Box<SamlSettings>>,
             /// The trust chain on which the client depends, if it was registered through a federation.
             #[prost(message, optional, boxed, tag = "85")]
-            pub trust: Option<Box<Trust>>,
+            pub trust: Option<Box<FederationTrust>>,
             /// The SHA-256 of the registration access token that the current one replaced.
             #[prost(bytes = "vec", tag = "60")]
             pub previous_registration_token_hash: Vec<u8>,
@@ -177,7 +177,7 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn auth_method(&self) -> Result<AuthMethod, Abort> {
+    pub fn auth_method(&self) -> Result<AuthMethod, AbortError> {
         AuthMethod::from_stored(self.token_endpoint_auth_method)
     }
 
@@ -185,7 +185,7 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn assertion_alg(&self) -> Result<Option<AssertionAlg>, Abort> {
+    pub fn assertion_alg(&self) -> Result<Option<AssertionAlg>, AbortError> {
         match self.token_endpoint_auth_signing_alg {
             0 => Ok(None),
             alg => AssertionAlg::from_stored(alg).map(Some),
@@ -196,7 +196,7 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn certificate_name(&self) -> Result<Option<(CertificateName, &str)>, Abort> {
+    pub fn certificate_name(&self) -> Result<Option<(CertificateName, &str)>, AbortError> {
         match self.certificate_name_kind {
             0 => Ok(None),
             kind => Ok(Some((CertificateName::from_stored(kind)?, &self.certificate_name))),
@@ -207,7 +207,7 @@ impl Client {
     ///
     /// # Errors
     /// When a record holds a value this version does not know.
-    pub fn id_token_alg(&self, realm: &Realm) -> Result<IdTokenAlg, Abort> {
+    pub fn id_token_alg(&self, realm: &Realm) -> Result<IdTokenAlg, AbortError> {
         match self.id_token_signed_response_alg {
             0 if realm.access_token_alg()? == SigningAlg::Es256 => Ok(IdTokenAlg::Es256),
             0 => Ok(IdTokenAlg::Rs256),
@@ -219,18 +219,18 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn userinfo_alg(&self) -> Result<Option<IdTokenAlg>, Abort> {
-        known_alg(self.userinfo_signed_response_alg)
+    pub fn userinfo_alg(&self) -> Result<Option<IdTokenAlg>, AbortError> {
+        decode_alg(self.userinfo_signed_response_alg)
     }
 
     /// Returns the algorithms that are configured for the client's ID tokens and userinfo responses.
-    pub(super) fn chosen_algs(&self) -> Result<impl Iterator<Item = IdTokenAlg>, Abort> {
-        Ok([known_alg(self.id_token_signed_response_alg)?, self.userinfo_alg()?].into_iter().flatten())
+    pub(super) fn configured_algs(&self) -> Result<impl Iterator<Item = IdTokenAlg>, AbortError> {
+        Ok([decode_alg(self.id_token_signed_response_alg)?, self.userinfo_alg()?].into_iter().flatten())
     }
 
     /// Whether the server uses the client's secret as a key, so that a hash of it is not enough.
-    pub(super) fn computes_with_secret(&self) -> Result<bool, Abort> {
-        Ok(self.chosen_algs()?.any(IdTokenAlg::needs_secret) || self.auth_method()? == AuthMethod::ClientSecretJwt)
+    pub(super) fn needs_plaintext_secret(&self) -> Result<bool, AbortError> {
+        Ok(self.configured_algs()?.any(IdTokenAlg::needs_secret) || self.auth_method()? == AuthMethod::ClientSecretJwt)
     }
 
     /// Whether the client is usable at this time: it is not suspended, and its trust chain has not expired.
@@ -241,7 +241,7 @@ impl Client {
 
     /// Whether the client may use a grant type.
     #[must_use]
-    pub fn may_use(&self, grant: GrantType) -> bool {
+    pub fn allows_grant(&self, grant: GrantType) -> bool {
         self.grant_types.contains(&grant.stored())
     }
 
@@ -249,8 +249,8 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds no valid list of scopes.
-    pub fn scopes(&self) -> Result<ScopeList, Abort> {
-        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("client scope"))
+    pub fn scopes(&self) -> Result<ScopeList, AbortError> {
+        ScopeList::parse(&self.scope).map_err(|_| AbortError::corrupt("client scope"))
     }
 
     /// Returns the scopes that the client's owners chose, and the remaining scopes, which the owners' policies and
@@ -258,20 +258,20 @@ impl Client {
     ///
     /// # Errors
     /// When the record holds no valid list of scopes.
-    pub fn scopes_by_origin(&self) -> Result<(ScopeList, ScopeList), Abort> {
-        let chosen = ScopeList::parse(&self.owner_scope).map_err(|_| Abort::corrupt("client scope"))?;
+    pub fn scopes_by_origin(&self) -> Result<(ScopeList, ScopeList), AbortError> {
+        let chosen = ScopeList::parse(&self.owner_scope).map_err(|_| AbortError::corrupt("client scope"))?;
         let exempt = self.scopes()?.iter().filter(|scope| !chosen.has(scope.as_str())).cloned().collect();
         Ok((chosen, exempt))
     }
 
     /// Whether the client can get tokens for itself. A public client cannot (RFC 6749 §4.4).
     #[must_use]
-    pub fn acts_for_itself(&self) -> bool {
-        self.may_use(GrantType::ClientCredentials) && self.token_endpoint_auth_method != AuthMethod::None.stored()
+    pub fn can_act_for_itself(&self) -> bool {
+        self.allows_grant(GrantType::ClientCredentials) && self.token_endpoint_auth_method != AuthMethod::None.stored()
     }
 }
 
-fn known_alg(stored: i32) -> Result<Option<IdTokenAlg>, Abort> {
+fn decode_alg(stored: i32) -> Result<Option<IdTokenAlg>, AbortError> {
     if stored == 0 { Ok(None) } else { IdTokenAlg::from_stored(stored).map(Some) }
 }
 

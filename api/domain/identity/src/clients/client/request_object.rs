@@ -5,9 +5,9 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
-use super::assertion::{LEEWAY_SECONDS, MAX_LIFE_SECONDS};
-use super::authenticate::{FetchedKeys, keys};
-use super::jws::{Jws, JwsFault, NumericDate, given};
+use super::assertion::{LEEWAY_SECONDS, MAX_LIFETIME_SECONDS};
+use super::authenticate::{FetchedKeys, resolve_keys};
+use super::jws::{Jws, JwsError, NumericDate, given};
 use super::key_set::KeySet;
 use super::kinds::AuthMethod;
 use super::record::Client;
@@ -16,11 +16,11 @@ use crate::token::OneOrMany;
 /// Maximum size of a request object.
 const MAX_BYTES: usize = 16 * 1024;
 /// Accepted `typ` values.
-const TYPES: [&str; 3] = ["", "jwt", "oauth-authz-req+jwt"];
+const ACCEPTED_TYPES: [&str; 3] = ["", "jwt", "oauth-authz-req+jwt"];
 
 /// An error from parsing or verifying a request object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RequestObjectFault {
+pub enum RequestObjectError {
     /// The request object is too large.
     #[error("request is larger than 16 KiB")]
     TooLarge,
@@ -29,26 +29,26 @@ pub enum RequestObjectFault {
     Malformed,
     /// The request object is unsigned, or signed with a secret.
     #[error("request must be signed with a key of the client, using an algorithm that the discovery document lists")]
-    Algorithm,
+    UnsupportedAlgorithm,
     /// A claim is missing or has the wrong type.
     #[error("request needs iss, aud and exp, and times as numbers")]
-    Claims,
+    InvalidClaims,
     /// The request object names a client other than its sender.
     #[error("request: iss and client_id must be the client's id")]
-    OtherClient,
+    WrongClient,
     /// The audience does not include this server.
     #[error("request: aud must be this server's issuer")]
-    Audience,
+    WrongAudience,
     /// The request object has expired, is not valid yet, or expires too late.
     #[error("request has expired, is not valid yet, or expires more than an hour ahead")]
-    Time,
+    InvalidTime,
     /// None of the client's keys signed the request object.
     #[error("request is not signed with a key of the client")]
-    Signature,
+    InvalidSignature,
 }
 
 #[derive(Clone, Deserialize)]
-struct Claims {
+struct RequestClaims {
     iss: String,
     aud: OneOrMany,
     exp: NumericDate,
@@ -64,26 +64,26 @@ struct Claims {
 #[derive(Clone)]
 pub struct RequestObject {
     jws: Jws,
-    claims: Claims,
+    claims: RequestClaims,
 }
 
 impl RequestObject {
     /// Parses a request object that is claimed to come from `client_id`.
-    pub(crate) fn parse(text: &str, client_id: &str) -> Result<Self, RequestObjectFault> {
+    pub(crate) fn parse(text: &str, client_id: &str) -> Result<Self, RequestObjectError> {
         if text.len() > MAX_BYTES {
-            return Err(RequestObjectFault::TooLarge);
+            return Err(RequestObjectError::TooLarge);
         }
-        let (jws, claims) = Jws::parse(text, &TYPES).map_err(|fault| match fault {
-            JwsFault::Malformed => RequestObjectFault::Malformed,
-            JwsFault::Algorithm => RequestObjectFault::Algorithm,
+        let (jws, claims) = Jws::parse(text, &ACCEPTED_TYPES).map_err(|error| match error {
+            JwsError::Malformed => RequestObjectError::Malformed,
+            JwsError::UnsupportedAlgorithm => RequestObjectError::UnsupportedAlgorithm,
         })?;
         if jws.alg().method() != AuthMethod::PrivateKeyJwt {
-            return Err(RequestObjectFault::Algorithm);
+            return Err(RequestObjectError::UnsupportedAlgorithm);
         }
-        let mut claims: Claims = serde_json::from_slice(&claims).map_err(|_| RequestObjectFault::Claims)?;
-        let named = claims.parameters.entry("client_id").or_insert_with(|| client_id.into());
-        if *named != client_id || claims.iss != client_id {
-            return Err(RequestObjectFault::OtherClient);
+        let mut claims: RequestClaims = serde_json::from_slice(&claims).map_err(|_| RequestObjectError::InvalidClaims)?;
+        let claimed_id = claims.parameters.entry("client_id").or_insert_with(|| client_id.into());
+        if *claimed_id != client_id || claims.iss != client_id {
+            return Err(RequestObjectError::WrongClient);
         }
         Ok(Self { jws, claims })
     }
@@ -102,31 +102,31 @@ impl RequestObject {
 
     /// Verifies the audience, the validity period and the client's signature, and returns the request's parameters as
     /// form fields.
-    pub(crate) fn parameters(
+    pub(crate) fn verify(
         &self,
         client: &Client,
         fetched: Option<&FetchedKeys>,
         issuer: &str,
         now: Timestamp,
-    ) -> Result<Vec<(String, String)>, RequestObjectFault> {
-        let Claims { aud, exp, nbf, parameters, .. } = &self.claims;
-        if !aud.values().iter().any(|one| one.trim_end_matches('/') == issuer.trim_end_matches('/')) {
-            return Err(RequestObjectFault::Audience);
+    ) -> Result<Vec<(String, String)>, RequestObjectError> {
+        let RequestClaims { aud, exp, nbf, parameters, .. } = &self.claims;
+        if !aud.values().iter().any(|item| item.trim_end_matches('/') == issuer.trim_end_matches('/')) {
+            return Err(RequestObjectError::WrongAudience);
         }
         let (earliest, latest) = (now.seconds().saturating_sub(LEEWAY_SECONDS), now.seconds() + LEEWAY_SECONDS);
-        if exp.0 <= earliest || exp.0 > latest + MAX_LIFE_SECONDS || nbf.is_some_and(|nbf| nbf.0 > latest) {
-            return Err(RequestObjectFault::Time);
+        if exp.0 <= earliest || exp.0 > latest + MAX_LIFETIME_SECONDS || nbf.is_some_and(|nbf| nbf.0 > latest) {
+            return Err(RequestObjectError::InvalidTime);
         }
-        if !keys(client, fetched).is_some_and(|keys| self.is_signed_by(&keys)) {
-            return Err(RequestObjectFault::Signature);
+        if !resolve_keys(client, fetched).is_some_and(|keys| self.is_signed_by(&keys)) {
+            return Err(RequestObjectError::InvalidSignature);
         }
-        Ok(parameters.iter().flat_map(|(name, value)| texts(value).map(|text| (name.clone(), text))).collect())
+        Ok(parameters.iter().flat_map(|(name, value)| to_parameter_values(value).map(|text| (name.clone(), text))).collect())
     }
 }
 
 /// Converts a claim to form values. An array becomes a repeated parameter; a number or an object, as for `max_age` and
 /// `claims`, becomes its JSON text.
-fn texts(value: &Value) -> impl Iterator<Item = String> {
-    let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
-    all.iter().filter(|one| !one.is_null()).map(|one| one.as_str().map_or_else(|| one.to_string(), str::to_owned))
+fn to_parameter_values(value: &Value) -> impl Iterator<Item = String> {
+    let items = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+    items.iter().filter(|item| !item.is_null()).map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned))
 }

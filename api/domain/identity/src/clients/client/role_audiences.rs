@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Through, Tx};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, SetAccessPath, Tx};
 
-use super::patch::{ClientPatch, InvalidClient};
+use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
 
 /// Nodes of 0.3 would drop the list whenever they write the client.
-pub(super) const SINCE: Level = Level::RELEASE_0_4;
+pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 pub(super) const FIELD: &str = "role_audiences";
 /// The entry that allows every client.
 pub(super) const ANY: &str = "*";
@@ -46,7 +46,7 @@ impl Client {
 pub struct ClientsByRoleAudience;
 
 impl Index for ClientsByRoleAudience {
-    type Of = Clients;
+    type Table = Clients;
     type Key = (RealmId, String);
     const ID: IndexId = tables::CLIENTS_BY_ROLE_AUDIENCE;
     const NAME: &'static str = "clients by role audience";
@@ -61,11 +61,11 @@ impl Index for ClientsByRoleAudience {
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsWithRoleAudience;
 
-impl Set for ClientsWithRoleAudience {
-    type Of = Clients;
+impl RecordSet for ClientsWithRoleAudience {
+    type Table = Clients;
     type Prefix = (RealmId, String);
     const ID: SetId = tables::CLIENTS_WITH_ROLE_AUDIENCE;
-    const THROUGH: Through = Through::Index(tables::CLIENTS_BY_ROLE_AUDIENCE);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::CLIENTS_BY_ROLE_AUDIENCE);
     fn prefixes(key: &(RealmId, ClientId), row: &Client) -> Vec<Self::Prefix> {
         ClientsByRoleAudience::keys(key, row)
     }
@@ -75,7 +75,7 @@ impl Set for ClientsWithRoleAudience {
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_unknown_role_audience(read: &impl Read, realm: &RealmId, audiences: &[String]) -> Result<bool, Abort> {
+pub fn has_unknown_role_audience(read: &impl Read, realm: &RealmId, audiences: &[String]) -> Result<bool, AbortError> {
     for audience in audiences.iter().filter(|audience| *audience != ANY) {
         let Ok(id) = ClientId::parse(audience) else { return Ok(true) };
         if read.get::<Clients>(&(realm.clone(), id))?.is_none() {
@@ -90,16 +90,16 @@ pub(super) fn validate(
     read: &impl Read,
     realm: &RealmId,
     patch: &ClientPatch,
-) -> Result<Result<(), InvalidClient>, Abort> {
+) -> Result<Result<(), InvalidClientError>, AbortError> {
     let audiences = patch.role_audiences.as_deref().unwrap_or_default();
     if !patch.allows_forward_references && has_unknown_role_audience(read, realm, audiences)? {
-        return Ok(Err(InvalidClient { field: FIELD, why: "ids of existing clients, or *" }));
+        return Ok(Err(InvalidClientError { field: FIELD, reason: "ids of existing clients, or *" }));
     }
     Ok(Ok(()))
 }
 
 /// Removes a deleted client from every list, so that a later client with its id starts without any.
-pub(super) fn remove_from_all(tx: &mut Tx<'_>, realm: &RealmId, deleted: &ClientId) -> Result<(), Abort> {
+pub(super) fn remove_from_all(tx: &mut Tx<'_>, realm: &RealmId, deleted: &ClientId) -> Result<(), AbortError> {
     if tx.level() < SINCE {
         return Ok(());
     }

@@ -1,23 +1,23 @@
 //! SAML clients: their additional settings, and lookup by entity id.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx};
-use woad_saml::{Application, NameId};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx};
+use woad_saml::{SamlSp, NameId};
 
 use super::kinds::{AuthMethod, GrantType};
-use super::patch::{ClientPatch, InvalidClient};
+use super::patch::{ClientPatch, InvalidClientError};
 use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::{tables, text};
 
 /// The kinds of `NameID` by which a service provider may identify users, with their format URIs.
-pub(crate) const NAME_IDS: [(&str, &str); 4] = [
+pub(crate) const NAME_ID_FORMATS: [(&str, &str); 4] = [
     ("persistent", NameId::PERSISTENT),
     ("transient", NameId::TRANSIENT),
     ("email", NameId::EMAIL),
     ("username", NameId::UNSPECIFIED),
 ];
-const METADATA: &str = "saml_metadata";
+const METADATA_FIELD: &str = "saml_metadata";
 const MAX_ATTRIBUTES: usize = 32;
 
 /// The settings of a client that uses SAML.
@@ -25,7 +25,7 @@ const MAX_ATTRIBUTES: usize = 32;
 pub struct SamlSettings {
     /// The service provider's parsed metadata.
     #[prost(message, required, tag = "1")]
-    pub application: Application,
+    pub application: SamlSp,
     /// The kind of `NameID` that identifies users; empty for the kind that the service provider requests.
     #[prost(string, tag = "2")]
     pub name_id: String,
@@ -55,40 +55,40 @@ impl Table for SamlEntities {
     type Sets = ();
     const ID: TableId = tables::SAML_ENTITIES;
     const NAME: &'static str = "entity ids of clients";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
-fn key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
+fn entity_key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
     (realm.clone(), digest(&SHA256, entity_id.as_bytes()).as_ref().try_into().unwrap_or_default())
 }
 
 /// Returns the client with this entity id.
-pub(crate) fn by_entity_id(
+pub(crate) fn find_by_entity_id(
     read: &impl Read,
     realm: &RealmId,
     entity_id: &str,
-) -> Result<Option<Stored<Clients>>, Abort> {
+) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     if read.level() < SamlEntities::SINCE {
         return Ok(None);
     }
-    let Some(entity) = read.get::<SamlEntities>(&key(realm, entity_id))? else { return Ok(None) };
-    super::get(read, realm, &ClientId::parse(&entity.row.client).map_err(|_| Abort::corrupt("client of an entity id"))?)
+    let Some(entity) = read.get::<SamlEntities>(&entity_key(realm, entity_id))? else { return Ok(None) };
+    super::get(read, realm, &ClientId::parse(&entity.row.client).map_err(|_| AbortError::corrupt("client of an entity id"))?)
 }
 
 /// Updates the entity id table after a change to a client. `rows` holds the old and the new record, or `None` for a
 /// creation or a deletion. Writes nothing on error.
-pub(super) fn follow(
+pub(super) fn sync_entity_id(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &ClientId),
     rows: [Option<&Client>; 2],
-) -> Result<Result<(), InvalidClient>, Abort> {
-    let [old, new] = rows.map(|row| Some(key(realm, &row?.saml.as_ref()?.application.entity_id)));
+) -> Result<Result<(), InvalidClientError>, AbortError> {
+    let [old, new] = rows.map(|row| Some(entity_key(realm, &row?.saml.as_ref()?.application.entity_id)));
     if old == new {
         return Ok(Ok(()));
     }
     if let Some(new) = new {
         if tx.get::<SamlEntities>(&new)?.is_some() {
-            return Ok(Err(InvalidClient { field: METADATA, why: "another client already has this entityID" }));
+            return Ok(Err(InvalidClientError { field: METADATA_FIELD, reason: "another client already has this entityID" }));
         }
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<SamlEntities>(new, SamlEntity { client: id.to_string() })?;
@@ -101,13 +101,13 @@ pub(super) fn follow(
 
 fn is_mapping(line: &str) -> bool {
     let parts = line.rsplit_once('=');
-    parts.is_some_and(|parts| <[&str; 2]>::from(parts).iter().all(|part| text::check(part.trim(), 1, 256).is_ok()))
+    parts.is_some_and(|parts| <[&str; 2]>::from(parts).iter().all(|part| text::validate(part.trim(), 1, 256).is_ok()))
 }
 
 impl SamlSettings {
-    fn check(&self) -> Result<(), InvalidClient> {
-        let invalid = |field, why| Err(InvalidClient { field, why });
-        if !self.name_id.is_empty() && !NAME_IDS.iter().any(|(name, _)| *name == self.name_id) {
+    fn validate(&self) -> Result<(), InvalidClientError> {
+        let invalid = |field, reason| Err(InvalidClientError { field, reason });
+        if !self.name_id.is_empty() && !NAME_ID_FORMATS.iter().any(|(name, _)| *name == self.name_id) {
             invalid("saml_name_id", "persistent, transient, email or username")
         } else if self.attributes.len() > MAX_ATTRIBUTES || !self.attributes.iter().all(|line| is_mapping(line)) {
             invalid("saml_attributes", "at most 32, each as ATTRIBUTE=claim")
@@ -121,13 +121,13 @@ impl SamlSettings {
 
 impl ClientPatch {
     /// Sets the SAML fields, and the fields that derive from them.
-    pub(super) fn set_saml(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
-        let invalid = |why| InvalidClient { field: METADATA, why };
+    pub(super) fn set_saml(&self, row: &mut Client, level: ClusterLevel) -> Result<(), InvalidClientError> {
+        let invalid = |reason| InvalidClientError { field: METADATA_FIELD, reason };
         if let Some(metadata) = &self.saml_metadata {
             if level < SamlEntities::SINCE || row.dynamically_registered {
                 return Err(invalid("not available for a dynamically registered client, or until the cluster's upgrade is finalised"));
             }
-            let application = Application::parse(metadata).map_err(invalid)?;
+            let application = SamlSp::parse(metadata).map_err(invalid)?;
             row.redirect_uris =
                 application.consumers.values().chain([&application.default_consumer]).cloned().collect();
             row.redirect_uris.sort();
@@ -141,8 +141,8 @@ impl ClientPatch {
             row.saml.get_or_insert_default().application = application;
         }
         let Some(saml) = &mut row.saml else {
-            let is_meant = self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
-            return if is_meant { Err(invalid("required by the other SAML settings")) } else { Ok(()) };
+            let has_saml_fields = self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
+            return if has_saml_fields { Err(invalid("required by the other SAML settings")) } else { Ok(()) };
         };
         saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
         if let Some(lines) = &self.saml_attributes {
@@ -157,6 +157,6 @@ impl ClientPatch {
         (row.require_pushed_authorization_requests, row.require_signed_request_object) = (false, false);
         row.response_types.clear();
         row.secrets.clear();
-        saml.check()
+        saml.validate()
     }
 }

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use raft_store_core::Stored;
+use raft_store_core::StoredRecord;
 
 use super::kinds::GrantType;
 use super::record::{Client, Clients};
@@ -15,7 +15,7 @@ pub enum SearchField {
     #[default]
     Name,
     /// The name, the id and each redirect URI.
-    NameOrAddress,
+    NameOrRedirectUri,
     /// Each contact.
     Contacts,
     /// Each scope.
@@ -50,9 +50,9 @@ pub struct ClientSearch {
     /// The fields to search.
     pub field: SearchField,
     /// Whether to match only dynamically registered clients.
-    pub registered: bool,
+    pub registered_only: bool,
     /// If set, only these clients can match.
-    pub among: Option<Vec<ClientId>>,
+    pub only_ids: Option<Vec<ClientId>>,
     /// The sort key.
     pub order: ClientOrder,
     /// Whether to sort in descending order.
@@ -61,19 +61,19 @@ pub struct ClientSearch {
 
 /// A matching client, with its sort key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct FoundClient {
-    number: u64,
-    text: String,
+pub struct ClientMatch {
+    sort_number: u64,
+    sort_text: String,
     id: ClientId,
 }
 
 impl ClientSearch {
     /// Returns a match if the client satisfies the search.
     #[must_use]
-    pub fn find(&self, client: &Stored<Clients>) -> Option<FoundClient> {
+    pub fn match_client(&self, client: &StoredRecord<Clients>) -> Option<ClientMatch> {
         let (id, row) = (&client.key.1, &client.row);
-        let is_meant = self.among.as_ref().is_none_or(|all| all.contains(id));
-        if !is_meant || (self.registered && !row.dynamically_registered) || !self.holds(id, row) {
+        let is_included = self.only_ids.as_ref().is_none_or(|all| all.contains(id));
+        if !is_included || (self.registered_only && !row.dynamically_registered) || !self.matches_text(id, row) {
             return None;
         }
         let (number, text) = match self.order {
@@ -83,28 +83,28 @@ impl ClientSearch {
             ClientOrder::Created => (row.created_ms, String::new()),
             ClientOrder::LastUsed => (row.last_used_ms, String::new()),
         };
-        Some(FoundClient { number, text, id: id.clone() })
+        Some(ClientMatch { sort_number: number, sort_text: text, id: id.clone() })
     }
 
-    fn holds(&self, id: &ClientId, client: &Client) -> bool {
-        let wanted = self.text.to_lowercase();
-        let has = |text: &str| wanted.is_empty() || text.to_lowercase().contains(&wanted);
-        let in_address = || client.redirect_uris.iter().any(|uri| has(uri));
+    fn matches_text(&self, id: &ClientId, client: &Client) -> bool {
+        let needle = self.text.to_lowercase();
+        let contains = |text: &str| needle.is_empty() || text.to_lowercase().contains(&needle);
+        let in_redirect_uri = || client.redirect_uris.iter().any(|uri| contains(uri));
         match self.field {
-            SearchField::Name => has(id.as_str()) || has(&client.client_name),
-            SearchField::NameOrAddress => has(id.as_str()) || has(&client.client_name) || in_address(),
-            SearchField::Contacts => client.contacts.iter().any(|contact| has(contact)),
-            SearchField::Scope => client.scope.split_whitespace().any(has),
-            SearchField::GrantType => GrantType::ALL.iter().any(|grant| client.may_use(*grant) && has(grant.name())),
-            SearchField::RedirectUri => in_address(),
+            SearchField::Name => contains(id.as_str()) || contains(&client.client_name),
+            SearchField::NameOrRedirectUri => contains(id.as_str()) || contains(&client.client_name) || in_redirect_uri(),
+            SearchField::Contacts => client.contacts.iter().any(|contact| contains(contact)),
+            SearchField::Scope => client.scope.split_whitespace().any(contains),
+            SearchField::GrantType => GrantType::ALL.iter().any(|grant| client.allows_grant(*grant) && contains(grant.name())),
+            SearchField::RedirectUri => in_redirect_uri(),
         }
     }
 
     /// Sorts the matches in the search's order and returns their ids.
     #[must_use]
-    pub fn in_order(&self, mut found: Vec<FoundClient>) -> Vec<ClientId> {
+    pub fn sorted_ids(&self, mut found: Vec<ClientMatch>) -> Vec<ClientId> {
         if self.descending {
-            found.sort_by(|one, other| Reverse(one).cmp(&Reverse(other)));
+            found.sort_by(|left, right| Reverse(left).cmp(&Reverse(right)));
         } else {
             found.sort();
         }
@@ -117,7 +117,7 @@ mod tests {
     use super::*;
     use crate::ids::RealmId;
 
-    fn client(id: &str, name: &str, created_ms: u64) -> Stored<Clients> {
+    fn client(id: &str, name: &str, created_ms: u64) -> StoredRecord<Clients> {
         let key = (RealmId::parse("vo").unwrap(), ClientId::parse(id).unwrap());
         let row = Client {
             client_name: name.into(),
@@ -127,14 +127,14 @@ mod tests {
             created_ms,
             ..Client::default()
         };
-        Stored::uncommitted(key, row)
+        StoredRecord::uncommitted(key, row)
     }
 
     #[test]
     fn clients_are_found_by_a_text_and_ordered() {
         let all = [client("rucio", "Data", 3), client("agent", "My laptop", 1), client("fts", "data mover", 2)];
         let found = |search: &ClientSearch| {
-            let ids = search.in_order(all.iter().filter_map(|client| search.find(client)).collect());
+            let ids = search.sorted_ids(all.iter().filter_map(|client| search.match_client(client)).collect());
             ids.iter().map(ClientId::to_string).collect::<Vec<_>>().join(" ")
         };
         let usual = ClientSearch::default;
@@ -142,12 +142,12 @@ mod tests {
             (usual(), "agent fts rucio"),
             (ClientSearch { text: "DATA".into(), ..usual() }, "fts rucio"),
             (ClientSearch { text: "rUcio".into(), ..usual() }, "rucio"),
-            (ClientSearch { text: "FTS.example".into(), field: SearchField::NameOrAddress, ..usual() }, "fts"),
-            (ClientSearch { text: "laptop".into(), field: SearchField::NameOrAddress, ..usual() }, "agent"),
+            (ClientSearch { text: "FTS.example".into(), field: SearchField::NameOrRedirectUri, ..usual() }, "fts"),
+            (ClientSearch { text: "laptop".into(), field: SearchField::NameOrRedirectUri, ..usual() }, "agent"),
             (ClientSearch { text: "storage".into(), field: SearchField::Scope, ..usual() }, "agent fts rucio"),
             (ClientSearch { text: "a".into(), field: SearchField::Contacts, ..usual() }, ""),
-            (ClientSearch { registered: true, ..usual() }, "agent"),
-            (ClientSearch { among: Some(vec![ClientId::parse("fts").unwrap()]), ..usual() }, "fts"),
+            (ClientSearch { registered_only: true, ..usual() }, "agent"),
+            (ClientSearch { only_ids: Some(vec![ClientId::parse("fts").unwrap()]), ..usual() }, "fts"),
             (ClientSearch { order: ClientOrder::Name, ..usual() }, "rucio fts agent"),
             (ClientSearch { order: ClientOrder::Created, descending: true, ..usual() }, "rucio fts agent"),
         ] {

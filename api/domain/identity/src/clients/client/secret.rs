@@ -3,18 +3,18 @@
 use aws_lc_rs::{digest, hmac};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read, Sealed, Tx};
+use raft_store_core::{AbortError, Read, SealedValue, Tx};
 use subtle::{Choice, ConstantTimeEq};
 use zeroize::Zeroizing;
 
 use super::record::{Client, Clients, SecretHash};
 use crate::ids::{ClientId, RealmId};
-use crate::realm::secrets::client_secret_key;
+use crate::realm::secrets::load_client_secret_key;
 
 /// Maximum length of a secret, the same as in INDIGO IAM.
-pub(super) const MAX_SECRET: usize = 512;
+pub(super) const MAX_SECRET_BYTES: usize = 512;
 /// Minimum length of a secret that is not generated here. A shorter one cannot hold 128 random bits (RFC 6749 §10.10).
-pub const FEWEST_CHOSEN: usize = 22;
+pub const MIN_SECRET_CHARS: usize = 22;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad client secret v1";
 
@@ -29,17 +29,17 @@ impl ClientSecret {
         Self(Zeroizing::new(BASE64_URL_SAFE_NO_PAD.encode(bytes)))
     }
 
-    /// Wraps a secret that a client already uses. Returns `None` if it has fewer than [`FEWEST_CHOSEN`] characters, too
+    /// Wraps a secret that a client already uses. Returns `None` if it has fewer than [`MIN_SECRET_CHARS`] characters, too
     /// many, or characters that a secret may not contain (RFC 6749 appendix A.2).
     #[must_use]
-    pub fn chosen(text: &str) -> Option<Self> {
-        let fits =
-            (FEWEST_CHOSEN..=MAX_SECRET).contains(&text.len()) && text.bytes().all(|byte| matches!(byte, b' '..=b'~'));
-        fits.then(|| Self(Zeroizing::new(text.to_owned())))
+    pub fn from_existing(text: &str) -> Option<Self> {
+        let is_valid =
+            (MIN_SECRET_CHARS..=MAX_SECRET_BYTES).contains(&text.len()) && text.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+        is_valid.then(|| Self(Zeroizing::new(text.to_owned())))
     }
 
     /// Wraps a secret imported from another server, however short.
-    pub(super) fn former(text: &str) -> Self {
+    pub(super) fn from_import(text: &str) -> Self {
         Self(Zeroizing::new(text.to_owned()))
     }
 
@@ -60,8 +60,8 @@ impl std::fmt::Debug for ClientSecret {
 pub(super) struct SecretKey(hmac::Key);
 
 impl SecretKey {
-    pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, Abort> {
-        Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?)))
+    pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, AbortError> {
+        Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &load_client_secret_key(read, realm)?)))
     }
 
     /// Hashes a secret together with the client id, so that one record's hash is useless in another.
@@ -76,15 +76,15 @@ impl SecretKey {
     }
 
     /// Whether the secret matches one of the client's stored hashes.
-    pub(super) fn proves(&self, client: &str, secret: &str, kept: &[SecretHash]) -> bool {
+    pub(super) fn verify(&self, client: &str, secret: &str, hashes: &[SecretHash]) -> bool {
         let plain = self.hash(client, secret.as_bytes());
-        let mut proven = Choice::from(0);
-        for known in kept {
-            let of_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
-            let hash = if known.of_digest { of_digest() } else { plain };
-            proven |= hash.as_ref().ct_eq(&known.hash);
+        let mut is_match = Choice::from(0);
+        for known in hashes {
+            let hash_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
+            let hash = if known.is_prehashed { hash_digest() } else { plain };
+            is_match |= hash.as_ref().ct_eq(&known.hash);
         }
-        proven.into()
+        is_match.into()
     }
 }
 
@@ -95,11 +95,11 @@ pub(super) fn set(
     id: &ClientId,
     row: &mut Client,
     secret: &ClientSecret,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), secret.reveal().as_bytes()).as_ref().to_vec();
-    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, of_digest: false }];
-    row.sealed_secret = if row.computes_with_secret()? {
-        let Sealed(sealed) = tx.seal::<Clients>(&(realm.clone(), id.clone()), secret.reveal().as_bytes())?;
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, is_prehashed: false }];
+    row.sealed_secret = if row.needs_plaintext_secret()? {
+        let SealedValue(sealed) = tx.seal::<Clients>(&(realm.clone(), id.clone()), secret.reveal().as_bytes())?;
         sealed
     } else {
         Vec::new()
@@ -115,18 +115,18 @@ pub(super) fn set_digest(
     id: &ClientId,
     row: &mut Client,
     digest: &[u8; 32],
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), digest).as_ref().to_vec();
-    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, of_digest: true }];
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, is_prehashed: true }];
     Ok(())
 }
 
 /// Removes the secret material that the client's authentication method does not use.
-pub(super) fn drop_unused(row: &mut Client) -> Result<(), Abort> {
+pub(super) fn drop_unused(row: &mut Client) -> Result<(), AbortError> {
     if !row.auth_method()?.needs_secret() {
         row.secrets.clear();
     }
-    if !row.computes_with_secret()? {
+    if !row.needs_plaintext_secret()? {
         row.sealed_secret.clear();
     }
     Ok(())

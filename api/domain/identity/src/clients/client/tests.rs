@@ -1,26 +1,26 @@
-use raft_store_core::{Level, Revision};
+use raft_store_core::{ClusterLevel, Revision};
 use serde_json::json;
-use woad_settings::{CLIENT_FIELDS, Value};
+use woad_settings::{CLIENT_FIELDS, FieldType};
 
 use super::*;
-use crate::testing::{SECRET, START, World, id, root, vo};
+use crate::testing::{SECRET, START, TestRealm, id, root, vo};
 
 fn patch(json: serde_json::Value) -> ClientPatch {
     serde_json::from_value(json).unwrap()
 }
 
 #[test]
-fn declared_fields_are_kept_and_shown() {
+fn declared_fields_are_stored_and_returned() {
     let sent = CLIENT_FIELDS.iter().map(|field| {
         let value = match field.value {
-            Value::Switch => json!(true),
-            Value::Number | Value::Seconds | Value::Milliseconds => json!(7),
-            Value::Text("HOST") => json!("a.example"),
-            Value::Text("SCOPES") => json!("openid"),
-            Value::Texts("FIELD") => json!(["scope"]),
-            Value::Texts("CLIENT") => json!(["*"]),
-            Value::Text(_) => json!("https://a.example/"),
-            Value::Texts(_) => json!(["https://a.example/cb"]),
+            FieldType::Switch => json!(true),
+            FieldType::Number | FieldType::Seconds | FieldType::Milliseconds => json!(7),
+            FieldType::Text("HOST") => json!("a.example"),
+            FieldType::Text("SCOPES") => json!("openid"),
+            FieldType::Texts("FIELD") => json!(["scope"]),
+            FieldType::Texts("CLIENT") => json!(["*"]),
+            FieldType::Text(_) => json!("https://a.example/"),
+            FieldType::Texts(_) => json!(["https://a.example/cb"]),
         };
         (field.name.to_owned(), value)
     });
@@ -29,20 +29,20 @@ fn declared_fields_are_kept_and_shown() {
         ("client_name".to_owned(), json!("Whole")),
         ("grant_types".to_owned(), json!(["client_credentials"])),
     ]);
-    let client = World::new().create("whole", patch(sent.clone().into())).unwrap().client;
-    let shown = serde_json::to_value(object(&id("whole"), &client).unwrap()).unwrap();
+    let client = TestRealm::new().create_client("whole", patch(sent.clone().into())).unwrap().client;
+    let displayed = serde_json::to_value(to_object(&id("whole"), &client).unwrap()).unwrap();
     for (name, value) in sent {
-        assert_eq!(shown[&name], value, "{name}");
+        assert_eq!(displayed[&name], value, "{name}");
     }
 }
 
 #[test]
-fn a_client_proves_itself_by_its_secret_in_header_or_form() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let robot = world.login("robot").unwrap();
+fn a_client_authenticates_with_its_secret_in_header_or_form() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let robot = fixture.login("robot").unwrap();
     assert_eq!((robot.id().as_str(), robot.realm()), ("robot", &vo()));
-    let posted = world.present("robot", Some(SECRET), AuthMethod::ClientSecretPost).unwrap();
+    let posted = fixture.authenticate_client("robot", Some(SECRET), AuthMethod::ClientSecretPost).unwrap();
     assert_eq!(posted.method(), AuthMethod::ClientSecretPost);
 
     let oversized = "x".repeat(100_000);
@@ -57,25 +57,25 @@ fn a_client_proves_itself_by_its_secret_in_header_or_form() {
         ("no body\0", Some(SECRET), AuthMethod::ClientSecretBasic, ClientAuthError::UnknownClient),
         ("", Some(""), AuthMethod::ClientSecretPost, ClientAuthError::UnknownClient),
     ] {
-        assert_eq!(world.present(client, secret, method).unwrap_err(), error, "{client} {method:?}");
+        assert_eq!(fixture.authenticate_client(client, secret, method).unwrap_err(), error, "{client} {method:?}");
     }
 }
 
 #[test]
-fn suspension_is_told_only_to_who_has_the_secret() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    world.disable("robot");
-    assert_eq!(world.login("robot"), Err(ClientAuthError::Suspended));
-    let guess = world.present("robot", Some("guess"), AuthMethod::ClientSecretBasic);
+fn suspension_is_reported_only_with_the_right_secret() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    fixture.disable_client("robot");
+    assert_eq!(fixture.login("robot"), Err(ClientAuthError::Suspended));
+    let guess = fixture.authenticate_client("robot", Some("guess"), AuthMethod::ClientSecretBasic);
     assert_eq!(guess, Err(ClientAuthError::WrongSecret));
 }
 
 #[test]
 fn a_public_client_has_no_secret() {
-    let world = World::new();
-    let created = world
-        .create(
+    let fixture = TestRealm::new();
+    let created = fixture
+        .create_client(
             "app",
             patch(json!({
                 "client_name": "An app", "grant_types": ["authorization_code"],
@@ -86,93 +86,93 @@ fn a_public_client_has_no_secret() {
     assert!(!created.with_secret);
     assert!(created.client.secrets.is_empty());
     assert_eq!(created.client.scope, "openid profile email address phone");
-    assert_eq!(world.present("app", None, AuthMethod::None).unwrap().method(), AuthMethod::None);
-    assert!(world.present("app", Some(SECRET), AuthMethod::None).is_err());
-    assert!(world.present("app", Some(""), AuthMethod::ClientSecretPost).is_err());
+    assert_eq!(fixture.authenticate_client("app", None, AuthMethod::None).unwrap().method(), AuthMethod::None);
+    assert!(fixture.authenticate_client("app", Some(SECRET), AuthMethod::None).is_err());
+    assert!(fixture.authenticate_client("app", Some(""), AuthMethod::ClientSecretPost).is_err());
 }
 
 #[test]
 fn secrets_are_never_stored_or_shown() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    world.client(
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    fixture.add_client(
         "signer",
         "openid",
         ClientPatch { token_endpoint_auth_method: Some("client_secret_jwt".into()), ..ClientPatch::default() },
     );
-    assert!(!world.holds(SECRET.as_bytes()));
-    let signer = world.store.look(|view| get(view, &vo(), &id("signer"))).unwrap().unwrap().row;
-    let robot = world.store.look(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
+    assert!(!fixture.state_contains(SECRET.as_bytes()));
+    let signer = fixture.store.with_view(|view| get(view, &vo(), &id("signer"))).unwrap().unwrap().row;
+    let robot = fixture.store.with_view(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
     assert!(!signer.sealed_secret.is_empty());
     assert!(robot.sealed_secret.is_empty());
     assert_ne!(signer.secrets[0].hash, robot.secrets[0].hash, "one secret hashes differently for each client");
-    let shown = format!("{robot:?} {:?} {:?}", robot.secrets, ClientSecret::from_random(&[1; 64]));
-    assert!(!shown.contains(SECRET) && !shown.contains("hash"), "{shown}");
-    let object = serde_json::to_string(&object(&id("robot"), &robot).unwrap()).unwrap();
+    let displayed = format!("{robot:?} {:?} {:?}", robot.secrets, ClientSecret::from_random(&[1; 64]));
+    assert!(!displayed.contains(SECRET) && !displayed.contains("hash"), "{displayed}");
+    let object = serde_json::to_string(&to_object(&id("robot"), &robot).unwrap()).unwrap();
     assert!(!object.contains("secret\"") && !object.contains("hash"), "{object}");
 }
 
 #[test]
-fn a_new_secret_ends_the_old_one() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let token = world.token("robot");
-    let fresh = ClientSecret::from_random(&[2; 64]);
-    let rotate = |ends| world.decided(|tx| rotate_secret(tx, &vo(), &id("robot"), &fresh, ends, &root()));
-    rotate(SecretEnds::Secret).unwrap();
-    assert_eq!(world.login("robot"), Err(ClientAuthError::WrongSecret));
-    assert!(world.present("robot", Some(fresh.reveal()), AuthMethod::ClientSecretBasic).is_ok());
-    assert!(world.active(&token));
-    rotate(SecretEnds::SecretAndTokens).unwrap();
-    assert!(!world.active(&token));
+fn a_new_secret_revokes_the_old_one() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let token = fixture.issue_token("robot");
+    let new_secret = ClientSecret::from_random(&[2; 64]);
+    let rotate = |revocation| fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root()));
+    rotate(RevocationScope::SecretOnly).unwrap();
+    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
+    assert!(fixture.authenticate_client("robot", Some(new_secret.reveal()), AuthMethod::ClientSecretBasic).is_ok());
+    assert!(fixture.is_active(&token));
+    rotate(RevocationScope::IncludingTokens).unwrap();
+    assert!(!fixture.is_active(&token));
 }
 
 #[test]
 fn a_secret_may_expire() {
-    let world = World::new();
-    let mut row = world.client("robot", "openid", ClientPatch::default());
+    let fixture = TestRealm::new();
+    let mut row = fixture.add_client("robot", "openid", ClientPatch::default());
     row.client_secret_expires_ms = START.plus_ms(1_000).0;
-    world.commit(|tx| tx.put::<Clients>((vo(), id("robot")), row.clone()).unwrap().unwrap());
-    assert!(world.login("robot").is_ok());
-    world.pass(1);
-    assert_eq!(world.login("robot"), Err(ClientAuthError::WrongSecret));
+    fixture.commit(|tx| tx.put::<Clients>((vo(), id("robot")), row.clone()).unwrap().unwrap());
+    assert!(fixture.login("robot").is_ok());
+    fixture.advance_seconds(1);
+    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
 }
 
 #[test]
-fn a_change_keeps_what_it_does_not_name_and_is_on_record() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
+fn an_update_keeps_omitted_fields_and_is_audited() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
     let change = patch(json!({"allow_introspection": true, "scope": "openid storage.read:/a/"}));
-    let realm = world.realm();
-    let row = world.decided(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
+    let realm = fixture.realm();
+    let row = fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
     assert_eq!((row.client_name.as_str(), row.scope.as_str()), ("Client robot", "openid storage.read:/a"));
-    assert!(world.login("robot").is_ok());
-    let event = world.events().pop().unwrap();
+    assert!(fixture.login("robot").is_ok());
+    let event = fixture.events().pop().unwrap();
     assert_eq!(event["what"], "client.update");
     assert_eq!(event["changes"], json!({"scope": "openid storage.read:/a", "allow_introspection": true}));
 
-    let before = world.revision();
-    world.decided(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
-    assert_eq!(world.revision(), before, "a change of nothing writes nothing");
+    let before = fixture.revision();
+    fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap();
+    assert_eq!(fixture.revision(), before, "a change of nothing writes nothing");
 }
 
 #[test]
 fn a_method_without_secret_drops_it() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let realm = world.realm();
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let realm = fixture.realm();
     let method = |name: &str| {
         let change = patch(json!({"token_endpoint_auth_method": name}));
-        world.decided(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap()
+        fixture.transact(|tx| update(tx, &realm, &id("robot"), &change, &root())).unwrap()
     };
     assert!(method("none").secrets.is_empty());
     method("client_secret_basic");
-    assert_eq!(world.login("robot"), Err(ClientAuthError::WrongSecret));
+    assert_eq!(fixture.login("robot"), Err(ClientAuthError::WrongSecret));
 }
 
 #[test]
-fn fields_at_fault_are_named() {
-    let world = World::new();
+fn errors_name_the_invalid_field() {
+    let fixture = TestRealm::new();
     let long = "x".repeat(2_100);
     for (field, value) in [
         ("client_name", json!("")),
@@ -206,13 +206,13 @@ fn fields_at_fault_are_named() {
         ("access_token_validity_seconds", json!(21_601)),
         ("refresh_token_validity_seconds", json!(34_560_001)),
     ] {
-        let shown = value.to_string();
+        let displayed = value.to_string();
         let mut fields = json!({"client_name": "A client", "grant_types": ["client_credentials"]});
         fields[field] = value;
-        let blamed = if shown.contains("authorization_code") { "redirect_uris" } else { field };
-        match world.create("robot", patch(fields)) {
-            Err(CreateClientError::Invalid(error)) => assert_eq!(error.field, blamed, "{shown:.60}"),
-            other => panic!("{field} {shown:.60}: {other:?}"),
+        let blamed = if displayed.contains("authorization_code") { "redirect_uris" } else { field };
+        match fixture.create_client("robot", patch(fields)) {
+            Err(CreateClientError::Invalid(error)) => assert_eq!(error.field, blamed, "{displayed:.60}"),
+            other => panic!("{field} {displayed:.60}: {other:?}"),
         }
     }
     for field in ["scope", "grant_types", "allow_introspection", "access_token_validity_seconds"] {
@@ -225,41 +225,41 @@ fn fields_at_fault_are_named() {
 
 #[test]
 fn every_grant_that_indigo_knows_can_be_stored() {
-    let world = World::new();
+    let fixture = TestRealm::new();
     let grants: Vec<String> = GrantType::ALL.iter().map(|grant| grant.name().to_owned()).collect();
     let fields = ClientPatch {
         grant_types: Some(grants.clone()),
         redirect_uris: Some(vec!["edu.kit.data.oidc-agent:/redirect".into()]),
         ..ClientPatch::default()
     };
-    let row = world.client("everything", "openid", fields);
-    assert_eq!(object(&id("everything"), &row).unwrap().grant_types, grants);
+    let row = fixture.add_client("everything", "openid", fields);
+    assert_eq!(to_object(&id("everything"), &row).unwrap().grant_types, grants);
 }
 
 #[test]
-fn a_deleted_client_is_gone_and_its_tokens_stay_dead() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let token = world.token("robot");
-    world.decided(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
-    assert_eq!(world.login("robot"), Err(ClientAuthError::UnknownClient));
-    assert_eq!(world.decided(|tx| delete(tx, &vo(), &id("robot"), &root())), Err(NoSuchClient));
-    world.client("robot", "openid", ClientPatch::default());
-    assert!(!world.active(&token), "a namesake does not revive them");
-    assert!(world.active(&world.token("robot")));
+fn a_deleted_client_is_gone_and_its_tokens_stay_revoked() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let token = fixture.issue_token("robot");
+    fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
+    assert_eq!(fixture.login("robot"), Err(ClientAuthError::UnknownClient));
+    assert_eq!(fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())), Err(ClientNotFoundError));
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    assert!(!fixture.is_active(&token), "a namesake does not revive them");
+    assert!(fixture.is_active(&fixture.issue_token("robot")));
 }
 
 #[test]
 fn ids_are_unique_and_clients_are_listed_by_pages() {
-    let world = World::new();
+    let fixture = TestRealm::new();
     for name in ["c", "a", "b"] {
-        world.client(name, "openid", ClientPatch::default());
+        fixture.add_client(name, "openid", ClientPatch::default());
     }
-    let again = world.create("a", patch(json!({"client_name": "Again", "grant_types": ["client_credentials"]})));
-    assert_eq!(again.unwrap_err(), CreateClientError::Exists);
+    let again = fixture.create_client("a", patch(json!({"client_name": "Again", "grant_types": ["client_credentials"]})));
+    assert_eq!(again.unwrap_err(), CreateClientError::AlreadyExists);
     let page = |after: Option<&str>| -> Vec<String> {
         let after = after.map(id);
-        let page = world.store.look(|view| list(view, &vo(), after.as_ref(), 2)).unwrap();
+        let page = fixture.store.with_view(|view| list(view, &vo(), after.as_ref(), 2)).unwrap();
         page.iter().map(|client| client.key.1.to_string()).collect()
     };
     assert_eq!(page(None), ["a", "b"]);
@@ -269,96 +269,96 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
 /// OpenID Connect Dynamic Client Registration §2. A record from before this setting existed keeps the realm's
 /// algorithm.
 #[test]
-fn id_tokens_are_signed_by_rs256_unless_the_client_says_otherwise() {
-    let world = World::new();
-    let realm = world.realm();
+fn id_tokens_are_signed_with_rs256_by_default() {
+    let fixture = TestRealm::new();
+    let realm = fixture.realm();
     let signs = |row: &Client| row.id_token_alg(&realm.row).unwrap().name();
-    let row = world.client("web", "openid", ClientPatch::default());
+    let row = fixture.add_client("web", "openid", ClientPatch::default());
     assert_eq!(signs(&row), "RS256");
     let set = |alg: &str| {
         let patch = ClientPatch { id_token_signed_response_alg: Some(alg.into()), ..ClientPatch::default() };
-        world.decided(|tx| update(tx, &realm, &id("web"), &patch, &root()))
+        fixture.transact(|tx| update(tx, &realm, &id("web"), &patch, &root()))
     };
     assert_eq!(signs(&set("ES256").unwrap()), "ES256");
     assert_eq!(signs(&set("").unwrap()), "RS256");
     let error = set("none").unwrap_err().to_string();
     assert!(error.starts_with("invalid id_token_signed_response_alg: RS256, ES256, "), "{error}");
     let old = Client { id_token_signed_response_alg: 0, ..row };
-    assert_eq!((signs(&old), object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
+    assert_eq!((signs(&old), to_object(&id("web"), &old).unwrap().id_token_signed_response_alg), ("ES256", None));
 }
 
 #[test]
 fn disabling_is_remembered_and_repeating_it_writes_nothing() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    world.disable("robot");
-    let before: Revision = world.revision();
-    world.disable("robot");
-    assert_eq!(world.revision(), before);
-    let row = world.store.look(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    fixture.disable_client("robot");
+    let before: Revision = fixture.revision();
+    fixture.disable_client("robot");
+    assert_eq!(fixture.revision(), before);
+    let row = fixture.store.with_view(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
     assert_eq!((row.status_changed_ms, row.status_changed_by.as_str()), (START.0, "root"));
 }
 
 /// If a member occurs twice, one parser takes the first and another the last.
 #[test]
 fn a_key_set_is_stored_as_it_was_checked() {
-    let world = World::new();
+    let fixture = TestRealm::new();
     let twice = r#"{"keys":[{"kty":"RSA","d":"AQ"}], "keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#;
-    let row = world.client("signer", "openid", ClientPatch { jwk: Some(twice.into()), ..ClientPatch::default() });
+    let row = fixture.add_client("signer", "openid", ClientPatch { jwk: Some(twice.into()), ..ClientPatch::default() });
     assert_eq!(row.jwk, r#"{"keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#);
 }
 
 /// Revoked tokens stay invalid even if the client is later enabled, recreated or given a new secret.
 #[test]
-fn what_was_issued_before_an_end_never_comes_back() {
-    let world = World::new();
-    let mut dead = Vec::new();
-    let make = || drop(world.client("robot", "openid", ClientPatch::default()));
-    let fresh = ClientSecret::from_random(&[1; 64]);
-    make();
+fn revoked_tokens_never_become_valid_again() {
+    let fixture = TestRealm::new();
+    let mut revoked = Vec::new();
+    let create_client = || drop(fixture.add_client("robot", "openid", ClientPatch::default()));
+    let new_secret = ClientSecret::from_random(&[1; 64]);
+    create_client();
     for round in 0..6 {
-        let token = world.token("robot");
-        assert!(world.active(&token), "round {round}");
-        dead.push(token);
+        let token = fixture.issue_token("robot");
+        assert!(fixture.is_active(&token), "round {round}");
+        revoked.push(token);
         match round % 3 {
             0 => {
-                world.disable("robot");
-                world.decided(|tx| set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
+                fixture.disable_client("robot");
+                fixture.transact(|tx| set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
             }
             1 => {
-                world.decided(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
-                make();
+                fixture.transact(|tx| delete(tx, &vo(), &id("robot"), &root())).unwrap();
+                create_client();
             }
             _ => {
-                let ends = SecretEnds::SecretAndTokens;
-                world.decided(|tx| rotate_secret(tx, &vo(), &id("robot"), &fresh, ends, &root())).unwrap();
+                let revocation = RevocationScope::IncludingTokens;
+                fixture.transact(|tx| rotate_secret(tx, &vo(), &id("robot"), &new_secret, revocation, &root())).unwrap();
             }
         }
-        assert!(dead.iter().all(|token| !world.active(token)), "round {round}");
+        assert!(revoked.iter().all(|token| !fixture.is_active(token)), "round {round}");
     }
 }
 
 #[test]
-fn a_token_of_the_very_state_that_the_end_was_decided_on_is_dead() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let token = world.token("robot");
-    world.disable("robot");
-    world.decided(|tx| set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
-    assert!(!world.active(&token));
+fn a_token_issued_at_the_revision_of_the_revocation_is_invalid() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let token = fixture.issue_token("robot");
+    fixture.disable_client("robot");
+    fixture.transact(|tx| set_active(tx, &vo(), &id("robot"), true, &root())).unwrap();
+    assert!(!fixture.is_active(&token));
 }
 
 #[test]
-fn what_older_nodes_would_lose_is_set_once_the_upgrade_is_finalised() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let row = world.store.look(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
-    let realm = world.realm().row;
+fn new_fields_can_be_set_only_after_the_upgrade_is_finalised() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let row = fixture.store.with_view(|view| get(view, &vo(), &id("robot"))).unwrap().unwrap().row;
+    let realm = fixture.realm().row;
     for (field, value, since) in
         [("requests_per_minute", json!(60), 2), ("userinfo_signed_response_alg", json!("ES256"), 3)]
     {
         let patch = patch(json!({ field: value }));
-        let at = |level| patch.apply(&mut row.clone(), &realm, Level(level)).unwrap().map_err(|invalid| invalid.field);
+        let at = |level| patch.apply(&mut row.clone(), &realm, ClusterLevel(level)).unwrap().map_err(|invalid| invalid.field);
         assert_eq!((at(since - 1), at(since)), (Err(field), Ok(())));
     }
 }

@@ -2,10 +2,10 @@
 
 use url::{Host, Url};
 
-pub(super) const MAX_URI: usize = 2048;
+pub(super) const MAX_URI_BYTES: usize = 2048;
 /// Schemes that no native app can claim: those that browsers run or display themselves, those that open a connection,
 /// and those that the operating system passes to a program as a command.
-const TAKEN: [&str; 36] = [
+const RESERVED_SCHEMES: [&str; 36] = [
     "about",
     "android-app",
     "blob",
@@ -44,14 +44,14 @@ const TAKEN: [&str; 36] = [
     "wss",
 ];
 /// Schemes with these prefixes belong to Windows and macOS.
-const TAKEN_STARTS: [&str; 2] = ["ms-", "x-apple"];
+const RESERVED_SCHEME_PREFIXES: [&str; 2] = ["ms-", "x-apple"];
 
-fn is_visible(text: &str) -> bool {
-    text.len() <= MAX_URI && text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\')
+fn is_printable(text: &str) -> bool {
+    text.len() <= MAX_URI_BYTES && text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\')
 }
 
 /// Whether the text is an `https` URL, or an `http` URL on loopback, in printable ASCII.
-fn web(text: &str) -> bool {
+fn is_web_uri(text: &str) -> bool {
     let Ok(url) = Url::parse(text) else { return false };
     let loopback = match url.host() {
         Some(Host::Ipv4(address)) => address.is_loopback(),
@@ -62,37 +62,37 @@ fn web(text: &str) -> bool {
     let credentials = !url.username().is_empty() || url.password().is_some();
     let wildcard = url.host_str().is_some_and(|host| host.contains('*'));
     let scheme = text.starts_with("https://") || (text.starts_with("http://") && loopback);
-    is_visible(text) && scheme && !credentials && !wildcard
+    is_printable(text) && scheme && !credentials && !wildcard
 }
 
 /// Whether the text is a URI with a private-use scheme that a native app has registered, such as `cursor://app/cb` or
 /// `org.example.app:/cb` (RFC 8252 §7.1). Many such schemes contain no dot.
-fn own(text: &str) -> bool {
+fn is_private_use_uri(text: &str) -> bool {
     let Some((scheme, rest)) = text.split_once(':') else { return false };
     let scheme = scheme.to_ascii_lowercase();
     // A single letter is a Windows drive.
-    let form = scheme.len() > 1
+    let is_well_formed = scheme.len() > 1
         && scheme.starts_with(|first: char| first.is_ascii_lowercase())
         && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'-' | b'.'));
-    let taken = TAKEN.contains(&scheme.as_str()) || TAKEN_STARTS.iter().any(|start| scheme.starts_with(start));
-    form && !taken && !rest.is_empty() && is_visible(text) && Url::parse(text).is_ok()
+    let is_reserved = RESERVED_SCHEMES.contains(&scheme.as_str()) || RESERVED_SCHEME_PREFIXES.iter().any(|start| scheme.starts_with(start));
+    is_well_formed && !is_reserved && !rest.is_empty() && is_printable(text) && Url::parse(text).is_ok()
 }
 
 /// Whether the text is an acceptable redirect URI.
 #[must_use]
 pub fn is_redirect(text: &str) -> bool {
-    (web(text) || own(text)) && !text.contains('#')
+    (is_web_uri(text) || is_private_use_uri(text)) && !text.contains('#')
 }
 
 /// Whether the text is the URL of a web page: `http` or `https` on any host.
-pub(super) fn is_page(text: &str) -> bool {
-    is_visible(text)
+pub(super) fn is_page_url(text: &str) -> bool {
+    is_printable(text)
         && Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https") && url.host().is_some())
 }
 
 /// Whether a key set may be fetched from this URL. Nodes fetch only over https, even from themselves.
-pub(super) fn is_key_source(text: &str) -> bool {
-    text.starts_with("https://") && web(text)
+pub(super) fn is_fetchable(text: &str) -> bool {
+    text.starts_with("https://") && is_web_uri(text)
 }
 
 #[cfg(test)]
@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn redirects_go_to_https_loopback_or_a_program() {
+    fn redirect_uris_use_https_loopback_or_a_private_use_scheme() {
         for good in [
             "https://a.example/cb?x=1",
             "http://127.0.0.1:8080/cb",
@@ -114,7 +114,7 @@ mod tests {
         ] {
             assert!(is_redirect(good), "{good}");
         }
-        let long = format!("https://a.example/{}", "x".repeat(MAX_URI));
+        let long = format!("https://a.example/{}", "x".repeat(MAX_URI_BYTES));
         for bad in [
             "",
             "/cb",

@@ -1,7 +1,7 @@
 //! Replay protection for assertions and proofs of possession. Each is accepted only once across all replicas.
 
 use aws_lc_rs::digest::{Context, SHA256};
-use raft_store_core::{Abort, Level, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Table, TableId, Timestamp, Tx};
 
 use crate::ids::RealmId;
 use crate::tables;
@@ -25,20 +25,20 @@ impl Table for UsedAssertions {
     type Sets = ();
     const ID: TableId = tables::USED_ASSERTIONS;
     const NAME: &'static str = "used assertions";
-    const SINCE: Level = Level(2);
+    const SINCE: ClusterLevel = ClusterLevel(2);
     fn expires(row: &UsedAssertion) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
 }
 
 /// Records the use of a JWT that a client or key signed with this `jti`. Returns `false` if it was already used.
-pub(crate) fn note(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, jti: &str, ends: Timestamp) -> Result<bool, Abort> {
-    let mut name = Context::new(&SHA256);
-    name.update(signer.as_bytes());
+pub(crate) fn mark_used(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, jti: &str, expires_at: Timestamp) -> Result<bool, AbortError> {
+    let mut hash = Context::new(&SHA256);
+    hash.update(signer.as_bytes());
     // A separator: no signer's name contains this byte.
-    name.update(&[0]);
-    name.update(jti.as_bytes());
-    let name = name.finish().as_ref().try_into().map_err(|_| Abort::corrupt("digest"))?;
-    let row = UsedAssertion { expires_ms: ends.0 };
-    Ok(tx.insert::<UsedAssertions>((realm.clone(), name), row)?.is_ok())
+    hash.update(&[0]);
+    hash.update(jti.as_bytes());
+    let hash = hash.finish().as_ref().try_into().map_err(|_| AbortError::corrupt("digest"))?;
+    let row = UsedAssertion { expires_ms: expires_at.0 };
+    Ok(tx.insert::<UsedAssertions>((realm.clone(), hash), row)?.is_ok())
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Level, Marker, MarkerId, Read, Stored, Table as _, Tx, View};
+use raft_store_core::{AbortError, ClusterLevel, Marker, MarkerId, Read, StoredRecord, Table as _, Tx, View};
 
 use super::literals::entity_literals;
 use super::record::{FileBindings, PolicyFiles, PolicySets, PolicyVersions};
@@ -10,20 +10,20 @@ use crate::ids::{GroupId, RealmId};
 use crate::{group, tables};
 
 /// Nodes of 0.3 interpret every group in a policy or in an identity source's settings as a name.
-pub const BINDINGS_SINCE: Level = Level::RELEASE_0_4;
+pub const BINDINGS_SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 
 /// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can guard.
-pub(crate) struct GroupNamesChanged;
+pub(crate) struct GroupNameMarker;
 
-impl Marker for GroupNamesChanged {
+impl Marker for GroupNameMarker {
     type Key = RealmId;
     const ID: MarkerId = tables::GROUP_NAMES_CHANGED;
 }
 
 /// Touched when policies of the realm are saved.
-struct PoliciesSaved;
+struct PolicySaveMarker;
 
-impl Marker for PoliciesSaved {
+impl Marker for PolicySaveMarker {
     type Key = RealmId;
     const ID: MarkerId = tables::POLICIES_SAVED;
 }
@@ -32,20 +32,20 @@ impl Marker for PoliciesSaved {
 ///
 /// # Errors
 /// When storage fails.
-pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
+pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), AbortError> {
     if tx.level() >= BINDINGS_SINCE {
-        tx.marker::<GroupNamesChanged>(realm)?;
-        tx.touch::<PoliciesSaved>(realm);
+        tx.marker::<GroupNameMarker>(realm)?;
+        tx.touch::<PolicySaveMarker>(realm);
     }
     Ok(())
 }
 
 /// Returns the current version of each client's policies, under one guard.
-pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<PolicyVersions>>, Abort> {
+pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<PolicyVersions>>, AbortError> {
     if read.level() < PolicySets::SINCE {
         return Ok(Vec::new());
     }
-    read.marker::<PoliciesSaved>(realm)?;
+    read.marker::<PolicySaveMarker>(realm)?;
     let view = read.unguarded();
     let sets = view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter();
     sets.filter_map(|set| view.get::<PolicyVersions>(&(set.key.0, set.key.1, set.row.version)).transpose()).collect()
@@ -55,20 +55,20 @@ pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<
 ///
 /// # Errors
 /// When storage fails.
-pub fn exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<GroupId>, Abort> {
-    let Some(id) = group::by_full_name(view, realm, name)?.map(|group| group.key.1) else { return Ok(None) };
-    Ok(group::full_name(view, realm, id)?.is_some_and(|own| own == name).then_some(id))
+pub fn find_exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<GroupId>, AbortError> {
+    let Some(id) = group::find_by_full_name(view, realm, name)?.map(|group| group.key.1) else { return Ok(None) };
+    Ok(group::full_name(view, realm, id)?.is_some_and(|actual| actual == name).then_some(id))
 }
 
 /// Returns the bindings of each file of a version. Those of a version that is not migrated yet have no ids.
 ///
 /// # Errors
 /// When storage fails.
-pub fn bindings(read: &impl Read, version: &Stored<PolicyVersions>) -> Result<BTreeMap<String, FileBindings>, Abort> {
+pub fn load_bindings(read: &impl Read, version: &StoredRecord<PolicyVersions>) -> Result<BTreeMap<String, FileBindings>, AbortError> {
     let ((realm, client, _), mut all) = (&version.key, version.row.bindings.clone());
-    for (name, written) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
-        let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
-        let file = file.ok_or_else(|| Abort::corrupt("file of a policy set"))?;
+    for (name, written_in) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
+        let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written_in))?;
+        let file = file.ok_or_else(|| AbortError::corrupt("file of a policy set"))?;
         all.insert(name.clone(), FileBindings::unbound(name, &file.row.text));
     }
     Ok(all)
@@ -100,9 +100,9 @@ impl FileBindings {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn bind(&mut self, view: &View<'_>, realm: &RealmId) -> Result<(), Abort> {
+    pub fn bind(&mut self, view: &View<'_>, realm: &RealmId) -> Result<(), AbortError> {
         for (name, id) in self.groups.iter_mut().filter(|(_, id)| id.is_empty()) {
-            id.extend(exact_group(view, realm, name)?.iter().flat_map(|group| group.0));
+            id.extend(find_exact_group(view, realm, name)?.iter().flat_map(|group| group.0));
         }
         Ok(())
     }
@@ -111,7 +111,7 @@ impl FileBindings {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn render(&self, view: &View<'_>, realm: &RealmId, file: &str, text: String) -> Result<String, Abort> {
+    pub fn render(&self, view: &View<'_>, realm: &RealmId, file: &str, text: String) -> Result<String, AbortError> {
         let mut renamed = BTreeMap::new();
         for (name, id) in self.groups.keys().filter_map(|name| Some((name, self.group(name)?))) {
             let current = group::full_name(view, realm, id)?.unwrap_or_else(|| format!("/deleted/{name}"));

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 /// The extension of Cedar policy files.
-pub const POLICIES: &str = ".cedar";
-const JSON: &str = ".json";
+pub const POLICY_EXTENSION: &str = ".cedar";
+const JSON_EXTENSION: &str = ".json";
 
 /// An entity in a file, such as `Group::"cms"`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct EntityLiteral<'a> {
 }
 
 /// Splits text into identifiers, quoted strings and single characters, without comments and whitespace.
-fn tokens(text: &str) -> impl Iterator<Item = (usize, &str)> {
+fn tokenize(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let mut rest = text;
     std::iter::from_fn(move || {
         rest = rest.trim_start();
@@ -72,7 +72,7 @@ fn unescape(token: &str) -> Option<String> {
 pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> {
     let (mut previous, mut is_in_list, mut literals) = ([""; 3], false, Vec::new());
     let (mut depth, mut case_field) = (0_usize, "");
-    for (start, token) in tokens(text) {
+    for (start, token) in tokenize(text) {
         match token {
             "{" => depth += 1,
             "}" => depth = depth.saturating_sub(1),
@@ -83,13 +83,13 @@ pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> 
             (case_field, previous),
             ("\"subject\"" | "\"users\"", ["\"groups\"", ":", "["]) | (_, ["Group", "enum", "["])
         );
-        is_in_list = (is_in_list || starts_list) && token != "]" && !file.ends_with(POLICIES);
+        is_in_list = (is_in_list || starts_list) && token != "]" && !file.ends_with(POLICY_EXTENSION);
         let kind = match previous {
             [kind, ":", ":"] => Some(kind),
             _ => is_in_list.then_some("Group"),
         };
         if let Some(kind) = kind
-            && let Some(id) = if file.ends_with(JSON) { serde_json::from_str(token).ok() } else { unescape(token) }
+            && let Some(id) = if file.ends_with(JSON_EXTENSION) { serde_json::from_str(token).ok() } else { unescape(token) }
         {
             literals.push(EntityLiteral { kind, id, span: start..start + token.len() });
         }

@@ -4,10 +4,10 @@ mod bindings;
 mod literals;
 mod record;
 
-pub use bindings::{BINDINGS_SINCE, bindings, exact_group, guard_against_group_changes};
-pub(crate) use bindings::{GroupNamesChanged, current_versions};
-pub use literals::{EntityLiteral, POLICIES, entity_literals};
-pub(crate) use record::forget;
+pub use bindings::{BINDINGS_SINCE, load_bindings, find_exact_group, guard_against_group_changes};
+pub(crate) use bindings::{GroupNameMarker, current_versions};
+pub use literals::{EntityLiteral, POLICY_EXTENSION, entity_literals};
+pub(crate) use record::delete_policy_set;
 pub use record::{
     FileBindings, KEPT_VERSIONS, PolicyFile, PolicyFiles, PolicySet, PolicySets, PolicyVersion, PolicyVersions,
 };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Level, Read as _, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, Table, TableId, Tx};
 
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
@@ -29,7 +29,7 @@ impl Table for PolicySets {
     type Sets = ();
     const ID: TableId = tables::POLICY_SETS;
     const NAME: &'static str = "policy sets";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// A version of a policy set.
@@ -74,7 +74,7 @@ impl Table for PolicyVersions {
     type Sets = ();
     const ID: TableId = tables::POLICY_VERSIONS;
     const NAME: &'static str = "versions of policy sets";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// A file of policies, a schema, or test cases.
@@ -96,11 +96,11 @@ impl Table for PolicyFiles {
     type Sets = ();
     const ID: TableId = tables::POLICY_FILES;
     const NAME: &'static str = "files of policy sets";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// Removes a client's policy set with all its versions. Returns whether it had one.
-pub(crate) fn forget(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<bool, Abort> {
+pub(crate) fn delete_policy_set(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<bool, AbortError> {
     if tx.level() < PolicySets::SINCE {
         return Ok(false);
     }

@@ -1,24 +1,24 @@
 //! Checkpoints: signed heads of audit chains, and pruning of the old events behind them.
 
 use data_encoding::HEXLOWER;
-use raft_store_core::audit::{Head, MAX_PRUNED};
-use raft_store_core::{Abort, Chain, Read, Sealed, Timestamp, Tx, TxDecision, View};
+use raft_store_core::audit::{ChainHead, MAX_PRUNED};
+use raft_store_core::{AbortError, AuditChain, Read, SealedValue, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::record::{AuditKey, AuditKeys, Checkpoint, Checkpoints, Retentions};
-use super::remains;
+use super::redaction;
 use crate::ids::Kid;
 use crate::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
 
 /// Number of new events after which a chain's head is signed immediately.
-pub const AFTER_EVENTS: u64 = 1_000;
+pub const CHECKPOINT_AFTER_EVENTS: u64 = 1_000;
 /// Milliseconds of cluster time after which a chain's head is signed if there are new events.
-pub const AFTER_MS: u64 = 60_000;
+pub const CHECKPOINT_AFTER_MS: u64 = 60_000;
 const DAY_MS: u64 = 24 * 3_600_000;
 
 /// A maintenance action on a chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum CheckpointAction {
     /// Sign the chain's head.
     Checkpoint,
     /// Remove the chain's oldest events.
@@ -30,20 +30,20 @@ pub enum Step {
 
 /// An action that is due for a chain, with the head to sign for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Due {
+pub struct CheckpointTask {
     /// The chain to act on.
-    pub chain: Chain,
+    pub chain: AuditChain,
     /// The action to perform.
-    pub step: Step,
+    pub action: CheckpointAction,
     /// The head to sign: the chain's current head, or the head after the last event to remove.
-    pub head: Head,
+    pub head: ChainHead,
     /// The time at which the task was found to be due.
     pub at: Timestamp,
 }
 
 /// The data needed to verify a chain, and the chain's retention.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Signed {
+pub struct ChainVerificationInfo {
     /// The newest checkpoint.
     pub checkpoint: Option<String>,
     /// The verification keys, as JWKs.
@@ -56,9 +56,9 @@ pub struct Signed {
 ///
 /// # Errors
 /// When storage fails.
-pub fn signed(read: &impl Read, chain: &Chain) -> Result<Signed, Abort> {
+pub fn load_verification_info(read: &impl Read, chain: &AuditChain) -> Result<ChainVerificationInfo, AbortError> {
     let name = chain.name().to_owned();
-    Ok(Signed {
+    Ok(ChainVerificationInfo {
         checkpoint: read.get::<Checkpoints>(&name)?.map(|stored| stored.row.jws),
         keys: read.get::<AuditKeys>(&())?.map(|stored| stored.row.public_jwk).into_iter().collect(),
         keep_days: read.get::<Retentions>(&name)?.map(|stored| stored.row.keep_days),
@@ -69,28 +69,28 @@ pub fn signed(read: &impl Read, chain: &Chain) -> Result<Signed, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>, chain: &Chain) -> Result<Option<Due>, Abort> {
+pub fn next_task(view: &View<'_>, chain: &AuditChain) -> Result<Option<CheckpointTask>, AbortError> {
     let (now, name) = (view.now(), chain.name().to_owned());
-    let due = |step, head| Some(Due { chain: chain.clone(), step, head, at: now });
+    let task = |action, head| Some(CheckpointTask { chain: chain.clone(), action, head, at: now });
     let head = view.audit_head(chain.name())?;
     let last = view.get::<Checkpoints>(&name)?.map(|stored| stored.row).unwrap_or_default();
-    let news = head.count.saturating_sub(last.count);
-    if news >= AFTER_EVENTS || (news > 0 && now.0 >= last.at_ms.saturating_add(AFTER_MS)) {
-        return Ok(due(Step::Checkpoint, head));
+    let new_events = head.count.saturating_sub(last.count);
+    if new_events >= CHECKPOINT_AFTER_EVENTS || (new_events > 0 && now.0 >= last.at_ms.saturating_add(CHECKPOINT_AFTER_MS)) {
+        return Ok(task(CheckpointAction::Checkpoint, head));
     }
-    let Some(kept) = view.get::<Retentions>(&name)? else { return Ok(None) };
-    let old = now.0.saturating_sub(u64::from(kept.row.keep_days).saturating_mul(DAY_MS));
+    let Some(retention) = view.get::<Retentions>(&name)? else { return Ok(None) };
+    let cutoff = now.0.saturating_sub(u64::from(retention.row.keep_days).saturating_mul(DAY_MS));
     let from = view.audit_base(chain.name())?.head.count + 1;
     let oldest = view.audit_events(chain.name(), from, usize::try_from(MAX_PRUNED).unwrap_or(usize::MAX))?;
-    let last = oldest.iter().take_while(|event| event.stamp.0 < old).last();
-    Ok(last.and_then(|last| due(Step::Prune { from }, Head { count: last.number, digest: last.head })))
+    let last = oldest.iter().take_while(|event| event.stamp.0 < cutoff).last();
+    Ok(last.and_then(|last| task(CheckpointAction::Prune { from }, ChainHead { count: last.number, digest: last.head })))
 }
 
 /// Generates the key that signs checkpoints, for a cluster that has none.
 ///
 /// # Errors
 /// When key generation fails.
-pub fn new_key(random: &[u8; 8]) -> Result<GeneratedKey, KeyError> {
+pub fn generate_key(random: &[u8; 8]) -> Result<GeneratedKey, KeyError> {
     let kid = Kid::parse(&format!("audit-{:016x}", u64::from_be_bytes(*random))).map_err(|_| KeyError)?;
     generate(SigningAlg::Es256, kid)
 }
@@ -98,12 +98,12 @@ pub fn new_key(random: &[u8; 8]) -> Result<GeneratedKey, KeyError> {
 /// Stores the key, if there is none yet.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller should propagate.
-pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, Abort> {
+/// Only an [`AbortError`], which the caller should propagate.
+pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, AbortError> {
     if tx.get::<AuditKeys>(&())?.is_some() {
         return Ok(TxDecision::NoWrite(()));
     }
-    let Sealed(private_key) = tx.seal::<AuditKeys>(&(), &key.private_key)?;
+    let SealedValue(private_key) = tx.seal::<AuditKeys>(&(), &key.private_key)?;
     let row = AuditKey { kid: key.kid.to_string(), public_jwk: key.public_jwk.clone(), private_key };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<AuditKeys>((), row)?;
@@ -114,18 +114,18 @@ pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, 
 ///
 /// # Errors
 /// Inner: when signing fails. Outer: when storage fails, or the node is sealed.
-pub fn sign(read: &impl Read, due: &Due) -> Result<Option<Result<String, SignError>>, Abort> {
+pub fn sign_head(read: &impl Read, task: &CheckpointTask) -> Result<Option<Result<String, SignError>>, AbortError> {
     let Some(stored) = read.get::<AuditKeys>(&())? else { return Ok(None) };
-    let private = read.open::<AuditKeys>(&(), &Sealed(stored.row.private_key))?;
-    let kid = Kid::parse(&stored.row.kid).map_err(|_| Abort::corrupt("audit key"))?;
-    let signer = Signer::parse(SigningAlg::Es256, kid, &private).map_err(|_| Abort::corrupt("audit key"))?;
-    let digest = HEXLOWER.encode(&due.head.digest);
+    let private = read.open::<AuditKeys>(&(), &SealedValue(stored.row.private_key))?;
+    let kid = Kid::parse(&stored.row.kid).map_err(|_| AbortError::corrupt("audit key"))?;
+    let signer = Signer::parse(SigningAlg::Es256, kid, &private).map_err(|_| AbortError::corrupt("audit key"))?;
+    let digest = HEXLOWER.encode(&task.head.digest);
     let claims = json!({
         "purpose": "audit-checkpoint",
-        "chain": due.chain.name(),
-        "count": due.head.count,
+        "chain": task.chain.name(),
+        "count": task.head.count,
         "head": digest,
-        "at_ms": due.at.0,
+        "at_ms": task.at.0,
     });
     Ok(Some(signer.sign_jwt(claims.to_string().as_bytes())))
 }
@@ -133,24 +133,24 @@ pub fn sign(read: &impl Read, due: &Due) -> Result<Option<Result<String, SignErr
 /// Stores a signed checkpoint, or removes the events before it.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller should propagate.
-pub fn write(tx: &mut Tx<'_>, due: &Due, jws: &str) -> Result<TxDecision<()>, Abort> {
-    let name = due.chain.name().to_owned();
-    match due.step {
-        Step::Checkpoint => {
-            if tx.get::<Checkpoints>(&name)?.is_some_and(|stored| stored.row.count >= due.head.count) {
+/// Only an [`AbortError`], which the caller should propagate.
+pub fn apply_task(tx: &mut Tx<'_>, task: &CheckpointTask, jws: &str) -> Result<TxDecision<()>, AbortError> {
+    let name = task.chain.name().to_owned();
+    match task.action {
+        CheckpointAction::Checkpoint => {
+            if tx.get::<Checkpoints>(&name)?.is_some_and(|stored| stored.row.count >= task.head.count) {
                 return Ok(TxDecision::NoWrite(()));
             }
-            let row = Checkpoint { count: due.head.count, at_ms: due.at.0, jws: jws.to_owned() };
+            let row = Checkpoint { count: task.head.count, at_ms: task.at.0, jws: jws.to_owned() };
             let _ = tx.put::<Checkpoints>(name, row)?;
         }
-        Step::Prune { from } => {
+        CheckpointAction::Prune { from } => {
             // An operator may have removed the retention in the meantime.
             if tx.get::<Retentions>(&name)?.is_none() {
                 return Ok(TxDecision::NoWrite(()));
             }
-            (from..=due.head.count).try_for_each(|number| remains::remove(tx, &due.chain, number))?;
-            tx.prune_audit(&due.chain, from, due.head.count, jws.as_bytes().to_vec());
+            (from..=task.head.count).try_for_each(|number| redaction::remove(tx, &task.chain, number))?;
+            tx.prune_audit(&task.chain, from, task.head.count, jws.as_bytes().to_vec());
         }
     }
     Ok(TxDecision::Commit(()))
@@ -160,95 +160,95 @@ pub fn write(tx: &mut Tx<'_>, due: &Due, jws: &str) -> Result<TxDecision<()>, Ab
 mod tests {
     use base64::Engine;
     use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-    use raft_store_core::Event;
+    use raft_store_core::EncodedEvent;
     use raft_store_core::memory::MemoryStore;
 
-    use super::super::retain;
+    use super::super::set_retention;
     use super::*;
     use crate::Caller;
 
     const START: u64 = 1_800_000_000_000;
 
-    fn chain() -> Chain {
-        Chain::Realm("vo".to_owned())
+    fn chain() -> AuditChain {
+        AuditChain::Realm("vo".to_owned())
     }
 
-    fn say(store: &MemoryStore, times: usize) {
+    fn append_events(store: &MemoryStore, times: usize) {
         for _ in 0..times {
             store
                 .run(|tx| {
-                    tx.audit(&chain(), Event(b"{}".to_vec()));
+                    tx.audit(&chain(), EncodedEvent(b"{}".to_vec()));
                     Ok(TxDecision::Commit(()))
                 })
                 .unwrap();
         }
     }
 
-    fn look(store: &MemoryStore) -> Option<Due> {
-        store.look(|view| due(view, &chain())).unwrap()
+    fn pending_task(store: &MemoryStore) -> Option<CheckpointTask> {
+        store.with_view(|view| next_task(view, &chain())).unwrap()
     }
 
-    fn step(store: &MemoryStore) -> String {
-        let due = look(store).unwrap();
-        let jws = store.look(|view| sign(view, &due)).unwrap().unwrap().unwrap();
-        store.run(|tx| write(tx, &due, &jws)).unwrap();
+    fn run_next_task(store: &MemoryStore) -> String {
+        let task = pending_task(store).unwrap();
+        let jws = store.with_view(|view| sign_head(view, &task)).unwrap().unwrap().unwrap();
+        store.run(|tx| apply_task(tx, &task, &jws)).unwrap();
         jws
     }
 
-    fn with_key() -> std::sync::Arc<MemoryStore> {
+    fn store_with_key() -> std::sync::Arc<MemoryStore> {
         let store = MemoryStore::new(Timestamp(START), crate::tables());
-        let key = new_key(&[7; 8]).unwrap();
+        let key = generate_key(&[7; 8]).unwrap();
         store.run(|tx| store_key(tx, &key)).unwrap();
         store
     }
 
     #[test]
-    fn a_head_that_moved_is_signed_once_a_minute_or_every_thousand_events() {
-        let store = with_key();
-        assert_eq!(look(&store), None, "nothing to sign");
-        say(&store, 1);
-        let jws = step(&store);
-        let seen = store.look(|view| signed(view, &chain())).unwrap();
-        assert_eq!(seen.checkpoint.as_deref(), Some(jws.as_str()));
+    fn a_changed_head_is_signed_once_a_minute_or_every_thousand_events() {
+        let store = store_with_key();
+        assert_eq!(pending_task(&store), None, "nothing to sign");
+        append_events(&store, 1);
+        let jws = run_next_task(&store);
+        let info = store.with_view(|view| load_verification_info(view, &chain())).unwrap();
+        assert_eq!(info.checkpoint.as_deref(), Some(jws.as_str()));
         let payload = BASE64_URL_SAFE_NO_PAD.decode(jws.split('.').nth(1).unwrap()).unwrap();
         let claims: serde_json::Value = serde_json::from_slice(&payload).unwrap();
         assert_eq!((&claims["chain"], &claims["count"]), (&json!("vo"), &json!(1)));
-        assert_eq!(seen.keys.len(), 1);
+        assert_eq!(info.keys.len(), 1);
 
-        say(&store, 2);
-        assert_eq!(look(&store), None, "the minute is not over");
-        store.set_now(Timestamp(START + AFTER_MS));
-        assert_eq!(look(&store).unwrap().head.count, 3);
-        step(&store);
-        assert_eq!(look(&store), None);
-        say(&store, 1_000);
-        assert_eq!(look(&store).unwrap().head.count, 1_003);
+        append_events(&store, 2);
+        assert_eq!(pending_task(&store), None, "the minute is not over");
+        store.set_now(Timestamp(START + CHECKPOINT_AFTER_MS));
+        assert_eq!(pending_task(&store).unwrap().head.count, 3);
+        run_next_task(&store);
+        assert_eq!(pending_task(&store), None);
+        append_events(&store, 1_000);
+        assert_eq!(pending_task(&store).unwrap().head.count, 1_003);
     }
 
     #[test]
-    fn what_is_older_than_the_retention_goes_behind_a_checkpoint_in_bounded_steps() {
-        let store = with_key();
-        say(&store, 300);
+    fn events_past_the_retention_are_pruned_behind_a_checkpoint_in_bounded_steps() {
+        let store = store_with_key();
+        append_events(&store, 300);
         store.set_now(Timestamp(START + 2 * DAY_MS));
-        say(&store, 5);
-        step(&store);
-        assert_eq!(look(&store), None, "kept for ever unless told otherwise");
+        append_events(&store, 5);
+        run_next_task(&store);
+        assert_eq!(pending_task(&store), None, "kept for ever unless told otherwise");
         let realm = crate::RealmId::parse("vo").unwrap();
-        store.run(|tx| retain(tx, &chain(), Some(1), &Caller::system())).unwrap();
+        store.run(|tx| set_retention(tx, &chain(), Some(1), &Caller::system())).unwrap();
         let mut gone = Vec::new();
-        while let Some(due) = look(&store) {
-            let jws = step(&store);
-            if due.step != Step::Checkpoint {
-                gone.push(due.head.count);
-                let base = store.look(|view| view.audit_base(realm.as_str())).unwrap();
-                assert_eq!((base.head, base.checkpoint), (due.head, jws.into_bytes()));
+        while let Some(task) = pending_task(&store) {
+            let jws = run_next_task(&store);
+            if task.action != CheckpointAction::Checkpoint {
+                gone.push(task.head.count);
+                let base = store.with_view(|view| view.audit_base(realm.as_str())).unwrap();
+                assert_eq!((base.head, base.checkpoint), (task.head, jws.into_bytes()));
             }
         }
         assert_eq!(gone, [256, 300]);
         let (base, left, head) = store
-            .look(|view| Ok((view.audit_base("vo")?, view.audit_events("vo", 1, 999)?, view.audit_head("vo")?)))
+            .with_view(|view| Ok((view.audit_base("vo")?, view.audit_events("vo", 1, 999)?, view.audit_head("vo")?)))
             .unwrap();
         assert_eq!(left.len(), 6, "five, and the one that says that it was set");
-        assert_eq!(left.iter().try_fold(base.head, |head, event| event.follows(head)), Some(head));
+        assert_eq!(left.iter().try_fold(base.head, |head, event| event.verify_after(head)), Some(head));
     }
 }

@@ -5,20 +5,20 @@
 //! retention are pruned behind a checkpoint of their own.
 
 mod checkpoint;
-mod line;
+mod log_line;
 mod record;
-mod remains;
+mod redaction;
 mod retention;
 mod search;
 
-pub use checkpoint::{AFTER_EVENTS, AFTER_MS, Due, Signed, Step, due, new_key, sign, signed, store_key, write};
-pub use line::{Line, lines};
+pub use checkpoint::{CHECKPOINT_AFTER_EVENTS, CHECKPOINT_AFTER_MS, CheckpointTask, ChainVerificationInfo, CheckpointAction, next_task, generate_key, sign_head, load_verification_info, store_key, apply_task};
+pub use log_line::{AuditLogLine, build_log_lines};
 pub use record::{AuditKeys, Checkpoints, Retentions};
-pub use remains::{EventRemain, EventRemains, complete};
-pub(crate) use remains::{erase_all, replace};
-pub use retention::{MAX_KEEP_DAYS, erase, retain};
-pub(crate) use search::of_chain;
+pub use redaction::{RedactedEvent, RedactedEvents, fill_redacted_bodies};
+pub(crate) use redaction::{erase_completely, redact};
+pub use retention::{MAX_KEEP_DAYS, erase_event, set_retention};
+pub(crate) use search::search_chain;
 pub(crate) use search::revision_before;
-pub use search::{EventName, Found, MAX_LOOKED_AT, Search, UnknownEvent, in_cluster};
+pub use search::{EventName, AuditSearchPage, MAX_SCANNED, AuditFilter, UnknownEventError, search_cluster};
 
-pub use crate::event::{Actor, Said};
+pub use crate::event::{AuditActor, AuditEventBody};

@@ -4,30 +4,30 @@
 //! stored beside it.
 
 use raft_store_core::audit::StoredEvent;
-use raft_store_core::{Abort, Chain, Level, Read, Table, TableId, Tx};
+use raft_store_core::{AbortError, AuditChain, ClusterLevel, Read, Table, TableId, Tx};
 
 use crate::tables;
 
 /// Redacted bodies, by chain name and event number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct EventRemains;
+pub struct RedactedEvents;
 
 /// An event's body without the users who were erased.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct EventRemain {
+pub struct RedactedEvent {
     /// JSON, in the same format as other bodies.
     #[prost(bytes = "vec", tag = "1")]
     pub body: Vec<u8>,
 }
 
-impl Table for EventRemains {
+impl Table for RedactedEvents {
     type Key = (String, u64);
-    type Row = EventRemain;
+    type Row = RedactedEvent;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::EVENT_REMAINS;
     const NAME: &'static str = "remains of audit events";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// Fills in the redacted body of each event whose original was erased with a user. Its digest differs from
@@ -35,36 +35,36 @@ impl Table for EventRemains {
 ///
 /// # Errors
 /// When storage fails.
-pub fn complete(read: &impl Read, chain: &Chain, events: &mut [StoredEvent]) -> Result<(), Abort> {
-    if read.level() < EventRemains::SINCE {
+pub fn fill_redacted_bodies(read: &impl Read, chain: &AuditChain, events: &mut [StoredEvent]) -> Result<(), AbortError> {
+    if read.level() < RedactedEvents::SINCE {
         return Ok(());
     }
     for event in events.iter_mut().filter(|event| event.body.is_empty()) {
-        if let Some(left) = read.get::<EventRemains>(&(chain.name().to_owned(), event.number))? {
-            event.body = left.row.body;
+        if let Some(redacted) = read.get::<RedactedEvents>(&(chain.name().to_owned(), event.number))? {
+            event.body = redacted.row.body;
         }
     }
     Ok(())
 }
 
 /// Erases an event's body and stores this redacted body in its place.
-pub(crate) fn replace(tx: &mut Tx<'_>, chain: &Chain, number: u64, body: Vec<u8>) -> Result<(), Abort> {
+pub(crate) fn redact(tx: &mut Tx<'_>, chain: &AuditChain, number: u64, body: Vec<u8>) -> Result<(), AbortError> {
     tx.erase_audit(chain, number);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<EventRemains>((chain.name().to_owned(), number), EventRemain { body })?;
+    let _ = tx.put::<RedactedEvents>((chain.name().to_owned(), number), RedactedEvent { body })?;
     Ok(())
 }
 
 /// Erases an event's body and any redacted copy of it.
-pub(crate) fn erase_all(tx: &mut Tx<'_>, chain: &Chain, number: u64) -> Result<(), Abort> {
+pub(crate) fn erase_completely(tx: &mut Tx<'_>, chain: &AuditChain, number: u64) -> Result<(), AbortError> {
     tx.erase_audit(chain, number);
     remove(tx, chain, number)
 }
 
 /// Removes the redacted copy of an event that is itself being removed.
-pub(super) fn remove(tx: &mut Tx<'_>, chain: &Chain, number: u64) -> Result<(), Abort> {
-    if tx.level() >= EventRemains::SINCE {
-        tx.delete::<EventRemains>(&(chain.name().to_owned(), number))?;
+pub(super) fn remove(tx: &mut Tx<'_>, chain: &AuditChain, number: u64) -> Result<(), AbortError> {
+    if tx.level() >= RedactedEvents::SINCE {
+        tx.delete::<RedactedEvents>(&(chain.name().to_owned(), number))?;
     }
     Ok(())
 }

@@ -1,10 +1,10 @@
 //! Retention and erasure of audit events. Operators decide both, and the chain itself records their decisions.
 
-use raft_store_core::{Abort, Chain, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Read, Tx, TxDecision};
 use serde_json::json;
 
 use super::record::{Retention, Retentions};
-use super::remains;
+use super::redaction;
 use crate::access::Caller;
 use crate::event;
 
@@ -14,9 +14,9 @@ pub const MAX_KEEP_DAYS: u32 = 36_500;
 /// Sets the number of days for which a chain's events are kept; `None` keeps them forever.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller should propagate.
-pub fn retain(tx: &mut Tx<'_>, chain: &Chain, days: Option<u32>, caller: &Caller) -> Result<TxDecision<()>, Abort> {
-    caller.may_operate()?;
+/// Only an [`AbortError`], which the caller should propagate.
+pub fn set_retention(tx: &mut Tx<'_>, chain: &AuditChain, days: Option<u32>, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+    caller.require_operator()?;
     let name = chain.name().to_owned();
     let days = days.map(|days| days.clamp(1, MAX_KEEP_DAYS));
     if tx.get::<Retentions>(&name)?.map(|stored| stored.row.keep_days) == days {
@@ -34,10 +34,10 @@ pub fn retain(tx: &mut Tx<'_>, chain: &Chain, days: Option<u32>, caller: &Caller
 /// Erases the body of an event. Its position in the chain, its time and its digest remain.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller should propagate.
-pub fn erase(tx: &mut Tx<'_>, chain: &Chain, number: u64, caller: &Caller) -> Result<TxDecision<()>, Abort> {
-    caller.may_operate()?;
-    remains::erase_all(tx, chain, number)?;
+/// Only an [`AbortError`], which the caller should propagate.
+pub fn erase_event(tx: &mut Tx<'_>, chain: &AuditChain, number: u64, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+    caller.require_operator()?;
+    redaction::erase_completely(tx, chain, number)?;
     event::record(tx, chain, "audit.erase", &number.to_string(), serde_json::Value::Null, caller)?;
     Ok(TxDecision::Commit(()))
 }

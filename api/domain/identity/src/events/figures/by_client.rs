@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Level, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
 
-use super::record::KEPT_MS;
+use super::record::RETENTION_MS;
 use crate::ids::RealmId;
 use crate::tables;
 
 /// The total that all nodes counted for a client on one day.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct ClientFigure {
+pub struct ClientStatsRecord {
     /// The number of access tokens issued.
     #[prost(uint64, tag = "1")]
     pub tokens: u64,
@@ -22,41 +22,41 @@ pub struct ClientFigure {
 
 /// Token counts by realm, [day](super::day) and client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ClientFigures;
+pub struct ClientStats;
 
-impl Table for ClientFigures {
+impl Table for ClientStats {
     type Key = (RealmId, u32, String);
-    type Row = ClientFigure;
+    type Row = ClientStatsRecord;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::CLIENT_FIGURES;
+    const ID: TableId = tables::CLIENT_STATS;
     const NAME: &'static str = "tokens by client";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
-    fn expires(row: &ClientFigure) -> Option<Timestamp> {
+    fn expires(row: &ClientStatsRecord) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms))
     }
 }
 
 /// A realm, a client id, and the number of tokens issued to that client.
-pub type ClientCount = (RealmId, String, u64);
+pub type ClientTokenCount = (RealmId, String, u64);
 
-/// This node's token counts since the last [`take`](Self::take).
+/// This node's token counts since the last [`drain`](Self::drain).
 #[derive(Debug, Default)]
-pub struct ByClient(Mutex<BTreeMap<RealmId, BTreeMap<String, u64>>>);
+pub struct ClientTokenCounter(Mutex<BTreeMap<RealmId, BTreeMap<String, u64>>>);
 
-impl ByClient {
+impl ClientTokenCounter {
     /// Counts tokens of a client. Allocates only for the client's first token.
-    pub fn add(&self, realm: &RealmId, client: &str, tokens: u64) {
+    pub fn record(&self, realm: &RealmId, client: &str, tokens: u64) {
         let mut all = self.0.lock();
         match all.get_mut(realm).and_then(|clients| clients.get_mut(client)) {
-            Some(counted) => *counted += tokens,
+            Some(counts) => *counts += tokens,
             None => drop(all.entry(realm.clone()).or_default().insert(client.to_owned(), tokens)),
         }
     }
 
     /// Returns and resets the counts.
-    pub fn take(&self) -> Vec<ClientCount> {
+    pub fn drain(&self) -> Vec<ClientTokenCount> {
         let all = std::mem::take(&mut *self.0.lock());
         all.into_iter()
             .flat_map(|(realm, clients)| {
@@ -71,16 +71,16 @@ impl ByClient {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write_by_client(tx: &mut Tx<'_>, day: u32, counted: &[ClientCount]) -> Result<TxDecision<()>, Abort> {
-    if counted.is_empty() || tx.level() < ClientFigures::SINCE {
+pub fn write_client_counts(tx: &mut Tx<'_>, day: u32, counts: &[ClientTokenCount]) -> Result<TxDecision<()>, AbortError> {
+    if counts.is_empty() || tx.level() < ClientStats::SINCE {
         return Ok(TxDecision::NoWrite(()));
     }
-    for (realm, client, more) in counted {
-        let at = (realm.clone(), day, client.clone());
-        let first = ClientFigure { tokens: 0, kept_until_ms: tx.now().plus_ms(KEPT_MS).0 };
-        let old = tx.get::<ClientFigures>(&at)?.map_or(first, |stored| stored.row);
+    for (realm, client, tokens) in counts {
+        let key = (realm.clone(), day, client.clone());
+        let empty = ClientStatsRecord { tokens: 0, kept_until_ms: tx.now().plus_ms(RETENTION_MS).0 };
+        let old = tx.get::<ClientStats>(&key)?.map_or(empty, |stored| stored.row);
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<ClientFigures>(at, ClientFigure { tokens: old.tokens + more, ..old })?;
+        let _ = tx.put::<ClientStats>(key, ClientStatsRecord { tokens: old.tokens + tokens, ..old })?;
     }
     Ok(TxDecision::Commit(()))
 }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use raft_store_core::Timestamp;
 
-use super::{DAYS, day};
+use super::{WINDOW_DAYS, day_number};
 use crate::ids::RealmId;
-use crate::signin::SignedIn;
+use crate::signin::CompletedSignIn;
 
 /// The usage counts of one realm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Counted {
+pub struct UsageCounts {
     /// The number of sign-ins.
     pub sign_ins: u64,
     /// The users who signed in for the first time that day, bucketed by the days since their previous sign-in. The
@@ -19,62 +19,62 @@ pub struct Counted {
     /// longer, or ever.
     ///
     /// This yields the number of distinct users over several days without recording who they were.
-    pub people: [u64; DAYS],
+    pub users: [u64; WINDOW_DAYS],
     /// The number of access tokens issued.
     pub tokens: u64,
 }
 
-impl Counted {
-    pub(super) fn add(&mut self, other: &Self) {
+impl UsageCounts {
+    pub(super) fn merge(&mut self, other: &Self) {
         self.sign_ins += other.sign_ins;
         self.tokens += other.tokens;
-        for (of, more) in self.people.iter_mut().zip(&other.people) {
-            *of += more;
+        for (total, more) in self.users.iter_mut().zip(&other.users) {
+            *total += more;
         }
     }
 }
 
-/// This node's usage counts since the last [`take`](Self::take).
+/// This node's usage counts since the last [`drain`](Self::drain).
 #[derive(Debug, Default)]
-pub struct Figures(Mutex<BTreeMap<RealmId, Counted>>);
+pub struct UsageCounter(Mutex<BTreeMap<RealmId, UsageCounts>>);
 
-impl Figures {
-    fn note(&self, realm: &RealmId, count: impl FnOnce(&mut Counted)) {
+impl UsageCounter {
+    fn update(&self, realm: &RealmId, count: impl FnOnce(&mut UsageCounts)) {
         let mut all = self.0.lock();
         match all.get_mut(realm) {
-            Some(counted) => count(counted),
+            Some(counts) => count(counts),
             None => count(all.entry(realm.clone()).or_default()),
         }
     }
 
     /// Counts a token.
-    pub fn token(&self, realm: &RealmId) {
-        self.note(realm, |counted| counted.tokens += 1);
+    pub fn record_token(&self, realm: &RealmId) {
+        self.update(realm, |counts| counts.tokens += 1);
     }
 
     /// Counts a sign-in.
-    pub fn sign_in(&self, realm: &RealmId, signed_in: &SignedIn) {
-        let today = day(Timestamp(signed_in.session.record().created_ms));
-        let since = signed_in.before.map(|before| today.saturating_sub(day(before)));
-        let since = since.map_or(DAYS, |days| usize::try_from(days).unwrap_or(DAYS).min(DAYS));
-        self.note(realm, |counted| {
-            counted.sign_ins += 1;
+    pub fn record_login(&self, realm: &RealmId, signed_in: &CompletedSignIn) {
+        let today = day_number(Timestamp(signed_in.session.record().created_ms));
+        let since = signed_in.previous_login.map(|before| today.saturating_sub(day_number(before)));
+        let since = since.map_or(WINDOW_DAYS, |days| usize::try_from(days).unwrap_or(WINDOW_DAYS).min(WINDOW_DAYS));
+        self.update(realm, |counts| {
+            counts.sign_ins += 1;
             // A user who has already signed in today is not counted again.
-            if let Some(of) = since.checked_sub(1).and_then(|place| counted.people.get_mut(place)) {
-                *of += 1;
+            if let Some(total) = since.checked_sub(1).and_then(|index| counts.users.get_mut(index)) {
+                *total += 1;
             }
         });
     }
 
     /// Returns and resets the counts.
-    pub fn take(&self) -> Vec<(RealmId, Counted)> {
+    pub fn drain(&self) -> Vec<(RealmId, UsageCounts)> {
         std::mem::take(&mut *self.0.lock()).into_iter().collect()
     }
 
     /// Returns counts that could not be stored to the counter, so that they are retried.
-    pub fn put_back(&self, counted: &[(RealmId, Counted)]) {
-        for (realm, more) in counted {
-            self.note(realm, |counted| counted.add(more));
+    pub fn put_back(&self, counts: &[(RealmId, UsageCounts)]) {
+        for (realm, more) in counts {
+            self.update(realm, |counts| counts.merge(more));
         }
     }
 }

@@ -1,72 +1,72 @@
 //! Usage in the last two weeks, compared with the two weeks before.
 
-use raft_store_core::{Abort, Read as _, View};
+use raft_store_core::{AbortError, Read as _, View};
 
-use super::count::Counted;
-use super::record::DailyFigures;
-use super::{DAYS, day};
-use crate::access::{self, Caller, Right};
+use super::counter::UsageCounts;
+use super::record::DailyStats;
+use super::{WINDOW_DAYS, day_number};
+use crate::access::{self, Caller, Permission};
 use crate::ids::RealmId;
 
 /// Maximum number of records to read. There is one per day and node.
-const MOST: usize = 4096;
+const MAX_RECORDS: usize = 4096;
 
-/// The values of one statistic over the last [`DAYS`] days. Today is excluded because it is incomplete.
+/// The values of one statistic over the last [`WINDOW_DAYS`] days. Today is excluded because it is incomplete.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Course {
+pub struct DailySeries {
     /// The value for each day, oldest first.
     pub days: Vec<u64>,
     /// The total over all days. A user who signed in on several of them is counted once.
     pub total: u64,
     /// The total of the preceding window; `None` if the cluster has no counts for all of it.
-    pub before: Option<u64>,
+    pub previous_total: Option<u64>,
 }
 
 /// The usage of a realm. A series is `None` if the caller may not read the users or clients that it concerns.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Fortnight {
+pub struct UsageStats {
     /// Sign-ins.
-    pub sign_ins: Option<Course>,
+    pub sign_ins: Option<DailySeries>,
     /// Distinct users who signed in.
-    pub people: Option<Course>,
+    pub users: Option<DailySeries>,
     /// Access tokens issued.
-    pub tokens: Option<Course>,
+    pub tokens: Option<DailySeries>,
 }
 
 /// Loads the usage statistics of the last days, as far as the caller may see them.
 ///
 /// # Errors
 /// When storage fails, or the caller's credential is no longer valid.
-pub fn fortnight(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<Fortnight, Abort> {
-    let rights = access::which(view, realm, caller, &[Right::ReadPeople, Right::ReadClients])?;
-    let (people, clients) = (rights.first() == Some(&true), rights.get(1) == Some(&true));
-    let today = day(view.now());
-    let first = today.saturating_sub(u32::try_from(2 * DAYS).unwrap_or_default());
-    let mut days = vec![Counted::default(); 2 * DAYS];
+pub fn load_usage(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<UsageStats, AbortError> {
+    let permissions = access::check_permissions(view, realm, caller, &[Permission::ReadUsers, Permission::ReadClients])?;
+    let (can_read_users, can_read_clients) = (permissions.first() == Some(&true), permissions.get(1) == Some(&true));
+    let today = day_number(view.now());
+    let first = today.saturating_sub(u32::try_from(2 * WINDOW_DAYS).unwrap_or_default());
+    let mut days = vec![UsageCounts::default(); 2 * WINDOW_DAYS];
     let before = first.checked_sub(1).map(|day| (realm.clone(), day, u64::MAX));
-    for stored in view.scan::<DailyFigures>(realm, before.as_ref(), MOST)? {
-        let place = usize::try_from(stored.key.1 - first).unwrap_or(usize::MAX);
-        if let Some(all) = days.get_mut(place) {
-            all.add(&stored.row.counted());
+    for stored in view.scan::<DailyStats>(realm, before.as_ref(), MAX_RECORDS)? {
+        let index = usize::try_from(stored.key.1 - first).unwrap_or(usize::MAX);
+        if let Some(all) = days.get_mut(index) {
+            all.merge(&stored.row.to_counts());
         }
     }
-    let oldest = view.scan::<DailyFigures>(realm, None, 1)?;
-    let is_whole = oldest.first().is_some_and(|oldest| oldest.key.1 <= first);
-    let (former, last) = days.split_at(DAYS);
-    let course = |of_day: fn(&Counted) -> u64, of_all: fn(&[Counted]) -> u64| Course {
-        days: last.iter().map(of_day).collect(),
-        total: of_all(last),
-        before: is_whole.then(|| of_all(former)),
+    let oldest = view.scan::<DailyStats>(realm, None, 1)?;
+    let has_previous_window = oldest.first().is_some_and(|oldest| oldest.key.1 <= first);
+    let (previous, last) = days.split_at(WINDOW_DAYS);
+    let series = |daily_value: fn(&UsageCounts) -> u64, window_total: fn(&[UsageCounts]) -> u64| DailySeries {
+        days: last.iter().map(daily_value).collect(),
+        total: window_total(last),
+        previous_total: has_previous_window.then(|| window_total(previous)),
     };
-    Ok(Fortnight {
-        sign_ins: people.then(|| course(|one| one.sign_ins, |all| all.iter().map(|one| one.sign_ins).sum())),
-        people: people.then(|| course(|one| one.people.iter().sum(), different)),
-        tokens: clients.then(|| course(|one| one.tokens, |all| all.iter().map(|one| one.tokens).sum())),
+    Ok(UsageStats {
+        sign_ins: can_read_users.then(|| series(|counts| counts.sign_ins, |all| all.iter().map(|counts| counts.sign_ins).sum())),
+        users: can_read_users.then(|| series(|counts| counts.users.iter().sum(), count_distinct_users)),
+        tokens: can_read_clients.then(|| series(|counts| counts.tokens, |all| all.iter().map(|counts| counts.tokens).sum())),
     })
 }
 
 /// Counts the distinct users who signed in on these days. Each day contributes the users who had not signed in since
 /// the first day.
-fn different(days: &[Counted]) -> u64 {
-    days.iter().enumerate().map(|(place, day)| day.people.iter().skip(place).sum::<u64>()).sum()
+fn count_distinct_users(days: &[UsageCounts]) -> u64 {
+    days.iter().enumerate().map(|(index, day)| day.users.iter().skip(index).sum::<u64>()).sum()
 }

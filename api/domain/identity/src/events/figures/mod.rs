@@ -1,27 +1,27 @@
 //! Daily usage statistics of a realm: sign-ins, distinct users and tokens.
 //!
-//! Each node counts in memory ([`Figures`]) and adds the counts to its own record of the day every few minutes. Issuing
+//! Each node counts in memory ([`UsageCounter`]) and adds the counts to its own record of the day every few minutes. Issuing
 //! a token therefore writes nothing, and no node waits for another. Unwritten counts are lost when a node exits. The
 //! records hold only numbers and no personal data.
 
 mod by_client;
-mod count;
-mod fortnight;
+mod counter;
+mod usage;
 mod record;
 
-pub use by_client::{ByClient, ClientCount, ClientFigure, ClientFigures, write_by_client};
-pub use count::{Counted, Figures};
-pub use fortnight::{Course, Fortnight, fortnight};
-pub use record::{DailyFigure, DailyFigures, pause, write};
+pub use by_client::{ClientTokenCounter, ClientTokenCount, ClientStatsRecord, ClientStats, write_client_counts};
+pub use counter::{UsageCounts, UsageCounter};
+pub use usage::{DailySeries, UsageStats, load_usage};
+pub use record::{DailyStatsRecord, DailyStats, flush_delay, write_counts};
 
 use raft_store_core::Timestamp;
 
 /// Number of days in a reporting window.
-pub const DAYS: usize = 14;
+pub const WINDOW_DAYS: usize = 14;
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
 /// Returns the number of the UTC day, counted from the Unix epoch.
 #[must_use]
-pub fn day(at: Timestamp) -> u32 {
+pub fn day_number(at: Timestamp) -> u32 {
     u32::try_from(at.0 / DAY_MS).unwrap_or(u32::MAX)
 }

@@ -2,27 +2,27 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Level, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read as _, Table, TableId, Timestamp, Tx, TxDecision};
 
-use super::count::Counted;
-use super::{DAY_MS, DAYS};
+use super::counter::UsageCounts;
+use super::{DAY_MS, WINDOW_DAYS};
 use crate::ids::RealmId;
 use crate::tables;
 
 /// Retention of statistics: a year, plus the days that it is compared with.
-pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
+pub(super) const RETENTION_MS: u64 = 400 * DAY_MS;
 /// Interval at which a node writes its counts. A crash loses at most this much.
-const EVERY: Duration = Duration::from_secs(5 * 60);
+const FLUSH_INTERVAL: Duration = Duration::from_secs(5 * 60);
 
 /// One node's counts for one day.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct DailyFigure {
+pub struct DailyStatsRecord {
     /// The number of sign-ins.
     #[prost(uint64, tag = "1")]
     pub sign_ins: u64,
-    /// See [`Counted::people`].
+    /// See [`UsageCounts::users`].
     #[prost(uint64, repeated, tag = "2")]
-    pub people: Vec<u64>,
+    pub users: Vec<u64>,
     /// The number of access tokens issued.
     #[prost(uint64, tag = "3")]
     pub tokens: u64,
@@ -33,36 +33,36 @@ pub struct DailyFigure {
 
 /// Statistics by realm, [day](super::day) and node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DailyFigures;
+pub struct DailyStats;
 
-impl Table for DailyFigures {
+impl Table for DailyStats {
     type Key = (RealmId, u32, u64);
-    type Row = DailyFigure;
+    type Row = DailyStatsRecord;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::DAILY_FIGURES;
+    const ID: TableId = tables::DAILY_STATS;
     const NAME: &'static str = "daily figures";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &DailyFigure) -> Option<Timestamp> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &DailyStatsRecord) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms))
     }
 }
 
-impl DailyFigure {
+impl DailyStatsRecord {
     /// Returns the counts that the record holds.
     #[must_use]
-    pub fn counted(&self) -> Counted {
-        let mut people = [0; DAYS];
-        people.iter_mut().zip(&self.people).for_each(|(of, stored)| *of = *stored);
-        Counted { sign_ins: self.sign_ins, people, tokens: self.tokens }
+    pub fn to_counts(&self) -> UsageCounts {
+        let mut users = [0; WINDOW_DAYS];
+        users.iter_mut().zip(&self.users).for_each(|(slot, stored)| *slot = *stored);
+        UsageCounts { sign_ins: self.sign_ins, users, tokens: self.tokens }
     }
 }
 
 /// Returns the time until a node next writes its counts. Counts belong to the day on which the interval began, so an
 /// interval never crosses midnight.
 #[must_use]
-pub fn pause(now: Timestamp) -> Duration {
-    EVERY.min(Duration::from_millis(DAY_MS - now.0 % DAY_MS))
+pub fn flush_delay(now: Timestamp) -> Duration {
+    FLUSH_INTERVAL.min(Duration::from_millis(DAY_MS - now.0 % DAY_MS))
 }
 
 /// Adds a node's counts to its records of a [day](super::day). The counts are dropped while the cluster level is too
@@ -70,18 +70,18 @@ pub fn pause(now: Timestamp) -> Duration {
 ///
 /// # Errors
 /// When storage fails.
-pub fn write(tx: &mut Tx<'_>, node: u64, day: u32, counted: &[(RealmId, Counted)]) -> Result<TxDecision<()>, Abort> {
-    if counted.is_empty() || tx.level() < DailyFigures::SINCE {
+pub fn write_counts(tx: &mut Tx<'_>, node: u64, day: u32, counts: &[(RealmId, UsageCounts)]) -> Result<TxDecision<()>, AbortError> {
+    if counts.is_empty() || tx.level() < DailyStats::SINCE {
         return Ok(TxDecision::NoWrite(()));
     }
-    let kept_until_ms = tx.now().plus_ms(KEPT_MS).0;
-    for (realm, more) in counted {
-        let at = (realm.clone(), day, node);
-        let mut all = tx.get::<DailyFigures>(&at)?.map(|stored| stored.row.counted()).unwrap_or_default();
-        all.add(more);
-        let Counted { sign_ins, people, tokens } = all;
+    let kept_until_ms = tx.now().plus_ms(RETENTION_MS).0;
+    for (realm, more) in counts {
+        let key = (realm.clone(), day, node);
+        let mut total = tx.get::<DailyStats>(&key)?.map(|stored| stored.row.to_counts()).unwrap_or_default();
+        total.merge(more);
+        let UsageCounts { sign_ins, users, tokens } = total;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<DailyFigures>(at, DailyFigure { sign_ins, people: people.to_vec(), tokens, kept_until_ms })?;
+        let _ = tx.put::<DailyStats>(key, DailyStatsRecord { sign_ins, users: users.to_vec(), tokens, kept_until_ms })?;
     }
     Ok(TxDecision::Commit(()))
 }

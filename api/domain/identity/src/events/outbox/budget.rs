@@ -7,10 +7,10 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx, TxDecision, View};
 
 use super::queue::{self, IN_DOUBT_RANK, MessagesByQueue, Queue, QueueKey};
-use super::record::{Kind, MessagesByTurn, Priority, is_there};
+use super::record::{MessageKind, MessagesByDueTime, Priority, is_available};
 use super::shared_limit;
 use crate::ids::RealmId;
 use crate::tables;
@@ -39,7 +39,7 @@ impl Priority {
 ///
 /// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave the queue only when an
 /// operator decides, and after a restore there may be thousands, which must not block the jobs indefinitely.
-fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, Abort> {
+fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, AbortError> {
     let all = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
     if all >= MAX_WAITING {
         return Ok(Some(Priority::Urgent));
@@ -67,14 +67,14 @@ impl Table for QueueLimits {
     type Sets = ();
     const ID: TableId = tables::QUEUE_LIMITS;
     const NAME: &'static str = "limits of outbox queues";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
 /// Whether a queue rejects messages of this priority now.
 ///
 /// # Errors
 /// When storage fails.
-pub fn rejects(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bool, Abort> {
+pub fn is_rejecting(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bool, AbortError> {
     if priority.budget().is_none() {
         return Ok(false);
     }
@@ -89,16 +89,16 @@ pub fn rejects(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bo
 ///
 /// # Errors
 /// When storage fails.
-pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) -> Result<bool, Abort> {
-    let Some(budget) = priority.budget().filter(|_| is_there(view)) else { return Ok(true) };
+pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) -> Result<bool, AbortError> {
+    let Some(budget) = priority.budget().filter(|_| is_available(view)) else { return Ok(true) };
     let queue = Queue::emails(realm);
-    if rejects(view, &queue, priority)? {
+    if is_rejecting(view, &queue, priority)? {
         return Ok(false);
     }
     if queue::is_indexed(view)? {
         return Ok(first_rejected(view, &queue)?.is_none_or(|rejected| priority < rejected));
     }
-    Ok(view.count_index::<MessagesByTurn>(&(Kind::Mail.stored(),), budget)? < budget)
+    Ok(view.count_index::<MessagesByDueTime>(&(MessageKind::Mail.stored(),), budget)? < budget)
 }
 
 /// A queue whose stored limit no longer matches its length.
@@ -110,17 +110,17 @@ pub struct LimitChange {
     pub rejects: Option<Priority>,
 }
 
-/// Counts every queue, and returns the limits that have to be [stored](change_limit).
+/// Counts every queue, and returns the limits that have to be [stored](apply_limit_change).
 ///
 /// # Errors
 /// When storage fails.
-pub fn limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, Abort> {
+pub fn compute_limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, AbortError> {
     if !queue::is_indexed(view)? {
         return Ok(Vec::new());
     }
     let mut stored = BTreeMap::new();
-    for head in queue::heads(view)? {
-        stored.insert(Queue::of(&head.key, &head.row)?, None);
+    for head in queue::list_heads(view)? {
+        stored.insert(Queue::from_message(&head.key, &head.row)?, None);
     }
     for limit in view.scan::<QueueLimits>(&(), None, usize::MAX)? {
         stored.insert(Queue::from_key(limit.key)?, Some(Priority::from_stored(limit.row.rejects)?));
@@ -139,7 +139,7 @@ pub fn limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn change_limit(tx: &mut Tx<'_>, change: &LimitChange) -> Result<TxDecision<()>, Abort> {
+pub fn apply_limit_change(tx: &mut Tx<'_>, change: &LimitChange) -> Result<TxDecision<()>, AbortError> {
     let key = change.queue.to_key();
     match change.rejects {
         // Cannot fail with `Taken`: the table has no unique index.

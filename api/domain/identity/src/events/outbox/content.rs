@@ -3,23 +3,23 @@
 use std::fmt;
 
 use prost::Message as _;
-use raft_store_core::{Abort, Read, Sealed, Tx};
+use raft_store_core::{AbortError, Read, SealedValue, Tx};
 use url::Url;
 
-use super::put::{MAX_CONTENT_BYTES, OutboxError};
-use super::record::{Contents, Kind, MessageKey, SealedContent};
+use super::enqueue::{MAX_CONTENT_BYTES, OutboxError};
+use super::record::{MessageContents, MessageKind, MessageKey, SealedContent};
 use crate::text;
-use crate::user::fields::is_email;
+use crate::user::validation::is_email;
 
 /// Maximum length of a subject. Email clients truncate longer ones.
-const MAX_SUBJECT: usize = 200;
+const MAX_SUBJECT_CHARS: usize = 200;
 /// Maximum length of a webhook's URL.
-const MAX_URL: usize = 2_048;
+const MAX_URL_BYTES: usize = 2_048;
 
 /// An email to one recipient.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Mail {
+pub struct EmailContent {
     /// The recipient's email address.
     #[prost(string, tag = "1")]
     pub to: String,
@@ -37,7 +37,7 @@ pub struct Mail {
 /// A POST request with JSON, as the Standard Webhooks specification describes it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Webhook {
+pub struct WebhookContent {
     /// The https URL to post to.
     #[prost(string, tag = "1")]
     pub url: String,
@@ -53,7 +53,7 @@ pub struct Webhook {
 /// each attempt.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Logout {
+pub struct LogoutContent {
     /// The client's back-channel logout URL.
     #[prost(string, tag = "1")]
     pub url: String,
@@ -73,13 +73,13 @@ pub struct Logout {
 
 /// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Content {
+pub enum MessageContent {
     /// An email.
-    Mail(Mail),
+    Email(EmailContent),
     /// A webhook request.
-    Webhook(Webhook),
+    Webhook(WebhookContent),
     /// A back-channel logout, which is sent and listed as a webhook.
-    Logout(Logout),
+    Logout(LogoutContent),
 }
 
 macro_rules! hidden {
@@ -91,78 +91,78 @@ macro_rules! hidden {
         }
     )*};
 }
-hidden!(Mail Webhook Logout);
+hidden!(EmailContent WebhookContent LogoutContent);
 
 /// The form in which contents are sealed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-struct Encoded {
+struct EncodedContent {
     #[prost(message, optional, tag = "1")]
-    mail: Option<Mail>,
+    mail: Option<EmailContent>,
     #[prost(message, optional, tag = "2")]
-    webhook: Option<Webhook>,
+    webhook: Option<WebhookContent>,
     #[prost(message, optional, tag = "3")]
-    logout: Option<Logout>,
+    logout: Option<LogoutContent>,
 }
 
-impl Content {
+impl MessageContent {
     /// Returns the kind of message that carries this content.
     #[must_use]
-    pub const fn kind(&self) -> Kind {
+    pub const fn kind(&self) -> MessageKind {
         match self {
-            Self::Mail(_) => Kind::Mail,
-            Self::Webhook(_) | Self::Logout(_) => Kind::Webhook,
+            Self::Email(_) => MessageKind::Mail,
+            Self::Webhook(_) | Self::Logout(_) => MessageKind::Webhook,
         }
     }
 
     /// Validates the content and returns its recipient.
-    pub(super) fn receiver(&self) -> Result<String, OutboxError> {
-        let (length, receiver) = match self {
-            Self::Mail(mail) => {
-                if !is_email(&mail.to) {
-                    return Err(OutboxError::Address);
+    pub(super) fn validated_recipient(&self) -> Result<String, OutboxError> {
+        let (length, recipient) = match self {
+            Self::Email(email) => {
+                if !is_email(&email.to) {
+                    return Err(OutboxError::InvalidEmailAddress);
                 }
-                if text::check(&mail.subject, 1, MAX_SUBJECT).is_err() {
-                    return Err(OutboxError::Subject);
+                if text::validate(&email.subject, 1, MAX_SUBJECT_CHARS).is_err() {
+                    return Err(OutboxError::InvalidSubject);
                 }
-                (mail.text.len() + mail.html.len(), mail.to.clone())
+                (email.text.len() + email.html.len(), email.to.clone())
             }
-            Self::Webhook(webhook) => (webhook.body.len() + webhook.key.len(), server(&webhook.url)?),
-            Self::Logout(logout) => (0, server(&logout.url)?),
+            Self::Webhook(webhook) => (webhook.body.len() + webhook.key.len(), webhook_origin(&webhook.url)?),
+            Self::Logout(logout) => (0, webhook_origin(&logout.url)?),
         };
-        if length > MAX_CONTENT_BYTES { Err(OutboxError::TooLarge) } else { Ok(receiver) }
+        if length > MAX_CONTENT_BYTES { Err(OutboxError::TooLarge) } else { Ok(recipient) }
     }
 
-    pub(super) fn write(&self, tx: &mut Tx<'_>, at: &MessageKey) -> Result<(), Abort> {
+    pub(super) fn write(&self, tx: &mut Tx<'_>, key: &MessageKey) -> Result<(), AbortError> {
         let encoded = match self.clone() {
-            Self::Mail(mail) => Encoded { mail: Some(mail), ..Encoded::default() },
-            Self::Webhook(webhook) => Encoded { webhook: Some(webhook), ..Encoded::default() },
-            Self::Logout(logout) => Encoded { logout: Some(logout), ..Encoded::default() },
+            Self::Email(email) => EncodedContent { mail: Some(email), ..EncodedContent::default() },
+            Self::Webhook(webhook) => EncodedContent { webhook: Some(webhook), ..EncodedContent::default() },
+            Self::Logout(logout) => EncodedContent { logout: Some(logout), ..EncodedContent::default() },
         };
-        let Sealed(sealed) = tx.seal::<Contents>(at, &encoded.encode_to_vec())?;
+        let SealedValue(sealed) = tx.seal::<MessageContents>(key, &encoded.encode_to_vec())?;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Contents>(at.clone(), SealedContent { sealed, kept_until_ms: 0 })?;
+        let _ = tx.put::<MessageContents>(key.clone(), SealedContent { sealed, kept_until_ms: 0 })?;
         Ok(())
     }
 }
 
 /// Loads a message's content. Returns `None` if it has been deleted.
-pub(super) fn read(read: &impl Read, at: &MessageKey) -> Result<Option<Content>, Abort> {
-    let Some(stored) = read.get::<Contents>(at)? else { return Ok(None) };
-    let plain = read.open::<Contents>(at, &Sealed(stored.row.sealed))?;
-    let encoded = Encoded::decode(plain.as_slice()).map_err(|_| Abort::corrupt("content of a message"))?;
+pub(super) fn load(read: &impl Read, key: &MessageKey) -> Result<Option<MessageContent>, AbortError> {
+    let Some(stored) = read.get::<MessageContents>(key)? else { return Ok(None) };
+    let plain = read.open::<MessageContents>(key, &SealedValue(stored.row.sealed))?;
+    let encoded = EncodedContent::decode(plain.as_slice()).map_err(|_| AbortError::corrupt("content of a message"))?;
     Ok(encoded
         .mail
-        .map(Content::Mail)
-        .or(encoded.webhook.map(Content::Webhook))
-        .or(encoded.logout.map(Content::Logout)))
+        .map(MessageContent::Email)
+        .or(encoded.webhook.map(MessageContent::Webhook))
+        .or(encoded.logout.map(MessageContent::Logout)))
 }
 
 /// Validates an https URL without credentials, and returns its scheme, host and port.
-fn server(url: &str) -> Result<String, OutboxError> {
-    let parsed = Url::parse(url).map_err(|_| OutboxError::Url)?;
+fn webhook_origin(url: &str) -> Result<String, OutboxError> {
+    let parsed = Url::parse(url).map_err(|_| OutboxError::InvalidUrl)?;
     let is_bare = parsed.username().is_empty() && parsed.password().is_none() && parsed.fragment().is_none();
-    if url.len() > MAX_URL || parsed.scheme() != "https" || parsed.host().is_none() || !is_bare {
-        return Err(OutboxError::Url);
+    if url.len() > MAX_URL_BYTES || parsed.scheme() != "https" || parsed.host().is_none() || !is_bare {
+        return Err(OutboxError::InvalidUrl);
     }
     Ok(parsed.origin().ascii_serialization())
 }

@@ -1,37 +1,37 @@
 //! Operator actions on outbox messages: test, retry and discard.
 
-use raft_store_core::{Abort, Chain, Read as _, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Read as _, Tx, TxDecision};
 use serde_json::json;
 
-use super::attempt::{finish, write};
-use super::content::Content;
-use super::put::{NewMessage, OutboxError, end_ms, put};
-use super::record::{Contents, MessageByTopic, MessageKey, Outbox, Priority, SealedContent, State, StoredMessage};
+use super::attempt::{finish, write_row};
+use super::content::MessageContent;
+use super::enqueue::{NewMessage, OutboxError, deadline_ms, enqueue};
+use super::record::{MessageContents, MessageByTopic, MessageKey, Outbox, Priority, SealedContent, MessageState, StoredMessage};
 use crate::access::Caller;
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::MessageId;
-use crate::{Decided, event, refuse};
+use crate::{TxResult, event, reject};
 
 /// An error from retrying or discarding a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum DecideError {
+pub enum MessageActionError {
     /// The message does not exist, or no longer exists.
     #[error("no such message")]
-    NoSuchMessage,
+    NotFound,
     /// The message is being sent, or has reached a final state.
     #[error("that is not possible: the message is {}", .0.name())]
-    Settled(State),
+    WrongState(MessageState),
     /// The message's content is no longer valid.
     #[error("a link in this message has expired: request a new one")]
-    Ended,
+    Expired,
 }
 
-impl Refusal for DecideError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for MessageActionError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchMessage => (Class::NotFound, "no-such-message"),
-            Self::Settled(_) => (Class::Conflict, "settled"),
-            Self::Ended => (Class::Conflict, "ended"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-message"),
+            Self::WrongState(_) => (ErrorClass::Conflict, "settled"),
+            Self::Expired => (ErrorClass::Conflict, "ended"),
         }
     }
 }
@@ -40,15 +40,15 @@ impl Refusal for DecideError {
 ///
 /// # Errors
 /// Inner: see [`OutboxError`]; nothing is written then.
-pub fn test(tx: &mut Tx<'_>, content: &Content, random: [u8; 10], caller: &Caller) -> Decided<MessageId, OutboxError> {
-    caller.may_operate()?;
+pub fn enqueue_test_message(tx: &mut Tx<'_>, content: &MessageContent, random: [u8; 10], caller: &Caller) -> TxResult<MessageId, OutboxError> {
+    caller.require_operator()?;
     let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic: "", valid_until: None };
-    let id = match put(tx, None, &new, random)?.into_inner() {
+    let id = match enqueue(tx, None, &new, random)?.into_inner() {
         Ok(id) => id,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let changes = json!({ "kind": content.kind().name() });
-    event::record(tx, &Chain::Cluster, "message.test", &id.to_string(), changes, caller)?;
+    event::record(tx, &AuditChain::Cluster, "message.test", &id.to_string(), changes, caller)?;
     Ok(TxDecision::Commit(Ok(id)))
 }
 
@@ -56,59 +56,59 @@ pub fn test(tx: &mut Tx<'_>, content: &Content, random: [u8; 10], caller: &Calle
 /// twice.
 ///
 /// # Errors
-/// Inner: see [`DecideError`]; nothing is written then.
-pub fn retry(tx: &mut Tx<'_>, at: &MessageKey, caller: &Caller) -> Decided<(), DecideError> {
-    let mut stored = match open(tx, at, caller)? {
+/// Inner: see [`MessageActionError`]; nothing is written then.
+pub fn retry(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
+    let mut stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let now = tx.now();
-    let Some(content) = tx.get::<Contents>(at)? else { return refuse(DecideError::NoSuchMessage) };
+    let Some(content) = tx.get::<MessageContents>(key)? else { return reject(MessageActionError::NotFound) };
     if stored.row.valid_until_ms != 0 && stored.row.valid_until_ms <= now.0 {
-        return refuse(DecideError::Ended);
+        return reject(MessageActionError::Expired);
     }
-    let topic = (at.0.clone(), stored.row.topic.clone());
-    if !topic.1.is_empty() && tx.find::<MessageByTopic>(&topic)?.is_some_and(|newer| newer.key != *at) {
-        return refuse(DecideError::Settled(State::Replaced));
+    let topic = (key.0.clone(), stored.row.topic.clone());
+    if !topic.1.is_empty() && tx.find::<MessageByTopic>(&topic)?.is_some_and(|newer| newer.key != *key) {
+        return reject(MessageActionError::WrongState(MessageState::Replaced));
     }
-    record(tx, &stored, "message.retry", caller)?;
+    record_event(tx, &stored, "message.retry", caller)?;
     // Neither write can fail with `Taken`: no other message with this topic is waiting.
-    let _ = tx.put::<Contents>(at.clone(), SealedContent { kept_until_ms: 0, ..content.row })?;
-    stored.row.state = State::Waiting.stored().into();
+    let _ = tx.put::<MessageContents>(key.clone(), SealedContent { kept_until_ms: 0, ..content.row })?;
+    stored.row.state = MessageState::Waiting.stored().into();
     (stored.row.next_ms, stored.row.since_ms, stored.row.kept_until_ms) = (now.0, now.0, 0);
-    stored.row.ends_ms = end_ms(now, stored.row.valid_until_ms);
+    stored.row.ends_ms = deadline_ms(now, stored.row.valid_until_ms);
     // The backoff starts again.
     (stored.row.attempts, stored.row.put_off) = (0, 0);
-    write(tx, at, stored.row)?;
+    write_row(tx, key, stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Drops a message: it will not be sent, and its content is deleted.
 ///
 /// # Errors
-/// Inner: see [`DecideError`]; nothing is written then.
-pub fn discard(tx: &mut Tx<'_>, at: &MessageKey, caller: &Caller) -> Decided<(), DecideError> {
-    let stored = match open(tx, at, caller)? {
+/// Inner: see [`MessageActionError`]; nothing is written then.
+pub fn discard(tx: &mut Tx<'_>, key: &MessageKey, caller: &Caller) -> TxResult<(), MessageActionError> {
+    let stored = match load_actionable(tx, key, caller)? {
         Ok(stored) => stored,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    record(tx, &stored, "message.drop", caller)?;
-    finish(tx, stored, State::Dropped, None)?;
+    record_event(tx, &stored, "message.drop", caller)?;
+    finish(tx, stored, MessageState::Dropped, None)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Loads a message that an operator can retry or discard.
-fn open(tx: &Tx<'_>, at: &MessageKey, caller: &Caller) -> Result<Result<StoredMessage, DecideError>, Abort> {
-    caller.may_operate()?;
-    let Some(stored) = tx.get::<Outbox>(at)? else { return Ok(Err(DecideError::NoSuchMessage)) };
+fn load_actionable(tx: &Tx<'_>, key: &MessageKey, caller: &Caller) -> Result<Result<StoredMessage, MessageActionError>, AbortError> {
+    caller.require_operator()?;
+    let Some(stored) = tx.get::<Outbox>(key)? else { return Ok(Err(MessageActionError::NotFound)) };
     let state = stored.row.state()?;
-    let is_open = matches!(state, State::Waiting | State::InDoubt | State::Failed);
-    Ok(if is_open { Ok(stored) } else { Err(DecideError::Settled(state)) })
+    let is_actionable = matches!(state, MessageState::Waiting | MessageState::InDoubt | MessageState::Failed);
+    Ok(if is_actionable { Ok(stored) } else { Err(MessageActionError::WrongState(state)) })
 }
 
-fn record(tx: &mut Tx<'_>, stored: &StoredMessage, what: &str, caller: &Caller) -> Result<(), Abort> {
-    let chain = if stored.key.0.is_empty() { Chain::Cluster } else { Chain::Realm(stored.key.0.clone()) };
+fn record_event(tx: &mut Tx<'_>, stored: &StoredMessage, action: &str, caller: &Caller) -> Result<(), AbortError> {
+    let chain = if stored.key.0.is_empty() { AuditChain::Cluster } else { AuditChain::Realm(stored.key.0.clone()) };
     let row = &stored.row;
     let changes = json!({ "kind": row.kind()?.name(), "about": row.about, "was": row.state()?.name() });
-    event::record(tx, &chain, what, &stored.key.1.to_string(), changes, caller)
+    event::record(tx, &chain, action, &stored.key.1.to_string(), changes, caller)
 }

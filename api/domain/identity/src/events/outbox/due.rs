@@ -2,40 +2,40 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, View};
+use raft_store_core::{AbortError, Read, View};
 
-use super::attempt::{Sender, is_interrupted};
+use super::attempt::{SenderProcess, is_interrupted};
 use super::queue::{self, MessagesByQueue, Queue};
 use super::record::{
-    Kind, MessageKey, MessagesByTurn, State, StoredMessage, UnsettledByState, UnsettledMessages, WaitingMessages,
-    is_there,
+    MessageKind, MessageKey, MessagesByDueTime, MessageState, StoredMessage, UnsettledByState, UnsettledMessages, WaitingMessages,
+    is_available,
 };
 use crate::ids::MessageId;
 
 /// Number of messages read at once per queue and priority. It exceeds the number that may be sent to one destination
 /// concurrently.
-const PAGE: usize = 16;
+const PAGE_SIZE: usize = 16;
 /// Maximum number of interrupted attempts that are settled together.
-const STEP: usize = 64;
+const MAX_INTERRUPTED: usize = 64;
 /// Time after which an email that no SMTP server has seen is considered stuck.
-const PATIENCE_MS: u64 = 5 * 60_000;
+const STUCK_AFTER_MS: u64 = 5 * 60_000;
 /// Time after which an email that the SMTP server deferred is considered stuck. Some servers defer every first attempt.
-const PATIENCE_PUT_OFF_MS: u64 = 3_600_000;
+const DEFERRED_STUCK_AFTER_MS: u64 = 3_600_000;
 
 /// The messages whose next attempt is due.
 #[derive(Clone, Debug, Default)]
-pub struct Turns {
+pub struct DueMessages {
     /// The messages to send: the first few of each queue and priority, in the order in which they became due.
     pub due: Vec<StoredMessage>,
     /// The messages past their deadline, to be [marked as failed](super::give_up).
-    pub over: Vec<MessageKey>,
+    pub expired: Vec<MessageKey>,
 }
 
-impl Turns {
-    fn add(&mut self, page: Vec<StoredMessage>, now: u64) {
+impl DueMessages {
+    fn add_page(&mut self, page: Vec<StoredMessage>, now: u64) {
         for stored in page.into_iter().filter(|stored| stored.row.next_ms <= now) {
             if stored.row.ends_ms <= now {
-                self.over.push(stored.key);
+                self.expired.push(stored.key);
             } else {
                 self.due.push(stored);
             }
@@ -47,39 +47,39 @@ impl Turns {
 ///
 /// # Errors
 /// When storage fails.
-pub fn turns(view: &View<'_>) -> Result<Turns, Abort> {
+pub fn list_due(view: &View<'_>) -> Result<DueMessages, AbortError> {
     if !queue::is_indexed(view)? {
-        return turns_by_destination(view);
+        return list_due_by_destination(view);
     }
-    let (mut turns, now) = (Turns::default(), view.now().0);
-    for head in queue::heads(view)? {
-        if head.row.is(State::Waiting) && head.row.next_ms <= now {
-            let prefix = (Queue::of(&head.key, &head.row)?.to_key(), head.row.priority().stored());
-            turns.add(view.page_index::<MessagesByQueue>(&prefix, None, PAGE)?, now);
+    let (mut messages, now) = (DueMessages::default(), view.now().0);
+    for head in queue::list_heads(view)? {
+        if head.row.has_state(MessageState::Waiting) && head.row.next_ms <= now {
+            let prefix = (Queue::from_message(&head.key, &head.row)?.to_key(), head.row.priority().stored());
+            messages.add_page(view.page_index::<MessagesByQueue>(&prefix, None, PAGE_SIZE)?, now);
         }
     }
-    Ok(turns)
+    Ok(messages)
 }
 
 /// Lists the due messages while the queue index is unavailable. All realms and priorities then share one order per
 /// destination.
-fn turns_by_destination(view: &View<'_>) -> Result<Turns, Abort> {
-    let mut turns = Turns::default();
-    if !is_there(view) {
-        return Ok(turns);
+fn list_due_by_destination(view: &View<'_>) -> Result<DueMessages, AbortError> {
+    let mut messages = DueMessages::default();
+    if !is_available(view) {
+        return Ok(messages);
     }
     let now = view.now().0;
     // Skipping past the last message for a destination yields the first one for the next.
-    let mut behind: Option<(u8, String, u64)> = None;
+    let mut cursor: Option<(u8, String, u64)> = None;
     let last = (String::new(), MessageId([0xff; 16]));
     loop {
-        let after = behind.as_ref().map(|key| (key, &last));
-        let Some(first) = view.page_index::<MessagesByTurn>(&(), after, 1)?.pop() else { return Ok(turns) };
+        let after = cursor.as_ref().map(|key| (key, &last));
+        let Some(first) = view.page_index::<MessagesByDueTime>(&(), after, 1)?.pop() else { return Ok(messages) };
         let lane = (first.row.kind()?.stored(), first.row.host().to_owned());
         if first.row.next_ms <= now {
-            turns.add(view.page_index::<MessagesByTurn>(&lane, None, PAGE)?, now);
+            messages.add_page(view.page_index::<MessagesByDueTime>(&lane, None, PAGE_SIZE)?, now);
         }
-        behind = Some((lane.0, lane.1, u64::MAX));
+        cursor = Some((lane.0, lane.1, u64::MAX));
     }
 }
 
@@ -88,13 +88,13 @@ fn turns_by_destination(view: &View<'_>) -> Result<Turns, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn interrupted(view: &View<'_>, own: &Sender) -> Result<Vec<MessageKey>, Abort> {
-    if !is_there(view) {
+pub fn list_interrupted(view: &View<'_>, current: &SenderProcess) -> Result<Vec<MessageKey>, AbortError> {
+    if !is_available(view) {
         return Ok(Vec::new());
     }
     let mut found = Vec::new();
-    for stored in view.scan_index::<UnsettledByState>(&(State::UnderWay.stored(),))? {
-        if found.len() < STEP && is_interrupted(&stored.row, own, view.now())? {
+    for stored in view.scan_index::<UnsettledByState>(&(MessageState::UnderWay.stored(),))? {
+        if found.len() < MAX_INTERRUPTED && is_interrupted(&stored.row, current, view.now())? {
             found.push(stored.key);
         }
     }
@@ -103,7 +103,7 @@ pub fn interrupted(view: &View<'_>, own: &Sender) -> Result<Vec<MessageKey>, Abo
 
 /// The number of pending messages of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct InOutbox {
+pub struct OutboxCounts {
     /// Messages waiting to be sent.
     pub waiting: usize,
     /// Messages waiting for an operator's decision.
@@ -114,16 +114,16 @@ pub struct InOutbox {
 ///
 /// # Errors
 /// When storage fails.
-pub fn count(view: &View<'_>) -> Result<BTreeMap<Kind, InOutbox>, Abort> {
-    let count = |kind: &Kind| -> Result<(Kind, InOutbox), Abort> {
-        if !is_there(view) {
-            return Ok((*kind, InOutbox::default()));
+pub fn count_by_kind(view: &View<'_>) -> Result<BTreeMap<MessageKind, OutboxCounts>, AbortError> {
+    let count = |kind: &MessageKind| -> Result<(MessageKind, OutboxCounts), AbortError> {
+        if !is_available(view) {
+            return Ok((*kind, OutboxCounts::default()));
         }
         let waiting = view.count_bound::<WaitingMessages>(&(kind.stored(),))?;
-        let in_doubt = view.count_bound::<UnsettledMessages>(&(State::InDoubt.stored(), kind.stored()))?;
-        Ok((*kind, InOutbox { waiting, in_doubt }))
+        let in_doubt = view.count_bound::<UnsettledMessages>(&(MessageState::InDoubt.stored(), kind.stored()))?;
+        Ok((*kind, OutboxCounts { waiting, in_doubt }))
     };
-    Kind::ALL.iter().map(count).collect()
+    MessageKind::ALL.iter().map(count).collect()
 }
 
 /// Whether email delivery is stuck and needs attention: the emails at the head of the queue have waited longer than an
@@ -131,14 +131,14 @@ pub fn count(view: &View<'_>) -> Result<BTreeMap<Kind, InOutbox>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_mail_stuck(view: &View<'_>) -> Result<bool, Abort> {
-    if !is_there(view) {
+pub fn is_email_stuck(view: &View<'_>) -> Result<bool, AbortError> {
+    if !is_available(view) {
         return Ok(false);
     }
     let now = view.now().0;
-    let first = view.page_index::<MessagesByTurn>(&(Kind::Mail.stored(),), None, PAGE)?;
+    let first = view.page_index::<MessagesByDueTime>(&(MessageKind::Mail.stored(),), None, PAGE_SIZE)?;
     Ok(first.iter().any(|stored| {
-        let patience = if stored.row.put_off == 0 { PATIENCE_MS } else { PATIENCE_PUT_OFF_MS };
-        stored.row.created_ms.saturating_add(patience) <= now
+        let threshold_ms = if stored.row.put_off == 0 { STUCK_AFTER_MS } else { DEFERRED_STUCK_AFTER_MS };
+        stored.row.created_ms.saturating_add(threshold_ms) <= now
     }))
 }

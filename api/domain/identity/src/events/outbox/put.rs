@@ -3,13 +3,13 @@
 use raft_store_core::{Read as _, Table as _, Timestamp, Tx, TxDecision};
 
 use super::attempt::finish;
-use super::budget::{QueueLimits, rejects};
-use super::content::Content;
+use super::budget::{QueueLimits, is_rejecting};
+use super::content::MessageContent;
 use super::queue::Queue;
-use super::record::{LIFE, Message, MessageByTopic, MessageKey, Outbox, Priority, State};
-use crate::domain_error::{Class, Refusal};
+use super::record::{RETRY_PERIOD, OutboxMessage, MessageByTopic, MessageKey, Outbox, Priority, MessageState};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{MessageId, RealmId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Maximum size of a message's content. A transaction has room for a few such messages besides the change that causes
 /// them.
@@ -21,7 +21,7 @@ pub struct NewMessage<'a> {
     /// The message's purpose, as a machine-readable word such as `test`. Operators see it, so it must hold no secret.
     pub about: &'a str,
     /// The content to send.
-    pub content: &'a Content,
+    pub content: &'a MessageContent,
     /// The priority within the queue.
     pub priority: Priority,
     /// If not empty, the message replaces a waiting one with the same realm and topic, as a newer reminder does.
@@ -41,24 +41,24 @@ pub enum OutboxError {
     TooLarge,
     /// The recipient is not a valid email address.
     #[error("to must be an email address, such as ann@example.org")]
-    Address,
+    InvalidEmailAddress,
     /// The URL is not valid for a webhook.
     #[error("to must be an https URL without a user name or password, such as https://hooks.example.org/woad")]
-    Url,
+    InvalidUrl,
     /// The subject is empty, too long, or not a single line.
     #[error("a subject must be one line of 1 to 200 characters")]
-    Subject,
+    InvalidSubject,
     /// Some nodes may still run a release that cannot send email.
     #[error("emails can be sent once the cluster's upgrade is finalised")]
-    NotYet,
+    UpgradeNotFinalised,
 }
 
-impl Refusal for OutboxError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for OutboxError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Full => (Class::Conflict, "outbox-full"),
-            Self::NotYet => (Class::Conflict, "not-yet"),
-            Self::TooLarge | Self::Address | Self::Url | Self::Subject => (Class::Invalid, "invalid-message"),
+            Self::Full => (ErrorClass::Conflict, "outbox-full"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "not-yet"),
+            Self::TooLarge | Self::InvalidEmailAddress | Self::InvalidUrl | Self::InvalidSubject => (ErrorClass::Invalid, "invalid-message"),
         }
     }
 }
@@ -68,49 +68,49 @@ impl Refusal for OutboxError {
 ///
 /// # Errors
 /// Inner: see [`OutboxError`]; nothing is written then.
-pub fn put(
+pub fn enqueue(
     tx: &mut Tx<'_>,
     realm: Option<&RealmId>,
     new: &NewMessage<'_>,
     random: [u8; 10],
-) -> Decided<MessageId, OutboxError> {
-    let to = match new.content.receiver() {
+) -> TxResult<MessageId, OutboxError> {
+    let to = match new.content.validated_recipient() {
         Ok(to) => to,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let now = tx.now();
     let valid_until_ms = new.valid_until.map_or(0, |until| until.0);
-    let row = Message {
+    let row = OutboxMessage {
         kind: new.content.kind().stored().into(),
-        state: State::Waiting.stored().into(),
+        state: MessageState::Waiting.stored().into(),
         to,
         about: new.about.to_owned(),
         created_ms: now.0,
         next_ms: now.0,
-        ends_ms: end_ms(now, valid_until_ms),
+        ends_ms: deadline_ms(now, valid_until_ms),
         valid_until_ms,
         since_ms: now.0,
         topic: new.topic.to_owned(),
         priority: if tx.level() < QueueLimits::SINCE { 0 } else { new.priority.stored().into() },
-        ..Message::default()
+        ..OutboxMessage::default()
     };
-    let at: MessageKey = (realm.map_or_else(String::new, RealmId::to_string), MessageId::at(now, random));
-    if rejects(tx, &Queue::of(&at, &row)?, new.priority)? {
-        return refuse(OutboxError::Full);
+    let key: MessageKey = (realm.map_or_else(String::new, RealmId::to_string), MessageId::from_timestamp(now, random));
+    if is_rejecting(tx, &Queue::from_message(&key, &row)?, new.priority)? {
+        return reject(OutboxError::Full);
     }
     if !new.topic.is_empty()
-        && let Some(older) = tx.find::<MessageByTopic>(&(at.0.clone(), new.topic.to_owned()))?
+        && let Some(older) = tx.find::<MessageByTopic>(&(key.0.clone(), new.topic.to_owned()))?
     {
-        finish(tx, older, State::Replaced, None)?;
+        finish(tx, older, MessageState::Replaced, None)?;
     }
-    new.content.write(tx, &at)?;
+    new.content.write(tx, &key)?;
     // Cannot fail with `Taken`: the older message with this topic is no longer waiting.
-    let _ = tx.put::<Outbox>(at.clone(), row)?;
-    Ok(TxDecision::Commit(Ok(at.1)))
+    let _ = tx.put::<Outbox>(key.clone(), row)?;
+    Ok(TxDecision::Commit(Ok(key.1)))
 }
 
 /// Returns the delivery deadline for a message that is queued now.
-pub(super) fn end_ms(now: Timestamp, valid_until_ms: u64) -> u64 {
-    let life = now.plus_ms(u64::try_from(LIFE.as_millis()).unwrap_or(u64::MAX)).0;
-    if valid_until_ms == 0 { life } else { life.min(valid_until_ms) }
+pub(super) fn deadline_ms(now: Timestamp, valid_until_ms: u64) -> u64 {
+    let latest = now.plus_ms(u64::try_from(RETRY_PERIOD.as_millis()).unwrap_or(u64::MAX)).0;
+    if valid_until_ms == 0 { latest } else { latest.min(valid_until_ms) }
 }

@@ -1,10 +1,10 @@
 //! Queues: the messages of one realm for one destination. A backlog in one queue takes neither space nor delivery
 //! attempts from another.
 
-use raft_store_core::fill::{self, Fillable};
-use raft_store_core::{Abort, Index, IndexId, Level, Read as _, View};
+use raft_store_core::backfill::{self, IndexBackfill};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, View};
 
-use super::record::{Kind, Message, MessageKey, Outbox, State, StoredMessage};
+use super::record::{MessageKind, OutboxMessage, MessageKey, Outbox, MessageState, StoredMessage};
 use crate::ids::{MessageId, RealmId};
 use crate::tables;
 
@@ -14,7 +14,7 @@ pub struct Queue {
     /// The realm's id; empty for the cluster's own messages.
     pub realm: String,
     /// Emails or webhooks.
-    pub kind: Kind,
+    pub kind: MessageKind,
     /// The origin of a webhook's URL; empty for emails, which all go to one server.
     pub destination: String,
 }
@@ -26,14 +26,14 @@ impl Queue {
     /// Returns the queue of a realm's emails.
     #[must_use]
     pub fn emails(realm: &RealmId) -> Self {
-        Self { realm: realm.to_string(), kind: Kind::Mail, destination: String::new() }
+        Self { realm: realm.to_string(), kind: MessageKind::Mail, destination: String::new() }
     }
 
     /// Returns the queue that a message belongs to.
     ///
     /// # Errors
     /// When the message is of a kind that this version does not know.
-    pub fn of((realm, _): &MessageKey, row: &Message) -> Result<Self, Abort> {
+    pub fn from_message((realm, _): &MessageKey, row: &OutboxMessage) -> Result<Self, AbortError> {
         Ok(Self { realm: realm.clone(), kind: row.kind()?, destination: row.host().to_owned() })
     }
 
@@ -41,8 +41,8 @@ impl Queue {
         (self.realm.clone(), self.kind.stored(), self.destination.clone())
     }
 
-    pub(super) fn from_key((realm, kind, destination): QueueKey) -> Result<Self, Abort> {
-        Ok(Self { realm, kind: Kind::from_stored(kind.into())?, destination })
+    pub(super) fn from_key((realm, kind, destination): QueueKey) -> Result<Self, AbortError> {
+        Ok(Self { realm, kind: MessageKind::from_stored(kind.into())?, destination })
     }
 }
 
@@ -54,37 +54,37 @@ pub(super) const IN_DOUBT_RANK: u8 = u8::MAX;
 pub struct MessagesByQueue;
 
 impl Index for MessagesByQueue {
-    type Of = Outbox;
+    type Table = Outbox;
     type Key = (QueueKey, u8, u64);
     const ID: IndexId = tables::MESSAGES_BY_QUEUE;
     const NAME: &'static str = "messages by queue";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::RELEASE_0_4;
-    fn keys((realm, _): &MessageKey, row: &Message) -> Vec<Self::Key> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
+    fn keys((realm, _): &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
         let key = |rank| ((realm.clone(), row.kind_byte(), row.host().to_owned()), rank, row.next_ms);
         rank(row).map(key).into_iter().collect()
     }
 }
 
-fn rank(row: &Message) -> Option<u8> {
-    if row.is(State::Waiting) { Some(row.priority().stored()) } else { row.is(State::InDoubt).then_some(IN_DOUBT_RANK) }
+fn rank(row: &OutboxMessage) -> Option<u8> {
+    if row.has_state(MessageState::Waiting) { Some(row.priority().stored()) } else { row.has_state(MessageState::InDoubt).then_some(IN_DOUBT_RANK) }
 }
 
 /// Whether [`MessagesByQueue`] can be read. After an upgrade from 0.3, that requires the upgrade to be finalised and
 /// the index to be filled.
-pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, Abort> {
-    Ok(view.level() >= MessagesByQueue::SINCE && fill::is_filled(view, &Fillable::of::<MessagesByQueue>())?)
+pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, AbortError> {
+    Ok(view.level() >= MessagesByQueue::SINCE && backfill::is_complete(view, &IndexBackfill::for_index::<MessagesByQueue>())?)
 }
 
 /// Returns the first message of each rank of each queue. Reads one message for each, however many are waiting behind
 /// it.
-pub(super) fn heads(view: &View<'_>) -> Result<Vec<StoredMessage>, Abort> {
+pub(super) fn list_heads(view: &View<'_>) -> Result<Vec<StoredMessage>, AbortError> {
     let last_id = (String::new(), MessageId([0xff; 16]));
-    let (mut heads, mut behind) = (Vec::new(), None);
-    while let Some(head) = view.page_index::<MessagesByQueue>(&(), behind.as_ref().map(|key| (key, &last_id)), 1)?.pop()
+    let (mut heads, mut cursor) = (Vec::new(), None);
+    while let Some(head) = view.page_index::<MessagesByQueue>(&(), cursor.as_ref().map(|key| (key, &last_id)), 1)?.pop()
     {
-        let rank = rank(&head.row).ok_or_else(|| Abort::corrupt(MessagesByQueue::NAME))?;
-        behind = Some((Queue::of(&head.key, &head.row)?.to_key(), rank, u64::MAX));
+        let rank = rank(&head.row).ok_or_else(|| AbortError::corrupt(MessagesByQueue::NAME))?;
+        cursor = Some((Queue::from_message(&head.key, &head.row)?.to_key(), rank, u64::MAX));
         heads.push(head);
     }
     Ok(heads)

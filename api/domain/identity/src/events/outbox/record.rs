@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{
-    Abort, Index, IndexId, Level, Read, Set, SetId, Stored, Table, TableId, Through, Timestamp, Unique,
+    AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Timestamp, UniqueIndex,
 };
 
 use super::queue::MessagesByQueue;
@@ -11,9 +11,9 @@ use crate::ids::MessageId;
 use crate::tables;
 
 /// Period during which delivery is retried, so that no email is lost if the SMTP server is down over a long weekend.
-pub const LIFE: Duration = Duration::from_secs(4 * 86_400);
+pub const RETRY_PERIOD: Duration = Duration::from_secs(4 * 86_400);
 /// Period for which a message is still listed after it reaches a final state.
-pub const KEPT: Duration = Duration::from_secs(7 * 86_400);
+pub const RETENTION: Duration = Duration::from_secs(7 * 86_400);
 
 /// Declares an enumeration whose values are stored as numbers, and named in APIs.
 macro_rules! stored {
@@ -48,9 +48,9 @@ macro_rules! stored {
                 }
             }
 
-            pub(super) fn from_stored(number: u32) -> Result<Self, Abort> {
+            pub(super) fn from_stored(number: u32) -> Result<Self, AbortError> {
                 let found = Self::ALL.iter().copied().find(|value| u32::from(value.stored()) == number);
-                found.ok_or_else(|| Abort::corrupt($what))
+                found.ok_or_else(|| AbortError::corrupt($what))
             }
         }
     };
@@ -58,7 +58,7 @@ macro_rules! stored {
 
 stored! {
     /// The delivery channel of a message.
-    Kind "kind of a message" {
+    MessageKind "kind of a message" {
         /// An email.
         Mail 1 "mail",
         /// A POST request to a server.
@@ -68,7 +68,7 @@ stored! {
 
 stored! {
     /// The delivery state of a message.
-    State "state of a message" {
+    MessageState "state of a message" {
         /// Waiting to be sent, now or later.
         Waiting 1 "waiting",
         /// Being sent.
@@ -103,9 +103,9 @@ stored! {
     }
 }
 
-impl Kind {
+impl MessageKind {
     /// Time after the start of an attempt at which its process is presumed dead. It is longer than an attempt may take.
-    pub(super) const fn patience_ms(self) -> u64 {
+    pub(super) const fn attempt_timeout_ms(self) -> u64 {
         match self {
             Self::Mail => 180_000,
             Self::Webhook => 30_000,
@@ -115,11 +115,11 @@ impl Kind {
 
 /// An outbox message, without its content.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Message {
-    /// A [`Kind`].
+pub struct OutboxMessage {
+    /// A [`MessageKind`].
     #[prost(uint32, tag = "1")]
     pub kind: u32,
-    /// A [`State`].
+    /// A [`MessageState`].
     #[prost(uint32, tag = "2")]
     pub state: u32,
     /// The recipient's email address, or a webhook's origin. The path is omitted because it may hold a secret.
@@ -166,26 +166,26 @@ pub struct Message {
     /// hours of delay.
     #[prost(uint32, tag = "16")]
     pub put_off: u32,
-    /// A [`Priority`]; zero if it was written below [`Level::RELEASE_0_4`].
+    /// A [`Priority`]; zero if it was written below [`ClusterLevel::RELEASE_0_4`].
     #[prost(uint32, tag = "17")]
     pub priority: u32,
 }
 
-impl Message {
+impl OutboxMessage {
     /// Returns the message's kind.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn kind(&self) -> Result<Kind, Abort> {
-        Kind::from_stored(self.kind)
+    pub fn kind(&self) -> Result<MessageKind, AbortError> {
+        MessageKind::from_stored(self.kind)
     }
 
     /// Returns the message's delivery state.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn state(&self) -> Result<State, Abort> {
-        State::from_stored(self.state)
+    pub fn state(&self) -> Result<MessageState, AbortError> {
+        MessageState::from_stored(self.state)
     }
 
     /// Returns the message's priority. A message that was stored without one is treated as a notice.
@@ -194,14 +194,14 @@ impl Message {
         Priority::from_stored(self.priority).unwrap_or(Priority::Notice)
     }
 
-    pub(super) const fn is(&self, state: State) -> bool {
+    pub(super) const fn has_state(&self, state: MessageState) -> bool {
         self.state == state.stored() as u32
     }
 
     /// Returns the destination, by which slow recipients are isolated from others. All emails go to one server.
     #[must_use]
     pub fn host(&self) -> &str {
-        if self.kind == u32::from(Kind::Mail.stored()) { "" } else { &self.to }
+        if self.kind == u32::from(MessageKind::Mail.stored()) { "" } else { &self.to }
     }
 
     pub(super) fn kind_byte(&self) -> u8 {
@@ -218,35 +218,35 @@ pub struct Outbox;
 
 impl Table for Outbox {
     type Key = MessageKey;
-    type Row = Message;
-    type Indexes = (MessagesByTurn, UnsettledByState, MessageByTopic, MessagesByQueue);
+    type Row = OutboxMessage;
+    type Indexes = (MessagesByDueTime, UnsettledByState, MessageByTopic, MessagesByQueue);
     type Sets = (WaitingMessages, UnsettledMessages);
     const ID: TableId = tables::OUTBOX;
     const NAME: &'static str = "outbox";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &Message) -> Option<Timestamp> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &OutboxMessage) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
     }
 }
 
 /// Whether the cluster level allows the outbox to be read and written.
-pub(super) fn is_there(read: &impl Read) -> bool {
+pub(super) fn is_available(read: &impl Read) -> bool {
     read.level() >= Outbox::SINCE
 }
 
 /// Index of waiting messages by kind, destination and the time of their next attempt.
 #[derive(Clone, Copy, Debug)]
-pub struct MessagesByTurn;
+pub struct MessagesByDueTime;
 
-impl Index for MessagesByTurn {
-    type Of = Outbox;
+impl Index for MessagesByDueTime {
+    type Table = Outbox;
     type Key = (u8, String, u64);
     const ID: IndexId = tables::MESSAGES_BY_TURN;
     const NAME: &'static str = "messages by turn";
     const UNIQUE: bool = false;
-    fn keys(_: &MessageKey, row: &Message) -> Vec<Self::Key> {
+    fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
         let key = || (row.kind_byte(), row.host().to_owned(), row.next_ms);
-        row.is(State::Waiting).then(key).into_iter().collect()
+        row.has_state(MessageState::Waiting).then(key).into_iter().collect()
     }
 }
 
@@ -255,13 +255,13 @@ impl Index for MessagesByTurn {
 pub struct UnsettledByState;
 
 impl Index for UnsettledByState {
-    type Of = Outbox;
+    type Table = Outbox;
     type Key = (u8, u8);
     const ID: IndexId = tables::UNSETTLED_BY_STATE;
     const NAME: &'static str = "unsettled messages";
     const UNIQUE: bool = false;
-    fn keys(_: &MessageKey, row: &Message) -> Vec<Self::Key> {
-        let state = [State::UnderWay, State::InDoubt].into_iter().find(|state| row.is(*state));
+    fn keys(_: &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
+        let state = [MessageState::UnderWay, MessageState::InDoubt].into_iter().find(|state| row.has_state(*state));
         state.map(|state| (state.stored(), row.kind_byte())).into_iter().collect()
     }
 }
@@ -271,30 +271,30 @@ impl Index for UnsettledByState {
 pub struct MessageByTopic;
 
 impl Index for MessageByTopic {
-    type Of = Outbox;
+    type Table = Outbox;
     type Key = (String, String);
     const ID: IndexId = tables::MESSAGE_BY_TOPIC;
     const NAME: &'static str = "message by topic";
     const UNIQUE: bool = true;
-    fn keys((realm, _): &MessageKey, row: &Message) -> Vec<Self::Key> {
-        let has_one = row.is(State::Waiting) && !row.topic.is_empty();
-        has_one.then(|| (realm.clone(), row.topic.clone())).into_iter().collect()
+    fn keys((realm, _): &MessageKey, row: &OutboxMessage) -> Vec<Self::Key> {
+        let has_topic = row.has_state(MessageState::Waiting) && !row.topic.is_empty();
+        has_topic.then(|| (realm.clone(), row.topic.clone())).into_iter().collect()
     }
 }
 
-impl Unique for MessageByTopic {}
+impl UniqueIndex for MessageByTopic {}
 
 /// The waiting messages of a kind, for counting.
 #[derive(Clone, Copy, Debug)]
 pub struct WaitingMessages;
 
-impl Set for WaitingMessages {
-    type Of = Outbox;
+impl RecordSet for WaitingMessages {
+    type Table = Outbox;
     type Prefix = (u8,);
     const ID: SetId = tables::WAITING_MESSAGES;
-    const THROUGH: Through = Through::Index(tables::MESSAGES_BY_TURN);
-    fn prefixes(key: &MessageKey, row: &Message) -> Vec<Self::Prefix> {
-        MessagesByTurn::keys(key, row).into_iter().map(|(kind, ..)| (kind,)).collect()
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::MESSAGES_BY_TURN);
+    fn prefixes(key: &MessageKey, row: &OutboxMessage) -> Vec<Self::Prefix> {
+        MessagesByDueTime::keys(key, row).into_iter().map(|(kind, ..)| (kind,)).collect()
     }
 }
 
@@ -302,12 +302,12 @@ impl Set for WaitingMessages {
 #[derive(Clone, Copy, Debug)]
 pub struct UnsettledMessages;
 
-impl Set for UnsettledMessages {
-    type Of = Outbox;
+impl RecordSet for UnsettledMessages {
+    type Table = Outbox;
     type Prefix = (u8, u8);
     const ID: SetId = tables::UNSETTLED_MESSAGES;
-    const THROUGH: Through = Through::Index(tables::UNSETTLED_BY_STATE);
-    fn prefixes(key: &MessageKey, row: &Message) -> Vec<Self::Prefix> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::UNSETTLED_BY_STATE);
+    fn prefixes(key: &MessageKey, row: &OutboxMessage) -> Vec<Self::Prefix> {
         UnsettledByState::keys(key, row)
     }
 }
@@ -315,7 +315,7 @@ impl Set for UnsettledMessages {
 /// The sealed content of a message. It is stored apart from the message record, which every attempt rewrites.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SealedContent {
-    /// An encoded [`Content`](super::Content).
+    /// An encoded [`MessageContent`](super::MessageContent).
     #[prost(bytes = "vec", tag = "1")]
     pub sealed: Vec<u8>,
     /// The expiry of the record; zero until the message reaches a final state.
@@ -325,20 +325,20 @@ pub struct SealedContent {
 
 /// Contents by the key of their message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Contents;
+pub struct MessageContents;
 
-impl Table for Contents {
+impl Table for MessageContents {
     type Key = MessageKey;
     type Row = SealedContent;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::OUTBOX_CONTENTS;
     const NAME: &'static str = "contents of messages";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &SealedContent) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
     }
 }
 
 /// A message as it is stored.
-pub(super) type StoredMessage = Stored<Outbox>;
+pub(super) type StoredMessage = StoredRecord<Outbox>;

@@ -1,233 +1,233 @@
 //! Tests of message delivery and its outcomes.
 
 use prost::Message as _;
-use raft_store_core::apply::Position;
-use raft_store_core::{Batch, Denied, Kv as _, Level, StoreError, Timestamp};
+use raft_store_core::apply::ApplyPosition;
+use raft_store_core::{Batch, PermissionDenial, Kv as _, ClusterLevel, StoreError, Timestamp};
 
 use super::*;
 use crate::access::Caller;
 use crate::golden::{compare, hex};
 use crate::ids::MessageId;
-use crate::restore::testing::{begin, point};
-use crate::testing::{START, World, root, vo};
+use crate::restore::testing::{begin_restore, fork_restore_point};
+use crate::testing::{START, TestRealm, root, vo};
 
-const FIRST: Sender = Sender { node: 1, process: 1 };
-const OTHER: Sender = Sender { node: 2, process: 7 };
+const FIRST: SenderProcess = SenderProcess { node: 1, process: 1 };
+const OTHER: SenderProcess = SenderProcess { node: 2, process: 7 };
 /// A link in an email, which is as sensitive as a password.
 const LINK: &str = "https://vo.example.org/link/s3cret";
 
-fn mail(to: &str) -> Content {
-    Content::Mail(Mail { to: to.into(), subject: "Hello".into(), text: LINK.into(), html: String::new() })
+fn email_to(to: &str) -> MessageContent {
+    MessageContent::Email(EmailContent { to: to.into(), subject: "Hello".into(), text: LINK.into(), html: String::new() })
 }
 
-fn webhook(url: &str) -> Content {
-    Content::Webhook(Webhook { url: url.into(), body: "{}".into(), key: Vec::new() })
+fn webhook_to(url: &str) -> MessageContent {
+    MessageContent::Webhook(WebhookContent { url: url.into(), body: "{}".into(), key: Vec::new() })
 }
 
-fn write(world: &World, content: &Content, topic: &str) -> Result<MessageKey, OutboxError> {
-    let revision = world.revision().0.to_be_bytes();
+fn enqueue_message(fixture: &TestRealm, content: &MessageContent, topic: &str) -> Result<MessageKey, OutboxError> {
+    let revision = fixture.revision().0.to_be_bytes();
     let mut random = [0; 10];
     random[2..].copy_from_slice(&revision);
     let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic, valid_until: None };
-    world.decided(|tx| put(tx, Some(&vo()), &new, random)).map(|id| ("vo".to_owned(), id))
+    fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, random)).map(|id| ("vo".to_owned(), id))
 }
 
-fn turns_of(world: &World) -> Vec<MessageKey> {
-    world.store.look(turns).unwrap().due.into_iter().map(|stored| stored.key).collect()
+fn due_keys(fixture: &TestRealm) -> Vec<MessageKey> {
+    fixture.store.with_view(list_due).unwrap().due.into_iter().map(|stored| stored.key).collect()
 }
 
-fn claimed(world: &World, at: &MessageKey, by: &Sender) -> bool {
-    world.decided(|tx| claim(tx, at, by)).is_ok()
+fn try_claim(fixture: &TestRealm, key: &MessageKey, sender: &SenderProcess) -> bool {
+    fixture.transact(|tx| claim(tx, key, sender)).is_ok()
 }
 
-fn ended(world: &World, at: &MessageKey, by: &Sender, outcome: &Outcome) {
-    world.store.run(|tx| end(tx, at, by, true, outcome)).unwrap();
+fn finish_attempt(fixture: &TestRealm, key: &MessageKey, sender: &SenderProcess, outcome: &DeliveryOutcome) {
+    fixture.store.run(|tx| record_outcome(tx, key, sender, true, outcome)).unwrap();
 }
 
-fn shown(world: &World, at: &MessageKey) -> (State, Option<Content>) {
-    let shown = world.store.look(|view| show(view, at, &root())).unwrap().unwrap();
-    (shown.message.row.state().unwrap(), shown.content)
+fn state_and_content(fixture: &TestRealm, key: &MessageKey) -> (MessageState, Option<MessageContent>) {
+    let entry = fixture.store.with_view(|view| load_entry(view, key, &root())).unwrap().unwrap();
+    (entry.message.row.state().unwrap(), entry.content)
 }
 
-fn state(world: &World, at: &MessageKey) -> State {
-    shown(world, at).0
+fn state(fixture: &TestRealm, key: &MessageKey) -> MessageState {
+    state_and_content(fixture, key).0
 }
 
 #[test]
-fn a_message_is_sent_once_and_what_it_says_is_forgotten() {
-    let world = World::new();
-    let content = mail("ann@example.org");
-    let at = write(&world, &content, "").unwrap();
-    assert_eq!((turns_of(&world), shown(&world, &at)), (vec![at.clone()], (State::Waiting, Some(content))));
-    assert!(!world.holds(b"s3cret"), "it is sealed");
-    assert!(claimed(&world, &at, &FIRST) && !claimed(&world, &at, &OTHER));
-    assert!(world.race(|tx| end(tx, &at, &FIRST, true, &Outcome::Sent("a".into())), |tx| resolve_late(tx, &at)));
-    ended(&world, &at, &OTHER, &Outcome::Later("not its attempt".into()));
-    assert_eq!((turns_of(&world), state(&world, &at)), (vec![], State::UnderWay));
-    ended(&world, &at, &FIRST, &Outcome::Sent("250 queued".into()));
-    assert_eq!(shown(&world, &at), (State::Sent, None));
-    let listed = world.store.look(|view| list(view, Kind::Mail, &[State::Sent], 9, &root())).unwrap();
+fn a_message_is_sent_once_and_its_content_is_deleted() {
+    let fixture = TestRealm::new();
+    let content = email_to("ann@example.org");
+    let key = enqueue_message(&fixture, &content, "").unwrap();
+    assert_eq!((due_keys(&fixture), state_and_content(&fixture, &key)), (vec![key.clone()], (MessageState::Waiting, Some(content))));
+    assert!(!fixture.state_contains(b"s3cret"), "it is sealed");
+    assert!(try_claim(&fixture, &key, &FIRST) && !try_claim(&fixture, &key, &OTHER));
+    assert!(fixture.has_conflict(|tx| record_outcome(tx, &key, &FIRST, true, &DeliveryOutcome::Sent("a".into())), |tx| resolve_late(tx, &key)));
+    finish_attempt(&fixture, &key, &OTHER, &DeliveryOutcome::Deferred("not its attempt".into()));
+    assert_eq!((due_keys(&fixture), state(&fixture, &key)), (vec![], MessageState::UnderWay));
+    finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Sent("250 queued".into()));
+    assert_eq!(state_and_content(&fixture, &key), (MessageState::Sent, None));
+    let listed = fixture.store.with_view(|view| list(view, MessageKind::Mail, &[MessageState::Sent], 9, &root())).unwrap();
     assert_eq!((listed[0].row.answer.as_str(), listed[0].row.attempts), ("250 queued", 1));
-    world.pass(KEPT.as_secs());
-    assert!(world.store.look(|view| show(view, &at, &root())).unwrap().is_none());
+    fixture.advance_seconds(RETENTION.as_secs());
+    assert!(fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().is_none());
 }
 
 /// Settles an attempt the way another node does after the attempt has timed out.
 fn resolve_late(
     tx: &mut raft_store_core::Tx<'_>,
-    at: &MessageKey,
-) -> Result<raft_store_core::TxDecision<()>, raft_store_core::Abort> {
-    end(tx, at, &FIRST, true, &Outcome::Unknown("late".into()))
+    key: &MessageKey,
+) -> Result<raft_store_core::TxDecision<()>, raft_store_core::AbortError> {
+    record_outcome(tx, key, &FIRST, true, &DeliveryOutcome::Unknown("late".into()))
 }
 
 #[test]
-fn where_a_crash_leaves_it_unknown_the_kind_decides() {
-    let world = World::new();
-    let (one, two) = (mail("ann@example.org"), webhook("https://hooks.example.org/a"));
-    let [mail, webhook] = [one, two].map(|content| write(&world, &content, "").unwrap());
-    for at in [&mail, &webhook] {
-        assert!(claimed(&world, at, &FIRST));
+fn after_a_crash_webhooks_are_resent_and_emails_are_held() {
+    let fixture = TestRealm::new();
+    let (one, two) = (email_to("ann@example.org"), webhook_to("https://hooks.example.org/a"));
+    let [email, webhook] = [one, two].map(|content| enqueue_message(&fixture, &content, "").unwrap());
+    for key in [&email, &webhook] {
+        assert!(try_claim(&fixture, key, &FIRST));
     }
-    let found = |own: Sender| world.store.look(|view| interrupted(view, &own)).unwrap();
+    let found = |own: SenderProcess| fixture.store.with_view(|view| list_interrupted(view, &own)).unwrap();
     assert_eq!((found(FIRST), found(OTHER)), (vec![], vec![]), "they may yet be at it");
     // The node has restarted as a new process.
-    let again = Sender { process: 2, ..FIRST };
-    assert_eq!(found(again), [mail.clone(), webhook.clone()]);
-    for at in found(again) {
-        world.store.run(|tx| resolve(tx, &at, &again)).unwrap();
+    let restarted = SenderProcess { process: 2, ..FIRST };
+    assert_eq!(found(restarted), [email.clone(), webhook.clone()]);
+    for key in found(restarted) {
+        fixture.store.run(|tx| resolve_interrupted(tx, &key, &restarted)).unwrap();
     }
-    assert_eq!((state(&world, &mail), state(&world, &webhook)), (State::InDoubt, State::Waiting));
-    world.pass(1);
-    assert_eq!(turns_of(&world), std::slice::from_ref(&webhook), "with the same id");
-    assert!(claimed(&world, &webhook, &OTHER));
-    world.pass(30);
-    assert_eq!(found(again), [webhook], "it is silent for longer than an attempt may take");
-    world.pass(400 * 86_400);
-    assert_eq!(shown(&world, &mail), (State::InDoubt, Some(self::mail("ann@example.org"))), "until somebody decides");
+    assert_eq!((state(&fixture, &email), state(&fixture, &webhook)), (MessageState::InDoubt, MessageState::Waiting));
+    fixture.advance_seconds(1);
+    assert_eq!(due_keys(&fixture), std::slice::from_ref(&webhook), "with the same id");
+    assert!(try_claim(&fixture, &webhook, &OTHER));
+    fixture.advance_seconds(30);
+    assert_eq!(found(restarted), [webhook], "it is silent for longer than an attempt may take");
+    fixture.advance_seconds(400 * 86_400);
+    assert_eq!(state_and_content(&fixture, &email), (MessageState::InDoubt, Some(self::email_to("ann@example.org"))), "until somebody decides");
 }
 
 #[test]
-fn a_sender_that_was_taken_for_ended_tells_what_became_of_a_mail() {
-    let world = World::new();
-    let at = write(&world, &mail("ann@example.org"), "").unwrap();
-    assert!(claimed(&world, &at, &FIRST));
-    world.pass(180);
-    world.store.run(|tx| resolve(tx, &at, &OTHER)).unwrap();
-    assert_eq!(state(&world, &at), State::InDoubt);
-    ended(&world, &at, &OTHER, &Outcome::Sent("not its attempt".into()));
-    assert_eq!(state(&world, &at), State::InDoubt);
-    ended(&world, &at, &FIRST, &Outcome::Sent("250 queued".into()));
-    assert_eq!(shown(&world, &at), (State::Sent, None));
+fn a_sender_presumed_dead_can_still_record_the_outcome_of_an_email() {
+    let fixture = TestRealm::new();
+    let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
+    assert!(try_claim(&fixture, &key, &FIRST));
+    fixture.advance_seconds(180);
+    fixture.store.run(|tx| resolve_interrupted(tx, &key, &OTHER)).unwrap();
+    assert_eq!(state(&fixture, &key), MessageState::InDoubt);
+    finish_attempt(&fixture, &key, &OTHER, &DeliveryOutcome::Sent("not its attempt".into()));
+    assert_eq!(state(&fixture, &key), MessageState::InDoubt);
+    finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Sent("250 queued".into()));
+    assert_eq!(state_and_content(&fixture, &key), (MessageState::Sent, None));
 }
 
 #[test]
-fn time_without_a_mail_server_makes_no_pause_longer() {
-    let world = World::new();
-    let at = write(&world, &mail("ann@example.org"), "").unwrap();
-    let ends = |outcome: &Outcome| {
-        world.store.run(|tx| end(tx, &at, &FIRST, false, outcome)).unwrap();
-        let row = world.store.look(|view| show(view, &at, &root())).unwrap().unwrap().message.row;
+fn an_smtp_outage_does_not_increase_the_backoff() {
+    let fixture = TestRealm::new();
+    let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
+    let finish_with = |outcome: &DeliveryOutcome| {
+        fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, outcome)).unwrap();
+        let row = fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().unwrap().message.row;
         (row.attempts, row.next_ms - row.since_ms)
     };
     for attempts in 1..=20 {
-        assert_eq!(ends(&Outcome::Unreachable("no connection".into())), (attempts, 1_000));
+        assert_eq!(finish_with(&DeliveryOutcome::Unreachable("no connection".into())), (attempts, 1_000));
     }
-    assert_eq!(ends(&Outcome::Later("451 greylisted".into())), (21, 1_000));
-    assert_eq!(ends(&Outcome::Later("451 greylisted".into())), (22, 4_000));
+    assert_eq!(finish_with(&DeliveryOutcome::Deferred("451 greylisted".into())), (21, 1_000));
+    assert_eq!(finish_with(&DeliveryOutcome::Deferred("451 greylisted".into())), (22, 4_000));
 }
 
 #[test]
-fn pauses_grow_until_a_message_is_given_up() {
-    let world = World::new();
-    let at = write(&world, &webhook("https://hooks.example.org/a"), "").unwrap();
-    let mut pauses = Vec::new();
-    while state(&world, &at) == State::Waiting {
-        let stored = world.store.look(|view| show(view, &at, &root())).unwrap().unwrap().message;
-        let now = world.store.look(|view| Ok(raft_store_core::Read::now(view))).unwrap();
-        pauses.push((stored.row.next_ms - now.0) / 1_000);
-        world.store.set_now(Timestamp(stored.row.next_ms));
-        let turns = world.store.look(turns).unwrap();
-        if turns.over.is_empty() {
-            assert!(claimed(&world, &at, &FIRST));
-            ended(&world, &at, &FIRST, &Outcome::Later("503".into()));
+fn the_backoff_grows_until_the_message_fails() {
+    let fixture = TestRealm::new();
+    let key = enqueue_message(&fixture, &webhook_to("https://hooks.example.org/a"), "").unwrap();
+    let mut delays = Vec::new();
+    while state(&fixture, &key) == MessageState::Waiting {
+        let stored = fixture.store.with_view(|view| load_entry(view, &key, &root())).unwrap().unwrap().message;
+        let now = fixture.store.with_view(|view| Ok(raft_store_core::Read::now(view))).unwrap();
+        delays.push((stored.row.next_ms - now.0) / 1_000);
+        fixture.store.set_now(Timestamp(stored.row.next_ms));
+        let turns = fixture.store.with_view(list_due).unwrap();
+        if turns.expired.is_empty() {
+            assert!(try_claim(&fixture, &key, &FIRST));
+            finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Deferred("503".into()));
         } else {
-            world.store.run(|tx| give_up(tx, &turns.over[0])).unwrap();
+            fixture.store.run(|tx| give_up(tx, &turns.expired[0])).unwrap();
         }
     }
-    assert_eq!(pauses[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
-    assert_eq!((pauses.iter().sum::<u64>(), state(&world, &at)), (LIFE.as_secs(), State::Failed));
-    assert!(shown(&world, &at).1.is_some(), "somebody may want to send it all the same");
+    assert_eq!(delays[..9], [0, 1, 4, 16, 64, 256, 1_024, 4_096, 10_800]);
+    assert_eq!((delays.iter().sum::<u64>(), state(&fixture, &key)), (RETRY_PERIOD.as_secs(), MessageState::Failed));
+    assert!(state_and_content(&fixture, &key).1.is_some(), "somebody may want to send it all the same");
 }
 
 #[test]
-fn of_several_with_one_topic_the_newest_is_sent() {
-    let world = World::new();
-    let [one, two] = ["1", "2"].map(|day| write(&world, &mail(&format!("{day}@example.org")), "reminder").unwrap());
-    assert_eq!((state(&world, &one), turns_of(&world)), (State::Replaced, vec![two.clone()]));
-    assert!(claimed(&world, &two, &FIRST));
-    let three = write(&world, &mail("3@example.org"), "reminder").unwrap();
-    ended(&world, &two, &FIRST, &Outcome::Later("451".into()));
-    assert_eq!((shown(&world, &two), turns_of(&world)), ((State::Replaced, None), vec![three]));
+fn only_the_newest_message_of_a_topic_is_sent() {
+    let fixture = TestRealm::new();
+    let [one, two] = ["1", "2"].map(|day| enqueue_message(&fixture, &email_to(&format!("{day}@example.org")), "reminder").unwrap());
+    assert_eq!((state(&fixture, &one), due_keys(&fixture)), (MessageState::Replaced, vec![two.clone()]));
+    assert!(try_claim(&fixture, &two, &FIRST));
+    let three = enqueue_message(&fixture, &email_to("3@example.org"), "reminder").unwrap();
+    finish_attempt(&fixture, &two, &FIRST, &DeliveryOutcome::Deferred("451".into()));
+    assert_eq!((state_and_content(&fixture, &two), due_keys(&fixture)), ((MessageState::Replaced, None), vec![three]));
 }
 
 #[test]
-fn a_receiver_for_whom_many_wait_hides_no_other() {
-    let world = World::new();
+fn a_destination_with_a_backlog_hides_no_other() {
+    let fixture = TestRealm::new();
     for number in 0..40 {
-        write(&world, &webhook(&format!("https://a.example.org/{number}")), "").unwrap();
+        enqueue_message(&fixture, &webhook_to(&format!("https://a.example.org/{number}")), "").unwrap();
     }
-    let [other, mail] =
-        [webhook("https://b.example.org/"), mail("ann@example.org")].map(|one| write(&world, &one, "").unwrap());
-    let turns = turns_of(&world);
-    assert!(turns.contains(&other) && turns.contains(&mail) && turns.len() < 40, "{turns:?}");
+    let [other, email] =
+        [webhook_to("https://b.example.org/"), email_to("ann@example.org")].map(|one| enqueue_message(&fixture, &one, "").unwrap());
+    let turns = due_keys(&fixture);
+    assert!(turns.contains(&other) && turns.contains(&email) && turns.len() < 40, "{turns:?}");
 }
 
 #[test]
-fn mails_that_do_not_get_out_are_noticed() {
-    let world = World::new();
-    let is_stuck = || world.store.look(is_mail_stuck).unwrap();
-    write(&world, &webhook("https://a.example.org/"), "").unwrap();
-    world.pass(3_600);
+fn stuck_emails_are_detected() {
+    let fixture = TestRealm::new();
+    let is_stuck = || fixture.store.with_view(is_email_stuck).unwrap();
+    enqueue_message(&fixture, &webhook_to("https://a.example.org/"), "").unwrap();
+    fixture.advance_seconds(3_600);
     assert!(!is_stuck(), "one receiver of webhooks may be gone for good");
-    let at = write(&world, &mail("ann@example.org"), "").unwrap();
-    let later = |outcome: Outcome| world.store.run(|tx| end(tx, &at, &FIRST, false, &outcome)).unwrap();
-    world.pass(299);
-    later(Outcome::Unreachable("no connection".into()));
+    let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
+    let later = |outcome: DeliveryOutcome| fixture.store.run(|tx| record_outcome(tx, &key, &FIRST, false, &outcome)).unwrap();
+    fixture.advance_seconds(299);
+    later(DeliveryOutcome::Unreachable("no connection".into()));
     assert!(!is_stuck());
-    world.pass(1);
+    fixture.advance_seconds(1);
     assert!(is_stuck());
-    later(Outcome::Later("451 come back later".into()));
+    later(DeliveryOutcome::Deferred("451 come back later".into()));
     assert!(!is_stuck(), "the mail server is there, and has its reasons");
-    world.pass(3_600);
+    fixture.advance_seconds(3_600);
     assert!(is_stuck());
 }
 
 #[test]
-fn operators_decide_and_nobody_else() {
-    let world = World::new();
-    let at = write(&world, &mail("ann@example.org"), "").unwrap();
+fn only_operators_can_act_on_messages() {
+    let fixture = TestRealm::new();
+    let key = enqueue_message(&fixture, &email_to("ann@example.org"), "").unwrap();
     let stranger = Caller::anonymous(None, "r");
-    let tried = world.store.run(|tx| discard(tx, &at, &stranger));
-    assert_eq!(tried.unwrap_err(), StoreError::Denied(Denied::Needs("operator")));
-    assert!(world.store.look(|view| show(view, &at, &stranger)).is_err());
-    assert!(claimed(&world, &at, &FIRST));
-    assert_eq!(world.decided(|tx| discard(tx, &at, &root())), Err(DecideError::Settled(State::UnderWay)));
-    ended(&world, &at, &FIRST, &Outcome::Unknown("no answer".into()));
-    world.decided(|tx| retry(tx, &at, &root())).unwrap();
-    assert_eq!(turns_of(&world), std::slice::from_ref(&at));
-    world.decided(|tx| discard(tx, &at, &root())).unwrap();
-    assert_eq!((shown(&world, &at), turns_of(&world)), ((State::Dropped, None), vec![]));
-    assert_eq!(world.decided(|tx| retry(tx, &at, &root())), Err(DecideError::Settled(State::Dropped)));
-    let told: Vec<_> = world.events().into_iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
-    assert_eq!(told[told.len() - 2..], ["message.retry", "message.drop"]);
-    assert_eq!(world.store.look(|view| find(view, at.1)).unwrap(), Some(at));
-    assert_eq!(world.store.look(|view| find(view, MessageId([0; 16]))).unwrap(), None);
+    let tried = fixture.store.run(|tx| discard(tx, &key, &stranger));
+    assert_eq!(tried.unwrap_err(), StoreError::Denied(PermissionDenial::MissingPermission("operator")));
+    assert!(fixture.store.with_view(|view| load_entry(view, &key, &stranger)).is_err());
+    assert!(try_claim(&fixture, &key, &FIRST));
+    assert_eq!(fixture.transact(|tx| discard(tx, &key, &root())), Err(MessageActionError::WrongState(MessageState::UnderWay)));
+    finish_attempt(&fixture, &key, &FIRST, &DeliveryOutcome::Unknown("no answer".into()));
+    fixture.transact(|tx| retry(tx, &key, &root())).unwrap();
+    assert_eq!(due_keys(&fixture), std::slice::from_ref(&key));
+    fixture.transact(|tx| discard(tx, &key, &root())).unwrap();
+    assert_eq!((state_and_content(&fixture, &key), due_keys(&fixture)), ((MessageState::Dropped, None), vec![]));
+    assert_eq!(fixture.transact(|tx| retry(tx, &key, &root())), Err(MessageActionError::WrongState(MessageState::Dropped)));
+    let reported: Vec<_> = fixture.events().into_iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    assert_eq!(reported[reported.len() - 2..], ["message.retry", "message.drop"]);
+    assert_eq!(fixture.store.with_view(|view| find_key(view, key.1)).unwrap(), Some(key));
+    assert_eq!(fixture.store.with_view(|view| find_key(view, MessageId([0; 16]))).unwrap(), None);
 }
 
 #[test]
-fn a_link_that_has_ended_is_sent_to_nobody() {
-    let world = World::new();
-    let content = mail("ann@example.org");
+fn an_expired_link_is_never_sent() {
+    let fixture = TestRealm::new();
+    let content = email_to("ann@example.org");
     let until = START.plus_ms(60_000);
     let new = NewMessage {
         about: "test",
@@ -236,76 +236,76 @@ fn a_link_that_has_ended_is_sent_to_nobody() {
         topic: "",
         valid_until: Some(until),
     };
-    let id = world.decided(|tx| put(tx, Some(&vo()), &new, [1; 10])).unwrap();
-    world.pass(60);
-    let over = world.store.look(turns).unwrap().over;
+    let id = fixture.transact(|tx| enqueue(tx, Some(&vo()), &new, [1; 10])).unwrap();
+    fixture.advance_seconds(60);
+    let over = fixture.store.with_view(list_due).unwrap().expired;
     assert_eq!(over, [("vo".to_owned(), id)]);
-    assert!(!claimed(&world, &over[0], &FIRST), "a mail server may have taken long to say that it takes it");
-    world.store.run(|tx| give_up(tx, &over[0])).unwrap();
-    assert_eq!(world.decided(|tx| retry(tx, &over[0], &root())), Err(DecideError::Ended));
+    assert!(!try_claim(&fixture, &over[0], &FIRST), "a mail server may have taken long to say that it takes it");
+    fixture.store.run(|tx| give_up(tx, &over[0])).unwrap();
+    assert_eq!(fixture.transact(|tx| retry(tx, &over[0], &root())), Err(MessageActionError::Expired));
 }
 
 #[test]
-fn what_waits_in_a_backup_may_have_been_sent_since() {
-    let world = World::new();
+fn messages_waiting_in_a_backup_are_in_doubt_after_a_restore() {
+    let fixture = TestRealm::new();
     let [waits, tried, webhook, under_way] = [
-        mail("ann@example.org"),
-        mail("ben@example.org"),
-        webhook("https://a.example.org/"),
-        webhook("https://b.example.org/"),
+        email_to("ann@example.org"),
+        email_to("ben@example.org"),
+        webhook_to("https://a.example.org/"),
+        webhook_to("https://b.example.org/"),
     ]
-    .map(|content| write(&world, &content, "").unwrap());
-    assert!(claimed(&world, &under_way, &FIRST));
-    let restored = begin(&point(&world), 1);
-    assert!(!claimed(&restored, &waits, &OTHER) && !claimed(&restored, &webhook, &OTHER));
-    restored.store.run(|tx| end(tx, &tried, &OTHER, false, &Outcome::Unreachable("no mail server".into()))).unwrap();
-    restored.pass(180);
-    restored.store.run(|tx| resolve(tx, &under_way, &OTHER)).unwrap();
-    for at in [&waits, &tried, &webhook, &under_way] {
-        assert_eq!(state(&restored, at), State::InDoubt, "{at:?}");
+    .map(|content| enqueue_message(&fixture, &content, "").unwrap());
+    assert!(try_claim(&fixture, &under_way, &FIRST));
+    let restored = begin_restore(&fork_restore_point(&fixture), 1);
+    assert!(!try_claim(&restored, &waits, &OTHER) && !try_claim(&restored, &webhook, &OTHER));
+    restored.store.run(|tx| record_outcome(tx, &tried, &OTHER, false, &DeliveryOutcome::Unreachable("no mail server".into()))).unwrap();
+    restored.advance_seconds(180);
+    restored.store.run(|tx| resolve_interrupted(tx, &under_way, &OTHER)).unwrap();
+    for key in [&waits, &tried, &webhook, &under_way] {
+        assert_eq!(state(&restored, key), MessageState::InDoubt, "{key:?}");
     }
-    assert!(turns_of(&restored).is_empty());
-    restored.decided(|tx| retry(tx, &waits, &root())).unwrap();
-    assert!(claimed(&restored, &waits, &OTHER), "an operator has decided");
+    assert!(due_keys(&restored).is_empty());
+    restored.transact(|tx| retry(tx, &waits, &root())).unwrap();
+    assert!(try_claim(&restored, &waits, &OTHER), "an operator has decided");
 }
 
 #[test]
-fn what_is_no_message_is_refused() {
-    let world = World::new();
+fn invalid_messages_are_rejected() {
+    let fixture = TestRealm::new();
     let with = |subject: &str, text: String| {
         let to = "ann@example.org".into();
-        Content::Mail(Mail { to, subject: subject.into(), text, html: String::new() })
+        MessageContent::Email(EmailContent { to, subject: subject.into(), text, html: String::new() })
     };
-    for (content, why) in [
-        (mail("ann"), OutboxError::Address),
-        (mail("ann@example.org\r\nbcc: b@example.org"), OutboxError::Address),
-        (with("", String::new()), OutboxError::Subject),
-        (with("a\r\nbcc: b@example.org", String::new()), OutboxError::Subject),
+    for (content, reason) in [
+        (email_to("ann"), OutboxError::InvalidEmailAddress),
+        (email_to("ann@example.org\r\nbcc: b@example.org"), OutboxError::InvalidEmailAddress),
+        (with("", String::new()), OutboxError::InvalidSubject),
+        (with("a\r\nbcc: b@example.org", String::new()), OutboxError::InvalidSubject),
         (with("a", "x".repeat(MAX_CONTENT_BYTES + 1)), OutboxError::TooLarge),
-        (webhook("http://a.example.org/"), OutboxError::Url),
-        (webhook("https://me:s3cret@a.example.org/"), OutboxError::Url),
-        (webhook("hooks"), OutboxError::Url),
+        (webhook_to("http://a.example.org/"), OutboxError::InvalidUrl),
+        (webhook_to("https://me:s3cret@a.example.org/"), OutboxError::InvalidUrl),
+        (webhook_to("hooks"), OutboxError::InvalidUrl),
     ] {
-        assert_eq!(write(&world, &content, ""), Err(why));
+        assert_eq!(enqueue_message(&fixture, &content, ""), Err(reason));
     }
 }
 
 #[test]
-fn an_older_cluster_has_to_be_raised_first() {
-    let world = World::new();
-    let before = Position { level: Level(2), ..Position::default() };
-    world.store.kv().write(Batch { writes: vec![before.write()] }).unwrap();
-    let content = mail("ann@example.org");
+fn the_outbox_needs_a_finalised_upgrade() {
+    let fixture = TestRealm::new();
+    let before = ApplyPosition { level: ClusterLevel(2), ..ApplyPosition::default() };
+    fixture.store.kv().write(Batch { writes: vec![before.to_write_op()] }).unwrap();
+    let content = email_to("ann@example.org");
     let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
-    let done = world.store.run(|tx| put(tx, None, &new, [1; 10]));
-    assert!(matches!(done, Err(StoreError::Level(_))), "{done:?}");
-    assert!(turns_of(&world).is_empty());
-    assert_eq!(world.store.look(count).unwrap()[&Kind::Mail], InOutbox::default());
+    let done = fixture.store.run(|tx| enqueue(tx, None, &new, [1; 10]));
+    assert!(matches!(done, Err(StoreError::LevelTooLow(_))), "{done:?}");
+    assert!(due_keys(&fixture).is_empty());
+    assert_eq!(fixture.store.with_view(count_by_kind).unwrap()[&MessageKind::Mail], OutboxCounts::default());
 }
 
 #[test]
 fn bytes_of_the_record() {
-    let message = Message {
+    let message = OutboxMessage {
         kind: 1,
         state: 2,
         to: "ann@example.org".into(),

@@ -2,7 +2,7 @@
 
 /// A kind of rejected attempt. The names are stored on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum RefusalKind {
+pub enum RejectionKind {
     /// A sign-in with a user name and password failed.
     SignIn,
     /// A sign-in was throttled after too many attempts; the password was not checked.
@@ -15,7 +15,7 @@ pub enum RefusalKind {
     Peer,
 }
 
-impl RefusalKind {
+impl RejectionKind {
     /// All kinds.
     pub const ALL: [Self; 5] = [Self::SignIn, Self::SignInDelayed, Self::Client, Self::Operator, Self::Peer];
 

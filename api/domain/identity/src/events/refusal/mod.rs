@@ -7,10 +7,10 @@
 //! last batch.
 
 mod kind;
-mod tally;
+mod counter;
 mod write;
 
-pub use kind::RefusalKind;
-pub(crate) use tally::network;
-pub use tally::{Batch, MAX_CHAINS, MAX_COUNTED, MAX_SUBJECT, Origin, Refusals, Run};
-pub use write::{RefusalBatches, write};
+pub use kind::RejectionKind;
+pub(crate) use counter::source_network;
+pub use counter::{RejectionBatch, MAX_CHAINS, MAX_ORIGINS, MAX_SUBJECT_CHARS, RejectionOrigin, RejectionCounter, ProcessRun};
+pub use write::{RejectionBatches, write_batch};

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use raft_store_core::{Abort, Chain, Read, Table, TableId, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Read, Table, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::tally::{Batch, Origin, Run};
+use super::counter::{RejectionBatch, RejectionOrigin, ProcessRun};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::{erasure, event, tables};
 
 /// The last batch written for each chain and node, so that no batch is written twice.
-pub struct RefusalBatches;
+pub struct RejectionBatches;
 
 /// The last batch that a node wrote to a chain.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -25,12 +25,12 @@ pub struct LastBatch {
     pub number: u64,
 }
 
-impl Table for RefusalBatches {
+impl Table for RejectionBatches {
     type Key = (String, u64);
     type Row = LastBatch;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::REFUSAL_BATCHES;
+    const ID: TableId = tables::REJECTION_BATCHES;
     const NAME: &'static str = "refusal_batches";
 }
 
@@ -38,39 +38,39 @@ impl Table for RefusalBatches {
 ///
 /// # Errors
 /// When storage fails; the caller should propagate the error.
-pub fn write(tx: &mut Tx<'_>, run: &Run, chain: &Chain, batch: &Batch) -> Result<TxDecision<()>, Abort> {
+pub fn write_batch(tx: &mut Tx<'_>, run: &ProcessRun, chain: &AuditChain, batch: &RejectionBatch) -> Result<TxDecision<()>, AbortError> {
     let key = (chain.name().to_owned(), run.node);
-    let known = tx.get::<RefusalBatches>(&key)?.map(|stored| stored.row);
-    if known.is_some_and(|known| known.run == run.id && known.number >= batch.number) {
+    let last = tx.get::<RejectionBatches>(&key)?.map(|stored| stored.row);
+    if last.is_some_and(|last| last.run == run.id && last.number >= batch.number) {
         return Ok(TxDecision::NoWrite(()));
     }
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<RefusalBatches>(key, LastBatch { run: run.id.to_vec(), number: batch.number })?;
+    let _ = tx.put::<RejectionBatches>(key, LastBatch { run: run.id.to_vec(), number: batch.number })?;
     let (node, batch) = (run.node.to_string(), without_erased(tx, chain, batch)?);
-    event::record(tx, chain, "refused", &node, changes(run, &batch), &Caller::system())?;
+    event::record(tx, chain, "refused", &node, to_changes(run, &batch), &Caller::system())?;
     Ok(TxDecision::Commit(()))
 }
 
 /// Returns the batch without the users who were erased while it was being counted. No later erasure would look for them
 /// in this event.
-fn without_erased(read: &impl Read, chain: &Chain, batch: &Batch) -> Result<Batch, Abort> {
-    let mut told = Batch { counted: BTreeMap::new(), ..batch.clone() };
-    for (origin, count) in &batch.counted {
+fn without_erased(read: &impl Read, chain: &AuditChain, batch: &RejectionBatch) -> Result<RejectionBatch, AbortError> {
+    let mut entry = RejectionBatch { by_origin: BTreeMap::new(), ..batch.clone() };
+    for (origin, count) in &batch.by_origin {
         let origin = match (RealmId::parse(chain.name()), UserId::parse(&origin.subject)) {
             (Ok(realm), Ok(id)) if erasure::is_erased(read, &realm, id)? => {
-                Origin { kind: origin.kind, subject: String::new(), network: None }
+                RejectionOrigin { kind: origin.kind, subject: String::new(), network: None }
             }
             _ => origin.clone(),
         };
-        *told.counted.entry(origin).or_default() += count;
+        *entry.by_origin.entry(origin).or_default() += count;
     }
-    Ok(told)
+    Ok(entry)
 }
 
-fn changes(run: &Run, batch: &Batch) -> Value {
-    let counted = batch.counted.iter().map(|(origin, count)| {
-        let mut told = json!({ "kind": origin.kind.name(), "count": count });
-        if let Some(fields) = told.as_object_mut() {
+fn to_changes(run: &ProcessRun, batch: &RejectionBatch) -> Value {
+    let counted = batch.by_origin.iter().map(|(origin, count)| {
+        let mut entry = json!({ "kind": origin.kind.name(), "count": count });
+        if let Some(fields) = entry.as_object_mut() {
             if !origin.subject.is_empty() {
                 fields.insert("subject".to_owned(), json!(origin.subject));
             }
@@ -78,9 +78,9 @@ fn changes(run: &Run, batch: &Batch) -> Value {
                 fields.insert("network".to_owned(), json!(network));
             }
         }
-        told
+        entry
     });
-    let others = batch.others.iter().map(|(kind, count)| (kind.name().to_owned(), json!(count)));
+    let others = batch.overflow.iter().map(|(kind, count)| (kind.name().to_owned(), json!(count)));
     json!({
         "run": u64::from_be_bytes(run.id).to_string(),
         "number": batch.number,
@@ -95,30 +95,30 @@ mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
 
-    use super::super::{MAX_COUNTED, RefusalKind, Refusals};
+    use super::super::{MAX_ORIGINS, RejectionKind, RejectionCounter};
     use super::*;
     use crate::RealmId;
 
-    const RUN: Run = Run { node: 2, id: [7; 8] };
+    const RUN: ProcessRun = ProcessRun { node: 2, id: [7; 8] };
 
-    fn put(store: &MemoryStore, chain: &Chain, batch: &Batch) {
-        store.run(|tx| write(tx, &RUN, chain, batch)).unwrap();
+    fn put(store: &MemoryStore, chain: &AuditChain, batch: &RejectionBatch) {
+        store.run(|tx| write_batch(tx, &RUN, chain, batch)).unwrap();
     }
 
     #[test]
-    fn a_batch_is_one_event_however_often_it_is_written() {
+    fn writing_a_batch_is_idempotent() {
         let store = MemoryStore::new(Timestamp(1_000), crate::tables());
-        let refusals = Refusals::default();
+        let rejections = RejectionCounter::default();
         let realm = RealmId::parse("vo").unwrap();
         let address = Some("192.0.2.7".parse().unwrap());
         for _ in 0..3 {
-            refusals.note(Some(&realm), RefusalKind::Client, "robot", address);
+            rejections.record(Some(&realm), RejectionKind::Client, "robot", address);
         }
-        for (chain, batch) in refusals.take(false) {
+        for (chain, batch) in rejections.pending_batches(false) {
             put(&store, &chain, &batch);
             put(&store, &chain, &batch);
         }
-        let events = store.look(|view| view.audit_events("vo", 1, 10)).unwrap();
+        let events = store.with_view(|view| view.audit_events("vo", 1, 10)).unwrap();
         assert_eq!(events.len(), 1);
         let body: Value = serde_json::from_slice(&events[0].body).unwrap();
         let expected = json!({
@@ -133,18 +133,18 @@ mod tests {
 
     #[test]
     fn the_largest_batch_is_small() {
-        let refusals = Refusals::default();
+        let rejections = RejectionCounter::default();
         for at in 0..1_000_u16 {
             let network = Some(std::net::IpAddr::from([0x2001, 0xdb8, 0x1111, 0xff00, 0, 0, 0, at]));
-            for kind in RefusalKind::ALL {
-                refusals.note(None, kind, &format!("{at:064}"), network);
+            for kind in RejectionKind::ALL {
+                rejections.record(None, kind, &format!("{at:064}"), network);
             }
         }
-        let [(chain, batch)] = &refusals.take(false)[..] else { panic!() };
-        assert_eq!(batch.counted.len(), MAX_COUNTED);
+        let [(chain, batch)] = &rejections.pending_batches(false)[..] else { panic!() };
+        assert_eq!(batch.by_origin.len(), MAX_ORIGINS);
         let store = MemoryStore::new(Timestamp(1_000), crate::tables());
         put(&store, chain, batch);
-        let events = store.look(|view| view.audit_events("", 1, 10)).unwrap();
+        let events = store.with_view(|view| view.audit_events("", 1, 10)).unwrap();
         assert!(events[0].body.len() < 16 * 1024, "{}", events[0].body.len());
     }
 }

@@ -2,19 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, Read as _, Stored, Table as _, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, Tx, TxDecision, View};
 
 use super::events;
 use super::record::{ScheduledEvent, ScheduledEvents, ScheduledEventsByTime, Transition};
-use crate::access::{Allowed, Caller};
-use crate::audit::Said;
+use crate::access::{WriteAccess, Caller};
+use crate::audit::AuditEventBody;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::receiver::ReceiversOfRealm;
-use crate::role::Holder;
+use crate::subscription::SubscriptionsOfRealm;
+use crate::role::RoleHolder;
 use crate::{group, user};
 
 /// Maximum number of users, groups, audit events or scheduled events per transaction.
-const STEP: usize = 100;
+const BATCH_SIZE: usize = 100;
 
 /// The leader's progress in one realm. It is not stored: a new leader reads all users and groups again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,17 +39,17 @@ impl Default for InitialScan {
 }
 
 impl InitialScan {
-    fn next_page(&mut self, view: &View<'_>, realm: &RealmId) -> Result<Vec<Holder>, Abort> {
+    fn next_page(&mut self, view: &View<'_>, realm: &RealmId) -> Result<Vec<RoleHolder>, AbortError> {
         Ok(match *self {
             Self::Users(after) => {
-                let page = user::list(view, realm, after, STEP)?;
+                let page = user::list(view, realm, after, BATCH_SIZE)?;
                 *self = page.last().map_or(Self::Groups(None), |last| Self::Users(Some(last.key.1)));
-                page.iter().map(|user| Holder::Person(user.key.1)).collect()
+                page.iter().map(|user| RoleHolder::User(user.key.1)).collect()
             }
             Self::Groups(after) => {
-                let page = group::list(view, realm, after, STEP)?;
+                let page = group::list(view, realm, after, BATCH_SIZE)?;
                 *self = page.last().map_or(Self::Complete, |last| Self::Groups(Some(last.key.1)));
-                page.iter().map(|group| Holder::Group(group.key.1)).collect()
+                page.iter().map(|group| RoleHolder::Group(group.key.1)).collect()
             }
             Self::Complete => Vec::new(),
         })
@@ -58,14 +58,14 @@ impl InitialScan {
 
 /// Returns the entries of a holder's schedule that must change; `None` removes one. An entry that is due is kept for
 /// its event.
-fn corrections(
+fn compute_corrections(
     view: &View<'_>,
     realm: &RealmId,
-    holder: Holder,
-) -> Result<BTreeMap<Transition, Option<ScheduledEvent>>, Abort> {
-    let upcoming = events::upcoming(view, realm, holder)?.into_iter();
+    holder: RoleHolder,
+) -> Result<BTreeMap<Transition, Option<ScheduledEvent>>, AbortError> {
+    let upcoming = events::list_upcoming(view, realm, holder)?.into_iter();
     let mut changes: BTreeMap<_, _> = upcoming.map(|(transition, event)| (transition, Some(event))).collect();
-    for Stored { key, row, .. } in view.scan::<ScheduledEvents>(&(realm.clone(), holder), None, usize::MAX)? {
+    for StoredRecord { key, row, .. } in view.scan::<ScheduledEvents>(&(realm.clone(), holder), None, usize::MAX)? {
         if changes.get(&key.2) == Some(&Some(row)) {
             changes.remove(&key.2);
         } else if row.due_ms > view.now().0 {
@@ -76,16 +76,16 @@ fn corrections(
 }
 
 /// Corrects the schedule for these users and groups. Returns `false` if that needs another transaction.
-fn reschedule(tx: &mut Tx<'_>, realm: &RealmId, holders: BTreeSet<Holder>) -> Result<bool, Abort> {
+fn reschedule(tx: &mut Tx<'_>, realm: &RealmId, holders: BTreeSet<RoleHolder>) -> Result<bool, AbortError> {
     let mut writes = 0;
     for holder in holders {
-        for (transition, event) in corrections(tx.unguarded(), realm, holder)? {
-            if writes == STEP {
+        for (transition, event) in compute_corrections(tx.unguarded(), realm, holder)? {
+            if writes == BATCH_SIZE {
                 return Ok(false);
             }
             writes += 1;
             // Guards against the holder's deletion. Other concurrent changes have an audit event that a later step reads.
-            events::exists(tx, realm, holder)?;
+            events::holder_exists(tx, realm, holder)?;
             let key = (realm.clone(), holder, transition);
             match event {
                 Some(event) => tx.put::<ScheduledEvents>(key, event).map(drop)?,
@@ -96,17 +96,17 @@ fn reschedule(tx: &mut Tx<'_>, realm: &RealmId, holders: BTreeSet<Holder>) -> Re
     Ok(true)
 }
 
-fn due(view: &View<'_>, realm: &RealmId, limit: usize) -> Result<Vec<Stored<ScheduledEvents>>, Abort> {
+fn list_due(view: &View<'_>, realm: &RealmId, limit: usize) -> Result<Vec<StoredRecord<ScheduledEvents>>, AbortError> {
     let mut first = view.page_index::<ScheduledEventsByTime>(realm, None, limit)?;
     first.retain(|event| event.row.due_ms <= view.now().0);
     Ok(first)
 }
 
-fn record_due_events(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<(), Abort> {
-    for event in due(tx.unguarded(), realm, STEP)? {
+fn record_due_events(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<(), AbortError> {
+    for event in list_due(tx.unguarded(), realm, BATCH_SIZE)? {
         tx.delete::<ScheduledEvents>(&event.key)?;
         if events::has_happened(tx, &event)? {
-            events::record(tx, &Allowed::proven(realm, caller), &event)?;
+            events::record_transition(tx, &WriteAccess::from_verified_secret(realm, caller), &event)?;
         }
     }
     Ok(())
@@ -117,30 +117,30 @@ impl ScheduleCursor {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn has_work(&self, view: &View<'_>, realm: &RealmId) -> Result<bool, Abort> {
+    pub fn has_work(&self, view: &View<'_>, realm: &RealmId) -> Result<bool, AbortError> {
         if view.level() < ScheduledEvents::SINCE {
             return Ok(false);
         }
         let is_behind =
             self.scan != InitialScan::Complete || self.position != Some(view.audit_head(realm.as_str())?.count);
-        Ok((is_behind && view.count_bound::<ReceiversOfRealm>(realm)? != 0) || !due(view, realm, 1)?.is_empty())
+        Ok((is_behind && view.count_bound::<SubscriptionsOfRealm>(realm)? != 0) || !list_due(view, realm, 1)?.is_empty())
     }
 
     /// Returns the next users and groups whose times may have changed, and the cursor after them.
-    fn advance(mut self, view: &View<'_>, realm: &RealmId) -> Result<(Self, BTreeSet<Holder>), Abort> {
+    fn advance(mut self, view: &View<'_>, realm: &RealmId) -> Result<(Self, BTreeSet<RoleHolder>), AbortError> {
         let (chain, mut holders) = (realm.as_str(), BTreeSet::new());
         let pruned = view.audit_base(chain)?.head.count;
         let Some(position) = self.position.filter(|position| *position >= pruned) else {
             return Ok((Self { position: Some(view.audit_head(chain)?.count), ..Self::default() }, holders));
         };
-        for event in view.audit_events(chain, position + 1, STEP)? {
+        for event in view.audit_events(chain, position + 1, BATCH_SIZE)? {
             self.position = Some(event.number);
-            let Ok(Said { what, object, changes, .. }) = serde_json::from_slice(&event.body) else { continue };
+            let Ok(AuditEventBody { what, object, changes, .. }) = serde_json::from_slice(&event.body) else { continue };
             let user =
                 if what.starts_with("user.") { Some(&*object) } else { changes.get("user").and_then(|id| id.as_str()) };
-            holders.extend(user.and_then(|id| UserId::parse(id).ok()).map(Holder::Person));
+            holders.extend(user.and_then(|id| UserId::parse(id).ok()).map(RoleHolder::User));
             if what.starts_with("group.") {
-                holders.extend(GroupId::parse(&object).map(Holder::Group));
+                holders.extend(GroupId::parse(&object).map(RoleHolder::Group));
             }
         }
         holders.extend(self.scan.next_page(view, realm)?);
@@ -151,7 +151,7 @@ impl ScheduleCursor {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn step(self, tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<Self>, Abort> {
+    pub fn step(self, tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<Self>, AbortError> {
         record_due_events(tx, realm, caller)?;
         if tx.has_written() {
             return Ok(TxDecision::Commit(self));

@@ -2,46 +2,46 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, Tx, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, View};
 use serde_json::json;
 
 use super::record::{ScheduledEvent, ScheduledEvents, Transition};
-use crate::access::Allowed;
-use crate::app_role::{Assignments, Catalogues, RoleName, held};
+use crate::access::WriteAccess;
+use crate::app_role::{RoleAssignments, CatalogueCache, RoleName, effective};
 use crate::group::Memberships;
 use crate::ids::RealmId;
-use crate::role::{self, GivenRoles, Holder, RolesOfHolder};
+use crate::role::{self, RoleGrants, RoleHolder, RolesOfHolder};
 use crate::{group, user};
 
-pub(super) fn exists(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<bool, Abort> {
+pub(super) fn holder_exists(read: &impl Read, realm: &RealmId, holder: RoleHolder) -> Result<bool, AbortError> {
     Ok(match holder {
-        Holder::Person(id) => user::get(read, realm, id)?.is_some(),
-        Holder::Group(id) => group::get(read, realm, id)?.is_some(),
+        RoleHolder::User(id) => user::get(read, realm, id)?.is_some(),
+        RoleHolder::Group(id) => group::get(read, realm, id)?.is_some(),
     })
 }
 
 /// Returns the future start and end times of a user or group.
-pub(super) fn upcoming(
+pub(super) fn list_upcoming(
     view: &View<'_>,
     realm: &RealmId,
-    holder: Holder,
-) -> Result<BTreeMap<Transition, ScheduledEvent>, Abort> {
+    holder: RoleHolder,
+) -> Result<BTreeMap<Transition, ScheduledEvent>, AbortError> {
     let mut events = BTreeMap::new();
-    if !exists(view, realm, holder)? {
+    if !holder_exists(view, realm, holder)? {
         return Ok(events);
     }
-    let at = |due_ms| ScheduledEvent { due_ms, born: 0 };
-    if let Holder::Person(id) = holder {
-        events.extend(user::get(view, realm, id)?.map(|user| (Transition::AccountEnd, at(user.row.end_time_ms))));
-        for Stored { key: (.., group), row, .. } in group::memberships_of(view, realm, id)? {
-            events.insert(Transition::MembershipStart(group), at(row.starts_ms));
-            events.insert(Transition::MembershipEnd(group), at(row.ends_ms));
+    let event_at = |due_ms| ScheduledEvent { due_ms, born: 0 };
+    if let RoleHolder::User(id) = holder {
+        events.extend(user::get(view, realm, id)?.map(|user| (Transition::AccountEnd, event_at(user.row.end_time_ms))));
+        for StoredRecord { key: (.., group), row, .. } in group::list_memberships(view, realm, id)? {
+            events.insert(Transition::MembershipStart(group), event_at(row.starts_ms));
+            events.insert(Transition::MembershipEnd(group), event_at(row.ends_ms));
         }
     }
-    for Stored { key: (.., role), row, .. } in view.all::<RolesOfHolder>(&(realm.clone(), holder))? {
-        events.insert(Transition::RoleEnd(role), at(row.ends_ms));
+    for StoredRecord { key: (.., role), row, .. } in view.all::<RolesOfHolder>(&(realm.clone(), holder))? {
+        events.insert(Transition::RoleEnd(role), event_at(row.ends_ms));
     }
-    for Stored { key: (.., role), row, .. } in held::given_to(view, realm, holder)? {
+    for StoredRecord { key: (.., role), row, .. } in effective::list_assignments(view, realm, holder)? {
         events.insert(Transition::AppRoleStart(role.clone()), ScheduledEvent { due_ms: row.starts_ms, born: row.born });
         events.insert(Transition::AppRoleEnd(role), ScheduledEvent { due_ms: row.ends_ms, born: row.born });
     }
@@ -50,43 +50,43 @@ pub(super) fn upcoming(
 }
 
 /// Whether a due transition took place. Its time may have been changed, or its target deleted, since it was scheduled.
-pub(super) fn has_happened(read: &impl Read, event: &Stored<ScheduledEvents>) -> Result<bool, Abort> {
+pub(super) fn has_happened(read: &impl Read, event: &StoredRecord<ScheduledEvents>) -> Result<bool, AbortError> {
     let ((realm, holder, transition), ScheduledEvent { due_ms, born }) = (&event.key, event.row);
-    if !exists(read, realm, *holder)? {
+    if !holder_exists(read, realm, *holder)? {
         return Ok(false);
     }
-    let has_group = |id| exists(read, realm, Holder::Group(id));
-    let has_role = |role: &RoleName| Catalogues::new(read, realm).live(role, born).map(|role| role.is_some());
+    let has_group = |id| holder_exists(read, realm, RoleHolder::Group(id));
+    let has_role = |role: &RoleName| CatalogueCache::new(read, realm).find_live_role(role, born).map(|role| role.is_some());
     let membership = |user, group| read.get::<Memberships>(&(realm.clone(), user, group));
-    let assignment = |role: &RoleName| read.get::<Assignments>(&(realm.clone(), *holder, role.clone()));
+    let assignment = |role: &RoleName| read.get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()));
     Ok(match (transition, *holder) {
-        (Transition::AccountEnd, Holder::Person(id)) => {
+        (Transition::AccountEnd, RoleHolder::User(id)) => {
             user::get(read, realm, id)?.is_some_and(|user| user.row.end_time_ms == due_ms)
         }
-        (Transition::MembershipStart(group), Holder::Person(id)) => {
+        (Transition::MembershipStart(group), RoleHolder::User(id)) => {
             membership(id, *group)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
-        (Transition::MembershipEnd(group), Holder::Person(id)) => {
+        (Transition::MembershipEnd(group), RoleHolder::User(id)) => {
             has_group(*group)? && membership(id, *group)?.is_none()
         }
-        // Some permanent roles are stored outside `GivenRoles`.
-        (Transition::RoleEnd(role), Holder::Person(id)) if role::has_for_ever(read, realm, *role, id)? => false,
+        // Some permanent roles are stored outside `RoleGrants`.
+        (Transition::RoleEnd(role), RoleHolder::User(id)) if role::has_permanently(read, realm, *role, id)? => false,
         (Transition::RoleEnd(role), _) => {
             role.group().map_or(Ok(true), has_group)?
-                && read.get::<GivenRoles>(&(realm.clone(), *holder, *role))?.is_none()
+                && read.get::<RoleGrants>(&(realm.clone(), *holder, *role))?.is_none()
         }
         (Transition::AppRoleStart(role), _) => {
             has_role(role)? && assignment(role)?.is_some_and(|stored| stored.row.starts_ms == due_ms)
         }
         (Transition::AppRoleEnd(role), _) => has_role(role)? && assignment(role)?.is_none(),
-        (_, Holder::Group(_)) => false,
+        (_, RoleHolder::Group(_)) => false,
     })
 }
 
 /// Writes the audit event of a transition.
-pub(super) fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, event: &Stored<ScheduledEvents>) -> Result<(), Abort> {
+pub(super) fn record_transition(tx: &mut Tx<'_>, access: &WriteAccess<'_>, event: &StoredRecord<ScheduledEvents>) -> Result<(), AbortError> {
     let ((_, holder, transition), due_ms) = (&event.key, event.row.due_ms);
-    let by_holder = |of_user, of_group| if matches!(holder, Holder::Person(_)) { of_user } else { of_group };
+    let by_holder = |user_event, group_event| if matches!(holder, RoleHolder::User(_)) { user_event } else { group_event };
     let id = holder.to_string();
     let (name, object, details) = match transition {
         Transition::AccountEnd => ("user.expire", id, json!({ "ends_ms": due_ms })),
@@ -112,5 +112,5 @@ pub(super) fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, event: &Stored<Sche
             json!({ "role": role.to_string(), "ends_ms": due_ms }),
         ),
     };
-    allowed.record(tx, name, &object, details)
+    access.record_event(tx, name, &object, details)
 }

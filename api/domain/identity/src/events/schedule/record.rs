@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Index, IndexId, Key, KeyReader, KeyWriter, Level, Read as _, Table, TableId, Tx};
+use raft_store_core::{AbortError, Index, IndexId, Key, KeyReader, KeyWriter, ClusterLevel, Read as _, Table, TableId, Tx};
 
 use crate::app_role::RoleName;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::{Holder, Role};
+use crate::role::{RoleHolder, Role};
 use crate::tables;
 
 /// A change of access that takes effect at a scheduled time.
@@ -51,7 +51,7 @@ impl Key for Transition {
         }
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         match u8::read(from)? {
             1 => Ok(Self::AccountEnd),
             2 => GroupId::read(from).map(Self::MembershipStart),
@@ -59,7 +59,7 @@ impl Key for Transition {
             4 => Role::read(from).map(Self::RoleEnd),
             5 => RoleName::read(from).map(Self::AppRoleStart),
             6 => RoleName::read(from).map(Self::AppRoleEnd),
-            _ => Err(Abort::corrupt("kind of a scheduled event")),
+            _ => Err(AbortError::corrupt("kind of a scheduled event")),
         }
     }
 }
@@ -70,7 +70,7 @@ pub struct ScheduledEvent {
     /// The time of the transition, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub due_ms: u64,
-    /// For an application role, its [`born`](crate::app_role::Definition::born); otherwise zero.
+    /// For an application role, its [`born`](crate::app_role::RoleDefinition::created_revision); otherwise zero.
     #[prost(uint64, tag = "2")]
     pub born: u64,
 }
@@ -80,13 +80,13 @@ pub struct ScheduledEvent {
 pub struct ScheduledEvents;
 
 impl Table for ScheduledEvents {
-    type Key = (RealmId, Holder, Transition);
+    type Key = (RealmId, RoleHolder, Transition);
     type Row = ScheduledEvent;
     type Indexes = (ScheduledEventsByTime,);
     type Sets = ();
     const ID: TableId = tables::SCHEDULED_EVENTS;
     const NAME: &'static str = "scheduled events";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
 /// Index of a realm's schedule, earliest first.
@@ -94,22 +94,22 @@ impl Table for ScheduledEvents {
 pub struct ScheduledEventsByTime;
 
 impl Index for ScheduledEventsByTime {
-    type Of = ScheduledEvents;
+    type Table = ScheduledEvents;
     type Key = (RealmId, u64);
     const ID: IndexId = tables::SCHEDULED_EVENTS_BY_TIME;
     const NAME: &'static str = "scheduled events by time";
     const UNIQUE: bool = false;
-    fn keys((realm, ..): &(RealmId, Holder, Transition), row: &ScheduledEvent) -> Vec<Self::Key> {
+    fn keys((realm, ..): &(RealmId, RoleHolder, Transition), row: &ScheduledEvent) -> Vec<Self::Key> {
         vec![(realm.clone(), row.due_ms)]
     }
 }
 
 /// Removes at most `limit` scheduled events of a user who is being deleted, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     if tx.level() < ScheduledEvents::SINCE {
         return Ok(0);
     }
-    let all = tx.unguarded().scan::<ScheduledEvents>(&(realm.clone(), Holder::Person(user)), None, limit)?;
+    let all = tx.unguarded().scan::<ScheduledEvents>(&(realm.clone(), RoleHolder::User(user)), None, limit)?;
     all.iter().try_for_each(|event| tx.delete::<ScheduledEvents>(&event.key).map(drop))?;
     Ok(all.len())
 }

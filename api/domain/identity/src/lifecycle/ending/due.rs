@@ -1,15 +1,15 @@
 //! Decides when an expiry stage is over.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 
-use super::record::{Ending, Endings};
-use super::whose::Whose;
+use super::record::{ExpiryState, ExpiryStates};
+use super::subject::LifecycleSubject;
 use crate::ids::RealmId;
-use crate::outbox::{Outbox, State};
+use crate::outbox::{Outbox, MessageState};
 use crate::restore;
 
 /// An email that takes longer than an hour to send is considered late.
-const PROMPT_MS: u64 = 3_600_000;
+const LATE_AFTER_MS: u64 = 3_600_000;
 
 /// Whether the next stage may start: the date given in the email has passed, and the recipient has had as much notice
 /// as the email promised. An email that was delayed therefore postpones the next stage. So does a restore, which may
@@ -17,51 +17,51 @@ const PROMPT_MS: u64 = 3_600_000;
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_due(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<bool, Abort> {
+pub fn is_due(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
     let now = read.now().0;
-    if ending.until_ms == 0 || now < ending.until_ms {
+    if state.until_ms == 0 || now < state.until_ms {
         return Ok(false);
     }
-    Ok(late_ms(read, realm, ending)?.is_some_and(|late| now >= ending.until_ms + late))
+    Ok(delay_ms(read, realm, state)?.is_some_and(|delay| now >= state.until_ms + delay))
 }
 
-/// Whether a stage lasts longer than its record says because its email was late. The delay must be [recorded](put_off)
+/// Whether a stage lasts longer than its record says because its email was late. The delay must be [recorded](postpone)
 /// soon: the outbox deletes its messages long before an account is removed.
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_late(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<bool, Abort> {
-    Ok(ending.until_ms != 0 && late_ms(read, realm, ending)?.is_some_and(|late| late != 0))
+pub fn is_late(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<bool, AbortError> {
+    Ok(state.until_ms != 0 && delay_ms(read, realm, state)?.is_some_and(|delay| delay != 0))
 }
 
 /// Postpones a stage by the delay of its email, and returns the new state. Returns `None` if the email was not late.
 ///
 /// # Errors
 /// When storage fails.
-pub fn put_off(tx: &mut Tx<'_>, realm: &RealmId, whose: &Whose) -> Result<Option<Ending>, Abort> {
-    let Some(ending) = super::get(tx, realm, whose)? else { return Ok(None) };
-    let Some(late) = late_ms(tx, realm, &ending)?.filter(|late| *late != 0) else { return Ok(None) };
-    let ending = ending.later(late);
+pub fn postpone(tx: &mut Tx<'_>, realm: &RealmId, subject: &LifecycleSubject) -> Result<Option<ExpiryState>, AbortError> {
+    let Some(state) = super::get(tx, realm, subject)? else { return Ok(None) };
+    let Some(delay) = delay_ms(tx, realm, &state)?.filter(|delay| *delay != 0) else { return Ok(None) };
+    let state = state.postponed_by(delay);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Endings>((realm.clone(), whose.clone()), ending.clone())?;
-    Ok(Some(ending))
+    let _ = tx.put::<ExpiryStates>((realm.clone(), subject.clone()), state.clone())?;
+    Ok(Some(state))
 }
 
 /// Returns by how many milliseconds a stage's email was late, or the cluster was restored after it. `None` if the email
 /// is still being delivered.
-fn late_ms(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<Option<u64>, Abort> {
-    let mail = match ending.message() {
+fn delay_ms(read: &impl Read, realm: &RealmId, state: &ExpiryState) -> Result<Option<u64>, AbortError> {
+    let email = match state.message() {
         Some(id) => read.get::<Outbox>(&(realm.to_string(), id))?.map(|stored| stored.row),
         None => None,
     };
-    let sent = match &mail {
-        Some(mail) => match mail.state()? {
-            State::Waiting | State::UnderWay if read.now().0 < mail.ends_ms => return Ok(None),
-            State::Sent => mail.since_ms,
+    let sent = match &email {
+        Some(email) => match email.state()? {
+            MessageState::Waiting | MessageState::UnderWay if read.now().0 < email.ends_ms => return Ok(None),
+            MessageState::Sent => email.since_ms,
             _ => 0,
         },
         None => 0,
     };
-    let restored = restore::began(read)?.map_or(0, |at| at.0);
-    Ok(Some(restored.max(sent).saturating_sub(ending.since_ms + PROMPT_MS)))
+    let restored = restore::restored_at(read)?.map_or(0, |at| at.0);
+    Ok(Some(restored.max(sent).saturating_sub(state.since_ms + LATE_AFTER_MS)))
 }

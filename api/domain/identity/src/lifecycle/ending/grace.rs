@@ -1,19 +1,19 @@
 //! The grace period, during which users keep their access after their end date.
 
-use raft_store_core::{Abort, Read, Stored, Table, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Table, Tx};
 
-use super::record::{Cause, Ending, Endings, Stage};
-use super::whose::Whose;
-use super::{is_exempt, is_of_stage};
+use super::record::{ExpiryCause, ExpiryState, ExpiryStates, ExpiryStage};
+use super::subject::LifecycleSubject;
+use super::{is_exempt, is_stage_label};
 use crate::ids::{RealmId, UserId};
-use crate::last_use::{self, Moment};
+use crate::last_use::{self, TimestampKey};
 use crate::realm::Realms;
-use crate::user::{User, Users, has_ended};
+use crate::user::{User, Users, has_expired};
 
 /// Whether the realm lets users keep their access after their end date, until a job suspends them.
-fn grants_grace(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
-    let grants = |realm: Stored<Realms>| realm.row.end_grace_days != 0;
-    Ok(read.level() >= Endings::SINCE && read.get::<Realms>(realm)?.is_some_and(grants))
+fn has_grace_period(read: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+    let has_grace = |realm: StoredRecord<Realms>| realm.row.end_grace_days != 0;
+    Ok(read.level() >= ExpiryStates::SINCE && read.get::<Realms>(realm)?.is_some_and(has_grace))
 }
 
 /// Whether a user whose end date has passed still has access. They do not if the date took effect before the realm
@@ -21,32 +21,32 @@ fn grants_grace(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn works_on(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort> {
-    let (realm, id) = &person.key;
-    if !grants_grace(read, realm)? {
+pub fn is_in_grace_period(read: &impl Read, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
+    let (realm, id) = &user.key;
+    if !has_grace_period(read, realm)? {
         return Ok(false);
     }
-    let since = last_use::at(read, realm, Moment::GraceGranted)?;
-    if is_exempt(&person.row.labels) || since.is_none_or(|since| since.0 < person.row.end_time_ms) {
+    let since = last_use::get(read, realm, TimestampKey::GraceEnabled)?;
+    if is_exempt(&user.row.labels) || since.is_none_or(|since| since.0 < user.row.end_time_ms) {
         return Ok(true);
     }
-    let Some(ending) = super::get(read, realm, &Whose::Person(*id))? else { return Ok(false) };
-    Ok((ending.stage()?, ending.cause()?) == (Stage::PendingSuspension, Cause::EndDate))
+    let Some(state) = super::get(read, realm, &LifecycleSubject::User(*id))? else { return Ok(false) };
+    Ok((state.stage()?, state.cause()?) == (ExpiryStage::PendingSuspension, ExpiryCause::EndDate))
 }
 
 /// Discards the expiry state of a user who got a new end date or was reactivated. If the end date has still passed, the
 /// realm's grace period starts now, with its email still to be written. Returns whether it started. The caller writes
 /// `row`.
-pub(crate) fn begin_anew(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mut User) -> Result<bool, Abort> {
-    row.labels.retain(|label| !is_of_stage(label));
+pub(crate) fn restart(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mut User) -> Result<bool, AbortError> {
+    row.labels.retain(|label| !is_stage_label(label));
     let now = tx.now();
-    let graced = has_ended(row, now) && grants_grace(tx, realm)?;
-    if graced {
-        let ending = Ending::new(Stage::PendingSuspension, Cause::EndDate, now.0);
+    let starts_grace = has_expired(row, now) && has_grace_period(tx, realm)?;
+    if starts_grace {
+        let state = ExpiryState::new(ExpiryStage::PendingSuspension, ExpiryCause::EndDate, now.0);
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Endings>((realm.clone(), Whose::Person(*id)), ending)?;
+        let _ = tx.put::<ExpiryStates>((realm.clone(), LifecycleSubject::User(*id)), state)?;
     } else {
-        super::forget(tx, realm, Whose::Person(*id))?;
+        super::delete(tx, realm, LifecycleSubject::User(*id))?;
     }
-    Ok(graced)
+    Ok(starts_grace)
 }

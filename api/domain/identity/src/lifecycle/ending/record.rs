@@ -1,8 +1,8 @@
 //! The stored record of an expiry.
 
-use raft_store_core::{Abort, Level, Table, TableId};
+use raft_store_core::{AbortError, ClusterLevel, Table, TableId};
 
-use super::whose::Whose;
+use super::subject::LifecycleSubject;
 use crate::ids::{MessageId, RealmId};
 use crate::tables;
 
@@ -30,10 +30,10 @@ macro_rules! stored {
                 }
             }
 
-            fn from_stored(number: u32) -> Result<Self, Abort> {
+            fn from_stored(number: u32) -> Result<Self, AbortError> {
                 match number {
                     $($number => Ok(Self::$value),)+
-                    _ => Err(Abort::corrupt($what)),
+                    _ => Err(AbortError::corrupt($what)),
                 }
             }
         }
@@ -42,7 +42,7 @@ macro_rules! stored {
 
 stored! {
     /// The stage of an expiry. Each stage starts with its email, and lasts until the date that the email gives.
-    Stage "expiry stage" {
+    ExpiryStage "expiry stage" {
         /// The end date is approaching.
         Announced 1 "announced",
         /// The end date has passed, or the account or client is unused. It will be suspended.
@@ -57,7 +57,7 @@ stored! {
 
 stored! {
     /// The cause of an expiry.
-    Cause "expiry cause" {
+    ExpiryCause "expiry cause" {
         /// The account's end date.
         EndDate 1 "end-date",
         /// The account or client is unused.
@@ -67,11 +67,11 @@ stored! {
 
 /// The progress of an account's or client's expiry.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Ending {
-    /// A [`Stage`].
+pub struct ExpiryState {
+    /// A [`ExpiryStage`].
     #[prost(uint32, tag = "1")]
     stage: u32,
-    /// A [`Cause`].
+    /// A [`ExpiryCause`].
     #[prost(uint32, tag = "2")]
     cause: u32,
     /// The start of this stage, in milliseconds of cluster time.
@@ -89,21 +89,21 @@ pub struct Ending {
     message: Vec<u8>,
 }
 
-impl Ending {
+impl ExpiryState {
     /// Creates the state at the start of a stage.
     #[must_use]
-    pub fn new(stage: Stage, cause: Cause, since_ms: u64) -> Self {
+    pub fn new(stage: ExpiryStage, cause: ExpiryCause, since_ms: u64) -> Self {
         Self { stage: stage.stored(), cause: cause.stored(), since_ms, ..Self::default() }
     }
 
     /// Records the deadline that the stage's email gives, and the email's id.
     #[must_use]
-    pub fn told(self, until_ms: u64, message: Option<MessageId>) -> Self {
+    pub fn with_notice(self, until_ms: u64, message: Option<MessageId>) -> Self {
         Self { until_ms, message: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
     }
 
     /// Postpones the stage by `ms` milliseconds, and forgets its email.
-    pub(super) fn later(self, ms: u64) -> Self {
+    pub(super) fn postponed_by(self, ms: u64) -> Self {
         Self { since_ms: self.since_ms + ms, until_ms: self.until_ms + ms, message: Vec::new(), ..self }
     }
 
@@ -111,16 +111,16 @@ impl Ending {
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn stage(&self) -> Result<Stage, Abort> {
-        Stage::from_stored(self.stage)
+    pub fn stage(&self) -> Result<ExpiryStage, AbortError> {
+        ExpiryStage::from_stored(self.stage)
     }
 
     /// Returns the cause of the expiry.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn cause(&self) -> Result<Cause, Abort> {
-        Cause::from_stored(self.cause)
+    pub fn cause(&self) -> Result<ExpiryCause, AbortError> {
+        ExpiryCause::from_stored(self.cause)
     }
 
     /// Returns the id of the email that announced the stage.
@@ -132,14 +132,14 @@ impl Ending {
 
 /// Expiry states by realm and subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Endings;
+pub struct ExpiryStates;
 
-impl Table for Endings {
-    type Key = (RealmId, Whose);
-    type Row = Ending;
+impl Table for ExpiryStates {
+    type Key = (RealmId, LifecycleSubject);
+    type Row = ExpiryState;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::ENDINGS;
+    const ID: TableId = tables::EXPIRIES;
     const NAME: &'static str = "endings";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }

@@ -2,49 +2,49 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Key, KeyReader, KeyWriter};
+use raft_store_core::{AbortError, Key, KeyReader, KeyWriter};
 
 use crate::ids::{ClientId, UserId};
 
 /// A user or client that can expire, or whose use is tracked.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Whose {
+pub enum LifecycleSubject {
     /// A user's account.
-    Person(UserId),
+    User(UserId),
     /// A client.
     Client(ClientId),
 }
 
-impl Whose {
+impl LifecycleSubject {
     /// The tag that marks a user in keys.
-    const PERSON: u8 = 1;
+    const USER_TAG: u8 = 1;
     /// The tag that marks a client in keys.
-    const CLIENT: u8 = 2;
+    const CLIENT_TAG: u8 = 2;
 }
 
-impl fmt::Display for Whose {
+impl fmt::Display for LifecycleSubject {
     /// Writes the id.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Person(id) => id.fmt(f),
+            Self::User(id) => id.fmt(f),
             Self::Client(id) => id.fmt(f),
         }
     }
 }
 
-impl Key for Whose {
+impl Key for LifecycleSubject {
     fn write(&self, to: &mut KeyWriter) {
         match self {
-            Self::Person(id) => (Self::PERSON, *id).write(to),
-            Self::Client(id) => (Self::CLIENT, id.clone()).write(to),
+            Self::User(id) => (Self::USER_TAG, *id).write(to),
+            Self::Client(id) => (Self::CLIENT_TAG, id.clone()).write(to),
         }
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         match u8::read(from)? {
-            Self::PERSON => UserId::read(from).map(Self::Person),
-            Self::CLIENT => ClientId::read(from).map(Self::Client),
-            _ => Err(Abort::corrupt("lifecycle subject")),
+            Self::USER_TAG => UserId::read(from).map(Self::User),
+            Self::CLIENT_TAG => ClientId::read(from).map(Self::Client),
+            _ => Err(AbortError::corrupt("lifecycle subject")),
         }
     }
 }

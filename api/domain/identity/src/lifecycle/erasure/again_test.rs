@@ -1,88 +1,88 @@
 //! Tests that erased users stay erased after a restore from an older backup.
 
-use raft_store_core::{Chain, TxDecision};
+use raft_store_core::{AuditChain, TxDecision};
 use serde_json::json;
 
-use super::known_test::created;
-use super::tests::{BERT, CALLED, MIRA, erased, finish, found, traces, world};
+use super::status_test::try_import;
+use super::tests::{BERT, PSEUDONYM, MIRA, erase_completely, run_erasure_job, remaining_traces, traces, setup};
 use super::*;
 use crate::ids::UserId;
-use crate::restore::testing::{begin, found as withdrawn, point};
-use crate::restore::{Kind, Object};
-use crate::session::testing::{person, set_active};
-use crate::signin::testing::HOME;
-use crate::testing::{World, root, vo};
+use crate::restore::testing::{begin_restore, find_revocations as withdrawn, fork_restore_point};
+use crate::restore::{RevocationKind, RevocationTarget};
+use crate::session::testing::{create_user, set_active};
+use crate::signin::testing::HOME_IP;
+use crate::testing::{TestRealm, root, vo};
 use crate::user::{self, CreateUserError};
 use crate::{Caller, audit, event};
 
 /// Restores `point` as a new incarnation, and repeats the erasures found in `last`.
-fn restored(point: &World, last: &World) -> World {
-    let new = begin(point, 1);
-    let again = point.store.look(|past| Ok(last.store.look(|last| erased_since(past, last, &vo())).unwrap())).unwrap();
-    assert_eq!(again.len(), 1);
-    for one in &again {
-        new.store.run(|tx| erase_again(tx, one).map(TxDecision::Commit)).unwrap();
+fn restore_and_erase_again(point: &TestRealm, last: &TestRealm) -> TestRealm {
+    let new = begin_restore(point, 1);
+    let erasures = point.store.with_view(|past| Ok(last.store.with_view(|last| list_erased_since(past, last, &vo())).unwrap())).unwrap();
+    assert_eq!(erasures.len(), 1);
+    for erasure in &erasures {
+        new.store.run(|tx| erase_again(tx, erasure).map(TxDecision::Commit)).unwrap();
     }
     new
 }
 
 #[test]
 fn a_restore_from_an_older_backup_erases_again() {
-    let world = world();
-    let before = point(&world);
-    erased(&world, MIRA, CALLED);
-    assert!(before.holds(b"mvogt"));
-    let new = restored(&before, &world);
-    assert!(new.store.look(|view| user::get(view, &vo(), MIRA)).unwrap().is_none(), "at once, for an extract");
-    finish(&new);
-    assert_eq!(found(&new, &traces()), Vec::<&str>::new());
-    assert_eq!(created(&new, UserId([3; 16]), "mvogt", &[]), Err(CreateUserError::Erased));
+    let fixture = setup();
+    let before = fork_restore_point(&fixture);
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert!(before.state_contains(b"mvogt"));
+    let new = restore_and_erase_again(&before, &fixture);
+    assert!(new.store.with_view(|view| user::get(view, &vo(), MIRA)).unwrap().is_none(), "at once, for an extract");
+    run_erasure_job(&new);
+    assert_eq!(remaining_traces(&new, &traces()), Vec::<&str>::new());
+    assert_eq!(try_import(&new, UserId([3; 16]), "mvogt", &[]), Err(CreateUserError::Erased));
     set_active(&new, BERT, true);
 }
 
 #[test]
-fn who_was_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
-    let world = world();
-    world.decided(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
-    while world.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::Purge::More {}
-    let before = point(&world);
-    erased(&world, MIRA, CALLED);
-    let new = restored(&before, &world);
-    assert!(new.holds(MIRA.to_string().as_bytes()), "the log names them by their id");
-    finish(&new);
-    assert!(!new.holds(MIRA.to_string().as_bytes()) && !new.holds(HOME.as_bytes()));
+fn a_user_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
+    let fixture = setup();
+    fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
+    while fixture.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::PurgeProgress::More {}
+    let before = fork_restore_point(&fixture);
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let new = restore_and_erase_again(&before, &fixture);
+    assert!(new.state_contains(MIRA.to_string().as_bytes()), "the log names them by their id");
+    run_erasure_job(&new);
+    assert!(!new.state_contains(MIRA.to_string().as_bytes()) && !new.state_contains(HOME_IP.as_bytes()));
 }
 
 /// Nothing remains of such events except the fact that they happened.
 #[test]
-fn what_somebody_took_back_before_they_were_erased_stops_no_restore() {
-    let world = world();
-    let before = point(&world);
-    let (chain, mira) = (Chain::Realm("vo".to_owned()), Caller::anonymous(None, "r5").as_user(MIRA));
-    world.commit(|tx| {
+fn revocations_by_a_user_who_was_later_erased_do_not_block_a_restore() {
+    let fixture = setup();
+    let before = fork_restore_point(&fixture);
+    let (chain, mira) = (AuditChain::Realm("vo".to_owned()), Caller::anonymous(None, "r5").as_user(MIRA));
+    fixture.commit(|tx| {
         event::record(tx, &chain, "consent.remove", &MIRA.to_string(), json!({ "client": "fts" }), &mira).unwrap();
     });
-    assert_eq!(withdrawn(&before, &world).len(), 1);
-    erased(&world, MIRA, CALLED);
-    assert!(withdrawn(&before, &world).is_empty());
+    assert_eq!(withdrawn(&before, &fixture).len(), 1);
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert!(withdrawn(&before, &fixture).is_empty());
 }
 
 #[test]
-fn a_restore_does_not_count_the_erased_among_those_who_were_deleted_where_events_are_missing() {
-    let world = World::new();
-    for (who, name) in [(MIRA, "mira"), (BERT, "bert")] {
-        person(&world, who, name, None);
+fn a_restore_with_missing_events_does_not_count_erased_users_as_deleted() {
+    let fixture = TestRealm::new();
+    for (user_id, name) in [(MIRA, "mira"), (BERT, "bert")] {
+        create_user(&fixture, user_id, name, None);
     }
-    let before = point(&world);
-    let events = || world.store.look(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+    let before = fork_restore_point(&fixture);
+    let events = || fixture.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     let first = events() + 1;
-    erased(&world, MIRA, CALLED);
-    world.decided(|tx| user::delete(tx, &vo(), BERT, &root())).unwrap();
-    while world.store.run(|tx| user::purge_step(tx, &vo(), BERT)).unwrap() == user::Purge::More {}
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    fixture.transact(|tx| user::delete(tx, &vo(), BERT, &root())).unwrap();
+    while fixture.store.run(|tx| user::purge_step(tx, &vo(), BERT)).unwrap() == user::PurgeProgress::More {}
     for number in first..=events() {
-        world.store.run(|tx| audit::erase(tx, &Chain::Realm("vo".to_owned()), number, &root())).unwrap();
+        fixture.store.run(|tx| audit::erase_event(tx, &AuditChain::Realm("vo".to_owned()), number, &root())).unwrap();
     }
-    let found = withdrawn(&before, &world);
-    let deleted = found.iter().filter(|one| one.kind == Kind::Deletion).map(|one| one.object.clone());
-    assert_eq!(deleted.collect::<Vec<_>>(), [Object::User(BERT)]);
+    let found = withdrawn(&before, &fixture);
+    let deleted = found.iter().filter(|erasure| erasure.kind == RevocationKind::Deletion).map(|erasure| erasure.object.clone());
+    assert_eq!(deleted.collect::<Vec<_>>(), [RevocationTarget::User(BERT)]);
 }

@@ -1,18 +1,18 @@
 //! Starts an erasure with one write. A job then removes the user's traces.
 
-use raft_store_core::{Abort, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::Value;
 
-use super::mark::Marks;
+use super::fingerprint::FingerprintHasher;
 use super::notice;
-use super::record::{ErasedPeople, ErasedPerson, Traces};
-use crate::access::{self, Caller, Right};
+use super::record::{ErasedUsers, ErasedUser, UserTraces};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, DeleteUserError, User, UserNotBefore};
-use crate::{Decided, refuse, registration};
+use crate::{TxResult, reject, registration};
 
 /// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
-/// deletion. The job removes the rest, and the audit log then refers to them as `called`, a fresh random id.
+/// deletion. The job removes the rest, and the audit log then refers to them as `pseudonym`, a fresh random id.
 ///
 /// # Errors
 /// Inner: see [`DeleteUserError`]; nothing is written then.
@@ -20,59 +20,59 @@ pub fn erase(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
-    called: UserId,
+    pseudonym: UserId,
     caller: &Caller,
-) -> Decided<UserId, DeleteUserError> {
-    access::may(tx, realm, caller, Right::Administer)?;
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
+) -> TxResult<UserId, DeleteUserError> {
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    let write_access = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
     let found = user::get(tx, realm, id)?;
     // A deleted user leaves a marker.
     if found.is_none() && tx.marker::<UserNotBefore>(&(realm.clone(), id))?.is_none() {
-        return refuse(DeleteUserError::NotFound);
+        return reject(DeleteUserError::NotFound);
     }
-    if let Some(person) = &found
-        && user::administrators::is_last(tx, realm, person)?
+    if let Some(user) = &found
+        && user::administrators::is_last(tx, realm, user)?
     {
-        return refuse(DeleteUserError::LastAdministrator);
+        return reject(DeleteUserError::LastAdministrator);
     }
-    let row = found.as_ref().map(|person| person.row.clone()).unwrap_or_default();
-    let erased = begun(tx, realm, id, &row)?;
+    let row = found.as_ref().map(|user| user.row.clone()).unwrap_or_default();
+    let erased = build_record(tx, realm, id, &row)?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<ErasedPeople>((realm.clone(), called), erased)?;
-    if let Some(person) = &found {
-        user::bury(tx, person)?;
+    let _ = tx.put::<ErasedUsers>((realm.clone(), pseudonym), erased)?;
+    if let Some(user) = &found {
+        user::write_tombstone(tx, user)?;
     }
-    notice::store(tx, realm, id, called)?;
-    allowed.record(tx, "user.erase", &called.to_string(), Value::Null)?;
-    Ok(TxDecision::Commit(Ok(called)))
+    notice::store(tx, realm, id, pseudonym)?;
+    write_access.record_event(tx, "user.erase", &pseudonym.to_string(), Value::Null)?;
+    Ok(TxDecision::Commit(Ok(pseudonym)))
 }
 
 /// Builds the initial record of an erasure.
-pub(super) fn begun(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User) -> Result<ErasedPerson, Abort> {
-    let addresses: Vec<String> = row.emails.iter().map(|email| email.value.clone()).collect();
+pub(super) fn build_record(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User) -> Result<ErasedUser, AbortError> {
+    let emails: Vec<String> = row.emails.iter().map(|email| email.value.clone()).collect();
     let mut shared = Vec::new();
-    for address in &addresses {
-        if user::by_email(tx, realm, address)?.iter().any(|other| other.key.1 != id) {
-            shared.push(address.clone());
+    for email_address in &emails {
+        if user::find_by_email(tx, realm, email_address)?.iter().any(|other| other.key.1 != id) {
+            shared.push(email_address.clone());
         }
     }
-    let mut applications = registration::of_account(tx, realm, id)?;
-    for address in addresses.iter().filter(|address| !shared.contains(address)) {
-        applications.extend(registration::with_address(tx, realm, address)?);
+    let mut registration_requests = registration::list_by_account(tx, realm, id)?;
+    for email_address in emails.iter().filter(|email_address| !shared.contains(email_address)) {
+        registration_requests.extend(registration::list_by_email(tx, realm, email_address)?);
     }
-    let marks = Marks::of(tx, realm)?;
-    Ok(ErasedPerson {
-        marks: marks.of_person(row, &shared).into_iter().map(Vec::from).collect(),
-        id_mark: marks.id(id).to_vec(),
+    let hasher = FingerprintHasher::load(tx, realm)?;
+    Ok(ErasedUser {
+        fingerprints: hasher.hash_user(row, &shared).into_iter().map(Vec::from).collect(),
+        id_fingerprint: hasher.hash_id(id).to_vec(),
         erased_ms: tx.now().0,
-        traces: Some(Traces {
+        traces: Some(UserTraces {
             id: id.0.to_vec(),
             user_name: row.user_name.clone(),
-            addresses,
-            shared,
-            places: Vec::new(),
-            applications: applications.iter().map(|one| one.key.1.0.to_vec()).collect(),
+            emails,
+            shared_emails: shared,
+            ips: Vec::new(),
+            registration_requests: registration_requests.iter().map(|request| request.key.1.0.to_vec()).collect(),
         }),
-        ..ErasedPerson::default()
+        ..ErasedUser::default()
     })
 }

@@ -8,64 +8,64 @@ use std::net::IpAddr;
 use memchr::memmem;
 use serde_json::Value;
 
-use super::names::Names;
-use crate::event::Said;
+use super::identifiers::UserIdentifiers;
+use crate::event::AuditEventBody;
 use crate::ids::RequestId;
 
 /// The members of an event's details that hold the actor's name in human-readable form.
-const AUTHORS: [&str; 2] = ["author", "left_out"];
+const AUTHOR_FIELDS: [&str; 2] = ["author", "left_out"];
 
 /// Returns an event's IP address, and whether the user caused the event. Also records the id of any registration
 /// request for the user's account, because later events mention only that id. Events must therefore be passed in order.
-pub(super) fn place(body: &[u8], names: &mut Names) -> Option<(IpAddr, bool)> {
-    let said: Said<'_> = serde_json::from_slice(body).ok()?;
-    let is_application = said.changes.get("account").is_some_and(|account| *account == names.id.to_string());
-    if let (true, Ok(application)) = (is_application, RequestId::parse(&said.object)) {
-        names.applications.insert(application);
+pub(super) fn inspect_origin(body: &[u8], identifiers: &mut UserIdentifiers) -> Option<(IpAddr, bool)> {
+    let event: AuditEventBody<'_> = serde_json::from_slice(body).ok()?;
+    let is_registration = event.changes.get("account").is_some_and(|account| *account == identifiers.id.to_string());
+    if let (true, Ok(request_id)) = (is_registration, RequestId::parse(&event.object)) {
+        identifiers.registration_requests.insert(request_id);
     }
-    Some((said.address?, names.did(&said.actor.kind, &said.actor.id, &said.object)))
+    Some((event.address?, identifiers.is_actor(&event.actor.kind, &event.actor.id, &event.object)))
 }
 
 /// Returns the body without the user, or `None` if it does not mention them.
-pub(super) fn without(body: &[u8], names: &Names) -> Option<Vec<u8>> {
-    if !names.may_be_in(body) {
+pub(super) fn redact_body(body: &[u8], identifiers: &UserIdentifiers) -> Option<Vec<u8>> {
+    if !identifiers.may_appear_in(body) {
         return None;
     }
-    let whole: Value = serde_json::from_slice(body).ok()?;
-    let mut left = whole.clone();
-    let event = left.as_object_mut()?;
-    let text = |pointer: &str| whole.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-    let is_about = names.is_id(text("/object"));
-    let is_own = names.did(text("/actor/kind"), text("/actor/id"), text("/object"));
-    if is_own || text("/address").parse().is_ok_and(|place| names.places.contains(&place)) {
+    let original: Value = serde_json::from_slice(body).ok()?;
+    let mut redacted = original.clone();
+    let event = redacted.as_object_mut()?;
+    let text = |pointer: &str| original.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+    let is_about = identifiers.is_id(text("/object"));
+    let is_own = identifiers.is_actor(text("/actor/kind"), text("/actor/id"), text("/object"));
+    if is_own || text("/address").parse().is_ok_and(|ip| identifiers.ips.contains(&ip)) {
         event.shift_remove("address");
         event.shift_remove("request");
     }
     if is_own && is_about {
         event.shift_remove("changes");
     }
-    if let Some(counted) = event.get_mut("changes").and_then(|changes| changes.get_mut("refused")) {
-        counted.as_array_mut().into_iter().flatten().for_each(|one| uncount(one, names));
+    if let Some(rejections) = event.get_mut("changes").and_then(|changes| changes.get_mut("refused")) {
+        rejections.as_array_mut().into_iter().flatten().for_each(|item| redact_rejection(item, identifiers));
     }
-    names.rename(&mut left, "");
-    if left == whole { None } else { serde_json::to_vec(&left).ok() }
+    identifiers.pseudonymise_json(&mut redacted, "");
+    if redacted == original { None } else { serde_json::to_vec(&redacted).ok() }
 }
 
 /// Removes the user's subject and network from a count of rejected attempts, leaving the kind and the number.
-fn uncount(counted: &mut Value, names: &Names) {
-    let Some(counted) = counted.as_object_mut() else { return };
-    let text = |name: &str| counted.get(name).and_then(Value::as_str);
-    let is_theirs = text("subject").is_some_and(|subject| names.is_id(subject));
-    let came_from = text("network").and_then(|network| network.parse::<IpAddr>().ok());
-    if is_theirs || came_from.is_some_and(|network| names.networks().any(|theirs| theirs == network)) {
-        counted.shift_remove("subject");
-        counted.shift_remove("network");
+fn redact_rejection(rejections: &mut Value, identifiers: &UserIdentifiers) {
+    let Some(rejections) = rejections.as_object_mut() else { return };
+    let text = |name: &str| rejections.get(name).and_then(Value::as_str);
+    let is_subject = text("subject").is_some_and(|subject| identifiers.is_id(subject));
+    let source_network = text("network").and_then(|network| network.parse::<IpAddr>().ok());
+    if is_subject || source_network.is_some_and(|network| identifiers.networks().any(|own_network| own_network == network)) {
+        rejections.shift_remove("subject");
+        rejections.shift_remove("network");
     }
 }
 
-impl Names {
+impl UserIdentifiers {
     fn ids(&self) -> impl Iterator<Item = String> {
-        std::iter::once(self.id.to_string()).chain(self.applications.iter().map(ToString::to_string))
+        std::iter::once(self.id.to_string()).chain(self.registration_requests.iter().map(ToString::to_string))
     }
 
     fn is_id(&self, text: &str) -> bool {
@@ -73,7 +73,7 @@ impl Names {
     }
 
     /// Whether the user is the actor. An anonymous actor is taken to be the event's object.
-    fn did(&self, kind: &str, id: &str, object: &str) -> bool {
+    fn is_actor(&self, kind: &str, id: &str, object: &str) -> bool {
         match kind {
             "user" => id == self.id.to_string(),
             "anonymous" => self.is_id(object),
@@ -83,32 +83,32 @@ impl Names {
 
     /// Returns the networks of the user's IP addresses, as rejected attempts record them.
     fn networks(&self) -> impl Iterator<Item = IpAddr> {
-        self.places.iter().map(|place| crate::refusal::network(*place))
+        self.ips.iter().map(|ip| crate::rejection::source_network(*ip))
     }
 
     /// Whether the body might mention the user, and is worth parsing.
-    fn may_be_in(&self, body: &[u8]) -> bool {
-        let places = self.places.iter().copied().chain(self.networks()).map(|place| place.to_string());
-        let authors = AUTHORS.iter().filter(|_| !self.user_name.is_empty()).map(ToString::to_string);
-        self.ids().chain(places).chain(authors).any(|text| memmem::find(body, text.as_bytes()).is_some())
+    fn may_appear_in(&self, body: &[u8]) -> bool {
+        let ips = self.ips.iter().copied().chain(self.networks()).map(|ip| ip.to_string());
+        let authors = AUTHOR_FIELDS.iter().filter(|_| !self.user_name.is_empty()).map(ToString::to_string);
+        self.ids().chain(ips).chain(authors).any(|text| memmem::find(body, text.as_bytes()).is_some())
     }
 
     /// Replaces the user's id with the pseudonym everywhere, and their user name in author fields.
-    fn rename(&self, value: &mut Value, member: &str) {
+    fn pseudonymise_json(&self, value: &mut Value, member: &str) {
         match value {
             Value::String(text) => {
                 let is_name = |name: &str| !name.is_empty() && name.to_lowercase() == self.user_name.to_lowercase();
-                if AUTHORS.contains(&member) && is_name(text.strip_prefix("user ").unwrap_or(text)) {
-                    *text = format!("user {}", self.called);
+                if AUTHOR_FIELDS.contains(&member) && is_name(text.strip_prefix("user ").unwrap_or(text)) {
+                    *text = format!("user {}", self.pseudonym);
                 }
                 for id in self.ids() {
                     if text.contains(&id) {
-                        *text = text.replace(&id, &self.called.to_string());
+                        *text = text.replace(&id, &self.pseudonym.to_string());
                     }
                 }
             }
-            Value::Array(all) => all.iter_mut().for_each(|one| self.rename(one, member)),
-            Value::Object(all) => all.iter_mut().for_each(|(name, one)| self.rename(one, name)),
+            Value::Array(items) => items.iter_mut().for_each(|item| self.pseudonymise_json(item, member)),
+            Value::Object(items) => items.iter_mut().for_each(|(name, item)| self.pseudonymise_json(item, name)),
             Value::Null | Value::Bool(_) | Value::Number(_) => {}
         }
     }

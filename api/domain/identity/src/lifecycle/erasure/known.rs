@@ -1,17 +1,17 @@
 //! Checks whether a new account would belong to an erased user.
 
-use raft_store_core::{Abort, Read, Table as _};
+use raft_store_core::{AbortError, Read, Table as _};
 
-use super::mark::{Mark, Marks};
-use super::record::{ErasedOfRealm, ErasedPeople, ErasedWithMark};
+use super::fingerprint::{UserFingerprint, FingerprintHasher};
+use super::record::{ErasedOfRealm, ErasedUsers, ErasedWithFingerprint};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, User};
 
 /// The erasure status of a prospective user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Known {
+pub(crate) enum ErasureStatus {
     /// No erased user matches.
-    Nobody,
+    NotErased,
     /// The user was erased, and can return only if an administrator readmits them.
     Erased,
     /// The user may return, even with their previous id.
@@ -19,44 +19,44 @@ pub(crate) enum Known {
 }
 
 /// Returns the realm's fingerprint hasher, or `None` if no user was ever erased in the realm.
-fn marks(read: &impl Read, realm: &RealmId) -> Result<Option<Marks>, Abort> {
-    if read.level() < ErasedPeople::SINCE || read.epoch::<ErasedOfRealm>(realm)?.is_none() {
+fn load_hasher_if_needed(read: &impl Read, realm: &RealmId) -> Result<Option<FingerprintHasher>, AbortError> {
+    if read.level() < ErasedUsers::SINCE || read.epoch::<ErasedOfRealm>(realm)?.is_none() {
         return Ok(None);
     }
-    Marks::of(read, realm).map(Some)
+    FingerprintHasher::load(read, realm).map(Some)
 }
 
-fn holds(read: &impl Read, realm: &RealmId, mark: Mark) -> Result<bool, Abort> {
-    let found = read.all::<ErasedWithMark>(&(realm.clone(), mark))?;
+fn is_blocked(read: &impl Read, realm: &RealmId, fingerprint: UserFingerprint) -> Result<bool, AbortError> {
+    let found = read.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
     Ok(found.iter().any(|erased| erased.row.readmitted_ms == 0))
 }
 
 /// Checks whether a new account with this id and record would belong to an erased user.
-pub(crate) fn known(read: &impl Read, realm: &RealmId, id: UserId, row: &User) -> Result<Known, Abort> {
-    let Some(marks) = marks(read, realm)? else { return Ok(Known::Nobody) };
-    let with_id = read.all::<ErasedWithMark>(&(realm.clone(), marks.id(id)))?;
+pub(crate) fn erasure_status(read: &impl Read, realm: &RealmId, id: UserId, row: &User) -> Result<ErasureStatus, AbortError> {
+    let Some(hasher) = load_hasher_if_needed(read, realm)? else { return Ok(ErasureStatus::NotErased) };
+    let with_id = read.all::<ErasedWithFingerprint>(&(realm.clone(), hasher.hash_id(id)))?;
     if with_id.iter().any(|erased| erased.row.readmitted_ms == 0) {
-        return Ok(Known::Erased);
+        return Ok(ErasureStatus::Erased);
     }
-    for mark in marks.of_person(row, &[]) {
-        if holds(read, realm, mark)? {
-            return Ok(Known::Erased);
+    for fingerprint in hasher.hash_user(row, &[]) {
+        if is_blocked(read, realm, fingerprint)? {
+            return Ok(ErasureStatus::Erased);
         }
     }
-    Ok(if with_id.is_empty() { Known::Nobody } else { Known::Readmitted })
+    Ok(if with_id.is_empty() { ErasureStatus::NotErased } else { ErasureStatus::Readmitted })
 }
 
 /// Whether this id belonged to an erased user who has not returned with it.
-pub(crate) fn is_erased(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
-    let Some(marks) = marks(read, realm)? else { return Ok(false) };
-    let was_erased = !read.all::<ErasedWithMark>(&(realm.clone(), marks.id(id)))?.is_empty();
+pub(crate) fn is_erased(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+    let Some(hasher) = load_hasher_if_needed(read, realm)? else { return Ok(false) };
+    let was_erased = !read.all::<ErasedWithFingerprint>(&(realm.clone(), hasher.hash_id(id)))?.is_empty();
     Ok(was_erased && user::get(read, realm, id)?.is_none())
 }
 
 /// Whether a user name belonged to an erased user.
-pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -> Result<bool, Abort> {
-    match marks(read, realm)? {
-        Some(marks) => holds(read, realm, marks.login(name)),
+pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -> Result<bool, AbortError> {
+    match load_hasher_if_needed(read, realm)? {
+        Some(hasher) => is_blocked(read, realm, hasher.hash_login(name)),
         None => Ok(false),
     }
 }
@@ -66,9 +66,9 @@ pub(crate) fn is_identity_of_erased(
     read: &impl Read,
     realm: &RealmId,
     identity: &(u8, String, String),
-) -> Result<bool, Abort> {
-    match marks(read, realm)? {
-        Some(marks) => holds(read, realm, marks.identity(identity)),
+) -> Result<bool, AbortError> {
+    match load_hasher_if_needed(read, realm)? {
+        Some(hasher) => is_blocked(read, realm, hasher.hash_identity(identity)),
         None => Ok(false),
     }
 }

@@ -1,9 +1,9 @@
 //! Queries for the status of erasures.
 
-use raft_store_core::{Abort, Read as _, Stored, Table as _, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Table as _, View};
 
-use super::record::ErasedPeople;
-use crate::access::{self, Caller, Right};
+use super::record::ErasedUsers;
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 
 /// Returns an erasure by the user's pseudonym in the audit log.
@@ -13,11 +13,11 @@ use crate::ids::{RealmId, UserId};
 pub fn get(
     view: &View<'_>,
     realm: &RealmId,
-    called: UserId,
+    pseudonym: UserId,
     caller: &Caller,
-) -> Result<Option<Stored<ErasedPeople>>, Abort> {
-    access::may(view, realm, caller, Right::Administer)?;
-    if view.level() < ErasedPeople::SINCE { Ok(None) } else { view.get::<ErasedPeople>(&(realm.clone(), called)) }
+) -> Result<Option<StoredRecord<ErasedUsers>>, AbortError> {
+    access::authorize(view, realm, caller, Permission::Administer)?;
+    if view.level() < ErasedUsers::SINCE { Ok(None) } else { view.get::<ErasedUsers>(&(realm.clone(), pseudonym)) }
 }
 
 /// Lists at most `limit` erasures of a realm after `after`.
@@ -30,8 +30,8 @@ pub fn list(
     after: Option<UserId>,
     limit: usize,
     caller: &Caller,
-) -> Result<Vec<Stored<ErasedPeople>>, Abort> {
-    access::may(view, realm, caller, Right::Administer)?;
+) -> Result<Vec<StoredRecord<ErasedUsers>>, AbortError> {
+    access::authorize(view, realm, caller, Permission::Administer)?;
     let after = after.map(|after| (realm.clone(), after));
-    view.scan::<ErasedPeople>(realm, after.as_ref(), limit)
+    view.scan::<ErasedUsers>(realm, after.as_ref(), limit)
 }

@@ -5,30 +5,30 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use memchr::memmem;
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 
-use super::record::ErasedPeople;
+use super::record::ErasedUsers;
 use crate::ids::{RequestId, UserId};
 
 /// The identifiers of a user who is being erased.
 #[derive(Clone, Debug)]
-pub(crate) struct Names {
+pub(crate) struct UserIdentifiers {
     pub(super) id: UserId,
     /// The id that replaces the user's.
-    pub(super) called: UserId,
+    pub(super) pseudonym: UserId,
     pub(super) user_name: String,
     /// The ids of the user's registration requests.
-    pub(super) applications: BTreeSet<RequestId>,
+    pub(super) registration_requests: BTreeSet<RequestId>,
     /// The IP addresses that only this user came from.
-    pub(super) places: Vec<IpAddr>,
+    pub(super) ips: Vec<IpAddr>,
     /// The email addresses that only this user has, and the author name under which a restore records their actions.
-    addresses: Vec<Address>,
+    patterns: Vec<TextPattern>,
 }
 
 /// An email address as it is encoded in records, in lower case. The surrounding bytes prevent a match within a longer
 /// address.
 #[derive(Clone, Debug)]
-struct Address {
+struct TextPattern {
     /// The encoding in a field, with its length prefix.
     in_field: Vec<u8>,
     /// The encoding in a key, with its terminator.
@@ -36,8 +36,8 @@ struct Address {
     length: usize,
 }
 
-impl Address {
-    fn of(address: &str) -> Self {
+impl TextPattern {
+    fn new(address: &str) -> Self {
         let mut in_field = Vec::with_capacity(address.len() + 2);
         prost::encoding::encode_varint(address.len() as u64, &mut in_field);
         in_field.extend_from_slice(address.as_bytes());
@@ -46,56 +46,56 @@ impl Address {
     }
 }
 
-impl Names {
+impl UserIdentifiers {
     /// Returns the identifiers of an erasure in progress, or `None` if it is complete.
-    pub(super) fn of(erased: &Stored<ErasedPeople>) -> Result<Option<Self>, Abort> {
+    pub(super) fn from_erasure(erased: &StoredRecord<ErasedUsers>) -> Result<Option<Self>, AbortError> {
         let Some(traces) = &erased.row.traces else { return Ok(None) };
-        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("erased user"));
+        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("erased user"));
         let author = Some(&traces.user_name).filter(|name| !name.is_empty()).map(|name| format!("user {name}"));
-        let own = traces.addresses.iter().filter(|address| !traces.shared.contains(address));
+        let exclusive = traces.emails.iter().filter(|address| !traces.shared_emails.contains(address));
         Ok(Some(Self {
             id: UserId(id(&traces.id)?),
-            called: erased.key.1,
+            pseudonym: erased.key.1,
             user_name: traces.user_name.clone(),
-            applications: traces.applications.iter().map(|one| id(one).map(RequestId)).collect::<Result<_, _>>()?,
-            places: traces.places.iter().filter_map(|place| place.parse().ok()).collect(),
-            addresses: own.chain(&author).map(|text| Address::of(text)).collect(),
+            registration_requests: traces.registration_requests.iter().map(|request_id| id(request_id).map(RequestId)).collect::<Result<_, _>>()?,
+            ips: traces.ips.iter().filter_map(|position| position.parse().ok()).collect(),
+            patterns: exclusive.chain(&author).map(|text| TextPattern::new(text)).collect(),
         }))
     }
 
-    fn spelt(id: UserId) -> [Vec<u8>; 2] {
+    fn id_encodings(id: UserId) -> [Vec<u8>; 2] {
         [id.0.to_vec(), id.to_string().into_bytes()]
     }
 
     /// Whether the bytes of a record or key contain the user's id.
-    pub(super) fn have_id(&self, bytes: &[u8]) -> bool {
-        Self::spelt(self.id).iter().any(|id| memmem::find(bytes, id).is_some())
+    pub(super) fn is_id_in(&self, bytes: &[u8]) -> bool {
+        Self::id_encodings(self.id).iter().any(|id| memmem::find(bytes, id).is_some())
     }
 
     /// Whether the bytes contain an address that only this user has.
-    pub(super) fn have_address(&self, bytes: &[u8]) -> bool {
-        let small = bytes.to_ascii_lowercase();
-        let has = |part: &[u8]| memmem::find(&small, part).is_some();
-        self.addresses.iter().any(|address| has(&address.in_field) || has(&address.in_key))
+    pub(super) fn is_address_in(&self, bytes: &[u8]) -> bool {
+        let lower_case = bytes.to_ascii_lowercase();
+        let has = |part: &[u8]| memmem::find(&lower_case, part).is_some();
+        self.patterns.iter().any(|address| has(&address.in_field) || has(&address.in_key))
     }
 
     /// Returns the bytes with the id replaced by the pseudonym and addresses masked: `mira@lab.example` becomes
     /// `xxxx@xxx.xxxxxxx`. All lengths are preserved, so that the record still decodes.
-    pub(super) fn renamed(&self, bytes: &[u8]) -> Vec<u8> {
+    pub(super) fn pseudonymise(&self, bytes: &[u8]) -> Vec<u8> {
         let mut out = bytes.to_vec();
-        for (old, new) in Self::spelt(self.id).iter().zip(Self::spelt(self.called)) {
-            for place in memmem::find_iter(bytes, old) {
-                if let Some(part) = out.get_mut(place..place + new.len()) {
+        for (old, new) in Self::id_encodings(self.id).iter().zip(Self::id_encodings(self.pseudonym)) {
+            for position in memmem::find_iter(bytes, old) {
+                if let Some(part) = out.get_mut(position..position + new.len()) {
                     part.copy_from_slice(&new);
                 }
             }
         }
-        let small = bytes.to_ascii_lowercase();
-        for Address { in_field, length, .. } in &self.addresses {
-            for place in memmem::find_iter(&small, in_field) {
-                let end = place + in_field.len();
-                let letters = out.get_mut(end - length..end).into_iter().flatten();
-                letters.filter(|letter| !matches!(letter, b'@' | b'.')).for_each(|letter| *letter = b'x');
+        let lower_case = bytes.to_ascii_lowercase();
+        for TextPattern { in_field, length, .. } in &self.patterns {
+            for position in memmem::find_iter(&lower_case, in_field) {
+                let end = position + in_field.len();
+                let chars = out.get_mut(end - length..end).into_iter().flatten();
+                chars.filter(|byte| !matches!(byte, b'@' | b'.')).for_each(|byte| *byte = b'x');
             }
         }
         out

@@ -1,9 +1,9 @@
 //! Keeps an erased user's id, encrypted, until event subscriptions have been told to delete the user.
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Timestamp, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Timestamp, Tx};
 
 use crate::ids::{RealmId, UserId};
-use crate::receiver::ReceiversOfRealm;
+use crate::subscription::SubscriptionsOfRealm;
 use crate::tables;
 use crate::token::pairwise;
 
@@ -34,7 +34,7 @@ impl Table for ErasureNotices {
     type Sets = ();
     const ID: TableId = tables::ERASURE_NOTICES;
     const NAME: &'static str = "erasure notices";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 
     fn expires(row: &ErasureNotice) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
@@ -42,12 +42,12 @@ impl Table for ErasureNotices {
 }
 
 /// Stores the notice if the realm has any subscription.
-pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: UserId) -> Result<(), Abort> {
-    if tx.level() < ErasureNotices::SINCE || tx.count_bound::<ReceiversOfRealm>(realm)? == 0 {
+pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: UserId) -> Result<(), AbortError> {
+    if tx.level() < ErasureNotices::SINCE || tx.count_bound::<SubscriptionsOfRealm>(realm)? == 0 {
         return Ok(());
     }
     let notice = ErasureNotice {
-        subject: pairwise::subject(tx, realm, SECTOR, user)?.0.to_vec(),
+        subject: pairwise::to_subject(tx, realm, SECTOR, user)?.0.to_vec(),
         expires_ms: tx.now().0 + LIFETIME_MS,
     };
     // Cannot fail with `Taken`: the table has no unique index.
@@ -58,11 +58,11 @@ pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: U
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn former_id(read: &impl Read, realm: &RealmId, pseudonym: UserId) -> Result<Option<UserId>, Abort> {
+pub fn load_original_id(read: &impl Read, realm: &RealmId, pseudonym: UserId) -> Result<Option<UserId>, AbortError> {
     if read.level() < ErasureNotices::SINCE {
         return Ok(None);
     }
     let subject =
         read.get::<ErasureNotices>(&(realm.clone(), pseudonym))?.and_then(|notice| notice.row.subject.try_into().ok());
-    subject.map(|subject| pairwise::person(read, realm, SECTOR, UserId(subject))).transpose()
+    subject.map(|subject| pairwise::to_user_id(read, realm, SECTOR, UserId(subject))).transpose()
 }

@@ -3,29 +3,29 @@
 use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::Value;
 
-use super::mark::Marks;
-use super::record::{ErasedOfRealm, ErasedPeople, ErasedPerson, ErasedWithMark};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::fingerprint::FingerprintHasher;
+use super::record::{ErasedOfRealm, ErasedUsers, ErasedUser, ErasedWithFingerprint};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// An error from readmitting an erased user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadmitError {
     /// No erased user had this user name or email address.
     #[error("no erased user had this user name or email address, so it is not blocked")]
-    NobodyErased,
+    NotErased,
     /// The user's data is still being removed. Anything created for them now would be removed too.
     #[error("the user's data is still being removed; try again in a moment")]
-    BeingRemoved,
+    ErasureInProgress,
 }
 
-impl Refusal for ReadmitError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for ReadmitError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NobodyErased => (Class::NotFound, "nobody-erased"),
-            Self::BeingRemoved => (Class::Conflict, "being-removed"),
+            Self::NotErased => (ErrorClass::NotFound, "nobody-erased"),
+            Self::ErasureInProgress => (ErrorClass::Conflict, "being-removed"),
         }
     }
 }
@@ -36,24 +36,24 @@ impl Refusal for ReadmitError {
 ///
 /// # Errors
 /// Inner: see [`ReadmitError`]; nothing is written then.
-pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -> Decided<Vec<UserId>, ReadmitError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    if tx.level() < raft_store_core::Level::PEOPLE || tx.epoch::<ErasedOfRealm>(realm)?.is_none() {
-        return refuse(ReadmitError::NobodyErased);
+pub fn readmit(tx: &mut Tx<'_>, realm: &RealmId, login: &str, caller: &Caller) -> TxResult<Vec<UserId>, ReadmitError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Administer)?;
+    if tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 || tx.epoch::<ErasedOfRealm>(realm)?.is_none() {
+        return reject(ReadmitError::NotErased);
     }
-    let mark = Marks::of(tx, realm)?.login(login);
-    let found = tx.all::<ErasedWithMark>(&(realm.clone(), mark))?;
+    let fingerprint = FingerprintHasher::load(tx, realm)?.hash_login(login);
+    let found = tx.all::<ErasedWithFingerprint>(&(realm.clone(), fingerprint))?;
     if found.iter().any(|erased| erased.row.traces.is_some()) {
-        return refuse(ReadmitError::BeingRemoved);
+        return reject(ReadmitError::ErasureInProgress);
     }
     let mut readmitted = Vec::new();
     for erased in found {
-        let called = erased.key.1;
-        let row = ErasedPerson { marks: Vec::new(), readmitted_ms: tx.now().0, ..erased.row };
+        let pseudonym = erased.key.1;
+        let row = ErasedUser { fingerprints: Vec::new(), readmitted_ms: tx.now().0, ..erased.row };
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<ErasedPeople>(erased.key, row)?;
-        allowed.record(tx, "user.readmit", &called.to_string(), Value::Null)?;
-        readmitted.push(called);
+        let _ = tx.put::<ErasedUsers>(erased.key, row)?;
+        write_access.record_event(tx, "user.readmit", &pseudonym.to_string(), Value::Null)?;
+        readmitted.push(pseudonym);
     }
-    if readmitted.is_empty() { refuse(ReadmitError::NobodyErased) } else { Ok(TxDecision::Commit(Ok(readmitted))) }
+    if readmitted.is_empty() { reject(ReadmitError::NotErased) } else { Ok(TxDecision::Commit(Ok(readmitted))) }
 }

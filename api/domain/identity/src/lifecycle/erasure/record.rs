@@ -1,20 +1,20 @@
 //! The stored record of an erased user.
 
-use raft_store_core::{Index, IndexId, Level, Set, SetId, Table, TableId, Through};
+use raft_store_core::{Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath};
 
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
 /// An erased user. Once the erasure is complete, the record holds nothing that identifies them.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct ErasedPerson {
+pub struct ErasedUser {
     /// Keyed hashes of the user's name, email addresses and other identifiers; empty after readmission.
     #[prost(bytes = "vec", repeated, tag = "1")]
-    pub marks: Vec<Vec<u8>>,
+    pub fingerprints: Vec<Vec<u8>>,
     /// The keyed hash of the user's id. It is kept after readmission, so that nothing issued to them becomes valid
     /// again.
     #[prost(bytes = "vec", tag = "2")]
-    pub id_mark: Vec<u8>,
+    pub id_fingerprint: Vec<u8>,
     /// The time of the erasure, in milliseconds of cluster time.
     #[prost(uint64, tag = "3")]
     pub erased_ms: u64,
@@ -26,18 +26,18 @@ pub struct ErasedPerson {
     pub readmitted_ms: u64,
     /// The number of records removed, by kind.
     #[prost(message, repeated, tag = "6")]
-    pub removed: Vec<Removed>,
+    pub removed: Vec<RemovalCount>,
     /// The identifiers to search for, until the erasure is complete.
     #[prost(message, optional, tag = "7")]
-    pub traces: Option<Traces>,
+    pub traces: Option<UserTraces>,
 }
 
 /// The number of removed records of one kind.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Removed {
+pub struct RemovalCount {
     /// The name of their table, or `audit events`.
     #[prost(string, tag = "1")]
-    pub what: String,
+    pub kind: String,
     /// The number of records.
     #[prost(uint64, tag = "2")]
     pub count: u64,
@@ -46,7 +46,7 @@ pub struct Removed {
 /// The identifiers by which a user's data is found during their erasure.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-pub struct Traces {
+pub struct UserTraces {
     /// The user id.
     #[prost(bytes = "vec", tag = "1")]
     pub id: Vec<u8>,
@@ -55,81 +55,81 @@ pub struct Traces {
     pub user_name: String,
     /// The user's email addresses.
     #[prost(string, repeated, tag = "3")]
-    pub addresses: Vec<String>,
+    pub emails: Vec<String>,
     /// Those of the email addresses that another user also has.
     #[prost(string, repeated, tag = "4")]
-    pub shared: Vec<String>,
+    pub shared_emails: Vec<String>,
     /// The IP addresses that only this user came from, according to the audit log.
     #[prost(string, repeated, tag = "5")]
-    pub places: Vec<String>,
+    pub ips: Vec<String>,
     /// The ids of the user's registration requests, by which the audit log refers to them.
     #[prost(bytes = "vec", repeated, tag = "6")]
-    pub applications: Vec<Vec<u8>>,
+    pub registration_requests: Vec<Vec<u8>>,
 }
 
-impl std::fmt::Debug for Traces {
+impl std::fmt::Debug for UserTraces {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Traces(hidden)")
     }
 }
 
-impl ErasedPerson {
+impl ErasedUser {
     /// Adds to the count of removed records of one kind.
-    pub(super) fn count(&mut self, what: &str, count: usize) {
+    pub(super) fn add_removed(&mut self, kind: &str, count: usize) {
         if count == 0 {
             return;
         }
-        match self.removed.iter_mut().find(|removed| removed.what == what) {
+        match self.removed.iter_mut().find(|removed| removed.kind == kind) {
             Some(removed) => removed.count += count as u64,
-            None => self.removed.push(Removed { what: what.to_owned(), count: count as u64 }),
+            None => self.removed.push(RemovalCount { kind: kind.to_owned(), count: count as u64 }),
         }
     }
 }
 
 /// Erased users by realm and their pseudonym in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ErasedPeople;
+pub struct ErasedUsers;
 
-impl Table for ErasedPeople {
+impl Table for ErasedUsers {
     type Key = (RealmId, UserId);
-    type Row = ErasedPerson;
-    type Indexes = (ErasedByMark, ErasuresUnderWay);
-    type Sets = (ErasedWithMark, ErasedOfRealm);
-    const ID: TableId = tables::ERASED_PEOPLE;
+    type Row = ErasedUser;
+    type Indexes = (ErasedByFingerprint, ErasuresInProgress);
+    type Sets = (ErasedWithFingerprint, ErasedOfRealm);
+    const ID: TableId = tables::ERASED_USERS;
     const NAME: &'static str = "erased people";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// Index of erased users by each of their fingerprints.
 #[derive(Clone, Copy, Debug)]
-pub struct ErasedByMark;
+pub struct ErasedByFingerprint;
 
-impl Index for ErasedByMark {
-    type Of = ErasedPeople;
+impl Index for ErasedByFingerprint {
+    type Table = ErasedUsers;
     type Key = (RealmId, [u8; 32]);
     const ID: IndexId = tables::ERASED_BY_MARK;
     const NAME: &'static str = "erased people by hash";
     const UNIQUE: bool = false;
-    fn keys((realm, _): &(RealmId, UserId), row: &ErasedPerson) -> Vec<Self::Key> {
-        let mut marks: Vec<[u8; 32]> =
-            row.marks.iter().chain([&row.id_mark]).filter_map(|mark| mark.as_slice().try_into().ok()).collect();
-        marks.sort_unstable();
-        marks.dedup();
-        marks.into_iter().map(|mark| (realm.clone(), mark)).collect()
+    fn keys((realm, _): &(RealmId, UserId), row: &ErasedUser) -> Vec<Self::Key> {
+        let mut fingerprints: Vec<[u8; 32]> =
+            row.fingerprints.iter().chain([&row.id_fingerprint]).filter_map(|fingerprint| fingerprint.as_slice().try_into().ok()).collect();
+        fingerprints.sort_unstable();
+        fingerprints.dedup();
+        fingerprints.into_iter().map(|fingerprint| (realm.clone(), fingerprint)).collect()
     }
 }
 
 /// The erased users with one fingerprint, under one guard.
 #[derive(Clone, Copy, Debug)]
-pub struct ErasedWithMark;
+pub struct ErasedWithFingerprint;
 
-impl Set for ErasedWithMark {
-    type Of = ErasedPeople;
+impl RecordSet for ErasedWithFingerprint {
+    type Table = ErasedUsers;
     type Prefix = (RealmId, [u8; 32]);
     const ID: SetId = tables::ERASED_WITH_MARK;
-    const THROUGH: Through = Through::Index(tables::ERASED_BY_MARK);
-    fn prefixes(key: &(RealmId, UserId), row: &ErasedPerson) -> Vec<Self::Prefix> {
-        ErasedByMark::keys(key, row)
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::ERASED_BY_MARK);
+    fn prefixes(key: &(RealmId, UserId), row: &ErasedUser) -> Vec<Self::Prefix> {
+        ErasedByFingerprint::keys(key, row)
     }
 }
 
@@ -137,27 +137,27 @@ impl Set for ErasedWithMark {
 #[derive(Clone, Copy, Debug)]
 pub struct ErasedOfRealm;
 
-impl Set for ErasedOfRealm {
-    type Of = ErasedPeople;
+impl RecordSet for ErasedOfRealm {
+    type Table = ErasedUsers;
     type Prefix = RealmId;
     const ID: SetId = tables::ERASED_OF_REALM;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, _): &(RealmId, UserId), _: &ErasedPerson) -> Vec<RealmId> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, _): &(RealmId, UserId), _: &ErasedUser) -> Vec<RealmId> {
         vec![realm.clone()]
     }
 }
 
 /// Index of the incomplete erasures of all realms, for the job that completes them.
 #[derive(Clone, Copy, Debug)]
-pub struct ErasuresUnderWay;
+pub struct ErasuresInProgress;
 
-impl Index for ErasuresUnderWay {
-    type Of = ErasedPeople;
+impl Index for ErasuresInProgress {
+    type Table = ErasedUsers;
     type Key = ();
-    const ID: IndexId = tables::ERASURES_UNDER_WAY;
+    const ID: IndexId = tables::ERASURES_IN_PROGRESS;
     const NAME: &'static str = "erasures under way";
     const UNIQUE: bool = false;
-    fn keys(_: &(RealmId, UserId), row: &ErasedPerson) -> Vec<()> {
+    fn keys(_: &(RealmId, UserId), row: &ErasedUser) -> Vec<()> {
         if row.traces.is_some() { vec![()] } else { Vec::new() }
     }
 }

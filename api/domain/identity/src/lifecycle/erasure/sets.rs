@@ -1,55 +1,55 @@
 //! Removes the keys of a user's sets and markers, which outlive their records.
 
-use raft_store_core::{Abort, Stored, Tx, View};
+use raft_store_core::{AbortError, StoredRecord, Tx, View};
 
-use super::names::Names;
-use super::record::ErasedPeople;
+use super::identifiers::UserIdentifiers;
+use super::record::ErasedUsers;
 use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
 use crate::group::{GroupsManagedBy, GroupsOfUser};
-use crate::group_request::GroupRequestsOfPerson;
+use crate::group_request::GroupRequestsOfUser;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::refresh::{ExchangedOfUser, FamiliesOfUser, PARTS};
+use crate::refresh::{ExchangedOfUser, FamiliesOfUser, EXCHANGED_SHARDS};
 use crate::registration::RequestsOfAccount;
 use crate::restore::HeldDatesOfUser;
-use crate::role::{Holder, RolesOfHolder};
+use crate::role::{RoleHolder, RolesOfHolder};
 use crate::session::SessionsOfUser;
 use crate::token::ConsentNotBefore;
 use crate::user::{UserNotBefore, UsersWithEmail, email_key};
 
 /// Number of markers that one step removes.
-pub(super) const MARKERS_AT_ONCE: usize = 200;
+pub(super) const MARKER_BATCH_SIZE: usize = 200;
 
 /// Returns the next batch of markers that record the user's revoked consents.
-pub(super) fn markers(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<Vec<(RealmId, UserId, ClientId)>, Abort> {
-    view.markers::<ConsentNotBefore>(&(realm.clone(), id), MARKERS_AT_ONCE)
+pub(super) fn list_consent_markers(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<Vec<(RealmId, UserId, ClientId)>, AbortError> {
+    view.list_markers::<ConsentNotBefore>(&(realm.clone(), id), MARKER_BATCH_SIZE)
 }
 
 /// Forgets each of the user's sets, which are empty by now, and the marker that revoked their tokens: the user is gone,
 /// and so are the tokens.
-pub(super) fn forget(tx: &mut Tx<'_>, erased: &Stored<ErasedPeople>, names: &Names) -> Result<(), Abort> {
+pub(super) fn forget(tx: &mut Tx<'_>, erased: &StoredRecord<ErasedUsers>, identifiers: &UserIdentifiers) -> Result<(), AbortError> {
     let realm = &erased.key.0;
-    let of = (realm.clone(), names.id);
-    tx.forget_set::<SessionsOfUser>(&of)?;
-    tx.forget_set::<FamiliesOfUser>(&of)?;
-    tx.forget_set::<ConsentsOfUser>(&of)?;
-    tx.forget_set::<GroupsOfUser>(&of)?;
-    tx.forget_set::<GroupsManagedBy>(&of)?;
-    tx.forget_set::<ClientsOfOwner>(&of)?;
-    tx.forget_set::<HeldDatesOfUser>(&of)?;
-    tx.forget_set::<RolesOfHolder>(&(realm.clone(), Holder::Person(names.id)))?;
-    tx.forget_set::<AssignmentsOfHolder>(&(realm.clone(), Holder::Person(names.id)))?;
-    tx.forget_set::<GroupRequestsOfPerson>(&of)?;
-    tx.forget_set::<RequestsOfAccount>(&of)?;
-    for part in 0..PARTS {
-        tx.forget_set::<ExchangedOfUser>(&(realm.clone(), names.id, part))?;
+    let user_key = (realm.clone(), identifiers.id);
+    tx.forget_set::<SessionsOfUser>(&user_key)?;
+    tx.forget_set::<FamiliesOfUser>(&user_key)?;
+    tx.forget_set::<ConsentsOfUser>(&user_key)?;
+    tx.forget_set::<GroupsOfUser>(&user_key)?;
+    tx.forget_set::<GroupsManagedBy>(&user_key)?;
+    tx.forget_set::<ClientsOfOwner>(&user_key)?;
+    tx.forget_set::<HeldDatesOfUser>(&user_key)?;
+    tx.forget_set::<RolesOfHolder>(&(realm.clone(), RoleHolder::User(identifiers.id)))?;
+    tx.forget_set::<AssignmentsOfHolder>(&(realm.clone(), RoleHolder::User(identifiers.id)))?;
+    tx.forget_set::<GroupRequestsOfUser>(&user_key)?;
+    tx.forget_set::<RequestsOfAccount>(&user_key)?;
+    for part in 0..EXCHANGED_SHARDS {
+        tx.forget_set::<ExchangedOfUser>(&(realm.clone(), identifiers.id, part))?;
     }
-    if raft_store_core::Read::marker::<UserNotBefore>(tx, &of)?.is_some() {
-        crate::token::keep_erased(tx, realm, names.id)?;
+    if raft_store_core::Read::marker::<UserNotBefore>(tx, &user_key)?.is_some() {
+        crate::token::record_erased_user(tx, realm, identifiers.id)?;
     }
-    tx.forget_marker::<UserNotBefore>(&of);
-    for address in erased.row.traces.iter().flat_map(|traces| &traces.addresses) {
+    tx.forget_marker::<UserNotBefore>(&user_key);
+    for address in erased.row.traces.iter().flat_map(|traces| &traces.emails) {
         tx.forget_set::<UsersWithEmail>(&(realm.clone(), email_key(address)))?;
     }
     Ok(())

@@ -1,39 +1,39 @@
 //! Applies the steps of an erasure.
 
-use raft_store_core::{Abort, Chain, Key as _, Read as _, Stored, TableId, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Key as _, Read as _, StoredRecord, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::names::Names;
-use super::record::{ErasedPeople, ErasedPerson, Removed, Traces};
-use super::search::{Cleared, Goes};
-use super::step::Step;
+use super::identifiers::UserIdentifiers;
+use super::record::{ErasedUsers, ErasedUser, RemovalCount, UserTraces};
+use super::table_scanner::{ClearOutcome, DeletionRule};
+use super::scan::ErasureStep;
 use super::{manager, sets};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
-use crate::outbox::{Contents, MessageKey};
+use crate::outbox::{MessageContents, MessageKey};
 use crate::refresh::ExchangedOfUser;
-use crate::tables::{OF_PEOPLE, OfPeople, REGISTRATION_REQUESTS, SEARCHES};
+use crate::tables::{PERSONAL_DATA, PersonalData, REGISTRATION_REQUESTS, SEARCHES};
 use crate::token::ConsentNotBefore;
-use crate::user::{self, Purge};
+use crate::user::{self, PurgeProgress};
 use crate::{audit, event, tables};
 
 /// Returns which of a table's records that mention the user are deleted, or `None` if the table is not scanned.
-pub(super) fn goes(table: TableId, of_people: &OfPeople) -> Option<Goes> {
-    match of_people {
+pub(super) fn deletion_rule(table: TableId, user_data: &PersonalData) -> Option<DeletionRule> {
+    match user_data {
         // Unsuccessful registration requests belong to no account, and are found by their email address.
-        OfPeople::Removed(..) if table == REGISTRATION_REQUESTS => Some(Goes::WithAddress),
-        OfPeople::Passing => Some(Goes::WithAddress),
-        OfPeople::Ending => Some(Goes::All),
-        OfPeople::Stays | OfPeople::Themselves => Some(Goes::None),
-        OfPeople::Nobody | OfPeople::Removed(..) | OfPeople::Cursor => None,
+        PersonalData::Purged(..) if table == REGISTRATION_REQUESTS => Some(DeletionRule::WithAddress),
+        PersonalData::ExpiringShared => Some(DeletionRule::WithAddress),
+        PersonalData::Expiring => Some(DeletionRule::All),
+        PersonalData::Retained | PersonalData::UserRecord => Some(DeletionRule::None),
+        PersonalData::NoUsers | PersonalData::Purged(..) | PersonalData::Cursor => None,
     }
 }
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Taken {
+pub enum StepOutcome {
     /// More records remain: apply the same step again.
-    Again,
+    Repeat,
     /// The step is complete: scan for the next one.
     Next,
 }
@@ -42,79 +42,79 @@ pub enum Taken {
 ///
 /// # Errors
 /// When storage fails.
-pub fn take(
+pub fn apply_step(
     tx: &mut Tx<'_>,
-    (realm, called): &(RealmId, UserId),
-    step: &Step,
+    (realm, pseudonym): &(RealmId, UserId),
+    step: &ErasureStep,
     caller: &Caller,
-) -> Result<TxDecision<Taken>, Abort> {
-    let at = (realm.clone(), *called);
-    let Some(erased) = tx.get::<ErasedPeople>(&at)? else { return Ok(TxDecision::NoWrite(Taken::Next)) };
-    let Some(names) = Names::of(&erased)? else { return Ok(TxDecision::NoWrite(Taken::Next)) };
+) -> Result<TxDecision<StepOutcome>, AbortError> {
+    let erasure_key = (realm.clone(), *pseudonym);
+    let Some(erased) = tx.get::<ErasedUsers>(&erasure_key)? else { return Ok(TxDecision::NoWrite(StepOutcome::Next)) };
+    let Some(identifiers) = UserIdentifiers::from_erasure(&erased)? else { return Ok(TxDecision::NoWrite(StepOutcome::Next)) };
     let mut row = erased.row.clone();
-    let mut taken = Taken::Next;
+    let mut outcome = StepOutcome::Next;
     match step {
-        Step::Records => {
+        ErasureStep::Records => {
             // Fails while that index is being filled after an upgrade, because it does not cover all refresh tokens
             // until then.
-            tx.epoch::<ExchangedOfUser>(&(realm.clone(), names.id, 0))?;
-            let purged = user::purge(tx, realm, names.id, &mut |table, count| row.count(name(table), count))?;
-            if purged == Purge::More {
-                taken = Taken::Again;
+            tx.epoch::<ExchangedOfUser>(&(realm.clone(), identifiers.id, 0))?;
+            let purged = user::purge(tx, realm, identifiers.id, &mut |table, count| row.add_removed(table_name(table), count))?;
+            if purged == PurgeProgress::More {
+                outcome = StepOutcome::Repeat;
             }
         }
-        Step::Table(number, keys) => {
-            let (Some((table, of_people)), Some((_, search))) = (OF_PEOPLE.get(*number), SEARCHES.get(*number)) else {
-                return Ok(TxDecision::NoWrite(Taken::Next));
+        ErasureStep::Table(number, keys) => {
+            let (Some((table, user_data)), Some((_, scanner))) = (PERSONAL_DATA.get(*number), SEARCHES.get(*number)) else {
+                return Ok(TxDecision::NoWrite(StepOutcome::Next));
             };
-            let goes = goes(*table, of_people).unwrap_or(Goes::None);
+            let rule = deletion_rule(*table, user_data).unwrap_or(DeletionRule::None);
             let mut cleared = 0;
             for key in keys {
-                let became = (search.clear)(tx, key, &names, goes)?;
-                cleared += usize::from(became != Cleared::No);
+                let result = (scanner.clear)(tx, key, &identifiers, rule)?;
+                cleared += usize::from(result != ClearOutcome::Unchanged);
                 // A message's content is stored separately, and cannot be found without the message.
-                if became == Cleared::Removed && *table == tables::OUTBOX {
-                    tx.delete::<Contents>(&MessageKey::from_bytes(key)?)?;
+                if result == ClearOutcome::Removed && *table == tables::OUTBOX {
+                    tx.delete::<MessageContents>(&MessageKey::from_bytes(key)?)?;
                 }
-                if became == Cleared::Renamed && *table == tables::USERS {
-                    manager::forget(tx, key, names.called)?;
+                if result == ClearOutcome::Pseudonymised && *table == tables::USERS {
+                    manager::clear_manager(tx, key, identifiers.pseudonym)?;
                 }
             }
-            row.count(search.name, cleared);
+            row.add_removed(scanner.name, cleared);
         }
-        Step::Places(places, applications) => {
-            let places = places.iter().map(ToString::to_string).collect();
-            let applications = applications.iter().map(|id| id.0.to_vec()).collect();
-            row.traces = row.traces.map(|traces| Traces { places, applications, ..traces });
+        ErasureStep::Traces(ips, registration_requests) => {
+            let ips = ips.iter().map(ToString::to_string).collect();
+            let registration_requests = registration_requests.iter().map(|id| id.0.to_vec()).collect();
+            row.traces = row.traces.map(|traces| UserTraces { ips, registration_requests, ..traces });
         }
-        Step::Events(chain, left) => {
-            for (number, body) in left {
-                audit::replace(tx, chain, *number, body.clone())?;
+        ErasureStep::Events(chain, redacted) => {
+            for (number, body) in redacted {
+                audit::redact(tx, chain, *number, body.clone())?;
             }
-            row.count("audit events", left.len());
+            row.add_removed("audit events", redacted.len());
         }
-        Step::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
-        Step::End => {
-            sets::forget(tx, &erased, &names)?;
+        ErasureStep::Markers(markers) => markers.iter().for_each(|marker| tx.forget_marker::<ConsentNotBefore>(marker)),
+        ErasureStep::Finish => {
+            sets::forget(tx, &erased, &identifiers)?;
             (row.traces, row.done_ms) = (None, tx.now().0);
             let removed: Value =
-                row.removed.iter().map(|Removed { what, count }| (what.clone(), json!(count))).collect();
-            let chain = Chain::Realm(realm.to_string());
-            event::record(tx, &chain, "user.erased", &called.to_string(), json!({ "removed": removed }), caller)?;
+                row.removed.iter().map(|RemovalCount { kind, count }| (kind.clone(), json!(count))).collect();
+            let chain = AuditChain::Realm(realm.to_string());
+            event::record(tx, &chain, "user.erased", &pseudonym.to_string(), json!({ "removed": removed }), caller)?;
         }
     }
-    write(tx, &erased, row)?;
-    Ok(TxDecision::Commit(taken))
+    write_if_changed(tx, &erased, row)?;
+    Ok(TxDecision::Commit(outcome))
 }
 
-fn name(table: TableId) -> &'static str {
-    SEARCHES.iter().find(|(id, _)| *id == table).map_or("", |(_, search)| search.name)
+fn table_name(table: TableId) -> &'static str {
+    SEARCHES.iter().find(|(id, _)| *id == table).map_or("", |(_, scanner)| scanner.name)
 }
 
-fn write(tx: &mut Tx<'_>, erased: &Stored<ErasedPeople>, row: ErasedPerson) -> Result<(), Abort> {
+fn write_if_changed(tx: &mut Tx<'_>, erased: &StoredRecord<ErasedUsers>, row: ErasedUser) -> Result<(), AbortError> {
     if row != erased.row {
-        // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<ErasedPeople>(erased.key.clone(), row)?;
+        // Cannot fail with `StepOutcome`: the table has no unique index.
+        let _ = tx.put::<ErasedUsers>(erased.key.clone(), row)?;
     }
     Ok(())
 }

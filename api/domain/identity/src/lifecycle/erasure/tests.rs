@@ -1,30 +1,30 @@
 //! Tests of the data that remains after a user is erased.
 
 use prost::Message as _;
-use raft_store_core::{Chain, Read as _, Table as _, Timestamp};
+use raft_store_core::{AuditChain, Read as _, Table as _, Timestamp};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::audit::{self, EventRemain, Search};
+use crate::audit::{self, RedactedEvent, AuditFilter};
 use crate::client::{Client, Clients};
 use crate::golden::{compare, hex};
 use crate::ids::{RequestId, UserId};
 use crate::link::OneTimeLinks;
 use crate::opaque::TokenHash;
-use crate::outbox::{Content, Mail, NewMessage, Outbox, Priority};
-use crate::refusal::{self, RefusalKind, Refusals, Run};
+use crate::outbox::{MessageContent, EmailContent, NewMessage, Outbox, Priority};
+use crate::rejection::{self, RejectionKind, RejectionCounter, ProcessRun};
 use crate::registration::{RegistrationRequest, RegistrationRequests};
-use crate::session::testing::{person, start};
-use crate::session::{Amr, SessionSeed};
-use crate::signin::testing::{EVIL, HOME, ended, right_hash, tried};
-use crate::testing::{World, id, root, vo};
-use crate::user::{self, Authority, CertificateIdentity, Email, Enterprise, NewCertificate, Provenance, UserPatch};
-use crate::users::user::erasure_test::put_all;
+use crate::session::testing::{create_user, start_session};
+use crate::session::{Amr, SessionParams};
+use crate::signin::testing::{ATTACKER_IP, HOME_IP, complete_to_session, correct_password_hash, begin_attempt};
+use crate::testing::{TestRealm, id, root, vo};
+use crate::user::{self, Authority, CertificateIdentity, Email, EnterpriseAttributes, NewCertificate, Provenance, UserPatch};
+use crate::users::user::erasure_test::put_all_user_records;
 use crate::{Caller, event, link, outbox};
 
 pub(super) const MIRA: UserId = UserId([0xa7; 16]);
 pub(super) const BERT: UserId = UserId([0xb2; 16]);
-pub(super) const CALLED: UserId = UserId([0xee; 16]);
+pub(super) const PSEUDONYM: UserId = UserId([0xee; 16]);
 /// The administrator's IP address.
 const OFFICE: &str = "192.0.2.50";
 
@@ -33,33 +33,33 @@ fn administrator() -> Caller {
 }
 
 /// Completes all erasures, as the job does, and returns the counts of removed records.
-pub(super) fn finish(world: &World) -> Vec<(String, u64)> {
-    let (mut went, job) = (Vec::new(), Caller::job("erasures"));
-    for at in world.store.look(under_way).unwrap() {
-        let mut erasing = Erasing::new(at.clone());
+pub(super) fn run_erasure_job(fixture: &TestRealm) -> Vec<(String, u64)> {
+    let (mut removed_counts, job) = (Vec::new(), Caller::job("erasures"));
+    for key in fixture.store.with_view(list_in_progress).unwrap() {
+        let mut scan = ErasureScan::new(key.clone());
         loop {
-            match world.store.look(|view| erasing.look(view)).unwrap() {
-                Look::Found(step) => while world.store.run(|tx| take(tx, &at, &step, &job)).unwrap() == Taken::Again {},
-                Look::Further => {}
-                Look::End => break,
+            match fixture.store.with_view(|view| scan.scan_next(view)).unwrap() {
+                ScanOutcome::Found(step) => while fixture.store.run(|tx| apply_step(tx, &key, &step, &job)).unwrap() == StepOutcome::Repeat {},
+                ScanOutcome::Continue => {}
+                ScanOutcome::Finished => break,
             }
         }
-        let erased = world.store.look(|view| view.get::<ErasedPeople>(&at)).unwrap().unwrap().row;
+        let erased = fixture.store.with_view(|view| view.get::<ErasedUsers>(&key)).unwrap().unwrap().row;
         assert!(erased.done_ms > 0 && erased.traces.is_none());
-        went.extend(erased.removed.into_iter().map(|removed| (removed.what, removed.count)));
+        removed_counts.extend(erased.removed.into_iter().map(|removed| (removed.kind, removed.count)));
     }
-    assert_eq!(world.store.look(under_way).unwrap(), []);
-    went
+    assert_eq!(fixture.store.with_view(list_in_progress).unwrap(), []);
+    removed_counts
 }
 
-pub(super) fn erased(world: &World, id: UserId, called: UserId) -> Vec<(String, u64)> {
-    world.decided(|tx| erase(tx, &vo(), id, called, &administrator())).unwrap();
-    finish(world)
+pub(super) fn erase_completely(fixture: &TestRealm, id: UserId, pseudonym: UserId) -> Vec<(String, u64)> {
+    fixture.transact(|tx| erase(tx, &vo(), id, pseudonym, &administrator())).unwrap();
+    run_erasure_job(fixture)
 }
 
 /// Returns the names of the traces that the state still contains.
-pub(super) fn found<'a>(world: &World, traces: &[(&'a str, Vec<u8>)]) -> Vec<&'a str> {
-    traces.iter().filter(|(_, bytes)| world.holds(bytes)).map(|(what, _)| *what).collect()
+pub(super) fn remaining_traces<'a>(fixture: &TestRealm, traces: &[(&'a str, Vec<u8>)]) -> Vec<&'a str> {
+    traces.iter().filter(|(_, bytes)| fixture.state_contains(bytes)).map(|(name, _)| *name).collect()
 }
 
 pub(super) fn traces() -> Vec<(&'static str, Vec<u8>)> {
@@ -69,7 +69,7 @@ pub(super) fn traces() -> Vec<(&'static str, Vec<u8>)> {
         ("certificate", text("CN=Mira Vogt")),
         ("id", MIRA.0.to_vec()),
         ("id as text", text(&MIRA.to_string())),
-        ("place", text(HOME)),
+        ("place", text(HOME_IP)),
         ("browser", text("Browser/1")),
         ("application", text(&RequestId([0x5c; 16]).to_string())),
         ("hash of the address", user::email_key("mvogt@example.org").to_vec()),
@@ -82,23 +82,23 @@ pub(super) fn certificate() -> NewCertificate {
 }
 
 /// Creates a realm in which Mira has left every kind of trace that a user can leave.
-pub(super) fn world() -> World {
-    let world = World::new();
-    person(&world, MIRA, "mvogt", Some(&right_hash()));
-    person(&world, BERT, "bert", Some(&right_hash()));
-    world.commit(|tx| put_all(tx, MIRA, BERT));
+pub(super) fn setup() -> TestRealm {
+    let fixture = TestRealm::new();
+    create_user(&fixture, MIRA, "mvogt", Some(&correct_password_hash()));
+    create_user(&fixture, BERT, "bert", Some(&correct_password_hash()));
+    fixture.commit(|tx| put_all_user_records(tx, MIRA, BERT));
     let by = Provenance::Administrator;
-    world.decided(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), by, &root())).unwrap();
-    let attempt = tried(&world, "mvogt", HOME, None).unwrap();
-    ended(&world, &attempt, true, None).unwrap();
+    fixture.transact(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), by, &root())).unwrap();
+    let attempt = begin_attempt(&fixture, "mvogt", HOME_IP, None).unwrap();
+    complete_to_session(&fixture, &attempt, true, None).unwrap();
     // The details that a certificate sign-in leaves, and the author that an earlier restore records.
-    let of_session = json!({ "certificate": { "subject": "CN=Mira Vogt,O=Lab" }, "session": "x" });
-    let here = Caller::anonymous(HOME.parse().ok(), "r2").as_user(MIRA);
-    let chain = Chain::Realm("vo".to_owned());
-    world.commit(|tx| {
-        event::record(tx, &chain, "session.start", &MIRA.to_string(), of_session.clone(), &here).unwrap();
-        let there = Caller::anonymous(EVIL.parse().ok(), "r4").as_user(BERT);
-        event::record(tx, &chain, "session.start", &BERT.to_string(), Value::Null, &there).unwrap();
+    let session_details = json!({ "certificate": { "subject": "CN=Mira Vogt,O=Lab" }, "session": "x" });
+    let mira_caller = Caller::anonymous(HOME_IP.parse().ok(), "r2").as_user(MIRA);
+    let chain = AuditChain::Realm("vo".to_owned());
+    fixture.commit(|tx| {
+        event::record(tx, &chain, "session.start", &MIRA.to_string(), session_details.clone(), &mira_caller).unwrap();
+        let bert_caller = Caller::anonymous(ATTACKER_IP.parse().ok(), "r4").as_user(BERT);
+        event::record(tx, &chain, "session.start", &BERT.to_string(), Value::Null, &bert_caller).unwrap();
         for author in ["user mvogt".to_owned(), format!("user {MIRA}")] {
             let repeated = json!({ "kind": "client-suspension", "author": author });
             event::record(tx, &chain, "restore.repeat", "fts", repeated, &Caller::system()).unwrap();
@@ -114,181 +114,181 @@ pub(super) fn world() -> World {
         let applied = RegistrationRequest { email, account: vec![9; 16], ..RegistrationRequest::default() };
         tx.put::<RegistrationRequests>((realm.clone(), RequestId([0x5c; 16])), applied).unwrap().unwrap();
         let applied = RequestId([0x5c; 16]).to_string();
-        let stranger = Caller::anonymous(HOME.parse().ok(), "r3");
+        let stranger = Caller::anonymous(HOME_IP.parse().ok(), "r3");
         let account = json!({ "account": MIRA.to_string() });
         event::record(tx, &chain, "registration.apply", &applied, account, &stranger).unwrap();
         event::record(tx, &chain, "registration.confirm", &applied, Value::Null, &stranger).unwrap();
-        let mail = Mail { to: "mvogt@example.org".into(), subject: "Hello".into(), ..Mail::default() };
-        let (content, valid_until) = (Content::Mail(mail), None);
+        let mail = EmailContent { to: "mvogt@example.org".into(), subject: "Hello".into(), ..EmailContent::default() };
+        let (content, valid_until) = (MessageContent::Email(mail), None);
         let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
-        outbox::put(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
+        outbox::enqueue(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
         let one_time =
             link::OneTimeLink { user: MIRA.0.to_vec(), expires_ms: u64::MAX, ..link::OneTimeLink::default() };
-        tx.put::<OneTimeLinks>((realm, TokenHash::of(b"link")), one_time).unwrap().unwrap();
+        tx.put::<OneTimeLinks>((realm, TokenHash::digest(b"link")), one_time).unwrap().unwrap();
     });
-    let refusals = Refusals::default();
-    for (subject, place) in [(MIRA.to_string(), HOME), (String::new(), HOME), (BERT.to_string(), EVIL)] {
-        refusals.note(Some(&vo()), RefusalKind::SignIn, &subject, place.parse().ok());
+    let rejections = RejectionCounter::default();
+    for (subject, ip) in [(MIRA.to_string(), HOME_IP), (String::new(), HOME_IP), (BERT.to_string(), ATTACKER_IP)] {
+        rejections.record(Some(&vo()), RejectionKind::SignIn, &subject, ip.parse().ok());
     }
-    for (chain, batch) in refusals.take(false) {
-        world.store.run(|tx| refusal::write(tx, &Run { node: 1, id: [7; 8] }, &chain, &batch)).unwrap();
+    for (chain, batch) in rejections.pending_batches(false) {
+        fixture.store.run(|tx| rejection::write_batch(tx, &ProcessRun { node: 1, id: [7; 8] }, &chain, &batch)).unwrap();
     }
-    world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &administrator())).unwrap();
-    world
+    fixture.transact(|tx| user::set_status(tx, &vo(), MIRA, false, &administrator())).unwrap();
+    fixture
 }
 
 /// Returns the name and body of each event in the realm that mentions a user.
-fn told(world: &World, of: UserId) -> Vec<(String, Value)> {
-    let search = Search { person: Some(of), limit: 100, ..Search::default() };
-    let chain = Chain::Realm("vo".to_owned());
-    let found = world.store.look(|view| audit::of_chain(view, &chain, &search, None)).unwrap();
+fn events_mentioning(fixture: &TestRealm, user_id: UserId) -> Vec<(String, Value)> {
+    let search = AuditFilter { user: Some(user_id), limit: 100, ..AuditFilter::default() };
+    let chain = AuditChain::Realm("vo".to_owned());
+    let found = fixture.store.with_view(|view| audit::search_chain(view, &chain, &search, None)).unwrap();
     let events = found.events.iter().rev().map(|event| serde_json::from_slice::<Value>(&event.body).unwrap());
     events.map(|event| (event["what"].as_str().unwrap().to_owned(), event)).collect()
 }
 
 #[test]
-fn nothing_in_the_state_tells_who_was_erased_nor_from_where_they_came() {
-    let world = world();
+fn the_state_reveals_neither_an_erased_user_nor_their_ip_address() {
+    let fixture = setup();
     let traces = traces();
-    assert_eq!(found(&world, &traces).len(), traces.len(), "this test has to leave every trace first");
-    let went = erased(&world, MIRA, CALLED);
-    assert_eq!(found(&world, &traces), Vec::<&str>::new());
-    for what in ["users", "sessions", "outbox", "audit events", "one-time links", "registration requests"] {
-        assert!(went.iter().any(|(known, count)| known == what && *count > 0), "{what}: {went:?}");
+    assert_eq!(remaining_traces(&fixture, &traces).len(), traces.len(), "this test has to leave every trace first");
+    let removed_counts = erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert_eq!(remaining_traces(&fixture, &traces), Vec::<&str>::new());
+    for name in ["users", "sessions", "outbox", "audit events", "one-time links", "registration requests"] {
+        assert!(removed_counts.iter().any(|(known, count)| known == name && *count > 0), "{name}: {removed_counts:?}");
     }
-    assert_eq!(world.store.look(|view| view.count(Outbox::ID)).unwrap(), 0);
-    assert_eq!(world.store.look(|view| view.count(outbox::Contents::ID)).unwrap(), 0);
+    assert_eq!(fixture.store.with_view(|view| view.count(Outbox::ID)).unwrap(), 0);
+    assert_eq!(fixture.store.with_view(|view| view.count(outbox::MessageContents::ID)).unwrap(), 0);
 }
 
 /// Signs a user in from an IP address, with a user agent.
-fn visits(world: &World, who: UserId, place: &str, browser: &str) {
-    let (realm, address) = (world.realm(), place.parse().ok());
-    let person = world.store.look(|view| user::get(view, &vo(), who)).unwrap().unwrap();
-    let hash = TokenHash::of(browser.as_bytes());
-    let seed = SessionSeed { hash, amr: vec![Amr::Password], address, user_agent: browser.into() };
-    let (chain, here) = (Chain::Realm("vo".to_owned()), Caller::anonymous(address, "r6").as_user(who));
-    world.commit(|tx| {
-        start(tx, &realm, person.clone(), &seed, None).unwrap();
-        event::record(tx, &chain, "session.start", &who.to_string(), Value::Null, &here).unwrap();
+fn sign_in_from(fixture: &TestRealm, user_id: UserId, ip: &str, browser: &str) {
+    let (realm, address) = (fixture.realm(), ip.parse().ok());
+    let user = fixture.store.with_view(|view| user::get(view, &vo(), user_id)).unwrap().unwrap();
+    let hash = TokenHash::digest(browser.as_bytes());
+    let seed = SessionParams { hash, amr: vec![Amr::Password], ip: address, user_agent: browser.into() };
+    let (chain, mira_caller) = (AuditChain::Realm("vo".to_owned()), Caller::anonymous(address, "r6").as_user(user_id));
+    fixture.commit(|tx| {
+        start_session(tx, &realm, user.clone(), &seed, None).unwrap();
+        event::record(tx, &chain, "session.start", &user_id.to_string(), Value::Null, &mira_caller).unwrap();
     });
 }
 
 #[test]
-fn where_somebody_erased_came_from_and_with_which_browser_is_gone_and_the_same_of_the_administrator_stays() {
-    let world = World::new();
-    let [theirs, others] = [["127.0.0.9", "Zeppelin/7.3"], ["127.0.0.10", "Balloon/1.0"]];
-    for (who, name, [place, browser]) in [(MIRA, "mira", theirs), (BERT, "bert", others)] {
-        person(&world, who, name, None);
-        visits(&world, who, place, browser);
+fn an_erased_users_ip_and_user_agent_are_removed_and_the_administrators_are_kept() {
+    let fixture = TestRealm::new();
+    let [mira_origin, bert_origin] = [["127.0.0.9", "Zeppelin/7.3"], ["127.0.0.10", "Balloon/1.0"]];
+    for (user_id, name, [ip, browser]) in [(MIRA, "mira", mira_origin), (BERT, "bert", bert_origin)] {
+        create_user(&fixture, user_id, name, None);
+        sign_in_from(&fixture, user_id, ip, browser);
     }
-    world.decided(|tx| user::set_authority(tx, &vo(), BERT, Authority::Administrator, true, &root())).unwrap();
-    let left = || theirs.into_iter().chain(others).filter(|trace| world.holds(trace.as_bytes())).collect::<Vec<_>>();
-    assert_eq!(left(), [theirs, others].concat());
-    erased(&world, MIRA, CALLED);
-    assert_eq!(left(), others);
+    fixture.transact(|tx| user::set_authority(tx, &vo(), BERT, Authority::Administrator, true, &root())).unwrap();
+    let left = || mira_origin.into_iter().chain(bert_origin).filter(|trace| fixture.state_contains(trace.as_bytes())).collect::<Vec<_>>();
+    assert_eq!(left(), [mira_origin, bert_origin].concat());
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert_eq!(left(), bert_origin);
 }
 
 #[test]
-fn others_lose_a_manager_who_is_erased_and_nothing_else() {
-    let world = World::new();
-    for (who, name) in [(MIRA, "mira"), (BERT, "bert")] {
-        person(&world, who, name, None);
+fn other_users_lose_only_their_erased_manager() {
+    let fixture = TestRealm::new();
+    for (user_id, name) in [(MIRA, "mira"), (BERT, "bert")] {
+        create_user(&fixture, user_id, name, None);
     }
-    let physics = Enterprise { department: "Physics".into(), ..Enterprise::default() };
-    let below = Enterprise { manager: MIRA.to_string(), manager_name: "Mira Vogt".into(), ..physics.clone() };
+    let physics = EnterpriseAttributes { department: "Physics".into(), ..EnterpriseAttributes::default() };
+    let below = EnterpriseAttributes { manager: MIRA.to_string(), manager_name: "Mira Vogt".into(), ..physics.clone() };
     let patch = UserPatch { enterprise: Some(below), ..UserPatch::default() };
-    let (realm, by) = (world.realm(), Provenance::Provisioning);
-    let before = world.decided(|tx| user::update(tx, &realm, BERT, &patch, None, by, &root())).unwrap().row;
-    erased(&world, MIRA, CALLED);
-    let after = world.store.look(|view| user::get(view, &vo(), BERT)).unwrap().unwrap().row;
+    let (realm, by) = (fixture.realm(), Provenance::Provisioning);
+    let before = fixture.transact(|tx| user::update(tx, &realm, BERT, &patch, None, by, &root())).unwrap().row;
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let after = fixture.store.with_view(|view| user::get(view, &vo(), BERT)).unwrap().unwrap().row;
     assert_eq!(after, user::User { enterprise: Some(physics), ..before });
 }
 
 #[test]
-fn not_even_the_hash_of_a_former_address_stays() {
-    let world = World::new();
-    person(&world, MIRA, "mira", None);
+fn not_even_the_hash_of_a_former_email_remains() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, MIRA, "mira", None);
     let moved = Email { value: "mira@lab.example".into(), ..Email::default() };
     let patch = UserPatch { emails: Some(vec![moved]), ..UserPatch::default() };
-    let (realm, by) = (world.realm(), Provenance::Provisioning);
-    world.decided(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &root())).unwrap();
-    assert!(!world.holds(&user::email_key("mira@example.org")) && world.holds(&user::email_key("mira@lab.example")));
-    world.decided(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
-    assert!(!world.holds(&user::email_key("mira@lab.example")));
+    let (realm, by) = (fixture.realm(), Provenance::Provisioning);
+    fixture.transact(|tx| user::update(tx, &realm, MIRA, &patch, None, by, &root())).unwrap();
+    assert!(!fixture.state_contains(&user::email_key("mira@example.org")) && fixture.state_contains(&user::email_key("mira@lab.example")));
+    fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
+    assert!(!fixture.state_contains(&user::email_key("mira@lab.example")));
 }
 
 /// Nodes record their rejected attempts every ten seconds.
 #[test]
-fn refusals_that_are_written_down_after_an_erasure_do_not_name_the_person() {
-    let world = world();
-    let refusals = Refusals::default();
-    for (who, place) in [(MIRA, HOME), (BERT, EVIL)] {
-        refusals.note(Some(&vo()), RefusalKind::SignIn, &who.to_string(), place.parse().ok());
+fn rejections_recorded_after_an_erasure_do_not_name_the_user() {
+    let fixture = setup();
+    let rejections = RejectionCounter::default();
+    for (user_id, ip) in [(MIRA, HOME_IP), (BERT, ATTACKER_IP)] {
+        rejections.record(Some(&vo()), RejectionKind::SignIn, &user_id.to_string(), ip.parse().ok());
     }
-    erased(&world, MIRA, CALLED);
-    for (chain, batch) in refusals.take(false) {
-        world.store.run(|tx| refusal::write(tx, &Run { node: 2, id: [8; 8] }, &chain, &batch)).unwrap();
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    for (chain, batch) in rejections.pending_batches(false) {
+        fixture.store.run(|tx| rejection::write_batch(tx, &ProcessRun { node: 2, id: [8; 8] }, &chain, &batch)).unwrap();
     }
-    assert_eq!(found(&world, &traces()), Vec::<&str>::new());
-    let (_, event) = told(&world, BERT).pop().unwrap();
-    let of_bert = json!({ "kind": "sign_in", "count": 1, "subject": BERT.to_string(), "network": EVIL });
+    assert_eq!(remaining_traces(&fixture, &traces()), Vec::<&str>::new());
+    let (_, event) = events_mentioning(&fixture, BERT).pop().unwrap();
+    let of_bert = json!({ "kind": "sign_in", "count": 1, "subject": BERT.to_string(), "network": ATTACKER_IP });
     assert_eq!(event["changes"]["refused"], json!([{ "kind": "sign_in", "count": 1 }, of_bert]));
 }
 
 #[test]
-fn the_log_goes_on_telling_what_others_did() {
-    let world = world();
-    erased(&world, MIRA, CALLED);
-    assert_eq!(told(&world, MIRA), []);
-    let told = told(&world, CALLED);
-    let event = |what: &str| told.iter().find(|(name, _)| name == what).map(|(_, event)| event.clone()).unwrap();
+fn the_audit_log_keeps_the_actions_of_other_users() {
+    let fixture = setup();
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert_eq!(events_mentioning(&fixture, MIRA), []);
+    let logged = events_mentioning(&fixture, PSEUDONYM);
+    let event = |what: &str| logged.iter().find(|(name, _)| name == what).map(|(_, event)| event.clone()).unwrap();
     let suspended = event("user.suspend");
     assert_eq!((&suspended["actor"]["id"], &suspended["address"]), (&json!("ada"), &json!(OFFICE)));
     let signed_in = event("session.start");
     let left = json!({
-        "what": "session.start", "actor": { "kind": "user", "id": CALLED.to_string() }, "realm": "vo",
-        "object": CALLED.to_string(),
+        "what": "session.start", "actor": { "kind": "user", "id": PSEUDONYM.to_string() }, "realm": "vo",
+        "object": PSEUDONYM.to_string(),
     });
     assert_eq!(signed_in, left);
-    let went = event("user.erased");
-    assert!(went["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{went}");
-    for kept in [EVIL, OFFICE, &BERT.to_string()] {
-        assert!(world.holds(kept.as_bytes()), "{kept} is somebody else's");
+    let removed_counts = event("user.erased");
+    assert!(removed_counts["changes"]["removed"]["sessions"].as_u64().unwrap() > 0, "{removed_counts}");
+    for kept in [ATTACKER_IP, OFFICE, &BERT.to_string()] {
+        assert!(fixture.state_contains(kept.as_bytes()), "{kept} is somebody else's");
     }
     let (events, head) =
-        world.store.look(|view| Ok((view.audit_events("vo", 1, 999)?, view.audit_head("vo")?))).unwrap();
-    let base = raft_store_core::audit::Head::EMPTY;
-    assert_eq!(events.iter().try_fold(base, |head, event| event.follows(head)), Some(head), "the chain still holds");
+        fixture.store.with_view(|view| Ok((view.audit_events("vo", 1, 999)?, view.audit_head("vo")?))).unwrap();
+    let base = raft_store_core::audit::ChainHead::EMPTY;
+    assert_eq!(events.iter().try_fold(base, |head, event| event.verify_after(head)), Some(head), "the chain still holds");
 }
 
 #[test]
-fn what_is_left_of_somebody_deleted_before_can_be_erased_and_a_wrong_id_is_told() {
-    let world = world();
-    world.decided(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
-    while world.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::Purge::More {}
-    assert!(world.holds(MIRA.to_string().as_bytes()), "the log names them by their id");
-    erased(&world, MIRA, CALLED);
-    assert!(!world.holds(MIRA.to_string().as_bytes()) && !world.holds(HOME.as_bytes()));
-    let unknown = world.decided(|tx| erase(tx, &vo(), UserId([0x33; 16]), CALLED, &root()));
+fn a_deleted_user_can_be_erased_and_an_unknown_id_is_an_error() {
+    let fixture = setup();
+    fixture.transact(|tx| user::delete(tx, &vo(), MIRA, &root())).unwrap();
+    while fixture.store.run(|tx| user::purge_step(tx, &vo(), MIRA)).unwrap() == user::PurgeProgress::More {}
+    assert!(fixture.state_contains(MIRA.to_string().as_bytes()), "the log names them by their id");
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    assert!(!fixture.state_contains(MIRA.to_string().as_bytes()) && !fixture.state_contains(HOME_IP.as_bytes()));
+    let unknown = fixture.transact(|tx| erase(tx, &vo(), UserId([0x33; 16]), PSEUDONYM, &root()));
     assert_eq!(unknown, Err(user::DeleteUserError::NotFound));
-    let people = Caller::anonymous(None, "r9");
-    assert!(world.store.run(|tx| erase(tx, &vo(), BERT, CALLED, &people)).is_err(), "only administrators may");
+    let users = Caller::anonymous(None, "r9");
+    assert!(fixture.store.run(|tx| erase(tx, &vo(), BERT, PSEUDONYM, &users)).is_err(), "only administrators may");
 }
 
 #[test]
 fn bytes_of_each_record() {
-    let removed = vec![Removed { what: "sessions".into(), count: 2 }];
-    let traces = Traces {
+    let removed = vec![RemovalCount { kind: "sessions".into(), count: 2 }];
+    let traces = UserTraces {
         id: vec![4; 16],
         user_name: "mira".into(),
-        addresses: vec!["a@a.example".into(), "b@a.example".into()],
-        shared: vec!["b@a.example".into()],
-        places: vec!["192.0.2.1".into()],
-        applications: vec![vec![5; 16]],
+        emails: vec!["a@a.example".into(), "b@a.example".into()],
+        shared_emails: vec!["b@a.example".into()],
+        ips: vec!["192.0.2.1".into()],
+        registration_requests: vec![vec![5; 16]],
     };
-    let whole = ErasedPerson {
-        marks: vec![vec![1; 32], vec![2; 32]],
-        id_mark: vec![3; 32],
+    let whole = ErasedUser {
+        fingerprints: vec![vec![1; 32], vec![2; 32]],
+        id_fingerprint: vec![3; 32],
         erased_ms: 1,
         done_ms: 2,
         readmitted_ms: 3,
@@ -297,26 +297,26 @@ fn bytes_of_each_record() {
     };
     let records = [
         ("erased person", whole.encode_to_vec()),
-        ("what is left of an event", EventRemain { body: b"{}".to_vec() }.encode_to_vec()),
+        ("what is left of an event", RedactedEvent { body: b"{}".to_vec() }.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("erasure.txt", &lines);
 }
 
 #[test]
-fn what_is_left_of_events_goes_with_them() {
-    let world = world();
-    erased(&world, MIRA, CALLED);
-    let remains = || world.store.look(|view| view.count(audit::EventRemains::ID)).unwrap();
-    assert!(remains() > 0);
-    let chain = Chain::Realm("vo".to_owned());
-    world.store.run(|tx| audit::retain(tx, &chain, Some(1), &root())).unwrap();
-    let key = audit::new_key(&[7; 8]).unwrap();
-    world.store.run(|tx| audit::store_key(tx, &key)).unwrap();
-    world.store.set_now(Timestamp(crate::testing::START.0 + 3 * 86_400_000));
-    while let Some(due) = world.store.look(|view| audit::due(view, &chain)).unwrap() {
-        let jws = world.store.look(|view| audit::sign(view, &due)).unwrap().unwrap().unwrap();
-        world.store.run(|tx| audit::write(tx, &due, &jws)).unwrap();
+fn redacted_copies_are_removed_with_their_events() {
+    let fixture = setup();
+    erase_completely(&fixture, MIRA, PSEUDONYM);
+    let redacted_count = || fixture.store.with_view(|view| view.count(audit::RedactedEvents::ID)).unwrap();
+    assert!(redacted_count() > 0);
+    let chain = AuditChain::Realm("vo".to_owned());
+    fixture.store.run(|tx| audit::set_retention(tx, &chain, Some(1), &root())).unwrap();
+    let key = audit::generate_key(&[7; 8]).unwrap();
+    fixture.store.run(|tx| audit::store_key(tx, &key)).unwrap();
+    fixture.store.set_now(Timestamp(crate::testing::START.0 + 3 * 86_400_000));
+    while let Some(due) = fixture.store.with_view(|view| audit::next_task(view, &chain)).unwrap() {
+        let jws = fixture.store.with_view(|view| audit::sign_head(view, &due)).unwrap().unwrap().unwrap();
+        fixture.store.run(|tx| audit::apply_task(tx, &due, &jws)).unwrap();
     }
-    assert_eq!(remains(), 0);
+    assert_eq!(redacted_count(), 0);
 }

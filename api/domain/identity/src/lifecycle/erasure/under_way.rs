@@ -2,29 +2,29 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read as _, Table as _, View};
+use raft_store_core::{AbortError, Read as _, Table as _, View};
 
-use super::names::Names;
-use super::record::{ErasedPeople, ErasuresUnderWay};
+use super::identifiers::UserIdentifiers;
+use super::record::{ErasedUsers, ErasuresInProgress};
 use crate::ids::{RealmId, UserId};
 
 /// Lists the incomplete erasures of all realms.
 ///
 /// # Errors
 /// When storage fails.
-pub fn under_way(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort> {
-    if view.level() < ErasedPeople::SINCE {
+pub fn list_in_progress(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, AbortError> {
+    if view.level() < ErasedUsers::SINCE {
         return Ok(Vec::new());
     }
-    Ok(view.scan_index::<ErasuresUnderWay>(&())?.into_iter().map(|erased| erased.key).collect())
+    Ok(view.scan_index::<ErasuresInProgress>(&())?.into_iter().map(|erased| erased.key).collect())
 }
 
 /// Returns the original ids of the users who are being erased.
-pub(crate) fn people(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, Abort> {
+pub(crate) fn users_being_erased(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, AbortError> {
     let mut found = BTreeSet::new();
-    for at in under_way(view)? {
-        let names = view.get::<ErasedPeople>(&at)?.as_ref().map(Names::of).transpose()?.flatten();
-        found.extend(names.map(|names| (at.0, names.id)));
+    for key in list_in_progress(view)? {
+        let identifiers = view.get::<ErasedUsers>(&key)?.as_ref().map(UserIdentifiers::from_erasure).transpose()?.flatten();
+        found.extend(identifiers.map(|identifiers| (key.0, identifiers.id)));
     }
     Ok(found)
 }

@@ -1,12 +1,12 @@
 //! Lookups of group membership requests. They find nothing until the cluster reaches the level that introduced such
 //! requests.
 
-use raft_store_core::{Abort, Read, Stored, Table as _, Tx, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, View};
 
-use super::record::{GroupRequests, GroupRequestsOfPerson, PendingByAge};
+use super::record::{GroupRequests, GroupRequestsOfUser, PendingByAge};
 use crate::ids::{RealmId, RequestId, UserId};
 
-fn are_there(read: &impl Read) -> bool {
+fn is_available(read: &impl Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }
 
@@ -14,24 +14,24 @@ fn are_there(read: &impl Read) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<Stored<GroupRequests>>, Abort> {
-    if are_there(read) { read.get::<GroupRequests>(&(realm.clone(), id)) } else { Ok(None) }
+pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<StoredRecord<GroupRequests>>, AbortError> {
+    if is_available(read) { read.get::<GroupRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
 /// Lists all requests of a user.
 ///
 /// # Errors
 /// When storage fails.
-pub fn of_person(read: &impl Read, realm: &RealmId, person: UserId) -> Result<Vec<Stored<GroupRequests>>, Abort> {
-    if are_there(read) { read.all::<GroupRequestsOfPerson>(&(realm.clone(), person)) } else { Ok(Vec::new()) }
+pub fn list_for_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    if is_available(read) { read.all::<GroupRequestsOfUser>(&(realm.clone(), user)) } else { Ok(Vec::new()) }
 }
 
 /// Lists the pending requests of a realm, oldest first. Unguarded, so only for listings.
 ///
 /// # Errors
 /// When storage fails.
-pub fn pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<Stored<GroupRequests>>, Abort> {
-    if are_there(view) { view.scan_index::<PendingByAge>(realm) } else { Ok(Vec::new()) }
+pub fn list_pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    if is_available(view) { view.scan_index::<PendingByAge>(realm) } else { Ok(Vec::new()) }
 }
 
 /// Lists at most `limit` requests of a realm in any state, after `after`, ordered by id. Unguarded, so only for
@@ -39,21 +39,21 @@ pub fn pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<Stored<GroupReque
 ///
 /// # Errors
 /// When storage fails.
-pub fn page(
+pub fn list_page(
     view: &View<'_>,
     realm: &RealmId,
     after: Option<RequestId>,
     limit: usize,
-) -> Result<Vec<Stored<GroupRequests>>, Abort> {
-    if !are_there(view) {
+) -> Result<Vec<StoredRecord<GroupRequests>>, AbortError> {
+    if !is_available(view) {
         return Ok(Vec::new());
     }
     view.scan::<GroupRequests>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit)
 }
 
 /// Removes at most `limit` requests of a user who is being deleted, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId, limit: usize) -> Result<usize, Abort> {
-    let found = of_person(tx, realm, person)?;
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let found = list_for_user(tx, realm, user)?;
     for stored in found.iter().take(limit) {
         tx.delete::<GroupRequests>(&stored.key)?;
     }

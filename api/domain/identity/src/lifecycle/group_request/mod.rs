@@ -3,12 +3,12 @@
 //! The decisions on them, and their emails, are in `woad-enrolment`.
 
 mod lookup;
-mod notice;
+mod expiry_notice;
 mod record;
 
 pub(crate) use lookup::purge;
-pub use lookup::{get, of_person, page, pending};
-pub use notice::{EndNotice, EndNotices, end_notice};
+pub use lookup::{get, list_for_user, list_page, list_pending};
+pub use expiry_notice::{ExpiryNotice, ExpiryNotices, load_expiry_notice};
 pub use record::{
-    GroupRequest, GroupRequestState, GroupRequests, GroupRequestsByPerson, GroupRequestsOfPerson, PendingByAge,
+    GroupRequest, GroupRequestState, GroupRequests, GroupRequestsByUser, GroupRequestsOfUser, PendingByAge,
 };

@@ -1,6 +1,6 @@
 //! Tracks which members of a group have been notified that their membership expires.
 
-use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Timestamp};
 
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
@@ -8,7 +8,7 @@ use crate::tables;
 /// The progress of a group's expiry notices: all members whose membership expires up to some time have been notified.
 /// Notifying them takes several steps, each of which resumes where the last one stopped.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct EndNotice {
+pub struct ExpiryNotice {
     /// All members whose membership expires up to this time have been notified. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub until_ms: u64,
@@ -20,26 +20,26 @@ pub struct EndNotice {
     pub after: Vec<u8>,
     /// The number of members notified in the current run.
     #[prost(uint32, tag = "4")]
-    pub told: u32,
+    pub notified_count: u32,
     /// The first few of those members, for the email to the group's managers.
     #[prost(bytes = "vec", repeated, tag = "5")]
-    pub people: Vec<Vec<u8>>,
+    pub first_notified: Vec<Vec<u8>>,
 }
 
 /// Notices by realm and group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct EndNotices;
+pub struct ExpiryNotices;
 
-impl Table for EndNotices {
+impl Table for ExpiryNotices {
     type Key = (RealmId, GroupId);
-    type Row = EndNotice;
+    type Row = ExpiryNotice;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::END_NOTICES;
+    const ID: TableId = tables::EXPIRY_NOTICES;
     const NAME: &'static str = "notices of ending memberships";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     /// By then, the memberships of all notified members have expired.
-    fn expires(row: &EndNotice) -> Option<Timestamp> {
+    fn expires(row: &ExpiryNotice) -> Option<Timestamp> {
         Some(Timestamp(row.until_ms.max(row.next_ms)))
     }
 }
@@ -48,9 +48,9 @@ impl Table for EndNotices {
 ///
 /// # Errors
 /// When storage fails.
-pub fn end_notice(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<Stored<EndNotices>>, Abort> {
-    if read.level() < EndNotices::SINCE {
+pub fn load_expiry_notice(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<StoredRecord<ExpiryNotices>>, AbortError> {
+    if read.level() < ExpiryNotices::SINCE {
         return Ok(None);
     }
-    read.get::<EndNotices>(&(realm.clone(), group))
+    read.get::<ExpiryNotices>(&(realm.clone(), group))
 }

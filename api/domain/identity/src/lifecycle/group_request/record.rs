@@ -1,6 +1,6 @@
 //! The stored record of a request to join a group.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
 use crate::ids::{GroupId, RealmId, RequestId, UserId};
 use crate::tables;
@@ -13,12 +13,12 @@ pub enum GroupRequestState {
     /// The user has been added to the group.
     Approved,
     /// The request was rejected.
-    Refused,
+    Rejected,
 }
 
 impl GroupRequestState {
     /// All states.
-    pub const ALL: [Self; 3] = [Self::Pending, Self::Approved, Self::Refused];
+    pub const ALL: [Self; 3] = [Self::Pending, Self::Approved, Self::Rejected];
 
     /// The name shown to operators.
     #[must_use]
@@ -26,7 +26,7 @@ impl GroupRequestState {
         match self {
             Self::Pending => "pending",
             Self::Approved => "approved",
-            Self::Refused => "refused",
+            Self::Rejected => "refused",
         }
     }
 
@@ -36,7 +36,7 @@ impl GroupRequestState {
         match self {
             Self::Pending => 1,
             Self::Approved => 2,
-            Self::Refused => 3,
+            Self::Rejected => 3,
         }
     }
 }
@@ -73,8 +73,8 @@ pub struct GroupRequest {
     pub kept_until_ms: u64,
 }
 
-fn id(bytes: &[u8]) -> Result<[u8; 16], Abort> {
-    <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("id in a request to join a group"))
+fn decode_id(bytes: &[u8]) -> Result<[u8; 16], AbortError> {
+    <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("id in a request to join a group"))
 }
 
 impl GroupRequest {
@@ -82,25 +82,25 @@ impl GroupRequest {
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn person(&self) -> Result<UserId, Abort> {
-        id(&self.person).map(UserId)
+    pub fn user(&self) -> Result<UserId, AbortError> {
+        decode_id(&self.person).map(UserId)
     }
 
     /// Returns the requested group.
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn group(&self) -> Result<GroupId, Abort> {
-        id(&self.group).map(GroupId)
+    pub fn group(&self) -> Result<GroupId, AbortError> {
+        decode_id(&self.group).map(GroupId)
     }
 
     /// Returns the request's state.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn state(&self) -> Result<GroupRequestState, Abort> {
+    pub fn state(&self) -> Result<GroupRequestState, AbortError> {
         let found = GroupRequestState::ALL.into_iter().find(|state| state.stored() == self.state);
-        found.ok_or_else(|| Abort::corrupt("state of a request to join a group"))
+        found.ok_or_else(|| AbortError::corrupt("state of a request to join a group"))
     }
 }
 
@@ -111,11 +111,11 @@ pub struct GroupRequests;
 impl Table for GroupRequests {
     type Key = (RealmId, RequestId);
     type Row = GroupRequest;
-    type Indexes = (GroupRequestsByPerson, PendingByAge);
-    type Sets = (GroupRequestsOfPerson,);
+    type Indexes = (GroupRequestsByUser, PendingByAge);
+    type Sets = (GroupRequestsOfUser,);
     const ID: TableId = tables::GROUP_REQUESTS;
     const NAME: &'static str = "group requests";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &GroupRequest) -> Option<Timestamp> {
         Some(Timestamp(row.kept_until_ms)).filter(|at| at.0 != 0)
     }
@@ -123,16 +123,16 @@ impl Table for GroupRequests {
 
 /// Index of requests by the requesting user.
 #[derive(Clone, Copy, Debug)]
-pub struct GroupRequestsByPerson;
+pub struct GroupRequestsByUser;
 
-impl Index for GroupRequestsByPerson {
-    type Of = GroupRequests;
+impl Index for GroupRequestsByUser {
+    type Table = GroupRequests;
     type Key = (RealmId, UserId);
-    const ID: IndexId = tables::GROUP_REQUESTS_BY_PERSON;
+    const ID: IndexId = tables::GROUP_REQUESTS_BY_USER;
     const NAME: &'static str = "group requests by person";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, RequestId), row: &GroupRequest) -> Vec<Self::Key> {
-        row.person().map(|person| (realm.clone(), person)).into_iter().collect()
+        row.user().map(|user| (realm.clone(), user)).into_iter().collect()
     }
 }
 
@@ -141,28 +141,28 @@ impl Index for GroupRequestsByPerson {
 pub struct PendingByAge;
 
 impl Index for PendingByAge {
-    type Of = GroupRequests;
+    type Table = GroupRequests;
     type Key = (RealmId, u64);
     const ID: IndexId = tables::PENDING_GROUP_REQUESTS;
     const NAME: &'static str = "pending group requests";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, RequestId), row: &GroupRequest) -> Vec<Self::Key> {
-        let waits = row.state == GroupRequestState::Pending.stored();
-        if waits { vec![(realm.clone(), row.created_ms)] } else { Vec::new() }
+        let is_pending = row.state == GroupRequestState::Pending.stored();
+        if is_pending { vec![(realm.clone(), row.created_ms)] } else { Vec::new() }
     }
 }
 
 /// The requests of one user, under one guard.
 #[derive(Clone, Copy, Debug)]
-pub struct GroupRequestsOfPerson;
+pub struct GroupRequestsOfUser;
 
-impl Set for GroupRequestsOfPerson {
-    type Of = GroupRequests;
+impl RecordSet for GroupRequestsOfUser {
+    type Table = GroupRequests;
     type Prefix = (RealmId, UserId);
-    const ID: SetId = tables::GROUP_REQUESTS_OF_PERSON;
-    const THROUGH: Through = Through::Index(tables::GROUP_REQUESTS_BY_PERSON);
+    const ID: SetId = tables::GROUP_REQUESTS_OF_USER;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::GROUP_REQUESTS_BY_USER);
     fn prefixes(key: &(RealmId, RequestId), row: &GroupRequest) -> Vec<Self::Prefix> {
-        GroupRequestsByPerson::keys(key, row)
+        GroupRequestsByUser::keys(key, row)
     }
 }
 
@@ -172,11 +172,11 @@ mod tests {
 
     use super::*;
     use crate::golden::{compare, hex};
-    use crate::group_request::EndNotice;
+    use crate::group_request::ExpiryNotice;
 
     /// A difference means that the format on disk has changed.
     #[test]
-    fn records_have_their_bytes() {
+    fn records_keep_their_encoding() {
         let request = GroupRequest {
             person: vec![1; 16],
             group: vec![2; 16],
@@ -188,7 +188,7 @@ mod tests {
             reminded_ms: 3,
             kept_until_ms: 4,
         };
-        let notice = EndNotice { until_ms: 1, next_ms: 2, after: vec![3; 16], told: 4, people: vec![vec![5; 16]] };
+        let notice = ExpiryNotice { until_ms: 1, next_ms: 2, after: vec![3; 16], notified_count: 4, first_notified: vec![vec![5; 16]] };
         let (request, notice) = (hex(&request.encode_to_vec()), hex(&notice.encode_to_vec()));
         compare("records-group-requests.txt", &format!("request: {request}\nnotice: {notice}\n"));
     }

@@ -5,35 +5,35 @@
 //! written on error.
 
 mod consent;
-mod person;
+mod user;
 mod subject;
 mod token;
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 use serde_json::json;
 
-pub use consent::approve;
-pub use person::{FormerPerson, differences, person};
-pub use subject::pairwise_subject;
-pub use token::{FormerToken, refresh_token, refresh_token_counts};
+pub use consent::create_consent;
+pub use user::{ImportedUser, diff_user, create_user};
+pub use subject::set_pairwise_subject;
+pub use token::{ImportedRefreshToken, create_refresh_token, has_refresh_token};
 
-pub use crate::authentication::factor::FormerFactors;
-pub use crate::clients::client::former::{FormerClient, FormerSecret, client, client_differences};
-pub use crate::lifecycle::imported::{Entry, Ledger};
-pub use crate::lifecycle::rules::take_over as rules;
+pub use crate::authentication::factor::ImportedFactors;
+pub use crate::clients::client::import::{ImportedClient, ImportedSecret, create_client, diff_client};
+pub use crate::lifecycle::import_ledger::{LedgerEntry, ImportLedger};
+pub use crate::lifecycle::aup::import as rules;
 
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
 
 /// The reason why a record was not imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct NotTaken(pub &'static str);
+pub struct NotImportedError(pub &'static str);
 
-impl Refusal for NotTaken {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Unfit, "not-imported")
+impl ClassifiedError for NotImportedError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Unprocessable, "not-imported")
     }
 }
 
@@ -41,12 +41,12 @@ impl Refusal for NotTaken {
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn ledger(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<Ledger>, Abort> {
-    access::may(read, realm, caller, Right::Operate)?;
-    Ledger::of(read, realm)
+pub fn load_ledger(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<ImportLedger>, AbortError> {
+    access::authorize(read, realm, caller, Permission::Operate)?;
+    ImportLedger::load(read, realm)
 }
 
 /// Writes an audit event for something imported for a user that has no event of its own.
-fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, person: crate::UserId, kind: &str) -> Result<(), Abort> {
-    allowed.record(tx, "user.import", &person.to_string(), json!({ "kind": kind }))
+fn record_import(tx: &mut Tx<'_>, access: &WriteAccess<'_>, user: crate::UserId, kind: &str) -> Result<(), AbortError> {
+    access.record_event(tx, "user.import", &user.to_string(), json!({ "kind": kind }))
 }

@@ -1,21 +1,21 @@
 //! Imports a user from another server. Everything that blocks the account is written in the same transaction as its
 //! password.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::Entry;
-use crate::access::{self, Caller, Right};
-use crate::factor::{self, FormerFactors};
+use super::LedgerEntry;
+use crate::access::{self, Caller, Permission};
+use crate::factor::{self, ImportedFactors};
 use crate::ids::{RealmId, UserId};
 use crate::password::{self, PasswordHash, Passwords};
 use crate::realm::Realms;
 use crate::signin::{LastLogin, LastLogins};
-use crate::user::{self, CreateUserError, NewUser, Provenance, Status, User, UserPatch, Users};
-use crate::{Decided, ending, refuse};
+use crate::user::{self, CreateUserError, NewUser, Provenance, UserStatus, User, UserPatch, Users};
+use crate::{TxResult, expiry, reject};
 
 /// A user exported from another server. Times are in milliseconds; zero means unknown or never.
 #[derive(Clone, Debug)]
-pub struct FormerPerson {
+pub struct ImportedUser {
     /// The user id, which is preserved.
     pub id: UserId,
     /// The user's fields.
@@ -27,17 +27,17 @@ pub struct FormerPerson {
     /// The time of the last sign-in.
     pub last_login_ms: u64,
     /// The time at which the user signed the AUP.
-    pub signed_ms: u64,
+    pub aup_signed_ms: u64,
     /// The password hash.
     pub password: Option<PasswordHash>,
     /// Whether the user must change the password.
-    pub temporary: bool,
+    pub is_password_temporary: bool,
     /// The user's second factors.
-    pub factors: FormerFactors,
+    pub factors: ImportedFactors,
 }
 
-impl FormerPerson {
-    fn is_closed(&self) -> bool {
+impl ImportedUser {
+    fn is_suspended(&self) -> bool {
         self.fields.active == Some(false)
     }
 }
@@ -47,59 +47,59 @@ impl FormerPerson {
 ///
 /// # Errors
 /// Inner: see [`CreateUserError`]; nothing is written then.
-pub fn person(
+pub fn create_user(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    former: &FormerPerson,
+    realm: &StoredRecord<Realms>,
+    imported: &ImportedUser,
     caller: &Caller,
-) -> Decided<Vec<String>, CreateUserError> {
-    let allowed = access::may(tx, &realm.key, caller, Right::Operate)?;
+) -> TxResult<Vec<String>, CreateUserError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
     let (mut realm, mut notes) = (realm.clone(), Vec::new());
     realm.row.default_groups.clear();
-    let mut new = NewUser { id: former.id, fields: former.fields.clone(), provenance: Provenance::Import };
-    let factors = former.factors.usable(&realm.row);
-    if factors.is_empty() && former.factors.required && !former.is_closed() {
+    let mut new = NewUser { id: imported.id, fields: imported.fields.clone(), provenance: Provenance::Import };
+    let factors = imported.factors.filter_usable(&realm.row);
+    if factors.is_empty() && imported.factors.required && !imported.is_suspended() {
         notes.push("suspended: none of their second factors can be used here".to_owned());
         new.fields.active = Some(false);
     }
     // Otherwise the realm's grace period would restart for a user who left long ago.
     let grace_ms = u64::from(realm.row.end_grace_days) * 86_400_000;
-    let is_over = former.end_time_ms != 0 && former.end_time_ms.saturating_add(grace_ms) <= tx.now().0;
-    let is_exempt = former.fields.labels.as_deref().is_some_and(ending::is_exempt);
-    if grace_ms != 0 && is_over && !is_exempt && !former.is_closed() {
+    let is_past_grace = imported.end_time_ms != 0 && imported.end_time_ms.saturating_add(grace_ms) <= tx.now().0;
+    let is_exempt = imported.fields.labels.as_deref().is_some_and(expiry::is_exempt);
+    if grace_ms != 0 && is_past_grace && !is_exempt && !imported.is_suspended() {
         notes.push("suspended: the account has expired, and its grace period is over".to_owned());
         new.fields.active = Some(false);
     }
-    let mut made = user::create(tx, &realm, &new, former.password.as_ref(), caller)?.into_inner();
-    if made == Err(CreateUserError::EmailTaken) {
+    let mut created = user::create(tx, &realm, &new, imported.password.as_ref(), caller)?.into_inner();
+    if created == Err(CreateUserError::EmailTaken) {
         notes.push("without email address: another user has it".to_owned());
         new.fields.emails = None;
-        made = user::create(tx, &realm, &new, former.password.as_ref(), caller)?.into_inner();
+        created = user::create(tx, &realm, &new, imported.password.as_ref(), caller)?.into_inner();
     }
-    let Stored { key, row, .. } = match made {
-        Ok(made) => made,
-        Err(refused) => return refuse(refused),
+    let StoredRecord { key, row, .. } = match created {
+        Ok(created) => created,
+        Err(error) => return reject(error),
     };
     let now = tx.now().0;
-    if let Some(hash) = former.password.as_ref().filter(|_| former.temporary) {
-        password::write(tx, &realm.key, former.id, hash, (now, true))?;
+    if let Some(hash) = imported.password.as_ref().filter(|_| imported.is_password_temporary) {
+        password::put_with(tx, &realm.key, imported.id, hash, (now, true))?;
     }
     if !factors.is_empty() {
-        factors.write(tx, &realm, former.id)?;
-        super::record(tx, &allowed, former.id, "second factor")?;
+        factors.write(tx, &realm, imported.id)?;
+        super::record_import(tx, &write_access, imported.id, "second factor")?;
     }
-    if former.last_login_ms != 0 {
-        tx.put_blind::<LastLogins>(&key, &LastLogin { at_ms: former.last_login_ms.min(now) })?;
+    if imported.last_login_ms != 0 {
+        tx.put_blind::<LastLogins>(&key, &LastLogin { at_ms: imported.last_login_ms.min(now) })?;
     }
     // Not through `set_end_time`, which would start a grace period for a user who left long ago.
     let dated = User {
-        created_ms: if former.created_ms == 0 { now } else { former.created_ms.min(now) },
-        end_time_ms: former.end_time_ms,
-        aup_signed_ms: former.signed_ms.min(now),
+        created_ms: if imported.created_ms == 0 { now } else { imported.created_ms.min(now) },
+        end_time_ms: imported.end_time_ms,
+        aup_signed_ms: imported.aup_signed_ms.min(now),
         ..row.clone()
     };
     if dated != row {
-        tx.put::<Users>(key, dated)?.map_err(|_| Abort::corrupt("user index"))?;
+        tx.put::<Users>(key, dated)?.map_err(|_| AbortError::corrupt("user index"))?;
     }
     Ok(TxDecision::Commit(Ok(notes)))
 }
@@ -109,30 +109,30 @@ pub fn person(
 ///
 /// # Errors
 /// When storage fails.
-pub fn differences(
+pub fn diff_user(
     read: &impl Read,
     realm: &RealmId,
-    (former, entry): (&FormerPerson, Entry),
+    (imported, entry): (&ImportedUser, LedgerEntry),
     caller: &Caller,
-) -> Result<Option<Vec<&'static str>>, Abort> {
-    access::may(read, realm, caller, Right::Operate)?;
-    let Some(Stored { key, row, .. }) = user::get(read, realm, UserId(entry.id))? else { return Ok(None) };
-    let mut there = row.clone();
+) -> Result<Option<Vec<&'static str>>, AbortError> {
+    access::authorize(read, realm, caller, Permission::Operate)?;
+    let Some(StoredRecord { key, row, .. }) = user::get(read, realm, UserId(entry.id))? else { return Ok(None) };
+    let mut at_source = row.clone();
     // Invalid fields were skipped in the first import as well.
-    let is_read = former.fields.apply(&mut there, Provenance::Import).is_ok();
-    let mut all = if is_read { user::changed_fields(&row, &there) } else { Vec::new() };
+    let is_valid = imported.fields.apply(&mut at_source, Provenance::Import).is_ok();
+    let mut changed = if is_valid { user::changed_fields(&row, &at_source) } else { Vec::new() };
     let changed_ms = read.get::<Passwords>(&key)?.map(|stored| stored.row.changed_ms);
-    let password = match (password::stored(read, realm, key.1)?, &former.password) {
+    let password = match (password::load_hash(read, realm, key.1)?, &imported.password) {
         // A hash that was upgraded at a sign-in cannot be compared.
-        (Some((here, _)), Some(there)) => changed_ms != Some(entry.at_ms) || (here.is_foreign() && here != *there),
-        (here, there) => here.is_some() != there.is_some(),
+        (Some((local, _)), Some(at_source)) => changed_ms != Some(entry.at_ms) || (local.is_foreign() && local != *at_source),
+        (local, at_source) => local.is_some() != at_source.is_some(),
     };
     let others = [
-        ("active", (row.status()? != Status::Active) != former.is_closed()),
-        ("end time", row.end_time_ms != former.end_time_ms),
+        ("active", (row.status()? != UserStatus::Active) != imported.is_suspended()),
+        ("end time", row.end_time_ms != imported.end_time_ms),
         ("password", password),
-        ("second factor", factor::get(read, realm, key.1)?.is_empty() == former.factors.required),
+        ("second factor", factor::get(read, realm, key.1)?.is_empty() == imported.factors.required),
     ];
-    all.extend(others.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name));
-    Ok(Some(all))
+    changed.extend(others.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name));
+    Ok(Some(changed))
 }

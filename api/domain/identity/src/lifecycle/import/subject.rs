@@ -2,34 +2,34 @@
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
-use super::{Entry, Ledger, NotTaken};
-use crate::access::{self, Caller, Right};
+use super::{LedgerEntry, ImportLedger, NotImportedError};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::token::pairwise::{PERSON_OF, SUBJECT_OF, former_name};
-use crate::{Decided, refuse};
+use crate::token::pairwise::{SUBJECT_TO_USER, USER_TO_SUBJECT, import_key};
+use crate::{TxResult, reject};
 
 /// Makes the clients of this sector know the user by this subject from now on.
 ///
 /// # Errors
 /// Inner: the subject belongs to another user, or the user already has another subject; nothing is written then.
-pub fn pairwise_subject(
+pub fn set_pairwise_subject(
     tx: &mut Tx<'_>,
-    (realm, ledger): (&RealmId, &Ledger),
+    (realm, ledger): (&RealmId, &ImportLedger),
     sector: &str,
-    (person, subject): (UserId, UserId),
+    (user, subject): (UserId, UserId),
     caller: &Caller,
-) -> Decided<(), NotTaken> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let both = [(former_name(SUBJECT_OF, sector, person), subject), (former_name(PERSON_OF, sector, subject), person)];
-    for (name, _) in &both {
+) -> TxResult<(), NotImportedError> {
+    let write_access = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let mappings = [(import_key(USER_TO_SUBJECT, sector, user), subject), (import_key(SUBJECT_TO_USER, sector, subject), user)];
+    for (name, _) in &mappings {
         if ledger.get(tx, name)?.is_some() {
-            return refuse(NotTaken("the user has another subject in this sector, or another user has this one"));
+            return reject(NotImportedError("the user has another subject in this sector, or another user has this one"));
         }
     }
-    for (name, id) in both {
-        let entry = Entry { at_ms: tx.now().0, id: id.0, closed: false };
-        ledger.note(tx, &name, entry)?;
+    for (name, id) in mappings {
+        let entry = LedgerEntry { at_ms: tx.now().0, id: id.0, suspended: false };
+        ledger.record(tx, &name, entry)?;
     }
-    super::record(tx, &allowed, person, "pairwise subject")?;
+    super::record_import(tx, &write_access, user, "pairwise subject")?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -1,9 +1,9 @@
 //! Imports a refresh token from another server. It becomes the current token of an ordinary refresh family.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::NotTaken;
-use crate::access::{self, Caller, Right};
+use super::NotImportedError;
+use crate::access::{self, Caller, Permission};
 use crate::client::{self, ClientNotBefore};
 use crate::consent;
 use crate::grant::Grant;
@@ -12,15 +12,15 @@ use crate::realm::{RealmNotBefore, Realms};
 use crate::refresh::{self, RefreshFamilies, RefreshFamily};
 use crate::scope::ScopeList;
 use crate::token::ConsentNotBefore;
-use crate::user::{self, Status, UserNotBefore};
-use crate::{Decided, refuse};
+use crate::user::{self, UserStatus, UserNotBefore};
+use crate::{TxResult, reject};
 
 /// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.
-const LONGEST_MS: u64 = 400 * 86_400_000;
+const MAX_LIFETIME_MS: u64 = 400 * 86_400_000;
 
 /// A refresh token exported from another server.
 #[derive(Clone, Debug)]
-pub struct FormerToken {
+pub struct ImportedRefreshToken {
     /// The SHA-256 of the whole token. None of the token's own claims are trusted.
     pub digest: [u8; 32],
     /// The client that holds the token.
@@ -41,53 +41,53 @@ pub struct FormerToken {
 ///
 /// # Errors
 /// Inner: the token has expired, or would have been revoked here; nothing is written then.
-pub fn refresh_token(
+pub fn create_refresh_token(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    (former, person): (&FormerToken, UserId),
+    realm: &StoredRecord<Realms>,
+    (imported, user_id): (&ImportedRefreshToken, UserId),
     caller: &Caller,
-) -> Decided<(), NotTaken> {
-    let allowed = access::may(tx, &realm.key, caller, Right::Operate)?;
+) -> TxResult<(), NotImportedError> {
+    let write_access = access::authorize(tx, &realm.key, caller, Permission::Operate)?;
     let (Some(owner), Some(client)) =
-        (user::get(tx, &realm.key, person)?, client::get(tx, &realm.key, &former.client)?)
+        (user::get(tx, &realm.key, user_id)?, client::get(tx, &realm.key, &imported.client)?)
     else {
-        return refuse(NotTaken("its user or its client was deleted here"));
+        return reject(NotImportedError("its user or its client was deleted here"));
     };
-    if owner.row.status()? != Status::Active {
-        return refuse(NotTaken("its user is suspended"));
+    if owner.row.status()? != UserStatus::Active {
+        return reject(NotImportedError("its user is suspended"));
     }
     // The token's age cannot be compared with these markers, so any one of them revokes it.
-    let ends = [
+    let revocations = [
         tx.marker::<RealmNotBefore>(&realm.key)?,
         tx.marker::<UserNotBefore>(&owner.key)?,
         tx.marker::<ClientNotBefore>(&client.key)?,
-        tx.marker::<ConsentNotBefore>(&(realm.key.clone(), person, former.client.clone()))?,
+        tx.marker::<ConsentNotBefore>(&(realm.key.clone(), user_id, imported.client.clone()))?,
     ];
-    if ends.iter().any(Option::is_some) {
-        return refuse(NotTaken("the tokens of its user, its client or the realm were revoked here"));
+    if revocations.iter().any(Option::is_some) {
+        return reject(NotImportedError("the tokens of its user, its client or the realm were revoked here"));
     }
     let now = tx.now().0;
-    let expires_ms = if former.expires_ms == 0 { u64::MAX } else { former.expires_ms }.min(now + LONGEST_MS);
+    let expires_ms = if imported.expires_ms == 0 { u64::MAX } else { imported.expires_ms }.min(now + MAX_LIFETIME_MS);
     if expires_ms <= now {
-        return refuse(NotTaken("it has expired"));
+        return reject(NotImportedError("it has expired"));
     }
     let grant = Grant {
-        client_id: former.client.to_string(),
-        user: person.0.to_vec(),
-        scope: former.scopes.to_string(),
-        audience: former.audience.clone(),
+        client_id: imported.client.to_string(),
+        user: user_id.0.to_vec(),
+        scope: imported.scopes.to_string(),
+        audience: imported.audience.clone(),
         // INDIGO IAM lets each refresh choose its audience.
         audience_open: true,
-        auth_time_ms: if former.exchanged { 0 } else { former.issued_ms.min(now) },
+        auth_time_ms: if imported.exchanged { 0 } else { imported.issued_ms.min(now) },
         born_revision: tx.revision().0,
-        actors: former.exchanged.then(|| former.client.to_string()).into_iter().collect(),
+        actors: imported.exchanged.then(|| imported.client.to_string()).into_iter().collect(),
         ..Grant::default()
     };
-    if former.exchanged {
+    if imported.exchanged {
         consent::note_exchange(tx, &realm.key, &client.row, &grant, expires_ms, &realm.row.path_scopes)?;
     }
-    let (id, current) = refresh::former(tx, &realm.key, &former.digest)?;
-    let created_ms = former.issued_ms.min(now);
+    let (id, current) = refresh::derive_imported(tx, &realm.key, &imported.digest)?;
+    let created_ms = imported.issued_ms.min(now);
     let row = RefreshFamily {
         grant: Some(grant),
         current,
@@ -99,7 +99,7 @@ pub fn refresh_token(
     if tx.insert::<RefreshFamilies>((realm.key.clone(), id), row)?.is_err() {
         return Ok(TxDecision::Commit(Ok(())));
     }
-    super::record(tx, &allowed, person, "refresh token")?;
+    super::record_import(tx, &write_access, user_id, "refresh token")?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -107,13 +107,13 @@ pub fn refresh_token(
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn refresh_token_counts(
+pub fn has_refresh_token(
     read: &impl Read,
     realm: &RealmId,
     digest: &[u8; 32],
     caller: &Caller,
-) -> Result<bool, Abort> {
-    access::may(read, realm, caller, Right::Operate)?;
-    let (id, _) = refresh::former(read, realm, digest)?;
+) -> Result<bool, AbortError> {
+    access::authorize(read, realm, caller, Permission::Operate)?;
+    let (id, _) = refresh::derive_imported(read, realm, digest)?;
     Ok(read.get::<RefreshFamilies>(&(realm.clone(), id))?.is_some())
 }

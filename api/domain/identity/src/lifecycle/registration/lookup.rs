@@ -1,17 +1,17 @@
 //! Lookups of registration requests. They find nothing until the cluster reaches the level that introduced such
 //! requests.
 
-use raft_store_core::{Abort, Read, Stored, Table as _, Tx, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Table as _, Tx, View};
 
 use super::record::{
-    RegistrationRequests, RequestByLink, RequestStatus, RequestsByStatus, RequestsOfAccount, RequestsWithAddress,
-    beginning,
+    RegistrationRequests, RequestByLink, RequestStatus, RequestsByStatus, RequestsOfAccount, RequestsWithEmail,
+    hash_prefix,
 };
 use crate::ids::{RealmId, RequestId, UserId};
 use crate::opaque::TokenHash;
 use crate::user::email_key;
 
-fn are_there(read: &impl Read) -> bool {
+fn is_available(read: &impl Read) -> bool {
     read.level() >= RegistrationRequests::SINCE
 }
 
@@ -19,20 +19,20 @@ fn are_there(read: &impl Read) -> bool {
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<Stored<RegistrationRequests>>, Abort> {
-    if are_there(read) { read.get::<RegistrationRequests>(&(realm.clone(), id)) } else { Ok(None) }
+pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
+    if is_available(read) { read.get::<RegistrationRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
 /// Returns the request whose most recently emailed link has this secret.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_link(
+pub fn find_by_link(
     read: &impl Read,
     realm: &RealmId,
     token: &TokenHash,
-) -> Result<Option<Stored<RegistrationRequests>>, Abort> {
-    if !are_there(read) {
+) -> Result<Option<StoredRecord<RegistrationRequests>>, AbortError> {
+    if !is_available(read) {
         return Ok(None);
     }
     read.find::<RequestByLink>(&(realm.clone(), token.as_bytes().to_vec()))
@@ -42,17 +42,17 @@ pub fn by_link(
 ///
 /// # Errors
 /// When storage fails.
-pub fn with_address(
+pub fn list_by_email(
     read: &impl Read,
     realm: &RealmId,
-    address: &str,
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    if !are_there(read) {
+    email: &str,
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    if !is_available(read) {
         return Ok(Vec::new());
     }
-    let wanted = email_key(address);
-    let mut found = read.all::<RequestsWithAddress>(&(realm.clone(), beginning(wanted)))?;
-    found.retain(|request| email_key(&request.row.email) == wanted);
+    let email_hash = email_key(email);
+    let mut found = read.all::<RequestsWithEmail>(&(realm.clone(), hash_prefix(email_hash)))?;
+    found.retain(|request| email_key(&request.row.email) == email_hash);
     Ok(found)
 }
 
@@ -60,12 +60,12 @@ pub fn with_address(
 ///
 /// # Errors
 /// When storage fails.
-pub fn of_account(
+pub fn list_by_account(
     read: &impl Read,
     realm: &RealmId,
     account: UserId,
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    if !are_there(read) {
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    if !is_available(read) {
         return Ok(Vec::new());
     }
     read.all::<RequestsOfAccount>(&(realm.clone(), account))
@@ -79,16 +79,16 @@ pub fn list(
     view: &View<'_>,
     realm: &RealmId,
     status: RequestStatus,
-) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    if !are_there(view) {
+) -> Result<Vec<StoredRecord<RegistrationRequests>>, AbortError> {
+    if !is_available(view) {
         return Ok(Vec::new());
     }
     view.scan_index::<RequestsByStatus>(&(realm.clone(), status.stored()))
 }
 
 /// Removes at most `limit` requests of a user who is being deleted, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    let found = of_account(tx, realm, user)?;
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let found = list_by_account(tx, realm, user)?;
     for stored in found.iter().take(limit) {
         tx.delete::<RegistrationRequests>(&stored.key)?;
     }

@@ -7,8 +7,8 @@ mod lookup;
 mod record;
 
 pub(crate) use lookup::purge;
-pub use lookup::{by_link, get, list, of_account, with_address};
+pub use lookup::{find_by_link, get, list, list_by_account, list_by_email};
 pub use record::{
-    GivenValue, RegistrationRequest, RegistrationRequests, RequestByLink, RequestStatus, RequestsByAccount,
-    RequestsByAddress, RequestsByStatus, RequestsOfAccount, RequestsWithAddress,
+    ProfileFieldValue, RegistrationRequest, RegistrationRequests, RequestByLink, RequestStatus, RequestsByAccount,
+    RequestsByEmail, RequestsByStatus, RequestsOfAccount, RequestsWithEmail,
 };

@@ -1,6 +1,6 @@
 //! The stored record of a registration request.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp, Unique};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex};
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
 use crate::tables;
@@ -16,12 +16,12 @@ pub enum RequestStatus {
     /// The account has been created.
     Approved,
     /// The request was rejected.
-    Refused,
+    Rejected,
 }
 
 impl RequestStatus {
     /// All statuses, in order.
-    pub const ALL: [Self; 4] = [Self::New, Self::Confirmed, Self::Approved, Self::Refused];
+    pub const ALL: [Self; 4] = [Self::New, Self::Confirmed, Self::Approved, Self::Rejected];
 
     /// The name used in the API and the audit log.
     #[must_use]
@@ -30,7 +30,7 @@ impl RequestStatus {
             Self::New => "new",
             Self::Confirmed => "confirmed",
             Self::Approved => "approved",
-            Self::Refused => "refused",
+            Self::Rejected => "refused",
         }
     }
 
@@ -47,14 +47,14 @@ impl RequestStatus {
             Self::New => 1,
             Self::Confirmed => 2,
             Self::Approved => 3,
-            Self::Refused => 4,
+            Self::Rejected => 4,
         }
     }
 }
 
 /// A value for one of the realm's profile fields.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct GivenValue {
+pub struct ProfileFieldValue {
     /// The field's name, such as `affiliation`.
     #[prost(string, tag = "1")]
     pub field: String,
@@ -83,7 +83,7 @@ pub struct RegistrationRequest {
     pub notes: String,
     /// The values of the realm's additional profile fields.
     #[prost(message, repeated, tag = "6")]
-    pub values: Vec<GivenValue>,
+    pub values: Vec<ProfileFieldValue>,
     /// The certificate that the applicant's browser presented.
     #[prost(message, optional, tag = "7")]
     pub certificate: Option<Certificate>,
@@ -138,8 +138,8 @@ pub struct RegistrationRequest {
     pub account_elsewhere: Option<LinkedIdentity>,
 }
 
-fn id(bytes: &[u8], what: &str) -> Result<[u8; 16], Abort> {
-    <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt(what))
+fn decode_id(bytes: &[u8], label: &str) -> Result<[u8; 16], AbortError> {
+    <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt(label))
 }
 
 impl RegistrationRequest {
@@ -147,17 +147,17 @@ impl RegistrationRequest {
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
-    pub fn status(&self) -> Result<RequestStatus, Abort> {
+    pub fn status(&self) -> Result<RequestStatus, AbortError> {
         let found = RequestStatus::ALL.into_iter().find(|status| u32::from(status.stored()) == self.status);
-        found.ok_or_else(|| Abort::corrupt("status of a registration request"))
+        found.ok_or_else(|| AbortError::corrupt("status of a registration request"))
     }
 
     /// Returns the id that the account has, or will have.
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn account(&self) -> Result<UserId, Abort> {
-        id(&self.account, "account of a registration request").map(UserId)
+    pub fn account(&self) -> Result<UserId, AbortError> {
+        decode_id(&self.account, "account of a registration request").map(UserId)
     }
 
     /// Returns the groups that the applicant joins in addition to the realm's default groups. A caller who may decide
@@ -165,44 +165,44 @@ impl RegistrationRequest {
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn groups(&self) -> Result<Vec<GroupId>, Abort> {
-        self.groups.iter().map(|group| id(group, "group of a registration request").map(GroupId)).collect()
+    pub fn groups(&self) -> Result<Vec<GroupId>, AbortError> {
+        self.groups.iter().map(|group| decode_id(group, "group of a registration request").map(GroupId)).collect()
     }
 
     /// Returns the invitation that the request responds to.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn invitation(&self) -> Result<Option<InvitationId>, Abort> {
-        let is_there = !self.invitation.is_empty();
-        is_there.then(|| id(&self.invitation, "invitation of a registration request").map(InvitationId)).transpose()
+    pub fn invitation(&self) -> Result<Option<InvitationId>, AbortError> {
+        let is_set = !self.invitation.is_empty();
+        is_set.then(|| decode_id(&self.invitation, "invitation of a registration request").map(InvitationId)).transpose()
     }
 
     /// Returns the id of the last email to the applicant.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn message(&self) -> Result<Option<MessageId>, Abort> {
-        let is_there = !self.message.is_empty();
-        is_there.then(|| id(&self.message, "message of a registration request").map(MessageId)).transpose()
+    pub fn message(&self) -> Result<Option<MessageId>, AbortError> {
+        let is_set = !self.message.is_empty();
+        is_set.then(|| decode_id(&self.message, "message of a registration request").map(MessageId)).transpose()
     }
 
     /// Returns the existing member who may be the applicant, and was asked to confirm it.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn member(&self) -> Result<Option<UserId>, Abort> {
-        let is_there = !self.member.is_empty();
-        is_there.then(|| id(&self.member, "member of a registration request").map(UserId)).transpose()
+    pub fn member(&self) -> Result<Option<UserId>, AbortError> {
+        let is_set = !self.member.is_empty();
+        is_set.then(|| decode_id(&self.member, "member of a registration request").map(UserId)).transpose()
     }
 
     /// Returns the member who decided the request.
     ///
     /// # Errors
     /// When the record holds an invalid id.
-    pub fn decided_by(&self) -> Result<Option<UserId>, Abort> {
-        let is_there = !self.decided_by.is_empty();
-        is_there.then(|| id(&self.decided_by, "decider of a registration request").map(UserId)).transpose()
+    pub fn decided_by(&self) -> Result<Option<UserId>, AbortError> {
+        let is_set = !self.decided_by.is_empty();
+        is_set.then(|| decode_id(&self.decided_by, "decider of a registration request").map(UserId)).transpose()
     }
 
     /// Returns the first and last name.
@@ -219,11 +219,11 @@ pub struct RegistrationRequests;
 impl Table for RegistrationRequests {
     type Key = (RealmId, RequestId);
     type Row = RegistrationRequest;
-    type Indexes = (RequestByLink, RequestsByStatus, RequestsByAddress, RequestsByAccount);
-    type Sets = (RequestsWithAddress, RequestsOfAccount);
+    type Indexes = (RequestByLink, RequestsByStatus, RequestsByEmail, RequestsByAccount);
+    type Sets = (RequestsWithEmail, RequestsOfAccount);
     const ID: TableId = tables::REGISTRATION_REQUESTS;
     const NAME: &'static str = "registration requests";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &RegistrationRequest) -> Option<Timestamp> {
         Some(Timestamp(row.ends_ms)).filter(|at| at.0 != 0)
     }
@@ -234,7 +234,7 @@ impl Table for RegistrationRequests {
 pub struct RequestByLink;
 
 impl Index for RequestByLink {
-    type Of = RegistrationRequests;
+    type Table = RegistrationRequests;
     type Key = (RealmId, Vec<u8>);
     const ID: IndexId = tables::REQUEST_BY_LINK;
     const NAME: &'static str = "registration request by link";
@@ -244,14 +244,14 @@ impl Index for RequestByLink {
     }
 }
 
-impl Unique for RequestByLink {}
+impl UniqueIndex for RequestByLink {}
 
 /// Index of requests by status, oldest first.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsByStatus;
 
 impl Index for RequestsByStatus {
-    type Of = RegistrationRequests;
+    type Table = RegistrationRequests;
     type Key = (RealmId, u8, u64);
     const ID: IndexId = tables::REQUESTS_BY_STATUS;
     const NAME: &'static str = "registration requests by status";
@@ -263,12 +263,12 @@ impl Index for RequestsByStatus {
 
 /// Index of requests by the SHA-256 of the folded email address.
 #[derive(Clone, Copy, Debug)]
-pub struct RequestsByAddress;
+pub struct RequestsByEmail;
 
-impl Index for RequestsByAddress {
-    type Of = RegistrationRequests;
+impl Index for RequestsByEmail {
+    type Table = RegistrationRequests;
     type Key = (RealmId, [u8; 32]);
-    const ID: IndexId = tables::REQUESTS_BY_ADDRESS;
+    const ID: IndexId = tables::REQUESTS_BY_EMAIL;
     const NAME: &'static str = "registration requests by address";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, RequestId), row: &RegistrationRequest) -> Vec<Self::Key> {
@@ -279,21 +279,21 @@ impl Index for RequestsByAddress {
 /// The requests with one email address, and a few others, under one guard. The name of a set outlives its records, so
 /// it holds too little of the hash to identify the address.
 #[derive(Clone, Copy, Debug)]
-pub struct RequestsWithAddress;
+pub struct RequestsWithEmail;
 
-impl Set for RequestsWithAddress {
-    type Of = RegistrationRequests;
+impl RecordSet for RequestsWithEmail {
+    type Table = RegistrationRequests;
     type Prefix = (RealmId, [u8; 2]);
-    const ID: SetId = tables::REQUESTS_WITH_ADDRESS;
-    const THROUGH: Through = Through::Index(tables::REQUESTS_BY_ADDRESS);
+    const ID: SetId = tables::REQUESTS_WITH_EMAIL;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::REQUESTS_BY_EMAIL);
     fn prefixes(key: &(RealmId, RequestId), row: &RegistrationRequest) -> Vec<Self::Prefix> {
-        let keys = RequestsByAddress::keys(key, row).into_iter();
-        keys.map(|(realm, address)| (realm, beginning(address))).collect()
+        let keys = RequestsByEmail::keys(key, row).into_iter();
+        keys.map(|(realm, email_hash)| (realm, hash_prefix(email_hash))).collect()
     }
 }
 
 /// Returns the part of [`email_key`] that names a set.
-pub(super) const fn beginning([first, second, ..]: [u8; 32]) -> [u8; 2] {
+pub(super) const fn hash_prefix([first, second, ..]: [u8; 32]) -> [u8; 2] {
     [first, second]
 }
 
@@ -302,7 +302,7 @@ pub(super) const fn beginning([first, second, ..]: [u8; 32]) -> [u8; 2] {
 pub struct RequestsByAccount;
 
 impl Index for RequestsByAccount {
-    type Of = RegistrationRequests;
+    type Table = RegistrationRequests;
     type Key = (RealmId, UserId);
     const ID: IndexId = tables::REQUESTS_BY_ACCOUNT;
     const NAME: &'static str = "registration requests by account";
@@ -316,11 +316,11 @@ impl Index for RequestsByAccount {
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsOfAccount;
 
-impl Set for RequestsOfAccount {
-    type Of = RegistrationRequests;
+impl RecordSet for RequestsOfAccount {
+    type Table = RegistrationRequests;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::REQUESTS_OF_ACCOUNT;
-    const THROUGH: Through = Through::Index(tables::REQUESTS_BY_ACCOUNT);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::REQUESTS_BY_ACCOUNT);
     fn prefixes(key: &(RealmId, RequestId), row: &RegistrationRequest) -> Vec<Self::Prefix> {
         RequestsByAccount::keys(key, row)
     }

@@ -1,13 +1,13 @@
 //! The stored records of an AUP, apart from its [`Terms`](super::Terms).
 
-use raft_store_core::{Level, Table, TableId};
+use raft_store_core::{ClusterLevel, Table, TableId};
 
 use crate::ids::RealmId;
 use crate::tables;
 
 /// The content of a realm's AUP. Empty means "not set"; at least one of the URL and the text is always set.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct UsageRule {
+pub struct AupDocument {
     /// The URL at which the policy is published.
     #[prost(string, tag = "1")]
     pub url: String,
@@ -27,23 +27,23 @@ pub struct UsageRule {
 
 /// AUPs by realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct UsageRules;
+pub struct AupDocuments;
 
-impl Table for UsageRules {
+impl Table for AupDocuments {
     type Key = RealmId;
-    type Row = UsageRule;
+    type Row = AupDocument;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::USAGE_RULES;
+    const ID: TableId = tables::ACCEPTABLE_USE_POLICIES;
     const NAME: &'static str = "rules of use";
     // Nodes of 0.2 would let every user continue without a signature.
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// The progress of a realm's AUP reminders. Each reminder time falls into exactly one run, so that no user is reminded
 /// twice.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Reminded {
+pub struct ReminderProgress {
     /// All reminders that were due up to this time have been sent. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub through_ms: u64,
@@ -55,16 +55,16 @@ pub struct Reminded {
     pub after: Vec<u8>,
 }
 
-/// The [`Reminded`] of each realm.
+/// The [`ReminderProgress`] of each realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RuleReminders;
+pub struct AupReminders;
 
-impl Table for RuleReminders {
+impl Table for AupReminders {
     type Key = RealmId;
-    type Row = Reminded;
+    type Row = ReminderProgress;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::RULE_REMINDERS;
+    const ID: TableId = tables::AUP_REMINDERS;
     const NAME: &'static str = "reminders of rules";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }

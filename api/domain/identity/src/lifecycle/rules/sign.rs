@@ -1,62 +1,62 @@
 //! Signing the acceptable use policy (AUP), for oneself or on behalf of another user.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::{ASKED_AGAIN, get};
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::{SIGNATURE_REQUESTED, get};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
 use crate::realm::Realms;
 use crate::user::{self, User, Users};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The maximum time, in ms, by which the clock of a client that supplies a signature time may be ahead.
-const CLOCK_MS: u64 = 5 * 60 * 1000;
+const MAX_CLOCK_SKEW_MS: u64 = 5 * 60 * 1000;
 
 /// An error from signing the AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SignError {
+pub enum SignAupError {
     /// The realm has no AUP.
     #[error("this realm has no acceptable use policy")]
-    NoRules,
+    AupNotFound,
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The user read a version other than the current one.
     #[error("the acceptable use policy has changed since it was shown")]
-    Changed,
+    VersionChanged,
     /// The signature time is in the future.
     #[error("the signature time must not be in the future")]
-    Future,
+    TimestampInFuture,
 }
 
-impl Refusal for SignError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SignAupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoRules => (Class::NotFound, "no-rules"),
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::Future => (Class::Invalid, "invalid-signature"),
+            Self::AupNotFound => (ErrorClass::NotFound, "no-rules"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::VersionChanged => (ErrorClass::Stale, "changed"),
+            Self::TimestampInFuture => (ErrorClass::Invalid, "invalid-signature"),
         }
     }
 }
 
-/// Records a user's own signature, whether or not one is due yet. `shown` is the
+/// Records a user's own signature, whether or not one is due yet. `shown_version` is the
 /// [`Terms::since_ms`](super::Terms::since_ms) of the version that the user read; `None` accepts the current version.
 ///
 /// # Errors
-/// Returns [`SignError`] as the inner error, in which case nothing is written.
+/// Returns [`SignAupError`] as the inner error, in which case nothing is written.
 pub fn sign(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    person: UserId,
-    shown: Option<u64>,
+    user: UserId,
+    shown_version: Option<u64>,
     caller: &Caller,
-) -> Decided<Stored<Users>, SignError> {
-    let allowed = access::may(tx, realm, caller, Right::ActFor(person))?;
-    let Some(person) = user::get(tx, realm, person)? else { return refuse(SignError::NoSuchUser) };
-    Ok(match accept(tx, person, shown, &allowed)? {
+) -> TxResult<StoredRecord<Users>, SignAupError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
+    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
+    Ok(match accept(tx, user, shown_version, &allowed)? {
         Ok(signed) => TxDecision::Commit(Ok(signed)),
         Err(error) => TxDecision::NoWrite(Err(error)),
     })
@@ -65,66 +65,66 @@ pub fn sign(
 /// Records a user's own signature, after the caller has been authorized to act as that user.
 pub(crate) fn accept(
     tx: &mut Tx<'_>,
-    person: Stored<Users>,
-    shown: Option<u64>,
-    allowed: &Allowed<'_>,
-) -> Result<Result<Stored<Users>, SignError>, Abort> {
-    let Some(rules) = get(tx, &person.key.0)? else { return Ok(Err(SignError::NoRules)) };
-    if shown.is_some_and(|shown| shown != rules.terms.since_ms) {
-        return Ok(Err(SignError::Changed));
+    user: StoredRecord<Users>,
+    shown_version: Option<u64>,
+    allowed: &WriteAccess<'_>,
+) -> Result<Result<StoredRecord<Users>, SignAupError>, AbortError> {
+    let Some(aup) = get(tx, &user.key.0)? else { return Ok(Err(SignAupError::AupNotFound)) };
+    if shown_version.is_some_and(|shown_version| shown_version != aup.terms.since_ms) {
+        return Ok(Err(SignAupError::VersionChanged));
     }
-    let (at, id) = (tx.now().0, person.key.1);
-    allowed.record(tx, "rules.sign", &id.to_string(), Value::Null)?;
-    write(tx, person, at).map(Ok)
+    let (at, id) = (tx.now().0, user.key.1);
+    allowed.record_event(tx, "rules.sign", &id.to_string(), Value::Null)?;
+    write_signature(tx, user, at).map(Ok)
 }
 
 /// Records a signature that a user gave elsewhere: on paper, or at another server. The signature time defaults to now.
 ///
 /// # Errors
-/// Returns [`SignError`] as the inner error, in which case nothing is written.
-pub fn sign_for(
+/// Returns [`SignAupError`] as the inner error, in which case nothing is written.
+pub fn sign_on_behalf(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    person: UserId,
+    user: UserId,
     at_ms: Option<u64>,
     caller: &Caller,
-) -> Decided<Stored<Users>, SignError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(person) = user::get(tx, realm, person)? else { return refuse(SignError::NoSuchUser) };
+) -> TxResult<StoredRecord<Users>, SignAupError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
-        return refuse(SignError::NoRules);
+        return reject(SignAupError::AupNotFound);
     }
     let now = tx.now().0;
     let at_ms = at_ms.unwrap_or(now);
-    if at_ms > now.saturating_add(CLOCK_MS) {
-        return refuse(SignError::Future);
+    if at_ms > now.saturating_add(MAX_CLOCK_SKEW_MS) {
+        return reject(SignAupError::TimestampInFuture);
     }
-    let at_ms = at_ms.clamp(ASKED_AGAIN + 1, now);
-    allowed.record(tx, "rules.sign_for", &person.key.1.to_string(), json!({ "signed_ms": at_ms }))?;
-    write(tx, person, at_ms).map(|signed| TxDecision::Commit(Ok(signed)))
+    let at_ms = at_ms.clamp(SIGNATURE_REQUESTED + 1, now);
+    allowed.record_event(tx, "rules.sign_for", &user.key.1.to_string(), json!({ "signed_ms": at_ms }))?;
+    write_signature(tx, user, at_ms).map(|signed| TxDecision::Commit(Ok(signed)))
 }
 
 /// Requires a user to sign again, and blocks them until they do. Service accounts need no signature and are not
 /// blocked.
 ///
 /// # Errors
-/// Returns [`SignError`] as the inner error, in which case nothing is written.
-pub fn ask_again(
+/// Returns [`SignAupError`] as the inner error, in which case nothing is written.
+pub fn require_new_signature(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    person: UserId,
+    user: UserId,
     caller: &Caller,
-) -> Decided<Stored<Users>, SignError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(person) = user::get(tx, realm, person)? else { return refuse(SignError::NoSuchUser) };
+) -> TxResult<StoredRecord<Users>, SignAupError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(user) = user::get(tx, realm, user)? else { return reject(SignAupError::UserNotFound) };
     if get(tx, realm)?.is_none() {
-        return refuse(SignError::NoRules);
+        return reject(SignAupError::AupNotFound);
     }
-    if person.row.aup_signed_ms == ASKED_AGAIN {
-        return Ok(TxDecision::NoWrite(Ok(person)));
+    if user.row.aup_signed_ms == SIGNATURE_REQUESTED {
+        return Ok(TxDecision::NoWrite(Ok(user)));
     }
-    allowed.record(tx, "rules.ask_again", &person.key.1.to_string(), Value::Null)?;
-    write(tx, person, ASKED_AGAIN).map(|asked| TxDecision::Commit(Ok(asked)))
+    allowed.record_event(tx, "rules.ask_again", &user.key.1.to_string(), Value::Null)?;
+    write_signature(tx, user, SIGNATURE_REQUESTED).map(|updated| TxDecision::Commit(Ok(updated)))
 }
 
 /// Records that a new user signed the AUP with their registration request, which they sent at `sent_ms`. If the AUP has
@@ -132,14 +132,14 @@ pub fn ask_again(
 ///
 /// # Errors
 /// When storage fails.
-pub fn sign_at_joining(tx: &mut Tx<'_>, realm: &Stored<Realms>, person: UserId, sent_ms: u64) -> Result<(), Abort> {
-    let Some(person) = user::get(tx, &realm.key, person)?.filter(|_| realm.row.rules.is_some()) else { return Ok(()) };
-    write(tx, person, sent_ms.max(ASKED_AGAIN + 1)).map(drop)
+pub fn sign_at_registration(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, user: UserId, sent_ms: u64) -> Result<(), AbortError> {
+    let Some(user) = user::get(tx, &realm.key, user)?.filter(|_| realm.row.rules.is_some()) else { return Ok(()) };
+    write_signature(tx, user, sent_ms.max(SIGNATURE_REQUESTED + 1)).map(drop)
 }
 
-fn write(tx: &mut Tx<'_>, person: Stored<Users>, signed_ms: u64) -> Result<Stored<Users>, Abort> {
-    let row = User { aup_signed_ms: signed_ms, modified_ms: tx.now().0, ..person.row };
+fn write_signature(tx: &mut Tx<'_>, user: StoredRecord<Users>, signed_ms: u64) -> Result<StoredRecord<Users>, AbortError> {
+    let row = User { aup_signed_ms: signed_ms, modified_ms: tx.now().0, ..user.row };
     // No name or identity changes, so no unique index can conflict.
-    tx.put::<Users>(person.key.clone(), row.clone())?.map_err(|_| Abort::corrupt("user index"))?;
-    Ok(Stored::uncommitted(person.key, row))
+    tx.put::<Users>(user.key.clone(), row.clone())?.map_err(|_| AbortError::corrupt("user index"))?;
+    Ok(StoredRecord::uncommitted(user.key, row))
 }

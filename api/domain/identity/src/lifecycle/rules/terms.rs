@@ -2,23 +2,23 @@
 
 use raft_store_core::Timestamp;
 
-use super::ASKED_AGAIN;
+use super::SIGNATURE_REQUESTED;
 use crate::user::User;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// The default grace period: how long users can continue without a new signature after the AUP changes.
-pub const GRACE_MS: u64 = 14 * DAY_MS;
+pub const DEFAULT_GRACE_MS: u64 = 14 * DAY_MS;
 
 /// The part of a realm's AUP that decides whether a user is blocked. It is stored in the realm's record. All times are
 /// cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct Terms {
+pub struct AupTerms {
     /// When this version of the AUP took effect. Signatures from then on apply to it.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
     /// The end of the grace period for users who were not blocked at the last change.
     #[prost(uint64, tag = "2")]
-    pub until_ms: u64,
+    pub grace_until_ms: u64,
     /// Signatures older than this were already invalid at the last change. Zero means that all were valid and no user
     /// needed one.
     #[prost(uint64, tag = "3")]
@@ -28,48 +28,48 @@ pub struct Terms {
     pub validity_days: u32,
 }
 
-impl Terms {
+impl AupTerms {
     fn validity_ms(&self) -> u64 {
         u64::from(self.validity_days) * DAY_MS
     }
 
     /// Returns whether a signature made at this time applies to the current version.
     #[must_use]
-    pub const fn is_for_them(&self, signed_ms: u64) -> bool {
+    pub const fn is_current_version(&self, signed_ms: u64) -> bool {
         signed_ms >= self.since_ms
     }
 
     /// Returns the time from which a user is blocked until they sign again. Zero means that they already are; `None`
     /// means never, as long as the AUP is unchanged.
     #[must_use]
-    pub fn stop_ms(&self, person: &User) -> Option<u64> {
-        let signed = person.aup_signed_ms;
-        if person.service_account {
+    pub fn blocked_from_ms(&self, user: &User) -> Option<u64> {
+        let signature_ms = user.aup_signed_ms;
+        if user.service_account {
             return None;
         }
-        if signed == ASKED_AGAIN {
+        if signature_ms == SIGNATURE_REQUESTED {
             return Some(0);
         }
-        let own = match self.validity_days {
-            _ if !self.is_for_them(signed) => 0,
+        let expiry_ms = match self.validity_days {
+            _ if !self.is_current_version(signature_ms) => 0,
             0 => return None,
-            _ => signed.saturating_add(self.validity_ms()),
+            _ => signature_ms.saturating_add(self.validity_ms()),
         };
-        Some(if signed < self.void_before_ms { own } else { own.max(self.until_ms) })
+        Some(if signature_ms < self.void_before_ms { expiry_ms } else { expiry_ms.max(self.grace_until_ms) })
     }
 
     /// Returns whether a user must sign before they can continue.
     #[must_use]
-    pub fn stop(&self, person: &User, now: Timestamp) -> bool {
-        self.stop_ms(person).is_some_and(|at| at <= now.0)
+    pub fn is_blocked(&self, user: &User, now: Timestamp) -> bool {
+        self.blocked_from_ms(user).is_some_and(|at| at <= now.0)
     }
 
     /// Returns the cutoff time: users who signed before it are blocked at `now`.
-    pub(super) fn void_at(&self, now: Timestamp) -> u64 {
-        if now.0 < self.until_ms {
+    pub(super) fn validity_cutoff_ms(&self, now: Timestamp) -> u64 {
+        if now.0 < self.grace_until_ms {
             return self.void_before_ms;
         }
-        let ended = if self.validity_days == 0 { 0 } else { (now.0 + 1).saturating_sub(self.validity_ms()) };
-        self.void_before_ms.max(self.since_ms).max(ended)
+        let expired_before = if self.validity_days == 0 { 0 } else { (now.0 + 1).saturating_sub(self.validity_ms()) };
+        self.void_before_ms.max(self.since_ms).max(expired_before)
     }
 }

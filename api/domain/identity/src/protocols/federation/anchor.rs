@@ -6,13 +6,13 @@ use url::Url;
 use crate::client::KeySet;
 
 /// The required format of a trust anchor setting, for error messages.
-pub const ANCHORS_ARE: &str = "at most 8 KiB of https URLs, each optionally followed by its JSON Web Key Set";
+pub const TRUST_ANCHORS_FORMAT: &str = "at most 8 KiB of https URLs, each optionally followed by its JSON Web Key Set";
 /// Maximum size of the setting in bytes. A realm's setting is read on every request.
 const MAX_BYTES: usize = 8 * 1024;
 
 /// A trust anchor.
 #[derive(Clone, Debug)]
-pub struct Anchor {
+pub struct TrustAnchor {
     /// The anchor's entity ID.
     pub id: String,
     /// The keys of which one must sign the anchor's entity configuration. If `None`, only HTTPS authenticates it.
@@ -26,11 +26,11 @@ pub fn is_entity_id(text: &str) -> bool {
     is_plain && text.starts_with("https://") && Url::parse(text).is_ok()
 }
 
-impl Anchor {
-    /// Parses all anchors in a setting. Returns `None` if it does not follow [`ANCHORS_ARE`].
+impl TrustAnchor {
+    /// Parses all anchors in a setting. Returns `None` if it does not follow [`TRUST_ANCHORS_FORMAT`].
     #[must_use]
     pub fn parse_all(text: &str) -> Option<Vec<Self>> {
-        let (mut rest, mut all) = (Some(text.trim()).filter(|text| text.len() <= MAX_BYTES)?, Vec::new());
+        let (mut rest, mut anchors) = (Some(text.trim()).filter(|text| text.len() <= MAX_BYTES)?, Vec::new());
         while !rest.is_empty() {
             let (id, after) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
             let mut anchor = Self { id: Some(id).filter(|id| is_entity_id(id))?.to_owned(), keys: None };
@@ -40,8 +40,8 @@ impl Anchor {
                 anchor.keys = Some(KeySet::parse(&values.next()?.ok()?.to_string()).ok()?);
                 rest = rest.get(values.byte_offset()..)?.trim_start();
             }
-            all.push(anchor);
+            anchors.push(anchor);
         }
-        Some(all)
+        Some(anchors)
     }
 }

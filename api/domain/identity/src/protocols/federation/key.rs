@@ -6,7 +6,7 @@ use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, Table, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
@@ -32,7 +32,7 @@ impl Table for FederationKeys {
     type Sets = ();
     const ID: TableId = tables::FEDERATION_KEYS;
     const NAME: &'static str = "keys for OpenID Federation";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// An ES256 signing key whose key ID is its thumbprint (RFC 7638).
@@ -48,8 +48,8 @@ impl EntityKey {
     /// Generates a key in PKCS#8. Returns `None` if no randomness is available.
     #[must_use]
     pub fn generate() -> Option<Zeroizing<Vec<u8>>> {
-        let made = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
-        Some(Zeroizing::new(made.ok()?.as_ref().to_vec()))
+        let generated = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
+        Some(Zeroizing::new(generated.ok()?.as_ref().to_vec()))
     }
 
     /// Parses a PKCS#8 key. Returns `None` if it is not a P-256 key.
@@ -57,14 +57,14 @@ impl EntityKey {
     pub fn parse(pkcs8: &[u8]) -> Option<Self> {
         let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).ok()?;
         let (x, y) = pair.public_key().as_ref().get(1..)?.split_at_checked(32)?;
-        let [x, y] = [x, y].map(|half| BASE64_URL_SAFE_NO_PAD.encode(half));
+        let [x, y] = [x, y].map(|coordinate| BASE64_URL_SAFE_NO_PAD.encode(coordinate));
         let members = format!(r#"{{"crv":"P-256","kty":"EC","x":"{x}","y":"{y}"}}"#);
         Some(Self { pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
     }
 
     /// Returns the public key as a JWK.
     #[must_use]
-    pub fn jwk(&self) -> Value {
+    pub fn to_public_jwk(&self) -> Value {
         json!({ "kty": "EC", "crv": "P-256", "x": self.x, "y": self.y, "kid": self.kid, "use": "sig", "alg": "ES256" })
     }
 
@@ -82,21 +82,21 @@ impl EntityKey {
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, Abort> {
+pub fn load_key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, AbortError> {
     let Some(stored) = read.get::<FederationKeys>(realm)? else { return Ok(None) };
-    let pkcs8 = read.open::<FederationKeys>(realm, &Sealed(stored.row.sealed))?;
-    EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| Abort::corrupt("key for OpenID Federation"))
+    let pkcs8 = read.open::<FederationKeys>(realm, &SealedValue(stored.row.sealed))?;
+    EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| AbortError::corrupt("key for OpenID Federation"))
 }
 
 /// Stores a key from [`EntityKey::generate`] unless the realm already has one, and returns the realm's key.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn keep_key(tx: &mut Tx<'_>, realm: &RealmId, pkcs8: &[u8]) -> Result<TxDecision<Option<EntityKey>>, Abort> {
-    if let Some(key) = key(tx, realm)? {
+pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pkcs8: &[u8]) -> Result<TxDecision<Option<EntityKey>>, AbortError> {
+    if let Some(key) = load_key(tx, realm)? {
         return Ok(TxDecision::NoWrite(Some(key)));
     }
-    let Sealed(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
+    let SealedValue(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed })?;
     Ok(TxDecision::Commit(EntityKey::parse(pkcs8)))

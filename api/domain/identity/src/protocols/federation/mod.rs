@@ -9,8 +9,8 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-pub use anchor::{ANCHORS_ARE, Anchor, is_entity_id};
-pub use key::{EntityKey, keep_key, key};
+pub use anchor::{TRUST_ANCHORS_FORMAT, TrustAnchor, is_entity_id};
+pub use key::{EntityKey, store_key_if_absent, load_key};
 
 pub(crate) use key::FederationKeys;
 
@@ -21,12 +21,12 @@ pub const REGISTRATION_PATH: &str = "/iam/api/oid-fed/client-registration";
 
 /// Decodes the claims of a JWT without verifying its signature.
 #[must_use]
-pub fn unverified<T: DeserializeOwned>(jwt: &str) -> Option<T> {
+pub fn decode_unverified<T: DeserializeOwned>(jwt: &str) -> Option<T> {
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(jwt.split('.').nth(1)?).ok()?).ok()
 }
 
 /// Returns the type that a trust mark claims to have, without verifying it.
 #[must_use]
-pub fn mark_type(mark: &str) -> Option<String> {
-    unverified::<Value>(mark)?.get("trust_mark_type")?.as_str().map(str::to_owned)
+pub fn trust_mark_type(mark: &str) -> Option<String> {
+    decode_unverified::<Value>(mark)?.get("trust_mark_type")?.as_str().map(str::to_owned)
 }

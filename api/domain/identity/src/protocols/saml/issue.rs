@@ -1,15 +1,15 @@
 //! Redeems a code for the content of a SAML assertion.
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
-use woad_saml::{Statement, Status};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, TxDecision};
+use woad_saml::{AssertionContent, FailureStatus};
 
-use super::attributes::{attributes, name_id};
-use super::logout::session_index;
-use super::request::Pending;
+use super::attributes::{build_attributes, build_name_id};
+use super::logout::build_session_index;
+use super::request::PendingSamlRequest;
 use crate::client::{GrantType, registration};
 use crate::code::Codes;
 use crate::grant::{self, Grant};
-use crate::obstacle::Way;
+use crate::access_blocker::AccessMethod;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::LiveSession;
@@ -22,62 +22,62 @@ use crate::{backchannel, token};
 /// When storage fails.
 pub fn redeem(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    (pending, code): (&Pending, &str),
+    realm: &StoredRecord<Realms>,
+    (pending, code): (&PendingSamlRequest, &str),
     session: &LiveSession,
-) -> Result<TxDecision<Option<Result<Statement, Status>>>, Abort> {
-    let found = TokenHash::of_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
+) -> Result<TxDecision<Option<Result<AssertionContent, FailureStatus>>>, AbortError> {
+    let found = TokenHash::from_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
     let Some(code) = found.flatten() else { return Ok(TxDecision::NoWrite(None)) };
-    let held = code.row.grant()?;
-    let Some(client) = crate::client::get(tx, &realm.key, &held.client()?)? else {
+    let grant = code.row.grant()?;
+    let Some(client) = crate::client::get(tx, &realm.key, &grant.client()?)? else {
         return Ok(TxDecision::NoWrite(None));
     };
-    if held.client_id != pending.client
-        || held.sid != backchannel::client_sid(tx, &client, session.user().key.1, &session.sid())?
+    if grant.client_id != pending.client
+        || grant.sid != backchannel::client_sid(tx, &client, session.user().key.1, &session.sid())?
         || code.row.redirect_uri != pending.request.consumer
     {
         return Ok(TxDecision::NoWrite(None));
     }
     tx.delete::<Codes>(&code.key)?;
-    let told = statement(tx, realm, pending, (held, session))?;
-    if let Ok(told) = &told {
-        backchannel::note(
+    let statement = build_statement(tx, realm, pending, (grant, session))?;
+    if let Ok(statement) = &statement {
+        backchannel::add_participant(
             tx,
             &session.user().key,
-            (&session.sid(), &held.sid),
-            &held.client()?,
-            Some(told.name_id.clone()),
+            (&session.sid(), &grant.sid),
+            &grant.client()?,
+            Some(statement.name_id.clone()),
         )?;
-        registration::note_use(tx, realm, &held.client()?)?;
+        registration::record_use(tx, realm, &grant.client()?)?;
     }
-    Ok(TxDecision::Commit(Some(told)))
+    Ok(TxDecision::Commit(Some(statement)))
 }
 
-fn statement(
+fn build_statement(
     tx: &Tx<'_>,
-    realm: &Stored<Realms>,
-    pending: &Pending,
-    (held, session): (&Grant, &LiveSession),
-) -> Result<Result<Statement, Status>, Abort> {
-    let live = grant::live(tx, &realm.key, held, Way::of_grant(GrantType::AuthorizationCode, false))?;
-    let live = live.ok().filter(|live| live.client.row.active);
-    let Some((saml, live)) = live.and_then(|live| Some((live.client.row.saml.clone()?, live))) else {
-        return Ok(Err(Status::RequestDenied));
+    realm: &StoredRecord<Realms>,
+    pending: &PendingSamlRequest,
+    (grant, session): (&Grant, &LiveSession),
+) -> Result<Result<AssertionContent, FailureStatus>, AbortError> {
+    let active = grant::validate_user_grant(tx, &realm.key, grant, AccessMethod::from_grant(GrantType::AuthorizationCode, false))?;
+    let active = active.ok().filter(|active| active.client.row.active);
+    let Some((saml, active)) = active.and_then(|active| Some((active.client.row.saml.clone()?, active))) else {
+        return Ok(Err(FailureStatus::RequestDenied));
     };
     if pending.request.force && session.auth_time_ms() < pending.came_ms {
-        return Ok(Err(if pending.request.passive { Status::NoPassive } else { Status::RequestDenied }));
+        return Ok(Err(if pending.request.passive { FailureStatus::NoPassive } else { FailureStatus::RequestDenied }));
     }
-    let Some(context) = pending.context(session.amr()) else { return Ok(Err(Status::NoAuthnContext)) };
-    let session_index = session_index(tx, &session.user().key, &pending.client, &held.sid)?;
-    let claims = token::claims_without_token(tx, realm, live, &held.scopes()?)?;
-    let name_id = name_id(&saml, &pending.request.name_format, &claims, &session_index);
-    Ok(name_id.ok_or(Status::InvalidNameIdPolicy).map(|name_id| Statement {
-        attributes: attributes(&saml, &claims),
+    let Some(context) = pending.select_authn_context(session.amr()) else { return Ok(Err(FailureStatus::NoAuthnContext)) };
+    let session_index = build_session_index(tx, &session.user().key, &pending.client, &grant.sid)?;
+    let claims = token::build_claims_without_token(tx, realm, active, &grant.scopes()?)?;
+    let name_id = build_name_id(&saml, &pending.request.name_format, &claims, &session_index);
+    Ok(name_id.ok_or(FailureStatus::InvalidNameIdPolicy).map(|name_id| AssertionContent {
+        attributes: build_attributes(&saml, &claims),
         audience: saml.application.entity_id,
-        recipient: saml.encrypt.then_some(saml.application.encryption_certificate),
+        encryption_certificate: saml.encrypt.then_some(saml.application.encryption_certificate),
         name_id,
         session_index,
-        signed_in: session.auth_time_ms() / 1000,
+        authn_instant: session.auth_time_ms() / 1000,
         context,
     }))
 }

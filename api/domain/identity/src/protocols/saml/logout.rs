@@ -2,48 +2,48 @@
 //!
 //! An application with a SOAP endpoint is notified by [back-channel logout](crate::backchannel) like any client,
 //! however the session ends. The others can only be reached through the browser of a user who signs out, which visits
-//! them in a [`Round`].
+//! them in a [`LogoutRound`].
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
-use woad_saml::{Fault, IdentityProvider, LogoutRequest, NameId, Received};
+use woad_saml::{SamlError, LocalIdp, LogoutRequest, NameId, ReceivedMessage};
 
-use super::provider::provider;
-use super::request::{MAX_RELAY_STATE, Refused, sender};
+use super::provider::load_provider;
+use super::request::{MAX_RELAY_STATE_BYTES, SamlRequestError, find_sender};
 use crate::access::Caller;
 use crate::authorize::MAX_WAIT;
 use crate::client::{self, Clients};
-use crate::continuation::{self, Kind};
+use crate::continuation::{self, ContinuationKind};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::outbox::Logout;
+use crate::outbox::LogoutContent;
 use crate::realm::{self, Realms};
 use crate::session::{self, LiveSession};
 use crate::text::hex;
 use crate::token::pairwise;
-use crate::{Decided, backchannel, refuse};
+use crate::{TxResult, backchannel, reject};
 
 /// Maximum size of a round in bytes. It is carried in a cookie, which holds 4,096 bytes after encoding, so beyond about
 /// a dozen applications the earliest are not notified.
-const MAX_ROUND: usize = 2800;
+const MAX_ROUND_BYTES: usize = 2800;
 
 /// Builds the session index that an application sees: the session's `sid` and the user's ID, encrypted separately for
 /// each session and application. The session can thus be found without a cookie, and the index reveals nothing about
 /// the user.
-pub(super) fn session_index(
+pub(super) fn build_session_index(
     read: &impl Read,
-    person: &(RealmId, UserId),
+    user_key: &(RealmId, UserId),
     client: &str,
     sid: &str,
-) -> Result<String, Abort> {
+) -> Result<String, AbortError> {
     // Shibboleth's service provider cannot find a session whose index contains a dot.
-    Ok(format!("{sid}_{}", pairwise::subject(read, &person.0, &sector(client, sid), person.1)?))
+    Ok(format!("{sid}_{}", pairwise::to_subject(read, &user_key.0, &session_sector(client, sid), user_key.1)?))
 }
 
-fn sector(client: &str, sid: &str) -> String {
+fn session_sector(client: &str, sid: &str) -> String {
     format!("saml {client} {sid}")
 }
 
-fn get(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option<Stored<Clients>>, Abort> {
+fn find_client(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option<StoredRecord<Clients>>, AbortError> {
     ClientId::parse(client).map_or(Ok(None), |id| client::get(read, realm, &id))
 }
 
@@ -52,21 +52,21 @@ fn get(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option<Stored<
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn by_soap(read: &impl Read, realm: &str, logout: &Logout, random: [u8; 16]) -> Result<Option<String>, Abort> {
+pub fn build_soap_request(read: &impl Read, realm: &str, logout: &LogoutContent, random: [u8; 16]) -> Result<Option<String>, AbortError> {
     let (Ok(realm), Ok(user), Some(name)) = (RealmId::parse(realm), UserId::parse(&logout.user), &logout.name_id)
     else {
         return Ok(None);
     };
-    let client = get(read, &realm, &logout.client)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
-    let us = realm::get(read, &realm)?.map(|realm| provider(read, &realm)).transpose()?.flatten();
-    let (Some(us), Some(saml)) = (us, client.and_then(|client| client.row.saml)) else { return Ok(None) };
-    let (index, id) = (session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
-    Ok(us.logouts(&saml.application).ask_by_soap(&logout.url, (name, &index), &id, read.now().seconds()).ok())
+    let client = find_client(read, &realm, &logout.client)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
+    let idp = realm::get(read, &realm)?.map(|realm| load_provider(read, &realm)).transpose()?.flatten();
+    let (Some(idp), Some(saml)) = (idp, client.and_then(|client| client.row.saml)) else { return Ok(None) };
+    let (index, id) = (build_session_index(read, &(realm, user), &logout.client, &logout.sid)?, format!("_{}", hex(random)));
+    Ok(idp.single_logout(&saml.application).build_soap_request(&logout.url, (name, &index), &id, read.now().seconds()).ok())
 }
 
 /// The destination of the browser at the end of a round.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum End {
+enum LogoutDestination {
     /// A URL.
     At(String),
     /// The client that requested the logout, with the ID of its request and its relay state.
@@ -75,35 +75,35 @@ enum End {
 
 /// The applications that a browser must visit after its session has ended, and its final destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Round {
+pub struct LogoutRound {
     /// The clients still to be notified, each with the user's name ID, its format and the session index.
     left: Vec<[String; 4]>,
-    end: End,
+    end: LogoutDestination,
 }
 
 /// The next redirect of a round.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum LogoutStep {
     /// An application's URL and name, with the rest of the round for when the browser returns.
-    Tell(String, String, Round),
+    Notify(String, String, LogoutRound),
     /// The final URL; `None` if the application that requested the logout accepts no response.
-    End(Option<String>),
+    Finish(Option<String>),
 }
 
-impl Round {
-    fn of(read: &impl Read, person: &(RealmId, UserId), sid: &str, end: End) -> Result<Self, Abort> {
+impl LogoutRound {
+    fn build(read: &impl Read, user_key: &(RealmId, UserId), sid: &str, end: LogoutDestination) -> Result<Self, AbortError> {
         let mut round = Self { left: Vec::new(), end };
-        for one in backchannel::get(read, person)?.into_iter().filter(|one| one.sid == sid) {
-            let (Some(name), Some(client)) = (one.name_id.clone(), get(read, &person.0, &one.client)?) else {
+        for participant in backchannel::get(read, user_key)?.into_iter().filter(|participant| participant.sid == sid) {
+            let (Some(name), Some(client)) = (participant.name_id.clone(), find_client(read, &user_key.0, &participant.client)?) else {
                 continue;
             };
-            let takes_redirects = client.row.saml.is_some_and(|saml| !saml.application.logout_url.is_empty());
-            if takes_redirects && client.row.backchannel_logout_uri.is_empty() {
-                let index = session_index(read, person, &one.client, one.client_sid())?;
-                round.left.push([one.client, name.value, name.format, index]);
+            let accepts_redirects = client.row.saml.is_some_and(|saml| !saml.application.logout_url.is_empty());
+            if accepts_redirects && client.row.backchannel_logout_uri.is_empty() {
+                let index = build_session_index(read, user_key, &participant.client, participant.client_sid())?;
+                round.left.push([participant.client, name.value, name.format, index]);
             }
         }
-        while round.bytes().len() > MAX_ROUND && !round.left.is_empty() {
+        while round.to_bytes().len() > MAX_ROUND_BYTES && !round.left.is_empty() {
             round.left.remove(0);
         }
         Ok(round)
@@ -114,12 +114,12 @@ impl Round {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn before(read: &impl Read, session: &LiveSession, next: &str) -> Result<Option<Self>, Abort> {
-        let round = Self::of(read, &session.user().key, &session.sid(), End::At(next.to_owned()))?;
+    pub fn for_ending_session(read: &impl Read, session: &LiveSession, next: &str) -> Result<Option<Self>, AbortError> {
+        let round = Self::build(read, &session.user().key, &session.sid(), LogoutDestination::At(next.to_owned()))?;
         Ok((!round.left.is_empty()).then_some(round))
     }
 
-    fn bytes(&self) -> Vec<u8> {
+    fn to_bytes(&self) -> Vec<u8> {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
@@ -127,16 +127,16 @@ impl Round {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn write(&self, read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
-        continuation::write(read, realm, Kind::SamlLogouts, &self.bytes())
+    pub fn to_continuation(&self, read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+        continuation::sign(read, realm, ContinuationKind::SamlLogouts, &self.to_bytes())
     }
 
     /// Decodes a round that a browser carried. Returns `None` if it is forged or too old.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn open(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, Abort> {
-        let opened = continuation::open(read, realm, Kind::SamlLogouts, text, MAX_WAIT)?;
+    pub fn from_continuation(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option<Self>, AbortError> {
+        let opened = continuation::verify(read, realm, ContinuationKind::SamlLogouts, text, MAX_WAIT)?;
         Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
     }
 
@@ -144,80 +144,80 @@ impl Round {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn step(mut self, read: &impl Read, realm: &RealmId, us: &IdentityProvider, id: &str) -> Result<Step, Abort> {
+    pub fn next_step(mut self, read: &impl Read, realm: &RealmId, idp: &LocalIdp, id: &str) -> Result<LogoutStep, AbortError> {
         let now = read.now().seconds();
         while let Some([client, value, format, index]) = self.left.pop() {
-            let Some(Stored { row, .. }) = get(read, realm, &client)? else { continue };
+            let Some(StoredRecord { row, .. }) = find_client(read, realm, &client)? else { continue };
             let name = NameId { value, format, ..NameId::default() };
-            if let Some(address) = row.saml.and_then(|saml| us.logouts(&saml.application).ask((&name, &index), id, now))
+            if let Some(url) = row.saml.and_then(|saml| idp.single_logout(&saml.application).build_request_url((&name, &index), id, now))
             {
-                return Ok(Step::Tell(address, row.client_name, self));
+                return Ok(LogoutStep::Notify(url, row.client_name, self));
             }
         }
-        Ok(Step::End(match self.end {
-            End::At(address) => Some(address),
-            End::Answer(client, request, relay_state) => (get(read, realm, &client)?
+        Ok(LogoutStep::Finish(match self.end {
+            LogoutDestination::At(url) => Some(url),
+            LogoutDestination::Answer(client, request, relay_state) => (find_client(read, realm, &client)?
                 .and_then(|client| client.row.saml))
-            .and_then(|saml| us.logouts(&saml.application).done((&request, &relay_state), id, now)),
+            .and_then(|saml| idp.single_logout(&saml.application).build_response_url((&request, &relay_state), id, now)),
         }))
     }
 }
 
 /// Finds the session that a request identifies by its first session index or, without one, the browser's session.
-fn meant(
+fn find_target_session(
     read: &impl Read,
     (realm, client): &(RealmId, ClientId),
     request: &LogoutRequest,
-    browsers: Option<&LiveSession>,
-) -> Result<Option<(UserId, String)>, Abort> {
+    browser_session: Option<&LiveSession>,
+) -> Result<Option<(UserId, String)>, AbortError> {
     let Some(index) = request.session_indexes.first() else {
-        return Ok(browsers.map(|session| (session.user().key.1, session.sid())));
+        return Ok(browser_session.map(|session| (session.user().key.1, session.sid())));
     };
-    let Some((sid, Ok(hidden))) = index.rsplit_once('_').map(|(sid, id)| (sid, UserId::parse(id))) else {
+    let Some((sid, Ok(encrypted_id))) = index.rsplit_once('_').map(|(sid, id)| (sid, UserId::parse(id))) else {
         return Ok(None);
     };
-    Ok(Some((pairwise::person(read, realm, &sector(client.as_str(), sid), hidden)?, sid.to_owned())))
+    Ok(Some((pairwise::to_user_id(read, realm, &session_sector(client.as_str(), sid), encrypted_id)?, sid.to_owned())))
 }
 
 /// Handles an application's signed logout request. It can only terminate a session in which the application received
 /// this name ID.
 ///
 /// # Errors
-/// Inner: see [`Refused`]. Outer: when storage fails.
-pub fn requested(
+/// Inner: see [`SamlRequestError`]. Outer: when storage fails.
+pub fn handle_request(
     tx: &mut Tx<'_>,
-    (realm, us): (&Stored<Realms>, &IdentityProvider),
-    received: &Received,
-    browsers: Option<&LiveSession>,
+    (realm, idp): (&StoredRecord<Realms>, &LocalIdp),
+    received: &ReceivedMessage,
+    browser_session: Option<&LiveSession>,
     caller: &Caller,
-) -> Decided<Round, Refused> {
-    let client = match sender(tx, &realm.key, received)? {
+) -> TxResult<LogoutRound, SamlRequestError> {
+    let client = match find_sender(tx, &realm.key, received)? {
         Ok(client) => client,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
-    let Some(saml) = &client.row.saml else { return refuse(Refused::Issuer) };
-    let request = match us.logouts(&saml.application).verify(received, tx.now().seconds()) {
-        Ok(request) if request.id.len() <= MAX_RELAY_STATE => request,
-        Ok(_) => return refuse(Fault::TooLarge("1024 bytes of an ID").into()),
-        Err(fault) => return refuse(fault.into()),
+    let Some(saml) = &client.row.saml else { return reject(SamlRequestError::UnknownIssuer) };
+    let request = match idp.single_logout(&saml.application).verify_request(received, tx.now().seconds()) {
+        Ok(request) if request.id.len() <= MAX_RELAY_STATE_BYTES => request,
+        Ok(_) => return reject(SamlError::TooLarge("1024 bytes of an ID").into()),
+        Err(fault) => return reject(fault.into()),
     };
-    let end = End::Answer(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
-    if let Some((user, sid)) = meant(tx, &client.key, &request, browsers)? {
-        let person = (realm.key.clone(), user);
-        let mut all = backchannel::get(tx, &person)?;
+    let end = LogoutDestination::Answer(client.key.1.to_string(), request.id.clone(), received.relay_state.clone());
+    if let Some((user, sid)) = find_target_session(tx, &client.key, &request, browser_session)? {
+        let user_key = (realm.key.clone(), user);
+        let mut participants = backchannel::get(tx, &user_key)?;
         let is_named = |name: &NameId| name.value == request.name_id.value;
-        let own = |one: &backchannel::Participant| {
-            (one.sid == sid || one.client_sid() == sid)
-                && one.client == client.key.1.as_str()
-                && one.name_id.as_ref().is_some_and(is_named)
+        let is_target = |participant: &backchannel::SessionParticipant| {
+            (participant.sid == sid || participant.client_sid() == sid)
+                && participant.client == client.key.1.as_str()
+                && participant.name_id.as_ref().is_some_and(is_named)
         };
-        if let Some(place) = all.iter().position(own) {
-            let sid = all.remove(place).sid;
-            backchannel::put(tx, &person, all)?;
-            let round = Round::of(tx, &person, &sid, end)?;
-            session::end_from_client(tx, &person, &sid, caller)?;
+        if let Some(position) = participants.iter().position(is_target) {
+            let sid = participants.remove(position).sid;
+            backchannel::put(tx, &user_key, participants)?;
+            let round = LogoutRound::build(tx, &user_key, &sid, end)?;
+            session::terminate_for_client(tx, &user_key, &sid, caller)?;
             return Ok(TxDecision::Commit(Ok(round)));
         }
     }
-    Ok(TxDecision::NoWrite(Ok(Round { left: Vec::new(), end })))
+    Ok(TxDecision::NoWrite(Ok(LogoutRound { left: Vec::new(), end })))
 }

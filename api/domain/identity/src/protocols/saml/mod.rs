@@ -1,27 +1,27 @@
 //! The SAML identity provider, which signs users in to SAML applications (service providers).
 //!
-//! Such an application is a [client](crate::client::SamlSettings). [`begin`] converts its request to an authorization
+//! Such an application is a [client](crate::client::SamlSettings). [`begin_login`] converts its request to an authorization
 //! request, so that login, second factors, the AUP, consent and scope policies work as for any client. The code goes
 //! not to the application but to one of Woad's own pages, which calls [`redeem`] to get the content of the assertion.
 
 mod attributes;
-mod issue;
+mod assertion;
 pub mod logout;
 mod provider;
 mod request;
 
-pub use issue::redeem;
-pub use provider::{keep_key, provider};
-pub use request::{Pending, Refused, begin, begin_unasked};
-pub use woad_saml::{Fault, IdentityProvider, KeyPairs, Received, Statement, Status};
+pub use assertion::redeem;
+pub use provider::{store_key_if_absent, load_provider};
+pub use request::{PendingSamlRequest, SamlRequestError, begin_login, begin_idp_initiated_login};
+pub use woad_saml::{SamlError, LocalIdp, SamlKeyPairs, ReceivedMessage, AssertionContent, FailureStatus};
 
 pub(crate) use provider::SamlKeys;
 
 /// The path of the identity provider's metadata. Their URL is also its entity ID.
 pub const METADATA_PATH: &str = "/saml/idp/metadata";
 /// The single sign-on endpoint, which receives authentication requests.
-pub const SIGN_IN_PATH: &str = "/saml/idp/sso";
+pub const SSO_PATH: &str = "/saml/idp/sso";
 /// The page that receives the response to the authorization request.
-pub const ANSWER_PATH: &str = "/saml/idp/answer";
+pub const RESPONSE_PATH: &str = "/saml/idp/answer";
 /// The single logout endpoint.
 pub const LOGOUT_PATH: &str = "/saml/idp/logout";

@@ -1,11 +1,11 @@
 //! A realm as a SAML identity provider: its URLs and its key. The key is not rotated with the token signing keys,
 //! because its certificate is installed in applications by hand.
 
-use raft_store_core::{Abort, Level, Read, Sealed, Stored, Table, TableId, Tx, TxDecision};
-use woad_saml::{IdentityProvider, KeyPairs};
+use raft_store_core::{AbortError, ClusterLevel, Read, SealedValue, StoredRecord, Table, TableId, Tx, TxDecision};
+use woad_saml::{LocalIdp, SamlKeyPairs};
 
-use super::{LOGOUT_PATH, METADATA_PATH, SIGN_IN_PATH};
-use crate::discovery::endpoint;
+use super::{LOGOUT_PATH, METADATA_PATH, SSO_PATH};
+use crate::discovery::endpoint_url;
 use crate::ids::RealmId;
 use crate::realm::{Realm, Realms};
 use crate::tables;
@@ -29,41 +29,41 @@ impl Table for SamlKeys {
     type Sets = ();
     const ID: TableId = tables::SAML_KEYS;
     const NAME: &'static str = "keys for SAML applications";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
-pub(super) fn address(realm: &Realm, path: &str) -> String {
-    endpoint(&realm.issuer, path)
+pub(super) fn endpoint_url_for(realm: &Realm, path: &str) -> String {
+    endpoint_url(&realm.issuer, path)
 }
 
 /// Loads the realm's identity provider. Returns `None` if it has no key yet.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn provider(read: &impl Read, realm: &Stored<Realms>) -> Result<Option<IdentityProvider>, Abort> {
+pub fn load_provider(read: &impl Read, realm: &StoredRecord<Realms>) -> Result<Option<LocalIdp>, AbortError> {
     let stored = if read.level() < SamlKeys::SINCE { None } else { read.get::<SamlKeys>(&realm.key)? };
     let Some(stored) = stored else { return Ok(None) };
-    let pem = read.open::<SamlKeys>(&realm.key, &Sealed(stored.row.sealed))?;
-    let keys = str::from_utf8(&pem).ok().and_then(|pem| KeyPairs::parse(pem).ok());
+    let pem = read.open::<SamlKeys>(&realm.key, &SealedValue(stored.row.sealed))?;
+    let keys = str::from_utf8(&pem).ok().and_then(|pem| SamlKeyPairs::parse(pem).ok());
     let [entity_id, sign_in_url, logout_url] =
-        [METADATA_PATH, SIGN_IN_PATH, LOGOUT_PATH].map(|path| address(&realm.row, path));
-    Ok(Some(IdentityProvider {
+        [METADATA_PATH, SSO_PATH, LOGOUT_PATH].map(|path| endpoint_url_for(&realm.row, path));
+    Ok(Some(LocalIdp {
         entity_id,
         sign_in_url,
         logout_url,
-        keys: keys.ok_or_else(|| Abort::corrupt("key for SAML"))?,
+        keys: keys.ok_or_else(|| AbortError::corrupt("key for SAML"))?,
     }))
 }
 
-/// Stores a key from [`KeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be finalised.
+/// Stores a key from [`SamlKeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be finalised.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn keep_key(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Result<TxDecision<()>, Abort> {
+pub fn store_key_if_absent(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Result<TxDecision<()>, AbortError> {
     if tx.get::<SamlKeys>(realm)?.is_some() {
         return Ok(TxDecision::NoWrite(()));
     }
-    let Sealed(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
+    let SealedValue(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed })?;
     Ok(TxDecision::Commit(()))

@@ -1,46 +1,46 @@
 //! Converts an application's SAML request to an authorization request.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use url::form_urlencoded::Serializer;
-use woad_saml::{Fault, Received, Requested};
+use woad_saml::{SamlError, ReceivedMessage, VerifiedAuthnRequest};
 
-use super::SIGN_IN_PATH;
-use super::provider::address;
+use super::SSO_PATH;
+use super::provider::endpoint_url_for;
 use crate::authorize::MAX_WAIT;
 use crate::client::{self, Clients};
-use crate::continuation::{self, Kind};
+use crate::continuation::{self, ContinuationKind};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 use crate::session::{Acr, Amr};
 
 /// Maximum size of `RelayState` in bytes. The standard says 80, but many applications send a whole URL.
-pub(super) const MAX_RELAY_STATE: usize = 1024;
-const CLASSES: &str = "urn:oasis:names:tc:SAML:2.0:ac:classes:";
+pub(super) const MAX_RELAY_STATE_BYTES: usize = 1024;
+const CLASS_PREFIX: &str = "urn:oasis:names:tc:SAML:2.0:ac:classes:";
 /// The authentication context class that applications built for Microsoft's identity providers use for MFA.
-const MULTIPLE: &str = "http://schemas.microsoft.com/claims/multipleauthn";
+const MICROSOFT_MFA_CLASS: &str = "http://schemas.microsoft.com/claims/multipleauthn";
 
 /// The reason an application's message is rejected. No SAML response is sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum SamlRequestError {
     /// The message itself is invalid.
     #[error(transparent)]
-    Message(#[from] Fault),
+    Message(#[from] SamlError),
     /// The sender is not an active application.
     #[error("its Issuer is not the entity id of an active application")]
-    Issuer,
+    UnknownIssuer,
     /// The response would go to a URL that the application has not registered.
     #[error("its AssertionConsumerServiceURL is not in the application's metadata")]
-    Consumer,
+    UnknownConsumerUrl,
 }
 
 /// A verified request that is pending while the user signs in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pending {
+pub struct PendingSamlRequest {
     /// The ID of the client that sent the request.
     pub client: String,
     /// The content of the request.
-    pub request: Requested,
+    pub request: VerifiedAuthnRequest,
     /// The relay state to return with the response.
     pub relay_state: String,
     /// When the request arrived, in ms of cluster time.
@@ -48,17 +48,17 @@ pub struct Pending {
     pub(super) came_ms: u64,
 }
 
-fn is_two_factors(class: &str) -> bool {
-    class == Acr::MultiFactor.name() || class == MULTIPLE
+fn is_mfa_class(class: &str) -> bool {
+    class == Acr::MultiFactor.name() || class == MICROSOFT_MFA_CLASS
 }
 
-impl Pending {
+impl PendingSamlRequest {
     /// Decodes the request in the `state` of an authorization response. Returns `None` if it is forged or too old.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn open(read: &impl Read, realm: &RealmId, state: &str) -> Result<Option<Self>, Abort> {
-        let Some(opened) = continuation::open(read, realm, Kind::SamlRequest, state, MAX_WAIT)? else {
+    pub fn from_state(read: &impl Read, realm: &RealmId, state: &str) -> Result<Option<Self>, AbortError> {
+        let Some(opened) = continuation::verify(read, realm, ContinuationKind::SamlRequest, state, MAX_WAIT)? else {
             return Ok(None);
         };
         Ok(serde_json::from_slice(&opened.payload).ok().map(|pending| Self { came_ms: opened.issued_ms, ..pending }))
@@ -66,51 +66,51 @@ impl Pending {
 
     /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
     /// if it does not.
-    pub(super) fn context(&self, methods: &[Amr]) -> Option<String> {
-        let (asked, own) = (&self.request.contexts, Acr::of(methods));
-        let is_true = |class: &&String| match class.strip_prefix(CLASSES) {
+    pub(super) fn select_authn_context(&self, methods: &[Amr]) -> Option<String> {
+        let (requested, actual) = (&self.request.contexts, Acr::from_methods(methods));
+        let is_satisfied = |class: &&String| match class.strip_prefix(CLASS_PREFIX) {
             Some("unspecified") => true,
             Some("Password" | "PasswordProtectedTransport") => methods.contains(&Amr::Password),
             Some("X509" | "TLSClient") => methods.contains(&Amr::Certificate),
-            _ => is_two_factors(class) && own == Some(Acr::MultiFactor),
+            _ => is_mfa_class(class) && actual == Some(Acr::MultiFactor),
         };
         let has_password =
-            asked.iter().any(|class| class.strip_prefix(CLASSES).is_some_and(|it| it.starts_with("Password")));
-        let will_do = asked.is_empty() || (!self.request.exact && has_password);
-        let own = own.map_or_else(|| format!("{CLASSES}unspecified"), |acr| acr.name().to_owned());
-        asked.iter().find(is_true).cloned().or_else(|| will_do.then_some(own))
+            requested.iter().any(|class| class.strip_prefix(CLASS_PREFIX).is_some_and(|it| it.starts_with("Password")));
+        let accepts_actual = requested.is_empty() || (!self.request.exact && has_password);
+        let actual = actual.map_or_else(|| format!("{CLASS_PREFIX}unspecified"), |acr| acr.name().to_owned());
+        requested.iter().find(is_satisfied).cloned().or_else(|| accepts_actual.then_some(actual))
     }
 }
 
 /// Finds the client that a message claims to be from.
-pub(super) fn sender(
+pub(super) fn find_sender(
     read: &impl Read,
     realm: &RealmId,
-    received: &Received,
-) -> Result<Result<Stored<Clients>, Refused>, Abort> {
-    if received.relay_state.len() > MAX_RELAY_STATE {
-        return Ok(Err(Fault::TooLarge("1024 bytes of RelayState").into()));
+    received: &ReceivedMessage,
+) -> Result<Result<StoredRecord<Clients>, SamlRequestError>, AbortError> {
+    if received.relay_state.len() > MAX_RELAY_STATE_BYTES {
+        return Ok(Err(SamlError::TooLarge("1024 bytes of RelayState").into()));
     }
-    Ok(client::saml::by_entity_id(read, realm, &received.issuer())?
+    Ok(client::saml::find_by_entity_id(read, realm, &received.issuer())?
         .filter(|client| client.row.active)
-        .ok_or(Refused::Issuer))
+        .ok_or(SamlRequestError::UnknownIssuer))
 }
 
-fn onwards(
+fn build_authorization_url(
     read: &impl Read,
-    client: &Stored<Clients>,
-    request: Requested,
+    client: &StoredRecord<Clients>,
+    request: VerifiedAuthnRequest,
     relay_state: &str,
-) -> Result<Result<String, Refused>, Abort> {
+) -> Result<Result<String, SamlRequestError>, AbortError> {
     if !client.row.redirect_uris.contains(&request.consumer) {
-        return Ok(Err(Refused::Consumer));
+        return Ok(Err(SamlRequestError::UnknownConsumerUrl));
     }
     let pending =
-        Pending { client: client.key.1.to_string(), request, relay_state: relay_state.to_owned(), came_ms: 0 };
+        PendingSamlRequest { client: client.key.1.to_string(), request, relay_state: relay_state.to_owned(), came_ms: 0 };
     let state =
-        continuation::write(read, &client.key.0, Kind::SamlRequest, &serde_json::to_vec(&pending).unwrap_or_default())?;
-    let Requested { consumer, force, passive, contexts, .. } = &pending.request;
-    let needs_two = contexts.iter().any(|class| is_two_factors(class)) && pending.context(&[Amr::Password]).is_none();
+        continuation::sign(read, &client.key.0, ContinuationKind::SamlRequest, &serde_json::to_vec(&pending).unwrap_or_default())?;
+    let VerifiedAuthnRequest { consumer, force, passive, contexts, .. } = &pending.request;
+    let needs_mfa = contexts.iter().any(|class| is_mfa_class(class)) && pending.select_authn_context(&[Amr::Password]).is_none();
     let query = Serializer::new(String::new())
         .extend_pairs([
             ("response_type", "code"),
@@ -119,7 +119,7 @@ fn onwards(
             ("state", &state),
         ])
         .extend_pairs(passive.then_some("none").or_else(|| force.then_some("login")).map(|prompt| ("prompt", prompt)))
-        .extend_pairs(needs_two.then_some(("acr_values", Acr::MultiFactor.name())))
+        .extend_pairs(needs_mfa.then_some(("acr_values", Acr::MultiFactor.name())))
         .finish();
     Ok(Ok(format!("/authorize?{query}")))
 }
@@ -128,15 +128,15 @@ fn onwards(
 /// nothing, because [`redeem`](super::redeem) checks the login against the original request.
 ///
 /// # Errors
-/// Inner: see [`Refused`]. Outer: when storage fails.
-pub fn begin(read: &impl Read, realm: &Stored<Realms>, received: &Received) -> Result<Result<String, Refused>, Abort> {
-    let client = match sender(read, &realm.key, received)? {
+/// Inner: see [`SamlRequestError`]. Outer: when storage fails.
+pub fn begin_login(read: &impl Read, realm: &StoredRecord<Realms>, received: &ReceivedMessage) -> Result<Result<String, SamlRequestError>, AbortError> {
+    let client = match find_sender(read, &realm.key, received)? {
         Ok(client) => client,
-        Err(refused) => return Ok(Err(refused)),
+        Err(error) => return Ok(Err(error)),
     };
-    let Some(saml) = &client.row.saml else { return Ok(Err(Refused::Issuer)) };
-    match saml.application.request(received, &address(&realm.row, SIGN_IN_PATH), read.now().seconds()) {
-        Ok(request) => onwards(read, &client, request, &received.relay_state),
+    let Some(saml) = &client.row.saml else { return Ok(Err(SamlRequestError::UnknownIssuer)) };
+    match saml.application.verify_authn_request(received, &endpoint_url_for(&realm.row, SSO_PATH), read.now().seconds()) {
+        Ok(request) => build_authorization_url(read, &client, request, &received.relay_state),
         Err(fault) => Ok(Err(fault.into())),
     }
 }
@@ -146,16 +146,16 @@ pub fn begin(read: &impl Read, realm: &Stored<Realms>, received: &Received) -> R
 ///
 /// # Errors
 /// When storage fails.
-pub fn begin_unasked(
+pub fn begin_idp_initiated_login(
     read: &impl Read,
     realm: &RealmId,
     id: &ClientId,
     relay_state: &str,
-) -> Result<Option<String>, Abort> {
-    let Some(client) = client::get(read, realm, id)?.filter(|_| relay_state.len() <= MAX_RELAY_STATE) else {
+) -> Result<Option<String>, AbortError> {
+    let Some(client) = client::get(read, realm, id)?.filter(|_| relay_state.len() <= MAX_RELAY_STATE_BYTES) else {
         return Ok(None);
     };
     let Some(saml) = &client.row.saml else { return Ok(None) };
-    let request = Requested { consumer: saml.application.default_consumer.clone(), ..Requested::default() };
-    Ok(onwards(read, &client, request, relay_state)?.ok())
+    let request = VerifiedAuthnRequest { consumer: saml.application.default_consumer.clone(), ..VerifiedAuthnRequest::default() };
+    Ok(build_authorization_url(read, &client, request, relay_state)?.ok())
 }

@@ -1,13 +1,13 @@
 //! The groups, roles and attributes that a certificate's holder may have in a VO.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::fqan::Fqan;
 use super::record::Vos;
-use super::select::{Asked, select};
+use super::select::{FqanRequest, select};
 use crate::group;
 use crate::ids::UserId;
-use crate::obstacle::{self, Obstacle, Stopped, Way};
+use crate::access_blocker::{self, AccessBlocker, UserBlockedError, AccessMethod};
 use crate::user::{self, CertificateIdentity};
 
 /// The maximum number of bytes of all FQANs in a certificate, and likewise of all generic attributes. The certificate
@@ -21,20 +21,20 @@ const NICKNAME: &str = "nickname";
 
 /// The content of an attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Attributes {
+pub struct VomsAttributes {
     /// The holder of the certificate.
-    pub person: UserId,
+    pub user_id: UserId,
     /// The holder's user name, for logs.
     pub user_name: String,
     /// The FQANs, in the form that the VO uses. The first is the primary one.
     pub fqans: Vec<String>,
     /// Whether the first FQAN is the one that the client asked to be first. True if it requested no order.
-    pub in_order: bool,
+    pub is_order_satisfied: bool,
     /// The names and values of the user's attributes, which VOMS calls generic attributes.
     pub generic: Vec<(String, String)>,
     /// The number of FQANs and generic attributes that were omitted, because there are too many or the client's proxy
     /// may not get them. The client must be warned about them.
-    pub left_out: usize,
+    pub omitted: usize,
     /// When the account or its membership in the VO expires, as cluster time in ms; zero means never. No certificate
     /// may last longer.
     pub ends_ms: u64,
@@ -43,10 +43,10 @@ pub struct Attributes {
 /// The reason why no attribute certificate is issued. Clients match on these messages.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-pub enum Refused {
+pub enum VomsDenial {
     /// No user has the certificate, or the user is not a member of the VO.
     #[error("User unknown to this VO: '{subject}' (issued by '{issuer}')")]
-    Unknown {
+    UnknownUser {
         /// The certificate's subject.
         subject: String,
         /// The certificate's issuer.
@@ -62,10 +62,10 @@ pub enum Refused {
     },
     /// The user must first sign the realm's AUP.
     #[error(transparent)]
-    RulesUnsigned(Stopped),
+    AupUnsigned(UserBlockedError),
     /// The user does not have the requested FQAN, which may not even exist.
     #[error("User is not authorized to request attribute '{0}' or attribute does not exist.")]
-    NotTheirs(String),
+    FqanNotHeld(String),
     /// The user's proxy already has attribute certificates of the VO, and they contain none of the FQANs that would be
     /// issued.
     #[error(
@@ -81,80 +81,80 @@ pub enum Refused {
 /// Reads only the user's own groups, however many the realm has.
 ///
 /// # Errors
-/// Returns [`Refused`] as the inner error, and the outer error when storage fails.
-pub fn attributes(
+/// Returns [`VomsDenial`] as the inner error, and the outer error when storage fails.
+pub fn resolve_attributes(
     read: &impl Read,
-    vo: &Stored<Vos>,
+    vo: &StoredRecord<Vos>,
     certificate: &CertificateIdentity,
-    asked: &Asked,
-) -> Result<Result<Attributes, Refused>, Abort> {
+    request: &FqanRequest,
+) -> Result<Result<VomsAttributes, VomsDenial>, AbortError> {
     let (realm, name) = &vo.key;
-    let named = || (certificate.subject.as_str().to_owned(), certificate.issuer.as_str().to_owned());
+    let names = || (certificate.subject.as_str().to_owned(), certificate.issuer.as_str().to_owned());
     let unknown = || {
-        let (subject, issuer) = named();
-        Ok(Err(Refused::Unknown { subject, issuer }))
+        let (subject, issuer) = names();
+        Ok(Err(VomsDenial::UnknownUser { subject, issuer }))
     };
-    let Some(person) = user::by_certificate(read, realm, certificate)? else { return unknown() };
-    match obstacle::between(read, &person, Way::VomsProxy)? {
+    let Some(user) = user::find_by_certificate(read, realm, certificate)? else { return unknown() };
+    match access_blocker::find(read, &user, AccessMethod::VomsProxy)? {
         None => {}
-        Some(Obstacle::RulesUnsigned) => {
-            return Ok(Err(Refused::RulesUnsigned(Stopped::new(&person, Obstacle::RulesUnsigned))));
+        Some(AccessBlocker::RulesUnsigned) => {
+            return Ok(Err(VomsDenial::AupUnsigned(UserBlockedError::new(&user, AccessBlocker::RulesUnsigned))));
         }
         Some(_) => {
-            let (subject, issuer) = named();
-            return Ok(Err(Refused::Suspended { subject, issuer }));
+            let (subject, issuer) = names();
+            return Ok(Err(VomsDenial::Suspended { subject, issuer }));
         }
     }
-    let groups = group::groups_of(read, realm, person.key.1)?;
+    let groups = group::effective_groups(read, realm, user.key.1)?;
     // Members of a group are members of all its ancestors.
     let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown() };
-    let theirs: Vec<_> = groups.iter().filter_map(|group| Fqan::of(name, &vo.row, group).ok()).collect();
-    let mut chosen = match select(&theirs, asked) {
-        Ok(chosen) => chosen,
-        Err(text) => return Ok(Err(Refused::NotTheirs(text))),
+    let user_fqans: Vec<_> = groups.iter().filter_map(|group| Fqan::from_group(name, &vo.row, group).ok()).collect();
+    let mut selected = match select(&user_fqans, request) {
+        Ok(selected) => selected,
+        Err(text) => return Ok(Err(VomsDenial::FqanNotHeld(text))),
     };
-    if chosen.is_empty() {
+    if selected.is_empty() {
         return unknown();
     }
-    let all = chosen.len();
-    if let Some(held) = asked.held.as_ref().filter(|_| !vo.row.extendable_proxies) {
-        chosen.retain(|fqan| held.contains(fqan));
+    let all = selected.len();
+    if let Some(held) = request.proxy_fqans.as_ref().filter(|_| !vo.row.extendable_proxies) {
+        selected.retain(|fqan| held.contains(fqan));
     }
-    if chosen.is_empty() {
-        return Ok(Err(Refused::NotInProxy));
+    if selected.is_empty() {
+        return Ok(Err(VomsDenial::NotInProxy));
     }
-    let in_order = asked.order.first().is_none_or(|text| {
-        let wanted = Fqan::parse(text).ok();
-        wanted.zip(chosen.first()).is_some_and(|(wanted, first)| first.answers(&wanted))
+    let in_order = request.order.first().is_none_or(|text| {
+        let requested = Fqan::parse(text).ok();
+        requested.zip(selected.first()).is_some_and(|(requested, first)| first.matches(&requested))
     });
     // A user whose end time has passed is in the realm's grace period.
-    let account_ends = if user::has_ended(&person.row, read.now()) { 0 } else { person.row.end_time_ms };
-    let ends_ms = match (account_ends, root.ends_ms) {
+    let account_expiry = if user::has_expired(&user.row, read.now()) { 0 } else { user.row.end_time_ms };
+    let ends_ms = match (account_expiry, root.ends_ms) {
         (0, end) | (end, 0) => end,
         (account, membership) => account.min(membership),
     };
     let (mut fqans, mut generic) = (Vec::new(), Vec::new());
-    let mut left_out = all - chosen.len();
-    left_out += fill(&mut fqans, chosen.iter().map(|fqan| fqan.spelled(vo.row.short_fqans)), String::len);
-    let (person, row) = (person.key.1, person.row);
+    let mut omitted = all - selected.len();
+    omitted += fill_within_limit(&mut fqans, selected.iter().map(|fqan| fqan.format(vo.row.short_fqans)), String::len);
+    let (user, row) = (user.key.1, user.row);
     let user_name = row.user_name;
     let nickname = !row.attributes.iter().any(|one| one.name == NICKNAME);
     let nickname = nickname.then(|| (NICKNAME.to_owned(), user_name.clone()));
     let attributes = nickname.into_iter().chain(row.attributes.into_iter().map(|one| (one.name, one.value)));
-    left_out += fill(&mut generic, attributes, |(name, value)| name.len() + value.len());
-    Ok(Ok(Attributes { person, user_name, fqans, in_order, generic, left_out, ends_ms }))
+    omitted += fill_within_limit(&mut generic, attributes, |(name, value)| name.len() + value.len());
+    Ok(Ok(VomsAttributes { user_id: user, user_name, fqans, is_order_satisfied: in_order, generic, omitted, ends_ms }))
 }
 
 /// Adds items until their total size reaches [`MAX_BYTES`], and returns how many were omitted.
-fn fill<T>(into: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
-    let (mut bytes, mut left_out) = (0, 0);
+fn fill_within_limit<T>(into: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
+    let (mut bytes, mut omitted) = (0, 0);
     for item in items {
         bytes += size(&item);
         if bytes <= MAX_BYTES {
             into.push(item);
         } else {
-            left_out += 1;
+            omitted += 1;
         }
     }
-    left_out
+    omitted
 }

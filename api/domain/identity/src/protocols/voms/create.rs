@@ -1,14 +1,14 @@
 //! Creates VOs.
 
-use raft_store_core::{Index, Read, Stored, Tx, TxDecision};
+use raft_store_core::{Index, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::record::{Vo, VoByPort, Vos};
-use super::settings::{VoSettings, VoSettingsFault};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::settings::{VoSettings, VoSettingsError};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, VoName};
-use crate::{Decided, realm, refuse};
+use crate::{TxResult, realm, reject};
 
 /// The maximum number of VOs in a cluster. Each node has a listener for every VO.
 pub const MAX_VOS: usize = 64;
@@ -18,10 +18,10 @@ pub const MAX_VOS: usize = 64;
 pub enum CreateVoError {
     /// The realm does not exist.
     #[error("no such realm")]
-    NoSuchRealm,
+    RealmNotFound,
     /// A VO with this name already exists, possibly in another realm.
     #[error("a VO with this name exists in this cluster")]
-    Exists,
+    AlreadyExists,
     /// Another VO has this port.
     #[error("another VO has this port: each needs its own")]
     PortTaken,
@@ -30,17 +30,17 @@ pub enum CreateVoError {
     TooMany,
     /// A setting has an invalid value.
     #[error(transparent)]
-    Settings(#[from] VoSettingsFault),
+    InvalidSettings(#[from] VoSettingsError),
 }
 
-impl Refusal for CreateVoError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateVoError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchRealm => (Class::NotFound, "no-such-realm"),
-            Self::Exists => (Class::Taken, "exists"),
-            Self::PortTaken => (Class::Taken, "port-taken"),
-            Self::TooMany => (Class::Unfit, "too-many-vos"),
-            Self::Settings(_) => (Class::Invalid, "invalid-vo"),
+            Self::RealmNotFound => (ErrorClass::NotFound, "no-such-realm"),
+            Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
+            Self::PortTaken => (ErrorClass::AlreadyExists, "port-taken"),
+            Self::TooMany => (ErrorClass::Unprocessable, "too-many-vos"),
+            Self::InvalidSettings(_) => (ErrorClass::Invalid, "invalid-vo"),
         }
     }
 }
@@ -55,17 +55,17 @@ pub fn create(
     name: &VoName,
     settings: &VoSettings,
     caller: &Caller,
-) -> Decided<Stored<Vos>, CreateVoError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
+) -> TxResult<StoredRecord<Vos>, CreateVoError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
     if realm::get(tx, realm)?.is_none() {
-        return refuse(CreateVoError::NoSuchRealm);
+        return reject(CreateVoError::RealmNotFound);
     }
     if super::list(tx)?.len() >= MAX_VOS {
-        return refuse(CreateVoError::TooMany);
+        return reject(CreateVoError::TooMany);
     }
-    let settings = match settings.checked() {
+    let settings = match settings.validate() {
         Ok(settings) => settings,
-        Err(fault) => return refuse(fault.into()),
+        Err(error) => return reject(error.into()),
     };
     let now = tx.now().0;
     let mut row = Vo { created_ms: now, modified_ms: now, ..Vo::default() };
@@ -73,18 +73,18 @@ pub fn create(
     let key = (realm.clone(), name.clone());
     if let Err(taken) = tx.insert::<Vos>(key.clone(), row.clone())? {
         let port = taken.index == VoByPort::NAME;
-        return refuse(if port { CreateVoError::PortTaken } else { CreateVoError::Exists });
+        return reject(if port { CreateVoError::PortTaken } else { CreateVoError::AlreadyExists });
     }
-    allowed.record(tx, "vo.create", name.as_str(), described(&settings))?;
-    Ok(TxDecision::Commit(Ok(Stored::uncommitted(key, row))))
+    allowed.record_event(tx, "vo.create", name.as_str(), settings_for_audit(&settings))?;
+    Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 
 /// Returns the settings as audit events record them.
-pub(super) fn described(settings: &VoSettings) -> Value {
+pub(super) fn settings_for_audit(settings: &VoSettings) -> Value {
     json!({
         "host": settings.host,
         "port": settings.port,
-        "longest_seconds": settings.longest_seconds,
+        "longest_seconds": settings.max_lifetime_seconds,
         "short_fqans": settings.short_fqans,
         "role_label": settings.role_label,
         "optional_label": settings.optional_label,

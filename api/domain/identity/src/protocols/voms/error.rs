@@ -1,9 +1,9 @@
 //! Errors of operations on a VO.
 
-use woad_attribute_certificates::SignerFault;
+use woad_attribute_certificates::SignerError;
 
-use super::settings::VoSettingsFault;
-use crate::domain_error::{Class, Refusal};
+use super::settings::VoSettingsError;
+use crate::domain_error::{ErrorClass, ClassifiedError};
 
 /// An error from changing a VO or its signers.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -13,16 +13,16 @@ pub enum VoError {
     NotFound,
     /// The VO has been modified since the given revision.
     #[error("the VO has been modified since it was read")]
-    Changed,
+    RevisionMismatch,
     /// Another VO has this port.
     #[error("another VO has this port: each needs its own")]
     PortTaken,
     /// A setting has an invalid value.
     #[error(transparent)]
-    Settings(#[from] VoSettingsFault),
+    InvalidSettings(#[from] VoSettingsError),
     /// The certificate or key cannot sign for the VO.
     #[error(transparent)]
-    Signer(#[from] SignerFault),
+    InvalidSigner(#[from] SignerError),
     /// The VO has no key for which a certificate could be requested.
     #[error("the VO has no key yet: generate one with the certificate request")]
     NoKey,
@@ -31,21 +31,21 @@ pub enum VoError {
         "the certificate matches none of the VO's keys: it must be issued for the last request, or be imported \
          together with its key"
     )]
-    ForeignCertificate,
+    CertificateKeyMismatch,
     /// There is no other signer to switch to.
     #[error("there is no other signer to switch to: import its certificate first")]
-    NothingWaits,
+    NoNextSigner,
 }
 
-impl Refusal for VoError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for VoError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-vo"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::PortTaken => (Class::Taken, "port-taken"),
-            Self::Settings(_) => (Class::Invalid, "invalid-vo"),
-            Self::Signer(_) | Self::ForeignCertificate => (Class::Invalid, "unusable-signer"),
-            Self::NoKey | Self::NothingWaits => (Class::Conflict, "no-signer"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-vo"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::PortTaken => (ErrorClass::AlreadyExists, "port-taken"),
+            Self::InvalidSettings(_) => (ErrorClass::Invalid, "invalid-vo"),
+            Self::InvalidSigner(_) | Self::CertificateKeyMismatch => (ErrorClass::Invalid, "unusable-signer"),
+            Self::NoKey | Self::NoNextSigner => (ErrorClass::Conflict, "no-signer"),
         }
     }
 }

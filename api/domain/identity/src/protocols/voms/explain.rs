@@ -1,30 +1,30 @@
 //! Explains why a user has each FQAN, and how a token expresses the same group.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::fqan::{Fqan, Kind, NoFqan};
+use super::fqan::{Fqan, FqanKind, NoFqanReason};
 use super::record::Vos;
 use crate::group;
 use crate::ids::UserId;
 
 /// An explanation of how one of a user's groups appears in attribute certificates and tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupExplained {
+pub struct GroupExplanation {
     /// The group's full name, such as `vo/a`.
     pub group: String,
     /// The group's FQAN and when it is issued, or the reason why it has none.
-    pub fqan: Result<(Fqan, Kind), NoFqan>,
+    pub fqan: Result<(Fqan, FqanKind), NoFqanReason>,
     /// The scope that makes a WLCG token include the group.
     pub scope: String,
 }
 
 /// Explains a user's current groups in a VO, sorted by full name.
-pub(crate) fn explain(read: &impl Read, vo: &Stored<Vos>, user: UserId) -> Result<Vec<GroupExplained>, Abort> {
+pub(crate) fn explain(read: &impl Read, vo: &StoredRecord<Vos>, user: UserId) -> Result<Vec<GroupExplanation>, AbortError> {
     let (realm, name) = &vo.key;
-    let explained = group::groups_of(read, realm, user)?.into_iter().map(|group| GroupExplained {
-        fqan: Fqan::of(name, &vo.row, &group),
+    let explained = group::effective_groups(read, realm, user)?.into_iter().map(|group| GroupExplanation {
+        fqan: Fqan::from_group(name, &vo.row, &group),
         scope: if group.optional { format!("wlcg.groups:/{}", group.full_name) } else { "wlcg.groups".to_owned() },
         group: group.full_name,
     });
-    Ok(explained.filter(|one| one.fqan != Err(NoFqan::Outside)).collect())
+    Ok(explained.filter(|one| one.fqan != Err(NoFqanReason::OutsideVo)).collect())
 }

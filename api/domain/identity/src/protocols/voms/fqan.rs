@@ -10,13 +10,13 @@
 use std::fmt;
 
 use super::record::Vo;
-use crate::group::GroupOf;
+use crate::group::EffectiveGroup;
 use crate::ids::VoName;
 use crate::user::Label;
 
 /// The maximum length of an FQAN without `/Capability=NULL`. This is the size of VOMS's database column, which site
 /// software still expects.
-const MAX_FQAN: usize = 255;
+const MAX_FQAN_LEN: usize = 255;
 /// The role name that means "no role".
 const NULL: &str = "NULL";
 const ROLE: &str = "/Role=";
@@ -34,11 +34,11 @@ pub struct Fqan {
 /// The error for text that is not an FQAN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not an FQAN, such as /vo/group or /vo/group/Role=name")]
-pub struct InvalidFqan;
+pub struct InvalidFqanError;
 
 /// The kind of an FQAN, which decides when a group's members get it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum FqanKind {
     /// A group that is always included.
     Compulsory,
     /// A group that is included only on request.
@@ -49,16 +49,16 @@ pub enum Kind {
 
 /// The reason why a group has no FQAN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoFqan {
+pub enum NoFqanReason {
     /// The group is not under the top-level group that has the VO's name.
     #[error("it is outside the VO")]
-    Outside,
+    OutsideVo,
     /// The name of the group or of an ancestor is not allowed in an FQAN. For example, a group called `Role=pilot`
     /// would look like a role.
     #[error("a name in an FQAN may contain only unaccented letters, digits, \"_\", \".\" and \"-\"")]
-    Character,
+    InvalidCharacter,
     /// The FQAN would have more than 255 characters.
-    #[error("the FQAN would have more than {MAX_FQAN} characters")]
+    #[error("the FQAN would have more than {MAX_FQAN_LEN} characters")]
     TooLong,
     /// The VO's root group has the role label.
     #[error("the VO's root group cannot be a role")]
@@ -74,48 +74,48 @@ impl Fqan {
     ///
     /// # Errors
     /// When the text is not an FQAN.
-    pub fn parse(text: &str) -> Result<Self, InvalidFqan> {
+    pub fn parse(text: &str) -> Result<Self, InvalidFqanError> {
         let text = text.strip_suffix(NO_CAPABILITY).unwrap_or(text);
         let text = text.strip_suffix(NO_ROLE).unwrap_or(text);
         let (group, role) = match text.split_once(ROLE).or_else(|| text.split_once(':')) {
             Some((group, role)) => (group, Some(role).filter(|role| *role != NULL)),
             None => (text, None),
         };
-        let is_path = group.strip_prefix('/').is_some_and(|path| path.split('/').all(is_word));
+        let is_path = group.strip_prefix('/').is_some_and(|path| path.split('/').all(is_valid_component));
         let is_anywhere = group.is_empty() && role.is_some();
-        if text.len() > MAX_FQAN || !(is_path || is_anywhere) || !role.is_none_or(is_word) {
-            return Err(InvalidFqan);
+        if text.len() > MAX_FQAN_LEN || !(is_path || is_anywhere) || !role.is_none_or(is_valid_component) {
+            return Err(InvalidFqanError);
         }
         Ok(Self { group: group.to_owned(), role: role.map(str::to_owned) })
     }
 
     /// Returns the FQAN of a group, and its kind.
-    pub(super) fn of(name: &VoName, vo: &Vo, group: &GroupOf) -> Result<(Self, Kind), NoFqan> {
-        Self::of_group(name, vo, &group.full_name, &group.labels)
+    pub(super) fn from_group(name: &VoName, vo: &Vo, group: &EffectiveGroup) -> Result<(Self, FqanKind), NoFqanReason> {
+        Self::from_full_name(name, vo, &group.full_name, &group.labels)
     }
 
-    /// Works like [`Self::of`], for a group with this full name and these labels.
-    pub(super) fn of_group(name: &VoName, vo: &Vo, full_name: &str, labels: &[Label]) -> Result<(Self, Kind), NoFqan> {
-        let has = |wanted: &str| labels.iter().any(|label| label.prefix.is_empty() && label.name == wanted);
-        let below = full_name.strip_prefix(name.as_str()).ok_or(NoFqan::Outside)?;
-        if !below.is_empty() && !below.starts_with('/') {
-            return Err(NoFqan::Outside);
+    /// Works like [`Self::from_group`], for a group with this full name and these labels.
+    pub(super) fn from_full_name(name: &VoName, vo: &Vo, full_name: &str, labels: &[Label]) -> Result<(Self, FqanKind), NoFqanReason> {
+        let has_label = |label_name: &str| labels.iter().any(|label| label.prefix.is_empty() && label.name == label_name);
+        let subpath = full_name.strip_prefix(name.as_str()).ok_or(NoFqanReason::OutsideVo)?;
+        if !subpath.is_empty() && !subpath.starts_with('/') {
+            return Err(NoFqanReason::OutsideVo);
         }
-        if !full_name.split('/').all(is_word) {
-            return Err(NoFqan::Character);
+        if !full_name.split('/').all(is_valid_component) {
+            return Err(NoFqanReason::InvalidCharacter);
         }
-        let (fqan, kind) = if has(&vo.role_label) {
-            let (above, role) = full_name.rsplit_once('/').ok_or(NoFqan::RootRole)?;
+        let (fqan, kind) = if has_label(&vo.role_label) {
+            let (parent, role) = full_name.rsplit_once('/').ok_or(NoFqanReason::RootRole)?;
             if role == NULL {
-                return Err(NoFqan::NullRole);
+                return Err(NoFqanReason::NullRole);
             }
-            (Self { group: format!("/{above}"), role: Some(role.to_owned()) }, Kind::Role)
+            (Self { group: format!("/{parent}"), role: Some(role.to_owned()) }, FqanKind::Role)
         } else {
-            let kind = if has(&vo.optional_label) { Kind::Optional } else { Kind::Compulsory };
+            let kind = if has_label(&vo.optional_label) { FqanKind::Optional } else { FqanKind::Compulsory };
             (Self { group: format!("/{full_name}"), role: None }, kind)
         };
         let length = fqan.group.len() + fqan.role.as_ref().map_or(0, |role| ROLE.len() + role.len());
-        if length > MAX_FQAN { Err(NoFqan::TooLong) } else { Ok((fqan, kind)) }
+        if length > MAX_FQAN_LEN { Err(NoFqanReason::TooLong) } else { Ok((fqan, kind)) }
     }
 
     /// Returns whether the FQAN belongs to this VO.
@@ -123,14 +123,14 @@ impl Fqan {
         self.group.strip_prefix('/').is_some_and(|path| path.split('/').next() == Some(vo.as_str()))
     }
 
-    /// Returns whether the requested FQAN `asked` matches this one.
-    pub(super) fn answers(&self, asked: &Self) -> bool {
-        self.role == asked.role && (asked.group.is_empty() || self.group == asked.group)
+    /// Returns whether the requested FQAN `requested` matches this one.
+    pub(super) fn matches(&self, requested: &Self) -> bool {
+        self.role == requested.role && (requested.group.is_empty() || self.group == requested.group)
     }
 
     /// Formats the FQAN for an attribute certificate, in the short or long form.
     #[must_use]
-    pub fn spelled(&self, short: bool) -> String {
+    pub fn format(&self, short: bool) -> String {
         match (short, &self.role) {
             (true, _) => self.to_string(),
             (false, Some(_)) => format!("{self}{NO_CAPABILITY}"),
@@ -154,6 +154,6 @@ impl fmt::Display for Fqan {
     }
 }
 
-fn is_word(text: &str) -> bool {
+fn is_valid_component(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.' | b'-'))
 }

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 use woad_attribute_certificates::AttributeCertificate;
 
 use super::fqan::Fqan;
-use crate::group::{self, GroupOf};
+use crate::group::{self, EffectiveGroup};
 use crate::ids::{RealmId, UserId, VoName};
 
 /// Returns the groups and roles in the attribute certificates of a client's proxies, or `None` if there are no such
@@ -17,40 +17,40 @@ use crate::ids::{RealmId, UserId, VoName};
 /// The certificates are not verified, because they can only restrict access. For that to hold, only the FQANs common to
 /// all proxies apply: the holder of a proxy's key can sign a further proxy with a forged certificate.
 #[must_use]
-pub fn held(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTreeSet<Fqan>> {
-    let of_proxy = |certificates: &Vec<Vec<u8>>| {
-        let read = certificates.iter().map(|der| AttributeCertificate::read(der).ok());
+pub fn proxy_fqans(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTreeSet<Fqan>> {
+    let fqans_of_proxy = |certificates: &Vec<Vec<u8>>| {
+        let read = certificates.iter().map(|der| AttributeCertificate::from_der(der).ok());
         // An unparseable certificate contains no FQANs and belongs to no VO.
-        let counted: Vec<_> =
-            read.filter(|one| vo.is_none_or(|vo| one.as_ref().is_some_and(|one| is_of(one, vo)))).collect();
-        let fqans = || counted.iter().flatten().flat_map(|one| &one.fqans);
-        (!counted.is_empty()).then(|| fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
+        let relevant: Vec<_> =
+            read.filter(|one| vo.is_none_or(|vo| one.as_ref().is_some_and(|one| belongs_to_vo(one, vo)))).collect();
+        let fqans = || relevant.iter().flatten().flat_map(|one| &one.fqans);
+        (!relevant.is_empty()).then(|| fqans().filter_map(|text| Fqan::parse(text).ok()).collect::<BTreeSet<_>>())
     };
-    proxies.iter().filter_map(of_proxy).reduce(|all, next| all.intersection(&next).cloned().collect())
+    proxies.iter().filter_map(fqans_of_proxy).reduce(|all, next| all.intersection(&next).cloned().collect())
 }
 
-fn is_of(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {
-    certificate.authority.split_once("://").is_some_and(|(name, _)| name.eq_ignore_ascii_case(vo.as_str()))
+fn belongs_to_vo(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {
+    certificate.policy_authority.split_once("://").is_some_and(|(name, _)| name.eq_ignore_ascii_case(vo.as_str()))
 }
 
 /// Returns the full names of a user's current groups that are in `held`. If a VO has extendable proxies, any of its
 /// FQANs in `held` allows all of its groups.
-pub(crate) fn groups_held(
+pub(crate) fn groups_in_proxy(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,
     held: &BTreeSet<Fqan>,
-) -> Result<Vec<String>, Abort> {
-    let mut named = Vec::new();
-    for group in group::groups_of(read, realm, user)? {
-        if is_held(read, realm, &group, held)? {
-            named.push(group.full_name);
+) -> Result<Vec<String>, AbortError> {
+    let mut names = Vec::new();
+    for group in group::effective_groups(read, realm, user)? {
+        if is_in_proxy(read, realm, &group, held)? {
+            names.push(group.full_name);
         }
     }
-    Ok(named)
+    Ok(names)
 }
 
-fn is_held(read: &impl Read, realm: &RealmId, group: &GroupOf, held: &BTreeSet<Fqan>) -> Result<bool, Abort> {
+fn is_in_proxy(read: &impl Read, realm: &RealmId, group: &EffectiveGroup, held: &BTreeSet<Fqan>) -> Result<bool, AbortError> {
     let top = group.full_name.split('/').next().unwrap_or_default();
     let vo = match VoName::parse(top) {
         Ok(name) => super::get(read, realm, &name)?,
@@ -58,7 +58,7 @@ fn is_held(read: &impl Read, realm: &RealmId, group: &GroupOf, held: &BTreeSet<F
     };
     Ok(match vo {
         Some(vo) if vo.row.extendable_proxies => held.iter().any(|fqan| fqan.is_within(&vo.key.1)),
-        Some(vo) => Fqan::of(&vo.key.1, &vo.row, group).is_ok_and(|(fqan, _)| held.contains(&fqan)),
+        Some(vo) => Fqan::from_group(&vo.key.1, &vo.row, group).is_ok_and(|(fqan, _)| held.contains(&fqan)),
         // A VO whose attribute certificates are issued by other servers.
         None => Fqan::parse(&format!("/{}", group.full_name)).is_ok_and(|fqan| held.contains(&fqan)),
     })

@@ -1,18 +1,18 @@
 //! Imports certificates for a VO's keys: a CA's response to a request, a renewal, or the certificate of a previous
 //! server.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
-use woad_attribute_certificates::{Signer, SignerFault, SignerWarning, SigningKey, certificates};
+use woad_attribute_certificates::{AttributeCertificateSigner, SignerError, SignerWarning, SigningKey, parse_pem_certificates};
 use zeroize::Zeroizing;
 
 use super::error::VoError;
-use super::names::SignerNames;
-use super::record::{Place, VoSigner, VoSigners, Vos};
-use super::signer::{key, put, signer};
-use crate::access::{self, Caller, Right};
+use super::signer_info::SignerInfo;
+use super::record::{SignerSlot, VoSigner, VoSigners, Vos};
+use super::signer::{unseal_key, put_signer, get_signer};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// A certificate with its CA chain, in any order, and its private key if that is not already one of the VO's keys.
 #[derive(Clone)]
@@ -32,18 +32,18 @@ impl SignerFiles {
     ///
     /// # Errors
     /// When the chain holds no certificate, or the key cannot be used for signing.
-    pub fn read(chain: &str, key: Option<&str>) -> Result<Self, SignerFault> {
+    pub fn from_pem(chain: &str, key: Option<&str>) -> Result<Self, SignerError> {
         let key = key.map(|key| SigningKey::from_pem(key.as_bytes())).transpose()?;
-        let key = key.map(|key| key.to_pkcs8()).transpose().map_err(|_| SignerFault::BadKey)?;
-        Ok(Self { certificates: certificates(chain.as_bytes())?, key })
+        let key = key.map(|key| key.to_pkcs8()).transpose().map_err(|_| SignerError::InvalidKey)?;
+        Ok(Self { certificates: parse_pem_certificates(chain.as_bytes())?, key })
     }
 }
 
 /// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Imported {
-    /// The signer's slot: it either signs now, or waits in [`Place::Next`].
-    pub place: Place,
+pub struct SignerImport {
+    /// The signer's slot: it either signs now, or waits in [`SignerSlot::Next`].
+    pub slot: SignerSlot,
     /// Warnings for the operator.
     pub warnings: Vec<SignerWarning>,
 }
@@ -59,56 +59,56 @@ pub fn import(
     name: &VoName,
     files: &SignerFiles,
     caller: &Caller,
-) -> Decided<Imported, VoError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return refuse(VoError::NotFound) };
+) -> TxResult<SignerImport, VoError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
     let now = tx.now();
-    let (new, from) = match fitting(tx, &vo, files)? {
+    let (new, key_source) = match match_signer(tx, &vo, files)? {
         Ok(found) => found,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    let warnings = match new.check(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
+    let warnings = match new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
         Ok(warnings) => warnings,
-        Err(fault) => return refuse(fault.into()),
+        Err(fault) => return reject(fault.into()),
     };
-    let (subject, issuer) = (new.subject().slash(), new.issuer().slash());
-    let current = signer(tx, &vo, Place::Current)?.map(|stored| stored.row.names()).transpose()?.flatten();
+    let (subject, issuer) = (new.subject().to_openssl(), new.issuer().to_openssl());
+    let current = get_signer(tx, &vo, SignerSlot::Current)?.map(|stored| stored.row.certificate_info()).transpose()?.flatten();
     // Sites compare these strings with their `.lsc` file.
-    let is_same = |current: SignerNames| current.subject.slash() == subject && current.issuer.slash() == issuer;
-    let place = if current.is_none_or(is_same) { Place::Current } else { Place::Next };
+    let is_same = |current: SignerInfo| current.subject.to_openssl() == subject && current.issuer.to_openssl() == issuer;
+    let slot = if current.is_none_or(is_same) { SignerSlot::Current } else { SignerSlot::Next };
     let certificates = new.chain().to_vec();
-    if signer(tx, &vo, place)?.is_some_and(|there| there.row.certificates == certificates) {
-        return Ok(TxDecision::NoWrite(Ok(Imported { place, warnings })));
+    if get_signer(tx, &vo, slot)?.is_some_and(|existing| existing.row.certificates == certificates) {
+        return Ok(TxDecision::NoWrite(Ok(SignerImport { slot, warnings })));
     }
-    let created_ms = from.as_ref().map_or(now.0, |from| from.row.created_ms);
+    let created_ms = key_source.as_ref().map_or(now.0, |key_source| key_source.row.created_ms);
     let row = VoSigner { certificates, created_ms, certified_ms: now.0, ..VoSigner::default() };
-    put(tx, &vo, place, new.key(), row)?;
-    if let Some(answered) = from.filter(|from| from.key.2 == Place::Requested) {
-        tx.delete::<VoSigners>(&answered.key)?;
+    put_signer(tx, &vo, slot, new.key(), row)?;
+    if let Some(requested) = key_source.filter(|key_source| key_source.key.2 == SignerSlot::Requested) {
+        tx.delete::<VoSigners>(&requested.key)?;
     }
-    let waits = place == Place::Next;
-    let changes = json!({ "subject": subject, "issuer": issuer, "not_after": new.not_after(), "waits": waits });
-    allowed.record(tx, "vo.import_signer", name.as_str(), changes)?;
-    Ok(TxDecision::Commit(Ok(Imported { place, warnings })))
+    let is_pending = slot == SignerSlot::Next;
+    let changes = json!({ "subject": subject, "issuer": issuer, "not_after": new.not_after(), "waits": is_pending });
+    allowed.record_event(tx, "vo.import_signer", name.as_str(), changes)?;
+    Ok(TxDecision::Commit(Ok(SignerImport { slot, warnings })))
 }
 
-type Fitting = (Signer, Option<Stored<VoSigners>>);
+type MatchedSigner = (AttributeCertificateSigner, Option<StoredRecord<VoSigners>>);
 
 /// Builds the signer from the files. Also returns the stored signer whose key matched, or `None` if the key came with
 /// the files.
-fn fitting(read: &impl Read, vo: &Stored<Vos>, files: &SignerFiles) -> Result<Result<Fitting, VoError>, Abort> {
-    let made = |key| Signer::of(files.certificates.clone(), key);
-    if let Some(own) = &files.key {
-        let made = SigningKey::from_pkcs8(own).and_then(made);
-        return Ok(made.map(|signer| (signer, None)).map_err(VoError::Signer));
+fn match_signer(read: &impl Read, vo: &StoredRecord<Vos>, files: &SignerFiles) -> Result<Result<MatchedSigner, VoError>, AbortError> {
+    let build = |key| AttributeCertificateSigner::from_der(files.certificates.clone(), key);
+    if let Some(supplied_key) = &files.key {
+        let build = SigningKey::from_pkcs8(supplied_key).and_then(build);
+        return Ok(build.map(|signer| (signer, None)).map_err(VoError::InvalidSigner));
     }
-    for place in [Place::Requested, Place::Current, Place::Next] {
-        let Some(stored) = signer(read, vo, place)? else { continue };
-        match made(key(read, &stored)?) {
-            Err(SignerFault::OtherKey(_)) => {}
-            Err(fault) => return Ok(Err(fault.into())),
+    for slot in [SignerSlot::Requested, SignerSlot::Current, SignerSlot::Next] {
+        let Some(stored) = get_signer(read, vo, slot)? else { continue };
+        match build(unseal_key(read, &stored)?) {
+            Err(SignerError::KeyMismatch(_)) => {}
+            Err(error) => return Ok(Err(error.into())),
             Ok(signer) => return Ok(Ok((signer, Some(stored)))),
         }
     }
-    Ok(Err(VoError::ForeignCertificate))
+    Ok(Err(VoError::CertificateKeyMismatch))
 }

@@ -9,12 +9,12 @@ mod create;
 mod error;
 mod explain;
 mod fqan;
-mod held;
+mod proxy_fqans;
 mod import;
 mod members;
-mod names;
+mod signer_info;
 mod record;
-mod request;
+mod csr;
 mod restore;
 mod select;
 mod settings;
@@ -23,33 +23,33 @@ mod switch;
 mod update;
 
 #[cfg(test)]
-mod agreement_test;
+mod consistency_test;
 #[cfg(test)]
 mod signer_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, Table};
+use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
-pub use attributes::{Attributes, Refused, attributes};
+pub use attributes::{VomsAttributes, VomsDenial, resolve_attributes};
 pub use create::{CreateVoError, MAX_VOS, create};
 pub use error::VoError;
-pub use explain::GroupExplained;
+pub use explain::GroupExplanation;
 pub(crate) use explain::explain;
-pub use fqan::{Fqan, InvalidFqan, Kind, NoFqan};
-pub(crate) use held::groups_held;
-pub use held::held;
-pub use import::{Imported, SignerFiles, import};
-pub(crate) use members::members;
-pub use members::{Member, Members, NoMembers, member_list};
-pub use names::SignerNames;
-pub use record::{AllVos, Place, Vo, VoByName, VoByPort, VoSigner, VoSigners, Vos};
-pub use request::{NewKey, request};
-pub(crate) use restore::take_signers;
-pub use select::Asked;
-pub use settings::{VoSettings, VoSettingsFault, limits};
-pub use signer::{SignerCache, signer};
-pub use switch::switch;
+pub use fqan::{Fqan, InvalidFqanError, FqanKind, NoFqanReason};
+pub(crate) use proxy_fqans::groups_in_proxy;
+pub use proxy_fqans::proxy_fqans;
+pub use import::{SignerImport, SignerFiles, import};
+pub(crate) use members::list_members;
+pub use members::{VoMemberEntry, VoMemberListing, MemberListError, list_published_members};
+pub use signer_info::SignerInfo;
+pub use record::{AllVos, SignerSlot, Vo, VoByName, VoByPort, VoSigner, VoSigners, Vos};
+pub use csr::{NewSignerKey, create_csr};
+pub(crate) use restore::copy_latest_signers;
+pub use select::FqanRequest;
+pub use settings::{VoSettings, VoSettingsError, limits};
+pub use signer::{SignerCache, get_signer};
+pub use switch::switch_signer;
 pub use update::{delete, update};
 
 use crate::ids::{RealmId, VoName};
@@ -58,7 +58,7 @@ use crate::ids::{RealmId, VoName};
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<Stored<Vos>>, Abort> {
+pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
     read.get::<Vos>(&(realm.clone(), name.clone()))
 }
 
@@ -66,7 +66,7 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<St
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_name(read: &impl Read, name: &VoName) -> Result<Option<Stored<Vos>>, Abort> {
+pub fn find_by_name(read: &impl Read, name: &VoName) -> Result<Option<StoredRecord<Vos>>, AbortError> {
     read.find::<VoByName>(name)
 }
 
@@ -74,7 +74,7 @@ pub fn by_name(read: &impl Read, name: &VoName) -> Result<Option<Stored<Vos>>, A
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read) -> Result<Vec<Stored<Vos>>, Abort> {
+pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Vos>>, AbortError> {
     // A set cannot be read until the cluster level allows records in it.
     if read.level() < Vos::SINCE { Ok(Vec::new()) } else { read.all::<AllVos>(&()) }
 }

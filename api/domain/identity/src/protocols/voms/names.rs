@@ -1,18 +1,18 @@
 //! The subject, issuer and expiry of a signer's certificate.
 
-use raft_store_core::Abort;
-use woad_attribute_certificates::Name;
+use raft_store_core::AbortError;
+use woad_attribute_certificates::X500Name;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use super::record::VoSigner;
 
 /// The details of a signer that sites and operators need.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SignerNames {
+pub struct SignerInfo {
     /// The subject of the signer's certificate.
-    pub subject: Name,
+    pub subject: X500Name,
     /// The issuer.
-    pub issuer: Name,
+    pub issuer: X500Name,
     /// When the certificate expires, in ms since 1970.
     pub ends_ms: u64,
 }
@@ -22,12 +22,12 @@ impl VoSigner {
     ///
     /// # Errors
     /// When the record is corrupt.
-    pub fn names(&self) -> Result<Option<SignerNames>, Abort> {
+    pub fn certificate_info(&self) -> Result<Option<SignerInfo>, AbortError> {
         let Some(der) = self.certificates.first() else { return Ok(None) };
-        let broken = || Abort::corrupt("certificate of a VO");
-        let (_, certificate) = X509Certificate::from_der(der).map_err(|_| broken())?;
-        let name = |der| Name::from_der(der).map_err(|_| broken());
-        Ok(Some(SignerNames {
+        let corrupt = || AbortError::corrupt("certificate of a VO");
+        let (_, certificate) = X509Certificate::from_der(der).map_err(|_| corrupt())?;
+        let name = |der| X500Name::from_der(der).map_err(|_| corrupt());
+        Ok(Some(SignerInfo {
             subject: name(certificate.subject().as_raw())?,
             issuer: name(certificate.issuer().as_raw())?,
             ends_ms: u64::try_from(certificate.validity().not_after.timestamp())

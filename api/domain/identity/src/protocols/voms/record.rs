@@ -1,7 +1,7 @@
 //! The stored records of virtual organisations and their signers.
 
 use raft_store_core::{
-    Abort, Index, IndexId, Key, KeyReader, KeyWriter, Level, Set, SetId, Table, TableId, Through, Unique,
+    AbortError, Index, IndexId, Key, KeyReader, KeyWriter, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex,
 };
 
 use crate::ids::{RealmId, VoName};
@@ -18,7 +18,7 @@ pub struct Vo {
     pub port: u32,
     /// The maximum lifetime of an attribute certificate, in seconds.
     #[prost(uint32, tag = "3")]
-    pub longest_seconds: u32,
+    pub max_lifetime_seconds: u32,
     /// Whether FQANs are written without `/Role=NULL/Capability=NULL`.
     #[prost(bool, tag = "4")]
     pub short_fqans: bool,
@@ -53,7 +53,7 @@ impl Table for Vos {
     type Sets = (AllVos,);
     const ID: TableId = tables::VOS;
     const NAME: &'static str = "virtual organisations";
-    const SINCE: Level = Level::VOMS;
+    const SINCE: ClusterLevel = ClusterLevel::VOMS;
 }
 
 /// The cluster-wide index of VOs by name.
@@ -61,7 +61,7 @@ impl Table for Vos {
 pub struct VoByName;
 
 impl Index for VoByName {
-    type Of = Vos;
+    type Table = Vos;
     type Key = VoName;
     const ID: IndexId = tables::VO_BY_NAME;
     const NAME: &'static str = "VO name";
@@ -71,14 +71,14 @@ impl Index for VoByName {
     }
 }
 
-impl Unique for VoByName {}
+impl UniqueIndex for VoByName {}
 
 /// The index of VOs by port. Every node has a listener for each.
 #[derive(Clone, Copy, Debug)]
 pub struct VoByPort;
 
 impl Index for VoByPort {
-    type Of = Vos;
+    type Table = Vos;
     type Key = u32;
     const ID: IndexId = tables::VO_BY_PORT;
     const NAME: &'static str = "VO port";
@@ -88,17 +88,17 @@ impl Index for VoByPort {
     }
 }
 
-impl Unique for VoByPort {}
+impl UniqueIndex for VoByPort {}
 
 /// Every VO of the cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct AllVos;
 
-impl Set for AllVos {
-    type Of = Vos;
+impl RecordSet for AllVos {
+    type Table = Vos;
     type Prefix = ();
     const ID: SetId = tables::ALL_VOS;
-    const THROUGH: Through = Through::Index(tables::VO_BY_NAME);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::VO_BY_NAME);
     fn prefixes(_: &(RealmId, VoName), _: &Vo) -> Vec<()> {
         vec![()]
     }
@@ -106,7 +106,7 @@ impl Set for AllVos {
 
 /// The slot that a signer occupies in its VO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub enum SignerSlot {
     /// The signer in use.
     Current,
     /// A signer whose certificate has a different subject or issuer, and that waits until the sites have its `.lsc`
@@ -116,11 +116,11 @@ pub enum Place {
     Requested,
 }
 
-impl Place {
+impl SignerSlot {
     /// All slots.
     pub const ALL: [Self; 3] = [Self::Current, Self::Next, Self::Requested];
 
-    const fn stored(self) -> u8 {
+    const fn to_stored(self) -> u8 {
         match self {
             Self::Current => 1,
             Self::Next => 2,
@@ -129,14 +129,14 @@ impl Place {
     }
 }
 
-impl Key for Place {
+impl Key for SignerSlot {
     fn write(&self, to: &mut KeyWriter) {
-        self.stored().write(to);
+        self.to_stored().write(to);
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         let stored = u8::read(from)?;
-        Self::ALL.into_iter().find(|place| place.stored() == stored).ok_or_else(|| Abort::corrupt("signer slot"))
+        Self::ALL.into_iter().find(|slot| slot.to_stored() == stored).ok_or_else(|| AbortError::corrupt("signer slot"))
     }
 }
 
@@ -173,11 +173,11 @@ impl std::fmt::Debug for VoSigner {
 pub struct VoSigners;
 
 impl Table for VoSigners {
-    type Key = (RealmId, VoName, Place);
+    type Key = (RealmId, VoName, SignerSlot);
     type Row = VoSigner;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::VO_SIGNERS;
     const NAME: &'static str = "signers of virtual organisations";
-    const SINCE: Level = Level::VOMS;
+    const SINCE: ClusterLevel = ClusterLevel::VOMS;
 }

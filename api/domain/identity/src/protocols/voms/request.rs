@@ -1,33 +1,33 @@
 //! Creates certificate signing requests for a VO's signer.
 
-use raft_store_core::{Abort, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::Value;
-use woad_attribute_certificates::{KeyFault, Name, SigningKey};
+use woad_attribute_certificates::{SigningKeyError, X500Name, SigningKey};
 use zeroize::Zeroizing;
 
 use super::error::VoError;
-use super::record::{Place, VoSigner};
-use super::signer::{key, put, signer};
-use crate::access::{self, Caller, Right};
+use super::record::{SignerSlot, VoSigner};
+use super::signer::{unseal_key, put_signer, get_signer};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// A newly generated key that belongs to no VO yet.
 #[derive(Clone)]
-pub struct NewKey(Zeroizing<Vec<u8>>);
+pub struct NewSignerKey(Zeroizing<Vec<u8>>);
 
-impl std::fmt::Debug for NewKey {
+impl std::fmt::Debug for NewSignerKey {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("NewKey")
     }
 }
 
-impl NewKey {
+impl NewSignerKey {
     /// Generates a key. This takes a few hundred ms, so do not call it on a thread that serves requests.
     ///
     /// # Errors
     /// When key generation fails.
-    pub fn generate() -> Result<Self, KeyFault> {
+    pub fn generate() -> Result<Self, SigningKeyError> {
         SigningKey::generate()?.to_pkcs8().map(Self)
     }
 }
@@ -40,34 +40,34 @@ impl NewKey {
 ///
 /// # Errors
 /// Returns [`VoError`] as the inner error, in which case nothing is written.
-pub fn request(
+pub fn create_csr(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     name: &VoName,
-    subject: Option<&Name>,
-    new: Option<&NewKey>,
+    subject: Option<&X500Name>,
+    new: Option<&NewSignerKey>,
     caller: &Caller,
-) -> Decided<String, VoError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return refuse(VoError::NotFound) };
-    let broken = || Abort::corrupt("key of a VO");
-    let current = signer(tx, &vo, Place::Current)?;
-    let of = match (new, signer(tx, &vo, Place::Requested)?.as_ref().or(current.as_ref())) {
-        (Some(NewKey(new)), _) => SigningKey::from_pkcs8(new).map_err(|_| broken())?,
-        (None, Some(stored)) => key(tx, stored)?,
-        (None, None) => return refuse(VoError::NoKey),
+) -> TxResult<String, VoError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let corrupt = || AbortError::corrupt("key of a VO");
+    let current = get_signer(tx, &vo, SignerSlot::Current)?;
+    let signing_key = match (new, get_signer(tx, &vo, SignerSlot::Requested)?.as_ref().or(current.as_ref())) {
+        (Some(NewSignerKey(new)), _) => SigningKey::from_pkcs8(new).map_err(|_| corrupt())?,
+        (None, Some(stored)) => unseal_key(tx, stored)?,
+        (None, None) => return reject(VoError::NoKey),
     };
     let subject = match (subject, &current) {
         (Some(subject), _) => subject.clone(),
-        (None, Some(current)) => current.row.names()?.ok_or_else(broken)?.subject,
-        (None, None) => Name::parse(&format!("/CN={}", vo.row.host)).map_err(|_| broken())?,
+        (None, Some(current)) => current.row.certificate_info()?.ok_or_else(corrupt)?.subject,
+        (None, None) => X500Name::parse(&format!("/CN={}", vo.row.host)).map_err(|_| corrupt())?,
     };
-    let text = of.request(&subject, &vo.row.host).map_err(|_| broken())?;
+    let csr_pem = signing_key.create_csr(&subject, &vo.row.host).map_err(|_| corrupt())?;
     if new.is_none() {
-        return Ok(TxDecision::NoWrite(Ok(text)));
+        return Ok(TxDecision::NoWrite(Ok(csr_pem)));
     }
     let row = VoSigner { created_ms: tx.now().0, ..VoSigner::default() };
-    put(tx, &vo, Place::Requested, &of, row)?;
-    allowed.record(tx, "vo.request_certificate", name.as_str(), Value::Null)?;
-    Ok(TxDecision::Commit(Ok(text)))
+    put_signer(tx, &vo, SignerSlot::Requested, &signing_key, row)?;
+    allowed.record_event(tx, "vo.request_certificate", name.as_str(), Value::Null)?;
+    Ok(TxDecision::Commit(Ok(csr_pem)))
 }

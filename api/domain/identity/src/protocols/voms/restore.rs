@@ -1,13 +1,13 @@
 //! Brings VO signers up to the last known state after a restore.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 
-use super::record::{Place, VoSigners};
-use super::signer::signer;
+use super::record::{SignerSlot, VoSigners};
+use super::signer::get_signer;
 use crate::ids::{RealmId, VoName};
 
 /// Gives the VOs of a realm their signers from the last state. Returns the VOs whose signers changed.
-pub(crate) fn take_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<Vec<VoName>, Abort> {
+pub(crate) fn copy_latest_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<Vec<VoName>, AbortError> {
     let mut changed = Vec::new();
     for vo in super::list(tx)?.into_iter().filter(|vo| vo.key.0 == *realm) {
         // A VO that was deleted after the restore point comes back with the signer that it had at that point.
@@ -15,16 +15,16 @@ pub(crate) fn take_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -
             continue;
         }
         let mut differs = false;
-        for place in Place::ALL {
-            let (now, wanted) = (signer(tx, &vo, place)?, signer(last, &vo, place)?);
-            if now.as_ref().map(|now| &now.row) == wanted.as_ref().map(|wanted| &wanted.row) {
+        for slot in SignerSlot::ALL {
+            let (current, latest) = (get_signer(tx, &vo, slot)?, get_signer(last, &vo, slot)?);
+            if current.as_ref().map(|current| &current.row) == latest.as_ref().map(|latest| &latest.row) {
                 continue;
             }
             differs = true;
-            match wanted {
+            match latest {
                 // Cannot fail with `Taken`: the table has no unique index.
-                Some(wanted) => drop(tx.put::<VoSigners>(wanted.key, wanted.row)?),
-                None => drop(tx.delete::<VoSigners>(&(realm.clone(), vo.key.1.clone(), place))?),
+                Some(latest) => drop(tx.put::<VoSigners>(latest.key, latest.row)?),
+                None => drop(tx.delete::<VoSigners>(&(realm.clone(), vo.key.1.clone(), slot))?),
             }
         }
         if differs {

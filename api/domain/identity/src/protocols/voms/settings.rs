@@ -8,10 +8,10 @@ use crate::text;
 pub mod limits {
     /// The lowest allowed maximum lifetime of an attribute certificate, in seconds. A shorter one would expire while a
     /// job waits for its first file.
-    pub const MIN_LONGEST: u32 = 600;
+    pub const MIN_LIFETIME_SECONDS: u32 = 600;
     /// The highest allowed maximum lifetime, in seconds: eight days. An attribute certificate cannot be revoked, so a
     /// suspension takes effect at sites only once the last one has expired.
-    pub const MAX_LONGEST: u32 = 8 * 24 * 3600;
+    pub const MAX_LIFETIME_SECONDS: u32 = 8 * 24 * 3600;
     /// The maximum number of characters in a label's name.
     pub const LABEL: usize = 64;
 }
@@ -24,7 +24,7 @@ pub struct VoSettings {
     /// The port that clients and sites use.
     pub port: u16,
     /// The maximum lifetime of an attribute certificate, in seconds.
-    pub longest_seconds: u32,
+    pub max_lifetime_seconds: u32,
     /// Whether FQANs are written without `/Role=NULL/Capability=NULL`. dCache ignores a VO's root group in that form.
     pub short_fqans: bool,
     /// The label that makes a subgroup a role.
@@ -39,22 +39,22 @@ pub struct VoSettings {
 
 /// The error for an invalid VO setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{field}: {why}")]
-pub struct VoSettingsFault {
+#[error("{field}: {reason}")]
+pub struct VoSettingsError {
     /// The name of the setting.
     pub field: &'static str,
     /// The reason why the value is invalid.
-    pub why: &'static str,
+    pub reason: &'static str,
 }
 
 impl VoSettings {
     /// Returns the default settings for a new VO at this host and port.
     #[must_use]
-    pub fn at(host: &str, port: u16) -> Self {
+    pub fn new(host: &str, port: u16) -> Self {
         Self {
             host: host.to_owned(),
             port,
-            longest_seconds: 12 * 3600,
+            max_lifetime_seconds: 12 * 3600,
             short_fqans: false,
             role_label: "voms.role".to_owned(),
             optional_label: "wlcg.optional-group".to_owned(),
@@ -64,26 +64,26 @@ impl VoSettings {
     }
 
     /// Validates the settings, and returns a copy with the host name normalised.
-    pub(super) fn checked(&self) -> Result<Self, VoSettingsFault> {
-        let fault = |field, why| Err(VoSettingsFault { field, why });
+    pub(super) fn validate(&self) -> Result<Self, VoSettingsError> {
+        let invalid = |field, reason| Err(VoSettingsError { field, reason });
         // The Java library treats whatever follows the last colon as the port.
-        let Ok(host) = HostName::parse(&self.host) else { return fault("host", "not a host name") };
+        let Ok(host) = HostName::parse(&self.host) else { return invalid("host", "not a host name") };
         if self.host.contains([':', '[']) {
-            return fault("host", "must be a name without a port");
+            return invalid("host", "must be a name without a port");
         }
         if self.port == 0 {
-            return fault("port", "must be 1 to 65535");
+            return invalid("port", "must be 1 to 65535");
         }
-        if !(limits::MIN_LONGEST..=limits::MAX_LONGEST).contains(&self.longest_seconds) {
-            return fault("lifetime", "must be 10 minutes to 8 days");
+        if !(limits::MIN_LIFETIME_SECONDS..=limits::MAX_LIFETIME_SECONDS).contains(&self.max_lifetime_seconds) {
+            return invalid("lifetime", "must be 10 minutes to 8 days");
         }
         for (field, label) in [("role label", &self.role_label), ("optional label", &self.optional_label)] {
-            if text::check(label, 1, limits::LABEL).is_err() {
-                return fault(field, "must have 1 to 64 characters");
+            if text::validate(label, 1, limits::LABEL).is_err() {
+                return invalid(field, "must have 1 to 64 characters");
             }
         }
         if self.role_label == self.optional_label {
-            return fault("role label", "must differ from the label of optional groups");
+            return invalid("role label", "must differ from the label of optional groups");
         }
         Ok(Self { host: host.as_str().to_owned(), ..self.clone() })
     }
@@ -91,7 +91,7 @@ impl VoSettings {
     pub(super) fn write_to(&self, row: &mut Vo) {
         row.host.clone_from(&self.host);
         row.port = self.port.into();
-        row.longest_seconds = self.longest_seconds;
+        row.max_lifetime_seconds = self.max_lifetime_seconds;
         row.short_fqans = self.short_fqans;
         row.role_label.clone_from(&self.role_label);
         row.optional_label.clone_from(&self.optional_label);
@@ -107,7 +107,7 @@ impl Vo {
         VoSettings {
             host: self.host.clone(),
             port: u16::try_from(self.port).unwrap_or_default(),
-            longest_seconds: self.longest_seconds,
+            max_lifetime_seconds: self.max_lifetime_seconds,
             short_fqans: self.short_fqans,
             role_label: self.role_label.clone(),
             optional_label: self.optional_label.clone(),

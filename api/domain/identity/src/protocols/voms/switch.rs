@@ -4,34 +4,34 @@ use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::json;
 
 use super::error::VoError;
-use super::record::{Place, VoSigner, VoSigners};
-use super::signer::{key, put, ready, signer};
-use crate::access::{self, Caller, Right};
+use super::record::{SignerSlot, VoSigner, VoSigners};
+use super::signer::{unseal_key, put_signer, load_signer, get_signer};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, VoName};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Makes the next signer the current one. The previous signer moves to the next slot, so that calling this again
 /// switches back.
 ///
 /// # Errors
 /// Returns [`VoError`] as the inner error, in which case nothing is written.
-pub fn switch(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &Caller) -> Decided<(), VoError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let Some(vo) = super::get(tx, realm, name)? else { return refuse(VoError::NotFound) };
-    let Some(next) = signer(tx, &vo, Place::Next)? else { return refuse(VoError::NothingWaits) };
-    let (now, new) = (tx.now(), ready(tx, &next)?);
-    if let Err(fault) = new.check(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
-        return refuse(fault.into());
+pub fn switch_signer(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &Caller) -> TxResult<(), VoError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let Some(vo) = super::get(tx, realm, name)? else { return reject(VoError::NotFound) };
+    let Some(next) = get_signer(tx, &vo, SignerSlot::Next)? else { return reject(VoError::NoNextSigner) };
+    let (now, new) = (tx.now(), load_signer(tx, &next)?);
+    if let Err(error) = new.validate(&vo.row.host, i64::try_from(now.seconds()).unwrap_or(i64::MAX)) {
+        return reject(error.into());
     }
-    match signer(tx, &vo, Place::Current)? {
-        Some(before) => {
-            let old = key(tx, &before)?;
-            put(tx, &vo, Place::Next, &old, VoSigner { replaced_ms: now.0, ..before.row })?;
+    match get_signer(tx, &vo, SignerSlot::Current)? {
+        Some(previous) => {
+            let old = unseal_key(tx, &previous)?;
+            put_signer(tx, &vo, SignerSlot::Next, &old, VoSigner { replaced_ms: now.0, ..previous.row })?;
         }
         None => drop(tx.delete::<VoSigners>(&next.key)?),
     }
-    put(tx, &vo, Place::Current, new.key(), VoSigner { replaced_ms: 0, ..next.row })?;
-    let changes = json!({ "subject": new.subject().slash(), "issuer": new.issuer().slash() });
-    allowed.record(tx, "vo.switch_signer", name.as_str(), changes)?;
+    put_signer(tx, &vo, SignerSlot::Current, new.key(), VoSigner { replaced_ms: 0, ..next.row })?;
+    let changes = json!({ "subject": new.subject().to_openssl(), "issuer": new.issuer().to_openssl() });
+    allowed.record_event(tx, "vo.switch_signer", name.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

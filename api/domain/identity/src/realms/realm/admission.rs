@@ -1,10 +1,10 @@
 //! The registration mode of a realm.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
 /// The way in which users who register get an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Admission {
+pub enum RegistrationMode {
     /// Registration is disabled.
     Off,
     /// Each registration request must be approved.
@@ -13,7 +13,7 @@ pub enum Admission {
     Open,
 }
 
-impl Admission {
+impl RegistrationMode {
     /// All modes.
     pub const ALL: [Self; 3] = [Self::Off, Self::Approval, Self::Open];
 
@@ -27,7 +27,7 @@ impl Admission {
         }
     }
 
-    pub(super) const fn stored(self) -> i32 {
+    pub(super) const fn to_stored(self) -> i32 {
         match self {
             Self::Off => 0,
             Self::Approval => 1,
@@ -35,7 +35,7 @@ impl Admission {
         }
     }
 
-    pub(super) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|how| how.stored() == value).ok_or_else(|| Abort::corrupt("admission"))
+    pub(super) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|mode| mode.to_stored() == value).ok_or_else(|| AbortError::corrupt("admission"))
     }
 }

@@ -7,13 +7,13 @@ use super::host::HostName;
 use super::issuer::Issuer;
 use super::record::{Realm, RealmByHost, RealmByIssuer, Realms};
 use super::secrets::{self, CLIENT_SECRET_KEY_LEN};
-use super::settings::{SettingFault, Settings};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::settings::{SettingError, Settings};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
 use crate::keys::{self, GeneratedKey, KeyState, SigningAlg};
-use crate::text::{self, TextFault};
-use crate::{Decided, policy, refuse};
+use crate::text::{self, InvalidTextError};
+use crate::{TxResult, policy, reject};
 
 /// The maximum number of host names of one realm. Each is an index entry.
 pub const MAX_HOSTS: usize = 32;
@@ -40,7 +40,7 @@ pub struct NewRealm {
 pub enum CreateRealmError {
     /// A realm with this ID already exists.
     #[error("the realm already exists")]
-    Exists,
+    AlreadyExists,
     /// Another realm has this issuer.
     #[error("another realm has this issuer")]
     IssuerTaken,
@@ -52,38 +52,38 @@ pub enum CreateRealmError {
     IssuerHostMissing,
     /// The list of host names is empty, too long, or has duplicates.
     #[error("a realm needs 1 to {MAX_HOSTS} distinct host names")]
-    Hosts,
+    InvalidHosts,
     /// The display name is invalid.
     #[error("display name: {0}")]
-    DisplayName(TextFault),
+    InvalidDisplayName(InvalidTextError),
     /// A setting is outside its limits.
     #[error(transparent)]
-    Setting(SettingFault),
+    InvalidSetting(SettingError),
     /// The issuer has a path, and nodes of the previous release would publish endpoints under that path.
     #[error("an issuer can have a path once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
-    PathTooEarly,
+    IssuerPathNeedsUpgrade,
     /// The keys are not exactly one for each algorithm.
     #[error("a new realm needs exactly one key for each algorithm")]
-    Keys,
+    InvalidKeys,
 }
 
-impl Refusal for CreateRealmError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateRealmError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Exists => (Class::Taken, "exists"),
-            Self::IssuerTaken => (Class::Taken, "issuer-taken"),
-            Self::HostTaken => (Class::Taken, "host-taken"),
-            Self::IssuerHostMissing | Self::Hosts | Self::DisplayName(_) | Self::Setting(_) => {
-                (Class::Invalid, "invalid-realm")
+            Self::AlreadyExists => (ErrorClass::AlreadyExists, "exists"),
+            Self::IssuerTaken => (ErrorClass::AlreadyExists, "issuer-taken"),
+            Self::HostTaken => (ErrorClass::AlreadyExists, "host-taken"),
+            Self::IssuerHostMissing | Self::InvalidHosts | Self::InvalidDisplayName(_) | Self::InvalidSetting(_) => {
+                (ErrorClass::Invalid, "invalid-realm")
             }
-            Self::PathTooEarly => (Class::Conflict, "upgrade-not-finalised"),
-            Self::Keys => (Class::Unavailable, "unavailable"),
+            Self::IssuerPathNeedsUpgrade => (ErrorClass::Conflict, "upgrade-not-finalised"),
+            Self::InvalidKeys => (ErrorClass::Unavailable, "unavailable"),
         }
     }
 }
 
 /// Creates a realm with its initial keys and secrets. `keys` holds one key from [`keys::generate`] for each of
-/// [`SigningAlg::FIRST`], and `client_secret_key` is fresh random data.
+/// [`SigningAlg::REQUIRED`], and `client_secret_key` is fresh random data.
 ///
 /// # Errors
 /// Returns [`CreateRealmError`] as the inner error, in which case nothing is written.
@@ -93,16 +93,16 @@ pub fn create(
     keys: &[GeneratedKey],
     client_secret_key: &[u8; CLIENT_SECRET_KEY_LEN],
     caller: &Caller,
-) -> Decided<Realm, CreateRealmError> {
-    let allowed = access::may(tx, &new.id, caller, Right::Operate)?;
-    if let Err(error) = check(new, keys) {
-        return refuse(error);
+) -> TxResult<Realm, CreateRealmError> {
+    let allowed = access::authorize(tx, &new.id, caller, Permission::Operate)?;
+    if let Err(error) = validate(new, keys) {
+        return reject(error);
     }
-    if new.issuer.has_path() && tx.level() < raft_store_core::Level::PEOPLE {
-        return refuse(CreateRealmError::PathTooEarly);
+    if new.issuer.has_path() && tx.level() < raft_store_core::ClusterLevel::RELEASE_0_3 {
+        return reject(CreateRealmError::IssuerPathNeedsUpgrade);
     }
-    if let Some(fault) = new.settings.fault_below(tx.level()) {
-        return refuse(CreateRealmError::Setting(fault));
+    if let Some(fault) = new.settings.find_level_error(tx.level()) {
+        return reject(CreateRealmError::InvalidSetting(fault));
     }
     let mut row = Realm {
         issuer: new.issuer.as_str().to_owned(),
@@ -113,17 +113,17 @@ pub fn create(
     };
     new.settings.write_to(&mut row);
     if let Err(taken) = tx.insert::<Realms>(new.id.clone(), row.clone())? {
-        return refuse(match taken.index {
+        return reject(match taken.index {
             index if index == <RealmByHost as raft_store_core::Index>::NAME => CreateRealmError::HostTaken,
             index if index == <RealmByIssuer as raft_store_core::Index>::NAME => CreateRealmError::IssuerTaken,
-            _ => CreateRealmError::Exists,
+            _ => CreateRealmError::AlreadyExists,
         });
     }
     secrets::store(tx, &new.id, client_secret_key)?;
     policy::seed(tx, &new.id)?;
     for key in keys {
         if keys::store(tx, &new.id, key, KeyState::Active)?.is_err() {
-            return refuse(CreateRealmError::Keys);
+            return reject(CreateRealmError::InvalidKeys);
         }
     }
     let changes = json!({
@@ -131,30 +131,30 @@ pub fn create(
         "hosts": row.hosts,
         "keys": keys.iter().map(|key| key.kid.as_str()).collect::<Vec<_>>(),
     });
-    allowed.record(tx, "realm.create", new.id.as_str(), changes)?;
+    allowed.record_event(tx, "realm.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(row)))
 }
 
 /// Returns whether the host names are distinct and their number is within the limits.
-pub(super) fn are_different(given: &[HostName]) -> bool {
+pub(super) fn is_valid_host_list(given: &[HostName]) -> bool {
     let mut hosts = given.to_vec();
     hosts.sort();
     hosts.dedup();
     (1..=MAX_HOSTS).contains(&hosts.len()) && hosts.len() == given.len()
 }
 
-fn check(new: &NewRealm, keys: &[GeneratedKey]) -> Result<(), CreateRealmError> {
-    text::check(&new.display_name, 0, MAX_DISPLAY_NAME).map_err(CreateRealmError::DisplayName)?;
-    if !are_different(&new.hosts) {
-        return Err(CreateRealmError::Hosts);
+fn validate(new: &NewRealm, keys: &[GeneratedKey]) -> Result<(), CreateRealmError> {
+    text::validate(&new.display_name, 0, MAX_DISPLAY_NAME).map_err(CreateRealmError::InvalidDisplayName)?;
+    if !is_valid_host_list(&new.hosts) {
+        return Err(CreateRealmError::InvalidHosts);
     }
     if !new.hosts.contains(new.issuer.host()) {
         return Err(CreateRealmError::IssuerHostMissing);
     }
     let hosts: Vec<String> = new.hosts.iter().map(|host| host.as_str().to_owned()).collect();
-    if let Some(fault) = new.settings.fault().or_else(|| new.settings.fault_at(&hosts)) {
-        return Err(CreateRealmError::Setting(fault));
+    if let Some(error) = new.settings.fault().or_else(|| new.settings.find_host_error(&hosts)) {
+        return Err(CreateRealmError::InvalidSetting(error));
     }
-    let each_once = SigningAlg::FIRST.iter().all(|alg| keys.iter().filter(|key| key.alg == *alg).count() == 1);
-    if each_once && keys.len() == SigningAlg::FIRST.len() { Ok(()) } else { Err(CreateRealmError::Keys) }
+    let one_per_alg = SigningAlg::REQUIRED.iter().all(|alg| keys.iter().filter(|key| key.alg == *alg).count() == 1);
+    if one_per_alg && keys.len() == SigningAlg::REQUIRED.len() { Ok(()) } else { Err(CreateRealmError::InvalidKeys) }
 }

@@ -5,7 +5,7 @@ use super::record::Realm;
 use crate::user::{Attribute, Provenance, User, UserPatch};
 
 /// Declares the profile fields that [`ProfileField`] lacks, because every user has them or they are never requested.
-macro_rules! parts {
+macro_rules! declare_editable_field {
     ($($(#[$about:meta])* $part:ident $name:literal,)+) => {
         /// A profile field that users can be allowed to change themselves.
         #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +27,7 @@ macro_rules! parts {
         }
     };
 }
-parts! {
+declare_editable_field! {
     /// The parts of the name, and the display name.
     Name "name",
     /// The photos.
@@ -41,7 +41,7 @@ parts! {
 }
 
 /// The fields that users may change by default. None of them identifies the account or grants permissions.
-const USUAL: [EditableField; 10] = [
+const DEFAULT_FIELDS: [EditableField; 10] = [
     EditableField::Name,
     EditableField::Picture,
     EditableField::Language,
@@ -54,7 +54,7 @@ const USUAL: [EditableField; 10] = [
     EditableField::Asked(ProfileField::Birthdate),
 ];
 /// The keyword for "no fields".
-const NOTHING: &str = "none";
+const NONE_KEYWORD: &str = "none";
 
 /// The profile fields that a realm's users can change themselves.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub struct EditableFields(Vec<EditableField>);
 
 impl Default for EditableFields {
     fn default() -> Self {
-        Self(USUAL.to_vec())
+        Self(DEFAULT_FIELDS.to_vec())
     }
 }
 
@@ -72,7 +72,7 @@ impl Default for EditableFields {
     "unknown field `{0}`: expected name, picture, language, gender, email, phone, address, affiliation, \
      attribute:NAME or another profile field"
 )]
-pub struct InvalidEditable(pub String);
+pub struct InvalidEditableFieldError(pub String);
 
 impl EditableFields {
     /// Parses a list such as `name picture attribute:orcid`. `none` means no fields, and an empty list means the
@@ -80,42 +80,42 @@ impl EditableFields {
     ///
     /// # Errors
     /// When a field name is unknown.
-    pub fn parse(text: &str) -> Result<Self, InvalidEditable> {
-        let words: Vec<&str> =
-            text.split(|c: char| c.is_whitespace() || c == ',').filter(|word| !word.is_empty()).collect();
-        match words.as_slice() {
+    pub fn parse(text: &str) -> Result<Self, InvalidEditableFieldError> {
+        let names: Vec<&str> =
+            text.split(|c: char| c.is_whitespace() || c == ',').filter(|name| !name.is_empty()).collect();
+        match names.as_slice() {
             [] => Ok(Self::default()),
-            [word] if word.eq_ignore_ascii_case(NOTHING) => Ok(Self(Vec::new())),
-            words => {
-                let field = |word: &&str| EditableField::parse(word).ok_or_else(|| InvalidEditable((*word).to_owned()));
-                words.iter().map(field).collect::<Result<_, _>>().map(Self)
+            [name] if name.eq_ignore_ascii_case(NONE_KEYWORD) => Ok(Self(Vec::new())),
+            names => {
+                let field = |name: &&str| EditableField::parse(name).ok_or_else(|| InvalidEditableFieldError((*name).to_owned()));
+                names.iter().map(field).collect::<Result<_, _>>().map(Self)
             }
         }
     }
 
     /// Returns whether users may change this field themselves.
     #[must_use]
-    pub fn has(&self, field: &EditableField) -> bool {
+    pub fn contains(&self, field: &EditableField) -> bool {
         self.0.contains(field)
     }
 
     /// Iterates over the editable fields that realms can also request, in the order of the setting.
-    pub fn asked(&self) -> impl Iterator<Item = &ProfileField> {
+    pub fn profile_fields(&self) -> impl Iterator<Item = &ProfileField> {
         self.0.iter().filter_map(|field| if let EditableField::Asked(field) = field { Some(field) } else { None })
     }
 
     /// Returns what remains of a patch after removing the fields that users may change themselves, and those that would
     /// not change.
-    pub(crate) fn rest_of(&self, patch: &UserPatch, before: &User) -> UserPatch {
+    pub(crate) fn restricted_part(&self, patch: &UserPatch, before: &User) -> UserPatch {
         let mut rest = patch.clone();
-        for field in USUAL.iter().chain(&self.0) {
+        for field in DEFAULT_FIELDS.iter().chain(&self.0) {
             let mut without = rest.clone();
             let part = field.take_from(&mut without);
-            if self.has(field) || part.changes_nothing(before) {
+            if self.contains(field) || part.is_no_op(before) {
                 rest = without;
             }
         }
-        if rest.attributes.as_ref().is_some_and(|new| self.has_all_changed(&before.attributes, new)) {
+        if rest.attributes.as_ref().is_some_and(|new| self.allows_attribute_changes(&before.attributes, new)) {
             rest.attributes = None;
         }
         rest
@@ -123,8 +123,8 @@ impl EditableFields {
 
     /// Returns whether at least one attribute is editable, and users may change every attribute in which the two lists
     /// differ.
-    fn has_all_changed(&self, old: &[Attribute], new: &[Attribute]) -> bool {
-        let own: Vec<&str> = self.asked().filter_map(ProfileField::attribute).collect();
+    fn allows_attribute_changes(&self, old: &[Attribute], new: &[Attribute]) -> bool {
+        let own: Vec<&str> = self.profile_fields().filter_map(ProfileField::attribute).collect();
         let same =
             |one: &Attribute, all: &[Attribute]| all.iter().any(|own| own.name == one.name && own.value == one.value);
         let changed = old.iter().filter(|one| !same(one, new)).chain(new.iter().filter(|one| !same(one, old)));
@@ -167,9 +167,9 @@ impl EditableField {
 
 impl UserPatch {
     /// Returns whether applying the patch would leave the user's record unchanged.
-    fn changes_nothing(&self, before: &User) -> bool {
+    fn is_no_op(&self, before: &User) -> bool {
         let mut after = before.clone();
-        self.apply(&mut after, Provenance::Themselves).is_ok() && after == *before
+        self.apply(&mut after, Provenance::SelfService).is_ok() && after == *before
     }
 }
 
@@ -186,26 +186,26 @@ impl Realm {
 mod tests {
     use super::*;
 
-    fn rest(editable: &str, patch: &UserPatch, before: &User) -> UserPatch {
-        EditableFields::parse(editable).unwrap().rest_of(patch, before)
+    fn restricted(editable: &str, patch: &UserPatch, before: &User) -> UserPatch {
+        EditableFields::parse(editable).unwrap().restricted_part(patch, before)
     }
 
     #[test]
-    fn people_change_what_the_realm_lets_them() {
+    fn users_can_change_only_the_fields_that_the_realm_allows() {
         let patch = UserPatch {
             gender: Some("other".into()),
             title: Some("Dr.".into()),
             user_name: Some("mira".into()),
             ..UserPatch::default()
         };
-        let nobody = User::default();
+        let empty = User::default();
         let named = UserPatch { user_name: patch.user_name.clone(), ..UserPatch::default() };
-        assert_eq!(rest("", &patch, &nobody), UserPatch { title: patch.title.clone(), ..named.clone() });
-        assert_eq!(rest("Gender, TITLE", &patch, &nobody), named);
-        assert_eq!(rest("none", &patch, &nobody), patch);
+        assert_eq!(restricted("", &patch, &empty), UserPatch { title: patch.title.clone(), ..named.clone() });
+        assert_eq!(restricted("Gender, TITLE", &patch, &empty), named);
+        assert_eq!(restricted("none", &patch, &empty), patch);
         // Forms also send back unchanged fields.
-        let same = User { gender: "other".into(), ..nobody };
-        assert_eq!(rest("title", &patch, &same), named);
+        let same = User { gender: "other".into(), ..empty };
+        assert_eq!(restricted("title", &patch, &same), named);
         assert!(EditableFields::parse("name surname picture").is_ok(), "INDIGO IAM's words");
         for bad in ["user_name", "none name", "attribute:"] {
             assert!(EditableFields::parse(bad).is_err(), "{bad}");
@@ -213,18 +213,18 @@ mod tests {
     }
 
     #[test]
-    fn one_attribute_may_be_theirs_and_the_next_one_not() {
+    fn attributes_are_editable_individually() {
         let attribute = |name: &str, value: &str| Attribute { name: name.into(), value: value.into(), provenance: 1 };
         let before = User { attributes: vec![attribute("quota", "1")], ..User::default() };
         let with =
             |attributes: &[Attribute]| UserPatch { attributes: Some(attributes.to_vec()), ..UserPatch::default() };
         let own = with(&[attribute("quota", "1"), attribute("orcid", "0000")]);
-        assert_eq!(rest("attribute:orcid", &own, &before), UserPatch::default());
-        assert_eq!(rest("", &own, &before), own);
+        assert_eq!(restricted("attribute:orcid", &own, &before), UserPatch::default());
+        assert_eq!(restricted("", &own, &before), own);
         for others in
             [with(&[attribute("quota", "2"), attribute("orcid", "0000")]), with(&[attribute("orcid", "0000")])]
         {
-            assert_eq!(rest("attribute:orcid", &others, &before), others);
+            assert_eq!(restricted("attribute:orcid", &others, &before), others);
         }
     }
 }

@@ -3,7 +3,7 @@
 use url::Host;
 
 /// The maximum length of a host name with a port: 253 characters for DNS, plus `:65535`.
-const MAX_HOST: usize = 259;
+const MAX_HOST_LEN: usize = 259;
 
 /// The value of a `Host` header in lower case: a name or IP address, and the port unless it is 443.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -12,28 +12,28 @@ pub struct HostName(String);
 /// The error for text that is not `host[:port]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a host name with an optional port")]
-pub struct InvalidHost;
+pub struct InvalidHostError;
 
 impl HostName {
     /// Parses and normalises a host name.
     ///
     /// # Errors
     /// When the text is not `host[:port]` in ASCII. Internationalised names must be in their `xn--` form.
-    pub fn parse(text: &str) -> Result<Self, InvalidHost> {
-        if text.is_empty() || text.len() > MAX_HOST {
-            return Err(InvalidHost);
+    pub fn parse(text: &str) -> Result<Self, InvalidHostError> {
+        if text.is_empty() || text.len() > MAX_HOST_LEN {
+            return Err(InvalidHostError);
         }
         let text = text.to_ascii_lowercase();
-        let (name, port) = split(&text).ok_or(InvalidHost)?;
+        let (name, port) = split_port(&text).ok_or(InvalidHostError)?;
         let plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'.');
         let bracketed = name.starts_with('[');
-        if !bracketed && (!name.bytes().all(plain) || name.split('.').any(bad_label)) {
-            return Err(InvalidHost);
+        if !bracketed && (!name.bytes().all(plain) || name.split('.').any(is_invalid_label)) {
+            return Err(InvalidHostError);
         }
-        let host = Host::parse(name).map_err(|_| InvalidHost)?.to_string();
+        let host = Host::parse(name).map_err(|_| InvalidHostError)?.to_string();
         // The parser reads `0x7f.1` as an IP address, so require that a name is unchanged by parsing.
         if !bracketed && host != name {
-            return Err(InvalidHost);
+            return Err(InvalidHostError);
         }
         Ok(Self(match port {
             None | Some(443) => host,
@@ -43,8 +43,8 @@ impl HostName {
 
     /// Returns the same host with another port.
     #[must_use]
-    pub fn at_port(&self, port: u16) -> Self {
-        let name = split(&self.0).map_or(self.0.as_str(), |(name, _)| name);
+    pub fn with_port(&self, port: u16) -> Self {
+        let name = split_port(&self.0).map_or(self.0.as_str(), |(name, _)| name);
         Self(if port == 443 { name.to_owned() } else { format!("{name}:{port}") })
     }
 
@@ -55,11 +55,11 @@ impl HostName {
     }
 }
 
-fn bad_label(label: &str) -> bool {
+fn is_invalid_label(label: &str) -> bool {
     label.is_empty() || label.len() > 63 || label.starts_with('-') || label.ends_with('-')
 }
 
-fn split(text: &str) -> Option<(&str, Option<u16>)> {
+fn split_port(text: &str) -> Option<(&str, Option<u16>)> {
     let after_name = if text.starts_with('[') { text.find(']')? + 1 } else { text.find(':').unwrap_or(text.len()) };
     let (name, rest) = text.split_at_checked(after_name)?;
     if rest.is_empty() {
@@ -80,7 +80,7 @@ mod tests {
 
     #[test]
     fn hosts_are_normalised() {
-        for (given, kept) in [
+        for (input, expected) in [
             ("IAM.Example.org", "iam.example.org"),
             ("iam.example.org:443", "iam.example.org"),
             ("127.0.0.1:8443", "127.0.0.1:8443"),
@@ -88,12 +88,12 @@ mod tests {
             ("[0:0::1]", "[::1]"),
             ("localhost", "localhost"),
         ] {
-            assert_eq!(HostName::parse(given).unwrap().as_str(), kept, "{given}");
+            assert_eq!(HostName::parse(input).unwrap().as_str(), expected, "{input}");
         }
     }
 
     #[test]
-    fn what_is_no_host_is_refused() {
+    fn invalid_hosts_are_rejected() {
         for bad in [
             "",
             "a b",
@@ -131,14 +131,14 @@ mod tests {
             "0177.0.0.1",
             "a_b",
         ] {
-            assert_eq!(HostName::parse(bad), Err(InvalidHost), "{bad:?}");
+            assert_eq!(HostName::parse(bad), Err(InvalidHostError), "{bad:?}");
         }
     }
 
     proptest! {
         /// An accepted host has one canonical form, and is parsed as the same host everywhere.
         #[test]
-        fn any_text_is_a_host_in_one_form_or_refused(
+        fn any_text_is_a_canonical_host_or_rejected(
             text in prop_oneof![".*", "[a-zA-Z0-9.:\\[\\]@/%_-]{0,40}", "[A-Za-z0-9-]{1,20}(\\.[A-Za-z0-9-]{1,20}){0,3}(:[0-9]{1,6})?"],
         ) {
             if let Ok(host) = HostName::parse(&text) {

@@ -1,6 +1,6 @@
 //! The logo shown beside a realm's name. It has its own record, because every request reads the realm's record.
 
-use raft_store_core::{Abort, Read, Stored, Table, TableId, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Table, TableId, Tx};
 
 use crate::ids::RealmId;
 use crate::tables;
@@ -10,17 +10,17 @@ pub const MAX_LOGO_BYTES: usize = 64 * 1024;
 /// The maximum width and height in pixels, because browsers decode the whole image.
 pub const MAX_LOGO_SIDE: u32 = 2048;
 /// The start of a PNG file: its signature, and the length and name of the header chunk.
-const PNG: &[u8; 16] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR";
+const PNG_HEADER: &[u8; 16] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR";
 
 /// An error from validating a logo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LogoFault {
+pub enum LogoError {
     /// The file is larger than [`MAX_LOGO_BYTES`].
     #[error("larger than {MAX_LOGO_BYTES} bytes")]
     TooLarge,
     /// The width or height is zero or greater than [`MAX_LOGO_SIDE`].
     #[error("width and height must be 1 to {MAX_LOGO_SIDE} pixels")]
-    Side,
+    InvalidDimensions,
     /// The file is not a PNG image.
     #[error("not a PNG image")]
     NotPng,
@@ -51,19 +51,19 @@ impl Table for Logos {
 ///
 /// # Errors
 /// When storage fails.
-pub fn logo(read: &impl Read, realm: &RealmId) -> Result<Option<Stored<Logos>>, Abort> {
+pub fn get_logo(read: &impl Read, realm: &RealmId) -> Result<Option<StoredRecord<Logos>>, AbortError> {
     read.get::<Logos>(realm)
 }
 
 /// Sets the logo, or removes it if `png` is empty. Returns whether anything changed.
-pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result<bool, LogoFault>, Abort> {
+pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result<bool, LogoError>, AbortError> {
     if png.is_empty() {
         return Ok(Ok(tx.delete::<Logos>(realm)?));
     }
-    if let Err(fault) = check(png) {
-        return Ok(Err(fault));
+    if let Err(error) = validate(png) {
+        return Ok(Err(error));
     }
-    if logo(tx, realm)?.is_some_and(|stored| stored.row.png == png) {
+    if get_logo(tx, realm)?.is_some_and(|stored| stored.row.png == png) {
         return Ok(Ok(false));
     }
     // Cannot fail with `Taken`: the table has no unique index.
@@ -74,14 +74,14 @@ pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result
 /// Checks that an image can be used as a logo.
 ///
 /// # Errors
-/// See [`LogoFault`].
-pub fn check(png: &[u8]) -> Result<(), LogoFault> {
+/// See [`LogoError`].
+pub fn validate(png: &[u8]) -> Result<(), LogoError> {
     if png.len() > MAX_LOGO_BYTES {
-        return Err(LogoFault::TooLarge);
+        return Err(LogoError::TooLarge);
     }
-    let rest = png.strip_prefix(PNG).ok_or(LogoFault::NotPng)?;
-    let (width, rest) = rest.split_first_chunk::<4>().ok_or(LogoFault::NotPng)?;
-    let (height, _) = rest.split_first_chunk::<4>().ok_or(LogoFault::NotPng)?;
+    let rest = png.strip_prefix(PNG_HEADER).ok_or(LogoError::NotPng)?;
+    let (width, rest) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
+    let (height, _) = rest.split_first_chunk::<4>().ok_or(LogoError::NotPng)?;
     let sides = [u32::from_be_bytes(*width), u32::from_be_bytes(*height)];
-    if sides.iter().all(|side| (1..=MAX_LOGO_SIDE).contains(side)) { Ok(()) } else { Err(LogoFault::Side) }
+    if sides.iter().all(|side| (1..=MAX_LOGO_SIDE).contains(side)) { Ok(()) } else { Err(LogoError::InvalidDimensions) }
 }

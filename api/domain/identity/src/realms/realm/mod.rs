@@ -1,18 +1,18 @@
 //! Realms. One cluster serves many organisations, each with its own issuer, host names, keys and settings.
 
-mod admission;
+mod registration_mode;
 mod create;
 mod editable_fields;
-mod gathered;
+mod denormalised;
 mod host;
 mod issuer;
 pub(crate) mod limits;
 mod logo;
 mod profile_fields;
 mod record;
-mod registrants;
+mod client_registration_policy;
 mod scim_include;
-mod second_factor_for;
+mod mfa_requirement;
 pub mod secrets;
 mod setting_type;
 mod settings;
@@ -23,24 +23,24 @@ mod tests;
 #[cfg(test)]
 mod update_test;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-pub use admission::Admission;
+pub use registration_mode::RegistrationMode;
 pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
-pub use editable_fields::{EditableField, EditableFields, InvalidEditable};
-pub use host::{HostName, InvalidHost};
-pub use issuer::{InvalidIssuer, Issuer};
-pub use logo::{Logo, LogoFault, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, check as check_logo, logo};
-pub use profile_fields::{InvalidFields, Need, ProfileField, ProfileFields};
+pub use editable_fields::{EditableField, EditableFields, InvalidEditableFieldError};
+pub use host::{HostName, InvalidHostError};
+pub use issuer::{InvalidIssuerError, Issuer};
+pub use logo::{Logo, LogoError, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, validate as check_logo, get_logo};
+pub use profile_fields::{InvalidProfileFieldError, FieldRequirement, ProfileField, ProfileFields};
 pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};
-pub use registrants::Registrants;
-pub use scim_include::{Include, InvalidInclude};
-pub use second_factor_for::SecondFactorFor;
+pub use client_registration_policy::ClientRegistrationPolicy;
+pub use scim_include::{ScimInclude, InvalidScimIncludeError};
+pub use mfa_requirement::MfaRequirement;
 pub use setting_type::SettingType;
-pub use settings::{SettingFault, Settings, SettingsPatch};
+pub use settings::{SettingError, Settings, SettingsPatch};
 pub use update::{RealmPatch, UpdateRealmError, update};
 
-pub(crate) use gathered::{add as add_id_token_alg, note_id_token_alg, remove as remove_id_token_alg, set_path_scopes};
+pub(crate) use denormalised::{add as add_id_token_alg, record_id_token_alg, remove as remove_id_token_alg, set_path_scopes};
 
 use crate::ids::RealmId;
 
@@ -48,7 +48,7 @@ use crate::ids::RealmId;
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<Stored<Realms>>, Abort> {
+pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<StoredRecord<Realms>>, AbortError> {
     read.get::<Realms>(id)
 }
 
@@ -56,7 +56,7 @@ pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<Stored<Realms>>, Abo
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_host(read: &impl Read, host: &HostName) -> Result<Option<Stored<Realms>>, Abort> {
+pub fn find_by_host(read: &impl Read, host: &HostName) -> Result<Option<StoredRecord<Realms>>, AbortError> {
     read.find::<RealmByHost>(&host.as_str().to_owned())
 }
 
@@ -64,6 +64,6 @@ pub fn by_host(read: &impl Read, host: &HostName) -> Result<Option<Stored<Realms
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read) -> Result<Vec<Stored<Realms>>, Abort> {
+pub fn list(read: &impl Read) -> Result<Vec<StoredRecord<Realms>>, AbortError> {
     read.all::<AllRealms>(&())
 }

@@ -2,14 +2,14 @@
 //! the setting `profile_fields`.
 
 use super::record::Realm;
-use crate::user::{Address, Attribute, InvalidUser, Phone, Provenance, User, UserPatch};
+use crate::user::{PostalAddress, Attribute, InvalidUserError, Phone, Provenance, User, UserPatch};
 
 /// The maximum number of fields that a realm can list. Each appears on the registration form.
 const MAX_FIELDS: usize = 30;
 
 /// Whether a profile field must be filled in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Need {
+pub enum FieldRequirement {
     /// Users must fill in the field. Existing users who lack it are asked for it at their next sign-in.
     Mandatory,
     /// Users may fill in the field.
@@ -18,7 +18,7 @@ pub enum Need {
     Hidden,
 }
 
-impl Need {
+impl FieldRequirement {
     /// All variants.
     pub const ALL: [Self; 3] = [Self::Mandatory, Self::Optional, Self::Hidden];
 
@@ -34,7 +34,7 @@ impl Need {
 }
 
 /// Declares the fields together with their names, so that none can be omitted from the list.
-macro_rules! fields {
+macro_rules! declare_profile_field {
     ($($(#[$about:meta])* $field:ident $name:literal,)+) => {
         /// A profile field that a realm can request.
         #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,7 +46,7 @@ macro_rules! fields {
 
         impl ProfileField {
             /// The standard fields, which every realm has.
-            pub const USUAL: &'static [Self] = &[$(Self::$field),+];
+            pub const STANDARD: &'static [Self] = &[$(Self::$field),+];
 
             /// Returns the name used in the setting, in forms and in the API, such as `affiliation` or
             /// `attribute:orcid`.
@@ -60,7 +60,7 @@ macro_rules! fields {
         }
     };
 }
-fields! {
+declare_profile_field! {
     /// The user's institution.
     Affiliation "affiliation",
     /// A telephone number.
@@ -78,45 +78,45 @@ fields! {
 }
 
 /// The prefix of the field names of custom attributes.
-const ATTRIBUTE: &str = "attribute:";
+const ATTRIBUTE_PREFIX: &str = "attribute:";
 
 impl ProfileField {
     /// Returns the field with this name. Only attribute names are case-sensitive.
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
-        let usual = Self::USUAL.iter().find(|field| field.name().eq_ignore_ascii_case(name));
+        let standard = Self::USUAL.iter().find(|field| field.name().eq_ignore_ascii_case(name));
         let attribute = || {
-            let (kind, name) = name.split_at_checked(ATTRIBUTE.len())?;
+            let (kind, name) = name.split_at_checked(ATTRIBUTE_PREFIX.len())?;
             let attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
             let valid = crate::user::check_attributes(&[attribute]).is_ok();
-            (kind.eq_ignore_ascii_case(ATTRIBUTE) && valid).then(|| Self::Attribute(format!("{ATTRIBUTE}{name}")))
+            (kind.eq_ignore_ascii_case(ATTRIBUTE_PREFIX) && valid).then(|| Self::Attribute(format!("{ATTRIBUTE_PREFIX}{name}")))
         };
-        usual.cloned().or_else(attribute)
+        standard.cloned().or_else(attribute)
     }
 
     /// Returns the attribute's name without the prefix, such as `orcid`, if the field is a custom attribute.
     #[must_use]
     pub fn attribute(&self) -> Option<&str> {
-        if let Self::Attribute(name) = self { name.strip_prefix(ATTRIBUTE) } else { None }
+        if let Self::Attribute(name) = self { name.strip_prefix(ATTRIBUTE_PREFIX) } else { None }
     }
 
     /// Returns the field's value for a user, which is empty if they have none.
     #[must_use]
-    pub fn value<'a>(&self, person: &'a User) -> &'a str {
+    pub fn value<'a>(&self, user: &'a User) -> &'a str {
         match self {
-            Self::Affiliation => &person.affiliation,
-            Self::Phone => person.phones.first().map_or("", |phone| &phone.value),
-            Self::Address => person.addresses.first().map_or("", |address| {
+            Self::Affiliation => &user.affiliation,
+            Self::Phone => user.phones.first().map_or("", |phone| &phone.value),
+            Self::Address => user.addresses.first().map_or("", |address| {
                 // Provisioning services may send only the parts of an address.
                 let parts = [&address.formatted, &address.street, &address.locality];
                 parts.into_iter().find(|part| !part.is_empty()).map_or("", |part| part)
             }),
-            Self::Title => &person.title,
-            Self::Nickname => &person.nick_name,
-            Self::Website => &person.website,
-            Self::Birthdate => &person.birthdate,
+            Self::Title => &user.title,
+            Self::Nickname => &user.nick_name,
+            Self::Website => &user.website,
+            Self::Birthdate => &user.birthdate,
             Self::Attribute(_) => {
-                let own = person.attributes.iter().find(|own| Some(own.name.as_str()) == self.attribute());
+                let own = user.attributes.iter().find(|own| Some(own.name.as_str()) == self.attribute());
                 own.map_or("", |own| &own.value)
             }
         }
@@ -126,14 +126,14 @@ impl ProfileField {
 /// The profile fields that a realm requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProfileFields {
-    fields: Vec<(ProfileField, Need)>,
-    notes: Need,
-    certificate: Need,
+    fields: Vec<(ProfileField, FieldRequirement)>,
+    notes: FieldRequirement,
+    certificate: FieldRequirement,
 }
 
 impl Default for ProfileFields {
     fn default() -> Self {
-        Self { fields: Vec::new(), notes: Need::Mandatory, certificate: Need::Hidden }
+        Self { fields: Vec::new(), notes: FieldRequirement::Mandatory, certificate: FieldRequirement::Hidden }
     }
 }
 
@@ -141,7 +141,7 @@ impl Default for ProfileFields {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid entry `{0}`: expected a form such as affiliation=mandatory, phone=optional, \
     attribute:orcid=mandatory or notes=hidden")]
-pub struct InvalidFields(pub String);
+pub struct InvalidProfileFieldError(pub String);
 
 impl ProfileFields {
     /// Parses a list such as `affiliation=mandatory phone=optional notes=hidden`. Unlisted fields are hidden, except
@@ -149,26 +149,26 @@ impl ProfileFields {
     ///
     /// # Errors
     /// When an entry is malformed, or lists a field for the second time.
-    pub fn parse(text: &str) -> Result<Self, InvalidFields> {
+    pub fn parse(text: &str) -> Result<Self, InvalidProfileFieldError> {
         let mut all = Self::default();
         let mut seen: Vec<String> = Vec::new();
-        for word in text.split(|c: char| c.is_whitespace() || c == ',').filter(|word| !word.is_empty()) {
-            let invalid = || InvalidFields(word.to_owned());
-            let (name, need) = word.split_once('=').ok_or_else(invalid)?;
-            let need = Need::ALL.into_iter().find(|one| one.name().eq_ignore_ascii_case(need)).ok_or_else(invalid)?;
+        for entry in text.split(|c: char| c.is_whitespace() || c == ',').filter(|entry| !entry.is_empty()) {
+            let invalid = || InvalidProfileFieldError(entry.to_owned());
+            let (name, requirement) = entry.split_once('=').ok_or_else(invalid)?;
+            let requirement = FieldRequirement::ALL.into_iter().find(|one| one.name().eq_ignore_ascii_case(requirement)).ok_or_else(invalid)?;
             let name = match name.to_ascii_lowercase().as_str() {
                 "notes" => {
-                    all.notes = need;
+                    all.notes = requirement;
                     "notes".to_owned()
                 }
                 "certificate" => {
-                    all.certificate = need;
+                    all.certificate = requirement;
                     "certificate".to_owned()
                 }
                 _ => {
                     let field = ProfileField::parse(name).ok_or_else(invalid)?;
                     let name = field.name().to_owned();
-                    all.fields.push((field, need));
+                    all.fields.push((field, requirement));
                     name
                 }
             };
@@ -181,28 +181,28 @@ impl ProfileFields {
     }
 
     /// Iterates over the fields that are not hidden, in the order of the setting.
-    pub fn iter(&self) -> impl Iterator<Item = (&ProfileField, Need)> {
-        self.fields.iter().map(|(field, need)| (field, *need)).filter(|(_, need)| *need != Need::Hidden)
+    pub fn iter(&self) -> impl Iterator<Item = (&ProfileField, FieldRequirement)> {
+        self.fields.iter().map(|(field, requirement)| (field, *requirement)).filter(|(_, requirement)| *requirement != FieldRequirement::Hidden)
     }
 
     /// Returns whether applicants must say why they want to join. The notes belong to the registration request, not to
     /// a profile.
     #[must_use]
-    pub const fn notes(&self) -> Need {
+    pub const fn notes(&self) -> FieldRequirement {
         self.notes
     }
 
     /// Returns whether applicants must present a certificate. Existing users without one are not asked for it.
     #[must_use]
-    pub const fn certificate(&self) -> Need {
+    pub const fn certificate(&self) -> FieldRequirement {
         self.certificate
     }
 
     /// Returns the mandatory fields that a user has not filled in.
     #[must_use]
-    pub fn missing(&self, person: &User) -> Vec<ProfileField> {
-        let mandatory = self.iter().filter(|(_, need)| *need == Need::Mandatory);
-        mandatory.map(|(field, _)| field).filter(|field| field.value(person).is_empty()).cloned().collect()
+    pub fn missing(&self, user: &User) -> Vec<ProfileField> {
+        let mandatory = self.iter().filter(|(_, requirement)| *requirement == FieldRequirement::Mandatory);
+        mandatory.map(|(field, _)| field).filter(|field| field.value(user).is_empty()).cloned().collect()
     }
 
     /// Trims, validates and sets a value that a user or applicant entered. An empty value unsets the field. Attributes
@@ -210,7 +210,7 @@ impl ProfileFields {
     ///
     /// # Errors
     /// When the value is invalid for this field. The patch is then unchanged.
-    pub fn set(field: &ProfileField, value: &str, patch: &mut UserPatch) -> Result<(), InvalidUser> {
+    pub fn set(field: &ProfileField, value: &str, patch: &mut UserPatch) -> Result<(), InvalidUserError> {
         let value = value.trim().to_owned();
         let is_set = !value.is_empty();
         let mut new = patch.clone();
@@ -222,7 +222,7 @@ impl ProfileFields {
             }
             ProfileField::Address => {
                 // Browsers send line breaks as CRLF.
-                let address = Address { formatted: value.replace("\r\n", "\n"), ..Address::default() };
+                let address = PostalAddress { formatted: value.replace("\r\n", "\n"), ..PostalAddress::default() };
                 new.addresses = Some(is_set.then_some(address).into_iter().collect());
             }
             ProfileField::Title => new.title = Some(value),
@@ -238,7 +238,7 @@ impl ProfileFields {
                 }
             }
         }
-        new.apply(&mut User::default(), Provenance::Themselves)?;
+        new.apply(&mut User::default(), Provenance::SelfService)?;
         *patch = new;
         Ok(())
     }
@@ -258,14 +258,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_realm_names_what_it_wants_to_know() {
+    fn realm_lists_the_fields_it_requests() {
         let text = "affiliation=mandatory, Phone=OPTIONAL title=hidden\tattribute:orcid=mandatory notes=hidden";
         let fields = ProfileFields::parse(text).unwrap();
-        let asked: Vec<(&str, &str)> = fields.iter().map(|(field, need)| (field.name(), need.name())).collect();
-        assert_eq!(asked, [("affiliation", "mandatory"), ("phone", "optional"), ("attribute:orcid", "mandatory")]);
-        assert_eq!((fields.notes(), fields.certificate()), (Need::Hidden, Need::Hidden));
-        let usual = ProfileFields::parse(" ").unwrap();
-        assert_eq!((usual.iter().count(), usual.notes()), (0, Need::Mandatory));
+        let requested: Vec<(&str, &str)> = fields.iter().map(|(field, requirement)| (field.name(), requirement.name())).collect();
+        assert_eq!(requested, [("affiliation", "mandatory"), ("phone", "optional"), ("attribute:orcid", "mandatory")]);
+        assert_eq!((fields.notes(), fields.certificate()), (FieldRequirement::Hidden, FieldRequirement::Hidden));
+        let standard = ProfileFields::parse(" ").unwrap();
+        assert_eq!((standard.iter().count(), standard.notes()), (0, FieldRequirement::Mandatory));
         for bad in [
             "phone",
             "phone=maybe",
@@ -279,11 +279,11 @@ mod tests {
     }
 
     #[test]
-    fn what_people_fill_in_is_missing_no_longer() {
+    fn filled_in_fields_are_no_longer_missing() {
         let all: Vec<String> = ProfileField::USUAL.iter().map(|field| format!("{}=mandatory", field.name())).collect();
         let fields = ProfileFields::parse(&format!("{} attribute:orcid=mandatory", all.join(" "))).unwrap();
-        let mut person = User::default();
-        let missing = fields.missing(&person);
+        let mut user = User::default();
+        let missing = fields.missing(&user);
         assert_eq!(missing.len(), ProfileField::USUAL.len() + 1);
         let mut patch = UserPatch::default();
         for field in &missing {
@@ -295,14 +295,14 @@ mod tests {
             };
             ProfileFields::set(field, value, &mut patch).unwrap();
         }
-        patch.apply(&mut person, Provenance::Themselves).unwrap();
-        assert_eq!(fields.missing(&person), []);
-        assert_eq!((person.affiliation.as_str(), person.attributes[0].value.as_str()), ("0000-0001", "0000-0001"));
-        assert_eq!(person.addresses[0].formatted, "Main street 1\nGeneva");
+        patch.apply(&mut user, Provenance::SelfService).unwrap();
+        assert_eq!(fields.missing(&user), []);
+        assert_eq!((user.affiliation.as_str(), user.attributes[0].value.as_str()), ("0000-0001", "0000-0001"));
+        assert_eq!(user.addresses[0].formatted, "Main street 1\nGeneva");
     }
 
     #[test]
-    fn a_value_that_is_none_changes_nothing() {
+    fn invalid_value_changes_nothing() {
         let mut patch = UserPatch::default();
         let error = ProfileFields::set(&ProfileField::Birthdate, "yesterday", &mut patch).unwrap_err();
         assert_eq!((error.field, &patch), ("birthdate", &UserPatch::default()));

@@ -1,18 +1,18 @@
 //! The stored record of a realm.
 
-use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Unique};
+use raft_store_core::{AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex};
 
-use super::admission::Admission;
-use super::registrants::Registrants;
-use super::scim_include::Include;
-use super::second_factor_for::SecondFactorFor;
+use super::registration_mode::RegistrationMode;
+use super::client_registration_policy::ClientRegistrationPolicy;
+use super::scim_include::ScimInclude;
+use super::mfa_requirement::MfaRequirement;
 use super::setting_type::SettingType;
 use crate::client::IdTokenAlg;
 use crate::ids::RealmId;
 use crate::keys::SigningAlg;
-use crate::rules::Terms;
+use crate::aup::AupTerms;
 use crate::tables;
-use crate::token::Profile;
+use crate::token::JwtProfile;
 
 // `woad_settings::realm_settings!` below calls this with every entry of its list.
 macro_rules! declare {
@@ -46,9 +46,9 @@ macro_rules! declare {
             #[prost(string, repeated, tag = "33")]
             pub path_scopes: Vec<String>,
             /// The terms that decide which AUP signatures are valid; `None` if the realm has no AUP. See
-            /// [`crate::rules`].
+            /// [`crate::aup`].
             #[prost(message, optional, tag = "53")]
-            pub rules: Option<Terms>,
+            pub rules: Option<AupTerms>,
             $(
                 $(#[doc = $help])+
                 #[prost($kind, tag = $tag)]
@@ -64,7 +64,7 @@ impl Realm {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn access_token_alg(&self) -> Result<SigningAlg, Abort> {
+    pub fn access_token_alg(&self) -> Result<SigningAlg, AbortError> {
         SigningAlg::from_stored(self.access_token_alg)
     }
 
@@ -72,15 +72,15 @@ impl Realm {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn default_profile(&self) -> Result<Profile, Abort> {
-        Profile::from_stored(self.default_profile)
+    pub fn default_profile(&self) -> Result<JwtProfile, AbortError> {
+        JwtProfile::from_stored(self.default_profile)
     }
 
     /// Returns the algorithms besides RS256 and ES256 that clients use, or may use, for their ID tokens.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn id_token_algs(&self) -> Result<Vec<IdTokenAlg>, Abort> {
+    pub fn id_token_algs(&self) -> Result<Vec<IdTokenAlg>, AbortError> {
         self.id_token_algs.iter().map(|alg| IdTokenAlg::from_stored(*alg)).collect()
     }
 
@@ -88,24 +88,24 @@ impl Realm {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn registrants(&self) -> Result<Registrants, Abort> {
-        Registrants::from_stored(self.client_registration)
+    pub fn client_registration_policy(&self) -> Result<ClientRegistrationPolicy, AbortError> {
+        ClientRegistrationPolicy::from_stored(self.client_registration)
     }
 
     /// Returns the way in which users who register get an account.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn registration(&self) -> Result<Admission, Abort> {
-        Admission::from_stored(self.registration)
+    pub fn registration(&self) -> Result<RegistrationMode, AbortError> {
+        RegistrationMode::from_stored(self.registration)
     }
 
     /// Returns which users must have a second factor.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn second_factor_for(&self) -> Result<SecondFactorFor, Abort> {
-        SecondFactorFor::from_stored(self.second_factor_for)
+    pub fn second_factor_for(&self) -> Result<MfaRequirement, AbortError> {
+        MfaRequirement::from_stored(self.second_factor_for)
     }
 
     /// Returns the part after the `@` in token claims that state a user's affiliation.
@@ -121,7 +121,7 @@ impl Realm {
     /// Returns whether the realm is used with INDIGO IAM's new dashboard, which needs to receive users' authorities.
     #[must_use]
     pub fn has_indigo_dashboard(&self) -> bool {
-        Include::parse(&self.scim_include).is_ok_and(|include| include.authorities)
+        ScimInclude::parse(&self.scim_include).is_ok_and(|include| include.authorities)
     }
 
     /// Returns the grace period, during which tokens are issued without a quorum.
@@ -149,7 +149,7 @@ impl Table for Realms {
 pub struct RealmByHost;
 
 impl Index for RealmByHost {
-    type Of = Realms;
+    type Table = Realms;
     type Key = String;
     const ID: IndexId = tables::REALM_BY_HOST;
     const NAME: &'static str = "realm host";
@@ -159,14 +159,14 @@ impl Index for RealmByHost {
     }
 }
 
-impl Unique for RealmByHost {}
+impl UniqueIndex for RealmByHost {}
 
 /// The index of realms by issuer.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmByIssuer;
 
 impl Index for RealmByIssuer {
-    type Of = Realms;
+    type Table = Realms;
     type Key = String;
     const ID: IndexId = tables::REALM_BY_ISSUER;
     const NAME: &'static str = "realm issuer";
@@ -176,17 +176,17 @@ impl Index for RealmByIssuer {
     }
 }
 
-impl Unique for RealmByIssuer {}
+impl UniqueIndex for RealmByIssuer {}
 
 /// Every realm.
 #[derive(Clone, Copy, Debug)]
 pub struct AllRealms;
 
-impl Set for AllRealms {
-    type Of = Realms;
+impl RecordSet for AllRealms {
+    type Table = Realms;
     type Prefix = ();
     const ID: SetId = tables::ALL_REALMS;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes(_: &RealmId, _: &Realm) -> Vec<()> {
         vec![()]
     }
@@ -196,11 +196,11 @@ impl Set for AllRealms {
 #[derive(Clone, Copy, Debug)]
 pub struct RealmSettings;
 
-impl Set for RealmSettings {
-    type Of = Realms;
+impl RecordSet for RealmSettings {
+    type Table = Realms;
     type Prefix = RealmId;
     const ID: SetId = tables::REALM_SETTINGS;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes(key: &RealmId, _: &Realm) -> Vec<RealmId> {
         vec![key.clone()]
     }

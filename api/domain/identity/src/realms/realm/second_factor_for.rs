@@ -1,23 +1,23 @@
 //! The realm setting that decides which users must have a second factor.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
 /// The users who must have a second factor, besides the members of the groups that the realm lists for that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SecondFactorFor {
+pub enum MfaRequirement {
     /// No users.
     Nobody,
     /// Administrators, including user administrators and client administrators.
     Administrators,
     /// All users who have a role, including readers and group managers.
-    Roles,
+    RoleHolders,
     /// All users, except service accounts that have no role.
-    Everybody,
+    AllUsers,
 }
 
-impl SecondFactorFor {
+impl MfaRequirement {
     /// All variants.
-    pub const ALL: [Self; 4] = [Self::Nobody, Self::Administrators, Self::Roles, Self::Everybody];
+    pub const ALL: [Self; 4] = [Self::Nobody, Self::Administrators, Self::RoleHolders, Self::AllUsers];
 
     /// Returns the name used in the admin API.
     #[must_use]
@@ -25,21 +25,21 @@ impl SecondFactorFor {
         match self {
             Self::Nobody => "nobody",
             Self::Administrators => "administrators",
-            Self::Roles => "roles",
-            Self::Everybody => "everybody",
+            Self::RoleHolders => "roles",
+            Self::AllUsers => "everybody",
         }
     }
 
-    pub(super) const fn stored(self) -> i32 {
+    pub(super) const fn to_stored(self) -> i32 {
         match self {
             Self::Nobody => 0,
             Self::Administrators => 1,
-            Self::Roles => 2,
-            Self::Everybody => 3,
+            Self::RoleHolders => 2,
+            Self::AllUsers => 3,
         }
     }
 
-    pub(super) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|whom| whom.stored() == value).ok_or_else(|| Abort::corrupt("MFA requirement"))
+    pub(super) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|requirement| requirement.to_stored() == value).ok_or_else(|| AbortError::corrupt("MFA requirement"))
     }
 }

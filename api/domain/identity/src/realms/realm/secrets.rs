@@ -1,6 +1,6 @@
 //! Secrets of a realm that are never exposed to a request.
 
-use raft_store_core::{Abort, Read, Sealed, Table, TableId, Tx};
+use raft_store_core::{AbortError, Read, SealedValue, Table, TableId, Tx};
 use zeroize::Zeroizing;
 
 use crate::ids::RealmId;
@@ -37,14 +37,14 @@ impl Table for RealmSecrets {
     const NAME: &'static str = "realm secrets";
 }
 
-pub(crate) fn store(tx: &mut Tx<'_>, realm: &RealmId, client_secret_key: &[u8]) -> Result<(), Abort> {
-    let Sealed(client_secret_key) = tx.seal::<RealmSecrets>(realm, client_secret_key)?;
+pub(crate) fn store(tx: &mut Tx<'_>, realm: &RealmId, client_secret_key: &[u8]) -> Result<(), AbortError> {
+    let SealedValue(client_secret_key) = tx.seal::<RealmSecrets>(realm, client_secret_key)?;
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<RealmSecrets>(realm.clone(), RealmSecret { client_secret_key })?;
     Ok(())
 }
 
-pub(crate) fn client_secret_key(read: &impl Read, realm: &RealmId) -> Result<Zeroizing<Vec<u8>>, Abort> {
-    let stored = read.get::<RealmSecrets>(realm)?.ok_or_else(|| Abort::corrupt("realm without secrets"))?;
-    read.open::<RealmSecrets>(realm, &Sealed(stored.row.client_secret_key))
+pub(crate) fn load_client_secret_key(read: &impl Read, realm: &RealmId) -> Result<Zeroizing<Vec<u8>>, AbortError> {
+    let stored = read.get::<RealmSecrets>(realm)?.ok_or_else(|| AbortError::corrupt("realm without secrets"))?;
+    read.open::<RealmSecrets>(realm, &SealedValue(stored.row.client_secret_key))
 }

@@ -1,33 +1,33 @@
 //! A realm's settings, which are chosen at creation and can be changed individually. `woad_settings::realm_settings!`
 //! has the list of all settings.
 
-use raft_store_core::{Abort, Level};
+use raft_store_core::{AbortError, ClusterLevel};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::admission::Admission;
+use super::registration_mode::RegistrationMode;
 use super::host::HostName;
 use super::limits::{
-    anchors, any, domain_name, editable_fields, entity_ids, groups, language, mail_address, page, password_pattern,
-    profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, within, words, zero_or_within,
+    anchors, any, domain_name, editable_fields, entity_ids, groups, language, email_address, web_url, password_pattern,
+    profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, within, bounded_text, zero_or_within,
 };
 use super::record::Realm;
-use super::registrants::Registrants;
-use super::second_factor_for::SecondFactorFor;
+use super::client_registration_policy::ClientRegistrationPolicy;
+use super::mfa_requirement::MfaRequirement;
 use super::setting_type::SettingType;
-use crate::access::Right;
+use crate::access::Permission;
 use crate::json::given;
 use crate::keys::SigningAlg;
-use crate::token::Profile;
+use crate::token::JwtProfile;
 
 /// The error for a setting that is outside its limits.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{name} must be {must}")]
-pub struct SettingFault {
+#[error("{name} must be {expected}")]
+pub struct SettingError {
     /// The name of the setting.
     pub name: &'static str,
     /// A description of the valid values.
-    pub must: String,
+    pub expected: String,
 }
 
 // `woad_settings::realm_settings!` below calls this with every entry of its list.
@@ -52,7 +52,7 @@ macro_rules! declare {
             $(
                 $(#[doc = $help])+
                 #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
-                pub $name: Option<<$type as SettingType>::Named>,
+                pub $name: Option<<$type as SettingType>::ApiValue>,
             )*
         }
 
@@ -72,16 +72,16 @@ macro_rules! declare {
             /// Returns the permission needed to change these settings: an operator's, if any of them is reserved for
             /// operators.
             #[must_use]
-            pub fn right(&self) -> Right {
-                let each = [$(self.$name.as_ref().map(|_| Right::$right)),*];
-                if each.contains(&Some(Right::Operate)) { Right::Operate } else { Right::Administer }
+            pub fn required_permission(&self) -> Permission {
+                let each = [$(self.$name.as_ref().map(|_| Permission::$right)),*];
+                if each.contains(&Some(Permission::Operate)) { Permission::Operate } else { Permission::Administer }
             }
 
-            fn read_over(&self, settings: Settings) -> Result<Settings, SettingFault> {
+            fn merge_into(&self, settings: Settings) -> Result<Settings, SettingError> {
                 Ok(Settings {
                     $($name: match &self.$name {
-                        Some(named) => <$type>::from_named(named)
-                            .map_err(|must| SettingFault { name: stringify!($name), must })?,
+                        Some(named) => <$type>::from_api(named)
+                            .map_err(|must| SettingError { name: stringify!($name), must })?,
                         None => settings.$name,
                     },)*
                 })
@@ -90,18 +90,18 @@ macro_rules! declare {
 
         impl Settings {
             /// Returns the error of the first setting that is outside its limits.
-            pub(super) fn fault(&self) -> Option<SettingFault> {
+            pub(super) fn find_limit_error(&self) -> Option<SettingError> {
                 $(if let Err(must) = $limits(&self.$name, self) {
-                    return Some(SettingFault { name: stringify!($name), must });
+                    return Some(SettingError { name: stringify!($name), must });
                 })*
                 None
             }
 
             /// Returns the first setting for which the cluster level is too low, so that some nodes would lose or
             /// ignore it.
-            fn too_new(&self, level: Level) -> Option<&'static str> {
+            fn find_too_new(&self, level: ClusterLevel) -> Option<&'static str> {
                 let usual = Self::default();
-                $(if level < Level($since) && self.$name != usual.$name {
+                $(if level < ClusterLevel($since) && self.$name != usual.$name {
                     return Some(stringify!($name));
                 })*
                 None
@@ -118,7 +118,7 @@ macro_rules! declare {
             ///
             /// # Errors
             /// When the record holds a value this version does not know.
-            pub fn settings(&self) -> Result<Settings, Abort> {
+            pub fn settings(&self) -> Result<Settings, AbortError> {
                 Ok(Settings { $($name: <$type>::from_record(&self.$name)?,)* })
             }
         }
@@ -128,16 +128,16 @@ woad_settings::realm_settings!(declare);
 
 impl Settings {
     /// The maximum lifetime of an access token: 30 days. Revocations are kept until the token expires.
-    pub const MAX_ACCESS_TOKEN: u32 = 2_592_000;
+    pub const MAX_ACCESS_TOKEN_SECONDS: u32 = 2_592_000;
 
     /// Returns the settings of a new realm, given those that were specified. The WLCG profile defaults to RS256,
     /// because not all storage systems that read WLCG tokens support ES256.
     ///
     /// # Errors
     /// When a setting has an unknown name as its value.
-    pub fn of_new(named: &SettingsPatch) -> Result<Self, SettingFault> {
-        let mut settings = named.over(Self::default())?;
-        if named.access_token_alg.is_none() && settings.default_profile == Profile::Wlcg {
+    pub fn for_new_realm(named: &SettingsPatch) -> Result<Self, SettingError> {
+        let mut settings = named.apply_to(Self::default())?;
+        if named.access_token_alg.is_none() && settings.default_profile == JwtProfile::Wlcg {
             settings.access_token_alg = SigningAlg::Rs256;
         }
         Ok(settings)
@@ -145,20 +145,20 @@ impl Settings {
 
     /// Returns the error of the first setting that cannot have its value yet, because older nodes could not read it or
     /// would lose it.
-    pub(super) fn fault_below(&self, level: Level) -> Option<SettingFault> {
-        if level < Level(2) && !matches!(self.default_profile, Profile::Iam | Profile::Wlcg) {
+    pub(super) fn find_level_error(&self, level: ClusterLevel) -> Option<SettingError> {
+        if level < ClusterLevel(2) && !matches!(self.default_profile, JwtProfile::Iam | JwtProfile::Wlcg) {
             let must = "iam or wlcg until the cluster's upgrade is finalised".to_owned();
-            return Some(SettingFault { name: "default_profile", must });
+            return Some(SettingError { name: "default_profile", expected: must });
         }
         let must = || "left out until the cluster's upgrade is finalised".to_owned();
-        self.too_new(level).map(|name| SettingFault { name, must: must() })
+        self.too_new(level).map(|name| SettingError { name, expected: must() })
     }
 
     /// Returns the error of the first setting that does not match the realm's host names.
-    pub(super) fn fault_at(&self, hosts: &[String]) -> Option<SettingFault> {
+    pub(super) fn find_host_error(&self, hosts: &[String]) -> Option<SettingError> {
         let named = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
         let must = || format!("one of the realm's host names: {}", hosts.join(", "));
-        (!named).then(|| SettingFault { name: "certificate_host", must: must() })
+        (!named).then(|| SettingError { name: "certificate_host", expected: must() })
     }
 }
 
@@ -167,7 +167,7 @@ impl SettingsPatch {
     ///
     /// # Errors
     /// When a setting has an unknown name as its value.
-    pub fn over(&self, settings: Settings) -> Result<Settings, SettingFault> {
+    pub fn apply_to(&self, settings: Settings) -> Result<Settings, SettingError> {
         let mut settings = self.read_over(settings)?;
         // Normalise it like the realm's host names.
         if let Ok(host) = HostName::parse(&settings.certificate_host) {

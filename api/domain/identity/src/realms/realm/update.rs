@@ -1,19 +1,19 @@
 //! Updates realms.
 
-use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read as _, Revision, StoredRecord, Tx, TxDecision};
 
-use super::create::{MAX_HOSTS, are_different};
+use super::create::{MAX_HOSTS, is_valid_host_list};
 use super::host::HostName;
 use super::issuer::Issuer;
-use super::logo::{self, LogoFault};
+use super::logo::{self, LogoError};
 use super::record::{Realm, Realms};
-use super::settings::{SettingFault, SettingsPatch};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use super::settings::{SettingError, SettingsPatch};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
 use crate::references::settings::bind_realm;
-use crate::text::{self, TextFault};
-use crate::{Decided, factor, last_use, refuse};
+use crate::text::{self, InvalidTextError};
+use crate::{TxResult, factor, last_use, reject};
 
 /// Changes to a realm. Fields that are `None` are unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,8 +32,8 @@ impl RealmPatch {
     /// Returns the permission needed for these changes. An organisation's administrators manage its name, its branding
     /// and its users; `woad_settings::realm_settings!` specifies the permission for each setting.
     #[must_use]
-    pub fn right(&self) -> Right {
-        if self.hosts.is_some() { Right::Operate } else { self.settings.right() }
+    pub fn required_permission(&self) -> Permission {
+        if self.hosts.is_some() { Permission::Operate } else { self.settings.right() }
     }
 }
 
@@ -45,16 +45,16 @@ pub enum UpdateRealmError {
     NotFound,
     /// The realm has been modified since the given revision.
     #[error("the realm has been modified since it was read")]
-    Changed,
+    RevisionMismatch,
     /// The display name is invalid.
     #[error("display name: {0}")]
-    DisplayName(TextFault),
+    InvalidDisplayName(InvalidTextError),
     /// The logo is invalid.
     #[error("logo: {0}")]
-    Logo(LogoFault),
+    InvalidLogo(LogoError),
     /// The list of host names is empty, too long, or has duplicates.
     #[error("a realm needs 1 to {MAX_HOSTS} distinct host names")]
-    Hosts,
+    InvalidHosts,
     /// Another realm serves one of these host names.
     #[error("another realm already uses one of these host names")]
     HostTaken,
@@ -63,21 +63,21 @@ pub enum UpdateRealmError {
     IssuerHostMissing,
     /// A setting is outside its limits.
     #[error(transparent)]
-    Setting(SettingFault),
+    InvalidSetting(SettingError),
     /// Every administrator would have to add a second factor before they could sign in again.
     #[error("no administrator has a second factor yet: one of them has to add one first, on their account page")]
-    ShutsOutAdministrators,
+    LocksOutAdministrators,
 }
 
-impl Refusal for UpdateRealmError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UpdateRealmError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-realm"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::HostTaken => (Class::Taken, "host-taken"),
-            Self::ShutsOutAdministrators => (Class::Conflict, "last-administrator"),
-            Self::DisplayName(_) | Self::Logo(_) | Self::Setting(_) | Self::Hosts | Self::IssuerHostMissing => {
-                (Class::Invalid, "invalid-realm")
+            Self::NotFound => (ErrorClass::NotFound, "no-such-realm"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::HostTaken => (ErrorClass::AlreadyExists, "host-taken"),
+            Self::LocksOutAdministrators => (ErrorClass::Conflict, "last-administrator"),
+            Self::InvalidDisplayName(_) | Self::InvalidLogo(_) | Self::InvalidSetting(_) | Self::InvalidHosts | Self::IssuerHostMissing => {
+                (ErrorClass::Invalid, "invalid-realm")
             }
         }
     }
@@ -94,17 +94,17 @@ pub fn update(
     patch: &RealmPatch,
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<Stored<Realms>, UpdateRealmError> {
-    let allowed = access::may(tx, realm, caller, patch.right())?;
-    let Some(stored) = super::get(tx, realm)? else { return refuse(UpdateRealmError::NotFound) };
+) -> TxResult<StoredRecord<Realms>, UpdateRealmError> {
+    let allowed = access::authorize(tx, realm, caller, patch.required_permission())?;
+    let Some(stored) = super::get(tx, realm)? else { return reject(UpdateRealmError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return refuse(UpdateRealmError::Changed);
+        return reject(UpdateRealmError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     let mut changed: Vec<&str> = Vec::new();
     if let Some(name) = &patch.display_name {
-        if let Err(fault) = text::check(name, 0, super::create::MAX_DISPLAY_NAME) {
-            return refuse(UpdateRealmError::DisplayName(fault));
+        if let Err(fault) = text::validate(name, 0, super::create::MAX_DISPLAY_NAME) {
+            return reject(UpdateRealmError::InvalidDisplayName(fault));
         }
         if row.display_name != *name {
             changed.push("display_name");
@@ -112,11 +112,11 @@ pub fn update(
         }
     }
     if let Some(hosts) = &patch.hosts {
-        if !are_different(hosts) {
-            return refuse(UpdateRealmError::Hosts);
+        if !is_valid_host_list(hosts) {
+            return reject(UpdateRealmError::InvalidHosts);
         }
         if !Issuer::parse(&row.issuer).is_ok_and(|issuer| hosts.contains(issuer.host())) {
-            return refuse(UpdateRealmError::IssuerHostMissing);
+            return reject(UpdateRealmError::IssuerHostMissing);
         }
         let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
         if row.hosts != hosts {
@@ -125,67 +125,67 @@ pub fn update(
         }
     }
     let old = stored.row.settings()?;
-    let settings = match patch.settings.over(old.clone()) {
+    let settings = match patch.settings.apply_to(old.clone()) {
         Ok(settings) => settings,
-        Err(fault) => return refuse(UpdateRealmError::Setting(fault)),
+        Err(fault) => return reject(UpdateRealmError::InvalidSetting(fault)),
     };
     if let Some(fault) =
-        settings.fault().or_else(|| settings.fault_at(&row.hosts)).or_else(|| settings.fault_below(tx.level()))
+        settings.fault().or_else(|| settings.find_host_error(&row.hosts)).or_else(|| settings.find_level_error(tx.level()))
     {
-        return refuse(UpdateRealmError::Setting(fault));
+        return reject(UpdateRealmError::InvalidSetting(fault));
     }
     if settings != old {
         changed.push("settings");
         settings.write_to(&mut row);
         bind_realm(tx, realm, &mut row)?;
-        if let Err(error) = check_factor_rules(tx, &stored, &row)? {
-            return refuse(error);
+        if let Err(error) = check_mfa_rules(tx, &stored, &row)? {
+            return reject(error);
         }
-        last_use::begins(tx, realm, &old, &settings)?;
+        last_use::record_enabled_settings(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {
         Some(png) => match logo::set(tx, realm, png)? {
             Ok(changed) => changed,
-            Err(fault) => return refuse(UpdateRealmError::Logo(fault)),
+            Err(fault) => return reject(UpdateRealmError::InvalidLogo(fault)),
         },
         None => false,
     };
     if row == stored.row && !logo {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
-    let answer = if row == stored.row {
+    let updated = if row == stored.row {
         stored
     } else {
         // The issuer is unchanged, so only a host name can conflict.
         if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
-            return refuse(UpdateRealmError::HostTaken);
+            return reject(UpdateRealmError::HostTaken);
         }
-        Stored::uncommitted(realm.clone(), row)
+        StoredRecord::uncommitted(realm.clone(), row)
     };
     if logo {
         changed.push("logo");
     }
-    allowed.record(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
-    Ok(TxDecision::Commit(Ok(answer)))
+    allowed.record_event(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
+    Ok(TxDecision::Commit(Ok(updated)))
 }
 
 /// Validates changed MFA rules.
-fn check_factor_rules(
+fn check_mfa_rules(
     tx: &Tx<'_>,
-    before: &Stored<Realms>,
+    before: &StoredRecord<Realms>,
     row: &Realm,
-) -> Result<Result<(), UpdateRealmError>, Abort> {
+) -> Result<Result<(), UpdateRealmError>, AbortError> {
     if row.second_factor_groups != before.row.second_factor_groups {
-        let (_, unknown) = row.second_factor_groups().find(tx, &before.key)?;
+        let (_, unknown) = row.second_factor_groups().resolve(tx, &before.key)?;
         if let Some(word) = unknown.first() {
             let must = format!("a list of existing groups, but {word} does not exist");
-            return Ok(Err(UpdateRealmError::Setting(SettingFault { name: "second_factor_groups", must })));
+            return Ok(Err(UpdateRealmError::InvalidSetting(SettingError { name: "second_factor_groups", expected: must })));
         }
     }
-    let are_new = row.second_factor_for != before.row.second_factor_for
+    let has_changed = row.second_factor_for != before.row.second_factor_for
         || row.second_factor_groups != before.row.second_factor_groups;
     // If the administrators are already locked out, a rule change may be how they regain access.
-    let shuts_out = |rules: &Realm| factor::shuts_out_administrators(tx, &before.key, rules);
-    let is_refused = are_new && shuts_out(row)? && !shuts_out(&before.row)?;
-    Ok(if is_refused { Err(UpdateRealmError::ShutsOutAdministrators) } else { Ok(()) })
+    let locks_out = |rules: &Realm| factor::locks_out_administrators(tx, &before.key, rules);
+    let is_rejected = has_changed && locks_out(row)? && !locks_out(&before.row)?;
+    Ok(if is_rejected { Err(UpdateRealmError::LocksOutAdministrators) } else { Ok(()) })
 }

@@ -1,13 +1,13 @@
 use prost::Message;
-use raft_store_core::{Level, Revision, Stored};
-use woad_settings::{REALM_SETTINGS, Value};
+use raft_store_core::{ClusterLevel, Revision, StoredRecord};
+use woad_settings::{REALM_SETTINGS, FieldType};
 
 use super::*;
 use crate::golden::{compare, hex};
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
-use crate::testing::{World, root, vo};
-use crate::token::Profile;
+use crate::testing::{TestRealm, root, vo};
+use crate::token::JwtProfile;
 
 /// Returns the header of a PNG file with this width and height.
 fn png(width: u32, height: u32) -> Vec<u8> {
@@ -17,47 +17,47 @@ fn png(width: u32, height: u32) -> Vec<u8> {
     png
 }
 
-fn patched(world: &World, patch: &RealmPatch) -> Result<Stored<Realms>, UpdateRealmError> {
-    world.decided(|tx| update(tx, &vo(), patch, None, &root()))
+fn patch_realm(fixture: &TestRealm, patch: &RealmPatch) -> Result<StoredRecord<Realms>, UpdateRealmError> {
+    fixture.transact(|tx| update(tx, &vo(), patch, None, &root()))
 }
 
-fn set(settings: SettingsPatch) -> RealmPatch {
+fn settings_patch(settings: SettingsPatch) -> RealmPatch {
     RealmPatch { settings, ..RealmPatch::default() }
 }
 
 #[test]
-fn what_is_named_changes_and_the_rest_stays() {
-    let world = World::new();
-    let before = world.realm();
+fn only_the_specified_fields_change() {
+    let fixture = TestRealm::new();
+    let before = fixture.realm();
     let patch = RealmPatch {
         display_name: Some("An organisation".into()),
-        ..set(SettingsPatch {
+        ..settings_patch(SettingsPatch {
             default_profile: Some("wlcg".into()),
             session_idle_seconds: Some(60),
             ..SettingsPatch::default()
         })
     };
-    let changed = patched(&world, &patch).unwrap();
+    let changed = patch_realm(&fixture, &patch).unwrap();
     assert_eq!(changed.revision, Revision::UNCOMMITTED);
-    let after = world.realm();
+    let after = fixture.realm();
     assert_eq!(after.row, changed.row);
     let expected =
-        Settings { default_profile: Profile::Wlcg, session_idle_seconds: 60, ..before.row.settings().unwrap() };
+        Settings { default_profile: JwtProfile::Wlcg, session_idle_seconds: 60, ..before.row.settings().unwrap() };
     assert_eq!(after.row.settings().unwrap(), expected);
     assert_eq!((after.row.display_name.as_str(), &after.row.issuer), ("An organisation", &before.row.issuer));
-    let revision = world.revision();
-    assert_eq!(patched(&world, &patch).unwrap(), after, "nothing to do");
-    assert_eq!(world.revision(), revision);
-    let events = world.events();
+    let revision = fixture.revision();
+    assert_eq!(patch_realm(&fixture, &patch).unwrap(), after, "nothing to do");
+    assert_eq!(fixture.revision(), revision);
+    let events = fixture.events();
     assert_eq!(events.last().unwrap()["changes"].to_string(), r#"{"fields":["display_name","settings"]}"#);
 }
 
 #[test]
-fn every_setting_goes_into_the_record_and_comes_out_again() {
-    let world = World::new();
-    assert_eq!(world.realm().row.settings().unwrap(), Settings::default());
+fn every_setting_round_trips_through_the_record() {
+    let fixture = TestRealm::new();
+    assert_eq!(fixture.realm().row.settings().unwrap(), Settings::default());
     let group = NewGroup { id: GroupId([1; 16]), name: "shifters".into(), ..NewGroup::default() };
-    world.decided(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
+    fixture.transact(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
     let all = SettingsPatch {
         access_token_alg: Some("RS256".into()),
         grace_ms: Some(1),
@@ -109,39 +109,39 @@ fn every_setting_goes_into_the_record_and_comes_out_again() {
         federation_authorities: Some("https://superior.example".into()),
         federation_trust_marks: Some("e30.eyJ0cnVzdF9tYXJrX3R5cGUiOiJhIn0.AA".into()),
     };
-    let row = patched(&world, &set(all.clone())).unwrap().row;
+    let row = patch_realm(&fixture, &settings_patch(all.clone())).unwrap().row;
     let settings = row.settings().unwrap();
-    assert_eq!(settings, all.over(Settings::default()).unwrap());
+    assert_eq!(settings, all.apply_to(Settings::default()).unwrap());
     assert_eq!(SettingsPatch::from(&settings), all);
     compare("realm-settings.txt", &format!("{}\n", hex(&row.encode_to_vec())));
 }
 
 #[test]
-fn the_list_of_settings_says_what_the_api_takes() {
-    let usual = serde_json::to_value(SettingsPatch::from(&Settings::default())).unwrap();
-    assert_eq!(usual.as_object().unwrap().len(), REALM_SETTINGS.len());
+fn list_of_settings_matches_the_api() {
+    let defaults = serde_json::to_value(SettingsPatch::from(&Settings::default())).unwrap();
+    assert_eq!(defaults.as_object().unwrap().len(), REALM_SETTINGS.len());
     for setting in REALM_SETTINGS {
-        let value = &usual[setting.name];
+        let value = &defaults[setting.name];
         let fits = match setting.value {
-            Value::Switch => value.is_boolean(),
-            Value::Number | Value::Seconds | Value::Milliseconds => value.is_u64(),
-            Value::Text(_) => value.is_string(),
-            Value::Texts(_) => value.is_array(),
+            FieldType::Switch => value.is_boolean(),
+            FieldType::Number | FieldType::Seconds | FieldType::Milliseconds => value.is_u64(),
+            FieldType::Text(_) => value.is_string(),
+            FieldType::Texts(_) => value.is_array(),
         };
         assert!(fits, "{}: {value}", setting.name);
     }
 }
 
 #[test]
-fn a_realm_from_before_a_setting_has_its_default() {
+fn realm_that_predates_a_setting_has_its_default() {
     let first_release = Realm { access_token_alg: 1, default_profile: 1, ..Realm::default() };
-    assert_eq!(first_release.settings().unwrap().fault_below(Level::FIRST), None);
+    assert_eq!(first_release.settings().unwrap().find_level_error(ClusterLevel::FIRST), None);
 }
 
 #[test]
-fn settings_outside_their_limits_are_refused() {
-    let world = World::new();
-    let before = world.revision();
+fn settings_outside_their_limits_are_rejected() {
+    let fixture = TestRealm::new();
+    let before = fixture.revision();
     let none = SettingsPatch::default;
     let cases = [
         ("access_token_alg", SettingsPatch { access_token_alg: Some("EdDSA".into()), ..none() }),
@@ -167,85 +167,85 @@ fn settings_outside_their_limits_are_refused() {
         ("registration_scopes", SettingsPatch { registration_scopes: Some("x ".repeat(2000)), ..none() }),
     ];
     for (name, settings) in cases {
-        match patched(&world, &set(settings)) {
-            Err(UpdateRealmError::Setting(fault)) => assert_eq!(fault.name, name),
+        match patch_realm(&fixture, &settings_patch(settings)) {
+            Err(UpdateRealmError::InvalidSetting(error)) => assert_eq!(error.name, name),
             other => panic!("{name}: {other:?}"),
         }
     }
     let name = RealmPatch { display_name: Some("a\u{202e}b".into()), ..RealmPatch::default() };
-    assert!(matches!(patched(&world, &name), Err(UpdateRealmError::DisplayName(_))));
-    assert_eq!(world.revision(), before);
+    assert!(matches!(patch_realm(&fixture, &name), Err(UpdateRealmError::InvalidDisplayName(_))));
+    assert_eq!(fixture.revision(), before);
 }
 
 #[test]
 fn a_logo_is_a_small_png() {
-    let world = World::new();
-    let stored = || world.store.look(|view| logo(view, &vo())).unwrap().map(|stored| stored.row.png);
+    let fixture = TestRealm::new();
+    let stored = || fixture.store.with_view(|view| get_logo(view, &vo())).unwrap().map(|stored| stored.row.png);
     let with = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
     let picture = png(64, 64);
-    let (realm, before) = (world.realm(), world.revision());
-    assert_eq!(patched(&world, &with(&picture)).unwrap(), realm, "the realm's own record stays");
+    let (realm, before) = (fixture.realm(), fixture.revision());
+    assert_eq!(patch_realm(&fixture, &with(&picture)).unwrap(), realm, "the realm's own record stays");
     assert_eq!(stored().as_ref(), Some(&picture));
-    assert_ne!(world.revision(), before);
-    let before = world.revision();
-    patched(&world, &with(&picture)).unwrap();
-    assert_eq!(world.revision(), before, "nothing to do");
+    assert_ne!(fixture.revision(), before);
+    let before = fixture.revision();
+    patch_realm(&fixture, &with(&picture)).unwrap();
+    assert_eq!(fixture.revision(), before, "nothing to do");
     let (mut large, short) = (png(64, 64), &picture[..20]);
     large.resize(MAX_LOGO_BYTES + 1, 0);
-    for (bad, why) in [
-        (&b"<svg/>"[..], LogoFault::NotPng),
-        (b"GIF89a", LogoFault::NotPng),
-        (short, LogoFault::NotPng),
-        (&large, LogoFault::TooLarge),
-        (&png(0, 64), LogoFault::Side),
-        (&png(64, MAX_LOGO_SIDE + 1), LogoFault::Side),
+    for (bad, reason) in [
+        (&b"<svg/>"[..], LogoError::NotPng),
+        (b"GIF89a", LogoError::NotPng),
+        (short, LogoError::NotPng),
+        (&large, LogoError::TooLarge),
+        (&png(0, 64), LogoError::InvalidDimensions),
+        (&png(64, MAX_LOGO_SIDE + 1), LogoError::InvalidDimensions),
     ] {
-        assert_eq!(patched(&world, &with(bad)), Err(UpdateRealmError::Logo(why)));
+        assert_eq!(patch_realm(&fixture, &with(bad)), Err(UpdateRealmError::InvalidLogo(reason)));
     }
-    patched(&world, &with(b"")).unwrap();
+    patch_realm(&fixture, &with(b"")).unwrap();
     assert_eq!(stored(), None);
 }
 
 #[test]
-fn a_revision_that_is_old_is_told() {
-    let world = World::new();
-    let realm = world.realm();
+fn stale_revision_is_reported() {
+    let fixture = TestRealm::new();
+    let realm = fixture.realm();
     let patch = |name: &str| RealmPatch { display_name: Some(name.into()), ..RealmPatch::default() };
-    let at = |name: &str| world.decided(|tx| update(tx, &vo(), &patch(name), Some(realm.revision), &root()));
+    let at = |name: &str| fixture.transact(|tx| update(tx, &vo(), &patch(name), Some(realm.revision), &root()));
     at("one").unwrap();
-    assert_eq!(at("two"), Err(UpdateRealmError::Changed));
+    assert_eq!(at("two"), Err(UpdateRealmError::RevisionMismatch));
     let nowhere = crate::ids::RealmId::parse("nowhere").unwrap();
-    let missing = world.decided(|tx| update(tx, &nowhere, &patch("x"), None, &root()));
+    let missing = fixture.transact(|tx| update(tx, &nowhere, &patch("x"), None, &root()));
     assert_eq!(missing, Err(UpdateRealmError::NotFound));
 }
 
 #[test]
-fn host_names_are_replaced_and_the_issuers_stays() {
-    let world = World::new();
+fn host_names_can_be_replaced_but_must_include_the_issuer_host() {
+    let fixture = TestRealm::new();
     let hosts = |names: &[&str]| {
         let hosts = names.iter().map(|name| HostName::parse(name).unwrap()).collect();
         RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }
     };
-    let own = world.realm().row.hosts[0].clone();
+    let own = fixture.realm().row.hosts[0].clone();
     let with_port = format!("{own}:8444");
-    let changed = patched(&world, &hosts(&[&own, &with_port])).unwrap();
+    let changed = patch_realm(&fixture, &hosts(&[&own, &with_port])).unwrap();
     assert_eq!(changed.row.hosts, [own.clone(), with_port.clone()]);
-    let found = |host: &str| world.store.look(|view| by_host(view, &HostName::parse(host).unwrap())).unwrap();
+    let found = |host: &str| fixture.store.with_view(|view| find_by_host(view, &HostName::parse(host).unwrap())).unwrap();
     assert_eq!(found(&with_port).unwrap().key, vo());
-    assert_eq!(patched(&world, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
+    assert_eq!(patch_realm(&fixture, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
     for bad in [&[][..], &[&own, &own]] {
         let bad: Vec<&str> = bad.iter().map(|host: &&String| host.as_str()).collect();
-        assert_eq!(patched(&world, &hosts(&bad)), Err(UpdateRealmError::Hosts));
+        assert_eq!(patch_realm(&fixture, &hosts(&bad)), Err(UpdateRealmError::InvalidHosts));
     }
-    patched(&world, &hosts(&[&own])).unwrap();
+    patch_realm(&fixture, &hosts(&[&own])).unwrap();
     assert!(found(&with_port).is_none());
 }
 
 #[test]
-fn what_older_nodes_would_lose_is_set_once_the_upgrade_is_finalised() {
+fn new_settings_need_a_finalised_upgrade() {
     let settings = Settings { support_mail: "help@example.org".into(), ..Settings::default() };
-    let fault = settings.fault_below(Level::FIRST).unwrap();
-    assert_eq!(fault.to_string(), "support_mail must be left out until the cluster's upgrade is finalised");
-    assert_eq!(settings.fault_below(Level(2)), None);
-    assert_eq!(Settings::default().fault_below(Level::FIRST), None);
+    let error = settings.find_level_error(ClusterLevel::FIRST).unwrap();
+    assert_eq!(error.to_string(), "support_mail must be left out until the cluster's upgrade is finalised");
+    assert_eq!(settings.find_level_error(ClusterLevel(2)), None);
+    assert_eq!(Settings::default().find_level_error(ClusterLevel::FIRST), None);
 }

@@ -3,9 +3,9 @@
 use std::cmp::Ordering;
 use std::collections::VecDeque;
 
-use raft_store_core::{Abort, Key, KeyReader, Read as _, Stored, Table, View};
+use raft_store_core::{AbortError, Key, KeyReader, Read as _, StoredRecord, Table, View};
 
-use super::walk::Walk;
+use super::paged_scan::PagedScan;
 use crate::ids::RealmId;
 
 /// A record that was written, was deleted or has expired after the restore point. Its fields may be equal in both
@@ -24,22 +24,22 @@ pub(super) fn realm_of(key: &[u8]) -> Option<RealmId> {
 }
 
 /// A reader of a table in key order, which can peek at the next record.
-struct Records<'a, T: Table> {
+struct PeekableTable<'a, T: Table> {
     view: &'a View<'a>,
-    walk: Walk<T>,
-    read: VecDeque<Stored<T>>,
+    walk: PagedScan<T>,
+    buffer: VecDeque<StoredRecord<T>>,
 }
 
-impl<'a, T: Table> Records<'a, T> {
+impl<'a, T: Table> PeekableTable<'a, T> {
     const fn new(view: &'a View<'a>) -> Self {
-        Self { view, walk: Walk::new(), read: VecDeque::new() }
+        Self { view, walk: PagedScan::new(), buffer: VecDeque::new() }
     }
 
-    fn next_key(&mut self) -> Result<Option<Vec<u8>>, Abort> {
-        if self.read.is_empty() {
-            self.read.extend(self.walk.next(self.view)?.unwrap_or_default());
+    fn peek_key(&mut self) -> Result<Option<Vec<u8>>, AbortError> {
+        if self.buffer.is_empty() {
+            self.buffer.extend(self.walk.next_page(self.view)?.unwrap_or_default());
         }
-        Ok(self.read.front().map(|record| record.key.to_bytes()))
+        Ok(self.buffer.front().map(|record| record.key.to_bytes()))
     }
 }
 
@@ -47,21 +47,21 @@ impl<'a, T: Table> Records<'a, T> {
 pub(super) fn for_each_change<T: Table>(
     past: &View<'_>,
     last: &View<'_>,
-    mut visit: impl FnMut(RowChange<T>) -> Result<(), Abort>,
-) -> Result<(), Abort> {
+    mut visit: impl FnMut(RowChange<T>) -> Result<(), AbortError>,
+) -> Result<(), AbortError> {
     if past.revision() == last.revision() {
         return Ok(());
     }
-    let (mut old, mut new) = (Records::<T>::new(past), Records::<T>::new(last));
+    let (mut old, mut new) = (PeekableTable::<T>::new(past), PeekableTable::<T>::new(last));
     loop {
-        let order = match (old.next_key()?, new.next_key()?) {
+        let order = match (old.peek_key()?, new.peek_key()?) {
             (None, None) => return Ok(()),
             (Some(_), None) => Ordering::Less,
             (None, Some(_)) => Ordering::Greater,
             (Some(old), Some(new)) => old.cmp(&new),
         };
-        let before = if order.is_le() { old.read.pop_front() } else { None };
-        let after = if order.is_ge() { new.read.pop_front() } else { None };
+        let before = if order.is_le() { old.buffer.pop_front() } else { None };
+        let after = if order.is_ge() { new.buffer.pop_front() } else { None };
         match (before, after) {
             (Some(before), Some(after)) if before.revision == after.revision => {}
             (Some(before), after) => {

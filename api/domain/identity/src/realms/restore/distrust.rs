@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use super::kind::Kind;
-use super::withdrawal::{Object, Withdrawal};
-use crate::event::Said;
+use super::kind::RevocationKind;
+use super::revocation::{RevocationTarget, Revocation};
+use crate::event::AuditEventBody;
 use crate::ids::UserId;
 
 /// An event that lets its author set credentials in a user's name: a password link, another email address, or a linked
@@ -21,7 +21,7 @@ pub(super) struct PasswordReset {
 
 impl PasswordReset {
     /// Returns the affected user, if the event is of this kind.
-    pub(super) fn user_of(event: &Said<'_>) -> Option<UserId> {
+    pub(super) fn affected_user(event: &AuditEventBody<'_>) -> Option<UserId> {
         let fields = event.changes.get("fields").and_then(Value::as_array);
         let changes_emails =
             event.what == "user.update" && fields.is_some_and(|all| all.iter().any(|name| name == "emails"));
@@ -33,33 +33,33 @@ impl PasswordReset {
 
 /// The distrusted credentials, by kind, realm and holder.
 #[derive(Clone, Debug, Default)]
-pub(super) struct DistrustedCredentials(BTreeSet<(Kind, Arc<str>, Object)>);
+pub(super) struct DistrustedCredentials(BTreeSet<(RevocationKind, Arc<str>, RevocationTarget)>);
 
 impl DistrustedCredentials {
     /// Adds the credentials that `author` changed, or was able to change.
-    pub(super) fn add_author(&mut self, author: &str, withdrawals: &[Withdrawal], resets: &[PasswordReset]) {
-        for one in withdrawals {
-            match one.kind {
+    pub(super) fn add_author(&mut self, author: &str, revocations: &[Revocation], resets: &[PasswordReset]) {
+        for revocation in revocations {
+            match revocation.kind {
                 // It is not known who recreated a client with the same ID.
-                Kind::ClientDeletion => self.add(&[Kind::ClientDeletion, Kind::ClientSecret], &one.realm, &one.object),
-                _ if *one.author != *author => {}
+                RevocationKind::ClientDeletion => self.add(&[RevocationKind::ClientDeletion, RevocationKind::ClientSecret], &revocation.realm, &revocation.object),
+                _ if *revocation.author != *author => {}
                 // With the password, the author could add a second factor in the user's name.
-                Kind::Password => self.add(&[Kind::Password, Kind::Factors], &one.realm, &one.object),
-                Kind::Factors | Kind::ClientSecret => self.add(&[one.kind], &one.realm, &one.object),
+                RevocationKind::Password => self.add(&[RevocationKind::Password, RevocationKind::Factors], &revocation.realm, &revocation.object),
+                RevocationKind::Factors | RevocationKind::ClientSecret => self.add(&[revocation.kind], &revocation.realm, &revocation.object),
                 _ => {}
             }
         }
         for reset in resets.iter().filter(|reset| *reset.author == *author) {
-            self.add(&[Kind::Password, Kind::Factors], &reset.realm, &Object::User(reset.user));
+            self.add(&[RevocationKind::Password, RevocationKind::Factors], &reset.realm, &RevocationTarget::User(reset.user));
         }
     }
 
-    fn add(&mut self, kinds: &[Kind], realm: &Arc<str>, holder: &Object) {
+    fn add(&mut self, kinds: &[RevocationKind], realm: &Arc<str>, holder: &RevocationTarget) {
         self.0.extend(kinds.iter().map(|kind| (*kind, Arc::clone(realm), holder.clone())));
     }
 
     /// Returns whether reapplying this revocation would copy a distrusted credential.
-    pub(super) fn contains(&self, one: &Withdrawal) -> bool {
-        !self.0.is_empty() && self.0.contains(&(one.kind, Arc::clone(&one.realm), one.object.clone()))
+    pub(super) fn contains(&self, revocation: &Revocation) -> bool {
+        !self.0.is_empty() && self.0.contains(&(revocation.kind, Arc::clone(&revocation.realm), revocation.object.clone()))
     }
 }

@@ -2,21 +2,21 @@
 
 use std::collections::VecDeque;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, Tx, View};
 
 use super::held_end_date::{HeldEndDate, HeldEndDates, record};
-use super::walk::Walk;
+use super::paged_scan::PagedScan;
 use crate::access::Caller;
 use crate::group::{Membership, Memberships, ROOT};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::user::{self, Status, Users};
+use crate::user::{self, UserStatus, Users};
 
 /// Maximum number of mutations in one [`hold_end_dates`] transaction. The store allows 512.
-const MOST_MUTATIONS: usize = 400;
+const MAX_MUTATIONS: usize = 400;
 
 /// An end date after the restore point that is to be held.
 #[derive(Clone, Debug)]
-pub struct EndDate {
+pub struct FutureEndDate {
     /// The record that expires on this date.
     pub(super) record: ExpiringRecord,
     /// The end date that applies while this one is held; zero if there is none.
@@ -33,15 +33,15 @@ pub(super) enum ExpiringRecord {
         /// The number of mutations needed to hold the date.
         mutations: usize,
     },
-    Membership(Stored<Memberships>),
+    Membership(StoredRecord<Memberships>),
 }
 
-impl EndDate {
+impl FutureEndDate {
     const fn new(record: ExpiringRecord) -> Self {
         Self { record, extended_ms: 0 }
     }
 
-    const fn mutations(&self) -> usize {
+    const fn mutation_count(&self) -> usize {
         match self.record {
             ExpiringRecord::Account { mutations, .. } => mutations,
             // The record, its index entry, two sets, and the held date.
@@ -58,7 +58,7 @@ impl EndDate {
 
     /// Returns the date to hold if the record must not outlast its end date in the `last` state. Returns `None` if the
     /// record was not extended there, in which case the date applies unchanged.
-    pub(super) fn extended_to(self, last: &View<'_>) -> Result<Option<Self>, Abort> {
+    pub(super) fn with_extension_from(self, last: &View<'_>) -> Result<Option<Self>, AbortError> {
         let (end_ms, newest_ms) = match &self.record {
             ExpiringRecord::Account { user, end_ms, .. } => {
                 (*end_ms, user::get(last, &user.0, user.1)?.map(|newest| newest.row.end_time_ms))
@@ -76,71 +76,71 @@ impl EndDate {
 }
 
 /// A scan for the end dates that fall after the restore point.
-pub struct EndDates<'a> {
+pub struct EndDateScanner<'a> {
     past: &'a View<'a>,
-    people: Walk<Users>,
-    memberships: Walk<Memberships>,
-    found: VecDeque<EndDate>,
+    users: PagedScan<Users>,
+    memberships: PagedScan<Memberships>,
+    pending: VecDeque<FutureEndDate>,
 }
 
-impl<'a> EndDates<'a> {
+impl<'a> EndDateScanner<'a> {
     /// Creates a scanner over `past`, the state at the restore point. The view's time must be that of the restore
     /// point, because expired memberships are not visible.
     #[must_use]
     pub const fn new(past: &'a View<'a>) -> Self {
-        Self { past, people: Walk::new(), memberships: Walk::new(), found: VecDeque::new() }
+        Self { past, users: PagedScan::new(), memberships: PagedScan::new(), pending: VecDeque::new() }
     }
 
     /// Creates a scanner for the end dates of accounts only.
-    pub(super) fn of_accounts(past: &'a View<'a>) -> Self {
-        Self { memberships: Walk::skipped(), ..Self::new(past) }
+    pub(super) fn for_accounts(past: &'a View<'a>) -> Self {
+        Self { memberships: PagedScan::empty(), ..Self::new(past) }
     }
 
     /// Creates a scanner for the end dates of memberships only.
-    pub(super) fn of_memberships(past: &'a View<'a>) -> Self {
-        Self { people: Walk::skipped(), ..Self::new(past) }
+    pub(super) fn for_memberships(past: &'a View<'a>) -> Self {
+        Self { users: PagedScan::empty(), ..Self::new(past) }
     }
 
     /// Returns the dates for the next [`hold_end_dates`] transaction, or `None` if there are no more.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn next_step(&mut self) -> Result<Option<Vec<EndDate>>, Abort> {
+    pub fn next_step(&mut self) -> Result<Option<Vec<FutureEndDate>>, AbortError> {
         let (mut step, mut mutations) = (Vec::new(), 0);
         loop {
-            while let Some(date) = self.found.pop_front() {
-                if mutations + date.mutations() > MOST_MUTATIONS && !step.is_empty() {
-                    self.found.push_front(date);
+            while let Some(date) = self.pending.pop_front() {
+                if mutations + date.mutation_count() > MAX_MUTATIONS && !step.is_empty() {
+                    self.pending.push_front(date);
                     return Ok(Some(step));
                 }
-                mutations += date.mutations();
+                mutations += date.mutation_count();
                 step.push(date);
             }
-            if !self.look_further()? {
+            if !self.read_next_page()? {
                 return Ok(Some(step).filter(|step| !step.is_empty()));
             }
         }
     }
 
     /// Reads the next page of rows. Returns `false` after the last page.
-    fn look_further(&mut self) -> Result<bool, Abort> {
+    fn read_next_page(&mut self) -> Result<bool, AbortError> {
         let now = self.past.now().0;
-        if let Some(people) = self.people.next(self.past)? {
-            let deleting = Status::Deleting.stored();
-            let ending = people.into_iter().filter(|one| one.row.end_time_ms > now && one.row.status != deleting);
-            self.found.extend(ending.map(|one| {
-                EndDate::new(ExpiringRecord::Account {
-                    end_ms: one.row.end_time_ms,
+        if let Some(users) = self.users.next_page(self.past)? {
+            let deleting = UserStatus::Deleting.to_stored();
+            let expiring = users.into_iter().filter(|stored| stored.row.end_time_ms > now && stored.row.status != deleting);
+            self.pending.extend(expiring.map(|stored| {
+                FutureEndDate::new(ExpiringRecord::Account {
+                    end_ms: stored.row.end_time_ms,
                     // The record, the set of administrators, one set for each email address, and the held date.
-                    mutations: 3 + one.row.emails.len(),
-                    user: one.key,
+                    mutations: 3 + stored.row.emails.len(),
+                    user: stored.key,
                 })
             }));
             return Ok(true);
         }
-        let Some(memberships) = self.memberships.next(self.past)? else { return Ok(false) };
-        let ending = memberships.into_iter().filter(|one| one.row.ends_ms > now);
-        self.found.extend(ending.map(|one| EndDate::new(ExpiringRecord::Membership(one))));
+        let Some(memberships) = self.memberships.next_page(self.past)? else { return Ok(false) };
+        let expiring = memberships.into_iter().filter(|stored| stored.row.ends_ms > now);
+        self.pending.extend(expiring.map(|stored| FutureEndDate::new(ExpiringRecord::Membership(stored))));
         Ok(true)
     }
 }
@@ -150,7 +150,7 @@ impl<'a> EndDates<'a> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[EndDate]) -> Result<usize, Abort> {
+pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[FutureEndDate]) -> Result<usize, AbortError> {
     let mut held = 0;
     for date in step {
         held += usize::from(match &date.record {
@@ -161,28 +161,28 @@ pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[EndDate]) -> Result<usize, Abort>
     Ok(held)
 }
 
-fn hold_account(tx: &mut Tx<'_>, at: &(RealmId, UserId), end_ms: u64, extended_ms: u64) -> Result<bool, Abort> {
-    let Some(person) = user::get(tx, &at.0, at.1)?.filter(|person| person.row.end_time_ms == end_ms) else {
+fn hold_account(tx: &mut Tx<'_>, key: &(RealmId, UserId), end_ms: u64, extended_ms: u64) -> Result<bool, AbortError> {
+    let Some(user) = user::get(tx, &key.0, key.1)?.filter(|user| user.row.end_time_ms == end_ms) else {
         return Ok(false);
     };
-    let row = user::User { end_time_ms: extended_ms, ..person.row };
+    let row = user::User { end_time_ms: extended_ms, ..user.row };
     // Cannot fail with `Taken`: neither a name nor an identity changed.
-    let _ = tx.put::<Users>(at.clone(), row)?;
-    hold(tx, (at.0.clone(), at.1, ROOT), end_ms, extended_ms)
+    let _ = tx.put::<Users>(key.clone(), row)?;
+    store_held_date(tx, (key.0.clone(), key.1, ROOT), end_ms, extended_ms)
 }
 
 /// Writes the membership again, since it may have expired between the restore point and now.
-fn hold_membership(tx: &mut Tx<'_>, stored: &Stored<Memberships>, extended_ms: u64) -> Result<bool, Abort> {
+fn hold_membership(tx: &mut Tx<'_>, stored: &StoredRecord<Memberships>, extended_ms: u64) -> Result<bool, AbortError> {
     let now = tx.get::<Memberships>(&stored.key)?;
     if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {
         return Ok(false);
     }
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Memberships>(stored.key.clone(), Membership { ends_ms: extended_ms, ..stored.row.clone() })?;
-    hold(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
+    store_held_date(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
 }
 
-fn hold(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64, extended_ms: u64) -> Result<bool, Abort> {
+fn store_held_date(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64, extended_ms: u64) -> Result<bool, AbortError> {
     record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
     let held_ms = tx.now().0;
     // Cannot fail with `Taken`: the table has no unique index.

@@ -7,35 +7,35 @@
 //! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if they were
 //! extended after the restore point, and the extension applies meanwhile.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 
 use super::held_end_date::{HeldEndDates, delete_held_date, record};
 use super::role_ends::HeldRoleEnds;
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
-use crate::group::{self, MemberError, Membership, Memberships, ROOT, Span};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::group::{self, MembershipError, Membership, Memberships, ROOT, MembershipPeriod};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::user::{self, Provenance, StatusError};
-use crate::{Decided, refuse};
+use crate::user::{self, Provenance, UserStatusError};
+use crate::{TxResult, reject};
 
 /// An error from applying or dropping a held end date. The date stays on the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum HeldError {
+pub enum HeldEndDateError {
     /// The date is not on the list.
     #[error("no such end date is held")]
     NotHeld,
     /// The account's end date cannot be set.
     #[error(transparent)]
-    Account(#[from] StatusError),
+    Account(#[from] UserStatusError),
     /// The membership's end date cannot be set.
     #[error(transparent)]
-    Membership(#[from] MemberError),
+    Membership(#[from] MembershipError),
 }
 
-impl Refusal for HeldError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for HeldEndDateError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotHeld => (Class::NotFound, "not-held"),
+            Self::NotHeld => (ErrorClass::NotFound, "not-held"),
             Self::Account(error) => error.kind(),
             Self::Membership(error) => error.kind(),
         }
@@ -46,22 +46,22 @@ impl Refusal for HeldError {
 /// date in the meantime. A date in the past ends the account or membership immediately.
 ///
 /// # Errors
-/// Inner error: see [`HeldError`]. Nothing is written in that case.
-pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> Decided<bool, HeldError> {
+/// Inner error: see [`HeldEndDateError`]. Nothing is written in that case.
+pub fn apply_held_end_date(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> TxResult<bool, HeldEndDateError> {
     let (realm, user, group) = (&key.0, key.1, key.2);
-    access::may(tx, realm, caller, Right::Administer)?;
-    let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
     let applied = !held_end_date_status(tx, &held)?.is_superseded;
     if !applied {
         record(tx, "held_end_date.drop", key, held.row.end_ms, caller)?;
     } else if group == ROOT {
         if let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner() {
-            return refuse(error.into());
+            return reject(error.into());
         }
     } else if let Some(membership) = tx.get::<Memberships>(key)?
         && let Err(error) = end_membership(tx, key, &membership.row, held.row.end_ms, caller)?
     {
-        return refuse(error.into());
+        return reject(error.into());
     }
     tx.delete::<HeldEndDates>(key)?;
     Ok(TxDecision::Commit(Ok(applied)))
@@ -69,7 +69,7 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
 
 /// The current status of the account, membership or role of a held date.
 #[derive(Clone, Copy, Debug)]
-pub struct HeldStatus {
+pub struct HeldEndDateStatus {
     /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was removed.
     pub current_end_ms: Option<u64>,
     /// Whether it was removed or given another end date since the restore, so that the held date no longer applies.
@@ -77,14 +77,14 @@ pub struct HeldStatus {
 }
 
 /// Returns the current status of the account or membership of a held date.
-pub(crate) fn held_end_date_status(read: &impl Read, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
+pub(crate) fn held_end_date_status(read: &impl Read, held: &StoredRecord<HeldEndDates>) -> Result<HeldEndDateStatus, AbortError> {
     let (realm, user, group) = &held.key;
     Ok(if *group == ROOT {
         let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
-        HeldStatus { current_end_ms, is_superseded: current_end_ms != Some(held.row.extended_ms) }
+        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms != Some(held.row.extended_ms) }
     } else {
         let current_end_ms = read.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
-        HeldStatus { current_end_ms, is_superseded: current_end_ms.is_none_or(|end| !held.row.applies_to(end)) }
+        HeldEndDateStatus { current_end_ms, is_superseded: current_end_ms.is_none_or(|end| !held.row.applies_to(end)) }
     })
 }
 
@@ -94,7 +94,7 @@ fn end_membership(
     row: &Membership,
     ends_ms: u64,
     caller: &Caller,
-) -> Result<Result<(), MemberError>, Abort> {
+) -> Result<Result<(), MembershipError>, AbortError> {
     if ends_ms <= tx.now().0 {
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
@@ -102,17 +102,17 @@ fn end_membership(
     if row.ends_ms != 0 && row.ends_ms <= ends_ms {
         return Ok(Ok(()));
     }
-    let span = Some(Span { starts_ms: row.starts_ms, ends_ms });
-    Ok(group::add_member(tx, realm, *user, *group, span, Provenance::Administrator, caller)?.into_inner().map(drop))
+    let period = Some(MembershipPeriod { starts_ms: row.starts_ms, ends_ms });
+    Ok(group::add_member(tx, realm, *user, *group, period, Provenance::Administrator, caller)?.into_inner().map(drop))
 }
 
 /// Removes a date from the list permanently. The account or membership keeps its current end date, if any.
 ///
 /// # Errors
-/// Inner error: [`HeldError::NotHeld`].
-pub fn drop_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> Decided<(), HeldError> {
-    access::may(tx, &key.0, caller, Right::Administer)?;
-    let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
+/// Inner error: [`HeldEndDateError::NotHeld`].
+pub fn drop_held_end_date(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> TxResult<(), HeldEndDateError> {
+    access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldEndDates>(key)? else { return reject(HeldEndDateError::NotHeld) };
     delete_held_date(tx, &held, caller)?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -121,23 +121,23 @@ pub fn drop_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Cal
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn held_end_dates(
+pub(crate) fn list_held_end_dates(
     view: &View<'_>,
-    (realm, of): (&RealmId, Option<UserId>),
+    (realm, user_filter): (&RealmId, Option<UserId>),
     after: Option<&(RealmId, UserId, GroupId)>,
     limit: usize,
-) -> Result<Vec<Stored<HeldEndDates>>, Abort> {
-    match of {
+) -> Result<Vec<StoredRecord<HeldEndDates>>, AbortError> {
+    match user_filter {
         Some(user) => view.scan::<HeldEndDates>(&(realm.clone(), user), after, limit),
         None => view.scan::<HeldEndDates>(realm, after, limit),
     }
 }
 
-/// Counts the held end dates of all realms, up to `most`.
+/// Counts the held end dates of all realms, up to `limit`.
 ///
 /// # Errors
 /// When storage fails.
-pub fn count_held(view: &View<'_>, most: usize) -> Result<usize, Abort> {
-    let dates = view.scan::<HeldEndDates>(&(), None, most)?.len();
-    Ok(dates + view.scan::<HeldRoleEnds>(&(), None, most - dates)?.len())
+pub fn count_held_end_dates(view: &View<'_>, limit: usize) -> Result<usize, AbortError> {
+    let dates = view.scan::<HeldEndDates>(&(), None, limit)?.len();
+    Ok(dates + view.scan::<HeldRoleEnds>(&(), None, limit - dates)?.len())
 }

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use serde::Serialize;
 
 use super::lifecycle::OnExtract;
-use super::{ExtractScope, Kind, Object, RestorePlan, Withdrawal};
+use super::{ExtractScope, RevocationKind, RevocationTarget, RestorePlan, Revocation};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables::LIFECYCLES;
 use crate::{group, realm};
@@ -24,7 +24,7 @@ pub struct ExtractOmissions {
 ///
 /// # Errors
 /// When storage fails.
-pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmissions>, Abort> {
+pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmissions>, AbortError> {
     let mut all = BTreeMap::new();
     for realm in realm::list(view)? {
         let mut omissions = ExtractOmissions::default();
@@ -61,13 +61,13 @@ pub struct LaterRestriction {
 ///
 /// # Errors
 /// When storage fails.
-pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, Abort> {
+pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, AbortError> {
     let mut all = Vec::new();
-    for withdrawal in plan.withdrawals.iter() {
-        all.extend(describe(past, withdrawal, true)?);
+    for revocation in plan.revocations.iter() {
+        all.extend(describe_revocation(past, revocation, true)?);
     }
-    for withdrawal in plan.withdrawals.left_out() {
-        all.extend(describe(past, withdrawal, false)?);
+    for revocation in plan.revocations.left_out() {
+        all.extend(describe_revocation(past, revocation, false)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
     let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).collect();
@@ -90,31 +90,31 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
 }
 
 /// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.
-fn describe(past: &View<'_>, withdrawal: &Withdrawal, repeated: bool) -> Result<Vec<LaterRestriction>, Abort> {
-    let Ok(realm) = RealmId::parse(&withdrawal.realm) else { return Ok(Vec::new()) };
-    let change = match withdrawal.kind {
-        Kind::Suspension => "suspended",
-        Kind::Deletion if repeated => "deleted",
-        Kind::Deletion => "deleted, but written as before the deletion",
-        Kind::EndTime => "account end date brought forward",
-        Kind::Administrator => "administrator role revoked",
-        Kind::Reader => "reader role revoked",
-        Kind::Identity => "certificate, SSH key or linked account removed",
-        Kind::Member => "removed from",
-        Kind::Manager => "removed as manager of",
+fn describe_revocation(past: &View<'_>, revocation: &Revocation, repeated: bool) -> Result<Vec<LaterRestriction>, AbortError> {
+    let Ok(realm) = RealmId::parse(&revocation.realm) else { return Ok(Vec::new()) };
+    let change = match revocation.kind {
+        RevocationKind::Suspension => "suspended",
+        RevocationKind::Deletion if repeated => "deleted",
+        RevocationKind::Deletion => "deleted, but written as before the deletion",
+        RevocationKind::EndTime => "account end date brought forward",
+        RevocationKind::Administrator => "administrator role revoked",
+        RevocationKind::Reader => "reader role revoked",
+        RevocationKind::Identity => "certificate, SSH key or linked account removed",
+        RevocationKind::Member => "removed from",
+        RevocationKind::Manager => "removed as manager of",
         _ => return Ok(Vec::new()),
     };
     let entry = |user: UserId, group: Option<GroupId>, change: &str| LaterRestriction {
         realm: realm.to_string(),
         user: user.to_string(),
         group: group.map(|group| group.to_string()),
-        change: format!("{change} (by {})", withdrawal.author),
+        change: format!("{change} (by {})", revocation.author),
         repeated,
     };
-    let (user, groups) = match &withdrawal.object {
-        Object::User(user) => return Ok(vec![entry(*user, None, change)]),
-        Object::Member(of) => (of.0, of.1.clone()),
-        Object::Manager(of) => (of.1, vec![of.0]),
+    let (user, groups) = match &revocation.object {
+        RevocationTarget::User(user) => return Ok(vec![entry(*user, None, change)]),
+        RevocationTarget::Member(target) => (target.0, target.1.clone()),
+        RevocationTarget::Manager(target) => (target.1, vec![target.0]),
         _ => return Ok(Vec::new()),
     };
     let mut entries = Vec::new();

@@ -1,9 +1,9 @@
 //! The table of held end dates of accounts and memberships, and its audit events.
 
-use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Tx};
 use serde_json::{Value, json};
 
-use crate::access::{Allowed, Caller};
+use crate::access::{WriteAccess, Caller};
 use crate::group::ROOT;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
@@ -47,50 +47,50 @@ impl Table for HeldEndDates {
     type Sets = (HeldDatesOfUser,);
     const ID: TableId = tables::HELD_END_DATES;
     const NAME: &'static str = "held end dates";
-    const SINCE: Level = Level::BACKUPS;
+    const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }
 
 /// A user's held end dates, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldDatesOfUser;
 
-impl Set for HeldDatesOfUser {
-    type Of = HeldEndDates;
+impl RecordSet for HeldDatesOfUser {
+    type Table = HeldEndDates;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::HELD_DATES_OF_USER;
-    const THROUGH: Through = Through::Primary;
-    const SINCE: Level = Level::PEOPLE;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndDate) -> Vec<(RealmId, UserId)> {
         vec![(realm.clone(), *user)]
     }
 }
 
 /// Removes at most `limit` held dates of a user who is being deleted, and returns the number removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     if tx.level() < HeldDatesOfUser::SINCE {
         return Ok(0);
     }
-    let found = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
-    for held in found.iter().take(limit) {
+    let held_dates = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
+    for held in held_dates.iter().take(limit) {
         tx.delete::<HeldEndDates>(&held.key)?;
     }
-    Ok(found.len().min(limit))
+    Ok(held_dates.len().min(limit))
 }
 
 pub(super) fn record(
     tx: &mut Tx<'_>,
-    what: &str,
+    event_name: &str,
     (realm, user, group): &(RealmId, UserId, GroupId),
     end_ms: u64,
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let group = if *group == ROOT { Value::Null } else { group.to_string().into() };
     let changes = json!({ "end_ms": end_ms, "group": group });
-    Allowed::proven(realm, caller).record(tx, what, &user.to_string(), changes)
+    WriteAccess::from_verified_secret(realm, caller).record_event(tx, event_name, &user.to_string(), changes)
 }
 
 /// Deletes a held date and records an audit event. The caller must have been authorized.
-pub(crate) fn delete_held_date(tx: &mut Tx<'_>, held: &Stored<HeldEndDates>, caller: &Caller) -> Result<(), Abort> {
+pub(crate) fn delete_held_date(tx: &mut Tx<'_>, held: &StoredRecord<HeldEndDates>, caller: &Caller) -> Result<(), AbortError> {
     record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
     tx.delete::<HeldEndDates>(&held.key).map(drop)
 }

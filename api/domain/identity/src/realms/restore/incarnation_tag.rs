@@ -1,9 +1,9 @@
 //! Distinguishes the access tokens of clusters that have the same signing keys and the same incarnation: two restores of one
 //! backup, or two recoveries from different survivors (ADR 0058).
 
-use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, Table, TableId, Tx};
 
-use super::past_life::life_of;
+use super::pre_restore::incarnation_of;
 use crate::tables;
 use crate::token::Jti;
 
@@ -47,7 +47,7 @@ impl Table for IncarnationTags {
     type Sets = ();
     const ID: TableId = tables::INCARNATION_TAGS;
     const NAME: &'static str = "incarnation tags";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
 /// Stores the tag of an incarnation that has not issued any token yet. Does nothing at a cluster level at which nodes of release
@@ -55,7 +55,7 @@ impl Table for IncarnationTags {
 ///
 /// # Errors
 /// When storage fails.
-pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) -> Result<(), Abort> {
+pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) -> Result<(), AbortError> {
     if tx.level() >= IncarnationTags::SINCE {
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<IncarnationTags>(incarnation, tag.clone())?;
@@ -65,7 +65,7 @@ pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) 
 
 /// Loads the tag of an incarnation. Reads nothing for the first incarnation, so there is no cost for a cluster that was
 /// never restored or recovered.
-fn tag_of(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, Abort> {
+fn load_tag(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, AbortError> {
     if incarnation == 0 || read.level() < IncarnationTags::SINCE {
         return Ok(None);
     }
@@ -73,17 +73,17 @@ fn tag_of(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, 
 }
 
 /// Returns the tag for a token that is issued now.
-pub(crate) fn current_tag(read: &impl Read) -> Result<Option<IncarnationTag>, Abort> {
-    tag_of(read, life_of(read.revision()))
+pub(crate) fn current_tag(read: &impl Read) -> Result<Option<IncarnationTag>, AbortError> {
+    load_tag(read, incarnation_of(read.revision()))
 }
 
 /// Returns whether a token was issued by another restore or recovery of this cluster's data.
-pub(crate) fn is_of_other_cluster(read: &impl Read, jti: &Jti) -> Result<bool, Abort> {
-    let incarnation = life_of(jti.revision);
-    if incarnation > life_of(read.revision()) {
+pub(crate) fn is_from_other_cluster(read: &impl Read, jti: &Jti) -> Result<bool, AbortError> {
+    let incarnation = incarnation_of(jti.revision);
+    if incarnation > incarnation_of(read.revision()) {
         return Ok(true);
     }
-    Ok(match tag_of(read, incarnation)? {
+    Ok(match load_tag(read, incarnation)? {
         Some(tag) => !jti.random.starts_with(&tag.prefix),
         None => incarnation > 0 && jti.revision.0 > read.revision().0.saturating_add(MAX_LAG),
     })

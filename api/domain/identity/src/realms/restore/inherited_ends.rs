@@ -1,6 +1,6 @@
 //! Keeps held end dates consistent with memberships, which inherit end dates from each other along the group tree.
 
-use raft_store_core::{Abort, Read as _, Set as _, Stored, Tx};
+use raft_store_core::{AbortError, Read as _, RecordSet as _, StoredRecord, Tx};
 
 use super::held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates, record};
 use crate::access::Caller;
@@ -13,7 +13,7 @@ pub(crate) fn pending_held_date(
     tx: &Tx<'_>,
     key: &(RealmId, UserId, GroupId),
     ends_ms: u64,
-) -> Result<Option<Stored<HeldEndDates>>, Abort> {
+) -> Result<Option<StoredRecord<HeldEndDates>>, AbortError> {
     Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.applies_to(ends_ms)))
 }
 
@@ -31,7 +31,7 @@ pub(crate) fn keep_held_dates(
     realm: &RealmId,
     user: UserId,
     ends: &[InheritedEnd],
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     // A user without held dates costs one guard, not one for each membership.
     let has_set = tx.level() >= HeldDatesOfUser::SINCE;
     if ends.is_empty() || (has_set && tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?.is_empty()) {
@@ -53,7 +53,7 @@ pub(crate) fn copy_held_date(
     moved: &(RealmId, UserId, GroupId),
     new_parents: &[GroupId],
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let Some(ends_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.ends_ms) else { return Ok(()) };
     let Some(held) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
     for parent in new_parents {

@@ -1,20 +1,20 @@
 //! Counts the records of a restored state, and checks their referential integrity.
 
-use raft_store_core::{Abort, Index as _, Read as _, Stored, View};
+use raft_store_core::{AbortError, Index as _, Read as _, StoredRecord, View};
 use serde::Serialize;
 
-use super::walk::Walk;
+use super::paged_scan::PagedScan;
 use crate::client::Clients;
 use crate::client::registration::ClientOwners;
-use crate::group::{GroupManagers, GroupRemains, Groups, Memberships};
+use crate::group::{GroupManagers, DeletedGroups, Groups, Memberships};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::keys::{self, KeyState};
-use crate::role::{GivenRoles, Holder};
+use crate::role::{RoleGrants, RoleHolder};
 use crate::user::{UserByName, Users};
 use crate::{group, realm, voms};
 
 /// Maximum number of errors reported. A corrupt state can have one for every record.
-const MOST_FAULTS: usize = 20;
+const MAX_ERRORS: usize = 20;
 
 /// The record counts of a state, and the inconsistencies found in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -34,9 +34,9 @@ pub struct Inventory {
 }
 
 impl Inventory {
-    fn fault(&mut self, what: impl FnOnce() -> String) {
-        if self.faults.len() < MOST_FAULTS {
-            self.faults.push(what());
+    fn add_error(&mut self, description: impl FnOnce() -> String) {
+        if self.faults.len() < MAX_ERRORS {
+            self.faults.push(description());
         }
     }
 }
@@ -46,63 +46,63 @@ impl Inventory {
 ///
 /// # Errors
 /// When storage fails.
-pub fn inventory(view: &View<'_>) -> Result<Inventory, Abort> {
-    let mut found = Inventory::default();
+pub fn build_inventory(view: &View<'_>) -> Result<Inventory, AbortError> {
+    let mut report = Inventory::default();
     for realm in realm::list(view)? {
-        found.realms += 1;
+        report.realms += 1;
         let alg = realm.row.access_token_alg()?;
-        let mut signs = false;
+        let mut has_active_key = false;
         for key in keys::list(view, &realm.key)? {
-            signs |= key.row.alg()? == alg && key.row.state()? == KeyState::Active;
+            has_active_key |= key.row.alg()? == alg && key.row.state()? == KeyState::Active;
         }
-        if !signs {
-            found.fault(|| format!("realm {} has no active key for {}", realm.key, alg.name()));
+        if !has_active_key {
+            report.add_error(|| format!("realm {} has no active key for {}", realm.key, alg.name()));
         }
     }
-    people(view, &mut found)?;
-    groups(view, &mut found)?;
+    check_users(view, &mut report)?;
+    check_groups(view, &mut report)?;
     for vo in voms::list(view)? {
-        in_realm(view, &vo.key.0, &mut found, || format!("VO {}", vo.key.1))?;
+        check_realm_exists(view, &vo.key.0, &mut report, || format!("VO {}", vo.key.1))?;
     }
-    let mut clients = Walk::<Clients>::new();
-    while let Some(some) = clients.next(view)? {
-        for client in some {
-            found.clients += 1;
-            let (of, id) = &client.key;
-            in_realm(view, of, &mut found, || format!("client {id}"))?;
+    let mut clients = PagedScan::<Clients>::new();
+    while let Some(page) = clients.next_page(view)? {
+        for client in page {
+            report.clients += 1;
+            let (realm_id, id) = &client.key;
+            check_realm_exists(view, realm_id, &mut report, || format!("client {id}"))?;
         }
     }
-    let mut owners = Walk::<ClientOwners>::new();
-    while let Some(some) = owners.next(view)? {
-        for Stored { key: (of, client, person), .. } in some {
-            let person_is_there = view.get::<Users>(&(of.clone(), person))?.is_some();
-            if !person_is_there || view.get::<Clients>(&(of.clone(), client.clone()))?.is_none() {
-                found.fault(|| {
-                    format!("client {client} of realm {of} is owned by user {person}, but one of them does not exist")
+    let mut owners = PagedScan::<ClientOwners>::new();
+    while let Some(page) = owners.next_page(view)? {
+        for StoredRecord { key: (realm_id, client, user), .. } in page {
+            let user_exists = view.get::<Users>(&(realm_id.clone(), user))?.is_some();
+            if !user_exists || view.get::<Clients>(&(realm_id.clone(), client.clone()))?.is_none() {
+                report.add_error(|| {
+                    format!("client {client} of realm {realm_id} is owned by user {user}, but one of them does not exist")
                 });
             }
         }
     }
-    Ok(found)
+    Ok(report)
 }
 
-fn in_realm(view: &View<'_>, id: &RealmId, found: &mut Inventory, what: impl Fn() -> String) -> Result<(), Abort> {
+fn check_realm_exists(view: &View<'_>, id: &RealmId, report: &mut Inventory, description: impl Fn() -> String) -> Result<(), AbortError> {
     if realm::get(view, id)?.is_none() {
-        found.fault(|| format!("{} belongs to realm {id}, which does not exist", what()));
+        report.add_error(|| format!("{} belongs to realm {id}, which does not exist", description()));
     }
     Ok(())
 }
 
-fn people(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
-    let mut people = Walk::<Users>::new();
-    while let Some(some) = people.next(view)? {
-        for person in some {
-            found.people += 1;
-            let (of, id) = &person.key;
-            in_realm(view, of, found, || format!("user {id}"))?;
-            for name in UserByName::keys(&person.key, &person.row) {
-                if view.find::<UserByName>(&name)?.is_none_or(|named| named.key != person.key) {
-                    found.fault(|| format!("user {id} of realm {of} cannot be found by name"));
+fn check_users(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError> {
+    let mut users = PagedScan::<Users>::new();
+    while let Some(page) = users.next_page(view)? {
+        for user in page {
+            report.people += 1;
+            let (realm_id, id) = &user.key;
+            check_realm_exists(view, realm_id, report, || format!("user {id}"))?;
+            for name in UserByName::keys(&user.key, &user.row) {
+                if view.find::<UserByName>(&name)?.is_none_or(|named| named.key != user.key) {
+                    report.add_error(|| format!("user {id} of realm {realm_id} cannot be found by name"));
                 }
             }
         }
@@ -110,47 +110,47 @@ fn people(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
     Ok(())
 }
 
-fn groups(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
-    let mut groups = Walk::<Groups>::new();
-    while let Some(some) = groups.next(view)? {
-        for one in some {
-            found.groups += 1;
-            let (of, id) = &one.key;
-            in_realm(view, of, found, || format!("group {id}"))?;
-            if let Some(parent) = one.row.parent()
-                && group::get(view, of, parent)?.is_none()
+fn check_groups(view: &View<'_>, report: &mut Inventory) -> Result<(), AbortError> {
+    let mut groups = PagedScan::<Groups>::new();
+    while let Some(page) = groups.next_page(view)? {
+        for record in page {
+            report.groups += 1;
+            let (realm_id, id) = &record.key;
+            check_realm_exists(view, realm_id, report, || format!("group {id}"))?;
+            if let Some(parent) = record.row.parent()
+                && group::get(view, realm_id, parent)?.is_none()
             {
-                found.fault(|| format!("group {id} of realm {of} has a parent group that does not exist"));
+                report.add_error(|| format!("group {id} of realm {realm_id} has a parent group that does not exist"));
             }
         }
     }
-    let mut memberships = Walk::<Memberships>::new();
-    while let Some(some) = memberships.next(view)? {
-        for one in some {
-            found.memberships += 1;
-            let (of, person, group) = one.key;
-            belongs(view, found, "a membership", (&of, person, group))?;
+    let mut memberships = PagedScan::<Memberships>::new();
+    while let Some(page) = memberships.next_page(view)? {
+        for record in page {
+            report.memberships += 1;
+            let (realm_id, user, group) = record.key;
+            check_user_and_group_exist(view, report, "a membership", (&realm_id, user, group))?;
         }
     }
-    let mut roles = Walk::<GivenRoles>::new();
-    while let Some(some) = roles.next(view)? {
-        for one in some {
-            let (of, holder, role) = one.key;
-            let holder_is_there = match holder {
-                Holder::Person(id) => view.get::<Users>(&(of.clone(), id))?.is_some(),
-                Holder::Group(id) => group::get(view, &of, id)?.is_some(),
+    let mut roles = PagedScan::<RoleGrants>::new();
+    while let Some(page) = roles.next_page(view)? {
+        for record in page {
+            let (realm_id, holder, role) = record.key;
+            let holder_exists = match holder {
+                RoleHolder::User(id) => view.get::<Users>(&(realm_id.clone(), id))?.is_some(),
+                RoleHolder::Group(id) => group::get(view, &realm_id, id)?.is_some(),
             };
-            let is_managed = role.group().map(|id| group::get(view, &of, id)).transpose()?;
-            if !holder_is_there || is_managed.is_some_and(|group| group.is_none()) {
-                found.fault(|| format!("the role {role} of {holder} in realm {of} refers to a user or group that does not exist"));
+            let is_managed = role.group().map(|id| group::get(view, &realm_id, id)).transpose()?;
+            if !holder_exists || is_managed.is_some_and(|group| group.is_none()) {
+                report.add_error(|| format!("the role {role} of {holder} in realm {realm_id} refers to a user or group that does not exist"));
             }
         }
     }
-    let mut managers = Walk::<GroupManagers>::new();
-    while let Some(some) = managers.next(view)? {
-        for one in some {
-            let (of, group, person) = one.key;
-            belongs(view, found, "a manager", (&of, person, group))?;
+    let mut managers = PagedScan::<GroupManagers>::new();
+    while let Some(page) = managers.next_page(view)? {
+        for record in page {
+            let (realm_id, group, user) = record.key;
+            check_user_and_group_exist(view, report, "a manager", (&realm_id, user, group))?;
         }
     }
     Ok(())
@@ -158,18 +158,18 @@ fn groups(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
 
 /// Checks that the user and the group of a record exist. Users and groups are deleted in steps, so the remains of one
 /// are not an inconsistency.
-fn belongs(
+fn check_user_and_group_exist(
     view: &View<'_>,
-    found: &mut Inventory,
-    what: &str,
-    (of, person, id): (&RealmId, UserId, GroupId),
-) -> Result<(), Abort> {
-    if view.get::<Users>(&(of.clone(), person))?.is_none() {
-        found.fault(|| format!("{what} of group {id} of realm {of} refers to user {person}, who does not exist"));
+    report: &mut Inventory,
+    description: &str,
+    (realm_id, user, id): (&RealmId, UserId, GroupId),
+) -> Result<(), AbortError> {
+    if view.get::<Users>(&(realm_id.clone(), user))?.is_none() {
+        report.add_error(|| format!("{description} of group {id} of realm {realm_id} refers to user {user}, who does not exist"));
     }
-    let is_there = group::get(view, of, id)?.is_some() || view.get::<GroupRemains>(&(of.clone(), id))?.is_some();
-    if !is_there {
-        found.fault(|| format!("{what} of user {person} of realm {of} refers to group {id}, which does not exist"));
+    let group_exists = group::get(view, realm_id, id)?.is_some() || view.get::<DeletedGroups>(&(realm_id.clone(), id))?.is_some();
+    if !group_exists {
+        report.add_error(|| format!("{description} of user {user} of realm {realm_id} refers to group {id}, which does not exist"));
     }
     Ok(())
 }

@@ -8,11 +8,11 @@ macro_rules! kinds {
     ($($(#[$doc:meta])* $kind:ident $name:literal $text:literal,)+) => {
         /// The kind of access that was revoked.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Kind {
+        pub enum RevocationKind {
             $($(#[$doc])* $kind,)+
         }
 
-        impl Kind {
+        impl RevocationKind {
             const ALL: &[Self] = &[$(Self::$kind),+];
 
             /// Returns the name used in audit events, which never changes.
@@ -95,9 +95,9 @@ kinds! {
     ErasedEvent "erased-event" "audit events erased",
 }
 
-impl Kind {
+impl RevocationKind {
     /// Returns the kind that has this name in audit events.
-    pub(super) fn by_name(name: &str) -> Option<Self> {
+    pub(super) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
@@ -122,11 +122,11 @@ impl Kind {
 
 /// The effect of an audit event on access.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Effect {
+pub(super) enum EventEffect {
     /// Revokes access of these kinds.
-    Takes(&'static [Kind]),
+    Revokes(&'static [RevocationKind]),
     /// Reinstates access that an earlier event revoked.
-    GivesBack(&'static [Kind]),
+    Reinstates(&'static [RevocationKind]),
     /// A revocation that an earlier restore repeated. The event specifies its kind.
     Repeats,
     /// May narrow access, but is not repeated: comparing the two states finds the change, and the restore lists it.
@@ -135,45 +135,45 @@ pub(super) enum Effect {
     Harmless,
 }
 
-use Effect::{GivesBack, Harmless, Listed, Repeats, Takes};
+use EventEffect::{Reinstates, Harmless, Listed, Repeats, Revokes};
 
 /// The effect of every event of this crate. Groups, policies and settings are treated as data, and so are memberships
 /// in groups without a role: they are rolled back to the restore point, which is the purpose of a restore, and are
 /// listed. Sessions are terminated anyway.
-const EVENTS: &[(&str, Effect)] = &[
-    ("app_role.define", Takes(&[Kind::AppRoleIncludes])),
-    ("app_role.delete", Takes(&[Kind::AppRoleDeletion])),
+const EVENTS: &[(&str, EventEffect)] = &[
+    ("app_role.define", Revokes(&[RevocationKind::AppRoleIncludes])),
+    ("app_role.delete", Revokes(&[RevocationKind::AppRoleDeletion])),
     ("app_role.propose", Harmless),
     ("app_role.turn_down", Listed),
-    ("audit.erase", Takes(&[Kind::ErasedEvent])),
+    ("audit.erase", Revokes(&[RevocationKind::ErasedEvent])),
     ("audit.retain", Harmless),
     ("backup.drill", Harmless),
-    ("client.add_owner", GivesBack(&[Kind::ClientOwner])),
+    ("client.add_owner", Reinstates(&[RevocationKind::ClientOwner])),
     ("client.create", Harmless),
-    ("client.delete", Takes(&[Kind::ClientDeletion])),
-    ("client.disable", Takes(&[Kind::ClientSuspension])),
-    ("client.enable", GivesBack(&[Kind::ClientSuspension])),
-    ("client.end_tokens", Takes(&[Kind::ClientTokens])),
+    ("client.delete", Revokes(&[RevocationKind::ClientDeletion])),
+    ("client.disable", Revokes(&[RevocationKind::ClientSuspension])),
+    ("client.enable", Reinstates(&[RevocationKind::ClientSuspension])),
+    ("client.end_tokens", Revokes(&[RevocationKind::ClientTokens])),
     ("client.expire", Listed),
-    ("client.redeem", GivesBack(&[Kind::ClientOwner])),
+    ("client.redeem", Reinstates(&[RevocationKind::ClientOwner])),
     ("client.register", Harmless),
-    ("client.remove_owner", Takes(&[Kind::ClientOwner])),
-    ("client.rotate_secret", Takes(&[Kind::ClientSecret, Kind::ClientTokens])),
-    ("client.set_token", Takes(&[Kind::ClientSecret])),
-    ("client.update", Takes(&[Kind::ClientSecret])),
+    ("client.remove_owner", Revokes(&[RevocationKind::ClientOwner])),
+    ("client.rotate_secret", Revokes(&[RevocationKind::ClientSecret, RevocationKind::ClientTokens])),
+    ("client.set_token", Revokes(&[RevocationKind::ClientSecret])),
+    ("client.update", Revokes(&[RevocationKind::ClientSecret])),
     ("cluster.restore", Harmless),
     ("cluster.scrub", Harmless),
-    ("code.reuse", Takes(&[Kind::Grant])),
+    ("code.reuse", Revokes(&[RevocationKind::Grant])),
     ("consent.give", Listed),
-    ("consent.remove", Takes(&[Kind::Approval])),
+    ("consent.remove", Revokes(&[RevocationKind::Approval])),
     ("device_code.approve", Harmless),
     ("device_code.delayed", Harmless),
     ("device_code.deny", Harmless),
-    ("device_code.reuse", Takes(&[Kind::Grant])),
+    ("device_code.reuse", Revokes(&[RevocationKind::Grant])),
     ("ending.approve", Harmless),
     // The accompanying suspension or deletion has its own event.
     ("ending.stage", Harmless),
-    ("group.add_manager", GivesBack(&[Kind::Manager])),
+    ("group.add_manager", Reinstates(&[RevocationKind::Manager])),
     ("group.add_member", Listed),
     ("exchange_policy.create", Listed),
     ("exchange_policy.delete", Listed),
@@ -182,16 +182,16 @@ const EVENTS: &[(&str, Effect)] = &[
     ("group.expire_app_role", Harmless),
     ("group.expire_member", Harmless),
     ("group.expire_role", Harmless),
-    ("group.grant_app_role", GivesBack(&[Kind::GroupAppRole])),
-    ("group.grant_role", GivesBack(&[Kind::GroupRole])),
+    ("group.grant_app_role", Reinstates(&[RevocationKind::GroupAppRole])),
+    ("group.grant_role", Reinstates(&[RevocationKind::GroupRole])),
     ("group.move", Listed),
-    ("group.remove_manager", Takes(&[Kind::Manager])),
-    ("group.remove_member", Takes(&[Kind::Member])),
+    ("group.remove_manager", Revokes(&[RevocationKind::Manager])),
+    ("group.remove_member", Revokes(&[RevocationKind::Member])),
     ("group.start_app_role", Harmless),
     ("group.start_member", Harmless),
     ("group.update", Listed),
-    ("group.withdraw_app_role", Takes(&[Kind::GroupAppRole])),
-    ("group.withdraw_role", Takes(&[Kind::GroupRole])),
+    ("group.withdraw_app_role", Revokes(&[RevocationKind::GroupAppRole])),
+    ("group.withdraw_role", Revokes(&[RevocationKind::GroupRole])),
     ("group_request.approve", Harmless),
     ("group_request.create", Harmless),
     ("group_request.refuse", Listed),
@@ -212,13 +212,13 @@ const EVENTS: &[(&str, Effect)] = &[
     ("idm.remove_key", Harmless),
     ("idm.sync", Listed),
     ("idm.update", Listed),
-    ("invitation.accept", Takes(&[Kind::Invitation])),
-    ("invitation.allow", Takes(&[Kind::Invitation])),
+    ("invitation.accept", Revokes(&[RevocationKind::Invitation])),
+    ("invitation.allow", Revokes(&[RevocationKind::Invitation])),
     ("invitation.claim", Harmless),
     ("invitation.create", Harmless),
-    ("invitation.send_again", Takes(&[Kind::Invitation])),
+    ("invitation.send_again", Revokes(&[RevocationKind::Invitation])),
     ("invitation.turn_down", Listed),
-    ("invitation.withdraw", Takes(&[Kind::Invitation])),
+    ("invitation.withdraw", Revokes(&[RevocationKind::Invitation])),
     // Revoked keys are found by comparing the states.
     ("key.activate", Harmless),
     ("key.allow_eddsa", Harmless),
@@ -238,15 +238,15 @@ const EVENTS: &[(&str, Effect)] = &[
     ("organisation.set", Listed),
     ("policy_set.save", Listed),
     ("realm.create", Harmless),
-    ("realm.end_tokens", Takes(&[Kind::RealmTokens])),
+    ("realm.end_tokens", Revokes(&[RevocationKind::RealmTokens])),
     ("realm.restore", Harmless),
     ("realm.update", Listed),
     ("receiver.delete", Listed),
     ("receiver.set", Listed),
     ("receiver.switch_off", Harmless),
     ("receiver.switch_on", Harmless),
-    ("refresh.reuse", Takes(&[Kind::Grant])),
-    ("refresh.revoke", Takes(&[Kind::Grant])),
+    ("refresh.reuse", Revokes(&[RevocationKind::Grant])),
+    ("refresh.revoke", Revokes(&[RevocationKind::Grant])),
     ("refused", Harmless),
     ("registration.apply", Harmless),
     ("registration.approve", Harmless),
@@ -286,40 +286,40 @@ const EVENTS: &[(&str, Effect)] = &[
     ("session.start", Harmless),
     ("sign_in.delayed", Harmless),
     ("sign_in.incomplete", Harmless),
-    ("token.revoke", Takes(&[Kind::AccessToken])),
+    ("token.revoke", Revokes(&[RevocationKind::AccessToken])),
     // Adding a factor narrows access: the password is no longer sufficient.
-    ("user.add_factor", Takes(&[Kind::Factors])),
+    ("user.add_factor", Revokes(&[RevocationKind::Factors])),
     ("user.create", Harmless),
-    ("user.delete", Takes(&[Kind::Deletion])),
+    ("user.delete", Revokes(&[RevocationKind::Deletion])),
     // Erased users are erased again: see `crate::erasure`.
     ("user.erase", Harmless),
     ("user.erased", Harmless),
     ("user.expire", Harmless),
-    ("user.end_access", Takes(&[Kind::UserTokens])),
+    ("user.end_access", Revokes(&[RevocationKind::UserTokens])),
     ("user.expire_app_role", Harmless),
     ("user.expire_role", Harmless),
-    ("user.grant_app_role", GivesBack(&[Kind::AppRole])),
-    ("user.grant_authority", GivesBack(&[Kind::Administrator, Kind::Reader])),
-    ("user.grant_role", GivesBack(&[Kind::Role])),
+    ("user.grant_app_role", Reinstates(&[RevocationKind::AppRole])),
+    ("user.grant_authority", Reinstates(&[RevocationKind::Administrator, RevocationKind::Reader])),
+    ("user.grant_role", Reinstates(&[RevocationKind::Role])),
     ("user.import", Harmless),
     ("user.link_identity", Harmless),
     ("user.move_certificates", Listed),
     ("user.passkey_changed", Harmless),
     ("user.readmit", Harmless),
-    ("user.remove_factor", Takes(&[Kind::Factors])),
-    ("user.remove_password", Takes(&[Kind::Password])),
-    ("user.restore", GivesBack(&[Kind::Suspension])),
-    ("user.set_end_time", Takes(&[Kind::EndTime])),
+    ("user.remove_factor", Revokes(&[RevocationKind::Factors])),
+    ("user.remove_password", Revokes(&[RevocationKind::Password])),
+    ("user.restore", Reinstates(&[RevocationKind::Suspension])),
+    ("user.set_end_time", Revokes(&[RevocationKind::EndTime])),
     ("user.set_manager", Listed),
-    ("user.set_password", Takes(&[Kind::Password])),
+    ("user.set_password", Revokes(&[RevocationKind::Password])),
     ("user.start_app_role", Harmless),
-    ("user.suspend", Takes(&[Kind::Suspension])),
-    ("user.unlink_identity", Takes(&[Kind::Identity])),
+    ("user.suspend", Revokes(&[RevocationKind::Suspension])),
+    ("user.unlink_identity", Revokes(&[RevocationKind::Identity])),
     ("user.update", Listed),
-    ("user.use_recovery_code", Takes(&[Kind::Factors])),
-    ("user.withdraw_app_role", Takes(&[Kind::AppRole])),
-    ("user.withdraw_authority", Takes(&[Kind::Administrator, Kind::Reader])),
-    ("user.withdraw_role", Takes(&[Kind::Role])),
+    ("user.use_recovery_code", Revokes(&[RevocationKind::Factors])),
+    ("user.withdraw_app_role", Revokes(&[RevocationKind::AppRole])),
+    ("user.withdraw_authority", Revokes(&[RevocationKind::Administrator, RevocationKind::Reader])),
+    ("user.withdraw_role", Revokes(&[RevocationKind::Role])),
     ("vo.create", Harmless),
     ("vo.delete", Listed),
     ("vo.import_signer", Harmless),
@@ -330,26 +330,26 @@ const EVENTS: &[(&str, Effect)] = &[
 
 /// Returns the name of every event of this crate.
 #[cfg(test)]
-pub(crate) fn events() -> impl Iterator<Item = &'static str> {
+pub(crate) fn event_names() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().map(|(name, _)| *name)
 }
 
 /// Returns the names of the events that can narrow access. A restore repeats or lists each of them.
 pub fn restricting_events() -> impl Iterator<Item = &'static str> {
-    EVENTS.iter().filter(|(_, effect)| matches!(effect, Takes(_) | Listed)).map(|(name, _)| *name)
+    EVENTS.iter().filter(|(_, effect)| matches!(effect, Revokes(_) | Listed)).map(|(name, _)| *name)
 }
 
 /// Returns the kinds of access that an event affects, and `true` if it reinstates rather than revokes them.
-pub(super) fn of_event<'a>(what: &str, changes: &'a Value) -> (impl Iterator<Item = Kind> + use<'a>, bool) {
-    let effect = EVENTS.iter().find(|(known, _)| *known == what).map_or(Harmless, |(_, effect)| *effect);
-    let repeated = || changes.get("kind").and_then(Value::as_str).and_then(Kind::by_name);
-    let (kinds, repeated, gives_back) = match effect {
-        Takes(kinds) => (kinds, None, false),
-        GivesBack(kinds) => (kinds, None, true),
+pub(super) fn classify_event<'a>(event_name: &str, changes: &'a Value) -> (impl Iterator<Item = RevocationKind> + use<'a>, bool) {
+    let effect = EVENTS.iter().find(|(known, _)| *known == event_name).map_or(Harmless, |(_, effect)| *effect);
+    let repeated = || changes.get("kind").and_then(Value::as_str).and_then(RevocationKind::from_name);
+    let (kinds, repeated, reinstates) = match effect {
+        Revokes(kinds) => (kinds, None, false),
+        Reinstates(kinds) => (kinds, None, true),
         Repeats => (&[][..], repeated(), false),
         Listed | Harmless => (&[][..], None, false),
     };
-    (kinds.iter().copied().filter(|kind| kind.applies(changes)).chain(repeated), gives_back)
+    (kinds.iter().copied().filter(|kind| kind.applies(changes)).chain(repeated), reinstates)
 }
 
 #[cfg(test)]
@@ -362,16 +362,16 @@ mod tests {
     use super::*;
 
     /// String literals in files that record events which look like event names, but are not.
-    const OTHERS: &[&str] =
+    const NON_EVENT_LITERALS: &[&str] =
         &["certificates.display", "lifecycle.status", "linked.issuer", "linked.kind", "linked.subject", "wlcg.groups"];
 
     /// Appends to `out` the source of every file that records events, without its tests.
-    fn recording(folder: &Path, records: &Regex, out: &mut String) {
-        for entry in std::fs::read_dir(folder).unwrap() {
+    fn collect_recording_sources(dir: &Path, records: &Regex, out: &mut String) {
+        for entry in std::fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_str().unwrap().to_owned();
             if path.is_dir() {
-                recording(&path, records, out);
+                collect_recording_sources(&path, records, out);
             } else if !name.contains("test") && name != "kind.rs" {
                 let text = std::fs::read_to_string(&path).unwrap();
                 let code = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
@@ -384,26 +384,26 @@ mod tests {
 
     /// Every new event must be classified as revoking access or not.
     #[test]
-    fn the_table_has_every_event_of_the_domain_and_no_other() {
+    fn table_lists_exactly_the_domain_events() {
         let mut code = String::new();
         let records = Regex::new(r"\brecord\(\s*tx\b").unwrap();
-        for crate_of_domain in
+        for domain_crate in
             ["src", "../enrolment/src", "../identity-sources/src", "../authorization/src", "../events/src"]
         {
-            recording(&Path::new(env!("CARGO_MANIFEST_DIR")).join(crate_of_domain), &records, &mut code);
+            collect_recording_sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join(domain_crate), &records, &mut code);
         }
         let literal = Regex::new(r#""([a-z_]+\.[a-z_]+|refused)""#).unwrap();
         let found: BTreeSet<&str> = literal.captures_iter(&code).map(|found| found.get(1).unwrap().as_str()).collect();
-        let found: BTreeSet<&str> = found.into_iter().filter(|name| !OTHERS.contains(name)).collect();
+        let found: BTreeSet<&str> = found.into_iter().filter(|name| !NON_EVENT_LITERALS.contains(name)).collect();
         let known: BTreeSet<&str> = EVENTS.iter().map(|(name, _)| *name).collect();
         assert_eq!(found, known, "an event is missing in EVENTS, or is not written any more");
         assert_eq!(known.len(), EVENTS.len());
     }
 
     #[test]
-    fn names_of_kinds_are_read_back() {
-        for kind in Kind::ALL {
-            assert_eq!(Kind::by_name(kind.name()), Some(*kind));
+    fn kind_names_round_trip() {
+        for kind in RevocationKind::ALL {
+            assert_eq!(RevocationKind::from_name(kind.name()), Some(*kind));
         }
     }
 }

@@ -1,25 +1,25 @@
 //! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in [`tables`](mod@crate::tables).
 
-use raft_store_core::{Abort, IndexId, IndexSet, Key as _, SetId, SetList, Table, TableId, Tx, View};
+use raft_store_core::{AbortError, IndexId, IndexSet, Key as _, SetId, SetList, Table, TableId, Tx, View};
 
 use super::diff::{self, RowChange};
 use super::hold::HoldRule;
 use super::latest;
-use super::restriction::{Comparison, Narrowing, Restriction};
+use super::restriction::{StateComparison, AccessReduction, Restriction};
 use super::scrub::{self, Rewriter};
 use crate::ids::RealmId;
-use crate::tables::OfPeople;
+use crate::tables::PersonalData;
 
 /// A transaction of the restored cluster.
-pub type RestoreStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a>;
+pub type RestoreStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), AbortError> + 'a>;
 
 /// A function that returns the steps that copy records from the last state (second argument) into the state at the
 /// restore point (first argument).
-pub(crate) type LatestPlanner = for<'a> fn(&View<'_>, &'a View<'a>) -> Result<Vec<RestoreStep<'a>>, Abort>;
+pub(crate) type LatestPlanner = for<'a> fn(&View<'_>, &'a View<'a>) -> Result<Vec<RestoreStep<'a>>, AbortError>;
 
 /// A function that describes how a record's change after the restore point narrowed access. It returns `None` if the
 /// change did not, or if the restore repeats it.
-pub(crate) type Comparator<T> = fn(&Comparison<'_>, &RowChange<T>) -> Result<Option<Narrowing>, Abort>;
+pub(crate) type Comparator<T> = fn(&StateComparison<'_>, &RowChange<T>) -> Result<Option<AccessReduction>, AbortError>;
 
 /// An action of a restore on a table. Unless an action says otherwise, records are as they were at the restore point.
 pub(crate) enum OnRestore<T: Table> {
@@ -102,13 +102,13 @@ pub(crate) struct Lifecycle<T: Table> {
 impl<T: Table> Lifecycle<T> {
     /// Creates a declaration. This is evaluated at compile time, so an inconsistent declaration does not compile.
     pub(crate) const fn new(
-        of_people: OfPeople,
+        user_data: PersonalData,
         restore: &'static [OnRestore<T>],
         scrub: OnScrub<T>,
         extract: OnExtract,
     ) -> Self {
         assert!(
-            !matches!(of_people, OfPeople::Themselves | OfPeople::Removed(..))
+            !matches!(user_data, PersonalData::UserRecord | PersonalData::Purged(..))
                 || matches!(extract, OnExtract::Written | OnExtract::OmittedForUsers),
             "an extract must write the records of a user, or report the table as omitted"
         );
@@ -126,11 +126,11 @@ pub(crate) trait TableLifecycle {
     fn on_scrub(&self) -> ScrubAction;
     fn on_extract(&self) -> OnExtract;
     /// Returns whether the table has a live record, in one realm or in any.
-    fn has_records(&self, view: &View<'_>, realm: Option<&RealmId>) -> Result<bool, Abort>;
+    fn has_records(&self, view: &View<'_>, realm: Option<&RealmId>) -> Result<bool, AbortError>;
     /// Returns the changes that [`OnRestore::List`] finds.
-    fn restrictions(&self, comparison: &Comparison<'_>) -> Result<Vec<Restriction>, Abort>;
+    fn restrictions(&self, comparison: &StateComparison<'_>) -> Result<Vec<Restriction>, AbortError>;
     /// Returns the steps of [`OnScrub::Rewrite`], and the number of records that they rewrite.
-    fn scrub_steps(&self, view: &View<'_>) -> Result<(Vec<RestoreStep<'static>>, u64), Abort>;
+    fn scrub_steps(&self, view: &View<'_>) -> Result<(Vec<RestoreStep<'static>>, u64), AbortError>;
 }
 
 impl<T: Table> TableLifecycle for Lifecycle<T> {
@@ -153,7 +153,7 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
     fn on_restore(&self) -> Vec<RestoreAction> {
         let erased = |action: &OnRestore<T>| match action {
             OnRestore::RollBack | OnRestore::Repeat | OnRestore::List(_) => RestoreAction::RollBack,
-            OnRestore::KeepLatest => RestoreAction::KeepLatest(latest::records::<T>),
+            OnRestore::KeepLatest => RestoreAction::KeepLatest(latest::copy_records::<T>),
             OnRestore::KeepLatestBy(planner) => RestoreAction::KeepLatest(*planner),
             OnRestore::Hold(rule) => RestoreAction::Hold(*rule),
             OnRestore::HoldOnRead(text) => RestoreAction::HoldOnRead(text),
@@ -175,7 +175,7 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
         self.extract
     }
 
-    fn has_records(&self, view: &View<'_>, realm: Option<&RealmId>) -> Result<bool, Abort> {
+    fn has_records(&self, view: &View<'_>, realm: Option<&RealmId>) -> Result<bool, AbortError> {
         let first = match realm {
             Some(realm) => view.scan::<T>(realm, None, 1)?,
             None => view.scan::<T>(&(), None, 1)?,
@@ -183,22 +183,22 @@ impl<T: Table> TableLifecycle for Lifecycle<T> {
         Ok(!first.is_empty())
     }
 
-    fn restrictions(&self, comparison: &Comparison<'_>) -> Result<Vec<Restriction>, Abort> {
-        let mut found = Vec::new();
+    fn restrictions(&self, comparison: &StateComparison<'_>) -> Result<Vec<Restriction>, AbortError> {
+        let mut restrictions = Vec::new();
         for action in self.restore {
             let OnRestore::List(comparator) = action else { continue };
             diff::for_each_change::<T>(comparison.past, comparison.last, |change| {
                 if let Some(narrowing) = comparator(comparison, &change)? {
                     let realm = diff::realm_of(&change.key.to_bytes());
-                    found.extend(comparison.restriction(realm.as_ref(), T::NAME, narrowing)?);
+                    restrictions.extend(comparison.build_restriction(realm.as_ref(), T::NAME, narrowing)?);
                 }
                 Ok(())
             })?;
         }
-        Ok(found)
+        Ok(restrictions)
     }
 
-    fn scrub_steps(&self, view: &View<'_>) -> Result<(Vec<RestoreStep<'static>>, u64), Abort> {
+    fn scrub_steps(&self, view: &View<'_>) -> Result<(Vec<RestoreStep<'static>>, u64), AbortError> {
         match self.scrub {
             OnScrub::Rewrite(rewriter) => scrub::rewrite_steps::<T>(view, rewriter),
             _ => Ok((Vec::new(), 0)),

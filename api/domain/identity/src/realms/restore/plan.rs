@@ -1,12 +1,12 @@
 //! The plan of a restore, derived from the declarations in [`tables`](mod@crate::tables).
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 
-use super::begin::{Restored, begin_life, record_in_realm};
+use super::begin::{RestoreInfo, begin_incarnation, record_in_realm};
 use super::lifecycle::{RestoreAction, RestoreStep};
-use super::repeat::repeat_with;
-use super::restriction::{self, Comparison, Restriction};
-use super::withdrawal::Withdrawals;
+use super::repeat::repeat_revocation_with;
+use super::restriction::{self, StateComparison, Restriction};
+use super::revocation::Revocations;
 use crate::realm;
 use crate::tables::LIFECYCLES;
 
@@ -16,14 +16,14 @@ pub struct HeldDeadlines {
     /// The number of records; `None` if they are not counted.
     pub count: Option<usize>,
     /// The effect on the records, and the command that lists them.
-    pub text: &'static str,
+    pub description: &'static str,
 }
 
 /// Everything that a restore changes in the state at the restore point, and the restrictions that it reverts. Creating
 /// a plan writes nothing.
 pub struct RestorePlan {
     /// The revocations that are repeated.
-    pub withdrawals: Withdrawals,
+    pub revocations: Revocations,
     /// Changes after the restore point that narrowed access and are not repeated, grouped by table.
     pub reverted: Vec<Restriction>,
     /// The deadlines that are held.
@@ -31,7 +31,7 @@ pub struct RestorePlan {
     /// The names of the tables with records that are copied from the last state.
     pub kept_latest: Vec<&'static str>,
     /// The names of the tables with records that the restore invalidates.
-    pub ended: Vec<&'static str>,
+    pub invalidated: Vec<&'static str>,
     hold_steps: Vec<RestoreStep<'static>>,
 }
 
@@ -40,26 +40,26 @@ impl RestorePlan {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn new(past: &View<'_>, last: &View<'_>, withdrawals: Withdrawals) -> Result<Self, Abort> {
-        let comparison = Comparison::new(past, last, &withdrawals)?;
-        let mut reverted = restriction::left_out(&comparison, &withdrawals)?;
-        reverted.extend(restriction::distrusted_credentials(&comparison, &withdrawals)?);
-        reverted.extend(withdrawals.histories.hidden_restrictions(&comparison, &withdrawals)?);
-        reverted.extend(restriction::removed_credentials(&comparison, &withdrawals)?);
-        let (mut held, mut kept_latest, mut ended, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    pub fn new(past: &View<'_>, last: &View<'_>, revocations: Revocations) -> Result<Self, AbortError> {
+        let comparison = StateComparison::new(past, last, &revocations)?;
+        let mut reverted = restriction::list_left_out(&comparison, &revocations)?;
+        reverted.extend(restriction::list_distrusted_credentials(&comparison, &revocations)?);
+        reverted.extend(revocations.histories.hidden_restrictions(&comparison, &revocations)?);
+        reverted.extend(restriction::list_removed_credentials(&comparison, &revocations)?);
+        let (mut held, mut kept_latest, mut invalidated, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for table in LIFECYCLES {
             reverted.extend(table.restrictions(&comparison)?);
             for action in table.on_restore() {
                 match action {
                     RestoreAction::KeepLatest(_) if table.has_records(last, None)? => kept_latest.push(table.name()),
-                    RestoreAction::End if table.has_records(past, None)? => ended.push(table.name()),
-                    RestoreAction::HoldOnRead(text) if table.has_records(past, None)? => {
-                        held.push(HeldDeadlines { count: None, text });
+                    RestoreAction::End if table.has_records(past, None)? => invalidated.push(table.name()),
+                    RestoreAction::HoldOnRead(description) if table.has_records(past, None)? => {
+                        held.push(HeldDeadlines { count: None, description });
                     }
                     RestoreAction::Hold(rule) => {
                         let holds = (rule.plan)(&comparison)?;
                         held.extend(
-                            (holds.count != 0).then_some(HeldDeadlines { count: Some(holds.count), text: rule.text }),
+                            (holds.count != 0).then_some(HeldDeadlines { count: Some(holds.count), description: rule.description }),
                         );
                         reverted.extend(holds.listed);
                         hold_steps.extend(holds.steps);
@@ -69,11 +69,11 @@ impl RestorePlan {
             }
         }
         drop(comparison);
-        Ok(Self { withdrawals, reverted, held, kept_latest, ended, hold_steps })
+        Ok(Self { revocations, reverted, held, kept_latest, invalidated, hold_steps })
     }
 
     /// Returns the transactions of the restored cluster, in order. The cluster level must be
-    /// [`Level::RELEASE_0_4`](raft_store_core::Level::RELEASE_0_4) or higher.
+    /// [`ScopePolicyLevel::RELEASE_0_4`](raft_store_core::Level::RELEASE_0_4) or higher.
     ///
     /// # Errors
     /// When storage fails.
@@ -81,9 +81,9 @@ impl RestorePlan {
         &'a self,
         past: &View<'_>,
         last: &'a View<'a>,
-        restored: &'a Restored,
-    ) -> Result<Vec<RestoreStep<'a>>, Abort> {
-        let mut steps: Vec<RestoreStep<'a>> = vec![Box::new(|tx| begin_life(tx, restored))];
+        restored: &'a RestoreInfo,
+    ) -> Result<Vec<RestoreStep<'a>>, AbortError> {
+        let mut steps: Vec<RestoreStep<'a>> = vec![Box::new(|tx| begin_incarnation(tx, restored))];
         for realm in realm::list(past)? {
             steps.push(Box::new(move |tx| record_in_realm(tx, &realm.key, restored)));
         }
@@ -96,11 +96,11 @@ impl RestorePlan {
             steps.push(Box::new(move |tx| hold(tx)));
         }
         // Revocations come last, so that they override any record that was copied or held.
-        for withdrawal in self.withdrawals.iter() {
-            let copies_credentials = !self.withdrawals.distrusted.contains(withdrawal);
-            steps.push(Box::new(move |tx| repeat_with(tx, last, withdrawal, copies_credentials).map(drop)));
+        for revocation in self.revocations.iter() {
+            let copies_credentials = !self.revocations.distrusted.contains(revocation);
+            steps.push(Box::new(move |tx| repeat_revocation_with(tx, last, revocation, copies_credentials).map(drop)));
         }
-        steps.extend(restriction::store_steps(restored.life, &self.reverted));
+        steps.extend(restriction::store_steps(restored.incarnation, &self.reverted));
         Ok(steps)
     }
 }

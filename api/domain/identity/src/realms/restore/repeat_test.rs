@@ -2,309 +2,309 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Chain, Read as _, Tx};
+use raft_store_core::{AuditChain, Read as _, Tx};
 
 use super::testing::{
-    begin, end_at, found, hashed, is_active, is_password, kinds, person_of, point, repeat_all, sync, world,
+    begin_restore, set_account_end, find_revocations, hash_password, is_active, has_password, count_by_kind, load_user, fork_restore_point, repeat_all, sync_operator, setup,
 };
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, Flow};
+use crate::authorize::testing::{ANNA, BEN, FlowFixture};
 use crate::client::{self, ClientPatch};
 use crate::group::{self, Group, Groups, Membership, Memberships};
 use crate::ids::{GroupId, UserId};
-use crate::role::{self, Holder, Role};
-use crate::session::testing::{person, set_active};
-use crate::testing::{START, World, id, root, vo};
+use crate::role::{self, RoleHolder, Role};
+use crate::session::testing::{create_user, set_active};
+use crate::testing::{START, TestRealm, id, root, vo};
 use crate::user::{self, Authority, LinkedIdentity, Provenance};
 use crate::{Caller, audit, consent, password, session, token};
 
 /// A faulty synchronisation is a common reason for a restore.
 #[test]
-fn without_the_synchronisation_everybody_can_sign_in_and_the_revoked_token_stays_dead() {
-    const PEOPLE: u16 = 512;
-    let of = |number: u16| UserId([number.to_be_bytes().repeat(8)].concat().try_into().unwrap());
-    let last = world();
-    for number in 1..=PEOPLE {
-        person(&last, of(number), &format!("p{number}"), None);
+fn leaving_out_the_sync_lets_all_users_sign_in_and_keeps_the_token_revoked() {
+    const USERS: u16 = 512;
+    let user_id = |number: u16| UserId([number.to_be_bytes().repeat(8)].concat().try_into().unwrap());
+    let last = setup();
+    for number in 1..=USERS {
+        create_user(&last, user_id(number), &format!("p{number}"), None);
     }
-    let token = last.token("robot");
-    let past = point(&last);
-    for number in 1..=PEOPLE {
-        last.decided(|tx| user::set_status(tx, &vo(), of(number), false, &sync())).unwrap();
+    let token = last.issue_token("robot");
+    let past = fork_restore_point(&last);
+    for number in 1..=USERS {
+        last.transact(|tx| user::set_status(tx, &vo(), user_id(number), false, &sync_operator())).unwrap();
     }
     last.revoke("robot", &token);
 
-    let mut all = found(&past, &last);
-    assert_eq!(kinds(&all), [(Kind::AccessToken, 1), (Kind::Suspension, 512)]);
-    let text = summary(&all).to_string();
+    let mut all = find_revocations(&past, &last);
+    assert_eq!(count_by_kind(&all), [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 512)]);
+    let text = summarise_revocations(&all).to_string();
     assert_eq!(
         text,
         "       1  access tokens revoked: operator root (1)\n     512  people suspended: operator Sync (512)\n"
     );
     assert_eq!(all.without_author("  operator  SYNC "), Ok(512));
-    let new = begin(&past, 1);
+    let new = begin_restore(&past, 1);
     assert_eq!(repeat_all(&new, &last, &all), 1);
-    assert!((1..=PEOPLE).all(|number| is_active(&new, of(number))) && !new.active(&token));
+    assert!((1..=USERS).all(|number| is_active(&new, user_id(number))) && !new.is_active(&token));
 
-    let with_all = begin(&past, 1);
-    assert_eq!(repeat_all(&with_all, &last, &found(&past, &last)), 513);
-    assert!(!(1..=PEOPLE).any(|number| is_active(&with_all, of(number))));
+    let with_all = begin_restore(&past, 1);
+    assert_eq!(repeat_all(&with_all, &last, &find_revocations(&past, &last)), 513);
+    assert!(!(1..=USERS).any(|number| is_active(&with_all, user_id(number))));
 }
 
 /// An action after the restore point, its revocation kind, and the condition that must hold in the restored cluster.
-type Case = (fn(&Scene), Kind, fn(&Scene) -> bool);
+type RevocationCase = (fn(&Fixture), RevocationKind, fn(&Fixture) -> bool);
 
-const CASES: &[Case] = &[
+const CASES: &[RevocationCase] = &[
     (
         |last| {
-            last.flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap();
+            last.flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap();
         },
-        Kind::Deletion,
-        |new| !is_active(&new.flow.world, ANNA) && person_of(&new.flow.world, ANNA).user_name == "anna",
+        RevocationKind::Deletion,
+        |new| !is_active(&new.flow.fixture, ANNA) && load_user(&new.flow.fixture, ANNA).user_name == "anna",
     ),
-    (|last| end_at(&last.flow.world, ANNA, Some(1), &root()), Kind::EndTime, |new| !is_active(&new.flow.world, ANNA)),
+    (|last| set_account_end(&last.flow.fixture, ANNA, Some(1), &root()), RevocationKind::EndTime, |new| !is_active(&new.flow.fixture, ANNA)),
     (
         |last| {
-            let world = &last.flow.world;
-            world.decided(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, false, &root())).unwrap();
+            let fixture = &last.flow.fixture;
+            fixture.transact(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, false, &root())).unwrap();
         },
-        Kind::Reader,
-        |new| !person_of(&new.flow.world, BEN).reader,
-    ),
-    (
-        |last| {
-            let ben = Holder::Person(BEN);
-            last.flow.world.decided(|tx| role::withdraw(tx, &vo(), Role::Auditor, ben, &root())).unwrap();
-        },
-        Kind::Role,
-        |new| new.flow.world.store.look(|view| role::given(view, &vo(), BEN)).unwrap().is_empty(),
+        RevocationKind::Reader,
+        |new| !load_user(&new.flow.fixture, BEN).reader,
     ),
     (
         |last| {
-            last.flow.world.decided(|tx| password::remove(tx, &vo(), BEN, &root())).unwrap();
+            let ben = RoleHolder::User(BEN);
+            last.flow.fixture.transact(|tx| role::revoke(tx, &vo(), Role::Auditor, ben, &root())).unwrap();
         },
-        Kind::Password,
-        |new| !is_password(&new.flow.world, BEN, "ben's"),
+        RevocationKind::Role,
+        |new| new.flow.fixture.store.with_view(|view| role::effective_grants(view, &vo(), BEN)).unwrap().is_empty(),
     ),
     (
         |last| {
-            last.flow.world.decided(|tx| user::unlink_identity(tx, &vo(), BEN, &elsewhere("stolen"), &root())).unwrap();
+            last.flow.fixture.transact(|tx| password::remove(tx, &vo(), BEN, &root())).unwrap();
         },
-        Kind::Identity,
-        |new| person_of(&new.flow.world, BEN).linked.iter().map(|one| one.subject.as_str()).eq(["kept"]),
+        RevocationKind::Password,
+        |new| !has_password(&new.flow.fixture, BEN, "ben's"),
     ),
     (
         |last| {
-            last.flow.world.store.run(|tx| session::end_all_access(tx, &vo(), ANNA, &root())).unwrap();
+            last.flow.fixture.transact(|tx| user::unlink_identity(tx, &vo(), BEN, &linked_identity("stolen"), &root())).unwrap();
         },
-        Kind::UserTokens,
+        RevocationKind::Identity,
+        |new| load_user(&new.flow.fixture, BEN).linked.iter().map(|entry| entry.subject.as_str()).eq(["kept"]),
+    ),
+    (
+        |last| {
+            last.flow.fixture.store.run(|tx| session::revoke_all_access(tx, &vo(), ANNA, &root())).unwrap();
+        },
+        RevocationKind::UserTokens,
         |new| new.client_lost_access(),
     ),
-    (|last| last.flow.world.disable("web"), Kind::ClientSuspension, |new| new.flow.world.login("web").is_err()),
+    (|last| last.flow.fixture.disable_client("web"), RevocationKind::ClientSuspension, |new| new.flow.fixture.login("web").is_err()),
     (
         |last| {
-            last.flow.world.decided(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
+            last.flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
         },
-        Kind::ClientDeletion,
-        |new| new.flow.world.login("web").is_err() && new.client_lost_access(),
+        RevocationKind::ClientDeletion,
+        |new| new.flow.fixture.login("web").is_err() && new.client_lost_access(),
     ),
     (
         |last| {
-            last.flow.world.decided(|tx| consent::remove(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
+            last.flow.fixture.transact(|tx| consent::revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
         },
-        Kind::Approval,
-        |new| new.client_lost_access(),
-    ),
-    (
-        |last| last.flow.world.store.run(|tx| token::end_all(tx, &vo(), &root())).unwrap(),
-        Kind::RealmTokens,
+        RevocationKind::Approval,
         |new| new.client_lost_access(),
     ),
     (
-        |last| {
-            let (world, client) = (&last.flow.world, last.flow.client("web"));
-            let realm = world.realm();
-            world.store.run(|tx| token::revoke(tx, &realm, &world.keys, &client, &last.held, &root())).unwrap();
-        },
-        Kind::Grant,
+        |last| last.flow.fixture.store.run(|tx| token::revoke_all(tx, &vo(), &root())).unwrap(),
+        RevocationKind::RealmTokens,
         |new| new.client_lost_access(),
     ),
     (
         |last| {
-            let chain = Chain::Realm("vo".into());
-            last.flow.world.store.run(|tx| audit::erase(tx, &chain, 1, &root())).unwrap();
+            let (fixture, client) = (&last.flow.fixture, last.flow.authenticate_client("web"));
+            let realm = fixture.realm();
+            fixture.store.run(|tx| token::revoke(tx, &realm, &fixture.keys, &client, &last.refresh_token, &root())).unwrap();
         },
-        Kind::ErasedEvent,
-        |new| new.flow.world.store.look(|view| view.audit_events("vo", 1, 1)).unwrap()[0].body.is_empty(),
+        RevocationKind::Grant,
+        |new| new.client_lost_access(),
+    ),
+    (
+        |last| {
+            let chain = AuditChain::Realm("vo".into());
+            last.flow.fixture.store.run(|tx| audit::erase_event(tx, &chain, 1, &root())).unwrap();
+        },
+        RevocationKind::ErasedEvent,
+        |new| new.flow.fixture.store.with_view(|view| view.audit_events("vo", 1, 1)).unwrap()[0].body.is_empty(),
     ),
 ];
 
-fn elsewhere(subject: &str) -> LinkedIdentity {
+fn linked_identity(subject: &str) -> LinkedIdentity {
     LinkedIdentity { kind: 1, issuer: "https://idp.example".into(), subject: subject.into(), ..Default::default() }
 }
 
 /// Users and clients, and the refresh token that `web` holds at the restore point.
-struct Scene {
-    flow: Flow,
-    held: String,
+struct Fixture {
+    flow: FlowFixture,
+    refresh_token: String,
 }
 
-impl Scene {
+impl Fixture {
     fn client_lost_access(&self) -> bool {
-        self.flow.world.store.look(|view| crate::refresh::look(view, &vo(), &self.held)).unwrap().is_err()
+        self.flow.fixture.store.with_view(|view| crate::refresh::validate(view, &vo(), &self.refresh_token)).unwrap().is_err()
     }
 }
 
 #[test]
-fn each_withdrawal_is_found_and_repeated() {
-    for (act, kind, holds) in CASES {
-        let last = Flow::new();
-        let world = &last.world;
-        world.decided(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &root())).unwrap();
-        world.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Person(BEN), None, &root())).unwrap();
-        world.decided(|tx| password::set(tx, &vo(), BEN, &hashed("ben's"), &root())).unwrap();
+fn each_revocation_is_found_and_repeated() {
+    for (action, kind, holds) in CASES {
+        let last = FlowFixture::new();
+        let fixture = &last.fixture;
+        fixture.transact(|tx| user::set_authority(tx, &vo(), BEN, Authority::Reader, true, &root())).unwrap();
+        fixture.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(BEN), None, &root())).unwrap();
+        fixture.transact(|tx| password::set(tx, &vo(), BEN, &hash_password("ben's"), &root())).unwrap();
         for subject in ["stolen", "kept"] {
             let link = |tx: &mut Tx<'_>| {
-                user::link_identity(tx, &vo(), BEN, &elsewhere(subject), Provenance::Administrator, &root())
+                user::link_identity(tx, &vo(), BEN, &linked_identity(subject), Provenance::Administrator, &root())
             };
-            world.decided(link).unwrap();
+            fixture.transact(link).unwrap();
         }
-        let held = last.refresh_token("web");
-        let last = Scene { flow: last, held: held.clone() };
-        let past = point(&last.flow.world);
-        act(&last);
-        let all = found(&past, &last.flow.world);
-        assert_eq!(kinds(&all), [(*kind, 1)]);
-        let mut new = Scene { flow: Flow::new(), held };
-        new.flow.world = begin(&past, 1);
+        let held = last.issue_refresh_token("web");
+        let last = Fixture { flow: last, refresh_token: held.clone() };
+        let past = fork_restore_point(&last.flow.fixture);
+        action(&last);
+        let all = find_revocations(&past, &last.flow.fixture);
+        assert_eq!(count_by_kind(&all), [(*kind, 1)]);
+        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: held };
+        new.flow.fixture = begin_restore(&past, 1);
         assert!(!holds(&new), "{kind:?}: it holds before");
-        assert_eq!(repeat_all(&new.flow.world, &last.flow.world, &all), 1, "{kind:?}");
+        assert_eq!(repeat_all(&new.flow.fixture, &last.flow.fixture, &all), 1, "{kind:?}");
         assert!(holds(&new), "{kind:?}");
         // A restore of the old state, with the new incarnation as the last known state, finds the revocation again.
-        let again = found(&past, &new.flow.world);
-        assert_eq!((kinds(&again), &again[0].author), (kinds(&all), &all[0].author), "{kind:?}");
+        let again = find_revocations(&past, &new.flow.fixture);
+        assert_eq!((count_by_kind(&again), &again[0].author), (count_by_kind(&all), &all[0].author), "{kind:?}");
     }
 }
 
 #[test]
-fn what_was_given_back_does_not_stand_unless_that_is_left_out() {
-    let last = world();
-    person(&last, ANNA, "anna", None);
-    let past = point(&last);
+fn undone_revocation_is_repeated_only_if_the_undo_is_left_out() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    let past = fork_restore_point(&last);
     set_active(&last, ANNA, false);
-    last.decided(|tx| user::set_status(tx, &vo(), ANNA, true, &sync())).unwrap();
-    let mut all = found(&past, &last);
-    assert_eq!(kinds(&all), [(Kind::UserTokens, 1)], "only the revocation of her tokens remains");
+    last.transact(|tx| user::set_status(tx, &vo(), ANNA, true, &sync_operator())).unwrap();
+    let mut all = find_revocations(&past, &last);
+    assert_eq!(count_by_kind(&all), [(RevocationKind::UserTokens, 1)], "only the revocation of her tokens remains");
     assert_eq!(all.without_author("sync"), Ok(0));
-    assert_eq!(kinds(&all), [(Kind::Suspension, 1)]);
+    assert_eq!(count_by_kind(&all), [(RevocationKind::Suspension, 1)]);
 }
 
 #[test]
-fn tokens_stay_revoked_when_the_withdrawal_that_revoked_them_was_undone() {
-    let undone: [fn(&World); 3] = [
-        |world| [false, true].into_iter().for_each(|active| set_active(world, ANNA, active)),
-        |world| [Some(1), None].into_iter().for_each(|end| end_at(world, ANNA, end, &root())),
-        |world| {
-            let anna = Holder::Person(ANNA);
-            world.decided(|tx| role::withdraw(tx, &vo(), Role::Auditor, anna, &root())).unwrap();
-            world.decided(|tx| role::grant(tx, &vo(), Role::Auditor, anna, None, &root())).unwrap();
+fn tokens_stay_revoked_when_the_change_that_revoked_them_was_undone() {
+    let undone: [fn(&TestRealm); 3] = [
+        |fixture| [false, true].into_iter().for_each(|active| set_active(fixture, ANNA, active)),
+        |fixture| [Some(1), None].into_iter().for_each(|end| set_account_end(fixture, ANNA, end, &root())),
+        |fixture| {
+            let anna = RoleHolder::User(ANNA);
+            fixture.transact(|tx| role::revoke(tx, &vo(), Role::Auditor, anna, &root())).unwrap();
+            fixture.transact(|tx| role::grant(tx, &vo(), Role::Auditor, anna, None, &root())).unwrap();
         },
     ];
-    for (case, act) in undone.into_iter().enumerate() {
-        let flow = Flow::new();
-        flow.world.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Person(ANNA), None, &root())).unwrap();
-        let (held, past) = (flow.refresh_token("web"), point(&flow.world));
-        act(&flow.world);
-        let mut new = Scene { flow: Flow::new(), held };
-        new.flow.world = begin(&past, 1);
+    for (case, action) in undone.into_iter().enumerate() {
+        let flow = FlowFixture::new();
+        flow.fixture.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), None, &root())).unwrap();
+        let (held, past) = (flow.issue_refresh_token("web"), fork_restore_point(&flow.fixture));
+        action(&flow.fixture);
+        let mut new = Fixture { flow: FlowFixture::new(), refresh_token: held };
+        new.flow.fixture = begin_restore(&past, 1);
         assert!(!new.client_lost_access(), "{case}");
-        repeat_all(&new.flow.world, &flow.world, &found(&past, &flow.world));
-        assert!(new.client_lost_access() && is_active(&new.flow.world, ANNA), "{case}");
+        repeat_all(&new.flow.fixture, &flow.fixture, &find_revocations(&past, &flow.fixture));
+        assert!(new.client_lost_access() && is_active(&new.flow.fixture, ANNA), "{case}");
     }
 }
 
 #[test]
 fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
-    let last = world();
-    let (token, past) = (last.token("robot"), point(&last));
+    let last = setup();
+    let (token, past) = (last.issue_token("robot"), fork_restore_point(&last));
     for active in [false, true] {
-        last.decided(|tx| client::set_active(tx, &vo(), &id("robot"), active, &root())).unwrap();
+        last.transact(|tx| client::set_active(tx, &vo(), &id("robot"), active, &root())).unwrap();
     }
-    let new = begin(&past, 1);
-    assert!(new.active(&token) && !last.active(&token));
-    repeat_all(&new, &last, &found(&past, &last));
-    assert!(!new.active(&token) && new.login("robot").is_ok());
+    let new = begin_restore(&past, 1);
+    assert!(new.is_active(&token) && !last.is_active(&token));
+    repeat_all(&new, &last, &find_revocations(&past, &last));
+    assert!(!new.is_active(&token) && new.login("robot").is_ok());
 }
 
 #[test]
 fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
-    let last = world();
-    person(&last, ANNA, "anna", None);
-    let (cms, is_member) = (GroupId([7; 16]), |world: &World| {
-        world.store.look(|view| view.get::<Memberships>(&(vo(), ANNA, GroupId([7; 16])))).unwrap().is_some()
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    let (cms, is_member) = (GroupId([7; 16]), |fixture: &TestRealm| {
+        fixture.store.with_view(|view| view.get::<Memberships>(&(vo(), ANNA, GroupId([7; 16])))).unwrap().is_some()
     });
     last.commit(|tx| {
         tx.put::<Groups>((vo(), cms), Group { name: "cms".into(), ..Group::default() }).unwrap().unwrap();
         tx.put::<Memberships>((vo(), ANNA, cms), Membership::default()).unwrap().unwrap();
     });
-    last.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Group(cms), None, &root())).unwrap();
-    let past = point(&last);
-    last.decided(|tx| role::withdraw(tx, &vo(), Role::Auditor, Holder::Group(cms), &root())).unwrap();
-    last.decided(|tx| group::remove_member(tx, &vo(), ANNA, cms, &root())).unwrap();
-    let new = begin(&past, 1);
+    last.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::Group(cms), None, &root())).unwrap();
+    let past = fork_restore_point(&last);
+    last.transact(|tx| role::revoke(tx, &vo(), Role::Auditor, RoleHolder::Group(cms), &root())).unwrap();
+    last.transact(|tx| group::remove_member(tx, &vo(), ANNA, cms, &root())).unwrap();
+    let new = begin_restore(&past, 1);
     assert!(is_member(&new));
-    repeat_all(&new, &last, &found(&past, &last));
+    repeat_all(&new, &last, &find_revocations(&past, &last));
     assert!(!is_member(&new));
 }
 
 #[test]
 fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
-    let (last, end) = (world(), START.plus_ms(3_600_000));
-    person(&last, ANNA, "anna", None);
+    let (last, end) = (setup(), START.plus_ms(3_600_000));
+    create_user(&last, ANNA, "anna", None);
     let grant =
-        |until| last.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Person(ANNA), until, &sync())).unwrap();
+        |until| last.transact(|tx| role::grant(tx, &vo(), Role::Auditor, RoleHolder::User(ANNA), until, &sync_operator())).unwrap();
     grant(Some(end.0));
-    let past = point(&last);
+    let past = fork_restore_point(&last);
     grant(None);
     for (leaves_out, expected) in [(false, 0), (true, end.0)] {
-        let mut all = found(&past, &last);
+        let mut all = find_revocations(&past, &last);
         if leaves_out {
             all.without_author("sync").unwrap();
         }
         let new = super::testing::restore(&past, &last, all);
-        let given = new.store.look(|view| view.get::<role::GivenRoles>(&(vo(), Holder::Person(ANNA), Role::Auditor)));
+        let given = new.store.with_view(|view| view.get::<role::RoleGrants>(&(vo(), RoleHolder::User(ANNA), Role::Auditor)));
         assert_eq!(given.unwrap().unwrap().row.ends_ms, expected);
     }
 }
 
 #[test]
-fn whoever_came_after_the_point_is_not_made() {
-    let last = world();
-    let past = point(&last);
-    person(&last, ANNA, "anna", None);
+fn users_and_clients_created_after_the_restore_point_are_not_recreated() {
+    let last = setup();
+    let past = fork_restore_point(&last);
+    create_user(&last, ANNA, "anna", None);
     set_active(&last, ANNA, false);
-    last.client("later", "openid", ClientPatch::default());
-    last.disable("later");
-    assert!(found(&past, &last).is_empty());
-    let since = point(&last);
+    last.add_client("later", "openid", ClientPatch::default());
+    last.disable_client("later");
+    assert!(find_revocations(&past, &last).is_empty());
+    let since = fork_restore_point(&last);
     set_active(&last, ANNA, true);
     set_active(&last, ANNA, false);
-    let unknown = found(&since, &last);
-    assert_eq!(repeat_all(&begin(&past, 1), &last, &unknown), 0);
+    let unknown = find_revocations(&since, &last);
+    assert_eq!(repeat_all(&begin_restore(&past, 1), &last, &unknown), 0);
 }
 
 #[test]
-fn authors_are_found_as_people_write_them() {
-    let last = world();
-    person(&last, ANNA, "anna", None);
-    person(&last, BEN, "ben", None);
-    let past = point(&last);
+fn author_names_are_matched_leniently() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    create_user(&last, BEN, "ben", None);
+    let past = fork_restore_point(&last);
     for (name, user) in [("Ops", ANNA), ("ops", BEN)] {
         let caller = Caller::operator(name, None, "r");
-        last.decided(|tx| user::set_status(tx, &vo(), user, false, &caller)).unwrap();
+        last.transact(|tx| user::set_status(tx, &vo(), user, false, &caller)).unwrap();
     }
-    last.decided(|tx| password::set(tx, &vo(), ANNA, &hashed("new"), &sync())).unwrap();
-    let mut all = found(&past, &last);
+    last.transact(|tx| password::set(tx, &vo(), ANNA, &hash_password("new"), &sync_operator())).unwrap();
+    let mut all = find_revocations(&past, &last);
     for (name, error) in [
         (
             " nobody",
@@ -322,37 +322,37 @@ fn authors_are_found_as_people_write_them() {
 }
 
 #[test]
-fn what_an_erased_event_said_is_found_in_the_states() {
-    let last = world();
-    person(&last, ANNA, "anna", None);
-    person(&last, BEN, "ben", None);
-    let token = last.token("robot");
-    let past = point(&last);
-    let events = || last.store.look(|view| Ok(view.audit_head("vo")?.count)).unwrap();
+fn revocation_of_an_erased_event_is_found_by_comparing_states() {
+    let last = setup();
+    create_user(&last, ANNA, "anna", None);
+    create_user(&last, BEN, "ben", None);
+    let token = last.issue_token("robot");
+    let past = fork_restore_point(&last);
+    let events = || last.store.with_view(|view| Ok(view.audit_head("vo")?.count)).unwrap();
     let first = events() + 1;
-    last.decided(|tx| user::set_status(tx, &vo(), ANNA, false, &sync())).unwrap();
+    last.transact(|tx| user::set_status(tx, &vo(), ANNA, false, &sync_operator())).unwrap();
     last.revoke("robot", &token);
-    last.decided(|tx| password::set(tx, &vo(), BEN, &hashed("new"), &sync())).unwrap();
-    assert_eq!(found(&past, &last).len(), 3);
-    let chain = Chain::Realm("vo".to_owned());
+    last.transact(|tx| password::set(tx, &vo(), BEN, &hash_password("new"), &sync_operator())).unwrap();
+    assert_eq!(find_revocations(&past, &last).len(), 3);
+    let chain = AuditChain::Realm("vo".to_owned());
     for number in first..first + 2 {
-        last.store.run(|tx| audit::erase(tx, &chain, number, &root())).unwrap();
+        last.store.run(|tx| audit::erase_event(tx, &chain, number, &root())).unwrap();
     }
 
-    let mut all = found(&past, &last);
+    let mut all = find_revocations(&past, &last);
     assert_eq!(
-        kinds(&all),
-        [(Kind::AccessToken, 1), (Kind::Suspension, 1), (Kind::Password, 1), (Kind::UserTokens, 1)]
+        count_by_kind(&all),
+        [(RevocationKind::AccessToken, 1), (RevocationKind::Suspension, 1), (RevocationKind::Password, 1), (RevocationKind::UserTokens, 1)]
     );
     assert_eq!(all.without_author("sync"), Ok(1), "Ben's password; nobody knows who suspended Anna");
-    let new = begin(&past, 1);
+    let new = begin_restore(&past, 1);
     assert_eq!(repeat_all(&new, &last, &all), 3);
-    assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.active(&token));
+    assert!(!is_active(&new, ANNA) && is_active(&new, BEN) && !new.is_active(&token));
 }
 
 #[test]
-fn a_withdrawal_stays_small() {
-    assert!(size_of::<Withdrawal>() <= 88);
+fn revocation_struct_stays_small() {
+    assert!(size_of::<Revocation>() <= 88);
     let names: BTreeSet<&str> = CASES.iter().map(|(_, kind, _)| kind.name()).collect();
     assert_eq!(names.len(), CASES.len());
 }

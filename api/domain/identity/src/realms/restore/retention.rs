@@ -1,6 +1,6 @@
 //! The retention of audit events after a restore.
 
-use raft_store_core::{Abort, Chain, Read, Tx};
+use raft_store_core::{AbortError, AuditChain, Read, Tx};
 
 use crate::access::Caller;
 use crate::audit::{self, Retentions};
@@ -10,13 +10,13 @@ use crate::audit::{self, Retentions};
 ///
 /// # Errors
 /// When storage fails.
-pub fn keep_audit_events(tx: &mut Tx<'_>, last: &impl Read, chain: &Chain) -> Result<bool, Abort> {
+pub fn keep_longer_retention(tx: &mut Tx<'_>, last: &impl Read, chain: &AuditChain) -> Result<bool, AbortError> {
     let name = chain.name().to_owned();
     let Some(past) = tx.get::<Retentions>(&name)? else { return Ok(false) };
     let days = last.get::<Retentions>(&name)?.map(|last| last.row.keep_days);
     if days.is_some_and(|days| days <= past.row.keep_days) {
         return Ok(false);
     }
-    audit::retain(tx, chain, days, &Caller::system())?;
+    audit::set_retention(tx, chain, days, &Caller::system())?;
     Ok(true)
 }

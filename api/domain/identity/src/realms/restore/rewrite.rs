@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{AbortError, StoredRecord};
 
-use crate::app_role::{Catalogue, RoleCatalogues};
+use crate::app_role::{RoleCatalogue, RoleCatalogues};
 use crate::client::{Client, Clients};
 use crate::exchange::policy::{ExchangePolicies, ExchangePolicy};
 use crate::group::{Group, Groups};
@@ -16,26 +16,26 @@ use crate::organisation::{Organisation, Organisations};
 use crate::policy::{ScopePolicies, ScopePolicy};
 use crate::realm::{Realm, Realms};
 use crate::realm_scope::{RealmScope, RealmScopes};
-use crate::rules::{UsageRule, UsageRules};
-use crate::user::{Email, Label, Name, Status, User, Users};
+use crate::aup::{AupDocument, AupDocuments};
+use crate::user::{Email, Label, NameParts, UserStatus, User, Users};
 
 /// The prefix of a new user name. A number follows.
-pub const LOGIN: &str = "person-";
+pub const SCRUBBED_USER_NAME_PREFIX: &str = "person-";
 /// The domain of all new email addresses. It cannot be registered (RFC 2606 §2).
-const DOMAIN: &str = "example.invalid";
+const EMAIL_DOMAIN: &str = "example.invalid";
 /// The replacement for a text that must not be empty.
 const PLACEHOLDER: &str = "scrubbed";
 
 /// Replaces the paths in scopes that belong to one user, because they often name a home directory.
-fn without_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
+fn scrub_scope_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
     let without_path = |scope: &str| {
         scope.split_once(":/").map_or_else(|| scope.to_owned(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
     };
     scopes.map(without_path).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Result<User, Abort> {
-    let stays = User {
+pub(crate) fn scrub_user(StoredRecord { row: old, .. }: StoredRecord<Users>, number: u64) -> Result<User, AbortError> {
+    let kept = User {
         status: old.status,
         end_time_ms: old.end_time_ms,
         administrator: old.administrator,
@@ -48,12 +48,12 @@ pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Resul
         ..User::default()
     };
     // A deleted user's record has no name.
-    if old.status()? == Status::Deleting {
-        return Ok(stays);
+    if old.status()? == UserStatus::Deleting {
+        return Ok(kept);
     }
-    let login = format!("{LOGIN}{number}");
+    let login = format!("{SCRUBBED_USER_NAME_PREFIX}{number}");
     let email = |old: &Email| Email {
-        value: format!("{login}@{DOMAIN}"),
+        value: format!("{login}@{EMAIL_DOMAIN}"),
         primary: true,
         verified: old.verified,
         provenance: old.provenance,
@@ -61,13 +61,13 @@ pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Resul
     };
     Ok(User {
         emails: old.primary_email().map(email).into_iter().collect(),
-        name: Some(Name { given: "Person".to_owned(), family: number.to_string(), ..Name::default() }),
+        name: Some(NameParts { given: "Person".to_owned(), family: number.to_string(), ..NameParts::default() }),
         user_name: login,
-        ..stays
+        ..kept
     })
 }
 
-pub(crate) fn group(Stored { row: old, .. }: Stored<Groups>, _: u64) -> Result<Group, Abort> {
+pub(crate) fn scrub_group(StoredRecord { row: old, .. }: StoredRecord<Groups>, _: u64) -> Result<Group, AbortError> {
     // The names of a group's labels determine what tokens carry, but their values may be personal data.
     let label = |old: Label| Label { value: String::new(), ..old };
     Ok(Group {
@@ -80,15 +80,15 @@ pub(crate) fn group(Stored { row: old, .. }: Stored<Groups>, _: u64) -> Result<G
     })
 }
 
-pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> Result<Client, Abort> {
+pub(crate) fn scrub_client(StoredRecord { row: old, .. }: StoredRecord<Clients>, number: u64) -> Result<Client, AbortError> {
     // The URIs and scope paths of a self-registered client often identify its owner.
-    let is_own = old.dynamically_registered;
-    let addresses = |uris: Vec<String>| if is_own { Vec::new() } else { uris };
-    let scopes = |scope: String| if is_own { without_paths(scope.split_whitespace()).join(" ") } else { scope };
+    let is_self_registered = old.dynamically_registered;
+    let scrub_uris = |uris: Vec<String>| if is_self_registered { Vec::new() } else { uris };
+    let scopes = |scope: String| if is_self_registered { scrub_scope_paths(scope.split_whitespace()).join(" ") } else { scope };
     Ok(Client {
         client_name: format!("Client {number}"),
-        redirect_uris: addresses(old.redirect_uris),
-        post_logout_redirect_uris: addresses(old.post_logout_redirect_uris),
+        redirect_uris: scrub_uris(old.redirect_uris),
+        post_logout_redirect_uris: scrub_uris(old.post_logout_redirect_uris),
         grant_types: old.grant_types,
         response_types: old.response_types,
         token_endpoint_auth_method: old.token_endpoint_auth_method,
@@ -129,7 +129,7 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
     })
 }
 
-pub(crate) fn realm(Stored { row, .. }: Stored<Realms>, _: u64) -> Result<Realm, Abort> {
+pub(crate) fn scrub_realm(StoredRecord { row, .. }: StoredRecord<Realms>, _: u64) -> Result<Realm, AbortError> {
     Ok(Realm {
         // The address of a help desk is often a personal address.
         support_mail: String::new(),
@@ -143,29 +143,29 @@ pub(crate) fn realm(Stored { row, .. }: Stored<Realms>, _: u64) -> Result<Realm,
     })
 }
 
-pub(crate) fn scope_policy(Stored { row, .. }: Stored<ScopePolicies>, _: u64) -> Result<ScopePolicy, Abort> {
+pub(crate) fn scrub_scope_policy(StoredRecord { row, .. }: StoredRecord<ScopePolicies>, _: u64) -> Result<ScopePolicy, AbortError> {
     let attribute_value = if row.attribute_value.is_empty() { String::new() } else { PLACEHOLDER.to_owned() };
-    let scopes = if row.account.is_empty() { row.scopes } else { without_paths(row.scopes.iter().map(String::as_str)) };
+    let scopes = if row.account.is_empty() { row.scopes } else { scrub_scope_paths(row.scopes.iter().map(String::as_str)) };
     Ok(ScopePolicy { description: String::new(), attribute_value, scopes, ..row })
 }
 
-pub(crate) fn acceptable_use_policy(Stored { row, .. }: Stored<UsageRules>, _: u64) -> Result<UsageRule, Abort> {
-    Ok(UsageRule { url: String::new(), text: PLACEHOLDER.to_owned(), description: String::new(), ..row })
+pub(crate) fn scrub_aup(StoredRecord { row, .. }: StoredRecord<AupDocuments>, _: u64) -> Result<AupDocument, AbortError> {
+    Ok(AupDocument { url: String::new(), text: PLACEHOLDER.to_owned(), description: String::new(), ..row })
 }
 
-pub(crate) fn exchange_policy(
-    Stored { mut row, .. }: Stored<ExchangePolicies>,
+pub(crate) fn scrub_exchange_policy(
+    StoredRecord { mut row, .. }: StoredRecord<ExchangePolicies>,
     _: u64,
-) -> Result<ExchangePolicy, Abort> {
+) -> Result<ExchangePolicy, AbortError> {
     row.description.clear();
     Ok(row)
 }
 
-pub(crate) fn realm_scope(Stored { row, .. }: Stored<RealmScopes>, _: u64) -> Result<RealmScope, Abort> {
+pub(crate) fn scrub_realm_scope(StoredRecord { row, .. }: StoredRecord<RealmScopes>, _: u64) -> Result<RealmScope, AbortError> {
     Ok(RealmScope { description: String::new(), ..row })
 }
 
-pub(crate) fn catalogue(Stored { mut row, .. }: Stored<RoleCatalogues>, _: u64) -> Result<Catalogue, Abort> {
+pub(crate) fn scrub_catalogue(StoredRecord { mut row, .. }: StoredRecord<RoleCatalogues>, _: u64) -> Result<RoleCatalogue, AbortError> {
     for role in row.roles.values_mut() {
         role.description.clear();
     }
@@ -173,10 +173,10 @@ pub(crate) fn catalogue(Stored { mut row, .. }: Stored<RoleCatalogues>, _: u64) 
 }
 
 /// Scrubs an organisation. The copy has no identity sources, and an email domain can belong to a single individual.
-pub(crate) fn organisation(Stored { row, .. }: Stored<Organisations>, number: u64) -> Result<Organisation, Abort> {
+pub(crate) fn scrub_organisation(StoredRecord { row, .. }: StoredRecord<Organisations>, number: u64) -> Result<Organisation, AbortError> {
     Ok(Organisation {
         name: format!("Organisation {number}"),
-        domains: (1..=row.domains.len()).map(|place| format!("domain-{place}.organisation-{number}.invalid")).collect(),
+        domains: (1..=row.domains.len()).map(|index| format!("domain-{index}.organisation-{number}.invalid")).collect(),
         ..Organisation::default()
     })
 }

@@ -4,18 +4,18 @@
 //! role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
 //! With `--leave-out` no extension is kept, since it may be an intruder's.
 
-use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx, TxDecision, View};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::end_dates::{HeldError, HeldStatus};
-use super::hold::Holds;
-use super::restriction::Comparison;
-use super::walk::Walk;
-use crate::access::{self, Allowed, Caller, Right};
-use crate::app_role::{Assignment, Assignments, RoleName};
+use super::end_dates::{HeldEndDateError, HeldEndDateStatus};
+use super::hold::HoldPlan;
+use super::restriction::StateComparison;
+use super::paged_scan::PagedScan;
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::app_role::{RoleAssignment, RoleAssignments, RoleName};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, AnyRole, GivenRole, GivenRoles, Holder, Role};
-use crate::{Decided, refuse, tables, user};
+use crate::role::{self, AnyRole, RoleGrant, RoleGrants, RoleHolder, Role};
+use crate::{TxResult, reject, tables, user};
 
 /// The held end date of a role. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
@@ -32,7 +32,7 @@ pub struct HeldRoleEnd {
 }
 
 /// The realm, the holder and the role.
-pub type HeldRoleKey = (RealmId, Holder, AnyRole);
+pub type HeldRoleKey = (RealmId, RoleHolder, AnyRole);
 
 /// Held end dates of roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,24 +45,24 @@ impl Table for HeldRoleEnds {
     type Sets = ();
     const ID: TableId = tables::HELD_ROLE_ENDS;
     const NAME: &'static str = "held end dates of roles";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
 /// The record of a granted role, from either of the two role tables.
 #[derive(Clone)]
-enum Grant {
-    Administrative(Role, GivenRole),
-    Application(RoleName, Assignment),
+enum AnyRoleGrant {
+    Administrative(Role, RoleGrant),
+    Application(RoleName, RoleAssignment),
 }
 
-impl Grant {
-    fn get(read: &impl Read, (realm, holder, role): &HeldRoleKey) -> Result<Option<Self>, Abort> {
+impl AnyRoleGrant {
+    fn get(read: &impl Read, (realm, holder, role): &HeldRoleKey) -> Result<Option<Self>, AbortError> {
         Ok(match role {
             AnyRole::Administrative(role) => read
-                .get::<GivenRoles>(&(realm.clone(), *holder, *role))?
+                .get::<RoleGrants>(&(realm.clone(), *holder, *role))?
                 .map(|stored| Self::Administrative(*role, stored.row)),
             AnyRole::Application(role) => read
-                .get::<Assignments>(&(realm.clone(), *holder, role.clone()))?
+                .get::<RoleAssignments>(&(realm.clone(), *holder, role.clone()))?
                 .map(|stored| Self::Application(role.clone(), stored.row)),
         })
     }
@@ -78,37 +78,37 @@ impl Grant {
     fn put(
         &self,
         tx: &mut Tx<'_>,
-        (realm, holder, any): &HeldRoleKey,
+        (realm, holder, any_role): &HeldRoleKey,
         ends_ms: u64,
-        allowed: &Allowed<'_>,
-    ) -> Result<(), Abort> {
-        let is_user = matches!(holder, Holder::Person(_));
+        allowed: &WriteAccess<'_>,
+    ) -> Result<(), AbortError> {
+        let is_user = matches!(holder, RoleHolder::User(_));
         // Neither can fail with `Taken`: the tables have no unique index.
-        let (what, starts_ms) = match self {
+        let (event_name, starts_ms) = match self {
             Self::Administrative(role, row) => {
-                let _ = tx.put::<GivenRoles>((realm.clone(), *holder, *role), GivenRole { ends_ms, ..*row })?;
+                let _ = tx.put::<RoleGrants>((realm.clone(), *holder, *role), RoleGrant { ends_ms, ..*row })?;
                 (if is_user { "user.grant_role" } else { "group.grant_role" }, 0)
             }
             Self::Application(role, row) => {
                 let _ =
-                    tx.put::<Assignments>((realm.clone(), *holder, role.clone()), Assignment { ends_ms, ..*row })?;
+                    tx.put::<RoleAssignments>((realm.clone(), *holder, role.clone()), RoleAssignment { ends_ms, ..*row })?;
                 (if is_user { "user.grant_app_role" } else { "group.grant_app_role" }, row.starts_ms)
             }
         };
-        let changes = json!({ "role": any.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
-        allowed.record(tx, what, &holder.to_string(), changes)
+        let changes = json!({ "role": any_role.to_string(), "starts_ms": starts_ms, "ends_ms": ends_ms });
+        allowed.record_event(tx, event_name, &holder.to_string(), changes)
     }
 
-    fn revoke(&self, tx: &mut Tx<'_>, (realm, holder, _): &HeldRoleKey, allowed: &Allowed<'_>) -> Result<(), Abort> {
+    fn revoke(&self, tx: &mut Tx<'_>, (realm, holder, _): &HeldRoleKey, allowed: &WriteAccess<'_>) -> Result<(), AbortError> {
         match self {
-            Self::Administrative(role, _) => role::drop_given(tx, realm, *role, *holder, allowed).map(drop),
+            Self::Administrative(role, _) => role::delete_grant(tx, realm, *role, *holder, allowed).map(drop),
             Self::Application(role, _) => {
-                tx.delete::<Assignments>(&(realm.clone(), *holder, role.clone()))?;
-                let what = match holder {
-                    Holder::Person(_) => "user.withdraw_app_role",
-                    Holder::Group(_) => "group.withdraw_app_role",
+                tx.delete::<RoleAssignments>(&(realm.clone(), *holder, role.clone()))?;
+                let event_name = match holder {
+                    RoleHolder::User(_) => "user.withdraw_app_role",
+                    RoleHolder::Group(_) => "group.withdraw_app_role",
                 };
-                allowed.record(tx, what, &holder.to_string(), json!({ "role": role.to_string() }))
+                allowed.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string() }))
             }
         }
     }
@@ -116,12 +116,12 @@ impl Grant {
 
 /// Plans to hold the end date of `grant` if `newest_ms`, its end date in the last state, is later.
 fn hold_if_extended(
-    states: &Comparison<'_>,
-    holds: &mut Holds,
+    states: &StateComparison<'_>,
+    holds: &mut HoldPlan,
     key: HeldRoleKey,
-    grant: Grant,
+    grant: AnyRoleGrant,
     newest_ms: Option<u64>,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     let end_ms = grant.ends_ms();
     let Some(extended_ms) = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms) else { return Ok(()) };
     if states.has_excluded_author {
@@ -129,12 +129,12 @@ fn hold_if_extended(
     }
     holds.count += 1;
     holds.steps.push(Box::new(move |tx| {
-        if let Holder::Person(id) = key.1
+        if let RoleHolder::User(id) = key.1
             && user::get(tx, &key.0, id)?.is_none()
         {
             return Ok(());
         }
-        grant.put(tx, &key, extended_ms, &Allowed::proven(&key.0, &Caller::system()))?;
+        grant.put(tx, &key, extended_ms, &WriteAccess::from_verified_secret(&key.0, &Caller::system()))?;
         let held_ms = tx.now().0;
         // Cannot fail with `Taken`: the table has no unique index.
         tx.put::<HeldRoleEnds>(key.clone(), HeldRoleEnd { end_ms, held_ms, extended_ms }).map(drop)
@@ -143,30 +143,30 @@ fn hold_if_extended(
 }
 
 /// Finds the administrative roles that were extended after the restore point.
-pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
-    let (mut holds, mut roles) = (Holds::default(), Walk::<GivenRoles>::new());
-    while let Some(page) = roles.next(states.past)? {
-        for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
+pub(super) fn plan_extended_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
+    let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleGrants>::new());
+    while let Some(page) = roles.next_page(states.past)? {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
             let newest_ms = match key.1 {
-                Holder::Person(id) if role::has_for_ever(states.last, &key.0, key.2, id)? => Some(0),
-                _ => states.last.get::<GivenRoles>(&key)?.map(|newest| newest.row.ends_ms),
+                RoleHolder::User(id) if role::has_permanently(states.last, &key.0, key.2, id)? => Some(0),
+                _ => states.last.get::<RoleGrants>(&key)?.map(|newest| newest.row.ends_ms),
             };
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Administrative(role));
-            hold_if_extended(states, &mut holds, key, Grant::Administrative(role, row), newest_ms)?;
+            hold_if_extended(states, &mut holds, key, AnyRoleGrant::Administrative(role, row), newest_ms)?;
         }
     }
     Ok(holds)
 }
 
 /// Finds the application roles that were extended after the restore point.
-pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
-    let (mut holds, mut roles) = (Holds::default(), Walk::<Assignments>::new());
-    while let Some(page) = roles.next(states.past)? {
-        for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
+pub(super) fn plan_extended_app_roles(states: &StateComparison<'_>) -> Result<HoldPlan, AbortError> {
+    let (mut holds, mut roles) = (HoldPlan::default(), PagedScan::<RoleAssignments>::new());
+    while let Some(page) = roles.next_page(states.past)? {
+        for StoredRecord { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
             // A role that was deleted and defined again, or granted again for a later period, was not extended.
             let starts_ms = row.starts_ms.max(states.last.now().0);
-            let newest = states.last.get::<Assignments>(&key)?;
+            let newest = states.last.get::<RoleAssignments>(&key)?;
             let newest = newest.filter(|newest| newest.row.born == row.born && newest.row.starts_ms <= starts_ms);
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Application(role.clone()));
@@ -174,7 +174,7 @@ pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort
                 states,
                 &mut holds,
                 key,
-                Grant::Application(role, row),
+                AnyRoleGrant::Application(role, row),
                 newest.map(|newest| newest.row.ends_ms),
             )?;
         }
@@ -186,11 +186,11 @@ pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort
 /// held date, if the role was revoked or given another end date since the restore.
 ///
 /// # Errors
-/// Inner error: [`HeldError::NotHeld`].
-pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> Decided<bool, HeldError> {
-    let allowed = access::may(tx, &key.0, caller, Right::Administer)?;
-    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return refuse(HeldError::NotHeld) };
-    let grant = unchanged_grant(tx, &held)?;
+/// Inner error: [`HeldEndDateError::NotHeld`].
+pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<bool, HeldEndDateError> {
+    let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return reject(HeldEndDateError::NotHeld) };
+    let grant = find_unchanged_grant(tx, &held)?;
     match &grant {
         Some(grant) if held.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &allowed)?,
         Some(grant) => grant.put(tx, key, held.row.end_ms, &allowed)?,
@@ -201,42 +201,42 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
 }
 
 /// Returns the role grant of a held date, unless it was revoked or given another end date since the restore.
-fn unchanged_grant(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<Option<Grant>, Abort> {
-    Ok(Grant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
+fn find_unchanged_grant(read: &impl Read, held: &StoredRecord<HeldRoleEnds>) -> Result<Option<AnyRoleGrant>, AbortError> {
+    Ok(AnyRoleGrant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
 }
 
 /// Returns the current status of the role of a held date.
-pub(crate) fn held_role_end_status(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
-    let current_end_ms = Grant::get(read, &held.key)?.map(|grant| grant.ends_ms());
-    Ok(HeldStatus { current_end_ms, is_superseded: unchanged_grant(read, held)?.is_none() })
+pub(crate) fn held_role_end_status(read: &impl Read, held: &StoredRecord<HeldRoleEnds>) -> Result<HeldEndDateStatus, AbortError> {
+    let current_end_ms = AnyRoleGrant::get(read, &held.key)?.map(|grant| grant.ends_ms());
+    Ok(HeldEndDateStatus { current_end_ms, is_superseded: find_unchanged_grant(read, held)?.is_none() })
 }
 
 /// Drops the held end date of a role, which keeps its extension.
 ///
 /// # Errors
-/// Inner error: [`HeldError::NotHeld`].
-pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> Decided<(), HeldError> {
-    let allowed = access::may(tx, &key.0, caller, Right::Administer)?;
-    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return refuse(HeldError::NotHeld) };
+/// Inner error: [`HeldEndDateError::NotHeld`].
+pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> TxResult<(), HeldEndDateError> {
+    let allowed = access::authorize(tx, &key.0, caller, Permission::Administer)?;
+    let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return reject(HeldEndDateError::NotHeld) };
     record_drop(tx, &held, &allowed)?;
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn record_drop(tx: &mut Tx<'_>, held: &Stored<HeldRoleEnds>, allowed: &Allowed<'_>) -> Result<(), Abort> {
+fn record_drop(tx: &mut Tx<'_>, held: &StoredRecord<HeldRoleEnds>, allowed: &WriteAccess<'_>) -> Result<(), AbortError> {
     let changes = json!({ "role": held.key.2.to_string(), "end_ms": held.row.end_ms });
-    allowed.record(tx, "held_end_date.drop_role", &held.key.1.to_string(), changes)
+    allowed.record_event(tx, "held_end_date.drop_role", &held.key.1.to_string(), changes)
 }
 
 /// Lists at most `limit` held end dates of roles in a realm, or of one user's roles, starting after the key `after`.
-pub(crate) fn held_role_ends(
+pub(crate) fn list_held_role_ends(
     view: &View<'_>,
-    (realm, of): (&RealmId, Option<UserId>),
+    (realm, user_filter): (&RealmId, Option<UserId>),
     after: Option<&HeldRoleKey>,
     limit: usize,
-) -> Result<Vec<Stored<HeldRoleEnds>>, Abort> {
-    match of {
-        Some(user) => view.scan::<HeldRoleEnds>(&(realm.clone(), Holder::Person(user)), after, limit),
+) -> Result<Vec<StoredRecord<HeldRoleEnds>>, AbortError> {
+    match user_filter {
+        Some(user) => view.scan::<HeldRoleEnds>(&(realm.clone(), RoleHolder::User(user)), after, limit),
         None => view.scan::<HeldRoleEnds>(realm, after, limit),
     }
 }

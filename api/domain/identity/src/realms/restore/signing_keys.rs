@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 use serde_json::{Value, json};
 
-use crate::access::{Allowed, Caller};
+use crate::access::{WriteAccess, Caller};
 use crate::ids::RealmId;
 use crate::keys::{self, KeyState, SigningKeys};
 use crate::{realm, voms};
@@ -16,44 +16,44 @@ use crate::{realm, voms};
 ///
 /// # Errors
 /// When storage fails.
-pub fn take_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
-    let changed = take(tx, last, realm)?;
+pub fn copy_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+    let changed = copy_without_audit(tx, last, realm)?;
     if changed {
         let kids: Vec<String> = keys::list(tx, realm)?.into_iter().map(|key| key.key.1.to_string()).collect();
         let changes = json!({ "keys": kids });
-        Allowed::proven(realm, &Caller::system()).record(tx, "restore.signing_keys", realm.as_str(), changes)?;
+        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(tx, "restore.signing_keys", realm.as_str(), changes)?;
     }
     Ok(changed)
 }
 
 /// Copies the signers of a realm's VOs from the last state, because sites know only those.
-pub(super) fn take_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), Abort> {
-    for vo in voms::take_signers(tx, last, realm)? {
-        Allowed::proven(realm, &Caller::system()).record(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
+pub(super) fn copy_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), AbortError> {
+    for vo in voms::copy_latest_signers(tx, last, realm)? {
+        WriteAccess::from_verified_secret(realm, &Caller::system()).record_event(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
     }
     Ok(())
 }
 
-/// Like [`take_signing_keys`], without an audit event.
-pub(super) fn take(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
-    let mut wanted = keys::list(last, realm)?;
+/// Like [`copy_signing_keys`], without an audit event.
+pub(super) fn copy_without_audit(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, AbortError> {
+    let mut latest_keys = keys::list(last, realm)?;
     // Without any key the realm could issue nothing.
-    if wanted.is_empty() || realm::get(tx, realm)?.is_none() {
+    if latest_keys.is_empty() || realm::get(tx, realm)?.is_none() {
         return Ok(false);
     }
-    let kids: BTreeSet<_> = wanted.iter().map(|key| key.key.1.clone()).collect();
-    let present = keys::list(tx, realm)?;
+    let kids: BTreeSet<_> = latest_keys.iter().map(|key| key.key.1.clone()).collect();
+    let current_keys = keys::list(tx, realm)?;
     let mut changed = false;
-    for gone in present.iter().filter(|key| !kids.contains(&key.key.1)) {
-        changed |= tx.delete::<SigningKeys>(&gone.key)?;
+    for removed in current_keys.iter().filter(|key| !kids.contains(&key.key.1)) {
+        changed |= tx.delete::<SigningKeys>(&removed.key)?;
     }
     // Only one key per algorithm may be active, so the old key is deactivated first.
-    wanted.sort_by_key(|key| key.row.state == KeyState::Active.stored());
-    for key in wanted {
-        if present.iter().any(|known| known.key == key.key && known.row == key.row) {
+    latest_keys.sort_by_key(|key| key.row.state == KeyState::Active.stored());
+    for key in latest_keys {
+        if current_keys.iter().any(|current| current.key == key.key && current.row == key.row) {
             continue;
         }
-        tx.put::<SigningKeys>(key.key, key.row)?.map_err(|_| Abort::corrupt("active key"))?;
+        tx.put::<SigningKeys>(key.key, key.row)?.map_err(|_| AbortError::corrupt("active key"))?;
         changed = true;
     }
     Ok(changed)

@@ -1,6 +1,6 @@
 //! Checks that a restored state signs tokens that relying parties can verify.
 
-use raft_store_core::{Abort, Stored, View};
+use raft_store_core::{AbortError, StoredRecord, View};
 use serde_json::{Value, json};
 
 use crate::keys::KeyCache;
@@ -11,18 +11,18 @@ use crate::realm::{self, Realms};
 ///
 /// # Errors
 /// When storage fails, or a private key cannot be unsealed.
-pub fn signing_faults(view: &View<'_>) -> Result<Vec<String>, Abort> {
+pub fn check_signing(view: &View<'_>) -> Result<Vec<String>, AbortError> {
     let keys = KeyCache::new();
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     for realm in realm::list(view)? {
-        if let Err(why) = signs(view, &keys, &realm)? {
-            faults.push(format!("realm {}: {why}", realm.key));
+        if let Err(reason) = sign_and_verify(view, &keys, &realm)? {
+            errors.push(format!("realm {}: {reason}", realm.key));
         }
     }
-    Ok(faults)
+    Ok(errors)
 }
 
-fn signs(view: &View<'_>, keys: &KeyCache, realm: &Stored<Realms>) -> Result<Result<(), String>, Abort> {
+fn sign_and_verify(view: &View<'_>, keys: &KeyCache, realm: &StoredRecord<Realms>) -> Result<Result<(), String>, AbortError> {
     let signer = match keys.signer(view, &realm.key, realm.row.access_token_alg()?)? {
         Ok(signer) => signer,
         Err(none) => return Ok(Err(none.to_string())),

@@ -11,16 +11,16 @@ use raft_store_core::Timestamp;
 use serde_json::Value;
 
 use super::distrust::{DistrustedCredentials, PasswordReset};
-use super::kind::Kind;
+use super::kind::RevocationKind;
 use super::restriction::ChangeHistories;
 use crate::app_role::RoleName;
 use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
-use crate::role::{Holder, Role};
+use crate::role::{RoleHolder, Role};
 use crate::token::GrantId;
 
 /// The target of a revocation: the object of its audit event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Object {
+pub enum RevocationTarget {
     /// The realm itself.
     Realm,
     /// A user.
@@ -38,9 +38,9 @@ pub enum Object {
     /// An audit event, by its number in the chain.
     Event(u64),
     /// An administrative role and its holder.
-    Role(Box<(Holder, Role)>),
+    Role(Box<(RoleHolder, Role)>),
     /// An application role and its holder.
-    AppRole(Box<(Holder, RoleName)>),
+    AppRole(Box<(RoleHolder, RoleName)>),
     /// A user, and the groups that they were removed from together.
     Member(Box<(UserId, Vec<GroupId>)>),
     /// A group and its former manager.
@@ -53,68 +53,68 @@ pub enum Object {
     Owner(Box<(UserId, ClientId)>),
 }
 
-impl Object {
+impl RevocationTarget {
     /// Parses the object of an audit event of this kind.
-    pub(super) fn parse(kind: Kind, object: &str, changes: &Value) -> Option<Self> {
+    pub(super) fn parse(kind: RevocationKind, object: &str, changes: &Value) -> Option<Self> {
         let user = || UserId::parse(object).ok();
         let named = || UserId::parse(changes.get("user")?.as_str()?).ok();
         Some(match kind {
-            Kind::AccessToken => Self::Token(object.to_owned()),
-            Kind::Grant => Self::Grant(GrantId(BASE64_URL_SAFE_NO_PAD.decode(object).ok()?.try_into().ok()?)),
-            Kind::Approval => {
+            RevocationKind::AccessToken => Self::Token(object.to_owned()),
+            RevocationKind::Grant => Self::Grant(GrantId(BASE64_URL_SAFE_NO_PAD.decode(object).ok()?.try_into().ok()?)),
+            RevocationKind::Approval => {
                 let client = changes.get("client").and_then(Value::as_str)?;
                 Self::Approval(Box::new((user()?, ClientId::parse(client).ok()?)))
             }
-            Kind::Suspension
-            | Kind::Deletion
-            | Kind::EndTime
-            | Kind::Administrator
-            | Kind::Reader
-            | Kind::Password
-            | Kind::Factors
-            | Kind::Identity
-            | Kind::UserTokens => Self::User(user()?),
-            Kind::ClientSuspension | Kind::ClientDeletion | Kind::ClientSecret | Kind::ClientTokens => {
+            RevocationKind::Suspension
+            | RevocationKind::Deletion
+            | RevocationKind::EndTime
+            | RevocationKind::Administrator
+            | RevocationKind::Reader
+            | RevocationKind::Password
+            | RevocationKind::Factors
+            | RevocationKind::Identity
+            | RevocationKind::UserTokens => Self::User(user()?),
+            RevocationKind::ClientSuspension | RevocationKind::ClientDeletion | RevocationKind::ClientSecret | RevocationKind::ClientTokens => {
                 Self::Client(ClientId::parse(object).ok()?)
             }
-            Kind::Role | Kind::GroupRole => {
-                let role = Role::of_event(changes.get("role").and_then(Value::as_str)?)?;
+            RevocationKind::Role | RevocationKind::GroupRole => {
+                let role = Role::from_audit_text(changes.get("role").and_then(Value::as_str)?)?;
                 let holder = match kind {
-                    Kind::Role => Holder::Person(user()?),
-                    _ => Holder::Group(GroupId::parse(object).ok()?),
+                    RevocationKind::Role => RoleHolder::User(user()?),
+                    _ => RoleHolder::Group(GroupId::parse(object).ok()?),
                 };
                 Self::Role(Box::new((holder, role)))
             }
-            Kind::AppRole | Kind::GroupAppRole => {
+            RevocationKind::AppRole | RevocationKind::GroupAppRole => {
                 let role = RoleName::parse(changes.get("role").and_then(Value::as_str)?).ok()?;
                 let holder = match kind {
-                    Kind::AppRole => Holder::Person(user()?),
-                    _ => Holder::Group(GroupId::parse(object).ok()?),
+                    RevocationKind::AppRole => RoleHolder::User(user()?),
+                    _ => RoleHolder::Group(GroupId::parse(object).ok()?),
                 };
                 Self::AppRole(Box::new((holder, role)))
             }
-            Kind::Member => {
+            RevocationKind::Member => {
                 let group = |id: &Value| GroupId::parse(id.as_str()?).ok();
                 let left = changes.get("left")?.as_array()?.iter().map(group).collect::<Option<_>>()?;
                 Self::Member(Box::new((named()?, left)))
             }
-            Kind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, named()?))),
-            Kind::AppRoleDeletion | Kind::AppRoleIncludes => {
+            RevocationKind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, named()?))),
+            RevocationKind::AppRoleDeletion | RevocationKind::AppRoleIncludes => {
                 Self::RoleDefinition(Box::new(RoleName::parse(object).ok()?))
             }
-            Kind::Invitation => Self::Invitation(InvitationId::parse(object).ok()?),
-            Kind::ClientOwner => {
+            RevocationKind::Invitation => Self::Invitation(InvitationId::parse(object).ok()?),
+            RevocationKind::ClientOwner => {
                 let owner = UserId::parse(changes.get("owner")?.as_str()?).ok()?;
                 Self::Owner(Box::new((owner, ClientId::parse(object).ok()?)))
             }
-            Kind::RealmTokens => Self::Realm,
-            Kind::SigningKey => Self::Key(Kid::parse(object).ok()?),
-            Kind::ErasedEvent => Self::Event(object.parse().ok()?),
+            RevocationKind::RealmTokens => Self::Realm,
+            RevocationKind::SigningKey => Self::Key(Kid::parse(object).ok()?),
+            RevocationKind::ErasedEvent => Self::Event(object.parse().ok()?),
         })
     }
 }
 
-impl fmt::Display for Object {
+impl fmt::Display for RevocationTarget {
     /// Formats the target as it appears in the audit event.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -123,64 +123,64 @@ impl fmt::Display for Object {
             Self::Client(id) => id.fmt(f),
             Self::Grant(id) => id.fmt(f),
             Self::Token(jti) => jti.fmt(f),
-            Self::Approval(of) => of.0.fmt(f),
+            Self::Approval(target) => target.0.fmt(f),
             Self::Key(kid) => kid.fmt(f),
             Self::Event(number) => number.fmt(f),
-            Self::Role(of) => of.0.fmt(f),
-            Self::AppRole(of) => of.0.fmt(f),
-            Self::Member(of) => of.0.fmt(f),
-            Self::Manager(of) => of.0.fmt(f),
+            Self::Role(target) => target.0.fmt(f),
+            Self::AppRole(target) => target.0.fmt(f),
+            Self::Member(target) => target.0.fmt(f),
+            Self::Manager(target) => target.0.fmt(f),
             Self::RoleDefinition(role) => role.fmt(f),
             Self::Invitation(id) => id.fmt(f),
-            Self::Owner(of) => of.1.fmt(f),
+            Self::Owner(target) => target.1.fmt(f),
         }
     }
 }
 
 /// One revocation of access. There may be millions, so it takes only 88 bytes, plus the id of a token or a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Withdrawal {
+pub struct Revocation {
     /// The kind of access that was revoked.
-    pub kind: Kind,
+    pub kind: RevocationKind,
     /// The realm's id; empty for the cluster.
     pub realm: Arc<str>,
     /// The target of the revocation.
-    pub object: Object,
+    pub object: RevocationTarget,
     /// The author, as `woadctl audit list` shows them.
     pub author: Arc<str>,
     /// The time of the revocation, in cluster time.
-    pub when: Timestamp,
+    pub timestamp: Timestamp,
     /// The new end date of an account or role, cluster time in ms. Zero means that there is none, and for a role that
     /// it was revoked.
     pub(super) end_ms: u64,
     /// The position among all events after the restore point.
-    pub(super) place: u32,
+    pub(super) position: u32,
     /// Whether the event reinstated access that was revoked before.
-    pub(super) gives_back: bool,
+    pub(super) reinstates: bool,
     /// Whether the revocation is still in effect, that is, no later event reinstated the access.
-    pub(super) stands: bool,
+    pub(super) in_effect: bool,
     /// Whether this is the token revocation that remains of an undone revocation. It has no audit event of its own.
     pub(super) implied: bool,
 }
 
-impl Withdrawal {
-    fn about(&self) -> (Kind, &str, &Object) {
+impl Revocation {
+    fn grouping_key(&self) -> (RevocationKind, &str, &RevocationTarget) {
         (self.kind, &self.realm, &self.object)
     }
 
     /// Returns the token revocation that accompanied this revocation, if any. Resuming an account or granting a role
     /// again does not revive the tokens, so their revocation must be repeated even then.
     pub(super) fn token_revocation(&self) -> Option<Self> {
-        let has_ended = self.end_ms <= self.when.0;
+        let has_ended = self.end_ms <= self.timestamp.0;
         let (kind, object) = match (self.kind, &self.object) {
-            _ if self.gives_back => return None,
-            (Kind::Suspension | Kind::Administrator | Kind::Reader, user) => (Kind::UserTokens, user.clone()),
-            (Kind::EndTime, user) if has_ended => (Kind::UserTokens, user.clone()),
-            (Kind::Role, Object::Role(of)) if has_ended => match of.0 {
-                Holder::Person(user) => (Kind::UserTokens, Object::User(user)),
-                Holder::Group(_) => return None,
+            _ if self.reinstates => return None,
+            (RevocationKind::Suspension | RevocationKind::Administrator | RevocationKind::Reader, user) => (RevocationKind::UserTokens, user.clone()),
+            (RevocationKind::EndTime, user) if has_ended => (RevocationKind::UserTokens, user.clone()),
+            (RevocationKind::Role, RevocationTarget::Role(target)) if has_ended => match target.0 {
+                RoleHolder::User(user) => (RevocationKind::UserTokens, RevocationTarget::User(user)),
+                RoleHolder::Group(_) => return None,
             },
-            (Kind::ClientSuspension, client) => (Kind::ClientTokens, client.clone()),
+            (RevocationKind::ClientSuspension, client) => (RevocationKind::ClientTokens, client.clone()),
             _ => return None,
         };
         Some(Self { kind, object, end_ms: 0, implied: true, ..self.clone() })
@@ -189,12 +189,12 @@ impl Withdrawal {
 
 /// All revocations after the restore point that are still in effect, oldest first.
 #[derive(Clone, Debug, Default)]
-pub struct Withdrawals {
+pub struct Revocations {
     /// All events, starting with the revocations that are in effect.
-    all: Vec<Withdrawal>,
-    standing: usize,
+    all: Vec<Revocation>,
+    in_effect_count: usize,
     /// The revocations that were in effect until their author was left out, and that no other author has made as well.
-    left_out: Vec<Withdrawal>,
+    left_out: Vec<Revocation>,
     /// The authors that were left out.
     pub(super) excluded_authors: BTreeSet<Arc<str>>,
     pub(super) distrusted: DistrustedCredentials,
@@ -202,19 +202,19 @@ pub struct Withdrawals {
     pub(super) histories: ChangeHistories,
 }
 
-impl Deref for Withdrawals {
-    type Target = [Withdrawal];
+impl Deref for Revocations {
+    type Target = [Revocation];
 
-    fn deref(&self) -> &[Withdrawal] {
-        self.all.get(..self.standing).unwrap_or_default()
+    fn deref(&self) -> &[Revocation] {
+        self.all.get(..self.in_effect_count).unwrap_or_default()
     }
 }
 
 /// The name matches no author, or several.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AuthorError {
+pub enum AuthorLookupError {
     /// No author has this name.
-    #[error("no author named {name:?} changed anything after the restore point; the authors are: {}", listed(.known))]
+    #[error("no author named {name:?} changed anything after the restore point; the authors are: {}", format_authors(.known))]
     Unknown {
         /// The requested name.
         name: String,
@@ -222,7 +222,7 @@ pub enum AuthorError {
         known: Vec<Arc<str>>,
     },
     /// Several authors match this name.
-    #[error("{name:?} matches several authors; specify one of these in full: {}", listed(.known))]
+    #[error("{name:?} matches several authors; specify one of these in full: {}", format_authors(.known))]
     Ambiguous {
         /// The requested name.
         name: String,
@@ -232,52 +232,52 @@ pub enum AuthorError {
 }
 
 /// Maximum number of authors that an error message lists.
-const MOST_NAMED: usize = 20;
+const MAX_LISTED_AUTHORS: usize = 20;
 
-fn listed(authors: &[Arc<str>]) -> String {
-    let named = authors.iter().take(MOST_NAMED).map(AsRef::as_ref).collect::<Vec<&str>>().join(", ");
-    match authors.len().saturating_sub(MOST_NAMED) {
+fn format_authors(authors: &[Arc<str>]) -> String {
+    let named = authors.iter().take(MAX_LISTED_AUTHORS).map(AsRef::as_ref).collect::<Vec<&str>>().join(", ");
+    match authors.len().saturating_sub(MAX_LISTED_AUTHORS) {
         0 if authors.is_empty() => "nobody".to_owned(),
         0 => named,
         more => format!("{named}, and {more} more"),
     }
 }
 
-impl Withdrawals {
+impl Revocations {
     /// Marks the revocations that are still in effect, and sorts them by target.
-    fn mark_standing(all: &mut [Withdrawal]) {
-        all.sort_unstable_by(|one, other| one.about().cmp(&other.about()).then(other.place.cmp(&one.place)));
-        for latest_first in all.chunk_by_mut(|one, other| one.about() == other.about()) {
-            let (mut given_back, mut later_end, mut authors) = (false, 0, BTreeSet::new());
-            for one in latest_first {
-                let lifted = given_back || one.end_ms < later_end;
+    fn mark_in_effect(all: &mut [Revocation]) {
+        all.sort_unstable_by(|revocation, other| revocation.grouping_key().cmp(&other.grouping_key()).then(other.position.cmp(&revocation.position)));
+        for latest_first in all.chunk_by_mut(|revocation, other| revocation.grouping_key() == other.grouping_key()) {
+            let (mut reinstated, mut later_end, mut authors) = (false, 0, BTreeSet::new());
+            for revocation in latest_first {
+                let lifted = reinstated || revocation.end_ms < later_end;
                 // The same revocation by another author is kept, because one of the authors may be left out.
-                one.stands = !one.gives_back && !lifted && authors.insert(Arc::clone(&one.author));
-                given_back |= one.gives_back;
-                later_end = later_end.max(one.end_ms);
+                revocation.in_effect = !revocation.reinstates && !lifted && authors.insert(Arc::clone(&revocation.author));
+                reinstated |= revocation.reinstates;
+                later_end = later_end.max(revocation.end_ms);
             }
         }
     }
 
     /// Determines which of these revocations are still in effect.
-    pub(super) fn of(mut all: Vec<Withdrawal>) -> Self {
-        all.retain(|one| !one.implied);
-        Self::mark_standing(&mut all);
-        let is_repeated = |same: &[Withdrawal]| same.iter().any(|one| one.stands && one.token_revocation().is_some());
-        let undone = all.chunk_by(|one, other| one.about() == other.about()).filter(|same| !is_repeated(same));
-        let implied: Vec<Withdrawal> = undone.flatten().filter_map(Withdrawal::token_revocation).collect();
+    pub(super) fn from_events(mut all: Vec<Revocation>) -> Self {
+        all.retain(|revocation| !revocation.implied);
+        Self::mark_in_effect(&mut all);
+        let is_repeated = |same: &[Revocation]| same.iter().any(|revocation| revocation.in_effect && revocation.token_revocation().is_some());
+        let undone = all.chunk_by(|revocation, other| revocation.grouping_key() == other.grouping_key()).filter(|same| !is_repeated(same));
+        let implied: Vec<Revocation> = undone.flatten().filter_map(Revocation::token_revocation).collect();
         if !implied.is_empty() {
             all.extend(implied);
-            Self::mark_standing(&mut all);
+            Self::mark_in_effect(&mut all);
         }
-        all.sort_unstable_by_key(|one| (!one.stands, one.place));
-        let standing = all.partition_point(|one| one.stands);
-        Self { all, standing, ..Self::default() }
+        all.sort_unstable_by_key(|revocation| (!revocation.in_effect, revocation.position));
+        let in_effect_count = all.partition_point(|revocation| revocation.in_effect);
+        Self { all, in_effect_count, ..Self::default() }
     }
 
     /// Returns the revocations that are not repeated because of [`Self::without_author`].
     #[must_use]
-    pub fn left_out(&self) -> &[Withdrawal] {
+    pub fn left_out(&self) -> &[Revocation] {
         &self.left_out
     }
 
@@ -286,44 +286,44 @@ impl Withdrawals {
     /// first word; case and surrounding whitespace are ignored.
     ///
     /// # Errors
-    /// See [`AuthorError`]. Nothing is left out in that case.
-    pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorError> {
-        let authors = self.all.iter().map(|one| &one.author).chain(self.password_resets.iter().map(|one| &one.author));
-        let author = find(&authors.chain(self.histories.authors()).collect(), name)?;
-        let before = self.standing;
+    /// See [`AuthorLookupError`]. Nothing is left out in that case.
+    pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorLookupError> {
+        let authors = self.all.iter().map(|revocation| &revocation.author).chain(self.password_resets.iter().map(|revocation| &revocation.author));
+        let author = find_author(&authors.chain(self.histories.authors()).collect(), name)?;
+        let before = self.in_effect_count;
         let mut left_out = std::mem::take(&mut self.left_out);
-        left_out.extend(self.iter().filter(|one| one.author == author).cloned());
+        left_out.extend(self.iter().filter(|revocation| revocation.author == author).cloned());
         let mut all = std::mem::take(&mut self.all);
         self.distrusted.add_author(&author, &all, &self.password_resets);
-        all.retain(|one| one.author != author);
-        let remaining = Self::of(all);
-        (self.all, self.standing) = (remaining.all, remaining.standing);
-        let repeated: BTreeSet<_> = self.iter().map(Withdrawal::about).collect();
-        left_out.retain(|one| !repeated.contains(&one.about()));
+        all.retain(|revocation| revocation.author != author);
+        let remaining = Self::from_events(all);
+        (self.all, self.in_effect_count) = (remaining.all, remaining.in_effect_count);
+        let repeated: BTreeSet<_> = self.iter().map(Revocation::grouping_key).collect();
+        left_out.retain(|revocation| !repeated.contains(&revocation.grouping_key()));
         self.left_out = left_out;
         self.excluded_authors.insert(author);
-        Ok(before.saturating_sub(self.standing))
+        Ok(before.saturating_sub(self.in_effect_count))
     }
 }
 
-fn find(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, AuthorError> {
+fn find_author(authors: &BTreeSet<&Arc<str>>, name: &str) -> Result<Arc<str>, AuthorLookupError> {
     let folded = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
-    let wanted = folded(name);
-    let is_named = |author: &str| folded(author) == wanted;
-    let whole = || authors.iter().filter(|author| is_named(author));
-    let short = || authors.iter().filter(|author| author.split_once(' ').is_some_and(|(_, id)| is_named(id)));
+    let folded_name = folded(name);
+    let matches_name = |author: &str| folded(author) == folded_name;
+    let by_full_name = || authors.iter().filter(|author| matches_name(author));
+    let by_short_name = || authors.iter().filter(|author| author.split_once(' ').is_some_and(|(_, id)| matches_name(id)));
     let exact = authors.iter().find(|author| author.trim() == name.trim());
-    let mut found: Vec<Arc<str>> = exact.into_iter().map(|author| Arc::clone(author)).collect();
-    if found.is_empty() {
-        found = whole().map(|author| Arc::clone(author)).collect();
+    let mut candidates: Vec<Arc<str>> = exact.into_iter().map(|author| Arc::clone(author)).collect();
+    if candidates.is_empty() {
+        candidates = by_full_name().map(|author| Arc::clone(author)).collect();
     }
-    if found.is_empty() {
-        found = short().map(|author| Arc::clone(author)).collect();
+    if candidates.is_empty() {
+        candidates = by_short_name().map(|author| Arc::clone(author)).collect();
     }
     let name = name.trim().to_owned();
-    match found.as_slice() {
+    match candidates.as_slice() {
         [author] => Ok(Arc::clone(author)),
-        [] => Err(AuthorError::Unknown { name, known: authors.iter().map(|author| Arc::clone(author)).collect() }),
-        _ => Err(AuthorError::Ambiguous { name, known: found }),
+        [] => Err(AuthorLookupError::Unknown { name, known: authors.iter().map(|author| Arc::clone(author)).collect() }),
+        _ => Err(AuthorLookupError::Ambiguous { name, known: candidates }),
     }
 }

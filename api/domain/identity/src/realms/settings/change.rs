@@ -1,14 +1,14 @@
 //! Updates and rolls back the cluster settings.
 
-use raft_store_core::{Abort, Chain, Read, Revision, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Read, Revision, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::compare::{Difference, differences};
-use super::record::{BackupSchedule, ClusterSettings, FormerSettings, NewestSettings, SettingsVersion, encode};
+use super::compare::{SettingDifference, diff};
+use super::record::{BackupSchedule, ClusterSettings, PreviousSettings, LatestSettings, SettingsVersion, encode};
 use crate::access::Caller;
-use crate::domain_error::{Class, Refusal};
-use crate::realm::SettingFault;
-use crate::{Decided, event, refuse};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::realm::SettingError;
+use crate::{TxResult, event, reject};
 
 /// The number of versions that are kept, including the latest. It is small enough for the list to stay readable.
 pub const KEPT_VERSIONS: u64 = 100;
@@ -18,21 +18,21 @@ pub const KEPT_VERSIONS: u64 = 100;
 pub enum SettingsError {
     /// The settings have changed since the expected revision.
     #[error("the settings were changed in the meantime; review them with woadctl settings show")]
-    Changed,
+    ConcurrentChange,
     /// A setting is invalid.
     #[error(transparent)]
-    Setting(SettingFault),
+    InvalidSetting(SettingError),
     /// The version does not exist, or is too old to be kept.
     #[error("there is no version {0} of the settings; woadctl settings history lists those that are kept")]
-    NoVersion(u64),
+    VersionNotFound(u64),
 }
 
-impl Refusal for SettingsError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for SettingsError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Changed => (Class::Changed, "changed"),
-            Self::Setting(_) => (Class::Invalid, "invalid-settings"),
-            Self::NoVersion(_) => (Class::NotFound, "no-such-version"),
+            Self::ConcurrentChange => (ErrorClass::Stale, "changed"),
+            Self::InvalidSetting(_) => (ErrorClass::Invalid, "invalid-settings"),
+            Self::VersionNotFound(_) => (ErrorClass::NotFound, "no-such-version"),
         }
     }
 }
@@ -47,34 +47,34 @@ pub fn update(
     edit: impl FnOnce(&mut ClusterSettings),
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<(), SettingsError> {
-    let Some(newest) = newest(tx, if_revision, caller)? else { return refuse(SettingsError::Changed) };
+) -> TxResult<(), SettingsError> {
+    let Some(newest) = load_for_update(tx, if_revision, caller)? else { return reject(SettingsError::ConcurrentChange) };
     let mut settings = newest.settings()?;
     edit(&mut settings);
     if let Some(backup) = &mut settings.backup {
         backup.mark.clear();
     }
     let base = newest.settings.clone();
-    write(tx, newest, settings, &base, "settings.update", caller)
+    write_version(tx, newest, settings, &base, "settings.update", caller)
 }
 
 /// Returns the schedule that a change would set if it changes the backup target, so that the nodes can check that
 /// target first. Also returns `None` for an invalid schedule, because the update itself reports the error.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn new_place(
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn find_new_backup_target(
     read: &impl Read,
     edit: impl FnOnce(&mut ClusterSettings),
     caller: &Caller,
-) -> Result<Option<BackupSchedule>, Abort> {
-    caller.may_operate()?;
-    let now = super::current(read)?;
+) -> Result<Option<BackupSchedule>, AbortError> {
+    caller.require_operator()?;
+    let now = super::load_current(read)?;
     let mut planned = now.clone();
     edit(&mut planned);
-    let place = |schedule: &BackupSchedule| (schedule.to.clone(), schedule.credentials_file.clone());
+    let target = |schedule: &BackupSchedule| (schedule.to.clone(), schedule.credentials_file.clone());
     let planned = planned.backup.and_then(|mut schedule| schedule.normalise().is_ok().then_some(schedule));
-    Ok(planned.filter(|planned| now.backup.as_ref().map(place) != Some(place(planned))))
+    Ok(planned.filter(|planned| now.backup.as_ref().map(target) != Some(target(planned))))
 }
 
 /// Creates a new version with the content of an earlier one.
@@ -86,13 +86,13 @@ pub fn roll_back(
     version: u64,
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<(), SettingsError> {
-    let Some(newest) = newest(tx, if_revision, caller)? else { return refuse(SettingsError::Changed) };
+) -> TxResult<(), SettingsError> {
+    let Some(newest) = load_for_update(tx, if_revision, caller)? else { return reject(SettingsError::ConcurrentChange) };
     if version == newest.version && version > 0 {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    let Some(former) = tx.get::<FormerSettings>(&version)? else { return refuse(SettingsError::NoVersion(version)) };
-    write(tx, newest, former.row.settings()?, &former.row.settings, "settings.roll_back", caller)
+    let Some(previous) = tx.get::<PreviousSettings>(&version)? else { return reject(SettingsError::VersionNotFound(version)) };
+    write_version(tx, newest, previous.row.settings()?, &previous.row.settings, "settings.roll_back", caller)
 }
 
 /// Saves the id that the first backup left at the target `to`. This creates no new version, because no operator changed
@@ -100,10 +100,10 @@ pub fn roll_back(
 /// another mark.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn note_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Result<TxDecision<bool>, Abort> {
-    caller.may_operate()?;
-    let Some(newest) = super::newest(tx)? else { return Ok(TxDecision::NoWrite(false)) };
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn save_backup_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Result<TxDecision<bool>, AbortError> {
+    caller.require_operator()?;
+    let Some(newest) = super::load_latest_version(tx)? else { return Ok(TxDecision::NoWrite(false)) };
     let mut settings = newest.row.settings()?;
     let Some(backup) = settings.backup.as_mut().filter(|backup| backup.to == to) else {
         return Ok(TxDecision::NoWrite(false));
@@ -114,33 +114,33 @@ pub fn note_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Resu
     mark.clone_into(&mut backup.mark);
     let bytes = encode(&settings, &newest.row.settings)?;
     let version = newest.row.version.to_string();
-    event::record(tx, &Chain::Cluster, "settings.note_mark", &version, json!({ "mark": mark }), caller)?;
+    event::record(tx, &AuditChain::Cluster, "settings.note_mark", &version, json!({ "mark": mark }), caller)?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<NewestSettings>((), SettingsVersion { settings: bytes, ..newest.row })?;
+    let _ = tx.put::<LatestSettings>((), SettingsVersion { settings: bytes, ..newest.row })?;
     Ok(TxDecision::Commit(true))
 }
 
 /// Returns the latest version, or an empty one if there is none. Returns `None` if its revision is not the expected
 /// one.
-fn newest(tx: &Tx<'_>, expected: Option<Revision>, caller: &Caller) -> Result<Option<SettingsVersion>, Abort> {
-    caller.may_operate()?;
-    let (row, revision) = super::newest(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
+fn load_for_update(tx: &Tx<'_>, expected: Option<Revision>, caller: &Caller) -> Result<Option<SettingsVersion>, AbortError> {
+    caller.require_operator()?;
+    let (row, revision) = super::load_latest_version(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
     Ok(expected.is_none_or(|expected| expected == revision).then_some(row))
 }
 
 /// Writes `settings` as the version after `newest`. `base` supplies the fields that this release does not know.
-fn write(
+fn write_version(
     tx: &mut Tx<'_>,
     mut newest: SettingsVersion,
     mut settings: ClusterSettings,
     base: &[u8],
-    what: &str,
+    event_name: &str,
     caller: &Caller,
-) -> Decided<(), SettingsError> {
+) -> TxResult<(), SettingsError> {
     let old = newest.settings()?;
     if let Some(backup) = &mut settings.backup {
-        if let Err(fault) = backup.normalise() {
-            return refuse(SettingsError::Setting(fault));
+        if let Err(error) = backup.normalise() {
+            return reject(SettingsError::InvalidSetting(error));
         }
         // An unchanged target keeps its mark. A different target has the mark that was saved when it was in use, or
         // none yet.
@@ -153,23 +153,23 @@ fn write(
     }
     let version = newest.version + 1;
     // Log stores require one type per field, but settings have values of all types.
-    let text = |value: Value| if value.is_null() || value.is_string() { value } else { value.to_string().into() };
-    let changed = differences(&old, &settings).into_iter();
-    let changed = changed.map(|Difference { name, old, new }| Difference { name, old: text(old), new: text(new) });
+    let to_text = |value: Value| if value.is_null() || value.is_string() { value } else { value.to_string().into() };
+    let changed = diff(&old, &settings).into_iter();
+    let changed = changed.map(|SettingDifference { name, old, new }| SettingDifference { name, old: to_text(old), new: to_text(new) });
     let changed = json!({ "settings": changed.collect::<Vec<_>>() });
-    event::record(tx, &Chain::Cluster, what, &version.to_string(), changed, caller)?;
-    let by = caller.name().to_owned();
-    let place = |settings: &ClusterSettings| settings.backup.as_ref().map(|backup| backup.to.clone());
+    event::record(tx, &AuditChain::Cluster, event_name, &version.to_string(), changed, caller)?;
+    let author = caller.name().to_owned();
+    let target = |settings: &ClusterSettings| settings.backup.as_ref().map(|backup| backup.to.clone());
     // The result of a restore drill does not apply to another target.
-    let drill = newest.drill.take().filter(|_| place(&old) == place(&settings));
-    let row = SettingsVersion { version, changed_ms: tx.now().0, by, settings: encode(&settings, base)?, drill };
+    let drill = newest.drill.take().filter(|_| target(&old) == target(&settings));
+    let row = SettingsVersion { version, changed_ms: tx.now().0, author, settings: encode(&settings, base)?, drill };
     // Neither can fail with `Taken`: the tables have no unique index.
     if newest.version > 0 {
-        let _ = tx.put::<FormerSettings>(newest.version, newest)?;
+        let _ = tx.put::<PreviousSettings>(newest.version, newest)?;
     }
-    let _ = tx.put::<NewestSettings>((), row)?;
+    let _ = tx.put::<LatestSettings>((), row)?;
     if let Some(oldest) = version.checked_sub(KEPT_VERSIONS).filter(|oldest| *oldest > 0) {
-        tx.delete::<FormerSettings>(&oldest)?;
+        tx.delete::<PreviousSettings>(&oldest)?;
     }
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -7,11 +7,12 @@ use serde_json::{Map, Value};
 use super::record::ClusterSettings;
 
 /// The field that is set by the cluster, not by operators.
-const MARK: &str = "mark";
+const MARK_FIELD: &str = "mark";
 
 /// A setting that differs between two versions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Difference {
+#[schemars(rename = "Difference")]
+pub struct SettingDifference {
     /// The setting's section and name, such as `backup.keep`.
     pub name: String,
     /// The old value; null if there was none.
@@ -22,24 +23,24 @@ pub struct Difference {
 
 /// Returns the fields that differ, in the order of the settings.
 #[must_use]
-pub fn differences(old: &ClusterSettings, new: &ClusterSettings) -> Vec<Difference> {
-    let (old, new) = (fields(old), fields(new));
-    let gone = old.keys().filter(|name| !new.contains_key(*name));
-    let value = |of: &Map<String, Value>, name: &str| of.get(name).cloned().unwrap_or_default();
-    let all = new.keys().chain(gone);
-    let all = all.map(|name| Difference { name: name.clone(), old: value(&old, name), new: value(&new, name) });
+pub fn diff(old: &ClusterSettings, new: &ClusterSettings) -> Vec<SettingDifference> {
+    let (old, new) = (flatten_fields(old), flatten_fields(new));
+    let removed = old.keys().filter(|name| !new.contains_key(*name));
+    let value = |fields: &Map<String, Value>, name: &str| fields.get(name).cloned().unwrap_or_default();
+    let all = new.keys().chain(removed);
+    let all = all.map(|name| SettingDifference { name: name.clone(), old: value(&old, name), new: value(&new, name) });
     all.filter(|field| field.old != field.new).collect()
 }
 
 /// Returns every field that has a value, keyed by section and name.
-fn fields(settings: &ClusterSettings) -> Map<String, Value> {
+fn flatten_fields(settings: &ClusterSettings) -> Map<String, Value> {
     let mut fields = Map::new();
     let Ok(Value::Object(parts)) = serde_json::to_value(settings) else { return fields };
     for (part, value) in parts {
         let Value::Object(value) = value else { continue };
         let has_value = |value: &Value| !matches!(value, Value::Null) && *value != "" && *value != Value::Array(vec![]);
-        let named = value.into_iter().filter(|(name, value)| name != MARK && has_value(value));
-        fields.extend(named.map(|(name, value)| (format!("{part}.{name}"), value)));
+        let visible = value.into_iter().filter(|(name, value)| name != MARK_FIELD && has_value(value));
+        fields.extend(visible.map(|(name, value)| (format!("{part}.{name}"), value)));
     }
     fields
 }

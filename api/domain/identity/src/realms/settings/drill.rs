@@ -1,41 +1,41 @@
 //! Automatic restore drills: when the next one is due, and the result of the last one.
 
-use raft_store_core::{Abort, Chain, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, AuditChain, Read, Tx, TxDecision};
 use serde_json::json;
 
-use super::record::{BackupSchedule, LastDrill, NewestSettings, SettingsVersion};
+use super::record::{BackupSchedule, LastDrill, LatestSettings, SettingsVersion};
 use crate::access::Caller;
 use crate::event;
 
 /// The delay before the next drill after a failed one. The backup target may have been only briefly unavailable.
-const AGAIN_MS: u64 = 3_600 * 1000;
+const RETRY_DELAY_MS: u64 = 3_600 * 1000;
 
 /// The status of restore drills, as reported to operators.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Drills {
+pub struct DrillStatus {
     /// When the last successful drill ended, cluster time in ms; `None` if no drill has succeeded.
     pub succeeded_ms: Option<u64>,
     /// The reason why the backups are not known to be restorable. Empty if they are, or if no drills are scheduled.
-    pub fault: String,
+    pub failure: String,
 }
 
 /// Returns the schedule and the interval between its drills in ms, or `None` if no drills are scheduled.
-fn scheduled(newest: &SettingsVersion) -> Result<Option<(BackupSchedule, u64)>, Abort> {
+fn drill_schedule(newest: &SettingsVersion) -> Result<Option<(BackupSchedule, u64)>, AbortError> {
     let Some(backup) = newest.settings()?.backup else { return Ok(None) };
-    let every = backup.drill_every_seconds;
-    Ok(every.map(|seconds| (backup, u64::from(seconds) * 1000)))
+    let interval = backup.drill_every_seconds;
+    Ok(interval.map(|seconds| (backup, u64::from(seconds) * 1000)))
 }
 
 /// Returns the schedule whose latest backup is due for a restore drill now, or `None` if no drill is due.
 ///
 /// # Errors
 /// When storage fails.
-pub fn drill_due(read: &impl Read) -> Result<Option<BackupSchedule>, Abort> {
-    let Some(newest) = super::newest(read)? else { return Ok(None) };
-    let Some((backup, every)) = scheduled(&newest.row)? else { return Ok(None) };
+pub fn find_due_drill(read: &impl Read) -> Result<Option<BackupSchedule>, AbortError> {
+    let Some(newest) = super::load_latest_version(read)? else { return Ok(None) };
+    let Some((backup, interval)) = drill_schedule(&newest.row)? else { return Ok(None) };
     let due = newest.row.drill.is_none_or(|last| {
-        let pause = if last.fault.is_empty() { every } else { every.min(AGAIN_MS) };
-        read.now().0 >= last.ended_ms.saturating_add(pause)
+        let delay = if last.failure.is_empty() { interval } else { interval.min(RETRY_DELAY_MS) };
+        read.now().0 >= last.ended_ms.saturating_add(delay)
     });
     Ok(due.then_some(backup))
 }
@@ -44,46 +44,46 @@ pub fn drill_due(read: &impl Read) -> Result<Option<BackupSchedule>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn drills(read: &impl Read) -> Result<Drills, Abort> {
-    let Some(newest) = super::newest(read)? else { return Ok(Drills::default()) };
+pub fn load_drill_status(read: &impl Read) -> Result<DrillStatus, AbortError> {
+    let Some(newest) = super::load_latest_version(read)? else { return Ok(DrillStatus::default()) };
     let last = newest.row.drill.clone().unwrap_or_default();
     let succeeded_ms = Some(last.succeeded_ms).filter(|ms| *ms > 0);
-    let Some((_, every)) = scheduled(&newest.row)? else { return Ok(Drills { succeeded_ms, ..Drills::default() }) };
+    let Some((_, interval)) = drill_schedule(&newest.row)? else { return Ok(DrillStatus { succeeded_ms, ..DrillStatus::default() }) };
     // A drill that never finishes is as bad as one that fails.
     let since = succeeded_ms.unwrap_or(newest.row.changed_ms);
-    let is_late = read.now().0 > since.saturating_add(2 * every);
-    let fault = if last.fault.is_empty() && is_late {
+    let is_late = read.now().0 > since.saturating_add(2 * interval);
+    let failure = if last.failure.is_empty() && is_late {
         "no restore drill has finished within twice the configured interval".to_owned()
     } else {
-        last.fault
+        last.failure
     };
-    Ok(Drills { succeeded_ms, fault })
+    Ok(DrillStatus { succeeded_ms, failure })
 }
 
 /// Saves the result of a drill: the backup, if one was found, and the reason why it is unreliable, if it is. This
 /// creates no new version of the settings. Nothing is saved if the backup target has changed in the meantime.
 ///
 /// # Errors
-/// Only an [`Abort`], which the caller must propagate.
-pub fn note_drill(
+/// Only an [`AbortError`], which the caller must propagate.
+pub fn save_drill_result(
     tx: &mut Tx<'_>,
-    place: &str,
+    target: &str,
     backup: &str,
-    fault: &str,
+    failure: &str,
     caller: &Caller,
-) -> Result<TxDecision<()>, Abort> {
-    caller.may_operate()?;
-    let Some(newest) = super::newest(tx)? else { return Ok(TxDecision::NoWrite(())) };
-    if newest.row.settings()?.backup.is_none_or(|backup| backup.to != place) {
+) -> Result<TxDecision<()>, AbortError> {
+    caller.require_operator()?;
+    let Some(newest) = super::load_latest_version(tx)? else { return Ok(TxDecision::NoWrite(())) };
+    if newest.row.settings()?.backup.is_none_or(|backup| backup.to != target) {
         return Ok(TxDecision::NoWrite(()));
     }
     let now = tx.now().0;
     let before = newest.row.drill.as_ref().map_or(0, |last| last.succeeded_ms);
-    let succeeded_ms = if fault.is_empty() { now } else { before };
-    let drill = LastDrill { ended_ms: now, fault: fault.to_owned(), succeeded_ms };
-    let changes = json!({ "restorable": fault.is_empty(), "fault": fault });
-    event::record(tx, &Chain::Cluster, "backup.drill", backup, changes, caller)?;
+    let succeeded_ms = if failure.is_empty() { now } else { before };
+    let drill = LastDrill { ended_ms: now, failure: failure.to_owned(), succeeded_ms };
+    let changes = json!({ "restorable": failure.is_empty(), "fault": failure });
+    event::record(tx, &AuditChain::Cluster, "backup.drill", backup, changes, caller)?;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<NewestSettings>((), SettingsVersion { drill: Some(drill), ..newest.row })?;
+    let _ = tx.put::<LatestSettings>((), SettingsVersion { drill: Some(drill), ..newest.row })?;
     Ok(TxDecision::Commit(()))
 }

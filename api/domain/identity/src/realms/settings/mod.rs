@@ -4,7 +4,7 @@
 //! that records its author and time. The last [`KEPT_VERSIONS`] versions are kept, and the settings can be rolled back
 //! to any of them.
 
-mod address;
+mod backup_target;
 mod change;
 mod compare;
 mod drill;
@@ -16,43 +16,43 @@ mod drill_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 
-pub use change::{KEPT_VERSIONS, SettingsError, new_place, note_mark, roll_back, update};
-pub use compare::{Difference, differences};
-pub use drill::{Drills, drill_due, drills, note_drill};
-pub use record::{BackupSchedule, ClusterSettings, FormerSettings, NewestSettings, SettingsVersion};
+pub use change::{KEPT_VERSIONS, SettingsError, find_new_backup_target, save_backup_mark, roll_back, update};
+pub use compare::{SettingDifference, diff};
+pub use drill::{DrillStatus, find_due_drill, load_drill_status, save_drill_result};
+pub use record::{BackupSchedule, ClusterSettings, PreviousSettings, LatestSettings, SettingsVersion};
 
 /// Returns the settings that are in effect. Reads one key.
 ///
 /// # Errors
 /// When storage fails.
-pub fn current(read: &impl Read) -> Result<ClusterSettings, Abort> {
-    newest(read)?.map_or_else(|| Ok(ClusterSettings::default()), |stored| stored.row.settings())
+pub fn load_current(read: &impl Read) -> Result<ClusterSettings, AbortError> {
+    load_latest_version(read)?.map_or_else(|| Ok(ClusterSettings::default()), |stored| stored.row.settings())
 }
 
 /// Returns the latest version, or `None` if the settings were never changed.
 ///
 /// # Errors
 /// When storage fails.
-pub fn newest(read: &impl Read) -> Result<Option<Stored<NewestSettings>>, Abort> {
-    read.get::<NewestSettings>(&())
+pub fn load_latest_version(read: &impl Read) -> Result<Option<StoredRecord<LatestSettings>>, AbortError> {
+    read.get::<LatestSettings>(&())
 }
 
 /// Returns the settings of an earlier version, if it is still kept.
 ///
 /// # Errors
 /// When storage fails.
-pub fn former(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>, Abort> {
-    read.get::<FormerSettings>(&version)?.map(|former| former.row.settings()).transpose()
+pub fn load_previous(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>, AbortError> {
+    read.get::<PreviousSettings>(&version)?.map(|former| former.row.settings()).transpose()
 }
 
 /// Lists the versions that are kept, newest first.
 ///
 /// # Errors
 /// When storage fails.
-pub fn history(view: &View<'_>) -> Result<Vec<SettingsVersion>, Abort> {
+pub fn list_versions(view: &View<'_>) -> Result<Vec<SettingsVersion>, AbortError> {
     let limit = usize::try_from(KEPT_VERSIONS).unwrap_or(usize::MAX);
-    let former = view.scan::<FormerSettings>(&(), None, limit)?.into_iter().map(|stored| stored.row).rev();
-    Ok(newest(view)?.map(|stored| stored.row).into_iter().chain(former).collect())
+    let former = view.scan::<PreviousSettings>(&(), None, limit)?.into_iter().map(|stored| stored.row).rev();
+    Ok(load_latest_version(view)?.map(|stored| stored.row).into_iter().chain(former).collect())
 }

@@ -1,8 +1,8 @@
 //! The stored record of the cluster's settings.
 
 use prost::Message;
-use raft_store_core::row::keep_unknown;
-use raft_store_core::{Abort, Level, Table, TableId};
+use raft_store_core::row::preserve_unknown_fields;
+use raft_store_core::{AbortError, ClusterLevel, Table, TableId};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -64,7 +64,7 @@ pub struct SettingsVersion {
     pub changed_ms: u64,
     /// The operator who created the version; empty if the cluster itself did.
     #[prost(string, tag = "3")]
-    pub by: String,
+    pub author: String,
     /// An encoded [`ClusterSettings`]. It is kept as bytes, because decoding loses the fields that this release does
     /// not know.
     #[prost(bytes = "vec", tag = "4")]
@@ -82,7 +82,7 @@ pub(super) struct LastDrill {
     pub(super) ended_ms: u64,
     /// The reason why the backup is unreliable; empty if it was restored and all checks passed.
     #[prost(string, tag = "2")]
-    pub(super) fault: String,
+    pub(super) failure: String,
     /// When the last successful drill ended, cluster time in ms; zero if no drill has succeeded.
     #[prost(uint64, tag = "3")]
     pub(super) succeeded_ms: u64,
@@ -93,51 +93,51 @@ impl SettingsVersion {
     ///
     /// # Errors
     /// When the record is corrupt.
-    pub fn settings(&self) -> Result<ClusterSettings, Abort> {
-        ClusterSettings::decode(self.settings.as_slice()).map_err(|_| Abort::corrupt(NewestSettings::NAME))
+    pub fn settings(&self) -> Result<ClusterSettings, AbortError> {
+        ClusterSettings::decode(self.settings.as_slice()).map_err(|_| AbortError::corrupt(LatestSettings::NAME))
     }
 }
 
 /// [`ClusterSettings`] with each section still encoded.
 #[derive(Clone, PartialEq, Eq, Message)]
-struct Parts {
+struct EncodedSections {
     #[prost(bytes = "vec", optional, tag = "1")]
     backup: Option<Vec<u8>>,
 }
 
 /// Encodes settings. Fields of `old` that this release does not know are preserved in each section that remains.
-pub(super) fn encode(settings: &ClusterSettings, old: &[u8]) -> Result<Vec<u8>, Abort> {
-    let parts = Parts::decode(old).map_err(|_| Abort::corrupt(NewestSettings::NAME))?;
-    let old_backup = parts.backup.unwrap_or_default();
+pub(super) fn encode(settings: &ClusterSettings, old: &[u8]) -> Result<Vec<u8>, AbortError> {
+    let sections = EncodedSections::decode(old).map_err(|_| AbortError::corrupt(LatestSettings::NAME))?;
+    let old_backup = sections.backup.unwrap_or_default();
     let backup = settings.backup.as_ref();
-    let backup = backup.map(|backup| keep_unknown::<BackupSchedule>(&old_backup, backup.encode_to_vec()));
-    Ok(keep_unknown::<Parts>(old, Parts { backup }.encode_to_vec()))
+    let backup = backup.map(|backup| preserve_unknown_fields::<BackupSchedule>(&old_backup, backup.encode_to_vec()));
+    Ok(preserve_unknown_fields::<EncodedSections>(old, EncodedSections { backup }.encode_to_vec()))
 }
 
 /// The version that is in effect, stored under the empty key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NewestSettings;
+pub struct LatestSettings;
 
-impl Table for NewestSettings {
+impl Table for LatestSettings {
     type Key = ();
     type Row = SettingsVersion;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::CLUSTER_SETTINGS;
     const NAME: &'static str = "cluster settings";
-    const SINCE: Level = Level::BACKUPS;
+    const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }
 
 /// The earlier versions, by number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FormerSettings;
+pub struct PreviousSettings;
 
-impl Table for FormerSettings {
+impl Table for PreviousSettings {
     type Key = u64;
     type Row = SettingsVersion;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::FORMER_CLUSTER_SETTINGS;
+    const ID: TableId = tables::PREVIOUS_CLUSTER_SETTINGS;
     const NAME: &'static str = "former cluster settings";
-    const SINCE: Level = Level::BACKUPS;
+    const SINCE: ClusterLevel = ClusterLevel::BACKUPS;
 }

@@ -3,9 +3,9 @@
 use bech32::Bech32;
 use bech32::primitives::decode::CheckedHrpstring;
 
-use super::address;
+use super::backup_target;
 use super::record::BackupSchedule;
-use crate::realm::SettingFault;
+use crate::realm::SettingError;
 
 const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;
@@ -45,64 +45,64 @@ impl BackupSchedule {
     ///
     /// # Errors
     /// Returns the first invalid field. String values are never echoed, because they may contain a secret.
-    pub(super) fn normalise(&mut self) -> Result<(), SettingFault> {
-        let fault = |name, must: &str| SettingFault { name, must: must.to_owned() };
-        self.to = address::parse(&self.to).map_err(|must| fault("backup.to", must))?;
+    pub(super) fn normalise(&mut self) -> Result<(), SettingError> {
+        let invalid = |name, requirement: &str| SettingError { name, expected: requirement.to_owned() };
+        self.to = backup_target::parse(&self.to).map_err(|requirement| invalid("backup.to", requirement))?;
         if !self.credentials_file.is_empty() {
-            let path = address::path(&self.credentials_file);
-            self.credentials_file = path.map_err(|must| fault("backup.credentials_file", must))?;
+            let path = backup_target::parse_path(&self.credentials_file);
+            self.credentials_file = path.map_err(|requirement| invalid("backup.credentials_file", requirement))?;
         }
-        self.recipients = recipients(&self.recipients).map_err(|must| fault("backup.recipients", &must))?;
+        self.recipients = parse_recipients(&self.recipients).map_err(|requirement| invalid("backup.recipients", &requirement))?;
 
         let every = u64::from(self.every_seconds);
-        within("backup.every", every, Self::MIN_EVERY_SECONDS, Self::MAX_EVERY_SECONDS, time)?;
-        within("backup.keep", self.keep.into(), 1, Self::MAX_KEEP, |number| number.to_string())?;
+        check_range("backup.every", every, Self::MIN_EVERY_SECONDS, Self::MAX_EVERY_SECONDS, format_duration)?;
+        check_range("backup.keep", self.keep.into(), 1, Self::MAX_KEEP, |number| number.to_string())?;
         if let Some(keep_for) = self.keep_for_seconds {
             // A retention shorter than the backup interval would keep only the latest backup.
-            within("backup.keep_for", keep_for, every, Self::MAX_KEEP_FOR_SECONDS, time)?;
+            check_range("backup.keep_for", keep_for, every, Self::MAX_KEEP_FOR_SECONDS, format_duration)?;
         }
         if let Some(every) = self.drill_every_seconds {
-            within("backup.drill_every", every.into(), Self::MIN_EVERY_SECONDS, Self::MAX_DRILL_EVERY_SECONDS, time)?;
+            check_range("backup.drill_every", every.into(), Self::MIN_EVERY_SECONDS, Self::MAX_DRILL_EVERY_SECONDS, format_duration)?;
         }
-        within("backup.ship_log", self.ship_log_seconds.into(), 1, Self::MAX_SHIP_LOG_SECONDS, time)?;
-        within("backup.log_cap", self.log_cap_bytes, Self::MIN_LOG_CAP_BYTES, Self::MAX_LOG_CAP_BYTES, size)
+        check_range("backup.ship_log", self.ship_log_seconds.into(), 1, Self::MAX_SHIP_LOG_SECONDS, format_duration)?;
+        check_range("backup.log_cap", self.log_cap_bytes, Self::MIN_LOG_CAP_BYTES, Self::MAX_LOG_CAP_BYTES, format_size)
     }
 }
 
-fn within(name: &'static str, value: u64, least: u64, most: u64, words: fn(u64) -> String) -> Result<(), SettingFault> {
-    if (least..=most).contains(&value) {
+fn check_range(name: &'static str, value: u64, min: u64, max: u64, format_value: fn(u64) -> String) -> Result<(), SettingError> {
+    if (min..=max).contains(&value) {
         return Ok(());
     }
-    Err(SettingFault { name, must: format!("between {} and {}, not {}", words(least), words(most), words(value)) })
+    Err(SettingError { name, expected: format!("between {} and {}, not {}", format_value(min), format_value(max), format_value(value)) })
 }
 
 /// Formats a number with the largest unit that divides it.
-fn in_units(value: u64, units: &[(u64, &str)]) -> String {
+fn format_with_unit(value: u64, units: &[(u64, &str)]) -> String {
     let unit = units.iter().find(|(unit, _)| value > 0 && value.is_multiple_of(*unit));
     let (unit, name) = unit.or(units.last()).copied().unwrap_or((1, ""));
     let count = value / unit;
     format!("{count} {}", if count == 1 { name.trim_end_matches('s') } else { name })
 }
 
-fn time(seconds: u64) -> String {
-    in_units(seconds, &[(DAY, "days"), (HOUR, "hours"), (MINUTE, "minutes"), (1, "seconds")])
+fn format_duration(seconds: u64) -> String {
+    format_with_unit(seconds, &[(DAY, "days"), (HOUR, "hours"), (MINUTE, "minutes"), (1, "seconds")])
 }
 
-fn size(bytes: u64) -> String {
-    in_units(bytes, &[(MIB * MIB, "TiB"), (1024 * MIB, "GiB"), (MIB, "MiB"), (1, "bytes")])
+fn format_size(bytes: u64) -> String {
+    format_with_unit(bytes, &[(MIB * MIB, "TiB"), (1024 * MIB, "GiB"), (MIB, "MiB"), (1, "bytes")])
 }
 
 /// Parses the public keys: removes whitespace, converts to lower case and drops duplicates.
-fn recipients(given: &[String]) -> Result<Vec<String>, String> {
+fn parse_recipients(input: &[String]) -> Result<Vec<String>, String> {
     let mut keys: Vec<String> = Vec::new();
-    for (place, key) in (1..).zip(given) {
+    for (position, key) in (1..).zip(input) {
         let key: String = key.split_whitespace().collect::<String>().to_ascii_lowercase();
         if key.starts_with("age-secret-key-") {
             return Err("public keys (age1…), but a private key was given, which only its owner may know".to_owned());
         }
         let parsed = CheckedHrpstring::new::<Bech32>(&key).ok();
         if !parsed.is_some_and(|key| key.hrp().as_str() == "age" && key.byte_iter().len() == RECIPIENT_BYTES) {
-            return Err(format!("public keys as age-keygen prints them (age1…): number {place} is not one"));
+            return Err(format!("public keys as age-keygen prints them (age1…): number {position} is not one"));
         }
         if !keys.contains(&key) {
             keys.push(key);

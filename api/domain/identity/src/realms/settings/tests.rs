@@ -1,13 +1,13 @@
 use std::sync::Arc;
 
 use prost::Message;
-use raft_store_core::apply::Position;
+use raft_store_core::apply::ApplyPosition;
 use raft_store_core::memory::MemoryStore;
-use raft_store_core::{Batch, Kv as _, Level, Revision, StoreError, Tx};
+use raft_store_core::{Batch, Kv as _, ClusterLevel, Revision, StoreError, Tx};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::Decided;
+use crate::TxResult;
 use crate::access::Caller;
 use crate::golden::{compare as compare_golden, hex};
 use crate::testing::{START, root};
@@ -15,23 +15,23 @@ use crate::testing::{START, root};
 const ANNA: &str = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
 const BERT: &str = "age1lggyhqrw2nlhcxprm67z43rta597azn8gknawjehu9d9dl0jq3yqqvfafg";
 
-type Edit = fn(&mut BackupSchedule);
+type ScheduleEdit = fn(&mut BackupSchedule);
 
-pub(super) struct World(pub(super) Arc<MemoryStore>);
+pub(super) struct SettingsFixture(pub(super) Arc<MemoryStore>);
 
-impl World {
+impl SettingsFixture {
     fn new() -> Self {
         Self(MemoryStore::new(START, crate::tables()))
     }
 
     /// Creates a fixture with backups to a directory.
     pub(super) fn with_schedule() -> Self {
-        let world = Self::new();
-        world.edit(|backup| "/srv/backup".clone_into(&mut backup.to)).unwrap();
-        world
+        let fixture = Self::new();
+        fixture.edit(|backup| "/srv/backup".clone_into(&mut backup.to)).unwrap();
+        fixture
     }
 
-    fn decided<T, E>(&self, f: impl FnMut(&mut Tx<'_>) -> Decided<T, E>) -> Result<T, E> {
+    fn transact<T, E>(&self, f: impl FnMut(&mut Tx<'_>) -> TxResult<T, E>) -> Result<T, E> {
         self.0.run(f).unwrap()
     }
 
@@ -40,120 +40,120 @@ impl World {
         let edit = |settings: &mut ClusterSettings| {
             edit(settings.backup.get_or_insert_with(BackupSchedule::with_defaults));
         };
-        self.decided(|tx| update(tx, edit, None, &root()))
+        self.transact(|tx| update(tx, edit, None, &root()))
     }
 
     fn roll_back(&self, version: u64) -> Result<(), SettingsError> {
-        self.decided(|tx| roll_back(tx, version, None, &root()))
+        self.transact(|tx| roll_back(tx, version, None, &root()))
     }
 
-    fn note_mark(&self, to: &str, mark: &str) -> bool {
-        self.0.run(|tx| note_mark(tx, to, mark, &Caller::system())).unwrap()
+    fn save_backup_mark(&self, to: &str, mark: &str) -> bool {
+        self.0.run(|tx| save_backup_mark(tx, to, mark, &Caller::system())).unwrap()
     }
 
     fn backup(&self) -> BackupSchedule {
-        self.0.look(|view| current(view)).unwrap().backup.unwrap()
+        self.0.with_view(|view| load_current(view)).unwrap().backup.unwrap()
     }
 
     fn versions(&self) -> Vec<u64> {
-        self.0.look(history).unwrap().iter().map(|one| one.version).collect()
+        self.0.with_view(list_versions).unwrap().iter().map(|version| version.version).collect()
     }
 
     /// Returns the bodies of the cluster's audit events.
     pub(super) fn events(&self) -> Vec<Value> {
-        let events = self.0.look(|view| view.audit_events("", 1, 1_000)).unwrap();
+        let events = self.0.with_view(|view| view.audit_events("", 1, 1_000)).unwrap();
         events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect()
     }
 }
 
 #[test]
-fn a_change_makes_a_version_that_says_who_made_it() {
-    let world = World::new();
-    assert_eq!(world.0.look(|view| current(view)).unwrap(), ClusterSettings::default());
-    world.edit(|backup| " S3://bucket/woad/ ".clone_into(&mut backup.to)).unwrap();
+fn change_creates_a_version_with_its_author() {
+    let fixture = SettingsFixture::new();
+    assert_eq!(fixture.0.with_view(|view| load_current(view)).unwrap(), ClusterSettings::default());
+    fixture.edit(|backup| " S3://bucket/woad/ ".clone_into(&mut backup.to)).unwrap();
     let expected = BackupSchedule { to: "s3://bucket/woad".into(), ..BackupSchedule::with_defaults() };
-    assert_eq!(world.backup(), expected);
+    assert_eq!(fixture.backup(), expected);
 
-    world.0.set_now(START.plus_ms(5));
-    world.edit(|backup| backup.keep = 14).unwrap();
-    let stored = world.0.look(|view| newest(view)).unwrap().unwrap();
-    assert_eq!((stored.row.version, stored.row.changed_ms, &*stored.row.by), (2, START.0 + 5, "root"));
-    assert_eq!(world.versions(), [2, 1]);
-    let event = world.events().pop().unwrap();
+    fixture.0.set_now(START.plus_ms(5));
+    fixture.edit(|backup| backup.keep = 14).unwrap();
+    let stored = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap();
+    assert_eq!((stored.row.version, stored.row.changed_ms, &*stored.row.author), (2, START.0 + 5, "root"));
+    assert_eq!(fixture.versions(), [2, 1]);
+    let event = fixture.events().pop().unwrap();
     let field = json!({ "name": "backup.keep", "old": "7", "new": "14" });
     assert_eq!((&event["what"], &event["object"]), (&json!("settings.update"), &json!("2")));
     assert_eq!(event["changes"], json!({ "settings": [field] }));
 
     // An update that changes nothing creates no version and no event.
-    world.edit(|backup| "s3://bucket//woad".clone_into(&mut backup.to)).unwrap();
-    assert_eq!((world.versions().len(), world.events().len()), (2, 2));
+    fixture.edit(|backup| "s3://bucket//woad".clone_into(&mut backup.to)).unwrap();
+    assert_eq!((fixture.versions().len(), fixture.events().len()), (2, 2));
 }
 
 #[test]
-fn who_saw_an_older_state_is_told() {
-    let world = World::with_schedule();
-    let seen = world.0.look(|view| newest(view)).unwrap().unwrap().revision;
-    world.edit(|backup| backup.keep = 8).unwrap();
+fn update_with_a_stale_revision_is_rejected() {
+    let fixture = SettingsFixture::with_schedule();
+    let seen = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().revision;
+    fixture.edit(|backup| backup.keep = 8).unwrap();
     let unset = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, Some(seen), &root());
-    assert_eq!(world.decided(unset), Err(SettingsError::Changed));
-    assert_eq!(world.decided(|tx| roll_back(tx, 1, Some(seen), &root())), Err(SettingsError::Changed));
-    assert_eq!(world.backup().keep, 8);
+    assert_eq!(fixture.transact(unset), Err(SettingsError::ConcurrentChange));
+    assert_eq!(fixture.transact(|tx| roll_back(tx, 1, Some(seen), &root())), Err(SettingsError::ConcurrentChange));
+    assert_eq!(fixture.backup().keep, 8);
     // Before the first change, the revision is zero.
     let first = |tx: &mut Tx<'_>| update(tx, |_| (), Some(Revision(0)), &root());
-    assert_eq!((World::new().decided(first), world.decided(first)), (Ok(()), Err(SettingsError::Changed)));
+    assert_eq!((SettingsFixture::new().transact(first), fixture.transact(first)), (Ok(()), Err(SettingsError::ConcurrentChange)));
 }
 
 #[test]
-fn an_earlier_version_can_count_again() {
-    let world = World::with_schedule();
-    world.edit(|backup| backup.keep = 8).unwrap();
+fn settings_can_be_rolled_back_to_an_earlier_version() {
+    let fixture = SettingsFixture::with_schedule();
+    fixture.edit(|backup| backup.keep = 8).unwrap();
     let none = |tx: &mut Tx<'_>| update(tx, |settings| settings.backup = None, None, &root());
-    world.decided(none).unwrap();
-    assert_eq!(world.0.look(|view| current(view)).unwrap().backup, None);
-    world.roll_back(1).unwrap();
-    assert_eq!((world.backup().keep, world.versions()), (7, vec![4, 3, 2, 1]));
-    world.roll_back(4).unwrap();
-    world.roll_back(1).unwrap();
-    assert_eq!(world.versions().len(), 4, "these are the same settings");
+    fixture.transact(none).unwrap();
+    assert_eq!(fixture.0.with_view(|view| load_current(view)).unwrap().backup, None);
+    fixture.roll_back(1).unwrap();
+    assert_eq!((fixture.backup().keep, fixture.versions()), (7, vec![4, 3, 2, 1]));
+    fixture.roll_back(4).unwrap();
+    fixture.roll_back(1).unwrap();
+    assert_eq!(fixture.versions().len(), 4, "these are the same settings");
     for none in [0, 5, u64::MAX] {
-        assert_eq!(world.roll_back(none), Err(SettingsError::NoVersion(none)));
+        assert_eq!(fixture.roll_back(none), Err(SettingsError::VersionNotFound(none)));
     }
 }
 
 #[test]
 fn the_last_hundred_versions_are_kept() {
-    let world = World::with_schedule();
+    let fixture = SettingsFixture::with_schedule();
     for keep in 8..=107 {
-        world.edit(|backup| backup.keep = keep).unwrap();
+        fixture.edit(|backup| backup.keep = keep).unwrap();
     }
-    let versions = world.versions();
+    let versions = fixture.versions();
     assert_eq!((versions.len(), versions[0], versions[99]), (100, 101, 2));
-    assert_eq!(world.roll_back(1), Err(SettingsError::NoVersion(1)));
-    world.roll_back(2).unwrap();
-    assert_eq!((world.backup().keep, world.versions()[99]), (8, 3));
+    assert_eq!(fixture.roll_back(1), Err(SettingsError::VersionNotFound(1)));
+    fixture.roll_back(2).unwrap();
+    assert_eq!((fixture.backup().keep, fixture.versions()[99]), (8, 3));
 }
 
 #[test]
-fn a_mark_belongs_to_its_place() {
-    let world = World::with_schedule();
-    assert!(!world.note_mark("/srv/other", "m1"), "no place of this schedule");
-    assert!(world.note_mark("/srv/backup", "m1") && world.note_mark("/srv/backup", "m1"));
-    assert!(!world.note_mark("/srv/backup", "m2"), "it has one");
-    assert_eq!((world.backup().mark.as_str(), world.versions()), ("m1", vec![1]));
+fn mark_belongs_to_its_backup_target() {
+    let fixture = SettingsFixture::with_schedule();
+    assert!(!fixture.save_backup_mark("/srv/other", "m1"), "no place of this schedule");
+    assert!(fixture.save_backup_mark("/srv/backup", "m1") && fixture.save_backup_mark("/srv/backup", "m1"));
+    assert!(!fixture.save_backup_mark("/srv/backup", "m2"), "it has one");
+    assert_eq!((fixture.backup().mark.as_str(), fixture.versions()), ("m1", vec![1]));
 
-    world.edit(|backup| backup.keep = 8).unwrap();
-    assert_eq!(world.backup().mark, "m1");
-    world.edit(|backup| "/srv/other".clone_into(&mut backup.to)).unwrap();
-    assert_eq!(world.backup().mark, "");
-    world.note_mark("/srv/other", "m2");
-    world.roll_back(1).unwrap();
-    assert_eq!((world.backup().to.as_str(), world.backup().mark.as_str()), ("/srv/backup", "m1"));
+    fixture.edit(|backup| backup.keep = 8).unwrap();
+    assert_eq!(fixture.backup().mark, "m1");
+    fixture.edit(|backup| "/srv/other".clone_into(&mut backup.to)).unwrap();
+    assert_eq!(fixture.backup().mark, "");
+    fixture.save_backup_mark("/srv/other", "m2");
+    fixture.roll_back(1).unwrap();
+    assert_eq!((fixture.backup().to.as_str(), fixture.backup().mark.as_str()), ("/srv/backup", "m1"));
 }
 
 #[test]
-fn what_a_schedule_cannot_be_is_refused() {
-    let world = World::with_schedule();
-    let table: [(Edit, &str); 17] = [
+fn invalid_schedules_are_rejected() {
+    let fixture = SettingsFixture::with_schedule();
+    let table: [(ScheduleEdit, &str); 17] = [
         (|backup| backup.to.clear(), "backup.to must be the full path of a folder"),
         (|backup| backup.to = "s3://k:s3cret@bucket/a".into(), "backup.to must be without user, password and key"),
         (|backup| backup.credentials_file = "s3cret".into(), "backup.credentials_file must be a full path"),
@@ -172,11 +172,11 @@ fn what_a_schedule_cannot_be_is_refused() {
         (|backup| backup.recipients = vec!["AGE-SECRET-KEY-1S3CRET".into()], "a private key was given"),
         (|backup| backup.recipients = (0..17).map(public_key).collect(), "at most 16 keys, not 17"),
     ];
-    for (edit, why) in table {
-        let text = world.edit(edit).unwrap_err().to_string();
-        assert!(text.contains(why) && !text.to_lowercase().contains("s3cret"), "{text}");
+    for (edit, reason) in table {
+        let text = fixture.edit(edit).unwrap_err().to_string();
+        assert!(text.contains(reason) && !text.to_lowercase().contains("s3cret"), "{text}");
     }
-    assert_eq!((world.versions(), world.events().len()), (vec![1], 1), "nothing of it is stored");
+    assert_eq!((fixture.versions(), fixture.events().len()), (vec![1], 1), "nothing of it is stored");
 }
 
 fn public_key(number: u8) -> String {
@@ -185,63 +185,63 @@ fn public_key(number: u8) -> String {
 }
 
 #[test]
-fn public_keys_are_taken_as_they_are_pasted() {
-    let world = World::with_schedule();
+fn pasted_public_keys_are_normalised() {
+    let fixture = SettingsFixture::with_schedule();
     let pasted = [ANNA.to_uppercase(), format!(" {BERT}\n"), ANNA.to_owned()];
-    world.edit(|backup| backup.recipients = pasted.to_vec()).unwrap();
-    assert_eq!(world.backup().recipients, [ANNA, BERT]);
+    fixture.edit(|backup| backup.recipients = pasted.to_vec()).unwrap();
+    assert_eq!(fixture.backup().recipients, [ANNA, BERT]);
 }
 
 #[test]
 fn only_operators_change_settings() {
-    let world = World::with_schedule();
-    let nobody = Caller::anonymous(None, "r");
+    let fixture = SettingsFixture::with_schedule();
+    let anonymous = Caller::anonymous(None, "r");
     let denied = [
-        world.0.run(|tx| update(tx, |settings| settings.backup = None, None, &nobody)).map(drop),
-        world.0.run(|tx| roll_back(tx, 1, None, &nobody)).map(drop),
-        world.0.run(|tx| note_mark(tx, "/srv/backup", "m", &nobody)).map(drop),
+        fixture.0.run(|tx| update(tx, |settings| settings.backup = None, None, &anonymous)).map(drop),
+        fixture.0.run(|tx| roll_back(tx, 1, None, &anonymous)).map(drop),
+        fixture.0.run(|tx| save_backup_mark(tx, "/srv/backup", "m", &anonymous)).map(drop),
     ];
     assert!(denied.iter().all(|done| matches!(done, Err(StoreError::Denied(_)))), "{denied:?}");
 }
 
 #[test]
-fn an_older_cluster_has_to_be_raised_first() {
-    let world = World::new();
-    let first = Position { level: Level::FIRST, ..Position::default() };
-    world.0.kv().write(Batch { writes: vec![first.write()] }).unwrap();
+fn settings_require_a_higher_cluster_level() {
+    let fixture = SettingsFixture::new();
+    let first = ApplyPosition { level: ClusterLevel::FIRST, ..ApplyPosition::default() };
+    fixture.0.kv().write(Batch { writes: vec![first.to_write_op()] }).unwrap();
     let new = ClusterSettings { backup: Some(BackupSchedule { to: "/a".into(), ..BackupSchedule::with_defaults() }) };
-    let done = world.0.run(|tx| update(tx, |settings| settings.clone_from(&new), None, &root()));
-    assert!(matches!(done, Err(StoreError::Level("cluster settings"))), "{done:?}");
-    assert_eq!(world.0.look(|view| current(view)).unwrap(), ClusterSettings::default());
+    let done = fixture.0.run(|tx| update(tx, |settings| settings.clone_from(&new), None, &root()));
+    assert!(matches!(done, Err(StoreError::LevelTooLow("cluster settings"))), "{done:?}");
+    assert_eq!(fixture.0.with_view(|view| load_current(view)).unwrap(), ClusterSettings::default());
 }
 
 /// Simulates a newer release, which writes a schedule field and a settings section that this release does not know.
 #[test]
-fn what_a_newer_program_wrote_stays() {
+fn unknown_fields_of_a_newer_release_are_preserved() {
     let (in_schedule, part) = (b"\xa0\x06\x07", b"\xa2\x06\x01x");
-    let world = World::with_schedule();
+    let fixture = SettingsFixture::with_schedule();
     let newer = |tx: &mut Tx<'_>| {
-        let mut row = newest(tx)?.unwrap().row;
+        let mut row = load_latest_version(tx)?.unwrap().row;
         let schedule = [&row.settings()?.backup.unwrap().encode_to_vec()[..], in_schedule].concat();
         row.settings = [&[0x0a, u8::try_from(schedule.len()).unwrap()], &schedule[..], part].concat();
-        let _ = tx.put::<NewestSettings>((), row)?;
+        let _ = tx.put::<LatestSettings>((), row)?;
         Ok(raft_store_core::TxDecision::Commit(()))
     };
-    world.0.run(newer).unwrap();
+    fixture.0.run(newer).unwrap();
     let holds = |part: &[u8]| {
-        let bytes = world.0.look(|view| newest(view)).unwrap().unwrap().row.settings;
+        let bytes = fixture.0.with_view(|view| load_latest_version(view)).unwrap().unwrap().row.settings;
         bytes.windows(part.len()).any(|window| window == part)
     };
-    world.edit(|backup| backup.keep = 8).unwrap();
-    assert!(holds(in_schedule) && holds(part) && world.backup().keep == 8);
-    world.decided(|tx| update(tx, |settings| settings.backup = None, None, &root())).unwrap();
+    fixture.edit(|backup| backup.keep = 8).unwrap();
+    assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 8);
+    fixture.transact(|tx| update(tx, |settings| settings.backup = None, None, &root())).unwrap();
     assert!(!holds(in_schedule) && holds(part), "it went with the schedule");
-    world.roll_back(1).unwrap();
-    assert!(holds(in_schedule) && holds(part) && world.backup().keep == 7);
+    fixture.roll_back(1).unwrap();
+    assert!(holds(in_schedule) && holds(part) && fixture.backup().keep == 7);
 }
 
 #[test]
-fn bytes_of_each_record() {
+fn record_encodings_are_stable() {
     let backup = BackupSchedule {
         to: "s3://bucket/woad".into(),
         every_seconds: 1,
@@ -255,7 +255,7 @@ fn bytes_of_each_record() {
         drill_every_seconds: Some(6),
     };
     let settings = record::encode(&ClusterSettings { backup: Some(backup) }, &[]).unwrap();
-    let drill = Some(record::LastDrill { ended_ms: 8, fault: "why".into(), succeeded_ms: 9 });
-    let version = SettingsVersion { version: 6, changed_ms: 7, by: "root".into(), settings, drill };
+    let drill = Some(record::LastDrill { ended_ms: 8, failure: "why".into(), succeeded_ms: 9 });
+    let version = SettingsVersion { version: 6, changed_ms: 7, author: "root".into(), settings, drill };
     compare_golden("records-settings.txt", &format!("cluster settings: {}\n", hex(&version.encode_to_vec())));
 }

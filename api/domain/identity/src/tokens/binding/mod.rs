@@ -6,18 +6,18 @@ mod dpop;
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use serde::{Deserialize, Serialize};
 
-pub use dpop::{DpopFault, DpopProof};
+pub use dpop::{DpopError, DpopProof};
 
 use crate::client::Client;
 
 /// The cluster level from which tokens are sender-constrained. Nodes of 0.2 would accept them from any sender.
-pub const SINCE: Level = Level::PEOPLE;
+pub const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
 /// Returns the SHA-256 hash in base64url.
-fn thumbprint(bytes: &[u8]) -> String {
+fn compute_thumbprint(bytes: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes))
 }
 
@@ -34,8 +34,8 @@ pub enum Confirmation {
 
 impl Confirmation {
     /// Returns the `token_type` of a token with this confirmation.
-    pub(crate) const fn token_type(of: Option<&Self>) -> &'static str {
-        if matches!(of, Some(Self::Key(_))) { "DPoP" } else { "Bearer" }
+    pub(crate) const fn token_type(confirmation: Option<&Self>) -> &'static str {
+        if matches!(confirmation, Some(Self::Key(_))) { "DPoP" } else { "Bearer" }
     }
 
     pub(crate) fn into_thumbprint(self) -> String {
@@ -46,7 +46,7 @@ impl Confirmation {
 
 /// The client's tokens must be sender-constrained, but the request has no key or certificate to bind them to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unbound {
+pub enum MissingBindingError {
     /// A DPoP proof is required. See [`Confirmation::Key`].
     #[error("this client's tokens are bound to a key: send a DPoP proof")]
     Key,
@@ -57,16 +57,16 @@ pub enum Unbound {
 
 /// The key and certificate that the sender of a request has proved to hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Possession {
+pub struct ProofOfPossession {
     key: Option<String>,
     certificate: Option<String>,
 }
 
-impl Possession {
+impl ProofOfPossession {
     /// Creates the proof for a connection with this DER certificate. The certificate need not have a trusted issuer.
     #[must_use]
-    pub fn of_connection(certificate: Option<&[u8]>) -> Self {
-        Self { key: None, certificate: certificate.map(thumbprint) }
+    pub fn from_client_certificate(certificate: Option<&[u8]>) -> Self {
+        Self { key: None, certificate: certificate.map(compute_thumbprint) }
     }
 
     /// Returns the thumbprint of the DPoP key.
@@ -77,7 +77,7 @@ impl Possession {
     /// Returns whether the sender holds the key or certificate that a token is bound to. `None` stands for an unbound
     /// token.
     #[must_use]
-    pub fn proves(&self, confirmation: Option<&Confirmation>) -> bool {
+    pub fn satisfies(&self, confirmation: Option<&Confirmation>) -> bool {
         match confirmation {
             None => true,
             Some(Confirmation::Key(key)) => self.key.as_ref() == Some(key),
@@ -86,19 +86,19 @@ impl Possession {
     }
 
     /// Returns whether the key or the certificate has this thumbprint.
-    pub(crate) fn has(&self, thumbprint: &str) -> bool {
-        [&self.key, &self.certificate].into_iter().flatten().any(|own| own == thumbprint)
+    pub(crate) fn has_thumbprint(&self, thumbprint: &str) -> bool {
+        [&self.key, &self.certificate].into_iter().flatten().any(|proven| proven == thumbprint)
     }
 
     /// Returns the binding for this client's tokens. Any client may send a DPoP proof, but not in place of a required
     /// certificate. Tokens are bound to a certificate only if the client is configured for it, because many clients
     /// obtain a token with their certificate and pass it to programs that don't have the certificate.
-    pub(crate) fn binds(&self, client: &Client) -> Result<Option<Confirmation>, Unbound> {
+    pub(crate) fn binding_for(&self, client: &Client) -> Result<Option<Confirmation>, MissingBindingError> {
         let key = self.key.clone().map(Confirmation::Key);
         if client.dpop_bound_access_tokens {
-            key.ok_or(Unbound::Key).map(Some)
+            key.ok_or(MissingBindingError::Key).map(Some)
         } else if client.tls_client_certificate_bound_access_tokens {
-            self.certificate.clone().map(Confirmation::Certificate).ok_or(Unbound::Certificate).map(Some)
+            self.certificate.clone().map(Confirmation::Certificate).ok_or(MissingBindingError::Certificate).map(Some)
         } else {
             Ok(key)
         }

@@ -1,81 +1,81 @@
 //! Tests for clients that the organisation has approved for all users.
 
 use super::*;
-use crate::authorize::testing::{ANNA, Flow, WEB, parameter, public};
-use crate::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClient, NewClient};
+use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, query_parameter, public_client_query};
+use crate::client::{ClientPatch, ClientSecret, CreateClientError, InvalidClientError, NewClient};
 use crate::testing::{id, root, vo};
 
 const ALL: &str = "openid profile offline_access";
 
-fn approve_for_everybody(flow: &Flow, client: &str, approved: bool) {
-    flow.patch(client, &ClientPatch { approved_for_everybody: Some(approved), ..ClientPatch::default() });
+fn set_preapproved(flow: &FlowFixture, client: &str, approved: bool) {
+    flow.patch_client(client, &ClientPatch { approved_for_everybody: Some(approved), ..ClientPatch::default() });
 }
 
 /// Returns the clients that Anna sees, with their scopes.
-fn told(flow: &Flow) -> Vec<(String, String)> {
-    let all = flow.world.store.look(|view| accesses(view, &vo(), ANNA)).unwrap().clients;
+fn summarise_access(flow: &FlowFixture) -> Vec<(String, String)> {
+    let all = flow.fixture.store.with_view(|view| list_client_access(view, &vo(), ANNA)).unwrap().clients;
     all.iter().map(|access| (access.client.key.1.to_string(), access.scopes.to_string())).collect()
 }
 
 #[test]
-fn nobody_is_asked_and_everybody_sees_what_it_learns() {
-    let flow = Flow::new();
-    assert_eq!(flow.error(WEB), "consent");
-    approve_for_everybody(&flow, "web", true);
-    let silent = format!("{WEB}&prompt=none");
-    assert_eq!((flow.error(WEB), flow.error(&silent)), ("grant".into(), "grant".into()));
-    assert_eq!(told(&flow), []);
+fn preapproved_client_skips_consent_and_is_listed() {
+    let flow = FlowFixture::new();
+    assert_eq!(flow.outcome(WEB_QUERY), "consent");
+    set_preapproved(&flow, "web", true);
+    let silent = format!("{WEB_QUERY}&prompt=none");
+    assert_eq!((flow.outcome(WEB_QUERY), flow.outcome(&silent)), ("grant".into(), "grant".into()));
+    assert_eq!(summarise_access(&flow), []);
     let url = flow.approve(&silent, None).unwrap();
-    let redeemed = flow.redeem(&parameter(&url, "code").unwrap()).unwrap();
+    let redeemed = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap();
     assert!(redeemed.refresh.is_some(), "the approval is what offline_access needs");
-    assert_eq!(told(&flow), [("web".to_owned(), ALL.to_owned())]);
-    assert_eq!(flow.world.store.look(|view| count_users(view, &vo(), &id("web"))).unwrap(), Users::Some(1));
+    assert_eq!(summarise_access(&flow), [("web".to_owned(), ALL.to_owned())]);
+    assert_eq!(flow.fixture.store.with_view(|view| count_users(view, &vo(), &id("web"))).unwrap(), ClientUserCount::Some(1));
 
-    flow.world.decided(|tx| remove(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
-    assert_eq!(told(&flow), []);
-    assert_eq!(flow.error(&silent), "grant", "the organisation still approves of it");
+    flow.fixture.transact(|tx| revoke(tx, &vo(), ANNA, &id("web"), &root())).unwrap();
+    assert_eq!(summarise_access(&flow), []);
+    assert_eq!(flow.outcome(&silent), "grant", "the organisation still approves of it");
 }
 
 #[test]
-fn an_approval_for_everybody_covers_no_more_than_the_client_may_have() {
-    let flow = Flow::new();
-    approve_for_everybody(&flow, "web", true);
+fn preapproval_covers_only_the_clients_scopes() {
+    let flow = FlowFixture::new();
+    set_preapproved(&flow, "web", true);
     for more in ["phone", "storage.modify%3A%2F", "iam%3Aadmin.read"] {
-        assert_eq!(flow.error(&WEB.replace("profile", more)), "invalid_scope", "{more}");
+        assert_eq!(flow.outcome(&WEB_QUERY.replace("profile", more)), "invalid_scope", "{more}");
     }
-    assert_eq!(flow.error(&format!("{WEB}&prompt=consent")), "consent", "a client may have people asked all the same");
-    assert_eq!(flow.error(&WEB.replace("client_id=web", "client_id=other")), "consent");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&prompt=consent")), "consent", "a client may have people asked all the same");
+    assert_eq!(flow.outcome(&WEB_QUERY.replace("client_id=web", "client_id=other")), "consent");
 }
 
 /// Any program can listen on a loopback port, and would get the tokens of any user who follows its link (RFC 8252
 /// §8.6).
 #[test]
-fn a_client_that_anybody_can_impersonate_still_asks() {
-    let flow = Flow::new();
+fn client_that_can_be_impersonated_still_needs_consent() {
+    let flow = FlowFixture::new();
     for client in ["native", "app"] {
-        approve_for_everybody(&flow, client, true);
+        set_preapproved(&flow, client, true);
     }
-    assert_eq!(flow.error(&public("native", "http://127.0.0.1:4711/cb")), "consent");
-    assert_eq!(flow.error(&public("app", "https://app.example/cb")), "grant");
+    assert_eq!(flow.outcome(&public_client_query("native", "http://127.0.0.1:4711/cb")), "consent");
+    assert_eq!(flow.outcome(&public_client_query("app", "https://app.example/cb")), "grant");
 }
 
 #[test]
-fn people_are_asked_again_once_the_approval_is_withdrawn() {
-    let flow = Flow::new();
-    let mail = WEB.replace("profile", "email");
-    flow.approve(&mail, Some(("openid email offline_access", Remember::UntilRevoked))).unwrap();
-    approve_for_everybody(&flow, "web", true);
-    flow.approve(WEB, None).unwrap();
-    approve_for_everybody(&flow, "web", false);
-    assert_eq!(flow.error(WEB), "consent");
-    assert_eq!(flow.error(&mail), "grant", "what somebody approved themselves stays");
-    assert_eq!(told(&flow), [("web".to_owned(), "openid email offline_access".to_owned())]);
+fn users_are_prompted_again_once_preapproval_is_revoked() {
+    let flow = FlowFixture::new();
+    let email_query = WEB_QUERY.replace("profile", "email");
+    flow.approve(&email_query, Some(("openid email offline_access", ConsentDuration::UntilRevoked))).unwrap();
+    set_preapproved(&flow, "web", true);
+    flow.approve(WEB_QUERY, None).unwrap();
+    set_preapproved(&flow, "web", false);
+    assert_eq!(flow.outcome(WEB_QUERY), "consent");
+    assert_eq!(flow.outcome(&email_query), "grant", "what somebody approved themselves stays");
+    assert_eq!(summarise_access(&flow), [("web".to_owned(), "openid email offline_access".to_owned())]);
 }
 
 #[test]
-fn no_client_that_was_registered_is_approved_for_everybody() {
-    let flow = Flow::new();
-    let realm = flow.world.realm();
+fn dynamically_registered_client_cannot_be_preapproved() {
+    let flow = FlowFixture::new();
+    let realm = flow.fixture.realm();
     let fields = ClientPatch {
         client_name: Some("Mine".into()),
         grant_types: Some(vec!["authorization_code".into()]),
@@ -85,7 +85,7 @@ fn no_client_that_was_registered_is_approved_for_everybody() {
     };
     let new = NewClient { id: id("mine"), fields, dynamically_registered: true };
     let secret = ClientSecret::from_random(&[1; 64]);
-    let refused = flow.world.decided(|tx| client::create(tx, &realm, &new, &secret, &root())).unwrap_err();
+    let error = flow.fixture.transact(|tx| client::create(tx, &realm, &new, &secret, &root())).unwrap_err();
     let field = "approved_for_everybody";
-    assert!(matches!(refused, CreateClientError::Invalid(InvalidClient { field: at, .. }) if at == field), "{refused}");
+    assert!(matches!(error, CreateClientError::Invalid(InvalidClientError { field: at, .. }) if at == field), "{error}");
 }

@@ -1,6 +1,6 @@
 //! The stored consent records.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::scope::ScopeList;
@@ -8,7 +8,7 @@ use crate::tables;
 
 /// A user's consent for one redirect URI.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Approval {
+pub struct ConsentEntry {
     /// The redirect URI, as registered.
     #[prost(string, tag = "1")]
     pub redirect_uri: String,
@@ -30,10 +30,10 @@ pub struct Approval {
     pub audiences: Vec<String>,
 }
 
-impl Approval {
+impl ConsentEntry {
     /// Returns whether the consent has not expired.
     #[must_use]
-    pub fn holds(&self, now: Timestamp) -> bool {
+    pub fn is_unexpired(&self, now: Timestamp) -> bool {
         self.expires_ms == 0 || now.0 < self.expires_ms
     }
 
@@ -41,14 +41,14 @@ impl Approval {
     ///
     /// # Errors
     /// When the stored scope list is malformed.
-    pub fn scopes(&self) -> Result<ScopeList, Abort> {
-        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("consent scope"))
+    pub fn scopes(&self) -> Result<ScopeList, AbortError> {
+        ScopeList::parse(&self.scope).map_err(|_| AbortError::corrupt("consent scope"))
     }
 }
 
 /// The record that a service exchanged the user's tokens for refresh tokens of its own.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Exchange {
+pub struct ExchangeRecord {
     /// The scopes of the service's client that cover those of its tokens, separated by spaces.
     #[prost(string, tag = "1")]
     pub scope: String,
@@ -64,13 +64,13 @@ pub struct Exchange {
     pub born_revision: u64,
 }
 
-impl Exchange {
+impl ExchangeRecord {
     /// Returns the recorded scopes.
     ///
     /// # Errors
     /// When the stored scope list is malformed.
-    pub fn scopes(&self) -> Result<ScopeList, Abort> {
-        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("exchange scope"))
+    pub fn scopes(&self) -> Result<ScopeList, AbortError> {
+        ScopeList::parse(&self.scope).map_err(|_| AbortError::corrupt("exchange scope"))
     }
 }
 
@@ -79,11 +79,11 @@ impl Exchange {
 pub struct Consent {
     /// The user's consent for each redirect URI.
     #[prost(message, repeated, tag = "1")]
-    pub approvals: Vec<Approval>,
+    pub approvals: Vec<ConsentEntry>,
     /// The access that the client obtained by token exchange, without prompting the user. Nodes of release 0.2 preserve
     /// this field.
     #[prost(message, optional, tag = "2")]
-    pub exchange: Option<Exchange>,
+    pub exchange: Option<ExchangeRecord>,
 }
 
 /// Consent records by realm, user and client.
@@ -98,11 +98,11 @@ impl Table for Consents {
     const ID: TableId = tables::CONSENTS;
     const NAME: &'static str = "consents";
     fn expires(row: &Consent) -> Option<Timestamp> {
-        if row.approvals.iter().any(|approval| approval.expires_ms == 0) {
+        if row.approvals.iter().any(|entry| entry.expires_ms == 0) {
             return None;
         }
         let exchange = row.exchange.iter().map(|exchange| exchange.until_ms);
-        row.approvals.iter().map(|approval| approval.expires_ms).chain(exchange).max().map(Timestamp)
+        row.approvals.iter().map(|entry| entry.expires_ms).chain(exchange).max().map(Timestamp)
     }
 }
 
@@ -110,11 +110,11 @@ impl Table for Consents {
 #[derive(Clone, Copy, Debug)]
 pub struct ConsentsOfUser;
 
-impl Set for ConsentsOfUser {
-    type Of = Consents;
+impl RecordSet for ConsentsOfUser {
+    type Table = Consents;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::CONSENTS_OF_USER;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, user, _): &(RealmId, UserId, ClientId), _: &Consent) -> Vec<(RealmId, UserId)> {
         vec![(realm.clone(), *user)]
     }
@@ -125,12 +125,12 @@ impl Set for ConsentsOfUser {
 pub struct ConsentsByClient;
 
 impl Index for ConsentsByClient {
-    type Of = Consents;
+    type Table = Consents;
     type Key = (RealmId, ClientId);
     const ID: IndexId = tables::CONSENTS_BY_CLIENT;
     const NAME: &'static str = "consents by client";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn keys((realm, _, client): &(RealmId, UserId, ClientId), _: &Consent) -> Vec<Self::Key> {
         vec![(realm.clone(), client.clone())]
     }

@@ -1,26 +1,26 @@
 //! Revokes a user's consent.
 
-use raft_store_core::{Abort, Read, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Tx, TxDecision};
 use serde_json::json;
 
-use super::access::families;
+use super::access::count_active_families;
 use super::list;
 use super::record::{Consent, Consents};
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::client;
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::token::ConsentNotBefore;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The client has no access to the user's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the client has no access")]
-pub struct NoAccess;
+pub struct AccessNotFoundError;
 
-impl Refusal for NoAccess {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-access")
+impl ClassifiedError for AccessNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-access")
     }
 }
 
@@ -31,19 +31,19 @@ impl Refusal for NoAccess {
 /// # Errors
 /// Inner: the client has no known access. Commit anyway, because it may have exchanged a token for one that is not
 /// recorded. Outer: when storage fails.
-pub fn remove(
+pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     client: &ClientId,
     caller: &Caller,
-) -> Decided<(), NoAccess> {
-    let allowed = access::may(tx, realm, caller, Right::ActFor(user))?;
+) -> TxResult<(), AccessNotFoundError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageSessions(user))?;
     let key = (realm.clone(), user, client.clone());
     if client::get(tx, realm, client)?.is_none() {
-        return refuse(NoAccess);
+        return reject(AccessNotFoundError);
     }
-    let families = families(tx, realm, user, client)?;
+    let families = count_active_families(tx, realm, user, client)?;
     let Consent { approvals, exchange } = tx.get::<Consents>(&key)?.map(|consent| consent.row).unwrap_or_default();
     tx.delete::<Consents>(&key)?;
     tx.touch::<ConsentNotBefore>(&key);
@@ -51,13 +51,13 @@ pub fn remove(
     let changes = json!({
         "client": client.as_str(), "remembered": remembered, "families": families, "exchanged": exchanged,
     });
-    allowed.record(tx, "consent.remove", &user.to_string(), changes)?;
-    let known = remembered || exchanged || families > 0;
-    Ok(TxDecision::Commit(if known { Ok(()) } else { Err(NoAccess) }))
+    allowed.record_event(tx, "consent.remove", &user.to_string(), changes)?;
+    let had_access = remembered || exchanged || families > 0;
+    Ok(TxDecision::Commit(if had_access { Ok(()) } else { Err(AccessNotFoundError) }))
 }
 
 /// Deletes at most `limit` consent records of a user who is being deleted, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
     let all = list(tx, realm, user)?;
     for consent in all.iter().take(limit) {
         tx.delete::<Consents>(&consent.key)?;

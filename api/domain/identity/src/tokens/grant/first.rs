@@ -1,74 +1,74 @@
 //! Authorizes the first token of a grant.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::{Grant, GrantDead, GrantUse, LiveGrant, live, permit};
+use super::{Grant, InactiveGrantReason, GrantTokenRequest, ActiveUserGrant, validate, authorize_token};
 use crate::audience::Audience;
 use crate::client::{AuthenticatedClient, GrantType};
-use crate::obstacle::Way;
+use crate::access_blocker::AccessMethod;
 use crate::realm::Realms;
-use crate::token::{GrantId, GroupLimit, IssueRefused, Permit};
+use crate::token::{GrantId, GroupLimit, IssueTokenError, TokenPermit};
 use crate::user::Users;
 
 /// The reason a client gets no token under its own grant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum GrantRefused {
-    /// The grant is no longer valid. Clients learn the reason only for [`GrantDead::Stopped`].
+pub enum GrantError {
+    /// The grant is no longer valid. Clients learn the reason only for [`InactiveGrantReason::UserBlocked`].
     #[error(transparent)]
-    Dead(#[from] GrantDead),
+    Inactive(#[from] InactiveGrantReason),
     /// None of the requested scopes remains.
     #[error("none of these scopes is allowed")]
     NoScope,
     /// The requested audience was not granted. The message is INDIGO IAM's.
     #[error("The requested resource was not originally granted")]
-    Audience,
+    AudienceNotGranted,
     /// The token may not be issued.
     #[error(transparent)]
-    Refused(#[from] IssueRefused),
+    Issue(#[from] IssueTokenError),
 }
 
 /// A client's request for the first token of its grant.
-pub(crate) struct FirstUse<'a> {
+pub(crate) struct FirstTokenRequest<'a> {
     /// The grant type of the request.
     pub(crate) grant: GrantType,
     /// The requested audiences, a subset of those granted; empty means all of them.
     pub(crate) audience: &'a Audience,
     /// The requested access token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
-    /// The group limit, as in [`GrantUse`]. The limit is not stored, so a grant with one must not yield a refresh
+    /// The group limit, as in [`GrantTokenRequest`]. The limit is not stored, so a grant with one must not yield a refresh
     /// token.
     pub(crate) groups: Option<&'a GroupLimit>,
 }
 
 /// The authorization of a grant's first token.
-pub(crate) struct First {
+pub(crate) struct FirstToken {
     /// Permission to issue the access token.
-    pub(crate) permit: Permit,
+    pub(crate) permit: TokenPermit,
     /// The user.
-    pub(crate) user: Stored<Users>,
+    pub(crate) user: StoredRecord<Users>,
     /// Whether a refresh token is to be issued as well.
-    pub(crate) lasting: bool,
+    pub(crate) with_refresh_token: bool,
 }
 
 /// Authorizes the first token of a grant, with all granted scopes.
-pub(crate) fn first(
+pub(crate) fn authorize_first_token(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    (id, held): (GrantId, &Grant),
-    wanted: &FirstUse<'_>,
-) -> Result<Result<First, GrantRefused>, Abort> {
-    let way = Way::of_grant(wanted.grant, false);
-    let LiveGrant { user, .. } = match live(read, &realm.key, held, way)? {
-        Ok(live) => live,
-        Err(dead) => return Ok(Err(dead.into())),
+    (id, record): (GrantId, &Grant),
+    request: &FirstTokenRequest<'_>,
+) -> Result<Result<FirstToken, GrantError>, AbortError> {
+    let method = AccessMethod::from_grant(request.grant, false);
+    let ActiveUserGrant { user, .. } = match validate_user_grant(read, &realm.key, record, method)? {
+        Ok(active) => active,
+        Err(reason) => return Ok(Err(reason.into())),
     };
-    let Some(audience) = held.narrow(wanted.audience) else { return Ok(Err(GrantRefused::Audience)) };
-    let scopes = held.scopes()?;
-    let FirstUse { grant, expires_in, groups, .. } = *wanted;
-    let wanted = GrantUse { grant, scopes: &scopes, audience: &audience, expires_in, groups };
-    Ok(permit(read, realm, client, (id, held), &wanted)?.map_err(GrantRefused::from).map(|permit| {
-        let lasting = permit.scopes().has("offline_access") && client.record().may_use(GrantType::RefreshToken);
-        First { permit, user, lasting }
+    let Some(audience) = record.narrow_audience(request.audience) else { return Ok(Err(GrantError::AudienceNotGranted)) };
+    let scopes = record.scopes()?;
+    let FirstTokenRequest { grant, expires_in, groups, .. } = *request;
+    let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups };
+    Ok(authorize_token(read, realm, client, (id, record), &request)?.map_err(GrantError::from).map(|permit| {
+        let with_refresh_token = permit.scopes().has("offline_access") && client.record().allows_grant(GrantType::RefreshToken);
+        FirstToken { permit, user, with_refresh_token }
     }))
 }

@@ -4,14 +4,14 @@ use prost::Message;
 
 use crate::authorize::PushedRequest;
 use crate::code::AuthorizationCode;
-use crate::consent::{Approval, Consent, Exchange};
+use crate::consent::{ConsentEntry, Consent, ExchangeRecord};
 use crate::device::DeviceCode;
 use crate::golden::{compare, hex};
 use crate::grant::Grant;
 use crate::refresh::RefreshFamily;
 
 #[test]
-fn bytes_of_each_record() {
+fn record_encodings_are_stable() {
     let grant = Grant {
         client_id: "web".into(),
         user: vec![1; 16],
@@ -34,7 +34,7 @@ fn bytes_of_each_record() {
         redirect_uri: "https://rp.example/cb".into(),
         code_challenge: "challenge".into(),
         nonce: Some("nonce".into()),
-        auth_time_asked: true,
+        auth_time_requested: true,
         created_ms: 3,
         expires_ms: 4,
         used_ms: 5,
@@ -52,7 +52,7 @@ fn bytes_of_each_record() {
         expires_ms: 9,
         bound_to: String::new(),
     };
-    let approval = Approval {
+    let approval = ConsentEntry {
         audiences: Vec::new(),
         redirect_uri: "https://rp.example/cb".into(),
         scope: "openid".into(),
@@ -60,13 +60,13 @@ fn bytes_of_each_record() {
         given_ms: 11,
         for_everybody: false,
     };
-    let exchange = Exchange { scope: "storage.read:/".into(), since_ms: 16, until_ms: 17, born_revision: 18 };
+    let exchange = ExchangeRecord { scope: "storage.read:/".into(), since_ms: 16, until_ms: 17, born_revision: 18 };
     let device = DeviceCode {
         request: vec![6; 4],
         user_code: b"BCDFGHJK".to_vec(),
         state: 4,
         created_ms: 12,
-        ends_ms: 13,
+        valid_until_ms: 13,
         expires_ms: 14,
         address: "192.0.2.1".into(),
         grant: family.grant.clone(),

@@ -1,75 +1,75 @@
 //! Checks whether a grant is still valid.
 
-use raft_store_core::{Abort, Read, Revision, Stored};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord};
 
 use super::Grant;
 use crate::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::obstacle::{self, Stopped, Way};
+use crate::access_blocker::{self, UserBlockedError, AccessMethod};
 use crate::realm::RealmNotBefore;
 use crate::restore;
-use crate::token::{About, ConsentNotBefore};
+use crate::token::{DelegatedSubject, ConsentNotBefore};
 use crate::user::{self, UserNotBefore, Users};
 
-/// The reason a grant is no longer valid, for logging. Clients learn the reason only for [`Self::Stopped`].
+/// The reason a grant is no longer valid, for logging. Clients learn the reason only for [`Self::UserBlocked`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum GrantDead {
+pub enum InactiveGrantReason {
     /// The grant was created after the point to which the cluster was restored.
     #[error("grant created after the restore point")]
-    NotRestored,
+    AfterRestorePoint,
     /// All of the realm's grants up to some time were revoked.
     #[error("the realm's grants were revoked")]
-    RealmEnded,
+    RealmRevoked,
     /// All of the client's grants up to some time were revoked.
     #[error("the client's grants were revoked")]
-    ClientEnded,
+    ClientRevoked,
     /// All of the user's grants up to some time were revoked, by suspension, deletion or a password change.
     #[error("the user's grants were revoked")]
-    UserEnded,
+    UserRevoked,
     /// The user revoked their consent.
     #[error("consent was revoked")]
-    ConsentRemoved,
+    ConsentRevoked,
     /// The client was deleted.
     #[error("the grant's client no longer exists")]
-    ClientGone,
+    ClientNotFound,
     /// The service that is the grant's subject was deleted or suspended, or its tokens were revoked.
     #[error("the grant's service no longer exists or is suspended, or its tokens were revoked")]
-    ServiceEnded,
+    ServiceInactive,
     /// The user was deleted.
     #[error("the grant's user no longer exists")]
-    UserGone,
+    UserNotFound,
     /// An access blocker applies to the user.
     #[error(transparent)]
-    Stopped(#[from] Stopped),
+    UserBlocked(#[from] UserBlockedError),
 }
 
 /// The subject of a valid grant's tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Behind {
+pub enum GrantSubject {
     /// A user.
-    Person(Box<Stored<Users>>),
+    User(Box<StoredRecord<Users>>),
     /// A client whose token was exchanged.
     Service(ClientId),
 }
 
 /// The client and user of a valid user grant, read from one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LiveGrant {
+pub struct ActiveUserGrant {
     /// The client.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The user.
-    pub user: Stored<Users>,
+    pub user: StoredRecord<Users>,
 }
 
-/// Validates a grant whose subject must be a user. `way` is the access method by which it is used.
+/// Validates a grant whose subject must be a user. `method` is the access method by which it is used.
 ///
 /// # Errors
-/// Inner: see [`GrantDead`]. Outer: when storage fails.
-pub fn live(read: &impl Read, realm: &RealmId, grant: &Grant, way: Way) -> Result<Result<LiveGrant, GrantDead>, Abort> {
-    match behind(read, realm, grant, way)? {
-        Ok((client, Behind::Person(user))) => Ok(Ok(LiveGrant { client, user: *user })),
-        Ok((_, Behind::Service(_))) => Err(Abort::corrupt("grant without a user")),
-        Err(dead) => Ok(Err(dead)),
+/// Inner: see [`InactiveGrantReason`]. Outer: when storage fails.
+pub fn validate_user_grant(read: &impl Read, realm: &RealmId, grant: &Grant, method: AccessMethod) -> Result<Result<ActiveUserGrant, InactiveGrantReason>, AbortError> {
+    match validate(read, realm, grant, method)? {
+        Ok((client, GrantSubject::User(user))) => Ok(Ok(ActiveUserGrant { client, user: *user })),
+        Ok((_, GrantSubject::Service(_))) => Err(AbortError::corrupt("grant without a user")),
+        Err(reason) => Ok(Err(reason)),
     }
 }
 
@@ -78,70 +78,70 @@ pub fn live(read: &impl Read, realm: &RealmId, grant: &Grant, way: Way) -> Resul
 /// is enabled.
 ///
 /// # Errors
-/// Inner: see [`GrantDead`]. Outer: when storage fails.
-pub(crate) fn behind(
+/// Inner: see [`InactiveGrantReason`]. Outer: when storage fails.
+pub(crate) fn validate(
     read: &impl Read,
     realm: &RealmId,
     grant: &Grant,
-    way: Way,
-) -> Result<Result<(Stored<Clients>, Behind), GrantDead>, Abort> {
-    let (id, born) = (grant.client()?, Revision(grant.born_revision));
-    if !restore::counts(read, born)? {
-        return Ok(Err(GrantDead::NotRestored));
+    method: AccessMethod,
+) -> Result<Result<(StoredRecord<Clients>, GrantSubject), InactiveGrantReason>, AbortError> {
+    let (id, created) = (grant.client()?, Revision(grant.born_revision));
+    if !restore::is_revision_retained(read, created)? {
+        return Ok(Err(InactiveGrantReason::AfterRestorePoint));
     }
-    let ended = |marker: Option<Revision>| marker.is_some_and(|at| born < at);
-    if ended(read.marker::<RealmNotBefore>(realm)?) {
-        return Ok(Err(GrantDead::RealmEnded));
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| created < at);
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
+        return Ok(Err(InactiveGrantReason::RealmRevoked));
     }
-    let behind = match grant.about()? {
-        About::Person(user) => person(read, (realm, user), &id, ended, way)?.map(|user| Behind::Person(Box::new(user))),
-        About::Service(service) => self::service(read, realm, service, born, ended)?.map(Behind::Service),
+    let subject = match grant.subject()? {
+        DelegatedSubject::User(user) => validate_user(read, (realm, user), &id, is_revoked, method)?.map(|user| GrantSubject::User(Box::new(user))),
+        DelegatedSubject::Service(service) => self::validate_service(read, realm, service, created, is_revoked)?.map(GrantSubject::Service),
     };
-    let behind = match behind {
-        Ok(behind) => behind,
-        Err(dead) => return Ok(Err(dead)),
+    let subject = match subject {
+        Ok(subject) => subject,
+        Err(reason) => return Ok(Err(reason)),
     };
-    if ended(read.marker::<ClientNotBefore>(&(realm.clone(), id.clone()))?) {
-        return Ok(Err(GrantDead::ClientEnded));
+    if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), id.clone()))?) {
+        return Ok(Err(InactiveGrantReason::ClientRevoked));
     }
     Ok(match client::get(read, realm, &id)? {
-        Some(client) => Ok((client, behind)),
-        None => Err(GrantDead::ClientGone),
+        Some(client) => Ok((client, subject)),
+        None => Err(InactiveGrantReason::ClientNotFound),
     })
 }
 
-fn person(
+fn validate_user(
     read: &impl Read,
     (realm, user): (&RealmId, UserId),
     client: &ClientId,
-    ended: impl Fn(Option<Revision>) -> bool,
-    way: Way,
-) -> Result<Result<Stored<Users>, GrantDead>, Abort> {
-    let Some(user) = user::get(read, realm, user)? else { return Ok(Err(GrantDead::UserGone)) };
-    if let Some(obstacle) = obstacle::before_what_is_there(read, &user, way)? {
-        return Ok(Err(Stopped::new(&user, obstacle).into()));
+    is_revoked: impl Fn(Option<Revision>) -> bool,
+    method: AccessMethod,
+) -> Result<Result<StoredRecord<Users>, InactiveGrantReason>, AbortError> {
+    let Some(user) = user::get(read, realm, user)? else { return Ok(Err(InactiveGrantReason::UserNotFound)) };
+    if let Some(blocker) = access_blocker::find_for_existing_grant(read, &user, method)? {
+        return Ok(Err(UserBlockedError::new(&user, blocker).into()));
     }
-    if ended(read.marker::<UserNotBefore>(&user.key)?) {
-        return Ok(Err(GrantDead::UserEnded));
+    if is_revoked(read.marker::<UserNotBefore>(&user.key)?) {
+        return Ok(Err(InactiveGrantReason::UserRevoked));
     }
-    if ended(read.marker::<ConsentNotBefore>(&(realm.clone(), user.key.1, client.clone()))?) {
-        return Ok(Err(GrantDead::ConsentRemoved));
+    if is_revoked(read.marker::<ConsentNotBefore>(&(realm.clone(), user.key.1, client.clone()))?) {
+        return Ok(Err(InactiveGrantReason::ConsentRevoked));
     }
     Ok(Ok(user))
 }
 
-fn service(
+fn validate_service(
     read: &impl Read,
     realm: &RealmId,
     service: ClientId,
-    born: Revision,
-    ended: impl Fn(Option<Revision>) -> bool,
-) -> Result<Result<ClientId, GrantDead>, Abort> {
+    created: Revision,
+    is_revoked: impl Fn(Option<Revision>) -> bool,
+) -> Result<Result<ClientId, InactiveGrantReason>, AbortError> {
     let at = (realm.clone(), service);
-    if ended(read.marker::<ClientNotBefore>(&at)?) {
-        return Ok(Err(GrantDead::ServiceEnded));
+    if is_revoked(read.marker::<ClientNotBefore>(&at)?) {
+        return Ok(Err(InactiveGrantReason::ServiceInactive));
     }
     let found = client::get(read, realm, &at.1)?;
-    let alive = found.is_some_and(|found| found.row.active && born.0 > found.row.status_changed_revision);
-    Ok(if alive { Ok(at.1) } else { Err(GrantDead::ServiceEnded) })
+    let is_active = found.is_some_and(|found| found.row.active && created.0 > found.row.status_changed_revision);
+    Ok(if is_active { Ok(at.1) } else { Err(InactiveGrantReason::ServiceInactive) })
 }

@@ -6,17 +6,17 @@ mod golden_test;
 #[cfg(test)]
 mod race_test;
 #[cfg(test)]
-mod successor_test;
+mod recreated_client_test;
 
-mod first;
-mod live;
+mod first_token;
+mod validate;
 mod record;
 
 use std::fmt;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 use crate::audience::Audience;
 use crate::client::{AuthenticatedClient, GrantType};
@@ -24,12 +24,12 @@ use crate::ids::RealmId;
 use crate::realm::Realms;
 use crate::refresh::RefreshFamilies;
 use crate::scope::ScopeList;
-use crate::token::{self, Ask, ExchangedSubject, GrantId, GroupLimit, IssueRefused, Permit, Subject, UserSubject};
+use crate::token::{self, IssueTokenRequest, ExchangedSubject, GrantId, GroupLimit, IssueTokenError, TokenPermit, TokenSubject, UserSubject};
 
-pub use first::GrantRefused;
-pub(crate) use first::{First, FirstUse, first};
-pub(crate) use live::behind;
-pub use live::{Behind, GrantDead, LiveGrant, live};
+pub use first_token::GrantError;
+pub(crate) use first_token::{FirstToken, FirstTokenRequest, authorize_first_token};
+pub(crate) use validate::validate;
+pub use validate::{GrantSubject, InactiveGrantReason, ActiveUserGrant, validate_user_grant};
 pub use record::Grant;
 
 impl fmt::Display for GrantId {
@@ -40,7 +40,7 @@ impl fmt::Display for GrantId {
 }
 
 /// A client's request for a token under a grant.
-pub(crate) struct GrantUse<'a> {
+pub(crate) struct GrantTokenRequest<'a> {
     /// The grant type of the request.
     pub(crate) grant: GrantType,
     /// The scopes, a subset of those granted.
@@ -54,41 +54,41 @@ pub(crate) struct GrantUse<'a> {
 }
 
 /// Returns a permit to issue a token under a valid grant. As for every token, `token::decide` makes the decision.
-pub(crate) fn permit(
+pub(crate) fn authorize_token(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     (id, grant): (GrantId, &Grant),
-    wanted: &GrantUse<'_>,
-) -> Result<Result<Permit, IssueRefused>, Abort> {
+    requested: &GrantTokenRequest<'_>,
+) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
     let subject = if grant.is_exchanged() {
-        Subject::Exchanged(ExchangedSubject {
-            about: grant.about()?,
+        TokenSubject::Exchanged(ExchangedSubject {
+            delegated: grant.subject()?,
             grant: Some(id),
             actors: grant.actors.clone(),
-            groups: wanted.groups.cloned(),
+            groups: requested.groups.cloned(),
             auth_time_ms: Some(grant.auth_time_ms).filter(|at| *at != 0),
             amr: grant.amr()?,
         })
     } else {
         let (user, amr) = (grant.user()?, grant.amr()?);
-        let groups = wanted.groups.cloned();
-        Subject::User(UserSubject { user, grant: id, auth_time_ms: grant.auth_time_ms, amr, groups })
+        let groups = requested.groups.cloned();
+        TokenSubject::User(UserSubject { user, grant: id, auth_time_ms: grant.auth_time_ms, amr, groups })
     };
-    let ask = Ask {
+    let request = IssueTokenRequest {
         client,
         subject,
-        grant: wanted.grant,
-        scopes: Some(wanted.scopes),
-        audience: wanted.audience,
-        expires_in: wanted.expires_in,
+        grant: requested.grant,
+        scopes: Some(requested.scopes),
+        audience: requested.audience,
+        expires_in: requested.expires_in,
     };
-    Ok(token::decide(read, realm, &ask)?.map(|permit| permit.in_session(&grant.sid).with_claims(grant.claims.clone())))
+    Ok(token::decide(read, realm, &request)?.map(|permit| permit.with_sid(&grant.sid).with_claims(grant.claims.clone())))
 }
 
 /// Revokes a grant: its refresh family and every access token issued so far.
-pub(crate) fn end(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId) -> Result<(), Abort> {
+pub(crate) fn revoke(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId) -> Result<(), AbortError> {
     let key = (realm.clone(), id);
     tx.delete::<RefreshFamilies>(&key)?;
-    token::end_tokens(tx, realm, id)
+    token::revoke_grant_tokens(tx, realm, id)
 }

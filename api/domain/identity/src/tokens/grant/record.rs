@@ -1,12 +1,12 @@
 //! The stored form of a grant, embedded in the records of codes and refresh families.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use crate::audience::Audience;
 use crate::ids::{ClientId, UserId};
 use crate::scope::{ClaimDestinations, ScopeList};
 use crate::session::{Amr, LiveSession};
-use crate::token::About;
+use crate::token::DelegatedSubject;
 
 /// The access that a user has given a client.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -81,16 +81,16 @@ impl Grant {
     ///
     /// # Errors
     /// When the stored ID is invalid.
-    pub fn client(&self) -> Result<ClientId, Abort> {
-        ClientId::parse(&self.client_id).map_err(|_| Abort::corrupt("grant client"))
+    pub fn client(&self) -> Result<ClientId, AbortError> {
+        ClientId::parse(&self.client_id).map_err(|_| AbortError::corrupt("grant client"))
     }
 
     /// Returns the user's ID.
     ///
     /// # Errors
     /// When the stored ID is invalid.
-    pub fn user(&self) -> Result<UserId, Abort> {
-        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("grant user"))
+    pub fn user(&self) -> Result<UserId, AbortError> {
+        <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| AbortError::corrupt("grant user"))
     }
 
     /// Returns whether the grant comes from a token exchange.
@@ -103,26 +103,26 @@ impl Grant {
     ///
     /// # Errors
     /// When the stored ID is invalid.
-    pub fn about(&self) -> Result<About, Abort> {
+    pub fn subject(&self) -> Result<DelegatedSubject, AbortError> {
         if self.service.is_empty() {
-            return self.user().map(About::Person);
+            return self.user().map(DelegatedSubject::User);
         }
-        ClientId::parse(&self.service).map(About::Service).map_err(|_| Abort::corrupt("grant service"))
+        ClientId::parse(&self.service).map(DelegatedSubject::Service).map_err(|_| AbortError::corrupt("grant service"))
     }
 
     /// Returns the granted scopes.
     ///
     /// # Errors
     /// When the stored scope list is malformed.
-    pub fn scopes(&self) -> Result<ScopeList, Abort> {
-        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("grant scope"))
+    pub fn scopes(&self) -> Result<ScopeList, AbortError> {
+        ScopeList::parse(&self.scope).map_err(|_| AbortError::corrupt("grant scope"))
     }
 
     /// Returns the methods by which the user authenticated.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn amr(&self) -> Result<Vec<Amr>, Abort> {
+    pub fn amr(&self) -> Result<Vec<Amr>, AbortError> {
         self.amr.iter().map(|value| Amr::from_stored(*value)).collect()
     }
 
@@ -130,12 +130,12 @@ impl Grant {
     /// `None` if the grant is limited to its `resource` values and the request exceeds them. A grant without an
     /// audience allows any.
     #[must_use]
-    pub fn narrow(&self, asked: &Audience) -> Option<Audience> {
-        if asked.values().is_empty() {
-            return Some(Audience::chosen(&self.audience, self.audience_open));
+    pub fn narrow_audience(&self, requested: &Audience) -> Option<Audience> {
+        if requested.values().is_empty() {
+            return Some(Audience::from_stored(&self.audience, self.audience_open));
         }
-        let free = self.audience.is_empty() || self.audience_open;
-        let within = free || asked.values().iter().all(|one| self.audience.contains(one));
-        within.then(|| asked.clone())
+        let is_unrestricted = self.audience.is_empty() || self.audience_open;
+        let is_allowed = is_unrestricted || requested.values().iter().all(|audience| self.audience.contains(audience));
+        is_allowed.then(|| requested.clone())
     }
 }

@@ -2,48 +2,48 @@
 //! issue 481).
 
 use super::*;
-use crate::authorize::testing::{ANNA, Flow, WEB};
+use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY};
 use crate::client;
 use crate::client::ClientPatch;
-use crate::consent::Remember;
+use crate::consent::ConsentDuration;
 use crate::testing::{id, root, vo};
 
 /// Deletes the client `web` and creates an identical one.
-fn replace(flow: &Flow) {
-    flow.world.decided(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
-    flow.world.pass(1);
+fn recreate_client(flow: &FlowFixture) {
+    flow.fixture.transact(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
+    flow.fixture.advance_seconds(1);
     let fields = ClientPatch {
         grant_types: Some(vec!["authorization_code".into(), "refresh_token".into()]),
         redirect_uris: Some(vec!["https://rp.example/cb".into()]),
         token_endpoint_auth_method: Some("client_secret_basic".into()),
         ..ClientPatch::default()
     };
-    flow.world.client("web", "openid profile email offline_access storage.read:/", fields);
+    flow.fixture.add_client("web", "openid profile email offline_access storage.read:/", fields);
 }
 
 #[test]
-fn it_inherits_no_code_no_family_and_no_token() {
-    let flow = Flow::new();
-    let redeemed = flow.redeem(&flow.code(WEB)).unwrap();
-    let (access, token) = (flow.access_token(&redeemed.permit), redeemed.refresh.unwrap());
-    let code = flow.code(WEB);
-    replace(&flow);
-    assert!(!flow.world.active(&access));
-    assert_eq!(flow.redeem(&code).unwrap_err(), GrantRefused::Dead(GrantDead::ClientEnded).into());
-    assert_eq!(flow.refresh("web", token.reveal()).unwrap_err(), GrantRefused::Dead(GrantDead::ClientEnded).into());
-    assert!(flow.redeem(&flow.code(WEB)).is_ok(), "and has what is granted to itself");
+fn recreated_client_inherits_no_code_family_or_token() {
+    let flow = FlowFixture::new();
+    let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+    let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    let code = flow.issue_code(WEB_QUERY);
+    recreate_client(&flow);
+    assert!(!flow.fixture.is_active(&access));
+    assert_eq!(flow.redeem(&code).unwrap_err(), GrantError::Inactive(InactiveGrantReason::ClientRevoked).into());
+    assert_eq!(flow.refresh("web", token.reveal()).unwrap_err(), GrantError::Inactive(InactiveGrantReason::ClientRevoked).into());
+    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).is_ok(), "and has what is granted to itself");
 }
 
 #[test]
-fn it_inherits_no_approval() {
-    let flow = Flow::new();
+fn recreated_client_inherits_no_consent() {
+    let flow = FlowFixture::new();
     let all = "openid profile offline_access";
-    flow.approve(WEB, Some((all, Remember::UntilRevoked))).unwrap();
-    assert_eq!(flow.error(WEB), "grant");
-    replace(&flow);
-    assert_eq!(flow.error(WEB), "consent");
-    flow.approve(WEB, Some((all, Remember::UntilRevoked))).unwrap();
-    assert_eq!(flow.error(WEB), "grant");
-    let listed = flow.world.store.look(|view| crate::consent::list(view, &vo(), ANNA)).unwrap();
+    flow.approve(WEB_QUERY, Some((all, ConsentDuration::UntilRevoked))).unwrap();
+    assert_eq!(flow.outcome(WEB_QUERY), "grant");
+    recreate_client(&flow);
+    assert_eq!(flow.outcome(WEB_QUERY), "consent");
+    flow.approve(WEB_QUERY, Some((all, ConsentDuration::UntilRevoked))).unwrap();
+    assert_eq!(flow.outcome(WEB_QUERY), "grant");
+    let listed = flow.fixture.store.with_view(|view| crate::consent::list(view, &vo(), ANNA)).unwrap();
     assert_eq!(listed.len(), 1);
 }

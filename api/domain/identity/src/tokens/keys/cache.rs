@@ -4,44 +4,44 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use raft_store_core::{Abort, Read, Revision, Sealed, Stored};
+use raft_store_core::{AbortError, Read, Revision, SealedValue, StoredRecord};
 
 use super::generate::KeyError;
 use super::record::{ActiveKey, KeyState, SigningAlg, SigningKeys};
-use super::seen::Seen;
+use super::verified_tokens::VerifiedTokenCache;
 use super::signer::Signer;
-use super::variant;
+use super::rsa_variant;
 use super::verifier::Verifier;
 use crate::ids::{Kid, RealmId};
 
 /// Maximum number of cached signers, and of cached verifiers: more keys than a cluster's realms have in use, but still
 /// a bound on memory.
-const MAX_KEPT: usize = 1024;
+const MAX_CACHED_KEYS: usize = 1024;
 
 /// The realm has no suitable key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoKey {
+pub enum KeyUnavailableError {
     /// There is no active key for this algorithm.
     #[error("realm has no active {} key", .0.name())]
-    Active(SigningAlg),
+    NoActiveKey(SigningAlg),
     /// The client's secret must sign, but only its hash is stored, because it was generated before the client chose
     /// such an algorithm.
     #[error("the client needs a new secret to sign its ID tokens and userinfo responses with")]
-    Secret,
+    SecretNotStored,
     /// There is no published key with this ID.
     #[error("key not published")]
     NotPublished,
 }
 
-type Kept<V> = RwLock<BTreeMap<(RealmId, Kid), (Revision, Arc<V>)>>;
+type KeyMap<V> = RwLock<BTreeMap<(RealmId, Kid), (Revision, Arc<V>)>>;
 
 /// A cache of parsed private and public keys. Every use first reads the key's record, so a retired or replaced key is
 /// never served from the cache: an entry is valid only for the revision that it was parsed from.
 #[derive(Default)]
 pub struct KeyCache {
-    signers: Kept<Signer>,
-    verifiers: Kept<Verifier>,
-    seen: Arc<Seen>,
+    signers: KeyMap<Signer>,
+    verifiers: KeyMap<Verifier>,
+    verified_tokens: Arc<VerifiedTokenCache>,
 }
 
 impl std::fmt::Debug for KeyCache {
@@ -60,20 +60,20 @@ impl KeyCache {
     /// Returns the signer for the realm's active key of this algorithm.
     ///
     /// # Errors
-    /// Inner: [`NoKey::Active`]. Outer: when storage fails, or this node is sealed.
+    /// Inner: [`KeyUnavailableError::NoActiveKey`]. Outer: when storage fails, or this node is sealed.
     pub fn signer(
         &self,
         read: &impl Read,
         realm: &RealmId,
         alg: SigningAlg,
-    ) -> Result<Result<Arc<Signer>, NoKey>, Abort> {
+    ) -> Result<Result<Arc<Signer>, KeyUnavailableError>, AbortError> {
         let Some(stored) = read.find::<ActiveKey>(&(realm.clone(), alg.stored().unsigned_abs()))? else {
-            return Ok(Err(NoKey::Active(alg)));
+            return Ok(Err(KeyUnavailableError::NoActiveKey(alg)));
         };
-        kept(&self.signers, &stored, || {
-            let private = read.open::<SigningKeys>(&stored.key, &Sealed(stored.row.private_key.clone()))?;
+        get_or_parse(&self.signers, &stored, || {
+            let private = read.open::<SigningKeys>(&stored.key, &SealedValue(stored.row.private_key.clone()))?;
             let signer = Signer::parse(alg, stored.key.1.clone(), &private);
-            signer.map_err(|KeyError| Abort::corrupt("private key"))
+            signer.map_err(|KeyError| AbortError::corrupt("private key"))
         })
         .map(Ok)
     }
@@ -81,20 +81,20 @@ impl KeyCache {
     /// Returns the verifier for a published key.
     ///
     /// # Errors
-    /// Inner: [`NoKey::NotPublished`]. Outer: when storage fails.
+    /// Inner: [`KeyUnavailableError::NotPublished`]. Outer: when storage fails.
     pub fn verifier(
         &self,
         read: &impl Read,
         realm: &RealmId,
         kid: &Kid,
-    ) -> Result<Result<Arc<Verifier>, NoKey>, Abort> {
-        let Some(stored) = super::get(read, realm, kid)? else { return Ok(Err(NoKey::NotPublished)) };
+    ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {
+        let Some(stored) = super::get(read, realm, kid)? else { return Ok(Err(KeyUnavailableError::NotPublished)) };
         if stored.row.state()? == KeyState::Retired {
-            return Ok(Err(NoKey::NotPublished));
+            return Ok(Err(KeyUnavailableError::NotPublished));
         }
-        kept(&self.verifiers, &stored, || {
-            let verifier = Verifier::parse(stored.row.alg()?, &stored.row.public_jwk, Arc::clone(&self.seen));
-            verifier.map_err(|KeyError| Abort::corrupt("public key"))
+        get_or_parse(&self.verifiers, &stored, || {
+            let verifier = Verifier::parse(stored.row.alg()?, &stored.row.public_jwk, Arc::clone(&self.verified_tokens));
+            verifier.map_err(|KeyError| AbortError::corrupt("public key"))
         })
         .map(Ok)
     }
@@ -108,18 +108,18 @@ impl KeyCache {
         read: &impl Read,
         realm: &RealmId,
         kid: &Kid,
-    ) -> Result<Result<Arc<Verifier>, NoKey>, Abort> {
+    ) -> Result<Result<Arc<Verifier>, KeyUnavailableError>, AbortError> {
         let found = self.verifier(read, realm, kid)?;
-        let (Err(NoKey::NotPublished), Some((own, alg))) = (&found, variant::parse(kid)) else { return Ok(found) };
-        Ok(self.verifier(read, realm, &own)?.and_then(|own| own.by(alg).map(Arc::new).ok_or(NoKey::NotPublished)))
+        let (Err(KeyUnavailableError::NotPublished), Some((base, alg))) = (&found, rsa_variant::parse_kid(kid)) else { return Ok(found) };
+        Ok(self.verifier(read, realm, &base)?.and_then(|base| base.with_alg(alg).map(Arc::new).ok_or(KeyUnavailableError::NotPublished)))
     }
 }
 
-fn kept<V>(
-    cache: &Kept<V>,
-    stored: &Stored<SigningKeys>,
-    parse: impl FnOnce() -> Result<V, Abort>,
-) -> Result<Arc<V>, Abort> {
+fn get_or_parse<V>(
+    cache: &KeyMap<V>,
+    stored: &StoredRecord<SigningKeys>,
+    parse: impl FnOnce() -> Result<V, AbortError>,
+) -> Result<Arc<V>, AbortError> {
     if let Some((revision, value)) = cache.read().get(&stored.key)
         && *revision == stored.revision
     {
@@ -129,7 +129,7 @@ fn kept<V>(
     // A record from an uncommitted transaction has no revision yet and may never get one.
     if stored.revision.is_committed() {
         let mut cache = cache.write();
-        if cache.len() >= MAX_KEPT {
+        if cache.len() >= MAX_CACHED_KEYS {
             cache.clear();
         }
         cache.insert(stored.key.clone(), (stored.revision, Arc::clone(&value)));

@@ -42,18 +42,18 @@ pub struct KeyError;
 pub fn generate(alg: SigningAlg, kid: Kid) -> Result<GeneratedKey, KeyError> {
     match alg {
         SigningAlg::Es256 => {
-            of_ec(&EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).map_err(|_| KeyError)?, kid)
+            from_ec_pair(&EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).map_err(|_| KeyError)?, kid)
         }
-        SigningAlg::Rs256 => of_rsa(&RsaKeyPair::generate(KeySize::Rsa2048).map_err(|_| KeyError)?, kid),
-        SigningAlg::EdDsa => of_ed(&Ed25519KeyPair::generate().map_err(|_| KeyError)?, kid),
+        SigningAlg::Rs256 => from_rsa_pair(&RsaKeyPair::generate(KeySize::Rsa2048).map_err(|_| KeyError)?, kid),
+        SigningAlg::EdDsa => from_ed25519_pair(&Ed25519KeyPair::generate().map_err(|_| KeyError)?, kid),
     }
 }
 
-fn made(alg: SigningAlg, kid: Kid, public_jwk: &Value, private_key: &[u8]) -> GeneratedKey {
+fn build_key(alg: SigningAlg, kid: Kid, public_jwk: &Value, private_key: &[u8]) -> GeneratedKey {
     GeneratedKey { kid, alg, public_jwk: public_jwk.to_string(), private_key: Zeroizing::new(private_key.to_vec()) }
 }
 
-pub(super) fn of_ec(pair: &EcdsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
+pub(super) fn from_ec_pair(pair: &EcdsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
     let private = pair.to_pkcs8v1().map_err(|_| KeyError)?;
     let [4, point @ ..] = pair.public_key().as_ref() else { return Err(KeyError) };
     let (x, y) = point.split_at_checked(32).ok_or(KeyError)?;
@@ -62,10 +62,10 @@ pub(super) fn of_ec(pair: &EcdsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyEr
         "kty": "EC", "use": "sig", "crv": "P-256", "kid": kid.as_str(),
         "x": BASE64_URL_SAFE_NO_PAD.encode(x), "y": BASE64_URL_SAFE_NO_PAD.encode(y), "alg": alg.name(),
     });
-    Ok(made(alg, kid, &jwk, private.as_ref()))
+    Ok(build_key(alg, kid, &jwk, private.as_ref()))
 }
 
-pub(super) fn of_rsa(pair: &RsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
+pub(super) fn from_rsa_pair(pair: &RsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
     let private: Pkcs8V1Der<'_> = pair.as_der().map_err(|_| KeyError)?;
     let (public, alg) = (pair.public_key(), SigningAlg::Rs256);
     let jwk = json!({
@@ -74,14 +74,14 @@ pub(super) fn of_rsa(pair: &RsaKeyPair, kid: Kid) -> Result<GeneratedKey, KeyErr
         "n": BASE64_URL_SAFE_NO_PAD.encode(public.modulus().big_endian_without_leading_zero()),
         "alg": alg.name(),
     });
-    Ok(made(alg, kid, &jwk, private.as_ref()))
+    Ok(build_key(alg, kid, &jwk, private.as_ref()))
 }
 
-fn of_ed(pair: &Ed25519KeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
+fn from_ed25519_pair(pair: &Ed25519KeyPair, kid: Kid) -> Result<GeneratedKey, KeyError> {
     let (private, alg) = (pair.to_pkcs8v1().map_err(|_| KeyError)?, SigningAlg::EdDsa);
     let jwk = json!({
         "kty": "OKP", "use": "sig", "crv": "Ed25519", "kid": kid.as_str(),
         "x": BASE64_URL_SAFE_NO_PAD.encode(pair.public_key().as_ref()), "alg": alg.name(),
     });
-    Ok(made(alg, kid, &jwk, private.as_ref()))
+    Ok(build_key(alg, kid, &jwk, private.as_ref()))
 }

@@ -7,12 +7,12 @@ use aws_lc_rs::digest::{self, SHA256, SHA384, SHA512, digest};
 use aws_lc_rs::hmac;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read, Sealed, Stored};
+use raft_store_core::{AbortError, Read, SealedValue, StoredRecord};
 use zeroize::Zeroizing;
 
-use super::cache::{KeyCache, NoKey};
-use super::signer::{SignError, Signer, Typ, encoded_len};
-use super::variant;
+use super::cache::{KeyCache, KeyUnavailableError};
+use super::signer::{SignError, Signer, JwtType, encoded_len};
+use super::rsa_variant;
 use crate::client::{Clients, IdTokenAlg};
 use crate::realm::Realm;
 
@@ -20,15 +20,15 @@ use crate::realm::Realm;
 #[derive(Debug)]
 pub struct IdTokenSigner {
     alg: IdTokenAlg,
-    by: By,
+    source: SigningSource,
 }
 
-enum By {
+enum SigningSource {
     Key(Arc<Signer>),
     Secret(Zeroizing<Vec<u8>>),
 }
 
-impl std::fmt::Debug for By {
+impl std::fmt::Debug for SigningSource {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Key(signer) => signer.fmt(f),
@@ -41,50 +41,50 @@ impl KeyCache {
     /// Returns the signer for a client's ID tokens. The client must belong to this realm.
     ///
     /// # Errors
-    /// Inner: see [`NoKey`]. Outer: when storage fails, or this node is sealed.
+    /// Inner: see [`KeyUnavailableError`]. Outer: when storage fails, or this node is sealed.
     pub fn id_token_signer(
         &self,
         read: &impl Read,
         realm: &Realm,
-        client: &Stored<Clients>,
-    ) -> Result<Result<IdTokenSigner, NoKey>, Abort> {
-        self.signer_by(read, client, client.row.id_token_alg(realm)?)
+        client: &StoredRecord<Clients>,
+    ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
+        self.signer_for_alg(read, client, client.row.id_token_alg(realm)?)
     }
 
     /// Returns the signer for a client's userinfo responses, or `None` if the client gets plain JSON.
     ///
     /// # Errors
-    /// Inner: see [`NoKey`]. Outer: when storage fails, or this node is sealed.
+    /// Inner: see [`KeyUnavailableError`]. Outer: when storage fails, or this node is sealed.
     pub fn userinfo_signer(
         &self,
         read: &impl Read,
-        client: &Stored<Clients>,
-    ) -> Result<Result<Option<IdTokenSigner>, NoKey>, Abort> {
+        client: &StoredRecord<Clients>,
+    ) -> Result<Result<Option<IdTokenSigner>, KeyUnavailableError>, AbortError> {
         let Some(alg) = client.row.userinfo_alg()? else { return Ok(Ok(None)) };
-        Ok(self.signer_by(read, client, alg)?.map(Some))
+        Ok(self.signer_for_alg(read, client, alg)?.map(Some))
     }
 
-    fn signer_by(
+    fn signer_for_alg(
         &self,
         read: &impl Read,
-        client: &Stored<Clients>,
+        client: &StoredRecord<Clients>,
         alg: IdTokenAlg,
-    ) -> Result<Result<IdTokenSigner, NoKey>, Abort> {
-        let by = match alg.key() {
-            Some(key) => self.signer(read, &client.key.0, key)?.map(By::Key),
-            None => client_secret(read, client)?.map(By::Secret).ok_or(NoKey::Secret),
+    ) -> Result<Result<IdTokenSigner, KeyUnavailableError>, AbortError> {
+        let source = match alg.signing_alg() {
+            Some(key) => self.signer(read, &client.key.0, key)?.map(SigningSource::Key),
+            None => load_client_secret(read, client)?.map(SigningSource::Secret).ok_or(KeyUnavailableError::SecretNotStored),
         };
-        Ok(by.map(|by| IdTokenSigner { alg, by }))
+        Ok(source.map(|source| IdTokenSigner { alg, source }))
     }
 }
 
 /// Loads a client's secret for use as an HMAC key. Returns `None` if only its hash is stored, because it was generated
 /// before the client needed the secret itself.
-fn client_secret(read: &impl Read, client: &Stored<Clients>) -> Result<Option<Zeroizing<Vec<u8>>>, Abort> {
+fn load_client_secret(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Option<Zeroizing<Vec<u8>>>, AbortError> {
     if client.row.sealed_secret.is_empty() {
         return Ok(None);
     }
-    read.open::<Clients>(&client.key, &Sealed(client.row.sealed_secret.clone())).map(Some)
+    read.open::<Clients>(&client.key, &SealedValue(client.row.sealed_secret.clone())).map(Some)
 }
 
 /// The algorithm and secret with which a client's ID tokens are signed.
@@ -94,44 +94,44 @@ pub(crate) type ClientSigner = (IdTokenAlg, Zeroizing<Vec<u8>>);
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub(crate) fn secret_of_id_tokens(
+pub(crate) fn load_id_token_secret(
     read: &impl Read,
     realm: &Realm,
-    client: &Stored<Clients>,
-) -> Result<Option<ClientSigner>, Abort> {
+    client: &StoredRecord<Clients>,
+) -> Result<Option<ClientSigner>, AbortError> {
     let alg = client.row.id_token_alg(realm)?;
     if !alg.needs_secret() {
         return Ok(None);
     }
-    Ok(client_secret(read, client)?.map(|secret| (alg, secret)))
+    Ok(load_client_secret(read, client)?.map(|secret| (alg, secret)))
 }
 
 impl IdTokenSigner {
     /// Creates a signer that uses the key's own algorithm and hashes with SHA-256.
     #[cfg(test)]
-    pub(crate) const fn of_key(signer: Arc<Signer>) -> Self {
-        Self { alg: IdTokenAlg::Es256, by: By::Key(signer) }
+    pub(crate) const fn from_key(signer: Arc<Signer>) -> Self {
+        Self { alg: IdTokenAlg::Es256, source: SigningSource::Key(signer) }
     }
 
     /// Returns the key ID as published in the key set. A client secret has none.
     #[must_use]
     pub fn kid(&self) -> Option<String> {
-        match &self.by {
-            By::Key(signer) if self.alg.is_rsa_variant() => Some(variant::name(signer.kid(), self.alg)),
-            By::Key(signer) => Some(signer.kid().to_string()),
-            By::Secret(_) => None,
+        match &self.source {
+            SigningSource::Key(signer) if self.alg.is_rsa_variant() => Some(rsa_variant::format_kid(signer.kid(), self.alg)),
+            SigningSource::Key(signer) => Some(signer.kid().to_string()),
+            SigningSource::Secret(_) => None,
         }
     }
 
     /// Computes `at_hash`: the left half of the token's hash (OpenID Connect Core §3.1.3.6).
     #[must_use]
-    pub fn left_half(&self, token: &str) -> String {
-        let hash = digest(self.digest(), token.as_bytes());
+    pub fn compute_at_hash(&self, token: &str) -> String {
+        let hash = digest(self.digest_algorithm(), token.as_bytes());
         let half = hash.as_ref().split_at(hash.as_ref().len() / 2).0;
         BASE64_URL_SAFE_NO_PAD.encode(half)
     }
 
-    const fn digest(&self) -> &'static digest::Algorithm {
+    const fn digest_algorithm(&self) -> &'static digest::Algorithm {
         match self.alg {
             IdTokenAlg::Es256 | IdTokenAlg::Rs256 | IdTokenAlg::Ps256 | IdTokenAlg::Hs256 => &SHA256,
             IdTokenAlg::Rs384 | IdTokenAlg::Ps384 | IdTokenAlg::Hs384 => &SHA384,
@@ -139,42 +139,42 @@ impl IdTokenSigner {
         }
     }
 
-    /// Signs the claims as a compact JWS. Returns `None` if it would be longer than `longest`.
+    /// Signs the claims as a compact JWS. Returns `None` if it would be longer than `max_len`.
     ///
     /// # Errors
     /// When the cryptographic operation fails.
-    pub fn sign(&self, claims_json: &[u8], longest: usize) -> Result<Option<String>, SignError> {
+    pub fn sign(&self, claims_json: &[u8], max_len: usize) -> Result<Option<String>, SignError> {
         // The header and the signature together take less than 1 KiB.
-        if encoded_len(claims_json.len()).saturating_add(1024) > longest {
+        if encoded_len(claims_json.len()).saturating_add(1024) > max_len {
             return Ok(None);
         }
-        let token = match &self.by {
-            By::Key(signer) if self.alg.is_rsa_variant() => {
-                let kid = variant::name(signer.kid(), self.alg);
+        let token = match &self.source {
+            SigningSource::Key(signer) if self.alg.is_rsa_variant() => {
+                let kid = rsa_variant::format_kid(signer.kid(), self.alg);
                 let header = format!(r#"{{"kid":"{kid}","alg":"{}"}}"#, self.alg.name());
-                signer.sign_by(self.alg, &BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)?
+                signer.sign_with_alg(self.alg, &BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)?
             }
-            By::Key(signer) => signer.sign_jwt_of(Typ::Absent, claims_json)?,
-            By::Secret(secret) => {
+            SigningSource::Key(signer) => signer.sign_typed_jwt(JwtType::Absent, claims_json)?,
+            SigningSource::Secret(secret) => {
                 let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"alg":"{}"}}"#, self.alg.name()));
-                self.by_secret(secret, &header, claims_json)
+                self.sign_with_secret(secret, &header, claims_json)
             }
         };
         Ok(Some(token))
     }
 
     /// Signs a compact JWS that is not an ID token, with this `typ`.
-    pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
+    pub(crate) fn sign_with_typ(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let kid = self.kid().map(|kid| format!(r#""kid":"{kid}","#)).unwrap_or_default();
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{{kid}"alg":"{}","typ":"{typ}"}}"#, self.alg.name()));
-        match &self.by {
-            By::Key(signer) if self.alg.is_rsa_variant() => signer.sign_by(self.alg, &header, claims_json),
-            By::Key(signer) => signer.sign_under(&header, claims_json),
-            By::Secret(secret) => Ok(self.by_secret(secret, &header, claims_json)),
+        match &self.source {
+            SigningSource::Key(signer) if self.alg.is_rsa_variant() => signer.sign_with_alg(self.alg, &header, claims_json),
+            SigningSource::Key(signer) => signer.sign_with_header(&header, claims_json),
+            SigningSource::Secret(secret) => Ok(self.sign_with_secret(secret, &header, claims_json)),
         }
     }
 
-    fn by_secret(&self, secret: &[u8], header: &str, claims_json: &[u8]) -> String {
+    fn sign_with_secret(&self, secret: &[u8], header: &str, claims_json: &[u8]) -> String {
         let alg = match self.alg {
             IdTokenAlg::Hs384 => hmac::HMAC_SHA384,
             IdTokenAlg::Hs512 => hmac::HMAC_SHA512,

@@ -7,35 +7,35 @@ use base64::prelude::{BASE64_URL_SAFE, BASE64_URL_SAFE_NO_PAD};
 use serde::{Deserialize, Deserializer};
 use zeroize::Zeroizing;
 
-use super::generate::{GeneratedKey, of_ec, of_rsa};
+use super::generate::{GeneratedKey, from_ec_pair, from_rsa_pair};
 use crate::ids::{Kid, MAX_KID};
 
 /// Maximum number of keys in one file. A keystore has one or two, plus the keys that they replaced.
-const MAX_IMPORTED: usize = 16;
-/// Characters reserved at the end of a key ID for the suffix of another algorithm; see [`super::variant`].
-const KID_SPACE: usize = 6;
+const MAX_IMPORTED_KEYS: usize = 16;
+/// Characters reserved at the end of a key ID for the suffix of another algorithm; see [`super::rsa_variant`].
+const KID_SUFFIX_LEN: usize = 6;
 
 /// The reason a key file is rejected. It names the key but reveals none of its content.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ImportFault {
+pub enum KeystoreError {
     /// The file is not a key set.
     #[error("not a JSON Web Key Set with private keys, such as INDIGO IAM's keystore")]
-    NoKeySet,
+    NotAKeySet,
     /// The file has no keys, or too many.
-    #[error("the file must contain 1 to {MAX_IMPORTED} keys")]
-    Number,
+    #[error("the file must contain 1 to {MAX_IMPORTED_KEYS} keys")]
+    InvalidKeyCount,
     /// A key has no valid ID.
-    #[error("a key has a missing or invalid `kid`: use at most {} letters, digits, `-`, `_` and `.`", MAX_KID - KID_SPACE)]
-    NoId,
+    #[error("a key has a missing or invalid `kid`: use at most {} letters, digits, `-`, `_` and `.`", MAX_KID - KID_SUFFIX_LEN)]
+    InvalidKid,
     /// Two keys have the same ID.
     #[error("there are two keys with the id {0}")]
-    Twice(Kid),
+    DuplicateKid(Kid),
     /// The key has no private part, so it can't sign.
     #[error("key {0} has no private part")]
-    Public(Kid),
+    MissingPrivateKey(Kid),
     /// The key is of a type that cannot be imported.
     #[error("key {0} is neither an RSA nor a P-256 key: remove it from the file")]
-    Kind(Kid),
+    UnsupportedKeyType(Kid),
     /// The key is invalid or too weak.
     #[error("key {0} is invalid or has fewer than 2048 bits")]
     Unusable(Kid),
@@ -80,88 +80,88 @@ fn secret<'de, D: Deserializer<'de>>(from: D) -> Result<Zeroizing<String>, D::Er
 /// Reads the private keys of a key set.
 ///
 /// # Errors
-/// See [`ImportFault`].
-pub fn read_keystore(text: &str) -> Result<Vec<GeneratedKey>, ImportFault> {
-    let set: PrivateKeySet = serde_json::from_str(text).map_err(|_| ImportFault::NoKeySet)?;
-    if set.keys.is_empty() || set.keys.len() > MAX_IMPORTED {
-        return Err(ImportFault::Number);
+/// See [`KeystoreError`].
+pub fn read_keystore(text: &str) -> Result<Vec<GeneratedKey>, KeystoreError> {
+    let set: PrivateKeySet = serde_json::from_str(text).map_err(|_| KeystoreError::NotAKeySet)?;
+    if set.keys.is_empty() || set.keys.len() > MAX_IMPORTED_KEYS {
+        return Err(KeystoreError::InvalidKeyCount);
     }
-    let mut all: Vec<GeneratedKey> = Vec::new();
+    let mut keys: Vec<GeneratedKey> = Vec::new();
     for key in &set.keys {
-        let read = read(key)?;
-        if all.iter().any(|known| known.kid == read.kid) {
-            return Err(ImportFault::Twice(read.kid));
+        let parsed = parse_key(key)?;
+        if keys.iter().any(|other| other.kid == parsed.kid) {
+            return Err(KeystoreError::DuplicateKid(parsed.kid));
         }
-        all.push(read);
+        keys.push(parsed);
     }
-    Ok(all)
+    Ok(keys)
 }
 
 /// Reads a private key in DER, as Keycloak stores it: PKCS#1 or PKCS#8.
 ///
 /// # Errors
-/// See [`ImportFault`].
-pub fn read_private_key(kid: &str, der: &[u8]) -> Result<GeneratedKey, ImportFault> {
-    let kid = Kid::parse(kid).ok().filter(|_| kid.len() <= MAX_KID - KID_SPACE).ok_or(ImportFault::NoId)?;
-    let read = match RsaKeyPair::from_der(der).or_else(|_| RsaKeyPair::from_pkcs8(der)) {
+/// See [`KeystoreError`].
+pub fn read_private_key(kid: &str, der: &[u8]) -> Result<GeneratedKey, KeystoreError> {
+    let kid = Kid::parse(kid).ok().filter(|_| kid.len() <= MAX_KID - KID_SUFFIX_LEN).ok_or(KeystoreError::InvalidKid)?;
+    let parsed = match RsaKeyPair::from_der(der).or_else(|_| RsaKeyPair::from_pkcs8(der)) {
         Ok(pair) if pair.public_modulus_len() < KeySize::Rsa2048.len() => None,
-        Ok(pair) => of_rsa(&pair, kid.clone()).ok(),
+        Ok(pair) => from_rsa_pair(&pair, kid.clone()).ok(),
         Err(_) => {
             let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der);
-            of_ec(&pair.map_err(|_| ImportFault::Kind(kid.clone()))?, kid.clone()).ok()
+            from_ec_pair(&pair.map_err(|_| KeystoreError::UnsupportedKeyType(kid.clone()))?, kid.clone()).ok()
         }
     };
-    read.ok_or(ImportFault::Unusable(kid))
+    parsed.ok_or(KeystoreError::Unusable(kid))
 }
 
-fn read(key: &PrivateKey) -> Result<GeneratedKey, ImportFault> {
-    let kid = key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SPACE).and_then(|kid| Kid::parse(kid).ok());
-    let kid = kid.ok_or(ImportFault::NoId)?;
+fn parse_key(key: &PrivateKey) -> Result<GeneratedKey, KeystoreError> {
+    let kid = key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SUFFIX_LEN).and_then(|kid| Kid::parse(kid).ok());
+    let kid = kid.ok_or(KeystoreError::InvalidKid)?;
     let (rsa, ec) = (key.kty == "RSA", key.kty == "EC" && key.crv.as_deref() == Some("P-256"));
     if !rsa && !ec {
-        return Err(ImportFault::Kind(kid));
+        return Err(KeystoreError::UnsupportedKeyType(kid));
     }
     if key.d.is_empty() {
-        return Err(ImportFault::Public(kid));
+        return Err(KeystoreError::MissingPrivateKey(kid));
     }
-    let read = if rsa { read_rsa(key, &kid) } else { read_ec(key, &kid) };
-    read.ok_or(ImportFault::Unusable(kid))
+    let parsed = if rsa { read_rsa(key, &kid) } else { read_ec(key, &kid) };
+    parsed.ok_or(KeystoreError::Unusable(kid))
 }
 
 /// Decodes base64url with or without padding, since some programs write it.
-fn bytes(text: &str) -> Option<Zeroizing<Vec<u8>>> {
+fn decode_base64url(text: &str) -> Option<Zeroizing<Vec<u8>>> {
     let decoded = BASE64_URL_SAFE_NO_PAD.decode(text).or_else(|_| BASE64_URL_SAFE.decode(text));
     decoded.ok().filter(|bytes| !bytes.is_empty()).map(Zeroizing::new)
 }
 
 fn read_ec(key: &PrivateKey, kid: &Kid) -> Option<GeneratedKey> {
-    let (d, x, y) = (bytes(&key.d)?, bytes(&key.x)?, bytes(&key.y)?);
+    let (d, x, y) = (decode_base64url(&key.d)?, decode_base64url(&key.x)?, decode_base64url(&key.y)?);
     let point = [&[4], x.as_slice(), y.as_slice()].concat();
     let pair = EcdsaKeyPair::from_private_key_and_public_key(&ECDSA_P256_SHA256_FIXED_SIGNING, &d, &point).ok()?;
-    of_ec(&pair, kid.clone()).ok()
+    from_ec_pair(&pair, kid.clone()).ok()
 }
 
 fn read_rsa(key: &PrivateKey, kid: &Kid) -> Option<GeneratedKey> {
     // RSAPrivateKey (RFC 8017 §A.1.2).
     let mut content = Zeroizing::new(vec![INTEGER, 1, 0]);
     for number in [&key.n, &key.e, &*key.d, &*key.p, &*key.q, &*key.dp, &*key.dq, &*key.qi] {
-        let number = bytes(number)?;
+        let number = decode_base64url(number)?;
         let high = number.first().is_some_and(|first| first & 0x80 != 0);
         let value = Zeroizing::new([if high { &[0][..] } else { &[] }, number.as_slice()].concat());
-        content.extend_from_slice(&element(INTEGER, &value)?);
+        content.extend_from_slice(&encode_der_element(INTEGER, &value)?);
     }
-    let pair = RsaKeyPair::from_der(&element(SEQUENCE, &content)?).ok()?;
+    let pair = RsaKeyPair::from_der(&encode_der_element(SEQUENCE, &content)?).ok()?;
     if pair.public_modulus_len() < KeySize::Rsa2048.len() {
         return None;
     }
-    of_rsa(&pair, kid.clone()).ok()
+    from_rsa_pair(&pair, kid.clone()).ok()
 }
 
 const INTEGER: u8 = 0x02;
 const SEQUENCE: u8 = 0x30;
 
 /// Encodes a DER element of less than 64 KiB.
-fn element(tag: u8, content: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
+fn encode_der_element(tag: u8, content: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let [high, low] = u16::try_from(content.len()).ok()?.to_be_bytes();
     let length: &[u8] = match (high, low) {
         (0, 0..=0x7f) => &[low],

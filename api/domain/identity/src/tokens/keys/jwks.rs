@@ -1,9 +1,9 @@
 //! The public key set (RFC 7517 §5).
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{AbortError, Read};
 
 use super::record::{KeyState, SigningAlg};
-use super::variant;
+use super::rsa_variant;
 use crate::ids::RealmId;
 use crate::realm;
 
@@ -12,9 +12,9 @@ use crate::realm;
 ///
 /// # Errors
 /// When storage fails.
-pub fn jwks(read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
-    let asked = realm::get(read, realm)?.map(|realm| realm.row.id_token_algs()).transpose()?.unwrap_or_default();
-    let variants: Vec<_> = asked.into_iter().filter(|alg| alg.is_rsa_variant()).collect();
+pub fn render_jwks(read: &impl Read, realm: &RealmId) -> Result<String, AbortError> {
+    let client_algs = realm::get(read, realm)?.map(|realm| realm.row.id_token_algs()).transpose()?.unwrap_or_default();
+    let variants: Vec<_> = client_algs.into_iter().filter(|alg| alg.is_rsa_variant()).collect();
     let mut keys = Vec::new();
     for key in super::list(read, realm)? {
         if key.row.state()? == KeyState::Retired {
@@ -22,7 +22,7 @@ pub fn jwks(read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
         }
         if key.row.alg()? == SigningAlg::Rs256 {
             for alg in &variants {
-                keys.push(variant::jwk(&key.key.1, &key.row.public_jwk, *alg)?);
+                keys.push(rsa_variant::render_jwk(&key.key.1, &key.row.public_jwk, *alg)?);
             }
         }
         keys.push(key.row.public_jwk);

@@ -3,55 +3,55 @@
 mod cache;
 mod generate;
 mod id_token_signer;
-mod import;
+mod keystore;
 mod jwks;
 mod low_s;
 mod record;
 mod rotation;
-mod seen;
+mod verified_tokens;
 mod signer;
-mod take;
-mod variant;
+mod add;
+mod rsa_variant;
 mod verifier;
 
 #[cfg(test)]
 mod algorithms_test;
 #[cfg(test)]
-mod import_test;
+mod keystore_test;
 #[cfg(test)]
 mod rotation_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Level, Read, Stored};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
-pub use cache::{KeyCache, NoKey};
+pub use cache::{KeyCache, KeyUnavailableError};
 pub use generate::{GeneratedKey, KeyError, generate};
 pub use id_token_signer::IdTokenSigner;
-pub(crate) use id_token_signer::secret_of_id_tokens;
-pub use import::{ImportFault, read_keystore, read_private_key};
-pub use jwks::jwks;
-pub use record::{ActiveKey, InvalidTransition, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
+pub(crate) use id_token_signer::load_id_token_secret;
+pub use keystore::{KeystoreError, read_keystore, read_private_key};
+pub use jwks::render_jwks;
+pub use record::{ActiveKey, InvalidTransitionError, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
 pub use rotation::{
-    KEPT_MS, LIFETIME_MS, PUBLISHED_AHEAD_MS, RotateError, WithdrawError, due, rotate, take_due, withdraw,
+    RETENTION_MS, LIFETIME_MS, PUBLISHED_AHEAD_MS, RotateError, RevokeKeyError, find_due_algorithms, rotate, apply_due_rotation, revoke,
 };
-pub use signer::{SignError, Signer, Typ};
-pub use take::{TakeError, allow_eddsa, import};
-pub use verifier::{MAX_TOKEN_BYTES, TokenFault, Verifier};
-pub(crate) use verifier::{kid_of, signed_by_client};
+pub use signer::{SignError, Signer, JwtType};
+pub use add::{AddKeyError, allow_eddsa, import};
+pub use verifier::{MAX_TOKEN_BYTES, TokenVerificationError, Verifier};
+pub(crate) use verifier::{parse_kid, verify_with_client_secret};
 
 pub(crate) use record::store;
 
 use crate::ids::{Kid, RealmId};
 
 /// The cluster level from which a realm can have an EdDSA key. Older nodes can't read one.
-const EDDSA_SINCE: Level = Level(2);
+const EDDSA_SINCE: ClusterLevel = ClusterLevel(2);
 
 /// Lists all keys of a realm, including retired ones, ordered by ID.
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<SigningKeys>>, Abort> {
+pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<SigningKeys>>, AbortError> {
     read.all::<RealmKeys>(realm)
 }
 
@@ -59,6 +59,6 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<SigningKeys>
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, kid: &Kid) -> Result<Option<Stored<SigningKeys>>, Abort> {
+pub fn get(read: &impl Read, realm: &RealmId, kid: &Kid) -> Result<Option<StoredRecord<SigningKeys>>, AbortError> {
     read.get::<SigningKeys>(&(realm.clone(), kid.clone()))
 }

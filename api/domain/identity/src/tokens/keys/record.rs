@@ -1,6 +1,6 @@
 //! The stored record of a signing key.
 
-use raft_store_core::{Abort, Index, IndexId, Read, Sealed, Set, SetId, Table, TableId, Taken, Through, Tx, Unique};
+use raft_store_core::{AbortError, Index, IndexId, Read, SealedValue, RecordSet, SetId, Table, TableId, DuplicateKeyError, SetAccessPath, Tx, UniqueIndex};
 
 use super::generate::GeneratedKey;
 use crate::ids::{Kid, RealmId};
@@ -22,7 +22,7 @@ impl SigningAlg {
     /// All algorithms.
     pub const ALL: [Self; 3] = [Self::Es256, Self::Rs256, Self::EdDsa];
     /// The algorithms for which every realm has a key.
-    pub const FIRST: [Self; 2] = [Self::Es256, Self::Rs256];
+    pub const REQUIRED: [Self; 2] = [Self::Es256, Self::Rs256];
 
     /// Returns the JOSE name.
     #[must_use]
@@ -36,7 +36,7 @@ impl SigningAlg {
 
     /// Parses a JOSE name, which is case-sensitive.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|alg| alg.name() == name)
     }
 
@@ -48,8 +48,8 @@ impl SigningAlg {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|alg| alg.stored() == value).ok_or_else(|| Abort::corrupt("signing algorithm"))
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|alg| alg.stored() == value).ok_or_else(|| AbortError::corrupt("signing algorithm"))
     }
 }
 
@@ -67,7 +67,7 @@ pub enum KeyState {
 /// A state transition that is not allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a key cannot go from {from:?} to {to:?}")]
-pub struct InvalidTransition {
+pub struct InvalidTransitionError {
     /// The current state.
     pub from: KeyState,
     /// The requested state.
@@ -92,10 +92,10 @@ impl KeyState {
     ///
     /// # Errors
     /// When the transition is not allowed.
-    pub fn step_to(self, to: Self) -> Result<Self, InvalidTransition> {
+    pub fn transition_to(self, to: Self) -> Result<Self, InvalidTransitionError> {
         match (self, to) {
             (Self::Active, Self::Published) | (Self::Published, Self::Active | Self::Retired) => Ok(to),
-            (from, to) => Err(InvalidTransition { from, to }),
+            (from, to) => Err(InvalidTransitionError { from, to }),
         }
     }
 
@@ -107,8 +107,8 @@ impl KeyState {
         }
     }
 
-    fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|state| state.stored() == value).ok_or_else(|| Abort::corrupt("key state"))
+    fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|state| state.stored() == value).ok_or_else(|| AbortError::corrupt("key state"))
     }
 }
 
@@ -150,7 +150,7 @@ impl SigningKey {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn alg(&self) -> Result<SigningAlg, Abort> {
+    pub fn alg(&self) -> Result<SigningAlg, AbortError> {
         SigningAlg::from_stored(self.alg)
     }
 
@@ -158,7 +158,7 @@ impl SigningKey {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn state(&self) -> Result<KeyState, Abort> {
+    pub fn state(&self) -> Result<KeyState, AbortError> {
         KeyState::from_stored(self.state)
     }
 }
@@ -181,7 +181,7 @@ impl Table for SigningKeys {
 pub struct ActiveKey;
 
 impl Index for ActiveKey {
-    type Of = SigningKeys;
+    type Table = SigningKeys;
     type Key = (RealmId, u32);
     const ID: IndexId = tables::ACTIVE_KEY;
     const NAME: &'static str = "active key";
@@ -191,17 +191,17 @@ impl Index for ActiveKey {
     }
 }
 
-impl Unique for ActiveKey {}
+impl UniqueIndex for ActiveKey {}
 
 /// All keys of a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmKeys;
 
-impl Set for RealmKeys {
-    type Of = SigningKeys;
+impl RecordSet for RealmKeys {
+    type Table = SigningKeys;
     type Prefix = RealmId;
     const ID: SetId = tables::REALM_KEYS;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, _): &(RealmId, Kid), _: &SigningKey) -> Vec<RealmId> {
         vec![realm.clone()]
     }
@@ -213,9 +213,9 @@ pub(crate) fn store(
     realm: &RealmId,
     key: &GeneratedKey,
     state: KeyState,
-) -> Result<Result<(), Taken>, Abort> {
+) -> Result<Result<(), DuplicateKeyError>, AbortError> {
     let at = (realm.clone(), key.kid.clone());
-    let Sealed(private_key) = tx.seal::<SigningKeys>(&at, &key.private_key)?;
+    let SealedValue(private_key) = tx.seal::<SigningKeys>(&at, &key.private_key)?;
     let row = SigningKey {
         alg: key.alg.stored(),
         state: state.stored(),
@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_published_before_it_is_retired_and_never_comes_back() {
+    fn key_is_published_before_it_is_retired_and_stays_retired() {
         use KeyState::{Active, Published, Retired};
         for (from, to, allowed) in [
             (Active, Published, true),
@@ -244,7 +244,7 @@ mod tests {
             (Retired, Published, false),
             (Active, Active, false),
         ] {
-            assert_eq!(from.step_to(to).is_ok(), allowed, "{from:?} {to:?}");
+            assert_eq!(from.transition_to(to).is_ok(), allowed, "{from:?} {to:?}");
         }
     }
 

@@ -1,17 +1,17 @@
 //! Automatic key rotation. The next key is published before it signs, for longer than services cache a key set. The
 //! previous key stays published until every token that it signed has expired.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::generate::GeneratedKey;
 use super::record::{KeyState, SigningAlg, SigningKey, SigningKeys, store};
-use crate::access::{self, Allowed, Caller, Right};
+use crate::access::{self, WriteAccess, Caller, Permission};
 use crate::client::IdTokenAlg;
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{Kid, RealmId};
 use crate::realm;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 /// How long a key signs, in ms: the six months of the WLCG profile.
@@ -20,43 +20,43 @@ pub const LIFETIME_MS: u64 = 180 * DAY_MS;
 /// cache it for as long.
 pub const PUBLISHED_AHEAD_MS: u64 = 2 * DAY_MS;
 /// How long a replaced key stays published, in ms: a day longer than the longest access token lifetime of any realm.
-pub const KEPT_MS: u64 = 31 * DAY_MS;
+pub const RETENTION_MS: u64 = 31 * DAY_MS;
 
-enum Act {
+enum RotationStep {
     Publish(SigningAlg),
-    Replace { old: Stored<SigningKeys>, next: Stored<SigningKeys> },
-    Retire(Stored<SigningKeys>),
+    Replace { old: StoredRecord<SigningKeys>, next: StoredRecord<SigningKeys> },
+    Retire(StoredRecord<SigningKeys>),
 }
 
 /// Lists the rotation steps that are due, for each algorithm.
-fn acts(read: &impl Read, realm: &RealmId) -> Result<Vec<Act>, Abort> {
+fn list_due_steps(read: &impl Read, realm: &RealmId) -> Result<Vec<RotationStep>, AbortError> {
     let now = read.now().0;
-    let all = super::list(read, realm)?;
-    let mut acts = Vec::new();
+    let keys = super::list(read, realm)?;
+    let mut steps = Vec::new();
     for alg in SigningAlg::ALL {
-        let mut signs = None;
+        let mut active = None;
         let mut next = None;
-        for key in all.iter().filter(|key| key.row.alg == alg.stored()) {
+        for key in keys.iter().filter(|key| key.row.alg == alg.stored()) {
             match key.row.state()? {
-                KeyState::Active => signs = Some(key),
+                KeyState::Active => active = Some(key),
                 KeyState::Published if key.row.replaced_ms == 0 => next = Some(key),
-                KeyState::Published if now >= key.row.replaced_ms.saturating_add(KEPT_MS) => {
-                    acts.push(Act::Retire(key.clone()));
+                KeyState::Published if now >= key.row.replaced_ms.saturating_add(RETENTION_MS) => {
+                    steps.push(RotationStep::Retire(key.clone()));
                 }
                 KeyState::Published | KeyState::Retired => {}
             }
         }
-        let Some(signs) = signs else { continue };
-        let ends = signs.row.signs_since_ms.max(signs.row.created_ms).saturating_add(LIFETIME_MS);
+        let Some(active) = active else { continue };
+        let expiry = active.row.signs_since_ms.max(active.row.created_ms).saturating_add(LIFETIME_MS);
         match next {
-            None if now >= ends.saturating_sub(PUBLISHED_AHEAD_MS) => acts.push(Act::Publish(alg)),
+            None if now >= expiry.saturating_sub(PUBLISHED_AHEAD_MS) => steps.push(RotationStep::Publish(alg)),
             Some(next) if now >= next.row.created_ms.saturating_add(PUBLISHED_AHEAD_MS) => {
-                acts.push(Act::Replace { old: signs.clone(), next: next.clone() });
+                steps.push(RotationStep::Replace { old: active.clone(), next: next.clone() });
             }
             _ => {}
         }
     }
-    Ok(acts)
+    Ok(steps)
 }
 
 /// Returns the algorithms that need a new key now, or `None` if no rotation step is due in this realm. Keys are
@@ -64,66 +64,66 @@ fn acts(read: &impl Read, realm: &RealmId) -> Result<Vec<Act>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(read: &impl Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>, Abort> {
-    let acts = acts(read, realm)?;
-    let publish = |act: &Act| if let Act::Publish(alg) = act { Some(*alg) } else { None };
-    Ok((!acts.is_empty()).then(|| acts.iter().filter_map(publish).collect()))
+pub fn find_due_algorithms(read: &impl Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>, AbortError> {
+    let steps = list_due_steps(read, realm)?;
+    let publish = |step: &RotationStep| if let RotationStep::Publish(alg) = step { Some(*alg) } else { None };
+    Ok((!steps.is_empty()).then(|| steps.iter().filter_map(publish).collect()))
 }
 
-/// Applies the rotation steps that are due. `made` holds new keys, of which only those still needed are used.
+/// Applies the rotation steps that are due. `generated` holds new keys, of which only those still needed are used.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn take_due(tx: &mut Tx<'_>, realm: &RealmId, made: &[GeneratedKey], by: &Caller) -> Result<TxDecision<()>, Abort> {
-    let allowed = Allowed::proven(realm, by);
-    for act in acts(tx, realm)? {
-        match act {
-            Act::Publish(alg) => {
-                let Some(key) = made.iter().find(|key| key.alg == alg) else { continue };
+pub fn apply_due_rotation(tx: &mut Tx<'_>, realm: &RealmId, generated: &[GeneratedKey], caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+    let allowed = WriteAccess::from_verified_secret(realm, caller);
+    for step in list_due_steps(tx, realm)? {
+        match step {
+            RotationStep::Publish(alg) => {
+                let Some(key) = generated.iter().find(|key| key.alg == alg) else { continue };
                 publish(tx, &allowed, realm, key)?;
             }
-            Act::Replace { old, next } => replace(tx, &allowed, old, next)?,
-            Act::Retire(key) => retire(tx, &allowed, key, "key.retire")?,
+            RotationStep::Replace { old, next } => replace(tx, &allowed, old, next)?,
+            RotationStep::Retire(key) => retire(tx, &allowed, key, "key.retire")?,
         }
     }
     Ok(if tx.has_written() { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
 }
 
-fn publish(tx: &mut Tx<'_>, allowed: &Allowed<'_>, realm: &RealmId, key: &GeneratedKey) -> Result<(), Abort> {
+fn publish(tx: &mut Tx<'_>, allowed: &WriteAccess<'_>, realm: &RealmId, key: &GeneratedKey) -> Result<(), AbortError> {
     // Cannot fail with `Taken`: the key is not active.
     let _ = store(tx, realm, key, KeyState::Published)?;
-    allowed.record(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
+    allowed.record_event(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
 }
 
 /// Makes `next` the active key in place of `old`. `old` is deactivated first, because only one key per algorithm may be
 /// active.
 pub(super) fn replace(
     tx: &mut Tx<'_>,
-    allowed: &Allowed<'_>,
-    old: Stored<SigningKeys>,
-    next: Stored<SigningKeys>,
-) -> Result<(), Abort> {
+    allowed: &WriteAccess<'_>,
+    old: StoredRecord<SigningKeys>,
+    next: StoredRecord<SigningKeys>,
+) -> Result<(), AbortError> {
     let (now, kid, replaced) = (tx.now().0, next.key.1.to_string(), old.key.1.to_string());
-    put(tx, old.key, SigningKey { replaced_ms: now, ..stepped(old.row, KeyState::Published)? })?;
-    put(tx, next.key, SigningKey { signs_since_ms: now, ..stepped(next.row, KeyState::Active)? })?;
-    allowed.record(tx, "key.activate", &kid, json!({ "replaces": replaced }))
+    put_key(tx, old.key, SigningKey { replaced_ms: now, ..with_state(old.row, KeyState::Published)? })?;
+    put_key(tx, next.key, SigningKey { signs_since_ms: now, ..with_state(next.row, KeyState::Active)? })?;
+    allowed.record_event(tx, "key.activate", &kid, json!({ "replaces": replaced }))
 }
 
 /// Removes a key from the key set and deletes its private part.
-fn retire(tx: &mut Tx<'_>, allowed: &Allowed<'_>, key: Stored<SigningKeys>, event: &str) -> Result<(), Abort> {
+fn retire(tx: &mut Tx<'_>, allowed: &WriteAccess<'_>, key: StoredRecord<SigningKeys>, event: &str) -> Result<(), AbortError> {
     let kid = key.key.1.clone();
-    let row = stepped(key.row, KeyState::Retired)?;
-    put(tx, key.key, SigningKey { private_key: Vec::new(), ..row })?;
-    allowed.record(tx, event, kid.as_str(), json!({}))
+    let row = with_state(key.row, KeyState::Retired)?;
+    put_key(tx, key.key, SigningKey { private_key: Vec::new(), ..row })?;
+    allowed.record_event(tx, event, kid.as_str(), json!({}))
 }
 
-fn stepped(row: SigningKey, to: KeyState) -> Result<SigningKey, Abort> {
-    let state = row.state()?.step_to(to).map_err(|_| Abort::corrupt("key state"))?;
+fn with_state(row: SigningKey, to: KeyState) -> Result<SigningKey, AbortError> {
+    let state = row.state()?.transition_to(to).map_err(|_| AbortError::corrupt("key state"))?;
     Ok(SigningKey { state: state.stored(), ..row })
 }
 
-pub(super) fn put(tx: &mut Tx<'_>, key: (RealmId, Kid), row: SigningKey) -> Result<(), Abort> {
-    tx.put::<SigningKeys>(key, row)?.map_err(|_| Abort::corrupt("active key"))
+pub(super) fn put_key(tx: &mut Tx<'_>, key: (RealmId, Kid), row: SigningKey) -> Result<(), AbortError> {
+    tx.put::<SigningKeys>(key, row)?.map_err(|_| AbortError::corrupt("active key"))
 }
 
 /// The reason a key is not rotated.
@@ -134,19 +134,19 @@ pub enum RotateError {
     NoActiveKey,
     /// The next key is already published and will become active on schedule.
     #[error("the next key of this algorithm is already published, and becomes active two days after its publication")]
-    Waiting,
+    NextKeyPending,
 }
 
-impl Refusal for RotateError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RotateError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoActiveKey => (Class::Conflict, "no-active-key"),
-            Self::Waiting => (Class::Conflict, "key-waiting"),
+            Self::NoActiveKey => (ErrorClass::Conflict, "no-active-key"),
+            Self::NextKeyPending => (ErrorClass::Conflict, "key-waiting"),
         }
     }
 }
 
-/// Publishes the next key ahead of schedule; it signs [`PUBLISHED_AHEAD_MS`] later. With `at_once`, meant for
+/// Publishes the next key ahead of schedule; it signs [`PUBLISHED_AHEAD_MS`] later. With `immediately`, meant for
 /// emergencies, it signs from now on, and services that cache the key set reject its tokens until they fetch the set
 /// again. The previous key continues to verify.
 ///
@@ -155,27 +155,27 @@ impl Refusal for RotateError {
 pub fn rotate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    made: &GeneratedKey,
-    at_once: bool,
+    generated: &GeneratedKey,
+    immediately: bool,
     caller: &Caller,
-) -> Decided<(), RotateError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let all = super::list(tx, realm)?;
+) -> TxResult<(), RotateError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let keys = super::list(tx, realm)?;
     let find = |state: KeyState| {
-        let mut of_alg = all.iter().filter(|key| key.row.alg == made.alg.stored() && key.row.state == state.stored());
-        of_alg.find(|key| key.row.replaced_ms == 0).cloned()
+        let mut candidates = keys.iter().filter(|key| key.row.alg == generated.alg.stored() && key.row.state == state.stored());
+        candidates.find(|key| key.row.replaced_ms == 0).cloned()
     };
-    let Some(old) = find(KeyState::Active) else { return refuse(RotateError::NoActiveKey) };
+    let Some(old) = find(KeyState::Active) else { return reject(RotateError::NoActiveKey) };
     // Some services already know a pending key, so it is the better choice even in an emergency.
     let next = match find(KeyState::Published) {
-        Some(_) if !at_once => return refuse(RotateError::Waiting),
-        Some(waits) => waits,
+        Some(_) if !immediately => return reject(RotateError::NextKeyPending),
+        Some(pending) => pending,
         None => {
-            publish(tx, &allowed, realm, made)?;
-            tx.get::<SigningKeys>(&(realm.clone(), made.kid.clone()))?.ok_or_else(|| Abort::corrupt("new key"))?
+            publish(tx, &allowed, realm, generated)?;
+            tx.get::<SigningKeys>(&(realm.clone(), generated.kid.clone()))?.ok_or_else(|| AbortError::corrupt("new key"))?
         }
     };
-    if at_once {
+    if immediately {
         replace(tx, &allowed, old, next)?;
     }
     Ok(TxDecision::Commit(Ok(())))
@@ -183,20 +183,20 @@ pub fn rotate(
 
 /// The reason a key is not revoked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum WithdrawError {
+pub enum RevokeKeyError {
     /// The key is not in the key set.
     #[error("no such key")]
-    Unknown,
+    NotFound,
     /// The key is active, so another key must replace it first.
     #[error("this key is active: replace it with `woadctl key rotate --at-once` before you revoke it")]
-    Signs,
+    StillActive,
 }
 
-impl Refusal for WithdrawError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RevokeKeyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Unknown => (Class::NotFound, "no-such-key"),
-            Self::Signs => (Class::Conflict, "key-signs"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-key"),
+            Self::StillActive => (ErrorClass::Conflict, "key-signs"),
         }
     }
 }
@@ -205,16 +205,16 @@ impl Refusal for WithdrawError {
 /// removed even if it is active, and clients can then no longer choose EdDSA, since a realm does not need it.
 ///
 /// # Errors
-/// Inner: see [`WithdrawError`]. Outer: when storage fails.
-pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> Decided<(), WithdrawError> {
-    let allowed = access::may(tx, realm, caller, Right::Operate)?;
-    let Some(mut key) = super::get(tx, realm, kid)? else { return refuse(WithdrawError::Unknown) };
+/// Inner: see [`RevokeKeyError`]. Outer: when storage fails.
+pub fn revoke(tx: &mut Tx<'_>, realm: &RealmId, kid: &Kid, caller: &Caller) -> TxResult<(), RevokeKeyError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Operate)?;
+    let Some(mut key) = super::get(tx, realm, kid)? else { return reject(RevokeKeyError::NotFound) };
     match key.row.state()? {
-        KeyState::Retired => refuse(WithdrawError::Unknown),
-        KeyState::Active if key.row.alg()? != SigningAlg::EdDsa => refuse(WithdrawError::Signs),
+        KeyState::Retired => reject(RevokeKeyError::NotFound),
+        KeyState::Active if key.row.alg()? != SigningAlg::EdDsa => reject(RevokeKeyError::StillActive),
         state => {
             if state == KeyState::Active {
-                key.row = stepped(key.row, KeyState::Published)?;
+                key.row = with_state(key.row, KeyState::Published)?;
                 realm::remove_id_token_alg(tx, realm, IdTokenAlg::EdDsa)?;
             }
             retire(tx, &allowed, key, "key.withdraw")?;

@@ -4,91 +4,91 @@ use serde_json::Value;
 
 use super::*;
 use crate::client::ClientPatch;
-use crate::testing::{World, root, vo};
+use crate::testing::{TestRealm, root, vo};
 
 const HOUR: u64 = 3600;
 
-fn made(n: u64) -> Vec<GeneratedKey> {
+fn generate_keys(n: u64) -> Vec<GeneratedKey> {
     // RSA keys are slow to generate and rotate in the same way.
     vec![generate(SigningAlg::Es256, Kid::parse(&format!("next-{n}")).unwrap()).unwrap()]
 }
 
-fn kids(world: &World) -> Vec<String> {
-    let set: Value = serde_json::from_str(&world.store.look(|view| jwks(view, &vo())).unwrap()).unwrap();
+fn published_kids(fixture: &TestRealm) -> Vec<String> {
+    let set: Value = serde_json::from_str(&fixture.store.with_view(|view| render_jwks(view, &vo())).unwrap()).unwrap();
     set["keys"].as_array().unwrap().iter().map(|key| key["kid"].as_str().unwrap().to_owned()).collect()
 }
 
-fn kid(token: &str) -> String {
-    crate::keys::kid_of(token, MAX_TOKEN_BYTES).unwrap().to_string()
+fn token_kid(token: &str) -> String {
+    crate::keys::parse_kid(token, MAX_TOKEN_BYTES).unwrap().to_string()
 }
 
 #[test]
-fn no_service_that_reads_the_set_once_a_day_ever_refuses_a_token() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let (mut known, mut signers, mut made_keys) = (Vec::new(), std::collections::BTreeSet::new(), 0);
+fn service_that_fetches_the_key_set_daily_never_rejects_a_token() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let (mut cached_kids, mut signers, mut generated_keys) = (Vec::new(), std::collections::BTreeSet::new(), 0);
     // The keys of unexpired tokens, with the hour in which those tokens expire.
     let mut living: Vec<(u64, String)> = Vec::new();
     for hour in 0..540 * 24_u64 {
-        world.pass(HOUR);
-        let due = world.store.look(|view| due(view, &vo())).unwrap();
+        fixture.advance_seconds(HOUR);
+        let due = fixture.store.with_view(|view| find_due_algorithms(view, &vo())).unwrap();
         if let Some(algs) = due {
             let wants = algs.contains(&SigningAlg::Es256);
-            let keys = if wants { made(hour) } else { Vec::new() };
-            made_keys += keys.len();
-            world.store.run(|tx| take_due(tx, &vo(), &keys, &root())).unwrap();
+            let keys = if wants { generate_keys(hour) } else { Vec::new() };
+            generated_keys += keys.len();
+            fixture.store.run(|tx| apply_due_rotation(tx, &vo(), &keys, &root())).unwrap();
         }
         if hour % 24 == 0 {
-            known = kids(&world);
+            cached_kids = published_kids(&fixture);
             living.retain(|(ends, _)| *ends > hour);
-            let token = world.token("robot");
-            signers.insert(kid(&token));
-            living.push((hour + 30 * 24, kid(&token)));
+            let token = fixture.issue_token("robot");
+            signers.insert(token_kid(&token));
+            living.push((hour + 30 * 24, token_kid(&token)));
         }
         // At any hour, check a token issued now and those issued up to 30 days ago.
         if hour % 7 == 0 {
-            let now = kid(&world.token("robot"));
-            assert!(known.contains(&now), "hour {hour}: {now} is not among {known:?}");
+            let now = token_kid(&fixture.issue_token("robot"));
+            assert!(cached_kids.contains(&now), "hour {hour}: {now} is not among {cached_kids:?}");
         }
         for (_, signer) in &living {
-            assert!(known.contains(signer), "hour {hour}: {signer} is gone too early");
+            assert!(cached_kids.contains(signer), "hour {hour}: {signer} is gone too early");
         }
     }
-    assert_eq!((signers.len(), made_keys), (3, 3), "a key signs for half a year, and the fourth is published");
-    assert_eq!(kids(&world).iter().filter(|kid| kid.starts_with("next")).count(), 2);
+    assert_eq!((signers.len(), generated_keys), (3, 3), "a key signs for half a year, and the fourth is published");
+    assert_eq!(published_kids(&fixture).iter().filter(|kid| kid.starts_with("next")).count(), 2);
 }
 
 #[test]
-fn an_emergency_key_signs_at_once_and_the_old_one_can_be_withdrawn() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() });
-    let before = world.token("robot");
-    let old = Kid::parse(&kid(&before)).unwrap();
-    let withdrawn = || world.decided(|tx| withdraw(tx, &vo(), &old, &root()));
-    assert_eq!(withdrawn(), Err(WithdrawError::Signs));
-    let key = made(0).remove(0);
-    world.decided(|tx| rotate(tx, &vo(), &key, true, &root())).unwrap();
-    assert_eq!(kid(&world.token("robot")), "next-0");
-    assert_eq!(world.introspect("robot", &before)["active"], true);
+fn emergency_key_signs_immediately_and_the_old_one_can_be_revoked() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() });
+    let before = fixture.issue_token("robot");
+    let old = Kid::parse(&token_kid(&before)).unwrap();
+    let withdrawn = || fixture.transact(|tx| revoke(tx, &vo(), &old, &root()));
+    assert_eq!(withdrawn(), Err(RevokeKeyError::StillActive));
+    let key = generate_keys(0).remove(0);
+    fixture.transact(|tx| rotate(tx, &vo(), &key, true, &root())).unwrap();
+    assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
+    assert_eq!(fixture.introspect("robot", &before)["active"], true);
     withdrawn().unwrap();
-    assert_eq!(world.introspect("robot", &before)["active"], false);
-    assert!(!kids(&world).contains(&old.to_string()));
-    let left = world.store.look(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
+    assert_eq!(fixture.introspect("robot", &before)["active"], false);
+    assert!(!published_kids(&fixture).contains(&old.to_string()));
+    let left = fixture.store.with_view(|view| get(view, &vo(), &old)).unwrap().unwrap().row;
     assert!(left.private_key.is_empty(), "nobody can sign with it any more");
-    assert_eq!(withdrawn(), Err(WithdrawError::Unknown));
+    assert_eq!(withdrawn(), Err(RevokeKeyError::NotFound));
 }
 
 #[test]
-fn a_key_that_waits_is_the_next_one_also_in_an_emergency() {
-    let world = World::new();
-    world.client("robot", "openid", ClientPatch::default());
-    let rotated = |n: u64, at_once: bool| {
-        let key = made(n).remove(0);
-        world.decided(|tx| rotate(tx, &vo(), &key, at_once, &root()))
+fn pending_key_is_used_for_an_emergency_rotation() {
+    let fixture = TestRealm::new();
+    fixture.add_client("robot", "openid", ClientPatch::default());
+    let rotated = |n: u64, immediately: bool| {
+        let key = generate_keys(n).remove(0);
+        fixture.transact(|tx| rotate(tx, &vo(), &key, immediately, &root()))
     };
     assert_eq!(rotated(0, false), Ok(()));
-    assert_eq!(kid(&world.token("robot")), "es1", "it signs in two days");
-    assert_eq!(rotated(1, false), Err(RotateError::Waiting));
+    assert_eq!(token_kid(&fixture.issue_token("robot")), "es1", "it signs in two days");
+    assert_eq!(rotated(1, false), Err(RotateError::NextKeyPending));
     assert_eq!(rotated(2, true), Ok(()));
-    assert_eq!(kid(&world.token("robot")), "next-0");
+    assert_eq!(token_kid(&fixture.issue_token("robot")), "next-0");
 }

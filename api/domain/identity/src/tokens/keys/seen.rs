@@ -9,14 +9,14 @@ use aws_lc_rs::digest::{Context, SHA256, SHA256_OUTPUT_LEN};
 use quick_cache::sync::Cache;
 
 /// Maximum number of cached tokens per node, across all keys.
-const MAX_SEEN: usize = 32 * 1024;
+const MAX_CACHED_TOKENS: usize = 32 * 1024;
 
 /// The SHA-256 hash of the public key, issuer and token, each prefixed with its length.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Fingerprint([u8; SHA256_OUTPUT_LEN]);
+pub(super) struct TokenFingerprint([u8; SHA256_OUTPUT_LEN]);
 
-impl Fingerprint {
-    pub(super) fn of(public_jwk: &str, issuer: &str, token: &str) -> Self {
+impl TokenFingerprint {
+    pub(super) fn new(public_jwk: &str, issuer: &str, token: &str) -> Self {
         let mut context = Context::new(&SHA256);
         for part in [public_jwk, issuer, token] {
             context.update(&(part.len() as u64).to_be_bytes());
@@ -29,20 +29,20 @@ impl Fingerprint {
 }
 
 /// The fingerprints of recently verified tokens.
-pub(super) struct Seen(Cache<Fingerprint, ()>);
+pub(super) struct VerifiedTokenCache(Cache<TokenFingerprint, ()>);
 
-impl Default for Seen {
+impl Default for VerifiedTokenCache {
     fn default() -> Self {
-        Self(Cache::new(MAX_SEEN))
+        Self(Cache::new(MAX_CACHED_TOKENS))
     }
 }
 
-impl Seen {
-    pub(super) fn has(&self, token: &Fingerprint) -> bool {
+impl VerifiedTokenCache {
+    pub(super) fn contains(&self, token: &TokenFingerprint) -> bool {
         self.0.get(token).is_some()
     }
 
-    pub(super) fn add(&self, token: Fingerprint) {
+    pub(super) fn insert(&self, token: TokenFingerprint) {
         self.0.insert(token, ());
     }
 }

@@ -15,9 +15,9 @@ use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
 /// The length in bytes of a P-256 signature (r ‖ s) and of an Ed25519 signature.
-const SHORT_SIGNATURE: usize = 64;
+const SHORT_SIGNATURE_LEN: usize = 64;
 
-enum Pair {
+enum ParsedKeyPair {
     Ec(EcdsaKeyPair),
     Rsa(RsaKeyPair),
     Ed(Ed25519KeyPair),
@@ -25,7 +25,7 @@ enum Pair {
 
 /// The `typ` in a JWT's header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Typ {
+pub enum JwtType {
     /// No `typ`, as in INDIGO IAM.
     Absent,
     /// `at+jwt`, which prevents an access token from being mistaken for any other JWT (RFC 9068 §2.1).
@@ -39,8 +39,8 @@ pub(super) const AT_JWT: &str = "at+jwt";
 pub struct Signer {
     kid: Kid,
     header: String,
-    header_of_access_tokens: String,
-    pair: Pair,
+    access_token_header: String,
+    pair: ParsedKeyPair,
     rng: SystemRandom,
 }
 
@@ -63,16 +63,16 @@ impl Signer {
     pub fn parse(alg: SigningAlg, kid: Kid, pkcs8: &[u8]) -> Result<Self, KeyError> {
         let pair = match alg {
             SigningAlg::Es256 => {
-                Pair::Ec(EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).map_err(|_| KeyError)?)
+                ParsedKeyPair::Ec(EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).map_err(|_| KeyError)?)
             }
-            SigningAlg::Rs256 => Pair::Rsa(RsaKeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
-            SigningAlg::EdDsa => Pair::Ed(Ed25519KeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
+            SigningAlg::Rs256 => ParsedKeyPair::Rsa(RsaKeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
+            SigningAlg::EdDsa => ParsedKeyPair::Ed(Ed25519KeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
         };
         // A key ID contains no character that JSON escapes.
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"kid":"{kid}","alg":"{}"}}"#, alg.name()));
         let typed = format!(r#"{{"kid":"{kid}","alg":"{}","typ":"{AT_JWT}"}}"#, alg.name());
-        let header_of_access_tokens = BASE64_URL_SAFE_NO_PAD.encode(typed);
-        Ok(Self { kid, header, header_of_access_tokens, pair, rng: SystemRandom::new() })
+        let access_token_header = BASE64_URL_SAFE_NO_PAD.encode(typed);
+        Ok(Self { kid, header, access_token_header, pair, rng: SystemRandom::new() })
     }
 
     /// Returns the key ID.
@@ -85,30 +85,30 @@ impl Signer {
     #[must_use]
     pub const fn alg(&self) -> SigningAlg {
         match self.pair {
-            Pair::Ec(_) => SigningAlg::Es256,
-            Pair::Rsa(_) => SigningAlg::Rs256,
-            Pair::Ed(_) => SigningAlg::EdDsa,
+            ParsedKeyPair::Ec(_) => SigningAlg::Es256,
+            ParsedKeyPair::Rsa(_) => SigningAlg::Rs256,
+            ParsedKeyPair::Ed(_) => SigningAlg::EdDsa,
         }
     }
 
-    fn header(&self, typ: Typ) -> &str {
+    fn header(&self, typ: JwtType) -> &str {
         match typ {
-            Typ::Absent => &self.header,
-            Typ::AccessToken => &self.header_of_access_tokens,
+            JwtType::Absent => &self.header,
+            JwtType::AccessToken => &self.access_token_header,
         }
     }
 
-    /// Returns the length of the token that [`Self::sign_jwt_of`] produces for claims of this length.
+    /// Returns the length of the token that [`Self::sign_typed_jwt`] produces for claims of this length.
     #[must_use]
-    pub fn jwt_len(&self, typ: Typ, claims: usize) -> usize {
+    pub fn jwt_len(&self, typ: JwtType, claims: usize) -> usize {
         self.header(typ).len() + 1 + encoded_len(claims) + 1 + self.signature_len()
     }
 
     /// Returns the length of an encoded signature.
     fn signature_len(&self) -> usize {
         encoded_len(match &self.pair {
-            Pair::Ec(_) | Pair::Ed(_) => SHORT_SIGNATURE,
-            Pair::Rsa(pair) => pair.public_modulus_len(),
+            ParsedKeyPair::Ec(_) | ParsedKeyPair::Ed(_) => SHORT_SIGNATURE_LEN,
+            ParsedKeyPair::Rsa(pair) => pair.public_modulus_len(),
         })
     }
 
@@ -117,30 +117,30 @@ impl Signer {
     /// # Errors
     /// When the cryptographic operation fails.
     pub fn sign_jwt(&self, claims_json: &[u8]) -> Result<String, SignError> {
-        self.sign_jwt_of(Typ::Absent, claims_json)
+        self.sign_typed_jwt(JwtType::Absent, claims_json)
     }
 
     /// Signs the claims as a compact JWS with the given `typ` in its header.
     ///
     /// # Errors
     /// When the cryptographic operation fails.
-    pub fn sign_jwt_of(&self, typ: Typ, claims_json: &[u8]) -> Result<String, SignError> {
-        self.sign_under(self.header(typ), claims_json)
+    pub fn sign_typed_jwt(&self, typ: JwtType, claims_json: &[u8]) -> Result<String, SignError> {
+        self.sign_with_header(self.header(typ), claims_json)
     }
 
     /// Signs the claims with a custom `typ`, so that the result is never mistaken for an access token.
-    pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
+    pub(crate) fn sign_with_typ(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let header = format!(r#"{{"kid":"{}","alg":"{}","typ":"{typ}"}}"#, self.kid, self.alg().name());
-        self.sign_under(&BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)
+        self.sign_with_header(&BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)
     }
 
     /// Signs the claims with the given encoded header.
-    pub(super) fn sign_under(&self, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
+    pub(super) fn sign_with_header(&self, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
         self.sign(header, &RSA_PKCS1_SHA256, claims_json)
     }
 
     /// Signs the claims with another algorithm of this RSA key and the matching encoded header.
-    pub(super) fn sign_by(&self, alg: IdTokenAlg, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
+    pub(super) fn sign_with_alg(&self, alg: IdTokenAlg, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let encoding: &'static dyn RsaEncoding = match alg {
             IdTokenAlg::Rs384 => &RSA_PKCS1_SHA384,
             IdTokenAlg::Rs512 => &RSA_PKCS1_SHA512,
@@ -160,17 +160,17 @@ impl Signer {
         let mut rsa = Vec::new();
         let (ec, ed);
         let signature = match &self.pair {
-            Pair::Ec(pair) => {
+            ParsedKeyPair::Ec(pair) => {
                 let signed = pair.sign(&self.rng, token.as_bytes()).map_err(|_| SignError)?;
-                ec = <[u8; SHORT_SIGNATURE]>::try_from(signed.as_ref()).map(with_low_s).map_err(|_| SignError)?;
+                ec = <[u8; SHORT_SIGNATURE_LEN]>::try_from(signed.as_ref()).map(with_low_s).map_err(|_| SignError)?;
                 ec.as_slice()
             }
-            Pair::Rsa(pair) => {
+            ParsedKeyPair::Rsa(pair) => {
                 rsa.resize(pair.public_modulus_len(), 0);
                 pair.sign(encoding, &self.rng, token.as_bytes(), &mut rsa).map_err(|_| SignError)?;
                 rsa.as_slice()
             }
-            Pair::Ed(pair) => {
+            ParsedKeyPair::Ed(pair) => {
                 ed = pair.try_sign(token.as_bytes()).map_err(|_| SignError)?;
                 ed.as_ref()
             }
@@ -181,8 +181,8 @@ impl Signer {
     }
 }
 
-fn with_low_s(mut signature: [u8; SHORT_SIGNATURE]) -> [u8; SHORT_SIGNATURE] {
-    low_s::lower(&mut signature);
+fn with_low_s(mut signature: [u8; SHORT_SIGNATURE_LEN]) -> [u8; SHORT_SIGNATURE_LEN] {
+    low_s::normalise(&mut signature);
     signature
 }
 
@@ -197,7 +197,7 @@ mod tests {
     use crate::keys::generate;
 
     #[test]
-    fn header_is_kid_and_alg_alone_and_the_length_is_foretold() {
+    fn header_has_only_kid_and_alg_and_the_length_is_predicted() {
         for (alg, header) in
             [(SigningAlg::Es256, r#"{"kid":"k1","alg":"ES256"}"#), (SigningAlg::Rs256, r#"{"kid":"k1","alg":"RS256"}"#)]
         {
@@ -209,15 +209,15 @@ mod tests {
                 let parts: Vec<&str> = token.split('.').collect();
                 assert_eq!(BASE64_URL_SAFE_NO_PAD.decode(parts[0]).unwrap(), header.as_bytes());
                 assert_eq!(BASE64_URL_SAFE_NO_PAD.decode(parts[1]).unwrap(), claims.as_bytes());
-                assert_eq!(token.len(), signer.jwt_len(Typ::Absent, claims.len()));
-                let typed = signer.sign_jwt_of(Typ::AccessToken, claims.as_bytes()).unwrap();
-                assert_eq!(typed.len(), signer.jwt_len(Typ::AccessToken, claims.len()));
+                assert_eq!(token.len(), signer.jwt_len(JwtType::Absent, claims.len()));
+                let typed = signer.sign_typed_jwt(JwtType::AccessToken, claims.as_bytes()).unwrap();
+                assert_eq!(typed.len(), signer.jwt_len(JwtType::AccessToken, claims.len()));
             }
         }
     }
 
     #[test]
-    fn a_key_of_another_algorithm_is_refused() {
+    fn key_of_another_algorithm_is_rejected() {
         let kid = Kid::parse("k1").unwrap();
         let key = generate(SigningAlg::Es256, kid.clone()).unwrap();
         assert!(Signer::parse(SigningAlg::Rs256, kid, &key.private_key).is_err());

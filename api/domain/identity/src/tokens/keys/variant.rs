@@ -1,7 +1,7 @@
 //! RSA keys used with several algorithms. Clients look for a key of the algorithm that they expect, so the key set
 //! lists an RSA key once for each algorithm that a client of the realm has chosen, each time with a different ID.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 use serde_json::{Map, Value};
 
 use super::record::SigningAlg;
@@ -9,21 +9,21 @@ use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
 /// Formats the ID of a key that is used with an algorithm other than its own.
-pub(super) fn name(kid: &Kid, alg: IdTokenAlg) -> String {
+pub(super) fn format_kid(kid: &Kid, alg: IdTokenAlg) -> String {
     format!("{kid}-{}", alg.name().to_ascii_lowercase())
 }
 
 /// Parses such an ID into the base key's ID and the algorithm.
-pub(super) fn parse(kid: &Kid) -> Option<(Kid, IdTokenAlg)> {
-    let (own, alg) = kid.as_str().rsplit_once('-')?;
+pub(super) fn parse_kid(kid: &Kid) -> Option<(Kid, IdTokenAlg)> {
+    let (base, alg) = kid.as_str().rsplit_once('-')?;
     let alg = IdTokenAlg::by_name(&alg.to_ascii_uppercase()).filter(|alg| alg.is_rsa_variant())?;
-    Some((Kid::parse(own).ok()?, alg))
+    Some((Kid::parse(base).ok()?, alg))
 }
 
 /// Renders the public key with the variant's ID and algorithm.
-pub(super) fn jwk(kid: &Kid, public_jwk: &str, alg: IdTokenAlg) -> Result<String, Abort> {
-    let mut members: Map<String, Value> = serde_json::from_str(public_jwk).map_err(|_| Abort::corrupt("public key"))?;
-    members.insert("kid".to_owned(), name(kid, alg).into());
+pub(super) fn render_jwk(kid: &Kid, public_jwk: &str, alg: IdTokenAlg) -> Result<String, AbortError> {
+    let mut members: Map<String, Value> = serde_json::from_str(public_jwk).map_err(|_| AbortError::corrupt("public key"))?;
+    members.insert("kid".to_owned(), format_kid(kid, alg).into());
     members.insert("alg".to_owned(), alg.name().into());
     Ok(Value::Object(members).to_string())
 }
@@ -43,7 +43,7 @@ impl IdTokenAlg {
 
     /// Returns the algorithm of the realm key that signs, or `None` if the client's secret signs.
     #[must_use]
-    pub const fn key(self) -> Option<SigningAlg> {
+    pub const fn signing_alg(self) -> Option<SigningAlg> {
         match self {
             Self::Es256 => Some(SigningAlg::Es256),
             Self::Rs256 | Self::Rs384 | Self::Rs512 | Self::Ps256 | Self::Ps384 | Self::Ps512 => {
@@ -60,12 +60,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_leads_back_to_key_and_algorithm() {
+    fn variant_kid_round_trips() {
         let kid = Kid::parse("rs256-00ff").unwrap();
-        let named = Kid::parse(&name(&kid, IdTokenAlg::Ps256)).unwrap();
-        assert_eq!(named.as_str(), "rs256-00ff-ps256");
-        assert_eq!(parse(&named), Some((kid.clone(), IdTokenAlg::Ps256)));
-        assert_eq!(parse(&kid), None);
-        assert_eq!(parse(&Kid::parse("rsa1-rs256").unwrap()), None, "its own algorithm needs no other id");
+        let variant_kid = Kid::parse(&format_kid(&kid, IdTokenAlg::Ps256)).unwrap();
+        assert_eq!(variant_kid.as_str(), "rs256-00ff-ps256");
+        assert_eq!(parse_kid(&variant_kid), Some((kid.clone(), IdTokenAlg::Ps256)));
+        assert_eq!(parse_kid(&kid), None);
+        assert_eq!(parse_kid(&Kid::parse("rsa1-rs256").unwrap()), None, "its own algorithm needs no other id");
     }
 }

@@ -14,7 +14,7 @@ use super::generate::KeyError;
 use super::id_token_signer::ClientSigner;
 use super::low_s;
 use super::record::SigningAlg;
-use super::seen::{Fingerprint, Seen};
+use super::verified_tokens::{TokenFingerprint, VerifiedTokenCache};
 use super::signer::AT_JWT;
 use crate::client::IdTokenAlg;
 use crate::ids::Kid;
@@ -24,7 +24,7 @@ pub const MAX_TOKEN_BYTES: usize = 8 * 1024;
 
 /// The reason a token fails verification, for logging. Protocol callers learn only that it is inactive or invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TokenFault {
+pub enum TokenVerificationError {
     /// The token is longer than any that is issued.
     #[error("token too large")]
     TooLarge,
@@ -56,7 +56,7 @@ pub struct Verifier {
     alg: Algorithm,
     key: DecodingKey,
     public_jwk: Box<str>,
-    seen: Arc<Seen>,
+    verified_tokens: Arc<VerifiedTokenCache>,
 }
 
 impl std::fmt::Debug for Verifier {
@@ -66,11 +66,11 @@ impl std::fmt::Debug for Verifier {
 }
 
 impl Verifier {
-    /// Parses a stored public JWK. Tokens with a valid signature are cached in `seen`.
+    /// Parses a stored public JWK. Tokens with a valid signature are cached in `verified_tokens`.
     ///
     /// # Errors
     /// When it is not a key for this algorithm.
-    pub(super) fn parse(alg: SigningAlg, public_jwk: &str, seen: Arc<Seen>) -> Result<Self, KeyError> {
+    pub(super) fn parse(alg: SigningAlg, public_jwk: &str, verified_tokens: Arc<VerifiedTokenCache>) -> Result<Self, KeyError> {
         let jwk: Jwk = serde_json::from_str(public_jwk).map_err(|_| KeyError)?;
         let key = DecodingKey::from_jwk(&jwk).map_err(|_| KeyError)?;
         let alg = match alg {
@@ -81,12 +81,12 @@ impl Verifier {
         if key.family() != alg.family() {
             return Err(KeyError);
         }
-        Ok(Self { alg, key, public_jwk: public_jwk.into(), seen })
+        Ok(Self { alg, key, public_jwk: public_jwk.into(), verified_tokens })
     }
 
     /// Returns a verifier for the same RSA key with another algorithm, or `None` if the key or the algorithm is not
     /// RSA.
-    pub(super) fn by(&self, alg: IdTokenAlg) -> Option<Self> {
+    pub(super) fn with_alg(&self, alg: IdTokenAlg) -> Option<Self> {
         let alg = match alg {
             IdTokenAlg::Rs384 => Algorithm::RS384,
             IdTokenAlg::Rs512 => Algorithm::RS512,
@@ -95,11 +95,11 @@ impl Verifier {
             IdTokenAlg::Ps512 => Algorithm::PS512,
             _ => return None,
         };
-        let same = self.key.family() == alg.family();
+        let is_same_family = self.key.family() == alg.family();
         // The algorithm is part of the cache's key: a signature that is valid under RS256 says nothing about another
         // one.
         let public_jwk = format!("{alg:?} {}", self.public_jwk).into();
-        same.then(|| Self { alg, key: self.key.clone(), public_jwk, seen: Arc::clone(&self.seen) })
+        is_same_family.then(|| Self { alg, key: self.key.clone(), public_jwk, verified_tokens: Arc::clone(&self.verified_tokens) })
     }
 
     /// Verifies that this key signed the token for this issuer, and returns its claims. Times are not checked. Of the
@@ -107,23 +107,23 @@ impl Verifier {
     /// recently verified token is not checked again.
     ///
     /// # Errors
-    /// See [`TokenFault`].
-    pub fn verify<C: DeserializeOwned>(&self, token: &str, issuer: &str) -> Result<C, TokenFault> {
-        let fingerprint = Fingerprint::of(&self.public_jwk, issuer, token);
-        if self.seen.has(&fingerprint) {
-            return insecure_decode_claims(token).map_err(|_| TokenFault::Malformed);
+    /// See [`TokenVerificationError`].
+    pub fn verify<C: DeserializeOwned>(&self, token: &str, issuer: &str) -> Result<C, TokenVerificationError> {
+        let fingerprint = TokenFingerprint::new(&self.public_jwk, issuer, token);
+        if self.verified_tokens.contains(&fingerprint) {
+            return insecure_decode_claims(token).map_err(|_| TokenVerificationError::Malformed);
         }
-        let claims = signed(token, &self.key, self.alg, issuer)?;
-        if self.alg == Algorithm::ES256 && !low_s::is_low(&signature_of(token)?) {
-            return Err(TokenFault::Signature);
+        let claims = verify_signature(token, &self.key, self.alg, issuer)?;
+        if self.alg == Algorithm::ES256 && !low_s::is_low(&decode_signature(token)?) {
+            return Err(TokenVerificationError::Signature);
         }
-        self.seen.add(fingerprint);
+        self.verified_tokens.insert(fingerprint);
         Ok(claims)
     }
 }
 
 /// Verifies that this key signed the token with this algorithm for this issuer, and returns its claims.
-fn signed<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, issuer: &str) -> Result<C, TokenFault> {
+fn verify_signature<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, issuer: &str) -> Result<C, TokenVerificationError> {
     use jsonwebtoken::errors::ErrorKind;
     let mut validation = Validation::new(alg);
     validation.algorithms = vec![alg];
@@ -134,10 +134,10 @@ fn signed<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, i
     validation.required_spec_claims = ["iss", "sub", "exp"].map(str::to_owned).into();
     validation.set_issuer(&[issuer]);
     let data = decode(token, key, &validation).map_err(|error| match error.kind() {
-        ErrorKind::InvalidAlgorithm => TokenFault::Algorithm,
-        ErrorKind::InvalidSignature => TokenFault::Signature,
-        ErrorKind::InvalidIssuer => TokenFault::Issuer,
-        _ => TokenFault::Malformed,
+        ErrorKind::InvalidAlgorithm => TokenVerificationError::Algorithm,
+        ErrorKind::InvalidSignature => TokenVerificationError::Signature,
+        ErrorKind::InvalidIssuer => TokenVerificationError::Issuer,
+        _ => TokenVerificationError::Malformed,
     })?;
     Ok(data.claims)
 }
@@ -146,48 +146,48 @@ fn signed<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, i
 /// the client that the still unverified claims specify.
 ///
 /// # Errors
-/// Inner: see [`TokenFault`]. Outer: the errors of `client`.
-pub(crate) fn signed_by_client<C: DeserializeOwned, E>(
+/// Inner: see [`TokenVerificationError`]. Outer: the errors of `client`.
+pub(crate) fn verify_with_client_secret<C: DeserializeOwned, E>(
     token: &str,
     issuer: &str,
     client: impl FnOnce(&C) -> Result<Option<ClientSigner>, E>,
-) -> Result<Result<C, TokenFault>, E> {
-    let Ok(named) = insecure_decode_claims::<C>(token) else { return Ok(Err(TokenFault::Malformed)) };
-    let Some((alg, secret)) = client(&named)? else { return Ok(Err(TokenFault::UnknownKey)) };
+) -> Result<Result<C, TokenVerificationError>, E> {
+    let Ok(unverified) = insecure_decode_claims::<C>(token) else { return Ok(Err(TokenVerificationError::Malformed)) };
+    let Some((alg, secret)) = client(&unverified)? else { return Ok(Err(TokenVerificationError::UnknownKey)) };
     let alg = match alg {
         IdTokenAlg::Hs256 => Algorithm::HS256,
         IdTokenAlg::Hs384 => Algorithm::HS384,
         IdTokenAlg::Hs512 => Algorithm::HS512,
-        _ => return Ok(Err(TokenFault::Algorithm)),
+        _ => return Ok(Err(TokenVerificationError::Algorithm)),
     };
-    Ok(signed(token, &DecodingKey::from_secret(&secret), alg, issuer))
+    Ok(verify_signature(token, &DecodingKey::from_secret(&secret), alg, issuer))
 }
 
-/// Returns the key ID in a token's header, after the checks that need no key. A token of more than `longest` bytes is
+/// Returns the key ID in a token's header, after the checks that need no key. A token of more than `max_len` bytes is
 /// rejected without being parsed.
 ///
 /// # Errors
-/// See [`TokenFault`].
-pub(crate) fn kid_of(token: &str, longest: usize) -> Result<Kid, TokenFault> {
-    if token.len() > longest {
-        return Err(TokenFault::TooLarge);
+/// See [`TokenVerificationError`].
+pub(crate) fn parse_kid(token: &str, max_len: usize) -> Result<Kid, TokenVerificationError> {
+    if token.len() > max_len {
+        return Err(TokenVerificationError::TooLarge);
     }
-    let header = decode_header(token).map_err(|_| TokenFault::Malformed)?;
+    let header = decode_header(token).map_err(|_| TokenVerificationError::Malformed)?;
     let encoded = token.split('.').next().unwrap_or_default();
-    let decoded = BASE64_URL_SAFE_NO_PAD.decode(encoded).map_err(|_| TokenFault::Malformed)?;
-    let own: OwnHeader = serde_json::from_slice(&decoded).map_err(|_| TokenFault::Header)?;
-    if own.typ.is_some_and(|typ| typ != AT_JWT) {
-        return Err(TokenFault::Header);
+    let decoded = BASE64_URL_SAFE_NO_PAD.decode(encoded).map_err(|_| TokenVerificationError::Malformed)?;
+    let strict: StrictHeader = serde_json::from_slice(&decoded).map_err(|_| TokenVerificationError::Header)?;
+    if strict.typ.is_some_and(|typ| typ != AT_JWT) {
+        return Err(TokenVerificationError::Header);
     }
-    let kid = header.kid.ok_or(TokenFault::UnknownKey)?;
-    Kid::parse(&kid).map_err(|_| TokenFault::UnknownKey)
+    let kid = header.kid.ok_or(TokenVerificationError::UnknownKey)?;
+    Kid::parse(&kid).map_err(|_| TokenVerificationError::UnknownKey)
 }
 
 /// The only header members that Woad issues and accepts. Any other (`jku`, `jwk`, `crit`, `b64`) asks for the token to
 /// be read differently from how it was signed.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct OwnHeader {
+struct StrictHeader {
     #[serde(rename = "kid")]
     _kid: Option<IgnoredAny>,
     #[serde(rename = "alg")]
@@ -201,7 +201,7 @@ fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error>
     String::deserialize(from).map(Some)
 }
 
-fn signature_of(token: &str) -> Result<Vec<u8>, TokenFault> {
+fn decode_signature(token: &str) -> Result<Vec<u8>, TokenVerificationError> {
     let encoded = token.rsplit('.').next().unwrap_or_default();
-    BASE64_URL_SAFE_NO_PAD.decode(encoded).map_err(|_| TokenFault::Malformed)
+    BASE64_URL_SAFE_NO_PAD.decode(encoded).map_err(|_| TokenVerificationError::Malformed)
 }

@@ -10,33 +10,33 @@ use std::sync::Arc;
 use parking_lot::RwLock;
 use regex::Regex;
 
-use super::limits::MAX_COMPILED;
-use super::matcher::{InvalidPattern, pattern};
+use super::limits::MAX_CACHED_PATTERNS;
+use super::matcher::{InvalidPatternError, compile_pattern};
 
-static KEPT: Kept = Kept::new();
+static CACHE: RegexCache = RegexCache::new();
 
 /// Returns the compiled form of a policy's regular expression.
-pub(super) fn compiled(text: &str) -> Result<Arc<Regex>, InvalidPattern> {
-    KEPT.get(text)
+pub(super) fn get_or_compile(text: &str) -> Result<Arc<Regex>, InvalidPatternError> {
+    CACHE.get(text)
 }
 
-struct Kept(RwLock<BTreeMap<String, Arc<Regex>>>);
+struct RegexCache(RwLock<BTreeMap<String, Arc<Regex>>>);
 
-impl Kept {
+impl RegexCache {
     const fn new() -> Self {
         Self(RwLock::new(BTreeMap::new()))
     }
 
-    fn get(&self, text: &str) -> Result<Arc<Regex>, InvalidPattern> {
-        if let Some(known) = self.0.read().get(text) {
-            return Ok(Arc::clone(known));
+    fn get(&self, text: &str) -> Result<Arc<Regex>, InvalidPatternError> {
+        if let Some(cached) = self.0.read().get(text) {
+            return Ok(Arc::clone(cached));
         }
-        let compiled = Arc::new(pattern(text)?);
-        let mut kept = self.0.write();
-        if kept.len() >= MAX_COMPILED {
-            kept.clear();
+        let compiled = Arc::new(compile_pattern(text)?);
+        let mut cache = self.0.write();
+        if cache.len() >= MAX_CACHED_PATTERNS {
+            cache.clear();
         }
-        kept.insert(text.to_owned(), Arc::clone(&compiled));
+        cache.insert(text.to_owned(), Arc::clone(&compiled));
         Ok(compiled)
     }
 }
@@ -46,28 +46,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_compiled_once_and_another_by_itself() {
-        let kept = Kept::new();
-        let one = kept.get("a.*").unwrap();
-        assert!(Arc::ptr_eq(&one, &kept.get("a.*").unwrap()));
-        let other = kept.get("b.*").unwrap();
+    fn each_pattern_is_compiled_once() {
+        let cache = RegexCache::new();
+        let one = cache.get("a.*").unwrap();
+        assert!(Arc::ptr_eq(&one, &cache.get("a.*").unwrap()));
+        let other = cache.get("b.*").unwrap();
         assert!(one.is_match("ab") && !one.is_match("ba") && other.is_match("ba") && !other.is_match("ab"));
     }
 
     #[test]
-    fn what_is_none_is_not_kept() {
-        let kept = Kept::new();
-        assert_eq!(kept.get("a)|(b").unwrap_err(), InvalidPattern::Syntax);
-        assert!(kept.0.read().is_empty());
+    fn invalid_pattern_is_not_cached() {
+        let cache = RegexCache::new();
+        assert_eq!(cache.get("a)|(b").unwrap_err(), InvalidPatternError::Syntax);
+        assert!(cache.0.read().is_empty());
     }
 
     #[test]
-    fn so_many_are_kept_at_most() {
-        let kept = Kept::new();
-        for number in 0..3 * MAX_COMPILED {
-            let found = kept.get(&format!("scope{number}")).unwrap();
+    fn cache_size_is_bounded() {
+        let cache = RegexCache::new();
+        for number in 0..3 * MAX_CACHED_PATTERNS {
+            let found = cache.get(&format!("scope{number}")).unwrap();
             assert!(found.is_match(&format!("scope{number}")));
-            assert!(kept.0.read().len() <= MAX_COMPILED);
+            assert!(cache.0.read().len() <= MAX_CACHED_PATTERNS);
         }
     }
 }

@@ -1,29 +1,29 @@
 //! Creates a scope policy.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::fields::{InvalidPolicy, PolicyFields};
-use super::kinds::Selector;
+use super::fields::{InvalidPolicyError, PolicyFields};
+use super::kinds::UserSelector;
 use super::limits::{MAX_PATTERNS, MAX_POLICIES};
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
-use crate::{Decided, group, refuse, user};
+use crate::{TxResult, group, reject, user};
 
 /// The reason a scope policy is not created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreatePolicyError {
     /// A field is invalid.
     #[error(transparent)]
-    Invalid(#[from] InvalidPolicy),
+    Invalid(#[from] InvalidPolicyError),
     /// The user does not exist.
     #[error("no such account")]
-    NoSuchAccount,
+    UserNotFound,
     /// The group does not exist.
     #[error("no such group")]
-    NoSuchGroup,
+    GroupNotFound,
     /// An equivalent policy already exists.
     #[error("policy {0} is equivalent to this one")]
     Duplicate(PolicyId),
@@ -35,14 +35,14 @@ pub enum CreatePolicyError {
     TooManyPatterns,
 }
 
-impl Refusal for CreatePolicyError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreatePolicyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Invalid(_) => (Class::Invalid, "invalid-policy"),
-            Self::NoSuchAccount => (Class::Unfit, "no-such-user"),
-            Self::NoSuchGroup => (Class::Unfit, "no-such-group"),
-            Self::Duplicate(_) => (Class::Taken, "exists"),
-            Self::TooMany | Self::TooManyPatterns => (Class::Unfit, "too-many-policies"),
+            Self::Invalid(_) => (ErrorClass::Invalid, "invalid-policy"),
+            Self::UserNotFound => (ErrorClass::Unprocessable, "no-such-user"),
+            Self::GroupNotFound => (ErrorClass::Unprocessable, "no-such-group"),
+            Self::Duplicate(_) => (ErrorClass::AlreadyExists, "exists"),
+            Self::TooMany | Self::TooManyPatterns => (ErrorClass::Unprocessable, "too-many-policies"),
         }
     }
 }
@@ -58,19 +58,19 @@ pub fn create(
     realm: &RealmId,
     fields: &PolicyFields,
     caller: &Caller,
-) -> Decided<(PolicyId, ScopePolicy), CreatePolicyError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+) -> TxResult<(PolicyId, ScopePolicy), CreatePolicyError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let others = super::list(tx, realm)?;
     if others.len() >= MAX_POLICIES {
-        return refuse(CreatePolicyError::TooMany);
+        return reject(CreatePolicyError::TooMany);
     }
-    let fields = match check(tx, realm, fields, &others)? {
+    let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     let id = PolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
-    let row = write(tx, realm, id, &fields, tx.now().0)?;
-    allowed.record(tx, "scope_policy.create", &id.to_string(), described(&fields))?;
+    let row = write_policy(tx, realm, id, &fields, tx.now().0)?;
+    allowed.record_event(tx, "scope_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 
@@ -78,71 +78,71 @@ pub fn create(
 ///
 /// # Errors
 /// When storage fails.
-pub fn seed(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
-    write(tx, realm, PolicyId(1), &PolicyFields::permit_all(), tx.now().0)?;
+pub fn seed(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), AbortError> {
+    write_policy(tx, realm, PolicyId(1), &PolicyFields::permit_all(), tx.now().0)?;
     Ok(())
 }
 
 /// Validates the fields, also against the realm's other policies in `others`, and returns them in their stored form.
-pub(super) fn check(
+pub(super) fn validate(
     read: &impl Read,
     realm: &RealmId,
     fields: &PolicyFields,
-    others: &[Stored<ScopePolicies>],
-) -> Result<Result<PolicyFields, CreatePolicyError>, Abort> {
-    let fields = match fields.checked() {
+    others: &[StoredRecord<ScopePolicies>],
+) -> Result<Result<PolicyFields, CreatePolicyError>, AbortError> {
+    let fields = match fields.validate() {
         Ok(fields) => fields,
-        Err(invalid) => return Ok(Err(invalid.into())),
+        Err(error) => return Ok(Err(error.into())),
     };
-    if fields.attribute.is_some() && read.level() < raft_store_core::Level::PEOPLE {
-        return Ok(Err(InvalidPolicy::AttributeTooEarly.into()));
+    if fields.attribute.is_some() && read.level() < raft_store_core::ClusterLevel::RELEASE_0_3 {
+        return Ok(Err(InvalidPolicyError::AttributeNeedsUpgrade.into()));
     }
-    if fields.block_parents && read.level() < raft_store_core::Level::RELEASE_0_4 {
-        return Ok(Err(InvalidPolicy::BlockParentsTooEarly.into()));
+    if fields.block_parents && read.level() < raft_store_core::ClusterLevel::RELEASE_0_4 {
+        return Ok(Err(InvalidPolicyError::BlockParentsNeedsUpgrade.into()));
     }
     match fields.selector {
-        Selector::Account(id) if user::get(read, realm, id)?.is_none() => {
-            return Ok(Err(CreatePolicyError::NoSuchAccount));
+        UserSelector::Account(id) if user::get(read, realm, id)?.is_none() => {
+            return Ok(Err(CreatePolicyError::UserNotFound));
         }
-        Selector::Group(id) if group::get(read, realm, id)?.is_none() => {
-            return Ok(Err(CreatePolicyError::NoSuchGroup));
+        UserSelector::Group(id) if group::get(read, realm, id)?.is_none() => {
+            return Ok(Err(CreatePolicyError::GroupNotFound));
         }
         _ => {}
     }
-    let mut patterns = fields.patterns();
+    let mut patterns = fields.pattern_count();
     for other in others {
-        let other_fields = other.row.fields()?;
-        if other_fields.says_the_same(&fields) {
+        let other_fields = other.row.to_fields()?;
+        if other_fields.is_equivalent_to(&fields) {
             return Ok(Err(CreatePolicyError::Duplicate(other.key.1)));
         }
-        patterns += other_fields.patterns();
+        patterns += other_fields.pattern_count();
     }
     Ok(if patterns > MAX_PATTERNS { Err(CreatePolicyError::TooManyPatterns) } else { Ok(fields) })
 }
 
 /// Writes a validated policy.
-pub(super) fn write(
+pub(super) fn write_policy(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: PolicyId,
     fields: &PolicyFields,
     created_ms: u64,
-) -> Result<ScopePolicy, Abort> {
+) -> Result<ScopePolicy, AbortError> {
     let mut row = ScopePolicy { created_ms, modified_ms: tx.now().0, ..ScopePolicy::default() };
     fields.write_to(&mut row);
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `AlreadyExists`: the table has no unique index.
     let _ = tx.put::<ScopePolicies>((realm.clone(), id), row.clone())?;
     Ok(row)
 }
 
 /// Formats a policy for the audit event.
-pub(super) fn described(fields: &PolicyFields) -> Value {
+pub(super) fn to_audit_json(fields: &PolicyFields) -> Value {
     let (account, group) = match fields.selector {
-        Selector::Account(id) => (Some(id.to_string()), None),
-        Selector::Group(id) => (None, Some(id.to_string())),
-        Selector::Everybody => (None, None),
+        UserSelector::Account(id) => (Some(id.to_string()), None),
+        UserSelector::Group(id) => (None, Some(id.to_string())),
+        UserSelector::AllUsers => (None, None),
     };
-    let mut described = json!({
+    let mut details = json!({
         "description": fields.description,
         "rule": fields.rule.name(),
         "matching_policy": fields.matching.name(),
@@ -150,11 +150,11 @@ pub(super) fn described(fields: &PolicyFields) -> Value {
         "group": group,
         "scopes": fields.scopes,
     });
-    if let (Some(all), Some((name, value))) = (described.as_object_mut(), &fields.attribute) {
-        all.insert("attribute".to_owned(), format!("{name}={value}").into());
+    if let (Some(members), Some((name, value))) = (details.as_object_mut(), &fields.attribute) {
+        members.insert("attribute".to_owned(), format!("{name}={value}").into());
     }
-    if let Some(all) = described.as_object_mut().filter(|_| fields.block_parents) {
-        all.insert("block_parents".to_owned(), true.into());
+    if let Some(members) = details.as_object_mut().filter(|_| fields.block_parents) {
+        members.insert("block_parents".to_owned(), true.into());
     }
-    described
+    details
 }

@@ -1,13 +1,13 @@
 //! Deletes a scope policy.
 
-use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, Tx, TxDecision};
 
-use super::create::described;
+use super::create::to_audit_json;
 use super::record::{PolicyId, RealmPolicies, ScopePolicies};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The reason a scope policy is not deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -17,14 +17,14 @@ pub enum DeletePolicyError {
     NotFound,
     /// The policy has changed since the caller read it.
     #[error("the scope policy has changed since it was read")]
-    Changed,
+    RevisionMismatch,
 }
 
-impl Refusal for DeletePolicyError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for DeletePolicyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-policy"),
-            Self::Changed => (Class::Changed, "changed"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-policy"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
         }
     }
 }
@@ -40,23 +40,23 @@ pub fn delete(
     id: PolicyId,
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<(), DeletePolicyError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(old) = super::get(tx, realm, id)? else { return refuse(DeletePolicyError::NotFound) };
-    if if_revision.is_some_and(|seen| seen != old.revision) {
-        return refuse(DeletePolicyError::Changed);
+) -> TxResult<(), DeletePolicyError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(old) = super::get(tx, realm, id)? else { return reject(DeletePolicyError::NotFound) };
+    if if_revision.is_some_and(|expected| expected != old.revision) {
+        return reject(DeletePolicyError::RevisionMismatch);
     }
     tx.delete::<ScopePolicies>(&(realm.clone(), id))?;
-    allowed.record(tx, "scope_policy.delete", &id.to_string(), described(&old.row.fields()?))?;
+    allowed.record_event(tx, "scope_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Deletes at most `limit` policies that apply only to a user who is being deleted, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    let mut found = tx.all::<RealmPolicies>(realm)?;
-    found.retain(|policy| policy.row.account == user.0);
-    for policy in found.iter().take(limit) {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let mut policies = tx.all::<RealmPolicies>(realm)?;
+    policies.retain(|policy| policy.row.account == user.0);
+    for policy in policies.iter().take(limit) {
         tx.delete::<ScopePolicies>(&policy.key)?;
     }
-    Ok(found.len().min(limit))
+    Ok(policies.len().min(limit))
 }

@@ -1,32 +1,32 @@
 //! A realm's scope policies as they would be after a change.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::create::check;
-use super::evaluate::{Facts, level_of};
+use super::create::validate;
+use super::evaluate::{UserFacts, find_level};
 use super::fields::PolicyFields;
-use super::matcher::Matcher;
+use super::matcher::ScopeMatcher;
 use super::record::{PolicyId, ScopePolicies, ScopePolicy};
 use super::update::UpdatePolicyError;
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::ids::RealmId;
-use crate::scope::{Scope, ScopeList, decided_by};
+use crate::scope::{Scope, ScopeList, governing_scope};
 
 /// A realm's scope policies before and after a proposed change.
 #[derive(Debug)]
-pub struct Draft {
-    pub(crate) before: Vec<Stored<ScopePolicies>>,
-    pub(crate) after: Vec<Stored<ScopePolicies>>,
+pub struct ScopePolicyDraft {
+    pub(crate) before: Vec<StoredRecord<ScopePolicies>>,
+    pub(crate) after: Vec<StoredRecord<ScopePolicies>>,
     /// The removed policy and the added policy, where present.
     changed: Vec<ScopePolicy>,
 }
 
 /// Lists the scopes that a policy names explicitly. A policy with regular expressions names none.
-pub(crate) fn named_by(row: &ScopePolicy) -> Result<Vec<Scope>, Abort> {
-    Ok(Matcher::of(row)?.named().into_iter().collect())
+pub(crate) fn list_named_scopes(row: &ScopePolicy) -> Result<Vec<Scope>, AbortError> {
+    Ok(ScopeMatcher::from_policy(row)?.named_scopes().into_iter().collect())
 }
 
-impl Draft {
+impl ScopePolicyDraft {
     /// Builds the draft that removes `old` and adds `new`. Pass both for an update, and one for a deletion or a
     /// creation.
     ///
@@ -38,39 +38,39 @@ impl Draft {
         realm: &RealmId,
         (old, new): (Option<PolicyId>, Option<&PolicyFields>),
         caller: &Caller,
-    ) -> Result<Result<Self, UpdatePolicyError>, Abort> {
-        access::may(read, realm, caller, Right::ReadRealm)?;
+    ) -> Result<Result<Self, UpdatePolicyError>, AbortError> {
+        access::authorize(read, realm, caller, Permission::ReadRealm)?;
         let before = super::list(read, realm)?;
-        let (gone, mut after): (Vec<_>, Vec<_>) = before.iter().cloned().partition(|policy| Some(policy.key.1) == old);
-        if old.is_some() && gone.is_empty() {
+        let (removed, mut after): (Vec<_>, Vec<_>) = before.iter().cloned().partition(|policy| Some(policy.key.1) == old);
+        if old.is_some() && removed.is_empty() {
             return Ok(Err(UpdatePolicyError::NotFound));
         }
-        let mut changed: Vec<ScopePolicy> = gone.into_iter().map(|policy| policy.row).collect();
+        let mut changed: Vec<ScopePolicy> = removed.into_iter().map(|policy| policy.row).collect();
         if let Some(new) = new {
             let mut row = ScopePolicy::default();
-            match check(read, realm, new, &after)? {
+            match validate(read, realm, new, &after)? {
                 Ok(fields) => fields.write_to(&mut row),
-                Err(refused) => return Ok(Err(refused.into())),
+                Err(error) => return Ok(Err(error.into())),
             }
             changed.push(row.clone());
-            after.push(Stored::uncommitted((realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row));
+            after.push(StoredRecord::uncommitted((realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row));
         }
         Ok(Ok(Self { before, after, changed }))
     }
 
     /// Returns the scopes that the changed policy names, and those of `others` that it matches.
-    pub(crate) fn concerns(&self, others: Vec<Scope>) -> Result<ScopeList, Abort> {
-        let (mut all, mut matchers) = (others, Vec::new());
+    pub(crate) fn affected_scopes(&self, others: Vec<Scope>) -> Result<ScopeList, AbortError> {
+        let (mut scopes, mut matchers) = (others, Vec::new());
         for row in &self.changed {
-            all.extend(named_by(row)?);
-            matchers.push((Matcher::of(row)?, row.rule()?));
+            scopes.extend(list_named_scopes(row)?);
+            matchers.push((ScopeMatcher::from_policy(row)?, row.rule()?));
         }
-        all.retain(|scope| matchers.iter().any(|(matcher, rule)| matcher.matches(*rule, &decided_by(scope))));
-        Ok(all.into_iter().collect())
+        scopes.retain(|scope| matchers.iter().any(|(matcher, rule)| matcher.matches(*rule, &governing_scope(scope))));
+        Ok(scopes.into_iter().collect())
     }
 
     /// Returns whether the changed policy applies to this user, before or after the change.
-    pub(crate) fn applies_to(&self, person: Facts<'_>) -> Result<bool, Abort> {
-        self.changed.iter().try_fold(false, |applies, row| Ok(applies || level_of(row, person)?.is_some()))
+    pub(crate) fn applies_to(&self, user: UserFacts<'_>) -> Result<bool, AbortError> {
+        self.changed.iter().try_fold(false, |applies, row| Ok(applies || find_level(row, user)?.is_some()))
     }
 }

@@ -1,10 +1,10 @@
 //! The editable fields of a scope policy, and their validation.
 
-use super::kinds::{Matching, Rule, Selector};
-use super::limits::{MAX_DESCRIPTION, MAX_POLICY_SCOPE, MAX_POLICY_SCOPES};
-use super::matcher::{self, PolicyScopeFault};
+use super::kinds::{MatchingPolicy, PolicyRule, UserSelector};
+use super::limits::{MAX_DESCRIPTION, MAX_POLICY_SCOPE_BYTES, MAX_POLICY_SCOPES};
+use super::matcher::{self, PolicyScopeError};
 use super::record::ScopePolicy;
-use crate::text::{self, TextFault};
+use crate::text::{self, InvalidTextError};
 
 /// The fields of a scope policy, as submitted and displayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -12,11 +12,11 @@ pub struct PolicyFields {
     /// A human-readable description; may be empty.
     pub description: String,
     /// Whether the policy permits or denies.
-    pub rule: Rule,
+    pub rule: PolicyRule,
     /// The method by which scopes are compared.
-    pub matching: Matching,
+    pub matching: MatchingPolicy,
     /// The users that the policy applies to.
-    pub selector: Selector,
+    pub selector: UserSelector,
     /// An attribute name and value that further restrict the selected users.
     pub attribute: Option<(String, String)>,
     /// The scopes that the policy applies to; `None` means all.
@@ -27,16 +27,16 @@ pub struct PolicyFields {
 
 /// The reason a scope policy is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum InvalidPolicy {
+pub enum InvalidPolicyError {
     /// The description is invalid.
     #[error("description: {0}")]
-    Description(TextFault),
+    Description(InvalidTextError),
     /// The list of scopes is empty, so it would match nothing.
     #[error("scopes is empty: omit it to match all scopes")]
-    NoScopes,
+    EmptyScopes,
     /// `PATH` and `REGEXP` need scopes to compare with, and there are none.
     #[error("matching policy {} needs scopes", .0.name())]
-    ScopesNeeded(Matching),
+    ScopesRequired(MatchingPolicy),
     /// The attribute condition is invalid.
     #[error("attribute: must be a name of 1 to 64 characters and a value of at most 256, such as site=cern")]
     Attribute,
@@ -44,23 +44,23 @@ pub enum InvalidPolicy {
     #[error(
         "a policy can require an attribute once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
     )]
-    AttributeTooEarly,
+    AttributeNeedsUpgrade,
     /// `block_parents` is set in a policy that denies no paths.
     #[error("block_parents applies only to a policy with the rule DENY and the matching PATH: set it to false")]
-    BlockParents,
+    BlockParentsNotApplicable,
     /// Nodes of 0.3 would ignore `block_parents`.
     #[error("block_parents can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
-    BlockParentsTooEarly,
+    BlockParentsNeedsUpgrade,
     /// There are more than [`MAX_POLICY_SCOPES`] scopes.
     #[error("more than {MAX_POLICY_SCOPES} scopes")]
     TooManyScopes,
     /// A scope is invalid.
-    #[error("scope {}: {fault}", .place + 1)]
+    #[error("scope {}: {error}", .index + 1)]
     Scope {
         /// The scope's zero-based position in the list.
-        place: usize,
+        index: usize,
         /// The reason the scope is invalid.
-        fault: PolicyScopeFault,
+        error: PolicyScopeError,
     },
 }
 
@@ -70,9 +70,9 @@ impl PolicyFields {
     pub const fn permit_all() -> Self {
         Self {
             description: String::new(),
-            rule: Rule::Permit,
-            matching: Matching::Equal,
-            selector: Selector::Everybody,
+            rule: PolicyRule::Permit,
+            matching: MatchingPolicy::Equal,
+            selector: UserSelector::AllUsers,
             attribute: None,
             scopes: None,
             block_parents: false,
@@ -82,7 +82,7 @@ impl PolicyFields {
     /// Returns whether the policy denies paths, so that [`block_parents`](Self::block_parents) can be set.
     #[must_use]
     pub fn denies_paths(&self) -> bool {
-        (self.rule, self.matching) == (Rule::Deny, Matching::Path)
+        (self.rule, self.matching) == (PolicyRule::Deny, MatchingPolicy::Path)
     }
 
     /// Returns whether the policy denies a path but not the scopes of that path's parent directories.
@@ -94,49 +94,49 @@ impl PolicyFields {
 
     /// Parses `name=value`. Text without `=` yields an empty name, which is rejected when the policy is validated.
     #[must_use]
-    pub fn condition(text: &str) -> (String, String) {
+    pub fn parse_attribute_condition(text: &str) -> (String, String) {
         text.split_once('=')
-            .map(|(name, value)| (text::trimmed(name).to_owned(), text::trimmed(value).to_owned()))
+            .map(|(name, value)| (text::trim(name).to_owned(), text::trim(value).to_owned()))
             .unwrap_or_default()
     }
 
     /// Validates the fields and returns them with the scopes deduplicated and in their stored, normalised form.
-    pub(super) fn checked(&self) -> Result<Self, InvalidPolicy> {
-        text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicy::Description)?;
+    pub(super) fn validate(&self) -> Result<Self, InvalidPolicyError> {
+        text::validate(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicyError::Description)?;
         if let Some((name, value)) = &self.attribute {
-            text::check(name, 1, 64).and(text::check(value, 0, 256)).map_err(|_| InvalidPolicy::Attribute)?;
+            text::validate(name, 1, 64).and(text::validate(value, 0, 256)).map_err(|_| InvalidPolicyError::Attribute)?;
         }
         if self.block_parents && !self.denies_paths() {
-            return Err(InvalidPolicy::BlockParents);
+            return Err(InvalidPolicyError::BlockParentsNotApplicable);
         }
         let Some(scopes) = &self.scopes else {
             return match self.matching {
-                Matching::Equal => Ok(self.clone()),
-                needy => Err(InvalidPolicy::ScopesNeeded(needy)),
+                MatchingPolicy::Equal => Ok(self.clone()),
+                matching => Err(InvalidPolicyError::ScopesRequired(matching)),
             };
         };
         if scopes.is_empty() {
-            return Err(InvalidPolicy::NoScopes);
+            return Err(InvalidPolicyError::EmptyScopes);
         }
         if scopes.len() > MAX_POLICY_SCOPES {
-            return Err(InvalidPolicy::TooManyScopes);
+            return Err(InvalidPolicyError::TooManyScopes);
         }
-        let mut kept: Vec<String> = Vec::with_capacity(scopes.len());
-        for (place, scope) in scopes.iter().enumerate() {
-            let fault = |fault| InvalidPolicy::Scope { place, fault };
-            if scope.len() > MAX_POLICY_SCOPE {
-                return Err(fault(PolicyScopeFault::TooLong));
+        let mut normalised: Vec<String> = Vec::with_capacity(scopes.len());
+        for (index, scope) in scopes.iter().enumerate() {
+            let error = |error| InvalidPolicyError::Scope { index, error };
+            if scope.len() > MAX_POLICY_SCOPE_BYTES {
+                return Err(error(PolicyScopeError::TooLong));
             }
-            let scope = matcher::stored_form(self.matching, scope).map_err(fault)?;
-            if !kept.contains(&scope) {
-                kept.push(scope);
+            let scope = matcher::to_stored_form(self.matching, scope).map_err(error)?;
+            if !normalised.contains(&scope) {
+                normalised.push(scope);
             }
         }
-        Ok(Self { scopes: Some(kept), ..self.clone() })
+        Ok(Self { scopes: Some(normalised), ..self.clone() })
     }
 
     /// Returns whether two policies are equal apart from their descriptions and the order of their scopes.
-    pub(super) fn says_the_same(&self, other: &Self) -> bool {
+    pub(super) fn is_equivalent_to(&self, other: &Self) -> bool {
         let sorted = |fields: &Self| {
             let mut scopes = fields.scopes.clone();
             if let Some(scopes) = &mut scopes {
@@ -151,8 +151,8 @@ impl PolicyFields {
     }
 
     /// Returns the number of regular expressions in the policy.
-    pub(super) fn patterns(&self) -> usize {
-        if self.matching == Matching::Regexp { self.scopes.as_ref().map_or(0, Vec::len) } else { 0 }
+    pub(super) fn pattern_count(&self) -> usize {
+        if self.matching == MatchingPolicy::Regexp { self.scopes.as_ref().map_or(0, Vec::len) } else { 0 }
     }
 
     pub(super) fn write_to(&self, row: &mut ScopePolicy) {
@@ -160,9 +160,9 @@ impl PolicyFields {
         row.rule = self.rule.stored();
         row.matching = self.matching.stored();
         (row.account, row.group) = match self.selector {
-            Selector::Account(user) => (user.0.to_vec(), Vec::new()),
-            Selector::Group(group) => (Vec::new(), group.0.to_vec()),
-            Selector::Everybody => (Vec::new(), Vec::new()),
+            UserSelector::Account(user) => (user.0.to_vec(), Vec::new()),
+            UserSelector::Group(group) => (Vec::new(), group.0.to_vec()),
+            UserSelector::AllUsers => (Vec::new(), Vec::new()),
         };
         (row.attribute_name, row.attribute_value) = self.attribute.clone().unwrap_or_default();
         row.block_parents = self.block_parents;

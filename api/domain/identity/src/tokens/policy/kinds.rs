@@ -1,19 +1,19 @@
 //! The parts of a scope policy: its effect, how scopes are compared, and the users it applies to.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
 use crate::ids::{GroupId, UserId};
 
 /// The effect of a policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Rule {
+pub enum PolicyRule {
     /// The policy grants the matching scopes.
     Permit,
     /// The policy denies the matching scopes.
     Deny,
 }
 
-impl Rule {
+impl PolicyRule {
     const ALL: [Self; 2] = [Self::Permit, Self::Deny];
 
     /// Returns the name used in the API.
@@ -27,7 +27,7 @@ impl Rule {
 
     /// Parses the name used in the API.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|rule| rule.name() == name)
     }
 
@@ -38,14 +38,14 @@ impl Rule {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|rule| rule.stored() == value).ok_or_else(|| Abort::corrupt("policy rule"))
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|rule| rule.stored() == value).ok_or_else(|| AbortError::corrupt("policy rule"))
     }
 }
 
 /// The method by which a policy's scopes are compared with a requested scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Matching {
+pub enum MatchingPolicy {
     /// Byte-for-byte equality.
     Equal,
     /// `prefix:/path`: matches the path itself and everything below it.
@@ -54,7 +54,7 @@ pub enum Matching {
     Regexp,
 }
 
-impl Matching {
+impl MatchingPolicy {
     const ALL: [Self; 3] = [Self::Equal, Self::Path, Self::Regexp];
 
     /// Returns the name used in the API.
@@ -69,7 +69,7 @@ impl Matching {
 
     /// Parses the name used in the API.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|matching| matching.name() == name)
     }
 
@@ -81,19 +81,19 @@ impl Matching {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
         let found = Self::ALL.into_iter().find(|matching| matching.stored() == value);
-        found.ok_or_else(|| Abort::corrupt("policy matching"))
+        found.ok_or_else(|| AbortError::corrupt("policy matching"))
     }
 }
 
 /// The users that a policy applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Selector {
+pub enum UserSelector {
     /// One user.
     Account(UserId),
     /// The members of one group.
     Group(GroupId),
     /// All users.
-    Everybody,
+    AllUsers,
 }

@@ -4,7 +4,7 @@
 //! evaluated in that order. Within a level, deny overrides permit. Once a level has decided on a scope, later levels
 //! are not consulted; a scope on which no level decides is not granted.
 
-mod compiled;
+mod regex_cache;
 mod create;
 mod delete;
 mod draft;
@@ -23,23 +23,23 @@ mod path_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 pub use create::{CreatePolicyError, create, seed};
 pub use delete::{DeletePolicyError, delete};
-pub use evaluate::{DecidedBy, Level};
-pub use fields::{InvalidPolicy, PolicyFields};
-pub use kinds::{Matching, Rule, Selector};
-pub use limits::{MAX_DESCRIPTION, MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE, MAX_POLICY_SCOPES};
-pub use matcher::{InvalidPattern, PolicyScopeFault};
-pub(crate) use matcher::{scope_matches, stored_form};
+pub use evaluate::{ScopePolicyDecision, ScopePolicyLevel};
+pub use fields::{InvalidPolicyError, PolicyFields};
+pub use kinds::{MatchingPolicy, PolicyRule, UserSelector};
+pub use limits::{MAX_DESCRIPTION, MAX_PATTERNS, MAX_POLICIES, MAX_POLICY_SCOPE_BYTES, MAX_POLICY_SCOPES};
+pub use matcher::{InvalidPatternError, PolicyScopeError};
+pub(crate) use matcher::{scope_matches, to_stored_form};
 pub use record::{PolicyId, RealmPolicies, ScopePolicies, ScopePolicy};
 pub use update::{UpdatePolicyError, update};
 
 pub(crate) use delete::purge;
-pub use draft::Draft;
-pub(crate) use draft::named_by;
-pub(crate) use evaluate::{Facts, Policies};
+pub use draft::ScopePolicyDraft;
+pub(crate) use draft::list_named_scopes;
+pub(crate) use evaluate::{UserFacts, ApplicablePolicies};
 
 use crate::ids::RealmId;
 
@@ -47,7 +47,7 @@ use crate::ids::RealmId;
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn get(read: &impl Read, realm: &RealmId, id: PolicyId) -> Result<Option<Stored<ScopePolicies>>, Abort> {
+pub(crate) fn get(read: &impl Read, realm: &RealmId, id: PolicyId) -> Result<Option<StoredRecord<ScopePolicies>>, AbortError> {
     read.get::<ScopePolicies>(&(realm.clone(), id))
 }
 
@@ -55,6 +55,6 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, id: PolicyId) -> Result<Opt
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<ScopePolicies>>, Abort> {
+pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<ScopePolicies>>, AbortError> {
     read.all::<RealmPolicies>(realm)
 }

@@ -1,104 +1,104 @@
 //! Tests policy decisions against a model that follows the documented rules literally.
 
-use super::{Matching, Rule, Selector};
+use super::{MatchingPolicy, PolicyRule, UserSelector};
 use crate::testing::new_realm;
-use crate::token::scene::{Scene, gid, uid};
+use crate::token::testing::{TokenFixture, gid, uid};
 
 const SCOPES: [&str; 6] =
     ["openid", "profile", "compute.read", "storage.read:/atlas", "storage.read:/atlas/x", "storage.read:/atlas2"];
 
 /// Returns selectors that apply to Alice, who is in groups 1, 2 and 3, and some that do not.
-fn selectors() -> [Selector; 6] {
+fn selectors() -> [UserSelector; 6] {
     [
-        Selector::Account(uid(1)),
-        Selector::Account(uid(2)),
-        Selector::Group(gid(1)),
-        Selector::Group(gid(2)),
-        Selector::Group(gid(4)),
-        Selector::Everybody,
+        UserSelector::Account(uid(1)),
+        UserSelector::Account(uid(2)),
+        UserSelector::Group(gid(1)),
+        UserSelector::Group(gid(2)),
+        UserSelector::Group(gid(4)),
+        UserSelector::AllUsers,
     ]
 }
 
-const LISTS: [(Matching, Option<&[&str]>); 6] = [
-    (Matching::Equal, None),
-    (Matching::Equal, Some(&["profile", "storage.read:/atlas"])),
-    (Matching::Equal, Some(&["openid", "compute.read"])),
-    (Matching::Path, Some(&["storage.read:/atlas"])),
-    (Matching::Regexp, Some(&["storage\\.read:.*", "p.*"])),
-    (Matching::Path, Some(&["storage.read:/"])),
+const SCOPE_LISTS: [(MatchingPolicy, Option<&[&str]>); 6] = [
+    (MatchingPolicy::Equal, None),
+    (MatchingPolicy::Equal, Some(&["profile", "storage.read:/atlas"])),
+    (MatchingPolicy::Equal, Some(&["openid", "compute.read"])),
+    (MatchingPolicy::Path, Some(&["storage.read:/atlas"])),
+    (MatchingPolicy::Regexp, Some(&["storage\\.read:.*", "p.*"])),
+    (MatchingPolicy::Path, Some(&["storage.read:/"])),
 ];
 
-type Entry = (Rule, Selector, (Matching, Option<&'static [&'static str]>));
+type ModelPolicy = (PolicyRule, UserSelector, (MatchingPolicy, Option<&'static [&'static str]>));
 
 /// A small deterministic random generator, so that every run tests the same combinations.
-struct Dice(u64);
+struct TestRng(u64);
 
-impl Dice {
-    fn roll<T: Copy>(&mut self, from: &[T]) -> T {
+impl TestRng {
+    fn pick<T: Copy>(&mut self, from: &[T]) -> T {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         from[usize::try_from(self.0 >> 33).unwrap() % from.len()]
     }
 }
 
-fn model_matches((matching, scopes): (Matching, Option<&[&str]>), asked: &str) -> bool {
+fn model_matches((matching, scopes): (MatchingPolicy, Option<&[&str]>), requested: &str) -> bool {
     let Some(scopes) = scopes else { return true };
     scopes.iter().any(|scope| match matching {
-        Matching::Equal => *scope == asked,
-        Matching::Path => asked == *scope || asked.starts_with(&format!("{}/", scope.trim_end_matches('/'))),
-        Matching::Regexp => match *scope {
-            "p.*" => asked.starts_with('p'),
-            _ => asked.starts_with("storage.read:"),
+        MatchingPolicy::Equal => *scope == requested,
+        MatchingPolicy::Path => requested == *scope || requested.starts_with(&format!("{}/", scope.trim_end_matches('/'))),
+        MatchingPolicy::Regexp => match *scope {
+            "p.*" => requested.starts_with('p'),
+            _ => requested.starts_with("storage.read:"),
         },
     })
 }
 
-fn model(policies: &[Entry]) -> Vec<&'static str> {
+fn model_granted_scopes(policies: &[ModelPolicy]) -> Vec<&'static str> {
     let level = |selector| match selector {
-        Selector::Account(id) if id == uid(1) => Some(0),
-        Selector::Group(id) if id != gid(4) => Some(1),
-        Selector::Everybody => Some(2),
+        UserSelector::Account(id) if id == uid(1) => Some(0),
+        UserSelector::Group(id) if id != gid(4) => Some(1),
+        UserSelector::AllUsers => Some(2),
         _ => None,
     };
-    let given = |scope: &&'static str| {
+    let is_granted = |scope: &&'static str| {
         if *scope == "openid" {
             return true;
         }
-        for now in 0..3 {
-            let says = |rule| {
+        for current_level in 0..3 {
+            let any_matches = |rule| {
                 let mut all = policies.iter();
-                all.any(|(its, whom, what)| *its == rule && level(*whom) == Some(now) && model_matches(*what, scope))
+                all.any(|(policy_rule, policy_selector, policy_scopes)| *policy_rule == rule && level(*policy_selector) == Some(current_level) && model_matches(*policy_scopes, scope))
             };
-            if says(Rule::Deny) {
+            if any_matches(PolicyRule::Deny) {
                 return false;
             }
-            if says(Rule::Permit) {
+            if any_matches(PolicyRule::Permit) {
                 return true;
             }
         }
         false
     };
-    SCOPES.into_iter().filter(given).collect()
+    SCOPES.into_iter().filter(is_granted).collect()
 }
 
 #[test]
-fn two_hundred_combinations_are_decided_as_the_rules_say() {
-    let mut dice = Dice(7);
+fn two_hundred_combinations_match_the_model() {
+    let mut rng = TestRng(7);
     let (mut empty, mut full) = (0, 0);
     for round in 0..200 {
-        let scene = Scene::new(&new_realm("vo"), "openid profile compute.read storage.read:/");
-        scene.person(2, "bob");
-        scene.group(4, "lhcb", None, false);
-        scene.drop_policy(1);
-        let mut policies: Vec<Entry> = Vec::new();
-        for _ in 0..dice.roll(&[0, 1, 2, 3, 5, 8]) {
-            let entry = (dice.roll(&[Rule::Permit, Rule::Deny]), dice.roll(&selectors()), dice.roll(&LISTS));
-            let (rule, whom, (matching, scopes)) = entry;
-            if scene.policy(rule, matching, whom, scopes).is_ok() {
+        let fixture = TokenFixture::new(&new_realm("vo"), "openid profile compute.read storage.read:/");
+        fixture.add_user(2, "bob");
+        fixture.add_group(4, "lhcb", None, false);
+        fixture.delete_policy(1);
+        let mut policies: Vec<ModelPolicy> = Vec::new();
+        for _ in 0..rng.pick(&[0, 1, 2, 3, 5, 8]) {
+            let entry = (rng.pick(&[PolicyRule::Permit, PolicyRule::Deny]), rng.pick(&selectors()), rng.pick(&SCOPE_LISTS));
+            let (rule, policy_selector, (matching, scopes)) = entry;
+            if fixture.add_policy(rule, matching, policy_selector, scopes).is_ok() {
                 policies.push(entry);
             }
         }
-        let granted = scene.explain("app", 1, &SCOPES.join(" ")).outcome.unwrap();
-        let expected = model(&policies);
+        let granted = fixture.explain("app", 1, &SCOPES.join(" ")).outcome.unwrap();
+        let expected = model_granted_scopes(&policies);
         assert_eq!(granted.to_string(), expected.join(" "), "round {round}: {policies:?}");
         empty += usize::from(expected.len() == 1);
         full += usize::from(expected.len() == SCOPES.len());
@@ -109,16 +109,16 @@ fn two_hundred_combinations_are_decided_as_the_rules_say() {
 /// The two examples from INDIGO IAM's documentation: only one group may write, and one user has no access there.
 #[test]
 fn the_documented_examples_hold() {
-    let scene = Scene::plain("openid storage.read:/ storage.write:/");
-    let given =
-        |user| scene.explain("app", user, "openid storage.read:/ storage.write:/x").outcome.unwrap().to_string();
-    scene.person(2, "bob");
+    let fixture = TokenFixture::with_default_realm("openid storage.read:/ storage.write:/");
+    let is_granted =
+        |user| fixture.explain("app", user, "openid storage.read:/ storage.write:/x").outcome.unwrap().to_string();
+    fixture.add_user(2, "bob");
     let write = Some(&["storage.write:/"][..]);
-    scene.policy(Rule::Deny, Matching::Path, Selector::Everybody, write).unwrap();
-    scene.policy(Rule::Permit, Matching::Path, Selector::Group(gid(1)), write).unwrap();
-    assert_eq!(given(1), "openid storage.read:/ storage.write:/x");
-    assert_eq!(given(2), "openid storage.read:/");
-    scene.policy(Rule::Deny, Matching::Regexp, Selector::Account(uid(1)), Some(&["storage\\..*"])).unwrap();
-    assert_eq!(given(1), "openid");
-    assert_eq!(given(2), "openid storage.read:/");
+    fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Path, UserSelector::AllUsers, write).unwrap();
+    fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Path, UserSelector::Group(gid(1)), write).unwrap();
+    assert_eq!(is_granted(1), "openid storage.read:/ storage.write:/x");
+    assert_eq!(is_granted(2), "openid storage.read:/");
+    fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, UserSelector::Account(uid(1)), Some(&["storage\\..*"])).unwrap();
+    assert_eq!(is_granted(1), "openid");
+    assert_eq!(is_granted(2), "openid storage.read:/");
 }

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Set, SetId, Table, TableId, Through, key_newtype};
+use raft_store_core::{AbortError, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
 
 use super::fields::PolicyFields;
-use super::kinds::{Matching, Rule, Selector};
+use super::kinds::{MatchingPolicy, PolicyRule, UserSelector};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
 
@@ -27,10 +27,10 @@ pub struct ScopePolicy {
     /// A human-readable description.
     #[prost(string, tag = "1")]
     pub description: String,
-    /// A [`Rule`].
+    /// A [`PolicyRule`].
     #[prost(int32, tag = "2")]
     pub rule: i32,
-    /// A [`Matching`].
+    /// A [`MatchingPolicy`].
     #[prost(int32, tag = "3")]
     pub matching: i32,
     /// The ID of the user that the policy applies to; empty if it is not for a single user.
@@ -67,11 +67,11 @@ impl ScopePolicy {
     ///
     /// # Errors
     /// When the record holds values this version does not know.
-    pub fn fields(&self) -> Result<PolicyFields, Abort> {
+    pub fn to_fields(&self) -> Result<PolicyFields, AbortError> {
         Ok(PolicyFields {
             description: self.description.clone(),
             rule: self.rule()?,
-            matching: Matching::from_stored(self.matching)?,
+            matching: MatchingPolicy::from_stored(self.matching)?,
             selector: self.selector()?,
             attribute: (!self.attribute_name.is_empty())
                 .then(|| (self.attribute_name.clone(), self.attribute_value.clone())),
@@ -80,22 +80,22 @@ impl ScopePolicy {
         })
     }
 
-    pub(super) fn rule(&self) -> Result<Rule, Abort> {
-        Rule::from_stored(self.rule)
+    pub(super) fn rule(&self) -> Result<PolicyRule, AbortError> {
+        PolicyRule::from_stored(self.rule)
     }
 
-    pub(super) fn matching(&self) -> Result<Matching, Abort> {
-        Matching::from_stored(self.matching)
+    pub(super) fn matching(&self) -> Result<MatchingPolicy, AbortError> {
+        MatchingPolicy::from_stored(self.matching)
     }
 
     /// Returns the users that the policy applies to. A record with both an account and a group is corrupt.
-    pub(super) fn selector(&self) -> Result<Selector, Abort> {
-        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("policy selector"));
+    pub(super) fn selector(&self) -> Result<UserSelector, AbortError> {
+        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| AbortError::corrupt("policy selector"));
         match (self.account.as_slice(), self.group.as_slice()) {
-            ([], []) => Ok(Selector::Everybody),
-            (account, []) => Ok(Selector::Account(UserId(id(account)?))),
-            ([], group) => Ok(Selector::Group(GroupId(id(group)?))),
-            _ => Err(Abort::corrupt("policy selector")),
+            ([], []) => Ok(UserSelector::AllUsers),
+            (account, []) => Ok(UserSelector::Account(UserId(id(account)?))),
+            ([], group) => Ok(UserSelector::Group(GroupId(id(group)?))),
+            _ => Err(AbortError::corrupt("policy selector")),
         }
     }
 }
@@ -117,11 +117,11 @@ impl Table for ScopePolicies {
 #[derive(Clone, Copy, Debug)]
 pub struct RealmPolicies;
 
-impl Set for RealmPolicies {
-    type Of = ScopePolicies;
+impl RecordSet for RealmPolicies {
+    type Table = ScopePolicies;
     type Prefix = RealmId;
     const ID: SetId = tables::REALM_POLICIES;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, _): &(RealmId, PolicyId), _: &ScopePolicy) -> Vec<RealmId> {
         vec![realm.clone()]
     }

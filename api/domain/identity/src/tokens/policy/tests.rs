@@ -3,174 +3,174 @@ use raft_store_core::Revision;
 
 use super::record::ScopePolicy;
 use super::*;
-use crate::scope::{Scope, ScopeFault};
+use crate::scope::{Scope, InvalidScopeError};
 use crate::testing::{root, vo};
-use crate::token::scene::{Scene, gid, uid};
+use crate::token::testing::{TokenFixture, gid, uid};
 
-const EVERYBODY: Selector = Selector::Everybody;
+const ALL_USERS: UserSelector = UserSelector::AllUsers;
 
-fn scene() -> Scene {
-    Scene::plain("openid")
+fn setup() -> TokenFixture {
+    TokenFixture::with_default_realm("openid")
 }
 
-fn fields(rule: Rule, matching: Matching, scopes: &[&str]) -> PolicyFields {
+fn fields(rule: PolicyRule, matching: MatchingPolicy, scopes: &[&str]) -> PolicyFields {
     let scopes = Some(scopes.iter().map(|&scope| scope.to_owned()).collect());
     PolicyFields {
         description: String::new(),
         rule,
         matching,
-        selector: EVERYBODY,
+        selector: ALL_USERS,
         attribute: None,
         scopes,
         block_parents: false,
     }
 }
 
-fn stored(scene: &Scene) -> Vec<(u64, PolicyFields)> {
-    let policies = scene.store.look(|view| list(view, &vo())).unwrap();
-    policies.into_iter().map(|policy| (policy.key.1.0, policy.row.fields().unwrap())).collect()
+fn stored_policies(fixture: &TokenFixture) -> Vec<(u64, PolicyFields)> {
+    let policies = fixture.store.with_view(|view| list(view, &vo())).unwrap();
+    policies.into_iter().map(|policy| (policy.key.1.0, policy.row.to_fields().unwrap())).collect()
 }
 
-/// Returns whether a policy with these scopes matches the scope `asked`.
-fn matches(rule: Rule, matching: Matching, scopes: &[&str], asked: &str) -> bool {
+/// Returns whether a policy with these scopes matches the scope `requested`.
+fn matches(rule: PolicyRule, matching: MatchingPolicy, scopes: &[&str], requested: &str) -> bool {
     let mut row = ScopePolicy::default();
-    fields(rule, matching, scopes).checked().unwrap().write_to(&mut row);
-    matcher::Matcher::of(&row).unwrap().matches(rule, &Scope::parse(asked).unwrap())
+    fields(rule, matching, scopes).validate().unwrap().write_to(&mut row);
+    matcher::ScopeMatcher::from_policy(&row).unwrap().matches(rule, &Scope::parse(requested).unwrap())
 }
 
 #[test]
-fn a_realm_begins_with_everything_for_everybody() {
-    assert_eq!(stored(&scene()), [(1, PolicyFields::permit_all())]);
+fn new_realm_permits_all_scopes_to_all_users() {
+    assert_eq!(stored_policies(&setup()), [(1, PolicyFields::permit_all())]);
 }
 
 #[test]
-fn policies_that_are_none_are_refused_with_their_fault() {
-    use Matching::{Equal, Path, Regexp};
-    let scene = scene();
-    let long = "x".repeat(MAX_POLICY_SCOPE + 1);
+fn invalid_policies_are_rejected_with_the_reason() {
+    use MatchingPolicy::{Equal, Path, Regexp};
+    let fixture = setup();
+    let long = "x".repeat(MAX_POLICY_SCOPE_BYTES + 1);
     let many: Vec<String> = (0..=MAX_POLICY_SCOPES).map(|n| format!("s{n}")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     let deep = "(".repeat(60) + "a" + &")".repeat(60);
-    let at = |place, fault| InvalidPolicy::Scope { place, fault };
-    for (matching, scopes, why) in [
-        (Equal, Some(&[][..]), InvalidPolicy::NoScopes),
-        (Path, None, InvalidPolicy::ScopesNeeded(Path)),
-        (Regexp, None, InvalidPolicy::ScopesNeeded(Regexp)),
-        (Equal, Some(&many[..]), InvalidPolicy::TooManyScopes),
-        (Equal, Some(&["ok", ""]), at(1, PolicyScopeFault::Empty)),
-        (Equal, Some(&["ok", &long]), at(1, PolicyScopeFault::TooLong)),
-        (Equal, Some(&["a b"]), at(0, ScopeFault::Character.into())),
-        (Equal, Some(&["storage.read"]), at(0, ScopeFault::Path.into())),
-        (Equal, Some(&["storage.read:/a/../b"]), at(0, ScopeFault::Path.into())),
-        (Path, Some(&["storage.read"]), at(0, PolicyScopeFault::NoPath)),
-        (Path, Some(&["storage.read:a"]), at(0, PolicyScopeFault::NoPath)),
-        (Path, Some(&[":/a"]), at(0, PolicyScopeFault::NoPath)),
-        (Path, Some(&["storage.read:/a/../b"]), at(0, ScopeFault::Path.into())),
-        (Path, Some(&["storage.read:/a/%2e%2e"]), at(0, ScopeFault::Path.into())),
-        (Regexp, Some(&["("]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&["a)|(b"]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&[r"(a)\1"]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&["(?=a)a"]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&["(?x)a # b"]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&[&deep]), at(0, InvalidPattern::Syntax.into())),
-        (Regexp, Some(&["(a{100}){100}"]), at(0, InvalidPattern::TooLarge.into())),
-        (Regexp, Some(&[r"\w{500}"]), at(0, InvalidPattern::TooLarge.into())),
+    let at = |place, error| InvalidPolicyError::Scope { index: place, error };
+    for (matching, scopes, reason) in [
+        (Equal, Some(&[][..]), InvalidPolicyError::EmptyScopes),
+        (Path, None, InvalidPolicyError::ScopesRequired(Path)),
+        (Regexp, None, InvalidPolicyError::ScopesRequired(Regexp)),
+        (Equal, Some(&many[..]), InvalidPolicyError::TooManyScopes),
+        (Equal, Some(&["ok", ""]), at(1, PolicyScopeError::Empty)),
+        (Equal, Some(&["ok", &long]), at(1, PolicyScopeError::TooLong)),
+        (Equal, Some(&["a b"]), at(0, InvalidScopeError::Character.into())),
+        (Equal, Some(&["storage.read"]), at(0, InvalidScopeError::Path.into())),
+        (Equal, Some(&["storage.read:/a/../b"]), at(0, InvalidScopeError::Path.into())),
+        (Path, Some(&["storage.read"]), at(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&["storage.read:a"]), at(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&[":/a"]), at(0, PolicyScopeError::MissingPath)),
+        (Path, Some(&["storage.read:/a/../b"]), at(0, InvalidScopeError::Path.into())),
+        (Path, Some(&["storage.read:/a/%2e%2e"]), at(0, InvalidScopeError::Path.into())),
+        (Regexp, Some(&["("]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["a)|(b"]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&[r"(a)\1"]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(?=a)a"]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(?x)a # b"]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&[&deep]), at(0, InvalidPatternError::Syntax.into())),
+        (Regexp, Some(&["(a{100}){100}"]), at(0, InvalidPatternError::TooLarge.into())),
+        (Regexp, Some(&[r"\w{500}"]), at(0, InvalidPatternError::TooLarge.into())),
     ] {
-        let refused = scene.policy(Rule::Deny, matching, EVERYBODY, scopes).unwrap_err();
-        assert_eq!(refused, CreatePolicyError::Invalid(why), "{matching:?} {scopes:?}");
+        let rejection = fixture.add_policy(PolicyRule::Deny, matching, ALL_USERS, scopes).unwrap_err();
+        assert_eq!(rejection, CreatePolicyError::Invalid(reason), "{matching:?} {scopes:?}");
     }
     let mut described = PolicyFields { description: "d".repeat(MAX_DESCRIPTION + 1), ..PolicyFields::permit_all() };
-    assert!(matches!(described.checked(), Err(InvalidPolicy::Description(_))));
+    assert!(matches!(described.validate(), Err(InvalidPolicyError::Description(_))));
     described.description.truncate(MAX_DESCRIPTION);
-    assert!(described.checked().is_ok());
-    assert_eq!(stored(&scene).len(), 1, "nothing was written");
+    assert!(described.validate().is_ok());
+    assert_eq!(stored_policies(&fixture).len(), 1, "nothing was written");
 }
 
 #[test]
-fn whom_a_policy_concerns_must_be_there() {
-    let scene = scene();
-    let policy = |selector| scene.policy(Rule::Permit, Matching::Equal, selector, None);
-    assert_eq!(policy(Selector::Account(uid(99))), Err(CreatePolicyError::NoSuchAccount));
-    assert_eq!(policy(Selector::Group(gid(99))), Err(CreatePolicyError::NoSuchGroup));
-    assert_eq!(policy(Selector::Account(uid(1))), Ok(PolicyId(2)));
-    assert_eq!(policy(Selector::Group(gid(1))), Ok(PolicyId(3)));
+fn selected_user_or_group_must_exist() {
+    let fixture = setup();
+    let policy = |selector| fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, selector, None);
+    assert_eq!(policy(UserSelector::Account(uid(99))), Err(CreatePolicyError::UserNotFound));
+    assert_eq!(policy(UserSelector::Group(gid(99))), Err(CreatePolicyError::GroupNotFound));
+    assert_eq!(policy(UserSelector::Account(uid(1))), Ok(PolicyId(2)));
+    assert_eq!(policy(UserSelector::Group(gid(1))), Ok(PolicyId(3)));
 }
 
 #[test]
-fn a_policy_that_says_what_another_says_is_refused() {
-    let scene = scene();
-    let deny = |matching, scopes: &[&str]| scene.policy(Rule::Deny, matching, EVERYBODY, Some(scopes));
-    assert_eq!(deny(Matching::Equal, &["b", "a", "b"]), Ok(PolicyId(2)));
-    assert_eq!(deny(Matching::Equal, &["a", "b"]), Err(CreatePolicyError::Duplicate(PolicyId(2))));
-    assert_eq!(deny(Matching::Regexp, &["a", "b"]), Ok(PolicyId(3)));
-    assert_eq!(deny(Matching::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
-    assert_eq!(deny(Matching::Path, &["storage.read:/a"]), Err(CreatePolicyError::Duplicate(PolicyId(4))));
-    let all = scene.policy(Rule::Permit, Matching::Equal, EVERYBODY, None);
+fn duplicate_policy_is_rejected() {
+    let fixture = setup();
+    let deny = |matching, scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, matching, ALL_USERS, Some(scopes));
+    assert_eq!(deny(MatchingPolicy::Equal, &["b", "a", "b"]), Ok(PolicyId(2)));
+    assert_eq!(deny(MatchingPolicy::Equal, &["a", "b"]), Err(CreatePolicyError::Duplicate(PolicyId(2))));
+    assert_eq!(deny(MatchingPolicy::Regexp, &["a", "b"]), Ok(PolicyId(3)));
+    assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a/"]), Ok(PolicyId(4)));
+    assert_eq!(deny(MatchingPolicy::Path, &["storage.read:/a"]), Err(CreatePolicyError::Duplicate(PolicyId(4))));
+    let all = fixture.add_policy(PolicyRule::Permit, MatchingPolicy::Equal, ALL_USERS, None);
     assert_eq!(all, Err(CreatePolicyError::Duplicate(PolicyId(1))));
 }
 
 #[test]
-fn a_realm_holds_so_many_policies() {
-    let scene = scene();
+fn number_of_policies_is_limited() {
+    let fixture = setup();
     for first in [2_u64, 402, 802] {
-        scene.commit(|tx| {
+        fixture.commit(|tx| {
             for n in (first..first + 400).take_while(|n| *n <= MAX_POLICIES as u64) {
                 let name = format!("s{n}");
-                create::write(tx, &vo(), PolicyId(n), &fields(Rule::Deny, Matching::Equal, &[&name]), 1).unwrap();
+                create::write_policy(tx, &vo(), PolicyId(n), &fields(PolicyRule::Deny, MatchingPolicy::Equal, &[&name]), 1).unwrap();
             }
         });
     }
-    assert_eq!(stored(&scene).len(), MAX_POLICIES);
-    let one_more = || scene.policy(Rule::Deny, Matching::Equal, EVERYBODY, Some(&["more"]));
+    assert_eq!(stored_policies(&fixture).len(), MAX_POLICIES);
+    let one_more = || fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["more"]));
     assert_eq!(one_more(), Err(CreatePolicyError::TooMany));
-    scene.drop_policy(500);
+    fixture.delete_policy(500);
     assert_eq!(one_more(), Ok(PolicyId(MAX_POLICIES as u64 + 1)));
 }
 
 #[test]
-fn a_realm_holds_so_many_regular_expressions() {
-    let scene = scene();
+fn number_of_regular_expressions_is_limited() {
+    let fixture = setup();
     let patterns: Vec<String> = (0..MAX_PATTERNS).map(|n| format!("a{n}")).collect();
     let patterns: Vec<&str> = patterns.iter().map(String::as_str).collect();
-    let policy = |scopes: &[&str]| scene.policy(Rule::Deny, Matching::Regexp, EVERYBODY, Some(scopes));
+    let policy = |scopes: &[&str]| fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Regexp, ALL_USERS, Some(scopes));
     assert_eq!(policy(&patterns), Ok(PolicyId(2)));
     assert_eq!(policy(&["b"]), Err(CreatePolicyError::TooManyPatterns));
-    assert!(scene.policy(Rule::Deny, Matching::Equal, EVERYBODY, Some(&["b"])).is_ok());
+    assert!(fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["b"])).is_ok());
 }
 
 #[test]
-fn a_policy_is_replaced_and_removed_as_it_was_seen() {
-    let scene = scene();
-    let id = scene.policy(Rule::Deny, Matching::Equal, EVERYBODY, Some(&["a"])).unwrap();
-    let revision = || scene.store.look(|view| get(view, &vo(), id)).unwrap().unwrap().revision;
+fn update_and_delete_check_the_revision() {
+    let fixture = setup();
+    let id = fixture.add_policy(PolicyRule::Deny, MatchingPolicy::Equal, ALL_USERS, Some(&["a"])).unwrap();
+    let revision = || fixture.store.with_view(|view| get(view, &vo(), id)).unwrap().unwrap().revision;
     let seen = revision();
     let change = |fields: &PolicyFields, seen: Option<Revision>| {
-        scene.decided(|tx| update(tx, &vo(), id, fields, seen, &root())).map(|row| row.fields().unwrap())
+        fixture.transact(|tx| update(tx, &vo(), id, fields, seen, &root())).map(|row| row.to_fields().unwrap())
     };
-    let other = fields(Rule::Permit, Matching::Path, &["storage.read:/a/"]);
-    let kept = fields(Rule::Permit, Matching::Path, &["storage.read:/a"]);
-    assert_eq!(change(&other, Some(seen)), Ok(kept.clone()));
-    assert_eq!(change(&other, Some(seen)), Err(UpdatePolicyError::Changed));
+    let other = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a/"]);
+    let normalised = fields(PolicyRule::Permit, MatchingPolicy::Path, &["storage.read:/a"]);
+    assert_eq!(change(&other, Some(seen)), Ok(normalised.clone()));
+    assert_eq!(change(&other, Some(seen)), Err(UpdatePolicyError::RevisionMismatch));
     let before = revision();
-    assert_eq!(change(&other, None), Ok(kept));
+    assert_eq!(change(&other, None), Ok(normalised));
     assert_eq!(revision(), before, "nothing to write");
-    let duplicate = UpdatePolicyError::Refused(CreatePolicyError::Duplicate(PolicyId(1)));
+    let duplicate = UpdatePolicyError::Invalid(CreatePolicyError::Duplicate(PolicyId(1)));
     assert_eq!(change(&PolicyFields::permit_all(), None), Err(duplicate));
 
-    let remove = |id, seen| scene.decided(|tx| delete(tx, &vo(), id, seen, &root()));
-    assert_eq!(remove(id, Some(seen)), Err(DeletePolicyError::Changed));
+    let remove = |id, seen| fixture.transact(|tx| delete(tx, &vo(), id, seen, &root()));
+    assert_eq!(remove(id, Some(seen)), Err(DeletePolicyError::RevisionMismatch));
     assert_eq!(remove(id, Some(before)), Ok(()));
     assert_eq!(remove(id, None), Err(DeletePolicyError::NotFound));
     assert_eq!(change(&other, None), Err(UpdatePolicyError::NotFound));
-    let told: Vec<_> = scene.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
+    let reported: Vec<_> = fixture.events().iter().map(|event| event["what"].as_str().unwrap().to_owned()).collect();
     let expected = ["scope_policy.create", "scope_policy.update", "scope_policy.delete"];
-    assert_eq!(told.iter().filter(|what| what.starts_with("scope_policy")).collect::<Vec<_>>(), expected.each_ref());
+    assert_eq!(reported.iter().filter(|what| what.starts_with("scope_policy")).collect::<Vec<_>>(), expected.each_ref());
 }
 
 #[test]
-fn scopes_match_as_their_policy_says() {
-    use Matching::{Equal, Path, Regexp};
-    for (matching, scope, asked, expected) in [
+fn scopes_match_according_to_the_matching_policy() {
+    use MatchingPolicy::{Equal, Path, Regexp};
+    for (matching, scope, requested, expected) in [
         (Equal, "compute.read", "compute.read", true),
         (Equal, "compute.read", "compute.reader", false),
         (Equal, "storage.read:/", "storage.read:/a", false),
@@ -194,8 +194,8 @@ fn scopes_match_as_their_policy_says() {
         (Regexp, "OPENID", "openid", false),
         (Regexp, "(?i)OPENID", "openid", true),
     ] {
-        for rule in [Rule::Permit, Rule::Deny] {
-            assert_eq!(matches(rule, matching, &[scope], asked), expected, "{matching:?} {scope} {asked}");
+        for rule in [PolicyRule::Permit, PolicyRule::Deny] {
+            assert_eq!(matches(rule, matching, &[scope], requested), expected, "{matching:?} {scope} {requested}");
         }
     }
 }
@@ -204,9 +204,9 @@ fn scopes_match_as_their_policy_says() {
 /// normal form, no permitting policy covers it, but every denial with that prefix does.
 #[test]
 fn a_path_that_is_not_normal_is_denied_and_never_permitted() {
-    for asked in ["own:/a/../b", "own:/a/%2e%2e/b", "own:/a//b"] {
-        assert!(!matches(Rule::Permit, Matching::Path, &["own:/a"], asked), "{asked}");
-        assert!(matches(Rule::Deny, Matching::Path, &["own:/b"], asked), "{asked}");
+    for requested in ["own:/a/../b", "own:/a/%2e%2e/b", "own:/a//b"] {
+        assert!(!matches(PolicyRule::Permit, MatchingPolicy::Path, &["own:/a"], requested), "{requested}");
+        assert!(matches(PolicyRule::Deny, MatchingPolicy::Path, &["own:/b"], requested), "{requested}");
     }
 }
 
@@ -219,22 +219,22 @@ proptest! {
 
     #[test]
     fn paths_never_widen(
-        held in "(/(atlas2?|a|ab|\\.|\\.\\.|%2e%2e)){0,3}/?", asked in "(/(atlas2?|a|ab|\\.|\\.\\.|%2e%2e)){0,4}/?",
+        held in "(/(atlas2?|a|ab|\\.|\\.\\.|%2e%2e)){0,3}/?", requested in "(/(atlas2?|a|ab|\\.|\\.\\.|%2e%2e)){0,4}/?",
     ) {
         let policy = format!("storage.read:{held}");
-        if matcher::stored_form(Matching::Path, &policy).is_ok()
-            && matches(Rule::Permit, Matching::Path, &[&policy], &format!("storage.read:{asked}"))
+        if matcher::to_stored_form(MatchingPolicy::Path, &policy).is_ok()
+            && matches(PolicyRule::Permit, MatchingPolicy::Path, &[&policy], &format!("storage.read:{requested}"))
         {
-            prop_assert!(segments(&asked).starts_with(&segments(&held)));
-            prop_assert!(!asked.contains("..") && !asked.contains("%2e"));
+            prop_assert!(segments(&requested).starts_with(&segments(&held)));
+            prop_assert!(!requested.contains("..") && !requested.contains("%2e"));
         }
     }
 
     #[test]
-    fn any_text_is_a_policy_scope_or_refused(text in ".{0,60}") {
-        for matching in [Matching::Equal, Matching::Path, Matching::Regexp] {
-            if let Ok(kept) = matcher::stored_form(matching, &text) {
-                prop_assert_eq!(matcher::stored_form(matching, &kept), Ok(kept));
+    fn stored_form_is_idempotent_for_any_text(text in ".{0,60}") {
+        for matching in [MatchingPolicy::Equal, MatchingPolicy::Path, MatchingPolicy::Regexp] {
+            if let Ok(normalised) = matcher::to_stored_form(matching, &text) {
+                prop_assert_eq!(matcher::to_stored_form(matching, &normalised), Ok(normalised));
             }
         }
     }

@@ -3,13 +3,13 @@
 use raft_store_core::{Revision, Tx, TxDecision};
 use serde_json::json;
 
-use super::create::{CreatePolicyError, check, described, write};
+use super::create::{CreatePolicyError, validate, to_audit_json, write_policy};
 use super::fields::PolicyFields;
 use super::record::{PolicyId, ScopePolicy};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The reason a scope policy is not replaced.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -19,18 +19,18 @@ pub enum UpdatePolicyError {
     NotFound,
     /// The policy has changed since the revision that the caller specified.
     #[error("the scope policy has changed since it was read")]
-    Changed,
+    RevisionMismatch,
     /// The new fields are rejected.
     #[error(transparent)]
-    Refused(#[from] CreatePolicyError),
+    Invalid(#[from] CreatePolicyError),
 }
 
-impl Refusal for UpdatePolicyError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UpdatePolicyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-policy"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::Refused(error) => error.kind(),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-policy"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::Invalid(error) => error.kind(),
         }
     }
 }
@@ -46,26 +46,26 @@ pub fn update(
     fields: &PolicyFields,
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<ScopePolicy, UpdatePolicyError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+) -> TxResult<ScopePolicy, UpdatePolicyError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let mut others = super::list(tx, realm)?;
-    let Some(place) = others.iter().position(|policy| policy.key.1 == id) else {
-        return refuse(UpdatePolicyError::NotFound);
+    let Some(index) = others.iter().position(|policy| policy.key.1 == id) else {
+        return reject(UpdatePolicyError::NotFound);
     };
-    let old = others.swap_remove(place);
-    if if_revision.is_some_and(|seen| seen != old.revision) {
-        return refuse(UpdatePolicyError::Changed);
+    let old = others.swap_remove(index);
+    if if_revision.is_some_and(|expected| expected != old.revision) {
+        return reject(UpdatePolicyError::RevisionMismatch);
     }
-    let fields = match check(tx, realm, fields, &others)? {
+    let fields = match validate(tx, realm, fields, &others)? {
         Ok(fields) => fields,
-        Err(error) => return refuse(error.into()),
+        Err(error) => return reject(error.into()),
     };
-    let old_fields = old.row.fields()?;
+    let old_fields = old.row.to_fields()?;
     if old_fields == fields {
         return Ok(TxDecision::NoWrite(Ok(old.row)));
     }
-    let row = write(tx, realm, id, &fields, old.row.created_ms)?;
-    let changes = json!({"from": described(&old_fields), "to": described(&fields)});
-    allowed.record(tx, "scope_policy.update", &id.to_string(), changes)?;
+    let row = write_policy(tx, realm, id, &fields, old.row.created_ms)?;
+    let changes = json!({"from": to_audit_json(&old_fields), "to": to_audit_json(&fields)});
+    allowed.record_event(tx, "scope_policy.update", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(row)))
 }

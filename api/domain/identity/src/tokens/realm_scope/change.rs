@@ -1,23 +1,23 @@
 //! Creates, updates and deletes a realm's custom scopes.
 
-use raft_store_core::{Abort, Read, Table, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Table, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::record::{RealmScope, RealmScopeId, RealmScopes};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
-use crate::scope::system::{Power, SYSTEM_SCOPES};
-use crate::scope::{Scope, canonical};
-use crate::{Decided, realm, refuse, text};
+use crate::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use crate::scope::{Scope, canonicalise};
+use crate::{TxResult, realm, reject, text};
 
 /// Maximum number of custom scopes per realm. The consent page and discovery read all of them.
 pub const MAX_REALM_SCOPES: usize = 200;
 /// Maximum length of a description in characters.
-const MAX_DESCRIPTION: usize = 256;
+const MAX_DESCRIPTION_CHARS: usize = 256;
 /// Maximum size of a scope's value in bytes. The realm's record holds the values of path scopes and is read on every
 /// request.
-const MAX_VALUE: usize = 128;
+const MAX_VALUE_BYTES: usize = 128;
 
 /// The fields of a custom scope to create or update.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,24 +32,24 @@ pub struct NewRealmScope {
 
 /// The reason a custom scope is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RealmScopeFault {
+pub enum InvalidRealmScopeError {
     /// The value is not a valid scope, or is too long.
-    #[error("scope: must be at most {MAX_VALUE} printable characters, without spaces, quotation marks or backslashes")]
+    #[error("scope: must be at most {MAX_VALUE_BYTES} printable characters, without spaces, quotation marks or backslashes")]
     Value,
     /// The scope grants a privilege, or looks as if it did.
     #[error("scope: this scope grants privileges over accounts or the realm, so it cannot be changed")]
-    Power,
+    Privileged,
     /// The scope already has a built-in format.
     #[error("scope: storage and group scopes are reserved and have built-in paths")]
-    Taken,
+    Reserved,
     /// The name of a path scope contains a path, or is a system scope.
     #[error("scope: for a path scope, give only the name before `:/`")]
-    Path,
+    PathNotAllowed,
     /// `openid` cannot be restricted, because no user could sign in without it.
     #[error("openid can't be restricted")]
-    OpenId,
+    OpenIdRestricted,
     /// The description is invalid.
-    #[error("description: at most {MAX_DESCRIPTION} visible characters")]
+    #[error("description: at most {MAX_DESCRIPTION_CHARS} visible characters")]
     Description,
     /// A restricted scope cannot be a default, because clients would get a privilege without an explicit decision.
     #[error("a restricted scope can't be a default scope")]
@@ -61,72 +61,72 @@ pub enum RealmScopeFault {
 pub enum RealmScopeError {
     /// A field is invalid.
     #[error(transparent)]
-    Invalid(#[from] RealmScopeFault),
+    Invalid(#[from] InvalidRealmScopeError),
     /// The realm already has this scope.
     #[error("the realm already has this scope, with the id {0}")]
-    Exists(RealmScopeId),
+    AlreadyExists(RealmScopeId),
     /// The realm already has [`MAX_REALM_SCOPES`] custom scopes.
     #[error("the realm has {MAX_REALM_SCOPES} custom scopes, which is the limit")]
     TooMany,
     /// There is no scope with this ID.
     #[error(transparent)]
-    NoSuch(#[from] NoSuchRealmScope),
+    NotFound(#[from] RealmScopeNotFoundError),
 }
 
 /// The custom scope does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such scope")]
-pub struct NoSuchRealmScope;
+pub struct RealmScopeNotFoundError;
 
-impl Refusal for NoSuchRealmScope {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-scope")
+impl ClassifiedError for RealmScopeNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-scope")
     }
 }
 
-impl Refusal for RealmScopeError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RealmScopeError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Invalid(_) => (Class::Invalid, "invalid-scope"),
-            Self::Exists(_) => (Class::Taken, "exists"),
-            Self::TooMany => (Class::Unfit, "too-many-scopes"),
-            Self::NoSuch(none) => none.kind(),
+            Self::Invalid(_) => (ErrorClass::Invalid, "invalid-scope"),
+            Self::AlreadyExists(_) => (ErrorClass::AlreadyExists, "exists"),
+            Self::TooMany => (ErrorClass::Unprocessable, "too-many-scopes"),
+            Self::NotFound(error) => error.kind(),
         }
     }
 }
 
 impl NewRealmScope {
-    fn check(&self) -> Result<(), RealmScopeFault> {
-        let scope = Scope::parse(&self.value).ok().filter(|_| self.value.len() <= MAX_VALUE);
-        let scope = scope.ok_or(RealmScopeFault::Value)?;
+    fn validate(&self) -> Result<(), InvalidRealmScopeError> {
+        let scope = Scope::parse(&self.value).ok().filter(|_| self.value.len() <= MAX_VALUE_BYTES);
+        let scope = scope.ok_or(InvalidRealmScopeError::Value)?;
         let system = SYSTEM_SCOPES.iter().find(|known| known.value == self.value);
         // This also rejects names that only look privileged, such as `scim:everything`.
-        if Power::of(&self.value) != Power::None || (system.is_some_and(|known| known.restricted) && !self.restricted) {
-            return Err(RealmScopeFault::Power);
+        if ScopePrivilege::from_scope(&self.value) != ScopePrivilege::None || (system.is_some_and(|known| known.restricted) && !self.restricted) {
+            return Err(InvalidRealmScopeError::Privileged);
         }
-        if canonical(&scope, &[]).ok().as_ref() != Some(&scope) || self.value.starts_with("wlcg.groups") {
-            return Err(RealmScopeFault::Taken);
+        if canonicalise(&scope, &[]).ok().as_ref() != Some(&scope) || self.value.starts_with("wlcg.groups") {
+            return Err(InvalidRealmScopeError::Reserved);
         }
         if self.path && (system.is_some() || self.value.contains([':', '/'])) {
-            return Err(RealmScopeFault::Path);
+            return Err(InvalidRealmScopeError::PathNotAllowed);
         }
         if self.value == "openid" && self.restricted {
-            return Err(RealmScopeFault::OpenId);
+            return Err(InvalidRealmScopeError::OpenIdRestricted);
         }
         if self.restricted && self.default {
-            return Err(RealmScopeFault::RestrictedDefault);
+            return Err(InvalidRealmScopeError::RestrictedDefault);
         }
-        text::check(&self.description, 0, MAX_DESCRIPTION).map_err(|_| RealmScopeFault::Description)
+        text::validate(&self.description, 0, MAX_DESCRIPTION_CHARS).map_err(|_| InvalidRealmScopeError::Description)
     }
 
-    fn described(&self) -> Value {
+    fn to_audit_json(&self) -> Value {
         json!({
             "scope": self.value, "description": self.description, "restricted": self.restricted,
             "default": self.default, "path": self.path,
         })
     }
 
-    fn row(&self, created_ms: u64) -> RealmScope {
+    fn to_row(&self, created_ms: u64) -> RealmScope {
         let Self { value, description, restricted, default, path } = self.clone();
         RealmScope { value, description, restricted, default, path, created_ms }
     }
@@ -141,23 +141,23 @@ pub fn create(
     realm: &RealmId,
     new: &NewRealmScope,
     caller: &Caller,
-) -> Decided<RealmScopeId, RealmScopeError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    if let Err(fault) = new.check() {
-        return refuse(fault.into());
+) -> TxResult<RealmScopeId, RealmScopeError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    if let Err(error) = new.validate() {
+        return reject(error.into());
     }
     let others = super::list(tx, realm)?;
-    if let Some(same) = others.iter().find(|other| other.row.value == new.value) {
-        return refuse(RealmScopeError::Exists(same.key.1));
+    if let Some(existing) = others.iter().find(|other| other.row.value == new.value) {
+        return reject(RealmScopeError::AlreadyExists(existing.key.1));
     }
     if others.len() >= MAX_REALM_SCOPES {
-        return refuse(RealmScopeError::TooMany);
+        return reject(RealmScopeError::TooMany);
     }
     let id = RealmScopeId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<RealmScopes>((realm.clone(), id), new.row(tx.now().0))?;
-    note_paths(tx, realm)?;
-    allowed.record(tx, "scope.create", &id.to_string(), new.described())?;
+    // Cannot fail with `Reserved`: the table has no unique index.
+    let _ = tx.put::<RealmScopes>((realm.clone(), id), new.to_row(tx.now().0))?;
+    sync_path_scopes(tx, realm)?;
+    allowed.record_event(tx, "scope.create", &id.to_string(), new.to_audit_json())?;
     Ok(TxDecision::Commit(Ok(id)))
 }
 
@@ -171,21 +171,21 @@ pub fn replace(
     id: RealmScopeId,
     new: &NewRealmScope,
     caller: &Caller,
-) -> Decided<(), RealmScopeError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(old) = get(tx, realm, id)? else { return refuse(NoSuchRealmScope.into()) };
+) -> TxResult<(), RealmScopeError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(old) = get(tx, realm, id)? else { return reject(RealmScopeNotFoundError.into()) };
     let new = NewRealmScope { value: old.value.clone(), ..new.clone() };
-    if let Err(fault) = new.check() {
-        return refuse(fault.into());
+    if let Err(error) = new.validate() {
+        return reject(error.into());
     }
-    let row = new.row(old.created_ms);
+    let row = new.to_row(old.created_ms);
     if row == old {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    // Cannot fail with `Taken`: the table has no unique index.
+    // Cannot fail with `Reserved`: the table has no unique index.
     let _ = tx.put::<RealmScopes>((realm.clone(), id), row)?;
-    note_paths(tx, realm)?;
-    allowed.record(tx, "scope.update", &id.to_string(), new.described())?;
+    sync_path_scopes(tx, realm)?;
+    allowed.record_event(tx, "scope.update", &id.to_string(), new.to_audit_json())?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -193,19 +193,19 @@ pub fn replace(
 ///
 /// # Errors
 /// Inner: see [`RealmScopeError`]; nothing is written then.
-pub fn describe(
+pub fn upsert(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     new: &NewRealmScope,
     caller: &Caller,
-) -> Decided<(), RealmScopeError> {
-    access::may(tx, realm, caller, Right::Administer)?;
-    if let Some(own) = super::list(tx, realm)?.into_iter().find(|own| own.row.value == new.value) {
-        return replace(tx, realm, own.key.1, new, caller);
+) -> TxResult<(), RealmScopeError> {
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    if let Some(custom) = super::list(tx, realm)?.into_iter().find(|custom| custom.row.value == new.value) {
+        return replace(tx, realm, custom.key.1, new, caller);
     }
-    let usual = SYSTEM_SCOPES.iter().find(|system| system.value == new.value);
-    let is_usual = usual.is_some_and(|usual| (usual.restricted, usual.default) == (new.restricted, new.default));
-    if is_usual && new.description.is_empty() {
+    let system_scope = SYSTEM_SCOPES.iter().find(|system| system.value == new.value);
+    let matches_system = system_scope.is_some_and(|system_scope| (system_scope.restricted, system_scope.default) == (new.restricted, new.default));
+    if matches_system && new.description.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     Ok(create(tx, realm, new, caller)?.map(|created| created.map(drop)))
@@ -215,16 +215,16 @@ pub fn describe(
 ///
 /// # Errors
 /// Inner: the scope does not exist.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: RealmScopeId, caller: &Caller) -> Decided<(), NoSuchRealmScope> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(old) = get(tx, realm, id)? else { return refuse(NoSuchRealmScope) };
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: RealmScopeId, caller: &Caller) -> TxResult<(), RealmScopeNotFoundError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(old) = get(tx, realm, id)? else { return reject(RealmScopeNotFoundError) };
     tx.delete::<RealmScopes>(&(realm.clone(), id))?;
-    note_paths(tx, realm)?;
-    allowed.record(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;
+    sync_path_scopes(tx, realm)?;
+    allowed.record_event(tx, "scope.delete", &id.to_string(), json!({ "scope": old.value }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn get(tx: &Tx<'_>, realm: &RealmId, id: RealmScopeId) -> Result<Option<RealmScope>, Abort> {
+fn get(tx: &Tx<'_>, realm: &RealmId, id: RealmScopeId) -> Result<Option<RealmScope>, AbortError> {
     if tx.level() < RealmScopes::SINCE {
         return Ok(None);
     }
@@ -232,7 +232,7 @@ fn get(tx: &Tx<'_>, realm: &RealmId, id: RealmScopeId) -> Result<Option<RealmSco
 }
 
 /// Copies the names of the path scopes into the realm's record, where every token request reads them.
-fn note_paths(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
+fn sync_path_scopes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), AbortError> {
     let paths = super::list(tx, realm)?.into_iter().map(|scope| scope.row).filter(|scope| scope.path);
     let paths: Vec<String> = paths.map(|scope| scope.value).collect();
     realm::set_path_scopes(tx, realm, paths)

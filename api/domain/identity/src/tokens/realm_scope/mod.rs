@@ -1,16 +1,16 @@
 //! A realm's custom scopes, in addition to the system scopes of every installation. A custom scope can also override a
 //! system scope's settings, for example to make it a default scope.
 
-mod change;
+mod manage;
 mod record;
 
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, Table};
+use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
-pub use change::{
-    MAX_REALM_SCOPES, NewRealmScope, NoSuchRealmScope, RealmScopeError, RealmScopeFault, create, delete, describe,
+pub use manage::{
+    MAX_REALM_SCOPES, NewRealmScope, RealmScopeNotFoundError, RealmScopeError, InvalidRealmScopeError, create, delete, upsert,
     replace,
 };
 pub use record::{RealmScope, RealmScopeId, RealmScopes, ScopesOfRealm};
@@ -35,7 +35,7 @@ pub struct KnownScope {
 ///
 /// # Errors
 /// When storage fails.
-pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<RealmScopes>>, Abort> {
+pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<RealmScopes>>, AbortError> {
     if read.level() < RealmScopes::SINCE { Ok(Vec::new()) } else { read.all::<ScopesOfRealm>(realm) }
 }
 
@@ -43,7 +43,7 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<RealmScopes>
 ///
 /// # Errors
 /// When storage fails.
-pub fn known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, Abort> {
+pub fn list_known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, AbortError> {
     let system = SYSTEM_SCOPES.iter().map(|scope| KnownScope {
         value: scope.value.to_owned(),
         description: String::new(),
@@ -55,10 +55,10 @@ pub fn known(read: &impl Read, realm: &RealmId) -> Result<Vec<KnownScope>, Abort
         list(read, realm)?.into_iter().map(|stored| stored.row)
     {
         let value = if path { format!("{value}:/") } else { value };
-        let own = KnownScope { value, description, restricted, default };
-        match all.iter_mut().find(|known| known.value == own.value) {
-            Some(known) => *known = own,
-            None => all.push(own),
+        let custom = KnownScope { value, description, restricted, default };
+        match all.iter_mut().find(|known| known.value == custom.value) {
+            Some(known) => *known = custom,
+            None => all.push(custom),
         }
     }
     Ok(all)

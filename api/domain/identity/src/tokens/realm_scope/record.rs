@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{Level, Set, SetId, Table, TableId, Through, key_newtype};
+use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
 
 use crate::ids::RealmId;
 use crate::tables;
@@ -53,18 +53,18 @@ impl Table for RealmScopes {
     type Sets = (ScopesOfRealm,);
     const ID: TableId = tables::REALM_SCOPES;
     const NAME: &'static str = "realm scopes";
-    const SINCE: Level = Level(2);
+    const SINCE: ClusterLevel = ClusterLevel(2);
 }
 
 /// All custom scopes of a realm, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ScopesOfRealm;
 
-impl Set for ScopesOfRealm {
-    type Of = RealmScopes;
+impl RecordSet for ScopesOfRealm {
+    type Table = RealmScopes;
     type Prefix = RealmId;
     const ID: SetId = tables::SCOPES_OF_REALM;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, _): &(RealmId, RealmScopeId), _: &RealmScope) -> Vec<RealmId> {
         vec![realm.clone()]
     }

@@ -1,83 +1,83 @@
 use super::*;
 use crate::client::ClientPatch;
 use crate::discovery;
-use crate::testing::{World, root, vo};
-use crate::token::IssueRefused;
+use crate::testing::{TestRealm, root, vo};
+use crate::token::IssueTokenError;
 
-fn scope(value: &str) -> NewRealmScope {
+fn new_scope(value: &str) -> NewRealmScope {
     NewRealmScope { value: value.into(), ..NewRealmScope::default() }
 }
 
-fn add(world: &World, new: &NewRealmScope) -> Result<RealmScopeId, RealmScopeError> {
-    world.decided(|tx| create(tx, &vo(), new, &root()))
+fn add_scope(fixture: &TestRealm, new: &NewRealmScope) -> Result<RealmScopeId, RealmScopeError> {
+    fixture.transact(|tx| create(tx, &vo(), new, &root()))
 }
 
-fn listed(world: &World) -> String {
-    let document = world.store.look(|view| {
+fn discovery_scopes(fixture: &TestRealm) -> String {
+    let document = fixture.store.with_view(|view| {
         let realm = crate::realm::get(view, &vo())?.unwrap();
-        Ok(discovery::document(&realm.row, view.level(), &known(view, &vo())?))
+        Ok(discovery::build_document(&realm.row, view.level(), &list_known(view, &vo())?))
     });
     document.unwrap()["scopes_supported"].to_string()
 }
 
 #[test]
-fn a_scope_with_paths_allows_what_lies_below() {
-    let world = World::new();
-    world.client("early", "jobs:/a", ClientPatch::default());
-    let below = |client: &str| world.prepare(&world.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
+fn path_scope_allows_subpaths() {
+    let fixture = TestRealm::new();
+    fixture.add_client("early", "jobs:/a", ClientPatch::default());
+    let below = |client: &str| fixture.prepare_token(&fixture.login(client).unwrap(), Some("jobs:/a/b"), &[], None);
     assert!(
-        matches!(below("early"), Err(IssueRefused::Scope(_))),
+        matches!(below("early"), Err(IssueTokenError::Scope(_))),
         "byte by byte until somebody says that it has paths"
     );
-    let id = add(&world, &NewRealmScope { path: true, ..scope("jobs") }).unwrap();
+    let id = add_scope(&fixture, &NewRealmScope { path: true, ..new_scope("jobs") }).unwrap();
     assert_eq!(below("early").unwrap().scopes.to_string(), "jobs:/a/b");
     for outside in ["jobs:/ab", "jobs:/a/../b", "jobs:/", "jobs"] {
-        let refused = world.prepare(&world.login("early").unwrap(), Some(outside), &[], None);
-        assert!(matches!(refused, Err(IssueRefused::Scope(_))), "{outside}");
+        let result = fixture.prepare_token(&fixture.login("early").unwrap(), Some(outside), &[], None);
+        assert!(matches!(result, Err(IssueTokenError::Scope(_))), "{outside}");
     }
-    world.decided(|tx| delete(tx, &vo(), id, &root())).unwrap();
+    fixture.transact(|tx| delete(tx, &vo(), id, &root())).unwrap();
     assert!(below("early").is_err());
 }
 
 #[test]
 fn clients_get_default_scopes_and_discovery_lists_what_is_not_restricted() {
-    let world = World::new();
-    let id = add(&world, &NewRealmScope { default: true, ..scope("compute.read") }).unwrap();
-    add(&world, &NewRealmScope { restricted: true, ..scope("beam") }).unwrap();
-    add(&world, &NewRealmScope { default: true, ..scope("offline_access") }).unwrap();
+    let fixture = TestRealm::new();
+    let id = add_scope(&fixture, &NewRealmScope { default: true, ..new_scope("compute.read") }).unwrap();
+    add_scope(&fixture, &NewRealmScope { restricted: true, ..new_scope("beam") }).unwrap();
+    add_scope(&fixture, &NewRealmScope { default: true, ..new_scope("offline_access") }).unwrap();
     let patch = ClientPatch {
         client_name: Some("a".into()),
         grant_types: Some(vec!["client_credentials".into()]),
         ..ClientPatch::default()
     };
-    let made = world.create("a", patch).unwrap().client;
-    assert_eq!(made.scope, "openid profile email address phone offline_access compute.read");
-    assert!(listed(&world).contains("compute.read") && !listed(&world).contains("beam"));
-    assert_eq!(add(&world, &scope("compute.read")), Err(RealmScopeError::Exists(id)));
-    world.decided(|tx| replace(tx, &vo(), id, &NewRealmScope { restricted: true, ..scope("") }, &root())).unwrap();
-    assert!(!listed(&world).contains("compute.read"));
+    let created = fixture.create_client("a", patch).unwrap().client;
+    assert_eq!(created.scope, "openid profile email address phone offline_access compute.read");
+    assert!(discovery_scopes(&fixture).contains("compute.read") && !discovery_scopes(&fixture).contains("beam"));
+    assert_eq!(add_scope(&fixture, &new_scope("compute.read")), Err(RealmScopeError::AlreadyExists(id)));
+    fixture.transact(|tx| replace(tx, &vo(), id, &NewRealmScope { restricted: true, ..new_scope("") }, &root())).unwrap();
+    assert!(!discovery_scopes(&fixture).contains("compute.read"));
 }
 
 #[test]
-fn what_has_a_meaning_already_stays_as_it_is() {
-    use RealmScopeFault::{OpenId, Path, Power, RestrictedDefault, Taken, Value};
-    let world = World::new();
-    for (value, restricted, default, path, fault) in [
+fn reserved_and_invalid_scopes_are_rejected() {
+    use InvalidRealmScopeError::{OpenIdRestricted, PathNotAllowed, Privileged, RestrictedDefault, Reserved, Value};
+    let fixture = TestRealm::new();
+    for (value, restricted, default, path, error) in [
         ("", false, false, false, Value),
         ("a b", false, false, false, Value),
-        ("scim:read", false, false, false, Power),
-        ("scim:all", false, false, false, Power),
-        ("iam:admin.x", true, false, false, Power),
-        ("ssh-keys", false, false, false, Power),
-        ("storage.read", false, false, true, Taken),
-        ("wlcg.groups", false, false, false, Taken),
-        ("jobs:/", false, false, true, Path),
-        ("profile", false, false, true, Path),
-        ("openid", true, false, false, OpenId),
+        ("scim:read", false, false, false, Privileged),
+        ("scim:all", false, false, false, Privileged),
+        ("iam:admin.x", true, false, false, Privileged),
+        ("ssh-keys", false, false, false, Privileged),
+        ("storage.read", false, false, true, Reserved),
+        ("wlcg.groups", false, false, false, Reserved),
+        ("jobs:/", false, false, true, PathNotAllowed),
+        ("profile", false, false, true, PathNotAllowed),
+        ("openid", true, false, false, OpenIdRestricted),
         ("beam", true, true, false, RestrictedDefault),
     ] {
-        let new = NewRealmScope { restricted, default, path, ..scope(value) };
-        let refused = add(&world, &new);
-        assert!(matches!(refused, Err(RealmScopeError::Invalid(found)) if found == fault), "{value}: {refused:?}");
+        let new = NewRealmScope { restricted, default, path, ..new_scope(value) };
+        let result = add_scope(&fixture, &new);
+        assert!(matches!(result, Err(RealmScopeError::Invalid(found)) if found == error), "{value}: {result:?}");
     }
 }

@@ -30,24 +30,24 @@ pub const SINGLE_CLAIMS: [(&str, &str); 20] = [
     ("phone_number_verified", "phone"),
 ];
 /// The prefix of a single-claim scope.
-const START: &str = "claim:";
+const CLAIM_SCOPE_PREFIX: &str = "claim:";
 
 /// Parses a single-claim scope into its claim and its parent scope. Returns `None` for any other scope.
 #[must_use]
-pub fn single_claim(scope: &str) -> Option<(&'static str, &'static str)> {
-    let claim = scope.strip_prefix(START)?;
+pub fn parse_single_claim(scope: &str) -> Option<(&'static str, &'static str)> {
+    let claim = scope.strip_prefix(CLAIM_SCOPE_PREFIX)?;
     SINGLE_CLAIMS.into_iter().find(|(name, _)| *name == claim)
 }
 
 /// Returns the scope by which policies decide on this one. For a single-claim scope this is its parent, so that denying
 /// a scope denies its parts too.
-pub(crate) fn decided_by(scope: &Scope) -> Cow<'_, Scope> {
-    let whole = single_claim(scope.as_str()).and_then(|(_, whole)| Scope::parse(whole).ok());
-    whole.map_or(Cow::Borrowed(scope), Cow::Owned)
+pub(crate) fn governing_scope(scope: &Scope) -> Cow<'_, Scope> {
+    let parent = parse_single_claim(scope.as_str()).and_then(|(_, parent)| Scope::parse(parent).ok());
+    parent.map_or(Cow::Borrowed(scope), Cow::Owned)
 }
 
 /// Returns the scope that releases only this claim, or `None` if the claim cannot be released individually.
-pub(crate) fn telling(claim: &str) -> Option<Scope> {
+pub(crate) fn scope_for_claim(claim: &str) -> Option<Scope> {
     let known = SINGLE_CLAIMS.iter().any(|(name, _)| *name == claim);
-    if known { Scope::parse(&format!("{START}{claim}")).ok() } else { None }
+    if known { Scope::parse(&format!("{CLAIM_SCOPE_PREFIX}{claim}")).ok() } else { None }
 }

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use super::list::{Scope, ScopeFault, ScopeList};
-use super::matcher::{Held, canonical};
-use super::system::Power;
+use super::list::{Scope, InvalidScopeError, ScopeList};
+use super::matcher::{HeldScopes, canonicalise};
+use super::system::ScopePrivilege;
 
 /// The reason a requested scope is rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ScopeRefused {
+pub enum ScopeRequestError {
     /// The scope is malformed.
     #[error(transparent)]
-    Fault(#[from] ScopeFault),
+    Malformed(#[from] InvalidScopeError),
     /// The client does not hold the scope.
     #[error("Scope '{0}' not allowed")]
     NotAllowed(Scope),
@@ -21,49 +21,49 @@ pub enum ScopeRefused {
 }
 
 /// A requested scope, in its canonical form if it has one, and whether the client holds it.
-pub type Offered = (Scope, Result<(), ScopeRefused>);
+pub type CheckedScope = (Scope, Result<(), ScopeRequestError>);
 
 /// Returns the requested scopes in request order, each with whether the client holds it.
 ///
-/// A missing or empty request stands for all scopes that the client holds, except those with a [`Power`] in the realm,
-/// which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted. `own`
+/// A missing or empty request stands for all scopes that the client holds, except those with a [`ScopePrivilege`] in the realm,
+/// which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted. `path_scopes`
 /// lists the realm's custom path scopes.
 #[must_use]
-pub fn offer(held: &ScopeList, requested: Option<&ScopeList>, own: &[String]) -> Vec<Offered> {
+pub fn check_requested(held: &ScopeList, requested: Option<&ScopeList>, path_scopes: &[String]) -> Vec<CheckedScope> {
     let Some(requested) = requested.filter(|list| !list.is_empty()) else {
-        let plain =
-            held.iter().filter(|held| Power::of(held.as_str()) == Power::None).flat_map(|held| canonical(held, own));
-        return plain.collect::<ScopeList>().iter().map(|scope| (scope.clone(), Ok(()))).collect();
+        let unprivileged =
+            held.iter().filter(|held| ScopePrivilege::from_scope(held.as_str()) == ScopePrivilege::None).flat_map(|held| canonicalise(held, path_scopes));
+        return unprivileged.collect::<ScopeList>().iter().map(|scope| (scope.clone(), Ok(()))).collect();
     };
-    let held = Held::new(held, own);
+    let held = HeldScopes::new(held, path_scopes);
     let mut seen = BTreeSet::new();
-    let offers = requested.iter().map(|asked| match canonical(asked, own) {
-        Err(fault) => (asked.clone(), Err(fault.into())),
-        Ok(asked) if held.allow(&asked) => (asked, Ok(())),
-        Ok(asked) => (asked.clone(), Err(ScopeRefused::NotAllowed(asked))),
+    let checked = requested.iter().map(|candidate| match canonicalise(candidate, path_scopes) {
+        Err(error) => (candidate.clone(), Err(error.into())),
+        Ok(candidate) if held.allows(&candidate) => (candidate, Ok(())),
+        Ok(candidate) => (candidate.clone(), Err(ScopeRequestError::NotAllowed(candidate))),
     });
-    offers.filter(|(scope, _)| seen.insert(scope.clone())).collect()
+    checked.filter(|(scope, _)| seen.insert(scope.clone())).collect()
 }
 
 /// The prefix of a scope that requests one group by name.
-const NAMED_GROUP: &str = "wlcg.groups:";
+const NAMED_GROUP_PREFIX: &str = "wlcg.groups:";
 
 /// The scopes of a token, of which a token exchanged for it may have a subset.
-pub(crate) struct Granted<'a> {
+pub(crate) struct GrantedScopes<'a> {
     scopes: &'a ScopeList,
-    held: Held<'a>,
+    held: HeldScopes<'a>,
 }
 
-impl<'a> Granted<'a> {
-    pub(crate) fn new(scopes: &'a ScopeList, own: &'a [String]) -> Self {
-        Self { scopes, held: Held::new(scopes, own) }
+impl<'a> GrantedScopes<'a> {
+    pub(crate) fn new(scopes: &'a ScopeList, path_scopes: &'a [String]) -> Self {
+        Self { scopes, held: HeldScopes::new(scopes, path_scopes) }
     }
 
     /// Returns whether the token covers a canonical scope. A scope for a named group must itself be present;
     /// `wlcg.groups` is not enough, because the group may be optional, and the token's recipient would then reveal more
     /// about the user than the token does.
-    pub(crate) fn allow(&self, scope: &Scope) -> bool {
-        if scope.as_str().starts_with(NAMED_GROUP) { self.scopes.has(scope.as_str()) } else { self.held.allow(scope) }
+    pub(crate) fn allows(&self, scope: &Scope) -> bool {
+        if scope.as_str().starts_with(NAMED_GROUP_PREFIX) { self.scopes.has(scope.as_str()) } else { self.held.allows(scope) }
     }
 }
 
@@ -78,29 +78,29 @@ mod tests {
     }
 
     /// Returns all requested scopes, or the first error.
-    fn grant(held: &ScopeList, requested: Option<&ScopeList>) -> Result<ScopeList, ScopeRefused> {
-        offer(held, requested, &[]).into_iter().map(|(scope, held)| held.map(|()| scope)).collect()
+    fn grant(held: &ScopeList, requested: Option<&ScopeList>) -> Result<ScopeList, ScopeRequestError> {
+        check_requested(held, requested, &[]).into_iter().map(|(scope, held)| held.map(|()| scope)).collect()
     }
 
-    fn granted(held: &str, asked: &str) -> Result<String, ScopeRefused> {
-        grant(&list(held), Some(&list(asked))).map(|list| list.to_string())
+    fn granted(held: &str, candidate: &str) -> Result<String, ScopeRequestError> {
+        grant(&list(held), Some(&list(candidate))).map(|list| list.to_string())
     }
 
     #[test]
-    fn order_of_the_request_stays() {
+    fn request_order_is_preserved() {
         let held = "wlcg.groups storage.read:/ openid";
-        let asked = "storage.read:/b/ wlcg.groups:/x openid storage.read:/a storage.read:/b";
-        assert_eq!(granted(held, asked).unwrap(), "storage.read:/b wlcg.groups:/x openid storage.read:/a");
+        let candidate = "storage.read:/b/ wlcg.groups:/x openid storage.read:/a storage.read:/b";
+        assert_eq!(granted(held, candidate).unwrap(), "storage.read:/b wlcg.groups:/x openid storage.read:/a");
     }
 
     #[test]
-    fn one_scope_too_many_refuses_them_all() {
-        assert_eq!(granted("openid", "openid email"), Err(ScopeRefused::NotAllowed(Scope::parse("email").unwrap())));
-        assert_eq!(granted("storage.read:/", "storage.read:/a/../b"), Err(ScopeFault::Path.into()));
+    fn one_disallowed_scope_rejects_the_request() {
+        assert_eq!(granted("openid", "openid email"), Err(ScopeRequestError::NotAllowed(Scope::parse("email").unwrap())));
+        assert_eq!(granted("storage.read:/", "storage.read:/a/../b"), Err(InvalidScopeError::Path.into()));
     }
 
     #[test]
-    fn power_over_the_realm_is_given_only_by_name() {
+    fn privileged_scopes_must_be_requested_explicitly() {
         let held = list("openid scim scim:read iam:admin.read registration:write proxy:generate storage.read:/");
         assert_eq!(grant(&held, None).unwrap().to_string(), "openid storage.read:/");
         assert_eq!(grant(&held, Some(&ScopeList::default())).unwrap().to_string(), "openid storage.read:/");
@@ -109,14 +109,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_granted_is_allowed_by_something_held(
+        fn granted_scopes_are_covered_by_held_scopes(
             held in "((openid|scim|storage\\.read:/(a|b|ab)?|wlcg\\.groups(:/a)?) ?){0,4}",
-            asked in "((openid|scim:read|storage\\.read:/(a|b|ab|a/b|a/)?|wlcg\\.groups(:/a|:/b)?) ){0,4}",
+            candidate in "((openid|scim:read|storage\\.read:/(a|b|ab|a/b|a/)?|wlcg\\.groups(:/a|:/b)?) ){0,4}",
         ) {
-            let (held, asked) = (ScopeList::parse(&held).unwrap(), ScopeList::parse(&asked).unwrap());
-            if let Ok(granted) = grant(&held, Some(&asked)) {
+            let (held, candidate) = (ScopeList::parse(&held).unwrap(), ScopeList::parse(&candidate).unwrap());
+            if let Ok(granted) = grant(&held, Some(&candidate)) {
                 for scope in &granted {
-                    prop_assert!(Held::new(&held, &[]).allow(scope));
+                    prop_assert!(HeldScopes::new(&held, &[]).allows(scope));
                 }
             }
         }

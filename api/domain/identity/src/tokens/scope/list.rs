@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::matcher::Held;
+use super::matcher::HeldScopes;
 
 /// Maximum number of scopes in a list.
 pub const MAX_SCOPES: usize = 512;
@@ -11,7 +11,7 @@ pub const MAX_SCOPE_LEN: usize = 2048;
 
 /// The reason a scope or a list of scopes is malformed. It never repeats any of the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ScopeFault {
+pub enum InvalidScopeError {
     /// The scope contains a character that RFC 6749 does not allow.
     #[error("scope contains a character that is not allowed")]
     Character,
@@ -34,17 +34,17 @@ pub enum ScopeFault {
 pub struct Scope(String);
 
 impl Scope {
-    /// Checks a scope's length and characters. Its structure is checked by [`super::canonical`].
+    /// Checks a scope's length and characters. Its structure is checked by [`super::canonicalise`].
     ///
     /// # Errors
-    /// [`ScopeFault::Character`], [`ScopeFault::TooLong`].
-    pub fn parse(text: &str) -> Result<Self, ScopeFault> {
+    /// [`InvalidScopeError::Character`], [`InvalidScopeError::TooLong`].
+    pub fn parse(text: &str) -> Result<Self, InvalidScopeError> {
         if text.len() > MAX_SCOPE_LEN {
-            return Err(ScopeFault::TooLong);
+            return Err(InvalidScopeError::TooLong);
         }
         let allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'"' && byte != b'\\';
         if text.is_empty() || !text.bytes().all(allowed) {
-            return Err(ScopeFault::Character);
+            return Err(InvalidScopeError::Character);
         }
         Ok(Self(text.to_owned()))
     }
@@ -70,11 +70,11 @@ impl ScopeList {
     /// Parses scopes separated by spaces. Duplicates are dropped, and text without scopes yields an empty list.
     ///
     /// # Errors
-    /// See [`ScopeFault`].
-    pub fn parse(text: &str) -> Result<Self, ScopeFault> {
+    /// See [`InvalidScopeError`].
+    pub fn parse(text: &str) -> Result<Self, InvalidScopeError> {
         let parts = text.split(' ').filter(|part| !part.is_empty());
         if parts.clone().take(MAX_SCOPES + 1).count() > MAX_SCOPES {
-            return Err(ScopeFault::TooMany);
+            return Err(InvalidScopeError::TooMany);
         }
         parts.map(Scope::parse).collect()
     }
@@ -99,7 +99,7 @@ impl ScopeList {
     /// Returns whether a scope in the list covers `scope`, which must not be one of a realm's custom path scopes.
     #[must_use]
     pub fn allows(&self, scope: &str) -> bool {
-        Scope::parse(scope).is_ok_and(|scope| Held::new(self, &[]).allow(&scope))
+        Scope::parse(scope).is_ok_and(|scope| HeldScopes::new(self, &[]).allows(&scope))
     }
 
     /// Returns whether the list contains exactly this scope.
@@ -126,8 +126,8 @@ impl<'a> IntoIterator for &'a ScopeList {
 
 impl fmt::Display for ScopeList {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, scope) in self.0.iter().enumerate() {
-            let space = if place == 0 { "" } else { " " };
+        for (index, scope) in self.0.iter().enumerate() {
+            let space = if index == 0 { "" } else { " " };
             write!(f, "{space}{scope}")?;
         }
         Ok(())
@@ -141,26 +141,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn order_stays_and_duplicates_go() {
+    fn order_is_kept_and_duplicates_are_dropped() {
         let list = ScopeList::parse(" b a  b c a ").unwrap();
         assert_eq!(list.to_string(), "b a c");
         assert!(ScopeList::parse("").unwrap().is_empty());
     }
 
     #[test]
-    fn characters_outside_the_grammar_are_refused() {
+    fn characters_outside_the_grammar_are_rejected() {
         for bad in ["a\"", "a\\b", "a\tb", "a\nb", "ä", "a\0", "a\u{a0}b", "\u{7f}"] {
-            assert_eq!(ScopeList::parse(bad), Err(ScopeFault::Character), "{bad:?}");
+            assert_eq!(ScopeList::parse(bad), Err(InvalidScopeError::Character), "{bad:?}");
         }
     }
 
     #[test]
-    fn limits_hold() {
+    fn limits_are_enforced() {
         let text = |n: usize| (0..n).map(|i| i.to_string()).collect::<Vec<_>>().join(" ");
         assert_eq!(ScopeList::parse(&text(MAX_SCOPES)).unwrap().len(), MAX_SCOPES);
-        assert_eq!(ScopeList::parse(&text(MAX_SCOPES + 1)), Err(ScopeFault::TooMany));
+        assert_eq!(ScopeList::parse(&text(MAX_SCOPES + 1)), Err(InvalidScopeError::TooMany));
         assert!(ScopeList::parse(&"a".repeat(MAX_SCOPE_LEN)).is_ok());
-        assert_eq!(ScopeList::parse(&"a".repeat(MAX_SCOPE_LEN + 1)), Err(ScopeFault::TooLong));
+        assert_eq!(ScopeList::parse(&"a".repeat(MAX_SCOPE_LEN + 1)), Err(InvalidScopeError::TooLong));
     }
 
     proptest! {
@@ -172,7 +172,7 @@ mod tests {
         }
 
         #[test]
-        fn any_text_parses_or_is_refused(text in ".*") {
+        fn parsing_never_panics(text in ".*") {
             let _ = ScopeList::parse(&text);
         }
     }

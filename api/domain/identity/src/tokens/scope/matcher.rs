@@ -4,10 +4,10 @@ use std::sync::OnceLock;
 
 use regex::Regex;
 
-use super::claim::single_claim;
-use super::list::{Scope, ScopeFault, ScopeList};
+use super::claim::parse_single_claim;
+use super::list::{Scope, InvalidScopeError, ScopeList};
 use super::path::ScopePath;
-use super::system::own_part;
+use super::system::self_service_scope;
 
 /// Scopes that carry a path: `prefix:/path`.
 const PATH_PREFIXES: [&str; 6] =
@@ -17,18 +17,18 @@ const PATH_PREFIXES: [&str; 6] =
 const WLCG_GROUPS: &str = "wlcg.groups";
 
 /// The pattern of a well-formed WLCG group scope.
-const WLCG_GROUPS_FORM: &str = r"\Awlcg\.groups(?::((?:/[a-zA-Z0-9][a-zA-Z0-9_.-]*)+))?\z";
+const WLCG_GROUPS_PATTERN: &str = r"\Awlcg\.groups(?::((?:/[a-zA-Z0-9][a-zA-Z0-9_.-]*)+))?\z";
 
 /// The scope that lets a client request the capability set of any group.
 const CAPABILITY_SET: &str = "wlcg.capabilityset";
 
 /// Returns the full name of the group whose capability set this scope requests.
-pub(crate) fn capability_set(scope: &Scope) -> Option<&str> {
+pub(crate) fn capability_set_group(scope: &Scope) -> Option<&str> {
     scope.as_str().strip_prefix(CAPABILITY_SET)?.strip_prefix(":/")
 }
 
 /// The kind of a scope, which determines how it is compared.
-enum Shape<'a> {
+enum ScopeKind<'a> {
     /// Compared byte for byte.
     Equal,
     /// Compared by prefix and path.
@@ -37,89 +37,89 @@ enum Shape<'a> {
     Groups,
 }
 
-fn groups_form() -> Option<&'static Regex> {
+fn groups_regex() -> Option<&'static Regex> {
     static FORM: OnceLock<Option<Regex>> = OnceLock::new();
-    FORM.get_or_init(|| Regex::new(WLCG_GROUPS_FORM).ok()).as_ref()
+    FORM.get_or_init(|| Regex::new(WLCG_GROUPS_PATTERN).ok()).as_ref()
 }
 
-fn shape<'a>(scope: &'a str, own: &[String]) -> Result<Shape<'a>, ScopeFault> {
+fn classify<'a>(scope: &'a str, path_scopes: &[String]) -> Result<ScopeKind<'a>, InvalidScopeError> {
     if scope.starts_with(WLCG_GROUPS) {
-        let follows = groups_form().is_some_and(|form| form.is_match(scope));
-        return if follows { Ok(Shape::Groups) } else { Err(ScopeFault::Group) };
+        let is_valid = groups_regex().is_some_and(|kind| kind.is_match(scope));
+        return if is_valid { Ok(ScopeKind::Groups) } else { Err(InvalidScopeError::Group) };
     }
-    for prefix in PATH_PREFIXES.into_iter().chain(own.iter().map(String::as_str)) {
+    for prefix in PATH_PREFIXES.into_iter().chain(path_scopes.iter().map(String::as_str)) {
         let Some((prefix, rest)) = scope.split_at_checked(prefix.len()).filter(|(start, _)| *start == prefix) else {
             continue;
         };
         if rest.is_empty() {
-            return Err(ScopeFault::Path);
+            return Err(InvalidScopeError::Path);
         }
         if let Some(path) = rest.strip_prefix(':') {
-            return Ok(Shape::Path(prefix, ScopePath::parse(path)?));
+            return Ok(ScopeKind::Path(prefix, ScopePath::parse(path)?));
         }
     }
-    Ok(Shape::Equal)
+    Ok(ScopeKind::Equal)
 }
 
-/// Returns the scope in the canonical form in which it is stored, granted and compared, with a normalised path. `own`
+/// Returns the scope in the canonical form in which it is stored, granted and compared, with a normalised path. `path_scopes`
 /// lists the realm's custom path scopes.
 ///
 /// # Errors
-/// [`ScopeFault::Path`] for a path scope without a valid path, [`ScopeFault::Group`] for a malformed group scope.
-pub fn canonical(scope: &Scope, own: &[String]) -> Result<Scope, ScopeFault> {
-    match shape(scope.as_str(), own)? {
-        Shape::Path(prefix, path) => Scope::parse(&format!("{prefix}:{}", path.as_str())),
-        Shape::Equal | Shape::Groups => Ok(scope.clone()),
+/// [`InvalidScopeError::Path`] for a path scope without a valid path, [`InvalidScopeError::Group`] for a malformed group scope.
+pub fn canonicalise(scope: &Scope, path_scopes: &[String]) -> Result<Scope, InvalidScopeError> {
+    match classify(scope.as_str(), path_scopes)? {
+        ScopeKind::Path(prefix, path) => Scope::parse(&format!("{prefix}:{}", path.as_str())),
+        ScopeKind::Equal | ScopeKind::Groups => Ok(scope.clone()),
     }
 }
 
 /// A list of held scopes, each parsed once, because a request may contain as many scopes as a client may hold.
-pub struct Held<'a> {
-    all: Vec<(&'a Scope, Shape<'a>)>,
-    own: &'a [String],
+pub struct HeldScopes<'a> {
+    all: Vec<(&'a Scope, ScopeKind<'a>)>,
+    path_scopes: &'a [String],
 }
 
-impl<'a> Held<'a> {
-    /// Parses the scopes. Malformed ones, which an import may leave behind, are omitted and allow nothing. `own` lists
+impl<'a> HeldScopes<'a> {
+    /// Parses the scopes. Malformed ones, which an import may leave behind, are omitted and allow nothing. `path_scopes` lists
     /// the realm's custom path scopes.
     #[must_use]
-    pub fn new(scopes: &'a ScopeList, own: &'a [String]) -> Self {
-        Self { all: scopes.iter().filter_map(|scope| Some((scope, shape(scope.as_str(), own).ok()?))).collect(), own }
+    pub fn new(scopes: &'a ScopeList, path_scopes: &'a [String]) -> Self {
+        Self { all: scopes.iter().filter_map(|scope| Some((scope, classify(scope.as_str(), path_scopes).ok()?))).collect(), path_scopes }
     }
 
-    /// Returns whether one of the held scopes covers `asked`. A malformed scope is never allowed.
+    /// Returns whether one of the held scopes covers `requested`. A malformed scope is never allowed.
     ///
     /// - Path scopes cover the path itself and everything below it.
     /// - `wlcg.groups` covers every well-formed group scope; a scope with a group covers only itself.
     /// - `wlcg.capabilityset` covers itself and the set of every group.
     /// - `scim:write` covers itself and `iam:self.write`, which is a part of it.
-    /// - `profile`, `email` and `phone` cover themselves and their single-claim scopes ([`single_claim`]).
+    /// - `profile`, `email` and `phone` cover themselves and their single-claim scopes ([`parse_single_claim`]).
     /// - All others cover only themselves.
     #[must_use]
-    pub fn allow(&self, asked: &Scope) -> bool {
-        shape(asked.as_str(), self.own).is_ok_and(|form| self.all.iter().any(|held| allows(held, (asked, &form))))
+    pub fn allows(&self, requested: &Scope) -> bool {
+        classify(requested.as_str(), self.path_scopes).is_ok_and(|kind| self.all.iter().any(|held| covers(held, (requested, &kind))))
     }
 
     /// Returns the held scopes that cover at least one of the given scopes.
-    pub(crate) fn those_that_allow(&self, asked: &ScopeList) -> ScopeList {
-        let asked: Vec<_> = asked.iter().filter_map(|one| Some((one, shape(one.as_str(), self.own).ok()?))).collect();
-        let allow = |held: &&(&Scope, Shape<'_>)| asked.iter().any(|(one, form)| allows(held, (one, form)));
-        self.all.iter().filter(allow).map(|(scope, _)| (*scope).clone()).collect()
+    pub(crate) fn filter_covering(&self, requested: &ScopeList) -> ScopeList {
+        let requested: Vec<_> = requested.iter().filter_map(|candidate| Some((candidate, classify(candidate.as_str(), self.path_scopes).ok()?))).collect();
+        let covers_any = |held: &&(&Scope, ScopeKind<'_>)| requested.iter().any(|(candidate, kind)| covers(held, (candidate, kind)));
+        self.all.iter().filter(covers_any).map(|(scope, _)| (*scope).clone()).collect()
     }
 }
 
-fn allows((held, held_as): &(&Scope, Shape<'_>), (asked, asked_as): (&Scope, &Shape<'_>)) -> bool {
-    match (held_as, asked_as) {
-        (Shape::Equal, Shape::Equal) => {
-            *held == asked
-                || (held.as_str() == CAPABILITY_SET && capability_set(asked).is_some())
-                || own_part(held.as_str()) == Some(asked.as_str())
-                || single_claim(asked.as_str()).is_some_and(|(_, whole)| whole == held.as_str())
+fn covers((held, held_kind): &(&Scope, ScopeKind<'_>), (requested, requested_kind): (&Scope, &ScopeKind<'_>)) -> bool {
+    match (held_kind, requested_kind) {
+        (ScopeKind::Equal, ScopeKind::Equal) => {
+            *held == requested
+                || (held.as_str() == CAPABILITY_SET && capability_set_group(requested).is_some())
+                || self_service_scope(held.as_str()) == Some(requested.as_str())
+                || parse_single_claim(requested.as_str()).is_some_and(|(_, parent)| parent == held.as_str())
         }
-        (Shape::Path(held_prefix, held), Shape::Path(asked_prefix, asked)) => {
-            held_prefix == asked_prefix && held.holds(asked)
+        (ScopeKind::Path(held_prefix, held), ScopeKind::Path(requested_prefix, requested)) => {
+            held_prefix == requested_prefix && held.contains(requested)
         }
-        (Shape::Groups, Shape::Groups) => *held == asked || held.as_str() == WLCG_GROUPS,
+        (ScopeKind::Groups, ScopeKind::Groups) => *held == requested || held.as_str() == WLCG_GROUPS,
         _ => false,
     }
 }
@@ -133,8 +133,8 @@ mod tests {
     }
 
     #[test]
-    fn held_allows_asked() {
-        for (held, asked, expected) in [
+    fn held_scope_covers_requested_scope() {
+        for (held, requested, expected) in [
             ("openid", "openid", true),
             ("openid", "OpenID", false),
             ("openid", "openid2", false),
@@ -176,29 +176,29 @@ mod tests {
             ("wlcg.groups", "wlcg.groups:/cms/../atlas", false),
             ("wlcgxgroups", "wlcg.groups", false),
         ] {
-            let Ok(asked_scope) = Scope::parse(asked) else {
+            let Ok(asked_scope) = Scope::parse(requested) else {
                 assert!(!expected);
                 continue;
             };
             let list = ScopeList::parse(held).unwrap();
-            assert_eq!(Held::new(&list, &[]).allow(&asked_scope), expected, "{held} {asked}");
+            assert_eq!(HeldScopes::new(&list, &[]).allows(&asked_scope), expected, "{held} {requested}");
         }
     }
 
     #[test]
-    fn malformed_scopes_are_named() {
-        for (text, fault) in [
-            ("storage.read", ScopeFault::Path),
-            ("storage.read:", ScopeFault::Path),
-            ("storage.poll:x", ScopeFault::Path),
-            ("storage.stage:/a/%2e%2e", ScopeFault::Path),
-            ("wlcg.groups:", ScopeFault::Group),
-            ("wlcg.groups:cms", ScopeFault::Group),
-            ("wlcg.groupsX", ScopeFault::Group),
-            ("wlcg.groups:/-a", ScopeFault::Group),
+    fn malformed_scopes_report_the_reason() {
+        for (text, error) in [
+            ("storage.read", InvalidScopeError::Path),
+            ("storage.read:", InvalidScopeError::Path),
+            ("storage.poll:x", InvalidScopeError::Path),
+            ("storage.stage:/a/%2e%2e", InvalidScopeError::Path),
+            ("wlcg.groups:", InvalidScopeError::Group),
+            ("wlcg.groups:cms", InvalidScopeError::Group),
+            ("wlcg.groupsX", InvalidScopeError::Group),
+            ("wlcg.groups:/-a", InvalidScopeError::Group),
         ] {
-            assert_eq!(canonical(&scope(text), &[]), Err(fault), "{text}");
+            assert_eq!(canonicalise(&scope(text), &[]), Err(error), "{text}");
         }
-        assert_eq!(canonical(&scope("storage.write:/a/"), &[]).unwrap().as_str(), "storage.write:/a");
+        assert_eq!(canonicalise(&scope("storage.write:/a/"), &[]).unwrap().as_str(), "storage.write:/a");
     }
 }

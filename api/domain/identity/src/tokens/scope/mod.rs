@@ -4,19 +4,19 @@
 
 mod claim;
 mod destinations;
-mod grant;
+mod request;
 mod list;
 mod matcher;
 mod path;
 pub mod system;
 
-pub use claim::{SINGLE_CLAIMS, single_claim};
+pub use claim::{SINGLE_CLAIMS, parse_single_claim};
 pub use destinations::ClaimDestinations;
-pub use grant::{Offered, ScopeRefused, offer};
-pub use list::{MAX_SCOPE_LEN, MAX_SCOPES, Scope, ScopeFault, ScopeList};
-pub(crate) use matcher::capability_set;
-pub use matcher::{Held, canonical};
+pub use request::{CheckedScope, ScopeRequestError, check_requested};
+pub use list::{MAX_SCOPE_LEN, MAX_SCOPES, Scope, InvalidScopeError, ScopeList};
+pub(crate) use matcher::capability_set_group;
+pub use matcher::{HeldScopes, canonicalise};
 
-pub(crate) use claim::{decided_by, telling};
-pub(crate) use grant::Granted;
+pub(crate) use claim::{governing_scope, scope_for_claim};
+pub(crate) use request::GrantedScopes;
 pub(crate) use path::ScopePath;

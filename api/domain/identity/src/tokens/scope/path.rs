@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-use super::list::ScopeFault;
+use super::list::InvalidScopeError;
 
 /// The ASCII characters that a scope can only contain percent-encoded.
 const ALWAYS_ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"');
@@ -18,15 +18,15 @@ pub(crate) struct ScopePath(String);
 impl ScopePath {
     /// Parses a path. One final `/` is dropped and percent-encodings are normalised (RFC 3986 §6.2.2); anything else that
     /// is not normal is rejected rather than repaired.
-    pub(crate) fn parse(text: &str) -> Result<Self, ScopeFault> {
-        let rest = text.strip_prefix('/').ok_or(ScopeFault::Path)?;
+    pub(crate) fn parse(text: &str) -> Result<Self, InvalidScopeError> {
+        let rest = text.strip_prefix('/').ok_or(InvalidScopeError::Path)?;
         if rest.is_empty() {
             return Ok(Self("/".to_owned()));
         }
         let rest = rest.strip_suffix('/').unwrap_or(rest);
         for segment in rest.split('/') {
-            if segment.is_empty() || !encoding_is_harmless(segment) || is_step(segment) {
-                return Err(ScopeFault::Path);
+            if segment.is_empty() || !has_harmless_encoding(segment) || is_dot_segment(segment) {
+                return Err(InvalidScopeError::Path);
             }
         }
         let path = normalise_encodings(text.strip_suffix('/').unwrap_or(text), char::to_ascii_uppercase);
@@ -44,7 +44,7 @@ impl ScopePath {
     }
 
     /// Returns whether `other` is this path or is below it.
-    pub(crate) fn holds(&self, other: &Self) -> bool {
+    pub(crate) fn contains(&self, other: &Self) -> bool {
         self.0 == "/"
             || other
                 .decoded()
@@ -86,7 +86,7 @@ fn normalise_encodings(path: &str, to_case: fn(&char) -> char) -> String {
 
 /// Returns whether every `%` starts an encoding that cannot change the path's structure, however often it is decoded.
 /// The encoded bytes must be valid UTF-8, since lenient decoders accept overlong forms of a dot or a slash.
-fn encoding_is_harmless(segment: &str) -> bool {
+fn has_harmless_encoding(segment: &str) -> bool {
     let mut parts = segment.split('%');
     let mut decoded = parts.next().unwrap_or_default().as_bytes().to_vec();
     for part in parts {
@@ -103,7 +103,7 @@ fn encoding_is_harmless(segment: &str) -> bool {
 
 /// Returns whether a server would read the segment as the current or the parent directory: `.` and `..`, also with
 /// parameters after a `;`, which some servers strip first.
-fn is_step(segment: &str) -> bool {
+fn is_dot_segment(segment: &str) -> bool {
     matches!(segment.split(';').next(), Some("" | "." | ".."))
 }
 
@@ -114,8 +114,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_are_normalised_once_or_refused() {
-        for (given, kept) in [
+    fn paths_are_normalised_or_rejected() {
+        for (input, expected) in [
             ("/", "/"),
             ("/a", "/a"),
             ("/a/", "/a"),
@@ -129,7 +129,7 @@ mod tests {
             ("/...", "/..."),
             ("/a..b", "/a..b"),
         ] {
-            assert_eq!(ScopePath::parse(given).unwrap().as_str(), kept, "{given}");
+            assert_eq!(ScopePath::parse(input).unwrap().as_str(), expected, "{input}");
         }
         for bad in [
             "",
@@ -163,13 +163,13 @@ mod tests {
             "/%c2%85",
             "/a%+1",
         ] {
-            assert_eq!(ScopePath::parse(bad), Err(ScopeFault::Path), "{bad}");
+            assert_eq!(ScopePath::parse(bad), Err(InvalidScopeError::Path), "{bad}");
         }
     }
 
     #[test]
-    fn a_path_holds_itself_and_what_lies_below() {
-        let holds = |a: &str, b: &str| ScopePath::parse(a).unwrap().holds(&ScopePath::parse(b).unwrap());
+    fn path_contains_itself_and_its_subpaths() {
+        let holds = |a: &str, b: &str| ScopePath::parse(a).unwrap().contains(&ScopePath::parse(b).unwrap());
         assert!(holds("/", "/a"));
         assert!(holds("/foo/bar", "/foo/bar"));
         assert!(holds("/foo/bar", "/foo/bar/baz"));
@@ -216,14 +216,14 @@ mod tests {
         #[test]
         fn nothing_outside_the_held_path_is_granted(
             held in "(/(a|b|ab|\\.|\\.\\.|%2e|%41)){0,3}/?",
-            asked in "(/(a|b|ab|a\\.b|\\.|\\.\\.|%2e%2e|%2f|%61|%252e|)){0,5}/?",
+            requested in "(/(a|b|ab|a\\.b|\\.|\\.\\.|%2e%2e|%2f|%61|%252e|)){0,5}/?",
         ) {
-            if let (Ok(held), Ok(asked)) = (ScopePath::parse(&held), ScopePath::parse(&asked))
-                && held.holds(&asked)
+            if let (Ok(held), Ok(requested)) = (ScopePath::parse(&held), ScopePath::parse(&requested))
+                && held.contains(&requested)
             {
-                prop_assert!(resolved(asked.as_str()).starts_with(&resolved(held.as_str())));
-                let (held, asked) = (decoded(held.as_str()), decoded(asked.as_str()));
-                prop_assert!(resolved(&asked).starts_with(&resolved(&held)));
+                prop_assert!(resolved(requested.as_str()).starts_with(&resolved(held.as_str())));
+                let (held, requested) = (decoded(held.as_str()), decoded(requested.as_str()));
+                prop_assert!(resolved(&requested).starts_with(&resolved(&held)));
             }
         }
     }

@@ -47,26 +47,26 @@ pub const SYSTEM_SCOPES: [SystemScope; 23] = [
 
 /// The privilege that a scope gives a token in the realm itself, which determines the users who may have the scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Power {
+pub enum ScopePrivilege {
     /// No privilege. Available to every user.
     None,
     /// Changes to the user's own account. Available to every user.
-    Own,
-    /// Read access to the realm. `Role::gives_scope` determines the roles that may have it.
-    Reading,
-    /// Write access to the realm. `Role::gives_scope` determines the roles that may have it.
-    Whole,
+    OwnAccount,
+    /// Read access to the realm. `Role::grants_scope` determines the roles that may have it.
+    RealmRead,
+    /// Write access to the realm. `Role::grants_scope` determines the roles that may have it.
+    RealmWrite,
 }
 
-impl Power {
+impl ScopePrivilege {
     /// Returns the privilege that this scope gives.
     #[must_use]
-    pub fn of(scope: &str) -> Self {
+    pub fn from_scope(scope: &str) -> Self {
         match scope {
-            "iam:self.write" => Self::Own,
-            "iam:admin.read" | "scim:read" | "registration:read" | "voms:read" => Self::Reading,
-            "proxy:generate" => Self::Whole,
-            _ if ["iam:admin.", "scim", "registration"].iter().any(|start| scope.starts_with(start)) => Self::Whole,
+            "iam:self.write" => Self::OwnAccount,
+            "iam:admin.read" | "scim:read" | "registration:read" | "voms:read" => Self::RealmRead,
+            "proxy:generate" => Self::RealmWrite,
+            _ if ["iam:admin.", "scim", "registration"].iter().any(|start| scope.starts_with(start)) => Self::RealmWrite,
             _ => Self::None,
         }
     }
@@ -74,6 +74,6 @@ impl Power {
 
 /// Returns the scope for the part of this scope's privilege that concerns the user's own account. Users who lack the
 /// role for the full scope get this one instead.
-pub(crate) fn own_part(scope: &str) -> Option<&'static str> {
+pub(crate) fn self_service_scope(scope: &str) -> Option<&'static str> {
     (scope == "scim:write").then_some("iam:self.write")
 }

@@ -12,11 +12,11 @@ pub(super) const ACT: &str = "act";
 pub const MAX_ACTORS: usize = 4;
 
 /// Builds the claim from actors listed latest first. Returns `None` if there are none.
-pub(super) fn claim(actors: &[String]) -> Option<Value> {
-    actors.iter().rev().fold(None, |before, actor| {
+pub(super) fn build_claim(actors: &[String]) -> Option<Value> {
+    actors.iter().rev().fold(None, |previous, actor| {
         let mut act = json!({ "sub": actor });
-        if let (Some(members), Some(before)) = (act.as_object_mut(), before) {
-            members.insert(ACT.to_owned(), before);
+        if let (Some(members), Some(previous)) = (act.as_object_mut(), previous) {
+            members.insert(ACT.to_owned(), previous);
         }
         Some(act)
     })
@@ -24,7 +24,7 @@ pub(super) fn claim(actors: &[String]) -> Option<Value> {
 
 /// Returns a token's actors, latest first.
 #[must_use]
-pub fn actors(claims: &AccessClaims) -> Vec<String> {
+pub fn parse_actors(claims: &AccessClaims) -> Vec<String> {
     let first = claims.rest.get(ACT);
     let chain = std::iter::successors(first, |act| act.get(ACT)).take(MAX_ACTORS + 1);
     chain.filter_map(|act| act.get("sub")?.as_str().map(str::to_owned)).collect()
@@ -37,7 +37,7 @@ mod tests {
     #[test]
     fn the_latest_actor_is_outermost() {
         let actors = ["fts", "rucio"].map(str::to_owned);
-        assert_eq!(claim(&actors), Some(json!({"sub": "fts", "act": {"sub": "rucio"}})));
-        assert_eq!(claim(&[]), None);
+        assert_eq!(build_claim(&actors), Some(json!({"sub": "fts", "act": {"sub": "rucio"}})));
+        assert_eq!(build_claim(&[]), None);
     }
 }

@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 
 use super::groups::TokenGroup;
-use super::person::ASSURANCE;
+use super::user_claims::ASSURANCE;
 use crate::ids::UserId;
 use crate::realm::Realm;
 use crate::scope::ScopeList;
@@ -21,7 +21,7 @@ pub(crate) const CLAIMS: [&str; 6] =
     [VOPERSON_ID, AFFILIATIONS[0], AFFILIATIONS[1], AFFILIATIONS[2], ENTITLEMENTS, EDUPERSON_ENTITLEMENT];
 /// The assurance that INDIGO IAM reports for every user: the organisation conforms to the framework, and no identity
 /// was verified.
-const LEAST_ASSURANCE: [&str; 2] = ["https://refeds.org/assurance", "https://refeds.org/assurance/IAP/low"];
+const BASELINE_ASSURANCE: [&str; 2] = ["https://refeds.org/assurance", "https://refeds.org/assurance/IAP/low"];
 
 /// The organisation that a realm's users belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub(super) struct Affiliation {
 }
 
 impl Affiliation {
-    pub(super) fn of(realm: &Realm) -> Self {
+    pub(super) fn from_realm(realm: &Realm) -> Self {
         let scope = realm.affiliation_scope().to_owned();
         let namespace = match realm.entitlement_namespace.as_str() {
             "" => format!("urn:geant:{scope}"),
@@ -41,25 +41,25 @@ impl Affiliation {
     }
 
     /// Formats the user's ID, scoped to their organisation.
-    pub(super) fn person(&self, id: UserId) -> String {
+    pub(super) fn format_voperson_id(&self, id: UserId) -> String {
         format!("{id}@{}", self.scope)
     }
 
     /// Formats the groups as entitlements.
-    pub(super) fn entitlements(&self, groups: &[TokenGroup]) -> Vec<String> {
+    pub(super) fn format_entitlements(&self, groups: &[TokenGroup]) -> Vec<String> {
         let name = |group: &TokenGroup| format!("{}:group:{}", self.namespace, group.full_name.replace('/', ":"));
         groups.iter().map(name).collect()
     }
 
     /// Adds the claims that the scopes request.
-    pub(super) fn put(&self, out: &mut Map<String, Value>, scopes: &ScopeList, groups: &[TokenGroup]) {
+    pub(super) fn add_claims(&self, out: &mut Map<String, Value>, scopes: &ScopeList, groups: &[TokenGroup]) {
         for claim in AFFILIATIONS.into_iter().filter(|scope| scopes.has(scope)) {
             out.insert(claim.to_owned(), format!("member@{}", self.scope).into());
         }
-        let older = scopes.has(EDUPERSON_ENTITLEMENT);
-        if (older || scopes.has(ENTITLEMENTS)) && !groups.is_empty() {
-            let entitlements = self.entitlements(groups);
-            if older {
+        let has_legacy_scope = scopes.has(EDUPERSON_ENTITLEMENT);
+        if (has_legacy_scope || scopes.has(ENTITLEMENTS)) && !groups.is_empty() {
+            let entitlements = self.format_entitlements(groups);
+            if has_legacy_scope {
                 out.insert(EDUPERSON_ENTITLEMENT.to_owned(), entitlements.clone().into());
             }
             out.insert(ENTITLEMENTS.to_owned(), entitlements.into());
@@ -68,14 +68,14 @@ impl Affiliation {
 }
 
 /// Returns whether the scopes request entitlements.
-pub(super) fn wants_entitlements(scopes: &ScopeList) -> bool {
+pub(super) fn has_entitlement_scope(scopes: &ScopeList) -> bool {
     scopes.has(ENTITLEMENTS) || scopes.has(EDUPERSON_ENTITLEMENT)
 }
 
 /// Adds the user's identity assurance, for a profile whose services always expect it.
-pub(super) fn put_assurance(out: &mut Map<String, Value>, scopes: &ScopeList, known: &[String]) {
+pub(super) fn add_assurance(out: &mut Map<String, Value>, scopes: &ScopeList, assurance: &[String]) {
     if scopes.has(ASSURANCE) {
-        let value = if known.is_empty() { json!(LEAST_ASSURANCE) } else { json!(known) };
+        let value = if assurance.is_empty() { json!(BASELINE_ASSURANCE) } else { json!(assurance) };
         out.insert(ASSURANCE.to_owned(), value);
     }
 }

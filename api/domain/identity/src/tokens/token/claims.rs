@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::de::{self, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Map, Value};
@@ -14,14 +14,14 @@ use super::pairwise;
 use crate::binding::Confirmation;
 use crate::client;
 use crate::ids::{ClientId, UserId};
-use crate::keys::{KeyCache, MAX_TOKEN_BYTES, TokenFault, kid_of};
+use crate::keys::{KeyCache, MAX_TOKEN_BYTES, TokenVerificationError, parse_kid};
 use crate::realm::Realms;
 use crate::session::Amr;
 
 const AUTH_TIME: &str = "auth_time";
 const AMR: &str = "amr";
 /// The claims that describe the user's login (RFC 9068 §2.2.1).
-pub(super) const SIGN_IN: [&str; 3] = [AUTH_TIME, "acr", AMR];
+pub(super) const AUTHENTICATION_CLAIMS: [&str; 3] = [AUTH_TIME, "acr", AMR];
 
 /// A claim that is a string, or an array of strings.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -129,16 +129,16 @@ impl VerifiedToken {
 
     /// Returns the only groups of the user that the token may include; `None` means all.
     #[must_use]
-    pub(crate) fn groups(&self) -> Option<GroupLimit> {
-        GroupLimit::of(&self.claims)
+    pub(crate) fn group_limit(&self) -> Option<GroupLimit> {
+        GroupLimit::from_claims(&self.claims)
     }
 
     /// Returns when the user authenticated, in ms of cluster time, and by which methods, as far as the token states
     /// them.
-    pub(crate) fn sign_in(&self) -> (Option<u64>, Vec<Amr>) {
+    pub(crate) fn authentication(&self) -> (Option<u64>, Vec<Amr>) {
         let auth_time = self.claims.rest.get(AUTH_TIME).and_then(Value::as_u64);
-        let methods = self.claims.names(AMR);
-        (auth_time.map(|at| at.saturating_mul(1000)), methods.iter().filter_map(|name| Amr::by_name(name)).collect())
+        let methods = self.claims.string_array(AMR);
+        (auth_time.map(|at| at.saturating_mul(1000)), methods.iter().filter_map(|name| Amr::from_name(name)).collect())
     }
 }
 
@@ -146,21 +146,21 @@ impl VerifiedToken {
 /// nothing.
 ///
 /// # Errors
-/// Inner: see [`TokenFault`]. Outer: when storage fails.
+/// Inner: see [`TokenVerificationError`]. Outer: when storage fails.
 pub fn verify(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     token: &str,
-) -> Result<Result<VerifiedToken, TokenFault>, Abort> {
-    let kid = match kid_of(token, MAX_TOKEN_BYTES) {
+) -> Result<Result<VerifiedToken, TokenVerificationError>, AbortError> {
+    let kid = match parse_kid(token, MAX_TOKEN_BYTES) {
         Ok(kid) => kid,
-        Err(fault) => return Ok(Err(fault)),
+        Err(error) => return Ok(Err(error)),
     };
-    let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else { return Ok(Err(TokenFault::UnknownKey)) };
+    let Ok(verifier) = keys.verifier(read, &realm.key, &kid)? else { return Ok(Err(TokenVerificationError::UnknownKey)) };
     let claims = match verifier.verify::<AccessClaims>(token, &realm.row.issuer) {
         Ok(claims) => claims,
-        Err(fault) => return Ok(Err(fault)),
+        Err(error) => return Ok(Err(error)),
     };
     // No client has a user's ID, and only an exchanged token has another client as its subject.
     let service = match ClientId::parse(&claims.sub) {
@@ -169,22 +169,22 @@ pub fn verify(
         }
         _ => None,
     };
-    let mut token = parsed(claims, service);
+    let mut token = parse_verified(claims, service);
     if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
-        *user = pairwise::person(read, &realm.key, pairwise::sector_in(&claims.rest), *user)?;
+        *user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.rest), *user)?;
     }
     Ok(token)
 }
 
-fn parsed(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedToken, TokenFault> {
-    let jti = Jti::parse(&claims.jti).map_err(|_| TokenFault::Jti)?;
-    let client = ClientId::parse(&claims.client_id).map_err(|_| TokenFault::Malformed)?;
+fn parse_verified(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedToken, TokenVerificationError> {
+    let jti = Jti::parse(&claims.jti).map_err(|_| TokenVerificationError::Jti)?;
+    let client = ClientId::parse(&claims.client_id).map_err(|_| TokenVerificationError::Malformed)?;
     let user = if claims.sub == claims.client_id || service.is_some() {
         None
     } else {
-        Some(UserId::parse(&claims.sub).map_err(|_| TokenFault::Malformed)?)
+        Some(UserId::parse(&claims.sub).map_err(|_| TokenVerificationError::Malformed)?)
     };
     let confirmation = claims.rest.get("cnf").map(Confirmation::deserialize).transpose();
-    let confirmation = confirmation.map_err(|_| TokenFault::Malformed)?;
+    let confirmation = confirmation.map_err(|_| TokenVerificationError::Malformed)?;
     Ok(VerifiedToken { claims, jti, client, user, service, confirmation })
 }

@@ -1,28 +1,28 @@
 //! The single place that decides whether a token with these scopes may be issued to this client for this user now.
 
-use raft_store_core::{Abort, Read, Revision, Stored, Timestamp};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Timestamp};
 
 use super::group_limit::GroupLimit;
 use super::jti::GrantId;
-use super::judge::{Asked, Case, OPENID, judge};
-use super::person::Person;
-use super::profile::Profile;
-use super::roles::Roles;
+use super::evaluate::{ScopeSource, EvaluationInput, OPENID, evaluate};
+use super::user_claims::TokenUser;
+use super::profile::JwtProfile;
+use super::roles::TokenRoles;
 use crate::access;
 use crate::audience::Audience;
-use crate::binding::{Confirmation, Unbound};
+use crate::binding::{Confirmation, MissingBindingError};
 use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::obstacle::Stopped;
+use crate::access_blocker::UserBlockedError;
 use crate::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
-use crate::scope::{ClaimDestinations, ScopeList, ScopeRefused};
+use crate::scope::{ClaimDestinations, ScopeList, ScopeRequestError};
 use crate::session::{Acr, Amr};
 
 /// The subject of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Subject {
+pub enum TokenSubject {
     /// The client itself.
     Client,
     /// A signed-in user.
@@ -48,17 +48,17 @@ pub struct UserSubject {
 
 /// The subject of a token, when it is not the client that holds the token.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum About {
+pub enum DelegatedSubject {
     /// A user.
-    Person(UserId),
+    User(UserId),
     /// Another client.
     Service(ClientId),
 }
 
-impl std::fmt::Display for About {
+impl std::fmt::Display for DelegatedSubject {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Self::Person(user) => user.fmt(f),
+            Self::User(user) => user.fmt(f),
             Self::Service(client) => client.fmt(f),
         }
     }
@@ -68,7 +68,7 @@ impl std::fmt::Display for About {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangedSubject {
     /// The user or service that is the subject.
-    pub about: About,
+    pub delegated: DelegatedSubject,
     /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant: Option<GrantId>,
     /// The actors, latest first, for the `act` claim (RFC 8693 §4.1).
@@ -83,15 +83,15 @@ pub struct ExchangedSubject {
 
 /// A request to issue an access token.
 #[derive(Clone, Debug)]
-pub struct Ask<'a> {
+pub struct IssueTokenRequest<'a> {
     /// The requesting client.
     pub client: &'a AuthenticatedClient,
     /// The token's subject.
-    pub subject: Subject,
+    pub subject: TokenSubject,
     /// The grant type of the request.
     pub grant: GrantType,
     /// The scopes. For a client's own token, these are the requested scopes, and none stands for the defaults of
-    /// [`crate::scope::offer`]. For a user's token, they are the scopes of the grant (see [`super::preview`]), and an
+    /// [`crate::scope::check_requested`]. For a user's token, they are the scopes of the grant (see [`super::preview_scopes`]), and an
     /// empty list means no scopes at all.
     pub scopes: Option<&'a ScopeList>,
     /// The token's audience.
@@ -102,13 +102,13 @@ pub struct Ask<'a> {
 
 /// The reason a token is not issued.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum IssueRefused {
+pub enum IssueTokenError {
     /// The client is disabled.
     #[error("client suspended")]
-    Suspended,
+    ClientSuspended,
     /// The client may not use this grant type.
     #[error("Unauthorized grant type: {}", .0.name())]
-    Grant(GrantType),
+    GrantTypeNotAllowed(GrantType),
     /// An unauthenticated client requests a token for itself (RFC 6749 §4.4).
     #[error("a public client cannot use this grant")]
     PublicClient,
@@ -117,19 +117,19 @@ pub enum IssueRefused {
     OwnerInactive,
     /// The user no longer exists.
     #[error("User is not active.")]
-    UserGone,
+    UserNotFound,
     /// An access blocker applies to the user.
     #[error(transparent)]
-    Stopped(#[from] Stopped),
+    UserBlocked(#[from] UserBlockedError),
     /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
     #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
-    SecondFactor,
+    SecondFactorRequired,
     /// The client gets only sender-constrained tokens.
     #[error(transparent)]
-    Unbound(#[from] Unbound),
+    MissingBinding(#[from] MissingBindingError),
     /// A requested scope is rejected.
     #[error(transparent)]
-    Scope(#[from] ScopeRefused),
+    Scope(#[from] ScopeRequestError),
     /// With so many scopes, audiences and groups the token would be too large to be used.
     #[error("the token would be too large: request fewer scopes or audiences, or have groups made optional")]
     TooLarge,
@@ -137,22 +137,22 @@ pub enum IssueRefused {
 
 /// The decision that a token may be issued, valid for one state and time. Only [`decide`] creates it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Permit {
+pub struct TokenPermit {
     pub(super) issuer: String,
     pub(super) client: ClientId,
-    pub(super) signed_in: Option<SignedIn>,
+    pub(super) login: Option<UserLogin>,
     pub(super) exchanged: Option<ExchangedSubject>,
     pub(super) grant: Option<GrantId>,
     pub(super) groups: Option<GroupLimit>,
     /// The user's roles in the audience and, for the ID token, in the client.
-    pub(super) roles: Roles,
+    pub(super) roles: TokenRoles,
     pub(super) scopes: ScopeList,
     pub(super) audience: Audience,
     pub(super) lifetime: u32,
-    pub(super) profile: Profile,
+    pub(super) profile: JwtProfile,
     pub(super) nbf_offset: Option<u32>,
     pub(super) authn_info: bool,
-    pub(super) id_lifetime: u32,
+    pub(super) id_token_lifetime: u32,
     pub(super) require_auth_time: bool,
     /// Whether the access token follows RFC 9068.
     pub(super) rfc9068: bool,
@@ -170,17 +170,17 @@ pub struct Permit {
 
 /// The user who is a token's subject, and how they signed in, as far as it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct SignedIn {
-    pub(super) person: Person,
+pub(super) struct UserLogin {
+    pub(super) user: TokenUser,
     pub(super) auth_time_ms: Option<u64>,
     pub(super) amr: Vec<Amr>,
 }
 
-impl Subject {
+impl TokenSubject {
     const fn user(&self) -> Option<UserId> {
         match self {
             Self::User(subject) => Some(subject.user),
-            Self::Exchanged(ExchangedSubject { about: About::Person(user), .. }) => Some(*user),
+            Self::Exchanged(ExchangedSubject { delegated: DelegatedSubject::User(user), .. }) => Some(*user),
             Self::Client | Self::Exchanged(_) => None,
         }
     }
@@ -201,20 +201,20 @@ impl Subject {
         }
     }
 
-    fn signed_in(&self, person: Person) -> SignedIn {
+    fn to_login(&self, token_user: TokenUser) -> UserLogin {
         match self {
             Self::User(subject) => {
-                SignedIn { person, auth_time_ms: Some(subject.auth_time_ms), amr: subject.amr.clone() }
+                UserLogin { user: token_user, auth_time_ms: Some(subject.auth_time_ms), amr: subject.amr.clone() }
             }
             Self::Exchanged(subject) => {
-                SignedIn { person, auth_time_ms: subject.auth_time_ms, amr: subject.amr.clone() }
+                UserLogin { user: token_user, auth_time_ms: subject.auth_time_ms, amr: subject.amr.clone() }
             }
-            Self::Client => SignedIn { person, auth_time_ms: None, amr: Vec::new() },
+            Self::Client => UserLogin { user: token_user, auth_time_ms: None, amr: Vec::new() },
         }
     }
 }
 
-impl SignedIn {
+impl UserLogin {
     /// Returns when the user authenticated, in seconds since the epoch.
     pub(super) fn auth_time(&self) -> Option<u64> {
         self.auth_time_ms.map(|at| Timestamp(at).seconds())
@@ -222,7 +222,7 @@ impl SignedIn {
 
     /// Returns the `acr` claim.
     pub(super) fn acr(&self) -> Option<&'static str> {
-        Acr::of(&self.amr).map(Acr::name)
+        Acr::from_methods(&self.amr).map(Acr::name)
     }
 
     /// Returns the `amr` claim.
@@ -231,9 +231,9 @@ impl SignedIn {
     }
 }
 
-impl Permit {
+impl TokenPermit {
     /// Sets the session ID for the ID token; empty means none.
-    pub(crate) fn in_session(self, sid: &str) -> Self {
+    pub(crate) fn with_sid(self, sid: &str) -> Self {
         Self { sid: sid.to_owned(), ..self }
     }
 
@@ -251,41 +251,41 @@ impl Permit {
     /// Returns the user who is the token's subject, or `None` if the subject is a client.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
-        self.signed_in.as_ref().map(|signed_in| signed_in.person.id())
+        self.login.as_ref().map(|login| login.user.id())
     }
 
     /// Returns whether an ID token is issued too: the subject is a user and `openid` was granted.
     #[must_use]
     pub fn has_id_token(&self) -> bool {
-        self.signed_in.is_some() && self.scopes.has(OPENID)
+        self.login.is_some() && self.scopes.has(OPENID)
     }
 }
 
 /// `expires_in` is not a positive number of seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expires_in is not a positive number of seconds")]
-pub struct InvalidExpiresIn;
+pub struct InvalidExpiresInError;
 
 /// Parses the `expires_in` parameter, a positive decimal number.
 ///
 /// # Errors
 /// When it is anything else.
-pub fn parse_expires_in(text: &str) -> Result<u32, InvalidExpiresIn> {
+pub fn parse_expires_in(text: &str) -> Result<u32, InvalidExpiresInError> {
     if text.is_empty() || text.len() > 10 || !text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(InvalidExpiresIn);
+        return Err(InvalidExpiresInError);
     }
-    let seconds: u64 = text.parse().map_err(|_| InvalidExpiresIn)?;
+    let seconds: u64 = text.parse().map_err(|_| InvalidExpiresInError)?;
     // A value too large for the type exceeds every lifetime, and the parameter can only shorten it.
-    if seconds == 0 { Err(InvalidExpiresIn) } else { Ok(u32::try_from(seconds).unwrap_or(u32::MAX)) }
+    if seconds == 0 { Err(InvalidExpiresInError) } else { Ok(u32::try_from(seconds).unwrap_or(u32::MAX)) }
 }
 
 /// Computes an access token's lifetime in seconds.
-pub(super) fn lifetime(client: &Client, realm: &Realm, expires_in: Option<u32>) -> u32 {
-    let own = match client.access_token_validity_seconds {
+pub(super) fn compute_lifetime(client: &Client, realm: &Realm, expires_in: Option<u32>) -> u32 {
+    let configured = match client.access_token_validity_seconds {
         0 => realm.access_token_seconds,
         seconds => seconds,
     };
-    own.min(realm.max_access_token_seconds).min(expires_in.unwrap_or(u32::MAX))
+    configured.min(realm.max_access_token_seconds).min(expires_in.unwrap_or(u32::MAX))
 }
 
 /// Decides whether a token may be issued. `realm` and the client must come from the same `read`.
@@ -293,26 +293,26 @@ pub(super) fn lifetime(client: &Client, realm: &Realm, expires_in: Option<u32>) 
 /// For a user's token, the caller must check that the session and the grant are still valid.
 ///
 /// # Errors
-/// Inner: see [`IssueRefused`]. Outer: when storage fails.
-pub fn decide(read: &impl Read, realm: &Stored<Realms>, ask: &Ask<'_>) -> Result<Result<Permit, IssueRefused>, Abort> {
-    let terms = Terms {
-        client: ask.client.stored(),
-        method: ask.client.method(),
-        subject: &ask.subject,
-        grant: ask.grant,
-        scopes: ask.scopes,
-        audience: ask.audience,
-        expires_in: ask.expires_in,
+/// Inner: see [`IssueTokenError`]. Outer: when storage fails.
+pub fn decide(read: &impl Read, realm: &StoredRecord<Realms>, request: &IssueTokenRequest<'_>) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
+    let terms = DecisionInput {
+        client: request.client.stored(),
+        method: request.client.method(),
+        subject: &request.subject,
+        grant: request.grant,
+        scopes: request.scopes,
+        audience: request.audience,
+        expires_in: request.expires_in,
     };
-    Ok(decide_on(read, realm, &terms)?
-        .and_then(|permit| Ok(Permit { confirmation: ask.client.possession().binds(ask.client.record())?, ..permit })))
+    Ok(decide_with(read, realm, &terms)?
+        .and_then(|permit| Ok(TokenPermit { confirmation: request.client.possession().binding_for(request.client.record())?, ..permit })))
 }
 
 /// The inputs of a decision. The client need not be authenticated.
-pub(super) struct Terms<'a> {
-    pub(super) client: &'a Stored<Clients>,
+pub(super) struct DecisionInput<'a> {
+    pub(super) client: &'a StoredRecord<Clients>,
     pub(super) method: AuthMethod,
-    pub(super) subject: &'a Subject,
+    pub(super) subject: &'a TokenSubject,
     pub(super) grant: GrantType,
     pub(super) scopes: Option<&'a ScopeList>,
     pub(super) audience: &'a Audience,
@@ -320,75 +320,75 @@ pub(super) struct Terms<'a> {
 }
 
 /// Decides like [`decide`]. Unless the client is authenticated, the result must not be used to sign anything.
-pub(super) fn decide_on(
+pub(super) fn decide_with(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    ask: &Terms<'_>,
-) -> Result<Result<Permit, IssueRefused>, Abort> {
-    let (client, settings) = (&ask.client.row, &realm.row);
-    if ask.client.key.0 != realm.key {
-        return Err(Abort::corrupt("client of another realm"));
+    realm: &StoredRecord<Realms>,
+    request: &DecisionInput<'_>,
+) -> Result<Result<TokenPermit, IssueTokenError>, AbortError> {
+    let (client, settings) = (&request.client.row, &realm.row);
+    if request.client.key.0 != realm.key {
+        return Err(AbortError::corrupt("client of another realm"));
     }
-    let user = ask.subject.user();
-    let exchanged = match ask.subject {
-        Subject::Exchanged(subject) => Some(subject),
-        Subject::Client | Subject::User(_) => None,
+    let user = request.subject.user();
+    let exchanged = match request.subject {
+        TokenSubject::Exchanged(subject) => Some(subject),
+        TokenSubject::Client | TokenSubject::User(_) => None,
     };
-    let nothing = ScopeList::default();
-    let case = Case {
-        client: ask.client,
-        method: ask.method,
+    let no_scopes = ScopeList::default();
+    let input = EvaluationInput {
+        client: request.client,
+        method: request.method,
         user,
-        groups: ask.subject.groups(),
+        groups: request.subject.groups(),
         exchanged: exchanged.is_some(),
-        service: exchanged.and_then(|subject| if let About::Service(id) = &subject.about { Some(id) } else { None }),
-        grant: ask.grant,
-        asked: match ask.subject {
-            Subject::Client => Asked::Request(ask.scopes),
-            Subject::User(_) | Subject::Exchanged(_) => Asked::Grant(ask.scopes.unwrap_or(&nothing)),
+        service: exchanged.and_then(|subject| if let DelegatedSubject::Service(id) = &subject.delegated { Some(id) } else { None }),
+        grant: request.grant,
+        scopes: match request.subject {
+            TokenSubject::Client => ScopeSource::Request(request.scopes),
+            TokenSubject::User(_) | TokenSubject::Exchanged(_) => ScopeSource::Grant(request.scopes.unwrap_or(&no_scopes)),
         },
     };
-    let judged = judge(read, realm, &case)?;
-    let scopes = match judged.scopes() {
+    let evaluation = evaluate(read, realm, &input)?;
+    let scopes = match evaluation.outcome() {
         Ok(scopes) => scopes,
-        Err(refused) => return Ok(Err(refused)),
+        Err(error) => return Ok(Err(error)),
     };
-    let person = judged.person.map(|person| person.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
-    let sector = if person.is_some() { client.pairwise_sector.clone() } else { String::new() };
-    let signed_in = person.map(|person| ask.subject.signed_in(person));
-    if signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr))
-        && access::requires_second_factor(read, ask.client, ask.audience)?
+    let token_user = evaluation.user.map(|token_user| token_user.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
+    let sector = if token_user.is_some() { client.pairwise_sector.clone() } else { String::new() };
+    let signed_in = token_user.map(|token_user| request.subject.to_login(token_user));
+    if signed_in.as_ref().is_some_and(|login| !Amr::is_multi_factor(&login.amr))
+        && access::requires_second_factor(read, request.client, request.audience)?
     {
-        return Ok(Err(IssueRefused::SecondFactor));
+        return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
-    let applications = ask.audience.values().iter().map(String::as_str).chain([ask.client.key.1.as_str()]);
-    let roles = signed_in.as_ref().map(|by| Roles::of(read, ask.client, (&by.person, judged.profile), applications));
+    let applications = request.audience.values().iter().map(String::as_str).chain([request.client.key.1.as_str()]);
+    let roles = signed_in.as_ref().map(|login| TokenRoles::load(read, request.client, (&login.user, evaluation.profile), applications));
     let roles = roles.transpose()?.unwrap_or_default();
-    if let Some(by) = signed_in.as_ref().filter(|by| !roles.is_empty() && !Amr::are_two_factors(&by.amr))
-        && access::roles_require_second_factor(read, realm, by.person.id())?
+    if let Some(login) = signed_in.as_ref().filter(|login| !roles.is_empty() && !Amr::is_multi_factor(&login.amr))
+        && access::roles_require_second_factor(read, realm, login.user.id())?
     {
-        return Ok(Err(IssueRefused::SecondFactor));
+        return Ok(Err(IssueTokenError::SecondFactorRequired));
     }
     // A token must not outlive any role that it contains.
-    let left = roles.seconds_left(read.now());
-    let nbf = judged.profile.has_nbf(settings.include_nbf);
-    Ok(Ok(Permit {
+    let roles_seconds_left = roles.seconds_left(read.now());
+    let nbf = evaluation.profile.has_nbf(settings.include_nbf);
+    Ok(Ok(TokenPermit {
         issuer: settings.issuer.clone(),
-        client: ask.client.key.1.clone(),
-        signed_in,
-        grant: ask.subject.grant(),
+        client: request.client.key.1.clone(),
+        login: signed_in,
+        grant: request.subject.grant(),
         exchanged: exchanged.cloned(),
-        groups: ask.subject.groups().cloned(),
+        groups: request.subject.groups().cloned(),
         scopes,
-        audience: ask.audience.clone(),
+        audience: request.audience.clone(),
         roles,
-        lifetime: lifetime(client, settings, ask.expires_in).min(left),
-        profile: judged.profile,
+        lifetime: compute_lifetime(client, settings, request.expires_in).min(roles_seconds_left),
+        profile: evaluation.profile,
         nbf_offset: nbf.then_some(settings.nbf_offset_seconds),
         authn_info: settings.include_authn_info,
-        id_lifetime: match client.id_token_validity_seconds {
-            0 => settings.id_token_seconds.min(left),
-            seconds => seconds.min(left),
+        id_token_lifetime: match client.id_token_validity_seconds {
+            0 => settings.id_token_seconds.min(roles_seconds_left),
+            seconds => seconds.min(roles_seconds_left),
         },
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,
@@ -411,7 +411,7 @@ mod tests {
         assert_eq!(parse_expires_in("1"), Ok(1));
         assert_eq!(parse_expires_in("9999999999"), Ok(u32::MAX));
         for bad in ["", "0", "00", "-1", "+1", "1.5", "abc", "1e3", " 1", "99999999999", "١"] {
-            assert_eq!(parse_expires_in(bad), Err(InvalidExpiresIn), "{bad:?}");
+            assert_eq!(parse_expires_in(bad), Err(InvalidExpiresInError), "{bad:?}");
         }
     }
 }

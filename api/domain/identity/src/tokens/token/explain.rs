@@ -1,10 +1,10 @@
 //! Explains why a token has the scopes it has, using the same evaluation as the real decision.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::{IssueRefused, lifetime};
-use super::judge::{Asked, Case, Verdict, judge};
-use super::profile::Profile;
+use super::decide::{IssueTokenError, compute_lifetime};
+use super::evaluate::{ScopeSource, EvaluationInput, ScopeVerdict, evaluate};
+use super::profile::JwtProfile;
 use crate::client::{Clients, GrantType};
 use crate::ids::UserId;
 use crate::realm::Realms;
@@ -12,9 +12,9 @@ use crate::scope::{Scope, ScopeList};
 
 /// A hypothetical token request. The client need not be authenticated, because nothing is issued.
 #[derive(Clone, Copy, Debug)]
-pub struct Preview<'a> {
+pub struct PreviewRequest<'a> {
     /// The requesting client.
-    pub client: &'a Stored<Clients>,
+    pub client: &'a StoredRecord<Clients>,
     /// The user who is the subject; `None` for the client's own token.
     pub user: Option<UserId>,
     /// The grant type.
@@ -27,22 +27,22 @@ pub struct Preview<'a> {
 
 /// The verdict on one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ScopeExplained {
+pub struct ScopeExplanation {
     /// The scope in canonical form, or as requested if it has none.
     pub scope: Scope,
     /// The verdict, with its reason.
-    pub verdict: Verdict,
+    pub verdict: ScopeVerdict,
 }
 
 /// The outcome that a token request would have.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Explanation {
+pub struct TokenExplanation {
     /// The token's scopes, or the reason no token would be issued.
-    pub outcome: Result<ScopeList, IssueRefused>,
+    pub outcome: Result<ScopeList, IssueTokenError>,
     /// Every requested scope in order, even if no token would be issued. Empty if the user does not exist.
-    pub scopes: Vec<ScopeExplained>,
+    pub scopes: Vec<ScopeExplanation>,
     /// The token's JWT profile.
-    pub profile: Profile,
+    pub profile: JwtProfile,
     /// The token's lifetime in seconds.
     pub lifetime: u32,
     /// The groups that the access token would contain, in its order and spelling. Tokens of the `iam` profile contain
@@ -50,53 +50,53 @@ pub struct Explanation {
     pub groups: Vec<String>,
 }
 
-fn case<'a>(ask: &Preview<'a>) -> Result<Case<'a>, Abort> {
-    Ok(Case {
-        client: ask.client,
-        method: ask.client.row.auth_method()?,
-        user: ask.user,
+fn build_input<'a>(request: &PreviewRequest<'a>) -> Result<EvaluationInput<'a>, AbortError> {
+    Ok(EvaluationInput {
+        client: request.client,
+        method: request.client.row.auth_method()?,
+        user: request.user,
         groups: None,
-        exchanged: ask.grant == GrantType::TokenExchange,
+        exchanged: request.grant == GrantType::TokenExchange,
         service: None,
-        grant: ask.grant,
-        asked: Asked::Request(ask.scopes),
+        grant: request.grant,
+        scopes: ScopeSource::Request(request.scopes),
     })
 }
 
 /// Returns the scopes that a token would have. These are shown on the consent page and stored with the grant.
 ///
 /// # Errors
-/// Inner: see [`IssueRefused`]. Outer: when storage fails.
-pub fn preview(
+/// Inner: see [`IssueTokenError`]. Outer: when storage fails.
+pub fn preview_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    ask: &Preview<'_>,
-) -> Result<Result<ScopeList, IssueRefused>, Abort> {
-    if ask.client.key.0 != realm.key {
-        return Err(Abort::corrupt("client of another realm"));
+    realm: &StoredRecord<Realms>,
+    request: &PreviewRequest<'_>,
+) -> Result<Result<ScopeList, IssueTokenError>, AbortError> {
+    if request.client.key.0 != realm.key {
+        return Err(AbortError::corrupt("client of another realm"));
     }
-    Ok(judge(read, realm, &case(ask)?)?.scopes())
+    Ok(evaluate(read, realm, &build_input(request)?)?.outcome())
 }
 
-/// Explains the result of [`preview`], and of [`super::decide`] after it.
+/// Explains the result of [`preview_scopes`], and of [`super::decide`] after it.
 ///
 /// # Errors
 /// When storage fails.
-pub fn explain(read: &impl Read, realm: &Stored<Realms>, ask: &Preview<'_>) -> Result<Explanation, Abort> {
-    if ask.client.key.0 != realm.key {
-        return Err(Abort::corrupt("client of another realm"));
+pub fn explain(read: &impl Read, realm: &StoredRecord<Realms>, request: &PreviewRequest<'_>) -> Result<TokenExplanation, AbortError> {
+    if request.client.key.0 != realm.key {
+        return Err(AbortError::corrupt("client of another realm"));
     }
-    let judged = judge(read, realm, &case(ask)?)?;
-    let outcome = judged.scopes();
-    let groups = match (&outcome, &judged.person) {
-        (Ok(scopes), Some(person)) => person.named_groups(scopes, judged.profile),
+    let evaluation = evaluate(read, realm, &build_input(request)?)?;
+    let outcome = evaluation.outcome();
+    let groups = match (&outcome, &evaluation.user) {
+        (Ok(scopes), Some(token_user)) => token_user.token_group_names(scopes, evaluation.profile),
         _ => Vec::new(),
     };
-    Ok(Explanation {
+    Ok(TokenExplanation {
         outcome,
-        profile: judged.profile,
-        lifetime: lifetime(&ask.client.row, &realm.row, ask.expires_in),
+        profile: evaluation.profile,
+        lifetime: compute_lifetime(&request.client.row, &realm.row, request.expires_in),
         groups,
-        scopes: judged.scopes.into_iter().map(|(scope, verdict)| ScopeExplained { scope, verdict }).collect(),
+        scopes: evaluation.scopes.into_iter().map(|(scope, verdict)| ScopeExplanation { scope, verdict }).collect(),
     })
 }

@@ -17,11 +17,11 @@ impl GroupLimit {
     }
 
     /// Returns the limit of an issued token, or `None` if it may include all groups.
-    pub(super) fn of(claims: &AccessClaims) -> Option<Self> {
-        claims.rest.contains_key(PROXY_GROUPS).then(|| Self(claims.names(PROXY_GROUPS)))
+    pub(super) fn from_claims(claims: &AccessClaims) -> Option<Self> {
+        claims.rest.contains_key(PROXY_GROUPS).then(|| Self(claims.string_array(PROXY_GROUPS)))
     }
 
-    pub(super) fn has(&self, group: &TokenGroup) -> bool {
+    pub(super) fn contains(&self, group: &TokenGroup) -> bool {
         self.0.contains(&group.full_name)
     }
 

@@ -26,18 +26,18 @@ pub(super) fn select(scopes: &ScopeList, groups: &[TokenGroup]) -> Vec<String> {
             out.push(name);
         }
     };
-    let (mut asked, mut plain) = (false, false);
-    for scope in scopes.iter().filter_map(wanted) {
-        asked = true;
+    let (mut has_group_scope, mut has_plain_scope) = (false, false);
+    for scope in scopes.iter().filter_map(parse_group_scope) {
+        has_group_scope = true;
         match scope {
             GroupScope::Named(name) => groups.iter().filter(|group| group.full_name == name).for_each(&mut add),
             GroupScope::NotOptional => {
-                plain = true;
+                has_plain_scope = true;
                 groups.iter().filter(|group| !group.optional).for_each(&mut add);
             }
         }
     }
-    if asked && !plain {
+    if has_group_scope && !has_plain_scope {
         groups.iter().filter(|group| !group.optional).for_each(&mut add);
     }
     out
@@ -49,19 +49,19 @@ enum GroupScope<'a> {
     NotOptional,
 }
 
-fn wanted(scope: &Scope) -> Option<GroupScope<'_>> {
+fn parse_group_scope(scope: &Scope) -> Option<GroupScope<'_>> {
     let rest = scope.as_str().strip_prefix(GROUPS_SCOPE)?;
     if rest.is_empty() { Some(GroupScope::NotOptional) } else { rest.strip_prefix(":/").map(GroupScope::Named) }
 }
 
 /// Returns the token's groups that the user is still in, in the token's order. A token's group names may have a leading
 /// `/`.
-pub(super) fn still_in(token: &[String], groups: &[TokenGroup]) -> Vec<String> {
-    let there = |name: &&String| {
+pub(super) fn retain_current(token: &[String], groups: &[TokenGroup]) -> Vec<String> {
+    let is_member = |name: &&String| {
         let name = name.strip_prefix('/').unwrap_or(name);
         groups.iter().any(|group| group.full_name == name)
     };
-    token.iter().filter(there).cloned().collect()
+    token.iter().filter(is_member).cloned().collect()
 }
 
 #[cfg(test)]
@@ -80,7 +80,7 @@ mod tests {
     fn order_of_the_scopes_is_the_order_of_the_groups() {
         let cms = ["cms", "cms/ALARM?", "cms/uscms?"];
         let many = ["atlas", "atlas/prod", "cms", "cms/uscms?"];
-        for (scopes, of, expected) in [
+        for (scopes, memberships, expected) in [
             // The profile's three examples.
             ("wlcg.groups", &cms[..], &["/cms"][..]),
             ("wlcg.groups:/cms/uscms wlcg.groups:/cms/ALARM", &cms, &["/cms/uscms", "/cms/ALARM", "/cms"]),
@@ -102,13 +102,13 @@ mod tests {
             ("wlcg.groups wlcg.groups:/cms", &many, &["/atlas", "/atlas/prod", "/cms"]),
             ("wlcg.groups:/cms/uscms", &many, &["/cms/uscms", "/atlas", "/atlas/prod", "/cms"]),
         ] {
-            assert_eq!(select(&ScopeList::parse(scopes).unwrap(), &groups(of)), expected, "{scopes}");
+            assert_eq!(select(&ScopeList::parse(scopes).unwrap(), &groups(memberships)), expected, "{scopes}");
         }
     }
 
     #[test]
-    fn a_removed_group_goes_and_the_others_keep_their_order() {
+    fn removed_group_is_dropped_and_the_others_keep_their_order() {
         let token = ["/b".to_owned(), "/a".to_owned(), "/a/x".to_owned(), "c".to_owned()];
-        assert_eq!(still_in(&token, &groups(&["a", "a/x?", "c", "d"])), ["/a", "/a/x", "c"]);
+        assert_eq!(retain_current(&token, &groups(&["a", "a/x?", "c", "d"])), ["/a", "/a/x", "c"]);
     }
 }

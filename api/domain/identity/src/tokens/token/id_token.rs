@@ -2,18 +2,18 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::claims::distinct;
-use super::decide::Permit;
+use super::decide::TokenPermit;
 use super::pairwise;
-use super::person::Person;
-use super::profile::{Profile, WLCG_VERSION};
+use super::user_claims::TokenUser;
+use super::profile::{JwtProfile, WLCG_VERSION};
 use crate::client;
 use crate::ids::{ClientId, UserId};
-use crate::keys::{IdTokenSigner, KeyCache, SignError, TokenFault, kid_of, secret_of_id_tokens, signed_by_client};
+use crate::keys::{IdTokenSigner, KeyCache, SignError, TokenVerificationError, parse_kid, load_id_token_secret, verify_with_client_secret};
 use crate::realm::Realms;
 
 /// Maximum size of an ID token in bytes. It is sent in a response body and includes the user's groups whether or not
@@ -25,7 +25,7 @@ const FOREIGN_CLAIMS: [&str; 3] = ["client_id", "scope", "events"];
 
 /// The inputs of an ID token that do not come from the permit.
 #[derive(Clone, Copy)]
-pub struct IdTokenAsk<'a> {
+pub struct IdTokenRequest<'a> {
     /// The request's `nonce`, byte for byte.
     pub nonce: Option<&'a str>,
     /// Whether the request asked for `auth_time`. A client can also be configured to always get it.
@@ -37,7 +37,7 @@ pub struct IdTokenAsk<'a> {
 /// The reason an ID token is not issued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IdTokenError {
-    /// The permit has no user or lacks `openid`; see [`Permit::has_id_token`].
+    /// The permit has no user or lacks `openid`; see [`TokenPermit::has_id_token`].
     #[error("no ID token was permitted")]
     NotPermitted,
     /// With so many claims, the token would be too large to be used.
@@ -50,7 +50,7 @@ pub enum IdTokenError {
 
 /// The claims of an ID token, in the order in which they are written.
 #[derive(Serialize)]
-struct Claims<'a> {
+struct IdTokenPayload<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
     wlcg_ver: Option<&'static str>,
     sub: String,
@@ -84,67 +84,67 @@ struct Claims<'a> {
 ///
 /// # Errors
 /// See [`IdTokenError`].
-pub fn id_token(
-    permit: &Permit,
-    ask: &IdTokenAsk<'_>,
+pub fn issue_id_token(
+    permit: &TokenPermit,
+    request: &IdTokenRequest<'_>,
     signer: &IdTokenSigner,
     random: [u8; 16],
 ) -> Result<String, IdTokenError> {
-    let tie = Tie {
+    let binding = ResponseBinding {
         kid: signer.kid(),
         // Deliberately not in the format of an access token's ID.
         jti: BASE64_URL_SAFE_NO_PAD.encode(random),
-        at_hash: signer.left_half(ask.access_token),
-        nonce: ask.nonce,
+        at_hash: signer.compute_at_hash(request.access_token),
+        nonce: request.nonce,
     };
-    let claims = claims(permit, ask.auth_time, tie)?;
+    let claims = build_claims(permit, request.auth_time, binding)?;
     signer.sign(&claims, MAX_ID_TOKEN_BYTES)?.ok_or(IdTokenError::TooLarge)
 }
 
 /// The claims that bind an ID token to the response in which it is issued.
 #[derive(Default)]
-pub(super) struct Tie<'a> {
+pub(super) struct ResponseBinding<'a> {
     kid: Option<String>,
     jti: String,
     at_hash: String,
     nonce: Option<&'a str>,
 }
 
-fn personal_claims(permit: &Permit, person: &Person) -> Map<String, Value> {
-    let Some(requested) = &permit.claims else { return person.brief(&permit.scopes, permit.profile) };
+fn build_user_claims(permit: &TokenPermit, token_user: &TokenUser) -> Map<String, Value> {
+    let Some(requested) = &permit.claims else { return token_user.token_claims(&permit.scopes, permit.profile) };
     let scopes =
         permit.scopes.iter().filter(|scope| !requested.userinfo_scopes.iter().any(|other| other == scope.as_str()));
-    let mut claims = person.brief(&scopes.cloned().collect(), permit.profile);
+    let mut claims = token_user.token_claims(&scopes.cloned().collect(), permit.profile);
     let is_requested = |name: &str| {
         requested.id_token.iter().any(|claim| claim == name || (claim == "email" && name == "email_verified"))
     };
-    claims.extend(person.whole(&permit.scopes, permit.profile).into_iter().filter(|(name, _)| is_requested(name)));
+    claims.extend(token_user.userinfo_claims(&permit.scopes, permit.profile).into_iter().filter(|(name, _)| is_requested(name)));
     claims
 }
 
-/// Builds the claims of an ID token as JSON. For `auth_time`, see [`IdTokenAsk`].
-pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<Vec<u8>, IdTokenError> {
-    let signed_in = permit.signed_in.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
+/// Builds the claims of an ID token as JSON. For `auth_time`, see [`IdTokenRequest`].
+pub(super) fn build_claims(permit: &TokenPermit, auth_time: bool, binding: ResponseBinding<'_>) -> Result<Vec<u8>, IdTokenError> {
+    let login = permit.login.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
     let iat = permit.now.seconds();
-    let wlcg = permit.profile == Profile::Wlcg;
-    let mut personal = personal_claims(permit, &signed_in.person);
-    permit.put_wlcg_groups(&mut personal);
-    personal.extend(permit.roles.claims(permit.profile, &[permit.client.as_str()]));
-    let claims = Claims {
+    let wlcg = permit.profile == JwtProfile::Wlcg;
+    let mut personal = build_user_claims(permit, &login.user);
+    permit.add_wlcg_groups(&mut personal);
+    personal.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
+    let claims = IdTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
         sector: &permit.sector,
         aud: permit.client.as_str(),
-        kid: tie.kid,
+        kid: binding.kid,
         iss: &permit.issuer,
-        exp: iat.saturating_add(u64::from(permit.id_lifetime)),
+        exp: iat.saturating_add(u64::from(permit.id_token_lifetime)),
         iat,
-        jti: tie.jti,
-        auth_time: signed_in.auth_time().filter(|_| auth_time || permit.require_auth_time),
-        nonce: tie.nonce,
-        at_hash: tie.at_hash,
-        acr: signed_in.acr(),
-        amr: signed_in.amr(),
+        jti: binding.jti,
+        auth_time: login.auth_time().filter(|_| auth_time || permit.require_auth_time),
+        nonce: binding.nonce,
+        at_hash: binding.at_hash,
+        acr: login.acr(),
+        amr: login.amr(),
         sid: &permit.sid,
         personal,
     };
@@ -167,7 +167,7 @@ pub struct IdTokenClaims {
 }
 
 #[derive(Deserialize)]
-struct Presented {
+struct HintPayload {
     sub: String,
     aud: String,
     kid: Option<String>,
@@ -180,38 +180,38 @@ struct Presented {
 /// Verifies the signature, issuer and format of an ID token of this realm. Access tokens are rejected.
 ///
 /// # Errors
-/// Inner: see [`TokenFault`]. Outer: when storage fails.
+/// Inner: see [`TokenVerificationError`]. Outer: when storage fails.
 pub fn verify_id_token(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     token: &str,
-) -> Result<Result<IdTokenClaims, TokenFault>, Abort> {
+) -> Result<Result<IdTokenClaims, TokenVerificationError>, AbortError> {
     let issuer = &realm.row.issuer;
-    let (kid, verified) = match kid_of(token, MAX_ID_TOKEN_BYTES) {
+    let (kid, verified) = match parse_kid(token, MAX_ID_TOKEN_BYTES) {
         Ok(kid) => match keys.id_token_verifier(read, &realm.key, &kid)? {
-            Ok(verifier) => (Some(kid.to_string()), verifier.verify::<Presented>(token, issuer)),
-            Err(_) => return Ok(Err(TokenFault::UnknownKey)),
+            Ok(verifier) => (Some(kid.to_string()), verifier.verify::<HintPayload>(token, issuer)),
+            Err(_) => return Ok(Err(TokenVerificationError::UnknownKey)),
         },
         // A token that is signed with a client secret has no key ID.
-        Err(TokenFault::UnknownKey) => {
-            let secret = |claims: &Presented| match ClientId::parse(&claims.aud) {
+        Err(TokenVerificationError::UnknownKey) => {
+            let secret = |claims: &HintPayload| match ClientId::parse(&claims.aud) {
                 Ok(id) => client::get(read, &realm.key, &id)?
-                    .map_or(Ok(None), |client| secret_of_id_tokens(read, &realm.row, &client)),
-                Err(_) => Ok::<_, Abort>(None),
+                    .map_or(Ok(None), |client| load_id_token_secret(read, &realm.row, &client)),
+                Err(_) => Ok::<_, AbortError>(None),
             };
-            (None, signed_by_client(token, issuer, secret)?)
+            (None, verify_with_client_secret(token, issuer, secret)?)
         }
-        Err(fault) => return Ok(Err(fault)),
+        Err(error) => return Ok(Err(error)),
     };
     let claims = match verified {
         Ok(claims) => claims,
-        Err(fault) => return Ok(Err(fault)),
+        Err(error) => return Ok(Err(error)),
     };
     let is_own = claims.kid == kid && !FOREIGN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
     let (true, Ok(subject), Ok(client)) = (is_own, UserId::parse(&claims.sub), ClientId::parse(&claims.aud)) else {
-        return Ok(Err(TokenFault::Malformed));
+        return Ok(Err(TokenVerificationError::Malformed));
     };
-    let user = pairwise::person(read, &realm.key, pairwise::sector_in(&claims.rest), subject)?;
+    let user = pairwise::to_user_id(read, &realm.key, pairwise::sector_from_claims(&claims.rest), subject)?;
     Ok(Ok(IdTokenClaims { user, client, iat: claims.iat, exp: claims.exp }))
 }

@@ -1,26 +1,26 @@
 //! Token introspection (RFC 7662), with the same responses as INDIGO IAM.
 
-use raft_store_core::{Abort, Read, Stored, Timestamp};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::claims::{AccessClaims, VerifiedToken, verify};
-use super::groups::still_in;
-use super::judge::{still_given, still_held};
-use super::live::{Inactive, Live, live};
-use super::person::{Person, ROLES, WLCG_GROUPS, is_personal};
-use super::profile::Profile;
+use super::groups::retain_current;
+use super::evaluate::{current_user_scopes, current_client_scopes};
+use super::active::{InactiveTokenReason, ActiveToken, check_active};
+use super::user_claims::{TokenUser, ROLES, WLCG_GROUPS, is_user_claim};
+use super::profile::JwtProfile;
 use super::roles;
 use crate::binding::Confirmation;
 use crate::client::AuthenticatedClient;
-use crate::grant::Behind;
-use crate::keys::{KeyCache, TokenFault};
+use crate::grant::GrantSubject;
+use crate::keys::{KeyCache, TokenVerificationError};
 use crate::realm::Realms;
-use crate::refresh::{self, LiveRefresh, RefreshFault};
-use crate::scope::{Held, ScopeList};
+use crate::refresh::{self, ActiveRefreshToken, RefreshTokenError};
+use crate::scope::{HeldScopes, ScopeList};
 
 /// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum IntrospectRefused {
+pub enum IntrospectionDenial {
     /// The client is not allowed to introspect.
     #[error("Client is not allowed to perform introspection")]
     NotAllowed,
@@ -28,26 +28,26 @@ pub enum IntrospectRefused {
 
 /// The reason a token is reported as inactive, for logging.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum InactiveBecause {
+pub enum IntrospectionInactiveReason {
     /// The token was not issued by this realm.
     #[error(transparent)]
-    Fault(#[from] TokenFault),
+    Invalid(#[from] TokenVerificationError),
     /// The access token is no longer active.
     #[error(transparent)]
-    Dead(#[from] Inactive),
+    AccessToken(#[from] InactiveTokenReason),
     /// The refresh token is no longer valid, or never was.
     #[error(transparent)]
-    Refresh(#[from] RefreshFault),
+    RefreshToken(#[from] RefreshTokenError),
     /// The token is for another audience, and the caller may only introspect its own.
     #[error("token of another audience")]
-    Audience,
+    AudienceMismatch,
 }
 
 /// The result of introspecting a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Introspection {
     /// The token is inactive. The response reveals nothing else.
-    Inactive(InactiveBecause),
+    Inactive(IntrospectionInactiveReason),
     /// The token is active, and these are the response's fields.
     Active(Map<String, Value>),
 }
@@ -66,92 +66,92 @@ impl Introspection {
 /// Introspects a token. `read` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`IntrospectRefused`]. Outer: when storage fails.
+/// Inner: see [`IntrospectionDenial`]. Outer: when storage fails.
 pub fn introspect(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     caller: &AuthenticatedClient,
     token: &str,
-) -> Result<Result<Introspection, IntrospectRefused>, Abort> {
+) -> Result<Result<Introspection, IntrospectionDenial>, AbortError> {
     if !caller.record().allow_introspection {
-        return Ok(Err(IntrospectRefused::NotAllowed));
+        return Ok(Err(IntrospectionDenial::NotAllowed));
     }
-    let mut said = if refresh::is_refresh_token(token) {
-        of_refresh_token(read, realm, caller, token)?
+    let mut introspection = if refresh::is_refresh_token(token) {
+        introspect_refresh_token(read, realm, caller, token)?
     } else {
-        of_access_token(read, realm, keys, caller, token)?
+        introspect_access_token(read, realm, keys, caller, token)?
     };
     // A user name would reveal the identity behind a pairwise subject.
-    if let (Introspection::Active(fields), false) = (&mut said, caller.record().pairwise_sector.is_empty()) {
+    if let (Introspection::Active(fields), false) = (&mut introspection, caller.record().pairwise_sector.is_empty()) {
         fields.remove("username");
     }
-    Ok(Ok(said))
+    Ok(Ok(introspection))
 }
 
-fn of_access_token(
+fn introspect_access_token(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     caller: &AuthenticatedClient,
     token: &str,
-) -> Result<Introspection, Abort> {
+) -> Result<Introspection, AbortError> {
     let token = match verify(read, realm, keys, token)? {
         Ok(token) => token,
-        Err(fault) => return Ok(Introspection::Inactive(fault.into())),
+        Err(error) => return Ok(Introspection::Inactive(error.into())),
     };
     let aud = token.claims.aud.as_ref().map_or(&[][..], |aud| aud.values());
     if caller.record().introspect_own_audience_only && !aud.iter().any(|aud| aud == caller.id().as_str()) {
-        return Ok(Introspection::Inactive(InactiveBecause::Audience));
+        return Ok(Introspection::Inactive(IntrospectionInactiveReason::AudienceMismatch));
     }
-    let Live { client, user } = match live(read, &realm.key, &token)? {
-        Ok(live) => live,
-        Err(dead) => return Ok(Introspection::Inactive(dead.into())),
+    let ActiveToken { client, user } = match check_active(read, &realm.key, &token)? {
+        Ok(active) => active,
+        Err(reason) => return Ok(Introspection::Inactive(reason.into())),
     };
-    let (scopes, person) = match user {
-        None => (still_held(read, realm, (&client, token.service.as_ref()), &token.claims.scopes())?, None),
+    let (scopes, token_user) = match user {
+        None => (current_client_scopes(read, realm, (&client, token.service.as_ref()), &token.claims.scopes())?, None),
         Some(user) => {
-            let person = Person::behind(read, realm, user, &token.claims)?;
-            (still_given(read, realm, &client, &person, &token.claims.scopes())?, Some(person))
+            let token_user = TokenUser::load_for_token(read, realm, user, &token.claims)?;
+            (current_user_scopes(read, realm, &client, &token_user, &token.claims.scopes())?, Some(token_user))
         }
     };
-    let callers = caller.record().scopes()?;
-    let roles = person.as_ref().map(|person| roles::still_held(read, &client, person, &token.claims)).transpose()?;
-    let mut out = fields(token, &shown(&scopes, &callers, &realm.row.path_scopes), &scopes, person.as_ref());
+    let caller_scopes = caller.record().scopes()?;
+    let roles = token_user.as_ref().map(|token_user| roles::current_role_claims(read, &client, token_user, &token.claims)).transpose()?;
+    let mut out = build_fields(token, &filter_visible_scopes(&scopes, &caller_scopes, &realm.row.path_scopes), &scopes, token_user.as_ref());
     out.extend(roles.into_iter().flatten());
     Ok(Introspection::Active(out))
 }
 
 /// Introspects a refresh token. It concerns only its own client, so a caller that is limited to its own audience sees
 /// no other client's.
-fn of_refresh_token(
+fn introspect_refresh_token(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     caller: &AuthenticatedClient,
     token: &str,
-) -> Result<Introspection, Abort> {
-    let LiveRefresh { family, client, behind } = match refresh::look(read, &realm.key, token)? {
-        Ok(live) => live,
-        Err(fault) => return Ok(Introspection::Inactive(fault.into())),
+) -> Result<Introspection, AbortError> {
+    let ActiveRefreshToken { family, client, subject } = match refresh::validate(read, &realm.key, token)? {
+        Ok(active) => active,
+        Err(error) => return Ok(Introspection::Inactive(error.into())),
     };
     if !client.row.active {
-        return Ok(Introspection::Inactive(Inactive::ClientSuspended.into()));
+        return Ok(Introspection::Inactive(InactiveTokenReason::ClientSuspended.into()));
     }
     if caller.record().introspect_own_audience_only && client.key.1 != *caller.id() {
-        return Ok(Introspection::Inactive(InactiveBecause::Audience));
+        return Ok(Introspection::Inactive(IntrospectionInactiveReason::AudienceMismatch));
     }
     let granted = family.row.grant()?.scopes()?;
-    let (scopes, sub, name) = match behind {
-        Behind::Person(user) => {
-            let person = Person::of(read, realm, *user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
-            let name = person.row().user_name.clone();
-            (still_given(read, realm, &client, &person, &granted)?, person.subject().to_string(), Some(name))
+    let (scopes, sub, name) = match subject {
+        GrantSubject::User(user) => {
+            let token_user = TokenUser::load(read, realm, *user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
+            let name = token_user.row().user_name.clone();
+            (current_user_scopes(read, realm, &client, &token_user, &granted)?, token_user.subject().to_string(), Some(name))
         }
-        Behind::Service(service) => {
-            (still_held(read, realm, (&client, Some(&service)), &granted)?, service.to_string(), None)
+        GrantSubject::Service(service) => {
+            (current_client_scopes(read, realm, (&client, Some(&service)), &granted)?, service.to_string(), None)
         }
     };
-    let scopes = shown(&scopes, &caller.record().scopes()?, &realm.row.path_scopes);
+    let scopes = filter_visible_scopes(&scopes, &caller.record().scopes()?, &realm.row.path_scopes);
     let mut out = Map::new();
     out.insert("active".into(), true.into());
     if !scopes.is_empty() {
@@ -169,19 +169,19 @@ fn of_refresh_token(
 }
 
 /// Filters the scopes to those that the calling client could hold itself.
-fn shown(scopes: &ScopeList, callers: &ScopeList, own: &[String]) -> ScopeList {
-    let callers = Held::new(callers, own);
-    scopes.iter().filter(|scope| callers.allow(scope)).cloned().collect()
+fn filter_visible_scopes(scopes: &ScopeList, caller_scopes: &ScopeList, path_scopes: &[String]) -> ScopeList {
+    let caller_scopes = HeldScopes::new(caller_scopes, path_scopes);
+    scopes.iter().filter(|scope| caller_scopes.allows(scope)).cloned().collect()
 }
 
 /// Builds the response's fields for an access token.
-fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: Option<&Person>) -> Map<String, Value> {
-    let mut personal = person.map_or_else(Map::new, |person| told(&token.claims, scopes, person));
+fn build_fields(token: VerifiedToken, visible: &ScopeList, scopes: &ScopeList, token_user: Option<&TokenUser>) -> Map<String, Value> {
+    let mut user_claims = token_user.map_or_else(Map::new, |token_user| build_user_claims(&token.claims, scopes, token_user));
     let claims = token.claims;
     let mut out = Map::new();
     out.insert("active".into(), true.into());
-    if !shown.is_empty() {
-        out.insert("scope".into(), shown.to_string().into());
+    if !visible.is_empty() {
+        out.insert("scope".into(), visible.to_string().into());
     }
     out.insert("client_id".into(), claims.client_id.into());
     out.insert("token_type".into(), Confirmation::token_type(token.confirmation.as_ref()).into());
@@ -191,17 +191,17 @@ fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: O
         out.insert("nbf".into(), nbf.into());
     }
     out.insert("sub".into(), claims.sub.into());
-    if let Some(person) = person {
-        out.insert("username".into(), person.row().user_name.as_str().into());
+    if let Some(token_user) = token_user {
+        out.insert("username".into(), token_user.row().user_name.as_str().into());
     }
     if let Some(aud) = claims.aud {
         out.insert("aud".into(), aud.values().into());
     }
     out.insert("iss".into(), claims.iss.into());
     out.insert("jti".into(), claims.jti.into());
-    out.append(&mut personal);
+    out.append(&mut user_claims);
     for (name, value) in claims.rest {
-        if !is_personal(&name) {
+        if !is_user_claim(&name) {
             out.entry(name).or_insert(value);
         }
     }
@@ -210,14 +210,14 @@ fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: O
 
 /// Builds the user claims, with their current values: for an `iam` token those that its scopes release, and for other
 /// profiles those that the token itself contains.
-fn told(claims: &AccessClaims, scopes: &ScopeList, person: &Person) -> Map<String, Value> {
-    let profile = Profile::of_token(claims);
-    let mut out = person.brief(scopes, profile);
-    out.retain(|name, _| claims.rest.contains_key(name) || (profile == Profile::Iam && name != "attr"));
+fn build_user_claims(claims: &AccessClaims, scopes: &ScopeList, token_user: &TokenUser) -> Map<String, Value> {
+    let profile = JwtProfile::from_claims(claims);
+    let mut out = token_user.token_claims(scopes, profile);
+    out.retain(|name, _| claims.rest.contains_key(name) || (profile == JwtProfile::Iam && name != "attr"));
     for claim in ["groups", ROLES, WLCG_GROUPS] {
-        if claims.rest.contains_key(claim) && (claim != ROLES || profile == Profile::Kc) {
+        if claims.rest.contains_key(claim) && (claim != ROLES || profile == JwtProfile::Kc) {
             out.remove(claim);
-            let groups = still_in(&claims.names(claim), person.groups());
+            let groups = retain_current(&claims.string_array(claim), token_user.groups());
             if !groups.is_empty() {
                 out.insert(claim.into(), groups.into());
             }

@@ -4,27 +4,27 @@ use raft_store_core::Revision;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::decide::{About, ExchangedSubject, IssueRefused, Permit, SignedIn};
+use super::decide::{DelegatedSubject, ExchangedSubject, IssueTokenError, TokenPermit, UserLogin};
 use super::group_limit::PROXY_GROUPS;
 use super::jti::Jti;
-use super::person::{ROLES, WLCG_GROUPS};
-use super::profile::{Profile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
+use super::user_claims::{ROLES, WLCG_GROUPS};
+use super::profile::{JwtProfile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
 use super::{act, groups, roles};
 use crate::binding::Confirmation;
-use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, Typ};
+use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, JwtType};
 use crate::scope::ScopeList;
 use crate::session::Amr;
 
 /// The claims of an access token, in the order in which they are written.
 #[derive(Serialize)]
-struct Claims<'a> {
+struct AccessTokenPayload<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
     wlcg_ver: Option<&'static str>,
     sub: String,
     #[serde(skip_serializing_if = "str::is_empty")]
     sector: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    aud: Option<Aud<'a>>,
+    aud: Option<AudienceClaim<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     nbf: Option<u64>,
     scope: String,
@@ -51,7 +51,7 @@ struct Claims<'a> {
 /// The `aud` claim: a string for one value, an array for several.
 #[derive(Serialize)]
 #[serde(untagged)]
-enum Aud<'a> {
+enum AudienceClaim<'a> {
     One(&'a str),
     Many(&'a [String]),
 }
@@ -70,7 +70,7 @@ pub struct PreparedToken {
     /// `Bearer` or `DPoP`, for the token response.
     pub token_type: &'static str,
     claims: Vec<u8>,
-    typ: Typ,
+    typ: JwtType,
 }
 
 impl std::fmt::Debug for PreparedToken {
@@ -91,7 +91,7 @@ impl PreparedToken {
     /// # Errors
     /// When the cryptographic operation fails.
     pub fn sign(&self, signer: &Signer) -> Result<String, SignError> {
-        signer.sign_jwt_of(self.typ, &self.claims)
+        signer.sign_typed_jwt(self.typ, &self.claims)
     }
 }
 
@@ -101,19 +101,19 @@ impl PreparedToken {
 /// Every access token of every profile has a `scope` claim, even if it is empty.
 ///
 /// # Errors
-/// [`IssueRefused::TooLarge`] when the signed token would be longer than this issuer's own endpoints accept.
+/// [`IssueTokenError::TooLarge`] when the signed token would be longer than this issuer's own endpoints accept.
 pub fn issue(
-    permit: &Permit,
+    permit: &TokenPermit,
     signer: &Signer,
     random: [u8; 16],
     committed: Option<Revision>,
-) -> Result<PreparedToken, IssueRefused> {
+) -> Result<PreparedToken, IssueTokenError> {
     let random = permit.incarnation_tag.as_ref().map_or(random, |tag| tag.apply(random));
     let jti = Jti { revision: committed.unwrap_or(permit.revision), grant: permit.grant, random };
-    let (exp, claims) = claims(permit, &jti)?;
-    let typ = if permit.rfc9068 { Typ::AccessToken } else { Typ::Absent };
+    let (exp, claims) = build_claims(permit, &jti)?;
+    let typ = if permit.rfc9068 { JwtType::AccessToken } else { JwtType::Absent };
     if signer.jwt_len(typ, claims.len()) > MAX_TOKEN_BYTES {
-        return Err(IssueRefused::TooLarge);
+        return Err(IssueTokenError::TooLarge);
     }
     let token_type = Confirmation::token_type(permit.confirmation.as_ref());
     Ok(PreparedToken { jti, exp, expires_in: permit.lifetime, scopes: permit.scopes.clone(), token_type, claims, typ })
@@ -121,27 +121,27 @@ pub fn issue(
 
 /// Returns whether an access token has `auth_time`, `acr` and `amr`. MFA rules need them after a second factor, and
 /// adding a first factor needs the time. Other tokens stay as short as INDIGO IAM's.
-fn describes_login(permit: &Permit, login: &SignedIn) -> bool {
+fn includes_login_claims(permit: &TokenPermit, login: &UserLogin) -> bool {
     permit.rfc9068
-        || Amr::are_two_factors(&login.amr)
+        || Amr::is_multi_factor(&login.amr)
         || ["iam:self.write", "iam:admin.write"].iter().any(|scope| permit.scopes.has(scope))
 }
 
 /// Returns a token's expiry time and its claims as JSON.
-pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), IssueRefused> {
+pub(super) fn build_claims(permit: &TokenPermit, jti: &Jti) -> Result<(u64, Vec<u8>), IssueTokenError> {
     let iat = permit.now.seconds();
     let exp = iat.saturating_add(u64::from(permit.lifetime));
-    let wlcg = permit.profile == Profile::Wlcg;
+    let wlcg = permit.profile == JwtProfile::Wlcg;
     let aud = match permit.audience.values() {
-        [] if wlcg => Some(Aud::One(WLCG_ANY_AUDIENCE)),
+        [] if wlcg => Some(AudienceClaim::One(WLCG_ANY_AUDIENCE)),
         // RFC 9068 §3 requires an audience, so default to the issuer.
-        [] if permit.rfc9068 => Some(Aud::One(&permit.issuer)),
+        [] if permit.rfc9068 => Some(AudienceClaim::One(&permit.issuer)),
         [] => None,
-        [one] => Some(Aud::One(one)),
-        many => Some(Aud::Many(many)),
+        [one] => Some(AudienceClaim::One(one)),
+        many => Some(AudienceClaim::Many(many)),
     };
-    let signed_in = permit.signed_in.as_ref().filter(|login| describes_login(permit, login));
-    let claims = Claims {
+    let user_login = permit.login.as_ref().filter(|login| includes_login_claims(permit, login));
+    let claims = AccessTokenPayload {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
         sector: &permit.sector,
@@ -153,52 +153,52 @@ pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), Issue
         iat,
         jti: jti.to_string(),
         client_id: permit.client.as_str(),
-        auth_time: signed_in.and_then(SignedIn::auth_time),
-        acr: signed_in.and_then(SignedIn::acr),
-        amr: signed_in.map(SignedIn::amr).unwrap_or_default(),
-        act: permit.exchanged.as_ref().and_then(|exchanged| act::claim(&exchanged.actors)),
+        auth_time: user_login.and_then(UserLogin::auth_time),
+        acr: user_login.and_then(UserLogin::acr),
+        amr: user_login.map(UserLogin::amr).unwrap_or_default(),
+        act: permit.exchanged.as_ref().and_then(|exchanged| act::build_claim(&exchanged.actors)),
         cnf: permit.confirmation.as_ref(),
-        personal: personal(permit),
+        personal: build_user_claims(permit),
     };
     // Claims contain only strings and numbers, so serialisation cannot fail. If it did, no token would be issued.
-    serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueRefused::TooLarge)
+    serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueTokenError::TooLarge)
 }
 
 /// Builds an access token's user claims: names and email addresses only if the realm is configured to include them, and
 /// the groups and attributes that belong to the token's profile.
-fn personal(permit: &Permit) -> Map<String, Value> {
-    let Some(signed_in) = &permit.signed_in else { return Map::new() };
-    let (profile, told) = (permit.profile, permit.authn_info);
-    let mut out = signed_in.person.brief(&permit.scopes, profile);
+fn build_user_claims(permit: &TokenPermit) -> Map<String, Value> {
+    let Some(user_login) = &permit.login else { return Map::new() };
+    let (profile, include_authn_info) = (permit.profile, permit.authn_info);
+    let mut out = user_login.user.token_claims(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
         // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.
-        (Profile::Aarc, _) | (Profile::Wlcg, "attr") => true,
-        (Profile::Kc, name) => name == ROLES,
-        (Profile::Wlcg, "organisation_name") => false,
-        _ => told,
+        (JwtProfile::Aarc, _) | (JwtProfile::Wlcg, "attr") => true,
+        (JwtProfile::Kc, name) => name == ROLES,
+        (JwtProfile::Wlcg, "organisation_name") => false,
+        _ => include_authn_info,
     });
-    permit.put_wlcg_groups(&mut out);
-    out.extend(permit.roles.claims(profile, &roles::applications(permit.audience.values(), permit.client.as_str())));
+    permit.add_wlcg_groups(&mut out);
+    out.extend(permit.roles.to_claims(profile, &roles::target_applications(permit.audience.values(), permit.client.as_str())));
     if let Some(limit) = &permit.groups {
         out.insert(PROXY_GROUPS.into(), limit.names().into());
     }
     out
 }
 
-impl Permit {
+impl TokenPermit {
     /// Returns the `sub` claim.
     pub(super) fn sub(&self) -> String {
-        match (&self.signed_in, &self.exchanged) {
-            (Some(signed_in), _) => signed_in.person.subject().to_string(),
-            (None, Some(ExchangedSubject { about: About::Service(service), .. })) => service.to_string(),
+        match (&self.login, &self.exchanged) {
+            (Some(user_login), _) => user_login.user.subject().to_string(),
+            (None, Some(ExchangedSubject { delegated: DelegatedSubject::Service(service), .. })) => service.to_string(),
             (None, _) => self.client.to_string(),
         }
     }
 
     /// Adds the groups of a WLCG token. The claim is omitted if no groups were requested or there are none.
-    pub(super) fn put_wlcg_groups(&self, out: &mut Map<String, Value>) {
-        let Some(signed_in) = self.signed_in.as_ref().filter(|_| self.profile == Profile::Wlcg) else { return };
-        let groups = groups::select(&self.scopes, signed_in.person.groups());
+    pub(super) fn add_wlcg_groups(&self, out: &mut Map<String, Value>) {
+        let Some(user_login) = self.login.as_ref().filter(|_| self.profile == JwtProfile::Wlcg) else { return };
+        let groups = groups::select(&self.scopes, user_login.user.groups());
         if !groups.is_empty() {
             out.insert(WLCG_GROUPS.into(), groups.into());
         }

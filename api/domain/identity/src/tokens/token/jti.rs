@@ -36,8 +36,8 @@ impl GrantId {
     ///
     /// # Errors
     /// When the text is not in that form.
-    pub fn parse(text: &str) -> Result<Self, InvalidJti> {
-        bits(text).map(Self)
+    pub fn parse(text: &str) -> Result<Self, InvalidJtiError> {
+        decode_128_bits(text).map(Self)
     }
 }
 
@@ -55,32 +55,32 @@ pub struct Jti {
 /// The text is not a `jti` of this issuer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a token id of this issuer")]
-pub struct InvalidJti;
+pub struct InvalidJtiError;
 
 impl Jti {
     /// Parses the text form that [`fmt::Display`] writes. Every other form is rejected.
     ///
     /// # Errors
     /// When the text is not in that form.
-    pub fn parse(text: &str) -> Result<Self, InvalidJti> {
+    pub fn parse(text: &str) -> Result<Self, InvalidJtiError> {
         let mut parts = text.split('.');
         let (Some(VERSION), Some(revision), Some(grant), Some(random), None) =
             (parts.next(), parts.next(), parts.next(), parts.next(), parts.next())
         else {
-            return Err(InvalidJti);
+            return Err(InvalidJtiError);
         };
         let jti = Self {
-            revision: Revision(u64::from_str_radix(revision, 16).map_err(|_| InvalidJti)?),
-            grant: if grant == NO_GRANT { None } else { Some(GrantId(bits(grant)?)) },
-            random: bits(random)?,
+            revision: Revision(u64::from_str_radix(revision, 16).map_err(|_| InvalidJtiError)?),
+            grant: if grant == NO_GRANT { None } else { Some(GrantId(decode_128_bits(grant)?)) },
+            random: decode_128_bits(random)?,
         };
-        if jti.to_string() == text { Ok(jti) } else { Err(InvalidJti) }
+        if jti.to_string() == text { Ok(jti) } else { Err(InvalidJtiError) }
     }
 }
 
-fn bits(text: &str) -> Result<[u8; 16], InvalidJti> {
-    let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).map_err(|_| InvalidJti)?;
-    bytes.try_into().map_err(|_| InvalidJti)
+fn decode_128_bits(text: &str) -> Result<[u8; 16], InvalidJtiError> {
+    let bytes = BASE64_URL_SAFE_NO_PAD.decode(text).map_err(|_| InvalidJtiError)?;
+    bytes.try_into().map_err(|_| InvalidJtiError)
 }
 
 impl fmt::Display for Jti {
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn other_text_is_refused() {
+    fn other_text_is_rejected() {
         let random = "_____________________w";
         for bad in [
             String::new(),
@@ -122,7 +122,7 @@ mod tests {
             "w1.1.0._____________________x".to_owned(),
             "w1.1.0.____".to_owned(),
         ] {
-            assert_eq!(Jti::parse(&bad), Err(InvalidJti), "{bad}");
+            assert_eq!(Jti::parse(&bad), Err(InvalidJtiError), "{bad}");
         }
     }
 
@@ -136,7 +136,7 @@ mod tests {
         }
 
         #[test]
-        fn no_text_is_two_ids(text in "w1\\.[0-9a-f]{1,17}\\.[0A-Za-z_-]{1,22}\\.[0-9A-Za-z_-]{22}") {
+        fn each_id_has_only_one_text_form(text in "w1\\.[0-9a-f]{1,17}\\.[0A-Za-z_-]{1,22}\\.[0-9A-Za-z_-]{22}") {
             if let Ok(jti) = Jti::parse(&text) {
                 prop_assert_eq!(jti.to_string(), text);
             }

@@ -1,20 +1,20 @@
 //! The evaluation behind every token decision and its explanation.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::IssueRefused;
+use super::decide::IssueTokenError;
 use super::group_limit::GroupLimit;
 use super::owner_limits;
-use super::person::Person;
-use super::profile::Profile;
+use super::user_claims::TokenUser;
+use super::profile::JwtProfile;
 use crate::client::{self, AuthMethod, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
-use crate::obstacle::{self, Stopped, Way};
-use crate::policy::{DecidedBy, Policies, Rule};
+use crate::access_blocker::{self, UserBlockedError, AccessMethod};
+use crate::policy::{ScopePolicyDecision, ApplicablePolicies, PolicyRule};
 use crate::realm::Realms;
 use crate::role::{self, Role};
-use crate::scope::system::{Power, own_part};
-use crate::scope::{Held, MAX_SCOPES, Scope, ScopeList, ScopeRefused, capability_set, decided_by, offer};
+use crate::scope::system::{ScopePrivilege, self_service_scope};
+use crate::scope::{HeldScopes, MAX_SCOPES, Scope, ScopeList, ScopeRequestError, capability_set_group, governing_scope, check_requested};
 use crate::user;
 
 /// The scope that no policy can deny, because it reveals nothing but the user's ID.
@@ -22,7 +22,7 @@ pub(super) const OPENID: &str = "openid";
 
 /// The origin of the scopes to evaluate.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Asked<'a> {
+pub(super) enum ScopeSource<'a> {
     /// A request: if the client does not hold one of the scopes, the whole request is rejected.
     Request(Option<&'a ScopeList>),
     /// An earlier grant: scopes that the client no longer holds are dropped.
@@ -31,8 +31,8 @@ pub(super) enum Asked<'a> {
 
 /// The input of an evaluation.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Case<'a> {
-    pub(super) client: &'a Stored<Clients>,
+pub(super) struct EvaluationInput<'a> {
+    pub(super) client: &'a StoredRecord<Clients>,
     pub(super) method: AuthMethod,
     pub(super) user: Option<UserId>,
     /// The only groups of the user that apply; `None` means all.
@@ -42,210 +42,210 @@ pub(super) struct Case<'a> {
     /// The other client that is the subject, if any.
     pub(super) service: Option<&'a ClientId>,
     pub(super) grant: GrantType,
-    pub(super) asked: Asked<'a>,
+    pub(super) scopes: ScopeSource<'a>,
 }
 
 /// The reason a scope is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GivenBecause {
+pub enum ScopeGrantReason {
     /// The token is the client's own, and the client holds the scope.
-    ClientHolds,
+    HeldByClient,
     /// The scope is `openid`, which no policy can deny.
     OpenId,
     /// A policy permits the scope.
-    Policy(DecidedBy),
+    Policy(ScopePolicyDecision),
 }
 
 /// The reason a scope is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DroppedBecause {
+pub enum ScopeDropReason {
     /// The scope is privileged, and the user has no role that covers it fully. Or the token is limited to some of the
     /// user's groups, and a privilege over an account or the realm would give access to the others.
-    NoRole,
+    MissingRole,
     /// A policy denies the scope.
-    Policy(DecidedBy),
+    Policy(ScopePolicyDecision),
     /// No policy applies to the scope.
     NoPolicy,
     /// The client no longer holds the scope.
-    ClientHoldsNoMore,
+    NoLongerHeldByClient,
     /// The client's owners chose the scope, and one of them is blocked or none is left.
     OwnerInactive,
 }
 
 /// The verdict on one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub enum ScopeVerdict {
     /// The scope is in the token.
-    Given(GivenBecause),
+    Granted(ScopeGrantReason),
     /// The scope is omitted from the token, without an error.
-    Dropped(DroppedBecause),
+    Dropped(ScopeDropReason),
     /// The scope causes the whole request to be rejected.
-    Refused(ScopeRefused),
+    Rejected(ScopeRequestError),
 }
 
-impl Verdict {
-    pub(super) const HELD: Self = Self::Given(GivenBecause::ClientHolds);
+impl ScopeVerdict {
+    pub(super) const HELD: Self = Self::Granted(ScopeGrantReason::HeldByClient);
 
-    pub(super) const fn is_given(&self) -> bool {
-        matches!(self, Self::Given(_))
+    pub(super) const fn is_granted(&self) -> bool {
+        matches!(self, Self::Granted(_))
     }
 }
 
-/// The result of evaluating a [`Case`].
+/// The result of evaluating a [`EvaluationInput`].
 #[derive(Clone, Debug)]
-pub(super) struct Judgement {
+pub(super) struct TokenEvaluation {
     /// The reason no token is issued, regardless of the scopes.
-    pub(super) refused: Option<IssueRefused>,
+    pub(super) error: Option<IssueTokenError>,
     /// Every requested scope with its verdict, in order.
-    pub(super) scopes: Vec<(Scope, Verdict)>,
-    pub(super) profile: Profile,
-    pub(super) person: Option<Person>,
+    pub(super) scopes: Vec<(Scope, ScopeVerdict)>,
+    pub(super) profile: JwtProfile,
+    pub(super) user: Option<TokenUser>,
 }
 
-impl Judgement {
+impl TokenEvaluation {
     /// Returns the granted scopes, or the first reason no token is issued.
-    pub(super) fn scopes(&self) -> Result<ScopeList, IssueRefused> {
-        if let Some(refused) = &self.refused {
-            return Err(refused.clone());
+    pub(super) fn outcome(&self) -> Result<ScopeList, IssueTokenError> {
+        if let Some(error) = &self.error {
+            return Err(error.clone());
         }
-        let refused = self.scopes.iter().find_map(|(_, verdict)| match verdict {
-            Verdict::Refused(refused) => Some(refused.clone()),
-            Verdict::Given(_) | Verdict::Dropped(_) => None,
+        let error = self.scopes.iter().find_map(|(_, verdict)| match verdict {
+            ScopeVerdict::Rejected(error) => Some(error.clone()),
+            ScopeVerdict::Granted(_) | ScopeVerdict::Dropped(_) => None,
         });
-        match (refused, self.given()) {
-            (Some(refused), _) => Err(refused.into()),
+        match (error, self.granted_scopes()) {
+            (Some(error), _) => Err(error.into()),
             // Capability sets can expand to more scopes than a request may contain.
-            (None, given) if given.len() > MAX_SCOPES => Err(IssueRefused::TooLarge),
-            (None, given) => Ok(given),
+            (None, granted) if granted.len() > MAX_SCOPES => Err(IssueTokenError::TooLarge),
+            (None, granted) => Ok(granted),
         }
     }
 
-    fn given(&self) -> ScopeList {
-        let given = self.scopes.iter().filter(|(_, verdict)| verdict.is_given());
-        given.map(|(scope, _)| scope.clone()).collect()
+    fn granted_scopes(&self) -> ScopeList {
+        let granted = self.scopes.iter().filter(|(_, verdict)| verdict.is_granted());
+        granted.map(|(scope, _)| scope.clone()).collect()
     }
 }
 
 /// Evaluates a token request. The client must belong to this realm, and both must be read from the same state.
-pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -> Result<Judgement, Abort> {
-    let (held, own) = (case.client.row.scopes()?, realm.row.path_scopes.as_slice());
-    let profile = Profile::choose(&held, realm.row.default_profile()?);
-    let (person, person_refused) = person(read, realm, case)?;
-    let mut refused = client_refused(case).or(person_refused);
-    let scopes = match (case.user, &person) {
+pub(super) fn evaluate(read: &impl Read, realm: &StoredRecord<Realms>, input: &EvaluationInput<'_>) -> Result<TokenEvaluation, AbortError> {
+    let (held, path_scopes) = (input.client.row.scopes()?, realm.row.path_scopes.as_slice());
+    let profile = JwtProfile::choose(&held, realm.row.default_profile()?);
+    let (token_user, user_error) = load_user(read, realm, input)?;
+    let mut error = check_client(input).or(user_error);
+    let scopes = match (input.user, &token_user) {
         (None, _) => {
-            let mut weighed = weigh((&held, own), case.asked, |_| Verdict::HELD);
-            let service = case.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+            let mut verdicts = evaluate_scopes((&held, path_scopes), input.scopes, |_| ScopeVerdict::HELD);
+            let service = input.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
             // The owners are not present, just like a user whose token is refreshed.
-            let subject = (service.as_ref().unwrap_or(case.client), Way::RefreshToken);
-            if !owner_limits::apply(read, realm, subject, &mut weighed)? {
-                refused.get_or_insert(IssueRefused::OwnerInactive);
+            let subject = (service.as_ref().unwrap_or(input.client), AccessMethod::RefreshToken);
+            if !owner_limits::apply(read, realm, subject, &mut verdicts)? {
+                error.get_or_insert(IssueTokenError::OwnerInactive);
             }
-            weighed
+            verdicts
         }
-        (Some(_), Some(person)) => {
-            let (policies, roles) = (person.policies(read, realm)?, roles(read, realm, person, &held)?);
-            let of_held = |scope: &Scope| allowed(&policies, person, &roles, scope);
-            let weighed = weigh((&held, own), case.asked, of_held);
+        (Some(_), Some(token_user)) => {
+            let (policies, roles) = (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
+            let evaluate_held = |scope: &Scope| evaluate_for_user(&policies, token_user, &roles, scope);
+            let verdicts = evaluate_scopes((&held, path_scopes), input.scopes, evaluate_held);
             // A grant holds the scopes that its user saw, and nothing is added later.
-            if matches!(case.asked, Asked::Request(_)) {
-                let weighed = with_capability_sets(weighed, (person, &policies), (&held, own), of_held);
-                with_own_parts(weighed, of_held)?
+            if matches!(input.scopes, ScopeSource::Request(_)) {
+                let verdicts = expand_capability_sets(verdicts, (token_user, &policies), (&held, path_scopes), evaluate_held);
+                add_self_service_scopes(verdicts, evaluate_held)?
             } else {
-                weighed
+                verdicts
             }
         }
         // The user does not exist, so no scopes are granted.
         (Some(_), None) => Vec::new(),
     };
-    Ok(Judgement { refused, scopes, profile, person })
+    Ok(TokenEvaluation { error, scopes, profile, user: token_user })
 }
 
 /// Returns the scopes of an issued token that its client and its user may still have, in the token's order.
-pub(super) fn still_given(
+pub(super) fn current_user_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    client: &Stored<Clients>,
-    person: &Person,
+    realm: &StoredRecord<Realms>,
+    client: &StoredRecord<Clients>,
+    token_user: &TokenUser,
     scopes: &ScopeList,
-) -> Result<ScopeList, Abort> {
+) -> Result<ScopeList, AbortError> {
     let held = client.row.scopes()?;
-    let (policies, roles) = (person.policies(read, realm)?, roles(read, realm, person, &held)?);
-    let weighed =
-        weigh((&held, &realm.row.path_scopes), Asked::Grant(scopes), |scope| allowed(&policies, person, &roles, scope));
-    let given = weighed.into_iter().filter(|(_, verdict)| verdict.is_given());
-    Ok(given.map(|(scope, _)| scope).collect())
+    let (policies, roles) = (token_user.load_policies(read, realm)?, load_roles(read, realm, token_user, &held)?);
+    let verdicts =
+        evaluate_scopes((&held, &realm.row.path_scopes), ScopeSource::Grant(scopes), |scope| evaluate_for_user(&policies, token_user, &roles, scope));
+    let granted = verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted());
+    Ok(granted.map(|(scope, _)| scope).collect())
 }
 
 /// Returns the scopes of an issued client token that are still allowed, in the token's order. For an exchanged token,
 /// `service` is the subject.
-pub(super) fn still_held(
+pub(super) fn current_client_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    (client, service): (&Stored<Clients>, Option<&ClientId>),
+    realm: &StoredRecord<Realms>,
+    (client, service): (&StoredRecord<Clients>, Option<&ClientId>),
     scopes: &ScopeList,
-) -> Result<ScopeList, Abort> {
+) -> Result<ScopeList, AbortError> {
     let held = client.row.scopes()?;
-    let held = Held::new(&held, &realm.row.path_scopes);
-    let scopes = scopes.iter().filter(|scope| held.allow(scope)).cloned().collect();
+    let held = HeldScopes::new(&held, &realm.row.path_scopes);
+    let scopes = scopes.iter().filter(|scope| held.allows(scope)).cloned().collect();
     let service = service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
-    owner_limits::remaining(read, realm, service.as_ref().unwrap_or(client), scopes)
+    owner_limits::remaining_scopes(read, realm, service.as_ref().unwrap_or(client), scopes)
 }
 
-fn client_refused(case: &Case<'_>) -> Option<IssueRefused> {
-    let client = &case.client.row;
+fn check_client(input: &EvaluationInput<'_>) -> Option<IssueTokenError> {
+    let client = &input.client.row;
     if !client.active {
-        return Some(IssueRefused::Suspended);
+        return Some(IssueTokenError::ClientSuspended);
     }
-    let fits = match case.grant {
-        GrantType::ClientCredentials => case.user.is_none() && !case.exchanged,
+    let is_allowed = match input.grant {
+        GrantType::ClientCredentials => input.user.is_none() && !input.exchanged,
         GrantType::AuthorizationCode | GrantType::DeviceCode | GrantType::Password => {
-            case.user.is_some() && !case.exchanged
+            input.user.is_some() && !input.exchanged
         }
-        GrantType::RefreshToken => case.user.is_some() || case.exchanged,
+        GrantType::RefreshToken => input.user.is_some() || input.exchanged,
         // The exchange of a token, or of a user's certificate.
-        GrantType::TokenExchange => case.exchanged || case.user.is_some(),
+        GrantType::TokenExchange => input.exchanged || input.user.is_some(),
         _ => false,
     };
-    if !fits || !client.may_use(case.grant) {
-        return Some(IssueRefused::Grant(case.grant));
+    if !is_allowed || !client.allows_grant(input.grant) {
+        return Some(IssueTokenError::GrantTypeNotAllowed(input.grant));
     }
-    (case.user.is_none() && case.method == AuthMethod::None).then_some(IssueRefused::PublicClient)
+    (input.user.is_none() && input.method == AuthMethod::None).then_some(IssueTokenError::PublicClient)
 }
 
 /// Loads the token's user, with the reason they may not get a token, if there is one.
-fn person(
+fn load_user(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    case: &Case<'_>,
-) -> Result<(Option<Person>, Option<IssueRefused>), Abort> {
-    let Some(id) = case.user else { return Ok((None, None)) };
-    let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueRefused::UserGone))) };
-    let obstacle = obstacle::between_in(read, &realm.row, &user, Way::of_grant(case.grant, case.exchanged))?;
-    let refused = obstacle.map(|obstacle| Stopped::new(&user, obstacle).into());
-    Ok((Some(Person::of(read, realm, user)?.within(case.groups)), refused))
+    realm: &StoredRecord<Realms>,
+    input: &EvaluationInput<'_>,
+) -> Result<(Option<TokenUser>, Option<IssueTokenError>), AbortError> {
+    let Some(id) = input.user else { return Ok((None, None)) };
+    let Some(user) = user::get(read, &realm.key, id)? else { return Ok((None, Some(IssueTokenError::UserNotFound))) };
+    let blocker = access_blocker::find_in_realm(read, &realm.row, &user, AccessMethod::from_grant(input.grant, input.exchanged))?;
+    let error = blocker.map(|blocker| UserBlockedError::new(&user, blocker).into());
+    Ok((Some(TokenUser::load(read, realm, user)?.limit_groups(input.groups)), error))
 }
 
-fn weigh(
-    (held, own): (&ScopeList, &[String]),
-    asked: Asked<'_>,
-    of_held: impl Fn(&Scope) -> Verdict,
-) -> Vec<(Scope, Verdict)> {
-    let offers = match asked {
-        Asked::Request(requested) => offer(held, requested, own),
+fn evaluate_scopes(
+    (held, path_scopes): (&ScopeList, &[String]),
+    source: ScopeSource<'_>,
+    evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
+) -> Vec<(Scope, ScopeVerdict)> {
+    let checked = match source {
+        ScopeSource::Request(requested) => check_requested(held, requested, path_scopes),
         // An empty list means that no scope was left in the grant, not that all are requested.
-        Asked::Grant(scopes) if scopes.is_empty() => Vec::new(),
-        Asked::Grant(scopes) => offer(held, Some(scopes), own),
+        ScopeSource::Grant(scopes) if scopes.is_empty() => Vec::new(),
+        ScopeSource::Grant(scopes) => check_requested(held, Some(scopes), path_scopes),
     };
-    let verdict = |scope: &Scope, refused: Result<(), ScopeRefused>| match (refused, asked) {
-        (Ok(()), _) => of_held(scope),
-        (Err(refused), Asked::Request(_)) => Verdict::Refused(refused),
-        (Err(_), Asked::Grant(_)) => Verdict::Dropped(DroppedBecause::ClientHoldsNoMore),
+    let verdict = |scope: &Scope, error: Result<(), ScopeRequestError>| match (error, source) {
+        (Ok(()), _) => evaluate_held(scope),
+        (Err(error), ScopeSource::Request(_)) => ScopeVerdict::Rejected(error),
+        (Err(_), ScopeSource::Grant(_)) => ScopeVerdict::Dropped(ScopeDropReason::NoLongerHeldByClient),
     };
-    offers
+    checked
         .into_iter()
-        .map(|(scope, refused)| {
-            let verdict = verdict(&scope, refused);
+        .map(|(scope, error)| {
+            let verdict = verdict(&scope, error);
             (scope, verdict)
         })
         .collect()
@@ -253,80 +253,80 @@ fn weigh(
 
 /// Adds the scopes of each granted capability set, as far as the client holds them. Privileged scopes must be requested
 /// explicitly.
-fn with_capability_sets(
-    mut weighed: Vec<(Scope, Verdict)>,
-    (person, policies): (&Person, &Policies),
-    (held, own): (&ScopeList, &[String]),
-    of_held: impl Fn(&Scope) -> Verdict,
-) -> Vec<(Scope, Verdict)> {
-    let mut more = Vec::new();
-    for (scope, verdict) in weighed.iter_mut().filter(|(_, verdict)| verdict.is_given()) {
-        let Some(name) = capability_set(scope) else { continue };
-        let Some(group) = person.group_named(name) else {
-            *verdict = Verdict::Refused(ScopeRefused::NotMember(scope.clone()));
+fn expand_capability_sets(
+    mut verdicts: Vec<(Scope, ScopeVerdict)>,
+    (token_user, policies): (&TokenUser, &ApplicablePolicies),
+    (held, path_scopes): (&ScopeList, &[String]),
+    evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
+) -> Vec<(Scope, ScopeVerdict)> {
+    let mut additional = Vec::new();
+    for (scope, verdict) in verdicts.iter_mut().filter(|(_, verdict)| verdict.is_granted()) {
+        let Some(name) = capability_set_group(scope) else { continue };
+        let Some(group) = token_user.find_group(name) else {
+            *verdict = ScopeVerdict::Rejected(ScopeRequestError::NotMember(scope.clone()));
             continue;
         };
-        let (permitted, held) = (policies.permitted_to(group, held), Held::new(held, own));
-        more.extend(permitted.iter().filter(|one| held.allow(one) && Power::of(one.as_str()) == Power::None).cloned());
+        let (permitted, held) = (policies.scopes_permitted_to(group, held), HeldScopes::new(held, path_scopes));
+        additional.extend(permitted.iter().filter(|candidate| held.allows(candidate) && ScopePrivilege::from_scope(candidate.as_str()) == ScopePrivilege::None).cloned());
     }
-    for scope in more {
-        if weighed.iter().all(|(known, _)| *known != scope) {
-            let verdict = of_held(&scope);
-            weighed.push((scope, verdict));
+    for scope in additional {
+        if verdicts.iter().all(|(existing, _)| *existing != scope) {
+            let verdict = evaluate_held(&scope);
+            verdicts.push((scope, verdict));
         }
     }
-    weighed
+    verdicts
 }
 
 /// Adds the self-service scopes that replace scopes for which the user lacks a role.
-fn with_own_parts(
-    mut weighed: Vec<(Scope, Verdict)>,
-    of_held: impl Fn(&Scope) -> Verdict,
-) -> Result<Vec<(Scope, Verdict)>, Abort> {
-    let is_named = |part: &str| weighed.iter().any(|(scope, _)| scope.as_str() == part);
-    let lack_role = weighed.iter().filter(|(_, verdict)| *verdict == Verdict::Dropped(DroppedBecause::NoRole));
-    let parts = lack_role.filter_map(|(scope, _)| own_part(scope.as_str())).filter(|part| !is_named(part));
-    let parts: ScopeList = parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| Abort::corrupt("self-service scope"))?;
-    weighed.extend(parts.iter().map(|part| (part.clone(), of_held(part))));
-    Ok(weighed)
+fn add_self_service_scopes(
+    mut verdicts: Vec<(Scope, ScopeVerdict)>,
+    evaluate_held: impl Fn(&Scope) -> ScopeVerdict,
+) -> Result<Vec<(Scope, ScopeVerdict)>, AbortError> {
+    let is_named = |part: &str| verdicts.iter().any(|(scope, _)| scope.as_str() == part);
+    let lack_role = verdicts.iter().filter(|(_, verdict)| *verdict == ScopeVerdict::Dropped(ScopeDropReason::MissingRole));
+    let parts = lack_role.filter_map(|(scope, _)| self_service_scope(scope.as_str())).filter(|part| !is_named(part));
+    let parts: ScopeList = parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| AbortError::corrupt("self-service scope"))?;
+    verdicts.extend(parts.iter().map(|part| (part.clone(), evaluate_held(part))));
+    Ok(verdicts)
 }
 
 /// Loads the roles that determine which of a client's scopes a user may have. Most clients hold no scope that needs a
 /// role.
-pub(super) fn roles(
+pub(super) fn load_roles(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    person: &Person,
+    realm: &StoredRecord<Realms>,
+    token_user: &TokenUser,
     held: &ScopeList,
-) -> Result<Vec<Role>, Abort> {
-    let takes_role = |scope: &Scope| !matches!(Power::of(scope.as_str()), Power::None | Power::Own);
-    if person.is_limited() || !held.iter().any(takes_role) {
+) -> Result<Vec<Role>, AbortError> {
+    let needs_role = |scope: &Scope| !matches!(ScopePrivilege::from_scope(scope.as_str()), ScopePrivilege::None | ScopePrivilege::OwnAccount);
+    if token_user.is_limited() || !held.iter().any(needs_role) {
         return Ok(Vec::new());
     }
-    let mut roles: Vec<Role> = role::in_record(person.row()).collect();
+    let mut roles: Vec<Role> = role::in_user_record(token_user.row()).collect();
     if !roles.contains(&Role::Administrator) {
-        roles.extend(role::given(read, &realm.key, person.id())?.into_iter().map(|held| held.role));
+        roles.extend(role::effective_grants(read, &realm.key, token_user.id())?.into_iter().map(|held| held.role));
     }
     Ok(roles)
 }
 
 /// Decides whether a user with these roles may have a scope that the client holds.
-pub(super) fn allowed(policies: &Policies, person: &Person, roles: &[Role], scope: &Scope) -> Verdict {
+pub(super) fn evaluate_for_user(policies: &ApplicablePolicies, token_user: &TokenUser, roles: &[Role], scope: &Scope) -> ScopeVerdict {
     if scope.as_str() == OPENID {
-        return Verdict::Given(GivenBecause::OpenId);
+        return ScopeVerdict::Granted(ScopeGrantReason::OpenId);
     }
-    let fits = match Power::of(scope.as_str()) {
-        Power::None => true,
-        _ if person.is_limited() => false,
-        Power::Own => true,
-        Power::Reading | Power::Whole => roles.iter().any(|role| role.gives_scope(scope.as_str())),
+    let is_allowed = match ScopePrivilege::from_scope(scope.as_str()) {
+        ScopePrivilege::None => true,
+        _ if token_user.is_limited() => false,
+        ScopePrivilege::OwnAccount => true,
+        ScopePrivilege::RealmRead | ScopePrivilege::RealmWrite => roles.iter().any(|role| role.grants_scope(scope.as_str())),
     };
-    if !fits {
-        return Verdict::Dropped(DroppedBecause::NoRole);
+    if !is_allowed {
+        return ScopeVerdict::Dropped(ScopeDropReason::MissingRole);
     }
-    match policies.decide(&decided_by(scope)) {
-        None => Verdict::Dropped(DroppedBecause::NoPolicy),
-        Some(by) if by.rule == Rule::Permit => Verdict::Given(GivenBecause::Policy(by)),
-        Some(by) => Verdict::Dropped(DroppedBecause::Policy(by)),
+    match policies.decide(&governing_scope(scope)) {
+        None => ScopeVerdict::Dropped(ScopeDropReason::NoPolicy),
+        Some(decision) if decision.rule == PolicyRule::Permit => ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)),
+        Some(decision) => ScopeVerdict::Dropped(ScopeDropReason::Policy(decision)),
     }
 }

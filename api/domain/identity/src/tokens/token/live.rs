@@ -1,13 +1,13 @@
 //! Checks whether a verified token is still active.
 
-use raft_store_core::{Abort, Marker, MarkerId, Read, Revision, Stored};
+use raft_store_core::{AbortError, Marker, MarkerId, Read, Revision, StoredRecord};
 
 use super::claims::VerifiedToken;
 use super::revoked::RevokedTokens;
-use super::{ended_grant, owner_limits};
+use super::{revoked_grant, owner_limits};
 use crate::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::obstacle::{self, Obstacle, Way};
+use crate::access_blocker::{self, AccessBlocker, AccessMethod};
 use crate::realm::RealmNotBefore;
 use crate::user::{self, UserNotBefore, Users};
 use crate::{restore, tables};
@@ -23,7 +23,7 @@ impl Marker for ConsentNotBefore {
 
 /// The reason a token is inactive, for logging. Callers learn only that it is inactive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Inactive {
+pub enum InactiveTokenReason {
     /// The token has expired.
     #[error("token expired")]
     Expired,
@@ -68,90 +68,90 @@ pub enum Inactive {
     UserGone,
     /// An access blocker applies to the token's user.
     #[error("the token's user is blocked: {0}")]
-    Stopped(Obstacle),
+    Stopped(AccessBlocker),
 }
 
 /// The client and user of an active token.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Live {
+pub struct ActiveToken {
     /// The client that the token was issued to.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The user who is the subject; `None` if the subject is a client.
-    pub user: Option<Stored<Users>>,
+    pub user: Option<StoredRecord<Users>>,
 }
 
 /// Checks that a token is active, and returns its client and user. `read` must be linearizable, because stale state
 /// must never report a token as active.
 ///
 /// # Errors
-/// Inner: see [`Inactive`]. Outer: when storage fails.
-pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<Result<Live, Inactive>, Abort> {
+/// Inner: see [`InactiveTokenReason`]. Outer: when storage fails.
+pub fn check_active(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<Result<ActiveToken, InactiveTokenReason>, AbortError> {
     let (claims, now) = (&token.claims, read.now().seconds());
     if now >= claims.exp {
-        return Ok(Err(Inactive::Expired));
+        return Ok(Err(InactiveTokenReason::Expired));
     }
     if claims.nbf.is_some_and(|nbf| now < nbf) {
-        return Ok(Err(Inactive::NotYet));
+        return Ok(Err(InactiveTokenReason::NotYet));
     }
-    if !restore::counts(read, token.jti.revision)? {
-        return Ok(Err(Inactive::NotRestored));
+    if !restore::is_revision_retained(read, token.jti.revision)? {
+        return Ok(Err(InactiveTokenReason::NotRestored));
     }
-    if restore::is_of_other_cluster(read, &token.jti)? {
-        return Ok(Err(Inactive::OtherCluster));
+    if restore::is_from_other_cluster(read, &token.jti)? {
+        return Ok(Err(InactiveTokenReason::OtherCluster));
     }
-    let ended = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
-    if ended(read.marker::<RealmNotBefore>(realm)?) {
-        return Ok(Err(Inactive::RealmEnded));
+    let is_revoked = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
+    if is_revoked(read.marker::<RealmNotBefore>(realm)?) {
+        return Ok(Err(InactiveTokenReason::RealmEnded));
     }
-    if ended(read.marker::<ClientNotBefore>(&(realm.clone(), token.client.clone()))?) {
-        return Ok(Err(Inactive::ClientEnded));
+    if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), token.client.clone()))?) {
+        return Ok(Err(InactiveTokenReason::ClientEnded));
     }
     if let Some(grant) = token.jti.grant
-        && ended_grant::ended(read, realm, grant, token.jti.revision)?
+        && revoked_grant::is_revoked(read, realm, grant, token.jti.revision)?
     {
-        return Ok(Err(Inactive::GrantEnded));
+        return Ok(Err(InactiveTokenReason::GrantEnded));
     }
     if read.get::<RevokedTokens>(&(realm.clone(), claims.jti.clone()))?.is_some() {
-        return Ok(Err(Inactive::Revoked));
+        return Ok(Err(InactiveTokenReason::Revoked));
     }
     if let Some(service) = &token.service {
         // An exchanged token becomes inactive when its subject could no longer get a token.
-        if ended(read.marker::<ClientNotBefore>(&(realm.clone(), service.clone()))?) {
-            return Ok(Err(Inactive::ClientEnded));
+        if is_revoked(read.marker::<ClientNotBefore>(&(realm.clone(), service.clone()))?) {
+            return Ok(Err(InactiveTokenReason::ClientEnded));
         }
         match client::get(read, realm, service)? {
-            None => return Ok(Err(Inactive::ClientGone)),
-            Some(service) if !service.row.active => return Ok(Err(Inactive::ClientSuspended)),
+            None => return Ok(Err(InactiveTokenReason::ClientGone)),
+            Some(service) if !service.row.active => return Ok(Err(InactiveTokenReason::ClientSuspended)),
             Some(service) if token.jti.revision.0 <= service.row.status_changed_revision => {
-                return Ok(Err(Inactive::ClientEnded));
+                return Ok(Err(InactiveTokenReason::ClientEnded));
             }
-            Some(service) if owner_limits::blocks(read, &service, claims)? => return Ok(Err(Inactive::OwnerInactive)),
+            Some(service) if owner_limits::is_token_blocked(read, &service, claims)? => return Ok(Err(InactiveTokenReason::OwnerInactive)),
             Some(_) => {}
         }
     }
     let user = match token.user {
         None => None,
         Some(id) => {
-            if ended(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
-                return Ok(Err(Inactive::UserEnded));
+            if is_revoked(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
+                return Ok(Err(InactiveTokenReason::UserEnded));
             }
-            if ended(read.marker::<ConsentNotBefore>(&(realm.clone(), id, token.client.clone()))?) {
-                return Ok(Err(Inactive::ConsentRemoved));
+            if is_revoked(read.marker::<ConsentNotBefore>(&(realm.clone(), id, token.client.clone()))?) {
+                return Ok(Err(InactiveTokenReason::ConsentRemoved));
             }
-            let Some(user) = user::get(read, realm, id)? else { return Ok(Err(Inactive::UserGone)) };
-            if let Some(obstacle) = obstacle::between(read, &user, Way::AccessToken)? {
-                return Ok(Err(Inactive::Stopped(obstacle)));
+            let Some(user) = user::get(read, realm, id)? else { return Ok(Err(InactiveTokenReason::UserGone)) };
+            if let Some(blocker) = access_blocker::find(read, &user, AccessMethod::AccessToken)? {
+                return Ok(Err(InactiveTokenReason::Stopped(blocker)));
             }
             Some(user)
         }
     };
     Ok(match client::get(read, realm, &token.client)? {
-        None => Err(Inactive::ClientGone),
-        Some(client) if !client.row.is_active_at(read.now()) => Err(Inactive::ClientSuspended),
-        Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => Err(Inactive::ClientEnded),
-        Some(client) if user.is_none() && token.service.is_none() && owner_limits::blocks(read, &client, claims)? => {
-            Err(Inactive::OwnerInactive)
+        None => Err(InactiveTokenReason::ClientGone),
+        Some(client) if !client.row.is_active_at(read.now()) => Err(InactiveTokenReason::ClientSuspended),
+        Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => Err(InactiveTokenReason::ClientEnded),
+        Some(client) if user.is_none() && token.service.is_none() && owner_limits::is_token_blocked(read, &client, claims)? => {
+            Err(InactiveTokenReason::OwnerInactive)
         }
-        Some(client) => Ok(Live { client, user }),
+        Some(client) => Ok(ActiveToken { client, user }),
     })
 }

@@ -1,39 +1,39 @@
 //! Limits a client's own tokens by its owners' status and scope policies (ADR 0060).
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::claims::AccessClaims;
-use super::judge::{DroppedBecause, Verdict, allowed, roles};
-use super::person::Person;
+use super::evaluate::{ScopeDropReason, ScopeVerdict, evaluate_for_user, load_roles};
+use super::user_claims::TokenUser;
 use crate::client::{Clients, GrantType, registration};
 use crate::ids::{RealmId, UserId};
-use crate::obstacle::{self, Way};
+use crate::access_blocker::{self, AccessMethod};
 use crate::realm::{self, Realms};
-use crate::scope::{Held, Scope, ScopeList};
+use crate::scope::{HeldScopes, Scope, ScopeList};
 use crate::user::{self, Users};
 
-fn active_user(read: &impl Read, realm: &RealmId, id: UserId, way: Way) -> Result<Option<Stored<Users>>, Abort> {
+fn load_active_user(read: &impl Read, realm: &RealmId, id: UserId, method: AccessMethod) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let Some(user) = user::get(read, realm, id)? else { return Ok(None) };
-    Ok(obstacle::between(read, &user, way)?.is_none().then_some(user))
+    Ok(access_blocker::find(read, &user, method)?.is_none().then_some(user))
 }
 
 /// Loads the client's owners. Returns `None` if it has none or if any of them is blocked, since each of them can use
 /// its credentials.
-fn active_owners(read: &impl Read, client: &Stored<Clients>, way: Way) -> Result<Option<Vec<Stored<Users>>>, Abort> {
+fn load_active_owners(read: &impl Read, client: &StoredRecord<Clients>, method: AccessMethod) -> Result<Option<Vec<StoredRecord<Users>>>, AbortError> {
     let ((realm, id), mut owners) = (&client.key, Vec::new());
-    for id in registration::accountable_owners(read, realm, id)? {
-        let Some(owner) = active_user(read, realm, id, way)? else { return Ok(None) };
+    for id in registration::list_accountable_owners(read, realm, id)? {
+        let Some(owner) = load_active_user(read, realm, id, method)? else { return Ok(None) };
         owners.push(owner);
     }
     Ok(Some(owners).filter(|owners| !owners.is_empty()))
 }
 
 /// Lists the owners whose status prevents a client from getting the scopes that its owners chose.
-pub(crate) fn blocked_owners(read: &impl Read, client: &Stored<Clients>) -> Result<Vec<UserId>, Abort> {
+pub(crate) fn list_blocked_owners(read: &impl Read, client: &StoredRecord<Clients>) -> Result<Vec<UserId>, AbortError> {
     let ((realm, id), mut blocked) = (&client.key, Vec::new());
-    if client.row.acts_for_itself() && !client.row.owner_scope.is_empty() {
-        for id in registration::accountable_owners(read, realm, id)? {
-            let owner = active_user(read, realm, id, Way::of_grant(GrantType::ClientCredentials, false))?;
+    if client.row.can_act_for_itself() && !client.row.owner_scope.is_empty() {
+        for id in registration::list_accountable_owners(read, realm, id)? {
+            let owner = load_active_user(read, realm, id, AccessMethod::from_grant(GrantType::ClientCredentials, false))?;
             blocked.extend(owner.is_none().then_some(id));
         }
     }
@@ -44,55 +44,55 @@ pub(crate) fn blocked_owners(read: &impl Read, client: &Stored<Clients>) -> Resu
 /// and no exempt scope is left, because even a token without scopes would authenticate the client.
 pub(super) fn apply(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    (subject, way): (&Stored<Clients>, Way),
-    verdicts: &mut [(Scope, Verdict)],
-) -> Result<bool, Abort> {
+    realm: &StoredRecord<Realms>,
+    (subject, method): (&StoredRecord<Clients>, AccessMethod),
+    verdicts: &mut [(Scope, ScopeVerdict)],
+) -> Result<bool, AbortError> {
     if subject.row.owner_scope.is_empty() {
         return Ok(true);
     }
     let (chosen, exempt) = subject.row.scopes_by_origin()?;
-    let exempt = Held::new(&exempt, &realm.row.path_scopes);
-    let is_limited = |(scope, verdict): &&mut (Scope, Verdict)| verdict.is_given() && !exempt.allow(scope);
-    let Some(owners) = active_owners(read, subject, way)? else {
+    let exempt = HeldScopes::new(&exempt, &realm.row.path_scopes);
+    let is_limited = |(scope, verdict): &&mut (Scope, ScopeVerdict)| verdict.is_granted() && !exempt.allows(scope);
+    let Some(owners) = load_active_owners(read, subject, method)? else {
         for (_, verdict) in verdicts.iter_mut().filter(is_limited) {
-            *verdict = Verdict::Dropped(DroppedBecause::OwnerInactive);
+            *verdict = ScopeVerdict::Dropped(ScopeDropReason::OwnerInactive);
         }
-        return Ok(verdicts.iter().any(|(_, verdict)| verdict.is_given()));
+        return Ok(verdicts.iter().any(|(_, verdict)| verdict.is_granted()));
     };
     for owner in owners {
-        let owner = Person::of(read, realm, owner)?;
-        let (policies, roles) = (owner.policies(read, realm)?, roles(read, realm, &owner, &chosen)?);
+        let owner = TokenUser::load(read, realm, owner)?;
+        let (policies, roles) = (owner.load_policies(read, realm)?, load_roles(read, realm, &owner, &chosen)?);
         for (scope, verdict) in verdicts.iter_mut().filter(is_limited) {
-            *verdict = allowed(&policies, &owner, &roles, scope);
+            *verdict = evaluate_for_user(&policies, &owner, &roles, scope);
         }
     }
     Ok(true)
 }
 
 /// Returns the scopes of an issued token for `subject` that its owners' status and policies still allow.
-pub(super) fn remaining(
+pub(super) fn remaining_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    subject: &Stored<Clients>,
+    realm: &StoredRecord<Realms>,
+    subject: &StoredRecord<Clients>,
     scopes: ScopeList,
-) -> Result<ScopeList, Abort> {
+) -> Result<ScopeList, AbortError> {
     if subject.row.owner_scope.is_empty() {
         return Ok(scopes);
     }
-    let mut verdicts: Vec<_> = scopes.iter().map(|scope| (scope.clone(), Verdict::HELD)).collect();
-    apply(read, realm, (subject, Way::AccessToken), &mut verdicts)?;
-    Ok(verdicts.into_iter().filter(|(_, verdict)| verdict.is_given()).map(|(scope, _)| scope).collect())
+    let mut verdicts: Vec<_> = scopes.iter().map(|scope| (scope.clone(), ScopeVerdict::HELD)).collect();
+    apply(read, realm, (subject, AccessMethod::AccessToken), &mut verdicts)?;
+    Ok(verdicts.into_iter().filter(|(_, verdict)| verdict.is_granted()).map(|(scope, _)| scope).collect())
 }
 
 /// Returns whether an issued token for `subject` is inactive because an owner is blocked and the token has a scope that
 /// the owners chose, or no scope at all. Services that only check whether a token is active read its scopes from the
 /// token itself.
-pub(super) fn blocks(read: &impl Read, subject: &Stored<Clients>, claims: &AccessClaims) -> Result<bool, Abort> {
-    if subject.row.owner_scope.is_empty() || active_owners(read, subject, Way::AccessToken)?.is_some() {
+pub(super) fn is_token_blocked(read: &impl Read, subject: &StoredRecord<Clients>, claims: &AccessClaims) -> Result<bool, AbortError> {
+    if subject.row.owner_scope.is_empty() || load_active_owners(read, subject, AccessMethod::AccessToken)?.is_some() {
         return Ok(false);
     }
-    let realm = realm::get(read, &subject.key.0)?.ok_or_else(|| Abort::corrupt("realm of a client"))?;
+    let realm = realm::get(read, &subject.key.0)?.ok_or_else(|| AbortError::corrupt("realm of a client"))?;
     let scopes = claims.scopes();
-    Ok(scopes.is_empty() || remaining(read, &realm, subject, scopes.clone())? != scopes)
+    Ok(scopes.is_empty() || remaining_scopes(read, &realm, subject, scopes.clone())? != scopes)
 }

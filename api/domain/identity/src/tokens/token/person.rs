@@ -1,7 +1,7 @@
 //! The claims that tokens and userinfo release about a user, by scope (OpenID Connect Core §5.4, and INDIGO IAM's
 //! additions).
 
-use raft_store_core::{Abort, Read, Stored, Timestamp};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::affiliation::{self, Affiliation, VOPERSON_ID};
@@ -9,17 +9,17 @@ use super::claims::AccessClaims;
 use super::group_limit::{GroupLimit, PROXY_GROUPS};
 use super::groups::{self, TokenGroup};
 use super::pairwise;
-use super::profile::Profile;
+use super::profile::JwtProfile;
 use crate::group;
 use crate::ids::{GroupId, UserId};
-use crate::policy::{self, Facts, Policies};
+use crate::policy::{self, UserFacts, ApplicablePolicies};
 use crate::realm::Realms;
-use crate::scope::{ScopeList, single_claim};
-use crate::user::{Address, Name, User, Users};
+use crate::scope::{ScopeList, parse_single_claim};
+use crate::user::{PostalAddress, NameParts, User, Users};
 
 /// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those of
 /// [`affiliation`].
-const PERSONAL: [&str; 14] = [
+const USER_DATA_CLAIMS: [&str; 14] = [
     ROLES_OF,
     REALM_ACCESS,
     RESOURCE_ACCESS,
@@ -37,8 +37,8 @@ const PERSONAL: [&str; 14] = [
 ];
 
 /// Returns whether a claim depends on the user's current data.
-pub(super) fn is_personal(claim: &str) -> bool {
-    PERSONAL.contains(&claim) || affiliation::CLAIMS.contains(&claim)
+pub(super) fn is_user_claim(claim: &str) -> bool {
+    USER_DATA_CLAIMS.contains(&claim) || affiliation::CLAIMS.contains(&claim)
 }
 
 /// The claim for the user's identity assurance.
@@ -84,7 +84,7 @@ pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 
 /// A user with their groups, as read from one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Person {
+pub(super) struct TokenUser {
     id: UserId,
     /// The ID by which the client knows the user.
     subject: UserId,
@@ -97,41 +97,41 @@ pub(super) struct Person {
     withheld: Option<Vec<GroupId>>,
 }
 
-impl Person {
+impl TokenUser {
     /// Loads a user's groups.
-    pub(super) fn of(read: &impl Read, realm: &Stored<Realms>, user: Stored<Users>) -> Result<Self, Abort> {
+    pub(super) fn load(read: &impl Read, realm: &StoredRecord<Realms>, user: StoredRecord<Users>) -> Result<Self, AbortError> {
         let id = user.key.1;
-        let mut person = Self {
+        let mut token_user = Self {
             id,
             subject: id,
             row: user.row,
             organisation: realm.row.display_name.clone(),
-            affiliation: Affiliation::of(&realm.row),
+            affiliation: Affiliation::from_realm(&realm.row),
             group_ids: Vec::new(),
             groups: Vec::new(),
             withheld: None,
         };
-        for group in group::groups_of(read, &realm.key, id)? {
-            person.group_ids.push(group.id);
-            person.groups.push(TokenGroup { full_name: group.full_name, optional: group.optional });
+        for group in group::effective_groups(read, &realm.key, id)? {
+            token_user.group_ids.push(group.id);
+            token_user.groups.push(TokenGroup { full_name: group.full_name, optional: group.optional });
         }
-        Ok(person)
+        Ok(token_user)
     }
 
-    /// Loads the user like [`Self::of`], with the group limit and the sector of an issued token.
-    pub(super) fn behind(
+    /// Loads the user like [`Self::load`], with the group limit and the sector of an issued token.
+    pub(super) fn load_for_token(
         read: &impl Read,
-        realm: &Stored<Realms>,
-        user: Stored<Users>,
+        realm: &StoredRecord<Realms>,
+        user: StoredRecord<Users>,
         claims: &AccessClaims,
-    ) -> Result<Self, Abort> {
-        let person = Self::of(read, realm, user)?.within(GroupLimit::of(claims).as_ref());
-        person.in_sector(read, realm, pairwise::sector_in(&claims.rest))
+    ) -> Result<Self, AbortError> {
+        let token_user = Self::load(read, realm, user)?.limit_groups(GroupLimit::from_claims(claims).as_ref());
+        token_user.in_sector(read, realm, pairwise::sector_from_claims(&claims.rest))
     }
 
     /// Gives the user their pairwise subject in a sector, or their real ID if `sector` is empty.
-    pub(super) fn in_sector(self, read: &impl Read, realm: &Stored<Realms>, sector: &str) -> Result<Self, Abort> {
-        Ok(Self { subject: pairwise::subject(read, &realm.key, sector, self.id)?, ..self })
+    pub(super) fn in_sector(self, read: &impl Read, realm: &StoredRecord<Realms>, sector: &str) -> Result<Self, AbortError> {
+        Ok(Self { subject: pairwise::to_subject(read, &realm.key, sector, self.id)?, ..self })
     }
 
     /// Returns the user's `sub`.
@@ -140,17 +140,17 @@ impl Person {
     }
 
     /// Finds the group with this full name among the user's groups.
-    pub(super) fn group_named(&self, full_name: &str) -> Option<GroupId> {
+    pub(super) fn find_group(&self, full_name: &str) -> Option<GroupId> {
         self.group_ids.iter().zip(&self.groups).find(|(_, group)| group.full_name == full_name).map(|(id, _)| *id)
     }
 
     /// Limits the user to these groups. Policies that deny scopes to the other groups still apply.
-    pub(super) fn within(mut self, limit: Option<&GroupLimit>) -> Self {
+    pub(super) fn limit_groups(mut self, limit: Option<&GroupLimit>) -> Self {
         let Some(limit) = limit else { return self };
         let ids = std::mem::take(&mut self.group_ids);
-        let (told, withheld): (Vec<_>, Vec<_>) =
-            ids.into_iter().zip(std::mem::take(&mut self.groups)).partition(|(_, group)| limit.has(group));
-        (self.group_ids, self.groups) = told.into_iter().unzip();
+        let (included, withheld): (Vec<_>, Vec<_>) =
+            ids.into_iter().zip(std::mem::take(&mut self.groups)).partition(|(_, group)| limit.contains(group));
+        (self.group_ids, self.groups) = included.into_iter().unzip();
         self.withheld = Some(withheld.into_iter().map(|(id, _)| id).collect());
         self
     }
@@ -173,101 +173,101 @@ impl Person {
         &self.groups
     }
 
-    pub(super) fn policies(&self, read: &impl Read, realm: &Stored<Realms>) -> Result<Policies, Abort> {
-        Policies::among(&policy::list(read, &realm.key)?, self.facts())
+    pub(super) fn load_policies(&self, read: &impl Read, realm: &StoredRecord<Realms>) -> Result<ApplicablePolicies, AbortError> {
+        ApplicablePolicies::for_user(&policy::list(read, &realm.key)?, self.facts())
     }
 
     /// Returns the facts that scope policies are evaluated against.
-    pub(super) fn facts(&self) -> Facts<'_> {
+    pub(super) fn facts(&self) -> UserFacts<'_> {
         let withheld = self.withheld.as_deref().unwrap_or_default();
-        Facts { user: self.id, groups: &self.group_ids, withheld, attributes: &self.row.attributes }
+        UserFacts { user: self.id, groups: &self.group_ids, withheld, attributes: &self.row.attributes }
     }
 
     /// Builds the few claims that tokens and introspection carry, by scope and profile, without WLCG groups.
-    pub(super) fn brief(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
-        with_single_claims(scopes, |scopes| self.brief_by_scope(scopes, profile))
+    pub(super) fn token_claims(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
+        with_single_claims(scopes, |scopes| self.token_claims_by_scope(scopes, profile))
     }
 
     /// Builds all claims that userinfo returns, by scope, without WLCG groups.
-    pub(super) fn whole(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
-        with_single_claims(scopes, |scopes| self.whole_by_scope(scopes, profile))
+    pub(super) fn userinfo_claims(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
+        with_single_claims(scopes, |scopes| self.userinfo_claims_by_scope(scopes, profile))
     }
 
-    fn brief_by_scope(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
+    fn token_claims_by_scope(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
         let mut out = Map::new();
-        if profile == Profile::Aarc {
-            self.put_affiliation(&mut out, scopes);
+        if profile == JwtProfile::Aarc {
+            self.add_affiliation(&mut out, scopes);
             return out;
         }
         if scopes.has("profile") {
-            put(&mut out, "name", &self.name());
-            put(&mut out, "preferred_username", &self.row.user_name);
-            put(&mut out, "organisation_name", &self.organisation);
-            if profile == Profile::Iam && !self.groups.is_empty() {
+            insert_if_present(&mut out, "name", &self.name());
+            insert_if_present(&mut out, "preferred_username", &self.row.user_name);
+            insert_if_present(&mut out, "organisation_name", &self.organisation);
+            if profile == JwtProfile::Iam && !self.groups.is_empty() {
                 out.insert("groups".into(), self.group_names());
             }
         }
-        if profile == Profile::Kc {
+        if profile == JwtProfile::Kc {
             out.insert(ROLES.into(), self.group_names());
         }
         if scopes.has("email")
             && let Some(email) = self.row.primary_email()
         {
-            put(&mut out, "email", &email.value);
+            insert_if_present(&mut out, "email", &email.value);
             out.insert("email_verified".into(), email.verified.into());
         }
-        self.attributes(&mut out, scopes);
+        self.add_attributes(&mut out, scopes);
         out
     }
 
-    fn whole_by_scope(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
+    fn userinfo_claims_by_scope(&self, scopes: &ScopeList, profile: JwtProfile) -> Map<String, Value> {
         let mut out = Map::new();
         let row = &self.row;
         if scopes.has("profile") {
             let parts = row.name.clone().unwrap_or_default();
             let picture = row.photos.iter().find(|photo| photo.primary).or_else(|| row.photos.first());
-            put(&mut out, "name", &self.name());
-            put(&mut out, "preferred_username", &row.user_name);
-            put(&mut out, "given_name", &parts.given);
-            put(&mut out, "family_name", &parts.family);
-            put(&mut out, "middle_name", &parts.middle);
-            put(&mut out, "nickname", &row.nick_name);
-            put(&mut out, "profile", &row.profile_url);
-            put(&mut out, "picture", picture.map_or("", |photo| &photo.value));
-            put(&mut out, "website", &row.website);
-            put(&mut out, "gender", &row.gender);
-            put(&mut out, "birthdate", &row.birthdate);
-            put(&mut out, "zoneinfo", &row.timezone);
-            put(&mut out, "locale", &row.locale);
+            insert_if_present(&mut out, "name", &self.name());
+            insert_if_present(&mut out, "preferred_username", &row.user_name);
+            insert_if_present(&mut out, "given_name", &parts.given);
+            insert_if_present(&mut out, "family_name", &parts.family);
+            insert_if_present(&mut out, "middle_name", &parts.middle);
+            insert_if_present(&mut out, "nickname", &row.nick_name);
+            insert_if_present(&mut out, "profile", &row.profile_url);
+            insert_if_present(&mut out, "picture", picture.map_or("", |photo| &photo.value));
+            insert_if_present(&mut out, "website", &row.website);
+            insert_if_present(&mut out, "gender", &row.gender);
+            insert_if_present(&mut out, "birthdate", &row.birthdate);
+            insert_if_present(&mut out, "zoneinfo", &row.timezone);
+            insert_if_present(&mut out, "locale", &row.locale);
             out.insert("updated_at".into(), Timestamp(row.modified_ms).seconds().into());
-            put(&mut out, "organisation_name", &self.organisation);
-            if profile == Profile::Iam && !self.groups.is_empty() {
+            insert_if_present(&mut out, "organisation_name", &self.organisation);
+            if profile == JwtProfile::Iam && !self.groups.is_empty() {
                 out.insert("groups".into(), self.group_names());
             }
         }
         if scopes.has("email")
             && let Some(email) = row.primary_email()
         {
-            put(&mut out, "email", &email.value);
+            insert_if_present(&mut out, "email", &email.value);
             out.insert("email_verified".into(), email.verified.into());
         }
         if scopes.has("phone")
             && let Some(phone) = row.phones.iter().find(|phone| phone.primary).or_else(|| row.phones.first())
         {
-            put(&mut out, "phone_number", &phone.value);
+            insert_if_present(&mut out, "phone_number", &phone.value);
             // Phone numbers are never verified.
             out.insert("phone_number_verified".into(), false.into());
         }
         if scopes.has("address")
-            && let Some(home) = row.addresses.iter().find(|home| home.primary).or_else(|| row.addresses.first())
+            && let Some(postal) = row.addresses.iter().find(|postal| postal.primary).or_else(|| row.addresses.first())
         {
-            out.insert("address".into(), address(home));
+            out.insert("address".into(), build_address_claim(postal));
         }
-        self.attributes(&mut out, scopes);
+        self.add_attributes(&mut out, scopes);
         match profile {
-            Profile::Aarc => self.put_affiliation(&mut out, scopes),
-            Profile::Kc => drop(out.insert(ROLES.into(), self.group_names())),
-            Profile::Iam | Profile::Wlcg => self.affiliation.put(&mut out, scopes, &self.groups),
+            JwtProfile::Aarc => self.add_affiliation(&mut out, scopes),
+            JwtProfile::Kc => drop(out.insert(ROLES.into(), self.group_names())),
+            JwtProfile::Iam | JwtProfile::Wlcg => self.affiliation.add_claims(&mut out, scopes, &self.groups),
         }
         if scopes.has("ssh-keys") && !row.ssh_keys.is_empty() {
             let keys: Vec<&str> = row.ssh_keys.iter().map(|key| key.value.as_str()).collect();
@@ -277,27 +277,27 @@ impl Person {
     }
 
     /// Adds the claims of the `aarc` profile.
-    fn put_affiliation(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
-        out.insert(VOPERSON_ID.into(), self.affiliation.person(self.subject).into());
-        self.affiliation.put(out, scopes, &self.groups);
-        affiliation::put_assurance(out, scopes, &self.row.assurance);
+    fn add_affiliation(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
+        out.insert(VOPERSON_ID.into(), self.affiliation.format_voperson_id(self.subject).into());
+        self.affiliation.add_claims(out, scopes, &self.groups);
+        affiliation::add_assurance(out, scopes, &self.row.assurance);
     }
 
     /// Returns the groups that an access token contains, in its order and spelling.
-    pub(super) fn named_groups(&self, scopes: &ScopeList, profile: Profile) -> Vec<String> {
+    pub(super) fn token_group_names(&self, scopes: &ScopeList, profile: JwtProfile) -> Vec<String> {
         match profile {
-            Profile::Wlcg => groups::select(scopes, &self.groups),
-            Profile::Aarc if affiliation::wants_entitlements(scopes) => self.affiliation.entitlements(&self.groups),
-            Profile::Aarc | Profile::Iam => Vec::new(),
-            Profile::Kc => self.groups.iter().map(|group| group.full_name.clone()).collect(),
+            JwtProfile::Wlcg => groups::select(scopes, &self.groups),
+            JwtProfile::Aarc if affiliation::has_entitlement_scope(scopes) => self.affiliation.format_entitlements(&self.groups),
+            JwtProfile::Aarc | JwtProfile::Iam => Vec::new(),
+            JwtProfile::Kc => self.groups.iter().map(|group| group.full_name.clone()).collect(),
         }
     }
 
-    fn attributes(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
+    fn add_attributes(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
         if scopes.has("attr") && !self.row.attributes.is_empty() {
             let attributes = self.row.attributes.iter();
             let named: Map<String, Value> =
-                attributes.map(|one| (one.name.clone(), one.value.clone().into())).collect();
+                attributes.map(|attribute| (attribute.name.clone(), attribute.value.clone().into())).collect();
             out.insert("attr".into(), named.into());
         }
         if scopes.has(ASSURANCE) && !self.row.assurance.is_empty() {
@@ -313,15 +313,15 @@ impl Person {
         if !self.row.display_name.is_empty() {
             return self.row.display_name.clone();
         }
-        self.row.name.as_ref().map_or_else(String::new, whole_name)
+        self.row.name.as_ref().map_or_else(String::new, format_full_name)
     }
 }
 
 /// Builds the claims that the scopes release, including those of single-claim scopes.
-fn with_single_claims(scopes: &ScopeList, tell: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
-    let mut out = tell(scopes);
-    for (claim, whole) in scopes.iter().filter_map(|scope| single_claim(scope.as_str())) {
-        let all = ScopeList::parse(whole).map(|whole| tell(&whole)).unwrap_or_default();
+fn with_single_claims(scopes: &ScopeList, release: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
+    let mut out = release(scopes);
+    for (claim, parent) in scopes.iter().filter_map(|scope| parse_single_claim(scope.as_str())) {
+        let all = ScopeList::parse(parent).map(|parent| release(&parent)).unwrap_or_default();
         // Some clients trust an email address unless it is explicitly marked as unverified.
         out.extend(
             all.into_iter().filter(|(name, _)| name == claim || (claim, name.as_str()) == ("email", "email_verified")),
@@ -330,7 +330,7 @@ fn with_single_claims(scopes: &ScopeList, tell: impl Fn(&ScopeList) -> Map<Strin
     out
 }
 
-fn whole_name(name: &Name) -> String {
+fn format_full_name(name: &NameParts) -> String {
     if !name.formatted.is_empty() {
         return name.formatted.clone();
     }
@@ -338,19 +338,19 @@ fn whole_name(name: &Name) -> String {
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
-fn address(of: &Address) -> Value {
+fn build_address_claim(address: &PostalAddress) -> Value {
     let mut out = Map::new();
-    put(&mut out, "formatted", &of.formatted);
-    put(&mut out, "street_address", &of.street);
-    put(&mut out, "locality", &of.locality);
-    put(&mut out, "region", &of.region);
-    put(&mut out, "postal_code", &of.postal_code);
-    put(&mut out, "country", &of.country);
+    insert_if_present(&mut out, "formatted", &address.formatted);
+    insert_if_present(&mut out, "street_address", &address.street);
+    insert_if_present(&mut out, "locality", &address.locality);
+    insert_if_present(&mut out, "region", &address.region);
+    insert_if_present(&mut out, "postal_code", &address.postal_code);
+    insert_if_present(&mut out, "country", &address.country);
     json!(out)
 }
 
 /// Adds a claim, unless its value is empty, which means unknown.
-fn put(out: &mut Map<String, Value>, name: &str, value: &str) {
+fn insert_if_present(out: &mut Map<String, Value>, name: &str, value: &str) {
     if !value.is_empty() {
         out.insert(name.to_owned(), value.into());
     }

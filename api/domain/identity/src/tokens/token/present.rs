@@ -1,14 +1,14 @@
 //! Determines what an issued token still allows.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::Value;
 
 use super::affiliation::VOPERSON_ID;
 use super::claims::{AccessClaims, VerifiedToken};
-use super::judge::{still_given, still_held};
-use super::live::Live;
-use super::person::{Person, ROLES, ROLES_OF};
-use super::profile::{Profile, WLCG_VERSION_CLAIM};
+use super::evaluate::{current_user_scopes, current_client_scopes};
+use super::active::ActiveToken;
+use super::user_claims::{TokenUser, ROLES, ROLES_OF};
+use super::profile::{JwtProfile, WLCG_VERSION_CLAIM};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
 
@@ -19,21 +19,21 @@ impl AccessClaims {
     }
 
     /// Returns the strings of an array claim, or nothing if the claim is of another type.
-    pub(super) fn names(&self, claim: &str) -> Vec<String> {
+    pub(super) fn string_array(&self, claim: &str) -> Vec<String> {
         let values = self.rest.get(claim).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     }
 }
 
-impl Profile {
+impl JwtProfile {
     /// Returns the profile that a token was issued with.
-    pub(super) fn of_token(claims: &AccessClaims) -> Self {
-        let told = |claim| claims.rest.contains_key(claim);
-        if told(WLCG_VERSION_CLAIM) {
+    pub(super) fn from_claims(claims: &AccessClaims) -> Self {
+        let has_claim = |claim| claims.rest.contains_key(claim);
+        if has_claim(WLCG_VERSION_CLAIM) {
             Self::Wlcg
-        } else if told(VOPERSON_ID) {
+        } else if has_claim(VOPERSON_ID) {
             Self::Aarc
-        } else if told(ROLES) && !told(ROLES_OF) {
+        } else if has_claim(ROLES) && !has_claim(ROLES_OF) {
             Self::Kc
         } else {
             Self::Iam
@@ -46,18 +46,18 @@ impl Profile {
 ///
 /// # Errors
 /// When storage fails.
-pub fn present_scopes(
+pub fn effective_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    live: &Live,
+    realm: &StoredRecord<Realms>,
+    active: &ActiveToken,
     token: &VerifiedToken,
-) -> Result<ScopeList, Abort> {
+) -> Result<ScopeList, AbortError> {
     let scopes = token.claims.scopes();
-    match &live.user {
-        None => still_held(read, realm, (&live.client, token.service.as_ref()), &scopes),
+    match &active.user {
+        None => current_client_scopes(read, realm, (&active.client, token.service.as_ref()), &scopes),
         Some(user) => {
-            let person = Person::behind(read, realm, user.clone(), &token.claims)?;
-            still_given(read, realm, &live.client, &person, &scopes)
+            let token_user = TokenUser::load_for_token(read, realm, user.clone(), &token.claims)?;
+            current_user_scopes(read, realm, &active.client, &token_user, &scopes)
         }
     }
 }

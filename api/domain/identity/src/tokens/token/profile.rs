@@ -1,6 +1,6 @@
 //! JWT profiles, which determine the claims that a token carries.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
 use crate::scope::ScopeList;
 
@@ -13,7 +13,7 @@ pub(super) const WLCG_VERSION_CLAIM: &str = "wlcg.ver";
 
 /// A JWT profile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Profile {
+pub enum JwtProfile {
     /// INDIGO IAM's own profile.
     Iam,
     /// The WLCG Common JWT Profile, version 1.
@@ -24,7 +24,7 @@ pub enum Profile {
     Kc,
 }
 
-impl Profile {
+impl JwtProfile {
     /// All profiles.
     pub const ALL: [Self; 4] = [Self::Iam, Self::Wlcg, Self::Aarc, Self::Kc];
 
@@ -41,7 +41,7 @@ impl Profile {
 
     /// Parses a profile's name.
     #[must_use]
-    pub fn by_name(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|profile| profile.name() == name)
     }
 
@@ -54,8 +54,8 @@ impl Profile {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|profile| profile.stored() == value).ok_or_else(|| Abort::corrupt("profile"))
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|profile| profile.stored() == value).ok_or_else(|| AbortError::corrupt("profile"))
     }
 
     /// Chooses the profile of a client's tokens: the one that its scopes name, if they name exactly one, or else the
@@ -69,11 +69,11 @@ impl Profile {
         }
     }
 
-    /// Returns whether access tokens have an `nbf` claim. `wanted` is the realm's setting, which applies only to the
+    /// Returns whether access tokens have an `nbf` claim. `include_nbf` is the realm's setting, which applies only to the
     /// `iam` profile.
-    pub(super) const fn has_nbf(self, wanted: bool) -> bool {
+    pub(super) const fn has_nbf(self, include_nbf: bool) -> bool {
         match self {
-            Self::Iam => wanted,
+            Self::Iam => include_nbf,
             Self::Wlcg | Self::Kc => true,
             Self::Aarc => false,
         }
@@ -85,18 +85,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn exactly_one_profile_scope_chooses() {
+    fn profile_is_chosen_only_by_exactly_one_scope() {
         for (scopes, chosen) in [
-            ("openid", Profile::Iam),
-            ("openid wlcg", Profile::Wlcg),
-            ("iam", Profile::Iam),
-            ("iam wlcg", Profile::Iam),
-            ("wlcg:1.0", Profile::Iam),
-            ("aarc", Profile::Aarc),
-            ("kc openid", Profile::Kc),
-            ("aarc wlcg", Profile::Iam),
+            ("openid", JwtProfile::Iam),
+            ("openid wlcg", JwtProfile::Wlcg),
+            ("iam", JwtProfile::Iam),
+            ("iam wlcg", JwtProfile::Iam),
+            ("wlcg:1.0", JwtProfile::Iam),
+            ("aarc", JwtProfile::Aarc),
+            ("kc openid", JwtProfile::Kc),
+            ("aarc wlcg", JwtProfile::Iam),
         ] {
-            assert_eq!(Profile::choose(&ScopeList::parse(scopes).unwrap(), Profile::Iam), chosen, "{scopes}");
+            assert_eq!(JwtProfile::choose(&ScopeList::parse(scopes).unwrap(), JwtProfile::Iam), chosen, "{scopes}");
         }
     }
 }

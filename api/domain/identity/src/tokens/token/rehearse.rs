@@ -3,17 +3,17 @@
 //! The claims come from the functions that build real tokens, but nothing is issued: the claims are not signed, and
 //! those that bind a token to its response are omitted, so they grant no access.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 use serde_json::{Map, Value};
 
 use super::claims::AccessClaims;
-use super::decide::{IssueRefused, Permit, Subject, Terms, UserSubject, decide_on};
-use super::explain::{Explanation, Preview, explain};
-use super::id_token::Tie;
+use super::decide::{IssueTokenError, TokenPermit, TokenSubject, DecisionInput, UserSubject, decide_with};
+use super::explain::{TokenExplanation, PreviewRequest, explain};
+use super::id_token::ResponseBinding;
 use super::jti::{GrantId, Jti};
-use super::judge::OPENID;
+use super::evaluate::OPENID;
 use super::{id_token, issue, userinfo};
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::audience::Audience;
 use crate::client::{self, AuthMethod, Client, Clients, GrantType, registration};
 use crate::ids::{ClientId, RealmId};
@@ -22,17 +22,17 @@ use crate::scope::ScopeList;
 use crate::session::LiveSession;
 
 /// The ID of the example client that is used if none is specified.
-const NOBODYS: &str = "example";
+const EXAMPLE_CLIENT_ID: &str = "example";
 /// The scopes that the example client requests by default.
-const USUAL: &str = "openid profile email";
+const EXAMPLE_SCOPES: &str = "openid profile email";
 
 /// The claims that the token and userinfo responses would contain.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Rehearsal {
+pub struct TokenPreview {
     /// The client. If none was specified, this is an example client that is not stored.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The verdict on each scope. Its outcome gives the reason if no token would be issued.
-    pub explained: Explanation,
+    pub explanation: TokenExplanation,
     /// The claims of the access token; empty if there would be none.
     pub access_token: Map<String, Value>,
     /// The claims of the ID token; empty if there would be none.
@@ -48,28 +48,28 @@ pub struct Rehearsal {
 /// # Errors
 /// Inner: the client does not exist. Outer: when the caller neither owns the client nor may read all clients, or
 /// storage fails.
-pub fn rehearse(
+pub fn preview_tokens(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: Option<&ClientId>,
     scopes: Option<&ScopeList>,
     (session, caller): (&LiveSession, &Caller),
-) -> Result<Result<Rehearsal, client::NoSuchClient>, Abort> {
-    access::may(read, &realm.key, caller, Right::ActFor(session.user().key.1))?;
+) -> Result<Result<TokenPreview, client::ClientNotFoundError>, AbortError> {
+    access::authorize(read, &realm.key, caller, Permission::ManageSessions(session.user().key.1))?;
     let client = match id {
-        Some(id) => known(read, &realm.key, id, caller)?,
-        None => Some(nobodys(&realm.key, scopes)?),
+        Some(id) => load_visible_client(read, &realm.key, id, caller)?,
+        None => Some(build_example_client(&realm.key, scopes)?),
     };
-    let Some(client) = client else { return Ok(Err(client::NoSuchClient)) };
+    let Some(client) = client else { return Ok(Err(client::ClientNotFoundError)) };
     let grants = [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::ClientCredentials];
-    let grant = grants.into_iter().find(|grant| client.row.may_use(*grant)).unwrap_or(GrantType::AuthorizationCode);
+    let grant = grants.into_iter().find(|grant| client.row.allows_grant(*grant)).unwrap_or(GrantType::AuthorizationCode);
     let user = (grant != GrantType::ClientCredentials).then_some(session.user().key.1);
-    let explained = explain(read, realm, &Preview { client: &client, user, grant, scopes, expires_in: None })?;
-    let mut told =
-        Rehearsal { client, explained, access_token: Map::new(), id_token: Map::new(), userinfo: Map::new() };
-    let Ok(granted) = &told.explained.outcome else { return Ok(Ok(told)) };
-    let subject = user.map_or(Subject::Client, |user| {
-        Subject::User(UserSubject {
+    let explanation = explain(read, realm, &PreviewRequest { client: &client, user, grant, scopes, expires_in: None })?;
+    let mut preview =
+        TokenPreview { client, explanation, access_token: Map::new(), id_token: Map::new(), userinfo: Map::new() };
+    let Ok(granted) = &preview.explanation.outcome else { return Ok(Ok(preview)) };
+    let subject = user.map_or(TokenSubject::Client, |user| {
+        TokenSubject::User(UserSubject {
             user,
             grant: GrantId([0; 16]),
             auth_time_ms: session.auth_time_ms(),
@@ -77,79 +77,79 @@ pub fn rehearse(
             groups: None,
         })
     });
-    let terms = Terms {
-        client: &told.client,
-        method: told.client.row.auth_method()?,
+    let input = DecisionInput {
+        client: &preview.client,
+        method: preview.client.row.auth_method()?,
         subject: &subject,
         grant,
         scopes: Some(granted),
         audience: &Audience::default(),
         expires_in: None,
     };
-    let decided = decide_on(read, realm, &terms)?;
-    match decided {
-        Ok(permit) => told.fill(&permit)?,
-        Err(refused) => told.explained.outcome = Err(refused),
+    let decision = decide_with(read, realm, &input)?;
+    match decision {
+        Ok(permit) => preview.fill(&permit)?,
+        Err(error) => preview.explanation.outcome = Err(error),
     }
-    Ok(Ok(told))
+    Ok(Ok(preview))
 }
 
 /// Loads the client, if the caller owns it or may read all clients.
-fn known(read: &impl Read, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<Option<Stored<Clients>>, Abort> {
-    let owners = registration::owners(read, realm, id)?;
-    let owns = caller.person().is_some_and(|person| owners.contains(&person));
-    access::may(read, realm, caller, if owns { Right::OwnClients } else { Right::ReadClients })?;
+fn load_visible_client(read: &impl Read, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<Option<StoredRecord<Clients>>, AbortError> {
+    let owners = registration::list_owners(read, realm, id)?;
+    let is_owner = caller.user_id().is_some_and(|user| owners.contains(&user));
+    access::authorize(read, realm, caller, if is_owner { Permission::OwnClients } else { Permission::ReadClients })?;
     client::get(read, realm, id)
 }
 
 /// Builds an example client that signs users in and holds only these scopes.
-fn nobodys(realm: &RealmId, scopes: Option<&ScopeList>) -> Result<Stored<Clients>, Abort> {
-    let id = ClientId::parse(NOBODYS).map_err(|_| Abort::corrupt("client id"))?;
+fn build_example_client(realm: &RealmId, scopes: Option<&ScopeList>) -> Result<StoredRecord<Clients>, AbortError> {
+    let id = ClientId::parse(EXAMPLE_CLIENT_ID).map_err(|_| AbortError::corrupt("client id"))?;
     let row = Client {
-        scope: scopes.map_or_else(|| USUAL.to_owned(), ToString::to_string),
+        scope: scopes.map_or_else(|| EXAMPLE_SCOPES.to_owned(), ToString::to_string),
         grant_types: vec![GrantType::AuthorizationCode.stored()],
         token_endpoint_auth_method: AuthMethod::ClientSecretBasic.stored(),
         active: true,
         ..Client::default()
     };
-    Ok(Stored::uncommitted((realm.clone(), id), row))
+    Ok(StoredRecord::uncommitted((realm.clone(), id), row))
 }
 
 /// Parses a JSON object that one of this crate's functions wrote.
-fn members(json: &[u8]) -> Result<Map<String, Value>, Abort> {
-    serde_json::from_slice(json).map_err(|_| Abort::corrupt("claims"))
+fn parse_object(json: &[u8]) -> Result<Map<String, Value>, AbortError> {
+    serde_json::from_slice(json).map_err(|_| AbortError::corrupt("claims"))
 }
 
-impl Rehearsal {
-    fn fill(&mut self, permit: &Permit) -> Result<(), Abort> {
+impl TokenPreview {
+    fn fill(&mut self, permit: &TokenPermit) -> Result<(), AbortError> {
         let jti = Jti { revision: permit.revision, grant: None, random: [0; 16] };
-        let claims = match issue::claims(permit, &jti) {
+        let claims = match issue::build_claims(permit, &jti) {
             Ok((_, claims)) => claims,
-            Err(refused) => {
-                self.explained.outcome = Err(refused);
+            Err(error) => {
+                self.explanation.outcome = Err(error);
                 return Ok(());
             }
         };
-        self.access_token = members(&claims)?;
+        self.access_token = parse_object(&claims)?;
         // Every real token has a different ID.
         self.access_token.remove("jti");
-        if let Ok(claims) = id_token::claims(permit, false, Tie::default()) {
-            self.id_token = members(&claims)?;
+        if let Ok(claims) = id_token::build_claims(permit, false, ResponseBinding::default()) {
+            self.id_token = parse_object(&claims)?;
         }
-        if let Some(signed_in) = permit.signed_in.as_ref().filter(|_| permit.scopes.has(OPENID)) {
-            let claims: AccessClaims = serde_json::from_slice(&claims).map_err(|_| Abort::corrupt("claims"))?;
-            self.userinfo = userinfo::told(&signed_in.person, &permit.scopes, &claims);
-            self.userinfo.extend(permit.roles.claims(permit.profile, &[permit.client.as_str()]));
+        if let Some(login) = permit.login.as_ref().filter(|_| permit.scopes.has(OPENID)) {
+            let claims: AccessClaims = serde_json::from_slice(&claims).map_err(|_| AbortError::corrupt("claims"))?;
+            self.userinfo = userinfo::build_claims(&login.user, &permit.scopes, &claims);
+            self.userinfo.extend(permit.roles.to_claims(permit.profile, &[permit.client.as_str()]));
         }
         Ok(())
     }
 
     /// Returns the reason no token would be issued.
     #[must_use]
-    pub const fn refused(&self) -> Option<&IssueRefused> {
-        match &self.explained.outcome {
+    pub const fn error(&self) -> Option<&IssueTokenError> {
+        match &self.explanation.outcome {
             Ok(_) => None,
-            Err(refused) => Some(refused),
+            Err(error) => Some(error),
         }
     }
 }
@@ -160,50 +160,50 @@ mod tests {
 
     use super::*;
     use crate::client::ClientPatch;
-    use crate::session::{self, Amr, SessionSeed};
+    use crate::session::{self, Amr, SessionParams};
     use crate::testing::{id, root, vo};
-    use crate::token::scene::{Scene, list, uid};
+    use crate::token::testing::{TokenFixture, scope_list, uid};
     use crate::{opaque, realm, user};
 
-    fn session_of(scene: &Scene, n: u8) -> LiveSession {
-        let hash = opaque::TokenHash::of(&[n]);
-        let seed = SessionSeed { hash, amr: vec![Amr::Password], address: None, user_agent: String::new() };
-        let begun = scene.store.run(|tx| {
+    fn start_session(fixture: &TokenFixture, n: u8) -> LiveSession {
+        let hash = opaque::TokenHash::digest(&[n]);
+        let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
+        let started = fixture.store.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let person = user::get(tx, &vo(), uid(n))?.unwrap();
-            session::start(tx, &realm, person, &seed, None).map(raft_store_core::TxDecision::Commit)
+            let user = user::get(tx, &vo(), uid(n))?.unwrap();
+            session::start_session(tx, &realm, user, &seed, None).map(raft_store_core::TxDecision::Commit)
         });
-        begun.unwrap()
+        started.unwrap()
     }
 
     #[test]
-    fn a_rehearsal_tells_what_the_endpoints_do() {
-        let scene = Scene::plain("openid profile email storage.read:/");
-        scene.decided(|tx| registration::add_owner(tx, &vo(), &id("app"), uid(1), &root())).unwrap();
-        let (realm, session) = (scene.realm(), session_of(&scene, 1));
+    fn preview_matches_the_endpoints() {
+        let fixture = TokenFixture::with_default_realm("openid profile email storage.read:/");
+        fixture.transact(|tx| registration::add_owner(tx, &vo(), &id("app"), uid(1), &root())).unwrap();
+        let (realm, session) = (fixture.realm(), start_session(&fixture, 1));
         let caller = Caller::session(&session, None, "r");
-        let asked = list("openid profile");
-        let told = scene.store.look(|view| {
-            rehearse(view, &realm, Some(&id("app")), Some(&asked), (&session, &caller)).map(Result::unwrap)
+        let requested = scope_list("openid profile");
+        let preview = fixture.store.with_view(|view| {
+            preview_tokens(view, &realm, Some(&id("app")), Some(&requested), (&session, &caller)).map(Result::unwrap)
         });
-        let told = told.unwrap();
-        let real = scene.access("openid profile");
-        assert_eq!(Value::Object(told.userinfo), scene.userinfo(&real).unwrap());
-        let mut real = scene.claims(&scene.permit("openid profile"));
+        let preview = preview.unwrap();
+        let real = fixture.issue_access_token("openid profile");
+        assert_eq!(Value::Object(preview.userinfo), fixture.userinfo(&real).unwrap());
+        let mut real = fixture.claims(&fixture.permit("openid profile"));
         real.as_object_mut().unwrap().remove("jti");
-        assert_eq!(Value::Object(told.access_token), real);
-        assert_eq!(told.id_token["aud"], "app");
-        assert!(!told.id_token.contains_key("at_hash") && !told.id_token.contains_key("jti"));
+        assert_eq!(Value::Object(preview.access_token), real);
+        assert_eq!(preview.id_token["aud"], "app");
+        assert!(!preview.id_token.contains_key("at_hash") && !preview.id_token.contains_key("jti"));
     }
 
     #[test]
-    fn nobody_learns_of_other_peoples_clients() {
-        let scene = Scene::plain("openid");
-        scene.client("robot", "storage.read:/", ClientPatch::default());
-        let (realm, session) = (scene.realm(), session_of(&scene, 1));
+    fn users_cannot_preview_other_users_clients() {
+        let fixture = TokenFixture::with_default_realm("openid");
+        fixture.add_client("robot", "storage.read:/", ClientPatch::default());
+        let (realm, session) = (fixture.realm(), start_session(&fixture, 1));
         let caller = Caller::session(&session, None, "r");
         let look = |id: Option<&ClientId>| {
-            scene.store.look(|view| rehearse(view, &realm, id, None, (&session, &caller)).map(Result::unwrap))
+            fixture.store.with_view(|view| preview_tokens(view, &realm, id, None, (&session, &caller)).map(Result::unwrap))
         };
         assert!(look(Some(&id("robot"))).is_err());
         let example = look(None).unwrap();

@@ -1,42 +1,42 @@
 //! Token revocation (RFC 7009).
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::claims::verify;
 use super::jti::Jti;
-use super::live::{Inactive, live};
+use super::active::{InactiveTokenReason, check_active};
 use super::revoked::{RevokedToken, RevokedTokens, SKEW_SECONDS};
-use crate::access::{self, Allowed, Caller, Right};
+use crate::access::{self, WriteAccess, Caller, Permission};
 use crate::client::AuthenticatedClient;
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
-use crate::keys::{KeyCache, TokenFault};
+use crate::keys::{KeyCache, TokenVerificationError};
 use crate::realm::{RealmNotBefore, Realms, Settings};
-use crate::refresh::{self, RefreshRevocation};
-use crate::{Decided, refuse};
+use crate::refresh::{self, RefreshRevocationOutcome};
+use crate::{TxResult, reject};
 
 /// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Revocation {
+pub enum RevocationOutcome {
     /// The token was revoked. No replica reports it as active once the transaction is committed.
     Revoked,
     /// The token was already inactive.
-    Dead(Inactive),
+    Dead(InactiveTokenReason),
     /// The token was not issued by this realm.
-    Unknown(TokenFault),
+    Unknown(TokenVerificationError),
     /// The refresh token was not issued by this realm, or its family has expired or was revoked.
     UnknownRefresh,
     /// The token belongs to another client, so it was not revoked.
     NotTheCallers,
 }
 
-impl From<RefreshRevocation> for Revocation {
-    fn from(revocation: RefreshRevocation) -> Self {
+impl From<RefreshRevocationOutcome> for RevocationOutcome {
+    fn from(revocation: RefreshRevocationOutcome) -> Self {
         match revocation {
-            RefreshRevocation::Revoked => Self::Revoked,
-            RefreshRevocation::Unknown => Self::UnknownRefresh,
-            RefreshRevocation::NotTheCallers => Self::NotTheCallers,
+            RefreshRevocationOutcome::Revoked => Self::Revoked,
+            RefreshRevocationOutcome::Unknown => Self::UnknownRefresh,
+            RefreshRevocationOutcome::ClientMismatch => Self::NotTheCallers,
         }
     }
 }
@@ -48,27 +48,27 @@ impl From<RefreshRevocation> for Revocation {
 /// When storage fails.
 pub fn revoke(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     client: &AuthenticatedClient,
     token: &str,
     caller: &Caller,
-) -> Result<TxDecision<Revocation>, Abort> {
+) -> Result<TxDecision<RevocationOutcome>, AbortError> {
     if refresh::is_refresh_token(token) {
         return Ok(match refresh::revoke(tx, &realm.key, client.id(), token, caller)? {
-            TxDecision::Commit(done) => TxDecision::Commit(done.into()),
-            TxDecision::NoWrite(done) => TxDecision::NoWrite(done.into()),
+            TxDecision::Commit(outcome) => TxDecision::Commit(outcome.into()),
+            TxDecision::NoWrite(outcome) => TxDecision::NoWrite(outcome.into()),
         });
     }
     let token = match verify(tx, realm, keys, token)? {
         Ok(token) => token,
-        Err(fault) => return Ok(TxDecision::NoWrite(Revocation::Unknown(fault))),
+        Err(error) => return Ok(TxDecision::NoWrite(RevocationOutcome::Unknown(error))),
     };
     if &token.client != client.id() {
-        return Ok(TxDecision::NoWrite(Revocation::NotTheCallers));
+        return Ok(TxDecision::NoWrite(RevocationOutcome::NotTheCallers));
     }
-    if let Err(dead) = live(tx, &realm.key, &token)? {
-        return Ok(TxDecision::NoWrite(Revocation::Dead(dead)));
+    if let Err(reason) = check_active(tx, &realm.key, &token)? {
+        return Ok(TxDecision::NoWrite(RevocationOutcome::Dead(reason)));
     }
     let row = RevokedToken {
         client_id: token.client.to_string(),
@@ -78,18 +78,18 @@ pub fn revoke(
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<RevokedTokens>((realm.key.clone(), token.claims.jti.clone()), row)?;
     let changes = json!({"client": token.client.as_str(), "sub": token.claims.sub, "exp": token.claims.exp});
-    Allowed::proven(&realm.key, caller).record(tx, "token.revoke", &token.claims.jti, changes)?;
-    Ok(TxDecision::Commit(Revocation::Revoked))
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "token.revoke", &token.claims.jti, changes)?;
+    Ok(TxDecision::Commit(RevocationOutcome::Revoked))
 }
 
 /// No token with this ID can have been issued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not the id of an access token of this realm")]
-pub struct NoSuchToken;
+pub struct TokenNotFoundError;
 
-impl Refusal for NoSuchToken {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-token")
+impl ClassifiedError for TokenNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-token")
     }
 }
 
@@ -98,21 +98,21 @@ impl Refusal for NoSuchToken {
 ///
 /// # Errors
 /// Inner: no token can have this ID.
-pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Decided<(), NoSuchToken> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> TxResult<(), TokenNotFoundError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
-        return refuse(NoSuchToken);
+        return reject(TokenNotFoundError);
     }
-    let at = (realm.clone(), id.to_owned());
-    if tx.get::<RevokedTokens>(&at)?.is_some() {
+    let key = (realm.clone(), id.to_owned());
+    if tx.get::<RevokedTokens>(&key)?.is_some() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    let longest = u64::from(Settings::MAX_ACCESS_TOKEN).saturating_add(SKEW_SECONDS).saturating_mul(1000);
+    let retention_ms = u64::from(Settings::MAX_ACCESS_TOKEN_SECONDS).saturating_add(SKEW_SECONDS).saturating_mul(1000);
     let row =
-        RevokedToken { client_id: String::new(), expires_ms: tx.now().plus_ms(longest).0, revoked_ms: tx.now().0 };
+        RevokedToken { client_id: String::new(), expires_ms: tx.now().plus_ms(retention_ms).0, revoked_ms: tx.now().0 };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<RevokedTokens>(at, row)?;
-    allowed.record(tx, "token.revoke", id, Value::Null)?;
+    let _ = tx.put::<RevokedTokens>(key, row)?;
+    allowed.record_event(tx, "token.revoke", id, Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -120,9 +120,9 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
 ///
 /// # Errors
 /// When storage fails.
-pub fn end_all(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<()>, Abort> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+pub fn revoke_all(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Result<TxDecision<()>, AbortError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     tx.touch::<RealmNotBefore>(realm);
-    allowed.record(tx, "realm.end_tokens", realm.as_str(), Value::Null)?;
+    allowed.record_event(tx, "realm.end_tokens", realm.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(()))
 }

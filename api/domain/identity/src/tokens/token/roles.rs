@@ -3,47 +3,47 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, Read, Stored, Timestamp};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::claims::AccessClaims;
-use super::person::{Person, REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF};
-use super::profile::Profile;
+use super::user_claims::{TokenUser, REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF};
+use super::profile::JwtProfile;
 use crate::access;
-use crate::app_role::{Catalogues, HeldRole};
+use crate::app_role::{CatalogueCache, EffectiveAppRole};
 use crate::client::Clients;
 use crate::ids::ClientId;
 
 /// The roles that a user has in some applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Roles(Vec<HeldRole>);
+pub(super) struct TokenRoles(Vec<EffectiveAppRole>);
 
 /// Returns the applications whose roles an access token has: its audiences, or its own client if it has none.
-pub(super) fn applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
+pub(super) fn target_applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
     if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
 }
 
-impl Roles {
+impl TokenRoles {
     /// Loads the user's roles in those of the applications whose roles `client` may carry. A token that is limited to
     /// some groups has no roles.
-    pub(super) fn of<'a>(
+    pub(super) fn load<'a>(
         read: &impl Read,
-        client: &Stored<Clients>,
-        (person, profile): (&Person, Profile),
+        client: &StoredRecord<Clients>,
+        (token_user, profile): (&TokenUser, JwtProfile),
         applications: impl IntoIterator<Item = &'a str>,
-    ) -> Result<Self, Abort> {
-        let (mut catalogues, mut wanted) = (Catalogues::new(read, &client.key.0), Vec::new());
+    ) -> Result<Self, AbortError> {
+        let (mut catalogues, mut relevant) = (CatalogueCache::new(read, &client.key.0), Vec::new());
         let clients =
-            applications.into_iter().filter(|id| access::may_carry_roles(client, id) && ClientId::parse(id).is_ok());
-        for application in clients.chain((profile == Profile::Kc).then_some("")) {
-            if !catalogues.of(application)?.roles.is_empty() {
-                wanted.push(application);
+            applications.into_iter().filter(|id| access::can_carry_roles(client, id) && ClientId::parse(id).is_ok());
+        for application in clients.chain((profile == JwtProfile::Kc).then_some("")) {
+            if !catalogues.get(application)?.roles.is_empty() {
+                relevant.push(application);
             }
         }
-        if wanted.is_empty() || person.is_limited() {
+        if relevant.is_empty() || token_user.is_limited() {
             return Ok(Self::default());
         }
-        Ok(Self(catalogues.held_by(person.id(), &|application| wanted.contains(&application))?))
+        Ok(Self(catalogues.effective_roles(token_user.id(), &|application| relevant.contains(&application))?))
     }
 
     pub(super) const fn is_empty(&self) -> bool {
@@ -53,10 +53,10 @@ impl Roles {
     /// Returns the seconds until the first role expires, at least one. A role that the user holds in several ways lasts
     /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
-        let end = |held: &HeldRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
-        let ends = self.0.chunk_by(|one, other| one.role == other.role).filter_map(|ways| ways.iter().map(end).max());
-        let left = Timestamp(ends.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
-        u32::try_from(left).unwrap_or(u32::MAX).max(1)
+        let expiry = |held: &EffectiveAppRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
+        let expiries = self.0.chunk_by(|one, other| one.role == other.role).filter_map(|assignments| assignments.iter().map(expiry).max());
+        let remaining = Timestamp(expiries.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
+        u32::try_from(remaining).unwrap_or(u32::MAX).max(1)
     }
 
     /// Returns the roles' names, qualified by their applications.
@@ -65,18 +65,18 @@ impl Roles {
     }
 
     /// Builds the role claims of a token for these applications. There are none if the user has no role in them.
-    pub(super) fn claims(&self, profile: Profile, applications: &[&str]) -> Map<String, Value> {
+    pub(super) fn to_claims(&self, profile: JwtProfile, applications: &[&str]) -> Map<String, Value> {
         let mut by_application: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        for HeldRole { role, .. } in &self.0 {
+        for EffectiveAppRole { role, .. } in &self.0 {
             by_application.entry(role.application()).or_default().insert(role.name());
         }
-        let (of_realm, mut out) = (by_application.remove(""), Map::new());
+        let (realm_roles, mut out) = (by_application.remove(""), Map::new());
         by_application.retain(|application, _| applications.contains(application));
-        if profile == Profile::Kc {
-            out.extend(of_realm.map(|names| (REALM_ACCESS.to_owned(), json!({ ROLES: names }))));
+        if profile == JwtProfile::Kc {
+            out.extend(realm_roles.map(|names| (REALM_ACCESS.to_owned(), json!({ ROLES: names }))));
             if !by_application.is_empty() {
-                let each = by_application.into_iter().map(|(id, names)| (id.to_owned(), json!({ ROLES: names })));
-                out.insert(RESOURCE_ACCESS.to_owned(), each.collect::<Map<_, _>>().into());
+                let entries = by_application.into_iter().map(|(id, names)| (id.to_owned(), json!({ ROLES: names })));
+                out.insert(RESOURCE_ACCESS.to_owned(), entries.collect::<Map<_, _>>().into());
             }
         } else if !by_application.is_empty() {
             // In a token for several applications, one application's `admin` must not be mistaken for another's.
@@ -91,36 +91,36 @@ impl Roles {
 }
 
 /// Returns an access token's role claims, without the roles that its user has since lost.
-pub(super) fn still_held(
+pub(super) fn current_role_claims(
     read: &impl Read,
-    client: &Stored<Clients>,
-    person: &Person,
+    client: &StoredRecord<Clients>,
+    token_user: &TokenUser,
     claims: &AccessClaims,
-) -> Result<Map<String, Value>, Abort> {
+) -> Result<Map<String, Value>, AbortError> {
     if ![ROLES_OF, REALM_ACCESS, RESOURCE_ACCESS].iter().any(|claim| claims.rest.contains_key(*claim)) {
         return Ok(Map::new());
     }
-    let profile = Profile::of_token(claims);
-    let mut applications = applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id);
+    let profile = JwtProfile::from_claims(claims);
+    let mut applications = target_applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id);
     // Some profiles add a default audience to a token for which none was requested.
     if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
         applications = vec![&claims.client_id];
     }
     let mut now =
-        Roles::of(read, client, (person, profile), applications.iter().copied())?.claims(profile, &applications);
-    keep_common(&mut now, &claims.rest);
+        TokenRoles::load(read, client, (token_user, profile), applications.iter().copied())?.to_claims(profile, &applications);
+    retain_common(&mut now, &claims.rest);
     Ok(now)
 }
 
-/// Retains in `now` only what `then` also contains.
-fn keep_common(now: &mut Map<String, Value>, then: &Map<String, Value>) {
-    now.retain(|name, value| match (value, then.get(name)) {
-        (Value::Array(now), Some(Value::Array(then))) => {
-            now.retain(|one| then.contains(one));
+/// Retains in `now` only what `issued` also contains.
+fn retain_common(now: &mut Map<String, Value>, issued: &Map<String, Value>) {
+    now.retain(|name, value| match (value, issued.get(name)) {
+        (Value::Array(now), Some(Value::Array(issued))) => {
+            now.retain(|one| issued.contains(one));
             !now.is_empty()
         }
-        (Value::Object(now), Some(Value::Object(then))) => {
-            keep_common(now, then);
+        (Value::Object(now), Some(Value::Object(issued))) => {
+            retain_common(now, issued);
             !now.is_empty()
         }
         _ => false,

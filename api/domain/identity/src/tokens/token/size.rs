@@ -1,9 +1,9 @@
 //! Estimates a token's size and the roles that it would have.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::decide::{Subject, Terms, UserSubject, decide_on};
-use super::explain::{Preview, preview};
+use super::decide::{TokenSubject, DecisionInput, UserSubject, decide_with};
+use super::explain::{PreviewRequest, preview_scopes};
 use super::issue;
 use super::jti::{GrantId, Jti};
 use crate::audience::Audience;
@@ -13,11 +13,11 @@ use crate::session::Amr;
 /// The size in bytes from which a token leaves little room in the 8 KiB that many proxies allow for a header.
 pub const LARGE_TOKEN_BYTES: usize = 4096;
 /// The encoded size of the header and a 2048-bit RSA signature.
-const AROUND_CLAIMS: usize = 420;
+const JWT_OVERHEAD_BYTES: usize = 420;
 
 /// The estimated size of a user's access token, and the roles in the tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Foreseen {
+pub struct TokenSizeEstimate {
     /// The application roles, such as `wiki/editor`, including those that only the ID token has.
     pub roles: Vec<String>,
     /// The approximate size of the access token in bytes.
@@ -29,29 +29,29 @@ pub struct Foreseen {
 ///
 /// # Errors
 /// When storage fails.
-pub fn foresee(
+pub fn estimate_size(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    ask: &Preview<'_>,
+    realm: &StoredRecord<Realms>,
+    request: &PreviewRequest<'_>,
     audience: &Audience,
-) -> Result<Option<Foreseen>, Abort> {
-    let (Some(user), Ok(scopes)) = (ask.user, preview(read, realm, ask)?) else { return Ok(None) };
+) -> Result<Option<TokenSizeEstimate>, AbortError> {
+    let (Some(user), Ok(scopes)) = (request.user, preview_scopes(read, realm, request)?) else { return Ok(None) };
     let (grant, amr) = (GrantId([0; 16]), vec![Amr::Password, Amr::OneTimePassword]);
-    let subject = Subject::User(UserSubject { user, grant, auth_time_ms: read.now().0, amr, groups: None });
-    let (client, method) = (ask.client, ask.client.row.auth_method()?);
-    let terms = Terms {
+    let subject = TokenSubject::User(UserSubject { user, grant, auth_time_ms: read.now().0, amr, groups: None });
+    let (client, method) = (request.client, request.client.row.auth_method()?);
+    let input = DecisionInput {
         client,
         method,
         subject: &subject,
-        grant: ask.grant,
+        grant: request.grant,
         scopes: Some(&scopes),
         audience,
         expires_in: None,
     };
-    let Ok(permit) = decide_on(read, realm, &terms)? else { return Ok(None) };
+    let Ok(permit) = decide_with(read, realm, &input)? else { return Ok(None) };
     let jti = Jti { revision: permit.revision, grant: Some(grant), random: [0; 16] };
-    Ok(issue::claims(&permit, &jti).ok().map(|(_, claims)| Foreseen {
+    Ok(issue::build_claims(&permit, &jti).ok().map(|(_, claims)| TokenSizeEstimate {
         roles: permit.roles.names().into_iter().collect(),
-        bytes: claims.len().div_ceil(3) * 4 + AROUND_CLAIMS,
+        bytes: claims.len().div_ceil(3) * 4 + JWT_OVERHEAD_BYTES,
     }))
 }

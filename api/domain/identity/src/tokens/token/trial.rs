@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 
-use super::judge::{GivenBecause, Verdict, allowed, roles};
-use super::person::Person;
+use super::evaluate::{ScopeGrantReason, ScopeVerdict, evaluate_for_user, load_roles};
+use super::user_claims::TokenUser;
 use crate::client;
-use crate::policy::{self, DecidedBy, Draft, Policies, ScopePolicies};
+use crate::policy::{self, ScopePolicyDecision, ScopePolicyDraft, ApplicablePolicies, ScopePolicies};
 use crate::realm::Realms;
 use crate::realm_scope;
 use crate::scope::{Scope, ScopeList};
@@ -17,11 +17,11 @@ use crate::user::Users;
 ///
 /// # Errors
 /// When storage fails.
-pub fn scopes_in_use(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Scope>, Abort> {
+pub fn list_scopes_in_use(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Vec<Scope>, AbortError> {
     let mut all: BTreeSet<String> =
-        realm_scope::known(view, &realm.key)?.into_iter().map(|known| known.value).collect();
+        realm_scope::list_known(view, &realm.key)?.into_iter().map(|known| known.value).collect();
     for stored in policy::list(view, &realm.key)? {
-        all.extend(policy::named_by(&stored.row)?.iter().map(ToString::to_string));
+        all.extend(policy::list_named_scopes(&stored.row)?.iter().map(ToString::to_string));
     }
     let mut after = None;
     loop {
@@ -34,48 +34,48 @@ pub fn scopes_in_use(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Scop
 }
 
 /// Returns the scopes that these policies permit, each with the deciding policy.
-fn given(
+fn evaluate_policies(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    (person, policies): (&Person, &[Stored<ScopePolicies>]),
+    realm: &StoredRecord<Realms>,
+    (token_user, policies): (&TokenUser, &[StoredRecord<ScopePolicies>]),
     scopes: &ScopeList,
-) -> Result<Vec<(Scope, DecidedBy)>, Abort> {
-    let (policies, roles) = (Policies::among(policies, person.facts())?, roles(read, realm, person, scopes)?);
-    let by = |scope: &Scope| match allowed(&policies, person, &roles, scope) {
-        Verdict::Given(GivenBecause::Policy(by)) => Some((scope.clone(), by)),
+) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
+    let (policies, roles) = (ApplicablePolicies::for_user(policies, token_user.facts())?, load_roles(read, realm, token_user, scopes)?);
+    let decision = |scope: &Scope| match evaluate_for_user(&policies, token_user, &roles, scope) {
+        ScopeVerdict::Granted(ScopeGrantReason::Policy(decision)) => Some((scope.clone(), decision)),
         _ => None,
     };
-    Ok(scopes.iter().filter_map(by).collect())
+    Ok(scopes.iter().filter_map(decision).collect())
 }
 
 /// Lists those of `scopes` that a user may have, each with the policy that permits it.
 ///
 /// # Errors
 /// When storage fails.
-pub fn permitted(
+pub fn list_permitted_scopes(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    user: Stored<Users>,
+    realm: &StoredRecord<Realms>,
+    user: StoredRecord<Users>,
     scopes: &ScopeList,
-) -> Result<Vec<(Scope, DecidedBy)>, Abort> {
-    given(read, realm, (&Person::of(read, realm, user)?, &policy::list(read, &realm.key)?), scopes)
+) -> Result<Vec<(Scope, ScopePolicyDecision)>, AbortError> {
+    evaluate_policies(read, realm, (&TokenUser::load(read, realm, user)?, &policy::list(read, &realm.key)?), scopes)
 }
 
 /// A change to one scope policy, to be simulated for users.
 #[derive(Debug)]
-pub struct ScopeTrial {
-    draft: Draft,
+pub struct ScopePolicySimulation {
+    draft: ScopePolicyDraft,
     /// The scopes in use that the policy applies to, before or after the change.
     scopes: ScopeList,
 }
 
-impl ScopeTrial {
+impl ScopePolicySimulation {
     /// Prepares the simulation by finding the scopes that the change may affect.
     ///
     /// # Errors
     /// When storage fails.
-    pub fn new(view: &View<'_>, realm: &Stored<Realms>, draft: Draft) -> Result<Self, Abort> {
-        let scopes = draft.concerns(scopes_in_use(view, realm)?)?;
+    pub fn new(view: &View<'_>, realm: &StoredRecord<Realms>, draft: ScopePolicyDraft) -> Result<Self, AbortError> {
+        let scopes = draft.affected_scopes(list_scopes_in_use(view, realm)?)?;
         Ok(Self { draft, scopes })
     }
 
@@ -83,17 +83,17 @@ impl ScopeTrial {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn of(&self, read: &impl Read, realm: &Stored<Realms>, user: Stored<Users>) -> Result<[Vec<Scope>; 2], Abort> {
-        let person = Person::of(read, realm, user)?;
-        if !self.draft.applies_to(person.facts())? {
+    pub fn simulate(&self, read: &impl Read, realm: &StoredRecord<Realms>, user: StoredRecord<Users>) -> Result<[Vec<Scope>; 2], AbortError> {
+        let token_user = TokenUser::load(read, realm, user)?;
+        if !self.draft.applies_to(token_user.facts())? {
             return Ok([Vec::new(), Vec::new()]);
         }
-        let under = |policies| -> Result<Vec<Scope>, Abort> {
-            Ok(given(read, realm, (&person, policies), &self.scopes)?.into_iter().map(|(scope, _)| scope).collect())
+        let granted_under = |policies| -> Result<Vec<Scope>, AbortError> {
+            Ok(evaluate_policies(read, realm, (&token_user, policies), &self.scopes)?.into_iter().map(|(scope, _)| scope).collect())
         };
-        let (before, after) = (under(&self.draft.before)?, under(&self.draft.after)?);
-        let without =
+        let (before, after) = (granted_under(&self.draft.before)?, granted_under(&self.draft.after)?);
+        let difference =
             |some: &[Scope], others: &[Scope]| some.iter().filter(|one| !others.contains(one)).cloned().collect();
-        Ok([without(&after, &before), without(&before, &after)])
+        Ok([difference(&after, &before), difference(&before, &after)])
     }
 }

@@ -1,26 +1,26 @@
 //! Removes the application roles of deleted users and groups.
 
-use raft_store_core::{Abort, Tx};
+use raft_store_core::{AbortError, Tx};
 
-use super::held::given_to;
-use super::record::Assignments;
+use super::effective::list_assignments;
+use super::record::RoleAssignments;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::Holder;
+use crate::role::RoleHolder;
 
-fn remove(tx: &mut Tx<'_>, realm: &RealmId, holder: Holder, limit: usize) -> Result<usize, Abort> {
-    let all = given_to(tx, realm, holder)?;
-    for given in all.iter().take(limit) {
-        tx.delete::<Assignments>(&given.key)?;
+fn remove(tx: &mut Tx<'_>, realm: &RealmId, holder: RoleHolder, limit: usize) -> Result<usize, AbortError> {
+    let all = list_assignments(tx, realm, holder)?;
+    for assignment in all.iter().take(limit) {
+        tx.delete::<RoleAssignments>(&assignment.key)?;
     }
     Ok(all.len().min(limit))
 }
 
 /// Removes at most `limit` roles of a user who is being deleted, and returns how many were removed.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId, limit: usize) -> Result<usize, Abort> {
-    remove(tx, realm, Holder::Person(person), limit)
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    remove(tx, realm, RoleHolder::User(user), limit)
 }
 
 /// Removes all roles of a group that is being deleted.
-pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> Result<(), Abort> {
-    remove(tx, realm, Holder::Group(group), usize::MAX).map(drop)
+pub(crate) fn purge_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> Result<(), AbortError> {
+    remove(tx, realm, RoleHolder::Group(group), usize::MAX).map(drop)
 }

@@ -4,15 +4,15 @@
 //! This module holds their records, and the lookups that tokens and permissions depend on. Roles are defined and
 //! assigned in `woad-authorization`.
 
-mod forget;
-pub(crate) mod held;
+mod cleanup;
+pub(crate) mod effective;
 mod name;
 mod record;
 
-pub(crate) use forget::{forget_group, purge};
-pub use held::{Catalogues, HeldRole};
-pub use name::{InvalidRoleName, RoleName};
+pub(crate) use cleanup::{purge_group, purge};
+pub use effective::{CatalogueCache, EffectiveAppRole};
+pub use name::{InvalidRoleNameError, RoleName};
 pub use record::{
-    Assignment, AssignmentKey, Assignments, AssignmentsOfGroups, AssignmentsOfHolder, Catalogue, Definition, Proposal,
-    Proposals, RoleCatalogues,
+    RoleAssignment, AssignmentKey, RoleAssignments, AssignmentsOfGroups, AssignmentsOfHolder, RoleCatalogue, RoleDefinition, RoleProposal,
+    RoleProposals, RoleCatalogues,
 };

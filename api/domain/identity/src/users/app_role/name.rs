@@ -2,15 +2,15 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Key, KeyReader, KeyWriter};
+use raft_store_core::{AbortError, Key, KeyReader, KeyWriter};
 use unicode_normalization::UnicodeNormalization as _;
 
-use crate::domain_error::{Class, Refusal};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::ClientId;
 use crate::text;
 
 /// The maximum number of characters in a role's name, excluding the client ID.
-const MAX_NAME: usize = 128;
+const MAX_NAME_CHARS: usize = 128;
 
 /// The name of an application role: a client ID and a name, such as `wiki/editor`. A name without a client ID is a
 /// realm role, which bundles roles of several applications.
@@ -23,14 +23,14 @@ pub struct RoleName {
 /// The error for text that is not a valid role name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "a role must be CLIENT/NAME, such as wiki/editor, or NAME for a realm role; NAME must have 1 to {MAX_NAME} \
+    "a role must be CLIENT/NAME, such as wiki/editor, or NAME for a realm role; NAME must have 1 to {MAX_NAME_CHARS} \
      characters"
 )]
-pub struct InvalidRoleName;
+pub struct InvalidRoleNameError;
 
-impl Refusal for InvalidRoleName {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Invalid, "invalid-role")
+impl ClassifiedError for InvalidRoleNameError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Invalid, "invalid-role")
     }
 }
 
@@ -38,21 +38,21 @@ impl RoleName {
     /// Parses a role name. The name is the part after the last slash, because a client ID may contain slashes.
     ///
     /// # Errors
-    /// See [`InvalidRoleName`].
-    pub fn parse(text: &str) -> Result<Self, InvalidRoleName> {
-        let text = text::trimmed(text);
+    /// See [`InvalidRoleNameError`].
+    pub fn parse(text: &str) -> Result<Self, InvalidRoleNameError> {
+        let text = text::trim(text);
         let (application, name) = match text.rsplit_once('/') {
-            Some((application, name)) => (ClientId::parse(application).map_err(|_| InvalidRoleName)?.to_string(), name),
+            Some((application, name)) => (ClientId::parse(application).map_err(|_| InvalidRoleNameError)?.to_string(), name),
             None => (String::new(), text),
         };
-        let name: String = text::trimmed(name).nfc().collect();
-        text::check(&name, 1, MAX_NAME).map_err(|_| InvalidRoleName)?;
+        let name: String = text::trim(name).nfc().collect();
+        text::validate(&name, 1, MAX_NAME_CHARS).map_err(|_| InvalidRoleNameError)?;
         Ok(Self { application, name })
     }
 
-    /// Builds the name of a role that is stored under `name` in a [`Catalogue`](super::Catalogue).
+    /// Builds the name of a role that is stored under `name` in a [`RoleCatalogue`](super::RoleCatalogue).
     #[must_use]
-    pub fn stored(application: &str, name: &str) -> Self {
+    pub fn from_stored(application: &str, name: &str) -> Self {
         Self { application: application.to_owned(), name: name.to_owned() }
     }
 
@@ -85,7 +85,7 @@ impl Key for RoleName {
         self.name.write(to);
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         Ok(Self { application: String::read(from)?, name: String::read(from)? })
     }
 }

@@ -2,20 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Level, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
 use super::name::RoleName;
 use crate::ids::RealmId;
-use crate::role::Holder;
+use crate::role::RoleHolder;
 use crate::tables;
 
 /// The definition of an application role.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Definition {
+pub struct RoleDefinition {
     /// The revision at which the role was defined. It keeps references to a deleted role from applying to a later role
     /// of the same name.
     #[prost(uint64, tag = "1")]
-    pub born: u64,
+    pub created_revision: u64,
     /// A human-readable description.
     #[prost(string, tag = "2")]
     pub description: String,
@@ -29,10 +29,10 @@ pub struct Definition {
 
 /// All roles of an application in one record, so that issuing a token reads one record however many roles there are.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Catalogue {
+pub struct RoleCatalogue {
     /// The roles by name.
     #[prost(btree_map = "string, message", tag = "1")]
-    pub roles: BTreeMap<String, Definition>,
+    pub roles: BTreeMap<String, RoleDefinition>,
 }
 
 /// Role catalogues by realm and client ID. Realm roles are under the empty ID.
@@ -41,18 +41,18 @@ pub struct RoleCatalogues;
 
 impl Table for RoleCatalogues {
     type Key = (RealmId, String);
-    type Row = Catalogue;
+    type Row = RoleCatalogue;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::ROLE_CATALOGUES;
     const NAME: &'static str = "roles of applications";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// The assignment of a role to a user or group. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct Assignment {
-    /// The role's [`Definition::born`].
+pub struct RoleAssignment {
+    /// The role's [`RoleDefinition::created_revision`].
     #[prost(uint64, tag = "1")]
     pub born: u64,
     /// When the role was assigned.
@@ -67,22 +67,22 @@ pub struct Assignment {
 }
 
 /// The key of an assignment: the realm, the holder and the role.
-pub type AssignmentKey = (RealmId, Holder, RoleName);
+pub type AssignmentKey = (RealmId, RoleHolder, RoleName);
 
 /// Role assignments by realm, holder and role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Assignments;
+pub struct RoleAssignments;
 
-impl Table for Assignments {
+impl Table for RoleAssignments {
     type Key = AssignmentKey;
-    type Row = Assignment;
+    type Row = RoleAssignment;
     type Indexes = ();
     type Sets = (AssignmentsOfHolder, AssignmentsOfGroups);
     const ID: TableId = tables::ROLE_ASSIGNMENTS;
     const NAME: &'static str = "assignments of roles";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
-    fn expires(row: &Assignment) -> Option<Timestamp> {
+    fn expires(row: &RoleAssignment) -> Option<Timestamp> {
         (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
     }
 }
@@ -91,13 +91,13 @@ impl Table for Assignments {
 #[derive(Clone, Copy, Debug)]
 pub struct AssignmentsOfHolder;
 
-impl Set for AssignmentsOfHolder {
-    type Of = Assignments;
-    type Prefix = (RealmId, Holder);
+impl RecordSet for AssignmentsOfHolder {
+    type Table = RoleAssignments;
+    type Prefix = (RealmId, RoleHolder);
     const ID: SetId = tables::ASSIGNMENTS_OF_HOLDER;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
 
-    fn prefixes((realm, holder, _): &AssignmentKey, _: &Assignment) -> Vec<(RealmId, Holder)> {
+    fn prefixes((realm, holder, _): &AssignmentKey, _: &RoleAssignment) -> Vec<(RealmId, RoleHolder)> {
         vec![(realm.clone(), *holder)]
     }
 }
@@ -106,40 +106,40 @@ impl Set for AssignmentsOfHolder {
 #[derive(Clone, Copy, Debug)]
 pub struct AssignmentsOfGroups;
 
-impl Set for AssignmentsOfGroups {
-    type Of = Assignments;
+impl RecordSet for AssignmentsOfGroups {
+    type Table = RoleAssignments;
     type Prefix = (RealmId, u8);
     const ID: SetId = tables::ASSIGNMENTS_OF_GROUPS;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
 
-    fn prefixes((realm, holder, _): &AssignmentKey, _: &Assignment) -> Vec<(RealmId, u8)> {
-        matches!(holder, Holder::Group(_)).then(|| Self::of(realm)).into_iter().collect()
+    fn prefixes((realm, holder, _): &AssignmentKey, _: &RoleAssignment) -> Vec<(RealmId, u8)> {
+        matches!(holder, RoleHolder::Group(_)).then(|| Self::prefix(realm)).into_iter().collect()
     }
 }
 
 impl AssignmentsOfGroups {
     /// Returns the prefix of this realm's set.
     #[must_use]
-    pub fn of(realm: &RealmId) -> (RealmId, u8) {
-        (realm.clone(), Holder::GROUP)
+    pub fn prefix(realm: &RealmId) -> (RealmId, u8) {
+        (realm.clone(), RoleHolder::GROUP)
     }
 }
 
 /// A proposed assignment that awaits approval by a second administrator.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Proposal {
-    /// The role's [`Definition::born`].
+pub struct RoleProposal {
+    /// The role's [`RoleDefinition::created_revision`].
     #[prost(uint64, tag = "1")]
-    pub born: u64,
-    /// The start time, as in an [`Assignment`].
+    pub role_revision: u64,
+    /// The start time, as in an [`RoleAssignment`].
     #[prost(uint64, tag = "2")]
     pub starts_ms: u64,
-    /// The expiry, as in an [`Assignment`].
+    /// The expiry, as in an [`RoleAssignment`].
     #[prost(uint64, tag = "3")]
     pub ends_ms: u64,
     /// The administrator who proposed the assignment.
     #[prost(bytes = "vec", tag = "4")]
-    pub by: Vec<u8>,
+    pub proposed_by: Vec<u8>,
     /// When the proposal expires, as cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub expires_ms: u64,
@@ -147,18 +147,18 @@ pub struct Proposal {
 
 /// Proposals by the key that their assignment would have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Proposals;
+pub struct RoleProposals;
 
-impl Table for Proposals {
+impl Table for RoleProposals {
     type Key = AssignmentKey;
-    type Row = Proposal;
+    type Row = RoleProposal;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::ROLE_PROPOSALS;
     const NAME: &'static str = "proposals of roles";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 
-    fn expires(row: &Proposal) -> Option<Timestamp> {
+    fn expires(row: &RoleProposal) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
 }

@@ -1,21 +1,21 @@
 //! Creates groups.
 
-use raft_store_core::{Level, Read, Stored, Tx, TxDecision};
+use raft_store_core::{ClusterLevel, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{chain, joined};
+use super::lookup::{load_ancestry, join_names};
 use super::name::{
-    GroupName, InvalidGroup, MAX_DEPTH, MAX_FULL_NAME, check_attributes, check_description, check_external_id,
+    GroupName, InvalidGroupError, MAX_DEPTH, MAX_FULL_NAME, check_attributes, check_description, check_external_id,
 };
 use super::record::{Group, GroupByName, Groups, ROOT};
-use super::remains::GroupRemains;
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
-use crate::ids::{GroupId, ManagerId, RealmId};
+use super::delete_with_members::DeletedGroups;
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::ids::{GroupId, SourceId, RealmId};
 use crate::references::{self, GroupNameError};
 use crate::text::fold;
 use crate::user::{Attribute, Label, check_labels};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// A group to create.
 #[derive(Clone, Debug)]
@@ -35,7 +35,7 @@ pub struct NewGroup {
     /// The external ID assigned by the provisioning client; may be empty.
     pub external_id: String,
     /// The identity source that owns the group, if any.
-    pub manager: Option<ManagerId>,
+    pub source: Option<SourceId>,
 }
 
 impl Default for NewGroup {
@@ -49,7 +49,7 @@ impl Default for NewGroup {
             labels: Vec::new(),
             attributes: Vec::new(),
             external_id: String::new(),
-            manager: None,
+            source: None,
         }
     }
 }
@@ -68,10 +68,10 @@ pub enum CreateGroupError {
     NameTaken,
     /// References to groups by name prevent the use of this name.
     #[error(transparent)]
-    Name(GroupNameError),
+    NameConflict(GroupNameError),
     /// The parent group does not exist.
     #[error("no such parent group")]
-    NoSuchParent,
+    ParentNotFound,
     /// The group would be more than [`MAX_DEPTH`] levels deep.
     #[error("groups can be nested at most {MAX_DEPTH} levels deep")]
     TooDeep,
@@ -80,18 +80,18 @@ pub enum CreateGroupError {
     NameTooLong,
     /// A field has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidGroup),
+    Invalid(#[from] InvalidGroupError),
 }
 
-impl Refusal for CreateGroupError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateGroupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::IdInUse => (Class::Taken, "exists"),
-            Self::BeingRemoved => (Class::Conflict, "being-removed"),
-            Self::NameTaken => (Class::Taken, "name-taken"),
-            Self::Name(error) => error.kind(),
-            Self::NoSuchParent => (Class::Unfit, "no-such-parent"),
-            Self::TooDeep | Self::NameTooLong => (Class::Invalid, "invalid-group"),
+            Self::IdInUse => (ErrorClass::AlreadyExists, "exists"),
+            Self::BeingRemoved => (ErrorClass::Conflict, "being-removed"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "name-taken"),
+            Self::NameConflict(error) => error.kind(),
+            Self::ParentNotFound => (ErrorClass::Unprocessable, "no-such-parent"),
+            Self::TooDeep | Self::NameTooLong => (ErrorClass::Invalid, "invalid-group"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -110,35 +110,35 @@ pub fn create(
     realm: &RealmId,
     new: &NewGroup,
     caller: &Caller,
-) -> Decided<Stored<Groups>, CreateGroupError> {
+) -> TxResult<StoredRecord<Groups>, CreateGroupError> {
     // Fields that tokens expose need the same permission for a new group as for an existing one.
-    let gives_rights = !new.labels.is_empty() || !new.attributes.is_empty() || new.manager.is_some();
-    let right = match new.parent {
-        _ if gives_rights => Right::Administer,
+    let grants_permissions = !new.labels.is_empty() || !new.attributes.is_empty() || new.source.is_some();
+    let permission = match new.parent {
+        _ if grants_permissions => Permission::Administer,
         // Setting an external ID is reserved for provisioning clients.
-        Some(parent) if new.external_id.is_empty() => Right::ManageGroup(parent),
-        _ => Right::Provision,
+        Some(parent) if new.external_id.is_empty() => Permission::ManageGroup(parent),
+        _ => Permission::Provision,
     };
-    let allowed = access::may(tx, realm, caller, right)?;
-    let name = match checked(new, tx.level()) {
+    let allowed = access::authorize(tx, realm, caller, permission)?;
+    let name = match validate(new, tx.level()) {
         Ok(name) => name,
-        Err(invalid) => return refuse(invalid.into()),
+        Err(invalid) => return reject(invalid.into()),
     };
-    let at = (realm.clone(), new.id);
+    let key = (realm.clone(), new.id);
     // The root's ID means "no parent" in keys.
-    if new.id == ROOT || tx.get::<Groups>(&at)?.is_some() {
-        return refuse(CreateGroupError::IdInUse);
+    if new.id == ROOT || tx.get::<Groups>(&key)?.is_some() {
+        return reject(CreateGroupError::IdInUse);
     }
-    if tx.get::<GroupRemains>(&at)?.is_some() {
-        return refuse(CreateGroupError::BeingRemoved);
+    if tx.get::<DeletedGroups>(&key)?.is_some() {
+        return reject(CreateGroupError::BeingRemoved);
     }
     if let Some(parent) = new.parent {
-        let Some(above) = chain(tx, realm, parent)? else { return refuse(CreateGroupError::NoSuchParent) };
-        if above.len() >= MAX_DEPTH {
-            return refuse(CreateGroupError::TooDeep);
+        let Some(ancestors) = load_ancestry(tx, realm, parent)? else { return reject(CreateGroupError::ParentNotFound) };
+        if ancestors.len() >= MAX_DEPTH {
+            return reject(CreateGroupError::TooDeep);
         }
-        if joined(&above).chars().count() + 1 + name.as_str().chars().count() > MAX_FULL_NAME {
-            return refuse(CreateGroupError::NameTooLong);
+        if join_names(&ancestors).chars().count() + 1 + name.as_str().chars().count() > MAX_FULL_NAME {
+            return reject(CreateGroupError::NameTooLong);
         }
     }
     let now = tx.now().0;
@@ -151,31 +151,31 @@ pub fn create(
         external_id: new.external_id.clone(),
         created_ms: now,
         modified_ms: now,
-        manager: new.manager.as_ref().map(ToString::to_string).unwrap_or_default(),
+        source: new.source.as_ref().map(ToString::to_string).unwrap_or_default(),
     };
     if references::is_reserved(tx, realm, &row, caller)?
         && tx.find::<GroupByName>(&(realm.clone(), new.parent.unwrap_or(ROOT), fold::group_name(&row.name)))?.is_none()
     {
-        return refuse(CreateGroupError::Name(GroupNameError::Reserved));
+        return reject(CreateGroupError::NameConflict(GroupNameError::Reserved));
     }
     if references::is_other_groups_id(tx, realm, new.id, &row)?
         || tx.find::<GroupByName>(&(realm.clone(), ROOT, fold::group_name(&new.id.to_string())))?.is_some()
     {
-        return refuse(CreateGroupError::Name(GroupNameError::SameAsId));
+        return reject(CreateGroupError::NameConflict(GroupNameError::SameAsId));
     }
     // The ID was checked above, and the only unique index is the one on names.
-    if tx.insert::<Groups>(at.clone(), row.clone())?.is_err() {
-        return refuse(CreateGroupError::NameTaken);
+    if tx.insert::<Groups>(key.clone(), row.clone())?.is_err() {
+        return reject(CreateGroupError::NameTaken);
     }
     let changes = json!({ "name": row.name, "parent": new.parent.map(|parent| parent.to_string()) });
-    allowed.record(tx, "group.create", &new.id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(Stored::uncommitted(at, row))))
+    allowed.record_event(tx, "group.create", &new.id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 
-fn checked(new: &NewGroup, level: Level) -> Result<GroupName, InvalidGroup> {
+fn validate(new: &NewGroup, level: ClusterLevel) -> Result<GroupName, InvalidGroupError> {
     check_description(&new.description)?;
     check_external_id(&new.external_id)?;
-    check_labels(&new.labels).map_err(|invalid| InvalidGroup { field: invalid.field, why: invalid.why })?;
+    check_labels(&new.labels).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     check_attributes(&new.attributes, level)?;
     GroupName::parse(&new.name)
 }

@@ -1,22 +1,22 @@
 //! Deletes empty groups.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::lookup::get;
 use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Subgroups};
-use crate::access::{self, Allowed, Caller, Right, Whose};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission, PrivilegeHolder};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{GroupId, RealmId};
-use crate::references::cascade::cascade;
-use crate::references::find::blockers;
-use crate::references::{Referrers, Target};
-use crate::{Decided, app_role, organisation, refuse, role, user};
+use crate::references::cascade::remove_references;
+use crate::references::find::list_blockers;
+use crate::references::{Referrers, ReferenceTarget};
+use crate::{TxResult, app_role, organisation, reject, role, user};
 
 /// The maximum number of membership rows searched for a user who is not being deleted. Each takes one of the 1024
 /// guards that a transaction may hold. A group with more rows is treated as not empty; the job that deletes users soon
 /// removes their rows.
-const MAX_GHOSTS: usize = 100;
+const MAX_STALE_MEMBERSHIPS: usize = 100;
 
 /// An error from deleting a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -32,12 +32,12 @@ pub enum DeleteGroupError {
     InUse(Referrers),
 }
 
-impl Refusal for DeleteGroupError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for DeleteGroupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-group"),
-            Self::NotEmpty => (Class::Conflict, "not-empty"),
-            Self::InUse(_) => (Class::Conflict, "in-use"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-group"),
+            Self::NotEmpty => (ErrorClass::Conflict, "not-empty"),
+            Self::InUse(_) => (ErrorClass::Conflict, "in-use"),
         }
     }
 }
@@ -46,13 +46,13 @@ impl Refusal for DeleteGroupError {
 ///
 /// # Errors
 /// Returns [`DeleteGroupError`] as the inner error, in which case nothing is written.
-pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) -> Decided<(), DeleteGroupError> {
-    let allowed = access::may(tx, realm, caller, Right::ManageGroup(id))?;
-    let Some(stored) = get(tx, realm, id)? else { return refuse(DeleteGroupError::NotFound) };
-    access::at_least(tx, realm, caller, Whose::Groups(&[id]))?;
-    let at = (realm.clone(), id);
-    if !tx.all::<Subgroups>(&at)?.is_empty() || has_members(tx, realm, id)? {
-        return refuse(DeleteGroupError::NotEmpty);
+pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) -> TxResult<(), DeleteGroupError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(id))?;
+    let Some(stored) = get(tx, realm, id)? else { return reject(DeleteGroupError::NotFound) };
+    access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&[id]))?;
+    let key = (realm.clone(), id);
+    if !tx.all::<Subgroups>(&key)?.is_empty() || has_members(tx, realm, id)? {
+        return reject(DeleteGroupError::NotEmpty);
     }
     remove(tx, &stored, caller, &allowed)
 }
@@ -60,31 +60,31 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) ->
 /// Deletes a group's record with everything that depends on it, except for memberships.
 pub(super) fn remove(
     tx: &mut Tx<'_>,
-    stored: &Stored<Groups>,
+    stored: &StoredRecord<Groups>,
     caller: &Caller,
-    allowed: &Allowed<'_>,
-) -> Decided<(), DeleteGroupError> {
+    allowed: &WriteAccess<'_>,
+) -> TxResult<(), DeleteGroupError> {
     let (realm, id) = (&stored.key.0, stored.key.1);
     if !access::can_delete_referenced_group(caller, &stored.row)
-        && let Some(referrers) = blockers(tx, realm, &Target::Group(id))?
+        && let Some(referrers) = list_blockers(tx, realm, &ReferenceTarget::Group(id))?
     {
-        return refuse(DeleteGroupError::InUse(referrers));
+        return reject(DeleteGroupError::InUse(referrers));
     }
-    cascade(tx, realm, &Target::Group(id), caller)?;
+    remove_references(tx, realm, &ReferenceTarget::Group(id), caller)?;
     for manager in tx.all::<ManagersOfGroup>(&stored.key)? {
         tx.delete::<GroupManagers>(&manager.key)?;
     }
-    role::forget_group(tx, realm, id)?;
-    app_role::forget_group(tx, realm, id)?;
-    organisation::forget_group(tx, realm, id, caller)?;
+    role::purge_group(tx, realm, id)?;
+    app_role::purge_group(tx, realm, id)?;
+    organisation::purge_group(tx, realm, id, caller)?;
     tx.delete::<Groups>(&stored.key)?;
-    allowed.record(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
+    allowed.record_event(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-fn has_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+fn has_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let members = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
-    if members.len() > MAX_GHOSTS {
+    if members.len() > MAX_STALE_MEMBERSHIPS {
         return Ok(true);
     }
     for member in members {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, View};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
 
 use super::name::MAX_DEPTH;
 use super::record::{
@@ -17,7 +17,7 @@ use crate::user::{self, Label};
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Stored<Groups>>, Abort> {
+pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<StoredRecord<Groups>>, AbortError> {
     read.get::<Groups>(&(realm.clone(), id))
 }
 
@@ -25,8 +25,8 @@ pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Stor
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_full_name(read: &impl Read, realm: &RealmId, full_name: &str) -> Result<Option<Stored<Groups>>, Abort> {
-    let mut found: Option<Stored<Groups>> = None;
+pub fn find_by_full_name(read: &impl Read, realm: &RealmId, full_name: &str) -> Result<Option<StoredRecord<Groups>>, AbortError> {
+    let mut found: Option<StoredRecord<Groups>> = None;
     for (depth, leaf) in full_name.split('/').enumerate() {
         if depth == MAX_DEPTH {
             return Ok(None);
@@ -44,32 +44,32 @@ pub fn by_full_name(read: &impl Read, realm: &RealmId, full_name: &str) -> Resul
 ///
 /// # Errors
 /// When storage fails.
-pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<String>, Abort> {
-    Ok(chain(read, realm, id)?.map(|chain| joined(&chain)))
+pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<String>, AbortError> {
+    Ok(load_ancestry(read, realm, id)?.map(|ancestry| join_names(&ancestry)))
 }
 
 /// Returns a group followed by its ancestors, or `None` if the group does not exist.
 ///
 /// # Errors
 /// When storage fails.
-pub fn chain(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Vec<Stored<Groups>>>, Abort> {
+pub fn load_ancestry(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Vec<StoredRecord<Groups>>>, AbortError> {
     let Some(group) = get(read, realm, id)? else { return Ok(None) };
     let mut parent = group.row.parent();
-    let mut chain = vec![group];
+    let mut ancestry = vec![group];
     while let Some(id) = parent {
-        if chain.len() == MAX_DEPTH {
-            return Err(Abort::corrupt("group nested too deeply"));
+        if ancestry.len() == MAX_DEPTH {
+            return Err(AbortError::corrupt("group nested too deeply"));
         }
-        let group = get(read, realm, id)?.ok_or_else(|| Abort::corrupt("group without its parent"))?;
+        let group = get(read, realm, id)?.ok_or_else(|| AbortError::corrupt("group without its parent"))?;
         parent = group.row.parent();
-        chain.push(group);
+        ancestry.push(group);
     }
-    Ok(Some(chain))
+    Ok(Some(ancestry))
 }
 
 /// Builds the full name from a group followed by its ancestors.
-pub(super) fn joined(chain: &[Stored<Groups>]) -> String {
-    let names: Vec<&str> = chain.iter().rev().map(|group| group.row.name.as_str()).collect();
+pub(super) fn join_names(ancestry: &[StoredRecord<Groups>]) -> String {
+    let names: Vec<&str> = ancestry.iter().rev().map(|group| group.row.name.as_str()).collect();
     names.join("/")
 }
 
@@ -77,7 +77,7 @@ pub(super) fn joined(chain: &[Stored<Groups>]) -> String {
 ///
 /// # Errors
 /// When storage fails.
-pub fn subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>) -> Result<Vec<Stored<Groups>>, Abort> {
+pub fn list_subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
     read.all::<Subgroups>(&(realm.clone(), parent.unwrap_or(ROOT)))
 }
 
@@ -85,7 +85,7 @@ pub fn subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>) -> 
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<Stored<Groups>>, Abort> {
+pub(crate) fn find_by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
     view.scan_index::<GroupByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
@@ -99,7 +99,7 @@ pub fn list(
     realm: &RealmId,
     after: Option<GroupId>,
     limit: usize,
-) -> Result<Vec<Stored<Groups>>, Abort> {
+) -> Result<Vec<StoredRecord<Groups>>, AbortError> {
     view.scan::<Groups>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit)
 }
 
@@ -108,28 +108,28 @@ pub fn list(
 ///
 /// # Errors
 /// When storage fails.
-pub fn members(
+pub fn list_members(
     view: &View<'_>,
     realm: &RealmId,
     group: GroupId,
     after: Option<UserId>,
     limit: usize,
-) -> Result<Vec<Stored<Memberships>>, Abort> {
+) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
     let mut out = Vec::new();
     // A deleted group may still have membership rows for a while. They are ignored.
     if get(view, realm, group)?.is_none() {
         return Ok(out);
     }
-    let place = |user| ((realm.clone(), group, user), (realm.clone(), user, group));
-    let mut after = after.map(place);
+    let cursor_for = |user| ((realm.clone(), group, user), (realm.clone(), user, group));
+    let mut after = after.map(cursor_for);
     while out.len() < limit {
-        let wanted = limit - out.len();
-        let from = after.as_ref().map(|(found_by, record)| (found_by, record));
-        let page = view.page_index::<MembersByGroup>(&(realm.clone(), group), from, wanted)?;
-        let done = page.len() < wanted;
+        let remaining = limit - out.len();
+        let from = after.as_ref().map(|(index_key, record)| (index_key, record));
+        let page = view.page_index::<MembersByGroup>(&(realm.clone(), group), from, remaining)?;
+        let done = page.len() < remaining;
         for member in page {
             let user = member.key.1;
-            after = Some(place(user));
+            after = Some(cursor_for(user));
             if user::get(view, realm, user)?.is_some() {
                 out.push(member);
             }
@@ -146,13 +146,13 @@ pub fn members(
 ///
 /// # Errors
 /// When storage fails.
-pub fn memberships_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Stored<Memberships>>, Abort> {
+pub fn list_memberships(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<StoredRecord<Memberships>>, AbortError> {
     read.all::<GroupsOfUser>(&(realm.clone(), user))
 }
 
 /// A group of which a user is currently a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupOf {
+pub struct EffectiveGroup {
     /// The group's ID.
     pub id: GroupId,
     /// The group's full name, such as `a/b/c`.
@@ -170,25 +170,25 @@ pub struct GroupOf {
 ///
 /// # Errors
 /// When storage fails.
-pub fn groups_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupOf>, Abort> {
+pub fn effective_groups(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<EffectiveGroup>, AbortError> {
     let now = read.now();
-    let begun = |membership: &Membership| membership.starts_ms <= now.0;
-    let counting: BTreeMap<GroupId, u64> = memberships_of(read, realm, user)?
+    let has_started = |membership: &Membership| membership.starts_ms <= now.0;
+    let started: BTreeMap<GroupId, u64> = list_memberships(read, realm, user)?
         .into_iter()
-        .filter(|membership| begun(&membership.row))
+        .filter(|membership| has_started(&membership.row))
         .map(|membership| (membership.key.2, membership.row.ends_ms))
         .collect();
     let mut groups: BTreeMap<GroupId, Group> = BTreeMap::new();
-    for id in counting.keys() {
+    for id in started.keys() {
         if let Some(group) = get(read, realm, *id)? {
             groups.insert(*id, group.row);
         }
     }
     let mut out = Vec::new();
     for (id, group) in &groups {
-        if let Some(full_name) = counted_name(&groups, *id) {
-            let (labels, ends_ms) = (group.labels.clone(), counting.get(id).copied().unwrap_or_default());
-            out.push(GroupOf { id: *id, full_name, optional: group.is_optional(), labels, ends_ms });
+        if let Some(full_name) = effective_full_name(&groups, *id) {
+            let (labels, ends_ms) = (group.labels.clone(), started.get(id).copied().unwrap_or_default());
+            out.push(EffectiveGroup { id: *id, full_name, optional: group.is_optional(), labels, ends_ms });
         }
     }
     out.sort_by(|one, other| one.full_name.cmp(&other.full_name));
@@ -196,7 +196,7 @@ pub fn groups_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<
 }
 
 /// Returns a group's full name, if `groups` also contains all its ancestors.
-fn counted_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option<String> {
+fn effective_full_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option<String> {
     let mut names: Vec<&str> = Vec::new();
     let mut next = Some(id);
     while let Some(id) = next {
@@ -215,7 +215,7 @@ fn counted_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option<String
 ///
 /// # Errors
 /// When storage fails.
-pub fn managers(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<Stored<GroupManagers>>, Abort> {
+pub fn list_managers(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<StoredRecord<GroupManagers>>, AbortError> {
     read.all::<ManagersOfGroup>(&(realm.clone(), group))
 }
 
@@ -223,7 +223,7 @@ pub fn managers(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec
 ///
 /// # Errors
 /// When storage fails.
-pub fn managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, Abort> {
+pub fn list_managed_by(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<GroupId>, AbortError> {
     let managed = read.all::<GroupsManagedBy>(&(realm.clone(), user))?;
     Ok(managed.into_iter().map(|stored| stored.key.1).collect())
 }

@@ -3,18 +3,18 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{chain, memberships_of};
+use super::lookup::{load_ancestry, list_memberships};
 use super::name::MAX_DEPTH;
 use super::record::{Groups, Membership, Memberships};
-use crate::access::{self, Allowed, Caller, Right, Whose};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission, PrivilegeHolder};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::restore::{self, InheritedEnd};
 use crate::user::{self, Provenance};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The maximum number of groups that a user can be in. Leaving a group also leaves all its descendants in one
 /// transaction, which may hold 1024 mutations and needs three for each group. Tokens also list the groups.
@@ -22,23 +22,23 @@ pub const MAX_MEMBERSHIPS: usize = 300;
 
 /// The period during which a membership is in effect, in cluster time in ms.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Span {
+pub struct MembershipPeriod {
     /// The start; zero means immediately.
     pub starts_ms: u64,
     /// The expiry; zero means never.
     pub ends_ms: u64,
 }
 
-impl Span {
+impl MembershipPeriod {
     /// A period that starts immediately and never expires.
-    pub const ALWAYS: Self = Self { starts_ms: 0, ends_ms: 0 };
+    pub const PERMANENT: Self = Self { starts_ms: 0, ends_ms: 0 };
 
-    fn of(row: &Membership) -> Self {
+    fn from_membership(row: &Membership) -> Self {
         Self { starts_ms: row.starts_ms, ends_ms: row.ends_ms }
     }
 
     /// Returns the intersection of two periods.
-    fn within(self, other: Self) -> Self {
+    fn intersect(self, other: Self) -> Self {
         let ends_ms = match (self.ends_ms, other.ends_ms) {
             (0, end) | (end, 0) => end,
             (one, other) => one.min(other),
@@ -47,64 +47,64 @@ impl Span {
     }
 
     /// Returns whether the period includes any time after `now`.
-    fn is_possible(self, now: Timestamp) -> bool {
+    fn has_time_left(self, now: Timestamp) -> bool {
         self.ends_ms == 0 || (self.ends_ms > now.0 && self.ends_ms > self.starts_ms)
     }
 }
 
 /// An error from adding or removing a group member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MemberError {
+pub enum MembershipError {
     /// The group does not exist.
     #[error("no such group")]
-    NoSuchGroup,
+    GroupNotFound,
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The user would be in more than [`MAX_MEMBERSHIPS`] groups.
     #[error("a user can be in at most {MAX_MEMBERSHIPS} groups")]
     TooMany,
     /// The membership would expire before it starts, has already expired, or would start after the membership in the
     /// parent group has expired.
     #[error("the membership would never be in effect")]
-    Span,
+    EmptyPeriod,
     /// The user's identity source manages the membership.
     #[error("the membership is managed by the user's identity source: remove it there")]
-    Owned,
+    ManagedBySource,
 }
 
-impl Refusal for MemberError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for MembershipError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchGroup => (Class::NotFound, "no-such-group"),
-            Self::NoSuchUser => (Class::Unfit, "no-such-user"),
-            Self::TooMany => (Class::Unfit, "too-many-groups"),
-            Self::Span => (Class::Invalid, "invalid-membership"),
-            Self::Owned => (Class::Conflict, "owned"),
+            Self::GroupNotFound => (ErrorClass::NotFound, "no-such-group"),
+            Self::UserNotFound => (ErrorClass::Unprocessable, "no-such-user"),
+            Self::TooMany => (ErrorClass::Unprocessable, "too-many-groups"),
+            Self::EmptyPeriod => (ErrorClass::Invalid, "invalid-membership"),
+            Self::ManagedBySource => (ErrorClass::Conflict, "owned"),
         }
     }
 }
 
 /// The writes that a new membership needs.
-pub(super) struct Joining {
+pub(super) struct JoinPlan {
     /// The memberships that change. Those that would never be in effect again are deleted.
     changes: Vec<(GroupId, Membership)>,
     /// The period of the membership in the group being joined.
-    span: Span,
+    period: MembershipPeriod,
     /// The changes that only propagate the expiry of a membership in a parent group.
     inherited_ends: Vec<InheritedEnd>,
     /// The groups that the user was not in before.
     pub(super) new_groups: Vec<GroupId>,
 }
 
-impl Joining {
+impl JoinPlan {
     /// Returns the topmost group in which the user gets a new membership or a different period.
     fn topmost(&self) -> Option<GroupId> {
         self.changes.first().map(|(group, _)| *group)
     }
 
     /// Iterates over the groups whose memberships change, each with the new expiry.
-    pub(super) fn ends(&self) -> impl Iterator<Item = (GroupId, u64)> {
+    pub(super) fn expiries(&self) -> impl Iterator<Item = (GroupId, u64)> {
         self.changes.iter().map(|(id, row)| (*id, row.ends_ms))
     }
 
@@ -115,15 +115,15 @@ impl Joining {
         realm: &RealmId,
         (user, group): (UserId, GroupId),
         caller: &Caller,
-    ) -> Result<(), Abort> {
+    ) -> Result<(), AbortError> {
         // A manager of a subgroup may not add users to its ancestors.
         if let Some(topmost) = self.topmost().filter(|topmost| *topmost != group) {
-            access::may(read, realm, caller, Right::ManageGroup(topmost))?;
+            access::authorize(read, realm, caller, Permission::ManageGroup(topmost))?;
         }
         let groups: Vec<GroupId> = self.changes.iter().map(|(group, _)| *group).chain([group]).collect();
-        access::at_least(read, realm, caller, Whose::Groups(&groups))?;
-        let own_roles = access::CurrentRoles::of_caller_among(read, realm, caller, [user])?;
-        own_roles.map_or(Ok(()), |roles| roles.check_memberships(read, realm, self.ends()))
+        access::require_rank(read, realm, caller, PrivilegeHolder::Groups(&groups))?;
+        let own_roles = access::CurrentRoles::load_if_caller_among(read, realm, caller, [user])?;
+        own_roles.map_or(Ok(()), |roles| roles.check_memberships(read, realm, self.expiries()))
     }
 
     /// Returns the number of memberships that change.
@@ -138,8 +138,8 @@ impl Joining {
         realm: &RealmId,
         user: UserId,
         group: GroupId,
-        allowed: &Allowed<'_>,
-    ) -> Result<(), Abort> {
+        allowed: &WriteAccess<'_>,
+    ) -> Result<(), AbortError> {
         let now = tx.now();
         for (id, row) in &self.changes {
             write(tx, realm, user, *id, row, now)?;
@@ -148,64 +148,64 @@ impl Joining {
         let changes = json!({
             "user": user.to_string(),
             "joined": self.new_groups.iter().map(ToString::to_string).collect::<Vec<_>>(),
-            "starts_ms": self.span.starts_ms,
-            "ends_ms": self.span.ends_ms,
+            "starts_ms": self.period.starts_ms,
+            "ends_ms": self.period.ends_ms,
         });
-        allowed.record(tx, "group.add_member", &group.to_string(), changes)
+        allowed.record_event(tx, "group.add_member", &group.to_string(), changes)
     }
 }
 
 /// Adds a user to a group and to all its ancestors.
 ///
-/// With `span`, an existing membership is changed to that period. A membership never extends beyond the one in the
-/// parent group: `span` is clamped to that membership, and memberships in descendant groups are clamped to `span`, so
-/// that a member of a group is always in all its ancestors. Without `span`, a new membership starts immediately and
+/// With `period`, an existing membership is changed to that period. A membership never extends beyond the one in the
+/// parent group: `period` is clamped to that membership, and memberships in descendant groups are clamped to `period`, so
+/// that a member of a group is always in all its ancestors. Without `period`, a new membership starts immediately and
 /// lasts as long as the one in the parent group, and an existing membership is unchanged.
 ///
 /// # Errors
-/// Returns [`MemberError`] as the inner error, in which case nothing is written.
+/// Returns [`MembershipError`] as the inner error, in which case nothing is written.
 pub fn add_member(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     group: GroupId,
-    span: Option<Span>,
+    period: Option<MembershipPeriod>,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Memberships>, MemberError> {
-    let allowed = access::may(tx, realm, caller, Right::ManageGroup(group))?;
+) -> TxResult<StoredRecord<Memberships>, MembershipError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
     if user::get(tx, realm, user)?.is_none() {
-        return refuse(MemberError::NoSuchUser);
+        return reject(MembershipError::UserNotFound);
     }
-    let Some(chain) = chain(tx, realm, group)? else { return refuse(MemberError::NoSuchGroup) };
-    let at = (realm.clone(), user, group);
-    if span.is_none()
-        && let Some(stored) = tx.get::<Memberships>(&at)?
+    let Some(ancestry) = load_ancestry(tx, realm, group)? else { return reject(MembershipError::GroupNotFound) };
+    let key = (realm.clone(), user, group);
+    if period.is_none()
+        && let Some(stored) = tx.get::<Memberships>(&key)?
     {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
-    let mut below = Below::new(group);
-    let is_below = |id| below.has(tx, realm, id);
-    let joining = match joining(tx, realm, user, &chain, span.unwrap_or_default(), provenance, is_below)? {
-        Ok(joining) => joining,
-        Err(error) => return refuse(error),
+    let mut descendants = DescendantCache::new(group);
+    let is_descendant = |id| descendants.contains(tx, realm, id);
+    let plan = match plan_join(tx, realm, user, &ancestry, period.unwrap_or_default(), provenance, is_descendant)? {
+        Ok(plan) => plan,
+        Err(error) => return reject(error),
     };
     // Specifying the expiry that a membership has already inherited changes no row, but it replaces a date that a
     // restore has put on hold.
-    let ends_ms = joining.span.ends_ms;
-    let confirms_end = span.is_some_and(|span| span.ends_ms != 0)
-        && tx.get::<Memberships>(&at)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
-    let replaced = if confirms_end { restore::pending_held_date(tx, &at, ends_ms)? } else { None };
-    let replaced = replaced.filter(|held| span.is_some_and(|span| span.ends_ms != held.row.extended_ms));
-    let changed = joining.len() > 0 || replaced.is_some();
+    let ends_ms = plan.period.ends_ms;
+    let confirms_end = period.is_some_and(|period| period.ends_ms != 0)
+        && tx.get::<Memberships>(&key)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
+    let replaced = if confirms_end { restore::pending_held_date(tx, &key, ends_ms)? } else { None };
+    let replaced = replaced.filter(|held| period.is_some_and(|period| period.ends_ms != held.row.extended_ms));
+    let changed = plan.len() > 0 || replaced.is_some();
     if changed {
-        joining.authorize(tx, realm, (user, group), caller)?;
-        joining.write(tx, realm, user, group, &allowed)?;
+        plan.authorize(tx, realm, (user, group), caller)?;
+        plan.write(tx, realm, user, group, &allowed)?;
     }
     if let Some(held) = replaced {
         restore::delete_held_date(tx, &held, caller)?;
     }
-    let stored = tx.get::<Memberships>(&at)?.ok_or_else(|| Abort::corrupt("membership"))?;
+    let stored = tx.get::<Memberships>(&key)?.ok_or_else(|| AbortError::corrupt("membership"))?;
     Ok(if changed { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) })
 }
 
@@ -215,88 +215,88 @@ pub fn add_member(
 ///
 /// # Errors
 /// When the caller lacks permission, or storage fails.
-pub fn may_add_member(
+pub fn authorize_add_member(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,
     groups: &[GroupId],
     caller: &Caller,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     for group in groups.iter().copied() {
         if read.get::<Memberships>(&(realm.clone(), user, group))?.is_none()
-            && let Some(chain) = chain(read, realm, group)?
-            && let Ok(joining) =
-                joining(read, realm, user, &chain, Span::ALWAYS, Provenance::Administrator, |_| Ok(false))?
+            && let Some(ancestry) = load_ancestry(read, realm, group)?
+            && let Ok(plan) =
+                plan_join(read, realm, user, &ancestry, MembershipPeriod::PERMANENT, Provenance::Administrator, |_| Ok(false))?
         {
-            access::may(read, realm, caller, Right::ManageGroup(group))?;
-            joining.authorize(read, realm, (user, group), caller)?;
+            access::authorize(read, realm, caller, Permission::ManageGroup(group))?;
+            plan.authorize(read, realm, (user, group), caller)?;
         }
     }
     Ok(())
 }
 
-/// Plans the writes needed for a user to join the first group of `chain` for the period `span`. `is_below` tells
+/// Plans the writes needed for a user to join the first group of `ancestry` for the period `period`. `is_descendant` tells
 /// whether another of the user's groups is a descendant of that group.
-pub(super) fn joining(
+pub(super) fn plan_join(
     read: &impl Read,
     realm: &RealmId,
     user: UserId,
-    chain: &[Stored<Groups>],
-    span: Span,
+    ancestry: &[StoredRecord<Groups>],
+    period: MembershipPeriod,
     provenance: Provenance,
-    mut is_below: impl FnMut(GroupId) -> Result<bool, Abort>,
-) -> Result<Result<Joining, MemberError>, Abort> {
-    let theirs: BTreeMap<GroupId, Membership> =
-        memberships_of(read, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
+    mut is_descendant: impl FnMut(GroupId) -> Result<bool, AbortError>,
+) -> Result<Result<JoinPlan, MembershipError>, AbortError> {
+    let memberships: BTreeMap<GroupId, Membership> =
+        list_memberships(read, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
     let now = read.now();
     let new_groups: Vec<GroupId> =
-        chain.iter().map(|group| group.key.1).filter(|id| !theirs.contains_key(id)).collect();
-    if theirs.len() + new_groups.len() > MAX_MEMBERSHIPS {
-        return Ok(Err(MemberError::TooMany));
+        ancestry.iter().map(|group| group.key.1).filter(|id| !memberships.contains_key(id)).collect();
+    if memberships.len() + new_groups.len() > MAX_MEMBERSHIPS {
+        return Ok(Err(MembershipError::TooMany));
     }
     // Go from the top down, because each membership must lie within the one in the parent group.
-    let mut allowed = Span::ALWAYS;
+    let mut allowed = MembershipPeriod::PERMANENT;
     let mut changes: Vec<(GroupId, Membership)> = Vec::new();
-    for (height, one) in chain.iter().enumerate().rev() {
+    for (height, one) in ancestry.iter().enumerate().rev() {
         let id = one.key.1;
-        let known = theirs.get(&id);
-        let wanted = match known {
-            Some(row) if height > 0 => Span::of(row),
-            _ => span.within(allowed),
+        let existing = memberships.get(&id);
+        let target = match existing {
+            Some(row) if height > 0 => MembershipPeriod::from_membership(row),
+            _ => period.intersect(allowed),
         };
-        if !wanted.is_possible(now) {
-            return Ok(Err(MemberError::Span));
+        if !target.has_time_left(now) {
+            return Ok(Err(MembershipError::EmptyPeriod));
         }
-        allowed = wanted;
-        let row = spanned(known, wanted, now, provenance);
-        if known != Some(&row) {
+        allowed = target;
+        let row = membership_for_period(existing, target, now, provenance);
+        if existing != Some(&row) {
             changes.push((id, row));
         }
     }
     if !changes.is_empty() {
         // Clamp memberships in descendant groups to the period of this one.
-        for (id, row) in theirs.iter().filter(|(id, _)| chain.iter().all(|one| one.key.1 != **id)) {
-            let cut = Span::of(row).within(allowed);
-            if cut != Span::of(row) && is_below(*id)? {
-                changes.push((*id, Membership { starts_ms: cut.starts_ms, ends_ms: cut.ends_ms, ..row.clone() }));
+        for (id, row) in memberships.iter().filter(|(id, _)| ancestry.iter().all(|one| one.key.1 != **id)) {
+            let clamped = MembershipPeriod::from_membership(row).intersect(allowed);
+            if clamped != MembershipPeriod::from_membership(row) && is_descendant(*id)? {
+                changes.push((*id, Membership { starts_ms: clamped.starts_ms, ends_ms: clamped.ends_ms, ..row.clone() }));
             }
         }
     }
-    let joined = chain.first().map(|group| group.key.1);
+    let joined = ancestry.first().map(|group| group.key.1);
     let inherited_end = |(group, row): &(GroupId, Membership)| {
-        let old_ms = theirs.get(group)?.ends_ms;
+        let old_ms = memberships.get(group)?.ends_ms;
         // A period without an expiry inherits the parent's. A group move passes the old period.
-        let is_requested = Some(*group) == joined && span.ends_ms != 0 && span.ends_ms != old_ms;
+        let is_requested = Some(*group) == joined && period.ends_ms != 0 && period.ends_ms != old_ms;
         (row.ends_ms != old_ms && !is_requested).then_some(InheritedEnd { group: *group, old_ms, new_ms: row.ends_ms })
     };
     let inherited_ends = changes.iter().filter_map(inherited_end).collect();
-    Ok(Ok(Joining { changes, span: allowed, inherited_ends, new_groups }))
+    Ok(Ok(JoinPlan { changes, period: allowed, inherited_ends, new_groups }))
 }
 
 /// Builds the membership row for this period.
-fn spanned(known: Option<&Membership>, span: Span, now: Timestamp, provenance: Provenance) -> Membership {
-    let fresh = || Membership { created_ms: now.0, provenance: provenance.stored(), ..Membership::default() };
-    Membership { starts_ms: span.starts_ms, ends_ms: span.ends_ms, ..known.cloned().unwrap_or_else(fresh) }
+fn membership_for_period(existing: Option<&Membership>, period: MembershipPeriod, now: Timestamp, provenance: Provenance) -> Membership {
+    let fresh = || Membership { created_ms: now.0, provenance: provenance.to_stored(), ..Membership::default() };
+    Membership { starts_ms: period.starts_ms, ends_ms: period.ends_ms, ..existing.cloned().unwrap_or_else(fresh) }
 }
 
 /// Writes a membership, or deletes it if it would never be in effect.
@@ -307,46 +307,46 @@ fn write(
     group: GroupId,
     row: &Membership,
     now: Timestamp,
-) -> Result<(), Abort> {
-    let at = (realm.clone(), user, group);
-    if Span::of(row).is_possible(now) {
+) -> Result<(), AbortError> {
+    let key = (realm.clone(), user, group);
+    if MembershipPeriod::from_membership(row).has_time_left(now) {
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Memberships>(at, row.clone())?;
+        let _ = tx.put::<Memberships>(key, row.clone())?;
     } else {
-        tx.delete::<Memberships>(&at)?;
+        tx.delete::<Memberships>(&key)?;
     }
     Ok(())
 }
 
 /// A cache of which groups are descendants of one group. It reads each group only once, however many are checked.
-struct Below {
+struct DescendantCache {
     group: GroupId,
-    known: BTreeMap<GroupId, bool>,
+    cached: BTreeMap<GroupId, bool>,
 }
 
-impl Below {
+impl DescendantCache {
     const fn new(group: GroupId) -> Self {
-        Self { group, known: BTreeMap::new() }
+        Self { group, cached: BTreeMap::new() }
     }
 
-    fn has(&mut self, tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
-        let (mut passed, mut next) = (Vec::new(), Some(id));
-        let is_below = loop {
+    fn contains(&mut self, tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
+        let (mut visited, mut next) = (Vec::new(), Some(id));
+        let is_descendant = loop {
             let Some(id) = next else { break false };
-            if let Some(known) = self.known.get(&id) {
-                break *known;
+            if let Some(existing) = self.cached.get(&id) {
+                break *existing;
             }
-            if passed.len() == MAX_DEPTH {
-                return Err(Abort::corrupt("group nested too deeply"));
+            if visited.len() == MAX_DEPTH {
+                return Err(AbortError::corrupt("group nested too deeply"));
             }
-            passed.push(id);
+            visited.push(id);
             next = super::get(tx, realm, id)?.and_then(|group| group.row.parent());
             if next == Some(self.group) {
                 break true;
             }
         };
-        self.known.extend(passed.into_iter().map(|id| (id, is_below)));
-        Ok(is_below)
+        self.cached.extend(visited.into_iter().map(|id| (id, is_descendant)));
+        Ok(is_descendant)
     }
 }
 
@@ -354,10 +354,10 @@ impl Below {
 ///
 /// # Errors
 /// When storage fails.
-pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: GroupId) -> Result<Vec<GroupId>, Abort> {
-    let (mut groups, mut below) = (Vec::new(), Below::new(group));
-    for Stored { key: (.., id), .. } in memberships_of(tx, realm, user)? {
-        if id == group || below.has(tx, realm, id)? {
+pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: GroupId) -> Result<Vec<GroupId>, AbortError> {
+    let (mut groups, mut descendants) = (Vec::new(), DescendantCache::new(group));
+    for StoredRecord { key: (.., id), .. } in list_memberships(tx, realm, user)? {
+        if id == group || descendants.contains(tx, realm, id)? {
             groups.push(id);
         }
     }
@@ -367,23 +367,23 @@ pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: Gro
 /// Removes a user from a group and from all its descendants. Does nothing if the user is in none of them.
 ///
 /// # Errors
-/// Returns [`MemberError`] as the inner error, in which case nothing is written.
+/// Returns [`MembershipError`] as the inner error, in which case nothing is written.
 pub fn remove_member(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     group: GroupId,
     caller: &Caller,
-) -> Decided<(), MemberError> {
-    let allowed = access::may(tx, realm, caller, Right::ManageGroup(group))?;
-    let Some(person) = user::get(tx, realm, user)? else { return refuse(MemberError::NoSuchUser) };
+) -> TxResult<(), MembershipError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageGroup(group))?;
+    let Some(person) = user::get(tx, realm, user)? else { return reject(MembershipError::UserNotFound) };
     if super::get(tx, realm, group)?.is_none() {
-        return refuse(MemberError::NoSuchGroup);
+        return reject(MembershipError::GroupNotFound);
     }
-    if user::managed::is_of_another(&person.row, caller) {
+    if user::managed::is_managed_by_other(&person.row, caller) {
         let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
-        if membership.is_some_and(|one| one.row.provenance == Provenance::Upstream.stored()) {
-            return refuse(MemberError::Owned);
+        if membership.is_some_and(|one| one.row.provenance == Provenance::IdentitySource.to_stored()) {
+            return reject(MembershipError::ManagedBySource);
         }
     }
     let left = memberships_within(tx, realm, user, group)?;
@@ -393,9 +393,9 @@ pub fn remove_member(
     if left.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    access::at_least(tx, realm, caller, Whose::Groups(&left))?;
+    access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&left))?;
     let left: Vec<String> = left.iter().map(GroupId::to_string).collect();
     let changes = json!({ "user": user.to_string(), "left": left });
-    allowed.record(tx, "group.remove_member", &group.to_string(), changes)?;
+    allowed.record_event(tx, "group.remove_member", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

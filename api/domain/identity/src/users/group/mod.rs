@@ -8,41 +8,41 @@ mod delete;
 mod join_default;
 pub(crate) mod lookup;
 mod manager;
-pub(crate) mod manages;
+pub(crate) mod is_manager;
 pub(crate) mod member;
 mod name;
-mod parts;
+mod labels_and_attributes;
 mod purge;
 mod record;
-mod remains;
+mod delete_with_members;
 mod set_parent;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod tree_test;
 mod update;
-mod words;
+mod group_list;
 
 pub use create::{CreateGroupError, NewGroup, create};
 pub use delete::{DeleteGroupError, delete};
-pub(crate) use join_default::join_default;
-pub use lookup::GroupOf;
+pub(crate) use join_default::join_default_groups;
+pub use lookup::EffectiveGroup;
 pub(crate) use lookup::{
-    by_external_id, by_full_name, chain, full_name, get, groups_of, list, managed_by, managers, members,
-    memberships_of, subgroups,
+    find_by_external_id, find_by_full_name, load_ancestry, full_name, get, effective_groups, list, list_managed_by, list_managers, list_members,
+    list_memberships, list_subgroups,
 };
-pub use manager::{MAX_MANAGERS, ManagerError, add_manager, remove_manager};
-pub(crate) use manages::{manages, manages_any};
-pub use member::{MAX_MEMBERSHIPS, MemberError, Span, add_member, may_add_member, remove_member};
-pub use name::{GroupName, InvalidGroup, MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF};
-pub use parts::{remove_attribute, remove_label, set_attribute, set_label};
-pub(crate) use purge::{purge_managements, purge_memberships};
+pub use manager::{MAX_MANAGERS, GroupManagerError, add_manager, remove_manager};
+pub(crate) use is_manager::{is_manager, is_manager_of_any};
+pub use member::{MAX_MEMBERSHIPS, MembershipError, MembershipPeriod, add_member, authorize_add_member, remove_member};
+pub use name::{GroupName, InvalidGroupError, MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF_NAME};
+pub use labels_and_attributes::{remove_attribute, remove_label, set_attribute, set_label};
+pub(crate) use purge::{purge_manager_roles, purge_memberships};
 pub use record::{
     Group, GroupByExternalId, GroupByName, GroupManagers, Groups, GroupsManagedBy, GroupsOfUser, ManagedByUser,
-    Management, ManagersOfGroup, MembersByGroup, MembersOfGroup, Membership, Memberships, ROOT, Subgroups,
+    GroupManager, ManagersOfGroup, MembersByGroup, MembersOfGroup, Membership, Memberships, ROOT, Subgroups,
 };
-pub use remains::{GroupRemains, Remains, being_removed, delete_with_members, remove_step};
+pub use delete_with_members::{DeletedGroups, DeletedGroup, list_being_removed, delete_with_members, purge_step};
 pub use set_parent::{MAX_MOVED_MEMBERS, MAX_MOVED_MEMBERSHIPS, MoveGroupError, set_parent};
 pub use update::{GroupPatch, UpdateGroupError, update};
-pub(crate) use words::takes_applications;
-pub use words::{GroupWords, InvalidWords};
+pub(crate) use group_list::is_registration_group;
+pub use group_list::{GroupList, InvalidGroupListError};

@@ -1,20 +1,20 @@
 //! Validation of a group's leaf name and other fields.
 
-use raft_store_core::Level;
+use raft_store_core::ClusterLevel;
 use unicode_normalization::UnicodeNormalization;
 
-use crate::domain_error::{Class, Refusal};
-use crate::text::{self, TextFault};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::text::{self, InvalidTextError};
 use crate::user::{self, Attribute, is_assigned};
 
 /// The maximum number of characters in a leaf name.
-pub const MAX_LEAF: usize = 255;
+pub const MAX_LEAF_NAME: usize = 255;
 /// The maximum number of characters in a full name, including `/`. This is the size of INDIGO IAM's database column.
 pub const MAX_FULL_NAME: usize = 512;
 /// The maximum depth of the group tree. Joining a group writes a membership for each level.
 pub const MAX_DEPTH: usize = 16;
 /// The cluster level from which groups have attributes.
-const ATTRIBUTES_SINCE: Level = Level(2);
+const ATTRIBUTES_SINCE: ClusterLevel = ClusterLevel(2);
 /// The maximum number of characters in a description.
 pub(super) const MAX_DESCRIPTION: usize = 1024;
 /// The maximum number of characters in an external ID.
@@ -22,17 +22,17 @@ pub(super) const MAX_EXTERNAL_ID: usize = 256;
 
 /// A field of a group has an invalid value. The error names the field, as SCIM does, and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid {field}: {why}")]
-pub struct InvalidGroup {
+#[error("invalid {field}: {reason}")]
+pub struct InvalidGroupError {
     /// The SCIM name of the attribute.
     pub field: &'static str,
     /// The reason why the value is invalid.
-    pub why: &'static str,
+    pub reason: &'static str,
 }
 
-impl Refusal for InvalidGroup {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Invalid, "invalid-group")
+impl ClassifiedError for InvalidGroupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Invalid, "invalid-group")
     }
 
     fn field(&self) -> Option<&'static str> {
@@ -40,7 +40,7 @@ impl Refusal for InvalidGroup {
     }
 }
 
-/// A leaf name: 1 to [`MAX_LEAF`] characters, with no `/` and no leading `.`.
+/// A leaf name: 1 to [`MAX_LEAF_NAME`] characters, with no `/` and no leading `.`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupName(String);
 
@@ -49,27 +49,27 @@ impl GroupName {
     ///
     /// # Errors
     /// When the text is not a valid leaf name.
-    pub fn parse(text: &str) -> Result<Self, InvalidGroup> {
-        let fault = |why| InvalidGroup { field: "displayName", why };
+    pub fn parse(text: &str) -> Result<Self, InvalidGroupError> {
+        let invalid = |reason| InvalidGroupError { field: "displayName", reason };
         // A character has at most four bytes, so longer text is rejected without being inspected.
-        if text.is_empty() || text.len() > MAX_LEAF * 4 {
-            return Err(fault("must have 1 to 255 characters"));
+        if text.is_empty() || text.len() > MAX_LEAF_NAME * 4 {
+            return Err(invalid("must have 1 to 255 characters"));
         }
         let name: String = text.nfc().collect();
-        text::check(&name, 1, MAX_LEAF).map_err(|why| match why {
-            TextFault::Length => fault("must have 1 to 255 characters"),
-            TextFault::Character => fault("contains a character that is not allowed"),
+        text::validate(&name, 1, MAX_LEAF_NAME).map_err(|reason| match reason {
+            InvalidTextError::InvalidLength => invalid("must have 1 to 255 characters"),
+            InvalidTextError::InvalidCharacter => invalid("contains a character that is not allowed"),
         })?;
         if !is_assigned(&name) || name.trim() != name {
-            return Err(fault("contains a character that is not allowed"));
+            return Err(invalid("contains a character that is not allowed"));
         }
         // Also reject characters that compare equal to a slash or a dot.
         let compatible: String = name.nfkc().collect();
         if compatible.contains('/') {
-            return Err(fault("must not contain /"));
+            return Err(invalid("must not contain /"));
         }
         if compatible.starts_with('.') {
-            return Err(fault("must not begin with a dot"));
+            return Err(invalid("must not begin with a dot"));
         }
         Ok(Self(name))
     }
@@ -81,24 +81,24 @@ impl GroupName {
     }
 }
 
-pub(super) fn check_description(text: &str) -> Result<(), InvalidGroup> {
-    let fault = |_| InvalidGroup { field: "description", why: "is too long, or contains a character that is not allowed" };
-    text::check(text, 0, MAX_DESCRIPTION).map_err(fault)
+pub(super) fn check_description(text: &str) -> Result<(), InvalidGroupError> {
+    let invalid = |_| InvalidGroupError { field: "description", reason: "is too long, or contains a character that is not allowed" };
+    text::validate(text, 0, MAX_DESCRIPTION).map_err(invalid)
 }
 
-pub(super) fn check_external_id(text: &str) -> Result<(), InvalidGroup> {
-    let fault = |_| InvalidGroup { field: "externalId", why: "is too long, or contains a character that is not allowed" };
-    text::check(text, 0, MAX_EXTERNAL_ID).map_err(fault)
+pub(super) fn check_external_id(text: &str) -> Result<(), InvalidGroupError> {
+    let invalid = |_| InvalidGroupError { field: "externalId", reason: "is too long, or contains a character that is not allowed" };
+    text::validate(text, 0, MAX_EXTERNAL_ID).map_err(invalid)
 }
 
 /// Validates the attributes of a group. A node at the first cluster level does not know them, and would drop them when
 /// it updates the group.
-pub(super) fn check_attributes(attributes: &[Attribute], level: Level) -> Result<(), InvalidGroup> {
+pub(super) fn check_attributes(attributes: &[Attribute], level: ClusterLevel) -> Result<(), InvalidGroupError> {
     if !attributes.is_empty() && level < ATTRIBUTES_SINCE {
-        let why = "can be set once the cluster's upgrade is finalised";
-        return Err(InvalidGroup { field: "attributes", why });
+        let reason = "can be set once the cluster's upgrade is finalised";
+        return Err(InvalidGroupError { field: "attributes", reason });
     }
-    user::check_attributes(attributes).map_err(|invalid| InvalidGroup { field: invalid.field, why: invalid.why })?;
+    user::check_attributes(attributes).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
     Ok(())
 }
 
@@ -110,8 +110,8 @@ mod tests {
     use crate::text::fold;
 
     #[test]
-    fn leaf_names_are_anything_without_a_slash() {
-        for (given, kept) in [
+    fn leaf_names_allow_anything_but_a_slash() {
+        for (input, expected) in [
             ("analysis", "analysis"),
             ("Role=pilot", "Role=pilot"),
             ("My Group 2", "My Group 2"),
@@ -119,14 +119,14 @@ mod tests {
             ("группа", "группа"),
             ("a.b", "a.b"),
         ] {
-            assert_eq!(GroupName::parse(given).unwrap().as_str(), kept, "{given}");
+            assert_eq!(GroupName::parse(input).unwrap().as_str(), expected, "{input}");
         }
-        assert!(GroupName::parse(&"x".repeat(MAX_LEAF)).is_ok());
+        assert!(GroupName::parse(&"x".repeat(MAX_LEAF_NAME)).is_ok());
     }
 
     #[test]
-    fn what_is_no_leaf_name_is_refused() {
-        let (long, huge) = ("x".repeat(MAX_LEAF + 1), "x".repeat(10_000_000));
+    fn invalid_leaf_names_are_rejected() {
+        let (long, huge) = ("x".repeat(MAX_LEAF_NAME + 1), "x".repeat(10_000_000));
         for bad in [
             "",
             ".",
@@ -154,7 +154,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_text_is_a_leaf_name_in_one_form_or_refused(text in prop_oneof![".{0,300}", "[a-z./ ]{0,12}", any::<String>()]) {
+        fn any_text_is_a_canonical_leaf_name_or_rejected(text in prop_oneof![".{0,300}", "[a-z./ ]{0,12}", any::<String>()]) {
             if let Ok(name) = GroupName::parse(&text) {
                 prop_assert_eq!(GroupName::parse(name.as_str()), Ok(name.clone()));
                 prop_assert!(!fold::group_name(name.as_str()).contains('/'));

@@ -1,14 +1,14 @@
 //! Sets and removes single labels and attributes of a group.
 
-use raft_store_core::{Stored, Tx};
+use raft_store_core::{StoredRecord, Tx};
 
 use super::lookup::get;
 use super::record::{Group, Groups};
 use super::update::{GroupPatch, UpdateGroupError, update};
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{GroupId, RealmId};
 use crate::user::{Attribute, Label};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Adds a label, or replaces the one with the same prefix and name.
 ///
@@ -20,9 +20,9 @@ pub fn set_label(
     id: GroupId,
     label: &Label,
     caller: &Caller,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
-    change(tx, realm, id, caller, |group| {
-        let labels = others(group.labels, &label.prefix, &label.name).chain([label.clone()]);
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
+    apply_patch(tx, realm, id, caller, |group| {
+        let labels = without_label(group.labels, &label.prefix, &label.name).chain([label.clone()]);
         GroupPatch { labels: Some(labels.collect()), ..GroupPatch::default() }
     })
 }
@@ -38,9 +38,9 @@ pub fn remove_label(
     prefix: &str,
     name: &str,
     caller: &Caller,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
-    change(tx, realm, id, caller, |group| {
-        let labels = others(group.labels, prefix, name).collect();
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
+    apply_patch(tx, realm, id, caller, |group| {
+        let labels = without_label(group.labels, prefix, name).collect();
         GroupPatch { labels: Some(labels), ..GroupPatch::default() }
     })
 }
@@ -55,9 +55,9 @@ pub fn set_attribute(
     id: GroupId,
     attribute: &Attribute,
     caller: &Caller,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
-    change(tx, realm, id, caller, |mut group| {
-        group.attributes.retain(|known| known.name != attribute.name);
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
+    apply_patch(tx, realm, id, caller, |mut group| {
+        group.attributes.retain(|existing| existing.name != attribute.name);
         group.attributes.push(attribute.clone());
         GroupPatch { attributes: Some(group.attributes), ..GroupPatch::default() }
     })
@@ -73,26 +73,26 @@ pub fn remove_attribute(
     id: GroupId,
     name: &str,
     caller: &Caller,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
-    change(tx, realm, id, caller, |mut group| {
-        group.attributes.retain(|known| known.name != name);
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
+    apply_patch(tx, realm, id, caller, |mut group| {
+        group.attributes.retain(|existing| existing.name != name);
         GroupPatch { attributes: Some(group.attributes), ..GroupPatch::default() }
     })
 }
 
 /// Returns the labels except the one with this prefix and name.
-fn others(labels: Vec<Label>, prefix: &str, name: &str) -> impl Iterator<Item = Label> {
-    labels.into_iter().filter(move |known| known.prefix != prefix || known.name != name)
+fn without_label(labels: Vec<Label>, prefix: &str, name: &str) -> impl Iterator<Item = Label> {
+    labels.into_iter().filter(move |existing| existing.prefix != prefix || existing.name != name)
 }
 
-fn change(
+fn apply_patch(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: GroupId,
     caller: &Caller,
     patch: impl FnOnce(Group) -> GroupPatch,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
-    access::may(tx, realm, caller, Right::Administer)?;
-    let Some(stored) = get(tx, realm, id)? else { return refuse(UpdateGroupError::NotFound) };
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(stored) = get(tx, realm, id)? else { return reject(UpdateGroupError::NotFound) };
     update(tx, realm, id, &patch(stored.row), None, caller)
 }

@@ -1,6 +1,6 @@
 //! The stored records of groups, memberships and managers.
 
-use raft_store_core::{Index, IndexId, Set, SetId, Table, TableId, Through, Timestamp, Unique};
+use raft_store_core::{Index, IndexId, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, UniqueIndex};
 
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
@@ -40,7 +40,7 @@ pub struct Group {
     pub attributes: Vec<Attribute>,
     /// The identity source that owns the group; empty for a local group.
     #[prost(string, tag = "9")]
-    pub manager: String,
+    pub source: String,
 }
 
 impl Group {
@@ -75,7 +75,7 @@ impl Table for Groups {
 pub struct GroupByName;
 
 impl Index for GroupByName {
-    type Of = Groups;
+    type Table = Groups;
     type Key = (RealmId, GroupId, String);
     const ID: IndexId = tables::GROUP_BY_NAME;
     const NAME: &'static str = "group name";
@@ -85,14 +85,14 @@ impl Index for GroupByName {
     }
 }
 
-impl Unique for GroupByName {}
+impl UniqueIndex for GroupByName {}
 
 /// The index of groups by external ID.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupByExternalId;
 
 impl Index for GroupByExternalId {
-    type Of = Groups;
+    type Table = Groups;
     type Key = (RealmId, String);
     const ID: IndexId = tables::GROUP_BY_EXTERNAL_ID;
     const NAME: &'static str = "externalId";
@@ -106,11 +106,11 @@ impl Index for GroupByExternalId {
 #[derive(Clone, Copy, Debug)]
 pub struct Subgroups;
 
-impl Set for Subgroups {
-    type Of = Groups;
+impl RecordSet for Subgroups {
+    type Table = Groups;
     type Prefix = (RealmId, GroupId);
     const ID: SetId = tables::SUBGROUPS;
-    const THROUGH: Through = Through::Index(tables::GROUP_BY_NAME);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::GROUP_BY_NAME);
     fn prefixes((realm, _): &(RealmId, GroupId), row: &Group) -> Vec<(RealmId, GroupId)> {
         vec![(realm.clone(), row.parent().unwrap_or(ROOT))]
     }
@@ -154,7 +154,7 @@ impl Table for Memberships {
 pub struct MembersByGroup;
 
 impl Index for MembersByGroup {
-    type Of = Memberships;
+    type Table = Memberships;
     type Key = (RealmId, GroupId, UserId);
     const ID: IndexId = tables::MEMBERS_BY_GROUP;
     const NAME: &'static str = "members";
@@ -168,11 +168,11 @@ impl Index for MembersByGroup {
 #[derive(Clone, Copy, Debug)]
 pub struct GroupsOfUser;
 
-impl Set for GroupsOfUser {
-    type Of = Memberships;
+impl RecordSet for GroupsOfUser {
+    type Table = Memberships;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::GROUPS_OF_USER;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &Membership) -> Vec<(RealmId, UserId)> {
         vec![(realm.clone(), *user)]
     }
@@ -182,11 +182,11 @@ impl Set for GroupsOfUser {
 #[derive(Clone, Copy, Debug)]
 pub struct MembersOfGroup;
 
-impl Set for MembersOfGroup {
-    type Of = Memberships;
+impl RecordSet for MembersOfGroup {
+    type Table = Memberships;
     type Prefix = (RealmId, GroupId);
     const ID: SetId = tables::MEMBERS_OF_GROUP;
-    const THROUGH: Through = Through::Index(tables::MEMBERS_BY_GROUP);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::MEMBERS_BY_GROUP);
     fn prefixes((realm, _, group): &(RealmId, UserId, GroupId), _: &Membership) -> Vec<(RealmId, GroupId)> {
         vec![(realm.clone(), *group)]
     }
@@ -194,7 +194,7 @@ impl Set for MembersOfGroup {
 
 /// The record that makes a user a permanent manager of a group.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Management {
+pub struct GroupManager {
     /// When the user became a manager, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub created_ms: u64,
@@ -206,7 +206,7 @@ pub struct GroupManagers;
 
 impl Table for GroupManagers {
     type Key = (RealmId, GroupId, UserId);
-    type Row = Management;
+    type Row = GroupManager;
     type Indexes = (ManagedByUser,);
     type Sets = (ManagersOfGroup, GroupsManagedBy);
     const ID: TableId = tables::GROUP_MANAGERS;
@@ -218,12 +218,12 @@ impl Table for GroupManagers {
 pub struct ManagedByUser;
 
 impl Index for ManagedByUser {
-    type Of = GroupManagers;
+    type Table = GroupManagers;
     type Key = (RealmId, UserId, GroupId);
     const ID: IndexId = tables::MANAGED_BY_USER;
     const NAME: &'static str = "managed groups";
     const UNIQUE: bool = false;
-    fn keys((realm, group, user): &(RealmId, GroupId, UserId), _: &Management) -> Vec<(RealmId, UserId, GroupId)> {
+    fn keys((realm, group, user): &(RealmId, GroupId, UserId), _: &GroupManager) -> Vec<(RealmId, UserId, GroupId)> {
         vec![(realm.clone(), *user, *group)]
     }
 }
@@ -232,12 +232,12 @@ impl Index for ManagedByUser {
 #[derive(Clone, Copy, Debug)]
 pub struct ManagersOfGroup;
 
-impl Set for ManagersOfGroup {
-    type Of = GroupManagers;
+impl RecordSet for ManagersOfGroup {
+    type Table = GroupManagers;
     type Prefix = (RealmId, GroupId);
     const ID: SetId = tables::MANAGERS_OF_GROUP;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, group, _): &(RealmId, GroupId, UserId), _: &Management) -> Vec<(RealmId, GroupId)> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, group, _): &(RealmId, GroupId, UserId), _: &GroupManager) -> Vec<(RealmId, GroupId)> {
         vec![(realm.clone(), *group)]
     }
 }
@@ -246,12 +246,12 @@ impl Set for ManagersOfGroup {
 #[derive(Clone, Copy, Debug)]
 pub struct GroupsManagedBy;
 
-impl Set for GroupsManagedBy {
-    type Of = GroupManagers;
+impl RecordSet for GroupsManagedBy {
+    type Table = GroupManagers;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::GROUPS_MANAGED_BY;
-    const THROUGH: Through = Through::Index(tables::MANAGED_BY_USER);
-    fn prefixes((realm, _, user): &(RealmId, GroupId, UserId), _: &Management) -> Vec<(RealmId, UserId)> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::MANAGED_BY_USER);
+    fn prefixes((realm, _, user): &(RealmId, GroupId, UserId), _: &GroupManager) -> Vec<(RealmId, UserId)> {
         vec![(realm.clone(), *user)]
     }
 }

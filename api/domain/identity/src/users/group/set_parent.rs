@@ -2,19 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::lookup::{chain, get, joined};
-use super::member::{Joining, MemberError, Span, joining};
+use super::lookup::{load_ancestry, get, join_names};
+use super::member::{JoinPlan, MembershipError, MembershipPeriod, plan_join};
 use super::name::{MAX_DEPTH, MAX_FULL_NAME};
 use super::record::{Groups, MembersOfGroup, Membership, Memberships, Subgroups};
-use crate::access::{self, Caller, Right, Whose};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission, PrivilegeHolder};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::references::{self, GroupNameError};
 use crate::user::{self, Provenance};
-use crate::{Decided, refuse, restore};
+use crate::{TxResult, reject, restore};
 
 /// The maximum number of members of a group that is moved. Reading each member's groups takes two of the 1024 guards
 /// that a transaction may hold.
@@ -25,7 +25,7 @@ pub const MAX_MOVED_MEMBERS: usize = 20;
 pub const MAX_MOVED_MEMBERSHIPS: usize = 160;
 /// The maximum number of descendants of a group that is moved. All must fit under the new parent, and checking each
 /// takes a guard.
-const MAX_TRIED: usize = 100;
+const MAX_DESCENDANTS: usize = 100;
 
 /// An error from moving a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -35,7 +35,7 @@ pub enum MoveGroupError {
     NotFound,
     /// The parent group does not exist.
     #[error("no such parent group")]
-    NoSuchParent,
+    ParentNotFound,
     /// The group would become its own descendant.
     #[error("a group cannot be moved under itself or one of its subgroups")]
     Cycle,
@@ -44,7 +44,7 @@ pub enum MoveGroupError {
     NameTaken,
     /// References to groups by name prevent the change.
     #[error(transparent)]
-    Name(GroupNameError),
+    NameConflict(GroupNameError),
     /// A group would be more than [`MAX_DEPTH`] levels deep.
     #[error("groups can be nested at most {MAX_DEPTH} levels deep")]
     TooDeep,
@@ -52,8 +52,8 @@ pub enum MoveGroupError {
     #[error("a full name would have more than {MAX_FULL_NAME} characters")]
     NameTooLong,
     /// The group has more descendants than one transaction can check.
-    #[error("a group with more than {MAX_TRIED} subgroups in total cannot be moved")]
-    TooManyBelow,
+    #[error("a group with more than {MAX_DESCENDANTS} subgroups in total cannot be moved")]
+    TooManyDescendants,
     /// The group has more members than one transaction can add to the new ancestors.
     #[error("a group with more than {MAX_MOVED_MEMBERS} members cannot be moved")]
     TooManyMembers,
@@ -62,21 +62,21 @@ pub enum MoveGroupError {
     TooManyMemberships,
     /// A member cannot join the new ancestors.
     #[error("a member cannot be added to the new parent groups: {0}")]
-    Member(MemberError),
+    Membership(MembershipError),
 }
 
-impl Refusal for MoveGroupError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for MoveGroupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-group"),
-            Self::NoSuchParent => (Class::Unfit, "no-such-parent"),
-            Self::Cycle => (Class::Unfit, "cycle"),
-            Self::NameTaken => (Class::Taken, "exists"),
-            Self::Name(error) => error.kind(),
-            Self::TooDeep | Self::NameTooLong => (Class::Invalid, "invalid-group"),
-            Self::TooManyBelow => (Class::Unfit, "too-many-groups"),
-            Self::TooManyMembers | Self::TooManyMemberships => (Class::Unfit, "too-many-members"),
-            Self::Member(error) => error.kind(),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-group"),
+            Self::ParentNotFound => (ErrorClass::Unprocessable, "no-such-parent"),
+            Self::Cycle => (ErrorClass::Unprocessable, "cycle"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "exists"),
+            Self::NameConflict(error) => error.kind(),
+            Self::TooDeep | Self::NameTooLong => (ErrorClass::Invalid, "invalid-group"),
+            Self::TooManyDescendants => (ErrorClass::Unprocessable, "too-many-groups"),
+            Self::TooManyMembers | Self::TooManyMemberships => (ErrorClass::Unprocessable, "too-many-members"),
+            Self::Membership(error) => error.kind(),
         }
     }
 }
@@ -93,94 +93,94 @@ pub fn set_parent(
     id: GroupId,
     parent: Option<GroupId>,
     caller: &Caller,
-) -> Decided<Stored<Groups>, MoveGroupError> {
-    let allowed = access::may(tx, realm, caller, Right::Provision)?;
-    let Some(stored) = get(tx, realm, id)? else { return refuse(MoveGroupError::NotFound) };
+) -> TxResult<StoredRecord<Groups>, MoveGroupError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Provision)?;
+    let Some(stored) = get(tx, realm, id)? else { return reject(MoveGroupError::NotFound) };
     if stored.row.parent() == parent {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
-    let mut above = match parent {
+    let mut ancestors = match parent {
         None => Vec::new(),
-        Some(parent) => match chain(tx, realm, parent)? {
-            Some(above) => above,
-            None => return refuse(MoveGroupError::NoSuchParent),
+        Some(parent) => match load_ancestry(tx, realm, parent)? {
+            Some(ancestors) => ancestors,
+            None => return reject(MoveGroupError::ParentNotFound),
         },
     };
-    if above.iter().any(|group| group.key.1 == id) {
-        return refuse(MoveGroupError::Cycle);
+    if ancestors.iter().any(|group| group.key.1 == id) {
+        return reject(MoveGroupError::Cycle);
     }
-    let length = if above.is_empty() { 0 } else { joined(&above).chars().count() + 1 };
-    let below = match fits(tx, realm, &stored, above.len(), length)? {
+    let length = if ancestors.is_empty() { 0 } else { join_names(&ancestors).chars().count() + 1 };
+    let below = match check_subtree_fits(tx, realm, &stored, ancestors.len(), length)? {
         Ok(below) => below,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
     // Members join the new ancestors, and memberships in a group that has a role may take effect only under the new
     // parent.
-    let concerned: Vec<GroupId> =
-        above.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
-    access::at_least(tx, realm, caller, Whose::Groups(&concerned))?;
-    let Some(members) = members(tx, realm, id)? else { return refuse(MoveGroupError::TooManyMembers) };
-    let own_roles = access::CurrentRoles::of_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
+    let affected: Vec<GroupId> =
+        ancestors.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
+    access::require_rank(tx, realm, caller, PrivilegeHolder::Groups(&affected))?;
+    let Some(members) = load_members(tx, realm, id)? else { return reject(MoveGroupError::TooManyMembers) };
+    let own_roles = access::CurrentRoles::load_if_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
     let mut row = stored.row.clone();
     row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
     row.modified_ms = tx.now().0;
     if let Err(error) = references::prepare_rename(tx, &stored, &row, caller)? {
-        return refuse(MoveGroupError::Name(error));
+        return reject(MoveGroupError::NameConflict(error));
     }
     // The only unique index is the one on names.
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
-        return refuse(MoveGroupError::NameTaken);
+        return reject(MoveGroupError::NameTaken);
     }
     let changes = json!({
         "parent": parent.map(|parent| parent.to_string()),
         "before": stored.row.parent().map(|parent| parent.to_string()),
     });
-    allowed.record(tx, "group.move", &id.to_string(), changes)?;
-    let moved = Stored::uncommitted(stored.key, row);
-    above.insert(0, moved.clone());
-    match joinings(tx, realm, &above, &below, members)? {
-        Ok(joinings) => {
-            for (user, joining) in joinings {
-                if let Some(roles) = own_roles.as_ref().filter(|_| caller.person() == Some(user)) {
-                    roles.check_memberships(tx, realm, joining.ends())?;
+    allowed.record_event(tx, "group.move", &id.to_string(), changes)?;
+    let moved = StoredRecord::uncommitted(stored.key, row);
+    ancestors.insert(0, moved.clone());
+    match plan_joins(tx, realm, &ancestors, &below, members)? {
+        Ok(plans) => {
+            for (user, plan) in plans {
+                if let Some(roles) = own_roles.as_ref().filter(|_| caller.user_id() == Some(user)) {
+                    roles.check_memberships(tx, realm, plan.expiries())?;
                 }
-                joining.write(tx, realm, user, id, &allowed)?;
-                restore::copy_held_date(tx, &(realm.clone(), user, id), &joining.new_groups, caller)?;
+                plan.write(tx, realm, user, id, &allowed)?;
+                restore::copy_held_date(tx, &(realm.clone(), user, id), &plan.new_groups, caller)?;
             }
             Ok(TxDecision::Commit(Ok(moved)))
         }
-        Err(error) => refuse(error),
+        Err(error) => reject(error),
     }
 }
 
-/// Plans the writes for the members of the first group of `chain`, in its ancestors and descendants.
-fn joinings(
+/// Plans the writes for the members of the first group of `ancestry`, in its ancestors and descendants.
+fn plan_joins(
     tx: &Tx<'_>,
     realm: &RealmId,
-    chain: &[Stored<Groups>],
+    ancestry: &[StoredRecord<Groups>],
     below: &BTreeSet<GroupId>,
     members: Vec<(UserId, Membership)>,
-) -> Result<Result<Vec<(UserId, Joining)>, MoveGroupError>, Abort> {
+) -> Result<Result<Vec<(UserId, JoinPlan)>, MoveGroupError>, AbortError> {
     let mut out = Vec::new();
     let mut writes = 0;
     for (user, row) in members {
-        let span = Span { starts_ms: row.starts_ms, ends_ms: row.ends_ms };
+        let period = MembershipPeriod { starts_ms: row.starts_ms, ends_ms: row.ends_ms };
         let provenance = Provenance::from_stored(row.provenance)?;
-        match joining(tx, realm, user, chain, span, provenance, |id| Ok(below.contains(&id)))? {
-            Ok(joining) if joining.len() == 0 => {}
-            Ok(joining) => {
-                writes += joining.len();
-                out.push((user, joining));
+        match plan_join(tx, realm, user, ancestry, period, provenance, |id| Ok(below.contains(&id)))? {
+            Ok(plan) if plan.len() == 0 => {}
+            Ok(plan) => {
+                writes += plan.len();
+                out.push((user, plan));
             }
-            Err(error) => return Ok(Err(MoveGroupError::Member(error))),
+            Err(error) => return Ok(Err(MoveGroupError::Membership(error))),
         }
     }
     Ok(if writes > MAX_MOVED_MEMBERSHIPS { Err(MoveGroupError::TooManyMemberships) } else { Ok(out) })
 }
 
 /// Returns a group's members, excluding users who are being deleted, or `None` if there are too many.
-fn members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(UserId, Membership)>>, Abort> {
-    let all: Vec<Stored<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
+fn load_members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(UserId, Membership)>>, AbortError> {
+    let all: Vec<StoredRecord<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
     if all.len() > MAX_MOVED_MEMBERS {
         return Ok(None);
     }
@@ -195,16 +195,16 @@ fn members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(User
 
 /// Checks that a group and its descendants fit under `depth` ancestors, whose names take `length` characters of each
 /// full name. Returns the descendants.
-fn fits(
+fn check_subtree_fits(
     tx: &Tx<'_>,
     realm: &RealmId,
-    group: &Stored<Groups>,
+    group: &StoredRecord<Groups>,
     depth: usize,
     length: usize,
-) -> Result<Result<BTreeSet<GroupId>, MoveGroupError>, Abort> {
+) -> Result<Result<BTreeSet<GroupId>, MoveGroupError>, AbortError> {
     let mut found = BTreeSet::new();
-    let mut rest = vec![(group.key.1, depth + 1, length + group.row.name.chars().count())];
-    while let Some((id, depth, length)) = rest.pop() {
+    let mut pending = vec![(group.key.1, depth + 1, length + group.row.name.chars().count())];
+    while let Some((id, depth, length)) = pending.pop() {
         if depth > MAX_DEPTH {
             return Ok(Err(MoveGroupError::TooDeep));
         }
@@ -213,10 +213,10 @@ fn fits(
         }
         for below in tx.all::<Subgroups>(&(realm.clone(), id))? {
             found.insert(below.key.1);
-            if found.len() > MAX_TRIED {
-                return Ok(Err(MoveGroupError::TooManyBelow));
+            if found.len() > MAX_DESCENDANTS {
+                return Ok(Err(MoveGroupError::TooManyDescendants));
             }
-            rest.push((below.key.1, depth + 1, length + 1 + below.row.name.chars().count()));
+            pending.push((below.key.1, depth + 1, length + 1 + below.row.name.chars().count()));
         }
     }
     Ok(Ok(found))
@@ -224,127 +224,127 @@ fn fits(
 
 #[cfg(test)]
 mod tests {
-    use super::super::{NewGroup, add_member, create, memberships_of};
+    use super::super::{NewGroup, add_member, create, list_memberships};
     use super::*;
-    use crate::testing::{START, World, root, vo};
+    use crate::testing::{START, TestRealm, root, vo};
     use crate::user::{NewUser, UserPatch};
 
-    fn group(world: &World, n: u8, name: &str, parent: Option<u8>) {
+    fn create_group(fixture: &TestRealm, n: u8, name: &str, parent: Option<u8>) {
         let new = NewGroup {
             id: GroupId([n; 16]),
             name: name.into(),
             parent: parent.map(|n| GroupId([n; 16])),
             ..NewGroup::default()
         };
-        world.decided(|tx| create(tx, &vo(), &new, &root())).unwrap();
+        fixture.transact(|tx| create(tx, &vo(), &new, &root())).unwrap();
     }
 
-    fn moved(world: &World, n: u8, parent: Option<u8>) -> Result<(), MoveGroupError> {
+    fn move_group(fixture: &TestRealm, n: u8, parent: Option<u8>) -> Result<(), MoveGroupError> {
         let parent = parent.map(|n| GroupId([n; 16]));
-        world.decided(|tx| set_parent(tx, &vo(), GroupId([n; 16]), parent, &root())).map(|_| ())
+        fixture.transact(|tx| set_parent(tx, &vo(), GroupId([n; 16]), parent, &root())).map(|_| ())
     }
 
-    fn person(world: &World, n: u8) -> UserId {
+    fn create_user(fixture: &TestRealm, n: u8) -> UserId {
         let fields = UserPatch { user_name: Some(format!("person{n}")), ..UserPatch::default() };
         let new = NewUser { id: UserId([n; 16]), fields, provenance: Provenance::Administrator };
-        let realm = world.realm();
-        world.decided(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
+        let realm = fixture.realm();
+        fixture.transact(|tx| user::create(tx, &realm, &new, None, &root())).unwrap();
         new.id
     }
 
-    fn member(world: &World, user: UserId, n: u8, span: Span) {
+    fn join_group(fixture: &TestRealm, user: UserId, n: u8, period: MembershipPeriod) {
         let (group, by) = (GroupId([n; 16]), Provenance::Administrator);
-        world.decided(|tx| add_member(tx, &vo(), user, group, Some(span), by, &root())).unwrap();
+        fixture.transact(|tx| add_member(tx, &vo(), user, group, Some(period), by, &root())).unwrap();
     }
 
     #[test]
-    fn a_group_moves_to_where_it_fits() {
-        let world = World::new();
-        group(&world, 1, "a", None);
-        group(&world, 2, "b", Some(1));
-        group(&world, 3, "b", None);
-        assert_eq!(moved(&world, 1, Some(2)), Err(MoveGroupError::Cycle));
-        assert_eq!(moved(&world, 1, Some(1)), Err(MoveGroupError::Cycle));
-        assert_eq!(moved(&world, 1, Some(9)), Err(MoveGroupError::NoSuchParent));
-        assert_eq!(moved(&world, 9, None), Err(MoveGroupError::NotFound));
-        assert_eq!(moved(&world, 2, None), Err(MoveGroupError::NameTaken));
-        assert_eq!(moved(&world, 2, Some(3)), Ok(()));
-        assert_eq!(moved(&world, 2, Some(3)), Ok(()), "it is there already");
+    fn group_moves_only_to_a_valid_parent() {
+        let fixture = TestRealm::new();
+        create_group(&fixture, 1, "a", None);
+        create_group(&fixture, 2, "b", Some(1));
+        create_group(&fixture, 3, "b", None);
+        assert_eq!(move_group(&fixture, 1, Some(2)), Err(MoveGroupError::Cycle));
+        assert_eq!(move_group(&fixture, 1, Some(1)), Err(MoveGroupError::Cycle));
+        assert_eq!(move_group(&fixture, 1, Some(9)), Err(MoveGroupError::ParentNotFound));
+        assert_eq!(move_group(&fixture, 9, None), Err(MoveGroupError::NotFound));
+        assert_eq!(move_group(&fixture, 2, None), Err(MoveGroupError::NameTaken));
+        assert_eq!(move_group(&fixture, 2, Some(3)), Ok(()));
+        assert_eq!(move_group(&fixture, 2, Some(3)), Ok(()), "it is there already");
         let long = "x".repeat(200);
         for (n, parent) in [(10, None), (11, Some(10)), (12, Some(1))] {
-            group(&world, n, &long, parent);
+            create_group(&fixture, n, &long, parent);
         }
-        assert_eq!(moved(&world, 12, Some(11)), Err(MoveGroupError::NameTooLong));
+        assert_eq!(move_group(&fixture, 12, Some(11)), Err(MoveGroupError::NameTooLong));
         for n in 20..36 {
-            group(&world, n, "d", (n > 20).then(|| n - 1));
+            create_group(&fixture, n, "d", (n > 20).then(|| n - 1));
         }
-        assert_eq!(moved(&world, 3, Some(34)), Err(MoveGroupError::TooDeep));
+        assert_eq!(move_group(&fixture, 3, Some(34)), Err(MoveGroupError::TooDeep));
     }
 
     #[test]
-    fn members_join_the_groups_above_for_as_long_as_they_are_in() {
-        let world = World::new();
-        group(&world, 1, "a", None);
-        group(&world, 2, "b", None);
-        let user = person(&world, 7);
-        member(&world, user, 2, Span { starts_ms: 0, ends_ms: START.0 + 5_000 });
-        moved(&world, 2, Some(1)).unwrap();
-        let theirs = world.store.look(|view| memberships_of(view, &vo(), user)).unwrap();
+    fn members_join_the_new_ancestors_for_their_membership_period() {
+        let fixture = TestRealm::new();
+        create_group(&fixture, 1, "a", None);
+        create_group(&fixture, 2, "b", None);
+        let user = create_user(&fixture, 7);
+        join_group(&fixture, user, 2, MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 5_000 });
+        move_group(&fixture, 2, Some(1)).unwrap();
+        let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), user)).unwrap();
         let ends: Vec<(GroupId, u64)> = theirs.iter().map(|one| (one.key.2, one.row.ends_ms)).collect();
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
     /// A move that is too large for a transaction is rejected with a specific error, and every other move succeeds.
     #[test]
-    fn a_move_that_would_not_fit_into_a_transaction_is_refused() {
+    fn move_too_large_for_one_transaction_is_rejected() {
         let members = MAX_MOVED_MEMBERS;
         let depth = MAX_MOVED_MEMBERSHIPS / members;
-        for below in [0, MAX_TRIED] {
-            let world = World::new();
+        for below in [0, MAX_DESCENDANTS] {
+            let fixture = TestRealm::new();
             for n in 1..=15 {
-                group(&world, n, &format!("g{n}"), (n > 1).then(|| n - 1));
+                create_group(&fixture, n, &format!("g{n}"), (n > 1).then(|| n - 1));
             }
-            group(&world, 100, "moved", None);
+            create_group(&fixture, 100, "moved", None);
             for n in 0..below {
-                group(&world, u8::try_from(101 + n).unwrap(), &format!("g{n}"), Some(100));
+                create_group(&fixture, u8::try_from(101 + n).unwrap(), &format!("g{n}"), Some(100));
             }
             for n in 0..members {
                 let n = u8::try_from(n).unwrap();
-                member(&world, person(&world, n), 100, Span { starts_ms: u64::from(n), ends_ms: 0 });
+                join_group(&fixture, create_user(&fixture, n), 100, MembershipPeriod { starts_ms: u64::from(n), ends_ms: 0 });
             }
-            let before = world.revision();
+            let before = fixture.revision();
             for deep in [depth + 1, MAX_DEPTH - 2] {
                 let parent = Some(u8::try_from(deep).unwrap());
-                assert_eq!(moved(&world, 100, parent), Err(MoveGroupError::TooManyMemberships), "{deep}");
+                assert_eq!(move_group(&fixture, 100, parent), Err(MoveGroupError::TooManyMemberships), "{deep}");
             }
-            assert_eq!(world.revision(), before);
-            assert_eq!(moved(&world, 100, Some(u8::try_from(depth).unwrap())), Ok(()));
-            let theirs = world.store.look(|view| memberships_of(view, &vo(), UserId([1; 16]))).unwrap();
+            assert_eq!(fixture.revision(), before);
+            assert_eq!(move_group(&fixture, 100, Some(u8::try_from(depth).unwrap())), Ok(()));
+            let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([1; 16]))).unwrap();
             assert_eq!(theirs.len(), depth + 1);
-            member(&world, person(&world, 99), 100, Span::ALWAYS);
-            assert_eq!(moved(&world, 100, None), Err(MoveGroupError::TooManyMembers));
+            join_group(&fixture, create_user(&fixture, 99), 100, MembershipPeriod::PERMANENT);
+            assert_eq!(move_group(&fixture, 100, None), Err(MoveGroupError::TooManyMembers));
         }
     }
 
     /// Each shortened membership is in a different group, which takes the most mutations.
     #[test]
-    fn what_a_move_cuts_below_counts_as_well() {
-        let ends = Span { starts_ms: 0, ends_ms: START.0 + 9_000 };
+    fn shortened_subgroup_memberships_count_towards_the_limit() {
+        let ends = MembershipPeriod { starts_ms: 0, ends_ms: START.0 + 9_000 };
         for (groups, outcome) in [(79, Ok(())), (80, Err(MoveGroupError::TooManyMemberships))] {
-            let world = World::new();
-            group(&world, 1, "above", None);
-            group(&world, 100, "moved", None);
+            let fixture = TestRealm::new();
+            create_group(&fixture, 1, "above", None);
+            create_group(&fixture, 100, "moved", None);
             for n in 1..=groups {
-                group(&world, 100 + n, &format!("g{n}"), Some(100));
+                create_group(&fixture, 100 + n, &format!("g{n}"), Some(100));
             }
-            for user in [person(&world, 1), person(&world, 2)] {
-                member(&world, user, 1, ends);
+            for user in [create_user(&fixture, 1), create_user(&fixture, 2)] {
+                join_group(&fixture, user, 1, ends);
                 for n in 1..=groups {
-                    member(&world, user, 100 + n, Span::ALWAYS);
+                    join_group(&fixture, user, 100 + n, MembershipPeriod::PERMANENT);
                 }
             }
-            assert_eq!(moved(&world, 100, Some(1)), outcome, "{groups}");
-            let theirs = world.store.look(|view| memberships_of(view, &vo(), UserId([2; 16]))).unwrap();
+            assert_eq!(move_group(&fixture, 100, Some(1)), outcome, "{groups}");
+            let theirs = fixture.store.with_view(|view| list_memberships(view, &vo(), UserId([2; 16]))).unwrap();
             let cut = theirs.iter().filter(|one| one.row.ends_ms == ends.ends_ms).count();
             assert_eq!(cut, if outcome.is_ok() { usize::from(groups) + 2 } else { 1 });
         }

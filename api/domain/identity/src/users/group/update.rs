@@ -1,21 +1,21 @@
 //! Updates groups. A rename is a single write, because subgroups refer to their parent by ID.
 
-use raft_store_core::{Abort, Level, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::{Map, Value, json};
 
-use super::lookup::{chain, get, joined};
-use super::name::{GroupName, InvalidGroup, MAX_FULL_NAME, check_attributes, check_description, check_external_id};
+use super::lookup::{load_ancestry, get, join_names};
+use super::name::{GroupName, InvalidGroupError, MAX_FULL_NAME, check_attributes, check_description, check_external_id};
 use super::record::{Group, Groups, Subgroups};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{GroupId, RealmId};
 use crate::references::{self, GroupNameError};
 use crate::user::{Attribute, Label, check_labels};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The maximum number of descendants of a group that gets a longer name. Checking each one's full name takes one of the
 /// 1024 guards of a transaction.
-const MAX_TRIED: usize = 200;
+const MAX_DESCENDANTS: usize = 200;
 
 /// The fields to set. Fields that are `None` are unchanged, and an empty string or list unsets a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,32 +40,32 @@ pub enum UpdateGroupError {
     NotFound,
     /// The group has been modified since the given revision.
     #[error("the group has been modified since it was read")]
-    Changed,
+    RevisionMismatch,
     /// A sibling group has this name.
     #[error("a group with this name already exists under the same parent")]
     NameTaken,
     /// References to groups by name prevent the change.
     #[error(transparent)]
-    Name(GroupNameError),
+    NameConflict(GroupNameError),
     /// The full name of the group or of a descendant would have more than [`MAX_FULL_NAME`] characters.
     #[error("a full name would have more than {MAX_FULL_NAME} characters")]
     NameTooLong,
     /// The group has more descendants than one transaction can check.
-    #[error("a group with more than {MAX_TRIED} subgroups in total cannot be given a longer name")]
-    TooManyBelow,
+    #[error("a group with more than {MAX_DESCENDANTS} subgroups in total cannot be given a longer name")]
+    TooManyDescendants,
     /// A field has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidGroup),
+    Invalid(#[from] InvalidGroupError),
 }
 
-impl Refusal for UpdateGroupError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UpdateGroupError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-group"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::NameTaken => (Class::Taken, "exists"),
-            Self::Name(error) => error.kind(),
-            Self::NameTooLong | Self::TooManyBelow => (Class::Invalid, "invalid-group"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-group"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "exists"),
+            Self::NameConflict(error) => error.kind(),
+            Self::NameTooLong | Self::TooManyDescendants => (ErrorClass::Invalid, "invalid-group"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -86,62 +86,62 @@ pub fn update(
     patch: &GroupPatch,
     if_revision: Option<Revision>,
     caller: &Caller,
-) -> Decided<Stored<Groups>, UpdateGroupError> {
+) -> TxResult<StoredRecord<Groups>, UpdateGroupError> {
     let stored = get(tx, realm, id)?;
-    let allowed = access::may(tx, realm, caller, patch.right(id, stored.as_ref()))?;
-    let Some(stored) = stored else { return refuse(UpdateGroupError::NotFound) };
+    let allowed = access::authorize(tx, realm, caller, patch.required_permission(id, stored.as_ref()))?;
+    let Some(stored) = stored else { return reject(UpdateGroupError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return refuse(UpdateGroupError::Changed);
+        return reject(UpdateGroupError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, tx.level()) {
-        return refuse(invalid.into());
+        return reject(invalid.into());
     }
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if row.name != stored.row.name {
-        access::may_rename_group(tx, realm, caller, id)?;
+        access::authorize_group_rename(tx, realm, caller, id)?;
     }
     let characters = |row: &Group| row.name.chars().count();
     if characters(&row) > characters(&stored.row) {
         let longer_by = characters(&row) - characters(&stored.row);
-        if let Err(error) = fits(tx, realm, id, longer_by)? {
-            return refuse(error);
+        if let Err(error) = check_subtree_fits(tx, realm, id, longer_by)? {
+            return reject(error);
         }
     }
     if row.name != stored.row.name
         && let Err(error) = references::prepare_rename(tx, &stored, &row, caller)?
     {
-        return refuse(UpdateGroupError::Name(error));
+        return reject(UpdateGroupError::NameConflict(error));
     }
-    let changes = difference(&stored.row, &row);
+    let changes = audit_changes(&stored.row, &row);
     row.modified_ms = tx.now().0;
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
-        return refuse(UpdateGroupError::NameTaken);
+        return reject(UpdateGroupError::NameTaken);
     }
-    allowed.record(tx, "group.update", &id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(Stored::uncommitted(stored.key, row))))
+    allowed.record_event(tx, "group.update", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(stored.key, row))))
 }
 
 impl GroupPatch {
     /// Returns the permission that this change needs. Group managers may change a group's description, but nothing that
     /// tokens expose.
-    fn right(&self, id: GroupId, group: Option<&Stored<Groups>>) -> Right {
-        let Some(Stored { row, .. }) = group else { return Right::ManageGroup(id) };
+    fn required_permission(&self, id: GroupId, group: Option<&StoredRecord<Groups>>) -> Permission {
+        let Some(StoredRecord { row, .. }) = group else { return Permission::ManageGroup(id) };
         let differs = |new: &Option<String>, old: &String| new.as_ref().is_some_and(|new| new != old);
         let labels = self.labels.as_ref().is_some_and(|labels| *labels != row.labels);
         let attributes = self.attributes.as_ref().is_some_and(|attributes| *attributes != row.attributes);
         if labels || attributes {
-            Right::Administer
+            Permission::Administer
         } else if differs(&self.name, &row.name) || differs(&self.external_id, &row.external_id) {
-            Right::Provision
+            Permission::Provision
         } else {
-            Right::ManageGroup(id)
+            Permission::ManageGroup(id)
         }
     }
 
-    fn apply(&self, row: &mut Group, level: Level) -> Result<(), InvalidGroup> {
+    fn apply(&self, row: &mut Group, level: ClusterLevel) -> Result<(), InvalidGroupError> {
         if let Some(name) = &self.name {
             GroupName::parse(name)?.as_str().clone_into(&mut row.name);
         }
@@ -150,7 +150,7 @@ impl GroupPatch {
             row.description.clone_from(description);
         }
         if let Some(labels) = &self.labels {
-            check_labels(labels).map_err(|invalid| InvalidGroup { field: invalid.field, why: invalid.why })?;
+            check_labels(labels).map_err(|invalid| InvalidGroupError { field: invalid.field, reason: invalid.reason })?;
             row.labels.clone_from(labels);
         }
         if let Some(attributes) = &self.attributes {
@@ -166,26 +166,26 @@ impl GroupPatch {
 }
 
 /// Checks that every full name in the subtree can grow by this many characters.
-fn fits(tx: &Tx<'_>, realm: &RealmId, id: GroupId, longer_by: usize) -> Result<Result<(), UpdateGroupError>, Abort> {
-    let Some(chain) = chain(tx, realm, id)? else { return Ok(Err(UpdateGroupError::NotFound)) };
-    let mut rest = vec![(id, joined(&chain).chars().count() + longer_by)];
-    let mut tried = 0;
-    while let Some((id, length)) = rest.pop() {
+fn check_subtree_fits(tx: &Tx<'_>, realm: &RealmId, id: GroupId, longer_by: usize) -> Result<Result<(), UpdateGroupError>, AbortError> {
+    let Some(ancestry) = load_ancestry(tx, realm, id)? else { return Ok(Err(UpdateGroupError::NotFound)) };
+    let mut pending = vec![(id, join_names(&ancestry).chars().count() + longer_by)];
+    let mut checked = 0;
+    while let Some((id, length)) = pending.pop() {
         if length > MAX_FULL_NAME {
             return Ok(Err(UpdateGroupError::NameTooLong));
         }
-        for below in tx.all::<Subgroups>(&(realm.clone(), id))? {
-            tried += 1;
-            if tried > MAX_TRIED {
-                return Ok(Err(UpdateGroupError::TooManyBelow));
+        for child in tx.all::<Subgroups>(&(realm.clone(), id))? {
+            checked += 1;
+            if checked > MAX_DESCENDANTS {
+                return Ok(Err(UpdateGroupError::TooManyDescendants));
             }
-            rest.push((below.key.1, length + 1 + below.row.name.chars().count()));
+            pending.push((child.key.1, length + 1 + child.row.name.chars().count()));
         }
     }
     Ok(Ok(()))
 }
 
-fn difference(old: &Group, new: &Group) -> Value {
+fn audit_changes(old: &Group, new: &Group) -> Value {
     let mut changes = Map::new();
     if old.name != new.name {
         changes.insert("name".to_owned(), json!(new.name));

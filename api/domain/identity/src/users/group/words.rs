@@ -1,8 +1,8 @@
 //! Lists of groups in realm settings, such as the groups that users can request at registration and the default groups.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::lookup::{by_full_name, get};
+use super::lookup::{find_by_full_name, get};
 use super::name::{GroupName, MAX_DEPTH, MAX_FULL_NAME};
 use super::record::Groups;
 use crate::ids::{GroupId, RealmId};
@@ -10,27 +10,27 @@ use crate::realm::{self, Realm};
 
 /// A comma-separated list of groups, each given by full name or ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupWords<'a>(Vec<&'a str>);
+pub struct GroupList<'a>(Vec<&'a str>);
 
 /// The error for a list that contains an invalid group name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a list of groups")]
-pub struct InvalidWords;
+pub struct InvalidGroupListError;
 
-impl<'a> GroupWords<'a> {
+impl<'a> GroupList<'a> {
     /// Parses the value of a setting.
     ///
     /// # Errors
     /// When an entry is not a valid group name.
-    pub fn parse(text: &'a str) -> Result<Self, InvalidWords> {
-        let words: Vec<&str> = text.split(',').map(str::trim).filter(|word| !word.is_empty()).collect();
-        let is_name = |word: &&str| {
-            let leaves = word.split('/').take(MAX_DEPTH + 1).collect::<Vec<_>>();
+    pub fn parse(text: &'a str) -> Result<Self, InvalidGroupListError> {
+        let entries: Vec<&str> = text.split(',').map(str::trim).filter(|entry| !entry.is_empty()).collect();
+        let is_name = |entry: &&str| {
+            let leaves = entry.split('/').take(MAX_DEPTH + 1).collect::<Vec<_>>();
             leaves.len() <= MAX_DEPTH
-                && word.chars().count() <= MAX_FULL_NAME
+                && entry.chars().count() <= MAX_FULL_NAME
                 && leaves.iter().all(|leaf| GroupName::parse(leaf).is_ok())
         };
-        if words.iter().all(is_name) { Ok(Self(words)) } else { Err(InvalidWords) }
+        if entries.iter().all(is_name) { Ok(Self(entries)) } else { Err(InvalidGroupListError) }
     }
 
     /// Returns the number of entries.
@@ -43,14 +43,14 @@ impl<'a> GroupWords<'a> {
     ///
     /// # Errors
     /// When storage fails.
-    pub fn find(&self, read: &impl Read, realm: &RealmId) -> Result<(Vec<Stored<Groups>>, Vec<&'a str>), Abort> {
-        let (mut found, mut missing): (Vec<Stored<Groups>>, _) = (Vec::new(), Vec::new());
-        for word in &self.0 {
-            let by_id = GroupId::parse(word).map_or(Ok(None), |id| get(read, realm, id))?;
-            match by_id.map_or_else(|| by_full_name(read, realm, word), |group| Ok(Some(group)))? {
-                Some(group) if found.iter().any(|known| known.key == group.key) => {}
+    pub fn resolve(&self, read: &impl Read, realm: &RealmId) -> Result<(Vec<StoredRecord<Groups>>, Vec<&'a str>), AbortError> {
+        let (mut found, mut missing): (Vec<StoredRecord<Groups>>, _) = (Vec::new(), Vec::new());
+        for entry in &self.0 {
+            let by_id = GroupId::parse(entry).map_or(Ok(None), |id| get(read, realm, id))?;
+            match by_id.map_or_else(|| find_by_full_name(read, realm, entry), |group| Ok(Some(group)))? {
+                Some(group) if found.iter().any(|existing| existing.key == group.key) => {}
                 Some(group) => found.push(group),
-                None => missing.push(*word),
+                None => missing.push(*entry),
             }
         }
         Ok((found, missing))
@@ -60,28 +60,28 @@ impl<'a> GroupWords<'a> {
 impl Realm {
     /// Returns the groups that users can request when they register.
     #[must_use]
-    pub fn registration_groups(&self) -> GroupWords<'_> {
+    pub fn registration_groups(&self) -> GroupList<'_> {
         // The setting was validated when it was set.
-        GroupWords::parse(&self.registration_groups).unwrap_or(GroupWords(Vec::new()))
+        GroupList::parse(&self.registration_groups).unwrap_or(GroupList(Vec::new()))
     }
 
     /// Returns the groups that every new user joins.
     #[must_use]
-    pub fn default_groups(&self) -> GroupWords<'_> {
-        GroupWords::parse(&self.default_groups).unwrap_or(GroupWords(Vec::new()))
+    pub fn default_groups(&self) -> GroupList<'_> {
+        GroupList::parse(&self.default_groups).unwrap_or(GroupList(Vec::new()))
     }
 
     /// Returns the groups whose members must have a second factor.
     #[must_use]
-    pub fn second_factor_groups(&self) -> GroupWords<'_> {
-        GroupWords::parse(&self.second_factor_groups).unwrap_or(GroupWords(Vec::new()))
+    pub fn second_factor_groups(&self) -> GroupList<'_> {
+        GroupList::parse(&self.second_factor_groups).unwrap_or(GroupList(Vec::new()))
     }
 }
 
 /// Returns whether users can request this group when they register.
-pub(crate) fn takes_applications(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+pub(crate) fn is_registration_group(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let Some(stored) = realm::get(read, realm)? else { return Ok(false) };
-    let (groups, _) = stored.row.registration_groups().find(read, realm)?;
+    let (groups, _) = stored.row.registration_groups().resolve(read, realm)?;
     Ok(groups.iter().any(|group| group.key.1 == id))
 }
 
@@ -90,17 +90,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn groups_stand_between_commas() {
-        for (text, words) in [
+    fn groups_are_separated_by_commas() {
+        for (text, entries) in [
             ("", vec![]),
             (" , ", vec![]),
             ("cms", vec!["cms"]),
             (" cms/Data analysis ,\nLHCb, ", vec!["cms/Data analysis", "LHCb"]),
         ] {
-            assert_eq!(GroupWords::parse(text), Ok(GroupWords(words)), "{text:?}");
+            assert_eq!(GroupList::parse(text), Ok(GroupList(entries)), "{text:?}");
         }
         for bad in ["/cms", "cms/", "a//b", ".a", "a\0", &"a/".repeat(99)] {
-            assert_eq!(GroupWords::parse(bad), Err(InvalidWords), "{bad:?}");
+            assert_eq!(GroupList::parse(bad), Err(InvalidGroupListError), "{bad:?}");
         }
     }
 }

@@ -6,19 +6,19 @@ use super::*;
 use crate::golden::{compare, hex};
 
 #[test]
-fn records_keep_their_bytes() {
-    let manager = IdentityManager {
+fn record_encoding_is_stable() {
+    let source = IdentitySource {
         kind: "ldap".into(),
         settings: [("base".to_owned(), "dc=lab".to_owned())].into(),
         secrets: [("bind_password".to_owned(), vec![1, 2])].into(),
         created_ms: 4,
         modified_ms: 5,
         checks_passwords: true,
-        vouches_for_ms: 7,
-        takes_scim: true,
+        login_validity_ms: 7,
+        accepts_scim: true,
     };
     let key = ScimKey { created_ms: 1, ends_ms: 2, used_ms: 3 };
-    let report = Report {
+    let report = SyncReport {
         began_ms: 1,
         ended_ms: 2,
         full: true,
@@ -35,7 +35,7 @@ fn records_keep_their_bytes() {
         more_notes: 14,
         removed: 15,
     };
-    let runs = Synchronisation {
+    let runs = SyncState {
         asked: 1,
         answered: 2,
         dry_run_asked: true,
@@ -47,10 +47,10 @@ fn records_keep_their_bytes() {
         server: "s".into(),
         certificate_ends_ms: 10,
         settings_revision: 11,
-        feeds: vec![Feed { url: "u".into(), institutes: 2, valid_until_ms: 3, fault: "f".into() }],
+        feeds: vec![MetadataFeed { url: "u".into(), institutes: 2, valid_until_ms: 3, fault: "f".into() }],
         generation: 13,
     };
-    let institute = InstituteRecord {
+    let idp = SamlIdpRecord {
         entity_id: "e".into(),
         names: [("en".to_owned(), "n".to_owned())].into(),
         keywords: "k".into(),
@@ -62,23 +62,23 @@ fn records_keep_their_bytes() {
         categories: vec!["c".into()],
         valid_until: Some(10),
     };
-    let there = crate::session::InstituteSession {
-        manager: "m".into(),
+    let there = crate::session::SamlIdpSession {
+        source: "m".into(),
         institute: "e".into(),
         name: "n".into(),
         format: "f".into(),
         name_qualifier: "q".into(),
         sp_name_qualifier: "s".into(),
-        index: "i".into(),
+        session_index: "i".into(),
     };
     let session = crate::session::Session { institute: Some(Box::new(there)), ..Default::default() };
     let all = [
-        manager.encode_to_vec(),
+        source.encode_to_vec(),
         key.encode_to_vec(),
         runs.encode_to_vec(),
-        institute.encode_to_vec(),
+        idp.encode_to_vec(),
         session.encode_to_vec(),
-        PostedAnswer { sealed: vec![1], ends_ms: 2 }.encode_to_vec(),
+        PostedSamlResponse { sealed: vec![1], ends_ms: 2 }.encode_to_vec(),
     ];
     compare("identity-managers.txt", &(all.map(|bytes| hex(&bytes)).join("\n") + "\n"));
 }

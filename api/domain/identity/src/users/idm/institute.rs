@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Level, Table, TableId};
+use raft_store_core::{ClusterLevel, Table, TableId};
 
-use crate::ids::{ManagerId, RealmId};
+use crate::ids::{SourceId, RealmId};
 use crate::tables;
 
-/// The record of a SAML IdP. It is valid only while its [`Feed`](super::Feed) is. URLs that the IdP does not have are
+/// The record of a SAML IdP. It is valid only while its [`MetadataFeed`](super::MetadataFeed) is. URLs that the IdP does not have are
 /// empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct InstituteRecord {
+pub struct SamlIdpRecord {
     /// The IdP's entity ID.
     #[prost(string, tag = "1")]
     pub entity_id: String,
@@ -45,14 +45,14 @@ pub struct InstituteRecord {
 
 /// SAML IdPs by realm, identity source, and the SHA-256 hashes of their feed's URL and of their entity ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Institutes;
+pub struct SamlIdps;
 
-impl Table for Institutes {
-    type Key = (RealmId, ManagerId, [u8; 32], [u8; 32]);
-    type Row = InstituteRecord;
+impl Table for SamlIdps {
+    type Key = (RealmId, SourceId, [u8; 32], [u8; 32]);
+    type Row = SamlIdpRecord;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::INSTITUTES;
+    const ID: TableId = tables::SAML_IDPS;
     const NAME: &'static str = "institutes";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }

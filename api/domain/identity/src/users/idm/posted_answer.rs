@@ -1,7 +1,7 @@
 //! Verified responses from SAML IdPs, stored between the cross-site form post and the following request, which carries
 //! our cookies.
 
-use raft_store_core::{Level, Table, TableId, Timestamp};
+use raft_store_core::{ClusterLevel, Table, TableId, Timestamp};
 
 use crate::ids::RealmId;
 use crate::opaque::TokenHash;
@@ -9,7 +9,7 @@ use crate::tables;
 
 /// The record of a verified SAML response.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct PostedAnswer {
+pub struct PostedSamlResponse {
     /// The content of the response, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub sealed: Vec<u8>,
@@ -20,17 +20,17 @@ pub struct PostedAnswer {
 
 /// Verified SAML responses by realm and the hash of a single-use token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PostedAnswers;
+pub struct PostedSamlResponses;
 
-impl Table for PostedAnswers {
+impl Table for PostedSamlResponses {
     type Key = (RealmId, TokenHash);
-    type Row = PostedAnswer;
+    type Row = PostedSamlResponse;
     type Indexes = ();
     type Sets = ();
-    const ID: TableId = tables::POSTED_ANSWERS;
+    const ID: TableId = tables::POSTED_RESPONSES;
     const NAME: &'static str = "posted answers";
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &PostedAnswer) -> Option<Timestamp> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &PostedSamlResponse) -> Option<Timestamp> {
         Some(Timestamp(row.ends_ms))
     }
 }

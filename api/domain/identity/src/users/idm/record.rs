@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Level, Set, SetId, Table, TableId, Through};
-use woad_settings::idm::{Kind, LOCAL_PASSWORDS, NAME};
+use raft_store_core::{ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath};
+use woad_settings::identity_source::{SourceKind, LOCAL_PASSWORDS, NAME};
 
-use crate::ids::{ManagerId, RealmId};
+use crate::ids::{SourceId, RealmId};
 use crate::tables;
 
 /// An identity source's record. The last three fields are derived from its settings.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct IdentityManager {
+pub struct IdentitySource {
     /// The protocol, such as `ldap` or `oidc`.
     #[prost(string, tag = "1")]
     pub kind: String,
@@ -31,17 +31,17 @@ pub struct IdentityManager {
     pub checks_passwords: bool,
     /// How long after their last sign-in at the source its users can get sessions and tokens; zero means indefinitely.
     #[prost(uint64, tag = "7")]
-    pub vouches_for_ms: u64,
+    pub login_validity_ms: u64,
     /// Whether the source's keys give access to its SCIM endpoint.
     #[prost(bool, tag = "8")]
-    pub takes_scim: bool,
+    pub accepts_scim: bool,
 }
 
-impl IdentityManager {
+impl IdentitySource {
     /// Returns whether users sign in at the source itself, and no administrator has allowed them local passwords.
     #[must_use]
     pub fn forbids_local_passwords(&self) -> bool {
-        Kind::ALL.iter().any(|kind| kind.is_provider() && kind.name() == self.kind)
+        SourceKind::ALL.iter().any(|kind| kind.is_provider() && kind.name() == self.kind)
             && self.settings.get(LOCAL_PASSWORDS.name).is_none_or(|value| value != "true")
     }
 
@@ -54,28 +54,28 @@ impl IdentityManager {
 
 /// Identity sources by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct IdentityManagers;
+pub struct IdentitySources;
 
-impl Table for IdentityManagers {
-    type Key = (RealmId, ManagerId);
-    type Row = IdentityManager;
+impl Table for IdentitySources {
+    type Key = (RealmId, SourceId);
+    type Row = IdentitySource;
     type Indexes = ();
-    type Sets = (ManagersOfRealm,);
-    const ID: TableId = tables::IDENTITY_MANAGERS;
+    type Sets = (SourcesOfRealm,);
+    const ID: TableId = tables::IDENTITY_SOURCES;
     const NAME: &'static str = "identity managers";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }
 
 /// The identity sources of one realm.
 #[derive(Clone, Copy, Debug)]
-pub struct ManagersOfRealm;
+pub struct SourcesOfRealm;
 
-impl Set for ManagersOfRealm {
-    type Of = IdentityManagers;
+impl RecordSet for SourcesOfRealm {
+    type Table = IdentitySources;
     type Prefix = RealmId;
-    const ID: SetId = tables::MANAGERS_OF_REALM;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, _): &(RealmId, ManagerId), _: &IdentityManager) -> Vec<RealmId> {
+    const ID: SetId = tables::SOURCES_OF_REALM;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, _): &(RealmId, SourceId), _: &IdentitySource) -> Vec<RealmId> {
         vec![realm.clone()]
     }
 }

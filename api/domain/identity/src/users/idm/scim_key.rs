@@ -1,9 +1,9 @@
 //! The keys that give access to an identity source's SCIM endpoint.
 
-use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Timestamp};
+use raft_store_core::{AbortError, ClusterLevel, Read, RecordSet, SetId, StoredRecord, Table, TableId, SetAccessPath, Timestamp};
 
-use super::record::IdentityManagers;
-use crate::ids::{ManagerId, RealmId};
+use super::record::IdentitySources;
+use crate::ids::{SourceId, RealmId};
 use crate::opaque::TokenHash;
 use crate::{restore, tables};
 
@@ -26,13 +26,13 @@ pub struct ScimKey {
 pub struct ScimKeys;
 
 impl Table for ScimKeys {
-    type Key = (RealmId, ManagerId, TokenHash);
+    type Key = (RealmId, SourceId, TokenHash);
     type Row = ScimKey;
     type Indexes = ();
-    type Sets = (KeysOfManager,);
+    type Sets = (ScimKeysOfSource,);
     const ID: TableId = tables::SCIM_KEYS;
     const NAME: &'static str = "SCIM keys";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &ScimKey) -> Option<Timestamp> {
         (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
     }
@@ -40,14 +40,14 @@ impl Table for ScimKeys {
 
 /// The SCIM keys of one identity source.
 #[derive(Clone, Copy, Debug)]
-pub struct KeysOfManager;
+pub struct ScimKeysOfSource;
 
-impl Set for KeysOfManager {
-    type Of = ScimKeys;
-    type Prefix = (RealmId, ManagerId);
-    const ID: SetId = tables::KEYS_OF_MANAGER;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, id, _): &(RealmId, ManagerId, TokenHash), _: &ScimKey) -> Vec<(RealmId, ManagerId)> {
+impl RecordSet for ScimKeysOfSource {
+    type Table = ScimKeys;
+    type Prefix = (RealmId, SourceId);
+    const ID: SetId = tables::KEYS_OF_SOURCE;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, id, _): &(RealmId, SourceId, TokenHash), _: &ScimKey) -> Vec<(RealmId, SourceId)> {
         vec![(realm.clone(), id.clone())]
     }
 }
@@ -57,24 +57,24 @@ impl Set for KeysOfManager {
 ///
 /// # Errors
 /// When storage fails.
-pub fn key_counts(read: &impl Read, key: &Stored<ScimKeys>) -> Result<bool, Abort> {
-    Ok(!restore::is_of_past_life(read, key.revision)?)
+pub fn is_key_valid(read: &impl Read, key: &StoredRecord<ScimKeys>) -> Result<bool, AbortError> {
+    Ok(!restore::is_pre_restore(read, key.revision)?)
 }
 
 /// Returns the key with this hash, if it currently gives access to the identity source's SCIM endpoint.
 ///
 /// # Errors
 /// When storage fails.
-pub fn valid_key(
+pub fn find_valid_key(
     read: &impl Read,
     realm: &RealmId,
-    id: &ManagerId,
+    id: &SourceId,
     hash: &TokenHash,
-) -> Result<Option<Stored<ScimKeys>>, Abort> {
-    let at = (realm.clone(), id.clone());
-    if read.level() < ScimKeys::SINCE || !read.get::<IdentityManagers>(&at)?.is_some_and(|one| one.row.takes_scim) {
+) -> Result<Option<StoredRecord<ScimKeys>>, AbortError> {
+    let source_key = (realm.clone(), id.clone());
+    if read.level() < ScimKeys::SINCE || !read.get::<IdentitySources>(&source_key)?.is_some_and(|one| one.row.accepts_scim) {
         return Ok(None);
     }
-    let Some(key) = read.get::<ScimKeys>(&(at.0, at.1, *hash))? else { return Ok(None) };
-    Ok(key_counts(read, &key)?.then_some(key))
+    let Some(key) = read.get::<ScimKeys>(&(source_key.0, source_key.1, *hash))? else { return Ok(None) };
+    Ok(is_key_valid(read, &key)?.then_some(key))
 }

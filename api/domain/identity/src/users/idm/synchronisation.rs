@@ -1,15 +1,16 @@
 //! The stored state of the synchronisation with a directory or with SAML metadata.
 
-use raft_store_core::{Level, Table, TableId};
+use raft_store_core::{ClusterLevel, Table, TableId};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::ids::{ManagerId, RealmId};
+use crate::ids::{SourceId, RealmId};
 use crate::tables;
 
 /// The result of one synchronisation run. For SAML metadata, the counts refer to identity providers.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
-pub struct Report {
+#[schemars(rename = "Report")]
+pub struct SyncReport {
     /// When the run started, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub began_ms: u64,
@@ -59,7 +60,8 @@ pub struct Report {
 
 /// The state of one SAML metadata feed.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
-pub struct Feed {
+#[schemars(rename = "Feed")]
+pub struct MetadataFeed {
     /// The URL of the feed.
     #[prost(string, tag = "1")]
     pub url: String,
@@ -76,7 +78,8 @@ pub struct Feed {
 
 /// The synchronisation state of an identity source. All times are cluster time in ms; zero means never.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
-pub struct Synchronisation {
+#[schemars(rename = "Synchronisation")]
+pub struct SyncState {
     /// The number of runs that have been requested.
     #[prost(uint64, tag = "1")]
     pub asked: u64,
@@ -91,7 +94,7 @@ pub struct Synchronisation {
     pub agreed: u64,
     /// The report of the last run.
     #[prost(message, optional, tag = "5")]
-    pub last: Option<Report>,
+    pub last: Option<SyncReport>,
     /// When the last successful run started.
     #[prost(uint64, tag = "6")]
     pub succeeded_ms: u64,
@@ -112,7 +115,7 @@ pub struct Synchronisation {
     pub settings_revision: u64,
     /// The SAML metadata feeds.
     #[prost(message, repeated, tag = "12")]
-    pub feeds: Vec<Feed>,
+    pub feeds: Vec<MetadataFeed>,
     /// Incremented whenever SAML identity providers are written, so that nodes know when their lists are stale.
     #[prost(uint64, tag = "13")]
     #[serde(skip)]
@@ -121,14 +124,14 @@ pub struct Synchronisation {
 
 /// Synchronisation states by realm and identity source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Synchronisations;
+pub struct SyncStates;
 
-impl Table for Synchronisations {
-    type Key = (RealmId, ManagerId);
-    type Row = Synchronisation;
+impl Table for SyncStates {
+    type Key = (RealmId, SourceId);
+    type Row = SyncState;
     type Indexes = ();
     type Sets = ();
     const ID: TableId = tables::SYNCHRONISATIONS;
     const NAME: &'static str = "synchronisations";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 }

@@ -1,27 +1,27 @@
 //! Access blockers: conditions that keep a user from getting or using a session or token.
 //!
-//! Every sign-in and every use of a session or token calls [`between`], in the view or transaction that makes the
-//! decision; no other code decides this. To add a blocker, add a variant to [`Obstacle`]. The compiler then points out
+//! Every sign-in and every use of a session or token calls [`find`], in the view or transaction that makes the
+//! decision; no other code decides this. To add a blocker, add a variant to [`AccessBlocker`]. The compiler then points out
 //! the places that must define which access methods it blocks, and how it is reported to users and clients.
 
-mod way;
+mod method;
 
 #[cfg(test)]
 mod tests;
 
 use std::fmt;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use crate::realm::{self, Realm};
 use crate::session::Amr;
-use crate::user::{self, Status, Users};
-use crate::{ending, factor, idm, password};
+use crate::user::{self, UserStatus, Users};
+use crate::{expiry, factor, identity_source, password};
 
-pub use way::Way;
+pub use method::AccessMethod;
 
 /// Declares an enum together with the list of its variants and their names, so that none can be omitted.
-macro_rules! listed {
+macro_rules! named_enum {
     ($(#[$of_enum:meta])* $name:ident { $($(#[$of_variant:meta])* $variant:ident $text:literal,)+ }) => {
         $(#[$of_enum])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,16 +43,16 @@ macro_rules! listed {
         }
     };
 }
-use listed;
+use named_enum;
 
-listed! {
+named_enum! {
     /// A condition that must be resolved before a user can sign in or continue.
-    Obstacle {
+    AccessBlocker {
         /// An administrator has suspended the user.
         Suspended "suspended",
         /// The account's end time has passed, and the realm grants the user no grace period.
         Ended "ended",
-        /// The user's [identity source](crate::idm) no longer lists them, or last authenticated them too long ago.
+        /// The user's [identity source](crate::identity_source) no longer lists them, or last authenticated them too long ago.
         Unconfirmed "unconfirmed",
         /// The user has a [second factor](crate::factor) and has not presented it.
         FactorNotShown "factor-not-shown",
@@ -67,80 +67,80 @@ listed! {
     }
 }
 
-impl Obstacle {
+impl AccessBlocker {
     /// Returns whether this blocks an access method. A blocker that users can resolve themselves does not block
-    /// [`Way::PendingSignIn`], which is where they resolve it.
+    /// [`AccessMethod::PendingSignIn`], which is where they resolve it.
     #[must_use]
-    pub const fn stops(self, way: Way) -> bool {
+    pub const fn blocks(self, method: AccessMethod) -> bool {
         match self {
             Self::Suspended | Self::Ended | Self::Unconfirmed => true,
             // Access obtained by other methods does not depend on that password.
-            Self::TemporaryPassword => matches!(way, Way::Password | Way::PasswordGrant),
+            Self::TemporaryPassword => matches!(method, AccessMethod::Password | AccessMethod::PasswordGrant),
             // Existing access continues at the authentication level it started with, and so does access by certificate
             // without a browser.
             Self::FactorNotShown | Self::FactorMissing => {
-                matches!(way, Way::Password | Way::Certificate | Way::Provider | Way::PasswordGrant)
+                matches!(method, AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Provider | AccessMethod::PasswordGrant)
             }
             // Users are asked when they sign in. None of their jobs has to wait for that.
-            Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate | Way::Passkey | Way::Provider),
+            Self::ProfileIncomplete => matches!(method, AccessMethod::Password | AccessMethod::Certificate | AccessMethod::Passkey | AccessMethod::Provider),
             // Existing access continues so that the user can sign, but nothing new is issued.
-            Self::RulesUnsigned => match way {
-                Way::Password
-                | Way::Certificate
-                | Way::Passkey
-                | Way::Provider
-                | Way::PasswordGrant
-                | Way::CertificateGrant
-                | Way::AuthorizationCode
-                | Way::DeviceCode
-                | Way::RefreshToken
-                | Way::TokenExchange
-                | Way::VomsProxy
-                | Way::VoMembers => true,
-                Way::PendingSignIn | Way::OneTimeLink | Way::PasswordChange | Way::Session | Way::AccessToken => false,
+            Self::RulesUnsigned => match method {
+                AccessMethod::Password
+                | AccessMethod::Certificate
+                | AccessMethod::Passkey
+                | AccessMethod::Provider
+                | AccessMethod::PasswordGrant
+                | AccessMethod::CertificateGrant
+                | AccessMethod::AuthorizationCode
+                | AccessMethod::DeviceCode
+                | AccessMethod::RefreshToken
+                | AccessMethod::TokenExchange
+                | AccessMethod::VomsProxy
+                | AccessMethod::VoMembers => true,
+                AccessMethod::PendingSignIn | AccessMethod::OneTimeLink | AccessMethod::PasswordChange | AccessMethod::Session | AccessMethod::AccessToken => false,
             },
         }
     }
 
     /// Returns whether this blocker currently applies to the user. `realm` is the user's realm, if the caller has
     /// already read it.
-    fn stands(self, read: &impl Read, realm: Option<&Realm>, person: &Stored<Users>) -> Result<bool, Abort> {
+    fn is_present(self, read: &impl Read, realm: Option<&Realm>, user: &StoredRecord<Users>) -> Result<bool, AbortError> {
         Ok(match self {
-            Self::Suspended => person.row.status != Status::Active.stored(),
-            Self::Ended => user::has_ended(&person.row, read.now()) && !ending::works_on(read, person)?,
-            Self::Unconfirmed => idm::is_unconfirmed(read, person)?,
-            Self::TemporaryPassword => password::is_temporary(read, &person.key.0, person.key.1)?,
-            Self::FactorNotShown => !factor::get(read, &person.key.0, person.key.1)?.is_empty(),
+            Self::Suspended => user.row.status != UserStatus::Active.to_stored(),
+            Self::Ended => user::has_expired(&user.row, read.now()) && !expiry::is_in_grace_period(read, user)?,
+            Self::Unconfirmed => identity_source::is_unconfirmed(read, user)?,
+            Self::TemporaryPassword => password::is_temporary(read, &user.key.0, user.key.1)?,
+            Self::FactorNotShown => !factor::get(read, &user.key.0, user.key.1)?.is_empty(),
             Self::FactorMissing => {
                 let is_required = match realm {
-                    Some(realm) => factor::is_required(read, realm, person)?,
-                    None => match realm::get(read, &person.key.0)? {
-                        Some(realm) => factor::is_required(read, &realm.row, person)?,
+                    Some(realm) => factor::is_required(read, realm, user)?,
+                    None => match realm::get(read, &user.key.0)? {
+                        Some(realm) => factor::is_required(read, &realm.row, user)?,
                         None => false,
                     },
                 };
-                is_required && factor::get(read, &person.key.0, person.key.1)?.is_empty()
+                is_required && factor::get(read, &user.key.0, user.key.1)?.is_empty()
             }
             Self::RulesUnsigned => {
-                let rules = match realm {
+                let aup = match realm {
                     Some(realm) => realm.rules,
-                    None => realm::get(read, &person.key.0)?.and_then(|realm| realm.row.rules),
+                    None => realm::get(read, &user.key.0)?.and_then(|realm| realm.row.rules),
                 };
-                rules.is_some_and(|rules| rules.stop(&person.row, read.now()))
+                aup.is_some_and(|aup| aup.is_blocked(&user.row, read.now()))
             }
             Self::ProfileIncomplete => {
-                let lacks = |realm: &Realm| !realm.profile_fields().missing(&person.row).is_empty();
+                let lacks = |realm: &Realm| !realm.profile_fields().missing(&user.row).is_empty();
                 let is_incomplete = match realm {
                     Some(realm) => lacks(realm),
-                    None => realm::get(read, &person.key.0)?.is_some_and(|realm| lacks(&realm.row)),
+                    None => realm::get(read, &user.key.0)?.is_some_and(|realm| lacks(&realm.row)),
                 };
-                is_incomplete && !person.row.service_account
+                is_incomplete && !user.row.service_account
             }
         })
     }
 }
 
-impl fmt::Display for Obstacle {
+impl fmt::Display for AccessBlocker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
     }
@@ -151,58 +151,58 @@ impl fmt::Display for Obstacle {
 ///
 /// # Errors
 /// When storage fails.
-pub fn between(read: &impl Read, person: &Stored<Users>, way: Way) -> Result<Option<Obstacle>, Abort> {
-    first(read, None, person, |obstacle| obstacle.stops(way))
+pub fn find(read: &impl Read, user: &StoredRecord<Users>, method: AccessMethod) -> Result<Option<AccessBlocker>, AbortError> {
+    find_first(read, None, user, |blocker| blocker.blocks(method))
 }
 
-/// Returns the first blocker that keeps a user from getting a session, given the proofs presented so far. `proved` must
+/// Returns the first blocker that keeps a user from getting a session, given the proofs presented so far. `proofs` must
 /// not be empty.
 ///
 /// # Errors
 /// When storage fails.
-pub fn after(read: &impl Read, person: &Stored<Users>, proved: &[Amr]) -> Result<Option<Obstacle>, Abort> {
-    let way = Way::of_proof(*proved.first().ok_or_else(|| Abort::corrupt("sign-in without an authentication method"))?);
+pub fn find_after_proof(read: &impl Read, user: &StoredRecord<Users>, proofs: &[Amr]) -> Result<Option<AccessBlocker>, AbortError> {
+    let method = AccessMethod::from_amr(*proofs.first().ok_or_else(|| AbortError::corrupt("sign-in without an authentication method"))?);
     // An identity provider may have verified a second factor for a user who has none here.
-    let by_provider = way == Way::Provider && proved.contains(&Amr::UserVerified);
-    let is_met = |obstacle| match obstacle {
-        Obstacle::FactorNotShown => Amr::are_two_factors(proved),
-        Obstacle::FactorMissing => by_provider,
+    let by_provider = method == AccessMethod::Provider && proofs.contains(&Amr::UserVerified);
+    let is_met = |blocker| match blocker {
+        AccessBlocker::FactorNotShown => Amr::is_multi_factor(proofs),
+        AccessBlocker::FactorMissing => by_provider,
         _ => false,
     };
-    first(read, None, person, |obstacle| obstacle.stops(way) && !is_met(obstacle))
+    find_first(read, None, user, |blocker| blocker.blocks(method) && !is_met(blocker))
 }
 
-/// Works like [`between`], for a caller that has already read the realm from the same state, so that it is not read
+/// Works like [`find`], for a caller that has already read the realm from the same state, so that it is not read
 /// again.
-pub(crate) fn between_in(
+pub(crate) fn find_in_realm(
     read: &impl Read,
     realm: &Realm,
-    person: &Stored<Users>,
-    way: Way,
-) -> Result<Option<Obstacle>, Abort> {
-    first(read, Some(realm), person, |obstacle| obstacle.stops(way))
+    user: &StoredRecord<Users>,
+    method: AccessMethod,
+) -> Result<Option<AccessBlocker>, AbortError> {
+    find_first(read, Some(realm), user, |blocker| blocker.blocks(method))
 }
 
-/// Works like [`between`], but ignores blockers that only prevent new issuance. The grant of a user who must sign the
+/// Works like [`find`], but ignores blockers that only prevent new issuance. The grant of a user who must sign the
 /// AUP remains, and can be viewed and revoked; [`token::decide`](crate::token::decide) determines whether a token is
 /// issued for it now.
-pub(crate) fn before_what_is_there(
+pub(crate) fn find_for_existing_grant(
     read: &impl Read,
-    person: &Stored<Users>,
-    way: Way,
-) -> Result<Option<Obstacle>, Abort> {
-    first(read, None, person, |obstacle| obstacle != Obstacle::RulesUnsigned && obstacle.stops(way))
+    user: &StoredRecord<Users>,
+    method: AccessMethod,
+) -> Result<Option<AccessBlocker>, AbortError> {
+    find_first(read, None, user, |blocker| blocker != AccessBlocker::RulesUnsigned && blocker.blocks(method))
 }
 
-fn first(
+fn find_first(
     read: &impl Read,
     realm: Option<&Realm>,
-    person: &Stored<Users>,
-    counts: impl Fn(Obstacle) -> bool,
-) -> Result<Option<Obstacle>, Abort> {
-    for obstacle in Obstacle::ALL.iter().copied().filter(|obstacle| counts(*obstacle)) {
-        if obstacle.stands(read, realm, person)? {
-            return Ok(Some(obstacle));
+    user: &StoredRecord<Users>,
+    is_relevant: impl Fn(AccessBlocker) -> bool,
+) -> Result<Option<AccessBlocker>, AbortError> {
+    for blocker in AccessBlocker::ALL.iter().copied().filter(|blocker| is_relevant(*blocker)) {
+        if blocker.is_present(read, realm, user)? {
+            return Ok(Some(blocker));
         }
     }
     Ok(None)
@@ -210,37 +210,37 @@ fn first(
 
 /// The error that tells a client, which presented a user's credential or token, that the user is blocked and why.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub struct Stopped {
+pub struct UserBlockedError {
     /// The name of the blocked user.
     pub user_name: String,
     /// The blocker that applies.
-    pub by: Obstacle,
+    pub blocker: AccessBlocker,
 }
 
-impl Stopped {
-    pub(crate) fn new(person: &Stored<Users>, by: Obstacle) -> Self {
-        Self { user_name: person.row.user_name.clone(), by }
+impl UserBlockedError {
+    pub(crate) fn new(user: &StoredRecord<Users>, blocker: AccessBlocker) -> Self {
+        Self { user_name: user.row.user_name.clone(), blocker }
     }
 }
 
-impl fmt::Display for Stopped {
+impl fmt::Display for UserBlockedError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.user_name;
-        match self.by {
+        match self.blocker {
             // The same text as in INDIGO IAM.
-            Obstacle::Suspended | Obstacle::Ended => write!(f, "User {name} is not active."),
-            Obstacle::Unconfirmed => write!(f, "User {name} has to sign in again at their identity provider."),
-            Obstacle::TemporaryPassword => {
+            AccessBlocker::Suspended | AccessBlocker::Ended => write!(f, "User {name} is not active."),
+            AccessBlocker::Unconfirmed => write!(f, "User {name} has to sign in again at their identity provider."),
+            AccessBlocker::TemporaryPassword => {
                 write!(f, "User {name} has a temporary password: it has to be replaced at the login page first.")
             }
-            Obstacle::FactorNotShown | Obstacle::FactorMissing => {
+            AccessBlocker::FactorNotShown | AccessBlocker::FactorMissing => {
                 write!(f, "User {name} needs a second factor: sign in with a browser, or use the device flow.")
             }
             // The same text as in INDIGO IAM. Clients match on it.
-            Obstacle::RulesUnsigned => {
+            AccessBlocker::RulesUnsigned => {
                 write!(f, "User {name} needs to sign AUP for this organization in order to proceed.")
             }
-            Obstacle::ProfileIncomplete => {
+            AccessBlocker::ProfileIncomplete => {
                 write!(f, "User {name} has to complete their profile at the login page first.")
             }
         }

@@ -1,15 +1,15 @@
 //! Access methods: the ways to sign in, and the uses of the resulting sessions and tokens.
 
-use super::listed;
+use super::named_enum;
 use crate::client::GrantType;
 use crate::session::Amr;
 
-listed! {
+named_enum! {
     /// A kind of access that an access blocker can prevent.
     ///
     /// A system test tries each method as a user whom another node has suspended. It takes the names from
     /// `golden/ways.txt`.
-    Way {
+    AccessMethod {
         /// The user signs in with a password.
         Password "password",
         /// The user signs in with a certificate.
@@ -47,10 +47,10 @@ listed! {
     }
 }
 
-impl Way {
+impl AccessMethod {
     /// Returns the method by which a client gets a token for a user with this grant type. `exchanged` means that it
     /// presents another token for the user.
-    pub(crate) const fn of_grant(grant: GrantType, exchanged: bool) -> Self {
+    pub(crate) const fn from_grant(grant: GrantType, exchanged: bool) -> Self {
         match grant {
             GrantType::Password => Self::PasswordGrant,
             GrantType::DeviceCode => Self::DeviceCode,
@@ -62,7 +62,7 @@ impl Way {
     }
 
     /// Returns the method of a sign-in that started with this authentication method.
-    pub(crate) const fn of_proof(amr: Amr) -> Self {
+    pub(crate) const fn from_amr(amr: Amr) -> Self {
         match amr {
             Amr::Password | Amr::OneTimePassword => Self::Password,
             Amr::External => Self::Provider,

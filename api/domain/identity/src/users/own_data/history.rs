@@ -1,12 +1,12 @@
 //! Exports the audit events about a user, for that user.
 
-use raft_store_core::{Abort, Chain, View};
+use raft_store_core::{AbortError, AuditChain, View};
 use serde_json::{Value, json};
 
-use super::shown::{moment, object};
-use crate::access::{self, Caller, Right};
-use crate::audit::{self, Search};
-use crate::event::Said;
+use super::export_json::{format_timestamp, object};
+use crate::access::{self, Caller, Permission};
+use crate::audit::{self, AuditFilter};
+use crate::event::AuditEventBody;
 use crate::ids::{RealmId, UserId};
 
 /// The maximum number of events that one call returns.
@@ -14,7 +14,7 @@ pub const MAX_EVENTS: usize = 500;
 
 /// One page of exported audit events, newest first.
 #[derive(Clone, Debug, Default)]
-pub struct History {
+pub struct AuditExportPage {
     /// The events. This may be empty even though more pages follow.
     pub events: Vec<Value>,
     /// The cursor of the next page; `None` on the last page.
@@ -22,35 +22,35 @@ pub struct History {
 }
 
 /// Exports the events that refer to a user: what happened, when, whether the user did it themselves, and if so from
-/// where. The identity of any other actor is only for those who may [read the audit log](Right::ReadHistory), and is
+/// where. The identity of any other actor is only for those who may [read the audit log](Permission::ReadAudit), and is
 /// omitted. `before` is the cursor from the previous call.
 ///
 /// # Errors
 /// When the caller may not act for the user, or storage fails.
-pub fn history(
+pub fn export_audit_events(
     view: &View<'_>,
     realm: &RealmId,
     id: UserId,
     before: Option<u64>,
     caller: &Caller,
-) -> Result<History, Abort> {
-    access::may(view, realm, caller, Right::ActFor(id))?;
-    if caller.person() != Some(id) {
-        access::may(view, realm, caller, Right::ReadHistory)?;
+) -> Result<AuditExportPage, AbortError> {
+    access::authorize(view, realm, caller, Permission::ManageSessions(id))?;
+    if caller.user_id() != Some(id) {
+        access::authorize(view, realm, caller, Permission::ReadAudit)?;
     }
-    let search = Search { person: Some(id), before, limit: MAX_EVENTS, ..Search::default() };
-    let found = audit::of_chain(view, &Chain::Realm(realm.to_string()), &search, None)?;
-    let events = found.events.iter().filter_map(|event| {
-        let said: Said<'_> = serde_json::from_slice(&event.body).ok()?;
-        let is_own = said.actor.kind == "user" && said.actor.id == id.to_string();
-        let told = [
-            ("at", moment(event.stamp)),
-            ("what", json!(said.what)),
-            ("by", json!(if is_own { "yourself" } else { &said.actor.kind })),
-            ("address", if is_own { json!(said.address) } else { Value::Null }),
-            ("details", if is_own { said.changes.clone() } else { Value::Null }),
+    let search = AuditFilter { user: Some(id), before, limit: MAX_EVENTS, ..AuditFilter::default() };
+    let page = audit::search_chain(view, &AuditChain::Realm(realm.to_string()), &search, None)?;
+    let events = page.events.iter().filter_map(|event| {
+        let body: AuditEventBody<'_> = serde_json::from_slice(&event.body).ok()?;
+        let is_own = body.actor.kind == "user" && body.actor.id == id.to_string();
+        let fields = [
+            ("at", format_timestamp(event.stamp)),
+            ("what", json!(body.what)),
+            ("by", json!(if is_own { "yourself" } else { &body.actor.kind })),
+            ("address", if is_own { json!(body.address) } else { Value::Null }),
+            ("details", if is_own { body.changes.clone() } else { Value::Null }),
         ];
-        Some(object(told))
+        Some(object(fields))
     });
-    Ok(History { events: events.collect(), next: found.next })
+    Ok(AuditExportPage { events: events.collect(), next: page.next })
 }

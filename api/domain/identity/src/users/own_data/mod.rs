@@ -2,35 +2,35 @@
 //!
 //! Secrets are omitted: for a password, the export says when it was set. Unset fields are omitted too.
 
-mod history;
-mod record;
-mod shown;
+mod audit_events;
+mod exporters;
+mod export_json;
 
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 use serde_json::{Map, Value};
 
-pub use history::{History, MAX_EVENTS, history};
+pub use audit_events::{AuditExportPage, MAX_EVENTS, export_audit_events};
 
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
 use crate::user;
 
 /// Exports all records about a user, grouped by topic. Returns `None` if the user does not exist. Audit events are
-/// exported by [`history`].
+/// exported by [`audit_events`].
 ///
 /// # Errors
 /// When the caller may not act for the user, or storage fails.
-pub fn records(view: &View<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> Result<Option<Value>, Abort> {
-    access::may(view, realm, caller, Right::ActFor(id))?;
-    let Some(person) = user::get(view, realm, id)? else { return Ok(None) };
+pub fn export_records(view: &View<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> Result<Option<Value>, AbortError> {
+    access::authorize(view, realm, caller, Permission::ManageSessions(id))?;
+    let Some(user) = user::get(view, realm, id)? else { return Ok(None) };
     let mut all = Map::new();
-    for (_, name, look) in record::SHOWN {
-        let found = look(view, &person)?;
-        if !shown::is_empty(&found) {
-            all.insert((*name).to_owned(), found);
+    for (_, name, export) in exporters::EXPORTERS {
+        let value = export(view, &user)?;
+        if !export_json::is_empty(&value) {
+            all.insert((*name).to_owned(), value);
         }
     }
     Ok(Some(Value::Object(all)))

@@ -6,30 +6,30 @@ use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-use crate::app_role::Assignment;
+use crate::app_role::RoleAssignment;
 use crate::client::registration::ClientOwner;
-use crate::consent::{Approval, Consent, Exchange};
-use crate::factor::{App, Factors, Passkey};
+use crate::consent::{ConsentEntry, Consent, ExchangeRecord};
+use crate::factor::{AuthenticatorApp, UserFactors, Passkey};
 use crate::grant::Grant;
-use crate::group::{Management, Membership};
+use crate::group::{GroupManager, Membership};
 use crate::group_request::GroupRequest;
-use crate::outbox::Message;
-use crate::password::Password;
+use crate::outbox::OutboxMessage;
+use crate::password::PasswordRecord;
 use crate::policy::ScopePolicy;
 use crate::refresh::RefreshFamily;
-use crate::registration::{GivenValue, RegistrationRequest};
+use crate::registration::{ProfileFieldValue, RegistrationRequest};
 use crate::restore::HeldEndDate;
-use crate::role::GivenRole;
+use crate::role::RoleGrant;
 use crate::schedule::ScheduledEvent;
-use crate::session::{Amr, Evidence, Session};
+use crate::session::{Amr, AuthenticationEvidence, Session};
 use crate::user::{
-    Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Managed, Name, Phone, Photo, Provenance,
-    Role, SshKey, Status, User,
+    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, SourceLink, NameParts, Phone, Photo, Provenance,
+    ExternalRole, SshKey, UserStatus, User,
 };
 
 /// Conversion of a value to the JSON that the user reads in an export.
-pub(super) trait Shown {
-    fn shown(&self) -> Value;
+pub(super) trait ToExportJson {
+    fn to_export_json(&self) -> Value;
 }
 
 /// Returns whether a value is unset, and so is omitted.
@@ -49,7 +49,7 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
     let mut all = Map::new();
     for (name, value) in fields.into_iter().filter(|(_, value)| !is_empty(value)) {
         match (name.strip_suffix("_ms"), value.as_u64()) {
-            (Some(name), Some(at)) => all.insert(name.to_owned(), moment(Timestamp(at))),
+            (Some(name), Some(at)) => all.insert(name.to_owned(), format_timestamp(Timestamp(at))),
             _ => all.insert(name.to_owned(), value),
         };
     }
@@ -57,89 +57,89 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
 }
 
 /// Formats a timestamp according to RFC 3339.
-pub(super) fn moment(at: Timestamp) -> Value {
+pub(super) fn format_timestamp(at: Timestamp) -> Value {
     let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
     let text = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|at| at.format(&Rfc3339).ok());
     // A time beyond the last representable year is treated as never.
     text.map_or_else(|| json!("never"), Value::String)
 }
 
-impl Shown for String {
-    fn shown(&self) -> Value {
+impl ToExportJson for String {
+    fn to_export_json(&self) -> Value {
         json!(self)
     }
 }
 
-impl Shown for bool {
-    fn shown(&self) -> Value {
+impl ToExportJson for bool {
+    fn to_export_json(&self) -> Value {
         json!(self)
     }
 }
 
-impl Shown for u32 {
-    fn shown(&self) -> Value {
+impl ToExportJson for u32 {
+    fn to_export_json(&self) -> Value {
         json!(self)
     }
 }
 
-impl Shown for u64 {
-    fn shown(&self) -> Value {
+impl ToExportJson for u64 {
+    fn to_export_json(&self) -> Value {
         json!(self)
     }
 }
 
 /// Formats the bytes as a UUID.
-impl Shown for Vec<u8> {
-    fn shown(&self) -> Value {
+impl ToExportJson for Vec<u8> {
+    fn to_export_json(&self) -> Value {
         let id = <[u8; 16]>::try_from(self.as_slice()).map(|id| uuid::Uuid::from_bytes(id).hyphenated().to_string());
         id.map_or(Value::Null, Value::String)
     }
 }
 
-impl<T: Shown> Shown for Vec<T> {
-    fn shown(&self) -> Value {
-        self.iter().map(Shown::shown).collect()
+impl<T: ToExportJson> ToExportJson for Vec<T> {
+    fn to_export_json(&self) -> Value {
+        self.iter().map(ToExportJson::to_export_json).collect()
     }
 }
 
-impl<T: Shown> Shown for Option<T> {
-    fn shown(&self) -> Value {
-        self.as_ref().map_or(Value::Null, Shown::shown)
+impl<T: ToExportJson> ToExportJson for Option<T> {
+    fn to_export_json(&self) -> Value {
+        self.as_ref().map_or(Value::Null, ToExportJson::to_export_json)
     }
 }
 
-fn source(stored: i32) -> Value {
+fn provenance_name(stored: i32) -> Value {
     let name = Provenance::from_stored(stored).map(|provenance| match provenance {
         Provenance::Administrator => "administrator",
-        Provenance::Themselves => "yourself",
+        Provenance::SelfService => "yourself",
         Provenance::Provisioning => "provisioning",
         Provenance::Import => "import",
-        Provenance::Upstream => "identity provider",
+        Provenance::IdentitySource => "identity provider",
     });
     name.map_or(Value::Null, Value::from)
 }
 
-fn methods(stored: &[i32]) -> Value {
+fn amr_names(stored: &[i32]) -> Value {
     stored.iter().filter_map(|method| Amr::from_stored(*method).ok()).map(Amr::name).collect()
 }
 
-fn standing(stored: i32) -> Value {
-    let name = Status::from_stored(stored).map(|status| match status {
-        Status::Active => "active",
-        Status::Suspended => "suspended",
-        Status::Deleting => "deleted",
+fn status_name(stored: i32) -> Value {
+    let name = UserStatus::from_stored(stored).map(|status| match status {
+        UserStatus::Active => "active",
+        UserStatus::Suspended => "suspended",
+        UserStatus::Deleting => "deleted",
     });
     name.map_or(Value::Null, Value::from)
 }
 
 /// Implements the export of records. A field can be followed by an expression that converts it, where its type is not
 /// enough. The fields after `-` are omitted, because they are secrets or say nothing about the user.
-macro_rules! shown {
+macro_rules! to_export_json {
     ($($record:ident { $($field:ident $(= $value:expr)?,)* $(- $($hidden:ident)*)? })*) => {$(
-        impl Shown for $record {
-            fn shown(&self) -> Value {
+        impl ToExportJson for $record {
+            fn to_export_json(&self) -> Value {
                 let Self { $($field,)* $($($hidden: _,)*)? } = self;
-                object([$((stringify!($field), shown!(@value $field $($value)?))),*])
+                object([$((stringify!($field), to_export_json!(@value $field $($value)?))),*])
             }
         }
     )*};
@@ -147,69 +147,69 @@ macro_rules! shown {
     (@value $field:ident $value:expr) => { $value };
 }
 
-shown! {
+to_export_json! {
     User {
-        user_name, status = standing(*status), end_time_ms, name, display_name, nick_name, profile_url, title, user_type,
+        user_name, status = status_name(*status), end_time_ms, name, display_name, nick_name, profile_url, title, user_type,
         preferred_language, locale, timezone, emails, phones, addresses, photos, external_id, attributes, labels,
         administrator, reader, certificates, ssh_keys, linked, service_account, affiliation, aup_signed_ms, created_ms,
         modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
-        managed = managed.as_deref().map_or(Value::Null, Shown::shown),
+        managed = managed.as_deref().map_or(Value::Null, ToExportJson::shown),
     }
-    Managed { manager, external_id, login, fields, groups, suspended, missing, vouched_ms, - provisioned suspended_here read_ms }
-    Name { given, family, middle, prefix, suffix, formatted, }
-    Email { value, kind, display, primary, verified, provenance = source(*provenance), }
+    SourceLink { manager, external_id, login, fields, groups, suspended, missing, vouched_ms, - provisioned suspended_here read_ms }
+    NameParts { given, family, middle, prefix, suffix, formatted, }
+    Email { value, kind, display, primary, verified, provenance = provenance_name(*provenance), }
     Phone { value, kind, display, primary, }
     Photo { value, kind, display, primary, }
-    Role { value, kind, display, primary, }
-    Enterprise { employee_number, cost_center, organization, division, department, manager, manager_name, }
-    Address { formatted, street, locality, region, postal_code, country, kind, primary, }
-    Attribute { name, value, provenance = source(*provenance), }
+    ExternalRole { value, kind, display, primary, }
+    EnterpriseAttributes { employee_number, cost_center, organization, division, department, manager, manager_name, }
+    PostalAddress { formatted, street, locality, region, postal_code, country, kind, primary, }
+    Attribute { name, value, provenance = provenance_name(*provenance), }
     Label { prefix, name, value, }
     Certificate {
-        subject, issuer, label, pem, primary, created_ms, modified_ms, provenance = source(*provenance),
+        subject, issuer, label, pem, primary, created_ms, modified_ms, provenance = provenance_name(*provenance),
     }
-    SshKey { value, fingerprint, label, primary, created_ms, modified_ms, provenance = source(*provenance), }
+    SshKey { value, fingerprint, label, primary, created_ms, modified_ms, provenance = provenance_name(*provenance), }
     LinkedIdentity {
         kind = json!(if *kind == LinkedIdentity::OIDC { "oidc" } else { "saml" }), issuer, subject, created_ms,
-        provenance = source(*provenance),
+        provenance = provenance_name(*provenance),
     }
-    Password { changed_ms, temporary, - hash }
-    Factors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
-    App { created_ms, used_ms, failures, - seed last_step }
+    PasswordRecord { changed_ms, temporary, - hash }
+    UserFactors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
+    AuthenticatorApp { created_ms, used_ms, failures, - seed last_step }
     Passkey { label, rp_id, created_ms, used_ms, counter, backup_eligible, signs_in_alone, - id key }
-    Membership { created_ms, starts_ms, ends_ms, provenance = source(*provenance), }
-    Management { created_ms, }
+    Membership { created_ms, starts_ms, ends_ms, provenance = provenance_name(*provenance), }
+    GroupManager { created_ms, }
     Session {
-        created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = methods(amr), address, user_agent,
+        created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = amr_names(amr), address, user_agent,
         separate, institute = json!(institute.as_deref().map(|there| [&there.institute, &there.name])),
         - inherited_sid user born_revision
     }
-    Evidence { method = methods(&[*method]), at_ms, }
+    AuthenticationEvidence { method = amr_names(&[*method]), at_ms, }
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed bound_to }
     Grant {
-        client_id, scope, audience, auth_time_ms, amr = methods(amr), actors,
+        client_id, scope, audience, auth_time_ms, amr = amr_names(amr), actors,
         - user born_revision audience_open service sid claims
     }
     Consent { approvals, exchange, }
-    Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }
-    Exchange { scope, since_ms, until_ms, - born_revision }
+    ConsentEntry { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }
+    ExchangeRecord { scope, since_ms, until_ms, - born_revision }
     ScopePolicy {
         description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,
         - rule matching account group
     }
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
-    GivenRole { since_ms, ends_ms, }
+    RoleGrant { since_ms, ends_ms, }
     ScheduledEvent { due_ms, - born }
-    Assignment { since_ms, starts_ms, ends_ms, - born }
+    RoleAssignment { since_ms, starts_ms, ends_ms, - born }
     ClientOwner { since_ms, - by_consent }
-    GivenValue { field, value, }
+    ProfileFieldValue { field, value, }
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
         changed_ms, ends_ms, proved, reason,
         - invitation account status link message member decided_by
     }
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - person state }
-    Message {
+    OutboxMessage {
         to, about, created_ms, next_ms, ends_ms, valid_until_ms, attempts, answer, since_ms, kept_until_ms, topic,
         - kind state node process put_off priority
     }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Key, KeyReader, KeyWriter};
+use raft_store_core::{AbortError, Key, KeyReader, KeyWriter};
 
 use super::kind::Role;
 use crate::app_role::RoleName;
@@ -33,11 +33,11 @@ impl Key for AnyRole {
         }
     }
 
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
+    fn read(from: &mut KeyReader<'_>) -> Result<Self, AbortError> {
         match u8::read(from)? {
             1 => Role::read(from).map(Self::Administrative),
             2 => RoleName::read(from).map(Self::Application),
-            _ => Err(Abort::corrupt("role kind")),
+            _ => Err(AbortError::corrupt("role kind")),
         }
     }
 }

@@ -1,132 +1,132 @@
 //! Grants and revokes administrative roles.
 
-use raft_store_core::{Abort, Read, Table, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Table, Tx, TxDecision};
 use serde_json::json;
 
 use super::any::AnyRole;
-use super::drop::drop_given;
-use super::held::{self, directly};
-use super::kind::{Holder, Role};
-use super::record::{GivenRole, GivenRoles, RolesOfHolder, RolesOfKind, RolesOverGroup};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
-use crate::group::{self, ManagerError};
+use super::delete_grant::delete_grant;
+use super::effective::{self, direct_grants};
+use super::kind::{RoleHolder, Role};
+use super::record::{RoleGrant, RoleGrants, RolesOfHolder, RolesOfAllGroups, ManagerGrantsOfGroup};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::group::{self, GroupManagerError};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::user::{self, Authority, StatusError};
-use crate::{Decided, refuse};
+use crate::user::{self, Authority, UserStatusError};
+use crate::{TxResult, reject};
 
 /// The maximum number of roles of one user or group, not counting those in a user's own record and the groups that they
 /// manage permanently.
-pub const MAX_OF_HOLDER: usize = 50;
+pub const MAX_ROLES_PER_HOLDER: usize = 50;
 /// The maximum number of roles of all groups in a realm together. Every decision about a user who may have one of them
 /// reads them all.
-pub const MAX_OF_GROUPS: usize = 200;
+pub const MAX_GROUP_ROLES_PER_REALM: usize = 200;
 /// The maximum number of temporary or group-held manager roles for one group. They are deleted with the group, in one
 /// transaction.
-pub const MAX_OVER_GROUP: usize = 50;
+pub const MAX_MANAGER_GRANTS: usize = 50;
 
 /// An error from granting or revoking a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RoleError {
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The group does not exist.
     #[error("no such group")]
-    NoSuchGroup,
+    GroupNotFound,
     /// The expiry is in the past.
     #[error("the role's expiry must be in the future")]
-    Ended,
+    AlreadyExpired,
     /// The user already has the role permanently.
     #[error("the user has this role permanently: revoke it before granting it temporarily")]
-    ForEver,
+    HeldPermanently,
     /// The grant would extend the caller's own roles.
     #[error(
         "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
     )]
-    OwnRole,
+    ExtendsOwnRole,
     /// The user or group does not have the role.
     #[error("the user or group does not have this role")]
     NotHeld,
     /// The user has the role only through this group.
     #[error("the user has this role through the group {0}: remove them from the group, or revoke the group's role")]
-    ByGroup(GroupId),
-    /// The holder already has [`MAX_OF_HOLDER`] roles.
-    #[error("a user or group can have at most {MAX_OF_HOLDER} roles")]
-    TooManyOfHolder,
-    /// The realm's groups already have [`MAX_OF_GROUPS`] roles.
-    #[error("the groups of a realm can have at most {MAX_OF_GROUPS} roles in total")]
-    TooManyOfGroups,
-    /// The group already has [`MAX_OVER_GROUP`] temporary or group-held manager roles.
-    #[error("a group can have at most {MAX_OVER_GROUP} managers that are temporary or are groups")]
-    TooManyOverGroup,
+    HeldThroughGroup(GroupId),
+    /// The holder already has [`MAX_ROLES_PER_HOLDER`] roles.
+    #[error("a user or group can have at most {MAX_ROLES_PER_HOLDER} roles")]
+    TooManyHolderRoles,
+    /// The realm's groups already have [`MAX_GROUP_ROLES_PER_REALM`] roles.
+    #[error("the groups of a realm can have at most {MAX_GROUP_ROLES_PER_REALM} roles in total")]
+    TooManyGroupRoles,
+    /// The group already has [`MAX_MANAGER_GRANTS`] temporary or group-held manager roles.
+    #[error("a group can have at most {MAX_MANAGER_GRANTS} managers that are temporary or are groups")]
+    TooManyManagerGrants,
     /// Nodes of the previous release would not know about the role.
     #[error(
         "until the cluster's upgrade is finalised, only the administrator, reader and manager roles can be \
          granted, and only permanently to users: run `woadctl upgrade finalise`"
     )]
-    TooEarly,
+    UpgradeNotFinalised,
     /// The realm would be left without an administrator.
     #[error(transparent)]
-    Status(StatusError),
+    Status(UserStatusError),
     /// The group has too many managers.
     #[error(transparent)]
-    Manager(ManagerError),
+    Manager(GroupManagerError),
 }
 
-impl Refusal for RoleError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for RoleError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::NoSuchGroup => (Class::NotFound, "no-such-group"),
-            Self::Ended => (Class::Invalid, "invalid-role"),
-            Self::ForEver => (Class::Conflict, "held-for-ever"),
-            Self::OwnRole => (Class::Conflict, "own-role"),
-            Self::NotHeld => (Class::NotFound, "no-such-role"),
-            Self::ByGroup(_) => (Class::Conflict, "held-by-group"),
-            Self::TooManyOfHolder | Self::TooManyOfGroups | Self::TooManyOverGroup => (Class::Unfit, "too-many-roles"),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::GroupNotFound => (ErrorClass::NotFound, "no-such-group"),
+            Self::AlreadyExpired => (ErrorClass::Invalid, "invalid-role"),
+            Self::HeldPermanently => (ErrorClass::Conflict, "held-for-ever"),
+            Self::ExtendsOwnRole => (ErrorClass::Conflict, "own-role"),
+            Self::NotHeld => (ErrorClass::NotFound, "no-such-role"),
+            Self::HeldThroughGroup(_) => (ErrorClass::Conflict, "held-by-group"),
+            Self::TooManyHolderRoles | Self::TooManyGroupRoles | Self::TooManyManagerGrants => (ErrorClass::Unprocessable, "too-many-roles"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
             Self::Status(error) => error.kind(),
             Self::Manager(error) => error.kind(),
         }
     }
 }
 
-impl From<StatusError> for RoleError {
-    fn from(error: StatusError) -> Self {
-        if error == StatusError::NotFound { Self::NoSuchUser } else { Self::Status(error) }
+impl From<UserStatusError> for RoleError {
+    fn from(error: UserStatusError) -> Self {
+        if error == UserStatusError::NotFound { Self::UserNotFound } else { Self::Status(error) }
     }
 }
 
-impl From<ManagerError> for RoleError {
-    fn from(error: ManagerError) -> Self {
+impl From<GroupManagerError> for RoleError {
+    fn from(error: GroupManagerError) -> Self {
         match error {
-            ManagerError::NoSuchGroup => Self::NoSuchGroup,
-            ManagerError::NoSuchUser => Self::NoSuchUser,
-            ManagerError::TooMany => Self::Manager(error),
+            GroupManagerError::GroupNotFound => Self::GroupNotFound,
+            GroupManagerError::UserNotFound => Self::UserNotFound,
+            GroupManagerError::TooMany => Self::Manager(error),
         }
     }
 }
 
 /// Converts another operation's result into one with a [`RoleError`].
-fn as_role<T, E: Into<RoleError>>(decided: Decided<T, E>) -> Decided<(), RoleError> {
-    Ok(decided?.map(|outcome| outcome.map(drop).map_err(Into::into)))
+fn into_role_result<T, E: Into<RoleError>>(result: TxResult<T, E>) -> TxResult<(), RoleError> {
+    Ok(result?.map(|outcome| outcome.map(drop).map_err(Into::into)))
 }
 
 /// The location in which earlier releases store a user's permanent role.
-enum Kept {
-    Record(Authority),
-    Managers(GroupId),
+enum LegacyStorage {
+    UserRecord(Authority),
+    GroupManagers(GroupId),
 }
 
 impl Role {
     /// Returns where earlier releases store this role, or `None` if they do not know it.
-    const fn kept(self) -> Option<Kept> {
+    const fn legacy_storage(self) -> Option<LegacyStorage> {
         match self {
-            Self::Administrator => Some(Kept::Record(Authority::Administrator)),
-            Self::Reader => Some(Kept::Record(Authority::Reader)),
-            Self::Manager(group) => Some(Kept::Managers(group)),
-            Self::Auditor | Self::PeopleAdministrator | Self::ClientAdministrator => None,
+            Self::Administrator => Some(LegacyStorage::UserRecord(Authority::Administrator)),
+            Self::Reader => Some(LegacyStorage::UserRecord(Authority::Reader)),
+            Self::Manager(group) => Some(LegacyStorage::GroupManagers(group)),
+            Self::Auditor | Self::UserAdministrator | Self::ClientAdministrator => None,
         }
     }
 }
@@ -140,13 +140,13 @@ pub fn grant(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     role: Role,
-    holder: Holder,
+    holder: RoleHolder,
     ends_ms: Option<u64>,
     caller: &Caller,
-) -> Decided<(), RoleError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    if let Err(error) = are_there(tx, realm, role, holder)? {
-        return refuse(error);
+) -> TxResult<(), RoleError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
+        return reject(error);
     }
     if access::extends_own_role(
         tx,
@@ -155,42 +155,42 @@ pub fn grant(
         (&AnyRole::Administrative(role), holder),
         ends_ms.unwrap_or_default(),
     )? {
-        return refuse(RoleError::OwnRole);
+        return reject(RoleError::ExtendsOwnRole);
     }
-    if let (Holder::Person(person), Some(kept)) = (holder, role.kept()) {
-        match (kept, ends_ms) {
-            (Kept::Record(authority), None) => {
-                return as_role(user::set_authority(tx, realm, person, authority, true, caller));
+    if let (RoleHolder::User(user), Some(storage)) = (holder, role.legacy_storage()) {
+        match (storage, ends_ms) {
+            (LegacyStorage::UserRecord(authority), None) => {
+                return into_role_result(user::set_authority(tx, realm, user, authority, true, caller));
             }
-            (Kept::Managers(group), None) => return as_role(group::add_manager(tx, realm, group, person, caller)),
-            (_, Some(_)) if has_for_ever(tx, realm, role, person)? => return refuse(RoleError::ForEver),
+            (LegacyStorage::GroupManagers(group), None) => return into_role_result(group::add_manager(tx, realm, group, user, caller)),
+            (_, Some(_)) if has_permanently(tx, realm, role, user)? => return reject(RoleError::HeldPermanently),
             (_, Some(_)) => {}
         }
     }
-    if tx.level() < GivenRoles::SINCE {
-        return refuse(RoleError::TooEarly);
+    if tx.level() < RoleGrants::SINCE {
+        return reject(RoleError::UpgradeNotFinalised);
     }
     if ends_ms.is_some_and(|end| end <= tx.now().0) {
-        return refuse(RoleError::Ended);
+        return reject(RoleError::AlreadyExpired);
     }
-    let (at, ends_ms) = ((realm.clone(), holder, role), ends_ms.unwrap_or_default());
-    let old = tx.get::<GivenRoles>(&at)?;
+    let (key, ends_ms) = ((realm.clone(), holder, role), ends_ms.unwrap_or_default());
+    let old = tx.get::<RoleGrants>(&key)?;
     if old.as_ref().is_some_and(|old| old.row.ends_ms == ends_ms) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     if old.is_none()
-        && let Err(error) = has_room(tx, realm, role, holder)?
+        && let Err(error) = check_limits(tx, realm, role, holder)?
     {
-        return refuse(error);
+        return reject(error);
     }
     let since_ms = old.map_or(tx.now().0, |old| old.row.since_ms);
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<GivenRoles>(at, GivenRole { since_ms, ends_ms })?;
-    let what = match holder {
-        Holder::Person(_) => "user.grant_role",
-        Holder::Group(_) => "group.grant_role",
+    let _ = tx.put::<RoleGrants>(key, RoleGrant { since_ms, ends_ms })?;
+    let event_name = match holder {
+        RoleHolder::User(_) => "user.grant_role",
+        RoleHolder::Group(_) => "group.grant_role",
     };
-    allowed.record(tx, what, &holder.to_string(), json!({ "role": role.to_string(), "ends_ms": ends_ms }))?;
+    allowed.record_event(tx, event_name, &holder.to_string(), json!({ "role": role.to_string(), "ends_ms": ends_ms }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -200,105 +200,105 @@ pub fn grant(
 ///
 /// # Errors
 /// Returns [`RoleError`] as the inner error, in which case nothing is written.
-pub fn withdraw(
+pub fn revoke(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     role: Role,
-    holder: Holder,
+    holder: RoleHolder,
     caller: &Caller,
-) -> Decided<(), RoleError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    if let Err(error) = are_there(tx, realm, role, holder)? {
-        return refuse(error);
+) -> TxResult<(), RoleError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    if let Err(error) = check_targets_exist(tx, realm, role, holder)? {
+        return reject(error);
     }
-    let is_given = directly(tx, realm, holder)?.iter().any(|held| held.role == role);
-    if let Holder::Person(person) = holder {
-        let is_kept = has_for_ever(tx, realm, role, person)?;
-        if !is_kept && !is_given {
-            let by_group = held::given(tx, realm, person)?.into_iter().find(|held| held.role == role);
-            return refuse(by_group.and_then(|held| held.by).map_or(RoleError::NotHeld, RoleError::ByGroup));
+    let is_granted = direct_grants(tx, realm, holder)?.iter().any(|held| held.role == role);
+    if let RoleHolder::User(user) = holder {
+        let is_permanent = has_permanently(tx, realm, role, user)?;
+        if !is_permanent && !is_granted {
+            let via_group = effective::effective_grants(tx, realm, user)?.into_iter().find(|held| held.role == role);
+            return reject(via_group.and_then(|held| held.via_group).map_or(RoleError::NotHeld, RoleError::HeldThroughGroup));
         }
         // These calls also revoke a temporary grant of the role.
-        match role.kept() {
-            Some(Kept::Record(authority)) => {
-                return as_role(user::set_authority(tx, realm, person, authority, false, caller));
+        match role.legacy_storage() {
+            Some(LegacyStorage::UserRecord(authority)) => {
+                return into_role_result(user::set_authority(tx, realm, user, authority, false, caller));
             }
-            Some(Kept::Managers(group)) => return as_role(group::remove_manager(tx, realm, group, person, caller)),
+            Some(LegacyStorage::GroupManagers(group)) => return into_role_result(group::remove_manager(tx, realm, group, user, caller)),
             None => {}
         }
-    } else if !is_given {
-        return refuse(RoleError::NotHeld);
+    } else if !is_granted {
+        return reject(RoleError::NotHeld);
     }
-    drop_given(tx, realm, role, holder, &allowed)?;
+    delete_grant(tx, realm, role, holder, &allowed)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
 /// Returns whether a user has the role permanently, where earlier releases store it.
-pub(crate) fn has_for_ever(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, Abort> {
-    Ok(match role.kept() {
-        Some(Kept::Record(_)) => {
-            user::get(read, realm, person)?.is_some_and(|user| held::in_record(&user.row).any(|held| held == role))
+pub(crate) fn has_permanently(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, AbortError> {
+    Ok(match role.legacy_storage() {
+        Some(LegacyStorage::UserRecord(_)) => {
+            user::get(read, realm, person)?.is_some_and(|user| effective::in_user_record(&user.row).any(|held| held == role))
         }
-        Some(Kept::Managers(group)) => group::managed_by(read, realm, person)?.contains(&group),
+        Some(LegacyStorage::GroupManagers(group)) => group::list_managed_by(read, realm, person)?.contains(&group),
         None => false,
     })
 }
 
 /// Checks that the holder exists, and also the group that a manager role refers to.
-fn are_there(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> Result<Result<(), RoleError>, Abort> {
-    if let Holder::Person(person) = holder
-        && user::get(read, realm, person)?.is_none()
+fn check_targets_exist(read: &impl Read, realm: &RealmId, role: Role, holder: RoleHolder) -> Result<Result<(), RoleError>, AbortError> {
+    if let RoleHolder::User(user) = holder
+        && user::get(read, realm, user)?.is_none()
     {
-        return Ok(Err(RoleError::NoSuchUser));
+        return Ok(Err(RoleError::UserNotFound));
     }
-    let holder = if let Holder::Group(group) = holder { Some(group) } else { None };
+    let holder = if let RoleHolder::Group(group) = holder { Some(group) } else { None };
     for group in role.group().into_iter().chain(holder) {
         if group::get(read, realm, group)?.is_none() {
-            return Ok(Err(RoleError::NoSuchGroup));
+            return Ok(Err(RoleError::GroupNotFound));
         }
     }
     Ok(Ok(()))
 }
 
 /// Checks that one more grant stays within the limits.
-fn has_room(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> Result<Result<(), RoleError>, Abort> {
-    if read.all::<RolesOfHolder>(&(realm.clone(), holder))?.len() >= MAX_OF_HOLDER {
-        return Ok(Err(RoleError::TooManyOfHolder));
+fn check_limits(read: &impl Read, realm: &RealmId, role: Role, holder: RoleHolder) -> Result<Result<(), RoleError>, AbortError> {
+    if read.all::<RolesOfHolder>(&(realm.clone(), holder))?.len() >= MAX_ROLES_PER_HOLDER {
+        return Ok(Err(RoleError::TooManyHolderRoles));
     }
-    if matches!(holder, Holder::Group(_))
-        && read.all::<RolesOfKind>(&(realm.clone(), Holder::GROUP))?.len() >= MAX_OF_GROUPS
+    if matches!(holder, RoleHolder::Group(_))
+        && read.all::<RolesOfAllGroups>(&(realm.clone(), RoleHolder::GROUP))?.len() >= MAX_GROUP_ROLES_PER_REALM
     {
-        return Ok(Err(RoleError::TooManyOfGroups));
+        return Ok(Err(RoleError::TooManyGroupRoles));
     }
     if let Some(group) = role.group()
-        && read.all::<RolesOverGroup>(&(realm.clone(), group))?.len() >= MAX_OVER_GROUP
+        && read.all::<ManagerGrantsOfGroup>(&(realm.clone(), group))?.len() >= MAX_MANAGER_GRANTS
     {
-        return Ok(Err(RoleError::TooManyOverGroup));
+        return Ok(Err(RoleError::TooManyManagerGrants));
     }
     Ok(Ok(()))
 }
 
 /// Removes the roles of a group that is being deleted, and the temporary or group-held manager roles for it.
-pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> Result<(), Abort> {
-    if tx.level() < GivenRoles::SINCE {
+pub(crate) fn purge_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> Result<(), AbortError> {
+    if tx.level() < RoleGrants::SINCE {
         return Ok(());
     }
-    let mut gone = tx.all::<RolesOfHolder>(&(realm.clone(), Holder::Group(group)))?;
-    gone.extend(tx.all::<RolesOverGroup>(&(realm.clone(), group))?);
-    for role in gone {
-        tx.delete::<GivenRoles>(&role.key)?;
+    let mut grants = tx.all::<RolesOfHolder>(&(realm.clone(), RoleHolder::Group(group)))?;
+    grants.extend(tx.all::<ManagerGrantsOfGroup>(&(realm.clone(), group))?);
+    for role in grants {
+        tx.delete::<RoleGrants>(&role.key)?;
     }
     Ok(())
 }
 
-/// Removes the roles of a user who is being deleted. Returns how many there were, which is at most [`MAX_OF_HOLDER`].
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId) -> Result<usize, Abort> {
-    if tx.level() < GivenRoles::SINCE {
+/// Removes the roles of a user who is being deleted. Returns how many there were, which is at most [`MAX_ROLES_PER_HOLDER`].
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, AbortError> {
+    if tx.level() < RoleGrants::SINCE {
         return Ok(0);
     }
-    let all = tx.all::<RolesOfHolder>(&(realm.clone(), Holder::Person(person)))?;
+    let all = tx.all::<RolesOfHolder>(&(realm.clone(), RoleHolder::User(user)))?;
     for role in &all {
-        tx.delete::<GivenRoles>(&role.key)?;
+        tx.delete::<RoleGrants>(&role.key)?;
     }
     Ok(all.len())
 }

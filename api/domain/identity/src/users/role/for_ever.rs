@@ -2,36 +2,36 @@
 
 use raft_store_core::Tx;
 
-use super::change::{RoleError, grant, has_for_ever, withdraw};
-use super::kind::{Holder, Role};
-use crate::access::{self, Caller, Right};
+use super::grant_and_revoke::{RoleError, grant, has_permanently, revoke};
+use super::kind::{RoleHolder, Role};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Grants a role permanently to a user who does not yet have it permanently.
 ///
 /// # Errors
-/// Returns [`RoleError::ForEver`] as the inner error if the user already has the role permanently, or else any error of
+/// Returns [`RoleError::HeldPermanently`] as the inner error if the user already has the role permanently, or else any error of
 /// [`grant`]. Nothing is written in either case.
-pub fn give(tx: &mut Tx<'_>, realm: &RealmId, role: Role, person: UserId, caller: &Caller) -> Decided<(), RoleError> {
-    access::may(tx, realm, caller, Right::Administer)?;
-    if has_for_ever(tx, realm, role, person)? {
-        return refuse(RoleError::ForEver);
+pub fn grant_permanently(tx: &mut Tx<'_>, realm: &RealmId, role: Role, user: UserId, caller: &Caller) -> TxResult<(), RoleError> {
+    access::authorize(tx, realm, caller, Permission::Administer)?;
+    if has_permanently(tx, realm, role, user)? {
+        return reject(RoleError::HeldPermanently);
     }
-    grant(tx, realm, role, Holder::Person(person), None, caller)
+    grant(tx, realm, role, RoleHolder::User(user), None, caller)
 }
 
 /// Revokes a role, whether permanent or temporary. Does nothing if the user does not have it.
 ///
 /// # Errors
-/// Returns any other error of [`withdraw`] as the inner error, in which case nothing is written.
-pub fn take_back(
+/// Returns any other error of [`revoke`] as the inner error, in which case nothing is written.
+pub fn revoke_if_held(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     role: Role,
-    person: UserId,
+    user: UserId,
     caller: &Caller,
-) -> Decided<(), RoleError> {
-    let withdrawn = withdraw(tx, realm, role, Holder::Person(person), caller)?;
-    Ok(withdrawn.map(|outcome| if outcome == Err(RoleError::NotHeld) { Ok(()) } else { outcome }))
+) -> TxResult<(), RoleError> {
+    let revoked = revoke(tx, realm, role, RoleHolder::User(user), caller)?;
+    Ok(revoked.map(|outcome| if outcome == Err(RoleError::NotHeld) { Ok(()) } else { outcome }))
 }

@@ -1,14 +1,14 @@
 //! The stored record of a role that is temporary, is held by a group, or was introduced in 0.3.
 
-use raft_store_core::{Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{Index, IndexId, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
-use super::kind::{Holder, Role};
+use super::kind::{RoleHolder, Role};
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
 
 /// The grant of a role to a user or group.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub struct GivenRole {
+pub struct RoleGrant {
     /// When the role was granted, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
@@ -19,33 +19,33 @@ pub struct GivenRole {
 
 /// Role grants by realm, holder and role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct GivenRoles;
+pub struct RoleGrants;
 
-impl Table for GivenRoles {
-    type Key = (RealmId, Holder, Role);
-    type Row = GivenRole;
-    type Indexes = (RolesByGroup,);
-    type Sets = (RolesOfHolder, RolesOfKind, RolesOverGroup);
-    const ID: TableId = tables::GIVEN_ROLES;
+impl Table for RoleGrants {
+    type Key = (RealmId, RoleHolder, Role);
+    type Row = RoleGrant;
+    type Indexes = (ManagerGrantsByGroup,);
+    type Sets = (RolesOfHolder, RolesOfAllGroups, ManagerGrantsOfGroup);
+    const ID: TableId = tables::GRANTED_ROLES;
     const NAME: &'static str = "given roles";
     // Nodes of 0.2 would not know these roles, and would keep giving access to a user who has lost one.
-    const SINCE: Level = Level::PEOPLE;
-    fn expires(row: &GivenRole) -> Option<Timestamp> {
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
+    fn expires(row: &RoleGrant) -> Option<Timestamp> {
         (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
     }
 }
 
 /// The index of manager roles by the group that they manage.
 #[derive(Clone, Copy, Debug)]
-pub struct RolesByGroup;
+pub struct ManagerGrantsByGroup;
 
-impl Index for RolesByGroup {
-    type Of = GivenRoles;
+impl Index for ManagerGrantsByGroup {
+    type Table = RoleGrants;
     type Key = (RealmId, GroupId);
     const ID: IndexId = tables::ROLES_BY_GROUP;
     const NAME: &'static str = "roles by group";
     const UNIQUE: bool = false;
-    fn keys((realm, _, role): &(RealmId, Holder, Role), _: &GivenRole) -> Vec<(RealmId, GroupId)> {
+    fn keys((realm, _, role): &(RealmId, RoleHolder, Role), _: &RoleGrant) -> Vec<(RealmId, GroupId)> {
         role.group().map(|group| (realm.clone(), group)).into_iter().collect()
     }
 }
@@ -54,12 +54,12 @@ impl Index for RolesByGroup {
 #[derive(Clone, Copy, Debug)]
 pub struct RolesOfHolder;
 
-impl Set for RolesOfHolder {
-    type Of = GivenRoles;
-    type Prefix = (RealmId, Holder);
+impl RecordSet for RolesOfHolder {
+    type Table = RoleGrants;
+    type Prefix = (RealmId, RoleHolder);
     const ID: SetId = tables::ROLES_OF_HOLDER;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, holder, _): &(RealmId, Holder, Role), _: &GivenRole) -> Vec<(RealmId, Holder)> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, holder, _): &(RealmId, RoleHolder, Role), _: &RoleGrant) -> Vec<(RealmId, RoleHolder)> {
         vec![(realm.clone(), *holder)]
     }
 }
@@ -67,32 +67,32 @@ impl Set for RolesOfHolder {
 /// The roles of all groups in a realm, under one guard, because a user whose roles are checked may have one through any
 /// group.
 #[derive(Clone, Copy, Debug)]
-pub struct RolesOfKind;
+pub struct RolesOfAllGroups;
 
-impl Set for RolesOfKind {
-    type Of = GivenRoles;
+impl RecordSet for RolesOfAllGroups {
+    type Table = RoleGrants;
     type Prefix = (RealmId, u8);
     const ID: SetId = tables::ROLES_OF_KIND;
-    const THROUGH: Through = Through::Primary;
-    fn prefixes((realm, holder, _): &(RealmId, Holder, Role), _: &GivenRole) -> Vec<(RealmId, u8)> {
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
+    fn prefixes((realm, holder, _): &(RealmId, RoleHolder, Role), _: &RoleGrant) -> Vec<(RealmId, u8)> {
         match holder {
             // There may be many grants to users, and they are never read together.
-            Holder::Person(_) => Vec::new(),
-            Holder::Group(_) => vec![(realm.clone(), Holder::GROUP)],
+            RoleHolder::User(_) => Vec::new(),
+            RoleHolder::Group(_) => vec![(realm.clone(), RoleHolder::GROUP)],
         }
     }
 }
 
 /// The manager roles for one group that are stored in this table.
 #[derive(Clone, Copy, Debug)]
-pub struct RolesOverGroup;
+pub struct ManagerGrantsOfGroup;
 
-impl Set for RolesOverGroup {
-    type Of = GivenRoles;
+impl RecordSet for ManagerGrantsOfGroup {
+    type Table = RoleGrants;
     type Prefix = (RealmId, GroupId);
     const ID: SetId = tables::ROLES_OVER_GROUP;
-    const THROUGH: Through = Through::Index(tables::ROLES_BY_GROUP);
-    fn prefixes(key: &(RealmId, Holder, Role), row: &GivenRole) -> Vec<(RealmId, GroupId)> {
-        RolesByGroup::keys(key, row)
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::ROLES_BY_GROUP);
+    fn prefixes(key: &(RealmId, RoleHolder, Role), row: &RoleGrant) -> Vec<(RealmId, GroupId)> {
+        ManagerGrantsByGroup::keys(key, row)
     }
 }

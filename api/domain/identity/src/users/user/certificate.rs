@@ -5,7 +5,7 @@ use x509_parser::pem::parse_x509_pem;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::distinguished_name::DistinguishedName;
-use super::fields::limits;
+use super::validation::limits;
 use super::parts::{CERTIFICATE, Certificate};
 
 /// The subject and issuer of a certificate.
@@ -21,7 +21,7 @@ pub struct CertificateIdentity {
 
 /// An error from parsing a certificate or its names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum CertificateFault {
+pub enum CertificateError {
     /// The text has more than [`limits::PEM`] bytes.
     #[error("the certificate is too large")]
     TooLarge,
@@ -30,7 +30,7 @@ pub enum CertificateFault {
     NotPem,
     /// The subject or issuer is empty, or is not a distinguished name.
     #[error("subject or issuer is not a distinguished name, such as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira")]
-    Name,
+    InvalidName,
 }
 
 impl CertificateIdentity {
@@ -38,15 +38,15 @@ impl CertificateIdentity {
     /// certificate is verified when it is presented.
     ///
     /// # Errors
-    /// See [`CertificateFault`].
-    pub fn from_pem(text: &str) -> Result<Self, CertificateFault> {
+    /// See [`CertificateError`].
+    pub fn from_pem(text: &str) -> Result<Self, CertificateError> {
         if text.len() > limits::PEM {
-            return Err(CertificateFault::TooLarge);
+            return Err(CertificateError::TooLarge);
         }
-        let (rest, pem) = parse_x509_pem(text.trim().as_bytes()).map_err(|_| CertificateFault::NotPem)?;
-        let begins = text.trim_start().starts_with("-----BEGIN CERTIFICATE-----");
-        if pem.label != "CERTIFICATE" || !begins || !rest.trim_ascii().is_empty() {
-            return Err(CertificateFault::NotPem);
+        let (rest, pem) = parse_x509_pem(text.trim().as_bytes()).map_err(|_| CertificateError::NotPem)?;
+        let has_header = text.trim_start().starts_with("-----BEGIN CERTIFICATE-----");
+        if pem.label != "CERTIFICATE" || !has_header || !rest.trim_ascii().is_empty() {
+            return Err(CertificateError::NotPem);
         }
         let identity = Self::from_der(&pem.contents)?;
         Ok(Self { pem: format!("{}\n", text.trim()), ..identity })
@@ -55,13 +55,13 @@ impl CertificateIdentity {
     /// Reads both names from a certificate in DER, as [`Self::from_pem`] does, and leaves `pem` empty.
     ///
     /// # Errors
-    /// See [`CertificateFault`].
-    pub fn from_der(der: &[u8]) -> Result<Self, CertificateFault> {
-        let (rest, certificate) = X509Certificate::from_der(der).map_err(|_| CertificateFault::NotPem)?;
+    /// See [`CertificateError`].
+    pub fn from_der(der: &[u8]) -> Result<Self, CertificateError> {
+        let (rest, certificate) = X509Certificate::from_der(der).map_err(|_| CertificateError::NotPem)?;
         if !rest.is_empty() {
-            return Err(CertificateFault::NotPem);
+            return Err(CertificateError::NotPem);
         }
-        let name = |name| DistinguishedName::of(name).map_err(|_| CertificateFault::Name);
+        let name = |name| DistinguishedName::from_x509(name).map_err(|_| CertificateError::InvalidName);
         let (subject, issuer) = (name(certificate.subject())?, name(certificate.issuer())?);
         Ok(Self { subject, issuer, pem: String::new() })
     }
@@ -69,8 +69,8 @@ impl CertificateIdentity {
     /// Reads both names from a presented certificate in DER, and keeps its PEM text.
     ///
     /// # Errors
-    /// See [`CertificateFault`].
-    pub fn presented(der: &[u8]) -> Result<Self, CertificateFault> {
+    /// See [`CertificateError`].
+    pub fn from_presented(der: &[u8]) -> Result<Self, CertificateError> {
         let mut pem = "-----BEGIN CERTIFICATE-----\n".to_owned();
         for line in BASE64.encode(der).as_bytes().chunks(64) {
             pem.extend([&String::from_utf8_lossy(line), "\n"]);
@@ -82,37 +82,37 @@ impl CertificateIdentity {
 
     /// Returns the certificate's expiry in seconds since 1970, if its PEM text is available.
     #[must_use]
-    pub fn ends(&self) -> Option<u64> {
-        ends(&self.pem)
+    pub fn not_after(&self) -> Option<u64> {
+        parse_not_after(&self.pem)
     }
 
     /// Parses both names, in the form of RFC 2253 or of OpenSSL.
     ///
     /// # Errors
-    /// Returns [`CertificateFault::Name`] if either name is invalid.
-    pub fn from_names(subject: &str, issuer: &str) -> Result<Self, CertificateFault> {
-        let name = |text| DistinguishedName::read(text).map_err(|_| CertificateFault::Name);
+    /// Returns [`CertificateError::InvalidName`] if either name is invalid.
+    pub fn from_names(subject: &str, issuer: &str) -> Result<Self, CertificateError> {
+        let name = |text| DistinguishedName::parse_lenient(text).map_err(|_| CertificateError::InvalidName);
         Ok(Self { subject: name(subject)?, issuer: name(issuer)?, pem: String::new() })
     }
 
-    /// Returns a copy with both names normalised by [`DistinguishedName::usual`].
+    /// Returns a copy with both names normalised by [`DistinguishedName::normalised`].
     #[must_use]
-    pub fn usual(&self) -> Self {
-        Self { subject: self.subject.usual(), issuer: self.issuer.usual(), pem: self.pem.clone() }
+    pub fn normalised(&self) -> Self {
+        Self { subject: self.subject.normalised(), issuer: self.issuer.normalised(), pem: self.pem.clone() }
     }
 
     /// Returns whether a stored certificate has these names.
     #[must_use]
-    pub fn is_of(&self, known: &Certificate) -> bool {
-        let same = |name: &DistinguishedName, known: &str| {
-            name.as_str() == known || DistinguishedName::parse(known).is_ok_and(|known| known.usual() == name.usual())
+    pub fn matches(&self, existing: &Certificate) -> bool {
+        let same = |name: &DistinguishedName, existing: &str| {
+            name.as_str() == existing || DistinguishedName::parse(existing).is_ok_and(|existing| existing.normalised() == name.normalised())
         };
-        same(&self.subject, &known.subject) && same(&self.issuer, &known.issuer)
+        same(&self.subject, &existing.subject) && same(&self.issuer, &existing.issuer)
     }
 
-    /// Returns the same index key as [`Certificate::identity`](super::Certificate::identity).
+    /// Returns the same index key as [`Certificate::identity_key`](super::Certificate::identity_key).
     #[must_use]
-    pub fn identity(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> (u8, String, String) {
         (CERTIFICATE, self.subject.as_str().to_owned(), self.issuer.as_str().to_owned())
     }
 }
@@ -120,12 +120,12 @@ impl CertificateIdentity {
 impl Certificate {
     /// Returns the certificate's expiry in seconds since 1970, if its PEM text is available.
     #[must_use]
-    pub fn ends(&self) -> Option<u64> {
-        ends(&self.pem)
+    pub fn not_after(&self) -> Option<u64> {
+        parse_not_after(&self.pem)
     }
 }
 
-fn ends(pem: &str) -> Option<u64> {
+fn parse_not_after(pem: &str) -> Option<u64> {
     let (_, pem) = parse_x509_pem(pem.as_bytes()).ok()?;
     let (_, certificate) = X509Certificate::from_der(&pem.contents).ok()?;
     u64::try_from(certificate.validity().not_after.timestamp()).ok()
@@ -138,7 +138,7 @@ mod tests {
     const PEM: &str = include_str!("../../../testdata/person.pem");
 
     #[test]
-    fn a_certificate_names_its_subject_and_issuer() {
+    fn certificate_yields_its_subject_and_issuer() {
         let identity = CertificateIdentity::from_pem(&format!("\n{PEM}\n\n")).unwrap();
         // The output of `openssl x509 -nameopt RFC2253`, except that the email address has an object ID instead of a
         // keyword.
@@ -151,12 +151,12 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_one_certificate_is_refused() {
-        use CertificateFault::{Name, NotPem, TooLarge};
+    fn anything_but_a_single_certificate_is_rejected() {
+        use CertificateError::{InvalidName, NotPem, TooLarge};
         let huge = PEM.repeat(100);
         let body: Vec<&str> = PEM.lines().collect();
         let cut = format!("{}\n{}\n{}\n", body[0], body[1], body[body.len() - 1]);
-        for (bad, why) in [
+        for (bad, reason) in [
             ("", NotPem),
             ("CN=a", NotPem),
             (&PEM.replace("CERTIFICATE", "PRIVATE KEY"), NotPem),
@@ -167,9 +167,9 @@ mod tests {
             (&PEM.replacen("MII", "MIJ", 1), NotPem),
             (&huge, TooLarge),
         ] {
-            assert_eq!(CertificateIdentity::from_pem(bad), Err(why), "{bad:.60}");
+            assert_eq!(CertificateIdentity::from_pem(bad), Err(reason), "{bad:.60}");
         }
-        assert_eq!(CertificateIdentity::from_names("CN=a", ""), Err(Name));
-        assert_eq!(CertificateIdentity::from_names("", "CN=a"), Err(Name));
+        assert_eq!(CertificateIdentity::from_names("CN=a", ""), Err(InvalidName));
+        assert_eq!(CertificateIdentity::from_names("", "CN=a"), Err(InvalidName));
     }
 }

@@ -1,21 +1,21 @@
 //! Creates users.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::fields::InvalidUser;
+use super::validation::InvalidUserError;
 use super::parts::Provenance;
 use super::patch::UserPatch;
-use super::record::{Status, User, UserByName, UserNotBefore, Users, UsersWithEmail, email_key};
-use crate::access::{self, Caller, Right};
+use super::record::{UserStatus, User, UserByName, UserNotBefore, Users, UsersWithEmail, email_key};
+use crate::access::{self, Caller, Permission};
 use crate::client::Clients;
-use crate::domain_error::{Class, Refusal};
-use crate::erasure::{self, Known};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::erasure::{self, ErasureStatus};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
 use crate::text::fold;
-use crate::{Decided, group, refuse};
+use crate::{TxResult, group, reject};
 
 /// The user to create.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct NewUser {
 }
 
 /// The part of an error message that explains why an erased user's identifiers cannot be reused.
-pub(super) const ERASED: &str =
+pub(super) const ERASED_MESSAGE: &str =
     "belonged to an erased user; only an administrator can release it (woadctl user readmit)";
 
 /// An error from creating a user.
@@ -48,21 +48,21 @@ pub enum CreateUserError {
     #[error("the email address is taken")]
     EmailTaken,
     /// The ID, the name, an email address or another identifier belonged to an erased user.
-    #[error("the user name, the id or an email address {}", ERASED)]
+    #[error("the user name, the id or an email address {}", ERASED_MESSAGE)]
     Erased,
     /// A field has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    Invalid(#[from] InvalidUserError),
 }
 
-impl Refusal for CreateUserError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateUserError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::IdInUse => (Class::Taken, "id-in-use"),
-            Self::BeingRemoved => (Class::Conflict, "being-removed"),
-            Self::NameTaken => (Class::Taken, "name-taken"),
-            Self::EmailTaken => (Class::Taken, "email-taken"),
-            Self::Erased => (Class::Taken, "erased"),
+            Self::IdInUse => (ErrorClass::AlreadyExists, "id-in-use"),
+            Self::BeingRemoved => (ErrorClass::Conflict, "being-removed"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "name-taken"),
+            Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
+            Self::Erased => (ErrorClass::AlreadyExists, "erased"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -79,73 +79,73 @@ impl Refusal for CreateUserError {
 /// Returns [`CreateUserError`] as the inner error, in which case nothing is written.
 pub fn create(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     new: &NewUser,
     password: Option<&PasswordHash>,
     caller: &Caller,
-) -> Decided<Stored<Users>, CreateUserError> {
+) -> TxResult<StoredRecord<Users>, CreateUserError> {
     // Fields that grant permissions elsewhere need the same permission for a new user as for an existing one.
-    let right = if new.fields.gives_rights() { Right::Administer } else { Right::Provision };
-    let allowed = access::may(tx, &realm.key, caller, right)?;
-    let at = (realm.key.clone(), new.id);
-    match tx.get::<Users>(&at)? {
-        Some(there) if there.row.status()? == Status::Deleting => return refuse(CreateUserError::BeingRemoved),
+    let permission = if new.fields.grants_permissions() { Permission::Administer } else { Permission::Provision };
+    let allowed = access::authorize(tx, &realm.key, caller, permission)?;
+    let key = (realm.key.clone(), new.id);
+    match tx.get::<Users>(&key)? {
+        Some(existing) if existing.row.status()? == UserStatus::Deleting => return reject(CreateUserError::BeingRemoved),
         None if !is_client(tx, &realm.key, new.id)? => {}
-        _ => return refuse(CreateUserError::IdInUse),
+        _ => return reject(CreateUserError::IdInUse),
     }
     let now = tx.now().0;
     let active = new.fields.active.unwrap_or(true);
     let mut row = User {
-        status: if active { Status::Active } else { Status::Suspended }.stored(),
+        status: if active { UserStatus::Active } else { UserStatus::Suspended }.to_stored(),
         created_ms: now,
         modified_ms: now,
         status_changed_ms: now,
         ..User::default()
     };
     if let Err(invalid) = new.fields.apply(&mut row, new.provenance) {
-        return refuse(invalid.into());
+        return reject(invalid.into());
     }
     if row.user_name.is_empty() {
-        return refuse(InvalidUser { field: "userName", why: "is required" }.into());
+        return reject(InvalidUserError { field: "userName", reason: "is required" }.into());
     }
-    match taken(tx, realm, new.id, None, &row)? {
-        Some(Held::Name) => return refuse(CreateUserError::NameTaken),
-        Some(Held::Email) => return refuse(CreateUserError::EmailTaken),
+    match find_conflict(tx, realm, new.id, None, &row)? {
+        Some(TakenValue::Name) => return reject(CreateUserError::NameTaken),
+        Some(TakenValue::Email) => return reject(CreateUserError::EmailTaken),
         None => {}
     }
-    match erasure::known(tx, &realm.key, new.id, &row)? {
-        Known::Erased => return refuse(CreateUserError::Erased),
+    match erasure::erasure_status(tx, &realm.key, new.id, &row)? {
+        ErasureStatus::Erased => return reject(CreateUserError::Erased),
         // Anything issued to the user before the erasure must not become valid again.
-        Known::Readmitted => tx.touch::<UserNotBefore>(&at),
-        Known::Nobody => {}
+        ErasureStatus::Readmitted => tx.touch::<UserNotBefore>(&key),
+        ErasureStatus::NotErased => {}
     }
     // Only the user name can conflict: the other unique index is on linked identities, which are added later.
-    if tx.insert::<Users>(at.clone(), row.clone())?.is_err() {
-        return refuse(CreateUserError::NameTaken);
+    if tx.insert::<Users>(key.clone(), row.clone())?.is_err() {
+        return reject(CreateUserError::NameTaken);
     }
     if let Some(hash) = password {
         password::put(tx, &realm.key, new.id, hash, now)?;
     }
-    let (groups, missing) = realm.row.default_groups().find(tx, &realm.key)?;
-    let mut changes = json!({ "fields": set_fields(&row), "active": active, "password": password.is_some() });
+    let (groups, missing) = realm.row.default_groups().resolve(tx, &realm.key)?;
+    let mut changes = json!({ "fields": set_field_names(&row), "active": active, "password": password.is_some() });
     if let Some(changes) = changes.as_object_mut().filter(|_| !missing.is_empty()) {
         changes.insert("missing_groups".to_owned(), json!(missing));
     }
-    allowed.record(tx, "user.create", &new.id.to_string(), changes)?;
+    allowed.record_event(tx, "user.create", &new.id.to_string(), changes)?;
     // An identity source removes the memberships that it created, but these belong to the realm.
-    let by = if new.provenance == Provenance::Upstream { Provenance::Provisioning } else { new.provenance };
-    group::join_default(tx, &realm.key, new.id, &groups, by, &allowed)?;
-    Ok(TxDecision::Commit(Ok(Stored::uncommitted(at, row))))
+    let membership_provenance = if new.provenance == Provenance::IdentitySource { Provenance::Provisioning } else { new.provenance };
+    group::join_default_groups(tx, &realm.key, new.id, &groups, membership_provenance, &allowed)?;
+    Ok(TxDecision::Commit(Ok(StoredRecord::uncommitted(key, row))))
 }
 
 /// Returns whether a client of the realm has this ID.
-fn is_client(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
-    let client = ClientId::parse(&id.to_string()).map_err(|_| Abort::corrupt("user id"))?;
+fn is_client(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
+    let client = ClientId::parse(&id.to_string()).map_err(|_| AbortError::corrupt("user id"))?;
     Ok(read.get::<Clients>(&(realm.clone(), client))?.is_some())
 }
 
 /// The kind of value that another user already has.
-pub(super) enum Held {
+pub(super) enum TakenValue {
     Name,
     Email,
 }
@@ -155,28 +155,28 @@ pub(super) enum Held {
 /// A name that equals another user's email address would take over that user's sign-in, and vice versa. Values that
 /// `before` already had are not checked again, so that addresses shared before the realm required unique ones do not
 /// prevent other changes.
-pub(super) fn taken(
+pub(super) fn find_conflict(
     tx: &Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     before: Option<&User>,
     row: &User,
-) -> Result<Option<Held>, Abort> {
-    let named = |name: &str| tx.find::<UserByName>(&(realm.key.clone(), fold::user_name(name)));
-    let addressed = |email: &str| tx.all::<UsersWithEmail>(&(realm.key.clone(), email_key(email)));
+) -> Result<Option<TakenValue>, AbortError> {
+    let find_by_name = |name: &str| tx.find::<UserByName>(&(realm.key.clone(), fold::user_name(name)));
+    let with_email = |email: &str| tx.all::<UsersWithEmail>(&(realm.key.clone(), email_key(email)));
     let name = &row.user_name;
     if before.is_none_or(|before| fold::user_name(&before.user_name) != fold::user_name(name)) {
-        let addressed = if name.contains('@') { addressed(name)? } else { Vec::new() };
-        let identified = UserId::parse(name).map_or(Ok(None), |id| tx.get::<Users>(&(realm.key.clone(), id)))?;
-        if named(name)?.iter().chain(&addressed).chain(&identified).any(|other| other.key.1 != id) {
-            return Ok(Some(Held::Name));
+        let with_email = if name.contains('@') { with_email(name)? } else { Vec::new() };
+        let with_id = UserId::parse(name).map_or(Ok(None), |id| tx.get::<Users>(&(realm.key.clone(), id)))?;
+        if find_by_name(name)?.iter().chain(&with_email).chain(&with_id).any(|other| other.key.1 != id) {
+            return Ok(Some(TakenValue::Name));
         }
     }
-    let had: Vec<String> = before.iter().flat_map(|row| &row.emails).map(|email| fold::email(&email.value)).collect();
-    for email in row.emails.iter().map(|email| &email.value).filter(|email| !had.contains(&fold::email(email))) {
-        let addressed = if realm.row.email_unique { addressed(email)? } else { Vec::new() };
-        if named(email)?.iter().chain(&addressed).any(|other| other.key.1 != id) {
-            return Ok(Some(Held::Email));
+    let previous_emails: Vec<String> = before.iter().flat_map(|row| &row.emails).map(|email| fold::email(&email.value)).collect();
+    for email in row.emails.iter().map(|email| &email.value).filter(|email| !previous_emails.contains(&fold::email(email))) {
+        let with_email = if realm.row.email_unique { with_email(email)? } else { Vec::new() };
+        if find_by_name(email)?.iter().chain(&with_email).any(|other| other.key.1 != id) {
+            return Ok(Some(TakenValue::Email));
         }
     }
     Ok(None)
@@ -184,6 +184,6 @@ pub(super) fn taken(
 
 /// Returns the names of the fields that are set. Audit events never hold personal data, so that deleting a user does
 /// not require rewriting the audit chain.
-fn set_fields(row: &User) -> Vec<&'static str> {
+fn set_field_names(row: &User) -> Vec<&'static str> {
     super::patch::changed_fields(&User::default(), row)
 }

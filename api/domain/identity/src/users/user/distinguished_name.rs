@@ -1,7 +1,7 @@
 //! Distinguished names of X.509 subjects and issuers, in the form of RFC 2253.
 
 use data_encoding::HEXLOWER;
-use woad_attribute_certificates::Name;
+use woad_attribute_certificates::X500Name;
 use x509_parser::der_parser::asn1_rs::{Any, Tag, ToDer};
 use x509_parser::prelude::X509Name;
 
@@ -31,10 +31,10 @@ pub struct DistinguishedName(String);
 /// The error for text that is not a distinguished name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a distinguished name, such as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira")]
-pub struct InvalidName;
+pub struct InvalidDnError;
 
 /// The value of an attribute.
-enum Value {
+enum AttributeValue {
     Text(String),
     /// The value's DER encoding, in hexadecimal.
     Der(String),
@@ -45,29 +45,29 @@ impl DistinguishedName {
     ///
     /// # Errors
     /// When the text is empty, too long, or not in the form of RFC 2253.
-    pub fn parse(text: &str) -> Result<Self, InvalidName> {
-        Self::written(text, |_, der| der)
+    pub fn parse(text: &str) -> Result<Self, InvalidDnError> {
+        Self::canonicalise(text, |_, der| der)
     }
 
-    /// Parses a name and converts it to canonical form. `change` is applied to each DER-encoded value, and also
+    /// Parses a name and converts it to canonical form. `map_der` is applied to each DER-encoded value, and also
     /// receives its attribute type.
-    fn written(text: &str, change: fn(&str, String) -> String) -> Result<Self, InvalidName> {
-        if text.len() > MAX_NAME_BYTES || crate::text::check(text, 1, MAX_NAME_BYTES).is_err() {
-            return Err(InvalidName);
+    fn canonicalise(text: &str, map_der: fn(&str, String) -> String) -> Result<Self, InvalidDnError> {
+        if text.len() > MAX_NAME_BYTES || crate::text::validate(text, 1, MAX_NAME_BYTES).is_err() {
+            return Err(InvalidDnError);
         }
         let mut out = String::new();
         let mut rest = text;
         loop {
-            let (key, after_key) = rest.split_once('=').ok_or(InvalidName)?;
-            let (value, separator, after_value) = value(after_key)?;
-            let key = keyword(key.trim_matches(' '))?;
+            let (key, after_key) = rest.split_once('=').ok_or(InvalidDnError)?;
+            let (value, separator, after_value) = parse_value(after_key)?;
+            let key = canonical_keyword(key.trim_matches(' '))?;
             match value {
-                Value::Text(text) if key == EMAIL => write(&mut out, &key, &address(&text)?),
-                Value::Der(der) => write(&mut out, &key, &Value::Der(change(&key, der))),
-                value @ Value::Text(_) => write(&mut out, &key, &value),
+                AttributeValue::Text(text) if key == EMAIL => write_attribute(&mut out, &key, &encode_email(&text)?),
+                AttributeValue::Der(der) => write_attribute(&mut out, &key, &AttributeValue::Der(map_der(&key, der))),
+                value @ AttributeValue::Text(_) => write_attribute(&mut out, &key, &value),
             }
             match separator {
-                None if out.len() > MAX_NAME_BYTES => return Err(InvalidName),
+                None if out.len() > MAX_NAME_BYTES => return Err(InvalidDnError),
                 None => return Ok(Self(out)),
                 Some(separator) => out.push(separator),
             }
@@ -80,39 +80,39 @@ impl DistinguishedName {
     ///
     /// # Errors
     /// When the text is in neither form.
-    pub fn read(text: &str) -> Result<Self, InvalidName> {
+    pub fn parse_lenient(text: &str) -> Result<Self, InvalidDnError> {
         if text.len() > MAX_NAME_BYTES {
-            return Err(InvalidName);
+            return Err(InvalidDnError);
         }
-        Self::parse(text).or_else(|_| Self::parse(&Name::parse(text).map_err(|_| InvalidName)?.comma()))
+        Self::parse(text).or_else(|_| Self::parse(&X500Name::parse(text).map_err(|_| InvalidDnError)?.to_rfc2253()))
     }
 
     /// Converts a name from an X.509 certificate.
     ///
     /// # Errors
     /// When the name is empty or too long.
-    pub fn of(name: &X509Name<'_>) -> Result<Self, InvalidName> {
+    pub fn from_x509(name: &X509Name<'_>) -> Result<Self, InvalidDnError> {
         let mut out = String::new();
-        let relative: Vec<_> = name.iter_rdn().collect();
-        for (place, one) in relative.into_iter().rev().enumerate() {
+        let rdns: Vec<_> = name.iter_rdn().collect();
+        for (position, one) in rdns.into_iter().rev().enumerate() {
             for (part, attribute) in one.iter().enumerate() {
                 if part > 0 {
                     out.push('+');
-                } else if place > 0 {
+                } else if position > 0 {
                     out.push(',');
                 }
                 let id = attribute.attr_type().to_id_string();
-                let known = KEYWORDS.iter().find(|(_, of)| *of == id);
-                match (known, string(attribute.attr_value())) {
-                    (Some((keyword, _)), Some(text)) => write(&mut out, keyword, &Value::Text(text)),
-                    (Some((keyword, _)), None) => write(&mut out, keyword, &der(attribute.attr_value())?),
+                let known = KEYWORDS.iter().find(|(_, oid)| *oid == id);
+                match (known, decode_string(attribute.attr_value())) {
+                    (Some((keyword, _)), Some(text)) => write_attribute(&mut out, keyword, &AttributeValue::Text(text)),
+                    (Some((keyword, _)), None) => write_attribute(&mut out, keyword, &encode_der(attribute.attr_value())?),
                     // Reject an invalid attribute type here too, as parsing text would.
-                    (None, _) => write(&mut out, &keyword(&id)?, &der(attribute.attr_value())?),
+                    (None, _) => write_attribute(&mut out, &canonical_keyword(&id)?, &encode_der(attribute.attr_value())?),
                 }
             }
         }
-        if out.is_empty() || out.len() > MAX_NAME_BYTES || crate::text::check(&out, 1, MAX_NAME_BYTES).is_err() {
-            return Err(InvalidName);
+        if out.is_empty() || out.len() > MAX_NAME_BYTES || crate::text::validate(&out, 1, MAX_NAME_BYTES).is_err() {
+            return Err(InvalidDnError);
         }
         Ok(Self(out))
     }
@@ -126,23 +126,23 @@ impl DistinguishedName {
     /// Returns the name in OpenSSL's form, which grid users are familiar with: `/C=IT/O=Lab/CN=Mira`, with readable
     /// characters.
     #[must_use]
-    pub fn readable(&self) -> String {
-        Name::parse(&self.0).map_or_else(|_| self.0.clone(), |name| name.to_string())
+    pub fn to_openssl_form(&self) -> String {
+        X500Name::parse(&self.0).map_or_else(|_| self.0.clone(), |name| name.to_string())
     }
 
     /// Returns the name with the ASN.1 string types that most CAs use. An attribute without an RFC 2253 keyword has its
     /// value written as DER, so the same text would otherwise differ between a `PrintableString` and a `UTF8String`.
     #[must_use]
-    pub fn usual(&self) -> Self {
+    pub fn normalised(&self) -> Self {
         let has_der = self.0.contains("=#");
-        if has_der { Self::written(&self.0, usual_string).unwrap_or_else(|_| self.clone()) } else { self.clone() }
+        if has_der { Self::canonicalise(&self.0, normalise_string_tag).unwrap_or_else(|_| self.clone()) } else { self.clone() }
     }
 }
 
 /// Rewrites a hexadecimal DER string with the tag that most CAs use for this attribute. Text that is not ASCII, or is
 /// longer than 127 bytes, is unchanged.
-fn usual_string(key: &str, hex: String) -> String {
-    let usual = match key {
+fn normalise_string_tag(key: &str, hex: String) -> String {
+    let normal = match key {
         EMAIL => Tag::Ia5String,
         // Serial number and DN qualifier.
         "2.5.4.5" | "2.5.4.46" => Tag::PrintableString,
@@ -156,7 +156,7 @@ fn usual_string(key: &str, hex: String) -> String {
                 && text.len() < 0x80
                 && text.is_ascii() =>
         {
-            let tag = u8::try_from(usual.0).unwrap_or(*tag);
+            let tag = u8::try_from(normal.0).unwrap_or(*tag);
             HEXLOWER.encode(&[&[tag, *length], text].concat())
         }
         _ => hex,
@@ -169,7 +169,7 @@ impl From<DistinguishedName> for String {
     }
 }
 
-fn string(value: &Any<'_>) -> Option<String> {
+fn decode_string(value: &Any<'_>) -> Option<String> {
     match value.tag() {
         Tag::PrintableString | Tag::Utf8String | Tag::Ia5String | Tag::NumericString => {
             std::str::from_utf8(value.data).ok().map(str::to_owned)
@@ -185,22 +185,22 @@ fn string(value: &Any<'_>) -> Option<String> {
     }
 }
 
-fn der(value: &Any<'_>) -> Result<Value, InvalidName> {
-    let bytes = value.to_der_vec().map_err(|_| InvalidName)?;
-    Ok(Value::Der(HEXLOWER.encode(&bytes)))
+fn encode_der(value: &Any<'_>) -> Result<AttributeValue, InvalidDnError> {
+    let bytes = value.to_der_vec().map_err(|_| InvalidDnError)?;
+    Ok(AttributeValue::Der(HEXLOWER.encode(&bytes)))
 }
 
 /// Encodes an email address as certificates hold it: as an IA5 string.
-fn address(text: &str) -> Result<Value, InvalidName> {
-    let length = u8::try_from(text.len()).ok().filter(|length| *length < 0x80 && text.is_ascii()).ok_or(InvalidName)?;
-    Ok(Value::Der(HEXLOWER.encode(&[&[0x16, length], text.as_bytes()].concat())))
+fn encode_email(text: &str) -> Result<AttributeValue, InvalidDnError> {
+    let length = u8::try_from(text.len()).ok().filter(|length| *length < 0x80 && text.is_ascii()).ok_or(InvalidDnError)?;
+    Ok(AttributeValue::Der(HEXLOWER.encode(&[&[0x16, length], text.as_bytes()].concat())))
 }
 
 /// Returns an attribute type as an upper-case keyword, or as an object ID if it has no keyword.
-fn keyword(key: &str) -> Result<String, InvalidName> {
+fn canonical_keyword(key: &str) -> Result<String, InvalidDnError> {
     let upper = key.to_ascii_uppercase();
     let id = upper.strip_prefix("OID.").unwrap_or(&upper);
-    if let Some((keyword, _)) = KEYWORDS.iter().find(|(keyword, of)| *keyword == upper || *of == id) {
+    if let Some((keyword, _)) = KEYWORDS.iter().find(|(keyword, oid)| *keyword == upper || *oid == id) {
         return Ok((*keyword).to_owned());
     }
     if EMAIL_KEYWORDS.contains(&id) {
@@ -208,45 +208,45 @@ fn keyword(key: &str) -> Result<String, InvalidName> {
     }
     let number = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
     let numbers = id.split('.').all(|part| number(part) && (part == "0" || !part.starts_with('0')));
-    if numbers && id.contains('.') { Ok(id.to_owned()) } else { Err(InvalidName) }
+    if numbers && id.contains('.') { Ok(id.to_owned()) } else { Err(InvalidDnError) }
 }
 
 /// Parses a value. Returns it with the separator that follows it and the remaining text.
-fn value(text: &str) -> Result<(Value, Option<char>, &str), InvalidName> {
+fn parse_value(text: &str) -> Result<(AttributeValue, Option<char>, &str), InvalidDnError> {
     let text = text.trim_start_matches(' ');
-    let end = end_of_value(text)?;
-    let (raw, rest) = text.split_at_checked(end).ok_or(InvalidName)?;
+    let end = find_value_end(text)?;
+    let (raw, rest) = text.split_at_checked(end).ok_or(InvalidDnError)?;
     let mut after = rest.chars();
     // RFC 2253 treats a semicolon as a comma.
     let separator = after.next().map(|c| if c == ';' { ',' } else { c });
     let value = if let Some(hex) = raw.trim_matches(' ').strip_prefix('#') {
         let digits = hex.len() % 2 == 0 && !hex.is_empty() && hex.bytes().all(|byte| byte.is_ascii_hexdigit());
         if !digits {
-            return Err(InvalidName);
+            return Err(InvalidDnError);
         }
-        Value::Der(hex.to_ascii_lowercase())
+        AttributeValue::Der(hex.to_ascii_lowercase())
     } else {
-        Value::Text(unescaped(raw)?)
+        AttributeValue::Text(unescape(raw)?)
     };
     Ok((value, separator, after.as_str()))
 }
 
 /// Returns the offset of the first separator that is neither escaped nor quoted, or the text's length if there is none.
-fn end_of_value(text: &str) -> Result<usize, InvalidName> {
+fn find_value_end(text: &str) -> Result<usize, InvalidDnError> {
     let (mut escaped, mut quoted) = (false, false);
-    for (place, c) in text.char_indices() {
+    for (position, c) in text.char_indices() {
         match c {
             _ if escaped => escaped = false,
             '\\' => escaped = true,
             '"' => quoted = !quoted,
-            ',' | ';' | '+' if !quoted => return Ok(place),
+            ',' | ';' | '+' if !quoted => return Ok(position),
             _ => {}
         }
     }
-    if escaped || quoted { Err(InvalidName) } else { Ok(text.len()) }
+    if escaped || quoted { Err(InvalidDnError) } else { Ok(text.len()) }
 }
 
-fn unescaped(raw: &str) -> Result<String, InvalidName> {
+fn unescape(raw: &str) -> Result<String, InvalidDnError> {
     let quoted = raw.trim_matches(' ').strip_prefix('"').and_then(|text| text.strip_suffix('"'));
     let text = quoted.unwrap_or_else(|| raw.trim_start_matches(' '));
     let mut out: Vec<u8> = Vec::new();
@@ -255,18 +255,18 @@ fn unescaped(raw: &str) -> Result<String, InvalidName> {
     let mut chars = text.chars();
     while let Some(c) = chars.next() {
         if c == '\\' {
-            let next = chars.next().ok_or(InvalidName)?;
+            let next = chars.next().ok_or(InvalidDnError)?;
             if let Some(high) = next.to_digit(16) {
-                let low = chars.next().and_then(|c| c.to_digit(16)).ok_or(InvalidName)?;
-                out.push(u8::try_from(high * 16 + low).map_err(|_| InvalidName)?);
+                let low = chars.next().and_then(|c| c.to_digit(16)).ok_or(InvalidDnError)?;
+                out.push(u8::try_from(high * 16 + low).map_err(|_| InvalidDnError)?);
             } else if r#",=+<>#;\" "#.contains(next) {
-                out.push(u8::try_from(next).map_err(|_| InvalidName)?);
+                out.push(u8::try_from(next).map_err(|_| InvalidDnError)?);
             } else {
-                return Err(InvalidName);
+                return Err(InvalidDnError);
             }
             kept = out.len();
         } else if c == '"' || (quoted.is_none() && matches!(c, '<' | '>')) {
-            return Err(InvalidName);
+            return Err(InvalidDnError);
         } else {
             out.extend_from_slice(c.encode_utf8(&mut [0; 4]).as_bytes());
             if c != ' ' || quoted.is_some() {
@@ -275,23 +275,23 @@ fn unescaped(raw: &str) -> Result<String, InvalidName> {
         }
     }
     out.truncate(kept);
-    let text = String::from_utf8(out).map_err(|_| InvalidName)?;
+    let text = String::from_utf8(out).map_err(|_| InvalidDnError)?;
     // An escape may have introduced a character that the check of the whole name did not see.
-    if text.is_empty() || crate::text::check(&text, 1, MAX_NAME_BYTES).is_ok() { Ok(text) } else { Err(InvalidName) }
+    if text.is_empty() || crate::text::validate(&text, 1, MAX_NAME_BYTES).is_ok() { Ok(text) } else { Err(InvalidDnError) }
 }
 
-fn write(out: &mut String, key: &str, value: &Value) {
+fn write_attribute(out: &mut String, key: &str, value: &AttributeValue) {
     out.push_str(key);
     out.push('=');
     match value {
-        Value::Der(hex) => {
+        AttributeValue::Der(hex) => {
             out.push('#');
             out.push_str(hex);
         }
-        Value::Text(text) => {
+        AttributeValue::Text(text) => {
             let last = text.chars().count().saturating_sub(1);
-            for (place, c) in text.chars().enumerate() {
-                let edge = (c == ' ' && (place == 0 || place == last)) || (c == '#' && place == 0);
+            for (position, c) in text.chars().enumerate() {
+                let edge = (c == ' ' && (position == 0 || position == last)) || (c == '#' && position == 0);
                 if edge || r#",+"\<>;"#.contains(c) {
                     out.push('\\');
                 }
@@ -307,12 +307,12 @@ mod tests {
 
     use super::*;
 
-    fn parsed(text: &str) -> Result<String, InvalidName> {
+    fn parse_to_string(text: &str) -> Result<String, InvalidDnError> {
         DistinguishedName::parse(text).map(|name| name.0)
     }
 
     #[test]
-    fn a_name_with_a_type_that_is_none_is_refused() {
+    fn name_with_an_invalid_attribute_type_is_rejected() {
         use x509_parser::prelude::FromDer;
         // Each name has one attribute with a NULL value: one with an empty object ID, and one common name.
         for name in
@@ -320,13 +320,13 @@ mod tests {
         {
             let (_, parsed) = X509Name::from_der(name).unwrap();
             let known = name.contains(&0x55);
-            assert_eq!(DistinguishedName::of(&parsed).map(|name| name.0).ok().as_deref(), known.then_some("CN=#0500"));
+            assert_eq!(DistinguishedName::from_x509(&parsed).map(|name| name.0).ok().as_deref(), known.then_some("CN=#0500"));
         }
     }
 
     #[test]
-    fn one_name_has_one_form() {
-        for (given, kept) in [
+    fn each_name_has_one_canonical_form() {
+        for (input, kept) in [
             ("CN=Alice,O=Example,C=IT", "CN=Alice,O=Example,C=IT"),
             ("cn = Alice , o=Example; c=IT", "CN=Alice,O=Example,C=IT"),
             ("CN=Alice Liddell+UID=al,DC=example,DC=org", "CN=Alice Liddell+UID=al,DC=example,DC=org"),
@@ -342,43 +342,43 @@ mod tests {
             ("oid.2.5.4.3=x", "CN=x"),
             ("CN=", "CN="),
         ] {
-            assert_eq!(parsed(given).as_deref(), Ok(kept), "{given}");
+            assert_eq!(parse_to_string(input).as_deref(), Ok(kept), "{input}");
         }
     }
 
     #[test]
-    fn names_are_read_in_the_spellings_that_people_have() {
-        let read = |text: &str| DistinguishedName::read(text).map(|name| name.0);
+    fn names_are_parsed_in_common_spellings() {
+        let read = |text: &str| DistinguishedName::parse_lenient(text).map(|name| name.0);
         let jana = "CN=Jana Nováčková,O=České učení,STREET=Dlouhá 15/3,ST=Praha\\, venkov,C=CZ";
-        for (given, kept) in [
+        for (input, kept) in [
             (r"/C=CZ/ST=Praha, venkov/street=Dlouhá 15\/3/O=České učení/CN=Jana Nováčková", jana),
             (r"/c=CZ/st=Praha, venkov/Street=Dlouh\xC3\xA1 15/3/o=České učení/cn=Jana Nováčková", jana),
             (r"cn=Jana Nov\C3\A1\C4\8Dkov\C3\A1, o=České učení, street=Dlouhá 15/3, st=Praha\, venkov, c=CZ", jana),
             ("/DC=org/postalcode=10115/SN=Vogt/CN=M", "CN=M,2.5.4.4=#0c04566f6774,2.5.4.17=#0c053130313135,DC=org"),
             ("CN=M,sn=Vogt,postalCode=10115,DC=org", "CN=M,2.5.4.4=#0c04566f6774,2.5.4.17=#0c053130313135,DC=org"),
         ] {
-            assert_eq!(read(given).as_deref(), Ok(kept), "{given}");
+            assert_eq!(read(input).as_deref(), Ok(kept), "{input}");
         }
         for bad in ["", "/", "Jana", "/CN", "/X=a", &format!("/CN={}", "x".repeat(MAX_NAME_BYTES))] {
-            assert_eq!(read(bad), Err(InvalidName), "{bad:.40}");
+            assert_eq!(read(bad), Err(InvalidDnError), "{bad:.40}");
         }
     }
 
     #[test]
-    fn the_kind_of_a_string_does_not_matter() {
-        let usual = |text: &str| DistinguishedName::parse(text).unwrap().usual().0;
+    fn asn1_string_type_does_not_matter() {
+        let normal = |text: &str| DistinguishedName::parse(text).unwrap().normalised().0;
         // A postal code as PrintableString and as UTF8String, and an email address, which is always an IA5String.
-        assert_eq!(usual("CN=M,2.5.4.17=#13053130313135"), "CN=M,2.5.4.17=#0c053130313135");
-        assert_eq!(usual("CN=M,2.5.4.17=#0c053130313135"), "CN=M,2.5.4.17=#0c053130313135");
-        assert_eq!(usual("emailAddress=a@b"), "1.2.840.113549.1.9.1=#1603614062");
-        assert_eq!(usual("CN=M,2.5.4.5=#0c0137"), "CN=M,2.5.4.5=#130137");
+        assert_eq!(normal("CN=M,2.5.4.17=#13053130313135"), "CN=M,2.5.4.17=#0c053130313135");
+        assert_eq!(normal("CN=M,2.5.4.17=#0c053130313135"), "CN=M,2.5.4.17=#0c053130313135");
+        assert_eq!(normal("emailAddress=a@b"), "1.2.840.113549.1.9.1=#1603614062");
+        assert_eq!(normal("CN=M,2.5.4.5=#0c0137"), "CN=M,2.5.4.5=#130137");
         // Backslashes in a value are preserved, and so are values that are not strings.
-        assert_eq!(usual(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
-        assert_eq!(usual(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
+        assert_eq!(normal(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
+        assert_eq!(normal(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
     }
 
     #[test]
-    fn what_is_no_name_is_refused() {
+    fn invalid_names_are_rejected() {
         for bad in [
             "",
             "Alice",
@@ -405,13 +405,13 @@ mod tests {
             "CN=a\u{202e}b",
             &format!("CN={}", "x".repeat(MAX_NAME_BYTES)),
         ] {
-            assert_eq!(parsed(bad), Err(InvalidName), "{bad:.40}");
+            assert_eq!(parse_to_string(bad), Err(InvalidDnError), "{bad:.40}");
         }
     }
 
     proptest! {
         #[test]
-        fn any_text_is_a_name_in_one_form_or_refused(
+        fn any_text_is_a_canonical_name_or_rejected(
             text in prop_oneof![".{0,60}", r#"(CN|O|2\.5\.4\.3)=[a-z ,+;\\"\#<>=0-9]{0,12}(,[A-Z]{1,2}=[a-z\\ ]{0,6})?"#],
         ) {
             if let Ok(name) = DistinguishedName::parse(&text) {

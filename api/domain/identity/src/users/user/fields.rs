@@ -4,9 +4,9 @@ use precis_core::{FreeformClass, StringClass};
 use time::{Date, Month};
 use unicode_normalization::UnicodeNormalization;
 
-use super::parts::{Address, Attribute, Email, Enterprise, Label, Name, Phone, Photo, Role};
-use crate::domain_error::{Class, Refusal};
-use crate::text::{self, TextFault, fold};
+use super::parts::{PostalAddress, Attribute, Email, EnterpriseAttributes, Label, NameParts, Phone, Photo, ExternalRole};
+use crate::domain_error::{ErrorClass, ClassifiedError};
+use crate::text::{self, InvalidTextError, fold};
 
 /// The limits on a user's record.
 pub mod limits {
@@ -58,17 +58,17 @@ pub mod limits {
 
 /// A field has an invalid value. The error names the field, as SCIM does, and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid {field}: {why}")]
-pub struct InvalidUser {
+#[error("invalid {field}: {reason}")]
+pub struct InvalidUserError {
     /// The SCIM name of the attribute.
     pub field: &'static str,
     /// The reason why the value is invalid.
-    pub why: &'static str,
+    pub reason: &'static str,
 }
 
-impl Refusal for InvalidUser {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::Invalid, "invalid-user")
+impl ClassifiedError for InvalidUserError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::Invalid, "invalid-user")
     }
 
     fn field(&self) -> Option<&'static str> {
@@ -76,40 +76,40 @@ impl Refusal for InvalidUser {
     }
 }
 
-const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, InvalidUser> {
-    Err(InvalidUser { field, why })
+const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, InvalidUserError> {
+    Err(InvalidUserError { field, reason })
 }
 
 /// Converts text to Unicode normalization form C, in which it is stored.
-pub(super) fn nfc(text: &str) -> String {
+pub(super) fn to_nfc(text: &str) -> String {
     text.nfc().collect()
 }
 
 /// Validates text that is shown to users and may have at most `max` characters.
-pub(super) fn text(field: &'static str, value: &str, max: usize) -> Result<(), InvalidUser> {
-    match text::check(value, 0, max) {
+pub(super) fn check_text(field: &'static str, value: &str, max: usize) -> Result<(), InvalidUserError> {
+    match text::validate(value, 0, max) {
         Ok(()) if value.trim() != value => invalid(field, "begins or ends with a space"),
         Ok(()) => Ok(()),
-        Err(TextFault::Length) => invalid(field, "is too long"),
-        Err(TextFault::Character) => invalid(field, "contains a character that is not allowed"),
+        Err(InvalidTextError::InvalidLength) => invalid(field, "is too long"),
+        Err(InvalidTextError::InvalidCharacter) => invalid(field, "contains a character that is not allowed"),
     }
 }
 
 /// Returns whether a value is an absolute `https` or `http` URL that a record can hold.
 #[must_use]
-pub fn is_web_address(value: &str) -> bool {
+pub fn is_web_url(value: &str) -> bool {
     let parses = || url::Url::parse(value).is_ok_and(|url| matches!(url.scheme(), "https" | "http") && url.has_host());
     value.len() <= limits::URL && value.bytes().all(|byte| byte.is_ascii_graphic()) && parses()
 }
 
 /// Checks that a value is empty or a valid `https` or `http` URL.
-pub(crate) fn url(field: &'static str, value: &str) -> Result<(), InvalidUser> {
-    if value.is_empty() || is_web_address(value) { Ok(()) } else { invalid(field, "is not an http or https URL") }
+pub(crate) fn check_url(field: &'static str, value: &str) -> Result<(), InvalidUserError> {
+    if value.is_empty() || is_web_url(value) { Ok(()) } else { invalid(field, "is not an http or https URL") }
 }
 
 /// Checks that a value is empty or a date of birth in OpenID Connect's format. The year 0000 means that the year is
 /// omitted.
-pub(super) fn birthdate(value: &str) -> Result<(), InvalidUser> {
+pub(super) fn check_birthdate(value: &str) -> Result<(), InvalidUserError> {
     let number = |text: &str, digits: usize| {
         let fits = text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
         if fits { text.parse::<u16>().ok() } else { None }
@@ -117,21 +117,21 @@ pub(super) fn birthdate(value: &str) -> Result<(), InvalidUser> {
     let is_date = match value.split('-').collect::<Vec<_>>().as_slice() {
         [""] => true,
         [year] => number(year, 4).is_some_and(|year| year > 0),
-        [year, month, day] => number(year, 4).zip(number(month, 2)).zip(number(day, 2)).is_some_and(is_day),
+        [year, month, day] => number(year, 4).zip(number(month, 2)).zip(number(day, 2)).is_some_and(is_valid_date),
         _ => false,
     };
     if is_date { Ok(()) } else { invalid("birthdate", "is not a date such as 2000-12-31, 0000-12-31 or 2000") }
 }
 
-fn is_day(((year, month), day): ((u16, u16), u16)) -> bool {
+fn is_valid_date(((year, month), day): ((u16, u16), u16)) -> bool {
     let month = u8::try_from(month).ok().and_then(|month| Month::try_from(month).ok());
     let day = u8::try_from(day).ok();
     month.zip(day).is_some_and(|(month, day)| Date::from_calendar_date(i32::from(year), month, day).is_ok())
 }
 
-pub(super) fn name(name: &Name) -> Result<Option<Name>, InvalidUser> {
-    let part = |field, value: &String| text(field, value, limits::TEXT).map(|()| nfc(value));
-    let name = Name {
+pub(super) fn check_name(name: &NameParts) -> Result<Option<NameParts>, InvalidUserError> {
+    let part = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
+    let name = NameParts {
         given: part("name.givenName", &name.given)?,
         family: part("name.familyName", &name.family)?,
         middle: part("name.middleName", &name.middle)?,
@@ -139,7 +139,7 @@ pub(super) fn name(name: &Name) -> Result<Option<Name>, InvalidUser> {
         suffix: part("name.honorificSuffix", &name.suffix)?,
         formatted: part("name.formatted", &name.formatted)?,
     };
-    Ok((name != Name::default()).then_some(name))
+    Ok((name != NameParts::default()).then_some(name))
 }
 
 /// Returns whether `value` is an email address that can be put into a message header unchanged.
@@ -153,7 +153,7 @@ pub fn is_email(value: &str) -> bool {
         && !domain.contains('@')
         && value.chars().all(plain)
         && domain.split('.').all(label)
-        && text::check(value, 3, limits::EMAIL).is_ok()
+        && text::validate(value, 3, limits::EMAIL).is_ok()
         && is_assigned(value)
 }
 
@@ -162,18 +162,18 @@ pub(crate) fn is_assigned(value: &str) -> bool {
     FreeformClass::default().allows(value).is_ok()
 }
 
-pub(super) fn at_most<T>(field: &'static str, list: &[T], max: usize) -> Result<(), InvalidUser> {
+pub(super) fn check_count<T>(field: &'static str, list: &[T], max: usize) -> Result<(), InvalidUserError> {
     if list.len() > max { invalid(field, "has too many values") } else { Ok(()) }
 }
 
-fn one_primary(field: &'static str, primary: impl Iterator<Item = bool>) -> Result<(), InvalidUser> {
+fn check_single_primary(field: &'static str, primary: impl Iterator<Item = bool>) -> Result<(), InvalidUserError> {
     if primary.filter(|primary| *primary).count() > 1 {
         return invalid(field, "has more than one primary value");
     }
     Ok(())
 }
 
-pub(super) fn each_once<K: Ord>(field: &'static str, keys: impl Iterator<Item = K>) -> Result<(), InvalidUser> {
+pub(super) fn check_unique<K: Ord>(field: &'static str, keys: impl Iterator<Item = K>) -> Result<(), InvalidUserError> {
     let mut keys: Vec<K> = keys.collect();
     let all = keys.len();
     keys.sort();
@@ -181,102 +181,102 @@ pub(super) fn each_once<K: Ord>(field: &'static str, keys: impl Iterator<Item = 
     if keys.len() == all { Ok(()) } else { invalid(field, "has a duplicate value") }
 }
 
-pub(super) fn emails(emails: &[Email]) -> Result<Vec<Email>, InvalidUser> {
-    at_most("emails", emails, limits::EMAILS)?;
-    one_primary("emails", emails.iter().map(|email| email.primary))?;
+pub(super) fn check_emails(emails: &[Email]) -> Result<Vec<Email>, InvalidUserError> {
+    check_count("emails", emails, limits::EMAILS)?;
+    check_single_primary("emails", emails.iter().map(|email| email.primary))?;
     for email in emails {
         if !is_email(&email.value) {
             return invalid("emails.value", "is not an email address");
         }
-        text("emails.type", &email.kind, limits::SHORT)?;
-        text("emails.display", &email.display, limits::TEXT)?;
+        check_text("emails.type", &email.kind, limits::SHORT)?;
+        check_text("emails.display", &email.display, limits::TEXT)?;
     }
-    each_once("emails", emails.iter().map(|email| fold::email(&email.value)))?;
-    let kept = |email: &Email| Email { value: nfc(&email.value), ..email.clone() };
-    Ok(emails.iter().map(kept).collect())
+    check_unique("emails", emails.iter().map(|email| fold::email(&email.value)))?;
+    let normalise = |email: &Email| Email { value: to_nfc(&email.value), ..email.clone() };
+    Ok(emails.iter().map(normalise).collect())
 }
 
-pub(super) fn phones(phones: &[Phone]) -> Result<Vec<Phone>, InvalidUser> {
-    at_most("phoneNumbers", phones, limits::CONTACTS)?;
-    one_primary("phoneNumbers", phones.iter().map(|phone| phone.primary))?;
+pub(super) fn check_phones(phones: &[Phone]) -> Result<Vec<Phone>, InvalidUserError> {
+    check_count("phoneNumbers", phones, limits::CONTACTS)?;
+    check_single_primary("phoneNumbers", phones.iter().map(|phone| phone.primary))?;
     for phone in phones {
         if phone.value.is_empty() {
             return invalid("phoneNumbers.value", "must not be empty");
         }
-        text("phoneNumbers.value", &phone.value, limits::SHORT)?;
-        text("phoneNumbers.type", &phone.kind, limits::SHORT)?;
-        text("phoneNumbers.display", &phone.display, limits::TEXT)?;
+        check_text("phoneNumbers.value", &phone.value, limits::SHORT)?;
+        check_text("phoneNumbers.type", &phone.kind, limits::SHORT)?;
+        check_text("phoneNumbers.display", &phone.display, limits::TEXT)?;
     }
-    each_once("phoneNumbers", phones.iter().map(|phone| (phone.value.as_str(), phone.kind.as_str())))?;
+    check_unique("phoneNumbers", phones.iter().map(|phone| (phone.value.as_str(), phone.kind.as_str())))?;
     Ok(phones.to_vec())
 }
 
-pub(super) fn photos(photos: &[Photo]) -> Result<Vec<Photo>, InvalidUser> {
-    at_most("photos", photos, limits::CONTACTS)?;
-    one_primary("photos", photos.iter().map(|photo| photo.primary))?;
+pub(super) fn check_photos(photos: &[Photo]) -> Result<Vec<Photo>, InvalidUserError> {
+    check_count("photos", photos, limits::CONTACTS)?;
+    check_single_primary("photos", photos.iter().map(|photo| photo.primary))?;
     for photo in photos {
         if photo.value.is_empty() {
             return invalid("photos.value", "must not be empty");
         }
-        url("photos.value", &photo.value)?;
-        text("photos.type", &photo.kind, limits::SHORT)?;
-        text("photos.display", &photo.display, limits::TEXT)?;
+        check_url("photos.value", &photo.value)?;
+        check_text("photos.type", &photo.kind, limits::SHORT)?;
+        check_text("photos.display", &photo.display, limits::TEXT)?;
     }
-    each_once("photos", photos.iter().map(|photo| (photo.value.as_str(), photo.kind.as_str())))?;
+    check_unique("photos", photos.iter().map(|photo| (photo.value.as_str(), photo.kind.as_str())))?;
     Ok(photos.to_vec())
 }
 
-pub(super) fn addresses(addresses: &[Address]) -> Result<Vec<Address>, InvalidUser> {
-    at_most("addresses", addresses, limits::CONTACTS)?;
-    one_primary("addresses", addresses.iter().map(|address| address.primary))?;
+pub(super) fn check_addresses(addresses: &[PostalAddress]) -> Result<Vec<PostalAddress>, InvalidUserError> {
+    check_count("addresses", addresses, limits::CONTACTS)?;
+    check_single_primary("addresses", addresses.iter().map(|address| address.primary))?;
     for address in addresses {
-        lines("addresses.formatted", &address.formatted)?;
-        lines("addresses.streetAddress", &address.street)?;
-        text("addresses.locality", &address.locality, limits::TEXT)?;
-        text("addresses.region", &address.region, limits::TEXT)?;
-        text("addresses.postalCode", &address.postal_code, limits::SHORT)?;
-        text("addresses.country", &address.country, limits::SHORT)?;
-        text("addresses.type", &address.kind, limits::SHORT)?;
+        check_multiline("addresses.formatted", &address.formatted)?;
+        check_multiline("addresses.streetAddress", &address.street)?;
+        check_text("addresses.locality", &address.locality, limits::TEXT)?;
+        check_text("addresses.region", &address.region, limits::TEXT)?;
+        check_text("addresses.postalCode", &address.postal_code, limits::SHORT)?;
+        check_text("addresses.country", &address.country, limits::SHORT)?;
+        check_text("addresses.type", &address.kind, limits::SHORT)?;
     }
     Ok(addresses.to_vec())
 }
 
 /// The SCIM attribute names of roles or entitlements, and of their sub-attributes.
-pub(super) struct RoleNames {
-    all: &'static str,
+pub(super) struct RoleFieldNames {
+    list: &'static str,
     value: &'static str,
     kind: &'static str,
     display: &'static str,
 }
 
-pub(super) const ROLES: RoleNames =
-    RoleNames { all: "roles", value: "roles.value", kind: "roles.type", display: "roles.display" };
-pub(super) const ENTITLEMENTS: RoleNames = RoleNames {
-    all: "entitlements",
+pub(super) const ROLES: RoleFieldNames =
+    RoleFieldNames { list: "roles", value: "roles.value", kind: "roles.type", display: "roles.display" };
+pub(super) const ENTITLEMENTS: RoleFieldNames = RoleFieldNames {
+    list: "entitlements",
     value: "entitlements.value",
     kind: "entitlements.type",
     display: "entitlements.display",
 };
 
-pub(super) fn roles(names: &RoleNames, roles: &[Role]) -> Result<Vec<Role>, InvalidUser> {
-    at_most(names.all, roles, limits::ROLES)?;
-    one_primary(names.all, roles.iter().map(|role| role.primary))?;
+pub(super) fn check_roles(names: &RoleFieldNames, roles: &[ExternalRole]) -> Result<Vec<ExternalRole>, InvalidUserError> {
+    check_count(names.list, roles, limits::ROLES)?;
+    check_single_primary(names.list, roles.iter().map(|role| role.primary))?;
     for role in roles {
         if role.value.is_empty() {
             return invalid(names.value, "must not be empty");
         }
-        text(names.value, &role.value, limits::ROLE)?;
-        text(names.kind, &role.kind, limits::TEXT)?;
-        text(names.display, &role.display, limits::TEXT)?;
+        check_text(names.value, &role.value, limits::ROLE)?;
+        check_text(names.kind, &role.kind, limits::TEXT)?;
+        check_text(names.display, &role.display, limits::TEXT)?;
     }
-    each_once(names.all, roles.iter().map(|role| (role.value.as_str(), role.kind.as_str())))?;
+    check_unique(names.list, roles.iter().map(|role| (role.value.as_str(), role.kind.as_str())))?;
     Ok(roles.to_vec())
 }
 
 /// Validates a user's enterprise attributes. Returns `None` if all of them are empty.
-pub(super) fn enterprise(enterprise: &Enterprise) -> Result<Option<Enterprise>, InvalidUser> {
-    let part = |field, value: &String| text(field, value, limits::TEXT).map(|()| nfc(value));
-    let enterprise = Enterprise {
+pub(super) fn check_enterprise(enterprise: &EnterpriseAttributes) -> Result<Option<EnterpriseAttributes>, InvalidUserError> {
+    let part = |field, value: &String| check_text(field, value, limits::TEXT).map(|()| to_nfc(value));
+    let enterprise = EnterpriseAttributes {
         employee_number: part("employeeNumber", &enterprise.employee_number)?,
         cost_center: part("costCenter", &enterprise.cost_center)?,
         organization: part("organization", &enterprise.organization)?,
@@ -285,15 +285,15 @@ pub(super) fn enterprise(enterprise: &Enterprise) -> Result<Option<Enterprise>, 
         manager: part("manager.value", &enterprise.manager)?,
         manager_name: part("manager.displayName", &enterprise.manager_name)?,
     };
-    Ok((enterprise != Enterprise::default()).then_some(enterprise))
+    Ok((enterprise != EnterpriseAttributes::default()).then_some(enterprise))
 }
 
 /// Validates multi-line text, which RFC 7643 allows in postal addresses.
-fn lines(field: &'static str, value: &str) -> Result<(), InvalidUser> {
+fn check_multiline(field: &'static str, value: &str) -> Result<(), InvalidUserError> {
     if value.chars().count() > limits::ADDRESS {
         return invalid(field, "is too long");
     }
-    value.lines().try_for_each(|line| text(field, line.trim(), limits::TEXT))
+    value.lines().try_for_each(|line| check_text(field, line.trim(), limits::TEXT))
 }
 
 /// Returns whether this is a valid attribute or label name, by INDIGO IAM's rules.
@@ -305,35 +305,35 @@ fn is_attribute_name(name: &str) -> bool {
 }
 
 /// Validates the attributes of a user or a group.
-pub(crate) fn attributes(attributes: &[Attribute]) -> Result<Vec<Attribute>, InvalidUser> {
-    at_most("attributes", attributes, limits::ATTRIBUTES)?;
+pub(crate) fn validate_attributes(attributes: &[Attribute]) -> Result<Vec<Attribute>, InvalidUserError> {
+    check_count("attributes", attributes, limits::ATTRIBUTES)?;
     for attribute in attributes {
         if !is_attribute_name(&attribute.name) {
             return invalid("attributes.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
         }
-        text("attributes.value", &attribute.value, limits::ATTRIBUTE_VALUE)?;
+        check_text("attributes.value", &attribute.value, limits::ATTRIBUTE_VALUE)?;
     }
-    each_once("attributes", attributes.iter().map(|attribute| attribute.name.as_str()))?;
+    check_unique("attributes", attributes.iter().map(|attribute| attribute.name.as_str()))?;
     Ok(attributes.to_vec())
 }
 
 /// Validates the labels of a user or a group.
-pub(crate) fn labels(labels: &[Label]) -> Result<Vec<Label>, InvalidUser> {
-    at_most("labels", labels, limits::LABELS)?;
+pub(crate) fn validate_labels(labels: &[Label]) -> Result<Vec<Label>, InvalidUserError> {
+    check_count("labels", labels, limits::LABELS)?;
     for label in labels {
-        if !label.prefix.is_empty() && !is_prefix(&label.prefix) {
+        if !label.prefix.is_empty() && !is_label_prefix(&label.prefix) {
             return invalid("labels.prefix", "must have the form of a domain name");
         }
         if !is_attribute_name(&label.name) {
             return invalid("labels.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
         }
-        text("labels.value", &label.value, limits::LABEL_VALUE)?;
+        check_text("labels.value", &label.value, limits::LABEL_VALUE)?;
     }
-    each_once("labels", labels.iter().map(|label| (label.prefix.as_str(), label.name.as_str())))?;
+    check_unique("labels", labels.iter().map(|label| (label.prefix.as_str(), label.name.as_str())))?;
     Ok(labels.to_vec())
 }
 
-fn is_prefix(prefix: &str) -> bool {
+fn is_label_prefix(prefix: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
     let label =
         |label: &str| !label.is_empty() && label.bytes().all(plain) && !label.starts_with('-') && !label.ends_with('-');

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read as _, Stored, View};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read as _, StoredRecord, View};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-use super::fields::is_assigned;
-use super::parts::Name;
-use super::record::{Status, User, Users};
+use super::validation::is_assigned;
+use super::parts::NameParts;
+use super::record::{UserStatus, User, Users};
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
@@ -18,7 +18,7 @@ const MAX_WORDS: usize = 4;
 
 /// Splits a name into words without accents or case. Characters that Unicode has not assigned yet are omitted, because
 /// their folded form may change, and the index with it.
-fn words(name: &str) -> Vec<String> {
+fn normalised_words(name: &str) -> Vec<String> {
     let plain: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
     let words = plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && is_assigned(word));
     words.map(str::to_owned).collect()
@@ -26,10 +26,10 @@ fn words(name: &str) -> Vec<String> {
 
 /// Returns the keys that similar names share: the first word of the given name and one word of the family name, in
 /// either order. So `Mira Vogt`, `Vogt, Mira`, `Mira Anna VOGT` and `Mira Vogt-Lund` are similar.
-fn forms(name: &Name) -> BTreeSet<String> {
-    let (mut given, mut family) = (words(&name.given), words(&name.family));
+fn similarity_keys(name: &NameParts) -> BTreeSet<String> {
+    let (mut given, mut family) = (normalised_words(&name.given), normalised_words(&name.family));
     if given.is_empty() && family.is_empty() {
-        given = words(&name.formatted);
+        given = normalised_words(&name.formatted);
         family = given.split_off(given.len().min(1)).pop().into_iter().collect();
     }
     let Some(first) = given.first() else { return BTreeSet::new() };
@@ -42,14 +42,14 @@ fn forms(name: &Name) -> BTreeSet<String> {
 pub struct UsersByFullName;
 
 impl Index for UsersByFullName {
-    type Of = Users;
+    type Table = Users;
     type Key = (RealmId, String);
     const ID: IndexId = tables::USERS_BY_FULL_NAME;
     const NAME: &'static str = "people by full name";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn keys((realm, _): &(RealmId, UserId), row: &User) -> Vec<(RealmId, String)> {
-        row.name.iter().flat_map(forms).map(|form| (realm.clone(), form)).collect()
+        row.name.iter().flat_map(similarity_keys).map(|similarity_key| (realm.clone(), similarity_key)).collect()
     }
 }
 
@@ -57,20 +57,20 @@ impl Index for UsersByFullName {
 ///
 /// # Errors
 /// When storage fails.
-pub fn called_alike(view: &View<'_>, realm: &RealmId, name: &Name, limit: usize) -> Result<Vec<Stored<Users>>, Abort> {
-    let mut found: Vec<Stored<Users>> = Vec::new();
+pub fn find_by_similar_name(view: &View<'_>, realm: &RealmId, name: &NameParts, limit: usize) -> Result<Vec<StoredRecord<Users>>, AbortError> {
+    let mut found: Vec<StoredRecord<Users>> = Vec::new();
     if view.level() < UsersByFullName::SINCE {
         return Ok(found);
     }
-    for form in forms(name) {
-        let some = match view.page_index::<UsersByFullName>(&(realm.clone(), form), None, limit) {
-            Err(abort) if abort.is_filling() => return Ok(Vec::new()),
-            some => some?,
+    for similarity_key in similarity_keys(name) {
+        let page = match view.page_index::<UsersByFullName>(&(realm.clone(), similarity_key), None, limit) {
+            Err(abort) if abort.is_backfilling() => return Ok(Vec::new()),
+            page => page?,
         };
-        let some = some.into_iter().filter(|person| person.row.status != Status::Deleting.stored());
-        for person in some {
-            if found.iter().all(|known| known.key != person.key) {
-                found.push(person);
+        let page = page.into_iter().filter(|user| user.row.status != UserStatus::Deleting.to_stored());
+        for user in page {
+            if found.iter().all(|existing| existing.key != user.key) {
+                found.push(user);
             }
         }
     }
@@ -82,19 +82,19 @@ pub fn called_alike(view: &View<'_>, realm: &RealmId, name: &Name, limit: usize)
 mod tests {
     use super::*;
 
-    fn name(given: &str, family: &str) -> Name {
-        Name { given: given.into(), family: family.into(), ..Name::default() }
+    fn name(given: &str, family: &str) -> NameParts {
+        NameParts { given: given.into(), family: family.into(), ..NameParts::default() }
     }
 
     #[test]
-    fn names_are_alike_in_another_order_and_without_accents() {
+    fn names_are_similar_regardless_of_order_and_accents() {
         let mira = name("Mira", "Vogt");
-        let formatted = Name { formatted: "Mira A. Vogt".into(), ..Name::default() };
-        for alike in [name("mira", "VOGT"), name("Vogt", "Mira"), name("Míra Anna", "Vogt-Lund"), formatted] {
-            assert!(!forms(&mira).is_disjoint(&forms(&alike)), "{alike:?}");
+        let formatted = NameParts { formatted: "Mira A. Vogt".into(), ..NameParts::default() };
+        for similar in [name("mira", "VOGT"), name("Vogt", "Mira"), name("Míra Anna", "Vogt-Lund"), formatted] {
+            assert!(!similarity_keys(&mira).is_disjoint(&similarity_keys(&similar)), "{similar:?}");
         }
         for other in [name("Mirela", "Vogt"), name("Mira", "Vogts"), name("Mira", ""), name("", ""), name("-", "'")] {
-            assert!(forms(&mira).is_disjoint(&forms(&other)), "{other:?}");
+            assert!(similarity_keys(&mira).is_disjoint(&similarity_keys(&other)), "{other:?}");
         }
     }
 }

@@ -4,18 +4,18 @@ use prost::Message;
 
 use super::*;
 use crate::golden::{compare, hex};
-use crate::group::{Group, Management, Membership};
-use crate::password::Password;
+use crate::group::{Group, GroupManager, Membership};
+use crate::password::PasswordRecord;
 use crate::realm::Logo;
 
 /// Returns a user with every field set.
 #[expect(clippy::too_many_lines, reason = "a line for each")]
-pub(crate) fn whole_user() -> User {
+pub(crate) fn fully_populated_user() -> User {
     User {
         user_name: "alice".into(),
-        status: Status::Suspended.stored(),
+        status: UserStatus::Suspended.to_stored(),
         end_time_ms: 1,
-        name: Some(Name {
+        name: Some(NameParts {
             given: "Alice".into(),
             family: "Liddell".into(),
             middle: "Pleasance".into(),
@@ -37,10 +37,10 @@ pub(crate) fn whole_user() -> User {
             display: "A".into(),
             primary: true,
             verified: true,
-            provenance: Provenance::Administrator.stored(),
+            provenance: Provenance::Administrator.to_stored(),
         }],
         phones: vec![Phone { value: "1".into(), kind: "mobile".into(), display: "one".into(), primary: true }],
-        addresses: vec![Address {
+        addresses: vec![PostalAddress {
             formatted: "1 Street".into(),
             street: "Street".into(),
             locality: "Bologna".into(),
@@ -60,7 +60,7 @@ pub(crate) fn whole_user() -> User {
         attributes: vec![Attribute {
             name: "site".into(),
             value: "CNAF".into(),
-            provenance: Provenance::Themselves.stored(),
+            provenance: Provenance::SelfService.to_stored(),
         }],
         labels: vec![Label { prefix: "hr.example".into(), name: "status".into(), value: "member".into() }],
         administrator: true,
@@ -73,7 +73,7 @@ pub(crate) fn whole_user() -> User {
             primary: true,
             created_ms: 2,
             modified_ms: 3,
-            provenance: Provenance::Import.stored(),
+            provenance: Provenance::Import.to_stored(),
         }],
         ssh_keys: vec![SshKey {
             value: "ssh-ed25519 AAAA".into(),
@@ -82,21 +82,21 @@ pub(crate) fn whole_user() -> User {
             primary: true,
             created_ms: 4,
             modified_ms: 5,
-            provenance: Provenance::Provisioning.stored(),
+            provenance: Provenance::Provisioning.to_stored(),
         }],
         linked: vec![LinkedIdentity {
             kind: 1,
             issuer: "https://op.example".into(),
             subject: "114".into(),
             created_ms: 6,
-            provenance: Provenance::Upstream.stored(),
+            provenance: Provenance::IdentitySource.to_stored(),
         }],
         service_account: true,
         affiliation: "INFN".into(),
         website: "https://alice.example/".into(),
         gender: "female".into(),
         birthdate: "1852-05-04".into(),
-        managed: Some(Box::new(super::Managed {
+        managed: Some(Box::new(super::SourceLink {
             missing: false,
             manager: "staff".into(),
             external_id: "e-1".into(),
@@ -113,7 +113,7 @@ pub(crate) fn whole_user() -> User {
         created_ms: 8,
         modified_ms: 9,
         status_changed_ms: 10,
-        enterprise: Some(Enterprise {
+        enterprise: Some(EnterpriseAttributes {
             employee_number: "701984".into(),
             cost_center: "4130".into(),
             organization: "Universal Studios".into(),
@@ -122,34 +122,34 @@ pub(crate) fn whole_user() -> User {
             manager: "26118915-6090-4610-87e4-49d8ca9f808d".into(),
             manager_name: "John Smith".into(),
         }),
-        roles: vec![Role { value: "r".into(), kind: "app".into(), display: "R".into(), primary: true }],
-        entitlements: vec![Role { value: "e".into(), kind: "app".into(), display: "E".into(), primary: true }],
+        roles: vec![ExternalRole { value: "r".into(), kind: "app".into(), display: "R".into(), primary: true }],
+        entitlements: vec![ExternalRole { value: "e".into(), kind: "app".into(), display: "E".into(), primary: true }],
         assurance: vec!["https://refeds.org/assurance/IAP/high".into()],
     }
 }
 
 #[test]
-fn bytes_of_each_record() {
+fn record_encoding_is_stable() {
     let group = Group {
         name: "cms".into(),
         parent: vec![1; 16],
         description: "All of it".into(),
         labels: vec![Label { prefix: String::new(), name: "wlcg.optional-group".into(), value: String::new() }],
         external_id: "g-1".into(),
-        manager: "staff".into(),
+        source: "staff".into(),
         created_ms: 1,
         modified_ms: 2,
         attributes: vec![Attribute { name: "site".into(), value: "T1".into(), ..Attribute::default() }],
     };
     let membership =
-        Membership { created_ms: 1, starts_ms: 2, ends_ms: 3, provenance: Provenance::Administrator.stored() };
+        Membership { created_ms: 1, starts_ms: 2, ends_ms: 3, provenance: Provenance::Administrator.to_stored() };
     let records = [
-        ("user", whole_user().encode_to_vec()),
+        ("user", fully_populated_user().encode_to_vec()),
         ("group", group.encode_to_vec()),
         ("membership", membership.encode_to_vec()),
-        ("management", Management { created_ms: 1 }.encode_to_vec()),
-        ("password", Password { hash: vec![1, 2, 3], changed_ms: 4, temporary: false }.encode_to_vec()),
-        ("temporary password", Password { hash: vec![1, 2, 3], changed_ms: 4, temporary: true }.encode_to_vec()),
+        ("management", GroupManager { created_ms: 1 }.encode_to_vec()),
+        ("password", PasswordRecord { hash: vec![1, 2, 3], changed_ms: 4, temporary: false }.encode_to_vec()),
+        ("temporary password", PasswordRecord { hash: vec![1, 2, 3], changed_ms: 4, temporary: true }.encode_to_vec()),
         ("realm logo", Logo { png: vec![1, 2, 3] }.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));

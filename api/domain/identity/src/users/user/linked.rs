@@ -1,21 +1,21 @@
 //! The identities that a user can sign in with besides a password: certificates, SSH keys and accounts at other
 //! providers. Each belongs to at most one user.
 
-use raft_store_core::{Abort, Index as _, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Index as _, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::certificate::{CertificateFault, CertificateIdentity};
-use super::create::ERASED;
-use super::fields::{self, InvalidUser, limits};
+use super::certificate::{CertificateError, CertificateIdentity};
+use super::create::ERASED_MESSAGE;
+use super::validation::{self, InvalidUserError, limits};
 use super::lookup;
 use super::parts::{Certificate, LinkedIdentity, Provenance, SshKey};
 use super::record::{User, UserByLinkedIdentity, Users};
-use super::ssh_key::{PublicKey, SshKeyFault};
+use super::ssh_key::{SshPublicKey, SshKeyError};
 use super::update::write;
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, erasure, refuse};
+use crate::{TxResult, erasure, reject};
 
 /// The kind of an identity that can be linked to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ impl IdentityKind {
     }
 
     /// Returns the kind that has this number in [`LinkedIdentity::kind`].
-    const fn of_linked(kind: i32) -> Option<Self> {
+    const fn from_linked_kind(kind: i32) -> Option<Self> {
         match kind {
             LinkedIdentity::OIDC => Some(Self::OpenIdConnect),
             LinkedIdentity::SAML => Some(Self::Saml),
@@ -65,7 +65,7 @@ pub struct NewCertificate {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewSshKey {
     /// The key.
-    pub key: PublicKey,
+    pub key: SshPublicKey,
     /// Label shown to users; at most [`limits::IDENTITY_LABEL`] characters.
     pub label: String,
     /// Whether it becomes the user's primary key; the first one always does.
@@ -74,7 +74,7 @@ pub struct NewSshKey {
 
 /// An error from linking an identity to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum LinkError {
+pub enum LinkIdentityError {
     /// The user does not exist.
     #[error("no such user")]
     NotFound,
@@ -82,29 +82,29 @@ pub enum LinkError {
     #[error("another account has this identity")]
     Taken(IdentityKind),
     /// The identity belonged to an erased user.
-    #[error("this certificate, key or account {}", ERASED)]
+    #[error("this certificate, key or account {}", ERASED_MESSAGE)]
     Erased(IdentityKind),
     /// The user already has [`limits::IDENTITIES`] identities of this kind.
     #[error("a user can have at most {} identities of each kind", limits::IDENTITIES)]
     TooMany(IdentityKind),
     /// The certificate is invalid.
     #[error(transparent)]
-    Certificate(#[from] CertificateFault),
+    Certificate(#[from] CertificateError),
     /// The SSH key is invalid.
     #[error(transparent)]
-    SshKey(#[from] SshKeyFault),
+    SshKey(#[from] SshKeyError),
     /// A field has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    Invalid(#[from] InvalidUserError),
 }
 
-impl Refusal for LinkError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for LinkIdentityError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-user"),
-            Self::Taken(_) => (Class::Taken, "identity-taken"),
-            Self::Erased(_) => (Class::Taken, "erased"),
-            Self::TooMany(_) | Self::Certificate(_) | Self::SshKey(_) => (Class::Invalid, "invalid-user"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::Taken(_) => (ErrorClass::AlreadyExists, "identity-taken"),
+            Self::Erased(_) => (ErrorClass::AlreadyExists, "erased"),
+            Self::TooMany(_) | Self::Certificate(_) | Self::SshKey(_) => (ErrorClass::Invalid, "invalid-user"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -116,20 +116,20 @@ impl Refusal for LinkError {
 
 /// An error from unlinking an identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UnlinkError {
+pub enum UnlinkIdentityError {
     /// The user does not exist.
     #[error("no such user")]
     NotFound,
     /// The user does not have this identity.
     #[error("the user does not have this identity")]
-    NotTheirs,
+    NotLinked,
 }
 
-impl Refusal for UnlinkError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UnlinkIdentityError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-user"),
-            Self::NotTheirs => (Class::NotFound, "no-such-identity"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::NotLinked => (ErrorClass::NotFound, "no-such-identity"),
         }
     }
 }
@@ -137,7 +137,7 @@ impl Refusal for UnlinkError {
 /// Adds a certificate. If the user already has it, updates its label, and makes it primary if `new` asks for that.
 ///
 /// # Errors
-/// Returns [`LinkError`] as the inner error, in which case nothing is written.
+/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn add_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -145,37 +145,37 @@ pub fn add_certificate(
     new: &NewCertificate,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Users>, LinkError> {
-    let allowed = access::may(tx, realm, caller, Right::LinkCertificate(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(LinkError::NotFound) };
-    if let Err(invalid) = fields::text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
-        return refuse(invalid.into());
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::LinkCertificate(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    if let Err(invalid) = validation::check_text("certificates.display", &new.label, limits::IDENTITY_LABEL) {
+        return reject(invalid.into());
     }
     let mut row = stored.row.clone();
     let now = tx.now().0;
-    let known = row.certificates.iter_mut().find(|one| new.identity.is_of(one));
-    let primary = new.primary || known.as_ref().map_or(stored.row.certificates.is_empty(), |known| known.primary);
-    if let Some(known) = known {
-        known.label.clone_from(&new.label);
-        known.primary = primary;
+    let existing = row.certificates.iter_mut().find(|one| new.identity.matches(one));
+    let primary = new.primary || existing.as_ref().map_or(stored.row.certificates.is_empty(), |existing| existing.primary);
+    if let Some(existing) = existing {
+        existing.label.clone_from(&new.label);
+        existing.primary = primary;
         if !new.identity.pem.is_empty() {
-            known.pem.clone_from(&new.identity.pem);
+            existing.pem.clone_from(&new.identity.pem);
         }
     } else {
-        let usual = new.identity.usual();
+        let normalised = new.identity.normalised();
         row.certificates.push(Certificate {
-            subject: usual.subject.as_str().to_owned(),
-            issuer: usual.issuer.as_str().to_owned(),
+            subject: normalised.subject.as_str().to_owned(),
+            issuer: normalised.issuer.as_str().to_owned(),
             label: new.label.clone(),
             pem: new.identity.pem.clone(),
             primary,
             created_ms: now,
             modified_ms: now,
-            provenance: provenance.stored(),
+            provenance: provenance.to_stored(),
         });
     }
     if primary {
-        for other in row.certificates.iter_mut().filter(|one| !new.identity.is_of(one)) {
+        for other in row.certificates.iter_mut().filter(|one| !new.identity.matches(one)) {
             other.primary = false;
         }
     }
@@ -185,13 +185,13 @@ pub fn add_certificate(
         }
     }
     let count = row.certificates.len();
-    added(tx, stored, row, count, IdentityKind::Certificate, &allowed)
+    commit_link(tx, stored, row, count, IdentityKind::Certificate, &allowed)
 }
 
 /// Adds an SSH key. If the user already has it, updates its label, and makes it primary if `new` asks for that.
 ///
 /// # Errors
-/// Returns [`LinkError`] as the inner error, in which case nothing is written.
+/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn add_ssh_key(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -199,22 +199,22 @@ pub fn add_ssh_key(
     new: &NewSshKey,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Users>, LinkError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangeLinks(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(LinkError::NotFound) };
-    if let Err(invalid) = fields::text("sshKeys.display", &new.label, limits::IDENTITY_LABEL) {
-        return refuse(invalid.into());
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    if let Err(invalid) = validation::check_text("sshKeys.display", &new.label, limits::IDENTITY_LABEL) {
+        return reject(invalid.into());
     }
     let mut row = stored.row.clone();
     let now = tx.now().0;
     let fingerprint = new.key.fingerprint();
-    let known = row.ssh_keys.iter_mut().find(|one| one.fingerprint == fingerprint);
-    let primary = new.primary || known.as_ref().map_or(stored.row.ssh_keys.is_empty(), |known| known.primary);
-    if let Some(known) = known {
-        known.label.clone_from(&new.label);
-        known.primary = primary;
+    let existing = row.ssh_keys.iter_mut().find(|one| one.fingerprint == fingerprint);
+    let primary = new.primary || existing.as_ref().map_or(stored.row.ssh_keys.is_empty(), |existing| existing.primary);
+    if let Some(existing) = existing {
+        existing.label.clone_from(&new.label);
+        existing.primary = primary;
     } else {
-        access::may_add_credential(tx, realm, caller, id)?;
+        access::authorize_new_credential(tx, realm, caller, id)?;
         row.ssh_keys.push(SshKey {
             value: new.key.as_str().to_owned(),
             fingerprint: fingerprint.to_owned(),
@@ -222,7 +222,7 @@ pub fn add_ssh_key(
             primary,
             created_ms: now,
             modified_ms: now,
-            provenance: provenance.stored(),
+            provenance: provenance.to_stored(),
         });
     }
     if primary {
@@ -236,13 +236,13 @@ pub fn add_ssh_key(
         }
     }
     let count = row.ssh_keys.len();
-    added(tx, stored, row, count, IdentityKind::SshKey, &allowed)
+    commit_link(tx, stored, row, count, IdentityKind::SshKey, &allowed)
 }
 
 /// Links an identity at another provider, unless the user already has it. The time and provenance in `new` are ignored.
 ///
 /// # Errors
-/// Returns [`LinkError`] as the inner error, in which case nothing is written.
+/// Returns [`LinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn link_identity(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -250,59 +250,59 @@ pub fn link_identity(
     new: &LinkedIdentity,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Users>, LinkError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(LinkError::NotFound) };
-    let Some(kind) = IdentityKind::of_linked(new.kind) else {
-        return refuse(InvalidUser { field: "linked.kind", why: "is neither oidc nor saml" }.into());
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
+    let Some(kind) = IdentityKind::from_linked_kind(new.kind) else {
+        return reject(InvalidUserError { field: "linked.kind", reason: "is neither oidc nor saml" }.into());
     };
     for (field, value) in [("linked.issuer", &new.issuer), ("linked.subject", &new.subject)] {
-        if let Err(invalid) = fields::text(field, value, limits::IDENTITY) {
-            return refuse(invalid.into());
+        if let Err(invalid) = validation::check_text(field, value, limits::IDENTITY) {
+            return reject(invalid.into());
         }
         if value.is_empty() {
-            return refuse(InvalidUser { field, why: "must not be empty" }.into());
+            return reject(InvalidUserError { field, reason: "must not be empty" }.into());
         }
     }
     let mut row = stored.row.clone();
-    if !row.linked.iter().any(|one| one.identity() == new.identity()) {
+    if !row.linked.iter().any(|one| one.identity_key() == new.identity_key()) {
         let created_ms = tx.now().0;
-        row.linked.push(LinkedIdentity { created_ms, provenance: provenance.stored(), ..new.clone() });
+        row.linked.push(LinkedIdentity { created_ms, provenance: provenance.to_stored(), ..new.clone() });
     }
     let count = row.linked.iter().filter(|one| one.kind == new.kind).count();
-    added(tx, stored, row, count, kind, &allowed)
+    commit_link(tx, stored, row, count, kind, &allowed)
 }
 
-fn added(
+fn commit_link(
     tx: &mut Tx<'_>,
-    stored: Stored<Users>,
+    stored: StoredRecord<Users>,
     row: User,
     count: usize,
     kind: IdentityKind,
-    allowed: &Allowed<'_>,
-) -> Decided<Stored<Users>, LinkError> {
+    allowed: &WriteAccess<'_>,
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if count > limits::IDENTITIES {
-        return refuse(LinkError::TooMany(kind));
+        return reject(LinkIdentityError::TooMany(kind));
     }
     let (realm, id) = &stored.key;
     let (before, now) =
         (UserByLinkedIdentity::keys(&stored.key, &stored.row), UserByLinkedIdentity::keys(&stored.key, &row));
     for (_, kind_byte, first, second) in now.into_iter().filter(|key| !before.contains(key)) {
         if erasure::is_identity_of_erased(tx, realm, &(kind_byte, first, second))? {
-            return refuse(LinkError::Erased(kind));
+            return reject(LinkIdentityError::Erased(kind));
         }
     }
     let id = *id;
     match write(tx, stored.key, row)? {
         Some(stored) => {
             let changes = json!({ "kind": kind.name() });
-            allowed.record(tx, "user.link_identity", &id.to_string(), changes)?;
+            allowed.record_event(tx, "user.link_identity", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
-        None => refuse(LinkError::Taken(kind)),
+        None => reject(LinkIdentityError::Taken(kind)),
     }
 }
 
@@ -310,16 +310,16 @@ fn added(
 /// primary.
 ///
 /// # Errors
-/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
+/// Returns [`UnlinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn remove_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     identity: &CertificateIdentity,
     caller: &Caller,
-) -> Decided<Stored<Users>, UnlinkError> {
-    removed(tx, realm, id, IdentityKind::Certificate, caller, |row| {
-        row.certificates.retain(|one| !identity.is_of(one));
+) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
+    unlink_with(tx, realm, id, IdentityKind::Certificate, caller, |row| {
+        row.certificates.retain(|one| !identity.matches(one));
         if !row.certificates.iter().any(|one| one.primary)
             && let Some(first) = row.certificates.first_mut()
         {
@@ -331,15 +331,15 @@ pub fn remove_certificate(
 /// Removes the SSH key with this fingerprint. If it was the primary one, the first of the others becomes primary.
 ///
 /// # Errors
-/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
+/// Returns [`UnlinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn remove_ssh_key(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     fingerprint: &str,
     caller: &Caller,
-) -> Decided<Stored<Users>, UnlinkError> {
-    removed(tx, realm, id, IdentityKind::SshKey, caller, |row| {
+) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
+    unlink_with(tx, realm, id, IdentityKind::SshKey, caller, |row| {
         row.ssh_keys.retain(|one| one.fingerprint != fingerprint);
         if !row.ssh_keys.iter().any(|one| one.primary)
             && let Some(first) = row.ssh_keys.first_mut()
@@ -352,37 +352,37 @@ pub fn remove_ssh_key(
 /// Removes a link to an identity at another provider.
 ///
 /// # Errors
-/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
+/// Returns [`UnlinkIdentityError`] as the inner error, in which case nothing is written.
 pub fn unlink_identity(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     identity: &LinkedIdentity,
     caller: &Caller,
-) -> Decided<Stored<Users>, UnlinkError> {
-    let kind = IdentityKind::of_linked(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
-    removed(tx, realm, id, kind, caller, |row| row.linked.retain(|one| one.identity() != identity.identity()))
+) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
+    let kind = IdentityKind::from_linked_kind(identity.kind).unwrap_or(IdentityKind::OpenIdConnect);
+    unlink_with(tx, realm, id, kind, caller, |row| row.linked.retain(|one| one.identity_key() != identity.identity_key()))
 }
 
-fn removed(
+fn unlink_with(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     kind: IdentityKind,
     caller: &Caller,
     remove: impl FnOnce(&mut User),
-) -> Decided<Stored<Users>, UnlinkError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangeLinks(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(UnlinkError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UnlinkIdentityError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::ManageLinks(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UnlinkIdentityError::NotFound) };
     let mut row = stored.row.clone();
     remove(&mut row);
     if row == stored.row {
-        return refuse(UnlinkError::NotTheirs);
+        return reject(UnlinkIdentityError::NotLinked);
     }
-    allowed.record(tx, "user.unlink_identity", &id.to_string(), json!({ "kind": kind.name() }))?;
+    allowed.record_event(tx, "user.unlink_identity", &id.to_string(), json!({ "kind": kind.name() }))?;
     match write(tx, stored.key, row)? {
         Some(stored) => Ok(TxDecision::Commit(Ok(stored))),
         // Cannot happen: nothing was added that another user could have.
-        None => Err(Abort::corrupt("user index")),
+        None => Err(AbortError::corrupt("user index")),
     }
 }

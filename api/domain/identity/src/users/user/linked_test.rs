@@ -1,15 +1,15 @@
-use super::tests::{found, make, new, uid};
+use super::tests::{find_user, create_user, new_user, uid};
 use super::*;
-use crate::testing::{World, root, vo};
+use crate::testing::{TestRealm, root, vo};
 
 const ED25519: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 const OTHER: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4g";
 
-fn world() -> World {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
-    make(&world, &new(2, "bob", &[])).unwrap();
-    world
+fn fixture() -> TestRealm {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
+    create_user(&fixture, &new_user(2, "bob", &[])).unwrap();
+    fixture
 }
 
 fn certificate(subject: &str, label: &str, primary: bool) -> NewCertificate {
@@ -17,18 +17,18 @@ fn certificate(subject: &str, label: &str, primary: bool) -> NewCertificate {
     NewCertificate { identity, label: label.into(), primary }
 }
 
-fn add(world: &World, n: u8, new: &NewCertificate) -> Result<Vec<(String, String, bool)>, LinkError> {
-    let added = world.decided(|tx| add_certificate(tx, &vo(), uid(n), new, Provenance::Administrator, &root()));
-    added.map(|stored| shown(&stored.row))
+fn add(fixture: &TestRealm, n: u8, new: &NewCertificate) -> Result<Vec<(String, String, bool)>, LinkIdentityError> {
+    let added = fixture.transact(|tx| add_certificate(tx, &vo(), uid(n), new, Provenance::Administrator, &root()));
+    added.map(|stored| certificate_entries(&stored.row))
 }
 
-fn shown(row: &User) -> Vec<(String, String, bool)> {
+fn certificate_entries(row: &User) -> Vec<(String, String, bool)> {
     row.certificates.iter().map(|one| (one.subject.clone(), one.label.clone(), one.primary)).collect()
 }
 
-fn link_key(world: &World, n: u8, key: &str, primary: bool) -> Result<User, LinkError> {
-    let new = NewSshKey { key: PublicKey::parse(key).unwrap(), label: "laptop".into(), primary };
-    let added = world.decided(|tx| add_ssh_key(tx, &vo(), uid(n), &new, Provenance::Themselves, &root()));
+fn link_key(fixture: &TestRealm, n: u8, key: &str, primary: bool) -> Result<User, LinkIdentityError> {
+    let new = NewSshKey { key: SshPublicKey::parse(key).unwrap(), label: "laptop".into(), primary };
+    let added = fixture.transact(|tx| add_ssh_key(tx, &vo(), uid(n), &new, Provenance::SelfService, &root()));
     added.map(|stored| stored.row)
 }
 
@@ -38,7 +38,7 @@ fn entry(subject: &str, label: &str, primary: bool) -> (String, String, bool) {
 
 #[test]
 fn one_certificate_is_primary_at_any_time() {
-    let world = world();
+    let world = fixture();
     assert_eq!(add(&world, 1, &certificate("CN=a", "one", false)).unwrap(), [entry("CN=a", "one", true)]);
     let two = add(&world, 1, &certificate("CN=b", "two", true)).unwrap();
     assert_eq!(two, [entry("CN=a", "one", false), entry("CN=b", "two", true)], "the second demotes the first");
@@ -47,24 +47,24 @@ fn one_certificate_is_primary_at_any_time() {
     let again = add(&world, 1, &certificate("cn = a", "again", true)).unwrap();
     assert_eq!(again[0], entry("CN=a", "again", true), "the same name in another form");
     let identity = CertificateIdentity::from_names("CN=a", "CN=CA, O=Example").unwrap();
-    let left = world.decided(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
-    assert_eq!(shown(&left.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
-    let gone = world.decided(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root()));
-    assert_eq!(gone, Err(UnlinkError::NotTheirs));
+    let left = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root())).unwrap();
+    assert_eq!(certificate_entries(&left.row), [entry("CN=b", "two", true), entry("CN=c", "three", false)]);
+    let gone = world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &identity, &root()));
+    assert_eq!(gone, Err(UnlinkIdentityError::NotLinked));
 }
 
 #[test]
-fn an_identity_is_one_persons_and_the_refusal_names_nobody() {
-    let world = world();
+fn identity_belongs_to_one_user_and_the_error_does_not_name_them() {
+    let world = fixture();
     add(&world, 1, &certificate("CN=a", "", false)).unwrap();
     let error = add(&world, 2, &certificate("CN=a", "", false)).unwrap_err();
-    assert_eq!(error, LinkError::Taken(IdentityKind::Certificate));
+    assert_eq!(error, LinkIdentityError::Taken(IdentityKind::Certificate));
     assert_eq!(error.to_string(), "another account has this identity");
     let other_issuer = CertificateIdentity::from_names("CN=a", "CN=Other CA").unwrap();
     add(&world, 2, &NewCertificate { identity: other_issuer, label: String::new(), primary: false }).unwrap();
 
     link_key(&world, 1, ED25519, false).unwrap();
-    assert_eq!(link_key(&world, 2, ED25519, false), Err(LinkError::Taken(IdentityKind::SshKey)));
+    assert_eq!(link_key(&world, 2, ED25519, false), Err(LinkIdentityError::Taken(IdentityKind::SshKey)));
     let account = |kind, issuer: &str, subject: &str| LinkedIdentity {
         kind,
         issuer: issuer.into(),
@@ -72,75 +72,75 @@ fn an_identity_is_one_persons_and_the_refusal_names_nobody() {
         ..LinkedIdentity::default()
     };
     let link = |n, account: &LinkedIdentity| {
-        world.decided(|tx| link_identity(tx, &vo(), uid(n), account, Provenance::Upstream, &root()))
+        world.transact(|tx| link_identity(tx, &vo(), uid(n), account, Provenance::IdentitySource, &root()))
     };
     let google = account(1, "https://accounts.google.com", "114");
     link(1, &google).unwrap();
     let before = world.revision();
     link(1, &google).unwrap();
     assert_eq!(world.revision(), before, "they have it");
-    assert_eq!(link(2, &google).unwrap_err(), LinkError::Taken(IdentityKind::OpenIdConnect));
+    assert_eq!(link(2, &google).unwrap_err(), LinkIdentityError::Taken(IdentityKind::OpenIdConnect));
     link(2, &account(2, "https://accounts.google.com", "114")).unwrap();
     for bad in [account(0, "a", "b"), account(1, "", "b"), account(1, "a", ""), account(1, "a\n", "b")] {
-        assert!(matches!(link(1, &bad), Err(LinkError::Invalid(_))), "{bad:?}");
+        assert!(matches!(link(1, &bad), Err(LinkIdentityError::Invalid(_))), "{bad:?}");
     }
-    let identity = found(&world, 1).unwrap().row.linked[0].identity();
-    let owner = world.store.look(|view| by_identity(view, &vo(), identity)).unwrap();
+    let identity = find_user(&world, 1).unwrap().row.linked[0].identity_key();
+    let owner = world.store.with_view(|view| find_by_identity(view, &vo(), identity)).unwrap();
     assert_eq!(owner.unwrap().key.1, uid(1));
-    world.decided(|tx| unlink_identity(tx, &vo(), uid(1), &google, &root())).unwrap();
+    world.transact(|tx| unlink_identity(tx, &vo(), uid(1), &google, &root())).unwrap();
     link(2, &google).unwrap();
 }
 
 #[test]
-fn of_two_who_link_one_identity_at_once_one_gets_it() {
-    let world = world();
+fn only_one_of_two_concurrent_links_of_an_identity_succeeds() {
+    let world = fixture();
     let link = |n, tx: &mut raft_store_core::Tx<'_>| {
         add_certificate(tx, &vo(), uid(n), &certificate("CN=a", "", true), Provenance::Administrator, &root())
     };
-    assert!(world.race(|tx| link(1, tx), |tx| link(2, tx)));
+    assert!(world.has_conflict(|tx| link(1, tx), |tx| link(2, tx)));
 }
 
 #[test]
-fn identities_of_a_deleted_person_are_free() {
-    let world = world();
+fn identities_of_a_deleted_user_can_be_linked_again() {
+    let world = fixture();
     add(&world, 1, &certificate("CN=a", "", false)).unwrap();
-    world.decided(|tx| delete(tx, &vo(), uid(1), &root())).unwrap();
+    world.transact(|tx| delete(tx, &vo(), uid(1), &root())).unwrap();
     add(&world, 2, &certificate("CN=a", "", false)).unwrap();
 }
 
 #[test]
-fn keys_and_certificates_are_counted() {
-    let world = world();
+fn keys_and_certificates_per_user_are_limited() {
+    let world = fixture();
     for n in 0..limits::IDENTITIES {
         add(&world, 1, &certificate(&format!("CN=a{n}"), "", false)).unwrap();
     }
     let more = add(&world, 1, &certificate("CN=b", "", false));
-    assert_eq!(more, Err(LinkError::TooMany(IdentityKind::Certificate)));
+    assert_eq!(more, Err(LinkIdentityError::TooMany(IdentityKind::Certificate)));
     add(&world, 1, &certificate("CN=a0", "again", false)).unwrap();
     let label = "x".repeat(limits::IDENTITY_LABEL + 1);
-    assert!(matches!(add(&world, 2, &certificate("CN=c", &label, false)), Err(LinkError::Invalid(_))));
-    assert_eq!(add(&world, 9, &certificate("CN=c", "", false)), Err(LinkError::NotFound));
+    assert!(matches!(add(&world, 2, &certificate("CN=c", &label, false)), Err(LinkIdentityError::Invalid(_))));
+    assert_eq!(add(&world, 9, &certificate("CN=c", "", false)), Err(LinkIdentityError::NotFound));
 }
 
 #[test]
 fn one_ssh_key_is_primary_at_any_time() {
-    let world = world();
+    let world = fixture();
     assert!(link_key(&world, 1, ED25519, false).unwrap().ssh_keys[0].primary);
     let row = link_key(&world, 1, OTHER, true).unwrap();
     assert_eq!(row.ssh_keys.iter().map(|key| key.primary).collect::<Vec<_>>(), [false, true]);
     let fingerprint = row.ssh_keys[1].fingerprint.clone();
-    let row = world.decided(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root())).unwrap().row;
+    let row = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root())).unwrap().row;
     assert_eq!(row.ssh_keys.iter().map(|key| key.primary).collect::<Vec<_>>(), [true]);
-    let gone = world.decided(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root()));
-    assert_eq!(gone, Err(UnlinkError::NotTheirs));
+    let gone = world.transact(|tx| remove_ssh_key(tx, &vo(), uid(1), &fingerprint, &root()));
+    assert_eq!(gone, Err(UnlinkIdentityError::NotLinked));
 }
 
 #[test]
 fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
-    let world = world();
+    let world = fixture();
     let of = |subject: &str| CertificateIdentity::from_names(subject, "/C=DE/CN=CA").unwrap();
     let holder = |identity: &CertificateIdentity| {
-        let found = world.store.look(|view| by_certificate(view, &vo(), identity)).unwrap();
+        let found = world.store.with_view(|view| find_by_certificate(view, &vo(), identity)).unwrap();
         found.map(|user| user.key.1)
     };
     // The same subject as it appears in the certificate, with a postal code in a PrintableString.
@@ -162,23 +162,23 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         for again in spellings {
             assert_eq!(add(&world, 1, &NewCertificate { identity: of(again), ..new.clone() }).unwrap().len(), 1);
         }
-        world.decided(|tx| remove_certificate(tx, &vo(), uid(1), &of(spellings[0]), &root())).unwrap();
+        world.transact(|tx| remove_certificate(tx, &vo(), uid(1), &of(spellings[0]), &root())).unwrap();
         assert_eq!(holder(&presented), None);
     }
     // The spelling in older records.
     world.commit(|tx| {
         let mut row = get(tx, &vo(), uid(2)).unwrap().unwrap().row;
-        let (_, subject, issuer) = presented.identity();
+        let (_, subject, issuer) = presented.identity_key();
         row.certificates = vec![Certificate { subject, issuer, ..Certificate::default() }];
         tx.put::<Users>((vo(), uid(2)), row).unwrap().unwrap();
     });
     assert_eq!(holder(&presented), Some(uid(2)));
-    world.decided(|tx| remove_certificate(tx, &vo(), uid(2), &of(spellings[0]), &root())).unwrap();
+    world.transact(|tx| remove_certificate(tx, &vo(), uid(2), &of(spellings[0]), &root())).unwrap();
 }
 
 #[test]
-fn links_follow_an_authority_that_changes_its_name() {
-    let world = world();
+fn links_follow_a_renamed_ca() {
+    let world = fixture();
     let by = |subject: &str, issuer: &str| {
         let identity = CertificateIdentity::from_names(subject, issuer).unwrap();
         NewCertificate { identity, label: String::new(), primary: false }
@@ -188,8 +188,8 @@ fn links_follow_an_authority_that_changes_its_name() {
     {
         add(&world, n, &by(subject, issuer)).unwrap();
     }
-    let [from, to] = ["/CN=Grid CA 1", "cn=Grid CA 2"].map(|name| DistinguishedName::read(name).unwrap());
-    let move_of = |n| world.decided(|tx| move_issuer(tx, &vo(), uid(n), &from, &to, &root()));
+    let [from, to] = ["/CN=Grid CA 1", "cn=Grid CA 2"].map(|name| DistinguishedName::parse_lenient(name).unwrap());
+    let move_of = |n| world.transact(|tx| move_issuer(tx, &vo(), uid(n), &from, &to, &root()));
     let moved = move_of(1).unwrap().row;
     let issuers: Vec<_> = moved.certificates.iter().map(|one| (one.subject.as_str(), one.issuer.as_str())).collect();
     assert_eq!(issuers, [("CN=a", "CN=Grid CA 2"), ("CN=b", "CN=Grid CA 2")]);
@@ -198,12 +198,12 @@ fn links_follow_an_authority_that_changes_its_name() {
     move_of(2).unwrap();
     assert_eq!(world.revision(), before, "nobody else's change");
     add(&world, 2, &by("CN=a", "CN=Grid CA 1")).unwrap();
-    assert_eq!(move_of(2), Err(LinkError::Taken(IdentityKind::Certificate)));
+    assert_eq!(move_of(2), Err(LinkIdentityError::Taken(IdentityKind::Certificate)));
 }
 
 #[test]
-fn the_last_login_elsewhere_stays_with_whoever_has_no_other_way_in() {
-    let world = world();
+fn last_external_login_cannot_be_unlinked_without_another_sign_in_method() {
+    let world = fixture();
     let login = |subject: &str| LinkedIdentity {
         kind: LinkedIdentity::OIDC,
         issuer: "https://login.example.edu".into(),
@@ -211,10 +211,10 @@ fn the_last_login_elsewhere_stays_with_whoever_has_no_other_way_in() {
         ..LinkedIdentity::default()
     };
     for subject in ["a", "b"] {
-        world.decided(|tx| link_identity(tx, &vo(), uid(1), &login(subject), Provenance::Import, &root())).unwrap();
+        world.transact(|tx| link_identity(tx, &vo(), uid(1), &login(subject), Provenance::Import, &root())).unwrap();
     }
-    let unlink = |subject| world.decided(|tx| unlink_own_login(tx, &vo(), uid(1), &login(subject), &root())).map(drop);
-    assert_eq!((unlink("a"), unlink("b")), (Ok(()), Err(UnlinkOwnError::LastWayIn)));
+    let unlink = |subject| world.transact(|tx| unlink_own_login(tx, &vo(), uid(1), &login(subject), &root())).map(drop);
+    assert_eq!((unlink("a"), unlink("b")), (Ok(()), Err(UnlinkOwnIdentityError::LastSignInMethod)));
     add(&world, 1, &certificate("CN=a", "", false)).unwrap();
     assert_eq!(unlink("b"), Ok(()));
 }

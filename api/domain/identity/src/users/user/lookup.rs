@@ -1,43 +1,43 @@
 //! Lookups of users. Users who are being deleted are not found.
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, View};
 
 use super::certificate::CertificateIdentity;
 use super::distinguished_name::DistinguishedName;
 use super::parts::CERTIFICATE;
 use super::record::{
-    Status, User, UserByExternalId, UserByLinkedIdentity, UserByName, Users, UsersWithEmail, email_key,
+    UserStatus, User, UserByExternalId, UserByLinkedIdentity, UserByName, Users, UsersWithEmail, email_key,
 };
 use crate::ids::{RealmId, UserId};
 use crate::text::fold;
 
-fn there(stored: &Stored<Users>) -> bool {
-    stored.row.status != Status::Deleting.stored()
+fn is_not_deleted(stored: &StoredRecord<Users>) -> bool {
+    stored.row.status != UserStatus::Deleting.to_stored()
 }
 
 /// Returns the user with this ID.
 ///
 /// # Errors
 /// When storage fails.
-pub fn get(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Option<Stored<Users>>, Abort> {
-    Ok(read.get::<Users>(&(realm.clone(), id))?.filter(there))
+pub fn get(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    Ok(read.get::<Users>(&(realm.clone(), id))?.filter(is_not_deleted))
 }
 
 /// Finds the user with this user name, ignoring case, width and Unicode normalization.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<Stored<Users>>, Abort> {
-    Ok(read.find::<UserByName>(&(realm.clone(), fold::user_name(name)))?.filter(there))
+pub fn find_by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    Ok(read.find::<UserByName>(&(realm.clone(), fold::user_name(name)))?.filter(is_not_deleted))
 }
 
 /// Finds the users with this email address. There is at most one if the realm requires unique addresses.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<Stored<Users>>, Abort> {
+pub fn find_by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut found = read.all::<UsersWithEmail>(&(realm.clone(), email_key(email)))?;
-    found.retain(there);
+    found.retain(is_not_deleted);
     Ok(found)
 }
 
@@ -45,45 +45,45 @@ pub fn by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<St
 ///
 /// # Errors
 /// When storage fails.
-pub(crate) fn by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<Stored<Users>>, Abort> {
+pub(crate) fn find_by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     view.scan_index::<UserByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
 /// Finds the user who has this certificate, SSH key or identity at another provider. The key is the one that
-/// [`CertificateIdentity::identity`] and the corresponding methods of the other kinds return.
+/// [`CertificateIdentity::identity_key`] and the corresponding methods of the other kinds return.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_identity(
+pub fn find_by_identity(
     read: &impl Read,
     realm: &RealmId,
     (kind, first, second): (u8, String, String),
-) -> Result<Option<Stored<Users>>, Abort> {
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
     let names = (kind == CERTIFICATE).then(|| (first.clone(), second.clone()));
     let mut found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, first, second))?;
     // A record holds a certificate's names either as the certificate spells them, or normalised by
-    // `DistinguishedName::usual`.
+    // `DistinguishedName::normalised`.
     if let (None, Some((subject, issuer))) = (&found, names) {
-        let usual =
-            |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.usual().into());
-        let (usual_subject, usual_issuer) = (usual(&subject), usual(&issuer));
-        if (&usual_subject, &usual_issuer) != (&subject, &issuer) {
-            found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, usual_subject, usual_issuer))?;
+        let normalise =
+            |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.normalised().into());
+        let (normalised_subject, normalised_issuer) = (normalise(&subject), normalise(&issuer));
+        if (&normalised_subject, &normalised_issuer) != (&subject, &issuer) {
+            found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, normalised_subject, normalised_issuer))?;
         }
     }
-    Ok(found.filter(there))
+    Ok(found.filter(is_not_deleted))
 }
 
 /// Finds the user who has this certificate.
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_certificate(
+pub fn find_by_certificate(
     read: &impl Read,
     realm: &RealmId,
     certificate: &CertificateIdentity,
-) -> Result<Option<Stored<Users>>, Abort> {
-    by_identity(read, realm, certificate.identity())
+) -> Result<Option<StoredRecord<Users>>, AbortError> {
+    find_by_identity(read, realm, certificate.identity_key())
 }
 
 /// Finds the certificates with this subject, each with its holder. Several CAs may have issued the same name to
@@ -91,22 +91,22 @@ pub fn by_certificate(
 ///
 /// # Errors
 /// When storage fails.
-pub fn by_subject(
+pub fn find_by_subject(
     view: &View<'_>,
     realm: &RealmId,
     subject: &DistinguishedName,
-) -> Result<Vec<(UserId, CertificateIdentity)>, Abort> {
-    // Records spell names in one of these ways; see `by_identity`.
-    let mut spellings = vec![subject.clone(), subject.usual()];
+) -> Result<Vec<(UserId, CertificateIdentity)>, AbortError> {
+    // Records spell names in one of these ways; see `find_by_identity`.
+    let mut spellings = vec![subject.clone(), subject.normalised()];
     spellings.dedup();
     let mut out = Vec::new();
     for spelling in spellings {
         let found = view.scan_index::<UserByLinkedIdentity>(&(realm.clone(), CERTIFICATE, String::from(spelling)))?;
-        for person in found.into_iter().filter(there) {
-            let certificates = person.row.certificates.iter();
+        for user in found.into_iter().filter(is_not_deleted) {
+            let certificates = user.row.certificates.iter();
             let identities =
                 certificates.filter_map(|one| CertificateIdentity::from_names(&one.subject, &one.issuer).ok());
-            out.extend(identities.filter(|one| one.subject.usual() == subject.usual()).map(|one| (person.key.1, one)));
+            out.extend(identities.filter(|one| one.subject.normalised() == subject.normalised()).map(|one| (user.key.1, one)));
         }
     }
     Ok(out)
@@ -122,15 +122,15 @@ pub fn list(
     realm: &RealmId,
     after: Option<UserId>,
     limit: usize,
-) -> Result<Vec<Stored<Users>>, Abort> {
+) -> Result<Vec<StoredRecord<Users>>, AbortError> {
     let mut out = Vec::new();
     let mut after = after.map(|id| (realm.clone(), id));
     while out.len() < limit {
-        let wanted = limit - out.len();
-        let page = view.scan::<Users>(realm, after.as_ref(), wanted)?;
-        let done = page.len() < wanted;
+        let remaining = limit - out.len();
+        let page = view.scan::<Users>(realm, after.as_ref(), remaining)?;
+        let done = page.len() < remaining;
         after = page.last().map(|last| last.key.clone());
-        out.extend(page.into_iter().filter(there));
+        out.extend(page.into_iter().filter(is_not_deleted));
         if done {
             break;
         }
@@ -139,14 +139,14 @@ pub fn list(
 }
 
 /// Returns whether a user is active and their end time has not passed. Whether they can get or use a session or token
-/// is decided by [`obstacle::between`](crate::obstacle::between).
+/// is decided by [`access_blocker::find`](crate::access_blocker::find).
 #[must_use]
 pub fn is_active(row: &User, now: Timestamp) -> bool {
-    row.status == Status::Active.stored() && !has_ended(row, now)
+    row.status == UserStatus::Active.to_stored() && !has_expired(row, now)
 }
 
 /// Returns whether the user's end time has passed.
 #[must_use]
-pub fn has_ended(row: &User, now: Timestamp) -> bool {
+pub fn has_expired(row: &User, now: Timestamp) -> bool {
     row.end_time_ms != 0 && row.end_time_ms <= now.0
 }

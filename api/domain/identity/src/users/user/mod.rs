@@ -8,20 +8,20 @@ mod certificate;
 mod create;
 mod delete;
 mod distinguished_name;
-mod end_access;
-pub(crate) mod fields;
-pub(crate) mod full_name;
-mod linked;
+mod revoke_access;
+pub(crate) mod validation;
+pub(crate) mod similar_names;
+mod linked_identity;
 pub(crate) mod lookup;
 pub(crate) mod managed;
 mod move_issuer;
 mod name;
-mod origin;
+mod source_link;
 mod own_certificate;
 mod own_login;
 mod parts;
 mod patch;
-pub(crate) mod prove_address;
+pub(crate) mod verify_email;
 mod record;
 mod ssh_key;
 mod status;
@@ -32,48 +32,48 @@ pub(crate) mod erasure_test;
 #[cfg(test)]
 pub(crate) mod golden_test;
 #[cfg(test)]
-mod linked_test;
+mod linked_identity_test;
 #[cfg(test)]
 mod status_test;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use administrators::active as active_administrators;
-pub use certificate::{CertificateFault, CertificateIdentity};
+pub(crate) use administrators::list_active as active_administrators;
+pub use certificate::{CertificateError, CertificateIdentity};
 pub use create::{CreateUserError, NewUser, create};
-pub use delete::{DeleteUserError, Purge, being_deleted, delete, purge_step};
-pub(crate) use delete::{bury, purge};
-pub use distinguished_name::{DistinguishedName, InvalidName};
-pub(crate) use end_access::end_access;
-pub use fields::{InvalidUser, is_email, is_web_address, limits};
-pub(crate) use fields::{attributes as check_attributes, is_assigned, labels as check_labels};
-pub use full_name::UsersByFullName;
-pub use linked::{
-    IdentityKind, LinkError, NewCertificate, NewSshKey, UnlinkError, add_certificate, add_ssh_key, link_identity,
+pub use delete::{DeleteUserError, PurgeProgress, list_being_deleted, delete, purge_step};
+pub(crate) use delete::{write_tombstone, purge};
+pub use distinguished_name::{DistinguishedName, InvalidDnError};
+pub(crate) use revoke_access::revoke_access;
+pub use validation::{InvalidUserError, is_email, is_web_url, limits};
+pub(crate) use validation::{validate_attributes as check_attributes, is_assigned, validate_labels as check_labels};
+pub use similar_names::UsersByFullName;
+pub use linked_identity::{
+    IdentityKind, LinkIdentityError, NewCertificate, NewSshKey, UnlinkIdentityError, add_certificate, add_ssh_key, link_identity,
     remove_certificate, remove_ssh_key, unlink_identity,
 };
 pub use lookup::is_active;
 pub(crate) use lookup::{
-    by_certificate, by_email, by_external_id, by_identity, by_name, by_subject, get, has_ended, list,
+    find_by_certificate, find_by_email, find_by_external_id, find_by_identity, find_by_name, find_by_subject, get, has_expired, list,
 };
-pub use managed::Owned;
-pub use move_issuer::{certificates_by, move_issuer};
+pub use managed::ManagedBySourceError;
+pub use move_issuer::{count_certificates_by_issuer, move_issuer};
 pub use name::UserName;
-pub use origin::Managed;
-pub(crate) use own_certificate::renewed;
-pub use own_certificate::{UnlinkOwnError, link_own_certificate, unlink_own_certificate};
+pub use source_link::SourceLink;
+pub(crate) use own_certificate::record_renewal;
+pub use own_certificate::{UnlinkOwnIdentityError, link_own_certificate, unlink_own_certificate};
 pub use own_login::unlink_own_login;
 pub use parts::{
-    Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Name, Phone, Photo, Provenance, Role,
+    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, NameParts, Phone, Photo, Provenance, ExternalRole,
     SshKey,
 };
 pub use patch::{UserPatch, changed_fields};
-pub(crate) use prove_address::prove_address;
+pub(crate) use verify_email::mark_email_verified;
 pub(crate) use record::email_key;
 pub use record::{
-    Administrators, Status, User, UserByEmail, UserByExternalId, UserByLinkedIdentity, UserByName, UserNotBefore,
+    Administrators, UserStatus, User, UserByEmail, UserByExternalId, UserByLinkedIdentity, UserByName, UserNotBefore,
     Users, UsersBeingDeleted, UsersWithEmail,
 };
-pub use ssh_key::{PublicKey, SshKeyFault};
-pub use status::{Authority, StatusError, set_authority, set_end_time, set_status};
+pub use ssh_key::{SshPublicKey, SshKeyError};
+pub use status::{Authority, UserStatusError, set_authority, set_end_time, set_status};
 pub use update::{UpdateUserError, remove_attribute, remove_label, set_attribute, set_label, update};

@@ -1,33 +1,33 @@
 //! Moves certificates to a new issuer after a CA has changed its name. Users keep their subjects.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
 use super::distinguished_name::DistinguishedName;
-use super::linked::{IdentityKind, LinkError};
+use super::linked_identity::{IdentityKind, LinkIdentityError};
 use super::lookup;
 use super::parts::Certificate;
 use super::record::{User, Users};
 use super::update::write;
-use crate::access::{self, Caller, Right};
+use crate::access::{self, Caller, Permission};
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
-fn is_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
-    DistinguishedName::parse(&certificate.issuer).is_ok_and(|known| known.usual() == issuer.usual())
+fn is_issued_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
+    DistinguishedName::parse(&certificate.issuer).is_ok_and(|stored_issuer| stored_issuer.normalised() == issuer.normalised())
 }
 
 /// Counts a user's certificates from this issuer.
 #[must_use]
-pub fn certificates_by(issuer: &DistinguishedName, row: &User) -> usize {
-    row.certificates.iter().filter(|one| is_by(issuer, one)).count()
+pub fn count_certificates_by_issuer(issuer: &DistinguishedName, row: &User) -> usize {
+    row.certificates.iter().filter(|one| is_issued_by(issuer, one)).count()
 }
 
 /// Replaces the issuer in a user's certificates from one issuer. Their PEM text is removed, because the new
 /// certificates are not known.
 ///
 /// # Errors
-/// Returns [`LinkError::NotFound`] as the inner error, or [`LinkError::Taken`] if another user has such a certificate.
+/// Returns [`LinkIdentityError::NotFound`] as the inner error, or [`LinkIdentityError::Taken`] if another user has such a certificate.
 /// Nothing is written in either case.
 pub fn move_issuer(
     tx: &mut Tx<'_>,
@@ -36,20 +36,20 @@ pub fn move_issuer(
     from: &DistinguishedName,
     to: &DistinguishedName,
     caller: &Caller,
-) -> Decided<Stored<Users>, LinkError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(LinkError::NotFound) };
+) -> TxResult<StoredRecord<Users>, LinkIdentityError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(LinkIdentityError::NotFound) };
     let (mut row, now) = (stored.row.clone(), raft_store_core::Read::now(tx).0);
     let mut kept: Vec<Certificate> = Vec::with_capacity(row.certificates.len());
     for one in row.certificates.drain(..) {
-        let one = if is_by(from, &one) {
-            Certificate { issuer: to.usual().as_str().to_owned(), pem: String::new(), modified_ms: now, ..one }
+        let one = if is_issued_by(from, &one) {
+            Certificate { issuer: to.normalised().as_str().to_owned(), pem: String::new(), modified_ms: now, ..one }
         } else {
             one
         };
-        match kept.iter_mut().find(|other| other.identity() == one.identity()) {
+        match kept.iter_mut().find(|other| other.identity_key() == one.identity_key()) {
             // The user already had the certificate with the new issuer.
-            Some(twin) => twin.primary |= one.primary,
+            Some(duplicate) => duplicate.primary |= one.primary,
             None => kept.push(one),
         }
     }
@@ -60,9 +60,9 @@ pub fn move_issuer(
     match write(tx, stored.key, row)? {
         Some(stored) => {
             let changes = json!({ "from_issuer": from.as_str(), "to_issuer": to.as_str() });
-            allowed.record(tx, "user.move_certificates", &id.to_string(), changes)?;
+            allowed.record_event(tx, "user.move_certificates", &id.to_string(), changes)?;
             Ok(TxDecision::Commit(Ok(stored)))
         }
-        None => refuse(LinkError::Taken(IdentityKind::Certificate)),
+        None => reject(LinkIdentityError::Taken(IdentityKind::Certificate)),
     }
 }

@@ -6,7 +6,7 @@ use precis_core::profile::PrecisFastInvocation;
 use precis_profiles::UsernameCasePreserved;
 use unicode_security::skeleton;
 
-use super::fields::{InvalidUser, limits};
+use super::validation::{InvalidUserError, limits};
 
 /// A user name: RFC 8265's `UsernameCasePreserved`, at most [`limits::USER_NAME`] characters.
 ///
@@ -20,31 +20,31 @@ impl UserName {
     ///
     /// # Errors
     /// When the text is not a valid user name.
-    pub fn parse(text: &str) -> Result<Self, InvalidUser> {
-        let fault = |why| InvalidUser { field: "userName", why };
+    pub fn parse(text: &str) -> Result<Self, InvalidUserError> {
+        let invalid = |reason| InvalidUserError { field: "userName", reason };
         if text.is_empty() {
-            return Err(fault("must not be empty"));
+            return Err(invalid("must not be empty"));
         }
         // A character has at most four bytes, so longer text is rejected without being inspected.
         if text.len() > limits::USER_NAME * 4 || text.chars().count() > limits::USER_NAME {
-            return Err(fault("has more than 128 characters"));
+            return Err(invalid("has more than 128 characters"));
         }
-        crate::text::check(text, 1, limits::USER_NAME).map_err(|_| fault("contains a character that is not allowed"))?;
+        crate::text::validate(text, 1, limits::USER_NAME).map_err(|_| invalid("contains a character that is not allowed"))?;
         let enforced = |text: &str| {
             let name = UsernameCasePreserved::enforce(text).map(Cow::into_owned);
-            name.map_err(|_| fault("contains a character that is not allowed"))
+            name.map_err(|_| invalid("contains a character that is not allowed"))
         };
         let name = enforced(text)?;
         // RFC 8264 §7: a name is invalid if applying the rules again would change or reject it. NFC can compose
         // characters that are not allowed themselves.
         if enforced(&name)? != name {
-            return Err(fault("contains a character that is not allowed"));
+            return Err(invalid("contains a character that is not allowed"));
         }
         if name.chars().count() > limits::USER_NAME {
-            return Err(fault("has more than 128 characters"));
+            return Err(invalid("has more than 128 characters"));
         }
         if !name.is_ascii() && skeleton(&name).all(|c| c.is_ascii()) {
-            return Err(fault("imitates an ASCII name with non-ASCII characters"));
+            return Err(invalid("imitates an ASCII name with non-ASCII characters"));
         }
         Ok(Self(name))
     }
@@ -64,8 +64,8 @@ mod tests {
     use crate::text::fold;
 
     #[test]
-    fn names_of_many_scripts_are_taken() {
-        for (given, kept) in [
+    fn names_in_many_scripts_are_accepted() {
+        for (input, expected) in [
             ("alice", "alice"),
             ("Alice.Liddell@example.org", "Alice.Liddell@example.org"),
             ("ａｄｍｉｎ", "admin"),
@@ -75,13 +75,13 @@ mod tests {
             ("אליס", "אליס"),
             ("a$b_c-d+e", "a$b_c-d+e"),
         ] {
-            assert_eq!(UserName::parse(given).unwrap().as_str(), kept, "{given}");
+            assert_eq!(UserName::parse(input).unwrap().as_str(), expected, "{input}");
         }
         assert!(UserName::parse(&"x".repeat(limits::USER_NAME)).is_ok());
     }
 
     #[test]
-    fn a_name_whose_normal_form_is_none_is_refused() {
+    fn name_with_an_invalid_normal_form_is_rejected() {
         // Omega and a combining iota are each allowed, but they compose to U+1FFC, which is not.
         assert!(UserName::parse("\u{3b1}\u{3b2}\u{3a9}").is_ok());
         assert!(UserName::parse("\u{3b1}\u{3b2}\u{1ffc}").is_err());
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_deceive_are_refused() {
+    fn deceptive_names_are_rejected() {
         for bad in [
             "",
             " alice",
@@ -120,7 +120,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_text_is_a_name_in_one_form_or_refused(text in prop_oneof![".{0,140}", "[a-zA-Z0-9._@-]{1,40}", any::<String>()]) {
+        fn any_text_is_a_canonical_name_or_rejected(text in prop_oneof![".{0,140}", "[a-zA-Z0-9._@-]{1,40}", any::<String>()]) {
             if let Ok(name) = UserName::parse(&text) {
                 prop_assert_eq!(UserName::parse(name.as_str()), Ok(name.clone()));
                 prop_assert_eq!(fold::user_name(&text), fold::user_name(name.as_str()));

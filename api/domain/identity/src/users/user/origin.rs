@@ -1,6 +1,6 @@
 //! The part of a user's record that links them to an identity source.
 
-use crate::ids::{ManagerId, UserId};
+use crate::ids::{SourceId, UserId};
 use crate::text::fold;
 
 /// Key kinds in the index of linked identities: by the source's external ID, by the SCIM user name, and by the user's
@@ -12,7 +12,7 @@ pub(super) const MEMBER: u8 = 7;
 /// A user's link to their identity source, and the data that came from it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[expect(clippy::struct_excessive_bools, reason = "independent fields of a stored record")]
-pub struct Managed {
+pub struct SourceLink {
     /// The ID of the identity source.
     #[prost(string, tag = "1")]
     pub manager: String,
@@ -49,21 +49,21 @@ pub struct Managed {
     pub missing: bool,
 }
 
-impl Managed {
+impl SourceLink {
     /// Returns the index key of the user whom a source knows by this external ID.
     #[must_use]
-    pub fn by_external_id(manager: &ManagerId, id: &str) -> (u8, String, String) {
-        (EXTERNAL_ID, manager.to_string(), id.to_owned())
+    pub fn external_id_key(source: &SourceId, id: &str) -> (u8, String, String) {
+        (EXTERNAL_ID, source.to_string(), id.to_owned())
     }
 
     /// Returns the index key of the user whom a source has provisioned through SCIM under this name.
     #[must_use]
-    pub fn by_login(manager: &ManagerId, login: &str) -> (u8, String, String) {
-        (LOGIN, manager.to_string(), fold::user_name(login))
+    pub fn login_key(source: &SourceId, login: &str) -> (u8, String, String) {
+        (LOGIN, source.to_string(), fold::user_name(login))
     }
 
     /// Returns the index keys under which the user with this ID is found.
-    pub(super) fn identities(&self, id: UserId) -> impl Iterator<Item = (u8, String, String)> {
+    pub(super) fn identity_keys(&self, id: UserId) -> impl Iterator<Item = (u8, String, String)> {
         let external_id = (!self.external_id.is_empty()).then(|| (EXTERNAL_ID, self.external_id.clone()));
         let login = self.provisioned.then(|| (LOGIN, fold::user_name(&self.login)));
         let all = external_id.into_iter().chain(login).chain([(MEMBER, id.to_string())]);

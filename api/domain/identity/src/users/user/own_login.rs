@@ -1,40 +1,40 @@
 //! Self-service unlinking of accounts at other identity providers.
 
-use raft_store_core::{Stored, Tx};
+use raft_store_core::{StoredRecord, Tx};
 
-use super::linked::unlink_identity;
+use super::linked_identity::unlink_identity;
 use super::lookup;
-use super::own_certificate::UnlinkOwnError;
+use super::own_certificate::UnlinkOwnIdentityError;
 use super::parts::LinkedIdentity;
 use super::record::Users;
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
-use crate::{Decided, password, refuse};
+use crate::{TxResult, password, reject};
 
 /// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
 /// user's identifiers there are unlinked, because a remaining one would bring the others back.
 ///
 /// # Errors
-/// Returns [`UnlinkOwnError`] as the inner error, in which case nothing is written.
+/// Returns [`UnlinkOwnIdentityError`] as the inner error, in which case nothing is written.
 pub fn unlink_own_login(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     login: &LinkedIdentity,
     caller: &Caller,
-) -> Decided<Stored<Users>, UnlinkOwnError> {
+) -> TxResult<StoredRecord<Users>, UnlinkOwnIdentityError> {
     let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
     let is_sibling = |one: &&LinkedIdentity| {
         (one.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && one.issuer == login.issuer
     };
-    let others = || row.linked.iter().filter(|one| one.identity() != login.identity());
-    if row.certificates.is_empty() && others().all(|one| is_sibling(&one)) && password::stored(tx, realm, id)?.is_none()
+    let others = || row.linked.iter().filter(|one| one.identity_key() != login.identity_key());
+    if row.certificates.is_empty() && others().all(|one| is_sibling(&one)) && password::load_hash(tx, realm, id)?.is_none()
     {
-        return refuse(UnlinkOwnError::LastWayIn);
+        return reject(UnlinkOwnIdentityError::LastSignInMethod);
     }
     // If `login` is not linked to the user, nothing is committed.
     for sibling in others().filter(is_sibling) {
         let _ = unlink_identity(tx, realm, id, sibling, caller)?;
     }
-    Ok(unlink_identity(tx, realm, id, login, caller)?.map(|done| done.map_err(UnlinkOwnError::from)))
+    Ok(unlink_identity(tx, realm, id, login, caller)?.map(|result| result.map_err(UnlinkOwnIdentityError::from)))
 }

@@ -1,6 +1,6 @@
 //! The complex and multi-valued parts of a user's record.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
 /// The source of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -8,27 +8,27 @@ pub enum Provenance {
     /// An administrator, through the API or `woadctl`.
     Administrator,
     /// The user themselves.
-    Themselves,
+    SelfService,
     /// A provisioning client, through SCIM.
     Provisioning,
     /// An import.
     Import,
     /// The user's identity source.
-    Upstream,
+    IdentitySource,
 }
 
 impl Provenance {
-    const ALL: [Self; 5] = [Self::Administrator, Self::Themselves, Self::Provisioning, Self::Import, Self::Upstream];
+    const ALL: [Self; 5] = [Self::Administrator, Self::SelfService, Self::Provisioning, Self::Import, Self::IdentitySource];
 
     /// Returns the number stored in records.
     #[must_use]
-    pub const fn stored(self) -> i32 {
+    pub const fn to_stored(self) -> i32 {
         match self {
             Self::Administrator => 1,
-            Self::Themselves => 2,
+            Self::SelfService => 2,
             Self::Provisioning => 3,
             Self::Import => 4,
-            Self::Upstream => 5,
+            Self::IdentitySource => 5,
         }
     }
 
@@ -36,14 +36,14 @@ impl Provenance {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|one| one.stored() == value).ok_or_else(|| Abort::corrupt("provenance"))
+    pub fn from_stored(value: i32) -> Result<Self, AbortError> {
+        Self::ALL.into_iter().find(|one| one.to_stored() == value).ok_or_else(|| AbortError::corrupt("provenance"))
     }
 }
 
 /// The parts of a user's name.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Name {
+pub struct NameParts {
     /// The given name.
     #[prost(string, tag = "1")]
     pub given: String,
@@ -123,7 +123,7 @@ pub struct Photo {
 
 /// A role or entitlement as the provisioning system names it. Other systems read it; it grants no permission in Woad.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Role {
+pub struct ExternalRole {
     /// The name in the provisioning system.
     #[prost(string, tag = "1")]
     pub value: String,
@@ -140,7 +140,7 @@ pub struct Role {
 
 /// The attributes of the SCIM enterprise user extension (RFC 7643 §4.3).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Enterprise {
+pub struct EnterpriseAttributes {
     /// The user's employee number in the organisation.
     #[prost(string, tag = "1")]
     pub employee_number: String,
@@ -166,7 +166,7 @@ pub struct Enterprise {
 
 /// A postal address.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Address {
+pub struct PostalAddress {
     /// The full address.
     #[prost(string, tag = "1")]
     pub formatted: String,
@@ -256,7 +256,7 @@ pub(super) const CERTIFICATE: u8 = 1;
 impl Certificate {
     /// Returns the index key, which is unique among users: the kind, the subject and the issuer.
     #[must_use]
-    pub fn identity(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> (u8, String, String) {
         (CERTIFICATE, self.subject.clone(), self.issuer.clone())
     }
 }
@@ -290,7 +290,7 @@ pub struct SshKey {
 impl SshKey {
     /// Returns the index key, which is unique among users: the kind and the fingerprint.
     #[must_use]
-    pub fn identity(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> (u8, String, String) {
         (2, self.fingerprint.clone(), String::new())
     }
 }
@@ -323,7 +323,7 @@ impl LinkedIdentity {
 
     /// Returns the index key, which is unique among users: the kind, the issuer and the subject.
     #[must_use]
-    pub fn identity(&self) -> (u8, String, String) {
+    pub fn identity_key(&self) -> (u8, String, String) {
         // SAML and OpenID Connect have separate namespaces.
         (if self.kind == Self::OIDC { 3 } else { 4 }, self.issuer.clone(), self.subject.clone())
     }

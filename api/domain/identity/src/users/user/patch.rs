@@ -1,10 +1,10 @@
 //! Changes to a user's record.
 
-use super::fields::{self, InvalidUser, limits};
+use super::validation::{self, InvalidUserError, limits};
 use super::name::UserName;
-use super::parts::{Address, Attribute, Email, Enterprise, Label, Name, Phone, Photo, Provenance, Role};
+use super::parts::{PostalAddress, Attribute, Email, EnterpriseAttributes, Label, NameParts, Phone, Photo, Provenance, ExternalRole};
 use super::record::User;
-use crate::access::Right;
+use crate::access::Permission;
 use crate::ids::UserId;
 use crate::realm::Realm;
 use crate::text::mailbox;
@@ -20,7 +20,7 @@ pub struct UserPatch {
     pub user_name: Option<String>,
     /// Suspends or resumes the user. A new user is active if this is `None`.
     pub active: Option<bool>,
-    pub name: Option<Name>,
+    pub name: Option<NameParts>,
     pub display_name: Option<String>,
     pub nick_name: Option<String>,
     pub profile_url: Option<String>,
@@ -32,7 +32,7 @@ pub struct UserPatch {
     /// An existing address that was verified stays verified.
     pub emails: Option<Vec<Email>>,
     pub phones: Option<Vec<Phone>>,
-    pub addresses: Option<Vec<Address>>,
+    pub addresses: Option<Vec<PostalAddress>>,
     pub photos: Option<Vec<Photo>>,
     pub external_id: Option<String>,
     pub attributes: Option<Vec<Attribute>>,
@@ -40,48 +40,48 @@ pub struct UserPatch {
     pub service_account: Option<bool>,
     pub affiliation: Option<String>,
     /// Replaced as a whole; the default value unsets it.
-    pub enterprise: Option<Enterprise>,
-    pub roles: Option<Vec<Role>>,
-    pub entitlements: Option<Vec<Role>>,
+    pub enterprise: Option<EnterpriseAttributes>,
+    pub roles: Option<Vec<ExternalRole>>,
+    pub entitlements: Option<Vec<ExternalRole>>,
     pub assurance: Option<Vec<String>>,
     pub website: Option<String>,
     pub gender: Option<String>,
     pub birthdate: Option<String>,
 }
 
-fn text(to: &mut String, from: Option<&String>, field: &'static str, max: usize) -> Result<(), InvalidUser> {
-    if let Some(value) = from {
-        fields::text(field, value, max)?;
-        *to = fields::nfc(value);
+fn set_text(target: &mut String, new_value: Option<&String>, field: &'static str, max: usize) -> Result<(), InvalidUserError> {
+    if let Some(value) = new_value {
+        validation::check_text(field, value, max)?;
+        *target = validation::to_nfc(value);
     }
     Ok(())
 }
 
-fn texts(field: &'static str, values: &[String]) -> Result<Vec<String>, InvalidUser> {
-    fields::at_most(field, values, limits::ROLES)?;
-    fields::each_once(field, values.iter())?;
-    values.iter().try_for_each(|value| fields::text(field, value, limits::TEXT))?;
-    Ok(values.iter().filter(|value| !value.is_empty()).map(|value| fields::nfc(value)).collect())
+fn check_text_list(field: &'static str, values: &[String]) -> Result<Vec<String>, InvalidUserError> {
+    validation::check_count(field, values, limits::ROLES)?;
+    validation::check_unique(field, values.iter())?;
+    values.iter().try_for_each(|value| validation::check_text(field, value, limits::TEXT))?;
+    Ok(values.iter().filter(|value| !value.is_empty()).map(|value| validation::to_nfc(value)).collect())
 }
 
 impl UserPatch {
     /// Returns whether the patch sets fields that tokens and attribute certificates carry, and that may grant the user
     /// permissions elsewhere.
-    pub(super) const fn gives_rights(&self) -> bool {
+    pub(super) const fn grants_permissions(&self) -> bool {
         self.attributes.is_some() || self.labels.is_some() || self.assurance.is_some()
     }
 
     /// Returns the permission needed to apply this patch to a user whose current record is `before`. The realm decides
     /// which fields users may change themselves.
-    pub(super) fn right(&self, id: UserId, realm: &Realm, before: Option<&User>) -> Right {
-        let nobody = User::default();
-        let others = realm.editable_fields().rest_of(self, before.unwrap_or(&nobody));
-        if others.gives_rights() {
-            Right::Administer
-        } else if others == Self::default() {
-            Right::ChangeProfile(id)
+    pub(super) fn required_permission(&self, id: UserId, realm: &Realm, before: Option<&User>) -> Permission {
+        let empty = User::default();
+        let restricted = realm.editable_fields().restricted_part(self, before.unwrap_or(&empty));
+        if restricted.grants_permissions() {
+            Permission::Administer
+        } else if restricted == Self::default() {
+            Permission::UpdateProfile(id)
         } else {
-            Right::ChangePerson(id)
+            Permission::UpdateUser(id)
         }
     }
 
@@ -89,78 +89,78 @@ impl UserPatch {
     ///
     /// # Errors
     /// Returns the error of the first invalid field.
-    pub fn check(&self) -> Result<(), InvalidUser> {
-        self.apply(&mut User::default(), Provenance::Themselves)
+    pub fn validate(&self) -> Result<(), InvalidUserError> {
+        self.apply(&mut User::default(), Provenance::SelfService)
     }
 
     /// Validates and sets the fields, except `active`. After an error, `row` must not be used.
-    pub(crate) fn apply(&self, row: &mut User, provenance: Provenance) -> Result<(), InvalidUser> {
+    pub(crate) fn apply(&self, row: &mut User, provenance: Provenance) -> Result<(), InvalidUserError> {
         if let Some(name) = &self.user_name {
             let name = UserName::parse(name)?;
             // Where either a name or an ID is accepted, such a name would select the user who has this ID or pairwise
             // subject.
-            if provenance == Provenance::Themselves
+            if provenance == Provenance::SelfService
                 && name.as_str() != row.user_name
                 && UserId::parse(name.as_str()).is_ok()
             {
-                return Err(InvalidUser { field: "userName", why: "must not have the form of an id" });
+                return Err(InvalidUserError { field: "userName", reason: "must not have the form of an id" });
             }
             name.as_str().clone_into(&mut row.user_name);
         }
         if let Some(name) = &self.name {
-            row.name = fields::name(name)?;
+            row.name = validation::check_name(name)?;
         }
-        text(&mut row.display_name, self.display_name.as_ref(), "displayName", limits::TEXT)?;
-        text(&mut row.nick_name, self.nick_name.as_ref(), "nickName", limits::TEXT)?;
-        text(&mut row.title, self.title.as_ref(), "title", limits::TEXT)?;
-        text(&mut row.user_type, self.user_type.as_ref(), "userType", limits::TEXT)?;
-        text(&mut row.affiliation, self.affiliation.as_ref(), "affiliation", limits::TEXT)?;
-        text(&mut row.preferred_language, self.preferred_language.as_ref(), "preferredLanguage", limits::SHORT)?;
-        text(&mut row.locale, self.locale.as_ref(), "locale", limits::SHORT)?;
-        text(&mut row.timezone, self.timezone.as_ref(), "timezone", limits::SHORT)?;
-        text(&mut row.external_id, self.external_id.as_ref(), "externalId", limits::TEXT)?;
+        set_text(&mut row.display_name, self.display_name.as_ref(), "displayName", limits::TEXT)?;
+        set_text(&mut row.nick_name, self.nick_name.as_ref(), "nickName", limits::TEXT)?;
+        set_text(&mut row.title, self.title.as_ref(), "title", limits::TEXT)?;
+        set_text(&mut row.user_type, self.user_type.as_ref(), "userType", limits::TEXT)?;
+        set_text(&mut row.affiliation, self.affiliation.as_ref(), "affiliation", limits::TEXT)?;
+        set_text(&mut row.preferred_language, self.preferred_language.as_ref(), "preferredLanguage", limits::SHORT)?;
+        set_text(&mut row.locale, self.locale.as_ref(), "locale", limits::SHORT)?;
+        set_text(&mut row.timezone, self.timezone.as_ref(), "timezone", limits::SHORT)?;
+        set_text(&mut row.external_id, self.external_id.as_ref(), "externalId", limits::TEXT)?;
         if let Some(url) = &self.profile_url {
-            fields::url("profileUrl", url)?;
+            validation::check_url("profileUrl", url)?;
             row.profile_url.clone_from(url);
         }
         if let Some(url) = &self.website {
-            fields::url("website", url)?;
+            validation::check_url("website", url)?;
             row.website.clone_from(url);
         }
-        text(&mut row.gender, self.gender.as_ref(), "gender", limits::SHORT)?;
+        set_text(&mut row.gender, self.gender.as_ref(), "gender", limits::SHORT)?;
         if let Some(date) = &self.birthdate {
-            fields::birthdate(date)?;
+            validation::check_birthdate(date)?;
             row.birthdate.clone_from(date);
         }
         if let Some(phones) = &self.phones {
-            row.phones = fields::phones(phones)?;
+            row.phones = validation::check_phones(phones)?;
         }
         if let Some(addresses) = &self.addresses {
-            row.addresses = fields::addresses(addresses)?;
+            row.addresses = validation::check_addresses(addresses)?;
         }
         if let Some(photos) = &self.photos {
-            row.photos = fields::photos(photos)?;
+            row.photos = validation::check_photos(photos)?;
         }
         if let Some(labels) = &self.labels {
-            row.labels = fields::labels(labels)?;
+            row.labels = validation::validate_labels(labels)?;
         }
         if let Some(enterprise) = &self.enterprise {
-            row.enterprise = fields::enterprise(enterprise)?;
+            row.enterprise = validation::check_enterprise(enterprise)?;
         }
         if let Some(roles) = &self.roles {
-            row.roles = fields::roles(&fields::ROLES, roles)?;
+            row.roles = validation::check_roles(&validation::ROLES, roles)?;
         }
         if let Some(entitlements) = &self.entitlements {
-            row.entitlements = fields::roles(&fields::ENTITLEMENTS, entitlements)?;
+            row.entitlements = validation::check_roles(&validation::ENTITLEMENTS, entitlements)?;
         }
         if let Some(assurance) = &self.assurance {
-            row.assurance = texts("assurance", assurance)?;
+            row.assurance = check_text_list("assurance", assurance)?;
         }
         if let Some(emails) = &self.emails {
-            row.emails = emails_over(&row.emails, fields::emails(emails)?, provenance);
+            row.emails = merge_emails(&row.emails, validation::check_emails(emails)?, provenance);
         }
         if let Some(attributes) = &self.attributes {
-            row.attributes = attributes_over(&row.attributes, fields::attributes(attributes)?, provenance);
+            row.attributes = merge_attributes(&row.attributes, validation::validate_attributes(attributes)?, provenance);
         }
         if let Some(service_account) = self.service_account {
             row.service_account = service_account;
@@ -204,19 +204,19 @@ pub fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
     fields.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name).collect()
 }
 
-fn emails_over(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> Vec<Email> {
+fn merge_emails(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> Vec<Email> {
     for email in &mut new {
         let before = old.iter().find(|before| mailbox::is_same(&before.value, &email.value));
         email.verified |= before.is_some_and(|before| before.verified);
-        email.provenance = before.map_or(provenance.stored(), |before| before.provenance);
+        email.provenance = before.map_or(provenance.to_stored(), |before| before.provenance);
     }
     new
 }
 
-fn attributes_over(old: &[Attribute], mut new: Vec<Attribute>, provenance: Provenance) -> Vec<Attribute> {
+fn merge_attributes(old: &[Attribute], mut new: Vec<Attribute>, provenance: Provenance) -> Vec<Attribute> {
     for attribute in &mut new {
         let same = |before: &&Attribute| before.name == attribute.name && before.value == attribute.value;
-        attribute.provenance = old.iter().find(same).map_or(provenance.stored(), |before| before.provenance);
+        attribute.provenance = old.iter().find(same).map_or(provenance.to_stored(), |before| before.provenance);
     }
     new
 }

@@ -1,33 +1,33 @@
 //! Marks email addresses as verified.
 
-use raft_store_core::{Abort, Tx};
+use raft_store_core::{AbortError, Tx};
 use serde_json::json;
 
 use super::lookup;
 use super::update::write;
-use crate::access::Allowed;
+use crate::access::WriteAccess;
 use crate::ids::{RealmId, UserId};
 
-/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_it` identifies the
+/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_target` identifies the
 /// address. Does nothing if the user no longer has the address, or if it is already verified.
 ///
 /// # Errors
 /// When storage fails.
-pub fn prove_address(
+pub fn mark_email_verified(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
-    is_it: impl Fn(&str) -> bool,
-    allowed: &Allowed<'_>,
-) -> Result<bool, Abort> {
+    is_target: impl Fn(&str) -> bool,
+    allowed: &WriteAccess<'_>,
+) -> Result<bool, AbortError> {
     let Some(stored) = lookup::get(tx, realm, id)? else { return Ok(false) };
     let mut row = stored.row;
-    let Some(email) = row.emails.iter_mut().find(|email| !email.verified && is_it(&email.value)) else {
+    let Some(email) = row.emails.iter_mut().find(|email| !email.verified && is_target(&email.value)) else {
         return Ok(false);
     };
     email.verified = true;
     // The names are unchanged, so they cannot conflict with another user's.
-    write(tx, stored.key, row)?.ok_or_else(|| Abort::corrupt("user index"))?;
-    allowed.record(tx, "user.update", &id.to_string(), json!({ "fields": ["emails"] }))?;
+    write(tx, stored.key, row)?.ok_or_else(|| AbortError::corrupt("user index"))?;
+    allowed.record_event(tx, "user.update", &id.to_string(), json!({ "fields": ["emails"] }))?;
     Ok(true)
 }

@@ -1,20 +1,20 @@
 //! The stored record of a user.
 
 use aws_lc_rs::digest::{SHA256, digest};
-use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Unique};
+use raft_store_core::{AbortError, Index, IndexId, Marker, MarkerId, RecordSet, SetId, Table, TableId, SetAccessPath, UniqueIndex};
 
-use super::full_name::UsersByFullName;
-use super::origin::Managed;
+use super::similar_names::UsersByFullName;
+use super::source_link::SourceLink;
 use super::parts::{
-    Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Name, Phone, Photo, Role, SshKey,
+    PostalAddress, Attribute, Certificate, Email, EnterpriseAttributes, Label, LinkedIdentity, NameParts, Phone, Photo, ExternalRole, SshKey,
 };
-use crate::ids::{ManagerId, RealmId, UserId};
+use crate::ids::{SourceId, RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
 
-/// The status of a user. For its transitions see [`Status::may_become`].
+/// The status of a user. For its transitions see [`UserStatus::can_transition_to`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
+pub enum UserStatus {
     /// The user may sign in, unless their end time has passed.
     Active,
     /// The user may do nothing, but their record is kept.
@@ -23,8 +23,8 @@ pub enum Status {
     Deleting,
 }
 
-impl Status {
-    pub(crate) const fn stored(self) -> i32 {
+impl UserStatus {
+    pub(crate) const fn to_stored(self) -> i32 {
         match self {
             Self::Active => 1,
             Self::Suspended => 2,
@@ -32,16 +32,16 @@ impl Status {
         }
     }
 
-    pub(crate) fn from_stored(value: i32) -> Result<Self, Abort> {
+    pub(crate) fn from_stored(value: i32) -> Result<Self, AbortError> {
         [Self::Active, Self::Suspended, Self::Deleting]
             .into_iter()
-            .find(|status| status.stored() == value)
-            .ok_or_else(|| Abort::corrupt("user status"))
+            .find(|status| status.to_stored() == value)
+            .ok_or_else(|| AbortError::corrupt("user status"))
     }
 
     /// Returns whether the status may change to `next`. A deleted user never comes back.
     #[must_use]
-    pub const fn may_become(self, next: Self) -> bool {
+    pub const fn can_transition_to(self, next: Self) -> bool {
         match self {
             Self::Active | Self::Suspended => true,
             Self::Deleting => matches!(next, Self::Deleting),
@@ -55,7 +55,7 @@ pub struct User {
     /// The user name as it was given, in NFC. Its folded form is unique.
     #[prost(string, tag = "1")]
     pub user_name: String,
-    /// The status, as a stored [`Status`].
+    /// The status, as a stored [`UserStatus`].
     #[prost(int32, tag = "2")]
     pub status: i32,
     /// The account's end time, as cluster time in ms; zero means never.
@@ -63,7 +63,7 @@ pub struct User {
     pub end_time_ms: u64,
     /// The parts of the name.
     #[prost(message, optional, tag = "4")]
-    pub name: Option<Name>,
+    pub name: Option<NameParts>,
     /// The name shown to users.
     #[prost(string, tag = "5")]
     pub display_name: String,
@@ -96,7 +96,7 @@ pub struct User {
     pub phones: Vec<Phone>,
     /// Postal addresses.
     #[prost(message, repeated, tag = "15")]
-    pub addresses: Vec<Address>,
+    pub addresses: Vec<PostalAddress>,
     /// Photos, by URL.
     #[prost(message, repeated, tag = "16")]
     pub photos: Vec<Photo>,
@@ -144,13 +144,13 @@ pub struct User {
     pub status_changed_ms: u64,
     /// The attributes of the SCIM enterprise user extension.
     #[prost(message, optional, tag = "31")]
-    pub enterprise: Option<Enterprise>,
+    pub enterprise: Option<EnterpriseAttributes>,
     /// The user's roles in other systems.
     #[prost(message, repeated, tag = "32")]
-    pub roles: Vec<Role>,
+    pub roles: Vec<ExternalRole>,
     /// The user's entitlements in other systems.
     #[prost(message, repeated, tag = "33")]
-    pub entitlements: Vec<Role>,
+    pub entitlements: Vec<ExternalRole>,
     /// How well the user's identity was verified, as values of the REFEDS assurance framework.
     #[prost(string, repeated, tag = "34")]
     pub assurance: Vec<String>,
@@ -165,7 +165,7 @@ pub struct User {
     pub birthdate: String,
     /// The link to the user's identity source; `None` for a local user.
     #[prost(message, optional, boxed, tag = "38")]
-    pub managed: Option<Box<Managed>>,
+    pub managed: Option<Box<SourceLink>>,
 }
 
 impl User {
@@ -173,23 +173,23 @@ impl User {
     ///
     /// # Errors
     /// When the record holds an invalid source ID.
-    pub fn manager(&self) -> Result<Option<ManagerId>, Abort> {
-        let id = self.managed.as_ref().map(|managed| ManagerId::parse(&managed.manager));
-        id.transpose().map_err(|_| Abort::corrupt("identity source of a user"))
+    pub fn source_id(&self) -> Result<Option<SourceId>, AbortError> {
+        let id = self.managed.as_ref().map(|managed| SourceId::parse(&managed.manager));
+        id.transpose().map_err(|_| AbortError::corrupt("identity source of a user"))
     }
 
     /// Returns whether the user belongs to this identity source.
     #[must_use]
-    pub fn is_of(&self, manager: &ManagerId) -> bool {
-        self.managed.as_ref().is_some_and(|managed| managed.manager == manager.as_str())
+    pub fn is_from_source(&self, source: &SourceId) -> bool {
+        self.managed.as_ref().is_some_and(|managed| managed.manager == source.as_str())
     }
 
     /// Returns the user's status.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn status(&self) -> Result<Status, Abort> {
-        Status::from_stored(self.status)
+    pub fn status(&self) -> Result<UserStatus, AbortError> {
+        UserStatus::from_stored(self.status)
     }
 
     /// Returns the email address to use: the primary one, or else the first.
@@ -225,7 +225,7 @@ impl Table for Users {
 pub struct UserByName;
 
 impl Index for UserByName {
-    type Of = Users;
+    type Table = Users;
     type Key = (RealmId, String);
     const ID: IndexId = tables::USER_BY_NAME;
     const NAME: &'static str = "userName";
@@ -235,7 +235,7 @@ impl Index for UserByName {
     }
 }
 
-impl Unique for UserByName {}
+impl UniqueIndex for UserByName {}
 
 /// Returns the index key for an email address: the SHA-256 hash of its folded form. It is hashed because the key of a
 /// set outlives the records in the set, and an address is personal data.
@@ -252,7 +252,7 @@ pub(crate) fn email_key(address: &str) -> [u8; 32] {
 pub struct UserByEmail;
 
 impl Index for UserByEmail {
-    type Of = Users;
+    type Table = Users;
     type Key = (RealmId, [u8; 32]);
     const ID: IndexId = tables::USER_BY_EMAIL;
     const NAME: &'static str = "email";
@@ -269,11 +269,11 @@ impl Index for UserByEmail {
 #[derive(Clone, Copy, Debug)]
 pub struct UsersWithEmail;
 
-impl Set for UsersWithEmail {
-    type Of = Users;
+impl RecordSet for UsersWithEmail {
+    type Table = Users;
     type Prefix = (RealmId, [u8; 32]);
     const ID: SetId = tables::USERS_WITH_EMAIL;
-    const THROUGH: Through = Through::Index(tables::USER_BY_EMAIL);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::USER_BY_EMAIL);
     fn prefixes(key: &(RealmId, UserId), row: &User) -> Vec<(RealmId, [u8; 32])> {
         UserByEmail::keys(key, row)
     }
@@ -284,7 +284,7 @@ impl Set for UsersWithEmail {
 pub struct UserByExternalId;
 
 impl Index for UserByExternalId {
-    type Of = Users;
+    type Table = Users;
     type Key = (RealmId, String);
     const ID: IndexId = tables::USER_BY_EXTERNAL_ID;
     const NAME: &'static str = "externalId";
@@ -300,16 +300,16 @@ impl Index for UserByExternalId {
 pub struct UserByLinkedIdentity;
 
 impl Index for UserByLinkedIdentity {
-    type Of = Users;
+    type Table = Users;
     type Key = (RealmId, u8, String, String);
     const ID: IndexId = tables::USER_BY_LINKED_IDENTITY;
     const NAME: &'static str = "linked identity";
     const UNIQUE: bool = true;
     fn keys((realm, id): &(RealmId, UserId), row: &User) -> Vec<(RealmId, u8, String, String)> {
-        let certificates = row.certificates.iter().map(Certificate::identity);
-        let ssh_keys = row.ssh_keys.iter().map(SshKey::identity);
-        let linked = row.linked.iter().map(LinkedIdentity::identity);
-        let managed = row.managed.iter().flat_map(|managed| managed.identities(*id));
+        let certificates = row.certificates.iter().map(Certificate::identity_key);
+        let ssh_keys = row.ssh_keys.iter().map(SshKey::identity_key);
+        let linked = row.linked.iter().map(LinkedIdentity::identity_key);
+        let managed = row.managed.iter().flat_map(|managed| managed.identity_keys(*id));
         let mut keys: Vec<_> = certificates.chain(ssh_keys).chain(linked).chain(managed).collect();
         keys.sort();
         keys.dedup();
@@ -317,21 +317,21 @@ impl Index for UserByLinkedIdentity {
     }
 }
 
-impl Unique for UserByLinkedIdentity {}
+impl UniqueIndex for UserByLinkedIdentity {}
 
 /// The active administrators of a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct Administrators;
 
 impl Index for Administrators {
-    type Of = Users;
+    type Table = Users;
     type Key = RealmId;
     const ID: IndexId = tables::ADMINISTRATORS;
     const NAME: &'static str = "administrators";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, UserId), row: &User) -> Vec<RealmId> {
-        let counts = row.administrator && row.status == Status::Active.stored();
-        if counts { vec![realm.clone()] } else { Vec::new() }
+        let is_active_administrator = row.administrator && row.status == UserStatus::Active.to_stored();
+        if is_active_administrator { vec![realm.clone()] } else { Vec::new() }
     }
 }
 
@@ -340,11 +340,11 @@ impl Index for Administrators {
 #[derive(Clone, Copy, Debug)]
 pub struct RealmAdministrators;
 
-impl Set for RealmAdministrators {
-    type Of = Users;
+impl RecordSet for RealmAdministrators {
+    type Table = Users;
     type Prefix = RealmId;
     const ID: SetId = tables::REALM_ADMINISTRATORS;
-    const THROUGH: Through = Through::Index(tables::ADMINISTRATORS);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::ADMINISTRATORS);
     fn prefixes(key: &(RealmId, UserId), row: &User) -> Vec<RealmId> {
         Administrators::keys(key, row)
     }
@@ -355,13 +355,13 @@ impl Set for RealmAdministrators {
 pub struct UsersBeingDeleted;
 
 impl Index for UsersBeingDeleted {
-    type Of = Users;
+    type Table = Users;
     type Key = ();
     const ID: IndexId = tables::USERS_BEING_DELETED;
     const NAME: &'static str = "users being deleted";
     const UNIQUE: bool = false;
     fn keys(_: &(RealmId, UserId), row: &User) -> Vec<()> {
-        if row.status == Status::Deleting.stored() { vec![()] } else { Vec::new() }
+        if row.status == UserStatus::Deleting.to_stored() { vec![()] } else { Vec::new() }
     }
 }
 

@@ -7,7 +7,7 @@ use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use crate::text;
 
 /// The maximum number of bytes in a key's text: enough for a 16,384-bit RSA key and a comment.
-const MAX_TEXT: usize = 8 * 1024;
+const MAX_TEXT_BYTES: usize = 8 * 1024;
 /// The minimum size of an RSA key, in bits.
 const MIN_RSA_BITS: usize = 2048;
 /// The maximum size of an RSA key in bits, which is OpenSSH's limit.
@@ -15,60 +15,60 @@ const MAX_RSA_BITS: usize = 16_384;
 
 /// An SSH public key: its type and blob, without the comment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PublicKey {
+pub struct SshPublicKey {
     text: String,
     fingerprint: String,
 }
 
 /// An error from parsing an SSH public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SshKeyFault {
+pub enum SshKeyError {
     /// The text is a private key.
     #[error("this is a private key, which must stay secret: send the public key instead")]
-    Private,
+    PrivateKey,
     /// The text or the key exceeds the size limit.
     #[error("the key is too large")]
     TooLarge,
     /// The text is not one line with a type, a Base64 key and an optional comment.
     #[error("expected one line with the key type and the key")]
-    Form,
+    InvalidFormat,
     /// The key is a DSA key, a certificate, or of an unknown type.
     #[error("this key type is not supported")]
-    Type,
+    UnsupportedType,
     /// The key blob lacks data that its type requires, or has extra data.
     #[error("the key is malformed")]
-    Damaged,
+    Malformed,
     /// The RSA key has fewer than 2048 bits.
     #[error("RSA keys need at least {MIN_RSA_BITS} bits")]
-    Weak,
+    RsaKeyTooShort,
 }
 
-impl PublicKey {
+impl SshPublicKey {
     /// Parses one line.
     ///
     /// # Errors
-    /// See [`SshKeyFault`].
-    pub fn parse(text: &str) -> Result<Self, SshKeyFault> {
-        if PRIVATE.iter().any(|words| text.contains(words)) {
-            return Err(SshKeyFault::Private);
+    /// See [`SshKeyError`].
+    pub fn parse(text: &str) -> Result<Self, SshKeyError> {
+        if PRIVATE_KEY_MARKERS.iter().any(|marker| text.contains(marker)) {
+            return Err(SshKeyError::PrivateKey);
         }
-        if text.len() > MAX_TEXT {
-            return Err(SshKeyFault::TooLarge);
+        if text.len() > MAX_TEXT_BYTES {
+            return Err(SshKeyError::TooLarge);
         }
         if text.chars().any(char::is_control) {
-            return Err(SshKeyFault::Form);
+            return Err(SshKeyError::InvalidFormat);
         }
         let mut parts = text.splitn(3, ' ');
-        let (Some(kind), Some(encoded)) = (parts.next(), parts.next()) else { return Err(SshKeyFault::Form) };
-        if !KINDS.contains(&kind) {
-            return Err(if is_type(kind) { SshKeyFault::Type } else { SshKeyFault::Form });
+        let (Some(kind), Some(encoded)) = (parts.next(), parts.next()) else { return Err(SshKeyError::InvalidFormat) };
+        if !SUPPORTED_TYPES.contains(&kind) {
+            return Err(if looks_like_key_type(kind) { SshKeyError::UnsupportedType } else { SshKeyError::InvalidFormat });
         }
         // The comment is free text and is dropped, but a second key in it would be a mistake.
-        if parts.next().is_some_and(|comment| comment.split(' ').any(|word| KINDS.contains(&word))) {
-            return Err(SshKeyFault::Form);
+        if parts.next().is_some_and(|comment| comment.split(' ').any(|word| SUPPORTED_TYPES.contains(&word))) {
+            return Err(SshKeyError::InvalidFormat);
         }
-        let blob = BASE64_STANDARD.decode(encoded).ok().filter(|blob| !blob.is_empty()).ok_or(SshKeyFault::Form)?;
-        check(kind, &blob)?;
+        let blob = BASE64_STANDARD.decode(encoded).ok().filter(|blob| !blob.is_empty()).ok_or(SshKeyError::InvalidFormat)?;
+        validate_blob(kind, &blob)?;
         let fingerprint = BASE64_STANDARD_NO_PAD.encode(digest(&SHA256, &blob));
         Ok(Self { text: format!("{kind} {encoded}"), fingerprint })
     }
@@ -77,12 +77,12 @@ impl PublicKey {
     /// user recognises the key.
     ///
     /// # Errors
-    /// See [`SshKeyFault`].
-    pub fn pasted(text: &str) -> Result<(Self, String), SshKeyFault> {
+    /// See [`SshKeyError`].
+    pub fn parse_pasted(text: &str) -> Result<(Self, String), SshKeyError> {
         let line: String = text.lines().map(str::trim_end).collect();
-        let line = text::trimmed(&line);
+        let line = text::trim(&line);
         let comment = line.splitn(3, ' ').nth(2).unwrap_or_default();
-        Ok((Self::parse(line)?, text::trimmed(comment).to_owned()))
+        Ok((Self::parse(line)?, text::trim(comment).to_owned()))
     }
 
     /// Returns the type and key, as they appear in `authorized_keys`.
@@ -99,10 +99,10 @@ impl PublicKey {
 }
 
 /// Text that occurs in the private keys of OpenSSH and `PuTTY`.
-const PRIVATE: [&str; 2] = ["PRIVATE KEY-----", "PuTTY-User-Key-File"];
+const PRIVATE_KEY_MARKERS: [&str; 2] = ["PRIVATE KEY-----", "PuTTY-User-Key-File"];
 
 /// The supported key types.
-const KINDS: [&str; 7] = [
+const SUPPORTED_TYPES: [&str; 7] = [
     "ssh-ed25519",
     "ssh-rsa",
     "ecdsa-sha2-nistp256",
@@ -113,7 +113,7 @@ const KINDS: [&str; 7] = [
 ];
 
 /// Returns whether a word looks like a key type rather than an option.
-fn is_type(word: &str) -> bool {
+fn looks_like_key_type(word: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'@' | b'.');
     word.contains('-')
         && word.bytes().all(plain)
@@ -121,73 +121,73 @@ fn is_type(word: &str) -> bool {
 }
 
 /// A reader for the length-prefixed parts of a key blob (RFC 4251).
-struct Blob<'a>(&'a [u8]);
+struct BlobReader<'a>(&'a [u8]);
 
-impl<'a> Blob<'a> {
-    fn part(&mut self) -> Result<&'a [u8], SshKeyFault> {
-        let (length, rest) = self.0.split_first_chunk::<4>().ok_or(SshKeyFault::Damaged)?;
-        let length = usize::try_from(u32::from_be_bytes(*length)).map_err(|_| SshKeyFault::Damaged)?;
-        let (part, rest) = rest.split_at_checked(length).ok_or(SshKeyFault::Damaged)?;
+impl<'a> BlobReader<'a> {
+    fn read_string(&mut self) -> Result<&'a [u8], SshKeyError> {
+        let (length, rest) = self.0.split_first_chunk::<4>().ok_or(SshKeyError::Malformed)?;
+        let length = usize::try_from(u32::from_be_bytes(*length)).map_err(|_| SshKeyError::Malformed)?;
+        let (part, rest) = rest.split_at_checked(length).ok_or(SshKeyError::Malformed)?;
         self.0 = rest;
         Ok(part)
     }
 
     /// Reads a positive integer in its shortest form, and strips the leading zero that keeps it positive.
-    fn number(&mut self) -> Result<&'a [u8], SshKeyFault> {
-        match self.part()? {
+    fn read_mpint(&mut self) -> Result<&'a [u8], SshKeyError> {
+        match self.read_string()? {
             [0, rest @ ..] if rest.first().is_some_and(|byte| *byte >= 0x80) => Ok(rest),
             number @ [1..=0x7f, ..] => Ok(number),
-            _ => Err(SshKeyFault::Damaged),
+            _ => Err(SshKeyError::Malformed),
         }
     }
 
     /// Reads and checks a curve name and an uncompressed point on that curve.
-    fn point(&mut self, curve: &str, bytes: usize) -> Result<(), SshKeyFault> {
-        let right = self.part()? == curve.as_bytes();
-        let point = self.part()?;
-        if right && point.len() == 2 * bytes + 1 && point.first() == Some(&4) {
+    fn check_point(&mut self, curve: &str, bytes: usize) -> Result<(), SshKeyError> {
+        let curve_matches = self.read_string()? == curve.as_bytes();
+        let point = self.read_string()?;
+        if curve_matches && point.len() == 2 * bytes + 1 && point.first() == Some(&4) {
             Ok(())
         } else {
-            Err(SshKeyFault::Damaged)
+            Err(SshKeyError::Malformed)
         }
     }
 }
 
-fn check(kind: &str, blob: &[u8]) -> Result<(), SshKeyFault> {
-    let mut blob = Blob(blob);
-    if blob.part()? != kind.as_bytes() {
-        return Err(SshKeyFault::Damaged);
+fn validate_blob(kind: &str, blob: &[u8]) -> Result<(), SshKeyError> {
+    let mut blob = BlobReader(blob);
+    if blob.read_string()? != kind.as_bytes() {
+        return Err(SshKeyError::Malformed);
     }
     match kind {
         "ssh-rsa" => rsa(&mut blob)?,
         "ssh-ed25519" | "sk-ssh-ed25519@openssh.com" => {
-            if blob.part()?.len() != 32 {
-                return Err(SshKeyFault::Damaged);
+            if blob.read_string()?.len() != 32 {
+                return Err(SshKeyError::Malformed);
             }
         }
-        "ecdsa-sha2-nistp384" => blob.point("nistp384", 48)?,
-        "ecdsa-sha2-nistp521" => blob.point("nistp521", 66)?,
-        _ => blob.point("nistp256", 32)?,
+        "ecdsa-sha2-nistp384" => blob.check_point("nistp384", 48)?,
+        "ecdsa-sha2-nistp521" => blob.check_point("nistp521", 66)?,
+        _ => blob.check_point("nistp256", 32)?,
     }
-    if kind.starts_with("sk-") && blob.part()?.is_empty() {
-        return Err(SshKeyFault::Damaged);
+    if kind.starts_with("sk-") && blob.read_string()?.is_empty() {
+        return Err(SshKeyError::Malformed);
     }
-    if blob.0.is_empty() { Ok(()) } else { Err(SshKeyFault::Damaged) }
+    if blob.0.is_empty() { Ok(()) } else { Err(SshKeyError::Malformed) }
 }
 
-fn rsa(blob: &mut Blob<'_>) -> Result<(), SshKeyFault> {
-    let exponent = blob.number()?;
-    let modulus = blob.number()?;
+fn rsa(blob: &mut BlobReader<'_>) -> Result<(), SshKeyError> {
+    let exponent = blob.read_mpint()?;
+    let modulus = blob.read_mpint()?;
     let odd = |number: &[u8]| number.last().is_some_and(|byte| byte % 2 == 1);
     if !odd(exponent) || exponent == [1] || exponent.len() > 8 || !odd(modulus) {
-        return Err(SshKeyFault::Damaged);
+        return Err(SshKeyError::Malformed);
     }
     let unused = modulus.first().map_or(0, |byte| byte.leading_zeros());
     let bits = modulus.len() * 8 - usize::try_from(unused).unwrap_or_default();
     match bits {
-        ..MIN_RSA_BITS => Err(SshKeyFault::Weak),
+        ..MIN_RSA_BITS => Err(SshKeyError::RsaKeyTooShort),
         MIN_RSA_BITS..=MAX_RSA_BITS => Ok(()),
-        _ => Err(SshKeyFault::TooLarge),
+        _ => Err(SshKeyError::TooLarge),
     }
 }
 
@@ -228,11 +228,11 @@ mod tests {
     }
 
     #[test]
-    fn keys_of_today_are_taken_without_their_comment() {
+    fn modern_keys_are_accepted_without_their_comment() {
         let ed25519 = key("ssh-ed25519", &[&[7; 32]]);
-        let parsed = PublicKey::parse(&format!("{ed25519} alice@laptop of hers")).unwrap();
+        let parsed = SshPublicKey::parse(&format!("{ed25519} alice@laptop of hers")).unwrap();
         assert_eq!(parsed.as_str(), ed25519);
-        assert_eq!(parsed, PublicKey::parse(&ed25519).unwrap());
+        assert_eq!(parsed, SshPublicKey::parse(&ed25519).unwrap());
         for good in [
             rsa(2048),
             rsa(3071),
@@ -243,78 +243,78 @@ mod tests {
             key("sk-ssh-ed25519@openssh.com", &[&[7; 32], b"ssh:"]),
             key("sk-ecdsa-sha2-nistp256@openssh.com", &[b"nistp256", &point(32), b"ssh:"]),
         ] {
-            assert!(PublicKey::parse(&good).is_ok(), "{good}");
+            assert!(SshPublicKey::parse(&good).is_ok(), "{good}");
         }
     }
 
     #[test]
-    fn a_key_is_read_however_it_was_pasted() {
+    fn key_is_parsed_however_it_was_pasted() {
         let key = key("ssh-ed25519", &[&[7; 32]]);
         let (one, rest) = key.split_at(40);
         for pasted in [format!("{key} alice@laptop\r\n"), format!("\n {one}\r\n{rest} alice@laptop")] {
-            let (parsed, comment) = PublicKey::pasted(&pasted).unwrap();
+            let (parsed, comment) = SshPublicKey::parse_pasted(&pasted).unwrap();
             assert_eq!((parsed.as_str(), comment.as_str()), (key.as_str(), "alice@laptop"));
         }
-        assert_eq!(PublicKey::pasted(&format!("{key}\n{key}")), Err(SshKeyFault::Form), "one at a time");
+        assert_eq!(SshPublicKey::parse_pasted(&format!("{key}\n{key}")), Err(SshKeyError::InvalidFormat), "one at a time");
         for private in ["-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNza\n", "PuTTY-User-Key-File-3: ssh-ed25519\n"] {
-            assert_eq!(PublicKey::pasted(private), Err(SshKeyFault::Private));
+            assert_eq!(SshPublicKey::parse_pasted(private), Err(SshKeyError::PrivateKey));
         }
     }
 
     #[test]
-    fn the_fingerprint_is_that_of_ssh_keygen() {
+    fn fingerprint_matches_ssh_keygen() {
         // Both values come from OpenSSH.
         let known = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGxO6LCePDmozlx8E1XIY8MPbwYtNksB3dqXALrCbt3L";
-        let parsed = PublicKey::parse(known).unwrap();
+        let parsed = SshPublicKey::parse(known).unwrap();
         assert_eq!(parsed.fingerprint(), "LYT1g+d8i0zt+0prs9kFC5eRt31ilFbaGYW3xmdMyR8");
     }
 
     #[test]
-    fn what_is_no_key_is_refused() {
+    fn invalid_keys_are_rejected() {
         let good = key("ssh-ed25519", &[&[7; 32]]);
         let encoded = good.split(' ').nth(1).unwrap();
         let huge = format!("{good} {}", "x".repeat(1_000_000));
-        for (bad, why) in [
-            (String::new(), SshKeyFault::Form),
-            ("ssh-ed25519".into(), SshKeyFault::Form),
-            (encoded.into(), SshKeyFault::Form),
-            (format!(" {good}"), SshKeyFault::Form),
-            (format!("{good}\n"), SshKeyFault::Form),
-            (format!("{good}\n{good}"), SshKeyFault::Form),
-            (format!("{good} {good}"), SshKeyFault::Form),
-            (format!("command=\"sh\" {good}"), SshKeyFault::Form),
-            (format!("no-pty {good}"), SshKeyFault::Form),
-            (format!("{good}="), SshKeyFault::Form),
-            (format!("ssh-ed25519  {encoded}"), SshKeyFault::Form),
-            (huge, SshKeyFault::TooLarge),
-            (key("ssh-dss", &[&[1]]), SshKeyFault::Type),
-            (key("ssh-ed25519-cert-v01@openssh.com", &[&[1]]), SshKeyFault::Type),
-            (key("ssh-ed25519", &[&[7; 31]]), SshKeyFault::Damaged),
-            (key("ssh-ed25519", &[&[7; 32], &[]]), SshKeyFault::Damaged),
-            (good.replace("ssh-ed25519 ", "ssh-rsa "), SshKeyFault::Damaged),
-            (key("ecdsa-sha2-nistp256", &[b"nistp384", &point(48)]), SshKeyFault::Damaged),
-            (key("ecdsa-sha2-nistp256", &[b"nistp256", &[2; 33]]), SshKeyFault::Damaged),
-            (key("sk-ssh-ed25519@openssh.com", &[&[7; 32]]), SshKeyFault::Damaged),
-            (rsa(512), SshKeyFault::Weak),
-            (rsa(2047), SshKeyFault::Weak),
-            (key("ssh-rsa", &[&[1], &[0x7f; 256]]), SshKeyFault::Damaged),
-            (key("ssh-rsa", &[&[3], &[0x7e; 256]]), SshKeyFault::Damaged),
-            (key("ssh-rsa", &[&[3], &[0xff; 256]]), SshKeyFault::Damaged),
-            (key("ssh-rsa", &[&[3], &[]]), SshKeyFault::Damaged),
+        for (bad, expected) in [
+            (String::new(), SshKeyError::InvalidFormat),
+            ("ssh-ed25519".into(), SshKeyError::InvalidFormat),
+            (encoded.into(), SshKeyError::InvalidFormat),
+            (format!(" {good}"), SshKeyError::InvalidFormat),
+            (format!("{good}\n"), SshKeyError::InvalidFormat),
+            (format!("{good}\n{good}"), SshKeyError::InvalidFormat),
+            (format!("{good} {good}"), SshKeyError::InvalidFormat),
+            (format!("command=\"sh\" {good}"), SshKeyError::InvalidFormat),
+            (format!("no-pty {good}"), SshKeyError::InvalidFormat),
+            (format!("{good}="), SshKeyError::InvalidFormat),
+            (format!("ssh-ed25519  {encoded}"), SshKeyError::InvalidFormat),
+            (huge, SshKeyError::TooLarge),
+            (key("ssh-dss", &[&[1]]), SshKeyError::UnsupportedType),
+            (key("ssh-ed25519-cert-v01@openssh.com", &[&[1]]), SshKeyError::UnsupportedType),
+            (key("ssh-ed25519", &[&[7; 31]]), SshKeyError::Malformed),
+            (key("ssh-ed25519", &[&[7; 32], &[]]), SshKeyError::Malformed),
+            (good.replace("ssh-ed25519 ", "ssh-rsa "), SshKeyError::Malformed),
+            (key("ecdsa-sha2-nistp256", &[b"nistp384", &point(48)]), SshKeyError::Malformed),
+            (key("ecdsa-sha2-nistp256", &[b"nistp256", &[2; 33]]), SshKeyError::Malformed),
+            (key("sk-ssh-ed25519@openssh.com", &[&[7; 32]]), SshKeyError::Malformed),
+            (rsa(512), SshKeyError::RsaKeyTooShort),
+            (rsa(2047), SshKeyError::RsaKeyTooShort),
+            (key("ssh-rsa", &[&[1], &[0x7f; 256]]), SshKeyError::Malformed),
+            (key("ssh-rsa", &[&[3], &[0x7e; 256]]), SshKeyError::Malformed),
+            (key("ssh-rsa", &[&[3], &[0xff; 256]]), SshKeyError::Malformed),
+            (key("ssh-rsa", &[&[3], &[]]), SshKeyError::Malformed),
         ] {
-            assert_eq!(PublicKey::parse(&bad), Err(why), "{bad:.80}");
+            assert_eq!(SshPublicKey::parse(&bad), Err(expected), "{bad:.80}");
         }
     }
 
     proptest! {
         #[test]
-        fn any_text_is_a_key_in_one_form_or_refused(
+        fn any_text_is_a_canonical_key_or_rejected(
             blob in proptest::collection::vec(any::<u8>(), 0..80),
             text in ".{0,60}",
         ) {
             for text in [text.clone(), format!("ssh-ed25519 {}", BASE64_STANDARD.encode(&blob)), format!("ssh-rsa {text}")] {
-                if let Ok(key) = PublicKey::parse(&text) {
-                    prop_assert_eq!(PublicKey::parse(key.as_str()), Ok(key.clone()));
+                if let Ok(key) = SshPublicKey::parse(&text) {
+                    prop_assert_eq!(SshPublicKey::parse(key.as_str()), Ok(key.clone()));
                 }
             }
         }

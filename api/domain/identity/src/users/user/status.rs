@@ -1,21 +1,21 @@
 //! Changes a user's status, end time and authorities.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::end_access::end_access;
-use super::managed::{self, Owned};
-use super::record::{Status, User, Users};
+use super::revoke_access::revoke_access;
+use super::managed::{self, ManagedBySourceError};
+use super::record::{UserStatus, User, Users};
 use super::{administrators, lookup, update};
-use crate::access::{self, Allowed, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, Holder, Role};
-use crate::{Decided, ending, refuse};
+use crate::role::{self, RoleHolder, Role};
+use crate::{TxResult, expiry, reject};
 
 /// An error from changing a user's status, end time or authority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum StatusError {
+pub enum UserStatusError {
     /// The user does not exist.
     #[error("no such user")]
     NotFound,
@@ -24,15 +24,15 @@ pub enum StatusError {
     LastAdministrator,
     /// The user's identity source has suspended them.
     #[error(transparent)]
-    Owned(#[from] Owned),
+    ManagedBySource(#[from] ManagedBySourceError),
 }
 
-impl Refusal for StatusError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UserStatusError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-user"),
-            Self::LastAdministrator => (Class::Conflict, "last-administrator"),
-            Self::Owned(_) => (Class::Conflict, "owned"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::LastAdministrator => (ErrorClass::Conflict, "last-administrator"),
+            Self::ManagedBySource(_) => (ErrorClass::Conflict, "owned"),
         }
     }
 }
@@ -50,76 +50,76 @@ pub enum Authority {
 /// replica once this commits. Resuming does not revive any of them.
 ///
 /// # Errors
-/// Returns [`StatusError`] as the inner error, in which case nothing is written.
+/// Returns [`UserStatusError`] as the inner error, in which case nothing is written.
 pub fn set_status(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     active: bool,
     caller: &Caller,
-) -> Decided<Stored<Users>, StatusError> {
-    let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(StatusError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UserStatusError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::UpdateUser(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
-    let wanted = match managed::status_for(&mut row, active, caller) {
-        Ok(wanted) => wanted,
-        Err(owned) => return refuse(owned.into()),
+    let new_status = match managed::resolve_status(&mut row, active, caller) {
+        Ok(new_status) => new_status,
+        Err(error) => return reject(error.into()),
     };
-    if row == stored.row && row.status()? == wanted {
+    if row == stored.row && row.status()? == new_status {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
-    if row.status()? == wanted {
+    if row.status()? == new_status {
         // The user stays suspended; only the record of who suspended them changes.
         if !active {
-            allowed.record(tx, "user.suspend", &id.to_string(), Value::Null)?;
+            allowed.record_event(tx, "user.suspend", &id.to_string(), Value::Null)?;
         }
-        return written(tx, stored.key, row);
+        return commit(tx, stored.key, row);
     }
     if !active && administrators::is_last(tx, realm, &stored)? {
-        return refuse(StatusError::LastAdministrator);
+        return reject(UserStatusError::LastAdministrator);
     }
-    change(tx, realm, id, &mut row, wanted, &allowed)?;
-    written(tx, stored.key, row)
+    transition(tx, realm, id, &mut row, new_status, &allowed)?;
+    commit(tx, stored.key, row)
 }
 
 /// Changes the status in `row`, which the caller writes afterwards.
-pub(super) fn change(
+pub(super) fn transition(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     row: &mut User,
-    wanted: Status,
-    allowed: &Allowed<'_>,
-) -> Result<(), Abort> {
-    row.status = wanted.stored();
+    new_status: UserStatus,
+    allowed: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
+    row.status = new_status.to_stored();
     row.status_changed_ms = tx.now().0;
-    if wanted == Status::Active {
-        ending::begin_anew(tx, &(realm.clone(), id), row)?;
+    if new_status == UserStatus::Active {
+        expiry::restart(tx, &(realm.clone(), id), row)?;
     } else {
-        end_access(tx, &(realm.clone(), id))?;
+        revoke_access(tx, &(realm.clone(), id))?;
     }
-    let what = match wanted {
-        Status::Active => "user.restore",
-        Status::Suspended => "user.suspend",
-        Status::Deleting => "user.delete",
+    let event_name = match new_status {
+        UserStatus::Active => "user.restore",
+        UserStatus::Suspended => "user.suspend",
+        UserStatus::Deleting => "user.delete",
     };
-    allowed.record(tx, what, &id.to_string(), Value::Null)
+    allowed.record_event(tx, event_name, &id.to_string(), Value::Null)
 }
 
 /// Sets the account's end time, as cluster time in ms; `None` means never. An end time in the past acts as a
 /// suspension, unless the realm grants a grace period. Postponing it does not revive anything that was issued before.
 ///
 /// # Errors
-/// Returns [`StatusError`] as the inner error, in which case nothing is written.
+/// Returns [`UserStatusError`] as the inner error, in which case nothing is written.
 pub fn set_end_time(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: UserId,
     end_ms: Option<u64>,
     caller: &Caller,
-) -> Decided<Stored<Users>, StatusError> {
-    let allowed = access::may(tx, realm, caller, Right::SetEnd(id))?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(StatusError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UserStatusError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::SetExpiry(id))?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
     // In the record, zero means "never". So an end time of zero is stored as 1, which has passed as well.
     let end_time_ms = end_ms.map_or(0, |end| end.max(1));
     // Provisioning services send the same value every night, which must not restart a grace period.
@@ -129,22 +129,22 @@ pub fn set_end_time(
     let mut row = User { end_time_ms, ..stored.row.clone() };
     let earlier = end_time_ms != 0 && (stored.row.end_time_ms == 0 || end_time_ms < stored.row.end_time_ms);
     if earlier && administrators::is_last(tx, realm, &stored)? {
-        return refuse(StatusError::LastAdministrator);
+        return reject(UserStatusError::LastAdministrator);
     }
-    let was_out = lookup::has_ended(&stored.row, tx.now()) && !ending::works_on(tx, &stored)?;
-    let works_on = ending::begin_anew(tx, &stored.key, &mut row)?;
-    if was_out || (lookup::has_ended(&row, tx.now()) && !works_on) {
-        end_access(tx, &stored.key)?;
+    let was_blocked = lookup::has_expired(&stored.row, tx.now()) && !expiry::is_in_grace_period(tx, &stored)?;
+    let in_grace_period = expiry::restart(tx, &stored.key, &mut row)?;
+    if was_blocked || (lookup::has_expired(&row, tx.now()) && !in_grace_period) {
+        revoke_access(tx, &stored.key)?;
     }
-    allowed.record(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
-    written(tx, stored.key, row)
+    allowed.record_event(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
+    commit(tx, stored.key, row)
 }
 
 /// Grants or revokes an authority. Revoking it also revokes all of the user's sessions, refresh token families and
 /// tokens, so that nothing issued under an authority outlives it.
 ///
 /// # Errors
-/// Returns [`StatusError`] as the inner error, in which case nothing is written.
+/// Returns [`UserStatusError`] as the inner error, in which case nothing is written.
 pub fn set_authority(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -152,37 +152,37 @@ pub fn set_authority(
     authority: Authority,
     granted: bool,
     caller: &Caller,
-) -> Decided<Stored<Users>, StatusError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(StatusError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UserStatusError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let Some(stored) = lookup::get(tx, realm, id)? else { return reject(UserStatusError::NotFound) };
     let mut row = stored.row.clone();
     let (held, name, role) = match authority {
         Authority::Administrator => (&mut row.administrator, "ROLE_ADMIN", Role::Administrator),
         Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
     };
     // Also revoke a temporary grant of the role.
-    let dropped = !granted && role::drop_given(tx, realm, role, Holder::Person(id), &allowed)?;
+    let revoked = !granted && role::delete_grant(tx, realm, role, RoleHolder::User(id), &allowed)?;
     if *held == granted {
-        return Ok(if dropped { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
+        return Ok(if revoked { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
     *held = granted;
     if granted {
-        access::may_grant_permanently(tx, realm, caller, (role, id))?;
+        access::authorize_permanent_grant(tx, realm, caller, (role, id))?;
     } else {
         if authority == Authority::Administrator && administrators::is_last(tx, realm, &stored)? {
-            return refuse(StatusError::LastAdministrator);
+            return reject(UserStatusError::LastAdministrator);
         }
-        end_access(tx, &stored.key)?;
+        revoke_access(tx, &stored.key)?;
     }
-    let what = if granted { "user.grant_authority" } else { "user.withdraw_authority" };
-    allowed.record(tx, what, &id.to_string(), json!({ "authority": name }))?;
-    written(tx, stored.key, row)
+    let event_name = if granted { "user.grant_authority" } else { "user.withdraw_authority" };
+    allowed.record_event(tx, event_name, &id.to_string(), json!({ "authority": name }))?;
+    commit(tx, stored.key, row)
 }
 
-fn written(tx: &mut Tx<'_>, key: (RealmId, UserId), row: User) -> Decided<Stored<Users>, StatusError> {
+fn commit(tx: &mut Tx<'_>, key: (RealmId, UserId), row: User) -> TxResult<StoredRecord<Users>, UserStatusError> {
     match update::write(tx, key, row)? {
         Some(stored) => Ok(TxDecision::Commit(Ok(stored))),
         // Cannot happen: neither the name nor an identity changed, so no unique index can conflict.
-        None => Err(Abort::corrupt("user index")),
+        None => Err(AbortError::corrupt("user index")),
     }
 }

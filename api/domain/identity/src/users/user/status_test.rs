@@ -1,207 +1,207 @@
 use raft_store_core::{Read, Timestamp, TxDecision};
 
-use super::tests::{change, found, make, new, uid};
+use super::tests::{update_user, find_user, create_user, new_user, uid};
 use super::*;
 use crate::group::{self, NewGroup};
 use crate::ids::GroupId;
 use crate::password::{self, HashParams};
-use crate::testing::{START, World, root, vo};
+use crate::testing::{START, TestRealm, root, vo};
 
-fn administrator(world: &World, n: u8, end_ms: Option<u64>) {
-    make(world, &new(n, &format!("admin{n}"), &[])).unwrap();
-    grant(world, n, true).unwrap();
-    end(world, n, end_ms).unwrap();
+fn create_administrator(fixture: &TestRealm, n: u8, end_ms: Option<u64>) {
+    create_user(fixture, &new_user(n, &format!("admin{n}"), &[])).unwrap();
+    grant(fixture, n, true).unwrap();
+    set_end(fixture, n, end_ms).unwrap();
 }
 
-fn grant(world: &World, n: u8, granted: bool) -> Result<User, StatusError> {
+fn grant(fixture: &TestRealm, n: u8, granted: bool) -> Result<User, UserStatusError> {
     let role = Authority::Administrator;
-    world.decided(|tx| set_authority(tx, &vo(), uid(n), role, granted, &root())).map(|stored| stored.row)
+    fixture.transact(|tx| set_authority(tx, &vo(), uid(n), role, granted, &root())).map(|stored| stored.row)
 }
 
-fn suspend(world: &World, n: u8) -> Result<User, StatusError> {
-    world.decided(|tx| set_status(tx, &vo(), uid(n), false, &root())).map(|stored| stored.row)
+fn suspend(fixture: &TestRealm, n: u8) -> Result<User, UserStatusError> {
+    fixture.transact(|tx| set_status(tx, &vo(), uid(n), false, &root())).map(|stored| stored.row)
 }
 
-fn end(world: &World, n: u8, end_ms: Option<u64>) -> Result<User, StatusError> {
-    world.decided(|tx| set_end_time(tx, &vo(), uid(n), end_ms, &root())).map(|stored| stored.row)
+fn set_end(fixture: &TestRealm, n: u8, end_ms: Option<u64>) -> Result<User, UserStatusError> {
+    fixture.transact(|tx| set_end_time(tx, &vo(), uid(n), end_ms, &root())).map(|stored| stored.row)
 }
 
-fn remove(world: &World, n: u8) -> Result<(), DeleteUserError> {
-    world.decided(|tx| delete(tx, &vo(), uid(n), &root()))
+fn delete_user(fixture: &TestRealm, n: u8) -> Result<(), DeleteUserError> {
+    fixture.transact(|tx| delete(tx, &vo(), uid(n), &root()))
 }
 
 /// Returns the revision at which everything issued to the user was last revoked.
-fn ended(world: &World, n: u8) -> Option<raft_store_core::Revision> {
-    world.store.look(|view| view.marker::<UserNotBefore>(&(vo(), uid(n)))).unwrap()
+fn last_revocation(fixture: &TestRealm, n: u8) -> Option<raft_store_core::Revision> {
+    fixture.store.with_view(|view| view.marker::<UserNotBefore>(&(vo(), uid(n)))).unwrap()
 }
 
 #[test]
-fn suspension_ends_what_was_issued_and_restoring_revives_nothing() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
-    assert_eq!(ended(&world, 1), None);
-    assert_eq!(suspend(&world, 1).unwrap().status().unwrap(), Status::Suspended);
-    let at = ended(&world, 1);
-    assert_eq!(at, Some(world.revision()));
-    assert!(!is_active(&found(&world, 1).unwrap().row, START));
+fn suspension_revokes_access_and_resuming_revives_nothing() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
+    assert_eq!(last_revocation(&fixture, 1), None);
+    assert_eq!(suspend(&fixture, 1).unwrap().status().unwrap(), UserStatus::Suspended);
+    let at = last_revocation(&fixture, 1);
+    assert_eq!(at, Some(fixture.revision()));
+    assert!(!is_active(&find_user(&fixture, 1).unwrap().row, START));
 
-    let before = world.revision();
-    suspend(&world, 1).unwrap();
-    assert_eq!(world.revision(), before, "nothing to do");
+    let before = fixture.revision();
+    suspend(&fixture, 1).unwrap();
+    assert_eq!(fixture.revision(), before, "nothing to do");
 
-    let restored = world.decided(|tx| set_status(tx, &vo(), uid(1), true, &root())).unwrap();
+    let restored = fixture.transact(|tx| set_status(tx, &vo(), uid(1), true, &root())).unwrap();
     assert!(is_active(&restored.row, START));
-    assert_eq!(ended(&world, 1), at);
-    let events: Vec<String> = world.events().iter().map(|event| event["what"].to_string()).collect();
+    assert_eq!(last_revocation(&fixture, 1), at);
+    let events: Vec<String> = fixture.events().iter().map(|event| event["what"].to_string()).collect();
     assert_eq!(events[2..], ["\"user.suspend\"", "\"user.restore\""]);
 }
 
 #[test]
-fn an_update_suspends_as_well() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
+fn update_can_suspend_a_user() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let patch = UserPatch { active: Some(false), title: Some("x".into()), ..UserPatch::default() };
-    assert_eq!(change(&world, 1, &patch).unwrap().status().unwrap(), Status::Suspended);
-    assert_eq!(ended(&world, 1), Some(world.revision()));
+    assert_eq!(update_user(&fixture, 1, &patch).unwrap().status().unwrap(), UserStatus::Suspended);
+    assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
     let patch = UserPatch { active: Some(true), ..UserPatch::default() };
-    assert_eq!(change(&world, 1, &patch).unwrap().status().unwrap(), Status::Active);
+    assert_eq!(update_user(&fixture, 1, &patch).unwrap().status().unwrap(), UserStatus::Active);
 }
 
 #[test]
-fn a_person_may_be_made_suspended() {
-    let world = World::new();
-    let mut person = new(1, "alice", &[]);
-    person.fields.active = Some(false);
-    assert_eq!(make(&world, &person).unwrap().status().unwrap(), Status::Suspended);
+fn user_can_be_created_suspended() {
+    let fixture = TestRealm::new();
+    let mut user = new_user(1, "alice", &[]);
+    user.fields.active = Some(false);
+    assert_eq!(create_user(&fixture, &user).unwrap().status().unwrap(), UserStatus::Suspended);
 }
 
 #[test]
-fn an_end_time_acts_when_it_comes() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
-    let row = end(&world, 1, Some(START.0 + 1000)).unwrap();
-    assert_eq!(ended(&world, 1), None, "not yet");
+fn end_time_takes_effect_when_reached() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
+    let row = set_end(&fixture, 1, Some(START.0 + 1000)).unwrap();
+    assert_eq!(last_revocation(&fixture, 1), None, "not yet");
     assert!(is_active(&row, Timestamp(START.0 + 999)));
     assert!(!is_active(&row, Timestamp(START.0 + 1000)));
-    let row = end(&world, 1, None).unwrap();
+    let row = set_end(&fixture, 1, None).unwrap();
     assert!(is_active(&row, Timestamp(u64::MAX)));
     for past in [0, 1, START.0] {
-        let row = end(&world, 1, Some(past)).unwrap();
+        let row = set_end(&fixture, 1, Some(past)).unwrap();
         assert!(!is_active(&row, START), "{past}");
-        assert_eq!(ended(&world, 1), Some(world.revision()));
-        end(&world, 1, None).unwrap();
+        assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
+        set_end(&fixture, 1, None).unwrap();
     }
 }
 
 #[test]
-fn putting_off_an_end_that_has_come_revives_nothing() {
+fn postponing_a_past_end_time_revives_nothing() {
     for later in [None, Some(START.0 + 3_600_000)] {
-        let world = World::new();
-        make(&world, &new(1, "alice", &[])).unwrap();
-        end(&world, 1, Some(START.0 + 1000)).unwrap();
-        world.pass(1);
-        assert_eq!(ended(&world, 1), None, "nobody wrote anything when it came");
-        end(&world, 1, later).unwrap();
-        assert_eq!(ended(&world, 1), Some(world.revision()), "{later:?}");
+        let fixture = TestRealm::new();
+        create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
+        set_end(&fixture, 1, Some(START.0 + 1000)).unwrap();
+        fixture.advance_seconds(1);
+        assert_eq!(last_revocation(&fixture, 1), None, "nobody wrote anything when it came");
+        set_end(&fixture, 1, later).unwrap();
+        assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()), "{later:?}");
     }
 }
 
 #[test]
-fn a_password_ends_what_was_issued_and_is_sealed() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
+fn new_password_revokes_access_and_is_sealed() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let params = HashParams { memory_kib: 8, passes: 1, lanes: 1 };
     let hash = password::hash(params, [3; 16], "tea-pot at 5").unwrap();
-    world.decided(|tx| password::set(tx, &vo(), uid(1), &hash, &root())).unwrap();
-    assert_eq!(ended(&world, 1), Some(world.revision()));
-    assert!(!world.holds(b"$argon2id$"));
-    let (stored, revision) = world.store.look(|view| password::stored(view, &vo(), uid(1))).unwrap().unwrap();
-    assert_eq!((stored, revision), (hash.clone(), world.revision()));
+    fixture.transact(|tx| password::set(tx, &vo(), uid(1), &hash, &root())).unwrap();
+    assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
+    assert!(!fixture.state_contains(b"$argon2id$"));
+    let (stored, revision) = fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap().unwrap();
+    assert_eq!((stored, revision), (hash.clone(), fixture.revision()));
 
     let stronger = password::hash(HashParams { passes: 2, ..params }, [4; 16], "tea-pot at 5").unwrap();
-    let at = ended(&world, 1);
-    world.commit(|tx| password::rehash(tx, &vo(), uid(1), &stronger).unwrap());
-    assert_eq!(ended(&world, 1), at, "it is the same password");
-    assert_eq!(world.store.look(|view| password::stored(view, &vo(), uid(1))).unwrap().unwrap().0, stronger);
+    let at = last_revocation(&fixture, 1);
+    fixture.commit(|tx| password::rehash(tx, &vo(), uid(1), &stronger).unwrap());
+    assert_eq!(last_revocation(&fixture, 1), at, "it is the same password");
+    assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap().unwrap().0, stronger);
 
-    world.decided(|tx| password::remove(tx, &vo(), uid(1), &root())).unwrap();
-    assert_eq!(ended(&world, 1), Some(world.revision()));
-    let none = world.decided(|tx| password::remove(tx, &vo(), uid(1), &root()));
-    assert_eq!(none, Err(password::NoPassword::None));
-    let nobody = world.decided(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
-    assert_eq!(nobody, Err(password::SetPasswordError::NoSuchUser));
-    let events = serde_json::to_string(&world.events()).unwrap();
+    fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root())).unwrap();
+    assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
+    let none = fixture.transact(|tx| password::remove(tx, &vo(), uid(1), &root()));
+    assert_eq!(none, Err(password::RemovePasswordError::PasswordNotSet));
+    let nobody = fixture.transact(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
+    assert_eq!(nobody, Err(password::SetPasswordError::UserNotFound));
+    let events = serde_json::to_string(&fixture.events()).unwrap();
     assert!(!events.contains("argon2") && !events.contains("tea-pot"));
 }
 
 #[test]
-fn what_was_given_under_an_authority_ends_with_it() {
-    let world = World::new();
-    administrator(&world, 1, None);
-    administrator(&world, 2, None);
-    assert_eq!(ended(&world, 2), None);
-    assert!(!grant(&world, 2, false).unwrap().administrator);
-    assert_eq!(ended(&world, 2), Some(world.revision()));
-    let read = world.decided(|tx| set_authority(tx, &vo(), uid(2), Authority::Reader, true, &root())).unwrap();
+fn revoking_an_authority_revokes_what_was_issued_under_it() {
+    let fixture = TestRealm::new();
+    create_administrator(&fixture, 1, None);
+    create_administrator(&fixture, 2, None);
+    assert_eq!(last_revocation(&fixture, 2), None);
+    assert!(!grant(&fixture, 2, false).unwrap().administrator);
+    assert_eq!(last_revocation(&fixture, 2), Some(fixture.revision()));
+    let read = fixture.transact(|tx| set_authority(tx, &vo(), uid(2), Authority::Reader, true, &root())).unwrap();
     assert!(read.row.reader);
 }
 
 #[test]
 fn a_realm_keeps_its_last_administrator() {
-    let world = World::new();
-    administrator(&world, 1, None);
-    make(&world, &new(2, "bob", &[])).unwrap();
-    let before = world.revision();
-    assert_eq!(suspend(&world, 1), Err(StatusError::LastAdministrator));
-    assert_eq!(grant(&world, 1, false), Err(StatusError::LastAdministrator));
-    assert_eq!(end(&world, 1, Some(START.0)), Err(StatusError::LastAdministrator));
-    assert_eq!(end(&world, 1, Some(START.0 + 1_000_000)), Err(StatusError::LastAdministrator));
-    assert_eq!(remove(&world, 1), Err(DeleteUserError::LastAdministrator));
+    let fixture = TestRealm::new();
+    create_administrator(&fixture, 1, None);
+    create_user(&fixture, &new_user(2, "bob", &[])).unwrap();
+    let before = fixture.revision();
+    assert_eq!(suspend(&fixture, 1), Err(UserStatusError::LastAdministrator));
+    assert_eq!(grant(&fixture, 1, false), Err(UserStatusError::LastAdministrator));
+    assert_eq!(set_end(&fixture, 1, Some(START.0)), Err(UserStatusError::LastAdministrator));
+    assert_eq!(set_end(&fixture, 1, Some(START.0 + 1_000_000)), Err(UserStatusError::LastAdministrator));
+    assert_eq!(delete_user(&fixture, 1), Err(DeleteUserError::LastAdministrator));
     let patch = UserPatch { active: Some(false), ..UserPatch::default() };
-    assert_eq!(change(&world, 1, &patch), Err(UpdateUserError::LastAdministrator));
-    assert_eq!(world.revision(), before);
-    suspend(&world, 2).unwrap();
-    remove(&world, 2).unwrap();
+    assert_eq!(update_user(&fixture, 1, &patch), Err(UpdateUserError::LastAdministrator));
+    assert_eq!(fixture.revision(), before);
+    suspend(&fixture, 2).unwrap();
+    delete_user(&fixture, 2).unwrap();
 }
 
 #[test]
-fn an_administrator_who_ends_or_is_suspended_stands_in_for_nobody() {
-    let world = World::new();
-    administrator(&world, 1, None);
-    administrator(&world, 2, Some(START.0 + 1_000_000));
-    assert_eq!(suspend(&world, 1), Err(StatusError::LastAdministrator));
-    administrator(&world, 3, None);
-    suspend(&world, 3).unwrap();
-    assert_eq!(suspend(&world, 1), Err(StatusError::LastAdministrator));
-    world.decided(|tx| set_status(tx, &vo(), uid(3), true, &root())).unwrap();
-    suspend(&world, 1).unwrap();
+fn expiring_or_suspended_administrator_does_not_replace_the_last_one() {
+    let fixture = TestRealm::new();
+    create_administrator(&fixture, 1, None);
+    create_administrator(&fixture, 2, Some(START.0 + 1_000_000));
+    assert_eq!(suspend(&fixture, 1), Err(UserStatusError::LastAdministrator));
+    create_administrator(&fixture, 3, None);
+    suspend(&fixture, 3).unwrap();
+    assert_eq!(suspend(&fixture, 1), Err(UserStatusError::LastAdministrator));
+    fixture.transact(|tx| set_status(tx, &vo(), uid(3), true, &root())).unwrap();
+    suspend(&fixture, 1).unwrap();
     // An administrator with an end time may be removed as long as another is left, and the end time may be changed.
-    end(&world, 2, Some(START.0 + 2_000_000)).unwrap();
-    end(&world, 2, Some(START.0 + 500_000)).unwrap();
-    remove(&world, 2).unwrap();
+    set_end(&fixture, 2, Some(START.0 + 2_000_000)).unwrap();
+    set_end(&fixture, 2, Some(START.0 + 500_000)).unwrap();
+    delete_user(&fixture, 2).unwrap();
 }
 
 #[test]
 fn of_two_administrators_who_remove_each_other_one_stays() {
-    let world = World::new();
-    administrator(&world, 1, None);
-    administrator(&world, 2, None);
-    for act in [0, 1, 2, 3] {
-        let conflicts = world.race(
-            |tx| set_status(tx, &vo(), uid(1), false, &root()).map(drop_answer),
-            |tx| match act {
-                0 => set_status(tx, &vo(), uid(2), false, &root()).map(drop_answer),
-                1 => delete(tx, &vo(), uid(2), &root()).map(drop_answer),
-                2 => set_end_time(tx, &vo(), uid(2), Some(START.0 + 9), &root()).map(drop_answer),
-                _ => set_authority(tx, &vo(), uid(2), Authority::Administrator, false, &root()).map(drop_answer),
+    let fixture = TestRealm::new();
+    create_administrator(&fixture, 1, None);
+    create_administrator(&fixture, 2, None);
+    for case in [0, 1, 2, 3] {
+        let conflicts = fixture.has_conflict(
+            |tx| set_status(tx, &vo(), uid(1), false, &root()).map(discard_value),
+            |tx| match case {
+                0 => set_status(tx, &vo(), uid(2), false, &root()).map(discard_value),
+                1 => delete(tx, &vo(), uid(2), &root()).map(discard_value),
+                2 => set_end_time(tx, &vo(), uid(2), Some(START.0 + 9), &root()).map(discard_value),
+                _ => set_authority(tx, &vo(), uid(2), Authority::Administrator, false, &root()).map(discard_value),
             },
         );
-        assert!(conflicts, "{act}");
+        assert!(conflicts, "{case}");
     }
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is mapped over results")]
-fn drop_answer<A>(outcome: TxDecision<A>) -> TxDecision<()> {
+fn discard_value<A>(outcome: TxDecision<A>) -> TxDecision<()> {
     match outcome {
         TxDecision::Commit(_) => TxDecision::Commit(()),
         TxDecision::NoWrite(_) => TxDecision::NoWrite(()),
@@ -209,67 +209,67 @@ fn drop_answer<A>(outcome: TxDecision<A>) -> TxDecision<()> {
 }
 
 #[test]
-fn a_deleted_person_is_absent_at_once_and_leaves_nothing_personal() {
-    let world = World::new();
-    let mut person = new(1, "alice", &["alice.liddell@example.org"]);
-    person.fields.display_name = Some("Alice Liddell".into());
-    make(&world, &person).unwrap();
-    remove(&world, 1).unwrap();
-    assert_eq!(found(&world, 1), None);
-    assert_eq!(ended(&world, 1), Some(world.revision()));
-    assert_eq!(world.store.look(|view| by_name(view, &vo(), "alice")).unwrap(), None);
-    assert_eq!(world.store.look(|view| by_email(view, &vo(), "alice.liddell@example.org")).unwrap(), []);
-    assert!(!world.holds(b"iddell"));
+fn deleted_user_is_absent_immediately_and_leaves_no_personal_data() {
+    let fixture = TestRealm::new();
+    let mut user = new_user(1, "alice", &["alice.liddell@example.org"]);
+    user.fields.display_name = Some("Alice Liddell".into());
+    create_user(&fixture, &user).unwrap();
+    delete_user(&fixture, 1).unwrap();
+    assert_eq!(find_user(&fixture, 1), None);
+    assert_eq!(last_revocation(&fixture, 1), Some(fixture.revision()));
+    assert_eq!(fixture.store.with_view(|view| find_by_name(view, &vo(), "alice")).unwrap(), None);
+    assert_eq!(fixture.store.with_view(|view| find_by_email(view, &vo(), "alice.liddell@example.org")).unwrap(), []);
+    assert!(!fixture.state_contains(b"iddell"));
     // The name is free, but the ID is not.
-    make(&world, &new(2, "alice", &["alice.liddell@example.org"])).unwrap();
-    assert_eq!(make(&world, &new(1, "other", &[])), Err(CreateUserError::BeingRemoved));
+    create_user(&fixture, &new_user(2, "alice", &["alice.liddell@example.org"])).unwrap();
+    assert_eq!(create_user(&fixture, &new_user(1, "other", &[])), Err(CreateUserError::BeingRemoved));
     // No operation applies to the deleted user.
-    assert_eq!(suspend(&world, 1), Err(StatusError::NotFound));
-    assert_eq!(end(&world, 1, None), Err(StatusError::NotFound));
-    assert_eq!(grant(&world, 1, true), Err(StatusError::NotFound));
-    assert_eq!(remove(&world, 1), Err(DeleteUserError::NotFound));
+    assert_eq!(suspend(&fixture, 1), Err(UserStatusError::NotFound));
+    assert_eq!(set_end(&fixture, 1, None), Err(UserStatusError::NotFound));
+    assert_eq!(grant(&fixture, 1, true), Err(UserStatusError::NotFound));
+    assert_eq!(delete_user(&fixture, 1), Err(DeleteUserError::NotFound));
 }
 
 #[test]
-fn the_job_removes_what_hangs_on_a_deleted_person() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
+fn job_removes_the_records_of_a_deleted_user() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
     let params = HashParams { memory_kib: 8, passes: 1, lanes: 1 };
     let hash = password::hash(params, [3; 16], "tea-pot at 5").unwrap();
-    world.decided(|tx| password::set(tx, &vo(), uid(1), &hash, &root())).unwrap();
+    fixture.transact(|tx| password::set(tx, &vo(), uid(1), &hash, &root())).unwrap();
     for n in 0..120 {
         let id = GroupId([n + 1; 16]);
         let new = NewGroup { id, name: format!("g{n}"), ..NewGroup::default() };
-        world.decided(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-        world.decided(|tx| group::add_member(tx, &vo(), uid(1), id, None, Provenance::Administrator, &root())).unwrap();
-        world.decided(|tx| group::add_manager(tx, &vo(), id, uid(1), &root())).unwrap();
+        fixture.transact(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
+        fixture.transact(|tx| group::add_member(tx, &vo(), uid(1), id, None, Provenance::Administrator, &root())).unwrap();
+        fixture.transact(|tx| group::add_manager(tx, &vo(), id, uid(1), &root())).unwrap();
     }
-    remove(&world, 1).unwrap();
-    assert_eq!(world.store.look(being_deleted).unwrap(), [(vo(), uid(1))]);
+    delete_user(&fixture, 1).unwrap();
+    assert_eq!(fixture.store.with_view(list_being_deleted).unwrap(), [(vo(), uid(1))]);
     // A deleted member does not prevent the deletion of a group, not even before the job has run.
-    world.decided(|tx| group::delete(tx, &vo(), GroupId([1; 16]), &root())).unwrap();
-    let step = || world.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap();
+    fixture.transact(|tx| group::delete(tx, &vo(), GroupId([1; 16]), &root())).unwrap();
+    let step = || fixture.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap();
     let mut steps = 1;
-    while step() == Purge::More {
+    while step() == PurgeProgress::More {
         steps += 1;
     }
     assert_eq!(steps, 3);
-    assert_eq!(world.store.look(being_deleted).unwrap(), []);
-    assert!(world.store.look(|view| group::memberships_of(view, &vo(), uid(1))).unwrap().is_empty());
-    assert!(world.store.look(|view| group::managed_by(view, &vo(), uid(1))).unwrap().is_empty());
-    assert_eq!(world.store.look(|view| password::stored(view, &vo(), uid(1))).unwrap(), None);
-    assert_eq!(world.store.look(|view| view.get::<Users>(&(vo(), uid(1)))).unwrap(), None);
-    let before = world.revision();
-    assert_eq!(step(), Purge::Done);
-    assert_eq!(world.revision(), before);
+    assert_eq!(fixture.store.with_view(list_being_deleted).unwrap(), []);
+    assert!(fixture.store.with_view(|view| group::list_memberships(view, &vo(), uid(1))).unwrap().is_empty());
+    assert!(fixture.store.with_view(|view| group::list_managed_by(view, &vo(), uid(1))).unwrap().is_empty());
+    assert_eq!(fixture.store.with_view(|view| password::load_hash(view, &vo(), uid(1))).unwrap(), None);
+    assert_eq!(fixture.store.with_view(|view| view.get::<Users>(&(vo(), uid(1)))).unwrap(), None);
+    let before = fixture.revision();
+    assert_eq!(step(), PurgeProgress::Done);
+    assert_eq!(fixture.revision(), before);
 }
 
 #[test]
-fn nobody_but_a_deleted_person_is_purged() {
-    let world = World::new();
-    make(&world, &new(1, "alice", &[])).unwrap();
-    let before = world.revision();
-    assert_eq!(world.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap(), Purge::Done);
-    assert_eq!(world.revision(), before);
-    assert!(found(&world, 1).is_some());
+fn only_deleted_users_are_purged() {
+    let fixture = TestRealm::new();
+    create_user(&fixture, &new_user(1, "alice", &[])).unwrap();
+    let before = fixture.revision();
+    assert_eq!(fixture.store.run(|tx| purge_step(tx, &vo(), uid(1))).unwrap(), PurgeProgress::Done);
+    assert_eq!(fixture.revision(), before);
+    assert!(find_user(&fixture, 1).is_some());
 }

@@ -1,21 +1,21 @@
 //! Updates a user's record.
 
-use raft_store_core::{Abort, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, Revision, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::create::{ERASED, Held, taken};
-use super::fields::InvalidUser;
-use super::managed::{self, Owned};
+use super::create::{ERASED_MESSAGE, TakenValue, find_conflict};
+use super::validation::InvalidUserError;
+use super::managed::{self, ManagedBySourceError};
 use super::parts::{Attribute, Label, Provenance};
 use super::patch::{UserPatch, changed_fields};
-use super::record::{Status, User, Users, UsersWithEmail, email_key};
+use super::record::{UserStatus, User, Users, UsersWithEmail, email_key};
 use super::{administrators, lookup, status};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
 use crate::realm::Realms;
 use crate::text::fold;
-use crate::{Decided, erasure, refuse};
+use crate::{TxResult, erasure, reject};
 
 /// An error from updating a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -25,7 +25,7 @@ pub enum UpdateUserError {
     NotFound,
     /// The user has been modified since the given revision.
     #[error("the user has been modified since it was read")]
-    Changed,
+    RevisionMismatch,
     /// Another user has this user name, or has it as an email address.
     #[error("the user name is taken")]
     NameTaken,
@@ -33,29 +33,29 @@ pub enum UpdateUserError {
     #[error("the email address is taken")]
     EmailTaken,
     /// The user name belonged to an erased user.
-    #[error("the user name {}", ERASED)]
+    #[error("the user name {}", ERASED_MESSAGE)]
     Erased,
     /// The realm would be left without an administrator.
     #[error("the realm would be left without an active administrator: add another one first")]
     LastAdministrator,
     /// The user's identity source manages a changed field.
     #[error(transparent)]
-    Owned(#[from] Owned),
+    ManagedBySource(#[from] ManagedBySourceError),
     /// A field has an invalid value.
     #[error(transparent)]
-    Invalid(#[from] InvalidUser),
+    Invalid(#[from] InvalidUserError),
 }
 
-impl Refusal for UpdateUserError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for UpdateUserError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NotFound => (Class::NotFound, "no-such-user"),
-            Self::Changed => (Class::Changed, "changed"),
-            Self::NameTaken => (Class::Taken, "name-taken"),
-            Self::EmailTaken => (Class::Taken, "email-taken"),
-            Self::Erased => (Class::Taken, "erased"),
-            Self::LastAdministrator => (Class::Conflict, "last-administrator"),
-            Self::Owned(_) => (Class::Conflict, "owned"),
+            Self::NotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::RevisionMismatch => (ErrorClass::Stale, "changed"),
+            Self::NameTaken => (ErrorClass::AlreadyExists, "name-taken"),
+            Self::EmailTaken => (ErrorClass::AlreadyExists, "email-taken"),
+            Self::Erased => (ErrorClass::AlreadyExists, "erased"),
+            Self::LastAdministrator => (ErrorClass::Conflict, "last-administrator"),
+            Self::ManagedBySource(_) => (ErrorClass::Conflict, "owned"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -71,85 +71,85 @@ impl Refusal for UpdateUserError {
 /// Returns [`UpdateUserError`] as the inner error, in which case nothing is written.
 pub fn update(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     patch: &UserPatch,
     if_revision: Option<Revision>,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Users>, UpdateUserError> {
+) -> TxResult<StoredRecord<Users>, UpdateUserError> {
     let stored = lookup::get(tx, &realm.key, id)?;
     let before = stored.as_ref().map(|stored| &stored.row);
-    let allowed = access::may(tx, &realm.key, caller, patch.right(id, &realm.row, before))?;
-    let Some(stored) = stored else { return refuse(UpdateUserError::NotFound) };
+    let allowed = access::authorize(tx, &realm.key, caller, patch.required_permission(id, &realm.row, before))?;
+    let Some(stored) = stored else { return reject(UpdateUserError::NotFound) };
     if if_revision.is_some_and(|revision| revision != stored.revision) {
-        return refuse(UpdateUserError::Changed);
+        return reject(UpdateUserError::RevisionMismatch);
     }
     let mut row = stored.row.clone();
     if let Err(invalid) = patch.apply(&mut row, provenance) {
-        return refuse(invalid.into());
+        return reject(invalid.into());
     }
     // A service account is exempt from the AUP and from some MFA rules.
-    if row.service_account && !stored.row.service_account && caller.person() == Some(id) {
-        access::may(tx, &realm.key, caller, Right::Administer)?;
+    if row.service_account && !stored.row.service_account && caller.user_id() == Some(id) {
+        access::authorize(tx, &realm.key, caller, Permission::Administer)?;
     }
-    if let Err(owned) = managed::check(&stored.row, &row, &changed_fields(&stored.row, &row), caller) {
-        return refuse(owned.into());
+    if let Err(error) = managed::check_source_fields(&stored.row, &row, &changed_fields(&stored.row, &row), caller) {
+        return reject(error.into());
     }
-    match taken(tx, realm, id, Some(&stored.row), &row)? {
-        Some(Held::Name) => return refuse(UpdateUserError::NameTaken),
-        Some(Held::Email) => return refuse(UpdateUserError::EmailTaken),
+    match find_conflict(tx, realm, id, Some(&stored.row), &row)? {
+        Some(TakenValue::Name) => return reject(UpdateUserError::NameTaken),
+        Some(TakenValue::Email) => return reject(UpdateUserError::EmailTaken),
         None => {}
     }
     let is_renamed = fold::user_name(&row.user_name) != fold::user_name(&stored.row.user_name);
     if is_renamed && erasure::is_name_of_erased(tx, &realm.key, &row.user_name)? {
-        return refuse(UpdateUserError::Erased);
+        return reject(UpdateUserError::Erased);
     }
     let old = stored.row.status()?;
     // Clients send back the status that they have read, which is not a request to suspend or resume.
-    let is_echo = |active: &bool| managed::is_of_another(&row, caller) && *active == (old == Status::Active);
-    let wanted = patch.active.filter(|active| !is_echo(active));
-    let new = match wanted.map_or(Ok(old), |active| managed::status_for(&mut row, active, caller)) {
+    let is_echo = |active: &bool| managed::is_managed_by_other(&row, caller) && *active == (old == UserStatus::Active);
+    let requested = patch.active.filter(|active| !is_echo(active));
+    let new = match requested.map_or(Ok(old), |active| managed::resolve_status(&mut row, active, caller)) {
         Ok(new) => new,
-        Err(owned) => return refuse(owned.into()),
+        Err(error) => return reject(error.into()),
     };
     if new != old {
-        if new == Status::Suspended && administrators::is_last(tx, &realm.key, &stored)? {
-            return refuse(UpdateUserError::LastAdministrator);
+        if new == UserStatus::Suspended && administrators::is_last(tx, &realm.key, &stored)? {
+            return reject(UpdateUserError::LastAdministrator);
         }
-        status::change(tx, &realm.key, id, &mut row, new, &allowed)?;
+        status::transition(tx, &realm.key, id, &mut row, new, &allowed)?;
     }
     let fields = changed_fields(&stored.row, &row);
     if fields.is_empty() && new == old && row.managed == stored.row.managed {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if !fields.is_empty() {
-        allowed.record(tx, "user.update", &id.to_string(), json!({ "fields": fields }))?;
+        allowed.record_event(tx, "user.update", &id.to_string(), json!({ "fields": fields }))?;
     }
     match write(tx, stored.key, row)? {
         Some(changed) => {
             if changed.row.emails != stored.row.emails {
-                forget_addresses(tx, &realm.key, &stored.row)?;
+                remove_unused_email_sets(tx, &realm.key, &stored.row)?;
             }
             Ok(TxDecision::Commit(Ok(changed)))
         }
         // No linked identity changed, so only the user name can be taken.
-        None => refuse(UpdateUserError::NameTaken),
+        None => reject(UpdateUserError::NameTaken),
     }
 }
 
 /// Writes a changed record. Returns `None` if another user has one of its unique keys.
-pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> Result<Option<Stored<Users>>, Abort> {
+pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> Result<Option<StoredRecord<Users>>, AbortError> {
     row.modified_ms = tx.now().0;
     Ok(match tx.put::<Users>(key.clone(), row.clone())? {
-        Ok(()) => Some(Stored::uncommitted(key, row)),
+        Ok(()) => Some(StoredRecord::uncommitted(key, row)),
         Err(_) => None,
     })
 }
 
 /// Removes the sets of a user's former email addresses that no user has any more, because each set's key is the
 /// address's hash.
-pub(super) fn forget_addresses(tx: &mut Tx<'_>, realm: &RealmId, before: &User) -> Result<(), Abort> {
+pub(super) fn remove_unused_email_sets(tx: &mut Tx<'_>, realm: &RealmId, before: &User) -> Result<(), AbortError> {
     let mut sets = before.emails.iter().map(|email| (realm.clone(), email_key(&email.value)));
     sets.try_for_each(|set| tx.forget_set::<UsersWithEmail>(&set))
 }
@@ -160,17 +160,17 @@ pub(super) fn forget_addresses(tx: &mut Tx<'_>, realm: &RealmId, before: &User) 
 /// Returns an inner error if the user does not exist or the attribute is invalid.
 pub fn set_attribute(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     attribute: &Attribute,
     provenance: Provenance,
     caller: &Caller,
-) -> Decided<Stored<Users>, UpdateUserError> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return refuse(UpdateUserError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UpdateUserError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
     let mut attributes = stored.row.attributes;
-    match attributes.iter_mut().find(|known| known.name == attribute.name) {
-        Some(known) => known.clone_from(attribute),
+    match attributes.iter_mut().find(|existing| existing.name == attribute.name) {
+        Some(existing) => existing.clone_from(attribute),
         None => attributes.push(attribute.clone()),
     }
     let patch = UserPatch { attributes: Some(attributes), ..UserPatch::default() };
@@ -183,15 +183,15 @@ pub fn set_attribute(
 /// Returns an inner error if the user does not exist.
 pub fn remove_attribute(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     name: &str,
     caller: &Caller,
-) -> Decided<Stored<Users>, UpdateUserError> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return refuse(UpdateUserError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UpdateUserError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
     let mut attributes = stored.row.attributes;
-    attributes.retain(|known| known.name != name);
+    attributes.retain(|existing| existing.name != name);
     let patch = UserPatch { attributes: Some(attributes), ..UserPatch::default() };
     update(tx, realm, id, &patch, None, Provenance::Administrator, caller)
 }
@@ -202,16 +202,16 @@ pub fn remove_attribute(
 /// Returns an inner error if the user does not exist or the label is invalid.
 pub fn set_label(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     label: &Label,
     caller: &Caller,
-) -> Decided<Stored<Users>, UpdateUserError> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return refuse(UpdateUserError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UpdateUserError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
     let mut labels = stored.row.labels;
-    match labels.iter_mut().find(|known| known.prefix == label.prefix && known.name == label.name) {
-        Some(known) => known.clone_from(label),
+    match labels.iter_mut().find(|existing| existing.prefix == label.prefix && existing.name == label.name) {
+        Some(existing) => existing.clone_from(label),
         None => labels.push(label.clone()),
     }
     let patch = UserPatch { labels: Some(labels), ..UserPatch::default() };
@@ -224,16 +224,16 @@ pub fn set_label(
 /// Returns an inner error if the user does not exist.
 pub fn remove_label(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     prefix: &str,
     name: &str,
     caller: &Caller,
-) -> Decided<Stored<Users>, UpdateUserError> {
-    access::may(tx, &realm.key, caller, Right::Administer)?;
-    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return refuse(UpdateUserError::NotFound) };
+) -> TxResult<StoredRecord<Users>, UpdateUserError> {
+    access::authorize(tx, &realm.key, caller, Permission::Administer)?;
+    let Some(stored) = lookup::get(tx, &realm.key, id)? else { return reject(UpdateUserError::NotFound) };
     let mut labels = stored.row.labels;
-    labels.retain(|known| known.prefix != prefix || known.name != name);
+    labels.retain(|existing| existing.prefix != prefix || existing.name != name);
     let patch = UserPatch { labels: Some(labels), ..UserPatch::default() };
     update(tx, realm, id, &patch, None, Provenance::Administrator, caller)
 }

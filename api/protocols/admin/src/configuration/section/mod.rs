@@ -2,93 +2,93 @@
 
 mod clients;
 mod groups;
-mod managers;
+mod identity_sources;
 mod policies;
 mod realm;
 mod roles;
 mod scopes;
 
 use raft_store_core::{Read, Tx, View};
-use woad_admin_api::configuration::{Form, Section, Wanted};
+use woad_admin_api::configuration::{SectionFormat, ConfigSection, DesiredItem};
 use woad_http::Problem;
-use woad_identity_sources::Change;
+use woad_identity_sources::SourceChange;
 
-use super::item::{Asking, Item, Outcome, Written};
-use crate::call::bad;
+use super::item::{ConfigContext, StoredItem, ConfigResult, WriteReport};
+use crate::call::bad_request;
 
 /// The field under which a plan shows a group's old and new name.
 pub(super) const GROUP_NAME: &str = "name";
 
 /// One page of item names, and the cursor for the next page.
-type Names = (Vec<String>, Option<String>);
+type NamePage = (Vec<String>, Option<String>);
 
 /// The inputs for writing an item that cannot be generated inside a transaction.
-pub(super) struct Made {
+pub(super) struct PreparedInput {
     /// Random bytes for a new group's ID or a new client's secret.
     random: [u8; 64],
-    manager: Change,
+    source_change: SourceChange,
 }
 
-pub(super) async fn make(asking: &Asking, wanted: &Wanted) -> Result<Made, Problem> {
-    let random = asking.services.random().map_err(woad_http::Unavailable::from)?;
-    let is_manager = wanted.section == Section::IdentityManagers;
-    Ok(Made { random, manager: if is_manager { managers::change(asking, wanted).await? } else { Change::default() } })
+pub(super) async fn prepare(context: &ConfigContext, desired: &DesiredItem) -> Result<PreparedInput, Problem> {
+    let random = context.services.random().map_err(woad_http::UnavailableError::from)?;
+    let is_source = desired.section == ConfigSection::IdentityManagers;
+    Ok(PreparedInput { random, source_change: if is_source { identity_sources::build_change(context, desired).await? } else { SourceChange::default() } })
 }
 
-pub(super) fn names(view: &View<'_>, asking: &Asking, section: Section, after: Option<&str>) -> Outcome<Names> {
+pub(super) fn list_names(view: &View<'_>, context: &ConfigContext, section: ConfigSection, after: Option<&str>) -> ConfigResult<NamePage> {
     let all = match section {
-        Section::Groups => return groups::names(view, asking, after),
-        Section::Clients => return clients::names(view, asking, after),
-        Section::Scopes => scopes::names(view, asking)?,
-        Section::IdentityManagers => managers::names(view, asking)?,
-        Section::Roles => roles::names(view, asking)?,
-        Section::ApplicationPolicies => policies::applications(view, asking)?,
-        Section::Realm
-        | Section::Settings
-        | Section::ScopePolicies
-        | Section::ExchangePolicies
-        | Section::RulesOfUse => {
+        ConfigSection::Groups => return groups::list_names(view, context, after),
+        ConfigSection::Clients => return clients::list_names(view, context, after),
+        ConfigSection::Scopes => scopes::list_names(view, context)?,
+        ConfigSection::IdentityManagers => identity_sources::list_names(view, context)?,
+        ConfigSection::Roles => roles::list_names(view, context)?,
+        ConfigSection::ApplicationPolicies => policies::list_applications(view, context)?,
+        ConfigSection::Realm
+        | ConfigSection::Settings
+        | ConfigSection::ScopePolicies
+        | ConfigSection::ExchangePolicies
+        | ConfigSection::RulesOfUse => {
             return Ok((vec![String::new()], None));
         }
     };
     // An application's policies can take megabytes.
-    let most = if section == Section::ApplicationPolicies { 5 } else { 100 };
+    let page_size = if section == ConfigSection::ApplicationPolicies { 5 } else { 100 };
     let sorted: std::collections::BTreeSet<String> =
         all.into_iter().filter(|name| Some(name.as_str()) > after).collect();
-    let page: Vec<String> = sorted.into_iter().take(most).collect();
-    let next = page.last().filter(|_| page.len() == most).cloned();
+    let page: Vec<String> = sorted.into_iter().take(page_size).collect();
+    let next = page.last().filter(|_| page.len() == page_size).cloned();
     Ok((page, next))
 }
 
-pub(super) fn read(read: &impl Read, asking: &Asking, section: Section, name: &str) -> Outcome<Option<Item>> {
+pub(super) fn read(read: &impl Read, context: &ConfigContext, section: ConfigSection, name: &str) -> ConfigResult<Option<StoredItem>> {
     match section {
-        Section::Realm => realm::read(read, asking).map(Some),
-        Section::Settings => realm::read_settings(read, asking).map(Some),
-        Section::RulesOfUse => realm::read_rules(read, asking),
-        Section::Groups => groups::read(read, asking, name),
-        Section::Scopes => scopes::read(read, asking, name),
-        Section::IdentityManagers => managers::read(read, asking, name),
-        Section::Clients => clients::read(read, asking, name),
-        Section::Roles => roles::read(read, asking, name),
-        Section::ApplicationPolicies => policies::read_of_application(read, asking, name),
-        Section::ScopePolicies => policies::read_for_scopes(read, asking).map(Some),
-        Section::ExchangePolicies => policies::read_for_exchange(read, asking).map(Some),
+        ConfigSection::Realm => realm::read(read, context).map(Some),
+        ConfigSection::Settings => realm::read_settings(read, context).map(Some),
+        ConfigSection::RulesOfUse => realm::read_aup(read, context),
+        ConfigSection::Groups => groups::read(read, context, name),
+        ConfigSection::Scopes => scopes::read(read, context, name),
+        ConfigSection::IdentityManagers => identity_sources::read(read, context, name),
+        ConfigSection::Clients => clients::read(read, context, name),
+        ConfigSection::Roles => roles::read(read, context, name),
+        ConfigSection::ApplicationPolicies => policies::read_application_policies(read, context, name),
+        ConfigSection::ScopePolicies => policies::read_scope_policies(read, context).map(Some),
+        ConfigSection::ExchangePolicies => policies::read_exchange_policies(read, context).map(Some),
     }
 }
 
 /// Reads the stored item that a desired item replaces. For a group that is being renamed, the stored item has a
 /// different name.
-pub(super) fn read_before(state: &impl Read, asking: &Asking, wanted: &Wanted) -> Outcome<Option<Item>> {
-    match (read(state, asking, wanted.section, &wanted.name)?, &wanted.fields) {
-        (None, Some(fields)) if wanted.section == Section::Groups => groups::read_renamed(state, asking, fields),
+pub(super) fn read_existing(state: &impl Read, context: &ConfigContext, desired: &DesiredItem) -> ConfigResult<Option<StoredItem>> {
+    match (read(state, context, desired.section, &desired.name)?, &desired.fields) {
+        (None, Some(fields)) if desired.section == ConfigSection::Groups => groups::read_renamed(state, context, fields),
         (item, _) => Ok(item),
     }
 }
 
 /// Returns the defects of a stored item that remain after the files are applied.
-pub(super) fn warnings(view: &View<'_>, asking: &Asking, wanted: &Wanted) -> Outcome<Vec<String>> {
-    match (wanted.section, &wanted.fields) {
-        (Section::ApplicationPolicies, Some(files)) => policies::warnings(view, asking, &wanted.name, files),
+pub(super) fn list_warnings(view: &View<'_>, context: &ConfigContext, desired: &DesiredItem) -> ConfigResult<Vec<String>> {
+    match (desired.section, &desired.fields) {
+        (ConfigSection::ApplicationPolicies, Some(files)) => policies::list_warnings(view, context, &desired.name, files),
         _ => Ok(Vec::new()),
     }
 }
@@ -96,14 +96,14 @@ pub(super) fn warnings(view: &View<'_>, asking: &Asking, wanted: &Wanted) -> Out
 /// Writes the desired state of an item. `old` is the item as read in this transaction.
 pub(super) fn write(
     tx: &mut Tx<'_>,
-    asking: &Asking,
-    wanted: &Wanted,
-    old: Option<&Item>,
-    made: &Made,
-) -> Outcome<Written> {
-    let Wanted { section, name, secrets, .. } = wanted;
-    if (section.form() == Form::Named) == name.is_empty() {
-        return Err(bad(if name.is_empty() {
+    context: &ConfigContext,
+    desired: &DesiredItem,
+    old: Option<&StoredItem>,
+    prepared: &PreparedInput,
+) -> ConfigResult<WriteReport> {
+    let DesiredItem { section, name, secrets, .. } = desired;
+    if (section.format() == SectionFormat::Named) == name.is_empty() {
+        return Err(bad_request(if name.is_empty() {
             "The item needs a name"
         } else {
             "This section has a single item, whose name must be empty"
@@ -111,47 +111,47 @@ pub(super) fn write(
         .into());
     }
     if let Some(field) =
-        secrets.keys().next().filter(|_| !matches!(section, Section::Clients | Section::IdentityManagers))
+        secrets.keys().next().filter(|_| !matches!(section, ConfigSection::Clients | ConfigSection::IdentityManagers))
     {
-        return Err(bad(format!("{field}: only clients and identity sources have secrets")).into());
+        return Err(bad_request(format!("{field}: only clients and identity sources have secrets")).into());
     }
-    let Some(fields) = &wanted.fields else {
-        old.map_or(Ok(()), |old| delete(tx, asking, wanted, old))?;
-        return Ok(Written::default());
+    let Some(fields) = &desired.fields else {
+        old.map_or(Ok(()), |old| delete(tx, context, desired, old))?;
+        return Ok(WriteReport::default());
     };
     match section {
-        Section::Realm => return realm::write(tx, asking, fields),
-        Section::Settings => return realm::write_settings(tx, asking, fields),
-        Section::IdentityManagers => {
-            managers::check_parent(tx, asking, fields, old)?;
-            return managers::write(tx, asking, name, &made.manager);
+        ConfigSection::Realm => return realm::write(tx, context, fields),
+        ConfigSection::Settings => return realm::write_settings(tx, context, fields),
+        ConfigSection::IdentityManagers => {
+            identity_sources::validate_group_parent(tx, context, fields, old)?;
+            return identity_sources::write(tx, context, name, &prepared.source_change);
         }
-        Section::Clients => return clients::write(tx, asking, (name, fields, secrets), old, &made.random),
-        Section::RulesOfUse => realm::write_rules(tx, asking, fields)?,
-        Section::Groups => groups::write(tx, asking, (name, fields), old, &made.random)?,
-        Section::Scopes => scopes::write(tx, asking, name, fields)?,
-        Section::Roles => roles::write(tx, asking, name, fields)?,
-        Section::ApplicationPolicies => policies::write_of_application(tx, asking, name, fields)?,
-        Section::ScopePolicies => policies::write_for_scopes(tx, asking, fields)?,
-        Section::ExchangePolicies => policies::write_for_exchange(tx, asking, fields)?,
+        ConfigSection::Clients => return clients::write(tx, context, (name, fields, secrets), old, &prepared.random),
+        ConfigSection::RulesOfUse => realm::write_aup(tx, context, fields)?,
+        ConfigSection::Groups => groups::write(tx, context, (name, fields), old, &prepared.random)?,
+        ConfigSection::Scopes => scopes::write(tx, context, name, fields)?,
+        ConfigSection::Roles => roles::write(tx, context, name, fields)?,
+        ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, fields)?,
+        ConfigSection::ScopePolicies => policies::write_scope_policies(tx, context, fields)?,
+        ConfigSection::ExchangePolicies => policies::write_exchange_policies(tx, context, fields)?,
     }
-    Ok(Written::default())
+    Ok(WriteReport::default())
 }
 
-fn delete(tx: &mut Tx<'_>, asking: &Asking, Wanted { section, name, .. }: &Wanted, old: &Item) -> Outcome<()> {
+fn delete(tx: &mut Tx<'_>, context: &ConfigContext, DesiredItem { section, name, .. }: &DesiredItem, old: &StoredItem) -> ConfigResult<()> {
     match section {
-        Section::RulesOfUse => realm::delete_rules(tx, asking),
-        Section::Groups => groups::delete(tx, asking, old),
-        Section::Scopes => scopes::delete(tx, asking, name),
-        Section::IdentityManagers => managers::delete(tx, asking, name),
-        Section::Clients if asking.caller.is_client(name) => {
-            Err(bad("This client is applying the files and cannot delete itself: keep it in the files").into())
+        ConfigSection::RulesOfUse => realm::delete_aup(tx, context),
+        ConfigSection::Groups => groups::delete(tx, context, old),
+        ConfigSection::Scopes => scopes::delete(tx, context, name),
+        ConfigSection::IdentityManagers => identity_sources::delete(tx, context, name),
+        ConfigSection::Clients if context.caller.is_client(name) => {
+            Err(bad_request("This client is applying the files and cannot delete itself: keep it in the files").into())
         }
-        Section::Clients => clients::delete(tx, asking, name),
-        Section::Roles => roles::delete(tx, asking, name),
-        Section::ApplicationPolicies => policies::write_of_application(tx, asking, name, &serde_json::Map::new()),
-        Section::Realm | Section::Settings | Section::ScopePolicies | Section::ExchangePolicies => {
-            Err(bad("This section can't be deleted").into())
+        ConfigSection::Clients => clients::delete(tx, context, name),
+        ConfigSection::Roles => roles::delete(tx, context, name),
+        ConfigSection::ApplicationPolicies => policies::write_application_policies(tx, context, name, &serde_json::Map::new()),
+        ConfigSection::Realm | ConfigSection::Settings | ConfigSection::ScopePolicies | ConfigSection::ExchangePolicies => {
+            Err(bad_request("This section can't be deleted").into())
         }
     }
 }

@@ -7,129 +7,129 @@ use http::StatusCode;
 use raft_store_core::{Read, Tx, View};
 use serde::Deserialize;
 use serde_json::Value;
-use woad_admin_api::configuration::{Fields, LIST};
-use woad_authorization::policy::{self as cedar, Change, Files};
-use woad_http::{Problem, aside};
-use woad_identity::step::{Step as _, Stop};
+use woad_admin_api::configuration::{ItemFields, LIST};
+use woad_authorization::policy::{self as cedar, PolicyChange, PolicySetFiles};
+use woad_http::{Problem, run_blocking};
+use woad_identity::step::{TransactionStep as _, HandlerError};
 use woad_identity::{ClientId, DomainError, GroupId, UserId, exchange, policy};
 
-use crate::configuration::item::{Asking, Item, Outcome, all_fields, parsed};
+use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_all_fields, parse_fields};
 use crate::exchange_policies::ExchangePolicyView;
-use crate::policies::PolicyView;
+use crate::scope_policies::ScopePolicyView;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct List<T> {
+struct PolicyListConfig<T> {
     list: Vec<T>,
 }
 
 /// Builds a list item with sorted entries, because the order of policies has no meaning.
-fn listed(entries: Vec<Fields>) -> Item {
-    let without_empty = |mut entry: Fields| {
+fn to_list_item(entries: Vec<ItemFields>) -> StoredItem {
+    let without_empty = |mut entry: ItemFields| {
         entry.retain(|_, value| *value != "");
         Value::Object(entry)
     };
     let mut entries: Vec<Value> = entries.into_iter().map(without_empty).collect();
     entries.sort_by_cached_key(Value::to_string);
-    Item { fields: Fields::from_iter([(LIST.to_owned(), entries.into())]), ..Item::default() }
+    StoredItem { fields: ItemFields::from_iter([(LIST.to_owned(), entries.into())]), ..StoredItem::default() }
 }
 
 /// Removes the first equal element from the list. Returns whether there was one.
-fn take<T: PartialEq>(all: &mut Vec<T>, one: &T) -> bool {
-    all.iter().position(|other| other == one).map(|place| all.remove(place)).is_some()
+fn remove_first<T: PartialEq>(all: &mut Vec<T>, target: &T) -> bool {
+    all.iter().position(|other| other == target).map(|position| all.remove(position)).is_some()
 }
 
-pub(super) fn read_for_scopes(read: &impl Read, asking: &Asking) -> Outcome<Item> {
-    let (seen, mut entries) = (asking.see(read)?, Vec::new());
-    for stored in seen.policies()? {
-        let mut policy = PolicyView::of(&stored)?.policy;
+pub(super) fn read_scope_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+    let (access, mut entries) = (context.authorize_read(read)?, Vec::new());
+    for stored in access.policies()? {
+        let mut policy = ScopePolicyView::from_stored(&stored)?.policy;
         if let Some(Ok(id)) = policy.group.as_deref().map(GroupId::parse) {
             // A policy for a group that release 0.3 deleted has no effect, and could not be applied anywhere.
-            let Some(name) = seen.full_name(id)? else { continue };
+            let Some(name) = access.full_name(id)? else { continue };
             policy.group = Some(name);
         }
         if let Some(Ok(id)) = policy.user.as_deref().map(UserId::parse) {
-            let Some(name) = seen.user(id)?.map(|user| user.row.user_name) else { continue };
+            let Some(name) = access.user(id)?.map(|user| user.row.user_name) else { continue };
             let is_ambiguous = UserId::parse(&name).is_ok() || name.starts_with("name:");
             policy.user = Some(if is_ambiguous { format!("name:{name}") } else { name });
         }
-        entries.push(all_fields(&policy));
+        entries.push(to_all_fields(&policy));
     }
-    Ok(listed(entries))
+    Ok(to_list_item(entries))
 }
 
-pub(super) fn write_for_scopes(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<()> {
-    let (List { list }, seen) = (parsed(wanted)?, asking.see(tx)?);
-    let resolve = |policy: &woad_admin_api::policy::Policy| match crate::policies::fields(policy, seen) {
-        Err(Stop::Answer(problem)) if problem.status() == StatusCode::NOT_FOUND => {
+pub(super) fn write_scope_policies(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
+    let (PolicyListConfig { list }, access) = (parse_fields(desired)?, context.authorize_read(tx)?);
+    let resolve = |policy: &woad_admin_api::scope_policy::ScopePolicyRequest| match crate::scope_policies::parse_fields(policy, access) {
+        Err(HandlerError::Response(problem)) if problem.status() == StatusCode::NOT_FOUND => {
             let name = policy.group.as_deref().or(policy.user.as_deref()).unwrap_or_default();
             Err(Problem::new(StatusCode::NOT_FOUND, format!("{}: {name}", problem.detail())).into())
         }
         fields => fields,
     };
     let mut missing = list.iter().map(resolve).collect::<Result<Vec<_>, _>>()?;
-    for stored in seen.policies()? {
-        if !take(&mut missing, &stored.row.fields()?) {
-            policy::delete(tx, &asking.realm, stored.key.1, None, &asking.caller).step()?;
+    for stored in access.policies()? {
+        if !remove_first(&mut missing, &stored.row.to_fields()?) {
+            policy::delete(tx, &context.realm, stored.key.1, None, &context.caller).into_result()?;
         }
     }
     for fields in missing {
-        policy::create(tx, &asking.realm, &fields, &asking.caller).step()?;
+        policy::create(tx, &context.realm, &fields, &context.caller).into_result()?;
     }
     Ok(())
 }
 
-pub(super) fn read_for_exchange(read: &impl Read, asking: &Asking) -> Outcome<Item> {
-    let entry = |stored| Outcome::Ok(all_fields(&ExchangePolicyView::of(&stored)?.policy));
-    Ok(listed(asking.see(read)?.exchange_policies()?.into_iter().map(entry).collect::<Result<_, _>>()?))
+pub(super) fn read_exchange_policies(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+    let entry = |stored| ConfigResult::Ok(to_all_fields(&ExchangePolicyView::from_stored(&stored)?.policy));
+    Ok(to_list_item(context.authorize_read(read)?.exchange_policies()?.into_iter().map(entry).collect::<Result<_, _>>()?))
 }
 
-pub(super) fn write_for_exchange(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<()> {
-    let List { list } = parsed(wanted)?;
-    let mut missing = list.iter().map(crate::exchange_policies::fields).collect::<Result<Vec<_>, _>>()?;
-    for stored in asking.see(tx)?.exchange_policies()? {
-        if !take(&mut missing, &stored.row.fields()?) {
-            exchange::policy::delete(tx, &asking.realm, stored.key.1, &asking.caller).step()?;
+pub(super) fn write_exchange_policies(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
+    let PolicyListConfig { list } = parse_fields(desired)?;
+    let mut missing = list.iter().map(crate::exchange_policies::parse_fields).collect::<Result<Vec<_>, _>>()?;
+    for stored in context.authorize_read(tx)?.exchange_policies()? {
+        if !remove_first(&mut missing, &stored.row.to_fields()?) {
+            exchange::policy::delete(tx, &context.realm, stored.key.1, &context.caller).into_result()?;
         }
     }
     for fields in missing {
-        exchange::policy::create(tx, &asking.realm, &fields, &asking.caller).step()?;
+        exchange::policy::create(tx, &context.realm, &fields, &context.caller).into_result()?;
     }
     Ok(())
 }
 
-pub(super) fn applications(view: &View<'_>, asking: &Asking) -> Outcome<Vec<String>> {
-    Ok(cedar::applications(view, &asking.realm, &asking.caller)?.into_iter().map(|(id, _)| id.to_string()).collect())
+pub(super) fn list_applications(view: &View<'_>, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+    Ok(cedar::list_applications(view, &context.realm, &context.caller)?.into_iter().map(|(id, _)| id.to_string()).collect())
 }
 
-pub(super) fn read_of_application(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Option<Item>> {
-    let seen = asking.see(read)?;
-    if ClientId::parse(name).ok().map(|id| seen.client(&id)).transpose()?.flatten().is_none() {
+pub(super) fn read_application_policies(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+    let access = context.authorize_read(read)?;
+    if ClientId::parse(name).ok().map(|id| access.client(&id)).transpose()?.flatten().is_none() {
         return Ok(None);
     }
-    let files = Files::read(read, &asking.realm, name, None, &asking.caller)?.files;
-    Ok((!files.is_empty()).then(|| Item::new(&name, all_fields(&files))))
+    let files = PolicySetFiles::read(read, &context.realm, name, None, &context.caller)?.files;
+    Ok((!files.is_empty()).then(|| StoredItem::new(&name, to_all_fields(&files))))
 }
 
-pub(super) fn write_of_application(tx: &mut Tx<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<()> {
+pub(super) fn write_application_policies(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
     let files =
-        parsed::<BTreeMap<String, String>>(wanted)?.into_iter().map(|(name, text)| (name, Some(text))).collect();
-    let change = Change { files, only: true, ..Change::default() };
-    let before = Files::before(tx, &asking.realm, name, &change, &asking.caller)?;
-    let checked = aside(|| change.check(before)).map_err(|refused| Problem::from(DomainError::from(refused)))?;
-    cedar::save(tx, &asking.realm, name, &checked, &asking.caller)?;
+        parse_fields::<BTreeMap<String, String>>(desired)?.into_iter().map(|(name, text)| (name, Some(text))).collect();
+    let change = PolicyChange { files, only: true, ..PolicyChange::default() };
+    let before = PolicySetFiles::read_for_change(tx, &context.realm, name, &change, &context.caller)?;
+    let checked = run_blocking(|| change.validate(before)).map_err(|error| Problem::from(DomainError::from(error)))?;
+    cedar::save(tx, &context.realm, name, &checked, &context.caller)?;
     Ok(())
 }
 
 /// Returns the defects of the stored policy files that stay unchanged.
-pub(super) fn warnings(view: &View<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<Vec<String>> {
-    let Some(stored) = read_of_application(view, asking, name)? else { return Ok(Vec::new()) };
-    let lines = |files: &Fields, file: &str| {
+pub(super) fn list_warnings(view: &View<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<Vec<String>> {
+    let Some(stored) = read_application_policies(view, context, name)? else { return Ok(Vec::new()) };
+    let lines = |files: &ItemFields, file: &str| {
         Some(files.get(file)?.as_str()?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
     };
-    let mut defects = aside(|| cedar::stored_defects(view, &asking.realm, name, &asking.caller))?;
+    let mut defects = run_blocking(|| cedar::list_stored_defects(view, &context.realm, name, &context.caller))?;
     defects.retain(|defect| {
-        defect.split_once(':').is_some_and(|(file, _)| lines(&stored.fields, file) == lines(wanted, file))
+        defect.split_once(':').is_some_and(|(file, _)| lines(&stored.fields, file) == lines(desired, file))
     });
     Ok(defects.into_iter().map(|defect| format!("application_policies {name}: {defect}")).collect())
 }

@@ -3,18 +3,18 @@
 use raft_store_core::{Read, Tx};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use woad_admin_api::configuration::{Difference, Fields};
-use woad_identity::access::{self, Right};
+use woad_admin_api::configuration::{FieldDifference, ItemFields};
+use woad_identity::access::{self, Permission};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::references::with_group_names;
-use woad_identity::rules::{self, Renewal, RulesPatch};
-use woad_identity::step::Step as _;
+use woad_identity::aup::{self, SignatureRenewal, AupPatch};
+use woad_identity::step::TransactionStep as _;
 
-use crate::configuration::item::{Asking, Item, Outcome, Written, all_fields, fields, parsed};
+use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, WriteReport, to_all_fields, to_non_empty_fields, parse_fields};
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Names {
+struct RealmNamesConfig {
     display_name: Option<String>,
     issuer: Option<String>,
     hosts: Option<Vec<String>>,
@@ -22,7 +22,7 @@ struct Names {
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-struct RulesOfUse {
+struct AupConfig {
     url: String,
     text: String,
     description: String,
@@ -30,74 +30,74 @@ struct RulesOfUse {
     reminder_days: Vec<u32>,
 }
 
-fn differing(name: &str, stored: &Fields, wanted: &Fields) -> Option<Difference> {
-    let (from, to) = (stored.get(name).cloned().unwrap_or_default(), wanted.get(name)?.clone());
-    (from != to).then(|| Difference { field: name.to_owned(), from, to })
+fn diff_field(name: &str, stored: &ItemFields, desired: &ItemFields) -> Option<FieldDifference> {
+    let (from, to) = (stored.get(name).cloned().unwrap_or_default(), desired.get(name)?.clone());
+    (from != to).then(|| FieldDifference { field: name.to_owned(), from, to })
 }
 
-pub(super) fn read(read: &impl Read, asking: &Asking) -> Outcome<Item> {
-    let row = asking.realm(read)?.row;
-    let names = Names { display_name: Some(row.display_name), issuer: Some(row.issuer), hosts: Some(row.hosts) };
-    Ok(Item::new(&asking.realm, all_fields(&names)))
+pub(super) fn read(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+    let row = context.load_realm(read)?.row;
+    let names = RealmNamesConfig { display_name: Some(row.display_name), issuer: Some(row.issuer), hosts: Some(row.hosts) };
+    Ok(StoredItem::new(&context.realm, to_all_fields(&names)))
 }
 
-pub(super) fn write(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<Written> {
-    let (Names { display_name, .. }, stored) = (parsed(wanted)?, read(tx, asking)?.fields);
-    realm::update(tx, &asking.realm, &RealmPatch { display_name, ..RealmPatch::default() }, None, &asking.caller)
-        .step()?;
-    let compared = ["issuer", "hosts"].iter().filter_map(|name| differing(name, &stored, wanted)).collect();
-    Ok(Written { compared, ..Written::default() })
+pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<WriteReport> {
+    let (RealmNamesConfig { display_name, .. }, stored) = (parse_fields(desired)?, read(tx, context)?.fields);
+    realm::update(tx, &context.realm, &RealmPatch { display_name, ..RealmPatch::default() }, None, &context.caller)
+        .into_result()?;
+    let compared = ["issuer", "hosts"].iter().filter_map(|name| diff_field(name, &stored, desired)).collect();
+    Ok(WriteReport { operator_only: compared, ..WriteReport::default() })
 }
 
-pub(super) fn read_settings(read: &impl Read, asking: &Asking) -> Outcome<Item> {
-    Ok(Item::new(
-        &asking.realm,
-        all_fields(&SettingsPatch::from(&with_group_names(read, &asking.realm(read)?)?.settings()?)),
+pub(super) fn read_settings(read: &impl Read, context: &ConfigContext) -> ConfigResult<StoredItem> {
+    Ok(StoredItem::new(
+        &context.realm,
+        to_all_fields(&SettingsPatch::from(&with_group_names(read, &context.load_realm(read)?)?.settings()?)),
     ))
 }
 
 /// Writes the settings that the files specify. Omitted settings stay unchanged, so that a release with different
 /// defaults does not change the plan.
-pub(super) fn write_settings(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<Written> {
-    let is_operator = access::which(tx, &asking.realm, &asking.caller, &[Right::Operate])? == [true];
-    let (stored, mut changed, mut written) = (read_settings(tx, asking)?.fields, Fields::new(), Written::default());
-    for name in wanted.keys() {
-        let one = Fields::from_iter([(name.clone(), wanted.get(name).cloned().unwrap_or(Value::Null))]);
-        let is_own = parsed::<SettingsPatch>(&one)?.right() != Right::Operate;
-        match differing(name, &stored, wanted) {
-            Some(_) if is_own || is_operator => changed.extend(one),
-            other => written.compared.extend(other),
+pub(super) fn write_settings(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<WriteReport> {
+    let is_operator = access::check_permissions(tx, &context.realm, &context.caller, &[Permission::Operate])? == [true];
+    let (stored, mut changed, mut written) = (read_settings(tx, context)?.fields, ItemFields::new(), WriteReport::default());
+    for name in desired.keys() {
+        let single_field = ItemFields::from_iter([(name.clone(), desired.get(name).cloned().unwrap_or(Value::Null))]);
+        let is_realm_setting = parse_fields::<SettingsPatch>(&single_field)?.right() != Permission::Operate;
+        match diff_field(name, &stored, desired) {
+            Some(_) if is_realm_setting || is_operator => changed.extend(single_field),
+            other => written.operator_only.extend(other),
         }
     }
-    let patch = RealmPatch { settings: parsed(&changed)?, ..RealmPatch::default() };
-    realm::update(tx, &asking.realm, &patch, None, &asking.caller).step()?;
+    let patch = RealmPatch { settings: parse_fields(&changed)?, ..RealmPatch::default() };
+    realm::update(tx, &context.realm, &patch, None, &context.caller).into_result()?;
     Ok(written)
 }
 
-pub(super) fn read_rules(read: &impl Read, asking: &Asking) -> Outcome<Option<Item>> {
-    Ok(rules::get(read, &asking.realm)?.map(|rules::Rules { row, terms }| {
+pub(super) fn read_aup(read: &impl Read, context: &ConfigContext) -> ConfigResult<Option<StoredItem>> {
+    Ok(aup::get(read, &context.realm)?.map(|aup::AcceptableUsePolicy { row, terms }| {
         let (url, text, description, reminder_days) = (row.url, row.text, row.description, row.reminder_days);
-        Item::new(
-            &asking.realm,
-            fields(&RulesOfUse { url, text, description, validity_days: terms.validity_days, reminder_days }),
+        StoredItem::new(
+            &context.realm,
+            to_non_empty_fields(&AupConfig { url, text, description, validity_days: terms.validity_days, reminder_days }),
         )
     }))
 }
 
-pub(super) fn write_rules(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<()> {
-    let RulesOfUse { url, text, description, validity_days, reminder_days } = parsed(wanted)?;
-    let patch = RulesPatch {
+pub(super) fn write_aup(tx: &mut Tx<'_>, context: &ConfigContext, desired: &ItemFields) -> ConfigResult<()> {
+    let AupConfig { url, text, description, validity_days, reminder_days } = parse_fields(desired)?;
+    let patch = AupPatch {
         url: Some(url),
         text: Some(text),
         description: Some(description),
         validity_days: Some(validity_days),
         reminder_days: Some(reminder_days),
-        renewal: Renewal::Usual,
+        renewal: SignatureRenewal::IfChanged,
     };
-    rules::set(tx, &asking.realm, &patch, &asking.caller).step()?;
+    aup::set(tx, &context.realm, &patch, &context.caller).into_result()?;
     Ok(())
 }
 
-pub(super) fn delete_rules(tx: &mut Tx<'_>, asking: &Asking) -> Outcome<()> {
-    Ok(rules::remove(tx, &asking.realm, &asking.caller).step()?)
+pub(super) fn delete_aup(tx: &mut Tx<'_>, context: &ConfigContext) -> ConfigResult<()> {
+    Ok(aup::remove(tx, &context.realm, &context.caller).into_result()?)
 }

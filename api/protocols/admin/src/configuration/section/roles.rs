@@ -2,56 +2,56 @@
 
 use raft_store_core::{Read, Tx, View};
 use serde::{Deserialize, Serialize};
-use woad_admin_api::configuration::Fields;
-use woad_authorization::holder;
-use woad_authorization::role::{self, RoleFields};
-use woad_identity::group::Span;
+use woad_admin_api::configuration::ItemFields;
+use woad_authorization::resolve_holder;
+use woad_authorization::role::{self, RoleSettings};
+use woad_identity::group::MembershipPeriod;
 
-use crate::call::bad;
-use crate::configuration::item::{Asking, Item, Outcome, fields, parsed};
+use crate::call::bad_request;
+use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_non_empty_fields, parse_fields};
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-struct Role {
+struct RoleConfig {
     description: String,
     includes: Vec<String>,
     needs_approval: bool,
     groups: Vec<String>,
 }
 
-pub(super) fn names(view: &View<'_>, asking: &Asking) -> Outcome<Vec<String>> {
-    Ok(role::list(view, &asking.realm, None, &asking.caller)?.into_iter().map(|one| one.role).collect())
+pub(super) fn list_names(view: &View<'_>, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+    Ok(role::list(view, &context.realm, None, &context.caller)?.into_iter().map(|entry| entry.role).collect())
 }
 
-pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Option<Item>> {
-    let named = role::named(name)?;
-    if named.to_string() != name {
-        return Err(bad(format!("This role is called {named}")).into());
+pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+    let role_name = role::parse_name(name)?;
+    if role_name.to_string() != name {
+        return Err(bad_request(format!("This role is called {role_name}")).into());
     }
-    Ok(role::with_groups(read, &asking.realm, &named, &asking.caller)?.map(|(own, groups)| {
-        let RoleFields { description, includes, needs_approval } = own;
+    Ok(role::find_with_groups(read, &context.realm, &role_name, &context.caller)?.map(|(role_fields, groups)| {
+        let RoleSettings { description, includes, needs_approval } = role_fields;
         let groups = groups.into_iter().map(|(name, _)| name).collect();
-        Item::new(&name, fields(&Role { description, includes, needs_approval, groups }))
+        StoredItem::new(&name, to_non_empty_fields(&RoleConfig { description, includes, needs_approval, groups }))
     }))
 }
 
-pub(super) fn write(tx: &mut Tx<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<()> {
-    let (Role { description, includes, needs_approval, groups }, named) = (parsed(wanted)?, role::named(name)?);
-    let Asking { realm, caller, .. } = asking;
+pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
+    let (RoleConfig { description, includes, needs_approval, groups }, role_name) = (parse_fields(desired)?, role::parse_name(name)?);
+    let ConfigContext { realm, caller, .. } = context;
     let holders =
-        groups.iter().map(|group| holder(tx, realm, (None, Some(group)), caller)).collect::<Result<Vec<_>, _>>()?;
-    for (_, old) in role::with_groups(tx, realm, &named, caller)?.map(|(_, groups)| groups).unwrap_or_default() {
+        groups.iter().map(|group| resolve_holder(tx, realm, (None, Some(group)), caller)).collect::<Result<Vec<_>, _>>()?;
+    for (_, old) in role::find_with_groups(tx, realm, &role_name, caller)?.map(|(_, groups)| groups).unwrap_or_default() {
         if !holders.contains(&old) {
-            role::withdraw(tx, realm, (&named, old), caller)?;
+            role::revoke(tx, realm, (&role_name, old), caller)?;
         }
     }
-    role::define(tx, realm, &named, &RoleFields { description, includes, needs_approval }, caller)?;
+    role::define(tx, realm, &role_name, &RoleSettings { description, includes, needs_approval }, caller)?;
     for holder in holders {
-        role::grant(tx, realm, (&named, holder), Span::default(), caller)?;
+        role::grant(tx, realm, (&role_name, holder), MembershipPeriod::default(), caller)?;
     }
     Ok(())
 }
 
-pub(super) fn delete(tx: &mut Tx<'_>, asking: &Asking, name: &str) -> Outcome<()> {
-    Ok(role::delete(tx, &asking.realm, &role::named(name)?, &asking.caller)?)
+pub(super) fn delete(tx: &mut Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
+    Ok(role::delete(tx, &context.realm, &role::parse_name(name)?, &context.caller)?)
 }

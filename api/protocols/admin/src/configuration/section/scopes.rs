@@ -1,48 +1,48 @@
 //! The `scopes` section: a realm's custom scopes.
 
-use raft_store_core::{Read, Stored, Tx};
+use raft_store_core::{Read, StoredRecord, Tx};
 use serde::{Deserialize, Serialize};
-use woad_admin_api::configuration::Fields;
+use woad_admin_api::configuration::ItemFields;
 use woad_identity::realm_scope::{self, NewRealmScope, RealmScopes};
-use woad_identity::step::Step as _;
+use woad_identity::step::TransactionStep as _;
 
-use crate::configuration::item::{Asking, Item, Outcome, fields, parsed};
+use crate::configuration::item::{ConfigContext, StoredItem, ConfigResult, to_non_empty_fields, parse_fields};
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-struct Scope {
+struct ScopeConfig {
     description: String,
     restricted: bool,
     default: bool,
     path: bool,
 }
 
-fn find(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Option<Stored<RealmScopes>>> {
-    Ok(realm_scope::list(read, &asking.realm)?.into_iter().find(|scope| scope.row.value == name))
+fn find(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredRecord<RealmScopes>>> {
+    Ok(realm_scope::list(read, &context.realm)?.into_iter().find(|scope| scope.row.value == name))
 }
 
-pub(super) fn names(read: &impl Read, asking: &Asking) -> Outcome<Vec<String>> {
-    Ok(realm_scope::list(read, &asking.realm)?.into_iter().map(|scope| scope.row.value).collect())
+pub(super) fn list_names(read: &impl Read, context: &ConfigContext) -> ConfigResult<Vec<String>> {
+    Ok(realm_scope::list(read, &context.realm)?.into_iter().map(|scope| scope.row.value).collect())
 }
 
-pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Option<Item>> {
-    Ok(find(read, asking, name)?.map(|Stored { key, row, .. }| {
+pub(super) fn read(read: &impl Read, context: &ConfigContext, name: &str) -> ConfigResult<Option<StoredItem>> {
+    Ok(find(read, context, name)?.map(|StoredRecord { key, row, .. }| {
         let scope =
-            Scope { description: row.description, restricted: row.restricted, default: row.default, path: row.path };
-        Item::new(&key.1, fields(&scope))
+            ScopeConfig { description: row.description, restricted: row.restricted, default: row.default, path: row.path };
+        StoredItem::new(&key.1, to_non_empty_fields(&scope))
     }))
 }
 
-pub(super) fn write(tx: &mut Tx<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<()> {
-    let Scope { description, restricted, default, path } = parsed(wanted)?;
+pub(super) fn write(tx: &mut Tx<'_>, context: &ConfigContext, name: &str, desired: &ItemFields) -> ConfigResult<()> {
+    let ScopeConfig { description, restricted, default, path } = parse_fields(desired)?;
     let new = NewRealmScope { value: name.to_owned(), description, restricted, default, path };
-    match find(tx, asking, name)? {
-        Some(old) => Ok(realm_scope::replace(tx, &asking.realm, old.key.1, &new, &asking.caller).step()?),
-        None => Ok(realm_scope::create(tx, &asking.realm, &new, &asking.caller).step().map(drop)?),
+    match find(tx, context, name)? {
+        Some(old) => Ok(realm_scope::replace(tx, &context.realm, old.key.1, &new, &context.caller).into_result()?),
+        None => Ok(realm_scope::create(tx, &context.realm, &new, &context.caller).into_result().map(drop)?),
     }
 }
 
-pub(super) fn delete(tx: &mut Tx<'_>, asking: &Asking, name: &str) -> Outcome<()> {
-    let Some(old) = find(tx, asking, name)? else { return Ok(()) };
-    Ok(realm_scope::delete(tx, &asking.realm, old.key.1, &asking.caller).step()?)
+pub(super) fn delete(tx: &mut Tx<'_>, context: &ConfigContext, name: &str) -> ConfigResult<()> {
+    let Some(old) = find(tx, context, name)? else { return Ok(()) };
+    Ok(realm_scope::delete(tx, &context.realm, old.key.1, &context.caller).into_result()?)
 }

@@ -4,52 +4,55 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{self, CreateGroupError, MAX_FULL_NAME, NewGroup};
 
-use super::{name, refused, shown};
+use super::{name, map_domain_error, load_group_object};
 use crate::objects::GroupObject;
-use crate::operation::{Call, Made, Scim};
+use crate::operation::{IamCall, CreatedResponse, ScimResponse};
 
 /// A group in a request. Its members are ignored.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentGroup {
+#[schemars(rename = "SentGroup")]
+pub(super) struct GroupInput {
     /// The group's own name, without its parents' names.
     pub(super) display_name: String,
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoGroup")]
-    pub(super) indigo: Option<SentGroupExtension>,
+    pub(super) indigo: Option<GroupExtensionInput>,
 }
 
 /// INDIGO IAM's group extension.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentGroupExtension {
-    parent_group: Option<SentReference>,
+#[schemars(rename = "SentGroupExtension")]
+pub(super) struct GroupExtensionInput {
+    parent_group: Option<ReferenceInput>,
     pub(super) description: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-struct SentReference {
+#[schemars(rename = "SentReference")]
+struct ReferenceInput {
     /// The group's ID.
     value: String,
 }
 
-pub(super) async fn handle(call: Call<SentGroup>) -> Result<Scim<Made<GroupObject>>, IamError> {
-    let sent = call.body(Right::MakeSubgroups).await?;
+pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<CreatedResponse<GroupObject>>, IamError> {
+    let input = call.body(Permission::CreateSubgroups).await?;
     let id = GroupId::from_random(call.services.random()?);
-    let extension = sent.indigo.unwrap_or_default();
-    let above = extension.parent_group.map(|parent| parent.value).filter(|parent| !parent.is_empty());
+    let extension = input.indigo.unwrap_or_default();
+    let parent_id = extension.parent_group.map(|parent| parent.value).filter(|parent| !parent.is_empty());
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::MakeSubgroups)?;
-        let leaf = name::leaf(&sent.display_name)?;
+        let access = call.authorize_read(tx, Permission::CreateSubgroups)?;
+        let leaf = name::parse_leaf(&input.display_name)?;
         let mut full_name = leaf.to_owned();
         let mut parent = None;
-        if let Some(text) = &above {
+        if let Some(text) = &parent_id {
             let unknown = || IamError::not_found(format!("Parent group '{text}' not found"));
             let id = GroupId::parse(text).map_err(|_| unknown())?;
-            full_name = format!("{}/{leaf}", seen.full_name(id)?.ok_or_else(unknown)?);
+            full_name = format!("{}/{leaf}", access.full_name(id)?.ok_or_else(unknown)?);
             parent = Some(id);
         }
         let description = extension.description.clone().unwrap_or_default();
@@ -61,11 +64,11 @@ pub(super) async fn handle(call: Call<SentGroup>) -> Result<Scim<Made<GroupObjec
             }
             Err(CreateGroupError::NameTooLong) => {
                 let text = format!("Group displayName length cannot exceed {MAX_FULL_NAME} characters");
-                Err(IamError::bad(text).into())
+                Err(IamError::bad_request(text).into())
             }
-            Err(other) => Err(refused(other)),
+            Err(other) => Err(map_domain_error(other)),
         }
     });
     let revision = done.await?.revision;
-    call.read_at(revision, |view| shown(&call, view, Right::ManageGroup(id), id)).await.map(|group| Scim(Made(group)))
+    call.read_at(revision, |view| load_group_object(&call, view, Permission::ManageGroup(id), id)).await.map(|group| ScimResponse(CreatedResponse(group)))
 }

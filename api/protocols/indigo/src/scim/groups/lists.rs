@@ -3,66 +3,66 @@
 use axum::Json;
 use serde_json::Value;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::listing::Found;
+use woad_identity::access::Permission;
+use woad_identity::listing::SearchResults;
 use woad_identity::{GroupId, UserId};
 
-use super::named;
-use crate::objects::{GroupObject, Reference, Shown};
-use crate::operation::{Call, ListOf, Scim, each};
-use crate::scim::page;
-use crate::scim::project::Attributes;
+use super::parse_group_id;
+use crate::objects::{GroupObject, ResourceReference, ObjectRenderer};
+use crate::operation::{IamCall, ListResponse, ScimResponse, load_each};
+use crate::scim::parse_page;
+use crate::scim::projection::AttributeProjection;
 
 /// A group with only the requested attributes.
 #[derive(Debug, serde::Serialize, schemars::JsonSchema)]
 #[serde(transparent)]
-pub(super) struct ListedGroup(#[schemars(with = "GroupObject")] Value);
+pub(super) struct PartialGroup(#[schemars(with = "GroupObject")] Value);
 
-type Answer<T> = Result<Scim<Json<ListOf<T>>>, IamError>;
+type ListResult<T> = Result<ScimResponse<Json<ListResponse<T>>>, IamError>;
 
-pub(super) async fn groups(call: Call) -> Answer<ListedGroup> {
-    let (page, attributes) = (page(&call)?, Attributes::of(&call));
-    let list = call.found(
-        Right::ReadPeople,
+pub(super) async fn list_groups(call: IamCall) -> ListResult<PartialGroup> {
+    let (page, attributes) = (parse_page(&call)?, AttributeProjection::from_call(&call));
+    let list = call.find_page(
+        Permission::ReadUsers,
         page,
-        |_, lists| Ok(Found { total: lists.groups.len(), ids: lists.groups.by_id().ids(page.places()) }),
-        |seen, shown, id| {
-            let group = seen.group(GroupId(id))?.map(|group| shown.group(&group)).transpose()?;
-            Ok(group.map(|group| attributes.shown(&group)).transpose()?.map(ListedGroup))
+        |_, lists| Ok(SearchResults { total: lists.groups.len(), ids: lists.groups.by_id().ids(page.range()) }),
+        |access, renderer, id| {
+            let group = access.group(GroupId(id))?.map(|group| renderer.render_group(&group)).transpose()?;
+            Ok(group.map(|group| attributes.apply(&group)).transpose()?.map(PartialGroup))
         },
     );
-    list.await.map(|list| Scim(Json(list.scim())))
+    list.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
 }
 
 /// Lists a group's members, sorted by user name.
-pub(super) async fn members(call: Call) -> Answer<Reference> {
-    let (page, id) = (page(&call)?, named(&call));
-    let right = id.as_ref().map_or(Right::ReadPeople, |id| Right::ReadGroup(*id));
-    let list = call.found(
-        right,
+pub(super) async fn list_members(call: IamCall) -> ListResult<ResourceReference> {
+    let (page, id) = (parse_page(&call)?, parse_group_id(&call));
+    let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
+    let list = call.find_page(
+        permission,
         page,
-        |seen, lists| {
+        |access, lists| {
             let id = id.clone()?;
-            seen.group(id)?.ok_or_else(|| super::not_found(&id.to_string()))?;
-            let members = seen.members(id, None, usize::MAX)?.into_iter().map(|member| member.key.1.0);
-            Ok(lists.among(&members.collect::<Vec<_>>(), "", page.places()))
+            access.group(id)?.ok_or_else(|| super::group_not_found(&id.to_string()))?;
+            let members = access.members(id, None, usize::MAX)?.into_iter().map(|member| member.key.1.0);
+            Ok(lists.search_users_among(&members.collect::<Vec<_>>(), "", page.range()))
         },
-        |seen, shown, id| Ok(seen.user(UserId(id))?.map(|person| shown.member(&person))),
+        |access, renderer, id| Ok(access.user(UserId(id))?.map(|user| renderer.user_reference(&user))),
     );
-    list.await.map(|list| Scim(Json(list.scim())))
+    list.await.map(|list| ScimResponse(Json(list.with_scim_schema())))
 }
 
 /// Lists a group's direct subgroups, sorted by name.
-pub(super) async fn subgroups(call: Call) -> Answer<Reference> {
-    let (page, id) = (page(&call)?, named(&call));
-    let right = id.as_ref().map_or(Right::ReadPeople, |id| Right::ReadGroup(*id));
+pub(super) async fn list_subgroups(call: IamCall) -> ListResult<ResourceReference> {
+    let (page, id) = (parse_page(&call)?, parse_group_id(&call));
+    let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let list = call.read(|view| {
-        let seen = call.see(view, right)?;
+        let access = call.authorize_read(view, permission)?;
         let id = id.clone()?;
-        seen.group(id)?.ok_or_else(|| super::not_found(&id.to_string()))?;
-        let (total, below) = page.of_all(seen.subgroups(Some(id))?);
-        let shown = Shown::new(seen, &call.realm.row);
-        Ok(page.list(total, each(below, |group| shown.subgroup(group.key.1))?).scim())
+        access.group(id)?.ok_or_else(|| super::group_not_found(&id.to_string()))?;
+        let (total, children) = page.slice(access.subgroups(Some(id))?);
+        let renderer = ObjectRenderer::new(access, &call.realm.row);
+        Ok(page.to_response(total, load_each(children, |group| renderer.find_group_reference(group.key.1))?).with_scim_schema())
     });
-    list.await.map(|list| Scim(Json(list)))
+    list.await.map(|list| ScimResponse(Json(list)))
 }

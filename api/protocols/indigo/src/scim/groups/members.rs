@@ -7,20 +7,21 @@ use raft_store_core::Tx;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::group::{self, MemberError};
-use woad_identity::step::Stop;
+use woad_identity::access::Permission;
+use woad_identity::group::{self, MembershipError};
+use woad_identity::step::HandlerError;
 use woad_identity::user::Provenance;
 use woad_identity::{GroupId, UserId};
 use woad_scim_resources::limits::MAX_MEMBER_CHANGES;
 
-use super::{existing, named, refused};
-use crate::operation::{Call, MemberCall};
-use crate::scim::Op;
+use super::{load_group, parse_group_id, map_domain_error};
+use crate::operation::{IamCall, MemberCall};
+use crate::scim::PatchOp;
 
 /// The changes to a group's members.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-pub(super) struct GroupPatchRequest {
+#[schemars(rename = "GroupPatchRequest")]
+pub(super) struct PatchGroupRequest {
     /// The operations. Unlike in the standard, this member's name is in lower case.
     #[serde(alias = "Operations")]
     operations: Vec<GroupOperation>,
@@ -28,82 +29,83 @@ pub(super) struct GroupPatchRequest {
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 struct GroupOperation {
-    op: Op,
+    op: PatchOp,
     /// Must be `members`.
     #[serde(default)]
     path: Option<String>,
     #[serde(default)]
-    value: Option<Vec<SentMember>>,
+    value: Option<Vec<MemberInput>>,
 }
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-struct SentMember {
+#[schemars(rename = "SentMember")]
+struct MemberInput {
     /// The user's ID.
     value: String,
 }
 
-fn no_user(id: &str) -> IamError {
+fn user_not_found(id: &str) -> IamError {
     IamError::not_found(format!("User UUID {id} not found"))
 }
 
 impl GroupOperation {
-    fn members(&self) -> Result<Vec<UserId>, IamError> {
+    fn parse_members(&self) -> Result<Vec<UserId>, IamError> {
         match self.path.as_deref() {
-            None | Some("") => return Err(IamError::bad("empty path value is not currently supported")),
+            None | Some("") => return Err(IamError::bad_request("empty path value is not currently supported")),
             Some(path) if !path.eq_ignore_ascii_case("members") => {
-                return Err(IamError::bad(format!("path value {path} is not currently supported")));
+                return Err(IamError::bad_request(format!("path value {path} is not currently supported")));
             }
             Some(_) => {}
         }
-        let id = |member: &SentMember| UserId::parse(&member.value).map_err(|_| no_user(&member.value));
+        let id = |member: &MemberInput| UserId::parse(&member.value).map_err(|_| user_not_found(&member.value));
         self.value.iter().flatten().map(id).collect()
     }
 }
 
 /// Converts the outcome of adding or removing a member.
-fn told<T>(outcome: Result<T, MemberError>, user: UserId) -> Result<(), Stop<IamError>> {
+fn map_member_result<T>(outcome: Result<T, MembershipError>, user: UserId) -> Result<(), HandlerError<IamError>> {
     outcome.map(drop).map_err(|error| match error {
-        MemberError::NoSuchUser => no_user(&user.to_string()).into(),
-        other => refused(other),
+        MembershipError::UserNotFound => user_not_found(&user.to_string()).into(),
+        other => map_domain_error(other),
     })
 }
 
-fn join(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), Stop<IamError>> {
+fn add_member(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), HandlerError<IamError>> {
     let by = Provenance::Provisioning;
-    told(group::add_member(tx, call.realm_id(), user, group, None, by, &call.caller)?.into_inner(), user)
+    map_member_result(group::add_member(tx, call.realm_id(), user, group, None, by, &call.caller)?.into_inner(), user)
 }
 
-fn leave(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), Stop<IamError>> {
-    told(group::remove_member(tx, call.realm_id(), user, group, &call.caller)?.into_inner(), user)
+fn remove_member(tx: &mut Tx<'_>, call: &MemberCall, group: GroupId, user: UserId) -> Result<(), HandlerError<IamError>> {
+    map_member_result(group::remove_member(tx, call.realm_id(), user, group, &call.caller)?.into_inner(), user)
 }
 
-pub(super) async fn handle(call: Call<GroupPatchRequest>) -> Result<(), IamError> {
-    let id = named(&call);
-    let right = id.as_ref().map_or(Right::Provision, |id| Right::ManageGroup(*id));
-    let operations = call.body(right).await?.operations;
-    let members: Result<Vec<(Op, Vec<UserId>)>, IamError> =
-        operations.iter().map(|one| Ok((one.op, one.members()?))).collect();
+pub(super) async fn handle(call: IamCall<PatchGroupRequest>) -> Result<(), IamError> {
+    let id = parse_group_id(&call);
+    let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
+    let operations = call.body(permission).await?.operations;
+    let members: Result<Vec<(PatchOp, Vec<UserId>)>, IamError> =
+        operations.iter().map(|entry| Ok((entry.op, entry.parse_members()?))).collect();
     let done = call.transact(|tx| {
-        call.may(tx, right)?;
+        call.authorize(tx, permission)?;
         let (id, members) = (id.clone()?, members.clone()?);
-        existing(&call, tx, right, id)?;
+        load_group(&call, tx, permission, id)?;
         if members.iter().map(|(_, members)| members.len()).sum::<usize>() > MAX_MEMBER_CHANGES {
             let text = format!("One request adds or removes at most {MAX_MEMBER_CHANGES} members");
-            return Err(IamError::Said(StatusCode::PAYLOAD_TOO_LARGE, text).into());
+            return Err(IamError::Message(StatusCode::PAYLOAD_TOO_LARGE, text).into());
         }
         for (op, members) in members {
             let (mut joining, mut leaving) = (Vec::new(), Vec::new());
             match op {
-                Op::Add => joining = members,
-                Op::Remove => leaving = members,
-                Op::Replace => {
-                    let old: BTreeSet<UserId> = call.see(tx, right)?.member_ids(id)?.into_iter().collect();
-                    leaving.extend(old.iter().filter(|one| !members.contains(one)));
-                    joining.extend(members.into_iter().filter(|one| !old.contains(one)));
+                PatchOp::Add => joining = members,
+                PatchOp::Remove => leaving = members,
+                PatchOp::Replace => {
+                    let old: BTreeSet<UserId> = call.authorize_read(tx, permission)?.member_ids(id)?.into_iter().collect();
+                    leaving.extend(old.iter().filter(|entry| !members.contains(entry)));
+                    joining.extend(members.into_iter().filter(|entry| !old.contains(entry)));
                 }
             }
-            leaving.into_iter().try_for_each(|user| leave(tx, &call, id, user))?;
-            joining.into_iter().try_for_each(|user| join(tx, &call, id, user))?;
+            leaving.into_iter().try_for_each(|user| remove_member(tx, &call, id, user))?;
+            joining.into_iter().try_for_each(|user| add_member(tx, &call, id, user))?;
         }
         Ok(())
     });

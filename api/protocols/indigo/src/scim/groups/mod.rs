@@ -1,87 +1,87 @@
 //! SCIM group endpoints, one operation per file.
 
 mod create;
-mod lists;
+mod list;
 mod members;
 mod name;
 mod replace;
 
 use axum::Json;
-use raft_store_core::{Read, Stored};
+use raft_store_core::{Read, StoredRecord};
 use woad_http::IamError;
 use woad_identity::DomainError;
 use woad_identity::GroupId;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{self, DeleteGroupError, Groups};
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 
-use super::PAGE;
-use crate::objects::{GroupObject, Shown};
-use crate::operation::{Call, MemberCall, Operation, Operations, Scim};
+use super::PAGE_PARAMS;
+use crate::objects::{GroupObject, ObjectRenderer};
+use crate::operation::{IamCall, MemberCall, Operation, OperationTable, ScimResponse};
 
-const ALL: &str = "/scim/Groups";
-const ONE: &str = "/scim/Groups/{id}";
+const PATH: &str = "/scim/Groups";
+const ITEM_PATH: &str = "/scim/Groups/{id}";
 
-pub(super) fn operations(all: Operations) -> Operations {
-    let list = Operation::get(ALL, "Groups").query(&["count", "startIndex", "attributes"]);
-    let members = Operation::get("/scim/Groups/{id}/members", "List a group's members").query(PAGE);
-    let subgroups = Operation::get("/scim/Groups/{id}/subgroups", "List a group's direct subgroups").query(PAGE);
-    all.with(&list.scim(), lists::groups)
-        .with(&Operation::post(ALL, "Create a group").scim(), create::handle)
-        .with(&Operation::get(ONE, "Get a group").scim(), read)
-        .with(&Operation::put(ONE, "Rename a group").scim(), replace::handle)
-        .with(&Operation::patch(ONE, "Change a group's members").scim(), members::handle)
-        .with(&Operation::delete(ONE, "Delete an empty group").scim(), delete)
-        .with(&members.scim(), lists::members)
-        .with(&subgroups.scim(), lists::subgroups)
+pub(super) fn add_operations(all: OperationTable) -> OperationTable {
+    let list = Operation::get(PATH, "Groups").query(&["count", "startIndex", "attributes"]);
+    let members = Operation::get("/scim/Groups/{id}/members", "List a group's members").query(PAGE_PARAMS);
+    let subgroups = Operation::get("/scim/Groups/{id}/subgroups", "List a group's direct subgroups").query(PAGE_PARAMS);
+    all.with(&list.scim(), list::list_groups)
+        .with(&Operation::post(PATH, "Create a group").scim(), create::handle)
+        .with(&Operation::get(ITEM_PATH, "Get a group").scim(), show)
+        .with(&Operation::put(ITEM_PATH, "Rename a group").scim(), replace::handle)
+        .with(&Operation::patch(ITEM_PATH, "Change a group's members").scim(), members::handle)
+        .with(&Operation::delete(ITEM_PATH, "Delete an empty group").scim(), delete)
+        .with(&members.scim(), list::list_members)
+        .with(&subgroups.scim(), list::list_subgroups)
 }
 
-fn not_found(id: &str) -> IamError {
+fn group_not_found(id: &str) -> IamError {
     IamError::not_found(format!("No group mapped to id '{id}'"))
 }
 
 /// Parses the group ID in the path. A malformed ID is reported as not found.
-fn named(call: &MemberCall) -> Result<GroupId, IamError> {
-    GroupId::parse(call.parameter(0)).map_err(|_| not_found(call.parameter(0)))
+fn parse_group_id(call: &MemberCall) -> Result<GroupId, IamError> {
+    GroupId::parse(call.path_param(0)).map_err(|_| group_not_found(call.path_param(0)))
 }
 
 /// Loads a group, if the caller has this permission.
-fn existing(call: &MemberCall, read: &impl Read, right: Right, id: GroupId) -> Result<Stored<Groups>, Stop<IamError>> {
-    Ok(call.see(read, right)?.group(id)?.ok_or_else(|| not_found(&id.to_string()))?)
+fn load_group(call: &MemberCall, read: &impl Read, permission: Permission, id: GroupId) -> Result<StoredRecord<Groups>, HandlerError<IamError>> {
+    Ok(call.authorize_read(read, permission)?.group(id)?.ok_or_else(|| group_not_found(&id.to_string()))?)
 }
 
-fn shown<R: Read>(call: &MemberCall, read: &R, right: Right, id: GroupId) -> Result<GroupObject, Stop<IamError>> {
-    let group = existing(call, read, right, id)?;
-    Ok(Shown::new(call.see(read, right)?, &call.realm.row).group(&group)?)
+fn load_group_object<R: Read>(call: &MemberCall, read: &R, permission: Permission, id: GroupId) -> Result<GroupObject, HandlerError<IamError>> {
+    let group = load_group(call, read, permission, id)?;
+    Ok(ObjectRenderer::new(call.authorize_read(read, permission)?, &call.realm.row).render_group(&group)?)
 }
 
-async fn read(call: Call) -> Result<Scim<Json<GroupObject>>, IamError> {
-    let id = named(&call);
-    let right = id.as_ref().map_or(Right::ReadPeople, |id| Right::ReadGroup(*id));
+async fn show(call: IamCall) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
+    let id = parse_group_id(&call);
+    let permission = id.as_ref().map_or(Permission::ReadUsers, |id| Permission::ReadGroup(*id));
     let group = call.read(|view| {
-        call.may(view, right)?;
-        shown(&call, view, right, id.clone()?)
+        call.authorize(view, permission)?;
+        load_group_object(&call, view, permission, id.clone()?)
     });
-    group.await.map(|group| Scim(Json(group)))
+    group.await.map(|group| ScimResponse(Json(group)))
 }
 
-async fn delete(call: Call) -> Result<(), IamError> {
-    let id = named(&call);
-    let right = id.as_ref().map_or(Right::Provision, |id| Right::ManageGroup(*id));
+async fn delete(call: IamCall) -> Result<(), IamError> {
+    let id = parse_group_id(&call);
+    let permission = id.as_ref().map_or(Permission::Provision, |id| Permission::ManageGroup(*id));
     let done = call.transact(|tx| {
-        call.may(tx, right)?;
+        call.authorize(tx, permission)?;
         let id = id.clone()?;
         match group::delete(tx, call.realm_id(), id, &call.caller)?.into_inner() {
             Ok(()) => Ok(()),
-            Err(DeleteGroupError::NotFound) => Err(not_found(&id.to_string()).into()),
-            Err(DeleteGroupError::NotEmpty) => Err(IamError::bad("Group is not empty").into()),
-            Err(error @ DeleteGroupError::InUse(_)) => Err(IamError::bad(error.to_string()).into()),
+            Err(DeleteGroupError::NotFound) => Err(group_not_found(&id.to_string()).into()),
+            Err(DeleteGroupError::NotEmpty) => Err(IamError::bad_request("Group is not empty").into()),
+            Err(error @ DeleteGroupError::InUse(_)) => Err(IamError::bad_request(error.to_string()).into()),
         }
     });
     done.await.map(drop)
 }
 
 /// Converts any other error, keeping the domain's message.
-fn refused(error: impl Into<DomainError>) -> Stop<IamError> {
+fn map_domain_error(error: impl Into<DomainError>) -> HandlerError<IamError> {
     IamError::from(error.into()).into()
 }

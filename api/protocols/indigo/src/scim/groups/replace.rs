@@ -3,34 +3,34 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::group::{self, GroupPatch, UpdateGroupError};
 
-use super::create::SentGroup;
-use super::{existing, name, named, refused, shown};
+use super::create::GroupInput;
+use super::{load_group, name, parse_group_id, map_domain_error, load_group_object};
 use crate::objects::GroupObject;
-use crate::operation::{Call, Scim};
+use crate::operation::{IamCall, ScimResponse};
 
-pub(super) async fn handle(call: Call<SentGroup>) -> Result<Scim<Json<GroupObject>>, IamError> {
-    let (sent, id) = (call.body(Right::Provision).await?, named(&call));
+pub(super) async fn handle(call: IamCall<GroupInput>) -> Result<ScimResponse<Json<GroupObject>>, IamError> {
+    let (input, id) = (call.body(Permission::Provision).await?, parse_group_id(&call));
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::Provision)?;
+        let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
-        existing(&call, tx, Right::Provision, id)?;
-        let full_name = seen.full_name(id)?.unwrap_or_default();
-        let name = name::renamed(&sent.display_name, &full_name)?.to_owned();
-        let description = sent.indigo.as_ref().and_then(|more| more.description.clone());
+        load_group(&call, tx, Permission::Provision, id)?;
+        let full_name = access.full_name(id)?.unwrap_or_default();
+        let name = name::parse_new_name(&input.display_name, &full_name)?.to_owned();
+        let description = input.indigo.as_ref().and_then(|extension| extension.description.clone());
         let patch = GroupPatch { name: Some(name), description, ..GroupPatch::default() };
         match group::update(tx, call.realm_id(), id, &patch, None, &call.caller)?.into_inner() {
             Ok(_) => Ok(id),
             Err(UpdateGroupError::NameTaken) => {
-                let text = format!("{} is already mapped to another group", sent.display_name.trim());
+                let text = format!("{} is already mapped to another group", input.display_name.trim());
                 Err(IamError::conflict(text).into())
             }
-            Err(other) => Err(refused(other)),
+            Err(other) => Err(map_domain_error(other)),
         }
     });
     let done = done.await?;
-    let group = call.read_at(done.revision, |view| shown(&call, view, Right::Provision, done.answer));
-    group.await.map(|group| Scim(Json(group)))
+    let group = call.read_at(done.revision, |view| load_group_object(&call, view, Permission::Provision, done.value));
+    group.await.map(|group| ScimResponse(Json(group)))
 }

@@ -10,15 +10,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use woad_http::IamError;
 use woad_identity::UserId;
-use woad_identity::access::Right;
-use woad_identity::discovery::endpoint;
+use woad_identity::access::Permission;
+use woad_identity::discovery::endpoint_url;
 
-use super::create::create;
-use super::not_found;
-use super::operations::{PersonPatch, Whose, change};
-use super::sent::SentPerson;
-use crate::limits::MAX_BULK;
-use crate::operation::{Call, MemberCall, Scim};
+use super::create::create_user;
+use super::user_not_found;
+use super::patch::{PatchUserRequest, PatchTarget, patch_user};
+use super::input::UserInput;
+use crate::limits::MAX_BULK_OPERATIONS;
+use crate::operation::{IamCall, MemberCall, ScimResponse};
 
 /// A list of bulk operations.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -73,76 +73,76 @@ struct ErrorResponse {
     schemas: [&'static str; 1],
 }
 
-fn parsed<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError> {
+fn parse_data<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError> {
     // serde's message would quote the value, which may be a password.
-    serde_json::from_value(data).map_err(|_| IamError::bad("Failed to process operation data: it has another form"))
+    serde_json::from_value(data).map_err(|_| IamError::bad_request("Failed to process operation data: it has another form"))
 }
 
 /// Runs one operation, and returns its status and the user's location.
-async fn one(
+async fn run_operation(
     call: &MemberCall,
     operation: BulkOperation,
-    made: &mut BTreeMap<String, UserId>,
+    created: &mut BTreeMap<String, UserId>,
 ) -> Result<(&'static str, String), IamError> {
     match operation.method.as_str() {
         "POST" => {
             let bulk_id = operation.bulk_id.unwrap_or_default();
-            if made.contains_key(&bulk_id) {
-                return Err(IamError::bad(format!("Duplicate bulkId {bulk_id}")));
+            if created.contains_key(&bulk_id) {
+                return Err(IamError::bad_request(format!("Duplicate bulkId {bulk_id}")));
             }
-            let (id, _) = create(call, &parsed::<SentPerson>(operation.data)?).await?;
-            made.insert(bulk_id, id);
-            Ok(("201", endpoint(&call.realm.row.issuer, &format!("/scim/Users/{id}"))))
+            let (id, _) = create_user(call, &parse_data::<UserInput>(operation.data)?).await?;
+            created.insert(bulk_id, id);
+            Ok(("201", endpoint_url(&call.realm.row.issuer, &format!("/scim/Users/{id}"))))
         }
         "PATCH" => {
-            let named = operation.path.rsplit('/').next().unwrap_or_default();
-            let before = named.split_once(':').filter(|(word, _)| word.eq_ignore_ascii_case("bulkId"));
-            let id = match before {
-                Some((_, bulk_id)) => made.get(bulk_id).copied(),
-                None => UserId::parse(named).ok(),
+            let target = operation.path.rsplit('/').next().unwrap_or_default();
+            let bulk_reference = target.split_once(':').filter(|(prefix, _)| prefix.eq_ignore_ascii_case("bulkId"));
+            let id = match bulk_reference {
+                Some((_, bulk_id)) => created.get(bulk_id).copied(),
+                None => UserId::parse(target).ok(),
             };
-            let id = id.ok_or_else(|| not_found(named))?;
-            change(call, Whose::Anybody(id), parsed::<PersonPatch>(operation.data)?).await?;
+            let id = id.ok_or_else(|| user_not_found(target))?;
+            patch_user(call, PatchTarget::AnyUser(id), parse_data::<PatchUserRequest>(operation.data)?).await?;
             Ok(("200", format!("/Users/{id}")))
         }
-        other => Err(IamError::bad(format!("{other} method not supported for bulk operations."))),
+        other => Err(IamError::bad_request(format!("{other} method not supported for bulk operations."))),
     }
 }
 
-fn refused(error: IamError) -> ErrorResponse {
+fn to_error_response(error: IamError) -> ErrorResponse {
     let detail = match &error {
-        IamError::Said(_, text) => text.clone(),
-        IamError::Unavailable(why) => why.text().to_owned(),
-        IamError::Bearer(why) => why.to_string(),
-        IamError::Refused(why) => why.to_string(),
+        IamError::Message(_, text) => text.clone(),
+        IamError::Unavailable(cause) => cause.text().to_owned(),
+        IamError::Bearer(cause) => cause.to_string(),
+        IamError::Rejected(cause) => cause.to_string(),
         IamError::Denied => "Access is denied".to_owned(),
     };
-    let status = error.respond(woad_http::Shape::Scim).into_response().status().as_str().to_owned();
+    let status = error.respond(woad_http::ErrorFormat::Scim).into_response().status().as_str().to_owned();
     ErrorResponse { status, detail, schemas: ["urn:ietf:params:scim:api:messages:2.0:Error"] }
 }
 
-pub(super) async fn handle(call: Call<BulkRequest>) -> Result<Scim<Json<BulkResponse>>, IamError> {
-    let request = call.body(Right::Provision).await?;
-    call.read(|view| Ok(call.may(view, Right::Provision).map(drop)?)).await?;
-    if request.operations.len() > MAX_BULK {
-        let text = format!("Maximum number of operations exceeded ({MAX_BULK})");
-        return Err(IamError::Said(StatusCode::PAYLOAD_TOO_LARGE, text));
+pub(super) async fn handle(call: IamCall<BulkRequest>) -> Result<ScimResponse<Json<BulkResponse>>, IamError> {
+    let request = call.body(Permission::Provision).await?;
+    call.read(|view| Ok(call.authorize(view, Permission::Provision).map(drop)?)).await?;
+    if request.operations.len() > MAX_BULK_OPERATIONS {
+        let text = format!("Maximum number of operations exceeded ({MAX_BULK_OPERATIONS})");
+        return Err(IamError::Message(StatusCode::PAYLOAD_TOO_LARGE, text));
     }
-    let nameless = |one: &BulkOperation| one.method == "POST" && one.bulk_id.as_deref().unwrap_or_default().is_empty();
-    if request.operations.is_empty() || request.operations.iter().any(nameless) {
-        return Err(IamError::bad("Invalid Bulk Request: [POST operations require a bulkId]"));
+    let lacks_bulk_id = |entry: &BulkOperation| entry.method == "POST" && entry.bulk_id.as_deref().unwrap_or_default().is_empty();
+    if request.operations.is_empty() || request.operations.iter().any(lacks_bulk_id) {
+        return Err(IamError::bad_request("Invalid Bulk Request: [POST operations require a bulkId]"));
     }
-    let (mut made, mut outcomes, mut failed) = (BTreeMap::new(), Vec::new(), 0);
+    let (mut created, mut outcomes, mut failed) = (BTreeMap::new(), Vec::new(), 0);
     for operation in request.operations {
         if request.fail_on_errors > 0 && failed >= request.fail_on_errors {
             break;
         }
         let (method, bulk_id) = (operation.method.clone(), operation.bulk_id.clone());
-        let outcome = match one(&call, operation, &mut made).await {
+        let outcome = match run_operation(&call, operation, &mut created).await {
             Ok((status, location)) => (status.to_owned(), Some(location), None),
             Err(error) => {
                 failed += 1;
-                let error = refused(error);
+                let error = to_error_response(error);
                 (error.status.clone(), None, Some(error))
             }
         };
@@ -150,5 +150,5 @@ pub(super) async fn handle(call: Call<BulkRequest>) -> Result<Scim<Json<BulkResp
         outcomes.push(BulkOutcome { method, status, location, bulk_id, error_response });
     }
     let schemas = ["urn:ietf:params:scim:api:messages:2.0:BulkResponse"];
-    Ok(Scim(Json(BulkResponse { schemas, operations: outcomes })))
+    Ok(ScimResponse(Json(BulkResponse { schemas, operations: outcomes })))
 }

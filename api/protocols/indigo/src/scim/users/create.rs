@@ -2,38 +2,38 @@
 
 use raft_store_core::Revision;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::user::{self, CreateUserError, NewUser, Provenance, User, UserPatch};
 use woad_identity::{DomainError, UserId};
 
-use super::identities::Identities;
+use super::identities::UserIdentities;
 use super::password::NewPassword;
-use super::sent::SentPerson;
-use super::shown;
-use crate::objects::PersonObject;
-use crate::operation::{Call, Made, MemberCall, Scim};
+use super::input::UserInput;
+use super::load_user_object;
+use crate::objects::UserObject;
+use crate::operation::{IamCall, CreatedResponse, MemberCall, ScimResponse};
 
 /// Creates a user. Unlike at `/scim/v2`, the user is inactive unless the request says otherwise.
-pub(super) async fn create(call: &MemberCall, sent: &SentPerson) -> Result<(UserId, Revision), IamError> {
+pub(super) async fn create_user(call: &MemberCall, input: &UserInput) -> Result<(UserId, Revision), IamError> {
     let id = UserId::from_random(call.services.random()?);
-    let checked = sent.check_whole().and_then(|()| {
-        let fields = sent.fields(&User::default())?;
+    let validated = input.validate_required().and_then(|()| {
+        let fields = input.to_patch(&User::default())?;
         Ok((
-            UserPatch { active: Some(sent.active.unwrap_or_default()), ..fields },
-            Identities::to_add(sent.extension())?,
+            UserPatch { active: Some(input.active.unwrap_or_default()), ..fields },
+            UserIdentities::from_input(input.extension())?,
         ))
     });
-    let password = NewPassword::of(call, sent.password.as_ref()).await?;
+    let password = NewPassword::from_input(call, input.password.as_ref()).await?;
     let done = call.transact(|tx| {
-        call.may(tx, Right::Provision)?;
-        let (fields, identities) = checked.clone()?;
-        let realm = call.realm(tx)?;
+        call.authorize(tx, Permission::Provision)?;
+        let (fields, identities) = validated.clone()?;
+        let realm = call.load_realm(tx)?;
         let name = fields.user_name.clone().unwrap_or_default();
         let email = fields.emails.iter().flatten().next().map(|email| email.value.clone()).unwrap_or_default();
         let new = NewUser { id, fields, provenance: Provenance::Provisioning };
         let hash = password.as_ref().map(|password| &password.hash);
-        let made = match user::create(tx, &realm, &new, hash, &call.caller)?.into_inner() {
-            Ok(made) => made,
+        let created = match user::create(tx, &realm, &new, hash, &call.caller)?.into_inner() {
+            Ok(created) => created,
             Err(CreateUserError::NameTaken) => {
                 return Err(IamError::conflict(format!("A user with username '{name}' already exists")).into());
             }
@@ -43,14 +43,14 @@ pub(super) async fn create(call: &MemberCall, sent: &SentPerson) -> Result<(User
             Err(other) => return Err(IamError::from(DomainError::from(other)).into()),
         };
         if let Some(password) = &password {
-            password.check(&realm, &made)?;
+            password.validate(&realm, &created)?;
         }
         identities.add(tx, &realm.key, id, &call.caller)
     });
     Ok((id, done.await?.revision))
 }
 
-pub(super) async fn handle(call: Call<SentPerson>) -> Result<Scim<Made<PersonObject>>, IamError> {
-    let (id, revision) = create(&call, &call.body(Right::Provision).await?).await?;
-    call.read_at(revision, |view| shown(&call, view, Right::Provision, id)).await.map(|person| Scim(Made(person)))
+pub(super) async fn handle(call: IamCall<UserInput>) -> Result<ScimResponse<CreatedResponse<UserObject>>, IamError> {
+    let (id, revision) = create_user(&call, &call.body(Permission::Provision).await?).await?;
+    call.read_at(revision, |view| load_user_object(&call, view, Permission::Provision, id)).await.map(|user| ScimResponse(CreatedResponse(user)))
 }

@@ -1,24 +1,24 @@
 //! `DELETE /scim/Users/{id}`.
 
 use woad_http::IamError;
-use woad_identity::access::Right;
-use woad_identity::step::Step;
+use woad_identity::access::Permission;
+use woad_identity::step::TransactionStep;
 use woad_identity::user;
 use woad_scim_resources::purge;
 
-use super::{named, not_found};
-use crate::operation::Call;
+use super::{parse_user_id, user_not_found};
+use crate::operation::IamCall;
 
-pub(super) async fn handle(call: Call) -> Result<(), IamError> {
-    let id = named(&call);
+pub(super) async fn handle(call: IamCall) -> Result<(), IamError> {
+    let id = parse_user_id(&call);
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::Provision)?;
+        let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
-        seen.user(id)?.ok_or_else(|| not_found(&id.to_string()))?;
-        user::delete(tx, call.realm_id(), id, &call.caller).step()?;
+        access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
+        user::delete(tx, call.realm_id(), id, &call.caller).into_result()?;
         Ok(id)
     });
-    let id = done.await?.answer;
-    purge(&call.services.store, &call.request(), call.realm_id(), id).await;
+    let id = done.await?.value;
+    purge(&call.services.store, &call.store_request(), call.realm_id(), id).await;
     Ok(())
 }

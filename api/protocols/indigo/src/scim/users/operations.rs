@@ -1,142 +1,144 @@
 //! `PATCH` of a user, by a provisioning caller or by the user themselves.
 
-use raft_store_core::{Stored, Tx};
+use raft_store_core::{StoredRecord, Tx};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 use woad_identity::realm::Realms;
-use woad_identity::step::Stop;
+use woad_identity::step::HandlerError;
 use woad_identity::text::fold;
 use woad_identity::user::{self, Provenance, UpdateUserError, User, UserPatch, Users};
 use woad_identity::{DomainError, UserId};
 use woad_scim_resources::limits::MAX_OPERATIONS;
 
-use super::identities::{self, Identities};
-use super::not_found;
+use super::identities::{self, UserIdentities};
+use super::user_not_found;
 use super::password::NewPassword;
-use super::sent::SentPerson;
+use super::input::UserInput;
 use crate::operation::MemberCall;
-use crate::scim::Op;
+use crate::scim::PatchOp;
 
 /// The changes to a user. `path` is ignored if present.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-pub(in crate::scim) struct PersonPatch {
+#[schemars(rename = "PersonPatch")]
+pub(in crate::scim) struct PatchUserRequest {
     /// The operations. Unlike in the standard, this member's name is in lower case.
     #[serde(alias = "Operations")]
-    operations: Vec<PersonOperation>,
+    operations: Vec<UserOperation>,
 }
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
-struct PersonOperation {
-    op: Op,
+#[schemars(rename = "PersonOperation")]
+struct UserOperation {
+    op: PatchOp,
     /// A partial user.
     #[serde(default)]
-    value: SentPerson,
+    value: UserInput,
 }
 
 /// The record that is patched, and in which capacity.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::scim) enum Whose {
+pub(in crate::scim) enum PatchTarget {
     /// Any user's record, changed by a caller who provisions users.
-    Anybody(UserId),
+    AnyUser(UserId),
     /// The caller's own record: name, picture, postal address, SSH keys, and removal of linked accounts.
-    Own(UserId),
+    OwnRecord(UserId),
 }
 
 /// An operation with the validation and password hashing that are done before the transaction.
-struct Prepared {
-    op: Op,
-    value: SentPerson,
-    identities: Identities,
+struct PreparedOperation {
+    op: PatchOp,
+    value: UserInput,
+    identities: UserIdentities,
     password: Option<NewPassword>,
 }
 
-impl Whose {
-    const fn right(self) -> Right {
+impl PatchTarget {
+    const fn permission(self) -> Permission {
         match self {
-            Self::Anybody(_) => Right::Provision,
-            Self::Own(id) => Right::ChangeProfile(id),
+            Self::AnyUser(_) => Permission::Provision,
+            Self::OwnRecord(id) => Permission::UpdateProfile(id),
         }
     }
 }
 
 /// The extent to which users may change a part of their own record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Own {
-    No,
+enum SelfServiceAccess {
+    Forbidden,
     /// Users may only send the current value, as forms do.
-    Same,
+    UnchangedOnly,
     /// Users may only remove it.
-    Removed,
-    Yes,
+    RemoveOnly,
+    Editable,
 }
 
 /// INDIGO IAM's name for changing the email address.
-const NEW_EMAIL: &str = "Replace user email";
+const REPLACE_EMAIL: &str = "Replace user email";
 
-fn not_supported(what: &str) -> IamError {
-    IamError::bad(format!("{what} not supported"))
+fn not_supported(action: &str) -> IamError {
+    IamError::bad_request(format!("{action} not supported"))
 }
 
 /// Checks that the email address is the user's current one, and removes it from the patch.
-fn with_same_email(fields: UserPatch, before: &User) -> Result<UserPatch, IamError> {
+fn require_unchanged_email(fields: UserPatch, before: &User) -> Result<UserPatch, IamError> {
     let new = fields.emails.iter().flatten().next().map(|email| fold::email(&email.value));
     if new.is_some() && new != before.primary_email().map(|email| fold::email(&email.value)) {
-        return Err(not_supported(NEW_EMAIL));
+        return Err(not_supported(REPLACE_EMAIL));
     }
     Ok(UserPatch { emails: None, ..fields })
 }
 
-impl PersonOperation {
+impl UserOperation {
     /// Rejects an operation that contains no field, or a field that it cannot change.
-    fn check(&self, whose: Whose) -> Result<(), IamError> {
-        let (value, more) = (&self.value, self.value.extension());
+    fn validate(&self, target: PatchTarget) -> Result<(), IamError> {
+        let (value, extension) = (&self.value, self.value.extension());
         let name = value.name.as_ref();
         let emails = value.emails.as_ref().is_some_and(|emails| !emails.is_empty());
         // Each row: whether the field is present, INDIGO IAM's name for the change, whether it can be removed, and
         // self-service access.
         let parts = [
-            (name.is_some_and(|name| name.given_name.is_some()), "Replace user given name", false, Own::Yes),
-            (name.is_some_and(|name| name.family_name.is_some()), "Replace user family name", false, Own::Yes),
-            (value.photos.is_some(), "Replace user picture", true, Own::Yes),
-            (value.addresses.is_some(), "Replace user address", false, Own::Yes),
-            (emails, NEW_EMAIL, false, Own::Same),
-            (value.password.is_some(), "Replace user password", false, Own::No),
-            (value.user_name.is_some(), "Replace user username", false, Own::No),
-            (value.active.is_some(), "Replace user active status", false, Own::No),
-            (more.service_account().is_some(), "Replace user service account status", false, Own::No),
-            (more.affiliation().is_some(), "Replace user affiliation", false, Own::No),
-            (more.ssh_keys.is_some(), "Add ssh key to user", true, Own::Yes),
-            (more.oidc_ids.is_some(), "Add OpenID Connect account to user", true, Own::Removed),
-            (more.saml_ids.is_some(), "Add SAML account to user", true, Own::Removed),
-            (more.certificates.is_some(), "Add x509 certificate to user", true, Own::No),
+            (name.is_some_and(|name| name.given_name.is_some()), "Replace user given name", false, SelfServiceAccess::Editable),
+            (name.is_some_and(|name| name.family_name.is_some()), "Replace user family name", false, SelfServiceAccess::Editable),
+            (value.photos.is_some(), "Replace user picture", true, SelfServiceAccess::Editable),
+            (value.addresses.is_some(), "Replace user address", false, SelfServiceAccess::Editable),
+            (emails, REPLACE_EMAIL, false, SelfServiceAccess::UnchangedOnly),
+            (value.password.is_some(), "Replace user password", false, SelfServiceAccess::Forbidden),
+            (value.user_name.is_some(), "Replace user username", false, SelfServiceAccess::Forbidden),
+            (value.active.is_some(), "Replace user active status", false, SelfServiceAccess::Forbidden),
+            (extension.service_account().is_some(), "Replace user service account status", false, SelfServiceAccess::Forbidden),
+            (extension.affiliation().is_some(), "Replace user affiliation", false, SelfServiceAccess::Forbidden),
+            (extension.ssh_keys.is_some(), "Add ssh key to user", true, SelfServiceAccess::Editable),
+            (extension.oidc_ids.is_some(), "Add OpenID Connect account to user", true, SelfServiceAccess::RemoveOnly),
+            (extension.saml_ids.is_some(), "Add SAML account to user", true, SelfServiceAccess::RemoveOnly),
+            (extension.certificates.is_some(), "Add x509 certificate to user", true, SelfServiceAccess::Forbidden),
         ];
-        let removes = self.op == Op::Remove;
-        let named = || parts.iter().filter(|(is_named, ..)| *is_named);
-        let is_own = |own: Own| matches!(own, Own::Yes | Own::Same) || (own == Own::Removed && removes);
-        if let Whose::Own(_) = whose
-            && let Some((_, what, ..)) = named().find(|(.., own)| !is_own(*own))
+        let removes = self.op == PatchOp::Remove;
+        let present = || parts.iter().filter(|(is_present, ..)| *is_present);
+        let is_permitted = |self_service: SelfServiceAccess| matches!(self_service, SelfServiceAccess::Editable | SelfServiceAccess::UnchangedOnly) || (self_service == SelfServiceAccess::RemoveOnly && removes);
+        if let PatchTarget::OwnRecord(_) = target
+            && let Some((_, action, ..)) = present().find(|(.., self_service)| !is_permitted(*self_service))
         {
-            return Err(not_supported(what));
+            return Err(not_supported(action));
         }
-        if named().next().is_some() && named().all(|(_, _, removable, _)| *removable || !removes) {
+        if present().next().is_some() && present().all(|(_, _, removable, _)| *removable || !removes) {
             return Ok(());
         }
         let op = match self.op {
-            Op::Add => "add",
-            Op::Remove => "remove",
-            Op::Replace => "replace",
+            PatchOp::Add => "add",
+            PatchOp::Remove => "remove",
+            PatchOp::Replace => "replace",
         };
-        Err(IamError::bad(format!("{op} operation not supported")))
+        Err(IamError::bad_request(format!("{op} operation not supported")))
     }
 
-    async fn prepared(self, call: &MemberCall) -> Result<Prepared, IamError> {
-        let password = if self.op == Op::Remove { None } else { self.value.password.as_ref() };
-        let password = NewPassword::of(call, password).await?;
+    async fn prepare(self, call: &MemberCall) -> Result<PreparedOperation, IamError> {
+        let password = if self.op == PatchOp::Remove { None } else { self.value.password.as_ref() };
+        let password = NewPassword::from_input(call, password).await?;
         let identities =
-            if self.op == Op::Remove { Identities::default() } else { Identities::to_add(self.value.extension())? };
-        Ok(Prepared { op: self.op, value: self.value, identities, password })
+            if self.op == PatchOp::Remove { UserIdentities::default() } else { UserIdentities::from_input(self.value.extension())? };
+        Ok(PreparedOperation { op: self.op, value: self.value, identities, password })
     }
 }
 
@@ -144,15 +146,15 @@ impl PersonOperation {
 pub(super) fn set_fields(
     tx: &mut Tx<'_>,
     call: &MemberCall,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     id: UserId,
     fields: &UserPatch,
     (name, email): (String, String),
-) -> Result<Stored<Users>, Stop<IamError>> {
-    let by = if call.caller.person() == Some(id) { Provenance::Themselves } else { Provenance::Provisioning };
+) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
+    let by = if call.caller.user_id() == Some(id) { Provenance::SelfService } else { Provenance::Provisioning };
     match user::update(tx, realm, id, fields, None, by, &call.caller)?.into_inner() {
         Ok(changed) => Ok(changed),
-        Err(UpdateUserError::NotFound) => Err(not_found(&id.to_string()).into()),
+        Err(UpdateUserError::NotFound) => Err(user_not_found(&id.to_string()).into()),
         Err(UpdateUserError::NameTaken) => Err(IamError::conflict(name).into()),
         Err(UpdateUserError::EmailTaken) => Err(IamError::conflict(email).into()),
         Err(other) => Err(IamError::from(DomainError::from(other)).into()),
@@ -160,84 +162,84 @@ pub(super) fn set_fields(
 }
 
 /// Returns the messages for a user name and an email address that belong to another user, when a user is replaced.
-pub(super) fn taken_words(fields: &UserPatch) -> (String, String) {
-    let (name, email) = named(fields);
+pub(super) fn conflict_messages(fields: &UserPatch) -> (String, String) {
+    let (name, email) = user_name_and_email(fields);
     (
         format!("username {name} already assigned to another user"),
         format!("email {email} already assigned to another user"),
     )
 }
 
-fn named(fields: &UserPatch) -> (String, String) {
+fn user_name_and_email(fields: &UserPatch) -> (String, String) {
     let email = fields.emails.iter().flatten().next().map(|email| email.value.clone()).unwrap_or_default();
     (fields.user_name.clone().unwrap_or_default(), email)
 }
 
 /// Applies all operations to a user atomically.
-pub(in crate::scim) async fn change(call: &MemberCall, whose: Whose, patch: PersonPatch) -> Result<(), IamError> {
-    let (Whose::Anybody(id) | Whose::Own(id)) = whose;
-    let checked = match patch.operations.len() {
-        0 => Err(IamError::bad("Invalid Scim Patch Request: [scimUserPatchRequest.operations : must not be empty]")),
-        1..=MAX_OPERATIONS => patch.operations.iter().try_for_each(|operation| operation.check(whose)),
-        _ => Err(IamError::bad(format!("A request has at most {MAX_OPERATIONS} operations"))),
+pub(in crate::scim) async fn patch_user(call: &MemberCall, target: PatchTarget, patch: PatchUserRequest) -> Result<(), IamError> {
+    let (PatchTarget::AnyUser(id) | PatchTarget::OwnRecord(id)) = target;
+    let validated = match patch.operations.len() {
+        0 => Err(IamError::bad_request("Invalid Scim Patch Request: [scimUserPatchRequest.operations : must not be empty]")),
+        1..=MAX_OPERATIONS => patch.operations.iter().try_for_each(|operation| operation.validate(target)),
+        _ => Err(IamError::bad_request(format!("A request has at most {MAX_OPERATIONS} operations"))),
     };
     let mut operations = Vec::new();
-    if checked.is_ok() {
+    if validated.is_ok() {
         for operation in patch.operations {
-            operations.push(operation.prepared(call).await?);
+            operations.push(operation.prepare(call).await?);
         }
     }
     let done = call.transact(|tx| {
-        let seen = call.see(tx, whose.right())?;
-        let mut person = seen.user(id)?.ok_or_else(|| not_found(&id.to_string()))?;
-        checked.clone()?;
-        let realm = call.realm(tx)?;
+        let access = call.authorize_read(tx, target.permission())?;
+        let mut user = access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
+        validated.clone()?;
+        let realm = call.load_realm(tx)?;
         for operation in &operations {
-            person = operation.apply(tx, call, whose, &realm, &person)?;
+            user = operation.apply(tx, call, target, &realm, &user)?;
         }
         Ok(())
     });
     done.await.map(drop)
 }
 
-impl Prepared {
+impl PreparedOperation {
     fn apply(
         &self,
         tx: &mut Tx<'_>,
         call: &MemberCall,
-        whose: Whose,
-        realm: &Stored<Realms>,
-        person: &Stored<Users>,
-    ) -> Result<Stored<Users>, Stop<IamError>> {
-        let id = person.key.1;
-        if self.op == Op::Remove {
-            identities::remove(tx, (&realm.key, id), &person.row, self.value.extension(), &call.caller)?;
+        target: PatchTarget,
+        realm: &StoredRecord<Realms>,
+        user: &StoredRecord<Users>,
+    ) -> Result<StoredRecord<Users>, HandlerError<IamError>> {
+        let id = user.key.1;
+        if self.op == PatchOp::Remove {
+            identities::remove(tx, (&realm.key, id), &user.row, self.value.extension(), &call.caller)?;
             if self.value.photos.is_some() {
-                let photos = Some(person.row.photos.iter().skip(1).cloned().collect());
+                let photos = Some(user.row.photos.iter().skip(1).cloned().collect());
                 let fields = UserPatch { photos, ..UserPatch::default() };
                 set_fields(tx, call, realm, id, &fields, Default::default())?;
             }
         } else {
-            let mut fields = self.value.fields(&person.row)?;
-            if let Whose::Own(_) = whose {
-                fields = with_same_email(fields, &person.row)?;
+            let mut fields = self.value.to_patch(&user.row)?;
+            if let PatchTarget::OwnRecord(_) = target {
+                fields = require_unchanged_email(fields, &user.row)?;
             }
             if fields != UserPatch::default() {
-                let (name, email) = named(&fields);
-                let words = (
+                let (name, email) = user_name_and_email(&fields);
+                let messages = (
                     format!("Username {name} already bound to another user"),
                     format!("Email {email} already bound to another user"),
                 );
-                let changed = set_fields(tx, call, realm, id, &fields, words)?;
+                let changed = set_fields(tx, call, realm, id, &fields, messages)?;
                 if let Some(password) = &self.password {
                     password.set(tx, call, realm, &changed)?;
                 }
             } else if let Some(password) = &self.password {
-                password.set(tx, call, realm, person)?;
+                password.set(tx, call, realm, user)?;
             }
             self.identities.add(tx, &realm.key, id, &call.caller)?;
         }
         // Reload the user, so that later operations see this one's changes.
-        Ok(call.see(tx, whose.right())?.user(id)?.ok_or_else(|| not_found(&id.to_string()))?)
+        Ok(call.authorize_read(tx, target.permission())?.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?)
     }
 }

@@ -3,29 +3,29 @@
 
 use axum::Json;
 use woad_http::IamError;
-use woad_identity::access::Right;
+use woad_identity::access::Permission;
 
-use super::identities::Identities;
-use super::operations::{set_fields, taken_words};
+use super::identities::UserIdentities;
+use super::patch::{set_fields, conflict_messages};
 use super::password::NewPassword;
-use super::sent::SentPerson;
-use super::{named, not_found, shown};
-use crate::objects::PersonObject;
-use crate::operation::{Call, Scim};
+use super::input::UserInput;
+use super::{parse_user_id, user_not_found, load_user_object};
+use crate::objects::UserObject;
+use crate::operation::{IamCall, ScimResponse};
 
-pub(super) async fn handle(call: Call<SentPerson>) -> Result<Scim<Json<PersonObject>>, IamError> {
-    let sent = call.body(Right::Provision).await?;
-    let (id, checked) = (named(&call), sent.check_whole().and_then(|()| Identities::to_add(sent.extension())));
-    let password = NewPassword::of(&call, sent.password.as_ref()).await?;
+pub(super) async fn handle(call: IamCall<UserInput>) -> Result<ScimResponse<Json<UserObject>>, IamError> {
+    let input = call.body(Permission::Provision).await?;
+    let (id, validated) = (parse_user_id(&call), input.validate_required().and_then(|()| UserIdentities::from_input(input.extension())));
+    let password = NewPassword::from_input(&call, input.password.as_ref()).await?;
     let done = call.transact(|tx| {
-        let seen = call.see(tx, Right::Provision)?;
+        let access = call.authorize_read(tx, Permission::Provision)?;
         let id = id.clone()?;
-        let person = seen.user(id)?.ok_or_else(|| not_found(&id.to_string()))?;
-        let identities = checked.clone()?;
-        let realm = call.realm(tx)?;
-        let fields = sent.fields(&person.row)?;
-        let words = taken_words(&fields);
-        let changed = set_fields(tx, &call, &realm, id, &fields, words)?;
+        let user = access.user(id)?.ok_or_else(|| user_not_found(&id.to_string()))?;
+        let identities = validated.clone()?;
+        let realm = call.load_realm(tx)?;
+        let fields = input.to_patch(&user.row)?;
+        let messages = conflict_messages(&fields);
+        let changed = set_fields(tx, &call, &realm, id, &fields, messages)?;
         if let Some(password) = &password {
             password.set(tx, &call, &realm, &changed)?;
         }
@@ -33,6 +33,6 @@ pub(super) async fn handle(call: Call<SentPerson>) -> Result<Scim<Json<PersonObj
         Ok(id)
     });
     let done = done.await?;
-    let person = call.read_at(done.revision, |view| shown(&call, view, Right::Provision, done.answer));
-    person.await.map(|person| Scim(Json(person)))
+    let user = call.read_at(done.revision, |view| load_user_object(&call, view, Permission::Provision, done.value));
+    user.await.map(|user| ScimResponse(Json(user)))
 }

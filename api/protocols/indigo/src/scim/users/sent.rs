@@ -4,44 +4,46 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 use woad_http::IamError;
-use woad_identity::user::{Address, Email, Name, Photo, User, UserPatch};
+use woad_identity::user::{PostalAddress, Email, NameParts, Photo, User, UserPatch};
 use zeroize::Zeroizing;
 
-use crate::objects::is_stand_in;
+use crate::objects::is_placeholder_email;
 
 /// A complete or partial user.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentPerson {
+#[schemars(rename = "SentPerson")]
+pub(super) struct UserInput {
     pub(super) user_name: Option<String>,
-    pub(super) password: Option<SentPassword>,
-    pub(super) name: Option<SentName>,
+    pub(super) password: Option<PasswordInput>,
+    pub(super) name: Option<NameInput>,
     pub(super) active: Option<bool>,
     /// The email addresses. Only the first is used.
-    pub(super) emails: Option<Vec<SentEmail>>,
-    pub(super) addresses: Option<Vec<SentAddress>>,
+    pub(super) emails: Option<Vec<EmailInput>>,
+    pub(super) addresses: Option<Vec<AddressInput>>,
     /// The pictures. Only the first is used.
-    pub(super) photos: Option<Vec<SentPhoto>>,
+    pub(super) photos: Option<Vec<PhotoInput>>,
     /// INDIGO IAM's user extension.
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoUser")]
-    indigo: Option<SentExtension>,
+    indigo: Option<UserExtensionInput>,
     /// The extension's members at the top level, where some clients send them.
     #[serde(flatten)]
-    beside: SentExtension,
+    beside: UserExtensionInput,
 }
 
 /// A password, which is never logged.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(from = "String")]
-pub(super) struct SentPassword(#[schemars(with = "String")] pub(super) Zeroizing<String>);
+#[schemars(rename = "SentPassword")]
+pub(super) struct PasswordInput(#[schemars(with = "String")] pub(super) Zeroizing<String>);
 
-impl From<String> for SentPassword {
+impl From<String> for PasswordInput {
     fn from(plain: String) -> Self {
         Self(Zeroizing::new(plain))
     }
 }
 
-impl std::fmt::Debug for SentPassword {
+impl std::fmt::Debug for PasswordInput {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("SentPassword")
     }
@@ -49,26 +51,30 @@ impl std::fmt::Debug for SentPassword {
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentName {
+#[schemars(rename = "SentName")]
+pub(super) struct NameInput {
     pub(super) given_name: Option<String>,
     pub(super) family_name: Option<String>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(super) struct SentEmail {
+#[schemars(rename = "SentEmail")]
+pub(super) struct EmailInput {
     value: String,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(super) struct SentPhoto {
+#[schemars(rename = "SentPhoto")]
+pub(super) struct PhotoInput {
     value: String,
 }
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentAddress {
+#[schemars(rename = "SentAddress")]
+pub(super) struct AddressInput {
     formatted: String,
     street_address: String,
     locality: String,
@@ -80,17 +86,18 @@ pub(super) struct SentAddress {
 /// INDIGO IAM's user extension.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentExtension {
-    pub(super) oidc_ids: Option<Vec<SentOidcId>>,
-    pub(super) saml_ids: Option<Vec<SentSamlId>>,
-    pub(super) ssh_keys: Option<Vec<SentSshKey>>,
+#[schemars(rename = "SentExtension")]
+pub(super) struct UserExtensionInput {
+    pub(super) oidc_ids: Option<Vec<OidcIdInput>>,
+    pub(super) saml_ids: Option<Vec<SamlIdInput>>,
+    pub(super) ssh_keys: Option<Vec<SshKeyInput>>,
     #[serde(alias = "x509Certificates")]
-    pub(super) certificates: Option<Vec<SentCertificate>>,
+    pub(super) certificates: Option<Vec<CertificateInput>>,
     service_account: Option<bool>,
     affiliation: Option<String>,
 }
 
-impl SentExtension {
+impl UserExtensionInput {
     pub(super) const fn service_account(&self) -> Option<bool> {
         self.service_account
     }
@@ -102,7 +109,8 @@ impl SentExtension {
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(super) struct SentOidcId {
+#[schemars(rename = "SentOidcId")]
+pub(super) struct OidcIdInput {
     pub(super) issuer: String,
     pub(super) subject: String,
 }
@@ -110,7 +118,8 @@ pub(super) struct SentOidcId {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 #[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
-pub(super) struct SentSamlId {
+#[schemars(rename = "SentSamlId")]
+pub(super) struct SamlIdInput {
     pub(super) idp_id: String,
     pub(super) user_id: String,
     pub(super) attribute_id: String,
@@ -118,7 +127,8 @@ pub(super) struct SentSamlId {
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(super) struct SentSshKey {
+#[schemars(rename = "SentSshKey")]
+pub(super) struct SshKeyInput {
     pub(super) display: Option<String>,
     pub(super) primary: Option<bool>,
     pub(super) value: Option<String>,
@@ -127,7 +137,8 @@ pub(super) struct SentSshKey {
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct SentCertificate {
+#[schemars(rename = "SentCertificate")]
+pub(super) struct CertificateInput {
     #[serde(alias = "label")]
     pub(super) display: Option<String>,
     pub(super) primary: Option<bool>,
@@ -137,53 +148,53 @@ pub(super) struct SentCertificate {
 }
 
 /// Maximum length of a name part in characters.
-const MAX_NAME: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
-fn checked_name(field: &str, text: &str) -> Result<String, IamError> {
+fn validate_name(field: &str, text: &str) -> Result<String, IamError> {
     let text = text.trim();
-    let fault = if text.is_empty() {
+    let message = if text.is_empty() {
         "must not be blank"
-    } else if text.chars().count() > MAX_NAME {
+    } else if text.chars().count() > MAX_NAME_CHARS {
         "length must be between 1 and 64"
     } else if text.contains(['<', '>', '%', '$']) {
         "String contains invalid characters"
     } else {
         return Ok(text.to_owned());
     };
-    Err(IamError::bad(format!("Invalid Scim User: [scimUser.name.{field} : {fault}]")))
+    Err(IamError::bad_request(format!("Invalid Scim User: [scimUser.name.{field} : {message}]")))
 }
 
-impl SentPerson {
+impl UserInput {
     /// Returns INDIGO IAM's extension, whether it was sent nested or at the top level.
-    pub(super) fn extension(&self) -> &SentExtension {
+    pub(super) fn extension(&self) -> &UserExtensionInput {
         self.indigo.as_ref().unwrap_or(&self.beside)
     }
 
     /// Checks that the fields required for a complete user are present.
-    pub(super) fn check_whole(&self) -> Result<(), IamError> {
+    pub(super) fn validate_required(&self) -> Result<(), IamError> {
         let blank = |text: Option<&String>| text.is_none_or(|text| text.trim().is_empty());
         let name = self.name.as_ref();
-        let faults = [
+        let messages = [
             (blank(self.user_name.as_ref()), "scimUser.userName : must not be blank"),
             (blank(name.and_then(|name| name.given_name.as_ref())), "scimUser.name.givenName : must not be blank"),
             (blank(name.and_then(|name| name.family_name.as_ref())), "scimUser.name.familyName : must not be blank"),
             (self.emails.as_ref().is_none_or(Vec::is_empty), "scimUser.emails : must not be empty"),
         ];
-        let faults: Vec<String> =
-            faults.into_iter().filter(|(is, _)| *is).map(|(_, fault)| format!("[{fault}]")).collect();
-        if faults.is_empty() { Ok(()) } else { Err(IamError::bad(format!("Invalid Scim User: {}", faults.join(",")))) }
+        let messages: Vec<String> =
+            messages.into_iter().filter(|(is_missing, _)| *is_missing).map(|(_, message)| format!("[{message}]")).collect();
+        if messages.is_empty() { Ok(()) } else { Err(IamError::bad_request(format!("Invalid Scim User: {}", messages.join(",")))) }
     }
 
-    /// Returns the fields that can be set in one update. `before` is the current record, whose parts that INDIGO IAM
+    /// Returns the fields that can be set in one update. `current` is the current record, whose parts that INDIGO IAM
     /// does not show are preserved.
-    pub(super) fn fields(&self, before: &User) -> Result<UserPatch, IamError> {
-        let mut name = before.name.clone().unwrap_or_default();
-        if let Some(sent) = &self.name {
-            let part = |field, text: Option<&String>| text.map(|text| checked_name(field, text)).transpose();
-            let given = part("givenName", sent.given_name.as_ref())?;
-            let family = part("familyName", sent.family_name.as_ref())?;
+    pub(super) fn to_patch(&self, current: &User) -> Result<UserPatch, IamError> {
+        let mut name = current.name.clone().unwrap_or_default();
+        if let Some(input) = &self.name {
+            let part = |field, text: Option<&String>| text.map(|text| validate_name(field, text)).transpose();
+            let given = part("givenName", input.given_name.as_ref())?;
+            let family = part("familyName", input.family_name.as_ref())?;
             if given.is_some() || family.is_some() {
-                name = Name {
+                name = NameParts {
                     given: given.unwrap_or(name.given),
                     family: family.unwrap_or(name.family),
                     formatted: String::new(),
@@ -196,9 +207,9 @@ impl SentPerson {
             user_name: self.user_name.as_ref().map(|name| name.trim().to_owned()),
             active: self.active,
             name: self.name.is_some().then_some(name),
-            emails: self.emails.as_ref().and_then(|sent| emails(sent, &before.emails)),
-            photos: self.photos.as_ref().map(|sent| photos(sent, &before.photos)),
-            addresses: self.addresses.as_ref().map(|sent| addresses(sent, &before.addresses)),
+            emails: self.emails.as_ref().and_then(|input| merge_emails(input, &current.emails)),
+            photos: self.photos.as_ref().map(|input| merge_photos(input, &current.photos)),
+            addresses: self.addresses.as_ref().map(|input| merge_addresses(input, &current.addresses)),
             service_account: extension.service_account,
             affiliation: extension.affiliation.clone(),
             ..UserPatch::default()
@@ -207,27 +218,27 @@ impl SentPerson {
 }
 
 /// Returns the postal addresses, with the first replaced by the submitted one.
-fn addresses(sent: &[SentAddress], before: &[Address]) -> Vec<Address> {
-    let new = sent.first().map(|sent| Address {
-        formatted: sent.formatted.clone(),
-        street: sent.street_address.clone(),
-        locality: sent.locality.clone(),
-        region: sent.region.clone(),
-        postal_code: sent.postal_code.clone(),
-        country: sent.country.clone(),
+fn merge_addresses(input: &[AddressInput], current: &[PostalAddress]) -> Vec<PostalAddress> {
+    let new = input.first().map(|input| PostalAddress {
+        formatted: input.formatted.clone(),
+        street: input.street_address.clone(),
+        locality: input.locality.clone(),
+        region: input.region.clone(),
+        postal_code: input.postal_code.clone(),
+        country: input.country.clone(),
         kind: "work".to_owned(),
         primary: true,
     });
-    new.into_iter().chain(before.iter().skip(1).cloned()).collect()
+    new.into_iter().chain(current.iter().skip(1).cloned()).collect()
 }
 
 /// Returns the email addresses, with the primary one replaced by the submitted one.
-fn emails(sent: &[SentEmail], before: &[Email]) -> Option<Vec<Email>> {
-    let value = sent.first().map(|email| email.value.trim())?;
-    if is_stand_in(value) {
+fn merge_emails(input: &[EmailInput], current: &[Email]) -> Option<Vec<Email>> {
+    let value = input.first().map(|email| email.value.trim())?;
+    if is_placeholder_email(value) {
         return None;
     }
-    let replaced = before.iter().position(|email| email.primary).unwrap_or_default();
+    let replaced = current.iter().position(|email| email.primary).unwrap_or_default();
     let new = Email {
         value: value.to_owned(),
         kind: "work".to_owned(),
@@ -236,19 +247,19 @@ fn emails(sent: &[SentEmail], before: &[Email]) -> Option<Vec<Email>> {
         verified: true,
         ..Email::default()
     };
-    let kept = before
+    let kept = current
         .iter()
         .enumerate()
-        .filter(|(place, email)| *place != replaced && !email.value.eq_ignore_ascii_case(value));
+        .filter(|(index, email)| *index != replaced && !email.value.eq_ignore_ascii_case(value));
     Some(std::iter::once(new).chain(kept.map(|(_, email)| email.clone())).collect())
 }
 
 /// Returns the pictures, with the first replaced by the submitted one.
-fn photos(sent: &[SentPhoto], before: &[Photo]) -> Vec<Photo> {
-    let new = sent.first().filter(|photo| !photo.value.trim().is_empty()).map(|photo| Photo {
+fn merge_photos(input: &[PhotoInput], current: &[Photo]) -> Vec<Photo> {
+    let new = input.first().filter(|photo| !photo.value.trim().is_empty()).map(|photo| Photo {
         value: photo.value.trim().to_owned(),
         kind: "photo".to_owned(),
         ..Photo::default()
     });
-    new.into_iter().chain(before.iter().skip(1).cloned()).collect()
+    new.into_iter().chain(current.iter().skip(1).cloned()).collect()
 }

@@ -5,17 +5,17 @@
 
 use serde_json::json;
 
-use super::{ENTERPRISE, Person, patch};
+use super::{ENTERPRISE, UserScenario, patch_body};
 use crate::testing::USER;
 
-pub(super) fn person(manager: &str) -> Person {
+pub(super) fn user_scenario(manager: &str) -> UserScenario {
     let work = json!({
         "type": "work", "streetAddress": "1 Analytical Way", "locality": "London", "region": "London",
         "postalCode": "W1", "country": "GB", "primary": false,
     });
     let office = json!({ "type": "other", "formatted": "Office 12", "primary": false });
     let phone = |kind: &str, value: &str| json!({ "value": value, "type": kind, "primary": false });
-    Person {
+    UserScenario {
         create: json!({
             "schemas": [USER, ENTERPRISE],
             "externalId": "ada", "userName": "ada@contoso.example", "active": true, "displayName": "Ada Lovelace",
@@ -34,7 +34,7 @@ pub(super) fn person(manager: &str) -> Person {
             "roles": [],
             ENTERPRISE: { "employeeNumber": "1815", "department": "Engines", "manager": manager },
         }),
-        made: json!({
+        expected_created: json!({
             "externalId": "ada", "userName": "ada@contoso.example", "active": true, "displayName": "Ada Lovelace",
             "title": "Analyst", "preferredLanguage": "en-GB",
             "name": { "formatted": "Ada Lovelace", "givenName": "Ada", "familyName": "Lovelace" },
@@ -49,9 +49,9 @@ pub(super) fn person(manager: &str) -> Person {
                 "manager": { "value": manager, "$ref": format!("https://iam.example.org/scim/v2/Users/{manager}") },
             },
         }),
-        changes: vec![
+        updates: vec![
             ("PATCH", |_| {
-                patch(&json!([
+                patch_body(&json!([
                     { "op": "Replace", "path": "displayName", "value": "Ada King" },
                     { "op": "Replace", "path": "emails[type eq \"work\"].value", "value": "king@contoso.example" },
                     { "op": "Replace", "path": "name.familyName", "value": "King" },
@@ -63,7 +63,7 @@ pub(super) fn person(manager: &str) -> Person {
                 ]))
             }),
             ("PATCH", |_| {
-                patch(&json!([
+                patch_body(&json!([
                     { "op": "replace", "path": "phoneNumbers[type eq \"mobile\"].value", "value": "+44 4" },
                     { "op": "replace", "value": {
                         "title": "Author", "name.givenName": "Augusta", format!("{ENTERPRISE}:department"): "Notes",
@@ -72,7 +72,7 @@ pub(super) fn person(manager: &str) -> Person {
                 ]))
             }),
         ],
-        changed: json!({
+        expected_changes: json!({
             "displayName": "Ada King", "nickName": "Countess", "title": "Author", "active": false,
             "name": { "formatted": "Ada Lovelace", "givenName": "Augusta", "familyName": "King" },
             "emails": [

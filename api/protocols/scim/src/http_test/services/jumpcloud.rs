@@ -5,10 +5,10 @@
 
 use serde_json::{Value, json};
 
-use super::{ENTERPRISE, Person};
+use super::{ENTERPRISE, UserScenario};
 use crate::testing::USER;
 
-fn template(department: &str, active: bool) -> Value {
+fn user_body(department: &str, active: bool) -> Value {
     json!({
         "schemas": [USER, ENTERPRISE],
         "externalId": "5f1", "userName": "katherine", "active": active, "displayName": "Katherine Johnson",
@@ -22,10 +22,10 @@ fn template(department: &str, active: bool) -> Value {
     })
 }
 
-pub(super) fn person(_: &str) -> Person {
-    Person {
-        create: template("Guidance", true),
-        made: json!({
+pub(super) fn user_scenario(_: &str) -> UserScenario {
+    UserScenario {
+        create: user_body("Guidance", true),
+        expected_created: json!({
             "externalId": "5f1", "userName": "katherine", "active": true, "displayName": "Katherine Johnson",
             "name": { "givenName": "Katherine", "familyName": "Johnson", "formatted": "Katherine Johnson" },
             "emails": [{ "value": "katherine@jumpcloud.example", "type": "work", "primary": true }],
@@ -35,8 +35,8 @@ pub(super) fn person(_: &str) -> Person {
                             "type": "work", "primary": false }],
             ENTERPRISE: { "costCenter": "5", "organization": "NASA", "department": "Guidance" },
         }),
-        changes: vec![("PUT", |_| template("Flight Research", false))],
-        changed: json!({
+        updates: vec![("PUT", |_| user_body("Flight Research", false))],
+        expected_changes: json!({
             "active": false,
             ENTERPRISE: { "costCenter": "5", "organization": "NASA", "department": "Flight Research" },
         }),

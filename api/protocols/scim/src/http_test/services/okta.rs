@@ -4,15 +4,15 @@
 
 use serde_json::json;
 
-use super::{ENTERPRISE, Person, patch};
+use super::{ENTERPRISE, UserScenario, patch_body};
 use crate::testing::USER;
 
-pub(super) fn person(manager: &str) -> Person {
+pub(super) fn user_scenario(manager: &str) -> UserScenario {
     let name = json!({
         "formatted": "Grace Hopper", "givenName": "Grace", "familyName": "Hopper", "middleName": "Brewster",
         "honorificPrefix": "Dr", "honorificSuffix": "PhD",
     });
-    Person {
+    UserScenario {
         create: json!({
             "schemas": [USER, ENTERPRISE],
             "userName": "grace@okta.example", "name": name, "displayName": "Grace Hopper", "nickName": "Amazing Grace",
@@ -33,7 +33,7 @@ pub(super) fn person(manager: &str) -> Person {
                 "department": "Languages", "manager": { "value": manager, "displayName": "Howard Aiken" },
             },
         }),
-        made: json!({
+        expected_created: json!({
             "userName": "grace@okta.example", "name": name, "displayName": "Grace Hopper", "nickName": "Amazing Grace",
             "profileUrl": "https://okta.example/grace", "title": "Rear Admiral", "userType": "Officer",
             "preferredLanguage": "en", "locale": "en-US", "timezone": "America/New_York",
@@ -51,17 +51,17 @@ pub(super) fn person(manager: &str) -> Person {
                 },
             },
         }),
-        changes: vec![
+        updates: vec![
             // Okta reads the user, and sends back the whole resource with the changes.
-            ("PUT", |mut person| {
-                person["title"] = json!("Commodore");
-                person["groups"] = json!([]);
-                person[ENTERPRISE]["division"] = json!("Reserve");
-                person
+            ("PUT", |mut user| {
+                user["title"] = json!("Commodore");
+                user["groups"] = json!([]);
+                user[ENTERPRISE]["division"] = json!("Reserve");
+                user
             }),
-            ("PATCH", |_| patch(&json!([{ "op": "replace", "value": { "active": false } }]))),
+            ("PATCH", |_| patch_body(&json!([{ "op": "replace", "value": { "active": false } }]))),
         ],
-        changed: json!({
+        expected_changes: json!({
             "title": "Commodore", "active": false,
             ENTERPRISE: {
                 "employeeNumber": "9", "costCenter": "77", "organization": "Navy", "division": "Reserve",

@@ -5,12 +5,12 @@
 
 use serde_json::{Value, json};
 
-use super::{ENTERPRISE, Person};
+use super::{ENTERPRISE, UserScenario};
 use crate::testing::USER;
 
 /// Builds the SCIM 2.0 template. It uses the extension without listing it in `schemas`, sends `active` as a string, and
 /// joins the manager's name from two parts that may be missing.
-fn template(manager: &str, name: &str) -> Value {
+fn user_template(manager: &str, name: &str) -> Value {
     json!({
         "schemas": [USER], "id": null, "meta": { "resourceType": "User" },
         "userName": "alan@onelogin.example", "active": "true",
@@ -25,7 +25,7 @@ fn template(manager: &str, name: &str) -> Value {
     })
 }
 
-pub(super) fn person(_: &str) -> Person {
+pub(super) fn user_scenario(_: &str) -> UserScenario {
     let enterprise = |manager: &Value| {
         let mut fields = json!({ "organization": "University", "division": "Science", "department": "Mathematics" });
         if !manager.is_null() {
@@ -33,9 +33,9 @@ pub(super) fn person(_: &str) -> Person {
         }
         fields
     };
-    Person {
-        create: template("", " "),
-        made: json!({
+    UserScenario {
+        create: user_template("", " "),
+        expected_created: json!({
             "userName": "alan@onelogin.example", "active": true,
             "name": { "givenName": "Alan", "familyName": "Turing", "formatted": "Alan Turing" },
             "title": "Fellow", "userType": "Staff", "timezone": "Europe/London",
@@ -43,12 +43,12 @@ pub(super) fn person(_: &str) -> Person {
             "addresses": [{ "locality": "Manchester", "country": "GB", "primary": false }],
             ENTERPRISE: enterprise(&Value::Null),
         }),
-        changes: vec![("PUT", |_| {
-            let mut whole = template("42", "Max Newman");
-            whole["active"] = json!("false");
-            whole
+        updates: vec![("PUT", |_| {
+            let mut body = user_template("42", "Max Newman");
+            body["active"] = json!("false");
+            body
         })],
-        changed: json!({
+        expected_changes: json!({
             "active": false,
             ENTERPRISE: enterprise(&json!({ "value": "42", "displayName": "Max Newman" })),
         }),
@@ -56,8 +56,8 @@ pub(super) fn person(_: &str) -> Person {
 }
 
 /// Returns the scenario for the SCIM 1.1 template, which sends a single email object instead of a list.
-pub(super) fn earlier_person(_: &str) -> Person {
-    fn template(title: &str) -> Value {
+pub(super) fn legacy_user_scenario(_: &str) -> UserScenario {
+    fn user_template(title: &str) -> Value {
         json!({
             "schemas": ["urn:scim:schemas:core:1.0", "urn:scim:schemas:extension:enterprise:1.0"],
             "userName": "joan@onelogin.example",
@@ -69,16 +69,16 @@ pub(super) fn earlier_person(_: &str) -> Person {
             },
         })
     }
-    Person {
-        create: template("Linguist"),
-        made: json!({
+    UserScenario {
+        create: user_template("Linguist"),
+        expected_created: json!({
             "userName": "joan@onelogin.example", "active": true,
             "name": { "givenName": "Joan", "familyName": "Clarke", "formatted": "Joan Clarke" },
             "emails": [{ "value": "joan@onelogin.example", "type": "work", "primary": true }],
             "title": "Linguist",
             ENTERPRISE: { "department": "Hut 8", "manager": { "value": "8", "displayName": "Hugh Alexander" } },
         }),
-        changes: vec![("PUT", |_| template("Deputy Head"))],
-        changed: json!({ "title": "Deputy Head" }),
+        updates: vec![("PUT", |_| user_template("Deputy Head"))],
+        expected_changes: json!({ "title": "Deputy Head" }),
     }
 }

@@ -1,81 +1,81 @@
 //! The groups and roles sections of a user's page.
 
-use raft_store_core::{Abort, Read, Stored, View};
-use woad_identity::access::{self, Right};
+use raft_store_core::{AbortError, Read, StoredRecord, View};
+use woad_identity::access::{self, Permission};
 use woad_identity::user::Users;
-use woad_ui::moment;
-use woad_ui::visitor::Visitor;
+use woad_ui::time_format;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::section::{Button, Line, Section};
-use super::step::Step;
-use crate::people::act::Kind;
-use crate::people::roles;
+use super::section::{SectionButton, SectionRow, UserSection};
+use super::action::UserAction;
+use crate::users::bulk_action::BulkActionKind;
+use crate::users::roles;
 
 /// Up to this many groups, each has a button that removes the user. With more, the page would be too large, so a single
 /// button asks for the group.
-const WITH_BUTTONS: usize = 50;
+const MAX_GROUPS_WITH_BUTTONS: usize = 50;
 
 /// Builds the section with the user's current and future groups that the caller may see.
-pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
-    let (lang, id, now_ms) = (visitor.lang(), person.key.1, view.now().0);
-    let seen = visitor.see(view, Right::ReadGroupsOf(id))?;
+pub(super) fn groups_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+    let (lang, id, now_ms) = (visitor.lang(), user.key.1, view.now().0);
+    let reader = visitor.authorize_read(view, Permission::ReadUserGroups(id))?;
     let mut all = Vec::new();
-    for one in seen.memberships_of(id)? {
-        all.extend(seen.full_name(one.key.2)?.map(|name| (name, one.key.2, one.row)));
+    for item in reader.user_memberships(id)? {
+        all.extend(reader.full_name(item.key.2)?.map(|name| (name, item.key.2, item.row)));
     }
-    all.sort_by(|(one, ..), (other, ..)| one.cmp(other));
-    let which = |right: fn(woad_identity::GroupId) -> Right| {
-        let rights: Vec<Right> = all.iter().map(|(_, group, _)| right(*group)).collect();
-        access::which(view, visitor.realm(), &visitor.caller, &rights)
+    all.sort_by(|(item, ..), (other, ..)| item.cmp(other));
+    let check = |permission: fn(woad_identity::GroupId) -> Permission| {
+        let permissions: Vec<Permission> = all.iter().map(|(_, group, _)| permission(*group)).collect();
+        access::check_permissions(view, visitor.realm(), &visitor.caller, &permissions)
     };
-    let may = which(Right::ReadGroup)?.into_iter().zip(which(Right::ManageGroup)?);
-    let (mut lines, are_few) = (Vec::new(), all.len() <= WITH_BUTTONS);
-    for ((name, group, row), (_, manages)) in all.iter().zip(may).filter(|(_, (sees, _))| *sees) {
-        let day = |key: &str, ms: u64| lang.with(key, "day", moment::day(lang, ms).words);
+    let allowed = check(Permission::ReadGroup)?.into_iter().zip(check(Permission::ManageGroup)?);
+    let (mut lines, are_few) = (Vec::new(), all.len() <= MAX_GROUPS_WITH_BUTTONS);
+    for ((name, group, row), (_, can_manage)) in all.iter().zip(allowed).filter(|(_, (can_read, _))| *can_read) {
+        let day = |key: &str, ms: u64| lang.with(key, "day", time_format::format_date(lang, ms).words);
         let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
         // An expiry at midnight is shown as the day before.
         let until = (row.ends_ms != 0).then(|| day("person-group-until", row.ends_ms.saturating_sub(1)));
         let leave =
-            || Button::act(lang.with("person-leave", "group", name.as_str()), id, Kind::Leave, &group.to_string());
-        lines.push(Line {
+            || SectionButton::bulk_action(lang.with("person-leave", "group", name.as_str()), id, BulkActionKind::RemoveFromGroup, &group.to_string());
+        lines.push(SectionRow {
             what: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
-            buttons: (manages && are_few).then(leave).into_iter().collect(),
+            buttons: (can_manage && are_few).then(leave).into_iter().collect(),
         });
     }
-    let mut section = Section::new(lang, "groups", "person-groups", lines);
+    let mut section = UserSection::new(lang, "groups", "person-groups", lines);
     section.none = lang.text("person-groups-none");
-    if visitor.has(view, Right::MakeSubgroups)? {
-        section.buttons.push(Button::act(lang.text("people-join"), id, Kind::Join, ""));
-        section.buttons.extend((!are_few).then(|| Button::act(lang.text("people-leave"), id, Kind::Leave, "")));
+    if visitor.has_permission(view, Permission::CreateSubgroups)? {
+        section.buttons.push(SectionButton::bulk_action(lang.text("people-join"), id, BulkActionKind::AddToGroup, ""));
+        section.buttons.extend((!are_few).then(|| SectionButton::bulk_action(lang.text("people-leave"), id, BulkActionKind::RemoveFromGroup, "")));
     }
     Ok(section)
 }
 
 /// Builds the section with the user's roles: permanent, temporary, or held through a group.
-pub(super) fn roles(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
-    let (lang, id) = (visitor.lang(), person.key.1);
-    let seen = visitor.see(view, Right::ReadAccount(id))?;
-    let administers = visitor.has(view, Right::Administer)?;
+pub(super) fn roles_section(visitor: &AuthenticatedRequest, view: &View<'_>, user: &StoredRecord<Users>) -> Result<UserSection, AbortError> {
+    let (lang, id) = (visitor.lang(), user.key.1);
+    let reader = visitor.authorize_read(view, Permission::ReadAccount(id))?;
+    let is_administrator = visitor.has_permission(view, Permission::Administer)?;
     let mut lines = Vec::new();
-    for held in seen.roles_of(person)? {
-        let of = held.role.group().map(|group| seen.full_name(group)).transpose()?.flatten().unwrap_or_default();
-        let what = roles::word(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", of));
-        let by = held.by.map(|group| seen.full_name(group)).transpose()?.flatten();
-        let until = (held.ends_ms != 0).then(|| moment::day(lang, held.ends_ms.saturating_sub(1)).words);
+    for held in reader.user_roles(user)? {
+        let group_name = held.role.group().map(|group| reader.full_name(group)).transpose()?.flatten().unwrap_or_default();
+        let what = roles::label(lang, held.role).unwrap_or_else(|| lang.with("person-role-manager", "group", group_name));
+        let by = held.via_group.map(|group| reader.full_name(group)).transpose()?.flatten();
+        let until = (held.ends_ms != 0).then(|| time_format::format_date(lang, held.ends_ms.saturating_sub(1)).words);
         let until = until.map(|day| lang.with("person-group-until", "day", day));
-        let is_own = by.is_none();
-        let withdraw = || {
-            let words = lang.with("person-withdraw-role", "role", what.as_str());
-            Button::step(words, id, Step::WithdrawRole, &[("role", &held.role.to_string())])
+        let is_direct = by.is_none();
+        let revoke = || {
+            let label = lang.with("person-withdraw-role", "role", what.as_str());
+            SectionButton::user_action(label, id, UserAction::RevokeRole, &[("role", &held.role.to_string())])
         };
-        lines.push(Line {
-            buttons: (administers && is_own).then(withdraw).into_iter().collect(),
+        lines.push(SectionRow {
+            buttons: (is_administrator && is_direct).then(revoke).into_iter().collect(),
             details: by.map(|group| lang.with("person-role-by", "group", group)).into_iter().chain(until).collect(),
             href: held.role.group().map(|group| format!("/groups/{group}")),
             what,
         });
     }
-    Ok(Section::new(lang, "roles", "person-roles", lines))
+    Ok(UserSection::new(lang, "roles", "person-roles", lines))
 }

@@ -4,24 +4,24 @@ use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::TxDecision;
-use woad_enrolment::letter;
+use woad_enrolment::email;
 use woad_identity::link::{self, CreateLinkError, LinkKind, MAX_LIFETIME};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::{UserId, realm};
 use woad_ui::error::PageError;
-use woad_ui::menu::Place;
-use woad_ui::moment;
+use woad_ui::menu::MenuSection;
+use woad_ui::time_format;
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::layout::PageLayout;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
 use super::href;
 
 #[derive(Template)]
 #[template(path = "person_link.html")]
-struct LinkTemplate {
-    shell: Shell,
+struct PasswordLinkPage {
+    shell: PageLayout,
     title: String,
     words: String,
     link: String,
@@ -29,36 +29,36 @@ struct LinkTemplate {
 }
 
 /// Formats an expiry time.
-fn until(lang: Lang, ms: u64) -> String {
-    moment::minute(lang, ms).words
+fn format_expiry(lang: Lang, ms: u64) -> String {
+    time_format::format_date_time(lang, ms).words
 }
 
 /// Creates a link and renders it. The inner error says why no link would work for this user.
-pub(in crate::people) async fn show(
-    visitor: &Visitor,
+pub(in crate::users) async fn show(
+    visitor: &AuthenticatedRequest,
     id: UserId,
     name: &str,
 ) -> Result<Result<Response, CreateLinkError>, PageError> {
-    let (lang, token) = (visitor.lang(), OpaqueToken::from_random(&visitor.visit.random()?));
-    let made = visitor.transact(|tx| {
+    let (lang, token) = (visitor.lang(), OpaqueToken::from_random(&visitor.page.random()?));
+    let created = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, visitor.realm())? else {
-            return Ok(TxDecision::NoWrite(Err(CreateLinkError::NoSuchUser)));
+            return Ok(TxDecision::NoWrite(Err(CreateLinkError::UserNotFound)));
         };
-        let how = (token.hash(), MAX_LIFETIME);
-        let made = link::create(tx, &realm.key, id, LinkKind::SetPassword, how, &visitor.caller)?;
-        let url = letter::address(&realm.row, &format!("/link/{}", token.reveal()));
-        Ok(made.map(|made| made.map(|made| (url, made.expires.0))))
+        let options = (token.hash(), MAX_LIFETIME);
+        let created = link::create(tx, &realm.key, id, LinkKind::SetPassword, options, &visitor.caller)?;
+        let url = email::absolute_url(&realm.row, &format!("/link/{}", token.reveal()));
+        Ok(created.map(|created| created.map(|created| (url, created.expires.0))))
     });
-    let (link, ends_ms) = match made.await? {
-        Ok(made) => made,
+    let (link, ends_ms) = match created.await? {
+        Ok(created) => created,
         Err(error) => return Ok(Err(error)),
     };
-    let template = LinkTemplate {
-        shell: visitor.read(|view| visitor.shell(view, Place::People)).await?,
+    let template = PasswordLinkPage {
+        shell: visitor.read(|view| visitor.shell(view, MenuSection::Users)).await?,
         title: lang.with("person-link-title", "name", name),
-        words: lang.with("person-link-words", "until", until(lang, ends_ms)),
+        words: lang.with("person-link-words", "until", format_expiry(lang, ends_ms)),
         link,
         href: href(id),
     };
-    Ok(Ok(page::show_console(StatusCode::OK, &template)))
+    Ok(Ok(page::render_console(StatusCode::OK, &template)))
 }

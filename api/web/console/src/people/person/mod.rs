@@ -2,33 +2,33 @@
 
 mod account;
 mod groups;
-mod link;
-mod question;
+mod password_link;
+mod confirm;
 mod section;
 mod show;
-mod signing_in;
-mod step;
+mod authentication;
+mod action;
 mod submit;
 
-use raft_store_core::{Abort, Read, Stored};
-use woad_enrolment::group_request::called;
-use woad_http::page::PageFault;
+use raft_store_core::{AbortError, Read, StoredRecord};
+use woad_enrolment::group_request::display_name;
+use woad_http::page::PageErrorKind;
 use woad_identity::UserId;
-use woad_identity::access::{self, Right};
+use woad_identity::access::{self, Permission};
 use woad_identity::user::Users;
 use woad_ui::error::PageError;
-use woad_ui::visitor::Visitor;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-pub(super) use link::show as show_link;
+pub(super) use password_link::show as show_link;
 pub(super) use show::show;
 pub(super) use submit::submit;
 
 /// Loads the user named in the path.
-pub(super) async fn open(visitor: &Visitor) -> Result<Stored<Users>, PageError> {
-    let gone = || visitor.visit.fail(PageFault::NotFound);
-    let id = UserId::parse(visitor.path(0)).map_err(|_| gone())?;
-    let found = visitor.read(|view| visitor.see(view, Right::FindPeople)?.user(id)).await?;
-    found.ok_or_else(gone)
+pub(super) async fn load_user(visitor: &AuthenticatedRequest) -> Result<StoredRecord<Users>, PageError> {
+    let not_found = || visitor.page.fail(PageErrorKind::NotFound);
+    let id = UserId::parse(visitor.path_param(0)).map_err(|_| not_found())?;
+    let found = visitor.read(|view| visitor.authorize_read(view, Permission::SearchUsers)?.user(id)).await?;
+    found.ok_or_else(not_found)
 }
 
 /// Returns the URL of a user's page.
@@ -37,14 +37,14 @@ pub(super) fn href(id: UserId) -> String {
 }
 
 /// Returns a user's display name.
-pub(super) fn name(person: &Stored<Users>) -> String {
-    called(&person.row)
+pub(super) fn user_label(user: &StoredRecord<Users>) -> String {
+    display_name(&user.row)
 }
 
 /// Returns whether the caller has a permission, including one on a specific user, so that a page offers only allowed
 /// actions.
-pub(super) fn may(visitor: &Visitor, read: &impl Read, right: Right) -> Result<bool, Abort> {
-    match access::may(read, visitor.realm(), &visitor.caller, right) {
+pub(super) fn is_allowed(visitor: &AuthenticatedRequest, read: &impl Read, permission: Permission) -> Result<bool, AbortError> {
+    match access::authorize(read, visitor.realm(), &visitor.caller, permission) {
         Ok(_) => Ok(true),
         Err(abort) if abort.denial().is_some() => Ok(false),
         Err(abort) => Err(abort),

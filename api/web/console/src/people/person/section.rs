@@ -1,73 +1,73 @@
 //! The building blocks of a user's page: sections, rows and buttons.
 
 use woad_identity::UserId;
-use woad_ui::text::Lang;
+use woad_ui::i18n::Lang;
 
 use super::href;
-use super::step::Step;
-use crate::people::act::Kind;
+use super::action::UserAction;
+use crate::users::bulk_action::BulkActionKind;
 
 /// A section with more rows than this is collapsed, to keep the rest of the page within reach.
-const MAX_UNFOLDED: usize = 12;
+const MAX_EXPANDED_ROWS: usize = 12;
 
 /// A form that consists of a single button.
-pub(super) struct Button {
+pub(super) struct SectionButton {
     pub(super) words: String,
     pub(super) action: String,
     pub(super) fields: Vec<(String, String)>,
 }
 
-impl Button {
+impl SectionButton {
     /// Builds a button that applies a bulk action to this user only.
-    pub(super) fn act(words: String, id: UserId, kind: Kind, about: &str) -> Self {
-        let own = id.to_string();
-        let fields = [("act", kind.name()), ("people", own.as_str()), ("page", own.as_str()), ("about", about)]
+    pub(super) fn bulk_action(label: String, id: UserId, kind: BulkActionKind, argument: &str) -> Self {
+        let user_id = id.to_string();
+        let fields = [("act", kind.name()), ("people", user_id.as_str()), ("page", user_id.as_str()), ("about", argument)]
             .into_iter()
             .filter(|(_, value)| !value.is_empty())
             .map(|(name, value)| (name.to_owned(), value.to_owned()));
-        Self { words, action: "/people".to_owned(), fields: fields.collect() }
+        Self { words: label, action: "/people".to_owned(), fields: fields.collect() }
     }
 
     /// Builds a button for an action that exists only for a single user.
-    pub(super) fn step(words: String, id: UserId, step: Step, fields: &[(&str, &str)]) -> Self {
-        let all = [("act", step.name())].into_iter().chain(fields.iter().copied());
+    pub(super) fn user_action(label: String, id: UserId, action: UserAction, fields: &[(&str, &str)]) -> Self {
+        let all = [("act", action.name())].into_iter().chain(fields.iter().copied());
         let fields = all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Self { words, action: href(id), fields }
+        Self { words: label, action: href(id), fields }
     }
 }
 
 /// A row of a section, such as a group, a credential or a client.
 #[derive(Default)]
-pub(super) struct Line {
+pub(super) struct SectionRow {
     pub(super) what: String,
     /// The URL of the item's page; `None` if the caller has none.
     pub(super) href: Option<String>,
     pub(super) details: Vec<String>,
-    pub(super) buttons: Vec<Button>,
+    pub(super) buttons: Vec<SectionButton>,
 }
 
 /// A section of a user's page.
-pub(super) struct Section {
+pub(super) struct UserSection {
     /// The HTML ID of the heading.
     pub(super) id: &'static str,
     pub(super) title: String,
-    pub(super) lines: Vec<Line>,
+    pub(super) lines: Vec<SectionRow>,
     /// The text shown in place of the rows until they are expanded; `None` if the section is not collapsed.
     pub(super) folded: Option<String>,
     /// The text shown if there are no rows.
     pub(super) none: String,
-    pub(super) buttons: Vec<Button>,
+    pub(super) buttons: Vec<SectionButton>,
 }
 
-impl Section {
-    pub(super) fn new(lang: Lang, id: &'static str, title: &str, lines: Vec<Line>) -> Self {
+impl UserSection {
+    pub(super) fn new(lang: Lang, id: &'static str, title: &str, lines: Vec<SectionRow>) -> Self {
         Self { id, title: lang.text(title), lines, folded: None, none: String::new(), buttons: Vec::new() }
     }
 
     /// Collapses the section if it is long.
-    pub(super) fn fold(self, lang: Lang) -> Self {
+    pub(super) fn collapse(self, lang: Lang) -> Self {
         let count = self.lines.len();
-        Self { folded: (count > MAX_UNFOLDED).then(|| lang.with("person-folded", "count", count)), ..self }
+        Self { folded: (count > MAX_EXPANDED_ROWS).then(|| lang.with("person-folded", "count", count)), ..self }
     }
 
     /// Returns whether the section has nothing to show.

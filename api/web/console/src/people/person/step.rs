@@ -6,20 +6,20 @@ macro_rules! steps {
     ($($(#[$about:meta])* $step:ident $name:literal,)+) => {
         /// An action on a single user.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub(super) enum Step {
+        pub(super) enum UserAction {
             $($(#[$about])* $step,)+
         }
 
-        impl Step {
+        impl UserAction {
             /// Parses the action from a form.
-            pub(super) fn of(form: &Form) -> Option<Self> {
+            pub(super) fn from_form(form: &Form) -> Option<Self> {
                 match form.get("act")? {
                     $($name => Some(Self::$step),)+
                     _ => None,
                 }
             }
 
-            /// Returns the name that [`of`](Self::of) parses.
+            /// Returns the name that [`from_form`](Self::from_form) parses.
             pub(super) const fn name(self) -> &'static str {
                 match self {
                     $(Self::$step => $name,)+
@@ -31,27 +31,27 @@ macro_rules! steps {
 
 steps! {
     /// Emails the user a link to set a new password.
-    MailLink "mail-link",
+    EmailLink "mail-link",
     /// Shows such a link, for the administrator to pass on.
     ShowLink "show-link",
     /// Removes all of the user's second factors.
     ResetFactors "reset-factors",
     /// Signs the user out everywhere.
-    EndAccess "end-access",
+    SignOutEverywhere "end-access",
     /// Revokes a client's access to the user's data.
-    Withdraw "withdraw",
+    RevokeConsent "withdraw",
     AddCertificate "add-certificate",
     RemoveCertificate "remove-certificate",
     AddKey "add-key",
     RemoveKey "remove-key",
     AddLogin "add-login",
     RemoveLogin "remove-login",
-    GiveRole "give-role",
-    WithdrawRole "withdraw-role",
+    GrantRole "give-role",
+    RevokeRole "withdraw-role",
     /// Requires the user to sign the AUP again.
-    AskAgain "ask-again",
+    RequireAupSignature "ask-again",
     /// Records that the user has signed the AUP elsewhere.
-    SignFor "sign-for",
+    RecordAupSignature "sign-for",
     SetAttribute "set-attribute",
     RemoveAttribute "remove-attribute",
     SetLabel "set-label",

@@ -1,51 +1,51 @@
 //! `POST /people/{id}`: executes an action on one user.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Denied, Stored, Tx};
-use woad_enrolment::letter::Fresh;
+use raft_store_core::{AbortError, PermissionDenial, StoredRecord, Tx};
+use woad_enrolment::email::LinkRandomness;
 use woad_enrolment::password_link;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
 use woad_identity::realm::{self, Realms};
-use woad_identity::role::{self, Holder, Role};
-use woad_identity::step::{self, Step as _, Stop};
-use woad_identity::text::trimmed;
+use woad_identity::role::{self, RoleHolder, Role};
+use woad_identity::step::{self, TransactionStep as _, HandlerError};
+use woad_identity::text::trim;
 use woad_identity::user::{
-    self, Attribute, CertificateIdentity, Label, LinkError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
-    PublicKey, Users,
+    self, Attribute, CertificateIdentity, Label, LinkIdentityError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
+    SshPublicKey, Users,
 };
-use woad_identity::{ClientId, DomainError, GroupId, UserId, consent, erasure, factor, rules, session};
+use woad_identity::{ClientId, DomainError, GroupId, UserId, consent, erasure, factor, aup, session};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::last_day::end_of;
-use woad_ui::menu::Place;
-use woad_ui::outcome::Outcome;
+use woad_ui::form_errors::FormErrors;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::menu::MenuSection;
+use woad_ui::flash::FlashMessage;
 use woad_ui::page;
-use woad_ui::question::Question;
-use woad_ui::text::Lang;
-use woad_ui::visitor::Visitor;
+use woad_ui::confirmation::ConfirmationPrompt;
+use woad_ui::i18n::Lang;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::question::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
-use super::step::Step;
-use super::{href, link, name, open};
-use crate::groups::choose::{self, Chosen, Reach};
+use super::confirm::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
+use super::action::UserAction;
+use super::{href, password_link, user_label, load_user};
+use crate::groups::picker::{self, GroupSelection, GroupScope};
 
-const BY: Provenance = Provenance::Administrator;
+const PROVENANCE: Provenance = Provenance::Administrator;
 
 /// The outcome of an action.
-enum Taken {
+enum UserActionOutcome {
     /// A message to show on the user's page.
-    Told(Outcome),
+    Message(FlashMessage),
     /// The user no longer has a page.
-    Gone(Outcome),
+    UserRemoved(FlashMessage),
     /// A separate page to return.
-    Shown(Response),
+    Page(Response),
     /// The submitted values are invalid.
-    Wrong(Faults),
+    InvalidInput(FormErrors),
 }
 
 /// Returns the message for a domain error.
-fn refused(lang: Lang, error: &DomainError) -> String {
+fn error_message(lang: Lang, error: &DomainError) -> String {
     lang.text(match error.code {
         "identity-taken" => "person-not-taken",
         "erased" => "person-not-erased",
@@ -61,31 +61,31 @@ fn refused(lang: Lang, error: &DomainError) -> String {
 }
 
 /// Runs an operation in one transaction.
-async fn run<T: Send>(
-    visitor: &Visitor,
-    mut take: impl FnMut(&mut Tx<'_>, &Stored<Realms>) -> Result<T, Stop<DomainError>> + Send,
+async fn run_in_transaction<T: Send>(
+    visitor: &AuthenticatedRequest,
+    mut operation: impl FnMut(&mut Tx<'_>, &StoredRecord<Realms>) -> Result<T, HandlerError<DomainError>> + Send,
 ) -> Result<Result<T, DomainError>, PageError> {
     let run = visitor.transact(|tx| {
-        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(Abort::denied(Denied::Ended)) };
-        step::all(tx, |tx| take(tx, &realm))
+        let Some(realm) = realm::get(tx, visitor.realm())? else { return Err(AbortError::denied(PermissionDenial::CredentialInvalid)) };
+        step::run_all(tx, |tx| operation(tx, &realm))
     });
     run.await
 }
 
 /// Parses a certificate from the form: either its PEM text, or its subject and issuer.
-fn certificate(form: &Form) -> Result<CertificateIdentity, LinkError> {
-    let text = |field| trimmed(form.get(field).unwrap_or_default());
+fn parse_certificate(form: &Form) -> Result<CertificateIdentity, LinkIdentityError> {
+    let text = |field| trim(form.get(field).unwrap_or_default());
     let read = match text(CERTIFICATE) {
         "" => CertificateIdentity::from_names(text(SUBJECT), text(ISSUER)),
         pem => CertificateIdentity::from_pem(pem),
     };
-    read.map_err(LinkError::from)
+    read.map_err(LinkIdentityError::from)
 }
 
 /// Links or unlinks a certificate, an SSH key or an external identity.
-async fn link_or_unlink(visitor: &Visitor, id: UserId, step: Step) -> Result<Result<(), DomainError>, PageError> {
+async fn link_or_unlink(visitor: &AuthenticatedRequest, id: UserId, action: UserAction) -> Result<Result<(), DomainError>, PageError> {
     let (form, realm, caller) = (visitor.form(), visitor.realm(), &visitor.caller);
-    let text = |field| trimmed(form.get(field).unwrap_or_default()).to_owned();
+    let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let login = LinkedIdentity {
         kind: text(KIND).parse().unwrap_or_default(),
         issuer: text(ISSUER),
@@ -93,252 +93,252 @@ async fn link_or_unlink(visitor: &Visitor, id: UserId, step: Step) -> Result<Res
         ..LinkedIdentity::default()
     };
     let fingerprint = text("fingerprint");
-    let done = run(visitor, |tx, _| {
-        match step {
-            Step::AddCertificate | Step::RemoveCertificate => {
-                let identity = certificate(form).map_err(|error| Stop::Answer(error.into()))?;
-                if step == Step::AddCertificate {
+    let result = run_in_transaction(visitor, |tx, _| {
+        match action {
+            UserAction::AddCertificate | UserAction::RemoveCertificate => {
+                let identity = parse_certificate(form).map_err(|error| HandlerError::Response(error.into()))?;
+                if action == UserAction::AddCertificate {
                     let new = NewCertificate { identity, label: String::new(), primary: false };
-                    user::add_certificate(tx, realm, id, &new, BY, caller).step()?;
+                    user::add_certificate(tx, realm, id, &new, PROVENANCE, caller).into_result()?;
                 } else {
-                    user::remove_certificate(tx, realm, id, &identity, caller).step()?;
+                    user::remove_certificate(tx, realm, id, &identity, caller).into_result()?;
                 }
             }
-            Step::AddKey => {
-                let key = PublicKey::parse(&text(KEY)).map_err(LinkError::from);
-                let key = key.map_err(|error| Stop::Answer(error.into()))?;
-                user::add_ssh_key(tx, realm, id, &NewSshKey { key, label: String::new(), primary: false }, BY, caller)
-                    .step()?;
+            UserAction::AddKey => {
+                let key = SshPublicKey::parse(&text(KEY)).map_err(LinkIdentityError::from);
+                let key = key.map_err(|error| HandlerError::Response(error.into()))?;
+                user::add_ssh_key(tx, realm, id, &NewSshKey { key, label: String::new(), primary: false }, PROVENANCE, caller)
+                    .into_result()?;
             }
-            Step::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).step()?),
-            Step::AddLogin => drop(user::link_identity(tx, realm, id, &login, BY, caller).step()?),
-            _ => drop(user::unlink_identity(tx, realm, id, &login, caller).step()?),
+            UserAction::RemoveKey => drop(user::remove_ssh_key(tx, realm, id, &fingerprint, caller).into_result()?),
+            UserAction::AddLogin => drop(user::link_identity(tx, realm, id, &login, PROVENANCE, caller).into_result()?),
+            _ => drop(user::unlink_identity(tx, realm, id, &login, caller).into_result()?),
         }
         Ok(())
     });
-    done.await
+    result.await
 }
 
 /// Grants the role selected in the form.
-async fn give_role(
-    visitor: &Visitor,
-    person: &Stored<Users>,
-) -> Result<Result<Result<(), DomainError>, Faults>, PageError> {
-    let (lang, form, id) = (visitor.lang(), visitor.form(), person.key.1);
-    let chosen = form.get(ROLE).unwrap_or_default();
-    let group = if chosen == MANAGER {
-        match choose::chosen(visitor, GROUP, &Reach::managed(visitor).await?).await? {
-            Chosen::Group { id, .. } => Some(id),
-            Chosen::Nothing => return Ok(Err(Faults::one(GROUP, lang.text("people-need-group")))),
-            Chosen::Unknown => return Ok(Err(Faults::one(GROUP, lang.text("tree-unknown")))),
+async fn grant_role(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+) -> Result<Result<Result<(), DomainError>, FormErrors>, PageError> {
+    let (lang, form, id) = (visitor.lang(), visitor.form(), user.key.1);
+    let role_name = form.get(ROLE).unwrap_or_default();
+    let group = if role_name == MANAGER {
+        match picker::parse_selection(visitor, GROUP, &GroupScope::managed(visitor).await?).await? {
+            GroupSelection::Group { id, .. } => Some(id),
+            GroupSelection::Empty => return Ok(Err(FormErrors::single(GROUP, lang.text("people-need-group")))),
+            GroupSelection::Unknown => return Ok(Err(FormErrors::single(GROUP, lang.text("tree-unknown")))),
         }
     } else {
         None
     };
-    let role = Role::by_name(chosen, group).map_err(|_| visitor.visit.fail(PageFault::BadRequest))?;
-    let ends_ms = match trimmed(form.get(DAY).unwrap_or_default()) {
+    let role = Role::from_name(role_name, group).map_err(|_| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let ends_ms = match trim(form.get(DAY).unwrap_or_default()) {
         "" => None,
-        day => match end_of(day) {
+        day => match parse_end_of_day(day) {
             Some(ends_ms) => Some(ends_ms),
-            None => return Ok(Err(Faults::one(DAY, lang.text("group-requests-no-day")))),
+            None => return Ok(Err(FormErrors::single(DAY, lang.text("group-requests-no-day")))),
         },
     };
-    let given = run(visitor, |tx, realm| {
-        Ok(role::grant(tx, &realm.key, role, Holder::Person(id), ends_ms, &visitor.caller).step()?)
+    let granted = run_in_transaction(visitor, |tx, realm| {
+        Ok(role::grant(tx, &realm.key, role, RoleHolder::User(id), ends_ms, &visitor.caller).into_result()?)
     });
-    given.await.map(Ok)
+    granted.await.map(Ok)
 }
 
 /// Parses a role in the format of `Role`'s `Display`.
-fn role(text: &str) -> Option<Role> {
+fn parse_role(text: &str) -> Option<Role> {
     let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
-    Role::by_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
+    Role::from_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
 }
 
 /// Splits a label into its prefix, which may be empty, and its name.
-fn label(text: &str) -> (&str, &str) {
+fn split_label(text: &str) -> (&str, &str) {
     text.rsplit_once('/').unwrap_or(("", text))
 }
 
 /// Sets or removes an attribute or a label. The outcome's undo button restores the previous value.
-async fn note(
-    visitor: &Visitor,
-    person: &Stored<Users>,
-    step: Step,
-) -> Result<Result<Outcome, DomainError>, PageError> {
-    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), person.key.1, &visitor.caller);
-    let text = |field| trimmed(form.get(field).unwrap_or_default()).to_owned();
+async fn update_attribute_or_label(
+    visitor: &AuthenticatedRequest,
+    user: &StoredRecord<Users>,
+    action: UserAction,
+) -> Result<Result<FlashMessage, DomainError>, PageError> {
+    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), user.key.1, &visitor.caller);
+    let text = |field| trim(form.get(field).unwrap_or_default()).to_owned();
     let (name, value) = (text(NAME), text(VALUE));
-    let (prefix, leaf) = label(&name);
-    let done = run(visitor, |tx, realm| {
-        match step {
-            Step::SetAttribute => {
+    let (prefix, leaf) = split_label(&name);
+    let result = run_in_transaction(visitor, |tx, realm| {
+        match action {
+            UserAction::SetAttribute => {
                 let attribute = Attribute { name: name.clone(), value: value.clone(), ..Attribute::default() };
-                user::set_attribute(tx, realm, id, &attribute, BY, caller).step()?;
+                user::set_attribute(tx, realm, id, &attribute, PROVENANCE, caller).into_result()?;
             }
-            Step::RemoveAttribute => drop(user::remove_attribute(tx, realm, id, &name, caller).step()?),
-            Step::SetLabel => {
+            UserAction::RemoveAttribute => drop(user::remove_attribute(tx, realm, id, &name, caller).into_result()?),
+            UserAction::SetLabel => {
                 let label = Label { prefix: prefix.to_owned(), name: leaf.to_owned(), value: value.clone() };
-                user::set_label(tx, realm, id, &label, caller).step()?;
+                user::set_label(tx, realm, id, &label, caller).into_result()?;
             }
-            _ => drop(user::remove_label(tx, realm, id, prefix, leaf, caller).step()?),
+            _ => drop(user::remove_label(tx, realm, id, prefix, leaf, caller).into_result()?),
         }
         Ok(())
     });
-    if let Err(error) = done.await? {
+    if let Err(error) = result.await? {
         return Ok(Err(error));
     }
-    let row = &person.row;
-    let (set, remove, before) = match step {
-        Step::SetAttribute | Step::RemoveAttribute => {
-            let before = row.attributes.iter().find(|one| one.name == name).map(|one| &one.value);
-            (Step::SetAttribute, Step::RemoveAttribute, before)
+    let row = &user.row;
+    let (set, remove, before) = match action {
+        UserAction::SetAttribute | UserAction::RemoveAttribute => {
+            let before = row.attributes.iter().find(|item| item.name == name).map(|item| &item.value);
+            (UserAction::SetAttribute, UserAction::RemoveAttribute, before)
         }
         _ => {
-            let before = row.labels.iter().find(|one| one.prefix == prefix && one.name == leaf).map(|one| &one.value);
-            (Step::SetLabel, Step::RemoveLabel, before)
+            let before = row.labels.iter().find(|item| item.prefix == prefix && item.name == leaf).map(|item| &item.value);
+            (UserAction::SetLabel, UserAction::RemoveLabel, before)
         }
     };
-    let (act, value) = before.map_or((remove, ""), |value| (set, value.as_str()));
-    let sure = question::sure(act, &[]);
-    let fields = [("act", act.name()), (NAME, name.as_str()), (VALUE, value), ("sure", sure.as_str())];
-    Ok(Ok(Outcome::good(lang.text("person-done-note")).with_undo(href(id), &fields)))
+    let (undo_action, value) = before.map_or((remove, ""), |value| (set, value.as_str()));
+    let confirmation = confirm::confirmation_token(undo_action, &[]);
+    let fields = [("act", undo_action.name()), (NAME, name.as_str()), (VALUE, value), ("sure", confirmation.as_str())];
+    Ok(Ok(FlashMessage::success(lang.text("person-done-note")).with_undo(href(id), &fields)))
 }
 
 /// Emails the user a link to set a new password, or shows the link.
-async fn send_link(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
-    let (lang, id) = (visitor.lang(), person.key.1);
-    let error = if step == Step::ShowLink {
-        match link::show(visitor, id, &name(person)).await? {
-            Ok(response) => return Ok(Taken::Shown(response)),
+async fn send_link(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+    let (lang, id) = (visitor.lang(), user.key.1);
+    let error = if action == UserAction::ShowLink {
+        match password_link::show(visitor, id, &user_label(user)).await? {
+            Ok(response) => return Ok(UserActionOutcome::Page(response)),
             Err(error) => DomainError::from(error),
         }
     } else {
-        let fresh = Fresh::new(visitor.visit.random()?, visitor.visit.random()?);
-        let mailed = run(visitor, |tx, realm| Ok(password_link::mail(tx, realm, id, &fresh, &visitor.caller).step()?));
-        match mailed.await? {
-            Ok(to) => return Ok(Taken::Told(Outcome::good(lang.with("person-done-mailed", "address", to)))),
+        let fresh = LinkRandomness::new(visitor.page.random()?, visitor.page.random()?);
+        let sent = run_in_transaction(visitor, |tx, realm| Ok(password_link::send_link(tx, realm, id, &fresh, &visitor.caller).into_result()?));
+        match sent.await? {
+            Ok(to) => return Ok(UserActionOutcome::Message(FlashMessage::success(lang.with("person-done-mailed", "address", to)))),
             Err(error) => error,
         }
     };
-    Ok(Taken::Told(Outcome::bad(refused(lang, &error))))
+    Ok(UserActionOutcome::Message(FlashMessage::failure(error_message(lang, &error))))
 }
 
 /// Deletes or erases the user.
-async fn remove(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
-    let (lang, id, caller) = (visitor.lang(), person.key.1, &visitor.caller);
-    let called = UserId::from_random(visitor.visit.random()?);
-    let done = run(visitor, |tx, realm| {
-        if step == Step::Erase {
-            erasure::erase(tx, &realm.key, id, called, caller).step()?;
+async fn remove_user(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+    let (lang, id, caller) = (visitor.lang(), user.key.1, &visitor.caller);
+    let pseudonym = UserId::from_random(visitor.page.random()?);
+    let result = run_in_transaction(visitor, |tx, realm| {
+        if action == UserAction::Erase {
+            erasure::erase(tx, &realm.key, id, pseudonym, caller).into_result()?;
         } else {
-            user::delete(tx, &realm.key, id, caller).step()?;
+            user::delete(tx, &realm.key, id, caller).into_result()?;
         }
         Ok(())
     });
-    let key = if step == Step::Erase { "person-done-erase" } else { "person-done-delete" };
-    Ok(match done.await? {
-        Ok(()) => Taken::Gone(Outcome::good(lang.with(key, "name", name(person)))),
-        Err(error) => Taken::Told(Outcome::bad(refused(lang, &error))),
+    let key = if action == UserAction::Erase { "person-done-erase" } else { "person-done-delete" };
+    Ok(match result.await? {
+        Ok(()) => UserActionOutcome::UserRemoved(FlashMessage::success(lang.with(key, "name", user_label(user)))),
+        Err(error) => UserActionOutcome::Message(FlashMessage::failure(error_message(lang, &error))),
     })
 }
 
-async fn take(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
-    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), person.key.1, &visitor.caller);
+async fn execute(visitor: &AuthenticatedRequest, user: &StoredRecord<Users>, action: UserAction) -> Result<UserActionOutcome, PageError> {
+    let (lang, form, id, caller) = (visitor.lang(), visitor.form(), user.key.1, &visitor.caller);
     // The field on which to report an error, and the message key for success.
-    let (field, key, done) = match step {
-        Step::MailLink | Step::ShowLink => return send_link(visitor, person, step).await,
-        Step::Delete | Step::Erase => return remove(visitor, person, step).await,
-        Step::AddCertificate => (Some(CERTIFICATE), "person-done-added", link_or_unlink(visitor, id, step).await?),
-        Step::AddKey => (Some(KEY), "person-done-added", link_or_unlink(visitor, id, step).await?),
-        Step::AddLogin => (Some(SUBJECT), "person-done-added", link_or_unlink(visitor, id, step).await?),
-        Step::RemoveCertificate | Step::RemoveKey | Step::RemoveLogin => {
-            (None, "person-done-unlinked", link_or_unlink(visitor, id, step).await?)
+    let (field, key, result) = match action {
+        UserAction::EmailLink | UserAction::ShowLink => return send_link(visitor, user, action).await,
+        UserAction::Delete | UserAction::Erase => return remove_user(visitor, user, action).await,
+        UserAction::AddCertificate => (Some(CERTIFICATE), "person-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddKey => (Some(KEY), "person-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::AddLogin => (Some(SUBJECT), "person-done-added", link_or_unlink(visitor, id, action).await?),
+        UserAction::RemoveCertificate | UserAction::RemoveKey | UserAction::RemoveLogin => {
+            (None, "person-done-unlinked", link_or_unlink(visitor, id, action).await?)
         }
-        Step::SetAttribute | Step::SetLabel | Step::RemoveAttribute | Step::RemoveLabel => {
-            match note(visitor, person, step).await? {
-                Ok(outcome) => return Ok(Taken::Told(outcome)),
+        UserAction::SetAttribute | UserAction::SetLabel | UserAction::RemoveAttribute | UserAction::RemoveLabel => {
+            match update_attribute_or_label(visitor, user, action).await? {
+                Ok(outcome) => return Ok(UserActionOutcome::Message(outcome)),
                 Err(error) => (Some(NAME), "person-done-note", Err(error)),
             }
         }
-        Step::GiveRole => match give_role(visitor, person).await? {
-            Ok(done) => (Some(ROLE), "person-done-role", done),
-            Err(faults) => return Ok(Taken::Wrong(faults)),
+        UserAction::GrantRole => match grant_role(visitor, user).await? {
+            Ok(result) => (Some(ROLE), "person-done-role", result),
+            Err(errors) => return Ok(UserActionOutcome::InvalidInput(errors)),
         },
-        Step::WithdrawRole => {
-            let role = form.get(ROLE).and_then(role).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-            let done =
-                run(visitor, |tx, realm| Ok(role::withdraw(tx, &realm.key, role, Holder::Person(id), caller).step()?));
-            (None, "person-done-role-withdrawn", done.await?)
+        UserAction::RevokeRole => {
+            let role = form.get(ROLE).and_then(parse_role).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+            let result =
+                run_in_transaction(visitor, |tx, realm| Ok(role::revoke(tx, &realm.key, role, RoleHolder::User(id), caller).into_result()?));
+            (None, "person-done-role-withdrawn", result.await?)
         }
-        Step::ResetFactors => {
+        UserAction::ResetFactors => {
             let _had_none = visitor.transact(|tx| factor::reset(tx, visitor.realm(), id, caller)).await?;
             (None, "person-done-reset-factors", Ok(()))
         }
-        Step::EndAccess => {
-            let done = run(visitor, |tx, realm| {
-                session::end_all_access(tx, &realm.key, id, caller)?.into_inner();
+        UserAction::SignOutEverywhere => {
+            let result = run_in_transaction(visitor, |tx, realm| {
+                session::revoke_all_access(tx, &realm.key, id, caller)?.into_inner();
                 Ok(())
             });
-            (None, "person-done-end-access", done.await?)
+            (None, "person-done-end-access", result.await?)
         }
-        Step::Withdraw => {
+        UserAction::RevokeConsent => {
             let client = form.get("client").and_then(|id| ClientId::parse(id).ok());
-            let client = client.ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
+            let client = client.ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
             let _already_gone =
-                visitor.transact(|tx| consent::remove(tx, visitor.realm(), id, &client, caller)).await?;
+                visitor.transact(|tx| consent::revoke(tx, visitor.realm(), id, &client, caller)).await?;
             (None, "account-done-approval", Ok(()))
         }
-        Step::AskAgain => {
-            let done = run(visitor, |tx, realm| {
-                rules::ask_again(tx, &realm.key, id, caller).step()?;
+        UserAction::RequireAupSignature => {
+            let result = run_in_transaction(visitor, |tx, realm| {
+                aup::require_new_signature(tx, &realm.key, id, caller).into_result()?;
                 Ok(())
             });
-            (None, "person-done-ask-again", done.await?)
+            (None, "person-done-ask-again", result.await?)
         }
-        Step::SignFor => {
-            let at_ms = match trimmed(form.get(DAY).unwrap_or_default()) {
+        UserAction::RecordAupSignature => {
+            let at_ms = match trim(form.get(DAY).unwrap_or_default()) {
                 "" => None,
-                day => match end_of(day) {
+                day => match parse_end_of_day(day) {
                     Some(ms) => Some(ms.saturating_sub(1)),
-                    None => return Ok(Taken::Wrong(Faults::one(DAY, lang.text("group-requests-no-day")))),
+                    None => return Ok(UserActionOutcome::InvalidInput(FormErrors::single(DAY, lang.text("group-requests-no-day")))),
                 },
             };
-            let done = run(visitor, |tx, realm| {
-                rules::sign_for(tx, &realm.key, id, at_ms, caller).step()?;
+            let result = run_in_transaction(visitor, |tx, realm| {
+                aup::sign_on_behalf(tx, &realm.key, id, at_ms, caller).into_result()?;
                 Ok(())
             });
-            (Some(DAY), "person-done-sign-for", done.await?)
+            (Some(DAY), "person-done-sign-for", result.await?)
         }
     };
-    Ok(match (done, field) {
-        (Ok(()), _) => Taken::Told(Outcome::good(lang.text(key))),
-        (Err(error), Some(field)) => Taken::Wrong(Faults::one(field, refused(lang, &error))),
-        (Err(error), None) => Taken::Told(Outcome::bad(refused(lang, &error))),
+    Ok(match (result, field) {
+        (Ok(()), _) => UserActionOutcome::Message(FlashMessage::success(lang.text(key))),
+        (Err(error), Some(field)) => UserActionOutcome::InvalidInput(FormErrors::single(field, error_message(lang, &error))),
+        (Err(error), None) => UserActionOutcome::Message(FlashMessage::failure(error_message(lang, &error))),
     })
 }
 
 /// Asks for confirmation if the action needs it, and otherwise executes it.
-pub(in crate::people) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let person = open(&visitor).await?;
-    let step = Step::of(visitor.form()).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
-    let mut question = question::of(&visitor, &person, step).await?;
-    if let Some(question) = question.take_if(|question| visitor.only_shows() || !visitor.is_sure(&question.sure)) {
-        return visitor.ask(Place::People, question).await;
+pub(in crate::users) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let user = load_user(&visitor).await?;
+    let action = UserAction::of(visitor.form()).ok_or_else(|| visitor.page.fail(PageErrorKind::BadRequest))?;
+    let mut prompt = confirm::build(&visitor, &user, action).await?;
+    if let Some(prompt) = prompt.take_if(|prompt| visitor.is_redisplay() || !visitor.has_confirmed(&prompt.sure)) {
+        return visitor.render_confirmation(MenuSection::Users, prompt).await;
     }
-    let own = href(person.key.1);
-    if visitor.only_shows() {
-        return Ok(page::see_other(&own));
+    let user_url = href(user.key.1);
+    if visitor.is_redisplay() {
+        return Ok(page::see_other(&user_url));
     }
-    match take(&visitor, &person, step).await? {
-        Taken::Told(outcome) => visitor.tell(&own, outcome).await,
-        Taken::Gone(outcome) => visitor.tell("/people", outcome).await,
-        Taken::Shown(response) => Ok(response),
-        Taken::Wrong(faults) => match question {
-            Some(question) => visitor.ask(Place::People, Question { faults, ..question }).await,
+    match execute(&visitor, &user, action).await? {
+        UserActionOutcome::Message(outcome) => visitor.redirect_with_outcome(&user_url, outcome).await,
+        UserActionOutcome::UserRemoved(outcome) => visitor.redirect_with_outcome("/people", outcome).await,
+        UserActionOutcome::Page(response) => Ok(response),
+        UserActionOutcome::InvalidInput(errors) => match prompt {
+            Some(prompt) => visitor.render_confirmation(MenuSection::Users, ConfirmationPrompt { faults: errors, ..prompt }).await,
             None => {
-                visitor.tell(&own, Outcome::bad(faults.iter().map(|one| one.words.clone()).collect::<String>())).await
+                visitor.redirect_with_outcome(&user_url, FlashMessage::failure(errors.iter().map(|item| item.words.clone()).collect::<String>())).await
             }
         },
     }

@@ -2,34 +2,34 @@
 
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Denied, StoreError, TxDecision};
-use woad_enrolment::group_request::{Decision, NoRequest, decide};
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{PermissionDenial, StoreError, TxDecision};
+use woad_enrolment::group_request::{GroupRequestDecision, GroupRequestNotFoundError, decide};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Form, Services};
-use woad_identity::text::trimmed;
+use woad_identity::text::trim;
 use woad_identity::{Caller, RequestId, realm};
-use woad_ui::last_day::end_of;
-use woad_ui::visitor::Visitor;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use super::show::{DECIDED, ENDS, LISTED, REASON, REQUEST, Said, draw};
+use super::show::{DECIDED, EXPIRY_FIELD, PAGE_SIZE, REASON, REQUEST_FIELD_PREFIX, GroupRequestsPageState, render};
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
+use woad_ui::form_errors::FormErrors;
 use woad_ui::page;
-use woad_ui::text::Lang;
-use woad_ui::visit::Visit;
+use woad_ui::i18n::Lang;
+use woad_ui::page_request::PageRequest;
 
 /// Parses the decision in a form; `None` if the form has none.
-fn decision(lang: Lang, form: &Form) -> Option<Result<Decision, Faults>> {
-    let sent = |name: &str| trimmed(form.get(name).unwrap_or_default()).to_owned();
+fn parse_decision(lang: Lang, form: &Form) -> Option<Result<GroupRequestDecision, FormErrors>> {
+    let submitted = |name: &str| trim(form.get(name).unwrap_or_default()).to_owned();
     Some(match form.get("act")? {
-        "approve" => match (sent(ENDS).as_str(), end_of(&sent(ENDS))) {
-            ("", _) => Ok(Decision::Approve { ends_ms: None }),
-            (_, Some(ends_ms)) => Ok(Decision::Approve { ends_ms: Some(ends_ms) }),
-            (_, None) => Err(Faults::one(ENDS, lang.text("group-requests-no-day"))),
+        "approve" => match (submitted(EXPIRY_FIELD).as_str(), parse_end_of_day(&submitted(EXPIRY_FIELD))) {
+            ("", _) => Ok(GroupRequestDecision::Approve { ends_ms: None }),
+            (_, Some(ends_ms)) => Ok(GroupRequestDecision::Approve { ends_ms: Some(ends_ms) }),
+            (_, None) => Err(FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"))),
         },
-        "refuse" => match sent(REASON) {
-            reason if reason.is_empty() => Err(Faults::one(REASON, lang.text("group-requests-no-reason"))),
-            reason => Ok(Decision::Refuse { reason }),
+        "refuse" => match submitted(REASON) {
+            reason if reason.is_empty() => Err(FormErrors::single(REASON, lang.text("group-requests-no-reason"))),
+            reason => Ok(GroupRequestDecision::Reject { reason }),
         },
         _ => return None,
     })
@@ -37,49 +37,49 @@ fn decision(lang: Lang, form: &Form) -> Option<Result<Decision, Faults>> {
 
 /// Decides one request. If the domain layer rejects the decision, the request is left unchanged, and the next page
 /// reports that.
-async fn settle(visit: &Visit, id: RequestId, decision: &Decision, caller: &Caller) -> Result<(), PageError> {
-    let (random, request) = (visit.random()?, visit.call.context.request());
-    let done = visit.services.store.transact(&request, |tx| {
+async fn decide_one(visit: &PageRequest, id: RequestId, decision: &GroupRequestDecision, caller: &Caller) -> Result<(), PageError> {
+    let (random, request) = (visit.random()?, visit.call.context.store_request());
+    let result = visit.services.store.transact(&request, |tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else {
-            return Ok(TxDecision::NoWrite(Err(NoRequest.into())));
+            return Ok(TxDecision::NoWrite(Err(GroupRequestNotFoundError.into())));
         };
-        Ok(decide(tx, &realm, id, decision, random, caller)?.map(|done| done.map(drop)))
+        Ok(decide(tx, &realm, id, decision, random, caller)?.map(|result| result.map(drop)))
     });
-    match done.await {
-        Ok(done) => {
-            if let Err(refused) = done.answer {
+    match result.await {
+        Ok(result) => {
+            if let Err(refused) = result.value {
                 tracing::info!(%refused, request = %id, "group membership request could not be decided");
             }
             Ok(())
         }
         // Only an administrator can decide on a group that has a role.
-        Err(StoreError::Denied(Denied::Needs(_) | Denied::Outranked)) => Ok(()),
-        Err(error) => Err(visit.store(error)),
+        Err(StoreError::Denied(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => Ok(()),
+        Err(error) => Err(visit.store_error(error)),
     }
 }
 
 /// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
 /// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    if visitor.only_shows() {
-        return draw(&visitor, Said::default()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    if visitor.is_redisplay() {
+        return render(&visitor, GroupRequestsPageState::default()).await;
     }
-    let (visit, form) = (&visitor.visit, visitor.form());
-    let chosen = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST)?).ok());
-    let chosen: Vec<RequestId> = chosen.take(LISTED).collect();
-    let wrong = Said { status: StatusCode::BAD_REQUEST, ..Said::default() };
-    if chosen.is_empty() {
-        let refusal = Some(visit.lang.text("requests-none-chosen"));
-        return draw(&visitor, Said { refusal, ..wrong }).await;
+    let (visit, form) = (&visitor.page, visitor.form());
+    let selected = form.parameters().iter().filter_map(|(name, _)| RequestId::parse(name.strip_prefix(REQUEST_FIELD_PREFIX)?).ok());
+    let selected: Vec<RequestId> = selected.take(PAGE_SIZE).collect();
+    let bad_request = GroupRequestsPageState { status: StatusCode::BAD_REQUEST, ..GroupRequestsPageState::default() };
+    if selected.is_empty() {
+        let error = Some(visit.lang.text("requests-none-chosen"));
+        return render(&visitor, GroupRequestsPageState { refusal: error, ..bad_request }).await;
     }
-    let decision = match decision(visit.lang, form).ok_or_else(|| visit.fail(PageFault::BadRequest))? {
+    let decision = match parse_decision(visit.lang, form).ok_or_else(|| visit.fail(PageErrorKind::BadRequest))? {
         Ok(decision) => decision,
-        Err(faults) => return draw(&visitor, Said { faults, ..wrong }).await,
+        Err(errors) => return render(&visitor, GroupRequestsPageState { faults: errors, ..bad_request }).await,
     };
-    for id in &chosen {
-        settle(visit, *id, &decision, &visitor.caller).await?;
+    for id in &selected {
+        decide_one(visit, *id, &decision, &visitor.caller).await?;
     }
-    let ids: Vec<String> = chosen.iter().map(ToString::to_string).collect();
+    let ids: Vec<String> = selected.iter().map(ToString::to_string).collect();
     Ok(page::see_other(&format!("/requests/groups?{DECIDED}={}", ids.join("."))))
 }

@@ -3,37 +3,37 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, View};
-use woad_enrolment::ending_membership::{ExtendError, endings, extend};
-use woad_enrolment::group_request::called;
+use raft_store_core::{AbortError, View};
+use woad_enrolment::membership_expiry::{ExtendMembershipError, list_expiring, extend};
+use woad_enrolment::group_request::display_name;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::text::trimmed;
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::text::trim;
 use woad_identity::{GroupId, UserId};
-use woad_ui::last_day::end_of;
-use woad_ui::menu::Place;
-use woad_ui::visitor::Visitor;
+use woad_ui::expiry_date::parse_end_of_day;
+use woad_ui::menu::MenuSection;
+use woad_ui::authenticated_request::AuthenticatedRequest;
 
-use crate::requests::tabs::tabs;
+use crate::requests::tabs::build_tabs;
 use woad_ui::error::PageError;
-use woad_ui::faults::Faults;
-use woad_ui::input::Input;
-use woad_ui::moment::{self, Moment};
+use woad_ui::form_errors::FormErrors;
+use woad_ui::input::FormInput;
+use woad_ui::time_format::{self, FormattedTime};
 use woad_ui::page;
-use woad_ui::shell::Shell;
-use woad_ui::visit::Visit;
+use woad_ui::layout::PageLayout;
+use woad_ui::page_request::PageRequest;
 
 /// The number of members on a page. Those who expire first are listed first, so each extension makes room for the next
 /// member.
-const LISTED: usize = woad_ui::paging::MOST_BOXES;
+const PAGE_SIZE: usize = woad_ui::pagination::MAX_SELECTABLE_ROWS;
 /// The prefix of the checkbox names; the user's ID follows.
-const PERSON: &str = "person-";
-const ENDS: &str = "ends";
+const USER_FIELD_PREFIX: &str = "person-";
+const EXPIRY_FIELD: &str = "ends";
 
 #[derive(Template)]
 #[template(path = "group_ends.html")]
-struct EndsTemplate {
-    shell: Shell,
+struct ExpiringMembershipsPage {
+    shell: PageLayout,
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
@@ -41,122 +41,122 @@ struct EndsTemplate {
     group_name: String,
     notice: Option<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
     count: String,
-    lines: Vec<EndLine>,
+    lines: Vec<ExpiringMemberRow>,
     /// Whether there are more members than the page shows.
     more: bool,
-    ends: Input,
+    ends: FormInput,
 }
 
 /// An expiring membership, as the page shows it.
-struct EndLine {
+struct ExpiringMemberRow {
     id: String,
     name: String,
     user_name: String,
     /// The last day of the membership.
-    until: Moment,
+    until: FormattedTime,
     ticked: bool,
 }
 
 #[derive(Default)]
-struct Said {
+struct ExpiringPageState {
     status: StatusCode,
     notice: Option<String>,
     refusal: Option<String>,
-    faults: Faults,
+    faults: FormErrors,
 }
 
-fn group(visit: &Visit) -> Result<GroupId, PageError> {
+fn group_id_from_path(visit: &PageRequest) -> Result<GroupId, PageError> {
     let text = visit.call.path.first().map(String::as_str).unwrap_or_default();
-    GroupId::parse(text).map_err(|_| visit.fail(PageFault::NotFound))
+    GroupId::parse(text).map_err(|_| visit.fail(PageErrorKind::NotFound))
 }
 
-async fn draw(visitor: &Visitor, group: GroupId, said: Said) -> Result<Response, PageError> {
-    let template = visitor.read(|view| template(visitor, view, group)).await?;
-    let template = template.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
-    let Said { status, notice, refusal, faults } = said;
-    let shell = Shell { failed: status.is_client_error(), ..template.shell };
-    Ok(page::show_console(status, &EndsTemplate { shell, notice, refusal, faults, ..template }))
+async fn render(visitor: &AuthenticatedRequest, group: GroupId, state: ExpiringPageState) -> Result<Response, PageError> {
+    let template = visitor.read(|view| build_page(visitor, view, group)).await?;
+    let template = template.ok_or_else(|| visitor.page.fail(PageErrorKind::NotFound))?;
+    let ExpiringPageState { status, notice, refusal: error, faults: errors } = state;
+    let shell = PageLayout { failed: status.is_client_error(), ..template.shell };
+    Ok(page::render_console(status, &ExpiringMembershipsPage { shell, notice, refusal: error, faults: errors, ..template }))
 }
 
-fn template(visitor: &Visitor, view: &View<'_>, group: GroupId) -> Result<Option<EndsTemplate>, Abort> {
+fn build_page(visitor: &AuthenticatedRequest, view: &View<'_>, group: GroupId) -> Result<Option<ExpiringMembershipsPage>, AbortError> {
     let (lang, form) = (visitor.lang(), visitor.form());
-    let Some(found) = endings(view, visitor.realm(), group, LISTED, &visitor.caller)? else { return Ok(None) };
-    let lines = found.members.into_iter().map(|(ends_ms, person)| EndLine {
-        id: person.key.1.to_string(),
-        name: called(&person.row),
+    let Some(found) = list_expiring(view, visitor.realm(), group, PAGE_SIZE, &visitor.caller)? else { return Ok(None) };
+    let rows = found.members.into_iter().map(|(expiry_ms, user)| ExpiringMemberRow {
+        id: user.key.1.to_string(),
+        name: display_name(&user.row),
         // An expiry at midnight is shown as the day before.
-        until: moment::day(lang, ends_ms.saturating_sub(1)),
-        ticked: form.has(&format!("{PERSON}{}", person.key.1)),
-        user_name: person.row.user_name,
+        until: time_format::format_date(lang, expiry_ms.saturating_sub(1)),
+        ticked: form.has(&format!("{USER_FIELD_PREFIX}{}", user.key.1)),
+        user_name: user.row.user_name,
     });
-    let shell = visitor.shell(view, Place::Requests)?;
-    Ok(Some(EndsTemplate {
-        tabs: tabs(visitor, view, None)?,
+    let shell = visitor.shell(view, MenuSection::Requests)?;
+    Ok(Some(ExpiringMembershipsPage {
+        tabs: build_tabs(visitor, view, None)?,
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
-        by: visitor.id().to_string(),
+        by: visitor.user_id().to_string(),
         shell,
         group: group.to_string(),
         group_name: found.group_name,
         notice: None,
         refusal: None,
-        faults: Faults::none(),
+        faults: FormErrors::empty(),
         count: lang.with("group-ends-count", "count", found.count),
-        lines: lines.collect(),
-        more: found.count > LISTED,
-        ends: Input {
-            value: form.get(ENDS).unwrap_or_default().to_owned(),
+        lines: rows.collect(),
+        more: found.count > PAGE_SIZE,
+        ends: FormInput {
+            value: form.get(EXPIRY_FIELD).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),
             required: false,
             max: 20,
-            ..Input::line(ENDS, lang.text("group-ends-new"), "off")
+            ..FormInput::single_line(EXPIRY_FIELD, lang.text("group-ends-new"), "off")
         },
     }))
 }
 
 /// Handles `GET /requests/groups/{group}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::opening(services, call).await?;
-    let notice = (!visitor.asked("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
-    draw(&visitor, group(&visitor.visit)?, Said { notice, ..Said::default() }).await
+    let visitor = AuthenticatedRequest::for_page(services, call).await?;
+    let notice = (!visitor.query_param("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
+    render(&visitor, group_id_from_path(&visitor.page)?, ExpiringPageState { notice, ..ExpiringPageState::default() }).await
 }
 
 /// Handles `POST /requests/groups/{group}`. Each membership is extended separately, so that one failure does not block
 /// the others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
-    let (lang, form, group) = (visitor.lang(), visitor.form(), group(&visitor.visit)?);
-    if visitor.only_shows() {
-        return draw(&visitor, group, Said::default()).await;
+    let visitor = AuthenticatedRequest::for_form(services, call).await?;
+    let (lang, form, group) = (visitor.lang(), visitor.form(), group_id_from_path(&visitor.page)?);
+    if visitor.is_redisplay() {
+        return render(&visitor, group, ExpiringPageState::default()).await;
     }
-    let chosen = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(PERSON)?).ok());
-    let chosen: Vec<UserId> = chosen.take(LISTED).collect();
-    let wrong = Said { status: StatusCode::BAD_REQUEST, ..Said::default() };
-    if chosen.is_empty() {
+    let selected = form.parameters().iter().filter_map(|(name, _)| UserId::parse(name.strip_prefix(USER_FIELD_PREFIX)?).ok());
+    let selected: Vec<UserId> = selected.take(PAGE_SIZE).collect();
+    let bad_request = ExpiringPageState { status: StatusCode::BAD_REQUEST, ..ExpiringPageState::default() };
+    if selected.is_empty() {
         let refusal = Some(lang.text("requests-none-chosen"));
-        return draw(&visitor, group, Said { refusal, ..wrong }).await;
+        return render(&visitor, group, ExpiringPageState { refusal, ..bad_request }).await;
     }
-    let ends_ms = match trimmed(form.get(ENDS).unwrap_or_default()) {
+    let expiry_ms = match trim(form.get(EXPIRY_FIELD).unwrap_or_default()) {
         "" => Some(0),
-        day => end_of(day),
+        day => parse_end_of_day(day),
     };
-    let Some(ends_ms) = ends_ms else {
-        let faults = Faults::one(ENDS, lang.text("group-requests-no-day"));
-        return draw(&visitor, group, Said { faults, ..wrong }).await;
+    let Some(expiry_ms) = expiry_ms else {
+        let errors = FormErrors::single(EXPIRY_FIELD, lang.text("group-requests-no-day"));
+        return render(&visitor, group, ExpiringPageState { faults: errors, ..bad_request }).await;
     };
-    let (realm, caller, mut refused) = (visitor.realm(), &visitor.caller, None);
-    for person in chosen {
-        let done = visitor.transact(|tx| extend(tx, realm, (person, group), ends_ms, caller)).await?;
-        if let Err(error) = done {
-            refused = Some(error);
+    let (realm, caller, mut last_error) = (visitor.realm(), &visitor.caller, None);
+    for user in selected {
+        let result = visitor.transact(|tx| extend(tx, realm, (user, group), expiry_ms, caller)).await?;
+        if let Err(error) = result {
+            last_error = Some(error);
         }
     }
-    let key = match refused {
+    let key = match last_error {
         None => return Ok(page::see_other(&format!("/requests/groups/{group}?done=extended"))),
-        Some(ExtendError::Above) => "group-ends-above",
-        Some(ExtendError::NotLater | ExtendError::Member(_)) => "group-ends-not-later",
-        Some(ExtendError::NoMember) => "group-ends-left",
+        Some(ExtendMembershipError::ParentExpiresEarlier) => "group-ends-above",
+        Some(ExtendMembershipError::NotLater | ExtendMembershipError::Membership(_)) => "group-ends-not-later",
+        Some(ExtendMembershipError::NotMember) => "group-ends-left",
     };
-    draw(&visitor, group, Said { faults: Faults::one(ENDS, lang.text(key)), ..wrong }).await
+    render(&visitor, group, ExpiringPageState { faults: FormErrors::single(EXPIRY_FIELD, lang.text(key)), ..bad_request }).await
 }

@@ -1,9 +1,9 @@
 //! `/requests/groups`: group managers decide who joins their groups, and for how long.
 
 mod decide;
-mod ends;
+mod expiring;
 mod show;
 
 pub(crate) use decide::submit as decide;
-pub(crate) use ends::{show as show_ends, submit as extend};
+pub(crate) use expiring::{show as show_ends, submit as extend};
 pub(crate) use show::show;

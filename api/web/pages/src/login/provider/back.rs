@@ -6,155 +6,155 @@ use std::sync::Arc;
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision, View};
-use woad_connectors::provider::{NotWelcome, Welcome, arrive};
-use woad_connectors::{Asker, Remote};
+use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome, handle_callback};
+use woad_connectors::{SourceRequestContext, SourceConnector};
 use woad_http::metrics::SignInOutcome;
-use woad_http::page::{PageCall, PageFault};
-use woad_http::{REFUSED_SIGN_IN, Services, cookie};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_http::{AUTH_FAILURE_EVENT, Services, cookie};
 use woad_identity::realm;
-use woad_identity::refusal::RefusalKind;
+use woad_identity::rejection::RejectionKind;
 use woad_identity::session::Amr;
-use woad_identity::signin::Progress;
-use woad_identity::text::one_line;
-use woad_identity_sources::provider::{self, Answered, Departure, TokenFault, Vouched};
-use woad_identity_sources::{Kind, NotAdmitted, Source};
-use woad_ui::address;
+use woad_identity::signin::SignInProgress;
+use woad_identity::text::to_single_line;
+use woad_identity_sources::provider::{self, CallbackParams, UpstreamLoginState, UpstreamIdTokenError, UpstreamIdentity};
+use woad_identity_sources::{SourceKind, MappingError, SourceConfig};
+use woad_ui::urls;
 
-use super::depart::hinted;
-use super::failure::Failure;
+use super::start::redirect_to_hinted;
+use super::failure::ProviderFailureReason;
 use crate::error::PageError;
-use crate::login::{go_on, new_session, note};
+use crate::login::{redirect, new_session, record_rejection};
 use crate::page;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 
 /// Redirects a posted response to `GET`. A cross-site post arrives without our cookies; the browser sends them when it
 /// follows this redirect.
-pub(crate) async fn posted(_: Services, call: PageCall) -> Response {
+pub(crate) async fn callback_post(_: Services, call: PageCall) -> Response {
     let parameters = ["code", "state", "iss", "error"].map(|name| (name, call.form.get(name).unwrap_or_default()));
-    page::see_other(&address::of(call.parts.uri.path(), &parameters))
+    page::see_other(&urls::build(call.parts.uri.path(), &parameters))
 }
 
 /// Handles INDIGO IAM's callback path. With only `iss`, it starts a sign-in at that provider instead (OpenID Connect
 /// Core §4).
-pub(crate) async fn common(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn indigo_callback(services: Services, call: PageCall) -> Result<Response, PageError> {
     if call.query.has("state") {
-        return back(services, call).await;
+        return callback_get(services, call).await;
     }
-    let visit = Visit::new(services, call);
-    let there = visit.view(Freshness::Local, |view| hinted(&visit, view, visit.call.query.get("iss"), "")).await?;
-    Ok(there.unwrap_or_else(|| page::see_other("/login")))
+    let visit = PageRequest::new(services, call);
+    let redirect = visit.view(Freshness::Local, |view| redirect_to_hinted(&visit, view, visit.call.query.get("iss"), "")).await?;
+    Ok(redirect.unwrap_or_else(|| page::see_other("/login")))
 }
 
-pub(crate) fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
+pub(crate) fn reject(visit: &PageRequest, source: &SourceConfig, continuation: &str, failure: ProviderFailureReason, reason: &dyn Display) -> Response {
     let manager = &source.id;
-    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
-    if failure == Failure::Down {
-        visit.services.metrics.sign_in(SignInOutcome::Unavailable);
+    tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
+    if failure == ProviderFailureReason::Unavailable {
+        visit.services.metrics.record_sign_in(SignInOutcome::Unavailable);
     } else {
-        visit.services.metrics.sign_in(SignInOutcome::Refused);
-        note(visit, RefusalKind::SignIn, None);
+        visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
+        record_rejection(visit, RejectionKind::SignIn, None);
     }
-    failure.page(source, going)
+    failure.redirect_to_login(source, continuation)
 }
 
-async fn enter(visit: &Visit, source: &Source, vouched: &Vouched, going: &str) -> Result<Response, PageError> {
-    let onwards = visit.view(Freshness::Local, |view| Onwards::open(view, &visit.call.realm, going)).await?;
-    let amr = [Amr::External].into_iter().chain(vouched.two_factors.then_some(Amr::UserVerified)).collect();
-    let (token, new) = new_session(visit, amr, onwards.as_ref().map(Onwards::text))?;
+async fn sign_in_user(visit: &PageRequest, source: &SourceConfig, identity: &UpstreamIdentity, continuation: &str) -> Result<Response, PageError> {
+    let return_target = visit.view(Freshness::Local, |view| ReturnTarget::open(view, &visit.call.realm, continuation)).await?;
+    let amr = [Amr::External].into_iter().chain(identity.used_mfa.then_some(Amr::UserVerified)).collect();
+    let (token, session) = new_session(visit, amr, return_target.as_ref().map(ReturnTarget::continuation))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
-    let done = visit.transact(|tx| {
+    let result = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
-        provider::enter(tx, &realm, (source, vouched), &new, device, &caller)
+        provider::complete_login(tx, &realm, (source, identity), &session, device, &caller)
     });
-    let progress = match done.await? {
-        Ok(progress) => progress.ok_or_else(|| visit.fail(PageFault::Stale))?,
-        Err(obstacle) => return Ok(refuse(visit, source, going, Failure::Stopped, &obstacle.name())),
+    let progress = match result.await? {
+        Ok(progress) => progress.ok_or_else(|| visit.fail(PageErrorKind::Stale))?,
+        Err(blocker) => return Ok(reject(visit, source, continuation, ProviderFailureReason::AccountInactive, &blocker.name())),
     };
-    visit.services.metrics.sign_in(match progress {
-        Progress::SignedIn(_) => SignInOutcome::SignedIn,
-        Progress::Missing(_) => SignInOutcome::Incomplete,
+    visit.services.metrics.record_sign_in(match progress {
+        SignInProgress::SignedIn(_) => SignInOutcome::SignedIn,
+        SignInProgress::ActionRequired(_) => SignInOutcome::Incomplete,
     });
-    Ok(go_on(visit, &token, &progress, onwards.as_ref(), str::to_owned))
+    Ok(redirect_after_login(visit, &token, &progress, return_target.as_ref(), str::to_owned))
 }
 
-async fn answer(visit: &Visit, remote: &Remote, departure: &Departure) -> Result<Response, PageError> {
+async fn process_response(visit: &PageRequest, remote: &SourceConnector, login_state: &UpstreamLoginState) -> Result<Response, PageError> {
     let (source, query, realm) = (remote.source(), &visit.call.query, &visit.call.realm);
     let (path, state) = (visit.call.parts.uri.path(), query.get("state").unwrap_or_default());
-    let answered = Answered { path, state, issuer: query.get("iss") };
-    let going = match departure.check(source, answered) {
-        Ok(going) => going,
-        Err(wrong) => return Ok(refuse(visit, source, "", Failure::Invalid, &wrong)),
+    let callback_params = CallbackParams { path, state, issuer: query.get("iss") };
+    let continuation = match login_state.validate_callback(source, callback_params) {
+        Ok(continuation) => continuation,
+        Err(error) => return Ok(reject(visit, source, "", ProviderFailureReason::InvalidResponse, &error)),
     };
     let Some(code) = query.get("code") else {
-        return Ok(refuse(
+        return Ok(reject(
             visit,
             source,
-            going,
-            Failure::Declined,
-            &one_line(query.get("error").unwrap_or("no code"), 80),
+            continuation,
+            ProviderFailureReason::Declined,
+            &to_single_line(query.get("error").unwrap_or("no code"), 80),
         ));
     };
-    let asker = Asker::of(&visit.services, &visit.call.context);
-    conclude(visit, source, (departure, going), arrive(&asker, (remote, &realm.row), departure, (answered, code)).await)
+    let source_context = SourceRequestContext::anonymous(&visit.services, &visit.call.context);
+    complete_sign_in(visit, source, (login_state, continuation), handle_callback(&source_context, (remote, &realm.row), login_state, (callback_params, code)).await)
         .await
 }
 
 /// Completes the return from a provider: creates a session, or redirects to registration or to the reason for the
 /// failure.
-pub(crate) async fn conclude(
-    visit: &Visit,
-    source: &Source,
-    (departure, going): (&Departure, &str),
-    welcome: Result<Welcome, NotWelcome>,
+pub(crate) async fn complete_sign_in(
+    visit: &PageRequest,
+    source: &SourceConfig,
+    (login_state, continuation): (&UpstreamLoginState, &str),
+    outcome: Result<UpstreamLoginOutcome, UpstreamLoginError>,
 ) -> Result<Response, PageError> {
     let realm = &visit.call.realm;
-    let why = match welcome {
-        Ok(Welcome::Known(vouched)) => return enter(visit, source, &vouched, going).await,
-        Ok(Welcome::Stranger(arrival)) => {
-            let kept = visit.view(Freshness::Local, |view| arrival.write(view, &realm.key)).await?;
-            let mut response = page::see_other(if departure.links { "/account/logins/link" } else { "/login/welcome" });
-            response.headers_mut().extend(cookie::ARRIVAL.set(&kept, None).map(|cookie| (SET_COOKIE, cookie)));
+    let rejection = match outcome {
+        Ok(UpstreamLoginOutcome::Linked(identity)) => return sign_in_user(visit, source, &identity, continuation).await,
+        Ok(UpstreamLoginOutcome::Unlinked(unlinked)) => {
+            let cookie_value = visit.view(Freshness::Local, |view| unlinked.to_cookie(view, &realm.key)).await?;
+            let mut response = page::see_other(if login_state.links { "/account/logins/link" } else { "/login/welcome" });
+            response.headers_mut().extend(cookie::UNLINKED_IDENTITY.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
             return Ok(response);
         }
-        Err(NotWelcome::Fault(fault)) if fault.is_ours() => return Err(visit.unavailable(fault)),
-        Err(why) => why,
+        Err(UpstreamLoginError::Connector(error)) if error.is_internal() => return Err(visit.unavailable(error)),
+        Err(rejection) => rejection,
     };
-    let failure = match why {
-        NotWelcome::Fault(_) => Failure::Down,
-        NotWelcome::NotListed => Failure::Stopped,
-        NotWelcome::Rule => Failure::Rule,
-        NotWelcome::Claims(NotAdmitted::Overage(_)) => Failure::Groups,
-        NotWelcome::Claims(NotAdmitted::NoId(_)) if source.kind == Kind::Saml => Failure::NoIdentifier,
-        NotWelcome::Ambiguous => Failure::Ambiguous,
-        NotWelcome::Token(TokenFault::Issuer(_)) => Failure::Tenant,
-        NotWelcome::Answer(_) | NotWelcome::Token(_) | NotWelcome::Claims(_) => Failure::Invalid,
+    let failure = match rejection {
+        UpstreamLoginError::Connector(_) => ProviderFailureReason::Unavailable,
+        UpstreamLoginError::NotListed => ProviderFailureReason::AccountInactive,
+        UpstreamLoginError::AdmissionRuleNotMet => ProviderFailureReason::RuleNotMet,
+        UpstreamLoginError::InsufficientClaims(MappingError::GroupOverage(_)) => ProviderFailureReason::GroupsOmitted,
+        UpstreamLoginError::InsufficientClaims(MappingError::MissingId(_)) if source.kind == SourceKind::Saml => ProviderFailureReason::NoIdentifier,
+        UpstreamLoginError::AmbiguousIdentity => ProviderFailureReason::Ambiguous,
+        UpstreamLoginError::InvalidIdToken(UpstreamIdTokenError::UnexpectedIssuer(_)) => ProviderFailureReason::TenantNotAllowed,
+        UpstreamLoginError::InvalidCallback(_) | UpstreamLoginError::InvalidIdToken(_) | UpstreamLoginError::InsufficientClaims(_) => ProviderFailureReason::InvalidResponse,
     };
-    Ok(refuse(visit, source, going, failure, &why))
+    Ok(reject(visit, source, continuation, failure, &rejection))
 }
 
 /// Loads the upstream sign-in state from this browser's cookie, for a provider of one of these kinds.
-pub(crate) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(Departure, Arc<Remote>), PageError> {
-    let (realm, kept) = (&visit.call.realm.key, visit.call.cookie(cookie::DEPARTURE).unwrap_or_default());
-    let look = |view: &View<'_>| {
-        let Some((departure, source)) = Departure::open(view, realm, kept)?.filter(|(_, source)| kinds(source.kind))
+pub(crate) async fn load_login_state(visit: &PageRequest, accepts_kind: fn(SourceKind) -> bool) -> Result<(UpstreamLoginState, Arc<SourceConnector>), PageError> {
+    let (realm, cookie_value) = (&visit.call.realm.key, visit.call.cookie(cookie::UPSTREAM_LOGIN).unwrap_or_default());
+    let load = |view: &View<'_>| {
+        let Some((login_state, source)) = UpstreamLoginState::from_cookie(view, realm, cookie_value)?.filter(|(_, source)| accepts_kind(source.kind))
         else {
             return Ok(None);
         };
-        Ok(Remote::get(&visit.services, view, realm, &source.id)?.map(|remote| (departure, remote)))
+        Ok(SourceConnector::get(&visit.services, view, realm, &source.id)?.map(|remote| (login_state, remote)))
     };
-    visit.view(Freshness::Linearizable, look).await?.ok_or_else(|| visit.fail(PageFault::Stale))
+    visit.view(Freshness::Linearizable, load).await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))
 }
 
 /// Makes the response also clear the cookie with the upstream sign-in state.
-pub(crate) fn without_departure(mut response: Response) -> Response {
-    response.headers_mut().extend(cookie::DEPARTURE.clear().map(|cookie| (SET_COOKIE, cookie)));
+pub(crate) fn clear_login_state(mut response: Response) -> Response {
+    response.headers_mut().extend(cookie::UPSTREAM_LOGIN.clear().map(|cookie| (SET_COOKIE, cookie)));
     response
 }
 
 /// Handles the callback. A response is valid only in the browser that started the sign-in, and only once.
-pub(crate) async fn back(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (departure, remote) = departed(&visit, Kind::is_oauth).await?;
-    Ok(without_departure(Box::pin(answer(&visit, &remote, &departure)).await?))
+pub(crate) async fn callback_get(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (login_state, remote) = load_login_state(&visit, SourceKind::is_oauth).await?;
+    Ok(clear_login_state(Box::pin(process_response(&visit, &remote, &login_state)).await?))
 }

@@ -4,107 +4,107 @@ use std::sync::Arc;
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
-use raft_store_core::{Abort, Freshness, Read, View};
-use woad_connectors::Remote;
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{AbortError, Freshness, Read, View};
+use woad_connectors::SourceConnector;
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity_sources::provider::{Departure, accepts_issuer};
-use woad_identity_sources::{Source, setting};
-use woad_ui::address;
+use woad_identity_sources::provider::{UpstreamLoginState, is_accepted_issuer};
+use woad_identity_sources::{SourceConfig, setting};
+use woad_ui::urls;
 
-use super::failure::Failure;
+use super::failure::ProviderFailureReason;
 use crate::error::PageError;
 use crate::page;
-use crate::pending::Onwards;
-use crate::visit::Visit;
+use crate::return_target::ReturnTarget;
+use crate::page_request::PageRequest;
 
 /// The parameter that requests linking the provider's account to the signed-in user.
 pub(crate) const LINK: &str = "link";
 
 /// A button that leads to an identity provider.
-pub(crate) struct Button {
+pub(crate) struct ProviderButton {
     pub(crate) href: String,
     pub(crate) words: String,
     /// A warning that the provider is unreachable.
     pub(crate) warning: Option<String>,
 }
 
-pub(crate) fn path(source: &Source) -> String {
+pub(crate) fn start_path(source: &SourceConfig) -> String {
     format!("/login/with/{}", source.id)
 }
 
-/// Lists the provider buttons of the sign-in page for the continuation `going` or, if that is `None`, the buttons for
+/// Lists the provider buttons of the sign-in page for the continuation `continuation` or, if that is `None`, the buttons for
 /// linking an account. `first` is the provider of the user's organisation, which is offered even if it has no button
 /// for other users.
-pub(crate) fn buttons(
-    visit: &Visit,
+pub(crate) fn list_buttons(
+    visit: &PageRequest,
     read: &impl Read,
-    going: Option<&str>,
+    continuation: Option<&str>,
     first: Option<&str>,
-) -> Result<Vec<Button>, Abort> {
-    let shown = |source: &Source| {
+) -> Result<Vec<ProviderButton>, AbortError> {
+    let is_visible = |source: &SourceConfig| {
         source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
     };
-    let button = |remote: &Arc<Remote>| {
+    let button = |remote: &Arc<SourceConnector>| {
         let (source, lang) = (remote.source(), visit.lang);
         let (key, parameter) =
-            going.map_or(("provider-link", (LINK, "true")), |going| ("provider-sign-in", ("continue", going)));
-        Button {
-            href: address::of(&path(source), &[parameter]),
-            words: lang.with(key, "provider", source.name()),
-            warning: remote.seems_down().then(|| lang.with("provider-down", "provider", source.name())),
+            continuation.map_or(("provider-link", (LINK, "true")), |continuation| ("provider-sign-in", ("continue", continuation)));
+        ProviderButton {
+            href: urls::build(&start_path(source), &[parameter]),
+            words: lang.with(key, "provider", source.display_name()),
+            warning: remote.is_probably_down().then(|| lang.with("provider-down", "provider", source.display_name())),
         }
     };
-    let mut all = Remote::enabled(&visit.services, read, &visit.call.realm.key, shown)?;
-    all.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
-    Ok(all.iter().map(button).collect())
+    let mut remotes = SourceConnector::list_enabled(&visit.services, read, &visit.call.realm.key, is_visible)?;
+    remotes.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
+    Ok(remotes.iter().map(button).collect())
 }
 
 /// Returns a redirect to the provider with this issuer or entity ID, if there is one.
-pub(in crate::login) fn hinted(
-    visit: &Visit,
+pub(in crate::login) fn redirect_to_hinted(
+    visit: &PageRequest,
     read: &impl Read,
     issuer: Option<&str>,
-    going: &str,
-) -> Result<Option<Response>, Abort> {
+    continuation: &str,
+) -> Result<Option<Response>, AbortError> {
     let Some(issuer) = issuer else { return Ok(None) };
     let source =
-        Source::providers(read, &visit.call.realm.key)?.into_iter().find(|source| accepts_issuer(source, issuer));
+        SourceConfig::list_providers(read, &visit.call.realm.key)?.into_iter().find(|source| is_accepted_issuer(source, issuer));
     match source {
-        Some(source) => Ok(Some(page::see_other(&address::of(&path(&source), &[("continue", going)])))),
-        None => crate::saml::sp::hinted(visit, read, issuer, going),
+        Some(source) => Ok(Some(page::see_other(&urls::build(&start_path(&source), &[("continue", continuation)])))),
+        None => crate::saml::sp::redirect_to_hinted(visit, read, issuer, continuation),
     }
 }
 
 /// Starts a sign-in at a provider. Nothing is stored: the state that the callback needs is in a cookie.
-pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (realm, going) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
-    let named = |source: &Source| {
+pub(crate) async fn start_sign_in(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (realm, continuation) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
+    let is_requested = |source: &SourceConfig| {
         source.kind.is_provider() && visit.call.path.first().is_some_and(|id| id == source.id.as_str())
     };
-    let look = |view: &View<'_>| {
-        let remote = Remote::enabled(&visit.services, view, &realm.key, named)?.pop();
-        Ok((remote, Onwards::open(view, realm, going)?, visit.session(view)?.is_some(), view.now().seconds()))
+    let load = |view: &View<'_>| {
+        let remote = SourceConnector::list_enabled(&visit.services, view, &realm.key, is_requested)?.pop();
+        Ok((remote, ReturnTarget::open(view, realm, continuation)?, visit.session(view)?.is_some(), view.now().seconds()))
     };
-    let (remote, onwards, is_signed_in, now) = visit.view(Freshness::Linearizable, look).await?;
-    let remote = remote.ok_or_else(|| visit.fail(PageFault::NotFound))?;
-    if onwards.is_none() && !going.is_empty() {
-        return Err(visit.fail(PageFault::Stale));
+    let (remote, return_target, is_signed_in, now) = visit.view(Freshness::Linearizable, load).await?;
+    let remote = remote.ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
+    if return_target.is_none() && !continuation.is_empty() {
+        return Err(visit.fail(PageErrorKind::Stale));
     }
     // A signed-in user is sent to the sign-in page only to re-authenticate.
-    let is_again =
-        |onwards: &Onwards| is_signed_in || onwards.request().is_some_and(|it| it.request.wants_recent_sign_in());
-    let proves_anew = onwards.as_ref().is_some_and(is_again).then_some(now);
-    let departure = Departure::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), proves_anew, going);
-    let there = if remote.source().kind.is_oauth() {
-        let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
-        departure.address(&realm.row, remote.source(), &metadata, going, now)
+    let needs_reauthentication =
+        |return_target: &ReturnTarget| is_signed_in || return_target.request().is_some_and(|pending| pending.request.requires_recent_login());
+    let reauthenticate_since = return_target.as_ref().is_some_and(needs_reauthentication).then_some(now);
+    let login_state = UpstreamLoginState::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), reauthenticate_since, continuation);
+    let location = if remote.source().kind.is_oauth() {
+        let Ok(metadata) = remote.metadata().await else { return Ok(ProviderFailureReason::Unavailable.redirect_to_login(remote.source(), continuation)) };
+        login_state.authorization_url(&realm.row, remote.source(), &metadata, continuation, now)
     } else {
-        crate::saml::sp::depart(&visit, &remote, &departure, going).await?
+        crate::saml::sp::build_sign_in_url(&visit, &remote, &login_state, continuation).await?
     };
-    let kept = visit.view(Freshness::Local, |view| departure.write(view, &realm.key)).await?;
-    let mut response = page::see_other(&there);
-    response.headers_mut().extend(cookie::DEPARTURE.set(&kept, None).map(|cookie| (SET_COOKIE, cookie)));
+    let cookie_value = visit.view(Freshness::Local, |view| login_state.to_cookie(view, &realm.key)).await?;
+    let mut response = page::see_other(&location);
+    response.headers_mut().extend(cookie::UPSTREAM_LOGIN.set(&cookie_value, None).map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }

@@ -1,86 +1,86 @@
 //! Failed sign-ins at an identity provider. The user is redirected to the sign-in page, which shows the reason.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Read};
-use woad_identity_sources::{Source, setting};
-use woad_ui::address;
+use raft_store_core::{AbortError, Read};
+use woad_identity_sources::{SourceConfig, setting};
+use woad_ui::urls;
 
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 const FAILED: &str = "failed";
 const PROVIDER: &str = "provider";
 
 /// The reason for a failed sign-in that is shown to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Failure {
+pub(crate) enum ProviderFailureReason {
     /// The provider is unreachable, or rejects our credentials.
-    Down,
+    Unavailable,
     /// The user or the provider declined.
     Declined,
     /// The provider's response is invalid; the log has the reason.
-    Invalid,
+    InvalidResponse,
     /// The user belongs to a tenant that is not listed.
-    Tenant,
+    TenantNotAllowed,
     /// The provider omitted the user's groups.
-    Groups,
+    GroupsOmitted,
     /// The user does not meet the provider's admission rule.
-    Rule,
+    RuleNotMet,
     /// The user's account is suspended or has expired.
-    Stopped,
+    AccountInactive,
     /// The user's SAML IdP sent no identifier by which they could be recognised next time.
     NoIdentifier,
     /// The provider sent identifiers that belong to different users.
     Ambiguous,
 }
 
-impl Failure {
+impl ProviderFailureReason {
     const ALL: [Self; 9] = [
-        Self::Down,
+        Self::Unavailable,
         Self::Declined,
-        Self::Invalid,
-        Self::Tenant,
-        Self::Groups,
-        Self::Rule,
-        Self::Stopped,
+        Self::InvalidResponse,
+        Self::TenantNotAllowed,
+        Self::GroupsOmitted,
+        Self::RuleNotMet,
+        Self::AccountInactive,
         Self::NoIdentifier,
         Self::Ambiguous,
     ];
 
-    const fn key(self) -> &'static str {
+    const fn message_key(self) -> &'static str {
         match self {
-            Self::Down => "provider-down",
+            Self::Unavailable => "provider-down",
             Self::Declined => "provider-declined",
-            Self::Invalid => "provider-invalid",
-            Self::Tenant => "provider-tenant",
-            Self::Groups => "provider-groups",
-            Self::Rule => "provider-rule",
-            Self::Stopped => "provider-stopped",
+            Self::InvalidResponse => "provider-invalid",
+            Self::TenantNotAllowed => "provider-tenant",
+            Self::GroupsOmitted => "provider-groups",
+            Self::RuleNotMet => "provider-rule",
+            Self::AccountInactive => "provider-stopped",
             Self::NoIdentifier => "saml-no-identifier",
             Self::Ambiguous => "saml-ambiguous",
         }
     }
 
-    /// Redirects the browser to the sign-in page. `going` is the continuation to resume after the sign-in.
-    pub(crate) fn page(self, source: &Source, going: &str) -> Response {
-        page::see_other(&address::of(
+    /// Redirects the browser to the sign-in page. `continuation` is the continuation to resume after the sign-in.
+    pub(crate) fn redirect_to_login(self, source: &SourceConfig, continuation: &str) -> Response {
+        page::see_other(&urls::build(
             "/login",
-            &[("continue", going), (FAILED, self.key()), (PROVIDER, source.id.as_str())],
+            &[("continue", continuation), (FAILED, self.message_key()), (PROVIDER, source.id.as_str())],
         ))
     }
 }
 
 /// Returns the message for the sign-in page, if its URL specifies a failure.
-pub(in crate::login) fn told(visit: &Visit, read: &impl Read) -> Result<Option<String>, Abort> {
+pub(in crate::login) fn failure_message(visit: &PageRequest, read: &impl Read) -> Result<Option<String>, AbortError> {
     let query = &visit.call.query;
-    let Some(failure) = Failure::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.key())) else {
+    let Some(failure) = ProviderFailureReason::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.message_key())) else {
         return Ok(None);
     };
-    let source = Source::providers(read, &visit.call.realm.key)?
+    let source = SourceConfig::list_providers(read, &visit.call.realm.key)?
         .into_iter()
         .find(|one| query.get(PROVIDER) == Some(one.id.as_str()));
     Ok(source.map(|source| match source.text(setting::REQUIRE_MESSAGE) {
-        own if failure == Failure::Rule && !own.is_empty() => own.to_owned(),
-        _ => visit.lang.with(failure.key(), "provider", source.name()),
+        custom if failure == ProviderFailureReason::RuleNotMet && !custom.is_empty() => custom.to_owned(),
+        _ => visit.lang.with(failure.message_key(), "provider", source.display_name()),
     }))
 }

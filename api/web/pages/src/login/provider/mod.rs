@@ -1,13 +1,13 @@
 //! Signing in at an external identity provider: the redirect to it, the callback, and the page for users who have no
 //! account here yet.
 
-pub(crate) mod back;
-pub(crate) mod depart;
+pub(crate) mod callback;
+pub(crate) mod start;
 pub(crate) mod failure;
 mod welcome;
 
-pub(crate) use back::{back, common, posted};
-pub(super) use depart::hinted;
-pub(crate) use depart::{Button, buttons, depart};
-pub(super) use failure::told;
-pub(crate) use welcome::{arrival, welcome};
+pub(crate) use callback::{callback_get, indigo_callback, callback_post};
+pub(super) use start::redirect_to_hinted;
+pub(crate) use start::{ProviderButton, list_buttons, start_sign_in};
+pub(super) use failure::failure_message;
+pub(crate) use welcome::{read_unlinked_identity, show_welcome};

@@ -6,48 +6,48 @@
 use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Freshness, Read};
-use woad_http::page::{PageCall, PageFault};
+use raft_store_core::{AbortError, Freshness, Read};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity::realm::Admission;
-use woad_identity_sources::provider::Arrival;
+use woad_identity::realm::RegistrationMode;
+use woad_identity_sources::provider::UnlinkedIdentity;
 
 use crate::error::PageError;
-use crate::html::{around_two, escaped, inner_link};
-use crate::message::{self, Message};
-use crate::visit::Visit;
-use crate::{language, shell, support};
+use crate::html::{message_with_two_texts, escape_text, internal_link};
+use crate::message::{self, PageMessage};
+use crate::page_request::PageRequest;
+use crate::{language, layout, support};
 
 /// Returns the unlinked identity that this browser has authenticated at a provider.
-pub(crate) fn arrival(visit: &Visit, read: &impl Read) -> Result<Option<Arrival>, Abort> {
-    Arrival::open(read, &visit.call.realm.key, visit.call.cookie(cookie::ARRIVAL))
+pub(crate) fn read_unlinked_identity(visit: &PageRequest, read: &impl Read) -> Result<Option<UnlinkedIdentity>, AbortError> {
+    UnlinkedIdentity::from_cookie(read, &visit.call.realm.key, visit.call.cookie(cookie::UNLINKED_IDENTITY))
 }
 
-pub(crate) async fn welcome(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+pub(crate) async fn show_welcome(services: Services, call: PageCall) -> Result<Response, PageError> {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     let (lang, realm) = (visit.lang, &visit.call.realm);
-    let arrival = visit
-        .view(Freshness::Local, |view| arrival(&visit, view))
+    let identity = visit
+        .view(Freshness::Local, |view| read_unlinked_identity(&visit, view))
         .await?
-        .ok_or_else(|| visit.fail(PageFault::Stale))?;
-    let link = inner_link("/account/logins/link", &lang.text("provider-welcome-link"));
-    let mut words = vec![
-        around_two(lang, "provider-welcome", ("provider", &arrival.provider), ("name", arrival.called())),
-        Safe(format!("{} {}", escaped(&lang.text("register-member")), link.0)),
+        .ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    let link = internal_link("/account/logins/link", &lang.text("provider-welcome-link"));
+    let mut paragraphs = vec![
+        message_with_two_texts(lang, "provider-welcome", ("provider", &identity.provider), ("name", identity.display_label())),
+        Safe(format!("{} {}", escape_text(&lang.text("register-member")), link.0)),
     ];
-    let applies = arrival.may_apply && !matches!(realm.row.registration(), Ok(Admission::Off) | Err(_));
-    if !applies {
-        words.push(support::ask(
+    let can_register = identity.may_apply && !matches!(realm.row.registration(), Ok(RegistrationMode::Off) | Err(_));
+    if !can_register {
+        paragraphs.push(support::contact_message(
             lang,
             &realm.row,
-            &shell::organisation(realm),
+            &layout::organisation_name(realm),
             "register-closed",
             "register-closed-general",
         ));
     }
-    let onwards = applies.then(|| ("/register".to_owned(), lang.text("login-register")));
-    message::show(&visit, StatusCode::OK, Message { title: lang.text("provider-welcome-title"), words, onwards }).await
+    let next_link = can_register.then(|| ("/register".to_owned(), lang.text("login-register")));
+    message::render(&visit, StatusCode::OK, PageMessage { title: lang.text("provider-welcome-title"), words: paragraphs, onwards: next_link }).await
 }

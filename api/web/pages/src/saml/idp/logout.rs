@@ -2,86 +2,86 @@
 //! other applications.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Freshness, Read};
+use raft_store_core::{AbortError, Freshness, Read};
 use woad_http::page::{SessionlessCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::RealmId;
-use woad_identity::saml::logout::{self, Round, Step};
-use woad_identity::saml::{Fault, LOGOUT_PATH, Received};
+use woad_identity::saml_idp::logout::{self, LogoutRound, LogoutStep};
+use woad_identity::saml_idp::{SamlError, LOGOUT_PATH, ReceivedMessage};
 use woad_identity::session::LiveSession;
 
-use super::provider::{refuse, us};
+use super::provider::{reject, load_identity_provider};
 use crate::error::PageError;
 use crate::page;
-use crate::saml::page::{SIGNED_OUT, fresh_id, leave};
-use crate::saml::sp::farewell;
-use crate::visit::Visit;
+use crate::saml::page::{SIGNED_OUT_URL, generate_message_id, render_external_logout};
+use crate::saml::sp::redirect_to_idp_logout;
+use crate::page_request::PageRequest;
 
 const REQUEST: &str = "SAMLRequest";
 const ROUND: &str = "round";
 
-fn address(read: &impl Read, realm: &RealmId, round: &Round) -> Result<String, Abort> {
-    Ok(format!("{LOGOUT_PATH}?{ROUND}={}", round.write(read, realm)?))
+fn round_url(read: &impl Read, realm: &RealmId, round: &LogoutRound) -> Result<String, AbortError> {
+    Ok(format!("{LOGOUT_PATH}?{ROUND}={}", round.to_continuation(read, realm)?))
 }
 
 /// Returns the URL that leads to `next` by way of the applications that only the browser can notify of this session's
 /// termination.
-pub(crate) fn by_way_of_applications(read: &impl Read, session: &LiveSession, next: &str) -> Result<String, Abort> {
-    Round::before(read, session, next)?
-        .map_or_else(|| Ok(next.to_owned()), |round| address(read, &session.user().key.0, &round))
+pub(crate) fn front_channel_logout_url(read: &impl Read, session: &LiveSession, next: &str) -> Result<String, AbortError> {
+    LogoutRound::for_ending_session(read, session, next)?
+        .map_or_else(|| Ok(next.to_owned()), |round| round_url(read, &session.user().key.0, &round))
 }
 
-async fn requested(visit: &Visit, received: Result<Received, Fault>) -> Result<Response, PageError> {
+async fn handle_logout_request(visit: &PageRequest, received: Result<ReceivedMessage, SamlError>) -> Result<Response, PageError> {
     let received = match received {
         Ok(received) => received,
-        Err(fault) => return refuse(visit, &fault.into()).await,
+        Err(error) => return reject(visit, &error.into()).await,
     };
-    let (realm, us) = (&visit.call.realm, us(visit).await?);
-    let done = visit.transact(|tx| {
-        let before = visit.session_to_terminate(tx)?;
-        let done = logout::requested(tx, (realm, &us), &received, before.as_ref(), &visit.call.caller(None))?;
-        let has_ended = visit.session_to_terminate(tx)?.is_none();
-        Ok(done.map(|done| done.map(|round| (round, before.filter(|_| has_ended)))))
+    let (realm, identity_provider) = (&visit.call.realm, load_identity_provider(visit).await?);
+    let result = visit.transact(|tx| {
+        let session_before = visit.session_to_terminate(tx)?;
+        let result = logout::handle_request(tx, (realm, &identity_provider), &received, session_before.as_ref(), &visit.call.caller(None))?;
+        let is_terminated = visit.session_to_terminate(tx)?.is_none();
+        Ok(result.map(|result| result.map(|round| (round, session_before.filter(|_| is_terminated)))))
     });
-    let (round, ended) = match done.await? {
-        Ok(done) => done,
-        Err(why) => return refuse(visit, &why).await,
+    let (round, terminated) = match result.await? {
+        Ok(result) => result,
+        Err(reason) => return reject(visit, &reason).await,
     };
-    let next = visit.view(Freshness::Local, |view| address(view, &realm.key, &round)).await?;
-    let to_institute = if let Some(session) = &ended { farewell(visit, session, &next).await? } else { None };
-    Ok(to_institute.unwrap_or_else(|| page::see_other(&next)))
+    let next = visit.view(Freshness::Local, |view| round_url(view, &realm.key, &round)).await?;
+    let idp_redirect = if let Some(session) = &terminated { redirect_to_idp_logout(visit, session, &next).await? } else { None };
+    Ok(idp_redirect.unwrap_or_else(|| page::see_other(&next)))
 }
 
 /// Handles `GET /saml/idp/logout`. An application's logout response is not read: the round continues whatever it says.
-pub(super) async fn redirected(
+pub(super) async fn logout_get(
     services: Services,
     SessionlessCall(call): SessionlessCall,
 ) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
+    let visit = PageRequest::new(services, call);
     let (call, realm) = (&visit.call, &visit.call.realm.key);
     if call.query.has(REQUEST) {
-        return requested(&visit, Received::redirected(call.parts.uri.query().unwrap_or_default())).await;
+        return handle_logout_request(&visit, ReceivedMessage::from_redirect(call.parts.uri.query().unwrap_or_default())).await;
     }
-    let text = call.query.get(ROUND).or_else(|| call.cookie(cookie::DEPARTURE)).unwrap_or_default();
-    let Some(round) = visit.view(Freshness::Local, |view| Round::open(view, realm, text)).await? else {
-        return Ok(page::see_other(SIGNED_OUT));
+    let text = call.query.get(ROUND).or_else(|| call.cookie(cookie::UPSTREAM_LOGIN)).unwrap_or_default();
+    let Some(round) = visit.view(Freshness::Local, |view| LogoutRound::from_continuation(view, realm, text)).await? else {
+        return Ok(page::see_other(SIGNED_OUT_URL));
     };
-    let (us, id) = (us(&visit).await?, fresh_id(&visit)?);
-    match visit.view(Freshness::Local, |view| round.clone().step(view, realm, &us, &id)).await? {
-        Step::Tell(address, name, rest) => {
-            let kept = visit.view(Freshness::Local, |view| rest.write(view, realm)).await?;
-            leave(&visit, (&name, address), &kept).await
+    let (identity_provider, id) = (load_identity_provider(&visit).await?, generate_message_id(&visit)?);
+    match visit.view(Freshness::Local, |view| round.clone().next_step(view, realm, &identity_provider, &id)).await? {
+        LogoutStep::Notify(url, name, rest) => {
+            let cookie_value = visit.view(Freshness::Local, |view| rest.to_continuation(view, realm)).await?;
+            render_external_logout(&visit, (&name, url), &cookie_value).await
         }
-        Step::End(address) => Ok(page::see_other(address.as_deref().unwrap_or(SIGNED_OUT))),
+        LogoutStep::Finish(url) => Ok(page::see_other(url.as_deref().unwrap_or(SIGNED_OUT_URL))),
     }
 }
 
 /// Handles `POST /saml/idp/logout`.
-pub(super) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call.page);
+pub(super) async fn logout_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call.page);
     let form = &visit.call.form;
     match form.get(REQUEST) {
-        Some(request) => requested(&visit, Received::posted(request, form.get("RelayState").unwrap_or_default())).await,
+        Some(request) => handle_logout_request(&visit, ReceivedMessage::from_post(request, form.get("RelayState").unwrap_or_default())).await,
         // The cookie with the rest of the round arrives with the redirect.
         None => Ok(page::see_other(LOGOUT_PATH)),
     }

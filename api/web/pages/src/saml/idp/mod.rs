@@ -2,21 +2,21 @@
 
 mod logout;
 mod provider;
-mod sign_in;
+mod sso;
 
 use woad_http::{Route, Services};
-use woad_identity::saml::{ANSWER_PATH, LOGOUT_PATH, METADATA_PATH, SIGN_IN_PATH};
+use woad_identity::saml_idp::{RESPONSE_PATH, LOGOUT_PATH, METADATA_PATH, SSO_PATH};
 
-pub(crate) use logout::by_way_of_applications;
+pub(crate) use logout::front_channel_logout_url;
 
 pub(crate) fn routes() -> [Route<Services>; 7] {
     [
         Route::get(METADATA_PATH, provider::metadata),
-        Route::get(SIGN_IN_PATH, sign_in::redirected),
-        Route::post(SIGN_IN_PATH, sign_in::posted),
-        Route::get("/saml/idp/start/{client}", sign_in::unasked),
-        Route::get(ANSWER_PATH, sign_in::answer),
-        Route::get(LOGOUT_PATH, logout::redirected),
-        Route::post(LOGOUT_PATH, logout::posted),
+        Route::get(SSO_PATH, sso::sso_get),
+        Route::post(SSO_PATH, sso::sso_post),
+        Route::get("/saml/idp/start/{client}", sso::start_idp_initiated),
+        Route::get(RESPONSE_PATH, sso::send_response),
+        Route::get(LOGOUT_PATH, logout::logout_get),
+        Route::post(LOGOUT_PATH, logout::logout_post),
     ]
 }

@@ -2,52 +2,52 @@
 
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
-use raft_store_core::{Freshness, Level, Read as _};
+use raft_store_core::{Freshness, ClusterLevel, Read as _};
 use tokio::sync::Mutex;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity::saml::{self, IdentityProvider, KeyPairs, Refused};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity::saml_idp::{self, LocalIdp, SamlKeyPairs, SamlRequestError};
 
 use crate::error::PageError;
-use crate::shell;
-use crate::visit::Visit;
+use crate::layout;
+use crate::page_request::PageRequest;
 
 /// Serialises key generation: anyone can request the metadata of a realm without a key, and generating one takes a
 /// second of CPU time.
-static MAKING: Mutex<()> = Mutex::const_new(());
+static KEY_GENERATION_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Returns the realm as a SAML identity provider, generating its key on first use.
-pub(super) async fn us(visit: &Visit) -> Result<IdentityProvider, PageError> {
+pub(super) async fn load_identity_provider(visit: &PageRequest) -> Result<LocalIdp, PageError> {
     let realm = &visit.call.realm;
-    if let Some(us) = visit.view(Freshness::Local, |view| saml::provider(view, realm)).await? {
-        return Ok(us);
+    if let Some(identity_provider) = visit.view(Freshness::Local, |view| saml_idp::load_provider(view, realm)).await? {
+        return Ok(identity_provider);
     }
-    let alone = MAKING.lock().await;
-    let look = visit
-        .view(Freshness::Linearizable, |view| Ok((saml::provider(view, realm)?.is_some(), view.level(), view.now())));
-    let (has_key, level, now) = look.await?;
-    if !has_key && level >= Level::PEOPLE {
+    let guard = KEY_GENERATION_LOCK.lock().await;
+    let lookup = visit
+        .view(Freshness::Linearizable, |view| Ok((saml_idp::load_provider(view, realm)?.is_some(), view.level(), view.now())));
+    let (has_key, level, now) = lookup.await?;
+    if !has_key && level >= ClusterLevel::RELEASE_0_3 {
         let name = realm.key.to_string();
         // The lock is held until the computation finishes, even if the request is dropped.
-        let made = tokio::task::spawn_blocking(move || (KeyPairs::generate(&name, now.seconds()), alone)).await;
-        let Ok((Ok(pem), _alone)) = made else { return Err(visit.fail(PageFault::Unavailable)) };
-        visit.transact(|tx| saml::keep_key(tx, &realm.key, &pem)).await?;
+        let generated = tokio::task::spawn_blocking(move || (SamlKeyPairs::generate(&name, now.seconds()), guard)).await;
+        let Ok((Ok(pem), _alone)) = generated else { return Err(visit.fail(PageErrorKind::Unavailable)) };
+        visit.transact(|tx| saml_idp::store_key_if_absent(tx, &realm.key, &pem)).await?;
     }
     visit
-        .view(Freshness::Linearizable, |view| saml::provider(view, realm))
+        .view(Freshness::Linearizable, |view| saml_idp::load_provider(view, realm))
         .await?
-        .ok_or_else(|| visit.fail(PageFault::NotFound))
+        .ok_or_else(|| visit.fail(PageErrorKind::NotFound))
 }
 
 /// Handles `GET /saml/idp/metadata`.
 pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let document = us(&visit).await?.metadata(&shell::organisation(&visit.call.realm));
+    let visit = PageRequest::new(services, call);
+    let document = load_identity_provider(&visit).await?.render_metadata(&layout::organisation_name(&visit.call.realm));
     Ok(([(CONTENT_TYPE, "application/samlmetadata+xml")], document).into_response())
 }
 
-pub(super) async fn refuse(visit: &Visit, why: &Refused) -> Result<Response, PageError> {
+pub(super) async fn reject(visit: &PageRequest, why: &SamlRequestError) -> Result<Response, PageError> {
     tracing::info!(reason = %why, "request from a SAML application rejected");
-    let is_malformed = matches!(why, Refused::Message(fault) if fault.is_malformed());
-    crate::saml::page::refused(visit, "saml-application-refused", &why.to_string(), is_malformed).await
+    let is_malformed = matches!(why, SamlRequestError::Message(error) if error.is_malformed());
+    crate::saml::page::render_rejection(visit, "saml-application-refused", &why.to_string(), is_malformed).await
 }

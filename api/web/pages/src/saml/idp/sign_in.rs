@@ -3,90 +3,90 @@
 use axum::response::Response;
 use raft_store_core::{Freshness, Read as _, TxDecision};
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault, PageRenderer as _, UploadCall};
+use woad_http::page::{PageCall, PageErrorKind, PageRenderer as _, UploadCall};
 use woad_identity::ClientId;
-use woad_identity::authorize::PostedAnswer;
-use woad_identity::saml::{self, Fault, Pending, Received, Statement, Status};
+use woad_identity::authorize::FormPostResponse;
+use woad_identity::saml_idp::{self, SamlError, PendingSamlRequest, ReceivedMessage, AssertionContent, FailureStatus};
 
-use super::provider::{refuse, us};
-use crate::error::{PageError, Pages};
+use super::provider::{reject, load_identity_provider};
+use crate::error::{PageError, DefaultPageRenderer};
 use crate::page;
-use crate::saml::page::fresh_id;
-use crate::visit::Visit;
+use crate::saml::page::generate_message_id;
+use crate::page_request::PageRequest;
 
 const RELAY_STATE: &str = "RelayState";
 
-async fn begin(visit: &Visit, received: Result<Received, Fault>) -> Result<Response, PageError> {
-    let begun = match received {
+async fn handle_authn_request(visit: &PageRequest, received: Result<ReceivedMessage, SamlError>) -> Result<Response, PageError> {
+    let result = match received {
         Ok(received) => {
-            visit.view(Freshness::Linearizable, |view| saml::begin(view, &visit.call.realm, &received)).await?
+            visit.view(Freshness::Linearizable, |view| saml_idp::begin_login(view, &visit.call.realm, &received)).await?
         }
-        Err(fault) => Err(fault.into()),
+        Err(error) => Err(error.into()),
     };
-    match begun {
-        Ok(address) => Ok(page::see_other(&address)),
-        Err(why) => refuse(visit, &why).await,
+    match result {
+        Ok(url) => Ok(page::see_other(&url)),
+        Err(reason) => reject(visit, &reason).await,
     }
 }
 
 /// Handles `GET /saml/idp/sso`.
-pub(super) async fn redirected(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    begin(&visit, Received::redirected(visit.call.parts.uri.query().unwrap_or_default())).await
+pub(super) async fn sso_get(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    handle_authn_request(&visit, ReceivedMessage::from_redirect(visit.call.parts.uri.query().unwrap_or_default())).await
 }
 
 /// Handles `POST /saml/idp/sso`.
-pub(super) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call.page);
+pub(super) async fn sso_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call.page);
     let field = |name| visit.call.form.get(name).unwrap_or_default();
-    begin(&visit, Received::posted(field("SAMLRequest"), field(RELAY_STATE))).await
+    handle_authn_request(&visit, ReceivedMessage::from_post(field("SAMLRequest"), field(RELAY_STATE))).await
 }
 
 /// Handles `GET /saml/idp/start/{client}`: IdP-initiated sign-in.
-pub(super) async fn unasked(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (call, unknown) = (&visit.call, || visit.fail(PageFault::NotFound));
-    let id = call.path.first().and_then(|id| ClientId::parse(id).ok()).ok_or_else(unknown)?;
+pub(super) async fn start_idp_initiated(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (call, not_found) = (&visit.call, || visit.fail(PageErrorKind::NotFound));
+    let id = call.path.first().and_then(|id| ClientId::parse(id).ok()).ok_or_else(not_found)?;
     let relay_state = call.query.get(RELAY_STATE).unwrap_or_default();
-    let begun =
-        visit.view(Freshness::Linearizable, |view| saml::begin_unasked(view, &call.realm.key, &id, relay_state));
-    Ok(page::see_other(&begun.await?.ok_or_else(unknown)?))
+    let result =
+        visit.view(Freshness::Linearizable, |view| saml_idp::begin_idp_initiated_login(view, &call.realm.key, &id, relay_state));
+    Ok(page::see_other(&result.await?.ok_or_else(not_found)?))
 }
 
 /// Converts the authorization response to the result for the application; `None` if its code does not belong to this
 /// browser or has been used.
-async fn outcome(visit: &Visit, pending: &Pending) -> Result<Option<Result<Statement, Status>>, PageError> {
+async fn resolve_outcome(visit: &PageRequest, pending: &PendingSamlRequest) -> Result<Option<Result<AssertionContent, FailureStatus>>, PageError> {
     let query = &visit.call.query;
     let Some(code) = query.get("code") else {
-        let needs_a_page =
+        let needs_interaction =
             pending.request.passive && query.get("error").is_some_and(|error| error.ends_with("_required"));
-        return Ok(Some(Err(if needs_a_page { Status::NoPassive } else { Status::RequestDenied })));
+        return Ok(Some(Err(if needs_interaction { FailureStatus::NoPassive } else { FailureStatus::RequestDenied })));
     };
     let redeemed = visit.transact(|tx| match visit.session(tx)? {
-        Some(session) => saml::redeem(tx, &visit.call.realm, (pending, code), &session),
+        Some(session) => saml_idp::redeem(tx, &visit.call.realm, (pending, code), &session),
         None => Ok(TxDecision::NoWrite(None)),
     });
     redeemed.await
 }
 
 /// Handles `GET /saml/idp/answer`.
-pub(super) async fn answer(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (state, stale) = (visit.call.query.get("state").unwrap_or_default(), || visit.fail(PageFault::Stale));
-    let look =
-        visit.view(Freshness::Local, |view| Ok((Pending::open(view, &visit.call.realm.key, state)?, view.now())));
-    let (Some(pending), now) = look.await? else { return Err(stale()) };
-    let us = us(&visit).await?;
-    let told = outcome(&visit, &pending).await?.ok_or_else(stale)?;
-    if let Err(status) = told {
+pub(super) async fn send_response(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (state, stale) = (visit.call.query.get("state").unwrap_or_default(), || visit.fail(PageErrorKind::Stale));
+    let lookup =
+        visit.view(Freshness::Local, |view| Ok((PendingSamlRequest::from_state(view, &visit.call.realm.key, state)?, view.now())));
+    let (Some(pending), now) = lookup.await? else { return Err(stale()) };
+    let identity_provider = load_identity_provider(&visit).await?;
+    let outcome = resolve_outcome(&visit, &pending).await?.ok_or_else(stale)?;
+    if let Err(status) = outcome {
         tracing::info!(client_id = pending.client, reason = ?status, "responding to a SAML application without an assertion");
     }
-    match us.respond(&pending.request, told.as_ref().map_err(|status| *status), &fresh_id(&visit)?, now.seconds()) {
+    match identity_provider.build_response(&pending.request, outcome.as_ref().map_err(|status| *status), &generate_message_id(&visit)?, now.seconds()) {
         Ok(response) => {
             let fields = [("SAMLResponse".to_owned(), response), (RELAY_STATE.to_owned(), pending.relay_state)];
             let fields = fields.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-            Ok(Pages.form_post(&visit.call, &PostedAnswer { action: pending.request.consumer, fields }))
+            Ok(DefaultPageRenderer.render_form_post(&visit.call, &FormPostResponse { action: pending.request.consumer, fields }))
         }
-        Err(fault) => refuse(&visit, &fault.into()).await,
+        Err(error) => reject(&visit, &error.into()).await,
     }
 }

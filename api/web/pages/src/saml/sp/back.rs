@@ -4,101 +4,101 @@
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, Read as _, View};
-use woad_connectors::provider::{NotWelcome, Welcome};
-use woad_connectors::{Asker, Remote, saml};
-use woad_http::page::{PageCall, PageFault, UploadCall};
+use woad_connectors::provider::{UpstreamLoginError, UpstreamLoginOutcome};
+use woad_connectors::{SourceRequestContext, SourceConnector, saml_sp};
+use woad_http::page::{PageCall, PageErrorKind, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
-use woad_identity_sources::provider::{Departure, WrongAnswer};
-use woad_identity_sources::saml::answer::{self, Answer};
-use woad_identity_sources::saml::{CONSUMER_PATH, Fault, Received, institutes};
-use woad_identity_sources::{Kind, setting};
-use woad_ui::address;
+use woad_identity_sources::provider::{UpstreamLoginState, CallbackError};
+use woad_identity_sources::saml_sp::response::{self, VerifiedResponse};
+use woad_identity_sources::saml_sp::{ACS_PATH, SamlError, ReceivedMessage, idps};
+use woad_identity_sources::{SourceKind, setting};
+use woad_ui::urls;
 
-use super::{Refused, discovery, refuse};
+use super::{SamlMessageError, discovery, reject};
 use crate::error::PageError;
-use crate::login::provider::back::{self, conclude, departed, without_departure};
-use crate::login::provider::failure::Failure;
+use crate::login::provider::callback::{self, complete_sign_in, load_login_state, clear_login_state};
+use crate::login::provider::failure::ProviderFailureReason;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 /// The query parameter with the token of a stored response.
-const ANSWER: &str = "answer";
+const RESPONSE_PARAM: &str = "answer";
 /// The query parameter with the status that an IdP returned instead of signing the user in.
-const DECLINED: &str = "declined";
+const DECLINED_PARAM: &str = "declined";
 
-async fn verified(visit: &Visit) -> Result<Result<Answer, Refused>, PageError> {
+async fn verify_response(visit: &PageRequest) -> Result<Result<VerifiedResponse, SamlMessageError>, PageError> {
     let (form, realm) = (&visit.call.form, &visit.call.realm);
-    let received = match Received::posted(
+    let received = match ReceivedMessage::from_post(
         form.get("SAMLResponse").unwrap_or_default(),
         form.get("RelayState").unwrap_or_default(),
     ) {
         Ok(received) => received,
-        Err(fault) => return Ok(Err(fault.into())),
+        Err(error) => return Ok(Err(error.into())),
     };
-    let Some(manager) = Departure::manager_of(received.in_response_to()) else {
-        return Ok(Err(Fault::Unsolicited.into()));
+    let Some(source_id) = UpstreamLoginState::parse_source_id(received.in_response_to()) else {
+        return Ok(Err(SamlError::Unsolicited.into()));
     };
-    let look = |view: &View<'_>| {
-        let remote = Remote::get(&visit.services, view, &realm.key, &manager)?
+    let load = |view: &View<'_>| {
+        let remote = SourceConnector::get(&visit.services, view, &realm.key, &source_id)?
             .filter(|one| one.source().is_on(setting::ENABLED));
-        let institute =
-            remote.as_ref().map(|remote| institutes::find(view, remote.source(), &received.issuer())).transpose()?;
-        Ok((remote.zip(institute.flatten()), view.now().0 / 1000))
+        let idp =
+            remote.as_ref().map(|remote| idps::find(view, remote.source(), &received.issuer())).transpose()?;
+        Ok((remote.zip(idp.flatten()), view.now().0 / 1000))
     };
     // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
-    let (Some((remote, institute)), now) = visit.view(Freshness::Linearizable, look).await? else {
-        return Ok(Err(Refused::Issuer));
+    let (Some((remote, idp)), now) = visit.view(Freshness::Linearizable, load).await? else {
+        return Ok(Err(SamlMessageError::UnknownIssuer));
     };
-    let Some(us) = remote.service_provider(&realm.row) else { return Ok(Err(Refused::Issuer)) };
-    let assertion = us.assertion(&received, &institute, now);
-    Ok(assertion.map(|assertion| Answer { assertion, relay_state: received.relay_state }).map_err(Refused::from))
+    let Some(service_provider) = remote.service_provider(&realm.row) else { return Ok(Err(SamlMessageError::UnknownIssuer)) };
+    let assertion = service_provider.verify_response(&received, &idp, now);
+    Ok(assertion.map(|assertion| VerifiedResponse { assertion, relay_state: received.relay_state }).map_err(SamlMessageError::from))
 }
 
 /// Handles `POST /saml/SSO`. Nothing is written for a response that no IdP has signed.
-pub(crate) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call.page);
-    let answer = match verified(&visit).await? {
-        Ok(answer) => answer,
-        Err(Refused::Message(Fault::Status(status))) => {
-            return Ok(page::see_other(&address::of(CONSUMER_PATH, &[(DECLINED, &status)])));
+pub(crate) async fn acs_post(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call.page);
+    let verified = match verify_response(&visit).await? {
+        Ok(verified) => verified,
+        Err(SamlMessageError::Invalid(SamlError::FailureStatus(status))) => {
+            return Ok(page::see_other(&urls::build(ACS_PATH, &[(DECLINED_PARAM, &status)])));
         }
-        Err(why) => return refuse(&visit, &why, true).await,
+        Err(error) => return reject(&visit, &error, true).await,
     };
     let token = OpaqueToken::from_random(&visit.random()?);
-    if !visit.transact(|tx| answer::keep(tx, &visit.call.realm.key, &answer, token.hash())).await? {
-        return refuse(&visit, &Refused::Replayed, true).await;
+    if !visit.transact(|tx| response::store(tx, &visit.call.realm.key, &verified, token.hash())).await? {
+        return reject(&visit, &SamlMessageError::Replayed, true).await;
     }
-    Ok(page::see_other(&address::of(CONSUMER_PATH, &[(ANSWER, token.reveal())])))
+    Ok(page::see_other(&urls::build(ACS_PATH, &[(RESPONSE_PARAM, token.reveal())])))
 }
 
-async fn take_up(visit: &Visit, remote: &Remote, departure: &Departure) -> Result<Response, PageError> {
+async fn consume_response(visit: &PageRequest, remote: &SourceConnector, login_state: &UpstreamLoginState) -> Result<Response, PageError> {
     let (source, realm, query) = (remote.source(), &visit.call.realm, &visit.call.query);
-    let Some(token) = query.get(ANSWER).and_then(TokenHash::of_presented) else {
-        let status = woad_identity::text::one_line(query.get(DECLINED).unwrap_or("no response"), 80);
-        return Ok(back::refuse(visit, source, departure.going(""), Failure::Declined, &status));
+    let Some(token) = query.get(RESPONSE_PARAM).and_then(TokenHash::from_presented) else {
+        let status = woad_identity::text::to_single_line(query.get(DECLINED_PARAM).unwrap_or("no response"), 80);
+        return Ok(callback::reject(visit, source, login_state.continuation(""), ProviderFailureReason::Declined, &status));
     };
-    let answer =
-        visit.transact(|tx| answer::take(tx, &realm.key, token)).await?.ok_or_else(|| visit.fail(PageFault::Stale))?;
-    let welcome =
-        saml::arrive(&Asker::of(&visit.services, &visit.call.context), (remote, &realm.row), departure, &answer).await;
-    if matches!(welcome, Err(NotWelcome::Answer(WrongAnswer::State))) {
-        return refuse(visit, &Refused::Browser, true).await;
+    let verified =
+        visit.transact(|tx| response::redeem(tx, &realm.key, token)).await?.ok_or_else(|| visit.fail(PageErrorKind::Stale))?;
+    let outcome =
+        saml_sp::handle_response(&SourceRequestContext::anonymous(&visit.services, &visit.call.context), (remote, &realm.row), login_state, &verified).await;
+    if matches!(outcome, Err(UpstreamLoginError::InvalidCallback(CallbackError::StateMismatch))) {
+        return reject(visit, &SamlMessageError::WrongBrowser, true).await;
     }
-    let has_worked =
-        matches!(welcome, Ok(Welcome::Known(_) | Welcome::Stranger(_))) && source.is_on(setting::FEDERATION);
-    let mut response = conclude(visit, source, (departure, departure.going(&answer.relay_state)), welcome).await?;
-    let remembered = has_worked.then(|| discovery::remember(&answer.assertion.issuer)).flatten();
-    response.headers_mut().extend(remembered.map(|cookie| (SET_COOKIE, cookie)));
+    let should_remember =
+        matches!(outcome, Ok(UpstreamLoginOutcome::Linked(_) | UpstreamLoginOutcome::Unlinked(_))) && source.is_on(setting::FEDERATION);
+    let mut response = complete_sign_in(visit, source, (login_state, login_state.continuation(&verified.relay_state)), outcome).await?;
+    let idp_cookie = should_remember.then(|| discovery::remember_idp_cookie(&verified.assertion.issuer)).flatten();
+    response.headers_mut().extend(idp_cookie.map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }
 
 /// Handles `GET /saml/SSO`. A response is valid only in the browser that started the sign-in, and only once.
-pub(crate) async fn back(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    if visit.call.cookie(cookie::DEPARTURE).is_none() {
-        return refuse(&visit, &Refused::Browser, true).await;
+pub(crate) async fn acs_get(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    if visit.call.cookie(cookie::UPSTREAM_LOGIN).is_none() {
+        return reject(&visit, &SamlMessageError::WrongBrowser, true).await;
     }
-    let (departure, remote) = departed(&visit, |kind| kind == Kind::Saml).await?;
-    Ok(without_departure(Box::pin(take_up(&visit, &remote, &departure)).await?))
+    let (login_state, remote) = load_login_state(&visit, |kind| kind == SourceKind::Saml).await?;
+    Ok(clear_login_state(Box::pin(consume_response(&visit, &remote, &login_state)).await?))
 }

@@ -1,65 +1,65 @@
 //! The redirect to a SAML IdP.
 
 use axum::response::Response;
-use raft_store_core::{Abort, Freshness, Read, View};
-use woad_connectors::Remote;
+use raft_store_core::{AbortError, Freshness, Read, View};
+use woad_connectors::SourceConnector;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
-use woad_identity_sources::provider::Departure;
-use woad_identity_sources::saml::{self, institutes};
+use woad_http::page::{PageCall, PageErrorKind};
+use woad_identity_sources::provider::UpstreamLoginState;
+use woad_identity_sources::saml_sp::{self, idps};
 use woad_identity_sources::setting;
-use woad_ui::address;
+use woad_ui::urls;
 
 use crate::error::PageError;
-use crate::login::provider::depart::{LINK, path};
-use crate::login::provider::failure::Failure;
+use crate::login::provider::start::{LINK, start_path};
+use crate::login::provider::failure::ProviderFailureReason;
 use crate::page;
-use crate::visit::Visit;
+use crate::page_request::PageRequest;
 
 /// The parameter with an IdP's entity ID, named as in INDIGO IAM.
 pub(super) const IDP: &str = "idp";
 
 /// Returns the sign-in URL at the selected IdP, or at the only one. Otherwise, the error is a redirect to the discovery
 /// page.
-pub(crate) async fn depart(
-    visit: &Visit,
-    remote: &Remote,
-    departure: &Departure,
-    going: &str,
+pub(crate) async fn build_sign_in_url(
+    visit: &PageRequest,
+    remote: &SourceConnector,
+    login_state: &UpstreamLoginState,
+    continuation: &str,
 ) -> Result<String, PageError> {
     let (source, query) = (remote.source(), &visit.call.query);
-    let look = |view: &View<'_>| {
-        let institute = match query.get(IDP) {
-            Some(entity_id) => institutes::find(view, source, entity_id)?,
-            None => institutes::only(view, source)?,
+    let load = |view: &View<'_>| {
+        let idp = match query.get(IDP) {
+            Some(entity_id) => idps::find(view, source, entity_id)?,
+            None => idps::find_single(view, source)?,
         };
-        Ok((institute, view.now().0 / 1000))
+        Ok((idp, view.now().0 / 1000))
     };
-    let (institute, now) = visit.view(Freshness::Local, look).await?;
-    let Some((institute, us)) = institute.zip(remote.service_provider(&visit.call.realm.row)) else {
-        let carried = [("continue", going), (LINK, query.get(LINK).unwrap_or_default())];
-        let choice = page::see_other(&address::of(&format!("{}/institutes", path(source)), &carried));
-        return Err(PageError::instead(if source.is_on(setting::FEDERATION) {
-            choice
+    let (idp, now) = visit.view(Freshness::Local, load).await?;
+    let Some((idp, service_provider)) = idp.zip(remote.service_provider(&visit.call.realm.row)) else {
+        let parameters = [("continue", continuation), (LINK, query.get(LINK).unwrap_or_default())];
+        let discovery_redirect = page::see_other(&urls::build(&format!("{}/institutes", start_path(source)), &parameters));
+        return Err(PageError::from_response(if source.is_on(setting::FEDERATION) {
+            discovery_redirect
         } else {
-            Failure::Down.page(source, going)
+            ProviderFailureReason::Unavailable.redirect_to_login(source, continuation)
         }));
     };
-    Ok(saml::sign_in(&us, (source, &institute), (departure, going), now))
+    Ok(saml_sp::build_sign_in_url(&service_provider, (source, &idp), (login_state, continuation), now))
 }
 
 /// Returns a redirect to the IdP with this entity ID, if an identity source has it.
-pub(crate) fn hinted(visit: &Visit, read: &impl Read, entity_id: &str, going: &str) -> Result<Option<Response>, Abort> {
-    let found = institutes::everywhere(read, &visit.call.realm.key, entity_id)?.into_iter().next();
-    Ok(found.map(|(source, _)| page::see_other(&address::of(&path(&source), &[(IDP, entity_id), ("continue", going)]))))
+pub(crate) fn redirect_to_hinted(visit: &PageRequest, read: &impl Read, entity_id: &str, continuation: &str) -> Result<Option<Response>, AbortError> {
+    let found = idps::find_in_all_sources(read, &visit.call.realm.key, entity_id)?.into_iter().next();
+    Ok(found.map(|(source, _)| page::see_other(&urls::build(&start_path(&source), &[(IDP, entity_id), ("continue", continuation)]))))
 }
 
 /// Handles `GET /saml/login` and `GET /saml/discovery`.
 pub(crate) async fn indigo_login(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let look = |view: &View<'_>| {
-        let hinted = hinted(&visit, view, visit.call.query.get(IDP).unwrap_or_default(), "")?;
-        Ok(hinted.or(super::named(&visit, view)?.map(|remote| page::see_other(&path(remote.source())))))
+    let visit = PageRequest::new(services, call);
+    let load = |view: &View<'_>| {
+        let hinted = redirect_to_hinted(&visit, view, visit.call.query.get(IDP).unwrap_or_default(), "")?;
+        Ok(hinted.or(super::find_source(&visit, view)?.map(|remote| page::see_other(&start_path(remote.source())))))
     };
-    visit.view(Freshness::Local, look).await?.ok_or_else(|| visit.fail(PageFault::NotFound))
+    visit.view(Freshness::Local, load).await?.ok_or_else(|| visit.fail(PageErrorKind::NotFound))
 }

@@ -12,26 +12,26 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::{HeaderValue, StatusCode};
 use raft_store_core::{Freshness, View};
 use serde_json::{Value, json};
-use woad_connectors::{Asker, Remote};
-use woad_http::page::{PageCall, PageFault};
+use woad_connectors::{SourceRequestContext, SourceConnector};
+use woad_http::page::{PageCall, PageErrorKind};
 use woad_http::{Services, cookie};
-use woad_identity_sources::saml::{Listed, Search, institutes};
+use woad_identity_sources::saml_sp::{IdpSummary, IdpSearchIndex, idps};
 use woad_identity_sources::setting;
-use woad_ui::address;
+use woad_ui::urls;
 
-use super::depart::IDP;
+use super::authn_request::IDP;
 use crate::error::PageError;
-use crate::login::provider::depart::{LINK, path};
-use crate::shell::Shell;
-use crate::visit::Visit;
+use crate::login::provider::start::{LINK, start_path};
+use crate::layout::PageLayout;
+use crate::page_request::PageRequest;
 use crate::{language, page};
 
 /// The maximum number of IdPs shown at once.
-const SHOWN: usize = 20;
+const MAX_RESULTS: usize = 20;
 /// How long a browser remembers its user's IdP.
-const REMEMBERED: Duration = Duration::from_secs(365 * 86_400);
+const COOKIE_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
 
-struct Choice {
+struct IdpOption {
     href: String,
     name: String,
     domain: String,
@@ -39,93 +39,93 @@ struct Choice {
 
 #[derive(Template)]
 #[template(path = "institutes.html")]
-struct InstitutesTemplate {
-    shell: Shell,
+struct IdpDiscoveryPage {
+    shell: PageLayout,
     action: String,
     /// The hidden fields that the form passes on.
     carried: Vec<(&'static str, String)>,
     question: String,
-    last: Option<Choice>,
+    last: Option<IdpOption>,
     status: String,
-    found: Vec<Choice>,
+    found: Vec<IdpOption>,
     back: String,
 }
 
 /// Returns the cookie that remembers the IdP at which the user signed in.
-pub(super) fn remember(entity_id: &str) -> Option<HeaderValue> {
-    cookie::INSTITUTE.set(&BASE64_URL_SAFE_NO_PAD.encode(entity_id), Some(REMEMBERED))
+pub(super) fn remember_idp_cookie(entity_id: &str) -> Option<HeaderValue> {
+    cookie::LAST_SAML_IDP.set(&BASE64_URL_SAFE_NO_PAD.encode(entity_id), Some(COOKIE_LIFETIME))
 }
 
-fn remembered(visit: &Visit) -> Option<String> {
-    String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(visit.call.cookie(cookie::INSTITUTE)?).ok()?).ok()
+fn remembered_idp(visit: &PageRequest) -> Option<String> {
+    String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(visit.call.cookie(cookie::LAST_SAML_IDP)?).ok()?).ok()
 }
 
-async fn index(visit: &Visit) -> Result<(Arc<Remote>, Arc<Search>), PageError> {
-    let remote = visit.view(Freshness::Local, |view| super::named(visit, view)).await?;
+async fn load_index(visit: &PageRequest) -> Result<(Arc<SourceConnector>, Arc<IdpSearchIndex>), PageError> {
+    let remote = visit.view(Freshness::Local, |view| super::find_source(visit, view)).await?;
     let remote =
-        remote.filter(|one| one.source().is_on(setting::ENABLED)).ok_or_else(|| visit.fail(PageFault::NotFound))?;
+        remote.filter(|entry| entry.source().is_on(setting::ENABLED)).ok_or_else(|| visit.fail(PageErrorKind::NotFound))?;
     let search = remote
-        .search(&Asker::of(&visit.services, &visit.call.context))
+        .idp_index(&SourceRequestContext::anonymous(&visit.services, &visit.call.context))
         .await
-        .map_err(|fault| visit.unavailable(fault))?;
+        .map_err(|error| visit.unavailable(error))?;
     Ok((remote, search))
 }
 
 /// Handles `GET /login/with/{id}/institutes`. The page's script requests the same page as the user types.
-pub(crate) async fn choose(services: Services, call: PageCall) -> Result<Response, PageError> {
-    if let Some(switched) = language::switched(&call) {
+pub(crate) async fn show_discovery(services: Services, call: PageCall) -> Result<Response, PageError> {
+    if let Some(switched) = language::handle_switch(&call) {
         return Ok(switched);
     }
-    let visit = Visit::new(services, call);
-    let ((remote, search), lang) = (index(&visit).await?, visit.lang);
-    let (source, asked) = (remote.source(), |name: &str| visit.call.query.get(name).unwrap_or_default());
-    let (going, question) = (asked("continue"), asked("search").trim());
-    let look = |view: &View<'_>| {
-        let last = remembered(&visit).map(|entity_id| institutes::find(view, source, &entity_id)).transpose()?;
+    let visit = PageRequest::new(services, call);
+    let ((remote, search), lang) = (load_index(&visit).await?, visit.lang);
+    let (source, param) = (remote.source(), |name: &str| visit.call.query.get(name).unwrap_or_default());
+    let (continuation, search_text) = (param("continue"), param("search").trim());
+    let load = |view: &View<'_>| {
+        let last = remembered_idp(&visit).map(|entity_id| idps::find(view, source, &entity_id)).transpose()?;
         Ok((visit.shell(view)?, last.flatten()))
     };
-    let (shell, last) = visit.view(Freshness::Local, look).await?;
-    let choice = |one: &Listed| Choice {
-        href: address::of(&path(source), &[(IDP, &one.entity_id), ("continue", going), (LINK, asked(LINK))]),
-        name: one.name(lang.tag()).to_owned(),
-        domain: one.domain.clone(),
+    let (shell, last) = visit.view(Freshness::Local, load).await?;
+    let to_option = |entry: &IdpSummary| IdpOption {
+        href: urls::build(&start_path(source), &[(IDP, &entry.entity_id), ("continue", continuation), (LINK, param(LINK))]),
+        name: entry.name(lang.tag()).to_owned(),
+        domain: entry.domain.clone(),
     };
-    let found = search.find(question, SHOWN + 1);
+    let found = search.find(search_text, MAX_RESULTS + 1);
     let (status, shown) = match found.len() {
-        _ if search.count() == 0 => (lang.with("provider-down", "provider", source.name()), 0),
+        _ if search.count() == 0 => (lang.with("provider-down", "provider", source.display_name()), 0),
         0 => (lang.text("saml-none-found"), 0),
-        count if count <= SHOWN => (lang.with("saml-found", "count", count), count),
-        _ if question.is_empty() => (lang.with("saml-type", "number", lang.number(search.count())), 0),
-        _ => (lang.text("saml-many-found"), SHOWN),
+        count if count <= MAX_RESULTS => (lang.with("saml-found", "count", count), count),
+        _ if search_text.is_empty() => (lang.with("saml-type", "number", lang.format_number(search.count())), 0),
+        _ => (lang.text("saml-many-found"), MAX_RESULTS),
     };
-    let mut found: Vec<Choice> = found.into_iter().take(shown).map(choice).collect();
-    found.sort_by_cached_key(|one| one.name.to_lowercase());
-    let template = InstitutesTemplate {
+    let mut found: Vec<IdpOption> = found.into_iter().take(shown).map(to_option).collect();
+    found.sort_by_cached_key(|entry| entry.name.to_lowercase());
+    let template = IdpDiscoveryPage {
         shell,
-        action: format!("{}/institutes", path(source)),
+        action: format!("{}/institutes", start_path(source)),
         carried: ["continue", LINK]
             .into_iter()
-            .map(|name| (name, asked(name).to_owned()))
+            .map(|name| (name, param(name).to_owned()))
             .filter(|(_, value)| !value.is_empty())
             .collect(),
-        question: question.to_owned(),
-        last: last.map(|one| choice(&Listed::of(&one))),
+        question: search_text.to_owned(),
+        last: last.map(|entry| to_option(&IdpSummary::from_idp(&entry))),
         status,
         found,
-        back: address::of("/login", &[("continue", going)]),
+        back: urls::build("/login", &[("continue", continuation)]),
     };
-    Ok(page::show_console(StatusCode::OK, &template))
+    Ok(page::render_console(StatusCode::OK, &template))
 }
 
 /// Handles `GET /saml/idps`: the same search, in the form that INDIGO IAM's pages request.
-pub(crate) async fn list(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visit = Visit::new(services, call);
-    let (_, search) = index(&visit).await?;
-    let shown = |one: &Listed| {
+pub(crate) async fn list_idps(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = PageRequest::new(services, call);
+    let (_, search) = load_index(&visit).await?;
+    let shown = |entry: &IdpSummary| {
         let names: Vec<Value> =
-            one.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
-        json!({ "entityId": one.entity_id, "organizationName": one.name("en"), "displayNames": names })
+            entry.names.iter().map(|(language, name)| json!({ "localString": name, "language": language })).collect();
+        json!({ "entityId": entry.entity_id, "organizationName": entry.name("en"), "displayNames": names })
     };
-    let found = search.find(visit.call.query.get("q").unwrap_or_default(), SHOWN);
+    let found = search.find(visit.call.query.get("q").unwrap_or_default(), MAX_RESULTS);
     Ok(Json(found.into_iter().map(shown).collect::<Vec<_>>()).into_response())
 }

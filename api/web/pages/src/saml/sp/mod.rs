@@ -1,69 +1,69 @@
 //! Signing in with SAML: IdP discovery, the authentication request and response, logout, and our metadata. The paths
 //! are INDIGO IAM's.
 
-mod back;
-mod depart;
+mod acs;
+mod authn_request;
 mod discovery;
 mod logout;
 mod metadata;
 
-pub(crate) use back::{back, posted};
-pub(crate) use depart::indigo_login;
-pub(crate) use depart::{depart, hinted};
-pub(crate) use discovery::{choose, list};
-pub(crate) use logout::{farewell, logout_posted, logout_redirected};
+pub(crate) use acs::{acs_get, acs_post};
+pub(crate) use authn_request::indigo_login;
+pub(crate) use authn_request::{build_sign_in_url, redirect_to_hinted};
+pub(crate) use discovery::{show_discovery, list_idps};
+pub(crate) use logout::{redirect_to_idp_logout, single_logout_post, single_logout_get};
 pub(crate) use metadata::metadata;
 
 use std::sync::Arc;
 
 use axum::response::Response;
-use raft_store_core::{Abort, Read};
-use woad_connectors::Remote;
-use woad_http::REFUSED_SIGN_IN;
+use raft_store_core::{AbortError, Read};
+use woad_connectors::SourceConnector;
+use woad_http::AUTH_FAILURE_EVENT;
 use woad_http::metrics::SignInOutcome;
-use woad_identity::ManagerId;
-use woad_identity::refusal::RefusalKind;
-use woad_identity_sources::{Kind, saml};
+use woad_identity::SourceId;
+use woad_identity::rejection::RejectionKind;
+use woad_identity_sources::{SourceKind, saml_sp};
 
 use crate::error::PageError;
-use crate::login::note;
-use crate::visit::Visit;
+use crate::login::record_rejection;
+use crate::page_request::PageRequest;
 
 /// Returns the SAML identity source in the path or, on one of INDIGO IAM's paths, the oldest one.
-fn named(visit: &Visit, read: &impl Read) -> Result<Option<Arc<Remote>>, Abort> {
+fn find_source(visit: &PageRequest, read: &impl Read) -> Result<Option<Arc<SourceConnector>>, AbortError> {
     let realm = &visit.call.realm.key;
     let id = match visit.call.path.first() {
-        Some(id) => ManagerId::parse(id).ok(),
-        None => saml::oldest(read, realm)?,
+        Some(id) => SourceId::parse(id).ok(),
+        None => saml_sp::find_oldest_source(read, realm)?,
     };
-    let remote = id.map(|id| Remote::get(&visit.services, read, realm, &id)).transpose()?.flatten();
-    Ok(remote.filter(|remote| remote.source().kind == Kind::Saml))
+    let remote = id.map(|id| SourceConnector::get(&visit.services, read, realm, &id)).transpose()?.flatten();
+    Ok(remote.filter(|remote| remote.source().kind == SourceKind::Saml))
 }
 
 /// The reason why a message from a SAML IdP is rejected.
 #[derive(Debug, thiserror::Error)]
-enum Refused {
+enum SamlMessageError {
     #[error(transparent)]
-    Message(#[from] saml::Fault),
+    Invalid(#[from] saml_sp::SamlError),
     #[error("its issuer is not a SAML IdP of an enabled identity source")]
-    Issuer,
+    UnknownIssuer,
     #[error("it was used before")]
     Replayed,
     #[error("it was delivered to a browser that did not ask for it")]
-    Browser,
+    WrongBrowser,
 }
 
 /// Logs the rejection and shows the error page.
-async fn refuse(visit: &Visit, why: &Refused, is_sign_in: bool) -> Result<Response, PageError> {
+async fn reject(visit: &PageRequest, why: &SamlMessageError, is_sign_in: bool) -> Result<Response, PageError> {
     if is_sign_in {
-        tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", reason = %why, "SAML response rejected");
-        visit.services.metrics.sign_in(SignInOutcome::Refused);
-        note(visit, RefusalKind::SignIn, None);
+        tracing::info!("@type" = AUTH_FAILURE_EVENT, category = "AUTHENTICATION", reason = %why, "SAML response rejected");
+        visit.services.metrics.record_sign_in(SignInOutcome::Rejected);
+        record_rejection(visit, RejectionKind::SignIn, None);
     } else {
         tracing::info!(reason = %why, "SAML logout request rejected");
     }
-    let is_malformed = matches!(why, Refused::Message(fault) if fault.is_malformed());
-    crate::saml::page::refused(
+    let is_malformed = matches!(why, SamlMessageError::Invalid(error) if error.is_malformed());
+    crate::saml::page::render_rejection(
         visit,
         if is_sign_in { "saml-refused" } else { "saml-logout-refused" },
         &why.to_string(),

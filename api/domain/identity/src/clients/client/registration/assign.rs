@@ -3,43 +3,43 @@
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
-use super::record::{are_there, registration};
-use super::{MAX_CLIENTS_OF_PERSON, MAX_OWNERS, owner};
+use super::record::{are_tables_available, load_registration};
+use super::{MAX_CLIENTS_PER_USER, MAX_OWNERS, owner};
 use crate::access::{self, Caller};
-use crate::client::{self, Client, NoSuchClient};
-use crate::domain_error::{Class, Refusal};
+use crate::client::{self, Client, ClientNotFoundError};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque::OpaqueToken;
-use crate::{Decided, refuse, user};
+use crate::{TxResult, reject, user};
 
 /// An error from adding an owner to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OwnerError {
     /// The client does not exist.
     #[error(transparent)]
-    NoSuchClient(#[from] NoSuchClient),
+    ClientNotFound(#[from] ClientNotFoundError),
     /// The user does not exist.
     #[error("no such user")]
-    NoSuchUser,
+    UserNotFound,
     /// The client already has [`MAX_OWNERS`] owners.
     #[error("the client has {MAX_OWNERS} owners, which is the limit: remove one of them first")]
     TooManyOwners,
-    /// The user already owns [`MAX_CLIENTS_OF_PERSON`] clients.
-    #[error("this user has {MAX_CLIENTS_OF_PERSON} clients, which is the limit")]
+    /// The user already owns [`MAX_CLIENTS_PER_USER`] clients.
+    #[error("this user has {MAX_CLIENTS_PER_USER} clients, which is the limit")]
     TooManyClients,
     /// Nodes of the previous release do not support owners.
     #[error("clients can have owners once the cluster's upgrade is finalised")]
-    TooEarly,
+    UpgradeNotFinalised,
 }
 
-impl Refusal for OwnerError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for OwnerError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::NoSuchClient(none) => none.kind(),
-            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
-            Self::TooManyOwners => (Class::Unfit, "too-many-owners"),
-            Self::TooManyClients => (Class::Unfit, "too-many-clients"),
-            Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
+            Self::ClientNotFound(error) => error.kind(),
+            Self::UserNotFound => (ErrorClass::NotFound, "no-such-user"),
+            Self::TooManyOwners => (ErrorClass::Unprocessable, "too-many-owners"),
+            Self::TooManyClients => (ErrorClass::Unprocessable, "too-many-clients"),
+            Self::UpgradeNotFinalised => (ErrorClass::Conflict, "upgrade-not-finalised"),
         }
     }
 }
@@ -52,33 +52,33 @@ pub fn add_owner(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: &ClientId,
-    person: UserId,
+    user_id: UserId,
     caller: &Caller,
-) -> Decided<(), OwnerError> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    if !are_there(tx) {
-        return refuse(OwnerError::TooEarly);
+) -> TxResult<(), OwnerError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    if !are_tables_available(tx) {
+        return reject(OwnerError::UpgradeNotFinalised);
     }
-    let Some(client) = client::get(tx, realm, id)? else { return refuse(NoSuchClient.into()) };
-    if user::get(tx, realm, person)?.is_none() {
-        return refuse(OwnerError::NoSuchUser);
+    let Some(client) = client::get(tx, realm, id)? else { return reject(ClientNotFoundError.into()) };
+    if user::get(tx, realm, user_id)?.is_none() {
+        return reject(OwnerError::UserNotFound);
     }
-    let owners = owner::owners(tx, realm, id)?;
-    if owner::accountable_owners(tx, realm, id)?.contains(&person) {
+    let owners = owner::list_owners(tx, realm, id)?;
+    if owner::list_accountable_owners(tx, realm, id)?.contains(&user_id) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    let is_new = !owners.contains(&person);
+    let is_new = !owners.contains(&user_id);
     if is_new && owners.len() >= MAX_OWNERS {
-        return refuse(OwnerError::TooManyOwners);
+        return reject(OwnerError::TooManyOwners);
     }
-    if is_new && owner::has_enough(tx, realm, person)? {
-        return refuse(OwnerError::TooManyClients);
+    if is_new && owner::is_at_client_limit(tx, realm, user_id)? {
+        return reject(OwnerError::TooManyClients);
     }
-    owner::own(tx, realm, id, person)?;
-    if registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty()) {
-        owner::answer_for(tx, &client, person)?;
+    owner::add(tx, realm, id, user_id)?;
+    if load_registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty()) {
+        owner::set_registrant(tx, &client, user_id)?;
     }
-    allowed.record(tx, "client.add_owner", id.as_str(), json!({"owner": person.to_string()}))?;
+    write_access.record_event(tx, "client.add_owner", id.as_str(), json!({"owner": user_id.to_string()}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -91,18 +91,18 @@ pub fn remove_owner(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     id: &ClientId,
-    person: UserId,
+    user_id: UserId,
     caller: &Caller,
-) -> Decided<(), NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
+) -> TxResult<(), ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
     if client::get(tx, realm, id)?.is_none() {
-        return refuse(NoSuchClient);
+        return reject(ClientNotFoundError);
     }
-    if !owner::owners(tx, realm, id)?.contains(&person) {
+    if !owner::list_owners(tx, realm, id)?.contains(&user_id) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    owner::release(tx, realm, id, person)?;
-    allowed.record(tx, "client.remove_owner", id.as_str(), json!({"owner": person.to_string()}))?;
+    owner::release_ownership(tx, realm, id, user_id)?;
+    write_access.record_event(tx, "client.remove_owner", id.as_str(), json!({"owner": user_id.to_string()}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -116,16 +116,16 @@ pub fn set_token(
     id: &ClientId,
     token: Option<&OpaqueToken>,
     caller: &Caller,
-) -> Decided<Client, NoSuchClient> {
-    let allowed = access::may_manage(tx, realm, caller, id)?;
-    let Some(stored) = client::get(tx, realm, id)? else { return refuse(NoSuchClient) };
+) -> TxResult<Client, ClientNotFoundError> {
+    let write_access = access::authorize_client_management(tx, realm, caller, id)?;
+    let Some(stored) = client::get(tx, realm, id)? else { return reject(ClientNotFoundError) };
     let row = Client {
         registration_access_token_hash: token.map(|token| token.hash().as_bytes().to_vec()).unwrap_or_default(),
         previous_registration_token_hash: Vec::new(),
         ..stored.row
     };
     client::put(tx, realm, id, &row)?;
-    let what = if token.is_some() { "replaced" } else { "withdrawn" };
-    allowed.record(tx, "client.set_token", id.as_str(), json!({"registration_access_token": what}))?;
+    let outcome = if token.is_some() { "replaced" } else { "withdrawn" };
+    write_access.record_event(tx, "client.set_token", id.as_str(), json!({"registration_access_token": outcome}))?;
     Ok(TxDecision::Commit(Ok(row)))
 }

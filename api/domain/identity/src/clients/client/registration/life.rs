@@ -2,67 +2,67 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::record::{Registration, Registrations, RegistrationsByEnd, are_there};
-use super::{DAY_MS, IDLE_MS, owner};
-use crate::access::{Allowed, Caller};
+use super::record::{ClientRegistration, Registrations, RegistrationsByExpiry, are_tables_available};
+use super::{DAY_MS, IDLE_LIFETIME_MS, owner};
+use crate::access::{WriteAccess, Caller};
 use crate::client::{self, Client};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 
 /// Number of clients that one transaction deletes. Each takes at most 36 of the 1024 mutations allowed, including all
 /// its owners.
-const STEP: usize = 10;
+const BATCH_SIZE: usize = 10;
 
 /// Whether a use of the client should be recorded. That happens once a day, so that issuing tokens normally needs no
 /// write.
 #[must_use]
-pub const fn use_is_due(client: &Client, now: Timestamp) -> bool {
+pub const fn should_record_use(client: &Client, now: Timestamp) -> bool {
     now.0 >= client.last_used_ms.saturating_add(DAY_MS)
 }
 
-/// Records that a client was issued a token, if that [is due](use_is_due). Returns whether anything was written.
+/// Records that a client was issued a token, if that [is due](should_record_use). Returns whether anything was written.
 ///
 /// # Errors
 /// When storage fails.
-pub fn note_use(tx: &mut Tx<'_>, realm: &Stored<Realms>, id: &ClientId) -> Result<bool, Abort> {
-    let Some(Stored { mut row, .. }) = client::get(tx, &realm.key, id)? else { return Ok(false) };
+pub fn record_use(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, id: &ClientId) -> Result<bool, AbortError> {
+    let Some(StoredRecord { mut row, .. }) = client::get(tx, &realm.key, id)? else { return Ok(false) };
     let now = tx.now();
-    if !use_is_due(&row, now) {
+    if !should_record_use(&row, now) {
         return Ok(false);
     }
     row.last_used_ms = now.0;
     client::put(tx, &realm.key, id, &row)?;
-    let at = (realm.key.clone(), id.clone());
-    if let Some(Stored { row: registration, .. }) = tx.get::<Registrations>(&at)? {
-        let ends_ms = if registration.registered_by.is_empty() { now.plus_ms(kept_ms(&row, realm)).0 } else { 0 };
+    let key = (realm.key.clone(), id.clone());
+    if let Some(StoredRecord { row: registration, .. }) = tx.get::<Registrations>(&key)? {
+        let ends_ms = if registration.registered_by.is_empty() { now.plus_ms(retention_ms(&row, realm)).0 } else { 0 };
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<Registrations>(at, Registration { ends_ms, ..registration })?;
+        let _ = tx.put::<Registrations>(key, ClientRegistration { ends_ms, ..registration })?;
     }
     Ok(true)
 }
 
 /// Returns how long a self-registered client is kept after a use: until the expiry of the last refresh token that it
 /// could get before its use is next recorded.
-fn kept_ms(client: &Client, realm: &Stored<Realms>) -> u64 {
+fn retention_ms(client: &Client, realm: &StoredRecord<Realms>) -> u64 {
     let refresh = match client.refresh_token_validity_seconds {
         0 => realm.row.refresh_token_seconds,
         seconds => seconds,
     };
-    (u64::from(refresh) * 1000).max(IDLE_MS) + DAY_MS
+    (u64::from(refresh) * 1000).max(IDLE_LIFETIME_MS) + DAY_MS
 }
 
 /// Lists the next batch of clients that have expired from disuse, for [`expire`].
 ///
 /// # Errors
 /// When storage fails.
-pub fn due(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, Abort> {
-    if !are_there(view) {
+pub fn list_expired(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, AbortError> {
+    if !are_tables_available(view) {
         return Ok(Vec::new());
     }
-    let next = view.page_index::<RegistrationsByEnd>(&(), None, STEP)?;
+    let next = view.page_index::<RegistrationsByExpiry>(&(), None, BATCH_SIZE)?;
     let now = view.now().0;
     Ok(next.into_iter().take_while(|stored| stored.row.ends_ms <= now).map(|stored| stored.key).collect())
 }
@@ -71,29 +71,29 @@ pub fn due(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, Abort> {
 ///
 /// # Errors
 /// When storage fails.
-pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], by: &Caller) -> Result<TxDecision<usize>, Abort> {
-    let mut gone: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
-    for at in clients {
-        let ends = tx.get::<Registrations>(at)?.map_or(0, |stored| stored.row.ends_ms);
-        if ends != 0 && ends <= tx.now().0 {
-            client::drop_client(tx, &at.0, &at.1, by)?;
-            gone.entry(&at.0).or_default().push(at.1.as_str());
+pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], caller: &Caller) -> Result<TxDecision<usize>, AbortError> {
+    let mut deleted: BTreeMap<&RealmId, Vec<&str>> = BTreeMap::new();
+    for key in clients {
+        let expires_ms = tx.get::<Registrations>(key)?.map_or(0, |stored| stored.row.ends_ms);
+        if expires_ms != 0 && expires_ms <= tx.now().0 {
+            client::delete_unchecked(tx, &key.0, &key.1, caller)?;
+            deleted.entry(&key.0).or_default().push(key.1.as_str());
         }
     }
-    let count = gone.values().map(Vec::len).sum();
+    let count = deleted.values().map(Vec::len).sum();
     if count == 0 {
         return Ok(TxDecision::NoWrite(0));
     }
-    for (realm, clients) in gone {
+    for (realm, clients) in deleted {
         let object = realm.as_str();
-        Allowed::proven(realm, by).record(tx, "client.expire", object, json!({"clients": clients}))?;
+        WriteAccess::from_verified_secret(realm, caller).record_event(tx, "client.expire", object, json!({"clients": clients}))?;
     }
     Ok(TxDecision::Commit(count))
 }
 
 /// Removes the owners and the registration record of a client that is being deleted.
-pub(in crate::clients::client) fn forget(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<(), Abort> {
-    owner::disown(tx, realm, id)?;
+pub(in crate::clients::client) fn delete_registration(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<(), AbortError> {
+    owner::remove_all(tx, realm, id)?;
     tx.delete::<Registrations>(&(realm.clone(), id.clone()))?;
     Ok(())
 }

@@ -1,13 +1,13 @@
 //! Keeps the values of locked fields when a client's metadata is replaced.
 
-use super::metadata::Metadata;
+use super::metadata::ClientMetadata;
 use crate::client::locks::{is_locked, with_lockable_fields};
 use crate::client::{Client, ClientPatch};
 
 macro_rules! declare {
     ($($name:ident)+) => {
         /// Prevents the locked fields that `sent` omits from being reset to their defaults.
-        pub(super) fn keep_omitted(client: &Client, sent: &Metadata, patch: &mut ClientPatch) {
+        pub(super) fn keep_omitted(client: &Client, sent: &ClientMetadata, patch: &mut ClientPatch) {
             $(
                 let is_sent = sent.$name.is_some() || (stringify!($name) == "jwk" && sent.jwks.is_some());
                 patch.$name.take_if(|_| !is_sent && is_locked(client, stringify!($name)));
@@ -19,7 +19,7 @@ with_lockable_fields!(declare);
 
 /// Ignores all changes to locked fields, for metadata that a client publishes to a whole federation.
 pub(super) fn keep_all(client: &Client, patch: &mut ClientPatch) {
-    keep_omitted(client, &Metadata::default(), patch);
+    keep_omitted(client, &ClientMetadata::default(), patch);
     // Setting either of these clears the other.
     if patch.jwk.is_none() || patch.jwks_uri.is_none() {
         (patch.jwk, patch.jwks_uri) = (None, None);

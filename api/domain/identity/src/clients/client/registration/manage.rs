@@ -1,78 +1,78 @@
 //! Reading, updating and deleting a registered client (RFC 7592), and claiming its ownership.
 
-use raft_store_core::{Abort, Denied, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, PermissionDenial, Read, StoredRecord, Tx, TxDecision};
 use serde_json::{Value, json};
 use subtle::ConstantTimeEq;
 
-use super::record::registration;
-use super::register::{Fresh, Registered, RegistrationError};
-use super::{MAX_OWNERS, Metadata, locked_values, owner, provenance, rate, sector};
-use crate::access::{self, Allowed, Caller, Right};
-use crate::client::lifecycle::difference;
-use crate::client::{self, Client, ClientObject, Clients, InvalidClient, secret};
+use super::record::load_registration;
+use super::register::{NewCredentials, RegisteredClient, RegistrationError};
+use super::{MAX_OWNERS, ClientMetadata, locked_values, owner, provenance, rate_limit, sector};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::client::lifecycle::diff_fields;
+use crate::client::{self, Client, ClientObject, Clients, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::{Decided, realm_scope, refuse};
+use crate::{TxResult, realm_scope, reject};
 
 /// The client that a caller wants to manage, and the token that authorizes them.
 #[derive(Clone, Copy)]
-pub struct Managed<'a> {
+pub struct ManagementRequest<'a> {
     /// The client id.
     pub id: &'a ClientId,
     /// The registration access token, as presented. Without one, the caller must own the client or be an administrator.
     pub token: Option<&'a str>,
 }
 
-impl std::fmt::Debug for Managed<'_> {
+impl std::fmt::Debug for ManagementRequest<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Managed").field("id", &self.id).finish_non_exhaustive()
     }
 }
 
 /// Whether a token matches this stored hash. An imported token may have any format.
-fn is_of(kept: &[u8], token: &str) -> bool {
-    kept.ct_eq(TokenHash::of(token.as_bytes()).as_bytes()).into()
+fn matches_hash(hash: &[u8], token: &str) -> bool {
+    hash.ct_eq(TokenHash::digest(token.as_bytes()).as_bytes()).into()
 }
 
 /// Whether this is a registration access token of the client. Those of INDIGO IAM are JWTs, as access tokens are.
 ///
 /// # Errors
 /// When storage fails.
-pub fn is_token(read: &impl Read, realm: &RealmId, id: &ClientId, token: &str) -> Result<bool, Abort> {
-    Ok(client::get(read, realm, id)?.is_some_and(|client| proves(&client.row, token)))
+pub fn is_registration_token(read: &impl Read, realm: &RealmId, id: &ClientId, token: &str) -> Result<bool, AbortError> {
+    Ok(client::get(read, realm, id)?.is_some_and(|client| accepts_token(&client.row, token)))
 }
 
-fn proves(client: &Client, token: &str) -> bool {
-    is_of(&client.registration_access_token_hash, token) || is_of(&client.previous_registration_token_hash, token)
+fn accepts_token(client: &Client, token: &str) -> bool {
+    matches_hash(&client.registration_access_token_hash, token) || matches_hash(&client.previous_registration_token_hash, token)
 }
 
 /// Loads the client if the caller may manage it.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]. Outer: when storage fails, or the caller's token or session is insufficient.
-pub fn look(
+pub fn load_authorized(
     read: &impl Read,
     realm: &RealmId,
-    managed: Managed<'_>,
+    request: ManagementRequest<'_>,
     caller: &Caller,
-) -> Result<Result<Stored<Clients>, RegistrationError>, Abort> {
-    let stored = client::get(read, realm, managed.id)?;
-    let stored = match managed.token {
-        Some(token) => stored.filter(|client| proves(&client.row, token)).ok_or(RegistrationError::Unproved),
-        None if caller.is_anonymous() => Err(RegistrationError::SignIn),
+) -> Result<Result<StoredRecord<Clients>, RegistrationError>, AbortError> {
+    let stored = client::get(read, realm, request.id)?;
+    let stored = match request.token {
+        Some(token) => stored.filter(|client| accepts_token(&client.row, token)).ok_or(RegistrationError::InvalidToken),
+        None if caller.is_anonymous() => Err(RegistrationError::LoginRequired),
         None => {
-            let owners = owner::owners(read, realm, managed.id)?;
-            let owns = caller.person().is_some_and(|person| owners.contains(&person));
-            let allowed = if owns {
-                access::may(read, realm, caller, Right::OwnClients)
+            let owners = owner::list_owners(read, realm, request.id)?;
+            let owns = caller.user_id().is_some_and(|user_id| owners.contains(&user_id));
+            let authorized = if owns {
+                access::authorize(read, realm, caller, Permission::OwnClients)
             } else {
-                access::may_manage(read, realm, caller, managed.id)
+                access::authorize_client_management(read, realm, caller, request.id)
             };
-            match allowed {
+            match authorized {
                 Ok(_) => stored.ok_or(RegistrationError::NotOwner),
-                Err(abort) if !owns && matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => {
+                Err(abort) if !owns && matches!(abort.denial(), Some(PermissionDenial::MissingPermission(_) | PermissionDenial::Outranked)) => {
                     Err(RegistrationError::NotOwner)
                 }
                 Err(abort) => return Err(abort),
@@ -83,38 +83,38 @@ pub fn look(
 }
 
 /// Whether two clients have the same redirect URIs, scopes and grant types.
-fn is_same_access(one: &Client, other: &Client) -> bool {
-    (&one.redirect_uris, &one.scope, &one.grant_types) == (&other.redirect_uris, &other.scope, &other.grant_types)
+fn has_same_access(first: &Client, second: &Client) -> bool {
+    (&first.redirect_uris, &first.scope, &first.grant_types) == (&second.redirect_uris, &second.scope, &second.grant_types)
 }
 
 /// Returns the client's record with this metadata applied, and the scopes that were rejected.
-fn updated(
+fn apply_metadata(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    stored: &Stored<Clients>,
-    managed: Managed<'_>,
-    metadata: &Metadata,
+    realm: &StoredRecord<Realms>,
+    stored: &StoredRecord<Clients>,
+    request: ManagementRequest<'_>,
+    metadata: &ClientMetadata,
     caller: &Caller,
-) -> Result<Result<(Client, ScopeList), RegistrationError>, Abort> {
-    let (old, known) = (&stored.row, realm_scope::known(tx, &realm.key)?);
-    let by_person = registration(tx, &realm.key, managed.id)?.is_some_and(|row| !row.registered_by.is_empty());
-    let (mut fields, refused_scopes) = match metadata.fields(&realm.row, &known, old, by_person, tx.level())? {
+) -> Result<Result<(Client, ScopeList), RegistrationError>, AbortError> {
+    let (old, known) = (&stored.row, realm_scope::list_known(tx, &realm.key)?);
+    let by_user = load_registration(tx, &realm.key, request.id)?.is_some_and(|row| !row.registered_by.is_empty());
+    let (mut fields, rejected_scopes) = match metadata.to_patch(&realm.row, &known, old, by_user, tx.level())? {
         Ok(fields) => fields,
-        Err(refused) => return Ok(Err(refused)),
+        Err(error) => return Ok(Err(error)),
     };
     locked_values::keep_omitted(old, metadata, &mut fields);
     let mut client = old.clone();
     if let Err(invalid) = fields.apply(&mut client, &realm.row, tx.level())? {
         return Ok(Err(invalid.into()));
     }
-    let owners = owner::owners(tx, &realm.key, managed.id)?;
-    if managed.token.is_none() && !caller.person().is_some_and(|user| owners.contains(&user)) {
+    let owners = owner::list_owners(tx, &realm.key, request.id)?;
+    if request.token.is_none() && !caller.user_id().is_some_and(|user| owners.contains(&user)) {
         provenance::record_administrator_update(tx, &realm.row, stored, &fields, &mut client)?;
-        return Ok(Ok((client, refused_scopes)));
+        return Ok(Ok((client, rejected_scopes)));
     }
     let checked = provenance::record_owner_update(tx, (&realm.row, &known), old, &mut client)?
-        .and_then(|()| sector::enforce(tx, (&realm.key, managed.id), Some(old), &client));
-    Ok(checked.map(|()| (client, refused_scopes)).map_err(Into::into))
+        .and_then(|()| sector::enforce(tx, (&realm.key, request.id), Some(old), &client));
+    Ok(checked.map(|()| (client, rejected_scopes)).map_err(Into::into))
 }
 
 /// Replaces a client's metadata and, if one was presented, its registration access token. The replaced token keeps
@@ -124,55 +124,55 @@ fn updated(
 /// Inner: see [`RegistrationError`]; nothing is written then.
 pub fn replace(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    managed: Managed<'_>,
-    metadata: &Metadata,
-    fresh: &Fresh,
+    realm: &StoredRecord<Realms>,
+    request: ManagementRequest<'_>,
+    metadata: &ClientMetadata,
+    credentials: &NewCredentials,
     caller: &Caller,
-) -> Decided<Registered, RegistrationError> {
-    let stored = match look(tx, &realm.key, managed, caller)? {
+) -> TxResult<RegisteredClient, RegistrationError> {
+    let stored = match load_authorized(tx, &realm.key, request, caller)? {
         Ok(stored) => stored,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
-    if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != managed.id.as_str()) {
-        return refuse(InvalidClient { field: "client_id", why: "it cannot be changed" }.into());
+    if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != request.id.as_str()) {
+        return reject(InvalidClientError { field: "client_id", reason: "it cannot be changed" }.into());
     }
-    let (mut client, refused_scopes) = match updated(tx, realm, &stored, managed, metadata, caller)? {
+    let (mut client, rejected_scopes) = match apply_metadata(tx, realm, &stored, request, metadata, caller)? {
         Ok(updated) => updated,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
     let with_secret = client.auth_method()?.needs_secret() && client.secrets.is_empty();
     if with_secret {
-        secret::set(tx, &realm.key, managed.id, &mut client, &fresh.secret)?;
+        secret::set(tx, &realm.key, request.id, &mut client, &credentials.secret)?;
     }
-    if let Some(token) = managed.token {
+    if let Some(token) = request.token {
         // An update writes an audit event, so it is rate-limited like a registration.
-        if let Err(seconds) = rate::count(tx, &realm.key, caller.address)? {
-            return refuse(RegistrationError::TooOften { seconds });
+        if let Err(seconds) = rate_limit::consume(tx, &realm.key, caller.ip)? {
+            return reject(RegistrationError::RateLimited { seconds });
         }
         // A caller who presents the previous token never received the current one, so the previous token stays valid.
-        if is_of(&client.registration_access_token_hash, token) {
+        if matches_hash(&client.registration_access_token_hash, token) {
             client.previous_registration_token_hash = client.registration_access_token_hash;
         }
-        client.registration_access_token_hash = fresh.token.hash().as_bytes().to_vec();
+        client.registration_access_token_hash = credentials.token.hash().as_bytes().to_vec();
     }
-    let by_user = managed.token.is_none().then_some(caller);
+    let by_user = request.token.is_none().then_some(caller);
     if let Err(invalid) = access::check_privileged_update(tx, &realm.key, by_user, &stored.row, &client)? {
-        return refuse(invalid.into());
+        return reject(invalid.into());
     }
     // The organisation approved the client only in its previous form.
     if client.approved_for_everybody
-        && !is_same_access(&stored.row, &client)
-        && access::which(tx, &realm.key, caller, &[Right::Administer])? != [true]
+        && !has_same_access(&stored.row, &client)
+        && access::check_permissions(tx, &realm.key, caller, &[Permission::Administer])? != [true]
     {
         client.approved_for_everybody = false;
     }
-    client::put(tx, &realm.key, managed.id, &client)?;
-    let changes = difference(managed.id, &stored.row, &client)?;
-    let by = actor(managed, caller);
-    Allowed::proven(&realm.key, &by).record(tx, "client.update", managed.id.as_str(), changes)?;
-    let client = client::object(managed.id, &client)?;
-    Ok(TxDecision::Commit(Ok(Registered { client, with_secret, refused_scopes })))
+    client::put(tx, &realm.key, request.id, &client)?;
+    let changes = diff_fields(request.id, &stored.row, &client)?;
+    let acting_caller = audit_actor(request, caller);
+    WriteAccess::from_verified_secret(&realm.key, &acting_caller).record_event(tx, "client.update", request.id.as_str(), changes)?;
+    let client = client::to_object(request.id, &client)?;
+    Ok(TxDecision::Commit(Ok(RegisteredClient { client, with_secret, rejected_scopes })))
 }
 
 /// Deletes a client and revokes every token issued to it.
@@ -182,19 +182,19 @@ pub fn replace(
 pub fn remove(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    managed: Managed<'_>,
+    request: ManagementRequest<'_>,
     caller: &Caller,
-) -> Decided<(), RegistrationError> {
-    match look(tx, realm, managed, caller)? {
+) -> TxResult<(), RegistrationError> {
+    match load_authorized(tx, realm, request, caller)? {
         Ok(client)
-            if access::can_delete_own_client(tx, realm, managed.token.is_none().then_some(caller), &client.row)? => {}
-        Ok(_) => return refuse(RegistrationError::Privileged),
-        Err(refused) => return refuse(refused),
+            if access::can_delete_own_client(tx, realm, request.token.is_none().then_some(caller), &client.row)? => {}
+        Ok(_) => return reject(RegistrationError::Privileged),
+        Err(error) => return reject(error),
     }
-    access::may_delete_dependants_of(tx, realm, caller, managed.id)?;
-    let by = actor(managed, caller);
-    client::drop_client(tx, realm, managed.id, &by)?;
-    Allowed::proven(realm, &by).record(tx, "client.delete", managed.id.as_str(), Value::Null)?;
+    access::authorize_dependant_deletion(tx, realm, caller, request.id)?;
+    let acting_caller = audit_actor(request, caller);
+    client::delete_unchecked(tx, realm, request.id, &acting_caller)?;
+    WriteAccess::from_verified_secret(realm, &acting_caller).record_event(tx, "client.delete", request.id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
@@ -205,40 +205,40 @@ pub fn remove(
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &RealmId,
-    managed: Managed<'_>,
+    request: ManagementRequest<'_>,
     caller: &Caller,
-) -> Decided<ClientObject, RegistrationError> {
-    let Some(person) = caller.person() else { return refuse(RegistrationError::SignIn) };
-    let by_person = access::may(tx, realm, caller, Right::OwnClients)?;
-    if managed.token.is_none() {
-        return refuse(RegistrationError::Unproved);
+) -> TxResult<ClientObject, RegistrationError> {
+    let Some(user_id) = caller.user_id() else { return reject(RegistrationError::LoginRequired) };
+    let by_user = access::authorize(tx, realm, caller, Permission::OwnClients)?;
+    if request.token.is_none() {
+        return reject(RegistrationError::InvalidToken);
     }
-    let stored = match look(tx, realm, managed, caller)? {
+    let stored = match load_authorized(tx, realm, request, caller)? {
         Ok(stored) => stored,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
-    let client = client::object(managed.id, &stored.row)?;
-    let owners = owner::owners(tx, realm, managed.id)?;
-    if owner::accountable_owners(tx, realm, managed.id)?.contains(&person) {
+    let client = client::to_object(request.id, &stored.row)?;
+    let owners = owner::list_owners(tx, realm, request.id)?;
+    if owner::list_accountable_owners(tx, realm, request.id)?.contains(&user_id) {
         return Ok(TxDecision::NoWrite(Ok(client)));
     }
     if !access::can_claim_client(&stored.row)? {
-        return refuse(RegistrationError::Privileged);
+        return reject(RegistrationError::Privileged);
     }
-    let is_new = !owners.contains(&person);
+    let is_new = !owners.contains(&user_id);
     if is_new && owners.len() >= MAX_OWNERS {
-        return refuse(RegistrationError::TooManyOwners);
+        return reject(RegistrationError::TooManyOwners);
     }
-    if is_new && owner::has_enough(tx, realm, person)? {
-        return refuse(RegistrationError::TooManyClients);
+    if is_new && owner::is_at_client_limit(tx, realm, user_id)? {
+        return reject(RegistrationError::TooManyClients);
     }
-    owner::own(tx, realm, managed.id, person)?;
-    owner::answer_for(tx, &stored, person)?;
-    by_person.record(tx, "client.redeem", managed.id.as_str(), json!({"owner": person.to_string()}))?;
+    owner::add(tx, realm, request.id, user_id)?;
+    owner::set_registrant(tx, &stored, user_id)?;
+    by_user.record_event(tx, "client.redeem", request.id.as_str(), json!({"owner": user_id.to_string()}))?;
     Ok(TxDecision::Commit(Ok(client)))
 }
 
 /// Returns the caller to record in the audit log: the client itself if its token authorized the operation.
-fn actor(managed: Managed<'_>, caller: &Caller) -> Caller {
-    if managed.token.is_some() { caller.as_client(managed.id) } else { caller.clone() }
+fn audit_actor(request: ManagementRequest<'_>, caller: &Caller) -> Caller {
+    if request.token.is_some() { caller.as_client(request.id) } else { caller.clone() }
 }

@@ -1,14 +1,14 @@
 //! The metadata that a client may send when it registers.
 
-use raft_store_core::{Abort, Level};
+use raft_store_core::{AbortError, ClusterLevel};
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::RegistrationError;
-use super::scopes::{self, Chosen};
+use super::scopes::{self, ScopeSelection};
 use crate::access::sector_host;
 use crate::client::{
-    AuthMethod, Client, ClientPatch, GrantType, InvalidClient, ResponseType, SIGNED_USERINFO_SINCE, locks, uris,
+    AuthMethod, Client, ClientPatch, GrantType, InvalidClientError, ResponseType, SIGNED_USERINFO_SINCE, locks, uris,
 };
 use crate::discovery;
 use crate::realm::Realm;
@@ -21,7 +21,7 @@ use crate::scope::ScopeList;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 #[expect(missing_docs, reason = "each field is the metadata member of the same name")]
-pub struct Metadata {
+pub struct ClientMetadata {
     pub client_id: Option<String>,
     pub client_name: Option<String>,
     pub client_description: Option<String>,
@@ -62,41 +62,41 @@ const OPEN_GRANTS: [GrantType; 3] = [GrantType::AuthorizationCode, GrantType::Re
 /// The value with which some clients request unsigned responses.
 const UNSIGNED: &str = "none";
 
-fn said(text: Option<&String>) -> Option<&str> {
+fn non_empty(text: Option<&String>) -> Option<&str> {
     text.map(String::as_str).filter(|text| !text.is_empty())
 }
 
-const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, RegistrationError> {
-    Err(RegistrationError::Invalid(InvalidClient { field, why }))
+const fn invalid<T>(field: &'static str, reason: &'static str) -> Result<T, RegistrationError> {
+    Err(RegistrationError::Invalid(InvalidClientError { field, reason }))
 }
 
-impl Metadata {
+impl ClientMetadata {
     /// Returns the patch for `row`, an existing or a new client, and the scopes that were rejected. All fields that a
     /// client controls are set, so omitted ones return to their defaults (RFC 7592 §2.2). The client keeps grant types
     /// that an operator has given it.
-    pub(super) fn fields(
+    pub(super) fn to_patch(
         &self,
         realm: &Realm,
         known: &[KnownScope],
         row: &Client,
-        by_person: bool,
-        level: Level,
-    ) -> Result<Result<(ClientPatch, ScopeList), RegistrationError>, Abort> {
-        if let Err(error) = self.check() {
+        by_user: bool,
+        level: ClusterLevel,
+    ) -> Result<Result<(ClientPatch, ScopeList), RegistrationError>, AbortError> {
+        if let Err(error) = self.validate() {
             return Ok(Err(error));
         }
-        let Chosen { given, refused } = match scopes::choose(realm, known, row, said(self.scope.as_ref()))? {
+        let ScopeSelection { granted, rejected } = match scopes::select(realm, known, row, non_empty(self.scope.as_ref()))? {
             Ok(chosen) => chosen,
             Err(invalid) => return Ok(Err(invalid.into())),
         };
-        let (grants, responses) = match self.grants(row, by_person, &given).and_then(|grants| {
-            let responses = self.responses(&grants)?;
+        let (grants, responses) = match self.select_grant_types(row, by_user, &granted).and_then(|grants| {
+            let responses = self.select_response_types(&grants)?;
             Ok((grants, responses))
         }) {
             Ok(grants) => grants,
             Err(error) => return Ok(Err(error)),
         };
-        let pairwise_sector = match self.sector(row, level) {
+        let pairwise_sector = match self.select_sector(row, level) {
             Ok(sector) => sector,
             Err(error) => return Ok(Err(error)),
         };
@@ -104,11 +104,11 @@ impl Metadata {
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
         // A client can only switch these on: an operator may have required them, and a stolen registration access token
         // must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
-        let switch = |asked: Option<bool>| asked.filter(|asked| *asked && level >= Level::PEOPLE);
+        let switch = |requested: Option<bool>| requested.filter(|requested| *requested && level >= ClusterLevel::RELEASE_0_3);
         let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
-        let jwks = self.own_jwks().filter(|_| said(self.jwk.as_ref()).is_none()).map(Value::to_string);
+        let jwks = self.inline_jwks().filter(|_| non_empty(self.jwk.as_ref()).is_none()).map(Value::to_string);
         let patch = ClientPatch {
-            client_name: said(self.client_name.as_ref()).map(str::to_owned),
+            client_name: non_empty(self.client_name.as_ref()).map(str::to_owned),
             client_description: text(&self.client_description),
             redirect_uris: list(&self.redirect_uris),
             post_logout_redirect_uris: list(&self.post_logout_redirect_uris),
@@ -120,8 +120,8 @@ impl Metadata {
             contacts: list(&self.contacts),
             grant_types: Some(names(&grants)),
             response_types: Some(responses.iter().map(|kind| kind.name().to_owned()).collect()),
-            token_endpoint_auth_method: said(self.token_endpoint_auth_method.as_ref()).map(str::to_owned),
-            scope: Some(given.to_string()),
+            token_endpoint_auth_method: non_empty(self.token_endpoint_auth_method.as_ref()).map(str::to_owned),
+            scope: Some(granted.to_string()),
             default_max_age: Some(self.default_max_age.unwrap_or_default()),
             require_auth_time: Some(self.require_auth_time.unwrap_or_default()),
             reuse_refresh_token: Some(self.reuse_refresh_token.unwrap_or_default()),
@@ -137,35 +137,35 @@ impl Metadata {
             pairwise_sector,
             ..ClientPatch::default()
         };
-        Ok(Ok((patch, refused)))
+        Ok(Ok((patch, rejected)))
     }
 
     /// Returns the userinfo signing algorithm, or an empty string for plain JSON. Until the upgrade to this release is
     /// finalised, nodes ignore it, as those of the previous release do.
-    fn userinfo_alg(&self, level: Level) -> &str {
-        let asked = said(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
-        asked.filter(|alg| *alg != UNSIGNED).unwrap_or_default()
+    fn userinfo_alg(&self, level: ClusterLevel) -> &str {
+        let requested = non_empty(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
+        requested.filter(|alg| *alg != UNSIGNED).unwrap_or_default()
     }
 
     /// Returns the back-channel logout URI. Clients registered non-TLS URIs while this field was ignored, and still
     /// can: the response then omits the URI.
-    fn backchannel_logout_uri(&self, level: Level) -> &str {
-        let asked = said(self.backchannel_logout_uri.as_ref());
-        asked.filter(|uri| level >= Level::PEOPLE && uri.starts_with("https://")).unwrap_or_default()
+    fn backchannel_logout_uri(&self, level: ClusterLevel) -> &str {
+        let requested = non_empty(self.backchannel_logout_uri.as_ref());
+        requested.filter(|uri| level >= ClusterLevel::RELEASE_0_3 && uri.starts_with("https://")).unwrap_or_default()
     }
 
     /// Returns the sector for a client that requests pairwise subjects: the single host of its redirect URIs. A client
     /// that already has a sector keeps it, whatever it sends later.
-    fn sector(&self, row: &Client, level: Level) -> Result<Option<String>, RegistrationError> {
-        match said(self.subject_type.as_ref()) {
+    fn select_sector(&self, row: &Client, level: ClusterLevel) -> Result<Option<String>, RegistrationError> {
+        match non_empty(self.subject_type.as_ref()) {
             None | Some("public") => return Ok(None),
-            Some("pairwise") if level >= Level::PEOPLE => {}
+            Some("pairwise") if level >= ClusterLevel::RELEASE_0_3 => {}
             Some(_) => return invalid("subject_type", "a method that the discovery document lists"),
         }
         if !row.pairwise_sector.is_empty() {
             return Ok(None);
         }
-        if said(self.sector_identifier_uri.as_ref()).is_some() {
+        if non_empty(self.sector_identifier_uri.as_ref()).is_some() {
             return invalid(
                 "sector_identifier_uri",
                 "must be omitted: only an operator can give a client a sector other than its host",
@@ -178,72 +178,72 @@ impl Metadata {
         }
     }
 
-    fn own_jwks(&self) -> Option<&Value> {
+    fn inline_jwks(&self) -> Option<&Value> {
         self.jwks.as_ref().filter(|jwks| !jwks.is_null())
     }
 
     /// Rejects metadata that would be misunderstood if it were ignored.
-    fn check(&self) -> Result<(), RegistrationError> {
-        if said(self.software_statement.as_ref()).is_some() {
+    fn validate(&self) -> Result<(), RegistrationError> {
+        if non_empty(self.software_statement.as_ref()).is_some() {
             return invalid("software_statement", "software statements are not supported: send the metadata directly");
         }
         for (field, uri) in [("logo_uri", &self.logo_uri), ("sector_identifier_uri", &self.sector_identifier_uri)] {
-            if said(uri.as_ref()).is_some_and(|uri| !uris::is_page(uri)) {
+            if non_empty(uri.as_ref()).is_some_and(|uri| !uris::is_page_url(uri)) {
                 return invalid(field, "a URL of at most 2048 bytes");
             }
         }
         // Our own responses contain both, and clients send them back.
-        if let (Some(jwks), Some(jwk)) = (self.own_jwks(), said(self.jwk.as_ref()))
+        if let (Some(jwks), Some(jwk)) = (self.inline_jwks(), non_empty(self.jwk.as_ref()))
             && serde_json::from_str::<Value>(jwk).ok().as_ref() != Some(jwks)
         {
             return invalid("jwks", "the same keys as in jwk, or left out");
         }
         // The name is shown to users on the consent page.
-        if said(self.client_name.as_ref()).is_some_and(|name| name.contains(['<', '>'])) {
+        if non_empty(self.client_name.as_ref()).is_some_and(|name| name.contains(['<', '>'])) {
             return invalid("client_name", "no < or >");
         }
-        let method = said(self.token_endpoint_auth_method.as_ref());
-        let served =
+        let method = non_empty(self.token_endpoint_auth_method.as_ref());
+        let is_supported =
             |name: &str| AuthMethod::by_name(name).is_some_and(|known| discovery::AUTH_METHODS.contains(&known));
-        if method.is_some_and(|name| !served(name)) {
+        if method.is_some_and(|name| !is_supported(name)) {
             return invalid("token_endpoint_auth_method", "a method that the discovery document lists");
         }
         Ok(())
     }
 
-    fn grants(&self, row: &Client, by_person: bool, scopes: &ScopeList) -> Result<Vec<GrantType>, RegistrationError> {
+    fn select_grant_types(&self, row: &Client, by_user: bool, scopes: &ScopeList) -> Result<Vec<GrantType>, RegistrationError> {
         let mut grants = Vec::new();
         for name in self.grant_types.iter().flatten() {
             let Some(grant) = GrantType::by_name(name) else { return invalid("grant_types", "unknown value") };
-            let open = OPEN_GRANTS.contains(&grant) || (by_person && grant == GrantType::ClientCredentials);
-            if !open && !row.may_use(grant) {
-                return Err(RegistrationError::Grant(grant.name()));
+            let open = OPEN_GRANTS.contains(&grant) || (by_user && grant == GrantType::ClientCredentials);
+            if !open && !row.allows_grant(grant) {
+                return Err(RegistrationError::GrantNotAllowed(grant.name()));
             }
             grants.push(grant);
         }
         if locks::is_locked(row, locks::GRANT_TYPES) {
             // The response lists the grant types that were accepted (RFC 7591 §3.2.1).
-            grants.retain(|grant| row.may_use(*grant));
+            grants.retain(|grant| row.allows_grant(*grant));
             let held = row.grant_types.iter().flat_map(|stored| GrantType::from_stored(*stored));
             return Ok(if grants.is_empty() { held.collect() } else { grants });
         }
         if grants.is_empty() {
             grants.push(GrantType::AuthorizationCode);
         }
-        let for_people = grants.iter().any(|grant| *grant != GrantType::ClientCredentials);
-        if for_people && scopes.has("offline_access") && !grants.contains(&GrantType::RefreshToken) {
+        let has_user_grant = grants.iter().any(|grant| *grant != GrantType::ClientCredentials);
+        if has_user_grant && scopes.has("offline_access") && !grants.contains(&GrantType::RefreshToken) {
             grants.push(GrantType::RefreshToken);
         }
         Ok(grants)
     }
 
     /// Only the response type `code` is supported. Some clients list every type they know.
-    fn responses(&self, grants: &[GrantType]) -> Result<Vec<ResponseType>, RegistrationError> {
+    fn select_response_types(&self, grants: &[GrantType]) -> Result<Vec<ResponseType>, RegistrationError> {
         if !grants.contains(&GrantType::AuthorizationCode) {
             return Ok(Vec::new());
         }
-        let mut asked = self.response_types.iter().flatten().peekable();
-        if asked.peek().is_some() && !asked.any(|name| name == ResponseType::Code.name()) {
+        let mut requested = self.response_types.iter().flatten().peekable();
+        if requested.peek().is_some() && !requested.any(|name| name == ResponseType::Code.name()) {
             return invalid("response_types", "code, for authorization_code");
         }
         Ok(vec![ResponseType::Code])

@@ -1,21 +1,21 @@
 //! Client ownership.
 
-use raft_store_core::{Abort, Level, Read, Stored, Tx};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Tx};
 
-use super::IDLE_MS;
+use super::IDLE_LIFETIME_MS;
 use super::record::{
-    ClientOwner, ClientOwners, ClientsOfOwner, OwnersOfClient, Registration, Registrations, are_there, registration,
+    ClientOwner, ClientOwners, ClientsOfOwner, OwnersOfClient, ClientRegistration, Registrations, are_tables_available, load_registration,
 };
 use crate::client::Clients;
 use crate::ids::{ClientId, RealmId, UserId};
 
 /// Maximum number of clients that a user may register. More than that suggests a program that registers repeatedly.
-pub const MAX_CLIENTS_OF_PERSON: usize = 100;
+pub const MAX_CLIENTS_PER_USER: usize = 100;
 /// Maximum number of owners of a client. All of them are deleted with it, in one transaction.
 pub const MAX_OWNERS: usize = 10;
 
-pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
-    if !are_there(read) {
+pub(crate) fn list_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, AbortError> {
+    if !are_tables_available(read) {
         return Ok(Vec::new());
     }
     let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
@@ -24,8 +24,8 @@ pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Re
 
 /// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by
 /// consenting.
-pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
-    if !are_there(read) {
+pub(crate) fn list_accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, AbortError> {
+    if !are_tables_available(read) {
         return Ok(Vec::new());
     }
     let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
@@ -33,8 +33,8 @@ pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &Cli
 }
 
 /// Returns the clients that a user owns.
-pub(crate) fn clients_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, Abort> {
-    if !are_there(read) {
+pub(crate) fn list_owned_clients(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, AbortError> {
+    if !are_tables_available(read) {
         return Ok(Vec::new());
     }
     let all = read.all::<ClientsOfOwner>(&(realm.clone(), user))?;
@@ -42,11 +42,11 @@ pub(crate) fn clients_of(read: &impl Read, realm: &RealmId, user: UserId) -> Res
 }
 
 /// Whether a user owns the maximum number of clients.
-pub(super) fn has_enough(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, Abort> {
-    Ok(read.count_bound::<ClientsOfOwner>(&(realm.clone(), user))? >= MAX_CLIENTS_OF_PERSON)
+pub(super) fn is_at_client_limit(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, AbortError> {
+    Ok(read.count_bound::<ClientsOfOwner>(&(realm.clone(), user))? >= MAX_CLIENTS_PER_USER)
 }
 
-pub(super) fn own(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
+pub(super) fn add(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), AbortError> {
     put(tx, (realm, client), user, false)
 }
 
@@ -55,27 +55,27 @@ pub(super) fn put(
     (realm, client): (&RealmId, &ClientId),
     user: UserId,
     by_consent: bool,
-) -> Result<(), Abort> {
-    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= Level::RELEASE_0_4 };
+) -> Result<(), AbortError> {
+    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= ClusterLevel::RELEASE_0_4 };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
     Ok(())
 }
 
 /// Removes the owners of a client that is being deleted.
-pub(super) fn disown(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<(), Abort> {
-    for owner in owners(tx, realm, client)? {
+pub(super) fn remove_all(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<(), AbortError> {
+    for owner in list_owners(tx, realm, client)? {
         tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), owner))?;
     }
     Ok(())
 }
 
 /// Records that a user is responsible for a self-registered client, so that it is kept once it has been used.
-pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> Result<(), Abort> {
+pub(super) fn set_registrant(tx: &mut Tx<'_>, client: &StoredRecord<Clients>, user: UserId) -> Result<(), AbortError> {
     let (realm, id) = &client.key;
-    if registration(tx, realm, id)?.is_some() {
-        let ends_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_MS).0 } else { 0 };
-        let row = Registration { registered_by: user.0.to_vec(), ends_ms };
+    if load_registration(tx, realm, id)?.is_some() {
+        let ends_ms = if client.row.last_used_ms == 0 { tx.now().plus_ms(IDLE_LIFETIME_MS).0 } else { 0 };
+        let row = ClientRegistration { registered_by: user.0.to_vec(), ends_ms };
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<Registrations>((realm.clone(), id.clone()), row)?;
     }
@@ -84,24 +84,24 @@ pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId
 
 /// Removes an owner from a client. A user-registered client with no remaining owner expires when it is no longer used;
 /// otherwise another owner becomes responsible for it.
-pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
+pub(crate) fn release_ownership(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), AbortError> {
     // With the registration access token, the former owner could replace the credentials and use the other owners'
     // permissions.
-    if let Some(Stored { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
+    if let Some(StoredRecord { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
         && !row.owner_scope.is_empty()
-        && accountable_owners(tx, realm, client)?.contains(&user)
+        && list_accountable_owners(tx, realm, client)?.contains(&user)
     {
         (row.registration_access_token_hash, row.previous_registration_token_hash) = (Vec::new(), Vec::new());
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<Clients>(key, row)?;
     }
     tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), user))?;
-    let registered = registration(tx, realm, client)?.filter(|row| !row.registered_by.is_empty());
+    let registered = load_registration(tx, realm, client)?.filter(|row| !row.registered_by.is_empty());
     let Some(registered) = registered else { return Ok(()) };
-    let row = match owners(tx, realm, client)?.first() {
-        None => Registration { registered_by: Vec::new(), ends_ms: tx.now().plus_ms(IDLE_MS).0 },
-        Some(other) if registered.person()? == Some(user) => {
-            Registration { registered_by: other.0.to_vec(), ..registered }
+    let row = match list_owners(tx, realm, client)?.first() {
+        None => ClientRegistration { registered_by: Vec::new(), ends_ms: tx.now().plus_ms(IDLE_LIFETIME_MS).0 },
+        Some(other) if registered.registrant()? == Some(user) => {
+            ClientRegistration { registered_by: other.0.to_vec(), ..registered }
         }
         Some(_) => return Ok(()),
     };
@@ -111,10 +111,10 @@ pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user:
 }
 
 /// Removes a user who is being deleted from at most `limit` clients, and returns their number.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    let all = clients_of(tx, realm, user)?;
+pub(crate) fn purge_ownerships(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let all = list_owned_clients(tx, realm, user)?;
     for client in all.iter().take(limit) {
-        release(tx, realm, client, user)?;
+        release_ownership(tx, realm, client, user)?;
     }
     Ok(all.len().min(limit))
 }

@@ -3,81 +3,81 @@
 
 use serde_json::{Value, json};
 
-use super::tests::{ANNA, BEN, add, change, nobody, open_to, signed_in, web};
+use super::tests::{ANNA, BEN, register_client, update_client, anonymous_caller, setup_with_registrants, session_caller, web_metadata};
 use super::*;
-use crate::client::{self, ClientObject, ClientPatch, ClientSecret, SecretEnds};
+use crate::client::{self, ClientObject, ClientPatch, ClientSecret, RevocationScope};
 use crate::ids::{ClientId, UserId};
-use crate::policy::{Matching, Rule, Selector};
-use crate::realm::Registrants;
+use crate::policy::{MatchingPolicy, PolicyRule, UserSelector};
+use crate::realm::ClientRegistrationPolicy;
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
-use crate::token::scene::Scene;
+use crate::token::testing::TokenFixture;
 use crate::{access, user};
 
 /// A scope that is open to registration.
-const DATA: &str = "storage.read:/data";
+const DATA_SCOPE: &str = "storage.read:/data";
 
 /// A realm with one of Anna's clients.
-struct Fixture {
-    scene: Scene,
+struct OwnedClientFixture {
+    base: TokenFixture,
     id: ClientId,
 }
 
 /// The metadata of a web client, with these members added or replaced.
-fn web_with(more: &Value) -> Value {
-    let mut metadata = web();
-    metadata.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+fn web_with(overrides: &Value) -> Value {
+    let mut metadata = web_metadata();
+    metadata.as_object_mut().unwrap().extend(overrides.as_object().unwrap().clone());
     metadata
 }
 
-fn service(scope: &str) -> Value {
+fn service_metadata(scope: &str) -> Value {
     json!({"grant_types": ["client_credentials"], "scope": scope})
 }
 
-impl Fixture {
-    fn scene() -> Scene {
-        let scene = Scene(open_to(Registrants::Anyone));
+impl OwnedClientFixture {
+    fn setup() -> TokenFixture {
+        let base = TokenFixture(setup_with_registrants(ClientRegistrationPolicy::Anyone));
         let introspects = ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() };
-        scene.client("storage", "storage.read:/ compute.read", introspects);
-        scene
+        base.add_client("storage", "storage.read:/ compute.read", introspects);
+        base
     }
 
-    fn new(scene: Scene, id: ClientId) -> Self {
+    fn new(base: TokenFixture, id: ClientId) -> Self {
         let secret = ClientSecret::from_random(&[1; 64]);
-        scene.decided(|tx| client::rotate_secret(tx, &vo(), &id, &secret, SecretEnds::Secret, &root())).unwrap();
-        Self { scene, id }
+        base.transact(|tx| client::rotate_secret(tx, &vo(), &id, &secret, RevocationScope::SecretOnly, &root())).unwrap();
+        Self { base, id }
     }
 
     fn registered(metadata: &Value) -> Self {
-        let scene = Self::scene();
-        let id = add(&scene, &web_with(metadata), &signed_in(&scene, ANNA)).unwrap().id;
-        Self::new(scene, id)
+        let base = Self::setup();
+        let id = register_client(&base, &web_with(metadata), &session_caller(&base, ANNA)).unwrap().id;
+        Self::new(base, id)
     }
 
     fn created_by_administrator(scope: &str, fields: ClientPatch) -> Self {
-        let scene = Self::scene();
-        scene.client("rucio", scope, fields);
-        let fixture = Self::new(scene, id("rucio"));
+        let base = Self::setup();
+        base.add_client("rucio", scope, fields);
+        let fixture = Self::new(base, id("rucio"));
         fixture.add_owner(ANNA);
         fixture
     }
 
     fn add_owner(&self, user: UserId) {
-        self.scene.decided(|tx| add_owner(tx, &vo(), &self.id, user, &root())).unwrap();
+        self.base.transact(|tx| add_owner(tx, &vo(), &self.id, user, &root())).unwrap();
     }
 
     fn remove_anna(&self) {
-        self.scene.decided(|tx| remove_owner(tx, &vo(), &self.id, ANNA, &root())).unwrap();
+        self.base.transact(|tx| remove_owner(tx, &vo(), &self.id, ANNA, &root())).unwrap();
     }
 
     fn administer(&self, fields: Value) {
-        let (realm, patch) = (self.scene.realm(), serde_json::from_value(fields).unwrap());
-        self.scene.decided(|tx| client::update(tx, &realm, &self.id, &patch, &root())).unwrap();
+        let (realm, patch) = (self.base.realm(), serde_json::from_value(fields).unwrap());
+        self.base.transact(|tx| client::update(tx, &realm, &self.id, &patch, &root())).unwrap();
     }
 
     /// Anna's update; the error is the field that was rejected.
     fn update(&self, metadata: &Value) -> Result<ClientObject, &'static str> {
-        match change(&self.scene, &self.id, None, &web_with(metadata), &signed_in(&self.scene, ANNA)) {
+        match update_client(&self.base, &self.id, None, &web_with(metadata), &session_caller(&self.base, ANNA)) {
             Ok(changed) => Ok(changed.registered.client),
             Err(RegistrationError::Invalid(invalid)) => Err(invalid.field),
             Err(other) => panic!("{other}"),
@@ -85,12 +85,12 @@ impl Fixture {
     }
 
     fn deny_storage_to(&self, user: UserId) {
-        self.scene.policy(Rule::Deny, Matching::Path, Selector::Account(user), Some(&["storage.read:/"])).unwrap();
+        self.base.add_policy(PolicyRule::Deny, MatchingPolicy::Path, UserSelector::Account(user), Some(&["storage.read:/"])).unwrap();
     }
 
     /// The scopes of a new token for the client itself; `None` if it gets no token.
     fn own_scopes(&self) -> Option<String> {
-        let token = self.scene.prepare(&self.scene.login(self.id.as_str()).unwrap(), None, &[], None).ok()?;
+        let token = self.base.prepare_token(&self.base.login(self.id.as_str()).unwrap(), None, &[], None).ok()?;
         let claims: Value = serde_json::from_slice(token.claims()).unwrap();
         Some(claims["scope"].as_str().unwrap_or_default().to_owned())
     }
@@ -100,10 +100,10 @@ impl Fixture {
 fn an_owner_cannot_add_client_credentials_to_a_scope_that_an_administrator_granted() {
     let public = json!({"grant_types": ["client_credentials"], "token_endpoint_auth_method": "none"});
     for before in [json!({}), public] {
-        let client = Fixture::registered(&json!({"scope": "openid"}));
+        let client = OwnedClientFixture::registered(&json!({"scope": "openid"}));
         client.update(&before).unwrap();
         client.administer(json!({"scope": "openid iam:admin.write"}));
-        let mut metadata = service("openid iam:admin.write");
+        let mut metadata = service_metadata("openid iam:admin.write");
         metadata["token_endpoint_auth_method"] = json!("client_secret_basic");
         assert_eq!(client.update(&metadata), Err("grant_types"), "{before}");
         metadata["scope"] = json!("openid");
@@ -114,13 +114,13 @@ fn an_owner_cannot_add_client_credentials_to_a_scope_that_an_administrator_grant
 #[test]
 fn the_policies_of_every_owner_limit_the_scopes_that_they_chose() {
     for denied in [ANNA, BEN] {
-        let client = Fixture::registered(&service("openid storage.read:/data"));
+        let client = OwnedClientFixture::registered(&service_metadata("openid storage.read:/data"));
         client.add_owner(BEN);
-        let earlier = client.scene.token(client.id.as_str());
-        assert_eq!(client.scene.introspect("storage", &earlier)["scope"], DATA);
+        let earlier = client.base.issue_token(client.id.as_str());
+        assert_eq!(client.base.introspect("storage", &earlier)["scope"], DATA_SCOPE);
         client.deny_storage_to(denied);
         assert_eq!(client.own_scopes().unwrap(), "openid");
-        assert_eq!(client.scene.introspect("storage", &earlier)["scope"], Value::Null);
+        assert_eq!(client.base.introspect("storage", &earlier)["scope"], Value::Null);
         client.administer(json!({"scope": "openid storage.read:/data/raw"}));
         assert_eq!(client.own_scopes().unwrap(), "openid", "narrowing a scope does not exempt it");
     }
@@ -128,15 +128,15 @@ fn the_policies_of_every_owner_limit_the_scopes_that_they_chose() {
 
 #[test]
 fn a_client_keeps_only_granted_scopes_when_its_owner_leaves() {
-    let suspend: fn(&Fixture) = |client| set_active(&client.scene, ANNA, false);
-    for leave in [suspend, Fixture::remove_anna] {
-        let client = Fixture::registered(&service(DATA));
-        let earlier = client.scene.token(client.id.as_str());
+    let suspend: fn(&OwnedClientFixture) = |client| set_active(&client.base, ANNA, false);
+    for leave in [suspend, OwnedClientFixture::remove_anna] {
+        let client = OwnedClientFixture::registered(&service_metadata(DATA_SCOPE));
+        let earlier = client.base.issue_token(client.id.as_str());
         leave(&client);
-        assert_eq!((client.own_scopes(), client.scene.active(&earlier)), (None, false));
+        assert_eq!((client.own_scopes(), client.base.is_active(&earlier)), (None, false));
         client.administer(json!({"scope": "storage.read:/data compute.read"}));
         assert_eq!(client.own_scopes().unwrap(), "compute.read");
-        assert!(client.scene.active(&client.scene.token(client.id.as_str())));
+        assert!(client.base.is_active(&client.base.issue_token(client.id.as_str())));
         client.administer(json!({"owner_scope": ""}));
         assert_eq!(client.own_scopes().unwrap(), "storage.read:/data compute.read");
     }
@@ -144,28 +144,28 @@ fn a_client_keeps_only_granted_scopes_when_its_owner_leaves() {
 
 #[test]
 fn a_scope_that_an_owner_adds_to_an_exempt_client_is_limited() {
-    let client = Fixture::created_by_administrator("storage.read:/rucio", ClientPatch::default());
-    client.update(&service("storage.read:/rucio storage.read:/data")).unwrap();
+    let client = OwnedClientFixture::created_by_administrator("storage.read:/rucio", ClientPatch::default());
+    client.update(&service_metadata("storage.read:/rucio storage.read:/data")).unwrap();
     client.deny_storage_to(ANNA);
     assert_eq!(client.own_scopes().unwrap(), "storage.read:/rucio");
-    set_active(&client.scene, ANNA, false);
+    set_active(&client.base, ANNA, false);
     assert_eq!(client.own_scopes().unwrap(), "storage.read:/rucio");
 }
 
 #[test]
 fn approving_an_orphaned_client_does_not_revive_its_own_tokens() {
-    let mut metadata = service(DATA);
+    let mut metadata = service_metadata(DATA_SCOPE);
     metadata["client_name"] = json!("oidc-agent:tool");
-    let client = Fixture::registered(&metadata);
+    let client = OwnedClientFixture::registered(&metadata);
     client.remove_anna();
-    client.scene.commit(|tx| {
+    client.base.commit(|tx| {
         let stored = client::get(tx, &vo(), &client.id).unwrap().unwrap();
         claim(tx, &stored, BEN).unwrap();
     });
-    assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), [BEN]);
+    assert_eq!(client.base.store.with_view(|view| list_owners(view, &vo(), &client.id)).unwrap(), [BEN]);
     assert_eq!(client.own_scopes(), None);
     client.add_owner(BEN);
-    assert_eq!(client.own_scopes().unwrap(), DATA);
+    assert_eq!(client.own_scopes().unwrap(), DATA_SCOPE);
 }
 
 #[test]
@@ -174,9 +174,9 @@ fn an_owners_update_keeps_what_an_administrator_set() {
         "code_challenge_method": "S256", "id_token_signed_response_alg": "ES256", "userinfo_signed_response_alg": "ES256",
         "backchannel_logout_uri": "https://rp.example/logout", "scope": "openid",
     });
-    let registered = Fixture::registered(&json!({}));
+    let registered = OwnedClientFixture::registered(&json!({}));
     registered.administer(settings.clone());
-    let created = Fixture::created_by_administrator("openid", serde_json::from_value(settings.clone()).unwrap());
+    let created = OwnedClientFixture::created_by_administrator("openid", serde_json::from_value(settings.clone()).unwrap());
     for client in [&registered, &created] {
         let updated = json!(client.update(&json!({"client_description": "New"})).unwrap());
         assert_eq!(updated["client_description"], "New");
@@ -198,8 +198,8 @@ fn an_owners_update_keeps_what_an_administrator_set() {
 
 #[test]
 fn an_owner_cannot_restore_a_grant_type_that_an_administrator_removed() {
-    let both = json!({"grant_types": ["authorization_code", "client_credentials"], "scope": DATA});
-    let client = Fixture::registered(&both);
+    let both = json!({"grant_types": ["authorization_code", "client_credentials"], "scope": DATA_SCOPE});
+    let client = OwnedClientFixture::registered(&both);
     client.administer(json!({"grant_types": ["authorization_code"]}));
     assert_eq!(client.update(&both).unwrap().grant_types, ["authorization_code"]);
 }
@@ -207,44 +207,44 @@ fn an_owner_cannot_restore_a_grant_type_that_an_administrator_removed() {
 #[test]
 fn pairwise_subjects_reach_a_client_only_through_the_host_of_its_sector() {
     let pairwise = |uri: &str| json!({"subject_type": "pairwise", "redirect_uris": [uri]});
-    let client = Fixture::registered(&service(DATA));
-    let earlier = client.scene.token(client.id.as_str());
+    let client = OwnedClientFixture::registered(&service_metadata(DATA_SCOPE));
+    let earlier = client.base.issue_token(client.id.as_str());
     assert_eq!(client.update(&pairwise("https://shop.example/a")).unwrap().pairwise_sector, "shop.example");
     client.update(&pairwise("https://shop.example/b")).unwrap();
     for uri in ["https://other.example/cb", "http://127.0.0.1/cb"] {
         assert_eq!(client.update(&json!({"redirect_uris": [uri]})), Err("redirect_uris"));
     }
-    assert!(!client.scene.active(&earlier), "joining a sector revokes earlier grants");
+    assert!(!client.base.is_active(&earlier), "joining a sector revokes earlier grants");
     let mut logout = pairwise("https://shop.example/a");
     logout["backchannel_logout_uri"] = json!("https://other.example/logout");
     assert_eq!(client.update(&logout), Err("backchannel_logout_uri"));
     let mut device = pairwise("https://shop.example/a");
     device["grant_types"] = json!(["urn:ietf:params:oauth:grant-type:device_code"]);
     assert_eq!(client.update(&device), Err("grant_types"));
-    assert!(add(&client.scene, &device, &nobody()).is_err());
+    assert!(register_client(&client.base, &device, &anonymous_caller()).is_err());
 }
 
 #[test]
 fn the_registration_token_does_not_help_an_owner_who_is_blocked_or_removed() {
-    let scene = Fixture::scene();
-    let registered = add(&scene, &web_with(&service(DATA)), &signed_in(&scene, ANNA)).unwrap();
-    let client = Fixture::new(scene, registered.id);
+    let base = OwnedClientFixture::setup();
+    let registered = register_client(&base, &web_with(&service_metadata(DATA_SCOPE)), &session_caller(&base, ANNA)).unwrap();
+    let client = OwnedClientFixture::new(base, registered.id);
     let update =
-        |scope| change(&client.scene, &client.id, Some(&registered.token), &service(scope), &nobody()).map(drop);
+        |scope| update_client(&client.base, &client.id, Some(&registered.token), &service_metadata(scope), &anonymous_caller()).map(drop);
     client.administer(json!({"scope": "storage.read:/data compute.read"}));
-    let earlier = client.scene.token(client.id.as_str());
-    set_active(&client.scene, ANNA, false);
+    let earlier = client.base.issue_token(client.id.as_str());
+    set_active(&client.base, ANNA, false);
     update("compute.read").unwrap();
-    assert!(!client.scene.active(&earlier));
-    update(DATA).unwrap();
+    assert!(!client.base.is_active(&earlier));
+    update(DATA_SCOPE).unwrap();
     client.remove_anna();
-    assert_eq!(update(DATA), Err(RegistrationError::Unproved));
+    assert_eq!(update(DATA_SCOPE), Err(RegistrationError::InvalidToken));
 }
 
 #[test]
 fn resending_a_registration_keeps_a_scope_that_an_administrator_narrowed() {
-    let registration = service("openid storage.read:/data");
-    let client = Fixture::registered(&registration);
+    let registration = service_metadata("openid storage.read:/data");
+    let client = OwnedClientFixture::registered(&registration);
     client.administer(json!({"scope": "openid storage.read:/data/public"}));
     assert_eq!(client.update(&registration).unwrap().scope, "openid storage.read:/data/public");
 }
@@ -254,10 +254,10 @@ fn a_registration_access_token_cannot_take_over_a_privileged_client() {
     for privileges in
         [json!({"scope": "openid iam:admin.write"}), json!({"scope": "openid", "role_audiences": ["storage"]})]
     {
-        let scene = Fixture::scene();
-        let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
-        let client = Fixture::new(scene, registered.id);
-        let (scene, by_token) = (&client.scene, Managed { id: &client.id, token: Some(&registered.token) });
+        let base = OwnedClientFixture::setup();
+        let registered = register_client(&base, &web_metadata(), &session_caller(&base, ANNA)).unwrap();
+        let client = OwnedClientFixture::new(base, registered.id);
+        let (base, by_token) = (&client.base, ManagementRequest { id: &client.id, token: Some(&registered.token) });
         client.administer(privileges.clone());
         for (field, value) in [
             ("token_endpoint_auth_method", json!("none")),
@@ -265,40 +265,40 @@ fn a_registration_access_token_cannot_take_over_a_privileged_client() {
             ("grant_types", json!(["authorization_code", "urn:ietf:params:oauth:grant-type:device_code"])),
         ] {
             let metadata = web_with(&json!({"scope": privileges["scope"], field: value}));
-            let result = change(scene, &client.id, by_token.token, &metadata, &nobody());
+            let result = update_client(base, &client.id, by_token.token, &metadata, &anonymous_caller());
             assert!(matches!(result, Err(RegistrationError::Invalid(invalid)) if invalid.field == field), "{field}");
         }
         let is_privileged =
-            scene.store.look(|view| access::is_privileged_user(view, &user::get(view, &vo(), ANNA)?.unwrap()));
+            base.store.with_view(|view| access::is_privileged_user(view, &user::get(view, &vo(), ANNA)?.unwrap()));
         assert_eq!(is_privileged, Ok(true));
-        let ben = signed_in(scene, BEN);
-        assert_eq!(scene.decided(|tx| redeem(tx, &vo(), by_token, &ben)), Err(RegistrationError::Privileged));
-        assert_eq!(scene.decided(|tx| remove(tx, &vo(), by_token, &nobody())), Err(RegistrationError::Privileged));
-        let anna = signed_in(scene, ANNA);
-        assert_eq!(scene.decided(|tx| remove(tx, &vo(), Managed { token: None, ..by_token }, &anna)), Ok(()));
+        let ben = session_caller(base, BEN);
+        assert_eq!(base.transact(|tx| redeem(tx, &vo(), by_token, &ben)), Err(RegistrationError::Privileged));
+        assert_eq!(base.transact(|tx| remove(tx, &vo(), by_token, &anonymous_caller())), Err(RegistrationError::Privileged));
+        let anna = session_caller(base, ANNA);
+        assert_eq!(base.transact(|tx| remove(tx, &vo(), ManagementRequest { token: None, ..by_token }, &anna)), Ok(()));
     }
 }
 
 #[test]
 fn consent_makes_no_user_the_owner_of_a_privileged_client() {
-    let client = Fixture::registered(&json!({"client_name": "oidc-agent:tool"}));
+    let client = OwnedClientFixture::registered(&json!({"client_name": "oidc-agent:tool"}));
     client.remove_anna();
     client.administer(json!({"scope": "openid iam:admin.write"}));
-    client.scene.commit(|tx| {
+    client.base.commit(|tx| {
         let stored = client::get(tx, &vo(), &client.id).unwrap().unwrap();
         claim(tx, &stored, BEN).unwrap();
     });
-    assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), []);
+    assert_eq!(client.base.store.with_view(|view| list_owners(view, &vo(), &client.id)).unwrap(), []);
 }
 
 #[test]
 fn a_registration_access_token_cannot_remove_the_scope_that_makes_its_client_privileged() {
-    let scene = Fixture::scene();
-    let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
-    let client = Fixture::new(scene, registered.id);
+    let base = OwnedClientFixture::setup();
+    let registered = register_client(&base, &web_metadata(), &session_caller(&base, ANNA)).unwrap();
+    let client = OwnedClientFixture::new(base, registered.id);
     client.administer(json!({"scope": "openid profile iam:admin.write"}));
     let set_scope = |scope| {
-        change(&client.scene, &client.id, Some(&registered.token), &web_with(&json!({"scope": scope})), &nobody())
+        update_client(&client.base, &client.id, Some(&registered.token), &web_with(&json!({"scope": scope})), &anonymous_caller())
     };
     assert!(matches!(set_scope("openid"), Err(RegistrationError::Invalid(invalid)) if invalid.field == "scope"));
     assert!(set_scope("openid iam:admin.write").is_ok());

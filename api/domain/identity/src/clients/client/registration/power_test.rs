@@ -2,66 +2,66 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{Denied, StoreError};
+use raft_store_core::{PermissionDenial, StoreError};
 use serde_json::{Value, json};
 
-use super::tests::signed_in;
+use super::tests::session_caller;
 use super::*;
 use crate::access::Caller;
 use crate::client::{ClientPatch, ClientSecret};
 use crate::opaque::OpaqueToken;
 use crate::testing::{id, root, vo};
 use crate::token;
-use crate::token::scene::{Scene, uid};
+use crate::token::testing::{TokenFixture, uid};
 
 const SCOPES: [(&str, &str); 3] = [("sync", "scim:write"), ("list", "scim:read"), ("jobs", "storage.read:/")];
 
 /// Alice owns a client for each of [`SCOPES`].
-fn scene() -> Scene {
-    let scene = Scene::plain("openid iam:self.write");
+fn setup() -> TokenFixture {
+    let fixture = TokenFixture::with_default_realm("openid iam:self.write");
     for (name, scope) in SCOPES {
-        scene.client(name, scope, ClientPatch::default());
-        scene.decided(|tx| add_owner(tx, &vo(), &id(name), uid(1), &root())).unwrap();
+        fixture.add_client(name, scope, ClientPatch::default());
+        fixture.transact(|tx| add_owner(tx, &vo(), &id(name), uid(1), &root())).unwrap();
     }
-    scene
+    fixture
 }
 
 /// Returns a caller with a client's token that may change Alice's own account.
-fn application(scene: &Scene) -> Caller {
-    let (realm, text) = (scene.realm(), scene.access("openid iam:self.write"));
-    let token = scene.store.look(|view| token::verify(view, &realm, &scene.keys, &text)).unwrap().unwrap();
+fn application_caller(fixture: &TokenFixture) -> Caller {
+    let (realm, text) = (fixture.realm(), fixture.issue_access_token("openid iam:self.write"));
+    let token = fixture.store.with_view(|view| token::verify(view, &realm, &fixture.keys, &text)).unwrap().unwrap();
     Caller::token(&vo(), Arc::new(token), None, "r")
 }
 
-fn change(scene: &Scene, name: &str, more: &Value, caller: &Caller) -> Result<(), StoreError> {
+fn update_client(fixture: &TokenFixture, name: &str, overrides: &Value, caller: &Caller) -> Result<(), StoreError> {
     let mut metadata = json!({"client_name": "Mine", "grant_types": ["client_credentials"]});
-    metadata.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    let metadata: Metadata = serde_json::from_value(metadata).unwrap();
-    let fresh = Fresh { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&[8; 32]) };
-    let (realm, id) = (scene.realm(), id(name));
-    let managed = Managed { id: &id, token: None };
-    scene.store.run(|tx| replace(tx, &realm, managed, &metadata, &fresh, caller)).map(|done| drop(done.unwrap()))
+    metadata.as_object_mut().unwrap().extend(overrides.as_object().unwrap().clone());
+    let metadata: ClientMetadata = serde_json::from_value(metadata).unwrap();
+    let credentials = NewCredentials { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&[8; 32]) };
+    let (realm, id) = (fixture.realm(), id(name));
+    let request = ManagementRequest { id: &id, token: None };
+    fixture.store.run(|tx| replace(tx, &realm, request, &metadata, &credentials, caller)).map(|result| drop(result.unwrap()))
 }
 
 /// The client's authorization codes go to the party that controls the redirect URI.
 #[test]
-fn an_owners_application_has_no_codes_of_a_public_client_with_power_sent_elsewhere() {
-    let scene = scene();
-    let public = |place: &str| {
+fn an_owners_token_cannot_change_the_redirect_uris_of_a_privileged_public_client() {
+    let fixture = setup();
+    let public = |redirect_uri: &str| {
         json!({
-            "client_name": "Page", "grant_types": ["authorization_code"], "redirect_uris": [place],
+            "client_name": "Page", "grant_types": ["authorization_code"], "redirect_uris": [redirect_uri],
             "token_endpoint_auth_method": "none",
         })
     };
-    let (alice, application) = (signed_in(&scene, uid(1)), application(&scene));
+    let (alice, application) = (session_caller(&fixture, uid(1)), application_caller(&fixture));
     let here = public("https://page.example/cb");
-    assert_eq!(change(&scene, "sync", &here, &alice), Ok(()));
-    assert_eq!(change(&scene, "sync", &here, &application), Ok(()));
-    assert!(change(&scene, "sync", &public("https://elsewhere.example/cb"), &application).is_err());
+    assert_eq!(update_client(&fixture, "sync", &here, &alice), Ok(()));
+    assert_eq!(update_client(&fixture, "sync", &here, &application), Ok(()));
+    assert!(update_client(&fixture, "sync", &public("https://elsewhere.example/cb"), &application).is_err());
 }
 
 #[test]
-fn an_owners_application_takes_over_no_client_with_power() {
+fn an_owners_token_cannot_take_over_a_privileged_client() {
     let key = json!({
         "kty": "EC", "crv": "P-256", "x": "axfR8uEsQkf4vOblY6RA8ncDfYEt6zOg9KE5RdiYwpY",
         "y": "T-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU",
@@ -69,35 +69,35 @@ fn an_owners_application_takes_over_no_client_with_power() {
     let by_key = json!({"token_endpoint_auth_method": "private_key_jwt", "jwks": {"keys": [key]}});
     for (name, _) in SCOPES {
         for takes_over in [&by_key, &json!({"token_endpoint_auth_method": "client_secret_jwt"})] {
-            let scene = scene();
-            let (application, alice) = (application(&scene), signed_in(&scene, uid(1)));
+            let fixture = setup();
+            let (application, alice) = (application_caller(&fixture), session_caller(&fixture, uid(1)));
             let expected =
-                if name == "jobs" { Ok(()) } else { Err(StoreError::Denied(Denied::Needs("iam:admin.write"))) };
-            assert_eq!(change(&scene, name, &json!({"client_description": "New"}), &application), Ok(()), "{name}");
-            assert_eq!(change(&scene, name, takes_over, &application), expected, "{name}: {takes_over}");
-            assert_eq!(change(&scene, name, takes_over, &alice), Ok(()), "{name}: in a browser");
+                if name == "jobs" { Ok(()) } else { Err(StoreError::Denied(PermissionDenial::MissingPermission("iam:admin.write"))) };
+            assert_eq!(update_client(&fixture, name, &json!({"client_description": "New"}), &application), Ok(()), "{name}");
+            assert_eq!(update_client(&fixture, name, takes_over, &application), expected, "{name}: {takes_over}");
+            assert_eq!(update_client(&fixture, name, takes_over, &alice), Ok(()), "{name}: in a browser");
         }
     }
 }
 
 /// The organisation approved the client only with the redirect URI that it had then.
 #[test]
-fn an_owner_who_sends_people_elsewhere_ends_the_approval_for_everybody() {
-    let scene = scene();
-    let page = |place: &str, about: &str| {
+fn an_owner_changing_redirect_uris_clears_the_realm_wide_consent() {
+    let fixture = setup();
+    let page = |redirect_uri: &str, description: &str| {
         json!({
-            "client_name": "Page", "client_description": about, "grant_types": ["authorization_code"],
-            "redirect_uris": [place], "scope": "openid profile",
+            "client_name": "Page", "client_description": description, "grant_types": ["authorization_code"],
+            "redirect_uris": [redirect_uri], "scope": "openid profile",
         })
     };
-    let (realm, alice) = (scene.realm(), signed_in(&scene, uid(1)));
+    let (realm, alice) = (fixture.realm(), session_caller(&fixture, uid(1)));
     let (here, elsewhere) = ("https://page.example/cb", "https://elsewhere.example/cb");
-    assert_eq!(change(&scene, "jobs", &page(here, ""), &alice), Ok(()));
+    assert_eq!(update_client(&fixture, "jobs", &page(here, ""), &alice), Ok(()));
     let vouch = ClientPatch { approved_for_everybody: Some(true), ..ClientPatch::default() };
-    scene.decided(|tx| crate::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
-    let approved = |place: &str, about: &str| {
-        assert_eq!(change(&scene, "jobs", &page(place, about), &alice), Ok(()));
-        let stored = scene.store.look(|view| crate::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
+    fixture.transact(|tx| crate::client::update(tx, &realm, &id("jobs"), &vouch, &root())).unwrap();
+    let approved = |redirect_uri: &str, description: &str| {
+        assert_eq!(update_client(&fixture, "jobs", &page(redirect_uri, description), &alice), Ok(()));
+        let stored = fixture.store.with_view(|view| crate::client::get(view, &vo(), &id("jobs"))).unwrap().unwrap();
         stored.row.approved_for_everybody
     };
     assert!(approved(here, "Words change nothing"));
@@ -105,12 +105,12 @@ fn an_owner_who_sends_people_elsewhere_ends_the_approval_for_everybody() {
 }
 
 #[test]
-fn an_owners_application_gives_no_client_with_power_a_new_secret() {
-    let scene = scene();
-    let (application, alice) = (application(&scene), signed_in(&scene, uid(1)));
+fn an_owners_token_cannot_rotate_the_secret_of_a_privileged_client() {
+    let fixture = setup();
+    let (application, alice) = (application_caller(&fixture), session_caller(&fixture, uid(1)));
     let renew = |name: &str, caller: &Caller| {
         let secret = ClientSecret::from_random(&[9; 64]);
-        scene.store.run(|tx| renew_secret(tx, &vo(), &id(name), &secret, caller)).map(|done| drop(done.unwrap()))
+        fixture.store.run(|tx| renew_secret(tx, &vo(), &id(name), &secret, caller)).map(|result| drop(result.unwrap()))
     };
     for (name, _) in SCOPES {
         assert_eq!(renew(name, &application).is_ok(), name == "jobs", "{name}");

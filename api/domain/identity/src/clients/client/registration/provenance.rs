@@ -1,16 +1,16 @@
 //! Records which parts of a client its owners chose, and which an administrator set (ADR 0060).
 
-use raft_store_core::{Abort, Level, Read, Stored};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
 use super::{owner, scopes};
 use crate::access;
-use crate::client::{Client, ClientPatch, Clients, InvalidClient, locks};
+use crate::client::{Client, ClientPatch, Clients, InvalidClientError, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
-use crate::scope::{Held, ScopeList};
+use crate::scope::{HeldScopes, ScopeList};
 
 /// Nodes of 0.3 would drop these fields whenever they write the client.
-pub(super) const SINCE: Level = Level::RELEASE_0_4;
+pub(super) const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 
 /// Checks an update by an owner or by the holder of the registration access token, and records the scopes that they
 /// chose.
@@ -19,15 +19,15 @@ pub(super) fn record_owner_update(
     (realm, known): (&Realm, &[KnownScope]),
     old: &Client,
     new: &mut Client,
-) -> Result<Result<(), InvalidClient>, Abort> {
-    let (held, gains_own_tokens) = (new.scopes()?, new.acts_for_itself() && !old.acts_for_itself());
+) -> Result<Result<(), InvalidClientError>, AbortError> {
+    let (held, gains_own_tokens) = (new.scopes()?, new.can_act_for_itself() && !old.can_act_for_itself());
     if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known, &held)?) {
         return Ok(Err(invalid));
     }
     if read.level() >= SINCE {
         let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
-        let exempt = Held::new(&exempt, &realm.path_scopes);
-        new.owner_scope = held.iter().filter(|scope| !exempt.allow(scope)).cloned().collect::<ScopeList>().to_string();
+        let exempt = HeldScopes::new(&exempt, &realm.path_scopes);
+        new.owner_scope = held.iter().filter(|scope| !exempt.allows(scope)).cloned().collect::<ScopeList>().to_string();
         // Without a chosen scope the owners are no longer checked, which would revive the tokens of a blocked one.
         if new.owner_scope.is_empty() && !old.owner_scope.is_empty() {
             new.status_changed_revision = read.revision().0;
@@ -40,32 +40,32 @@ pub(super) fn record_owner_update(
 pub(in crate::clients::client) fn record_administrator_update(
     read: &impl Read,
     realm: &Realm,
-    Stored { key, row: old, .. }: &Stored<Clients>,
+    StoredRecord { key, row: old, .. }: &StoredRecord<Clients>,
     patch: &ClientPatch,
     new: &mut Client,
-) -> Result<(), Abort> {
+) -> Result<(), AbortError> {
     if read.level() < SINCE {
         return Ok(());
     }
-    let has_owners = !owner::accountable_owners(read, &key.0, &key.1)?.is_empty();
+    let has_owners = !owner::list_accountable_owners(read, &key.0, &key.1)?.is_empty();
     let has_token = !old.registration_access_token_hash.is_empty();
     if patch.locked_fields.is_none() && (has_owners || has_token || old.dynamically_registered) {
         locks::lock_changes(old, new);
     }
     if patch.owner_scope.is_none() {
         // Without owners, adding the grant would otherwise have no effect.
-        let is_adopted = !has_owners && new.acts_for_itself() && !old.acts_for_itself();
+        let is_adopted = !has_owners && new.can_act_for_itself() && !old.can_act_for_itself();
         new.owner_scope = if is_adopted { String::new() } else { remaining_owner_scopes(realm, old, new)?.to_string() };
     }
     Ok(())
 }
 
 /// Returns the owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
-fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, Abort> {
+fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, AbortError> {
     let ((chosen, exempt), held) = (old.scopes_by_origin()?, new.scopes()?);
     let removed: ScopeList = chosen.iter().filter(|scope| !held.has(scope.as_str())).cloned().collect();
-    let removed = Held::new(&removed, &realm.path_scopes);
+    let removed = HeldScopes::new(&removed, &realm.path_scopes);
     let remaining =
-        held.iter().filter(|scope| chosen.has(scope.as_str()) || (removed.allow(scope) && !exempt.has(scope.as_str())));
+        held.iter().filter(|scope| chosen.has(scope.as_str()) || (removed.allows(scope) && !exempt.has(scope.as_str())));
     Ok(remaining.cloned().collect())
 }

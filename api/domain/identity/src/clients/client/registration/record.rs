@@ -1,15 +1,15 @@
 //! The stored records of registrations: who owns a client, who registered it, and when it expires.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Table, TableId, Through, Timestamp};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp};
 
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
 
 /// The cluster level from which callers other than operators can register clients.
-const SINCE: Level = Level(2);
+const SINCE: ClusterLevel = ClusterLevel(2);
 
 /// Whether these tables can be read and written yet.
-pub(super) fn are_there(read: &impl Read) -> bool {
+pub(super) fn are_tables_available(read: &impl Read) -> bool {
     read.level() >= SINCE
 }
 
@@ -35,7 +35,7 @@ impl Table for ClientOwners {
     type Sets = (OwnersOfClient, ClientsOfOwner);
     const ID: TableId = tables::CLIENT_OWNERS;
     const NAME: &'static str = "client owners";
-    const SINCE: Level = SINCE;
+    const SINCE: ClusterLevel = SINCE;
 }
 
 /// Index of the clients that each user owns.
@@ -43,7 +43,7 @@ impl Table for ClientOwners {
 pub struct ClientsByOwner;
 
 impl Index for ClientsByOwner {
-    type Of = ClientOwners;
+    type Table = ClientOwners;
     type Key = (RealmId, UserId);
     const ID: IndexId = tables::CLIENTS_BY_OWNER;
     const NAME: &'static str = "clients by owner";
@@ -57,11 +57,11 @@ impl Index for ClientsByOwner {
 #[derive(Clone, Copy, Debug)]
 pub struct OwnersOfClient;
 
-impl Set for OwnersOfClient {
-    type Of = ClientOwners;
+impl RecordSet for OwnersOfClient {
+    type Table = ClientOwners;
     type Prefix = (RealmId, ClientId);
     const ID: SetId = tables::OWNERS_OF_CLIENT;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, client, _): &(RealmId, ClientId, UserId), _: &ClientOwner) -> Vec<(RealmId, ClientId)> {
         vec![(realm.clone(), client.clone())]
     }
@@ -71,11 +71,11 @@ impl Set for OwnersOfClient {
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsOfOwner;
 
-impl Set for ClientsOfOwner {
-    type Of = ClientOwners;
+impl RecordSet for ClientsOfOwner {
+    type Table = ClientOwners;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::CLIENTS_OF_OWNER;
-    const THROUGH: Through = Through::Index(tables::CLIENTS_BY_OWNER);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::CLIENTS_BY_OWNER);
     fn prefixes(key: &(RealmId, ClientId, UserId), row: &ClientOwner) -> Vec<(RealmId, UserId)> {
         ClientsByOwner::keys(key, row)
     }
@@ -83,7 +83,7 @@ impl Set for ClientsOfOwner {
 
 /// The registration record of a client that no operator created.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct Registration {
+pub struct ClientRegistration {
     /// The user who registered or redeemed the client; empty for an anonymous registration.
     #[prost(bytes = "vec", tag = "1")]
     pub registered_by: Vec<u8>,
@@ -92,17 +92,17 @@ pub struct Registration {
     pub ends_ms: u64,
 }
 
-impl Registration {
+impl ClientRegistration {
     /// Returns the user who registered the client, or `None` for an anonymous registration.
     ///
     /// # Errors
     /// When the record holds no valid id.
-    pub fn person(&self) -> Result<Option<UserId>, Abort> {
+    pub fn registrant(&self) -> Result<Option<UserId>, AbortError> {
         if self.registered_by.is_empty() {
             return Ok(None);
         }
         let id = <[u8; 16]>::try_from(self.registered_by.as_slice());
-        id.map(|id| Some(UserId(id))).map_err(|_| Abort::corrupt("registrant of a client"))
+        id.map(|id| Some(UserId(id))).map_err(|_| AbortError::corrupt("registrant of a client"))
     }
 }
 
@@ -112,35 +112,35 @@ pub struct Registrations;
 
 impl Table for Registrations {
     type Key = (RealmId, ClientId);
-    type Row = Registration;
-    type Indexes = (RegistrationsByEnd,);
+    type Row = ClientRegistration;
+    type Indexes = (RegistrationsByExpiry,);
     type Sets = ();
     const ID: TableId = tables::REGISTRATIONS;
     const NAME: &'static str = "client registrations";
-    const SINCE: Level = SINCE;
+    const SINCE: ClusterLevel = SINCE;
 }
 
 /// Index of the registrations that expire, earliest first.
 #[derive(Clone, Copy, Debug)]
-pub struct RegistrationsByEnd;
+pub struct RegistrationsByExpiry;
 
-impl Index for RegistrationsByEnd {
-    type Of = Registrations;
+impl Index for RegistrationsByExpiry {
+    type Table = Registrations;
     type Key = u64;
-    const ID: IndexId = tables::REGISTRATIONS_BY_END;
+    const ID: IndexId = tables::REGISTRATIONS_BY_EXPIRY;
     const NAME: &'static str = "client registrations by end";
     const UNIQUE: bool = false;
-    fn keys(_: &(RealmId, ClientId), row: &Registration) -> Vec<u64> {
-        Some(row.ends_ms).filter(|ends| *ends != 0).into_iter().collect()
+    fn keys(_: &(RealmId, ClientId), row: &ClientRegistration) -> Vec<u64> {
+        Some(row.ends_ms).filter(|expires_ms| *expires_ms != 0).into_iter().collect()
     }
 }
 
 /// Returns a client's registration record, or `None` if an operator created the client.
-pub(crate) fn registration(
+pub(crate) fn load_registration(
     read: &impl Read,
     realm: &RealmId,
     client: &ClientId,
-) -> Result<Option<Registration>, Abort> {
+) -> Result<Option<ClientRegistration>, AbortError> {
     Ok(read.get::<Registrations>(&(realm.clone(), client.clone()))?.map(|stored| stored.row))
 }
 
@@ -163,7 +163,7 @@ impl Table for RegistrationRates {
     type Sets = ();
     const ID: TableId = tables::REGISTRATION_RATES;
     const NAME: &'static str = "client registration rates";
-    const SINCE: Level = SINCE;
+    const SINCE: ClusterLevel = SINCE;
     fn expires(row: &RegistrationRate) -> Option<Timestamp> {
         Some(Timestamp(row.free_ms))
     }

@@ -3,12 +3,12 @@
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
-use super::manage::{Managed, look};
+use super::manage::{ManagementRequest, load_authorized};
 use super::register::RegistrationError;
-use crate::access::{self, Allowed, Caller, Right};
-use crate::client::{self, ClientObject, ClientSecret, InvalidClient, secret};
+use crate::access::{self, WriteAccess, Caller, Permission};
+use crate::client::{self, ClientObject, ClientSecret, InvalidClientError, secret};
 use crate::ids::{ClientId, RealmId};
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// Replaces the secret of a client that the caller owns with `secret`, which must be fresh. The old secret stops
 /// working immediately.
@@ -21,21 +21,21 @@ pub fn renew_secret(
     id: &ClientId,
     secret: &ClientSecret,
     caller: &Caller,
-) -> Decided<ClientObject, RegistrationError> {
-    let stored = match look(tx, realm, Managed { id, token: None }, caller)? {
+) -> TxResult<ClientObject, RegistrationError> {
+    let stored = match load_authorized(tx, realm, ManagementRequest { id, token: None }, caller)? {
         Ok(stored) => stored,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
     if !stored.row.auth_method()?.needs_secret() {
-        let why = "a method that uses a secret";
-        return refuse(InvalidClient { field: "token_endpoint_auth_method", why }.into());
+        let reason = "a method that uses a secret";
+        return reject(InvalidClientError { field: "token_endpoint_auth_method", reason }.into());
     }
     if access::is_privileged_client(&stored.row)? {
-        access::may(tx, realm, caller, Right::ProveForClients)?;
+        access::authorize(tx, realm, caller, Permission::ChangeClientCredentials)?;
     }
     let mut row = stored.row;
     secret::set(tx, realm, id, &mut row, secret)?;
     client::put(tx, realm, id, &row)?;
-    Allowed::proven(realm, caller).record(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": false}))?;
-    Ok(TxDecision::Commit(Ok(client::object(id, &row)?)))
+    WriteAccess::from_verified_secret(realm, caller).record_event(tx, "client.rotate_secret", id.as_str(), json!({"tokens_ended": false}))?;
+    Ok(TxDecision::Commit(Ok(client::to_object(id, &row)?)))
 }

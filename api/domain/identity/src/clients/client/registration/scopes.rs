@@ -1,74 +1,74 @@
 //! The scopes available to dynamically registered clients.
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
-use crate::client::patch::scope_list;
-use crate::client::{Client, InvalidClient, locks};
+use crate::client::patch::parse_scope_list;
+use crate::client::{Client, InvalidClientError, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
-use crate::scope::system::{Power, SYSTEM_SCOPES};
-use crate::scope::{Held, Scope, ScopeList, canonical};
+use crate::scope::system::{ScopePrivilege, SYSTEM_SCOPES};
+use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise};
 
 /// The scope for groups in the WLCG profile. Like `profile`, it only describes the user.
-const GROUPS: &str = "wlcg.groups";
+const WLCG_GROUPS_SCOPE: &str = "wlcg.groups";
 
 /// The scopes that a client requested, split into granted and rejected ones.
-pub(super) struct Chosen {
-    pub(super) given: ScopeList,
+pub(super) struct ScopeSelection {
+    pub(super) granted: ScopeList,
     /// The scopes that only an operator can give to the client.
-    pub(super) refused: ScopeList,
+    pub(super) rejected: ScopeList,
 }
 
 /// Whether a realm may offer a scope to self-registering clients. It may not if the scope gives privileges over the
 /// realm or a user's account, or if INDIGO IAM restricts it to administrators.
-pub(crate) fn offerable(scope: &Scope) -> bool {
+pub(crate) fn is_offerable(scope: &Scope) -> bool {
     let restricted = SYSTEM_SCOPES.iter().any(|system| system.restricted && system.value == scope.as_str());
-    !restricted && Power::of(scope.as_str()) == Power::None && canonical(scope, &[]).is_ok()
+    !restricted && ScopePrivilege::from_scope(scope.as_str()) == ScopePrivilege::None && canonicalise(scope, &[]).is_ok()
 }
 
 /// Returns all scopes that a self-registering client may have.
-fn offered(realm: &Realm, known: &[KnownScope]) -> Result<ScopeList, Abort> {
+fn list_offered(realm: &Realm, known: &[KnownScope]) -> Result<ScopeList, AbortError> {
     let open = known.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str());
-    let all = open.chain([GROUPS, realm.registration_scopes.as_str()]).collect::<Vec<_>>().join(" ");
-    let all = ScopeList::parse(&all).map_err(|_| Abort::corrupt("registration scopes"))?;
-    Ok(all.into_iter().filter(|scope| offerable(scope)).cloned().collect())
+    let all = open.chain([WLCG_GROUPS_SCOPE, realm.registration_scopes.as_str()]).collect::<Vec<_>>().join(" ");
+    let all = ScopeList::parse(&all).map_err(|_| AbortError::corrupt("registration scopes"))?;
+    Ok(all.into_iter().filter(|scope| is_offerable(scope)).cloned().collect())
 }
 
 /// Whether a client could have registered with all of these scopes.
-pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeList) -> Result<bool, Abort> {
-    let offered = offered(realm, known)?;
-    let offered = Held::new(&offered, &realm.path_scopes);
-    Ok(scopes.iter().all(|scope| offered.allow(scope)))
+pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeList) -> Result<bool, AbortError> {
+    let offered = list_offered(realm, known)?;
+    let offered = HeldScopes::new(&offered, &realm.path_scopes);
+    Ok(scopes.iter().all(|scope| offered.allows(scope)))
 }
 
 /// Decides which of the requested scopes a client gets. It may keep those that it holds, since an operator may have
 /// granted them. If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
-pub(super) fn choose(
+pub(super) fn select(
     realm: &Realm,
     known: &[KnownScope],
     client: &Client,
-    asked: Option<&str>,
-) -> Result<Result<Chosen, InvalidClient>, Abort> {
+    requested: Option<&str>,
+) -> Result<Result<ScopeSelection, InvalidClientError>, AbortError> {
     let held = client.scopes()?;
-    let offered = if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { offered(realm, known)? };
+    let offered = if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { list_offered(realm, known)? };
     let possible: ScopeList = offered.iter().chain(&held).cloned().collect();
-    let asked = match asked.map(|asked| scope_list(asked, &realm.path_scopes)).transpose() {
-        Ok(asked) => asked.filter(|asked| !asked.is_empty()),
+    let requested = match requested.map(|requested| parse_scope_list(requested, &realm.path_scopes)).transpose() {
+        Ok(requested) => requested.filter(|requested| !requested.is_empty()),
         Err(invalid) => return Ok(Err(invalid)),
     };
-    let Some(asked) = asked else {
-        return Ok(Ok(Chosen { given: if held.is_empty() { possible } else { held }, refused: ScopeList::default() }));
+    let Some(requested) = requested else {
+        return Ok(Ok(ScopeSelection { granted: if held.is_empty() { possible } else { held }, rejected: ScopeList::default() }));
     };
-    let possible = Held::new(&possible, &realm.path_scopes);
-    let (mut given, refused): (Vec<Scope>, Vec<Scope>) =
-        asked.into_iter().cloned().partition(|scope| possible.allow(scope));
+    let possible = HeldScopes::new(&possible, &realm.path_scopes);
+    let (mut granted, rejected): (Vec<Scope>, Vec<Scope>) =
+        requested.into_iter().cloned().partition(|scope| possible.allows(scope));
     // A client that still requests a scope which an administrator has narrowed keeps the narrower one.
-    let refused: ScopeList = refused.into_iter().collect();
-    let wider = Held::new(&refused, &realm.path_scopes);
-    given.extend(held.iter().filter(|scope| wider.allow(scope)).cloned());
-    if given.is_empty() {
-        let why = "only an operator can give these scopes to a client";
-        return Ok(Err(InvalidClient { field: "scope", why }));
+    let rejected: ScopeList = rejected.into_iter().collect();
+    let wider = HeldScopes::new(&rejected, &realm.path_scopes);
+    granted.extend(held.iter().filter(|scope| wider.allows(scope)).cloned());
+    if granted.is_empty() {
+        let reason = "only an operator can give these scopes to a client";
+        return Ok(Err(InvalidClientError { field: "scope", reason }));
     }
-    Ok(Ok(Chosen { given: given.into_iter().collect(), refused }))
+    Ok(Ok(ScopeSelection { granted: granted.into_iter().collect(), rejected }))
 }

@@ -3,7 +3,7 @@
 use raft_store_core::Tx;
 
 use crate::access;
-use crate::client::{Client, ClientNotBefore, InvalidClient};
+use crate::client::{Client, ClientNotBefore, InvalidClientError};
 use crate::ids::{ClientId, RealmId};
 
 /// Checks a registration or update that is not made by an administrator. Revokes the tokens of a client that joins a
@@ -13,7 +13,7 @@ pub(super) fn enforce(
     key: (&RealmId, &ClientId),
     old: Option<&Client>,
     new: &Client,
-) -> Result<(), InvalidClient> {
+) -> Result<(), InvalidClientError> {
     access::check_sector(old, new)?;
     if !new.pairwise_sector.is_empty() && old.is_some_and(|old| old.pairwise_sector != new.pairwise_sector) {
         tx.touch::<ClientNotBefore>(&(key.0.clone(), key.1.clone()));

@@ -10,116 +10,116 @@ use crate::access::Caller;
 use crate::client::{self, AuthMethod, ClientPatch, ClientSecret};
 use crate::ids::{ClientId, UserId};
 use crate::opaque::{OpaqueToken, TokenHash};
-use crate::realm::{self, Registrants};
-use crate::session::testing::person;
-use crate::session::{self, Amr, SessionSeed};
-use crate::testing::{World, new_realm, root, vo};
+use crate::realm::{self, ClientRegistrationPolicy};
+use crate::session::testing::create_user;
+use crate::session::{self, Amr, SessionParams};
+use crate::testing::{TestRealm, new_realm, root, vo};
 use crate::user;
 
 pub(super) const ANNA: UserId = UserId([1; 16]);
 pub(super) const BEN: UserId = UserId([2; 16]);
 
 /// Creates a realm with the users Anna and Ben, in which these registrants may register clients.
-pub(super) fn open_to(who: Registrants) -> World {
+pub(super) fn setup_with_registrants(actor: ClientRegistrationPolicy) -> TestRealm {
     let mut realm = new_realm("vo");
-    realm.settings.client_registration = who;
+    realm.settings.client_registration = actor;
     realm.settings.registration_scopes = "storage.read:/data".into();
-    let world = World::with(&realm);
-    person(&world, ANNA, "anna", None);
-    person(&world, BEN, "ben", None);
-    world
+    let fixture = TestRealm::from_realm(&realm);
+    create_user(&fixture, ANNA, "anna", None);
+    create_user(&fixture, BEN, "ben", None);
+    fixture
 }
 
-pub(super) fn from(address: &str) -> Caller {
-    Caller::anonymous(Some(address.parse::<IpAddr>().unwrap()), "r")
+pub(super) fn anonymous_from(ip: &str) -> Caller {
+    Caller::anonymous(Some(ip.parse::<IpAddr>().unwrap()), "r")
 }
 
-pub(super) fn nobody() -> Caller {
-    from("192.0.2.1")
+pub(super) fn anonymous_caller() -> Caller {
+    anonymous_from("192.0.2.1")
 }
 
-pub(super) fn signed_in(world: &World, who: UserId) -> Caller {
-    let hash = TokenHash::of(&[&who.0[..], &world.revision().0.to_be_bytes()].concat());
-    let seed = SessionSeed { hash, amr: vec![Amr::Password], address: None, user_agent: String::new() };
-    let begun = world.store.run(|tx| {
+pub(super) fn session_caller(fixture: &TestRealm, actor: UserId) -> Caller {
+    let hash = TokenHash::digest(&[&actor.0[..], &fixture.revision().0.to_be_bytes()].concat());
+    let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
+    let started = fixture.store.run(|tx| {
         let realm = realm::get(tx, &vo())?.unwrap();
-        let person = user::get(tx, &vo(), who)?.unwrap();
-        session::start(tx, &realm, person, &seed, None).map(TxDecision::Commit)
+        let user = user::get(tx, &vo(), actor)?.unwrap();
+        session::start_session(tx, &realm, user, &seed, None).map(TxDecision::Commit)
     });
-    Caller::session(&begun.unwrap(), None, "r")
+    Caller::session(&started.unwrap(), None, "r")
 }
 
-fn fresh(n: u64) -> Fresh {
+fn new_credentials(n: u64) -> NewCredentials {
     let bytes: [u8; 32] = [n.to_be_bytes(); 4].concat().try_into().unwrap();
-    Fresh { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&bytes) }
+    NewCredentials { secret: ClientSecret::from_random(&[7; 64]), token: OpaqueToken::from_random(&bytes) }
 }
 
-pub(super) fn web() -> Value {
+pub(super) fn web_metadata() -> Value {
     json!({"client_name": "Portal", "redirect_uris": ["https://rp.example/cb"]})
 }
 
 /// A client that was registered, and its registration access token.
-pub(super) struct Client {
+pub(super) struct TestClient {
     pub(super) id: ClientId,
     pub(super) token: String,
-    pub(super) registered: Registered,
+    pub(super) registered: RegisteredClient,
 }
 
-pub(super) fn add(world: &World, metadata: &Value, caller: &Caller) -> Result<Client, RegistrationError> {
-    let metadata: Metadata = serde_json::from_value(metadata.clone()).unwrap();
-    let number = world.revision().0;
-    let (id, fresh, realm) =
-        (ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap()), fresh(number), world.realm());
-    let registered = world.decided(|tx| register(tx, &realm, &id, &metadata, &fresh, caller))?;
-    Ok(Client { id, token: fresh.token.reveal().to_owned(), registered })
+pub(super) fn register_client(fixture: &TestRealm, metadata: &Value, caller: &Caller) -> Result<TestClient, RegistrationError> {
+    let metadata: ClientMetadata = serde_json::from_value(metadata.clone()).unwrap();
+    let number = fixture.revision().0;
+    let (id, credentials, realm) =
+        (ClientId::from_random([number.to_be_bytes(); 2].concat().try_into().unwrap()), new_credentials(number), fixture.realm());
+    let registered = fixture.transact(|tx| register(tx, &realm, &id, &metadata, &credentials, caller))?;
+    Ok(TestClient { id, token: credentials.token.reveal().to_owned(), registered })
 }
 
-pub(super) fn change(
-    world: &World,
+pub(super) fn update_client(
+    fixture: &TestRealm,
     id: &ClientId,
     token: Option<&str>,
-    to: &Value,
+    changes: &Value,
     caller: &Caller,
-) -> Result<Client, RegistrationError> {
-    let metadata: Metadata = serde_json::from_value(to.clone()).unwrap();
-    let (fresh, realm, managed) = (fresh(world.revision().0), world.realm(), Managed { id, token });
-    let registered = world.decided(|tx| replace(tx, &realm, managed, &metadata, &fresh, caller))?;
-    Ok(Client { id: id.clone(), token: fresh.token.reveal().to_owned(), registered })
+) -> Result<TestClient, RegistrationError> {
+    let metadata: ClientMetadata = serde_json::from_value(changes.clone()).unwrap();
+    let (credentials, realm, request) = (new_credentials(fixture.revision().0), fixture.realm(), ManagementRequest { id, token });
+    let registered = fixture.transact(|tx| replace(tx, &realm, request, &metadata, &credentials, caller))?;
+    Ok(TestClient { id: id.clone(), token: credentials.token.reveal().to_owned(), registered })
 }
 
-fn sees(world: &World, client: &Client, token: Option<&str>, caller: &Caller) -> Result<(), RegistrationError> {
-    let managed = Managed { id: &client.id, token };
-    world.store.look(|view| look(view, &vo(), managed, caller)).unwrap().map(drop)
+fn try_read(fixture: &TestRealm, client: &TestClient, token: Option<&str>, caller: &Caller) -> Result<(), RegistrationError> {
+    let request = ManagementRequest { id: &client.id, token };
+    fixture.store.with_view(|view| load_authorized(view, &vo(), request, caller)).unwrap().map(drop)
 }
 
-fn owners_of(world: &World, client: &Client) -> Vec<UserId> {
-    world.store.look(|view| owners(view, &vo(), &client.id)).unwrap()
+fn client_owners(fixture: &TestRealm, client: &TestClient) -> Vec<UserId> {
+    fixture.store.with_view(|view| list_owners(view, &vo(), &client.id)).unwrap()
 }
 
 #[test]
-fn the_realm_says_who_may_register() {
-    for (who, nobody_may, anna_may) in [
-        (Registrants::Nobody, Err(RegistrationError::Closed), Err(RegistrationError::Closed)),
-        (Registrants::People, Err(RegistrationError::SignIn), Ok(vec![ANNA])),
-        (Registrants::Anyone, Ok(vec![]), Ok(vec![ANNA])),
+fn the_realm_setting_decides_who_may_register() {
+    for (actor, anonymous_outcome, anna_outcome) in [
+        (ClientRegistrationPolicy::Nobody, Err(RegistrationError::Closed), Err(RegistrationError::Closed)),
+        (ClientRegistrationPolicy::Users, Err(RegistrationError::LoginRequired), Ok(vec![ANNA])),
+        (ClientRegistrationPolicy::Anyone, Ok(vec![]), Ok(vec![ANNA])),
     ] {
-        let world = open_to(who);
-        let before = world.revision();
-        let by = |caller: &Caller| add(&world, &web(), caller).map(|client| owners_of(&world, &client));
-        assert_eq!(by(&nobody()), nobody_may, "{who:?}");
-        assert!(nobody_may.is_ok() || world.revision() == before, "a refusal writes nothing");
-        assert_eq!(by(&signed_in(&world, ANNA)), anna_may, "{who:?}");
+        let fixture = setup_with_registrants(actor);
+        let before = fixture.revision();
+        let by = |caller: &Caller| register_client(&fixture, &web_metadata(), caller).map(|client| client_owners(&fixture, &client));
+        assert_eq!(by(&anonymous_caller()), anonymous_outcome, "{actor:?}");
+        assert!(anonymous_outcome.is_ok() || fixture.revision() == before, "a refusal writes nothing");
+        assert_eq!(by(&session_caller(&fixture, ANNA)), anna_outcome, "{actor:?}");
     }
 }
 
 #[test]
-fn scopes_with_power_are_an_operators_to_give() {
-    let world = open_to(Registrants::Anyone);
-    let usual = "openid profile email address phone offline_access eduperson_scoped_affiliation \
+fn only_an_operator_grants_privileged_scopes() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let default_scopes = "openid profile email address phone offline_access eduperson_scoped_affiliation \
                  eduperson_entitlement entitlements eduperson_assurance wlcg.groups storage.read:/data";
-    for (asked, given, refused) in [
-        (None, usual, ""),
-        (Some(""), usual, ""),
+    for (requested, granted, rejected) in [
+        (None, default_scopes, ""),
+        (Some(""), default_scopes, ""),
         (Some("offline_access openid"), "offline_access openid", ""),
         (Some("openid storage.read:/data/a wlcg.groups:/cms"), "openid storage.read:/data/a wlcg.groups:/cms", ""),
         (Some("openid storage.read:/ iam:admin.write"), "openid", "storage.read:/ iam:admin.write"),
@@ -129,191 +129,191 @@ fn scopes_with_power_are_an_operators_to_give() {
             "scim scim:read registration proxy:generate ssh-keys iam:self.write iam:admin.x scimitar",
         ),
     ] {
-        let mut metadata = web();
-        metadata["scope"] = json!(asked);
-        let registered = add(&world, &metadata, &nobody()).unwrap().registered;
+        let mut metadata = web_metadata();
+        metadata["scope"] = json!(requested);
+        let registered = register_client(&fixture, &metadata, &anonymous_caller()).unwrap().registered;
         assert_eq!(
-            (registered.client.scope.as_str(), registered.refused_scopes.to_string()),
-            (given, refused.to_owned())
+            (registered.client.scope.as_str(), registered.rejected_scopes.to_string()),
+            (granted, rejected.to_owned())
         );
     }
     for bad in ["iam:admin.write", "storage.read:/data/../x", "a\"b"] {
-        let mut metadata = web();
+        let mut metadata = web_metadata();
         metadata["scope"] = json!(bad);
-        let error = add(&world, &metadata, &nobody()).err().unwrap();
+        let error = register_client(&fixture, &metadata, &anonymous_caller()).err().unwrap();
         assert!(matches!(error, RegistrationError::Invalid(invalid) if invalid.field == "scope"), "{bad}");
     }
 }
 
 #[test]
-fn grants_for_programs_without_people_need_somebody_who_answers_for_them() {
-    let world = open_to(Registrants::Anyone);
-    let anna = signed_in(&world, ANNA);
+fn the_client_credentials_grant_needs_a_responsible_user() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let anna = session_caller(&fixture, ANNA);
     let device = "urn:ietf:params:oauth:grant-type:device_code";
-    let grants = |asked: Value, scope: &str, caller: &Caller| {
-        let mut metadata = web();
-        metadata["grant_types"] = asked;
+    let grants = |requested: Value, scope: &str, caller: &Caller| {
+        let mut metadata = web_metadata();
+        metadata["grant_types"] = requested;
         metadata["scope"] = json!(scope);
-        add(&world, &metadata, caller).map(|client| client.registered.client.grant_types)
+        register_client(&fixture, &metadata, caller).map(|client| client.registered.client.grant_types)
     };
-    for (asked, scope, given) in [
+    for (requested, scope, granted) in [
         (json!(null), "openid", vec!["authorization_code"]),
         (json!([]), "openid offline_access", vec!["authorization_code", "refresh_token"]),
         (json!([device]), "offline_access openid", vec![device, "refresh_token"]),
         (json!(["refresh_token", device]), "openid", vec!["refresh_token", device]),
     ] {
-        assert_eq!(grants(asked, scope, &nobody()).unwrap(), given);
+        assert_eq!(grants(requested, scope, &anonymous_caller()).unwrap(), granted);
     }
     let robot = json!(["client_credentials"]);
-    assert_eq!(grants(robot.clone(), "openid", &nobody()), Err(RegistrationError::Grant("client_credentials")));
+    assert_eq!(grants(robot.clone(), "openid", &anonymous_caller()), Err(RegistrationError::GrantNotAllowed("client_credentials")));
     assert_eq!(grants(robot, "openid", &anna).unwrap(), ["client_credentials"]);
     for never in ["password", "implicit", "urn:ietf:params:oauth:grant-type:token-exchange"] {
-        assert_eq!(grants(json!([never]), "openid", &anna), Err(RegistrationError::Grant(never)));
+        assert_eq!(grants(json!([never]), "openid", &anna), Err(RegistrationError::GrantNotAllowed(never)));
     }
 }
 
 #[test]
-fn a_registration_token_manages_its_client_alone() {
-    let world = open_to(Registrants::Anyone);
-    let (one, other) = (add(&world, &web(), &nobody()).unwrap(), add(&world, &web(), &nobody()).unwrap());
-    assert_eq!(sees(&world, &one, Some(&one.token), &nobody()), Ok(()));
-    for wrong in [other.token.as_str(), "", "x", &one.token[1..], &"A".repeat(43)] {
-        assert_eq!(sees(&world, &one, Some(wrong), &nobody()), Err(RegistrationError::Unproved), "{wrong}");
+fn a_registration_token_manages_only_its_own_client() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let (first, other) = (register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap(), register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap());
+    assert_eq!(try_read(&fixture, &first, Some(&first.token), &anonymous_caller()), Ok(()));
+    for wrong in [other.token.as_str(), "", "x", &first.token[1..], &"A".repeat(43)] {
+        assert_eq!(try_read(&fixture, &first, Some(wrong), &anonymous_caller()), Err(RegistrationError::InvalidToken), "{wrong}");
     }
-    assert_eq!(sees(&world, &one, None, &nobody()), Err(RegistrationError::SignIn));
-    assert!(!world.holds(one.token.as_bytes()), "only its hash is kept");
-    let managed = Managed { id: &one.id, token: Some(&one.token) };
-    world.decided(|tx| remove(tx, &vo(), managed, &nobody())).unwrap();
-    assert_eq!(sees(&world, &one, Some(&one.token), &nobody()), Err(RegistrationError::Unproved));
-    assert_eq!(world.events().last().unwrap()["actor"], json!({"kind": "client", "id": one.id.as_str()}));
+    assert_eq!(try_read(&fixture, &first, None, &anonymous_caller()), Err(RegistrationError::LoginRequired));
+    assert!(!fixture.state_contains(first.token.as_bytes()), "only its hash is kept");
+    let request = ManagementRequest { id: &first.id, token: Some(&first.token) };
+    fixture.transact(|tx| remove(tx, &vo(), request, &anonymous_caller())).unwrap();
+    assert_eq!(try_read(&fixture, &first, Some(&first.token), &anonymous_caller()), Err(RegistrationError::InvalidToken));
+    assert_eq!(fixture.events().last().unwrap()["actor"], json!({"kind": "client", "id": first.id.as_str()}));
 }
 
 /// A client whose response was lost must be able to retry.
 #[test]
 fn a_replaced_registration_token_works_until_the_next_is_used() {
-    let world = open_to(Registrants::Anyone);
-    let client = add(&world, &web(), &nobody()).unwrap();
-    let change = |token: &str| change(&world, &client.id, Some(token), &web(), &nobody()).map(|changed| changed.token);
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let client = register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
+    let change = |token: &str| update_client(&fixture, &client.id, Some(token), &web_metadata(), &anonymous_caller()).map(|changed| changed.token);
     let lost = change(&client.token).unwrap();
     let second = change(&client.token).unwrap();
-    assert_eq!(change(&lost), Err(RegistrationError::Unproved));
+    assert_eq!(change(&lost), Err(RegistrationError::InvalidToken));
     let third = change(&second).unwrap();
-    assert_eq!(change(&client.token), Err(RegistrationError::Unproved));
+    assert_eq!(change(&client.token), Err(RegistrationError::InvalidToken));
     assert!(change(&third).is_ok());
 }
 
 #[test]
-fn a_change_replaces_what_a_client_says_and_keeps_what_operators_gave_it() {
-    let world = open_to(Registrants::Anyone);
-    let mut metadata = web();
+fn an_update_replaces_metadata_and_keeps_what_operators_granted() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let mut metadata = web_metadata();
     metadata["client_description"] = json!("A portal");
     metadata["contacts"] = json!(["a@rp.example"]);
-    let client = add(&world, &metadata, &nobody()).unwrap();
-    let (realm, grants) = (world.realm(), vec!["authorization_code".to_owned(), "client_credentials".to_owned()]);
-    let given = ClientPatch {
+    let client = register_client(&fixture, &metadata, &anonymous_caller()).unwrap();
+    let (realm, grants) = (fixture.realm(), vec!["authorization_code".to_owned(), "client_credentials".to_owned()]);
+    let granted = ClientPatch {
         scope: Some("openid storage.modify:/".into()),
         grant_types: Some(grants.clone()),
         allow_introspection: Some(true),
         access_token_validity_seconds: Some(60),
         ..ClientPatch::default()
     };
-    world.decided(|tx| client::update(tx, &realm, &client.id, &given, &root())).unwrap();
-    let mut changed = web();
+    fixture.transact(|tx| client::update(tx, &realm, &client.id, &granted, &root())).unwrap();
+    let mut changed = web_metadata();
     changed["client_id"] = json!(client.id.as_str());
     changed["scope"] = json!("openid storage.modify:/a iam:admin.read");
     changed["grant_types"] = json!(grants);
     let changed =
-        super::tests::change(&world, &client.id, Some(&client.token), &changed, &nobody()).unwrap().registered;
+        super::tests::update_client(&fixture, &client.id, Some(&client.token), &changed, &anonymous_caller()).unwrap().registered;
     let object = &changed.client;
     assert_eq!((object.client_description.as_str(), object.contacts.len()), ("", 0));
     assert_eq!(
-        (object.scope.as_str(), changed.refused_scopes.to_string()),
+        (object.scope.as_str(), changed.rejected_scopes.to_string()),
         ("openid storage.modify:/a", "iam:admin.read".into())
     );
     assert_eq!((object.allow_introspection, object.access_token_validity_seconds), (true, Some(60)));
     assert!(!changed.with_secret, "it keeps its secret");
     let other = json!({"client_id": "other", "redirect_uris": ["https://rp.example/cb"]});
-    let refused = super::tests::change(&world, &client.id, Some(&client.token), &other, &nobody());
-    assert!(refused.is_err());
+    let rejected = super::tests::update_client(&fixture, &client.id, Some(&client.token), &other, &anonymous_caller());
+    assert!(rejected.is_err());
 }
 
 #[test]
 fn owners_and_administrators_manage_a_client_without_its_token() {
-    let world = open_to(Registrants::People);
-    let (anna, ben) = (signed_in(&world, ANNA), signed_in(&world, BEN));
-    let client = add(&world, &web(), &anna).unwrap();
-    assert_eq!(sees(&world, &client, None, &anna), Ok(()));
-    assert_eq!(sees(&world, &client, None, &ben), Err(RegistrationError::NotOwner));
-    assert_eq!(sees(&world, &client, None, &root()), Ok(()));
-    let nothing = Client { id: ClientId::parse("nothing").unwrap(), ..add(&world, &web(), &anna).unwrap() };
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
+    let (anna, ben) = (session_caller(&fixture, ANNA), session_caller(&fixture, BEN));
+    let client = register_client(&fixture, &web_metadata(), &anna).unwrap();
+    assert_eq!(try_read(&fixture, &client, None, &anna), Ok(()));
+    assert_eq!(try_read(&fixture, &client, None, &ben), Err(RegistrationError::NotOwner));
+    assert_eq!(try_read(&fixture, &client, None, &root()), Ok(()));
+    let nothing = TestClient { id: ClientId::parse("nothing").unwrap(), ..register_client(&fixture, &web_metadata(), &anna).unwrap() };
     assert_eq!(
-        sees(&world, &nothing, None, &ben),
+        try_read(&fixture, &nothing, None, &ben),
         Err(RegistrationError::NotOwner),
         "whether there is one stays secret"
     );
 
     let redeem = |token: &str, caller: &Caller| {
-        let managed = Managed { id: &client.id, token: Some(token) };
-        world.decided(|tx| super::redeem(tx, &vo(), managed, caller)).map(drop)
+        let request = ManagementRequest { id: &client.id, token: Some(token) };
+        fixture.transact(|tx| super::redeem(tx, &vo(), request, caller)).map(drop)
     };
-    assert_eq!(redeem("x", &ben), Err(RegistrationError::Unproved));
-    assert_eq!(redeem(&client.token, &nobody()), Err(RegistrationError::SignIn));
+    assert_eq!(redeem("x", &ben), Err(RegistrationError::InvalidToken));
+    assert_eq!(redeem(&client.token, &anonymous_caller()), Err(RegistrationError::LoginRequired));
     redeem(&client.token, &ben).unwrap();
-    assert_eq!(owners_of(&world, &client), [ANNA, BEN]);
-    assert_eq!(sees(&world, &client, None, &ben), Ok(()));
+    assert_eq!(client_owners(&fixture, &client), [ANNA, BEN]);
+    assert_eq!(try_read(&fixture, &client, None, &ben), Ok(()));
 
-    world.disable(client.id.as_str());
-    assert_eq!(sees(&world, &client, None, &anna), Err(RegistrationError::Suspended));
-    assert_eq!(sees(&world, &client, Some(&client.token), &nobody()), Err(RegistrationError::Suspended));
+    fixture.disable_client(client.id.as_str());
+    assert_eq!(try_read(&fixture, &client, None, &anna), Err(RegistrationError::Suspended));
+    assert_eq!(try_read(&fixture, &client, Some(&client.token), &anonymous_caller()), Err(RegistrationError::Suspended));
 }
 
 #[test]
-fn a_person_has_a_hundred_clients_at_most() {
-    let world = open_to(Registrants::People);
-    let anna = signed_in(&world, ANNA);
-    for _ in 0..MAX_CLIENTS_OF_PERSON {
-        add(&world, &web(), &anna).unwrap();
+fn a_user_owns_at_most_a_hundred_clients() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
+    let anna = session_caller(&fixture, ANNA);
+    for _ in 0..MAX_CLIENTS_PER_USER {
+        register_client(&fixture, &web_metadata(), &anna).unwrap();
     }
-    assert_eq!(add(&world, &web(), &anna).err(), Some(RegistrationError::TooManyClients));
-    assert!(add(&world, &web(), &signed_in(&world, BEN)).is_ok());
+    assert_eq!(register_client(&fixture, &web_metadata(), &anna).err(), Some(RegistrationError::TooManyClients));
+    assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, BEN)).is_ok());
 }
 
 /// One IP address may stand for a whole institution.
 #[test]
-fn an_address_registers_five_hundred_clients_an_hour() {
-    let world = open_to(Registrants::Anyone);
+fn an_ip_address_can_register_five_hundred_clients_an_hour() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
     for _ in 0..REGISTRATIONS_PER_HOUR {
-        add(&world, &web(), &nobody()).unwrap();
+        register_client(&fixture, &web_metadata(), &anonymous_caller()).unwrap();
     }
-    assert_eq!(add(&world, &web(), &nobody()).err(), Some(RegistrationError::TooOften { seconds: 8 }));
-    assert!(add(&world, &web(), &from("192.0.2.2")).is_ok(), "another address");
-    assert!(add(&world, &web(), &signed_in(&world, ANNA)).is_ok(), "somebody who is signed in");
-    world.pass(8);
-    assert!(add(&world, &web(), &nobody()).is_ok());
+    assert_eq!(register_client(&fixture, &web_metadata(), &anonymous_caller()).err(), Some(RegistrationError::RateLimited { seconds: 8 }));
+    assert!(register_client(&fixture, &web_metadata(), &anonymous_from("192.0.2.2")).is_ok(), "another address");
+    assert!(register_client(&fixture, &web_metadata(), &session_caller(&fixture, ANNA)).is_ok(), "somebody who is signed in");
+    fixture.advance_seconds(8);
+    assert!(register_client(&fixture, &web_metadata(), &anonymous_caller()).is_ok());
 }
 
 #[test]
 fn a_public_client_that_becomes_confidential_gets_a_secret() {
-    let world = open_to(Registrants::Anyone);
-    let mut metadata = web();
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Anyone);
+    let mut metadata = web_metadata();
     metadata["token_endpoint_auth_method"] = json!("none");
-    let client = add(&world, &metadata, &nobody()).unwrap();
+    let client = register_client(&fixture, &metadata, &anonymous_caller()).unwrap();
     assert!(!client.registered.with_secret);
     metadata["token_endpoint_auth_method"] = json!("client_secret_post");
-    let changed = change(&world, &client.id, Some(&client.token), &metadata, &nobody()).unwrap();
+    let changed = update_client(&fixture, &client.id, Some(&client.token), &metadata, &anonymous_caller()).unwrap();
     assert!(changed.registered.with_secret);
     let secret = ClientSecret::from_random(&[7; 64]);
-    assert!(world.present(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok());
+    assert!(fixture.authenticate_client(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok());
 }
 
 /// A token issued for another purpose is not accepted, and neither is a terminated session.
 #[test]
-fn what_has_ended_registers_nothing() {
-    let world = open_to(Registrants::People);
-    let anna = signed_in(&world, ANNA);
-    session::testing::set_active(&world, ANNA, false);
-    let metadata: Metadata = serde_json::from_value(web()).unwrap();
-    let (realm, id, fresh) = (world.realm(), ClientId::from_random([9; 16]), fresh(9));
-    let refused = world.store.run(|tx| register(tx, &realm, &id, &metadata, &fresh, &anna));
-    assert!(matches!(refused, Err(StoreError::Denied(_))), "{refused:?}");
+fn an_invalidated_credential_cannot_register_a_client() {
+    let fixture = setup_with_registrants(ClientRegistrationPolicy::Users);
+    let anna = session_caller(&fixture, ANNA);
+    session::testing::set_active(&fixture, ANNA, false);
+    let metadata: ClientMetadata = serde_json::from_value(web_metadata()).unwrap();
+    let (realm, id, credentials) = (fixture.realm(), ClientId::from_random([9; 16]), new_credentials(9));
+    let rejected = fixture.store.run(|tx| register(tx, &realm, &id, &metadata, &credentials, &anna));
+    assert!(matches!(rejected, Err(StoreError::Denied(_))), "{rejected:?}");
 }

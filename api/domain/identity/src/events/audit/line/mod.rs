@@ -4,33 +4,33 @@
 //! that INDIGO IAM's does. They are looked up while the transaction is evaluated, because a deleted user has no name
 //! after the commit. These reads are unguarded, so that logging never causes a conflict.
 
-mod named;
+mod name_resolver;
 mod types;
 
-use raft_store_core::{Evaluated, Read, Revision, Timestamp};
+use raft_store_core::{EvaluatedTx, Read, Revision, Timestamp};
 use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::macros::format_description;
 
-use crate::event::Said;
+use crate::event::AuditEventBody;
 use crate::ids::{GroupId, RealmId, UserId};
-use named::Names;
-use types::{EventType, Fields};
+use name_resolver::NameResolver;
+use types::{EventType, EventFields};
 
 pub(super) use types::is_known;
 
 /// The principal that INDIGO IAM logs when no user is authenticated.
-const NOBODY: &str = "<unknown>";
+const UNKNOWN_PRINCIPAL: &str = "<unknown>";
 
 /// The log line for an event of a transaction that is not committed yet.
 #[derive(Debug)]
-pub struct Line(Map<String, Value>);
+pub struct AuditLogLine(Map<String, Value>);
 
-impl Line {
+impl AuditLogLine {
     /// Serializes the line as JSON, without a line break. `commit` is the revision of the transaction, which is also
     /// the event's `index` in its chain.
     #[must_use]
-    pub fn text(mut self, commit: Revision) -> String {
+    pub fn into_json(mut self, commit: Revision) -> String {
         self.0.insert("index".to_owned(), commit.0.into());
         Value::Object(self.0).to_string()
     }
@@ -38,108 +38,108 @@ impl Line {
 
 /// Builds the log lines for the events that a transaction is about to write. A name that cannot be read is omitted.
 #[must_use]
-pub fn lines(evaluated: Evaluated<'_, '_>) -> Vec<Line> {
+pub fn build_log_lines(evaluated: EvaluatedTx<'_, '_>) -> Vec<AuditLogLine> {
     let now = evaluated.before().now();
-    let line = |(chain, body)| Some(line(evaluated, chain, &serde_json::from_slice(body).ok()?, now));
+    let line = |(chain, body)| Some(build_line(evaluated, chain, &serde_json::from_slice(body).ok()?, now));
     evaluated.events().filter_map(line).collect()
 }
 
-fn line(evaluated: Evaluated<'_, '_>, chain: &str, said: &Said<'_>, now: Timestamp) -> Line {
-    let names = Names::of(evaluated, RealmId::parse(chain).ok());
-    let row = types::of(&said.what, said.changes.get("kind").and_then(Value::as_str));
-    let user = (said.actor.kind == "user").then(|| names.user(&said.actor.id)).flatten();
-    let principal = user.as_deref().or((!said.actor.id.is_empty()).then_some(&said.actor.id)).unwrap_or(NOBODY);
-    let own = own_fields(&names, row, said, principal);
+fn build_line(evaluated: EvaluatedTx<'_, '_>, chain: &str, body: &AuditEventBody<'_>, now: Timestamp) -> AuditLogLine {
+    let names = NameResolver::new(evaluated, RealmId::parse(chain).ok());
+    let event_type = types::find(&body.what, body.changes.get("kind").and_then(Value::as_str));
+    let user = (body.actor.kind == "user").then(|| names.user_name(&body.actor.id)).flatten();
+    let principal = user.as_deref().or((!body.actor.id.is_empty()).then_some(&body.actor.id)).unwrap_or(UNKNOWN_PRINCIPAL);
+    let specific = event_fields(&names, event_type, body, principal);
     let mut line = Map::new();
     let mut add = |name: &str, value: Value| drop(line.insert(name.to_owned(), value));
-    add("@type", row.name.into());
-    add("timestamp", moment(now).into());
-    add("category", row.category.into());
+    add("@type", event_type.name.into());
+    add("timestamp", format_timestamp(now).into());
+    add("category", event_type.category.into());
     add("principal", principal.into());
-    add("message", message(row, said, &own).into());
-    for (name, value) in own {
+    add("message", render_message(event_type, body, &specific).into());
+    for (name, value) in specific {
         add(name, value);
     }
-    add("source", (&*said.what).into());
+    add("source", (&*body.what).into());
     // Log stores need one type per field: the store's own events have text here, all others an object.
-    let changes = if said.changes.is_string() { "detail" } else { "changes" };
-    let ours = [
+    let changes = if body.changes.is_string() { "detail" } else { "changes" };
+    let woad_fields = [
         ("realm", json!(chain)),
-        ("actor", json!(said.actor)),
-        ("address", json!(said.address)),
-        ("request_id", json!(said.request)),
-        ("object", json!(said.object)),
+        ("actor", json!(body.actor)),
+        ("address", json!(body.address)),
+        ("request_id", json!(body.request)),
+        ("object", json!(body.object)),
         ("at_ms", json!(now.0)),
-        (changes, said.changes.clone()),
+        (changes, body.changes.clone()),
     ];
-    for (name, value) in ours.into_iter().filter(|(_, value)| !value.is_null() && value != "") {
+    for (name, value) in woad_fields.into_iter().filter(|(_, value)| !value.is_null() && value != "") {
         add(name, value);
     }
-    Line(line)
+    AuditLogLine(line)
 }
 
 /// Formats a timestamp in RFC 3339 form, like all other log lines.
-fn moment(at: Timestamp) -> String {
-    let form = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
+fn format_timestamp(at: Timestamp) -> String {
+    let format = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
     let at = OffsetDateTime::from_unix_timestamp_nanos(i128::from(at.0) * 1_000_000);
-    at.ok().and_then(|at| at.format(form).ok()).unwrap_or_default()
+    at.ok().and_then(|at| at.format(format).ok()).unwrap_or_default()
 }
 
 /// Returns the fields that are specific to the event's type.
-fn own_fields(names: &Names<'_, '_>, row: &EventType, said: &Said<'_>, principal: &str) -> Vec<(&'static str, Value)> {
-    let detail = |member| said.changes.get(member).unwrap_or(&Value::Null);
+fn event_fields(names: &NameResolver<'_, '_>, event_type: &EventType, body: &AuditEventBody<'_>, principal: &str) -> Vec<(&'static str, Value)> {
+    let detail = |member| body.changes.get(member).unwrap_or(&Value::Null);
     let account = |id: &str| UserId::parse(id).ok().map(|id| ("account", names.account(id)));
-    let about = || account(&said.object);
-    let named = |member| account(detail(member).as_str()?);
-    let group = || GroupId::parse(&said.object).ok().map(|id| ("group", names.group(id)));
-    let client = || Some(("client", names.client(&said.object)));
+    let object_account = || account(&body.object);
+    let detail_account = |member| account(detail(member).as_str()?);
+    let group = || GroupId::parse(&body.object).ok().map(|id| ("group", names.group(id)));
+    let client = || Some(("client", names.client(&body.object)));
     let field = |name, value| Some((name, value));
-    let fields = match row.fields {
-        Fields::None => [None, None, None],
-        Fields::Account => [about(), None, None],
-        Fields::Holder => {
+    let fields = match event_type.fields {
+        EventFields::None => [None, None, None],
+        EventFields::Account => [object_account(), None, None],
+        EventFields::Holder => {
             // The subject of a client's own token is the client, not a user.
-            let person = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
-            [person.filter(|id| names.user(id).is_some()).and_then(account), None, None]
+            let user_id = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
+            [user_id.filter(|id| names.user_name(id).is_some()).and_then(account), None, None]
         }
-        Fields::Replaced => [about(), field("previousAccount", names.previous_account(&said.object)), None],
-        Fields::EndTime => [about(), field("previousEndTime", names.previous_end(&said.object)), None],
-        Fields::Authority => [about(), field("authority", detail("authority").clone()), None],
-        Fields::Updater(updater) => [about(), field("updaterType", updater.into()), None],
-        Fields::Membership(updater) => [named("user"), field("updaterType", updater.into()), group()],
-        Fields::Group => [group(), None, None],
-        Fields::Manager => [group(), named("user"), None],
-        Fields::Client => [client(), None, None],
-        Fields::Owner => [named("owner"), client(), None],
-        Fields::Policy => [field("policy", names.policy(&said.object)), None, None],
-        Fields::SignIn => {
-            let details = json!({ "remoteAddress": said.address, "sessionId": detail("session") });
+        EventFields::Replaced => [object_account(), field("previousAccount", names.previous_account(&body.object)), None],
+        EventFields::EndTime => [object_account(), field("previousEndTime", names.previous_end_time(&body.object)), None],
+        EventFields::Authority => [object_account(), field("authority", detail("authority").clone()), None],
+        EventFields::Updater(updater) => [object_account(), field("updaterType", updater.into()), None],
+        EventFields::Membership(updater) => [detail_account("user"), field("updaterType", updater.into()), group()],
+        EventFields::Group => [group(), None, None],
+        EventFields::Manager => [group(), detail_account("user"), None],
+        EventFields::Client => [client(), None, None],
+        EventFields::Owner => [detail_account("owner"), client(), None],
+        EventFields::Policy => [field("policy", names.policy(&body.object)), None, None],
+        EventFields::SignIn => {
+            let details = json!({ "remoteAddress": body.address, "sessionId": detail("session") });
             // Spring Security's event name for a form login.
             let spring = "InteractiveAuthenticationSuccessEvent";
             let event = json!({ "principal": principal, "type": spring, "details": details });
-            [field("sourceEvent", event), about(), None]
+            [field("sourceEvent", event), object_account(), None]
         }
     };
     fields.into_iter().flatten().collect()
 }
 
 /// Fills in the names in the event type's message template.
-fn message(row: &EventType, said: &Said<'_>, own: &[(&'static str, Value)]) -> String {
+fn render_message(event_type: &EventType, body: &AuditEventBody<'_>, specific: &[(&'static str, Value)]) -> String {
     let name = |field: &str| {
-        let value = own.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
+        let value = specific.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
         // Fall back to the id if the name no longer exists.
-        value.and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str())).unwrap_or(NOBODY)
+        value.and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str())).unwrap_or(UNKNOWN_PRINCIPAL)
     };
     // Only the template is scanned for placeholders, so a name that contains braces is left unchanged.
     let mut out = String::new();
-    for part in row.message.split_inclusive('}') {
-        let (before, place) = part.split_once('{').unwrap_or((part, ""));
+    for part in event_type.message.split_inclusive('}') {
+        let (before, placeholder) = part.split_once('{').unwrap_or((part, ""));
         out.push_str(before);
-        out.push_str(match place {
+        out.push_str(match placeholder {
             "account}" => name("account"),
             "group}" => name("group"),
-            "object}" => &said.object,
-            "event}" => &said.what,
+            "object}" => &body.object,
+            "event}" => &body.what,
             _ => "",
         });
     }

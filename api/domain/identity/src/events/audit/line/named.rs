@@ -1,51 +1,51 @@
 //! Resolves the users, clients and groups that an event refers to, in the format of INDIGO IAM's log fields.
 
-use raft_store_core::{Evaluated, Read, Table};
+use raft_store_core::{EvaluatedTx, Read, Table};
 use serde_json::{Value, json};
 
 use crate::client::{self, Clients};
 use crate::group::{Groups, MAX_DEPTH};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::policy::{PolicyId, ScopePolicies, Selector};
+use crate::policy::{PolicyId, ScopePolicies, UserSelector};
 use crate::user::{User, Users};
 
 /// Looks up a realm's records as they are before and after a transaction.
-pub(super) struct Names<'t, 'v> {
-    evaluated: Evaluated<'t, 'v>,
+pub(super) struct NameResolver<'t, 'v> {
+    evaluated: EvaluatedTx<'t, 'v>,
     /// `None` for an event of the cluster.
     realm: Option<RealmId>,
 }
 
-impl<'t, 'v> Names<'t, 'v> {
-    pub(super) const fn of(evaluated: Evaluated<'t, 'v>, realm: Option<RealmId>) -> Self {
+impl<'t, 'v> NameResolver<'t, 'v> {
+    pub(super) const fn new(evaluated: EvaluatedTx<'t, 'v>, realm: Option<RealmId>) -> Self {
         Self { evaluated, realm }
     }
 
-    fn before<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
+    fn row_before<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
         Some(self.evaluated.before().get::<T>(key).ok()??.row)
     }
 
     /// Returns the record as the transaction leaves it or, if it writes none, as it was before.
-    fn row<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
-        self.evaluated.written::<T>(key).ok().flatten().or_else(|| self.before::<T>(key))
+    fn latest_row<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
+        self.evaluated.written_row::<T>(key).ok().flatten().or_else(|| self.row_before::<T>(key))
     }
 
     fn user_before(&self, id: &str) -> Option<User> {
-        self.before::<Users>(&(self.realm.clone()?, UserId::parse(id).ok()?))
+        self.row_before::<Users>(&(self.realm.clone()?, UserId::parse(id).ok()?))
     }
 
     /// Returns a user's name, or `None` if the user does not exist.
-    pub(super) fn user(&self, id: &str) -> Option<String> {
+    pub(super) fn user_name(&self, id: &str) -> Option<String> {
         let key = (self.realm.clone()?, UserId::parse(id).ok()?);
-        let written = self.evaluated.written::<Users>(&key).ok().flatten();
+        let written = self.evaluated.written_row::<Users>(&key).ok().flatten();
         // A user whose deletion is in progress no longer has a name.
-        let row = written.filter(|row| !row.user_name.is_empty()).or_else(|| self.before::<Users>(&key));
+        let row = written.filter(|row| !row.user_name.is_empty()).or_else(|| self.row_before::<Users>(&key));
         Some(row?.user_name).filter(|name| !name.is_empty())
     }
 
     pub(super) fn account(&self, id: UserId) -> Value {
         let id = id.to_string();
-        json!({ "uuid": id, "name": self.user(&id) })
+        json!({ "uuid": id, "name": self.user_name(&id) })
     }
 
     pub(super) fn previous_account(&self, id: &str) -> Value {
@@ -53,7 +53,7 @@ impl<'t, 'v> Names<'t, 'v> {
     }
 
     /// Returns the account's previous end time in milliseconds, or null if it had none.
-    pub(super) fn previous_end(&self, id: &str) -> Value {
+    pub(super) fn previous_end_time(&self, id: &str) -> Value {
         self.user_before(id).map(|row| row.end_time_ms).filter(|end| *end != 0).into()
     }
 
@@ -65,7 +65,7 @@ impl<'t, 'v> Names<'t, 'v> {
         let realm = self.realm.as_ref()?;
         let (mut names, mut next) = (Vec::new(), Some(id));
         while let Some(id) = next.filter(|_| names.len() < MAX_DEPTH) {
-            let row = self.row::<Groups>(&(realm.clone(), id))?;
+            let row = self.latest_row::<Groups>(&(realm.clone(), id))?;
             next = row.parent();
             names.push(row.name);
         }
@@ -79,8 +79,8 @@ impl<'t, 'v> Names<'t, 'v> {
 
     fn client_fields(&self, id: &str) -> Option<Value> {
         let id = ClientId::parse(id).ok()?;
-        let row = self.row::<Clients>(&(self.realm.clone()?, id.clone()))?;
-        let client = client::object(&id, &row).ok()?;
+        let row = self.latest_row::<Clients>(&(self.realm.clone()?, id.clone()))?;
+        let client = client::to_object(&id, &row).ok()?;
         Some(json!({
             "clientId": client.client_id,
             "clientName": client.client_name,
@@ -102,11 +102,11 @@ impl<'t, 'v> Names<'t, 'v> {
 
     fn policy_fields(&self, id: &str) -> Option<Value> {
         let id: u64 = id.parse().ok()?;
-        let policy = self.row::<ScopePolicies>(&(self.realm.clone()?, PolicyId(id)))?.fields().ok()?;
+        let policy = self.latest_row::<ScopePolicies>(&(self.realm.clone()?, PolicyId(id)))?.to_fields().ok()?;
         let (account, group) = match policy.selector {
-            Selector::Account(id) => (self.account(id), Value::Null),
-            Selector::Group(id) => (Value::Null, self.group(id)),
-            Selector::Everybody => (Value::Null, Value::Null),
+            UserSelector::Account(id) => (self.account(id), Value::Null),
+            UserSelector::Group(id) => (Value::Null, self.group(id)),
+            UserSelector::AllUsers => (Value::Null, Value::Null),
         };
         Some(json!({
             "id": id,

@@ -3,117 +3,117 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use raft_store_core::memory::PlainSealer;
-use raft_store_core::{Abort, AttemptId, Tx, TxDecision, View};
+use raft_store_core::{AbortError, AttemptId, Tx, TxDecision, View};
 use regex::Regex;
 
 use super::types::TYPES;
 use super::*;
-use crate::Decided;
+use crate::TxResult;
 use crate::access::{self, Caller};
 use crate::group::{self, NewGroup};
-use crate::testing::{START, World, root, vo};
+use crate::testing::{START, TestRealm, root, vo};
 use crate::user::{self, NewUser, Provenance, UserPatch};
 
 const ALICE: UserId = UserId([1; 16]);
 const GROUP: GroupId = GroupId([2; 16]);
 
 /// Runs a transaction and returns the log lines of its events.
-fn told<T>(world: &World, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>, Abort>) -> Vec<Value> {
-    let mut told = Vec::new();
-    let run = world.store.run(|tx| {
+fn logged_lines<T>(fixture: &TestRealm, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>, AbortError>) -> Vec<Value> {
+    let mut logged = Vec::new();
+    let run = fixture.store.run(|tx| {
         let decision = f(tx)?;
-        told = lines(Evaluated::of(tx));
+        logged = build_log_lines(EvaluatedTx::new(tx));
         Ok(decision)
     });
     run.unwrap();
-    told.into_iter().map(|line| serde_json::from_str(&line.text(Revision(7))).unwrap()).collect()
+    logged.into_iter().map(|line| serde_json::from_str(&line.into_json(Revision(7))).unwrap()).collect()
 }
 
 /// Runs a transaction that writes exactly one event, and returns its log line.
-fn line<T, E>(world: &World, f: impl FnMut(&mut Tx<'_>) -> Decided<T, E>) -> Value {
-    let told = told(world, f);
-    let [line] = told.as_slice() else { panic!("{told:?}") };
+fn logged_line<T, E>(fixture: &TestRealm, f: impl FnMut(&mut Tx<'_>) -> TxResult<T, E>) -> Value {
+    let logged = logged_lines(fixture, f);
+    let [line] = logged.as_slice() else { panic!("{logged:?}") };
     line.clone()
 }
 
-fn create(world: &World) -> Value {
+fn create_alice(fixture: &TestRealm) -> Value {
     let fields = UserPatch { user_name: Some("alice".to_owned()), ..UserPatch::default() };
-    let (realm, new) = (world.realm(), NewUser { id: ALICE, fields, provenance: Provenance::Import });
-    line(world, |tx| user::create(tx, &realm, &new, None, &root()))
+    let (realm, new) = (fixture.realm(), NewUser { id: ALICE, fields, provenance: Provenance::Import });
+    logged_line(fixture, |tx| user::create(tx, &realm, &new, None, &root()))
 }
 
 #[test]
-fn a_line_has_indigos_fields_in_its_order_and_ours_behind_them() {
-    let world = World::new();
-    let created = create(&world);
+fn a_line_has_indigos_fields_in_its_order_followed_by_ours() {
+    let fixture = TestRealm::new();
+    let created = create_alice(&fixture);
     let account = json!({"uuid": ALICE.to_string(), "name": "alice"});
-    let wanted = json!({
+    let expected = json!({
         "@type": "AccountCreatedEvent", "timestamp": "2023-11-14T22:13:20.000Z", "category": "ACCOUNT", "principal": "root",
         "message": "Account created for user alice", "account": account, "source": "user.create",
         "realm": "vo", "actor": {"kind": "operator", "id": "root"}, "request_id": "r1", "object": ALICE.to_string(),
         "at_ms": START.0,
         "changes": {"fields": ["userName"], "active": true, "password": false}, "index": 7,
     });
-    assert_eq!(created.to_string(), wanted.to_string(), "order counts");
+    assert_eq!(created.to_string(), expected.to_string(), "order counts");
 }
 
 #[test]
-fn names_are_those_that_a_transaction_leaves_or_if_none_found() {
-    let world = World::new();
-    create(&world);
-    let realm = world.realm();
+fn names_come_from_after_the_transaction_or_else_from_before_it() {
+    let fixture = TestRealm::new();
+    create_alice(&fixture);
+    let realm = fixture.realm();
     let renamed = UserPatch { user_name: Some("alicia".to_owned()), ..UserPatch::default() };
     let renamed =
-        line(&world, |tx| user::update(tx, &realm, ALICE, &renamed, None, Provenance::Administrator, &root()));
+        logged_line(&fixture, |tx| user::update(tx, &realm, ALICE, &renamed, None, Provenance::Administrator, &root()));
     assert_eq!((&renamed["account"]["name"], &renamed["previousAccount"]["name"]), (&json!("alicia"), &json!("alice")));
 
-    let ends = line(&world, |tx| user::set_end_time(tx, &vo(), ALICE, Some(START.0 + 5), &root()));
+    let ends = logged_line(&fixture, |tx| user::set_end_time(tx, &vo(), ALICE, Some(START.0 + 5), &root()));
     assert_eq!(
         (ends.get("previousEndTime"), &ends["message"]),
         (Some(&Value::Null), &json!("Account end time of user alicia updated"))
     );
-    let ends = line(&world, |tx| user::set_end_time(tx, &vo(), ALICE, None, &root()));
+    let ends = logged_line(&fixture, |tx| user::set_end_time(tx, &vo(), ALICE, None, &root()));
     assert_eq!(ends["previousEndTime"], START.0 + 5);
 
     let new = |id, name: &str, parent| NewGroup { id, name: name.to_owned(), parent, ..NewGroup::default() };
-    line(&world, |tx| group::create(tx, &vo(), &new(GROUP, "atlas", None), &root()));
+    logged_line(&fixture, |tx| group::create(tx, &vo(), &new(GROUP, "atlas", None), &root()));
     let below = GroupId([3; 16]);
-    let made = line(&world, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
-    assert_eq!(made["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
-    assert_eq!(made["message"], "Group created with name atlas/{account}", "a name is no place for another");
+    let created_line = logged_line(&fixture, |tx| group::create(tx, &vo(), &new(below, "{account}", Some(GROUP)), &root()));
+    assert_eq!(created_line["group"], json!({"uuid": below.to_string(), "name": "atlas/{account}"}));
+    assert_eq!(created_line["message"], "Group created with name atlas/{account}", "a name is no place for another");
     let joined =
-        line(&world, |tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &root()));
+        logged_line(&fixture, |tx| group::add_member(tx, &vo(), ALICE, GROUP, None, Provenance::Administrator, &root()));
     assert_eq!((&joined["@type"], &joined["category"]), (&json!("GroupMembershipAddedEvent"), &json!("ACCOUNT")));
     assert_eq!(joined["message"], "User alicia was added to group atlas");
 
-    let deleted = line(&world, |tx| user::delete(tx, &vo(), ALICE, &root()));
+    let deleted = logged_line(&fixture, |tx| user::delete(tx, &vo(), ALICE, &root()));
     assert_eq!((&deleted["@type"], &deleted["account"]["name"]), (&json!("AccountRemovedEvent"), &json!("alicia")));
-    assert!(!world.holds(b"alicia"), "the state forgets the name");
+    assert!(!fixture.state_contains(b"alicia"), "the state forgets the name");
 }
 
 #[test]
 fn names_are_read_without_guards() {
-    let world = World::new();
-    create(&world);
-    let kv = world.store.kv().snapshot();
-    let guards = |look: bool| {
+    let fixture = TestRealm::new();
+    create_alice(&fixture);
+    let kv = fixture.store.kv().snapshot();
+    let guards = |builds_lines: bool| {
         let mut tx = Tx::new(View::open(&kv, &PlainSealer, START).unwrap());
         user::set_status(&mut tx, &vo(), ALICE, false, &root()).unwrap().into_inner().unwrap();
-        assert!(!look || lines(Evaluated::of(&tx)).len() == 1);
+        assert!(!builds_lines || build_log_lines(EvaluatedTx::new(&tx)).len() == 1);
         tx.finish(AttemptId([0; 16]), START.plus_ms(1)).unwrap().guards
     };
     assert_eq!(guards(true), guards(false));
 }
 
 #[test]
-fn whose_name_is_unknown_is_told_by_id() {
-    let world = World::new();
-    let gone = line(&world, |tx| {
-        access::Allowed::proven(&vo(), &Caller::system()).record(tx, "session.end", &ALICE.to_string(), Value::Null)?;
+fn a_user_without_a_name_is_logged_by_id() {
+    let fixture = TestRealm::new();
+    let unknown_user = logged_line(&fixture, |tx| {
+        access::WriteAccess::from_verified_secret(&vo(), &Caller::system()).record_event(tx, "session.end", &ALICE.to_string(), Value::Null)?;
         Ok(TxDecision::Commit(Ok::<_, ()>(())))
     });
-    assert_eq!((&gone["principal"], &gone["account"]["name"]), (&json!(NOBODY), &Value::Null));
-    assert_eq!(gone["message"], format!("A session of {ALICE} was ended"));
+    assert_eq!((&unknown_user["principal"], &unknown_user["account"]["name"]), (&json!(UNKNOWN_PRINCIPAL), &Value::Null));
+    assert_eq!(unknown_user["message"], format!("A session of {ALICE} was ended"));
 }
 
 /// A new event needs a row in `TYPES`.
@@ -123,7 +123,7 @@ fn every_event_has_a_type() {
     let source = std::fs::read_to_string(source).unwrap();
     let constants = Regex::new(r#"pub const [A-Z_]+: &str = "([a-z_.]+)";"#).unwrap();
     let of_store = constants.captures_iter(&source).map(|found| found.get(1).unwrap().as_str());
-    let mut events: BTreeSet<&str> = crate::restore::events().collect();
+    let mut events: BTreeSet<&str> = crate::restore::event_names().collect();
     events.extend(of_store);
     let known: BTreeSet<&str> = TYPES.iter().map(|row| row.event.split(' ').next().unwrap()).collect();
     assert_eq!(known, events);
@@ -135,15 +135,15 @@ fn every_event_has_a_type() {
 /// Checks the table in docs/audit.md.
 #[test]
 fn the_manual_lists_every_type() {
-    let mut wanted = String::new();
+    let mut expected = String::new();
     for row in TYPES {
         let fields: Vec<String> = row.fields.names().iter().map(|name| format!("`{name}`")).collect();
         let (event, kind) = row.event.split_once(' ').unwrap_or((row.event, ""));
         let kind = if kind.is_empty() { String::new() } else { format!(", `{kind}`") };
         let (name, category) = (row.name, row.category);
-        writeln!(wanted, "| `{event}`{kind} | `{name}` | `{category}` | {} |", fields.join(", ")).unwrap();
+        writeln!(expected, "| `{event}`{kind} | `{name}` | `{category}` | {} |", fields.join(", ")).unwrap();
     }
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/audit.md");
     let page = std::fs::read_to_string(page).unwrap();
-    assert!(page.contains(&wanted), "docs/audit.md must have these rows:\n{wanted}");
+    assert!(page.contains(&expected), "docs/audit.md must have these rows:\n{expected}");
 }

@@ -11,14 +11,14 @@ pub(super) struct EventType {
     /// The value of `category`. INDIGO IAM has no `AUDIT`, `CLUSTER`, `REALM` or `VO`.
     pub(super) category: &'static str,
     /// The fields that are specific to this event.
-    pub(super) fields: Fields,
+    pub(super) fields: EventFields,
     /// The template for `message`. `{account}`, `{group}`, `{object}` and `{event}` are replaced by their names.
     pub(super) message: &'static str,
 }
 
 /// The event-specific fields, named and ordered as in INDIGO IAM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fields {
+pub(super) enum EventFields {
     /// No fields.
     None,
     /// `account`: the event's object, if that is a user.
@@ -50,7 +50,7 @@ pub(super) enum Fields {
     SignIn,
 }
 
-impl Fields {
+impl EventFields {
     /// Returns the field names, in order.
     #[cfg(test)]
     pub(super) const fn names(self) -> &'static [&'static str] {
@@ -73,16 +73,16 @@ impl Fields {
 }
 
 /// The type of an event that has no row. A test checks that no such event exists.
-const OTHER: EventType =
-    EventType { event: "", name: "AuditEvent", category: "NONE", fields: Fields::None, message: "{event}" };
+const FALLBACK: EventType =
+    EventType { event: "", name: "AuditEvent", category: "NONE", fields: EventFields::None, message: "{event}" };
 
 /// Returns the type of the event with this name and with this `kind` in its details.
-pub(super) fn of(event: &str, kind: Option<&str>) -> &'static EventType {
-    let is_of = |row: &&EventType| match row.event.split_once(' ') {
-        Some((name, only)) => name == event && Some(only) == kind,
+pub(super) fn find(event: &str, kind: Option<&str>) -> &'static EventType {
+    let is_match = |row: &&EventType| match row.event.split_once(' ') {
+        Some((name, row_kind)) => name == event && Some(row_kind) == kind,
         None => row.event == event,
     };
-    TYPES.iter().find(is_of).unwrap_or(&OTHER)
+    TYPES.iter().find(is_match).unwrap_or(&FALLBACK)
 }
 
 /// Whether an event has this name or, if `name` ends with a dot, this prefix.
@@ -98,7 +98,7 @@ macro_rules! types {
             event: $event,
             name: $name,
             category: stringify!($category),
-            fields: Fields::$fields$(($updater))?,
+            fields: EventFields::$fields$(($updater))?,
             message: $message,
         }),+];
     };
@@ -156,7 +156,7 @@ types! {
     "held_end_date.drop" "EndDateDroppedEvent" ACCOUNT Account "A held end date of user {account} dropped",
     "held_end_date.drop_role" "RoleEndDateDroppedEvent" REALM None "A held end date of a role of {object} dropped",
     "ending.stage account" "AccountEndStageEvent" ACCOUNT Account "The end of account {account} has come to another stage",
-    "ending.stage client" "ClientEndStageEvent" CLIENT Client "The end of a client has come to another stage",
+    "ending.stage client" "ClientEndStageEvent" CLIENT_TAG Client "The end of a client has come to another stage",
     "ending.approve" "EndsApprovedEvent" REALM None "Suspensions and removals approved that waited for it",
 
     "registration.apply" "RegistrationRequestEvent" REGISTRATION None "New registration request {object}",
@@ -176,10 +176,10 @@ types! {
     "invitation.allow" "InvitationAllowedEvent" REGISTRATION None "A member with another address may use invitation {object}",
     "invitation.turn_down" "InvitationTurnedDownEvent" REGISTRATION None "A member with another address may not use invitation {object}",
 
-    "group_request.create" "GroupRequestCreatedEvent" MEMBERSHIP Manager "User {account} asked to join group {group}",
-    "group_request.approve" "GroupRequestApprovedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was approved",
-    "group_request.refuse" "GroupRequestRejectedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was rejected",
-    "group_request.withdraw" "GroupRequestDeletedEvent" MEMBERSHIP Manager "The request of user {account} to join group {group} was removed",
+    "group_request.create" "GroupRequestCreatedEvent" MEMBERSHIP_INTERVAL Manager "User {account} asked to join group {group}",
+    "group_request.approve" "GroupRequestApprovedEvent" MEMBERSHIP_INTERVAL Manager "The request of user {account} to join group {group} was approved",
+    "group_request.refuse" "GroupRequestRejectedEvent" MEMBERSHIP_INTERVAL Manager "The request of user {account} to join group {group} was rejected",
+    "group_request.withdraw" "GroupRequestDeletedEvent" MEMBERSHIP_INTERVAL Manager "The request of user {account} to join group {group} was removed",
 
     "group.add_member" "GroupMembershipAddedEvent" ACCOUNT Membership("ACCOUNT_ADD_GROUP_MEMBERSHIP")
         "User {account} was added to group {group}",
@@ -197,16 +197,16 @@ types! {
     "group.withdraw_role" "GroupRoleRemovedEvent" GROUP Group "Role removed from group {group}",
     "group.expire_role" "GroupRoleExpiredEvent" GROUP Group "Role of group {group} expired",
 
-    "client.create" "ClientCreatedEvent" CLIENT Client "Client created",
-    "client.register" "ClientRegistered" CLIENT Client "Client registered",
-    "client.update" "ClientUpdatedEvent" CLIENT Client "Client updated",
-    "client.enable" "ClientStatusChangedEvent" CLIENT Client "Client enabled",
-    "client.disable" "ClientStatusChangedEvent" CLIENT Client "Client disabled",
-    "client.rotate_secret" "ClientSecretUpdatedEvent" CLIENT Client "Client secret updated",
-    "client.set_token" "ClientRegistrationAccessTokenRotatedEvent" CLIENT Client "Client registration access token rotated",
-    "client.end_tokens" "ClientTokensEndedEvent" CLIENT Client "Tokens of a client ended",
-    "client.delete" "ClientRemovedEvent" CLIENT Client "Client removed",
-    "client.expire" "UnusedClientsRemovedEvent" CLIENT None "Registered clients removed that nobody used",
+    "client.create" "ClientCreatedEvent" CLIENT_TAG Client "Client created",
+    "client.register" "ClientRegistered" CLIENT_TAG Client "Client registered",
+    "client.update" "ClientUpdatedEvent" CLIENT_TAG Client "Client updated",
+    "client.enable" "ClientStatusChangedEvent" CLIENT_TAG Client "Client enabled",
+    "client.disable" "ClientStatusChangedEvent" CLIENT_TAG Client "Client disabled",
+    "client.rotate_secret" "ClientSecretUpdatedEvent" CLIENT_TAG Client "Client secret updated",
+    "client.set_token" "ClientRegistrationAccessTokenRotatedEvent" CLIENT_TAG Client "Client registration access token rotated",
+    "client.end_tokens" "ClientTokensEndedEvent" CLIENT_TAG Client "Tokens of a client ended",
+    "client.delete" "ClientRemovedEvent" CLIENT_TAG Client "Client removed",
+    "client.expire" "UnusedClientsRemovedEvent" CLIENT_TAG None "Registered clients removed that nobody used",
     "client.redeem" "AccountClientOwnerAssigned" ACCOUNT Owner "Owner assigned to client",
     "client.add_owner" "AccountClientOwnerAssigned" ACCOUNT Owner "Owner assigned to client",
     "client.remove_owner" "AccountClientOwnerRemoved" ACCOUNT Owner "Owner removed from client",

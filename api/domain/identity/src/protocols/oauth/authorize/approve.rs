@@ -1,38 +1,38 @@
 //! Issues an authorization code, or denies the request.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::error::{AuthorizeError, PageFault};
-use super::evaluate::{Arrival, Evaluation, Granted, evaluate_with, turn_away};
-use super::pushed;
+use super::error::{AuthorizeError, AuthorizePageError};
+use super::evaluate::{AuthorizeContext, AuthorizeDecision, ApprovedGrant, evaluate_with, reject};
+use super::par;
 use super::redirect::RedirectUrl;
 use super::request::AuthorizationRequest;
-use crate::access::{self, Allowed, Caller, Right};
+use crate::access::{self, WriteAccess, Caller, Permission};
 use crate::client::registration;
-use crate::code::{AuthorizationCode, CODE_LIFE_MS, Codes};
-use crate::consent::{self, Remember};
+use crate::code::{AuthorizationCode, CODE_LIFETIME_MS, Codes};
+use crate::consent::{self, ConsentDuration};
 use crate::opaque::OpaqueToken;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::{Decided, backchannel, binding, refuse};
+use crate::{TxResult, backchannel, binding, reject};
 
 /// The user's approval on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Approval {
+pub struct ConsentApproval {
     /// The scopes that the page showed.
-    pub shown: ScopeList,
+    pub shown_scopes: ScopeList,
     /// How long the consent is remembered.
-    pub remember: Remember,
+    pub remember: ConsentDuration,
 }
 
 /// The consent on which a code is issued.
 #[derive(Clone, Copy, Debug)]
-pub enum Consented<'a> {
+pub enum ConsentSource<'a> {
     /// A remembered consent, or one that the organisation has given for all users.
-    Before,
+    Existing,
     /// The user has just been asked, and gave this approval.
-    Now(&'a Approval),
+    JustGiven(&'a ConsentApproval),
 }
 
 /// Fresh random bytes for an authorization code.
@@ -54,45 +54,45 @@ impl std::fmt::Debug for CodeSeed {
 /// in this transaction.
 ///
 /// # Errors
-/// Inner error: the step that is needed first, never [`Evaluation::Grant`]. [`Evaluation::Consent`] after the user was
+/// Inner error: the step that is needed first, never [`AuthorizeDecision::Grant`]. [`AuthorizeDecision::Consent`] after the user was
 /// asked means that the scopes to be granted differ from those that the page showed. Outer error: when storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    arrival: &Arrival<'_>,
-    consented: Consented<'_>,
+    realm: &StoredRecord<Realms>,
+    context: &AuthorizeContext<'_>,
+    consent_source: ConsentSource<'_>,
     seed: &CodeSeed,
     caller: &Caller,
-) -> Decided<RedirectUrl, Box<Evaluation>> {
-    let asked = matches!(consented, Consented::Now(_));
-    let granted = match evaluate_with(tx, realm, arrival, asked)? {
-        Evaluation::Grant(granted) => *granted,
-        other => return refuse(Box::new(other)),
+) -> TxResult<RedirectUrl, Box<AuthorizeDecision>> {
+    let just_consented = matches!(consent_source, ConsentSource::JustGiven(_));
+    let granted = match evaluate_with(tx, realm, context, just_consented)? {
+        AuthorizeDecision::Grant(granted) => *granted,
+        other => return reject(Box::new(other)),
     };
-    let allowed = access::may(tx, &realm.key, caller, Right::ActFor(granted.grant.user()?))?;
-    if !pushed::take(tx, &realm.key, arrival.request)? {
-        return refuse(Box::new(Evaluation::Refused(PageFault::RequestGone)));
+    let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(granted.grant.user()?))?;
+    if !par::consume(tx, &realm.key, context.request)? {
+        return reject(Box::new(AuthorizeDecision::ErrorPage(AuthorizePageError::RequestUriInvalid)));
     }
-    if let Consented::Now(approval) = consented {
-        if granted.ask.scopes != approval.shown {
-            return refuse(Box::new(Evaluation::Consent(Box::new(granted.ask))));
+    if let ConsentSource::JustGiven(approval) = consent_source {
+        if granted.prompt.scopes != approval.shown_scopes {
+            return reject(Box::new(AuthorizeDecision::Consent(Box::new(granted.prompt))));
         }
-        give(tx, realm, &granted, approval, &allowed)?;
-    } else if granted.ask.client.row.approved_for_everybody {
-        let (user, client) = (granted.grant.user()?, &granted.ask.client.key.1);
-        let at = consent::Place { user, client, redirect_uri: &granted.target.registered, audiences: &[] };
-        consent::note_unasked(tx, &realm.key, &at, &granted.ask.scopes)?;
+        store_consent(tx, realm, &granted, approval, &allowed)?;
+    } else if granted.prompt.client.row.approved_for_everybody {
+        let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
+        let consent_key = consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &[] };
+        consent::record_preapproved(tx, &realm.key, &consent_key, &granted.prompt.scopes)?;
     }
-    if let Some(session) = arrival.session.filter(|_| !granted.grant.sid.is_empty()) {
-        backchannel::note(
+    if let Some(session) = context.session.filter(|_| !granted.grant.sid.is_empty()) {
+        backchannel::add_participant(
             tx,
             &session.user().key,
             (&session.sid(), &granted.grant.sid),
-            &granted.ask.client.key.1,
+            &granted.prompt.client.key.1,
             None,
         )?;
     }
-    let (request, now) = (arrival.request, tx.now());
+    let (request, now) = (context.request, tx.now());
     let code = OpaqueToken::from_random(&seed.code);
     let row = AuthorizationCode {
         grant: Some(granted.grant),
@@ -101,39 +101,39 @@ pub fn approve(
         redirect_uri_sent: request.redirect_uri().is_some(),
         code_challenge: request.code_challenge().unwrap_or_default().to_owned(),
         nonce: request.nonce().map(str::to_owned),
-        auth_time_asked: request.auth_time_asked(),
+        auth_time_requested: request.is_auth_time_requested(),
         created_ms: now.0,
-        expires_ms: now.plus_ms(CODE_LIFE_MS).0,
+        expires_ms: now.plus_ms(CODE_LIFETIME_MS).0,
         used_ms: 0,
         reused_ms: 0,
         dpop_key: request.dpop_key().filter(|_| tx.level() >= binding::SINCE).unwrap_or_default().to_owned(),
     };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Codes>((realm.key.clone(), code.hash()), row)?;
-    Ok(TxDecision::Commit(Ok(granted.target.answer(&[("code", code.reveal())]))))
+    Ok(TxDecision::Commit(Ok(granted.target.build_response(&[("code", code.reveal())]))))
 }
 
 /// Records the user's consent.
-fn give(
+fn store_consent(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    granted: &Granted,
-    approval: &Approval,
-    allowed: &Allowed<'_>,
-) -> Result<(), Abort> {
-    let (user, client) = (granted.grant.user()?, &granted.ask.client.key.1);
-    let how = if granted.ask.may_be_remembered { approval.remember } else { Remember::No };
-    let at =
-        consent::Place { user, client, redirect_uri: &granted.target.registered, audiences: &granted.ask.audience };
-    consent::remember(tx, &realm.key, &at, &granted.ask.scopes, how)?;
-    registration::claim(tx, &granted.ask.client, user)?;
+    realm: &StoredRecord<Realms>,
+    granted: &ApprovedGrant,
+    approval: &ConsentApproval,
+    allowed: &WriteAccess<'_>,
+) -> Result<(), AbortError> {
+    let (user, client) = (granted.grant.user()?, &granted.prompt.client.key.1);
+    let remember_mode = if granted.prompt.can_be_remembered { approval.remember } else { ConsentDuration::Once };
+    let consent_key =
+        consent::ConsentTarget { user, client, redirect_uri: &granted.target.registered_uri, audiences: &granted.prompt.audience };
+    consent::remember(tx, &realm.key, &consent_key, &granted.prompt.scopes, remember_mode)?;
+    registration::claim(tx, &granted.prompt.client, user)?;
     let changes = json!({
         "client": client.as_str(),
-        "redirect_uri": granted.target.registered,
-        "scope": granted.ask.scopes.to_string(),
-        "remember": how.name(),
+        "redirect_uri": granted.target.registered_uri,
+        "scope": granted.prompt.scopes.to_string(),
+        "remember": remember_mode.name(),
     });
-    allowed.record(tx, "consent.give", &user.to_string(), changes)
+    allowed.record_event(tx, "consent.give", &user.to_string(), changes)
 }
 
 /// Decides where the browser goes when the user denies the request: to the client with `access_denied`, or to an error
@@ -141,6 +141,6 @@ fn give(
 ///
 /// # Errors
 /// When storage fails.
-pub fn deny(read: &impl Read, realm: &Stored<Realms>, request: &AuthorizationRequest) -> Result<Evaluation, Abort> {
-    turn_away(read, realm, request, AuthorizeError::Denied)
+pub fn deny(read: &impl Read, realm: &StoredRecord<Realms>, request: &AuthorizationRequest) -> Result<AuthorizeDecision, AbortError> {
+    reject(read, realm, request, AuthorizeError::AccessDenied)
 }

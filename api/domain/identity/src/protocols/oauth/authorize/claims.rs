@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, telling};
+use crate::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, scope_for_claim};
 
 /// Maximum length of the parameter, in bytes.
 const MAX_LEN: usize = 8 * 1024;
@@ -12,7 +12,7 @@ const MAX_DEPTH: usize = 8;
 
 /// The parsed `claims` parameter of a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct AskedClaims {
+pub(super) struct RequestedClaims {
     /// The subject of the only user that the request is for.
     pub(super) subject: Option<String>,
     /// Whether `auth_time` is requested.
@@ -24,13 +24,13 @@ pub(super) struct AskedClaims {
     /// The scopes that release the claims, often together with others.
     pub(super) scopes: ScopeList,
     /// The scopes that release the claims and as little else as possible.
-    pub(super) least: ScopeList,
+    pub(super) minimal_scopes: ScopeList,
     /// The destinations of the claims: the ID token or the `UserInfo` response.
     pub(super) destinations: ClaimDestinations,
 }
 
 /// Returns the scope that releases a claim about a user, or `None` if the claim does not exist or is always released.
-fn scope_of(claim: &str) -> Option<&'static str> {
+fn scope_for_claim(claim: &str) -> Option<&'static str> {
     if let Some((_, scope)) = SINGLE_CLAIMS.into_iter().find(|(name, _)| *name == claim) {
         return Some(scope);
     }
@@ -49,18 +49,18 @@ fn scope_of(claim: &str) -> Option<&'static str> {
     })
 }
 
-impl AskedClaims {
+impl RequestedClaims {
     /// Parses the parameter. Returns `None` if it is malformed.
     pub(super) fn parse(text: &str) -> Option<Self> {
-        if text.len() > MAX_LEN || depth(text) > MAX_DEPTH {
+        if text.len() > MAX_LEN || nesting_depth(text) > MAX_DEPTH {
             return None;
         }
-        let Value::Object(all) = serde_json::from_str(text).ok()? else { return None };
-        let (id_token, userinfo) = (section(&all, "id_token")?, section(&all, "userinfo")?);
+        let Value::Object(members) = serde_json::from_str(text).ok()? else { return None };
+        let (id_token, userinfo) = (parse_section(&members, "id_token")?, parse_section(&members, "userinfo")?);
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
         let claims = || id_token.keys().chain(userinfo.keys());
-        let whole = |claim: &String| Scope::parse(scope_of(claim)?).ok();
-        let least = |claim: &String| telling(claim).or_else(|| whole(claim));
+        let full_scope = |claim: &String| Scope::parse(scope_for_claim(claim)?).ok();
+        let minimal_scope = |claim: &String| scope_for_claim(claim).or_else(|| full_scope(claim));
         let acr = |member: &str| id_token.get("acr")?.get(member);
         let values = acr("value").into_iter().chain(acr("values").and_then(Value::as_array).into_iter().flatten());
         Some(Self {
@@ -68,11 +68,11 @@ impl AskedClaims {
             acr_essential: acr("essential") == Some(&Value::Bool(true)),
             subject: subject.map(str::to_owned),
             auth_time: id_token.contains_key("auth_time"),
-            scopes: claims().filter_map(whole).collect(),
-            least: claims().filter_map(least).collect(),
+            scopes: claims().filter_map(full_scope).collect(),
+            minimal_scopes: claims().filter_map(minimal_scope).collect(),
             destinations: ClaimDestinations {
-                id_token: id_token.keys().filter(|claim| scope_of(claim).is_some()).cloned().collect(),
-                userinfo_scopes: userinfo.keys().filter_map(least).map(|scope| scope.to_string()).collect(),
+                id_token: id_token.keys().filter(|claim| scope_for_claim(claim).is_some()).cloned().collect(),
+                userinfo_scopes: userinfo.keys().filter_map(minimal_scope).map(|scope| scope.to_string()).collect(),
             },
         })
     }
@@ -80,8 +80,8 @@ impl AskedClaims {
 
 /// Returns one member of the parameter, which must be an object whose members are null or objects. Returns `None` for
 /// anything else.
-fn section(all: &Map<String, Value>, name: &str) -> Option<Map<String, Value>> {
-    match all.get(name) {
+fn parse_section(members: &Map<String, Value>, name: &str) -> Option<Map<String, Value>> {
+    match members.get(name) {
         None | Some(Value::Null) => Some(Map::new()),
         Some(Value::Object(claims)) if claims.values().all(|claim| claim.is_null() || claim.is_object()) => {
             Some(claims.clone())
@@ -91,15 +91,15 @@ fn section(all: &Map<String, Value>, name: &str) -> Option<Map<String, Value>> {
 }
 
 /// Returns the greatest nesting depth that a JSON text could have, without parsing it.
-fn depth(text: &str) -> usize {
-    let (mut now, mut deepest) = (0_usize, 0);
+fn nesting_depth(text: &str) -> usize {
+    let (mut current, mut deepest) = (0_usize, 0);
     for byte in text.bytes() {
         match byte {
-            b'{' | b'[' => now += 1,
-            b'}' | b']' => now = now.saturating_sub(1),
+            b'{' | b'[' => current += 1,
+            b'}' | b']' => current = current.saturating_sub(1),
             _ => {}
         }
-        deepest = deepest.max(now);
+        deepest = deepest.max(current);
     }
     deepest
 }
@@ -109,25 +109,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn subject_and_sign_in_time_are_found() {
-        let asked = AskedClaims::parse(r#"{"id_token":{"sub":{"value":"u"},"auth_time":{"essential":true},"x":null}}"#);
-        assert_eq!(asked, Some(AskedClaims { subject: Some("u".into()), auth_time: true, ..AskedClaims::default() }));
+    fn subject_and_auth_time_are_parsed() {
+        let requested = RequestedClaims::parse(r#"{"id_token":{"sub":{"value":"u"},"auth_time":{"essential":true},"x":null}}"#);
+        assert_eq!(requested, Some(RequestedClaims { subject: Some("u".into()), auth_time: true, ..RequestedClaims::default() }));
     }
 
     #[test]
-    fn claims_ask_for_scopes_that_tell_little_else() {
-        let asked = r#"{"userinfo":{"email":null,"attr":null,"hat":null},"id_token":{"name":null},"other":1}"#;
-        let asked = AskedClaims::parse(asked).unwrap();
-        assert_eq!(asked.scopes.to_string(), "profile email attr");
-        assert_eq!(asked.least.to_string(), "claim:name claim:email attr");
+    fn claims_map_to_the_narrowest_scopes() {
+        let requested = r#"{"userinfo":{"email":null,"attr":null,"hat":null},"id_token":{"name":null},"other":1}"#;
+        let requested = RequestedClaims::parse(requested).unwrap();
+        assert_eq!(requested.scopes.to_string(), "profile email attr");
+        assert_eq!(requested.minimal_scopes.to_string(), "claim:name claim:email attr");
     }
 
     #[test]
-    fn what_is_no_claims_request_is_refused() {
+    fn malformed_claims_request_is_rejected() {
         let deep = format!(r#"{{"id_token":{{"a":{{"values":{}1{}}}}}}}"#, "[".repeat(200), "]".repeat(200));
         let long = format!(r#"{{"id_token":{{"a{}":null}}}}"#, "x".repeat(MAX_LEN));
         for bad in ["", "1", "[]", "{", r#"{"id_token":[]}"#, r#"{"id_token":{"sub":"x"}}"#, &deep, &long] {
-            assert_eq!(AskedClaims::parse(bad), None, "{bad:.60}");
+            assert_eq!(RequestedClaims::parse(bad), None, "{bad:.60}");
         }
     }
 }

@@ -4,15 +4,15 @@
 //! author of a link cannot redirect users to an arbitrary site. After that, errors are returned to the client by
 //! redirect.
 
-use super::target::Address;
-use crate::client::RequestObjectFault;
+use super::response_target::RequestedTarget;
+use crate::client::RequestObjectError;
 use crate::ids::ClientId;
-use crate::obstacle::{Obstacle, Stopped};
-use crate::token::IssueRefused;
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::token::IssueTokenError;
 
 /// An error that is shown only to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum PageFault {
+pub enum AuthorizePageError {
     /// The request has no `client_id`.
     #[error("client_id is missing")]
     ClientMissing,
@@ -24,86 +24,86 @@ pub enum PageFault {
     ClientSuspended,
     /// `client_id` or `redirect_uri` appears more than once.
     #[error("{0} is repeated")]
-    Repeated(&'static str),
+    RepeatedParameter(&'static str),
     /// The request has no `redirect_uri`, and the client does not have exactly one.
     #[error("redirect_uri is missing")]
-    RedirectMissing,
+    RedirectUriMissing,
     /// The `redirect_uri` is not registered for the client.
     #[error("redirect_uri is not registered for this client")]
-    RedirectUnknown,
+    RedirectUriNotRegistered,
     /// The pushed request has expired, was already used for a code, or belongs to another client or browser.
     #[error("request_uri is unknown, has expired or was used")]
-    RequestGone,
+    RequestUriInvalid,
 }
 
 /// An error that is returned to the client. Its message contains no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuthorizeError {
     /// A parameter is missing, repeated or malformed.
-    #[error("{parameter}: {why}")]
-    Parameter {
+    #[error("{parameter}: {reason}")]
+    InvalidParameter {
         /// The parameter's name.
         parameter: &'static str,
         /// The problem with the parameter.
-        why: &'static str,
+        reason: &'static str,
     },
     /// A parameter appears more than once.
     #[error("a parameter is repeated")]
-    Repeated,
+    RepeatedParameter,
     /// The request as a whole is too large to be passed on in a URL.
     #[error("the request is too large")]
     TooLarge,
     /// The `response_type` is not `code`.
     #[error("only response_type=code is supported")]
-    ResponseType,
+    UnsupportedResponseType,
     /// The client may not use the authorization code grant.
     #[error("the client may not use the authorization code grant")]
-    Unauthorized,
+    UnauthorizedClient,
     /// The client must use PKCE.
     #[error("code_challenge is required for this client")]
     ChallengeMissing,
     /// A request object appears where none is allowed: in the device flow, twice, or inside another request object.
     #[error("request objects are not supported here")]
-    Request,
+    RequestNotSupported,
     /// The request object is invalid.
     #[error(transparent)]
-    RequestObject(#[from] RequestObjectFault),
+    InvalidRequestObject(#[from] RequestObjectError),
     /// A request object is passed by reference, but Woad never fetches one.
     #[error("request_uri is supported only for pushed authorization requests")]
-    RequestUri,
+    RequestUriNotSupported,
     /// The request has the unsupported `registration` parameter.
     #[error("registration is not supported")]
-    Registration,
+    RegistrationNotSupported,
     /// The requested scopes are invalid.
     #[error("{0}")]
-    Scope(String),
+    InvalidScope(String),
     /// The requested audience is invalid.
     #[error("{0}")]
-    Target(String),
+    InvalidTarget(String),
     /// The user or the realm denied the request.
     #[error("access denied")]
-    Denied,
+    AccessDenied,
     /// With `prompt=none`: no user is signed in, another user than the requested one is, or the sign-in is too old.
     #[error("sign-in is required")]
     LoginRequired,
     /// A user signed in for this request, but not the requested one.
     #[error("the user who signed in is not the requested user")]
-    OtherPerson,
+    DifferentUser,
     /// With `prompt=none`: the user's consent is needed.
     #[error("consent is required")]
     ConsentRequired,
     /// The user must sign the realm's acceptable use policy, but `prompt=none` allows no page for that.
     #[error("the acceptable use policy must be signed")]
-    RulesUnsigned,
+    AupUnsigned,
     /// The session lacks a second factor, but `prompt=none` allows no page that asks for it.
     #[error("a second factor is required")]
-    SecondFactor,
+    SecondFactorRequired,
     /// The request requires an `acr` that the sign-in does not have.
     #[error("the sign-in does not meet the essential authentication context class")]
     UnmetAcr,
     /// No token can be issued, for example because the profile is not supported or the token would be too large.
     #[error("{0}")]
-    Refused(String),
+    TokenNotIssuable(String),
 }
 
 impl AuthorizeError {
@@ -111,39 +111,39 @@ impl AuthorizeError {
     #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
-            Self::Parameter { .. } | Self::Repeated | Self::TooLarge | Self::ChallengeMissing | Self::Refused(_) => {
+            Self::InvalidParameter { .. } | Self::RepeatedParameter | Self::TooLarge | Self::ChallengeMissing | Self::TokenNotIssuable(_) => {
                 "invalid_request"
             }
-            Self::ResponseType => "unsupported_response_type",
-            Self::Unauthorized => "unauthorized_client",
-            Self::Request => "request_not_supported",
-            Self::RequestObject(_) => "invalid_request_object",
-            Self::RequestUri => "request_uri_not_supported",
-            Self::Registration => "registration_not_supported",
-            Self::Scope(_) => "invalid_scope",
-            Self::Target(_) => "invalid_target",
-            Self::Denied => "access_denied",
-            Self::LoginRequired | Self::OtherPerson => "login_required",
+            Self::UnsupportedResponseType => "unsupported_response_type",
+            Self::UnauthorizedClient => "unauthorized_client",
+            Self::RequestNotSupported => "request_not_supported",
+            Self::InvalidRequestObject(_) => "invalid_request_object",
+            Self::RequestUriNotSupported => "request_uri_not_supported",
+            Self::RegistrationNotSupported => "registration_not_supported",
+            Self::InvalidScope(_) => "invalid_scope",
+            Self::InvalidTarget(_) => "invalid_target",
+            Self::AccessDenied => "access_denied",
+            Self::LoginRequired | Self::DifferentUser => "login_required",
             Self::ConsentRequired => "consent_required",
-            Self::RulesUnsigned | Self::SecondFactor => "interaction_required",
+            Self::AupUnsigned | Self::SecondFactorRequired => "interaction_required",
             Self::UnmetAcr => "unmet_authentication_requirements",
         }
     }
 }
 
-impl From<IssueRefused> for AuthorizeError {
-    fn from(refused: IssueRefused) -> Self {
-        let text = refused.to_string();
-        match refused {
-            IssueRefused::Suspended
-            | IssueRefused::Grant(_)
-            | IssueRefused::PublicClient
-            | IssueRefused::OwnerInactive => Self::Unauthorized,
-            IssueRefused::Scope(_) => Self::Scope(text),
-            IssueRefused::Stopped(Stopped { by: Obstacle::RulesUnsigned, .. }) => Self::RulesUnsigned,
-            IssueRefused::UserGone | IssueRefused::Stopped(_) => Self::Denied,
-            IssueRefused::SecondFactor => Self::SecondFactor,
-            IssueRefused::TooLarge | IssueRefused::Unbound(_) => Self::Refused(text),
+impl From<IssueTokenError> for AuthorizeError {
+    fn from(error: IssueTokenError) -> Self {
+        let message = error.to_string();
+        match error {
+            IssueTokenError::ClientSuspended
+            | IssueTokenError::GrantTypeNotAllowed(_)
+            | IssueTokenError::PublicClient
+            | IssueTokenError::OwnerInactive => Self::UnauthorizedClient,
+            IssueTokenError::Scope(_) => Self::InvalidScope(message),
+            IssueTokenError::UserBlocked(UserBlockedError { blocker: AccessBlocker::RulesUnsigned, .. }) => Self::AupUnsigned,
+            IssueTokenError::UserNotFound | IssueTokenError::UserBlocked(_) => Self::AccessDenied,
+            IssueTokenError::SecondFactorRequired => Self::SecondFactorRequired,
+            IssueTokenError::TooLarge | IssueTokenError::MissingBinding(_) => Self::TokenNotIssuable(message),
         }
     }
 }
@@ -151,7 +151,7 @@ impl From<IssueRefused> for AuthorizeError {
 /// An error in a request that identifies its client. [`super::refused`] decides whether it may be returned to that
 /// client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RedirectFault {
+pub struct AuthorizeRedirectError {
     pub(super) client_id: ClientId,
     pub(super) redirect_uri: Option<String>,
     pub(super) state: Option<String>,
@@ -160,14 +160,14 @@ pub struct RedirectFault {
     pub error: AuthorizeError,
 }
 
-impl RedirectFault {
+impl AuthorizeRedirectError {
     /// Replaces the error with another one for the same request.
-    pub(super) fn with(self, error: AuthorizeError) -> RequestFault {
-        RequestFault::Redirect(Box::new(Self { error, ..self }))
+    pub(super) fn with_error(self, error: AuthorizeError) -> AuthorizeRequestError {
+        AuthorizeRequestError::Redirect(Box::new(Self { error, ..self }))
     }
 
-    pub(super) fn address(&self) -> Address<'_> {
-        Address {
+    pub(super) fn address(&self) -> RequestedTarget<'_> {
+        RequestedTarget {
             client_id: self.client_id.as_str(),
             redirect_uri: self.redirect_uri.as_deref(),
             state: self.state.as_deref(),
@@ -178,11 +178,11 @@ impl RedirectFault {
 
 /// An error that is found in a request by itself, without stored state.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RequestFault {
+pub enum AuthorizeRequestError {
     /// The error is shown only to the user.
     #[error(transparent)]
-    Page(#[from] PageFault),
+    Page(#[from] AuthorizePageError),
     /// The error is returned to the client, if that client is valid.
     #[error("{}", .0.error)]
-    Redirect(Box<RedirectFault>),
+    Redirect(Box<AuthorizeRedirectError>),
 }

@@ -12,7 +12,7 @@ pub(crate) fn is_well_formed(text: &str) -> bool {
 }
 
 /// Returns whether the challenge was derived from this verifier (§4.6).
-pub(crate) fn fits(verifier: &str, challenge: &str) -> bool {
+pub(crate) fn verify(verifier: &str, challenge: &str) -> bool {
     let digest = digest(&SHA256, verifier.as_bytes());
     is_well_formed(verifier) && bool::from(BASE64_URL_SAFE_NO_PAD.encode(digest).as_bytes().ct_eq(challenge.as_bytes()))
 }

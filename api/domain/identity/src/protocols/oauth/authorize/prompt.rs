@@ -39,9 +39,9 @@ impl Prompt {
 
 /// The set of `prompt` values of one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Prompts(u32);
+pub struct PromptSet(u32);
 
-impl Prompts {
+impl PromptSet {
     /// Parses the parameter. Returns `None` for an unknown value, or if `none` is combined with another value.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
@@ -49,8 +49,8 @@ impl Prompts {
         for name in text.split(' ').filter(|name| !name.is_empty()) {
             bits |= Prompt::ALL.into_iter().find(|prompt| prompt.name() == name)?.bit();
         }
-        let alone = bits & Prompt::None.bit() == 0 || bits == Prompt::None.bit();
-        alone.then_some(Self(bits))
+        let is_valid = bits & Prompt::None.bit() == 0 || bits == Prompt::None.bit();
+        is_valid.then_some(Self(bits))
     }
 
     /// Returns whether the set contains `prompt`.
@@ -73,13 +73,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn none_stands_alone_and_unknown_values_are_refused() {
-        let both = Prompts::parse("login consent").unwrap();
+    fn none_with_other_values_and_unknown_values_are_rejected() {
+        let both = PromptSet::parse("login consent").unwrap();
         assert!(both.has(Prompt::Login) && both.has(Prompt::Consent) && !both.has(Prompt::None));
-        assert!(Prompts::parse("none").unwrap().has(Prompt::None));
-        assert_eq!(Prompts::parse(""), Some(Prompts::default()));
+        assert!(PromptSet::parse("none").unwrap().has(Prompt::None));
+        assert_eq!(PromptSet::parse(""), Some(PromptSet::default()));
         for bad in ["none login", "login none", "LOGIN", "create", "login,consent"] {
-            assert_eq!(Prompts::parse(bad), None, "{bad}");
+            assert_eq!(PromptSet::parse(bad), None, "{bad}");
         }
     }
 }

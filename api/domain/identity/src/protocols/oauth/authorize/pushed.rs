@@ -5,24 +5,24 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Timestamp, Tx, TxDecision};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord, Table, TableId, Timestamp, Tx, TxDecision};
 
 use super::MAX_WAIT;
-use super::error::{PageFault, RequestFault};
+use super::error::{AuthorizePageError, AuthorizeRequestError};
 use super::evaluate::check_client;
-use super::parameters::bad;
+use super::parameters::invalid_parameter;
 use super::request::AuthorizationRequest;
-use super::target::Target;
+use super::response_target::ResponseTarget;
 use crate::client::AuthenticatedClient;
 use crate::ids::{ClientId, RealmId};
 use crate::opaque::{OpaqueToken, TokenHash};
 use crate::realm::Realms;
-use crate::{Decided, refuse, restore, tables};
+use crate::{TxResult, reject, restore, tables};
 
 /// The prefix of a pushed request's `request_uri`.
-pub(super) const URN: &str = "urn:ietf:params:oauth:request_uri:";
+pub(super) const REQUEST_URI_PREFIX: &str = "urn:ietf:params:oauth:request_uri:";
 /// How long a pushed request is valid before a browser opens it, in seconds.
-pub const PUSHED_SECONDS: u64 = 90;
+pub const PUSHED_REQUEST_LIFETIME_SECONDS: u64 = 90;
 
 /// The stored record of a pushed request.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -56,7 +56,7 @@ impl Table for PushedRequests {
     type Sets = ();
     const ID: TableId = tables::PUSHED_REQUESTS;
     const NAME: &'static str = "pushed requests";
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn expires(row: &PushedRequest) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
@@ -70,7 +70,7 @@ pub struct RequestUri {
 
 impl RequestUri {
     pub(super) fn parse(client: ClientId, uri: &str) -> Option<Self> {
-        Some(Self { client, hash: TokenHash::of_presented(uri.strip_prefix(URN)?)? })
+        Some(Self { client, hash: TokenHash::from_presented(uri.strip_prefix(REQUEST_URI_PREFIX)?)? })
     }
 }
 
@@ -78,52 +78,52 @@ impl RequestUri {
 /// must be fresh random bytes.
 ///
 /// # Errors
-/// Inner: see [`RequestFault`]; both kinds are reported to the client. Outer: when storage fails, or the cluster's
+/// Inner: see [`AuthorizeRequestError`]; both kinds are reported to the client. Outer: when storage fails, or the cluster's
 /// upgrade is not finalised.
 pub fn push(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     request: AuthorizationRequest,
     random: &[u8; 32],
-) -> Decided<String, RequestFault> {
+) -> TxResult<String, AuthorizeRequestError> {
     if request.client_id() != client.id().as_str() {
-        return refuse(PageFault::ClientUnknown.into());
+        return reject(AuthorizePageError::ClientUnknown.into());
     }
     let token = OpaqueToken::from_random(random);
-    let proved = client.possession().key();
-    let request = request.pushed_as(&token.hash(), proved);
-    if proved.is_some() && proved != request.dpop_key() {
-        return refuse(request.fault(client.id().clone(), bad("dpop_jkt", "does not match the key of the DPoP proof")));
+    let proven_key = client.possession().key();
+    let request = request.mark_pushed(&token.hash(), proven_key);
+    if proven_key.is_some() && proven_key != request.dpop_key() {
+        return reject(request.into_error(client.id().clone(), invalid_parameter("dpop_jkt", "does not match the key of the DPoP proof")));
     }
-    let target = match Target::find(&realm.row, client.stored(), &request.address()) {
+    let target = match ResponseTarget::resolve(&realm.row, client.stored(), &request.requested_target()) {
         Ok(target) => target,
-        Err(fault) => return refuse(fault.into()),
+        Err(page_error) => return reject(page_error.into()),
     };
     if let Err(error) = check_client(&realm.row, client.stored(), &target, &request)? {
-        return refuse(request.fault(client.id().clone(), error));
+        return reject(request.into_error(client.id().clone(), error));
     }
-    let expires_ms = tx.now().plus_ms(PUSHED_SECONDS * 1000).0;
-    let row = PushedRequest { request: request.whole(), browser: Vec::new(), expires_ms };
+    let expires_ms = tx.now().plus_ms(PUSHED_REQUEST_LIFETIME_SECONDS * 1000).0;
+    let row = PushedRequest { request: request.to_full_bytes(), browser: Vec::new(), expires_ms };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<PushedRequests>((realm.key.clone(), token.hash()), row)?;
-    Ok(TxDecision::Commit(Ok(format!("{URN}{}", token.reveal()))))
+    Ok(TxDecision::Commit(Ok(format!("{REQUEST_URI_PREFIX}{}", token.reveal()))))
 }
 
 /// Loads a request that is still pending. Requests from before a restore are ignored, because their code may have been
 /// issued since.
-fn waiting(read: &impl Read, realm: &RealmId, hash: TokenHash) -> Result<Option<PushedRequest>, Abort> {
+fn load_pending(read: &impl Read, realm: &RealmId, hash: TokenHash) -> Result<Option<PushedRequest>, AbortError> {
     if read.level() < PushedRequests::SINCE {
         return Ok(None);
     }
     let Some(stored) = read.get::<PushedRequests>(&(realm.clone(), hash))? else { return Ok(None) };
-    let ended = stored.row.expires_ms <= read.now().0 || restore::is_of_past_life(read, stored.revision)?;
-    Ok((!ended).then_some(stored.row))
+    let expired = stored.row.expires_ms <= read.now().0 || restore::is_pre_restore(read, stored.revision)?;
+    Ok((!expired).then_some(stored.row))
 }
 
 impl PushedRequest {
-    fn request(&self) -> Result<AuthorizationRequest, Abort> {
-        AuthorizationRequest::from_bytes(&self.request).ok_or_else(|| Abort::corrupt("pushed request"))
+    fn request(&self) -> Result<AuthorizationRequest, AbortError> {
+        AuthorizationRequest::from_bytes(&self.request).ok_or_else(|| AbortError::corrupt("pushed request"))
     }
 }
 
@@ -136,15 +136,15 @@ pub fn open_pushed(
     realm: &RealmId,
     uri: &RequestUri,
     browser: &TokenHash,
-) -> Decided<AuthorizationRequest, PageFault> {
-    let Some(row) = waiting(tx, realm, uri.hash)? else { return refuse(PageFault::RequestGone) };
-    let request = row.request()?.in_its_browser();
+) -> TxResult<AuthorizationRequest, AuthorizePageError> {
+    let Some(row) = load_pending(tx, realm, uri.hash)? else { return reject(AuthorizePageError::RequestUriInvalid) };
+    let request = row.request()?.mark_browser_verified();
     if request.client_id() != uri.client.as_str() {
-        return refuse(PageFault::RequestGone);
+        return reject(AuthorizePageError::RequestUriInvalid);
     }
     if !row.browser.is_empty() {
-        let is_own = row.browser == browser.as_bytes();
-        return if is_own { Ok(TxDecision::NoWrite(Ok(request))) } else { refuse(PageFault::RequestGone) };
+        let is_same_browser = row.browser == browser.as_bytes();
+        return if is_same_browser { Ok(TxDecision::NoWrite(Ok(request))) } else { reject(AuthorizePageError::RequestUriInvalid) };
     }
     let expires_ms = tx.now().plus_ms(MAX_WAIT.as_secs() * 1000).0;
     let row = PushedRequest { browser: browser.as_bytes().to_vec(), expires_ms, ..row };
@@ -163,18 +163,18 @@ pub fn resume(
     realm: &RealmId,
     payload: &[u8],
     browser: Option<&TokenHash>,
-) -> Result<Option<AuthorizationRequest>, Abort> {
+) -> Result<Option<AuthorizationRequest>, AbortError> {
     let Some(request) = AuthorizationRequest::from_bytes(payload) else { return Ok(None) };
-    let Some(hash) = request.pushed() else { return Ok(Some(request)) };
-    let Some(row) = waiting(read, realm, hash)? else { return Ok(None) };
-    let is_own = browser.is_some_and(|browser| row.browser == browser.as_bytes());
-    Ok(if is_own { Some(row.request()?.in_its_browser()) } else { None })
+    let Some(hash) = request.pushed_hash() else { return Ok(Some(request)) };
+    let Some(row) = load_pending(read, realm, hash)? else { return Ok(None) };
+    let is_same_browser = browser.is_some_and(|browser| row.browser == browser.as_bytes());
+    Ok(if is_same_browser { Some(row.request()?.mark_browser_verified()) } else { None })
 }
 
 /// Consumes the request if it was pushed. Returns `false` if no code may be issued for it.
-pub(super) fn take(tx: &mut Tx<'_>, realm: &RealmId, request: &AuthorizationRequest) -> Result<bool, Abort> {
-    let Some(hash) = request.pushed() else { return Ok(true) };
-    if !request.is_in_its_browser() || waiting(tx, realm, hash)?.is_none() {
+pub(super) fn consume(tx: &mut Tx<'_>, realm: &RealmId, request: &AuthorizationRequest) -> Result<bool, AbortError> {
+    let Some(hash) = request.pushed_hash() else { return Ok(true) };
+    if !request.is_browser_verified() || load_pending(tx, realm, hash)?.is_none() {
         return Ok(false);
     }
     tx.delete::<PushedRequests>(&(realm.clone(), hash))

@@ -3,7 +3,7 @@
 use std::fmt;
 
 /// The loopback hosts, for which a request may choose any port (RFC 8252 §7.3).
-const LOOPBACK: [&str; 2] = ["http://127.0.0.1", "http://[::1]"];
+const LOOPBACK_ORIGINS: [&str; 2] = ["http://127.0.0.1", "http://[::1]"];
 /// The loopback host name, which many desktop applications use. It may resolve to another host, so its port may vary
 /// only for public clients, whose codes are useless without the PKCE verifier, and in a realm that is itself served
 /// over plain HTTP, which is only possible on loopback (`woad dev`).
@@ -12,11 +12,11 @@ const LOCALHOST: &str = "http://localhost";
 /// A URL that the browser is redirected to, with the response in its query. It may contain a code, so `Debug` omits the
 /// query.
 #[derive(Clone, PartialEq, Eq)]
-pub struct RedirectUrl(String, Option<Box<PostedAnswer>>);
+pub struct RedirectUrl(String, Option<Box<FormPostResponse>>);
 
 /// An authorization response that the browser posts (OAuth 2.0 Form Post Response Mode).
 #[derive(Clone, PartialEq, Eq)]
-pub struct PostedAnswer {
+pub struct FormPostResponse {
     /// The redirect URI.
     pub action: String,
     /// The response parameters.
@@ -26,18 +26,18 @@ pub struct PostedAnswer {
 impl RedirectUrl {
     /// Builds a redirect to a registered URI, with the parameters appended to its query.
     pub(crate) fn new(uri: &str, parameters: &[(&str, &str)]) -> Self {
-        with_parameters(uri, parameters)
+        append_parameters(uri, parameters)
     }
 
     /// Builds a response that posts the parameters to a registered redirect URI.
-    pub(super) fn posting(uri: &str, parameters: &[(&str, &str)]) -> Self {
+    pub(super) fn new_form_post(uri: &str, parameters: &[(&str, &str)]) -> Self {
         let fields = parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        Self(uri.to_owned(), Some(Box::new(PostedAnswer { action: uri.to_owned(), fields })))
+        Self(uri.to_owned(), Some(Box::new(FormPostResponse { action: uri.to_owned(), fields })))
     }
 
     /// Returns the response if it is sent by form post. The URL then contains no response parameters.
     #[must_use]
-    pub fn posted(&self) -> Option<&PostedAnswer> {
+    pub fn form_post(&self) -> Option<&FormPostResponse> {
         self.1.as_deref()
     }
 
@@ -56,21 +56,21 @@ impl fmt::Debug for RedirectUrl {
 
 /// Returns whether the URI has a custom scheme, and so belongs to an application on the user's device. Another
 /// application may have claimed the same scheme.
-pub(super) fn is_own_scheme(registered: &str) -> bool {
+pub(super) fn is_custom_scheme(registered: &str) -> bool {
     !registered.starts_with("https://") && !registered.starts_with("http://")
 }
 
 /// Finds the registered redirect URI that matches the requested one. They must be equal byte for byte, except for the
-/// port of a loopback address. If `by_name` is set, the port of `localhost` may differ too.
-pub(crate) fn registered<'a>(by_name: bool, known: &'a [String], sent: &str) -> Option<&'a str> {
-    let by_name = by_name.then_some(LOCALHOST);
-    known.iter().map(String::as_str).find(|known| *known == sent || same_but_port(by_name, known, sent))
+/// port of a loopback address. If `localhost` is set, the port of `localhost` may differ too.
+pub(crate) fn find_registered_uri<'a>(localhost: bool, registered: &'a [String], requested: &str) -> Option<&'a str> {
+    let localhost = localhost.then_some(LOCALHOST);
+    registered.iter().map(String::as_str).find(|registered| *registered == requested || matches_ignoring_port(localhost, registered, requested))
 }
 
-fn same_but_port(by_name: Option<&str>, known: &str, sent: &str) -> bool {
-    LOOPBACK.into_iter().chain(by_name).any(|host| match (known.strip_prefix(host), sent.strip_prefix(host)) {
-        (Some(known), Some(sent)) => match (without_port(known), without_port(sent)) {
-            (Some(known), Some(sent)) => known == sent,
+fn matches_ignoring_port(localhost: Option<&str>, registered: &str, requested: &str) -> bool {
+    LOOPBACK_ORIGINS.into_iter().chain(localhost).any(|host| match (registered.strip_prefix(host), requested.strip_prefix(host)) {
+        (Some(registered), Some(requested)) => match (strip_port(registered), strip_port(requested)) {
+            (Some(registered), Some(requested)) => registered == requested,
             _ => false,
         },
         _ => false,
@@ -79,7 +79,7 @@ fn same_but_port(by_name: Option<&str>, known: &str, sent: &str) -> bool {
 
 /// Strips the port from the text after the host. Returns `None` if the host is followed by anything but a port, a path
 /// or a query.
-fn without_port(rest: &str) -> Option<&str> {
+fn strip_port(rest: &str) -> Option<&str> {
     let after = match rest.strip_prefix(':') {
         None => rest,
         Some(port) => {
@@ -97,7 +97,7 @@ fn without_port(rest: &str) -> Option<&str> {
 }
 
 /// Adds parameters to a redirect URI's query.
-fn with_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
+fn append_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
     let mut out = uri.to_owned();
     let mut separator = match uri.split_once('?') {
         None => "?",
@@ -109,14 +109,14 @@ fn with_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
         out.push_str(separator);
         out.push_str(name);
         out.push('=');
-        encode(value, &mut out);
+        percent_encode(value, &mut out);
         separator = "&";
     }
     RedirectUrl(out, None)
 }
 
 /// Percent-encodes everything except unreserved characters, so that every parser decodes the same bytes.
-fn encode(value: &str, out: &mut String) {
+fn percent_encode(value: &str, out: &mut String) {
     const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
     let digit = |value: u8| DIGITS.get(usize::from(value)).map_or('0', |digit| char::from(*digit));
     for byte in value.bytes() {
@@ -135,35 +135,35 @@ mod tests {
 
     use super::*;
 
-    fn matches(known: &str, sent: &str) -> bool {
-        registered(false, &[known.to_owned()], sent).is_some()
+    fn matches(registered: &str, requested: &str) -> bool {
+        find_registered_uri(false, &[registered.to_owned()], requested).is_some()
     }
 
     #[test]
-    fn the_port_of_localhost_may_differ_where_the_name_counts() {
-        let known = ["http://localhost/cb".to_owned()];
-        let matches = |by_name, sent| registered(by_name, &known, sent).is_some();
+    fn port_of_localhost_may_differ_if_localhost_is_allowed() {
+        let registered = ["http://localhost/cb".to_owned()];
+        let matches = |localhost, requested| find_registered_uri(localhost, &registered, requested).is_some();
         assert!(matches(true, "http://localhost:3000/cb"));
         assert!(!matches(false, "http://localhost:3000/cb"));
-        for sent in
+        for requested in
             ["http://localhost.evil.example/cb", "http://localhost:3000@evil.example/cb", "http://localhost:3000/"]
         {
-            assert!(!matches(true, sent), "{sent}");
+            assert!(!matches(true, requested), "{requested}");
         }
     }
 
     #[test]
     fn only_the_port_of_a_loopback_address_may_differ() {
-        for (known, sent) in [
+        for (registered, requested) in [
             ("http://127.0.0.1/cb", "http://127.0.0.1:1/cb"),
             ("http://127.0.0.1/cb", "http://127.0.0.1:65535/cb"),
             ("http://127.0.0.1:8080/cb", "http://127.0.0.1/cb"),
             ("http://[::1]:8080/cb?x=1", "http://[::1]:99/cb?x=1"),
             ("http://127.0.0.1", "http://127.0.0.1:80"),
         ] {
-            assert!(matches(known, sent), "{known} {sent}");
+            assert!(matches(registered, requested), "{registered} {requested}");
         }
-        for sent in [
+        for requested in [
             "http://127.0.0.1:8080/cb/",
             "http://127.0.0.1:8080/CB",
             "http://127.0.0.1:/cb",
@@ -185,28 +185,28 @@ mod tests {
             "https://127.0.0.1/cb",
             "HTTP://127.0.0.1/cb",
         ] {
-            assert!(!matches("http://127.0.0.1/cb", sent), "{sent}");
+            assert!(!matches("http://127.0.0.1/cb", requested), "{requested}");
         }
         assert!(!matches("http://localhost/cb", "http://localhost:1/cb"));
         assert!(!matches("https://rp.example/cb", "https://rp.example:443/cb"));
     }
 
     #[test]
-    fn parameters_follow_what_is_there() {
+    fn parameters_are_appended_to_the_existing_query() {
         for (uri, url) in [
             ("https://a/cb", "https://a/cb?code=x&state=%20%22"),
             ("https://a/cb?b=1", "https://a/cb?b=1&code=x&state=%20%22"),
             ("https://a/cb?", "https://a/cb?code=x&state=%20%22"),
             ("app:/redirect", "app:/redirect?code=x&state=%20%22"),
         ] {
-            assert_eq!(with_parameters(uri, &[("code", "x"), ("state", " \"")]).as_str(), url);
+            assert_eq!(append_parameters(uri, &[("code", "x"), ("state", " \"")]).as_str(), url);
         }
     }
 
     proptest! {
         #[test]
-        fn any_state_comes_back_byte_for_byte(state in any::<String>()) {
-            let url = with_parameters("https://rp.example/cb?x=1", &[("state", &state)]);
+        fn any_state_round_trips(state in any::<String>()) {
+            let url = append_parameters("https://rp.example/cb?x=1", &[("state", &state)]);
             prop_assert!(url.as_str().bytes().all(|byte| byte.is_ascii_graphic()));
             let parsed = Url::parse(url.as_str()).unwrap();
             let back = parsed.query_pairs().find(|(name, _)| name == "state").unwrap().1.into_owned();
@@ -214,9 +214,9 @@ mod tests {
         }
 
         #[test]
-        fn what_matches_leads_to_the_same_host(sent in "http://127\\.0\\.0\\.1[:/@.#?0-9a-z]{0,12}") {
-            if matches("http://127.0.0.1/cb", &sent) {
-                let url = Url::parse(&sent).unwrap();
+        fn matching_uri_has_the_registered_host(requested in "http://127\\.0\\.0\\.1[:/@.#?0-9a-z]{0,12}") {
+            if matches("http://127.0.0.1/cb", &requested) {
+                let url = Url::parse(&requested).unwrap();
                 prop_assert_eq!((url.host_str(), url.path(), url.username()), (Some("127.0.0.1"), "/cb", ""));
             }
         }

@@ -1,53 +1,53 @@
 //! Parses an authorization request and applies the checks that need no stored state.
 
 use prost::Message;
-use raft_store_core::{Abort, Level, Read, Stored};
+use raft_store_core::{AbortError, ClusterLevel, Read, StoredRecord};
 
-use super::claims::AskedClaims;
-use super::error::{AuthorizeError, PageFault, RedirectFault, RequestFault};
+use super::claims::RequestedClaims;
+use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
 use super::parameters::{
-    FORM_POST, Parameters, audience, bad, bounded, challenge, check_response, check_unserved, hint, max_age,
+    FORM_POST, RequestParameters, parse_audience, invalid_parameter, get_bounded, parse_code_challenge, check_response_parameters, reject_unsupported, get_hint, parse_max_age,
 };
-use super::prompt::{Prompt, Prompts};
-use super::target::Address;
+use super::prompt::{Prompt, PromptSet};
+use super::response_target::RequestedTarget;
 use crate::audience::Audience;
 use crate::client;
 use crate::ids::{ClientId, UserId};
 use crate::keys::KeyCache;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
-use crate::scope::{ClaimDestinations, Held, ScopeList};
+use crate::scope::{ClaimDestinations, HeldScopes, ScopeList};
 use crate::session::Acr;
 use crate::token::{self, pairwise};
 
 /// Maximum size of an encoded request in bytes, so that it fits in a URL in base64 together with its integrity proof.
-pub const MAX_REQUEST: usize = 5 * 1024;
+pub const MAX_REQUEST_BYTES: usize = 5 * 1024;
 /// Maximum size of `state` and of `nonce` in bytes. Both are returned unchanged.
-const MAX_OPAQUE: usize = 2 * 1024;
+const MAX_OPAQUE_BYTES: usize = 2 * 1024;
 /// Maximum size in bytes of a `state` that is echoed in an error response, even if it caused the error. This is the
 /// server's limit for a URL.
-const MAX_TOLD_STATE: usize = 8 * 1024;
+const MAX_ECHOED_STATE_BYTES: usize = 8 * 1024;
 /// Maximum size of a redirect URI in bytes: the longest that can be registered.
-const MAX_REDIRECT_URI: usize = 2048;
+const MAX_REDIRECT_URI_BYTES: usize = 2048;
 /// Length of a key thumbprint in bytes.
-const THUMBPRINT: usize = 43;
+const THUMBPRINT_LEN: usize = 43;
 /// Parameters that may appear more than once (RFC 8707 §2, RFC 8693 §2.1).
-const REPEATABLE: [&str; 2] = ["resource", "audience"];
+const REPEATABLE_PARAMETERS: [&str; 2] = ["resource", "audience"];
 /// The cluster level from which a claim can be released without the rest of its scope. Older nodes would release
 /// nothing.
-const SINGLE_CLAIMS_SINCE: Level = Level::PEOPLE;
+const SINGLE_CLAIMS_SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
 /// The valid values of `display` (OpenID Connect Core §3.1.2.1).
-const DISPLAYS: [&str; 4] = ["page", "popup", "touch", "wap"];
+const DISPLAY_VALUES: [&str; 4] = ["page", "popup", "touch", "wap"];
 
 /// A well-formed authorization request, small enough for the browser to carry between pages.
 #[derive(Clone, PartialEq, Eq)]
-pub struct AuthorizationRequest(Fields);
+pub struct AuthorizationRequest(RequestFields);
 
 /// The serialised form of a request.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is an independent request parameter")]
-pub(super) struct Fields {
+pub(super) struct RequestFields {
     #[prost(string, tag = "1")]
     client_id: String,
     #[prost(string, optional, tag = "2")]
@@ -73,7 +73,7 @@ pub(super) struct Fields {
     #[prost(string, optional, tag = "12")]
     subject: Option<String>,
     #[prost(bool, tag = "13")]
-    auth_time_asked: bool,
+    auth_time_requested: bool,
     #[prost(bool, tag = "14")]
     audience_open: bool,
     /// Space-separated scopes that release the requested claims, often together with other claims.
@@ -81,7 +81,7 @@ pub(super) struct Fields {
     claim_scopes: String,
     /// Scopes that release the requested claims and as few others as possible.
     #[prost(string, tag = "20")]
-    least_claim_scopes: String,
+    minimal_claim_scopes: String,
     /// Whether the most preferred supported authentication context class requires a second factor.
     #[prost(bool, tag = "21")]
     second_factor: bool,
@@ -100,7 +100,7 @@ pub(super) struct Fields {
     /// Whether the browser that presents a pushed request is the one that opened it. This is determined on every
     /// request and never stored.
     #[prost(bool, tag = "26")]
-    in_its_browser: bool,
+    browser_verified: bool,
     /// The thumbprint of the DPoP key that must redeem the code.
     #[prost(string, optional, tag = "27")]
     dpop_key: Option<String>,
@@ -132,7 +132,7 @@ impl std::fmt::Debug for ParsedRequest {
 
 impl ParsedRequest {
     /// Marks the request as signed by its client.
-    pub(super) const fn signed(mut self) -> Self {
+    pub(super) const fn mark_signed(mut self) -> Self {
         self.request.0.signed = true;
         self
     }
@@ -145,21 +145,21 @@ impl ParsedRequest {
     pub fn resolve(
         self,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         keys: &KeyCache,
-    ) -> Result<AuthorizationRequest, Abort> {
+    ) -> Result<AuthorizationRequest, AbortError> {
         let AuthorizationRequest(mut fields) = self.request;
-        let named = fields.subject.as_deref().and_then(|subject| UserId::parse(subject).ok());
-        if let (Some(subject), Ok(id)) = (named, ClientId::parse(&fields.client_id))
+        let requested_user = fields.subject.as_deref().and_then(|subject| UserId::parse(subject).ok());
+        if let (Some(subject), Ok(id)) = (requested_user, ClientId::parse(&fields.client_id))
             && let Some(client) = client::get(read, &realm.key, &id)?
         {
             fields.subject =
-                Some(pairwise::person(read, &realm.key, &client.row.pairwise_sector, subject)?.to_string());
+                Some(pairwise::to_user_id(read, &realm.key, &client.row.pairwise_sector, subject)?.to_string());
         }
         if let Some(hint) = &self.id_token_hint {
             match token::verify_id_token(read, realm, keys, hint)? {
                 Ok(hint) => fields.subject = Some(hint.user.to_string()),
-                Err(_) if Prompts::from_bits(fields.prompts).has(Prompt::None) => fields.subject = Some(String::new()),
+                Err(_) if PromptSet::from_bits(fields.prompts).has(Prompt::None) => fields.subject = Some(String::new()),
                 Err(_) => {}
             }
         }
@@ -167,25 +167,25 @@ impl ParsedRequest {
     }
 }
 
-impl Fields {
+impl RequestFields {
     /// Parses the client ID and the parameters that determine where and how the response is sent.
-    pub(super) fn addressed(parameters: &Parameters<'_>) -> Result<(ClientId, Self), PageFault> {
+    pub(super) fn parse_client_and_target(parameters: &RequestParameters<'_>) -> Result<(ClientId, Self), AuthorizePageError> {
         for name in ["client_id", "redirect_uri"] {
             if parameters.is_repeated(name) {
-                return Err(PageFault::Repeated(name));
+                return Err(AuthorizePageError::RepeatedParameter(name));
             }
         }
-        let client_id = parameters.get("client_id").ok_or(PageFault::ClientMissing)?;
-        let client_id = ClientId::parse(client_id).map_err(|_| PageFault::ClientUnknown)?;
+        let client_id = parameters.get("client_id").ok_or(AuthorizePageError::ClientMissing)?;
+        let client_id = ClientId::parse(client_id).map_err(|_| AuthorizePageError::ClientUnknown)?;
         // An empty value is not treated as omitted, because it was sent on purpose.
-        let redirect_uri = match parameters.all("redirect_uri").first().copied() {
-            Some("") => return Err(PageFault::RedirectMissing),
-            Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown),
+        let redirect_uri = match parameters.get_all("redirect_uri").first().copied() {
+            Some("") => return Err(AuthorizePageError::RedirectUriMissing),
+            Some(uri) if uri.len() > MAX_REDIRECT_URI_BYTES => return Err(AuthorizePageError::RedirectUriNotRegistered),
             uri => uri.map(str::to_owned),
         };
         // If `state` is repeated with different values, it is ambiguous and is not echoed.
-        let is_clear = |state: &&str| parameters.all("state").iter().all(|other| other == state);
-        let state = parameters.get("state").filter(|state| state.len() <= MAX_TOLD_STATE).filter(is_clear);
+        let is_unambiguous = |state: &&str| parameters.get_all("state").iter().all(|other| other == state);
+        let state = parameters.get("state").filter(|state| state.len() <= MAX_ECHOED_STATE_BYTES).filter(is_unambiguous);
         let fields = Self {
             client_id: client_id.to_string(),
             redirect_uri,
@@ -196,8 +196,8 @@ impl Fields {
         Ok((client_id, fields))
     }
 
-    pub(super) fn fault(self, client_id: ClientId, error: AuthorizeError) -> RedirectFault {
-        RedirectFault {
+    pub(super) fn into_error(self, client_id: ClientId, error: AuthorizeError) -> AuthorizeRedirectError {
+        AuthorizeRedirectError {
             client_id,
             redirect_uri: self.redirect_uri,
             state: self.state,
@@ -206,57 +206,57 @@ impl Fields {
         }
     }
 
-    fn fill(&mut self, parameters: &Parameters<'_>) -> Result<Option<String>, AuthorizeError> {
-        let repeated = |name: &String| !REPEATABLE.contains(&name.as_str()) && parameters.is_repeated(name);
+    fn parse_remaining(&mut self, parameters: &RequestParameters<'_>) -> Result<Option<String>, AuthorizeError> {
+        let repeated = |name: &String| !REPEATABLE_PARAMETERS.contains(&name.as_str()) && parameters.is_repeated(name);
         if parameters.0.iter().any(|(name, _)| repeated(name)) {
-            return Err(AuthorizeError::Repeated);
+            return Err(AuthorizeError::RepeatedParameter);
         }
-        check_unserved(parameters)?;
-        check_response(parameters)?;
-        if parameters.get("state").is_some_and(|state| state.len() > MAX_OPAQUE) {
-            return Err(bad("state", "too long"));
+        reject_unsupported(parameters)?;
+        check_response_parameters(parameters)?;
+        if parameters.get("state").is_some_and(|state| state.len() > MAX_OPAQUE_BYTES) {
+            return Err(invalid_parameter("state", "too long"));
         }
-        self.dpop_key = bounded(parameters, "dpop_jkt", THUMBPRINT)?;
-        self.fill_common(parameters)
+        self.dpop_key = get_bounded(parameters, "dpop_jkt", THUMBPRINT_LEN)?;
+        self.parse_common(parameters)
     }
 
     /// Parses the parameters that device authorization requests also support. Returns `id_token_hint`.
-    fn fill_common(&mut self, parameters: &Parameters<'_>) -> Result<Option<String>, AuthorizeError> {
-        self.nonce = bounded(parameters, "nonce", MAX_OPAQUE)?;
+    fn parse_common(&mut self, parameters: &RequestParameters<'_>) -> Result<Option<String>, AuthorizeError> {
+        self.nonce = get_bounded(parameters, "nonce", MAX_OPAQUE_BYTES)?;
         if let Some(scope) = parameters.get("scope") {
-            let list = ScopeList::parse(scope).map_err(|fault| AuthorizeError::Scope(fault.to_string()))?;
+            let list = ScopeList::parse(scope).map_err(|error| AuthorizeError::InvalidScope(error.to_string()))?;
             self.scope = Some(list.to_string());
         }
-        let audience = audience(parameters)?;
+        let audience = parse_audience(parameters)?;
         self.audience = audience.values().to_vec();
         self.audience_open = audience.is_open();
-        self.code_challenge = challenge(parameters)?;
-        let prompts = Prompts::parse(parameters.get("prompt").unwrap_or_default());
-        self.prompts = prompts.ok_or(bad("prompt", "unknown value, or none combined with another value"))?.bits();
-        self.max_age = parameters.get("max_age").map(max_age).transpose()?;
-        if parameters.get("display").is_some_and(|display| !DISPLAYS.contains(&display)) {
-            return Err(bad("display", "unknown value"));
+        self.code_challenge = parse_code_challenge(parameters)?;
+        let prompts = PromptSet::parse(parameters.get("prompt").unwrap_or_default());
+        self.prompts = prompts.ok_or(invalid_parameter("prompt", "unknown value, or none combined with another value"))?.bits();
+        self.max_age = parameters.get("max_age").map(parse_max_age).transpose()?;
+        if parameters.get("display").is_some_and(|display| !DISPLAY_VALUES.contains(&display)) {
+            return Err(invalid_parameter("display", "unknown value"));
         }
-        let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::by_name);
+        let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::from_name);
         if let Some(claims) = parameters.get("claims") {
-            let asked = AskedClaims::parse(claims).ok_or(bad("claims", "not a valid claims request"))?;
-            self.subject = asked.subject;
-            self.auth_time_asked = asked.auth_time;
-            self.claim_scopes = asked.scopes.to_string();
-            self.least_claim_scopes = asked.least.to_string();
-            self.claim_destinations = (!asked.least.is_empty()).then(|| Box::new(asked.destinations));
-            preferred = asked.acr.iter().find_map(|name| Acr::by_name(name)).or(preferred);
-            if asked.acr_essential {
-                self.essential_acr = asked.acr;
+            let requested = RequestedClaims::parse(claims).ok_or(invalid_parameter("claims", "not a valid claims request"))?;
+            self.subject = requested.subject;
+            self.auth_time_requested = requested.auth_time;
+            self.claim_scopes = requested.scopes.to_string();
+            self.minimal_claim_scopes = requested.minimal_scopes.to_string();
+            self.claim_destinations = (!requested.minimal_scopes.is_empty()).then(|| Box::new(requested.destinations));
+            preferred = requested.acr.iter().find_map(|name| Acr::from_name(name)).or(preferred);
+            if requested.acr_essential {
+                self.essential_acr = requested.acr;
             }
         }
         self.second_factor = preferred == Some(Acr::MultiFactor);
-        self.login_hint = hint(parameters, "login_hint");
-        self.ui_locales = hint(parameters, "ui_locales");
-        if self.encoded_len() > MAX_REQUEST {
+        self.login_hint = get_hint(parameters, "login_hint");
+        self.ui_locales = get_hint(parameters, "ui_locales");
+        if self.encoded_len() > MAX_REQUEST_BYTES {
             return Err(AuthorizeError::TooLarge);
         }
-        bounded(parameters, "id_token_hint", token::MAX_ID_TOKEN_BYTES)
+        get_bounded(parameters, "id_token_hint", token::MAX_ID_TOKEN_BYTES)
     }
 }
 
@@ -265,13 +265,13 @@ impl AuthorizationRequest {
     /// ignored.
     ///
     /// # Errors
-    /// See [`RequestFault`].
-    pub fn parse(parameters: &[(String, String)]) -> Result<ParsedRequest, RequestFault> {
-        let parameters = Parameters(parameters);
-        let (client_id, mut fields) = Fields::addressed(&parameters)?;
-        match fields.fill(&parameters) {
+    /// See [`AuthorizeRequestError`].
+    pub fn parse(parameters: &[(String, String)]) -> Result<ParsedRequest, AuthorizeRequestError> {
+        let parameters = RequestParameters(parameters);
+        let (client_id, mut fields) = RequestFields::parse_client_and_target(&parameters)?;
+        match fields.parse_remaining(&parameters) {
             Ok(id_token_hint) => Ok(ParsedRequest { request: Self(fields), id_token_hint }),
-            Err(error) => Err(Self(fields).fault(client_id, error)),
+            Err(error) => Err(Self(fields).into_error(client_id, error)),
         }
     }
 
@@ -280,13 +280,13 @@ impl AuthorizationRequest {
     ///
     /// # Errors
     /// When a parameter is invalid, or `prompt` is `none`, since no user is signed in at a device.
-    pub fn of_device(client_id: &ClientId, parameters: &[(String, String)]) -> Result<Self, AuthorizeError> {
-        let parameters = Parameters(parameters);
-        check_unserved(&parameters)?;
-        let mut fields = Fields { client_id: client_id.to_string(), ..Fields::default() };
-        fields.fill_common(&parameters)?;
-        if Prompts::from_bits(fields.prompts).has(Prompt::None) {
-            return Err(bad("prompt", "none is not allowed in a device authorization request"));
+    pub fn parse_device_request(client_id: &ClientId, parameters: &[(String, String)]) -> Result<Self, AuthorizeError> {
+        let parameters = RequestParameters(parameters);
+        reject_unsupported(&parameters)?;
+        let mut fields = RequestFields { client_id: client_id.to_string(), ..RequestFields::default() };
+        fields.parse_common(&parameters)?;
+        if PromptSet::from_bits(fields.prompts).has(Prompt::None) {
+            return Err(invalid_parameter("prompt", "none is not allowed in a device authorization request"));
         }
         Ok(Self(fields))
     }
@@ -296,34 +296,34 @@ impl AuthorizationRequest {
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         if self.0.pushed.is_empty() {
-            return self.whole();
+            return self.to_full_bytes();
         }
-        let Fields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
-        Fields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..Fields::default() }.encode_to_vec()
+        let RequestFields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
+        RequestFields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..RequestFields::default() }.encode_to_vec()
     }
 
-    pub(super) fn whole(&self) -> Vec<u8> {
+    pub(super) fn to_full_bytes(&self) -> Vec<u8> {
         self.0.encode_to_vec()
     }
 
-    pub(super) fn fault(self, client_id: ClientId, error: AuthorizeError) -> RequestFault {
-        RequestFault::Redirect(Box::new(self.0.fault(client_id, error)))
+    pub(super) fn into_error(self, client_id: ClientId, error: AuthorizeError) -> AuthorizeRequestError {
+        AuthorizeRequestError::Redirect(Box::new(self.0.into_error(client_id, error)))
     }
 
-    pub(super) fn address(&self) -> Address<'_> {
+    pub(super) fn requested_target(&self) -> RequestedTarget<'_> {
         let (client_id, redirect_uri, state) = (self.client_id(), self.redirect_uri(), self.state());
-        Address { client_id, redirect_uri, state, form_post: self.0.form_post }
+        RequestedTarget { client_id, redirect_uri, state, form_post: self.0.form_post }
     }
 
     pub(super) const fn is_signed(&self) -> bool {
         self.0.signed
     }
 
-    pub(super) fn pushed(&self) -> Option<TokenHash> {
+    pub(super) fn pushed_hash(&self) -> Option<TokenHash> {
         TokenHash::from_stored(&self.0.pushed)
     }
 
-    pub(super) fn pushed_as(mut self, hash: &TokenHash, dpop_key: Option<&str>) -> Self {
+    pub(super) fn mark_pushed(mut self, hash: &TokenHash, dpop_key: Option<&str>) -> Self {
         self.0.pushed = hash.as_bytes().to_vec();
         self.0.dpop_key = self.0.dpop_key.or_else(|| dpop_key.map(str::to_owned));
         self
@@ -333,19 +333,19 @@ impl AuthorizationRequest {
         self.0.dpop_key.as_deref()
     }
 
-    pub(super) const fn is_in_its_browser(&self) -> bool {
-        self.0.in_its_browser
+    pub(super) const fn is_browser_verified(&self) -> bool {
+        self.0.browser_verified
     }
 
-    pub(super) const fn in_its_browser(mut self) -> Self {
-        self.0.in_its_browser = true;
+    pub(super) const fn mark_browser_verified(mut self) -> Self {
+        self.0.browser_verified = true;
         self
     }
 
     /// Decodes a request from a continuation's payload. Returns `None` if the payload is malformed.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        Fields::decode(bytes).ok().map(Self)
+        RequestFields::decode(bytes).ok().map(Self)
     }
 
     /// Returns `client_id` as sent. The client may not exist.
@@ -368,7 +368,7 @@ impl AuthorizationRequest {
 
     /// Returns whether the client limits how long ago the user may have authenticated.
     #[must_use]
-    pub const fn wants_recent_sign_in(&self) -> bool {
+    pub const fn requires_recent_login(&self) -> bool {
         self.0.max_age.is_some() || self.prompts().has(Prompt::Login)
     }
 
@@ -395,13 +395,13 @@ impl AuthorizationRequest {
 
     /// Returns the requested scopes, plus the scopes that release the requested claims if the client holds them.
     /// Requesting a claim that the client may not have is not an error. `None` means all of the client's scopes.
-    pub(super) fn wanted(&self, client: &ScopeList, own: &[String], level: Level) -> Option<ScopeList> {
+    pub(super) fn effective_scopes(&self, client: &ScopeList, path_scopes: &[String], level: ClusterLevel) -> Option<ScopeList> {
         let scopes = self.scopes().filter(|scopes| !scopes.is_empty())?;
-        let (held, asked) = (Held::new(client, own), Held::new(&scopes, own));
-        let claims = if level < SINGLE_CLAIMS_SINCE { &self.0.claim_scopes } else { &self.0.least_claim_scopes };
+        let (held, requested) = (HeldScopes::new(client, path_scopes), HeldScopes::new(&scopes, path_scopes));
+        let claims = if level < SINGLE_CLAIMS_SINCE { &self.0.claim_scopes } else { &self.0.minimal_claim_scopes };
         let claims = ScopeList::parse(claims).unwrap_or_default();
-        let more = claims.iter().filter(|scope| held.allow(scope) && !asked.allow(scope));
-        Some(scopes.iter().chain(more).cloned().collect())
+        let additional = claims.iter().filter(|scope| held.allows(scope) && !requested.allows(scope));
+        Some(scopes.iter().chain(additional).cloned().collect())
     }
 
     /// Returns where the requested claims are released. An explicitly requested scope keeps its usual claims in the ID
@@ -413,27 +413,27 @@ impl AuthorizationRequest {
     }
 
     pub(crate) fn audience(&self) -> Audience {
-        Audience::chosen(&self.0.audience, self.0.audience_open)
+        Audience::from_stored(&self.0.audience, self.0.audience_open)
     }
 
     pub(crate) fn code_challenge(&self) -> Option<&str> {
         self.0.code_challenge.as_deref()
     }
 
-    pub(super) const fn prompts(&self) -> Prompts {
-        Prompts::from_bits(self.0.prompts)
+    pub(super) const fn prompts(&self) -> PromptSet {
+        PromptSet::from_bits(self.0.prompts)
     }
 
     pub(super) const fn max_age(&self) -> Option<u32> {
         self.0.max_age
     }
 
-    pub(super) const fn wants_second_factor(&self) -> bool {
+    pub(super) const fn prefers_second_factor(&self) -> bool {
         self.0.second_factor
     }
 
     /// Returns whether a login with this authentication context class satisfies the request.
-    pub(super) fn accepts(&self, acr: Option<Acr>) -> bool {
+    pub(super) fn accepts_acr(&self, acr: Option<Acr>) -> bool {
         let essential = &self.0.essential_acr;
         essential.is_empty() || acr.is_some_and(|acr| essential.iter().any(|name| name == acr.name()))
     }
@@ -442,7 +442,7 @@ impl AuthorizationRequest {
         self.0.subject.as_deref()
     }
 
-    pub(crate) const fn auth_time_asked(&self) -> bool {
-        self.0.auth_time_asked || self.0.max_age.is_some()
+    pub(crate) const fn is_auth_time_requested(&self) -> bool {
+        self.0.auth_time_requested || self.0.max_age.is_some()
     }
 }

@@ -1,19 +1,19 @@
 //! The three ways in which a client sends an authorization request: as plain parameters, signed (RFC 9101), or pushed
 //! beforehand (RFC 9126).
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::error::{AuthorizeError, PageFault, RedirectFault, RequestFault};
-use super::parameters::Parameters;
-use super::pushed::{self, RequestUri};
-use super::request::{AuthorizationRequest, Fields, ParsedRequest};
+use super::error::{AuthorizeError, AuthorizePageError, AuthorizeRedirectError, AuthorizeRequestError};
+use super::parameters::RequestParameters;
+use super::par::{self, RequestUri};
+use super::request::{AuthorizationRequest, RequestFields, ParsedRequest};
 use crate::client::{self, FetchedKeys, RequestObject};
 use crate::realm::Realms;
 
 /// An authorization request as the browser presents it.
-pub enum Sent {
+pub enum IncomingRequest {
     /// The parameters are sent directly.
-    Open(Box<ParsedRequest>),
+    Plain(Box<ParsedRequest>),
     /// The parameters are in a request object.
     Signed(Box<SignedRequest>),
     /// The client has pushed the parameters.
@@ -24,33 +24,33 @@ pub enum Sent {
 pub struct SignedRequest {
     /// The request object.
     pub object: RequestObject,
-    outside: RedirectFault,
+    outer: AuthorizeRedirectError,
 }
 
-impl Sent {
+impl IncomingRequest {
     /// Parses decoded parameters. With a request object or the `request_uri` of a pushed request, `client_id` is the
     /// only other parameter that applies.
     ///
     /// # Errors
-    /// See [`RequestFault`].
-    pub fn parse(all: &[(String, String)]) -> Result<Self, RequestFault> {
-        let parameters = Parameters(all);
-        let once = |name| parameters.get(name).filter(|_| !parameters.is_repeated(name));
-        match (once("request"), once("request_uri")) {
-            (None, Some(uri)) if uri.starts_with(pushed::URN) => {
-                let (client, _) = Fields::addressed(&parameters)?;
-                Ok(Self::Pushed(RequestUri::parse(client, uri).ok_or(PageFault::RequestGone)?))
+    /// See [`AuthorizeRequestError`].
+    pub fn parse(pairs: &[(String, String)]) -> Result<Self, AuthorizeRequestError> {
+        let parameters = RequestParameters(pairs);
+        let get_once = |name| parameters.get(name).filter(|_| !parameters.is_repeated(name));
+        match (get_once("request"), get_once("request_uri")) {
+            (None, Some(uri)) if uri.starts_with(par::REQUEST_URI_PREFIX) => {
+                let (client, _) = RequestFields::parse_client_and_target(&parameters)?;
+                Ok(Self::Pushed(RequestUri::parse(client, uri).ok_or(AuthorizePageError::RequestUriInvalid)?))
             }
             (Some(text), None) => {
-                let (client, fields) = Fields::addressed(&parameters)?;
+                let (client, fields) = RequestFields::parse_client_and_target(&parameters)?;
                 let object = RequestObject::parse(text, client.as_str());
-                let outside = fields.fault(client, AuthorizeError::Request);
+                let outer = fields.into_error(client, AuthorizeError::RequestNotSupported);
                 match object {
-                    Ok(object) => Ok(Self::Signed(Box::new(SignedRequest { object, outside }))),
-                    Err(fault) => Err(outside.with(fault.into())),
+                    Ok(object) => Ok(Self::Signed(Box::new(SignedRequest { object, outer }))),
+                    Err(error) => Err(outer.with_error(error.into())),
                 }
             }
-            _ => AuthorizationRequest::parse(all).map(|parsed| Self::Open(Box::new(parsed))),
+            _ => AuthorizationRequest::parse(pairs).map(|parsed| Self::Plain(Box::new(parsed))),
         }
     }
 }
@@ -60,19 +60,19 @@ impl SignedRequest {
     /// `jwks_uri`, if it has one.
     ///
     /// # Errors
-    /// Inner: see [`RequestFault`]. Outer: when storage fails.
+    /// Inner: see [`AuthorizeRequestError`]. Outer: when storage fails.
     pub fn verify(
         &self,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         fetched: Option<&FetchedKeys>,
-    ) -> Result<Result<ParsedRequest, RequestFault>, Abort> {
-        let Some(client) = client::get(read, &realm.key, &self.outside.client_id)? else {
-            return Ok(Err(PageFault::ClientUnknown.into()));
+    ) -> Result<Result<ParsedRequest, AuthorizeRequestError>, AbortError> {
+        let Some(client) = client::get(read, &realm.key, &self.outer.client_id)? else {
+            return Ok(Err(AuthorizePageError::ClientUnknown.into()));
         };
-        Ok(match self.object.parameters(&client.row, fetched, &realm.row.issuer, read.now()) {
-            Ok(inside) => AuthorizationRequest::parse(&inside).map(ParsedRequest::signed),
-            Err(fault) => Err(self.outside.clone().with(fault.into())),
+        Ok(match self.object.verify(&client.row, fetched, &realm.row.issuer, read.now()) {
+            Ok(signed_parameters) => AuthorizationRequest::parse(&signed_parameters).map(ParsedRequest::mark_signed),
+            Err(error) => Err(self.outer.clone().with_error(error.into())),
         })
     }
 }

@@ -1,17 +1,17 @@
 //! Determines where and how the authorization response is sent.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::error::{AuthorizeError, PageFault};
-use super::evaluate::Evaluation;
+use super::error::{AuthorizeError, AuthorizePageError};
+use super::evaluate::AuthorizeDecision;
 use super::redirect::{self, RedirectUrl};
 use crate::client::{self, AuthMethod, Clients};
 use crate::ids::ClientId;
 use crate::realm::{Realm, Realms};
-use crate::saml::ANSWER_PATH;
+use crate::saml_idp::RESPONSE_PATH;
 
 /// The response target as the request specifies it, not yet validated.
-pub(super) struct Address<'a> {
+pub(super) struct RequestedTarget<'a> {
     pub(super) client_id: &'a str,
     pub(super) redirect_uri: Option<&'a str>,
     pub(super) state: Option<&'a str>,
@@ -20,11 +20,11 @@ pub(super) struct Address<'a> {
 
 /// The validated target of an authorization response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Target {
+pub(super) struct ResponseTarget {
     /// The redirect URI from the request or, if the request has none, the client's only registered one.
     pub(super) uri: String,
     /// The matching redirect URI, as registered.
-    pub(super) registered: String,
+    pub(super) registered_uri: String,
     pub(super) state: Option<String>,
     pub(super) issuer: String,
     /// Whether the response is sent by form post.
@@ -33,58 +33,58 @@ pub(super) struct Target {
     is_saml: bool,
 }
 
-impl Target {
-    pub(super) fn find(realm: &Realm, client: &Stored<Clients>, wanted: &Address<'_>) -> Result<Self, PageFault> {
+impl ResponseTarget {
+    pub(super) fn resolve(realm: &Realm, client: &StoredRecord<Clients>, requested: &RequestedTarget<'_>) -> Result<Self, AuthorizePageError> {
         if !client.row.active {
-            return Err(PageFault::ClientSuspended);
+            return Err(AuthorizePageError::ClientSuspended);
         }
-        let known = &client.row.redirect_uris;
+        let registered_uris = &client.row.redirect_uris;
         let is_public = client.row.token_endpoint_auth_method == AuthMethod::None.stored();
-        let by_name = is_public || realm.issuer.starts_with("http://");
-        let (uri, registered) = match (wanted.redirect_uri, known.as_slice()) {
-            (Some(sent), known) => {
-                (sent, redirect::registered(by_name, known, sent).ok_or(PageFault::RedirectUnknown)?)
+        let allow_localhost = is_public || realm.issuer.starts_with("http://");
+        let (uri, registered) = match (requested.redirect_uri, registered_uris.as_slice()) {
+            (Some(sent), registered_uris) => {
+                (sent, redirect::find_registered_uri(allow_localhost, registered_uris, sent).ok_or(AuthorizePageError::RedirectUriNotRegistered)?)
             }
             (None, [only]) => (only.as_str(), only.as_str()),
-            (None, _) => return Err(PageFault::RedirectMissing),
+            (None, _) => return Err(AuthorizePageError::RedirectUriMissing),
         };
         Ok(Self {
             uri: uri.to_owned(),
-            registered: registered.to_owned(),
-            state: wanted.state.map(str::to_owned),
-            form_post: wanted.form_post && !redirect::is_own_scheme(registered),
+            registered_uri: registered.to_owned(),
+            state: requested.state.map(str::to_owned),
+            form_post: requested.form_post && !redirect::is_custom_scheme(registered),
             issuer: realm.issuer.clone(),
             is_saml: client.row.saml.is_some(),
         })
     }
 
     /// Builds the response from the given parameters, followed by `state` and `iss` (RFC 9207).
-    pub(super) fn answer(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
+    pub(super) fn build_response(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
         let state = self.state.as_deref().map(|state| ("state", state));
         let all: Vec<_> = parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
         if self.is_saml {
-            return RedirectUrl::new(ANSWER_PATH, &all);
+            return RedirectUrl::new(RESPONSE_PATH, &all);
         }
-        if self.form_post { RedirectUrl::posting(&self.uri, &all) } else { RedirectUrl::new(&self.uri, &all) }
+        if self.form_post { RedirectUrl::new_form_post(&self.uri, &all) } else { RedirectUrl::new(&self.uri, &all) }
     }
 
-    pub(super) fn error(&self, error: AuthorizeError) -> Evaluation {
+    pub(super) fn build_error_response(&self, error: AuthorizeError) -> AuthorizeDecision {
         let text = error.to_string();
-        let url = self.answer(&[("error", error.code()), ("error_description", &text)]);
-        Evaluation::RedirectError { url, error }
+        let url = self.build_response(&[("error", error.code()), ("error_description", &text)]);
+        AuthorizeDecision::RedirectError { url, error }
     }
 }
 
 /// Finds a request's client and response target, or returns the error to show to the user.
-pub(super) fn client_and_target(
+pub(super) fn find_client_and_target(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    wanted: &Address<'_>,
-) -> Result<Result<(Stored<Clients>, Target), PageFault>, Abort> {
-    let Ok(id) = ClientId::parse(wanted.client_id) else { return Ok(Err(PageFault::ClientUnknown)) };
-    let Some(client) = client::get(read, &realm.key, &id)? else { return Ok(Err(PageFault::ClientUnknown)) };
+    realm: &StoredRecord<Realms>,
+    requested: &RequestedTarget<'_>,
+) -> Result<Result<(StoredRecord<Clients>, ResponseTarget), AuthorizePageError>, AbortError> {
+    let Ok(id) = ClientId::parse(requested.client_id) else { return Ok(Err(AuthorizePageError::ClientUnknown)) };
+    let Some(client) = client::get(read, &realm.key, &id)? else { return Ok(Err(AuthorizePageError::ClientUnknown)) };
     if !client.row.is_active_at(read.now()) {
-        return Ok(Err(PageFault::ClientSuspended));
+        return Ok(Err(AuthorizePageError::ClientSuspended));
     }
-    Ok(Target::find(&realm.row, &client, wanted).map(|target| (client, target)))
+    Ok(ResponseTarget::resolve(&realm.row, &client, requested).map(|target| (client, target)))
 }

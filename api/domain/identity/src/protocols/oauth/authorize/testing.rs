@@ -12,16 +12,16 @@ use url::{Url, form_urlencoded};
 use super::*;
 use crate::audience::Audience;
 use crate::client::{self, AuthMethod, AuthenticatedClient, ClientPatch};
-use crate::code::{self, PresentedCode, RedeemError, Redeemed};
-use crate::consent::Remember;
+use crate::code::{self, PresentedCode, RedeemCodeError, RedeemedGrant};
+use crate::consent::ConsentDuration;
 use crate::ids::UserId;
 use crate::opaque::TokenHash;
 use crate::realm::{self, NewRealm};
-use crate::refresh::{self, PresentedRefresh, RefreshError, Refreshed};
+use crate::refresh::{self, PresentedRefresh, RefreshGrantError, RefreshOutcome};
 use crate::scope::ScopeList;
-use crate::session::testing::person;
-use crate::session::{self, Amr, LiveSession, SessionSeed};
-use crate::testing::{SECRET, World, id, new_realm, root, vo};
+use crate::session::testing::create_user;
+use crate::session::{self, Amr, LiveSession, SessionParams};
+use crate::testing::{SECRET, TestRealm, id, new_realm, root, vo};
 use crate::token::{self, ConsentNotBefore};
 use crate::user;
 
@@ -29,7 +29,7 @@ pub(crate) const ANNA: UserId = UserId([1; 16]);
 pub(crate) const BEN: UserId = UserId([2; 16]);
 pub(crate) const VERIFIER: &str = "abcdefghijklmnopqrstuvwxyz-0123456789-ABCDEFG";
 /// The authorization request of the client `web`.
-pub(crate) const WEB: &str = "response_type=code&client_id=web&redirect_uri=https%3A%2F%2Frp.example%2Fcb&\
+pub(crate) const WEB_QUERY: &str = "response_type=code&client_id=web&redirect_uri=https%3A%2F%2Frp.example%2Fcb&\
                               scope=openid%20profile%20offline_access&state=s1&nonce=n1";
 
 /// Returns the PKCE challenge for [`VERIFIER`].
@@ -38,7 +38,7 @@ pub(crate) fn challenge() -> String {
 }
 
 /// Builds an authorization request for the public client `app` or `native`.
-pub(crate) fn public(client: &str, redirect_uri: &str) -> String {
+pub(crate) fn public_client_query(client: &str, redirect_uri: &str) -> String {
     form_urlencoded::Serializer::new(String::new())
         .extend_pairs([
             ("response_type", "code"),
@@ -51,40 +51,40 @@ pub(crate) fn public(client: &str, redirect_uri: &str) -> String {
         .finish()
 }
 
-pub(crate) fn pairs(query: &str) -> Vec<(String, String)> {
+pub(crate) fn parse_query(query: &str) -> Vec<(String, String)> {
     form_urlencoded::parse(query.as_bytes()).into_owned().collect()
 }
 
 /// Returns a query parameter of a redirect.
-pub(crate) fn parameter(url: &RedirectUrl, name: &str) -> Option<String> {
+pub(crate) fn query_parameter(url: &RedirectUrl, name: &str) -> Option<String> {
     let url = Url::parse(url.as_str()).unwrap();
-    url.query_pairs().find(|(known, _)| known == name).map(|(_, value)| value.into_owned())
+    url.query_pairs().find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
 /// Decodes the claims of a JWT.
-pub(crate) fn claims(token: &str) -> Value {
+pub(crate) fn decode_claims(token: &str) -> Value {
     let body = token.split('.').nth(1).unwrap();
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(body).unwrap()).unwrap()
 }
 
 /// A realm with users and clients for testing the authorization code flow. Anna is signed in.
-pub(crate) struct Flow {
-    pub(crate) world: World,
+pub(crate) struct FlowFixture {
+    pub(crate) fixture: TestRealm,
     pub(crate) session: Cell<TokenHash>,
-    drawn: Cell<u8>,
+    counter: Cell<u8>,
 }
 
-impl Flow {
+impl FlowFixture {
     /// Creates the fixture. The clients `web` and `other` authenticate with a secret; `app` is public with an HTTPS
     /// redirect URI, and `native` is public with a loopback one.
     pub(crate) fn new() -> Self {
-        Self::with(&new_realm("vo"))
+        Self::with_realm(&new_realm("vo"))
     }
 
-    pub(crate) fn with(realm: &NewRealm) -> Self {
-        let world = World::with(realm);
-        person(&world, ANNA, "anna", None);
-        person(&world, BEN, "ben", None);
+    pub(crate) fn with_realm(realm: &NewRealm) -> Self {
+        let fixture = TestRealm::from_realm(realm);
+        create_user(&fixture, ANNA, "anna", None);
+        create_user(&fixture, BEN, "ben", None);
         for (client, method, redirect) in [
             ("web", "client_secret_basic", "https://rp.example/cb"),
             ("other", "client_secret_basic", "https://rp.example/cb"),
@@ -99,110 +99,110 @@ impl Flow {
                 clear_access_tokens_on_refresh: Some(false),
                 ..ClientPatch::default()
             };
-            world.client(client, "openid profile email offline_access storage.read:/", fields);
+            fixture.add_client(client, "openid profile email offline_access storage.read:/", fields);
         }
-        let flow = Self { world, session: Cell::new(TokenHash::of(b"none")), drawn: Cell::new(0) };
+        let flow = Self { fixture, session: Cell::new(TokenHash::digest(b"none")), counter: Cell::new(0) };
         flow.sign_in(ANNA);
         flow
     }
 
     /// Returns different bytes on each call.
-    pub(crate) fn draw<const N: usize>(&self) -> [u8; N] {
-        self.drawn.set(self.drawn.get() + 1);
-        [self.drawn.get(); N]
+    pub(crate) fn unique_bytes<const N: usize>(&self) -> [u8; N] {
+        self.counter.set(self.counter.get() + 1);
+        [self.counter.get(); N]
     }
 
-    pub(crate) fn sign_in(&self, who: UserId) {
-        let hash = TokenHash::of(&self.draw::<8>());
-        let seed = SessionSeed { hash, amr: vec![Amr::Password], address: None, user_agent: String::new() };
-        let begun = self.world.store.run(|tx| {
+    pub(crate) fn sign_in(&self, user_id: UserId) {
+        let hash = TokenHash::digest(&self.unique_bytes::<8>());
+        let seed = SessionParams { hash, amr: vec![Amr::Password], ip: None, user_agent: String::new() };
+        let started = self.fixture.store.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let person = user::get(tx, &vo(), who)?.unwrap();
-            session::start(tx, &realm, person, &seed, None).map(TxDecision::Commit)
+            let user = user::get(tx, &vo(), user_id)?.unwrap();
+            session::start_session(tx, &realm, user, &seed, None).map(TxDecision::Commit)
         });
-        begun.unwrap();
+        started.unwrap();
         self.session.set(hash);
     }
 
-    pub(crate) fn patch(&self, client: &str, patch: &ClientPatch) {
-        let realm = self.world.realm();
-        self.world.decided(|tx| client::update(tx, &realm, &id(client), patch, &root())).unwrap();
+    pub(crate) fn patch_client(&self, client: &str, patch: &ClientPatch) {
+        let realm = self.fixture.realm();
+        self.fixture.transact(|tx| client::update(tx, &realm, &id(client), patch, &root())).unwrap();
     }
 
-    pub(crate) fn live(&self, read: &impl raft_store_core::Read) -> Option<LiveSession> {
-        session::live(read, &vo(), &self.session.get()).unwrap().ok()
+    pub(crate) fn load_session(&self, read: &impl raft_store_core::Read) -> Option<LiveSession> {
+        session::validate(read, &vo(), &self.session.get()).unwrap().ok()
     }
 
-    pub(crate) fn request(&self, query: &str) -> AuthorizationRequest {
-        let parsed = AuthorizationRequest::parse(&pairs(query)).unwrap();
-        let realm = self.world.realm();
-        self.world.store.look(|view| parsed.clone().resolve(view, &realm, &self.world.keys)).unwrap()
+    pub(crate) fn parse_request(&self, query: &str) -> AuthorizationRequest {
+        let parsed = AuthorizationRequest::parse(&parse_query(query)).unwrap();
+        let realm = self.fixture.realm();
+        self.fixture.store.with_view(|view| parsed.clone().resolve(view, &realm, &self.fixture.keys)).unwrap()
     }
 
     /// Evaluates a request that the browser makes now.
-    pub(crate) fn follow(&self, query: &str) -> Evaluation {
-        self.come_back(query, None)
+    pub(crate) fn evaluate(&self, query: &str) -> AuthorizeDecision {
+        self.evaluate_after_login(query, None)
     }
 
     /// Evaluates a request that resumes after a login. `login_after_ms` is when it was first made.
-    pub(crate) fn come_back(&self, query: &str, login_after_ms: Option<u64>) -> Evaluation {
-        let (realm, parsed) = (self.world.realm(), AuthorizationRequest::parse(&pairs(query)));
-        let look = |view: &raft_store_core::View<'_>| match &parsed {
-            Err(RequestFault::Page(fault)) => Ok(Evaluation::Refused(*fault)),
-            Err(RequestFault::Redirect(fault)) => refused(view, &realm, fault),
+    pub(crate) fn evaluate_after_login(&self, query: &str, login_after_ms: Option<u64>) -> AuthorizeDecision {
+        let (realm, parsed) = (self.fixture.realm(), AuthorizationRequest::parse(&parse_query(query)));
+        let run = |view: &raft_store_core::View<'_>| match &parsed {
+            Err(AuthorizeRequestError::Page(request_error)) => Ok(AuthorizeDecision::ErrorPage(*request_error)),
+            Err(AuthorizeRequestError::Redirect(request_error)) => evaluate_error(view, &realm, request_error),
             Ok(parsed) => {
-                let request = parsed.clone().resolve(view, &realm, &self.world.keys)?;
-                let session = self.live(view);
-                evaluate(view, &realm, &Arrival { request: &request, session: session.as_ref(), login_after_ms })
+                let request = parsed.clone().resolve(view, &realm, &self.fixture.keys)?;
+                let session = self.load_session(view);
+                evaluate(view, &realm, &AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms })
             }
         };
-        self.world.store.look(look).unwrap()
+        self.fixture.store.with_view(run).unwrap()
     }
 
     /// Returns the outcome of a request that the browser makes now: the `error` sent to the client, `page: ` and the
     /// message if the error is shown only to the user, or the next step.
-    pub(crate) fn error(&self, query: &str) -> String {
-        match self.follow(query) {
-            Evaluation::RedirectError { url, error } => {
-                assert_eq!(parameter(&url, "error").as_deref(), Some(error.code()));
-                assert_eq!(parameter(&url, "iss").as_deref(), Some("https://vo.example.org/"));
-                assert_eq!(parameter(&url, "code"), None);
+    pub(crate) fn outcome(&self, query: &str) -> String {
+        match self.evaluate(query) {
+            AuthorizeDecision::RedirectError { url, error } => {
+                assert_eq!(query_parameter(&url, "error").as_deref(), Some(error.code()));
+                assert_eq!(query_parameter(&url, "iss").as_deref(), Some("https://vo.example.org/"));
+                assert_eq!(query_parameter(&url, "code"), None);
                 error.code().to_owned()
             }
-            Evaluation::Refused(fault) => format!("page: {fault}"),
-            Evaluation::Login(_) => "login".to_owned(),
-            Evaluation::SecondFactor => "second factor".to_owned(),
-            Evaluation::Rules => "rules".to_owned(),
-            Evaluation::Consent(_) => "consent".to_owned(),
-            Evaluation::Grant(_) => "grant".to_owned(),
+            AuthorizeDecision::ErrorPage(request_error) => format!("page: {request_error}"),
+            AuthorizeDecision::Login(_) => "login".to_owned(),
+            AuthorizeDecision::SecondFactor => "second factor".to_owned(),
+            AuthorizeDecision::SignAup => "rules".to_owned(),
+            AuthorizeDecision::Consent(_) => "consent".to_owned(),
+            AuthorizeDecision::Grant(_) => "grant".to_owned(),
         }
     }
 
     /// Approves a request, either with the scopes that the consent page showed or, with `None`, by remembered consent.
-    pub(crate) fn approve(&self, query: &str, shown: Option<(&str, Remember)>) -> Result<RedirectUrl, Box<Evaluation>> {
-        let request = self.request(query);
-        let approval = shown.map(|(shown, remember)| Approval { shown: ScopeList::parse(shown).unwrap(), remember });
-        let seed = CodeSeed { code: self.draw(), grant: self.draw() };
-        self.world.decided(|tx: &mut Tx<'_>| {
+    pub(crate) fn approve(&self, query: &str, displayed: Option<(&str, ConsentDuration)>) -> Result<RedirectUrl, Box<AuthorizeDecision>> {
+        let request = self.parse_request(query);
+        let decision = displayed.map(|(displayed, remember)| ConsentApproval { shown_scopes: ScopeList::parse(displayed).unwrap(), remember });
+        let seed = CodeSeed { code: self.unique_bytes(), grant: self.unique_bytes() };
+        self.fixture.transact(|tx: &mut Tx<'_>| {
             let realm = realm::get(tx, &vo())?.unwrap();
-            let session = self.live(tx);
-            let arrival = Arrival { request: &request, session: session.as_ref(), login_after_ms: None };
-            let consented = approval.as_ref().map_or(Consented::Before, Consented::Now);
+            let session = self.load_session(tx);
+            let arrival = AuthorizeContext { request: &request, session: session.as_ref(), login_after_ms: None };
+            let consented = decision.as_ref().map_or(ConsentSource::Existing, ConsentSource::JustGiven);
             approve(tx, &realm, &arrival, consented, &seed, &root())
         })
     }
 
     /// Issues a code for all requested scopes, with consent that is not remembered.
-    pub(crate) fn code(&self, query: &str) -> String {
-        let shown = pairs(query).into_iter().find(|(name, _)| name == "scope").unwrap().1;
-        let url = self.approve(query, Some((&shown, Remember::No))).unwrap();
-        parameter(&url, "code").unwrap()
+    pub(crate) fn issue_code(&self, query: &str) -> String {
+        let displayed = parse_query(query).into_iter().find(|(name, _)| name == "scope").unwrap().1;
+        let url = self.approve(query, Some((&displayed, ConsentDuration::Once))).unwrap();
+        query_parameter(&url, "code").unwrap()
     }
 
-    pub(crate) fn client(&self, client: &str) -> AuthenticatedClient {
+    pub(crate) fn authenticate_client(&self, client: &str) -> AuthenticatedClient {
         match client {
-            "app" | "native" => self.world.present(client, None, AuthMethod::None).unwrap(),
-            _ => self.world.present(client, Some(SECRET), AuthMethod::ClientSecretBasic).unwrap(),
+            "app" | "native" => self.fixture.authenticate_client(client, None, AuthMethod::None).unwrap(),
+            _ => self.fixture.authenticate_client(client, Some(SECRET), AuthMethod::ClientSecretBasic).unwrap(),
         }
     }
 
@@ -212,9 +212,9 @@ impl Flow {
         client: &str,
         code: &str,
         change: impl for<'a> FnOnce(&mut PresentedCode<'a>),
-    ) -> Result<Redeemed, RedeemError> {
+    ) -> Result<RedeemedGrant, RedeemCodeError> {
         let (realm, client, audience, secret) =
-            (self.world.realm(), self.client(client), Audience::default(), self.draw());
+            (self.fixture.realm(), self.authenticate_client(client), Audience::default(), self.unique_bytes());
         let mut presented = PresentedCode {
             code,
             redirect_uri: Some("https://rp.example/cb"),
@@ -224,13 +224,13 @@ impl Flow {
             secret: &secret,
         };
         change(&mut presented);
-        self.world.decided(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
+        self.fixture.transact(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
     }
 
     /// Redeems a code of `web` for these audiences.
-    pub(crate) fn redeem_for(&self, code: &str, audience: &[&str]) -> Result<Redeemed, RedeemError> {
-        let (realm, client, secret) = (self.world.realm(), self.client("web"), self.draw());
-        let audience = Audience::choose(audience, &[], &[]).unwrap();
+    pub(crate) fn redeem_for(&self, code: &str, audience: &[&str]) -> Result<RedeemedGrant, RedeemCodeError> {
+        let (realm, client, secret) = (self.fixture.realm(), self.authenticate_client("web"), self.unique_bytes());
+        let audience = Audience::from_params(audience, &[], &[]).unwrap();
         let presented = PresentedCode {
             code,
             redirect_uri: Some("https://rp.example/cb"),
@@ -239,19 +239,19 @@ impl Flow {
             expires_in: None,
             secret: &secret,
         };
-        self.world.decided(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
+        self.fixture.transact(|tx| code::redeem(tx, &realm, &client, &presented, &root()))
     }
 
-    pub(crate) fn redeem(&self, code: &str) -> Result<Redeemed, RedeemError> {
+    pub(crate) fn redeem(&self, code: &str) -> Result<RedeemedGrant, RedeemCodeError> {
         self.redeem_with("web", code, |_| {})
     }
 
     /// Issues the first refresh token for a client.
-    pub(crate) fn refresh_token(&self, client: &str) -> String {
+    pub(crate) fn issue_refresh_token(&self, client: &str) -> String {
         let redeemed = match client {
-            "web" => self.redeem(&self.code(WEB)),
+            "web" => self.redeem(&self.issue_code(WEB_QUERY)),
             "app" => {
-                let code = self.code(&public("app", "https://app.example/cb"));
+                let code = self.issue_code(&public_client_query("app", "https://app.example/cb"));
                 self.redeem_with("app", &code, |presented| {
                     presented.redirect_uri = Some("https://app.example/cb");
                     presented.verifier = Some(VERIFIER);
@@ -268,32 +268,32 @@ impl Flow {
         token: &str,
         scopes: Option<&str>,
         audience: &[&str],
-    ) -> Result<Refreshed, RefreshError> {
-        let (realm, client, seed) = (self.world.realm(), self.client(client), self.draw());
+    ) -> Result<RefreshOutcome, RefreshGrantError> {
+        let (realm, client, seed) = (self.fixture.realm(), self.authenticate_client(client), self.unique_bytes());
         let scopes = scopes.map(|text| ScopeList::parse(text).unwrap());
-        let audience = Audience::choose(&[], audience, &[]).unwrap();
+        let audience = Audience::from_params(&[], audience, &[]).unwrap();
         let presented =
             PresentedRefresh { token, scopes: scopes.as_ref(), audience: &audience, expires_in: None, seed: &seed };
-        self.world.decided(|tx| refresh::redeem(tx, &realm, &client, &presented, &root()))
+        self.fixture.transact(|tx| refresh::redeem(tx, &realm, &client, &presented, &root()))
     }
 
-    pub(crate) fn refresh(&self, client: &str, token: &str) -> Result<String, RefreshError> {
+    pub(crate) fn refresh(&self, client: &str, token: &str) -> Result<String, RefreshGrantError> {
         self.refresh_with(client, token, None, &[]).map(|refreshed| refreshed.token.reveal().to_owned())
     }
 
     /// Issues the access token for a permit, at the revision of the last commit.
-    pub(crate) fn access_token(&self, permit: &token::Permit) -> String {
-        let alg = self.world.realm().row.access_token_alg().unwrap();
-        let signer = self.world.store.look(|view| self.world.keys.signer(view, &vo(), alg)).unwrap().unwrap();
-        token::issue(permit, &signer, self.draw(), Some(self.world.revision())).unwrap().sign(&signer).unwrap()
+    pub(crate) fn issue_access_token(&self, permit: &token::TokenPermit) -> String {
+        let alg = self.fixture.realm().row.access_token_alg().unwrap();
+        let signer = self.fixture.store.with_view(|view| self.fixture.keys.signer(view, &vo(), alg)).unwrap().unwrap();
+        token::issue(permit, &signer, self.unique_bytes(), Some(self.fixture.revision())).unwrap().sign(&signer).unwrap()
     }
 
-    pub(crate) fn end_approvals(&self, client: &str) {
-        self.world.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id(client))));
+    pub(crate) fn revoke_consent(&self, client: &str) {
+        self.fixture.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id(client))));
     }
 
     /// Returns the `what` field of the last audit event.
     pub(crate) fn last_event(&self) -> String {
-        self.world.events().last().unwrap()["what"].as_str().unwrap().to_owned()
+        self.fixture.events().last().unwrap()["what"].as_str().unwrap().to_owned()
     }
 }

@@ -2,30 +2,30 @@
 
 use proptest::prelude::*;
 
-use super::testing::{ANNA, BEN, Flow, WEB, challenge, pairs, parameter, public};
+use super::testing::{ANNA, BEN, FlowFixture, WEB_QUERY, challenge, parse_query, query_parameter, public_client_query};
 use super::*;
 use crate::client::ClientPatch;
-use crate::consent::Remember;
+use crate::consent::ConsentDuration;
 use crate::keys::IdTokenSigner;
-use crate::policy::{self, Matching, PolicyFields, Rule, Selector};
+use crate::policy::{self, MatchingPolicy, PolicyFields, PolicyRule, UserSelector};
 use crate::session::testing::set_active;
 use crate::testing::{START, root, vo};
-use crate::token::{self, IdTokenAsk};
+use crate::token::{self, IdTokenRequest};
 
 const ALL: &str = "openid profile offline_access";
 
 /// Returns the query with `changes` replacing the parameters of the same name. An empty value removes a parameter.
-fn with(query: &str, changes: &str) -> String {
-    let changes = pairs(changes);
-    let kept = pairs(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
-    let all = kept.chain(changes.iter().filter(|(_, value)| !value.is_empty()).cloned());
+fn override_parameters(query: &str, changes: &str) -> String {
+    let changes = parse_query(changes);
+    let unchanged = parse_query(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
+    let all = unchanged.chain(changes.iter().filter(|(_, value)| !value.is_empty()).cloned());
     url::form_urlencoded::Serializer::new(String::new()).extend_pairs(all).finish()
 }
 
 #[test]
-fn only_the_person_is_told_as_long_as_the_client_is_not_certain() {
-    let flow = Flow::new();
-    for (change, why) in [
+fn errors_are_shown_to_the_user_until_the_client_is_validated() {
+    let flow = FlowFixture::new();
+    for (change, reason) in [
         ("client_id=", "client_id is missing"),
         ("client_id=nobody", "client_id is unknown"),
         ("client_id=a%20b", "client_id is unknown"),
@@ -33,24 +33,24 @@ fn only_the_person_is_told_as_long_as_the_client_is_not_certain() {
         ("client_id=nobody&response_type=token", "client_id is unknown"),
         ("redirect_uri=https://evil.example/&scope=%22", "redirect_uri is not registered for this client"),
     ] {
-        assert_eq!(flow.error(&with(WEB, change)), format!("page: {why}"), "{change}");
+        assert_eq!(flow.outcome(&override_parameters(WEB_QUERY, change)), format!("page: {reason}"), "{change}");
     }
-    assert_eq!(flow.error(&format!("{WEB}&client_id=web")), "page: client_id is repeated");
-    assert_eq!(flow.error(&format!("{WEB}&redirect_uri=x")), "page: redirect_uri is repeated");
-    assert_eq!(flow.error("response_type=code&client_id=web&redirect_uri="), "page: redirect_uri is missing");
-    flow.world.disable("web");
-    assert_eq!(flow.error(WEB), "page: the client is suspended");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&client_id=web")), "page: client_id is repeated");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&redirect_uri=x")), "page: redirect_uri is repeated");
+    assert_eq!(flow.outcome("response_type=code&client_id=web&redirect_uri="), "page: redirect_uri is missing");
+    flow.fixture.disable_client("web");
+    assert_eq!(flow.outcome(WEB_QUERY), "page: the client is suspended");
 }
 
 /// RFC 6749 §4.1.2.1.
 #[test]
-fn everything_else_is_told_to_the_client() {
-    let flow = Flow::new();
+fn other_errors_are_redirected_to_the_client() {
+    let flow = FlowFixture::new();
     let long = "x".repeat(10 * 1024);
     let scopes: Vec<_> = (0..10_000).map(|n| format!("a{n}")).collect();
     let deep = format!(r#"{{"id_token":{{"a":{}1{}}}}}"#, "[".repeat(200), "]".repeat(200));
     let with_value = |name: &str, value: &str| {
-        with(WEB, &url::form_urlencoded::Serializer::new(String::new()).append_pair(name, value).finish())
+        override_parameters(WEB_QUERY, &url::form_urlencoded::Serializer::new(String::new()).append_pair(name, value).finish())
     };
     for (name, value, error) in [
         ("response_type", "", "invalid_request"),
@@ -95,19 +95,19 @@ fn everything_else_is_told_to_the_client() {
         ("id_token_hint", &"x".repeat(token::MAX_ID_TOKEN_BYTES + 1), "invalid_request"),
     ] {
         let query = with_value(name, value);
-        assert_eq!(flow.error(&query), error, "{name}={value:.60}");
-        assert!(flow.follow(&query).url().is_some(), "{name}");
+        assert_eq!(flow.outcome(&query), error, "{name}={value:.60}");
+        assert!(flow.evaluate(&query).url().is_some(), "{name}");
     }
     for ignored in [("ui_locales", "x".repeat(4096)), ("unknown", "x".into()), ("acr_values", "x".into())] {
-        assert_eq!(flow.error(&with_value(ignored.0, &ignored.1)), "consent", "{}", ignored.0);
+        assert_eq!(flow.outcome(&with_value(ignored.0, &ignored.1)), "consent", "{}", ignored.0);
     }
     for repeated in ["scope=a", "state=a", "nonce=a", "unknown=a&unknown=b", "response_type=code"] {
-        assert_eq!(flow.error(&format!("{WEB}&{repeated}")), "invalid_request", "{repeated}");
+        assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{repeated}")), "invalid_request", "{repeated}");
     }
-    assert_eq!(flow.error(&format!("{WEB}&resource=https://a&resource=https://b&audience=&audience=")), "consent");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&resource=https://a&resource=https://b&audience=&audience=")), "consent");
 }
 
-impl Evaluation {
+impl AuthorizeDecision {
     fn url(&self) -> Option<&RedirectUrl> {
         match self {
             Self::RedirectError { url, .. } => Some(url),
@@ -118,9 +118,9 @@ impl Evaluation {
 
 #[test]
 fn public_clients_must_use_pkce_with_s256() {
-    let flow = Flow::new();
-    let app = public("app", "https://app.example/cb");
-    assert_eq!(flow.error(&app), "consent");
+    let flow = FlowFixture::new();
+    let app = public_client_query("app", "https://app.example/cb");
+    assert_eq!(flow.outcome(&app), "consent");
     for change in [
         "code_challenge=&code_challenge_method=".to_owned(),
         "code_challenge_method=plain".to_owned(),
@@ -131,221 +131,221 @@ fn public_clients_must_use_pkce_with_s256() {
         format!("code_challenge={}%3D", "a".repeat(43)),
         format!("code_challenge={}%2B", "a".repeat(43)),
     ] {
-        assert_eq!(flow.error(&with(&app, &change)), "invalid_request", "{change}");
+        assert_eq!(flow.outcome(&override_parameters(&app, &change)), "invalid_request", "{change}");
     }
-    assert_eq!(flow.error(WEB), "consent", "a client with a secret may do without");
+    assert_eq!(flow.outcome(WEB_QUERY), "consent", "a client with a secret may do without");
     for method in ["S256", "plain"] {
-        flow.patch("web", &ClientPatch { code_challenge_method: Some(method.into()), ..ClientPatch::default() });
-        assert_eq!(flow.error(WEB), "invalid_request", "unless it is set not to");
+        flow.patch_client("web", &ClientPatch { code_challenge_method: Some(method.into()), ..ClientPatch::default() });
+        assert_eq!(flow.outcome(WEB_QUERY), "invalid_request", "unless it is set not to");
     }
 }
 
 #[test]
-fn a_client_must_have_the_grant() {
-    let flow = Flow::new();
+fn client_needs_the_authorization_code_grant_type() {
+    let flow = FlowFixture::new();
     let grants = Some(vec!["client_credentials".to_owned()]);
-    flow.patch("web", &ClientPatch { grant_types: grants, ..ClientPatch::default() });
-    assert_eq!(flow.error(WEB), "unauthorized_client");
+    flow.patch_client("web", &ClientPatch { grant_types: grants, ..ClientPatch::default() });
+    assert_eq!(flow.outcome(WEB_QUERY), "unauthorized_client");
     let types = Some(vec!["token".to_owned()]);
-    flow.patch("other", &ClientPatch { response_types: types, ..ClientPatch::default() });
-    assert_eq!(flow.error(&with(WEB, "client_id=other")), "unauthorized_client");
+    flow.patch_client("other", &ClientPatch { response_types: types, ..ClientPatch::default() });
+    assert_eq!(flow.outcome(&override_parameters(WEB_QUERY, "client_id=other")), "unauthorized_client");
 }
 
 #[test]
-fn prompt_none_shows_nothing() {
-    let flow = Flow::new();
-    let silent = format!("{WEB}&prompt=none");
-    assert_eq!(flow.error(&silent), "consent_required");
-    flow.approve(WEB, Some((ALL, Remember::UntilRevoked))).unwrap();
-    assert_eq!(flow.error(&silent), "grant");
-    assert_eq!(flow.error(&format!("{silent}&max_age=0&state2=")), "grant", "just signed in");
-    flow.world.pass(1);
-    assert_eq!(flow.error(&format!("{silent}&max_age=0")), "login_required");
-    set_active(&flow.world, ANNA, false);
-    assert_eq!(flow.error(&silent), "login_required");
-    assert_eq!(flow.error(WEB), "login");
+fn prompt_none_shows_no_page() {
+    let flow = FlowFixture::new();
+    let silent = format!("{WEB_QUERY}&prompt=none");
+    assert_eq!(flow.outcome(&silent), "consent_required");
+    flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
+    assert_eq!(flow.outcome(&silent), "grant");
+    assert_eq!(flow.outcome(&format!("{silent}&max_age=0&state2=")), "grant", "just signed in");
+    flow.fixture.advance_seconds(1);
+    assert_eq!(flow.outcome(&format!("{silent}&max_age=0")), "login_required");
+    set_active(&flow.fixture, ANNA, false);
+    assert_eq!(flow.outcome(&silent), "login_required");
+    assert_eq!(flow.outcome(WEB_QUERY), "login");
 }
 
 #[test]
-fn a_sign_in_after_the_request_satisfies_it_and_none_before_does() {
-    let flow = Flow::new();
-    flow.approve(WEB, Some((ALL, Remember::UntilRevoked))).unwrap();
-    flow.world.pass(100);
+fn only_a_login_after_the_request_satisfies_it() {
+    let flow = FlowFixture::new();
+    flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
+    flow.fixture.advance_seconds(100);
     let come_back =
-        |query: &str, at: u64| matches!(flow.come_back(query, Some(START.0 + at * 1000)), Evaluation::Grant(_));
+        |query: &str, at: u64| matches!(flow.evaluate_after_login(query, Some(START.0 + at * 1000)), AuthorizeDecision::Grant(_));
     for prompt in ["prompt=login", "prompt=select_account", "max_age=99", "max_age=0"] {
-        let query = format!("{WEB}&{prompt}");
-        assert_eq!(flow.error(&query), "login", "{prompt}");
+        let query = format!("{WEB_QUERY}&{prompt}");
+        assert_eq!(flow.outcome(&query), "login", "{prompt}");
         assert!(!come_back(&query, 1) && come_back(&query, 0), "{prompt}");
     }
     for enough in ["max_age=100", "max_age=4294967295"] {
-        assert_eq!(flow.error(&format!("{WEB}&{enough}")), "grant", "{enough}");
+        assert_eq!(flow.outcome(&format!("{WEB_QUERY}&{enough}")), "grant", "{enough}");
     }
-    flow.patch("web", &ClientPatch { default_max_age: Some(50), ..ClientPatch::default() });
-    assert_eq!(flow.error(WEB), "login", "the client's own limit");
-    assert_eq!(flow.error(&format!("{WEB}&max_age=100")), "grant", "which a request may change");
+    flow.patch_client("web", &ClientPatch { default_max_age: Some(50), ..ClientPatch::default() });
+    assert_eq!(flow.outcome(WEB_QUERY), "login", "the client's own limit");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&max_age=100")), "grant", "which a request may change");
 }
 
 #[test]
-fn a_request_for_one_person_is_not_granted_to_another() {
-    let flow = Flow::new();
-    flow.approve(WEB, Some((ALL, Remember::UntilRevoked))).unwrap();
-    let redeemed = flow.redeem(&flow.code(WEB)).unwrap();
-    let access = flow.access_token(&redeemed.permit);
+fn request_for_one_user_is_not_granted_to_another() {
+    let flow = FlowFixture::new();
+    flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::UntilRevoked))).unwrap();
+    let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+    let access = flow.issue_access_token(&redeemed.permit);
     let signer =
-        flow.world.store.look(|view| flow.world.keys.signer(view, &vo(), flow.world.realm().row.access_token_alg()?));
-    let ask = IdTokenAsk { nonce: None, auth_time: false, access_token: &access };
+        flow.fixture.store.with_view(|view| flow.fixture.keys.signer(view, &vo(), flow.fixture.realm().row.access_token_alg()?));
+    let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: &access };
     let hint =
-        token::id_token(&redeemed.permit, &ask, &IdTokenSigner::of_key(signer.unwrap().unwrap()), [1; 16]).unwrap();
-    let hinted = format!("{WEB}&prompt=none&id_token_hint={hint}");
+        token::issue_id_token(&redeemed.permit, &prompt, &IdTokenSigner::from_key(signer.unwrap().unwrap()), [1; 16]).unwrap();
+    let hinted = format!("{WEB_QUERY}&prompt=none&id_token_hint={hint}");
     let claimed =
-        |who| format!("{WEB}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{who}%22%7D%7D%7D");
-    assert_eq!((flow.error(&hinted), flow.error(&claimed(ANNA))), ("grant".into(), "grant".into()));
-    assert_eq!(flow.error(&claimed(BEN)), "login");
-    assert_eq!(flow.error(&format!("{WEB}&prompt=none&id_token_hint={access}")), "login_required", "not an ID token");
-    assert_eq!(flow.error(&format!("{WEB}&id_token_hint=x")), "grant", "a hint that says nothing");
+        |who| format!("{WEB_QUERY}&claims=%7B%22id_token%22%3A%7B%22sub%22%3A%7B%22value%22%3A%22{who}%22%7D%7D%7D");
+    assert_eq!((flow.outcome(&hinted), flow.outcome(&claimed(ANNA))), ("grant".into(), "grant".into()));
+    assert_eq!(flow.outcome(&claimed(BEN)), "login");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&prompt=none&id_token_hint={access}")), "login_required", "not an ID token");
+    assert_eq!(flow.outcome(&format!("{WEB_QUERY}&id_token_hint=x")), "grant", "a hint that says nothing");
     flow.sign_in(BEN);
-    assert_eq!(flow.error(&hinted), "login_required");
+    assert_eq!(flow.outcome(&hinted), "login_required");
     // If the user signed in with another account for this request, prompting again won't help, so the client gets an
     // error.
-    assert_eq!(flow.error(&claimed(ANNA)), "login");
-    let for_anna = |at: u64| flow.come_back(&claimed(ANNA), Some(at));
-    assert!(matches!(for_anna(START.0 + 1), Evaluation::Login(_)), "signed in before the request");
-    let told = for_anna(START.0);
-    assert!(matches!(told, Evaluation::RedirectError { error: AuthorizeError::OtherPerson, .. }), "{told:?}");
-    assert_eq!(parameter(told.url().unwrap(), "error").as_deref(), Some("login_required"));
-    assert!(matches!(flow.come_back(WEB, Some(START.0)), Evaluation::Consent(_)), "a request for anybody goes on");
+    assert_eq!(flow.outcome(&claimed(ANNA)), "login");
+    let for_anna = |at: u64| flow.evaluate_after_login(&claimed(ANNA), Some(at));
+    assert!(matches!(for_anna(START.0 + 1), AuthorizeDecision::Login(_)), "signed in before the request");
+    let reported = for_anna(START.0);
+    assert!(matches!(reported, AuthorizeDecision::RedirectError { error: AuthorizeError::DifferentUser, .. }), "{reported:?}");
+    assert_eq!(query_parameter(reported.url().unwrap(), "error").as_deref(), Some("login_required"));
+    assert!(matches!(flow.evaluate_after_login(WEB_QUERY, Some(START.0)), AuthorizeDecision::Consent(_)), "a request for anybody goes on");
 }
 
 /// Scopes that a policy denies are left out before the user is asked for consent, and are not issued later either.
 #[test]
 fn scopes_are_filtered_before_consent_and_at_each_issuance() {
-    let flow = Flow::new();
-    let (code, token) = (flow.code(WEB), flow.refresh_token("web"));
+    let flow = FlowFixture::new();
+    let (code, token) = (flow.issue_code(WEB_QUERY), flow.issue_refresh_token("web"));
     let fields = PolicyFields {
         description: String::new(),
-        rule: Rule::Deny,
-        matching: Matching::Equal,
-        selector: Selector::Everybody,
+        rule: PolicyRule::Deny,
+        matching: MatchingPolicy::Equal,
+        selector: UserSelector::AllUsers,
         attribute: None,
         block_parents: false,
         scopes: Some(vec!["profile".into()]),
     };
-    flow.world.decided(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
-    let Evaluation::Consent(ask) = flow.follow(WEB) else { panic!("nobody is asked") };
-    assert_eq!(ask.scopes.to_string(), "openid offline_access");
+    flow.fixture.transact(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(WEB_QUERY) else { panic!("nobody is asked") };
+    assert_eq!(prompt.scopes.to_string(), "openid offline_access");
     assert_eq!(flow.redeem(&code).unwrap().permit.scopes().to_string(), "openid offline_access");
     let refreshed = flow.refresh_with("web", &token, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid offline_access");
-    assert_eq!(flow.error(&with(WEB, "scope=profile")), "invalid_scope", "nothing is left to ask for");
+    assert_eq!(flow.outcome(&override_parameters(WEB_QUERY, "scope=profile")), "invalid_scope", "nothing is left to ask for");
 }
 
 #[test]
-fn other_scopes_than_were_shown_are_not_granted() {
-    let flow = Flow::new();
-    let before = flow.world.revision();
-    for shown in ["openid", "openid profile email offline_access", "", "profile openid offline_access"] {
-        let again = flow.approve(WEB, Some((shown, Remember::UntilRevoked))).unwrap_err();
-        assert!(matches!(&*again, Evaluation::Consent(ask) if ask.scopes.to_string() == ALL), "{shown}");
+fn scopes_that_differ_from_the_consent_page_are_not_granted() {
+    let flow = FlowFixture::new();
+    let before = flow.fixture.revision();
+    for displayed in ["openid", "openid profile email offline_access", "", "profile openid offline_access"] {
+        let again = flow.approve(WEB_QUERY, Some((displayed, ConsentDuration::UntilRevoked))).unwrap_err();
+        assert!(matches!(&*again, AuthorizeDecision::Consent(prompt) if prompt.scopes.to_string() == ALL), "{displayed}");
     }
-    assert_eq!(flow.world.revision(), before);
-    assert!(flow.approve(WEB, Some((ALL, Remember::No))).is_ok());
+    assert_eq!(flow.fixture.revision(), before);
+    assert!(flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::Once))).is_ok());
 }
 
 #[test]
-fn answers_carry_state_and_issuer() {
-    let flow = Flow::new();
+fn responses_contain_state_and_issuer() {
+    let flow = FlowFixture::new();
     let state = "%00%22%3E%3Cscript%3E%20%26%3D%25%0D%0A";
-    let query = with(WEB, &format!("state={state}"));
-    let url = flow.approve(&query, Some((ALL, Remember::No))).unwrap();
+    let query = override_parameters(WEB_QUERY, &format!("state={state}"));
+    let url = flow.approve(&query, Some((ALL, ConsentDuration::Once))).unwrap();
     assert!(url.as_str().starts_with("https://rp.example/cb?code="));
     assert!(url.as_str().ends_with(&format!("&state={state}&iss=https%3A%2F%2Fvo.example.org%2F")), "{}", url.as_str());
     assert!(!format!("{url:?}").contains("code"));
-    let url = flow.approve(&with(WEB, "state="), Some((ALL, Remember::No))).unwrap();
-    assert_eq!((parameter(&url, "state"), parameter(&url, "iss").is_some()), (None, true));
+    let url = flow.approve(&override_parameters(WEB_QUERY, "state="), Some((ALL, ConsentDuration::Once))).unwrap();
+    assert_eq!((query_parameter(&url, "state"), query_parameter(&url, "iss").is_some()), (None, true));
 
-    let request = flow.request(&query);
-    let denied = flow.world.store.look(|view| deny(view, &flow.world.realm(), &request)).unwrap();
+    let request = flow.parse_request(&query);
+    let denied = flow.fixture.store.with_view(|view| deny(view, &flow.fixture.realm(), &request)).unwrap();
     let url = denied.url().unwrap();
-    assert_eq!(parameter(url, "error").as_deref(), Some("access_denied"));
-    assert!(parameter(url, "state").is_some() && parameter(url, "iss").is_some() && parameter(url, "code").is_none());
+    assert_eq!(query_parameter(url, "error").as_deref(), Some("access_denied"));
+    assert!(query_parameter(url, "state").is_some() && query_parameter(url, "iss").is_some() && query_parameter(url, "code").is_none());
 }
 
 #[test]
-fn without_a_redirect_uri_the_only_one_is_meant() {
-    let flow = Flow::new();
-    let bare = with(WEB, "redirect_uri=");
+fn redirect_uri_defaults_to_the_only_registered_one() {
+    let flow = FlowFixture::new();
+    let bare = override_parameters(WEB_QUERY, "redirect_uri=");
     let bare = bare.replace("redirect_uri=&", "");
-    let code = flow.code(&bare);
+    let code = flow.issue_code(&bare);
     assert!(flow.redeem_with("web", &code, |presented| presented.redirect_uri = None).is_ok());
-    assert!(flow.redeem(&flow.code(&bare)).is_ok(), "naming it nevertheless does no harm");
+    assert!(flow.redeem(&flow.issue_code(&bare)).is_ok(), "naming it nevertheless does no harm");
     let two = Some(vec!["https://rp.example/cb".to_owned(), "https://rp.example/2".to_owned()]);
-    flow.patch("web", &ClientPatch { redirect_uris: two, ..ClientPatch::default() });
-    assert_eq!(flow.error(&bare), "page: redirect_uri is missing");
+    flow.patch_client("web", &ClientPatch { redirect_uris: two, ..ClientPatch::default() });
+    assert_eq!(flow.outcome(&bare), "page: redirect_uri is missing");
 }
 
 #[test]
 fn a_loopback_client_chooses_its_port() {
-    let flow = Flow::new();
+    let flow = FlowFixture::new();
     for port in [":1", ":4711", ""] {
-        assert_eq!(flow.error(&public("native", &format!("http://127.0.0.1{port}/cb"))), "consent", "{port}");
+        assert_eq!(flow.outcome(&public_client_query("native", &format!("http://127.0.0.1{port}/cb"))), "consent", "{port}");
     }
-    assert!(flow.error(&public("native", "http://localhost/cb")).starts_with("page"));
+    assert!(flow.outcome(&public_client_query("native", "http://localhost/cb")).starts_with("page"));
 }
 
 #[test]
-fn a_request_travels_unchanged() {
-    let flow = Flow::new();
-    let request = flow.request(&format!("{WEB}&max_age=5&prompt=login%20consent&login_hint=anna&resource=https://a"));
+fn request_round_trips_through_its_encoding() {
+    let flow = FlowFixture::new();
+    let request = flow.parse_request(&format!("{WEB_QUERY}&max_age=5&prompt=login%20consent&login_hint=anna&resource=https://a"));
     let back = AuthorizationRequest::from_bytes(&request.to_bytes()).unwrap();
     assert_eq!(back, request);
     assert_eq!((back.client_id(), back.state(), back.login_hint()), ("web", Some("s1"), Some("anna")));
     assert_eq!(AuthorizationRequest::from_bytes(b"\xff"), None);
-    let large = format!("{WEB}&nonce={}", "n".repeat(2000)).replace("nonce=n1&", "").replace("&nonce=n1", "");
-    let large = with(&large, &format!("state={}", "s".repeat(2000)));
-    assert_eq!(flow.error(&large), "consent");
+    let large = format!("{WEB_QUERY}&nonce={}", "n".repeat(2000)).replace("nonce=n1&", "").replace("&nonce=n1", "");
+    let large = override_parameters(&large, &format!("state={}", "s".repeat(2000)));
+    assert_eq!(flow.outcome(&large), "consent");
     let wide: Vec<_> = (0..30).map(|n| format!("resource=https://{}{n}", "r".repeat(50))).collect();
-    assert_eq!(flow.error(&format!("{large}&{}", wide.join("&"))), "invalid_request", "more than a URL can carry");
+    assert_eq!(flow.outcome(&format!("{large}&{}", wide.join("&"))), "invalid_request", "more than a URL can carry");
 }
 
 proptest! {
     #[test]
-    fn any_parameters_are_a_request_or_a_fault(
+    fn any_parameters_parse_or_are_rejected(
         all in prop::collection::vec((
             "(client_id|redirect_uri|response_type|scope|state|nonce|prompt|max_age|claims|code_challenge|request|x)",
             any::<String>(),
         ), 0..12),
     ) {
         if let Ok(parsed) = AuthorizationRequest::parse(&all) {
-            prop_assert!(parsed.request.to_bytes().len() <= MAX_REQUEST);
+            prop_assert!(parsed.request.to_bytes().len() <= MAX_REQUEST_BYTES);
         }
     }
 }
 
 #[test]
-fn a_code_is_written_by_nobody_who_is_not_granted() {
-    let flow = Flow::new();
-    let before = flow.world.revision();
-    assert!(matches!(*flow.approve(WEB, None).unwrap_err(), Evaluation::Consent(_)));
-    set_active(&flow.world, ANNA, false);
-    let suspended = flow.world.revision();
+fn no_code_is_stored_unless_the_request_is_granted() {
+    let flow = FlowFixture::new();
+    let before = flow.fixture.revision();
+    assert!(matches!(*flow.approve(WEB_QUERY, None).unwrap_err(), AuthorizeDecision::Consent(_)));
+    set_active(&flow.fixture, ANNA, false);
+    let suspended = flow.fixture.revision();
     assert!(before < suspended);
-    assert!(matches!(*flow.approve(WEB, Some((ALL, Remember::No))).unwrap_err(), Evaluation::Login(_)));
-    assert_eq!(flow.world.revision(), suspended);
+    assert!(matches!(*flow.approve(WEB_QUERY, Some((ALL, ConsentDuration::Once))).unwrap_err(), AuthorizeDecision::Login(_)));
+    assert_eq!(flow.fixture.revision(), suspended);
 }
 
 /// A claim is released without the rest of its scope and is shown on the consent page. A claim that the client may not
 /// have is omitted.
 #[test]
-fn a_claim_is_asked_for_like_a_scope() {
-    let flow = Flow::new();
+fn requested_claim_needs_consent_like_a_scope() {
+    let flow = FlowFixture::new();
     let claims = "claims=%7B%22userinfo%22%3A%7B%22email%22%3Anull%2C%22phone_number%22%3Anull%7D%7D";
-    let Evaluation::Consent(ask) = flow.follow(&format!("{WEB}&{claims}")) else { panic!("nobody is asked") };
-    assert_eq!(ask.scopes.to_string(), "openid profile offline_access claim:email");
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&format!("{WEB_QUERY}&{claims}")) else { panic!("nobody is asked") };
+    assert_eq!(prompt.scopes.to_string(), "openid profile offline_access claim:email");
     // A user who consented to the whole scope is not asked again for a part of it.
-    let whole = WEB.replace("profile", "profile%20email");
-    flow.approve(&whole, Some(("openid profile email offline_access", Remember::UntilRevoked))).unwrap();
-    assert!(matches!(flow.follow(&format!("{WEB}&{claims}")), Evaluation::Grant(_)));
+    let whole = WEB_QUERY.replace("profile", "profile%20email");
+    flow.approve(&whole, Some(("openid profile email offline_access", ConsentDuration::UntilRevoked))).unwrap();
+    assert!(matches!(flow.evaluate(&format!("{WEB_QUERY}&{claims}")), AuthorizeDecision::Grant(_)));
 }
 
 #[test]
@@ -362,16 +362,16 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
             [false, true],
         ),
     ] {
-        let flow = Flow::new();
+        let flow = FlowFixture::new();
         let claims: String = url::form_urlencoded::byte_serialize(requested.as_bytes()).collect();
-        let request = format!("{}&claims={claims}", WEB.replace("profile", "openid"));
-        let redirect = flow.approve(&request, Some((scopes, Remember::No))).unwrap();
-        let permit = flow.redeem(&super::testing::parameter(&redirect, "code").unwrap()).unwrap().permit;
-        let (realm, client) = (flow.world.realm(), flow.client("web"));
-        let signer = flow.world.store.look(|view| flow.world.keys.id_token_signer(view, &realm.row, client.stored()));
-        let ask = IdTokenAsk { nonce: None, auth_time: false, access_token: "a" };
+        let request = format!("{}&claims={claims}", WEB_QUERY.replace("profile", "openid"));
+        let redirect = flow.approve(&request, Some((scopes, ConsentDuration::Once))).unwrap();
+        let permit = flow.redeem(&super::testing::query_parameter(&redirect, "code").unwrap()).unwrap().permit;
+        let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
+        let signer = flow.fixture.store.with_view(|view| flow.fixture.keys.id_token_signer(view, &realm.row, client.stored()));
+        let prompt = IdTokenRequest { nonce: None, auth_time: false, access_token: "a" };
         let token =
-            super::testing::claims(&token::id_token(&permit, &ask, &signer.unwrap().unwrap(), [0; 16]).unwrap());
+            super::testing::decode_claims(&token::issue_id_token(&permit, &prompt, &signer.unwrap().unwrap(), [0; 16]).unwrap());
         assert_eq!(
             ["updated_at", "preferred_username"].map(|claim| token.get(claim).is_some()),
             expected,

@@ -8,5 +8,5 @@ mod redeem;
 #[cfg(test)]
 mod tests;
 
-pub use record::{AuthorizationCode, CODE_LIFE_MS, Codes, USED_CODE_KEPT_MS};
-pub use redeem::{PresentedCode, RedeemError, Redeemed, redeem};
+pub use record::{AuthorizationCode, CODE_LIFETIME_MS, Codes, USED_CODE_RETENTION_MS};
+pub use redeem::{PresentedCode, RedeemCodeError, RedeemedGrant, redeem};

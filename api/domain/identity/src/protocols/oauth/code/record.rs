@@ -1,6 +1,6 @@
 //! The stored record of an authorization code.
 
-use raft_store_core::{Abort, Table, TableId, Timestamp};
+use raft_store_core::{AbortError, Table, TableId, Timestamp};
 
 use crate::grant::Grant;
 use crate::ids::RealmId;
@@ -9,10 +9,10 @@ use crate::tables;
 use crate::token::GrantId;
 
 /// How long a code can be redeemed, in ms. A browser redirect takes less time, even to a slow client.
-pub const CODE_LIFE_MS: u64 = 60_000;
+pub const CODE_LIFETIME_MS: u64 = 60_000;
 /// How long a used code is kept to detect reuse, in ms. A leaked code is tried immediately or when an attacker reads a
 /// log; after this time, the access token issued for it has normally expired.
-pub const USED_CODE_KEPT_MS: u64 = 3_600_000;
+pub const USED_CODE_RETENTION_MS: u64 = 3_600_000;
 
 /// The stored record of an authorization code.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -34,7 +34,7 @@ pub struct AuthorizationCode {
     pub nonce: Option<String>,
     /// Whether the request asked for the `auth_time` claim.
     #[prost(bool, tag = "6")]
-    pub auth_time_asked: bool,
+    pub auth_time_requested: bool,
     /// Issue time, in ms of cluster time.
     #[prost(uint64, tag = "7")]
     pub created_ms: u64,
@@ -56,12 +56,12 @@ pub struct AuthorizationCode {
 }
 
 impl AuthorizationCode {
-    pub(crate) fn grant(&self) -> Result<&Grant, Abort> {
-        self.grant.as_ref().ok_or_else(|| Abort::corrupt("code without grant"))
+    pub(crate) fn grant(&self) -> Result<&Grant, AbortError> {
+        self.grant.as_ref().ok_or_else(|| AbortError::corrupt("code without grant"))
     }
 
-    pub(super) fn grant_id(&self) -> Result<GrantId, Abort> {
-        <[u8; 16]>::try_from(self.grant_id.as_slice()).map(GrantId).map_err(|_| Abort::corrupt("code grant"))
+    pub(super) fn grant_id(&self) -> Result<GrantId, AbortError> {
+        <[u8; 16]>::try_from(self.grant_id.as_slice()).map(GrantId).map_err(|_| AbortError::corrupt("code grant"))
     }
 }
 

@@ -1,20 +1,20 @@
 //! The authorization code grant.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::record::{AuthorizationCode, Codes, USED_CODE_KEPT_MS};
-use crate::access::{Allowed, Caller};
+use super::record::{AuthorizationCode, Codes, USED_CODE_RETENTION_MS};
+use crate::access::{WriteAccess, Caller};
 use crate::audience::Audience;
 use crate::authorize::pkce;
 use crate::client::{AuthenticatedClient, GrantType};
-use crate::grant::{self, First, FirstUse, Grant, GrantRefused};
+use crate::grant::{self, FirstToken, FirstTokenRequest, Grant, GrantError};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::refresh::{self, RefreshToken};
-use crate::token::{GrantId, Permit};
+use crate::token::{GrantId, TokenPermit};
 use crate::user::Users;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The parameters that a client presents to redeem a code.
 #[derive(Clone, Copy)]
@@ -39,38 +39,38 @@ impl std::fmt::Debug for PresentedCode<'_> {
     }
 }
 
-/// The reason a code is not redeemed, for logging. The client learns the details of a [`GrantRefused`]; otherwise it
+/// The reason a code is not redeemed, for logging. The client learns the details of a [`GrantError`]; otherwise it
 /// learns only that the code is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RedeemError {
+pub enum RedeemCodeError {
     /// The code does not exist or has expired.
     #[error("unknown code")]
-    Unknown,
+    NotFound,
     /// The code belongs to another client. It stays valid.
     #[error("code belongs to another client")]
-    OtherClient,
+    ClientMismatch,
     /// `redirect_uri` differs from that of the authorization request.
     #[error("redirect_uri does not match the authorization request")]
-    RedirectUri,
+    RedirectUriMismatch,
     /// The verifier is missing or wrong, or the authorization request had no challenge.
     #[error("code_verifier does not match the authorization request")]
-    Verifier,
+    InvalidVerifier,
     /// The authorization request specified a DPoP key that the client has not proved.
     #[error("code presented without a DPoP proof of its key")]
-    Unproven,
+    DpopKeyMismatch,
     /// The code was already used. Its grant and all tokens issued under it are revoked.
     #[error("code reused")]
     Reused,
     /// No token can be issued under the code's grant.
     #[error(transparent)]
-    Grant(#[from] GrantRefused),
+    Grant(#[from] GrantError),
 }
 
 /// The result of redeeming a code.
 #[derive(Clone, Debug)]
-pub struct Redeemed {
+pub struct RedeemedGrant {
     /// Permission to issue the access token.
-    pub permit: Permit,
+    pub permit: TokenPermit,
     /// The first token of a refresh family, if the grant has one.
     pub refresh: Option<RefreshToken>,
     /// The code's grant.
@@ -78,97 +78,97 @@ pub struct Redeemed {
     /// The grant's ID.
     pub grant_id: GrantId,
     /// The user.
-    pub user: Stored<Users>,
+    pub user: StoredRecord<Users>,
     /// The request's `nonce`.
     pub nonce: Option<String>,
     /// Whether the request asked for the `auth_time` claim.
-    pub auth_time_asked: bool,
+    pub auth_time_requested: bool,
 }
 
 /// Redeems a code, which works only once. The caller must issue the tokens at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RedeemError`]. The first [`RedeemError::Reused`] is committed and revokes the grant. Outer: when
+/// Inner: see [`RedeemCodeError`]. The first [`RedeemCodeError::Reused`] is committed and revokes the grant. Outer: when
 /// storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedCode<'_>,
     caller: &Caller,
-) -> Decided<Redeemed, RedeemError> {
-    let Some(hash) = TokenHash::of_presented(presented.code) else { return refuse(RedeemError::Unknown) };
-    let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return refuse(RedeemError::Unknown) };
-    let (held, id) = (code.row.grant()?.clone(), code.row.grant_id()?);
+) -> TxResult<RedeemedGrant, RedeemCodeError> {
+    let Some(hash) = TokenHash::from_presented(presented.code) else { return reject(RedeemCodeError::NotFound) };
+    let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return reject(RedeemCodeError::NotFound) };
+    let (grant, id) = (code.row.grant()?.clone(), code.row.grant_id()?);
     // Check the proofs first: a client without them could never use the code, and must not be able to revoke its grant
     // either.
-    if let Err(error) = proven(&code.row, &held, client, presented) {
-        return refuse(error);
+    if let Err(error) = verify_proofs(&code.row, &grant, client, presented) {
+        return reject(error);
     }
     if code.row.used_ms != 0 {
-        return reused(tx, realm, code, &held, id, caller);
+        return handle_reuse(tx, realm, code, &grant, id, caller);
     }
-    let wanted = FirstUse {
+    let request = FirstTokenRequest {
         grant: GrantType::AuthorizationCode,
         audience: presented.audience,
         expires_in: presented.expires_in,
         groups: None,
     };
-    let First { permit, user, lasting } = match grant::first(tx, realm, client, (id, &held), &wanted)? {
+    let FirstToken { permit, user, with_refresh_token } = match grant::authorize_first_token(tx, realm, client, (id, &grant), &request)? {
         Ok(first) => first,
-        Err(refused) => return refuse(refused.into()),
+        Err(grant_error) => return reject(grant_error.into()),
     };
     let refresh =
-        if lasting { Some(refresh::begin(tx, realm, client, id, held.clone(), presented.secret)?) } else { None };
+        if with_refresh_token { Some(refresh::create_family(tx, realm, client, id, grant.clone(), presented.secret)?) } else { None };
     let now = tx.now();
-    let used = AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_KEPT_MS).0, ..code.row.clone() };
+    let used = AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0, ..code.row.clone() };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, used)?;
-    let (nonce, auth_time_asked) = (code.row.nonce, code.row.auth_time_asked);
-    Ok(TxDecision::Commit(Ok(Redeemed { permit, refresh, grant: held, grant_id: id, user, nonce, auth_time_asked })))
+    let (nonce, auth_time_requested) = (code.row.nonce, code.row.auth_time_requested);
+    Ok(TxDecision::Commit(Ok(RedeemedGrant { permit, refresh, grant: grant, grant_id: id, user, nonce, auth_time_requested })))
 }
 
-fn proven(
+fn verify_proofs(
     code: &AuthorizationCode,
-    held: &Grant,
+    grant: &Grant,
     client: &AuthenticatedClient,
     presented: &PresentedCode<'_>,
-) -> Result<(), RedeemError> {
-    if held.client_id != client.id().as_str() || client.record().saml.is_some() {
-        return Err(RedeemError::OtherClient);
+) -> Result<(), RedeemCodeError> {
+    if grant.client_id != client.id().as_str() || client.record().saml.is_some() {
+        return Err(RedeemCodeError::ClientMismatch);
     }
-    let same = presented.redirect_uri.map_or(!code.redirect_uri_sent, |sent| sent == code.redirect_uri);
-    if !same {
-        return Err(RedeemError::RedirectUri);
+    let uri_matches = presented.redirect_uri.map_or(!code.redirect_uri_sent, |sent| sent == code.redirect_uri);
+    if !uri_matches {
+        return Err(RedeemCodeError::RedirectUriMismatch);
     }
     if !code.dpop_key.is_empty() && client.possession().key() != Some(&code.dpop_key) {
-        return Err(RedeemError::Unproven);
+        return Err(RedeemCodeError::DpopKeyMismatch);
     }
-    let fits = match (presented.verifier, code.code_challenge.as_str()) {
+    let verifier_matches = match (presented.verifier, code.code_challenge.as_str()) {
         (None, "") => true,
-        (Some(verifier), challenge) => !challenge.is_empty() && pkce::fits(verifier, challenge),
+        (Some(verifier), challenge) => !challenge.is_empty() && pkce::verify(verifier, challenge),
         (None, _) => false,
     };
-    if fits { Ok(()) } else { Err(RedeemError::Verifier) }
+    if verifier_matches { Ok(()) } else { Err(RedeemCodeError::InvalidVerifier) }
 }
 
 /// Revokes the grant and all of its tokens, because a code that is used twice was probably stolen.
-fn reused(
+fn handle_reuse(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    code: Stored<Codes>,
-    held: &Grant,
+    realm: &StoredRecord<Realms>,
+    code: StoredRecord<Codes>,
+    grant: &Grant,
     id: GrantId,
     caller: &Caller,
-) -> Result<TxDecision<Result<Redeemed, RedeemError>>, Abort> {
+) -> Result<TxDecision<Result<RedeemedGrant, RedeemCodeError>>, AbortError> {
     if code.row.reused_ms != 0 {
-        return refuse(RedeemError::Reused);
+        return reject(RedeemCodeError::Reused);
     }
-    grant::end(tx, &realm.key, id)?;
+    grant::revoke(tx, &realm.key, id)?;
     let row = AuthorizationCode { reused_ms: tx.now().0, ..code.row };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Codes>(code.key, row)?;
-    let changes = json!({"client": held.client_id, "user": held.user()?.to_string()});
-    Allowed::proven(&realm.key, caller).record(tx, "code.reuse", &id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Err(RedeemError::Reused)))
+    let changes = json!({"client": grant.client_id, "user": grant.user()?.to_string()});
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "code.reuse", &id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Err(RedeemCodeError::Reused)))
 }

@@ -5,10 +5,10 @@ use serde_json::json;
 
 use super::*;
 use crate::audience::Audience;
-use crate::authorize::testing::{ANNA, BEN, Flow, VERIFIER, WEB, challenge, claims, public};
+use crate::authorize::testing::{ANNA, BEN, FlowFixture, VERIFIER, WEB_QUERY, challenge, decode_claims, public_client_query};
 use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{GrantDead, GrantRefused};
-use crate::obstacle::{Obstacle, Stopped};
+use crate::grant::{InactiveGrantReason, GrantError};
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::realm::RealmNotBefore;
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
@@ -16,186 +16,186 @@ use crate::token::ConsentNotBefore;
 use crate::{session, user};
 
 /// An event that invalidates a grant, and the reason reported afterwards.
-type Case = (fn(&Flow), GrantDead);
+type RevocationCase = (fn(&FlowFixture), InactiveGrantReason);
 
 #[test]
-fn a_code_gives_what_was_granted_once() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
+fn code_yields_the_granted_scopes_once() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
     let redeemed = flow.redeem(&code).unwrap();
     assert_eq!(redeemed.permit.scopes().to_string(), "openid profile offline_access");
-    assert_eq!((redeemed.nonce.as_deref(), redeemed.auth_time_asked), (Some("n1"), false));
+    assert_eq!((redeemed.nonce.as_deref(), redeemed.auth_time_requested), (Some("n1"), false));
     assert_eq!(redeemed.user.key.1, ANNA);
     assert!(redeemed.permit.has_id_token() && redeemed.refresh.is_some());
-    assert!(!flow.world.holds(code.as_bytes()), "a code is kept as its hash");
-    assert!(!flow.world.holds(redeemed.refresh.unwrap().reveal().as_bytes()), "and so is a refresh token");
+    assert!(!flow.fixture.state_contains(code.as_bytes()), "a code is kept as its hash");
+    assert!(!flow.fixture.state_contains(redeemed.refresh.unwrap().reveal().as_bytes()), "and so is a refresh token");
 }
 
 #[test]
-fn a_second_use_ends_everything_the_first_gave() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
+fn reuse_revokes_all_tokens_of_the_first_use() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
     let redeemed = flow.redeem(&code).unwrap();
-    let (access, refresh) = (flow.access_token(&redeemed.permit), redeemed.refresh.unwrap());
-    assert!(flow.world.active(&access));
+    let (access, refresh) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    assert!(flow.fixture.is_active(&access));
 
-    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemError::Reused);
+    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
     assert_eq!(flow.last_event(), "code.reuse");
-    assert!(!flow.world.active(&access));
+    assert!(!flow.fixture.is_active(&access));
     assert!(flow.refresh("web", refresh.reveal()).is_err());
 
-    let before = flow.world.revision();
-    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemError::Reused);
-    assert_eq!(flow.world.revision(), before, "noticed once");
-    let other = flow.redeem(&flow.code(WEB)).unwrap();
-    assert!(flow.world.active(&flow.access_token(&other.permit)), "another grant is untouched");
+    let before = flow.fixture.revision();
+    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
+    assert_eq!(flow.fixture.revision(), before, "noticed once");
+    let other = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+    assert!(flow.fixture.is_active(&flow.issue_access_token(&other.permit)), "another grant is untouched");
 }
 
 #[test]
-fn who_cannot_show_the_proofs_neither_uses_nor_ends_anything() {
-    let flow = Flow::new();
-    let (plain, proved) = (flow.code(WEB), flow.code(&format!("{WEB}&{}", pkce())));
-    let refused = |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemError| {
-        let before = flow.world.revision();
+fn client_without_the_proofs_neither_redeems_nor_revokes() {
+    let flow = FlowFixture::new();
+    let (plain, with_pkce) = (flow.issue_code(WEB_QUERY), flow.issue_code(&format!("{WEB_QUERY}&{}", pkce_parameters())));
+    let assert_rejected = |client: &str, code: &str, change: for<'a> fn(&mut PresentedCode<'a>), error: &RedeemCodeError| {
+        let before = flow.fixture.revision();
         assert_eq!(flow.redeem_with(client, code, change).unwrap_err(), *error);
-        assert_eq!(flow.world.revision(), before, "nothing is written");
+        assert_eq!(flow.fixture.revision(), before, "nothing is written");
     };
     let wrong = |used: bool| {
-        refused("other", &plain, |_| {}, &RedeemError::OtherClient);
-        refused("web", &plain, |p| p.redirect_uri = Some("https://rp.example/cb/"), &RedeemError::RedirectUri);
-        refused("web", &plain, |p| p.redirect_uri = None, &RedeemError::RedirectUri);
+        assert_rejected("other", &plain, |_| {}, &RedeemCodeError::ClientMismatch);
+        assert_rejected("web", &plain, |p| p.redirect_uri = Some("https://rp.example/cb/"), &RedeemCodeError::RedirectUriMismatch);
+        assert_rejected("web", &plain, |p| p.redirect_uri = None, &RedeemCodeError::RedirectUriMismatch);
         // A verifier without a challenge, and a challenge without a verifier.
-        refused("web", &plain, |p| p.verifier = Some(VERIFIER), &RedeemError::Verifier);
-        refused("web", &proved, |_| {}, &RedeemError::Verifier);
-        refused("web", &proved, |p| p.verifier = Some(&VERIFIER[1..]), &RedeemError::Verifier);
-        refused("web", &proved, |p| p.verifier = Some("short"), &RedeemError::Verifier);
-        assert!(!used || flow.redeem(&plain).unwrap_err() == RedeemError::Reused);
+        assert_rejected("web", &plain, |p| p.verifier = Some(VERIFIER), &RedeemCodeError::InvalidVerifier);
+        assert_rejected("web", &with_pkce, |_| {}, &RedeemCodeError::InvalidVerifier);
+        assert_rejected("web", &with_pkce, |p| p.verifier = Some(&VERIFIER[1..]), &RedeemCodeError::InvalidVerifier);
+        assert_rejected("web", &with_pkce, |p| p.verifier = Some("short"), &RedeemCodeError::InvalidVerifier);
+        assert!(!used || flow.redeem(&plain).unwrap_err() == RedeemCodeError::Reused);
     };
     wrong(false);
-    assert!(flow.redeem_with("web", &proved, |p| p.verifier = Some(VERIFIER)).is_ok());
+    assert!(flow.redeem_with("web", &with_pkce, |p| p.verifier = Some(VERIFIER)).is_ok());
     assert!(flow.redeem(&plain).is_ok());
     wrong(true);
 }
 
-fn pkce() -> String {
+fn pkce_parameters() -> String {
     format!("code_challenge={}&code_challenge_method=S256", challenge())
 }
 
 #[test]
-fn what_is_no_code_is_unknown() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
+fn malformed_code_is_unknown() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
     let long = "a".repeat(1 << 20);
     for bad in ["", "' OR 1=1", &long, &code[..42], &format!("{code}="), &code.to_uppercase(), &format!(" {code}")] {
-        assert_eq!(flow.redeem(bad).unwrap_err(), RedeemError::Unknown, "{bad:.40}");
+        assert_eq!(flow.redeem(bad).unwrap_err(), RedeemCodeError::NotFound, "{bad:.40}");
     }
     assert!(flow.redeem(&code).is_ok());
 }
 
 #[test]
-fn a_code_lives_for_a_minute() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
-    flow.world.pass(59);
-    let late = flow.code(WEB);
-    flow.world.pass(1);
-    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemError::Unknown);
+fn code_expires_after_a_minute() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
+    flow.fixture.advance_seconds(59);
+    let late = flow.issue_code(WEB_QUERY);
+    flow.fixture.advance_seconds(1);
+    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::NotFound);
     assert!(flow.redeem(&late).is_ok());
 }
 
 #[test]
 fn a_used_code_is_remembered_for_an_hour() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
     flow.redeem(&code).unwrap();
-    flow.world.pass(3_599);
-    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemError::Reused);
-    flow.world.pass(3_600);
-    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemError::Unknown);
+    flow.fixture.advance_seconds(3_599);
+    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::Reused);
+    flow.fixture.advance_seconds(3_600);
+    assert_eq!(flow.redeem(&code).unwrap_err(), RedeemCodeError::NotFound);
 }
 
 #[test]
-fn a_code_dies_with_what_it_rests_on() {
-    let cases: [Case; 6] = [
+fn code_is_invalid_once_its_grant_is() {
+    let cases: [RevocationCase; 6] = [
         (
-            |flow| set_active(&flow.world, ANNA, false),
-            Stopped { user_name: "anna".into(), by: Obstacle::Suspended }.into(),
+            |flow| set_active(&flow.fixture, ANNA, false),
+            UserBlockedError { user_name: "anna".into(), blocker: AccessBlocker::Suspended }.into(),
         ),
         (
             |flow| {
-                set_active(&flow.world, ANNA, false);
-                set_active(&flow.world, ANNA, true);
+                set_active(&flow.fixture, ANNA, false);
+                set_active(&flow.fixture, ANNA, true);
             },
-            GrantDead::UserEnded,
+            InactiveGrantReason::UserRevoked,
         ),
-        (|flow| flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), GrantDead::UserGone),
-        (|flow| flow.world.commit(|tx| tx.touch::<RealmNotBefore>(&vo())), GrantDead::RealmEnded),
-        (|flow| flow.world.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))), GrantDead::ClientEnded),
-        (|flow| flow.end_approvals("web"), GrantDead::ConsentRemoved),
+        (|flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), InactiveGrantReason::UserNotFound),
+        (|flow| flow.fixture.commit(|tx| tx.touch::<RealmNotBefore>(&vo())), InactiveGrantReason::RealmRevoked),
+        (|flow| flow.fixture.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))), InactiveGrantReason::ClientRevoked),
+        (|flow| flow.revoke_consent("web"), InactiveGrantReason::ConsentRevoked),
     ];
-    for (kill, why) in cases {
-        let flow = Flow::new();
-        let code = flow.code(WEB);
+    for (kill, reason) in cases {
+        let flow = FlowFixture::new();
+        let code = flow.issue_code(WEB_QUERY);
         kill(&flow);
-        assert_eq!(flow.redeem(&code).unwrap_err(), GrantRefused::Dead(why).into());
+        assert_eq!(flow.redeem(&code).unwrap_err(), GrantError::Inactive(reason).into());
     }
 }
 
 #[test]
-fn what_concerns_others_ends_no_code() {
-    let flow = Flow::new();
-    let code = flow.code(WEB);
-    set_active(&flow.world, BEN, false);
-    flow.end_approvals("other");
+fn unrelated_changes_do_not_invalidate_a_code() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(WEB_QUERY);
+    set_active(&flow.fixture, BEN, false);
+    flow.revoke_consent("other");
     let hash = flow.session.get();
-    flow.world.decided(|tx| session::sign_out(tx, &vo(), &hash, &root())).unwrap();
+    flow.fixture.transact(|tx| session::sign_out(tx, &vo(), &hash, &root())).unwrap();
     assert!(flow.redeem(&code).is_ok(), "who signs out right after has still signed in");
 }
 
 #[test]
-fn a_refresh_family_needs_the_scope_and_the_grant() {
-    let flow = Flow::new();
-    let without = WEB.replace("%20offline_access", "");
-    assert!(flow.redeem(&flow.code(&without)).unwrap().refresh.is_none());
+fn refresh_token_needs_offline_access_and_the_grant_type() {
+    let flow = FlowFixture::new();
+    let without = WEB_QUERY.replace("%20offline_access", "");
+    assert!(flow.redeem(&flow.issue_code(&without)).unwrap().refresh.is_none());
     let only_codes = Some(vec!["authorization_code".to_owned()]);
-    flow.patch("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
-    assert!(flow.redeem(&flow.code(WEB)).unwrap().refresh.is_none());
+    flow.patch_client("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
+    assert!(flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap().refresh.is_none());
 }
 
 #[test]
 fn an_audience_can_be_narrowed_and_not_widened() {
-    let flow = Flow::new();
-    let both = format!("{WEB}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example");
-    let aud = |query: &str, asked: &[&str]| {
-        let redeemed = flow.redeem_for(&flow.code(query), asked)?;
-        Ok::<_, RedeemError>(claims(&flow.access_token(&redeemed.permit))["aud"].clone())
+    let flow = FlowFixture::new();
+    let both = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example");
+    let aud = |query: &str, requested: &[&str]| {
+        let redeemed = flow.redeem_for(&flow.issue_code(query), requested)?;
+        Ok::<_, RedeemCodeError>(decode_claims(&flow.issue_access_token(&redeemed.permit))["aud"].clone())
     };
     assert_eq!(aud(&both, &[]).unwrap(), json!(["https://a.example", "https://b.example"]));
     assert_eq!(aud(&both, &["https://b.example"]).unwrap(), json!("https://b.example"));
-    assert_eq!(aud(&both, &["https://c.example"]).unwrap_err(), GrantRefused::Audience.into());
-    assert_eq!(aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(), GrantRefused::Audience.into());
-    assert_eq!(aud(WEB, &["https://c.example"]).unwrap(), json!("https://c.example"), "a part of anyone");
+    assert_eq!(aud(&both, &["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(aud(&both, &["https://a.example", "https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
+    assert_eq!(aud(WEB_QUERY, &["https://c.example"]).unwrap(), json!("https://c.example"), "a part of anyone");
 }
 
 #[test]
-fn a_public_client_proves_itself_by_its_verifier() {
-    let flow = Flow::new();
-    let code = flow.code(&public("app", "https://app.example/cb"));
+fn public_client_is_verified_by_its_code_verifier() {
+    let flow = FlowFixture::new();
+    let code = flow.issue_code(&public_client_query("app", "https://app.example/cb"));
     let redeem = |verifier: Option<&'static str>| {
         flow.redeem_with("app", &code, |presented| {
             presented.redirect_uri = Some("https://app.example/cb");
             presented.verifier = verifier;
         })
     };
-    assert_eq!(redeem(None).unwrap_err(), RedeemError::Verifier);
+    assert_eq!(redeem(None).unwrap_err(), RedeemCodeError::InvalidVerifier);
     assert!(redeem(Some(VERIFIER)).is_ok());
 }
 
 /// Whichever commits first, the other is evaluated again on the new state.
 #[test]
-fn two_uses_at_once_conflict() {
-    let flow = Flow::new();
-    let (code, realm, client) = (flow.code(WEB), flow.world.realm(), flow.client("web"));
+fn concurrent_redemptions_conflict() {
+    let flow = FlowFixture::new();
+    let (code, realm, client) = (flow.issue_code(WEB_QUERY), flow.fixture.realm(), flow.authenticate_client("web"));
     let audience = Audience::default();
     let presented = PresentedCode {
         code: &code,
@@ -211,6 +211,6 @@ fn two_uses_at_once_conflict() {
         tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id("web")));
         Ok(TxDecision::Commit(()))
     };
-    assert!(flow.world.race(use_it, use_it));
-    assert!(flow.world.race(suspend, use_it) && flow.world.race(take_back, use_it));
+    assert!(flow.fixture.has_conflict(use_it, use_it));
+    assert!(flow.fixture.has_conflict(suspend, use_it) && flow.fixture.has_conflict(take_back, use_it));
 }

@@ -1,23 +1,23 @@
 //! Handles device authorization requests (RFC 8628 §3.1).
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::ENDED_KEPT_MS;
-use super::record::{DeviceCode, DeviceCodes, State};
+use super::EXPIRED_RETENTION_MS;
+use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
 use super::user_code::UserCode;
 use crate::access::Caller;
 use crate::authorize::{self, AuthorizationRequest};
-use crate::client::{self, ClientAuthError, Clients, GrantType, Presented, Proof};
+use crate::client::{self, ClientAuthError, Clients, GrantType, PresentedCredentials, ClientProof};
 use crate::ids::ClientId;
 use crate::opaque::{OPAQUE_TOKEN_LEN, OpaqueToken};
 use crate::realm::{Realm, Realms};
-use crate::token::IssueRefused;
-use crate::{Decided, refuse};
+use crate::token::IssueTokenError;
+use crate::{TxResult, reject};
 
 /// The lifetime of the codes in seconds, unless the client has its own. The same as in INDIGO IAM.
-pub const DEFAULT_SECONDS: u32 = 600;
+pub const DEFAULT_LIFETIME_SECONDS: u32 = 600;
 /// The number of user codes to try. With a million pending codes, one in 25,000 is taken.
-const USER_CODES: usize = 4;
+const USER_CODE_ATTEMPTS: usize = 4;
 
 /// Fresh random bytes for a device code.
 #[derive(Clone)]
@@ -25,7 +25,7 @@ pub struct DeviceSeed {
     /// The device code.
     pub device_code: [u8; OPAQUE_TOKEN_LEN],
     /// Random bytes for each user code to try.
-    pub user_codes: [[u8; 8]; USER_CODES],
+    pub user_codes: [[u8; 8]; USER_CODE_ATTEMPTS],
 }
 
 impl std::fmt::Debug for DeviceSeed {
@@ -36,7 +36,7 @@ impl std::fmt::Debug for DeviceSeed {
 
 /// The response to a device authorization request.
 #[derive(Clone, Debug)]
-pub struct Begun {
+pub struct DeviceAuthorization {
     /// The code that the device polls with.
     pub device_code: OpaqueToken,
     /// The code that the device shows to the user.
@@ -47,13 +47,13 @@ pub struct Begun {
 
 /// The reason a device authorization request fails.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum BeginError {
+pub enum DeviceAuthorizationError {
     /// The client may not use this grant type or request these scopes.
     #[error(transparent)]
-    Refused(#[from] IssueRefused),
+    Denied(#[from] IssueTokenError),
     /// All user codes that were tried are taken.
     #[error("no unused user code was found; try again")]
-    NoneFree,
+    UserCodesExhausted,
 }
 
 /// Identifies the client of a device authorization request. A client that presents no credentials is accepted, because
@@ -61,12 +61,12 @@ pub enum BeginError {
 ///
 /// # Errors
 /// Inner: see [`ClientAuthError`]. Outer: when storage fails, or this node is sealed.
-pub fn client(
+pub fn identify_client(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    presented: &Presented<'_>,
-) -> Result<Result<Stored<Clients>, ClientAuthError>, Abort> {
-    if !matches!(presented.proof, Proof::None) {
+    realm: &StoredRecord<Realms>,
+    presented: &PresentedCredentials<'_>,
+) -> Result<Result<StoredRecord<Clients>, ClientAuthError>, AbortError> {
+    if !matches!(presented.proof, ClientProof::None) {
         return Ok(client::authenticate_once(tx, realm, presented)?.map(|client| client.stored().clone()));
     }
     let Ok(id) = ClientId::parse(presented.client_id) else { return Ok(Err(ClientAuthError::UnknownClient)) };
@@ -81,53 +81,53 @@ pub fn client(
 /// tokens are issued only against its credentials.
 ///
 /// # Errors
-/// Inner: see [`BeginError`]; nothing is written then. Outer: when storage fails, or the cluster's level is too low.
-pub fn begin(
+/// Inner: see [`DeviceAuthorizationError`]; nothing is written then. Outer: when storage fails, or the cluster's level is too low.
+pub fn create_authorization(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    client: &Stored<Clients>,
+    realm: &StoredRecord<Realms>,
+    client: &StoredRecord<Clients>,
     request: &AuthorizationRequest,
     seed: &DeviceSeed,
     caller: &Caller,
-) -> Decided<Begun, BeginError> {
-    if let Err(refused) = may_ask(&realm.row, client, request)? {
-        return refuse(refused.into());
+) -> TxResult<DeviceAuthorization, DeviceAuthorizationError> {
+    if let Err(error) = check_request(&realm.row, client, request)? {
+        return reject(error.into());
     }
     let expires_in = match client.row.device_code_validity_seconds {
-        0 => DEFAULT_SECONDS,
+        0 => DEFAULT_LIFETIME_SECONDS,
         seconds => seconds,
     };
     let (now, device_code) = (tx.now(), OpaqueToken::from_random(&seed.device_code));
-    let ends = now.plus_ms(u64::from(expires_in) * 1000);
+    let expiry = now.plus_ms(u64::from(expires_in) * 1000);
     for random in seed.user_codes {
         let user_code = UserCode::from_random(random);
         let row = DeviceCode {
             request: request.to_bytes(),
             user_code: user_code.to_bytes(),
-            state: State::Waiting.stored(),
+            state: DeviceCodeState::Pending.stored(),
             created_ms: now.0,
-            ends_ms: ends.0,
-            expires_ms: ends.plus_ms(ENDED_KEPT_MS).0,
-            address: caller.address.map(|address| address.to_string()).unwrap_or_default(),
+            valid_until_ms: expiry.0,
+            expires_ms: expiry.plus_ms(EXPIRED_RETENTION_MS).0,
+            address: caller.ip.map(|address| address.to_string()).unwrap_or_default(),
             ..DeviceCode::default()
         };
         if tx.insert::<DeviceCodes>((client.key.0.clone(), device_code.hash()), row)?.is_ok() {
-            return Ok(TxDecision::Commit(Ok(Begun { device_code, user_code, expires_in })));
+            return Ok(TxDecision::Commit(Ok(DeviceAuthorization { device_code, user_code, expires_in })));
         }
     }
-    refuse(BeginError::NoneFree)
+    reject(DeviceAuthorizationError::UserCodesExhausted)
 }
 
-fn may_ask(
+fn check_request(
     realm: &Realm,
-    client: &Stored<Clients>,
+    client: &StoredRecord<Clients>,
     request: &AuthorizationRequest,
-) -> Result<Result<(), IssueRefused>, Abort> {
+) -> Result<Result<(), IssueTokenError>, AbortError> {
     if !client.row.active {
-        return Ok(Err(IssueRefused::Suspended));
+        return Ok(Err(IssueTokenError::ClientSuspended));
     }
-    if !client.row.may_use(GrantType::DeviceCode) {
-        return Ok(Err(IssueRefused::Grant(GrantType::DeviceCode)));
+    if !client.row.allows_grant(GrantType::DeviceCode) {
+        return Ok(Err(IssueTokenError::GrantTypeNotAllowed(GrantType::DeviceCode)));
     }
     authorize::check_scopes(realm, &client.row, request)
 }

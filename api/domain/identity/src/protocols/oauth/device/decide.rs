@@ -1,14 +1,14 @@
 //! Approves or denies a device's request.
 
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 use serde_json::json;
 
-use super::look::{NotAsked, ask, find, settled, waits};
-use super::record::{DeviceCode, DeviceCodes, State};
+use super::lookup::{UserCodeError, build_prompt, find, commit_if_written, check_pending};
+use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
 use super::user_code::UserCode;
-use super::{APPROVED_LIFE_MS, ENDED_KEPT_MS};
-use crate::Decided;
-use crate::access::{self, Caller, Right};
+use super::{APPROVED_LIFETIME_MS, EXPIRED_RETENTION_MS};
+use crate::TxResult;
+use crate::access::{self, Caller, Permission};
 use crate::client::registration;
 use crate::grant::Grant;
 use crate::realm::Realms;
@@ -20,68 +20,68 @@ use crate::session::LiveSession;
 /// random bytes.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]. Outer: when storage fails.
+/// Inner: see [`UserCodeError`]. Outer: when storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    (entered, shown): (UserCode, &ScopeList),
+    (user_code, displayed_scopes): (UserCode, &ScopeList),
     grant_id: &[u8; 16],
     caller: &Caller,
-) -> Decided<(), NotAsked> {
+) -> TxResult<(), UserCodeError> {
     let user = session.user().key.1;
-    let answer = match find(tx, &realm.key, user, entered, caller)? {
+    let result = match find(tx, &realm.key, user, user_code, caller)? {
         Ok(code) if is_approved_by(&code.row, session)? => Ok(()),
-        Ok(code) => match waits(tx, &code)? {
-            Ok(()) => approve_waiting(tx, realm, session, (code, shown), grant_id, caller)?,
-            Err(closed) => Err(closed),
+        Ok(code) => match check_pending(tx, &code)? {
+            Ok(()) => approve_pending(tx, realm, session, (code, displayed_scopes), grant_id, caller)?,
+            Err(error) => Err(error),
         },
         Err(why) => Err(why),
     };
-    settled(tx, answer)
+    commit_if_written(tx, result)
 }
 
-fn is_approved_by(code: &DeviceCode, session: &LiveSession) -> Result<bool, Abort> {
-    if !matches!(code.state()?, State::Approved | State::Redeemed) {
+fn is_approved_by(code: &DeviceCode, session: &LiveSession) -> Result<bool, AbortError> {
+    if !matches!(code.state()?, DeviceCodeState::Approved | DeviceCodeState::Redeemed) {
         return Ok(false);
     }
     let (_, grant) = code.grant()?;
     Ok(grant.user()? == session.user().key.1)
 }
 
-fn approve_waiting(
+fn approve_pending(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    (code, shown): (Stored<DeviceCodes>, &ScopeList),
+    (code, displayed_scopes): (StoredRecord<DeviceCodes>, &ScopeList),
     grant_id: &[u8; 16],
     caller: &Caller,
-) -> Result<Result<(), NotAsked>, Abort> {
-    let ask = match ask(tx, realm, session, &code.row)? {
-        Ok(ask) if ask.scopes != *shown => return Ok(Err(NotAsked::Changed)),
-        Ok(ask) => ask,
-        Err(why) => return Ok(Err(why)),
+) -> Result<Result<(), UserCodeError>, AbortError> {
+    let prompt = match build_prompt(tx, realm, session, &code.row)? {
+        Ok(prompt) if prompt.scopes != *displayed_scopes => return Ok(Err(UserCodeError::ScopesChanged)),
+        Ok(prompt) => prompt,
+        Err(error) => return Ok(Err(error)),
     };
-    let (user, client) = (session.user().key.1, &ask.client.key.1);
-    let allowed = access::may(tx, &realm.key, caller, Right::ActFor(user))?;
-    registration::claim(tx, &ask.client, user)?;
+    let (user, client) = (session.user().key.1, &prompt.client.key.1);
+    let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
+    registration::claim(tx, &prompt.client, user)?;
     let audience = code.row.request()?.audience();
-    let ends = code.row.ends_ms.max(tx.now().plus_ms(APPROVED_LIFE_MS).0);
+    let expiry = code.row.valid_until_ms.max(tx.now().plus_ms(APPROVED_LIFETIME_MS).0);
     let row = DeviceCode {
-        state: State::Approved.stored(),
-        ends_ms: ends,
-        expires_ms: ends.saturating_add(ENDED_KEPT_MS),
-        grant: Some(Grant::new(tx, client, session, &ask.scopes, &audience)),
+        state: DeviceCodeState::Approved.stored(),
+        valid_until_ms: expiry,
+        expires_ms: expiry.saturating_add(EXPIRED_RETENTION_MS),
+        grant: Some(Grant::new(tx, client, session, &prompt.scopes, &audience)),
         grant_id: grant_id.to_vec(),
         ..code.row
     };
     let changes = json!({
         "client": client.as_str(),
-        "scope": ask.scopes.to_string(),
-        "asked_from": ask.address,
+        "scope": prompt.scopes.to_string(),
+        "asked_from": prompt.address,
     });
-    allowed.record(tx, "device_code.approve", &user.to_string(), changes)?;
-    put(tx, code.key, row)?;
+    allowed.record_event(tx, "device_code.approve", &user.to_string(), changes)?;
+    replace_record(tx, code.key, row)?;
     Ok(Ok(()))
 }
 
@@ -89,40 +89,40 @@ fn approve_waiting(
 /// this.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]. Outer: when storage fails.
+/// Inner: see [`UserCodeError`]. Outer: when storage fails.
 pub fn deny(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    entered: UserCode,
+    user_code: UserCode,
     caller: &Caller,
-) -> Decided<(), NotAsked> {
+) -> TxResult<(), UserCodeError> {
     let user = session.user().key.1;
-    let answer = match find(tx, &realm.key, user, entered, caller)? {
-        Ok(code) if code.row.state()? == State::Denied => Ok(()),
+    let result = match find(tx, &realm.key, user, user_code, caller)? {
+        Ok(code) if code.row.state()? == DeviceCodeState::Denied => Ok(()),
         Ok(code) => {
-            let waits = waits(tx, &code)?;
-            if waits.is_ok() {
-                let allowed = access::may(tx, &realm.key, caller, Right::ActFor(user))?;
+            let pending = check_pending(tx, &code)?;
+            if pending.is_ok() {
+                let allowed = access::authorize(tx, &realm.key, caller, Permission::ManageSessions(user))?;
                 let changes = json!({
                     "client": code.row.request()?.client_id(),
                     "asked_from": code.row.address(),
                 });
-                allowed.record(tx, "device_code.deny", &user.to_string(), changes)?;
-                put(tx, code.key, DeviceCode { state: State::Denied.stored(), ..code.row })?;
+                allowed.record_event(tx, "device_code.deny", &user.to_string(), changes)?;
+                replace_record(tx, code.key, DeviceCode { state: DeviceCodeState::Denied.stored(), ..code.row })?;
             }
-            waits
+            pending
         }
-        Err(why) => Err(why),
+        Err(error) => Err(error),
     };
-    settled(tx, answer)
+    commit_if_written(tx, result)
 }
 
 /// Replaces a record. The user code does not change, so it cannot conflict with another record.
-pub(super) fn put(
+pub(super) fn replace_record(
     tx: &mut Tx<'_>,
     key: <DeviceCodes as raft_store_core::Table>::Key,
     row: DeviceCode,
-) -> Result<(), Abort> {
-    tx.put::<DeviceCodes>(key, row)?.map_err(|_| Abort::corrupt("another device code has this user code"))
+) -> Result<(), AbortError> {
+    tx.put::<DeviceCodes>(key, row)?.map_err(|_| AbortError::corrupt("another device code has this user code"))
 }

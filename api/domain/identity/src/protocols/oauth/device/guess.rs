@@ -2,48 +2,48 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 use serde_json::json;
 
-use crate::access::{Allowed, Caller};
+use crate::access::{WriteAccess, Caller};
 use crate::ids::{RealmId, UserId};
-use crate::signin::{Account, Counter, Kind, Throttled, network};
+use crate::signin::{AttemptTarget, ThrottleCounter, CounterKind, ThrottledError, network_prefix};
 
 /// The counters of wrong codes that apply to a user's next attempt.
-pub(super) struct Guesses<'a> {
+pub(super) struct UserCodeThrottle<'a> {
     realm: &'a RealmId,
     user: UserId,
     caller: &'a Caller,
-    counters: [Counter; 2],
+    counters: [ThrottleCounter; 2],
 }
 
-impl<'a> Guesses<'a> {
-    pub(super) fn load(read: &impl Read, realm: &'a RealmId, user: UserId, caller: &'a Caller) -> Result<Self, Abort> {
-        let network = network(caller.address);
+impl<'a> UserCodeThrottle<'a> {
+    pub(super) fn load(read: &impl Read, realm: &'a RealmId, user: UserId, caller: &'a Caller) -> Result<Self, AbortError> {
+        let network = network_prefix(caller.ip);
         let counters = [
-            Counter::load(read, realm, Kind::UserCodes, Some(&Account::Person(user)), &[])?,
-            Counter::load(read, realm, Kind::UserCodesOfSource, None, &network)?,
+            ThrottleCounter::load(read, realm, CounterKind::UserCodes, Some(&AttemptTarget::User(user)), &[])?,
+            ThrottleCounter::load(read, realm, CounterKind::UserCodesByNetwork, None, &network)?,
         ];
         Ok(Self { realm, user, caller, counters })
     }
 
     /// Rejects the attempt while a delay is in force.
-    pub(super) fn check(&self, read: &impl Read) -> Result<(), Throttled> {
-        let wait = self.counters.iter().map(|counter| counter.row.next_ms.saturating_sub(read.now().0)).max();
+    pub(super) fn check(&self, read: &impl Read) -> Result<(), ThrottledError> {
+        let wait = self.counters.iter().map(|counter| counter.row.blocked_until_ms.saturating_sub(read.now().0)).max();
         match wait.unwrap_or_default() {
             0 => Ok(()),
-            wait => Err(Throttled { retry_after: Duration::from_millis(wait) }),
+            wait => Err(ThrottledError { retry_after: Duration::from_millis(wait) }),
         }
     }
 
     /// Counts an attempt with an unknown code.
-    pub(super) fn count(mut self, tx: &mut Tx<'_>) -> Result<(), Abort> {
+    pub(super) fn record_failure(mut self, tx: &mut Tx<'_>) -> Result<(), AbortError> {
         let now = tx.now().0;
         for counter in &mut self.counters {
-            if counter.kind.count(&mut counter.row, now) {
+            if counter.kind.count_attempt(&mut counter.row, now) {
                 let changes = json!({"counts": counter.kind.name()});
-                let allowed = Allowed::proven(self.realm, self.caller);
-                allowed.record(tx, "device_code.delayed", &self.user.to_string(), changes)?;
+                let allowed = WriteAccess::from_verified_secret(self.realm, self.caller);
+                allowed.record_event(tx, "device_code.delayed", &self.user.to_string(), changes)?;
             }
             counter.save(tx)?;
         }

@@ -2,69 +2,69 @@
 
 use std::net::IpAddr;
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
-use super::guess::Guesses;
-use super::record::{DeviceCode, DeviceCodeByUserCode, DeviceCodes, State};
+use super::throttle::UserCodeThrottle;
+use super::record::{DeviceCode, DeviceCodeByUserCode, DeviceCodes, DeviceCodeState};
 use super::user_code::UserCode;
 use crate::access::Caller;
-use crate::authorize::{self, Arrival, AuthorizeError};
+use crate::authorize::{self, AuthorizeContext, AuthorizeError};
 use crate::client::{self, Clients, GrantType};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::session::LiveSession;
-use crate::signin::Throttled;
-use crate::{Decided, restore};
+use crate::signin::ThrottledError;
+use crate::{TxResult, restore};
 
 /// The content of the page that asks the user whether a device may have access.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DeviceAsk {
+pub struct DeviceConsentPrompt {
     /// The client.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The scopes that the client will get.
     pub scopes: ScopeList,
     /// The audiences that the client requested.
     pub audiences: Vec<String>,
     /// Time of the device's request, in ms of cluster time.
-    pub asked_ms: u64,
+    pub requested_ms: u64,
     /// The IP address that the request came from.
     pub address: Option<IpAddr>,
 }
 
 /// The reason a user code cannot be shown, approved or denied.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotAsked {
+pub enum UserCodeError {
     /// The user entered too many wrong codes, so this one was not checked.
     #[error(transparent)]
-    Throttled(#[from] Throttled),
+    Throttled(#[from] ThrottledError),
     /// No device has this user code.
     #[error("unknown user code")]
-    Unknown,
+    NotFound,
     /// The code has expired.
     #[error("user code expired")]
     Expired,
     /// The code was already approved or denied.
     #[error("user code already approved or denied")]
-    Answered,
+    AlreadyDecided,
     /// The request or the client requires a more recent login.
     #[error("sign-in is required")]
-    SignIn,
+    LoginRequired,
     /// The client was deleted or is suspended.
     #[error("the client is unknown or suspended")]
-    Client,
+    ClientUnavailable,
     /// The request cannot be granted.
     #[error(transparent)]
-    Refused(AuthorizeError),
+    Denied(AuthorizeError),
     /// The scopes that would be granted differ from those that the page showed.
     #[error("the scopes have changed")]
-    Changed,
+    ScopesChanged,
 }
 
 /// Finishes a transaction that may have counted a wrong code. The count is committed whatever the result.
 #[expect(clippy::unnecessary_wraps, reason = "all functions that write share this return type")]
-pub(super) fn settled<T>(tx: &Tx<'_>, answer: Result<T, NotAsked>) -> Decided<T, NotAsked> {
-    Ok(if tx.has_written() { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) })
+pub(super) fn commit_if_written<T>(tx: &Tx<'_>, result: Result<T, UserCodeError>) -> TxResult<T, UserCodeError> {
+    Ok(if tx.has_written() { TxDecision::Commit(result) } else { TxDecision::NoWrite(result) })
 }
 
 /// Finds the device code for an entered user code, in any state. An unknown code is counted as a failed attempt.
@@ -72,57 +72,57 @@ pub(super) fn find(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
-    entered: UserCode,
+    user_code: UserCode,
     caller: &Caller,
-) -> Result<Result<Stored<DeviceCodes>, NotAsked>, Abort> {
-    let guesses = Guesses::load(tx, realm, user, caller)?;
-    if let Err(throttled) = guesses.check(tx) {
+) -> Result<Result<StoredRecord<DeviceCodes>, UserCodeError>, AbortError> {
+    let throttle = UserCodeThrottle::load(tx, realm, user, caller)?;
+    if let Err(throttled) = throttle.check(tx) {
         return Ok(Err(throttled.into()));
     }
-    let found = tx.find::<DeviceCodeByUserCode>(&(realm.clone(), entered))?;
+    let found = tx.find::<DeviceCodeByUserCode>(&(realm.clone(), user_code))?;
     if found.is_none() {
-        guesses.count(tx)?;
+        throttle.record_failure(tx)?;
     }
-    Ok(found.ok_or(NotAsked::Unknown))
+    Ok(found.ok_or(UserCodeError::NotFound))
 }
 
 /// Checks that a code is still awaiting a decision.
-pub(super) fn waits(read: &impl Read, code: &Stored<DeviceCodes>) -> Result<Result<(), NotAsked>, Abort> {
-    let ended = code.row.ends_ms <= read.now().0 || restore::is_of_past_life(read, code.revision)?;
+pub(super) fn check_pending(read: &impl Read, code: &StoredRecord<DeviceCodes>) -> Result<Result<(), UserCodeError>, AbortError> {
+    let expired = code.row.valid_until_ms <= read.now().0 || restore::is_pre_restore(read, code.revision)?;
     Ok(match code.row.state()? {
-        State::Waiting if ended => Err(NotAsked::Expired),
-        State::Waiting => Ok(()),
-        _ => Err(NotAsked::Answered),
+        DeviceCodeState::Pending if expired => Err(UserCodeError::Expired),
+        DeviceCodeState::Pending => Ok(()),
+        _ => Err(UserCodeError::AlreadyDecided),
     })
 }
 
 /// Builds the prompt for a pending code, with the scopes that the user would grant now.
-pub(super) fn ask(
+pub(super) fn build_prompt(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     session: &LiveSession,
     code: &DeviceCode,
-) -> Result<Result<DeviceAsk, NotAsked>, Abort> {
+) -> Result<Result<DeviceConsentPrompt, UserCodeError>, AbortError> {
     let request = code.request()?;
-    let id = ClientId::parse(request.client_id()).map_err(|_| Abort::corrupt("device code client"))?;
+    let id = ClientId::parse(request.client_id()).map_err(|_| AbortError::corrupt("device code client"))?;
     let Some(client) = client::get(read, &realm.key, &id)?.filter(|client| client.row.active) else {
-        return Ok(Err(NotAsked::Client));
+        return Ok(Err(UserCodeError::ClientUnavailable));
     };
     // A login after the device's request is a login for this request.
-    let arrival = Arrival { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
-    if !authorize::counts(read, &client.row, session, &arrival) {
-        return Ok(Err(NotAsked::SignIn));
+    let arrival = AuthorizeContext { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
+    if !authorize::is_session_acceptable(read, &client.row, session, &arrival) {
+        return Ok(Err(UserCodeError::LoginRequired));
     }
-    if let Err(error) = authorize::check_level(read, &realm.row, &client, session, &request)? {
-        return Ok(Err(NotAsked::Refused(error)));
+    if let Err(error) = authorize::check_authentication_level(read, &realm.row, &client, session, &request)? {
+        return Ok(Err(UserCodeError::Denied(error)));
     }
     let user = session.user().key.1;
-    let scopes = authorize::grantable(read, realm, &client, user, GrantType::DeviceCode, &request)?;
-    Ok(scopes.map_err(NotAsked::Refused).map(|scopes| DeviceAsk {
+    let scopes = authorize::grantable_scopes(read, realm, &client, user, GrantType::DeviceCode, &request)?;
+    Ok(scopes.map_err(UserCodeError::Denied).map(|scopes| DeviceConsentPrompt {
         client,
         scopes,
         audiences: request.audience().values().to_vec(),
-        asked_ms: code.created_ms,
+        requested_ms: code.created_ms,
         address: code.address(),
     }))
 }
@@ -130,21 +130,21 @@ pub(super) fn ask(
 /// Returns the request with this user code, without changing it.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]; an unknown code is counted as a failed attempt. Outer: when storage fails.
-pub fn look(
+/// Inner: see [`UserCodeError`]; an unknown code is counted as a failed attempt. Outer: when storage fails.
+pub fn lookup(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     session: &LiveSession,
-    entered: UserCode,
+    user_code: UserCode,
     caller: &Caller,
-) -> Decided<DeviceAsk, NotAsked> {
-    let found = find(tx, &realm.key, session.user().key.1, entered, caller)?;
-    let answer = match found {
-        Ok(code) => match waits(tx, &code)? {
-            Ok(()) => ask(tx, realm, session, &code.row)?,
-            Err(closed) => Err(closed),
+) -> TxResult<DeviceConsentPrompt, UserCodeError> {
+    let found = find(tx, &realm.key, session.user().key.1, user_code, caller)?;
+    let result = match found {
+        Ok(code) => match check_pending(tx, &code)? {
+            Ok(()) => build_prompt(tx, realm, session, &code.row)?,
+            Err(error) => Err(error),
         },
         Err(why) => Err(why),
     };
-    settled(tx, answer)
+    commit_if_written(tx, result)
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use raft_store_core::{Abort, Index, IndexId, Level, Table, TableId, Timestamp, Unique};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Table, TableId, Timestamp, UniqueIndex};
 
 use super::user_code::UserCode;
 use crate::authorize::AuthorizationRequest;
@@ -14,9 +14,9 @@ use crate::token::GrantId;
 
 /// The state of a device code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
+pub enum DeviceCodeState {
     /// The user has not decided yet.
-    Waiting,
+    Pending,
     /// The user approved the request, and the device has not fetched its tokens yet.
     Approved,
     /// The user denied the request.
@@ -27,10 +27,10 @@ pub enum State {
     Reused,
 }
 
-impl State {
+impl DeviceCodeState {
     pub(super) const fn stored(self) -> i32 {
         match self {
-            Self::Waiting => 1,
+            Self::Pending => 1,
             Self::Approved => 2,
             Self::Denied => 3,
             Self::Redeemed => 4,
@@ -49,7 +49,7 @@ pub struct DeviceCode {
     /// The letters of the user code.
     #[prost(bytes = "vec", tag = "2")]
     pub user_code: Vec<u8>,
-    /// A [`State`].
+    /// A [`DeviceCodeState`].
     #[prost(int32, tag = "3")]
     pub state: i32,
     /// Time of the request, in ms of cluster time.
@@ -57,7 +57,7 @@ pub struct DeviceCode {
     pub created_ms: u64,
     /// The deadline for the user's decision or, once approved, for redemption, in ms of cluster time.
     #[prost(uint64, tag = "5")]
-    pub ends_ms: u64,
+    pub valid_until_ms: u64,
     /// When the record may be deleted, in ms of cluster time.
     #[prost(uint64, tag = "6")]
     pub expires_ms: u64,
@@ -89,22 +89,22 @@ impl DeviceCode {
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
-    pub fn state(&self) -> Result<State, Abort> {
-        let all = [State::Waiting, State::Approved, State::Denied, State::Redeemed, State::Reused];
-        all.into_iter().find(|state| state.stored() == self.state).ok_or_else(|| Abort::corrupt("device code state"))
+    pub fn state(&self) -> Result<DeviceCodeState, AbortError> {
+        let all = [DeviceCodeState::Pending, DeviceCodeState::Approved, DeviceCodeState::Denied, DeviceCodeState::Redeemed, DeviceCodeState::Reused];
+        all.into_iter().find(|state| state.stored() == self.state).ok_or_else(|| AbortError::corrupt("device code state"))
     }
 
-    pub(super) fn request(&self) -> Result<AuthorizationRequest, Abort> {
-        AuthorizationRequest::from_bytes(&self.request).ok_or_else(|| Abort::corrupt("device code request"))
+    pub(super) fn request(&self) -> Result<AuthorizationRequest, AbortError> {
+        AuthorizationRequest::from_bytes(&self.request).ok_or_else(|| AbortError::corrupt("device code request"))
     }
 
     pub(super) fn address(&self) -> Option<IpAddr> {
         self.address.parse().ok()
     }
 
-    pub(super) fn grant(&self) -> Result<(GrantId, &Grant), Abort> {
+    pub(super) fn grant(&self) -> Result<(GrantId, &Grant), AbortError> {
         let id = <[u8; 16]>::try_from(self.grant_id.as_slice()).map(GrantId);
-        id.ok().zip(self.grant.as_ref()).ok_or_else(|| Abort::corrupt("device code without grant"))
+        id.ok().zip(self.grant.as_ref()).ok_or_else(|| AbortError::corrupt("device code without grant"))
     }
 }
 
@@ -120,7 +120,7 @@ impl Table for DeviceCodes {
     const ID: TableId = tables::DEVICE_CODES;
     const NAME: &'static str = "device codes";
     // The first release does not know this table.
-    const SINCE: Level = Level(2);
+    const SINCE: ClusterLevel = ClusterLevel(2);
     fn expires(row: &DeviceCode) -> Option<Timestamp> {
         Some(Timestamp(row.expires_ms))
     }
@@ -131,7 +131,7 @@ impl Table for DeviceCodes {
 pub struct DeviceCodeByUserCode;
 
 impl Index for DeviceCodeByUserCode {
-    type Of = DeviceCodes;
+    type Table = DeviceCodes;
     type Key = (RealmId, UserCode);
     const ID: IndexId = tables::DEVICE_CODE_BY_USER_CODE;
     const NAME: &'static str = "user code";
@@ -141,4 +141,4 @@ impl Index for DeviceCodeByUserCode {
     }
 }
 
-impl Unique for DeviceCodeByUserCode {}
+impl UniqueIndex for DeviceCodeByUserCode {}

@@ -5,23 +5,23 @@
 //! return the same token to a device that lost the response.
 
 use aws_lc_rs::hmac;
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 use zeroize::Zeroizing;
 
-use super::REPEATED_MS;
-use super::decide::put;
-use super::record::{DeviceCode, DeviceCodes, State};
-use crate::access::{Allowed, Caller};
+use super::RETRY_WINDOW_MS;
+use super::decide::replace_record;
+use super::record::{DeviceCode, DeviceCodes, DeviceCodeState};
+use crate::access::{WriteAccess, Caller};
 use crate::audience::Audience;
 use crate::authorize::{AuthorizationRequest, pkce};
 use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::{Redeemed, USED_CODE_KEPT_MS};
-use crate::grant::{self, First, FirstUse, GrantRefused};
+use crate::code::{RedeemedGrant, USED_CODE_RETENTION_MS};
+use crate::grant::{self, FirstToken, FirstTokenRequest, GrantError};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::refresh;
-use crate::{Decided, refuse, restore};
+use crate::{TxResult, reject, restore};
 
 /// Domain separation label for this use of a device code.
 const PURPOSE: &[u8] = b"woad device refresh token v1";
@@ -49,7 +49,7 @@ impl std::fmt::Debug for PresentedDeviceCode<'_> {
 
 impl PresentedDeviceCode<'_> {
     /// Derives the first refresh token's secret. It cannot be computed from the seed without the device code.
-    fn secret(&self, seed: &[u8]) -> Zeroizing<[u8; 32]> {
+    fn derive_secret(&self, seed: &[u8]) -> Zeroizing<[u8; 32]> {
         let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, self.code.as_bytes()));
         context.update(PURPOSE);
         context.update(&[0]);
@@ -61,7 +61,7 @@ impl PresentedDeviceCode<'_> {
 }
 
 /// The reason a poll yields no token. The device learns of [`PollError::Pending`], [`PollError::Denied`],
-/// [`PollError::Expired`] and the details of a [`GrantRefused`]; otherwise it learns only that its code is invalid.
+/// [`PollError::Expired`] and the details of a [`GrantError`]; otherwise it learns only that its code is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PollError {
     /// The user has not decided yet.
@@ -75,25 +75,25 @@ pub enum PollError {
     Expired,
     /// The code does not exist or its record has been deleted.
     #[error("unknown device code")]
-    Unknown,
+    NotFound,
     /// The code belongs to another client. It stays valid.
     #[error("device code belongs to another client")]
-    OtherClient,
+    ClientMismatch,
     /// The device's request had a challenge, and the verifier is missing or wrong.
     #[error("code_verifier does not match the device authorization request")]
-    Verifier,
+    InvalidVerifier,
     /// The device has already used its refresh token, so it does not need the first one again.
     #[error("device code already redeemed")]
-    Redeemed,
+    AlreadyRedeemed,
     /// The code was redeemed long ago. Its grant and all tokens issued under it are revoked.
     #[error("device code reused")]
     Reused,
     /// No token can be issued under the code's grant.
     #[error(transparent)]
-    Grant(#[from] GrantRefused),
+    Grant(#[from] GrantError),
 }
 
-/// Handles a poll. Writes nothing before the user has approved, or once the code is redeemed. Within [`REPEATED_MS`], a
+/// Handles a poll. Writes nothing before the user has approved, or once the code is redeemed. Within [`RETRY_WINDOW_MS`], a
 /// redeemed code returns the same refresh token again. The caller must issue the tokens at the transaction's revision.
 ///
 /// # Errors
@@ -101,28 +101,28 @@ pub enum PollError {
 /// fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedDeviceCode<'_>,
     caller: &Caller,
-) -> Decided<Redeemed, PollError> {
-    let Some(hash) = TokenHash::of_presented(presented.code) else { return refuse(PollError::Unknown) };
-    let Some(code) = tx.get::<DeviceCodes>(&(realm.key.clone(), hash))? else { return refuse(PollError::Unknown) };
+) -> TxResult<RedeemedGrant, PollError> {
+    let Some(hash) = TokenHash::from_presented(presented.code) else { return reject(PollError::NotFound) };
+    let Some(code) = tx.get::<DeviceCodes>(&(realm.key.clone(), hash))? else { return reject(PollError::NotFound) };
     let request = code.row.request()?;
-    if let Err(error) = proven(&request, client, presented) {
-        return refuse(error);
+    if let Err(error) = verify_proofs(&request, client, presented) {
+        return reject(error);
     }
     // The code's fate after the restore point is unknown: it may have been redeemed.
-    let ended = code.row.ends_ms <= tx.now().0 || restore::is_of_past_life(tx, code.revision)?;
+    let expired = code.row.valid_until_ms <= tx.now().0 || restore::is_pre_restore(tx, code.revision)?;
     match code.row.state()? {
-        State::Waiting | State::Approved if ended => refuse(PollError::Expired),
-        State::Waiting => refuse(PollError::Pending),
-        State::Denied => refuse(PollError::Denied),
-        State::Reused => refuse(PollError::Reused),
-        State::Redeemed if tx.now().0 >= code.row.redeemed_ms.saturating_add(REPEATED_MS) => {
-            reused(tx, realm, code, caller)
+        DeviceCodeState::Pending | DeviceCodeState::Approved if expired => reject(PollError::Expired),
+        DeviceCodeState::Pending => reject(PollError::Pending),
+        DeviceCodeState::Denied => reject(PollError::Denied),
+        DeviceCodeState::Reused => reject(PollError::Reused),
+        DeviceCodeState::Redeemed if tx.now().0 >= code.row.redeemed_ms.saturating_add(RETRY_WINDOW_MS) => {
+            handle_reuse(tx, realm, code, caller)
         }
-        State::Approved | State::Redeemed => give(tx, realm, client, presented, (code, &request)),
+        DeviceCodeState::Approved | DeviceCodeState::Redeemed => issue_tokens(tx, realm, client, presented, (code, &request)),
     }
 }
 
@@ -131,84 +131,84 @@ pub fn redeem(
 ///
 /// # Errors
 /// When storage fails.
-pub fn may_be_approved(read: &impl Read, client: &AuthenticatedClient, code: &str) -> Result<bool, Abort> {
-    let Some(hash) = TokenHash::of_presented(code) else { return Ok(false) };
+pub fn may_be_approved(read: &impl Read, client: &AuthenticatedClient, code: &str) -> Result<bool, AbortError> {
+    let Some(hash) = TokenHash::from_presented(code) else { return Ok(false) };
     let Some(code) = read.get::<DeviceCodes>(&(client.realm().clone(), hash))? else { return Ok(false) };
-    let own = code.row.request()?.client_id() == client.id().as_str();
-    Ok(own && matches!(code.row.state()?, State::Waiting | State::Approved | State::Redeemed))
+    let is_same_client = code.row.request()?.client_id() == client.id().as_str();
+    Ok(is_same_client && matches!(code.row.state()?, DeviceCodeState::Pending | DeviceCodeState::Approved | DeviceCodeState::Redeemed))
 }
 
-fn proven(
+fn verify_proofs(
     request: &AuthorizationRequest,
     client: &AuthenticatedClient,
     presented: &PresentedDeviceCode<'_>,
 ) -> Result<(), PollError> {
     if request.client_id() != client.id().as_str() {
-        return Err(PollError::OtherClient);
+        return Err(PollError::ClientMismatch);
     }
-    let fits = |challenge| presented.verifier.is_some_and(|verifier| pkce::fits(verifier, challenge));
-    if request.code_challenge().is_none_or(fits) { Ok(()) } else { Err(PollError::Verifier) }
+    let verifier_matches = |challenge| presented.verifier.is_some_and(|verifier| pkce::verify(verifier, challenge));
+    if request.code_challenge().is_none_or(verifier_matches) { Ok(()) } else { Err(PollError::InvalidVerifier) }
 }
 
 /// Issues the tokens for an approved code, or repeats those of a redeemed one.
-fn give(
+fn issue_tokens(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedDeviceCode<'_>,
-    (code, request): (Stored<DeviceCodes>, &AuthorizationRequest),
-) -> Decided<Redeemed, PollError> {
-    let (id, held) = code.row.grant()?;
-    let (id, held) = (id, held.clone());
-    let wanted = FirstUse {
+    (code, request): (StoredRecord<DeviceCodes>, &AuthorizationRequest),
+) -> TxResult<RedeemedGrant, PollError> {
+    let (id, grant) = code.row.grant()?;
+    let (id, grant) = (id, grant.clone());
+    let token_request = FirstTokenRequest {
         grant: GrantType::DeviceCode,
         audience: presented.audience,
         expires_in: presented.expires_in,
         groups: None,
     };
-    let First { permit, user, lasting } = match grant::first(tx, realm, client, (id, &held), &wanted)? {
+    let FirstToken { permit, user, with_refresh_token } = match grant::authorize_first_token(tx, realm, client, (id, &grant), &token_request)? {
         Ok(first) => first,
-        Err(refused) => return refuse(refused.into()),
+        Err(error) => return reject(error.into()),
     };
-    let again = code.row.state()? == State::Redeemed;
-    let refresh = if !lasting {
+    let is_retry = code.row.state()? == DeviceCodeState::Redeemed;
+    let refresh = if !with_refresh_token {
         None
-    } else if again {
-        match refresh::first_again(tx, &realm.key, id, &presented.secret(&code.row.seed))? {
+    } else if is_retry {
+        match refresh::reissue_first_token(tx, &realm.key, id, &presented.derive_secret(&code.row.seed))? {
             Some(token) => Some(token),
-            None => return refuse(PollError::Redeemed),
+            None => return reject(PollError::AlreadyRedeemed),
         }
     } else {
-        Some(refresh::begin(tx, realm, client, id, held.clone(), &presented.secret(presented.seed))?)
+        Some(refresh::create_family(tx, realm, client, id, grant.clone(), &presented.derive_secret(presented.seed))?)
     };
-    if !again {
+    if !is_retry {
         let now = tx.now();
         let row = DeviceCode {
-            state: State::Redeemed.stored(),
+            state: DeviceCodeState::Redeemed.stored(),
             redeemed_ms: now.0,
-            expires_ms: now.plus_ms(USED_CODE_KEPT_MS).0,
+            expires_ms: now.plus_ms(USED_CODE_RETENTION_MS).0,
             seed: presented.seed.to_vec(),
             ..code.row
         };
-        put(tx, code.key, row)?;
+        replace_record(tx, code.key, row)?;
     }
-    let (nonce, auth_time_asked) = (request.nonce().map(str::to_owned), request.auth_time_asked());
-    let redeemed = Redeemed { permit, refresh, grant: held, grant_id: id, user, nonce, auth_time_asked };
-    Ok(if again { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
+    let (nonce, auth_time_requested) = (request.nonce().map(str::to_owned), request.is_auth_time_requested());
+    let redeemed = RedeemedGrant { permit, refresh, grant: grant, grant_id: id, user, nonce, auth_time_requested };
+    Ok(if is_retry { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
 }
 
 /// Revokes the grant and all of its tokens. A device that has its tokens stops polling, so such a late poll means that
 /// an attacker has found the code, or that an attacker got the tokens instead of the device.
-fn reused(
+fn handle_reuse(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    code: Stored<DeviceCodes>,
+    realm: &StoredRecord<Realms>,
+    code: StoredRecord<DeviceCodes>,
     caller: &Caller,
-) -> Decided<Redeemed, PollError> {
-    let (id, held) = code.row.grant()?;
-    let changes = json!({"client": held.client_id, "user": held.user()?.to_string()});
-    grant::end(tx, &realm.key, id)?;
-    Allowed::proven(&realm.key, caller).record(tx, "device_code.reuse", &id.to_string(), changes)?;
-    put(tx, code.key, DeviceCode { state: State::Reused.stored(), ..code.row })?;
+) -> TxResult<RedeemedGrant, PollError> {
+    let (id, grant) = code.row.grant()?;
+    let changes = json!({"client": grant.client_id, "user": grant.user()?.to_string()});
+    grant::revoke(tx, &realm.key, id)?;
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "device_code.reuse", &id.to_string(), changes)?;
+    replace_record(tx, code.key, DeviceCode { state: DeviceCodeState::Reused.stored(), ..code.row })?;
     Ok(TxDecision::Commit(Err(PollError::Reused)))
 }

@@ -3,191 +3,191 @@
 use raft_store_core::{Read, Revision, TxDecision};
 use serde_json::json;
 
-use super::testing::{Devices, SCOPES};
+use super::testing::{DeviceFixture, SCOPES};
 use super::*;
 use crate::access::Caller;
 use crate::audience::Audience;
-use crate::authorize::testing::{ANNA, VERIFIER, challenge, claims};
+use crate::authorize::testing::{ANNA, VERIFIER, challenge, decode_claims};
 use crate::client::{ClientNotBefore, ClientPatch};
-use crate::grant::{GrantDead, GrantRefused};
-use crate::obstacle::{Obstacle, Stopped};
-use crate::restore::{IncarnationTag, Restored, begin_life, life_of};
+use crate::grant::{InactiveGrantReason, GrantError};
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
+use crate::restore::{IncarnationTag, RestoreInfo, begin_incarnation, incarnation_of};
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
 
 #[test]
 fn a_poll_before_the_approval_writes_nothing() {
-    let devices = Devices::new();
-    let asked = devices.ask("web");
+    let devices = DeviceFixture::new();
+    let codes = devices.request_codes("web");
     let before = devices.revision();
     for _ in 0..3 {
-        assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Pending);
+        assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Pending);
     }
-    assert_eq!(devices.poll("other", &asked).unwrap_err(), PollError::OtherClient);
+    assert_eq!(devices.poll("other", &codes).unwrap_err(), PollError::ClientMismatch);
     assert_eq!(devices.revision(), before);
 }
 
 #[test]
-fn an_approved_device_gets_what_was_approved() {
-    let devices = Devices::new();
-    let redeemed = devices.poll("web", &devices.approved("web")).unwrap();
+fn approved_device_gets_the_approved_scopes() {
+    let devices = DeviceFixture::new();
+    let redeemed = devices.poll("web", &devices.request_and_approve("web")).unwrap();
     assert_eq!(redeemed.permit.scopes().to_string(), SCOPES);
     assert!(redeemed.permit.has_id_token() && redeemed.refresh.is_some());
     assert_eq!(redeemed.user.key.1, ANNA);
-    let access = devices.flow.access_token(&redeemed.permit);
-    assert!(devices.flow.world.active(&access));
+    let access = devices.flow.issue_access_token(&redeemed.permit);
+    assert!(devices.flow.fixture.is_active(&access));
     assert!(devices.flow.refresh("web", redeemed.refresh.unwrap().reveal()).is_ok());
 
-    devices.flow.patch(
+    devices.flow.patch_client(
         "web",
         &ClientPatch {
             grant_types: Some(vec!["urn:ietf:params:oauth:grant-type:device_code".into()]),
             ..ClientPatch::default()
         },
     );
-    assert!(devices.poll("web", &devices.approved("web")).unwrap().refresh.is_none(), "it could not refresh");
+    assert!(devices.poll("web", &devices.request_and_approve("web")).unwrap().refresh.is_none(), "it could not refresh");
 }
 
 #[test]
-fn a_device_that_lost_the_answer_gets_the_same_refresh_token() {
+fn device_that_lost_the_response_gets_the_same_refresh_token() {
     for client in ["web", "app"] {
-        let devices = Devices::new();
-        let asked = devices.approved(client);
-        let token = |redeemed: crate::code::Redeemed| redeemed.refresh.unwrap().reveal().to_owned();
-        let first = token(devices.poll(client, &asked).unwrap());
-        assert!(!devices.flow.world.holds(first.as_bytes()), "a refresh token is kept as its hash");
+        let devices = DeviceFixture::new();
+        let codes = devices.request_and_approve(client);
+        let token = |redeemed: crate::code::RedeemedGrant| redeemed.refresh.unwrap().reveal().to_owned();
+        let first = token(devices.poll(client, &codes).unwrap());
+        assert!(!devices.flow.fixture.state_contains(first.as_bytes()), "a refresh token is kept as its hash");
         let before = devices.revision();
-        devices.flow.world.pass(REPEATED_MS / 1000 - 1);
-        assert_eq!(token(devices.poll(client, &asked).unwrap()), first);
+        devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000 - 1);
+        assert_eq!(token(devices.poll(client, &codes).unwrap()), first);
         assert_eq!(devices.revision(), before, "the repetition writes nothing");
 
         // Once the device has used the refresh token, it evidently received it, so a delayed poll changes nothing.
         let next = devices.flow.refresh(client, &first).unwrap();
-        assert_eq!(devices.poll(client, &asked).unwrap_err(), PollError::Redeemed);
+        assert_eq!(devices.poll(client, &codes).unwrap_err(), PollError::AlreadyRedeemed);
         assert!(devices.flow.refresh(client, &next).is_ok());
     }
 }
 
 #[test]
-fn a_code_that_turns_up_long_after_its_use_ends_the_grant() {
-    let devices = Devices::new();
-    let asked = devices.approved("web");
-    let redeemed = devices.poll("web", &asked).unwrap();
-    let (access, refresh) = (devices.flow.access_token(&redeemed.permit), redeemed.refresh.unwrap());
-    devices.flow.world.pass(REPEATED_MS / 1000);
-    assert_eq!(devices.poll("other", &asked).unwrap_err(), PollError::OtherClient);
-    assert!(devices.flow.world.active(&access), "another client ends nothing");
-    assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Reused);
+fn late_reuse_of_a_code_revokes_the_grant() {
+    let devices = DeviceFixture::new();
+    let codes = devices.request_and_approve("web");
+    let redeemed = devices.poll("web", &codes).unwrap();
+    let (access, refresh) = (devices.flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
+    devices.flow.fixture.advance_seconds(RETRY_WINDOW_MS / 1000);
+    assert_eq!(devices.poll("other", &codes).unwrap_err(), PollError::ClientMismatch);
+    assert!(devices.flow.fixture.is_active(&access), "another client ends nothing");
+    assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Reused);
     assert_eq!(devices.flow.last_event(), "device_code.reuse");
-    assert!(!devices.flow.world.active(&access));
+    assert!(!devices.flow.fixture.is_active(&access));
     assert!(devices.flow.refresh("web", refresh.reveal()).is_err());
     let before = devices.revision();
-    assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Reused);
+    assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Reused);
     assert_eq!(devices.revision(), before, "noticed once");
 }
 
 #[test]
-fn codes_end_and_an_approval_in_the_last_moment_counts() {
-    let devices = Devices::new();
-    let (never, late) = (devices.ask("web"), devices.ask("web"));
-    devices.flow.world.pass(599);
+fn codes_expire_but_a_last_minute_approval_is_valid() {
+    let devices = DeviceFixture::new();
+    let (never, late) = (devices.request_codes("web"), devices.request_codes("web"));
+    devices.flow.fixture.advance_seconds(599);
     devices.approve(late.user_code, SCOPES).unwrap();
-    devices.flow.world.pass(200);
+    devices.flow.fixture.advance_seconds(200);
     assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::Expired);
     assert!(devices.poll("web", &late).is_ok());
-    let forgotten = devices.approved("web");
-    devices.flow.world.pass(700);
+    let forgotten = devices.request_and_approve("web");
+    devices.flow.fixture.advance_seconds(700);
     assert_eq!(devices.poll("web", &forgotten).unwrap_err(), PollError::Expired);
-    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::Unknown, "gone by itself");
+    assert_eq!(devices.poll("web", &never).unwrap_err(), PollError::NotFound, "gone by itself");
 }
 
 #[test]
-fn what_is_no_code_is_unknown() {
-    let devices = Devices::new();
-    let (asked, long) = (devices.approved("web"), "a".repeat(1 << 20));
-    let code = asked.device_code.reveal();
+fn malformed_code_is_unknown() {
+    let devices = DeviceFixture::new();
+    let (codes, long) = (devices.request_and_approve("web"), "a".repeat(1 << 20));
+    let code = codes.device_code.reveal();
     for bad in ["", "' OR 1=1", &long, &code[..42], &format!("{code}="), &format!(" {code}")] {
-        assert_eq!(devices.poll_with("web", bad, |_| {}).unwrap_err(), PollError::Unknown, "{bad:.40}");
+        assert_eq!(devices.poll_with("web", bad, |_| {}).unwrap_err(), PollError::NotFound, "{bad:.40}");
     }
-    assert!(devices.poll("web", &asked).is_ok());
+    assert!(devices.poll("web", &codes).is_ok());
 }
 
-type Killing = fn(&Devices);
+type RevokingAction = fn(&DeviceFixture);
 
 #[test]
-fn a_code_dies_with_what_it_rests_on() {
-    let cases: [(Killing, GrantDead); 3] = [
+fn code_is_invalid_once_its_grant_is() {
+    let cases: [(RevokingAction, InactiveGrantReason); 3] = [
         (
-            |devices| set_active(&devices.flow.world, ANNA, false),
-            Stopped { user_name: "anna".into(), by: Obstacle::Suspended }.into(),
+            |devices| set_active(&devices.flow.fixture, ANNA, false),
+            UserBlockedError { user_name: "anna".into(), blocker: AccessBlocker::Suspended }.into(),
         ),
         (
-            |devices| devices.flow.world.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))),
-            GrantDead::ClientEnded,
+            |devices| devices.flow.fixture.commit(|tx| tx.touch::<ClientNotBefore>(&(vo(), id("web")))),
+            InactiveGrantReason::ClientRevoked,
         ),
-        (|devices| devices.flow.end_approvals("web"), GrantDead::ConsentRemoved),
+        (|devices| devices.flow.revoke_consent("web"), InactiveGrantReason::ConsentRevoked),
     ];
-    for (kill, why) in cases {
-        let devices = Devices::new();
-        let (approved, redeemed) = (devices.approved("web"), devices.approved("web"));
+    for (kill, reason) in cases {
+        let devices = DeviceFixture::new();
+        let (approved, redeemed) = (devices.request_and_approve("web"), devices.request_and_approve("web"));
         devices.poll("web", &redeemed).unwrap();
         kill(&devices);
-        assert_eq!(devices.poll("web", &approved).unwrap_err(), GrantRefused::Dead(why.clone()).into());
-        assert_eq!(devices.poll("web", &redeemed).unwrap_err(), GrantRefused::Dead(why).into());
+        assert_eq!(devices.poll("web", &approved).unwrap_err(), GrantError::Inactive(reason.clone()).into());
+        assert_eq!(devices.poll("web", &redeemed).unwrap_err(), GrantError::Inactive(reason).into());
     }
 }
 
 #[test]
-fn a_revoked_refresh_token_does_not_come_back() {
-    let devices = Devices::new();
-    let asked = devices.approved("web");
-    let redeemed = devices.poll("web", &asked).unwrap();
-    devices.flow.world.commit(|tx| crate::grant::end(tx, &vo(), redeemed.grant_id).unwrap());
-    assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Redeemed);
+fn revoked_refresh_token_is_not_reissued() {
+    let devices = DeviceFixture::new();
+    let codes = devices.request_and_approve("web");
+    let redeemed = devices.poll("web", &codes).unwrap();
+    devices.flow.fixture.commit(|tx| crate::grant::revoke(tx, &vo(), redeemed.grant_id).unwrap());
+    assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::AlreadyRedeemed);
 }
 
 #[test]
-fn a_challenge_wants_its_verifier() {
-    let devices = Devices::new();
+fn challenge_requires_its_verifier() {
+    let devices = DeviceFixture::new();
     let query = format!("scope=openid&code_challenge={}&code_challenge_method=S256", challenge());
-    let asked = devices.begin("app", &query).unwrap();
-    devices.approve(asked.user_code, "openid").unwrap();
+    let codes = devices.try_request_codes("app", &query).unwrap();
+    devices.approve(codes.user_code, "openid").unwrap();
     let poll =
-        |verifier| devices.poll_with("app", asked.device_code.reveal(), |presented| presented.verifier = verifier);
-    assert_eq!(poll(None).unwrap_err(), PollError::Verifier);
-    assert_eq!(poll(Some("x")).unwrap_err(), PollError::Verifier);
+        |verifier| devices.poll_with("app", codes.device_code.reveal(), |presented| presented.verifier = verifier);
+    assert_eq!(poll(None).unwrap_err(), PollError::InvalidVerifier);
+    assert_eq!(poll(Some("x")).unwrap_err(), PollError::InvalidVerifier);
     assert!(poll(Some(VERIFIER)).is_ok());
 }
 
 #[test]
 fn an_audience_can_be_narrowed_and_not_widened() {
-    let devices = Devices::new();
+    let devices = DeviceFixture::new();
     let query = "scope=openid&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example";
-    let asked = devices.begin("web", query).unwrap();
-    devices.approve(asked.user_code, "openid").unwrap();
+    let codes = devices.try_request_codes("web", query).unwrap();
+    devices.approve(codes.user_code, "openid").unwrap();
     let poll = |audience: &str| {
-        let audience = Audience::choose(&[audience], &[], &[]).unwrap();
-        let code = asked.device_code.reveal();
-        let (realm, client, seed) = (devices.flow.world.realm(), devices.flow.client("web"), devices.flow.draw());
+        let audience = Audience::from_params(&[audience], &[], &[]).unwrap();
+        let code = codes.device_code.reveal();
+        let (realm, client, seed) = (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), devices.flow.unique_bytes());
         let presented =
             PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
-        devices.flow.world.decided(|tx| redeem(tx, &realm, &client, &presented, &root()))
+        devices.flow.fixture.transact(|tx| redeem(tx, &realm, &client, &presented, &root()))
     };
-    assert_eq!(poll("https://c.example").unwrap_err(), GrantRefused::Audience.into());
+    assert_eq!(poll("https://c.example").unwrap_err(), GrantError::AudienceNotGranted.into());
     let redeemed = poll("https://b.example").unwrap();
-    assert_eq!(claims(&devices.flow.access_token(&redeemed.permit))["aud"], json!("https://b.example"));
+    assert_eq!(decode_claims(&devices.flow.issue_access_token(&redeemed.permit))["aud"], json!("https://b.example"));
 }
 
 /// Whichever commits first, the other is evaluated again on the new state.
 #[test]
-fn two_polls_at_once_conflict() {
-    let devices = Devices::new();
-    let (asked, realm, client) = (devices.approved("web"), devices.flow.world.realm(), devices.flow.client("web"));
+fn concurrent_polls_conflict() {
+    let devices = DeviceFixture::new();
+    let (codes, realm, client) = (devices.request_and_approve("web"), devices.flow.fixture.realm(), devices.flow.authenticate_client("web"));
     let (audience, caller) = (Audience::default(), root());
-    let code = asked.device_code.reveal();
+    let code = codes.device_code.reveal();
     let presented = |seed| PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed };
     let (one, two) = ([1; 32], [2; 32]);
-    let race = devices.flow.world.race(
+    let race = devices.flow.fixture.has_conflict(
         |tx| redeem(tx, &realm, &client, &presented(&one), &caller),
         |tx| redeem(tx, &realm, &client, &presented(&two), &caller),
     );
@@ -197,22 +197,22 @@ fn two_polls_at_once_conflict() {
 /// The restored state does not show whether the code was redeemed after the restore point.
 #[test]
 fn codes_from_before_a_restore_have_expired() {
-    let devices = Devices::new();
-    let (waiting, approved) = (devices.ask("web"), devices.approved("web"));
-    let point = devices.flow.world.store.look(|view| Ok((view.revision(), view.now()))).unwrap();
-    let restored = Restored {
-        life: life_of(point.0) + 1,
+    let devices = DeviceFixture::new();
+    let (waiting, approved) = (devices.request_codes("web"), devices.request_and_approve("web"));
+    let point = devices.flow.fixture.store.with_view(|view| Ok((view.revision(), view.now()))).unwrap();
+    let restored = RestoreInfo {
+        incarnation: incarnation_of(point.0) + 1,
         tag: IncarnationTag::generate(|bytes| bytes.fill(1)),
         point: point.0,
         point_time: point.1,
         backup: "b".into(),
-        sessions_go_on: true,
-        left_out: Vec::new(),
-        by: Caller::system(),
+        keeps_sessions: true,
+        excluded_authors: Vec::new(),
+        operator: Caller::system(),
     };
-    let store = devices.flow.world.store.fork(Revision(restored.life << 44));
-    store.run(|tx| begin_life(tx, &restored).map(TxDecision::Commit)).unwrap();
-    let (realm, client, audience) = (devices.flow.world.realm(), devices.flow.client("web"), Audience::default());
+    let store = devices.flow.fixture.store.fork(Revision(restored.incarnation << 44));
+    store.run(|tx| begin_incarnation(tx, &restored).map(TxDecision::Commit)).unwrap();
+    let (realm, client, audience) = (devices.flow.fixture.realm(), devices.flow.authenticate_client("web"), Audience::default());
     for code in [&waiting, &approved] {
         let presented = PresentedDeviceCode {
             code: code.device_code.reveal(),

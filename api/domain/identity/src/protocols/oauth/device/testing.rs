@@ -6,9 +6,9 @@ use super::*;
 use crate::access::Caller;
 use crate::audience::Audience;
 use crate::authorize::AuthorizationRequest;
-use crate::authorize::testing::{Flow, pairs};
+use crate::authorize::testing::{FlowFixture, parse_query};
 use crate::client::{self, ClientPatch, GrantType};
-use crate::code::Redeemed;
+use crate::code::RedeemedGrant;
 use crate::scope::ScopeList;
 use crate::session::LiveSession;
 use crate::testing::{id, vo};
@@ -17,63 +17,63 @@ use crate::testing::{id, vo};
 pub(crate) const SCOPES: &str = "openid profile offline_access";
 
 /// A realm for testing the device flow. The clients `web`, `other` and `app` may use device codes.
-pub(crate) struct Devices {
-    pub(crate) flow: Flow,
+pub(crate) struct DeviceFixture {
+    pub(crate) flow: FlowFixture,
 }
 
-impl Devices {
+impl DeviceFixture {
     pub(crate) fn new() -> Self {
-        let flow = Flow::new();
+        let flow = FlowFixture::new();
         let grants = [GrantType::AuthorizationCode, GrantType::RefreshToken, GrantType::DeviceCode];
         let grants: Vec<String> = grants.iter().map(|grant| grant.name().to_owned()).collect();
         for client in ["web", "other", "app"] {
-            flow.patch(client, &ClientPatch { grant_types: Some(grants.clone()), ..ClientPatch::default() });
+            flow.patch_client(client, &ClientPatch { grant_types: Some(grants.clone()), ..ClientPatch::default() });
         }
         Self { flow }
     }
 
-    pub(crate) fn begin(&self, client: &str, query: &str) -> Result<Begun, BeginError> {
-        let request = AuthorizationRequest::of_device(&id(client), &pairs(query)).unwrap();
-        let draw = || self.flow.draw();
-        let seed = DeviceSeed { device_code: self.flow.draw(), user_codes: [draw(), draw(), draw(), draw()] };
+    pub(crate) fn try_request_codes(&self, client: &str, query: &str) -> Result<DeviceAuthorization, DeviceAuthorizationError> {
+        let request = AuthorizationRequest::parse_device_request(&id(client), &parse_query(query)).unwrap();
+        let random = || self.flow.unique_bytes();
+        let seed = DeviceSeed { device_code: self.flow.unique_bytes(), user_codes: [random(), random(), random(), random()] };
         let caller = Caller::client(&id(client), Some("198.51.100.7".parse().unwrap()), "r2");
-        let realm = self.flow.world.realm();
-        self.flow.world.decided(|tx| {
+        let realm = self.flow.fixture.realm();
+        self.flow.fixture.transact(|tx| {
             let client = client::get(tx, &vo(), &id(client))?.unwrap();
-            begin(tx, &realm, &client, &request, &seed, &caller)
+            create_authorization(tx, &realm, &client, &request, &seed, &caller)
         })
     }
 
     /// Requests codes for `client` with [`SCOPES`].
-    pub(crate) fn ask(&self, client: &str) -> Begun {
-        self.begin(client, &format!("scope={}", SCOPES.replace(' ', "%20"))).unwrap()
+    pub(crate) fn request_codes(&self, client: &str) -> DeviceAuthorization {
+        self.try_request_codes(client, &format!("scope={}", SCOPES.replace(' ', "%20"))).unwrap()
     }
 
     /// Runs an action in the browser session of the signed-in user.
-    fn browse<T>(
+    fn run_in_session<T>(
         &self,
-        act: impl Fn(&mut Tx<'_>, &LiveSession, &Caller) -> crate::Decided<T, NotAsked>,
-    ) -> Result<T, NotAsked> {
+        action: impl Fn(&mut Tx<'_>, &LiveSession, &Caller) -> crate::TxResult<T, UserCodeError>,
+    ) -> Result<T, UserCodeError> {
         let address = "192.0.2.1".parse().ok();
-        self.flow.world.decided(|tx| {
-            let session = self.flow.live(tx).unwrap();
-            act(tx, &session, &Caller::session(&session, address, "r3"))
+        self.flow.fixture.transact(|tx| {
+            let session = self.flow.load_session(tx).unwrap();
+            action(tx, &session, &Caller::session(&session, address, "r3"))
         })
     }
 
-    pub(crate) fn look(&self, code: UserCode) -> Result<DeviceAsk, NotAsked> {
-        let realm = self.flow.world.realm();
-        self.browse(|tx, session, caller| look(tx, &realm, session, code, caller))
+    pub(crate) fn lookup(&self, code: UserCode) -> Result<DeviceConsentPrompt, UserCodeError> {
+        let realm = self.flow.fixture.realm();
+        self.run_in_session(|tx, session, caller| lookup(tx, &realm, session, code, caller))
     }
 
-    pub(crate) fn approve(&self, code: UserCode, shown: &str) -> Result<(), NotAsked> {
-        let (realm, shown, id) = (self.flow.world.realm(), ScopeList::parse(shown).unwrap(), self.flow.draw());
-        self.browse(|tx, session, caller| approve(tx, &realm, session, (code, &shown), &id, caller))
+    pub(crate) fn approve(&self, code: UserCode, displayed: &str) -> Result<(), UserCodeError> {
+        let (realm, displayed, id) = (self.flow.fixture.realm(), ScopeList::parse(displayed).unwrap(), self.flow.unique_bytes());
+        self.run_in_session(|tx, session, caller| approve(tx, &realm, session, (code, &displayed), &id, caller))
     }
 
-    pub(crate) fn deny(&self, code: UserCode) -> Result<(), NotAsked> {
-        let realm = self.flow.world.realm();
-        self.browse(|tx, session, caller| deny(tx, &realm, session, code, caller))
+    pub(crate) fn deny(&self, code: UserCode) -> Result<(), UserCodeError> {
+        let realm = self.flow.fixture.realm();
+        self.run_in_session(|tx, session, caller| deny(tx, &realm, session, code, caller))
     }
 
     pub(crate) fn poll_with(
@@ -81,29 +81,29 @@ impl Devices {
         client: &str,
         code: &str,
         change: impl for<'a> FnOnce(&mut PresentedDeviceCode<'a>),
-    ) -> Result<Redeemed, PollError> {
-        let (realm, proved) = (self.flow.world.realm(), self.flow.client(client));
-        let (audience, seed) = (Audience::default(), self.flow.draw());
+    ) -> Result<RedeemedGrant, PollError> {
+        let (realm, authenticated) = (self.flow.fixture.realm(), self.flow.authenticate_client(client));
+        let (audience, seed) = (Audience::default(), self.flow.unique_bytes());
         let mut presented =
             PresentedDeviceCode { code, verifier: None, audience: &audience, expires_in: None, seed: &seed };
         change(&mut presented);
         let caller = Caller::client(&id(client), None, "r4");
-        self.flow.world.decided(|tx| redeem(tx, &realm, &proved, &presented, &caller))
+        self.flow.fixture.transact(|tx| redeem(tx, &realm, &authenticated, &presented, &caller))
     }
 
-    pub(crate) fn poll(&self, client: &str, asked: &Begun) -> Result<Redeemed, PollError> {
-        self.poll_with(client, asked.device_code.reveal(), |_| {})
+    pub(crate) fn poll(&self, client: &str, codes: &DeviceAuthorization) -> Result<RedeemedGrant, PollError> {
+        self.poll_with(client, codes.device_code.reveal(), |_| {})
     }
 
     /// Requests codes for `client` and has Anna approve them.
-    pub(crate) fn approved(&self, client: &str) -> Begun {
-        let asked = self.ask(client);
-        self.approve(asked.user_code, SCOPES).unwrap();
-        asked
+    pub(crate) fn request_and_approve(&self, client: &str) -> DeviceAuthorization {
+        let codes = self.request_codes(client);
+        self.approve(codes.user_code, SCOPES).unwrap();
+        codes
     }
 
     /// Returns the store's current revision.
     pub(crate) fn revision(&self) -> u64 {
-        self.flow.world.store.look(|view| Ok(view.revision())).unwrap().0
+        self.flow.fixture.store.with_view(|view| Ok(view.revision())).unwrap().0
     }
 }

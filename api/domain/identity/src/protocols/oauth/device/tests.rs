@@ -4,182 +4,182 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::testing::{Devices, SCOPES};
+use super::testing::{DeviceFixture, SCOPES};
 use super::*;
-use crate::authorize::testing::{ANNA, BEN, WEB};
-use crate::authorize::{AuthorizeError, Evaluation};
+use crate::authorize::testing::{ANNA, BEN, WEB_QUERY};
+use crate::authorize::{AuthorizeError, AuthorizeDecision};
 use crate::client::{ClientPatch, GrantType};
-use crate::consent::Remember;
-use crate::scope::ScopeRefused;
-use crate::signin::Throttled;
+use crate::consent::ConsentDuration;
+use crate::scope::ScopeRequestError;
+use crate::signin::ThrottledError;
 use crate::testing::{id, vo};
-use crate::token::IssueRefused;
+use crate::token::IssueTokenError;
 
-fn never() -> UserCode {
+fn unknown_code() -> UserCode {
     UserCode::parse("ZZZZ-ZZZZ").unwrap()
 }
 
 #[test]
-fn a_device_is_shown_with_its_name_and_its_rights() {
-    let devices = Devices::new();
-    let asked = devices.ask("web");
-    assert_eq!(asked.expires_in, 600);
-    let shown = devices.look(asked.user_code).unwrap();
-    assert_eq!((shown.client.key.1.as_str(), shown.scopes.to_string().as_str()), ("web", SCOPES));
-    assert_eq!(shown.address, Some("198.51.100.7".parse().unwrap()));
-    assert!(!devices.flow.world.holds(asked.device_code.reveal().as_bytes()), "a device code is kept as its hash");
+fn prompt_shows_the_client_and_its_scopes() {
+    let devices = DeviceFixture::new();
+    let codes = devices.request_codes("web");
+    assert_eq!(codes.expires_in, 600);
+    let displayed = devices.lookup(codes.user_code).unwrap();
+    assert_eq!((displayed.client.key.1.as_str(), displayed.scopes.to_string().as_str()), ("web", SCOPES));
+    assert_eq!(displayed.address, Some("198.51.100.7".parse().unwrap()));
+    assert!(!devices.flow.fixture.state_contains(codes.device_code.reveal().as_bytes()), "a device code is kept as its hash");
 
     // The client's own lifetime applies, and a request without scopes gets all of the client's scopes.
     let fields = ClientPatch { device_code_validity_seconds: Some(60), ..ClientPatch::default() };
-    devices.flow.patch("web", &fields);
-    let asked = devices.begin("web", "").unwrap();
-    assert_eq!(asked.expires_in, 60);
+    devices.flow.patch_client("web", &fields);
+    let codes = devices.try_request_codes("web", "").unwrap();
+    assert_eq!(codes.expires_in, 60);
     let all = "openid profile email offline_access storage.read:/";
-    assert_eq!(devices.look(asked.user_code).unwrap().scopes.to_string(), all);
+    assert_eq!(devices.lookup(codes.user_code).unwrap().scopes.to_string(), all);
 }
 
 #[test]
-fn who_may_not_ask_gets_no_code() {
-    let devices = Devices::new();
-    let refused = |client, query| match devices.begin(client, query) {
-        Err(BeginError::Refused(refused)) => refused,
+fn unauthorized_client_gets_no_code() {
+    let devices = DeviceFixture::new();
+    let rejection = |client, query| match devices.try_request_codes(client, query) {
+        Err(DeviceAuthorizationError::Denied(rejection)) => rejection,
         other => panic!("{other:?}"),
     };
-    assert_eq!(refused("native", ""), IssueRefused::Grant(GrantType::DeviceCode));
-    let scope = refused("web", "scope=openid%20scim%3Aread");
-    assert!(matches!(scope, IssueRefused::Scope(ScopeRefused::NotAllowed(scope)) if scope.as_str() == "scim:read"));
+    assert_eq!(rejection("native", ""), IssueTokenError::GrantTypeNotAllowed(GrantType::DeviceCode));
+    let scope = rejection("web", "scope=openid%20scim%3Aread");
+    assert!(matches!(scope, IssueTokenError::Scope(ScopeRequestError::NotAllowed(scope)) if scope.as_str() == "scim:read"));
     devices
         .flow
-        .world
-        .decided(|tx| crate::client::set_active(tx, &vo(), &id("web"), false, &crate::testing::root()))
+        .fixture
+        .transact(|tx| crate::client::set_active(tx, &vo(), &id("web"), false, &crate::testing::root()))
         .unwrap();
-    assert_eq!(refused("web", ""), IssueRefused::Suspended);
+    assert_eq!(rejection("web", ""), IssueTokenError::ClientSuspended);
 }
 
 #[test]
 fn a_user_code_belongs_to_one_device() {
-    let devices = Devices::new();
-    let request = crate::authorize::AuthorizationRequest::of_device(&id("web"), &[]).unwrap();
+    let devices = DeviceFixture::new();
+    let request = crate::authorize::AuthorizationRequest::parse_device_request(&id("web"), &[]).unwrap();
     let begin = |device_code: u8, user_codes| {
         let seed = DeviceSeed { device_code: [device_code; 32], user_codes };
-        devices.flow.world.decided(|tx| {
+        devices.flow.fixture.transact(|tx| {
             let client = crate::client::get(tx, &vo(), &id("web"))?.unwrap();
-            begin(tx, &crate::realm::get(tx, &vo())?.unwrap(), &client, &request, &seed, &crate::testing::root())
+            create_authorization(tx, &crate::realm::get(tx, &vo())?.unwrap(), &client, &request, &seed, &crate::testing::root())
         })
     };
     let first = begin(1, [[1; 8]; 4]).unwrap();
-    assert_eq!(begin(2, [[1; 8]; 4]).unwrap_err(), BeginError::NoneFree);
+    assert_eq!(begin(2, [[1; 8]; 4]).unwrap_err(), DeviceAuthorizationError::UserCodesExhausted);
     let second = begin(3, [[1; 8], [1; 8], [2; 8], [3; 8]]).unwrap();
     assert_ne!(second.user_code, first.user_code);
-    devices.flow.world.pass(600 + ENDED_KEPT_MS / 1000);
+    devices.flow.fixture.advance_seconds(600 + EXPIRED_RETENTION_MS / 1000);
     assert_eq!(begin(4, [[1; 8]; 4]).unwrap().user_code, first.user_code, "free again once it is forgotten");
 }
 
 /// A lesson from INDIGO IAM, where an attacker who sends a user a link gets that user's tokens if the client was
 /// approved before.
 #[test]
-fn a_remembered_approval_never_answers_for_a_device() {
-    let devices = Devices::new();
-    devices.flow.approve(WEB, Some((SCOPES, Remember::UntilRevoked))).unwrap();
-    assert!(matches!(devices.flow.follow(WEB), Evaluation::Grant(_)), "remembered in the browser");
-    let asked = devices.ask("web");
-    devices.look(asked.user_code).unwrap();
-    assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Pending);
+fn remembered_consent_never_approves_a_device() {
+    let devices = DeviceFixture::new();
+    devices.flow.approve(WEB_QUERY, Some((SCOPES, ConsentDuration::UntilRevoked))).unwrap();
+    assert!(matches!(devices.flow.evaluate(WEB_QUERY), AuthorizeDecision::Grant(_)), "remembered in the browser");
+    let codes = devices.request_codes("web");
+    devices.lookup(codes.user_code).unwrap();
+    assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Pending);
 }
 
 #[test]
-fn each_answer_is_for_the_code_that_was_shown() {
-    let devices = Devices::new();
-    let (one, two) = (devices.ask("web"), devices.ask("other"));
-    devices.look(one.user_code).unwrap();
-    devices.look(two.user_code).unwrap();
+fn decision_applies_only_to_its_own_code() {
+    let devices = DeviceFixture::new();
+    let (one, two) = (devices.request_codes("web"), devices.request_codes("other"));
+    devices.lookup(one.user_code).unwrap();
+    devices.lookup(two.user_code).unwrap();
     devices.approve(one.user_code, SCOPES).unwrap();
     assert!(devices.poll("web", &one).is_ok());
     assert_eq!(devices.poll("other", &two).unwrap_err(), PollError::Pending);
     devices.deny(two.user_code).unwrap();
     assert_eq!(devices.poll("other", &two).unwrap_err(), PollError::Denied);
-    let events: Vec<_> = devices.flow.world.events().into_iter().rev().take(2).collect();
+    let events: Vec<_> = devices.flow.fixture.events().into_iter().rev().take(2).collect();
     assert_eq!((&events[0]["what"], &events[1]["what"]), (&json!("device_code.deny"), &json!("device_code.approve")));
     assert_eq!(events[1]["changes"]["asked_from"], "198.51.100.7");
     assert_eq!(events[1]["object"], ANNA.to_string());
 }
 
 #[test]
-fn an_answer_counts_once_and_may_be_sent_twice() {
-    let devices = Devices::new();
-    let approved = devices.approved("web");
+fn decision_is_final_and_idempotent() {
+    let devices = DeviceFixture::new();
+    let approved = devices.request_and_approve("web");
     let before = devices.revision();
     assert_eq!(devices.approve(approved.user_code, SCOPES), Ok(()));
     assert_eq!(devices.revision(), before, "nothing is written");
-    assert_eq!(devices.deny(approved.user_code), Err(NotAsked::Answered));
-    assert_eq!(devices.look(approved.user_code), Err(NotAsked::Answered));
+    assert_eq!(devices.deny(approved.user_code), Err(UserCodeError::AlreadyDecided));
+    assert_eq!(devices.lookup(approved.user_code), Err(UserCodeError::AlreadyDecided));
     devices.flow.sign_in(BEN);
-    assert_eq!(devices.approve(approved.user_code, SCOPES), Err(NotAsked::Answered), "it was somebody else");
+    assert_eq!(devices.approve(approved.user_code, SCOPES), Err(UserCodeError::AlreadyDecided), "it was somebody else");
 
-    let denied = devices.ask("web");
+    let denied = devices.request_codes("web");
     devices.deny(denied.user_code).unwrap();
     assert_eq!(devices.deny(denied.user_code), Ok(()));
-    assert_eq!(devices.approve(denied.user_code, SCOPES), Err(NotAsked::Answered));
+    assert_eq!(devices.approve(denied.user_code, SCOPES), Err(UserCodeError::AlreadyDecided));
 }
 
 #[test]
-fn only_what_was_shown_is_approved() {
-    let devices = Devices::new();
-    let asked = devices.ask("web");
-    for shown in ["", "openid", "openid profile email offline_access"] {
-        assert_eq!(devices.approve(asked.user_code, shown), Err(NotAsked::Changed), "{shown}");
+fn only_the_displayed_scopes_can_be_approved() {
+    let devices = DeviceFixture::new();
+    let codes = devices.request_codes("web");
+    for displayed in ["", "openid", "openid profile email offline_access"] {
+        assert_eq!(devices.approve(codes.user_code, displayed), Err(UserCodeError::ScopesChanged), "{displayed}");
     }
-    devices.flow.patch("web", &ClientPatch { scope: Some("openid".into()), ..ClientPatch::default() });
-    let refused = devices.approve(asked.user_code, SCOPES).unwrap_err();
-    assert!(matches!(refused, NotAsked::Refused(AuthorizeError::Scope(_))), "{refused:?}");
-    assert_eq!(devices.poll("web", &asked).unwrap_err(), PollError::Pending);
+    devices.flow.patch_client("web", &ClientPatch { scope: Some("openid".into()), ..ClientPatch::default() });
+    let rejection = devices.approve(codes.user_code, SCOPES).unwrap_err();
+    assert!(matches!(rejection, UserCodeError::Denied(AuthorizeError::InvalidScope(_))), "{rejection:?}");
+    assert_eq!(devices.poll("web", &codes).unwrap_err(), PollError::Pending);
 }
 
 #[test]
-fn a_code_that_ended_or_a_client_that_is_gone_says_so() {
-    let devices = Devices::new();
-    let (old, gone) = (devices.ask("web"), devices.ask("app"));
+fn expired_code_and_deleted_client_are_reported() {
+    let devices = DeviceFixture::new();
+    let (old, gone) = (devices.request_codes("web"), devices.request_codes("app"));
     let root = crate::testing::root();
-    devices.flow.world.decided(|tx| crate::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
-    assert_eq!(devices.look(gone.user_code), Err(NotAsked::Client));
-    devices.flow.world.pass(600);
-    assert_eq!(devices.look(old.user_code), Err(NotAsked::Expired));
-    assert_eq!(devices.approve(old.user_code, SCOPES), Err(NotAsked::Expired));
-    assert_eq!(devices.deny(old.user_code), Err(NotAsked::Expired));
-    assert_eq!(devices.look(never()), Err(NotAsked::Unknown));
+    devices.flow.fixture.transact(|tx| crate::client::delete(tx, &vo(), &id("app"), &root)).unwrap();
+    assert_eq!(devices.lookup(gone.user_code), Err(UserCodeError::ClientUnavailable));
+    devices.flow.fixture.advance_seconds(600);
+    assert_eq!(devices.lookup(old.user_code), Err(UserCodeError::Expired));
+    assert_eq!(devices.approve(old.user_code, SCOPES), Err(UserCodeError::Expired));
+    assert_eq!(devices.deny(old.user_code), Err(UserCodeError::Expired));
+    assert_eq!(devices.lookup(unknown_code()), Err(UserCodeError::NotFound));
 }
 
 #[test]
-fn a_request_can_want_a_new_sign_in() {
-    let devices = Devices::new();
-    devices.flow.world.pass(100);
-    let asked = devices.begin("web", "prompt=login&scope=openid").unwrap();
-    assert_eq!(devices.look(asked.user_code), Err(NotAsked::SignIn));
-    assert_eq!(devices.approve(asked.user_code, "openid"), Err(NotAsked::SignIn));
+fn request_can_require_a_new_login() {
+    let devices = DeviceFixture::new();
+    devices.flow.fixture.advance_seconds(100);
+    let codes = devices.try_request_codes("web", "prompt=login&scope=openid").unwrap();
+    assert_eq!(devices.lookup(codes.user_code), Err(UserCodeError::LoginRequired));
+    assert_eq!(devices.approve(codes.user_code, "openid"), Err(UserCodeError::LoginRequired));
     devices.flow.sign_in(ANNA);
-    assert_eq!(devices.approve(asked.user_code, "openid"), Ok(()));
+    assert_eq!(devices.approve(codes.user_code, "openid"), Ok(()));
 
-    devices.flow.patch("other", &ClientPatch { default_max_age: Some(60), ..ClientPatch::default() });
-    devices.flow.world.pass(200);
-    let asked = devices.begin("other", "scope=openid").unwrap();
-    assert_eq!(devices.look(asked.user_code), Err(NotAsked::SignIn));
+    devices.flow.patch_client("other", &ClientPatch { default_max_age: Some(60), ..ClientPatch::default() });
+    devices.flow.fixture.advance_seconds(200);
+    let codes = devices.try_request_codes("other", "scope=openid").unwrap();
+    assert_eq!(devices.lookup(codes.user_code), Err(UserCodeError::LoginRequired));
 }
 
 #[test]
-fn guesses_are_slowed_down_by_person_and_by_network() {
-    let devices = Devices::new();
-    let asked = devices.ask("web");
+fn guesses_are_throttled_by_user_and_by_network() {
+    let devices = DeviceFixture::new();
+    let codes = devices.request_codes("web");
     for guess in 0..6 {
-        assert_eq!(devices.look(never()), Err(NotAsked::Unknown), "{guess}");
+        assert_eq!(devices.lookup(unknown_code()), Err(UserCodeError::NotFound), "{guess}");
     }
     assert_eq!(devices.flow.last_event(), "device_code.delayed");
-    let wait = NotAsked::Throttled(Throttled { retry_after: Duration::from_secs(1) });
-    assert_eq!(devices.look(never()).unwrap_err(), wait);
-    assert_eq!(devices.look(asked.user_code).unwrap_err(), wait, "nobody learns whether it is right");
-    assert_eq!(devices.approve(asked.user_code, SCOPES).unwrap_err(), wait);
+    let wait = UserCodeError::Throttled(ThrottledError { retry_after: Duration::from_secs(1) });
+    assert_eq!(devices.lookup(unknown_code()).unwrap_err(), wait);
+    assert_eq!(devices.lookup(codes.user_code).unwrap_err(), wait, "nobody learns whether it is right");
+    assert_eq!(devices.approve(codes.user_code, SCOPES).unwrap_err(), wait);
     devices.flow.sign_in(BEN);
-    assert!(devices.look(asked.user_code).is_ok(), "somebody else is not concerned");
+    assert!(devices.lookup(codes.user_code).is_ok(), "somebody else is not concerned");
     devices.flow.sign_in(ANNA);
-    devices.flow.world.pass(1);
-    assert!(devices.look(asked.user_code).is_ok());
+    devices.flow.fixture.advance_seconds(1);
+    assert!(devices.lookup(codes.user_code).is_ok());
 }

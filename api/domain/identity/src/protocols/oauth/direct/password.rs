@@ -1,28 +1,28 @@
 //! The password grant (RFC 6749 §4.3). Attempts are counted like those on the login page.
 
-use raft_store_core::{Stored, Tx, TxDecision};
+use raft_store_core::{StoredRecord, Tx, TxDecision};
 
-use super::{DirectAsk, Proven, give};
+use super::{DirectGrantRequest, DirectAuthentication, create_grant};
 use crate::access::Caller;
 use crate::client::{AuthenticatedClient, GrantType};
-use crate::code::Redeemed;
-use crate::grant::{GrantDead, GrantRefused};
-use crate::obstacle::{Stopped, Way};
+use crate::code::RedeemedGrant;
+use crate::grant::{InactiveGrantReason, GrantError};
+use crate::access_blocker::{UserBlockedError, AccessMethod};
 use crate::realm::Realms;
 use crate::session::Amr;
-use crate::signin::{self, Attempt, Proof, Proved, SignInRefused, Throttled};
-use crate::token::IssueRefused;
-use crate::{Decided, refuse};
+use crate::signin::{self, SignInAttempt, PasswordProof, AuthenticatedUser, PasswordSignInError, ThrottledError};
+use crate::token::IssueTokenError;
+use crate::{TxResult, reject};
 
 /// The reason a password is not checked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum AttemptError {
+pub enum PasswordAttemptError {
     /// The client may not use this grant type.
     #[error(transparent)]
-    Refused(#[from] IssueRefused),
+    Denied(#[from] IssueTokenError),
     /// Too many attempts.
     #[error(transparent)]
-    Throttled(#[from] Throttled),
+    Throttled(#[from] ThrottledError),
 }
 
 /// The reason a password grant fails.
@@ -30,39 +30,39 @@ pub enum AttemptError {
 pub enum PasswordGrantError {
     /// The user name and password do not authenticate any user. The client does not learn the reason.
     #[error(transparent)]
-    SignIn(#[from] SignInRefused),
+    Login(#[from] PasswordSignInError),
     /// The user is authenticated, but cannot get a token through this client.
     #[error(transparent)]
-    Grant(#[from] GrantRefused),
+    Grant(#[from] GrantError),
 }
 
 /// A password attempt with the result of its verification.
 #[derive(Clone, Copy, Debug)]
 pub struct PresentedPassword<'a> {
-    /// The attempt returned by [`begin_password`].
-    pub attempt: &'a Attempt,
-    /// The result of verifying the password against [`Attempt::hash`].
-    pub proof: &'a Proof,
+    /// The attempt returned by [`begin_password_attempt`].
+    pub attempt: &'a SignInAttempt,
+    /// The result of verifying the password against [`SignInAttempt::hash`].
+    pub proof: &'a PasswordProof,
     /// The token request.
-    pub ask: DirectAsk<'a>,
+    pub request: DirectGrantRequest<'a>,
 }
 
 /// Counts an attempt before the password is verified; see [`signin::begin`]. A client that may not use the grant type
 /// cannot try any password.
 ///
 /// # Errors
-/// Inner: see [`AttemptError`]; nothing is written then.
-pub fn begin_password(
+/// Inner: see [`PasswordAttemptError`]; nothing is written then.
+pub fn begin_password_attempt(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     login: &str,
     caller: &Caller,
-) -> Decided<Attempt, AttemptError> {
-    if !client.record().may_use(GrantType::Password) {
-        return refuse(IssueRefused::Grant(GrantType::Password).into());
+) -> TxResult<SignInAttempt, PasswordAttemptError> {
+    if !client.record().allows_grant(GrantType::Password) {
+        return reject(IssueTokenError::GrantTypeNotAllowed(GrantType::Password).into());
     }
-    Ok(signin::begin(tx, &realm.key, login, None, caller)?.map(|attempt| attempt.map_err(AttemptError::from)))
+    Ok(signin::begin(tx, &realm.key, login, None, caller)?.map(|attempt| attempt.map_err(PasswordAttemptError::from)))
 }
 
 /// Grants the client tokens for the user that the password belongs to. The caller must issue them at the transaction's
@@ -73,21 +73,21 @@ pub fn begin_password(
 /// password was correct.
 pub fn redeem_password(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedPassword<'_>,
-) -> Decided<Redeemed, PasswordGrantError> {
-    let person = match signin::prove(tx, realm, presented.attempt, presented.proof, Way::PasswordGrant)? {
-        Ok(Proved { person, missing: None }) => person,
+) -> TxResult<RedeemedGrant, PasswordGrantError> {
+    let user = match signin::authenticate(tx, realm, presented.attempt, presented.proof, AccessMethod::PasswordGrant)? {
+        Ok(AuthenticatedUser { user, required_action: None }) => user,
         // A caller who knows the password may learn which action is required.
-        Ok(Proved { person, missing: Some(obstacle) }) => {
-            let dead = GrantDead::from(Stopped::new(&person, obstacle));
-            return Ok(TxDecision::Commit(Err(GrantRefused::from(dead).into())));
+        Ok(AuthenticatedUser { user, required_action: Some(blocker) }) => {
+            let reason = InactiveGrantReason::from(UserBlockedError::new(&user, blocker));
+            return Ok(TxDecision::Commit(Err(GrantError::from(reason).into())));
         }
-        Err(refused) => return refuse(refused.into()),
+        Err(error) => return reject(error.into()),
     };
-    let proven =
-        Proven { user: person.key.1, amr: Amr::Password, grant: GrantType::Password, lasting: true, groups: None };
-    let given = give(tx, realm, client, &proven, &presented.ask)?;
-    Ok(TxDecision::Commit(given.map_err(PasswordGrantError::from)))
+    let authentication =
+        DirectAuthentication { user: user.key.1, amr: Amr::Password, grant: GrantType::Password, allows_refresh_token: true, groups: None };
+    let result = create_grant(tx, realm, client, &authentication, &presented.request)?;
+    Ok(TxDecision::Commit(result.map_err(PasswordGrantError::from)))
 }

@@ -1,9 +1,9 @@
 //! The errors of a token exchange.
 
 use super::policy::ExchangePolicyId;
-use crate::keys::TokenFault;
+use crate::keys::TokenVerificationError;
 use crate::scope::Scope;
-use crate::token::{Inactive, IssueRefused, MAX_ACTORS};
+use crate::token::{InactiveTokenReason, IssueTokenError, MAX_ACTORS};
 
 /// The reason a token exchange fails. The details of an invalid token are only logged; the client learns only which
 /// token is invalid.
@@ -11,22 +11,22 @@ use crate::token::{Inactive, IssueRefused, MAX_ACTORS};
 pub enum ExchangeError {
     /// The subject token was not issued by this realm.
     #[error("subject_token: {0}")]
-    Subject(TokenFault),
+    InvalidSubjectToken(TokenVerificationError),
     /// The subject token is inactive.
     #[error("subject_token: {0}")]
-    SubjectInactive(Inactive),
+    SubjectInactive(InactiveTokenReason),
     /// The actor token was not issued by this realm.
     #[error("actor_token: {0}")]
-    Actor(TokenFault),
+    InvalidActorToken(TokenVerificationError),
     /// The actor token is inactive.
     #[error("actor_token: {0}")]
-    ActorInactive(Inactive),
+    ActorInactive(InactiveTokenReason),
     /// The actor token was issued to another client, which has not authorized this client to use it.
     #[error("actor_token was not issued to this client")]
-    ActorOfOther,
+    ActorClientMismatch,
     /// The token in this parameter is sender-constrained, and the request does not prove its key or certificate.
     #[error("{0} is bound to a key or certificate that this request does not prove")]
-    Unproven(&'static str),
+    BindingNotProven(&'static str),
     /// Both tokens have the same subject.
     #[error("actor_token and subject_token have the same subject")]
     ActorIsSubject,
@@ -42,10 +42,10 @@ pub enum ExchangeError {
         "a token issued for a proxy certificate with groups can't be exchanged for a refresh token: obtain it \
          with a proxy that has no groups"
     )]
-    OfProxyGroups,
+    ProxyGroupLimit,
     /// The client may not have refresh tokens.
     #[error("the client is not registered for refresh tokens")]
-    NoRefreshToken,
+    RefreshTokenNotAllowed,
     /// No policy applies to this pair of clients. The message is INDIGO IAM's.
     #[error("No policy found authorizing this exchange")]
     NoPolicy,
@@ -54,20 +54,20 @@ pub enum ExchangeError {
     Denied(ExchangePolicyId),
     /// The subject token's client does not hold the scope. The message is INDIGO IAM's.
     #[error("scope not allowed by origin client configuration: {0}")]
-    OriginScope(Scope),
+    ScopeNotHeldByOrigin(Scope),
     /// The policy does not permit the scope. The message is INDIGO IAM's.
     #[error("scope exchange not allowed by policy: {0}")]
-    PolicyScope(Scope),
+    ScopeDeniedByPolicy(Scope),
     /// The exchanging client does not hold the scope.
     #[error("Scope '{0}' not allowed")]
-    OwnScope(Scope),
+    ScopeNotHeldByClient(Scope),
     /// The subject token does not have the scope, and the client may not add scopes.
     #[error("Scope '{0}' is not in the subject token")]
-    AddedScope(Scope),
+    ScopeNotInSubjectToken(Scope),
     /// None of the requested scopes remains.
     #[error("none of the scopes may be exchanged")]
     NoScope,
     /// The token may not be issued.
     #[error(transparent)]
-    Refused(#[from] IssueRefused),
+    Issue(#[from] IssueTokenError),
 }

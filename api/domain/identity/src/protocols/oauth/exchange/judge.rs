@@ -1,66 +1,66 @@
 //! Decides which scopes a token exchange may grant, based on the two clients and the policy.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::error::ExchangeError;
 use super::policy::{self, ExchangePolicy, ScopeRules};
-use super::redeem::OFFLINE;
+use super::redeem::OFFLINE_ACCESS;
 use crate::client::Clients;
-use crate::policy::Rule;
+use crate::policy::PolicyRule;
 use crate::realm::Realms;
-use crate::scope::{Granted, Held, Scope, ScopeList, canonical};
-use crate::token::IssueRefused;
+use crate::scope::{GrantedScopes, HeldScopes, Scope, ScopeList, canonicalise};
+use crate::token::IssueTokenError;
 
 /// Finds the policy that permits an exchange between these clients.
-pub(super) fn permitted(
+pub(super) fn find_permitting_policy(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    origin: &Stored<Clients>,
-    destination: &Stored<Clients>,
-) -> Result<Result<ExchangePolicy, ExchangeError>, Abort> {
-    Ok(match policy::decide(read, realm, origin, destination)? {
+    realm: &StoredRecord<Realms>,
+    origin: &StoredRecord<Clients>,
+    destination: &StoredRecord<Clients>,
+) -> Result<Result<ExchangePolicy, ExchangeError>, AbortError> {
+    Ok(match policy::find_deciding_policy(read, realm, origin, destination)? {
         None => Err(ExchangeError::NoPolicy),
-        Some(policy) if policy.row.rule()? == Rule::Deny => Err(ExchangeError::Denied(policy.key.1)),
+        Some(policy) if policy.row.rule()? == PolicyRule::Deny => Err(ExchangeError::Denied(policy.key.1)),
         Some(policy) => Ok(policy.row),
     })
 }
 
 /// The inputs that decide whether a scope may be exchanged.
-pub(super) struct Judge<'a> {
+pub(super) struct ScopeChecker<'a> {
     /// The scopes of the exchanging client.
-    pub(super) own: Held<'a>,
+    pub(super) destination: HeldScopes<'a>,
     /// The scopes of the client that the subject token was issued to.
-    pub(super) origin: Held<'a>,
+    pub(super) origin: HeldScopes<'a>,
     /// The scopes of the subject token; `None` if the client may request more (up-scoping).
-    pub(super) had: Option<Granted<'a>>,
+    pub(super) subject_token: Option<GrantedScopes<'a>>,
     pub(super) policy: ScopeRules,
     /// The realm's custom path scopes.
-    pub(super) paths: &'a [String],
+    pub(super) path_scopes: &'a [String],
 }
 
-impl Judge<'_> {
+impl ScopeChecker<'_> {
     /// Returns the scope in canonical form, if it may be exchanged. `offline_access` depends only on the exchanging
     /// client.
-    pub(super) fn scope(&self, scope: &Scope) -> Result<Scope, ExchangeError> {
-        let scope = canonical(scope, self.paths).map_err(|fault| IssueRefused::Scope(fault.into()))?;
-        if !self.own.allow(&scope) {
-            return Err(ExchangeError::OwnScope(scope));
+    pub(super) fn check(&self, scope: &Scope) -> Result<Scope, ExchangeError> {
+        let scope = canonicalise(scope, self.path_scopes).map_err(|error| IssueTokenError::Scope(error.into()))?;
+        if !self.destination.allows(&scope) {
+            return Err(ExchangeError::ScopeNotHeldByClient(scope));
         }
-        if scope.as_str() == OFFLINE {
+        if scope.as_str() == OFFLINE_ACCESS {
             return Ok(scope);
         }
-        if self.had.as_ref().is_some_and(|had| !had.allow(&scope)) {
-            return Err(ExchangeError::AddedScope(scope));
+        if self.subject_token.as_ref().is_some_and(|granted| !granted.allows(&scope)) {
+            return Err(ExchangeError::ScopeNotInSubjectToken(scope));
         }
-        if !self.origin.allow(&scope) {
-            return Err(ExchangeError::OriginScope(scope));
+        if !self.origin.allows(&scope) {
+            return Err(ExchangeError::ScopeNotHeldByOrigin(scope));
         }
-        if self.policy.permit(&scope) { Ok(scope) } else { Err(ExchangeError::PolicyScope(scope)) }
+        if self.policy.permits(&scope) { Ok(scope) } else { Err(ExchangeError::ScopeDeniedByPolicy(scope)) }
     }
 }
 
 /// A scope, with the reason it is rejected, if it is.
-pub type ScopeJudged = (Scope, Option<ExchangeError>);
+pub type ScopeCheckOutcome = (Scope, Option<ExchangeError>);
 
 /// Explains, for each scope, whether `destination` would get it by exchanging a token of `origin` that has all of the
 /// scopes, and if not, why.
@@ -69,16 +69,16 @@ pub type ScopeJudged = (Scope, Option<ExchangeError>);
 /// Inner: the reason no exchange is permitted at all. Outer: when storage fails.
 pub fn explain(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    origin: &Stored<Clients>,
-    destination: &Stored<Clients>,
+    realm: &StoredRecord<Realms>,
+    origin: &StoredRecord<Clients>,
+    destination: &StoredRecord<Clients>,
     scopes: &ScopeList,
-) -> Result<Result<Vec<ScopeJudged>, ExchangeError>, Abort> {
-    let policy = match permitted(read, realm, origin, destination)? {
-        Ok(policy) => policy.scopes()?,
+) -> Result<Result<Vec<ScopeCheckOutcome>, ExchangeError>, AbortError> {
+    let policy = match find_permitting_policy(read, realm, origin, destination)? {
+        Ok(policy) => policy.parse_scope_rules()?,
         Err(error) => return Ok(Err(error)),
     };
-    let (own, before, paths) = (destination.row.scopes()?, origin.row.scopes()?, realm.row.path_scopes.as_slice());
-    let judge = Judge { own: Held::new(&own, paths), origin: Held::new(&before, paths), had: None, policy, paths };
-    Ok(Ok(scopes.iter().map(|scope| (scope.clone(), judge.scope(scope).err())).collect()))
+    let (destination_scopes, origin_scopes, path_scopes) = (destination.row.scopes()?, origin.row.scopes()?, realm.row.path_scopes.as_slice());
+    let checker = ScopeChecker { destination: HeldScopes::new(&destination_scopes, path_scopes), origin: HeldScopes::new(&origin_scopes, path_scopes), subject_token: None, policy, path_scopes };
+    Ok(Ok(scopes.iter().map(|scope| (scope.clone(), checker.check(scope).err())).collect()))
 }

@@ -6,14 +6,14 @@
 //! client, with its subject, or by revocation.
 
 mod error;
-mod judge;
+mod scope_check;
 pub mod policy;
 mod redeem;
-mod subject;
+mod subject_token;
 
 #[cfg(test)]
 mod tests;
 
 pub use error::ExchangeError;
-pub use judge::{ScopeJudged, explain};
-pub use redeem::{Exchanged, PresentedExchange, redeem};
+pub use scope_check::{ScopeCheckOutcome, explain};
+pub use redeem::{ExchangeOutcome, PresentedExchange, redeem};

@@ -1,23 +1,23 @@
 //! The token exchange grant.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 
 use super::error::ExchangeError;
-use super::judge::{self, Judge};
+use super::scope_check::{self, ScopeChecker};
 use super::policy::ExchangePolicy;
-use super::subject::Subject;
+use super::subject_token::SubjectToken;
 use crate::audience::Audience;
 use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
 use crate::grant::Grant;
 use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::refresh::{self, RefreshToken};
-use crate::scope::{Granted, Held, Scope, ScopeList};
-use crate::token::{self, About, Ask, ExchangedSubject, GrantId, IssueRefused, Permit};
-use crate::{Decided, refuse};
+use crate::scope::{GrantedScopes, HeldScopes, Scope, ScopeList};
+use crate::token::{self, DelegatedSubject, IssueTokenRequest, ExchangedSubject, GrantId, IssueTokenError, TokenPermit};
+use crate::{TxResult, reject};
 
 /// The scope that requests a refresh token.
-pub(super) const OFFLINE: &str = "offline_access";
+pub(super) const OFFLINE_ACCESS: &str = "offline_access";
 
 /// The parameters of a token exchange request.
 #[derive(Clone, Copy)]
@@ -30,7 +30,7 @@ pub struct PresentedExchange<'a> {
     /// The requested scopes; `None` or empty means those of the subject token that the client may have.
     pub scopes: Option<&'a ScopeList>,
     /// Whether a refresh token is requested. The scope `offline_access` also requests one.
-    pub lasting: bool,
+    pub wants_refresh_token: bool,
     /// The new token's audience.
     pub audience: &'a Audience,
     /// The requested access token lifetime in seconds. It can only shorten the default.
@@ -49,13 +49,13 @@ impl std::fmt::Debug for PresentedExchange<'_> {
 
 /// The result of a token exchange.
 #[derive(Clone, Debug)]
-pub struct Exchanged {
+pub struct ExchangeOutcome {
     /// Permission to issue the access token.
-    pub permit: Permit,
+    pub permit: TokenPermit,
     /// The first token of a refresh family, if one was requested.
     pub refresh: Option<RefreshToken>,
     /// The subject of the tokens.
-    pub about: About,
+    pub subject: DelegatedSubject,
     /// The user name, if the subject is a user.
     pub user_name: Option<String>,
 }
@@ -67,48 +67,48 @@ pub struct Exchanged {
 /// Inner: see [`ExchangeError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     keys: &KeyCache,
     client: &AuthenticatedClient,
     presented: &PresentedExchange<'_>,
-) -> Decided<Exchanged, ExchangeError> {
+) -> TxResult<ExchangeOutcome, ExchangeError> {
     // Check the client first, so that unauthorized clients cannot use this grant to probe tokens.
-    if !client.record().may_use(GrantType::TokenExchange) {
-        return refuse(IssueRefused::Grant(GrantType::TokenExchange).into());
+    if !client.record().allows_grant(GrantType::TokenExchange) {
+        return reject(IssueTokenError::GrantTypeNotAllowed(GrantType::TokenExchange).into());
     }
     if client.method() == AuthMethod::None {
-        return refuse(IssueRefused::PublicClient.into());
+        return reject(IssueTokenError::PublicClient.into());
     }
-    let subject = match Subject::of(tx, realm, keys, presented.subject_token)? {
+    let subject = match SubjectToken::validate(tx, realm, keys, presented.subject_token)? {
         Ok(subject) => subject,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    if !client.possession().proves(subject.token.confirmation.as_ref()) {
-        return refuse(ExchangeError::Unproven("subject_token"));
+    if !client.possession().satisfies(subject.token.confirmation.as_ref()) {
+        return reject(ExchangeError::BindingNotProven("subject_token"));
     }
-    let actors = match subject.actors(tx, realm, keys, client, presented.actor_token)? {
+    let actors = match subject.build_actor_chain(tx, realm, keys, client, presented.actor_token)? {
         Ok(actors) => actors,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    let policy = match judge::permitted(tx, realm, &subject.live.client, client.stored())? {
+    let policy = match scope_check::find_permitting_policy(tx, realm, &subject.active.client, client.stored())? {
         Ok(policy) => policy,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    let (scopes, lasting) = match scopes(&realm.row.path_scopes, client, &subject, &policy, presented)? {
+    let (scopes, with_refresh_token) = match resolve_scopes(&realm.row.path_scopes, client, &subject, &policy, presented)? {
         Ok(scopes) => scopes,
-        Err(error) => return refuse(error),
+        Err(error) => return reject(error),
     };
-    let (about, own) = (subject.about(), subject.token.jti.grant);
+    let (delegated, subject_grant) = (subject.subject(), subject.token.jti.grant);
     // The user's authentication time and methods stay the same, however often a token is exchanged.
-    let (auth_time_ms, amr) = subject.token.sign_in();
-    let grant = if lasting { Some(presented.grant) } else { own };
-    let ask = Ask {
+    let (auth_time_ms, amr) = subject.token.authentication();
+    let grant = if with_refresh_token { Some(presented.grant) } else { subject_grant };
+    let request = IssueTokenRequest {
         client,
-        subject: token::Subject::Exchanged(ExchangedSubject {
-            about: about.clone(),
+        subject: token::TokenSubject::Exchanged(ExchangedSubject {
+            delegated: delegated.clone(),
             grant,
             actors: actors.clone(),
-            groups: subject.token.groups(),
+            groups: subject.token.group_limit(),
             auth_time_ms,
             amr: amr.clone(),
         }),
@@ -117,21 +117,21 @@ pub fn redeem(
         audience: presented.audience,
         expires_in: presented.expires_in,
     };
-    let permit = match token::decide(tx, realm, &ask)? {
-        Ok(permit) if permit.scopes().is_empty() => return refuse(ExchangeError::NoScope),
+    let permit = match token::decide(tx, realm, &request)? {
+        Ok(permit) if permit.scopes().is_empty() => return reject(ExchangeError::NoScope),
         Ok(permit) => permit,
-        Err(refused) => return refuse(refused.into()),
+        Err(issue_error) => return reject(issue_error.into()),
     };
-    let user_name = subject.live.user.as_ref().map(|user| user.row.user_name.clone());
-    let answer = |refresh| Ok(Exchanged { permit: permit.clone(), refresh, about: about.clone(), user_name });
-    if !lasting {
-        return Ok(TxDecision::NoWrite(answer(None)));
+    let user_name = subject.active.user.as_ref().map(|user| user.row.user_name.clone());
+    let outcome = |refresh| Ok(ExchangeOutcome { permit: permit.clone(), refresh, subject: delegated.clone(), user_name });
+    if !with_refresh_token {
+        return Ok(TxDecision::NoWrite(outcome(None)));
     }
-    let (user, service) = match &about {
-        About::Person(user) => (user.0.to_vec(), String::new()),
-        About::Service(service) => (Vec::new(), service.to_string()),
+    let (user, service) = match &delegated {
+        DelegatedSubject::User(user) => (user.0.to_vec(), String::new()),
+        DelegatedSubject::Service(service) => (Vec::new(), service.to_string()),
     };
-    let held = Grant {
+    let record = Grant {
         client_id: client.id().to_string(),
         user,
         service,
@@ -145,59 +145,59 @@ pub fn redeem(
         sid: String::new(),
         claims: None,
     };
-    let refresh = refresh::begin(tx, realm, client, presented.grant, held, presented.secret)?;
-    Ok(TxDecision::Commit(answer(Some(refresh))))
+    let refresh = refresh::create_family(tx, realm, client, presented.grant, record, presented.secret)?;
+    Ok(TxDecision::Commit(outcome(Some(refresh))))
 }
 
 /// Returns the scopes that the clients and the exchange policy allow for the new token, and whether it comes with a
 /// refresh token. The user's scope policies are applied later, as for every token.
-fn scopes(
-    paths: &[String],
+fn resolve_scopes(
+    path_scopes: &[String],
     client: &AuthenticatedClient,
-    subject: &Subject,
+    subject: &SubjectToken,
     policy: &ExchangePolicy,
     presented: &PresentedExchange<'_>,
-) -> Result<Result<(ScopeList, bool), ExchangeError>, Abort> {
-    let (own, origin) = (client.record().scopes()?, subject.live.client.row.scopes()?);
-    let adds = client.record().up_scoping_enabled;
-    let judge = Judge {
-        own: Held::new(&own, paths),
-        origin: Held::new(&origin, paths),
-        had: (!adds).then(|| Granted::new(&subject.scopes, paths)),
-        policy: policy.scopes()?,
-        paths,
+) -> Result<Result<(ScopeList, bool), ExchangeError>, AbortError> {
+    let (subject_grant, origin) = (client.record().scopes()?, subject.active.client.row.scopes()?);
+    let can_up_scope = client.record().up_scoping_enabled;
+    let checker = ScopeChecker {
+        destination: HeldScopes::new(&subject_grant, path_scopes),
+        origin: HeldScopes::new(&origin, path_scopes),
+        subject_token: (!can_up_scope).then(|| GrantedScopes::new(&subject.scopes, path_scopes)),
+        policy: policy.parse_scope_rules()?,
+        path_scopes,
     };
-    let asked = presented.scopes.filter(|asked| !asked.is_empty());
-    let judged: Result<Vec<Scope>, _> = match asked {
-        Some(asked) => asked.iter().map(|scope| judge.scope(scope)).collect(),
+    let requested = presented.scopes.filter(|requested| !requested.is_empty());
+    let checked: Result<Vec<Scope>, _> = match requested {
+        Some(requested) => requested.iter().map(|scope| checker.check(scope)).collect(),
         // A refresh token is never inherited: this client must request it explicitly.
         None => Ok(subject
             .scopes
             .iter()
-            .filter(|scope| scope.as_str() != OFFLINE)
-            .filter_map(|one| judge.scope(one).ok())
+            .filter(|scope| scope.as_str() != OFFLINE_ACCESS)
+            .filter_map(|one| checker.check(one).ok())
             .collect()),
     };
-    let mut scopes = match judged {
+    let mut scopes = match checked {
         Ok(scopes) => scopes,
         Err(error) => return Ok(Err(error)),
     };
-    let lasting = presented.lasting || scopes.iter().any(|scope| scope.as_str() == OFFLINE);
-    if lasting {
-        if subject.live.client.key == client.stored().key {
+    let with_refresh_token = presented.wants_refresh_token || scopes.iter().any(|scope| scope.as_str() == OFFLINE_ACCESS);
+    if with_refresh_token {
+        if subject.active.client.key == client.stored().key {
             return Ok(Err(ExchangeError::OwnRefreshToken));
         }
         // A refresh token would outlive the proxy certificate by weeks.
-        if subject.token.groups().is_some() {
-            return Ok(Err(ExchangeError::OfProxyGroups));
+        if subject.token.group_limit().is_some() {
+            return Ok(Err(ExchangeError::ProxyGroupLimit));
         }
-        let offline = Scope::parse(OFFLINE).map_err(|_| Abort::corrupt("scope"))?;
-        if !client.record().may_use(GrantType::RefreshToken) || !judge.own.allow(&offline) {
-            return Ok(Err(ExchangeError::NoRefreshToken));
+        let offline = Scope::parse(OFFLINE_ACCESS).map_err(|_| AbortError::corrupt("scope"))?;
+        if !client.record().allows_grant(GrantType::RefreshToken) || !checker.destination.allows(&offline) {
+            return Ok(Err(ExchangeError::RefreshTokenNotAllowed));
         }
         if !scopes.contains(&offline) {
             scopes.push(offline);
         }
     }
-    Ok(Ok((scopes.into_iter().collect(), lasting)))
+    Ok(Ok((scopes.into_iter().collect(), with_refresh_token)))
 }

@@ -1,84 +1,84 @@
 //! Validates the subject and actor tokens of an exchange.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::error::ExchangeError;
 use crate::client::AuthenticatedClient;
 use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::token::{self, About, Live, MAX_ACTORS, VerifiedToken, actors, present_scopes};
+use crate::token::{self, DelegatedSubject, ActiveToken, MAX_ACTORS, VerifiedToken, parse_actors, effective_scopes};
 
 /// An active subject token.
-pub(super) struct Subject {
+pub(super) struct SubjectToken {
     pub(super) token: VerifiedToken,
-    pub(super) live: Live,
+    pub(super) active: ActiveToken,
     /// The token's scopes that are still allowed.
     pub(super) scopes: ScopeList,
 }
 
-impl Subject {
-    pub(super) fn of(
+impl SubjectToken {
+    pub(super) fn validate(
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         keys: &KeyCache,
         text: &str,
-    ) -> Result<Result<Self, ExchangeError>, Abort> {
+    ) -> Result<Result<Self, ExchangeError>, AbortError> {
         let token = match token::verify(read, realm, keys, text)? {
             Ok(token) => token,
-            Err(fault) => return Ok(Err(ExchangeError::Subject(fault))),
+            Err(error) => return Ok(Err(ExchangeError::InvalidSubjectToken(error))),
         };
-        let live = match token::live(read, &realm.key, &token)? {
-            Ok(live) => live,
-            Err(inactive) => return Ok(Err(ExchangeError::SubjectInactive(inactive))),
+        let active = match token::check_active(read, &realm.key, &token)? {
+            Ok(active) => active,
+            Err(reason) => return Ok(Err(ExchangeError::SubjectInactive(reason))),
         };
-        let scopes = present_scopes(read, realm, &live, &token)?;
-        Ok(Ok(Self { token, live, scopes }))
+        let scopes = effective_scopes(read, realm, &active, &token)?;
+        Ok(Ok(Self { token, active, scopes }))
     }
 
-    pub(super) fn about(&self) -> About {
-        about(&self.token)
+    pub(super) fn subject(&self) -> DelegatedSubject {
+        token_subject(&self.token)
     }
 
     /// Builds the chain of actors after the exchange, latest first: the client or the subject of its actor token, then
     /// the actors of the subject token.
-    pub(super) fn actors(
+    pub(super) fn build_actor_chain(
         &self,
         read: &impl Read,
-        realm: &Stored<Realms>,
+        realm: &StoredRecord<Realms>,
         keys: &KeyCache,
         client: &AuthenticatedClient,
         actor_token: Option<&str>,
-    ) -> Result<Result<Vec<String>, ExchangeError>, Abort> {
-        let mut all = vec![client.id().to_string()];
+    ) -> Result<Result<Vec<String>, ExchangeError>, AbortError> {
+        let mut chain = vec![client.id().to_string()];
         if let Some(text) = actor_token {
             let actor = match token::verify(read, realm, keys, text)? {
                 Ok(token) => token,
-                Err(fault) => return Ok(Err(ExchangeError::Actor(fault))),
+                Err(error) => return Ok(Err(ExchangeError::InvalidActorToken(error))),
             };
             if &actor.client != client.id() {
-                return Ok(Err(ExchangeError::ActorOfOther));
+                return Ok(Err(ExchangeError::ActorClientMismatch));
             }
-            if let Err(inactive) = token::live(read, &realm.key, &actor)? {
-                return Ok(Err(ExchangeError::ActorInactive(inactive)));
+            if let Err(reason) = token::check_active(read, &realm.key, &actor)? {
+                return Ok(Err(ExchangeError::ActorInactive(reason)));
             }
-            if !client.possession().proves(actor.confirmation.as_ref()) {
-                return Ok(Err(ExchangeError::Unproven("actor_token")));
+            if !client.possession().satisfies(actor.confirmation.as_ref()) {
+                return Ok(Err(ExchangeError::BindingNotProven("actor_token")));
             }
-            if about(&actor) == self.about() {
+            if token_subject(&actor) == self.subject() {
                 return Ok(Err(ExchangeError::ActorIsSubject));
             }
-            all = vec![about(&actor).to_string()];
+            chain = vec![token_subject(&actor).to_string()];
         }
-        all.extend(actors(&self.token.claims));
-        Ok(if all.len() > MAX_ACTORS { Err(ExchangeError::TooManyActors) } else { Ok(all) })
+        chain.extend(parse_actors(&self.token.claims));
+        Ok(if chain.len() > MAX_ACTORS { Err(ExchangeError::TooManyActors) } else { Ok(chain) })
     }
 }
 
-fn about(token: &VerifiedToken) -> About {
+fn token_subject(token: &VerifiedToken) -> DelegatedSubject {
     match (token.user, &token.service) {
-        (Some(user), _) => About::Person(user),
-        (None, Some(service)) => About::Service(service.clone()),
-        (None, None) => About::Service(token.client.clone()),
+        (Some(user), _) => DelegatedSubject::User(user),
+        (None, Some(service)) => DelegatedSubject::Service(service.clone()),
+        (None, None) => DelegatedSubject::Service(token.client.clone()),
     }
 }

@@ -1,39 +1,39 @@
 //! Creates a refresh family.
 
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx};
 
 use super::record::{FamiliesOfUser, RefreshFamilies, RefreshFamily};
-use super::token::{RefreshToken, SECRET_LEN, Secret, TagKey};
+use super::token::{RefreshToken, SECRET_LEN, TokenSecret, TagKey};
 use super::{MAX_FAMILIES, MAX_FAMILIES_PER_CLIENT};
 use crate::client::AuthenticatedClient;
 use crate::consent;
 use crate::grant::Grant;
 use crate::realm::Realms;
-use crate::token::{About, GrantId};
+use crate::token::{DelegatedSubject, GrantId};
 
 /// The lower of the two limits. With fewer families than this, one more exceeds neither.
-const FEWEST_OVER: usize = if MAX_FAMILIES < MAX_FAMILIES_PER_CLIENT { MAX_FAMILIES } else { MAX_FAMILIES_PER_CLIENT };
+const LOWEST_LIMIT: usize = if MAX_FAMILIES < MAX_FAMILIES_PER_CLIENT { MAX_FAMILIES } else { MAX_FAMILIES_PER_CLIENT };
 
 /// Creates the family of a grant. Families over the limit are evicted, oldest first. Families from token exchange have
 /// no limit.
-pub(crate) fn begin(
+pub(crate) fn create_family(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     id: GrantId,
     grant: Grant,
     random: &[u8; SECRET_LEN],
-) -> Result<RefreshToken, Abort> {
-    let secret = Secret::from_random(random);
-    let token = TagKey::load(tx, &realm.key)?.token(id, &secret);
+) -> Result<RefreshToken, AbortError> {
+    let secret = TokenSecret::from_random(random);
+    let token = TagKey::load(tx, &realm.key)?.build_token(id, &secret);
     let seconds = match client.record().refresh_token_validity_seconds {
         0 => realm.row.refresh_token_seconds,
         seconds => seconds,
     };
     let expires_ms = tx.now().plus_ms(u64::from(seconds) * 1000).0;
     if !grant.is_exchanged() {
-        make_room(tx, realm, &grant)?;
-    } else if let About::Person(_) = grant.about()? {
+        evict_oldest(tx, realm, &grant)?;
+    } else if let DelegatedSubject::User(_) = grant.subject()? {
         consent::note_exchange(tx, &realm.key, client.record(), &grant, expires_ms, &realm.row.path_scopes)?;
     }
     let row = RefreshFamily {
@@ -51,20 +51,20 @@ pub(crate) fn begin(
     Ok(token)
 }
 
-fn make_room(tx: &mut Tx<'_>, realm: &Stored<Realms>, grant: &Grant) -> Result<(), Abort> {
-    let of = (realm.key.clone(), grant.user()?);
+fn evict_oldest(tx: &mut Tx<'_>, realm: &StoredRecord<Realms>, grant: &Grant) -> Result<(), AbortError> {
+    let user_key = (realm.key.clone(), grant.user()?);
     // A user with fewer families exceeds no limit, so they need not be read.
-    if tx.count_bound::<FamiliesOfUser>(&of)? < FEWEST_OVER {
+    if tx.count_bound::<FamiliesOfUser>(&user_key)? < LOWEST_LIMIT {
         return Ok(());
     }
-    let mut held = tx.all::<FamiliesOfUser>(&of)?;
-    held.sort_by_key(|family| std::cmp::Reverse(family.row.created_ms));
-    let (mut all, mut of_client) = (1, 1);
-    for family in held {
-        let same = family.row.grant()?.client_id == grant.client_id;
-        all += 1;
-        of_client += usize::from(same);
-        if all > MAX_FAMILIES || (same && of_client > MAX_FAMILIES_PER_CLIENT) {
+    let mut families = tx.all::<FamiliesOfUser>(&user_key)?;
+    families.sort_by_key(|family| std::cmp::Reverse(family.row.created_ms));
+    let (mut total, mut for_client) = (1, 1);
+    for family in families {
+        let is_same_client = family.row.grant()?.client_id == grant.client_id;
+        total += 1;
+        for_client += usize::from(is_same_client);
+        if total > MAX_FAMILIES || (is_same_client && for_client > MAX_FAMILIES_PER_CLIENT) {
             tx.delete::<RefreshFamilies>(&family.key)?;
         }
     }

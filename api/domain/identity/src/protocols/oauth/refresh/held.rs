@@ -1,16 +1,16 @@
 //! Lists refresh tokens without their values, and revokes one.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::look::LiveRefresh;
+use super::validate::ActiveRefreshToken;
 use super::record::{FamiliesOfUser, RefreshFamilies};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{RealmId, UserId};
-use crate::obstacle::Way;
-use crate::token::{About, GrantId};
-use crate::{Decided, grant, refuse};
+use crate::access_blocker::AccessMethod;
+use crate::token::{DelegatedSubject, GrantId};
+use crate::{TxResult, grant, reject};
 
 /// Maximum number of families on one page of a listing.
 pub const MAX_PAGE: usize = 200;
@@ -18,34 +18,34 @@ pub const MAX_PAGE: usize = 200;
 /// The grant has no refresh token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such refresh token")]
-pub struct NoSuchRefreshToken;
+pub struct RefreshTokenNotFoundError;
 
-impl Refusal for NoSuchRefreshToken {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-token")
+impl ClassifiedError for RefreshTokenNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-token")
     }
 }
 
 /// Validates a family. Returns `None` if its grant is no longer valid.
-pub(crate) fn live(
+pub(crate) fn validate_family(
     read: &impl Read,
     realm: &RealmId,
-    family: Stored<RefreshFamilies>,
-) -> Result<Option<LiveRefresh>, Abort> {
-    let behind = grant::behind(read, realm, family.row.grant()?, Way::RefreshToken)?;
-    Ok(behind.ok().map(|(client, behind)| LiveRefresh { family, client, behind }))
+    family: StoredRecord<RefreshFamilies>,
+) -> Result<Option<ActiveRefreshToken>, AbortError> {
+    let subject = grant::validate(read, realm, family.row.grant()?, AccessMethod::RefreshToken)?;
+    Ok(subject.ok().map(|(client, subject)| ActiveRefreshToken { family, client, subject }))
 }
 
 /// Finds the active refresh token of a grant.
-pub(crate) fn one(read: &impl Read, realm: &RealmId, id: GrantId) -> Result<Option<LiveRefresh>, Abort> {
+pub(crate) fn find_by_grant(read: &impl Read, realm: &RealmId, id: GrantId) -> Result<Option<ActiveRefreshToken>, AbortError> {
     let family = read.get::<RefreshFamilies>(&(realm.clone(), id))?;
-    Ok(family.map(|family| live(read, realm, family)).transpose()?.flatten())
+    Ok(family.map(|family| validate_family(read, realm, family)).transpose()?.flatten())
 }
 
 /// Lists the active families that a user granted, excluding those from token exchange.
-pub(crate) fn of_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<LiveRefresh>, Abort> {
+pub(crate) fn list_for_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ActiveRefreshToken>, AbortError> {
     let all = read.all::<FamiliesOfUser>(&(realm.clone(), user))?;
-    all.into_iter().filter_map(|family| live(read, realm, family).transpose()).collect()
+    all.into_iter().filter_map(|family| validate_family(read, realm, family).transpose()).collect()
 }
 
 /// Lists at most `limit` families, ordered by grant ID and starting after `after`, and never more than [`MAX_PAGE`].
@@ -55,7 +55,7 @@ pub(crate) fn list(
     realm: &RealmId,
     after: Option<GrantId>,
     limit: usize,
-) -> Result<Vec<Stored<RefreshFamilies>>, Abort> {
+) -> Result<Vec<StoredRecord<RefreshFamilies>>, AbortError> {
     view.scan::<RefreshFamilies>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit.min(MAX_PAGE))
 }
 
@@ -64,15 +64,15 @@ pub(crate) fn list(
 ///
 /// # Errors
 /// Inner: the refresh token does not exist.
-pub fn end(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId, caller: &Caller) -> Decided<(), NoSuchRefreshToken> {
+pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId, caller: &Caller) -> TxResult<(), RefreshTokenNotFoundError> {
     let family = tx.get::<RefreshFamilies>(&(realm.clone(), id))?;
-    let held = family.as_ref().map(|family| family.row.grant()).transpose()?;
-    let about = held.map(crate::grant::Grant::about).transpose()?;
-    let right = if let Some(About::Person(user)) = &about { Right::ActFor(*user) } else { Right::Administer };
-    let allowed = access::may(tx, realm, caller, right)?;
-    let (Some(held), Some(about)) = (held, about) else { return refuse(NoSuchRefreshToken) };
-    grant::end(tx, realm, id)?;
-    let changes = json!({"client": held.client_id, "user": about.to_string()});
-    allowed.record(tx, "refresh.revoke", &id.to_string(), changes)?;
+    let grant = family.as_ref().map(|family| family.row.grant()).transpose()?;
+    let subject = grant.map(crate::grant::Grant::subject).transpose()?;
+    let permission = if let Some(DelegatedSubject::User(user)) = &subject { Permission::ManageSessions(*user) } else { Permission::Administer };
+    let allowed = access::authorize(tx, realm, caller, permission)?;
+    let (Some(grant), Some(subject)) = (grant, subject) else { return reject(RefreshTokenNotFoundError) };
+    grant::revoke(tx, realm, id)?;
+    let changes = json!({"client": grant.client_id, "user": subject.to_string()});
+    allowed.record_event(tx, "refresh.revoke", &id.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

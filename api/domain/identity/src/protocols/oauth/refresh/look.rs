@@ -1,44 +1,44 @@
 //! Validates refresh tokens.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
 use super::GRACE_MS;
 use super::record::{RefreshFamilies, RefreshFamily};
-use super::token::{RefreshToken, SECRET_LEN, Secret, TagKey};
+use super::token::{RefreshToken, SECRET_LEN, TokenSecret, TagKey};
 use crate::client::{AuthMethod, Clients};
-use crate::grant::{self, Behind, GrantDead};
+use crate::grant::{self, GrantSubject, InactiveGrantReason};
 use crate::ids::RealmId;
-use crate::obstacle::Way;
+use crate::access_blocker::AccessMethod;
 use crate::token::GrantId;
 
 /// The reason a refresh token is invalid. It is used for logging, and for the one case that clients may learn.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RefreshFault {
+pub enum RefreshTokenError {
     /// The token was not issued by this realm, or its family has expired or was revoked.
     #[error("unknown refresh token")]
-    Unknown,
+    NotFound,
     /// The token was replaced by rotation.
     #[error("refresh token replaced")]
     Replaced,
     /// The token's grant is no longer valid.
     #[error(transparent)]
-    Dead(#[from] GrantDead),
+    GrantInactive(#[from] InactiveGrantReason),
 }
 
 /// An active refresh token, read from one state.
 #[derive(Clone, Debug)]
-pub struct LiveRefresh {
+pub struct ActiveRefreshToken {
     /// The token's family.
-    pub family: Stored<RefreshFamilies>,
+    pub family: StoredRecord<RefreshFamilies>,
     /// The client that the token was issued to.
-    pub client: Stored<Clients>,
+    pub client: StoredRecord<Clients>,
     /// The user or service that is the subject of its tokens.
-    pub behind: Behind,
+    pub subject: GrantSubject,
 }
 
 /// The position of a token in its family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum TokenPosition {
     /// The current token.
     Current,
     /// The predecessor of the current token.
@@ -48,73 +48,73 @@ pub(super) enum Place {
 }
 
 /// A token of this realm, with its family and its position in it.
-pub(super) struct Found {
+pub(super) struct RefreshTokenLookup {
     pub(super) key: TagKey,
     pub(super) id: GrantId,
-    pub(super) secret: Secret,
-    pub(super) place: Place,
-    pub(super) family: Stored<RefreshFamilies>,
+    pub(super) secret: TokenSecret,
+    pub(super) position: TokenPosition,
+    pub(super) family: StoredRecord<RefreshFamilies>,
 }
 
-impl Found {
+impl RefreshTokenLookup {
     /// Builds a token of the same family with this secret.
-    pub(super) fn token(&self, secret: &Secret) -> RefreshToken {
-        self.key.token(self.id, secret)
+    pub(super) fn to_token(&self, secret: &TokenSecret) -> RefreshToken {
+        self.key.build_token(self.id, secret)
     }
 }
 
 /// Finds a token's family. Returns `None` if this realm did not issue the token, or if the family has expired or was
 /// revoked.
-pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<Found>, Abort> {
+pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshTokenLookup>, AbortError> {
     let key = TagKey::load(read, realm)?;
     let Some((id, secret)) = key.parse(token) else { return Ok(None) };
     let Some(family) = read.get::<RefreshFamilies>(&(realm.clone(), id))? else { return Ok(None) };
-    let place = if secret.is_kept_as(&family.row.current) {
-        Place::Current
-    } else if secret.is_kept_as(&family.row.previous) {
-        Place::Previous
+    let position = if secret.matches_hash(&family.row.current) {
+        TokenPosition::Current
+    } else if secret.matches_hash(&family.row.previous) {
+        TokenPosition::Previous
     } else {
-        Place::Older
+        TokenPosition::Older
     };
-    Ok(Some(Found { key, id, secret, place, family }))
+    Ok(Some(RefreshTokenLookup { key, id, secret, position, family }))
 }
 
 /// Finds the family of a token, whether or not the token is still valid.
-pub(crate) fn family_of(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, Abort> {
-    Ok(find(read, realm, token)?.map(|found| found.family.row))
+pub(crate) fn find_family(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, AbortError> {
+    Ok(find(read, realm, token)?.map(|lookup| lookup.family.row))
 }
 
 /// Returns whether the token that was just replaced may still return its successor.
-pub(super) fn in_grace(read: &impl Read, family: &RefreshFamily, method: AuthMethod) -> bool {
+pub(super) fn is_in_grace_period(read: &impl Read, family: &RefreshFamily, method: AuthMethod) -> bool {
     // Without a client secret, the second presenter may be an attacker, so public clients get no grace period.
     method != AuthMethod::None && read.now().0 < family.rotated_ms.saturating_add(GRACE_MS)
 }
 
 /// Derives a family's first token again from the same random bytes, as long as it is still the current one. This is for
 /// a client that may have lost the response.
-pub(crate) fn first_again(
+pub(crate) fn reissue_first_token(
     read: &impl Read,
     realm: &RealmId,
     id: GrantId,
     random: &[u8; SECRET_LEN],
-) -> Result<Option<RefreshToken>, Abort> {
+) -> Result<Option<RefreshToken>, AbortError> {
     let Some(family) = read.get::<RefreshFamilies>(&(realm.clone(), id))? else { return Ok(None) };
-    let secret = Secret::from_random(random);
-    let current = secret.is_kept_as(&family.row.current);
-    current.then(|| Ok(TagKey::load(read, realm)?.token(id, &secret))).transpose()
+    let secret = TokenSecret::from_random(random);
+    let is_current = secret.matches_hash(&family.row.current);
+    is_current.then(|| Ok(TagKey::load(read, realm)?.build_token(id, &secret))).transpose()
 }
 
 /// Validates a refresh token and returns its family. `read` must be linearizable.
 ///
 /// # Errors
-/// Inner: see [`RefreshFault`]. Outer: when storage fails, or this node is sealed.
-pub fn look(read: &impl Read, realm: &RealmId, token: &str) -> Result<Result<LiveRefresh, RefreshFault>, Abort> {
-    let Some(found) = find(read, realm, token)? else { return Ok(Err(RefreshFault::Unknown)) };
-    if found.place != Place::Current {
-        return Ok(Err(RefreshFault::Replaced));
+/// Inner: see [`RefreshTokenError`]. Outer: when storage fails, or this node is sealed.
+pub fn validate(read: &impl Read, realm: &RealmId, token: &str) -> Result<Result<ActiveRefreshToken, RefreshTokenError>, AbortError> {
+    let Some(lookup) = find(read, realm, token)? else { return Ok(Err(RefreshTokenError::NotFound)) };
+    if lookup.position != TokenPosition::Current {
+        return Ok(Err(RefreshTokenError::Replaced));
     }
-    Ok(match grant::behind(read, realm, found.family.row.grant()?, Way::RefreshToken)? {
-        Ok((client, behind)) => Ok(LiveRefresh { family: found.family, client, behind }),
-        Err(dead) => Err(dead.into()),
+    Ok(match grant::validate(read, realm, lookup.family.row.grant()?, AccessMethod::RefreshToken)? {
+        Ok((client, subject)) => Ok(ActiveRefreshToken { family: lookup.family, client, subject }),
+        Err(reason) => Err(reason.into()),
     })
 }

@@ -5,9 +5,9 @@
 //! response. Any other use of a replaced token revokes the family. A client can be configured to keep its token
 //! instead; a refresh then writes nothing.
 
-mod begin;
-mod held;
-mod look;
+mod create;
+mod manage;
+mod validate;
 mod record;
 mod redeem;
 mod revoke;
@@ -16,19 +16,19 @@ mod token;
 #[cfg(test)]
 mod tests;
 
-pub use held::{MAX_PAGE, NoSuchRefreshToken, end};
-pub(crate) use look::family_of;
-pub use look::{LiveRefresh, RefreshFault, look};
+pub use manage::{MAX_PAGE, RefreshTokenNotFoundError, revoke_by_id};
+pub(crate) use validate::find_family;
+pub use validate::{ActiveRefreshToken, RefreshTokenError, validate};
 pub use record::{ExchangedByUser, ExchangedOfUser, FamiliesByUser, FamiliesOfUser, RefreshFamilies, RefreshFamily};
-pub use redeem::{PresentedRefresh, RefreshError, Refreshed, redeem};
-pub use revoke::{RefreshRevocation, revoke};
+pub use redeem::{PresentedRefresh, RefreshGrantError, RefreshOutcome, redeem};
+pub use revoke::{RefreshRevocationOutcome, revoke};
 pub use token::{RefreshToken, is_refresh_token};
 
-pub(crate) use begin::begin;
-pub(crate) use held::{list, live, of_user, one};
-pub(crate) use look::first_again;
-pub(crate) use record::{PARTS, purge};
-pub(crate) use token::former;
+pub(crate) use create::create_family;
+pub(crate) use manage::{list, validate_family, list_for_user, find_by_grant};
+pub(crate) use validate::reissue_first_token;
+pub(crate) use record::{EXCHANGED_SHARDS, purge};
+pub(crate) use token::derive_imported;
 
 /// How long a confidential client's replaced token still returns the same successor, in ms. This is as long as a client
 /// waits before it retries at another replica.

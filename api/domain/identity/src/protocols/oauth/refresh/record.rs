@@ -1,6 +1,6 @@
 //! The stored record of a refresh family.
 
-use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Table, TableId, Through, Timestamp, Tx};
+use raft_store_core::{AbortError, Index, IndexId, ClusterLevel, Read, RecordSet, SetId, Table, TableId, SetAccessPath, Timestamp, Tx};
 
 use crate::grant::Grant;
 use crate::ids::{RealmId, UserId};
@@ -48,8 +48,8 @@ impl RefreshFamily {
     ///
     /// # Errors
     /// When the record has no grant.
-    pub fn grant(&self) -> Result<&Grant, Abort> {
-        self.grant.as_ref().ok_or_else(|| Abort::corrupt("family without grant"))
+    pub fn grant(&self) -> Result<&Grant, AbortError> {
+        self.grant.as_ref().ok_or_else(|| AbortError::corrupt("family without grant"))
     }
 }
 
@@ -74,7 +74,7 @@ impl Table for RefreshFamilies {
 pub struct FamiliesByUser;
 
 impl Index for FamiliesByUser {
-    type Of = RefreshFamilies;
+    type Table = RefreshFamilies;
     type Key = (RealmId, UserId);
     const ID: IndexId = tables::FAMILIES_BY_USER;
     const NAME: &'static str = "refresh families by user";
@@ -90,34 +90,34 @@ impl Index for FamiliesByUser {
 #[derive(Clone, Copy, Debug)]
 pub struct FamiliesOfUser;
 
-impl Set for FamiliesOfUser {
-    type Of = RefreshFamilies;
+impl RecordSet for FamiliesOfUser {
+    type Table = RefreshFamilies;
     type Prefix = (RealmId, UserId);
     const ID: SetId = tables::FAMILIES_OF_USER;
-    const THROUGH: Through = Through::Index(tables::FAMILIES_BY_USER);
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::FAMILIES_BY_USER);
     fn prefixes(key: &(RealmId, GrantId), row: &RefreshFamily) -> Vec<(RealmId, UserId)> {
         FamiliesByUser::keys(key, row)
     }
 }
 
 /// The number of shards for the families from token exchange, since services may hold very many for one user.
-pub(crate) const PARTS: u8 = 16;
+pub(crate) const EXCHANGED_SHARDS: u8 = 16;
 
-/// Index of a user's families from token exchange, in `PARTS` shards. It is read when the user is deleted.
+/// Index of a user's families from token exchange, in `EXCHANGED_SHARDS` shards. It is read when the user is deleted.
 #[derive(Clone, Copy, Debug)]
 pub struct ExchangedByUser;
 
 impl Index for ExchangedByUser {
-    type Of = RefreshFamilies;
+    type Table = RefreshFamilies;
     type Key = (RealmId, UserId, u8);
     const ID: IndexId = tables::EXCHANGED_BY_USER;
     const NAME: &'static str = "exchanged refresh families by user";
     const UNIQUE: bool = false;
-    const SINCE: Level = Level::PEOPLE;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn keys((realm, grant): &(RealmId, GrantId), row: &RefreshFamily) -> Vec<Self::Key> {
         let user = row.grant.as_ref().filter(|grant| grant.is_exchanged()).and_then(|grant| grant.user().ok());
-        let part = grant.0.first().copied().unwrap_or_default() % PARTS;
-        user.map(|user| (realm.clone(), user, part)).into_iter().collect()
+        let shard = grant.0.first().copied().unwrap_or_default() % EXCHANGED_SHARDS;
+        user.map(|user| (realm.clone(), user, shard)).into_iter().collect()
     }
 }
 
@@ -125,12 +125,12 @@ impl Index for ExchangedByUser {
 #[derive(Clone, Copy, Debug)]
 pub struct ExchangedOfUser;
 
-impl Set for ExchangedOfUser {
-    type Of = RefreshFamilies;
+impl RecordSet for ExchangedOfUser {
+    type Table = RefreshFamilies;
     type Prefix = (RealmId, UserId, u8);
     const ID: SetId = tables::EXCHANGED_OF_USER;
-    const THROUGH: Through = Through::Index(tables::EXCHANGED_BY_USER);
-    const SINCE: Level = Level::PEOPLE;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Index(tables::EXCHANGED_BY_USER);
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_3;
     fn prefixes(key: &(RealmId, GrantId), row: &RefreshFamily) -> Vec<Self::Prefix> {
         ExchangedByUser::keys(key, row)
     }
@@ -138,19 +138,19 @@ impl Set for ExchangedOfUser {
 
 /// Deletes at most `limit` families of a user who is being deleted, and returns their number. While the index of
 /// families from token exchange is still being filled after an upgrade, those families are left to expire.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    let mut found = tx.all::<FamiliesOfUser>(&(realm.clone(), user))?;
-    for part in 0..PARTS {
-        if found.len() >= limit {
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, AbortError> {
+    let mut families = tx.all::<FamiliesOfUser>(&(realm.clone(), user))?;
+    for shard in 0..EXCHANGED_SHARDS {
+        if families.len() >= limit {
             break;
         }
-        match tx.all::<ExchangedOfUser>(&(realm.clone(), user, part)) {
-            Err(later) if later.needs_level().is_some() || later.is_filling() => break,
-            some => found.extend(some?),
+        match tx.all::<ExchangedOfUser>(&(realm.clone(), user, shard)) {
+            Err(abort) if abort.needs_level().is_some() || abort.is_backfilling() => break,
+            result => families.extend(result?),
         }
     }
-    for family in found.iter().take(limit) {
+    for family in families.iter().take(limit) {
         tx.delete::<RefreshFamilies>(&family.key)?;
     }
-    Ok(found.len().min(limit))
+    Ok(families.len().min(limit))
 }

@@ -1,21 +1,21 @@
 //! The refresh token grant.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{AbortError, Read, StoredRecord, Tx, TxDecision};
 use serde_json::json;
 
-use super::look::{Found, Place, find, in_grace};
+use super::validate::{RefreshTokenLookup, TokenPosition, find, is_in_grace_period};
 use super::record::{RefreshFamilies, RefreshFamily};
-use super::token::{RefreshToken, SECRET_LEN, Secret};
-use crate::access::{Allowed, Caller};
+use super::token::{RefreshToken, SECRET_LEN, TokenSecret};
+use crate::access::{WriteAccess, Caller};
 use crate::audience::Audience;
 use crate::client::{AuthMethod, AuthenticatedClient, GrantType};
-use crate::grant::{self, Behind, Grant, GrantRefused, GrantUse};
-use crate::obstacle::Way;
+use crate::grant::{self, GrantSubject, Grant, GrantError, GrantTokenRequest};
+use crate::access_blocker::AccessMethod;
 use crate::realm::Realms;
-use crate::scope::system::own_part;
-use crate::scope::{Held, Scope, ScopeList, canonical, capability_set};
-use crate::token::{self, About, GrantId, Permit, Preview};
-use crate::{Decided, refuse};
+use crate::scope::system::self_service_scope;
+use crate::scope::{HeldScopes, Scope, ScopeList, canonicalise, capability_set_group};
+use crate::token::{self, DelegatedSubject, GrantId, TokenPermit, PreviewRequest};
+use crate::{TxResult, reject};
 
 /// The parameters of a refresh request.
 #[derive(Clone, Copy)]
@@ -41,35 +41,35 @@ impl std::fmt::Debug for PresentedRefresh<'_> {
 /// The reason a refresh fails. The client learns of a rejected scope, audience or token decision and of an inactive
 /// user; otherwise it learns only that its refresh token is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum RefreshError {
+pub enum RefreshGrantError {
     /// The token was not issued by this realm, or its family has expired or was revoked.
     #[error("unknown refresh token")]
-    Unknown,
+    NotFound,
     /// The token belongs to another client. It stays valid.
     #[error("refresh token belongs to another client")]
-    OtherClient,
+    ClientMismatch,
     /// The token is bound to a key or certificate that the request does not prove. It stays valid.
     #[error("refresh token presented without proof of its key or certificate")]
-    Unproven,
+    BindingNotProven,
     /// The token had already been replaced, so its whole family was revoked.
     #[error("refresh token reused")]
     Reused,
     /// A requested scope was not granted.
     #[error("Scope '{0}' was not granted")]
-    Scope(Scope),
+    ScopeNotGranted(Scope),
     /// None of the granted scopes remains.
     #[error("none of the scopes granted is allowed any more")]
     NoScope,
     /// No token can be issued under the grant.
     #[error(transparent)]
-    Grant(#[from] GrantRefused),
+    Grant(#[from] GrantError),
 }
 
 /// The result of a refresh.
 #[derive(Clone, Debug)]
-pub struct Refreshed {
+pub struct RefreshOutcome {
     /// Permission to issue the access token.
-    pub permit: Permit,
+    pub permit: TokenPermit,
     /// The refresh token to use from now on.
     pub token: RefreshToken,
     /// The grant that the token belongs to.
@@ -77,7 +77,7 @@ pub struct Refreshed {
     /// The grant's ID.
     pub grant_id: GrantId,
     /// The user or service that is the subject of the tokens.
-    pub behind: Behind,
+    pub subject: GrantSubject,
 }
 
 /// Redeems a refresh token, which is replaced when the transaction commits. A confidential client can be configured to
@@ -85,152 +85,152 @@ pub struct Refreshed {
 /// must issue the access token at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RefreshError`]; with [`RefreshError::Reused`], the family's revocation is committed. Outer: when
+/// Inner: see [`RefreshGrantError`]; with [`RefreshGrantError::Reused`], the family's revocation is committed. Outer: when
 /// storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
     presented: &PresentedRefresh<'_>,
     caller: &Caller,
-) -> Decided<Refreshed, RefreshError> {
-    let Some(found) = find(tx, &realm.key, presented.token)? else { return refuse(RefreshError::Unknown) };
-    let held = found.family.row.grant()?.clone();
-    if held.client_id != client.id().as_str() {
-        return refuse(RefreshError::OtherClient);
+) -> TxResult<RefreshOutcome, RefreshGrantError> {
+    let Some(lookup) = find(tx, &realm.key, presented.token)? else { return reject(RefreshGrantError::NotFound) };
+    let record = lookup.family.row.grant()?.clone();
+    if record.client_id != client.id().as_str() {
+        return reject(RefreshGrantError::ClientMismatch);
     }
-    let bound_to = &found.family.row.bound_to;
-    if !bound_to.is_empty() && !client.possession().has(bound_to) {
-        return refuse(RefreshError::Unproven);
+    let bound_to = &lookup.family.row.bound_to;
+    if !bound_to.is_empty() && !client.possession().has_thumbprint(bound_to) {
+        return reject(RefreshGrantError::BindingNotProven);
     }
-    let behind = match grant::behind(tx, &realm.key, &held, Way::RefreshToken)? {
-        Ok((_, behind)) => behind,
-        Err(dead) => return refuse(GrantRefused::Dead(dead).into()),
+    let subject = match grant::validate(tx, &realm.key, &record, AccessMethod::RefreshToken)? {
+        Ok((_, subject)) => subject,
+        Err(reason) => return reject(GrantError::Inactive(reason).into()),
     };
-    let grace = found.place == Place::Previous && in_grace(tx, &found.family.row, client.method());
-    if found.place != Place::Current && !grace {
-        return reused(tx, realm, &found, &held, caller);
+    let in_grace_period = lookup.position == TokenPosition::Previous && is_in_grace_period(tx, &lookup.family.row, client.method());
+    if lookup.position != TokenPosition::Current && !in_grace_period {
+        return handle_reuse(tx, realm, &lookup, &record, caller);
     }
-    let permit = match permit(tx, realm, client, &held, found.id, presented)? {
+    let permit = match authorize_refresh(tx, realm, client, &record, lookup.id, presented)? {
         Ok(permit) => permit,
-        Err(refused) => return refuse(refused),
+        Err(error) => return reject(error),
     };
-    let answer = |token| Refreshed { permit, token, grant: held, grant_id: found.id, behind };
-    if grace {
-        return Ok(TxDecision::NoWrite(Ok(answer(found.token(&found.secret.successor(&found.family.row.seed))))));
+    let outcome = |token| RefreshOutcome { permit, token, grant: record, grant_id: lookup.id, subject };
+    if in_grace_period {
+        return Ok(TxDecision::NoWrite(Ok(outcome(lookup.to_token(&lookup.secret.derive_successor(&lookup.family.row.seed))))));
     }
     // Public clients never keep their token, because theft is only detected when a replaced token is reused (RFC 9700
     // §2.2.2).
-    let keeps = client.record().reuse_refresh_token && client.method() != AuthMethod::None;
-    let clears = client.record().clear_access_tokens_on_refresh;
-    if clears {
-        token::end_tokens(tx, &realm.key, found.id)?;
+    let keeps_token = client.record().reuse_refresh_token && client.method() != AuthMethod::None;
+    let revokes_access_tokens = client.record().clear_access_tokens_on_refresh;
+    if revokes_access_tokens {
+        token::revoke_grant_tokens(tx, &realm.key, lookup.id)?;
     }
-    if keeps {
-        let answer = Ok(answer(found.key.same_token(presented.token, found.id, &found.secret)));
-        return Ok(if clears { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) });
+    if keeps_token {
+        let outcome = Ok(outcome(lookup.key.rebuild_token(presented.token, lookup.id, &lookup.secret)));
+        return Ok(if revokes_access_tokens { TxDecision::Commit(outcome) } else { TxDecision::NoWrite(outcome) });
     }
-    let next = rotate(tx, &found, client, presented.seed)?;
-    Ok(TxDecision::Commit(Ok(answer(found.token(&next)))))
+    let next = rotate(tx, &lookup, client, presented.seed)?;
+    Ok(TxDecision::Commit(Ok(outcome(lookup.to_token(&next)))))
 }
 
 fn rotate(
     tx: &mut Tx<'_>,
-    found: &Found,
+    lookup: &RefreshTokenLookup,
     client: &AuthenticatedClient,
     seed: &[u8; SECRET_LEN],
-) -> Result<Secret, Abort> {
-    let next = found.secret.successor(seed);
-    let was = &found.family.row.bound_to;
+) -> Result<TokenSecret, AbortError> {
+    let next = lookup.secret.derive_successor(seed);
+    let old_binding = &lookup.family.row.bound_to;
     let row = RefreshFamily {
-        bound_to: if was.is_empty() { client.refresh_binding() } else { was.clone() },
+        bound_to: if old_binding.is_empty() { client.refresh_binding() } else { old_binding.clone() },
         current: next.hash(),
-        previous: found.secret.hash(),
+        previous: lookup.secret.hash(),
         seed: seed.to_vec(),
         rotated_ms: tx.now().0,
-        ..found.family.row.clone()
+        ..lookup.family.row.clone()
     };
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<RefreshFamilies>(found.family.key.clone(), row)?;
+    let _ = tx.put::<RefreshFamilies>(lookup.family.key.clone(), row)?;
     Ok(next)
 }
 
 /// Revokes the family when a replaced token is reused: either this client or the holder of the successor is an
 /// attacker, and there is no way to tell which.
-fn reused(
+fn handle_reuse(
     tx: &mut Tx<'_>,
-    realm: &Stored<Realms>,
-    found: &Found,
-    held: &Grant,
+    realm: &StoredRecord<Realms>,
+    lookup: &RefreshTokenLookup,
+    record: &Grant,
     caller: &Caller,
-) -> Decided<Refreshed, RefreshError> {
-    grant::end(tx, &realm.key, found.id)?;
-    let changes = json!({"client": held.client_id, "user": held.about()?.to_string()});
-    Allowed::proven(&realm.key, caller).record(tx, "refresh.reuse", &found.id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Err(RefreshError::Reused)))
+) -> TxResult<RefreshOutcome, RefreshGrantError> {
+    grant::revoke(tx, &realm.key, lookup.id)?;
+    let changes = json!({"client": record.client_id, "user": record.subject()?.to_string()});
+    WriteAccess::from_verified_secret(&realm.key, caller).record_event(tx, "refresh.reuse", &lookup.id.to_string(), changes)?;
+    Ok(TxDecision::Commit(Err(RefreshGrantError::Reused)))
 }
 
-fn permit(
+fn authorize_refresh(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    held: &Grant,
+    record: &Grant,
     id: GrantId,
     presented: &PresentedRefresh<'_>,
-) -> Result<Result<Permit, RefreshError>, Abort> {
-    let granted = held.scopes()?;
-    let scopes = match presented.scopes.filter(|asked| !asked.is_empty()) {
-        Some(asked) => match narrowed(&granted, asked, &realm.row.path_scopes) {
-            Ok(scopes) => with_capability_sets(read, realm, client, held, scopes)?,
-            Err(refused) => return Ok(Err(refused)),
+) -> Result<Result<TokenPermit, RefreshGrantError>, AbortError> {
+    let granted = record.scopes()?;
+    let scopes = match presented.scopes.filter(|requested| !requested.is_empty()) {
+        Some(requested) => match narrow_scopes(&granted, requested, &realm.row.path_scopes) {
+            Ok(scopes) => expand_capability_sets(read, realm, client, record, scopes)?,
+            Err(error) => return Ok(Err(error)),
         },
-        None => still_held(&granted, &client.record().scopes()?, &realm.row.path_scopes),
+        None => retain_client_scopes(&granted, &client.record().scopes()?, &realm.row.path_scopes),
     };
     // Reject the request rather than issue a token without scopes.
     if scopes.is_empty() {
-        return Ok(Err(RefreshError::NoScope));
+        return Ok(Err(RefreshGrantError::NoScope));
     }
-    let Some(audience) = held.narrow(presented.audience) else { return Ok(Err(GrantRefused::Audience.into())) };
+    let Some(audience) = record.narrow_audience(presented.audience) else { return Ok(Err(GrantError::AudienceNotGranted.into())) };
     let grant = GrantType::RefreshToken;
     let expires_in = presented.expires_in;
-    let wanted = GrantUse { grant, scopes: &scopes, audience: &audience, expires_in, groups: None };
-    Ok(grant::permit(read, realm, client, (id, held), &wanted)?.map_err(|refused| GrantRefused::from(refused).into()))
+    let request = GrantTokenRequest { grant, scopes: &scopes, audience: &audience, expires_in, groups: None };
+    Ok(grant::authorize_token(read, realm, client, (id, record), &request)?.map_err(|error| GrantError::from(error).into()))
 }
 
 /// Returns the requested scopes, if all of them were granted. With `wlcg.groups`, any group may be requested by name,
 /// including optional ones, because the consent page says that the client learns all of the user's groups.
-fn narrowed(granted: &ScopeList, asked: &ScopeList, own: &[String]) -> Result<ScopeList, RefreshError> {
-    let granted = Held::new(granted, own);
-    let one = |scope: &Scope| {
-        let part = own_part(scope.as_str()).and_then(|part| Scope::parse(part).ok());
-        match canonical(scope, own) {
-            Ok(scope) if granted.allow(&scope) => Ok(scope),
+fn narrow_scopes(granted: &ScopeList, requested: &ScopeList, path_scopes: &[String]) -> Result<ScopeList, RefreshGrantError> {
+    let granted = HeldScopes::new(granted, path_scopes);
+    let narrow = |scope: &Scope| {
+        let part = self_service_scope(scope.as_str()).and_then(|part| Scope::parse(part).ok());
+        match canonicalise(scope, path_scopes) {
+            Ok(scope) if granted.allows(&scope) => Ok(scope),
             // Clients keep requesting the full scope even if their user could only grant its self-service part.
-            _ => part.filter(|part| granted.allow(part)).ok_or_else(|| RefreshError::Scope(scope.clone())),
+            _ => part.filter(|part| granted.allows(part)).ok_or_else(|| RefreshGrantError::ScopeNotGranted(scope.clone())),
         }
     };
-    asked.iter().map(one).collect()
+    requested.iter().map(narrow).collect()
 }
 
 /// Returns the requested scopes, plus those granted scopes that a requested capability set currently includes.
-fn with_capability_sets(
+fn expand_capability_sets(
     read: &impl Read,
-    realm: &Stored<Realms>,
+    realm: &StoredRecord<Realms>,
     client: &AuthenticatedClient,
-    held: &Grant,
-    asked: ScopeList,
-) -> Result<ScopeList, Abort> {
-    let sets: ScopeList = asked.iter().filter(|scope| capability_set(scope).is_some()).cloned().collect();
-    let (false, About::Person(user)) = (sets.is_empty(), held.about()?) else { return Ok(asked) };
+    record: &Grant,
+    requested: ScopeList,
+) -> Result<ScopeList, AbortError> {
+    let sets: ScopeList = requested.iter().filter(|scope| capability_set_group(scope).is_some()).cloned().collect();
+    let (false, DelegatedSubject::User(user)) = (sets.is_empty(), record.subject()?) else { return Ok(requested) };
     let grant = GrantType::RefreshToken;
-    let preview = Preview { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
-    let (brought, granted) = (token::preview(read, realm, &preview)?.unwrap_or_default(), held.scopes()?);
-    let granted = Held::new(&granted, &realm.row.path_scopes);
-    Ok(asked.iter().chain(brought.iter().filter(|scope| granted.allow(scope))).cloned().collect())
+    let preview = PreviewRequest { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
+    let (expanded, granted) = (token::preview_scopes(read, realm, &preview)?.unwrap_or_default(), record.scopes()?);
+    let granted = HeldScopes::new(&granted, &realm.row.path_scopes);
+    Ok(requested.iter().chain(expanded.iter().filter(|scope| granted.allows(scope))).cloned().collect())
 }
 
 /// Returns the granted scopes, except those that have since been removed from the client.
-fn still_held(granted: &ScopeList, client: &ScopeList, own: &[String]) -> ScopeList {
-    let held = Held::new(client, own);
-    granted.iter().filter(|scope| held.allow(scope)).cloned().collect()
+fn retain_client_scopes(granted: &ScopeList, client: &ScopeList, path_scopes: &[String]) -> ScopeList {
+    let record = HeldScopes::new(client, path_scopes);
+    granted.iter().filter(|scope| record.allows(scope)).cloned().collect()
 }

@@ -1,22 +1,22 @@
 //! Refresh token revocation (RFC 7009), which also revokes the token's family and the access tokens of its grant.
 
-use raft_store_core::{Abort, Tx, TxDecision};
+use raft_store_core::{AbortError, Tx, TxDecision};
 use serde_json::json;
 
-use super::look::find;
-use crate::access::{Allowed, Caller};
+use super::validate::find;
+use crate::access::{WriteAccess, Caller};
 use crate::grant;
 use crate::ids::{ClientId, RealmId};
 
 /// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RefreshRevocation {
+pub enum RefreshRevocationOutcome {
     /// The grant was revoked. No replica accepts its tokens once the transaction is committed.
     Revoked,
     /// The token was not issued by this realm, or its family has expired or was revoked.
     Unknown,
     /// The token belongs to another client, so it was not revoked.
-    NotTheCallers,
+    ClientMismatch,
 }
 
 /// Revokes a refresh token of the client, even one that was already replaced.
@@ -29,16 +29,16 @@ pub fn revoke(
     client: &ClientId,
     token: &str,
     caller: &Caller,
-) -> Result<TxDecision<RefreshRevocation>, Abort> {
-    let allowed = Allowed::proven(realm, caller);
-    let Some(found) = find(tx, realm, token)? else { return Ok(TxDecision::NoWrite(RefreshRevocation::Unknown)) };
-    let held = found.family.row.grant()?;
-    if held.client_id != client.as_str() {
-        return Ok(TxDecision::NoWrite(RefreshRevocation::NotTheCallers));
+) -> Result<TxDecision<RefreshRevocationOutcome>, AbortError> {
+    let allowed = WriteAccess::from_verified_secret(realm, caller);
+    let Some(lookup) = find(tx, realm, token)? else { return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::Unknown)) };
+    let grant = lookup.family.row.grant()?;
+    if grant.client_id != client.as_str() {
+        return Ok(TxDecision::NoWrite(RefreshRevocationOutcome::ClientMismatch));
     }
-    let user = held.about()?;
-    grant::end(tx, realm, found.id)?;
+    let user = grant.subject()?;
+    grant::revoke(tx, realm, lookup.id)?;
     let changes = json!({"client": client.as_str(), "user": user.to_string()});
-    allowed.record(tx, "refresh.revoke", &found.id.to_string(), changes)?;
-    Ok(TxDecision::Commit(RefreshRevocation::Revoked))
+    allowed.record_event(tx, "refresh.revoke", &lookup.id.to_string(), changes)?;
+    Ok(TxDecision::Commit(RefreshRevocationOutcome::Revoked))
 }

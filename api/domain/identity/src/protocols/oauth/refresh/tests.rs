@@ -3,352 +3,352 @@
 use serde_json::json;
 
 use super::*;
-use crate::authorize::Evaluation;
-use crate::authorize::testing::{ANNA, Flow, WEB, claims, parameter};
+use crate::authorize::AuthorizeDecision;
+use crate::authorize::testing::{ANNA, FlowFixture, WEB_QUERY, decode_claims, query_parameter};
 use crate::client::ClientPatch;
-use crate::consent::Remember;
-use crate::grant::{GrantDead, GrantRefused};
+use crate::consent::ConsentDuration;
+use crate::grant::{InactiveGrantReason, GrantError};
 use crate::ids::RealmId;
-use crate::obstacle::{Obstacle, Stopped};
+use crate::access_blocker::{AccessBlocker, UserBlockedError};
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
-use crate::token::{GrantId, IssueRefused};
+use crate::token::{GrantId, IssueTokenError};
 use crate::user;
 
-fn families(flow: &Flow) -> usize {
+fn count_families(flow: &FlowFixture) -> usize {
     use raft_store_core::Read;
-    flow.world.store.look(|view| view.all::<FamiliesOfUser>(&(vo(), ANNA))).unwrap().len()
+    flow.fixture.store.with_view(|view| view.all::<FamiliesOfUser>(&(vo(), ANNA))).unwrap().len()
 }
 
-fn looked(flow: &Flow, token: &str) -> Result<(), RefreshFault> {
-    flow.world.store.look(|view| look(view, &vo(), token)).unwrap().map(|_| ())
+fn validate_token(flow: &FlowFixture, token: &str) -> Result<(), RefreshTokenError> {
+    flow.fixture.store.with_view(|view| validate(view, &vo(), token)).unwrap().map(|_| ())
 }
 
 /// An action that invalidates a grant, and the reason reported afterwards.
-type Case = (fn(&Flow), GrantDead);
+type RevocationCase = (fn(&FlowFixture), InactiveGrantReason);
 
 #[test]
 fn a_refresh_replaces_the_token() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("web");
-    assert_eq!(looked(&flow, &first), Ok(()));
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("web");
+    assert_eq!(validate_token(&flow, &first), Ok(()));
     let second = flow.refresh("web", &first).unwrap();
     assert_ne!(first, second);
-    assert_eq!((looked(&flow, &first), looked(&flow, &second)), (Err(RefreshFault::Replaced), Ok(())));
-    assert!(!flow.world.holds(second.as_bytes()), "a token is kept as a hash");
+    assert_eq!((validate_token(&flow, &first), validate_token(&flow, &second)), (Err(RefreshTokenError::Replaced), Ok(())));
+    assert!(!flow.fixture.state_contains(second.as_bytes()), "a token is kept as a hash");
     let refreshed = flow.refresh_with("web", &second, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid profile offline_access");
-    assert_eq!(families(&flow), 1);
+    assert_eq!(count_families(&flow), 1);
 }
 
 /// The response was lost, and the client retries at another replica.
 #[test]
-fn within_the_grace_a_confidential_client_gets_the_same_successor_again() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("web");
+fn confidential_client_gets_the_same_successor_within_the_grace_period() {
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("web");
     let second = flow.refresh("web", &first).unwrap();
-    let before = flow.world.revision();
-    flow.world.pass(9);
+    let before = flow.fixture.revision();
+    flow.fixture.advance_seconds(9);
     assert_eq!(flow.refresh("web", &first).unwrap(), second);
-    assert_eq!(flow.world.revision(), before, "and nothing is written");
+    assert_eq!(flow.fixture.revision(), before, "and nothing is written");
     let third = flow.refresh("web", &second).unwrap();
     assert_ne!(third, second);
 }
 
 #[test]
-fn after_the_grace_a_second_use_ends_the_family() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("web");
+fn reuse_after_the_grace_period_revokes_the_family() {
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("web");
     let refreshed = flow.refresh_with("web", &first, None, &[]).unwrap();
-    let access = flow.access_token(&refreshed.permit);
-    flow.world.pass(10);
-    assert!(flow.world.active(&access));
-    assert_eq!(flow.refresh("web", &first).unwrap_err(), RefreshError::Reused);
+    let access = flow.issue_access_token(&refreshed.permit);
+    flow.fixture.advance_seconds(10);
+    assert!(flow.fixture.is_active(&access));
+    assert_eq!(flow.refresh("web", &first).unwrap_err(), RefreshGrantError::Reused);
     assert_eq!(flow.last_event(), "refresh.reuse");
-    assert_eq!(flow.refresh("web", refreshed.token.reveal()).unwrap_err(), RefreshError::Unknown);
-    assert!(!flow.world.active(&access), "its access tokens end with it");
-    assert_eq!(families(&flow), 0);
+    assert_eq!(flow.refresh("web", refreshed.token.reveal()).unwrap_err(), RefreshGrantError::NotFound);
+    assert!(!flow.fixture.is_active(&access), "its access tokens end with it");
+    assert_eq!(count_families(&flow), 0);
 }
 
 #[test]
-fn a_token_from_before_the_last_replacement_ends_the_family_also_within_the_grace() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("web");
+fn older_token_revokes_the_family_even_within_the_grace_period() {
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("web");
     let second = flow.refresh("web", &first).unwrap();
     let third = flow.refresh("web", &second).unwrap();
-    assert_eq!(flow.refresh("web", &first).unwrap_err(), RefreshError::Reused);
-    assert_eq!(flow.refresh("web", &third).unwrap_err(), RefreshError::Unknown);
+    assert_eq!(flow.refresh("web", &first).unwrap_err(), RefreshGrantError::Reused);
+    assert_eq!(flow.refresh("web", &third).unwrap_err(), RefreshGrantError::NotFound);
 }
 
 #[test]
-fn a_public_client_has_no_grace() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("app");
+fn public_client_has_no_grace_period() {
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("app");
     let second = flow.refresh("app", &first).unwrap();
-    assert_eq!(flow.refresh("app", &first).unwrap_err(), RefreshError::Reused);
-    assert_eq!(flow.refresh("app", &second).unwrap_err(), RefreshError::Unknown);
+    assert_eq!(flow.refresh("app", &first).unwrap_err(), RefreshGrantError::Reused);
+    assert_eq!(flow.refresh("app", &second).unwrap_err(), RefreshGrantError::NotFound);
 }
 
 #[test]
-fn nobody_ends_a_family_with_a_token_that_never_was() {
-    let flow = Flow::new();
-    let token = flow.refresh_token("app");
+fn forged_token_cannot_revoke_a_family() {
+    let flow = FlowFixture::new();
+    let token = flow.issue_refresh_token("app");
     let (head, tail) = token.rsplit_once('.').unwrap();
-    let before = flow.world.revision();
-    let made_up = format!("{head}.{}", "A".repeat(tail.len()));
+    let before = flow.fixture.revision();
+    let forged = format!("{head}.{}", "A".repeat(tail.len()));
     for cut in 1..=40 {
-        assert_eq!(flow.refresh("app", &token[..token.len() - cut]).unwrap_err(), RefreshError::Unknown);
+        assert_eq!(flow.refresh("app", &token[..token.len() - cut]).unwrap_err(), RefreshGrantError::NotFound);
     }
-    for bad in [made_up, token.to_lowercase(), format!("{token}{token}"), format!("{token}="), String::new()] {
-        assert_eq!(flow.refresh("app", &bad).unwrap_err(), RefreshError::Unknown, "{bad}");
+    for bad in [forged, token.to_lowercase(), format!("{token}{token}"), format!("{token}="), String::new()] {
+        assert_eq!(flow.refresh("app", &bad).unwrap_err(), RefreshGrantError::NotFound, "{bad}");
     }
-    assert_eq!(flow.refresh("web", &token).unwrap_err(), RefreshError::OtherClient);
-    assert_eq!(flow.world.revision(), before);
+    assert_eq!(flow.refresh("web", &token).unwrap_err(), RefreshGrantError::ClientMismatch);
+    assert_eq!(flow.fixture.revision(), before);
     assert!(flow.refresh("app", &token).is_ok());
 }
 
 #[test]
-fn a_client_may_keep_its_token_and_writes_nothing_then() {
-    let flow = Flow::new();
-    flow.patch("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    let token = flow.refresh_token("web");
-    let before = flow.world.revision();
+fn refresh_without_rotation_writes_nothing() {
+    let flow = FlowFixture::new();
+    flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
+    let token = flow.issue_refresh_token("web");
+    let before = flow.fixture.revision();
     assert_eq!(flow.refresh("web", &token).unwrap(), token);
     assert_eq!(flow.refresh("web", &token).unwrap(), token);
-    assert_eq!(flow.world.revision(), before);
+    assert_eq!(flow.fixture.revision(), before);
 }
 
 #[test]
-fn a_public_client_keeps_no_token() {
-    let flow = Flow::new();
-    flow.patch("app", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    let first = flow.refresh_token("app");
+fn public_clients_token_is_always_rotated() {
+    let flow = FlowFixture::new();
+    flow.patch_client("app", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
+    let first = flow.issue_refresh_token("app");
     assert_ne!(flow.refresh("app", &first).unwrap(), first);
 }
 
 /// Sites choose the primary group by the order of the scopes.
 #[test]
-fn a_grant_of_all_groups_has_each_by_its_name() {
-    let flow = Flow::new();
+fn grant_of_all_groups_allows_each_group_by_name() {
+    let flow = FlowFixture::new();
     let scope = Some("openid offline_access wlcg.groups".into());
-    flow.patch("web", &ClientPatch { scope, ..ClientPatch::default() });
-    let begun = |groups: &str| {
-        let query = WEB.replace("profile%20offline_access", &format!("offline_access%20{groups}"));
-        flow.redeem(&flow.code(&query)).unwrap().refresh.unwrap().reveal().to_owned()
+    flow.patch_client("web", &ClientPatch { scope, ..ClientPatch::default() });
+    let create_family_with = |groups: &str| {
+        let query = WEB_QUERY.replace("profile%20offline_access", &format!("offline_access%20{groups}"));
+        flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned()
     };
     let named = "wlcg.groups:/cms/ALARM";
-    let (all, one) = (begun("wlcg.groups"), begun(&named.replace(':', "%3A")));
-    for (token, asked) in [(&one, "wlcg.groups:/cms"), (&one, "wlcg.groups")] {
-        let refused = flow.refresh_with("web", token, Some(asked), &[]).unwrap_err();
-        assert!(matches!(refused, RefreshError::Scope(_)), "{asked}: {refused}");
+    let (all, one) = (create_family_with("wlcg.groups"), create_family_with(&named.replace(':', "%3A")));
+    for (token, requested) in [(&one, "wlcg.groups:/cms"), (&one, "wlcg.groups")] {
+        let error = flow.refresh_with("web", token, Some(requested), &[]).unwrap_err();
+        assert!(matches!(error, RefreshGrantError::ScopeNotGranted(_)), "{requested}: {error}");
     }
-    flow.patch("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
-    for (token, asked) in [(&all, named), (&all, "wlcg.groups:/cms wlcg.groups"), (&all, "wlcg.groups"), (&one, named)]
+    flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
+    for (token, requested) in [(&all, named), (&all, "wlcg.groups:/cms wlcg.groups"), (&all, "wlcg.groups"), (&one, named)]
     {
-        assert_eq!(flow.refresh_with("web", token, Some(asked), &[]).unwrap().permit.scopes().to_string(), asked);
+        assert_eq!(flow.refresh_with("web", token, Some(requested), &[]).unwrap().permit.scopes().to_string(), requested);
     }
 }
 
 /// INDIGO IAM's dashboard requests the same scopes for every user.
 #[test]
-fn who_may_not_provision_changes_their_own_account() {
-    let flow = Flow::new();
+fn user_without_a_provisioning_role_gets_the_self_service_scope() {
+    let flow = FlowFixture::new();
     let scope = Some("openid offline_access scim:read scim:write".into());
-    flow.patch("web", &ClientPatch { scope, ..ClientPatch::default() });
-    let query = WEB.replace("profile%20offline_access", "offline_access%20scim%3Aread%20scim%3Awrite");
-    let Evaluation::Consent(ask) = flow.follow(&query) else { panic!("nobody is asked") };
-    assert_eq!(ask.scopes.to_string(), "openid offline_access iam:self.write");
-    let url = flow.approve(&query, Some((&ask.scopes.to_string(), Remember::No))).unwrap();
-    let token = flow.redeem(&parameter(&url, "code").unwrap()).unwrap().refresh.unwrap();
+    flow.patch_client("web", &ClientPatch { scope, ..ClientPatch::default() });
+    let query = WEB_QUERY.replace("profile%20offline_access", "offline_access%20scim%3Aread%20scim%3Awrite");
+    let AuthorizeDecision::Consent(prompt) = flow.evaluate(&query) else { panic!("nobody is asked") };
+    assert_eq!(prompt.scopes.to_string(), "openid offline_access iam:self.write");
+    let url = flow.approve(&query, Some((&prompt.scopes.to_string(), ConsentDuration::Once))).unwrap();
+    let token = flow.redeem(&query_parameter(&url, "code").unwrap()).unwrap().refresh.unwrap();
     let refreshed = flow.refresh_with("web", token.reveal(), Some("openid scim:write"), &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid iam:self.write");
-    let refused = flow.refresh_with("web", refreshed.token.reveal(), Some("openid scim:read"), &[]).unwrap_err();
-    assert!(matches!(refused, RefreshError::Scope(_)), "{refused}");
+    let error = flow.refresh_with("web", refreshed.token.reveal(), Some("openid scim:read"), &[]).unwrap_err();
+    assert!(matches!(error, RefreshGrantError::ScopeNotGranted(_)), "{error}");
 }
 
 #[test]
-fn a_client_may_have_its_access_tokens_ended_by_each_refresh() {
+fn refresh_can_revoke_earlier_access_tokens() {
     for keeps in [true, false] {
-        let flow = Flow::new();
+        let flow = FlowFixture::new();
         let patch = ClientPatch {
             reuse_refresh_token: Some(keeps),
             clear_access_tokens_on_refresh: Some(true),
             ..ClientPatch::default()
         };
-        flow.patch("web", &patch);
-        let redeemed = flow.redeem(&flow.code(WEB)).unwrap();
-        let first = flow.access_token(&redeemed.permit);
+        flow.patch_client("web", &patch);
+        let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+        let first = flow.issue_access_token(&redeemed.permit);
         let refreshed = flow.refresh_with("web", redeemed.refresh.unwrap().reveal(), None, &[]).unwrap();
-        let second = flow.access_token(&refreshed.permit);
-        assert!(!flow.world.active(&first) && flow.world.active(&second));
+        let second = flow.issue_access_token(&refreshed.permit);
+        assert!(!flow.fixture.is_active(&first) && flow.fixture.is_active(&second));
         let again = flow.refresh("web", refreshed.token.reveal());
         assert!(again.is_ok(), "the family itself goes on");
     }
 }
 
 #[test]
-fn a_family_ends_with_its_time() {
-    let flow = Flow::new();
-    let token = flow.refresh_token("web");
-    flow.world.pass(2_592_000 - 1);
+fn family_expires_even_if_it_is_in_use() {
+    let flow = FlowFixture::new();
+    let token = flow.issue_refresh_token("web");
+    flow.fixture.advance_seconds(2_592_000 - 1);
     let token = flow.refresh("web", &token).unwrap();
-    flow.world.pass(1);
-    assert_eq!(flow.refresh("web", &token).unwrap_err(), RefreshError::Unknown);
+    flow.fixture.advance_seconds(1);
+    assert_eq!(flow.refresh("web", &token).unwrap_err(), RefreshGrantError::NotFound);
 
-    flow.patch("web", &ClientPatch { refresh_token_validity_seconds: Some(60), ..ClientPatch::default() });
+    flow.patch_client("web", &ClientPatch { refresh_token_validity_seconds: Some(60), ..ClientPatch::default() });
     flow.sign_in(ANNA);
-    let token = flow.refresh_token("web");
-    flow.world.pass(60);
-    assert_eq!(looked(&flow, &token), Err(RefreshFault::Unknown));
+    let token = flow.issue_refresh_token("web");
+    flow.fixture.advance_seconds(60);
+    assert_eq!(validate_token(&flow, &token), Err(RefreshTokenError::NotFound));
 }
 
 #[test]
 fn scope_and_audience_are_narrowed_and_never_widened() {
-    let flow = Flow::new();
-    let query = format!("{WEB}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
+    let flow = FlowFixture::new();
+    let query = format!("{WEB_QUERY}&resource=https%3A%2F%2Fa.example&resource=https%3A%2F%2Fb.example")
         .replace("profile", "storage.read:/data");
-    let token = flow.redeem(&flow.code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
-    let scope = |asked| flow.refresh_with("web", &token, Some(asked), &[]).map(|done| done.permit.scopes().to_string());
+    let token = flow.redeem(&flow.issue_code(&query)).unwrap().refresh.unwrap().reveal().to_owned();
+    let scope = |requested| flow.refresh_with("web", &token, Some(requested), &[]).map(|done| done.permit.scopes().to_string());
     // The client keeps its token, so that all cases below can use the same one.
-    flow.patch("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
+    flow.patch_client("web", &ClientPatch { reuse_refresh_token: Some(true), ..ClientPatch::default() });
     assert_eq!(scope("openid").unwrap(), "openid");
     assert_eq!(scope("storage.read:/data/x openid").unwrap(), "storage.read:/data/x openid");
     for wider in ["profile", "openid email", "storage.read:/", "storage.read:/data2", "storage.read:/data/../x"] {
-        assert!(matches!(scope(wider), Err(RefreshError::Scope(_))), "{wider}");
+        assert!(matches!(scope(wider), Err(RefreshGrantError::ScopeNotGranted(_))), "{wider}");
     }
     assert_eq!(scope("").unwrap(), "openid storage.read:/data offline_access");
 
-    let aud = |asked: &[&str]| {
-        let done = flow.refresh_with("web", &token, None, asked)?;
-        Ok::<_, RefreshError>(claims(&flow.access_token(&done.permit))["aud"].clone())
+    let aud = |requested: &[&str]| {
+        let done = flow.refresh_with("web", &token, None, requested)?;
+        Ok::<_, RefreshGrantError>(decode_claims(&flow.issue_access_token(&done.permit))["aud"].clone())
     };
     assert_eq!(aud(&["https://a.example"]).unwrap(), json!("https://a.example"));
     assert_eq!(aud(&[]).unwrap(), json!(["https://a.example", "https://b.example"]), "the family keeps its own");
-    assert_eq!(aud(&["https://c.example"]).unwrap_err(), GrantRefused::Audience.into());
+    assert_eq!(aud(&["https://c.example"]).unwrap_err(), GrantError::AudienceNotGranted.into());
 }
 
 #[test]
-fn a_scope_taken_from_the_client_is_not_refreshed() {
-    let flow = Flow::new();
-    let token = flow.refresh_token("web");
-    flow.patch("web", &ClientPatch { scope: Some("openid offline_access".into()), ..ClientPatch::default() });
+fn scope_removed_from_the_client_is_not_refreshed() {
+    let flow = FlowFixture::new();
+    let token = flow.issue_refresh_token("web");
+    flow.patch_client("web", &ClientPatch { scope: Some("openid offline_access".into()), ..ClientPatch::default() });
     let refreshed = flow.refresh_with("web", &token, None, &[]).unwrap();
     assert_eq!(refreshed.permit.scopes().to_string(), "openid offline_access");
-    flow.patch("web", &ClientPatch { scope: Some("email".into()), ..ClientPatch::default() });
+    flow.patch_client("web", &ClientPatch { scope: Some("email".into()), ..ClientPatch::default() });
     let error = flow.refresh("web", refreshed.token.reveal()).unwrap_err();
-    assert_eq!(error, RefreshError::NoScope, "and nothing is not everything");
+    assert_eq!(error, RefreshGrantError::NoScope, "and nothing is not everything");
 }
 
 #[test]
-fn a_client_without_the_grant_refreshes_nothing() {
-    let flow = Flow::new();
-    let token = flow.refresh_token("web");
+fn client_without_the_grant_type_cannot_refresh() {
+    let flow = FlowFixture::new();
+    let token = flow.issue_refresh_token("web");
     let only_codes = Some(vec!["authorization_code".to_owned()]);
-    flow.patch("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
+    flow.patch_client("web", &ClientPatch { grant_types: only_codes, ..ClientPatch::default() });
     let error = flow.refresh("web", &token).unwrap_err();
-    assert!(matches!(error, RefreshError::Grant(GrantRefused::Refused(IssueRefused::Grant(_)))), "{error}");
+    assert!(matches!(error, RefreshGrantError::Grant(GrantError::Issue(IssueTokenError::GrantTypeNotAllowed(_)))), "{error}");
 }
 
 #[test]
-fn a_family_dies_with_what_it_rests_on() {
-    let cases: [Case; 4] = [
+fn family_is_invalid_once_its_grant_is() {
+    let cases: [RevocationCase; 4] = [
         (
-            |flow| set_active(&flow.world, ANNA, false),
-            Stopped { user_name: "anna".into(), by: Obstacle::Suspended }.into(),
+            |flow| set_active(&flow.fixture, ANNA, false),
+            UserBlockedError { user_name: "anna".into(), blocker: AccessBlocker::Suspended }.into(),
         ),
         (
             |flow| {
-                set_active(&flow.world, ANNA, false);
-                set_active(&flow.world, ANNA, true);
+                set_active(&flow.fixture, ANNA, false);
+                set_active(&flow.fixture, ANNA, true);
             },
-            GrantDead::UserEnded,
+            InactiveGrantReason::UserRevoked,
         ),
-        (|flow| flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), GrantDead::UserGone),
-        (|flow| flow.end_approvals("web"), GrantDead::ConsentRemoved),
+        (|flow| flow.fixture.transact(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(), InactiveGrantReason::UserNotFound),
+        (|flow| flow.revoke_consent("web"), InactiveGrantReason::ConsentRevoked),
     ];
-    for (kill, why) in cases {
-        let flow = Flow::new();
-        let first = flow.refresh_token("web");
+    for (kill, reason) in cases {
+        let flow = FlowFixture::new();
+        let first = flow.issue_refresh_token("web");
         let second = flow.refresh("web", &first).unwrap();
         kill(&flow);
-        assert_eq!(looked(&flow, &second), Err(RefreshFault::Dead(why.clone())));
-        assert_eq!(flow.refresh("web", &second).unwrap_err(), GrantRefused::Dead(why).into());
+        assert_eq!(validate_token(&flow, &second), Err(RefreshTokenError::GrantInactive(reason.clone())));
+        assert_eq!(flow.refresh("web", &second).unwrap_err(), GrantError::Inactive(reason).into());
     }
 }
 
 #[test]
-fn a_later_family_lives_when_an_earlier_one_was_ended() {
-    let flow = Flow::new();
-    let first = flow.refresh_token("web");
-    flow.end_approvals("web");
-    let second = flow.refresh_token("web");
+fn family_created_after_a_revocation_is_valid() {
+    let flow = FlowFixture::new();
+    let first = flow.issue_refresh_token("web");
+    flow.revoke_consent("web");
+    let second = flow.issue_refresh_token("web");
     assert!(flow.refresh("web", &first).is_err());
     let second = flow.refresh("web", &second).unwrap();
     assert!(flow.refresh("web", &second).is_ok(), "a replacement does not make a family younger or older");
 }
 
 #[test]
-fn revoking_ends_the_family_and_its_access_tokens() {
-    let flow = Flow::new();
-    let redeemed = flow.redeem(&flow.code(WEB)).unwrap();
-    let (access, token) = (flow.access_token(&redeemed.permit), redeemed.refresh.unwrap());
+fn revocation_covers_the_family_and_its_access_tokens() {
+    let flow = FlowFixture::new();
+    let redeemed = flow.redeem(&flow.issue_code(WEB_QUERY)).unwrap();
+    let (access, token) = (flow.issue_access_token(&redeemed.permit), redeemed.refresh.unwrap());
     let revoke = |client, realm: &RealmId, token: &str| {
-        flow.world.store.run(|tx| super::revoke(tx, realm, &id(client), token, &root())).unwrap()
+        flow.fixture.store.run(|tx| super::revoke(tx, realm, &id(client), token, &root())).unwrap()
     };
-    assert_eq!(revoke("other", &vo(), token.reveal()), RefreshRevocation::NotTheCallers);
-    assert_eq!(revoke("web", &vo(), "wr1.x.y"), RefreshRevocation::Unknown);
-    assert!(flow.world.active(&access));
-    assert_eq!(revoke("web", &vo(), token.reveal()), RefreshRevocation::Revoked);
+    assert_eq!(revoke("other", &vo(), token.reveal()), RefreshRevocationOutcome::ClientMismatch);
+    assert_eq!(revoke("web", &vo(), "wr1.x.y"), RefreshRevocationOutcome::Unknown);
+    assert!(flow.fixture.is_active(&access));
+    assert_eq!(revoke("web", &vo(), token.reveal()), RefreshRevocationOutcome::Revoked);
     assert_eq!(flow.last_event(), "refresh.revoke");
-    assert!(!flow.world.active(&access));
-    assert_eq!(flow.refresh("web", token.reveal()).unwrap_err(), RefreshError::Unknown);
-    assert_eq!(revoke("web", &vo(), token.reveal()), RefreshRevocation::Unknown);
+    assert!(!flow.fixture.is_active(&access));
+    assert_eq!(flow.refresh("web", token.reveal()).unwrap_err(), RefreshGrantError::NotFound);
+    assert_eq!(revoke("web", &vo(), token.reveal()), RefreshRevocationOutcome::Unknown);
 }
 
 #[test]
-fn the_oldest_family_goes_for_one_too_many() {
-    let flow = Flow::new();
-    let oldest = flow.refresh_token("web");
-    let held = flow.world.store.look(|view| look(view, &vo(), &oldest)).unwrap().unwrap().family.row.grant.unwrap();
-    let (realm, client) = (flow.world.realm(), flow.client("web"));
-    flow.world.pass(1);
+fn oldest_family_is_evicted_at_the_limit() {
+    let flow = FlowFixture::new();
+    let oldest = flow.issue_refresh_token("web");
+    let record = flow.fixture.store.with_view(|view| validate(view, &vo(), &oldest)).unwrap().unwrap().family.row.grant.unwrap();
+    let (realm, client) = (flow.fixture.realm(), flow.authenticate_client("web"));
+    flow.fixture.advance_seconds(1);
     let seed = |n: u8| {
         let grant = GrantId([n; 16]);
-        flow.world.commit(|tx| {
-            begin(tx, &realm, &client, grant, held.clone(), &[n; 32]).unwrap();
+        flow.fixture.commit(|tx| {
+            create_family(tx, &realm, &client, grant, record.clone(), &[n; 32]).unwrap();
         });
     };
     for n in 0..u8::try_from(MAX_FAMILIES_PER_CLIENT).unwrap() - 1 {
         seed(100 + n);
     }
-    assert_eq!(looked(&flow, &oldest), Ok(()));
-    let newest = flow.refresh_token("app");
-    assert_eq!((looked(&flow, &oldest), looked(&flow, &newest)), (Ok(()), Ok(())), "another client's is not counted");
+    assert_eq!(validate_token(&flow, &oldest), Ok(()));
+    let newest = flow.issue_refresh_token("app");
+    assert_eq!((validate_token(&flow, &oldest), validate_token(&flow, &newest)), (Ok(()), Ok(())), "another client's is not counted");
     seed(99);
-    assert_eq!(families(&flow), MAX_FAMILIES_PER_CLIENT + 1);
-    assert_eq!(looked(&flow, &oldest), Err(RefreshFault::Unknown));
+    assert_eq!(count_families(&flow), MAX_FAMILIES_PER_CLIENT + 1);
+    assert_eq!(validate_token(&flow, &oldest), Err(RefreshTokenError::NotFound));
 }
 
 /// Whichever commits first, the other conflicts and is evaluated again on the new state.
 #[test]
-fn two_uses_at_once_conflict() {
-    let flow = Flow::new();
-    let (token, realm, client) = (flow.refresh_token("app"), flow.world.realm(), flow.client("app"));
+fn concurrent_refreshes_conflict() {
+    let flow = FlowFixture::new();
+    let (token, realm, client) = (flow.issue_refresh_token("app"), flow.fixture.realm(), flow.authenticate_client("app"));
     let audience = crate::audience::Audience::default();
     let presented =
         PresentedRefresh { token: &token, scopes: None, audience: &audience, expires_in: None, seed: &[5; 32] };
     let use_it = |tx: &mut raft_store_core::Tx<'_>| redeem(tx, &realm, &client, &presented, &root());
-    assert!(flow.world.race(use_it, use_it));
+    assert!(flow.fixture.has_conflict(use_it, use_it));
     let suspend = |tx: &mut raft_store_core::Tx<'_>| user::set_status(tx, &vo(), ANNA, false, &root());
-    assert!(flow.world.race(suspend, use_it), "and a suspension conflicts with a refresh");
+    assert!(flow.fixture.has_conflict(suspend, use_it), "and a suspension conflicts with a refresh");
 }
 
 #[test]
-fn what_a_deleted_person_leaves_is_removed() {
-    let flow = Flow::new();
-    flow.refresh_token("web");
-    flow.refresh_token("app");
+fn families_of_a_deleted_user_are_purged() {
+    let flow = FlowFixture::new();
+    flow.issue_refresh_token("web");
+    flow.issue_refresh_token("app");
     let step =
-        |limit| flow.world.store.run(|tx| purge(tx, &vo(), ANNA, limit).map(raft_store_core::TxDecision::Commit));
+        |limit| flow.fixture.store.run(|tx| purge(tx, &vo(), ANNA, limit).map(raft_store_core::TxDecision::Commit));
     assert_eq!((step(1).unwrap(), step(5).unwrap(), step(5).unwrap()), (1, 1, 0));
 }

@@ -1,8 +1,8 @@
 //! Repeats the deletion of an application role, and the removal of roles that it included.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 
-use crate::app_role::{Catalogues, RoleCatalogues, RoleName};
+use crate::app_role::{CatalogueCache, RoleCatalogues, RoleName};
 use crate::ids::RealmId;
 
 /// Returns whether a role that exists in `read` was deleted in `last`. A later role of the same name is a different
@@ -12,9 +12,9 @@ pub(in crate::realms::restore) fn is_deleted(
     last: &impl Read,
     realm: &RealmId,
     role: &RoleName,
-) -> Result<bool, Abort> {
-    let Some(born) = Catalogues::new(read, realm).role(role)?.map(|role| role.born) else { return Ok(false) };
-    Ok(Catalogues::new(last, realm).live(role, born)?.is_none())
+) -> Result<bool, AbortError> {
+    let Some(born) = CatalogueCache::new(read, realm).find_role(role)?.map(|role| role.created_revision) else { return Ok(false) };
+    Ok(CatalogueCache::new(last, realm).find_live_role(role, born)?.is_none())
 }
 
 /// Returns the roles that a role includes in `read` but no longer in `last`.
@@ -23,17 +23,17 @@ pub(in crate::realms::restore) fn lost_includes(
     last: &impl Read,
     realm: &RealmId,
     role: &RoleName,
-) -> Result<Vec<String>, Abort> {
-    let Some(old) = Catalogues::new(read, realm).role(role)?.cloned() else { return Ok(Vec::new()) };
-    let Some(new) = Catalogues::new(last, realm).live(role, old.born)?.cloned() else { return Ok(Vec::new()) };
+) -> Result<Vec<String>, AbortError> {
+    let Some(old) = CatalogueCache::new(read, realm).find_role(role)?.cloned() else { return Ok(Vec::new()) };
+    let Some(new) = CatalogueCache::new(last, realm).find_live_role(role, old.created_revision)?.cloned() else { return Ok(Vec::new()) };
     let lost = old.includes.into_iter().filter(|(name, born)| new.includes.get(name) != Some(born));
     Ok(lost.map(|(name, _)| name).collect())
 }
 
 /// Deletes the role again. Its assignments no longer apply, and a job removes them.
-pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, Abort> {
+pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
     let key = (realm.clone(), role.application().to_owned());
-    let mut catalogue = Catalogues::new(tx, realm).of(role.application())?.clone();
+    let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
     if catalogue.roles.remove(role.name()).is_none() {
         return Ok(false);
     }
@@ -51,9 +51,9 @@ pub(super) fn remove_includes(
     last: &impl Read,
     realm: &RealmId,
     role: &RoleName,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     let lost = lost_includes(tx, last, realm, role)?;
-    let mut catalogue = Catalogues::new(tx, realm).of(role.application())?.clone();
+    let mut catalogue = CatalogueCache::new(tx, realm).get(role.application())?.clone();
     let Some(definition) = catalogue.roles.get_mut(role.name()).filter(|_| !lost.is_empty()) else { return Ok(false) };
     definition.includes.retain(|name, _| !lost.contains(name));
     // Cannot fail with `Taken`: the table has no unique index.
@@ -62,6 +62,6 @@ pub(super) fn remove_includes(
 }
 
 /// Returns the names of the roles that a role includes, for the audit event.
-pub(super) fn includes(read: &impl Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, Abort> {
-    Ok(Catalogues::new(read, realm).role(role)?.iter().flat_map(|role| role.includes.keys().cloned()).collect())
+pub(super) fn list_includes(read: &impl Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, AbortError> {
+    Ok(CatalogueCache::new(read, realm).find_role(role)?.iter().flat_map(|role| role.includes.keys().cloned()).collect())
 }

@@ -1,34 +1,34 @@
 //! Repeats the revocations that concern a client.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 
 use crate::client::{self, AuthMethod, Client, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId};
-use crate::restore::kind::Kind;
-use crate::restore::withdrawal::Withdrawal;
+use crate::restore::kind::RevocationKind;
+use crate::restore::revocation::Revocation;
 
 /// Repeats a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
     (realm, id): (&RealmId, &ClientId),
-    withdrawal: &Withdrawal,
-) -> Result<bool, Abort> {
+    revocation: &Revocation,
+) -> Result<bool, AbortError> {
     let Some(stored) = client::get(tx, realm, id)? else { return Ok(false) };
     let mut row = stored.row.clone();
-    let ends_tokens = matches!(withdrawal.kind, Kind::ClientTokens | Kind::ClientDeletion);
-    match (withdrawal.kind, last.map(|last| client::get(last, realm, id)).transpose()?.flatten()) {
-        (Kind::ClientSuspension, _) | (Kind::ClientDeletion, None) if row.active => {
+    let revokes_tokens = matches!(revocation.kind, RevocationKind::ClientTokens | RevocationKind::ClientDeletion);
+    match (revocation.kind, last.map(|last| client::get(last, realm, id)).transpose()?.flatten()) {
+        (RevocationKind::ClientSuspension, _) | (RevocationKind::ClientDeletion, None) if row.active => {
             row.active = false;
             row.status_changed_ms = tx.now().0;
             row.status_changed_revision = tx.revision().0;
-            row.status_changed_by = withdrawal.author.to_string();
+            row.status_changed_by = revocation.author.to_string();
         }
         // A deleted client may have a successor of the same id.
-        (Kind::ClientSecret | Kind::ClientDeletion, Some(last)) => take_credentials(&mut row, last.row)?,
-        (Kind::ClientSecret, None) => {
+        (RevocationKind::ClientSecret | RevocationKind::ClientDeletion, Some(last)) => copy_credentials(&mut row, last.row)?,
+        (RevocationKind::ClientSecret, None) => {
             let token_endpoint_auth_method = row.token_endpoint_auth_method;
-            take_credentials(&mut row, Client { token_endpoint_auth_method, ..Client::default() })?;
+            copy_credentials(&mut row, Client { token_endpoint_auth_method, ..Client::default() })?;
         }
         _ => {}
     }
@@ -37,15 +37,15 @@ pub(super) fn repeat(
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<Clients>(stored.key.clone(), row)?;
     }
-    if ends_tokens {
+    if revokes_tokens {
         tx.touch::<ClientNotBefore>(&stored.key);
     }
-    Ok(changed || ends_tokens)
+    Ok(changed || revokes_tokens)
 }
 
 /// Copies the client's credentials, and nothing else, from the last state. A client that was public in the last state
 /// gets no secret and does not become public: an operator has to generate a new secret.
-fn take_credentials(row: &mut Client, last: Client) -> Result<(), Abort> {
+fn copy_credentials(row: &mut Client, last: Client) -> Result<(), AbortError> {
     if last.auth_method()? != AuthMethod::None {
         row.token_endpoint_auth_method = last.token_endpoint_auth_method;
     }

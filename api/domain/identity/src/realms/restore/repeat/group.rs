@@ -1,6 +1,6 @@
 //! Repeats the removal of users from groups.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{AbortError, Read, Tx};
 
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
@@ -8,16 +8,16 @@ use crate::{app_role, role};
 
 /// Returns those of the given groups that the user belongs to in `read` but not in `last`, provided that one of them
 /// has a role. All other memberships are ordinary data and are rolled back.
-pub(in crate::realms::restore) fn left(
+pub(in crate::realms::restore) fn removals_to_repeat(
     read: &impl Read,
     last: &impl Read,
     realm: &RealmId,
-    of: &(UserId, Vec<GroupId>),
-) -> Result<Vec<GroupId>, Abort> {
-    let gone = lost_memberships(read, last, realm, of)?;
+    removal: &(UserId, Vec<GroupId>),
+) -> Result<Vec<GroupId>, AbortError> {
+    let removed = lost_memberships(read, last, realm, removal)?;
     let has_role =
-        role::are_given_to(read, realm, &gone)? || !app_role::held::of_groups(read, realm, &gone)?.is_empty();
-    Ok(if has_role { gone } else { Vec::new() })
+        role::is_any_granted_to(read, realm, &removed)? || !app_role::effective::assigned_to_groups(read, realm, &removed)?.is_empty();
+    Ok(if has_role { removed } else { Vec::new() })
 }
 
 fn lost_memberships(
@@ -25,28 +25,28 @@ fn lost_memberships(
     last: &impl Read,
     realm: &RealmId,
     (user, groups): &(UserId, Vec<GroupId>),
-) -> Result<Vec<GroupId>, Abort> {
-    let mut gone = Vec::new();
+) -> Result<Vec<GroupId>, AbortError> {
+    let mut removed = Vec::new();
     for group in groups {
-        let at = (realm.clone(), *user, *group);
-        if read.get::<Memberships>(&at)?.is_some() && last.get::<Memberships>(&at)?.is_none() {
-            gone.push(*group);
+        let key = (realm.clone(), *user, *group);
+        if read.get::<Memberships>(&key)?.is_some() && last.get::<Memberships>(&key)?.is_none() {
+            removed.push(*group);
         }
     }
-    Ok(gone)
+    Ok(removed)
 }
 
 /// Removes the user from these groups again, even if an earlier step has revoked the groups' roles, because the removal
 /// was announced to the operator.
-pub(super) fn leave(
+pub(super) fn remove_memberships(
     tx: &mut Tx<'_>,
     last: &impl Read,
     realm: &RealmId,
-    of: &(UserId, Vec<GroupId>),
-) -> Result<bool, Abort> {
-    let gone = lost_memberships(tx, last, realm, of)?;
-    for group in &gone {
-        tx.delete::<Memberships>(&(realm.clone(), of.0, *group))?;
+    removal: &(UserId, Vec<GroupId>),
+) -> Result<bool, AbortError> {
+    let removed = lost_memberships(tx, last, realm, removal)?;
+    for group in &removed {
+        tx.delete::<Memberships>(&(realm.clone(), removal.0, *group))?;
     }
-    Ok(!gone.is_empty())
+    Ok(!removed.is_empty())
 }

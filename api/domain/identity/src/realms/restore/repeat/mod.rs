@@ -3,31 +3,31 @@
 mod app_role;
 mod client;
 mod group;
-mod person;
+mod account;
 
-use raft_store_core::{Abort, Chain, Read, Tx};
+use raft_store_core::{AbortError, AuditChain, Read, Tx};
 use serde_json::json;
 
-use super::kind::Kind;
+use super::kind::RevocationKind;
 use super::signing_keys;
-use super::withdrawal::{Object, Withdrawal};
+use super::revocation::{RevocationTarget, Revocation};
 use crate::access::Caller;
-use crate::app_role::{Assignment, Assignments};
+use crate::app_role::{RoleAssignment, RoleAssignments};
 use crate::client::registration;
 use crate::consent::Consents;
 use crate::group::GroupManagers;
 use crate::ids::RealmId;
 use crate::invitation::Invitations;
 use crate::realm::{self, RealmNotBefore};
-use crate::role::{GivenRole, GivenRoles, Holder};
+use crate::role::{RoleGrant, RoleGrants, RoleHolder};
 use crate::token::ConsentNotBefore;
 use crate::token::revoked::RevokedTokens;
 use crate::user::UserNotBefore;
 use crate::{audit, event, grant, user};
 
 pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
-pub(super) use group::left;
-pub(super) use person::lost_identity;
+pub(super) use group::removals_to_repeat;
+pub(super) use account::has_lost_identity;
 
 /// Repeats one revocation and returns whether it changed anything. It changes nothing if the user, client or realm does
 /// not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed, so that
@@ -38,141 +38,141 @@ pub(super) use person::lost_identity;
 ///
 /// # Errors
 /// When storage fails.
-pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Result<bool, Abort> {
-    repeat_with(tx, last, withdrawal, true)
+pub fn repeat_revocation(tx: &mut Tx<'_>, last: &impl Read, revocation: &Revocation) -> Result<bool, AbortError> {
+    repeat_revocation_with(tx, last, revocation, true)
 }
 
-/// Like [`repeat`]. If `copies_credentials` is `false`, a replaced password or client credential is removed, and second
+/// Like [`repeat_revocation`]. If `copies_credentials` is `false`, a replaced password or client credential is removed, and second
 /// factors stay as they are at the restore point.
-pub(super) fn repeat_with(
+pub(super) fn repeat_revocation_with(
     tx: &mut Tx<'_>,
     last: &impl Read,
-    withdrawal: &Withdrawal,
+    revocation: &Revocation,
     copies_credentials: bool,
-) -> Result<bool, Abort> {
-    let chain = match &*withdrawal.realm {
-        "" => Chain::Cluster,
-        realm => Chain::Realm(realm.to_owned()),
+) -> Result<bool, AbortError> {
+    let chain = match &*revocation.realm {
+        "" => AuditChain::Cluster,
+        realm => AuditChain::Realm(realm.to_owned()),
     };
-    let changed = if let Object::Event(number) = withdrawal.object {
-        audit::erase_all(tx, &chain, number)?;
+    let changed = if let RevocationTarget::Event(number) = revocation.object {
+        audit::erase_completely(tx, &chain, number)?;
         true
     } else {
-        match RealmId::parse(&withdrawal.realm) {
+        match RealmId::parse(&revocation.realm) {
             Ok(realm) if realm::get(tx, &realm)?.is_some() => {
-                in_realm(tx, last, &realm, withdrawal, copies_credentials)?
+                repeat_in_realm(tx, last, &realm, revocation, copies_credentials)?
             }
             _ => false,
         }
     };
     if changed {
         let mut changes = json!({
-            "kind": withdrawal.kind.name(),
-            "author": &*withdrawal.author,
-            "at_ms": withdrawal.when.0,
+            "kind": revocation.kind.name(),
+            "author": &*revocation.author,
+            "at_ms": revocation.timestamp.0,
         });
-        let end = (withdrawal.end_ms != 0).then(|| ("ends_ms", json!(withdrawal.end_ms)));
+        let end = (revocation.end_ms != 0).then(|| ("ends_ms", json!(revocation.end_ms)));
         let role = |name: String| [("role", json!(name))].into_iter().chain(end).collect();
-        let more = match &withdrawal.object {
-            Object::Approval(of) => vec![("client", json!(of.1.as_str()))],
-            Object::Role(of) => role(of.1.to_string()),
-            Object::AppRole(of) => role(of.1.to_string()),
-            Object::Member(of) => {
-                let left: Vec<String> = of.1.iter().map(ToString::to_string).collect();
-                vec![("user", json!(of.0.to_string())), ("left", json!(left))]
+        let extra_fields = match &revocation.object {
+            RevocationTarget::Approval(target) => vec![("client", json!(target.1.as_str()))],
+            RevocationTarget::Role(target) => role(target.1.to_string()),
+            RevocationTarget::AppRole(target) => role(target.1.to_string()),
+            RevocationTarget::Member(target) => {
+                let left: Vec<String> = target.1.iter().map(ToString::to_string).collect();
+                vec![("user", json!(target.0.to_string())), ("left", json!(left))]
             }
-            Object::Manager(of) => vec![("user", json!(of.1.to_string()))],
-            Object::Owner(of) => vec![("owner", json!(of.0.to_string()))],
-            Object::RoleDefinition(role) if withdrawal.kind == Kind::AppRoleIncludes => {
-                let realm = RealmId::parse(&withdrawal.realm).map_err(|_| Abort::corrupt("realm of an audit event"))?;
-                vec![("includes", json!(app_role::includes(tx, &realm, role)?))]
+            RevocationTarget::Manager(target) => vec![("user", json!(target.1.to_string()))],
+            RevocationTarget::Owner(target) => vec![("owner", json!(target.0.to_string()))],
+            RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleIncludes => {
+                let realm = RealmId::parse(&revocation.realm).map_err(|_| AbortError::corrupt("realm of an audit event"))?;
+                vec![("includes", json!(app_role::list_includes(tx, &realm, role)?))]
             }
-            _ if withdrawal.kind == Kind::EndTime => vec![("end_time_ms", json!(withdrawal.end_ms))],
+            _ if revocation.kind == RevocationKind::EndTime => vec![("end_time_ms", json!(revocation.end_ms))],
             _ => Vec::new(),
         };
         if let Some(fields) = changes.as_object_mut() {
-            fields.extend(more.into_iter().map(|(name, value)| (name.to_owned(), value)));
+            fields.extend(extra_fields.into_iter().map(|(name, value)| (name.to_owned(), value)));
         }
-        event::record(tx, &chain, "restore.repeat", &withdrawal.object.to_string(), changes, &Caller::system())?;
+        event::record(tx, &chain, "restore.repeat", &revocation.object.to_string(), changes, &Caller::system())?;
     }
     Ok(changed)
 }
 
-fn in_realm(
+fn repeat_in_realm(
     tx: &mut Tx<'_>,
     last: &impl Read,
     realm: &RealmId,
-    withdrawal: &Withdrawal,
+    revocation: &Revocation,
     copies_credentials: bool,
-) -> Result<bool, Abort> {
+) -> Result<bool, AbortError> {
     let trusted = copies_credentials.then_some(last);
-    match &withdrawal.object {
-        Object::Realm => {
+    match &revocation.object {
+        RevocationTarget::Realm => {
             tx.touch::<RealmNotBefore>(realm);
             Ok(true)
         }
-        Object::User(id) => person::repeat(tx, trusted, (realm, *id), withdrawal),
-        Object::Client(id) => client::repeat(tx, trusted, (realm, id), withdrawal),
-        Object::Grant(id) => {
-            grant::end(tx, realm, *id)?;
+        RevocationTarget::User(id) => account::repeat(tx, trusted, (realm, *id), revocation),
+        RevocationTarget::Client(id) => client::repeat(tx, trusted, (realm, id), revocation),
+        RevocationTarget::Grant(id) => {
+            grant::revoke(tx, realm, *id)?;
             Ok(true)
         }
-        Object::Token(jti) => {
-            let at = (realm.clone(), jti.clone());
-            let Some(revoked) = last.get::<RevokedTokens>(&at)? else { return Ok(false) };
+        RevocationTarget::Token(jti) => {
+            let key = (realm.clone(), jti.clone());
+            let Some(revoked) = last.get::<RevokedTokens>(&key)? else { return Ok(false) };
             // Cannot fail with `Taken`: the table has no unique index.
-            let _ = tx.put::<RevokedTokens>(at, revoked.row)?;
+            let _ = tx.put::<RevokedTokens>(key, revoked.row)?;
             Ok(true)
         }
-        Object::Approval(of) => {
-            if user::get(tx, realm, of.0)?.is_none() {
+        RevocationTarget::Approval(target) => {
+            if user::get(tx, realm, target.0)?.is_none() {
                 return Ok(false);
             }
-            let at = (realm.clone(), of.0, of.1.clone());
-            tx.delete::<Consents>(&at)?;
-            tx.touch::<ConsentNotBefore>(&at);
+            let key = (realm.clone(), target.0, target.1.clone());
+            tx.delete::<Consents>(&key)?;
+            tx.touch::<ConsentNotBefore>(&key);
             Ok(true)
         }
-        Object::Role(of) => {
-            let (at, end_ms) = ((realm.clone(), of.0, of.1), withdrawal.end_ms);
+        RevocationTarget::Role(target) => {
+            let (key, end_ms) = ((realm.clone(), target.0, target.1), revocation.end_ms);
             if end_ms > tx.now().0 {
                 let later =
-                    tx.get::<GivenRoles>(&at)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
+                    tx.get::<RoleGrants>(&key)?.filter(|held| held.row.ends_ms == 0 || end_ms < held.row.ends_ms);
                 let Some(held) = later else { return Ok(false) };
                 // Cannot fail with `Taken`: the table has no unique index.
-                let _ = tx.put::<GivenRoles>(at, GivenRole { ends_ms: end_ms, ..held.row })?;
+                let _ = tx.put::<RoleGrants>(key, RoleGrant { ends_ms: end_ms, ..held.row })?;
                 return Ok(true);
             }
-            let taken = tx.delete::<GivenRoles>(&at)?;
-            if let (Holder::Person(person), true) = (of.0, taken) {
-                tx.touch::<UserNotBefore>(&(realm.clone(), person));
+            let deleted = tx.delete::<RoleGrants>(&key)?;
+            if let (RoleHolder::User(user), true) = (target.0, deleted) {
+                tx.touch::<UserNotBefore>(&(realm.clone(), user));
             }
-            Ok(taken)
+            Ok(deleted)
         }
-        Object::AppRole(of) => {
-            let (at, ends_ms) = ((realm.clone(), of.0, of.1.clone()), withdrawal.end_ms);
+        RevocationTarget::AppRole(target) => {
+            let (key, ends_ms) = ((realm.clone(), target.0, target.1.clone()), revocation.end_ms);
             if ends_ms <= tx.now().0 {
-                return tx.delete::<Assignments>(&at);
+                return tx.delete::<RoleAssignments>(&key);
             }
-            let later = tx.get::<Assignments>(&at)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
+            let later = tx.get::<RoleAssignments>(&key)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
             let Some(held) = later else { return Ok(false) };
             // Cannot fail with `Taken`: the table has no unique index.
-            let _ = tx.put::<Assignments>(at, Assignment { ends_ms, ..held.row })?;
+            let _ = tx.put::<RoleAssignments>(key, RoleAssignment { ends_ms, ..held.row })?;
             Ok(true)
         }
-        Object::Member(of) => group::leave(tx, last, realm, of),
-        Object::Manager(of) => tx.delete::<GroupManagers>(&(realm.clone(), of.0, of.1)),
-        Object::RoleDefinition(role) if withdrawal.kind == Kind::AppRoleDeletion => app_role::delete(tx, realm, role),
-        Object::RoleDefinition(role) => app_role::remove_includes(tx, last, realm, role),
-        Object::Invitation(id) => tx.delete::<Invitations>(&(realm.clone(), *id)),
-        Object::Owner(of) => {
-            let is_owner = registration::owners(tx, realm, &of.1)?.contains(&of.0);
+        RevocationTarget::Member(target) => group::remove_memberships(tx, last, realm, target),
+        RevocationTarget::Manager(target) => tx.delete::<GroupManagers>(&(realm.clone(), target.0, target.1)),
+        RevocationTarget::RoleDefinition(role) if revocation.kind == RevocationKind::AppRoleDeletion => app_role::delete(tx, realm, role),
+        RevocationTarget::RoleDefinition(role) => app_role::remove_includes(tx, last, realm, role),
+        RevocationTarget::Invitation(id) => tx.delete::<Invitations>(&(realm.clone(), *id)),
+        RevocationTarget::Owner(target) => {
+            let is_owner = registration::list_owners(tx, realm, &target.1)?.contains(&target.0);
             if is_owner {
-                registration::release(tx, realm, &of.1, of.0)?;
+                registration::release_ownership(tx, realm, &target.1, target.0)?;
             }
             Ok(is_owner)
         }
-        Object::Key(_) => signing_keys::take(tx, last, realm),
-        Object::Event(_) => Ok(false),
+        RevocationTarget::Key(_) => signing_keys::copy_without_audit(tx, last, realm),
+        RevocationTarget::Event(_) => Ok(false),
     }
 }

@@ -1,10 +1,10 @@
 //! Changes of clients that narrow access.
 
-use super::{Comparison, ComparisonResult, Narrowing, joined};
+use super::{StateComparison, ComparisonResult, AccessReduction, join_applicable};
 use crate::client::{Client, Clients};
 use crate::restore::diff::RowChange;
-use crate::restore::kind::Kind;
-use crate::restore::withdrawal::Object;
+use crate::restore::kind::RevocationKind;
+use crate::restore::revocation::RevocationTarget;
 
 /// Fields that only describe a client, and lists that are compared by their entries. A change of any other field is
 /// reported.
@@ -21,17 +21,17 @@ macro_rules! declare {
 }
 woad_settings::client_fields!(declare);
 
-fn removed<'a>(what: &str, before: impl IntoIterator<Item = &'a str>, after: &[&str]) -> (bool, String) {
-    let gone: Vec<&str> = before.into_iter().filter(|one| !after.contains(one)).collect();
-    (!gone.is_empty(), format!("{what} removed: {}", gone.join(" ")))
+fn describe_removed<'a>(description: &str, before: impl IntoIterator<Item = &'a str>, after: &[&str]) -> (bool, String) {
+    let removed: Vec<&str> = before.into_iter().filter(|entry| !after.contains(entry)).collect();
+    (!removed.is_empty(), format!("{description} removed: {}", removed.join(" ")))
 }
 
 fn redirect_uris(client: &Client) -> Vec<&str> {
     client.redirect_uris.iter().chain(&client.post_logout_redirect_uris).map(String::as_str).collect()
 }
 
-fn changes(before: &Client, after: &Client) -> Option<String> {
-    let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|one| !after.contains(one));
+fn describe_changes(before: &Client, after: &Client) -> Option<String> {
+    let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|entry| !after.contains(entry));
     let anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
     let mut fields = changed_fields(before, after);
     fields.extend([
@@ -51,29 +51,29 @@ fn changes(before: &Client, after: &Client) -> Option<String> {
     ]);
     fields.retain(|(differs, name)| *differs && !NOT_COMPARED.contains(name));
     let names: Vec<&str> = fields.iter().map(|(_, name)| *name).collect();
-    joined([
-        removed("scopes", before.scope.split_whitespace(), &after.scope.split_whitespace().collect::<Vec<_>>()),
-        removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),
+    join_applicable([
+        describe_removed("scopes", before.scope.split_whitespace(), &after.scope.split_whitespace().collect::<Vec<_>>()),
+        describe_removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),
         (!names.is_empty(), format!("changed: {}", names.join(", "))),
     ])
 }
 
 #[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
-pub(crate) fn client(states: &Comparison<'_>, change: &RowChange<Clients>) -> ComparisonResult {
+pub(crate) fn compare_client(states: &StateComparison<'_>, change: &RowChange<Clients>) -> ComparisonResult {
     let (realm, id) = &change.key;
-    let is_reverted = |kind| !states.is_withdrawn(kind, realm, &Object::Client(id.clone()));
-    let what = match (&change.before, &change.after) {
+    let is_reverted = |kind| !states.is_revoked(kind, realm, &RevocationTarget::Client(id.clone()));
+    let description = match (&change.before, &change.after) {
         (None, _) => None,
-        (Some(_), None) => is_reverted(Kind::ClientDeletion).then(|| "removed".to_owned()),
+        (Some(_), None) => is_reverted(RevocationKind::ClientDeletion).then(|| "removed".to_owned()),
         (Some(before), Some(after)) => {
-            let is_disabled = before.active && !after.active && is_reverted(Kind::ClientSuspension);
-            let settings = changes(before, after);
-            joined([
+            let is_disabled = before.active && !after.active && is_reverted(RevocationKind::ClientSuspension);
+            let settings = describe_changes(before, after);
+            join_applicable([
                 (is_disabled, "disabled"),
                 (before.created_ms != after.created_ms, "replaced by a new client with the same id"),
                 (settings.is_some(), settings.as_deref().unwrap_or_default()),
             ])
         }
     };
-    Ok(what.map(|what| Narrowing::new(format!("client {id}: {what}"))))
+    Ok(description.map(|description| AccessReduction::new(format!("client {id}: {description}"))))
 }

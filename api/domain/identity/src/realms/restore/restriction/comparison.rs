@@ -2,60 +2,60 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{AbortError, View};
 
 use super::denials::Denials;
-use super::{Narrowing, Restriction};
+use super::{AccessReduction, Restriction};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::restore::kind::Kind;
-use crate::restore::withdrawal::{Object, Withdrawals};
+use crate::restore::kind::RevocationKind;
+use crate::restore::revocation::{RevocationTarget, Revocations};
 use crate::{client, erasure, group, realm, text, user};
 
 /// Maximum length of the description of a change, in characters.
-const MAX_CHANGE: usize = 500;
+const MAX_CHANGE_CHARS: usize = 500;
 
 /// The state at the restore point, the last state, and the revocations that are reported elsewhere.
-pub(crate) struct Comparison<'a> {
+pub(crate) struct StateComparison<'a> {
     pub(in crate::realms::restore) past: &'a View<'a>,
     pub(in crate::realms::restore) last: &'a View<'a>,
     /// Whether an author's changes are left out, so that the last state may hold grants that the operator distrusts.
     pub(in crate::realms::restore) has_excluded_author: bool,
     /// Revocations that are repeated, or listed as left out.
-    withdrawn: BTreeSet<(Kind, &'a str, &'a Object)>,
+    revoked: BTreeSet<(RevocationKind, &'a str, &'a RevocationTarget)>,
     /// The removed memberships among those revocations.
     left_groups: BTreeSet<(&'a str, UserId, GroupId)>,
     /// The denials of each realm that exists at the restore point.
     denials: BTreeMap<RealmId, Denials>,
 }
 
-impl<'a> Comparison<'a> {
+impl<'a> StateComparison<'a> {
     pub(in crate::realms::restore) fn new(
         past: &'a View<'a>,
         last: &'a View<'a>,
-        withdrawals: &'a Withdrawals,
-    ) -> Result<Self, Abort> {
-        let (mut withdrawn, mut left_groups) = (BTreeSet::new(), BTreeSet::new());
-        for one in withdrawals.iter().chain(withdrawals.left_out()) {
-            withdrawn.insert((one.kind, &*one.realm, &one.object));
-            if let Object::Member(of) = &one.object {
-                left_groups.extend(of.1.iter().map(|group| (&*one.realm, of.0, *group)));
+        revocations: &'a Revocations,
+    ) -> Result<Self, AbortError> {
+        let (mut revoked, mut left_groups) = (BTreeSet::new(), BTreeSet::new());
+        for revocation in revocations.iter().chain(revocations.left_out()) {
+            revoked.insert((revocation.kind, &*revocation.realm, &revocation.object));
+            if let RevocationTarget::Member(removal) = &revocation.object {
+                left_groups.extend(removal.1.iter().map(|group| (&*revocation.realm, removal.0, *group)));
             }
         }
-        let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::of(past, &realm)?)));
-        let has_excluded_author = !withdrawals.excluded_authors.is_empty();
+        let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::load(past, &realm)?)));
+        let has_excluded_author = !revocations.excluded_authors.is_empty();
         Ok(Self {
             past,
             last,
             has_excluded_author,
-            withdrawn,
+            revoked,
             left_groups,
-            denials: denials.collect::<Result<_, Abort>>()?,
+            denials: denials.collect::<Result<_, AbortError>>()?,
         })
     }
 
     /// Returns whether this revocation is repeated, or listed as left out.
-    pub(super) fn is_withdrawn(&self, kind: Kind, realm: &RealmId, object: &Object) -> bool {
-        self.withdrawn.contains(&(kind, realm.as_str(), object))
+    pub(super) fn is_revoked(&self, kind: RevocationKind, realm: &RealmId, object: &RevocationTarget) -> bool {
+        self.revoked.contains(&(kind, realm.as_str(), object))
     }
 
     /// Returns whether the removal of a user from a group is repeated, or listed as left out.
@@ -69,33 +69,33 @@ impl<'a> Comparison<'a> {
 
     /// Returns whether a user exists in both states. The changes of a deleted user are reported from audit events
     /// instead.
-    pub(super) fn has_user(&self, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
+    pub(super) fn has_user(&self, realm: &RealmId, id: UserId) -> Result<bool, AbortError> {
         Ok(user::get(self.past, realm, id)?.is_some() && user::get(self.last, realm, id)?.is_some())
     }
 
     /// Returns whether a client exists in both states.
-    pub(super) fn has_client(&self, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
+    pub(super) fn has_client(&self, realm: &RealmId, id: &ClientId) -> Result<bool, AbortError> {
         Ok(client::get(self.past, realm, id)?.is_some() && client::get(self.last, realm, id)?.is_some())
     }
 
     /// Returns whether a group exists in both states.
-    pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+    pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
         Ok(group::get(self.past, realm, id)?.is_some() && group::get(self.last, realm, id)?.is_some())
     }
 
     /// Returns the full name of a group at the restore point, or else its id.
-    pub(in crate::realms::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, Abort> {
+    pub(in crate::realms::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, AbortError> {
         Ok(group::full_name(self.past, realm, id)?.unwrap_or_else(|| id.to_string()))
     }
 
     /// Builds the restriction for a finding. Returns `None` if its realm does not exist at the restore point, or if its
     /// user is erased again.
-    pub(in crate::realms::restore) fn restriction(
+    pub(in crate::realms::restore) fn build_restriction(
         &self,
         realm: Option<&RealmId>,
         table: &'static str,
-        Narrowing { user, extract_scope, change }: Narrowing,
-    ) -> Result<Option<Restriction>, Abort> {
+        AccessReduction { user, extract_scope, change }: AccessReduction,
+    ) -> Result<Option<Restriction>, AbortError> {
         let user = match (realm, user) {
             (Some(realm), _) if !self.denials.contains_key(realm) => return Ok(None),
             (Some(realm), Some(id)) => match user::get(self.past, realm, id)? {
@@ -105,6 +105,6 @@ impl<'a> Comparison<'a> {
             _ => None,
         };
         let realm = realm.map(ToString::to_string).unwrap_or_default();
-        Ok(Some(Restriction { realm, table, user, extract_scope, change: text::one_line(&change, MAX_CHANGE) }))
+        Ok(Some(Restriction { realm, table, user, extract_scope, change: text::to_single_line(&change, MAX_CHANGE_CHARS) }))
     }
 }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read as _, Stored, View};
+use raft_store_core::{AbortError, Read as _, StoredRecord, View};
 
 use crate::ids::GroupId;
-use crate::policy::{RealmPolicies, Rule};
+use crate::policy::{RealmPolicies, PolicyRule};
 use crate::policy_set::{PolicyFiles, PolicySets, PolicyVersions};
 use crate::realm::Realms;
 
@@ -21,14 +21,14 @@ pub(super) struct Denials {
 }
 
 impl Denials {
-    pub(super) fn of(view: &View<'_>, realm: &Stored<Realms>) -> Result<Self, Abort> {
-        let with_mfa = realm.row.second_factor_groups().find(view, &realm.key)?.0;
+    pub(super) fn load(view: &View<'_>, realm: &StoredRecord<Realms>) -> Result<Self, AbortError> {
+        let with_mfa = realm.row.second_factor_groups().resolve(view, &realm.key)?.0;
         let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(|group| group.key.1).collect();
         let denying =
-            view.all::<RealmPolicies>(&realm.key)?.into_iter().filter(|one| one.row.rule == Rule::Deny.stored());
+            view.all::<RealmPolicies>(&realm.key)?.into_iter().filter(|one| one.row.rule == PolicyRule::Deny.stored());
         groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
         let mut cedar = Vec::new();
-        for Stored { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {
+        for StoredRecord { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {
             let version = view.get::<PolicyVersions>(&(realm.clone(), client.clone(), row.version))?;
             for (name, written) in version.into_iter().flat_map(|version| version.row.files) {
                 if name.ends_with(".cedar") {

@@ -1,51 +1,51 @@
 //! Changes of groups, memberships and application roles that narrow access.
 
-use raft_store_core::{Abort, Read as _};
+use raft_store_core::{AbortError, Read as _};
 
-use super::{Comparison, ComparisonResult, ExtractScope, Narrowing, joined, verb};
-use crate::app_role::{Assignments, Catalogues, Proposals, RoleCatalogues, RoleName, held};
+use super::{StateComparison, ComparisonResult, ExtractScope, AccessReduction, join_applicable, change_verb};
+use crate::app_role::{RoleAssignments, CatalogueCache, RoleProposals, RoleCatalogues, RoleName, effective};
 use crate::group::{self, Groups, Memberships};
 use crate::group_request::{GroupRequestState, GroupRequests};
 use crate::ids::{ClientId, GroupId, RealmId};
 use crate::organisation::{Organisation, Organisations};
 use crate::restore::diff::RowChange;
-use crate::restore::kind::Kind;
-use crate::restore::withdrawal::Object;
-use crate::role::Holder;
+use crate::restore::kind::RevocationKind;
+use crate::restore::revocation::RevocationTarget;
+use crate::role::RoleHolder;
 
-pub(crate) fn group(states: &Comparison<'_>, change: &RowChange<Groups>) -> ComparisonResult {
-    let what = match (&change.before, &change.after) {
+pub(crate) fn compare_group(states: &StateComparison<'_>, change: &RowChange<Groups>) -> ComparisonResult {
+    let description = match (&change.before, &change.after) {
         (None, _) => None,
         (Some(_), None) => Some(
             "deleted; it returns with its managers, roles and members, except members whose removal is repeated"
                 .to_owned(),
         ),
-        (Some(before), Some(after)) => joined([
+        (Some(before), Some(after)) => join_applicable([
             (before.name != after.name, "renamed"),
             (before.parent != after.parent, "moved"),
             (before.labels != after.labels, "labels changed"),
             (before.attributes != after.attributes, "attributes changed"),
         ]),
     };
-    let Some(what) = what else { return Ok(None) };
-    Ok(Some(Narrowing::new(format!("group {}: {what}", states.group_name(&change.key.0, change.key.1)?))))
+    let Some(description) = description else { return Ok(None) };
+    Ok(Some(AccessReduction::new(format!("group {}: {description}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
 /// Returns whether a policy that can deny refers to a role, or to a role that it includes.
-fn is_denying_role(states: &Comparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, Abort> {
-    let mut catalogues = Catalogues::new(states.past, realm);
-    let (Some(denials), Some(born)) = (states.denials(realm), catalogues.role(role)?.map(|role| role.born)) else {
+fn is_denying_role(states: &StateComparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, AbortError> {
+    let mut catalogues = CatalogueCache::new(states.past, realm);
+    let (Some(denials), Some(born)) = (states.denials(realm), catalogues.find_role(role)?.map(|role| role.created_revision)) else {
         return Ok(false);
     };
     Ok(catalogues.expand(role, born, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
 }
 
-fn is_denying_group(states: &Comparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+fn is_denying_group(states: &StateComparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, AbortError> {
     let Some(denials) = states.denials(realm) else { return Ok(false) };
     if denials.has_group(id) || denials.mentions(&states.group_name(realm, id)?) {
         return Ok(true);
     }
-    for role in held::of_groups(states.past, realm, &[id])? {
+    for role in effective::assigned_to_groups(states.past, realm, &[id])? {
         if is_denying_role(states, realm, &role)? {
             return Ok(true);
         }
@@ -59,13 +59,13 @@ const fn is_shorter((starts_ms, ends_ms): (u64, u64), (new_start, new_end): (u64
     (new_start > starts_ms && new_start > now) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
 }
 
-pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
+pub(crate) fn compare_membership(states: &StateComparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
     let ((realm, user, group), now) = (&change.key, states.last.now().0);
     if group::get(states.past, realm, *group)?.is_none() || !states.has_user(realm, *user)? {
         return Ok(None);
     }
     let name = states.group_name(realm, *group)?;
-    let what = match (&change.before, &change.after) {
+    let description = match (&change.before, &change.after) {
         // An expired membership is reported with the held end dates.
         (Some(before), None) if !(1..=now).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
             format!("removed from {name}")
@@ -84,21 +84,21 @@ pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships
         }
         _ => return Ok(None),
     };
-    Ok(Some(Narrowing::of_user(*user, what).with_scope(ExtractScope::Memberships(vec![*group]))))
+    Ok(Some(AccessReduction::for_user(*user, description).with_scope(ExtractScope::Memberships(vec![*group]))))
 }
 
-pub(crate) fn organisation(states: &Comparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {
-    let routing = |row: &Organisation| (row.domains.clone(), row.manager.clone());
+pub(crate) fn compare_organisation(states: &StateComparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {
+    let routing = |row: &Organisation| (row.domains.clone(), row.source.clone());
     let (before, after) = (change.before.as_ref().map(routing), change.after.as_ref().map(routing));
-    let Some(verb) = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
-    Ok(Some(Narrowing::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
+    let Some(verb) = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
+    Ok(Some(AccessReduction::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
 /// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end dates are repeated
 /// instead.
-pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments>) -> ComparisonResult {
+pub(crate) fn compare_assignment(states: &StateComparison<'_>, change: &RowChange<RoleAssignments>) -> ComparisonResult {
     let ((realm, holder, role), now) = (&change.key, states.last.now().0);
-    let what = match (&change.before, &change.after) {
+    let description = match (&change.before, &change.after) {
         (Some(before), Some(after)) if is_shorter((before.starts_ms, 0), (after.starts_ms, 0), now) => {
             format!("the role {role} starts later")
         }
@@ -114,42 +114,42 @@ pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments
         }
         _ => return Ok(None),
     };
-    of_holder(states, realm, *holder, what)
+    reduction_for_holder(states, realm, *holder, description)
 }
 
-fn of_holder(states: &Comparison<'_>, realm: &RealmId, holder: Holder, what: String) -> ComparisonResult {
+fn reduction_for_holder(states: &StateComparison<'_>, realm: &RealmId, holder: RoleHolder, description: String) -> ComparisonResult {
     Ok(match holder {
-        Holder::Person(id) => Some(Narrowing::of_user(id, what)),
-        Holder::Group(id) if states.has_group(realm, id)? => {
-            Some(Narrowing::new(format!("group {}: {what}", states.group_name(realm, id)?)))
+        RoleHolder::User(id) => Some(AccessReduction::for_user(id, description)),
+        RoleHolder::Group(id) if states.has_group(realm, id)? => {
+            Some(AccessReduction::new(format!("group {}: {description}", states.group_name(realm, id)?)))
         }
-        Holder::Group(_) => None,
+        RoleHolder::Group(_) => None,
     })
 }
 
 /// Finds a rejected role proposal. After the restore it awaits approval again, and the next administrator may not know
 /// of the rejection.
-pub(crate) fn proposal(states: &Comparison<'_>, change: &RowChange<Proposals>) -> ComparisonResult {
+pub(crate) fn compare_proposal(states: &StateComparison<'_>, change: &RowChange<RoleProposals>) -> ComparisonResult {
     let (realm, holder, role) = &change.key;
     let (Some(before), None) = (&change.before, &change.after) else { return Ok(None) };
-    if before.expires_ms <= states.last.now().0 || states.last.get::<Assignments>(&change.key)?.is_some() {
+    if before.expires_ms <= states.last.now().0 || states.last.get::<RoleAssignments>(&change.key)?.is_some() {
         return Ok(None);
     }
-    of_holder(states, realm, *holder, format!("the proposal of {role} was rejected, or the role revoked again"))
+    reduction_for_holder(states, realm, *holder, format!("the proposal of {role} was rejected, or the role revoked again"))
 }
 
 /// Finds a rejected request to join a group, which is pending again after the restore.
-pub(crate) fn request(states: &Comparison<'_>, change: &RowChange<GroupRequests>) -> ComparisonResult {
+pub(crate) fn compare_request(states: &StateComparison<'_>, change: &RowChange<GroupRequests>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
-    if (before.state()?, after.state()?) != (GroupRequestState::Pending, GroupRequestState::Refused) {
+    if (before.state()?, after.state()?) != (GroupRequestState::Pending, GroupRequestState::Rejected) {
         return Ok(None);
     }
     let group = states.group_name(&change.key.0, before.group()?)?;
-    Ok(Some(Narrowing::of_user(before.person()?, format!("the request to join {group} was rejected"))))
+    Ok(Some(AccessReduction::for_user(before.user()?, format!("the request to join {group} was rejected"))))
 }
 
 /// Finds changes of role definitions other than deleted roles and removed includes, which are repeated instead.
-pub(crate) fn catalogue(states: &Comparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
+pub(crate) fn compare_catalogue(states: &StateComparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
     let (realm, application) = &change.key;
     let Some(before) = &change.before else { return Ok(None) };
     if let Ok(client) = ClientId::parse(application)
@@ -159,12 +159,12 @@ pub(crate) fn catalogue(states: &Comparison<'_>, change: &RowChange<RoleCatalogu
     }
     let mut parts = Vec::new();
     for (name, old) in &before.roles {
-        let role = RoleName::stored(application, name);
+        let role = RoleName::from_stored(application, name);
         let Some(new) =
-            change.after.as_ref().and_then(|after| after.roles.get(name)).filter(|new| new.born == old.born)
+            change.after.as_ref().and_then(|after| after.roles.get(name)).filter(|new| new.created_revision == old.created_revision)
         else {
-            let object = Object::RoleDefinition(Box::new(role.clone()));
-            parts.push((!states.is_withdrawn(Kind::AppRoleDeletion, realm, &object), format!("{role} was deleted")));
+            let object = RevocationTarget::RoleDefinition(Box::new(role.clone()));
+            parts.push((!states.is_revoked(RevocationKind::AppRoleDeletion, realm, &object), format!("{role} was deleted")));
             continue;
         };
         parts.push((new.needs_approval && !old.needs_approval, format!("{role} needs approval")));
@@ -174,5 +174,5 @@ pub(crate) fn catalogue(states: &Comparison<'_>, change: &RowChange<RoleCatalogu
             parts.push((denies, format!("{role} includes {included}, which a denying policy names")));
         }
     }
-    Ok(joined(parts).map(Narrowing::new))
+    Ok(join_applicable(parts).map(AccessReduction::new))
 }

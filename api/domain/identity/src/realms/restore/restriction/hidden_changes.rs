@@ -6,21 +6,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raft_store_core::{Abort, Read as _, View};
+use raft_store_core::{AbortError, Read as _, View};
 use serde_json::Value;
 
-use super::{Comparison, DELETED, ExtractScope, LEFT_OUT, Narrowing, Restriction};
+use super::{StateComparison, DELETED_HEADING, ExtractScope, LEFT_OUT_HEADING, AccessReduction, Restriction};
 use crate::app_role::RoleName;
-use crate::event::Said;
+use crate::event::AuditEventBody;
 use crate::group::Memberships;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::restore::withdrawal::{Object, Withdrawals};
+use crate::restore::revocation::{RevocationTarget, Revocations};
 use crate::{client, group, user};
 
 /// The topic of changes to a user's second factors.
-const FACTORS: &str = "factors";
+const FACTORS_TOPIC: &str = "factors";
 /// The topic of changes to a user's memberships.
-const MEMBERSHIPS: &str = "memberships";
+const MEMBERSHIPS_TOPIC: &str = "memberships";
 /// The description of both a linked and an unlinked identity.
 const IDENTITIES_CHANGED: &str = "certificates, SSH keys or linked accounts changed";
 
@@ -43,7 +43,7 @@ const REALM_TOPICS: [(&str, &str); 11] = [
 #[derive(Clone, Debug)]
 pub(in crate::realms::restore) struct AuditedChange {
     /// A user, a client or the realm.
-    subject: Object,
+    subject: RevocationTarget,
     /// The part of the subject that changed. Only changes with the same topic can undo each other.
     topic: &'static str,
     /// A description of the change, as one line without personal data.
@@ -55,7 +55,7 @@ pub(in crate::realms::restore) struct AuditedChange {
 }
 
 /// Returns the names of the fields that an update changed. Their values are omitted, because they may be personal data.
-fn changed_fields(event: &Said<'_>) -> String {
+fn describe_changed_fields(event: &AuditEventBody<'_>) -> String {
     // A user's event lists the names; a client's has them as keys.
     let names: Vec<&str> = match event.changes.get("fields").and_then(Value::as_array) {
         Some(names) => names.iter().filter_map(Value::as_str).collect(),
@@ -64,10 +64,10 @@ fn changed_fields(event: &Said<'_>) -> String {
     format!("changed: {}", names.join(", "))
 }
 
-fn exists(view: &View<'_>, realm: &RealmId, subject: &Object) -> Result<bool, Abort> {
+fn subject_exists(view: &View<'_>, realm: &RealmId, subject: &RevocationTarget) -> Result<bool, AbortError> {
     Ok(match subject {
-        Object::User(id) => user::get(view, realm, *id)?.is_some(),
-        Object::Client(id) => client::get(view, realm, id)?.is_some(),
+        RevocationTarget::User(id) => user::get(view, realm, *id)?.is_some(),
+        RevocationTarget::Client(id) => client::get(view, realm, id)?.is_some(),
         _ => true,
     })
 }
@@ -78,52 +78,52 @@ impl AuditedChange {
     pub(in crate::realms::restore) fn from_event(
         past: &View<'_>,
         realm: &RealmId,
-        event: &Said<'_>,
-    ) -> Result<Option<Self>, Abort> {
-        let user = |id: &str| UserId::parse(id).ok().map(Object::User);
-        let client = |id: &str| ClientId::parse(id).ok().map(Object::Client);
+        event: &AuditEventBody<'_>,
+    ) -> Result<Option<Self>, AbortError> {
+        let user = |id: &str| UserId::parse(id).ok().map(RevocationTarget::User);
+        let client = |id: &str| ClientId::parse(id).ok().map(RevocationTarget::Client);
         let object = &*event.object;
         let (subject, topic, description) = match &*event.what {
-            "client.update" => (client(object), "record", changed_fields(event)),
+            "client.update" => (client(object), "record", describe_changed_fields(event)),
             "policy_set.save" => (client(object), "policies", "Cedar policies changed".to_owned()),
             "app_role.define" => {
                 let owner = RoleName::parse(object).ok().and_then(|role| client(role.application()));
-                (owner.or(Some(Object::Realm)), "roles", format!("role {object} changed"))
+                (owner.or(Some(RevocationTarget::Realm)), "roles", format!("role {object} changed"))
             }
-            "user.update" => (user(object), "record", changed_fields(event)),
+            "user.update" => (user(object), "record", describe_changed_fields(event)),
             "user.set_manager" => (user(object), "record", "the identity source changed".to_owned()),
             "user.link_identity" | "user.unlink_identity" => (user(object), "record", IDENTITIES_CHANGED.to_owned()),
             "user.add_factor" | "user.remove_factor" | "user.use_recovery_code" => {
-                (user(object), FACTORS, "second factors changed".to_owned())
+                (user(object), FACTORS_TOPIC, "second factors changed".to_owned())
             }
             // One topic for all groups: a change in one group also changes memberships above or below it.
-            what @ ("group.add_member" | "group.remove_member") => {
+            event_name @ ("group.add_member" | "group.remove_member") => {
                 let member = event.changes.get("user").and_then(Value::as_str).and_then(user);
                 let name = GroupId::parse(object).ok().map(|id| group::full_name(past, realm, id)).transpose()?;
                 let name = name.flatten().unwrap_or_else(|| "a later group".to_owned());
                 let verb =
-                    if what == "group.remove_member" { "removed from" } else { "added to, or given other dates in," };
-                (member, MEMBERSHIPS, format!("{verb} {name}"))
+                    if event_name == "group.remove_member" { "removed from" } else { "added to, or given other dates in," };
+                (member, MEMBERSHIPS_TOPIC, format!("{verb} {name}"))
             }
-            what => match REALM_TOPICS.into_iter().find(|(prefix, _)| what.starts_with(prefix)) {
-                Some((_, topic)) => (Some(Object::Realm), topic, format!("{topic} {object} changed")),
+            event_name => match REALM_TOPICS.into_iter().find(|(prefix, _)| event_name.starts_with(prefix)) {
+                Some((_, topic)) => (Some(RevocationTarget::Realm), topic, format!("{topic} {object} changed")),
                 None => return Ok(None),
             },
         };
         let Some(subject) = subject else { return Ok(None) };
-        let group = GroupId::parse(object).ok().filter(|_| topic == MEMBERSHIPS);
+        let group = GroupId::parse(object).ok().filter(|_| topic == MEMBERSHIPS_TOPIC);
         let is_removal = &*event.what == "group.remove_member";
-        Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
+        Ok(subject_exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
     }
 
-    fn extract_scope(&self, states: &Comparison<'_>, realm: &RealmId, user: UserId) -> Result<ExtractScope, Abort> {
+    fn extract_scope(&self, states: &StateComparison<'_>, realm: &RealmId, user: UserId) -> Result<ExtractScope, AbortError> {
         let Some(changed) = self.group else {
             // `removed_credentials` reports the identities that a deleted user loses.
             let is_reported = self.description == IDENTITIES_CHANGED && !states.has_user(realm, user)?;
-            return Ok(if self.topic == FACTORS || is_reported { ExtractScope::Nothing } else { ExtractScope::User });
+            return Ok(if self.topic == FACTORS_TOPIC || is_reported { ExtractScope::Nothing } else { ExtractScope::User });
         };
         let mut groups = Vec::new();
-        for membership in group::memberships_of(states.past, realm, user)? {
+        for membership in group::list_memberships(states.past, realm, user)? {
             let held = membership.key.2;
             // A group may have been moved before or after the change.
             if may_be_nested(states.past, realm, changed, held)? || may_be_nested(states.last, realm, changed, held)? {
@@ -136,7 +136,7 @@ impl AuditedChange {
 
 /// Returns whether two groups are the same or one contains the other. Also returns `true` if one of them does not exist
 /// in this state.
-fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId) -> Result<bool, Abort> {
+fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId) -> Result<bool, AbortError> {
     let names = group::full_name(view, realm, one)?.zip(group::full_name(view, realm, other)?);
     Ok(names.is_none_or(|(one, other)| one.split('/').zip(other.split('/')).all(|(one, other)| one == other)))
 }
@@ -144,16 +144,16 @@ fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId)
 /// Returns the memberships that the restore removes again, so that their removal is not reverted.
 fn repeated_removals(
     last: &View<'_>,
-    withdrawals: &Withdrawals,
-) -> Result<BTreeSet<(RealmId, Object, GroupId)>, Abort> {
+    revocations: &Revocations,
+) -> Result<BTreeSet<(RealmId, RevocationTarget, GroupId)>, AbortError> {
     let mut removals = BTreeSet::new();
-    for withdrawal in withdrawals.iter() {
-        if let Object::Member(of) = &withdrawal.object
-            && let Ok(realm) = RealmId::parse(&withdrawal.realm)
+    for revocation in revocations.iter() {
+        if let RevocationTarget::Member(removal) = &revocation.object
+            && let Ok(realm) = RealmId::parse(&revocation.realm)
         {
-            for group in &of.1 {
-                if last.get::<Memberships>(&(realm.clone(), of.0, *group))?.is_none() {
-                    removals.insert((realm.clone(), Object::User(of.0), *group));
+            for group in &removal.1 {
+                if last.get::<Memberships>(&(realm.clone(), removal.0, *group))?.is_none() {
+                    removals.insert((realm.clone(), RevocationTarget::User(removal.0), *group));
                 }
             }
         }
@@ -162,11 +162,11 @@ fn repeated_removals(
 }
 
 /// Changes and their authors, oldest first.
-type History = Vec<(Arc<str>, AuditedChange)>;
+type ChangeHistory = Vec<(Arc<str>, AuditedChange)>;
 
 /// The changes after the restore point, by realm, subject and topic.
 #[derive(Clone, Debug, Default)]
-pub(in crate::realms::restore) struct ChangeHistories(BTreeMap<(RealmId, Object, &'static str), History>);
+pub(in crate::realms::restore) struct ChangeHistories(BTreeMap<(RealmId, RevocationTarget, &'static str), ChangeHistory>);
 
 impl ChangeHistories {
     pub(in crate::realms::restore) fn add(&mut self, realm: &RealmId, author: Arc<str>, change: AuditedChange) {
@@ -180,18 +180,18 @@ impl ChangeHistories {
     /// Returns one restriction for each change that a deletion, or a later change by a left-out author, may hide.
     pub(in crate::realms::restore) fn hidden_restrictions(
         &self,
-        states: &Comparison<'_>,
-        withdrawals: &Withdrawals,
-    ) -> Result<Vec<Restriction>, Abort> {
-        let (excluded, repeated) = (&withdrawals.excluded_authors, repeated_removals(states.last, withdrawals)?);
-        let mut found = Vec::new();
+        states: &StateComparison<'_>,
+        revocations: &Revocations,
+    ) -> Result<Vec<Restriction>, AbortError> {
+        let (excluded, repeated) = (&revocations.excluded_authors, repeated_removals(states.last, revocations)?);
+        let mut restrictions = Vec::new();
         for ((realm, subject, _), history) in &self.0 {
-            let (heading, cause, hidden): (_, _, Vec<_>) = if exists(states.last, realm, subject)? {
+            let (heading, cause, hidden): (_, _, Vec<_>) = if subject_exists(states.last, realm, subject)? {
                 let earlier = history.iter().rev().skip_while(|(author, _)| !excluded.contains(author));
                 let by_others = earlier.filter(|(author, _)| !excluded.contains(author));
-                (LEFT_OUT, "a left-out author may have undone", by_others.map(|(_, change)| change).collect())
+                (LEFT_OUT_HEADING, "a left-out author may have undone", by_others.map(|(_, change)| change).collect())
             } else {
-                (DELETED, "before the deletion", history.iter().map(|(_, change)| change).collect())
+                (DELETED_HEADING, "before the deletion", history.iter().map(|(_, change)| change).collect())
             };
             let is_repeated = |group| repeated.contains(&(realm.clone(), subject.clone(), group));
             let reverted =
@@ -200,18 +200,18 @@ impl ChangeHistories {
                 reverted.map(|change| (&change.description, change)).collect::<BTreeMap<_, _>>()
             {
                 let line = format!("{cause}: {description}");
-                let narrowing = match subject {
-                    Object::User(id) => {
-                        Narrowing::of_user(*id, line).with_scope(change.extract_scope(states, realm, *id)?)
+                let reduction = match subject {
+                    RevocationTarget::User(id) => {
+                        AccessReduction::for_user(*id, line).with_scope(change.extract_scope(states, realm, *id)?)
                     }
-                    Object::Client(id) => Narrowing::new(format!("client {id}: {line}")),
-                    _ => Narrowing::new(line),
+                    RevocationTarget::Client(id) => AccessReduction::new(format!("client {id}: {line}")),
+                    _ => AccessReduction::new(line),
                 };
-                found.extend(states.restriction(Some(realm), heading, narrowing)?);
+                restrictions.extend(states.build_restriction(Some(realm), heading, reduction)?);
             }
         }
         // The preview groups neighbouring lines by their heading, and other left-out changes precede these.
-        found.sort_by_key(|restriction| restriction.table == DELETED);
-        Ok(found)
+        restrictions.sort_by_key(|restriction| restriction.table == DELETED_HEADING);
+        Ok(restrictions)
     }
 }

@@ -15,9 +15,9 @@ pub(crate) mod users;
 
 use std::collections::BTreeSet;
 
-use raft_store_core::Abort;
+use raft_store_core::AbortError;
 
-pub(crate) use comparison::Comparison;
+pub(crate) use comparison::StateComparison;
 pub(super) use hidden_changes::{AuditedChange, ChangeHistories};
 pub(super) use record::store_steps;
 pub use record::{
@@ -25,15 +25,15 @@ pub use record::{
     list_reverted,
 };
 
-use super::kind::Kind;
-use super::withdrawal::{Object, Withdrawals};
+use super::kind::RevocationKind;
+use super::revocation::{RevocationTarget, Revocations};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role::Holder;
+use crate::role::RoleHolder;
 
 /// The heading for revocations that `--leave-out` has excluded, used in place of a table name.
-const LEFT_OUT: &str = "left out";
+const LEFT_OUT_HEADING: &str = "left out";
 /// The heading for changes that preceded a deletion.
-const DELETED: &str = "deleted users and clients";
+const DELETED_HEADING: &str = "deleted users and clients";
 
 /// A change that narrowed access and is reverted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,18 +64,18 @@ pub enum ExtractScope {
 }
 
 /// A reduction of access, found by comparing the two versions of one record.
-pub(crate) struct Narrowing {
+pub(crate) struct AccessReduction {
     user: Option<UserId>,
     extract_scope: ExtractScope,
     change: String,
 }
 
-impl Narrowing {
+impl AccessReduction {
     pub(super) fn new(change: impl Into<String>) -> Self {
         Self { user: None, extract_scope: ExtractScope::Nothing, change: change.into() }
     }
 
-    pub(super) fn of_user(user: UserId, change: impl Into<String>) -> Self {
+    pub(super) fn for_user(user: UserId, change: impl Into<String>) -> Self {
         Self { user: Some(user), extract_scope: ExtractScope::User, change: change.into() }
     }
 
@@ -85,16 +85,16 @@ impl Narrowing {
 }
 
 /// The result of a [`Comparator`](super::lifecycle::Comparator).
-type ComparisonResult = Result<Option<Narrowing>, Abort>;
+type ComparisonResult = Result<Option<AccessReduction>, AbortError>;
 
 /// Joins the texts whose condition holds. Returns `None` if none does.
-fn joined<T: AsRef<str>>(parts: impl IntoIterator<Item = (bool, T)>) -> Option<String> {
-    let parts: Vec<T> = parts.into_iter().filter_map(|(holds, text)| holds.then_some(text)).collect();
+fn join_applicable<T: AsRef<str>>(parts: impl IntoIterator<Item = (bool, T)>) -> Option<String> {
+    let parts: Vec<T> = parts.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect();
     (!parts.is_empty()).then(|| parts.iter().map(AsRef::as_ref).collect::<Vec<_>>().join("; "))
 }
 
 /// Returns `created`, `changed` or `deleted`, or `None` if the record is the same in both states.
-fn verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static str> {
+fn change_verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static str> {
     match (before, after) {
         _ if before == after => None,
         (None, _) => Some("created"),
@@ -104,82 +104,82 @@ fn verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static 
 }
 
 /// Lists the revocations that are not repeated because their author was left out.
-pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Result<Vec<Restriction>, Abort> {
-    let mut found = Vec::new();
-    for withdrawal in withdrawals.left_out() {
-        let (realm, kind) = (RealmId::parse(&withdrawal.realm).ok(), withdrawal.kind.name());
-        let of_holder = |holder: Holder, role: String| match holder {
-            Holder::Person(id) => Narrowing::of_user(id, format!("{kind} {role}")),
-            Holder::Group(id) => Narrowing::new(format!("{kind} {role} of group {id}")),
+pub(super) fn list_left_out(states: &StateComparison<'_>, revocations: &Revocations) -> Result<Vec<Restriction>, AbortError> {
+    let mut restrictions = Vec::new();
+    for revocation in revocations.left_out() {
+        let (realm, kind) = (RealmId::parse(&revocation.realm).ok(), revocation.kind.name());
+        let for_holder = |holder: RoleHolder, role: String| match holder {
+            RoleHolder::User(id) => AccessReduction::for_user(id, format!("{kind} {role}")),
+            RoleHolder::Group(id) => AccessReduction::new(format!("{kind} {role} of group {id}")),
         };
-        let narrowing = match &withdrawal.object {
-            Object::User(id) => Narrowing::of_user(*id, kind),
-            Object::Approval(of) | Object::Owner(of) => Narrowing::of_user(of.0, format!("{kind} {}", of.1)),
-            Object::Role(of) => of_holder(of.0, of.1.to_string()),
-            Object::AppRole(of) => of_holder(of.0, of.1.to_string()),
-            Object::Member(of) => {
+        let reduction = match &revocation.object {
+            RevocationTarget::User(id) => AccessReduction::for_user(*id, kind),
+            RevocationTarget::Approval(target) | RevocationTarget::Owner(target) => AccessReduction::for_user(target.0, format!("{kind} {}", target.1)),
+            RevocationTarget::Role(target) => for_holder(target.0, target.1.to_string()),
+            RevocationTarget::AppRole(target) => for_holder(target.0, target.1.to_string()),
+            RevocationTarget::Member(target) => {
                 let names =
-                    realm.iter().flat_map(|realm| of.1.iter().map(move |group| states.group_name(realm, *group)));
-                Narrowing::of_user(of.0, format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")))
+                    realm.iter().flat_map(|realm| target.1.iter().map(move |group| states.group_name(realm, *group)));
+                AccessReduction::for_user(target.0, format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")))
             }
-            Object::Manager(of) => {
-                let name = realm.as_ref().map(|realm| states.group_name(realm, of.0)).transpose()?;
-                Narrowing::of_user(of.1, format!("{kind} of {}", name.unwrap_or_default()))
+            RevocationTarget::Manager(target) => {
+                let name = realm.as_ref().map(|realm| states.group_name(realm, target.0)).transpose()?;
+                AccessReduction::for_user(target.1, format!("{kind} of {}", name.unwrap_or_default()))
             }
-            object => Narrowing::new(format!("{kind} {object}")),
+            object => AccessReduction::new(format!("{kind} {object}")),
         };
-        let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };
+        let reduction = AccessReduction { change: format!("not repeated: {}", reduction.change), ..reduction };
         // An extract describes these revocations itself, with their authors.
-        found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing.with_scope(ExtractScope::Nothing))?);
+        restrictions.extend(states.build_restriction(realm.as_ref(), LEFT_OUT_HEADING, reduction.with_scope(ExtractScope::Nothing))?);
     }
-    Ok(found)
+    Ok(restrictions)
 }
 
 /// Lists the credentials that a deleted user is restored without: the last state no longer shows which of them were
 /// still valid.
-pub(super) fn removed_credentials(
-    states: &Comparison<'_>,
-    withdrawals: &Withdrawals,
-) -> Result<Vec<Restriction>, Abort> {
-    let changed = withdrawals.iter().filter(|one| matches!(one.kind, Kind::Password | Kind::Identity));
-    let mut found = Vec::new();
-    for (realm, object, kind) in changed.map(|one| (&*one.realm, &one.object, one.kind)).collect::<BTreeSet<_>>() {
-        if let (Ok(realm), Object::User(id)) = (RealmId::parse(realm), object)
+pub(super) fn list_removed_credentials(
+    states: &StateComparison<'_>,
+    revocations: &Revocations,
+) -> Result<Vec<Restriction>, AbortError> {
+    let changed = revocations.iter().filter(|revocation| matches!(revocation.kind, RevocationKind::Password | RevocationKind::Identity));
+    let mut restrictions = Vec::new();
+    for (realm, object, kind) in changed.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>() {
+        if let (Ok(realm), RevocationTarget::User(id)) = (RealmId::parse(realm), object)
             && !states.has_user(&realm, *id)?
         {
-            let (what, scope) = match kind {
-                Kind::Password => ("a password", ExtractScope::Nothing),
+            let (credentials, scope) = match kind {
+                RevocationKind::Password => ("a password", ExtractScope::Nothing),
                 _ => ("certificates, SSH keys and linked accounts", ExtractScope::AppliedToUser),
             };
-            let narrowing =
-                Narrowing::of_user(*id, format!("returns without {what}, after a change before the deletion"));
-            found.extend(states.restriction(Some(&realm), DELETED, narrowing.with_scope(scope))?);
+            let reduction =
+                AccessReduction::for_user(*id, format!("returns without {credentials}, after a change before the deletion"));
+            restrictions.extend(states.build_restriction(Some(&realm), DELETED_HEADING, reduction.with_scope(scope))?);
         }
     }
-    Ok(found)
+    Ok(restrictions)
 }
 
 /// Lists the credential changes that cannot be repeated, because a left-out author may have set the latest credentials.
-pub(super) fn distrusted_credentials(
-    states: &Comparison<'_>,
-    withdrawals: &Withdrawals,
-) -> Result<Vec<Restriction>, Abort> {
+pub(super) fn list_distrusted_credentials(
+    states: &StateComparison<'_>,
+    revocations: &Revocations,
+) -> Result<Vec<Restriction>, AbortError> {
     const REASON: &str = "a left-out author may have set";
     let distrusted =
-        withdrawals.iter().filter(|one| one.kind != Kind::ClientDeletion && withdrawals.distrusted.contains(one));
-    let mut found = Vec::new();
-    for (realm, object, kind) in distrusted.map(|one| (&*one.realm, &one.object, one.kind)).collect::<BTreeSet<_>>() {
-        let narrowing = match (object, kind) {
-            (Object::User(id), Kind::Password) => {
-                Narrowing::of_user(*id, format!("{REASON} the password, so it is removed"))
+        revocations.iter().filter(|revocation| revocation.kind != RevocationKind::ClientDeletion && revocations.distrusted.contains(revocation));
+    let mut restrictions = Vec::new();
+    for (realm, object, kind) in distrusted.map(|revocation| (&*revocation.realm, &revocation.object, revocation.kind)).collect::<BTreeSet<_>>() {
+        let reduction = match (object, kind) {
+            (RevocationTarget::User(id), RevocationKind::Password) => {
+                AccessReduction::for_user(*id, format!("{REASON} the password, so it is removed"))
             }
-            (Object::User(id), _) => {
-                Narrowing::of_user(*id, format!("{REASON} the second factors, so those of the restore point return"))
+            (RevocationTarget::User(id), _) => {
+                AccessReduction::for_user(*id, format!("{REASON} the second factors, so those of the restore point return"))
             }
-            (client, _) => Narrowing::new(format!("client {client}: {REASON} its credentials, so they are removed")),
+            (client, _) => AccessReduction::new(format!("client {client}: {REASON} its credentials, so they are removed")),
         };
-        let narrowing = narrowing.with_scope(ExtractScope::Nothing);
-        found.extend(states.restriction(RealmId::parse(realm).ok().as_ref(), LEFT_OUT, narrowing)?);
+        let reduction = reduction.with_scope(ExtractScope::Nothing);
+        restrictions.extend(states.build_restriction(RealmId::parse(realm).ok().as_ref(), LEFT_OUT_HEADING, reduction)?);
     }
-    Ok(found)
+    Ok(restrictions)
 }

@@ -1,12 +1,12 @@
 //! Changes of settings, identity sources, VOs and event subscriptions that may narrow access.
 #![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 
-use super::{Comparison, ComparisonResult, Narrowing, joined, verb};
-use crate::idm::{IdentityManager, IdentityManagers, Institutes};
+use super::{StateComparison, ComparisonResult, AccessReduction, join_applicable, change_verb};
+use crate::identity_source::{IdentitySource, IdentitySources, SamlIdps};
 use crate::realm::{Realm, Realms};
-use crate::receiver::Receivers;
+use crate::subscription::Subscriptions;
 use crate::restore::diff::RowChange;
-use crate::settings::{NewestSettings, SettingsVersion};
+use crate::settings::{LatestSettings, SettingsVersion};
 use crate::voms::{Vo, Vos};
 
 /// Settings on which no access depends. A change of any other setting is reported.
@@ -22,7 +22,7 @@ macro_rules! declare {
 }
 woad_settings::realm_settings!(declare);
 
-pub(crate) fn realm(_: &Comparison<'_>, change: &RowChange<Realms>) -> ComparisonResult {
+pub(crate) fn compare_realm(_: &StateComparison<'_>, change: &RowChange<Realms>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let mut settings = changed_settings(before, after);
     settings.extend([
@@ -31,11 +31,11 @@ pub(crate) fn realm(_: &Comparison<'_>, change: &RowChange<Realms>) -> Compariso
         (after.rules.is_some() && before.rules != after.rules, "terms of the acceptable use policy"),
     ]);
     settings.retain(|(_, name)| !NOT_COMPARED.contains(name));
-    Ok(joined(settings).map(|names| Narrowing::new(format!("settings changed: {names}"))))
+    Ok(join_applicable(settings).map(|names| AccessReduction::new(format!("settings changed: {names}"))))
 }
 
 /// Compares the backup schedule, which determines where copies of all data are sent and who can decrypt them.
-pub(crate) fn cluster_settings(_: &Comparison<'_>, change: &RowChange<NewestSettings>) -> ComparisonResult {
+pub(crate) fn compare_cluster_settings(_: &StateComparison<'_>, change: &RowChange<LatestSettings>) -> ComparisonResult {
     let schedule = |row: &Option<SettingsVersion>| {
         row.as_ref().map(SettingsVersion::settings).transpose().map(|all| all.and_then(|all| all.backup))
     };
@@ -48,45 +48,45 @@ pub(crate) fn cluster_settings(_: &Comparison<'_>, change: &RowChange<NewestSett
             "a key was removed from backup.recipients",
         ),
     ];
-    Ok(joined(parts).map(Narrowing::new))
+    Ok(join_applicable(parts).map(AccessReduction::new))
 }
 
-pub(crate) fn identity_source(_: &Comparison<'_>, change: &RowChange<IdentityManagers>) -> ComparisonResult {
-    let effect = |row: &IdentityManager| IdentityManager { modified_ms: 0, ..row.clone() };
+pub(crate) fn compare_identity_source(_: &StateComparison<'_>, change: &RowChange<IdentitySources>) -> ComparisonResult {
+    let effect = |row: &IdentitySource| IdentitySource { modified_ms: 0, ..row.clone() };
     let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
-    let verb = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
-    Ok(verb.map(|verb| Narrowing::new(format!("identity source {}: {verb}", change.key.1))))
+    let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
+    Ok(verb.map(|verb| AccessReduction::new(format!("identity source {}: {verb}", change.key.1))))
 }
 
-pub(crate) fn saml_idp(_: &Comparison<'_>, change: &RowChange<Institutes>) -> ComparisonResult {
+pub(crate) fn compare_saml_idp(_: &StateComparison<'_>, change: &RowChange<SamlIdps>) -> ComparisonResult {
     let Some(before) = &change.before else { return Ok(None) };
-    let what = match &change.after {
+    let description = match &change.after {
         None => Some("removed from the metadata".to_owned()),
-        Some(after) => joined([
-            (before.certificates.iter().any(|one| !after.certificates.contains(one)), "a certificate was removed"),
-            (before.scopes.iter().any(|one| !after.scopes.contains(one)), "a scope was removed"),
-            (before.categories.iter().any(|one| !after.categories.contains(one)), "an entity category was removed"),
+        Some(after) => join_applicable([
+            (before.certificates.iter().any(|entry| !after.certificates.contains(entry)), "a certificate was removed"),
+            (before.scopes.iter().any(|entry| !after.scopes.contains(entry)), "a scope was removed"),
+            (before.categories.iter().any(|entry| !after.categories.contains(entry)), "an entity category was removed"),
         ]),
     };
-    Ok(what.map(|what| Narrowing::new(format!("SAML identity provider {}: {what}", before.entity_id))))
+    Ok(description.map(|description| AccessReduction::new(format!("SAML identity provider {}: {description}", before.entity_id))))
 }
 
-pub(crate) fn vo(_: &Comparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {
+pub(crate) fn compare_vo(_: &StateComparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {
     let effect = |row: &Vo| Vo { modified_ms: 0, ..row.clone() };
     let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
-    let verb = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
-    Ok(verb.map(|verb| Narrowing::new(format!("VO {}: {verb}", change.key.1))))
+    let verb = change_verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
+    Ok(verb.map(|verb| AccessReduction::new(format!("VO {}: {verb}", change.key.1))))
 }
 
 /// Compares an event subscription. A SCIM target that the restored cluster does not know keeps its accounts, and
 /// nothing will ever deactivate them.
-pub(crate) fn subscription(_: &Comparison<'_>, change: &RowChange<Receivers>) -> ComparisonResult {
+pub(crate) fn compare_subscription(_: &StateComparison<'_>, change: &RowChange<Subscriptions>) -> ComparisonResult {
     let (before, after) = (change.before.as_ref(), change.after.as_ref());
     let is_forgotten = after.is_some_and(|new| {
         new.kind == "scim" && before.is_none_or(|old| (old.created_ms, &old.url) != (new.created_ms, &new.url))
     });
-    let Some(verb) = verb(before, after).filter(|_| before.is_some() || is_forgotten) else { return Ok(None) };
+    let Some(verb) = change_verb(before, after).filter(|_| before.is_some() || is_forgotten) else { return Ok(None) };
     let accounts =
         if is_forgotten { "; the accounts that it has created since stay active at the SCIM target" } else { "" };
-    Ok(Some(Narrowing::new(format!("event subscription {}: {verb}{accounts}", change.key.1))))
+    Ok(Some(AccessReduction::new(format!("event subscription {}: {verb}{accounts}", change.key.1))))
 }

@@ -1,6 +1,6 @@
 //! The stored list of reverted restrictions, which `woadctl cluster doctor` reports until an operator acknowledges it.
 
-use raft_store_core::{Abort, Chain, Evaluated, Level, Stored, Table, TableId, Tx, TxDecision, View};
+use raft_store_core::{AbortError, AuditChain, EvaluatedTx, ClusterLevel, StoredRecord, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::Restriction;
@@ -11,7 +11,7 @@ use crate::restore::lifecycle::RestoreStep;
 use crate::{event, tables, user};
 
 /// The number of records that one acknowledgement removes.
-const STEP: usize = 400;
+const BATCH_SIZE: usize = 400;
 
 /// A change that narrowed access, and that a restore has reverted.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -49,29 +49,29 @@ impl Table for RevertedRestrictions {
     type Sets = ();
     const ID: TableId = tables::REVERTED_RESTRICTIONS;
     const NAME: &'static str = "reverted restrictions";
-    const SINCE: Level = Level::RELEASE_0_4;
+    const SINCE: ClusterLevel = ClusterLevel::RELEASE_0_4;
 }
 
-/// Returns the steps that store the list for the restore that begins incarnation `life`.
-pub(in crate::realms::restore) fn store_steps(life: u64, reverted: &[Restriction]) -> Vec<RestoreStep<'static>> {
-    let record = |(number, one): (u64, &Restriction)| {
-        let user = one.user.as_ref().map(|(id, _)| id.0.to_vec()).unwrap_or_default();
-        let row = RevertedRestriction { table: one.table.to_owned(), user, change: one.change.clone() };
-        ((one.realm.clone(), life, number), row)
+/// Returns the steps that store the list for the restore that begins incarnation `incarnation`.
+pub(in crate::realms::restore) fn store_steps(incarnation: u64, reverted: &[Restriction]) -> Vec<RestoreStep<'static>> {
+    let record = |(number, restriction): (u64, &Restriction)| {
+        let user = restriction.user.as_ref().map(|(id, _)| id.0.to_vec()).unwrap_or_default();
+        let row = RevertedRestriction { table: restriction.table.to_owned(), user, change: restriction.change.clone() };
+        ((restriction.realm.clone(), incarnation, number), row)
     };
     put_steps::<RevertedRestrictions>(&(0..).zip(reverted).map(record).collect::<Vec<_>>())
 }
 
-/// Counts the reverted restrictions, up to `most`.
+/// Counts the reverted restrictions, up to `limit`.
 ///
 /// # Errors
 /// When storage fails.
-pub fn count_reverted(view: &View<'_>, most: usize) -> Result<usize, Abort> {
-    Ok(view.scan::<RevertedRestrictions>(&(), None, most)?.len())
+pub fn count_reverted(view: &View<'_>, limit: usize) -> Result<usize, AbortError> {
+    Ok(view.scan::<RevertedRestrictions>(&(), None, limit)?.len())
 }
 
 /// A reverted restriction with the current name of its user.
-pub type NamedRestriction = (Stored<RevertedRestrictions>, Option<String>);
+pub type NamedRestriction = (StoredRecord<RevertedRestrictions>, Option<String>);
 
 /// Lists at most `limit` reverted restrictions, starting after the key `after`.
 ///
@@ -82,14 +82,14 @@ pub fn list_reverted(
     after: Option<&RevertedKey>,
     limit: usize,
     caller: &Caller,
-) -> Result<Vec<NamedRestriction>, Abort> {
-    caller.may_operate()?;
-    let named = |stored: Stored<RevertedRestrictions>| {
+) -> Result<Vec<NamedRestriction>, AbortError> {
+    caller.require_operator()?;
+    let with_user_name = |stored: StoredRecord<RevertedRestrictions>| {
         let user = RealmId::parse(&stored.key.0).ok().zip(stored.row.user());
         let user = user.map(|(realm, id)| user::get(view, &realm, id)).transpose()?.flatten();
         Ok((stored, user.map(|user| user.row.user_name)))
     };
-    view.scan::<RevertedRestrictions>(&(), after, limit)?.into_iter().map(named).collect()
+    view.scan::<RevertedRestrictions>(&(), after, limit)?.into_iter().map(with_user_name).collect()
 }
 
 /// Removes the first few hundred entries of the list and returns their number, which is zero when the list is empty.
@@ -97,15 +97,15 @@ pub fn list_reverted(
 ///
 /// # Errors
 /// When the caller is not an operator, or storage fails.
-pub fn acknowledge_reverted(tx: &mut Tx<'_>, caller: &Caller) -> Result<TxDecision<usize>, Abort> {
-    caller.may_operate()?;
-    let page = Evaluated::of(tx).before().scan::<RevertedRestrictions>(&(), None, STEP)?;
+pub fn acknowledge_reverted(tx: &mut Tx<'_>, caller: &Caller) -> Result<TxDecision<usize>, AbortError> {
+    caller.require_operator()?;
+    let page = EvaluatedTx::new(tx).before().scan::<RevertedRestrictions>(&(), None, BATCH_SIZE)?;
     if page.is_empty() {
         return Ok(TxDecision::NoWrite(0));
     }
     for entry in &page {
         tx.delete::<RevertedRestrictions>(&entry.key)?;
     }
-    event::record(tx, &Chain::Cluster, "restore.acknowledge", "", json!({ "count": page.len() }), caller)?;
+    event::record(tx, &AuditChain::Cluster, "restore.acknowledge", "", json!({ "count": page.len() }), caller)?;
     Ok(TxDecision::Commit(page.len()))
 }

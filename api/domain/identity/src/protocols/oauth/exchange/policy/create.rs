@@ -3,12 +3,12 @@
 use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::fields::{ExchangePolicyFields, InvalidExchangePolicy, ScopeRule, Which};
+use super::fields::{ExchangePolicyFields, InvalidExchangePolicyError, ScopeRule, ClientSelector};
 use super::record::{ExchangePolicies, ExchangePolicy, ExchangePolicyId};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::{ClientId, RealmId};
-use crate::{Decided, client, refuse};
+use crate::{TxResult, client, reject};
 
 /// Maximum number of exchange policies per realm. All of them are read for each exchange.
 pub const MAX_EXCHANGE_POLICIES: usize = 500;
@@ -18,10 +18,10 @@ pub const MAX_EXCHANGE_POLICIES: usize = 500;
 pub enum CreateExchangePolicyError {
     /// A field is invalid.
     #[error(transparent)]
-    Invalid(#[from] InvalidExchangePolicy),
+    Invalid(#[from] InvalidExchangePolicyError),
     /// The policy refers to a client that does not exist.
     #[error("no such client: {0}")]
-    NoSuchClient(ClientId),
+    ClientNotFound(ClientId),
     /// An equivalent policy already exists.
     #[error("exchange policy {0} is equivalent to this one")]
     Duplicate(ExchangePolicyId),
@@ -30,13 +30,13 @@ pub enum CreateExchangePolicyError {
     TooMany,
 }
 
-impl Refusal for CreateExchangePolicyError {
-    fn kind(&self) -> (Class, &'static str) {
+impl ClassifiedError for CreateExchangePolicyError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
         match self {
-            Self::Invalid(_) => (Class::Invalid, "invalid-policy"),
-            Self::NoSuchClient(_) => (Class::Unfit, "no-such-client"),
-            Self::Duplicate(_) => (Class::Taken, "exists"),
-            Self::TooMany => (Class::Unfit, "too-many-policies"),
+            Self::Invalid(_) => (ErrorClass::Invalid, "invalid-policy"),
+            Self::ClientNotFound(_) => (ErrorClass::Unprocessable, "no-such-client"),
+            Self::Duplicate(_) => (ErrorClass::AlreadyExists, "exists"),
+            Self::TooMany => (ErrorClass::Unprocessable, "too-many-policies"),
         }
     }
 }
@@ -50,50 +50,50 @@ pub fn create(
     realm: &RealmId,
     fields: &ExchangePolicyFields,
     caller: &Caller,
-) -> Decided<(ExchangePolicyId, ExchangePolicy), CreateExchangePolicyError> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
-    let fields = match fields.checked() {
+) -> TxResult<(ExchangePolicyId, ExchangePolicy), CreateExchangePolicyError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
+    let fields = match fields.validate() {
         Ok(fields) => fields,
-        Err(invalid) => return refuse(invalid.into()),
+        Err(error) => return reject(error.into()),
     };
-    for which in [&fields.origin, &fields.destination] {
-        if let Which::ById(id) = which
+    for selector in [&fields.origin, &fields.destination] {
+        if let ClientSelector::ById(id) = selector
             && client::get(tx, realm, id)?.is_none()
         {
-            return refuse(CreateExchangePolicyError::NoSuchClient(id.clone()));
+            return reject(CreateExchangePolicyError::ClientNotFound(id.clone()));
         }
     }
     let others = super::list(tx, realm)?;
     if others.len() >= MAX_EXCHANGE_POLICIES {
-        return refuse(CreateExchangePolicyError::TooMany);
+        return reject(CreateExchangePolicyError::TooMany);
     }
     for other in &others {
-        if other.row.fields()?.says_the_same(&fields) {
-            return refuse(CreateExchangePolicyError::Duplicate(other.key.1));
+        if other.row.to_fields()?.is_equivalent_to(&fields) {
+            return reject(CreateExchangePolicyError::Duplicate(other.key.1));
         }
     }
     let id = ExchangePolicyId(others.last().map_or(0, |last| last.key.1.0).saturating_add(1));
-    let row = fields.row(tx.now().0);
-    // Cannot fail with `Taken`: the table has no unique index.
+    let row = fields.to_row(tx.now().0);
+    // Cannot fail with `AlreadyExists`: the table has no unique index.
     let _ = tx.put::<ExchangePolicies>((realm.clone(), id), row.clone())?;
-    allowed.record(tx, "exchange_policy.create", &id.to_string(), described(&fields))?;
+    allowed.record_event(tx, "exchange_policy.create", &id.to_string(), to_audit_json(&fields))?;
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 
 /// Formats a policy for the audit event.
-pub(super) fn described(fields: &ExchangePolicyFields) -> Value {
-    let which = |which: &Which| match which {
-        Which::Any => json!({"type": "ANY"}),
-        Which::ByScope(scope) => json!({"type": "BY_SCOPE", "match_param": scope.as_str()}),
-        Which::ById(client) => json!({"type": "BY_ID", "match_param": client.as_str()}),
+pub(super) fn to_audit_json(fields: &ExchangePolicyFields) -> Value {
+    let selector = |selector: &ClientSelector| match selector {
+        ClientSelector::Any => json!({"type": "ANY"}),
+        ClientSelector::ByScope(scope) => json!({"type": "BY_SCOPE", "match_param": scope.as_str()}),
+        ClientSelector::ById(client) => json!({"type": "BY_ID", "match_param": client.as_str()}),
     };
     let scope =
         |rule: &ScopeRule| json!({"rule": rule.rule.name(), "type": rule.matching.name(), "match_param": rule.scope});
     json!({
         "description": fields.description,
         "rule": fields.rule.name(),
-        "origin_client": which(&fields.origin),
-        "destination_client": which(&fields.destination),
+        "origin_client": selector(&fields.origin),
+        "destination_client": selector(&fields.destination),
         "scope_policies": fields.scopes.iter().map(scope).collect::<Vec<_>>(),
     })
 }

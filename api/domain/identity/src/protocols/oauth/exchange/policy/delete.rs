@@ -2,21 +2,21 @@
 
 use raft_store_core::{Read, Table, Tx, TxDecision};
 
-use super::create::described;
+use super::create::to_audit_json;
 use super::record::{ExchangePolicies, ExchangePolicyId};
-use crate::access::{self, Caller, Right};
-use crate::domain_error::{Class, Refusal};
+use crate::access::{self, Caller, Permission};
+use crate::domain_error::{ErrorClass, ClassifiedError};
 use crate::ids::RealmId;
-use crate::{Decided, refuse};
+use crate::{TxResult, reject};
 
 /// The exchange policy does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such exchange policy")]
-pub struct NoSuchExchangePolicy;
+pub struct ExchangePolicyNotFoundError;
 
-impl Refusal for NoSuchExchangePolicy {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-policy")
+impl ClassifiedError for ExchangePolicyNotFoundError {
+    fn kind(&self) -> (ErrorClass, &'static str) {
+        (ErrorClass::NotFound, "no-such-policy")
     }
 }
 
@@ -29,12 +29,12 @@ pub fn delete(
     realm: &RealmId,
     id: ExchangePolicyId,
     caller: &Caller,
-) -> Decided<(), NoSuchExchangePolicy> {
-    let allowed = access::may(tx, realm, caller, Right::Administer)?;
+) -> TxResult<(), ExchangePolicyNotFoundError> {
+    let allowed = access::authorize(tx, realm, caller, Permission::Administer)?;
     let key = (realm.clone(), id);
     let old = if tx.level() < ExchangePolicies::SINCE { None } else { tx.get::<ExchangePolicies>(&key)? };
-    let Some(old) = old else { return refuse(NoSuchExchangePolicy) };
+    let Some(old) = old else { return reject(ExchangePolicyNotFoundError) };
     tx.delete::<ExchangePolicies>(&key)?;
-    allowed.record(tx, "exchange_policy.delete", &id.to_string(), described(&old.row.fields()?))?;
+    allowed.record_event(tx, "exchange_policy.delete", &id.to_string(), to_audit_json(&old.row.to_fields()?))?;
     Ok(TxDecision::Commit(Ok(())))
 }

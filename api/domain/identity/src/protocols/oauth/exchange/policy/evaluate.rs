@@ -2,44 +2,44 @@
 
 use std::cmp::Reverse;
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{AbortError, Read, StoredRecord};
 
-use super::fields::{ScopeRule, Which};
+use super::fields::{ScopeRule, ClientSelector};
 use super::record::{ExchangePolicies, ExchangePolicy};
 use crate::client::Clients;
-use crate::policy::{Rule, scope_matches};
+use crate::policy::{PolicyRule, scope_matches};
 use crate::realm::Realms;
-use crate::scope::{Held, Scope, decided_by};
+use crate::scope::{HeldScopes, Scope, governing_scope};
 
 /// Finds the policy that decides whether `destination` may exchange tokens of `origin`. Returns `None` if no policy
 /// applies to them.
-pub(crate) fn decide(
+pub(crate) fn find_deciding_policy(
     read: &impl Read,
-    realm: &Stored<Realms>,
-    origin: &Stored<Clients>,
-    destination: &Stored<Clients>,
-) -> Result<Option<Stored<ExchangePolicies>>, Abort> {
-    let mut closest = None;
+    realm: &StoredRecord<Realms>,
+    origin: &StoredRecord<Clients>,
+    destination: &StoredRecord<Clients>,
+) -> Result<Option<StoredRecord<ExchangePolicies>>, AbortError> {
+    let mut most_specific = None;
     for policy in super::list(read, &realm.key)? {
-        let fields = policy.row.fields()?;
-        let paths = &realm.row.path_scopes;
-        if !concerns(&fields.origin, origin, paths)? || !concerns(&fields.destination, destination, paths)? {
+        let fields = policy.row.to_fields()?;
+        let path_scopes = &realm.row.path_scopes;
+        if !matches_client(&fields.origin, origin, path_scopes)? || !matches_client(&fields.destination, destination, path_scopes)? {
             continue;
         }
         // Among equally specific policies, the first that denies wins, or else the first.
-        let rank = (fields.origin.rank() + fields.destination.rank(), fields.rule == Rule::Deny, Reverse(policy.key.1));
-        if closest.as_ref().is_none_or(|(best, _)| rank > *best) {
-            closest = Some((rank, policy));
+        let rank = (fields.origin.specificity() + fields.destination.specificity(), fields.rule == PolicyRule::Deny, Reverse(policy.key.1));
+        if most_specific.as_ref().is_none_or(|(best, _)| rank > *best) {
+            most_specific = Some((rank, policy));
         }
     }
-    Ok(closest.map(|(_, policy)| policy))
+    Ok(most_specific.map(|(_, policy)| policy))
 }
 
-fn concerns(which: &Which, client: &Stored<Clients>, paths: &[String]) -> Result<bool, Abort> {
-    Ok(match which {
-        Which::Any => true,
-        Which::ByScope(scope) => Held::new(&client.row.scopes()?, paths).allow(scope),
-        Which::ById(one) => *one == client.key.1,
+fn matches_client(selector: &ClientSelector, client: &StoredRecord<Clients>, path_scopes: &[String]) -> Result<bool, AbortError> {
+    Ok(match selector {
+        ClientSelector::Any => true,
+        ClientSelector::ByScope(scope) => HeldScopes::new(&client.row.scopes()?, path_scopes).allows(scope),
+        ClientSelector::ById(candidate) => *candidate == client.key.1,
     })
 }
 
@@ -47,19 +47,19 @@ fn concerns(which: &Which, client: &Stored<Clients>, paths: &[String]) -> Result
 pub(crate) struct ScopeRules(Vec<ScopeRule>);
 
 impl ExchangePolicy {
-    pub(crate) fn scopes(&self) -> Result<ScopeRules, Abort> {
-        Ok(ScopeRules(self.fields()?.scopes))
+    pub(crate) fn parse_scope_rules(&self) -> Result<ScopeRules, AbortError> {
+        Ok(ScopeRules(self.to_fields()?.scopes))
     }
 }
 
 impl ScopeRules {
     /// Returns whether a canonical scope may be exchanged. A rule that can no longer be parsed fails closed.
-    pub(crate) fn permit(&self, scope: &Scope) -> bool {
-        let scope = &decided_by(scope);
-        let says = |rule: Rule, unknown: bool| {
-            let mut rules = self.0.iter().filter(|one| one.rule == rule);
-            rules.any(|one| scope_matches(one.matching, rule, &one.scope, scope).unwrap_or(unknown))
+    pub(crate) fn permits(&self, scope: &Scope) -> bool {
+        let scope = &governing_scope(scope);
+        let any_matches = |rule: PolicyRule, if_unreadable: bool| {
+            let mut rules = self.0.iter().filter(|candidate| candidate.rule == rule);
+            rules.any(|candidate| scope_matches(candidate.matching, rule, &candidate.scope, scope).unwrap_or(if_unreadable))
         };
-        self.0.is_empty() || (!says(Rule::Deny, true) && says(Rule::Permit, false))
+        self.0.is_empty() || (!any_matches(PolicyRule::Deny, true) && any_matches(PolicyRule::Permit, false))
     }
 }

@@ -2,16 +2,16 @@
 
 use super::record::{ExchangePolicy, StoredScopeRule};
 use crate::ids::ClientId;
-use crate::policy::{MAX_DESCRIPTION, Matching, PolicyScopeFault, Rule, stored_form};
+use crate::policy::{MAX_DESCRIPTION, MatchingPolicy, PolicyScopeError, PolicyRule, to_stored_form};
 use crate::scope::Scope;
-use crate::text::{self, TextFault};
+use crate::text::{self, InvalidTextError};
 
 /// Maximum number of scope rules per policy. All of them are checked for each exchanged scope.
 pub const MAX_SCOPE_RULES: usize = 32;
 
 /// The clients that a policy applies to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Which {
+pub enum ClientSelector {
     /// All clients.
     Any,
     /// The clients that hold this scope.
@@ -20,9 +20,9 @@ pub enum Which {
     ById(ClientId),
 }
 
-impl Which {
+impl ClientSelector {
     /// Returns how specifically the selector identifies a client; higher is more specific.
-    pub(super) const fn rank(&self) -> u8 {
+    pub(super) const fn specificity(&self) -> u8 {
         match self {
             Self::Any => 0,
             Self::ByScope(_) => 1,
@@ -35,9 +35,9 @@ impl Which {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScopeRule {
     /// Whether the rule permits or denies.
-    pub rule: Rule,
+    pub rule: PolicyRule,
     /// The method by which scopes are compared.
-    pub matching: Matching,
+    pub matching: MatchingPolicy,
     /// The pattern that scopes are compared with.
     pub scope: String,
 }
@@ -48,11 +48,11 @@ pub struct ExchangePolicyFields {
     /// A human-readable description; may be empty.
     pub description: String,
     /// Whether the policy permits or denies.
-    pub rule: Rule,
+    pub rule: PolicyRule,
     /// The clients whose tokens may be exchanged.
-    pub origin: Which,
+    pub origin: ClientSelector,
     /// The clients that may exchange them.
-    pub destination: Which,
+    pub destination: ClientSelector,
     /// The scope rules. If empty, all scopes are permitted; otherwise a scope must be permitted by at least one rule
     /// and denied by none.
     pub scopes: Vec<ScopeRule>,
@@ -60,51 +60,51 @@ pub struct ExchangePolicyFields {
 
 /// The reason an exchange policy is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum InvalidExchangePolicy {
+pub enum InvalidExchangePolicyError {
     /// The description is invalid.
     #[error("description: {0}")]
-    Description(TextFault),
+    Description(InvalidTextError),
     /// There are more than [`MAX_SCOPE_RULES`] scope rules.
     #[error("more than {MAX_SCOPE_RULES} scope rules")]
     TooManyRules,
     /// A policy that denies the whole exchange cannot have scope rules.
     #[error("a policy that denies has no rules for scopes: to deny a single scope, add the rule to a policy that permits")]
-    DeniedScopes,
+    ScopeRulesInDenyPolicy,
     /// A scope rule is invalid.
-    #[error("scope {}: {fault}", .place + 1)]
+    #[error("scope {}: {error}", .index + 1)]
     Scope {
         /// The rule's zero-based position in the list.
-        place: usize,
+        index: usize,
         /// The reason the rule is invalid.
-        fault: PolicyScopeFault,
+        error: PolicyScopeError,
     },
 }
 
 impl ExchangePolicyFields {
     /// Validates the fields and returns them with the scopes in their stored, normalised form.
-    pub(super) fn checked(&self) -> Result<Self, InvalidExchangePolicy> {
-        text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidExchangePolicy::Description)?;
+    pub(super) fn validate(&self) -> Result<Self, InvalidExchangePolicyError> {
+        text::validate(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidExchangePolicyError::Description)?;
         if self.scopes.len() > MAX_SCOPE_RULES {
-            return Err(InvalidExchangePolicy::TooManyRules);
+            return Err(InvalidExchangePolicyError::TooManyRules);
         }
-        if self.rule == Rule::Deny && !self.scopes.is_empty() {
-            return Err(InvalidExchangePolicy::DeniedScopes);
+        if self.rule == PolicyRule::Deny && !self.scopes.is_empty() {
+            return Err(InvalidExchangePolicyError::ScopeRulesInDenyPolicy);
         }
-        let stored = |(place, rule): (usize, &ScopeRule)| {
-            let scope = stored_form(rule.matching, &rule.scope);
-            let scope = scope.map_err(|fault| InvalidExchangePolicy::Scope { place, fault })?;
+        let normalise = |(index, rule): (usize, &ScopeRule)| {
+            let scope = to_stored_form(rule.matching, &rule.scope);
+            let scope = scope.map_err(|error| InvalidExchangePolicyError::Scope { index, error })?;
             Ok(ScopeRule { scope, ..rule.clone() })
         };
-        let scopes = self.scopes.iter().enumerate().map(stored).collect::<Result<_, _>>()?;
+        let scopes = self.scopes.iter().enumerate().map(normalise).collect::<Result<_, _>>()?;
         Ok(Self { scopes, ..self.clone() })
     }
 
     /// Returns whether two policies are equal apart from their descriptions.
-    pub(super) fn says_the_same(&self, other: &Self) -> bool {
+    pub(super) fn is_equivalent_to(&self, other: &Self) -> bool {
         Self { description: String::new(), ..self.clone() } == Self { description: String::new(), ..other.clone() }
     }
 
-    pub(super) fn row(&self, created_ms: u64) -> ExchangePolicy {
+    pub(super) fn to_row(&self, created_ms: u64) -> ExchangePolicy {
         let rule = |rule: &ScopeRule| StoredScopeRule {
             rule: rule.rule.stored(),
             matching: rule.matching.stored(),

@@ -10,16 +10,16 @@ mod fields;
 mod record;
 
 pub use create::{CreateExchangePolicyError, MAX_EXCHANGE_POLICIES, create};
-pub use delete::{NoSuchExchangePolicy, delete};
-pub(crate) use evaluate::{ScopeRules, decide};
-pub use fields::{ExchangePolicyFields, InvalidExchangePolicy, MAX_SCOPE_RULES, ScopeRule, Which};
+pub use delete::{ExchangePolicyNotFoundError, delete};
+pub(crate) use evaluate::{ScopeRules, find_deciding_policy};
+pub use fields::{ExchangePolicyFields, InvalidExchangePolicyError, MAX_SCOPE_RULES, ScopeRule, ClientSelector};
 pub use record::{ExchangePolicies, ExchangePoliciesOfRealm, ExchangePolicy, ExchangePolicyId};
 
-use raft_store_core::{Abort, Read, Stored, Table};
+use raft_store_core::{AbortError, Read, StoredRecord, Table};
 
 use crate::ids::RealmId;
 
 /// Lists all exchange policies of a realm, ordered by ID.
-pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<ExchangePolicies>>, Abort> {
+pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<StoredRecord<ExchangePolicies>>, AbortError> {
     if read.level() < ExchangePolicies::SINCE { Ok(Vec::new()) } else { read.all::<ExchangePoliciesOfRealm>(realm) }
 }

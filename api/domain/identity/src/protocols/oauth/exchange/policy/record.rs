@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use raft_store_core::{Abort, Level, Set, SetId, Table, TableId, Through, key_newtype};
+use raft_store_core::{AbortError, ClusterLevel, RecordSet, SetId, Table, TableId, SetAccessPath, key_newtype};
 
-use super::fields::{ExchangePolicyFields, ScopeRule, Which};
+use super::fields::{ExchangePolicyFields, ScopeRule, ClientSelector};
 use crate::ids::{ClientId, RealmId};
-use crate::policy::{Matching, Rule};
+use crate::policy::{MatchingPolicy, PolicyRule};
 use crate::scope::Scope;
 use crate::tables;
 
@@ -24,7 +24,7 @@ impl fmt::Display for ExchangePolicyId {
 
 /// The stored form of the clients that a policy applies to. If both fields are empty, it applies to all clients.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct StoredWhich {
+pub struct StoredClientSelector {
     /// The ID of a single client.
     #[prost(string, tag = "1")]
     pub client_id: String,
@@ -36,10 +36,10 @@ pub struct StoredWhich {
 /// The stored form of a scope rule.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct StoredScopeRule {
-    /// A [`Rule`].
+    /// A [`PolicyRule`].
     #[prost(int32, tag = "1")]
     pub rule: i32,
-    /// A [`Matching`].
+    /// A [`MatchingPolicy`].
     #[prost(int32, tag = "2")]
     pub matching: i32,
     /// The pattern that scopes are compared with.
@@ -53,15 +53,15 @@ pub struct ExchangePolicy {
     /// A human-readable description.
     #[prost(string, tag = "1")]
     pub description: String,
-    /// A [`Rule`].
+    /// A [`PolicyRule`].
     #[prost(int32, tag = "2")]
     pub rule: i32,
     /// The clients whose tokens may be exchanged.
     #[prost(message, optional, tag = "3")]
-    pub origin: Option<StoredWhich>,
+    pub origin: Option<StoredClientSelector>,
     /// The clients that may exchange them.
     #[prost(message, optional, tag = "4")]
-    pub destination: Option<StoredWhich>,
+    pub destination: Option<StoredClientSelector>,
     /// The scope rules; empty means all scopes.
     #[prost(message, repeated, tag = "5")]
     pub scope_rules: Vec<StoredScopeRule>,
@@ -70,22 +70,22 @@ pub struct ExchangePolicy {
     pub created_ms: u64,
 }
 
-impl From<&Which> for StoredWhich {
-    fn from(which: &Which) -> Self {
-        match which {
-            Which::Any => Self::default(),
-            Which::ByScope(scope) => Self { scope: scope.as_str().to_owned(), ..Self::default() },
-            Which::ById(client) => Self { client_id: client.to_string(), ..Self::default() },
+impl From<&ClientSelector> for StoredClientSelector {
+    fn from(selector: &ClientSelector) -> Self {
+        match selector {
+            ClientSelector::Any => Self::default(),
+            ClientSelector::ByScope(scope) => Self { scope: scope.as_str().to_owned(), ..Self::default() },
+            ClientSelector::ById(client) => Self { client_id: client.to_string(), ..Self::default() },
         }
     }
 }
 
-fn which(stored: Option<&StoredWhich>) -> Result<Which, Abort> {
-    let corrupt = || Abort::corrupt("exchange policy client");
-    match stored.map_or(("", ""), |which| (which.client_id.as_str(), which.scope.as_str())) {
-        ("", "") => Ok(Which::Any),
-        (client, "") => ClientId::parse(client).map(Which::ById).map_err(|_| corrupt()),
-        ("", scope) => Scope::parse(scope).map(Which::ByScope).map_err(|_| corrupt()),
+fn parse_selector(stored: Option<&StoredClientSelector>) -> Result<ClientSelector, AbortError> {
+    let corrupt = || AbortError::corrupt("exchange policy client");
+    match stored.map_or(("", ""), |selector| (selector.client_id.as_str(), selector.scope.as_str())) {
+        ("", "") => Ok(ClientSelector::Any),
+        (client, "") => ClientId::parse(client).map(ClientSelector::ById).map_err(|_| corrupt()),
+        ("", scope) => Scope::parse(scope).map(ClientSelector::ByScope).map_err(|_| corrupt()),
         _ => Err(corrupt()),
     }
 }
@@ -95,22 +95,22 @@ impl ExchangePolicy {
     ///
     /// # Errors
     /// When the record holds values this version does not know.
-    pub fn fields(&self) -> Result<ExchangePolicyFields, Abort> {
+    pub fn to_fields(&self) -> Result<ExchangePolicyFields, AbortError> {
         let rule = |stored: &StoredScopeRule| {
-            let (rule, matching) = (Rule::from_stored(stored.rule)?, Matching::from_stored(stored.matching)?);
+            let (rule, matching) = (PolicyRule::from_stored(stored.rule)?, MatchingPolicy::from_stored(stored.matching)?);
             Ok(ScopeRule { rule, matching, scope: stored.scope.clone() })
         };
         Ok(ExchangePolicyFields {
             description: self.description.clone(),
             rule: self.rule()?,
-            origin: which(self.origin.as_ref())?,
-            destination: which(self.destination.as_ref())?,
-            scopes: self.scope_rules.iter().map(rule).collect::<Result<_, Abort>>()?,
+            origin: parse_selector(self.origin.as_ref())?,
+            destination: parse_selector(self.destination.as_ref())?,
+            scopes: self.scope_rules.iter().map(rule).collect::<Result<_, AbortError>>()?,
         })
     }
 
-    pub(crate) fn rule(&self) -> Result<Rule, Abort> {
-        Rule::from_stored(self.rule)
+    pub(crate) fn rule(&self) -> Result<PolicyRule, AbortError> {
+        PolicyRule::from_stored(self.rule)
     }
 }
 
@@ -125,18 +125,18 @@ impl Table for ExchangePolicies {
     type Sets = (ExchangePoliciesOfRealm,);
     const ID: TableId = tables::EXCHANGE_POLICIES;
     const NAME: &'static str = "exchange policies";
-    const SINCE: Level = Level(2);
+    const SINCE: ClusterLevel = ClusterLevel(2);
 }
 
 /// All exchange policies of a realm, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ExchangePoliciesOfRealm;
 
-impl Set for ExchangePoliciesOfRealm {
-    type Of = ExchangePolicies;
+impl RecordSet for ExchangePoliciesOfRealm {
+    type Table = ExchangePolicies;
     type Prefix = RealmId;
     const ID: SetId = tables::REALM_EXCHANGE_POLICIES;
-    const THROUGH: Through = Through::Primary;
+    const ACCESS_PATH: SetAccessPath = SetAccessPath::Primary;
     fn prefixes((realm, _): &(RealmId, ExchangePolicyId), _: &ExchangePolicy) -> Vec<RealmId> {
         vec![realm.clone()]
     }
